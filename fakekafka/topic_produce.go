@@ -1,0 +1,60 @@
+package fakekafka
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/fakekafka/fakekafka/partitionlog"
+)
+
+// Produce appends records, in the order given, without a client; they are checked as a producer's are. It returns when they can be fetched.
+func (t *TopicHandle) Produce(records ...Record) error {
+	t.k.mark.Helper()
+	return t.k.steered("Produce to topic "+t.name, t.produce(records))
+}
+
+func (t *TopicHandle) produce(records []Record) error {
+	n, err := t.k.b.Partitions(t.name)
+	if err != nil {
+		return err
+	}
+	byPartition := make(map[int32][]partitionlog.Record)
+	for _, r := range records {
+		p := t.placeOf(r, n)
+		if err := t.k.b.CheckPartition(t.name, p); err != nil {
+			return err
+		}
+		out := partitionlog.Record{Key: r.Key, Value: r.Value}
+		if !r.Timestamp.IsZero() {
+			out.Timestamp = r.Timestamp.UnixMilli()
+		}
+		for _, h := range r.Headers {
+			out.Headers = append(out.Headers, partitionlog.Header(h))
+		}
+		byPartition[p] = append(byPartition[p], out)
+	}
+	for _, p := range slices.Sorted(maps.Keys(byPartition)) {
+		if _, err := t.k.b.ProduceTo(t.name, p, byPartition[p]); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (t *TopicHandle) placeOf(r Record, partitions int32) int32 {
+	switch {
+	case r.placed:
+		return r.Partition
+	case r.Key != nil:
+		return partitionFor(r.Key, partitions)
+	}
+	m := &t.k.topics
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.next == nil {
+		m.next = map[string]int32{}
+	}
+	p := m.next[t.name] % partitions
+	m.next[t.name] = p + 1
+	return p
+}
