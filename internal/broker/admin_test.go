@@ -287,7 +287,7 @@ func TestConfigChangesTakeEffectAtOnce(t *testing.T) {
 		resp := cl.ask(req).(*kmsg.IncrementalAlterConfigsResponse)
 		require.Zero(t, resp.Resources[0].ErrorCode, resp.Resources[0].ErrorMessage)
 	}
-	limit := func() int32 { return c.meta.Load().topics["t"].configs.MaxMessageBytes }
+	limit := func() int32 { return c.meta.Load().topic("t").configs.MaxMessageBytes }
 	require.EqualValues(t, 1048588, limit())
 	alter(kmsg.ConfigResourceTypeBroker, "", "message.max.bytes", "5000")
 	require.EqualValues(t, 5000, limit(), "the broker's setting is the topic's default")

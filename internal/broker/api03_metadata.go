@@ -33,8 +33,8 @@ func (r *request) metadata() (answer, error) {
 	}
 	if req.Topics == nil || r.version == 0 && len(req.Topics) == 0 {
 		r.cluster.strays.add(r.client, allTopics)
-		for _, name := range m.names {
-			resp.Topics = append(resp.Topics, r.describeTopic(m, req, m.topics[name]))
+		for _, name := range m.topicNames() {
+			resp.Topics = append(resp.Topics, r.describeTopic(m, req, m.topic(name)))
 		}
 		return resp, nil
 	}
@@ -54,7 +54,7 @@ func (r *request) metadata() (answer, error) {
 			resp.Topics = append(resp.Topics, unknownTopic(&name, [16]byte{}, code))
 			continue
 		}
-		if known := m.topics[name]; known != nil {
+		if known := m.topic(name); known != nil {
 			resp.Topics = append(resp.Topics, r.describeTopic(m, req, known))
 			continue
 		}
@@ -109,7 +109,7 @@ func (r *request) metadataByID(m *metadata, req *kmsg.MetadataRequest, resp *kms
 		seen[t.TopicID] = true
 		if code := r.failedTopic("", t.TopicID); code != wire.None {
 			resp.Topics = append(resp.Topics, unknownTopic(nil, t.TopicID, code))
-		} else if known := m.ids[t.TopicID]; known != nil {
+		} else if known := m.topicByID(t.TopicID); known != nil {
 			resp.Topics = append(resp.Topics, r.describeTopic(m, req, known))
 		} else {
 			resp.Topics = append(resp.Topics, unknownTopic(nil, t.TopicID, wire.UnknownTopicID))

@@ -106,7 +106,7 @@ func (r *request) coordinatorOf(kind int8, key string) (found, error) {
 // timings the client is told to come back, as Kafka does while the creation goes on; else the answer waits for it.
 func (r *request) leaderOf(topicName, key string) (found, error) {
 	m := r.cluster.meta.Load()
-	t := m.topics[topicName]
+	t := m.topic(topicName)
 	if t == nil {
 		create := func() { r.cluster.createInternal(topicName) }
 		if r.cluster.options.KafkaTimings {
@@ -116,7 +116,7 @@ func (r *request) leaderOf(topicName, key string) (found, error) {
 				return found{}, errClosed
 			}
 			m = r.cluster.meta.Load()
-			t = m.topics[topicName]
+			t = m.topic(topicName)
 		}
 	}
 	if t == nil {

@@ -125,14 +125,14 @@ func resolveDeletions(m *metadata, wanted []kmsg.DeleteTopicsRequestTopic) []*de
 		case times[key] > 1:
 			d.err = refuse(wire.InvalidRequest, "Duplicate topic id.")
 		case key.byName:
-			d.topic = m.topics[key.name]
+			d.topic = m.topic(key.name)
 			if d.topic == nil {
 				d.err = refuse(wire.UnknownTopicOrPartition, "This server does not host this topic-partition.")
 			} else if times[meaning{id: d.topic.id}] > 0 {
 				d.err = refuse(wire.InvalidRequest, "The provided topic name maps to an ID that was already supplied.")
 			}
 		default:
-			d.topic = m.ids[key.id]
+			d.topic = m.topicByID(key.id)
 			if d.topic == nil {
 				d.err = refuse(wire.UnknownTopicID, "This server does not host this topic ID.")
 			} else if times[meaning{name: d.topic.name, byName: true}] == 1 {

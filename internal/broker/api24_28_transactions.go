@@ -231,7 +231,7 @@ func (r *request) addOffsetsToTxn() (answer, error) {
 // offsetsPartition is the partition of __consumer_offsets that holds a group. On the loop.
 func (c *Cluster) offsetsPartition(group string) transactions.TopicPartition {
 	c.createInternal(offsetsTopic)
-	n := len(c.meta.Load().topics[offsetsTopic].partitions)
+	n := len(c.meta.Load().topic(offsetsTopic).partitions)
 	return transactions.TopicPartition{Topic: offsetsTopic, Partition: groupPartition(group, n)}
 }
 

@@ -30,7 +30,7 @@ func (r *request) describeConfigs() (answer, error) {
 }
 
 // topicExists tells what topics there are, to package config.
-func (c *Cluster) topicExists(name string) bool { return c.meta.Load().topics[name] != nil }
+func (c *Cluster) topicExists(name string) bool { return c.meta.Load().topic(name) != nil }
 
 func (c *Cluster) describeResource(node int32, req *kmsg.DescribeConfigsRequest, res kmsg.DescribeConfigsRequestResource) kmsg.DescribeConfigsResponseResource {
 	out := kmsg.NewDescribeConfigsResponseResource()

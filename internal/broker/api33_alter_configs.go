@@ -85,7 +85,7 @@ func (c *Cluster) configsAltered(node int32, results []config.Result) {
 	switch {
 	case brokers: // the topics' defaults are among the brokers' settings
 		c.refreshSettings()
-		topics = c.meta.Load().names
+		topics = c.meta.Load().topicNames()
 	case groups:
 		c.groups.configChanged()
 	}

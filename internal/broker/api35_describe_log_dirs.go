@@ -20,10 +20,10 @@ func (r *request) describeLogDirs() (answer, error) {
 	dir.Dir = r.cluster.logDir(r.node.id)
 	used := int64(0)
 	wanted := wantedPartitions(req)
-	for _, name := range m.names {
+	for _, name := range m.topicNames() {
 		rt := kmsg.NewDescribeLogDirsResponseDirTopic()
 		rt.Topic = name
-		for _, p := range m.topics[name].partitions {
+		for _, p := range m.topic(name).partitions {
 			if !p.state.Load().hosted(r.node.id) || wanted != nil && !wanted[topicPartition{name, p.index}] {
 				continue
 			}

@@ -44,7 +44,7 @@ func (c *Cluster) growWanted(r *request, req *kmsg.CreatePartitionsRequest) answ
 			times[t.Topic] = 0 // answered once
 		} else if times[t.Topic] == 0 {
 			continue
-		} else if known := m.topics[t.Topic]; known == nil {
+		} else if known := m.topic(t.Topic); known == nil {
 			out.ErrorCode = int16(wire.UnknownTopicOrPartition)
 		} else {
 			assignments, err := planGrowth(m, known, t, room)

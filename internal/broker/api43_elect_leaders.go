@@ -39,10 +39,10 @@ func (c *Cluster) electWanted(req *kmsg.ElectLeadersRequest) answer {
 	states := map[*partition]*partitionState{} // all are judged by what was before the request
 	defer func() { c.partitionsChanged(states) }()
 	if req.Topics == nil { // all topics; of their partitions those where there is something to do
-		for _, name := range m.names {
+		for _, name := range m.topicNames() {
 			t := kmsg.NewElectLeadersResponseTopic()
 			t.Topic = name
-			for _, p := range m.topics[name].partitions {
+			for _, p := range m.topic(name).partitions {
 				s, err := c.elect(m, p, unclean)
 				if err == nil {
 					states[p] = s
@@ -60,7 +60,7 @@ func (c *Cluster) electWanted(req *kmsg.ElectLeadersRequest) answer {
 		t.Topic = w.Topic
 		for _, index := range w.Partitions {
 			var err *topicError
-			if topic := m.topics[w.Topic]; topic == nil {
+			if topic := m.topic(w.Topic); topic == nil {
 				err = refuse(wire.UnknownTopicOrPartition, "No such topic as %s", w.Topic)
 			} else if p := topic.partition(index); p == nil {
 				err = refuse(wire.UnknownTopicOrPartition, "No such partition as %s-%d", w.Topic, index)

@@ -54,7 +54,7 @@ func reassignmentResult(index int32, err *topicError) kmsg.AlterPartitionAssignm
 // reassignWanted begins or cancels the reassignment of one partition: it is the state to be put into force, nil where nothing changes. On the loop.
 func (c *Cluster) reassignWanted(topicName string, w kmsg.AlterPartitionAssignmentsRequestTopicPartition, otherCount bool) (*partition, *partitionState, *topicError) {
 	m := c.meta.Load()
-	t := m.topics[topicName]
+	t := m.topic(topicName)
 	if t == nil {
 		return nil, nil, refuse(wire.UnknownTopicOrPartition, "Unable to find a topic named %s.", topicName)
 	}
@@ -131,8 +131,8 @@ func (r *request) listPartitionReassignments() (answer, error) {
 		}
 	}
 	if req.Topics == nil {
-		for _, name := range m.names {
-			t := m.topics[name]
+		for _, name := range m.topicNames() {
+			t := m.topic(name)
 			all := make([]int32, len(t.partitions))
 			for i := range all {
 				all[i] = int32(i)
@@ -142,7 +142,7 @@ func (r *request) listPartitionReassignments() (answer, error) {
 		return resp, nil
 	}
 	for _, w := range req.Topics {
-		list(m.topics[w.Topic], w.Partitions)
+		list(m.topic(w.Topic), w.Partitions)
 	}
 	return resp, nil
 }

@@ -20,7 +20,7 @@ func (r *request) describeProducers() (answer, error) {
 		rt := kmsg.NewDescribeProducersResponseTopic()
 		rt.Topic = t.Topic
 		var refused *topicError
-		if refused = validateTopicName(t.Topic); refused == nil && m.topics[t.Topic] == nil {
+		if refused = validateTopicName(t.Topic); refused == nil && m.topic(t.Topic) == nil {
 			refused = &topicError{wire.UnknownTopicOrPartition, fmt.Sprintf("there is no topic %q", t.Topic)}
 		}
 		for _, index := range t.Partitions {

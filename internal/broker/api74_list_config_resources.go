@@ -48,7 +48,7 @@ func (c *Cluster) configResources(t config.ResourceType) []string {
 	m := c.meta.Load()
 	switch t {
 	case config.TopicResource:
-		return m.names
+		return m.topicNames()
 	case config.BrokerResource, config.BrokerLoggerResource:
 		var ids []string
 		for _, n := range m.nodes { // the stopped ones are registered still

@@ -21,7 +21,7 @@ func (r *request) describeTopicPartitions() (answer, error) {
 	names = slices.Compact(names)
 	all := len(names) == 0
 	if all {
-		names = m.names
+		names = m.topicNames()
 	}
 	from := int32(0)
 	if c := req.Cursor; c != nil {
@@ -45,7 +45,7 @@ func (r *request) describeTopicPartitions() (answer, error) {
 			resp.NextCursor = cursorAt(name, 0)
 			break
 		}
-		t, code := m.topics[name], wire.None
+		t, code := m.topic(name), wire.None
 		if failed := r.failedTopic(name, [16]byte{}); failed != wire.None {
 			code = failed
 		} else if t == nil {

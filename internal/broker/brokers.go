@@ -97,8 +97,8 @@ func (c *Cluster) brokersChanged(alive map[int32]bool, killed ...int32) {
 				n.alive = a
 			}
 		}
-		for _, name := range sortedKeys(m.topics) {
-			for _, p := range m.topics[name].partitions {
+		for _, name := range m.topicNames() {
+			for _, p := range m.topic(name).partitions {
 				old := p.state.Load()
 				changed := slices.ContainsFunc(old.replicas, func(id int32) bool { _, changed := alive[id]; return changed })
 				if !changed && len(without(killed, old.elr)) == len(killed) { // who is eligible need not be a replica

@@ -241,7 +241,7 @@ func TestEmptiedWhileWaiting(t *testing.T) {
 	emptying := fetchRequest("orders", 0)
 	emptying.SessionID, emptying.SessionEpoch = id, 2
 	forgotten := kmsg.NewFetchRequestForgottenTopic()
-	forgotten.Topic, forgotten.TopicID, forgotten.Partitions = "orders", c.meta.Load().topics["orders"].id, []int32{0, 1}
+	forgotten.Topic, forgotten.TopicID, forgotten.Partitions = "orders", c.meta.Load().topic("orders").id, []int32{0, 1}
 	emptying.ForgottenTopics = append(emptying.ForgottenTopics, forgotten)
 	got := b.ask(emptying).(*kmsg.FetchResponse)
 	require.Zero(t, got.ErrorCode)
@@ -295,7 +295,7 @@ func TestNobodyWatchesForClosedSessions(t *testing.T) {
 	}
 	short := fetchRequest("orders", 2*time.Millisecond, 0, 1)
 	a.ask(short)
-	for _, p := range c.meta.Load().topics["orders"].partitions {
+	for _, p := range c.meta.Load().topic("orders").partitions {
 		p.mu.Lock()
 		require.Empty(t, p.watchers)
 		p.mu.Unlock()
@@ -383,7 +383,7 @@ func BenchmarkSessionFetch(b *testing.B) {
 					return raw.ask(req).(*kmsg.FetchResponse)
 				}
 				batch := oneBatch(b, 1, 100)
-				p := c.meta.Load().topics["wide"].partitions[n/2]
+				p := c.meta.Load().topic("wide").partitions[n/2]
 				b.ReportAllocs()
 				b.ResetTimer()
 				for b.Loop() {
@@ -409,7 +409,7 @@ func BenchmarkSessionFetch(b *testing.B) {
 // BenchmarkFetchRandom reads so much at random offsets of a log of 100 MB in batches of 14 KB.
 func BenchmarkFetchRandom(b *testing.B) {
 	c := startCluster(b, Options{Topics: []TopicSpec{{Name: "orders", Partitions: 1}}})
-	p := c.meta.Load().topics["orders"].partitions[0]
+	p := c.meta.Load().topic("orders").partitions[0]
 	const batches = 7000
 	for range batches {
 		if _, err := p.append(time.Now().UnixMilli(), oneBatch(b, 100, 130), partitionlog.AppendOptions{}); err != nil {
@@ -457,12 +457,12 @@ func TestMemoryBound(t *testing.T) {
 		require.LessOrEqual(t, total, int64(limit))
 	}
 	m := c.meta.Load()
-	for i, p := range m.topics["big"].partitions {
+	for i, p := range m.topic("big").partitions {
 		require.Positive(t, p.log.LogStart())
 		require.Equal(t, last[int32(i)], p.log.End())
 		require.Greater(t, p.log.Size(), int64(limit)/4)
 	}
-	require.Zero(t, m.topics["small"].partitions[0].log.LogStart())
+	require.Zero(t, m.topic("small").partitions[0].log.LogStart())
 	require.True(t, slices.ContainsFunc(c.History(""), func(e groups.Event) bool { return e.Kind == EventDropped }))
 }
 
@@ -470,7 +470,7 @@ func TestMemoryBound(t *testing.T) {
 func TestLeaderMovesWhileAFetchWaits(t *testing.T) {
 	t.Parallel()
 	c := startCluster(t, Options{Brokers: 2, Racks: []string{"a", "b"}, Topics: []TopicSpec{{Name: "orders", Partitions: 1}}})
-	p := c.meta.Load().topics["orders"].partitions[0]
+	p := c.meta.Load().topic("orders").partitions[0]
 	leader := p.state.Load().leader
 	require.Equal(t, int32(1), leader, "the raw client talks to broker 1")
 	a, b := dialRaw(t, c), dialRaw(t, c)
@@ -507,7 +507,7 @@ func TestClientGoneWhileAFetchWaits(t *testing.T) {
 	c := startCluster(t, Options{Topics: []TopicSpec{{Name: "orders", Partitions: 1}}})
 	a := dialRaw(t, c)
 	a.send(fetchRequest("orders", time.Hour, 0))
-	p := c.meta.Load().topics["orders"].partitions[0]
+	p := c.meta.Load().topic("orders").partitions[0]
 	watched := func() int {
 		p.mu.Lock()
 		defer p.mu.Unlock()
@@ -535,7 +535,7 @@ func TestProduceKeepsTheFrame(t *testing.T) {
 	require.NoError(t, err)
 	require.Zero(t, ans.(*kmsg.ProduceResponse).Topics[0].Partitions[0].ErrorCode)
 
-	p := c.meta.Load().topics["orders"].partitions[0]
+	p := c.meta.Load().topic("orders").partitions[0]
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	inFrame := func(b []byte) bool {

@@ -26,7 +26,7 @@ func TestWhatAClusterAltersIsItsOwn(t *testing.T) {
 	}
 	inForce := func(c *Cluster) []any {
 		var topic any
-		c.Look(func() { topic = *c.meta.Load().topics["orders"].configs })
+		c.Look(func() { topic = *c.meta.Load().topic("orders").configs })
 		d := *c.derived(1)
 		d.groups.GroupConfig = nil
 		return []any{d, topic, c.settings(1).Int("num.partitions")}
@@ -47,7 +47,7 @@ func TestWhatAClusterAltersIsItsOwn(t *testing.T) {
 				t.Errorf("cluster %d has %+v", i, d)
 			}
 			c.Look(func() {
-				if got := c.meta.Load().topics["orders"].configs; got.RetentionMs != int64(n) || int(got.MaxMessageBytes) != n {
+				if got := c.meta.Load().topic("orders").configs; got.RetentionMs != int64(n) || int(got.MaxMessageBytes) != n {
 					t.Errorf("cluster %d: %+v", i, got)
 				}
 			})

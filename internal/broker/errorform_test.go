@@ -179,7 +179,7 @@ func TestFailActsOnEveryServedAPI(t *testing.T) {
 			c.AddRule(rule)
 			req := filled(key, version)
 			if f, ok := req.(*kmsg.FetchRequest); ok { // fails the partitions that there are
-				f.Topics[0].TopicID = c.meta.Load().topics["orders"].id
+				f.Topics[0].TopicID = c.meta.Load().topic("orders").id
 			}
 			require.Contains(t, codesIn(raw.ask(req)), code, "%s v%d", key, version)
 			require.Equal(t, 1, rule.Acted())

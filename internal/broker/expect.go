@@ -21,7 +21,7 @@ func (c *Cluster) Expected(group string) Expectation { return c.groups.expected[
 
 // reorder gives a fresh shard the orders of the test for its groups.
 func (co *coordinator) reorder(now time.Time, sh *shard) {
-	partitions := len(co.c.meta.Load().topics[offsetsTopic].partitions)
+	partitions := len(co.c.meta.Load().topic(offsetsTopic).partitions)
 	for _, group := range sortedKeys(co.holds) {
 		if groupPartition(group, partitions) == sh.partition {
 			for _, step := range co.holds[group] {

@@ -25,8 +25,8 @@ func (c *Cluster) scheduleLogs() {
 // eachPartition calls fn for all partitions, in the order of names and numbers.
 func (c *Cluster) eachPartition(fn func(*partition)) {
 	m := c.meta.Load()
-	for _, name := range m.names {
-		for _, p := range m.topics[name].partitions {
+	for _, name := range m.topicNames() {
+		for _, p := range m.topic(name).partitions {
 			fn(p)
 		}
 	}
@@ -77,8 +77,8 @@ func (c *Cluster) cleanLogs(now time.Time) {
 func (c *Cluster) dirtiest(now time.Time, done map[*partition]bool) (dirtiest *partition) {
 	ratio := -1.0
 	m := c.meta.Load()
-	for _, name := range m.names {
-		t := m.topics[name]
+	for _, name := range m.topicNames() {
+		t := m.topic(name)
 		if !t.configs.CleanupPolicyCompact {
 			continue
 		}

@@ -200,7 +200,7 @@ func partTests() []*partTest {
 		}},
 		{key: wire.ElectLeaders, rule: oneOfFour, code: wire.EligibleLeadersNotAvailable, effect: leaders, prepare: func(w *partWorld) {
 			for _, name := range partTopics {
-				for _, p := range w.c.meta.Load().topics[name].partitions {
+				for _, p := range w.c.meta.Load().topic(name).partitions {
 					w.ledBy(name, p.index, p.state.Load().replicas[1])
 				}
 			}

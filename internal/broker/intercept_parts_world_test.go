@@ -179,7 +179,7 @@ func eachOfFour(of func(w *partWorld, name string, p *partition) any) func(*part
 	return func(w *partWorld) map[string]any {
 		all := map[string]any{}
 		for _, name := range partTopics {
-			for _, p := range w.c.meta.Load().topics[name].partitions {
+			for _, p := range w.c.meta.Load().topic(name).partitions {
 				all[fmt.Sprintf("%s/%d", name, p.index)] = of(w, name, p)
 			}
 		}
@@ -248,7 +248,7 @@ func coordinate(w *partWorld) {
 	}
 	for _, name := range []string{offsetsTopic, transactionsTopic} {
 		for _, id := range partGroups {
-			w.ledBy(name, groupPartition(id, len(w.c.meta.Load().topics[name].partitions)), 1)
+			w.ledBy(name, groupPartition(id, len(w.c.meta.Load().topic(name).partitions)), 1)
 		}
 	}
 }

@@ -64,9 +64,9 @@ func (c *Cluster) sessionHas(broker, session int32, topic string, partition int3
 // hasPartition tells whether the topic of an entry, which there may not be, has a partition.
 func (c *Cluster) hasPartition(e *entry, partition int32) bool {
 	m := c.meta.Load()
-	t := m.topics[e.topic]
+	t := m.topic(e.topic)
 	if e.id != ([16]byte{}) {
-		t = m.ids[e.id]
+		t = m.topicByID(e.id)
 	}
 	return t.partition(partition) != nil
 }
@@ -77,7 +77,7 @@ func (c *Cluster) isTopic(name string, id [16]byte, want string) bool {
 		return true
 	}
 	if id != ([16]byte{}) {
-		t := c.meta.Load().ids[id]
+		t := c.meta.Load().topicByID(id)
 		return t != nil && t.name == want
 	}
 	return name == want

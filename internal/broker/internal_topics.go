@@ -10,7 +10,7 @@ import (
 // createInternal makes one of the topics that brokers create by themselves, with the partitions, copies and configs that the
 // settings of its coordinator say. On the loop.
 func (c *Cluster) createInternal(name string) {
-	if c.meta.Load().topics[name] != nil {
+	if c.meta.Load().topic(name) != nil {
 		return
 	}
 	v := c.settings(c.nodes[0].id)
@@ -57,7 +57,7 @@ func (c *Cluster) createInternal(name string) {
 func (c *Cluster) needOffsets() (*topic, error) {
 	c.createInternal(offsetsTopic)
 	m := c.meta.Load()
-	if t := m.topics[offsetsTopic]; t != nil {
+	if t := m.topic(offsetsTopic); t != nil {
 		return t, nil
 	}
 	return nil, fmt.Errorf("no group has a coordinator yet, and %s can't be created: running are the brokers %v; Start one", offsetsTopic, m.alive())

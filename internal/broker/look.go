@@ -90,7 +90,7 @@ func (c *Cluster) OpenTransactions() (told []string) {
 
 // HeldAt tells whether a group stands at a held step. On the loop.
 func (c *Cluster) HeldAt(group string, step groups.Step) bool {
-	t := c.meta.Load().topics[offsetsTopic]
+	t := c.meta.Load().topic(offsetsTopic)
 	if t == nil {
 		return false
 	}

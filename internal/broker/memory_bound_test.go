@@ -89,7 +89,7 @@ func TestMemoryBoundAfterALongTransaction(t *testing.T) {
 func TestDeletedTopicsRecordsGo(t *testing.T) {
 	t.Parallel()
 	c := startCluster(t, Options{Topics: []TopicSpec{{Name: "t", Partitions: 1}}})
-	p := c.meta.Load().topics["t"].partitions[0]
+	p := c.meta.Load().topic("t").partitions[0]
 	cl := dialRaw(t, c)
 	cl.produce("t", 0, oneBatch(t, 1, 100_000))
 	fetch := fetchRequest("t", 0, 0)

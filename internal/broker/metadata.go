@@ -155,3 +155,12 @@ func (m *metadata) hasRacks() bool {
 
 // published holds the current picture.
 type published struct{ atomic.Pointer[metadata] }
+
+// topic returns the topic with the given name, or nil.
+func (m *metadata) topic(name string) *topic { return m.topics[name] }
+
+// topicByID returns the topic with the given ID, or nil.
+func (m *metadata) topicByID(id [16]byte) *topic { return m.ids[id] }
+
+// topicNames returns all topic names in ascending order. The caller must not modify the slice.
+func (m *metadata) topicNames() []string { return m.names }

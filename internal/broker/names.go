@@ -105,10 +105,10 @@ func (c *Cluster) WrittenInstead(name string) string {
 			return p.log.End() > p.log.LogStart()
 		})
 	}
-	if written(m.topics[name]) {
+	if written(m.topic(name)) {
 		return ""
 	}
-	others := slices.DeleteFunc(slices.Clone(m.names), func(other string) bool { return isInternal(other) || !written(m.topics[other]) })
+	others := slices.DeleteFunc(slices.Clone(m.topicNames()), func(other string) bool { return isInternal(other) || !written(m.topic(other)) })
 	if len(others) == 0 {
 		return ""
 	}
@@ -122,8 +122,8 @@ func (c *Cluster) WrittenInstead(name string) string {
 // Unproduced are the topics, but Kafka's own, that have never had a record.
 func (c *Cluster) Unproduced() []string {
 	m := c.meta.Load()
-	return slices.DeleteFunc(slices.Clone(m.names), func(name string) bool {
-		return isInternal(name) || slices.ContainsFunc(m.topics[name].partitions, func(p *partition) bool {
+	return slices.DeleteFunc(slices.Clone(m.topicNames()), func(name string) bool {
+		return isInternal(name) || slices.ContainsFunc(m.topic(name).partitions, func(p *partition) bool {
 			p.mu.Lock()
 			defer p.mu.Unlock()
 			return p.log.End() > 0

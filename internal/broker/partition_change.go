@@ -30,12 +30,12 @@ type partitionChange struct {
 // after is the state of a partition after edit, which says what is wanted of it, and after all that follows from it for the
 // brokers that run in m. On the loop.
 func (p *partition) after(m *metadata, edit func(*partitionState)) *partitionState {
-	return p.afterElection(m, m.topics[p.topic].configs.UncleanLeaderElection, edit)
+	return p.afterElection(m, m.topic(p.topic).configs.UncleanLeaderElection, edit)
 }
 
 // afterElection is after, where unclean says whether an election may be unclean.
 func (p *partition) afterElection(m *metadata, unclean bool, edit func(*partitionState)) *partitionState {
-	t, s := m.topics[p.topic], p.state.Load()
+	t, s := m.topic(p.topic), p.state.Load()
 	c := partitionChange{before: s, partitionState: *s, m: m, minISR: t.minISR(t.partitions[0].state.Load()), unclean: unclean}
 	edit(&c.partitionState)
 	c.isr = slices.DeleteFunc(slices.Clone(c.isr), func(id int32) bool { return !m.isAlive(id) })

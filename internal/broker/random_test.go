@@ -120,7 +120,7 @@ func randomRequests(t *testing.T, seed uint64, each int, rules []*Rule) {
 		failing.Store(false)
 		dialRaw(t, c).ask(createRequest(newTopic("t", 2, 1), newTopic("u", 1, 2))) // they may have been deleted
 		m := c.meta.Load()
-		r.ids = [][16]byte{m.topics["t"].id, m.topics["u"].id, {9}, {}}
+		r.ids = [][16]byte{m.topic("t").id, m.topic("u").id, {9}, {}}
 		failing.Store(true)
 		for version := int16(0); version <= 20; version++ {
 			if c.handlers[key] == nil || !wire.Accepted(key, version) {

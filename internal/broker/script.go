@@ -273,7 +273,7 @@ func (s *Script) paused(key wire.Key) bool {
 
 // node is the group's coordinator, 0 while there is none.
 func (s *Script) node() int32 {
-	t := s.c.meta.Load().topics[offsetsTopic]
+	t := s.c.meta.Load().topic(offsetsTopic)
 	if t == nil {
 		return 0
 	}

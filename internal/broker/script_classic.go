@@ -229,7 +229,7 @@ func (s *Script) lookAtTopics() {
 	m := s.c.meta.Load()
 	for name, n := range s.counts {
 		have := 0
-		if t := m.topics[name]; t != nil {
+		if t := m.topic(name); t != nil {
 			have = len(t.partitions)
 		}
 		if have != n {

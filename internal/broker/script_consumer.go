@@ -58,7 +58,7 @@ func (s *Script) ownedByID() []kmsg.ConsumerGroupHeartbeatRequestTopic {
 	list := []kmsg.ConsumerGroupHeartbeatRequestTopic{} // null would be "as before"
 	m := s.c.meta.Load()
 	for _, name := range sortedKeys(s.owned) {
-		if t := m.topics[name]; t != nil && len(s.owned[name]) > 0 {
+		if t := m.topic(name); t != nil && len(s.owned[name]) > 0 {
 			rt := kmsg.NewConsumerGroupHeartbeatRequestTopic()
 			rt.TopicID, rt.Partitions = t.id, s.owned[name]
 			list = append(list, rt)
@@ -82,7 +82,7 @@ func (s *Script) beatenConsumer(resp *kmsg.ConsumerGroupHeartbeatResponse) {
 		m := s.c.meta.Load()
 		next := map[string][]int32{}
 		for _, t := range resp.Assignment.Topics {
-			if known := m.ids[t.TopicID]; known != nil {
+			if known := m.topicByID(t.TopicID); known != nil {
 				next[known.name] = append([]int32(nil), t.Partitions...)
 			}
 		}

@@ -17,7 +17,7 @@ func TestSessionsUnderEverythingAtOnce(t *testing.T) {
 	t.Parallel()
 	const partitions, records, consumers = 4, 300, 4
 	c := startCluster(t, Options{Seed: 7, Topics: []TopicSpec{{Name: "orders", Partitions: partitions}}})
-	id := c.meta.Load().topics["orders"].id
+	id := c.meta.Load().topic("orders").id
 	done := make(chan struct{})
 	var work, noise sync.WaitGroup
 
@@ -50,7 +50,7 @@ func TestSessionsUnderEverythingAtOnce(t *testing.T) {
 				return
 			default:
 			}
-			if c.meta.Load().topics["comes-and-goes"] != nil {
+			if c.meta.Load().topic("comes-and-goes") != nil {
 				if err := c.DeleteTopicNow("comes-and-goes"); err != nil {
 					t.Error(err)
 					return

@@ -199,9 +199,9 @@ func (h *hostile) run(over <-chan struct{}) {
 	for sleepUnless(0, over) {
 		m := h.c.meta.Load()
 		h.ids = [][16]byte{{9}, {}}
-		for _, name := range m.names {
+		for _, name := range m.topicNames() {
 			if name != "good" { // which is not to be deleted
-				h.ids = append(h.ids, m.topics[name].id)
+				h.ids = append(h.ids, m.topic(name).id)
 			}
 		}
 		h.connection()

@@ -19,14 +19,14 @@ import (
 // needTopic finds a topic, or says which there are.
 func (c *Cluster) needTopic(name string) (*topic, error) {
 	m := c.meta.Load()
-	if t := m.topics[name]; t != nil {
+	if t := m.topic(name); t != nil {
 		return t, nil
 	}
-	if len(m.names) == 0 {
+	if len(m.topicNames()) == 0 {
 		return nil, fmt.Errorf("there is no topic %q; there is none at all", LoggedName(name))
 	}
-	names, more := firstNames(m.names)
-	if near := NearName(name, m.names); near != "" {
+	names, more := firstNames(m.topicNames())
+	if near := NearName(name, m.topicNames()); near != "" {
 		more += fmt.Sprintf("; did you mean %q?", near)
 	}
 	return nil, fmt.Errorf("there is no topic %q; there are %q%s", LoggedName(name), names, more)
@@ -297,7 +297,7 @@ func (c *Cluster) SetTopicConfig(name, key string, value *string) error {
 			op = config.Delete
 		}
 		alter := []config.Alteration{{Type: config.TopicResource, Name: name, Settings: []config.AlterSetting{{Name: key, Op: op, Value: value}}}}
-		exists := func(t string) bool { return m.topics[t] != nil }
+		exists := func(t string) bool { return m.topic(t) != nil }
 		for _, res := range c.config.IncrementalAlter(c.nodes[0].id, alter, exists, false) {
 			if res.Err != nil {
 				return res.Err

@@ -85,7 +85,7 @@ func (m *metadata) collides(name string) (other string, found bool) {
 		return "", false
 	}
 	same := strings.ReplaceAll(name, ".", "_")
-	for _, other := range m.names {
+	for _, other := range m.topicNames() {
 		if strings.ReplaceAll(other, ".", "_") == same {
 			return other, true
 		}
@@ -101,7 +101,7 @@ func (c *Cluster) planTopic(m *metadata, w wantedTopic) (*topicPlan, *topicError
 	if err := validateTopicName(w.name); err != nil {
 		return nil, err
 	}
-	if m.topics[w.name] != nil {
+	if m.topic(w.name) != nil {
 		return nil, refuse(wire.TopicAlreadyExists, "Topic '%s' already exists.", w.name)
 	}
 	if other, found := m.collides(w.name); found {
@@ -337,7 +337,7 @@ func (c *Cluster) deleteTopics(ts []*topic) {
 func (c *Cluster) topicConfigsChanged(names []string) {
 	c.change(func(m *metadata) {
 		for _, name := range names {
-			t := m.topics[name]
+			t := m.topic(name)
 			if t == nil {
 				continue
 			}

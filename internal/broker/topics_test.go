@@ -238,7 +238,7 @@ func TestControllerDropsWhatHasNoTime(t *testing.T) {
 	require.Equal(t, []wire.Code{late}, remove("t"))
 	require.Equal(t, []wire.Code{late}, grow("t"))
 	require.Len(t, c.meta.Load().topics, 1)
-	require.Len(t, c.meta.Load().topics["t"].partitions, 1)
+	require.Len(t, c.meta.Load().topic("t").partitions, 1)
 
 	elect := kmsg.NewPtrElectLeadersRequest()
 	elect.Version, elect.TimeoutMillis, elect.ElectionType = 2, 0, 5
@@ -360,7 +360,7 @@ func TestNobodyMakesTheControllersTopic(t *testing.T) {
 	}
 	require.Len(t, cl.ask(ask).(*kmsg.MetadataResponse).Topics, 2)
 	c.Look(func() {}) // behind the creation
-	require.Equal(t, []string{"beside"}, c.meta.Load().names)
+	require.Equal(t, []string{"beside"}, c.meta.Load().topicNames())
 	var order []string
 	for _, rt := range cl.ask(createRequest(newTopic(controllerTopic, 1, 1), newTopic("twice", 1, 1), newTopic("twice", 1, 1), newTopic("new", 1, 1))).(*kmsg.CreateTopicsResponse).Topics {
 		order = append(order, rt.Topic)

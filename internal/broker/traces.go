@@ -89,7 +89,7 @@ func fewOf(requests []RequestEntry, name func(*RequestEntry) string) (few []stri
 }
 
 // HasTopic tells whether there is a topic.
-func (c *Cluster) HasTopic(name string) bool { return c.meta.Load().topics[name] != nil }
+func (c *Cluster) HasTopic(name string) bool { return c.meta.Load().topic(name) != nil }
 
 // Senders says, for messages, which clients have sent requests.
 func (c *Cluster) Senders() string {
@@ -101,7 +101,7 @@ func (c *Cluster) Senders() string {
 
 // TopicsText says, for messages, which topics there are.
 func (c *Cluster) TopicsText() string {
-	names, more := firstNames(c.meta.Load().names)
+	names, more := firstNames(c.meta.Load().topicNames())
 	if len(names) == 0 {
 		return "there is none at all"
 	}
@@ -118,10 +118,10 @@ const allTopics = ""
 func (c *Cluster) Misspelled() (told []string) {
 	m := c.meta.Load()
 	for _, s := range c.created.all() {
-		if m.topics[s.topic] == nil {
+		if m.topic(s.topic) == nil {
 			continue
 		}
-		others := slices.DeleteFunc(slices.Clone(m.names), func(name string) bool { return OfASeries(name, s.topic) })
+		others := slices.DeleteFunc(slices.Clone(m.topicNames()), func(name string) bool { return OfASeries(name, s.topic) })
 		if near := NearName(s.topic, others); near != "" {
 			told = append(told, fmt.Sprintf("topic %q was created because client %q asked for it; did you mean %q?", s.topic, s.client, near))
 		}

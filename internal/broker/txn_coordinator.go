@@ -82,7 +82,7 @@ func (tc *txnCoordinator) each(fn func(*txnShard)) {
 
 // metadataChanged follows the leaders of __transaction_state, and writes the markers that waited for a leader or whose topic is gone.
 func (tc *txnCoordinator) metadataChanged(now time.Time) {
-	t := tc.c.meta.Load().topics[transactionsTopic]
+	t := tc.c.meta.Load().topic(transactionsTopic)
 	for index, sh := range tc.shards {
 		if t.partition(index) != sh.log {
 			delete(tc.shards, index)
@@ -128,7 +128,7 @@ func (tc *txnCoordinator) follow(now time.Time, p *partition) {
 
 // shardOf finds the shard of a transactional id, on whatever node. The code is NOT_COORDINATOR where there is none.
 func (tc *txnCoordinator) shardOf(id string) (*txnShard, wire.Code) {
-	t := tc.c.meta.Load().topics[transactionsTopic]
+	t := tc.c.meta.Load().topic(transactionsTopic)
 	if t == nil {
 		return nil, wire.NotCoordinator
 	}
