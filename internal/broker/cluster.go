@@ -7,7 +7,6 @@ import (
 	"log/slog"
 	mathrand "math/rand/v2"
 	"net"
-	"slices"
 	"strconv"
 	"sync"
 	"sync/atomic"
@@ -227,11 +226,11 @@ func build(o Options) (*Cluster, error) {
 	c.loop.endTurn = c.endTurn
 	c.loop.deadline = c.deadline
 	c.loop.tick = c.tick
-	first := &metadata{topics: map[string]*topic{}, ids: map[[16]byte]*topic{}, nodes: c.describeNodes()}
+	first := newMetadata(c.describeNodes())
 	for _, n := range first.nodes {
 		n.alive = true // all are about to start
 	}
-	c.meta.Store(first.seal())
+	c.meta.Store(first)
 
 	if err := c.createFirst(o.Topics); err != nil {
 		return nil, err
@@ -313,6 +312,7 @@ func (c *Cluster) createFirst(specs []TopicSpec) error {
 	}
 	m := c.meta.Load()
 	var plans []*topicPlan
+	given := make(map[string]bool, len(specs))
 	for _, s := range specs {
 		w := wantedTopic{name: s.Name, partitions: s.Partitions, replicas: s.ReplicationFactor}
 		if w.replicas == 0 {
@@ -325,9 +325,10 @@ func (c *Cluster) createFirst(specs []TopicSpec) error {
 			value := s.Configs[k]
 			w.configs = append(w.configs, config.Setting{Name: k, Value: &value})
 		}
-		if slices.ContainsFunc(plans, func(o *topicPlan) bool { return o.name == s.Name }) {
+		if given[s.Name] {
 			return fmt.Errorf("topic %q is given twice", s.Name)
 		}
+		given[s.Name] = true
 		p, err := c.planTopic(m, w)
 		if err != nil {
 			return fmt.Errorf("topic %q: %w", s.Name, err)
@@ -363,8 +364,8 @@ func (c *Cluster) uuid() (id [16]byte) {
 	binary.BigEndian.PutUint64(id[8:], c.rand.Uint64())
 	id[6] = id[6]&0x0f | 0x40 // a version 4 UUID, as Kafka's random ids
 	id[8] = id[8]&0x3f | 0x80
-	if id[0] == 0xf8 {
-		id[0] = 0 // Kafka avoids ids whose text begins with a dash
+	if id[0]>>2 == 62 { // the first six bits are "-" in URL-safe base64
+		id[0] &= 0b11 // Kafka avoids ids whose text begins with a dash
 	}
 	return id
 }
@@ -504,7 +505,7 @@ func (c *Cluster) change(edit func(*metadata)) {
 		m.version++ // nobody else has it
 	}
 	edit(m)
-	c.meta.Store(m.seal())
+	c.meta.Store(m)
 	c.groups.metadataChanged(c.clock.Now())
 	c.txns.metadataChanged(c.clock.Now())
 }

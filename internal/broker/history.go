@@ -26,7 +26,10 @@ const (
 )
 
 // maxHistory bounds what a long-lived broker remembers; a test stays far below it.
-const maxHistory = 1 << 20
+const maxHistory = 1 << 17
+
+// minHistoryBytes is the smallest budget for large events. It holds two chunks of commits.
+const minHistoryBytes = 2 << 20
 
 // historyFor is how many events a broker remembers whose memory is bounded: they take a tenth of it, at what an event of a group usually takes. 0: no bound.
 func historyFor(memory int64) int {
@@ -39,16 +42,18 @@ func historyFor(memory int64) int {
 // usualEvent is how many bytes an event of a group usually takes.
 const usualEvent = 320
 
-// longText is how many bytes of text an event keeps, 0 where that is not much. Names are made up by clients, who may be strangers to the group, and be of 32 KiB.
-func longText(e *groups.Event) int {
-	const notMuch = 1 << 10
-	n := len(e.Group) + len(e.ClientID) + len(e.Member) + len(e.InstanceID) + len(e.Cause)
-	if e.Kind == EventRefused {
-		for topic := range e.Partitions {
-			n += len(topic)
-		}
+// largeEventBytes estimates the memory that an event refers to, or returns 0 if usualEvent covers
+// it. Clients choose names of up to 32 KiB, and an assignment can list any number of partitions.
+func largeEventBytes(e *groups.Event) int {
+	const mapBytes, entryBytes = 320, 80
+	n := len(e.Group) + len(e.ClientID) + len(e.Member) + len(e.InstanceID) + len(e.Replaces) + len(e.Cause)
+	if e.Partitions != nil {
+		n += mapBytes
 	}
-	if n <= notMuch {
+	for topic, partitions := range e.Partitions {
+		n += entryBytes + len(topic) + 4*len(partitions)
+	}
+	if n <= usualEvent/2 { // the other half is the event itself
 		return 0
 	}
 	return n
@@ -61,28 +66,65 @@ const chunk = 1 << 10
 type history struct {
 	chunks  [][]groups.Event
 	n       int // events in them
-	long    int // bytes of the long texts in them
+	long    int // the sum of their largeEventBytes
+	tail    int // the part of long that is in the last chunk
 	limit   int // how many at most
 	started time.Time
+
+	// committed holds the Partitions maps that the commit events of the last chunk share.
+	committed map[committedPartition]map[string][]int32
+}
+
+type committedPartition struct {
+	topic string
+	index int32
 }
 
 func (h *history) add(e groups.Event) {
+	budget := max(h.limit*usualEvent, minHistoryBytes)
 	last := len(h.chunks) - 1
-	if last < 0 || len(h.chunks[last]) == cap(h.chunks[last]) {
-		for h.n > h.limit-chunk || h.long > h.limit*usualEvent && len(h.chunks) > 0 {
+	// Large events end a chunk early, so that dropping a chunk drops a small part of the history.
+	if last < 0 || len(h.chunks[last]) == cap(h.chunks[last]) || h.tail > budget/4 {
+		for h.n > h.limit-chunk || h.long > budget && len(h.chunks) > 0 {
 			h.forgetOldest()
 		}
 		h.chunks = append(h.chunks, make([]groups.Event, 0, min(max(h.n, 16), chunk)))
+		h.tail = 0
+		clear(h.committed)
 		last = len(h.chunks) - 1
 	}
+	h.sharePartitions(&e)
 	h.chunks[last] = append(h.chunks[last], e)
+	size := largeEventBytes(&e)
 	h.n++
-	h.long += longText(&e)
+	h.long += size
+	h.tail += size
+}
+
+// sharePartitions makes commits of the same partition use one map, which is most of their size.
+func (h *history) sharePartitions(e *groups.Event) {
+	if e.Kind != groups.EventCommitted || len(e.Partitions) != 1 {
+		return
+	}
+	if h.committed == nil {
+		h.committed = map[committedPartition]map[string][]int32{}
+	}
+	for topic, partitions := range e.Partitions {
+		if len(partitions) != 1 {
+			return
+		}
+		key := committedPartition{topic, partitions[0]}
+		if shared := h.committed[key]; shared != nil {
+			e.Partitions = shared
+		} else {
+			h.committed[key] = e.Partitions
+		}
+	}
 }
 
 func (h *history) forgetOldest() {
 	for i := range h.chunks[0] {
-		h.long -= longText(&h.chunks[0][i])
+		h.long -= largeEventBytes(&h.chunks[0][i])
 	}
 	h.n -= len(h.chunks[0])
 	h.chunks = slices.Delete(h.chunks, 0, 1)

@@ -49,3 +49,31 @@ func TestALongNamesHistoryIsBounded(t *testing.T) {
 	}
 	require.Zero(t, h.long)
 }
+
+func TestHistoryOfLargeAssignmentsIsBounded(t *testing.T) {
+	t.Parallel()
+	h := history{limit: historyFor(0)}
+	megabyte := map[string][]int32{"t": make([]int32, 1<<18)}
+	for i := range 3 * chunk {
+		h.add(groups.Event{Kind: groups.EventAssigned, Partitions: megabyte})
+		require.LessOrEqual(t, h.n, 52)
+		require.GreaterOrEqual(t, h.n, min(i+1, 25))
+	}
+}
+
+func TestCommitEventsKeepTheirPartitions(t *testing.T) {
+	t.Parallel()
+	h := history{limit: historyFor(0)}
+	partitions := func(i int64) map[string][]int32 {
+		return map[string][]int32{strconv.Itoa(int(i % 2)): {int32(i % 3)}}
+	}
+	for i := range int64(100) {
+		h.add(groups.Event{Kind: groups.EventCommitted, Partitions: partitions(i), Offset: i})
+	}
+	require.Len(t, h.committed, 6)
+	for _, events := range h.chunks {
+		for _, e := range events {
+			require.Equal(t, partitions(e.Offset), e.Partitions)
+		}
+	}
+}

@@ -18,7 +18,7 @@ func (c *Cluster) scheduleLogs() {
 	c.schedule("retention", d.logTaskDelay, "log.retention.check.interval.ms", c.applyRetention)
 	c.schedule("expiry of producer ids", d.producerExpiryInterval, producerExpiryInterval, c.expireProducers)
 	c.schedule("log cleaner", d.logTaskDelay, "log.cleaner.backoff.ms", c.cleanLogs).idle = func(until time.Time) bool {
-		return c.dirtiest(until, nil) == nil // a log that is due once stays so
+		return len(c.cleanable(until)) == 0 // a log that is due once stays so
 	}
 }
 
@@ -55,27 +55,20 @@ func (c *Cluster) expireProducers(now time.Time) {
 	})
 }
 
-// cleanLogs compacts the logs that are due, the dirtiest first, until none is.
+// cleanLogs compacts the logs that are due.
 func (c *Cluster) cleanLogs(now time.Time) {
 	if !c.settings(c.nodes[0].id).Bool("log.cleaner.enable") {
 		return
 	}
-	done := map[*partition]bool{} // in this run; a log in which nothing can go stays due
-	for {
-		dirtiest := c.dirtiest(now, done)
-		if dirtiest == nil {
-			return
-		}
-		done[dirtiest] = true
-		if _, err := dirtiest.compact(now); err != nil {
-			c.log.Warn("a partition can't be compacted, and is left alone from now on", "topic", dirtiest.topic, "partition", dirtiest.index, "reason", err)
+	for _, p := range c.cleanable(now) {
+		if _, err := p.compact(now); err != nil {
+			c.log.Warn("a partition can't be compacted, and is left alone from now on", "topic", p.topic, "partition", p.index, "reason", err)
 		}
 	}
 }
 
-// dirtiest is the log that the cleaner takes first at a time, nil if none is due.
-func (c *Cluster) dirtiest(now time.Time, done map[*partition]bool) (dirtiest *partition) {
-	ratio := -1.0
+// cleanable returns the partitions that are due for compaction at the given time.
+func (c *Cluster) cleanable(now time.Time) (due []*partition) {
 	m := c.meta.Load()
 	for _, name := range m.topicNames() {
 		t := m.topic(name)
@@ -83,17 +76,14 @@ func (c *Cluster) dirtiest(now time.Time, done map[*partition]bool) (dirtiest *p
 			continue
 		}
 		for _, p := range t.partitions {
-			if done[p] {
-				continue
-			}
 			p.mu.Lock()
-			if s := p.log.Cleanable(now.UnixMilli()); s.Due && s.DirtyRatio > ratio {
-				dirtiest, ratio = p, s.DirtyRatio
+			if p.log.Cleanable(now.UnixMilli()).Due {
+				due = append(due, p)
 			}
 			p.mu.Unlock()
 		}
 	}
-	return dirtiest
+	return due
 }
 
 // compact runs one pass of the cleaner.

@@ -124,8 +124,9 @@ func (w *partWorld) look(resp kmsg.Response, fails map[string]wire.Code) *partAn
 	a := &partAnswer{failed: map[string]wire.Code{}}
 	require.NoError(w.t, json.Unmarshal(raw, &a.rest))
 	names := map[string]string{}
-	for name, t := range w.c.meta.Load().topics {
-		id, err := json.Marshal(t.id)
+	m := w.c.meta.Load()
+	for _, name := range m.topicNames() {
+		id, err := json.Marshal(m.topic(name).id)
 		require.NoError(w.t, err)
 		names[string(id)] = name
 	}

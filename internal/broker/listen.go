@@ -2,6 +2,7 @@ package broker
 
 import (
 	"context"
+	"errors"
 	"net"
 	"net/netip"
 	"syscall"
@@ -10,6 +11,15 @@ import (
 // network is where brokers listen: TCP, or memory.
 type network interface {
 	Listen(addr string) (net.Listener, error)
+}
+
+// wsaEADDRINUSE is the Windows Sockets error for an address in use. On Windows, syscall.EADDRINUSE
+// is a placeholder that no system call returns. No other system uses this number.
+const wsaEADDRINUSE = syscall.Errno(10048)
+
+// addressInUse reports whether Listen failed because the address is taken.
+func addressInUse(err error) bool {
+	return errors.Is(err, syscall.EADDRINUSE) || errors.Is(err, wsaEADDRINUSE)
 }
 
 type tcp struct{}

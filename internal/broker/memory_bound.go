@@ -19,6 +19,36 @@ type memoryBound struct {
 	limit    int64 // 0: none
 	appended atomic.Int64
 	looking  atomic.Bool
+
+	coordinatorBytes atomic.Int64 // all bytes that the coordinators have appended
+}
+
+// coordinatorCompactionBytes is how much the coordinators append between two compactions of their
+// logs. The log cleaner alone would keep an active segment of 100 MiB for each of 100 partitions.
+const coordinatorCompactionBytes = 8 << 20
+
+// boundCoordinatorLogs counts n bytes appended by a coordinator and schedules a compaction when
+// one is due. It applies with or without a memory limit.
+func (c *Cluster) boundCoordinatorLogs(n int) {
+	total := c.memory.coordinatorBytes.Add(int64(n))
+	if total%coordinatorCompactionBytes < int64(n) {
+		c.loop.post(c.compactCoordinatorLogs)
+	}
+}
+
+// compactCoordinatorLogs compacts the coordinators' logs that have doubled. It runs on the loop.
+func (c *Cluster) compactCoordinatorLogs() {
+	if !c.settings(c.nodes[0].id).Bool("log.cleaner.enable") {
+		return
+	}
+	m, now := c.meta.Load(), c.clock.Now()
+	for _, name := range []string{offsetsTopic, transactionsTopic, shareStateTopic} {
+		if t := m.topic(name); t != nil {
+			for _, p := range t.partitions {
+				p.boundedSize(now, coordinatorCompactionBytes)
+			}
+		}
+	}
 }
 
 // boundMemory counts appended bytes, and looks at the logs now and then.
@@ -45,7 +75,7 @@ func (c *Cluster) makeRoom() {
 	var logs []log
 	var total, droppable int64
 	c.eachPartition(func(p *partition) {
-		size := p.boundedSize(now)
+		size := p.boundedSize(now, b.limit)
 		total += size
 		if !isInternal(p.topic) && size > 0 {
 			logs = append(logs, log{p, size})
@@ -83,12 +113,12 @@ func (c *Cluster) makeRoom() {
 
 // boundedSize is the size of the log; that of a coordinator is compacted first if it has doubled since the last time. The log cleaner leaves the active segment alone,
 // which may have 100 MiB there. Tombstones don't stay for delete.retention.ms: a coordinator that loads reads the whole log. On the loop.
-func (p *partition) boundedSize(now time.Time) int64 {
+func (p *partition) boundedSize(now time.Time, limit int64) int64 {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	cfg := p.log.Config()
 	const little = 512 // a cluster has a hundred such logs
-	if !isInternal(p.topic) || !cfg.CleanupCompact || p.log.Size() < 2*p.compacted+p.cluster.memory.limit/little {
+	if !isInternal(p.topic) || !cfg.CleanupCompact || p.log.Size() < 2*p.compacted+limit/little {
 		return p.log.Size()
 	}
 	p.log.Roll(now.UnixMilli())

@@ -3,6 +3,7 @@ package broker
 import (
 	"maps"
 	"slices"
+	"sync"
 	"sync/atomic"
 
 	"github.com/fakekafka/fakekafka/groups"
@@ -13,7 +14,7 @@ import (
 type metadata struct {
 	topics map[string]*topic
 	ids    map[[16]byte]*topic
-	names  []string // ascending
+	names  *sortedNames // shared by snapshots that have the same names
 
 	nodes []*nodeInfo // ascending by id, the stopped ones included
 
@@ -52,6 +53,29 @@ type partitionState struct {
 	offline           []int32
 	// A reassignment that goes on: replicas has both kinds.
 	adding, removing []int32
+}
+
+// sortedNames caches the list of topic names. It is built on first use.
+type sortedNames struct {
+	once sync.Once
+	list []string
+}
+
+// newMetadata returns a snapshot without topics.
+func newMetadata(nodes []*nodeInfo) *metadata {
+	return &metadata{topics: map[string]*topic{}, ids: map[[16]byte]*topic{}, names: new(sortedNames), nodes: nodes}
+}
+
+// topic returns the topic with the given name, or nil.
+func (m *metadata) topic(name string) *topic { return m.topics[name] }
+
+// topicByID returns the topic with the given ID, or nil.
+func (m *metadata) topicByID(id [16]byte) *topic { return m.ids[id] }
+
+// topicNames returns all topic names in ascending order. The caller must not modify the slice.
+func (m *metadata) topicNames() []string {
+	m.names.once.Do(func() { m.names.list = sortedKeys(m.topics) })
+	return m.names.list
 }
 
 func (m *metadata) partition(name string, p int32) *partition {
@@ -102,7 +126,7 @@ func (m *metadata) next() *metadata {
 func (m *metadata) put(t *topic) {
 	if old := m.topics[t.name]; old == nil {
 		m.lastCreated = m.version
-		m.names = nil
+		m.names = new(sortedNames)
 	}
 	m.topics[t.name] = t
 	m.ids[t.id] = t
@@ -111,15 +135,7 @@ func (m *metadata) put(t *topic) {
 func (m *metadata) remove(t *topic) {
 	delete(m.topics, t.name)
 	delete(m.ids, t.id)
-	m.names = nil
-}
-
-// seal makes a changed picture ready to be published: the names are sorted anew where topics came or went.
-func (m *metadata) seal() *metadata {
-	if m.names == nil {
-		m.names = sortedKeys(m.topics)
-	}
-	return m
+	m.names = new(sortedNames)
 }
 
 // groupsMetadata shows the picture to the group coordinator.
@@ -127,7 +143,7 @@ type groupsMetadata struct{ *metadata }
 
 func (g groupsMetadata) Topic(name string) (groups.Topic, bool)     { return g.describe(g.topics[name]) }
 func (g groupsMetadata) TopicByID(id [16]byte) (groups.Topic, bool) { return g.describe(g.ids[id]) }
-func (g groupsMetadata) TopicNames() []string                       { return g.names }
+func (g groupsMetadata) TopicNames() []string                       { return g.topicNames() }
 func (g groupsMetadata) Version() int64                             { return g.version }
 func (g groupsMetadata) LastCreated() int64                         { return g.lastCreated }
 
@@ -155,12 +171,3 @@ func (m *metadata) hasRacks() bool {
 
 // published holds the current picture.
 type published struct{ atomic.Pointer[metadata] }
-
-// topic returns the topic with the given name, or nil.
-func (m *metadata) topic(name string) *topic { return m.topics[name] }
-
-// topicByID returns the topic with the given ID, or nil.
-func (m *metadata) topicByID(id [16]byte) *topic { return m.ids[id] }
-
-// topicNames returns all topic names in ascending order. The caller must not modify the slice.
-func (m *metadata) topicNames() []string { return m.names }

@@ -10,7 +10,6 @@ import (
 	"strconv"
 	"sync"
 	"sync/atomic"
-	"syscall"
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/config"
@@ -52,7 +51,7 @@ func (n *node) start() error {
 // open opens the listener. Who connects waits until begin.
 func (n *node) open() error {
 	l, err := n.cluster.network.Listen(n.listen)
-	if errors.Is(err, syscall.EADDRINUSE) {
+	if addressInUse(err) {
 		return fmt.Errorf("broker %d can't listen on %s: %w; another program has this port: port 0 takes a free one", n.id, n.listen, err)
 	}
 	if err != nil {

@@ -67,8 +67,9 @@ func TestSessionsUnderEverythingAtOnce(t *testing.T) {
 	noise.Wait()
 
 	c.EvictAllFetchSessions()
-	for _, top := range c.meta.Load().topics {
-		for _, p := range top.partitions {
+	m := c.meta.Load()
+	for _, name := range m.topicNames() {
+		for _, p := range m.topic(name).partitions {
 			p.mu.Lock()
 			require.Empty(t, p.watchers, fmt.Sprintf("%s-%d", p.topic, p.index))
 			p.mu.Unlock()

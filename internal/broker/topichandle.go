@@ -79,34 +79,6 @@ func (c *Cluster) TopicID(name string) (id [16]byte, partitions int32, err error
 	return t.id, int32(len(t.partitions)), nil
 }
 
-// ProduceTo appends records to a partition, in one batch, as a producer's request would; it answers the first one's offset.
-func (c *Cluster) ProduceTo(name string, index int32, recs []partitionlog.Record) (int64, error) {
-	if err := c.CheckOpen(); err != nil {
-		return 0, err
-	}
-	p, err := c.needPartition(name, index)
-	if err != nil {
-		return 0, err
-	}
-	made, now := c.clock.NowMillis(), c.clock.recordTime().UnixMilli()
-	for i := range recs {
-		if recs[i].Timestamp == 0 {
-			recs[i].Timestamp = made
-		}
-	}
-	scratch := c.codecs.Get().(*partitionlog.Codecs)
-	defer c.codecs.Put(scratch)
-	batch, err := partitionlog.BuildBatch(recs, partitionlog.BatchOptions{Codecs: scratch})
-	if err != nil {
-		return 0, err
-	}
-	res, refused := p.append(now, batch, partitionlog.AppendOptions{Origin: partitionlog.OriginClient, Codecs: scratch})
-	if refused != nil {
-		return 0, fmt.Errorf("%s-%d refused the records: %s", name, index, refused.Reason)
-	}
-	return res.BaseOffset, nil
-}
-
 // ReadLog decodes the records of a partition from an offset on; markers of transactions are left out. hidden says why a read committed consumer doesn't
 // see a record; "" where it does.
 func (c *Cluster) ReadLog(name string, index int32, from int64) (recs []partitionlog.Record, hidden func(partitionlog.Record) string, err error) {

@@ -1,6 +1,7 @@
 package broker
 
 import (
+	"encoding/base64"
 	"fmt"
 	"slices"
 	"strings"
@@ -155,7 +156,7 @@ func TestHugeCountsAreRefusedAtOnce(t *testing.T) {
 func TestDeleteTopicsResolvesEachEntry(t *testing.T) {
 	t.Parallel()
 	name := func(s string) *string { return &s }
-	m := &metadata{topics: map[string]*topic{}, ids: map[[16]byte]*topic{}}
+	m := newMetadata(nil)
 	m.put(&topic{name: "t", id: [16]byte{1}})
 	m.put(&topic{name: "u", id: [16]byte{2}})
 	type entry = kmsg.DeleteTopicsRequestTopic
@@ -237,7 +238,7 @@ func TestControllerDropsWhatHasNoTime(t *testing.T) {
 	require.Equal(t, []wire.Code{late}, create("new"))
 	require.Equal(t, []wire.Code{late}, remove("t"))
 	require.Equal(t, []wire.Code{late}, grow("t"))
-	require.Len(t, c.meta.Load().topics, 1)
+	require.Len(t, c.meta.Load().topicNames(), 1)
 	require.Len(t, c.meta.Load().topic("t").partitions, 1)
 
 	elect := kmsg.NewPtrElectLeadersRequest()
@@ -368,4 +369,14 @@ func TestNobodyMakesTheControllersTopic(t *testing.T) {
 	require.Equal(t, []string{"new", "twice", controllerTopic}, order)
 	_, err := New(Options{Topics: []TopicSpec{{Name: controllerTopic, Partitions: 1}}})
 	require.ErrorContains(t, err, "prohibited")
+}
+
+func TestTopicIDsDoNotStartWithADash(t *testing.T) {
+	t.Parallel()
+	c, err := build(Options{Seed: 1})
+	require.NoError(t, err)
+	for range 2000 {
+		id := c.uuid()
+		require.NotEqual(t, "-", base64.RawURLEncoding.EncodeToString(id[:])[:1])
+	}
 }

@@ -58,13 +58,13 @@ func (c *Cluster) ClientTraces() []*ClientTrace {
 			}
 		}
 	}
-	topics := c.meta.Load().topics
+	m := c.meta.Load()
 	for _, s := range c.strays.all() {
 		switch t := traces[s.client]; {
 		case t == nil:
 		case s.topic == allTopics:
 			t.AllTopics = true
-		case topics[s.topic] == nil:
+		case m.topic(s.topic) == nil:
 			t.Unknown = append(t.Unknown, s.topic)
 		}
 	}
