@@ -26,6 +26,8 @@ type AppendOptions struct {
 	FrameSize int
 	// Keep makes the log keep the slice in any case: for the batches of a frame of which KeepFrame says so.
 	Keep bool
+	// Clocks relates the producer's clock to the log's, if they differ.
+	Clocks Clocks
 }
 
 // KeepFrame decides for a frame that carries several batches, since one that is kept keeps the whole frame alive: they
@@ -72,7 +74,7 @@ func (e *AppendError) Error() string { return e.Reason }
 // batch with several faults: size and checksum, header, records (validate.go), segment.bytes, and at last the producer's epoch and
 // sequence (producers.go). The batch's header is written in place, also when the batch is refused in the end.
 func (l *Log) Append(now int64, batch []byte, o AppendOptions) (AppendResult, *AppendError) {
-	v, refused := l.validate(now, batch, o)
+	v, refused := l.validate(l.validationTime(now, batch, o.Clocks), batch, o)
 	if refused != nil {
 		return AppendResult{}, refused
 	}
@@ -80,8 +82,9 @@ func (l *Log) Append(now int64, batch []byte, o AppendOptions) (AppendResult, *A
 	if len(b) > l.cfg.SegmentBytes {
 		return AppendResult{}, refuse(CodeRecordListTooLarge, -1, "the batch has %d bytes; segment.bytes is %d", len(b), l.cfg.SegmentBytes)
 	}
+	shift := o.Clocks.shift(v.maxTimestamp)
 	// The roll comes before the producer is looked at, so even a batch that is refused now may have started a segment.
-	rolled := l.maybeRoll(now, len(b), v.maxTimestamp, l.end+int64(b.lastOffsetDelta()))
+	rolled := l.maybeRoll(now, len(b), v.maxTimestamp+shift, l.end+int64(b.lastOffsetDelta()))
 	if b.hasProducerID() {
 		dup, refused := l.checkProducer(b, o)
 		if refused != nil {
@@ -94,7 +97,7 @@ func (l *Log) Append(now int64, batch []byte, o AppendOptions) (AppendResult, *A
 			}, nil
 		}
 	}
-	b = l.store(now, b, v.own && len(b) > copyBelow || !v.own && o.Keep || keeps(b, o.FrameSize))
+	b = l.store(now, shift, b, v.own && len(b) > copyBelow || !v.own && o.Keep || keeps(b, o.FrameSize))
 	if b.hasProducerID() {
 		l.applyData(b)
 	}

@@ -21,7 +21,7 @@ func (l *Log) dirtySegments(now int64) (from, to int) {
 	from = l.segmentAt(max(l.cleanedTo, l.logStart))
 	stable := l.segmentAt(l.LastStable())
 	for to = from; to < min(stable, len(l.segments)-1); to++ {
-		if l.cfg.MinCompactionLagMs > 0 && l.segments[to].largestTimestamp() > now-l.cfg.MinCompactionLagMs {
+		if l.cfg.MinCompactionLagMs > 0 && l.segments[to].agesFrom() > now-l.cfg.MinCompactionLagMs {
 			break
 		}
 	}
@@ -207,6 +207,7 @@ func (p *compaction) cleanInto(group []*segment) (*segment, error) {
 			// the chunk can go.
 			alone := k.at-s.chunks[k.chunk].at == len(b) && len(s.chunks[k.chunk].data) == len(b)
 			kept := len(clean) > copyBelow && (alone || &clean[0] != &b[0])
+			out.shifts.set(b.BaseOffset(), s.shifts.at(b.BaseOffset()))
 			out.append(&p.log.arena, clean, kept, last.modified, p.log.cfg.IndexIntervalBytes)
 		}
 	}

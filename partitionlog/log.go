@@ -147,10 +147,11 @@ func (l *Log) Roll(now int64) {
 	}
 }
 
-// store appends a batch whose header is final but for offset and leader epoch.
-func (l *Log) store(now int64, b Batch, kept bool) Batch {
+// store appends a batch whose header is final but for offset and leader epoch. shift is its Clocks.shift.
+func (l *Log) store(now, shift int64, b Batch, kept bool) Batch {
 	b.putInt64(posBaseOffset, l.end)
 	b.putInt32(posLeaderEpoch, l.leaderEpoch)
+	l.active().shifts.set(l.end, shift)
 	b = l.active().append(&l.arena, b, kept, now, l.cfg.IndexIntervalBytes)
 	l.end = b.LastOffset() + 1
 	l.size += int64(len(b))

@@ -15,6 +15,7 @@ type producer struct {
 	count            int8 // of batches in use
 	batches          [rememberedBatches]producerBatch
 	lastTimestamp    int64 // of the last batch or marker: record time
+	shift            int64 // puts lastTimestamp on the log's clock
 	coordinatorEpoch int32
 	txnFirst         int64 // first offset of the open transaction, or -1
 }
@@ -142,6 +143,7 @@ func (l *Log) checkSequence(p *producer, b Batch, o AppendOptions) *AppendError 
 func (l *Log) applyData(b Batch) {
 	p := l.producer(b.ProducerID())
 	p.remember(b)
+	p.shift = l.active().shifts.at(b.BaseOffset())
 	if b.Transactional() {
 		if p.txnFirst < 0 {
 			p.txnFirst = b.BaseOffset()
@@ -188,7 +190,7 @@ func (l *Log) Producers() []ProducerState {
 func (l *Log) ExpireProducers(now int64) int {
 	n := 0
 	for id, p := range l.producers {
-		if p.txnFirst < 0 && now-p.lastTimestamp >= l.cfg.ProducerIDExpirationMs {
+		if p.txnFirst < 0 && now-(p.lastTimestamp+p.shift) >= l.cfg.ProducerIDExpirationMs {
 			delete(l.producers, id)
 			n++
 		}

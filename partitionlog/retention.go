@@ -72,7 +72,7 @@ func (l *Log) beyondSize() func(at int) bool {
 // beyondTime goes by the records' time.
 func (l *Log) beyondTime(now int64) func(at int) bool {
 	return func(at int) bool {
-		return l.cfg.RetentionMs >= 0 && now-l.segments[at].largestTimestamp() > l.cfg.RetentionMs
+		return l.cfg.RetentionMs >= 0 && now-l.segments[at].agesFrom() > l.cfg.RetentionMs
 	}
 }
 

@@ -53,19 +53,21 @@ type segment struct {
 	chunks     []chunk
 	marks      []mark
 	index      []indexEntry
+	shifts     shifts
 	sinceIndex int // bytes since the last index entry
 
 	created       int64 // ms
 	modified      int64 // time of the last append
 	jitter        int64 // how much earlier than segment.ms it may be followed
-	firstMax      int64 // max timestamp of the first batch
+	firstMax      int64 // logTime of the first batch
+	maxLogTime    int64 // largest logTime of all batches; -1 without any
 	maxTimestamp  int64 // largest of all batches; -1 without any
 	records       int
 	lastOffsetRel int64 // last offset relative to base; -1 when empty
 }
 
 func newSegment(base, now, jitter int64) *segment {
-	return &segment{base: base, created: now, modified: now, jitter: jitter, firstMax: noTimestamp, maxTimestamp: noTimestamp, lastOffsetRel: -1}
+	return &segment{base: base, created: now, modified: now, jitter: jitter, firstMax: noTimestamp, maxLogTime: noTimestamp, maxTimestamp: noTimestamp, lastOffsetRel: -1}
 }
 
 func (s *segment) size() int   { return s.end - s.trimmed }
@@ -148,8 +150,9 @@ func (s *segment) note(b Batch, now int64) {
 		s.marks = append(s.marks, mark{at: int32(s.end), offset: offset, maxBefore: s.maxTimestamp})
 	}
 	if s.empty() {
-		s.firstMax = b.MaxTimestamp()
+		s.firstMax = s.logTime(b)
 	}
+	s.maxLogTime = max(s.maxLogTime, s.logTime(b))
 	s.maxTimestamp = max(s.maxTimestamp, b.MaxTimestamp())
 	s.end += len(b)
 	s.records += b.RecordCount()
@@ -241,7 +244,7 @@ func (s *segment) slices(out [][]byte, from, to int) [][]byte {
 // trim drops batches at the front until at least n bytes went, but leaves the last one. Positions stay what they were.
 func (s *segment) trim(n int) (batches int) {
 	c := s.start()
-	largest := noTimestamp
+	largest, latest := noTimestamp, noTimestamp
 	for at := c.at; ; at = c.at {
 		b, ok := c.next()
 		if !ok || c.at == s.end || at-s.trimmed >= n {
@@ -250,7 +253,7 @@ func (s *segment) trim(n int) (batches int) {
 		}
 		batches++
 		s.records -= b.RecordCount()
-		largest = max(largest, b.MaxTimestamp())
+		largest, latest = max(largest, b.MaxTimestamp()), max(latest, s.logTime(b))
 	}
 	if n == s.trimmed {
 		return 0
@@ -265,11 +268,13 @@ func (s *segment) trim(n int) (batches int) {
 	s.trimmed = n
 	c = s.start()
 	first, _ := c.next()
-	s.firstMax = first.MaxTimestamp()
-	if largest == s.maxTimestamp {
-		s.maxTimestamp = s.firstMax
+	s.shifts = s.shifts[max(s.shifts.index(first.BaseOffset()), 0):]
+	s.firstMax = s.logTime(first)
+	if largest == s.maxTimestamp || latest == s.maxLogTime {
+		s.maxTimestamp, s.maxLogTime = first.MaxTimestamp(), s.firstMax
 		for b, ok := c.next(); ok; b, ok = c.next() {
 			s.maxTimestamp = max(s.maxTimestamp, b.MaxTimestamp())
+			s.maxLogTime = max(s.maxLogTime, s.logTime(b))
 		}
 	}
 	return batches

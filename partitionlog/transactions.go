@@ -108,7 +108,7 @@ func (l *Log) AppendMarker(now int64, m Marker) (AppendResult, *AppendError) {
 			return AppendResult{}, err
 		}
 	}
-	b = l.store(now, b, false)
+	b = l.store(now, 0, b, false)
 	if b.hasProducerID() {
 		l.completeTransaction(b, m)
 	}
@@ -158,7 +158,7 @@ func (l *Log) applyMarker(b Batch, m Marker) (first int64, open bool) {
 	p.setEpoch(m.ProducerEpoch)
 	p.txnFirst = -1
 	p.coordinatorEpoch = m.CoordinatorEpoch
-	p.lastTimestamp = b.MaxTimestamp()
+	p.lastTimestamp, p.shift = b.MaxTimestamp(), 0
 	if v := l.verifications[m.ProducerID]; v != nil && !v.epochBump { // one of v12+ ends with the next epoch, or with a batch that is let in
 		delete(l.verifications, m.ProducerID)
 	}
