@@ -10,9 +10,10 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker"
 )
 
-// ManualClock makes the brokers' time stand at start until FastForward moves it. It holds the timers of sessions, rebalances, retention and
-// transactions; waits of I/O (a fetch's max wait, a held heartbeat) stay on real time, so that no client hangs, and the initial rebalance delay is 0 unless it is
-// set. A record's timestamp is judged against the later of this clock and the machine's.
+// ManualClock stops the brokers' clock at start; only FastForward moves it. This stops the timers of
+// sessions, rebalances, retention and transactions. I/O waits (a fetch's max wait, a held heartbeat)
+// stay on wall-clock time, so no client hangs. The initial rebalance delay defaults to 0.
+// A record that a client stamps with the wall-clock time ages from its arrival on this clock.
 func ManualClock(start time.Time) Option {
 	return func(o *options) error {
 		if start.IsZero() {
@@ -29,10 +30,17 @@ func ManualClock(start time.Time) Option {
 // Now is the brokers' time.
 func (k *Cluster) Now() time.Time { return k.b.Now() }
 
-// FastForward moves the brokers' time ahead by d, in no real time. Timers fire one at a time in order of their deadlines; what one sets off is
-// finished before the next. A member whose client is connected and not paused counts as heartbeating all the while: only silent, paused and
-// scripted-silent members expire. A timer that waits for a living client (a rebalance, a revocation) is not passed before that client has answered; if it
-// doesn't within WaitLimit of real time, the error names it. In a synctest bubble everybody finishes what they do before time moves on.
+// FastForward moves the brokers' clock ahead by d without waiting. Timers fire one at a time in
+// deadline order, and the effects of each are complete before the next fires.
+//
+// A member whose client is connected and not paused counts as heartbeating, so only silent members
+// expire. A timer that waits for a live client (a rebalance, a revocation) is not passed until that
+// client responds; after WaitLimit the error names the client. In a synctest bubble, all goroutines
+// run until they block before each step.
+//
+// Records that clients write afterwards do not age by the skipped time. Idle connections do age, and
+// are closed after connections.max.idle.ms. Group members, consumers, acks=0 producers and clients
+// with a request in flight stay connected.
 func (k *Cluster) FastForward(d time.Duration) error {
 	k.mark.Helper()
 	if to := k.Now().Add(d); to.After(broker.EndOfTime) {

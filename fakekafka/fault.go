@@ -47,6 +47,7 @@ type FaultRule struct {
 	nothing bool
 	// empty is the call that was given a name that names nothing; to the broker such a rule would be one for all.
 	empty string
+	err   error // the first rejection
 }
 
 // On begins a rule for requests of one API; [AnyAPI] takes all.
@@ -64,7 +65,7 @@ func (f *FaultRule) with(narrow func(*broker.Rule), format string, args ...any) 
 	f.k.mark.Helper()
 	how := fmt.Sprintf(format, args...)
 	if f.added {
-		_ = f.k.steered(f.name, fmt.Errorf("%s comes too late, the rule counts from its action on: put it before", how))
+		f.reject(f.name, fmt.Errorf("%s comes too late, the rule counts from its action on: put it before", how))
 		return f
 	}
 	narrow(f.rule)
@@ -154,7 +155,7 @@ func (f *FaultRule) add(action string, a broker.Action) *FaultRule {
 	f.k.faults.remove(f)
 	name := f.name + action
 	if err := f.senseless(a); err != nil {
-		_ = f.k.steered(name, err)
+		f.reject(name, err)
 		return f
 	}
 	f.added, f.name = true, name
@@ -162,6 +163,22 @@ func (f *FaultRule) add(action string, a broker.Action) *FaultRule {
 	f.k.b.AddRule(f.rule)
 	return f
 }
+
+// reject reports an invalid call in the log, in the timeline, through Err and to the test.
+func (f *FaultRule) reject(name string, err error) {
+	f.k.mark.Helper()
+	if f.k.b.CheckOpen() == nil {
+		f.k.b.RejectRule(name, err)
+	}
+	if err = f.k.steered(name, err); f.err == nil {
+		f.err = err
+	}
+}
+
+// Err returns the reason why the rule, or a later call on it, was rejected, or nil. A rule is
+// validated when it gets its action, and a rejected rule never acts. Under [Start] a rejection fails
+// the test; under [New], check Err. Rejections also appear in the log and in [Cluster.Timeline].
+func (f *FaultRule) Err() error { return f.err }
 
 // senseless tells why a rule could never act.
 func (f *FaultRule) senseless(a broker.Action) error {
@@ -224,7 +241,7 @@ func (f *FaultRule) Delay(d time.Duration) *FaultRule {
 func (f *FaultRule) Hold() *Hold {
 	f.k.mark.Helper()
 	h := &Hold{k: f.k, gate: f.k.b.NewGate(f.name + ".Hold()"), rule: f.rule}
-	f.add(".Hold()", broker.Action{Hold: h.gate})
+	h.err = f.add(".Hold()", broker.Action{Hold: h.gate}).Err()
 	f.k.holds.add(h)
 	return h
 }
@@ -233,7 +250,7 @@ func (f *FaultRule) Hold() *Hold {
 func (f *FaultRule) HoldReply() *Hold {
 	f.k.mark.Helper()
 	h := &Hold{k: f.k, gate: f.k.b.NewGate(f.name + ".HoldReply()"), rule: f.rule}
-	f.add(".HoldReply()", broker.Action{HoldReply: h.gate})
+	h.err = f.add(".HoldReply()", broker.Action{HoldReply: h.gate}).Err()
 	f.k.holds.add(h)
 	return h
 }
@@ -263,7 +280,8 @@ func (f *FaultRule) Reply(fn func(*Call) kmsg.Response) *FaultRule {
 	}})
 }
 
-// Observe shows fn each request with its answer, before that is sent. fn runs off the control loop.
+// Observe calls fn with a copy of each request and its response, before the response is sent. Edits
+// to the copy have no effect; use Reply to send another response. fn runs off the control loop.
 func (f *FaultRule) Observe(fn func(*Call)) *FaultRule {
 	f.k.mark.Helper()
 	f.nothing = f.nothing || fn == nil
@@ -281,6 +299,7 @@ type Hold struct {
 	k        *Cluster
 	gate     *broker.Gate // of requests; nil for a step inside the coordinator
 	rule     *broker.Rule
+	err      error // why the rule was rejected
 	group    *Group
 	step     Step
 	once     sync.Once // it is opened
@@ -288,6 +307,9 @@ type Hold struct {
 	letGo    bool   // as the test ended
 	left     string // what stood here then; "" for nothing
 }
+
+// Err returns the [FaultRule.Err] of the rule that created the hold. It is nil for a group's hold.
+func (h *Hold) Err() error { return h.err }
 
 // Name says what is held, for messages.
 func (h *Hold) Name() string {
@@ -314,6 +336,9 @@ func (h *Hold) standing() (bool, string) {
 
 // Reached waits until something stands at the hold. After Release it is an error at once: nothing can.
 func (h *Hold) Reached(ctx context.Context) error {
+	if h.err != nil {
+		return h.err
+	}
 	if h.released.Load() {
 		return fmt.Errorf("fakekafka: wanted something that stands at %s; it was released, and nothing stops there any more: call Await before Release", h.Name())
 	}

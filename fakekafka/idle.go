@@ -9,34 +9,53 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker"
 )
 
-// Idle waits until nothing happens any more; the context bounds the wait.
+// Idle is like [Cluster.AwaitIdle], but returns an error. The context bounds the wait.
 func (k *Cluster) Idle(ctx context.Context) error {
-	err := k.await(ctx, "nothing in flight, stable groups and a lag of 0", func() (bool, string) {
-		going := k.b.Busy()
-		for _, id := range k.b.GroupIDs() {
-			s, ok := k.b.GroupState(id)
-			if !ok {
-				continue
+	// A consumer may write with acks=0 just before the commit that makes the cluster look idle.
+	// So a second round must confirm the result, with no new work in between.
+	const unsettled = -1
+	produced := int64(unsettled)
+	for confirmed := false; !confirmed; {
+		var before int64
+		err := k.awaitDrained(ctx, "nothing in flight, stable groups and a lag of 0", func() (bool, string) {
+			before = k.b.ProduceCount()
+			requests, groups := k.b.Busy(), k.busyGroups()
+			if len(groups) > 0 {
+				produced = unsettled
 			}
-			if len(s.PendingMembers) > 0 {
-				going = append(going, fmt.Sprintf("group %s waits for %s: a member id was given, and nobody has joined with it yet", broker.Shown(id), pendingText(s.PendingMembers)))
-			}
-			if len(s.Members) == 0 {
-				continue // nobody is there to do anything
-			}
-			g := k.Group(id)
-			if settled, saw := g.stable(len(s.Members)); !settled {
-				going = append(going, "group "+broker.Shown(id)+" is not stable: "+saw)
-			} else if lag, saw, _ := g.lag(); lag > 0 {
-				going = append(going, "group "+broker.Shown(id)+" has "+saw)
-			}
+			confirmed = produced == k.b.ProduceCount()
+			busy := append(requests, groups...)
+			return len(busy) == 0, strings.Join(busy, "; ")
+		})
+		if err != nil {
+			return fmt.Errorf("fakekafka: %w%s", err, lines(k.inTheWay()))
 		}
-		return len(going) == 0, strings.Join(going, "; ")
-	})
-	if err != nil {
-		return fmt.Errorf("fakekafka: %w%s", err, lines(k.inTheWay()))
+		produced = before
 	}
 	return nil
+}
+
+// busyGroups describes the groups that are rebalancing or have lag. On the loop.
+func (k *Cluster) busyGroups() (busy []string) {
+	for _, id := range k.b.GroupIDs() {
+		s, ok := k.b.GroupState(id)
+		if !ok {
+			continue
+		}
+		if len(s.PendingMembers) > 0 {
+			busy = append(busy, fmt.Sprintf("group %s waits for %s: a member id was given, and nobody has joined with it yet", broker.Shown(id), pendingText(s.PendingMembers)))
+		}
+		if len(s.Members) == 0 {
+			continue // nobody is there to do anything
+		}
+		g := k.Group(id)
+		if settled, saw := g.stable(len(s.Members)); !settled {
+			busy = append(busy, "group "+broker.Shown(id)+" is not stable: "+saw)
+		} else if lag, saw, _ := g.lag(); lag > 0 {
+			busy = append(busy, "group "+broker.Shown(id)+" has "+saw)
+		}
+	}
+	return busy
 }
 
 // pendingText names members that have no more than an id yet; of many the first ones.
@@ -53,10 +72,16 @@ func pendingText(ids []string) string {
 	return strings.Join(names, ", ")
 }
 
-// AwaitIdle waits for a quiet point: no request is in flight but those that wait for something to happen (a fetch at the end of the log, a held heartbeat), every
-// group that has members is stable, and has committed all there is, and nobody who was given a member id is still to join with it. What a client does between two other
-// requests can't be seen here, but a record that it is still working on isn't committed. After it, RequireNoMore makes "nothing came" a fact. A client that was only just
-// started has asked for nothing yet: wait for its group or for a record first.
+// AwaitIdle waits until the cluster is idle:
+//   - The brokers have processed all that clients have written, including records sent with acks=0.
+//   - No request is in flight, except for fetches and heartbeats that wait for an event.
+//   - Every group with members is stable and has a lag of 0, and no member is about to join.
+//
+// Call RequireNoMore afterwards to assert that nothing else was produced.
+//
+// AwaitIdle cannot see inside a client. Flush producers that buffer records, and wait for the group
+// of a client that has only just started. Written bytes are tracked exactly with [InMemoryNetwork]
+// and on Linux loopback; elsewhere, bytes still on their way to the broker can be missed.
 func (k *Cluster) AwaitIdle(tb testing.TB) {
 	tb.Helper()
 	k.within(tb, func(ctx context.Context) error { return k.Idle(ctx) })

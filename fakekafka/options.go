@@ -24,6 +24,8 @@ type options struct {
 	memory    *memnet.Network // nil: TCP
 	waitLimit time.Duration
 	ignored   map[string]bool // API names that may be asked for though they aren't served
+
+	fetchWaitSet bool // MaxFetchWait was given
 }
 
 // defaultWaitLimit bounds every Await call where WaitLimit doesn't say otherwise.
@@ -48,6 +50,7 @@ func collect(opts []Option) (*options, error) {
 		}
 		o.broker.Listen = nowhere
 	}
+	o.defaultFetchWait()
 	return o, nil
 }
 
@@ -187,6 +190,7 @@ func Advertise(host string) Option {
 
 // KafkaTimings takes back what fakekafka does sooner than Apache Kafka: the initial rebalance delay is 3 s, heartbeats are
 // answered at once, the server-side assignor runs at Kafka's interval, internal topics appear a moment after the first client asked.
+// An empty fetch waits as long as the client asks, unless [MaxFetchWait] is given.
 func KafkaTimings() Option {
 	return func(o *options) error {
 		o.broker.KafkaTimings = true

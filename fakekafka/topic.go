@@ -49,9 +49,12 @@ func (t *TopicHandle) Partitions() int {
 	return int(n)
 }
 
-// RequireNoMore fails the test if the topic holds a record that no Await or Require call has seen. It speaks of now: AwaitIdle before it makes "nothing came" a fact.
+// RequireNoMore fails the test if the topic holds a record that no Await or Require call has seen.
+// It first lets the brokers process what clients have already written, except for requests that the
+// test holds, pauses or delays. Call AwaitIdle before it to wait for consumers too.
 func (t *TopicHandle) RequireNoMore(tb testing.TB) {
 	tb.Helper()
+	t.k.drain(tb)
 	t.requireAllMatched(tb)
 }
 

@@ -21,6 +21,7 @@ import (
 	"strconv"
 	"strings"
 	"syscall"
+	"time"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 )
@@ -103,6 +104,14 @@ func parse(args []string, stdout, stderr io.Writer) (opts []fakekafka.Option, to
 	fs.Var(&configs, "config", "a broker setting by Kafka's name, KEY=VALUE; may be given several times, of one setting the last counts")
 	memory := fs.String("max-memory", "", "how much the logs may hold together, such as 512MiB or 2GiB; the oldest records are dropped beyond that (default: no bound)")
 	timings := fs.Bool("kafka-timings", false, "take as long as Apache Kafka does: rebalances in seconds instead of milliseconds")
+	fs.Func("max-fetch-wait", "longest `duration` that an empty fetch waits; 0 waits as long as the client asks (default 50ms, or 0 with -kafka-timings)", func(s string) error {
+		d, err := time.ParseDuration(s)
+		if err != nil || d != 0 && d < time.Millisecond {
+			return errors.New("give a duration of at least 1ms, or 0 for no cap")
+		}
+		opts = append(opts, fakekafka.MaxFetchWait(d))
+		return nil
+	})
 	level := fs.String("log-level", "warn", "what is logged on standard error: debug, info, warn or error")
 	showVersion := fs.Bool("version", false, "print the version and the version of Apache Kafka that it equals")
 	help := fs.Usage

@@ -37,6 +37,7 @@ type produceEntry struct {
 
 func (r *request) produce() (answer, error) {
 	p := &producing{r: r, req: r.body.(*kmsg.ProduceRequest)}
+	defer r.cluster.produces.Add(1)
 	p.collect()
 	if code, why := p.wholeRequest(); code != wire.None {
 		for i := range p.entries {
@@ -144,9 +145,9 @@ func (p *producing) check() bool {
 	m := p.r.cluster.meta.Load()
 	for i := range p.entries {
 		e := &p.entries[i]
-		e.on = m.topics[e.topic]
+		e.on = m.topic(e.topic)
 		if p.r.version >= 13 {
-			if e.on = m.ids[e.id]; e.on == nil {
+			if e.on = m.topicByID(e.id); e.on == nil {
 				e.refuse(wire.UnknownTopicID, -1)
 				continue
 			}
@@ -201,7 +202,7 @@ func (p *producing) appendAll() error {
 			size += len(b)
 		}
 	}
-	o := partitionlog.AppendOptions{Origin: partitionlog.OriginClient, FrameSize: frame}
+	o := partitionlog.AppendOptions{Origin: partitionlog.OriginClient, FrameSize: frame, Clocks: p.r.cluster.clock.clocks()}
 	o.Keep = batches > 1 && partitionlog.KeepFrame(frame, batches, size)
 	o.Codecs = p.r.cluster.codecs.Get().(*partitionlog.Codecs)
 	defer p.r.cluster.codecs.Put(o.Codecs)

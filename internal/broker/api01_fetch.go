@@ -100,6 +100,9 @@ func (r *request) newFetching(req *kmsg.FetchRequest) *fetching {
 	f.reading = fetchsession.Reading{Version: r.version, Isolation: req.IsolationLevel, Rack: req.Rack, Replica: replica}
 	f.selector = r.version >= 11 && !f.follower && r.node.selectsReplicas()
 	f.maxWait = time.Duration(req.MaxWaitMillis) * time.Millisecond
+	if limit := r.cluster.options.MaxFetchWait; limit > 0 && req.MinBytes <= 1 && !f.follower {
+		f.maxWait = min(f.maxWait, limit)
+	}
 	f.maxBytes = int(min(req.MaxBytes, settings.Int32("fetch.max.bytes")))
 	f.minBytes = min(int64(req.MinBytes), int64(f.maxBytes))
 	return f
@@ -130,7 +133,7 @@ func (f *fetching) partitions(req *kmsg.FetchRequest) []fetchsession.Partition {
 		name := t.Topic
 		if f.byID {
 			name = ""
-			if known := m.ids[t.TopicID]; known != nil {
+			if known := m.topicByID(t.TopicID); known != nil {
 				name = known.name
 			}
 		}

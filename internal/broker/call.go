@@ -20,6 +20,24 @@ type Call struct {
 	Response kmsg.Response
 }
 
+// snapshot returns a deep copy of the call with its response. Changes to the copy reach neither the
+// client nor the logs, which may share memory with a Produce request.
+func (c *Call) snapshot(a answer) *Call {
+	out := *c
+	// kmsg decodes what it has encoded, so the errors below carry no information.
+	out.Request = kmsg.RequestForKey(c.Request.Key())
+	out.Request.SetVersion(c.Request.GetVersion())
+	_ = out.Request.ReadFrom(c.Request.AppendTo(nil))
+	if resp, ok := a.(kmsg.Response); ok {
+		out.Response = kmsg.ResponseForKey(resp.Key())
+		out.Response.SetVersion(resp.GetVersion())
+		_ = out.Response.ReadFrom(resp.AppendTo(nil))
+	} else {
+		out.Response = messageOf(a, c.Version) // copies a Fetch response
+	}
+	return &out
+}
+
 // groupsOf are the groups a request names.
 func groupsOf(req kmsg.Request) []string {
 	switch req := req.(type) {

@@ -3,6 +3,8 @@ package broker
 import (
 	"sync/atomic"
 	"time"
+
+	"github.com/fakekafka/fakekafka/partitionlog"
 )
 
 // EndOfTime is as far as the clock may go: later on what is counted in nanoseconds would overflow.
@@ -55,6 +57,15 @@ func (c *clock) recordTime() time.Time {
 		return machine
 	}
 	return now
+}
+
+// clocks returns the clients' time and the broker's, so that a log can allow for the difference.
+func (c *clock) clocks() partitionlog.Clocks {
+	wall, ahead := time.Now().UnixMilli(), time.Duration(c.ahead.Load()).Milliseconds()
+	if c.manual {
+		return partitionlog.Clocks{Producer: wall, Log: ahead}
+	}
+	return partitionlog.Clocks{Producer: wall, Log: wall + ahead}
 }
 
 // afterReal runs fn on the control loop after d of real time, unless the cluster is closed before.

@@ -34,6 +34,8 @@ type Options struct {
 	Assignors    []assignors.ServerAssignor
 	// ManualClock stands at this instant until FastForward moves it; zero: the machine's time.
 	ManualClock time.Time
+	// MaxFetchWait caps the wait of a consumer's fetch for at most one byte; 0: no cap.
+	MaxFetchWait time.Duration
 	// Network is where brokers listen; nil: TCP.
 	Network network
 
@@ -102,6 +104,7 @@ type Cluster struct {
 	features atomic.Pointer[map[string]int16]
 
 	nextProducerID atomic.Int64
+	produces       atomic.Int64
 	connIDs        atomic.Uint64
 	tickets        atomic.Uint64
 
@@ -177,13 +180,14 @@ func build(o Options) (*Cluster, error) {
 		return nil, err
 	}
 	c := &Cluster{
-		options: o, seed: o.Seed, network: o.Network, advertise: o.Advertise,
+		options: o, seed: o.Seed, advertise: o.Advertise,
 		rand:     mathrand.New(mathrand.NewPCG(o.Seed, 0)),
 		clock:    newClock(),
 		decoding: newBudget(256 << 20),
 		closing:  make(chan struct{}),
 		scram:    scramCredentials{},
 	}
+	c.network = flushableNetwork{o.Network, c.changed}
 	c.log = o.Logger
 	if c.log != discard {
 		c.log = c.later(c.log)

@@ -26,6 +26,7 @@ type conn struct {
 	id      uint64
 	host    string // "/127.0.0.1", as Kafka names a client's host
 
+	input  input
 	frames *wire.FrameReader
 	header wire.Header
 	fetch  wire.FetchEncoder
@@ -56,6 +57,11 @@ type conn struct {
 	lastClient atomic.Pointer[string]       // client id of the last request, for messages
 	active     atomic.Int64                 // clock of the last byte in or out, Unix nanoseconds of the machine's time
 
+	skipped atomic.Int64 // nanoseconds that FastForward has skipped since the last read
+	// survivesSkips is set by a Fetch, because a consumer would keep fetching during skipped time,
+	// and by a Produce with acks=0, whose sender would lose its next write without an error.
+	survivesSkips atomic.Bool
+
 	lastAnswer atomic.Pointer[string] // why the connection is closed after the answer under way; nil: it isn't
 	closeOnce  sync.Once
 	done       chan struct{} // closed by shut: whoever waits on behalf of this connection stops
@@ -67,6 +73,7 @@ func newConn(n *node, nc net.Conn, host string) *conn {
 		cluster: n.cluster, node: n, nc: nc, id: n.cluster.connIDs.Add(1), host: host,
 		done: make(chan struct{}), requests: &requestLog{}, standing: &standing{},
 	}
+	c.input.init(nc, n.cluster.changed)
 	c.frames = wire.NewFrameReader(c, n.cluster.derived(n.id).frameLimit)
 	c.touch()
 	return c
@@ -171,10 +178,12 @@ func (c *conn) loop(frame []byte, err error) error {
 			return err
 		}
 		c.doing.Store(handles)
+		c.input.undispatched.Add(-int64(4 + len(frame))) // with its size prefix
 		a, err := c.handle(frame)
 		if err != nil {
 			return err
 		}
+		c.input.end(a != nil)
 		if err := c.write(a); err != nil {
 			return err
 		}
@@ -200,8 +209,10 @@ func (c *conn) touch() { c.active.Store(time.Now().UnixNano()) }
 
 // Read reads from the socket, for the reader of frames.
 func (c *conn) Read(b []byte) (int, error) {
-	n, err := c.nc.Read(b)
+	n, err := c.input.Read(b)
 	if n > 0 {
+		c.input.undispatched.Add(int64(n))
+		c.skipped.Store(0)
 		c.touch()
 		if slow := c.received(n); slow != nil {
 			return 0, slow
@@ -301,6 +312,12 @@ func (c *conn) handle(frame []byte) (answer, error) {
 		key: h.Key, version: h.Version, corr: h.CorrelationID, client: h.ClientID,
 		body: req, frame: frame,
 	}
+	produce, _ := req.(*kmsg.ProduceRequest)
+	noAcks := produce != nil && produce.Acks == 0
+	if noAcks || r.key == wire.Fetch {
+		c.survivesSkips.Store(true)
+	}
+	c.input.begin(r.key, !noAcks)
 	if r.key == wire.Fetch {
 		p := c.pulse(r.client)
 		p.begin()
@@ -308,7 +325,7 @@ func (c *conn) handle(frame []byte) (answer, error) {
 	}
 	r.clampFetch()
 	a, err := c.cluster.intercepted(r, fn)
-	if p, ok := req.(*kmsg.ProduceRequest); ok && p.Acks == 0 && a != nil && err == nil {
+	if noAcks && a != nil && err == nil {
 		return nil, noAnswer("a Produce with acks 0 failed; there is no other way to tell")
 	}
 	if err == nil {

@@ -19,18 +19,28 @@ func (n *node) closeIdle(idle time.Duration, l net.Listener) {
 	n.mu.Lock()
 	var cut []*conn
 	for _, c := range n.sortedConns() {
-		if at := time.Unix(0, c.active.Load()).Add(idle); !at.After(now) {
+		if at := time.Unix(0, c.active.Load()).Add(idle).Add(-time.Duration(c.skipped.Load())); !at.After(now) {
 			cut = append(cut, c)
 		} else if at.Before(next) {
 			next = at
 		}
 	}
-	if n.listener == l {
+	if n.listener == l && n.idle != nil {
 		n.idle.Reset(max(time.Until(next), time.Millisecond))
 	}
 	n.mu.Unlock()
 	for _, c := range cut {
 		c.shut(fmt.Sprintf("idle for %s (connections.max.idle.ms)", idle))
+	}
+}
+
+// closeIdleNow runs closeIdle ahead of its timer, if there is one.
+func (n *node) closeIdleNow() {
+	n.mu.Lock()
+	l, watching := n.listener, n.idle != nil
+	n.mu.Unlock()
+	if watching {
+		n.closeIdle(n.cluster.derived(n.id).connectionsMaxIdle, l)
 	}
 }
 

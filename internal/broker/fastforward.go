@@ -13,14 +13,20 @@ import (
 // FastForward moves the broker's time ahead by d. Timers fire one at a time in order of deadline, and what a timer sets off on the loop is
 // finished before the next. A member whose client is connected and not paused counts as heartbeating all the while. A timer that waits
 // for such a client (rebalance, revocation) is not passed before the client answered; limit bounds that wait, in real time. rest, if there is one, waits
-// after each step until everybody has done what they can do without any time passing.
+// before and after each step until everybody has done what they can do without any time passing.
 func (c *Cluster) FastForward(d, limit time.Duration, rest func()) error {
 	if d < 0 {
 		return errors.New("time doesn't go back: give 0 or more")
 	}
+	if rest != nil {
+		rest()
+	}
+	c.drainBeforeSkip()
 	var target time.Time
+	var idle map[*conn]int64
 	ok := c.loop.do(func() {
 		c.groups.noticeGone()
+		idle = c.idleConns()
 		target = c.clock.Now().Add(d)
 		c.historyAdd(EventTimeMoved, "", fmt.Sprintf("FastForward(%s)", d))
 	})
@@ -44,6 +50,7 @@ func (c *Cluster) FastForward(d, limit time.Duration, rest func()) error {
 	if !ok {
 		return errClosed
 	}
+	c.ageConns(idle, d)
 	return nil
 }
 

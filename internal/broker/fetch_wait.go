@@ -24,6 +24,10 @@ func (f *fetching) answerNow() bool {
 // that is gone is noticed; a fetch that is answered at once doesn't pay for it.
 const quietly = 5 * time.Millisecond
 
+// shortWait is the longest wait that does not read ahead at all. It ends soon anyway, and idle
+// consumers repeat it so often that the extra wakeup and goroutine would show in CPU use.
+const shortWait = 50 * time.Millisecond
+
 // wait returns when the fetch is to be read again and answered: some partition says so, there are enough bytes, or the time
 // is over. An error means that the connection has ended. With the session's lock, which is given up meanwhile.
 func (f *fetching) wait() error {
@@ -57,10 +61,14 @@ func (f *fetching) wait() error {
 
 func (f *fetching) waitIn(box *inbox) error {
 	until := time.Now().Add(f.maxWait)
+	first := quietly
+	if f.maxWait <= shortWait {
+		first = f.maxWait
+	}
 	if f.timer == nil {
-		f.timer = time.NewTimer(min(f.maxWait, quietly))
+		f.timer = time.NewTimer(first)
 	} else {
-		f.timer.Reset(min(f.maxWait, quietly))
+		f.timer.Reset(first)
 	}
 	defer f.timer.Stop()
 	var ahead chan frameOrError

@@ -105,6 +105,8 @@ func (c *conn) waitFor(ready <-chan struct{}, o orphan) error {
 		return nil
 	default:
 	}
+	c.input.holdUntil(ready)
+	c.cluster.changed()
 	var ahead chan frameOrError
 	if o == unhandled {
 		ahead = c.readAhead()

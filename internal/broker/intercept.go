@@ -88,6 +88,12 @@ func (c *Cluster) AddRule(r *Rule) {
 	c.rules.list.Store(&next)
 }
 
+// RejectRule records in the timeline and the log that a rule was invalid and will not act.
+func (c *Cluster) RejectRule(name string, err error) {
+	c.note(groups.Event{Kind: EventFault, Cause: fmt.Sprintf("rule %s was rejected: %v", name, err)})
+	c.log.Warn("fault rule rejected", "rule", name, "reason", err)
+}
+
 // RemoveRule ends a rule; requests it holds are let go by its gate, not by this.
 func (c *Cluster) RemoveRule(r *Rule) {
 	c.rules.mu.Lock()
@@ -314,8 +320,7 @@ func (w *walk) answered(ans answer) error {
 		a := &rule.Action
 		switch {
 		case a.Observe != nil:
-			w.call.Response = messageOf(ans, w.r.version)
-			w.c.userObserve(rule, w.call)
+			w.c.userObserve(rule, w.call.snapshot(ans))
 		case a.HoldReply != nil:
 			w.c.noteRule(rule, w.r, "was handled; its answer stands here")
 			if err := w.r.conn.waitAt(a.HoldReply, w.r, sent); err != nil {

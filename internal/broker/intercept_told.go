@@ -50,7 +50,7 @@ func (c *Cluster) whyIdle(r *Rule) string {
 		}
 		return text
 	}
-	if t := c.meta.Load().topics[r.Topic]; r.Topic != "" && t == nil {
+	if t := c.meta.Load().topic(r.Topic); r.Topic != "" && t == nil {
 		text += fmt.Sprintf("; there is no topic %q", r.Topic)
 	} else if t != nil && r.Partition >= 0 && t.partition(r.Partition) == nil {
 		text += "; " + noPartition(t, r.Partition).Error()

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"syscall"
 	"time"
+
+	"github.com/fakekafka/fakekafka/internal/memnet"
 )
 
 // StillConnected names the clients that are connected: client id and address, sorted. One that has just closed its socket is given until
@@ -40,6 +42,9 @@ func (c *Cluster) StillConnected(patience time.Duration) []string {
 // abandoned tells whether the client has closed the connection, even where its reader can't know: it stands behind a fetch that waits, for fetch.max.wait.ms,
 // and requests that the client sent before it closed may wait behind that one.
 func (c *conn) abandoned() bool {
+	if mem, ok := c.nc.(*memnet.Conn); ok {
+		return mem.PeerClosed()
+	}
 	if c.closedByPeer() {
 		return true
 	}

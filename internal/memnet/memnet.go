@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"os"
 	"strconv"
 	"sync"
 	"syscall"
@@ -16,13 +17,13 @@ import (
 // Network is where its listeners are found, by address.
 type Network struct {
 	mu        sync.Mutex
-	listeners map[string]*listener // by address
+	listeners map[string]*Listener // by address
 	nextPort  int
 }
 
 // New makes an empty network.
 func New() *Network {
-	return &Network{listeners: map[string]*listener{}, nextPort: 9092}
+	return &Network{listeners: map[string]*Listener{}, nextPort: 9092}
 }
 
 // Listen opens a listener. Port 0 takes a free one, from 9092 on.
@@ -44,9 +45,9 @@ func (n *Network) Listen(addr string) (net.Listener, error) {
 		}
 		n.nextPort++
 	}
-	l := &listener{
+	l := &Listener{
 		network: n, addr: address(net.JoinHostPort(host, strconv.FormatUint(port, 10))),
-		accepts: make(chan *Conn), done: make(chan struct{}),
+		accepts: make(chan *Conn), done: make(chan struct{}), interrupt: make(chan struct{}, 1),
 	}
 	if n.listeners[string(l.addr)] != nil {
 		return nil, fmt.Errorf("listen %s: %w", l.addr, syscall.EADDRINUSE)
@@ -84,24 +85,36 @@ type address string
 func (address) Network() string  { return "memory" }
 func (a address) String() string { return string(a) }
 
-type listener struct {
-	network *Network
-	addr    address
-	accepts chan *Conn
-	once    sync.Once
-	done    chan struct{}
+// Listener is the net.Listener that Listen returns.
+type Listener struct {
+	network   *Network
+	addr      address
+	accepts   chan *Conn
+	interrupt chan struct{} // capacity 1
+	once      sync.Once
+	done      chan struct{}
 }
 
-func (l *listener) Accept() (net.Conn, error) {
+func (l *Listener) Accept() (net.Conn, error) {
 	select {
 	case c := <-l.accepts:
 		return c, nil
+	case <-l.interrupt:
+		return nil, os.ErrDeadlineExceeded
 	case <-l.done:
 		return nil, &net.OpError{Op: "accept", Net: "memory", Addr: l.addr, Err: net.ErrClosed}
 	}
 }
 
-func (l *listener) Close() error {
+// Interrupt makes the current or a later call of Accept return os.ErrDeadlineExceeded.
+func (l *Listener) Interrupt() {
+	select {
+	case l.interrupt <- struct{}{}:
+	default:
+	}
+}
+
+func (l *Listener) Close() error {
 	l.once.Do(func() {
 		l.network.mu.Lock()
 		delete(l.network.listeners, string(l.addr))
@@ -111,7 +124,7 @@ func (l *listener) Close() error {
 	return nil
 }
 
-func (l *listener) Addr() net.Addr { return l.addr }
+func (l *Listener) Addr() net.Addr { return l.addr }
 
 // Conn is one end of a connection: it reads from one pipe and writes to the other.
 type Conn struct {
@@ -134,6 +147,27 @@ func (c *Conn) Ended() bool {
 	c.in.mu.Lock()
 	defer c.in.mu.Unlock()
 	return c.in.eof && c.in.at == len(c.in.buf)
+}
+
+// PeerClosed reports whether the other end has closed the connection, even if bytes are unread.
+func (c *Conn) PeerClosed() bool {
+	c.in.mu.Lock()
+	defer c.in.mu.Unlock()
+	return c.in.eof
+}
+
+// Readable reports whether unread bytes are queued.
+func (c *Conn) Readable() bool {
+	c.in.mu.Lock()
+	defer c.in.mu.Unlock()
+	return c.in.at < len(c.in.buf)
+}
+
+// WaitReadable blocks until unread bytes are queued, or returns the error that Read would.
+func (c *Conn) WaitReadable() error {
+	c.in.mu.Lock()
+	defer c.in.mu.Unlock()
+	return c.in.waitFor(1)
 }
 
 func (c *Conn) LocalAddr() net.Addr  { return c.local }

@@ -56,32 +56,38 @@ func (p *pipe) wait(deadline time.Time) {
 
 func passed(deadline time.Time) bool { return !deadline.IsZero() && !time.Now().Before(deadline) }
 
-func (p *pipe) read(b []byte) (int, error) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
+// waitFor blocks until n bytes can be read. With p.mu held.
+func (p *pipe) waitFor(n int) error {
 	for {
 		switch {
 		case p.reset:
-			return 0, net.ErrClosed
+			return net.ErrClosed
 		case passed(p.readBy):
-			return 0, os.ErrDeadlineExceeded
-		case len(b) == 0:
-			return 0, nil
-		case p.at < len(p.buf):
-			n := copy(b, p.buf[p.at:])
-			if p.at += n; p.at == len(p.buf) {
-				p.at = 0
-				if p.buf = p.buf[:0]; cap(p.buf) > PipeBuffer {
-					p.buf = nil
-				}
-			}
-			p.change()
-			return n, nil
+			return os.ErrDeadlineExceeded
+		case len(p.buf)-p.at >= n:
+			return nil
 		case p.eof:
-			return 0, io.EOF
+			return io.EOF
 		}
 		p.wait(p.readBy)
 	}
+}
+
+func (p *pipe) read(b []byte) (int, error) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if err := p.waitFor(min(len(b), 1)); err != nil {
+		return 0, err
+	}
+	n := copy(b, p.buf[p.at:])
+	if p.at += n; p.at == len(p.buf) {
+		p.at = 0
+		if p.buf = p.buf[:0]; cap(p.buf) > PipeBuffer {
+			p.buf = nil
+		}
+	}
+	p.change()
+	return n, nil
 }
 
 func (p *pipe) write(b []byte) (written int, err error) {

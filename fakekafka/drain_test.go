@@ -1,0 +1,142 @@
+package fakekafka_test
+
+import (
+	"bytes"
+	"io"
+	"runtime"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/fakekafka/fakekafka/fakekafka"
+)
+
+func produceWithoutAcks(t testing.TB) *kmsg.ProduceRequest {
+	req := produceTo(t, "orders", 0)
+	req.Acks = 0
+	return req
+}
+
+// onExactNetworks runs test on each network that tracks written bytes exactly.
+func onExactNetworks(t *testing.T, test func(*testing.T, *fakekafka.Cluster)) {
+	t.Run("memory", func(t *testing.T) { test(t, startRaw(t, fakekafka.InMemoryNetwork())) })
+	if runtime.GOOS == "linux" {
+		t.Run("tcp", func(t *testing.T) { test(t, startRaw(t)) })
+	}
+}
+
+func TestAwaitIdleCountsWrittenBytes(t *testing.T) {
+	onExactNetworks(t, func(t *testing.T, k *fakekafka.Cluster) {
+		var want int64
+		write := func(r *raw, req kmsg.Request, n int) {
+			for range n {
+				r.send(req)
+				want++
+			}
+		}
+		check := func(what string) {
+			k.AwaitIdle(t)
+			require.Equal(t, want, k.Topic("orders").EndOffset(0), what)
+		}
+		r, small := dialRaw(t, k, "producer"), produceWithoutAcks(t)
+		for range 100 {
+			write(r, small, 1)
+			check("one request")
+			write(r, small, 30)
+			check("pipelined requests")
+			fresh := dialRaw(t, k, "short-lived")
+			write(fresh, small, 1)
+			require.NoError(t, fresh.nc.Close())
+			check("a new connection that is closed at once")
+		}
+		large := produceWithoutAcks(t)
+		large.Topics[0].Partitions[0].Records = oneRecord(t, strings.Repeat("x", 900_000))
+		write(r, large, 5)
+		check("more than the socket buffers hold")
+
+		fetch := fetchFrom(time.Minute, 0, 0, "orders", 0)
+		fetch.Topics[0].Partitions[0].FetchOffset = want
+		r.send(fetch)
+		write(r, small, 1)
+		check("behind a waiting fetch")
+	})
+}
+
+func TestRequireNoMoreCountsWrittenBytes(t *testing.T) {
+	onExactNetworks(t, func(t *testing.T, k *fakekafka.Cluster) {
+		r, orders := dialRaw(t, k, "producer"), k.Topic("orders")
+		for range 100 {
+			orders.RequireNoMore(t)
+			r.send(produceWithoutAcks(t))
+			require.Contains(t, failure(t, orders.RequireNoMore), "1 record")
+			orders.AwaitRecords(t, fakekafka.InOrder(fakekafka.V("x")))
+		}
+		hold := k.On(fakekafka.Produce).Hold()
+		r.send(produceWithoutAcks(t))
+		r.send(produceWithoutAcks(t))
+		orders.RequireNoMore(t) // a held request has not arrived
+		hold.Release()
+		require.Contains(t, failure(t, orders.RequireNoMore), "2 records")
+	})
+}
+
+func TestPartialRequestIsNotIdle(t *testing.T) {
+	k := startRaw(t, fakekafka.InMemoryNetwork())
+	r := dialRaw(t, k, "producer")
+	r.ask(kmsg.NewPtrApiVersionsRequest())
+	k.AwaitIdle(t)
+	frame := r.format.AppendRequest(nil, produceWithoutAcks(t), 2)
+	_, err := r.nc.Write(frame[:10])
+	require.NoError(t, err)
+	require.Contains(t, unmet(t, k.Idle), `has not processed all that client "producer" has written`)
+	_, err = r.nc.Write(frame[10:])
+	require.NoError(t, err)
+	k.AwaitIdle(t)
+	require.EqualValues(t, 1, k.Topic("orders").EndOffset(0))
+}
+
+func TestRequireNoMoreReturnsDuringOtherTraffic(t *testing.T) {
+	k := startRaw(t, fakekafka.Topic("quiet", 1))
+	r := dialRaw(t, k, "producer")
+	frames := bytes.Repeat(r.format.AppendRequest(nil, produceTo(t, "orders", 0), 1), 100)
+	var wg sync.WaitGroup
+	defer wg.Wait()
+	defer r.nc.Close()
+	wg.Go(func() { _, _ = io.Copy(io.Discard, r.nc) })
+	wg.Go(func() {
+		for {
+			if _, err := r.nc.Write(frames); err != nil {
+				return
+			}
+		}
+	})
+	k.Requests(fakekafka.Produce).AwaitCount(t, 1)
+	k.Topic("quiet").RequireNoMore(t)
+}
+
+func TestRequireNoMoreInCallbackAndAfterClose(t *testing.T) {
+	k := startRaw(t, fakekafka.Topic("quiet", 1))
+	k.On(fakekafka.Produce).Observe(func(*fakekafka.Call) { k.Topic("quiet").RequireNoMore(t) })
+	dialRaw(t, k, "producer").ask(produceTo(t, "orders", 0))
+	k.Close()
+	k.Topic("quiet").RequireNoMore(t)
+}
+
+func TestNoLeaksIgnoresClosedConnectionWithQueuedRequests(t *testing.T) {
+	tb := &recorder{TB: t}
+	k := fakekafka.Start(tb, fakekafka.Topic("orders", 1), fakekafka.InMemoryNetwork(), fakekafka.NoLeaks(), fakekafka.MaxFetchWait(0))
+	closed, leaked := dialRaw(t, k, "closed"), dialRaw(t, k, "leaked")
+	for range 200 {
+		closed.send(fetchFrom(time.Minute, 0, 0, "orders", 0))
+		leaked.send(fetchFrom(time.Minute, 0, 0, "orders", 0))
+	}
+	k.Requests(fakekafka.Fetch).AwaitCount(t, 2)
+	require.NoError(t, closed.nc.Close())
+	report := tb.end()
+	require.Contains(t, report, `"leaked"`)
+	require.NotContains(t, report, `"closed"`)
+}

@@ -1,0 +1,38 @@
+package fakekafka
+
+import (
+	"fmt"
+	"time"
+)
+
+const defaultMaxFetchWait = 50 * time.Millisecond
+
+// MaxFetchWait caps how long a consumer's fetch waits for records before it returns empty. Zero
+// removes the cap, so that a fetch waits as long as the client asks, as on Kafka.
+//
+// Many clients finish their current fetch before they rebalance or close, which takes up to 10 s at
+// their default settings. The default cap is 50 ms. There is no default cap under [KafkaTimings] or
+// in a synctest bubble. A fetch that asks for more than one byte (fetch.min.bytes) is never capped.
+func MaxFetchWait(d time.Duration) Option {
+	return func(o *options) error {
+		if d != 0 && d < time.Millisecond {
+			return fmt.Errorf("MaxFetchWait(%s): must be at least 1ms, or 0 for no cap", d)
+		}
+		o.broker.MaxFetchWait, o.fetchWaitSet = d, true
+		return nil
+	}
+}
+
+// defaultFetchWait applies the default of MaxFetchWait, which depends on other options.
+func (o *options) defaultFetchWait() {
+	if !o.fetchWaitSet && !o.broker.KafkaTimings && !onBubbleClock() {
+		o.broker.MaxFetchWait = defaultMaxFetchWait
+	}
+}
+
+// onBubbleClock reports whether the caller is in a synctest bubble, where time.Now has no monotonic
+// reading. Unlike inBubble it needs no testing.T, so it works under New.
+func onBubbleClock() bool {
+	now := time.Now()
+	return now.String() == now.Round(0).String()
+}

@@ -1,0 +1,87 @@
+package broker
+
+import (
+	"errors"
+	"net"
+	"os"
+	"sync/atomic"
+	"time"
+
+	"github.com/fakekafka/fakekafka/internal/memnet"
+)
+
+// flushableNetwork is a network whose listeners are flushableListeners.
+type flushableNetwork struct {
+	network
+	changed func()
+}
+
+func (n flushableNetwork) Listen(addr string) (net.Listener, error) {
+	l, err := n.network.Listen(addr)
+	if err != nil {
+		return nil, err
+	}
+	return &flushableListener{Listener: l, changed: n.changed}, nil
+}
+
+// flushableListener reports when the connections dialed so far have been accepted: a client can
+// dial and write before the broker knows of it. The caller of Accept must register each connection
+// before it calls Accept again.
+type flushableListener struct {
+	net.Listener
+	changed            func() // called when a flush may have finished
+	requested, flushed atomic.Int64
+	failing            atomic.Bool // closed, or out of file descriptors
+}
+
+func (l *flushableListener) Accept() (net.Conn, error) {
+	socket, _ := l.Listener.(*net.TCPListener)
+	for {
+		if want := l.requested.Load(); want > l.flushed.Load() {
+			if socket == nil || !hasBacklog(socket) {
+				l.flushed.Store(want)
+			}
+			l.changed()
+		}
+		nc, err := l.Listener.Accept()
+		if !errors.Is(err, os.ErrDeadlineExceeded) {
+			if l.failing.Store(err != nil); err != nil {
+				l.changed()
+			}
+			return nc, err
+		}
+		if socket != nil {
+			_ = socket.SetDeadline(time.Time{}) // Accept reports a closed listener
+		}
+	}
+}
+
+// flush interrupts Accept and returns a function that reports whether the backlog has been empty
+// since.
+func (l *flushableListener) flush() (done func() bool) {
+	want := l.requested.Add(1)
+	switch inner := l.Listener.(type) {
+	case *net.TCPListener:
+		_ = inner.SetDeadline(time.Unix(1, 0)) // Accept reports a closed listener
+	case *memnet.Listener:
+		inner.Interrupt()
+	default:
+		want = 0
+	}
+	return func() bool { return l.flushed.Load() >= want || l.failing.Load() }
+}
+
+// flushBacklog returns a function that reports whether the node has accepted the connections
+// dialed so far, or cannot accept any more.
+func (n *node) flushBacklog() (done func() bool) {
+	n.mu.Lock()
+	l, ok := n.listener.(*flushableListener)
+	n.mu.Unlock()
+	if !ok {
+		return func() bool { return true }
+	}
+	flushed := l.flush()
+	return func() bool {
+		return flushed() || !n.running() || n.count() >= n.cluster.derived(n.id).maxConnections
+	}
+}

@@ -1,0 +1,8 @@
+//go:build !linux
+
+package broker
+
+import "net"
+
+// hasBacklog reports false: the accept queue is inspected only on Linux.
+func hasBacklog(*net.TCPListener) bool { return false }

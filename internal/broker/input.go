@@ -1,0 +1,153 @@
+package broker
+
+import (
+	"net"
+	"sync"
+	"sync/atomic"
+
+	"github.com/fakekafka/fakekafka/internal/memnet"
+	"github.com/fakekafka/fakekafka/internal/wire"
+)
+
+// input reads from a raw connection and tracks whether the client has written anything that the
+// broker has not processed. It belongs below any layer that buffers or decrypts.
+type input struct {
+	source  source
+	changed func() // called when drained may have become true
+
+	// undispatched counts the bytes given to the frame reader whose request has not begun.
+	undispatched atomic.Int64
+	bytes        atomic.Int64 // read from the raw connection
+	responses    atomic.Int64
+
+	// mu makes a read from the source and the update of buffered one step, so that drained never
+	// misses bytes on their way from the socket to a handler. It is not held while a read blocks.
+	mu       sync.Mutex
+	buffered bool // bytes were read that may hold an unprocessed request
+	handling bool
+	key      wire.Key        // of the current request, if handling
+	heldBy   <-chan struct{} // closed when the latest hold, pause or delay ends
+}
+
+// source is the platform's part of an input.
+type source interface {
+	// read blocks like io.Reader. It sets input.buffered no later than it consumes bytes.
+	read(b []byte) (int, error)
+	// readable reports whether unread bytes are queued.
+	readable() bool
+}
+
+func (in *input) init(raw net.Conn, changed func()) {
+	in.changed = changed
+	if mem, ok := raw.(*memnet.Conn); ok {
+		in.source = memorySource{in, mem}
+	} else {
+		in.source = newSocketSource(in, raw)
+	}
+}
+
+// Read implements io.Reader.
+func (in *input) Read(b []byte) (int, error) {
+	// The layers above ask for more only when they hold no complete request.
+	if in.undispatched.Load() == 0 && in.setBuffered(false) {
+		in.changed()
+	}
+	n, err := in.source.read(b)
+	in.bytes.Add(int64(n))
+	return n, err
+}
+
+func (in *input) setBuffered(buffered bool) (was bool) {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	was, in.buffered = in.buffered, buffered
+	return was
+}
+
+// begin records that a request is being handled. expectsResponse is false for acks=0.
+func (in *input) begin(key wire.Key, expectsResponse bool) {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	in.handling, in.key = true, key
+	if expectsResponse && in.undispatched.Load() == 0 {
+		in.buffered = false
+	}
+}
+
+// end records that the current request has taken effect. Its response is not written yet.
+func (in *input) end(responds bool) {
+	if responds {
+		in.responses.Add(1)
+	}
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	in.handling, in.heldBy = false, nil
+}
+
+// holdUntil records that the test blocks the current request until released is closed.
+func (in *input) holdUntil(released <-chan struct{}) {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	in.heldBy = released
+}
+
+// drained reports whether every request written so far has begun and every Produce has finished.
+// It also reports true while progress depends on the test or on other members of a group.
+func (in *input) drained() bool {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	if in.heldBy != nil {
+		select {
+		case <-in.heldBy:
+		default:
+			return true
+		}
+	}
+	if in.handling {
+		switch in.key {
+		case wire.Produce:
+			return false
+		case wire.JoinGroup, wire.SyncGroup:
+			return true
+		}
+	}
+	return !in.buffered && !in.source.readable()
+}
+
+// inUse reports whether a request is arriving or being handled.
+func (in *input) inUse() bool {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	return in.handling || in.buffered || in.source.readable()
+}
+
+type memorySource struct {
+	in   *input
+	conn *memnet.Conn
+}
+
+func (s memorySource) read(b []byte) (int, error) {
+	if err := s.conn.WaitReadable(); err != nil {
+		return 0, err
+	}
+	s.in.setBuffered(true)
+	return s.conn.Read(b)
+}
+
+func (s memorySource) readable() bool { return s.conn.Readable() }
+
+// opaqueSource is a connection whose queue cannot be inspected. Its bytes count once they are read.
+type opaqueSource struct {
+	in   *input
+	conn net.Conn
+}
+
+func (s opaqueSource) read(b []byte) (int, error) {
+	n, err := s.conn.Read(b)
+	if n > 0 {
+		s.in.setBuffered(true)
+	}
+	return n, err
+}
+
+func (opaqueSource) readable() bool { return false }
