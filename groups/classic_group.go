@@ -8,6 +8,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/groups/internal/clientprofile"
 	"github.com/fakekafka/fakekafka/internal/javatext"
 	"github.com/fakekafka/fakekafka/internal/records"
 )
@@ -96,13 +97,13 @@ type classicMember struct {
 	// See group.gaveUp.
 	gaveUp time.Duration
 
-	session    timer
-	lastBeat   time.Time
-	software   string        // of the client that joined last; "" after a restart
-	beatAt     time.Time     // when its last heartbeat came
-	syncedAt   time.Time     // when its SyncGroup was answered last
-	assignedAt time.Time     // the same, until its first heartbeat then
-	interval   time.Duration // of its heartbeats, as that one shows it; 0: unknown
+	session         timer
+	lastBeat        time.Time
+	software        string    // of the client that joined last; "" after a restart
+	beatAt          time.Time // when its last heartbeat came
+	syncedAt        time.Time // when its SyncGroup was answered last
+	pace            clientprofile.Pace
+	metadataVersion int64 // see rejoinWatch
 	// fenced: Fence was called; its next request is refused.
 	fenced bool
 	// uninformed: its join was answered, and its SyncGroup since then was not, with an assignment.

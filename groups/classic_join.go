@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/fakekafka/fakekafka/groups/internal/clientprofile"
 )
 
 // joinGroup is JoinGroup (key 11, v0 to v9). The order of the checks decides the error.
@@ -264,6 +266,7 @@ func (s *Shard) replaceStatic(g *group, c Command, req *kmsg.JoinGroupRequest, m
 	s.releaseHeld(m.beat)
 	s.renewSession(m) // with the old session timeout
 	m.software, m.beatAt, m.gaveUp = c.Client.Software, time.Time{}, 0
+	m.pace = clientprofile.Pace{}
 	group.update(m, req)
 	group.parkJoin(m, c.Ticket, req)
 

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/assignors"
+	"github.com/fakekafka/fakekafka/groups/internal/clientprofile"
 	"github.com/fakekafka/fakekafka/internal/records"
 )
 
@@ -68,6 +69,8 @@ type consumerSoft struct {
 	toldStable int32
 	// left are the timers of classic members whose places others took, by their ids: who joins with such an id has them. Nil: there were none.
 	left map[string]*memberTimers
+	// arrivals counts the members that have joined.
+	arrivals uint64
 }
 
 // consumerMember is one member. Its attributes and its assignment are durable.
@@ -98,6 +101,12 @@ type memberSoft struct {
 	gaveUp time.Duration // see group.gaveUp
 	toldBy uint64        // the connection that the last answer with an assignment went to, until the member speaks by it again
 	fenced bool          // by the test: the next request fails
+
+	arrival  uint64 // its rank among all members that ever joined the group
+	randomID bool   // it is a client library, so its member ID differs from run to run
+
+	pace            clientprofile.Pace // of a classic member
+	metadataVersion int64              // see rejoinWatch
 }
 
 // memberTimers are the timers of a member id. As in Kafka, they are not the member's: one that takes its own place has them, too.

@@ -13,6 +13,8 @@ func (g *consumerGroup) memberOrNew(id string) *consumerMember {
 	m := g.members[id]
 	if m == nil {
 		m = &consumerMember{id: id}
+		g.arrivals++
+		m.arrival = g.arrivals
 		if m.memberTimers = g.left[id]; m.memberTimers == nil {
 			m.memberTimers = new(memberTimers)
 		}

@@ -43,6 +43,7 @@ func (s *Shard) subscribeAndReconcile(b *beat, g *consumerGroup, attributes memb
 	}
 	g = b.tx.consumer()
 	m := g.members[b.member]
+	m.randomID = b.client.Software != ""
 	cause := b.cause
 	switch {
 	case cause != "":

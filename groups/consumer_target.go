@@ -75,6 +75,9 @@ func (s *Shard) computeTarget(tx *consumerTx, g *consumerGroup, homogeneous bool
 	if homogeneous && !in.Homogeneous {
 		takeForHomogeneous(&in, assignor.Name())
 	}
+	if ordered, ok := assignor.(assignors.OrderedServerAssignor); ok && s.usesStableOrder(g) {
+		assignor = stableAssignor{ordered}
+	}
 	targets, err := g.askAssignor(assignor, in)
 	if err != nil {
 		return broken("assignor %s failed at epoch %d: %v", assignor.Name(), g.groupEpoch, err)
@@ -151,7 +154,7 @@ func sameTarget(set partitionSet, shares []assignors.Share) bool {
 	return topics == 0
 }
 
-// assignorInput shows the group to an assignor. Members stand in the order of Kafka's hash map, into which joined, who is new with this request, comes last.
+// assignorInput shows the group to an assignor.
 func (s *Shard) assignorInput(g *consumerGroup, joined string) assignors.ServerInput {
 	in := assignors.ServerInput{
 		Members:     make([]assignors.ServerMember, 0, len(g.order)),
@@ -167,7 +170,7 @@ func (s *Shard) assignorInput(g *consumerGroup, joined string) assignors.ServerI
 	}
 	var before *consumerMember
 	var topics []assignors.TopicID
-	for _, m := range javatext.MapOrder(g.shownToAssignor(joined), func(m *consumerMember) int32 { return javatext.HashCode(m.id) }) {
+	for _, m := range s.assignorOrder(g, joined) {
 		if before == nil || before.regex != m.regex || !slices.Equal(before.names, m.names) {
 			topics = g.topicIDs(m, ids)
 		}
@@ -177,6 +180,15 @@ func (s *Shard) assignorInput(g *consumerGroup, joined string) assignors.ServerI
 		})
 	}
 	return in
+}
+
+// assignorOrder returns the members in stable order, or else in the order of Kafka's hash map.
+// joined is the member that is new with this request.
+func (s *Shard) assignorOrder(g *consumerGroup, joined string) []*consumerMember {
+	if s.usesStableOrder(g) {
+		return g.stableOrder()
+	}
+	return javatext.MapOrder(g.shownToAssignor(joined), func(m *consumerMember) int32 { return javatext.HashCode(m.id) })
 }
 
 // shownToAssignor are the members as they are put into that map: those that the coordinator has stored, and then the one that is new.

@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/assignors"
+	"github.com/fakekafka/fakekafka/groups/internal/clientprofile"
 )
 
 // What consumer groups do at the end of a turn of the driver's loop, and how heartbeats wait for it (Config.Prompt). Nothing
@@ -22,10 +23,6 @@ const (
 	librdkafkaInterval = 200 * time.Millisecond
 	// settlingInterval is dictated to members of a small group while they wait for others.
 	settlingInterval = 10 * time.Millisecond
-	// heartbeatPatience is how long a client bears a heartbeat without its answer, or the interval if that is longer; the answer leaves this much before.
-	// librdkafka bears it for the interval: it looks once a second whether that is over, and then only when something wakes it, such as a commit.
-	heartbeatPatience = time.Second
-	holdMargin        = 300 * time.Millisecond
 )
 
 // consumerTurn is what is to be done at the end of the turn, by group.
@@ -208,7 +205,7 @@ func (s *Shard) releaseMember(m *consumerMember) {
 // holdBeat lets a heartbeat without news wait. It is handled anew, once, when there is news or the time is over; so it
 // renews the session when it comes and when it is answered.
 func (s *Shard) holdBeat(g *consumerGroup, m *consumerMember, b *beat) bool {
-	if !s.cfg.Prompt || b.ticket == 0 || heartbeatHold(b.client) == 0 || s.beatsInTransaction(b.client, g.id) {
+	if !s.cfg.Prompt || b.ticket == 0 || b.client.library() == clientprofile.Other || s.beatsInTransaction(b.client, g.id) {
 		return false
 	}
 	if !g.settled(m) && m.state != memberUnreleased {
@@ -218,11 +215,7 @@ func (s *Shard) holdBeat(g *consumerGroup, m *consumerMember, b *beat) bool {
 	if !set {
 		interval = promptIntervalOf(b.client)
 	}
-	limit := max(interval, heartbeatPatience) - holdMargin
-	if isLibrdkafka(b.client.Software) {
-		limit = interval - min(holdMargin, interval/2)
-	}
-	limit = min(limit, m.timeout/3) // its session goes on meanwhile
+	limit := min(b.client.library().ConsumerHold(interval), m.timeout/3) // its session goes on meanwhile
 	s.holdMember(g, m, b.ticket, limit, b.hold, func() { b.refuse(&refusal{code: errNotCoordinator}) })
 	return true
 }
@@ -232,13 +225,14 @@ func (s *Shard) holdClassicBeat(g *consumerGroup, m *consumerMember, c Command, 
 	if !s.cfg.Prompt || c.Ticket == 0 || s.beatsInTransaction(c.Client, g.id) {
 		return false
 	}
-	limit := withinSession(c.Client, heartbeatHold(c.Client), millis(m.classic.SessionTimeoutMs))
+	limit := c.Client.library().ClassicHold(millis(m.classic.SessionTimeoutMs), &m.pace)
 	if limit <= 0 {
 		return false
 	}
 	s.holdMember(g, m, c.Ticket, limit,
 		func() { s.heartbeatAgain(c, req) },
 		func() { s.reply(c.Ticket, heartbeatAnswer(req, errNotCoordinator)) })
+	s.watchForRejoin(c.Client, m.held, rejoinWatch{m.names, &m.metadataVersion})
 	return true
 }
 

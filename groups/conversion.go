@@ -104,7 +104,9 @@ func (s *Shard) endClassic(tx *consumerTx, g *group, cause string) {
 		upgraded := tx.consumer()
 		for i, m := range c.order {
 			if s.cfg.Prompt && upgraded != nil && upgraded.members[m.id] != nil {
-				upgraded.members[m.id].held = beats[i]
+				to := upgraded.members[m.id]
+				to.held, to.pace, to.metadataVersion = beats[i], m.pace, m.metadataVersion
+				to.randomID = m.software != ""
 			} else {
 				s.releaseHeld(beats[i])
 			}

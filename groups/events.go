@@ -41,6 +41,7 @@ const (
 	EventReleased         EventKind = "released"           // a step was released
 	EventExpectationMet   EventKind = "expectation met"    // all members that ExpectMembers waits for are there
 	EventExpectationLimit EventKind = "expectation missed" // the limit of ExpectMembers passed before that
+	EventUnknownClient    EventKind = "unknown client"     // its heartbeats are not held, so rebalances are slower
 )
 
 // cut is a name as a cause tells it, which is kept with the history: a client may make up one of 32 KiB. It ends with a whole character.

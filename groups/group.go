@@ -11,6 +11,8 @@ type group struct {
 	consumer *consumerGroup
 	unseen   bool          // see makeUnseen
 	patience time.Duration // heartbeats are held no longer; 0: nothing has shown of that
+
+	notedUnknownClient bool
 }
 
 // addGroup makes the container of a group id.

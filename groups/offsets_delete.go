@@ -76,7 +76,7 @@ func (s *Shard) offsetDelete(c Command, req *kmsg.OffsetDeleteRequest) {
 // with the same name and another id is another topic.
 func (s *Shard) dropDeletedTopics(old Metadata) {
 	deleted := make(map[string]assignors.TopicID)
-	for _, name := range old.TopicNames() {
+	for _, name := range s.deletionCandidates(old) {
 		was, ok := old.Topic(name)
 		if is, still := s.meta.Topic(name); ok && (!still || is.ID != was.ID) {
 			deleted[name] = was.ID
@@ -110,6 +110,19 @@ func (s *Shard) dropDeletedTopics(old Metadata) {
 		}
 	}
 	s.writeEach(gone) // as in Kafka, what the log doesn't take stays
+}
+
+// deletionCandidates returns the names of topics that may have been deleted since old. A Metadata
+// that tracks deletions saves the scan of all topics.
+func (s *Shard) deletionCandidates(old Metadata) []string {
+	if m, ok := s.meta.(interface {
+		DeletedSince(version int64) ([]string, bool)
+	}); ok {
+		if names, known := m.DeletedSince(old.Version()); known {
+			return names
+		}
+	}
+	return old.TopicNames()
 }
 
 // expire is the clean-up: offsets whose retention is over, and Empty groups that have none left.

@@ -2,68 +2,26 @@ package groups
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/fakekafka/fakekafka/groups/internal/clientprofile"
 )
 
 // This file has the rules that make rebalances quick with unmodified clients: when an answer waits for news. The protocol's rules
 // don't know about them; with Config.Prompt off none of them acts.
 
-// heartbeatHolds says how long each client bears a Heartbeat without its answer, by the software name in its ApiVersions. Only
-// clients that beat in the background are in it: for others a held heartbeat would stop the consumption.
-var heartbeatHolds = []struct {
-	software string // beginning of the name, lower case
-	hold     time.Duration
-}{
-	{kgoSoftware, 8 * time.Second},         // franz-go cuts a heartbeat's connection after 10 s
-	{javaSoftware, 15 * time.Second},       // request.timeout.ms is 30 s
-	{"librdkafka", 15 * time.Second},       // it waits the session timeout
-	{"confluent-kafka-", 15 * time.Second}, // bindings of librdkafka name themselves
-}
+// streamsAssignor is the protocol name of Kafka Streams in a classic group.
+const streamsAssignor = "stream"
 
-const (
-	kgoSoftware     = "kgo"
-	javaSoftware    = "apache-kafka-java"
-	streamsAssignor = "stream" // as Kafka Streams names its assignor in a classic group
-)
-
-// kafkaGoHold is for segmentio/kafka-go, which sends no software name; it cuts a heartbeat's connection after 5 s. It beats by a
-// ticker, and when it is closed it waits for its heartbeat's answer and then lets chance choose between a tick that came
-// meanwhile and the end. So the hold also stays below its interval, which its first heartbeat after a sync tells.
-const kafkaGoHold = 4 * time.Second
-
-// heartbeatHold is how long a client that names itself bears a held heartbeat; 0: not at all.
-func heartbeatHold(c Client) time.Duration {
-	for _, h := range heartbeatHolds {
-		if isSoftware(c.Software, h.software) {
-			return h.hold
-		}
-	}
-	return 0
-}
-
-// classicHold is heartbeatHold for a member of a classic group, which may be known by its requests.
+// classicHold returns how long the member's heartbeat may be held.
 func classicHold(c Client, version int16, m *classicMember) time.Duration {
 	if c.Software == "" && version == 0 && looksLikeKafkaGo(m) {
-		return min(kafkaGoHold, m.interval*9/10)
+		return clientprofile.KafkaGoHold(m.sessionTimeout, &m.pace)
 	}
-	return heartbeatHold(c)
+	return c.library().ClassicHold(m.sessionTimeout, &m.pace)
 }
-
-// withinSession bounds a hold by the session timeout that the member's own side watches over, too. librdkafka counts its session from answer to answer and looks at
-// its interval, which may be half of the session, once a second when it has nothing else to do: with a hold its heartbeats would come too close to the end of a short one.
-func withinSession(c Client, hold, session time.Duration) time.Duration {
-	hold = min(hold, session/3)
-	if isLibrdkafka(c.Software) {
-		hold = min(hold, session/2-librdkafkaTurn)
-	}
-	return hold
-}
-
-// librdkafkaTurn is that second and some more, for a busy machine.
-const librdkafkaTurn = 1500 * time.Millisecond
 
 // ClosesUnheard tells whether a member's client sends nothing when it is closed, and waits for the answer of its heartbeat then. That is the Java consumer
 // where it doesn't leave the group: as a static member (KIP-345), and in Kafka Streams. And it is kafka-go, which leaves only after that; one that has no
@@ -74,7 +32,7 @@ func (s *Shard) ClosesUnheard(group, member string, c Client) bool {
 		m := g.classic.members[member]
 		return m != nil && looksLikeKafkaGo(m) && m.hasPartitions()
 	}
-	if g == nil || !isSoftware(c.Software, javaSoftware) {
+	if g == nil || c.library() != clientprofile.Java {
 		return false
 	}
 	if g.consumer != nil {
@@ -107,14 +65,13 @@ func (s *Shard) holdHeartbeat(c Command, req *kmsg.HeartbeatRequest, m *classicM
 	if !s.cfg.Prompt || c.Ticket == 0 || s.groups[req.Group].classic.state != classicStable || m.sync != nil || s.beatsInTransaction(c.Client, req.Group) {
 		return false
 	}
-	if !m.assignedAt.IsZero() {
-		m.interval, m.assignedAt = s.now.Sub(m.assignedAt), time.Time{}
-	}
-	limit := withinSession(c.Client, classicHold(c.Client, req.Version, m), m.sessionTimeout)
+	limit := classicHold(c.Client, req.Version, m)
 	if limit <= 0 {
 		return false
 	}
 	s.park(c, req, m, limit)
+	topics, _ := subscribedTopics(m.metadata(s.groups[req.Group].classic.protocol))
+	s.watchForRejoin(c.Client, m.beat, rejoinWatch{topics, &m.metadataVersion})
 	return true
 }
 
@@ -124,12 +81,7 @@ func (s *Shard) beatsInTransaction(c Client, group string) bool {
 	return isKgo(c) && len(s.groups[group].offsets.pending) > 0
 }
 
-func isKgo(c Client) bool { return isSoftware(c.Software, kgoSoftware) }
-
-// isSoftware tells whether the software name in a client's ApiVersions begins so; the beginning is in lower case.
-func isSoftware(name, beginning string) bool {
-	return strings.HasPrefix(strings.ToLower(name), beginning)
-}
+func isKgo(c Client) bool { return c.library() == clientprofile.FranzGo }
 
 // transactionOpened answers the held heartbeat of the member whose offsets a client has added to a transaction, if that client sends its next one now.
 func (s *Shard) transactionOpened(c Client, g *group, member string) {
@@ -322,7 +274,7 @@ func (s *Shard) waitsForSecondRound(c *classicGroup, m *classicMember) bool {
 
 // isLibrdkafka knows librdkafka and what is built on it. It rejoins at once when a heartbeat tells it to, but takes a second or two when SyncGroup does.
 func isLibrdkafka(software string) bool {
-	return isSoftware(software, "librdkafka") || isSoftware(software, "confluent-kafka-")
+	return clientprofile.Of(software) == clientprofile.Librdkafka
 }
 
 // beatsSoon says that a librdkafka member's next heartbeat comes earlier than it would rejoin after its SyncGroup was refused. It counts its

@@ -32,6 +32,10 @@ type Shard struct {
 
 	// held are the heartbeats that wait for news, by ticket.
 	held map[Ticket]*heldReply
+	// rejoinWatches are the held heartbeats that keep their clients from rejoining.
+	rejoinWatches map[clientKey]map[Ticket]rejoinWatch
+	// franzGoNames are the custom software names under which franz-go was recognized.
+	franzGoNames []string
 	// steps are the places where a group is held (Hold), by group.
 	steps map[string]map[Step]*hold
 	// expected are the ExpectMembers that have not been met yet, by group.
@@ -123,6 +127,7 @@ func (s *Shard) Handle(now time.Time, c Command) Effects {
 	case phaseUnloaded:
 		s.reply(c.Ticket, Refuse(c.Request, errNotCoordinator))
 	default:
+		c.Client = s.identify(c)
 		s.dispatch(c)
 	}
 	return s.end()

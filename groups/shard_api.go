@@ -97,7 +97,7 @@ type Config struct {
 	// "consumer.session.timeout.ms"; ok is false where the group has none. Nil: no group has any.
 	GroupConfig func(group, name string) (value string, ok bool)
 
-	// Prompt turns on prompt heartbeats and, of Kafka's own assignors, one run per Flush; off under KafkaTimings.
+	// Prompt turns on prompt heartbeats, repeatable assignments and, of Kafka's own assignors, one run per Flush; off under KafkaTimings.
 	Prompt bool
 	// InitialRebalanceDelaySet says that the operator set group.initial.rebalance.delay.ms, so that it extends as Kafka's does with Prompt too.
 	InitialRebalanceDelaySet bool
@@ -136,6 +136,9 @@ type Deps struct {
 	MaxBatchBytes func() int
 	// MayDescribe says whether a principal may DESCRIBE a topic; nil: everybody may.
 	MayDescribe func(principal, topic string) bool
+	// ClientTime returns the time on the clients' clock, by which heartbeat intervals are measured.
+	// A driver that skips or stops time must set it. If it is nil, the time of each step is used.
+	ClientTime func() time.Time
 }
 
 // Step names a place at which a group can be held: see Shard.Hold.

@@ -127,7 +127,7 @@ func newConsumerSim(seed uint64) *consumerSim {
 	w.meta = w.meta.with("foo", 4).with("bar", 3)
 	w.effects(w.shard.MetadataChanged(w.now, w.meta))
 	for i := range 2 + rng.IntN(4) {
-		c := &simMember{name: fmt.Sprintf("c%d", i), software: []string{javaSoftware, kgoSoftware, "librdkafka", "sarama"}[rng.IntN(4)]}
+		c := &simMember{name: fmt.Sprintf("c%d", i), software: []string{"apache-kafka-java", "kgo", "librdkafka", "sarama"}[rng.IntN(4)]}
 		c.classic = w.settings.mixed && i%2 == 1
 		if rng.IntN(3) == 0 {
 			instance := fmt.Sprintf("i%d", i)

@@ -25,6 +25,7 @@ func (r *request) metadata() (answer, error) {
 	if code := checkMetadataRequest(req); code != wire.None {
 		return metadataError(req, code), nil
 	}
+	r.cluster.groups.metadataRequested(r.groupClient(), req)
 	r.describeBrokers(m, resp)
 	resp.ClusterID = &r.cluster.id
 	resp.AuthorizedOperations = noOperations

@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/fakekafka/fakekafka/groups"
 )
 
 // A Java consumer waits for its heartbeat's answer when it is closed. Mostly it sends a LeaveGroup before that, which has a held heartbeat answered; one that
@@ -52,14 +54,17 @@ func (ps *fetchPulses) join(k pulseKey) *fetchPulse {
 	return p
 }
 
-func (ps *fetchPulses) leave(k pulseKey) {
+// leave removes a connection and reports whether it was the last one of its client.
+func (ps *fetchPulses) leave(k pulseKey) bool {
 	ps.mu.Lock()
 	defer ps.mu.Unlock()
 	if p := ps.of[k]; p != nil {
 		if p.connections--; p.connections == 0 {
 			delete(ps.of, k)
+			return true
 		}
 	}
+	return false
 }
 
 // silence is for how long a client has had no Fetch under way; from is what counts for one that has never fetched.
@@ -89,7 +94,10 @@ func (c *conn) pulse(client string) *fetchPulse {
 // endPulse forgets that the connection fetched.
 func (c *conn) endPulse() {
 	if c.fetches != nil {
-		c.cluster.pulses.leave(pulseKey{c.fetchesFor, c.host})
+		last := c.cluster.pulses.leave(pulseKey{c.fetchesFor, c.host})
+		if last {
+			c.cluster.groups.fetchingStopped(groups.Client{ID: c.fetchesFor, Host: c.host})
+		}
 		c.fetches = nil
 	}
 }

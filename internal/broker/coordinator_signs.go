@@ -1,0 +1,47 @@
+package broker
+
+import (
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/fakekafka/fakekafka/groups"
+)
+
+// This file reports traffic that may precede a client's own rejoin to the group shards, which
+// then release that client's held heartbeat.
+
+// metadataRequested reports a Metadata request. It may be called from any goroutine.
+func (co *coordinator) metadataRequested(client groups.Client, req *kmsg.MetadataRequest) {
+	var topics map[string]bool
+	if req.Topics != nil {
+		topics = make(map[string]bool)
+	}
+	for _, t := range req.Topics {
+		if t.Topic != nil {
+			topics[*t.Topic] = true
+		}
+	}
+	co.postToWaitingShards(func(sh *shard, now time.Time) groups.Effects {
+		return sh.MetadataRequested(now, client, topics)
+	})
+}
+
+// fetchingStopped reports that a client's last fetch connection closed. It may be called from any
+// goroutine.
+func (co *coordinator) fetchingStopped(client groups.Client) {
+	co.postToWaitingShards(func(sh *shard, now time.Time) groups.Effects {
+		return sh.FetchingStopped(now, client)
+	})
+}
+
+func (co *coordinator) postToWaitingShards(step func(*shard, time.Time) groups.Effects) {
+	co.c.loop.post(func() {
+		now := co.c.clock.Now()
+		for _, p := range co.order {
+			if sh := co.shards[p]; len(sh.waiting) > 0 {
+				co.apply(now, sh, step(sh, now))
+			}
+		}
+	})
+}
