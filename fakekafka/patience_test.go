@@ -19,8 +19,8 @@ func TestHeartbeatOfAnImpatientClient(t *testing.T) {
 		held time.Duration
 	}{
 		"it closes the connection":     {func(_ *fakekafka.Cluster, m *rawMember) { require.NoError(m.t, m.nc.Close()) }, 1500 * time.Millisecond},
-		"the test cuts the connection": {func(k *fakekafka.Cluster, m *rawMember) { require.Equal(m.t, 1, k.DropConnections("worker-1")) }, 8 * time.Second},
-		"it sends another request":     {func(_ *fakekafka.Cluster, m *rawMember) { m.send(versioned(kmsg.NewPtrApiVersionsRequest(), 3)) }, 8 * time.Second},
+		"the test cuts the connection": {func(k *fakekafka.Cluster, m *rawMember) { require.Equal(m.t, 1, k.DropConnections("worker-1")) }, 15 * time.Second},
+		"it sends another request":     {func(_ *fakekafka.Cluster, m *rawMember) { m.send(versioned(kmsg.NewPtrApiVersionsRequest(), 3)) }, 15 * time.Second},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

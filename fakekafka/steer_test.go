@@ -30,7 +30,7 @@ type rawMember struct {
 // joinRaw makes a lone member of a new group; it assigns itself all of orders-0.
 func joinRaw(t *testing.T, k *fakekafka.Cluster, group, client string) *rawMember {
 	t.Helper()
-	m := &rawMember{raw: dialRaw(t, k, client), group: group, software: "kgo"} // a client that bears held heartbeats
+	m := &rawMember{raw: dialRaw(t, k, client), group: group, software: "apache-kafka-java"} // a client that bears held heartbeats
 	m.joins()
 	return m
 }
