@@ -1,0 +1,82 @@
+package ledger
+
+import (
+	"fmt"
+	"slices"
+	"time"
+)
+
+// Finding is one reason for an assertion to fail.
+type Finding struct {
+	At     time.Time
+	Client string
+	Text   string
+	// Uncertain means that the ledger cannot decide. Text gives the reason and the fix.
+	Uncertain bool
+}
+
+// findings keeps the first maxFindings findings and counts the rest.
+type findings struct {
+	kept    []Finding
+	omitted int
+	last    Finding
+}
+
+func (f *findings) add(all ...Finding) {
+	for _, one := range all {
+		if len(f.kept) < maxFindings {
+			f.kept = append(f.kept, one)
+		} else {
+			f.omitted++
+			f.last = one
+		}
+	}
+}
+
+func (f *findings) list() []Finding {
+	all := slices.Clone(f.kept)
+	if f.omitted > 0 {
+		last := f.last
+		if f.omitted > 1 {
+			last.Text += fmt.Sprintf(" (and %d more before it)", f.omitted-1)
+		}
+		all = append(all, last)
+	}
+	return all
+}
+
+// DoubleOwners returns each assignment of a partition that another member still owned.
+func (g *Group) DoubleOwners() []Finding { return g.doubles.list() }
+
+// Skipped returns each time an owner moved past records that the group has never been sent.
+func (g *Group) Skipped() []Finding { return g.collect(&g.skips, (*account).skipFindings) }
+
+// UnsafeCommits returns the commits by members that can lose or repeat records.
+func (g *Group) UnsafeCommits() []Finding { return g.collect(&g.commits, (*account).commitFindings) }
+
+func (g *Group) collect(closed *findings, of func(*account) []Finding) []Finding {
+	all := closed.list()
+	for _, tp := range sortedPartitions(g.accounts) {
+		a := g.accounts[tp]
+		a.p.mu.Lock()
+		all = append(all, of(a)...)
+		a.p.mu.Unlock()
+	}
+	slices.SortStableFunc(all, func(a, b Finding) int { return a.At.Compare(b.At) })
+	return all
+}
+
+func (a *account) sharedIDText(client string) string {
+	return fmt.Sprintf("cannot attribute the fetches of %s: several consumers use the client ID %.100q; "+
+		"give each consumer its own client.id", a.label(), client)
+}
+
+// strayText explains why the partition's latest stray fetch does not count for the given client.
+func (a *account) strayText(client string) string {
+	if a.p.stray.client == client {
+		return a.sharedIDText(client)
+	}
+	return fmt.Sprintf("cannot attribute the fetches of %s: client %.100q owns it, but client %.100q "+
+		"fetches it; if they are one consumer, use the same client.id to join and to fetch",
+		a.label(), client, a.p.stray.client)
+}

@@ -1,0 +1,159 @@
+package ledger
+
+import (
+	"maps"
+	"slices"
+	"sync"
+)
+
+// Partition routes one partition's fetches to the groups that they may belong to. The zero value
+// is ready for use. A fetch on a known connection costs one map lookup, however many groups exist.
+type Partition struct {
+	mu      sync.Mutex
+	owned   map[string][]*account  // by the owner's client ID
+	former  map[string]formerOwner // by client ID
+	sources map[sourceKey]*source
+	sweepAt int // the number of sources at which closed ones are dropped
+
+	// outsiders are connections that fetched while their client ID owned nothing here.
+	outsiders []outsider
+	// stray describes the fetches that were attributed to no group.
+	stray struct {
+		client string
+		at     Stamp
+		reach  int64
+	}
+}
+
+// formerOwner is a client that lost the partition and may still be fetching it.
+type formerOwner struct {
+	account *account
+	period  *period
+}
+
+type sourceKey struct {
+	conn   Conn
+	client string
+}
+
+// source is a connection that fetches the partition. It has a reader in each candidate group.
+type source struct {
+	sourceKey
+	readers []*reader
+}
+
+type outsider struct {
+	sourceKey
+	since Stamp
+}
+
+// Fetch is one successful read of a partition for a consumer.
+type Fetch struct {
+	Conn    Conn
+	Client  string
+	Arrived Stamp // no later than the arrival of the request
+	First   bool  // this is the request's first read; a request that waits reads again
+	Offset  int64 // the fetch offset
+	Next    int64 // the offset after the last complete batch that was read, or Offset
+}
+
+// Outcome tells the broker what to do after a fetch.
+type Outcome struct {
+	// Again asks a fetch session to read the partition in its next request, even if it is idle.
+	Again bool
+	// Positioned means that the result of [Group.Fetching] may have changed.
+	Positioned bool
+	// Skips describes the records that this fetch skipped, by group.
+	Skips map[string]string
+}
+
+// Fetch records a read.
+func (p *Partition) Fetch(f Fetch, log Log) (out Outcome) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	key := sourceKey{f.Conn, f.Client}
+	src := p.sources[key]
+	if src == nil || src.obsolete() {
+		src = p.attribute(key, f.Arrived, log)
+	}
+	if src == nil {
+		p.stray.client, p.stray.at, p.stray.reach = f.Client, f.Arrived, max(p.stray.reach, f.Next)
+		return out
+	}
+	for _, r := range src.readers {
+		if !r.a.closed {
+			r.fetch(f, log, &out)
+		}
+	}
+	return out
+}
+
+// ListedEnd records that a client asked for the log end offset, as it does to reset its position.
+// If its next fetch starts there, that no longer proves that it used an earlier response.
+func (p *Partition) ListedEnd(client string) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, a := range p.owned[client] {
+		for _, r := range a.readers {
+			if r.src.client == client {
+				r.unconfirmed = Span{}
+			}
+		}
+	}
+}
+
+// obsolete reports whether the source must be attributed again: its groups are deleted, or it
+// never fetched for an owner and its client ID now owns the partition in other groups only.
+func (s *source) obsolete() bool {
+	for _, r := range s.readers {
+		if r.a.closed {
+			continue
+		}
+		if r.started {
+			return false
+		}
+		if owned := r.a.p.owned[s.client]; len(owned) == 0 || slices.Contains(owned, r.a) {
+			return false
+		}
+	}
+	return true
+}
+
+// attribute finds the groups that a new connection may belong to. It returns nil if there is none.
+func (p *Partition) attribute(key sourceKey, arrived Stamp, log Log) *source {
+	known := slices.IndexFunc(p.outsiders, func(o outsider) bool { return o.sourceKey == key })
+	var readers []*reader
+	for _, a := range p.owned[key.client] {
+		if known < 0 || p.outsiders[known].since.Seq >= a.owner.since.Seq {
+			readers = append(readers, &reader{a: a, period: a.owner})
+		}
+	}
+	if f, ok := p.former[key.client]; ok && known < 0 && len(readers) == 0 {
+		readers = append(readers, &reader{a: f.account, period: f.period})
+	}
+	if len(readers) == 0 {
+		if known < 0 {
+			p.outsiders = slices.DeleteFunc(p.outsiders, func(o outsider) bool { return !o.conn.open() })
+			if len(p.outsiders) < maxRecent {
+				p.outsiders = append(p.outsiders, outsider{key, arrived})
+			}
+		}
+		return nil
+	}
+	src := &source{key, readers}
+	for _, r := range readers {
+		r.src = src
+	}
+	for _, r := range readers {
+		r.a.addReader(r, log)
+	}
+	if p.sources == nil {
+		p.sources = map[sourceKey]*source{}
+	}
+	if len(p.sources) >= p.sweepAt {
+		maps.DeleteFunc(p.sources, func(k sourceKey, _ *source) bool { return !k.conn.open() })
+		p.sweepAt = 2 * len(p.sources)
+	}
+	p.sources[key] = src
+	return src
+}

@@ -1,0 +1,190 @@
+package ledger
+
+import "slices"
+
+// reader is a connection that fetches a partition under the client ID of one of a group's owners.
+//
+// A consumer fetches a partition from a broker on one connection at a time. So a second connection
+// with the same client ID is either a reconnect or another consumer. It is another consumer if the
+// first connection stays in use. That shows only later, so findings keep their readers and are
+// evaluated when they are reported.
+type reader struct {
+	a       *account
+	src     *source
+	period  *period // the latest period that it fetched in, or the one that it appeared in
+	member  string  // the member that it first fetched for
+	started bool    // it has fetched for an owner
+
+	sent  spans
+	next  int64 // the highest offset at which its next fetch continues without a jump
+	reach int64 // the highest offset that it has fetched from or been sent up to
+	// unconfirmed was sent outside an ownership period. Clients may discard such a response, so it
+	// counts only if the next fetch continues from it.
+	unconfirmed Span
+
+	overlap  *overlap // with the reader that was current when this one appeared
+	newer    *overlap // with readers that appeared while this one was current
+	contests *overlap // like newer, if one of those readers can belong to no other group
+}
+
+// overlap records that a connection appeared while an older one was open.
+type overlap struct {
+	older    Conn
+	requests int // on the older connection, since then
+}
+
+// proofRequests is how many requests prove that a connection is still in use. One is not enough:
+// the client may have sent it just before closing the connection.
+const proofRequests = 2
+
+// holds reports whether the two connections belong to different consumers.
+func (o *overlap) holds() bool { return o != nil && (o.requests >= proofRequests || o.older.open()) }
+
+// attribution says whether a reader's connection belongs to its account's group.
+type attribution int
+
+const (
+	foreign attribution = iota
+	ambiguous
+	own
+)
+
+func (r *reader) attribution() attribution {
+	elsewhere := slices.ContainsFunc(r.src.readers, func(o *reader) bool { return o != r && !o.overlap.holds() })
+	switch extra := r.overlap.holds(); {
+	case extra && elsewhere:
+		return foreign
+	case extra || elsewhere || r.contests.holds():
+		return ambiguous
+	}
+	return own
+}
+
+// current reports whether the reader is connected and has fetched in the current period.
+func (r *reader) current() bool { return r.started && r.period == r.a.owner && r.src.conn.open() }
+
+// otherProcess reports whether the reader belongs to a removed member whose process is still
+// connected and is not the owner's.
+func (r *reader) otherProcess() bool {
+	was, is := r.period.conn, r.a.owner.conn
+	return r.started && r.period.removed && was != is && was.Broker == is.Broker && was.open()
+}
+
+// provesFetching reports whether a current reader shows that the owner is fetching. If owners in n
+// groups share its client ID, it takes n connections to show that.
+func (r *reader) provesFetching() bool {
+	if who := r.attribution(); who != ambiguous {
+		return who == own
+	}
+	owners, fetching := 0, map[*source]bool{}
+	for _, candidate := range r.src.readers {
+		if o := candidate.a.owner; o == nil || o.client != r.src.client {
+			continue
+		}
+		owners++
+		for _, other := range candidate.a.readers {
+			if other.current() && other.src.conn.Broker == r.src.conn.Broker {
+				fetching[other.src] = true
+			}
+		}
+	}
+	for _, other := range r.a.readers {
+		if !other.current() && other.attribution() != foreign {
+			delete(fetching, other.src) // it may be the owner's, which has no position yet
+		}
+	}
+	return len(fetching) >= owners
+}
+
+func (a *account) addReader(r *reader, log Log) {
+	if len(a.readers) >= a.sweepAt {
+		a.readers = slices.DeleteFunc(a.readers, a.retire)
+		a.sweepAt = 2 * len(a.readers)
+	}
+	exclusive := len(r.src.readers) == 1
+	for _, old := range slices.Backward(a.readers) {
+		if !old.current() || old.period != r.period || old.src.conn.Broker != r.src.conn.Broker {
+			continue
+		}
+		if old.member != r.period.member {
+			continue // it may be a late fetch of the previous owner, with the same client ID
+		}
+		if who := old.attribution(); who == foreign || who == ambiguous && len(old.src.readers) > 1 {
+			continue
+		}
+		if old.newer == nil || old.newer.requests >= proofRequests {
+			old.newer = &overlap{older: old.src.conn}
+		}
+		r.overlap = old.newer
+		if exclusive && !old.contests.holds() {
+			old.contests = old.newer
+		}
+		log.Wake()
+		break
+	}
+	a.readers = append(a.readers, r)
+}
+
+// retire merges a reader into the account and reports true, if its connection is closed and its
+// attribution can no longer change.
+func (a *account) retire(r *reader) bool {
+	if r.src.conn.open() {
+		return false
+	}
+	for _, candidate := range r.src.readers {
+		if o := candidate.overlap; o.holds() && o.requests < proofRequests && len(a.readers) < maxRecent {
+			return false
+		}
+	}
+	set, reach := &a.sent, &a.reach
+	switch r.attribution() {
+	case foreign:
+		return true
+	case ambiguous:
+		set, reach = &a.maybe, &a.maybeReach
+	}
+	for _, s := range r.sent {
+		a.record(set, s)
+	}
+	*reach = max(*reach, r.reach)
+	return true
+}
+
+func (r *reader) fetch(f Fetch, log Log, out *Outcome) {
+	a, read := r.a, Span{f.Offset, f.Next}
+	if o := r.newer; o != nil && o.requests < proofRequests && r.period == a.owner {
+		if f.First {
+			o.requests++
+		}
+		out.Again = true
+	}
+	if u := r.unconfirmed; u.From < f.Offset && f.Offset <= u.To {
+		a.record(&r.sent, Span{u.From, f.Offset})
+	}
+	r.reach = max(r.reach, f.Next)
+
+	owns := a.owner != nil && a.owner.client == f.Client && !r.otherProcess()
+	if !owns || f.Arrived.before(a.owner.since) {
+		// A request from before the assignment says nothing about the owner's position.
+		out.Again = out.Again || a.owner != nil && a.owner.client == f.Client
+		if r.started || owns {
+			r.unconfirmed = read
+		}
+		if r.period.removed {
+			a.record(&a.maybe, read)
+		}
+		return
+	}
+	first := !r.started || r.period != a.owner
+	if first {
+		if !r.started {
+			r.member = a.owner.member
+		}
+		r.period, r.started, a.owner.fetched, out.Positioned = a.owner, true, true, true
+	}
+	if first || f.Offset > r.next {
+		a.checkPosition(r, f.Offset, log, out)
+	}
+	r.next, r.unconfirmed = f.Next, Span{}
+	a.record(&r.sent, read)
+}

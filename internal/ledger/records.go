@@ -1,0 +1,75 @@
+package ledger
+
+import (
+	"encoding/binary"
+	"iter"
+	"sort"
+
+	"github.com/fakekafka/fakekafka/partitionlog"
+)
+
+// NextOffset returns the offset after the last complete batch of a read that started at offset.
+// Each chunk starts with a batch. Only the last batch may be truncated; clients ignore it.
+func NextOffset(chunks [][]byte, offset int64) int64 {
+	const lengthAt, prefix = 8, 12 // a batch starts with its base offset and its length
+	for i := len(chunks) - 1; i >= 0; i-- {
+		var last partitionlog.Batch
+		for rest := chunks[i]; len(rest) >= prefix; {
+			size := prefix + int(binary.BigEndian.Uint32(rest[lengthAt:]))
+			if size > len(rest) {
+				break
+			}
+			last, rest = rest[:size], rest[size:]
+		}
+		if last != nil {
+			return max(offset, last.LastOffset()+1)
+		}
+	}
+	return offset
+}
+
+// RecordsIn implements [Log.Records] for a partition log.
+func RecordsIn(log *partitionlog.Log, s Span) iter.Seq[Span] {
+	return func(yield func(Span) bool) {
+		from := max(s.From, log.LogStart())
+		aborted := map[int64][]partitionlog.AbortedTxn{} // by producer, in offset order
+		for _, t := range log.AbortedTransactions(from, s.To) {
+			aborted[t.ProducerID] = append(aborted[t.ProducerID], t)
+		}
+		for b := range log.Batches(from) {
+			if b.BaseOffset() >= s.To {
+				return
+			}
+			if b.Control() || b.Transactional() && contains(aborted[b.ProducerID()], b.BaseOffset()) {
+				continue
+			}
+			for _, r := range batchOffsets(b) {
+				if r = (Span{max(r.From, from), min(r.To, s.To)}); !r.empty() && !yield(r) {
+					return
+				}
+			}
+		}
+	}
+}
+
+func contains(txns []partitionlog.AbortedTxn, offset int64) bool {
+	i := sort.Search(len(txns), func(i int) bool { return txns[i].LastOffset >= offset })
+	return i < len(txns) && txns[i].FirstOffset <= offset
+}
+
+// batchOffsets returns the offsets of a batch's records. It decodes only compacted batches.
+func batchOffsets(b partitionlog.Batch) spans {
+	whole := spans{{b.BaseOffset(), b.LastOffset() + 1}}
+	if int64(b.RecordCount()) == whole.size() {
+		return whole
+	}
+	records, err := partitionlog.DecodeBatch(nil, b, nil)
+	if err != nil {
+		return whole
+	}
+	var set spans
+	for _, r := range records {
+		set.add(Span{r.Offset, r.Offset + 1})
+	}
+	return set
+}

@@ -1,0 +1,124 @@
+package ledger
+
+import (
+	"fmt"
+	"slices"
+	"time"
+)
+
+// skip is a fetch past records that the group had neither been sent nor committed. It stops being
+// a finding if the group is sent those records later.
+type skip struct {
+	at        time.Time
+	reader    *reader
+	offset    int64
+	committed int64
+	records   spans
+	inexact   bool // records exceeded maxSpans; its last range includes offsets without a record
+}
+
+// checkPosition looks for skipped records below the offset at which a reader starts or jumps to.
+func (a *account) checkPosition(r *reader, offset int64, log Log, out *Outcome) {
+	// The deliveries to open readers are not subtracted here: their attribution may still change.
+	gaps := spans{{max(a.floor, log.Bounds().From), offset}}.minus(a.sent).minus(r.sent)
+	for _, old := range a.skips {
+		if old.reader == r || old.reader.attribution() == own {
+			gaps = gaps.minus(old.records)
+		}
+	}
+	s := &skip{at: log.Now(), reader: r, offset: offset, committed: a.committed}
+	for _, gap := range gaps {
+		found := false
+		for records := range log.Records(gap) {
+			if found = true; len(s.records) == maxSpans {
+				s.records[maxSpans-1].To, s.inexact = gap.To, true
+				break
+			}
+			s.records.add(records)
+		}
+		if !found {
+			a.record(&r.sent, gap) // keeps the set in one piece
+		}
+	}
+	if len(s.records) == 0 {
+		return
+	}
+	if len(a.skips) == maxFindings { // make room by deciding the oldest now
+		if f, ok := a.evaluateSkip(a.skips[0]); ok {
+			a.skipNotes.add(f)
+		}
+		for _, records := range a.skips[0].records {
+			a.record(&a.sent, records) // not to be reported again
+		}
+		a.skips = slices.Delete(a.skips, 0, 1)
+	}
+	a.skips = append(a.skips, s)
+	if f, ok := a.evaluateSkip(s); ok && !f.Uncertain {
+		if out.Skips == nil {
+			out.Skips = map[string]string{}
+		}
+		out.Skips[a.group] = f.Text
+	}
+}
+
+func (a *account) evaluateSkip(s *skip) (f Finding, ok bool) {
+	who := s.reader.attribution()
+	missing := a.withoutSent(s.records.minus(a.sent).minus(s.reader.sent), own)
+	if who == foreign || len(missing) == 0 {
+		return f, false
+	}
+	f = Finding{At: s.at, Client: s.reader.src.client, Uncertain: true}
+	unshared := a.withoutSent(missing, ambiguous)
+	certain := unshared.minus(a.maybe)
+	switch {
+	case who == ambiguous || len(unshared) == 0:
+		f.Text = fmt.Sprintf("%s may be skipped; %s", missing, a.sharedIDText(f.Client))
+	case len(certain) == 0:
+		f.Text = fmt.Sprintf("%s may be skipped; cannot attribute the fetches of %s: the records went "+
+			"to a removed member or to a consumer with the same client ID; commit an offset first, "+
+			"and give each consumer its own client.id", missing, a.label())
+	default:
+		count, committed := fmt.Sprintf("%d records are", certain.size()), "nothing was committed"
+		if s.inexact {
+			count = "up to " + count
+		} else if certain.size() == 1 {
+			count = "1 record is"
+		}
+		if s.committed >= 0 {
+			committed = fmt.Sprintf("the committed offset was %d", s.committed)
+		}
+		f.Uncertain = false
+		f.Text = fmt.Sprintf("%s is fetched from %d on, %s skipped: the group was never sent %s, and %s",
+			a.label(), s.offset, count, certain, committed)
+	}
+	return f, true
+}
+
+// withoutSent removes from set what was sent to the readers with the given attribution.
+func (a *account) withoutSent(set spans, who attribution) spans {
+	for _, r := range a.readers {
+		if r.attribution() == who {
+			set = set.minus(r.sent)
+		}
+	}
+	return set
+}
+
+func (a *account) skipFindings() []Finding {
+	all := a.skipNotes.list()
+	for _, s := range a.skips {
+		if f, ok := a.evaluateSkip(s); ok {
+			all = append(all, f)
+		}
+	}
+	uncertain := func(text string) {
+		all = append(all, Finding{At: a.last.at, Client: a.last.client, Text: text, Uncertain: true})
+	}
+	if len(a.readers) == 0 && a.onlyStrays() && a.p.stray.reach > 0 {
+		uncertain(a.strayText(a.last.client))
+	}
+	if a.overflowed {
+		uncertain(fmt.Sprintf("cannot check %s: it was read in more than %d separate ranges", a.label(), maxSpans))
+	}
+	return all
+}
