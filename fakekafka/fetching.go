@@ -7,12 +7,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/fakekafka/fakekafka/internal/broker"
+	"github.com/fakekafka/fakekafka/internal/ledger"
 )
 
-const eventSkipped = broker.EventSkipped
-
-// fetching tells whether every partition that a member owns is being fetched by its client. On the loop.
+// fetching reports whether every partition that a member owns is being fetched by its client. On the loop.
 func (g *Group) fetching() (bool, string) {
 	s, ok := g.k.b.GroupState(g.id)
 	if !ok {
@@ -21,7 +19,8 @@ func (g *Group) fetching() (bool, string) {
 	if s.State != "Stable" || len(s.Members) == 0 || slices.ContainsFunc(s.Members, unsettled) {
 		return false, summary(s)
 	}
-	var idle []string
+	lg, _ := g.k.b.Ledger().Group(g.id)
+	var idle, hints []string
 	for _, m := range s.Members {
 		if !samePartitions(m.Owned, nil) && g.k.b.Silent(g.id, m.ID) { // a static member keeps its partitions when its process is gone
 			idle = append(idle, memberLabel(m)+" is not heard: its client isn't connected, or is paused")
@@ -30,8 +29,12 @@ func (g *Group) fetching() (bool, string) {
 		var missing []int32
 		for topic, ps := range m.Owned {
 			for _, p := range ps {
-				if !g.k.b.Fetches(g.id, m.ID, topic, p) {
+				ok, hint := lg.Fetching(m.ID, ledger.TopicPartition{Topic: topic, Partition: p})
+				if !ok {
 					missing = append(missing, p)
+				}
+				if hint != "" {
+					hints = append(hints, hint)
 				}
 			}
 			if len(missing) > 0 {
@@ -41,7 +44,8 @@ func (g *Group) fetching() (bool, string) {
 		}
 	}
 	slices.Sort(idle)
-	return len(idle) == 0, strings.Join(idle, "; ")
+	slices.Sort(hints)
+	return len(idle) == 0, strings.Join(idle, "; ") + lines(few(hints, "partitions"))
 }
 
 // Fetching waits until the group is stable and every partition that a member owns is being fetched by it.
@@ -52,10 +56,13 @@ func (g *Group) Fetching(ctx context.Context) error {
 	return g.unmet(g.k.await(ctx, "every owned partition to be fetched", g.fetching), 1)
 }
 
-// AwaitFetching waits until the group is stable and every member fetches every partition that it owns: its position is known then, and a record produced from now
-// on reaches it, even with auto.offset.reset=latest. That a partition is assigned says neither. A client fetches a partition that it comes to late only when
-// its fetch of the others is answered: without records that takes its fetch.max.wait.ms (kgo.FetchMaxWait, 5 s by default). A member whose client is gone, as a
-// static one's that restarts, or is paused fetches nothing.
+// AwaitFetching waits until the group is stable and every member fetches every partition that it
+// owns. Each member then has a position, so a record produced from now on reaches it, even with
+// auto.offset.reset=latest. After an eager rebalance a member must fetch again, even a partition
+// that it owned before. A member whose client is disconnected or paused does not count as fetching.
+//
+// A client may add a partition only when its current fetch returns, so the wait can take as long as
+// one empty fetch. Fetches are attributed to members by client ID; see [Group.Skipped].
 func (g *Group) AwaitFetching(tb testing.TB) {
 	tb.Helper()
 	g.k.within(tb, func(ctx context.Context) error { return g.Fetching(ctx) })

@@ -209,7 +209,7 @@ func (g *Group) LagAtMost(ctx context.Context, n int64) error {
 	if n < 0 {
 		return g.failed(fmt.Errorf("wanted a lag of at most %d: give a number from 0 on", n))
 	}
-	return g.unmetCommit(g.k.await(ctx, fmt.Sprintf("a lag of at most %d", n), func() (bool, string) {
+	return g.unmetCommit(g.k.awaitDrained(ctx, fmt.Sprintf("a lag of at most %d", n), func() (bool, string) {
 		lag, saw, ok := g.lag()
 		return ok && lag <= n, saw
 	}))
@@ -226,6 +226,7 @@ func (g *Group) AwaitLag(tb testing.TB, n int64) {
 // everything.
 func (g *Group) RequireLag(tb testing.TB, n int64) {
 	tb.Helper()
+	g.k.drain(tb)
 	check(tb, g.unmetCommit(g.k.now(fmt.Sprintf("a lag of %d", n), func() (bool, string) {
 		lag, saw, ok := g.lag()
 		return ok && lag == n, saw

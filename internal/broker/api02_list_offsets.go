@@ -63,6 +63,9 @@ func (r *request) listOffset(req *kmsg.ListOffsetsRequest, topic string, p *kmsg
 	var found partitionlog.OffsetResult
 	if code == wire.None {
 		code = part.look(func(l *partitionlog.Log) wire.Code {
+			if p.Timestamp == -1 { // latest
+				part.deliveries.ListedEnd(r.client)
+			}
 			found = l.ListOffsets(p.Timestamp, partitionlog.ListOptions{
 				ReadCommitted: req.IsolationLevel == 1, Follower: req.ReplicaID != -1, CurrentLeaderEpoch: -1, Codecs: scratch,
 			})

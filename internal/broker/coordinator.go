@@ -8,6 +8,7 @@ import (
 	"github.com/fakekafka/fakekafka/assignors"
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/javatext"
+	"github.com/fakekafka/fakekafka/internal/ledger"
 	"github.com/fakekafka/fakekafka/internal/wire"
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
@@ -26,6 +27,7 @@ type coordinator struct {
 	// handling is the request in a shard's Handle, whose events tell for whom it speaks; nil between two of them.
 	handling *waitingRequest
 	scripts  scripts
+	ledger   *ledger.Ledger
 	// What the test has ordered for groups. A coordinator that takes a group over obeys it, too.
 	holds    map[string][]groups.Step
 	expected map[string]Expectation
@@ -48,6 +50,7 @@ func newCoordinator(c *Cluster) *coordinator {
 	co := &coordinator{
 		c: c, shards: map[int32]*shard{}, dirty: map[int32]struct{}{}, voices: map[memberKey]voice{},
 		holds: map[string][]groups.Step{}, expected: map[string]Expectation{}, steering: map[int32]groups.Steering{},
+		ledger: ledger.New(ledgerEnv{c}),
 	}
 	co.config = co.readConfig()
 	co.consumerProtocol = co.config.ConsumerProtocol
@@ -101,7 +104,7 @@ func groupPartition(group string, partitions int) int32 {
 // partitionOf is the partition of __consumer_offsets that holds a group. While there is no such topic, it is that of
 // one with as many partitions as the settings of the asked node give it.
 func (co *coordinator) partitionOf(node int32, group string) int32 {
-	if t := co.c.meta.Load().topics[offsetsTopic]; t != nil {
+	if t := co.c.meta.Load().topic(offsetsTopic); t != nil {
 		return groupPartition(group, len(t.partitions))
 	}
 	return groupPartition(group, int(co.c.settings(node).Int32("offsets.topic.num.partitions")))
@@ -120,7 +123,7 @@ func (co *coordinator) shardOf(node int32, group string) (*shard, wire.Code) {
 // metadataChanged follows the leaders of __consumer_offsets and shows the shards the new picture.
 func (co *coordinator) metadataChanged(now time.Time) {
 	m := co.c.meta.Load()
-	t := m.topics[offsetsTopic]
+	t := m.topic(offsetsTopic)
 	for _, index := range co.order {
 		if sh := co.shards[index]; t.partition(index) != sh.log { // the topic was deleted, and perhaps made anew
 			co.unload(now, sh)
@@ -217,9 +220,7 @@ func (co *coordinator) apply(now time.Time, sh *shard, e groups.Effects) {
 	for i := range e.Events { // before the answers: a client fetches what it is told to own at once
 		ev := &e.Events[i]
 		co.noteVoice(ev)
-		if ev.Kind == groups.EventAssigned {
-			co.c.assigned(*ev)
-		}
+		co.recordEvent(ev)
 	}
 	var refused []groups.Event
 	for _, r := range e.Replies {

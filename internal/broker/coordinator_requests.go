@@ -71,6 +71,7 @@ func (co *coordinator) handle(w *waitingRequest, node int32, group string) {
 	co.dirty[sh.partition] = struct{}{}
 	co.handling = w
 	co.heard(sh, w)
+	co.recordJoin(w.body)
 	cmd := groups.Command{Ticket: w.ticket, Client: w.client, Request: w.body}
 	if req, ok := w.body.(*kmsg.TxnOffsetCommitRequest); ok {
 		cmd.Verify = func() int16 { return int16(co.c.verifyOffsets(req)) }
@@ -93,7 +94,7 @@ func (co *coordinator) handle(w *waitingRequest, node int32, group string) {
 // unreached answers a request for whose group this node has no shard. On the loop.
 func (co *coordinator) unreached(cmd groups.Command, code wire.Code) kmsg.Response {
 	m := co.c.meta.Load()
-	if m.topics[offsetsTopic] == nil && m.topics[transactionsTopic] == nil {
+	if m.topic(offsetsTopic) == nil && m.topic(transactionsTopic) == nil {
 		// Kafka asks the transaction coordinator first, whether the offsets belong to a transaction.
 		cmd.Verify = func() int16 { return int16(wire.CoordinatorNotAvailable) }
 	}

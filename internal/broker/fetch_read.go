@@ -2,6 +2,7 @@ package broker
 
 import (
 	"github.com/fakekafka/fakekafka/fetchsession"
+	"github.com/fakekafka/fakekafka/internal/ledger"
 	"github.com/fakekafka/fakekafka/internal/wire"
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
@@ -19,6 +20,9 @@ type target struct {
 	begin     partitionlog.Position // where the last read began
 	counted   int64                 // bytes it adds to what a waiting fetch has
 	countedIn uint32                // by which wait of the session
+
+	arrived ledger.Stamp // of the latest request that started with this target
+	unread  bool         // that request has not read it yet
 }
 
 // release stops the watching.
@@ -33,7 +37,8 @@ func (t *target) release() {
 // result is what reading a target came to, beside its entry of the answer.
 type result struct {
 	bytes    int
-	readable bool // records are there, whether or not the limits left room for them
+	readable bool  // records are there, whether or not the limits left room for them; or the ledger needs another read
+	withheld int64 // the offset after records that the ledger has not been told of; 0 if there are none
 }
 
 // resolve finds a target's partition by what the cluster looks like now. Errors found here stand at the end of the answer and
@@ -41,7 +46,7 @@ type result struct {
 func (f *fetching) resolve(t *target) wire.Code {
 	m := f.r.cluster.meta.Load()
 	if f.byID && t.part.Topic == "" {
-		topic := m.ids[t.part.TopicID]
+		topic := m.topicByID(t.part.TopicID)
 		if topic == nil {
 			return wire.UnknownTopicID
 		}
@@ -61,6 +66,7 @@ func (f *fetching) resolve(t *target) wire.Code {
 // start readies a target for a new request.
 func (f *fetching) start(t *target) {
 	t.early = wire.None
+	t.arrived, t.unread = ledger.Stamp{Seq: f.r.cluster.Ledger().Seq(), Wall: f.r.conn.active.Load()}, true
 	if p := t.p; p == nil || p.deleted.Load() {
 		t.early = f.resolve(t)
 	}
@@ -95,6 +101,9 @@ func (f *fetching) readAll() {
 		if part.ErrorCode != wire.None || hint(part) {
 			f.settled = true
 		}
+	}
+	if f.minBytes > 1 && f.answerNow() {
+		f.recordWithheld()
 	}
 }
 
@@ -174,7 +183,6 @@ func (f *fetching) read(t *target, out *wire.FetchPartition, res *result, limit 
 		fail(wire.Code(got.Code))
 		return
 	}
-	p.noteFetch(f.r, part.FetchOffset, f.session != nil)
 	*out = wire.NewFetchPartition(part.Partition, wire.None)
 	out.HighWatermark, out.LastStableOffset, out.LogStartOffset = got.HighWatermark, got.LastStable, got.LogStart
 	if got.HasDiverging {
@@ -198,7 +206,11 @@ func (f *fetching) read(t *target, out *wire.FetchPartition, res *result, limit 
 	if f.committed {
 		end = got.LastStable
 	}
-	res.readable = part.FetchOffset < end
+	next := ledger.NextOffset(out.Records, part.FetchOffset)
+	if t.unread && res.bytes > 0 && f.bytes+int64(res.bytes) < f.minBytes {
+		res.withheld, next = next, part.FetchOffset // the request may wait, so nothing is sent yet
+	}
+	res.readable = f.recordRead(t, next) || part.FetchOffset < end
 	if f.watches && !res.readable && res.bytes == 0 && !hint(out) {
 		p.watch(t) // it has nothing more to say, so the next request need not look at it
 	}

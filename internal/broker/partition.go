@@ -1,12 +1,14 @@
 package broker
 
 import (
+	"iter"
 	"math/rand/v2"
 	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
 
+	"github.com/fakekafka/fakekafka/internal/ledger"
 	"github.com/fakekafka/fakekafka/internal/wire"
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
@@ -28,7 +30,8 @@ type partition struct {
 	log      *partitionlog.Log
 	minISR   int32     // min.insync.replicas; changed on the control loop only
 	watchers []*target // told once, at the next change
-	fetchers []fetcher // the owners of the partition, one a group
+
+	deliveries ledger.Partition // what each group was sent; its own lock is taken after mu
 
 	compacted int64 // what the last compaction for the memory bound left of that which it could compact; on the control loop
 
@@ -58,6 +61,7 @@ func (p *partition) appendInternal(now time.Time, batch []byte) error {
 	if err != nil {
 		return err
 	}
+	p.cluster.boundCoordinatorLogs(len(batch))
 	return nil
 }
 
@@ -195,6 +199,17 @@ func (s *partitionState) checkLeaderEpoch(current int32) wire.Code {
 
 // hosted tells whether a node has a replica.
 func (s *partitionState) hosted(node int32) bool { return slices.Contains(s.replicas, node) }
+
+// ledgerLog implements ledger.Log for a partition whose lock is held.
+type ledgerLog struct{ p *partition }
+
+func (l ledgerLog) Bounds() ledger.Span {
+	return ledger.Span{From: l.p.log.LogStart(), To: l.p.log.End()}
+}
+
+func (l ledgerLog) Records(s ledger.Span) iter.Seq[ledger.Span] { return ledger.RecordsIn(l.p.log, s) }
+func (l ledgerLog) Wake()                                       { l.p.changed() }
+func (l ledgerLog) Now() time.Time                              { return l.p.cluster.clock.Now() }
 
 // inbox collects what changed for one fetch session, or for one waiting fetch.
 type inbox struct {

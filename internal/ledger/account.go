@@ -15,8 +15,8 @@ type account struct {
 	tp     TopicPartition
 	closed bool
 
-	owner   *period  // nil while no member owns the partition
-	last    *period  // the current or the latest period
+	owner  *period  // nil while no member owns the partition
+	last   *period  // the current or the latest period
 	former []string // client IDs that this account has put in Partition.former
 
 	readers []*reader

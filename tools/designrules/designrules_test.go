@@ -54,13 +54,14 @@ var exceptions = map[string]string{}
 // what a package may import and doesn't fails the test as well.
 var mayImport = map[string][]string{
 	"cmd":               {"fakekafka"},
-	"fakekafka":         {"internal/broker", "internal/memnet", "internal/wire", "groups", "fetchsession", "partitionlog", "assignors"},
-	"internal/broker":   {"internal/memnet", "internal/wire", "internal/config", "internal/javatext", "groups", "transactions", "fetchsession", "partitionlog", "assignors"},
+	"fakekafka":         {"internal/ledger", "internal/broker", "internal/memnet", "internal/wire", "groups", "fetchsession", "partitionlog", "assignors"},
+	"internal/broker":   {"internal/ledger", "internal/memnet", "internal/wire", "internal/config", "internal/javatext", "groups", "transactions", "fetchsession", "partitionlog", "assignors"},
 	"internal/config":   {"internal/wire", "internal/javatext"}, // an unknown setting has an error code; operations in the order of a map
 	"internal/wire":     {"internal/javatext"},
 	"internal/javatext": {},
 	"internal/records":  {},
 	"internal/memnet":   {},
+	"internal/ledger":   {"groups", "partitionlog"},
 	"groups":            {"assignors", "internal/records", "internal/javatext"}, // the names in a member's subscription; the order of maps
 	"transactions":      {},
 	"fetchsession":      {},

@@ -1,0 +1,89 @@
+package fakekafka
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/fakekafka/fakekafka/internal/broker"
+	"github.com/fakekafka/fakekafka/internal/ledger"
+)
+
+// Skipped describes each time an owner fetched past records that the group had not committed and
+// has never been sent. The usual causes are auto.offset.reset=latest without a committed offset,
+// and a seek. Transaction markers and aborted, compacted or deleted records do not count.
+//
+// Fetches are attributed to members by client ID. If the result depends on a fetch that could be
+// another consumer's, the entry says "cannot attribute" and how to fix that.
+func (g *Group) Skipped() []string { return g.findingTexts(readLedger(g, (*ledger.Group).Skipped)) }
+
+// RequireNothingSkipped fails the test if [Group.Skipped] is not empty or the group never existed.
+// Records that are lost through a wrong commit are reported by [Group.RequireSafeCommits].
+func (g *Group) RequireNothingSkipped(tb testing.TB) {
+	tb.Helper()
+	g.requireNoFindings(tb, "wanted every record to be offered to an owner", "skipped were", (*ledger.Group).Skipped)
+}
+
+// UnsafeCommits describes each accepted commit in which a member committed
+//   - beyond the log end offset,
+//   - beyond the records that the group had fetched,
+//   - a partition that another member owned, or
+//   - backwards.
+//
+// Commits from outside the group (admin resets), commits of the offset that is already committed,
+// and commits in aborted transactions are not reported. A commit may pass over transaction markers,
+// aborted records and compaction gaps. Entries may say "cannot attribute", as in [Group.Skipped].
+func (g *Group) UnsafeCommits() []string {
+	return g.findingTexts(readLedger(g, (*ledger.Group).UnsafeCommits))
+}
+
+// RequireSafeCommits fails the test if [Group.UnsafeCommits] is not empty or the group never
+// existed.
+func (g *Group) RequireSafeCommits(tb testing.TB) {
+	tb.Helper()
+	g.requireNoFindings(tb, "wanted only safe commits", "found", (*ledger.Group).UnsafeCommits)
+}
+
+// readLedger calls read on the control loop.
+func readLedger[T any](g *Group, read func(*ledger.Group) T) (result T) {
+	g.k.b.Look(func() {
+		lg, _ := g.k.b.Ledger().Group(g.id)
+		result = read(lg)
+	})
+	return result
+}
+
+// requireKnown fails the test for a group that never existed, so that a misspelled name cannot pass.
+func (g *Group) requireKnown(tb testing.TB) {
+	tb.Helper()
+	known := false
+	g.k.b.Look(func() { _, known = g.k.b.Ledger().Group(g.id) })
+	if !known {
+		check(tb, g.unmet(errors.New("wanted a group to check; there was: no such group"), 1))
+	}
+}
+
+func (g *Group) requireNoFindings(tb testing.TB, wanted, found string, read func(*ledger.Group) []ledger.Finding) {
+	tb.Helper()
+	g.requireKnown(tb)
+	all := readLedger(g, read)
+	if len(all) == 0 {
+		return
+	}
+	if !slices.ContainsFunc(all, func(f ledger.Finding) bool { return !f.Uncertain }) {
+		found = "the result is unknown"
+	}
+	text := strings.Join(few(g.findingTexts(all), "findings"), "\n    ")
+	check(tb, g.failed(fmt.Errorf("%s; %s: %s", wanted, found, text)))
+}
+
+func (g *Group) findingTexts(all []ledger.Finding) []string {
+	var texts []string
+	for _, f := range all {
+		since := f.At.Sub(g.k.b.StartedAt()).Seconds()
+		texts = append(texts, fmt.Sprintf("+%.3fs %s: %s", since, broker.Shown(f.Client), broker.OneLine(f.Text)))
+	}
+	return texts
+}

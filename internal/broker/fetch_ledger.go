@@ -1,0 +1,46 @@
+package broker
+
+import (
+	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/ledger"
+)
+
+// EventSkipped is a fetch past records that the owner's group was never sent and has not committed.
+const EventSkipped groups.EventKind = "skipped"
+
+// recordRead tells the ledger that the response holds the target's records up to offset next. It
+// reports whether a session must read the partition again in its next request. The caller holds
+// the partition's lock.
+func (f *fetching) recordRead(t *target, next int64) (again bool) {
+	if f.follower {
+		return false
+	}
+	r, p := f.r, t.p
+	out := p.deliveries.Fetch(ledger.Fetch{
+		Conn: ledger.Conn{Broker: r.node.id, Done: r.conn.done}, Client: r.client,
+		Arrived: t.arrived, First: t.unread, Offset: t.part.FetchOffset, Next: next,
+	}, ledgerLog{p})
+	t.unread = false
+	for group, text := range out.Skips {
+		r.cluster.note(groups.Event{
+			Group: group, Kind: EventSkipped, ClientID: r.client, Offset: t.part.FetchOffset,
+			Partitions: map[string][]int32{p.topic: {p.index}}, Cause: text,
+		})
+	}
+	if out.Positioned {
+		r.cluster.changed()
+	}
+	return out.Again
+}
+
+// recordWithheld records the reads that were below the request's minimum size when they were made.
+// It is called once it is certain that the request will not wait.
+func (f *fetching) recordWithheld() {
+	for i, t := range f.targets {
+		if next := f.results[i].withheld; next > 0 {
+			t.p.mu.Lock()
+			f.recordRead(t, next)
+			t.p.mu.Unlock()
+		}
+	}
+}

@@ -1,0 +1,169 @@
+package ledger
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+
+	"github.com/fakekafka/fakekafka/groups"
+)
+
+// story is a history in which one second passes with each event.
+func story(events ...groups.Event) []groups.Event {
+	at := time.Unix(1000, 0)
+	for i := range events {
+		events[i].At = at.Add(time.Duration(i) * time.Second)
+		if events[i].ClientID == "" {
+			events[i].ClientID = "client-" + events[i].Member
+		}
+	}
+	return events
+}
+
+func replay(events []groups.Event) *Group {
+	l := newWorld().l
+	for i := range events {
+		l.Apply(&events[i], Conn{})
+	}
+	g, _ := l.Group("")
+	return g
+}
+
+func describe(i Interruption) string {
+	if i.Regained.IsZero() {
+		return fmt.Sprintf("%s-%d: nobody since %s lost it (%s)", i.Topic, i.Partition, i.From, i.Cause)
+	}
+	return fmt.Sprintf("%s-%d: nobody for %s, from %s to %s (%s)", i.Topic, i.Partition, i.Regained.Sub(i.Lost), i.From, i.To, i.Cause)
+}
+
+func orders(ps ...int32) map[string][]int32 { return map[string][]int32{"orders": ps} }
+
+func TestOwnershipOfAnEagerRebalance(t *testing.T) {
+	t.Parallel()
+	o := replay(story(
+		groups.Event{Kind: groups.EventJoined, Member: "a"},
+		groups.Event{Kind: groups.EventGeneration, Member: "a"},
+		groups.Event{Kind: groups.EventStable, Member: "a"},
+		groups.Event{Kind: groups.EventAssigned, Member: "a", Partitions: orders(0, 1)},
+		groups.Event{Kind: groups.EventJoined, Member: "b"},
+		groups.Event{Kind: groups.EventRejoined, Member: "a"},
+		groups.Event{Kind: groups.EventGeneration, Member: "a"},
+		groups.Event{Kind: groups.EventStable, Member: "a"},
+		groups.Event{Kind: groups.EventAssigned, Member: "a", Partitions: orders(0)},
+		groups.Event{Kind: groups.EventAssigned, Member: "b", Partitions: orders(1)},
+	))
+	assert.Empty(t, o.DoubleOwners())
+	in := o.Interruptions()
+	if assert.Len(t, in, 2, "an eager member gives everything up") {
+		assert.Equal(t, "orders-0: nobody for 3s, from client-a to client-a (client-a rejoined)", describe(in[0]))
+		assert.Equal(t, "orders-1: nobody for 4s, from client-a to client-b (client-a rejoined)", describe(in[1]))
+	}
+	assert.Equal(t, []Move{{TopicPartition{"orders", 1}, "client-a", "client-b"}}, o.Moved())
+	assert.Equal(t, 1, o.MinMoves())
+}
+
+func TestOwnershipOfACooperativeRebalance(t *testing.T) {
+	t.Parallel()
+	o := replay(story(
+		groups.Event{Kind: groups.EventJoined, Member: "a"},
+		groups.Event{Kind: groups.EventAssigned, Member: "a", Partitions: orders(0, 1)},
+		groups.Event{Kind: groups.EventJoined, Member: "b"},
+		groups.Event{Kind: groups.EventRejoined, Member: "a", Partitions: orders(0, 1)},
+		groups.Event{Kind: groups.EventAssigned, Member: "a", Partitions: orders(0)},
+		groups.Event{Kind: groups.EventAssigned, Member: "b"},
+		groups.Event{Kind: groups.EventRejoined, Member: "a", Partitions: orders(0)},
+		groups.Event{Kind: groups.EventRejoined, Member: "b"},
+		groups.Event{Kind: groups.EventAssigned, Member: "a", Partitions: orders(0)},
+		groups.Event{Kind: groups.EventAssigned, Member: "b", Partitions: orders(1)},
+	))
+	assert.Empty(t, o.DoubleOwners())
+	in := o.Interruptions()
+	if assert.Len(t, in, 1, "only the moved one stops") {
+		assert.EqualValues(t, 1, in[0].Partition)
+	}
+}
+
+func TestDoubleOwnerIsSeen(t *testing.T) {
+	t.Parallel()
+	o := replay(story(
+		groups.Event{Kind: groups.EventAssigned, Member: "a", Partitions: orders(0)},
+		groups.Event{Kind: groups.EventAssigned, Member: "b", Partitions: orders(0)},
+	))
+	assert.Equal(t, []string{"orders-0 was given to client-b (b) while client-a (a) still owned it"}, texts(o.DoubleOwners()))
+}
+
+func TestConsumerGroupRevokesOneByOne(t *testing.T) {
+	t.Parallel()
+	o := replay(story(
+		groups.Event{Kind: groups.EventAssigned, Member: "a", Partitions: orders(0, 1, 2)},
+		groups.Event{Kind: groups.EventJoined, Member: "b"},
+		groups.Event{Kind: groups.EventAssigned, Member: "b"},
+		groups.Event{Kind: groups.EventToldToRevoke, Member: "a", Partitions: orders(2)},
+		groups.Event{Kind: groups.EventRevoked, Member: "a", Partitions: orders(2), Cause: "acknowledged the revocation"},
+		groups.Event{Kind: groups.EventAssigned, Member: "b", Partitions: orders(2)},
+		groups.Event{Kind: groups.EventExpired, Member: "b", Cause: "session timeout of 45s passed"},
+	))
+	assert.Empty(t, o.DoubleOwners())
+	in := o.Interruptions()
+	if assert.Len(t, in, 2) {
+		assert.Equal(t, "orders-2: nobody for 1s, from client-a to client-b (client-a revoked: acknowledged the revocation)", describe(in[0]))
+		assert.Equal(t, "orders-2: nobody since client-b lost it (client-b expired: session timeout of 45s passed)", describe(in[1]))
+	}
+}
+
+func TestStaticMemberKeepsItsPartitions(t *testing.T) {
+	t.Parallel()
+	o := replay(story(
+		groups.Event{Kind: groups.EventAssigned, Member: "a1", InstanceID: "a", Partitions: orders(0)},
+		groups.Event{Kind: groups.EventReplaced, Member: "a2", InstanceID: "a", Replaces: "a1"},
+		groups.Event{Kind: groups.EventAssigned, Member: "a2", InstanceID: "a", Partitions: orders(0)},
+	))
+	assert.Empty(t, o.DoubleOwners())
+	assert.Empty(t, o.Interruptions())
+}
+
+// A fourth member comes before a and b have given up what the third shall have. The assignor takes from c's target then, or from a's or b's; a and b lose one more
+// than they would have, had both come at once.
+func TestMovesOfOverlappingChanges(t *testing.T) {
+	t.Parallel()
+	began := []groups.Event{
+		{Kind: groups.EventJoined, Member: "a"},
+		{Kind: groups.EventJoined, Member: "b"},
+		{Kind: groups.EventTarget},
+		{Kind: groups.EventAssigned, Member: "a", Partitions: orders(0, 1, 2)},
+		{Kind: groups.EventAssigned, Member: "b", Partitions: orders(3, 4, 5)},
+		{Kind: groups.EventStable},
+		{Kind: groups.EventJoined, Member: "c"},
+		{Kind: groups.EventTarget},
+		{Kind: groups.EventToldToRevoke, Member: "a", Partitions: orders(2)},
+		{Kind: groups.EventJoined, Member: "d"},
+		{Kind: groups.EventTarget},
+	}
+	ended := []groups.Event{
+		{Kind: groups.EventRevoked, Member: "a", Partitions: orders(1, 2)},
+		{Kind: groups.EventRevoked, Member: "b", Partitions: orders(5)},
+		{Kind: groups.EventAssigned, Member: "c", Partitions: orders(2, 5)},
+		{Kind: groups.EventAssigned, Member: "d", Partitions: orders(1)},
+		{Kind: groups.EventStable},
+	}
+	o := replay(story(append(began, ended...)...))
+	assert.Equal(t, []Move{{TopicPartition{"orders", 1}, "client-a", "client-d"}, {TopicPartition{"orders", 2}, "client-a", "client-c"}, {TopicPartition{"orders", 5}, "client-b", "client-c"}},
+		o.Moved())
+	assert.Equal(t, 2+1, o.MinMoves())
+
+	// At once.
+	at := slices.Delete(slices.Clone(began), 7, 9)
+	assert.Equal(t, 2, replay(story(append(at, ended...)...)).MinMoves())
+
+	// One after the other.
+	settled := slices.Insert(slices.Clone(began), 9, groups.Event{Kind: groups.EventStable})
+	assert.Equal(t, 2, replay(story(append(settled, ended...)...)).MinMoves())
+
+	// A member that goes meanwhile makes room.
+	gone := slices.Clone(began)
+	gone[9] = groups.Event{Kind: groups.EventLeft, Member: "c"}
+	assert.Equal(t, 2, replay(story(append(gone, groups.Event{Kind: groups.EventStable})...)).MinMoves())
+}
