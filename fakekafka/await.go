@@ -62,16 +62,22 @@ func deadlineOf(tb testing.TB) (at time.Time, ok, bubble bool) {
 // wanted and what check saw last.
 func (k *Cluster) await(ctx context.Context, wanted string, check func() (ok bool, saw string)) error {
 	began := time.Now()
-	wanted = broker.OneLine(wanted)
 	var saw string
 	err := k.b.Await(ctx, func() bool {
 		var ok bool
 		ok, saw = check()
 		return ok
 	})
-	switch {
-	case err == nil:
+	if err == nil {
 		return nil
+	}
+	return k.waitFailed(err, began, wanted, saw)
+}
+
+// waitFailed describes a wait that its context or the cluster's shutdown ended with err.
+func (k *Cluster) waitFailed(err error, began time.Time, wanted, saw string) error {
+	wanted = broker.OneLine(wanted)
+	switch {
 	case errors.Is(err, context.DeadlineExceeded):
 		return &waitError{fmt.Sprintf("wanted %s; after %s there was:%s", wanted, time.Since(began).Round(time.Millisecond), after(saw)), err}
 	case errors.Is(err, context.Canceled):

@@ -21,7 +21,7 @@ func said(t *testing.T, call func(tb testing.TB)) string {
 func TestExpectationOfNoKind(t *testing.T) {
 	t.Parallel()
 	k := fakekafka.Start(t, fakekafka.Topic("orders", 1), fakekafka.WaitLimit(time.Hour))
-	const text = "the expectation is of no kind: make it with InOrder, PerKey or AnyOrder"
+	const text = "the Expectation is the zero value: create it with InOrder, PerKey, AnyOrder"
 	require.Contains(t, said(t, func(tb testing.TB) { k.Topic("orders").RequireRecords(tb, fakekafka.Expectation{}) }), text)
 	require.ErrorContains(t, k.Topic("orders").Has(t.Context(), fakekafka.Expectation{}), text)
 }
@@ -58,7 +58,7 @@ func TestDiffOfManyRecords(t *testing.T) {
 	want = append(want, fakekafka.V("last"))
 	require.NoError(t, orders.Produce(there...))
 	require.Equal(t, `fakekafka: wanted topic orders to hold, in order, 300 records; there was:
-    … 7 before, as wanted
+    … 7 matched
     null="7"   (partition 0 offset 7)
     null="8"   (partition 0 offset 8)
     null="9"   (partition 0 offset 9)
@@ -66,7 +66,7 @@ func TestDiffOfManyRecords(t *testing.T) {
     null="11"   (partition 0 offset 11)
     null="12"   (partition 0 offset 12)
     null="13"   (partition 0 offset 13)
-    … 283 as wanted
+    … 283 matched
     null="297"   (partition 0 offset 297)
     null="298"   (partition 0 offset 298)
     null="299"   (partition 0 offset 299)
@@ -77,8 +77,8 @@ func TestDiffOfManyRecords(t *testing.T) {
 		others = append(others, fakekafka.KV("k", fmt.Sprint(i)))
 	}
 	all := said(t, func(tb testing.TB) { orders.RequireRecords(tb, fakekafka.AnyOrder(others...)) })
-	require.Contains(t, all, "0 of 1000, without\n")
+	require.Contains(t, all, "0 of 1000 matched\n")
 	require.Contains(t, all, "\n  - … and 980 more\n")
 	require.Contains(t, all, "\n  + … and 280 more")
-	require.Contains(t, said(t, func(tb testing.TB) { orders.RequireRecords(tb, fakekafka.InOrder(others...)) }), "more lines, of 1000 records wanted and 300 there")
+	require.Contains(t, said(t, func(tb testing.TB) { orders.RequireRecords(tb, fakekafka.InOrder(others...)) }), "more lines (1000 records expected, 300 found)")
 }

@@ -81,7 +81,7 @@ func TestMatchedThoughAborted(t *testing.T) {
 	refunds.RequireRecords(rec, fakekafka.InOrder(fakekafka.V("3")))
 	require.Empty(t, rec.logs, "they may yet be committed")
 	open := said(t, func(tb testing.TB) { log.RequireRecords(tb, fakekafka.InOrder(fakekafka.V("1"))) })
-	require.Contains(t, open, "\n    1 of the records matched before was of an open transaction (null=\"1\" at partition 0 offset 0); want ReadCommitted()?")
+	require.Contains(t, open, "\n    1 of the records matched before belongs to an open transaction (null=\"1\" at partition 0 offset 0); did you mean ReadCommitted()?")
 	a.end(false)
 	a.add("receipts", 0)
 	a.produce("receipts", 0, "2")
@@ -92,20 +92,20 @@ func TestMatchedThoughAborted(t *testing.T) {
 	require.Empty(t, rec.logs, "that one is not of a transaction")
 	log.RequireRecords(rec, fakekafka.InOrder(fakekafka.V("2")))
 	require.Empty(t, rec.logs, "a failure has said it")
-	const both = "2 of the records matched before were of aborted transactions (the first is null=\"1\" at partition 0 offset 0); want ReadCommitted()?"
+	const both = "2 of the records matched before belong to aborted transactions (the first is null=\"1\" at partition 0 offset 0); did you mean ReadCommitted()?"
 	text := said(t, func(tb testing.TB) { log.RequireNoMore(tb) })
 	require.Contains(t, text, "there was 1 record:\n")
 	require.Contains(t, text, "\n    "+both)
 	require.Contains(t, unmet(t, func(ctx context.Context) error {
 		return log.Has(ctx, fakekafka.InOrder(fakekafka.V("2"), fakekafka.V("3")))
 	}), both)
-	require.NotContains(t, said(t, func(tb testing.TB) { log.ReadCommitted().RequireRecords(tb, fakekafka.InOrder(fakekafka.V("1"))) }), "want ReadCommitted()?")
+	require.NotContains(t, said(t, func(tb testing.TB) { log.ReadCommitted().RequireRecords(tb, fakekafka.InOrder(fakekafka.V("1"))) }), "did you mean ReadCommitted()?")
 
 	b.end(false)
 	rec.fail("something else")
 	rec.end()
 	told := strings.Join(rec.logs, "\n")
-	require.Contains(t, told, "fakekafka: topic refunds: 1 of the records matched before was of an aborted transaction (null=\"3\" at partition 0 offset 0); want ReadCommitted()?")
+	require.Contains(t, told, "fakekafka: topic refunds: 1 of the records matched before belongs to an aborted transaction (null=\"3\" at partition 0 offset 0); did you mean ReadCommitted()?")
 	require.NotContains(t, told, "topic receipts")
 }
 
@@ -120,10 +120,10 @@ func TestAMatchedAbortedRecordIsLogged(t *testing.T) {
 	a.produce("receipts", 0, "2")
 	a.end(false)
 	log.AwaitRecords(rec, fakekafka.InOrder(fakekafka.V("1")))
-	const once = `fakekafka: 1 of the matched records of topic receipts was of an aborted transaction (null="1" at partition 0 offset 0); want ReadCommitted()?`
+	const once = `fakekafka: 1 of the matched records of topic receipts belongs to an aborted transaction (null="1" at partition 0 offset 0); did you mean ReadCommitted()?`
 	require.Equal(t, []string{once}, rec.logs)
 	log.RequireRecords(rec, fakekafka.InOrder(fakekafka.V("2")))
 	rec.fail("something else")
 	rec.end()
-	require.Equal(t, 1, strings.Count(strings.Join(rec.logs, "\n"), "want ReadCommitted()?"), "%q", rec.logs)
+	require.Equal(t, 1, strings.Count(strings.Join(rec.logs, "\n"), "did you mean ReadCommitted()?"), "%q", rec.logs)
 }

@@ -4,10 +4,9 @@ import (
 	"bytes"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
-	"github.com/fakekafka/fakekafka/partitionlog"
+	"github.com/fakekafka/fakekafka/internal/match"
 )
 
 // Header is a record header; a nil value is null.
@@ -27,8 +26,8 @@ type Record struct {
 	Partition int32
 	Offset    int64
 
-	placed bool   // by On
-	hidden string // why a read committed consumer doesn't see it
+	placed bool         // by On
+	rules  *match.Rules // nil: compared exactly
 }
 
 // KV is a record with this key and value.
@@ -47,7 +46,8 @@ func (r Record) On(partition int32) Record {
 	return r
 }
 
-// With is the same record with one more header.
+// With returns the record with one more header. An expected record with headers must have exactly
+// those, in order; see [Record.HasHeader] for a subset.
 func (r Record) With(key, value string) Record {
 	r.Headers = append(r.Headers[:len(r.Headers):len(r.Headers)], Header{key, []byte(value)})
 	return r
@@ -59,82 +59,47 @@ func (r Record) At(t time.Time) Record {
 	return r
 }
 
-// String shows a record for messages: key=value {headers}.
+// WithKey returns the record with this key.
+func (r Record) WithKey(key string) Record {
+	r.Key = []byte(key)
+	if r.rules == nil {
+		return r
+	}
+	return r.withRules(func(rules *match.Rules) { rules.AnyKey = false })
+}
+
+// String formats the record for messages as key=value {headers}.
 func (r Record) String() string {
-	var b strings.Builder
-	fmt.Fprintf(&b, "%s=%s", bytesText(r.Key), bytesText(r.Value))
+	p := r.pattern()
+	return p.Content()
+}
+
+// publicRecord copies a record, so that the caller cannot modify the log.
+func publicRecord(r *match.Record) Record {
+	out := Record{Key: bytes.Clone(r.Key), Value: bytes.Clone(r.Value), Timestamp: time.UnixMilli(r.Timestamp), Partition: r.Partition, Offset: r.Offset}
 	for _, h := range r.Headers {
-		fmt.Fprintf(&b, " {%s: %s}", h.Key, bytesText(h.Value))
-	}
-	return b.String()
-}
-
-// wanted is String with what else the record is to have: the partition, and the time.
-func (r Record) wanted() string {
-	text := r.String()
-	if r.placed {
-		text += fmt.Sprintf(" on partition %d", r.Partition)
-	}
-	if !r.Timestamp.IsZero() {
-		text += " at " + timeText(r.Timestamp)
-	}
-	return text
-}
-
-// beside is String of a record that was read, with its time where one of those that are wanted has one.
-func (r Record) beside(wanted []Record) string {
-	if slices.ContainsFunc(wanted, func(w Record) bool { return !w.Timestamp.IsZero() }) {
-		return r.String() + " at " + timeText(r.Timestamp)
-	}
-	return r.String()
-}
-
-// timeText shows a time as exactly as Kafka keeps it.
-func timeText(t time.Time) string { return t.UTC().Format("2006-01-02T15:04:05.000Z07:00") }
-
-// bytesText shows bytes as text where they are short and printable.
-func bytesText(v []byte) string {
-	if v == nil {
-		return "null"
-	}
-	text := fmt.Sprintf("%q", v)
-	if len(text) > 80 {
-		return fmt.Sprintf("%s… (%d bytes)", strings.ToValidUTF8(text[:70], ""), len(v))
-	}
-	return text
-}
-
-// is tells whether a record that was read is the wanted one.
-func (want Record) is(got Record) bool {
-	if !sameBytes(want.Key, got.Key) || !sameBytes(want.Value, got.Value) || want.placed && want.Partition != got.Partition {
-		return false
-	}
-	if !want.Timestamp.IsZero() && want.Timestamp.UnixMilli() != got.Timestamp.UnixMilli() {
-		return false
-	}
-	if want.Headers == nil {
-		return true
-	}
-	if len(want.Headers) != len(got.Headers) {
-		return false
-	}
-	for i, h := range want.Headers {
-		if h.Key != got.Headers[i].Key || !sameBytes(h.Value, got.Headers[i].Value) {
-			return false
-		}
-	}
-	return true
-}
-
-// sameBytes tells null from empty.
-func sameBytes(a, b []byte) bool { return (a == nil) == (b == nil) && bytes.Equal(a, b) }
-
-func recordOf(r partitionlog.Record, partition int32) Record {
-	out := Record{Key: r.Key, Value: r.Value, Timestamp: time.UnixMilli(r.Timestamp), Partition: partition, Offset: r.Offset}
-	for _, h := range r.Headers {
-		out.Headers = append(out.Headers, Header(h))
+		out.Headers = append(out.Headers, Header{h.Key, bytes.Clone(h.Value)})
 	}
 	return out
+}
+
+func publicRecords(records []*match.Record) []Record {
+	out := slices.Grow([]Record(nil), len(records))
+	for _, r := range records {
+		out = append(out, publicRecord(r))
+	}
+	return out
+}
+
+// ignoredPartitionHint returns a hint about the first hand-built record that sets Partition without
+// On, or "". A record that was read from a topic has a local timestamp in whole milliseconds.
+func ignoredPartitionHint(records []Record) string {
+	for _, r := range records {
+		if r.Partition != 0 && !r.placed && r.Timestamp != time.UnixMilli(r.Timestamp.UnixMilli()) {
+			return fmt.Sprintf("the Partition field of record %s is ignored; use On(%d) to choose a partition", r, r.Partition)
+		}
+	}
+	return ""
 }
 
 // partitionFor is Kafka's default partitioner for records with a key: murmur2 of the key, without the sign bit, modulo.

@@ -229,7 +229,7 @@ func (k *Cluster) report() {
 	if more > 0 {
 		k.tb.Logf("fakekafka: … and timelines of %s more: Group(id).Timeline() has each", count(more, "group"))
 	}
-	k.reportLoose()
+	k.reportUncommitted()
 	k.tb.Logf("fakekafka: this run's seed: fakekafka.Seed(%d)", k.b.Seed())
 }
 

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/fakekafka/fakekafka/internal/match"
 )
 
 // TopicHandle reads, writes and steers a topic without a client.
@@ -16,7 +18,8 @@ import (
 type TopicHandle struct {
 	k         *Cluster
 	name      string
-	committed bool // by ReadCommitted
+	committed bool           // by ReadCommitted
+	decode    *match.Decoder // by Decode; a pointer keeps handles comparable
 }
 
 // Topic gives the handle of a topic.
@@ -24,7 +27,14 @@ func (k *Cluster) Topic(name string) *TopicHandle { return &TopicHandle{k: k, na
 
 // ReadCommitted is the topic as consumers with isolation.level=read_committed see it: what it reads and judges leaves out the records of aborted transactions,
 // and from the first open transaction on all. Without it [TopicHandle] looks at the log.
-func (t *TopicHandle) ReadCommitted() *TopicHandle { return &TopicHandle{t.k, t.name, true} }
+func (t *TopicHandle) ReadCommitted() *TopicHandle {
+	committed := *t
+	committed.committed = true
+	return &committed
+}
+
+// Name returns the name that clients use for the topic.
+func (t *TopicHandle) Name() string { return t.name }
 
 // Create creates the topic while the cluster runs. Before that, the option Topic does.
 func (t *TopicHandle) Create(partitions int, configs ...TopicConfig) error {

@@ -10,10 +10,14 @@ import (
 // Produce appends records, in the order given, without a client; they are checked as a producer's are. It returns when they can be fetched.
 func (t *TopicHandle) Produce(records ...Record) error {
 	t.k.mark.Helper()
+	t.k.hint(ignoredPartitionHint(records))
 	return t.k.steered("Produce to topic "+t.name, t.produce(records))
 }
 
 func (t *TopicHandle) produce(records []Record) error {
+	if err := checkProducible(records); err != nil {
+		return err
+	}
 	n, err := t.k.b.Partitions(t.name)
 	if err != nil {
 		return err

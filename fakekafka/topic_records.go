@@ -4,36 +4,40 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"slices"
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
-	"github.com/fakekafka/fakekafka/partitionlog"
+	"github.com/fakekafka/fakekafka/internal/match"
 )
 
-// read is a partition's records from an offset on, as this handle sees them, without those that are seen.
-func (t *TopicHandle) read(p int32, from int64, seen *seenRecords) (out []Record, err error) {
-	recs, hidden, err := t.k.b.ReadLog(t.name, p, from)
-	if err != nil {
-		return nil, err
-	}
-	if seen != nil {
-		recs = seen.unseen(recs)
-	}
-	for _, r := range recs {
-		why := hidden(r)
-		if t.committed && why != "" {
-			continue
-		}
-		read := recordOf(r, p)
-		read.hidden = why
-		out = append(out, read)
-	}
-	return out, nil
+// topicMemory is the state that all handles of a cluster's topics share.
+type topicMemory struct {
+	mu      sync.Mutex
+	next    map[string]int32 // the partition for the next record without a key
+	matched match.Tracker
 }
 
-// text names the topic for messages.
+// Decode returns a handle on which [JSON] and [JSONSubset] compare decoded values, for formats such
+// as Protobuf and Avro. decode returns JSON text as a []byte, or any value that encoding/json can
+// marshal. It is not called for null values. A record that it rejects does not match, and the diff
+// shows the error. Predicates and returned records keep the original bytes.
+func (t *TopicHandle) Decode(decode func(value []byte) (any, error)) *TopicHandle {
+	decoded := *t
+	decoded.decode = (*match.Decoder)(&decode)
+	return &decoded
+}
+
+func (t *TopicHandle) view() match.Topic {
+	view := match.Topic{Source: brokerSource{t.k.b}, Tracker: &t.k.topics.matched, Name: t.name, ReadCommitted: t.committed}
+	if t.decode != nil {
+		view.Decode = *t.decode
+	}
+	return view
+}
+
+// text names the topic in messages.
 func (t *TopicHandle) text() string {
 	if t.committed {
 		return "topic " + t.name + ", read committed,"
@@ -41,201 +45,151 @@ func (t *TopicHandle) text() string {
 	return "topic " + t.name
 }
 
-// topicMemory is what the handles of a topic remember.
-type topicMemory struct {
-	mu    sync.Mutex
-	next  map[string]int32 // where the next record without a key goes
-	seen  map[seenKey]*seenRecords
-	loose map[string]*looseMatches // by topic
-}
-
-// seenKey names a partition by its topic's id, so that a topic made anew under an old name has not been seen.
-type seenKey struct {
-	topic     [16]byte
-	partition int32
-}
-
-// seenRecords is which records of a partition have been seen: all before from, and some more.
-type seenRecords struct {
-	from int64
-	more map[int64]bool
-}
-
-// of gives what was seen of a partition. With m.mu held.
-func (m *topicMemory) of(k seenKey) *seenRecords {
-	s := m.seen[k]
-	if s == nil {
-		if m.seen == nil {
-			m.seen = map[seenKey]*seenRecords{}
-		}
-		s = &seenRecords{more: map[int64]bool{}}
-		m.seen[k] = s
-	}
-	return s
-}
-
-// unseen takes the seen ones out of a partition's records from s.from on, and moves that on.
-func (s *seenRecords) unseen(recs []partitionlog.Record) []partitionlog.Record {
-	for len(recs) > 0 && s.more[recs[0].Offset] {
-		delete(s.more, recs[0].Offset)
-		s.from = recs[0].Offset + 1
-		recs = recs[1:]
-	}
-	return slices.DeleteFunc(recs, func(r partitionlog.Record) bool { return s.more[r.Offset] })
-}
-
-// Records are the topic's records now: partition by partition, each in order of offsets. Markers of transactions are left out, records of aborted
-// transactions are not: [TopicHandle] looks at the log, and ReadCommitted as a consumer does.
+// Records returns the topic's records, partition by partition in offset order, without marking them
+// as matched. It omits transaction markers. It includes records of aborted and open transactions
+// unless the handle is [TopicHandle.ReadCommitted].
 func (t *TopicHandle) Records() []Record {
 	t.k.mark.Helper()
-	rs, err := t.records()
+	records, err := t.view().Records()
 	if err != nil {
 		_ = t.k.steered("Records of topic "+t.name, err)
 	}
-	return rs
+	return publicRecords(records)
 }
 
-func (t *TopicHandle) records() ([]Record, error) {
-	n, err := t.k.b.Partitions(t.name)
-	if err != nil {
-		return nil, err
-	}
-	var all []Record
-	for p := range n {
-		recs, err := t.read(p, 0, nil)
-		if err != nil {
-			return nil, err
-		}
-		all = append(all, recs...)
-	}
-	return all, nil
-}
-
-// unseen is the records that no Await or Require call has seen. With the memory's lock.
-func (t *TopicHandle) unseen() ([]Record, error) {
-	id, n, err := t.k.b.TopicID(t.name)
-	if err != nil {
-		return nil, err
-	}
-	var all []Record
-	for p := range n {
-		s := t.k.topics.of(seenKey{id, p})
-		recs, err := t.read(p, s.from, s)
-		if err != nil {
-			return nil, err
-		}
-		all = append(all, recs...)
-	}
-	return all, nil
-}
-
-// tooFew tells whether there can't be n records that no call has seen, without reading them.
-func (t *TopicHandle) tooFew(n int) bool {
-	id, partitions, err := t.k.b.TopicID(t.name)
-	if err != nil {
-		return false
-	}
-	m := &t.k.topics
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	most := 0
-	for p := range partitions {
-		start, end, _ := t.k.b.LogEnds(t.name, p)
-		most += int(end - max(start, m.of(seenKey{id, p}).from))
-	}
-	return most < n
-}
-
-// hasRecords looks for the wanted records among the unseen ones and marks them as seen. saw is nil where ok is true.
-func (t *TopicHandle) hasRecords(e Expectation) (ok bool, saw func() string, never bool) {
-	if e.order == "" {
-		return false, func() string { return "    the expectation is of no kind: make it with InOrder, PerKey or AnyOrder" }, true
-	}
-	m := &t.k.topics
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	unseen, err := t.unseen()
-	if err != nil {
-		return false, func() string { return "    " + err.Error() }, false
-	}
-	matched, diff, never := e.match(unseen)
-	if diff != nil {
-		return false, diff, never
-	}
-	id, _, _ := t.k.b.TopicID(t.name)
-	for _, r := range matched {
-		m.of(seenKey{id, r.Partition}).more[r.Offset] = true
-		m.looseOf(t.name).note(r)
-	}
-	return true, nil, false
-}
-
-// Has waits for records; the context bounds the wait. It ends at once where no further record could help.
-func (t *TopicHandle) Has(ctx context.Context, e Expectation) error {
-	var saw func() string
-	few, never := false, false // few: then the records were not read
-	wanted := t.wanted(e)
-	err := t.k.await(ctx, wanted, func() (ok bool, _ string) {
-		// Or else each of thousands of records that come one by one would have all before it read again.
-		if few = e.order != inOrder && t.tooFew(len(e.want)); few {
-			return false, ""
-		}
-		ok, saw, never = t.hasRecords(e)
-		return ok || never, ""
-	})
-	if err != nil && few {
-		var ok bool
-		if ok, saw, _ = t.hasRecords(e); ok { // in the last moment
-			return nil
-		}
-	}
-	switch {
-	case never:
-		return fmt.Errorf("fakekafka: wanted %s; there was:\n%s%s%s", wanted, saw(), t.passedOver(e), t.matchedLoosely())
-	case err == nil:
-		return nil
-	}
-	if saw == nil {
-		return fmt.Errorf("fakekafka: %w", err)
-	}
-	return fmt.Errorf("fakekafka: %w\n%s%s%s%s", err, saw(), t.passedOver(e), t.matchedLoosely(), lines(t.unwritten()))
-}
-
-func (t *TopicHandle) wanted(e Expectation) string {
-	return fmt.Sprintf("%s to hold, %s, %s", t.text(), cmp.Or(e.order, "in an order that is not said"), count(len(e.want), "record"))
-}
-
-// AwaitRecords waits until the topic holds the wanted records among those that no earlier call has seen: AwaitRecords(t, InOrder(KV("a", "1"))). A mismatch that
-// further records can't mend fails at once.
+// AwaitRecords waits until the records that no earlier call has matched satisfy the expectation.
+// It fails at once if no further record could help.
 func (t *TopicHandle) AwaitRecords(tb testing.TB, e Expectation) {
 	tb.Helper()
-	t.k.within(tb, func(ctx context.Context) error { return t.Has(ctx, e) })
-	t.logLoose(tb)
+	logHint(tb, ignoredPartitionHint(e.want))
+	t.await(tb, e.internal())
 }
 
-// RequireRecords fails the test, with a diff, unless the topic holds the wanted records now, among those that no earlier call has seen.
+// AwaitMatches is like AwaitRecords and returns the matched records in the order of the expectation.
+// The duplicates that [AtLeastOnce] accepted follow at the end.
+func (t *TopicHandle) AwaitMatches(tb testing.TB, e Expectation) []Record {
+	tb.Helper()
+	logHint(tb, ignoredPartitionHint(e.want))
+	return publicRecords(t.await(tb, e.internal()))
+}
+
+// AwaitCount waits for n records that no earlier call has matched, marks them as matched and
+// returns them, partition by partition in offset order.
+func (t *TopicHandle) AwaitCount(tb testing.TB, n int) []Record {
+	tb.Helper()
+	return publicRecords(t.await(tb, match.Expectation{Kind: match.Count, N: n}))
+}
+
+// Has is AwaitRecords with a context and an error.
+func (t *TopicHandle) Has(ctx context.Context, e Expectation) error {
+	t.k.hint(ignoredPartitionHint(e.want))
+	_, err := t.wait(ctx, e.internal())
+	return err
+}
+
+// Take is AwaitCount with a context and an error.
+func (t *TopicHandle) Take(ctx context.Context, n int) ([]Record, error) {
+	records, err := t.wait(ctx, match.Expectation{Kind: match.Count, N: n})
+	return publicRecords(records), err
+}
+
+// RequireRecords fails the test with a diff unless the records that no earlier call has matched
+// satisfy the expectation now.
 func (t *TopicHandle) RequireRecords(tb testing.TB, e Expectation) {
 	tb.Helper()
-	if ok, saw, never := t.hasRecords(e); !ok {
-		why := t.passedOver(e) + t.matchedLoosely()
-		if !never {
-			why += lines(t.unwritten())
-		}
-		tb.Fatalf("fakekafka: wanted %s; there was:\n%s%s", t.wanted(e), saw(), why)
+	logHint(tb, ignoredPartitionHint(e.want))
+	t.k.drain(tb)
+	want := e.internal()
+	search := t.view().Search(want)
+	if _, ok := search.Step(); !ok {
+		tb.Fatalf("fakekafka: wanted %s; there was:\n%s", t.wanted(want), t.mismatch(search))
 	}
-	t.logLoose(tb)
+	logHint(tb, t.view().AbortedWarning())
+}
+
+func (t *TopicHandle) await(tb testing.TB, e match.Expectation) (records []*match.Record) {
+	tb.Helper()
+	t.k.within(tb, func(ctx context.Context) (err error) {
+		records, err = t.wait(ctx, e)
+		return err
+	})
+	logHint(tb, t.view().AbortedWarning())
+	return records
+}
+
+// wait matches on the caller's goroutine, because predicates and decoders are user code. Only the
+// check for new records runs on the control loop.
+func (t *TopicHandle) wait(ctx context.Context, e match.Expectation) ([]*match.Record, error) {
+	search, began := t.view().Search(e), time.Now()
+	if e.Kind == match.AtMostOnce { // a duplicate may still be in a socket
+		if err := t.k.b.AwaitDrain(ctx); err != nil {
+			return nil, fmt.Errorf("fakekafka: %w", err)
+		}
+	}
+	var err error
+	for {
+		switch records, ok := search.Step(); {
+		case ok:
+			return records, nil
+		case search.Final():
+			return nil, fmt.Errorf("fakekafka: wanted %s; there was:\n%s", t.wanted(e), t.mismatch(search))
+		case err != nil:
+			return nil, fmt.Errorf("fakekafka: %w\n%s", t.k.waitFailed(err, began, t.wanted(e), ""), t.mismatch(search))
+		}
+		if err = cmp.Or(t.k.b.Await(ctx, search.Changed), ctx.Err()); err != nil {
+			search.Restart()
+		}
+	}
+}
+
+func (t *TopicHandle) wanted(e match.Expectation) string {
+	return fmt.Sprintf("%s to hold, %s, %s", t.text(), cmp.Or(e.Kind, "in an unspecified order"), count(len(e.Patterns)+e.N, "record"))
+}
+
+func (t *TopicHandle) mismatch(search *match.Search) string {
+	if search.Final() {
+		return search.Diff()
+	}
+	return search.Diff() + lines(t.unwritten())
 }
 
 func (t *TopicHandle) requireAllMatched(tb testing.TB) {
 	tb.Helper()
-	m := &t.k.topics
-	m.mu.Lock()
-	unseen, err := t.unseen()
-	m.mu.Unlock()
-	if err != nil {
-		tb.Fatalf("fakekafka: wanted no more records in %s: %v", strings.TrimSuffix(t.text(), ","), err)
+	topic := strings.TrimSuffix(t.text(), ",")
+	switch unmatched, err := t.view().Unmatched(); {
+	case err != nil:
+		tb.Fatalf("fakekafka: wanted no more records in %s: %v", topic, err)
+	case unmatched != "":
+		tb.Fatalf("fakekafka: wanted no more records in %s; there was %s", topic, unmatched)
 	}
-	if len(unseen) > 0 {
-		tb.Fatalf("fakekafka: wanted no more records in %s; there was %s:%s%s", strings.TrimSuffix(t.text(), ","), count(len(unseen), "record"), strings.ReplaceAll(rest(unseen, 0), ", not compared", ""), t.matchedLoosely())
+}
+
+// reportUncommitted logs, after a failed test, matches of uncommitted records that no message has
+// mentioned yet.
+func (k *Cluster) reportUncommitted() {
+	k.tb.Helper()
+	for _, topic := range k.topics.matched.Unwarned() {
+		for _, hint := range k.Topic(topic).view().Uncommitted() {
+			k.tb.Logf("fakekafka: topic %s: %s", topic, hint)
+		}
+	}
+}
+
+func logHint(tb testing.TB, hint string) {
+	if hint != "" {
+		tb.Helper()
+		tb.Log("fakekafka: " + hint)
+	}
+}
+
+// hint logs a hint from a call that has no testing.TB of its own.
+func (k *Cluster) hint(text string) {
+	k.mark.Helper()
+	switch {
+	case text == "" || k.ended.Load():
+	case k.tb != nil:
+		logHint(k.tb, text)
+	case k.o.broker.Logger != nil:
+		k.o.broker.Logger.Warn(text)
 	}
 }

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/fakekafka/fakekafka/internal/broker"
 	"github.com/fakekafka/fakekafka/internal/wire"
@@ -92,47 +91,4 @@ func wasOrWere(n int) string {
 		return "1 was"
 	}
 	return fmt.Sprintf("%d were", n)
-}
-
-// matchable are all records of the topic, whatever the handle leaves out, and those of them that no call has matched.
-func (t *TopicHandle) matchable() (all, unseen []Record, err error) {
-	log := t.k.Topic(t.name)
-	if all, err = log.records(); err != nil {
-		return nil, nil, err
-	}
-	m := &t.k.topics
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	unseen, err = log.unseen()
-	return all, unseen, err
-}
-
-// passedOver says of records that are as wanted, and are in the log, why they don't count, a line each; "" where there are none.
-func (t *TopicHandle) passedOver(e Expectation) string {
-	all, unseen, err := t.matchable()
-	if err != nil {
-		return ""
-	}
-	counts := map[place]bool{}
-	for _, r := range unseen {
-		counts[placeOf(r)] = !t.committed || r.hidden == ""
-	}
-	wanted := map[content][]Record{}
-	for _, r := range e.want {
-		wanted[contentOf(r)] = append(wanted[contentOf(r)], r)
-	}
-	over := slices.DeleteFunc(all, func(r Record) bool {
-		return counts[placeOf(r)] || !slices.ContainsFunc(wanted[contentOf(r)], func(want Record) bool { return want.is(r) })
-	})
-	told := first(over, "    ", func(r Record) string {
-		why := "an earlier Await or Require call has matched it, and each record counts once"
-		if _, open := counts[placeOf(r)]; open {
-			why = r.hidden
-		}
-		return fmt.Sprintf("%s at partition %d offset %d doesn't count: %s", r, r.Partition, r.Offset, why)
-	})
-	if len(told) == 0 {
-		return ""
-	}
-	return "\n" + strings.Join(told, "\n")
 }

@@ -347,13 +347,13 @@ func TestOrderIsTold(t *testing.T) {
 	said := failure(t, func(tb testing.TB) {
 		k.Topic("one").RequireRecords(tb, fakekafka.PerKey(fakekafka.KV("ada", "1"), fakekafka.KV("ada", "3")))
 	})
-	require.Contains(t, said, "  - \"ada\"=\"1\"   (there, but not in this order)\n  - \"ada\"=\"3\"   (missing)")
+	require.Contains(t, said, "  - \"ada\"=\"1\"   (present, but out of order)\n  - \"ada\"=\"3\"   (missing)")
 	require.NotContains(t, said, "several partitions")
 	require.NoError(t, k.Topic("three").Produce(fakekafka.V("a"), fakekafka.V("b"), fakekafka.V("c")))
 	require.Contains(t, failure(t, func(tb testing.TB) { k.Topic("three").RequireRecords(tb, fakekafka.InOrder(fakekafka.V("c"))) }),
-		"\n    (they are in several partitions, which InOrder takes one after the other; between partitions there is no order: PerKey and AnyOrder need none)")
+		"\n    (InOrder reads one partition after another, and Kafka has no order across partitions: consider PerKey or AnyOrder)")
 	require.Contains(t, failure(t, func(tb testing.TB) { k.Topic("one").RequireRecords(tb, fakekafka.Expectation{}) }),
-		"to hold, in an order that is not said, 0 records; there was:\n    the expectation is of no kind: make it with InOrder")
+		"to hold, in an unspecified order, 0 records; there was:\n    the Expectation is the zero value: create it with InOrder")
 }
 
 // TestNothingIsNotBalanced: where nobody owns anything nothing is proved.

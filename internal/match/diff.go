@@ -1,0 +1,187 @@
+package match
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/fakekafka/fakekafka/internal/textfmt"
+)
+
+// Limits on the size of a diff.
+const (
+	diffContext = 3   // matching records shown around a difference
+	diffDepth   = 500 // records compared after the first difference
+	diffLines   = 60
+	maxListed   = 20 // records in a list of missing or unexpected ones
+)
+
+const noteIndent = "        "
+
+// diff describes why the expectation does not hold. Expected records are marked "-" and actual
+// ones "+".
+func (v *evaluation) diff() string {
+	var lines []string
+	switch v.Kind {
+	case InOrder:
+		lines = v.diffInOrder()
+	case PerKey:
+		lines = v.diffUnordered(v.orderedPartners(), nil)
+	case AnyOrder:
+		partners, _ := v.pairing.partners()
+		lines = v.diffUnordered(partners, nil)
+	case AtLeastOnce:
+		lines = v.diffUnordered(v.pairing.partners())
+	case AtMostOnce:
+		_, surplus := v.pairing.partners()
+		lines = append([]string{"    " + textfmt.Count(len(surplus), "duplicate")}, list(surplus, "  + ", v.actual)...)
+	case Count:
+		lines = append([]string{"    " + textfmt.Count(len(v.records), "record")}, list(v.sorted(), "    ", v.actual)...)
+	}
+	return strings.Join(lines, "\n")
+}
+
+// actual formats a record, with its timestamp if the expectation compares any.
+func (e Expectation) actual(r *Record) string {
+	text := r.String()
+	if r.decode != nil && r.document().err == nil {
+		text = bytesText(r.Key) + "=decoded " + jsonText(r.doc.root) + headersText(r.Headers)
+	}
+	if slices.ContainsFunc(e.Patterns, func(p Pattern) bool { return !p.Timestamp.IsZero() }) {
+		text += " at " + timeText(r.Timestamp)
+	}
+	return fmt.Sprintf("%s   (%s)", text, r.location())
+}
+
+// list formats the first items and counts the rest.
+func list[T any](items []T, prefix string, format func(T) string) (lines []string) {
+	for i, item := range items {
+		if i == maxListed {
+			return append(lines, fmt.Sprintf("%s… and %d more", prefix, len(items)-i))
+		}
+		lines = append(lines, prefix+format(item))
+	}
+	return lines
+}
+
+func (v *evaluation) diffUnordered(partners, duplicates []*Record) []string {
+	accepted := map[*Record]bool{}
+	var missing []*Pattern
+	for i, r := range slices.Concat(partners, duplicates) {
+		accepted[r] = true
+		if r == nil {
+			missing = append(missing, &v.Patterns[i])
+		}
+	}
+	others := slices.DeleteFunc(slices.Clone(v.sorted()), func(r *Record) bool { return accepted[r] })
+	head := fmt.Sprintf("    %d of %d matched", len(partners)-len(missing), len(partners))
+	return slices.Concat([]string{head}, list(missing, "  - ", func(p *Pattern) string {
+		if v.Kind == PerKey && slices.ContainsFunc(others, p.matches) {
+			return p.String() + "   (present, but out of order)"
+		}
+		text := p.String() + "   (missing)"
+		if r, notes := p.closest(others); len(notes) > 0 {
+			text += "\n      the closest record is at " + r.location() + ":\n" + noteIndent + strings.Join(notes, "\n"+noteIndent)
+		}
+		return text
+	}), list(others, "  + ", v.actual))
+}
+
+// diffInOrder aligns both lists, so that one missing or extra record is one line.
+func (v *evaluation) diffInOrder() (lines []string) {
+	from, records := max(0, slices.Index(v.orderedPartners(), nil)), v.sorted()
+	same := func(p *Pattern, r *Record) { lines = append(lines, fmt.Sprintf("    %s   (%s)", p, r.location())) }
+	if skipped := from - diffContext; skipped > 0 {
+		lines = append(lines, fmt.Sprintf("    … %d matched", skipped))
+	}
+	for i := max(0, from-diffContext); i < from; i++ {
+		same(&v.Patterns[i], records[i])
+	}
+	want, got := v.Patterns[from:min(len(v.Patterns), from+diffDepth)], records[from:min(len(records), from+diffDepth)]
+	pairs := alignment(want, got)
+	i, j := 0, 0
+	for n, pair := range pairs {
+		lines = append(lines, v.hunk(want[i:pair[0]], got[j:pair[1]], "")...)
+		switch r := runAround(pairs, n); {
+		case r.before < diffContext || r.after < diffContext:
+			same(&want[pair[0]], got[pair[1]])
+		case r.before == diffContext:
+			lines = append(lines, fmt.Sprintf("    … %d matched", r.after-diffContext+1))
+		}
+		i, j = pair[0]+1, pair[1]+1
+	}
+	end := min(len(got), j+len(want)-i)
+	lines = append(lines, v.hunk(want[i:], got[j:end], "   (missing)")...)
+	if more := len(lines) - diffLines; more > 0 {
+		lines = append(lines[:diffLines], fmt.Sprintf("    … %d more lines (%s expected, %d found)", more, textfmt.Count(len(v.Patterns), "record"), len(records)))
+	} else {
+		lines = append(lines, list(records[from+end:], "    ", func(r *Record) string {
+			return fmt.Sprintf("%s   (%s, not compared)", r, r.location())
+		})...)
+	}
+	if len(records) > 0 && records[0].Partition != records[len(records)-1].Partition {
+		lines = append(lines, "    (InOrder reads one partition after another, and Kafka has no order across partitions: consider PerKey or AnyOrder)")
+	}
+	return lines
+}
+
+// hunk prints each expected record above the record found in its place, or with the suffix.
+func (v *evaluation) hunk(want []Pattern, got []*Record, suffix string) (lines []string) {
+	for i := range max(len(want), len(got)) {
+		switch {
+		case i >= len(got):
+			lines = append(lines, "  - "+want[i].String()+suffix)
+		case i >= len(want):
+			lines = append(lines, "  + "+v.actual(got[i]))
+		default:
+			lines = append(lines, "  - "+want[i].String(), "  + "+v.actual(got[i]))
+			for _, note := range want[i].explain(got[i]) {
+				lines = append(lines, noteIndent+note)
+			}
+		}
+	}
+	return lines
+}
+
+// run counts the consecutive pairs directly before and after one pair.
+type run struct{ before, after int }
+
+func runAround(pairs [][2]int, n int) (r run) {
+	together := func(k int) bool { return pairs[k][0]-pairs[k-1][0] == 1 && pairs[k][1]-pairs[k-1][1] == 1 }
+	for k := n; k > 0 && together(k); k-- {
+		r.before++
+	}
+	for k := n + 1; k < len(pairs) && together(k); k++ {
+		r.after++
+	}
+	return r
+}
+
+// alignment returns a longest common subsequence as pairs of indexes into want and got.
+func alignment(want []Pattern, got []*Record) (pairs [][2]int) {
+	longest := make([][]int, len(want)+1) // common subsequence of want[i:] and got[j:]
+	for i := range longest {
+		longest[i] = make([]int, len(got)+1)
+	}
+	for i := len(want) - 1; i >= 0; i-- {
+		for j := len(got) - 1; j >= 0; j-- {
+			if want[i].matches(got[j]) {
+				longest[i][j] = longest[i+1][j+1] + 1
+			} else {
+				longest[i][j] = max(longest[i+1][j], longest[i][j+1])
+			}
+		}
+	}
+	for i, j := 0, 0; i < len(want) && j < len(got); {
+		switch {
+		case want[i].matches(got[j]):
+			pairs = append(pairs, [2]int{i, j})
+			i, j = i+1, j+1
+		case longest[i+1][j] >= longest[i][j+1]:
+			i++
+		default:
+			j++
+		}
+	}
+	return pairs
+}

@@ -1,0 +1,146 @@
+package match
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+)
+
+// Kind selects how an expectation treats order and duplicates. Its value appears in messages.
+type Kind string
+
+// The kinds of expectation.
+const (
+	InOrder     Kind = "in order"
+	PerKey      Kind = "in order for each key"
+	AnyOrder    Kind = "in any order"
+	AtLeastOnce Kind = "at least once each"
+	AtMostOnce  Kind = "at most once each"
+	Count       Kind = "with any content"
+)
+
+// Expectation is a list of expected records.
+type Expectation struct {
+	Kind     Kind
+	Patterns []Pattern
+	N        int // the number of records, for Count
+}
+
+func (e Expectation) compile() error {
+	switch {
+	case e.Kind == "":
+		return errors.New("the Expectation is the zero value: create it with InOrder, PerKey, AnyOrder, AtLeastOnce or AtMostOnce")
+	case e.N < 0:
+		return errors.New("the number of records must not be negative")
+	}
+	for i := range e.Patterns {
+		p := &e.Patterns[i]
+		err := p.compile()
+		if e.Kind == PerKey && p.AnyKey {
+			err = errors.New("PerKey needs its key: add WithKey")
+		}
+		if err != nil {
+			return fmt.Errorf("expected record %d (%s) is invalid: %w", i+1, p, err)
+		}
+	}
+	return nil
+}
+
+// evaluation checks one expectation against records as they arrive, each partition in offset order.
+type evaluation struct {
+	Expectation
+	records []*Record
+	final   bool // no further record can satisfy the expectation
+
+	pairing *pairing         // for the kinds that ignore order
+	queues  map[string][]int // for the ordered kinds: positions in Patterns, by queueOf
+	checked map[string]int   // how much of each queue partition 0 has filled
+}
+
+func newEvaluation(e Expectation) *evaluation {
+	v := &evaluation{Expectation: e}
+	switch e.Kind {
+	case InOrder, PerKey:
+		v.queues, v.checked = map[string][]int{}, map[string]int{}
+		for i := range e.Patterns {
+			q := v.queueOf(e.Patterns[i].Key)
+			v.queues[q] = append(v.queues[q], i)
+		}
+	case AnyOrder, AtLeastOnce, AtMostOnce:
+		v.pairing = &pairing{index: newIndex(e.Patterns)}
+	}
+	return v
+}
+
+// queueOf names the sequence within which a record's order matters.
+func (v *evaluation) queueOf(key []byte) string {
+	if v.Kind == InOrder || key == nil {
+		return ""
+	}
+	return "=" + string(key)
+}
+
+func (v *evaluation) add(r *Record) {
+	v.records = append(v.records, r)
+	switch {
+	case v.pairing != nil:
+		v.pairing.add(r)
+		v.final = v.Kind == AtMostOnce && v.pairing.paired < len(v.pairing.candidates)
+	case v.queues != nil && r.Partition == 0:
+		// Only here is a mismatch final: a record can still arrive ahead of a later partition.
+		q := v.queueOf(r.Key)
+		if n := v.checked[q]; n < len(v.queues[q]) {
+			v.checked[q]++
+			v.final = v.final || !v.Patterns[v.queues[q][n]].matches(r)
+		}
+	}
+}
+
+// result reports whether the expectation holds. It returns the accepted records in the order of
+// the patterns, followed by the duplicates that AtLeastOnce allows.
+func (v *evaluation) result() (accepted []*Record, ok bool) {
+	switch {
+	case v.final:
+		return nil, false
+	case v.Kind == AtMostOnce:
+		partners, _ := v.pairing.partners()
+		return slices.DeleteFunc(partners, func(r *Record) bool { return r == nil }), true
+	case len(v.records) < len(v.Patterns)+v.N:
+		return nil, false
+	case v.Kind == Count:
+		return v.sorted()[:v.N], true
+	case v.pairing == nil:
+		partners := v.orderedPartners()
+		return partners, !slices.Contains(partners, nil)
+	case v.pairing.paired < len(v.Patterns):
+		return nil, false
+	}
+	partners, surplus := v.pairing.partners()
+	if v.Kind == AtLeastOnce {
+		partners = append(partners, surplus...)
+	}
+	return partners, true
+}
+
+func (v *evaluation) sorted() []*Record {
+	slices.SortFunc(v.records, func(a, b *Record) int {
+		return cmp.Or(cmp.Compare(a.Partition, b.Partition), cmp.Compare(a.Offset, b.Offset))
+	})
+	return v.records
+}
+
+// orderedPartners returns, for each pattern, the record at its position if that record matches.
+func (v *evaluation) orderedPartners() []*Record {
+	partners, next := make([]*Record, len(v.Patterns)), map[string]int{}
+	for _, r := range v.sorted() {
+		q := v.queueOf(r.Key)
+		if n := next[q]; n < len(v.queues[q]) {
+			next[q]++
+			if i := v.queues[q][n]; v.Patterns[i].matches(r) {
+				partners[i] = r
+			}
+		}
+	}
+	return partners
+}

@@ -1,0 +1,131 @@
+package match
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+)
+
+const (
+	maxJSONDifferences = 8
+	excerptContext     = 16 // bytes shown on each side of the first difference
+)
+
+// explain lists the differences between a pattern and a record that are hard to see when the two
+// are printed next to each other.
+func (p *Pattern) explain(r *Record) (notes []string) {
+	switch {
+	case p.matchesKey(r):
+	case p.Key == nil && p.matchesValue(r):
+		notes = append(notes, "a null key was expected; AnyKey() accepts any key")
+	default:
+		notes = append(notes, explainBytes("key", p.Key, r.Key)...)
+	}
+	if !p.matchesValue(r) {
+		notes = append(notes, p.explainValue(r)...)
+	}
+	if !p.matchesHeaderList(r) {
+		notes = append(notes, "the headers differ; With compares the whole list, HasHeader allows other headers")
+	}
+	for _, h := range p.missingHeaders(r) {
+		notes = append(notes, "missing header"+headersText([]Header{h}))
+	}
+	for _, want := range slices.Concat(p.Headers, p.HasHeaders) {
+		if i := slices.IndexFunc(r.Headers, func(h Header) bool { return h.Key == want.Key }); i >= 0 {
+			notes = append(notes, explainBytes("header "+strconv.Quote(want.Key), want.Value, r.Headers[i].Value)...)
+		}
+	}
+	if p.matchesFields(r) { // a predicate may rely on the other conditions
+		if pred := p.failedPredicate(r); pred != nil {
+			notes = append(notes, fmt.Sprintf("%q is false", pred.Description))
+		}
+	}
+	return notes
+}
+
+func (p *Pattern) explainValue(r *Record) []string {
+	if p.isJSON() {
+		doc := r.document()
+		if doc.err != nil {
+			return []string{doc.err.Error()}
+		}
+		return explainJSON(p.root, doc.root, p.Mode == JSONSubset)
+	}
+	want, _ := decodeValue(p.Value, r.decode)
+	switch want.(type) {
+	case map[string]any, []any:
+		if doc := r.document(); doc.err == nil {
+			if notes := explainJSON(want, doc.root, false); len(notes) > 0 {
+				return notes
+			}
+			return append(explainBytes("value", p.Value, r.Value), "the values are equal as JSON; use JSON(...) to ignore formatting")
+		}
+	}
+	return explainBytes("value", p.Value, r.Value)
+}
+
+func explainJSON(want, got any, subset bool) (notes []string) {
+	compareJSON(nil, want, got, subset, func(path []any, want, got any) bool {
+		if len(notes) == maxJSONDifferences {
+			notes = append(notes, "… and more differences")
+			return false
+		}
+		w, wantString := want.(string)
+		g, gotString := got.(string)
+		if wantString && gotString && max(len(w), len(g)) > maxShown/2 {
+			notes = append(notes, explainBytes(pathText(path), []byte(w), []byte(g))...)
+		} else {
+			notes = append(notes, fmt.Sprintf("%s: want %s, got %s", pathText(path), jsonText(want), jsonText(got)))
+		}
+		return true
+	})
+	return notes
+}
+
+// explainBytes locates the first difference, unless both sides are short enough to compare by eye.
+func explainBytes(what string, want, got []byte) []string {
+	if want == nil || got == nil || max(len(want), len(got)) <= excerptContext || sameBytes(want, got) {
+		return nil
+	}
+	at := commonPrefix(want, got)
+	return []string{fmt.Sprintf("%s differs at byte %d: want %s, got %s", what, at, excerpt(want, at), excerpt(got, at))}
+}
+
+func commonPrefix(a, b []byte) (n int) {
+	for n < len(a) && n < len(b) && a[n] == b[n] {
+		n++
+	}
+	return n
+}
+
+func excerpt(v []byte, at int) string {
+	from, to := max(0, at-excerptContext), min(len(v), at+excerptContext)
+	text := strconv.Quote(string(v[from:to]))
+	if from > 0 {
+		text = "…" + text
+	}
+	if to < len(v) {
+		text += "…"
+	}
+	return text
+}
+
+// closest returns the record that most resembles the pattern, and how it differs. It prefers the
+// same key, then fewer differences, then the longer common prefix.
+func (p *Pattern) closest(records []*Record) (best *Record, notes []string) {
+	var bestRank []int
+	for _, r := range records[:min(len(records), diffDepth)] {
+		differences := p.explain(r)
+		rank := []int{0, 0, len(differences), -commonPrefix(p.Value, r.Value)}
+		if !p.matchesKey(r) {
+			rank[0] = 1
+		}
+		if r.doc != nil && r.doc.err != nil {
+			rank[1] = 1
+		}
+		if best == nil || slices.Compare(rank, bestRank) < 0 {
+			best, bestRank, notes = r, rank, differences
+		}
+	}
+	return best, notes
+}

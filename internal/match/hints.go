@@ -1,0 +1,91 @@
+package match
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+)
+
+const readCommittedHint = "; did you mean ReadCommitted()?"
+
+// log returns all records, visible or not, and which of them are matched. It serves hints only, so
+// a topic that cannot be read has no records.
+func (t Topic) log() (all []*Record, matched map[*Record]bool, state *topicState) {
+	t.ReadCommitted = false
+	extent, err := t.Source.Extent(t.Name)
+	if err != nil {
+		return nil, nil, nil
+	}
+	all, _ = t.Records()
+	state, _ = t.Tracker.state(t.Name, extent.ID)
+	t.Tracker.mu.Lock()
+	defer t.Tracker.mu.Unlock()
+	matched = map[*Record]bool{}
+	for _, r := range all {
+		if state.matched(r.Partition).has(r.Offset) {
+			matched[r] = true
+		}
+	}
+	return all, matched, state
+}
+
+// notCounted explains why records that fit the expectation were left out.
+func (t Topic) notCounted(e Expectation) []string {
+	if e.Kind == AtMostOnce {
+		return nil
+	}
+	all, matched, _ := t.log()
+	x := newIndex(e.Patterns)
+	skipped := slices.DeleteFunc(all, func(r *Record) bool {
+		return !matched[r] && t.visible(r) || e.Kind != Count && len(x.lookup(r)) == 0
+	})
+	return list(skipped, "", func(r *Record) string {
+		why := r.Hidden
+		if matched[r] {
+			why = "an earlier Await or Require call has matched it, and each record counts once"
+		}
+		return fmt.Sprintf("%s at partition %d offset %d doesn't count: %s", r, r.Partition, r.Offset, why)
+	})
+}
+
+// Uncommitted returns a hint if earlier assertions matched records of aborted or open transactions.
+func (t Topic) Uncommitted() []string {
+	if t.ReadCommitted {
+		return nil
+	}
+	all, matched, state := t.log()
+	var parts []string
+	for _, kind := range []struct{ hidden, word string }{{Aborted, "aborted"}, {InOpenTransaction, "open"}} {
+		records := slices.DeleteFunc(slices.Clone(all), func(r *Record) bool { return !matched[r] || r.Hidden != kind.hidden })
+		if n := len(records); n > 0 {
+			parts = append(parts, fmt.Sprintf("%d of the records matched before %s", n, belongs(n, kind.word, records[0])))
+		}
+	}
+	if len(parts) == 0 {
+		return nil
+	}
+	t.Tracker.mu.Lock()
+	defer t.Tracker.mu.Unlock()
+	state.warned = true
+	return []string{strings.Join(parts, "; ") + readCommittedHint}
+}
+
+// AbortedWarning returns, once per topic, a warning that an assertion passed on aborted records.
+func (t Topic) AbortedWarning() string {
+	t.Tracker.mu.Lock()
+	defer t.Tracker.mu.Unlock()
+	s := t.Tracker.topics[t.Name]
+	if s == nil || s.aborted == 0 || s.warned {
+		return ""
+	}
+	s.warned = true
+	return fmt.Sprintf("%d of the matched records of topic %s %s%s", s.aborted, t.Name, belongs(s.aborted, "aborted", s.firstAborted), readCommittedHint)
+}
+
+func belongs(n int, state string, first *Record) string {
+	at := fmt.Sprintf("%s at partition %d offset %d", first, first.Partition, first.Offset)
+	if n == 1 {
+		return fmt.Sprintf("belongs to an %s transaction (%s)", state, at)
+	}
+	return fmt.Sprintf("belong to %s transactions (the first is %s)", state, at)
+}

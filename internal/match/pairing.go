@@ -1,0 +1,84 @@
+package match
+
+// pairing maintains a maximum matching between patterns and records as records arrive. A greedy
+// choice would fail when a broad pattern takes the only record that a narrow one accepts.
+type pairing struct {
+	index      *index
+	candidates []*candidate
+	paired     int
+	trail      []*class // visited by the current search
+}
+
+// candidate is a record that matches at least one pattern.
+type candidate struct {
+	record  *Record
+	classes []*class
+	class   *class // nil if every pattern that it matches is taken
+}
+
+func (p *pairing) add(r *Record) {
+	classes := p.index.lookup(r)
+	if len(classes) == 0 {
+		return
+	}
+	c := &candidate{record: r, classes: classes}
+	p.candidates = append(p.candidates, c)
+	p.trail = p.trail[:0]
+	if p.place(c) {
+		p.paired++
+		for _, class := range p.trail {
+			class.visited = false
+		}
+	}
+}
+
+// place searches for an augmenting path. Classes that a failed search has visited can never make
+// room again, so they stay marked; this keeps a flood of duplicates linear.
+func (p *pairing) place(c *candidate) bool {
+	for _, class := range c.classes {
+		if class.assigned < class.size {
+			class.assign(c)
+			return true
+		}
+	}
+	for _, class := range c.classes {
+		if class.visited {
+			continue
+		}
+		class.visited, p.trail = true, append(p.trail, class)
+		last := len(class.movable) - 1
+		for i := last; i >= 0; i-- {
+			if p.place(class.movable[i]) {
+				class.movable[i] = class.movable[last]
+				class.movable = class.movable[:last]
+				class.assigned--
+				class.assign(c)
+				return true
+			}
+		}
+	}
+	return false
+}
+
+func (class *class) assign(c *candidate) {
+	c.class = class
+	class.assigned++
+	if len(c.classes) > 1 {
+		class.movable = append(class.movable, c)
+	}
+}
+
+// partners returns each pattern's record, or nil, and the candidates that were left over.
+func (p *pairing) partners() (partners, surplus []*Record) {
+	byClass := map[*class][]*Record{}
+	for _, c := range p.candidates {
+		byClass[c.class] = append(byClass[c.class], c.record)
+	}
+	partners = make([]*Record, len(p.index.classOf))
+	for i, class := range p.index.classOf {
+		if records := byClass[class]; len(records) > 0 {
+			partners[i], byClass[class] = records[0], records[1:]
+		}
+	}
+	return partners, byClass[nil]
+}

@@ -1,0 +1,139 @@
+package match
+
+import (
+	"fmt"
+	"slices"
+	"time"
+)
+
+// ValueMode selects how a pattern compares values.
+type ValueMode uint8
+
+// The value modes.
+const (
+	ExactValue ValueMode = iota
+	AnyValue
+	JSONEqual
+	JSONSubset
+)
+
+// Predicate is a user's condition on a record, with a description for messages.
+type Predicate struct {
+	Description string
+	Accepts     func(*Record) bool
+}
+
+// Rules are the parts of a pattern that go beyond equality. The zero value compares exactly.
+type Rules struct {
+	AnyKey     bool
+	Mode       ValueMode
+	HasHeaders []Header // must be present, among any others
+	Predicates []*Predicate
+}
+
+// Pattern describes an expected record.
+type Pattern struct {
+	Key, Value   []byte
+	Headers      []Header  // nil: not compared
+	Timestamp    time.Time // zero: not compared
+	Partition    int32
+	HasPartition bool
+	Rules
+
+	root any // Value, parsed by compile in the JSON modes
+}
+
+func (p *Pattern) isJSON() bool { return p.Mode == JSONEqual || p.Mode == JSONSubset }
+
+func (p *Pattern) compile() (err error) {
+	for _, pred := range p.Predicates {
+		if pred.Accepts == nil {
+			return fmt.Errorf("the function of Where(%q) is nil", pred.Description)
+		}
+	}
+	if p.isJSON() {
+		p.root, err = parseJSON(p.Value)
+	}
+	return err
+}
+
+func (p *Pattern) matches(r *Record) bool { return p.matchesFields(r) && p.failedPredicate(r) == nil }
+
+func (p *Pattern) matchesFields(r *Record) bool {
+	return p.matchesKey(r) &&
+		(!p.HasPartition || p.Partition == r.Partition) &&
+		(p.Timestamp.IsZero() || p.Timestamp.UnixMilli() == r.Timestamp) &&
+		p.matchesHeaderList(r) && len(p.missingHeaders(r)) == 0 && p.matchesValue(r)
+}
+
+func (p *Pattern) matchesKey(r *Record) bool { return p.AnyKey || sameBytes(p.Key, r.Key) }
+
+func (p *Pattern) matchesHeaderList(r *Record) bool {
+	return p.Headers == nil || slices.EqualFunc(p.Headers, r.Headers, sameHeader)
+}
+
+func (p *Pattern) missingHeaders(r *Record) (missing []Header) {
+	for _, want := range p.HasHeaders {
+		if !slices.ContainsFunc(r.Headers, func(h Header) bool { return sameHeader(want, h) }) {
+			missing = append(missing, want)
+		}
+	}
+	return missing
+}
+
+func (p *Pattern) matchesValue(r *Record) bool {
+	if !p.isJSON() {
+		return p.Mode == AnyValue || sameBytes(p.Value, r.Value)
+	}
+	doc := r.document()
+	stop := func([]any, any, any) bool { return false }
+	return doc.err == nil && compareJSON(nil, p.root, doc.root, p.Mode == JSONSubset, stop)
+}
+
+func (p *Pattern) failedPredicate(r *Record) *Predicate {
+	for _, pred := range p.Predicates {
+		if !pred.Accepts(r) {
+			return pred
+		}
+	}
+	return nil
+}
+
+// Content formats the pattern without its partition and timestamp.
+func (p *Pattern) Content() string {
+	key, value := bytesText(p.Key), bytesText(p.Value)
+	if p.AnyKey {
+		key = "<any>"
+	}
+	if p.root != nil {
+		value = jsonText(p.root)
+	}
+	switch p.Mode {
+	case AnyValue:
+		value = "<any>"
+	case JSONEqual:
+		value = "JSON " + value
+	case JSONSubset:
+		value = "JSON containing " + value
+	}
+	text := key + "=" + value + headersText(p.Headers)
+	if len(p.HasHeaders) > 0 {
+		text += " with at least" + headersText(p.HasHeaders)
+	}
+	for _, pred := range p.Predicates {
+		text += fmt.Sprintf(" where %q", pred.Description)
+	}
+	return text
+}
+
+// String formats everything that the pattern requires.
+func (p *Pattern) String() string {
+	text := p.Content()
+	if p.HasPartition {
+		text += fmt.Sprintf(" on partition %d", p.Partition)
+	}
+	if !p.Timestamp.IsZero() {
+		text += " at " + timeText(p.Timestamp.UnixMilli())
+	}
+	return text
+}

@@ -1,0 +1,91 @@
+// Package match compares the records of a topic with a test's expectations and explains mismatches.
+//
+// A [Pattern] describes one record, an [Expectation] a list of them, and a [Tracker] remembers
+// which records earlier assertions have matched. Predicates and decoders are user code: they run
+// on the caller's goroutine with no lock held.
+package match
+
+import (
+	"bytes"
+	"fmt"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/fakekafka/fakekafka/partitionlog"
+)
+
+// Header is a record header. A nil value is null.
+type Header = partitionlog.Header
+
+// Values of Record.Hidden for records that belong to a transaction themselves.
+const (
+	Aborted           = "aborted"
+	InOpenTransaction = "in an open transaction"
+)
+
+// Record is a record read from a topic. Nil keys and values are null.
+type Record struct {
+	Key, Value []byte
+	Headers    []Header
+	Timestamp  int64 // Unix milliseconds
+	Partition  int32
+	Offset     int64
+	// Hidden is the reason why a read_committed consumer does not receive the record, or "".
+	Hidden string
+
+	decode Decoder
+	doc    *document // the parsed value, once a pattern has needed it
+}
+
+// String formats the record as key=value {headers}.
+func (r *Record) String() string {
+	return bytesText(r.Key) + "=" + bytesText(r.Value) + headersText(r.Headers)
+}
+
+func (r *Record) location() string {
+	text := fmt.Sprintf("partition %d offset %d", r.Partition, r.Offset)
+	if r.Hidden != "" {
+		text += ", " + r.Hidden
+	}
+	return text
+}
+
+func headersText(headers []Header) string {
+	var b strings.Builder
+	for _, h := range headers {
+		key := strconv.Quote(h.Key)
+		fmt.Fprintf(&b, " {%s: %s}", key[1:len(key)-1], bytesText(h.Value))
+	}
+	return b.String()
+}
+
+func timeText(millis int64) string {
+	return time.UnixMilli(millis).UTC().Format("2006-01-02T15:04:05.000Z07:00")
+}
+
+// maxShown is the length beyond which messages truncate a key or a value.
+const maxShown = 80
+
+func bytesText(v []byte) string {
+	if v == nil {
+		return "null"
+	}
+	head := string(v[:min(len(v), maxShown)])
+	if strings.Contains(head, `"`) && strconv.CanBackquote(head) {
+		return truncate("`"+head+"`", len(v))
+	}
+	return truncate(strconv.Quote(head), len(v))
+}
+
+func truncate(text string, size int) string {
+	if len(text) <= maxShown {
+		return text
+	}
+	return fmt.Sprintf("%s… (%d bytes)", strings.ToValidUTF8(text[:maxShown-10], ""), size)
+}
+
+// sameBytes is bytes.Equal, except that null differs from empty.
+func sameBytes(a, b []byte) bool { return (a == nil) == (b == nil) && bytes.Equal(a, b) }
+
+func sameHeader(a, b Header) bool { return a.Key == b.Key && sameBytes(a.Value, b.Value) }

@@ -1,0 +1,100 @@
+package match
+
+import (
+	"maps"
+	"slices"
+	"sync"
+)
+
+// Tracker remembers which records assertions have matched. The zero value is ready for use.
+type Tracker struct {
+	mu     sync.Mutex
+	topics map[string]*topicState
+}
+
+// topicState is guarded by Tracker.mu.
+type topicState struct {
+	id         [16]byte // a topic that is created again starts with no matches
+	version    int      // changes whenever records are marked
+	partitions map[int32]*offsetSet
+	standing   []standing
+
+	aborted      int // matched records of aborted transactions
+	firstAborted *Record
+	warned       bool // about uncommitted matches
+}
+
+// standing is an AtLeastOnce or AtMostOnce that passed. It also covers records that arrive later.
+type standing struct {
+	topic Topic
+	Expectation
+}
+
+// offsetSet holds all offsets below from, and those in more.
+type offsetSet struct {
+	from int64
+	more map[int64]bool
+}
+
+func (s *offsetSet) has(offset int64) bool { return offset < s.from || s.more[offset] }
+
+func (s *offsetSet) add(offset int64) {
+	switch {
+	case offset == s.from:
+		for s.from++; s.more[s.from]; s.from++ {
+			delete(s.more, s.from)
+		}
+	case offset > s.from:
+		s.more[offset] = true
+	}
+}
+
+// skipGaps moves from past matched records that follow transaction markers or deleted offsets.
+// records must be all records of the partition from s.from or earlier.
+func (s *offsetSet) skipGaps(records []Record) {
+	for i := 0; i < len(records) && s.has(records[i].Offset); i++ {
+		delete(s.more, records[i].Offset)
+		s.from = max(s.from, records[i].Offset+1)
+	}
+}
+
+func (s *topicState) matched(partition int32) *offsetSet {
+	if s.partitions[partition] == nil {
+		s.partitions[partition] = &offsetSet{more: map[int64]bool{}}
+	}
+	return s.partitions[partition]
+}
+
+func (s *topicState) mark(records []*Record) {
+	s.version++
+	for _, r := range records {
+		s.matched(r.Partition).add(r.Offset)
+		if r.Hidden == Aborted {
+			if s.aborted++; s.aborted == 1 {
+				s.firstAborted = r
+			}
+		}
+	}
+}
+
+func (t *Tracker) state(name string, id [16]byte) (s *topicState, version int) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if s = t.topics[name]; s == nil || s.id != id {
+		if t.topics == nil {
+			t.topics = map[string]*topicState{}
+		}
+		s = &topicState{id: id, partitions: map[int32]*offsetSet{}}
+		t.topics[name] = s
+	}
+	return s, s.version
+}
+
+// Unwarned returns the topics with matches for which no message has mentioned uncommitted records.
+func (t *Tracker) Unwarned() []string {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(t.topics)), func(name string) bool {
+		return t.topics[name].warned || t.topics[name].version == 0
+	})
+}

@@ -1,0 +1,23 @@
+// Package textfmt formats counts, lists and partition sets for failure messages.
+package textfmt
+
+import (
+	"fmt"
+	"strings"
+)
+
+// Count returns "1 record" or "2 records".
+func Count(n int, noun string) string {
+	if n == 1 {
+		return "1 " + noun
+	}
+	return fmt.Sprintf("%d %ss", n, noun)
+}
+
+// Lines puts each text on a new, indented line.
+func Lines(texts []string) string {
+	if len(texts) == 0 {
+		return ""
+	}
+	return "\n    " + strings.Join(texts, "\n    ")
+}
