@@ -54,7 +54,10 @@ var exceptions = map[string]string{}
 // what a package may import and doesn't fails the test as well.
 var mayImport = map[string][]string{
 	"cmd":               {"fakekafka"},
-	"fakekafka":         {"internal/ledger", "internal/broker", "internal/memnet", "internal/wire", "groups", "fetchsession", "partitionlog", "assignors"},
+	"fakekafka":         {"internal/ledger", "internal/broker", "internal/memnet", "internal/wire", "groups", "fetchsession", "partitionlog", "assignors", "internal/match", "internal/jsonl"},
+	"internal/textfmt":  {},
+	"internal/jsonl":    {"partitionlog"},
+	"internal/match":    {"internal/textfmt", "partitionlog"},
 	"internal/broker":   {"internal/ledger", "internal/memnet", "internal/wire", "internal/config", "internal/javatext", "groups", "transactions", "fetchsession", "partitionlog", "assignors"},
 	"internal/config":   {"internal/wire", "internal/javatext"}, // an unknown setting has an error code; operations in the order of a map
 	"internal/wire":     {"internal/javatext"},
