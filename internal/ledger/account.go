@@ -186,6 +186,9 @@ func (a *account) onlyStrays() bool {
 func (g *Group) Fetching(memberID string, tp TopicPartition) (ok bool, hint string) {
 	g.withAccount(tp, "", func(a *account, _ Log) {
 		if a.owner == nil || a.owner.member != memberID {
+			if len(g.owners[tp]) > 1 {
+				hint = a.label() + " has more than one owner; only the fetches of the latest are tracked"
+			}
 			return
 		}
 		if a.onlyStrays() {
