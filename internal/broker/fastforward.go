@@ -45,6 +45,9 @@ func (c *Cluster) FastForward(d, limit time.Duration, rest func()) error {
 			if err := c.awaitClients(*blocked, limit); err != nil {
 				return err
 			}
+			if rest != nil {
+				rest() // what follows from their responses belongs to this instant too
+			}
 		}
 	}
 	if !ok {

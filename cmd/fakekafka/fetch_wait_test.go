@@ -1,0 +1,45 @@
+package main
+
+import (
+	"io"
+	"net"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kmsg"
+)
+
+// emptyFetchTime starts the CLI and returns how long it takes to respond to an empty fetch.
+func emptyFetchTime(t *testing.T, wait time.Duration, flags ...string) time.Duration {
+	t.Helper()
+	c := start(t, append(flags, "-listen", "127.0.0.1:0", "-topic", "orders:1")...)
+	defer c.finish()
+	nc, err := net.Dial("tcp", c.ready(t))
+	require.NoError(t, err)
+	defer nc.Close()
+	req := kmsg.NewPtrFetchRequest()
+	req.Version, req.ReplicaID, req.MinBytes, req.MaxWaitMillis = 4, -1, 1, int32(wait.Milliseconds())
+	req.Topics = []kmsg.FetchRequestTopic{{Topic: "orders", Partitions: []kmsg.FetchRequestTopicPartition{{PartitionMaxBytes: 1024}}}}
+	began := time.Now()
+	require.NoError(t, nc.SetDeadline(began.Add(time.Minute)))
+	_, err = nc.Write(kmsg.NewRequestFormatter().AppendRequest(nil, req, 1))
+	require.NoError(t, err)
+	_, err = nc.Read(make([]byte, 1))
+	require.NoError(t, err)
+	return time.Since(began)
+}
+
+func TestMaxFetchWaitFlag(t *testing.T) {
+	t.Parallel()
+	const short = 200 * time.Millisecond
+	require.Less(t, emptyFetchTime(t, time.Hour), time.Hour)
+	require.Less(t, emptyFetchTime(t, time.Hour, "-kafka-timings", "-max-fetch-wait", "10ms"), time.Hour)
+	require.GreaterOrEqual(t, emptyFetchTime(t, short, "-max-fetch-wait", "0"), short)
+	require.GreaterOrEqual(t, emptyFetchTime(t, short, "-kafka-timings"), short)
+	for _, bad := range []string{"50", "-1s", "1ns", ""} {
+		var stderr syncBuffer
+		require.Equal(t, 2, run(t.Context(), []string{"-max-fetch-wait", bad}, io.Discard, &stderr))
+		require.Contains(t, stderr.String(), "at least 1ms")
+	}
+}
