@@ -5,13 +5,17 @@ import (
 	"time"
 )
 
-const defaultMaxFetchWait = 50 * time.Millisecond
+const (
+	defaultMaxFetchWait  = 50 * time.Millisecond
+	defaultIdleFetchWait = 200 * time.Millisecond
+)
 
 // MaxFetchWait caps how long a consumer's fetch waits for records before it returns empty. Zero
 // removes the cap, so that a fetch waits as long as the client asks, as on Kafka.
 //
 // Many clients finish their current fetch before they rebalance or close, which takes up to 10 s at
-// their default settings. The default cap is 50 ms. There is no default cap under [KafkaTimings] or
+// their default settings. The default cap is 50 ms. To save CPU it rises to 200 ms on a connection
+// that has fetched no record for about 2 s. There is no default cap under [KafkaTimings] or
 // in a synctest bubble. A fetch that asks for more than one byte (fetch.min.bytes) is never capped.
 func MaxFetchWait(d time.Duration) Option {
 	return func(o *options) error {
@@ -26,7 +30,7 @@ func MaxFetchWait(d time.Duration) Option {
 // defaultFetchWait applies the default of MaxFetchWait, which depends on other options.
 func (o *options) defaultFetchWait() {
 	if !o.fetchWaitSet && !o.broker.KafkaTimings && !onBubbleClock() {
-		o.broker.MaxFetchWait = defaultMaxFetchWait
+		o.broker.MaxFetchWait, o.broker.IdleFetchWait = defaultMaxFetchWait, defaultIdleFetchWait
 	}
 }
 

@@ -59,3 +59,14 @@ func TestMaxFetchWait(t *testing.T) {
 		require.ErrorContains(t, err, "must be at least 1ms")
 	}
 }
+
+func TestDefaultCapRisesOnIdleConnection(t *testing.T) {
+	t.Parallel()
+	r := dialRaw(t, startRaw(t), "consumer")
+	for range 40 {
+		r.ask(fetchFrom(0, 0, 0, "orders", 0))
+	}
+	began := time.Now()
+	r.ask(fetchFrom(time.Hour, 0, 0, "orders", 0))
+	require.GreaterOrEqual(t, time.Since(began), 200*time.Millisecond)
+}

@@ -44,6 +44,8 @@ type fetching struct {
 	tried    int   // targets without an early error
 	settled  bool  // something other than bytes asks for an answer
 
+	empties int // consecutive responses without records on this connection
+
 	// while it waits
 	wake      chan struct{}
 	timer     *time.Timer
@@ -100,7 +102,7 @@ func (r *request) newFetching(req *kmsg.FetchRequest) *fetching {
 	f.reading = fetchsession.Reading{Version: r.version, Isolation: req.IsolationLevel, Rack: req.Rack, Replica: replica}
 	f.selector = r.version >= 11 && !f.follower && r.node.selectsReplicas()
 	f.maxWait = time.Duration(req.MaxWaitMillis) * time.Millisecond
-	if limit := r.cluster.options.MaxFetchWait; limit > 0 && req.MinBytes <= 1 && !f.follower {
+	if limit := f.waitCap(); limit > 0 && req.MinBytes <= 1 && !f.follower {
 		f.maxWait = min(f.maxWait, limit)
 	}
 	f.maxBytes = int(min(req.MaxBytes, settings.Int32("fetch.max.bytes")))
@@ -445,6 +447,10 @@ func (f *fetching) end(session int32) answer {
 				return errorForm(f.r, wire.UnsupportedVersion)
 			}
 		}
+	}
+	f.empties = min(f.empties+1, idleAfter)
+	if f.bytes > 0 {
+		f.empties = 0
 	}
 	f.response.SessionID = session
 	f.response.Topics = f.topics

@@ -36,6 +36,8 @@ type Options struct {
 	ManualClock time.Time
 	// MaxFetchWait caps the wait of a consumer's fetch for at most one byte; 0: no cap.
 	MaxFetchWait time.Duration
+	// IdleFetchWait, if longer, replaces MaxFetchWait on a connection whose fetches stay empty.
+	IdleFetchWait time.Duration
 	// Network is where brokers listen; nil: TCP.
 	Network network
 

@@ -24,9 +24,21 @@ func (f *fetching) answerNow() bool {
 // that is gone is noticed; a fetch that is answered at once doesn't pay for it.
 const quietly = 5 * time.Millisecond
 
-// shortWait is the longest wait that does not read ahead at all. It ends soon anyway, and idle
+// shortWait is the longest capped wait that does not read ahead. It ends soon anyway, and idle
 // consumers repeat it so often that the extra wakeup and goroutine would show in CPU use.
-const shortWait = 50 * time.Millisecond
+const shortWait = 200 * time.Millisecond
+
+// idleAfter is the number of consecutive empty responses after which IdleFetchWait applies.
+const idleAfter = 40
+
+// waitCap returns the cap on this fetch's wait, or 0 for none.
+func (f *fetching) waitCap() time.Duration {
+	o := &f.r.cluster.options
+	if f.empties >= idleAfter {
+		return max(o.MaxFetchWait, o.IdleFetchWait)
+	}
+	return o.MaxFetchWait
+}
 
 // wait returns when the fetch is to be read again and answered: some partition says so, there are enough bytes, or the time
 // is over. An error means that the connection has ended. With the session's lock, which is given up meanwhile.
@@ -62,7 +74,7 @@ func (f *fetching) wait() error {
 func (f *fetching) waitIn(box *inbox) error {
 	until := time.Now().Add(f.maxWait)
 	first := quietly
-	if f.maxWait <= shortWait {
+	if f.maxWait <= min(f.waitCap(), shortWait) {
 		first = f.maxWait
 	}
 	if f.timer == nil {
