@@ -72,7 +72,7 @@ func takeOverOfClosed(l *life) {
 		defer cancel()
 		err = l.g.Owned(ctx, "orders-eu", 0, "one")
 		require.ErrorContains(l, err, "there was: two (instance pod-1) owns it")
-		require.Regexp(l, `\n    client "one" is out of it since .*; client "two" has taken its place: name it "two"\n`, err.Error())
+		require.Regexp(l, `\n    client "one" has been out of the group since .*; client "two" has replaced it: use the name "two"\n`, err.Error())
 
 		require.NoError(l, l.g.Member("pod-1").Pause())
 		require.NoError(l, l.g.Member("two").Resume())

@@ -363,7 +363,7 @@ func TestASlipOfThePenIsNamed(t *testing.T) {
 		says string
 		do   func(tb testing.TB)
 	}{
-		{`of groups there are ["billing"]`, func(tb testing.TB) { biling.AwaitStable(tb, 2) }},
+		{`the groups are ["billing"]`, func(tb testing.TB) { biling.AwaitStable(tb, 2) }},
 		{"there was: no such group", func(tb testing.TB) { biling.RequireLag(tb, 0) }},
 		{"there was: no such group", biling.RequireNoDoubleOwner},
 		{"there was: no such group", biling.RequireNothingSkipped},

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/fakekafka/fakekafka/internal/broker"
+	"github.com/fakekafka/fakekafka/internal/timeline"
 )
 
 // Cluster is a running fakekafka: one or more brokers in this process.
@@ -18,7 +19,7 @@ type Cluster struct {
 	faults  pending[*FaultRule]   // that have no action yet
 	untying sync.Mutex
 	untied  func() // returns when the holds and pauses that the test left are lifted; nil under New
-	shown   shown
+	shown   timeline.Shown
 	topics  topicMemory
 	moved   forwards     // by FastForward
 	joined  atomic.Int64 // scripted members so far

@@ -10,6 +10,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/broker"
+	"github.com/fakekafka/fakekafka/internal/diagnose"
 )
 
 // GroupState is a group as it stands at one moment, of either protocol; see the groups package for its fields.
@@ -63,7 +64,7 @@ func (g *Group) failed(err error, hints ...string) error {
 	events := g.k.b.HistoryAround(g.id)
 	stopped := ""
 	for i, s := range g.k.b.StoppedScripts(g.id) {
-		if i == summaryMembers {
+		if i == diagnose.MaxMembers {
 			stopped += "\n    …"
 			break
 		}
@@ -90,7 +91,7 @@ func check(tb testing.TB, err error) {
 	}
 	var of *groupError
 	if errors.As(err, &of) {
-		of.g.k.shown.add(of.g.id, of.events)
+		of.g.k.shown.Add(of.g.id, of.events)
 	}
 	tb.Fatal(err)
 }
@@ -113,15 +114,6 @@ func (g *Group) stable(n int) (bool, string) {
 		return len(s.Members) == 0, summary(s)
 	}
 	return s.State == "Stable" && len(s.Members) == n && !slices.ContainsFunc(s.Members, unsettled), summary(s)
-}
-
-// unsettled tells whether a member of a group that calls itself Stable still has a step to go: to ask for its assignment, or
-// to confirm it.
-func unsettled(m MemberState) bool {
-	if m.ParkedIn == "join" || m.ParkedIn == "sync" || len(m.Revoking) > 0 || m.State == "Syncing" || m.State == "Joining" {
-		return true
-	}
-	return m.Protocol == "consumer" && !samePartitions(m.Target, m.Owned)
 }
 
 // Stable waits until the group is stable with n members; the context bounds the wait.
@@ -161,7 +153,7 @@ func (g *Group) Rebalance() error {
 	g.k.mark.Helper()
 	return g.k.steered("Rebalance of group "+g.id, g.k.b.SteerGroup(g.id, func(now time.Time, s *groups.Shard) (groups.Effects, error) {
 		if _, ok := s.State(g.id); !ok {
-			return groups.Effects{}, fmt.Errorf("there is no such group; of groups there %s", listed(g.k.b.GroupIDs()))
+			return groups.Effects{}, fmt.Errorf("there is no such group; %s", diagnose.ExistingGroups(g.k.b.GroupIDs()))
 		}
 		return s.Rebalance(now, g.id, "asked for by the test")
 	}))

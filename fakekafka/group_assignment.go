@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/fakekafka/fakekafka/internal/broker"
+	"github.com/fakekafka/fakekafka/internal/diagnose"
 )
 
 // Assignment says who owns what: member, topic, partitions. Members are named as in [Group.Member]: by client id, or by group.instance.id or member id where that is
@@ -48,7 +49,7 @@ func (want Assignment) matches(s GroupState) (bool, string) {
 	var lines []string
 	used := map[string]bool{}
 	for _, name := range want.members() {
-		if !named(s, name) {
+		if !diagnose.HasMember(s, name) {
 			ok = false
 			why := "no member is called so"
 			if !listed { // the members: once is enough
@@ -74,22 +75,22 @@ func (want Assignment) matches(s GroupState) (bool, string) {
 			continue
 		}
 		ok = false
-		lines = append(lines, fmt.Sprintf("    %s: wanted %s; %s%s", broker.Shown(name), partitionsText(want[name]), ownsText(s, m), stepText(s, m)))
+		lines = append(lines, fmt.Sprintf("    %s: wanted %s; %s%s", broker.Shown(name), partitionsText(want[name]), diagnose.Owns(s, m), diagnose.Waiting(s, m)))
 	}
 	unwanted := 0
 	for _, m := range s.Members {
 		if !used[m.ID] {
 			ok = false
-			if unwanted++; unwanted > summaryMembers {
+			if unwanted++; unwanted > diagnose.MaxMembers {
 				continue
 			}
-			lines = append(lines, fmt.Sprintf("    %s: not wanted in the group; %s%s", memberLabel(m), ownsText(s, m), stepText(s, m)))
+			lines = append(lines, fmt.Sprintf("    %s: not wanted in the group; %s%s", memberLabel(m), diagnose.Owns(s, m), diagnose.Waiting(s, m)))
 		}
 	}
-	if more := unwanted - summaryMembers; more > 0 {
+	if more := unwanted - diagnose.MaxMembers; more > 0 {
 		lines = append(lines, fmt.Sprintf("    … and %d more that are not wanted", more))
 	}
-	return ok, fmt.Sprintf("%s, epoch %d%s\n%s", s.State, s.Epoch, heldText(s), strings.Join(lines, "\n"))
+	return ok, fmt.Sprintf("%s, epoch %d%s\n%s", s.State, s.Epoch, diagnose.Held(s), strings.Join(lines, "\n"))
 }
 
 func (g *Group) hasAssignment(want Assignment) func() (bool, string) {
@@ -208,7 +209,7 @@ func (g *Group) unmetOwner(err error, member string) error {
 	if err == nil {
 		return nil
 	}
-	if s := g.State(); len(s.Members) > 0 && !named(s, member) && g.successor(s, member, g.out()[broker.LoggedName(member)]) == "" {
+	if g.k.diagnose().Group(g.id).UnknownMember(member) {
 		err = fmt.Errorf("%w\n    no member is called %q", err, broker.LoggedName(member))
 	}
 	return g.unmet(err, 0, member)

@@ -6,6 +6,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/broker"
+	"github.com/fakekafka/fakekafka/internal/diagnose"
 )
 
 // Member is the handle of one member of a group, named by client id, group.instance.id or member id. It is looked up at each call. The client id is that of the
@@ -24,7 +25,7 @@ func (m *MemberHandle) find() (found MemberState, err error) {
 	m.g.k.b.Look(func() {
 		s, ok := m.g.k.b.GroupState(m.g.id)
 		if !ok {
-			err = fmt.Errorf("there is no group %q; there %s", m.g.id, listed(m.g.k.b.GroupIDs()))
+			err = fmt.Errorf("there is no group %q; %s", m.g.id, diagnose.ExistingGroups(m.g.k.b.GroupIDs()))
 			return
 		}
 		found, err = broker.ResolveMember(s, m.name)

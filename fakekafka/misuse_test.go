@@ -48,7 +48,7 @@ func TestMisuse(t *testing.T) {
 		{func() { k.Join("", fakekafka.Member{Topics: []string{"t"}}) }, "Join: the group has no name"},
 		{func() { k.Group("").Hold(fakekafka.Join).Release() }, `Group("").Hold(Join): the group has no name`},
 		{func() { k.Group("").Hold(fakekafka.JoinBarrier).Release() }, `Group("").Hold(JoinBarrier): the group has no name`},
-		{func() { _ = k.Group("bill").Rebalance() }, `Rebalance of group bill: there is no such group; of groups there are ["g"]`},
+		{func() { _ = k.Group("bill").Rebalance() }, `Rebalance of group bill: there is no such group; the groups are ["g"]`},
 		{func() { _ = k.Topic("t").SetConfig("cleanup.polcy", "compact") }, "did you mean cleanup.policy?"},
 		{func() { k.Requests(fakekafka.API(999)).Count() }, "Requests(key 999): there is no API 999"},
 		{func() { k.Requests(fakekafka.Produce).Broker(3).List() }, "Requests(Produce to broker 3): there is no broker 3; node ids are 1 to 2"},
@@ -288,14 +288,14 @@ func TestFailureNamesWhoIsWaitedFor(t *testing.T) {
 		t.Cleanup(cancel)
 		return ctx
 	}
-	require.ErrorContains(t, g.Stable(soon(), 1), "slow: epoch 1, owns nothing, subscribes to t, leads and has not sent the assignment: the others wait for it")
+	require.ErrorContains(t, g.Stable(soon(), 1), "slow: epoch 1, owns nothing, subscribes to t, is the leader and has not sent the assignment: the others are waiting for it")
 	require.Equal(t, fakekafka.NoError, slow.SyncGroup())
 	k.Join("g", fakekafka.Member{ClientID: "b", Topics: []string{"t"}})
-	require.ErrorContains(t, g.Stable(soon(), 2), "slow: epoch 1, owns t 0 1, has not joined again: the others wait for it\n    b: epoch 1, owns nothing, subscribes to t, waits in join")
-	require.ErrorContains(t, g.Assigned(soon(), fakekafka.Assignment{"b": {"t": {0, 1}}}), "slow: not wanted in the group; owns t 0 1, has not joined again")
+	require.ErrorContains(t, g.Stable(soon(), 2), "slow: epoch 1, owns t 0 1, has not rejoined: the others are waiting for it\n    b: epoch 1, owns nothing, subscribes to t, waits in join")
+	require.ErrorContains(t, g.Assigned(soon(), fakekafka.Assignment{"b": {"t": {0, 1}}}), "slow: not wanted in the group; owns t 0 1, has not rejoined")
 	hold := g.Hold(fakekafka.JoinBarrier)
 	require.NoError(t, g.Member("slow").Evict())
-	require.ErrorContains(t, g.Stable(soon(), 1), "1 member, stands at the test's hold of [")
+	require.ErrorContains(t, g.Stable(soon(), 1), "1 member, blocked at the test's hold of [")
 	hold.Release()
 	g.AwaitStable(t, 1)
 }

@@ -28,10 +28,10 @@ func TestTwoClientsOnAConnection(t *testing.T) {
 	require.Equal(t, "worker", s.ClientID)
 	g.RequireOwner(t, "orders", 0, "worker")
 	require.NoError(t, k.Broker(1).Isolate("stranger"))
-	require.NotContains(t, unmet(t, stableWith(g, 2)), "worker is not heard", "the pause is the stranger's")
+	require.NotContains(t, unmet(t, stableWith(g, 2)), "worker is not sending heartbeats", "the pause is the stranger's")
 	require.NoError(t, k.Broker(1).Heal())
 	require.NoError(t, g.Member("worker").Pause())
-	require.Contains(t, unmet(t, stableWith(g, 2)), "worker is not heard")
+	require.Contains(t, unmet(t, stableWith(g, 2)), "worker is not sending heartbeats")
 	require.NoError(t, g.Member("worker").Resume())
 }
 

@@ -214,7 +214,7 @@ func (k *Cluster) report() {
 	k.tb.Helper()
 	var ids []string
 	k.b.Look(func() { ids = k.b.GroupIDs() })
-	slices.SortStableFunc(ids, func(a, b string) int { return min(k.shown.of(b), 1) - min(k.shown.of(a), 1) })
+	slices.SortStableFunc(ids, func(a, b string) int { return min(k.shown.Of(b), 1) - min(k.shown.Of(a), 1) })
 	printed, more := 0, 0
 	for _, id := range ids {
 		switch text := k.Group(id).unshown(); {

@@ -70,19 +70,19 @@ func TestAMemberIsCalledAsWhoSpeaksForIt(t *testing.T) {
 					said := failure(t, func(tb testing.TB) { g.RequireOwner(tb, "orders", p, "one") })
 					require.Contains(t, said, "there was: two (instance pod-1) owns it")
 					headline, below, _ := strings.Cut(said, "\n")
-					require.NotContains(t, headline, "taken")
+					require.NotContains(t, headline, "replaced")
 					require.Contains(t, headline, "two (instance pod-1) owns it: Stable, ")
 					require.NotContains(t, said, "no member is called")
-					require.Regexp(t, `\n    client "one" is out of it since .*; client "two" has taken its place: name it "two"\n`, below)
-					require.Equal(t, 1, strings.Count(said, "name it"), said)
+					require.Regexp(t, `\n    client "one" has been out of the group since .*; client "two" has replaced it: use the name "two"\n`, below)
+					require.Equal(t, 1, strings.Count(said, "use the name"), said)
 				}
 			}
 			require.Equal(t, "two", has, "%s", g.Timeline())
 			said := failure(t, func(tb testing.TB) {
 				g.RequireAssignment(tb, fakekafka.Assignment{"one": s.Owned, "other": g.Assignment()["other"]})
 			})
-			require.Regexp(t, `\n    client "one" is out of it since .*; client "two" has taken its place: name it "two"\n`, said)
-			require.Equal(t, 1, strings.Count(said, "name it"), said)
+			require.Regexp(t, `\n    client "one" has been out of the group since .*; client "two" has replaced it: use the name "two"\n`, said)
+			require.Equal(t, 1, strings.Count(said, "use the name"), said)
 			g.RequireAssignment(t, fakekafka.Assignment{"pod-1": s.Owned, "other": g.Assignment()["other"]})
 			require.Contains(t, g.Assignment(), "two")
 

@@ -69,7 +69,7 @@ func TestARowForAMemberThatHearsOfARebalanceWithEachHeartbeat(t *testing.T) {
 		require.Equal(t, fakekafka.RebalanceInProgress, beatCode(t, busy.ask(busy.beat()), nil))
 	}
 	text := k.Group("billing").Timeline()
-	require.Equal(t, 1, strings.Count(text, "told to rebalance: in the answer of its heartbeat (and again, until +"), text)
+	require.Equal(t, 1, strings.Count(text, "told to rebalance: in the answer of its heartbeat (repeated until +"), text)
 	require.Equal(t, 1, strings.Count(text, "told to rebalance"), text)
 }
 
@@ -89,10 +89,10 @@ func TestARowForWhatAClientIsToldAgainAndAgain(t *testing.T) {
 	err := g.Stable(ctx, 2)
 	require.ErrorContains(t, err, "  joined\n")
 	require.NotContains(t, err.Error(), "earlier events")
-	require.Regexp(t, ` one \(instance pod-1\) +fenced: instance id is held by pod-1-\S+ \(and again, until \+\d+\.\d{3}s\)\n`, err.Error())
+	require.Regexp(t, ` one \(instance pod-1\) +fenced: instance id is held by pod-1-\S+ \(repeated until \+\d+\.\d{3}s\)\n`, err.Error())
 	require.Equal(t, 1, strings.Count(err.Error(), "refused orders 0: OffsetCommit was answered FENCED_INSTANCE_ID"), err.Error())
 	require.Equal(t, 1, strings.Count(g.Timeline(), "fenced: "))
-	require.Regexp(t, `client "one" is out of it since \S+ replaced: `, err.Error()) // which led to what it was refused later
+	require.Regexp(t, `client "one" has been out of the group since \S+ replaced: `, err.Error()) // which led to what it was refused later
 	for _, e := range g.History() {
 		if e.Kind == groups.EventFenced {
 			require.Equal(t, "one", e.ClientID, "who asked")
@@ -100,4 +100,14 @@ func TestARowForWhatAClientIsToldAgainAndAgain(t *testing.T) {
 	}
 	require.Equal(t, fakekafka.FencedInstanceID, zombie.Heartbeat())
 	require.Contains(t, g.Timeline(), "refused: Heartbeat was answered FENCED_INSTANCE_ID\n") // what is new has its own
+}
+
+func TestClusterTimelineNamesEachRowsGroup(t *testing.T) {
+	t.Parallel()
+	k := fakekafka.Start(t, fakekafka.Topic("orders", 1))
+	for _, id := range []string{"billing", "shipping"} {
+		k.Join(id, fakekafka.Member{ClientID: "app", Topics: []string{"orders"}})
+		k.Group(id).AwaitStable(t, 1)
+		require.Regexp(t, `(?m)^ +\+\S+ +`+id+` +\d+ +app .*joined`, k.Timeline())
+	}
 }

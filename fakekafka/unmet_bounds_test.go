@@ -41,7 +41,7 @@ func TestManyStrangers(t *testing.T) {
 	r.ask(metadataOf("oders-last"))
 	require.Contains(t, unmet(t, stableWith(k.Group("billing"), 1)), `it asked for topic "oders-last": there is no topic`, "the last ones are told")
 	said = unmet(t, stableWith(k.Group(fmt.Sprint(7, long)), 1))
-	require.Contains(t, said, "has asked for its coordinator and not to join")
+	require.Contains(t, said, "looked up the coordinator but has not tried to join")
 	said = unmet(t, has(k, "orders", fakekafka.InOrder(fakekafka.KV("a", "b"))))
 	require.Less(t, len(said), 20_000)
 }
@@ -82,7 +82,7 @@ func TestManyStrayedMembers(t *testing.T) {
 	g.AwaitStable(t, 300)
 	within(t, "what a failure says", func() {
 		said := unmet(t, stableWith(g, 400))
-		require.Contains(t, said, "; and to 97 topics more\n")
+		require.Contains(t, said, "; and 97 more topics\n")
 		require.Contains(t, said, "… and 290 more members")
 		for what, wait := range map[string]func(context.Context) error{
 			"members":  stableWith(g, 400),

@@ -67,7 +67,7 @@ func TestRecordsOfAnotherTopic(t *testing.T) {
 	require.NoError(t, k.Topic("mails").Produce(fakekafka.V("x")))
 	require.NotContains(t, has(), "in other topics") // no client has written
 	dialRaw(t, k, "mailer").ask(produceTo(t, "mail.dlq", 0))
-	require.Contains(t, has(), "\n    1 Produce came, for all topics, from \"mailer\"\n    records are in other topics: [\"mail.dlq\" \"mails\"] (here it is \"mails.dlq\": is one of them misspelled?)")
+	require.Contains(t, has(), "\n    1 Produce request(s) arrived, for any topic, from \"mailer\"\n    records are in other topics: [\"mail.dlq\" \"mails\"] (here it is \"mails.dlq\": is one of them misspelled?)")
 	require.NoError(t, k.Topic("mails.dlq").Produce(fakekafka.V("another")))
 	require.NotContains(t, has(), "in other topics")
 }
@@ -96,7 +96,7 @@ func TestAPatternThatMatchesNoTopic(t *testing.T) {
 	all.Topics = nil
 	dialRaw(t, k, "tail").ask(all)
 	require.Contains(t, unmet(t, stableWith(k.Group("audit"), 1)),
-		"\n    client \"tail\" has asked for no group; it sent Metadata; it asked for all topics: does it wait for one that its pattern matches? there are [\"audit.a\"]\n")
+		"\n    client \"tail\" has sent no group request; it sent Metadata; it asked for all topics: is it waiting for a topic that matches its pattern? there are [\"audit.a\"]\n")
 }
 
 // Subtests that share a cluster have groups in a series, and one of thirty misspells its own: the failure names that one, and its end is short.
@@ -159,7 +159,7 @@ func TestAMemberWhosePatternMatchesNoTopic(t *testing.T) {
 	g.AwaitStable(t, 1)
 	said := unmet(t, func(ctx context.Context) error { return g.Owned(ctx, "audit.a", 0, "tail") })
 	require.Contains(t, said, "\n    tail: epoch 1, owns nothing, subscribes to /audti\\..*/\n")
-	require.Contains(t, said, "\n    tail subscribes to /audti\\..*/ and is to own nothing: does it match a topic? there are [\"__consumer_offsets\" \"audit.a\"]\n")
+	require.Contains(t, said, "\n    tail subscribes to /audti\\..*/ and has no target partitions: does the pattern match a topic? there are [\"__consumer_offsets\" \"audit.a\"]\n")
 	require.NoError(t, k.Topic("audti.b").Create(1))
 	g.AwaitOwner(t, "audti.b", 0, "tail")
 	require.NotContains(t, unmet(t, func(ctx context.Context) error { return g.Owned(ctx, "audit.a", 0, "tail") }), "does it match")

@@ -58,9 +58,9 @@ func TestAbsentMembers(t *testing.T) {
 	slow.ask(findGroup("billing"))
 	require.Equal(t, 1, k.Requests(fakekafka.FindCoordinator).Group("billing").Count())
 	said = unmet(t, stableWith(g, 1))
-	require.Contains(t, said, "\n    client \"producer\" has asked for no group; it sent Produce\n")
-	require.Contains(t, said, "\n    client \"strayed\" has asked for no group; it sent Metadata; it asked for topic \"oders\": there is no topic \"oders\"; there are [")
-	require.Contains(t, said, "\n    client \"slow\" has asked for its coordinator and not to join; it sent FindCoordinator\ngroup billing")
+	require.Contains(t, said, "\n    client \"producer\" has sent no group request; it sent Produce\n")
+	require.Contains(t, said, "\n    client \"strayed\" has sent no group request; it sent Metadata; it asked for topic \"oders\": there is no topic \"oders\"; there are [")
+	require.Contains(t, said, "\n    client \"slow\" looked up the coordinator but has not tried to join; it sent FindCoordinator\ngroup billing")
 	require.NotContains(t, said, "was one started", "one did ask for it")
 
 	k.Join("billing", fakekafka.Member{ClientID: "a", Topics: []string{"orders"}})
@@ -70,7 +70,7 @@ func TestAbsentMembers(t *testing.T) {
 	g.AwaitStable(t, 1)
 	said = unmet(t, stableWith(g, 2))
 	require.Contains(t, said, `client "c" has joined another group: "biling" (here it is "billing": is one of them misspelled?)`)
-	require.Regexp(t, `client "b" is out of it since \+[0-9.]+s: left`, said)
+	require.Regexp(t, `client "b" has been out of the group since \+[0-9.]+s: left`, said)
 	require.NotContains(t, said, `client "a"`)
 	for what, wait := range map[string]func(context.Context) error{
 		"an owner":      func(ctx context.Context) error { return g.Owned(ctx, "orders", 0, "c") },
@@ -94,7 +94,7 @@ func TestRefusedMembersAreTold(t *testing.T) {
 	k.Join("billing", fakekafka.Member{ClientID: "a", Topics: []string{"orders"}})
 	g.AwaitStable(t, 1)
 	k.Join("billing", fakekafka.Member{ClientID: "b", Topics: []string{"orders"}, SessionTimeout: time.Millisecond})
-	require.Regexp(t, `client "b" is out of it since \+[0-9.]+s: refused: JoinGroup was answered INVALID_SESSION_TIMEOUT`, unmet(t, stableWith(g, 2)))
+	require.Regexp(t, `client "b" has been out of the group since \+[0-9.]+s: refused: JoinGroup was answered INVALID_SESSION_TIMEOUT`, unmet(t, stableWith(g, 2)))
 }
 
 // TestSubscriptionsToNothing: a member whose topic there isn't has nothing for that reason.
@@ -145,7 +145,7 @@ func TestExpectMembersMissedIsInTheHeadline(t *testing.T) {
 	g := k.Group("billing")
 	require.NoError(t, g.ExpectMembers(2))
 	k.Join("billing", fakekafka.Member{ClientID: "a", Topics: []string{"orders"}})
-	require.Contains(t, unmet(t, stableWith(g, 1)), "fakekafka: group billing: ExpectMembers(2) still waits, there is 1 member: wanted a stable group of 1 member;")
+	require.Contains(t, unmet(t, stableWith(g, 1)), "fakekafka: group billing: ExpectMembers(2) is still waiting, there is 1 member: wanted a stable group of 1 member;")
 }
 
 // TestHoldsThatNothingReaches say what comes there, and why it may not have come.
@@ -224,8 +224,8 @@ func TestFailureNamesWhatTheTestDid(t *testing.T) {
 	require.NoError(t, g.Member("b").Pause())
 	require.NoError(t, k.FastForward(4*time.Second))
 	said = unmet(t, stableWith(g, 1))
-	require.Contains(t, said, "\n    b is not heard; its session ends in 6s of the brokers' time: FastForward past it ends it at once\n")
-	require.NotContains(t, said, "a is not heard")
+	require.Contains(t, said, "\n    b is not sending heartbeats; its session expires in 6s of broker time; use FastForward to skip the wait\n")
+	require.NotContains(t, said, "a is not sending heartbeats")
 
 	step := g.Hold(fakekafka.JoinBarrier)
 	require.NoError(t, g.Rebalance())
@@ -401,7 +401,7 @@ func TestATakenOverClientIsOut(t *testing.T) {
 		m.ClientID = "two"
 		k.Join("billing", m)
 		k.Group("billing").AwaitStable(t, 1)
-		require.Regexp(t, `client "one" is out of it since \+[0-9.]+s: `, unmet(t, stableWith(k.Group("billing"), 2)))
+		require.Regexp(t, `client "one" has been out of the group since \+[0-9.]+s: `, unmet(t, stableWith(k.Group("billing"), 2)))
 	})
 }
 
@@ -423,7 +423,7 @@ func TestRecordsThatNobodyWrote(t *testing.T) {
 	k.On(fakekafka.Produce).Fail(fakekafka.NotLeaderOrFollower)
 	r.ask(produceTo(t, "receipts", 0))
 	said = has()
-	require.Contains(t, said, "\n    1 Produce came, for all topics, from \"producer\"\n    On(Produce).Fail(NOT_LEADER_OR_FOLLOWER) has acted on 1 request")
+	require.Contains(t, said, "\n    1 Produce request(s) arrived, for any topic, from \"producer\"\n    On(Produce).Fail(NOT_LEADER_OR_FOLLOWER) has acted on 1 request")
 }
 
 // TestAMissingMemberOfASharedName: with clients that all go by their library's default, the one that is missing has the name of one that is there.
@@ -436,7 +436,7 @@ func TestAMissingMemberOfASharedName(t *testing.T) {
 	g.AwaitStable(t, 1)
 	g.AwaitOwner(t, "orders", 0, "kgo")
 	k.Join("biling", kgo)
-	require.Contains(t, unmet(t, stableWith(g, 2)), `client "kgo" has a member here, and has joined another group, too: "biling" (here it is "billing": is one of them misspelled?)`)
+	require.Contains(t, unmet(t, stableWith(g, 2)), `client "kgo" is a member and has also joined another group: "biling" (here it is "billing": is one of them misspelled?)`)
 
 	k.Join("billing", kgo)
 	g.AwaitStable(t, 2)
@@ -483,9 +483,9 @@ func TestUnmetTellsWhyBatchesWereRefused(t *testing.T) {
 	require.NotContains(t, said("orders"), "refused")
 	p := dialRaw(t, k, "producer")
 	require.Equal(t, codes{0: fakekafka.NotEnoughReplicas}, producedCodes(p.ask(produceTo(t, "orders", 0))))
-	require.Contains(t, said("orders"), "\n    of the batches for topic orders 1 was refused, the last one of \"producer\" with NOT_ENOUGH_REPLICAS\n    broker 2 doesn't run")
+	require.Contains(t, said("orders"), "\n    rejected batches for topic orders: 1, the last one from \"producer\" with NOT_ENOUGH_REPLICAS\n    broker 2 doesn't run")
 	p.ask(produceTo(t, "orders", 0))
-	require.Contains(t, said("orders"), "of the batches for topic orders 2 were refused")
+	require.Contains(t, said("orders"), "rejected batches for topic orders: 2")
 	require.NotContains(t, said("refunds"), "refused")
 }
 

@@ -52,8 +52,8 @@ func TestALagNamesWhatIsInItsWay(t *testing.T) {
 	const lag = "a lag of 1: orders-0: 1 (committed 2, end 3, for read_committed consumers 2, owned by worker-1)"
 	wait := func(ctx context.Context) error { return g.LagAtMost(ctx, 0) }
 	require.Equal(t, "fakekafka: group billing: wanted a lag of at most 0; there was, when the wait was canceled: "+lag+`
-    nobody has produced to the topic "receipts"`+open, canceled(t, wait))
-	require.Contains(t, failure(t, func(tb testing.TB) { g.RequireLag(tb, 0) }), "wanted a lag of 0; there was: "+lag+"\n    nobody has produced to the topic \"receipts\""+open)
+    nothing was produced to the topic "receipts"`+open, canceled(t, wait))
+	require.Contains(t, failure(t, func(tb testing.TB) { g.RequireLag(tb, 0) }), "wanted a lag of 0; there was: "+lag+"\n    nothing was produced to the topic \"receipts\""+open)
 	require.Regexp(t, regexp.QuoteMeta("group billing has "+lag+open)+"$", canceled(t, k.Idle)) // before it a request may be said to be in flight: its answer comes before its end
 	require.NoError(t, k.FastForward(70*time.Second))                                           // past its timeout
 	require.NotContains(t, canceled(t, k.Idle), "relay-1")
@@ -66,12 +66,12 @@ func TestALagNamesWhatIsInItsWay(t *testing.T) {
 	worker1.ask(produceTo(t, "orders", 0))
 	require.Equal(t, `fakekafka: group billing: wanted a lag of at most 0; there was, when the wait was canceled: a lag of 2: orders-0: 2 (committed 2, end 4, owned by worker-1)
     client "worker-1" asked for topic "reciepts": there is no topic "reciepts"; there are ["__consumer_offsets" "__transaction_state" "orders" "receipts" "receipts.v2"]; did you mean "receipts"?
-    of the batches for topic orders 1 was refused, the last one of "worker-1" with MESSAGE_TOO_LARGE
-    nobody has produced to the topics ["receipts" "receipts.v2"]`, canceled(t, wait))
+    rejected batches for topic orders: 1, the last one from "worker-1" with MESSAGE_TOO_LARGE
+    nothing was produced to the topics ["receipts" "receipts.v2"]`, canceled(t, wait))
 	for _, topic := range []string{"a", "b", "c"} {
 		require.NoError(t, k.Topic(topic).Create(1))
 	}
-	require.Contains(t, canceled(t, wait), "\n    nobody has produced to the topics [\"a\" \"b\" \"c\"], and to 2 more")
+	require.Contains(t, canceled(t, wait), "\n    nothing was produced to the topics [\"a\" \"b\" \"c\"], and to 2 more")
 }
 
 // TestATopicThatASlipOfThePenHasMade is told of by what waits for another.

@@ -54,7 +54,9 @@ var exceptions = map[string]string{}
 // what a package may import and doesn't fails the test as well.
 var mayImport = map[string][]string{
 	"cmd":               {"fakekafka"},
-	"fakekafka":         {"internal/ledger", "internal/broker", "internal/memnet", "internal/wire", "groups", "fetchsession", "partitionlog", "assignors", "internal/match", "internal/jsonl"},
+	"fakekafka":         {"internal/ledger", "internal/broker", "internal/memnet", "internal/wire", "groups", "fetchsession", "partitionlog", "assignors", "internal/match", "internal/jsonl", "internal/textfmt", "internal/timeline", "internal/diagnose"},
+	"internal/diagnose": {"internal/broker", "internal/textfmt", "internal/timeline", "internal/wire", "groups"},
+	"internal/timeline": {"internal/broker", "internal/textfmt", "groups"},
 	"internal/textfmt":  {},
 	"internal/jsonl":    {"partitionlog"},
 	"internal/match":    {"internal/textfmt", "partitionlog"},

@@ -1,0 +1,55 @@
+package fakekafka
+
+import (
+	"fmt"
+
+	"github.com/fakekafka/fakekafka/internal/diagnose"
+	"github.com/fakekafka/fakekafka/internal/textfmt"
+	"github.com/fakekafka/fakekafka/internal/timeline"
+)
+
+// Short names for the formatting that most failure messages use.
+var (
+	count          = textfmt.Count
+	few            = textfmt.Few
+	lines          = textfmt.Lines
+	ranges         = textfmt.Ranges
+	partitionsText = timeline.Partitions
+	memberLabel    = diagnose.MemberLabel
+	samePartitions = diagnose.SamePartitions
+	summary        = diagnose.Summary
+	unsettled      = diagnose.Unsettled
+)
+
+const mostTold = textfmt.MaxItems
+
+func (k *Cluster) diagnose() diagnose.Cluster {
+	return diagnose.Cluster{Broker: k.b, InMemory: k.o.memory != nil}
+}
+
+// inTheWay lists what may be blocking progress, starting with the test's own pauses and holds.
+func (k *Cluster) inTheWay() []string {
+	if k.b.CheckOpen() != nil {
+		return nil
+	}
+	return append(k.stops(), k.diagnose().Obstacles()...)
+}
+
+// unmet adds a diagnosis to the failure of a call that needed at least n members, including the
+// named ones. n is 0 if the call expects no particular number.
+func (g *Group) unmet(err error, n int, members ...string) error {
+	if err == nil || g.k.b.CheckOpen() != nil {
+		return g.failed(err)
+	}
+	headline, hints := g.k.diagnose().Group(g.id).Membership(n, members...)
+	if headline != "" {
+		err = fmt.Errorf("%s: %w", headline, err)
+	}
+	return g.failed(err, hints...)
+}
+
+func (g *Group) unwritten() []string { return g.k.diagnose().Group(g.id).BlockedOutput() }
+
+func (t *TopicHandle) unwritten() []string {
+	return append(t.k.diagnose().MissingRecords(t.name), t.k.inTheWay()...)
+}

@@ -1,0 +1,118 @@
+// Package diagnose explains why a group or a topic is not in the expected state: a misspelled name,
+// a client that never joined, a fault that is still active. Each diagnosis is a list of one-line
+// hints. It is computed on demand, off the control loop, and needs no running test.
+package diagnose
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/broker"
+	"github.com/fakekafka/fakekafka/internal/textfmt"
+)
+
+// Broker is the read-only part of a broker.Cluster that diagnoses use.
+type Broker interface {
+	Addrs() []string
+	CheckOpen() error
+	Now() time.Time
+	StartedAt() time.Time
+
+	// Look runs fn on the control loop, which the other methods in this block require.
+	Look(fn func())
+	GroupIDs() []string
+	GroupState(group string) (groups.State, bool)
+	Expected(group string) broker.Expectation
+	Silent(group, member string) bool
+	Unled(group string) bool
+	OpenTransactions() []string
+
+	History(group string) []groups.Event
+	ClientTraces() []*broker.ClientTrace
+	Requests(broker.RequestQuery) (int, []broker.RequestEntry)
+	RefusedBatches() map[string]broker.RefusedBatches
+	RulesThatActed() []string
+	Senders() string
+
+	HasTopic(name string) bool
+	Partitions(topic string) (int32, error)
+	Misspelled() []string
+	TopicsText() string
+	Unproduced() []string
+	WrittenInstead(topic string) string
+}
+
+// Cluster diagnoses one cluster.
+type Cluster struct {
+	Broker   Broker
+	InMemory bool // clients need the cluster's dialer
+}
+
+// maxTopics is how many topics one hint names.
+const maxTopics = 3
+
+// Obstacles lists faults that have acted, open transactions, and topics that a typo has created.
+func (c Cluster) Obstacles() []string {
+	var open []string
+	c.Broker.Look(func() { open = c.Broker.OpenTransactions() })
+	return slices.Concat(textfmt.Few(c.Broker.RulesThatActed(), "faults"), textfmt.Few(open, "transactions"), textfmt.Few(c.Broker.Misspelled(), "topics"))
+}
+
+// UnknownTopics lists the clients that requested topics that do not exist, other than those in skip.
+func (c Cluster) UnknownTopics(skip map[string]bool) (hints []string) {
+	n := 0
+	for _, client := range c.Broker.ClientTraces() {
+		topics := slices.DeleteFunc(client.Unknown, func(topic string) bool { return skip[topic] })
+		if len(topics) == 0 {
+			continue
+		}
+		if n++; n > textfmt.MaxItems {
+			continue
+		}
+		if missing := c.missingTopics(topics); missing != "" {
+			hints = append(hints, fmt.Sprintf("client %q asked for %s", client.Client, missing))
+		}
+	}
+	return textfmt.FewOf(hints, n, "clients")
+}
+
+// missingTopics describes the topics that do not exist, or returns "". Suggesting a name compares
+// all topics, so callers use it only for hints that they will show.
+func (c Cluster) missingTopics(topics []string) string {
+	var parts []string
+	n := 0
+	for _, topic := range topics {
+		if c.Broker.HasTopic(topic) {
+			continue
+		}
+		if n++; n > maxTopics {
+			continue
+		}
+		if _, err := c.Broker.Partitions(topic); err != nil {
+			parts = append(parts, fmt.Sprintf("topic %q: %v", broker.LoggedName(topic), err))
+		}
+	}
+	if more := n - maxTopics; more > 0 {
+		parts = append(parts, "and "+textfmt.Count(more, "more topic"))
+	}
+	return strings.Join(parts, "; ")
+}
+
+// ExistingGroups names the groups that exist, for a message about one that does not.
+func ExistingGroups(ids []string) string {
+	const maxGroups = 20
+	var names []string
+	for _, id := range ids[:min(len(ids), maxGroups)] {
+		names = append(names, broker.LoggedName(id))
+	}
+	switch n := len(ids); {
+	case n == 0:
+		return "no groups exist"
+	case n > maxGroups:
+		return fmt.Sprintf("the groups are %q and %d more", names, n-maxGroups)
+	}
+	return fmt.Sprintf("the groups are %q", names)
+}

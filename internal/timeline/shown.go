@@ -1,0 +1,50 @@
+package timeline
+
+import (
+	"slices"
+	"sync"
+
+	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/broker"
+)
+
+// Shown counts, by group, the events that failure messages have already printed.
+type Shown struct {
+	mu     sync.Mutex
+	events map[string]int
+}
+
+// Add records that a message has printed the first events of a group.
+func (s *Shown) Add(group string, events int) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.events == nil {
+		s.events = map[string]int{}
+	}
+	s.events[group] = max(s.events[group], events)
+}
+
+// Of returns how many events of a group have been printed.
+func (s *Shown) Of(group string) int {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.events[group]
+}
+
+// ShutdownStart returns the index, at least from, after which events only show clients closing.
+func ShutdownStart(events []groups.Event, from int) int {
+	at := len(events)
+	for at > from && slices.Contains(shutdownKinds, events[at-1].Kind) {
+		at--
+	}
+	for at < len(events) && events[at].Kind != groups.EventLeft && events[at].Kind != broker.EventResumed && events[at].Kind != broker.EventTestEnded {
+		at++
+	}
+	return at
+}
+
+var shutdownKinds = []groups.EventKind{
+	groups.EventLeft, broker.EventTestEnded, broker.EventResumed, groups.EventCommitted, broker.EventSessionGone, groups.EventRebalance, groups.EventToldToRebalance, groups.EventRejoined,
+	groups.EventGeneration, groups.EventSynced, groups.EventStable, groups.EventAssigned, groups.EventEmpty,
+	groups.EventEpoch, groups.EventTarget, groups.EventToldToRevoke, groups.EventRevoked,
+}
