@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/groups/internal/clientprofile"
+	"github.com/fakekafka/fakekafka/groups/internal/subscription"
 	"github.com/fakekafka/fakekafka/internal/javatext"
 	"github.com/fakekafka/fakekafka/internal/records"
 )
@@ -68,8 +69,8 @@ type classicGroup struct {
 	newMemberAdded bool
 	arrivals       arrivals // see prompt.go
 
-	isAsked bool     // a request is at work that may end the join phase, and can be told that it didn't end as it should
-	failed  *refusal // why it didn't
+	isAsked bool      // a request is at work that may end the join phase, and can be told that it didn't end as it should
+	failed  *apiError // why it didn't
 
 	joinTimer   timer         // the join deadline or the initial delay
 	joinLimit   time.Duration // of the join deadline
@@ -408,7 +409,7 @@ func (c *classicGroup) findSubscribed() {
 	case c.protocol != nil:
 		topics := make(map[string]struct{})
 		for _, m := range c.order {
-			names, err := subscribedTopics(m.metadata(c.protocol))
+			names, err := subscription.Topics(m.metadata(c.protocol))
 			if err != nil {
 				return
 			}

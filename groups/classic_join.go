@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/groups/internal/clientprofile"
+	"github.com/fakekafka/fakekafka/groups/internal/subscription"
 )
 
 // joinGroup is JoinGroup (key 11, v0 to v9). The order of the checks decides the error.
@@ -19,6 +20,10 @@ func (s *Shard) joinGroup(c Command, req *kmsg.JoinGroupRequest) {
 		return
 	}
 	g := s.groups[req.Group]
+	if g != nil && g.other != nil {
+		refuse(req.MemberID, errInconsistentGroupProtocol)
+		return
+	}
 	tx := s.beginTx(req.Group)
 	if g != nil && g.consumer != nil {
 		if s.joinConsumerGroup(tx, g, c, req) {
@@ -230,7 +235,7 @@ func claimed(req *kmsg.JoinGroupRequest) map[string][]int32 {
 	if req.ProtocolType != consumerProtocolType || len(req.Protocols) == 0 {
 		return nil
 	}
-	return ownedPartitions(req.Protocols[0].Metadata)
+	return subscription.OwnedPartitions(req.Protocols[0].Metadata)
 }
 
 // update replaces a member's protocols and timeouts.
@@ -304,7 +309,7 @@ func (c *classicGroup) returnsInStable() bool {
 }
 
 // returnUnwritable is why the record of a static member's return can't be written.
-func (s *Shard) returnUnwritable(g *group, req *kmsg.JoinGroupRequest, m *classicMember, id string) (r *refusal) {
+func (s *Shard) returnUnwritable(g *group, req *kmsg.JoinGroupRequest, m *classicMember, id string) (r *apiError) {
 	c := g.classic
 	was, leader := *m, c.leader
 	c.update(m, req)

@@ -22,7 +22,7 @@ func (s *Shard) leaveGroup(c Command, req *kmsg.LeaveGroupRequest) {
 		leaving = []kmsg.LeaveGroupRequestMember{m}
 	}
 	var codes []int16
-	var r *refusal
+	var r *apiError
 	g := s.groups[req.Group]
 	switch {
 	case g != nil && g.consumer != nil:
@@ -52,7 +52,7 @@ func (s *Shard) leaveGroup(c Command, req *kmsg.LeaveGroupRequest) {
 
 // leaveClassicGroup removes the entries one after the other; then the group goes on once. Where it can't, or the log doesn't take that it is Empty, the request is refused,
 // and the members have left all the same.
-func (s *Shard) leaveClassicGroup(g *group, leaving []kmsg.LeaveGroupRequestMember) ([]int16, *refusal) {
+func (s *Shard) leaveClassicGroup(g *group, leaving []kmsg.LeaveGroupRequestMember) ([]int16, *apiError) {
 	codes := make([]int16, len(leaving))
 	left, why := 0, ""
 	for i, entry := range leaving {

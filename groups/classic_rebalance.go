@@ -18,7 +18,7 @@ func (s *Shard) rebalanceOrCheckJoin(g *group, why string) {
 
 // asked takes a step for a request, and answers why the request fails where the step ends the join phase: no protocol can be chosen, where in Kafka an exception comes out of
 // the phase, which stays as it is, with a new generation; or the log doesn't take that the group is Empty, as it is from now on.
-func (c *classicGroup) asked(step func()) *refusal {
+func (c *classicGroup) asked(step func()) *apiError {
 	c.isAsked, c.failed = true, nil
 	step()
 	c.isAsked = false

@@ -53,7 +53,7 @@ func (s *Shard) rebalanceClassic(g *group, cause string) error {
 // touchClassic counts as a heartbeat.
 func (s *Shard) touchClassic(g *group, memberID string) {
 	c := g.classic
-	if m := c.members[memberID]; m != nil && m.session.running {
+	if m := c.members[memberID]; m != nil && m.session.Running() {
 		if m.isNew {
 			s.startTimer(&m.session, newMemberJoinTimeout)
 			return

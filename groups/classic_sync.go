@@ -6,6 +6,8 @@ import (
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/fakekafka/fakekafka/groups/internal/subscription"
 )
 
 // validateSync has the checks that need no group, in Kafka's order. They come before the search for the coordinator.
@@ -152,7 +154,7 @@ func (s *Shard) answerAssignment(g *group, m *classicMember, t Ticket, req *kmsg
 	m.uninformed = false
 	e := m.event(g, EventAssigned)
 	if c.protocolType == consumerProtocolType {
-		e.Partitions, _ = assignedPartitions(m.assignment)
+		e.Partitions, _ = subscription.AssignedPartitions(m.assignment)
 	} else {
 		e.Cause = fmt.Sprintf("%d bytes, of the protocol type %q", len(m.assignment), c.protocolType)
 	}

@@ -10,6 +10,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/assignors"
+	"github.com/fakekafka/fakekafka/groups/internal/reconcile"
+	"github.com/fakekafka/fakekafka/groups/internal/subscription"
 	"github.com/fakekafka/fakekafka/internal/records"
 )
 
@@ -51,14 +53,14 @@ func (s *Shard) joinConsumerGroup(tx *consumerTx, g *group, c Command, req *kmsg
 		}
 		s.reply(c.Ticket, joinedConsumerGroup(req, m))
 	}
-	b.refuse = func(r *refusal) { s.reply(c.Ticket, joinError(req, "", r.code)) }
+	b.refuse = func(r *apiError) { s.reply(c.Ticket, joinError(req, "", r.code)) }
 	if code := s.classicJoins(b, g, req); code != errNone {
 		b.tx.rollback()
 		member := ""
 		if code == errMemberIDRequired {
 			member = b.member
 		}
-		s.noteRefusal(g.id, req.MemberID, c.Client, refuse(code, "its JoinGroup does not fit the members of the group"))
+		s.noteRefusal(g.id, req.MemberID, c.Client, reject(code, "its JoinGroup does not fit the members of the group"))
 		s.reply(c.Ticket, joinError(req, member, code))
 	}
 	return true
@@ -160,7 +162,7 @@ func (s *Shard) classicJoins(b *beat, group *group, req *kmsg.JoinGroupRequest) 
 		m = s.takeOver(b, g, *req.InstanceID, replaced)
 	}
 	if m != nil {
-		b.before = m.memberAssignment
+		b.before = m.Assignment
 		if attributes.instanceID == nil {
 			attributes.instanceID = m.instanceID
 		}
@@ -196,7 +198,7 @@ func (g *consumerGroup) offersWhatClassicMembersSpeak(req *kmsg.JoinGroupRequest
 
 // classicAttributes reads what a classic member says of itself: its subscription is that of the first protocol it offers.
 func (s *Shard) classicAttributes(client Client, req *kmsg.JoinGroupRequest) (memberAttributes, partitionSet, error) {
-	sub, err := readSubscription(req.Protocols[0].Metadata)
+	sub, err := subscription.Decode(req.Protocols[0].Metadata)
 	if err != nil {
 		return memberAttributes{}, nil, fmt.Errorf("subscription of protocol %s: %w", req.Protocols[0].Name, err)
 	}
@@ -219,13 +221,13 @@ func (s *Shard) byTopicID(partitions []assignors.TopicPartition) partitionSet {
 			set[topic.ID] = append(set[topic.ID], tp.Partition)
 		}
 	}
-	return sortedSet(set)
+	return reconcile.SortedSet(set)
 }
 
 // joinedConsumerGroup is the answer to a classic join: the member epoch is its generation, and nobody leads.
 func joinedConsumerGroup(req *kmsg.JoinGroupRequest, m *consumerMember) *kmsg.JoinGroupResponse {
 	resp := req.ResponseKind().(*kmsg.JoinGroupResponse)
-	resp.Generation, resp.MemberID = m.epoch, m.id
+	resp.Generation, resp.MemberID = m.Epoch, m.id
 	resp.ProtocolType = kmsg.StringPtr(consumerProtocolType)
 	resp.Protocol = joinedProtocol(req.Protocols[0].Name)
 	return resp
@@ -235,7 +237,7 @@ func joinedConsumerGroup(req *kmsg.JoinGroupRequest, m *consumerMember) *kmsg.Jo
 func (s *Shard) classicMemberFor(g *consumerGroup, member string, instanceID *string, generation int32) (*consumerMember, int16) {
 	m := g.members[member]
 	if instanceID != nil {
-		var r *refusal
+		var r *apiError
 		if m, r = g.instanceOf(*instanceID, member); r != nil {
 			return nil, r.code
 		}
@@ -245,7 +247,7 @@ func (s *Shard) classicMemberFor(g *consumerGroup, member string, instanceID *st
 		return nil, errUnknownMemberID
 	case m.fenced:
 		return nil, s.fencedByTest(m).code
-	case generation != m.epoch:
+	case generation != m.Epoch:
 		return nil, errIllegalGeneration
 	}
 	return m, errNone
@@ -260,7 +262,7 @@ func (s *Shard) syncConsumerGroup(group *group, c Command, req *kmsg.SyncGroupRe
 	case req.ProtocolType != nil && *req.ProtocolType != consumerProtocolType,
 		req.Protocol != nil && *req.Protocol != m.classic.Protocols[0].Name:
 		code = errInconsistentGroupProtocol
-	case g.assignmentEpoch > m.epoch && m.state != memberUnrevoked:
+	case g.assignmentEpoch > m.Epoch && m.State != reconcile.Unrevoked:
 		code = errRebalanceInProgress
 		s.tellToRejoin(g, m)
 	}
@@ -273,18 +275,18 @@ func (s *Shard) syncConsumerGroup(group *group, c Command, req *kmsg.SyncGroupRe
 	resp := req.ResponseKind().(*kmsg.SyncGroupResponse)
 	resp.ProtocolType = kmsg.StringPtr(consumerProtocolType)
 	resp.Protocol = kmsg.StringPtr(m.classic.Protocols[0].Name)
-	resp.MemberAssignment = s.classicAssignment(m.classic, m.assigned)
-	s.emitMember(g, m, Event{Kind: EventSynced, Partitions: s.named(m.assigned)})
+	resp.MemberAssignment = s.classicAssignment(m.classic, m.Assigned)
+	s.emitMember(g, m, Event{Kind: EventSynced, Partitions: s.named(m.Assigned)})
 	s.reply(c.Ticket, resp)
 }
 
 // classicAssignment writes partitions as an assignment of the consumer protocol, in the version of the member's subscription.
-func (s *Shard) classicAssignment(c *records.ClassicMember, assigned ownership) []byte {
+func (s *Shard) classicAssignment(c *records.ClassicMember, assigned reconcile.Ownership) []byte {
 	a := kmsg.NewConsumerMemberAssignment()
 	if len(c.Protocols) > 0 && len(c.Protocols[0].Metadata) >= 2 {
 		a.Version = int16(binary.BigEndian.Uint16(c.Protocols[0].Metadata))
 	}
-	parts := s.describedTopics(assigned.partitions())
+	parts := s.describedTopics(assigned.Partitions())
 	slices.SortFunc(parts, func(x, y describedTopic) int { return strings.Compare(x.name, y.name) })
 	for _, t := range parts {
 		at := kmsg.NewConsumerMemberAssignmentTopic()
@@ -321,15 +323,15 @@ func (s *Shard) classicBeat(group *group, c Command, req *kmsg.HeartbeatRequest,
 // mustRejoin says that joining would bring a classic member further: to a newer target, past a revocation, or to partitions that
 // others have released.
 func (s *Shard) mustRejoin(g *consumerGroup, m *consumerMember) bool {
-	return m.epoch < g.assignmentEpoch || m.state == memberUnrevoked ||
-		m.state == memberUnreleased && !g.waitsForOthers(m)
+	return m.Epoch < g.assignmentEpoch || m.State == reconcile.Unrevoked ||
+		m.State == reconcile.Unreleased && !g.waitsForOthers(m)
 }
 
 // waitsForOthers says whether a partition of the member's target is still with somebody else.
 func (g *consumerGroup) waitsForOthers(m *consumerMember) bool {
 	for topic, parts := range g.target[m.id] {
 		for _, p := range parts {
-			if !m.assigned.has(topic, p) && !g.free(topic, p) {
+			if !m.Assigned.Has(topic, p) && !g.free(topic, p) {
 				return true
 			}
 		}
@@ -338,12 +340,12 @@ func (g *consumerGroup) waitsForOthers(m *consumerMember) bool {
 }
 
 func (s *Shard) tellToRejoin(g *consumerGroup, m *consumerMember) {
-	s.emitMember(g, m, Event{Kind: EventToldToRebalance, Cause: fmt.Sprintf("the target of epoch %d wants more than its epoch %d gave", g.assignmentEpoch, m.epoch)})
+	s.emitMember(g, m, Event{Kind: EventToldToRebalance, Cause: fmt.Sprintf("the target of epoch %d wants more than its epoch %d gave", g.assignmentEpoch, m.Epoch)})
 	s.awaitRejoin(g, m)
 }
 
 // leaveConsumerGroup is LeaveGroup: the code of each entry, in order. All that can leave do so in one step, or none.
-func (s *Shard) leaveConsumerGroup(group *group, members []kmsg.LeaveGroupRequestMember) ([]int16, *refusal) {
+func (s *Shard) leaveConsumerGroup(group *group, members []kmsg.LeaveGroupRequestMember) ([]int16, *apiError) {
 	g := group.consumer
 	codes := make([]int16, len(members))
 	var leaving []*consumerMember

@@ -5,6 +5,8 @@ import (
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/fakekafka/fakekafka/groups/internal/reconcile"
 )
 
 // consumerGroupDescribe is ConsumerGroupDescribe (key 69, v0 and v1): an entry for each id asked for, in order.
@@ -33,7 +35,7 @@ func (s *Shard) describeConsumer(id string, operations bool, principal string) k
 	}
 	group := s.groups[id]
 	switch {
-	case group == nil || group.classic == nil && group.consumer == nil:
+	case group.typed() == nil:
 		return refused(errGroupIDNotFound, kmsg.StringPtr("Group "+id+" not found."))
 	case group.consumer == nil:
 		return refused(errGroupIDNotFound, kmsg.StringPtr("Group "+id+" is not a consumer group."))
@@ -49,12 +51,12 @@ func (s *Shard) describeConsumer(id string, operations bool, principal string) k
 	if a := s.chosenAssignor(g); a != nil {
 		out.AssignorName = a.Name()
 	}
-	for id, m := range g.stored.all() {
+	for id, m := range g.stored.All() {
 		om := kmsg.NewConsumerGroupDescribeResponseGroupMember()
-		om.MemberID, om.InstanceID, om.RackID, om.MemberEpoch = id, m.instanceID, m.rackID, m.epoch
+		om.MemberID, om.InstanceID, om.RackID, om.MemberEpoch = id, m.instanceID, m.rackID, m.Epoch
 		om.ClientID, om.ClientHost = m.clientID, m.clientHost
 		om.SubscribedTopics, om.SubscribedTopicRegex = slices.Clone(m.names), kmsg.StringPtr(m.regex)
-		om.Assignment = s.describedAssignment(mergeOwnership(m.assigned, m.pending).partitions())
+		om.Assignment = s.describedAssignment(reconcile.Union(m.Assigned, m.Pending).Partitions())
 		om.TargetAssignment = s.describedAssignment(g.target[id])
 		om.MemberType = 1
 		if m.usesClassic() {
@@ -69,7 +71,7 @@ func (s *Shard) describeConsumer(id string, operations bool, principal string) k
 func (s *Shard) mayDescribeAll(g *consumerGroup, principal string) bool {
 	for _, id := range g.order {
 		m := g.members[id]
-		for _, set := range []partitionSet{m.assigned.partitions(), m.pending.partitions(), g.target[id]} {
+		for _, set := range []partitionSet{m.Assigned.Partitions(), m.Pending.Partitions(), g.target[id]} {
 			for _, t := range s.describedTopics(set) {
 				if !s.deps.MayDescribe(principal, t.name) {
 					return false
@@ -99,7 +101,7 @@ type describedTopic struct {
 // describedTopics are the topics of a set that still exist.
 func (s *Shard) describedTopics(set partitionSet) []describedTopic {
 	var out []describedTopic
-	for _, id := range sortedTopicIDs(set) {
+	for _, id := range reconcile.SortedTopicIDs(set) {
 		if t, ok := s.meta.TopicByID(id); ok && len(set[id]) > 0 {
 			out = append(out, describedTopic{id, t.Name, set[id]})
 		}

@@ -6,8 +6,13 @@ import (
 
 	"github.com/fakekafka/fakekafka/assignors"
 	"github.com/fakekafka/fakekafka/groups/internal/clientprofile"
+	"github.com/fakekafka/fakekafka/groups/internal/javaorder"
+	"github.com/fakekafka/fakekafka/groups/internal/reconcile"
 	"github.com/fakekafka/fakekafka/internal/records"
 )
+
+// partitionSet is a set of partitions without epochs: numbers ascending, by topic.
+type partitionSet = assignors.Partitions
 
 // consumerGroup is a group of the consumer protocol (KIP-848). What stands above "indexes" is durable: it changes only
 // in consumer_log.go, by records. The indexes follow from it and are kept beside, so that no request walks the group.
@@ -18,14 +23,14 @@ type consumerGroup struct {
 	metadataHash    int64
 	members         map[string]*consumerMember
 	target          map[string]partitionSet // by member id
-	targetOrder     map[string]partitionSet // the same in the order of Kafka's sets (hashset.go), where that isn't ascending
+	targetOrder     map[string]partitionSet // the same in the order of Kafka's sets (javaorder), where that isn't ascending
 	assignmentEpoch int32
 	assignedAt      int64 // when the target was computed, in Unix milliseconds; 0: never, or by a conversion
 	regexes         map[string]*resolvedRegex
 
 	// Indexes.
-	order  []string                             // member ids, ascending
-	stored storedTable[string, *consumerMember] // members in the order of Kafka's table
+	order  []string                                 // member ids, ascending
+	stored javaorder.Table[string, *consumerMember] // members in the order of Kafka's table
 	// static: instance id -> member id. As in Kafka, an id that a member had before it came back with another one stays its own, and stays
 	// here when the member goes: nobody can use it then, until a member of that id is back.
 	static map[string]string
@@ -77,7 +82,7 @@ type consumerSoft struct {
 type consumerMember struct {
 	id string
 	memberAttributes
-	memberAssignment
+	reconcile.Assignment
 	memberSoft
 }
 
@@ -188,10 +193,10 @@ func (g *consumerGroup) setTarget(id string, lists partitionSet) {
 	if lists == nil {
 		return
 	}
-	if order := iterationOrder(lists); order != nil {
+	if order := javaorder.IterationOrder(lists); order != nil {
 		g.targetOrder[id] = order
 	}
-	g.target[id] = sortedSet(lists)
+	g.target[id] = reconcile.SortedSet(lists)
 }
 
 // memberSubscribes says whether the member subscribes to the topic, by name or by its resolved expression.
@@ -221,11 +226,11 @@ func (g *consumerGroup) free(topic assignors.TopicID, partition int32) bool {
 
 // settled says that there is nothing for the member to hear before the next target.
 func (g *consumerGroup) settled(m *consumerMember) bool {
-	return m.state == memberStable && m.epoch == g.assignmentEpoch
+	return m.State == reconcile.Stable && m.Epoch == g.assignmentEpoch
 }
 
 // holder is the member that an instance id belongs to; nil: nobody has it. It is refused if its member is gone and left it behind.
-func (g *consumerGroup) holder(instanceID string) (*consumerMember, *refusal) {
+func (g *consumerGroup) holder(instanceID string) (*consumerMember, *apiError) {
 	id, ok := g.static[instanceID]
 	if !ok {
 		return nil, nil
@@ -237,15 +242,15 @@ func (g *consumerGroup) holder(instanceID string) (*consumerMember, *refusal) {
 }
 
 // instanceOf is the member with this id, if the instance id belongs to it.
-func (g *consumerGroup) instanceOf(instanceID, member string) (*consumerMember, *refusal) {
+func (g *consumerGroup) instanceOf(instanceID, member string) (*consumerMember, *apiError) {
 	holder, r := g.holder(instanceID)
 	switch {
 	case r != nil:
 		return nil, r
 	case holder == nil:
-		return nil, refuse(errUnknownMemberID, "Instance id %s is unknown.", instanceID)
+		return nil, reject(errUnknownMemberID, "Instance id %s is unknown.", instanceID)
 	case holder.id != member:
-		return nil, refuse(errFencedInstanceID, "Static member %s with instance id %s was fenced by member %s.", member, instanceID, holder.id)
+		return nil, reject(errFencedInstanceID, "Static member %s with instance id %s was fenced by member %s.", member, instanceID, holder.id)
 	}
 	return holder, nil
 }

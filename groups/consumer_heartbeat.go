@@ -1,12 +1,14 @@
 package groups
 
 import (
-	"fmt"
 	"math"
 	"strings"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/fakekafka/fakekafka/groups/internal/javaorder"
+	"github.com/fakekafka/fakekafka/groups/internal/reconcile"
 )
 
 // ConsumerGroupHeartbeat (KIP-848): joining, beating and leaving are one request, told apart by its epoch.
@@ -16,23 +18,6 @@ const (
 	epochLeave       = -1
 	epochLeaveStatic = -2 // a static member goes away for a while
 )
-
-// refusal is an error of the protocol: the code for the client and, where Kafka says more, the words.
-type refusal struct {
-	code    int16
-	message string
-	// reason is for the history, where it says more than the client is told.
-	reason string
-}
-
-func refuse(code int16, format string, args ...any) *refusal {
-	return &refusal{code: code, message: fmt.Sprintf(format, args...)}
-}
-
-// broken is UNKNOWN_SERVER_ERROR, of which Kafka tells the client no reason.
-func broken(format string, args ...any) *refusal {
-	return &refusal{code: errUnknownServerError, reason: fmt.Sprintf(format, args...)}
-}
 
 // beat is one heartbeat with an epoch of 0 or more, or one classic JoinGroup, on its way through the steps.
 type beat struct {
@@ -49,13 +34,13 @@ type beat struct {
 	subscriptionChanged bool
 	replaces            bool // it takes a static member's place
 	// gaveUp is what the member itself had before it took the place. Kafka sees that it is free with the next request.
-	gaveUp []ownership
+	gaveUp []reconcile.Ownership
 	// turnsStatic: a dynamic member joins again with an instance id that is new to the group. Kafka looks its target up under that
 	// id and finds none, so it loses what it has until the next target is computed, which is after this epoch.
 	turnsStatic     bool
 	assignmentEpoch int32 // before the request
 	newExpression   bool  // it brings an expression that has to be resolved
-	before          memberAssignment
+	before          reconcile.Assignment
 	vote            vote
 	cause           string // of an epoch bump
 
@@ -64,7 +49,7 @@ type beat struct {
 	// rejoin handles a JoinGroup anew, of the member that it has made, when the group is a classic one meanwhile.
 	rejoin func()
 	answer func(m *consumerMember, withAssignment bool)
-	refuse func(*refusal)
+	refuse func(*apiError)
 }
 
 func (s *Shard) consumerGroupHeartbeat(c Command, req *kmsg.ConsumerGroupHeartbeatRequest) {
@@ -103,7 +88,7 @@ func (s *Shard) consumerBeat(c Command, req *kmsg.ConsumerGroupHeartbeatRequest,
 				delete(b.owned, t.TopicID)
 			}
 		}
-		sortedSet(b.owned)
+		reconcile.SortedSet(b.owned)
 	}
 	if mayHold && !b.joins && !b.told {
 		b.hold = func() { s.consumerBeat(c, req, false) }
@@ -111,7 +96,7 @@ func (s *Shard) consumerBeat(c Command, req *kmsg.ConsumerGroupHeartbeatRequest,
 	b.answer = func(m *consumerMember, withAssignment bool) {
 		s.reply(c.Ticket, s.consumerHeartbeatAnswer(req, m, c.Client, withAssignment))
 	}
-	b.refuse = func(r *refusal) { s.reply(c.Ticket, consumerHeartbeatError(req, r)) }
+	b.refuse = func(r *apiError) { s.reply(c.Ticket, consumerHeartbeatError(req, r)) }
 	if r := s.memberBeats(b, req); r != nil {
 		b.tx.rollback()
 		s.noteRefusal(b.group, b.member, c.Client, r)
@@ -120,42 +105,42 @@ func (s *Shard) consumerBeat(c Command, req *kmsg.ConsumerGroupHeartbeatRequest,
 }
 
 // validateConsumerHeartbeat has the checks that need no group, in Kafka's order. They come before the search for the coordinator.
-func (c *Config) validateConsumerHeartbeat(req *kmsg.ConsumerGroupHeartbeatRequest) *refusal {
+func (c *Config) validateConsumerHeartbeat(req *kmsg.ConsumerGroupHeartbeatRequest) *apiError {
 	epoch := req.MemberEpoch
 	switch {
 	case !c.ConsumerProtocol:
-		return &refusal{code: errUnsupportedVersion}
+		return &apiError{code: errUnsupportedVersion}
 	case blank(req.MemberID) && (req.Version >= 1 || epoch > 0 || epoch == epochLeave):
-		return refuse(errInvalidRequest, "MemberId can't be empty.")
+		return reject(errInvalidRequest, "MemberId can't be empty.")
 	case blank(req.Group):
-		return refuse(errInvalidRequest, "GroupId can't be empty.")
+		return reject(errInvalidRequest, "GroupId can't be empty.")
 	case req.InstanceID != nil && blank(*req.InstanceID):
-		return refuse(errInvalidRequest, "InstanceId can't be empty.")
+		return reject(errInvalidRequest, "InstanceId can't be empty.")
 	case req.RackID != nil && blank(*req.RackID):
-		return refuse(errInvalidRequest, "RackId can't be empty.")
+		return reject(errInvalidRequest, "RackId can't be empty.")
 	case epoch == epochJoin && req.RebalanceTimeoutMillis == -1:
-		return refuse(errInvalidRequest, "RebalanceTimeoutMs must be provided in first request.")
+		return reject(errInvalidRequest, "RebalanceTimeoutMs must be provided in first request.")
 	case epoch == epochJoin && (req.Topics == nil || len(req.Topics) > 0):
-		return refuse(errInvalidRequest, "TopicPartitions must be empty when (re-)joining.")
+		return reject(errInvalidRequest, "TopicPartitions must be empty when (re-)joining.")
 	case epoch == epochJoin && req.SubscribedTopicNames == nil && req.SubscribedTopicRegex == nil:
-		return refuse(errInvalidRequest, "Either SubscribedTopicNames or SubscribedTopicRegex must be non-null when (re-)joining.")
+		return reject(errInvalidRequest, "Either SubscribedTopicNames or SubscribedTopicRegex must be non-null when (re-)joining.")
 	case epoch == epochLeaveStatic && req.InstanceID == nil:
-		return refuse(errInvalidRequest, "InstanceId can't be null.")
+		return reject(errInvalidRequest, "InstanceId can't be null.")
 	case epoch < epochLeaveStatic:
-		return refuse(errInvalidRequest, "MemberEpoch is invalid.")
+		return reject(errInvalidRequest, "MemberEpoch is invalid.")
 	}
 	if req.ServerAssignor != nil && c.assignorNamed(*req.ServerAssignor) == nil {
-		return refuse(errUnsupportedAssignor, "ServerAssignor %s is not supported. Supported assignors: %s.",
+		return reject(errUnsupportedAssignor, "ServerAssignor %s is not supported. Supported assignors: %s.",
 			*req.ServerAssignor, strings.Join(c.assignorNames(), ", "))
 	}
 	return nil
 }
 
 // tooLongForRecords refuses names that can't become keys of records, whose strings have a maximum length.
-func tooLongForRecords(req *kmsg.ConsumerGroupHeartbeatRequest) *refusal {
+func tooLongForRecords(req *kmsg.ConsumerGroupHeartbeatRequest) *apiError {
 	for _, name := range []*string{&req.Group, &req.MemberID, req.InstanceID, req.SubscribedTopicRegex} {
 		if name != nil && len(*name) > math.MaxInt16 {
-			return refuse(errInvalidRequest, "A name of %d bytes is too long; at most %d are possible.", len(*name), math.MaxInt16)
+			return reject(errInvalidRequest, "A name of %d bytes is too long; at most %d are possible.", len(*name), math.MaxInt16)
 		}
 	}
 	return nil
@@ -167,7 +152,7 @@ func blank(s string) bool {
 }
 
 // memberBeats is a heartbeat with an epoch of 0 or more, up to the target; what follows is in finishBeat.
-func (s *Shard) memberBeats(b *beat, req *kmsg.ConsumerGroupHeartbeatRequest) *refusal {
+func (s *Shard) memberBeats(b *beat, req *kmsg.ConsumerGroupHeartbeatRequest) *apiError {
 	g, r := s.groupForBeat(b)
 	if r != nil {
 		return r
@@ -193,7 +178,7 @@ func (s *Shard) memberBeats(b *beat, req *kmsg.ConsumerGroupHeartbeatRequest) *r
 				return r
 			}
 		}
-		attributes, b.before = m.memberAttributes, m.memberAssignment
+		attributes, b.before = m.memberAttributes, m.Assignment
 	}
 	attributes.classic = nil
 	attributes.clientID, attributes.clientHost = b.client.ID, b.client.Host
@@ -220,7 +205,7 @@ func (s *Shard) memberBeats(b *beat, req *kmsg.ConsumerGroupHeartbeatRequest) *r
 
 // groupForBeat finds the group of a beat. A join makes a new one where there is none, and converts a classic one.
 // The group of a first join is nil until its first record.
-func (s *Shard) groupForBeat(b *beat) (*consumerGroup, *refusal) {
+func (s *Shard) groupForBeat(b *beat) (*consumerGroup, *apiError) {
 	g := s.groups[b.group]
 	switch {
 	case g != nil && g.consumer != nil && g.consumer.doomed && b.joins:
@@ -228,43 +213,44 @@ func (s *Shard) groupForBeat(b *beat) (*consumerGroup, *refusal) {
 		return nil, nil
 	case g != nil && g.consumer != nil && !g.consumer.doomed:
 		return g.consumer, nil
+	case g != nil && g.other != nil:
 	case g == nil || g.classic == nil:
 		if b.joins {
 			return nil, nil
 		}
-		return nil, refuse(errGroupIDNotFound, "Consumer group %s not found.", b.group)
+		return nil, reject(errGroupIDNotFound, "Consumer group %s not found.", b.group)
 	case b.joins:
 		return s.upgrade(b.tx, g)
 	}
-	return nil, refuse(errGroupIDNotFound, "Group %s is not a consumer group.", b.group)
+	return nil, reject(errGroupIDNotFound, "Group %s is not a consumer group.", b.group)
 }
 
 // hasRoom keeps strangers out of a full group.
-func (s *Shard) hasRoom(g *consumerGroup, member string) *refusal {
+func (s *Shard) hasRoom(g *consumerGroup, member string) *apiError {
 	if g == nil || len(g.members) < s.cfg.ConsumerMaxSize || g.members[member] != nil {
 		return nil
 	}
-	return refuse(errGroupMaxSizeReached, "The consumer group has reached its maximum capacity of %d members.", s.cfg.ConsumerMaxSize)
+	return reject(errGroupMaxSizeReached, "The consumer group has reached its maximum capacity of %d members.", s.cfg.ConsumerMaxSize)
 }
 
 // consumerLeave is a heartbeat with epoch -1, or -2 of a static member that will be back. It looks at nothing but the
 // group, the member and the instance id.
 func (s *Shard) consumerLeave(c Command, req *kmsg.ConsumerGroupHeartbeatRequest) *kmsg.ConsumerGroupHeartbeatResponse {
-	refused := func(r *refusal) *kmsg.ConsumerGroupHeartbeatResponse {
+	refused := func(r *apiError) *kmsg.ConsumerGroupHeartbeatResponse {
 		s.noteRefusal(req.Group, req.MemberID, c.Client, r)
 		return consumerHeartbeatError(req, r)
 	}
 	g := s.groups[req.Group]
 	switch {
 	case s.written(req.Group) == nil:
-		return refused(refuse(errGroupIDNotFound, "Group %s not found.", req.Group))
+		return refused(reject(errGroupIDNotFound, "Group %s not found.", req.Group))
 	case g.consumer == nil:
-		return refused(refuse(errGroupIDNotFound, "Group %s is not a consumer group.", req.Group))
+		return refused(reject(errGroupIDNotFound, "Group %s is not a consumer group.", req.Group))
 	}
 	cg := g.consumer
 	m := cg.members[req.MemberID]
 	if req.InstanceID != nil {
-		var r *refusal
+		var r *apiError
 		if m, r = cg.instanceOf(*req.InstanceID, req.MemberID); r != nil {
 			return refused(r)
 		}
@@ -287,9 +273,9 @@ func (s *Shard) consumerLeave(c Command, req *kmsg.ConsumerGroupHeartbeatRequest
 }
 
 // goAway marks a static member as absent: its partitions stay its own until it is back or its session ends.
-func (s *Shard) goAway(g *consumerGroup, m *consumerMember) *refusal {
-	next := m.memberAssignment
-	next.epoch, next.pending, next.assigned = epochLeaveStatic, nil, m.assigned.withEpoch(0)
+func (s *Shard) goAway(g *consumerGroup, m *consumerMember) *apiError {
+	next := m.Assignment
+	next.Epoch, next.Pending, next.Assigned = epochLeaveStatic, nil, m.Assigned.WithEpoch(0)
 	tx := s.beginTx(g.id)
 	tx.putCurrent(m.id, next) // also when it says so again
 	if r := tx.commitAsked(); r != nil {
@@ -307,21 +293,21 @@ func (s *Shard) consumerHeartbeatAnswer(
 	req *kmsg.ConsumerGroupHeartbeatRequest, m *consumerMember, c Client, withAssignment bool,
 ) *kmsg.ConsumerGroupHeartbeatResponse {
 	resp := req.ResponseKind().(*kmsg.ConsumerGroupHeartbeatResponse)
-	resp.MemberID, resp.MemberEpoch = kmsg.StringPtr(m.id), m.epoch
+	resp.MemberID, resp.MemberEpoch = kmsg.StringPtr(m.id), m.Epoch
 	resp.HeartbeatIntervalMillis = int32(s.dictatedInterval(req.Group, m, c) / time.Millisecond)
 	if withAssignment {
 		order := s.groups[req.Group].consumer.targetOrder[m.id]
 		a := kmsg.NewConsumerGroupHeartbeatResponseAssignment()
-		a.Topics = make([]kmsg.ConsumerGroupHeartbeatResponseAssignmentTopic, len(m.assigned))
-		for i, t := range m.assigned {
-			a.Topics[i].TopicID, a.Topics[i].Partitions = t.topic, tableOrder(t.parts, order[t.topic])
+		a.Topics = make([]kmsg.ConsumerGroupHeartbeatResponseAssignmentTopic, len(m.Assigned))
+		for i, t := range m.Assigned {
+			a.Topics[i].TopicID, a.Topics[i].Partitions = t.Topic, javaorder.ResponseOrder(t.Partitions, order[t.Topic])
 		}
 		resp.Assignment = &a
 	}
 	return resp
 }
 
-func consumerHeartbeatError(req *kmsg.ConsumerGroupHeartbeatRequest, r *refusal) *kmsg.ConsumerGroupHeartbeatResponse {
+func consumerHeartbeatError(req *kmsg.ConsumerGroupHeartbeatRequest, r *apiError) *kmsg.ConsumerGroupHeartbeatResponse {
 	resp := req.ResponseKind().(*kmsg.ConsumerGroupHeartbeatResponse)
 	resp.ErrorCode = r.code
 	if r.message != "" {

@@ -2,12 +2,14 @@ package groups
 
 import (
 	"fmt"
+
+	"github.com/fakekafka/fakekafka/groups/internal/reconcile"
 )
 
 // Who sends a heartbeat: members by their ids, static members and those who take their places, and the epochs they may send.
 
 // memberForBeat finds the member of a beat, or nil if it is a new one. A join may take over the place of a static member.
-func (s *Shard) memberForBeat(b *beat, g *consumerGroup, instanceID *string) (*consumerMember, *refusal) {
+func (s *Shard) memberForBeat(b *beat, g *consumerGroup, instanceID *string) (*consumerMember, *apiError) {
 	if g == nil {
 		if b.joins {
 			return nil, nil
@@ -32,8 +34,8 @@ func (s *Shard) memberForBeat(b *beat, g *consumerGroup, instanceID *string) (*c
 		b.turnsStatic = m != nil
 		b.assignmentEpoch = g.assignmentEpoch
 		return m, nil
-	case holder.epoch != epochLeaveStatic && !holder.usesClassic():
-		return nil, refuse(errUnreleasedInstanceID,
+	case holder.Epoch != epochLeaveStatic && !holder.usesClassic():
+		return nil, reject(errUnreleasedInstanceID,
 			"Static member %s with instance id %s cannot join the group because the instance id is owned by %s member.",
 			b.member, *instanceID, holder.id)
 	}
@@ -48,11 +50,11 @@ func (s *Shard) takeOver(b *beat, g *consumerGroup, instanceID string, old *cons
 		b.tx.newcomer = b.member
 	}
 	if m := g.members[b.member]; m != nil && m != old {
-		b.gaveUp, b.tx.had = []ownership{m.assigned, m.pending}, g.target[b.member]
+		b.gaveUp, b.tx.had = []reconcile.Ownership{m.Assigned, m.Pending}, g.target[b.member]
 		b.tx.countFormer(g, m.memberAttributes)
 	}
-	attributes, assignment, target := old.memberAttributes, old.memberAssignment, g.orderedTarget(old.id)
-	assignment.epoch, assignment.previous = 0, 0
+	attributes, assignment, target := old.memberAttributes, old.Assignment, g.orderedTarget(old.id)
+	assignment.Epoch, assignment.Previous = 0, 0
 	b.tx.removeMember(old.id)
 	b.tx.putMember(b.member, attributes)
 	if b.member == old.id {
@@ -71,31 +73,29 @@ func (s *Shard) takeOver(b *beat, g *consumerGroup, instanceID string, old *cons
 	return g.members[b.member]
 }
 
-func unknownMember(member, group string) *refusal {
-	return refuse(errUnknownMemberID, "Member %s is not a member of group %s.", member, group)
+func unknownMember(member, group string) *apiError {
+	return reject(errUnknownMemberID, "Member %s is not a member of group %s.", member, group)
 }
 
 // checkMemberEpoch compares the epoch of a request with the member's. The previous one is accepted as the retry of a lost
 // answer, if what the member says it owns is within what it was given.
-func checkMemberEpoch(m *consumerMember, received int32, b *beat) *refusal {
+func checkMemberEpoch(m *consumerMember, received int32, b *beat) *apiError {
 	switch {
-	case received == m.epoch:
+	case m.AcceptsEpoch(received, b.told, b.owned):
 		return nil
-	case received > m.epoch:
-		return refuse(errFencedMemberEpoch, "The consumer group member has a greater member epoch (%d) than the one known by "+
-			"the group coordinator (%d). The member must abandon all its partitions and rejoin.", received, m.epoch)
-	case received == m.previous && b.told && m.assigned.contains(b.owned):
-		return nil
+	case received > m.Epoch:
+		return reject(errFencedMemberEpoch, "The consumer group member has a greater member epoch (%d) than the one known by "+
+			"the group coordinator (%d). The member must abandon all its partitions and rejoin.", received, m.Epoch)
 	}
-	return refuse(errFencedMemberEpoch, "The consumer group member has a smaller member epoch (%d) than the one known by "+
-		"the group coordinator (%d). The member must abandon all its partitions and rejoin.", received, m.epoch)
+	return reject(errFencedMemberEpoch, "The consumer group member has a smaller member epoch (%d) than the one known by "+
+		"the group coordinator (%d). The member must abandon all its partitions and rejoin.", received, m.Epoch)
 }
 
 // fencedByTest answers a member that Shard.Fence named.
-func (s *Shard) fencedByTest(m *consumerMember) *refusal {
+func (s *Shard) fencedByTest(m *consumerMember) *apiError {
 	m.fenced = false
 	if m.instanceID != nil {
-		return refuse(errFencedInstanceID, "Static member %s with instance id %s was fenced by the test.", m.id, *m.instanceID)
+		return reject(errFencedInstanceID, "Static member %s with instance id %s was fenced by the test.", m.id, *m.instanceID)
 	}
-	return refuse(errFencedMemberEpoch, "Member %s with epoch %d was fenced by the test. The member must abandon all its partitions and rejoin.", m.id, m.epoch)
+	return reject(errFencedMemberEpoch, "Member %s with epoch %d was fenced by the test. The member must abandon all its partitions and rejoin.", m.id, m.Epoch)
 }

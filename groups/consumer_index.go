@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/fakekafka/fakekafka/assignors"
+	"github.com/fakekafka/fakekafka/groups/internal/reconcile"
 	"github.com/fakekafka/fakekafka/internal/records"
 )
 
@@ -27,7 +28,7 @@ func (g *consumerGroup) insert(m *consumerMember) {
 	g.members[m.id] = m
 	i, _ := slices.BinarySearch(g.order, m.id)
 	g.order = slices.Insert(g.order, i, m.id)
-	g.stored.set(m.id, m)
+	g.stored.Set(m.id, m)
 	g.countStable(m, 1)
 }
 
@@ -40,10 +41,10 @@ func (g *consumerGroup) dropMember(id string) {
 		delete(g.static, *m.instanceID)
 	}
 	g.setAttributes(id, memberAttributes{})
-	g.setAssignment(m, memberAssignment{epoch: -1, previous: -1})
+	g.setAssignment(m, reconcile.Assignment{Epoch: -1, Previous: -1})
 	g.countStable(m, -1)
 	delete(g.members, id)
-	g.stored.remove(id)
+	g.stored.Remove(id)
 	if i, ok := slices.BinarySearch(g.order, id); ok {
 		g.order = slices.Delete(g.order, i, i+1)
 	}
@@ -137,33 +138,33 @@ func (g *consumerGroup) setRegex(expression string, r *resolvedRegex) {
 
 // setAssignment replaces what a member has and moves the partition epochs: each partition, assigned or pending, carries
 // its member's epoch.
-func (g *consumerGroup) setAssignment(m *consumerMember, a memberAssignment) {
-	g.stored.makeRoom() // Kafka stores a member anew with each of its records
+func (g *consumerGroup) setAssignment(m *consumerMember, a reconcile.Assignment) {
+	g.stored.Reserve() // Kafka stores a member anew with each of its records
 	g.countStable(m, -1)
-	old := m.memberAssignment
-	for _, set := range []ownership{old.assigned, old.pending} {
-		set.each(func(topic assignors.TopicID, p, _ int32) {
-			if epoch, ok := g.owners[topic][p]; !ok || epoch != old.epoch {
+	old := m.Assignment
+	for _, set := range []reconcile.Ownership{old.Assigned, old.Pending} {
+		set.Each(func(topic assignors.TopicID, p, _ int32) {
+			if epoch, ok := g.owners[topic][p]; !ok || epoch != old.Epoch {
 				return
 			}
-			if !a.assigned.has(topic, p) && !a.pending.has(topic, p) {
+			if !a.Assigned.Has(topic, p) && !a.Pending.Has(topic, p) {
 				g.disown(topic, p)
 			}
 		})
 	}
-	for _, set := range []ownership{a.assigned, a.pending} {
+	for _, set := range []reconcile.Ownership{a.Assigned, a.Pending} {
 		for _, t := range set {
-			owners := g.owners[t.topic]
+			owners := g.owners[t.Topic]
 			if owners == nil {
 				owners = make(map[int32]int32)
-				g.owners[t.topic] = owners
+				g.owners[t.Topic] = owners
 			}
-			for _, p := range t.parts {
-				owners[p] = a.epoch
+			for _, p := range t.Partitions {
+				owners[p] = a.Epoch
 			}
 		}
 	}
-	m.memberAssignment = a
+	m.Assignment = a
 	g.countStable(m, 1)
 }
 
@@ -183,10 +184,10 @@ func (g *consumerGroup) disown(topic assignors.TopicID, partition int32) {
 }
 
 func (g *consumerGroup) countStable(m *consumerMember, by int) {
-	if m.state != memberStable {
+	if m.State != reconcile.Stable {
 		return
 	}
-	if g.stableAt[m.epoch] += by; g.stableAt[m.epoch] == 0 {
-		delete(g.stableAt, m.epoch)
+	if g.stableAt[m.Epoch] += by; g.stableAt[m.Epoch] == 0 {
+		delete(g.stableAt, m.Epoch)
 	}
 }

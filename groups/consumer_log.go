@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/fakekafka/fakekafka/groups/internal/reconcile"
 	"github.com/fakekafka/fakekafka/internal/records"
 )
 
@@ -114,13 +115,13 @@ func (g *consumerGroup) applyValue(typ int16, second string, value []byte) error
 		}
 		m := g.memberOrNew(second)
 		// A member that has yet to revoke is behind the target, too, and where the log is compacted that may be all it says of it.
-		behind := memberState(v.State) == memberStable && 0 < v.Epoch && v.Epoch < g.assignmentEpoch
-		if len(g.members) == 1 && m.epoch == 0 && behind {
+		behind := reconcile.State(v.State) == reconcile.Stable && 0 < v.Epoch && v.Epoch < g.assignmentEpoch
+		if len(g.members) == 1 && m.Epoch == 0 && behind {
 			g.beginAnew()
 		}
-		g.setAssignment(m, memberAssignment{
-			epoch: v.Epoch, previous: v.Previous, state: memberStateOf(v.State),
-			assigned: ownershipFromRecord(v.Assigned), pending: ownershipFromRecord(v.Pending),
+		g.setAssignment(m, reconcile.Assignment{
+			Epoch: v.Epoch, Previous: v.Previous, State: reconcile.StateOf(v.State),
+			Assigned: reconcile.OwnershipFromRecord(v.Assigned), Pending: reconcile.OwnershipFromRecord(v.Pending),
 		})
 	case records.TypeConsumerRegex:
 		v, err := records.DecodeConsumerRegex(value)
@@ -152,7 +153,7 @@ func (g *consumerGroup) applyTombstone(typ int16, second string) {
 		g.assignmentEpoch, g.assignedAt = 1, 0
 	case records.TypeConsumerCurrentMember:
 		if m := g.members[second]; m != nil {
-			g.setAssignment(m, memberAssignment{epoch: -1, previous: -1})
+			g.setAssignment(m, reconcile.Assignment{Epoch: -1, Previous: -1})
 		}
 	case records.TypeConsumerRegex:
 		g.setRegex(second, nil)
@@ -186,32 +187,4 @@ func sortedNames[V any](m map[string]V) []string {
 	}
 	slices.Sort(keys)
 	return keys
-}
-
-func (o ownership) toRecord() []records.TopicPartitions {
-	out := make([]records.TopicPartitions, len(o))
-	for i, t := range o {
-		out[i] = records.TopicPartitions{TopicID: t.topic, Partitions: t.parts, Epochs: t.epochs}
-	}
-	return out
-}
-
-// ownershipFromRecord trusts nothing about the order of what was read.
-func ownershipFromRecord(topics []records.TopicPartitions) ownership {
-	var out ownership
-	for _, t := range topics {
-		one := ownership{{topic: t.TopicID, parts: t.Partitions, epochs: t.Epochs}}
-		if len(t.Partitions) == 0 {
-			continue
-		}
-		if !slices.IsSorted(t.Partitions) {
-			one[0] = unionTopic(one[0], ownedTopic{})
-		}
-		if n := len(out); n == 0 || compareTopicIDs(out[n-1].topic, t.TopicID) < 0 {
-			out = append(out, one[0])
-		} else {
-			out = mergeOwnership(out, one)
-		}
-	}
-	return out
 }

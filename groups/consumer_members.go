@@ -6,11 +6,12 @@ import (
 	"strings"
 
 	"github.com/fakekafka/fakekafka/assignors"
+	"github.com/fakekafka/fakekafka/groups/internal/reconcile"
 	"github.com/fakekafka/fakekafka/internal/records"
 )
 
 // removeMembers is a removal of the coordinator's own: on a timeout, an eviction.
-func (s *Shard) removeMembers(group *group, members []*consumerMember, kind EventKind, cause string) *refusal {
+func (s *Shard) removeMembers(group *group, members []*consumerMember, kind EventKind, cause string) *apiError {
 	return s.removal(group, members, kind, cause).commitOwn()
 }
 
@@ -22,7 +23,7 @@ func (s *Shard) removal(group *group, members []*consumerMember, kind EventKind,
 	// The tombstones empty the members; the history shall say who they were.
 	gone := make([]consumerMember, len(members))
 	for i, m := range members {
-		gone[i] = consumerMember{id: m.id, memberAttributes: m.memberAttributes, memberAssignment: m.memberAssignment}
+		gone[i] = consumerMember{id: m.id, memberAttributes: m.memberAttributes, Assignment: m.Assignment}
 	}
 	noteRemoved := func() {
 		for i, m := range members {
@@ -80,24 +81,24 @@ func (s *Shard) emitMember(g *consumerGroup, m *consumerMember, e Event) {
 	if m != nil {
 		e.Member, e.ClientID, e.InstanceID = m.id, m.clientID, m.instance()
 		if e.Epoch == 0 {
-			e.Epoch = m.epoch
+			e.Epoch = m.Epoch
 		}
 	}
 	s.emit(e)
 }
 
 // tellChange puts a member's step into the history.
-func (s *Shard) tellChange(g *consumerGroup, m *consumerMember, before memberAssignment) {
-	if given := mergeOwnership(before.assigned, before.pending).without(mergeOwnership(m.assigned, m.pending)); len(given) > 0 {
+func (s *Shard) tellChange(g *consumerGroup, m *consumerMember, before reconcile.Assignment) {
+	if given := reconcile.Union(before.Assigned, before.Pending).Without(reconcile.Union(m.Assigned, m.Pending)); len(given) > 0 {
 		s.emitMember(g, m, Event{Kind: EventRevoked, Partitions: s.named(given), Cause: "acknowledged the revocation"})
 	}
-	if told := m.pending.without(before.pending); len(told) > 0 {
+	if told := m.Pending.Without(before.Pending); len(told) > 0 {
 		s.emitMember(g, m, Event{Kind: EventToldToRevoke, Partitions: s.named(told),
 			Cause: fmt.Sprintf("they are not in its target of epoch %d", g.assignmentEpoch)})
 	}
-	if before.epoch == 0 || len(m.assigned.without(before.assigned)) > 0 {
-		e := Event{Kind: EventAssigned, Partitions: s.named(m.assigned), Cause: fmt.Sprintf("its target of epoch %d", g.assignmentEpoch)}
-		if m.state == memberUnreleased {
+	if before.Epoch == 0 || len(m.Assigned.Without(before.Assigned)) > 0 {
+		e := Event{Kind: EventAssigned, Partitions: s.named(m.Assigned), Cause: fmt.Sprintf("its target of epoch %d", g.assignmentEpoch)}
+		if m.State == reconcile.Unreleased {
 			e.Cause += "; others have not given up the rest"
 		}
 		s.emitMember(g, m, e)
@@ -110,7 +111,7 @@ func (s *Shard) tellChange(g *consumerGroup, m *consumerMember, before memberAss
 }
 
 // noteRefusal puts a refusal that ends a membership, or that the client is told no reason of, into the history.
-func (s *Shard) noteRefusal(group, member string, c Client, r *refusal) {
+func (s *Shard) noteRefusal(group, member string, c Client, r *apiError) {
 	kind, cause := EventFenced, r.message
 	switch {
 	case r.reason != "":
@@ -137,10 +138,10 @@ func (s *Shard) newMemberID() string {
 }
 
 // named are the partitions by topic name; of a topic that is gone it says so.
-func (s *Shard) named(o ownership) map[string][]int32 {
+func (s *Shard) named(o reconcile.Ownership) map[string][]int32 {
 	out := make(map[string][]int32, len(o))
 	for _, t := range o {
-		out[s.topicName(t.topic)] = t.parts
+		out[s.topicName(t.Topic)] = t.Partitions
 	}
 	return out
 }

@@ -15,10 +15,10 @@ func (s *Shard) validateConsumerCommit(group *group, r commitRequest) int16 {
 		return errUnknownMemberID
 	case !r.txn && r.version < 9 && !m.usesClassic():
 		return errUnsupportedVersion // older versions don't know the errors of this protocol
-	case r.epoch == m.epoch: // whether it owns the partitions is not looked at
+	case r.epoch == m.Epoch: // whether it owns the partitions is not looked at
 		return errNone
 	}
-	if r.epoch < m.epoch && s.heldSince(m, r) {
+	if r.epoch < m.Epoch && s.heldSince(m, r) {
 		return errNone
 	}
 	if r.txn {
@@ -34,13 +34,13 @@ func (s *Shard) heldSince(m *consumerMember, r commitRequest) bool {
 		if s.tooMuchMetadata(o) { // fails alone, without this question
 			continue
 		}
-		topic, ok := s.meta.Topic(o.topic)
+		topic, ok := s.meta.Topic(o.Topic)
 		if !ok {
 			return false
 		}
-		since, owned := m.assigned.epochOf(topic.ID, o.partition)
+		since, owned := m.Assigned.EpochOf(topic.ID, o.Partition)
 		if !owned {
-			since, owned = m.pending.epochOf(topic.ID, o.partition)
+			since, owned = m.Pending.EpochOf(topic.ID, o.Partition)
 		}
 		if !owned || r.epoch < since {
 			return false
@@ -61,7 +61,7 @@ func (s *Shard) validateConsumerFetch(group *group, memberID *string, epoch int3
 	switch {
 	case m == nil:
 		return errUnknownMemberID
-	case epoch != m.epoch:
+	case epoch != m.Epoch:
 		return m.staleEpoch()
 	}
 	return errNone

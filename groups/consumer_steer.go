@@ -22,7 +22,7 @@ func (s *Shard) evictConsumer(g *group, memberID, cause string) error {
 }
 
 // notSteered is the error of a steering call whose records the log doesn't take.
-func notSteered(g *group, r *refusal) error {
+func notSteered(g *group, r *apiError) error {
 	if r == nil {
 		return nil
 	}
@@ -50,7 +50,7 @@ func (s *Shard) rebalanceConsumer(g *group, cause string) error {
 }
 
 func (s *Shard) touchConsumer(g *group, memberID string) {
-	if m := g.consumer.members[memberID]; m != nil && m.epoch != epochLeaveStatic {
+	if m := g.consumer.members[memberID]; m != nil && m.Epoch != epochLeaveStatic {
 		s.restartSession(g.consumer, m)
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/fakekafka/fakekafka/assignors"
+	"github.com/fakekafka/fakekafka/groups/internal/reconcile"
 	"github.com/fakekafka/fakekafka/internal/records"
 )
 
@@ -12,7 +13,7 @@ import (
 
 // subscribeAndReconcile stores what the member says of itself, moves the group's epoch if that or the topics changed,
 // has the target computed and reconciles the member.
-func (s *Shard) subscribeAndReconcile(b *beat, g *consumerGroup, attributes memberAttributes, isNew bool) *refusal {
+func (s *Shard) subscribeAndReconcile(b *beat, g *consumerGroup, attributes memberAttributes, isNew bool) *apiError {
 	var was memberAttributes
 	if !isNew {
 		was = g.members[b.member].memberAttributes
@@ -57,7 +58,7 @@ func (s *Shard) subscribeAndReconcile(b *beat, g *consumerGroup, attributes memb
 		case isNew:
 			s.emitMember(g, m, Event{Kind: EventJoined, Epoch: g.groupEpoch, Cause: "subscribes to " + subscriptionText(m)})
 		case b.joins && !b.replaces:
-			s.emitMember(g, m, Event{Kind: EventRejoined, Epoch: g.groupEpoch, Cause: fmt.Sprintf("joined again at epoch %d", b.before.epoch)})
+			s.emitMember(g, m, Event{Kind: EventRejoined, Epoch: g.groupEpoch, Cause: fmt.Sprintf("joined again at epoch %d", b.before.Epoch)})
 		}
 	})
 	s.maybeBump(b.tx, g, namesChanged || regex.bumps || b.cause != "", cause)
@@ -84,7 +85,7 @@ func (s *Shard) subscribeAndReconcile(b *beat, g *consumerGroup, attributes memb
 }
 
 // finishBeat reconciles the member with the target there is, and answers.
-func (s *Shard) finishBeat(b *beat) *refusal {
+func (s *Shard) finishBeat(b *beat) *apiError {
 	g := b.tx.consumer()
 	var m *consumerMember
 	if g != nil {
@@ -95,11 +96,11 @@ func (s *Shard) finishBeat(b *beat) *refusal {
 	}
 	changed := false
 	if !g.settled(m) || b.subscriptionChanged {
-		next, ok := reconcile(m.memberAssignment, s.reconciliationOf(g, m, b))
+		next, ok := reconcile.Next(m.Assignment, s.reconciliationOf(g, m, b))
 		if !ok {
-			return refuse(errFencedMemberEpoch, "The consumer group member is in a unknown state. The member must abandon all its partitions and rejoin.")
+			return reject(errFencedMemberEpoch, "The consumer group member is in a unknown state. The member must abandon all its partitions and rejoin.")
 		}
-		if !next.equal(m.memberAssignment) {
+		if !next.Equal(m.Assignment) {
 			changed = true
 			b.tx.putCurrent(m.id, next)
 		}
@@ -110,12 +111,12 @@ func (s *Shard) finishBeat(b *beat) *refusal {
 	if changed {
 		s.tellChange(g, m, b.before)
 	}
-	withAssignment := b.joins || b.full || !b.before.assigned.equal(m.assigned) || s.answerLost(m, b.client)
+	withAssignment := b.joins || b.full || !b.before.Assigned.Equal(m.Assigned) || s.answerLost(m, b.client)
 	m.toldBy = 0
 	if withAssignment {
 		m.toldBy = b.client.Connection
 	}
-	if b.hold != nil && !changed && !withAssignment && b.before.epoch == m.epoch && s.holdBeat(g, m, b) {
+	if b.hold != nil && !changed && !withAssignment && b.before.Epoch == m.Epoch && s.holdBeat(g, m, b) {
 		return nil
 	}
 	b.answer(m, withAssignment)
@@ -124,7 +125,7 @@ func (s *Shard) finishBeat(b *beat) *refusal {
 
 // commitBeat is commitAsked of a member's step, with its timers. Kafka starts and stops those of a heartbeat before it knows whether the log takes the step, and those
 // of a classic member's join once it does.
-func (s *Shard) commitBeat(b *beat, g *consumerGroup, m *consumerMember, changed bool) *refusal {
+func (s *Shard) commitBeat(b *beat, g *consumerGroup, m *consumerMember, changed bool) *apiError {
 	timers := func() {
 		if changed && !s.readOnly { // then it takes no effect (clienttests/DIFFERENCES.md), but was heard
 			s.restartRevocation(g, m)
@@ -147,8 +148,8 @@ func (s *Shard) commitBeat(b *beat, g *consumerGroup, m *consumerMember, changed
 	return nil
 }
 
-// reconciliationOf gathers what the rule of reconcile.go looks at.
-func (s *Shard) reconciliationOf(g *consumerGroup, m *consumerMember, b *beat) reconciliation {
+// reconciliationOf gathers what reconcile.Next needs.
+func (s *Shard) reconciliationOf(g *consumerGroup, m *consumerMember, b *beat) reconcile.Input {
 	target := g.target[m.id]
 	if b.tx.held != nil {
 		target = b.tx.held
@@ -156,16 +157,16 @@ func (s *Shard) reconciliationOf(g *consumerGroup, m *consumerMember, b *beat) r
 	if b.turnsStatic && g.assignmentEpoch == b.assignmentEpoch {
 		target = nil
 	}
-	return reconciliation{
-		subscribesToNothing: b.subscriptionChanged && !s.subscribesToAny(g, m),
-		targetEpoch:         g.assignmentEpoch, target: target,
-		told: b.told, owned: b.owned, subscriptionChanged: b.subscriptionChanged,
-		subscribed: func(id [16]byte) bool {
+	return reconcile.Input{
+		SubscribesToNothing: b.subscriptionChanged && !s.subscribesToAny(g, m),
+		TargetEpoch:         g.assignmentEpoch, Target: target,
+		OwnedListed: b.told, Owned: b.owned, SubscriptionChanged: b.subscriptionChanged,
+		Subscribed: func(id [16]byte) bool {
 			t, ok := s.meta.TopicByID(id)
 			return ok && g.memberSubscribes(m, t.Name)
 		},
-		free: func(topic assignors.TopicID, p int32) bool {
-			had := func(o ownership) bool { return o.has(topic, p) }
+		Free: func(topic assignors.TopicID, p int32) bool {
+			had := func(o reconcile.Ownership) bool { return o.Has(topic, p) }
 			return g.free(topic, p) && !slices.ContainsFunc(b.gaveUp, had)
 		},
 	}

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/fakekafka/fakekafka/groups/internal/subscription"
 )
 
 // hashCache keeps the last metadata hash with what it was computed from.
@@ -76,14 +78,14 @@ type regexEffect struct {
 
 // regexChange judges a member's change from one expression to another, before it is stored. An expression is looked at
 // only when it is new to the group.
-func regexChange(g *consumerGroup, was, is string) (regexEffect, *refusal) {
+func regexChange(g *consumerGroup, was, is string) (regexEffect, *apiError) {
 	if was == is {
 		return regexEffect{}, nil
 	}
 	e := regexEffect{changed: true}
 	if is != "" && (g == nil || g.regexUsers[is] == 0) {
-		if r := checkRegex(is); r != nil {
-			return e, r
+		if err := subscription.CheckRegex(is); err != nil {
+			return e, reject(errInvalidRegularExpression, "SubscribedTopicRegex `%s` is not a valid regular expression: %s.", is, err)
 		}
 		e.needsResolution = true
 	} else if is == "" || g.regexes[is] != nil {
@@ -158,7 +160,7 @@ func (s *Shard) resolveRegexes(g *consumerGroup) {
 	tx := s.beginTx(g.id)
 	var changed []string
 	for _, expression := range sortedNames(g.regexUsers) {
-		re, err := wholeName(expression)
+		re, err := subscription.CompileRegex(expression)
 		if err != nil {
 			continue // it was checked when it came, so only a log of some other broker can hold it
 		}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/assignors"
+	"github.com/fakekafka/fakekafka/groups/internal/javaorder"
 	"github.com/fakekafka/fakekafka/internal/javatext"
 )
 
@@ -28,7 +29,7 @@ func (c *Config) assignorNames() []string {
 
 // maybeAssign computes the target if the assignment interval lets it; if not, the group goes on with the one it has. homogeneous is
 // what the group is taken for (homogeneous.go), v what the request that computes it votes for.
-func (s *Shard) maybeAssign(tx *consumerTx, g *consumerGroup, homogeneous bool, v vote) *refusal {
+func (s *Shard) maybeAssign(tx *consumerTx, g *consumerGroup, homogeneous bool, v vote) *apiError {
 	if g.assignmentEpoch >= g.groupEpoch || s.now.Before(s.assignmentDue(g)) || s.assignmentHeldBack(g) {
 		return nil
 	}
@@ -66,7 +67,7 @@ func (s *Shard) assignNow(g *consumerGroup) {
 }
 
 // computeTarget runs the assignor over the whole group. Only members whose target changed are written.
-func (s *Shard) computeTarget(tx *consumerTx, g *consumerGroup, homogeneous bool, v vote) *refusal {
+func (s *Shard) computeTarget(tx *consumerTx, g *consumerGroup, homogeneous bool, v vote) *apiError {
 	assignor := s.assignorFor(g, v)
 	if assignor == nil {
 		return broken("no server-side assignor is configured (group.consumer.assignors)")
@@ -98,7 +99,7 @@ func (s *Shard) computeTarget(tx *consumerTx, g *consumerGroup, homogeneous bool
 			continue
 		}
 		changed++
-		tx.putTargetMember(id, recordOrder(old, target))
+		tx.putTargetMember(id, javaorder.RecordOrder(old, target))
 	}
 	epoch, members := g.groupEpoch, len(g.order)
 	tx.putTarget(epoch, s.now.UnixMilli())
@@ -194,7 +195,7 @@ func (s *Shard) assignorOrder(g *consumerGroup, joined string) []*consumerMember
 // shownToAssignor are the members as they are put into that map: those that the coordinator has stored, and then the one that is new.
 func (g *consumerGroup) shownToAssignor(joined string) []*consumerMember {
 	out := make([]*consumerMember, 0, len(g.order))
-	for id, m := range g.stored.all() {
+	for id, m := range g.stored.All() {
 		if id != joined {
 			out = append(out, m)
 		}

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strconv"
 	"time"
+
+	"github.com/fakekafka/fakekafka/groups/internal/reconcile"
 )
 
 // The timers of a consumer group's members, and the settings they follow.
@@ -33,7 +35,7 @@ func (s *Shard) restartRevocation(g *consumerGroup, m *consumerMember) {
 	if m.usesClassic() {
 		return
 	}
-	if m.state != memberUnrevoked {
+	if m.State != reconcile.Unrevoked {
 		s.stopTimer(&m.revoke)
 		return
 	}
@@ -41,22 +43,22 @@ func (s *Shard) restartRevocation(g *consumerGroup, m *consumerMember) {
 }
 
 func (s *Shard) startRevocation(g *consumerGroup, m *consumerMember) {
-	timeout, id, epoch := millis(m.rebalanceTimeoutMs), m.id, m.epoch
+	timeout, id, epoch := millis(m.rebalanceTimeoutMs), m.id, m.Epoch
 	remove := s.expiry(g, m.id, &m.revoke, func(m *consumerMember) string {
 		switch {
-		case len(m.pending) > 0:
+		case len(m.Pending) > 0:
 		case m.usesClassic():
 			return fmt.Sprintf("rebalance timeout of %s passed, which began before it went on with the classic protocol", timeout)
 		default:
 			return fmt.Sprintf("rebalance timeout of %s passed, which began with a heartbeat that did not fit into the coordinator's log", timeout)
 		}
-		return fmt.Sprintf("rebalance timeout of %s passed; it still had to revoke %s", timeout, partitionsText(s.named(m.pending)))
+		return fmt.Sprintf("rebalance timeout of %s passed; it still had to revoke %s", timeout, partitionsText(s.named(m.Pending)))
 	})
 	if m.revoke.fire == nil {
 		m.revoke = timer{kind: timerRevocation, group: g.id, member: m.id}
 	}
 	m.revoke.fire = func() {
-		if m := g.members[id]; m != nil && m.epoch == epoch {
+		if m := g.members[id]; m != nil && m.Epoch == epoch {
 			remove()
 		}
 	}
@@ -65,7 +67,7 @@ func (s *Shard) startRevocation(g *consumerGroup, m *consumerMember) {
 
 // awaitRejoin limits how long a classic member that was told to rebalance may take to join.
 func (s *Shard) awaitRejoin(g *consumerGroup, m *consumerMember) {
-	if m.join.running {
+	if m.join.Running() {
 		return
 	}
 	timeout := millis(m.rebalanceTimeoutMs)
@@ -118,7 +120,7 @@ func (s *Shard) stopMember(m *consumerMember) {
 func (s *Shard) leavePlace(g *consumerGroup, m *consumerMember) {
 	s.stopTimer(&m.session)
 	s.stopTimer(&m.revoke)
-	if m.join.running || m.sync.running {
+	if m.join.Running() || m.sync.Running() {
 		if g.left == nil {
 			g.left = make(map[string]*memberTimers)
 		}
@@ -128,7 +130,7 @@ func (s *Shard) leavePlace(g *consumerGroup, m *consumerMember) {
 
 // dropLeft lets go of what leavePlace left, once none of it runs.
 func (g *consumerGroup) dropLeft(id string) {
-	if t := g.left[id]; t != nil && !t.join.running && !t.sync.running {
+	if t := g.left[id]; t != nil && !t.join.Running() && !t.sync.Running() {
 		delete(g.left, id)
 	}
 }
@@ -149,7 +151,7 @@ func (s *Shard) consumerLoaded(g *group) {
 	for _, id := range c.order {
 		m := c.members[id]
 		s.startSession(c, m, s.sessionTimeout(c.id))
-		if m.state == memberUnrevoked { // a classic one, too
+		if m.State == reconcile.Unrevoked { // a classic one, too
 			s.startRevocation(c, m)
 		}
 	}

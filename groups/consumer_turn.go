@@ -9,6 +9,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/assignors"
 	"github.com/fakekafka/fakekafka/groups/internal/clientprofile"
+	"github.com/fakekafka/fakekafka/groups/internal/reconcile"
 )
 
 // What consumer groups do at the end of a turn of the driver's loop, and how heartbeats wait for it (Config.Prompt). Nothing
@@ -111,13 +112,13 @@ func (s *Shard) outlived(group string) {
 func (s *Shard) unloadWaiting() {
 	for _, id := range sortedNames(s.turn.waiting) {
 		for _, b := range s.takeWaiting(id) {
-			b.refuse(&refusal{code: errNotCoordinator})
+			b.refuse(&apiError{code: errNotCoordinator})
 		}
 	}
 }
 
 func (s *Shard) flushGroup(g *consumerGroup) {
-	var failed *refusal
+	var failed *apiError
 	waiting := s.takeWaiting(g.id)
 	if s.cfg.Prompt && !g.empty() && g.assignmentEpoch < g.groupEpoch {
 		tx := s.beginTx(g.id)
@@ -159,7 +160,7 @@ func (s *Shard) assignLater(g *consumerGroup, d time.Duration) {
 			}
 		}}
 	}
-	if !g.assign.running {
+	if !g.assign.Running() {
 		s.startTimer(g.assign, d)
 	}
 }
@@ -171,7 +172,7 @@ func (s *Shard) releaseNews(g *consumerGroup) {
 		for _, id := range slices.Clone(g.order) {
 			m := g.members[id]
 			// A classic heartbeat finds nothing out: it waits for the target that others' heartbeats lead to.
-			if m != nil && m.held != nil && (stale && !m.usesClassic() || m.epoch != g.assignmentEpoch) {
+			if m != nil && m.held != nil && (stale && !m.usesClassic() || m.Epoch != g.assignmentEpoch) {
 				s.releaseMember(m)
 			}
 		}
@@ -208,7 +209,7 @@ func (s *Shard) holdBeat(g *consumerGroup, m *consumerMember, b *beat) bool {
 	if !s.cfg.Prompt || b.ticket == 0 || b.client.library() == clientprofile.Other || s.beatsInTransaction(b.client, g.id) {
 		return false
 	}
-	if !g.settled(m) && m.state != memberUnreleased {
+	if !g.settled(m) && m.State != reconcile.Unreleased {
 		return false
 	}
 	interval, set := s.heartbeatInterval(g.id)
@@ -216,7 +217,7 @@ func (s *Shard) holdBeat(g *consumerGroup, m *consumerMember, b *beat) bool {
 		interval = promptIntervalOf(b.client)
 	}
 	limit := min(b.client.library().ConsumerHold(interval), m.timeout/3) // its session goes on meanwhile
-	s.holdMember(g, m, b.ticket, limit, b.hold, func() { b.refuse(&refusal{code: errNotCoordinator}) })
+	s.holdMember(g, m, b.ticket, limit, b.hold, func() { b.refuse(&apiError{code: errNotCoordinator}) })
 	return true
 }
 
@@ -240,7 +241,7 @@ func (s *Shard) holdClassicBeat(g *consumerGroup, m *consumerMember, c Command, 
 // answers it when the coordinator moves away.
 func (s *Shard) holdMember(g *consumerGroup, m *consumerMember, t Ticket, limit time.Duration, again, refuse func()) {
 	s.releaseMember(m)
-	if m.state == memberUnreleased {
+	if m.State == reconcile.Unreleased {
 		s.awaitRelease(g, m, true)
 	}
 	letGo := func(then func()) func() {
@@ -272,7 +273,7 @@ func (s *Shard) awaitRelease(g *consumerGroup, m *consumerMember, waits bool) {
 				if g.unreleased[topic][p] == m.id {
 					delete(g.unreleased[topic], p)
 				}
-			case !m.assigned.has(topic, p):
+			case !m.Assigned.Has(topic, p):
 				if g.unreleased == nil {
 					g.unreleased = make(map[assignors.TopicID]map[int32]string)
 				}

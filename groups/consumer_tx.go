@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/fakekafka/fakekafka/assignors"
+	"github.com/fakekafka/fakekafka/groups/internal/reconcile"
 	"github.com/fakekafka/fakekafka/internal/records"
 )
 
@@ -45,7 +46,7 @@ func (t *consumerTx) add(r Record) {
 			if t.s.groups[t.group] != g {
 				t.s.keep(g)
 			}
-			g.classic, g.consumer = was.classic, was.consumer
+			g.classic, g.consumer, g.other = was.classic, was.consumer, was.other
 		})
 	}
 	if g != nil && g.consumer != nil {
@@ -59,12 +60,12 @@ func (t *consumerTx) add(r Record) {
 }
 
 // commitOwn is commit, or rollback where the records are more than a batch can hold.
-func (t *consumerTx) commitOwn() *refusal { return t.commitUnless(t.s.tooLarge(t.records)) }
+func (t *consumerTx) commitOwn() *apiError { return t.commitUnless(t.s.tooLarge(t.records)) }
 
 // commitAsked is the same of what a request asks for: it is taken back too where the log takes nothing.
-func (t *consumerTx) commitAsked() *refusal { return t.commitUnless(t.s.unwritable(t.records)) }
+func (t *consumerTx) commitAsked() *apiError { return t.commitUnless(t.s.unwritable(t.records)) }
 
-func (t *consumerTx) commitUnless(r *refusal) *refusal {
+func (t *consumerTx) commitUnless(r *apiError) *apiError {
 	if r != nil {
 		t.rollback()
 	} else {
@@ -74,7 +75,7 @@ func (t *consumerTx) commitUnless(r *refusal) *refusal {
 }
 
 // commitPieces is commitOwn of what need not be one batch: the target that is computed for a whole turn, of requests that have been granted already (Config.Prompt).
-func (t *consumerTx) commitPieces() *refusal {
+func (t *consumerTx) commitPieces() *apiError {
 	var pieces [][]Record
 	for rest := t.records; len(rest) > 0; {
 		n := t.s.fitting(rest)
@@ -158,14 +159,14 @@ func (t *consumerTx) putTargetMember(id string, target []assignors.Share) {
 			v.Topics = append(v.Topics, records.TopicPartitions{TopicID: s.Topic, Partitions: s.Partitions})
 		}
 	}
-	slices.SortFunc(v.Topics, func(a, b records.TopicPartitions) int { return compareTopicIDs(a.TopicID, b.TopicID) })
+	slices.SortFunc(v.Topics, func(a, b records.TopicPartitions) int { return reconcile.CompareTopicIDs(a.TopicID, b.TopicID) })
 	t.put(records.TypeConsumerTargetMember, id, v.Encode())
 }
 
-func (t *consumerTx) putCurrent(id string, m memberAssignment) {
+func (t *consumerTx) putCurrent(id string, m reconcile.Assignment) {
 	t.put(records.TypeConsumerCurrentMember, id, records.ConsumerCurrentMember{
-		Epoch: m.epoch, Previous: m.previous, State: int8(m.state),
-		Assigned: m.assigned.toRecord(), Pending: m.pending.toRecord(),
+		Epoch: m.Epoch, Previous: m.Previous, State: int8(m.State),
+		Assigned: m.Assigned.ToRecord(), Pending: m.Pending.ToRecord(),
 	}.Encode())
 }
 
@@ -238,7 +239,7 @@ func (g *consumerGroup) undoOf(r Record) func() {
 		if m == nil {
 			return func() { g.dropMember(second) }
 		}
-		assignment := m.memberAssignment
+		assignment := m.Assignment
 		return func() { g.setAssignment(m, assignment) }
 	case records.TypeConsumerRegex:
 		was, counted := g.regexes[second], g.counted

@@ -14,6 +14,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/assignors"
+	"github.com/fakekafka/fakekafka/groups/internal/offsetstore"
+	"github.com/fakekafka/fakekafka/groups/internal/reconcile"
 	"github.com/fakekafka/fakekafka/internal/records"
 )
 
@@ -58,13 +60,15 @@ var txSteps = map[string]func(*consumerTx){
 		tx.putTargetMember("new", []assignors.Share{{Topic: txTopic(2), Partitions: []int32{1, 0}}})
 	},
 	"no target for b": func(tx *consumerTx) { tx.put(records.TypeConsumerTargetMember, "b", nil) },
-	"a gives up":      func(tx *consumerTx) { tx.putCurrent("a", memberAssignment{epoch: 5, previous: 4, state: memberStable}) },
+	"a gives up": func(tx *consumerTx) {
+		tx.putCurrent("a", reconcile.Assignment{Epoch: 5, Previous: 4, State: reconcile.Stable})
+	},
 	"a must give up": func(tx *consumerTx) {
-		own := func(p int32) ownership { return ownershipOf(partitionSet{txTopic(1): {p}}, 4) }
-		tx.putCurrent("a", memberAssignment{epoch: 4, previous: 4, state: memberUnrevoked, assigned: own(1), pending: own(3)})
+		own := func(p int32) reconcile.Ownership { return reconcile.OwnershipOf(partitionSet{txTopic(1): {p}}, 4) }
+		tx.putCurrent("a", reconcile.Assignment{Epoch: 4, Previous: 4, State: reconcile.Unrevoked, Assigned: own(1), Pending: own(3)})
 	},
 	"c is given": func(tx *consumerTx) {
-		tx.putCurrent("c", memberAssignment{epoch: 5, previous: 4, assigned: ownershipOf(partitionSet{txTopic(2): {0, 1}}, 5)})
+		tx.putCurrent("c", reconcile.Assignment{Epoch: 5, Previous: 4, Assigned: reconcile.OwnershipOf(partitionSet{txTopic(2): {0, 1}}, 5)})
 	},
 	"b has nothing":   func(tx *consumerTx) { tx.put(records.TypeConsumerCurrentMember, "b", nil) },
 	"one is resolved": func(tx *consumerTx) { tx.putRegex("b.*", &resolvedRegex{topics: []string{"bar"}, version: 4, at: 5}) },
@@ -76,7 +80,7 @@ var txSteps = map[string]func(*consumerTx){
 }
 
 // offsetTombstoneOfNobody is a record that a step of a consumer group never writes, and that changes nothing.
-var offsetTombstoneOfNobody = offsetTombstone("g", topicPartition{"nobody", 0})
+var offsetTombstoneOfNobody = offsetTombstone("g", offsetstore.TopicPartition{Topic: "nobody", Partition: 0})
 
 func txTopic(n byte) assignors.TopicID { return assignors.TopicID{n} }
 
@@ -105,12 +109,12 @@ func txShard(t *testing.T) *Shard {
 	tx.putTarget(4, 99)
 	tx.putTargetMember("a", []assignors.Share{{Topic: txTopic(1), Partitions: []int32{16, 0, 3}}}) // in the order of Kafka's sets
 	tx.putTargetMember("b", []assignors.Share{{Topic: txTopic(1), Partitions: []int32{2}}})
-	tx.putCurrent("a", memberAssignment{epoch: 4, previous: 3, state: memberStable, assigned: ownershipOf(partitionSet{txTopic(1): {1, 3}}, 4)})
-	tx.putCurrent("b", memberAssignment{
-		epoch: 3, previous: 3, state: memberUnrevoked,
-		assigned: ownershipOf(partitionSet{txTopic(1): {2}}, 2), pending: ownershipOf(partitionSet{txTopic(1): {0}}, 2),
+	tx.putCurrent("a", reconcile.Assignment{Epoch: 4, Previous: 3, State: reconcile.Stable, Assigned: reconcile.OwnershipOf(partitionSet{txTopic(1): {1, 3}}, 4)})
+	tx.putCurrent("b", reconcile.Assignment{
+		Epoch: 3, Previous: 3, State: reconcile.Unrevoked,
+		Assigned: reconcile.OwnershipOf(partitionSet{txTopic(1): {2}}, 2), Pending: reconcile.OwnershipOf(partitionSet{txTopic(1): {0}}, 2),
 	})
-	tx.putCurrent("c", memberAssignment{epoch: 4, previous: 2, state: memberUnreleased})
+	tx.putCurrent("c", reconcile.Assignment{Epoch: 4, Previous: 2, State: reconcile.Unreleased})
 	tx.putRegex("f.*", &resolvedRegex{topics: []string{"foo"}, version: 1, at: 2})
 	tx.commit()
 	g := s.groups["g"].consumer
@@ -166,10 +170,10 @@ func wholeShard(s *Shard) string {
 			fmt.Fprintf(&b, "  %s %p %s\n", id, g.members[id], g.members[id].id)
 		}
 	}
-	for _, t := range slices.SortedFunc(slices.Values(s.timers), func(a, b *timer) int {
-		return cmp.Or(a.at.Compare(b.at), cmp.Compare(a.kind, b.kind), cmp.Compare(a.group, b.group), cmp.Compare(a.member, b.member))
+	for _, t := range slices.SortedFunc(s.timers.All(), func(a, b *timer) int {
+		return cmp.Or(a.At().Compare(b.At()), cmp.Compare(a.kind, b.kind), cmp.Compare(a.group, b.group), cmp.Compare(a.member, b.member))
 	}) {
-		fmt.Fprintf(&b, "%p %s of %s %s at %s\n", t, t.kind, t.group, t.member, t.at)
+		fmt.Fprintf(&b, "%p %s of %s %s at %s\n", t, t.kind, t.group, t.member, t.At())
 	}
 	return b.String()
 }
@@ -213,7 +217,7 @@ func TestRollbackOfGroups(t *testing.T) {
 		{"a group is made", "none", func(tx *consumerTx, _ *group) {
 			tx.putMember("m", memberAttributes{instanceID: kmsg.StringPtr("i")})
 			tx.putGroup(2, 0)
-			tx.putCurrent("m", memberAssignment{epoch: 2})
+			tx.putCurrent("m", reconcile.Assignment{Epoch: 2})
 		}},
 		{"a group is made and goes", "none", func(tx *consumerTx, _ *group) {
 			tx.putGroup(2, 0)

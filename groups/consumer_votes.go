@@ -1,12 +1,10 @@
 package groups
 
 import (
-	"cmp"
 	"maps"
-	"slices"
 
 	"github.com/fakekafka/fakekafka/assignors"
-	"github.com/fakekafka/fakekafka/internal/javatext"
+	"github.com/fakekafka/fakekafka/groups/internal/javaorder"
 )
 
 // Which assignor a group uses: the one that most members name, or else the first configured. Where two have as many votes Kafka takes
@@ -19,7 +17,7 @@ type vote struct{ was, is *string }
 
 // chosenAssignor is the winner as a description shows it; nil without any assignor.
 func (s *Shard) chosenAssignor(g *consumerGroup) assignors.ServerAssignor {
-	return s.mostVoted(storedOrder(g.votes), g.votes)
+	return s.mostVoted(javaorder.TableOrder(g.votes), g.votes)
 }
 
 // assignorFor is the winner for a target that is computed by a request that brings a vote. Kafka counts its member out and in again.
@@ -32,21 +30,7 @@ func (s *Shard) assignorFor(g *consumerGroup, v vote) assignors.ServerAssignor {
 	if v.was != nil {
 		count(before, *v.was, 1)
 	}
-	names := storedOrder(before)
-	table := hashMapFor(len(names))
-	if v.was != nil {
-		if count(before, *v.was, -1); before[*v.was] == 0 {
-			names = slices.DeleteFunc(names, func(n string) bool { return n == *v.was })
-		}
-	}
-	if v.is != nil && before[*v.is] == 0 {
-		if len(names)*4 > table.capacity*3 {
-			table.capacity *= 2
-		}
-		names = slices.Insert(names, 0, *v.is)
-	}
-	slices.SortStableFunc(names, func(a, b string) int { return table.bucket(javatext.HashCode(a)) - table.bucket(javatext.HashCode(b)) })
-	return s.mostVoted(names, g.votes)
+	return s.mostVoted(javaorder.VoteOrder(before, v.was, v.is), g.votes)
 }
 
 // mostVoted is the first of those with the most votes.
@@ -61,24 +45,4 @@ func (s *Shard) mostVoted(names []string, votes map[string]int) assignors.Server
 		return s.cfg.Assignors[0]
 	}
 	return best
-}
-
-// storedOrder are the names in the order of the table that Kafka's coordinator keeps its state in: by Fibonacci hashing, of which a table of
-// any size takes the uppermost bits.
-func storedOrder(votes map[string]int) []string {
-	return slices.SortedStableFunc(slices.Values(slices.Sorted(maps.Keys(votes))), func(a, b string) int {
-		return cmp.Compare(storedAt(javatext.HashCode(a)), storedAt(javatext.HashCode(b)))
-	})
-}
-
-// hashMapFor is the table of a Java hash map made as a copy of one with n entries.
-func hashMapFor(n int) hashSet {
-	if n == 0 {
-		return hashSet{capacity: 16}
-	}
-	capacity := 1
-	for capacity < n*4/3+1 {
-		capacity *= 2
-	}
-	return hashSet{capacity: capacity}
 }

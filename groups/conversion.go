@@ -10,6 +10,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/assignors"
+	"github.com/fakekafka/fakekafka/groups/internal/javaorder"
+	"github.com/fakekafka/fakekafka/groups/internal/reconcile"
+	"github.com/fakekafka/fakekafka/groups/internal/subscription"
 	"github.com/fakekafka/fakekafka/internal/records"
 )
 
@@ -25,14 +28,14 @@ func (s *Shard) downgradeAllowed() bool {
 
 // upgrade makes a classic group one of the consumer protocol, because a member of that protocol joins. An empty one just goes
 // away, but for its offsets; the group is nil then until its first record.
-func (s *Shard) upgrade(tx *consumerTx, g *group) (*consumerGroup, *refusal) {
+func (s *Shard) upgrade(tx *consumerTx, g *group) (*consumerGroup, *apiError) {
 	c := g.classic
 	if c.state == classicEmpty {
 		s.endClassic(tx, g, "a member of the consumer protocol joins the empty group")
 		return nil, nil
 	}
-	cannot := func(format string, args ...any) *refusal {
-		return refuse(errGroupIDNotFound, "Cannot upgrade classic group %s to consumer group because %s", g.id, fmt.Sprintf(format, args...))
+	cannot := func(format string, args ...any) *apiError {
+		return reject(errGroupIDNotFound, "Cannot upgrade classic group %s to consumer group because %s", g.id, fmt.Sprintf(format, args...))
 	}
 	switch {
 	case !s.upgradeAllowed():
@@ -62,7 +65,7 @@ func (s *Shard) upgrade(tx *consumerTx, g *group) (*consumerGroup, *refusal) {
 	}
 	tx.putTarget(epoch, 0)
 	for _, m := range members {
-		tx.putCurrent(m.id, memberAssignment{epoch: epoch, previous: epoch, state: memberStable, assigned: ownershipOf(m.assigned, epoch)})
+		tx.putCurrent(m.id, reconcile.Assignment{Epoch: epoch, Previous: epoch, State: reconcile.Stable, Assigned: reconcile.OwnershipOf(m.assigned, epoch)})
 	}
 	upgraded = tx.consumer()
 	tx.onDone = append(tx.onDone, func() {
@@ -85,13 +88,13 @@ func (s *Shard) endClassic(tx *consumerTx, g *group, cause string) {
 	}
 	var running []*timer
 	for _, t := range c.timers() {
-		if t.running {
+		if t.Running() {
 			running = append(running, t)
 		}
 	}
 	tx.undo = append(tx.undo, func() {
 		for _, t := range running {
-			s.startTimer(t, t.at.Sub(s.now))
+			s.startTimer(t, t.At().Sub(s.now))
 		}
 		for i, m := range c.order {
 			m.beat = beats[i]
@@ -123,15 +126,15 @@ type upgradedMember struct {
 
 // upgradedMembers reads what the classic members own and subscribe to. The first that can't be taken over decides the refusal, in the order of Kafka's
 // map of them. It is no chance where members have brought the ids they chose from a consumer group.
-func (s *Shard) upgradedMembers(c *classicGroup, cannot func(string, ...any) *refusal) ([]upgradedMember, *refusal) {
+func (s *Shard) upgradedMembers(c *classicGroup, cannot func(string, ...any) *apiError) ([]upgradedMember, *apiError) {
 	out := make([]upgradedMember, 0, len(c.order))
 	owners := make(map[string]string)
-	for _, m := range c.inMapOrder() {
+	for _, m := range javaorder.MapOrder(c.order, c.most, func(m *classicMember) string { return m.id }) {
 		u, r := s.upgradedMember(c, m, cannot)
 		if r != nil {
 			return nil, r
 		}
-		for _, topic := range sortedTopicIDs(u.assigned) {
+		for _, topic := range reconcile.SortedTopicIDs(u.assigned) {
 			for _, p := range u.assigned[topic] {
 				key := fmt.Sprintf("%x-%d", topic, p)
 				if other, taken := owners[key]; taken {
@@ -148,9 +151,9 @@ func (s *Shard) upgradedMembers(c *classicGroup, cannot func(string, ...any) *re
 }
 
 // upgradedMember reads the member's assignment, which nobody checked before, and then its subscription.
-func (s *Shard) upgradedMember(c *classicGroup, m *classicMember, cannot func(string, ...any) *refusal) (upgradedMember, *refusal) {
+func (s *Shard) upgradedMember(c *classicGroup, m *classicMember, cannot func(string, ...any) *apiError) (upgradedMember, *apiError) {
 	u := upgradedMember{id: m.id}
-	malformed := func(err error) *refusal {
+	malformed := func(err error) *apiError {
 		if !errors.Is(err, assignors.ErrSchema) { // not what Kafka expects of a malformed protocol
 			return broken("the upgrade failed: member %s: %v", m.id, err)
 		}
@@ -175,7 +178,7 @@ func (s *Shard) upgradedMember(c *classicGroup, m *classicMember, cannot func(st
 	if !m.offers(*c.protocol) { // it changed its list, or came after the vote
 		return u, broken("the upgrade failed: member %s does not offer %s, the protocol of the group's generation", m.id, *c.protocol)
 	}
-	sub, err := readSubscription(m.metadata(c.protocol))
+	sub, err := subscription.Decode(m.metadata(c.protocol))
 	if err != nil {
 		return u, malformed(err)
 	}
@@ -257,7 +260,7 @@ func (g *consumerGroup) canVote(leaving []*consumerMember) bool {
 }
 
 // leaveByRequest is removeMembers for those who ask for it.
-func (s *Shard) leaveByRequest(group *group, members []*consumerMember, cause string) *refusal {
+func (s *Shard) leaveByRequest(group *group, members []*consumerMember, cause string) *apiError {
 	g := group.consumer
 	if s.mayDowngrade(g, members) && !g.canVote(members) {
 		return broken("no protocol of the classic members that stay can be chosen: each that all support stands twice in a list of theirs")
@@ -284,7 +287,7 @@ func (s *Shard) downgrade(tx *consumerTx, g *group, generation int32, leaving []
 	for _, m := range leaving {
 		goes[m.id] = true
 	}
-	for id, m := range old.stored.all() { // the first one leads
+	for id, m := range old.stored.All() { // the first one leads
 		if !goes[id] && id != joining {
 			members = append(members, staying{id, m.memberAttributes, old.target[id]})
 		}
@@ -317,7 +320,7 @@ func (s *Shard) downgrade(tx *consumerTx, g *group, generation int32, leaving []
 		}
 		s.armSession(g, m)
 		c.insert(m, consumerProtocolType)
-		assignments[st.id] = s.classicAssignment(a.classic, ownershipOf(st.target, 0))
+		assignments[st.id] = s.classicAssignment(a.classic, reconcile.OwnershipOf(st.target, 0))
 	}
 	name, ok := c.vote()
 	if !ok {
@@ -352,7 +355,7 @@ func (s *Shard) downgrade(tx *consumerTx, g *group, generation int32, leaving []
 // downgradeForStatic is the join of a classic static member that took the place of the only member of the consumer protocol, or was it itself. It is
 // answered at once; where a rebalance begins, because a target is due, with the epoch it had as a member: 0 if it has just taken another's place.
 func (s *Shard) downgradeForStatic(b *beat, group *group, m *consumerMember, attributes memberAttributes, req *kmsg.JoinGroupRequest) int16 {
-	g, generation, epoch := group.consumer, group.consumer.groupEpoch, m.epoch
+	g, generation, epoch := group.consumer, group.consumer.groupEpoch, m.Epoch
 	namesChanged := !slices.Equal(m.names, attributes.names)
 	regex, r := regexChange(g, m.regex, attributes.regex)
 	if r != nil {
@@ -367,11 +370,11 @@ func (s *Shard) downgradeForStatic(b *beat, group *group, m *consumerMember, att
 	s.maybeBump(b.tx, g, namesChanged || regex.bumps || b.cause != "", m.named()+" joined with the classic protocol")
 	rebalance := g.assignmentEpoch < g.groupEpoch
 	if !rebalance {
-		next, ok := reconcile(m.memberAssignment, s.reconciliationOf(g, m, b))
+		next, ok := reconcile.Next(m.Assignment, s.reconciliationOf(g, m, b))
 		if !ok {
 			return errFencedMemberEpoch
 		}
-		if !next.equal(m.memberAssignment) {
+		if !next.Equal(m.Assignment) {
 			b.tx.putCurrent(m.id, next)
 		}
 	}

@@ -19,12 +19,16 @@
 // request without a reply waits, for other members or for news; its reply comes with the effects of a later call.
 // [Shard.Unload] ends the shard's life when the coordinator moves away.
 //
-// # Where a rule is
+// # Layout
 //
-// shard.go has the life of a shard, group.go what it holds under one id, log.go the way of a record, timers.go the heap of deadlines. The classic protocol is in
-// classic_*.go, a file for each request and classic_rebalance.go for the join phase; the consumer protocol in
-// consumer_*.go and reconcile.go, and how groups change from one to the other in conversion.go. offsets_*.go is for both, as are
-// state.go (looking), steer.go, hold.go and expect.go (steering). prompt.go has what makes rebalances quick in classic groups, consumer_turn.go in consumer
-// groups; the rules of the protocols don't know of it. hashset.go, stored_table.go, consumer_votes.go and homogeneous.go reproduce the order of Java's hash
-// tables, and what Kafka counts, where its answers show them.
+//   - shard.go, log.go, timers.go: a shard's lifecycle, records and deadlines.
+//   - group.go, group_type.go: the state under one group ID, and the interface of group types.
+//   - classic_*.go, consumer_*.go, conversion.go: the two protocols and migration between them.
+//   - offsets_*.go, groups_admin.go: requests for groups of any type.
+//   - state.go, steer.go, hold.go, expect.go: inspection and controls for tests.
+//   - prompt.go, consumer_turn.go, rejoin_signs.go: held heartbeats, which speed up rebalances.
+//
+// The packages in internal/ do not depend on a Shard: reconcile (one KIP-848 member's next step),
+// subscription (decoding and regular expressions), offsetstore, timerheap, clientprofile
+// (per-library hold limits) and javaorder (Java's iteration orders, where clients can see them).
 package groups

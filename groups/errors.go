@@ -1,5 +1,9 @@
 package groups
 
+import (
+	"fmt"
+)
+
 // Error codes of the wire that the coordinator answers, under Kafka's names.
 const (
 	errNone                      int16 = 0
@@ -32,3 +36,20 @@ const (
 	errStaleMemberEpoch          int16 = 113
 	errInvalidRegularExpression  int16 = 128
 )
+
+// apiError is an error code for the client, with a message where Kafka sends one.
+type apiError struct {
+	code    int16
+	message string
+	// reason is for the history, where it says more than the client is told.
+	reason string
+}
+
+func reject(code int16, format string, args ...any) *apiError {
+	return &apiError{code: code, message: fmt.Sprintf(format, args...)}
+}
+
+// broken is UNKNOWN_SERVER_ERROR, of which Kafka tells the client no reason.
+func broken(format string, args ...any) *apiError {
+	return &apiError{code: errUnknownServerError, reason: fmt.Sprintf(format, args...)}
+}

@@ -49,7 +49,7 @@ func (s *Shard) shortOfMembers(id string, have int) bool {
 	}
 	e.have = have
 	if have < e.n {
-		if !e.timer.running {
+		if !e.timer.Running() {
 			s.startTimer(&e.timer, e.limit)
 		}
 		return true
@@ -63,12 +63,8 @@ func (s *Shard) shortOfMembers(id string, have int) bool {
 // expectationOver lets a group go on that waited for members.
 func (s *Shard) expectationOver(id string) {
 	g := s.groups[id]
-	switch {
-	case g == nil || s.phase != phaseActive:
-	case g.consumer != nil:
-		s.assignNow(g.consumer)
-	case g.classic != nil && g.classic.state == classicPreparing && g.classic.overdue:
-		s.completeJoin(g)
+	if t := g.typed(); t != nil && s.phase == phaseActive {
+		t.expectationOver(s, g)
 	}
 }
 
@@ -82,7 +78,7 @@ func (s *Shard) checkExpected(g *group) {
 // Expecting tells whether an ExpectMembers of the group has not been met, and whether its limit runs.
 func (s *Shard) Expecting(group string) (expecting, limited bool) {
 	e := s.expected[group]
-	return e != nil, e != nil && e.timer.running
+	return e != nil, e != nil && e.timer.Running()
 }
 
 // EndExpectation is the limit of ExpectMembers.

@@ -1,14 +1,20 @@
 package groups
 
-import "time"
+import (
+	"time"
 
-// group is what the coordinator knows under one group id: offsets, and at most one of the two kinds of members.
-// Both nil only while records are replayed, or between the steps of a conversion.
+	"github.com/fakekafka/fakekafka/groups/internal/offsetstore"
+)
+
+// group is everything under one group ID: the offsets and at most one groupType. It has no type
+// only while records are replayed, or between the steps of a conversion.
 type group struct {
-	id       string
-	offsets  offsets
+	id      string
+	offsets offsetstore.Store
+	// Classic and consumer groups convert into each other, so they keep their concrete types.
 	classic  *classicGroup
 	consumer *consumerGroup
+	other    groupType     // any other type
 	unseen   bool          // see makeUnseen
 	patience time.Duration // heartbeats are held no longer; 0: nothing has shown of that
 
@@ -24,18 +30,18 @@ func (s *Shard) addGroup(id string) *group {
 
 func (s *Shard) keep(g *group) {
 	s.groups[g.id] = g
-	s.stored.set(g.id, g)
+	s.stored.Set(g.id, g)
 }
 
 func (s *Shard) forget(id string) {
 	delete(s.groups, id)
-	s.stored.remove(id)
+	s.stored.Remove(id)
 }
 
 // written is the group as a request that writes finds it: nil where Kafka has none, though a doomed one is still shown to those who read.
 func (s *Shard) written(id string) *group {
 	g := s.groups[id]
-	if g == nil || g.classic == nil && (g.consumer == nil || g.consumer.doomed) {
+	if g.typed() == nil || g.classic == nil && g.consumer != nil && g.consumer.doomed {
 		return nil
 	}
 	return g
@@ -68,48 +74,36 @@ func (s *Shard) moveReaders() {
 
 // dropIfBare forgets the container if nothing is in it.
 func (s *Shard) dropIfBare(g *group) {
-	if g.classic == nil && g.consumer == nil && g.offsets.empty() {
+	if g.typed() == nil && g.offsets.Empty() {
 		s.forget(g.id)
 	}
 }
 
-// epoch is a classic group's generation or a consumer group's epoch.
+// The methods below are those of groupType, extended to a group that has no type.
+
 func (g *group) epoch() int32 {
-	switch {
-	case g.classic != nil:
-		return g.classic.generation
-	case g.consumer != nil:
-		return g.consumer.groupEpoch
+	if t := g.typed(); t != nil {
+		return t.epoch()
 	}
 	return 0
 }
 
-// subscribedTo says whether the members use the offsets of a topic.
 func (g *group) subscribedTo(topic string) bool {
-	switch {
-	case g.classic != nil:
-		return g.classic.subscribedTo(topic)
-	case g.consumer != nil:
-		return g.consumer.subscribedTo(topic)
-	}
-	return false
+	return g.typed() != nil && g.typed().subscribedTo(topic)
 }
 
-// isEmpty says that the group has no members and waits for none.
-func (g *group) isEmpty() bool {
-	switch {
-	case g.classic != nil:
-		return g.classic.state == classicEmpty
-	case g.consumer != nil:
-		return g.consumer.empty()
+func (g *group) isEmpty() bool { return g.typed() == nil || g.typed().empty() }
+
+func (g *group) expirationBase() (base int64, ok bool) {
+	if t := g.typed(); t != nil {
+		return t.expirationBase()
 	}
-	return true
+	return 0, true
 }
 
-// tombstones end the group itself.
 func (s *Shard) tombstones(g *group) []Record {
-	if g.consumer != nil {
-		return s.consumerTombstones(g)
+	if t := g.typed(); t != nil {
+		return t.tombstones(s, g)
 	}
 	return []Record{groupTombstone(g.id)}
 }

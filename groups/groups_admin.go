@@ -69,19 +69,14 @@ func (s *Shard) listGroups(c Command, req *kmsg.ListGroupsRequest) {
 	for i, f := range req.StatesFilter {
 		states[i] = strings.TrimSpace(f)
 	}
-	for id, g := range s.stored.all() {
+	for id, g := range s.stored.All() {
 		out := kmsg.NewListGroupsResponseGroup()
 		out.Group = id
-		switch {
-		case g.unseen:
-			continue
-		case g.classic != nil:
-			out.ProtocolType, out.GroupState, out.GroupType = g.classic.protocolType, string(g.classic.state), "classic"
-		case g.consumer != nil:
-			out.ProtocolType, out.GroupState, out.GroupType = consumerProtocolType, g.consumer.stateName(), "consumer"
-		default:
+		if g.unseen || g.typed() == nil {
 			continue
 		}
+		l := g.typed().listing()
+		out.ProtocolType, out.GroupState, out.GroupType = l.protocolType, l.state, l.groupType
 		if passes(states, out.GroupState) && passes(req.TypesFilter, out.GroupType) {
 			resp.Groups = append(resp.Groups, out)
 		}
@@ -107,7 +102,7 @@ func (s *Shard) deleteGroups(c Command, req *kmsg.DeleteGroupsRequest) {
 		case !g.isEmpty():
 			out.ErrorCode = errNonEmptyGroup
 		default:
-			for _, tp := range g.offsets.allKeys() {
+			for _, tp := range g.offsets.AllKeys() {
 				gone.add(offsetTombstone(id, tp))
 			}
 			gone.add(s.tombstones(g)...)

@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/assignors"
+	"github.com/fakekafka/fakekafka/groups/internal/reconcile"
 	"github.com/fakekafka/fakekafka/internal/records"
 )
 
@@ -103,8 +104,8 @@ func replayedCrowd(now time.Time, n int, allNew bool) (*Shard, []string) {
 	}
 	put(records.TypeConsumerTarget, "", records.ConsumerTarget{Epoch: 2}.Encode())
 	for i, id := range ids {
-		own := ownershipOf(partitionSet{assignors.TopicID(topic.ID): []int32{int32(i)}}, 2)
-		put(records.TypeConsumerCurrentMember, id, records.ConsumerCurrentMember{Epoch: 2, Previous: 2, Assigned: own.toRecord()}.Encode())
+		own := reconcile.OwnershipOf(partitionSet{assignors.TopicID(topic.ID): []int32{int32(i)}}, 2)
+		put(records.TypeConsumerCurrentMember, id, records.ConsumerCurrentMember{Epoch: 2, Previous: 2, Assigned: own.ToRecord()}.Encode())
 	}
 	s.Loaded(now)
 	return s, ids

@@ -57,7 +57,7 @@ func (s *Shard) writeEach(t tombstones) {
 }
 
 // writeAsked writes the tombstones that a request asks for: all of them in one batch, or none.
-func (s *Shard) writeAsked(t tombstones) *refusal {
+func (s *Shard) writeAsked(t tombstones) *apiError {
 	if r := s.unwritable(t.records); r != nil {
 		return r
 	}
@@ -68,15 +68,15 @@ func (s *Shard) writeAsked(t tombstones) *refusal {
 // unwritable is why records that a request asks for can't become one batch of the log, nil if they can. The request fails then, and changes nothing that is
 // stored; who leaves a classic group has left all the same, and timers of consumer groups begin and end as Kafka's do, which doesn't know yet (commitBeat,
 // stopUnremoved).
-func (s *Shard) unwritable(batch []Record) *refusal {
+func (s *Shard) unwritable(batch []Record) *apiError {
 	if s.readOnly && len(batch) > 0 {
-		return &refusal{code: errCoordinatorNotAvailable, reason: "too few replicas of the coordinator's log are in sync"}
+		return &apiError{code: errCoordinatorNotAvailable, reason: "too few replicas of the coordinator's log are in sync"}
 	}
 	return s.tooLarge(batch)
 }
 
 // tooLarge is unwritable for what the coordinator does on its own account, which it does while too few replicas are in sync too.
-func (s *Shard) tooLarge(batch []Record) *refusal {
+func (s *Shard) tooLarge(batch []Record) *apiError {
 	if s.fits(batch) {
 		return nil
 	}

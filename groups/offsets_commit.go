@@ -6,6 +6,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/assignors"
+	"github.com/fakekafka/fakekafka/groups/internal/offsetstore"
 	"github.com/fakekafka/fakekafka/internal/records"
 )
 
@@ -24,7 +25,7 @@ type commitRequest struct {
 
 // offsetToCommit is one offset of a request, and where its answer belongs.
 type offsetToCommit struct {
-	topicPartition
+	offsetstore.TopicPartition
 	topicID     assignors.TopicID // zero in transactions
 	offset      int64
 	leaderEpoch int32
@@ -86,7 +87,7 @@ func (a *commitAnswer) sort(commit *commitRequest, key topicKey, topic Topic, un
 	if unknown != errNone {
 		refused := make([]commitPartition, n)
 		for i := range refused {
-			refused[i] = commitPartition{at(i).partition, unknown}
+			refused[i] = commitPartition{at(i).Partition, unknown}
 		}
 		a.refuse(commitTopic{key, refused})
 		return
@@ -94,12 +95,12 @@ func (a *commitAnswer) sort(commit *commitRequest, key topicKey, topic Topic, un
 	checked := commitTopic{key, make([]commitPartition, 0, n)}
 	for i := range n {
 		o := at(i)
-		if o.partition < 0 || o.partition >= topic.Partitions {
-			a.refuse(commitTopic{key, []commitPartition{{o.partition, errUnknownTopicOrPartition}}})
+		if o.Partition < 0 || o.Partition >= topic.Partitions {
+			a.refuse(commitTopic{key, []commitPartition{{o.Partition, errUnknownTopicOrPartition}}})
 			continue
 		}
-		checked.partitions = append(checked.partitions, commitPartition{number: o.partition})
-		o.topic, o.code = topic.Name, &checked.partitions[len(checked.partitions)-1].code
+		checked.partitions = append(checked.partitions, commitPartition{number: o.Partition})
+		o.Topic, o.code = topic.Name, &checked.partitions[len(checked.partitions)-1].code
 		commit.offsets = append(commit.offsets, o)
 	}
 	if len(checked.partitions) > 0 {
@@ -139,7 +140,7 @@ func sortOffsetCommit(meta Metadata, client Client, req *kmsg.OffsetCommitReques
 		answer.sort(&commit, topicKey{t.Topic, t.TopicID}, topic, unknown, len(t.Partitions), func(i int) offsetToCommit {
 			p := &t.Partitions[i]
 			return offsetToCommit{
-				topicPartition: topicPartition{partition: p.Partition}, topicID: topic.ID,
+				TopicPartition: offsetstore.TopicPartition{Partition: p.Partition}, topicID: topic.ID,
 				offset: p.Offset, leaderEpoch: p.LeaderEpoch, metadata: p.Metadata,
 			}
 		})
@@ -243,7 +244,7 @@ func sortTxnOffsetCommit(meta Metadata, client Client, req *kmsg.TxnOffsetCommit
 		answer.sort(&commit, topicKey{name: t.Topic}, topic, unknown, len(t.Partitions), func(i int) offsetToCommit {
 			p := &t.Partitions[i] // the topic's id is not stored, as in Kafka
 			return offsetToCommit{
-				topicPartition: topicPartition{partition: p.Partition},
+				TopicPartition: offsetstore.TopicPartition{Partition: p.Partition},
 				offset:         p.Offset, leaderEpoch: p.LeaderEpoch, metadata: p.Metadata,
 			}
 		})
@@ -270,8 +271,7 @@ func (a *commitAnswer) toTxnOffsetCommit(req *kmsg.TxnOffsetCommitRequest) *kmsg
 // checkCommit is the check of the group. It answers nil without an error for a group that is missing and will be a simple one.
 func (s *Shard) checkCommit(r commitRequest) (*group, int16) {
 	g := s.written(r.group)
-	switch {
-	case g == nil:
+	if g == nil {
 		switch {
 		case r.epoch < 0:
 			return nil, errNone
@@ -279,10 +279,8 @@ func (s *Shard) checkCommit(r commitRequest) (*group, int16) {
 			return nil, errGroupIDNotFound
 		}
 		return nil, errIllegalGeneration
-	case g.consumer != nil:
-		return g, s.validateConsumerCommit(g, r)
 	}
-	return g, s.validateClassicCommit(g, r)
+	return g, g.typed().validateCommit(s, g, r)
 }
 
 // validateClassicCommit says who may commit to a classic group. An Empty one takes commits without a generation from anybody; a
@@ -324,7 +322,7 @@ func (s *Shard) offsetRecords(r commitRequest, expire int64) []Record {
 			continue
 		}
 		batch = append(batch, Record{
-			Key: records.OffsetKey{Group: r.group, Topic: o.topic, Partition: o.partition}.Encode(),
+			Key: records.OffsetKey{Group: r.group, Topic: o.Topic, Partition: o.Partition}.Encode(),
 			Value: records.OffsetValue{
 				Offset: o.offset, LeaderEpoch: o.leaderEpoch, Metadata: text(o.metadata),
 				Commit: s.now.UnixMilli(), Expire: expire, TopicID: o.topicID,
@@ -344,7 +342,7 @@ func (s *Shard) emitCommits(r commitRequest, kind EventKind) {
 		if *o.code == errNone {
 			s.emit(Event{
 				Group: r.group, Kind: kind, Member: r.memberID, ClientID: r.clientID, InstanceID: text(r.instanceID), Epoch: max(r.epoch, 0),
-				Partitions: o.single(), Offset: o.offset,
+				Partitions: o.AsMap(), Offset: o.offset,
 			})
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/assignors"
+	"github.com/fakekafka/fakekafka/groups/internal/offsetstore"
 )
 
 // offsetDelete is OffsetDelete (key 47, v0). The group is checked even when no partition exists.
@@ -16,12 +17,12 @@ func (s *Shard) offsetDelete(c Command, req *kmsg.OffsetDeleteRequest) {
 		return
 	}
 	g := s.written(req.Group)
-	switch {
-	case g == nil:
+	if g == nil {
 		refuse(errGroupIDNotFound)
 		return
-	case g.classic != nil && g.classic.state != classicEmpty && g.classic.protocolType != consumerProtocolType:
-		refuse(errNonEmptyGroup)
+	}
+	if code := g.typed().validateOffsetDelete(); code != errNone {
+		refuse(code)
 		return
 	}
 	var gone tombstones
@@ -32,8 +33,8 @@ func (s *Shard) offsetDelete(c Command, req *kmsg.OffsetDeleteRequest) {
 		key := topicKey{name: t.Topic}
 		checked := commitTopic{key, make([]commitPartition, 0, len(t.Partitions))}
 		for _, p := range t.Partitions {
-			tp := topicPartition{t.Topic, p.Partition}
-			_, committed := g.offsets.committed.get(tp)
+			tp := offsetstore.TopicPartition{Topic: t.Topic, Partition: p.Partition}
+			_, committed := g.offsets.Committed.Get(tp)
 			code := errNone
 			switch {
 			case !known || p.Partition < 0 || p.Partition >= topic.Partitions:
@@ -41,9 +42,9 @@ func (s *Shard) offsetDelete(c Command, req *kmsg.OffsetDeleteRequest) {
 				continue
 			case subscribed:
 				code = errGroupSubscribedToTopic
-			case committed || g.offsets.isPending(tp):
+			case committed || g.offsets.IsPending(tp):
 				gone.add(offsetTombstone(g.id, tp))
-				gone.tell(Event{Group: g.id, Kind: EventOffsetsDeleted, Partitions: tp.single(), Cause: "OffsetDelete"})
+				gone.tell(Event{Group: g.id, Kind: EventOffsetsDeleted, Partitions: tp.AsMap(), Cause: "OffsetDelete"})
 			}
 			checked.partitions = append(checked.partitions, commitPartition{p.Partition, code})
 		}
@@ -88,23 +89,23 @@ func (s *Shard) dropDeletedTopics(old Metadata) {
 	var gone tombstones
 	for _, id := range s.GroupIDs() {
 		g := s.groups[id]
-		told := make(map[topicPartition]bool)
-		drop := func(tp topicPartition, v storedOffset) {
-			topicID, ok := deleted[tp.topic]
+		told := make(map[offsetstore.TopicPartition]bool)
+		drop := func(tp offsetstore.TopicPartition, v offsetstore.Entry) {
+			topicID, ok := deleted[tp.Topic]
 			if !ok || v.TopicID != topicID && v.TopicID != (assignors.TopicID{}) {
 				return
 			}
 			gone.add(offsetTombstone(id, tp))
 			if !told[tp] {
 				told[tp] = true
-				gone.tell(Event{Group: id, Kind: EventOffsetsDeleted, Partitions: tp.single(), Cause: fmt.Sprintf("topic %s was deleted", tp.topic)})
+				gone.tell(Event{Group: id, Kind: EventOffsetsDeleted, Partitions: tp.AsMap(), Cause: fmt.Sprintf("topic %s was deleted", tp.Topic)})
 			}
 		}
-		for tp, v := range g.offsets.committed.all() {
+		for tp, v := range g.offsets.Committed.All() {
 			drop(tp, v)
 		}
-		for _, producer := range g.offsets.producers() {
-			for tp, v := range g.offsets.pending[producer].all() {
+		for _, producer := range g.offsets.Producers() {
+			for tp, v := range g.offsets.Pending[producer].All() {
 				drop(tp, v)
 			}
 		}
@@ -133,22 +134,22 @@ func (s *Shard) expire() {
 	var gone tombstones
 	for _, id := range s.GroupIDs() {
 		g := s.groups[id]
-		base, can := s.expirationBase(g)
-		left := len(g.offsets.pending) > 0
+		base, can := g.expirationBase()
+		left := len(g.offsets.Pending) > 0
 		if can {
 			subscribed := make(map[string]bool)
-			for tp, v := range g.offsets.committed.all() {
-				used, ok := subscribed[tp.topic]
+			for tp, v := range g.offsets.Committed.All() {
+				used, ok := subscribed[tp.Topic]
 				if !ok {
-					used = g.subscribedTo(tp.topic)
-					subscribed[tp.topic] = used
+					used = g.subscribedTo(tp.Topic)
+					subscribed[tp.Topic] = used
 				}
-				if used || g.offsets.isPending(tp) || !s.expired(v, base) {
+				if used || g.offsets.IsPending(tp) || !s.expired(v, base) {
 					left = true
 					continue
 				}
 				gone.add(offsetTombstone(id, tp))
-				gone.tell(Event{Group: id, Kind: EventOffsetsExpired, Partitions: tp.single(), Cause: "their retention is over"})
+				gone.tell(Event{Group: id, Kind: EventOffsetsExpired, Partitions: tp.AsMap(), Cause: "their retention is over"})
 			}
 			if !left && g.isEmpty() {
 				gone.add(s.tombstones(g)...)
@@ -159,25 +160,8 @@ func (s *Shard) expire() {
 	s.writeEach(gone) // what the log doesn't take is looked at again
 }
 
-// expirationBase is the moment from which a group's offsets age; ok is false while they don't. A base of 0 says: from each one's commit.
-func (s *Shard) expirationBase(g *group) (base int64, ok bool) {
-	c := g.classic
-	switch {
-	case c == nil:
-		return 0, true
-	case c.protocolType == "":
-		return 0, true
-	case c.state == classicEmpty:
-		if c.stateSince.IsZero() {
-			return 0, true
-		}
-		return c.stateSince.UnixMilli(), true
-	}
-	return 0, c.protocolType == consumerProtocolType && c.subscribed != nil && c.state == classicStable
-}
-
 // expired judges one offset. An expiry of its own, from a commit of v2 to v4, replaces the rule.
-func (s *Shard) expired(v storedOffset, base int64) bool {
+func (s *Shard) expired(v offsetstore.Entry, base int64) bool {
 	now := s.now.UnixMilli()
 	if v.Expire != -1 {
 		return now >= v.Expire

@@ -4,6 +4,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/assignors"
+	"github.com/fakekafka/fakekafka/groups/internal/offsetstore"
 )
 
 // offsetFetch is OffsetFetch (key 9, v1 to v10). Before v8 it asks for one group, at the top of the request.
@@ -46,13 +47,13 @@ func (s *Shard) fetchGroup(asked kmsg.OffsetFetchRequestGroup, version int16, st
 	if stable { // Kafka lets the answer wait behind what is being written, as a request that writes
 		g = s.written(asked.Group)
 	}
-	if g != nil && g.consumer != nil && version >= 9 {
-		if out.ErrorCode = s.validateConsumerFetch(g, asked.MemberID, asked.MemberEpoch); out.ErrorCode != errNone {
+	if t := g.typed(); t != nil {
+		if out.ErrorCode = t.validateFetch(s, g, version, asked.MemberID, asked.MemberEpoch); out.ErrorCode != errNone {
 			return out
 		}
 	}
-	var have offsets
-	if g != nil && (g.classic != nil || g.consumer != nil) {
+	var have offsetstore.Store
+	if g.typed() != nil {
 		have = g.offsets
 	}
 	if asked.Topics == nil {
@@ -70,7 +71,7 @@ func (s *Shard) fetchGroup(asked kmsg.OffsetFetchRequestGroup, version int16, st
 			name = found.Name
 		}
 		for _, p := range t.Partitions {
-			answer := have.fetch(topicPartition{name, p}, t.TopicID, version, stable)
+			answer := fetchOffset(have, offsetstore.TopicPartition{Topic: name, Partition: p}, t.TopicID, version, stable)
 			if !known {
 				answer = noOffset(p, errUnknownTopicID)
 			}
@@ -87,42 +88,42 @@ func (s *Shard) fetchGroup(asked kmsg.OffsetFetchRequestGroup, version int16, st
 }
 
 // fetchAll answers every committed offset, by topic; from v10 on only those of topics that exist.
-func (s *Shard) fetchAll(have offsets, version int16, stable bool) []kmsg.OffsetFetchResponseGroupTopic {
+func (s *Shard) fetchAll(have offsetstore.Store, version int16, stable bool) []kmsg.OffsetFetchResponseGroupTopic {
 	topics := []kmsg.OffsetFetchResponseGroupTopic{}
 	last := ""
-	for tp := range have.committed.all() {
+	for tp := range have.Committed.All() {
 		var id assignors.TopicID
 		if version >= 10 {
-			topic, ok := s.meta.Topic(tp.topic)
+			topic, ok := s.meta.Topic(tp.Topic)
 			if !ok {
 				continue
 			}
 			id = topic.ID
 		}
-		if len(topics) == 0 || last != tp.topic {
+		if len(topics) == 0 || last != tp.Topic {
 			t := kmsg.NewOffsetFetchResponseGroupTopic()
-			t.Topic, t.TopicID = tp.topic, id
+			t.Topic, t.TopicID = tp.Topic, id
 			topics = append(topics, t)
-			last = tp.topic
+			last = tp.Topic
 		}
 		t := &topics[len(topics)-1]
-		t.Partitions = append(t.Partitions, have.fetch(tp, id, version, stable))
+		t.Partitions = append(t.Partitions, fetchOffset(have, tp, id, version, stable))
 	}
 	return topics
 }
 
-// fetch answers one partition. With stable one that an open transaction may change is refused. From v10 on an offset that was
+// fetchOffset returns one partition. With stable one that an open transaction may change is refused. From v10 on an offset that was
 // committed under another topic id, hence for a topic that is gone, does not count.
-func (o offsets) fetch(tp topicPartition, id assignors.TopicID, version int16, stable bool) kmsg.OffsetFetchResponseGroupTopicPartition {
-	if stable && o.isPending(tp) {
-		return noOffset(tp.partition, errUnstableOffsetCommit)
+func fetchOffset(o offsetstore.Store, tp offsetstore.TopicPartition, id assignors.TopicID, version int16, stable bool) kmsg.OffsetFetchResponseGroupTopicPartition {
+	if stable && o.IsPending(tp) {
+		return noOffset(tp.Partition, errUnstableOffsetCommit)
 	}
-	v, ok := o.committed.get(tp)
+	v, ok := o.Committed.Get(tp)
 	if !ok || version >= 10 && v.TopicID != id && v.TopicID != (assignors.TopicID{}) {
-		return noOffset(tp.partition, errNone)
+		return noOffset(tp.Partition, errNone)
 	}
 	p := kmsg.NewOffsetFetchResponseGroupTopicPartition()
-	p.Partition, p.Offset, p.LeaderEpoch, p.Metadata = tp.partition, v.Offset, v.LeaderEpoch, kmsg.StringPtr(v.Metadata)
+	p.Partition, p.Offset, p.LeaderEpoch, p.Metadata = tp.Partition, v.Offset, v.LeaderEpoch, kmsg.StringPtr(v.Metadata)
 	return p
 }
 

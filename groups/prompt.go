@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/groups/internal/clientprofile"
+	"github.com/fakekafka/fakekafka/groups/internal/subscription"
 )
 
 // This file has the rules that make rebalances quick with unmodified clients: when an answer waits for news. The protocol's rules
@@ -48,14 +49,14 @@ func (s *Shard) ClosesUnheard(group, member string, c Client) bool {
 
 // hasPartitions says whether the member was assigned any.
 func (m *classicMember) hasPartitions() bool {
-	topics, _ := assignedPartitions(m.assignment)
+	topics, _ := subscription.AssignedPartitions(m.assignment)
 	return len(topics) > 0
 }
 
 // looksLikeKafkaGo knows kafka-go by its subscription: it says to be of version 1 but ends where one of version 0 does.
 func looksLikeKafkaGo(m *classicMember) bool {
 	return len(m.protocols) > 0 && !slices.ContainsFunc(m.protocols, func(p protocol) bool {
-		_, rest, err := readSubscriptionV0(p.metadata)
+		_, rest, err := subscription.DecodeV0(p.metadata)
 		return err != nil || len(rest) > 0 || p.metadata[1] != 1
 	})
 }
@@ -70,7 +71,7 @@ func (s *Shard) holdHeartbeat(c Command, req *kmsg.HeartbeatRequest, m *classicM
 		return false
 	}
 	s.park(c, req, m, limit)
-	topics, _ := subscribedTopics(m.metadata(s.groups[req.Group].classic.protocol))
+	topics, _ := subscription.Topics(m.metadata(s.groups[req.Group].classic.protocol))
 	s.watchForRejoin(c.Client, m.beat, rejoinWatch{topics, &m.metadataVersion})
 	return true
 }
@@ -78,7 +79,7 @@ func (s *Shard) holdHeartbeat(c Command, req *kmsg.HeartbeatRequest, m *classicM
 // beatsInTransaction says that offsets of an open transaction wait in the group, and the client is kgo: it sends a heartbeat after its TxnOffsetCommit
 // and does not end the transaction before it is answered, so as to know that it is still a member. None of its heartbeats is held then.
 func (s *Shard) beatsInTransaction(c Client, group string) bool {
-	return isKgo(c) && len(s.groups[group].offsets.pending) > 0
+	return isKgo(c) && len(s.groups[group].offsets.Pending) > 0
 }
 
 func isKgo(c Client) bool { return c.library() == clientprofile.FranzGo }
@@ -180,14 +181,14 @@ func (s *Shard) arrived(c *classicGroup) { s.extendDelay(c, c.arrivals.end) }
 func (s *Shard) onItsWay(c *classicGroup) { s.extendDelay(c, c.arrivals.hints) }
 
 func (s *Shard) extendDelay(c *classicGroup, until time.Time) {
-	if !s.delaysByArrivals() || c.joinTimer.kind != timerInitialDelay || !c.joinTimer.running {
+	if !s.delaysByArrivals() || c.joinTimer.kind != timerInitialDelay || !c.joinTimer.Running() {
 		return
 	}
 	at := s.now.Add(s.cfg.InitialRebalanceDelay)
 	if at.After(until) {
 		at = until
 	}
-	if at.After(c.joinTimer.at) {
+	if at.After(c.joinTimer.At()) {
 		s.startTimer(&c.joinTimer, at.Sub(s.now))
 	}
 }
@@ -219,7 +220,7 @@ func (s *Shard) beginSecondRound(g *group) {
 	}
 	owned, any := make([]map[string][]int32, len(c.order)), false
 	for i, m := range c.order {
-		owned[i] = ownedPartitions(m.metadata(c.protocol))
+		owned[i] = subscription.OwnedPartitions(m.metadata(c.protocol))
 		any = any || owned[i] != nil
 	}
 	if !any { // every round of an eager group
@@ -231,7 +232,7 @@ func (s *Shard) beginSecondRound(g *group) {
 	}
 	assigned := make(map[partition]string)
 	for _, m := range c.order {
-		topics, ok := assignedPartitions(m.assignment)
+		topics, ok := subscription.AssignedPartitions(m.assignment)
 		if !ok {
 			return
 		}
@@ -267,9 +268,9 @@ func (s *Shard) beginSecondRound(g *group) {
 // asked too: its rejoin would turn their SyncGroup away, they would not hear what to give up, and a third round would have to tell them.
 func (s *Shard) waitsForSecondRound(c *classicGroup, m *classicMember) bool {
 	if m.loses {
-		return c.secondRound.running && c.losersUnsynced > 0
+		return c.secondRound.Running() && c.losersUnsynced > 0
 	}
-	return c.secondRound.running && !(isLibrdkafka(m.software) && s.beatsSoon(m))
+	return c.secondRound.Running() && !(isLibrdkafka(m.software) && s.beatsSoon(m))
 }
 
 // isLibrdkafka knows librdkafka and what is built on it. It rejoins at once when a heartbeat tells it to, but takes a second or two when SyncGroup does.
@@ -301,7 +302,7 @@ func (s *Shard) endSecondRound(g *group) {
 // joined for the second round already.
 func (s *Shard) joinsMayWait(c *classicGroup) bool {
 	return s.cfg.Prompt && c.protocolType == consumerProtocolType && slices.ContainsFunc(c.order, func(m *classicMember) bool {
-		return len(ownedPartitions(m.metadata(c.protocol))) > 0
+		return len(subscription.OwnedPartitions(m.metadata(c.protocol))) > 0
 	})
 }
 
@@ -314,7 +315,7 @@ func (s *Shard) joinWaits(c *classicGroup, m *classicMember) bool {
 func (s *Shard) admitWaiting(g *group) {
 	c := g.classic
 	for _, m := range c.order {
-		if m.join != nil && (m.loses || !c.secondRound.running) {
+		if m.join != nil && (m.loses || !c.secondRound.Running()) {
 			s.admit(c, m)
 		}
 	}

@@ -4,6 +4,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/fakekafka/fakekafka/groups/internal/offsetstore"
 )
 
 // The arguments of a command.
@@ -96,7 +98,7 @@ func (w *script) instance() *string {
 }
 
 // partitions are the arguments of the form topic-3 or topic-3=42.
-func (w *script) partitions() (keys []topicPartition, offsets []int64) {
+func (w *script) partitions() (keys []offsetstore.TopicPartition, offsets []int64) {
 	for _, a := range w.d.CmdArgs {
 		tp, ok := parsePartition(a.Key)
 		if !ok {
@@ -112,14 +114,14 @@ func (w *script) partitions() (keys []topicPartition, offsets []int64) {
 	return keys, offsets
 }
 
-func parsePartition(s string) (topicPartition, bool) {
+func parsePartition(s string) (offsetstore.TopicPartition, bool) {
 	i := strings.LastIndexByte(s, '-')
 	if i > 1 && s[i-1] == '-' { // a negative one
 		i--
 	}
 	if i < 1 {
-		return topicPartition{}, false
+		return offsetstore.TopicPartition{}, false
 	}
 	p, err := strconv.Atoi(s[i+1:])
-	return topicPartition{s[:i], int32(p)}, err == nil
+	return offsetstore.TopicPartition{Topic: s[:i], Partition: int32(p)}, err == nil
 }

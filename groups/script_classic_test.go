@@ -90,7 +90,7 @@ func partitionsOf(words []string) map[string][]int32 {
 	out := map[string][]int32{}
 	for _, word := range words {
 		if tp, ok := parsePartition(word); ok {
-			out[tp.topic] = append(out[tp.topic], tp.partition)
+			out[tp.Topic] = append(out[tp.Topic], tp.Partition)
 		}
 	}
 	return out

@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/assignors"
+	"github.com/fakekafka/fakekafka/groups/internal/reconcile"
 	"github.com/fakekafka/fakekafka/internal/records"
 )
 
@@ -88,7 +89,7 @@ func (w *script) newerBroker() error {
 	w.log = append(w.log, loggedRecord{producer: -1, Record: Record{
 		Key: records.ConsumerKey(records.TypeConsumerCurrentMember, w.group(), id),
 		Value: records.ConsumerCurrentMember{
-			Epoch: m.epoch, Previous: m.previous, State: int8(w.number("state", 9)), Assigned: m.assigned.toRecord(), Pending: m.pending.toRecord(),
+			Epoch: m.Epoch, Previous: m.Previous, State: int8(w.number("state", 9)), Assigned: m.Assigned.ToRecord(), Pending: m.Pending.ToRecord(),
 		}.Encode(),
 	}})
 	w.replay()
@@ -232,7 +233,7 @@ func durableConsumer(g *consumerGroup) string {
 		if m.classic != nil {
 			fmt.Fprintf(&b, " classic %d %q", m.classic.SessionTimeoutMs, m.classic.Protocols)
 		}
-		fmt.Fprintf(&b, " epoch %d before %d %s assigned %v pending %v target %v\n", m.epoch, m.previous, m.state, m.assigned, m.pending, g.orderedTarget(id))
+		fmt.Fprintf(&b, " epoch %d before %d %s assigned %v pending %v target %v\n", m.Epoch, m.Previous, m.State, m.Assigned, m.Pending, g.orderedTarget(id))
 	}
 	for _, expression := range sortedNames(g.regexes) {
 		fmt.Fprintf(&b, "  /%s/ %+v\n", expression, *g.regexes[expression])
@@ -259,10 +260,10 @@ func checkIndexes(s *Shard) error {
 		for _, id := range g.order {
 			m := g.members[id]
 			fresh.setAttributes(id, m.memberAttributes)
-			fresh.setAssignment(fresh.members[id], m.memberAssignment)
-			for _, set := range []ownership{m.assigned, m.pending} {
+			fresh.setAssignment(fresh.members[id], m.Assignment)
+			for _, set := range []reconcile.Ownership{m.Assigned, m.Pending} {
 				var err error
-				set.each(func(topic assignors.TopicID, p, _ int32) {
+				set.Each(func(topic assignors.TopicID, p, _ int32) {
 					key := partition{topic, p}
 					if other, taken := holders[key]; taken {
 						err = fmt.Errorf("partition %x-%d has two owners, %s and %s", topic, p, other, id)
@@ -372,7 +373,7 @@ func describeConsumerRecordText(kind int16, r Record) string {
 		return fmt.Sprintf("%s: target %s%s", what, showSet(v.Topics, false), wrong(err))
 	case records.TypeConsumerCurrentMember:
 		v, err := records.DecodeConsumerCurrentMember(r.Value)
-		return fmt.Sprintf("%s: epoch %d before %d %s assigned %s pending %s%s", what, v.Epoch, v.Previous, memberState(v.State),
+		return fmt.Sprintf("%s: epoch %d before %d %s assigned %s pending %s%s", what, v.Epoch, v.Previous, reconcile.State(v.State),
 			showSet(v.Assigned, true), showSet(v.Pending, true), wrong(err))
 	case records.TypeConsumerRegex:
 		v, err := records.DecodeConsumerRegex(r.Value)

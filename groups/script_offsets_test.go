@@ -20,16 +20,16 @@ func (w *script) commit() error {
 	keys, offsets := w.partitions()
 	for i, tp := range keys {
 		t := kmsg.NewOffsetCommitRequestTopic()
-		t.Topic = tp.topic
-		if topic, ok := w.meta.Topic(tp.topic); ok {
+		t.Topic = tp.Topic
+		if topic, ok := w.meta.Topic(tp.Topic); ok {
 			t.TopicID = topic.ID
 		}
 		p := kmsg.NewOffsetCommitRequestTopicPartition()
-		p.Partition, p.Offset, p.LeaderEpoch = tp.partition, offsets[i], int32(w.number("epoch", -1))
+		p.Partition, p.Offset, p.LeaderEpoch = tp.Partition, offsets[i], int32(w.number("epoch", -1))
 		if v, ok := w.arg("metadata"); ok {
 			p.Metadata = &v
 		}
-		if last := len(req.Topics) - 1; w.has("grouped") && last >= 0 && req.Topics[last].Topic == tp.topic {
+		if last := len(req.Topics) - 1; w.has("grouped") && last >= 0 && req.Topics[last].Topic == tp.Topic {
 			req.Topics[last].Partitions = append(req.Topics[last].Partitions, p)
 			continue
 		}
@@ -64,13 +64,13 @@ func (w *script) txnCommit() error {
 	keys, offsets := w.partitions()
 	for i, tp := range keys {
 		t := kmsg.NewTxnOffsetCommitRequestTopic()
-		t.Topic = tp.topic
+		t.Topic = tp.Topic
 		p := kmsg.NewTxnOffsetCommitRequestTopicPartition()
-		p.Partition, p.Offset, p.LeaderEpoch = tp.partition, offsets[i], int32(w.number("epoch", -1))
+		p.Partition, p.Offset, p.LeaderEpoch = tp.Partition, offsets[i], int32(w.number("epoch", -1))
 		if v, ok := w.arg("metadata"); ok {
 			p.Metadata = &v
 		}
-		if last := len(req.Topics) - 1; w.has("grouped") && last >= 0 && req.Topics[last].Topic == tp.topic {
+		if last := len(req.Topics) - 1; w.has("grouped") && last >= 0 && req.Topics[last].Topic == tp.Topic {
 			req.Topics[last].Partitions = append(req.Topics[last].Partitions, p)
 			continue
 		}
@@ -118,12 +118,12 @@ func (w *script) fetch() error {
 	keys, _ := w.partitions()
 	for _, tp := range keys {
 		t := kmsg.NewOffsetFetchRequestGroupTopic()
-		t.Topic, t.Partitions = tp.topic, []int32{tp.partition}
-		if topic, ok := w.meta.Topic(tp.topic); ok {
+		t.Topic, t.Partitions = tp.Topic, []int32{tp.Partition}
+		if topic, ok := w.meta.Topic(tp.Topic); ok {
 			t.TopicID = topic.ID
 		}
-		if last := len(g.Topics) - 1; w.has("grouped") && last >= 0 && g.Topics[last].Topic == tp.topic {
-			g.Topics[last].Partitions = append(g.Topics[last].Partitions, tp.partition)
+		if last := len(g.Topics) - 1; w.has("grouped") && last >= 0 && g.Topics[last].Topic == tp.Topic {
+			g.Topics[last].Partitions = append(g.Topics[last].Partitions, tp.Partition)
 			continue
 		}
 		g.Topics = append(g.Topics, t)
@@ -161,10 +161,10 @@ func (w *script) deleteOffsets() error {
 	keys, _ := w.partitions()
 	for _, tp := range keys {
 		t := kmsg.NewOffsetDeleteRequestTopic()
-		t.Topic = tp.topic
+		t.Topic = tp.Topic
 		p := kmsg.NewOffsetDeleteRequestTopicPartition()
-		p.Partition = tp.partition
-		if last := len(req.Topics) - 1; w.has("grouped") && last >= 0 && req.Topics[last].Topic == tp.topic {
+		p.Partition = tp.Partition
+		if last := len(req.Topics) - 1; w.has("grouped") && last >= 0 && req.Topics[last].Topic == tp.Topic {
 			req.Topics[last].Partitions = append(req.Topics[last].Partitions, p)
 			continue
 		}

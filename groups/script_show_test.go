@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/assignors"
+	"github.com/fakekafka/fakekafka/groups/internal/subscription"
 	"github.com/fakekafka/fakekafka/internal/records"
 )
 
@@ -35,7 +36,7 @@ func showAssignment(b []byte) string {
 	if len(b) == 0 {
 		return "nothing"
 	}
-	if partitions, ok := assignedPartitions(b); ok {
+	if partitions, ok := subscription.AssignedPartitions(b); ok {
 		return showPartitions(partitions)
 	}
 	return fmt.Sprintf("%q", b)
@@ -163,7 +164,7 @@ func showTopicID(id assignors.TopicID) string { return fmt.Sprintf("t%d", id[0])
 
 // showSubscription shows a member's metadata: the topics, or the bytes where it is no subscription.
 func showSubscription(b []byte) string {
-	if topics, err := subscribedTopics(b); err == nil {
+	if topics, err := subscription.Topics(b); err == nil {
 		return fmt.Sprint(topics)
 	}
 	return fmt.Sprintf("%q", b)
@@ -397,7 +398,7 @@ func durable(s *Shard) string {
 		if g.consumer != nil {
 			b.WriteString(durableConsumer(g.consumer))
 		}
-		committed, pending := g.offsets.list()
+		committed, pending := listOffsets(&g.offsets)
 		for _, o := range slices.Concat(committed, pending) {
 			fmt.Fprintf(&b, "  %+v\n", o)
 		}

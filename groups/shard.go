@@ -8,6 +8,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/assignors"
+	"github.com/fakekafka/fakekafka/groups/internal/javaorder"
+	"github.com/fakekafka/fakekafka/groups/internal/timerheap"
 )
 
 // Shard is one partition of __consumer_offsets: the groups that hash to it, their members and their offsets.
@@ -22,11 +24,10 @@ type Shard struct {
 
 	phase  phase
 	groups map[string]*group
-	stored storedTable[string, *group] // the same in the order of Kafka's table, which is that of ListGroups
-	timers timerHeap
+	stored javaorder.Table[string, *group] // the same in the order of Kafka's table, which is that of ListGroups
+	timers timerheap.Heap[*timer]
 	// nextOffset orders records: it is the offset the next one would have if the shard alone wrote the log.
 	nextOffset int64
-	timerSeq   uint64
 	turn       consumerTurn
 	expiration *timer
 
@@ -190,11 +191,8 @@ func (s *Shard) Loaded(now time.Time) Effects {
 	s.startTimer(s.expiration, s.cfg.OffsetsRetentionCheck)
 	for _, id := range s.GroupIDs() {
 		g := s.groups[id]
-		switch {
-		case g.classic != nil:
-			s.classicLoaded(g)
-		case g.consumer != nil:
-			s.consumerLoaded(g)
+		if t := g.typed(); t != nil {
+			t.loaded(s, g)
 		}
 		s.emit(Event{Group: id, Kind: EventLoaded, Epoch: g.epoch(), Cause: "the coordinator has loaded the group"})
 	}
@@ -207,17 +205,14 @@ func (s *Shard) Unload(now time.Time) Effects {
 	s.begin(now)
 	for _, id := range s.GroupIDs() {
 		g := s.groups[id]
-		switch {
-		case g.classic != nil:
-			s.classicUnload(g)
-		case g.consumer != nil:
-			s.consumerUnload(g)
+		if t := g.typed(); t != nil {
+			t.unload(s, g)
 		}
 		s.emit(Event{Group: id, Kind: EventUnloaded, Epoch: g.epoch(), Cause: "the coordinator has moved away"})
 	}
 	s.unloadWaiting()
 	s.unloadHeld()
-	for _, t := range slices.Clone(s.timers) {
+	for _, t := range slices.Collect(s.timers.All()) {
 		s.stopTimer(t)
 	}
 	s.phase = phaseUnloaded

@@ -1,5 +1,10 @@
 package groups
 
+import (
+	"github.com/fakekafka/fakekafka/groups/internal/offsetstore"
+	"github.com/fakekafka/fakekafka/groups/internal/subscription"
+)
+
 // compare holds the live durable state to the replayed one.
 func (r *simRun) compare() {
 	if live, replayed := durable(r.shard), durable(r.shadow); live != replayed {
@@ -28,10 +33,10 @@ func (r *simRun) check() {
 		r.fail("%d parked joins are counted wrongly", c.joining)
 	}
 	for _, m := range c.order {
-		if m.join != nil && c.state != classicPreparing && !c.secondRound.running || m.sync != nil && c.state != classicCompleting && !c.secondRound.running {
+		if m.join != nil && c.state != classicPreparing && !c.secondRound.Running() || m.sync != nil && c.state != classicCompleting && !c.secondRound.Running() {
 			r.fail("a request of %s waits for nothing in state %s (join %t, sync %t)", m.id, c.state, m.join != nil, m.sync != nil)
 		}
-		if m.beat != nil && c.state != classicStable && r.shard.deaf(m) <= 0 && r.now.Before(m.beat.timer.at) {
+		if m.beat != nil && c.state != classicStable && r.shard.deaf(m) <= 0 && r.now.Before(m.beat.timer.At()) {
 			r.fail("a heartbeat of %s waits in state %s", m.id, c.state)
 		}
 	}
@@ -58,17 +63,17 @@ func (r *simRun) checkStable(c *classicGroup) {
 			c.generation, len(c.members), c.synced.Generation, len(c.synced.Members))
 		return
 	}
-	owner := map[topicPartition]string{}
+	owner := map[offsetstore.TopicPartition]string{}
 	for _, vm := range c.synced.Members {
 		m := c.members[vm.ID]
 		if m == nil || string(m.assignment) != string(vm.Assignment) {
 			r.fail("member %s has not what the last sync says", vm.ID)
 			return
 		}
-		assigned, _ := assignedPartitions(m.assignment)
+		assigned, _ := subscription.AssignedPartitions(m.assignment)
 		for topic, partitions := range assigned {
 			for _, p := range partitions {
-				tp := topicPartition{topic, p}
+				tp := offsetstore.TopicPartition{Topic: topic, Partition: p}
 				if owner[tp] != "" {
 					r.fail("generation %d gives %s-%d to both %s and %s", c.generation, topic, p, owner[tp], m.id)
 				}
@@ -83,12 +88,12 @@ func (r *simRun) checkStable(c *classicGroup) {
 	}
 }
 
-func sameOwned(owned map[topicPartition]bool, assigned map[string][]int32) bool {
+func sameOwned(owned map[offsetstore.TopicPartition]bool, assigned map[string][]int32) bool {
 	n := 0
 	for topic, partitions := range assigned {
 		for _, p := range partitions {
 			n++
-			if !owned[topicPartition{topic, p}] {
+			if !owned[offsetstore.TopicPartition{Topic: topic, Partition: p}] {
 				return false
 			}
 		}
@@ -110,7 +115,7 @@ func (r *simRun) checkOwners(c *classicGroup) {
 			}
 			for tp := range a.owned {
 				if b.owned[tp] {
-					r.fail("both %s (generation %d) and %s (generation %d) own %s-%d", a.name, a.ownedGen, b.name, b.ownedGen, tp.topic, tp.partition)
+					r.fail("both %s (generation %d) and %s (generation %d) own %s-%d", a.name, a.ownedGen, b.name, b.ownedGen, tp.Topic, tp.Partition)
 				}
 			}
 		}
@@ -121,7 +126,7 @@ func (r *simRun) checkOwners(c *classicGroup) {
 // own every partition they know of.
 func (r *simRun) converged() bool {
 	running := 0
-	owned := map[topicPartition]bool{}
+	owned := map[offsetstore.TopicPartition]bool{}
 	for _, c := range r.clients {
 		if !c.running {
 			continue

@@ -8,6 +8,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/assignors"
+	"github.com/fakekafka/fakekafka/groups/internal/offsetstore"
+	"github.com/fakekafka/fakekafka/groups/internal/subscription"
 )
 
 // simClient behaves as a consumer of the classic protocol does.
@@ -24,7 +26,7 @@ type simClient struct {
 	life     int // grows with each start and each rejoin; callbacks of an older one are void
 	member   string
 	gen      int32
-	owned    map[topicPartition]bool
+	owned    map[offsetstore.TopicPartition]bool
 	ownedGen int32 // the generation by which it owns them
 	leading  int32
 	assign   []kmsg.SyncGroupRequestGroupAssignment
@@ -125,7 +127,7 @@ func (c *simClient) shutDown(leave bool) {
 }
 
 // lose gives up everything: the member is out of the group.
-func (c *simClient) lose() { c.owned, c.ownedGen = map[topicPartition]bool{}, -1 }
+func (c *simClient) lose() { c.owned, c.ownedGen = map[offsetstore.TopicPartition]bool{}, -1 }
 
 func (c *simClient) restart(memberID string) {
 	c.lose()
@@ -161,7 +163,7 @@ func (c *simClient) sendJoin() {
 	sub := assignors.Subscription{Topics: []string{"bar", "foo"}, Generation: c.ownedGen}
 	if c.cooperative {
 		for _, tp := range sortedOwned(c.owned) {
-			sub.Owned = append(sub.Owned, assignors.TopicPartition{Topic: tp.topic, Partition: tp.partition})
+			sub.Owned = append(sub.Owned, assignors.TopicPartition{Topic: tp.Topic, Partition: tp.Partition})
 		}
 		sub.UserData = assignors.EncodeCooperativeUserData(c.ownedGen)
 	}
@@ -176,13 +178,13 @@ func (c *simClient) sendJoin() {
 	c.send(req, 15*time.Second, func(resp kmsg.Response) { c.joined(resp.(*kmsg.JoinGroupResponse)) }, c.join)
 }
 
-func sortedOwned(owned map[topicPartition]bool) []topicPartition {
-	keys := make([]topicPartition, 0, len(owned))
+func sortedOwned(owned map[offsetstore.TopicPartition]bool) []offsetstore.TopicPartition {
+	keys := make([]offsetstore.TopicPartition, 0, len(owned))
 	for tp := range owned {
 		keys = append(keys, tp)
 	}
-	slices.SortFunc(keys, func(a, b topicPartition) int {
-		return cmp.Or(cmp.Compare(a.topic, b.topic), cmp.Compare(a.partition, b.partition))
+	slices.SortFunc(keys, func(a, b offsetstore.TopicPartition) int {
+		return cmp.Or(cmp.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition))
 	})
 	return keys
 }
@@ -260,16 +262,16 @@ func (c *simClient) sync(protocol string) {
 func (c *simClient) synced(resp *kmsg.SyncGroupResponse, again func()) {
 	switch resp.ErrorCode {
 	case errNone:
-		assigned, ok := assignedPartitions(resp.MemberAssignment)
+		assigned, ok := subscription.AssignedPartitions(resp.MemberAssignment)
 		if !ok {
 			c.r.fail("%s got an assignment it can't read", c.name)
 			return
 		}
 		before := c.owned
-		c.owned, c.ownedGen = map[topicPartition]bool{}, c.gen
+		c.owned, c.ownedGen = map[offsetstore.TopicPartition]bool{}, c.gen
 		for topic, partitions := range assigned {
 			for _, p := range partitions {
-				c.owned[topicPartition{topic, p}] = true
+				c.owned[offsetstore.TopicPartition{Topic: topic, Partition: p}] = true
 			}
 		}
 		c.r.say("%s owns %s by generation %d", c.name, showPartitions(assigned), c.gen)
@@ -328,9 +330,9 @@ func (c *simClient) commit() {
 	req.Version, req.Group, req.MemberID, req.InstanceID, req.Generation = 9, simGroup, c.member, c.instance, c.gen
 	for _, tp := range sortedOwned(c.owned) {
 		t := kmsg.NewOffsetCommitRequestTopic()
-		t.Topic = tp.topic
+		t.Topic = tp.Topic
 		p := kmsg.NewOffsetCommitRequestTopicPartition()
-		p.Partition, p.Offset = tp.partition, int64(c.r.rng.IntN(1000))
+		p.Partition, p.Offset = tp.Partition, int64(c.r.rng.IntN(1000))
 		t.Partitions = append(t.Partitions, p)
 		req.Topics = append(req.Topics, t)
 	}
@@ -347,9 +349,9 @@ func (c *simClient) txnCommit() {
 	req.ProducerID = int64(slices.Index(c.r.clients, c))
 	for _, tp := range sortedOwned(c.owned) {
 		t := kmsg.NewTxnOffsetCommitRequestTopic()
-		t.Topic = tp.topic
+		t.Topic = tp.Topic
 		p := kmsg.NewTxnOffsetCommitRequestTopicPartition()
-		p.Partition, p.Offset = tp.partition, int64(c.r.rng.IntN(1000))
+		p.Partition, p.Offset = tp.Partition, int64(c.r.rng.IntN(1000))
 		t.Partitions = append(t.Partitions, p)
 		req.Topics = append(req.Topics, t)
 	}

@@ -3,6 +3,8 @@ package groups
 import (
 	"fmt"
 	"slices"
+
+	"github.com/fakekafka/fakekafka/groups/internal/reconcile"
 )
 
 func (w *consumerSim) check() error {
@@ -36,13 +38,13 @@ func (w *consumerSim) check() error {
 	}
 	for _, c := range w.clients {
 		m := g.consumer.members[c.member]
-		if c.classic || m == nil || c.epoch == 0 || m.epoch == epochLeaveStatic {
+		if c.classic || m == nil || c.epoch == 0 || m.Epoch == epochLeaveStatic {
 			continue
 		}
 		for name, parts := range c.owned {
 			id, _ := w.idOf(name)
 			for _, p := range parts {
-				if !m.assigned.has(id, p) && !m.pending.has(id, p) {
+				if !m.Assigned.Has(id, p) && !m.Pending.Has(id, p) {
 					return fmt.Errorf("%s consumes partition %d of %x, which is not its own", c.name, p, id)
 				}
 			}
@@ -70,7 +72,7 @@ func checkWaiting(s *Shard, tickets []Ticket) error {
 					if s.held[m.beat.ticket] != m.beat {
 						return fmt.Errorf("the heartbeat of %s was answered, and still counts as held", m.id)
 					}
-					if !m.session.running || m.session.at.Before(m.beat.timer.at) {
+					if !m.session.Running() || m.session.At().Before(m.beat.timer.At()) {
 						return fmt.Errorf("the heartbeat of %s is held for longer than its session", m.id)
 					}
 					if g.classic.state != classicStable && s.deaf(m) <= 0 {
@@ -108,12 +110,12 @@ func checkHeld(s *Shard, g *consumerGroup, awaited map[Ticket]bool) error {
 		switch {
 		case s.held[m.held.ticket] != m.held:
 			return fmt.Errorf("the heartbeat of %s was answered, and still counts as held", id)
-		case !m.session.running || m.session.at.Before(m.held.timer.at):
+		case !m.session.Running() || m.session.At().Before(m.held.timer.At()):
 			return fmt.Errorf("the heartbeat of %s is held for longer than its session", id)
-		case m.epoch != g.assignmentEpoch:
-			return fmt.Errorf("the heartbeat of %s is held at epoch %d, the target is of %d", id, m.epoch, g.assignmentEpoch)
-		case m.state != memberStable && !(m.state == memberUnreleased && g.waitsForOthers(m)):
-			return fmt.Errorf("the heartbeat of %s is held though there is a step for it: %s", id, m.state)
+		case m.Epoch != g.assignmentEpoch:
+			return fmt.Errorf("the heartbeat of %s is held at epoch %d, the target is of %d", id, m.Epoch, g.assignmentEpoch)
+		case m.State != reconcile.Stable && !(m.State == reconcile.Unreleased && g.waitsForOthers(m)):
+			return fmt.Errorf("the heartbeat of %s is held though there is a step for it: %s", id, m.State)
 		case !m.usesClassic() && s.metadataHash(g) != g.metadataHash:
 			return fmt.Errorf("the heartbeat of %s is held though the subscribed topics changed", id)
 		}
@@ -150,9 +152,9 @@ func (w *consumerSim) settled() string {
 				return c.name + " is not a member"
 			}
 			if !g.consumer.settled(m) {
-				return c.name + " is " + m.state.String()
+				return c.name + " is " + m.State.String()
 			}
-			if !equalSets(m.assigned.partitions(), g.consumer.target[m.id]) {
+			if !equalSets(m.Assigned.Partitions(), g.consumer.target[m.id]) {
 				return c.name + " does not have its target"
 			}
 			if !c.classic {

@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/assignors"
+	"github.com/fakekafka/fakekafka/groups/internal/subscription"
 )
 
 // simMember is one client, of either protocol.
@@ -226,7 +227,7 @@ func (w *consumerSim) liveClassic(c *simMember) {
 			w.say("  %s: %s", c.name, code(resp.ErrorCode))
 			switch resp.ErrorCode {
 			case errNone:
-				told, _ := assignedPartitions(resp.MemberAssignment)
+				told, _ := subscription.AssignedPartitions(resp.MemberAssignment)
 				for name, parts := range c.owned {
 					for _, p := range parts {
 						if !slices.Contains(told[name], p) {

@@ -3,6 +3,10 @@ package groups
 import (
 	"slices"
 	"time"
+
+	"github.com/fakekafka/fakekafka/groups/internal/offsetstore"
+	"github.com/fakekafka/fakekafka/groups/internal/reconcile"
+	"github.com/fakekafka/fakekafka/groups/internal/subscription"
 )
 
 // State is a group at one moment, of either protocol. It is a value: nothing in it changes later.
@@ -74,14 +78,8 @@ type CommittedOffset struct {
 
 // HasMember tells whether a group has a member of this id now.
 func (s *Shard) HasMember(id, member string) bool {
-	switch g := s.groups[id]; {
-	case g == nil:
-		return false
-	case g.consumer != nil:
-		return g.consumer.members[member] != nil
-	default:
-		return g.classic != nil && g.classic.members[member] != nil
-	}
+	t := s.groups[id].typed()
+	return t != nil && t.hasMember(member)
 }
 
 // Epoch is a classic group's generation or a consumer group's epoch; ok is false when there is no such group.
@@ -95,8 +93,8 @@ func (s *Shard) Epoch(id string) (epoch int32, ok bool) {
 // Committed is a group's committed offset of a partition, without the whole State.
 func (s *Shard) Committed(id, topic string, partition int32) (offset int64, ok bool) {
 	if g := s.groups[id]; g != nil {
-		var v storedOffset
-		v, ok = g.offsets.committed.get(topicPartition{topic, partition})
+		var v offsetstore.Entry
+		v, ok = g.offsets.Committed.Get(offsetstore.TopicPartition{Topic: topic, Partition: partition})
 		return v.Offset, ok
 	}
 	return 0, false
@@ -108,14 +106,11 @@ func (s *Shard) State(id string) (state State, ok bool) {
 	if g == nil {
 		return State{}, false
 	}
-	switch {
-	case g.consumer != nil:
-		state = s.consumerState(g)
-	case g.classic != nil:
-		state = s.classicState(g)
+	if t := g.typed(); t != nil {
+		state = t.snapshot(s, g)
 	}
 	state.ID = id
-	state.Offsets, state.PendingOffsets = g.offsets.list()
+	state.Offsets, state.PendingOffsets = listOffsets(&g.offsets)
 	for step, h := range s.steps[id] {
 		if h.resume != nil {
 			state.HeldAt = append(state.HeldAt, step)
@@ -148,8 +143,8 @@ func (c *classicGroup) memberState(m *classicMember) MemberState {
 		State: "Joined", Protocol: "classic", Epoch: c.generation,
 		Assignment: m.assignment, LastHeartbeat: m.lastBeat,
 	}
-	if m.session.running {
-		ms.SessionDeadline = m.session.at
+	if m.session.Running() {
+		ms.SessionDeadline = m.session.At()
 	}
 	switch {
 	case m.join != nil:
@@ -170,20 +165,20 @@ func (c *classicGroup) memberState(m *classicMember) MemberState {
 
 // showPartitions reads what a consumer has written, and was written, about topics and partitions.
 func (c *classicGroup) showPartitions(ms *MemberState, m *classicMember) {
-	ms.Owned, _ = assignedPartitions(m.assignment)
+	ms.Owned, _ = subscription.AssignedPartitions(m.assignment)
 	ms.Target = ms.Owned
 	metadata := m.metadata(c.protocol)
 	if c.protocol == nil && len(m.protocols) > 0 {
 		metadata = m.protocols[0].metadata
 	}
-	if topics, err := subscribedTopics(metadata); err == nil {
+	if topics, err := subscription.Topics(metadata); err == nil {
 		slices.Sort(topics)
 		ms.Subscribed = topics
 	}
 	if !m.loses {
 		return
 	}
-	for topic, partitions := range ownedPartitions(metadata) {
+	for topic, partitions := range subscription.OwnedPartitions(metadata) {
 		for _, p := range partitions {
 			if !slices.Contains(ms.Owned[topic], p) {
 				if ms.Revoking == nil {
@@ -209,19 +204,19 @@ func (s *Shard) consumerState(group *group) State {
 		m := g.members[id]
 		ms := MemberState{
 			ID: id, ClientID: m.clientID, DescribedClientID: m.clientID, InstanceID: m.instance(), Host: m.clientHost,
-			State: m.state.name(), Protocol: "consumer", Epoch: m.epoch,
+			State: m.State.Name(), Protocol: "consumer", Epoch: m.Epoch,
 			Subscribed: slices.Clone(m.names), SubscribedRegex: m.regex,
-			Target: s.named(ownershipOf(g.target[id], 0)), Owned: s.named(m.assigned), Revoking: s.named(m.pending),
+			Target: s.named(reconcile.OwnershipOf(g.target[id], 0)), Owned: s.named(m.Assigned), Revoking: s.named(m.Pending),
 			LastHeartbeat: m.lastBeat,
 		}
 		if m.usesClassic() {
 			ms.Protocol = "classic"
 		}
-		if m.sync.running {
+		if m.sync.Running() {
 			ms.State = "Syncing" // it has joined again and does not know yet what it owns
 		}
-		if m.session.running {
-			ms.SessionDeadline = m.session.at
+		if m.session.Running() {
+			ms.SessionDeadline = m.session.At()
 		}
 		if m.held != nil {
 			ms.ParkedIn = "heartbeat"
@@ -229,17 +224,4 @@ func (s *Shard) consumerState(group *group) State {
 		state.Members = append(state.Members, ms)
 	}
 	return state
-}
-
-// name is the state as MemberState has it.
-func (m memberState) name() string {
-	switch m {
-	case memberStable:
-		return "Stable"
-	case memberUnrevoked:
-		return "UnrevokedPartitions"
-	case memberUnreleased:
-		return "UnreleasedPartitions"
-	}
-	return "Unknown"
 }

@@ -10,30 +10,30 @@ import (
 // Evict removes a member as its session timeout would, whatever it waits for.
 func (s *Shard) Evict(now time.Time, id, memberID, cause string) (Effects, error) {
 	return s.steer(now, id, func(g *group) error {
-		if g.consumer != nil {
-			return s.evictConsumer(g, memberID, cause)
+		if g.typed() == nil {
+			return noSuchMember(id, memberID, nil)
 		}
-		return s.evictClassic(g, memberID, cause)
+		return g.typed().evict(s, g, memberID, cause)
 	})
 }
 
 // Fence makes the member's next request fail as that of a member whose place was taken.
 func (s *Shard) Fence(now time.Time, id, memberID string) (Effects, error) {
 	return s.steer(now, id, func(g *group) error {
-		if g.consumer != nil {
-			return s.fenceConsumer(g, memberID)
+		if g.typed() == nil {
+			return noSuchMember(id, memberID, nil)
 		}
-		return s.fenceClassic(g, memberID)
+		return g.typed().fence(s, g, memberID)
 	})
 }
 
 // Rebalance begins one: a classic group goes to PreparingRebalance, a consumer group bumps its epoch.
 func (s *Shard) Rebalance(now time.Time, id, cause string) (Effects, error) {
 	return s.steer(now, id, func(g *group) error {
-		if g.consumer != nil {
-			return s.rebalanceConsumer(g, cause)
+		if g.typed() == nil {
+			return fmt.Errorf("groups: group %q has no members that could rebalance", id)
 		}
-		return s.rebalanceClassic(g, cause)
+		return g.typed().rebalance(s, g, cause)
 	})
 }
 
@@ -41,12 +41,8 @@ func (s *Shard) Rebalance(now time.Time, id, cause string) (Effects, error) {
 func (s *Shard) Touch(now time.Time, id, memberID string) {
 	s.begin(now)
 	g := s.groups[id]
-	switch {
-	case g == nil || s.phase != phaseActive:
-	case g.consumer != nil:
-		s.touchConsumer(g, memberID)
-	case g.classic != nil:
-		s.touchClassic(g, memberID)
+	if t := g.typed(); t != nil && s.phase == phaseActive {
+		t.touch(s, g, memberID)
 	}
 }
 

@@ -1,10 +1,10 @@
 package groups
 
 import (
-	"cmp"
-	"container/heap"
 	"slices"
 	"time"
+
+	"github.com/fakekafka/fakekafka/groups/internal/timerheap"
 )
 
 // timerKind says what a timer waits for.
@@ -34,76 +34,27 @@ type timer struct {
 	member string
 	fire   func() // runs inside a step, with s.now set; the timer is stopped before
 
-	at      time.Time
-	seq     uint64 // breaks ties: what was set first fires first
-	index   int
-	running bool
-}
-
-// timerHeap orders timers by deadline.
-type timerHeap []*timer
-
-func (h timerHeap) Len() int { return len(h) }
-func (h timerHeap) Less(i, j int) bool {
-	if h[i].at.Equal(h[j].at) {
-		return h[i].seq < h[j].seq
-	}
-	return h[i].at.Before(h[j].at)
-}
-func (h timerHeap) Swap(i, j int) {
-	h[i], h[j] = h[j], h[i]
-	h[i].index, h[j].index = i, j
-}
-func (h *timerHeap) Push(x any) {
-	t := x.(*timer)
-	t.index = len(*h)
-	*h = append(*h, t)
-}
-func (h *timerHeap) Pop() any {
-	old := *h
-	t := old[len(old)-1]
-	old[len(old)-1] = nil
-	*h = old[:len(old)-1]
-	return t
+	timerheap.Entry
 }
 
 // startTimer starts or restarts t so that it fires d from now.
-func (s *Shard) startTimer(t *timer, d time.Duration) {
-	s.timerSeq++
-	t.at, t.seq = s.now.Add(max(d, 0)), s.timerSeq
-	if t.running {
-		heap.Fix(&s.timers, t.index)
-		return
-	}
-	t.running = true
-	heap.Push(&s.timers, t)
-}
+func (s *Shard) startTimer(t *timer, d time.Duration) { s.timers.Start(t, s.now.Add(max(d, 0))) }
 
-// stopTimer stops t, if it is there and runs.
+// stopTimer stops t, which may be nil or stopped.
 func (s *Shard) stopTimer(t *timer) {
-	if t != nil && t.running {
-		heap.Remove(&s.timers, t.index)
-		t.running = false
+	if t != nil {
+		s.timers.Stop(t)
 	}
 }
 
-// Deadline is when Tick is next wanted; ok is false when nothing is.
-func (s *Shard) Deadline() (at time.Time, ok bool) {
-	if len(s.timers) == 0 {
-		return time.Time{}, false
-	}
-	return s.timers[0].at, true
-}
+// Deadline returns when Tick is next due; ok is false if no timer is running.
+func (s *Shard) Deadline() (at time.Time, ok bool) { return s.timers.Deadline() }
 
 // Tick fires the timers that are due at now, one at a time in the order of their deadlines.
 // A timer that is set to now while Tick runs waits for the next Tick.
 func (s *Shard) Tick(now time.Time) Effects {
 	s.begin(now)
-	last := s.timerSeq
-	// A timer set during this call stands at now or later and after its equals, so the first of them ends the loop.
-	for len(s.timers) > 0 && !s.timers[0].at.After(now) && s.timers[0].seq <= last {
-		t := heap.Pop(&s.timers).(*timer)
-		t.running = false
+	for t := range s.timers.Due(now) {
 		t.fire()
 	}
 	return s.end()
@@ -124,21 +75,8 @@ type Timer struct {
 
 // NextTimer is the running timer with the earliest deadline among those that want says yes to.
 func (s *Shard) NextTimer(want func(Timer) bool) (next Timer, ok bool) {
-	var best *timer
-	var look func(i int)
-	look = func(i int) {
-		if i >= len(s.timers) || best != nil && !s.timers.Less(i, best.index) {
-			return // what lies below is later still
-		}
-		if t := s.timers[i]; want(t.shown()) {
-			best = t
-			return
-		}
-		look(2*i + 1)
-		look(2*i + 2)
-	}
-	look(0)
-	if best == nil {
+	best, ok := s.timers.First(func(t *timer) bool { return want(t.shown()) })
+	if !ok {
 		return Timer{}, false
 	}
 	return best.shown(), true
@@ -151,7 +89,7 @@ func (k timerKind) isWait() bool {
 
 func (t *timer) shown() Timer {
 	return Timer{
-		Kind: t.kind.String(), Group: t.group, Member: t.member, Deadline: t.at,
+		Kind: t.kind.String(), Group: t.group, Member: t.member, Deadline: t.At(),
 		WaitsForClients: t.kind == timerJoin || t.kind == timerSync || t.kind == timerRevocation,
 		IO:              t.kind.isWait(),
 	}
@@ -182,13 +120,13 @@ func (s *Shard) AwaitedBy(t Timer) []string {
 // TouchAll counts as a heartbeat of every member with a session timer to which want says yes.
 func (s *Shard) TouchAll(now time.Time, want func(group, member string) bool) {
 	var living []*timer
-	for _, t := range s.timers {
+	for t := range s.timers.All() {
 		if t.kind == timerSession && want(t.group, t.member) {
 			living = append(living, t)
 		}
 	}
 	// Restarted in the order in which they ran, so that ties later are broken as before.
-	slices.SortFunc(living, func(a, b *timer) int { return cmp.Or(a.at.Compare(b.at), cmp.Compare(a.seq, b.seq)) })
+	slices.SortFunc(living, timerheap.Compare)
 	for _, t := range living {
 		s.Touch(now, t.group, t.member)
 	}
@@ -196,23 +134,14 @@ func (s *Shard) TouchAll(now time.Time, want func(group, member string) bool) {
 
 // ShiftWaits moves the timers that only delay an answer by d: time has leapt, but not for the clients that wait.
 func (s *Shard) ShiftWaits(d time.Duration) {
-	moved := false
-	for _, t := range s.timers {
-		if t.kind.isWait() {
-			t.at = t.at.Add(d)
-			moved = true
-		}
-	}
-	if moved {
-		heap.Init(&s.timers)
-	}
+	s.timers.Shift(d, func(t *timer) bool { return t.kind.isWait() })
 }
 
 // WaitLeft is how much longer the request of a ticket, of a member of the group, may wait for its answer by the timers that delay
 // answers; ok is false where none of them concerns it.
 func (s *Shard) WaitLeft(now time.Time, group string, ticket Ticket) (left time.Duration, ok bool) {
 	if t := s.waitTimer(group, ticket); t != nil {
-		return t.at.Sub(now), true
+		return t.At().Sub(now), true
 	}
 	return 0, false
 }
@@ -231,7 +160,7 @@ func (s *Shard) waitTimer(group string, ticket Ticket) *timer {
 	if h := s.held[ticket]; h != nil {
 		return &h.timer
 	}
-	if g := s.groups[group]; g != nil && g.classic != nil && g.classic.secondRound.running {
+	if g := s.groups[group]; g != nil && g.classic != nil && g.classic.secondRound.Running() {
 		for _, m := range g.classic.order {
 			if m.sync != nil && m.sync.ticket == ticket || m.join != nil && m.join.ticket == ticket {
 				return &g.classic.secondRound

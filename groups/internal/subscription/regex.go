@@ -1,4 +1,4 @@
-package groups
+package subscription
 
 import (
 	"errors"
@@ -10,12 +10,12 @@ import (
 	"unicode/utf8"
 )
 
-// The expressions that members subscribe with. Kafka's library for them, RE2J, and Go's are siblings; here is what Go's sees otherwise.
-
-func checkRegex(expression string) *refusal {
+// CheckRegex returns the reason why Kafka rejects the expression, or nil. Kafka uses RE2J, which
+// differs slightly from Go's regexp.
+func CheckRegex(expression string) error {
 	parsed, err := parseRegex(expression)
 	if err == nil {
-		_, err = wholeName(expression)
+		_, err = CompileRegex(expression)
 	}
 	var why string
 	var se *syntax.Error
@@ -33,7 +33,7 @@ func checkRegex(expression string) *refusal {
 	default:
 		return nil
 	}
-	return refuse(errInvalidRegularExpression, "SubscribedTopicRegex `%s` is not a valid regular expression: %s.", expression, why)
+	return errors.New(why)
 }
 
 func repeatsCaptureName(r *syntax.Regexp) bool {
@@ -47,9 +47,9 @@ func repeatsCaptureName(r *syntax.Regexp) bool {
 	return false
 }
 
-// wholeName compiles an expression so that it has to match the whole name of a topic. It is written anew first: an open \Q would take
-// the end along.
-func wholeName(expression string) (*regexp.Regexp, error) {
+// CompileRegex compiles an expression that must match a whole topic name. It normalizes the
+// expression first, because an unterminated \Q would quote the closing anchor.
+func CompileRegex(expression string) (*regexp.Regexp, error) {
 	parsed, err := parseRegex(expression)
 	if err != nil {
 		return nil, err

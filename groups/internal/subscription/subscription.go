@@ -1,4 +1,6 @@
-package groups
+// Package subscription decodes what members subscribe to: the embedded messages of the classic
+// "consumer" protocol type, and the regular expressions of KIP-848.
+package subscription
 
 import (
 	"encoding/binary"
@@ -10,18 +12,16 @@ import (
 	"github.com/fakekafka/fakekafka/internal/javatext"
 )
 
-// The coordinator reads the bytes of members only where the protocol type is "consumer".
-
 var errBadSubscription = errors.New("groups: not a subscription of the consumer protocol")
 
-// subscribedTopics reads a subscription of any version as one of version 0.
-func subscribedTopics(b []byte) ([]string, error) {
-	topics, _, err := readSubscriptionV0(b)
+// Topics returns the topics of a subscription of any version.
+func Topics(b []byte) ([]string, error) {
+	topics, _, err := DecodeV0(b)
 	return topics, err
 }
 
-// readSubscriptionV0 reads topics and user data, and answers what follows them.
-func readSubscriptionV0(b []byte) (topics []string, rest []byte, err error) {
+// DecodeV0 decodes the fields of version 0 and returns the remaining bytes.
+func DecodeV0(b []byte) (topics []string, rest []byte, err error) {
 	if len(b) < 6 { // the version may be any, even a negative one
 		return nil, nil, errBadSubscription
 	}
@@ -52,8 +52,8 @@ func readSubscriptionV0(b []byte) (topics []string, rest []byte, err error) {
 	return topics, b[4+size:], nil
 }
 
-// readSubscription reads a subscription with its names as Kafka reads them.
-func readSubscription(b []byte) (assignors.Subscription, error) {
+// Decode decodes a subscription. It replaces invalid UTF-8 in names as Kafka does.
+func Decode(b []byte) (assignors.Subscription, error) {
 	sub, err := assignors.DecodeSubscription(b)
 	for i := range sub.Topics {
 		reread(&sub.Topics[i])
@@ -70,17 +70,19 @@ func reread(name *string) {
 	}
 }
 
-// ownedPartitions are those a cooperative member lists in its subscription; nil where there are none or they can't be read.
-func ownedPartitions(subscription []byte) map[string][]int32 {
-	sub, err := readSubscription(subscription)
+// OwnedPartitions returns the partitions that a cooperative member lists in its subscription, or
+// nil if there are none or the subscription is invalid.
+func OwnedPartitions(subscription []byte) map[string][]int32 {
+	sub, err := Decode(subscription)
 	if err != nil || len(sub.Owned) == 0 {
 		return nil
 	}
 	return byTopic(sub.Owned)
 }
 
-// assignedPartitions reads an assignment; ok is false where it is none of the consumer protocol. Empty bytes are an empty assignment.
-func assignedPartitions(assignment []byte) (partitions map[string][]int32, ok bool) {
+// AssignedPartitions decodes an assignment; ok is false if it is invalid. Empty input is an empty
+// assignment.
+func AssignedPartitions(assignment []byte) (partitions map[string][]int32, ok bool) {
 	if len(assignment) == 0 {
 		return map[string][]int32{}, true
 	}
@@ -91,7 +93,7 @@ func assignedPartitions(assignment []byte) (partitions map[string][]int32, ok bo
 	return byTopic(a.Partitions), true
 }
 
-// byTopic is a list of partitions as events and states show it.
+// byTopic groups partitions by topic and sorts them.
 func byTopic(list []assignors.TopicPartition) map[string][]int32 {
 	m := make(map[string][]int32)
 	for _, tp := range list {

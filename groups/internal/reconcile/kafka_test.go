@@ -1,4 +1,4 @@
-package groups
+package reconcile
 
 import (
 	"bufio"
@@ -46,11 +46,11 @@ func TestReconcileAsKafka(t *testing.T) {
 		lines++
 		var c reconcileCase
 		require.NoError(t, json.Unmarshal(in.Bytes(), &c), "line %d", lines)
-		next, ok := reconcile(c.assignment(), reconciliation{
-			targetEpoch: c.TargetEpoch, target: caseSet(c.Target), told: c.Owned != nil, owned: caseSet(c.Owned), subscriptionChanged: c.Changed,
-			subscribesToNothing: !slices.Contains(c.Subscribed, 1),
-			subscribed:          func(topic assignors.TopicID) bool { return c.Subscribed[topic[15]-1] == 1 },
-			free:                func(topic assignors.TopicID, p int32) bool { return !slices.Contains(caseSet(c.Held)[topic], p) },
+		next, ok := Next(c.assignment(), Input{
+			TargetEpoch: c.TargetEpoch, Target: caseSet(c.Target), OwnedListed: c.Owned != nil, Owned: caseSet(c.Owned), SubscriptionChanged: c.Changed,
+			SubscribesToNothing: !slices.Contains(c.Subscribed, 1),
+			Subscribed:          func(topic assignors.TopicID) bool { return c.Subscribed[topic[15]-1] == 1 },
+			Free:                func(topic assignors.TopicID, p int32) bool { return !slices.Contains(caseSet(c.Held)[topic], p) },
 		})
 		require.Equal(t, c.Next != nil, ok, "line %d: %s", lines, in.Text())
 		if !ok {
@@ -64,8 +64,8 @@ func TestReconcileAsKafka(t *testing.T) {
 	require.Positive(t, fenced)
 }
 
-func (m caseMember) assignment() memberAssignment {
-	return memberAssignment{epoch: m.Epoch, previous: m.Previous, state: memberStateOf(m.State), assigned: caseOwnership(m.Assigned), pending: caseOwnership(m.Pending)}
+func (m caseMember) assignment() Assignment {
+	return Assignment{Epoch: m.Epoch, Previous: m.Previous, State: StateOf(m.State), Assigned: caseOwnership(m.Assigned), Pending: caseOwnership(m.Pending)}
 }
 
 func caseTopic(name string) assignors.TopicID {
@@ -73,21 +73,21 @@ func caseTopic(name string) assignors.TopicID {
 	return assignors.TopicID{15: byte(n)}
 }
 
-func caseSet(parts map[string][]int32) partitionSet {
-	out := partitionSet{}
+func caseSet(parts map[string][]int32) assignors.Partitions {
+	out := assignors.Partitions{}
 	for topic, list := range parts {
 		out[caseTopic(topic)] = list
 	}
 	return out
 }
 
-func caseOwnership(parts map[string]map[string]int32) ownership {
-	var out ownership
+func caseOwnership(parts map[string]map[string]int32) Ownership {
+	var out Ownership
 	for _, topic := range slices.Sorted(maps.Keys(parts)) {
-		t := ownedTopic{topic: caseTopic(topic)}
+		t := OwnedTopic{Topic: caseTopic(topic)}
 		for _, p := range slices.Sorted(maps.Keys(parts[topic])) {
 			n, _ := strconv.Atoi(p)
-			t.parts, t.epochs = append(t.parts, int32(n)), append(t.epochs, parts[topic][p])
+			t.Partitions, t.Epochs = append(t.Partitions, int32(n)), append(t.Epochs, parts[topic][p])
 		}
 		out = append(out, t)
 	}

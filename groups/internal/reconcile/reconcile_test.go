@@ -1,4 +1,4 @@
-package groups
+package reconcile
 
 import (
 	"cmp"
@@ -33,7 +33,7 @@ type worldMember struct {
 
 	// The coordinator's side.
 	epoch, previous   int8
-	state             memberState
+	state             State
 	assigned, pending bits
 	since             [worldPartitions]int8 // assignment epochs
 
@@ -62,7 +62,7 @@ func (w *world) holders(p int) int {
 	return n
 }
 
-func set(b bits) partitionSet {
+func set(b bits) assignors.Partitions {
 	var parts []int32
 	for p := range worldPartitions {
 		if b>>p&1 == 1 {
@@ -70,13 +70,13 @@ func set(b bits) partitionSet {
 		}
 	}
 	if parts == nil {
-		return partitionSet{}
+		return assignors.Partitions{}
 	}
-	return partitionSet{worldTopic: parts}
+	return assignors.Partitions{worldTopic: parts}
 }
 
-func (m worldMember) ownership(b bits) ownership {
-	var o ownership
+func (m worldMember) ownership(b bits) Ownership {
+	var o Ownership
 	s := set(b)[worldTopic]
 	epochs := make([]int32, len(s))
 	for i, p := range s {
@@ -86,8 +86,8 @@ func (m worldMember) ownership(b bits) ownership {
 	return o
 }
 
-func bitsOf(o ownership) (b bits, since [worldPartitions]int8) {
-	o.each(func(_ assignors.TopicID, p, epoch int32) {
+func bitsOf(o Ownership) (b bits, since [worldPartitions]int8) {
+	o.Each(func(_ assignors.TopicID, p, epoch int32) {
 		b |= 1 << p
 		since[p] = int8(epoch)
 	})
@@ -104,40 +104,40 @@ func (w *world) beat(i int, told, lost bool) string {
 		// the answer, may consume for a moment what the coordinator gave away: so it is in Kafka.)
 		w.act(i)
 	}
-	b := &beat{told: told, owned: set(m.owns)}
-	now := memberAssignment{
-		epoch: int32(m.epoch), previous: int32(m.previous), state: m.state,
-		assigned: m.ownership(m.assigned), pending: m.ownership(m.pending),
+	owned := set(m.owns)
+	now := Assignment{
+		Epoch: int32(m.epoch), Previous: int32(m.previous), State: m.state,
+		Assigned: m.ownership(m.assigned), Pending: m.ownership(m.pending),
 	}
 	if m.knows != 0 {
-		if r := checkMemberEpoch(&consumerMember{memberAssignment: now}, int32(m.knows), b); r != nil {
+		if !now.AcceptsEpoch(int32(m.knows), told, owned) {
 			// Fenced: it drops everything and comes back as a new one.
 			m.knows, m.told, m.owns, m.full = 0, 0, 0, false
 			return ""
 		}
 	}
 	next := now
-	if now.state != memberStable || now.epoch != int32(w.epoch) {
+	if now.State != Stable || now.Epoch != int32(w.epoch) {
 		var ok bool
-		next, ok = reconcile(now, reconciliation{
-			targetEpoch: int32(w.epoch), target: set(w.target[i]), told: b.told, owned: b.owned,
-			subscribed: func(assignors.TopicID) bool { return true },
-			free:       func(_ assignors.TopicID, p int32) bool { return w.holders(int(p)) == 0 },
+		next, ok = Next(now, Input{
+			TargetEpoch: int32(w.epoch), Target: set(w.target[i]), OwnedListed: told, Owned: owned,
+			Subscribed: func(assignors.TopicID) bool { return true },
+			Free:       func(_ assignors.TopicID, p int32) bool { return w.holders(int(p)) == 0 },
 		})
 		if !ok {
 			return "fenced from a known state"
 		}
 	}
-	if next.epoch < now.epoch {
+	if next.Epoch < now.Epoch {
 		return "the member epoch went back"
 	}
-	if next.state == memberStable && (next.epoch != int32(w.epoch) || len(next.pending) > 0) {
+	if next.State == Stable && (next.Epoch != int32(w.epoch) || len(next.Pending) > 0) {
 		return "STABLE away from the target's epoch, or with partitions to revoke"
 	}
-	m.epoch, m.previous, m.state = int8(next.epoch), int8(next.previous), next.state
+	m.epoch, m.previous, m.state = int8(next.Epoch), int8(next.Previous), next.State
 	var since, pendingSince [worldPartitions]int8
-	m.assigned, since = bitsOf(next.assigned)
-	m.pending, pendingSince = bitsOf(next.pending)
+	m.assigned, since = bitsOf(next.Assigned)
+	m.pending, pendingSince = bitsOf(next.Pending)
 	if m.assigned&m.pending != 0 {
 		return "a partition is both assigned and pending"
 	}
@@ -148,7 +148,7 @@ func (w *world) beat(i int, told, lost bool) string {
 		m.full = true
 		return ""
 	}
-	if m.knows == 0 || m.full || !next.assigned.equal(now.assigned) {
+	if m.knows == 0 || m.full || !next.Assigned.Equal(now.Assigned) {
 		m.told = m.assigned
 	}
 	m.knows, m.full = m.epoch, false
@@ -253,7 +253,7 @@ func (w world) settles(order [worldMembers]int) bool {
 		}
 	}
 	for i, m := range w.members {
-		if m.present && (m.state != memberStable || m.epoch != w.epoch || m.assigned != w.target[i] || m.owns != w.target[i]) {
+		if m.present && (m.state != Stable || m.epoch != w.epoch || m.assigned != w.target[i] || m.owns != w.target[i]) {
 			return false
 		}
 	}

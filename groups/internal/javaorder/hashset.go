@@ -1,4 +1,4 @@
-package groups
+package javaorder
 
 import (
 	"slices"
@@ -7,13 +7,8 @@ import (
 	"github.com/fakekafka/fakekafka/internal/javatext"
 )
 
-// Kafka's coordinator keeps the partitions of a target in Java's HashSet<Integer>, and the uniform assignor walks them: who has
-// more than a share gives up what comes last. So the order of those sets is visible in assignments, and it is reproduced here.
-// The answers list partitions in that order too. Members are shown to the assignor in a HashMap, whose order decides who has one more than others.
-// What the coordinator stores itself has an order of its own (stored_table.go).
-
-// hashSet is a set as Java orders it: by bucket (number modulo capacity, which is a power of two), and within a bucket as the
-// numbers came.
+// hashSet orders numbers like Java's HashSet: by bucket, then by insertion. Kafka keeps targets in
+// such sets, and the uniform assignor revokes the partitions that come last.
 type hashSet struct {
 	capacity int
 	numbers  []int32 // in the order of their insertion, or of the last growth
@@ -43,11 +38,11 @@ func (s *hashSet) inOrder() []int32 {
 // bucket is where a hash code is kept.
 func (s *hashSet) bucket(hash int32) int { return javatext.Bucket(hash, s.capacity) }
 
-// iterationOrder are the lists of a target record as the sets made of them are walked. Where nothing differs from the ascending
-// set it answers nil.
-func iterationOrder(lists partitionSet) partitionSet {
+// IterationOrder returns a target record's lists in HashSet order, or nil if that order is
+// ascending.
+func IterationOrder(lists assignors.Partitions) assignors.Partitions {
 	differs := false
-	out := make(partitionSet, len(lists))
+	out := make(assignors.Partitions, len(lists))
 	for id, list := range lists {
 		if n := len(list); n > 0 && slices.IsSorted(list) && list[0] >= 0 {
 			if s := hashSetOf(nil); int(list[n-1]) < s.capacity {
@@ -65,8 +60,9 @@ func iterationOrder(lists partitionSet) partitionSet {
 	return out
 }
 
-// tableOrder lists ascending numbers as a table filled in the given order would be walked; numbers it lacks come last.
-func tableOrder(ascending, order []int32) []int32 {
+// ResponseOrder returns the ascending numbers as a HashSet filled in the given order iterates
+// them. Numbers missing from order are inserted last.
+func ResponseOrder(ascending, order []int32) []int32 {
 	if n := len(ascending); n == 0 || int(ascending[n-1]) < hashSetOf(nil).capacity {
 		return ascending
 	}
@@ -87,9 +83,9 @@ func tableOrder(ascending, order []int32) []int32 {
 	return s.inOrder()
 }
 
-// recordOrder are the lists of a new target as Kafka writes them: the order of sets that were copied from the old target's, lost
-// what the member gives up, and were filled with what it gains.
-func recordOrder(old partitionSet, target []assignors.Share) []assignors.Share {
+// RecordOrder returns a new target as Kafka writes it: in the order of sets that were copied from
+// the old target and then updated.
+func RecordOrder(old assignors.Partitions, target []assignors.Share) []assignors.Share {
 	out := make([]assignors.Share, len(target))
 	for i, share := range target {
 		s := hashSetOf(old[share.Topic])
@@ -102,17 +98,14 @@ func recordOrder(old partitionSet, target []assignors.Share) []assignors.Share {
 	return out
 }
 
-// inMapOrder lists the members in the order of the Java hash map that Kafka keeps them in. It never shrinks.
-func (c *classicGroup) inMapOrder() []*classicMember {
-	table := hashMapUpTo(c.most)
-	out := slices.Clone(c.order)
-	slices.SortStableFunc(out, func(a, b *classicMember) int {
-		return table.bucket(javatext.HashCode(a.id)) - table.bucket(javatext.HashCode(b.id))
-	})
+// MapOrder returns entries in the order of a HashMap that once held maxLen entries.
+func MapOrder[T any](entries []T, maxLen int, key func(T) string) []T {
+	out := slices.Clone(entries)
+	sortByBucket(out, javatext.MapBuckets(maxLen), key)
 	return out
 }
 
-// hashMapUpTo is the table of a Java hash map that was filled one by one up to n entries.
-func hashMapUpTo(n int) hashSet {
-	return hashSet{capacity: javatext.MapBuckets(n)}
+func sortByBucket[T any](entries []T, buckets int, key func(T) string) {
+	bucket := func(e T) int { return javatext.Bucket(javatext.HashCode(key(e)), buckets) }
+	slices.SortStableFunc(entries, func(a, b T) int { return bucket(a) - bucket(b) })
 }

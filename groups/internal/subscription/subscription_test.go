@@ -1,21 +1,25 @@
-package groups
+package subscription
 
 import (
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
 // The names in a subscription are read as the names of requests are, so that they are the same topics.
 func TestSubscribedNamesThatAreNotUTF8(t *testing.T) {
 	t.Parallel()
-	b := subscriptionBytes([]string{"é", "a\xed\xa0z"}, []string{"b\xff-1", "a\xff-1"})
-	sub, err := readSubscription(b)
+	b := (&kmsg.ConsumerMemberMetadata{Version: 1, Topics: []string{"é", "a\xed\xa0z"},
+		OwnedPartitions: []kmsg.ConsumerMemberMetadataOwnedPartition{
+			{Topic: "b\xff", Partitions: []int32{1}}, {Topic: "a\xff", Partitions: []int32{1}},
+		}}).AppendTo(nil)
+	sub, err := Decode(b)
 	require.NoError(t, err)
 	require.Equal(t, []string{"é", "a\ufffdz"}, sub.Topics)
 	require.Equal(t, map[string][]int32{"a\ufffd": {1}, "b\ufffd": {1}}, byTopic(sub.Owned))
-	names, err := subscribedTopics(b)
+	names, err := Topics(b)
 	require.NoError(t, err)
 	require.Equal(t, sub.Topics, names)
 }
@@ -49,7 +53,7 @@ func TestSubscriptionsThatAreCutShort(t *testing.T) {
 		"user data that end early":         {"\x00\x00" + "\x00\x00\x00\x01" + "\x00\x01a" + "\x00\x00\x00\x03uv", nil},
 		"user data longer than can be":     {"\x00\x00" + "\x00\x00\x00\x01" + "\x00\x01a" + "\x7f\xff\xff\xff" + strings.Repeat("u", 64), nil},
 	} {
-		topics, err := subscribedTopics([]byte(tc.b))
+		topics, err := Topics([]byte(tc.b))
 		if tc.want == nil {
 			require.ErrorIs(t, err, errBadSubscription, name)
 			continue

@@ -1,4 +1,4 @@
-package groups
+package subscription
 
 import (
 	"testing"
@@ -25,8 +25,8 @@ func TestRegexAsRE2J(t *testing.T) {
 		`[\\p{Letter}]|foo`:      true,
 		`foo|\Q\p{Letter}`:       true,
 	} {
-		require.Nil(t, checkRegex(expression), expression)
-		re, err := wholeName(expression)
+		require.Nil(t, CheckRegex(expression), expression)
+		re, err := CompileRegex(expression)
 		require.NoError(t, err, expression)
 		require.Equal(t, matches, re.MatchString("foo"), expression)
 	}
@@ -51,8 +51,6 @@ func TestRegexAsRE2J(t *testing.T) {
 		`(?P<n>a)|(?P<n>b)`:  "duplicate capture group name",
 		`a)`:                 "regexp/syntax: internal error",
 	} {
-		r := checkRegex(expression)
-		require.NotNil(t, r, expression)
-		require.Equal(t, "SubscribedTopicRegex `"+expression+"` is not a valid regular expression: "+why+".", r.message)
+		require.EqualError(t, CheckRegex(expression), why, expression)
 	}
 }

@@ -1,0 +1,128 @@
+// Package javaorder reproduces the iteration order of the hash tables in Kafka's group
+// coordinator. That order shows in assignments, in responses and in the log.
+package javaorder
+
+import (
+	"iter"
+
+	"github.com/fakekafka/fakekafka/internal/javatext"
+)
+
+// Table is a map that iterates like the coordinator's state tables: by the top bits of Spread, and
+// newest first within a slot. It doubles above 4/3 entries per slot and never shrinks. The zero
+// value is empty.
+type Table[K Key, V any] struct {
+	slots []*entry[K, V] // none, or 1 << (64-shift)
+	shift int
+	n     int
+}
+
+// Spread returns the Fibonacci hash of a Java hash code.
+func Spread(hash int32) uint64 { return uint64(int64(hash)) * 0x9e3779b97f4a7c15 }
+
+// Key is the key type of a Table.
+type Key interface{ string | int32 }
+
+type entry[K Key, V any] struct {
+	key   K
+	value V
+	next  *entry[K, V]
+}
+
+func hashCode[K Key](key K) int32 {
+	switch key := any(key).(type) {
+	case string:
+		return javatext.HashCode(key)
+	case int32:
+		return key
+	}
+	panic("unreachable: Key has no other types")
+}
+
+// slot is where the entries begin among which a key is. There must be slots.
+func (t *Table[K, V]) slot(key K) **entry[K, V] {
+	return &t.slots[Spread(hashCode(key))>>t.shift]
+}
+
+// at is the place of a key in its slot: it points to nil where the slot ends without it.
+func (t *Table[K, V]) at(key K) **entry[K, V] {
+	e := t.slot(key)
+	for *e != nil && (*e).key != key {
+		e = &(*e).next
+	}
+	return e
+}
+
+// Get returns the value of a key.
+func (t *Table[K, V]) Get(key K) (v V, ok bool) {
+	if t.n == 0 {
+		return v, false
+	}
+	if e := *t.at(key); e != nil {
+		return e.value, true
+	}
+	return v, false
+}
+
+// Reserve makes room for one more entry. Kafka does this on every store, even for an existing key.
+func (t *Table[K, V]) Reserve() {
+	switch {
+	case len(t.slots) == 0:
+		t.slots, t.shift = make([]*entry[K, V], 2), 63
+	case (t.n+1)*3 > len(t.slots)*4:
+		t.grow()
+	}
+}
+
+// Set stores a value. An existing key keeps its position.
+func (t *Table[K, V]) Set(key K, v V) {
+	t.Reserve()
+	if e := *t.at(key); e != nil {
+		e.value = v
+		return
+	}
+	t.n++
+	first := t.slot(key)
+	*first = &entry[K, V]{key, v, *first}
+}
+
+// grow keeps the order of those that go to the same slot.
+func (t *Table[K, V]) grow() {
+	old := t.slots
+	t.slots, t.shift = make([]*entry[K, V], 2*len(old)), t.shift-1
+	for _, e := range old {
+		for e != nil {
+			next := e.next
+			e.next = nil
+			*t.at(e.key) = e
+			e = next
+		}
+	}
+}
+
+// Remove deletes a key.
+func (t *Table[K, V]) Remove(key K) {
+	if t.n == 0 {
+		return
+	}
+	if e := t.at(key); *e != nil {
+		*e = (*e).next
+		t.n--
+	}
+}
+
+// All iterates in Kafka's order. The table must not change meanwhile.
+func (t *Table[K, V]) All() iter.Seq2[K, V] {
+	return func(yield func(K, V) bool) {
+		for _, e := range t.slots {
+			for ; e != nil; e = e.next {
+				if !yield(e.key, e.value) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// Len returns the number of entries.
+func (t *Table[K, V]) Len() int { return t.n }

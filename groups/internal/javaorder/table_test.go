@@ -1,0 +1,69 @@
+package javaorder
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+// The orders in which a broker wrote the tombstones of a group's only topic.
+func TestOrderOfStoredPartitions(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		n               int32
+		rising, falling []int32 // when committed so
+	}{
+		{2, []int32{0, 1}, []int32{0, 1}},
+		{3, []int32{2, 0, 1}, []int32{0, 2, 1}},
+		{4, []int32{2, 0, 1, 3}, []int32{0, 2, 1, 3}},
+		{5, []int32{2, 0, 4, 1, 3}, []int32{0, 2, 4, 1, 3}},
+		{6, []int32{5, 0, 2, 4, 1, 3}, []int32{0, 5, 2, 4, 1, 3}},
+		{10, []int32{5, 0, 2, 7, 4, 9, 1, 6, 3, 8}, []int32{0, 5, 2, 7, 4, 1, 9, 6, 3, 8}},
+		{12, []int32{0, 5, 10, 2, 7, 4, 9, 1, 6, 11, 3, 8}, []int32{0, 5, 10, 2, 7, 4, 9, 1, 6, 11, 3, 8}},
+		{16, []int32{13, 0, 5, 10, 2, 15, 7, 12, 4, 9, 1, 14, 6, 11, 3, 8}, []int32{0, 13, 5, 10, 2, 15, 7, 12, 4, 9, 1, 14, 6, 11, 3, 8}},
+		{
+			24,
+			[]int32{0, 13, 5, 18, 10, 23, 2, 15, 7, 20, 12, 4, 17, 9, 22, 1, 14, 6, 19, 11, 3, 16, 8, 21},
+			[]int32{0, 13, 5, 18, 10, 23, 2, 15, 7, 20, 12, 4, 17, 9, 1, 22, 14, 6, 19, 11, 3, 16, 8, 21},
+		},
+	} {
+		var rising, falling Table[int32, bool]
+		for p := range c.n {
+			rising.Set(p, true)
+			falling.Set(c.n-1-p, true)
+		}
+		require.Equal(t, c.rising, walked(&rising))
+		require.Equal(t, c.falling, walked(&falling))
+	}
+
+	var table Table[int32, bool]
+	for p := range int32(16) {
+		table.Set(p, true)
+	}
+	table.Set(0, false)
+	require.Equal(t, []int32{13, 0}, walked(&table)[:2], "what is there already keeps its place")
+	table.Remove(0)
+	table.Set(0, true)
+	require.Equal(t, []int32{0, 13}, walked(&table)[:2], "what comes anew is the first of its slot")
+	for p := range int32(15) {
+		table.Remove(p + 1)
+	}
+	table.Set(2, true)
+	table.Set(1, true)
+	require.Equal(t, []int32{0, 2, 1}, walked(&table), "it does not shrink")
+
+	var full Table[int32, bool]
+	for _, p := range []int32{10, 8, 17, 3, 14} {
+		full.Set(p, true)
+	}
+	require.Equal(t, []int32{10, 14, 17, 3, 8}, walked(&full))
+	full.Set(10, false)
+	require.Equal(t, []int32{10, 17, 14, 3, 8}, walked(&full), "a full one grows by what is there already, too")
+}
+
+func walked(t *Table[int32, bool]) (keys []int32) {
+	for k := range t.All() {
+		keys = append(keys, k)
+	}
+	return keys
+}

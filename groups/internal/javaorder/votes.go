@@ -1,0 +1,47 @@
+package javaorder
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"github.com/fakekafka/fakekafka/internal/javatext"
+)
+
+// TableOrder returns the names in the order of a Table.
+func TableOrder(votes map[string]int) []string {
+	return slices.SortedStableFunc(slices.Values(slices.Sorted(maps.Keys(votes))), func(a, b string) int {
+		return cmp.Compare(Spread(javatext.HashCode(a)), Spread(javatext.HashCode(b)))
+	})
+}
+
+// VoteOrder returns the order in which Kafka counts assignor votes after one member changes its
+// vote. Kafka copies the counts into a HashMap, removes the old vote and adds the new one. A nil
+// vote means no preference.
+func VoteOrder(before map[string]int, from, to *string) []string {
+	names := TableOrder(before)
+	buckets := hashMapFor(len(names)).capacity
+	if from != nil && before[*from] == 1 {
+		names = slices.DeleteFunc(names, func(n string) bool { return n == *from })
+	}
+	if to != nil && !slices.Contains(names, *to) {
+		if len(names)*4 > buckets*3 {
+			buckets *= 2
+		}
+		names = slices.Insert(names, 0, *to)
+	}
+	sortByBucket(names, buckets, func(name string) string { return name })
+	return names
+}
+
+// hashMapFor is the table of a Java hash map made as a copy of one with n entries.
+func hashMapFor(n int) hashSet {
+	if n == 0 {
+		return hashSet{capacity: 16}
+	}
+	capacity := 1
+	for capacity < n*4/3+1 {
+		capacity *= 2
+	}
+	return hashSet{capacity: capacity}
+}

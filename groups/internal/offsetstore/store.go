@@ -1,0 +1,120 @@
+// Package offsetstore holds one group's committed offsets and those pending in open transactions.
+package offsetstore
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"github.com/fakekafka/fakekafka/groups/internal/javaorder"
+	"github.com/fakekafka/fakekafka/internal/records"
+)
+
+// Store holds the offsets of one group. The zero value is empty.
+type Store struct {
+	Committed Table[Entry]
+	// Pending are those of open transactions, by producer.
+	Pending map[int64]*Table[Entry]
+	// open are the partitions that have pending ones, and of how many producers: a set of them in Kafka, whose changes don't touch the table.
+	open Table[*int]
+}
+
+// TopicPartition identifies a partition.
+type TopicPartition struct {
+	Topic     string
+	Partition int32
+}
+
+// Entry is an offset and the log position of its record. The later of two entries wins.
+type Entry struct {
+	records.OffsetValue
+	At int64
+}
+
+// Empty reports whether there are no committed or pending offsets.
+func (o *Store) Empty() bool { return o.Committed.empty() && len(o.Pending) == 0 }
+
+// IsPending reports whether an open transaction has an offset for the partition.
+func (o *Store) IsPending(tp TopicPartition) bool {
+	_, ok := o.open.Get(tp)
+	return ok
+}
+
+// AllKeys returns the partitions that have an offset, in the order in which Kafka deletes them.
+func (o *Store) AllKeys() (keys []TopicPartition) {
+	for tp := range o.Committed.All() {
+		keys = append(keys, tp)
+	}
+	for tp := range o.open.All() {
+		if _, ok := o.Committed.Get(tp); !ok {
+			keys = append(keys, tp)
+		}
+	}
+	return keys
+}
+
+// Producers returns the producers with pending offsets, in Kafka's order.
+func (o *Store) Producers() []int64 {
+	ids := slices.Sorted(maps.Keys(o.Pending))
+	slices.SortStableFunc(ids, func(a, b int64) int {
+		return cmp.Compare(javaorder.Spread(int32(a^a>>32)), javaorder.Spread(int32(b^b>>32)))
+	})
+	return ids
+}
+
+// AddPending stores an offset of the producer's open transaction.
+func (o *Store) AddPending(producerID int64, tp TopicPartition, v Entry) {
+	if o.Pending == nil {
+		o.Pending = make(map[int64]*Table[Entry])
+	}
+	pending := o.Pending[producerID]
+	if pending == nil {
+		pending = new(Table[Entry])
+		o.Pending[producerID] = pending
+	}
+	if _, again := pending.Get(tp); !again {
+		n, others := o.open.Get(tp)
+		if !others {
+			n = new(int)
+			o.open.Set(tp, n)
+		}
+		*n++
+	}
+	pending.Set(tp, v)
+}
+
+// RemovePending deletes one offset of a producer in Pending, and reports whether it has more.
+func (o *Store) RemovePending(producerID int64, tp TopicPartition) (more bool) {
+	pending := o.Pending[producerID]
+	if _, ok := pending.Get(tp); ok {
+		pending.Remove(tp)
+		o.close(tp)
+	}
+	if pending.empty() {
+		delete(o.Pending, producerID)
+	}
+	return !pending.empty()
+}
+
+// TakePending removes and returns all offsets of a producer in Pending.
+func (o *Store) TakePending(producerID int64) *Table[Entry] {
+	pending := o.Pending[producerID]
+	for tp := range pending.All() {
+		o.close(tp)
+	}
+	delete(o.Pending, producerID)
+	return pending
+}
+
+// close decrements the number of producers that have the partition pending.
+func (o *Store) close(tp TopicPartition) {
+	n, _ := o.open.Get(tp)
+	if *n--; *n == 0 {
+		o.open.Remove(tp)
+	}
+}
+
+// AsMap returns the partition in the form that events use.
+func (tp TopicPartition) AsMap() map[string][]int32 {
+	return map[string][]int32{tp.Topic: {tp.Partition}}
+}
