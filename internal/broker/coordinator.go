@@ -179,6 +179,7 @@ func (co *coordinator) load(now time.Time, p *partition, node int32) {
 		Metadata:  groupsMetadata{co.c.meta.Load()},
 
 		MaxBatchBytes: p.maxBatchBytes,
+		ClientTime:    time.Now,
 	})
 	if err := co.replay(p, sh.Shard); err != nil {
 		co.c.bug("the log of %s-%d can't be read back: %v", offsetsTopic, p.index, err)
