@@ -25,6 +25,8 @@ import org.apache.kafka.common.serialization.StringDeserializer;
  * stall NAME                      it polls no more, until:
  * go NAME
  * unsubscribe NAME, subscribe NAME
+ * rebalance NAME                  it calls enforceRebalance
+ * extend NAME                     it also subscribes to TOPIC-more
  * close NAME
  * </pre>
  *
@@ -103,6 +105,8 @@ public final class Members {
                                 c.subscribe(List.of(topic), this);
                                 subscribed = true;
                             }
+                            case "rebalance" -> c.enforceRebalance();
+                            case "extend" -> c.subscribe(List.of(topic, topic + "-more"), this);
                             case "close" -> {
                                 patiently(c::close);
                                 tell("done", name, "close");

@@ -1,0 +1,30 @@
+//go:build cgo
+
+package clienttests
+
+import (
+	"context"
+	"testing"
+
+	"github.com/confluentinc/confluent-kafka-go/v2/kafka"
+	"github.com/stretchr/testify/require"
+
+	"github.com/fakekafka/fakekafka/fakekafka"
+)
+
+func TestHeldHeartbeatDoesNotStallLibrdkafkaRejoin(t *testing.T) {
+	t.Parallel()
+	for _, strategy := range []string{"range", "cooperative-sticky"} {
+		t.Run(strategy, func(t *testing.T) {
+			t.Parallel()
+			k := fakekafka.Start(t, fakekafka.Topic("orders", 1), fakekafka.Topic("more", 1))
+			c, err := kafka.NewConsumer(&kafka.ConfigMap{"bootstrap.servers": k.Bootstrap(), "group.id": "billing",
+				"partition.assignment.strategy": strategy, "enable.auto.commit": false, "heartbeat.interval.ms": 100})
+			require.NoError(t, err)
+			require.NoError(t, c.Subscribe("orders", nil))
+			untilTestEnds(t, func(context.Context) { c.Poll(20) }, c.Close)
+			requireRejoinEndsHold(t, k, func() error { return c.SubscribeTopics([]string{"orders", "more"}, nil) })
+			requireRejoinEndsHold(t, k, func() error { return c.Subscribe("orders", nil) })
+		})
+	}
+}
