@@ -2,6 +2,7 @@ package fakekafka_test
 
 import (
 	"bytes"
+	"context"
 	"io"
 	"runtime"
 	"strings"
@@ -139,4 +140,18 @@ func TestNoLeaksIgnoresClosedConnectionWithQueuedRequests(t *testing.T) {
 	report := tb.end()
 	require.Contains(t, report, `"leaked"`)
 	require.NotContains(t, report, `"closed"`)
+}
+
+func TestAwaitLagCountsWrittenBytes(t *testing.T) {
+	onExactNetworks(t, func(t *testing.T, k *fakekafka.Cluster) {
+		r, m, g := dialRaw(t, k, "producer"), joinRaw(t, k, "billing", "worker"), k.Group("billing")
+		for i := range int64(50) {
+			r.send(produceWithoutAcks(t))
+			unmet(t, func(ctx context.Context) error { return g.LagAtMost(ctx, 0) })
+			r.send(produceWithoutAcks(t))
+			g.RequireLag(t, 2)
+			m.send(m.commit(2 * (i + 1)))
+			g.AwaitLag(t, 0)
+		}
+	})
 }
