@@ -139,6 +139,7 @@ func (l *life) during(story func()) {
 	}), "%s", l.g.Timeline())
 	l.g.RequireNoDoubleOwner(l)
 	l.g.RequireNothingSkipped(l)
+	l.g.RequireSafeCommits(l)
 }
 
 func TestGroupLife(t *testing.T) {
