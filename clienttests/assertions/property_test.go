@@ -34,13 +34,8 @@ type oracle struct {
 	reach     [partitions]int64 // after the highest record received
 	committed [partitions]int64
 	owner     [partitions]*kgo.Client // the client that received the latest probe
-	previous  [partitions]delivery
+	done      [partitions]int64       // after the highest record committed since the last admin reset
 	unsafe    []string
-}
-
-type delivery struct {
-	to     *kgo.Client
-	offset int64
 }
 
 type position struct {
@@ -55,12 +50,7 @@ func (o *oracle) receive(cl *kgo.Client, r *kgo.Record) {
 	o.received[at] = append(o.received[at], cl)
 	o.reach[r.Partition] = max(o.reach[r.Partition], r.Offset+1)
 	delete(o.skipped, at)
-	previous := o.previous[r.Partition]
-	o.previous[r.Partition] = delivery{cl, r.Offset}
-	if previous == (delivery{cl, r.Offset - 1}) {
-		return // the client passed over nothing
-	}
-	for at.offset = o.committed[r.Partition]; at.offset < r.Offset; at.offset++ {
+	for at.offset = max(o.done[r.Partition], o.committed[r.Partition]); at.offset < r.Offset; at.offset++ {
 		if o.received[at] == nil {
 			o.skipped[at] = true
 		}
@@ -74,7 +64,10 @@ func (o *oracle) noteCommit(cl *kgo.Client, p int32, offset int64) {
 	if cl != nil && offset != o.committed[p] && (cl != o.owner[p] || offset > o.reach[p] || offset < o.committed[p]) {
 		o.unsafe = append(o.unsafe, fmt.Sprintf("committed in-%d at offset %d", p, offset))
 	}
-	o.committed[p] = offset
+	if cl == nil {
+		o.done[p] = 0
+	}
+	o.committed[p], o.done[p] = offset, max(o.done[p], min(offset, o.end[p]))
 }
 
 // scenario drives franz-go consumers through random steps in a synctest bubble.

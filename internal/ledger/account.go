@@ -27,7 +27,7 @@ type account struct {
 	reach, maybeReach int64
 
 	committed int64 // -1 if there is no committed offset
-	floor     int64 // the latest committed offset, even if it has expired since
+	floor     int64 // records below it were committed once; only an admin reset lowers it
 
 	skips       []*skip
 	skipNotes   findings // final findings for Skipped

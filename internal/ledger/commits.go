@@ -33,8 +33,10 @@ func (g *Group) applyOffsets(e *groups.Event) {
 					a.addCommit(g.checkCommit(a, e, log))
 				} else if e.ClientID == "" { // the end of a transaction
 					a.addCommit(a.takePending(e.Offset))
+				} else { // an admin reset
+					a.floor = 0
 				}
-				a.committed, a.floor = e.Offset, e.Offset
+				a.committed, a.floor = e.Offset, max(a.floor, min(e.Offset, log.Bounds().To))
 			default: // deleted or expired
 				a.committed = -1
 			}
@@ -67,7 +69,7 @@ func (g *Group) checkCommit(a *account, e *groups.Event, log Log) *commit {
 		return nil
 	}
 
-	reach := max(a.reach, a.floor, bounds.From)
+	reach := max(a.reach, a.floor, a.committed, bounds.From)
 	for _, r := range a.readers {
 		if r.reach > reach && r.attribution() == own {
 			reach = r.reach

@@ -20,7 +20,7 @@ type skip struct {
 // checkPosition looks for skipped records below the offset at which a reader starts or jumps to.
 func (a *account) checkPosition(r *reader, offset int64, log Log, out *Outcome) {
 	// The deliveries to open readers are not subtracted here: their attribution may still change.
-	gaps := spans{{max(a.floor, log.Bounds().From), offset}}.minus(a.sent).minus(r.sent)
+	gaps := spans{{max(a.floor, a.committed, log.Bounds().From), offset}}.minus(a.sent).minus(r.sent)
 	for _, old := range a.skips {
 		if old.reader == r || old.reader.attribution() == own {
 			gaps = gaps.minus(old.records)
