@@ -162,15 +162,15 @@ func sizeOfBytes(b []byte) int {
 }
 
 func appendRecord(b []byte, offsetDelta, baseTimestamp int64, r *Record) []byte {
-	b = appendVarint(b, int64(sizeOfBody(offsetDelta, baseTimestamp, r)))
+	b = binary.AppendVarint(b, int64(sizeOfBody(offsetDelta, baseTimestamp, r)))
 	b = append(b, 0)
-	b = appendVarint(b, r.Timestamp-baseTimestamp)
-	b = appendVarint(b, offsetDelta)
+	b = binary.AppendVarint(b, r.Timestamp-baseTimestamp)
+	b = binary.AppendVarint(b, offsetDelta)
 	b = appendBytes(b, r.Key)
 	b = appendBytes(b, r.Value)
-	b = appendVarint(b, int64(len(r.Headers)))
+	b = binary.AppendVarint(b, int64(len(r.Headers)))
 	for i := range r.Headers {
-		b = appendVarint(b, int64(len(r.Headers[i].Key)))
+		b = binary.AppendVarint(b, int64(len(r.Headers[i].Key)))
 		b = append(b, r.Headers[i].Key...)
 		b = appendBytes(b, r.Headers[i].Value)
 	}
@@ -179,9 +179,9 @@ func appendRecord(b []byte, offsetDelta, baseTimestamp int64, r *Record) []byte 
 
 func appendBytes(b, v []byte) []byte {
 	if v == nil {
-		return appendVarint(b, -1)
+		return binary.AppendVarint(b, -1)
 	}
-	return append(appendVarint(b, int64(len(v))), v...)
+	return append(binary.AppendVarint(b, int64(len(v))), v...)
 }
 
 // appendRaw writes a record again with other deltas. Its attributes, which mean nothing, become 0 as in every record that a
@@ -190,13 +190,13 @@ func appendRaw(b []byte, offsetDelta int32, timestampDelta int64, rec *rawRecord
 	headers := rec.plainHeaders()
 	size := 1 + varintSize(timestampDelta) + varintSize(int64(offsetDelta)) + sizeOfBytes(rec.key) + sizeOfBytes(rec.value) +
 		varintSize(int64(rec.headerCount)) + len(headers)
-	b = appendVarint(b, int64(size))
+	b = binary.AppendVarint(b, int64(size))
 	b = append(b, 0)
-	b = appendVarint(b, timestampDelta)
-	b = appendVarint(b, int64(offsetDelta))
+	b = binary.AppendVarint(b, timestampDelta)
+	b = binary.AppendVarint(b, int64(offsetDelta))
 	b = appendBytes(b, rec.key)
 	b = appendBytes(b, rec.value)
-	b = appendVarint(b, int64(rec.headerCount))
+	b = binary.AppendVarint(b, int64(rec.headerCount))
 	return append(b, headers...)
 }
 

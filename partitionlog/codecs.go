@@ -11,6 +11,7 @@ import (
 	"github.com/klauspost/compress/flate"
 	"github.com/klauspost/compress/gzip"
 	"github.com/klauspost/compress/s2"
+	"github.com/klauspost/compress/snappy"
 	"github.com/klauspost/compress/zstd"
 	"github.com/pierrec/lz4/v4"
 )
@@ -55,7 +56,7 @@ type Codecs struct {
 	gzipR   gzipReader
 	snappyR snappyReader
 	lz4R    lz4Reader
-	zstdR   zstdReader
+	zstdR   *zstd.Decoder
 	zstdBig *zstd.Decoder // for windows too large to reserve in advance
 
 	gzipW      *gzip.Writer
@@ -218,7 +219,8 @@ func (r *snappyReader) next() ([]byte, error) {
 		if n > 22*len(block) { // three bytes yield at most 64
 			return nil, fmt.Errorf("snappy: a block of %d bytes claims to unpack to %d", len(block), n)
 		}
-		if r.block, err = s2.Decode(r.block[:cap(r.block)], block); err != nil {
+		// s2.Decode would accept S2 extensions, which Kafka rejects.
+		if r.block, err = snappy.DecodeStrict(r.block[:cap(r.block)], block); err != nil {
 			return nil, fmt.Errorf("snappy: %w", err)
 		}
 		if len(r.block) > 0 {

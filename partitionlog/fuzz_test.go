@@ -2,6 +2,7 @@ package partitionlog
 
 import (
 	"bytes"
+	"encoding/binary"
 	"fmt"
 	"math/rand/v2"
 	"runtime"
@@ -193,9 +194,9 @@ func compressedBatch(codec int, count int32, packed []byte) Batch {
 
 // record is the start of a record of size bytes.
 func record(size int) []byte {
-	b := appendVarint(nil, int64(size))
+	b := binary.AppendVarint(nil, int64(size))
 	b = append(b, 0, 0, 0, 1)
-	return appendVarint(b, int64(size))
+	return binary.AppendVarint(b, int64(size))
 }
 
 func TestDecompressionBombs(t *testing.T) {

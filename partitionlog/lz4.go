@@ -28,6 +28,9 @@ const (
 	lz4Magic     = 0x184D2204
 	lz4Version   = 1
 	lz4NotPacked = 1 << 31
+
+	lz4LastLiterals = 5   // the format requires a block to end with this many literals
+	lz4MaxRatio     = 255 // the best compression ratio of the format
 )
 
 var errLZ4Short = fmt.Errorf("lz4: the frame ends too early: %w", io.ErrUnexpectedEOF)
@@ -42,7 +45,7 @@ func (r *lz4Reader) reset(packed []byte) error {
 		return errLZ4Short
 	}
 	if binary.LittleEndian.Uint32(packed) != lz4Magic {
-		return errors.New("lz4: no frame begins here")
+		return errors.New("lz4: invalid magic number")
 	}
 	flags, size := packed[4], packed[5]
 	switch {
@@ -122,27 +125,30 @@ func (r *lz4Reader) nextBlock() error {
 	return nil
 }
 
-// unpackBlock begins with some memory for what the block unpacks to: it is only known to be no more than the descriptor says, which is mostly far too much.
-func (r *lz4Reader) unpackBlock(block []byte) (err error) {
-	if room := min(4*len(block), r.largest); cap(r.block) < room {
-		r.block = make([]byte, room)
-	}
-	// The library's assembly is twice as fast, and what both take they unpack to the same.
-	room := r.block[:min(cap(r.block), r.largest)]
-	if n, err := lz4.UncompressBlock(block, room); err == nil && endsWithLiterals(room[:n], block) {
-		r.plain = room[:n]
+// unpackBlock decompresses a block. The frame gives only an upper bound for the result, usually far
+// too high, so the buffer starts small and grows until the block fits.
+func (r *lz4Reader) unpackBlock(block []byte) error {
+	limit := min(r.largest, lz4MaxRatio*len(block))
+	for size := min(max(cap(r.block), 4*len(block)), limit); ; size = min(4*size, limit) {
+		if cap(r.block) < size {
+			r.block = make([]byte, size)
+		}
+		n, err := lz4.UncompressBlock(block, r.block[:size])
+		if err != nil && size < limit {
+			continue
+		}
+		if err != nil || !endsWithLiterals(r.block[:n], block) {
+			return errors.New("lz4: corrupt block")
+		}
+		r.plain = r.block[:n]
 		return nil
 	}
-	r.plain, err = unpackLZ4(r.block, block, r.largest)
-	r.block = r.plain[:0]
-	return err
 }
 
-// endsWithLiterals tells whether a block that could be unpacked ends as compressors end one: with literals, which stand there as they are. Only a block made for it
-// could end so with a match.
+// endsWithLiterals reports whether the last bytes of plain appear verbatim at the end of its block.
+// The format requires that and consumers that use liblz4 enforce it, but the Go library does not.
 func endsWithLiterals(plain, block []byte) bool {
-	return len(plain) > lz4MatchLimit && len(block) > lz4LastLiterals &&
-		bytes.Equal(plain[len(plain)-lz4LastLiterals:], block[len(block)-lz4LastLiterals:])
+	return bytes.HasSuffix(block, plain[max(0, len(plain)-lz4LastLiterals):])
 }
 
 // xxh32 is the 32-bit xxHash of b with seed 0.

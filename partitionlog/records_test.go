@@ -1,6 +1,7 @@
 package partitionlog
 
 import (
+	"encoding/binary"
 	"encoding/hex"
 	"testing"
 
@@ -61,8 +62,8 @@ func TestManyRecordsThatLieAboutTheirLength(t *testing.T) {
 	for _, claimed := range []int64{1<<31 - 1, 4 << 20} {
 		var plain []byte
 		for i := range count {
-			plain = append(appendVarint(plain, claimed), 0, 0)
-			plain = append(appendVarint(plain, int64(i)), 1, 1, 0) // no key, no value, no headers
+			plain = append(binary.AppendVarint(plain, claimed), 0, 0)
+			plain = append(binary.AppendVarint(plain, int64(i)), 1, 1, 0) // no key, no value, no headers
 		}
 		for codec := CodecGzip; codec <= CodecZstd; codec++ {
 			var c Codecs

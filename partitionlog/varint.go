@@ -46,15 +46,6 @@ func readLongVarlong(b []byte) (v int64, n int) {
 	return 0, 0
 }
 
-func appendVarint(b []byte, v int64) []byte {
-	u := uint64(v)<<1 ^ uint64(v>>63)
-	for u >= 0x80 {
-		b = append(b, byte(u)|0x80)
-		u >>= 7
-	}
-	return append(b, byte(u))
-}
-
 func varintSize(v int64) int {
 	u := uint64(v)<<1 ^ uint64(v>>63)
 	n := 1

@@ -101,10 +101,15 @@ const oldTime = 1700000000000
 // damage changes a batch behind its checksum's back: the checksum is right again afterwards.
 func damage(r *rand.Rand, b []byte) []byte {
 	be := binary.BigEndian
+	// The error for corrupt LZ4 and zstd data depends on the library: see DIFFERENCES.md.
+	headerOnly := partitionlog.Batch(b).Codec() >= partitionlog.CodecLZ4
 	for range pick(r, 1, 1, 2, 3) {
 		inside := atAttributes + r.IntN(len(b)-atAttributes)
 		if inside >= atProducerID && inside < atPEpoch { // a bit of another producer's id could be a real one's on one side
 			inside = atAttributes + 1
+		}
+		if headerOnly && inside >= atCount+4 {
+			inside = atCount + 3
 		}
 		switch r.IntN(7) {
 		case 0:
