@@ -88,10 +88,12 @@ func (in ServerInput) clone() ServerInput {
 			m.Target[id] = slices.Clone(ps)
 		}
 		if m.InstanceID != nil {
-			m.InstanceID = new(*m.InstanceID)
+			id := *m.InstanceID
+			m.InstanceID = &id
 		}
 		if m.Rack != nil {
-			m.Rack = new(*m.Rack)
+			rack := *m.Rack
+			m.Rack = &rack
 		}
 	}
 	in.Topics = maps.Clone(in.Topics)

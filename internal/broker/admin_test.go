@@ -528,7 +528,7 @@ func TestDifferenceRequestTimeIsNotThrottled(t *testing.T) {
 func TestDescribeTopicPartitionsBehindTheLast(t *testing.T) {
 	t.Parallel()
 	cl := dialRaw(t, startCluster(t, Options{Topics: []TopicSpec{{Name: "t", Partitions: 2}}}))
-	for from, want := range map[int32]*int32{5: nil, math.MaxInt32 - 1: nil, math.MaxInt32: new(int32(math.MinInt32))} {
+	for from, want := range map[int32]*int32{5: nil, math.MaxInt32 - 1: nil, math.MaxInt32: &[]int32{math.MinInt32}[0]} {
 		req := kmsg.NewPtrDescribeTopicPartitionsRequest()
 		topic := kmsg.NewDescribeTopicPartitionsRequestTopic()
 		topic.Topic = "t"

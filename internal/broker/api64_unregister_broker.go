@@ -25,7 +25,7 @@ func (r *request) unregisterBroker() (answer, error) {
 			})
 		}
 		resp := req.ResponseKind().(*kmsg.UnregisterBrokerResponse)
-		resp.ErrorMessage = new("") // not null, for once
+		resp.ErrorMessage = new(string) // not null, for once
 		return resp
 	})
 }
