@@ -65,10 +65,11 @@ const chunk = 1 << 10
 // history is everything that happened to groups and metadata, in the order of the control loop. Owned by the loop.
 type history struct {
 	chunks  [][]groups.Event
-	n       int // events in them
-	long    int // the sum of their largeEventBytes
-	tail    int // the part of long that is in the last chunk
-	limit   int // how many at most
+	n       int   // events in them
+	dropped int64 // events that were trimmed; also the sequence number of the oldest one kept
+	long    int   // the sum of their largeEventBytes
+	tail    int   // the part of long that is in the last chunk
+	limit   int   // how many at most
 	started time.Time
 
 	// committed holds the Partitions maps that the commit events of the last chunk share.
@@ -126,6 +127,7 @@ func (h *history) forgetOldest() {
 	for i := range h.chunks[0] {
 		h.long -= largeEventBytes(&h.chunks[0][i])
 	}
+	h.dropped += int64(len(h.chunks[0]))
 	h.n -= len(h.chunks[0])
 	h.chunks = slices.Delete(h.chunks, 0, 1)
 }
@@ -171,6 +173,13 @@ func (c *Cluster) NoteEnd(how groups.EventKind, holds []string) {
 // History is what happened to a group, and to the cluster at large, in order; "" for everything. From off the loop.
 func (c *Cluster) History(group string) (events []groups.Event) {
 	c.loop.look(func() { events = c.historyNow(group) })
+	for i := range events { // stored events share their maps, and the caller may edit the result
+		owned := maps.Clone(events[i].Partitions)
+		for topic, partitions := range owned {
+			owned[topic] = slices.Clone(partitions)
+		}
+		events[i].Partitions = owned
+	}
 	return events
 }
 

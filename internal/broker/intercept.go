@@ -40,6 +40,8 @@ type Rule struct {
 	matched int // requests that matched, the ones let pass included
 	acted   int
 	removed bool
+
+	live    atomic.Bool // added and not yet removed
 	endless endless
 }
 
@@ -64,7 +66,8 @@ func (a *Action) ends() bool { return a.Drop || a.Reply != nil || a.Fail != nil 
 // rules are replaced as a whole when one is added or removed, so that a request without rules costs one atomic read.
 type rules struct {
 	mu   sync.Mutex
-	list atomic.Pointer[[]*Rule]
+	list atomic.Pointer[[]*Rule] // up to half of these have been removed and no longer act
+	live int                     // how many have not been removed
 	// idle are the names of removed rules that never acted: their test believes in a fault that never was.
 	idle []string
 }
@@ -84,7 +87,9 @@ func (rs *rules) mayTake(r *request) bool {
 func (c *Cluster) AddRule(r *Rule) {
 	c.rules.mu.Lock()
 	defer c.rules.mu.Unlock()
-	next := append(slices.Clone(c.rules.all()), r)
+	r.live.Store(true)
+	c.rules.live++
+	next := append(c.rules.all(), r) // readers of the old list do not look beyond its length
 	c.rules.list.Store(&next)
 }
 
@@ -99,12 +104,19 @@ func (c *Cluster) RemoveRule(r *Rule) {
 	c.rules.mu.Lock()
 	defer c.rules.mu.Unlock()
 	r.mu.Lock()
-	if slices.Contains(c.rules.all(), r) && !r.Internal && r.acted == 0 {
+	wasLive := r.live.Swap(false)
+	if wasLive && !r.Internal && r.acted == 0 {
 		c.rules.idle = append(c.rules.idle, c.idleRule(r))
 	}
 	r.removed = true
 	r.mu.Unlock()
-	next := slices.DeleteFunc(slices.Clone(c.rules.all()), func(o *Rule) bool { return o == r })
+	if wasLive {
+		c.rules.live--
+	}
+	if c.rules.live > len(c.rules.all())/2 {
+		return
+	}
+	next := slices.DeleteFunc(slices.Clone(c.rules.all()), func(o *Rule) bool { return !o.live.Load() })
 	if len(next) == 0 {
 		c.rules.list.Store(nil)
 	} else {

@@ -14,7 +14,7 @@ func (c *Cluster) Unmatched() []string {
 	c.rules.mu.Unlock()
 	for _, r := range c.rules.all() {
 		r.mu.Lock()
-		if !r.Internal && r.acted == 0 {
+		if r.live.Load() && !r.Internal && r.acted == 0 {
 			names = append(names, c.idleRule(r))
 		}
 		r.mu.Unlock()
@@ -45,7 +45,9 @@ func (c *Cluster) whyIdle(r *Rule) string {
 	text := r.Name + " never acted on a request"
 	if r.matched > 0 {
 		text = fmt.Sprintf("%s: %d matched, all of them let pass by After(%d)", text, r.matched, r.After)
-		if slices.ContainsFunc(c.rules.all(), func(o *Rule) bool { return o != r && (o.Key == r.Key || o.Key == AnyKey) && o.Action.ends() }) {
+		if slices.ContainsFunc(c.rules.all(), func(o *Rule) bool {
+			return o != r && o.live.Load() && (o.Key == r.Key || o.Key == AnyKey) && o.Action.ends()
+		}) {
 			text += "; a request that a rule before this one ends doesn't count, for it never comes here"
 		}
 		return text
@@ -72,7 +74,7 @@ func (c *Cluster) whyIdle(r *Rule) string {
 // RulesThatActed tells of them in their order, for messages. Those that only look, and holds, which tell of themselves, are left out.
 func (c *Cluster) RulesThatActed() (told []string) {
 	for _, r := range c.rules.all() {
-		if a := &r.Action; a.Observe != nil || a.Hold != nil || a.HoldReply != nil {
+		if a := &r.Action; !r.live.Load() || a.Observe != nil || a.Hold != nil || a.HoldReply != nil {
 			continue
 		}
 		switch n := r.Acted(); {

@@ -127,3 +127,24 @@ func logSizes(c *Cluster) (own, coordinators int64) {
 	})
 	return own, coordinators
 }
+
+func TestCoordinatorLogsAreBoundedWithoutMaxMemory(t *testing.T) {
+	t.Parallel()
+	c := startCluster(t, Options{
+		Topics: []TopicSpec{{Name: "t", Partitions: 1}},
+		Config: map[string]string{"offset.metadata.max.bytes": "32000"},
+	})
+	cl := dialRaw(t, c)
+	cl.firstJoin("other") // creates __consumer_offsets
+	metadata := strings.Repeat("m", 32000)
+	for offset := range int64(1000) {
+		req := kmsg.NewPtrOffsetCommitRequest()
+		req.Version, req.Group, req.Generation = 8, "busy", -1
+		req.Topics = []kmsg.OffsetCommitRequestTopic{{Topic: "t", Partitions: []kmsg.OffsetCommitRequestTopicPartition{{Offset: offset, LeaderEpoch: -1, Metadata: &metadata}}}}
+		require.Zero(t, cl.ask(req).(*kmsg.OffsetCommitResponse).Topics[0].Partitions[0].ErrorCode)
+	}
+	_, offsets := logSizes(c)
+	require.Less(t, offsets, int64(10<<20))
+	require.NoError(t, c.ReloadCoordinator("busy"))
+	require.Equal(t, int64(999), simpleOffset(cl, "busy"))
+}
