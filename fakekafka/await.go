@@ -26,6 +26,7 @@ func (k *Cluster) limited(tb testing.TB) (context.Context, context.CancelFunc) {
 // within runs a wait of an Await call and fails the test if it ends with an error.
 func (k *Cluster) within(tb testing.TB, wait func(ctx context.Context) error) {
 	tb.Helper()
+	k.releaseBeforeCleanups()
 	ctx, cancel := k.limited(tb)
 	defer cancel()
 	check(tb, wait(ctx))
@@ -111,6 +112,9 @@ func (k *Cluster) now(wanted string, check func() (ok bool, saw string)) error {
 	var ok bool
 	var saw string
 	k.b.Look(func() { ok, saw = check() })
+	if err := k.b.Err(); err != nil {
+		return fmt.Errorf("wanted %s: %w", broker.OneLine(wanted), err)
+	}
 	if !ok {
 		return fmt.Errorf("wanted %s; there was: %s", broker.OneLine(wanted), saw)
 	}
@@ -121,6 +125,7 @@ func (k *Cluster) now(wanted string, check func() (ok bool, saw string)) error {
 // call can be written without a check. What the call made scripted members do is done when it returns.
 func (k *Cluster) steered(what string, err error) error {
 	k.b.Rest()
+	k.releaseBeforeCleanups()
 	if err == nil {
 		return nil
 	}

@@ -20,21 +20,21 @@ func (k *Cluster) Broker(id int) *BrokerHandle { return &BrokerHandle{k, id} }
 // answered NOT_COORDINATOR, then its connections are cut. Nothing in a log is lost: replicas share it. With a single broker its partitions have no leader until Start.
 func (b *BrokerHandle) Stop() error {
 	b.k.mark.Helper()
-	return b.k.steered(fmt.Sprintf("Stop of broker %d", b.id), b.k.b.StopBroker(int32(b.id), true))
+	return b.k.steered(fmt.Sprintf("Stop of broker %d", b.id), b.k.embedded().StopBroker(int32(b.id), true))
 }
 
 // Kill stops the broker without warning: its connections are cut first, in the middle of whatever they do. When it is back it counts as one that may lack
 // records (KIP-966): where fewer are in sync than min.insync.replicas asks for, it leads only after another has come back.
 func (b *BrokerHandle) Kill() error {
 	b.k.mark.Helper()
-	return b.k.steered(fmt.Sprintf("Kill of broker %d", b.id), b.k.b.StopBroker(int32(b.id), false))
+	return b.k.steered(fmt.Sprintf("Kill of broker %d", b.id), b.k.embedded().StopBroker(int32(b.id), false))
 }
 
 // Start starts a stopped broker on the port that it had. A coordinator that comes back loads its groups from __consumer_offsets and goes on at the same
 // generations and epochs.
 func (b *BrokerHandle) Start() error {
 	b.k.mark.Helper()
-	return b.k.steered(fmt.Sprintf("Start of broker %d", b.id), b.k.b.StartBroker(int32(b.id)))
+	return b.k.steered(fmt.Sprintf("Start of broker %d", b.id), b.k.embedded().StartBroker(int32(b.id)))
 }
 
 // Restart is Stop, then Start.
@@ -61,13 +61,13 @@ func (b *BrokerHandle) Addr() string {
 // it back.
 func (b *BrokerHandle) Latency(d time.Duration) error {
 	b.k.mark.Helper()
-	return b.k.steered(fmt.Sprintf("Latency of broker %d", b.id), b.k.b.SetLatency(int32(b.id), d))
+	return b.k.steered(fmt.Sprintf("Latency of broker %d", b.id), b.k.embedded().SetLatency(int32(b.id), d))
 }
 
 // Bandwidth limits what all clients together send to the broker, and what it sends to them, each to so many bytes a second. 0 takes it back.
 func (b *BrokerHandle) Bandwidth(bytesPerSecond int64) error {
 	b.k.mark.Helper()
-	return b.k.steered(fmt.Sprintf("Bandwidth of broker %d", b.id), b.k.b.SetBandwidth(int32(b.id), bytesPerSecond))
+	return b.k.steered(fmt.Sprintf("Bandwidth of broker %d", b.id), b.k.embedded().SetBandwidth(int32(b.id), bytesPerSecond))
 }
 
 // Isolate cuts clients off from the broker, by client.id; without names all of them. It is as if every packet between them got lost: requests have no effect and no
@@ -78,11 +78,12 @@ func (b *BrokerHandle) Isolate(clients ...string) error {
 	if slices.Contains(clients, "") {
 		return b.k.steered(fmt.Sprintf("Isolate of broker %d", b.id), errors.New("a client without a name: give its client.id, or nothing for all clients"))
 	}
-	return b.k.steered(fmt.Sprintf("Isolate of broker %d", b.id), b.k.b.Isolate(int32(b.id), clients...))
+	heal := func() error { return b.k.embedded().Heal(int32(b.id)) }
+	return b.k.steered(fmt.Sprintf("Isolate of broker %d", b.id), b.k.notePause(b.k.embedded().Isolate(int32(b.id), clients...), heal))
 }
 
 // Heal ends Isolate. What a client sent meanwhile, and still waits for, arrives now.
 func (b *BrokerHandle) Heal() error {
 	b.k.mark.Helper()
-	return b.k.steered(fmt.Sprintf("Heal of broker %d", b.id), b.k.b.Heal(int32(b.id)))
+	return b.k.steered(fmt.Sprintf("Heal of broker %d", b.id), b.k.embedded().Heal(int32(b.id)))
 }

@@ -51,7 +51,7 @@ func (k *Cluster) FastForward(d time.Duration) error {
 		rest = restInBubble
 	}
 	from := k.Now()
-	err := k.b.FastForward(d, k.o.waitLimit, rest)
+	err := k.embedded().FastForward(d, k.o.waitLimit, rest)
 	if err == nil {
 		k.moved.add(from, from.Add(d))
 	}

@@ -5,23 +5,26 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/fakekafka/fakekafka/internal/broker"
+	"github.com/fakekafka/fakekafka/internal/backend"
 	"github.com/fakekafka/fakekafka/internal/timeline"
 )
 
 // Cluster is a running fakekafka: one or more brokers in this process.
 type Cluster struct {
-	b       *broker.Cluster
+	b       backend.Backend // k.embedded() has the operations that a real cluster lacks
+	prefix  string          // of the names in a scope
 	o       *options
-	tb      testing.TB            // nil under New
-	mark    interface{ Helper() } // called first in each steering call, so that what fails there is reported at the test's line
-	holds   pending[*Hold]        // that have not been released
-	faults  pending[*FaultRule]   // that have no action yet
+	tb      testing.TB             // nil under New
+	mark    interface{ Helper() }  // called first in each steering call, so that what fails there is reported at the test's line
+	holds   pending[*Hold]         // that have not been released
+	faults  pending[*FaultRule]    // that have no action yet
+	rearm   bool                   // the test's context does not end before its cleanups; see releaseBeforeCleanups
+	pauses  pending[*func() error] // each ends a pause or an isolation
 	untying sync.Mutex
 	untied  func() // returns when the holds and pauses that the test left are lifted; nil under New
 	shown   timeline.Shown
 	topics  topicMemory
-	moved   forwards     // by FastForward
+	moved   *forwards    // by FastForward
 	joined  atomic.Int64 // scripted members so far
 	ended   atomic.Bool  // the test has, and the cluster with it
 }
@@ -40,6 +43,10 @@ func Start(tb testing.TB, opts ...Option) *Cluster {
 	if err != nil {
 		tb.Fatal(err)
 	}
+	if k.IsReal() {
+		tb.Cleanup(k.endReal)
+		return k
+	}
 	k.untieAtEnd()
 	k.untieBeforeDeadline()
 	tb.Cleanup(k.end)
@@ -57,7 +64,11 @@ func New(opts ...Option) (*Cluster, error) {
 
 // Close cuts all client connections and ends everything the cluster started: goroutines, listeners, timers. When it returns
 // nothing of the cluster is left. A second call does nothing. Called from a When, Observe or Reply it ends all but its caller. After [Start] the test's end calls it.
-func (k *Cluster) Close() { _ = k.b.Close() }
+func (k *Cluster) Close() {
+	if err := k.b.Close(); err != nil && k.IsReal() {
+		k.logger().Error("fakekafka: closing the real cluster", "err", err)
+	}
+}
 
 // Bootstrap is the address of the first broker, HOST:PORT, for a client's bootstrap setting.
 func (k *Cluster) Bootstrap() string { return k.b.Addrs()[0] }

@@ -23,6 +23,7 @@ func (g *Group) Skipped() []string { return g.findingTexts(readLedger(g, (*ledge
 // Records that are lost through a wrong commit are reported by [Group.RequireSafeCommits].
 func (g *Group) RequireNothingSkipped(tb testing.TB) {
 	tb.Helper()
+	g.k.skipIfReal(tb)
 	g.requireNoFindings(tb, "wanted every record to be offered to an owner", "skipped were", (*ledger.Group).Skipped)
 }
 
@@ -43,13 +44,14 @@ func (g *Group) UnsafeCommits() []string {
 // existed.
 func (g *Group) RequireSafeCommits(tb testing.TB) {
 	tb.Helper()
+	g.k.skipIfReal(tb)
 	g.requireNoFindings(tb, "wanted only safe commits", "found", (*ledger.Group).UnsafeCommits)
 }
 
 // readLedger calls read on the control loop.
 func readLedger[T any](g *Group, read func(*ledger.Group) T) (result T) {
 	g.k.b.Look(func() {
-		lg, _ := g.k.b.Ledger().Group(g.id)
+		lg, _ := g.k.embedded().Ledger().Group(g.id)
 		result = read(lg)
 	})
 	return result
@@ -59,7 +61,7 @@ func readLedger[T any](g *Group, read func(*ledger.Group) T) (result T) {
 func (g *Group) requireKnown(tb testing.TB) {
 	tb.Helper()
 	known := false
-	g.k.b.Look(func() { _, known = g.k.b.Ledger().Group(g.id) })
+	g.k.b.Look(func() { _, known = g.k.embedded().Ledger().Group(g.id) })
 	if !known {
 		check(tb, g.unmet(errors.New("wanted a group to check; there was: no such group"), 1))
 	}
@@ -82,7 +84,7 @@ func (g *Group) requireNoFindings(tb testing.TB, wanted, found string, read func
 func (g *Group) findingTexts(all []ledger.Finding) []string {
 	var texts []string
 	for _, f := range all {
-		since := f.At.Sub(g.k.b.StartedAt()).Seconds()
+		since := f.At.Sub(g.k.embedded().StartedAt()).Seconds()
 		texts = append(texts, fmt.Sprintf("+%.3fs %s: %s", since, broker.Shown(f.Client), broker.OneLine(f.Text)))
 	}
 	return texts

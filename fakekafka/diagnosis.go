@@ -24,7 +24,7 @@ var (
 const mostTold = textfmt.MaxItems
 
 func (k *Cluster) diagnose() diagnose.Cluster {
-	return diagnose.Cluster{Broker: k.b, InMemory: k.o.memory != nil}
+	return diagnose.Cluster{Broker: k.embedded(), InMemory: k.o.memory != nil}
 }
 
 // inTheWay lists what may be blocking progress, starting with the test's own pauses and holds.
@@ -38,7 +38,7 @@ func (k *Cluster) inTheWay() []string {
 // unmet adds a diagnosis to the failure of a call that needed at least n members, including the
 // named ones. n is 0 if the call expects no particular number.
 func (g *Group) unmet(err error, n int, members ...string) error {
-	if err == nil || g.k.b.CheckOpen() != nil {
+	if err == nil || g.k.IsReal() || g.k.b.CheckOpen() != nil {
 		return g.failed(err)
 	}
 	headline, hints := g.k.diagnose().Group(g.id).Membership(n, members...)

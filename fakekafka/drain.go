@@ -10,7 +10,10 @@ import (
 // awaitDrained is like await, but check counts only once the brokers have processed what clients
 // wrote before the call. A producer with acks=0 returns while its request is still in the socket.
 func (k *Cluster) awaitDrained(ctx context.Context, wanted string, check func() (ok bool, saw string)) error {
-	drain := k.b.StartDrain()
+	if k.IsReal() { // its sockets are out of sight
+		return k.await(ctx, wanted, check)
+	}
+	drain := k.embedded().StartDrain()
 	return k.await(ctx, wanted, func() (bool, string) {
 		pending := drain.Pending() // first, so that check sees the effects of what has drained
 		ok, saw := check()

@@ -19,10 +19,10 @@ func (g *Group) fetching() (bool, string) {
 	if s.State != "Stable" || len(s.Members) == 0 || slices.ContainsFunc(s.Members, unsettled) {
 		return false, summary(s)
 	}
-	lg, _ := g.k.b.Ledger().Group(g.id)
+	lg, _ := g.k.embedded().Ledger().Group(g.id)
 	var idle, hints []string
 	for _, m := range s.Members {
-		if !samePartitions(m.Owned, nil) && g.k.b.Silent(g.id, m.ID) { // a static member keeps its partitions when its process is gone
+		if !samePartitions(m.Owned, nil) && g.k.embedded().Silent(g.id, m.ID) { // a static member keeps its partitions when its process is gone
 			idle = append(idle, memberLabel(m)+" is not heard: its client isn't connected, or is paused")
 			continue
 		}
@@ -50,6 +50,7 @@ func (g *Group) fetching() (bool, string) {
 
 // Fetching waits until the group is stable and every partition that a member owns is being fetched by it.
 func (g *Group) Fetching(ctx context.Context) error {
+	g.k.skipIfReal(g.k.tb)
 	if err := g.nameless(); err != nil {
 		return g.failed(fmt.Errorf("wanted a group that fetches: %w", err))
 	}
@@ -65,5 +66,6 @@ func (g *Group) Fetching(ctx context.Context) error {
 // one empty fetch. Fetches are attributed to members by client ID; see [Group.Skipped].
 func (g *Group) AwaitFetching(tb testing.TB) {
 	tb.Helper()
+	g.k.skipIfReal(tb)
 	g.k.within(tb, func(ctx context.Context) error { return g.Fetching(ctx) })
 }

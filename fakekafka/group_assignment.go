@@ -109,6 +109,7 @@ func (g *Group) hasAssignment(want Assignment) func() (bool, string) {
 
 // Assigned waits until the group is stable with just this assignment.
 func (g *Group) Assigned(ctx context.Context, want Assignment) error {
+	want = g.k.nameAssignment(want)
 	if err := g.nameless(); err != nil {
 		return g.failed(fmt.Errorf("wanted an assignment: %w", err))
 	}
@@ -124,11 +125,13 @@ func (g *Group) AwaitAssignment(tb testing.TB, want Assignment) {
 // RequireAssignment fails the test, with a diff and the group's timeline, unless the group is stable with just this assignment now.
 func (g *Group) RequireAssignment(tb testing.TB, want Assignment) {
 	tb.Helper()
+	want = g.k.nameAssignment(want)
 	check(tb, g.unmet(g.k.now("this assignment", g.hasAssignment(want)), len(want), want.members()...))
 }
 
 // Owner names the member that owns a partition now, by client id (by member id where that name fits two); ok is false where nobody does.
 func (g *Group) Owner(topic string, partition int32) (member string, ok bool) {
+	topic = g.k.Name(topic)
 	s := g.State()
 	m, ok := ownerIn(s, topic, partition)
 	if !ok {
@@ -209,7 +212,7 @@ func (g *Group) unmetOwner(err error, member string) error {
 	if err == nil {
 		return nil
 	}
-	if g.k.diagnose().Group(g.id).UnknownMember(member) {
+	if !g.k.IsReal() && g.k.diagnose().Group(g.id).UnknownMember(member) {
 		err = fmt.Errorf("%w\n    no member is called %q", err, broker.LoggedName(member))
 	}
 	return g.unmet(err, 0, member)
@@ -217,6 +220,7 @@ func (g *Group) unmetOwner(err error, member string) error {
 
 // Owned waits until a member owns a partition.
 func (g *Group) Owned(ctx context.Context, topic string, partition int32, member string) error {
+	topic = g.k.Name(topic)
 	switch err := g.nameless(); {
 	case err != nil:
 		return g.failed(fmt.Errorf("wanted an owner: %w", err))
@@ -238,6 +242,7 @@ func (g *Group) AwaitOwner(tb testing.TB, topic string, partition int32, member 
 // RequireOwner fails the test unless the member, named as in AwaitOwner, owns the partition now.
 func (g *Group) RequireOwner(tb testing.TB, topic string, partition int32, member string) {
 	tb.Helper()
+	topic = g.k.Name(topic)
 	check(tb, g.unmetOwner(g.k.now(fmt.Sprintf("%s-%d owned by %s", topic, partition, member), g.hasOwner(topic, partition, member)), member))
 }
 

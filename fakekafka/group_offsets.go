@@ -14,6 +14,7 @@ import (
 
 // Committed is the group's committed offset of a partition; ok is false where there is none.
 func (g *Group) Committed(topic string, partition int32) (offset int64, ok bool) {
+	topic = g.k.Name(topic)
 	return committedIn(g.State(), topic, partition)
 }
 
@@ -73,6 +74,7 @@ func (g *Group) hasCommitted(topic string, partition int32, offset int64) func()
 
 // CommittedAt waits until the committed offset of a partition is at least offset.
 func (g *Group) CommittedAt(ctx context.Context, topic string, partition int32, offset int64) error {
+	topic = g.k.Name(topic)
 	switch {
 	case partition < 0:
 		return g.failed(negativePartition(topic, partition))
@@ -94,7 +96,7 @@ func (g *Group) uncommitted() []string {
 // commits is how many commits clients have sent for the group.
 func (g *Group) commits() (sent int) {
 	for _, key := range []wire.Key{wire.OffsetCommit, wire.TxnOffsetCommit} {
-		n, _ := g.k.b.Requests(broker.RequestQuery{Key: key, Group: g.id})
+		n, _ := g.k.embedded().Requests(broker.RequestQuery{Key: key, Group: g.id})
 		sent += n
 	}
 	return sent
@@ -102,7 +104,7 @@ func (g *Group) commits() (sent int) {
 
 // unmetCommit is unmet of what commits would have met.
 func (g *Group) unmetCommit(err error) error {
-	if err != nil {
+	if err != nil && !g.k.IsReal() {
 		err = fmt.Errorf("%w%s", err, lines(append(g.uncommitted(), g.unwritten()...)))
 	}
 	return g.unmet(err, 1)
@@ -117,6 +119,7 @@ func (g *Group) AwaitCommitted(tb testing.TB, topic string, partition int32, off
 // RequireCommitted fails the test unless the committed offset of a partition is exactly offset now.
 func (g *Group) RequireCommitted(tb testing.TB, topic string, partition int32, offset int64) {
 	tb.Helper()
+	topic = g.k.Name(topic)
 	check(tb, g.unmetCommit(g.k.now(fmt.Sprintf("%s-%d committed at offset %d", topic, partition, offset), func() (bool, string) {
 		s, _ := g.k.b.GroupState(g.id)
 		have, ok := committedIn(s, topic, partition)

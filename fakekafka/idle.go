@@ -18,12 +18,12 @@ func (k *Cluster) Idle(ctx context.Context) error {
 	for confirmed := false; !confirmed; {
 		var before int64
 		err := k.awaitDrained(ctx, "nothing in flight, stable groups and a lag of 0", func() (bool, string) {
-			before = k.b.ProduceCount()
-			requests, groups := k.b.Busy(), k.busyGroups()
+			before = k.embedded().ProduceCount()
+			requests, groups := k.embedded().Busy(), k.busyGroups()
 			if len(groups) > 0 {
 				produced = unsettled
 			}
-			confirmed = produced == k.b.ProduceCount()
+			confirmed = produced == k.embedded().ProduceCount()
 			busy := append(requests, groups...)
 			return len(busy) == 0, strings.Join(busy, "; ")
 		})
@@ -37,7 +37,7 @@ func (k *Cluster) Idle(ctx context.Context) error {
 
 // busyGroups describes the groups that are rebalancing or have lag. On the loop.
 func (k *Cluster) busyGroups() (busy []string) {
-	for _, id := range k.b.GroupIDs() {
+	for _, id := range k.embedded().GroupIDs() {
 		s, ok := k.b.GroupState(id)
 		if !ok {
 			continue
@@ -84,5 +84,6 @@ func pendingText(ids []string) string {
 // and on Linux loopback; elsewhere, bytes still on their way to the broker can be missed.
 func (k *Cluster) AwaitIdle(tb testing.TB) {
 	tb.Helper()
+	k.skipIfReal(tb)
 	k.within(tb, func(ctx context.Context) error { return k.Idle(ctx) })
 }

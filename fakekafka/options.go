@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/assignors"
+	"github.com/fakekafka/fakekafka/internal/backend"
 	"github.com/fakekafka/fakekafka/internal/broker"
 	"github.com/fakekafka/fakekafka/internal/memnet"
 )
@@ -20,6 +21,7 @@ type Option func(*options) error
 // options is what the options add up to.
 type options struct {
 	broker    broker.Options
+	connect   backend.Connector // nil: the embedded broker
 	noLeaks   bool
 	memory    *memnet.Network // nil: TCP
 	waitLimit time.Duration

@@ -78,5 +78,6 @@ func (g *Group) DoubleOwners() []string {
 // existed.
 func (g *Group) RequireNoDoubleOwner(tb testing.TB) {
 	tb.Helper()
+	g.k.skipIfReal(tb)
 	g.requireNoFindings(tb, "wanted never two owners of a partition", "there was", (*ledger.Group).DoubleOwners)
 }

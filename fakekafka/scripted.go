@@ -82,6 +82,7 @@ func (k *Cluster) JoinAll(group string, members ...Member) []*ScriptedMember {
 		_ = k.steered("Join", err)
 		return nil
 	}
+	group = k.Name(group)
 	specs := make([]broker.ScriptSpec, len(members))
 	for i, m := range members {
 		s, err := m.spec(int(k.joined.Add(1)))
@@ -89,9 +90,13 @@ func (k *Cluster) JoinAll(group string, members ...Member) []*ScriptedMember {
 			_ = k.steered(fmt.Sprintf("Join of group %s", group), err)
 			return nil
 		}
+		s.Topics = k.names(s.Topics)
+		if m.ClientID == "" {
+			s.Client = k.Name(s.Client)
+		}
 		specs[i] = s
 	}
-	scripts, err := k.b.AddScripts(group, specs)
+	scripts, err := k.embedded().AddScripts(group, specs)
 	if err != nil {
 		_ = k.steered(fmt.Sprintf("Join of group %s", group), err)
 		return nil
@@ -160,6 +165,7 @@ func (m *ScriptedMember) Err() error { return m.s.State().Err }
 
 // Has waits until the member owns just these partitions, as it believes itself; the context bounds the wait.
 func (m *ScriptedMember) Has(ctx context.Context, owned map[string][]int32) error {
+	owned = m.k.namePartitions(owned)
 	want := partitionsText(owned)
 	g := m.k.Group(m.group)
 	err := m.k.await(ctx, m.name+" with "+want, func() (bool, string) {
@@ -276,6 +282,7 @@ func (m *ScriptedMember) byHand(what string, send func(done <-chan struct{}) (wi
 // WaitLimit, or fails the test: call it from a goroutine of its own where a Hold stops it.
 func (m *ScriptedMember) Commit(topic string, partition int32, offset int64) ErrorCode {
 	m.k.mark.Helper()
+	topic = m.k.Name(topic)
 	return m.coded("Commit", func(done <-chan struct{}) (wire.Code, error) { return m.s.Commit(done, topic, partition, offset) })
 }
 

@@ -10,21 +10,25 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/backend"
 	"github.com/fakekafka/fakekafka/internal/broker"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
 // start builds the cluster; tb is nil outside a test.
 func start(o *options, tb testing.TB) (*Cluster, error) {
-	k := &Cluster{o: o, tb: tb, mark: noTest{}}
+	k := &Cluster{o: o, tb: tb, mark: noTest{}, moved: &forwards{}}
+	if o.connect != nil {
+		return k.connect()
+	}
 	if tb != nil {
 		k.mark = tb
 		if o.broker.Logger == nil {
 			o.broker.Logger = slog.New(slog.NewTextHandler(testLog{tb}, &slog.HandlerOptions{Level: slog.LevelWarn}))
 		}
 		o.broker.Unserved = k.unserved
-		o.broker.User = func(text string) { tb.Errorf("fakekafka: the test's own code: %s", text) }
-		o.broker.Bug = func(text string) { tb.Errorf("fakekafka: a defect of fakekafka itself: %s", text) }
+		o.broker.User = func(text string) { k.errorf("fakekafka: the test's own code: %s", text) }
+		o.broker.Bug = func(text string) { k.errorf("fakekafka: a defect of fakekafka itself: %s", text) }
 	}
 	b, err := broker.New(o.broker)
 	if err != nil {
@@ -33,7 +37,7 @@ func start(o *options, tb testing.TB) (*Cluster, error) {
 		}
 		return nil, fmt.Errorf("fakekafka: %w", err)
 	}
-	k.b = b
+	k.b = backend.Embedded{Cluster: b}
 	return k, nil
 }
 
@@ -47,7 +51,7 @@ func (k *Cluster) unserved(client string, key wire.Key, version int16) {
 	if k.o.ignored[key.String()] {
 		return
 	}
-	k.tb.Errorf("fakekafka: client %q sent %s v%d, which is not served here; its connection was closed. fakekafka.Ignore(%q) allows it", client, key, version, key)
+	k.errorf("fakekafka: client %q sent %s v%d, which is not served here; its connection was closed. fakekafka.Ignore(%q) allows it", client, key, version, key)
 }
 
 // Ignore allows clients to send requests of these APIs, named as in Kafka's protocol ("ShareFetch"), though they are not served here: their
@@ -85,24 +89,24 @@ func (k *Cluster) end() {
 	if k.o.noLeaks {
 		patience = time.Second // a busy machine may not fail the test
 	}
-	if left := k.b.StillConnected(patience); len(left) > 0 {
+	if left := k.embedded().StillConnected(patience); len(left) > 0 {
 		text := fmt.Sprintf("fakekafka: still connected at the end of the test: %s", strings.Join(left, ", "))
 		if k.o.noLeaks {
-			k.tb.Error(text)
+			k.errorf("%s", text)
 		} else {
 			k.tb.Log(text)
 		}
 	}
 	for _, h := range k.holds.all() {
 		if h.left != "" {
-			k.tb.Errorf("fakekafka: at the end of the test %s still holds: %s. Release it", h.Name(), h.left)
+			k.errorf("fakekafka: at the end of the test %s still holds: %s. Release it", h.Name(), h.left)
 		}
 	}
 	for _, f := range k.faults.all() {
-		k.tb.Errorf("fakekafka: %s has no action; add Fail, Delay, Hold, HoldReply, LoseReply, Drop, Reply or Observe; the rule is at %s", f.name, f.rule.At)
+		k.errorf("fakekafka: %s has no action; add Fail, Delay, Hold, HoldReply, LoseReply, Drop, Reply or Observe; the rule is at %s", f.name, f.rule.At)
 	}
-	for _, name := range k.b.Unmatched() {
-		k.tb.Errorf("fakekafka: %s", name)
+	for _, name := range k.embedded().Unmatched() {
+		k.errorf("fakekafka: %s", name)
 	}
 	if k.tb.Failed() {
 		k.report()
@@ -115,7 +119,10 @@ func (k *Cluster) end() {
 // registration, so that those of the clients come before the cluster's, and a client that is closed while nobody answers it takes a minute or two.
 func (k *Cluster) untieAtEnd() {
 	done := make(chan struct{})
-	stop := context.AfterFunc(testContext(k.tb), func() {
+	ctx := testContext(k.tb)
+	// Ginkgo returns a new context each time, and cancels it in an ordinary cleanup.
+	k.rearm = ctx.Done() == nil || ctx.Done() != testContext(k.tb).Done()
+	stop := context.AfterFunc(ctx, func() {
 		defer close(done)
 		k.untie(broker.EventTestEnded)
 	})
@@ -145,7 +152,7 @@ func (k *Cluster) untieBeforeDeadline() {
 		if len(stopped) == 0 {
 			return
 		}
-		k.tb.Errorf("fakekafka: go test ends this test in %s. It may wait for what it has stopped itself: %s. That is let go now. A client is to be closed in t.Cleanup, "+
+		k.errorf("fakekafka: go test ends this test in %s. It may wait for what it has stopped itself: %s. That is let go now. A client is to be closed in t.Cleanup, "+
 			"which comes after the end of pauses and holds, and not in a defer; or Resume and Release before", lastWords, strings.Join(stopped, "; "))
 		k.untie(broker.EventDeadline)
 	})
@@ -168,14 +175,14 @@ func (k *Cluster) untie(how groups.EventKind) {
 		names = append(names, h.Name())
 		h.letGo = true
 	}
-	k.b.NoteEnd(how, names)
+	k.embedded().NoteEnd(how, names)
 	for _, h := range holds {
 		if stands, what := k.standsAt(h); stands {
 			h.left = what
 		}
 		h.once.Do(h.open)
 	}
-	k.b.LiftPauses()
+	k.endPauses()
 }
 
 // testContext is done when the test's function has ended. The TB of another framework may have none.
@@ -190,7 +197,7 @@ func testContext(tb testing.TB) (ctx context.Context) {
 
 // stops is what the test has stopped: brokers that don't run, pauses, isolations, holds at which something stands.
 func (k *Cluster) stops() []string {
-	stopped := k.b.Disturbances()
+	stopped := k.embedded().Disturbances()
 	for _, h := range k.holds.all() {
 		if stands, what := k.standsAt(h); stands {
 			stopped = append(stopped, h.Name()+" holds "+what)
@@ -213,7 +220,7 @@ const mostReported = 8
 func (k *Cluster) report() {
 	k.tb.Helper()
 	var ids []string
-	k.b.Look(func() { ids = k.b.GroupIDs() })
+	k.b.Look(func() { ids = k.embedded().GroupIDs() })
 	slices.SortStableFunc(ids, func(a, b string) int { return min(k.shown.Of(b), 1) - min(k.shown.Of(a), 1) })
 	printed, more := 0, 0
 	for _, id := range ids {
@@ -230,7 +237,7 @@ func (k *Cluster) report() {
 		k.tb.Logf("fakekafka: … and timelines of %s more: Group(id).Timeline() has each", count(more, "group"))
 	}
 	k.reportUncommitted()
-	k.tb.Logf("fakekafka: this run's seed: fakekafka.Seed(%d)", k.b.Seed())
+	k.tb.Logf("fakekafka: this run's seed: fakekafka.Seed(%d)", k.embedded().Seed())
 }
 
 // testLog writes the brokers' log to the test's.

@@ -32,6 +32,7 @@ func (g *Group) Moved() []Moved {
 // moves that each run needed are added up. It assumes that all members subscribe to the same topics.
 func (g *Group) RequireSticky(tb testing.TB) {
 	tb.Helper()
+	g.k.skipIfReal(tb)
 	g.requireKnown(tb)
 	var needed int
 	moved := readLedger(g, func(lg *ledger.Group) []ledger.Move {

@@ -30,7 +30,7 @@ func (t *TopicHandle) Decode(decode func(value []byte) (any, error)) *TopicHandl
 }
 
 func (t *TopicHandle) view() match.Topic {
-	view := match.Topic{Source: brokerSource{t.k.b}, Tracker: &t.k.topics.matched, Name: t.name, ReadCommitted: t.committed}
+	view := match.Topic{Source: t.k.b, Tracker: &t.k.topics.matched, Name: t.name, ReadCommitted: t.committed}
 	if t.decode != nil {
 		view.Decode = *t.decode
 	}
@@ -147,7 +147,7 @@ func (t *TopicHandle) wanted(e match.Expectation) string {
 }
 
 func (t *TopicHandle) mismatch(search *match.Search) string {
-	if search.Final() {
+	if search.Final() || t.k.IsReal() {
 		return search.Diff()
 	}
 	return search.Diff() + lines(t.unwritten())

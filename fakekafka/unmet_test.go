@@ -480,13 +480,13 @@ func TestUnmetTellsWhyBatchesWereRefused(t *testing.T) {
 	said := func(topic string) string {
 		return unmet(t, func(ctx context.Context) error { return k.Topic(topic).Has(ctx, fakekafka.InOrder(fakekafka.V("a"))) })
 	}
-	require.NotContains(t, said("orders"), "refused")
+	require.NotContains(t, said("orders"), "rejected")
 	p := dialRaw(t, k, "producer")
 	require.Equal(t, codes{0: fakekafka.NotEnoughReplicas}, producedCodes(p.ask(produceTo(t, "orders", 0))))
 	require.Contains(t, said("orders"), "\n    rejected batches for topic orders: 1, the last one from \"producer\" with NOT_ENOUGH_REPLICAS\n    broker 2 doesn't run")
 	p.ask(produceTo(t, "orders", 0))
 	require.Contains(t, said("orders"), "rejected batches for topic orders: 2")
-	require.NotContains(t, said("refunds"), "refused")
+	require.NotContains(t, said("refunds"), "rejected")
 }
 
 // TestAMisspelledMemberOfACompleteGroup: as many members are there as are wanted, so that nobody else is to be started.

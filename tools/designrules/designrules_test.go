@@ -54,7 +54,8 @@ var exceptions = map[string]string{}
 // what a package may import and doesn't fails the test as well.
 var mayImport = map[string][]string{
 	"cmd":               {"fakekafka"},
-	"fakekafka":         {"internal/ledger", "internal/broker", "internal/memnet", "internal/wire", "groups", "fetchsession", "partitionlog", "assignors", "internal/match", "internal/jsonl", "internal/textfmt", "internal/timeline", "internal/diagnose"},
+	"fakekafka":         {"internal/ledger", "internal/broker", "internal/memnet", "internal/wire", "groups", "fetchsession", "partitionlog", "assignors", "internal/match", "internal/jsonl", "internal/textfmt", "internal/timeline", "internal/diagnose", "internal/backend"},
+	"internal/backend":  {"internal/broker", "internal/match", "internal/wire", "groups", "partitionlog"},
 	"internal/diagnose": {"internal/broker", "internal/textfmt", "internal/timeline", "internal/wire", "groups"},
 	"internal/timeline": {"internal/broker", "internal/textfmt", "groups"},
 	"internal/textfmt":  {},

@@ -1,0 +1,68 @@
+package fakekafka
+
+import (
+	"slices"
+
+	"github.com/fakekafka/fakekafka/internal/broker"
+)
+
+// ReleaseAll ends every pause, isolation and hold, so that clients can close without blocking. It
+// happens automatically before a test's cleanups run. Call it yourself before closing clients in a
+// defer, in testify's TearDownTest or in Ginkgo's AfterEach, all of which run earlier.
+func (k *Cluster) ReleaseAll() {
+	if k.IsReal() {
+		return
+	}
+	for _, h := range k.holds.all() {
+		h.Release()
+	}
+	k.endPauses()
+}
+
+// notePause records how to end a pause or isolation that began, and passes err through.
+func (k *Cluster) notePause(err error, end func() error) error {
+	if err == nil && k.tb != nil {
+		k.pauses.add(&end)
+	}
+	return err
+}
+
+// endPauses ends the pauses and isolations of this scope, or all of them outside a scope.
+func (k *Cluster) endPauses() {
+	for _, end := range k.pauses.all() {
+		k.pauses.remove(end)
+		if k.prefix != "" {
+			_ = (*end)() // the test may have ended it already
+		}
+	}
+	if k.prefix == "" {
+		k.embedded().LiftPauses()
+	}
+}
+
+func (k *Cluster) addHold(h *Hold) {
+	k.holds.add(h)
+	k.releaseBeforeCleanups()
+}
+
+// releaseBeforeCleanups serves frameworks that do not signal the end of a test's function. While
+// anything is paused or held, each call of the test registers a cleanup that releases it. Cleanups
+// run in reverse order, so the latest one runs before those of the clients.
+func (k *Cluster) releaseBeforeCleanups() {
+	if !k.rearm || !k.untying.TryLock() { // releasing a hold leads here too
+		return
+	}
+	defer k.untying.Unlock()
+	held := slices.ContainsFunc(k.holds.all(), func(h *Hold) bool { return !h.letGo })
+	if held || len(k.pauses.all()) > 0 {
+		k.tb.Cleanup(func() { k.untie(broker.EventTestEnded) })
+	}
+}
+
+// errorf fails the test and returns. Ginkgo's Errorf records the failure and then panics, which
+// would crash the process on a broker goroutine, or cut the cluster's cleanup short.
+func (k *Cluster) errorf(format string, args ...any) {
+	k.tb.Helper()
+	defer func() { _ = recover() }()
+	k.tb.Errorf(format, args...)
+}

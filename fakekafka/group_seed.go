@@ -1,0 +1,30 @@
+package fakekafka
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+)
+
+// SetCommitted sets the group's committed offsets for partitions of a topic, without a client. An
+// offset is that of the next record to read, and may lie outside the log. The group is created if
+// necessary. As in Kafka, it must have no members.
+func (g *Group) SetCommitted(topic string, offsets map[int32]int64) error {
+	g.k.mark.Helper()
+	return g.k.steered("SetCommitted of group "+g.id, g.setCommitted(g.k.Name(topic), offsets))
+}
+
+func (g *Group) setCommitted(topic string, offsets map[int32]int64) error {
+	if err := g.nameless(); err != nil || len(offsets) == 0 {
+		return err
+	}
+	for _, p := range slices.Sorted(maps.Keys(offsets)) {
+		if err := g.k.b.CheckPartition(topic, p); err != nil {
+			return err
+		}
+		if offsets[p] < 0 {
+			return fmt.Errorf("the offset %d of partition %d is negative", offsets[p], p)
+		}
+	}
+	return g.k.b.SetCommitted(g.id, topic, offsets)
+}

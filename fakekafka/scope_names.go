@@ -1,0 +1,43 @@
+package fakekafka
+
+import (
+	"slices"
+	"strings"
+)
+
+// Name returns the name that clients use for a topic, group, transactional ID or client ID. In a
+// scope it adds the scope's prefix, unless the name already has it or starts with "__" like Kafka's
+// internal topics. Outside a scope it returns the name unchanged.
+func (k *Cluster) Name(name string) string {
+	if name == "" || k.owns(name) || strings.HasPrefix(name, "__") {
+		return name
+	}
+	return k.prefix + name
+}
+
+// owns reports whether a name belongs to this scope. A whole cluster owns every name.
+func (k *Cluster) owns(name string) bool { return strings.HasPrefix(name, k.prefix) }
+
+func (k *Cluster) names(names []string) []string {
+	full := slices.Clone(names)
+	for i, name := range names {
+		full[i] = k.Name(name)
+	}
+	return full
+}
+
+func (k *Cluster) namePartitions(byTopic map[string][]int32) map[string][]int32 {
+	full := make(map[string][]int32, len(byTopic))
+	for topic, partitions := range byTopic {
+		full[k.Name(topic)] = partitions
+	}
+	return full
+}
+
+func (k *Cluster) nameAssignment(a Assignment) Assignment {
+	full := make(Assignment, len(a))
+	for member, byTopic := range a {
+		full[member] = k.namePartitions(byTopic)
+	}
+	return full
+}

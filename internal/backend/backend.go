@@ -1,0 +1,63 @@
+// Package backend defines the operations that work on both the embedded broker and a real Kafka
+// cluster, and implements them for the embedded broker. The realkafka module has the other
+// implementation, so that the root module needs no Kafka client.
+package backend
+
+import (
+	"context"
+	"time"
+
+	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/broker"
+	"github.com/fakekafka/fakekafka/internal/match"
+	"github.com/fakekafka/fakekafka/partitionlog"
+)
+
+// TopicSpec describes a topic to create.
+type TopicSpec = broker.TopicSpec
+
+// Backend is a cluster that a test can seed and inspect. Methods without a comment behave like
+// those of broker.Cluster.
+type Backend interface {
+	Addrs() []string
+	Now() time.Time
+	CheckOpen() error
+	Close() error
+	// Err returns the first failure of a method that has no error result. After one, no check may
+	// pass, because "not found" could mean "not reachable".
+	Err() error
+
+	Look(fn func())
+	Await(ctx context.Context, check func() bool) error
+	AwaitDrain(ctx context.Context) error
+	Rest()
+
+	CreateTopicNow(TopicSpec) error
+	DeleteTopicNow(topic string) error
+	GrowTopic(topic string, n int) error
+	SetTopicConfig(topic, key string, value *string) error
+	Partitions(topic string) (int32, error)
+	CheckPartition(topic string, partition int32) error
+	Leader(topic string, partition int32) (int32, error)
+
+	match.Source
+	ProduceTo(topic string, partition int32, records []partitionlog.Record) (int64, error)
+	DeleteRecordsTo(topic string, partition int32, offset int64) error
+	LogEnds(topic string, partition int32) (start, end int64, ok bool)
+	LastStable(topic string, partition int32) (offset int64, ok bool)
+	OffsetAt(topic string, partition int32, at time.Time) (int64, error)
+	OnlyMarkers(topic string, partition int32, from int64) bool
+
+	GroupState(group string) (groups.State, bool)
+	Unled(group string) bool
+	// SetCommitted commits offsets as an admin client does. It returns ErrGroupNotEmpty if the
+	// group has members.
+	SetCommitted(group, topic string, offsets map[int32]int64) error
+}
+
+// Connector connects to a real cluster.
+type Connector func() (Backend, error)
+
+// NewOption returns the fakekafka.Option that selects a real cluster, or, for nil, the embedded
+// broker. Package fakekafka sets it, which keeps this package out of the public API.
+var NewOption func(Connector) any

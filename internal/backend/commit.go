@@ -1,0 +1,59 @@
+package backend
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/wire"
+)
+
+// ErrGroupNotEmpty is Kafka's rejection of an admin commit for an active group.
+var ErrGroupNotEmpty = errors.New("the group has members; set offsets before its consumers start or after they have left")
+
+// CommitRequest returns the request that an admin client sends to set offsets.
+func CommitRequest(group, topic string, offsets map[int32]int64) *kmsg.OffsetCommitRequest {
+	t := kmsg.OffsetCommitRequestTopic{Topic: topic}
+	for _, partition := range slices.Sorted(maps.Keys(offsets)) {
+		p := kmsg.NewOffsetCommitRequestTopicPartition()
+		p.Partition, p.Offset = partition, offsets[partition]
+		t.Partitions = append(t.Partitions, p)
+	}
+	req := kmsg.NewPtrOffsetCommitRequest()
+	req.Version, req.Group, req.Topics = 9, group, []kmsg.OffsetCommitRequestTopic{t}
+	return req
+}
+
+// SetCommitted implements Backend. The commit bypasses fault rules and the request log.
+func (e Embedded) SetCommitted(group, topic string, offsets map[int32]int64) error {
+	const ticket = groups.Ticket(math.MaxUint64) // the coordinator counts up from 1
+	cmd := groups.Command{Ticket: ticket, Request: CommitRequest(group, topic, offsets)}
+	return e.SteerGroup(group, func(now time.Time, shard *groups.Shard) (groups.Effects, error) {
+		effects := shard.Handle(now, cmd)
+		i := slices.IndexFunc(effects.Replies, func(r groups.Reply) bool { return r.Ticket == ticket })
+		resp := effects.Replies[i].Response.(*kmsg.OffsetCommitResponse) // commits never wait
+		effects.Replies = slices.Delete(effects.Replies, i, i+1)
+		return effects, commitError(resp)
+	})
+}
+
+func commitError(resp *kmsg.OffsetCommitResponse) error {
+	for _, t := range resp.Topics {
+		for _, p := range t.Partitions {
+			switch code := wire.Code(p.ErrorCode); code {
+			case wire.None:
+			case wire.UnknownMemberID:
+				return ErrGroupNotEmpty
+			default:
+				return fmt.Errorf("the coordinator rejected partition %d with %s", p.Partition, code)
+			}
+		}
+	}
+	return nil
+}
