@@ -67,6 +67,11 @@ var mayImport = map[string][]string{
 	"internal/javatext": {},
 	"internal/records":  {},
 	"internal/memnet":   {},
+	"internal/authn":    {"internal/certs", "internal/listener", "internal/sasl"},
+	"internal/certs":    {},
+	"internal/listener": {},
+	"internal/sasl":     {"internal/wire"},
+	"internal/release":  {"internal/wire"},
 	"internal/ledger":   {"groups", "partitionlog"},
 	"groups":            {"assignors", "internal/records", "internal/javatext"}, // the names in a member's subscription; the order of maps
 	"transactions":      {},

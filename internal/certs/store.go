@@ -1,0 +1,137 @@
+package certs
+
+import (
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"slices"
+	"sync/atomic"
+	"time"
+)
+
+// Store holds the TLS state of a cluster. It is safe for concurrent use.
+type Store struct {
+	base    *tls.Config
+	hosts   []string
+	ca      *tls.Certificate
+	trusted []*x509.Certificate             // the CA, and the chains of the user's certificates
+	current atomic.Pointer[tls.Certificate] // nil: those of base
+}
+
+// NewStore generates a CA. Unless base supplies a server certificate, it also generates one for
+// hosts and loopback. base may be nil.
+func NewStore(base *tls.Config, hosts []string) (*Store, error) {
+	ca, err := issue(caTemplate(), nil)
+	if err != nil {
+		return nil, err
+	}
+	if base == nil {
+		base = new(tls.Config)
+	}
+	hosts = append([]string{"localhost", "127.0.0.1", "::1"}, hosts...)
+	slices.Sort(hosts)
+	s := &Store{base: base.Clone(), hosts: slices.Compact(hosts), ca: ca, trusted: []*x509.Certificate{ca.Leaf}}
+	for _, c := range base.Certificates {
+		chain, err := parseChain(c)
+		if err != nil {
+			return nil, err
+		}
+		s.trusted = append(s.trusted, chain...)
+	}
+	if len(base.Certificates) == 0 && base.GetCertificate == nil {
+		return s, s.Rotate()
+	}
+	return s, nil
+}
+
+func parseChain(c tls.Certificate) ([]*x509.Certificate, error) {
+	if len(c.Certificate) == 0 || c.PrivateKey == nil {
+		return nil, errors.New("a server certificate needs a chain and a private key; load it with tls.LoadX509KeyPair")
+	}
+	chain, err := x509.ParseCertificates(slices.Concat(c.Certificate...))
+	if err != nil {
+		return nil, fmt.Errorf("invalid server certificate: %w", err)
+	}
+	return chain, nil
+}
+
+// Rotate serves a new valid certificate of the generated CA.
+func (s *Store) Rotate() error { return s.generate(time.Time{}) }
+
+// Expire serves a certificate of the generated CA that expired a day ago.
+func (s *Store) Expire() error { return s.generate(time.Now().AddDate(0, 0, -1)) }
+
+func (s *Store) generate(notAfter time.Time) error {
+	t := serverTemplate(s.hosts)
+	t.NotAfter = notAfter
+	c, err := issue(t, s.ca)
+	if err == nil {
+		s.current.Store(c)
+	}
+	return err
+}
+
+// Serve serves the given certificate. It does not change what clients trust.
+func (s *Store) Serve(c tls.Certificate) error {
+	_, err := parseChain(c)
+	if err == nil {
+		s.current.Store(&c)
+	}
+	return err
+}
+
+// ServerConfig returns the configuration for one new connection. auth applies unless the user's
+// configuration asks for client certificates itself.
+func (s *Store) ServerConfig(auth tls.ClientAuthType) *tls.Config {
+	c := s.complete(s.base, auth)
+	if get := c.GetConfigForClient; get != nil {
+		c.GetConfigForClient = func(hello *tls.ClientHelloInfo) (*tls.Config, error) {
+			own, err := get(hello)
+			if own != nil && own.ClientAuth == tls.NoClientCert && auth != tls.NoClientCert {
+				own = own.Clone()
+				own.ClientAuth, own.ClientCAs = auth, c.ClientCAs
+			}
+			return own, err
+		}
+	}
+	return c
+}
+
+func (s *Store) complete(base *tls.Config, auth tls.ClientAuthType) *tls.Config {
+	c := base.Clone()
+	c.SessionTicketsDisabled = true // a resumed session would not see a changed certificate
+	if current := s.current.Load(); current != nil {
+		c.Certificates, c.GetCertificate = []tls.Certificate{*current}, nil
+	}
+	if c.ClientAuth == tls.NoClientCert {
+		c.ClientAuth = auth
+	}
+	if c.ClientAuth != tls.NoClientCert {
+		if c.ClientCAs == nil {
+			c.ClientCAs = x509.NewCertPool()
+		} else {
+			c.ClientCAs = c.ClientCAs.Clone()
+		}
+		c.ClientCAs.AddCert(s.ca.Leaf)
+	}
+	return c
+}
+
+// ClientConfig returns a configuration that trusts the cluster and has no client certificate.
+func (s *Store) ClientConfig() *tls.Config {
+	roots := x509.NewCertPool()
+	for _, c := range s.trusted {
+		roots.AddCert(c)
+	}
+	return &tls.Config{RootCAs: roots, MinVersion: tls.VersionTLS12}
+}
+
+// ClientCertificate issues a certificate for a common name or a distinguished name.
+func (s *Store) ClientCertificate(subject string) (*tls.Certificate, error) {
+	raw, err := encodeSubject(subject)
+	if err != nil {
+		return nil, err
+	}
+	return issue(&x509.Certificate{RawSubject: raw, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}}, s.ca)
+}

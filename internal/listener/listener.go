@@ -1,0 +1,178 @@
+// Package listener turns options and Kafka's listener settings into the listeners that a broker
+// opens, and recognizes clients that use the wrong protocol on one. It opens no socket.
+package listener
+
+import (
+	"errors"
+	"fmt"
+	"net"
+	"net/netip"
+	"strconv"
+	"strings"
+	"unicode"
+)
+
+// Protocol is a security protocol, by Kafka's name.
+type Protocol string
+
+// The security protocols.
+const (
+	Plaintext     Protocol = "PLAINTEXT"
+	SSL           Protocol = "SSL"
+	SASLPlaintext Protocol = "SASL_PLAINTEXT"
+	SASLSSL       Protocol = "SASL_SSL"
+)
+
+// TLS reports whether connections are encrypted.
+func (p Protocol) TLS() bool { return p == SSL || p == SASLSSL }
+
+// SASL reports whether clients must authenticate with SASL.
+func (p Protocol) SASL() bool { return p == SASLPlaintext || p == SASLSSL }
+
+func parseProtocol(s string) (Protocol, error) {
+	p := Protocol(normalize(s))
+	if p != Plaintext && !p.TLS() && !p.SASL() {
+		return "", fmt.Errorf("%q is not a security protocol; use PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL", s)
+	}
+	return p, nil
+}
+
+// normalize returns the canonical form of a listener or protocol name. Kafka ignores their case.
+func normalize(name string) string { return strings.ToUpper(strings.TrimSpace(name)) }
+
+// Addr is a host and a port.
+type Addr struct {
+	Host string
+	Port int32
+}
+
+// ParseAddr parses HOST:PORT. The host may be empty.
+func ParseAddr(s string) (Addr, error) {
+	host, port, err := net.SplitHostPort(s)
+	if err != nil {
+		return Addr{}, fmt.Errorf("%q is not HOST:PORT: %w", s, err)
+	}
+	n, err := strconv.ParseUint(port, 10, 16)
+	if err != nil {
+		return Addr{}, fmt.Errorf("%q is not HOST:PORT: port %q is not a number from 0 to 65535", s, port)
+	}
+	if !validHost(host) {
+		return Addr{}, fmt.Errorf("%q is not HOST:PORT: %q is not a host name or an IP address", s, host)
+	}
+	return Addr{host, int32(n)}, nil
+}
+
+// ParseAdvertised parses HOST or HOST:PORT. Without a port, Port is 0.
+func ParseAdvertised(s string) (Addr, error) {
+	if s != "" && validHost(s) {
+		return Addr{Host: s}, nil
+	}
+	a, err := ParseAddr(s)
+	if err != nil {
+		return Addr{}, errors.New("give a host name or an address, with or without a port, such as kafka.local or localhost:29092")
+	}
+	return a, nil
+}
+
+func validHost(host string) bool {
+	if strings.Contains(host, ":") {
+		if _, err := netip.ParseAddr(host); err != nil {
+			return false
+		}
+	}
+	return len(host) <= 255 && !strings.ContainsFunc(host, func(r rune) bool {
+		return strings.ContainsRune(" /[],\"'", r) || !unicode.IsPrint(r)
+	})
+}
+
+func (a Addr) String() string { return net.JoinHostPort(a.Host, strconv.Itoa(int(a.Port))) }
+
+// Wildcard reports whether the host means every address of the machine.
+func (a Addr) Wildcard() bool {
+	ip, err := netip.ParseAddr(a.Host)
+	return a.Host == "" || err == nil && ip.IsUnspecified()
+}
+
+// offset returns the address of the i-th broker, counted from 0.
+func (a Addr) offset(i int) Addr {
+	if a.Port != 0 {
+		a.Port += int32(i)
+	}
+	return a
+}
+
+// Listener is one client listener. Its addresses are those of the first broker; each further
+// broker uses the next port.
+type Listener struct {
+	Name      string
+	Protocol  Protocol
+	Bind      Addr // port 0: a free port
+	Advertise Addr // empty host, port 0: those of the socket
+}
+
+// ForBroker returns the listener of the i-th broker, counted from 0.
+func (l Listener) ForBroker(i int) Listener {
+	l.Bind, l.Advertise = l.Bind.offset(i), l.Advertise.offset(i)
+	return l
+}
+
+// Endpoint is the address that responses name for one listener of one broker.
+type Endpoint struct {
+	Addr
+	// AnyHost is set for a wildcard listener without an advertised host. Responses then name the
+	// address by which the client connected, and Host is only a fallback.
+	AnyHost bool
+}
+
+// Endpoint returns what the listener advertises. Bind must be the address of the open socket.
+func (l Listener) Endpoint() Endpoint {
+	e := Endpoint{Addr: l.Advertise}
+	if e.Port == 0 {
+		e.Port = l.Bind.Port
+	}
+	if e.Host == "" {
+		e.Host = l.Bind.Host
+		if l.Bind.Wildcard() {
+			e.Host, e.AnyHost = "127.0.0.1", true
+		}
+	}
+	return e
+}
+
+// Setting returns a broker setting for this listener: the one with the prefix
+// "listener.name.NAME.", or else the one without.
+func (l Listener) Setting(config map[string]string, name string) (value string, ok bool) {
+	if value, ok = l.OwnSetting(config, name); !ok {
+		value, ok = config[name]
+	}
+	return strings.TrimSpace(value), ok
+}
+
+// OwnSetting returns the broker setting with the prefix "listener.name.NAME.".
+func (l Listener) OwnSetting(config map[string]string, name string) (value string, ok bool) {
+	value, ok = config["listener.name."+strings.ToLower(l.Name)+"."+name]
+	return strings.TrimSpace(value), ok
+}
+
+// Index returns the position of the named listener.
+func Index(listeners []Listener, name string) (int, error) {
+	var names []string
+	for i, l := range listeners {
+		if l.Name == normalize(name) {
+			return i, nil
+		}
+		names = append(names, l.Name)
+	}
+	return 0, fmt.Errorf("there is no listener %q; the listeners are %s", name, strings.Join(names, ", "))
+}
+
+// List splits a comma-separated setting and drops empty entries.
+func List(value string) []string {
+	var entries []string
+	for e := range strings.SplitSeq(value, ",") {
+		if e = strings.TrimSpace(e); e != "" {
+			entries = append(entries, e)
+		}
+	}
+	return entries
+}

@@ -1,0 +1,213 @@
+package listener
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// maxListeners bounds the client listeners of one broker.
+const maxListeners = 64
+
+// Spec is a named listener as an option gives it. Every field but Name may be empty.
+type Spec struct {
+	Name, Protocol, Listen, Advertise string
+}
+
+// Options is everything that decides which listeners a cluster has.
+type Options struct {
+	Named             []Spec
+	Listen, Advertise string            // override the addresses of the first listener
+	Config            map[string]string // broker settings
+	TLS, SASL         bool              // an option asks for it
+	Brokers           int
+}
+
+// Resolve returns the client listeners: those of the setting "listeners", then the named ones.
+// If there are none, it returns one listener that is named after its protocol.
+func Resolve(o Options) ([]Listener, error) {
+	protocols, err := protocolMap(o.Config["listener.security.protocol.map"])
+	if err != nil {
+		return nil, fmt.Errorf("config listener.security.protocol.map: %w", err)
+	}
+	specs, err := o.configured(protocols)
+	if err != nil {
+		return nil, fmt.Errorf("config listeners: %w", err)
+	}
+	specs = append(specs, o.Named...)
+	if len(specs) == 0 {
+		specs = []Spec{{Name: string(o.defaultProtocol())}}
+	}
+	if len(specs) > maxListeners {
+		return nil, fmt.Errorf("%d listeners are given; the limit is %d", len(specs), maxListeners)
+	}
+	listeners := make([]Listener, len(specs))
+	for i, s := range specs {
+		if listeners[i], err = o.build(s, protocols); err != nil {
+			return nil, fmt.Errorf("listener %q: %w", s.Name, err)
+		}
+	}
+	if err := o.advertise(listeners); err != nil {
+		return nil, fmt.Errorf("config advertised.listeners: %w", err)
+	}
+	if o.Listen != "" {
+		if listeners[0].Bind, err = ParseAddr(o.Listen); err != nil {
+			return nil, fmt.Errorf("listen: %w", err)
+		}
+	}
+	if o.Advertise != "" {
+		if listeners[0].Advertise, err = ParseAdvertised(o.Advertise); err != nil {
+			return nil, fmt.Errorf("advertise %q: %w", o.Advertise, err)
+		}
+	}
+	return listeners, o.check(listeners)
+}
+
+func (o Options) defaultProtocol() Protocol {
+	switch {
+	case o.TLS && o.SASL:
+		return SASLSSL
+	case o.TLS:
+		return SSL
+	case o.SASL:
+		return SASLPlaintext
+	}
+	return Plaintext
+}
+
+// protocols is the setting listener.security.protocol.map.
+type protocols map[string]Protocol
+
+func protocolMap(value string) (protocols, error) {
+	m := protocols{}
+	for _, entry := range List(value) {
+		name, protocol, ok := strings.Cut(entry, ":")
+		if !ok {
+			return nil, fmt.Errorf("%q is not NAME:PROTOCOL", entry)
+		}
+		p, err := parseProtocol(protocol)
+		if err != nil {
+			return nil, err
+		}
+		m[normalize(name)] = p
+	}
+	return m, nil
+}
+
+// of returns the mapped protocol, the protocol that the listener is named after, or "".
+func (m protocols) of(name string) Protocol {
+	own, _ := parseProtocol(name)
+	return cmp.Or(m[name], own)
+}
+
+// entries parses a list of NAME://HOST:PORT and leaves out the controller listeners.
+func (o Options) entries(setting string) ([]Spec, error) {
+	var specs []Spec
+	controllers := List(normalize(cmp.Or(o.Config["controller.listener.names"], "CONTROLLER")))
+	for _, entry := range List(o.Config[setting]) {
+		name, addr, ok := strings.Cut(entry, "://")
+		if !ok || addr == "" {
+			return nil, fmt.Errorf("%q is not NAME://HOST:PORT, such as PLAINTEXT://localhost:9092", entry)
+		}
+		if name = normalize(name); !slices.Contains(controllers, name) {
+			specs = append(specs, Spec{Name: name, Listen: addr})
+		}
+	}
+	return specs, nil
+}
+
+func (o Options) configured(m protocols) ([]Spec, error) {
+	specs, err := o.entries("listeners")
+	if err != nil {
+		return nil, err
+	}
+	if _, set := o.Config["listeners"]; set && len(specs)+len(o.Named) == 0 {
+		return nil, errors.New("it has no listener for clients")
+	}
+	for _, s := range specs {
+		if m.of(s.Name) == "" {
+			return nil, fmt.Errorf("%q has no security protocol; add an entry such as %q to listener.security.protocol.map", s.Name, s.Name+":PLAINTEXT")
+		}
+	}
+	return specs, nil
+}
+
+func (o Options) build(s Spec, m protocols) (l Listener, err error) {
+	l.Name = normalize(s.Name)
+	if l.Name == "" || strings.Trim(l.Name, "ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-") != "" {
+		return l, errors.New("a name consists of letters, digits, '_' and '-'")
+	}
+	if l.Protocol, err = parseProtocol(cmp.Or(s.Protocol, string(m.of(l.Name)), string(o.defaultProtocol()))); err != nil {
+		return l, err
+	}
+	if l.Bind, err = ParseAddr(cmp.Or(s.Listen, "127.0.0.1:0")); err != nil {
+		return l, err
+	}
+	if s.Advertise != "" {
+		if l.Advertise, err = ParseAdvertised(s.Advertise); err != nil {
+			return l, fmt.Errorf("advertise %q: %w", s.Advertise, err)
+		}
+	}
+	return l, nil
+}
+
+// advertise applies advertised.listeners to the listeners that have no advertised address yet.
+func (o Options) advertise(listeners []Listener) error {
+	specs, err := o.entries("advertised.listeners")
+	if err != nil {
+		return err
+	}
+	var seen [maxListeners]bool
+	for _, s := range specs {
+		i, err := Index(listeners, s.Name)
+		if err != nil {
+			return fmt.Errorf("%w; add it to the setting listeners", err)
+		}
+		a, err := ParseAddr(s.Listen)
+		switch {
+		case err != nil:
+			return err
+		case seen[i]:
+			return fmt.Errorf("%s is given twice", s.Name)
+		case a.Host != "" && a.Wildcard():
+			return fmt.Errorf("clients cannot connect to %s; give a host name, or leave the host empty", a)
+		}
+		seen[i] = true
+		listeners[i].Advertise = cmp.Or(listeners[i].Advertise, a)
+	}
+	return nil
+}
+
+func (o Options) check(listeners []Listener) error {
+	var tls, sasl bool
+	n := int32(max(o.Brokers, 1))
+	for i, l := range listeners {
+		tls, sasl = tls || l.Protocol.TLS(), sasl || l.Protocol.SASL()
+		if port := max(l.Bind.Port, l.Advertise.Port); port+n-1 > 65535 {
+			return fmt.Errorf("listen: %d brokers from port %d on need ports up to %d", n, port, port+n-1)
+		}
+		for _, other := range listeners[:i] {
+			if other.Name == l.Name {
+				return fmt.Errorf("listener %s is given twice", l.Name)
+			}
+			if overlap(other.Bind, l.Bind, n) {
+				return fmt.Errorf("listeners %s (%s) and %s (%s) need the same port; each needs one consecutive port per broker", other.Name, other.Bind, l.Name, l.Bind)
+			}
+		}
+	}
+	if o.TLS && !tls {
+		return errors.New("TLS is set up, but no listener uses it; give one the protocol SSL or SASL_SSL")
+	}
+	if o.SASL && !sasl {
+		return errors.New("SASL is set up, but no listener uses it; give one the protocol SASL_PLAINTEXT or SASL_SSL")
+	}
+	return nil
+}
+
+// overlap reports whether n consecutive ports from a and from b collide.
+func overlap(a, b Addr, n int32) bool {
+	sameHost := a.Host == b.Host || a.Wildcard() || b.Wildcard()
+	return sameHost && a.Port != 0 && b.Port != 0 && a.Port < b.Port+n && b.Port < a.Port+n
+}

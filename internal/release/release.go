@@ -1,0 +1,106 @@
+// Package release knows which API versions and features each Apache Kafka release offers.
+package release
+
+import (
+	_ "embed"
+	"fmt"
+	"strconv"
+	"strings"
+
+	"github.com/fakekafka/fakekafka/internal/wire"
+)
+
+//go:embed ranges.txt
+var ranges string
+
+// Release limits the served APIs to those of one Kafka release. A nil *Release sets no limit.
+type Release struct {
+	name string // "3.7"
+	max  map[wire.Key]int16
+}
+
+// Find returns a release by a name such as "3.7". A patch number is ignored, because patch
+// releases do not change APIs.
+func Find(version string) (*Release, error) {
+	name := strings.TrimPrefix(strings.TrimSpace(version), "v")
+	if parts := strings.SplitN(name, ".", 3); len(parts) == 3 {
+		if _, err := strconv.ParseUint(parts[2], 10, 8); err == nil {
+			name = parts[0] + "." + parts[1]
+		}
+	}
+	var known []string
+	for line := range strings.Lines(ranges) {
+		jar, apis, _ := strings.Cut(line, " ")
+		if jar == "#" {
+			continue
+		}
+		minor := jar[:strings.LastIndexByte(jar, '.')]
+		if minor == name {
+			return parse(name, apis)
+		}
+		known = append(known, minor)
+	}
+	return nil, fmt.Errorf("unknown Apache Kafka release; choose from %s", strings.Join(known, ", "))
+}
+
+func parse(name, apis string) (*Release, error) {
+	r := &Release{name, map[wire.Key]int16{}}
+	for api := range strings.FieldsSeq(apis) {
+		var key, oldest, newest int16
+		if _, err := fmt.Sscanf(api, "%d:%d-%d", &key, &oldest, &newest); err != nil {
+			return nil, fmt.Errorf("ranges.txt: %q: %w", api, err)
+		}
+		r.max[wire.Key(key)] = newest
+	}
+	return r, nil
+}
+
+func (r *Release) String() string { return r.name }
+
+// Has reports whether the API version is old enough for the release.
+func (r *Release) Has(key wire.Key, version int16) bool {
+	if r == nil {
+		return true
+	}
+	newest, ok := r.max[key]
+	return ok && version <= newest
+}
+
+// Advertised is [wire.Advertised], limited to the release.
+func (r *Release) Advertised(key wire.Key) (oldest, newest int16, ok bool) {
+	oldest, newest, ok = wire.Advertised(key)
+	if r == nil {
+		return oldest, newest, ok
+	}
+	return oldest, min(newest, r.max[key]), ok && r.Has(key, oldest)
+}
+
+// metadataVersions are the levels of metadata.version. Releases before 3.3 report none.
+var metadataVersions = map[string]int16{
+	"3.3": 7, "3.4": 8, "3.5": 11, "3.6": 14, "3.7": 19, "3.8": 20, "3.9": 21, "4.0": 25, "4.1": 27, "4.2": 29, "4.3": 30,
+}
+
+// featureSince names the first release that reports each other feature.
+var featureSince = map[string]string{
+	"kraft.version":                    "3.9",
+	"eligible.leader.replicas.version": "4.0",
+	"group.version":                    "4.0",
+	"transaction.version":              "4.0",
+	"share.version":                    "4.1",
+	"streams.version":                  "4.1",
+}
+
+// MaxLevel returns the highest level of a feature in the release, or 0 if it lacks the feature.
+// Clients choose protocols by features: one that saw transaction.version 2 would skip
+// AddPartitionsToTxn, which older Produce versions need.
+func (r *Release) MaxLevel(f wire.Feature) int16 {
+	switch {
+	case r == nil:
+		return f.Max
+	case f.Name == "metadata.version":
+		return metadataVersions[r.name]
+	case metadataVersions[r.name] < metadataVersions[featureSince[f.Name]]:
+		return 0
+	}
+	return f.Max
+}

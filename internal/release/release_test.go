@@ -1,0 +1,44 @@
+package release
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/fakekafka/fakekafka/internal/wire"
+)
+
+func find(t *testing.T, name string) *Release {
+	r, err := Find(name)
+	require.NoError(t, err)
+	return r
+}
+
+func TestNewestJarMatchesRecordedBroker(t *testing.T) {
+	r := find(t, "4.3")
+	for _, key := range wire.Keys() {
+		require.Equal(t, fmt.Sprint(wire.Advertised(key)), fmt.Sprint(r.Advertised(key)), key)
+	}
+	for _, f := range wire.Features() {
+		require.Equal(t, f.Max, r.MaxLevel(f), f.Name)
+		require.Zero(t, find(t, "2.8").MaxLevel(f), f.Name)
+	}
+}
+
+func TestOlderRanges(t *testing.T) {
+	require.Equal(t, "4 12 true", fmt.Sprint(find(t, "2.8").Advertised(wire.Fetch)))
+	require.Equal(t, "4 13 true", fmt.Sprint(find(t, "v3.1.0").Advertised(wire.Fetch)))
+	require.False(t, find(t, "3.6").Has(wire.ConsumerGroupHeartbeat, 0), "an unstable version")
+	require.True(t, find(t, "4.0").Has(wire.ConsumerGroupHeartbeat, 1))
+	for name := range metadataVersions {
+		require.True(t, find(t, name).Has(wire.Produce, 9), name)
+	}
+}
+
+func TestUnknownRelease(t *testing.T) {
+	for _, name := range []string{"", "2.7", "3", "3.10", "3.1.x", "7.6.0", "#"} {
+		_, err := Find(name)
+		require.ErrorContains(t, err, "choose from 2.8, 3.0,", name)
+	}
+}
