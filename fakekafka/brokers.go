@@ -61,13 +61,13 @@ func (b *BrokerHandle) Addr() string {
 // it back.
 func (b *BrokerHandle) Latency(d time.Duration) error {
 	b.k.mark.Helper()
-	return b.k.steered(fmt.Sprintf("Latency of broker %d", b.id), b.k.embedded().SetLatency(int32(b.id), d))
+	return b.k.steered(fmt.Sprintf("Latency of broker %d", b.id), b.k.embedded().Servers.SetLatency(int32(b.id), d))
 }
 
 // Bandwidth limits what all clients together send to the broker, and what it sends to them, each to so many bytes a second. 0 takes it back.
 func (b *BrokerHandle) Bandwidth(bytesPerSecond int64) error {
 	b.k.mark.Helper()
-	return b.k.steered(fmt.Sprintf("Bandwidth of broker %d", b.id), b.k.embedded().SetBandwidth(int32(b.id), bytesPerSecond))
+	return b.k.steered(fmt.Sprintf("Bandwidth of broker %d", b.id), b.k.embedded().Servers.SetBandwidth(int32(b.id), bytesPerSecond))
 }
 
 // Isolate cuts clients off from the broker, by client.id; without names all of them. It is as if every packet between them got lost: requests have no effect and no
@@ -78,12 +78,12 @@ func (b *BrokerHandle) Isolate(clients ...string) error {
 	if slices.Contains(clients, "") {
 		return b.k.steered(fmt.Sprintf("Isolate of broker %d", b.id), errors.New("a client without a name: give its client.id, or nothing for all clients"))
 	}
-	heal := func() error { return b.k.embedded().Heal(int32(b.id)) }
-	return b.k.steered(fmt.Sprintf("Isolate of broker %d", b.id), b.k.notePause(b.k.embedded().Isolate(int32(b.id), clients...), heal))
+	heal := func() error { return b.k.embedded().Faults.Heal(int32(b.id)) }
+	return b.k.steered(fmt.Sprintf("Isolate of broker %d", b.id), b.k.notePause(b.k.embedded().Faults.Isolate(int32(b.id), clients...), heal))
 }
 
 // Heal ends Isolate. What a client sent meanwhile, and still waits for, arrives now.
 func (b *BrokerHandle) Heal() error {
 	b.k.mark.Helper()
-	return b.k.steered(fmt.Sprintf("Heal of broker %d", b.id), b.k.embedded().Heal(int32(b.id)))
+	return b.k.steered(fmt.Sprintf("Heal of broker %d", b.id), b.k.embedded().Faults.Heal(int32(b.id)))
 }

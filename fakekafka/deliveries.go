@@ -51,7 +51,7 @@ func (g *Group) RequireSafeCommits(tb testing.TB) {
 // readLedger calls read on the control loop.
 func readLedger[T any](g *Group, read func(*ledger.Group) T) (result T) {
 	g.k.b.Look(func() {
-		lg, _ := g.k.embedded().Ledger().Group(g.id)
+		lg, _ := g.k.embedded().Groups.Ledger().Group(g.id)
 		result = read(lg)
 	})
 	return result
@@ -61,7 +61,7 @@ func readLedger[T any](g *Group, read func(*ledger.Group) T) (result T) {
 func (g *Group) requireKnown(tb testing.TB) {
 	tb.Helper()
 	known := false
-	g.k.b.Look(func() { _, known = g.k.embedded().Ledger().Group(g.id) })
+	g.k.b.Look(func() { _, known = g.k.embedded().Groups.Ledger().Group(g.id) })
 	if !known {
 		check(tb, g.unmet(errors.New("wanted a group to check; there was: no such group"), 1))
 	}
@@ -84,7 +84,7 @@ func (g *Group) requireNoFindings(tb testing.TB, wanted, found string, read func
 func (g *Group) findingTexts(all []ledger.Finding) []string {
 	var texts []string
 	for _, f := range all {
-		since := f.At.Sub(g.k.embedded().StartedAt()).Seconds()
+		since := f.At.Sub(g.k.embedded().Journal.StartedAt()).Seconds()
 		texts = append(texts, fmt.Sprintf("+%.3fs %s: %s", since, broker.Shown(f.Client), broker.OneLine(f.Text)))
 	}
 	return texts

@@ -13,7 +13,7 @@ func (k *Cluster) awaitDrained(ctx context.Context, wanted string, check func() 
 	if k.IsReal() { // its sockets are out of sight
 		return k.await(ctx, wanted, check)
 	}
-	drain := k.embedded().StartDrain()
+	drain := k.embedded().Servers.StartDrain()
 	return k.await(ctx, wanted, func() (bool, string) {
 		pending := drain.Pending() // first, so that check sees the effects of what has drained
 		ok, saw := check()

@@ -160,7 +160,7 @@ func (f *FaultRule) add(action string, a broker.Action) *FaultRule {
 	}
 	f.added, f.name = true, name
 	f.rule.Name, f.rule.Action = name, a
-	f.k.embedded().AddRule(f.rule)
+	f.k.embedded().Faults.AddRule(f.rule)
 	return f
 }
 
@@ -168,7 +168,7 @@ func (f *FaultRule) add(action string, a broker.Action) *FaultRule {
 func (f *FaultRule) reject(name string, err error) {
 	f.k.mark.Helper()
 	if f.k.b.CheckOpen() == nil {
-		f.k.embedded().RejectRule(name, err)
+		f.k.embedded().Faults.RejectRule(name, err)
 	}
 	if err = f.k.steered(name, err); f.err == nil {
 		f.err = err
@@ -240,7 +240,7 @@ func (f *FaultRule) Delay(d time.Duration) *FaultRule {
 // Hold stops the requests before they are handled, until the hold is released.
 func (f *FaultRule) Hold() *Hold {
 	f.k.mark.Helper()
-	h := &Hold{k: f.k, gate: f.k.embedded().NewGate(f.name + ".Hold()"), rule: f.rule}
+	h := &Hold{k: f.k, gate: f.k.embedded().Faults.NewGate(f.name + ".Hold()"), rule: f.rule}
 	h.err = f.add(".Hold()", broker.Action{Hold: h.gate}).Err()
 	f.k.addHold(h)
 	return h
@@ -249,7 +249,7 @@ func (f *FaultRule) Hold() *Hold {
 // HoldReply handles the requests, so that they take effect, and stops the answers until the hold is released.
 func (f *FaultRule) HoldReply() *Hold {
 	f.k.mark.Helper()
-	h := &Hold{k: f.k, gate: f.k.embedded().NewGate(f.name + ".HoldReply()"), rule: f.rule}
+	h := &Hold{k: f.k, gate: f.k.embedded().Faults.NewGate(f.name + ".HoldReply()"), rule: f.rule}
 	h.err = f.add(".HoldReply()", broker.Action{HoldReply: h.gate}).Err()
 	f.k.addHold(h)
 	return h
@@ -292,7 +292,7 @@ func (f *FaultRule) Observe(fn func(*Call)) *FaultRule {
 func (f *FaultRule) Count() int { return f.rule.Acted() }
 
 // Remove ends the rule.
-func (f *FaultRule) Remove() { f.k.embedded().RemoveRule(f.rule) }
+func (f *FaultRule) Remove() { f.k.embedded().Faults.RemoveRule(f.rule) }
 
 // Hold is a place where requests, or a group, stand until the test releases them.
 type Hold struct {
@@ -322,7 +322,7 @@ func (h *Hold) Name() string {
 // standing tells whether something stands here. On the loop.
 func (h *Hold) standing() (bool, string) {
 	if h.gate == nil {
-		if h.k.embedded().HeldAt(h.group.id, groupsStep(h.step)) {
+		if h.k.embedded().Groups.HeldAt(h.group.id, groupsStep(h.step)) {
 			return true, "group " + h.group.id
 		}
 		return false, "nothing stands there"
@@ -348,7 +348,7 @@ func (h *Hold) Reached(ctx context.Context) error {
 	}
 	if err != nil {
 		var hints []string
-		if why := h.k.embedded().WhyIdle(h.rule); why != "" {
+		if why := h.k.embedded().Faults.WhyIdle(h.rule); why != "" {
 			hints = append(hints, why)
 		}
 		return fmt.Errorf("fakekafka: %w%s", err, lines(append(hints, h.k.inTheWay()...)))
@@ -373,10 +373,10 @@ func (h *Hold) open() {
 	h.k.mark.Helper()
 	if h.gate != nil {
 		if h.rule != nil { // nil: there is no such step
-			h.k.embedded().RemoveRule(h.rule)
+			h.k.embedded().Faults.RemoveRule(h.rule)
 		}
 		h.gate.Open()
 		return
 	}
-	_ = h.k.steered("Release of "+h.Name(), h.k.embedded().ReleaseGroup(h.group.id, groupsStep(h.step)))
+	_ = h.k.steered("Release of "+h.Name(), h.k.embedded().Groups.ReleaseGroup(h.group.id, groupsStep(h.step)))
 }

@@ -19,10 +19,10 @@ func (g *Group) fetching() (bool, string) {
 	if s.State != "Stable" || len(s.Members) == 0 || slices.ContainsFunc(s.Members, unsettled) {
 		return false, summary(s)
 	}
-	lg, _ := g.k.embedded().Ledger().Group(g.id)
+	lg, _ := g.k.embedded().Groups.Ledger().Group(g.id)
 	var idle, hints []string
 	for _, m := range s.Members {
-		if !samePartitions(m.Owned, nil) && g.k.embedded().Silent(g.id, m.ID) { // a static member keeps its partitions when its process is gone
+		if !samePartitions(m.Owned, nil) && g.k.embedded().Groups.Silent(g.id, m.ID) { // a static member keeps its partitions when its process is gone
 			idle = append(idle, memberLabel(m)+" is not heard: its client isn't connected, or is paused")
 			continue
 		}

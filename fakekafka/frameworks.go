@@ -36,7 +36,7 @@ func (k *Cluster) endPauses() {
 		}
 	}
 	if k.prefix == "" {
-		k.embedded().LiftPauses()
+		k.embedded().Faults.LiftPauses()
 	}
 }
 

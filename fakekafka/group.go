@@ -54,7 +54,7 @@ func (g *Group) State() GroupState {
 }
 
 // History is what happened to the group so far, in order.
-func (g *Group) History() []Event { return g.k.embedded().History(g.id) }
+func (g *Group) History() []Event { return g.k.embedded().Journal.History(g.id) }
 
 // failed gives an error the group's name, what is in the way, and the timeline.
 func (g *Group) failed(err error, hints ...string) error {
@@ -64,9 +64,9 @@ func (g *Group) failed(err error, hints ...string) error {
 	if g.k.IsReal() {
 		return fmt.Errorf("fakekafka: group %s: %w", broker.Shown(g.id), err)
 	}
-	events := g.k.embedded().HistoryAround(g.id)
+	events := g.k.embedded().Journal.HistoryAround(g.id)
 	stopped := ""
-	for i, s := range g.k.embedded().StoppedScripts(g.id) {
+	for i, s := range g.k.embedded().Scripts.StoppedScripts(g.id) {
 		if i == diagnose.MaxMembers {
 			stopped += "\n    …"
 			break
@@ -148,15 +148,15 @@ func (g *Group) ExpectMembers(n int) error {
 	if n < 1 {
 		return g.k.steered("ExpectMembers", fmt.Errorf("%d members: give a number from 1 on", n))
 	}
-	return g.k.steered("ExpectMembers", g.k.embedded().ExpectMembers(g.id, n, g.k.o.waitLimit))
+	return g.k.steered("ExpectMembers", g.k.embedded().Groups.ExpectMembers(g.id, n, g.k.o.waitLimit))
 }
 
 // Rebalance starts a rebalance: a classic group enters PreparingRebalance, a consumer group's epoch is raised.
 func (g *Group) Rebalance() error {
 	g.k.mark.Helper()
-	return g.k.steered("Rebalance of group "+g.id, g.k.embedded().SteerGroup(g.id, func(now time.Time, s *groups.Shard) (groups.Effects, error) {
+	return g.k.steered("Rebalance of group "+g.id, g.k.embedded().Groups.SteerGroup(g.id, func(now time.Time, s *groups.Shard) (groups.Effects, error) {
 		if _, ok := s.State(g.id); !ok {
-			return groups.Effects{}, fmt.Errorf("there is no such group; %s", diagnose.ExistingGroups(g.k.embedded().GroupIDs()))
+			return groups.Effects{}, fmt.Errorf("there is no such group; %s", diagnose.ExistingGroups(g.k.embedded().Groups.GroupIDs()))
 		}
 		return s.Rebalance(now, g.id, "asked for by the test")
 	}))
@@ -166,12 +166,12 @@ func (g *Group) Rebalance() error {
 // the same generation or epoch. If the broker is the coordinator already, nothing happens: a test can so make sure where it is. ReloadCoordinator is the same on one broker.
 func (g *Group) MoveCoordinator(broker int) error {
 	g.k.mark.Helper()
-	return g.k.steered("MoveCoordinator of group "+g.id, g.k.embedded().MoveCoordinator(g.id, int32(broker)))
+	return g.k.steered("MoveCoordinator of group "+g.id, g.k.embedded().Groups.MoveCoordinator(g.id, int32(broker)))
 }
 
 // ReloadCoordinator makes the group's coordinator forget what it has in memory and load it again from __consumer_offsets, as a restarted
 // broker does: what was waiting is answered NOT_COORDINATOR, members go on at the same generation or epoch.
 func (g *Group) ReloadCoordinator() error {
 	g.k.mark.Helper()
-	return g.k.steered("ReloadCoordinator of group "+g.id, g.k.embedded().ReloadCoordinator(g.id))
+	return g.k.steered("ReloadCoordinator of group "+g.id, g.k.embedded().Groups.ReloadCoordinator(g.id))
 }

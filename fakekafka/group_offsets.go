@@ -96,7 +96,7 @@ func (g *Group) uncommitted() []string {
 // commits is how many commits clients have sent for the group.
 func (g *Group) commits() (sent int) {
 	for _, key := range []wire.Key{wire.OffsetCommit, wire.TxnOffsetCommit} {
-		n, _ := g.k.embedded().Requests(broker.RequestQuery{Key: key, Group: g.id})
+		n, _ := g.k.embedded().Journal.Requests(broker.RequestQuery{Key: key, Group: g.id})
 		sent += n
 	}
 	return sent

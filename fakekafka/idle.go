@@ -18,12 +18,12 @@ func (k *Cluster) Idle(ctx context.Context) error {
 	for confirmed := false; !confirmed; {
 		var before int64
 		err := k.awaitDrained(ctx, "nothing in flight, stable groups and a lag of 0", func() (bool, string) {
-			before = k.embedded().ProduceCount()
+			before = k.embedded().Data.ProduceCount()
 			requests, groups := k.embedded().Busy(), k.busyGroups()
 			if len(groups) > 0 {
 				produced = unsettled
 			}
-			confirmed = produced == k.embedded().ProduceCount()
+			confirmed = produced == k.embedded().Data.ProduceCount()
 			busy := append(requests, groups...)
 			return len(busy) == 0, strings.Join(busy, "; ")
 		})
@@ -37,7 +37,7 @@ func (k *Cluster) Idle(ctx context.Context) error {
 
 // busyGroups describes the groups that are rebalancing or have lag. On the loop.
 func (k *Cluster) busyGroups() (busy []string) {
-	for _, id := range k.embedded().GroupIDs() {
+	for _, id := range k.embedded().Groups.GroupIDs() {
 		s, ok := k.b.GroupState(id)
 		if !ok {
 			continue

@@ -25,7 +25,7 @@ func (m *MemberHandle) find() (found MemberState, err error) {
 	m.g.k.b.Look(func() {
 		s, ok := m.g.k.b.GroupState(m.g.id)
 		if !ok && !m.g.k.IsReal() {
-			err = fmt.Errorf("there is no group %q; %s", m.g.id, diagnose.ExistingGroups(m.g.k.embedded().GroupIDs()))
+			err = fmt.Errorf("there is no group %q; %s", m.g.id, diagnose.ExistingGroups(m.g.k.embedded().Groups.GroupIDs()))
 			return
 		}
 		found, err = broker.ResolveMember(s, m.name)
@@ -62,8 +62,8 @@ func (m *MemberHandle) Pause(scope ...PauseScope) error {
 	case !m.g.k.owns(s.ClientID):
 		err = fmt.Errorf("a pause stops every client with the ID %q, in all scopes; give the client an ID from the scope's Name method", s.ClientID)
 	default:
-		err = m.g.k.embedded().Pause(s.ClientID, m.g.id, m.name, len(scope) > 0 && scope[0] == GroupTraffic)
-		err = m.g.k.notePause(err, func() error { return m.g.k.embedded().Resume(s.ClientID, m.g.id, m.name) })
+		err = m.g.k.embedded().Faults.Pause(s.ClientID, m.g.id, m.name, len(scope) > 0 && scope[0] == GroupTraffic)
+		err = m.g.k.notePause(err, func() error { return m.g.k.embedded().Faults.Resume(s.ClientID, m.g.id, m.name) })
 	}
 	return m.g.k.steered(fmt.Sprintf("Pause of member %s", m.name), err)
 }
@@ -76,7 +76,7 @@ func (m *MemberHandle) Resume() error {
 	if s, err := m.find(); err == nil {
 		client = s.ClientID
 	}
-	return m.g.k.steered(fmt.Sprintf("Resume of member %s", m.name), m.g.k.embedded().Resume(client, m.g.id, m.name))
+	return m.g.k.steered(fmt.Sprintf("Resume of member %s", m.name), m.g.k.embedded().Faults.Resume(client, m.g.id, m.name))
 }
 
 // Evict removes the member as its session timeout would, with no clock involved.
@@ -97,7 +97,7 @@ func (m *MemberHandle) steer(what string, do func(s *groups.Shard, now time.Time
 	m.g.k.mark.Helper()
 	s, err := m.find()
 	if err == nil {
-		err = m.g.k.embedded().SteerGroup(m.g.id, func(now time.Time, sh *groups.Shard) (groups.Effects, error) {
+		err = m.g.k.embedded().Groups.SteerGroup(m.g.id, func(now time.Time, sh *groups.Shard) (groups.Effects, error) {
 			return do(sh, now, m.g.id, s.ID, "by the test")
 		})
 	}

@@ -82,7 +82,7 @@ func (q *RequestQuery) Count() int {
 }
 
 func (q *RequestQuery) count() int {
-	n, _ := q.k.embedded().Requests(q.q)
+	n, _ := q.k.embedded().Journal.Requests(q.q)
 	return n
 }
 
@@ -109,16 +109,16 @@ func (q *RequestQuery) Counted(ctx context.Context, n int) error {
 func (q *RequestQuery) others() string {
 	if q.q.Client == "" && q.q.Group == "" && q.q.Broker == 0 {
 		if n := q.count(); n == 0 {
-			return "; no client sent any; " + q.k.embedded().Senders()
+			return "; no client sent any; " + q.k.embedded().Journal.Senders()
 		}
 		return ""
 	}
 	if client := q.q.Client; client != "" {
-		if n, _ := q.k.embedded().Requests(broker.RequestQuery{Key: broker.AnyKey, Client: client}); n == 0 {
-			return fmt.Sprintf("; client %q has sent nothing; %s", client, q.k.embedded().Senders())
+		if n, _ := q.k.embedded().Journal.Requests(broker.RequestQuery{Key: broker.AnyKey, Client: client}); n == 0 {
+			return fmt.Sprintf("; client %q has sent nothing; %s", client, q.k.embedded().Journal.Senders())
 		}
 	}
-	n, recent := q.k.embedded().Requests(broker.RequestQuery{Key: q.q.Key})
+	n, recent := q.k.embedded().Journal.Requests(broker.RequestQuery{Key: q.q.Key})
 	if n == 0 {
 		return "; no client sent any"
 	}
@@ -178,7 +178,7 @@ func (q *RequestQuery) List() []RequestEntry {
 	if q.checked() != nil {
 		return nil
 	}
-	_, recent := q.k.embedded().Requests(q.q)
+	_, recent := q.k.embedded().Journal.Requests(q.q)
 	list := make([]RequestEntry, len(recent))
 	for i, e := range recent {
 		list[i] = RequestEntry{e.At, API(e.Key), e.Version, e.Client, int(e.Broker), e.Group}
@@ -189,9 +189,9 @@ func (q *RequestQuery) List() []RequestEntry {
 // DropConnections cuts all connections of a client, by client.id, and answers how many there were.
 // Of a client that never sent a request a line in the log says so: perhaps its name is a slip of the pen.
 func (k *Cluster) DropConnections(client string) int {
-	n := k.embedded().DropConnections(client)
+	n := k.embedded().Servers.DropConnections(client)
 	if n == 0 {
-		k.embedded().WarnOfStranger(fmt.Sprintf("DropConnections(%q)", client), client)
+		k.embedded().Journal.WarnOfStranger(fmt.Sprintf("DropConnections(%q)", client), client)
 	}
 	return n
 }

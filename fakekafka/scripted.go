@@ -96,7 +96,7 @@ func (k *Cluster) JoinAll(group string, members ...Member) []*ScriptedMember {
 		}
 		specs[i] = s
 	}
-	scripts, err := k.embedded().AddScripts(group, specs)
+	scripts, err := k.embedded().Scripts.AddScripts(group, specs)
 	if err != nil {
 		_ = k.steered(fmt.Sprintf("Join of group %s", group), err)
 		return nil

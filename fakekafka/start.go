@@ -89,7 +89,7 @@ func (k *Cluster) end() {
 	if k.o.noLeaks {
 		patience = time.Second // a busy machine may not fail the test
 	}
-	if left := k.embedded().StillConnected(patience); len(left) > 0 {
+	if left := k.embedded().Servers.StillConnected(patience); len(left) > 0 {
 		text := fmt.Sprintf("fakekafka: still connected at the end of the test: %s", strings.Join(left, ", "))
 		if k.o.noLeaks {
 			k.errorf("%s", text)
@@ -105,7 +105,7 @@ func (k *Cluster) end() {
 	for _, f := range k.faults.all() {
 		k.errorf("fakekafka: %s has no action; add Fail, Delay, Hold, HoldReply, LoseReply, Drop, Reply or Observe; the rule is at %s", f.name, f.rule.At)
 	}
-	for _, name := range k.embedded().Unmatched() {
+	for _, name := range k.embedded().Faults.Unmatched() {
 		k.errorf("fakekafka: %s", name)
 	}
 	if k.tb.Failed() {
@@ -175,7 +175,7 @@ func (k *Cluster) untie(how groups.EventKind) {
 		names = append(names, h.Name())
 		h.letGo = true
 	}
-	k.embedded().NoteEnd(how, names)
+	k.embedded().Faults.NoteEnd(how, names)
 	for _, h := range holds {
 		if stands, what := k.standsAt(h); stands {
 			h.left = what
@@ -197,7 +197,7 @@ func testContext(tb testing.TB) (ctx context.Context) {
 
 // stops is what the test has stopped: brokers that don't run, pauses, isolations, holds at which something stands.
 func (k *Cluster) stops() []string {
-	stopped := k.embedded().Disturbances()
+	stopped := k.embedded().Faults.Disturbances()
 	for _, h := range k.holds.all() {
 		if stands, what := k.standsAt(h); stands {
 			stopped = append(stopped, h.Name()+" holds "+what)
@@ -220,7 +220,7 @@ const mostReported = 8
 func (k *Cluster) report() {
 	k.tb.Helper()
 	var ids []string
-	k.b.Look(func() { ids = k.embedded().GroupIDs() })
+	k.b.Look(func() { ids = k.embedded().Groups.GroupIDs() })
 	slices.SortStableFunc(ids, func(a, b string) int { return min(k.shown.Of(b), 1) - min(k.shown.Of(a), 1) })
 	printed, more := 0, 0
 	for _, id := range ids {

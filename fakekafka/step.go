@@ -41,13 +41,13 @@ var steps = []Step{JoinBarrier, Join, Sync, Assign, RevokeAck, Commit, Beat, Lea
 func (g *Group) Hold(step Step) *Hold {
 	g.k.mark.Helper()
 	if err := g.nameless(); err != nil {
-		h := &Hold{k: g.k, group: g, step: step, gate: g.k.embedded().NewGate(fmt.Sprintf("Group(\"\").Hold(%s)", step))}
+		h := &Hold{k: g.k, group: g, step: step, gate: g.k.embedded().Faults.NewGate(fmt.Sprintf("Group(\"\").Hold(%s)", step))}
 		_ = g.k.steered(h.gate.Name, err)
 		return h
 	}
 	if s := groupsStep(step); s != "" {
 		h := &Hold{k: g.k, group: g, step: step}
-		if g.k.steered(h.Name(), g.k.embedded().HoldGroup(g.id, s)) != nil {
+		if g.k.steered(h.Name(), g.k.embedded().Groups.HoldGroup(g.id, s)) != nil {
 			h.once.Do(func() {}) // there is nothing to release
 			return h
 		}
@@ -55,7 +55,7 @@ func (g *Group) Hold(step Step) *Hold {
 		return h
 	}
 	h := &Hold{k: g.k, group: g, step: step}
-	h.gate = g.k.embedded().NewGate(fmt.Sprintf("Group(%q).Hold(%s)", g.id, step))
+	h.gate = g.k.embedded().Faults.NewGate(fmt.Sprintf("Group(%q).Hold(%s)", g.id, step))
 	when, key := stepRequests(step)
 	if when == nil {
 		_ = g.k.steered(h.gate.Name, fmt.Errorf("there is no step %q; there are %q", step, steps))
@@ -66,10 +66,10 @@ func (g *Group) Hold(step Step) *Hold {
 		_ = g.k.steered(h.gate.Name, err)
 		return h
 	}
-	g.k.embedded().AddRule(h.rule)
+	g.k.embedded().Faults.AddRule(h.rule)
 	g.k.addHold(h)
 	if step == Beat {
-		g.k.embedded().ReleaseHeartbeats(g.id) // they came before the hold, and could wait for longer than the test does for the next ones
+		g.k.embedded().Groups.ReleaseHeartbeats(g.id) // they came before the hold, and could wait for longer than the test does for the next ones
 	}
 	return h
 }

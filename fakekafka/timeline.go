@@ -10,27 +10,27 @@ import (
 // Timeline returns the group's history as a table, with the test's changes to the clock, to brokers
 // and to the group's clients. A failing test prints it automatically.
 func (g *Group) Timeline() string {
-	return timeline.Group(g.State(), g.k.embedded().HistoryAround(g.id), g.k.embedded().StartedAt())
+	return timeline.Group(g.State(), g.k.embedded().Journal.HistoryAround(g.id), g.k.embedded().Journal.StartedAt())
 }
 
 // Timeline returns the history of the cluster and all its groups as a table.
 func (k *Cluster) Timeline() string {
-	return timeline.Cluster(k.embedded().History(""), k.embedded().StartedAt())
+	return timeline.Cluster(k.embedded().Journal.History(""), k.embedded().Journal.StartedAt())
 }
 
 // recent formats the last of events[from:] for a failure.
 func (g *Group) recent(events []Event, from int) string {
 	if len(events) == 0 { // the name may be misspelled
 		var others []string
-		g.k.b.Look(func() { others = g.k.embedded().GroupIDs() })
+		g.k.b.Look(func() { others = g.k.embedded().Groups.GroupIDs() })
 		return fmt.Sprintf("%s\n     (nothing has happened; %s)\n", timeline.Title(g.State()), diagnose.ExistingGroups(others))
 	}
-	return timeline.Recent(g.State(), events, from, g.k.embedded().StartedAt())
+	return timeline.Recent(g.State(), events, from, g.k.embedded().Journal.StartedAt())
 }
 
 // unshown returns the part of the timeline that no failure has printed, or "".
 func (g *Group) unshown() string {
-	events := g.k.embedded().HistoryAround(g.id)
+	events := g.k.embedded().Journal.HistoryAround(g.id)
 	known := g.k.shown.Of(g.id)
 	if known == 0 {
 		return g.recent(events, 0)

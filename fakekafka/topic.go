@@ -111,21 +111,21 @@ func (t *TopicHandle) DeleteRecords(partition int32, before int64) error {
 // Compact runs the log cleaner on a compacted topic now, over everything that was produced so far.
 func (t *TopicHandle) Compact() error {
 	t.k.mark.Helper()
-	return t.k.steered("Compact of topic "+t.name, t.k.embedded().CompactTopic(t.name))
+	return t.k.steered("Compact of topic "+t.name, t.k.embedded().Meta.CompactTopic(t.name))
 }
 
 // ApplyRetention removes the segments that are past retention.ms or retention.bytes, as the brokers do every log.retention.check.interval.ms. Only whole
 // segments go, as in Kafka.
 func (t *TopicHandle) ApplyRetention() error {
 	t.k.mark.Helper()
-	_, err := t.k.embedded().ApplyTopicRetention(t.name)
+	_, err := t.k.embedded().Meta.ApplyTopicRetention(t.name)
 	return t.k.steered("ApplyRetention of topic "+t.name, err)
 }
 
 // MoveLeader makes another running broker the leader of a partition, at the next leader epoch. If it leads the partition already, nothing changes.
 func (t *TopicHandle) MoveLeader(partition int32, broker int) error {
 	t.k.mark.Helper()
-	return t.k.steered("MoveLeader of topic "+t.name, t.k.embedded().MoveLeader(t.name, partition, int32(broker)))
+	return t.k.steered("MoveLeader of topic "+t.name, t.k.embedded().Meta.MoveLeader(t.name, partition, int32(broker)))
 }
 
 // Leader is the node id of the broker that leads a partition; -1 where none does.

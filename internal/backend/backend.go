@@ -17,7 +17,7 @@ import (
 type TopicSpec = broker.TopicSpec
 
 // Backend is a cluster that a test can seed and inspect. Methods without a comment behave like
-// those of broker.Cluster.
+// those of Embedded.
 type Backend interface {
 	Addrs() []string
 	Now() time.Time

@@ -13,14 +13,14 @@ func (Embedded) Err() error { return nil }
 
 // Extent implements match.Source.
 func (e Embedded) Extent(topic string) (match.Extent, error) {
-	id, n, err := e.TopicID(topic)
+	id, n, err := e.Meta.TopicID(topic)
 	extent := match.Extent{ID: id, Partitions: make([]match.Offsets, n)}
 	for p := range n {
 		o := &extent.Partitions[p]
 		o.Start, o.End, _ = e.LogEnds(topic, p)
 		o.Stable, _ = e.LastStable(topic, p)
 		// Below min.insync.replicas the log grows past the high watermark.
-		if tail, _, _ := e.ReadLog(topic, p, o.End); len(tail) > 0 {
+		if tail, _, _ := e.Meta.ReadLog(topic, p, o.End); len(tail) > 0 {
 			o.End = tail[len(tail)-1].Offset + 1
 		}
 	}
@@ -29,7 +29,7 @@ func (e Embedded) Extent(topic string) (match.Extent, error) {
 
 // Read implements match.Source.
 func (e Embedded) Read(topic string, partition int32, from int64) ([]match.Record, error) {
-	records, hidden, err := e.ReadLog(topic, partition, from)
+	records, hidden, err := e.Meta.ReadLog(topic, partition, from)
 	out := make([]match.Record, len(records))
 	for i, r := range records {
 		out[i] = match.Record{Key: r.Key, Value: r.Value, Headers: r.Headers, Timestamp: r.Timestamp, Partition: partition, Offset: r.Offset, Hidden: hidden(r)}

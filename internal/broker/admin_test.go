@@ -287,7 +287,7 @@ func TestConfigChangesTakeEffectAtOnce(t *testing.T) {
 		resp := cl.ask(req).(*kmsg.IncrementalAlterConfigsResponse)
 		require.Zero(t, resp.Resources[0].ErrorCode, resp.Resources[0].ErrorMessage)
 	}
-	limit := func() int32 { return c.meta.Load().topic("t").configs.MaxMessageBytes }
+	limit := func() int32 { return c.Meta.Load().topic("t").configs.MaxMessageBytes }
 	require.EqualValues(t, 1048588, limit())
 	alter(kmsg.ConfigResourceTypeBroker, "", "message.max.bytes", "5000")
 	require.EqualValues(t, 5000, limit(), "the broker's setting is the topic's default")
@@ -437,7 +437,7 @@ func TestListenersStandInTheStartUpFile(t *testing.T) {
 			r := kmsg.NewDescribeConfigsRequestResource()
 			r.ResourceType, r.ResourceName, r.ConfigNames = kmsg.ConfigResourceTypeBroker, "2", []string{"listeners", "advertised.listeners"}
 			req.Resources = append(req.Resources, r)
-			_, port, err := net.SplitHostPort(c.Addrs()[1])
+			_, port, err := net.SplitHostPort(c.Servers.Addrs()[1])
 			require.NoError(t, err)
 			cl := dialNode(t, c, 2)
 			configs := cl.ask(req).(*kmsg.DescribeConfigsResponse).Resources[0].Configs
@@ -506,7 +506,7 @@ func TestDifferenceQuorumIsItsBroker(t *testing.T) {
 	require.EqualValues(t, 1, p.LeaderID)
 	require.Len(t, p.CurrentVoters, 1)
 	require.Len(t, p.Observers, 1, "the other broker follows")
-	_, port := c.nodes[0].addr()
+	_, port := c.Servers.All()[0].addr()
 	require.EqualValues(t, port, resp.Nodes[0].Listeners[0].Port, "the controller has no listener of its own")
 
 	voter := kmsg.NewPtrAddRaftVoterRequest()

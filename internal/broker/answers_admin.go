@@ -1,6 +1,8 @@
 package broker
 
-import "github.com/fakekafka/fakekafka/internal/wire"
+import (
+	"github.com/fakekafka/fakekafka/internal/wire"
+)
 
 // topicAnswers: topics and where their partitions are.
 func topicAnswers(key wire.Key) []wire.Code {

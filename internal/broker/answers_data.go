@@ -1,6 +1,8 @@
 package broker
 
-import "github.com/fakekafka/fakekafka/internal/wire"
+import (
+	"github.com/fakekafka/fakekafka/internal/wire"
+)
 
 // dataAnswers: records and where they are.
 func dataAnswers(key wire.Key) []wire.Code {

@@ -1,6 +1,8 @@
 package broker
 
-import "github.com/fakekafka/fakekafka/internal/wire"
+import (
+	"github.com/fakekafka/fakekafka/internal/wire"
+)
 
 // groupAnswers: both protocols of groups, and offsets.
 func groupAnswers(key wire.Key) []wire.Code {

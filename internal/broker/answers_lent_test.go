@@ -27,9 +27,9 @@ func TestAnswersOfConnectionsDontMix(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			k := startCluster(t, o)
-			dial := func() (net.Conn, error) { return net.Dial("tcp", k.Addrs()[0]) }
+			dial := func() (net.Conn, error) { return net.Dial("tcp", k.Servers.Addrs()[0]) }
 			if o.Network != nil {
-				dial = func() (net.Conn, error) { return network.DialContext(t.Context(), k.Addrs()[0]) }
+				dial = func() (net.Conn, error) { return network.DialContext(t.Context(), k.Servers.Addrs()[0]) }
 			}
 			var all sync.WaitGroup
 			for i := range 12 {
@@ -42,7 +42,7 @@ func TestAnswersOfConnectionsDontMix(t *testing.T) {
 					r := rand.New(rand.NewPCG(uint64(i), 1))
 					for round := range int32(30) {
 						if i == 0 && round%10 == 0 {
-							_ = k.SetLatency(1, time.Duration(round/10%2)*time.Millisecond)
+							_ = k.Servers.SetLatency(1, time.Duration(round/10%2)*time.Millisecond)
 						}
 						own := fmt.Sprintf("client-%d-round-%d-", i, round)
 						req := kmsg.NewPtrMetadataRequest()
@@ -62,7 +62,7 @@ func TestAnswersOfConnectionsDontMix(t *testing.T) {
 				})
 			}
 			all.Wait()
-			require.NoError(t, k.SetLatency(1, 0))
+			require.NoError(t, k.Servers.SetLatency(1, 0))
 		})
 	}
 }

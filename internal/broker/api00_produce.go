@@ -14,6 +14,7 @@ import (
 
 // producing is one Produce under way.
 type producing struct {
+	h       *dataHandler
 	r       *request
 	req     *kmsg.ProduceRequest
 	entries []produceEntry
@@ -35,9 +36,9 @@ type produceEntry struct {
 	verification partitionlog.Verification // the coordinator's word on a transactional batch
 }
 
-func (r *request) produce() (answer, error) {
-	p := &producing{r: r, req: r.body.(*kmsg.ProduceRequest)}
-	defer r.cluster.produces.Add(1)
+func (h *dataHandler) produce(r *request) (answer, error) {
+	p := &producing{h: h, r: r, req: r.body.(*kmsg.ProduceRequest)}
+	defer h.produces.Add(1)
 	p.collect()
 	if code, why := p.wholeRequest(); code != wire.None {
 		for i := range p.entries {
@@ -142,7 +143,7 @@ func (p *producing) wholeRequest() (code wire.Code, why string) {
 // as a whole: an old version looks at the codec here, and Kafka has no error for a codec that doesn't exist, nor for a batch
 // that ends before its producer's id.
 func (p *producing) check() bool {
-	m := p.r.cluster.meta.Load()
+	m := p.h.Meta.Load()
 	for i := range p.entries {
 		e := &p.entries[i]
 		e.on = m.topic(e.topic)
@@ -189,7 +190,7 @@ func (p *producing) checkAcks() {
 
 // appendAll appends partition by partition, once the transaction coordinator has agreed where it has a say.
 func (p *producing) appendAll() error {
-	now := p.r.cluster.clock.recordTime().UnixMilli()
+	now := p.h.Clock.recordTime().UnixMilli()
 	if err := p.verifyTransactions(now); err != nil {
 		return err
 	}
@@ -202,10 +203,10 @@ func (p *producing) appendAll() error {
 			size += len(b)
 		}
 	}
-	o := partitionlog.AppendOptions{Origin: partitionlog.OriginClient, FrameSize: frame, Clocks: p.r.cluster.clock.clocks()}
+	o := partitionlog.AppendOptions{Origin: partitionlog.OriginClient, FrameSize: frame, Clocks: p.h.Clock.clocks()}
 	o.Keep = batches > 1 && partitionlog.KeepFrame(frame, batches, size)
-	o.Codecs = p.r.cluster.codecs.Get().(*partitionlog.Codecs)
-	defer p.r.cluster.codecs.Put(o.Codecs)
+	o.Codecs = p.h.Meta.codecs.Get().(*partitionlog.Codecs)
+	defer p.h.Meta.codecs.Put(o.Codecs)
 	for i := range p.entries {
 		e := &p.entries[i]
 		if e.batch != nil {
@@ -230,7 +231,7 @@ func (p *producing) append(e *produceEntry, now int64, o partitionlog.AppendOpti
 		return
 	}
 	s := part.state.Load()
-	if !s.hosted(r.node.id) || s.leader != r.node.id {
+	if !s.hosted(r.nodeID) || s.leader != r.nodeID {
 		e.refuse(wire.NotLeaderOrFollower, -1)
 		if r.version >= 10 {
 			e.resp.CurrentLeader.LeaderID, e.resp.CurrentLeader.LeaderEpoch = s.leader, s.epoch
@@ -256,7 +257,7 @@ func (p *producing) append(e *produceEntry, now int64, o partitionlog.AppendOpti
 			bad.RelativeOffset, bad.ErrorMessage = err.Records[i].Index, &err.Records[i].Message
 			e.resp.ErrorRecords = append(e.resp.ErrorRecords, bad)
 		}
-		r.cluster.log.Debug("batch refused", "client", r.client, "topic", part.topic, "partition", part.index,
+		p.h.Log.Debug("batch refused", "client", r.client, "topic", part.topic, "partition", part.index,
 			"code", wire.Code(err.Code).String(), "reason", err.Reason)
 		return
 	}
@@ -305,12 +306,12 @@ func (p *producing) answer() answer {
 			}
 		}
 		if e.resp.ErrorCode != 0 && e.part != nil && !e.part.deleted.Load() {
-			p.r.cluster.refused.add(e.part.topic, p.r.client, wire.Code(e.resp.ErrorCode))
+			p.h.Journal.refused.add(e.part.topic, p.r.client, wire.Code(e.resp.ErrorCode))
 		}
 		t := &resp.Topics[at]
 		t.Partitions = append(t.Partitions, e.resp)
 		if e.leader >= 0 {
-			nodes.add(p.r.cluster.meta.Load(), e.leader)
+			nodes.add(p.h.Meta.Load(), e.leader)
 		}
 	}
 	for _, n := range nodes {

@@ -19,6 +19,7 @@ import (
 
 // fetching is one Fetch under way. A connection has one and uses its memory again.
 type fetching struct {
+	h         *dataHandler
 	r         *request
 	byID      bool // v13+
 	follower  bool // replica id >= 0
@@ -66,32 +67,33 @@ type fetching struct {
 	response wire.FetchResponse
 }
 
-func (r *request) fetch() (answer, error) {
+func (h *dataHandler) fetch(r *request) (answer, error) {
 	req := r.body.(*kmsg.FetchRequest)
-	f := r.newFetching(req)
+	f := h.newFetching(r, req)
 	defer f.forget()
 	id, epoch := req.SessionID, req.SessionEpoch
 	if r.version < 7 {
 		id, epoch = fetchsession.NoSession, fetchsession.FinalEpoch
 	}
-	f.sessions = r.node.sessions.Load()
+	f.sessions = h.cache(r.nodeID)
 	kind := fetchsession.KindOf(epoch)
 	if kind == fetchsession.Incremental {
 		return f.incremental(req, id, epoch)
 	}
 	if !f.sessions.close(id, "closed by its client") {
-		return errorForm(r, wire.UnknownServerError), nil
+		return errorResponse(r.body, wire.UnknownServerError), nil
 	}
 	return f.full(req, kind)
 }
 
-func (r *request) newFetching(req *kmsg.FetchRequest) *fetching {
-	f := &r.conn.fetching
+func (h *dataHandler) newFetching(r *request, req *kmsg.FetchRequest) *fetching {
+	f := slot[fetching](r.session)
+	f.h = h
 	replica := req.ReplicaID
 	if r.version >= 15 {
 		replica = req.ReplicaState.ID
 	}
-	settings := r.cluster.settings(r.node.id)
+	settings := h.Meta.settings(r.nodeID)
 	clear(f.parts) // of the last request
 	f.r, f.session, f.overtaken, f.emptied, f.own = r, nil, false, false, nil
 	f.byID = r.version >= 13
@@ -100,7 +102,7 @@ func (r *request) newFetching(req *kmsg.FetchRequest) *fetching {
 	f.onlyLeader = f.follower || r.version < 11
 	f.rack = req.Rack
 	f.reading = fetchsession.Reading{Version: r.version, Isolation: req.IsolationLevel, Rack: req.Rack, Replica: replica}
-	f.selector = r.version >= 11 && !f.follower && r.node.selectsReplicas()
+	f.selector = r.version >= 11 && !f.follower && h.selectsReplicas(r.nodeID)
 	f.maxWait = time.Duration(req.MaxWaitMillis) * time.Millisecond
 	if limit := f.waitCap(); limit > 0 && req.MinBytes <= 1 && !f.follower {
 		f.maxWait = min(f.maxWait, limit)
@@ -121,7 +123,7 @@ func (f *fetching) forget() {
 
 // partitions reads the request's list. Topics named by id get their names, where they have one.
 func (f *fetching) partitions(req *kmsg.FetchRequest) []fetchsession.Partition {
-	m := f.r.cluster.meta.Load()
+	m := f.h.Meta.Load()
 	n := 0
 	for i := range req.Topics {
 		n += len(req.Topics[i].Partitions)
@@ -185,7 +187,7 @@ func (f *fetching) full(req *kmsg.FetchRequest, kind fetchsession.Kind) (answer,
 	}
 	if !validIsolation(req.IsolationLevel) && f.reads() {
 		f.release()
-		return errorForm(f.r, wire.UnknownServerError), nil
+		return errorResponse(f.r.body, wire.UnknownServerError), nil
 	}
 	f.readAll()
 	if !f.answerNow() {
@@ -198,7 +200,7 @@ func (f *fetching) full(req *kmsg.FetchRequest, kind fetchsession.Kind) (answer,
 
 	if !f.build(func(int) bool { return true }) {
 		f.release()
-		return errorForm(f.r, wire.UnknownServerError), nil
+		return errorResponse(f.r.body, wire.UnknownServerError), nil
 	}
 	id := fetchsession.NoSession
 	if kind == fetchsession.Full {
@@ -231,7 +233,7 @@ func (f *fetching) open(o *openSession) int32 {
 	}
 	sh.mu.Lock()
 	sh.CountFull(f.r.client)
-	opened, evicted := sh.Open(f.r.cluster.clock.Now(), f.r.client, f.follower, f.byID, len(f.targets),
+	opened, evicted := sh.Open(f.h.Clock.Now(), f.r.client, f.follower, f.byID, len(f.targets),
 		func(s *fetchsession.Session) {
 			s.Holder, o.s = o, s
 			s.StartReading(f.reading)
@@ -265,7 +267,7 @@ func (f *fetching) release() {
 func (f *fetching) incremental(req *kmsg.FetchRequest, id, epoch int32) (answer, error) {
 	sh := f.sessions.shardOf(id)
 	if sh == nil {
-		return errorForm(f.r, wire.UnknownServerError), nil
+		return errorResponse(f.r.body, wire.UnknownServerError), nil
 	}
 	named, left := f.partitions(req), forgotten(req)
 
@@ -281,7 +283,7 @@ func (f *fetching) incremental(req *kmsg.FetchRequest, id, epoch int32) (answer,
 			overtaken.overtake()
 		}
 	}
-	gone, empty, code := sh.Use(s, f.r.cluster.clock.Now(), f.r.client, epoch, f.byID, named, left)
+	gone, empty, code := sh.Use(s, f.h.Clock.Now(), f.r.client, epoch, f.byID, named, left)
 	sh.mu.Unlock()
 
 	if code != fetchsession.OK {
@@ -325,7 +327,7 @@ func (f *fetching) incrementalAnswer(req *kmsg.FetchRequest, epoch int32) (answe
 			f.start(t)
 		}
 		if f.reads() {
-			return errorForm(f.r, wire.UnknownServerError), nil
+			return errorResponse(f.r.body, wire.UnknownServerError), nil
 		}
 	}
 	o.s.StartReading(f.reading)
@@ -353,7 +355,7 @@ func (f *fetching) incrementalAnswer(req *kmsg.FetchRequest, epoch int32) (answe
 
 	if !f.build(func(i int) bool { return o.s.Answer(f.targets[i].member, f.result(i)) }) {
 		o.s.TouchAll() // what was read has not been answered
-		return errorForm(f.r, wire.UnknownServerError), nil
+		return errorResponse(f.r.body, wire.UnknownServerError), nil
 	}
 	return f.end(o.s.ID()), nil
 }
@@ -444,7 +446,7 @@ func (f *fetching) end(session int32) answer {
 	if f.r.version < 12 { // a session remembers what a request of v12 asked for; Kafka fails when it writes that
 		for i := range f.named {
 			if f.named[i].DivergingEpoch != (wire.EpochEndOffset{Epoch: -1, EndOffset: -1}) {
-				return errorForm(f.r, wire.UnsupportedVersion)
+				return errorResponse(f.r.body, wire.UnsupportedVersion)
 			}
 		}
 	}
@@ -456,7 +458,7 @@ func (f *fetching) end(session int32) answer {
 	f.response.Topics = f.topics
 	if f.r.version >= 16 && !f.follower { // a follower knows the brokers
 		var nodes hintedNodes
-		m := f.r.cluster.meta.Load()
+		m := f.h.Meta.Load()
 		for i := range f.named {
 			if id := f.named[i].CurrentLeader.LeaderID; id >= 0 {
 				nodes.add(m, id)

@@ -13,19 +13,19 @@ import (
 // debuggingReplica may read from any replica.
 const debuggingReplica = -2
 
-func (r *request) listOffsets() (answer, error) {
+func (h *dataHandler) listOffsets(r *request) (answer, error) {
 	req := r.body.(*kmsg.ListOffsetsRequest)
 	if !validIsolation(req.IsolationLevel) {
-		return errorForm(r, wire.UnknownServerError), nil
+		return errorResponse(r.body, wire.UnknownServerError), nil
 	}
 	times := map[topicPartition]int{} // how often the request names each
 	for i := range req.Topics {
 		for j := range req.Topics[i].Partitions {
-			times[topicPartition{req.Topics[i].Topic, req.Topics[i].Partitions[j].Partition}]++
+			times[topicPartition{topic: req.Topics[i].Topic, partition: req.Topics[i].Partitions[j].Partition}]++
 		}
 	}
-	scratch := r.cluster.codecs.Get().(*partitionlog.Codecs)
-	defer r.cluster.codecs.Put(scratch)
+	scratch := h.Meta.codecs.Get().(*partitionlog.Codecs)
+	defer h.Meta.codecs.Put(scratch)
 	resp := req.ResponseKind().(*kmsg.ListOffsetsResponse)
 	var named mentions
 	for i := range req.Topics {
@@ -42,12 +42,12 @@ func (r *request) listOffsets() (answer, error) {
 			}
 			found := partitionlog.OffsetResult{Timestamp: -1, Offset: -1, LeaderEpoch: -1}
 			switch {
-			case times[topicPartition{t.Topic, p.Partition}] > 1:
+			case times[topicPartition{topic: t.Topic, partition: p.Partition}] > 1:
 				found.Code = int16(wire.InvalidRequest)
 			case !partitionlog.ListOffsetsAllows(p.Timestamp, r.version):
 				found.Code = int16(wire.UnsupportedVersion)
 			default:
-				found = r.listOffset(req, t.Topic, p, scratch)
+				found = h.listOffset(r, req, t.Topic, p, scratch)
 			}
 			rp := kmsg.NewListOffsetsResponseTopicPartition()
 			rp.Partition, rp.ErrorCode = p.Partition, found.Code
@@ -58,8 +58,8 @@ func (r *request) listOffsets() (answer, error) {
 	return resp, nil
 }
 
-func (r *request) listOffset(req *kmsg.ListOffsetsRequest, topic string, p *kmsg.ListOffsetsRequestTopicPartition, scratch *partitionlog.Codecs) partitionlog.OffsetResult {
-	part, code := r.replica(topic, p.Partition, p.CurrentLeaderEpoch, req.ReplicaID != debuggingReplica)
+func (h *dataHandler) listOffset(r *request, req *kmsg.ListOffsetsRequest, topic string, p *kmsg.ListOffsetsRequestTopicPartition, scratch *partitionlog.Codecs) partitionlog.OffsetResult {
+	part, code := h.replica(r, topic, p.Partition, p.CurrentLeaderEpoch, req.ReplicaID != debuggingReplica)
 	var found partitionlog.OffsetResult
 	if code == wire.None {
 		code = part.look(func(l *partitionlog.Log) wire.Code {
@@ -88,13 +88,13 @@ type topicPartition struct {
 
 // replica finds a partition of a request by name, with Kafka's checks in order: unknown 3, not on this node 6, the request's idea of
 // the leader epoch 74 or 75, and (where only the leader may answer) not the leader 6.
-func (r *request) replica(topic string, index, currentLeaderEpoch int32, onlyLeader bool) (*partition, wire.Code) {
-	p := r.cluster.meta.Load().partition(topic, index)
+func (h *dataHandler) replica(r *request, topic string, index, currentLeaderEpoch int32, onlyLeader bool) (*partition, wire.Code) {
+	p := h.Meta.Load().partition(topic, index)
 	if p == nil {
 		return nil, wire.UnknownTopicOrPartition
 	}
 	s := p.state.Load()
-	if !s.hosted(r.node.id) {
+	if !s.hosted(r.nodeID) {
 		return nil, wire.NotLeaderOrFollower
 	}
 	if currentLeaderEpoch != -1 { // any other number is compared, unlike in a Fetch
@@ -102,7 +102,7 @@ func (r *request) replica(topic string, index, currentLeaderEpoch int32, onlyLea
 			return nil, code
 		}
 	}
-	if onlyLeader && s.leader != r.node.id {
+	if onlyLeader && s.leader != r.nodeID {
 		return nil, wire.NotLeaderOrFollower
 	}
 	return p, wire.None

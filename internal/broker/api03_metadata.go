@@ -18,30 +18,30 @@ const (
 	clusterOperations = 8096
 )
 
-func (r *request) metadata() (answer, error) {
+func (h *adminHandler) metadata(r *request) (answer, error) {
 	req := r.body.(*kmsg.MetadataRequest)
-	m := r.cluster.meta.Load()
+	m := h.Meta.Load()
 	resp := req.ResponseKind().(*kmsg.MetadataResponse)
 	if code := checkMetadataRequest(req); code != wire.None {
 		return metadataError(req, code), nil
 	}
-	r.cluster.groups.metadataRequested(r.groupClient(), req)
-	r.describeBrokers(m, resp)
-	resp.ClusterID = &r.cluster.id
+	h.OnMetadata(r)
+	h.describeBrokers(r, m, resp)
+	resp.ClusterID = &h.Meta.clusterID
 	resp.AuthorizedOperations = noOperations
 	if req.IncludeClusterAuthorizedOperations {
 		resp.AuthorizedOperations = clusterOperations
 	}
 	if req.Topics == nil || r.version == 0 && len(req.Topics) == 0 {
-		r.cluster.strays.add(r.client, allTopics)
+		h.Journal.strays.add(r.client, allTopics)
 		for _, name := range m.topicNames() {
-			resp.Topics = append(resp.Topics, r.describeTopic(m, req, m.topic(name)))
+			resp.Topics = append(resp.Topics, h.describeTopic(r, m, req, m.topic(name)))
 		}
 		return resp, nil
 	}
 	var create []string
 	if slices.ContainsFunc(req.Topics, func(t kmsg.MetadataRequestTopic) bool { return t.TopicID != [16]byte{} }) {
-		r.metadataByID(m, req, resp)
+		h.metadataByID(r, m, req, resp)
 		return resp, nil
 	}
 	seen := map[string]bool{}
@@ -56,16 +56,16 @@ func (r *request) metadata() (answer, error) {
 			continue
 		}
 		if known := m.topic(name); known != nil {
-			resp.Topics = append(resp.Topics, r.describeTopic(m, req, known))
+			resp.Topics = append(resp.Topics, h.describeTopic(r, m, req, known))
 			continue
 		}
 		code := wire.UnknownTopicOrPartition
 		if validateTopicName(name) != nil {
 			code = wire.InvalidTopicException
-		} else if r.autoCreates(req) {
+		} else if h.autoCreates(r, req) {
 			create = append(create, name)
 		} else {
-			r.cluster.strays.add(r.client, name)
+			h.Journal.strays.add(r.client, name)
 		}
 		t := unknownTopic(&name, [16]byte{}, code)
 		t.IsInternal = isInternal(name)
@@ -76,7 +76,7 @@ func (r *request) metadata() (answer, error) {
 	}
 	if len(create) > 0 {
 		// Kafka answers before the topics exist, and so do we: clients are built for that.
-		r.cluster.loop.post(func() { r.cluster.autoCreate(r.client, create) })
+		h.Loop.post(func() { h.autoCreate(r.client, create) })
 	}
 	return resp, nil
 }
@@ -97,11 +97,11 @@ func checkMetadataRequest(req *kmsg.MetadataRequest) wire.Code {
 	return wire.None
 }
 
-func (r *request) autoCreates(req *kmsg.MetadataRequest) bool {
-	return (r.version < 4 || req.AllowAutoTopicCreation) && r.cluster.settings(r.node.id).Bool("auto.create.topics.enable")
+func (h *adminHandler) autoCreates(r *request, req *kmsg.MetadataRequest) bool {
+	return (r.version < 4 || req.AllowAutoTopicCreation) && h.Meta.settings(r.nodeID).Bool("auto.create.topics.enable")
 }
 
-func (r *request) metadataByID(m *metadata, req *kmsg.MetadataRequest, resp *kmsg.MetadataResponse) {
+func (h *adminHandler) metadataByID(r *request, m *metadata, req *kmsg.MetadataRequest, resp *kmsg.MetadataResponse) {
 	seen := map[[16]byte]bool{}
 	for _, t := range req.Topics {
 		if t.TopicID == ([16]byte{}) || seen[t.TopicID] {
@@ -111,14 +111,14 @@ func (r *request) metadataByID(m *metadata, req *kmsg.MetadataRequest, resp *kms
 		if code := r.failedTopic("", t.TopicID); code != wire.None {
 			resp.Topics = append(resp.Topics, unknownTopic(nil, t.TopicID, code))
 		} else if known := m.topicByID(t.TopicID); known != nil {
-			resp.Topics = append(resp.Topics, r.describeTopic(m, req, known))
+			resp.Topics = append(resp.Topics, h.describeTopic(r, m, req, known))
 		} else {
 			resp.Topics = append(resp.Topics, unknownTopic(nil, t.TopicID, wire.UnknownTopicID))
 		}
 	}
 }
 
-func (r *request) describeBrokers(m *metadata, resp *kmsg.MetadataResponse) {
+func (h *adminHandler) describeBrokers(r *request, m *metadata, resp *kmsg.MetadataResponse) {
 	for _, n := range m.nodes {
 		if !n.alive {
 			continue
@@ -127,11 +127,11 @@ func (r *request) describeBrokers(m *metadata, resp *kmsg.MetadataResponse) {
 		b.NodeID, b.Host, b.Port, b.Rack = n.id, r.brokerHost(n), n.port, rackPtr(n.rack)
 		resp.Brokers = append(resp.Brokers, b)
 	}
-	resp.ControllerID = r.cluster.controller(m)
+	resp.ControllerID = h.Meta.controller(m)
 }
 
 // controller is the broker that clients shall send controller requests to. Any will do: Kafka answers a random one.
-func (c *Cluster) controller(m *metadata) int32 {
+func (st *store) controller(m *metadata) int32 {
 	if alive := m.alive(); len(alive) > 0 {
 		return alive[0]
 	}
@@ -152,7 +152,7 @@ func unknownTopic(name *string, id [16]byte, code wire.Code) kmsg.MetadataRespon
 	return t
 }
 
-func (r *request) describeTopic(m *metadata, req *kmsg.MetadataRequest, known *topic) kmsg.MetadataResponseTopic {
+func (h *adminHandler) describeTopic(r *request, m *metadata, req *kmsg.MetadataRequest, known *topic) kmsg.MetadataResponseTopic {
 	t := kmsg.NewMetadataResponseTopic()
 	t.Topic, t.TopicID, t.IsInternal = &known.name, known.id, known.internal
 	t.AuthorizedOperations = noOperations
@@ -207,23 +207,23 @@ func metadataError(req *kmsg.MetadataRequest, code wire.Code) *kmsg.MetadataResp
 
 // autoCreate makes topics that a Metadata request named, with the broker's defaults. One that can't be created is left out: the
 // client goes on hearing that it is unknown. On the loop.
-func (c *Cluster) autoCreate(client string, names []string) {
-	m := c.meta.Load()
+func (h *adminHandler) autoCreate(client string, names []string) {
+	m := h.Meta.Load()
 	var plans []*topicPlan
 	for _, name := range names {
 		if isInternal(name) {
-			c.createInternal(name)
+			h.Meta.createInternal(name)
 			continue
 		}
-		p, err := c.planTopic(m, wantedTopic{name: name, partitions: -1, replicas: -1})
+		p, err := h.Meta.planTopic(m, wantedTopic{name: name, partitions: -1, replicas: -1})
 		if err == nil {
 			plans = append(plans, p)
-			c.created.add(client, name)
+			h.Journal.created.add(client, name)
 		} else if err.code != wire.TopicAlreadyExists { // created since the client asked
-			c.log.Warn("a topic can't be created automatically", "topic", name, "reason", err.text)
+			h.Log.Warn("a topic can't be created automatically", "topic", name, "reason", err.text)
 		}
 	}
 	if len(plans) > 0 {
-		c.createTopics(plans)
+		h.Meta.createTopics(plans)
 	}
 }

@@ -15,32 +15,32 @@ import (
 //	OffsetCommit 8 (v2-10) · JoinGroup 11 (v0-9) · Heartbeat 12 (v0-4) · LeaveGroup 13 (v0-5) · SyncGroup 14 (v0-5) ·
 //	OffsetDelete 47 (v0) · ConsumerGroupHeartbeat 68 (v0-1, KIP-848)
 
-func (r *request) offsetCommit() (answer, error) {
-	return r.toGroup(r.body.(*kmsg.OffsetCommitRequest).Group)
+func (co *coordinator) offsetCommit(r *request) (answer, error) {
+	return co.toGroup(r, r.body.(*kmsg.OffsetCommitRequest).Group)
 }
 
-func (r *request) joinGroup() (answer, error) {
-	return r.toGroup(r.body.(*kmsg.JoinGroupRequest).Group)
+func (co *coordinator) joinGroup(r *request) (answer, error) {
+	return co.toGroup(r, r.body.(*kmsg.JoinGroupRequest).Group)
 }
 
-func (r *request) heartbeat() (answer, error) {
-	return r.toGroup(r.body.(*kmsg.HeartbeatRequest).Group)
+func (co *coordinator) heartbeat(r *request) (answer, error) {
+	return co.toGroup(r, r.body.(*kmsg.HeartbeatRequest).Group)
 }
 
-func (r *request) leaveGroup() (answer, error) {
-	return r.toGroup(r.body.(*kmsg.LeaveGroupRequest).Group)
+func (co *coordinator) leaveGroup(r *request) (answer, error) {
+	return co.toGroup(r, r.body.(*kmsg.LeaveGroupRequest).Group)
 }
 
-func (r *request) syncGroup() (answer, error) {
-	return r.toGroup(r.body.(*kmsg.SyncGroupRequest).Group)
+func (co *coordinator) syncGroup(r *request) (answer, error) {
+	return co.toGroup(r, r.body.(*kmsg.SyncGroupRequest).Group)
 }
 
-func (r *request) offsetDelete() (answer, error) {
-	return r.toGroup(r.body.(*kmsg.OffsetDeleteRequest).Group)
+func (co *coordinator) offsetDelete(r *request) (answer, error) {
+	return co.toGroup(r, r.body.(*kmsg.OffsetDeleteRequest).Group)
 }
 
-func (r *request) consumerGroupHeartbeat() (answer, error) {
-	return r.toGroup(r.body.(*kmsg.ConsumerGroupHeartbeatRequest).Group)
+func (co *coordinator) consumerGroupHeartbeat(r *request) (answer, error) {
+	return co.toGroup(r, r.body.(*kmsg.ConsumerGroupHeartbeatRequest).Group)
 }
 
 // The requests for several groups are split: OffsetFetch by group, and answered in the order asked; the others by coordinator (askEach).
@@ -48,27 +48,27 @@ func (r *request) consumerGroupHeartbeat() (answer, error) {
 //	OffsetFetch 9 (v1-10; several groups from v8) · DescribeGroups 15 (v0-6) · ListGroups 16 (v0-5) · DeleteGroups 42 (v0-2) ·
 //	ConsumerGroupDescribe 69 (v0-1)
 
-func (r *request) offsetFetch() (answer, error) {
+func (co *coordinator) offsetFetch(r *request) (answer, error) {
 	req := r.body.(*kmsg.OffsetFetchRequest)
 	if r.version < 8 {
-		return r.toGroup(req.Group)
+		return co.toGroup(r, req.Group)
 	}
-	return onLoop(r.cluster, func() answer {
+	return onLoop(co.Loop, func() answer {
 		resp := req.ResponseKind().(*kmsg.OffsetFetchResponse)
 		for _, g := range req.Groups {
 			one := *req
 			one.Groups = []kmsg.OffsetFetchRequestGroup{g}
-			resp.Groups = append(resp.Groups, r.cluster.groups.ask(r, g.Group, &one).(*kmsg.OffsetFetchResponse).Groups...)
+			resp.Groups = append(resp.Groups, co.ask(r, g.Group, &one).(*kmsg.OffsetFetchResponse).Groups...)
 		}
 		return resp
 	})
 }
 
-func (r *request) describeGroups() (answer, error) {
+func (co *coordinator) describeGroups(r *request) (answer, error) {
 	req := r.body.(*kmsg.DescribeGroupsRequest)
-	return onLoop(r.cluster, func() answer {
+	return onLoop(co.Loop, func() answer {
 		resp := req.ResponseKind().(*kmsg.DescribeGroupsResponse)
-		r.cluster.groups.askEach(r, req.Groups, func(names []string) kmsg.Request {
+		co.askEach(r, req.Groups, func(names []string) kmsg.Request {
 			part := *req
 			part.Groups = names
 			return &part
@@ -79,13 +79,12 @@ func (r *request) describeGroups() (answer, error) {
 	})
 }
 
-func (r *request) consumerGroupDescribe() (answer, error) {
+func (co *coordinator) consumerGroupDescribe(r *request) (answer, error) {
 	req := r.body.(*kmsg.ConsumerGroupDescribeRequest)
-	co := r.cluster.groups
 	if !co.consumerProtocol { // without it the groups are answered in the order asked, not by coordinator
 		return groups.Refuse(req, int16(wire.UnsupportedVersion)), nil
 	}
-	return onLoop(r.cluster, func() answer {
+	return onLoop(co.Loop, func() answer {
 		resp := req.ResponseKind().(*kmsg.ConsumerGroupDescribeResponse)
 		ask := func(names []string) kmsg.Request {
 			part := *req
@@ -109,9 +108,9 @@ func (r *request) consumerGroupDescribe() (answer, error) {
 }
 
 // deleteGroups deletes the groups of a partition in the order of Kafka's set of them; a group named twice is deleted once.
-func (r *request) deleteGroups() (answer, error) {
+func (co *coordinator) deleteGroups(r *request) (answer, error) {
 	req := r.body.(*kmsg.DeleteGroupsRequest)
-	return onLoop(r.cluster, func() answer {
+	return onLoop(co.Loop, func() answer {
 		resp := req.ResponseKind().(*kmsg.DeleteGroupsResponse)
 		done := make(map[string]bool, len(req.Groups))
 		var names []string
@@ -121,7 +120,7 @@ func (r *request) deleteGroups() (answer, error) {
 			}
 			done[g] = true
 		}
-		r.cluster.groups.askEach(r, names, func(names []string) kmsg.Request {
+		co.askEach(r, names, func(names []string) kmsg.Request {
 			part := *req
 			part.Groups = javatext.SetOrder(names, javatext.HashCode)
 			return &part
@@ -133,12 +132,11 @@ func (r *request) deleteGroups() (answer, error) {
 }
 
 // listGroups lists the groups that this broker coordinates, partition by partition in the order of Kafka's table of coordinators.
-func (r *request) listGroups() (answer, error) {
+func (co *coordinator) listGroups(r *request) (answer, error) {
 	req := r.body.(*kmsg.ListGroupsRequest)
-	return onLoop(r.cluster, func() answer {
-		co := r.cluster.groups
+	return onLoop(co.Loop, func() answer {
 		resp := req.ResponseKind().(*kmsg.ListGroupsResponse)
-		mine := slices.DeleteFunc(slices.Clone(co.order), func(p int32) bool { return co.shards[p].node != r.node.id })
+		mine := slices.DeleteFunc(slices.Clone(co.order), func(p int32) bool { return co.shards[p].node != r.nodeID })
 		for _, p := range javatext.ConcurrentMapOrder(mine, offsetsPartitionHash) {
 			part := co.askShard(r, co.shards[p], req).(*kmsg.ListGroupsResponse)
 			if part.ErrorCode != 0 {

@@ -28,7 +28,7 @@ type found struct {
 	port int32
 }
 
-func (r *request) findCoordinator() (answer, error) {
+func (co *coordinator) findCoordinator(r *request) (answer, error) {
 	req := r.body.(*kmsg.FindCoordinatorRequest)
 	resp := req.ResponseKind().(*kmsg.FindCoordinatorResponse)
 	keys := req.CoordinatorKeys
@@ -36,13 +36,13 @@ func (r *request) findCoordinator() (answer, error) {
 		keys = []string{req.CoordinatorKey}
 	}
 	for _, key := range keys {
-		f, err := r.coordinatorOf(req.CoordinatorType, key)
+		f, err := co.coordinatorOf(r, req.CoordinatorType, key)
 		if err != nil {
 			return nil, err
 		}
 		// A member asks for its one group. Who asks for many looks at them, and the loop is spared a step for each.
-		if len(keys) == 1 && req.CoordinatorType == coordinatorGroup && f.code == wire.None && !r.cluster.options.KafkaTimings {
-			r.cluster.loop.post(func() { r.cluster.groups.lookedUp(f.node, key) })
+		if len(keys) == 1 && req.CoordinatorType == coordinatorGroup && f.code == wire.None && !co.options.KafkaTimings {
+			co.Loop.post(func() { co.lookedUp(f.node, key) })
 		}
 		if r.version < 4 {
 			resp.ErrorCode, resp.NodeID, resp.Host, resp.Port = int16(f.code), f.node, f.host, f.port
@@ -84,7 +84,7 @@ func notFound(code wire.Code, text string) found {
 	return found{code: code, text: text, node: -1, port: -1}
 }
 
-func (r *request) coordinatorOf(kind int8, key string) (found, error) {
+func (co *coordinator) coordinatorOf(r *request, kind int8, key string) (found, error) {
 	var topicName string
 	switch {
 	case kind == coordinatorGroup:
@@ -99,23 +99,23 @@ func (r *request) coordinatorOf(kind int8, key string) (found, error) {
 	default:
 		return notFound(wire.InvalidRequest, "Invalid coordinator type "+strconv.Itoa(int(kind))), nil
 	}
-	return r.leaderOf(topicName, key)
+	return co.leaderOf(r, topicName, key)
 }
 
 // leaderOf finds the broker that leads key's partition of an internal topic. A missing topic is created: under Kafka's
 // timings the client is told to come back, as Kafka does while the creation goes on; else the answer waits for it.
-func (r *request) leaderOf(topicName, key string) (found, error) {
-	m := r.cluster.meta.Load()
+func (co *coordinator) leaderOf(r *request, topicName, key string) (found, error) {
+	m := co.Meta.Load()
 	t := m.topic(topicName)
 	if t == nil {
-		create := func() { r.cluster.createInternal(topicName) }
-		if r.cluster.options.KafkaTimings {
-			r.cluster.loop.post(create)
+		create := func() { co.Meta.createInternal(topicName) }
+		if co.options.KafkaTimings {
+			co.Loop.post(create)
 		} else {
-			if !r.cluster.loop.do(create) {
+			if !co.Loop.do(create) {
 				return found{}, errClosed
 			}
-			m = r.cluster.meta.Load()
+			m = co.Meta.Load()
 			t = m.topic(topicName)
 		}
 	}

@@ -9,13 +9,13 @@ import (
 // SaslHandshake, key 17, versions 0-1, and SaslAuthenticate, key 36, versions 0-2. Listeners are PLAINTEXT: there both are
 // out of place, and the connection stays usable.
 
-func (r *request) saslHandshake() (answer, error) {
+func (sm *securityManager) saslHandshake(r *request) (answer, error) {
 	resp := r.body.ResponseKind().(*kmsg.SASLHandshakeResponse)
 	resp.ErrorCode = int16(wire.IllegalSASLState)
 	return resp, nil
 }
 
-func (r *request) saslAuthenticate() (answer, error) {
+func (sm *securityManager) saslAuthenticate(r *request) (answer, error) {
 	resp := r.body.ResponseKind().(*kmsg.SASLAuthenticateResponse)
 	resp.ErrorCode = int16(wire.IllegalSASLState)
 	resp.ErrorMessage = kmsg.StringPtr("SaslAuthenticate request received after successful authentication")

@@ -24,7 +24,7 @@ func softwareName(s string) bool {
 	return s != ""
 }
 
-func (r *request) apiVersions() (answer, error) {
+func (h *adminHandler) apiVersions(r *request) (answer, error) {
 	req := r.body.(*kmsg.ApiVersionsRequest)
 	resp := req.ResponseKind().(*kmsg.ApiVersionsResponse)
 	if r.version >= 3 {
@@ -32,12 +32,12 @@ func (r *request) apiVersions() (answer, error) {
 			resp.ErrorCode = int16(wire.InvalidRequest)
 			return resp, nil
 		}
-		r.conn.software, r.conn.softwareVersion = req.ClientSoftwareName, req.ClientSoftwareVersion
+		r.session.software, r.session.softwareVersion = req.ClientSoftwareName, req.ClientSoftwareVersion
 	}
 	resp.ApiKeys = make([]kmsg.ApiVersionsResponseApiKey, 0, maxKey)
 	for k := range wire.Key(maxKey) {
 		min, max, ok := wire.Advertised(k)
-		if !ok || r.cluster.handlers[k] == nil {
+		if !ok || !h.Served(k) {
 			continue
 		}
 		a := kmsg.NewApiVersionsResponseApiKey()
@@ -45,13 +45,13 @@ func (r *request) apiVersions() (answer, error) {
 		resp.ApiKeys = append(resp.ApiKeys, a)
 	}
 	if r.version >= 3 {
-		r.features(resp)
+		h.features(r, resp)
 	}
 	return resp, nil
 }
 
-func (r *request) features(resp *kmsg.ApiVersionsResponse) {
-	resp.FinalizedFeaturesEpoch = r.cluster.meta.Load().version
+func (h *adminHandler) features(r *request, resp *kmsg.ApiVersionsResponse) {
+	resp.FinalizedFeaturesEpoch = h.Meta.Load().version
 	features := wire.Features()
 	resp.SupportedFeatures = make([]kmsg.ApiVersionsResponseSupportedFeature, 0, len(features))
 	resp.FinalizedFeatures = make([]kmsg.ApiVersionsResponseFinalizedFeature, 0, len(features))
@@ -61,7 +61,7 @@ func (r *request) features(resp *kmsg.ApiVersionsResponse) {
 			s.Name, s.MinVersion, s.MaxVersion = f.Name, f.Min, f.Max
 			resp.SupportedFeatures = append(resp.SupportedFeatures, s)
 		}
-		if level := r.cluster.finalized(f); level > 0 {
+		if level := h.Meta.finalized(f); level > 0 {
 			s := kmsg.NewApiVersionsResponseFinalizedFeature()
 			s.Name, s.MinVersionLevel, s.MaxVersionLevel = f.Name, level, level
 			resp.FinalizedFeatures = append(resp.FinalizedFeatures, s)

@@ -18,13 +18,13 @@ const maxPartitionsPerRequest = 10_000
 // maxBatchRecords bounds what the controller writes to its log for one request: a record for each topic, each setting and each partition.
 const maxBatchRecords = 10_000
 
-func (r *request) createTopics() (answer, error) {
+func (h *adminHandler) createTopics(r *request) (answer, error) {
 	req := r.body.(*kmsg.CreateTopicsRequest)
-	return onLoop(r.cluster, func() answer { return r.cluster.createWanted(r, req) })
+	return onLoop(h.Loop, func() answer { return h.createWanted(r, req) })
 }
 
 // createWanted checks the topics of a request, each for itself, and creates those that are right. On the loop.
-func (c *Cluster) createWanted(r *request, req *kmsg.CreateTopicsRequest) answer {
+func (h *adminHandler) createWanted(r *request, req *kmsg.CreateTopicsRequest) answer {
 	resp := req.ResponseKind().(*kmsg.CreateTopicsResponse)
 	times := map[string]int{}
 	for _, t := range req.Topics {
@@ -36,11 +36,11 @@ func (c *Cluster) createWanted(r *request, req *kmsg.CreateTopicsRequest) answer
 	if outOfTime(req.TimeoutMillis) && slices.ContainsFunc(req.Topics, forController) {
 		return errorResponse(req, wire.RequestTimedOut)
 	}
-	if c.countWanted(req, times) > maxPartitionsPerRequest {
+	if h.countWanted(req, times) > maxPartitionsPerRequest {
 		return errorWithText(req, wire.PolicyViolation, "Excessively large number of partitions per request.")
 	}
-	m := c.meta.Load()
-	quota := r.mutations(6)
+	m := h.Meta.Load()
+	mutations := h.Quotas.mutations(r, 6)
 	var plans []*topicPlan
 	records := 0
 	var refused, prohibited []kmsg.CreateTopicsResponseTopic // they follow the others
@@ -60,9 +60,9 @@ func (c *Cluster) createWanted(r *request, req *kmsg.CreateTopicsRequest) answer
 		for _, s := range t.Configs {
 			w.configs = append(w.configs, config.Setting{Name: s.Name, Value: s.Value})
 		}
-		p, err := c.planTopic(m, w)
+		p, err := h.Meta.planTopic(m, w)
 		if err == nil {
-			err = quota.take(len(p.assignments)) // also with validate_only
+			err = mutations.take(len(p.assignments)) // also with validate_only
 		}
 		if err != nil {
 			resp.Topics = append(resp.Topics, createError(t.Topic, err))
@@ -72,13 +72,13 @@ func (c *Cluster) createWanted(r *request, req *kmsg.CreateTopicsRequest) answer
 			return errorWithText(req, wire.PolicyViolation, "Unable to perform excessively large batch operation.")
 		}
 		plans = append(plans, p)
-		resp.Topics = append(resp.Topics, c.createdTopic(r, p))
+		resp.Topics = append(resp.Topics, h.createdTopic(r, p))
 	}
 	resp.Topics = slices.Concat(resp.Topics, refused, prohibited)
 	if len(plans) > 0 && !req.ValidateOnly {
-		c.createTopics(plans)
+		h.Meta.createTopics(plans)
 	}
-	quota.end(resp)
+	mutations.end(resp)
 	return resp
 }
 
@@ -92,14 +92,14 @@ func (p *topicPlan) records() int {
 }
 
 // countWanted adds up the partitions that a request asks for, those of names that the controller doesn't get to see not.
-func (c *Cluster) countWanted(req *kmsg.CreateTopicsRequest, times map[string]int) (sum int64) {
+func (h *adminHandler) countWanted(req *kmsg.CreateTopicsRequest, times map[string]int) (sum int64) {
 	for _, t := range req.Topics {
 		switch {
 		case times[t.Topic] > 1 || t.Topic == controllerTopic:
 		case len(t.ReplicaAssignment) > 0:
 			sum += int64(len(t.ReplicaAssignment))
 		case t.NumPartitions <= 0: // 0 and the like are refused later; until then they count like -1
-			sum += c.settings(c.nodes[0].id).Int64("num.partitions")
+			sum += h.Meta.clusterSettings().Int64("num.partitions")
 		default:
 			sum += int64(t.NumPartitions)
 		}
@@ -114,14 +114,14 @@ func createError(name string, err *topicError) kmsg.CreateTopicsResponseTopic {
 	return t
 }
 
-func (c *Cluster) createdTopic(r *request, p *topicPlan) kmsg.CreateTopicsResponseTopic {
+func (h *adminHandler) createdTopic(r *request, p *topicPlan) kmsg.CreateTopicsResponseTopic {
 	t := kmsg.NewCreateTopicsResponseTopic()
 	t.Topic, t.TopicID = p.name, p.id
 	t.NumPartitions, t.ReplicationFactor = int32(len(p.assignments)), int16(len(p.assignments[0]))
 	if r.version < 5 {
 		return t
 	}
-	for _, e := range c.config.NewTopicEntries(r.node.id, p.configs) {
+	for _, e := range h.Meta.config.NewTopicEntries(r.nodeID, p.configs) {
 		o := kmsg.NewCreateTopicsResponseTopicConfig()
 		o.Name, o.Value, o.ReadOnly, o.Source, o.IsSensitive = e.Name, e.Value, e.ReadOnly, int8(e.Source), e.Sensitive
 		t.Configs = append(t.Configs, o)

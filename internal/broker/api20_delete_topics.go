@@ -9,9 +9,9 @@ import (
 // DeleteTopics, key 20, versions 1-6.
 //   v4: flexible; v5: messages and quota errors (KIP-599); v6: topics by id (KIP-516).
 
-func (r *request) deleteTopics() (answer, error) {
+func (h *adminHandler) deleteTopics(r *request) (answer, error) {
 	req := r.body.(*kmsg.DeleteTopicsRequest)
-	if !r.cluster.settings(r.node.id).Bool("delete.topic.enable") {
+	if !h.Meta.settings(r.nodeID).Bool("delete.topic.enable") {
 		code := wire.TopicDeletionDisabled
 		if r.version < 3 {
 			code = wire.InvalidRequest
@@ -21,7 +21,7 @@ func (r *request) deleteTopics() (answer, error) {
 	if outOfTime(req.TimeoutMillis) && anyMeantOnce(namedTopics(req)) {
 		return errorResponse(req, wire.RequestTimedOut), nil
 	}
-	return onLoop(r.cluster, func() answer { return r.cluster.deleteWanted(r, req) })
+	return onLoop(h.Loop, func() answer { return h.deleteWanted(r, req) })
 }
 
 // meaning is how an entry names its topic: by a name or by an id. Both or neither is wrong.
@@ -68,16 +68,16 @@ type deletion struct {
 }
 
 // deleteWanted deletes the topics of a request, each for itself. On the loop.
-func (c *Cluster) deleteWanted(r *request, req *kmsg.DeleteTopicsRequest) answer {
-	m := c.meta.Load()
+func (h *adminHandler) deleteWanted(r *request, req *kmsg.DeleteTopicsRequest) answer {
+	m := h.Meta.Load()
 	resp := req.ResponseKind().(*kmsg.DeleteTopicsResponse)
-	quota := r.mutations(5)
+	mutations := h.Quotas.mutations(r, 5)
 	var gone []*topic
 	for _, d := range resolveDeletions(m, namedTopics(req)) {
 		t := kmsg.NewDeleteTopicsResponseTopic()
 		t.Topic, t.TopicID = d.name, d.id
 		if d.err == nil {
-			d.err = quota.take(len(d.topic.partitions))
+			d.err = mutations.take(len(d.topic.partitions))
 		}
 		if d.err != nil {
 			t.ErrorCode, t.ErrorMessage = int16(d.err.code), message(d.err.text)
@@ -87,9 +87,9 @@ func (c *Cluster) deleteWanted(r *request, req *kmsg.DeleteTopicsRequest) answer
 		resp.Topics = append(resp.Topics, t)
 	}
 	if len(gone) > 0 {
-		c.deleteTopics(gone)
+		h.Meta.deleteTopics(gone)
 	}
-	quota.end(resp)
+	mutations.end(resp)
 	return resp
 }
 

@@ -10,14 +10,14 @@ import (
 // DeleteRecords, v0-2. The low watermark is the smallest log start over the replicas, which share one log here, so there is
 // nothing to wait for.
 
-func (r *request) deleteRecords() (answer, error) {
+func (h *dataHandler) deleteRecords(r *request) (answer, error) {
 	req := r.body.(*kmsg.DeleteRecordsRequest)
 	resp := req.ResponseKind().(*kmsg.DeleteRecordsResponse)
 	// A partition that is named twice is one entry with the last one's offset; a topic without partitions isn't answered.
 	last := map[topicPartition]int64{}
 	for i := range req.Topics {
 		for _, p := range req.Topics[i].Partitions {
-			last[topicPartition{req.Topics[i].Topic, p.Partition}] = p.Offset
+			last[topicPartition{topic: req.Topics[i].Topic, partition: p.Partition}] = p.Offset
 		}
 	}
 	var named mentions
@@ -34,7 +34,7 @@ func (r *request) deleteRecords() (answer, error) {
 			}
 			rp := kmsg.NewDeleteRecordsResponseTopicPartition()
 			rp.Partition = p.Partition
-			low, code := r.deleteUpTo(t.Topic, p.Partition, last[topicPartition{t.Topic, p.Partition}])
+			low, code := h.deleteUpTo(r, t.Topic, p.Partition, last[topicPartition{topic: t.Topic, partition: p.Partition}])
 			rp.LowWatermark, rp.ErrorCode = low, int16(code)
 			resp.Topics[at].Partitions = append(resp.Topics[at].Partitions, rp)
 		}
@@ -42,14 +42,14 @@ func (r *request) deleteRecords() (answer, error) {
 	return resp, nil
 }
 
-func (r *request) deleteUpTo(topic string, index int32, offset int64) (int64, wire.Code) {
-	p := r.cluster.meta.Load().partition(topic, index)
+func (h *dataHandler) deleteUpTo(r *request, topic string, index int32, offset int64) (int64, wire.Code) {
+	p := h.Meta.Load().partition(topic, index)
 	switch {
 	case p == nil:
 		return -1, wire.UnknownTopicOrPartition
 	case isInternal(topic):
 		return -1, wire.InvalidTopicException
-	case p.state.Load().leader != r.node.id:
+	case p.state.Load().leader != r.nodeID:
 		return -1, wire.NotLeaderOrFollower
 	}
 	low := int64(-1)

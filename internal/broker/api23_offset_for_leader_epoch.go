@@ -9,7 +9,7 @@ import (
 
 // OffsetForLeaderEpoch, v2-4 (KIP-320): where an epoch ends in the leader's log.
 
-func (r *request) offsetForLeaderEpoch() (answer, error) {
+func (h *dataHandler) offsetForLeaderEpoch(r *request) (answer, error) {
 	req := r.body.(*kmsg.OffsetForLeaderEpochRequest)
 	resp := req.ResponseKind().(*kmsg.OffsetForLeaderEpochResponse)
 	for i := range req.Topics {
@@ -20,7 +20,7 @@ func (r *request) offsetForLeaderEpoch() (answer, error) {
 			p := &t.Partitions[j]
 			rp := kmsg.NewOffsetForLeaderEpochResponseTopicPartition()
 			rp.Partition, rp.LeaderEpoch, rp.EndOffset = p.Partition, -1, -1
-			part, code := r.replica(t.Topic, p.Partition, p.CurrentLeaderEpoch, true)
+			part, code := h.replica(r, t.Topic, p.Partition, p.CurrentLeaderEpoch, true)
 			if code == wire.None {
 				code = part.look(func(l *partitionlog.Log) wire.Code {
 					end := l.OffsetForLeaderEpoch(p.LeaderEpoch)

@@ -18,10 +18,9 @@ import (
 //	TxnOffsetCommit 28 (v0-5) · DescribeTransactions 65 (v0) · ListTransactions 66 (v0-2)
 
 // txnStep runs a step of the shard of a transactional id, on the loop.
-func (r *request) txnStep(id string, step func(tc *txnCoordinator, sh *txnShard) (int16, transactions.Effects)) (wire.Code, error) {
-	return onLoop(r.cluster, func() wire.Code {
-		tc := r.cluster.txns
-		sh, code := tc.shardOn(r.node.id, id)
+func (tc *txnCoordinator) txnStep(r *request, id string, step func(tc *txnCoordinator, sh *txnShard) (int16, transactions.Effects)) (wire.Code, error) {
+	return onLoop(tc.Loop, func() wire.Code {
+		sh, code := tc.shardOn(r.nodeID, id)
 		if sh == nil {
 			if id == "" {
 				return wire.InvalidRequest
@@ -29,7 +28,7 @@ func (r *request) txnStep(id string, step func(tc *txnCoordinator, sh *txnShard)
 			return code
 		}
 		c, fx := step(tc, sh)
-		tc.apply(r.cluster.clock.Now(), sh, fx)
+		tc.apply(tc.Clock.Now(), sh, fx)
 		return wire.Code(c)
 	})
 }
@@ -42,13 +41,13 @@ func fencedBefore(code wire.Code, version, since int16) wire.Code {
 	return code
 }
 
-func (r *request) addPartitionsToTxn() (answer, error) {
+func (tc *txnCoordinator) addPartitionsToTxn(r *request) (answer, error) {
 	req := r.body.(*kmsg.AddPartitionsToTxnRequest)
 	if r.version >= 4 {
-		return r.addPartitionsBatch(req)
+		return tc.addPartitionsBatch(r, req)
 	}
 	resp := req.ResponseKind().(*kmsg.AddPartitionsToTxnResponse)
-	m := r.cluster.meta.Load()
+	m := tc.Meta.Load()
 	var wanted []transactions.TopicPartition
 	refused := map[transactions.TopicPartition]wire.Code{}
 	for _, t := range req.Topics {
@@ -65,8 +64,8 @@ func (r *request) addPartitionsToTxn() (answer, error) {
 	code := wire.OperationNotAttempted
 	if len(refused) == 0 {
 		var err error
-		code, err = r.txnStep(req.TransactionalID, func(_ *txnCoordinator, sh *txnShard) (int16, transactions.Effects) {
-			return sh.AddPartitions(r.cluster.clock.Now(), req.TransactionalID, transactions.Producer{ID: req.ProducerID, Epoch: req.ProducerEpoch}, wanted, 0)
+		code, err = tc.txnStep(r, req.TransactionalID, func(_ *txnCoordinator, sh *txnShard) (int16, transactions.Effects) {
+			return sh.AddPartitions(tc.Clock.Now(), req.TransactionalID, transactions.Producer{ID: req.ProducerID, Epoch: req.ProducerEpoch}, wanted, 0)
 		})
 		if err != nil {
 			return nil, err
@@ -107,7 +106,7 @@ const mostRepeated = 1 << 20
 
 // addPartitionsBatch is the form that brokers use among themselves: several transactions, to be added to or only asked about. Of entries with the same transactional id
 // each has its own producer and question, but all are about the partitions of the last; an answer with one code for all shows the topics of the first.
-func (r *request) addPartitionsBatch(req *kmsg.AddPartitionsToTxnRequest) (answer, error) {
+func (tc *txnCoordinator) addPartitionsBatch(r *request, req *kmsg.AddPartitionsToTxnRequest) (answer, error) {
 	first, last := map[string]int{}, map[string]int{}
 	for i, txn := range req.Transactions {
 		if _, again := first[txn.TransactionalID]; !again {
@@ -133,11 +132,11 @@ func (r *request) addPartitionsBatch(req *kmsg.AddPartitionsToTxnRequest) (answe
 	if repeated > mostRepeated {
 		return errorResponse(req, wire.UnknownServerError), nil
 	}
-	return onLoop(r.cluster, func() answer {
+	return onLoop(tc.Loop, func() answer {
 		resp := req.ResponseKind().(*kmsg.AddPartitionsToTxnResponse)
 		for _, txn := range req.Transactions {
 			txn.Topics = req.Transactions[last[txn.TransactionalID]].Topics
-			code, each := r.addOrVerify(txn)
+			code, each := tc.addOrVerify(r, txn)
 			if !each {
 				txn.Topics = req.Transactions[first[txn.TransactionalID]].Topics
 			}
@@ -179,8 +178,8 @@ func addedToTransaction(txn kmsg.AddPartitionsToTxnRequestTransaction, each bool
 }
 
 // addOrVerify handles one transaction of a batch; it answers each partition's code, and whether each was judged for itself. On the loop.
-func (r *request) addOrVerify(txn kmsg.AddPartitionsToTxnRequestTransaction) (code func(topic string, p int32) wire.Code, each bool) {
-	m := r.cluster.meta.Load()
+func (tc *txnCoordinator) addOrVerify(r *request, txn kmsg.AddPartitionsToTxnRequestTransaction) (code func(topic string, p int32) wire.Code, each bool) {
+	m := tc.Meta.Load()
 	var wanted []transactions.TopicPartition
 	unknown := false
 	for _, t := range txn.Topics {
@@ -197,8 +196,7 @@ func (r *request) addOrVerify(txn kmsg.AddPartitionsToTxnRequestTransaction) (co
 			return wire.OperationNotAttempted
 		}, true
 	}
-	tc := r.cluster.txns
-	sh, one := tc.shardOn(r.node.id, txn.TransactionalID)
+	sh, one := tc.shardOn(r.nodeID, txn.TransactionalID)
 	producer := transactions.Producer{ID: txn.ProducerID, Epoch: txn.ProducerEpoch}
 	switch {
 	case txn.TransactionalID == "":
@@ -209,7 +207,7 @@ func (r *request) addOrVerify(txn kmsg.AddPartitionsToTxnRequestTransaction) (co
 			return wire.Code(sh.VerifyPartition(txn.TransactionalID, producer, transactions.TopicPartition{Topic: topic, Partition: p}))
 		}, true
 	default:
-		now := r.cluster.clock.Now()
+		now := tc.Clock.Now()
 		c, fx := sh.AddPartitions(now, txn.TransactionalID, producer, wanted, 2)
 		tc.apply(now, sh, fx)
 		one = wire.Code(c)
@@ -217,30 +215,30 @@ func (r *request) addOrVerify(txn kmsg.AddPartitionsToTxnRequestTransaction) (co
 	return func(string, int32) wire.Code { return one }, txn.VerifyOnly
 }
 
-func (r *request) addOffsetsToTxn() (answer, error) {
+func (tc *txnCoordinator) addOffsetsToTxn(r *request) (answer, error) {
 	req := r.body.(*kmsg.AddOffsetsToTxnRequest)
 	resp := req.ResponseKind().(*kmsg.AddOffsetsToTxnResponse)
-	code, err := r.txnStep(req.TransactionalID, func(tc *txnCoordinator, sh *txnShard) (int16, transactions.Effects) {
-		return sh.AddPartitions(r.cluster.clock.Now(), req.TransactionalID, transactions.Producer{ID: req.ProducerID, Epoch: req.ProducerEpoch},
-			[]transactions.TopicPartition{r.cluster.offsetsPartition(req.Group)}, 0)
+	code, err := tc.txnStep(r, req.TransactionalID, func(tc *txnCoordinator, sh *txnShard) (int16, transactions.Effects) {
+		return sh.AddPartitions(tc.Clock.Now(), req.TransactionalID, transactions.Producer{ID: req.ProducerID, Epoch: req.ProducerEpoch},
+			[]transactions.TopicPartition{tc.offsetsPartition(req.Group)}, 0)
 	})
 	resp.ErrorCode = int16(fencedBefore(code, r.version, 2))
 	return resp, err
 }
 
 // offsetsPartition is the partition of __consumer_offsets that holds a group. On the loop.
-func (c *Cluster) offsetsPartition(group string) transactions.TopicPartition {
-	c.createInternal(offsetsTopic)
-	n := len(c.meta.Load().topic(offsetsTopic).partitions)
+func (tc *txnCoordinator) offsetsPartition(group string) transactions.TopicPartition {
+	tc.Meta.createInternal(offsetsTopic)
+	n := len(tc.Meta.Load().topic(offsetsTopic).partitions)
 	return transactions.TopicPartition{Topic: offsetsTopic, Partition: groupPartition(group, n)}
 }
 
-func (r *request) endTxn() (answer, error) {
+func (tc *txnCoordinator) endTxn(r *request) (answer, error) {
 	req := r.body.(*kmsg.EndTxnRequest)
 	resp := req.ResponseKind().(*kmsg.EndTxnResponse)
 	next := transactions.Producer{ID: -1, Epoch: -1}
-	code, err := r.txnStep(req.TransactionalID, func(_ *txnCoordinator, sh *txnShard) (code int16, fx transactions.Effects) {
-		next, code, fx = sh.EndTxn(r.cluster.clock.Now(), req.TransactionalID, transactions.Producer{ID: req.ProducerID, Epoch: req.ProducerEpoch}, req.Commit, r.version)
+	code, err := tc.txnStep(r, req.TransactionalID, func(_ *txnCoordinator, sh *txnShard) (code int16, fx transactions.Effects) {
+		next, code, fx = sh.EndTxn(tc.Clock.Now(), req.TransactionalID, transactions.Producer{ID: req.ProducerID, Epoch: req.ProducerEpoch}, req.Commit, r.version)
 		return code, fx
 	})
 	resp.ErrorCode = int16(fencedBefore(code, r.version, 2))
@@ -249,10 +247,10 @@ func (r *request) endTxn() (answer, error) {
 }
 
 // writeTxnMarkers is for coordinators, but any client may send it. It doesn't touch the coordinator's state.
-func (r *request) writeTxnMarkers() (answer, error) {
+func (tc *txnCoordinator) writeTxnMarkers(r *request) (answer, error) {
 	req := r.body.(*kmsg.WriteTxnMarkersRequest)
-	return onLoop(r.cluster, func() answer {
-		now, m := r.cluster.clock.Now(), r.cluster.meta.Load()
+	return onLoop(tc.Loop, func() answer {
+		now, m := tc.Clock.Now(), tc.Meta.Load()
 		written := newWrittenMarkers(req)
 		for _, w := range req.Markers {
 			marker := partitionlog.Marker{ProducerID: w.ProducerID, ProducerEpoch: w.ProducerEpoch, Commit: w.Committed, CoordinatorEpoch: w.CoordinatorEpoch}
@@ -271,8 +269,8 @@ func (r *request) writeTxnMarkers() (answer, error) {
 							return errorResponse(req, wire.UnknownServerError)
 						}
 						code = wire.NotLeaderOrFollower
-						if p.state.Load().leader == r.node.id {
-							_, code = r.cluster.appendMarker(now, p, marker)
+						if p.state.Load().leader == r.nodeID {
+							_, code = tc.appendMarker(now, p, marker)
 						}
 					}
 					written.set(w.ProducerID, t.Topic, index, code)
@@ -324,18 +322,18 @@ func (w *writtenMarkers) set(producerID int64, topic string, partition int32, co
 	rt.Partitions[pi].ErrorCode = int16(code)
 }
 
-func (r *request) txnOffsetCommit() (answer, error) {
-	return r.toGroup(r.body.(*kmsg.TxnOffsetCommitRequest).Group)
+func (co *coordinator) txnOffsetCommit(r *request) (answer, error) {
+	return co.toGroup(r, r.body.(*kmsg.TxnOffsetCommitRequest).Group)
 }
 
 // verifyOffsets is what the group coordinator asks before it takes a producer's offsets: that its partition is in the producer's transaction, or is put there
 // (v5). On the loop.
-func (c *Cluster) verifyOffsets(req *kmsg.TxnOffsetCommitRequest) wire.Code {
-	if req.Version < 5 && !c.settings(c.nodes[0].id).Bool("transaction.partition.verification.enable") {
+func (tc *txnCoordinator) verifyOffsets(req *kmsg.TxnOffsetCommitRequest) wire.Code {
+	if req.Version < 5 && !tc.Meta.clusterSettings().Bool("transaction.partition.verification.enable") {
 		return wire.None
 	}
-	tp := c.offsetsPartition(req.Group)
-	if p := c.meta.Load().partition(tp.Topic, tp.Partition); p != nil {
+	tp := tc.offsetsPartition(req.Group)
+	if p := tc.Meta.Load().partition(tp.Topic, tp.Partition); p != nil {
 		p.mu.Lock()
 		stale, open := p.log.ProducerState(req.ProducerID, req.ProducerEpoch)
 		p.mu.Unlock()
@@ -346,7 +344,7 @@ func (c *Cluster) verifyOffsets(req *kmsg.TxnOffsetCommitRequest) wire.Code {
 			return wire.None
 		}
 	}
-	code := c.txns.askTransaction(req.TransactionalID, transactions.Producer{ID: req.ProducerID, Epoch: req.ProducerEpoch}, []transactions.TopicPartition{tp}, req.Version >= 5)[0]
+	code := tc.VerifyPartitions(req.TransactionalID, transactions.Producer{ID: req.ProducerID, Epoch: req.ProducerEpoch}, []transactions.TopicPartition{tp}, req.Version >= 5)[0]
 	switch code {
 	case wire.ProducerFenced:
 		return wire.InvalidProducerEpoch
@@ -365,14 +363,14 @@ func (c *Cluster) verifyOffsets(req *kmsg.TxnOffsetCommitRequest) wire.Code {
 	return code
 }
 
-func (r *request) describeTransactions() (answer, error) {
+func (tc *txnCoordinator) describeTransactions(r *request) (answer, error) {
 	req := r.body.(*kmsg.DescribeTransactionsRequest)
-	return onLoop(r.cluster, func() answer {
+	return onLoop(tc.Loop, func() answer {
 		resp := req.ResponseKind().(*kmsg.DescribeTransactionsResponse)
 		for _, id := range req.TransactionalIDs {
 			s := kmsg.NewDescribeTransactionsResponseTransactionState()
 			s.TransactionalID = id
-			sh, code := r.cluster.txns.shardOn(r.node.id, id)
+			sh, code := tc.shardOn(r.nodeID, id)
 			if sh != nil {
 				var d transactions.Description
 				var c int16
@@ -408,7 +406,7 @@ func describedTopics(ps []transactions.TopicPartition) []kmsg.DescribeTransactio
 }
 
 // listTransactions lists the transactional ids that this broker coordinates.
-func (r *request) listTransactions() (answer, error) {
+func (tc *txnCoordinator) listTransactions(r *request) (answer, error) {
 	req := r.body.(*kmsg.ListTransactionsRequest)
 	resp := req.ResponseKind().(*kmsg.ListTransactionsResponse)
 	var pattern *regexp.Regexp
@@ -431,10 +429,10 @@ func (r *request) listTransactions() (answer, error) {
 	if len(req.StateFilters) > 0 && len(known) == 0 {
 		return resp, nil
 	}
-	return onLoop(r.cluster, func() answer {
-		now := r.cluster.clock.NowMillis()
-		r.cluster.txns.each(func(sh *txnShard) {
-			if sh.node != r.node.id {
+	return onLoop(tc.Loop, func() answer {
+		now := tc.Clock.NowMillis()
+		tc.each(func(sh *txnShard) {
+			if sh.node != r.nodeID {
 				return
 			}
 			for _, id := range sh.IDs() {
@@ -473,7 +471,7 @@ func (m *mentions) place(topic string, partition int32) (at, i int, first bool) 
 		m.topics[topic] = at
 		m.counts = append(m.counts, 0)
 	}
-	key := topicPartition{topic, partition}
+	key := topicPartition{topic: topic, partition: partition}
 	i, known = m.partitions[key]
 	if !known {
 		i = m.counts[at]

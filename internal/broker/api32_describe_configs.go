@@ -11,7 +11,7 @@ import (
 //   v1: synonyms (KIP-226); v3: types and documentation (KIP-569); v4: flexible.
 // The documentation of a setting is a text of ours: Kafka's are not ours to hand out.
 
-func (r *request) describeConfigs() (answer, error) {
+func (h *adminHandler) describeConfigs(r *request) (answer, error) {
 	req := r.body.(*kmsg.DescribeConfigsRequest)
 	for _, res := range req.Resources {
 		switch config.ResourceType(res.ResourceType) {
@@ -20,22 +20,19 @@ func (r *request) describeConfigs() (answer, error) {
 			return errorWithText(req, wire.InvalidRequest, "Unexpected resource type "+res.ResourceType.String()), nil
 		}
 	}
-	return onLoop(r.cluster, func() answer {
+	return onLoop(h.Loop, func() answer {
 		resp := req.ResponseKind().(*kmsg.DescribeConfigsResponse)
 		for _, res := range req.Resources {
-			resp.Resources = append(resp.Resources, r.cluster.describeResource(r.node.id, req, res))
+			resp.Resources = append(resp.Resources, h.describeResource(r.nodeID, req, res))
 		}
 		return resp
 	})
 }
 
-// topicExists tells what topics there are, to package config.
-func (c *Cluster) topicExists(name string) bool { return c.meta.Load().topic(name) != nil }
-
-func (c *Cluster) describeResource(node int32, req *kmsg.DescribeConfigsRequest, res kmsg.DescribeConfigsRequestResource) kmsg.DescribeConfigsResponseResource {
+func (h *adminHandler) describeResource(node int32, req *kmsg.DescribeConfigsRequest, res kmsg.DescribeConfigsRequestResource) kmsg.DescribeConfigsResponseResource {
 	out := kmsg.NewDescribeConfigsResponseResource()
 	out.ResourceType, out.ResourceName = res.ResourceType, res.ResourceName
-	entries, err := c.config.Describe(node, config.ResourceType(res.ResourceType), res.ResourceName, res.ConfigNames, c.topicExists)
+	entries, err := h.Meta.config.Describe(node, config.ResourceType(res.ResourceType), res.ResourceName, res.ConfigNames, h.Meta.HasTopic)
 	if err != nil {
 		out.ErrorCode, out.ErrorMessage = int16(err.Code), &err.Message
 		return out

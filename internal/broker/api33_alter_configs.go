@@ -9,7 +9,7 @@ import (
 // AlterConfigs, key 33, versions 0-2, and IncrementalAlterConfigs, key 44, versions 0-1 (KIP-339): the rules are in package config.
 //   33 v2, 44 v1: flexible.
 
-func (r *request) alterConfigs() (answer, error) {
+func (h *adminHandler) alterConfigs(r *request) (answer, error) {
 	req := r.body.(*kmsg.AlterConfigsRequest)
 	wanted := make([]config.Alteration, len(req.Resources))
 	for i, res := range req.Resources {
@@ -18,9 +18,9 @@ func (r *request) alterConfigs() (answer, error) {
 			wanted[i].Settings = append(wanted[i].Settings, config.AlterSetting{Name: s.Name, Value: s.Value})
 		}
 	}
-	return onLoop(r.cluster, func() answer {
+	return onLoop(h.Loop, func() answer {
 		resp := req.ResponseKind().(*kmsg.AlterConfigsResponse)
-		results := r.cluster.config.Alter(r.node.id, wanted, r.cluster.topicExists, req.ValidateOnly)
+		results := h.Meta.config.Alter(r.nodeID, wanted, h.Meta.HasTopic, req.ValidateOnly)
 		for _, res := range results {
 			out := kmsg.NewAlterConfigsResponseResource()
 			out.ResourceType, out.ResourceName = kmsg.ConfigResourceType(res.Type), res.Name
@@ -30,13 +30,13 @@ func (r *request) alterConfigs() (answer, error) {
 			resp.Resources = append(resp.Resources, out)
 		}
 		if !req.ValidateOnly {
-			r.cluster.configsAltered(r.node.id, results)
+			h.configsAltered(r.nodeID, results)
 		}
 		return resp
 	})
 }
 
-func (r *request) incrementalAlterConfigs() (answer, error) {
+func (h *adminHandler) incrementalAlterConfigs(r *request) (answer, error) {
 	req := r.body.(*kmsg.IncrementalAlterConfigsRequest)
 	wanted := make([]config.Alteration, len(req.Resources))
 	for i, res := range req.Resources {
@@ -45,9 +45,9 @@ func (r *request) incrementalAlterConfigs() (answer, error) {
 			wanted[i].Settings = append(wanted[i].Settings, config.AlterSetting{Name: s.Name, Op: config.Op(s.Op), Value: s.Value})
 		}
 	}
-	return onLoop(r.cluster, func() answer {
+	return onLoop(h.Loop, func() answer {
 		resp := req.ResponseKind().(*kmsg.IncrementalAlterConfigsResponse)
-		results := r.cluster.config.IncrementalAlter(r.node.id, wanted, r.cluster.topicExists, req.ValidateOnly)
+		results := h.Meta.config.IncrementalAlter(r.nodeID, wanted, h.Meta.HasTopic, req.ValidateOnly)
 		for _, res := range results {
 			out := kmsg.NewIncrementalAlterConfigsResponseResource()
 			out.ResourceType, out.ResourceName = kmsg.ConfigResourceType(res.Type), res.Name
@@ -57,14 +57,14 @@ func (r *request) incrementalAlterConfigs() (answer, error) {
 			resp.Resources = append(resp.Resources, out)
 		}
 		if !req.ValidateOnly {
-			r.cluster.configsAltered(r.node.id, results)
+			h.configsAltered(r.nodeID, results)
 		}
 		return resp
 	})
 }
 
 // configsAltered puts altered configs into force: at once, where Kafka's brokers learn of them some milliseconds later. On the loop.
-func (c *Cluster) configsAltered(node int32, results []config.Result) {
+func (h *adminHandler) configsAltered(node int32, results []config.Result) {
 	var topics []string
 	brokers, groups := false, false
 	for _, res := range results {
@@ -79,17 +79,17 @@ func (c *Cluster) configsAltered(node int32, results []config.Result) {
 		case config.GroupResource:
 			groups = true
 		case config.ClientMetricsResource:
-			c.subscriptionsAltered(node)
+			h.subscriptionsAltered(node)
 		}
 	}
 	switch {
 	case brokers: // the topics' defaults are among the brokers' settings
-		c.refreshSettings()
-		topics = c.meta.Load().topicNames()
+		h.Meta.refreshSettings()
+		topics = h.Meta.Load().topicNames()
 	case groups:
-		c.groups.configChanged()
+		h.Meta.refreshSettings()
 	}
 	if len(topics) > 0 {
-		c.topicConfigsChanged(topics)
+		h.Meta.topicConfigsChanged(topics)
 	}
 }

@@ -12,19 +12,19 @@ import (
 // AlterReplicaLogDirs, key 34, versions 1-2 (KIP-113). v2: flexible. A broker has one log directory, in name only, so every replica is
 // where it could be moved to.
 
-func (r *request) alterReplicaLogDirs() (answer, error) {
+func (h *adminHandler) alterReplicaLogDirs(r *request) (answer, error) {
 	req := r.body.(*kmsg.AlterReplicaLogDirsRequest)
-	m := r.cluster.meta.Load()
+	m := h.Meta.Load()
 	return alterLogDirsAnswer(req, func(dir, topic string, index int32) wire.Code {
 		p := m.partition(topic, index)
 		switch {
 		case tooLongToMove(topic, index):
 			return wire.InvalidTopicException
-		case dir != r.cluster.logDir(r.node.id):
+		case dir != h.Meta.logDir(r.nodeID):
 			return wire.LogDirNotFound
 		case p == nil:
 			return wire.UnknownTopicOrPartition
-		case !p.state.Load().hosted(r.node.id):
+		case !p.state.Load().hosted(r.nodeID):
 			return wire.ReplicaNotAvailable // Kafka's word for NOT_LEADER_OR_FOLLOWER here
 		}
 		return wire.None

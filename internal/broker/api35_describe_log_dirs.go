@@ -11,20 +11,20 @@ import (
 // diskBytes is what the directory claims to hold and to have free: an amount that no one runs out of.
 const diskBytes = 1 << 40
 
-func (r *request) describeLogDirs() (answer, error) {
+func (h *adminHandler) describeLogDirs(r *request) (answer, error) {
 	req := r.body.(*kmsg.DescribeLogDirsRequest)
 	resp := req.ResponseKind().(*kmsg.DescribeLogDirsResponse)
-	m := r.cluster.meta.Load()
+	m := h.Meta.Load()
 
 	dir := kmsg.NewDescribeLogDirsResponseDir()
-	dir.Dir = r.cluster.logDir(r.node.id)
+	dir.Dir = h.Meta.logDir(r.nodeID)
 	used := int64(0)
 	wanted := wantedPartitions(req)
 	for _, name := range m.topicNames() {
 		rt := kmsg.NewDescribeLogDirsResponseDirTopic()
 		rt.Topic = name
 		for _, p := range m.topic(name).partitions {
-			if !p.state.Load().hosted(r.node.id) || wanted != nil && !wanted[topicPartition{name, p.index}] {
+			if !p.state.Load().hosted(r.nodeID) || wanted != nil && !wanted[topicPartition{topic: name, partition: p.index}] {
 				continue
 			}
 			rp := kmsg.NewDescribeLogDirsResponseDirTopicPartition()
@@ -60,15 +60,15 @@ func wantedPartitions(req *kmsg.DescribeLogDirsRequest) map[topicPartition]bool 
 	wanted := map[topicPartition]bool{}
 	for i := range req.Topics {
 		for _, index := range req.Topics[i].Partitions {
-			wanted[topicPartition{req.Topics[i].Topic, index}] = true
+			wanted[topicPartition{topic: req.Topics[i].Topic, partition: index}] = true
 		}
 	}
 	return wanted
 }
 
 // logDir is the directory's name: the first of log.dirs, else log.dir.
-func (c *Cluster) logDir(node int32) string {
-	v := c.settings(node)
+func (st *store) logDir(node int32) string {
+	v := st.settings(node)
 	if dirs := v.List("log.dirs"); len(dirs) > 0 && dirs[0] != "" {
 		return dirs[0]
 	}

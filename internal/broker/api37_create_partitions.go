@@ -11,9 +11,9 @@ import (
 // CreatePartitions, key 37, versions 0-3 (KIP-195).
 //   v2: flexible; v3: quota errors (KIP-599).
 
-func (r *request) createPartitions() (answer, error) {
+func (h *adminHandler) createPartitions(r *request) (answer, error) {
 	req := r.body.(*kmsg.CreatePartitionsRequest)
-	return onLoop(r.cluster, func() answer { return r.cluster.growWanted(r, req) })
+	return onLoop(h.Loop, func() answer { return h.growWanted(r, req) })
 }
 
 // growth is a topic that gets more partitions.
@@ -23,8 +23,8 @@ type growth struct {
 }
 
 // growWanted gives the topics of a request more partitions, each for itself. On the loop.
-func (c *Cluster) growWanted(r *request, req *kmsg.CreatePartitionsRequest) answer {
-	m := c.meta.Load()
+func (h *adminHandler) growWanted(r *request, req *kmsg.CreatePartitionsRequest) answer {
+	m := h.Meta.Load()
 	resp := req.ResponseKind().(*kmsg.CreatePartitionsResponse)
 	times := map[string]int{}
 	for _, t := range req.Topics {
@@ -34,7 +34,7 @@ func (c *Cluster) growWanted(r *request, req *kmsg.CreatePartitionsRequest) answ
 		return errorResponse(req, wire.RequestTimedOut)
 	}
 	room := int64(maxPartitionsPerRequest) // counted over the topics, as they come
-	quota := r.mutations(3)
+	mutations := h.Quotas.mutations(r, 3)
 	var growths []growth
 	for _, t := range req.Topics {
 		out := kmsg.NewCreatePartitionsResponseTopic()
@@ -50,21 +50,21 @@ func (c *Cluster) growWanted(r *request, req *kmsg.CreatePartitionsRequest) answ
 			assignments, err := planGrowth(m, known, t, room)
 			room -= int64(len(assignments))
 			if err == nil {
-				err = quota.take(len(assignments)) // also with validate_only
+				err = mutations.take(len(assignments)) // also with validate_only
 			}
 			if err != nil {
 				out.ErrorCode, out.ErrorMessage = int16(err.code), message(err.text)
 			}
 			if err == nil || err == errTooManyPartitions && len(assignments) > 0 {
-				growths = append(growths, growth{known, assignments})
+				growths = append(growths, growth{topic: known, assignments: assignments})
 			}
 		}
 		resp.Topics = append(resp.Topics, out)
 	}
 	if len(growths) > 0 && !req.ValidateOnly {
-		c.addPartitions(growths)
+		h.Meta.addPartitions(growths)
 	}
-	quota.end(resp)
+	mutations.end(resp)
 	return resp
 }
 

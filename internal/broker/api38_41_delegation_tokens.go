@@ -9,7 +9,7 @@ import (
 // CreateDelegationToken, key 38, versions 1-3, RenewDelegationToken, 39, ExpireDelegationToken, 40, versions 1-2, and DescribeDelegationToken,
 // 41, versions 1-3 (KIP-48). A connection that nobody authenticated, as all on a PLAINTEXT listener, may not ask for tokens.
 
-func (r *request) tokenWithoutAuthentication() (answer, error) {
+func (sm *securityManager) tokenWithoutAuthentication(r *request) (answer, error) {
 	// Since v3 (KIP-373) a token may be wanted for another owner, whom the refusal names.
 	if req, ok := r.body.(*kmsg.CreateDelegationTokenRequest); ok && r.version >= 3 && req.OwnerPrincipalName != nil && *req.OwnerPrincipalName != "" {
 		if req.OwnerPrincipalType == nil {
@@ -19,7 +19,7 @@ func (r *request) tokenWithoutAuthentication() (answer, error) {
 		resp.PrincipalType, resp.PrincipalName = *req.OwnerPrincipalType, *req.OwnerPrincipalName
 		return resp, nil
 	}
-	return errorForm(r, wire.DelegationTokenRequestNotAllowed), nil
+	return errorResponse(r.body, wire.DelegationTokenRequestNotAllowed), nil
 }
 
 func createTokenError(req *kmsg.CreateDelegationTokenRequest, code wire.Code) *kmsg.CreateDelegationTokenResponse {

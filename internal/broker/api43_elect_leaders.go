@@ -17,7 +17,7 @@ const (
 	uncleanElection   = 1
 )
 
-func (r *request) electLeaders() (answer, error) {
+func (h *adminHandler) electLeaders(r *request) (answer, error) {
 	req := r.body.(*kmsg.ElectLeadersRequest)
 	if req.Topics != nil && len(req.Topics) == 0 {
 		return req.ResponseKind().(*kmsg.ElectLeadersResponse), nil // nothing to elect, of whatever type
@@ -28,22 +28,22 @@ func (r *request) electLeaders() (answer, error) {
 	if req.ElectionType != preferredElection && req.ElectionType != uncleanElection {
 		return errorWithText(req, wire.InvalidRequest, "Unknown election type "+strconv.Itoa(int(req.ElectionType))), nil
 	}
-	return onLoop(r.cluster, func() answer { return r.cluster.electWanted(req) })
+	return onLoop(h.Loop, func() answer { return h.electWanted(req) })
 }
 
 // electWanted holds the elections that a request asks for. On the loop.
-func (c *Cluster) electWanted(req *kmsg.ElectLeadersRequest) answer {
-	m := c.meta.Load()
+func (h *adminHandler) electWanted(req *kmsg.ElectLeadersRequest) answer {
+	m := h.Meta.Load()
 	resp := req.ResponseKind().(*kmsg.ElectLeadersResponse)
 	unclean := req.ElectionType == uncleanElection
 	states := map[*partition]*partitionState{} // all are judged by what was before the request
-	defer func() { c.partitionsChanged(states) }()
+	defer func() { h.Meta.partitionsChanged(states) }()
 	if req.Topics == nil { // all topics; of their partitions those where there is something to do
 		for _, name := range m.topicNames() {
 			t := kmsg.NewElectLeadersResponseTopic()
 			t.Topic = name
 			for _, p := range m.topic(name).partitions {
-				s, err := c.elect(m, p, unclean)
+				s, err := h.elect(m, p, unclean)
 				if err == nil {
 					states[p] = s
 				}
@@ -66,7 +66,7 @@ func (c *Cluster) electWanted(req *kmsg.ElectLeadersRequest) answer {
 				err = refuse(wire.UnknownTopicOrPartition, "No such partition as %s-%d", w.Topic, index)
 			} else {
 				var s *partitionState
-				if s, err = c.elect(m, p, unclean); err == nil {
+				if s, err = h.elect(m, p, unclean); err == nil {
 					states[p] = s
 				}
 			}
@@ -87,7 +87,7 @@ func electionResult(index int32, err *topicError) kmsg.ElectLeadersResponseTopic
 }
 
 // elect holds one election: the first replica is to lead, or (unclean) any that runs, where there is no leader. On the loop.
-func (c *Cluster) elect(m *metadata, p *partition, unclean bool) (*partitionState, *topicError) {
+func (h *adminHandler) elect(m *metadata, p *partition, unclean bool) (*partitionState, *topicError) {
 	s := p.state.Load()
 	switch {
 	case unclean && s.leader >= 0, !unclean && s.leader == s.replicas[0]:

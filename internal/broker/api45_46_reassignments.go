@@ -12,13 +12,12 @@ import (
 //   45 v1: AllowReplicationFactorChange (KIP-860).
 // All replicas share one log, so a reassignment is complete as soon as all wanted brokers run; else it goes on until they do.
 
-func (r *request) alterPartitionReassignments() (answer, error) {
+func (h *adminHandler) alterPartitionReassignments(r *request) (answer, error) {
 	req := r.body.(*kmsg.AlterPartitionAssignmentsRequest)
 	if outOfTime(req.TimeoutMillis) && len(req.Topics) > 0 {
 		return errorResponse(req, wire.RequestTimedOut), nil
 	}
-	return onLoop(r.cluster, func() answer {
-		c := r.cluster
+	return onLoop(h.Loop, func() answer {
 		resp := req.ResponseKind().(*kmsg.AlterPartitionAssignmentsResponse)
 		resp.AllowReplicationFactorChange = req.AllowReplicationFactorChange || len(req.Topics) == 0 // nothing is asked of the controller then
 		if len(req.Topics) == 0 {
@@ -29,7 +28,7 @@ func (r *request) alterPartitionReassignments() (answer, error) {
 			t := kmsg.NewAlterPartitionAssignmentsResponseTopic()
 			t.Topic = w.Topic
 			for _, wp := range w.Partitions {
-				p, s, err := c.reassignWanted(w.Topic, wp, r.version == 0 || req.AllowReplicationFactorChange)
+				p, s, err := h.reassignWanted(w.Topic, wp, r.version == 0 || req.AllowReplicationFactorChange)
 				if p != nil {
 					states[p] = s
 				}
@@ -37,7 +36,7 @@ func (r *request) alterPartitionReassignments() (answer, error) {
 			}
 			resp.Topics = append(resp.Topics, t)
 		}
-		c.partitionsChanged(states)
+		h.Meta.partitionsChanged(states)
 		return resp
 	})
 }
@@ -52,8 +51,8 @@ func reassignmentResult(index int32, err *topicError) kmsg.AlterPartitionAssignm
 }
 
 // reassignWanted begins or cancels the reassignment of one partition: it is the state to be put into force, nil where nothing changes. On the loop.
-func (c *Cluster) reassignWanted(topicName string, w kmsg.AlterPartitionAssignmentsRequestTopicPartition, otherCount bool) (*partition, *partitionState, *topicError) {
-	m := c.meta.Load()
+func (h *adminHandler) reassignWanted(topicName string, w kmsg.AlterPartitionAssignmentsRequestTopicPartition, otherCount bool) (*partition, *partitionState, *topicError) {
+	m := h.Meta.Load()
 	t := m.topic(topicName)
 	if t == nil {
 		return nil, nil, refuse(wire.UnknownTopicOrPartition, "Unable to find a topic named %s.", topicName)
@@ -109,10 +108,10 @@ func (s *partitionState) cancel() {
 // settled are the replicas without those that a reassignment is adding.
 func (s *partitionState) settled() []int32 { return without(s.replicas, s.adding) }
 
-func (r *request) listPartitionReassignments() (answer, error) {
+func (h *adminHandler) listPartitionReassignments(r *request) (answer, error) {
 	req := r.body.(*kmsg.ListPartitionReassignmentsRequest)
 	resp := req.ResponseKind().(*kmsg.ListPartitionReassignmentsResponse)
-	m := r.cluster.meta.Load()
+	m := h.Meta.Load()
 	list := func(t *topic, indexes []int32) {
 		out := kmsg.NewListPartitionReassignmentsResponseTopic()
 		for _, index := range indexes {

@@ -8,7 +8,7 @@ import (
 
 // DescribeClientQuotas, key 48, versions 0-1, and AlterClientQuotas, key 49, versions 0-1 (KIP-546). v1: flexible.
 
-func (r *request) describeClientQuotas() (answer, error) {
+func (qm *quotaManager) describeClientQuotas(r *request) (answer, error) {
 	req := r.body.(*kmsg.DescribeClientQuotasRequest)
 	filter := make([]quotaMatch, len(req.Components))
 	for i, m := range req.Components {
@@ -17,11 +17,11 @@ func (r *request) describeClientQuotas() (answer, error) {
 	if err := checkQuotaFilter(filter); err != nil {
 		return errorWithText(req, err.code, err.text), nil
 	}
-	return onLoop(r.cluster, func() answer {
+	return onLoop(qm.Loop, func() answer {
 		resp := req.ResponseKind().(*kmsg.DescribeClientQuotasResponse)
 		resp.ErrorMessage = kmsg.StringPtr("")
 		resp.Entries = []kmsg.DescribeClientQuotasResponseEntry{} // null is for errors
-		for _, e := range r.cluster.quotas.find(filter, req.Strict) {
+		for _, e := range qm.quotas.find(filter, req.Strict) {
 			out := kmsg.NewDescribeClientQuotasResponseEntry()
 			for _, p := range e.parts {
 				o := kmsg.NewDescribeClientQuotasResponseEntryEntity()
@@ -39,9 +39,9 @@ func (r *request) describeClientQuotas() (answer, error) {
 	})
 }
 
-func (r *request) alterClientQuotas() (answer, error) {
+func (qm *quotaManager) alterClientQuotas(r *request) (answer, error) {
 	req := r.body.(*kmsg.AlterClientQuotasRequest)
-	return onLoop(r.cluster, func() answer {
+	return onLoop(qm.Loop, func() answer {
 		resp := req.ResponseKind().(*kmsg.AlterClientQuotasResponse)
 		seen := map[string]int{} // entity -> its place in the answer
 		for _, w := range req.Entries {
@@ -63,11 +63,11 @@ func (r *request) alterClientQuotas() (answer, error) {
 				err = e.check(ops)
 			}
 			if err == nil && !req.ValidateOnly {
-				r.cluster.quotas.alter(e, ops)
+				qm.quotas.alter(e, ops)
 			}
 			resp.Entries = append(resp.Entries, quotaResult(e.wire(), err))
 		}
-		r.cluster.quotas.publish(r.cluster)
+		qm.publish()
 		return resp
 	})
 }

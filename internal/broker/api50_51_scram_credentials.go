@@ -11,9 +11,9 @@ import (
 
 // DescribeUserScramCredentials, key 50, version 0, and AlterUserScramCredentials, key 51, version 0 (KIP-554).
 
-func (r *request) describeUserScramCredentials() (answer, error) {
+func (sm *securityManager) describeUserScramCredentials(r *request) (answer, error) {
 	req := r.body.(*kmsg.DescribeUserSCRAMCredentialsRequest)
-	return onLoop(r.cluster, func() answer {
+	return onLoop(sm.Loop, func() answer {
 		resp := req.ResponseKind().(*kmsg.DescribeUserSCRAMCredentialsResponse)
 		resp.ErrorMessage = kmsg.StringPtr("")
 		var users []string
@@ -24,10 +24,10 @@ func (r *request) describeUserScramCredentials() (answer, error) {
 			}
 		}
 		if len(req.Users) == 0 {
-			users = sortedKeys(r.cluster.scram)
+			users = sortedKeys(sm.scram)
 		}
 		for _, user := range users {
-			resp.Results = append(resp.Results, r.cluster.scram.describe(user, times[user] > 1))
+			resp.Results = append(resp.Results, sm.scram.describe(user, times[user] > 1))
 		}
 		return resp
 	})
@@ -53,18 +53,18 @@ func (s scramCredentials) describe(user string, twice bool) kmsg.DescribeUserSCR
 	return out
 }
 
-func (r *request) alterUserScramCredentials() (answer, error) {
+func (sm *securityManager) alterUserScramCredentials(r *request) (answer, error) {
 	req := r.body.(*kmsg.AlterUserSCRAMCredentialsRequest)
-	return onLoop(r.cluster, func() answer {
-		results := r.cluster.scram.check(req)
+	return onLoop(sm.Loop, func() answer {
+		results := sm.scram.check(req)
 		for _, d := range req.Deletions {
 			if results[d.Name] == nil {
-				r.cluster.scram.delete(d.Name, d.Mechanism)
+				sm.scram.delete(d.Name, d.Mechanism)
 			}
 		}
 		for _, u := range req.Upsertions {
 			if results[u.Name] == nil {
-				r.cluster.scram.set(u.Name, u.Mechanism, newScramCredential(u.Mechanism, u.Iterations, u.Salt, u.SaltedPassword))
+				sm.scram.set(u.Name, u.Mechanism, newScramCredential(u.Mechanism, u.Iterations, u.Salt, u.SaltedPassword))
 			}
 		}
 		resp := req.ResponseKind().(*kmsg.AlterUserSCRAMCredentialsResponse)

@@ -12,15 +12,15 @@ import (
 // DescribeQuorum, key 55, versions 0-2 (KIP-595). v1: timestamps; v2: messages, directory ids, the voters' addresses (KIP-853).
 // There is no quorum: the control loop decides. What is told is that of a cluster whose node 1 is its one controller.
 
-func (r *request) describeQuorum() (answer, error) {
+func (h *adminHandler) describeQuorum(r *request) (answer, error) {
 	req := r.body.(*kmsg.DescribeQuorumRequest)
 	if len(req.Topics) != 1 || req.Topics[0].Topic != controllerTopic || len(req.Topics[0].Partitions) != 1 || req.Topics[0].Partitions[0].Partition != 0 {
 		return noQuorum(req), nil
 	}
 	resp := req.ResponseKind().(*kmsg.DescribeQuorumResponse)
 	resp.ErrorMessage = kmsg.StringPtr("") // not null
-	m := r.cluster.meta.Load()
-	now := r.cluster.clock.NowMillis()
+	m := h.Meta.Load()
+	now := h.Clock.NowMillis()
 	p := kmsg.NewDescribeQuorumResponseTopicPartition()
 	p.ErrorMessage = kmsg.StringPtr("")
 	p.LeaderID, p.LeaderEpoch, p.HighWatermark = m.nodes[0].id, 1, m.version
@@ -70,12 +70,12 @@ const controllerListener = "CONTROLLER"
 // AddRaftVoter, key 80, versions 0-1, and RemoveRaftVoter, key 81, version 0 (KIP-853): a quorum that was given at the start, as ours,
 // can't be changed.
 
-func (r *request) addRaftVoter() (answer, error) {
+func (h *adminHandler) addRaftVoter(r *request) (answer, error) {
 	req := r.body.(*kmsg.AddRaftVoterRequest)
 	named := slices.ContainsFunc(req.Listeners, func(l kmsg.AddRaftVoterRequestListener) bool { return l.Name == controllerListener })
 	switch {
-	case req.ClusterID != nil && *req.ClusterID != r.cluster.id:
-		return r.otherCluster(*req.ClusterID), nil
+	case req.ClusterID != nil && *req.ClusterID != h.Meta.clusterID:
+		return h.otherCluster(r, *req.ClusterID), nil
 	case req.VoterID < 0:
 		return errorWithText(req, wire.InvalidRequest, "Add voter request didn't include a valid voter"), nil
 	case !named:
@@ -84,17 +84,17 @@ func (r *request) addRaftVoter() (answer, error) {
 	return errorWithText(req, wire.UnsupportedVersion, "Cluster doesn't support adding voter: its quorum is fixed"), nil
 }
 
-func (r *request) removeRaftVoter() (answer, error) {
+func (h *adminHandler) removeRaftVoter(r *request) (answer, error) {
 	req := r.body.(*kmsg.RemoveRaftVoterRequest)
 	switch {
-	case req.ClusterID != nil && *req.ClusterID != r.cluster.id:
-		return r.otherCluster(*req.ClusterID), nil
+	case req.ClusterID != nil && *req.ClusterID != h.Meta.clusterID:
+		return h.otherCluster(r, *req.ClusterID), nil
 	case req.VoterID < 0:
 		return errorWithText(req, wire.InvalidRequest, "Remove voter request didn't include a valid voter"), nil
 	}
 	return errorWithText(req, wire.UnsupportedVersion, "Cluster doesn't support removing voter: its quorum is fixed"), nil
 }
 
-func (r *request) otherCluster(id string) answer {
-	return errorWithText(r.body, wire.InconsistentClusterID, fmt.Sprintf("The given id %q doesn't match the cluster id %q", id, r.cluster.id))
+func (h *adminHandler) otherCluster(r *request, id string) answer {
+	return errorWithText(r.body, wire.InconsistentClusterID, fmt.Sprintf("The given id %q doesn't match the cluster id %q", id, h.Meta.clusterID))
 }

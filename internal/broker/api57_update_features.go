@@ -19,8 +19,8 @@ const (
 )
 
 // finalized is the level of a feature that is in force.
-func (c *Cluster) finalized(f wire.Feature) int16 {
-	if levels := c.features.Load(); levels != nil {
+func (st *store) finalized(f wire.Feature) int16 {
+	if levels := st.features.Load(); levels != nil {
 		if level, changed := (*levels)[f.Name]; changed {
 			return level
 		}
@@ -37,38 +37,24 @@ func featureNamed(name string) (wire.Feature, bool) {
 	return all[i], true
 }
 
-// withFeature serves an API only while a feature is not at level 0.
-func withFeature(name string, fn handler) handler {
-	f, ok := featureNamed(name)
-	if !ok {
-		panic("broker: no feature " + name)
-	}
-	return func(r *request) (answer, error) {
-		if r.cluster.finalized(f) == 0 {
-			return errorForm(r, wire.UnsupportedVersion), nil
+// withConsumerProtocol serves a KIP-848 API only if group.version and
+// group.coordinator.rebalance.protocols enable it. Kafka checks this before it finds the group.
+func withConsumerProtocol(fn func(*coordinator, *request) (answer, error)) func(*coordinator, *request) (answer, error) {
+	feature, _ := featureNamed("group.version")
+	return func(co *coordinator, r *request) (answer, error) {
+		if co.Meta.finalized(feature) == 0 || !co.consumerProtocol {
+			return errorResponse(r.body, wire.UnsupportedVersion), nil
 		}
-		return fn(r)
+		return fn(co, r)
 	}
 }
 
-// withConsumerProtocol serves an API of KIP-848 only where its feature and group.coordinator.rebalance.protocols allow it. That
-// comes before the question whether this broker coordinates the group.
-func withConsumerProtocol(fn handler) handler {
-	return withFeature("group.version", func(r *request) (answer, error) {
-		if !r.cluster.groups.consumerProtocol {
-			return errorForm(r, wire.UnsupportedVersion), nil
-		}
-		return fn(r)
-	})
-}
-
-func (r *request) updateFeatures() (answer, error) {
+func (h *adminHandler) updateFeatures(r *request) (answer, error) {
 	req := r.body.(*kmsg.UpdateFeaturesRequest)
-	return onLoop(r.cluster, func() answer {
-		c := r.cluster
+	return onLoop(h.Loop, func() answer {
 		resp := req.ResponseKind().(*kmsg.UpdateFeaturesResponse)
 		levels := map[string]int16{}
-		if old := c.features.Load(); old != nil {
+		if old := h.Meta.features.Load(); old != nil {
 			maps.Copy(levels, *old)
 		}
 		for _, u := range req.FeatureUpdates {
@@ -76,7 +62,7 @@ func (r *request) updateFeatures() (answer, error) {
 			if r.version == 0 {
 				kind = featureUpgrade // whatever AllowDowngrade says
 			}
-			if err := c.checkFeature(u.Feature, u.MaxVersionLevel, kind); err != nil {
+			if err := h.checkFeature(u.Feature, u.MaxVersionLevel, kind); err != nil {
 				return errorWithText(req, err.code, "The update failed for all features since the following feature had an error: "+err.text)
 			}
 			levels[u.Feature] = u.MaxVersionLevel
@@ -85,24 +71,24 @@ func (r *request) updateFeatures() (answer, error) {
 			resp.Results = append(resp.Results, o)
 		}
 		if !req.ValidateOnly {
-			c.features.Store(&levels)
-			c.change(func(*metadata) {}) // the epoch of the features grows
+			h.Meta.features.Store(&levels)
+			h.Meta.change(func(*metadata) {}) // the epoch of the features grows
 		}
 		return resp
 	})
 }
 
 // checkFeature tells whether a feature may be set to a level. On the loop.
-func (c *Cluster) checkFeature(name string, level int16, kind int8) *topicError {
+func (h *adminHandler) checkFeature(name string, level int16, kind int8) *topicError {
 	f, ok := featureNamed(name)
-	now := c.finalized(f)
+	now := h.Meta.finalized(f)
 	switch {
 	case kind < featureUpgrade || kind > featureUnsafeDowngrade:
 		return refuse(wire.InvalidUpdateVersion, "Invalid update version %d for feature %s. The controller does not support the given upgrade type.", level, name)
 	case !ok:
-		return refuse(wire.InvalidUpdateVersion, "Invalid update version %d for feature %s. Local controller %d does not support this feature.", level, name, c.controller(c.meta.Load()))
+		return refuse(wire.InvalidUpdateVersion, "Invalid update version %d for feature %s. Local controller %d does not support this feature.", level, name, h.Meta.controller(h.Meta.Load()))
 	case level < f.Min || level > f.Max:
-		return refuse(wire.InvalidUpdateVersion, "Invalid update version %d for feature %s. Local controller %d only supports versions %d-%d", level, name, c.controller(c.meta.Load()), f.Min, f.Max)
+		return refuse(wire.InvalidUpdateVersion, "Invalid update version %d for feature %s. Local controller %d only supports versions %d-%d", level, name, h.Meta.controller(h.Meta.Load()), f.Min, f.Max)
 	case level < now && kind == featureUpgrade:
 		return refuse(wire.InvalidUpdateVersion, "Invalid update version %d for feature %s. Can't downgrade the version of this feature without setting the upgrade type to either safe or unsafe downgrade.", level, name)
 	case level > now && kind != featureUpgrade:

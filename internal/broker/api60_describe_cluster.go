@@ -14,7 +14,7 @@ const (
 	endpointControllers = 2
 )
 
-func (r *request) describeCluster() (answer, error) {
+func (h *adminHandler) describeCluster(r *request) (answer, error) {
 	req := r.body.(*kmsg.DescribeClusterRequest)
 	if r.version >= 1 {
 		switch req.EndpointType {
@@ -25,10 +25,10 @@ func (r *request) describeCluster() (answer, error) {
 			return describeClusterError(req, wire.UnsupportedEndpointType, "Unsupported endpoint type"), nil
 		}
 	}
-	m := r.cluster.meta.Load()
+	m := h.Meta.Load()
 	resp := req.ResponseKind().(*kmsg.DescribeClusterResponse)
-	resp.ClusterID = r.cluster.id
-	resp.ControllerID = r.cluster.controller(m)
+	resp.ClusterID = h.Meta.clusterID
+	resp.ControllerID = h.Meta.controller(m)
 	resp.EndpointType = endpointBrokers
 	for _, n := range m.nodes {
 		if !n.alive && !req.IncludeFencedBrokers {

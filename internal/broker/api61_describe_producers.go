@@ -11,17 +11,17 @@ import (
 
 // DescribeProducers, v0 (KIP-664). Any replica answers.
 
-func (r *request) describeProducers() (answer, error) {
+func (h *dataHandler) describeProducers(r *request) (answer, error) {
 	req := r.body.(*kmsg.DescribeProducersRequest)
 	resp := req.ResponseKind().(*kmsg.DescribeProducersResponse)
-	m := r.cluster.meta.Load()
+	m := h.Meta.Load()
 	for i := range req.Topics {
 		t := &req.Topics[i]
 		rt := kmsg.NewDescribeProducersResponseTopic()
 		rt.Topic = t.Topic
 		var refused *topicError
 		if refused = validateTopicName(t.Topic); refused == nil && m.topic(t.Topic) == nil {
-			refused = &topicError{wire.UnknownTopicOrPartition, fmt.Sprintf("there is no topic %q", t.Topic)}
+			refused = &topicError{code: wire.UnknownTopicOrPartition, text: fmt.Sprintf("there is no topic %q", t.Topic)}
 		}
 		for _, index := range t.Partitions {
 			rp := kmsg.NewDescribeProducersResponseTopicPartition()
@@ -29,7 +29,7 @@ func (r *request) describeProducers() (answer, error) {
 			if refused != nil {
 				rp.ErrorCode, rp.ErrorMessage = int16(refused.code), &refused.text
 			} else {
-				r.describePartitionProducers(m.partition(t.Topic, index), &rp)
+				describePartitionProducers(r, m.partition(t.Topic, index), &rp)
 			}
 			rt.Partitions = append(rt.Partitions, rp)
 		}
@@ -38,12 +38,12 @@ func (r *request) describeProducers() (answer, error) {
 	return resp, nil
 }
 
-func (r *request) describePartitionProducers(p *partition, rp *kmsg.DescribeProducersResponseTopicPartition) {
+func describePartitionProducers(r *request, p *partition, rp *kmsg.DescribeProducersResponseTopicPartition) {
 	if p == nil {
 		rp.ErrorCode = int16(wire.UnknownTopicOrPartition)
 		return
 	}
-	if !p.state.Load().hosted(r.node.id) {
+	if !p.state.Load().hosted(r.nodeID) {
 		rp.ErrorCode = int16(wire.NotLeaderOrFollower)
 		return
 	}

@@ -9,16 +9,15 @@ import (
 // GetTelemetrySubscriptions, key 71, version 0, and PushTelemetry, key 72, version 0 (KIP-714). Answered, but not advertised: clients
 // send them only where a broker has a receiver for metrics, and this one has none.
 
-func (r *request) getTelemetrySubscriptions() (answer, error) {
+func (h *adminHandler) getTelemetrySubscriptions(r *request) (answer, error) {
 	req := r.body.(*kmsg.GetTelemetrySubscriptionsRequest)
-	return onLoop(r.cluster, func() answer {
-		c := r.cluster
+	return onLoop(h.Loop, func() answer {
 		id := req.ClientInstanceID
 		if id == ([16]byte{}) {
-			id = c.uuid()
+			id = h.Meta.uuid()
 		}
-		i := c.telemetry.instance(r, id)
-		if code := i.get(c.clock.Now()); code != wire.None {
+		i := h.instance(r, id)
+		if code := i.get(h.Clock.Now()); code != wire.None {
 			return errorResponse(req, code)
 		}
 		resp := req.ResponseKind().(*kmsg.GetTelemetrySubscriptionsResponse)
@@ -26,23 +25,22 @@ func (r *request) getTelemetrySubscriptions() (answer, error) {
 		resp.SubscriptionID = i.subscription.id
 		resp.AcceptedCompressionTypes = telemetryCompressions
 		resp.PushIntervalMillis = int32(i.subscription.interval.Milliseconds())
-		resp.TelemetryMaxBytes = c.settings(r.node.id).Int32("telemetry.max.bytes")
+		resp.TelemetryMaxBytes = h.Meta.settings(r.nodeID).Int32("telemetry.max.bytes")
 		resp.DeltaTemporality = true
 		resp.RequestedMetrics = i.subscription.metrics
 		return resp
 	})
 }
 
-func (r *request) pushTelemetry() (answer, error) {
+func (h *adminHandler) pushTelemetry(r *request) (answer, error) {
 	req := r.body.(*kmsg.PushTelemetryRequest)
 	// No client can push as 0, nor as 1, which was the metadata log's id.
 	if id := req.ClientInstanceID; id == ([16]byte{}) || id == [16]byte{15: 1} {
-		return errorForm(r, wire.InvalidRequest), nil
+		return errorResponse(r.body, wire.InvalidRequest), nil
 	}
-	return onLoop(r.cluster, func() answer {
-		c := r.cluster
-		limit := c.settings(r.node.id).Int("telemetry.max.bytes")
-		i := c.telemetry.instance(r, req.ClientInstanceID)
-		return errorResponse(req, i.push(c.clock.Now(), req.Terminating, req.SubscriptionID, req.CompressionType, len(req.Metrics), limit))
+	return onLoop(h.Loop, func() answer {
+		limit := h.Meta.settings(r.nodeID).Int("telemetry.max.bytes")
+		i := h.instance(r, req.ClientInstanceID)
+		return errorResponse(req, i.push(h.Clock.Now(), req.Terminating, req.SubscriptionID, req.CompressionType, len(req.Metrics), limit))
 	})
 }

@@ -13,7 +13,7 @@ import (
 // ListConfigResources, key 74, versions 0-1 (KIP-714, KIP-1142).
 //   v0 lists client metrics subscriptions only; v1 by types, none given: all.
 
-func (r *request) listConfigResources() (answer, error) {
+func (h *adminHandler) listConfigResources(r *request) (answer, error) {
 	req := r.body.(*kmsg.ListConfigResourcesRequest)
 	types := []config.ResourceType{config.ClientMetricsResource}
 	if r.version >= 1 {
@@ -31,10 +31,10 @@ func (r *request) listConfigResources() (answer, error) {
 			}
 		}
 	}
-	return onLoop(r.cluster, func() answer {
+	return onLoop(h.Loop, func() answer {
 		resp := req.ResponseKind().(*kmsg.ListConfigResourcesResponse)
 		for _, t := range types {
-			for _, name := range r.cluster.configResources(t) {
+			for _, name := range h.configResources(t) {
 				res := kmsg.NewListConfigResourcesResponseConfigResource()
 				res.Name, res.Type = name, int8(t)
 				resp.ConfigResources = append(resp.ConfigResources, res)
@@ -44,8 +44,8 @@ func (r *request) listConfigResources() (answer, error) {
 	})
 }
 
-func (c *Cluster) configResources(t config.ResourceType) []string {
-	m := c.meta.Load()
+func (h *adminHandler) configResources(t config.ResourceType) []string {
+	m := h.Meta.Load()
 	switch t {
 	case config.TopicResource:
 		return m.topicNames()
@@ -56,9 +56,9 @@ func (c *Cluster) configResources(t config.ResourceType) []string {
 		}
 		return ids
 	case config.ClientMetricsResource:
-		return c.config.ClientMetricsSubscriptions()
+		return h.Meta.config.ClientMetricsSubscriptions()
 	case config.GroupResource:
-		return c.config.GroupsWithConfigs()
+		return h.Meta.config.GroupsWithConfigs()
 	}
 	return nil
 }

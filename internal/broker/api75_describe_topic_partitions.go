@@ -10,9 +10,9 @@ import (
 
 // DescribeTopicPartitions, key 75, version 0 (KIP-966): Metadata in pages, without the brokers.
 
-func (r *request) describeTopicPartitions() (answer, error) {
+func (h *adminHandler) describeTopicPartitions(r *request) (answer, error) {
 	req := r.body.(*kmsg.DescribeTopicPartitionsRequest)
-	m := r.cluster.meta.Load()
+	m := h.Meta.Load()
 	names := make([]string, 0, len(req.Topics))
 	for _, t := range req.Topics {
 		names = append(names, t.Topic)
@@ -39,7 +39,7 @@ func (r *request) describeTopicPartitions() (answer, error) {
 		return errorResponse(req, wire.UnknownServerError), nil // Kafka takes the empty name for that of a cursor, which isn't there
 	}
 	resp := req.ResponseKind().(*kmsg.DescribeTopicPartitionsResponse)
-	left := max(1, min(int(req.ResponsePartitionLimit), r.cluster.settings(r.node.id).Int("max.request.partition.size.limit")))
+	left := max(1, min(int(req.ResponsePartitionLimit), h.Meta.settings(r.nodeID).Int("max.request.partition.size.limit")))
 	for _, name := range names {
 		if left == 0 {
 			resp.NextCursor = cursorAt(name, 0)

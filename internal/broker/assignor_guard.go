@@ -14,13 +14,13 @@ const assignorPatience = 10 * time.Second
 // guardedAssignor is a server-side assignor of the test's own. It is user code: its panic, its nonsense and its silence fail the test by name, and
 // the coordinator goes on. Its group is in the middle of a step meanwhile, so the loop waits; what only looks at the cluster is let in.
 type guardedAssignor struct {
-	c     *Cluster
+	env   env
 	name  string
 	inner assignors.ServerAssignor
 }
 
-func guardAssignor(c *Cluster, a assignors.ServerAssignor) assignors.ServerAssignor {
-	return guardedAssignor{c, a.Name(), assignors.Checked(a)}
+func guardAssignor(e env, a assignors.ServerAssignor) assignors.ServerAssignor {
+	return guardedAssignor{e, a.Name(), assignors.Checked(a)}
 }
 
 func (g guardedAssignor) Name() string { return g.name }
@@ -28,12 +28,12 @@ func (g guardedAssignor) Name() string { return g.name }
 func (g guardedAssignor) Assign(in assignors.ServerInput) (out map[string]assignors.Partitions, err error) {
 	where := fmt.Sprintf("the server-side assignor %q", g.name)
 	start := func() <-chan func() {
-		return g.c.startUser(where, func() func() {
+		return g.env.Runner.startUser(where, func() func() {
 			o, e := g.inner.Assign(in)
 			return func() { out, err = o, e }
 		})
 	}
-	take, ok := g.c.loop.lend(start, assignorPatience, g.c.closing)
+	take, ok := g.env.Loop.lend(start, assignorPatience, g.env.Runner.Done())
 	switch {
 	case take != nil:
 		take()
@@ -47,7 +47,7 @@ func (g guardedAssignor) Assign(in assignors.ServerInput) (out map[string]assign
 		if wrong := (*assignors.AssignorError)(nil); errors.As(err, &wrong) {
 			stack = wrong.Stack
 		}
-		g.c.reportUser(where+": "+err.Error(), stack)
+		g.env.Runner.reportUser(where+": "+err.Error(), stack)
 	}
 	return out, err
 }

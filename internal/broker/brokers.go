@@ -8,17 +8,17 @@ import (
 // Stopping and starting brokers, and moving leaders. Replicas share one log, so nothing is lost whoever leads.
 
 // nodeByID is nil for an id that no broker has.
-func (c *Cluster) nodeByID(id int32) *node {
-	if id < 1 || int(id) > len(c.nodes) {
+func (ns *nodeSet) nodeByID(id int32) *node {
+	if id < 1 || int(id) > len(ns.nodes) {
 		return nil
 	}
-	return c.nodes[id-1]
+	return ns.nodes[id-1]
 }
 
-func (c *Cluster) needNode(id int32) (*node, error) {
-	n := c.nodeByID(id)
+func (ns *nodeSet) needNode(id int32) (*node, error) {
+	n := ns.nodeByID(id)
 	if n == nil {
-		return nil, fmt.Errorf("there is no broker %d; node ids are 1 to %d", id, len(c.nodes))
+		return nil, fmt.Errorf("there is no broker %d; node ids are 1 to %d", id, len(ns.nodes))
 	}
 	return n, nil
 }
@@ -32,9 +32,9 @@ func (n *node) running() bool {
 // StopBroker stops a broker. A clean stop hands over leaders and coordinators first, as Kafka's controlled shutdown does; an unclean one
 // cuts the connections at once, and the rest of the cluster finds out after that.
 func (c *Cluster) StopBroker(id int32, clean bool) error {
-	n, err := c.needNode(id)
+	n, err := c.Servers.needNode(id)
 	if err == nil {
-		err = c.CheckOpen()
+		err = c.Runner.CheckOpen()
 	}
 	if err != nil {
 		return err
@@ -42,10 +42,10 @@ func (c *Cluster) StopBroker(id int32, clean bool) error {
 	if !n.running() {
 		return fmt.Errorf("broker %d is stopped already; Start starts it again", id)
 	}
-	handOver := func() { c.brokersChanged(map[int32]bool{id: false}) }
+	handOver := func() { c.Meta.brokersChanged(c.Servers.describeNodes(), map[int32]bool{id: false}) }
 	if clean {
 		var told []*conn // who waits in a group hears that the coordinator is another
-		if !c.loop.do(func() { told = c.groups.waitingAt(n); handOver() }) {
+		if !c.Loop.do(func() { told = c.Groups.waitingAt(id); handOver() }) {
 			return errClosed
 		}
 		const why = "the broker was stopped by the test"
@@ -55,7 +55,7 @@ func (c *Cluster) StopBroker(id int32, clean bool) error {
 	}
 	n.stop("the broker was killed by the test")
 	n.killed.Store(true)
-	if !c.loop.do(handOver) {
+	if !c.Loop.do(handOver) {
 		return errClosed
 	}
 	return nil
@@ -63,9 +63,9 @@ func (c *Cluster) StopBroker(id int32, clean bool) error {
 
 // StartBroker starts a stopped broker on the port it had. Its partitions' leaders stay where they moved; it follows.
 func (c *Cluster) StartBroker(id int32) error {
-	n, err := c.needNode(id)
+	n, err := c.Servers.needNode(id)
 	if err == nil {
-		err = c.CheckOpen()
+		err = c.Runner.CheckOpen()
 	}
 	if err != nil {
 		return err
@@ -80,7 +80,7 @@ func (c *Cluster) StartBroker(id int32) error {
 	if n.killed.Swap(false) {
 		killed = append(killed, id)
 	}
-	if !c.loop.do(func() { c.brokersChanged(map[int32]bool{id: true}, killed...) }) {
+	if !c.Loop.do(func() { c.Meta.brokersChanged(c.Servers.describeNodes(), map[int32]bool{id: true}, killed...) }) {
 		return errClosed
 	}
 	return nil
@@ -88,10 +88,10 @@ func (c *Cluster) StartBroker(id int32) error {
 
 // brokersChanged makes the cluster follow what became of brokers. Of those that come back after they were killed nobody knows whether they have
 // all that was acknowledged. On the loop.
-func (c *Cluster) brokersChanged(alive map[int32]bool, killed ...int32) {
+func (st *store) brokersChanged(brokers []*nodeInfo, alive map[int32]bool, killed ...int32) {
 	var moved []*partition
-	c.change(func(m *metadata) {
-		m.nodes = c.describeNodes()
+	st.change(func(m *metadata) {
+		m.nodes = brokers
 		for _, n := range m.nodes {
 			if a, ok := alive[n.id]; ok {
 				n.alive = a
@@ -117,17 +117,17 @@ func (c *Cluster) brokersChanged(alive map[int32]bool, killed ...int32) {
 		if alive[id] {
 			what = EventBrokerStarted
 		}
-		c.historyAdd(what, "", fmt.Sprintf("broker %d; %d partitions have another leader", id, len(moved)))
+		st.Journal.historyAdd(what, "", fmt.Sprintf("broker %d; %d partitions have another leader", id, len(moved)))
 	}
 }
 
 // MoveLeader makes a running replica the leader of a partition.
-func (c *Cluster) MoveLeader(topicName string, index, to int32) error {
+func (st *store) MoveLeader(topicName string, index, to int32) error {
 	var err error
-	ok := c.loop.do(func() {
+	ok := st.Loop.do(func() {
 		var p *partition
-		if p, err = c.needPartition(topicName, index); err == nil {
-			err = c.moveLeader(p, to)
+		if p, err = st.needPartition(topicName, index); err == nil {
+			err = st.moveLeader(p, to)
 		}
 	})
 	if !ok {
@@ -137,11 +137,11 @@ func (c *Cluster) MoveLeader(topicName string, index, to int32) error {
 }
 
 // moveLeader is MoveLeader on the loop.
-func (c *Cluster) moveLeader(p *partition, to int32) error {
-	m := c.meta.Load()
+func (st *store) moveLeader(p *partition, to int32) error {
+	m := st.Load()
 	n := m.node(to)
 	if n == nil {
-		return fmt.Errorf("%s-%d can't be led by broker %d: there is no such broker, node ids are 1 to %d; running are %v", p.topic, p.index, to, len(c.nodes), m.alive())
+		return fmt.Errorf("%s-%d can't be led by broker %d: there is no such broker, node ids are 1 to %d; running are %v", p.topic, p.index, to, len(st.brokerIDs), m.alive())
 	}
 	if !n.alive {
 		return fmt.Errorf("%s-%d can't be led by broker %d: it doesn't run; running are %v", p.topic, p.index, to, m.alive())
@@ -158,18 +158,18 @@ func (c *Cluster) moveLeader(p *partition, to int32) error {
 	s.leader = to
 	s.epoch++
 	s.elr, s.lastKnownELR = without(s.elr, s.isr), nil
-	c.change(func(*metadata) { p.setState(&s) })
-	c.historyAdd(EventLeaderMoved, "", fmt.Sprintf("%s-%d is led by broker %d at leader epoch %d", p.topic, p.index, to, s.epoch))
+	st.change(func(*metadata) { p.setState(&s) })
+	st.Journal.historyAdd(EventLeaderMoved, "", fmt.Sprintf("%s-%d is led by broker %d at leader epoch %d", p.topic, p.index, to, s.epoch))
 	return nil
 }
 
 // MoveCoordinator makes another broker the coordinator of a group: leader of its partition of __consumer_offsets.
-func (c *Cluster) MoveCoordinator(group string, to int32) error {
+func (co *coordinator) MoveCoordinator(group string, to int32) error {
 	var err error
-	ok := c.loop.do(func() {
+	ok := co.Loop.do(func() {
 		var t *topic
-		if t, err = c.needOffsets(); err == nil {
-			err = c.moveLeader(t.partitions[groupPartition(group, len(t.partitions))], to)
+		if t, err = co.Meta.needOffsets(); err == nil {
+			err = co.Meta.moveLeader(t.partitions[groupPartition(group, len(t.partitions))], to)
 		}
 	})
 	if !ok {
@@ -179,19 +179,19 @@ func (c *Cluster) MoveCoordinator(group string, to int32) error {
 }
 
 // ReloadCoordinator makes the group's coordinator forget what it holds in memory and load it from its log, as after a restart of the broker.
-func (c *Cluster) ReloadCoordinator(group string) error {
+func (co *coordinator) ReloadCoordinator(group string) error {
 	var err error
-	ok := c.loop.do(func() {
+	ok := co.Loop.do(func() {
 		var t *topic
-		if t, err = c.needOffsets(); err != nil {
+		if t, err = co.Meta.needOffsets(); err != nil {
 			return
 		}
 		p := t.partitions[groupPartition(group, len(t.partitions))]
-		now := c.clock.Now()
-		if sh := c.groups.shards[p.index]; sh != nil {
-			c.groups.unload(now, sh)
+		now := co.Clock.Now()
+		if sh := co.shards[p.index]; sh != nil {
+			co.unload(now, sh)
 		}
-		c.groups.follow(now, p)
+		co.follow(now, p)
 	})
 	if !ok {
 		return errClosed

@@ -19,9 +19,9 @@ func TestBubblesShareNothing(t *testing.T) {
 				Network: memnet.New(),
 				Topics:  []TopicSpec{{Name: "orders", Partitions: 1, Configs: map[string]string{"compression.type": "zstd"}}},
 			})
-			_, err := c.ProduceTo("orders", 0, []partitionlog.Record{{Value: bytes.Repeat([]byte("x"), 10_000)}})
+			_, err := c.Meta.ProduceTo("orders", 0, []partitionlog.Record{{Value: bytes.Repeat([]byte("x"), 10_000)}})
 			require.NoError(t, err)
-			recs, _, err := c.ReadLog("orders", 0, 0)
+			recs, _, err := c.Meta.ReadLog("orders", 0, 0)
 			require.NoError(t, err)
 			require.Len(t, recs, 1)
 		})

@@ -69,10 +69,13 @@ func (c *clock) clocks() partitionlog.Clocks {
 }
 
 // afterReal runs fn on the control loop after d of real time, unless the cluster is closed before.
-func (c *Cluster) afterReal(d time.Duration, fn func()) {
-	c.spawn(func() {
-		if sleepUnless(d, c.closing) {
-			c.loop.post(fn)
+func (e env) afterReal(d time.Duration, fn func()) {
+	e.Runner.spawn(func() {
+		if sleepUnless(d, e.Runner.Done()) {
+			e.Loop.post(fn)
 		}
 	})
 }
+
+// Manual reports whether the clock advances only when it is moved.
+func (c *clock) Manual() bool { return c.manual }

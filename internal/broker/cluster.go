@@ -1,15 +1,15 @@
 package broker
 
 import (
-	"encoding/base64"
+	"cmp"
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"log/slog"
 	mathrand "math/rand/v2"
 	"net"
 	"strconv"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/fakekafka/fakekafka/assignors"
@@ -47,6 +47,10 @@ type Options struct {
 	User func(text string)
 	// Bug is told of a defect of fakekafka itself, such as a panic in a handler. Called from any goroutine.
 	Bug func(text string)
+
+	// Tests of this package override these.
+	maxDecodingBytes int
+	handlers         *handlerTable
 }
 
 // TopicSpec is a topic to be there from the start.
@@ -57,90 +61,166 @@ type TopicSpec struct {
 	Configs           map[string]string
 }
 
-// Cluster is a running set of brokers.
+// Cluster is a running set of brokers. It wires the components together; none of them refers to it.
 type Cluster struct {
-	id        string
-	seed      uint64
-	options   Options
-	log       *slog.Logger
-	clock     *clock
-	network   network
-	advertise string
-	nodes     []*node // ascending by id; fixed
-	loop      *loop
-	meta      published
-	public    bool // clients may have come: what meta points to may be in their hands, so that a change works on a copy
-	handlers  *[maxKey]handler
-	decoding  *budget
-	memory    memoryBound
-	rules     rules
-	pauses    pauses
-	strays    strays
-	created   strays // topics that a client had made by asking for them
-	watchers  watchers
-	pulses    fetchPulses
-	// codecs are scratch memory for looking into compressed batches. They have channels inside, and so belong to one cluster: a synctest
-	// bubble can't use those of another one.
-	codecs sync.Pool
-	logs   sync.Mutex // held while a connection's log moves to ended, so that no request is missed or counted twice
-	ended  requestLog // of the connections that have ended, and of scripted members
+	env
+	Journal  *eventJournal
+	Meta     *store
+	Servers  *nodeSet
+	Security *securityManager
+	Quotas   *quotaManager
+	Groups   *coordinator
+	Txns     *txnCoordinator
+	Data     *dataHandler
+	Admin    *adminHandler
+	Faults   *injector
+	Scripts  *scripts
 
-	// Owned by the control loop.
-	config    *config.Cluster
-	scratch   *partitionlog.Codecs // see loopCodecs
-	rand      *mathrand.Rand
-	groups    *coordinator
-	txns      *txnCoordinator
-	history   history
-	refused   refusedBatches
-	tasks     []*task
-	quotas    quotas
-	scram     scramCredentials
-	telemetry telemetry
-
-	// quotaTable are the quotas that were set, nil if none; replaced as a whole, by the loop.
-	quotaTable atomic.Pointer[quotaTable]
-	throttles  throttles
-
-	// features are the finalized levels that were changed; replaced as a whole, by the loop.
-	features atomic.Pointer[map[string]int16]
-
-	nextProducerID atomic.Int64
-	produces       atomic.Int64
-	connIDs        atomic.Uint64
-	tickets        atomic.Uint64
-
-	mu      sync.Mutex
-	closed  bool
-	closing chan struct{} // closed by Close: whoever waits without a connection stops
-	wg      sync.WaitGroup
-	users   sync.WaitGroup // the goroutines in user code
+	options  Options
+	handlers *handlerTable
 }
 
-// New starts a cluster. Its topics exist and its listeners accept when it returns.
+// New starts a cluster. When it returns, the topics exist and the listeners accept connections.
 func New(o Options) (*Cluster, error) {
 	c, err := build(o)
 	if err != nil {
 		return nil, err
 	}
-	for _, n := range c.nodes {
-		if err := n.open(); err != nil {
-			for _, opened := range c.nodes {
-				opened.stop("the broker did not start")
-			}
-			return nil, err
-		}
+	err = c.Servers.Listen(hooks{
+		Serve:           c.requestChain(),
+		Served:          Served,
+		Unserved:        c.unserved,
+		Starting:        c.Data.ResetSessions,
+		Throttle:        c.Quotas.overConnectionRate,
+		FetchingStopped: c.Groups.fetchingStopped,
+	})
+	if err != nil {
+		return nil, err
 	}
-	// Ports are known only now, and nobody is let in before clients can be told of them. The loop doesn't run yet.
-	c.change(func(m *metadata) { m.nodes = c.describeNodes() })
-	c.public = true
-	c.spawn(c.loop.run)
-	for _, n := range c.nodes {
-		if err := n.begin(); err != nil {
-			return nil, err
-		}
+	c.Meta.Open(c.Servers.describeNodes()) // the ports are known only now
+	c.Runner.spawn(c.Loop.run)
+	if err := c.Servers.Accept(); err != nil {
+		return nil, errors.Join(err, c.Close())
 	}
 	return c, nil
+}
+
+// build creates the components, from the bottom up, and the initial topics. It starts nothing.
+func build(o Options) (*Cluster, error) {
+	if err := o.complete(); err != nil {
+		return nil, err
+	}
+	c := &Cluster{options: o, handlers: cmp.Or(o.handlers, handlers())}
+	brokers := o.brokers()
+	configs, err := o.configs(brokers, c.listenersOf)
+	if err != nil {
+		return nil, err
+	}
+	e := newEnv(envOptions{Logger: o.Logger, ManualClock: o.ManualClock, OnUserError: o.User, OnBug: o.Bug})
+	c.env = e
+	c.Journal = newJournal(e, o.MaxMemory)
+	c.Meta = newStore(e, c.Journal, storeOptions{Config: configs, Brokers: brokers, Seed: o.Seed, MaxMemory: o.MaxMemory})
+	c.Servers = newNodeSet(e, c.Meta, c.Journal, transportOptions{Network: o.Network, Listen: o.Listen, Advertise: o.Advertise, MaxDecodingBytes: o.maxDecodingBytes})
+	c.Security = newSecurity(e)
+	c.Quotas = newQuotas(e, c.Meta)
+	c.Groups, c.Txns = newCoordinators(
+		coordinatorDeps{env: e, Meta: c.Meta, Journal: c.Journal, Fetches: &c.Servers.pulses},
+		coordinatorOptions{KafkaTimings: o.KafkaTimings, Config: o.Config, Assignors: o.Assignors},
+	)
+	c.Data = newDataHandler(dataDeps{
+		env: e, Meta: c.Meta, Journal: c.Journal, Ledger: c.Groups.Ledger(), Txns: c.Txns,
+		Seed: o.Seed, MaxFetchWait: o.MaxFetchWait, IdleFetchWait: o.IdleFetchWait,
+	})
+	c.Admin = newAdminHandler(adminDeps{
+		env: e, Meta: c.Meta, Journal: c.Journal, Quotas: c.Quotas,
+		Served: Served, OnMetadata: c.Groups.metadataRequested,
+	})
+	c.Scripts = newScripts(scriptDeps{env: e, Meta: c.Meta, Journal: c.Journal, Groups: c.Groups, Served: Served})
+	c.Faults = newInjector(faultDeps{
+		env: e, Meta: c.Meta, Journal: c.Journal, Servers: c.Servers,
+		Groups: c.Groups, Data: c.Data, Scripts: c.Scripts,
+	})
+	c.Groups.Attach(c.Faults, c.Scripts)
+	c.Scripts.Attach(c.Faults, c.scriptedChain())
+	c.Loop.SetHooks(c.endTurn, c.deadline, c.tick)
+	if err := c.Meta.createFirst(o.Topics); err != nil {
+		return nil, err
+	}
+	return c, nil
+}
+
+// listenersOf returns a broker's bound and advertised addresses, or "" if it is not listening.
+func (c *Cluster) listenersOf(id int32) (bound, advertised string) {
+	if c.Servers == nil {
+		return "", ""
+	}
+	return c.Servers.listeners(id)
+}
+
+// Close closes all connections and waits for the cluster's goroutines. It may be called more than
+// once, and from a callback.
+func (c *Cluster) Close() error {
+	if c.Runner.Stop() {
+		c.Servers.Stop("the broker is closing")
+		c.Loop.close()
+	}
+	return c.Runner.Wait()
+}
+
+func (c *Cluster) endTurn(now time.Time) {
+	c.Groups.flush(now)
+	c.Scripts.settle(now)
+}
+
+// deadline returns when the next timer of any component is due.
+func (c *Cluster) deadline() (time.Time, bool) {
+	at, ok := c.Groups.deadline()
+	if t := c.Tasks.nextTask(); t != nil && (!ok || t.at.Before(at)) {
+		at, ok = t.at, true
+	}
+	if t, has := c.Scripts.deadline(); has && (!ok || t.Before(at)) {
+		at, ok = t, true
+	}
+	return at, ok
+}
+
+func (c *Cluster) tick(now time.Time) {
+	c.Tasks.runTasks(now)
+	c.Scripts.tick(now)
+	c.Groups.tick(now)
+}
+
+// brokers describes the brokers that are about to start. Their addresses are not known yet.
+func (o *Options) brokers() []*nodeInfo {
+	all := make([]*nodeInfo, o.Brokers)
+	for i := range all {
+		all[i] = &nodeInfo{id: int32(i + 1), alive: true}
+		if len(o.Racks) > 0 {
+			all[i].rack = o.Racks[i]
+		}
+	}
+	return all
+}
+
+// configs validates the broker configs and warns about those that have no effect.
+func (o *Options) configs(brokers []*nodeInfo, listeners func(int32) (string, string)) (*config.Cluster, error) {
+	perBroker := make(map[int32]map[string]string, len(brokers))
+	for _, b := range brokers {
+		perBroker[b.id] = nil
+		if len(o.Racks) > 0 {
+			perBroker[b.id] = map[string]string{"broker.rack": b.rack}
+		}
+	}
+	configs, err := config.New(config.Start{Static: o.Config, PerBroker: perBroker, Listeners: listeners, Defaults: defaults(o)})
+	if err != nil || o.Logger == nil {
+		return configs, err
+	}
+	for _, name := range sortedKeys(o.Config) {
+		if noEffect, _ := config.Check(name, o.Config[name]); noEffect { // config.New has reported errors
+			o.Logger.Warn("this setting is Kafka's, but changes nothing here", "config", name, "value", o.Config[name])
+		}
+	}
+	return configs, nil
 }
 
 // complete fills in the defaults, or says what is wrong with the options.
@@ -167,102 +247,10 @@ func (o *Options) complete() error {
 	if o.Network == nil {
 		o.Network = tcp{}
 	}
-	if o.Logger == nil {
-		o.Logger = discard
-	}
 	if o.Seed == 0 {
 		o.Seed = mathrand.Uint64() | 1
 	}
 	return nil
-}
-
-// build makes a cluster with its topics. Nothing of it runs yet.
-func build(o Options) (*Cluster, error) {
-	if err := o.complete(); err != nil {
-		return nil, err
-	}
-	c := &Cluster{
-		options: o, seed: o.Seed, advertise: o.Advertise,
-		rand:     mathrand.New(mathrand.NewPCG(o.Seed, 0)),
-		clock:    newClock(),
-		decoding: newBudget(256 << 20),
-		closing:  make(chan struct{}),
-		scram:    scramCredentials{},
-	}
-	c.network = flushableNetwork{o.Network, c.changed}
-	c.log = o.Logger
-	if c.log != discard {
-		c.log = c.later(c.log)
-	}
-	c.codecs.New = func() any { return new(partitionlog.Codecs) }
-	if !o.ManualClock.IsZero() {
-		c.clock = newManualClock(o.ManualClock)
-	}
-	id := c.uuid()
-	c.id = base64.RawURLEncoding.EncodeToString(id[:])
-	c.nextProducerID.Store(-1)
-
-	c.nodes = newNodes(c)
-	perBroker := make(map[int32]map[string]string, len(c.nodes))
-	for _, n := range c.nodes {
-		perBroker[n.id] = nil
-		if len(o.Racks) > 0 {
-			perBroker[n.id] = map[string]string{"broker.rack": n.rack}
-		}
-	}
-	var err error
-	c.config, err = config.New(config.Start{Static: o.Config, PerBroker: perBroker, Listeners: c.listeners, Defaults: defaults(&o)})
-	if err != nil {
-		return nil, err
-	}
-	for _, n := range c.nodes {
-		n.values.Store(c.config.Broker(n.id))
-	}
-	for _, name := range sortedKeys(o.Config) {
-		if noEffect, _ := config.Check(name, o.Config[name]); noEffect { // errors were found above
-			o.Logger.Warn("this setting is Kafka's, but changes nothing here", "config", name, "value", o.Config[name])
-		}
-	}
-	c.handlers = handlers()
-	c.loop = newLoop(c.clock)
-	c.groups = newCoordinator(c)
-	c.txns = newTxnCoordinator(c)
-	c.history.started, c.history.limit = c.clock.Now(), historyFor(o.MaxMemory)
-	c.loop.failed = func(p *panicked) { c.bug("on the control loop: %v", p) }
-	c.loop.endTurn = c.endTurn
-	c.loop.deadline = c.deadline
-	c.loop.tick = c.tick
-	first := newMetadata(c.describeNodes())
-	for _, n := range first.nodes {
-		n.alive = true // all are about to start
-	}
-	c.meta.Store(first)
-
-	if err := c.createFirst(o.Topics); err != nil {
-		return nil, err
-	}
-	c.memory.limit = o.MaxMemory
-	c.scheduleLogs()
-	c.txns.schedule()
-	return c, nil
-}
-
-// newNodes are the brokers of the options: with a port they listen on that and the following ones.
-func newNodes(c *Cluster) []*node {
-	o := &c.options
-	host, port, _ := splitAddr(o.Listen) // it was checked
-	nodes := make([]*node, o.Brokers)
-	for i := range nodes {
-		n := &node{cluster: c, id: int32(i + 1), conns: map[*conn]struct{}{}, freed: make(chan struct{}, 1), listen: o.Listen}
-		if port > 0 && i > 0 {
-			n.listen = net.JoinHostPort(host, strconv.Itoa(int(port)+i))
-		}
-		if len(o.Racks) > 0 {
-			n.rack = o.Racks[i]
-		}
-		nodes[i] = n
-	}
-	return nodes
 }
 
 // defaultsKind is what the defaults depend on; there are few of them.
@@ -312,17 +300,17 @@ func (k defaultsKind) settings() *config.Defaults {
 }
 
 // createFirst creates the topics of the options, before anything runs.
-func (c *Cluster) createFirst(specs []TopicSpec) error {
+func (st *store) createFirst(specs []TopicSpec) error {
 	if len(specs) == 0 {
 		return nil
 	}
-	m := c.meta.Load()
+	m := st.Load()
 	var plans []*topicPlan
 	given := make(map[string]bool, len(specs))
 	for _, s := range specs {
 		w := wantedTopic{name: s.Name, partitions: s.Partitions, replicas: s.ReplicationFactor}
 		if w.replicas == 0 {
-			w.replicas = int16(min(c.settings(c.nodes[0].id).Int("default.replication.factor"), len(c.nodes)))
+			w.replicas = int16(min(st.clusterSettings().Int("default.replication.factor"), len(st.brokerIDs)))
 		}
 		for _, k := range sortedKeys(s.Configs) {
 			if err := config.CheckTopicSettingName(k); err != nil {
@@ -335,39 +323,28 @@ func (c *Cluster) createFirst(specs []TopicSpec) error {
 			return fmt.Errorf("topic %q is given twice", s.Name)
 		}
 		given[s.Name] = true
-		p, err := c.planTopic(m, w)
+		p, err := st.planTopic(m, w)
 		if err != nil {
 			return fmt.Errorf("topic %q: %w", s.Name, err)
 		}
 		plans = append(plans, p)
 	}
-	c.createTopics(plans)
+	st.createTopics(plans)
 	return nil
 }
 
-// settings are the broker settings in force at a node. Safe from any goroutine.
-func (c *Cluster) settings(node int32) *config.Values { return c.nodes[node-1].values.Load() }
-
-// refreshSettings publishes the settings after a change. On the loop.
-func (c *Cluster) refreshSettings() {
-	for _, n := range c.nodes {
-		n.values.Store(c.config.Broker(n.id))
-	}
-	c.groups.configChanged()
-}
-
 // loopCodecs is the scratch memory of what reads and writes the coordinators' records; it is made when there are some. On the loop.
-func (c *Cluster) loopCodecs() *partitionlog.Codecs {
-	if c.scratch == nil {
-		c.scratch = new(partitionlog.Codecs)
+func (st *store) loopCodecs() *partitionlog.Codecs {
+	if st.scratch == nil {
+		st.scratch = new(partitionlog.Codecs)
 	}
-	return c.scratch
+	return st.scratch
 }
 
 // uuid makes a topic, cluster or directory id. On the loop (or before it runs).
-func (c *Cluster) uuid() (id [16]byte) {
-	binary.BigEndian.PutUint64(id[:8], c.rand.Uint64())
-	binary.BigEndian.PutUint64(id[8:], c.rand.Uint64())
+func (st *store) uuid() (id [16]byte) {
+	binary.BigEndian.PutUint64(id[:8], st.rand.Uint64())
+	binary.BigEndian.PutUint64(id[8:], st.rand.Uint64())
 	id[6] = id[6]&0x0f | 0x40 // a version 4 UUID, as Kafka's random ids
 	id[8] = id[8]&0x3f | 0x80
 	if id[0]>>2 == 62 { // the first six bits are "-" in URL-safe base64
@@ -376,68 +353,10 @@ func (c *Cluster) uuid() (id [16]byte) {
 	return id
 }
 
-// spawn runs fn on a goroutine of the cluster, which Close waits for. It answers false when the cluster is closing.
-func (c *Cluster) spawn(fn func()) bool {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.closed {
-		return false
-	}
-	c.wg.Go(fn)
-	return true
-}
-
-// forget drops an ended connection.
-func (c *Cluster) forget(cn *conn) {
-	c.logs.Lock()
-	cn.node.mu.Lock()
-	delete(cn.node.conns, cn)
-	cn.node.mu.Unlock()
-	c.ended.absorb(cn.requests)
-	c.logs.Unlock()
-	signal(cn.node.freed)
-	c.changed()
-}
-
-// Close cuts all connections, ends every goroutine of the cluster and waits for them. Calling it again is fine. In user code (a When, for
-// instance) it can't wait for its caller: then it returns when everything else has ended.
-func (c *Cluster) Close() error {
-	c.mu.Lock()
-	already := c.closed
-	c.closed = true
-	c.mu.Unlock()
-	if !already {
-		close(c.closing)
-		for _, n := range c.nodes {
-			n.stop("the broker is closing")
-		}
-		c.loop.close()
-	}
-	slow := time.AfterFunc(5*time.Second, func() {
-		c.log.Warn("Close takes long: user code (a When, Observe or assignor function) may not have returned")
-	})
-	defer slow.Stop()
-	c.wg.Wait()
-	if !inUserCode() {
-		c.users.Wait()
-	}
-	return nil
-}
-
-// CheckOpen answers that the cluster is closed, if it is.
-func (c *Cluster) CheckOpen() error {
-	select {
-	case <-c.closing:
-		return errClosed
-	default:
-		return nil
-	}
-}
-
 // Addrs are the brokers' addresses, by node id.
-func (c *Cluster) Addrs() []string {
-	addrs := make([]string, len(c.nodes))
-	for i, n := range c.nodes {
+func (ns *nodeSet) Addrs() []string {
+	addrs := make([]string, len(ns.nodes))
+	for i, n := range ns.nodes {
 		host, port := n.addr()
 		addrs[i] = net.JoinHostPort(host, strconv.Itoa(int(port)))
 	}
@@ -445,73 +364,26 @@ func (c *Cluster) Addrs() []string {
 }
 
 // Seed is what ids and choices are drawn from.
-func (c *Cluster) Seed() uint64 { return c.seed }
+func (c *Cluster) Seed() uint64 { return c.options.Seed }
 
 // unserved reports a request that this broker doesn't serve.
-func (c *Cluster) unserved(cn *conn, key wire.Key, version int16) {
-	c.log.Warn("request not served, connection closed", "api", key.String(), "version", version, "client", cn.clientID())
+func (c *Cluster) unserved(client string, key wire.Key, version int16) {
+	c.Log.Warn("request not served, connection closed", "api", key.String(), "version", version, "client", client)
 	if f := c.options.Unserved; f != nil {
-		f(cn.clientID(), key, version)
+		f(client, key, version)
 	}
 }
 
-// bug reports a defect of fakekafka itself.
-func (c *Cluster) bug(format string, args ...any) {
-	text := fmt.Sprintf(format, args...)
-	c.log.Error("defect in fakekafka", "what", text)
-	if f := c.options.Bug; f != nil {
-		f(text)
-	}
-}
-
-func (c *Cluster) endTurn(now time.Time) {
-	c.groups.flush(now)
-	c.groups.settle(now)
-	c.watchers.look()
-}
-
-// deadline is when the loop has something to do by itself.
-func (c *Cluster) deadline() (time.Time, bool) {
-	at, ok := c.groups.deadline()
-	if t := c.nextTask(); t != nil && (!ok || t.at.Before(at)) {
-		at, ok = t.at, true
-	}
-	if t, has := c.groups.scripts.deadline(); has && (!ok || t.Before(at)) {
-		at, ok = t, true
-	}
-	return at, ok
-}
-
-func (c *Cluster) tick(now time.Time) {
-	c.runTasks(now)
-	c.groups.scripts.tick(now)
-	c.groups.tick(now)
-}
-
-func (c *Cluster) describeNodes() []*nodeInfo {
-	infos := make([]*nodeInfo, len(c.nodes))
-	for i, n := range c.nodes {
+func (ns *nodeSet) describeNodes() []*nodeInfo {
+	infos := make([]*nodeInfo, len(ns.nodes))
+	for i, n := range ns.nodes {
 		host, port := n.addr()
 		n.mu.Lock()
 		infos[i] = &nodeInfo{id: n.id, host: host, port: port, rack: n.rack, alive: n.listener != nil}
 		if listens, _, err := splitAddr(n.listen); err == nil {
-			infos[i].everywhere = c.advertise == "" && unspecified(listens)
+			infos[i].everywhere = ns.advertise == "" && unspecified(listens)
 		}
 		n.mu.Unlock()
 	}
 	return infos
-}
-
-// change makes the next picture of the cluster and tells the coordinators. On the loop (or before it runs).
-func (c *Cluster) change(edit func(*metadata)) {
-	m := c.meta.Load()
-	if c.public {
-		m = m.next()
-	} else {
-		m.version++ // nobody else has it
-	}
-	edit(m)
-	c.meta.Store(m)
-	c.groups.metadataChanged(c.clock.Now())
-	c.txns.metadataChanged(c.clock.Now())
 }

@@ -20,11 +20,9 @@ import (
 
 // conn is one client connection. One goroutine serves it: reads a frame, handles it, writes the answer.
 type conn struct {
-	cluster *Cluster
-	node    *node
-	nc      net.Conn
-	id      uint64
-	host    string // "/127.0.0.1", as Kafka names a client's host
+	session
+	node *node
+	nc   net.Conn
 
 	input  input
 	frames *wire.FrameReader
@@ -34,7 +32,6 @@ type conn struct {
 
 	underway *underway // answers that travel; nil while the link is fast
 
-	fetching   fetching    // the Fetch under way
 	fetches    *fetchPulse // nil if it hasn't fetched
 	fetchesFor string      // the client id of that
 
@@ -44,18 +41,11 @@ type conn struct {
 	aheadChan chan frameOrError // the channel of ahead, kept for the next time: it is empty between two uses
 	reader    atomic.Int32
 
-	// what ApiVersions told, "" if the client sent none
-	software, softwareVersion string
+	cost int // of the decoding budget, held by the current request
 
-	requests *requestLog
-	standing *standing
-	flight   *flight // of a scripted member's request, nil of a client
-	doing    doing
+	doing doing
 
-	telemetry  atomic.Pointer[telemetryKey] // of the telemetry client that last came by this connection for the first time; a broker forgets it with the connection
-	speaks     *speaker                     // of the last request
-	lastClient atomic.Pointer[string]       // client id of the last request, for messages
-	active     atomic.Int64                 // clock of the last byte in or out, Unix nanoseconds of the machine's time
+	lastClient atomic.Pointer[string] // client id of the last request, for messages
 
 	skipped atomic.Int64 // nanoseconds that FastForward has skipped since the last read
 	// survivesSkips is set by a Fetch, because a consumer would keep fetching during skipped time,
@@ -64,20 +54,27 @@ type conn struct {
 
 	lastAnswer atomic.Pointer[string] // why the connection is closed after the answer under way; nil: it isn't
 	closeOnce  sync.Once
-	done       chan struct{} // closed by shut: whoever waits on behalf of this connection stops
+	ctx        context.Context
+	cancel     context.CancelFunc
+	done       <-chan struct{} // closed by shut: whoever waits on behalf of this connection stops
 	reason     atomic.Pointer[string]
 }
 
 func newConn(n *node, nc net.Conn, host string) *conn {
-	c := &conn{
-		cluster: n.cluster, node: n, nc: nc, id: n.cluster.connIDs.Add(1), host: host,
-		done: make(chan struct{}), requests: &requestLog{}, standing: &standing{},
-	}
-	c.input.init(nc, n.cluster.changed)
-	c.frames = wire.NewFrameReader(c, n.cluster.derived(n.id).frameLimit)
+	c := &conn{node: n, nc: nc}
+	c.id, c.host, c.standing = n.set.connIDs.Add(1), host, &standing{}
+	c.localAddr, c.remoteAddr = nc.LocalAddr(), nc.RemoteAddr()
+	c.requests = n.set.Journal.OpenLog(n.id, c.id)
+	c.ctx, c.cancel = context.WithCancel(context.Background())
+	c.done = c.ctx.Done()
+	c.input.init(nc, n.set.Loop.changed)
+	c.frames = wire.NewFrameReader(c, n.set.Meta.derived(n.id).frameLimit)
 	c.touch()
 	return c
 }
+
+// NodeID returns the ID of the broker that accepted the connection.
+func (c *conn) NodeID() int32 { return c.node.id }
 
 type frameOrError struct {
 	frame []byte
@@ -94,26 +91,9 @@ const (
 // errTakenOver ends a goroutine that served a connection: the one that reads ahead goes on.
 var errTakenOver = errors.New("another goroutine serves the connection")
 
-// request is one decoded request and where it came from. A handler answers it by returning.
-type request struct {
-	conn    *conn
-	cluster *Cluster
-	node    *node
-	key     wire.Key
-	version int16
-	corr    int32
-	client  string // client.id, "" if null
-	body    kmsg.Request
-	script  *Script  // of a scripted member, nil for a client
-	fails   failCode // what the handler answers for a part of it, by the test; nil: nothing
-	frame   []byte   // the whole frame: record bytes of a Produce point into it
-
-	wait time.Duration // the client is over a quota: after the answer nothing is read for so long
-}
-
 // call is the request as rules see it, before it is handled.
-func (r *request) call() *Call {
-	return &Call{Key: r.key, Version: r.version, Client: r.client, Broker: r.node.id, Request: r.body}
+func newCall(r *request) *Call {
+	return &Call{Key: r.key, Version: r.version, Client: r.client, Broker: r.nodeID, Request: r.body}
 }
 
 // answer is what a handler returns: a kmsg.Response, a *wire.FetchResponse, or nil for no answer at all (acks 0).
@@ -152,7 +132,7 @@ func (c *conn) end(err error) {
 	}
 	var bad badInput
 	if errors.As(err, &bad) {
-		c.cluster.log.Warn("bad request, connection closed", "client", c.clientID(), "remote", c.nc.RemoteAddr().String(), "reason", err.Error()+remedy(err))
+		c.node.set.Log.Warn("bad request, connection closed", "client", c.clientID(), "remote", c.nc.RemoteAddr().String(), "reason", err.Error()+remedy(err))
 	}
 	switch {
 	case c.reason.Load() != nil: // it was cut, which has told why
@@ -164,11 +144,11 @@ func (c *conn) end(err error) {
 	if c.ahead != nil {
 		<-c.ahead // the reader ends with the socket
 	}
-	if k := c.telemetry.Load(); k != nil {
-		c.cluster.loop.post(func() { delete(c.cluster.telemetry.instances, *k) })
+	for _, fn := range c.onClose {
+		fn()
 	}
 	c.endPulse()
-	c.cluster.forget(c)
+	c.node.forget(c)
 }
 
 // loop serves requests, that of a frame first, until one of them, or the socket, ends the connection; the error says why.
@@ -179,12 +159,12 @@ func (c *conn) loop(frame []byte, err error) error {
 		}
 		c.doing.Store(handles)
 		c.input.undispatched.Add(-int64(4 + len(frame))) // with its size prefix
-		a, err := c.handle(frame)
-		if err != nil {
-			return err
+		err := c.node.set.hooks.Serve(c, frame)
+		if err == errUnknownApiVersions {
+			c.input.end(true)
+			err = c.write(apiVersionsUnsupported())
 		}
-		c.input.end(a != nil)
-		if err := c.write(a); err != nil {
+		if err != nil {
 			return err
 		}
 		c.doing.Store(doesNothing)
@@ -192,7 +172,7 @@ func (c *conn) loop(frame []byte, err error) error {
 			c.shut(*why)
 			return errClosed
 		}
-		c.cluster.changed()
+		c.node.set.Loop.changed()
 		c.touch()
 		if c.mute > 0 {
 			wait := c.mute
@@ -245,94 +225,28 @@ func (c *conn) next() ([]byte, error) {
 	return c.readFrame()
 }
 
-// readAhead reads the next frame while a request is parked. The channel has the frame, or the end of the connection,
+// ReadAhead reads the next frame while a request is parked. The channel has the frame, or the end of the connection,
 // when it comes; it is left full for next.
-func (c *conn) readAhead() chan frameOrError {
+func (c *conn) ReadAhead() chan frameOrError {
 	if c.ahead == nil {
 		if c.aheadChan == nil {
 			c.aheadChan = make(chan frameOrError, 1)
 		}
 		c.ahead = c.aheadChan
 		c.reader.Store(readsAhead)
-		c.cluster.wg.Add(1) // not while Close sees a count of 0: the goroutine that calls this is counted, too
-		go c.aheadReader()
+		c.node.set.Runner.fork(c.aheadReader)
 	}
 	return c.ahead
 }
 
-// aheadReader is the goroutine of readAhead.
+// aheadReader is the goroutine of ReadAhead.
 func (c *conn) aheadReader() {
-	defer c.cluster.wg.Done()
 	f, err := c.readFrame()
 	if c.reader.CompareAndSwap(readsAhead, hasRead) {
 		c.aheadChan <- frameOrError{f, err}
 		return
 	}
 	c.end(c.loop(f, err))
-}
-
-func (c *conn) handle(frame []byte) (answer, error) {
-	h := &c.header
-	body, err := h.Parse(frame)
-	if c.speaks == nil || c.speaks.client != h.ClientID {
-		c.speaks = &speaker{conn: c, client: h.ClientID}
-		c.lastClient.Store(&c.speaks.client)
-	}
-	if err != nil {
-		return nil, badInput{err}
-	}
-	if h.Key == wire.ApiVersions && !wire.Accepted(h.Key, h.Version) {
-		return apiVersionsUnsupported(), nil
-	}
-	fn := c.cluster.handlers[h.Key]
-	if fn == nil {
-		c.cluster.unserved(c, h.Key, h.Version)
-		return nil, &wire.UnsupportedError{Key: h.Key, Version: h.Version}
-	}
-	cost, text, err := wire.CheckBody(h.Key, h.Version, body)
-	if err != nil {
-		return nil, badInput{err}
-	}
-	release, err := c.cluster.decoding.take(cost, c.done)
-	if err != nil {
-		return nil, badInput{fmt.Errorf("%s v%d: %w", h.Key, h.Version, err)}
-	}
-	req, err := wire.Decode(h.Key, h.Version, body, text)
-	if err != nil {
-		release()
-		return nil, badInput{err}
-	}
-	if mayWait(h.Key) {
-		release() // what waits for others must not hold them back
-	} else {
-		defer release()
-	}
-	r := &request{
-		conn: c, cluster: c.cluster, node: c.node,
-		key: h.Key, version: h.Version, corr: h.CorrelationID, client: h.ClientID,
-		body: req, frame: frame,
-	}
-	produce, _ := req.(*kmsg.ProduceRequest)
-	noAcks := produce != nil && produce.Acks == 0
-	if noAcks || r.key == wire.Fetch {
-		c.survivesSkips.Store(true)
-	}
-	c.input.begin(r.key, !noAcks)
-	if r.key == wire.Fetch {
-		p := c.pulse(r.client)
-		p.begin()
-		defer p.end()
-	}
-	r.clampFetch()
-	a, err := c.cluster.intercepted(r, fn)
-	if noAcks && a != nil && err == nil {
-		return nil, noAnswer("a Produce with acks 0 failed; there is no other way to tell")
-	}
-	if err == nil {
-		a, c.mute = r.throttled(a)
-		c.mute = max(c.mute, r.wait)
-	}
-	return a, err
 }
 
 // mayWait tells whether requests of an API may be parked for long.
@@ -346,16 +260,16 @@ func mayWait(k wire.Key) bool {
 
 // run calls a handler. One that fails unexpectedly answers the API's error form with UNKNOWN_SERVER_ERROR, as a real broker
 // does, and the connection goes on; the stack goes to the log and fails a test.
-func (r *request) run(fn handler) (a answer, err error) {
+func (r *request) run(rn *runner, fn handler) (a answer, err error) {
 	defer func() {
 		if p := recover(); p != nil {
-			r.cluster.bug("%s v%d from %q: %v\n%s", r.key, r.version, r.client, p, debug.Stack())
-			a, err = errorForm(r, wire.UnknownServerError), nil
+			rn.bug("%s v%d from %q: %v\n%s", r.key, r.version, r.client, p, debug.Stack())
+			a, err = errorResponse(r.body, wire.UnknownServerError), nil
 		}
 	}()
 	a, err = fn(r)
 	if resp, ok := a.(kmsg.Response); ok && err == nil && r.key != wire.Produce && len(r.frame) > quotable && !wire.Writable(resp) {
-		a = errorForm(r, wire.UnknownServerError)
+		a = errorResponse(r.body, wire.UnknownServerError)
 	}
 	return a, err
 }
@@ -424,10 +338,10 @@ func finish(conns []*conn, why string) {
 func (c *conn) shut(why string) {
 	c.closeOnce.Do(func() {
 		c.reason.Store(&why)
-		close(c.done)
+		c.cancel()
 		c.nc.Close()
-		if c.cluster.log.Enabled(context.Background(), slog.LevelDebug) {
-			c.cluster.log.Debug("connection closed", "client", c.clientID(), "remote", c.nc.RemoteAddr().String(), "reason", why)
+		if c.node.set.Log.Enabled(context.Background(), slog.LevelDebug) {
+			c.node.set.Log.Debug("connection closed", "client", c.clientID(), "remote", c.nc.RemoteAddr().String(), "reason", why)
 		}
 	})
 }

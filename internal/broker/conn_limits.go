@@ -40,31 +40,31 @@ func (n *node) closeIdleNow() {
 	l, watching := n.listener, n.idle != nil
 	n.mu.Unlock()
 	if watching {
-		n.closeIdle(n.cluster.derived(n.id).connectionsMaxIdle, l)
+		n.closeIdle(n.set.Meta.derived(n.id).connectionsMaxIdle, l)
 	}
 }
 
 // watchIdle begins to look for idle connections, if nobody does yet. With n.mu held.
 func (n *node) watchIdle(l net.Listener) {
-	idle := n.cluster.derived(n.id).connectionsMaxIdle
+	idle := n.set.Meta.derived(n.id).connectionsMaxIdle
 	if n.idle != nil || idle < 0 {
 		return
 	}
 	n.idle = time.AfterFunc(max(idle, time.Millisecond), func() {
-		n.cluster.spawn(func() { n.closeIdle(idle, l) })
+		n.set.Runner.spawn(func() { n.closeIdle(idle, l) })
 	})
 }
 
 // admit applies the limits of connections. One above max.connections.per.ip is refused; one above max.connections waits until another
 // ends, and all who come after it.
 func (n *node) admit(nc net.Conn, host string, stopped <-chan struct{}) bool {
-	d := n.cluster.derived(n.id)
+	d := n.set.Meta.derived(n.id)
 	limit := perHost(host, d.maxConnectionsPerIP, d.perIPOverrides)
 	if limit < math.MaxInt32 && n.countFrom(host) >= limit { // no limit needs no counting
-		n.cluster.log.Warn("connection refused: too many from its address", "broker", n.id, "remote", nc.RemoteAddr().String(), "limit", limit)
+		n.set.Log.Warn("connection refused: too many from its address", "broker", n.id, "remote", nc.RemoteAddr().String(), "limit", limit)
 		return false
 	}
-	for n.count() >= n.cluster.derived(n.id).maxConnections {
+	for n.count() >= n.set.Meta.derived(n.id).maxConnections {
 		select {
 		case <-n.freed:
 		case <-stopped:

@@ -2,6 +2,7 @@ package broker
 
 import (
 	"bytes"
+	"context"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -13,6 +14,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -65,7 +67,7 @@ func requireClosed(t *testing.T, nc net.Conn, what string) {
 
 func dial(t testing.TB, c *Cluster) net.Conn {
 	t.Helper()
-	nc, err := net.Dial("tcp", c.Addrs()[0])
+	nc, err := net.Dial("tcp", c.Servers.Addrs()[0])
 	require.NoError(t, err)
 	t.Cleanup(func() { nc.Close() })
 	return nc
@@ -277,7 +279,7 @@ func TestAnnouncedBytesAreNotHeld(t *testing.T) {
 		_, err := nc.Write(append([]byte{0x06, 0x40, 0x00, 0x00}, make([]byte, sent)...))
 		require.NoError(t, err)
 	}
-	require.Eventually(t, func() bool { return c.nodes[0].count() == conns }, 20*time.Second, time.Millisecond)
+	require.Eventually(t, func() bool { return c.Servers.All()[0].count() == conns }, 20*time.Second, time.Millisecond)
 	dialRaw(t, c).ask(topicsRequest())
 	runtime.GC()
 	runtime.ReadMemStats(&after)
@@ -288,10 +290,7 @@ func TestAnnouncedBytesAreNotHeld(t *testing.T) {
 // TestCostlyRequestsAreRefused sends a request whose structs would take many times its bytes.
 func TestCostlyRequestsAreRefused(t *testing.T) {
 	t.Parallel()
-	c := startCluster(t, Options{})
-	c.mu.Lock() // which every new connection takes once
-	c.decoding = newBudget(1 << 20)
-	c.mu.Unlock()
+	c := startCluster(t, Options{maxDecodingBytes: 1 << 20})
 	nc := dial(t, c)
 	const topics = 100_000
 	body := append([]byte{0}, binary.AppendUvarint(nil, topics+1)...)
@@ -305,31 +304,30 @@ func TestCostlyRequestsAreRefused(t *testing.T) {
 
 func TestBudget(t *testing.T) {
 	t.Parallel()
-	b := newBudget(10 * smallCost)
-	free, err := b.take(smallCost, nil)
-	require.NoError(t, err)
-	free()
-	require.Zero(t, b.used, "small ones don't count")
+	synctest.Test(t, func(t *testing.T) {
+		b := newBudget(10 * smallCost)
+		requireUnused := func() {
+			require.True(t, b.sem.TryAcquire(10*smallCost))
+			b.sem.Release(10 * smallCost)
+		}
+		require.NoError(t, b.acquire(t.Context(), smallCost))
+		requireUnused() // small requests do not count
+		b.release(smallCost)
 
-	one, err := b.take(6*smallCost, nil)
-	require.NoError(t, err)
-	granted := make(chan func())
-	go func() {
-		two, err := b.take(6*smallCost, nil)
-		require.NoError(t, err)
-		granted <- two
-	}()
-	require.Eventually(t, func() bool { b.mu.Lock(); defer b.mu.Unlock(); return len(b.queue) == 1 }, 20*time.Second, time.Millisecond)
-	gone := make(chan struct{})
-	close(gone)
-	_, err = b.take(2*smallCost, gone)
-	require.ErrorIs(t, err, errClosed, "in order: it would fit, but another waits")
-	one()
-	(<-granted)()
-	require.Zero(t, b.used)
-	require.Empty(t, b.queue)
-	_, err = b.take(11*smallCost, nil)
-	require.ErrorContains(t, err, "the limit is")
+		require.NoError(t, b.acquire(t.Context(), 6*smallCost))
+		granted := make(chan error, 1)
+		go func() { granted <- b.acquire(t.Context(), 6*smallCost) }()
+		synctest.Wait()
+		require.Empty(t, granted)
+		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+		defer cancel()
+		require.ErrorIs(t, b.acquire(ctx, 2*smallCost), errClosed, "it would fit, but an earlier request waits")
+		b.release(6 * smallCost)
+		require.NoError(t, <-granted)
+		b.release(6 * smallCost)
+		requireUnused()
+		require.ErrorContains(t, b.acquire(t.Context(), 11*smallCost), "the limit is")
+	})
 }
 
 func TestIdleConnectionsAreClosed(t *testing.T) {
@@ -364,17 +362,14 @@ func TestConnectionLimits(t *testing.T) {
 func TestPanicOfAHandler(t *testing.T) {
 	t.Parallel()
 	var bugs syncBuffer
-	c, err := New(Options{Bug: func(text string) { fmt.Fprintln(&bugs, text) }})
+	own := *handlers()
+	own[wire.Metadata] = func(*Cluster, *request) (answer, error) { panic("here") }
+	own[wire.DescribeCluster] = func(c *Cluster, _ *request) (answer, error) {
+		return onLoop(c.Loop, func() answer { panic("on the loop") })
+	}
+	c, err := New(Options{handlers: &own, Bug: func(text string) { fmt.Fprintln(&bugs, text) }})
 	require.NoError(t, err)
 	defer c.Close()
-	c.mu.Lock() // which every new connection takes once
-	own := *c.handlers
-	c.handlers = &own
-	own[wire.Metadata] = func(*request) (answer, error) { panic("here") }
-	own[wire.DescribeCluster] = func(r *request) (answer, error) {
-		return onLoop(r.cluster, func() answer { panic("on the loop") })
-	}
-	c.mu.Unlock()
 	cl := dialRaw(t, c)
 	resp := cl.ask(topicsRequest("a")).(*kmsg.MetadataResponse)
 	require.Len(t, resp.Topics, 1)

@@ -3,6 +3,7 @@ package broker
 import (
 	"math/rand/v2"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/fakekafka/fakekafka/assignors"
@@ -16,7 +17,13 @@ import (
 // coordinator drives the group shards: one for each partition of __consumer_offsets, on the node that leads it.
 // Everything here runs on the control loop.
 type coordinator struct {
-	c      *Cluster
+	coordinatorDeps
+	options  coordinatorOptions
+	txns     *txnCoordinator
+	pauser   Pauser
+	observer Observer
+	tickets  atomic.Uint64
+
 	shards map[int32]*shard
 	order  []int32 // the shards' partitions, ascending
 	config groups.Config
@@ -26,7 +33,6 @@ type coordinator struct {
 	voices           map[memberKey]voice // who speaks for a member
 	// handling is the request in a shard's Handle, whose events tell for whom it speaks; nil between two of them.
 	handling *waitingRequest
-	scripts  scripts
 	ledger   *ledger.Ledger
 	// What the test has ordered for groups. A coordinator that takes a group over obeys it, too.
 	holds    map[string][]groups.Step
@@ -46,12 +52,13 @@ type shard struct {
 	random    rand.Rand // the shard's
 }
 
-func newCoordinator(c *Cluster) *coordinator {
+func newCoordinator(d coordinatorDeps, o coordinatorOptions) *coordinator {
 	co := &coordinator{
-		c: c, shards: map[int32]*shard{}, dirty: map[int32]struct{}{}, voices: map[memberKey]voice{},
+		coordinatorDeps: d, options: o,
+		shards: map[int32]*shard{}, dirty: map[int32]struct{}{}, voices: map[memberKey]voice{},
 		holds: map[string][]groups.Step{}, expected: map[string]Expectation{}, steering: map[int32]groups.Steering{},
-		ledger: ledger.New(ledgerEnv{c}),
 	}
+	co.ledger = ledger.New(ledgerEnv{co})
 	co.config = co.readConfig()
 	co.consumerProtocol = co.config.ConsumerProtocol
 	return co
@@ -59,15 +66,15 @@ func newCoordinator(c *Cluster) *coordinator {
 
 // readConfig gathers what the shards must know of the settings and the options.
 func (co *coordinator) readConfig() groups.Config {
-	o := &co.c.options
-	cfg := co.c.derived(co.c.nodes[0].id).groups
+	o := &co.options
+	cfg := co.Meta.clusterDerived().groups
 	cfg.Prompt = !o.KafkaTimings
 	_, cfg.InitialRebalanceDelaySet = o.Config["group.initial.rebalance.delay.ms"]
 	_, cfg.ConsumerHeartbeatSet = o.Config["group.consumer.heartbeat.interval.ms"]
 	_, cfg.ConsumerAssignmentSet = o.Config["group.consumer.assignment.interval.ms"]
-	cfg.GroupConfig = co.c.config.GroupSetting
+	cfg.GroupConfig = co.Meta.config.GroupSetting
 	for _, a := range o.Assignors {
-		cfg.Assignors = append(cfg.Assignors, guardAssignor(co.c, a))
+		cfg.Assignors = append(cfg.Assignors, guardAssignor(co.env, a))
 	}
 	return cfg
 }
@@ -104,10 +111,10 @@ func groupPartition(group string, partitions int) int32 {
 // partitionOf is the partition of __consumer_offsets that holds a group. While there is no such topic, it is that of
 // one with as many partitions as the settings of the asked node give it.
 func (co *coordinator) partitionOf(node int32, group string) int32 {
-	if t := co.c.meta.Load().topic(offsetsTopic); t != nil {
+	if t := co.Meta.Load().topic(offsetsTopic); t != nil {
 		return groupPartition(group, len(t.partitions))
 	}
-	return groupPartition(group, int(co.c.settings(node).Int32("offsets.topic.num.partitions")))
+	return groupPartition(group, int(co.Meta.settings(node).Int32("offsets.topic.num.partitions")))
 }
 
 // shardOf finds the shard of a group on a node. The code is NOT_COORDINATOR where the node doesn't coordinate it, or there
@@ -122,7 +129,7 @@ func (co *coordinator) shardOf(node int32, group string) (*shard, wire.Code) {
 
 // metadataChanged follows the leaders of __consumer_offsets and shows the shards the new picture.
 func (co *coordinator) metadataChanged(now time.Time) {
-	m := co.c.meta.Load()
+	m := co.Meta.Load()
 	t := m.topic(offsetsTopic)
 	for _, index := range co.order {
 		if sh := co.shards[index]; t.partition(index) != sh.log { // the topic was deleted, and perhaps made anew
@@ -138,9 +145,9 @@ func (co *coordinator) metadataChanged(now time.Time) {
 		sh := co.shards[p]
 		co.dirty[p] = struct{}{} // held heartbeats may have news
 		sh.SetReadOnly(sh.log.underMinISR())
-		co.apply(now, sh, sh.MetadataChanged(now, groupsMetadata{m}))
+		co.apply(now, sh, sh.MetadataChanged(now, m.forGroups()))
 	}
-	co.scripts.topicsChanged()
+	co.observer.TopicsChanged()
 }
 
 // follow makes the leader of a partition of __consumer_offsets its coordinator.
@@ -171,18 +178,18 @@ func (co *coordinator) unload(now time.Time, sh *shard) {
 // load replays the partition's log into a fresh shard.
 func (co *coordinator) load(now time.Time, p *partition, node int32) {
 	sh := &shard{partition: p.index, log: p, node: node, waiting: map[groups.Ticket]*waitingRequest{}}
-	sh.seed.Seed(co.c.rand.Uint64(), uint64(p.index))
+	sh.seed.Seed(co.Meta.rand.Uint64(), uint64(p.index))
 	sh.random = *rand.New(&sh.seed)
 	sh.Shard = groups.NewShard(co.config, groups.Deps{
 		Partition: p.index,
 		Rand:      &sh.random,
-		Metadata:  groupsMetadata{co.c.meta.Load()},
+		Metadata:  co.Meta.Load().forGroups(),
 
 		MaxBatchBytes: p.maxBatchBytes,
 		ClientTime:    time.Now,
 	})
 	if err := co.replay(p, sh.Shard); err != nil {
-		co.c.bug("the log of %s-%d can't be read back: %v", offsetsTopic, p.index, err)
+		co.Runner.bug("the log of %s-%d can't be read back: %v", offsetsTopic, p.index, err)
 	}
 	sh.SetReadOnly(p.underMinISR())
 	sh.Resteer(co.steering[p.index])
@@ -197,7 +204,7 @@ func (co *coordinator) load(now time.Time, p *partition, node int32) {
 
 // replay feeds a partition's log to a shard.
 func (co *coordinator) replay(p *partition, s *groups.Shard) error {
-	return p.eachRecord(co.c.loopCodecs(), func(r partitionlog.Record) error {
+	return p.eachRecord(co.Meta.loopCodecs(), func(r partitionlog.Record) error {
 		if r.Control {
 			if m, ok := partitionlog.ParseMarker(r); ok {
 				s.ReplayMarker(r.Offset, r.ProducerID, m.Commit)
@@ -236,7 +243,7 @@ func (co *coordinator) apply(now time.Time, sh *shard, e groups.Effects) {
 		}
 	}
 	for _, ev := range e.Events {
-		co.c.history.add(ev)
+		co.Journal.Add(ev)
 		switch ev.Kind {
 		case groups.EventExpectationLimit:
 			expected := co.expected[ev.Group]
@@ -245,11 +252,11 @@ func (co *coordinator) apply(now time.Time, sh *shard, e groups.Effects) {
 		case groups.EventExpectationMet:
 			delete(co.expected, ev.Group)
 		}
-		co.scripts.see(ev)
+		co.observer.GroupEvent(ev)
 	}
 	for _, ev := range refused { // after the news of this step that may be why
-		if !co.c.history.repeats(ev) {
-			co.c.history.add(ev)
+		if !co.Journal.Repeats(ev) {
+			co.Journal.Add(ev)
 		}
 	}
 	sh.Recycle(e)
@@ -261,7 +268,7 @@ func (co *coordinator) write(now time.Time, sh *shard, b groups.Batch) {
 		recs[i] = partitionlog.Record{Timestamp: now.UnixMilli(), Key: r.Key, Value: r.Value}
 	}
 	o := partitionlog.BatchOptions{
-		Codecs: co.c.loopCodecs(), Codec: co.c.derived(sh.node).offsetsCodec,
+		Codecs: co.Meta.loopCodecs(), Codec: co.Meta.derived(sh.node).offsetsCodec,
 		Idempotent: true, ProducerID: -1, ProducerEpoch: -1, // Kafka's coordinator has a base sequence of 0 without a producer, too
 	}
 	if b.ProducerID >= 0 {
@@ -272,7 +279,7 @@ func (co *coordinator) write(now time.Time, sh *shard, b groups.Batch) {
 		err = sh.log.appendInternal(now, batch)
 	}
 	if err != nil {
-		co.c.bug("a batch of %d records can't be written to %s-%d: %v", len(recs), offsetsTopic, sh.partition, err)
+		co.Runner.bug("a batch of %d records can't be written to %s-%d: %v", len(recs), offsetsTopic, sh.partition, err)
 	}
 }
 
@@ -311,8 +318,19 @@ func (co *coordinator) tick(now time.Time) {
 		if next == nil {
 			return
 		}
-		co.scripts.keepAlive(now, next, co.voices)
+		co.observer.BeforeTimers(now, next.Shard)
 		co.apply(now, next, next.Tick(now))
 		co.apply(now, next, next.Flush(now))
 	}
+}
+
+// Flushed reports whether no shard has work left for the end of this turn. It runs on the loop.
+func (co *coordinator) Flushed() bool { return len(co.dirty) == 0 }
+
+// NodeOf returns the broker that coordinates a group, if there is one. It runs on the loop.
+func (co *coordinator) NodeOf(group string) (id int32, ok bool) {
+	if sh := co.shardNow(group); sh != nil {
+		return sh.node, true
+	}
+	return 0, false
 }

@@ -21,12 +21,10 @@ type waitingRequest struct {
 	before voice // who spoke before for the member that it names
 	shard  *shard
 	ticket groups.Ticket
-	conn   *conn   // that waits, nil of a scripted member's
-	flight *flight // of a scripted member's request to which rules of the test apply
-
-	// script gets the answer on the loop; without one a connection waits at the channel.
-	script *Script
-	news   chan requestNews // capacity 2: it was parked, and the answer
+	peer   peer // waits for the response; nil if nothing blocks
+	// deliver receives the response on the loop. If it is nil, the response goes to the channel.
+	deliver func(kmsg.Response)
+	news    chan requestNews // capacity 2: it was parked, and the answer
 	// likelyWaits: the connection waits for the answer as if the request were parked, and needn't be told that it is.
 	likelyWaits bool
 	// mayClose: nothing but the client's silence tells that it is being closed (silence.go).
@@ -40,17 +38,19 @@ type waitingRequest struct {
 type requestNews struct {
 	resp   kmsg.Response // the answer
 	parked bool          // it wasn't answered at once
-	paused *Gate         // it wasn't handled, its client is paused
+	paused func() error  // it wasn't handled, its client is paused
 	failed *panicked     // handling it failed unexpectedly
 }
 
 // tell gives the answer to who waits for it. On the loop.
 func (w *waitingRequest) tell(resp kmsg.Response) {
-	if w.script != nil {
-		w.script.hear(resp)
+	if w.deliver != nil {
+		w.deliver(resp)
 		return
 	}
-	w.flight.goesOn()
+	if w.peer != nil {
+		w.peer.Wake()
+	}
 	w.news <- requestNews{resp: resp}
 }
 
@@ -59,14 +59,14 @@ func (w *waitingRequest) waits() bool { return w.shard != nil && w.shard.waiting
 
 // handle gives a request to its group's shard. On the loop.
 func (co *coordinator) handle(w *waitingRequest, node int32, group string) {
-	now := co.c.clock.Now()
+	now := co.Clock.Now()
 	sh, code := co.shardOf(node, group)
 	if sh == nil {
 		w.tell(co.unreached(groups.Command{Client: w.client, Request: w.body}, code))
 		return
 	}
 	w.shard = sh
-	w.ticket = groups.Ticket(co.c.tickets.Add(1))
+	w.ticket = groups.Ticket(co.tickets.Add(1))
 	sh.waiting[w.ticket] = w
 	co.dirty[sh.partition] = struct{}{}
 	co.handling = w
@@ -74,7 +74,7 @@ func (co *coordinator) handle(w *waitingRequest, node int32, group string) {
 	co.recordJoin(w.body)
 	cmd := groups.Command{Ticket: w.ticket, Client: w.client, Request: w.body}
 	if req, ok := w.body.(*kmsg.TxnOffsetCommitRequest); ok {
-		cmd.Verify = func() int16 { return int16(co.c.verifyOffsets(req)) }
+		cmd.Verify = func() int16 { return int16(co.txns.verifyOffsets(req)) }
 	}
 	fx := sh.Handle(now, cmd)
 	co.apply(now, sh, fx)
@@ -82,10 +82,10 @@ func (co *coordinator) handle(w *waitingRequest, node int32, group string) {
 	if !w.waits() {
 		return
 	}
-	if co.c.clock.manual {
+	if co.Clock.Manual() {
 		w.bears, _ = sh.WaitLeft(now, group, w.ticket)
 	}
-	if w.script == nil && !w.likelyWaits { // else nothing that the connection reads may be written here
+	if w.deliver == nil && !w.likelyWaits { // else nothing that the connection reads may be written here
 		w.mayClose = w.closesUnheard()
 		w.news <- requestNews{parked: true}
 	}
@@ -93,19 +93,19 @@ func (co *coordinator) handle(w *waitingRequest, node int32, group string) {
 
 // unreached answers a request for whose group this node has no shard. On the loop.
 func (co *coordinator) unreached(cmd groups.Command, code wire.Code) kmsg.Response {
-	m := co.c.meta.Load()
+	m := co.Meta.Load()
 	if m.topic(offsetsTopic) == nil && m.topic(transactionsTopic) == nil {
 		// Kafka asks the transaction coordinator first, whether the offsets belong to a transaction.
 		cmd.Verify = func() int16 { return int16(wire.CoordinatorNotAvailable) }
 	}
-	return groups.Unreached(co.config, groupsMetadata{m}, cmd, int16(code))
+	return groups.Unreached(co.config, m.forGroups(), cmd, int16(code))
 }
 
 // ask gives the shard of a group a request that is always answered at once. On the loop.
 func (co *coordinator) ask(r *request, group string, req kmsg.Request) kmsg.Response {
-	sh, code := co.shardOf(r.node.id, group)
+	sh, code := co.shardOf(r.nodeID, group)
 	if sh == nil {
-		return co.unreached(groups.Command{Client: r.groupClient(), Request: req}, code)
+		return co.unreached(groups.Command{Client: groupClient(r), Request: req}, code)
 	}
 	return co.askShard(r, sh, req)
 }
@@ -116,7 +116,7 @@ func (co *coordinator) askEach(r *request, names []string, ask func(names []stri
 	var order []int32
 	of := map[int32][]string{}
 	for _, name := range names {
-		p := co.partitionOf(r.node.id, name)
+		p := co.partitionOf(r.nodeID, name)
 		if of[p] == nil {
 			order = append(order, p)
 		}
@@ -133,12 +133,12 @@ func offsetsPartitionHash(partition int32) int32 {
 }
 
 func (co *coordinator) askShard(r *request, sh *shard, req kmsg.Request) kmsg.Response {
-	now := co.c.clock.Now()
+	now := co.Clock.Now()
 	w := &waitingRequest{body: req, news: make(chan requestNews, 1)}
-	t := groups.Ticket(co.c.tickets.Add(1))
+	t := groups.Ticket(co.tickets.Add(1))
 	sh.waiting[t] = w
 	co.dirty[sh.partition] = struct{}{}
-	co.apply(now, sh, sh.Handle(now, groups.Command{Ticket: t, Client: r.groupClient(), Request: req}))
+	co.apply(now, sh, sh.Handle(now, groups.Command{Ticket: t, Client: groupClient(r), Request: req}))
 	select {
 	case n := <-w.news:
 		return n.resp
@@ -186,14 +186,14 @@ func (co *coordinator) eachWaiting(fn func(*shard, *waitingRequest)) {
 }
 
 // ReleaseHeartbeats answers a group's heartbeats that wait for news: each client sends its next one after its interval.
-func (c *Cluster) ReleaseHeartbeats(group string) {
-	c.loop.do(func() {
-		c.groups.releaseWhere(func(_ *shard, w *waitingRequest) bool {
+func (co *coordinator) ReleaseHeartbeats(group string) {
+	co.Loop.do(func() {
+		co.releaseWhere(func(_ *shard, w *waitingRequest) bool {
 			m, ok := memberOf(w.body)
 			return ok && m.group == group
 		})
 	})
-	c.Rest()
+	co.observer.AwaitIdle()
 }
 
 // endWait fires the timer that delays the answer of a request, for a client that would give up (waitingRequest.bears). On the loop.
@@ -204,7 +204,7 @@ func (co *coordinator) endWait(w *waitingRequest, group string) {
 // letGo has the shard do what may answer a request, if it still waits. On the loop.
 func (co *coordinator) letGo(w *waitingRequest, how func(now time.Time) groups.Effects) {
 	if w.waits() {
-		now := co.c.clock.Now()
+		now := co.Clock.Now()
 		co.apply(now, w.shard, how(now))
 		co.dirty[w.shard.partition] = struct{}{}
 	}
@@ -213,18 +213,18 @@ func (co *coordinator) letGo(w *waitingRequest, how func(now time.Time) groups.E
 // lookedUp tells the shard of a group that a client is about to come. On the loop.
 func (co *coordinator) lookedUp(node int32, group string) {
 	if sh, code := co.shardOf(node, group); code == wire.None {
-		now := co.c.clock.Now()
+		now := co.Clock.Now()
 		co.apply(now, sh, sh.LookedUp(now, group))
 	}
 }
 
 // waitingAt are the connections of a node that wait for an answer of its shards. On the loop.
-func (co *coordinator) waitingAt(n *node) []*conn {
+func (co *coordinator) waitingAt(broker int32) []*conn {
 	var all []*conn
 	for _, index := range co.order {
 		for _, w := range co.sortedWaiting(co.shards[index]) {
-			if w.script == nil && w.conn != nil && w.conn.node == n {
-				all = append(all, w.conn)
+			if c, ok := w.peer.(*conn); ok && c.NodeID() == broker {
+				all = append(all, c)
 			}
 		}
 	}
@@ -237,4 +237,19 @@ func (co *coordinator) sortedWaiting(sh *shard) []*waitingRequest {
 		all = append(all, sh.waiting[t])
 	}
 	return all
+}
+
+// Submit handles a request without blocking and passes its response to deliver, now or later. Both
+// run on the loop.
+func (co *coordinator) Submit(r *request, group string, deliver func(kmsg.Response)) {
+	w := &waitingRequest{body: r.body, client: groupClient(r), voice: co.voice(r), deliver: deliver}
+	co.handle(w, r.nodeID, group)
+	if w.bears > 0 { // under a manual clock, nothing else ends this wait
+		co.afterReal(w.bears, func() { co.endWait(w, group) })
+	}
+}
+
+// ReleaseClients responds to the held heartbeats of the matching clients. It runs on the loop.
+func (co *coordinator) ReleaseClients(match func(client string, broker int32) bool) {
+	co.releaseWhere(func(sh *shard, w *waitingRequest) bool { return w.voice != nil && match(w.client.ID, sh.node) })
 }

@@ -12,7 +12,8 @@ import (
 // then release that client's held heartbeat.
 
 // metadataRequested reports a Metadata request. It may be called from any goroutine.
-func (co *coordinator) metadataRequested(client groups.Client, req *kmsg.MetadataRequest) {
+func (co *coordinator) metadataRequested(r *request) {
+	client, req := groupClient(r), r.body.(*kmsg.MetadataRequest)
 	var topics map[string]bool
 	if req.Topics != nil {
 		topics = make(map[string]bool)
@@ -29,15 +30,16 @@ func (co *coordinator) metadataRequested(client groups.Client, req *kmsg.Metadat
 
 // fetchingStopped reports that a client's last fetch connection closed. It may be called from any
 // goroutine.
-func (co *coordinator) fetchingStopped(client groups.Client) {
+func (co *coordinator) fetchingStopped(clientID, host string) {
+	client := groups.Client{ID: clientID, Host: host}
 	co.postToWaitingShards(func(sh *shard, now time.Time) groups.Effects {
 		return sh.FetchingStopped(now, client)
 	})
 }
 
 func (co *coordinator) postToWaitingShards(step func(*shard, time.Time) groups.Effects) {
-	co.c.loop.post(func() {
-		now := co.c.clock.Now()
+	co.Loop.post(func() {
+		now := co.Clock.Now()
 		for _, p := range co.order {
 			if sh := co.shards[p]; len(sh.waiting) > 0 {
 				co.apply(now, sh, step(sh, now))

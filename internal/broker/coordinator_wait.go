@@ -11,40 +11,40 @@ import (
 // A connection's side of a request for a group: it gives it to the coordinator and waits.
 
 // groupClient is who sent the request, as the coordinator sees it.
-func (r *request) groupClient() groups.Client {
-	return groups.Client{ID: r.client, Host: r.conn.host, Software: r.conn.software, Principal: "User:ANONYMOUS", Connection: r.conn.id}
+func groupClient(r *request) groups.Client {
+	return groups.Client{ID: r.client, Host: r.session.host, Software: r.session.software, Principal: r.principal, Connection: r.session.id}
 }
 
 // toGroup is the handler of requests for one group: it waits for the coordinator's answer, however long that takes.
 // While the request is parked the connection reads one frame ahead: a client that has something else to say, or is gone,
 // must not wait behind a held heartbeat.
-func (r *request) toGroup(group string) (answer, error) {
+func (co *coordinator) toGroup(r *request, group string) (answer, error) {
 	for {
 		w := &waitingRequest{
-			body: r.body, client: r.groupClient(), voice: r.voice(), conn: r.conn, flight: r.conn.flight,
-			news: make(chan requestNews, 2), likelyWaits: r.likelyWaits(),
+			body: r.body, client: groupClient(r), voice: co.voice(r), peer: r.peer,
+			news: make(chan requestNews, 2), likelyWaits: co.likelyWaits(r),
 		}
-		ok := r.cluster.loop.post(func() {
-			if g := r.cluster.pauses.find(r); g != nil {
+		ok := co.Loop.post(func() {
+			if g := co.pauser.PauseOf(r); g != nil {
 				w.news <- requestNews{paused: g}
 				return
 			}
-			if p := caught(func() { r.cluster.groups.handle(w, r.node.id, group) }); p != nil {
-				r.cluster.groups.abandon(w)
+			if p := caught(func() { co.handle(w, r.nodeID, group) }); p != nil {
+				co.abandon(w)
 				w.news <- requestNews{failed: p}
 			}
 		})
 		if !ok {
 			return nil, errClosed
 		}
-		n, err := r.firstNews(w, group)
+		n, err := co.firstNews(r, w, group)
 		switch {
 		case err != nil:
 			return nil, err
 		case n.failed != nil:
 			panic(n.failed)
 		case n.paused != nil:
-			if err := r.conn.waitAt(n.paused, r, unhandled); err != nil {
+			if err := n.paused(); err != nil {
 				return nil, err
 			}
 		default:
@@ -55,24 +55,24 @@ func (r *request) toGroup(group string) (answer, error) {
 
 // firstNews waits for what becomes of the request. One that is likely to be parked is treated so at once: to wake its connection only to tell it that
 // would cost a change of goroutines for each of a thousand members.
-func (r *request) firstNews(w *waitingRequest, group string) (requestNews, error) {
+func (co *coordinator) firstNews(r *request, w *waitingRequest, group string) (requestNews, error) {
 	if w.likelyWaits {
-		return r.whileParked(w, group)
+		return co.whileParked(r, w, group)
 	}
 	select {
 	case n := <-w.news:
 		if n.parked {
-			return r.whileParked(w, group)
+			return co.whileParked(r, w, group)
 		}
 		return n, nil
-	case <-r.conn.done:
+	case <-r.peer.Done():
 		return requestNews{}, errClosed
 	}
 }
 
 // likelyWaits tells whether a request of a classic member waits for the other members, unless it is the last.
-func (r *request) likelyWaits() bool {
-	if r.cluster.clock.manual || r.conn.flight != nil { // then it counts whether the request was parked
+func (co *coordinator) likelyWaits(r *request) bool {
+	if co.Clock.Manual() || r.peer.Ordered() { // then it counts whether the request was parked
 		return false
 	}
 	switch req := r.body.(type) {
@@ -85,8 +85,8 @@ func (r *request) likelyWaits() bool {
 }
 
 // whileParked waits for the answer of a parked request.
-func (r *request) whileParked(w *waitingRequest, group string) (requestNews, error) {
-	post := func(fn func(*coordinator)) bool { return r.cluster.loop.post(func() { fn(r.cluster.groups) }) }
+func (co *coordinator) whileParked(r *request, w *waitingRequest, group string) (requestNews, error) {
+	post := func(fn func(*coordinator)) bool { return co.Loop.post(func() { fn(co) }) }
 	var patience <-chan time.Time
 	if w.bears > 0 {
 		t := time.NewTimer(w.bears)
@@ -94,26 +94,26 @@ func (r *request) whileParked(w *waitingRequest, group string) (requestNews, err
 		patience = t.C
 	}
 	if onlyWaits(r.key) {
-		defer r.conn.waiting()()
+		defer r.peer.LongPoll()()
 	}
-	if r.conn.flight != nil {
+	if r.peer.Ordered() {
 		// An answer that waits for nothing but the end of the loop's turn is there after this; the request never was at rest then.
-		r.cluster.loop.do(func() {})
+		co.Loop.do(func() {})
 		select {
 		case n := <-w.news:
 			return n, nil
 		default:
 		}
-		defer r.conn.rests()()
+		defer r.peer.Park()()
 	}
-	since, key := time.Now(), pulseKey{r.client, r.conn.host}
+	since := time.Now()
 	var look <-chan time.Time
-	silence := r.silenceOf(w)
+	silence := silenceOf(r, w)
 	if silence != nil {
 		defer silence.Stop()
 		look = silence.C
 	}
-	ahead := r.conn.readAhead()
+	ahead := r.peer.ReadAhead()
 	for {
 		select {
 		case n := <-w.news:
@@ -123,8 +123,10 @@ func (r *request) whileParked(w *waitingRequest, group string) (requestNews, err
 			letGo := (*coordinator).release
 			if f.err != nil {
 				waited := time.Since(since)
-				if r.conn.reason.Load() != nil { // it was cut here, which tells nothing of how long its client waits
+				select {
+				case <-r.peer.Done(): // it was cut here, which tells nothing of how long its client waits
 					waited = 0
+				default:
 				}
 				letGo = func(co *coordinator, w *waitingRequest) { co.gaveUp(w, waited) }
 			}
@@ -141,7 +143,7 @@ func (r *request) whileParked(w *waitingRequest, group string) (requestNews, err
 			}
 			patience = nil
 		case <-look:
-			if left := silentFor - r.cluster.pulses.silence(key, since); left > 0 {
+			if left := silentFor - co.Fetches.silence(r.client, r.session.host, since); left > 0 {
 				silence.Reset(left)
 				continue
 			}
@@ -149,7 +151,7 @@ func (r *request) whileParked(w *waitingRequest, group string) (requestNews, err
 				return requestNews{}, errClosed
 			}
 			look = nil
-		case <-r.conn.done:
+		case <-r.peer.Done():
 			post(func(co *coordinator) { co.gaveUp(w, 0) })
 			return requestNews{}, errClosed
 		}

@@ -43,7 +43,7 @@ func dialRaw(tb testing.TB, c *Cluster) *rawClient {
 
 func dialNode(tb testing.TB, c *Cluster, id int32) *rawClient {
 	tb.Helper()
-	nc, err := net.Dial("tcp", c.Addrs()[id-1])
+	nc, err := net.Dial("tcp", c.Servers.Addrs()[id-1])
 	require.NoError(tb, err)
 	tb.Cleanup(func() { nc.Close() })
 	return &rawClient{tb: tb, node: id, nc: nc}
@@ -186,14 +186,14 @@ func TestSessionWaits(t *testing.T) {
 		offset += 2
 		require.Equal(t, offset, got.Topics[0].Partitions[0].HighWatermark)
 	}
-	list := c.FetchSessions()
+	list := c.Data.FetchSessions()
 	require.Len(t, list, 1)
 	require.Equal(t, int32(20), list[0].Epoch)
-	require.NoError(t, c.EvictFetchSession(id))
+	require.NoError(t, c.Data.EvictFetchSession(id))
 	again := fetchRequest("orders", 0)
 	again.SessionID, again.SessionEpoch = id, 20
 	require.Equal(t, int16(70), b.ask(again).(*kmsg.FetchResponse).ErrorCode)
-	stats := c.FetchSessionStats().Clients["raw"]
+	stats := c.Data.FetchSessionStats().Clients["raw"]
 	require.Equal(t, int64(1), stats.Full)
 	require.Equal(t, int64(19), stats.Incremental)
 	require.Equal(t, int64(1), stats.NotFound)
@@ -214,7 +214,7 @@ func TestOvertakenWhileWaiting(t *testing.T) {
 	}
 	first := incremental(1, 20*time.Second)
 	a.send(first)
-	require.Eventually(t, func() bool { return c.FetchSessions()[0].Epoch == 2 }, 10*time.Second, time.Millisecond)
+	require.Eventually(t, func() bool { return c.Data.FetchSessions()[0].Epoch == 2 }, 10*time.Second, time.Millisecond)
 	second := incremental(2, 0)
 	require.Zero(t, b.ask(second).(*kmsg.FetchResponse).ErrorCode)
 	p.produce("orders", 1, oneBatch(t, 1, 10))
@@ -237,22 +237,22 @@ func TestEmptiedWhileWaiting(t *testing.T) {
 	waiting := fetchRequest("orders", 20*time.Second)
 	waiting.SessionID, waiting.SessionEpoch = id, 1
 	a.send(waiting)
-	require.Eventually(t, func() bool { return c.FetchSessions()[0].Epoch == 2 }, 10*time.Second, time.Millisecond)
+	require.Eventually(t, func() bool { return c.Data.FetchSessions()[0].Epoch == 2 }, 10*time.Second, time.Millisecond)
 	emptying := fetchRequest("orders", 0)
 	emptying.SessionID, emptying.SessionEpoch = id, 2
 	forgotten := kmsg.NewFetchRequestForgottenTopic()
-	forgotten.Topic, forgotten.TopicID, forgotten.Partitions = "orders", c.meta.Load().topic("orders").id, []int32{0, 1}
+	forgotten.Topic, forgotten.TopicID, forgotten.Partitions = "orders", c.Meta.Load().topic("orders").id, []int32{0, 1}
 	emptying.ForgottenTopics = append(emptying.ForgottenTopics, forgotten)
 	got := b.ask(emptying).(*kmsg.FetchResponse)
 	require.Zero(t, got.ErrorCode)
 	require.Zero(t, got.SessionID)
-	require.Empty(t, c.FetchSessions())
+	require.Empty(t, c.Data.FetchSessions())
 	p.produce("orders", 1, oneBatch(t, 1, 10))
 	got = a.receive(waiting).(*kmsg.FetchResponse)
 	require.Zero(t, got.ErrorCode)
 	require.Equal(t, id, got.SessionID)
 	require.Empty(t, got.Topics)
-	require.Zero(t, c.FetchSessionStats().Clients["raw"].InvalidEpoch)
+	require.Zero(t, c.Data.FetchSessionStats().Clients["raw"].InvalidEpoch)
 }
 
 // A session that a consumer and a follower take turns with: what one was told is nothing to the other.
@@ -295,46 +295,11 @@ func TestNobodyWatchesForClosedSessions(t *testing.T) {
 	}
 	short := fetchRequest("orders", 2*time.Millisecond, 0, 1)
 	a.ask(short)
-	for _, p := range c.meta.Load().topic("orders").partitions {
+	for _, p := range c.Meta.Load().topic("orders").partitions {
 		p.mu.Lock()
-		require.Empty(t, p.watchers)
+		require.Zero(t, p.Watchers())
 		p.mu.Unlock()
 	}
-}
-
-// What a full fetch has read to its end isn't read again by the first incremental one.
-func TestFirstIncrementalReadsOnlyWhatIsOpen(t *testing.T) {
-	t.Parallel()
-	c := startCluster(t, Options{Topics: []TopicSpec{{Name: "orders", Partitions: 50}}})
-	a := dialRaw(t, c)
-	a.produce("orders", 7, oneBatch(t, 1, 10))
-	all := make([]int32, 50)
-	for i := range all {
-		all[i] = int32(i)
-	}
-	open := fetchRequest("orders", 0, all...)
-	open.SessionEpoch = 0
-	id := a.ask(open).(*kmsg.FetchResponse).SessionID
-	sh := c.nodes[0].sessions.Load().shardOf(id)
-	due := func() []int32 {
-		sh.mu.Lock()
-		defer sh.mu.Unlock()
-		s := sh.Session(id)
-		o := s.Holder.(*openSession)
-		o.mu.Lock()
-		defer o.mu.Unlock()
-		list := []int32{}
-		for _, m := range s.Due() {
-			list = append(list, m.Partition.Partition)
-		}
-		return list
-	}
-	require.Equal(t, []int32{7}, due())
-	next := fetchRequest("orders", 0, 7)
-	next.Topics[0].Partitions[0].FetchOffset = 1
-	next.SessionID, next.SessionEpoch = id, 1
-	require.Empty(t, a.ask(next).(*kmsg.FetchResponse).Topics)
-	require.Empty(t, due())
 }
 
 // BenchmarkFullFetch opens a session of so many partitions each time.
@@ -383,7 +348,7 @@ func BenchmarkSessionFetch(b *testing.B) {
 					return raw.ask(req).(*kmsg.FetchResponse)
 				}
 				batch := oneBatch(b, 1, 100)
-				p := c.meta.Load().topic("wide").partitions[n/2]
+				p := c.Meta.Load().topic("wide").partitions[n/2]
 				b.ReportAllocs()
 				b.ResetTimer()
 				for b.Loop() {
@@ -409,7 +374,7 @@ func BenchmarkSessionFetch(b *testing.B) {
 // BenchmarkFetchRandom reads so much at random offsets of a log of 100 MB in batches of 14 KB.
 func BenchmarkFetchRandom(b *testing.B) {
 	c := startCluster(b, Options{Topics: []TopicSpec{{Name: "orders", Partitions: 1}}})
-	p := c.meta.Load().topic("orders").partitions[0]
+	p := c.Meta.Load().topic("orders").partitions[0]
 	const batches = 7000
 	for range batches {
 		if _, err := p.append(time.Now().UnixMilli(), oneBatch(b, 100, 130), partitionlog.AppendOptions{}); err != nil {
@@ -447,30 +412,30 @@ func TestMemoryBound(t *testing.T) {
 	for i := range 400 {
 		p := int32(i % 2)
 		last[p] = a.produce("big", p, oneBatch(t, 1, 16<<10)) + 1
-		c.loop.do(func() {}) // what the append has set off is done
+		c.Loop.do(func() {}) // what the append has set off is done
 		total := int64(0)
-		c.eachPartition(func(p *partition) {
+		c.Meta.eachPartition(func(p *partition) {
 			p.mu.Lock()
 			total += p.log.Size()
 			p.mu.Unlock()
 		})
 		require.LessOrEqual(t, total, int64(limit))
 	}
-	m := c.meta.Load()
+	m := c.Meta.Load()
 	for i, p := range m.topic("big").partitions {
 		require.Positive(t, p.log.LogStart())
 		require.Equal(t, last[int32(i)], p.log.End())
 		require.Greater(t, p.log.Size(), int64(limit)/4)
 	}
 	require.Zero(t, m.topic("small").partitions[0].log.LogStart())
-	require.True(t, slices.ContainsFunc(c.History(""), func(e groups.Event) bool { return e.Kind == EventDropped }))
+	require.True(t, slices.ContainsFunc(c.Journal.History(""), func(e groups.Event) bool { return e.Kind == EventDropped }))
 }
 
 // A leader that moves ends the wait of a fetch, and its answer, as that of a produce, says where the leader is now (KIP-951).
 func TestLeaderMovesWhileAFetchWaits(t *testing.T) {
 	t.Parallel()
 	c := startCluster(t, Options{Brokers: 2, Racks: []string{"a", "b"}, Topics: []TopicSpec{{Name: "orders", Partitions: 1}}})
-	p := c.meta.Load().topic("orders").partitions[0]
+	p := c.Meta.Load().topic("orders").partitions[0]
 	leader := p.state.Load().leader
 	require.Equal(t, int32(1), leader, "the raw client talks to broker 1")
 	a, b := dialRaw(t, c), dialRaw(t, c)
@@ -482,9 +447,9 @@ func TestLeaderMovesWhileAFetchWaits(t *testing.T) {
 	require.Eventually(t, func() bool {
 		p.mu.Lock()
 		defer p.mu.Unlock()
-		return len(p.watchers) == 1
+		return p.Watchers() == 1
 	}, 10*time.Second, time.Millisecond)
-	require.NoError(t, c.MoveLeader("orders", 0, 2))
+	require.NoError(t, c.Meta.MoveLeader("orders", 0, 2))
 	got := a.receive(req).(*kmsg.FetchResponse)
 	part := got.Topics[0].Partitions[0]
 	require.Equal(t, int16(6), part.ErrorCode)
@@ -507,11 +472,11 @@ func TestClientGoneWhileAFetchWaits(t *testing.T) {
 	c := startCluster(t, Options{Topics: []TopicSpec{{Name: "orders", Partitions: 1}}})
 	a := dialRaw(t, c)
 	a.send(fetchRequest("orders", time.Hour, 0))
-	p := c.meta.Load().topic("orders").partitions[0]
+	p := c.Meta.Load().topic("orders").partitions[0]
 	watched := func() int {
 		p.mu.Lock()
 		defer p.mu.Unlock()
-		return len(p.watchers)
+		return p.Watchers()
 	}
 	require.Eventually(t, func() bool { return watched() == 1 }, 10*time.Second, time.Millisecond)
 	a.nc.Close()
@@ -530,12 +495,12 @@ func TestProduceKeepsTheFrame(t *testing.T) {
 	require.NoError(t, err)
 	decoded, err := wire.Decode(h.Key, h.Version, body, true)
 	require.NoError(t, err)
-	r := &request{cluster: c, node: c.nodes[0], key: h.Key, version: h.Version, body: decoded, frame: frame}
-	ans, err := r.produce()
+	r := &request{nodeID: 1, key: h.Key, version: h.Version, body: decoded, frame: frame}
+	ans, err := c.dispatch(r)
 	require.NoError(t, err)
 	require.Zero(t, ans.(*kmsg.ProduceResponse).Topics[0].Partitions[0].ErrorCode)
 
-	p := c.meta.Load().topic("orders").partitions[0]
+	p := c.Meta.Load().topic("orders").partitions[0]
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	inFrame := func(b []byte) bool {

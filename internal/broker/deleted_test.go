@@ -15,7 +15,7 @@ func TestRequestsRaceADeletion(t *testing.T) {
 	c := startCluster(t, Options{Topics: []TopicSpec{{Name: "t", Partitions: 1}}})
 	client := dialRaw(t, c)
 	require.Zero(t, client.produce("t", 0, oneBatch(t, 3, 10)))
-	c.meta.Load().partition("t", 0).delete() // and its name is still known, as to the request
+	c.Meta.Load().partition("t", 0).delete() // and its name is still known, as to the request
 
 	list := kmsg.NewPtrListOffsetsRequest()
 	list.Version = 7
@@ -52,8 +52,8 @@ func TestRequestsRaceADeletion(t *testing.T) {
 func TestHandleCallsRaceADeletion(t *testing.T) {
 	t.Parallel()
 	c := startCluster(t, Options{Topics: []TopicSpec{{Name: "t", Partitions: 1, Configs: map[string]string{"cleanup.policy": "compact"}}}})
-	c.meta.Load().partition("t", 0).delete()
+	c.Meta.Load().partition("t", 0).delete()
 
-	require.EqualError(t, c.DeleteRecordsTo("t", 0, 1), `topic "t" was deleted meanwhile`)
-	require.EqualError(t, c.CompactTopic("t"), `topic "t" was deleted meanwhile`)
+	require.EqualError(t, c.Meta.DeleteRecordsTo("t", 0, 1), `topic "t" was deleted meanwhile`)
+	require.EqualError(t, c.Meta.CompactTopic("t"), `topic "t" was deleted meanwhile`)
 }

@@ -30,7 +30,7 @@ type derived struct {
 }
 
 // derived are the settings in force at a node that are needed often. Safe from any goroutine.
-func (c *Cluster) derived(node int32) *derived { return deriveFrom(c.settings(node)) }
+func (st *store) derived(node int32) *derived { return deriveFrom(st.settings(node)) }
 
 func deriveFrom(v *config.Values) *derived { return v.Derived(derive).(*derived) }
 

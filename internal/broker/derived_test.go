@@ -26,10 +26,10 @@ func TestWhatAClusterAltersIsItsOwn(t *testing.T) {
 	}
 	inForce := func(c *Cluster) []any {
 		var topic any
-		c.Look(func() { topic = *c.meta.Load().topic("orders").configs })
-		d := *c.derived(1)
+		c.Loop.Inspect(func() { topic = *c.Meta.Load().topic("orders").configs })
+		d := *c.Meta.derived(1)
 		d.groups.GroupConfig = nil
-		return []any{d, topic, c.settings(1).Int("num.partitions")}
+		return []any{d, topic, c.Meta.settings(1).Int("num.partitions")}
 	}
 	witness := startCluster(t, Options{Topics: topics})
 	before := inForce(witness)
@@ -43,11 +43,11 @@ func TestWhatAClusterAltersIsItsOwn(t *testing.T) {
 			alter(raw, kmsg.ConfigResourceTypeBroker, "1", "max.connections", strconv.Itoa(n))
 			alter(raw, kmsg.ConfigResourceTypeBroker, "", "log.retention.ms", strconv.Itoa(n))
 			alter(raw, kmsg.ConfigResourceTypeTopic, "orders", "max.message.bytes", strconv.Itoa(n))
-			if d := c.derived(1); d.log.ProducerIDExpirationMs != int64(n) || d.maxConnections != n {
+			if d := c.Meta.derived(1); d.log.ProducerIDExpirationMs != int64(n) || d.maxConnections != n {
 				t.Errorf("cluster %d has %+v", i, d)
 			}
-			c.Look(func() {
-				if got := c.meta.Load().topic("orders").configs; got.RetentionMs != int64(n) || int(got.MaxMessageBytes) != n {
+			c.Loop.Inspect(func() {
+				if got := c.Meta.Load().topic("orders").configs; got.RetentionMs != int64(n) || int(got.MaxMessageBytes) != n {
 					t.Errorf("cluster %d: %+v", i, got)
 				}
 			})

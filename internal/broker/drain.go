@@ -30,15 +30,15 @@ type drainingConn struct {
 
 // StartDrain starts a Drain. It must not be called on the control loop. In a callback such as
 // Observe the Drain is empty, because it would wait for its own caller.
-func (c *Cluster) StartDrain() *Drain {
+func (ns *nodeSet) StartDrain() *Drain {
 	d := &Drain{}
 	if inUserCode() {
 		return d
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), maxFlushWait)
 	defer cancel()
-	for _, n := range c.nodes {
-		_ = c.Await(ctx, n.flushBacklog()) // the caller's own wait reports a closed cluster
+	for _, n := range ns.nodes {
+		_ = ns.Loop.Await(ctx, n.flushBacklog()) // the caller's own wait reports a closed cluster
 		for _, cn := range n.connections() {
 			d.conns = append(d.conns, drainingConn{cn, cn.input.bytes.Load(), cn.input.responses.Load()})
 		}
@@ -48,17 +48,17 @@ func (c *Cluster) StartDrain() *Drain {
 
 // AwaitDrain waits until the requests that clients have written are processed, or the cluster is
 // closed. If ctx ends first, the error names the clients.
-func (c *Cluster) AwaitDrain(ctx context.Context) error {
-	d := c.StartDrain()
+func (ns *nodeSet) AwaitDrain(ctx context.Context) error {
+	d := ns.StartDrain()
 	pending := d.Pending()
 	if len(pending) == 0 {
 		return nil
 	}
-	err := c.Await(ctx, func() bool {
+	err := ns.Loop.Await(ctx, func() bool {
 		pending = d.Pending()
 		return len(pending) == 0
 	})
-	if err == nil || c.CheckOpen() != nil {
+	if err == nil || ns.Runner.CheckOpen() != nil {
 		return nil
 	}
 	return fmt.Errorf("%s: %w", strings.Join(pending, "; "), err)
@@ -83,4 +83,4 @@ func (dc drainingConn) caughtUp() bool {
 }
 
 // ProduceCount returns the number of Produce requests that have been handled.
-func (c *Cluster) ProduceCount() int64 { return c.produces.Load() }
+func (h *dataHandler) ProduceCount() int64 { return h.produces.Load() }

@@ -111,7 +111,7 @@ func TestEveryErrorHasAPlaceInEveryVersion(t *testing.T) {
 			}
 			versions++
 			for _, code := range answersOf(key) {
-				r := &request{cluster: c, node: c.nodeByID(1), key: key, version: version, body: filled(key, version)}
+				r := &request{nodeID: 1, key: key, version: version, body: filled(key, version)}
 				want := []wire.Code{code}
 				switch {
 				case key == wire.TxnOffsetCommit && version < 2 && code == wire.CoordinatorLoadInProgress:
@@ -119,7 +119,7 @@ func TestEveryErrorHasAPlaceInEveryVersion(t *testing.T) {
 				case key == wire.DescribeLogDirs && version < 3 && code != wire.KafkaStorageError:
 					want = nil // there is no place for it: Kafka lists no directories
 				}
-				got := codesIn(onWire(t, r.body, errorForm(r, code)))
+				got := codesIn(onWire(t, r.body, c.Faults.errorForm(r, code)))
 				slices.Sort(got)
 				require.Equal(t, want, slices.Compact(got), "%s v%d %s", key, version, code)
 			}
@@ -153,8 +153,8 @@ func TestErrorsStandAtTheirLevel(t *testing.T) {
 		{wire.AddPartitionsToTxn, wire.ClusterAuthorizationFailed, true},
 	} {
 		_, version, _ := wire.Advertised(e.key)
-		r := &request{cluster: c, node: c.nodeByID(1), key: e.key, version: version, body: filled(e.key, version)}
-		resp := onWire(t, r.body, errorForm(r, e.code))
+		r := &request{nodeID: 1, key: e.key, version: version, body: filled(e.key, version)}
+		resp := onWire(t, r.body, c.Faults.errorForm(r, e.code))
 		top := wire.Code(reflect.ValueOf(resp).Elem().FieldByName("ErrorCode").Int())
 		require.Equal(t, e.top, top == e.code, "%s %s: %s at the top", e.key, e.code, top)
 	}
@@ -176,14 +176,14 @@ func TestFailActsOnEveryServedAPI(t *testing.T) {
 		}
 		for _, code := range answersOf(key) {
 			rule := &Rule{Key: key, Partition: -1, Times: 1, Name: "the rule", Action: Action{Fail: &code}}
-			c.AddRule(rule)
+			c.Faults.AddRule(rule)
 			req := filled(key, version)
 			if f, ok := req.(*kmsg.FetchRequest); ok { // fails the partitions that there are
-				f.Topics[0].TopicID = c.meta.Load().topic("orders").id
+				f.Topics[0].TopicID = c.Meta.Load().topic("orders").id
 			}
 			require.Contains(t, codesIn(raw.ask(req)), code, "%s v%d", key, version)
 			require.Equal(t, 1, rule.Acted())
-			c.RemoveRule(rule)
+			c.Faults.RemoveRule(rule)
 		}
 	}
 }

@@ -17,11 +17,11 @@ type Expectation struct {
 }
 
 // Expected is a group's ExpectMembers that has not been met; N is 0 where there is none. On the loop.
-func (c *Cluster) Expected(group string) Expectation { return c.groups.expected[group] }
+func (co *coordinator) Expected(group string) Expectation { return co.expected[group] }
 
 // reorder gives a fresh shard the orders of the test for its groups.
 func (co *coordinator) reorder(now time.Time, sh *shard) {
-	partitions := len(co.c.meta.Load().topic(offsetsTopic).partitions)
+	partitions := len(co.Meta.Load().topic(offsetsTopic).partitions)
 	for _, group := range sortedKeys(co.holds) {
 		if groupPartition(group, partitions) == sh.partition {
 			for _, step := range co.holds[group] {
@@ -37,56 +37,56 @@ func (co *coordinator) reorder(now time.Time, sh *shard) {
 }
 
 // HoldGroup stops a group at a step inside its coordinator, whichever broker that is.
-func (c *Cluster) HoldGroup(group string, step groups.Step) error {
-	return c.SteerGroup(group, func(_ time.Time, s *groups.Shard) (groups.Effects, error) {
-		c.groups.holds[group] = append(c.groups.holds[group], step)
+func (co *coordinator) HoldGroup(group string, step groups.Step) error {
+	return co.SteerGroup(group, func(_ time.Time, s *groups.Shard) (groups.Effects, error) {
+		co.holds[group] = append(co.holds[group], step)
 		s.Hold(group, step)
 		return groups.Effects{}, nil
 	})
 }
 
 // ReleaseGroup lifts a hold inside the coordinator.
-func (c *Cluster) ReleaseGroup(group string, step groups.Step) error {
-	return c.SteerGroup(group, func(now time.Time, s *groups.Shard) (groups.Effects, error) {
-		rest := slices.DeleteFunc(c.groups.holds[group], func(o groups.Step) bool { return o == step })
-		if c.groups.holds[group] = rest; len(rest) == 0 {
-			delete(c.groups.holds, group)
+func (co *coordinator) ReleaseGroup(group string, step groups.Step) error {
+	return co.SteerGroup(group, func(now time.Time, s *groups.Shard) (groups.Effects, error) {
+		rest := slices.DeleteFunc(co.holds[group], func(o groups.Step) bool { return o == step })
+		if co.holds[group] = rest; len(rest) == 0 {
+			delete(co.holds, group)
 		}
 		return s.Release(now, group, step), nil
 	})
 }
 
 // ExpectMembers makes a group's next assignment wait for n members; at most limit of real time from when the first is there.
-func (c *Cluster) ExpectMembers(group string, n int, limit time.Duration) error {
-	err := c.SteerGroup(group, func(now time.Time, s *groups.Shard) (groups.Effects, error) {
-		c.groups.expected[group] = Expectation{N: n, Limit: limit}
+func (co *coordinator) ExpectMembers(group string, n int, limit time.Duration) error {
+	err := co.SteerGroup(group, func(now time.Time, s *groups.Shard) (groups.Effects, error) {
+		co.expected[group] = Expectation{N: n, Limit: limit}
 		return s.ExpectMembers(now, group, n, limit), nil
 	})
-	if err == nil && c.clock.manual {
+	if err == nil && co.Clock.Manual() {
 		// Nothing moves that clock while clients wait in their joins.
-		c.spawn(func() { c.limitExpectation(group, limit) })
+		co.Runner.spawn(func() { co.limitExpectation(group, limit) })
 	}
 	return err
 }
 
 // limitExpectation ends an expectation when its limit has passed on the machine's clock.
-func (c *Cluster) limitExpectation(group string, limit time.Duration) {
+func (co *coordinator) limitExpectation(group string, limit time.Duration) {
 	expecting := func() (expecting, limited bool) {
-		sh, err := c.groupShard(group)
+		sh, err := co.groupShard(group)
 		if err != nil {
 			return false, false
 		}
 		return sh.Expecting(group)
 	}
-	if c.Await(context.Background(), func() bool { e, limited := expecting(); return !e || limited }) != nil {
+	if co.Loop.Await(context.Background(), func() bool { e, limited := expecting(); return !e || limited }) != nil {
 		return
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), limit)
 	defer cancel()
-	if err := c.Await(ctx, func() bool { e, _ := expecting(); return !e }); !errors.Is(err, context.DeadlineExceeded) {
+	if err := co.Loop.Await(ctx, func() bool { e, _ := expecting(); return !e }); !errors.Is(err, context.DeadlineExceeded) {
 		return
 	}
-	_ = c.SteerGroup(group, func(now time.Time, s *groups.Shard) (groups.Effects, error) { // fails only when the coordinator is gone
+	_ = co.SteerGroup(group, func(now time.Time, s *groups.Shard) (groups.Effects, error) { // fails only when the coordinator is gone
 		return s.EndExpectation(now, group), nil
 	})
 }

@@ -21,28 +21,28 @@ func (c *Cluster) FastForward(d, limit time.Duration, rest func()) error {
 	if rest != nil {
 		rest()
 	}
-	c.drainBeforeSkip()
+	c.Servers.drainBeforeSkip()
 	var target time.Time
 	var idle map[*conn]int64
-	ok := c.loop.do(func() {
-		c.groups.noticeGone()
-		idle = c.idleConns()
-		target = c.clock.Now().Add(d)
-		c.historyAdd(EventTimeMoved, "", fmt.Sprintf("FastForward(%s)", d))
+	ok := c.Loop.do(func() {
+		c.Groups.noticeGone()
+		idle = c.Servers.idleConns(c.Groups.MemberConns())
+		target = c.Clock.Now().Add(d)
+		c.Journal.historyAdd(EventTimeMoved, "", fmt.Sprintf("FastForward(%s)", d))
 	})
 	for ok {
 		var done bool
 		var blocked *groups.Timer
-		ok = c.loop.do(func() { done, blocked = c.forwardOnce(target, limit) })
+		ok = c.Loop.do(func() { done, blocked = c.forwardOnce(target, limit) })
 		if !ok || done {
 			break
 		}
-		c.Rest()
+		c.Scripts.AwaitIdle()
 		if rest != nil {
 			rest()
 		}
 		if blocked != nil {
-			if err := c.awaitClients(*blocked, limit); err != nil {
+			if err := c.Groups.awaitClients(*blocked, limit); err != nil {
 				return err
 			}
 			if rest != nil {
@@ -53,7 +53,7 @@ func (c *Cluster) FastForward(d, limit time.Duration, rest func()) error {
 	if !ok {
 		return errClosed
 	}
-	c.ageConns(idle, d)
+	c.Servers.ageConns(idle, d)
 	return nil
 }
 
@@ -78,39 +78,37 @@ const busyMachine = 10 * time.Second
 // forwardOnce moves time to the next deadline, if that is not after target, and fires what is due there; else to target. It doesn't move
 // past a timer that a client has to answer first. On the loop.
 func (c *Cluster) forwardOnce(target time.Time, limit time.Duration) (done bool, blocked *groups.Timer) {
-	co := c.groups
-	sh, next, ok := co.nextTimer(func(sh *shard, t groups.Timer) bool { return !t.IO && !sh.Idle(t) && !co.keptAlive(t) })
+	next, fire, ok := c.Groups.NextEffectiveTimer()
 	at := target
 	if ok && next.Deadline.Before(at) {
 		at = next.Deadline
 	}
-	if t := c.nextTaskWithWork(at); t != nil && t.at.Before(at) {
+	if t := c.Tasks.nextTaskWithWork(at); t != nil && t.at.Before(at) {
 		at = t.at
 	}
-	if t, has := co.scripts.deadline(); has && t.Before(at) {
+	if t, has := c.Scripts.deadline(); has && t.Before(at) {
 		at = t
 	}
-	if _, t, has := co.nextTimer(func(_ *shard, t groups.Timer) bool { return co.blocks(t) }); has {
+	if t, has := c.Groups.NextBlockingTimer(); has {
 		before := t.Deadline.Add(-1)
-		if !c.clock.manual {
+		if !c.Clock.Manual() {
 			before = before.Add(-2*limit - busyMachine) // its time goes on while the client is waited for
 		}
 		if !before.After(at) {
-			if before.After(c.clock.Now()) {
+			if before.After(c.Clock.Now()) {
 				c.leap(before)
 			}
 			return false, &t
 		}
 	}
 	c.leap(at)
-	now := c.clock.Now()
+	now := c.Clock.Now()
 	if ok && !next.Deadline.After(now) {
-		co.apply(now, sh, sh.Tick(now))
-		co.apply(now, sh, sh.Flush(now))
+		fire(now)
 	} else {
 		c.tick(now)
 	}
-	c.endTurn(now)
+	c.Loop.finishTurn(now)
 	// At the target itself there may be more than one.
 	return !at.Before(target) && !c.due(now), nil
 }
@@ -118,14 +116,10 @@ func (c *Cluster) forwardOnce(target time.Time, limit time.Duration) (done bool,
 // leap moves the clock. Living members count as heard at the new time, and the limits of requests that only wait for an answer move along, so
 // that these wait as long as they would have.
 func (c *Cluster) leap(to time.Time) {
-	before := c.clock.Now()
-	c.clock.moveTo(to)
-	now := c.clock.Now()
-	for _, p := range c.groups.order {
-		sh := c.groups.shards[p]
-		sh.ShiftWaits(now.Sub(before))
-		sh.TouchAll(now, c.groups.living)
-	}
+	before := c.Clock.Now()
+	c.Clock.moveTo(to)
+	now := c.Clock.Now()
+	c.Groups.TimeSkipped(now, now.Sub(before))
 }
 
 // due tells whether something is to be done now.
@@ -158,13 +152,13 @@ func (co *coordinator) blocks(t groups.Timer) bool {
 
 // awaited are the living members for whose doing a timer waits.
 func (co *coordinator) awaited(t groups.Timer) []string {
-	sh, err := co.c.groupShard(t.Group)
+	sh, err := co.groupShard(t.Group)
 	if err != nil {
 		return nil
 	}
 	var ids []string
 	for _, id := range sh.AwaitedBy(t) {
-		if v := co.voices[memberKey{t.Group, id}]; v != nil && v.acts() {
+		if v := co.voices[memberKey{t.Group, id}]; v != nil && v.Acts() {
 			ids = append(ids, id)
 		}
 	}
@@ -172,22 +166,22 @@ func (co *coordinator) awaited(t groups.Timer) []string {
 }
 
 // awaitClients waits, in real time, until the timer has gone because the clients it waits for have answered, or none of them is left.
-func (c *Cluster) awaitClients(t groups.Timer, limit time.Duration) error {
+func (co *coordinator) awaitClients(t groups.Timer, limit time.Duration) error {
 	ctx, cancel := context.WithTimeout(context.Background(), limit)
 	defer cancel()
 	stands := func() bool {
-		_, _, there := c.groups.nextTimer(func(_ *shard, o groups.Timer) bool { return o == t })
-		return there && c.groups.blocks(t)
+		_, _, there := co.nextTimer(func(_ *shard, o groups.Timer) bool { return o == t })
+		return there && co.blocks(t)
 	}
-	err := c.Await(ctx, func() bool { return !stands() })
+	err := co.Loop.Await(ctx, func() bool { return !stands() })
 	if !errors.Is(err, context.DeadlineExceeded) {
 		return err
 	}
 	var names []string
-	c.loop.do(func() {
-		s, _ := c.GroupState(t.Group)
+	co.Loop.do(func() {
+		s, _ := co.GroupState(t.Group)
 		label := labels(s)
-		for _, id := range c.groups.awaited(t) {
+		for _, id := range co.awaited(t) {
 			for _, m := range s.Members {
 				if m.ID == id {
 					names = append(names, label(m))

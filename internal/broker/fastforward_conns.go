@@ -9,26 +9,24 @@ import (
 const maxDrainBeforeSkip = time.Second
 
 // drainBeforeSkip lets records that were written before FastForward arrive before time moves.
-func (c *Cluster) drainBeforeSkip() {
+func (ns *nodeSet) drainBeforeSkip() {
 	ctx, cancel := context.WithTimeout(context.Background(), maxDrainBeforeSkip)
 	defer cancel()
 	// A request that takes longer, such as one behind a long fetch, arrives after the skip.
-	_ = c.AwaitDrain(ctx)
+	_ = ns.AwaitDrain(ctx)
 }
 
 // idleConns returns the connections that would stay silent while time passes, each with the number
 // of bytes read from it. A client, identified by client ID and host, is active on all of its
 // connections if it is a group member, fetches, or has a request in flight. On the loop.
-func (c *Cluster) idleConns() map[*conn]int64 {
+func (ns *nodeSet) idleConns(members []*conn) map[*conn]int64 {
 	type client struct{ id, host string }
 	active := map[client]bool{}
-	for _, v := range c.groups.voices {
-		if s, ok := v.(*speaker); ok && s.conn.open() {
-			active[client{s.conn.clientID(), s.conn.host}] = true
-		}
+	for _, cn := range members {
+		active[client{cn.clientID(), cn.host}] = true
 	}
 	idle := map[*conn]int64{}
-	for _, n := range c.nodes {
+	for _, n := range ns.nodes {
 		for _, cn := range n.connections() {
 			if cn.abandoned() {
 				continue
@@ -49,13 +47,13 @@ func (c *Cluster) idleConns() map[*conn]int64 {
 
 // ageConns adds skipped time to those of idleConns that have stayed silent, and closes the ones
 // that exceed connections.max.idle.ms.
-func (c *Cluster) ageConns(idle map[*conn]int64, skipped time.Duration) {
+func (ns *nodeSet) ageConns(idle map[*conn]int64, skipped time.Duration) {
 	for cn, bytes := range idle {
 		if !cn.input.inUse() && cn.input.bytes.Load() == bytes {
 			cn.skipped.Add(int64(skipped))
 		}
 	}
-	for _, n := range c.nodes {
+	for _, n := range ns.nodes {
 		n.closeIdleNow()
 	}
 }

@@ -25,7 +25,7 @@ func TestFastForwardAfterClose(t *testing.T) {
 					if o.Network == nil {
 						return dialRaw(t, k)
 					}
-					nc, err := network.DialContext(t.Context(), k.Addrs()[0])
+					nc, err := network.DialContext(t.Context(), k.Servers.Addrs()[0])
 					require.NoError(t, err)
 					return &rawClient{tb: t, node: 1, nc: nc}
 				}
@@ -39,8 +39,8 @@ func TestFastForwardAfterClose(t *testing.T) {
 				require.Equal(t, int16(wire.None), cl.ask(join).(*kmsg.ConsumerGroupHeartbeatResponse).ErrorCode)
 				require.NoError(t, cl.nc.Close())
 				require.NoError(t, k.FastForward(46*time.Second, time.Second, nil))
-				k.Look(func() {
-					s, ok := k.GroupState("g")
+				k.Loop.Inspect(func() {
+					s, ok := k.Groups.GroupState("g")
 					require.True(t, ok)
 					require.Empty(t, s.Members)
 				})
@@ -59,11 +59,11 @@ func TestFastForwardPassesIdleCleanUp(t *testing.T) {
 	steps := 0
 	require.NoError(t, c.FastForward(10*24*time.Hour, time.Second, func() { steps++ }))
 	require.Less(t, steps, 10*24*60/5*4, "as many as there are for the group and the logs")
-	state, ok := c.GroupState("g")
+	state, ok := c.Groups.GroupState("g")
 	require.False(t, ok, "%v", state)
-	for _, e := range c.History("g") {
+	for _, e := range c.Journal.History("g") {
 		if e.Kind == groups.EventOffsetsExpired {
-			require.Less(t, e.At.Sub(c.StartedAt()), 7*24*time.Hour+11*time.Minute)
+			require.Less(t, e.At.Sub(c.Journal.StartedAt()), 7*24*time.Hour+11*time.Minute)
 			return
 		}
 	}

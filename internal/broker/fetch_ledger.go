@@ -17,18 +17,18 @@ func (f *fetching) recordRead(t *target, next int64) (again bool) {
 	}
 	r, p := f.r, t.p
 	out := p.deliveries.Fetch(ledger.Fetch{
-		Conn: ledger.Conn{Broker: r.node.id, Done: r.conn.done}, Client: r.client,
+		Conn: ledger.Conn{Broker: r.nodeID, Done: r.peer.Done()}, Client: r.client,
 		Arrived: t.arrived, First: t.unread, Offset: t.part.FetchOffset, Next: next,
-	}, ledgerLog{p})
+	}, p.ledgerView())
 	t.unread = false
 	for group, text := range out.Skips {
-		r.cluster.note(groups.Event{
+		f.h.Journal.note(groups.Event{
 			Group: group, Kind: EventSkipped, ClientID: r.client, Offset: t.part.FetchOffset,
 			Partitions: map[string][]int32{p.topic: {p.index}}, Cause: text,
 		})
 	}
 	if out.Positioned {
-		r.cluster.changed()
+		f.h.Loop.changed()
 	}
 	return out.Again
 }

@@ -15,7 +15,7 @@ type target struct {
 	p      *partition           // as last resolved; it may have been deleted since
 
 	inbox *inbox // told when p changes
-	place int    // 1 + its index among p's watchers, 0 if it isn't there; guarded by p.mu
+	watchSlot
 
 	begin     partitionlog.Position // where the last read began
 	counted   int64                 // bytes it adds to what a waiting fetch has
@@ -24,6 +24,9 @@ type target struct {
 	arrived ledger.Stamp // of the latest request that started with this target
 	unread  bool         // that request has not read it yet
 }
+
+// Changed queues the target for its fetch or session.
+func (t *target) Changed() { t.inbox.put(t) }
 
 // release stops the watching.
 func (t *target) release() {
@@ -44,7 +47,7 @@ type result struct {
 // resolve finds a target's partition by what the cluster looks like now. Errors found here stand at the end of the answer and
 // don't shorten the waiting: an id without a name, an unknown topic or partition.
 func (f *fetching) resolve(t *target) wire.Code {
-	m := f.r.cluster.meta.Load()
+	m := f.h.Meta.Load()
 	if f.byID && t.part.Topic == "" {
 		topic := m.topicByID(t.part.TopicID)
 		if topic == nil {
@@ -66,7 +69,7 @@ func (f *fetching) resolve(t *target) wire.Code {
 // start readies a target for a new request.
 func (f *fetching) start(t *target) {
 	t.early = wire.None
-	t.arrived, t.unread = ledger.Stamp{Seq: f.r.cluster.Ledger().Seq(), Wall: f.r.conn.active.Load()}, true
+	t.arrived, t.unread = ledger.Stamp{Seq: f.h.Ledger.Seq(), Wall: f.r.session.active.Load()}, true
 	if p := t.p; p == nil || p.deleted.Load() {
 		t.early = f.resolve(t)
 	}
@@ -127,7 +130,7 @@ func (f *fetching) read(t *target, out *wire.FetchPartition, res *result, limit 
 	for p.deleted.Load() {
 		p.mu.Unlock()
 		// It went while the request waited. Its name may stand for another partition by now.
-		if p = f.r.cluster.meta.Load().partition(part.Topic, part.Partition); p == nil {
+		if p = f.h.Meta.Load().partition(part.Topic, part.Partition); p == nil {
 			*out = wire.NewFetchPartition(part.Partition, wire.UnknownTopicOrPartition)
 			return
 		}
@@ -138,7 +141,7 @@ func (f *fetching) read(t *target, out *wire.FetchPartition, res *result, limit 
 
 	s := p.state.Load()
 	fail := func(c wire.Code) { f.fail(out, part.Partition, s, c) }
-	if !s.hosted(f.r.node.id) {
+	if !s.hosted(f.r.nodeID) {
 		fail(wire.NotLeaderOrFollower)
 		return
 	}
@@ -152,7 +155,7 @@ func (f *fetching) read(t *target, out *wire.FetchPartition, res *result, limit 
 			return
 		}
 	}
-	leads := s.leader == f.r.node.id
+	leads := s.leader == f.r.nodeID
 	if f.selector && leads {
 		if id := f.preferredReadReplica(s, p.log.LogStart(), p.log.End(), part.FetchOffset); id >= 0 {
 			*out = wire.NewFetchPartition(part.Partition, wire.None)
@@ -219,7 +222,7 @@ func (f *fetching) read(t *target, out *wire.FetchPartition, res *result, limit 
 // options are what the log must know to read, without limits.
 func (f *fetching) options(part *fetchsession.Partition, leads bool) partitionlog.ReadOptions {
 	return partitionlog.ReadOptions{
-		Offset: part.FetchOffset, ReadCommitted: f.committed, Follower: f.follower, FromFollower: !leads, Broker: f.r.node.id,
+		Offset: part.FetchOffset, ReadCommitted: f.committed, Follower: f.follower, FromFollower: !leads, Broker: f.r.nodeID,
 		CurrentLeaderEpoch: -1, // checked before, since a follower of the partition must answer it too
 		LastFetchedEpoch:   part.LastFetchedEpoch,
 	}

@@ -1,8 +1,11 @@
 package broker
 
 import (
+	"cmp"
 	"fmt"
+	"maps"
 	"math/rand/v2"
+	"slices"
 	"sync"
 	"sync/atomic"
 
@@ -12,7 +15,8 @@ import (
 
 // fetchSessions is a node's cache of fetch sessions: the shards of fetchsession, each behind a lock of its own.
 type fetchSessions struct {
-	node   *node
+	h      *dataHandler
+	broker int32
 	slots  int                                                  // max.incremental.fetch.session.cache.slots when the broker started
 	turn   atomic.Uint32                                        // full requests answered so far
 	shards [fetchsession.NumShards]atomic.Pointer[sessionShard] // made when they are first asked for: most brokers of a test never need one
@@ -34,17 +38,12 @@ type openSession struct {
 	closed bool      // nobody finds it any more; its members stop watching when the waiting request is done
 }
 
-// newFetchSessions makes an empty cache of so many slots (max.incremental.fetch.session.cache.slots).
-func newFetchSessions(n *node, slots int) *fetchSessions {
-	return &fetchSessions{node: n, slots: slots}
-}
-
 // shard is a shard by its number.
 func (f *fetchSessions) shard(i int) *sessionShard {
 	if sh := f.shards[i].Load(); sh != nil {
 		return sh
 	}
-	random := rand.New(rand.NewPCG(f.node.cluster.seed, uint64(f.node.id)<<8|uint64(i)))
+	random := rand.New(rand.NewPCG(f.h.Seed, uint64(f.broker)<<8|uint64(i)))
 	f.shards[i].CompareAndSwap(nil, &sessionShard{Shard: fetchsession.NewShard(i, f.slots, random)}) // or somebody else was first
 	return f.shards[i].Load()
 }
@@ -60,20 +59,27 @@ func (f *fetchSessions) made(each func(*sessionShard)) {
 	}
 }
 
-// newSessions gives a starting node an empty cache: sessions don't outlive a broker.
-func (n *node) newSessions() {
-	if old := n.sessions.Swap(newFetchSessions(n, n.cluster.derived(n.id).fetchSessionSlots)); old != nil {
+// ResetSessions gives a starting broker an empty cache. Fetch sessions do not survive a restart.
+func (h *dataHandler) ResetSessions(broker int32) {
+	h.mu.Lock()
+	next := maps.Clone(*h.caches.Load())
+	old := next[broker]
+	next[broker] = &fetchSessions{h: h, broker: broker, slots: h.Meta.derived(broker).fetchSessionSlots}
+	h.caches.Store(&next)
+	h.mu.Unlock()
+	if old != nil {
 		old.evictAll("the broker was started again")
 	}
 }
 
-// fetchExpired counts a fetch that was ended by the clock.
-func (n *node) fetchExpired(follower bool) {
-	if follower {
-		n.expired.follower.Add(1)
-	} else {
-		n.expired.consumer.Add(1)
-	}
+// cache returns a broker's fetch sessions, or nil for an unknown broker.
+func (h *dataHandler) cache(broker int32) *fetchSessions { return (*h.caches.Load())[broker] }
+
+// allCaches returns the caches in ascending order of broker ID.
+func (h *dataHandler) allCaches() []*fetchSessions {
+	return slices.SortedFunc(maps.Values(*h.caches.Load()), func(a, b *fetchSessions) int {
+		return cmp.Compare(a.broker, b.broker)
+	})
 }
 
 // shardOf finds the shard of a session id; nil for an id that fails the request, as it does in Kafka.
@@ -146,8 +152,8 @@ func (f *fetchSessions) gone(s *fetchsession.Session, why string) {
 
 // tell adds what became of a session to the history.
 func (f *fetchSessions) tell(kind groups.EventKind, s *fetchsession.Session, why string) {
-	f.node.cluster.note(groups.Event{
-		Kind: kind, ClientID: s.ClientID(), Cause: fmt.Sprintf("broker %d, session %d: %s", f.node.id, s.ID(), why),
+	f.h.Journal.note(groups.Event{
+		Kind: kind, ClientID: s.ClientID(), Cause: fmt.Sprintf("broker %d, session %d: %s", f.broker, s.ID(), why),
 	})
 }
 

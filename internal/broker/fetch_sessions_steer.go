@@ -15,44 +15,44 @@ type FetchSession struct {
 }
 
 // FetchSessions lists the open sessions, by broker and id.
-func (c *Cluster) FetchSessions() []FetchSession {
+func (h *dataHandler) FetchSessions() []FetchSession {
 	var all []FetchSession
-	for _, n := range c.nodes {
-		for _, info := range n.sessions.Load().list() {
-			all = append(all, FetchSession{n.id, info})
+	for _, n := range h.allCaches() {
+		for _, info := range n.list() {
+			all = append(all, FetchSession{n.broker, info})
 		}
 	}
 	return all
 }
 
 // FetchSessionStats sums up all brokers.
-func (c *Cluster) FetchSessionStats() (sum fetchsession.Stats) {
-	for _, n := range c.nodes {
-		n.sessions.Load().addTo(&sum)
+func (h *dataHandler) FetchSessionStats() (sum fetchsession.Stats) {
+	for _, n := range h.allCaches() {
+		n.addTo(&sum)
 	}
 	return sum
 }
 
 // EvictFetchSession ends a session behind its client's back, as a full cache does: the client's next request is answered
 // FETCH_SESSION_ID_NOT_FOUND.
-func (c *Cluster) EvictFetchSession(id int32) error {
-	for _, n := range c.nodes {
-		if n.sessions.Load().evict(id, "evicted by the test") {
+func (h *dataHandler) EvictFetchSession(id int32) error {
+	for _, n := range h.allCaches() {
+		if n.evict(id, "evicted by the test") {
 			return nil
 		}
 	}
 	var open []int32
-	for _, s := range c.FetchSessions() {
+	for _, s := range h.FetchSessions() {
 		open = append(open, s.ID)
 	}
 	return fmt.Errorf("there is no fetch session %d; open are %v", id, open)
 }
 
 // EvictAllFetchSessions ends all sessions behind their clients' backs and says how many there were.
-func (c *Cluster) EvictAllFetchSessions() int {
+func (h *dataHandler) EvictAllFetchSessions() int {
 	total := 0
-	for _, n := range c.nodes {
-		total += n.sessions.Load().evictAll("evicted by the test")
+	for _, n := range h.allCaches() {
+		total += n.evictAll("evicted by the test")
 	}
 	return total
 }

@@ -33,11 +33,10 @@ const idleAfter = 40
 
 // waitCap returns the cap on this fetch's wait, or 0 for none.
 func (f *fetching) waitCap() time.Duration {
-	o := &f.r.cluster.options
 	if f.empties >= idleAfter {
-		return max(o.MaxFetchWait, o.IdleFetchWait)
+		return max(f.h.MaxFetchWait, f.h.IdleFetchWait)
 	}
-	return o.MaxFetchWait
+	return f.h.MaxFetchWait
 }
 
 // wait returns when the fetch is to be read again and answered: some partition says so, there are enough bytes, or the time
@@ -55,7 +54,7 @@ func (f *fetching) wait() error {
 	default:
 	}
 	f.box.wakes(f.wake)
-	over := f.r.conn.waiting()
+	over := f.r.peer.LongPoll()
 	err := f.waitIn(f.box)
 	over()
 	if f.overtaken {
@@ -94,12 +93,11 @@ func (f *fetching) waitIn(box *inbox) error {
 			left := time.Until(until)
 			if left <= 0 {
 				f.lock()
-				f.r.node.fetchExpired(f.follower)
 				return nil
 			}
 			f.timer.Reset(left)
-			if f.r.conn != nil && ahead == nil {
-				ahead = f.r.conn.readAhead()
+			if ahead == nil {
+				ahead = f.r.peer.ReadAhead()
 			}
 			f.lock()
 			continue
@@ -112,7 +110,7 @@ func (f *fetching) waitIn(box *inbox) error {
 			ahead = nil
 			f.lock()
 			continue
-		case <-f.r.conn.done:
+		case <-f.r.peer.Done():
 			f.lock()
 			return errClosed
 		}
@@ -169,10 +167,10 @@ func (f *fetching) count(box *inbox, t *target) (enough bool) {
 	p.watch(t)
 	s := p.state.Load()
 	fenced := t.part.CurrentLeaderEpoch >= 0 && s.checkLeaderEpoch(t.part.CurrentLeaderEpoch) == wire.FencedLeaderEpoch
-	if fenced || !s.hosted(f.r.node.id) || f.onlyLeader && s.leader != f.r.node.id {
+	if fenced || !s.hosted(f.r.nodeID) || f.onlyLeader && s.leader != f.r.nodeID {
 		return true
 	}
-	have := p.log.Available(t.begin, f.options(t.part, s.leader == f.r.node.id))
+	have := p.log.Available(t.begin, f.options(t.part, s.leader == f.r.nodeID))
 	if have.Ready {
 		return true
 	}

@@ -9,123 +9,131 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// flight is a request of a scripted member to which a rule of the test may apply. Rules wait and run user code, so it can't be handled on the
-// control loop, as the scripts' other requests are. Flights move one at a time: each until it is answered or stands at a gate; one that is let go
-// from there waits for its turn again. So their order is the loop's, and a scenario with faults has the same timeline every time.
+// flight is the sender of one scripted request.
+//
+// Fault rules block and run user code, so a request that may match one cannot run on the control
+// loop. Such requests take turns: each runs until it finishes or blocks, and queues again when it is
+// released. A scenario with faults therefore has the same timeline in every run.
 type flight struct {
-	s      *Script
-	r      *request
-	aloft  bool          // it has taken off
-	turn   chan struct{} // capacity 1: it may move
-	landed chan struct{} // capacity 1: it has come to rest, or to its end
+	s *Script
+	r *request
+
+	// These fields are used only if the request takes turns.
+	aloft  bool
+	turn   chan struct{} // capacity 1: the request may run
+	landed chan struct{} // capacity 1: the request has finished or blocked
 	rests  atomic.Bool
 }
 
-// flights are those under way.
-type flights struct {
-	busy  atomic.Int32 // that are not at rest
-	mu    sync.Mutex
-	queue []*flight // to take off or to move on
-	going bool
-}
+func (p *flight) Member() voice                { return p.s }
+func (p *flight) Done() <-chan struct{}        { return p.s.driver.Runner.Done() }
+func (p *flight) ReadAhead() chan frameOrError { return nil }
+func (p *flight) HoldUntil(<-chan struct{})    { p.s.driver.Loop.changed() }
+func (p *flight) LongPoll() func()             { return func() {} }
+func (p *flight) Ordered() bool                { return p.turn != nil }
 
-// takeOff queues a request. On the loop.
-func (fs *flights) takeOff(s *Script, r *request) {
-	f := &flight{s: s, r: r, turn: make(chan struct{}, 1), landed: make(chan struct{}, 1)}
-	r.conn.flight = f
-	fs.add(s.c, f)
-}
-
-func (fs *flights) add(c *Cluster, f *flight) {
-	fs.mu.Lock()
-	defer fs.mu.Unlock()
-	fs.busy.Add(1)
-	fs.queue = append(fs.queue, f)
-	if !fs.going {
-		fs.going = c.spawn(func() { fs.run(c) })
+func (p *flight) Park() func() {
+	if !p.Ordered() || !p.rests.CompareAndSwap(false, true) {
+		return func() {}
+	}
+	p.s.driver.flights.busy.Add(-1)
+	p.landed <- struct{}{}
+	p.s.driver.Loop.changed()
+	return func() {
+		p.Wake()
+		select {
+		case <-p.turn:
+		case <-p.Done():
+		}
 	}
 }
 
-func (fs *flights) run(c *Cluster) {
+func (p *flight) Wake() {
+	if p.rests.CompareAndSwap(true, false) {
+		p.s.driver.flights.add(p)
+	}
+}
+
+// fly handles the request and gives the member its response.
+func (p *flight) fly() {
+	dr := p.s.driver
+	result, err := dr.handle(p.r)
+	failed := caught(func() {
+		dr.Loop.do(func() {
+			defer dr.flights.busy.Add(-1)
+			if resp, ok := result.(kmsg.Response); ok && err == nil {
+				p.s.hear(resp)
+			} else {
+				p.s.lost()
+			}
+			dr.Loop.finishTurn(dr.Clock.Now()) // queues follow-up requests while this one is still busy
+		})
+	})
+	if failed != nil {
+		dr.Runner.bug("the response to a scripted member's %s: %v", p.r.key, failed.value)
+	}
+	p.landed <- struct{}{}
+}
+
+// flights runs scripted requests one at a time.
+type flights struct {
+	busy  atomic.Int32 // requests that are queued or running
+	mu    sync.Mutex
+	queue []*flight
+	going bool
+}
+
+// takeOff queues a new request. It runs on the loop.
+func (q *flights) takeOff(p *flight) {
+	p.turn, p.landed = make(chan struct{}, 1), make(chan struct{}, 1)
+	q.add(p)
+}
+
+func (q *flights) add(p *flight) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	q.busy.Add(1)
+	q.queue = append(q.queue, p)
+	if !q.going {
+		q.going = p.s.driver.Runner.spawn(q.run)
+	}
+}
+
+func (q *flights) run() {
 	for {
-		fs.mu.Lock()
-		if len(fs.queue) == 0 {
-			fs.going = false
-			fs.mu.Unlock()
+		q.mu.Lock()
+		if len(q.queue) == 0 {
+			q.going = false
+			q.mu.Unlock()
 			return
 		}
-		f := fs.queue[0]
-		fs.queue = fs.queue[1:]
-		fs.mu.Unlock()
-		if f.aloft {
-			f.turn <- struct{}{}
+		p := q.queue[0]
+		q.queue = q.queue[1:]
+		q.mu.Unlock()
+		if p.aloft {
+			p.turn <- struct{}{}
 		} else {
-			f.aloft = true
-			if !c.spawn(func() { f.fly(c) }) {
+			p.aloft = true
+			if !p.s.driver.Runner.spawn(p.fly) {
 				return
 			}
 		}
 		select {
-		case <-f.landed:
-		case <-c.closing:
+		case <-p.landed:
+		case <-p.Done():
 			return
 		}
 	}
 }
 
-func (f *flight) fly(c *Cluster) {
-	ans, err := c.intercepted(f.r, c.handlers[f.r.key])
-	failed := caught(func() {
-		c.loop.do(func() {
-			defer c.groups.scripts.flights.busy.Add(-1) // landed, whatever became of it
-			if resp, ok := ans.(kmsg.Response); ok && err == nil {
-				f.s.hear(resp)
-			} else {
-				f.s.lost()
-			}
-			c.endTurn(c.clock.Now()) // what follows from it takes off before this one counts as landed
-		})
-	})
-	if failed != nil {
-		c.bug("the answer of a scripted member's %s: %v", f.r.key, failed.value)
-	}
-	f.landed <- struct{}{}
-}
-
-// rests marks the time in which the request stands somewhere; the returned function ends it, when it is its turn.
-func (c *conn) rests() func() {
-	f := c.flight
-	if f == nil || !f.rests.CompareAndSwap(false, true) {
-		return func() {}
-	}
-	c.cluster.groups.scripts.flights.busy.Add(-1)
-	f.landed <- struct{}{}
-	c.cluster.changed()
-	return func() {
-		f.goesOn()
-		select {
-		case <-f.turn:
-		case <-c.cluster.closing:
-		}
-	}
-}
-
-// goesOn queues a request that stands somewhere to move on; who lets it go calls it before the request itself knows.
-func (f *flight) goesOn() {
-	if f != nil && f.rests.CompareAndSwap(true, false) {
-		f.s.c.groups.scripts.flights.add(f.s.c, f)
-	}
-}
-
-// restLimit bounds how long a steering call waits for the scripted members: user code in a rule may itself be what steers.
+// restLimit bounds AwaitIdle, because a rule's callback may itself be the caller.
 const restLimit = 2 * time.Second
 
-// Rest waits until the scripted members have done what they can do without any time passing. From off the loop.
-func (c *Cluster) Rest() {
+// AwaitIdle waits until the scripted members have done what they can do without any time passing. From off the loop.
+func (dr *scripts) AwaitIdle() {
 	ctx, cancel := context.WithTimeout(context.Background(), restLimit)
 	defer cancel()
-	_ = c.Await(ctx, func() bool {
-		co := c.groups
-		return len(co.scripts.ready) == 0 && len(co.dirty) == 0 && co.scripts.flights.busy.Load() == 0 // not in the middle of a turn
+	_ = dr.Loop.Await(ctx, func() bool {
+		return len(dr.ready) == 0 && dr.Groups.Flushed() && dr.flights.busy.Load() == 0 // not in the middle of a turn
 	})
 }

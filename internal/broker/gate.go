@@ -9,19 +9,19 @@ import (
 // Gate is where requests wait until the test lets them go. The zero value is not useful: see NewGate.
 type Gate struct {
 	Name  string
-	c     *Cluster
+	in    *injector
 	mu    sync.Mutex
 	open  chan struct{} // closed when the gate is open for good
 	done  bool
 	ever  int
 	stood []*Call // who waits now
-	// flights are the requests of scripted members among them.
-	flights []*flight
+	// ordered are the requests of scripted members among them.
+	ordered []peer
 }
 
 // NewGate makes a closed gate.
-func (c *Cluster) NewGate(name string) *Gate {
-	return &Gate{Name: name, c: c, open: make(chan struct{})}
+func (in *injector) NewGate(name string) *Gate {
+	return &Gate{Name: name, in: in, open: make(chan struct{})}
 }
 
 // Open lets everybody go, now and later.
@@ -29,13 +29,13 @@ func (g *Gate) Open() {
 	g.mu.Lock()
 	if !g.done {
 		g.done = true
-		for _, f := range g.flights {
-			f.goesOn()
+		for _, f := range g.ordered {
+			f.Wake()
 		}
 		close(g.open)
 	}
 	g.mu.Unlock()
-	g.c.Rest()
+	g.in.Scripts.AwaitIdle()
 }
 
 // Waiting are the requests that stand at the gate.
@@ -52,21 +52,21 @@ func (g *Gate) Ever() int {
 	return g.ever
 }
 
-func (g *Gate) enter(call *Call, f *flight) (open <-chan struct{}, leave func()) {
+func (g *Gate) enter(call *Call, f peer) (open <-chan struct{}, leave func()) {
 	g.mu.Lock()
-	if f != nil {
-		g.flights = append(g.flights, f)
+	if f.Ordered() {
+		g.ordered = append(g.ordered, f)
 	}
 	g.stood = append(g.stood, call)
 	g.ever++
 	g.mu.Unlock()
-	g.c.changed()
+	g.in.Loop.changed()
 	return g.open, func() {
 		g.mu.Lock()
-		g.flights = slices.DeleteFunc(g.flights, func(o *flight) bool { return o == f })
+		g.ordered = slices.DeleteFunc(g.ordered, func(o peer) bool { return o == f })
 		g.stood = slices.DeleteFunc(g.stood, func(o *Call) bool { return o == call })
 		g.mu.Unlock()
-		g.c.changed()
+		g.in.Loop.changed()
 	}
 }
 
@@ -80,42 +80,41 @@ const (
 	unhandled orphan = false
 )
 
-// waitAt keeps the request at a gate. The connection reads one frame ahead meanwhile, so that a client that gives up is noticed.
-func (c *conn) waitAt(g *Gate, r *request, o orphan) error {
-	c.standing.Store(int32(r.key) + 1) // before the gate tells that somebody came, or a wait that looks then finds the client still busy
-	open, leave := g.enter(r.call(), c.flight)
+// wait keeps the request at a gate. The connection reads one frame ahead meanwhile, so that a client that gives up is noticed.
+func (g *Gate) wait(r *request, o orphan) error {
+	r.session.standing.Store(int32(r.key) + 1) // before the gate tells that somebody came, or a wait that looks then finds the client still busy
+	open, leave := g.enter(newCall(r), r.peer)
 	defer leave()
-	defer c.standing.Store(0)
-	defer c.rests()()
-	return c.waitFor(open, o)
+	defer r.session.standing.Store(0)
+	defer r.peer.Park()()
+	return r.waitFor(open, o)
 }
 
 // sleep waits for d of real time.
-func (c *conn) sleep(d time.Duration) error {
+func (r *request) sleep(d time.Duration) error {
 	over := make(chan struct{})
 	t := time.AfterFunc(d, func() { close(over) })
 	defer t.Stop()
-	defer c.rests()()
-	return c.waitFor(over, sent)
+	defer r.peer.Park()()
+	return r.waitFor(over, sent)
 }
 
-func (c *conn) waitFor(ready <-chan struct{}, o orphan) error {
+func (r *request) waitFor(ready <-chan struct{}, o orphan) error {
 	select {
 	case <-ready:
 		return nil
 	default:
 	}
-	c.input.holdUntil(ready)
-	c.cluster.changed()
+	r.peer.HoldUntil(ready)
 	var ahead chan frameOrError
 	if o == unhandled {
-		ahead = c.readAhead()
+		ahead = r.peer.ReadAhead()
 	}
 	for {
 		select {
 		case <-ready:
 			return nil
-		case <-c.done:
+		case <-r.peer.Done():
 			return errClosed
 		case f := <-ahead:
 			ahead <- f // left for conn.next

@@ -6,82 +6,69 @@ import (
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
-// handler answers a request by returning: a response, nil for no answer (acks 0), or an error that closes the connection.
-type handler func(*request) (answer, error)
-
-// maxKey is above every API key of Kafka 4.3.1.
-const maxKey = 93
-
-// Served tells whether requests of an API are handled here.
-func Served(key wire.Key) bool {
-	return key >= 0 && key < maxKey && handlers()[key] != nil
+// requestChain returns the path of every request from a client: decode, quota, authentication,
+// fault injection, authorization, handler, encode.
+func (c *Cluster) requestChain() frameHandler {
+	handle := chain([]stage{
+		c.logRequest,
+		c.Quotas.Enforce,
+		c.Security.Authenticate,
+		c.Faults.Inject,
+		c.recoverPanic,
+		c.Security.Authorize,
+	}, c.dispatch)
+	return func(cn *conn, frame []byte) error {
+		r, err := cn.decode(frame)
+		if err != nil {
+			return err
+		}
+		resp, err := handle(r)
+		return cn.respond(r, resp, err)
+	}
 }
 
-// handlers is the protocol's table of contents: what is not here is not served, nor advertised. All clusters share it.
-var handlers = sync.OnceValue(func() *[maxKey]handler {
-	return &[maxKey]handler{
-		wire.Produce:                      (*request).produce,
-		wire.Fetch:                        (*request).fetch,
-		wire.ListOffsets:                  (*request).listOffsets,
-		wire.Metadata:                     (*request).metadata,
-		wire.OffsetCommit:                 (*request).offsetCommit,
-		wire.OffsetFetch:                  (*request).offsetFetch,
-		wire.FindCoordinator:              (*request).findCoordinator,
-		wire.JoinGroup:                    (*request).joinGroup,
-		wire.Heartbeat:                    (*request).heartbeat,
-		wire.LeaveGroup:                   (*request).leaveGroup,
-		wire.SyncGroup:                    (*request).syncGroup,
-		wire.DescribeGroups:               (*request).describeGroups,
-		wire.ListGroups:                   (*request).listGroups,
-		wire.SASLHandshake:                (*request).saslHandshake,
-		wire.ApiVersions:                  (*request).apiVersions,
-		wire.CreateTopics:                 (*request).createTopics,
-		wire.DeleteTopics:                 (*request).deleteTopics,
-		wire.DeleteRecords:                (*request).deleteRecords,
-		wire.InitProducerID:               (*request).initProducerID,
-		wire.AddPartitionsToTxn:           (*request).addPartitionsToTxn,
-		wire.AddOffsetsToTxn:              (*request).addOffsetsToTxn,
-		wire.EndTxn:                       (*request).endTxn,
-		wire.WriteTxnMarkers:              (*request).writeTxnMarkers,
-		wire.TxnOffsetCommit:              (*request).txnOffsetCommit,
-		wire.DescribeTransactions:         (*request).describeTransactions,
-		wire.ListTransactions:             (*request).listTransactions,
-		wire.OffsetForLeaderEpoch:         (*request).offsetForLeaderEpoch,
-		wire.DescribeACLs:                 (*request).withoutAuthorizer,
-		wire.CreateACLs:                   (*request).withoutAuthorizer,
-		wire.DeleteACLs:                   (*request).withoutAuthorizer,
-		wire.DescribeConfigs:              (*request).describeConfigs,
-		wire.AlterConfigs:                 (*request).alterConfigs,
-		wire.AlterReplicaLogDirs:          (*request).alterReplicaLogDirs,
-		wire.DescribeLogDirs:              (*request).describeLogDirs,
-		wire.SASLAuthenticate:             (*request).saslAuthenticate,
-		wire.CreatePartitions:             (*request).createPartitions,
-		wire.CreateDelegationToken:        (*request).tokenWithoutAuthentication,
-		wire.RenewDelegationToken:         (*request).tokenWithoutAuthentication,
-		wire.ExpireDelegationToken:        (*request).tokenWithoutAuthentication,
-		wire.DescribeDelegationToken:      (*request).tokenWithoutAuthentication,
-		wire.DeleteGroups:                 (*request).deleteGroups,
-		wire.ElectLeaders:                 (*request).electLeaders,
-		wire.IncrementalAlterConfigs:      (*request).incrementalAlterConfigs,
-		wire.AlterPartitionReassignments:  (*request).alterPartitionReassignments,
-		wire.ListPartitionReassignments:   (*request).listPartitionReassignments,
-		wire.OffsetDelete:                 (*request).offsetDelete,
-		wire.DescribeClientQuotas:         (*request).describeClientQuotas,
-		wire.AlterClientQuotas:            (*request).alterClientQuotas,
-		wire.DescribeUserSCRAMCredentials: (*request).describeUserScramCredentials,
-		wire.AlterUserSCRAMCredentials:    (*request).alterUserScramCredentials,
-		wire.DescribeQuorum:               (*request).describeQuorum,
-		wire.UpdateFeatures:               (*request).updateFeatures,
-		wire.DescribeCluster:              (*request).describeCluster,
-		wire.DescribeProducers:            (*request).describeProducers,
-		wire.UnregisterBroker:             (*request).unregisterBroker,
-		wire.ConsumerGroupHeartbeat:       withConsumerProtocol((*request).consumerGroupHeartbeat),
-		wire.ConsumerGroupDescribe:        withConsumerProtocol((*request).consumerGroupDescribe),
-		wire.GetTelemetrySubscriptions:    (*request).getTelemetrySubscriptions,
-		wire.PushTelemetry:                (*request).pushTelemetry,
-		wire.ListConfigResources:          (*request).listConfigResources,
-		wire.DescribeTopicPartitions:      (*request).describeTopicPartitions,
-		wire.AddRaftVoter:                 (*request).addRaftVoter,
-		wire.RemoveRaftVoter:              (*request).removeRaftVoter,
-	}
+// scriptedChain returns the path of a scripted member's request. Such a member is part of the test,
+// so quotas and security do not apply.
+func (c *Cluster) scriptedChain() handler {
+	return chain([]stage{c.logRequest, c.Faults.Inject, c.recoverPanic}, c.dispatch)
+}
+
+func (c *Cluster) logRequest(r *request, next handler) (answer, error) {
+	r.record()
+	c.Loop.changed()
+	return next(r)
+}
+
+func (c *Cluster) recoverPanic(r *request, next handler) (answer, error) {
+	return r.run(c.Runner, next)
+}
+
+func (c *Cluster) dispatch(r *request) (answer, error) { return c.handlers[r.key](c, r) }
+
+// handlerTable maps API keys to handlers. An API without one is neither served nor advertised.
+type handlerTable [maxKey]func(*Cluster, *request) (answer, error)
+
+// handlers returns the table that all clusters share.
+var handlers = sync.OnceValue(func() *handlerTable {
+	t := new(handlerTable)
+	mount(t, dataRoutes, func(c *Cluster) *dataHandler { return c.Data })
+	mount(t, groupRoutes, func(c *Cluster) *coordinator { return c.Groups })
+	mount(t, transactionRoutes, func(c *Cluster) *txnCoordinator { return c.Txns })
+	mount(t, adminRoutes, func(c *Cluster) *adminHandler { return c.Admin })
+	mount(t, securityRoutes, func(c *Cluster) *securityManager { return c.Security })
+	mount(t, quotaRoutes, func(c *Cluster) *quotaManager { return c.Quotas })
+	return t
 })
+
+// mount adds the routes of one component to the table.
+func mount[T any](t *handlerTable, rs routes[T], component func(*Cluster) T) {
+	for key, fn := range rs {
+		t[key] = func(c *Cluster, r *request) (answer, error) { return fn(component(c), r) }
+	}
+}
+
+// maxKey is greater than every API key of Kafka 4.3.1.
+const maxKey = 93
+
+// Served reports whether an API has a handler.
+func Served(key wire.Key) bool { return key >= 0 && key < maxKey && handlers()[key] != nil }

@@ -147,32 +147,32 @@ func (h *history) repeats(e groups.Event) bool {
 }
 
 // historyAdd adds an event that is not of one group's coordinator. On the loop.
-func (c *Cluster) historyAdd(kind groups.EventKind, client, cause string) {
-	c.history.add(groups.Event{At: c.clock.Now(), Kind: kind, ClientID: client, Cause: cause})
+func (j *eventJournal) historyAdd(kind groups.EventKind, client, cause string) {
+	j.history.add(groups.Event{At: j.Clock.Now(), Kind: kind, ClientID: client, Cause: cause})
 }
 
 // note adds to the history from off the loop.
-func (c *Cluster) note(e groups.Event) {
-	c.loop.post(func() {
-		e.At = c.clock.Now()
-		c.history.add(e)
+func (j *eventJournal) note(e groups.Event) {
+	j.Loop.post(func() {
+		e.At = j.Clock.Now()
+		j.history.add(e)
 	})
 }
 
 // NoteEnd notes, for who reads a timeline, that the test ends: these holds are let go and all pauses lifted, so that what comes is not what the test saw. Where there are none it
 // notes nothing. From off the loop.
-func (c *Cluster) NoteEnd(how groups.EventKind, holds []string) {
-	all := append(c.pauses.names(), holds...)
+func (in *injector) NoteEnd(how groups.EventKind, holds []string) {
+	all := append(in.pauses.names(), holds...)
 	if len(all) == 0 {
 		return
 	}
 	all, more := firstNames(all)
-	c.loop.do(func() { c.historyAdd(how, "", "let go are "+strings.Join(all, ", ")+more) })
+	in.Loop.do(func() { in.Journal.historyAdd(how, "", "let go are "+strings.Join(all, ", ")+more) })
 }
 
 // History is what happened to a group, and to the cluster at large, in order; "" for everything. From off the loop.
-func (c *Cluster) History(group string) (events []groups.Event) {
-	c.loop.look(func() { events = c.historyNow(group) })
+func (j *eventJournal) History(group string) (events []groups.Event) {
+	j.Loop.Inspect(func() { events = j.historyNow(group) })
 	for i := range events { // stored events share their maps, and the caller may edit the result
 		owned := maps.Clone(events[i].Partitions)
 		for topic, partitions := range owned {
@@ -184,10 +184,10 @@ func (c *Cluster) History(group string) (events []groups.Event) {
 }
 
 // HistoryAround is a group's History, and between its events what the test did to the time, to brokers and to the group's clients: for a reader. From off the loop.
-func (c *Cluster) HistoryAround(group string) (events []groups.Event) {
-	c.loop.look(func() {
+func (j *eventJournal) HistoryAround(group string) (events []groups.Event) {
+	j.Loop.Inspect(func() {
 		clients := map[string]bool{"": true} // "": all are cut off
-		for _, some := range c.history.chunks {
+		for _, some := range j.history.chunks {
 			for i := range some {
 				e := &some[i]
 				switch {
@@ -208,9 +208,9 @@ func (c *Cluster) HistoryAround(group string) (events []groups.Event) {
 }
 
 // historyNow is History for callers on the loop.
-func (c *Cluster) historyNow(group string) []groups.Event {
+func (j *eventJournal) historyNow(group string) []groups.Event {
 	var events []groups.Event
-	for _, some := range c.history.chunks {
+	for _, some := range j.history.chunks {
 		for i := range some {
 			if e := &some[i]; group == "" || e.Group == group {
 				events = append(events, *e)
@@ -221,7 +221,7 @@ func (c *Cluster) historyNow(group string) []groups.Event {
 }
 
 // StartedAt is the broker's time when the cluster was started.
-func (c *Cluster) StartedAt() time.Time { return c.history.started }
+func (j *eventJournal) StartedAt() time.Time { return j.history.started }
 
 // Now is the broker's time.
-func (c *Cluster) Now() time.Time { return c.clock.Now() }
+func (c *Cluster) Now() time.Time { return c.Clock.Now() }

@@ -13,18 +13,18 @@ import (
 const producerExpiryInterval = "producer.id.expiration.check.interval.ms"
 
 // scheduleLogs begins the housekeeping at a cluster's start.
-func (c *Cluster) scheduleLogs() {
-	d := c.derived(c.nodes[0].id)
-	c.schedule("retention", d.logTaskDelay, "log.retention.check.interval.ms", c.applyRetention)
-	c.schedule("expiry of producer ids", d.producerExpiryInterval, producerExpiryInterval, c.expireProducers)
-	c.schedule("log cleaner", d.logTaskDelay, "log.cleaner.backoff.ms", c.cleanLogs).idle = func(until time.Time) bool {
-		return len(c.cleanable(until)) == 0 // a log that is due once stays so
+func (st *store) scheduleLogs() {
+	d := st.clusterDerived()
+	st.Tasks.schedule("retention", d.logTaskDelay, st.interval("log.retention.check.interval.ms"), st.applyRetention)
+	st.Tasks.schedule("expiry of producer ids", d.producerExpiryInterval, st.interval(producerExpiryInterval), st.expireProducers)
+	st.Tasks.schedule("log cleaner", d.logTaskDelay, st.interval("log.cleaner.backoff.ms"), st.cleanLogs).idle = func(until time.Time) bool {
+		return len(st.cleanable(until)) == 0 // a log that is due once stays so
 	}
 }
 
 // eachPartition calls fn for all partitions, in the order of names and numbers.
-func (c *Cluster) eachPartition(fn func(*partition)) {
-	m := c.meta.Load()
+func (st *store) eachPartition(fn func(*partition)) {
+	m := st.Load()
 	for _, name := range m.topicNames() {
 		for _, p := range m.topic(name).partitions {
 			fn(p)
@@ -32,8 +32,8 @@ func (c *Cluster) eachPartition(fn func(*partition)) {
 	}
 }
 
-func (c *Cluster) applyRetention(now time.Time) {
-	c.eachPartition(func(p *partition) { p.applyRetention(now) })
+func (st *store) applyRetention(now time.Time) {
+	st.eachPartition(func(p *partition) { p.applyRetention(now) })
 }
 
 // applyRetention removes the segments that are past their retention.
@@ -47,8 +47,8 @@ func (p *partition) applyRetention(now time.Time) partitionlog.Removed {
 	return removed
 }
 
-func (c *Cluster) expireProducers(now time.Time) {
-	c.eachPartition(func(p *partition) {
+func (st *store) expireProducers(now time.Time) {
+	st.eachPartition(func(p *partition) {
 		p.mu.Lock()
 		defer p.mu.Unlock()
 		p.log.ExpireProducers(now.UnixMilli())
@@ -56,20 +56,20 @@ func (c *Cluster) expireProducers(now time.Time) {
 }
 
 // cleanLogs compacts the logs that are due.
-func (c *Cluster) cleanLogs(now time.Time) {
-	if !c.settings(c.nodes[0].id).Bool("log.cleaner.enable") {
+func (st *store) cleanLogs(now time.Time) {
+	if !st.clusterSettings().Bool("log.cleaner.enable") {
 		return
 	}
-	for _, p := range c.cleanable(now) {
+	for _, p := range st.cleanable(now) {
 		if _, err := p.compact(now); err != nil {
-			c.log.Warn("a partition can't be compacted, and is left alone from now on", "topic", p.topic, "partition", p.index, "reason", err)
+			st.Log.Warn("a partition can't be compacted, and is left alone from now on", "topic", p.topic, "partition", p.index, "reason", err)
 		}
 	}
 }
 
 // cleanable returns the partitions that are due for compaction at the given time.
-func (c *Cluster) cleanable(now time.Time) (due []*partition) {
-	m := c.meta.Load()
+func (st *store) cleanable(now time.Time) (due []*partition) {
+	m := st.Load()
 	for _, name := range m.topicNames() {
 		t := m.topic(name)
 		if !t.configs.CleanupPolicyCompact {
@@ -88,8 +88,8 @@ func (c *Cluster) cleanable(now time.Time) (due []*partition) {
 
 // compact runs one pass of the cleaner.
 func (p *partition) compact(now time.Time) (partitionlog.CompactResult, error) {
-	scratch := p.cluster.codecs.Get().(*partitionlog.Codecs)
-	defer p.cluster.codecs.Put(scratch)
+	scratch := p.store.codecs.Get().(*partitionlog.Codecs)
+	defer p.store.codecs.Put(scratch)
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	res, err := p.log.Compact(now.UnixMilli(), scratch)

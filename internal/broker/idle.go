@@ -17,33 +17,49 @@ const (
 	waits             // for something to happen: records, news for a heartbeat
 )
 
-// waiting marks the time in which a request only waits for something to happen; the returned function ends it.
-func (c *conn) waiting() func() {
+// LongPoll marks the time in which a request only waits for something to happen; the returned function ends it.
+func (c *conn) LongPoll() func() {
 	c.doing.Store(waits)
-	c.cluster.changed()
+	c.node.set.Loop.changed()
 	return func() { c.doing.Store(handles) }
 }
 
-// Busy says what is still going on: requests in flight, scripted members' included, and held ones. On the loop.
+// Busy describes the requests in flight, including held and scripted ones. It runs on the loop.
 func (c *Cluster) Busy() []string {
-	var busy []string
-	for _, n := range c.nodes {
-		for _, cn := range n.connections() {
-			if cn.doing.Load() == handles {
-				busy = append(busy, fmt.Sprintf("%s of client %q at broker %d is in flight", cn.requests.last(), cn.clientID(), n.id))
-			}
-		}
-	}
-	for _, group := range sortedKeys(c.groups.scripts.byGroup) {
-		for _, s := range c.groups.scripts.byGroup[group] {
-			if s.flying && s.alive() {
-				busy = append(busy, fmt.Sprintf("a request of scripted member %q is in flight", s.spec.Client))
-			}
-		}
-	}
+	busy := append(c.Servers.InFlight(), c.Scripts.InFlight()...)
 	slices.Sort(busy)
 	return busy
 }
 
 // onlyWaits are requests that a coordinator parks for no work of its own.
 func onlyWaits(k wire.Key) bool { return k == wire.Heartbeat || k == wire.ConsumerGroupHeartbeat }
+
+// Done implements Peer.
+func (c *conn) Done() <-chan struct{} { return c.done }
+
+// HoldUntil implements Peer.
+func (c *conn) HoldUntil(released <-chan struct{}) {
+	c.input.holdUntil(released)
+	c.node.set.Loop.changed()
+}
+
+// Ordered implements Peer. Connections run concurrently.
+func (*conn) Ordered() bool { return false }
+
+// Park implements Peer.
+func (*conn) Park() func() { return func() {} }
+
+// Wake implements Peer.
+func (*conn) Wake() {}
+
+// InFlight describes the requests that are being handled, except long polls.
+func (ns *nodeSet) InFlight() (busy []string) {
+	for _, n := range ns.nodes {
+		for _, cn := range n.connections() {
+			if cn.doing.Load() == handles {
+				busy = append(busy, fmt.Sprintf("%s of client %q at broker %d is in flight", cn.requests.last(), cn.clientID(), n.id))
+			}
+		}
+	}
+	return busy
+}

@@ -75,7 +75,7 @@ type rules struct {
 // mayTake tells whether a rule may apply to a request, by those of its conditions that neither run user code nor count.
 func (rs *rules) mayTake(r *request) bool {
 	for _, rule := range rs.all() {
-		if (rule.Key == AnyKey || rule.Key == r.key) && (rule.Client == "" || rule.Client == r.client) && (rule.Broker == 0 || rule.Broker == r.node.id) &&
+		if (rule.Key == AnyKey || rule.Key == r.key) && (rule.Client == "" || rule.Client == r.client) && (rule.Broker == 0 || rule.Broker == r.nodeID) &&
 			(rule.Group == "" || slices.Contains(groupsOf(r.body), rule.Group)) && !rule.spent() {
 			return true
 		}
@@ -84,43 +84,43 @@ func (rs *rules) mayTake(r *request) bool {
 }
 
 // AddRule makes a rule count from the next request on.
-func (c *Cluster) AddRule(r *Rule) {
-	c.rules.mu.Lock()
-	defer c.rules.mu.Unlock()
+func (in *injector) AddRule(r *Rule) {
+	in.rules.mu.Lock()
+	defer in.rules.mu.Unlock()
 	r.live.Store(true)
-	c.rules.live++
-	next := append(c.rules.all(), r) // readers of the old list do not look beyond its length
-	c.rules.list.Store(&next)
+	in.rules.live++
+	next := append(in.rules.all(), r) // readers of the old list do not look beyond its length
+	in.rules.list.Store(&next)
 }
 
 // RejectRule records in the timeline and the log that a rule was invalid and will not act.
-func (c *Cluster) RejectRule(name string, err error) {
-	c.note(groups.Event{Kind: EventFault, Cause: fmt.Sprintf("rule %s was rejected: %v", name, err)})
-	c.log.Warn("fault rule rejected", "rule", name, "reason", err)
+func (in *injector) RejectRule(name string, err error) {
+	in.Journal.note(groups.Event{Kind: EventFault, Cause: fmt.Sprintf("rule %s was rejected: %v", name, err)})
+	in.Log.Warn("fault rule rejected", "rule", name, "reason", err)
 }
 
 // RemoveRule ends a rule; requests it holds are let go by its gate, not by this.
-func (c *Cluster) RemoveRule(r *Rule) {
-	c.rules.mu.Lock()
-	defer c.rules.mu.Unlock()
+func (in *injector) RemoveRule(r *Rule) {
+	in.rules.mu.Lock()
+	defer in.rules.mu.Unlock()
 	r.mu.Lock()
 	wasLive := r.live.Swap(false)
 	if wasLive && !r.Internal && r.acted == 0 {
-		c.rules.idle = append(c.rules.idle, c.idleRule(r))
+		in.rules.idle = append(in.rules.idle, in.idleRule(r))
 	}
 	r.removed = true
 	r.mu.Unlock()
 	if wasLive {
-		c.rules.live--
+		in.rules.live--
 	}
-	if c.rules.live > len(c.rules.all())/2 {
+	if in.rules.live > len(in.rules.all())/2 {
 		return
 	}
-	next := slices.DeleteFunc(slices.Clone(c.rules.all()), func(o *Rule) bool { return !o.live.Load() })
+	next := slices.DeleteFunc(slices.Clone(in.rules.all()), func(o *Rule) bool { return !o.live.Load() })
 	if len(next) == 0 {
-		c.rules.list.Store(nil)
+		in.rules.list.Store(nil)
 	} else {
-		c.rules.list.Store(&next)
+		in.rules.list.Store(&next)
 	}
 }
 
@@ -146,7 +146,7 @@ func (r *Rule) spent() bool {
 }
 
 // takes tells whether the rule acts on this request, and counts it. A Fail acts only where the rules before it have left something of what it names.
-func (r *Rule) takes(c *Cluster, call *Call, left kmsg.Request) bool {
+func (r *Rule) takes(in *injector, call *Call, left kmsg.Request) bool {
 	if r.Key != AnyKey && r.Key != call.Key || r.Client != "" && r.Client != call.Client || r.Broker != 0 && r.Broker != call.Broker {
 		return false
 	}
@@ -157,13 +157,13 @@ func (r *Rule) takes(c *Cluster, call *Call, left kmsg.Request) bool {
 	if r.Group != "" && !slices.Contains(groupsOf(about), r.Group) {
 		return false
 	}
-	if (r.Topic != "" || r.Partition >= 0) && !c.names(about, call, r) {
+	if (r.Topic != "" || r.Partition >= 0) && !in.names(about, call, r) {
 		return false
 	}
 	if r.spent() {
 		return false
 	}
-	if r.When != nil && !c.userBool(r, call) {
+	if r.When != nil && !in.userBool(r, call) {
 		return false
 	}
 	r.mu.Lock()
@@ -177,7 +177,7 @@ func (r *Rule) takes(c *Cluster, call *Call, left kmsg.Request) bool {
 	}
 	r.acted++
 	if r.Times == 0 && (r.Action.Fail != nil || r.Action.Drop || r.Action.LoseReply) && r.endless.add(call.Client) {
-		c.log.Warn(fmt.Sprintf("a rule without a bound has acted %d times on one client, which seems to try for ever; Times(n) bounds it", endlessTries),
+		in.Log.Warn(fmt.Sprintf("a rule without a bound has acted %d times on one client, which seems to try for ever; Times(n) bounds it", endlessTries),
 			"rule", r.Name, "at", r.At, "client", call.Client)
 	}
 	return true
@@ -210,46 +210,32 @@ func (e *endless) add(client string) bool {
 }
 
 // userBool asks a rule's When; a panic in it is the test's failure, not the broker's.
-func (c *Cluster) userBool(r *Rule, call *Call) (yes bool) {
+func (in *injector) userBool(r *Rule, call *Call) (yes bool) {
 	if r.Internal { // a hold's own
 		return r.When(call)
 	}
-	c.runUser("When of "+r.Name, func() func() {
+	in.Runner.runUser("When of "+r.Name, func() func() {
 		answer := r.When(call)
 		return func() { yes = answer }
 	})
 	return yes
 }
 
-// intercepted runs a request's handler, with what the test wants done before and after it.
-func (c *Cluster) intercepted(r *request, fn handler) (answer, error) {
-	r.conn.requests.add(r)
-	c.changed()
-	if err := r.atPause(); err != nil {
-		return nil, err
-	}
-	ans, err := c.underRules(r, fn)
-	if err != nil {
-		return nil, err
-	}
-	return ans, r.atPause()
-}
-
 // underRules handles a request by the rules that match it.
-func (c *Cluster) underRules(r *request, fn handler) (answer, error) {
-	list := c.rules.list.Load()
+func (in *injector) underRules(r *request, fn handler) (answer, error) {
+	list := in.rules.list.Load()
 	if list == nil {
-		return r.run(fn)
+		return fn(r)
 	}
 	w := &walk{
-		c: c, r: r, call: r.call(),
+		in: in, r: r, call: newCall(r),
 		fn: fn, serving: true, left: r.body,
 	}
 	for _, rule := range *list {
 		if w.left == nil {
 			break
 		}
-		if failedInside(w.partial, rule, r.body) || !rule.takes(c, w.call, w.left) {
+		if failedInside(w.partial, rule, r.body) || !rule.takes(in, w.call, w.left) {
 			continue
 		}
 		if err := w.meet(rule); err != nil {
@@ -265,7 +251,7 @@ func (c *Cluster) underRules(r *request, fn handler) (answer, error) {
 
 // walk is a request's way along its rules.
 type walk struct {
-	c    *Cluster
+	in   *injector
 	r    *request
 	call *Call
 
@@ -278,32 +264,32 @@ type walk struct {
 
 // meet does what a rule says of the request before it is handled.
 func (w *walk) meet(rule *Rule) error {
-	c, r, a := w.c, w.r, &rule.Action
+	r, a := w.r, &rule.Action
 	switch {
 	case a.Drop:
-		c.noteRule(rule, r, "connection cut before the request was handled")
+		w.in.noteRule(rule, r, "connection cut before the request was handled")
 		return fmt.Errorf("%s: cut by the test before it was handled", rule.Name)
 	case a.Fail != nil:
-		c.noteRule(rule, r, "failed with "+a.Fail.String())
+		w.in.noteRule(rule, r, "failed with "+a.Fail.String())
 		if failsPart(rule, r) {
 			w.partial = append(w.partial, rule)
-			w.left = c.leftBy(r, w.partial)
+			w.left = w.in.leftBy(r, w.partial)
 			return nil
 		}
-		w.fn, w.serving, w.left = func(r *request) (answer, error) { return errorForm(r, *a.Fail), nil }, false, nil
+		w.fn, w.serving, w.left = func(r *request) (answer, error) { return w.in.errorForm(r, *a.Fail), nil }, false, nil
 	case a.Reply != nil:
-		c.noteRule(rule, r, "answered by the test")
-		own := errorForm(r, wire.UnknownServerError)
-		if resp := c.userReply(rule, w.call); resp != nil {
+		w.in.noteRule(rule, r, "answered by the test")
+		own := w.in.errorForm(r, wire.UnknownServerError)
+		if resp := w.in.userReply(rule, w.call); resp != nil {
 			own = resp
 		}
 		w.fn, w.serving, w.left, w.partial = func(*request) (answer, error) { return own, nil }, false, nil, nil // it answers for everything
 	case a.Delay > 0:
-		c.noteRule(rule, r, fmt.Sprintf("delayed by %s", a.Delay))
-		return r.conn.sleep(a.Delay)
+		w.in.noteRule(rule, r, fmt.Sprintf("delayed by %s", a.Delay))
+		return r.sleep(a.Delay)
 	case a.Hold != nil:
-		c.noteRule(rule, r, "stands here before it is handled")
-		return r.conn.waitAt(a.Hold, r, sent)
+		w.in.noteRule(rule, r, "stands here before it is handled")
+		return a.Hold.wait(r, sent)
 	case a.HoldReply != nil, a.LoseReply, a.Observe != nil:
 		w.after = append(w.after, rule)
 	}
@@ -314,9 +300,9 @@ func (w *walk) meet(rule *Rule) error {
 func (w *walk) handle() (answer, error) {
 	fn := w.fn
 	if len(w.partial) > 0 { // what takes requests apart is under run's eyes, too
-		fn = func(r *request) (answer, error) { return w.c.handlePartly(r, w.fn, w.serving, w.partial) }
+		fn = func(r *request) (answer, error) { return w.in.handlePartly(r, w.fn, w.serving, w.partial) }
 	}
-	ans, err := w.r.run(fn)
+	ans, err := w.r.run(w.in.Runner, fn)
 	if err != nil {
 		return nil, err
 	}
@@ -332,14 +318,14 @@ func (w *walk) answered(ans answer) error {
 		a := &rule.Action
 		switch {
 		case a.Observe != nil:
-			w.c.userObserve(rule, w.call.snapshot(ans))
+			w.in.userObserve(rule, w.call.snapshot(ans))
 		case a.HoldReply != nil:
-			w.c.noteRule(rule, w.r, "was handled; its answer stands here")
-			if err := w.r.conn.waitAt(a.HoldReply, w.r, sent); err != nil {
+			w.in.noteRule(rule, w.r, "was handled; its answer stands here")
+			if err := a.HoldReply.wait(w.r, sent); err != nil {
 				return err
 			}
 		case a.LoseReply:
-			w.c.noteRule(rule, w.r, "handled, the answer was lost")
+			w.in.noteRule(rule, w.r, "handled, the answer was lost")
 			return fmt.Errorf("%s: answer lost by the test", rule.Name)
 		}
 	}
@@ -357,26 +343,26 @@ func messageOf(a answer, version int16) kmsg.Response {
 	return nil
 }
 
-func (c *Cluster) userReply(rule *Rule, call *Call) (resp kmsg.Response) {
-	c.runUser("Reply of "+rule.Name, func() func() {
+func (in *injector) userReply(rule *Rule, call *Call) (resp kmsg.Response) {
+	in.Runner.runUser("Reply of "+rule.Name, func() func() {
 		answer := rule.Action.Reply(call)
 		return func() { resp = answer }
 	})
 	if resp != nil && resp.Key() != int16(call.Key) {
-		c.reportUser(fmt.Sprintf("Reply of %s returned a %T; the request is a %s: return its %T, or nil for UNKNOWN_SERVER_ERROR", rule.Name, resp, call.Key, call.Request.ResponseKind()), nil)
+		in.Runner.reportUser(fmt.Sprintf("Reply of %s returned a %T; the request is a %s: return its %T, or nil for UNKNOWN_SERVER_ERROR", rule.Name, resp, call.Key, call.Request.ResponseKind()), nil)
 		return nil
 	}
 	return resp
 }
 
-func (c *Cluster) userObserve(rule *Rule, call *Call) {
-	c.runUser("Observe of "+rule.Name, func() func() { rule.Action.Observe(call); return nil })
+func (in *injector) userObserve(rule *Rule, call *Call) {
+	in.Runner.runUser("Observe of "+rule.Name, func() func() { rule.Action.Observe(call); return nil })
 }
 
 // noteRule writes into the history what a rule did to a request.
-func (c *Cluster) noteRule(rule *Rule, r *request, what string) {
-	c.note(groups.Event{
+func (in *injector) noteRule(rule *Rule, r *request, what string) {
+	in.Journal.note(groups.Event{
 		Kind: EventFault, Group: groupOf(r.body), ClientID: r.client,
-		Cause: r.call().String() + ": " + what + " (" + rule.Name + ")",
+		Cause: newCall(r).String() + ": " + what + " (" + rule.Name + ")",
 	})
 }

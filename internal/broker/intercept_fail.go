@@ -129,10 +129,10 @@ func aboutAddedPartition(code wire.Code) bool {
 type failCode func(*entry) wire.Code
 
 // codesOf is what rules make of the entries of a request; of several that name the same the first one counts.
-func (c *Cluster) codesOf(req kmsg.Request, rules []*Rule) failCode {
+func (in *injector) codesOf(req kmsg.Request, rules []*Rule) failCode {
 	named := func(e *entry) wire.Code {
 		for _, rule := range rules {
-			if c.means(rule, e) && (e.ofPartition || !failsInside(rule, req)) {
+			if in.means(rule, e) && (e.ofPartition || !failsInside(rule, req)) {
 				return *rule.Action.Fail
 			}
 		}
@@ -155,14 +155,14 @@ func (c *Cluster) codesOf(req kmsg.Request, rules []*Rule) failCode {
 
 // leftBy is what rules that fail parts leave of a request, nil for nothing. An incremental Fetch stays whole, since it is also about partitions of its
 // session that it doesn't name.
-func (c *Cluster) leftBy(r *request, failing []*Rule) kmsg.Request {
+func (in *injector) leftBy(r *request, failing []*Rule) kmsg.Request {
 	if f, ok := r.body.(*kmsg.FetchRequest); ok && f.SessionEpoch > 0 {
 		if last := failing[len(failing)-1]; last.Topic == "" && last.Partition < 0 {
 			return nil
 		}
 		return r.body
 	}
-	codeOf := c.codesOf(r.body, failing)
+	codeOf := in.codesOf(r.body, failing)
 	if rest, n := part(r.body, true, func(e *entry) bool { return codeOf(e) == wire.None }); n > 0 {
 		return rest
 	}
@@ -193,15 +193,15 @@ func failsItself(key wire.Key) bool {
 
 // handlePartly handles a request of which rules fail a part: what they name is taken out, the rest is handled as if it were all, and then the
 // errors are put into the answer at the places that they have in the request. serving tells that fn serves the request, not the test.
-func (c *Cluster) handlePartly(r *request, fn handler, serving bool, failing []*Rule) (answer, error) {
+func (in *injector) handlePartly(r *request, fn handler, serving bool, failing []*Rule) (answer, error) {
 	switch {
 	case serving && failsItself(r.key):
-		r.fails = c.codesOf(r.body, failing)
-		return r.run(fn)
+		r.fails = in.codesOf(r.body, failing)
+		return r.run(in.Runner, fn)
 	case r.key == wire.Fetch: // a rule after these answers for the whole of it
-		return r.run(fn)
+		return r.run(in.Runner, fn)
 	}
-	codeOf := c.codesOf(r.body, failing)
+	codeOf := in.codesOf(r.body, failing)
 	var codes []wire.Code // that are answered, in the order of the request
 	rest := *r
 	var left int
@@ -214,13 +214,13 @@ func (c *Cluster) handlePartly(r *request, fn handler, serving bool, failing []*
 	})
 	switch {
 	case len(codes) == 0: // what the rules named is gone by now
-		return r.run(fn)
+		return r.run(in.Runner, fn)
 	case left == 0 && len(codes) == 1:
-		return errorForm(r, codes[0]), nil
+		return in.errorForm(r, codes[0]), nil
 	}
 	resp := r.body.ResponseKind()
 	if left > 0 {
-		ans, err := rest.run(fn)
+		ans, err := rest.run(in.Runner, fn)
 		r.wait = rest.wait
 		if err != nil {
 			return nil, err
@@ -234,7 +234,7 @@ func (c *Cluster) handlePartly(r *request, fn handler, serving bool, failing []*
 	for _, code := range codes {
 		failed := *r
 		failed.body, _ = part(r.body, false, func(e *entry) bool { return codeOf(e) == code })
-		join(resp, errorForm(&failed, code).(kmsg.Response), errorForm(r, code).(kmsg.Response))
+		join(resp, in.errorForm(&failed, code).(kmsg.Response), in.errorForm(r, code).(kmsg.Response))
 	}
 	return resp, nil
 }

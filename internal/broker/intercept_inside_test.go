@@ -31,7 +31,7 @@ func TestMetadataFailsOnePartition(t *testing.T) {
 				p.ErrorCode, p.Leader = int16(e.code), e.leader
 				got := w.raw.ask(req).(*kmsg.MetadataResponse)
 				require.Equal(t, want, got, "v%d %s", version, e.code)
-				w.c.RemoveRule(rule)
+				w.c.Faults.RemoveRule(rule)
 			}
 			w.fail(wire.Metadata, oneOfFour, wire.UnknownTopicOrPartition) // has its place at the topic
 			got := w.raw.ask(req).(*kmsg.MetadataResponse)
@@ -48,7 +48,7 @@ func TestMetadataFailsSeveralPartitions(t *testing.T) {
 	w := newPartWorld(t, &partTest{})
 	once := func(n partNames, code wire.Code) *Rule {
 		rule := &Rule{Key: wire.Metadata, Topic: n.Topic, Partition: n.Partition, Times: 1, Name: "the rule", Action: Action{Fail: &code}}
-		w.c.AddRule(rule)
+		w.c.Faults.AddRule(rule)
 		return rule
 	}
 	once(oneOfFour, wire.LeaderNotAvailable)

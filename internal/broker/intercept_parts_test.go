@@ -79,7 +79,7 @@ func (p *partTest) try(t *testing.T, version int16) {
 		return p.effect(w)
 	}
 	rule := &Rule{Key: p.key, Topic: p.rule.Topic, Partition: p.rule.Partition, Group: p.rule.Group, Times: 1, Name: "the rule", Action: Action{Fail: &p.code}}
-	with.c.AddRule(rule)
+	with.c.Faults.AddRule(rule)
 	before := effect(with)
 	want := without.look(without.raw.ask(without.request(p, version)), p.fails)
 	got := with.look(with.raw.ask(with.request(p, version)), p.fails)
@@ -200,7 +200,7 @@ func partTests() []*partTest {
 		}},
 		{key: wire.ElectLeaders, rule: oneOfFour, code: wire.EligibleLeadersNotAvailable, effect: leaders, prepare: func(w *partWorld) {
 			for _, name := range partTopics {
-				for _, p := range w.c.meta.Load().topic(name).partitions {
+				for _, p := range w.c.Meta.Load().topic(name).partitions {
 					w.ledBy(name, p.index, p.state.Load().replicas[1])
 				}
 			}
@@ -209,7 +209,7 @@ func partTests() []*partTest {
 			r := req.(*kmsg.AlterPartitionAssignmentsRequest)
 			for i := range r.Topics {
 				for j := range r.Topics[i].Partitions {
-					now := w.c.meta.Load().partition(partTopics[i], int32(j)).state.Load().replicas
+					now := w.c.Meta.Load().partition(partTopics[i], int32(j)).state.Load().replicas
 					r.Topics[i].Partitions[j].Replicas = []int32{now[1], now[0]}
 				}
 			}
@@ -217,7 +217,7 @@ func partTests() []*partTest {
 		{key: wire.AlterReplicaLogDirs, rule: oneOfFour, code: wire.KafkaStorageError, fill: func(w *partWorld, req kmsg.Request) {
 			r := req.(*kmsg.AlterReplicaLogDirsRequest)
 			r.Dirs = r.Dirs[:1]
-			r.Dirs[0].Dir = w.c.logDir(1)
+			r.Dirs[0].Dir = w.c.Meta.logDir(1)
 		}},
 		{key: wire.DescribeConfigs, rule: oneTopic, code: wire.TopicAuthorizationFailed, fails: topicFails(wire.TopicAuthorizationFailed), fill: func(_ *partWorld, req kmsg.Request) {
 			r := req.(*kmsg.DescribeConfigsRequest)
@@ -360,7 +360,7 @@ func BenchmarkRequestWithoutTheRulesTopic(b *testing.B) {
 	rule, call := &Rule{Key: wire.Produce, Topic: "refunds", Partition: -1}, &Call{Key: wire.Produce, Request: req}
 	b.ReportAllocs()
 	for b.Loop() {
-		if c.names(req, call, rule) {
+		if c.Faults.names(req, call, rule) {
 			b.Fatal("it names the topic")
 		}
 	}

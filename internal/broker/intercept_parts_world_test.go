@@ -39,13 +39,13 @@ func newPartWorld(t *testing.T, p *partTest) *partWorld {
 }
 
 func (w *partWorld) ledBy(topicName string, index, node int32) {
-	if leader, err := w.c.Leader(topicName, index); err != nil || leader != node {
-		require.NoError(w.t, w.c.MoveLeader(topicName, index, node))
+	if leader, err := w.c.Meta.Leader(topicName, index); err != nil || leader != node {
+		require.NoError(w.t, w.c.Meta.MoveLeader(topicName, index, node))
 	}
 }
 
 func (w *partWorld) id(topicName string) [16]byte {
-	id, _, err := w.c.TopicID(topicName)
+	id, _, err := w.c.Meta.TopicID(topicName)
 	require.NoError(w.t, err)
 	return id
 }
@@ -124,7 +124,7 @@ func (w *partWorld) look(resp kmsg.Response, fails map[string]wire.Code) *partAn
 	a := &partAnswer{failed: map[string]wire.Code{}}
 	require.NoError(w.t, json.Unmarshal(raw, &a.rest))
 	names := map[string]string{}
-	m := w.c.meta.Load()
+	m := w.c.Meta.Load()
 	for _, name := range m.topicNames() {
 		id, err := json.Marshal(m.topic(name).id)
 		require.NoError(w.t, err)
@@ -180,7 +180,7 @@ func eachOfFour(of func(w *partWorld, name string, p *partition) any) func(*part
 	return func(w *partWorld) map[string]any {
 		all := map[string]any{}
 		for _, name := range partTopics {
-			for _, p := range w.c.meta.Load().topic(name).partitions {
+			for _, p := range w.c.Meta.Load().topic(name).partitions {
 				all[fmt.Sprintf("%s/%d", name, p.index)] = of(w, name, p)
 			}
 		}
@@ -197,7 +197,7 @@ var (
 
 // committed are the offsets of the first group.
 var committed = eachOfFour(func(w *partWorld, name string, p *partition) any {
-	s, _ := w.c.GroupState(partGroups[0])
+	s, _ := w.c.Groups.GroupState(partGroups[0])
 	for _, o := range s.Offsets {
 		if o.Topic == name && o.Partition == p.index {
 			return o.Offset
@@ -210,7 +210,7 @@ func topicsThere(names ...string) func(w *partWorld) map[string]any {
 	return func(w *partWorld) map[string]any {
 		there := map[string]any{}
 		for _, name := range names {
-			there[name] = w.c.topicExists(name)
+			there[name] = w.c.Meta.HasTopic(name)
 		}
 		return there
 	}
@@ -219,7 +219,7 @@ func topicsThere(names ...string) func(w *partWorld) map[string]any {
 func partitionCounts(w *partWorld) map[string]any {
 	counts := map[string]any{}
 	for _, name := range partTopics {
-		n, err := w.c.Partitions(name)
+		n, err := w.c.Meta.Partitions(name)
 		require.NoError(w.t, err)
 		counts[name] = n
 	}
@@ -249,7 +249,7 @@ func coordinate(w *partWorld) {
 	}
 	for _, name := range []string{offsetsTopic, transactionsTopic} {
 		for _, id := range partGroups {
-			w.ledBy(name, groupPartition(id, len(w.c.meta.Load().topic(name).partitions)), 1)
+			w.ledBy(name, groupPartition(id, len(w.c.Meta.Load().topic(name).partitions)), 1)
 		}
 	}
 }
@@ -277,7 +277,7 @@ func commitOffsets(_ *partWorld, req kmsg.Request) {
 func groupsThere(w *partWorld) map[string]any {
 	there := map[string]any{}
 	for _, id := range partGroups {
-		_, there[id] = w.c.GroupState(id)
+		_, there[id] = w.c.Groups.GroupState(id)
 	}
 	return there
 }

@@ -8,14 +8,14 @@ import (
 // What rules have done so far, for messages.
 
 // Unmatched names the rules that never acted on a request.
-func (c *Cluster) Unmatched() []string {
-	c.rules.mu.Lock()
-	names := slices.Clone(c.rules.idle)
-	c.rules.mu.Unlock()
-	for _, r := range c.rules.all() {
+func (in *injector) Unmatched() []string {
+	in.rules.mu.Lock()
+	names := slices.Clone(in.rules.idle)
+	in.rules.mu.Unlock()
+	for _, r := range in.rules.all() {
 		r.mu.Lock()
 		if r.live.Load() && !r.Internal && r.acted == 0 {
-			names = append(names, c.idleRule(r))
+			names = append(names, in.idleRule(r))
 		}
 		r.mu.Unlock()
 	}
@@ -23,8 +23,8 @@ func (c *Cluster) Unmatched() []string {
 }
 
 // idleRule says of a rule that it never acted, why as far as that is known, and where it is. With r.mu held.
-func (c *Cluster) idleRule(r *Rule) string {
-	text := c.whyIdle(r)
+func (in *injector) idleRule(r *Rule) string {
+	text := in.whyIdle(r)
 	if r.At != "" {
 		text += "; the rule is at " + r.At
 	}
@@ -32,27 +32,27 @@ func (c *Cluster) idleRule(r *Rule) string {
 }
 
 // WhyIdle says of a rule that it has not acted, and why as far as that is known; "" where it has.
-func (c *Cluster) WhyIdle(r *Rule) string {
+func (in *injector) WhyIdle(r *Rule) string {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.acted > 0 {
 		return ""
 	}
-	return c.whyIdle(r)
+	return in.whyIdle(r)
 }
 
-func (c *Cluster) whyIdle(r *Rule) string {
+func (in *injector) whyIdle(r *Rule) string {
 	text := r.Name + " never acted on a request"
 	if r.matched > 0 {
 		text = fmt.Sprintf("%s: %d matched, all of them let pass by After(%d)", text, r.matched, r.After)
-		if slices.ContainsFunc(c.rules.all(), func(o *Rule) bool {
+		if slices.ContainsFunc(in.rules.all(), func(o *Rule) bool {
 			return o != r && o.live.Load() && (o.Key == r.Key || o.Key == AnyKey) && o.Action.ends()
 		}) {
 			text += "; a request that a rule before this one ends doesn't count, for it never comes here"
 		}
 		return text
 	}
-	if t := c.meta.Load().topic(r.Topic); r.Topic != "" && t == nil {
+	if t := in.Meta.Load().topic(r.Topic); r.Topic != "" && t == nil {
 		text += fmt.Sprintf("; there is no topic %q", r.Topic)
 	} else if t != nil && r.Partition >= 0 && t.partition(r.Partition) == nil {
 		text += "; " + noPartition(t, r.Partition).Error()
@@ -60,7 +60,7 @@ func (c *Cluster) whyIdle(r *Rule) string {
 	if r.Key == AnyKey {
 		return text
 	}
-	count, recent := c.Requests(RequestQuery{Key: r.Key})
+	count, recent := in.Journal.Requests(RequestQuery{Key: r.Key})
 	if count == 0 {
 		return fmt.Sprintf("%s: no client sent %s", text, r.Key)
 	}
@@ -72,8 +72,8 @@ func (c *Cluster) whyIdle(r *Rule) string {
 }
 
 // RulesThatActed tells of them in their order, for messages. Those that only look, and holds, which tell of themselves, are left out.
-func (c *Cluster) RulesThatActed() (told []string) {
-	for _, r := range c.rules.all() {
+func (in *injector) RulesThatActed() (told []string) {
+	for _, r := range in.rules.all() {
 		if a := &r.Action; !r.live.Load() || a.Observe != nil || a.Hold != nil || a.HoldReply != nil {
 			continue
 		}

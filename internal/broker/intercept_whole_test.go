@@ -12,7 +12,7 @@ import (
 // fail adds a rule that fails what is partNames.
 func (w *partWorld) fail(key wire.Key, n partNames, code wire.Code) *Rule {
 	rule := &Rule{Key: key, Topic: n.Topic, Partition: n.Partition, Group: n.Group, Name: "the rule", Action: Action{Fail: &code}}
-	w.c.AddRule(rule)
+	w.c.Faults.AddRule(rule)
 	return rule
 }
 
@@ -51,10 +51,10 @@ func TestFailOfTheWhole(t *testing.T) {
 					r.CoordinatorKey = partGroups[0]
 				}
 			}}, version)
-			r := &request{cluster: w.c, node: w.c.nodeByID(1), key: e.key, version: version, body: req}
-			require.Equal(t, onWire(t, req, errorForm(r, e.code)), w.raw.ask(req), "%s v%d", e.key, version)
+			r := &request{nodeID: 1, key: e.key, version: version, body: req}
+			require.Equal(t, onWire(t, req, w.c.Faults.errorForm(r, e.code)), w.raw.ask(req), "%s v%d", e.key, version)
 			require.Equal(t, 1, rule.Acted(), "%s v%d", e.key, version)
-			w.c.RemoveRule(rule)
+			w.c.Faults.RemoveRule(rule)
 		}
 	}
 }
@@ -69,9 +69,9 @@ func TestFailuresOfSeveralRules(t *testing.T) {
 	req := w.request(&partTest{key: wire.DeleteRecords}, 2)
 	codes := func() []wire.Code { return codesIn(w.raw.ask(req)) }
 	require.Equal(t, []wire.Code{wire.OffsetOutOfRange, wire.PolicyViolation, wire.RequestTimedOut, wire.RequestTimedOut}, codes())
-	w.c.RemoveRule(third)
+	w.c.Faults.RemoveRule(third)
 	require.Equal(t, []wire.Code{wire.OffsetOutOfRange, wire.PolicyViolation}, codes())
-	w.c.RemoveRule(first)
+	w.c.Faults.RemoveRule(first)
 	require.Equal(t, []wire.Code{wire.OffsetOutOfRange, wire.OffsetOutOfRange}, codes())
 	require.Equal(t, []int{2, 3, 1}, []int{first.Acted(), second.Acted(), third.Acted()})
 
@@ -103,7 +103,7 @@ func TestFailuresInSequence(t *testing.T) {
 	t.Parallel()
 	w := newPartWorld(t, &partTest{})
 	add := func(n partNames, a Action) {
-		w.c.AddRule(&Rule{Key: wire.ListOffsets, Topic: n.Topic, Partition: n.Partition, Times: 1, Name: "a rule", Action: a})
+		w.c.Faults.AddRule(&Rule{Key: wire.ListOffsets, Topic: n.Topic, Partition: n.Partition, Times: 1, Name: "a rule", Action: a})
 	}
 	one, two := wire.LeaderNotAvailable, wire.NotLeaderOrFollower
 	add(oneTopic, Action{Fail: &one})
@@ -136,13 +136,13 @@ func TestPartsThatFailAreObserved(t *testing.T) {
 	t.Parallel()
 	w := newPartWorld(t, &partTest{})
 	var seen *Call
-	w.c.AddRule(&Rule{Key: wire.DeleteRecords, Partition: -1, Name: "Observe", Action: Action{Observe: func(c *Call) { seen = c }}})
-	gate := w.c.NewGate("held")
+	w.c.Faults.AddRule(&Rule{Key: wire.DeleteRecords, Partition: -1, Name: "Observe", Action: Action{Observe: func(c *Call) { seen = c }}})
+	gate := w.c.Faults.NewGate("held")
 	held := &Rule{Key: wire.DeleteRecords, Topic: "refunds", Partition: -1, Name: "HoldReply", Action: Action{HoldReply: gate}}
-	w.c.AddRule(held)
+	w.c.Faults.AddRule(held)
 	code := wire.PolicyViolation
 	rule := &Rule{Key: wire.DeleteRecords, Topic: "orders", Partition: 1, After: 1, Times: 1, Name: "Fail", Action: Action{Fail: &code}}
-	w.c.AddRule(rule)
+	w.c.Faults.AddRule(rule)
 	req := w.request(&partTest{key: wire.DeleteRecords}, 2)
 	gate.Open()
 	require.Empty(t, codesIn(w.raw.ask(req)), "the first one passes")
@@ -170,7 +170,7 @@ func TestFailedTopicOfMetadata(t *testing.T) {
 		require.Len(t, resp.Topics, 1, "v%d", version)
 		require.Equal(t, []wire.Code{wire.LeaderNotAvailable}, codesIn(resp), "v%d", version)
 	}
-	w.c.Look(func() { require.False(t, w.c.topicExists("new")) })
+	w.c.Loop.Inspect(func() { require.False(t, w.c.Meta.HasTopic("new")) })
 }
 
 // A topic that fails stands on its page, and a page may begin with it.

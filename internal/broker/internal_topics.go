@@ -9,11 +9,11 @@ import (
 
 // createInternal makes one of the topics that brokers create by themselves, with the partitions, copies and configs that the
 // settings of its coordinator say. On the loop.
-func (c *Cluster) createInternal(name string) {
-	if c.meta.Load().topic(name) != nil {
+func (st *store) createInternal(name string) {
+	if st.Load().topic(name) != nil {
 		return
 	}
-	v := c.settings(c.nodes[0].id)
+	v := st.clusterSettings()
 	var partitions int32
 	var copies int
 	configs := map[string]string{}
@@ -40,23 +40,23 @@ func (c *Cluster) createInternal(name string) {
 	default:
 		return
 	}
-	w := wantedTopic{name: name, partitions: partitions, replicas: int16(min(copies, len(c.nodes)))}
+	w := wantedTopic{name: name, partitions: partitions, replicas: int16(min(copies, len(st.brokerIDs)))}
 	for _, k := range sortedKeys(configs) {
 		value := configs[k]
 		w.configs = append(w.configs, config.Setting{Name: k, Value: &value})
 	}
-	p, err := c.planTopic(c.meta.Load(), w)
+	p, err := st.planTopic(st.Load(), w)
 	if err != nil {
-		c.log.Warn("an internal topic can't be created", "topic", name, "reason", err.text)
+		st.Log.Warn("an internal topic can't be created", "topic", name, "reason", err.text)
 		return
 	}
-	c.createTopics([]*topicPlan{p})
+	st.createTopics([]*topicPlan{p})
 }
 
 // needOffsets is the topic of the group coordinators; where nobody has asked for one yet it is created, for which a broker must run. On the loop.
-func (c *Cluster) needOffsets() (*topic, error) {
-	c.createInternal(offsetsTopic)
-	m := c.meta.Load()
+func (st *store) needOffsets() (*topic, error) {
+	st.createInternal(offsetsTopic)
+	m := st.Load()
 	if t := m.topic(offsetsTopic); t != nil {
 		return t, nil
 	}

@@ -11,14 +11,14 @@ import (
 )
 
 // Ledger returns the delivery ledger. It may be used only on the control loop.
-func (c *Cluster) Ledger() *ledger.Ledger { return c.groups.ledger }
+func (co *coordinator) Ledger() *ledger.Ledger { return co.ledger }
 
 // recordEvent passes a coordinator event to the ledger.
 func (co *coordinator) recordEvent(e *groups.Event) {
 	var from ledger.Conn
 	if w := co.handling; w != nil {
 		if s, ok := w.voice.(*speaker); ok {
-			from = ledger.Conn{Broker: s.conn.node.id, Done: s.conn.done}
+			from = ledger.Conn{Broker: s.conn.NodeID(), Done: s.conn.Done()}
 		}
 	}
 	co.ledger.Apply(e, from)
@@ -36,25 +36,25 @@ func (co *coordinator) recordJoin(body kmsg.Request) {
 }
 
 // ledgerEnv implements ledger.Env.
-type ledgerEnv struct{ c *Cluster }
+type ledgerEnv struct{ co *coordinator }
 
 func (e ledgerEnv) WithPartition(tp ledger.TopicPartition, fn func(*ledger.Partition, ledger.Log)) {
-	if p := e.c.meta.Load().partition(tp.Topic, tp.Partition); p != nil {
+	if p := e.co.Meta.Load().partition(tp.Topic, tp.Partition); p != nil {
 		p.mu.Lock()
 		defer p.mu.Unlock()
-		fn(&p.deliveries, ledgerLog{p})
+		fn(&p.deliveries, p.ledgerView())
 	}
 }
 
 func (e ledgerEnv) Committed(group string, tp ledger.TopicPartition) (int64, bool) {
-	if sh := e.c.shardNow(group); sh != nil {
+	if sh := e.co.shardNow(group); sh != nil {
 		return sh.Committed(group, tp.Topic, tp.Partition)
 	}
 	return 0, false
 }
 
 func (e ledgerEnv) HasMember(group, member string) bool {
-	sh := e.c.shardNow(group)
+	sh := e.co.shardNow(group)
 	return sh != nil && sh.HasMember(group, member)
 }
 

@@ -11,9 +11,9 @@ import (
 
 // StillConnected names the clients that are connected: client id and address, sorted. One that has just closed its socket is given until
 // patience to be noticed, and is not named.
-func (c *Cluster) StillConnected(patience time.Duration) []string {
+func (ns *nodeSet) StillConnected(patience time.Duration) []string {
 	var conns []*conn
-	for _, n := range c.nodes {
+	for _, n := range ns.nodes {
 		conns = append(conns, n.connections()...)
 	}
 	if len(conns) == 0 {

@@ -67,10 +67,10 @@ func whatStays(b *testing.B, c *Cluster) int64 {
 	for range 2 { // the second time goes what was marked to go by the first
 		require.NoError(b, c.FastForward(8*24*time.Hour, time.Second, nil))
 		for _, topic := range []string{offsetsTopic, transactionsTopic} {
-			require.NoError(b, c.CompactTopic(topic))
+			require.NoError(b, c.Meta.CompactTopic(topic))
 		}
 	}
-	c.Look(func() { c.history.chunks, c.history.n = nil, 0 })
+	c.Loop.Inspect(func() { c.Journal.ClearHistory() })
 	for range 3 {
 		runtime.GC()
 	}
@@ -89,7 +89,7 @@ type passer struct {
 }
 
 func newcomer(b *testing.B, c *Cluster, born *int) *passer {
-	nc, err := net.Dial("tcp", c.Addrs()[0])
+	nc, err := net.Dial("tcp", c.Servers.Addrs()[0])
 	require.NoError(b, err)
 	*born++
 	called := fmt.Sprintf("passer-%06d", *born)
@@ -296,7 +296,7 @@ var lives = map[string]func(l *passer){
 		ids.Version = 4
 		r := l.ask(ids).(*kmsg.InitProducerIDResponse)
 		require.Zero(l.tb, r.ErrorCode)
-		b, err := partitionlog.BuildBatch([]partitionlog.Record{{Timestamp: l.c.clock.NowMillis(), Value: []byte("x")}}, partitionlog.BatchOptions{Idempotent: true, ProducerID: r.ProducerID, ProducerEpoch: r.ProducerEpoch})
+		b, err := partitionlog.BuildBatch([]partitionlog.Record{{Timestamp: l.c.Clock.NowMillis(), Value: []byte("x")}}, partitionlog.BatchOptions{Idempotent: true, ProducerID: r.ProducerID, ProducerEpoch: r.ProducerEpoch})
 		require.NoError(l.tb, err)
 		require.Zero(l.tb, l.ask(produceRequest("steady", 0, b)).(*kmsg.ProduceResponse).Topics[0].Partitions[0].ErrorCode)
 		l.nc.Close()
@@ -346,7 +346,7 @@ func (l *passer) transaction(end bool) {
 	ids.Version, ids.TransactionalID, ids.TransactionTimeoutMillis = 4, &l.called, 5000
 	r := l.ask(ids).(*kmsg.InitProducerIDResponse)
 	require.Zero(l.tb, r.ErrorCode)
-	b, err := partitionlog.BuildBatch([]partitionlog.Record{{Timestamp: l.c.clock.NowMillis(), Value: []byte("x")}}, partitionlog.BatchOptions{Idempotent: true, Transactional: true, ProducerID: r.ProducerID, ProducerEpoch: r.ProducerEpoch})
+	b, err := partitionlog.BuildBatch([]partitionlog.Record{{Timestamp: l.c.Clock.NowMillis(), Value: []byte("x")}}, partitionlog.BatchOptions{Idempotent: true, Transactional: true, ProducerID: r.ProducerID, ProducerEpoch: r.ProducerEpoch})
 	require.NoError(l.tb, err)
 	p := produceRequest("steady", 0, b)
 	p.TransactionID = &l.called

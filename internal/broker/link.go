@@ -38,8 +38,8 @@ func (p *pacer) take(now time.Time, n int, perSecond int64) time.Duration {
 }
 
 // SetLatency makes every answer of a broker arrive later by d; 0 takes it back.
-func (c *Cluster) SetLatency(broker int32, d time.Duration) error {
-	n, err := c.needNode(broker)
+func (ns *nodeSet) SetLatency(broker int32, d time.Duration) error {
+	n, err := ns.needNode(broker)
 	if err != nil {
 		return err
 	}
@@ -51,8 +51,8 @@ func (c *Cluster) SetLatency(broker int32, d time.Duration) error {
 }
 
 // SetBandwidth limits what a broker sends and what it receives, each to so many bytes a second; 0 takes it back.
-func (c *Cluster) SetBandwidth(broker int32, perSecond int64) error {
-	n, err := c.needNode(broker)
+func (ns *nodeSet) SetBandwidth(broker int32, perSecond int64) error {
+	n, err := ns.needNode(broker)
 	if err != nil {
 		return err
 	}
@@ -112,7 +112,7 @@ func (c *conn) send(a answer) error {
 	}
 	if c.underway == nil {
 		u := &underway{wake: make(chan struct{}, 1), room: make(chan struct{}, 1)}
-		if !c.cluster.spawn(func() { c.deliver(u) }) {
+		if !c.node.set.Runner.spawn(func() { c.deliver(u) }) {
 			return errClosed
 		}
 		c.underway = u

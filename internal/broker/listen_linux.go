@@ -1,6 +1,8 @@
 package broker
 
-import "syscall"
+import (
+	"syscall"
+)
 
 // loopbackWindow is how much a client may send at once from its first byte on: two batches of the size that clients cut them at.
 const loopbackWindow = 2 << 20

@@ -14,7 +14,7 @@ var discard = slog.New(slog.DiscardHandler)
 
 // logQueue is the records that wait for the handler. Its goroutine lives while there are some.
 type logQueue struct {
-	c       *Cluster
+	runner  *runner
 	mu      sync.Mutex
 	waiting []func()
 	running bool
@@ -27,7 +27,7 @@ func (q *logQueue) put(handle func()) {
 	q.waiting = append(q.waiting, handle)
 	if !q.running {
 		q.running = true
-		q.c.startUser("the Logger", q.drain)
+		q.runner.startUser("the Logger", q.drain)
 	}
 }
 
@@ -58,7 +58,7 @@ func (q *logQueue) drain() func() {
 func (q *logQueue) handled(handle func()) {
 	defer func() {
 		if p := recover(); p != nil {
-			if f := q.c.options.User; f != nil {
+			if f := q.runner.onUserError; f != nil {
 				f("the Logger panicked: " + (&panicked{value: p}).Error())
 			}
 		}
@@ -73,8 +73,8 @@ type laterHandler struct {
 }
 
 // later gives a logger whose handler doesn't run on the goroutine that logs.
-func (c *Cluster) later(l *slog.Logger) *slog.Logger {
-	return slog.New(&laterHandler{&logQueue{c: c}, l.Handler()})
+func (rn *runner) later(l *slog.Logger) *slog.Logger {
+	return slog.New(&laterHandler{&logQueue{runner: rn}, l.Handler()})
 }
 
 func (h *laterHandler) Enabled(ctx context.Context, level slog.Level) bool {

@@ -14,8 +14,8 @@ import (
 // What the test may look at, beside groups (steer.go) and requests (requestlog.go).
 
 // LogEnds are the log start offset and the high watermark of a partition.
-func (c *Cluster) LogEnds(topicName string, index int32) (start, end int64, ok bool) {
-	p := c.meta.Load().partition(topicName, index)
+func (st *store) LogEnds(topicName string, index int32) (start, end int64, ok bool) {
+	p := st.Load().partition(topicName, index)
 	if p == nil {
 		return 0, 0, false
 	}
@@ -25,8 +25,8 @@ func (c *Cluster) LogEnds(topicName string, index int32) (start, end int64, ok b
 }
 
 // LastStable is up to where read_committed consumers read a partition; ok is false where there is none.
-func (c *Cluster) LastStable(topicName string, index int32) (offset int64, ok bool) {
-	p := c.meta.Load().partition(topicName, index)
+func (st *store) LastStable(topicName string, index int32) (offset int64, ok bool) {
+	p := st.Load().partition(topicName, index)
 	if p == nil {
 		return 0, false
 	}
@@ -36,8 +36,8 @@ func (c *Cluster) LastStable(topicName string, index int32) (offset int64, ok bo
 }
 
 // OnlyMarkers tells whether there is nothing from an offset on but markers of transactions, which no consumer is given.
-func (c *Cluster) OnlyMarkers(topicName string, index int32, from int64) bool {
-	p := c.meta.Load().partition(topicName, index)
+func (st *store) OnlyMarkers(topicName string, index int32, from int64) bool {
+	p := st.Load().partition(topicName, index)
 	if p == nil {
 		return false
 	}
@@ -55,9 +55,9 @@ func (c *Cluster) OnlyMarkers(topicName string, index int32, from int64) bool {
 const mostHeldUp = 5
 
 // OpenTransactions says of each transaction that has not ended what it holds up, for messages. On the loop.
-func (c *Cluster) OpenTransactions() (told []string) {
-	now := c.clock.Now()
-	c.txns.each(func(sh *txnShard) {
+func (tc *txnCoordinator) OpenTransactions() (told []string) {
+	now := tc.Clock.Now()
+	tc.each(func(sh *txnShard) {
 		for _, id := range sh.IDs() {
 			d, _ := sh.Describe(id)
 			var in []string
@@ -82,19 +82,19 @@ func (c *Cluster) OpenTransactions() (told []string) {
 					held += ", and a group's offsets are pending"
 				}
 			}
-			told = append(told, fmt.Sprintf("transactional.id %q%s has been %s for %s: %s until it ends", LoggedName(id), c.txns.producerText(id), d.State, now.Sub(time.UnixMilli(d.StartTimestamp)).Round(time.Millisecond), held))
+			told = append(told, fmt.Sprintf("transactional.id %q%s has been %s for %s: %s until it ends", LoggedName(id), tc.producerText(id), d.State, now.Sub(time.UnixMilli(d.StartTimestamp)).Round(time.Millisecond), held))
 		}
 	})
 	return told
 }
 
 // HeldAt tells whether a group stands at a held step. On the loop.
-func (c *Cluster) HeldAt(group string, step groups.Step) bool {
-	t := c.meta.Load().topic(offsetsTopic)
+func (co *coordinator) HeldAt(group string, step groups.Step) bool {
+	t := co.Meta.Load().topic(offsetsTopic)
 	if t == nil {
 		return false
 	}
-	sh := c.groups.shards[groupPartition(group, len(t.partitions))]
+	sh := co.shards[groupPartition(group, len(t.partitions))]
 	return sh != nil && sh.Held(group, step)
 }
 

@@ -11,7 +11,8 @@ import (
 // loop is the control loop: one goroutine on which groups and cluster metadata change. What it runs is the total
 // order of events. Nothing it runs may wait: not for a socket, a lock that is held over I/O, or itself.
 type loop struct {
-	clock *clock
+	clock    *clock
+	watchers watchers
 
 	mu     sync.Mutex
 	queue  []func()
@@ -79,8 +80,8 @@ func (l *loop) do(fn func()) bool {
 	return true
 }
 
-// look runs fn, which changes nothing, between two steps, and waits for it; when the loop has ended it finds everything as it was left.
-func (l *loop) look(fn func()) {
+// Inspect runs fn, which changes nothing, between two steps, and waits for it; when the loop has ended it finds everything as it was left.
+func (l *loop) Inspect(fn func()) {
 	var once sync.Once
 	var failed *panicked
 	ran := make(chan struct{})
@@ -190,7 +191,7 @@ func (l *loop) run() {
 		}
 		now := l.clock.Now()
 		if len(batch) > 0 {
-			l.guarded(l.endTurn, now)
+			l.guarded(l.finishTurn, now)
 		}
 		if closed { // nothing is queued any more, and the token by which close woke the loop may be used up: don't wait for another
 			if timer != nil {
@@ -203,7 +204,7 @@ func (l *loop) run() {
 		sound := true
 		for n := 0; ok && !at.After(now) && n < maxTicks && sound; n++ {
 			sound = l.guarded(l.tick, now)
-			l.guarded(l.endTurn, now)
+			l.guarded(l.finishTurn, now)
 			at, ok = l.deadline()
 		}
 		if !sound {
@@ -229,10 +230,22 @@ func (l *loop) run() {
 }
 
 // onLoop runs fn on the control loop and gives its answer.
-func onLoop[T any](c *Cluster, fn func() T) (T, error) {
+func onLoop[T any](l *loop, fn func() T) (T, error) {
 	var v T
-	if !c.loop.do(func() { v = fn() }) {
+	if !l.do(func() { v = fn() }) {
 		return v, errClosed
 	}
 	return v, nil
+}
+
+// SetHooks installs the functions that the loop calls after each turn, to find its next deadline,
+// and when that deadline has passed. It must be called before the loop runs.
+func (l *loop) SetHooks(endTurn func(time.Time), deadline func() (time.Time, bool), tick func(time.Time)) {
+	l.endTurn, l.deadline, l.tick = endTurn, deadline, tick
+}
+
+// finishTurn completes pending work and checks the conditions of Await. It runs on the loop.
+func (l *loop) finishTurn(now time.Time) {
+	l.endTurn(now)
+	l.watchers.look()
 }

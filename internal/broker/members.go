@@ -18,13 +18,16 @@ type memberKey struct{ group, member string }
 
 // voice is who speaks for a member: a client on a connection, or a script.
 type voice interface {
-	// clientID is the client id under which it speaks.
-	clientID() string
-	// alive tells whether the member's heartbeats come through: it is connected, not paused, and its heartbeat does not stand at a hold.
-	alive() bool
-	// acts tells whether it may still do something by itself.
-	acts() bool
+	// ClientID is the client id under which it speaks.
+	ClientID() string
+	// Alive tells whether the member's heartbeats come through: it is connected, not paused, and its heartbeat does not stand at a hold.
+	Alive() bool
+	// Acts tells whether it may still do something by itself.
+	Acts() bool
 }
+
+// MemberPeer is implemented by every transport.Peer that is not a connection.
+type MemberPeer interface{ Member() voice }
 
 // memberOf is the member that a group request speaks for; ok is false where it names none.
 func memberOf(body kmsg.Request) (k memberKey, ok bool) {
@@ -44,28 +47,33 @@ func memberOf(body kmsg.Request) (k memberKey, ok bool) {
 }
 
 // voice is who speaks in a request of a member.
-func (r *request) voice() voice {
-	if r.script != nil {
-		return r.script
+func (co *coordinator) voice(r *request) voice {
+	if p, ok := r.peer.(MemberPeer); ok {
+		return p.Member()
 	}
-	return r.conn.speaks
+	last := slot[*speaker](r.session)
+	if *last == nil || (*last).client != r.client {
+		*last = &speaker{conn: r.peer.(*conn), client: r.client, pauser: co.pauser}
+	}
+	return *last
 }
 
 // speaker is a client on a connection. Another may use the same connection, such as that of a proxy, and is not heard for it.
 type speaker struct {
 	conn   *conn
 	client string
+	pauser Pauser
 }
 
-func (s *speaker) clientID() string { return s.client }
+func (s *speaker) ClientID() string { return s.client }
 
-// alive tells whether the client is connected and its heartbeats come through.
-func (s *speaker) alive() bool {
+// Alive tells whether the client is connected and its heartbeats come through.
+func (s *speaker) Alive() bool {
 	c := s.conn
-	return c.open() && !c.standing.heartbeat() && c.cluster.pauses.at(s.client, c.node.id, wire.Heartbeat) == nil
+	return c.open() && !c.standing.heartbeat() && !s.pauser.Paused(s.client, c.NodeID(), wire.Heartbeat)
 }
 
-func (s *speaker) acts() bool { return s.alive() && s.conn.standing.Load() == 0 }
+func (s *speaker) Acts() bool { return s.Alive() && s.conn.standing.Load() == 0 }
 
 // heard notes who speaks for the member that a request names. Ids that the group doesn't know are left out: a client may name any number of them,
 // and whoever speaks for one would be kept for as long as the cluster runs. On the loop.
@@ -78,7 +86,7 @@ func (co *coordinator) heard(sh *shard, w *waitingRequest) {
 
 // unheard takes back what heard noted: the coordinator refused the request, so that another client than before that names the member doesn't speak for it. On the loop.
 func (co *coordinator) unheard(w *waitingRequest) {
-	if k, ok := memberOf(w.body); ok && w.before != nil && w.before.clientID() != w.voice.clientID() && co.voices[k] == w.voice {
+	if k, ok := memberOf(w.body); ok && w.before != nil && w.before.ClientID() != w.voice.ClientID() && co.voices[k] == w.voice {
 		co.voices[k] = w.before
 	}
 }
@@ -96,7 +104,7 @@ func (co *coordinator) noteVoice(ev *groups.Event) {
 		return // they name who asked: of a transaction that is its producer
 	}
 	if v := co.voices[k]; v != nil {
-		ev.ClientID = v.clientID()
+		ev.ClientID = v.ClientID()
 	}
 	if w := co.handling; w != nil && ev.Kind == groups.EventFenced && ev.ClientID == "" {
 		ev.ClientID = w.client.ID // nobody speaks for a member that has lost its place
@@ -112,7 +120,7 @@ func (co *coordinator) nameSpeakers(s *groups.State) {
 	for i := range s.Members {
 		m := &s.Members[i]
 		if v := co.voices[memberKey{s.ID, m.ID}]; v != nil {
-			m.ClientID = v.clientID()
+			m.ClientID = v.ClientID()
 		}
 	}
 }
@@ -120,11 +128,11 @@ func (co *coordinator) nameSpeakers(s *groups.State) {
 // living tells whether a member can be heard: its client is connected and not paused, its script not silent. On the loop.
 func (co *coordinator) living(group, member string) bool {
 	v := co.voices[memberKey{group, member}]
-	return v != nil && v.alive()
+	return v != nil && v.Alive()
 }
 
 // Silent tells whether a member can't be heard: its client isn't connected, or is paused, or its script is silent. On the loop.
-func (c *Cluster) Silent(group, member string) bool { return !c.groups.living(group, member) }
+func (co *coordinator) Silent(group, member string) bool { return !co.living(group, member) }
 
 // MembersCalled are the members that a name may mean: the one of this member id, or else those of this instance id or with this client id of who speaks for them.
 func MembersCalled(s groups.State, name string) (called []groups.MemberState) {
@@ -225,3 +233,21 @@ func Heir(s groups.State, name string) (heir groups.MemberState, ok bool) {
 	}
 	return groups.MemberState{}, false
 }
+
+// ClientOf returns a member's current client, or nil. It runs on the loop.
+func (co *coordinator) ClientOf(group, member string) voice {
+	return co.voices[memberKey{group, member}]
+}
+
+// MemberConns returns the open connections of all members. It runs on the loop.
+func (co *coordinator) MemberConns() (conns []*conn) {
+	for _, v := range co.voices {
+		if s, ok := v.(*speaker); ok && s.conn.open() {
+			conns = append(conns, s.conn)
+		}
+	}
+	return conns
+}
+
+// ClientCount returns the number of members whose client is known. It runs on the loop.
+func (co *coordinator) ClientCount() int { return len(co.voices) }

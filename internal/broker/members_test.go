@@ -15,7 +15,7 @@ func TestOnlyMembersHaveAVoice(t *testing.T) {
 	t.Parallel()
 	c := startCluster(t, Options{})
 	voices := func() (n int) {
-		c.Look(func() { n = len(c.groups.voices) })
+		c.Loop.Inspect(func() { n = c.Groups.ClientCount() })
 		return n
 	}
 	raw := dialRaw(t, c)

@@ -29,19 +29,19 @@ const coordinatorCompactionBytes = 8 << 20
 
 // boundCoordinatorLogs counts n bytes appended by a coordinator and schedules a compaction when
 // one is due. It applies with or without a memory limit.
-func (c *Cluster) boundCoordinatorLogs(n int) {
-	total := c.memory.coordinatorBytes.Add(int64(n))
+func (st *store) boundCoordinatorLogs(n int) {
+	total := st.memory.coordinatorBytes.Add(int64(n))
 	if total%coordinatorCompactionBytes < int64(n) {
-		c.loop.post(c.compactCoordinatorLogs)
+		st.Loop.post(st.compactCoordinatorLogs)
 	}
 }
 
 // compactCoordinatorLogs compacts the coordinators' logs that have doubled. It runs on the loop.
-func (c *Cluster) compactCoordinatorLogs() {
-	if !c.settings(c.nodes[0].id).Bool("log.cleaner.enable") {
+func (st *store) compactCoordinatorLogs() {
+	if !st.clusterSettings().Bool("log.cleaner.enable") {
 		return
 	}
-	m, now := c.meta.Load(), c.clock.Now()
+	m, now := st.Load(), st.Clock.Now()
 	for _, name := range []string{offsetsTopic, transactionsTopic, shareStateTopic} {
 		if t := m.topic(name); t != nil {
 			for _, p := range t.partitions {
@@ -52,29 +52,29 @@ func (c *Cluster) compactCoordinatorLogs() {
 }
 
 // boundMemory counts appended bytes, and looks at the logs now and then.
-func (c *Cluster) boundMemory(n int) {
-	b := &c.memory
+func (st *store) boundMemory(n int) {
+	b := &st.memory
 	if b.limit == 0 || b.appended.Add(int64(n)) < b.limit/32 || b.looking.Swap(true) {
 		return
 	}
-	c.loop.post(c.makeRoom)
+	st.Loop.post(st.makeRoom)
 }
 
 // makeRoom compacts the coordinators' topics, and frees an eighth of the limit when the logs have reached it: the oldest records of each other topic go, more of
 // the larger ones. On the loop.
-func (c *Cluster) makeRoom() {
-	b := &c.memory
+func (st *store) makeRoom() {
+	b := &st.memory
 	b.appended.Store(0)
 	b.looking.Store(false)
 
-	now := c.clock.Now()
+	now := st.Clock.Now()
 	type log struct {
 		p    *partition
 		size int64
 	}
 	var logs []log
 	var total, droppable int64
-	c.eachPartition(func(p *partition) {
+	st.eachPartition(func(p *partition) {
 		size := p.boundedSize(now, b.limit)
 		total += size
 		if !isInternal(p.topic) && size > 0 {
@@ -107,8 +107,8 @@ func (c *Cluster) makeRoom() {
 		return
 	}
 	text := fmt.Sprintf("the oldest %d bytes of %d partitions: all logs together had %d bytes, %d of them the coordinators'; the bound is %d", freed, touched, total, total-droppable, b.limit)
-	c.log.Warn("records dropped to stay within the memory bound", "bytes", freed, "partitions", touched, "held", total, "coordinators", total-droppable, "bound", b.limit)
-	c.historyAdd(EventDropped, "", text)
+	st.Log.Warn("records dropped to stay within the memory bound", "bytes", freed, "partitions", touched, "held", total, "coordinators", total-droppable, "bound", b.limit)
+	st.Journal.historyAdd(EventDropped, "", text)
 }
 
 // boundedSize is the size of the log; that of a coordinator is compacted first if it has doubled since the last time. The log cleaner leaves the active segment alone,
@@ -123,11 +123,11 @@ func (p *partition) boundedSize(now time.Time, limit int64) int64 {
 	}
 	p.log.Roll(now.UnixMilli())
 	for _, at := range []int64{now.UnixMilli(), now.UnixMilli() + cfg.DeleteRetentionMs} {
-		res, err := p.log.Compact(at, p.cluster.loopCodecs())
+		res, err := p.log.Compact(at, p.store.loopCodecs())
 		p.compacted = res.BytesAfter // and not what stands behind an open transaction
 		if err != nil {
 			p.compacted = p.log.Size()
-			p.cluster.log.Warn("a coordinator's partition can't be compacted", "topic", p.topic, "partition", p.index, "reason", err)
+			p.store.Log.Warn("a coordinator's partition can't be compacted", "topic", p.topic, "partition", p.index, "reason", err)
 			break
 		}
 	}

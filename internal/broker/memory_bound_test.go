@@ -26,10 +26,10 @@ func TestMemoryBoundCompactsTheCoordinators(t *testing.T) {
 	sync.Version, sync.Group, sync.MemberID, sync.Generation = 3, "lives", lives, 1
 	require.Zero(t, cl.ask(sync).(*kmsg.SyncGroupResponse).ErrorCode)
 	commit := func(group string, offset int64) {
-		metadata := strings.Repeat("m", 4000)
+		text := strings.Repeat("m", 4000)
 		req := kmsg.NewPtrOffsetCommitRequest()
 		req.Version, req.Group, req.Generation = 8, group, -1
-		req.Topics = []kmsg.OffsetCommitRequestTopic{{Topic: "t", Partitions: []kmsg.OffsetCommitRequestTopicPartition{{Offset: offset, LeaderEpoch: -1, Metadata: &metadata}}}}
+		req.Topics = []kmsg.OffsetCommitRequestTopic{{Topic: "t", Partitions: []kmsg.OffsetCommitRequestTopicPartition{{Offset: offset, LeaderEpoch: -1, Metadata: &text}}}}
 		require.Zero(t, cl.ask(req).(*kmsg.OffsetCommitResponse).Topics[0].Partitions[0].ErrorCode)
 	}
 	for i := range int64(500) {
@@ -45,11 +45,11 @@ func TestMemoryBoundCompactsTheCoordinators(t *testing.T) {
 	}
 
 	for _, group := range []string{"lives", "busy", "short-lived 1"} {
-		require.NoError(t, c.ReloadCoordinator(group))
+		require.NoError(t, c.Groups.ReloadCoordinator(group))
 	}
-	require.Equal(t, []string{"busy", "lives"}, c.GroupIDs())
+	require.Equal(t, []string{"busy", "lives"}, c.Groups.GroupIDs())
 	require.Equal(t, int64(499), simpleOffset(cl, "busy"))
-	state, _ := c.GroupState("lives")
+	state, _ := c.Groups.GroupState("lives")
 	require.Len(t, state.Members, 1)
 	require.Equal(t, lives, state.Members[0].ID)
 }
@@ -62,12 +62,12 @@ func TestMemoryBoundAfterALongTransaction(t *testing.T) {
 	cl := transactionalOn(t, c)
 	cl.find(0, "g")
 	require.Equal(t, wire.None, cl.commitOffset(5, cl.id, cl.epoch))
-	metadata := strings.Repeat("m", 4000)
+	text := strings.Repeat("m", 4000)
 	commit := func(times int) {
 		for i := range times {
 			req := kmsg.NewPtrOffsetCommitRequest()
 			req.Version, req.Group, req.Generation = 8, "busy", -1
-			req.Topics = []kmsg.OffsetCommitRequestTopic{{Topic: "t", Partitions: []kmsg.OffsetCommitRequestTopicPartition{{Offset: int64(i), LeaderEpoch: -1, Metadata: &metadata}}}}
+			req.Topics = []kmsg.OffsetCommitRequestTopic{{Topic: "t", Partitions: []kmsg.OffsetCommitRequestTopicPartition{{Offset: int64(i), LeaderEpoch: -1, Metadata: &text}}}}
 			require.Zero(t, cl.ask(req).(*kmsg.OffsetCommitResponse).Topics[0].Partitions[0].ErrorCode)
 		}
 	}
@@ -80,7 +80,7 @@ func TestMemoryBoundAfterALongTransaction(t *testing.T) {
 	commit(20)
 	_, offsets = logSizes(c)
 	require.Less(t, offsets, int64(limit/4))
-	require.NoError(t, c.ReloadCoordinator("g"))
+	require.NoError(t, c.Groups.ReloadCoordinator("g"))
 	require.Equal(t, int64(1), simpleOffset(cl.rawClient, "g"))
 	require.Equal(t, int64(19), simpleOffset(cl.rawClient, "busy"))
 }
@@ -89,7 +89,7 @@ func TestMemoryBoundAfterALongTransaction(t *testing.T) {
 func TestDeletedTopicsRecordsGo(t *testing.T) {
 	t.Parallel()
 	c := startCluster(t, Options{Topics: []TopicSpec{{Name: "t", Partitions: 1}}})
-	p := c.meta.Load().topic("t").partitions[0]
+	p := c.Meta.Load().topic("t").partitions[0]
 	cl := dialRaw(t, c)
 	cl.produce("t", 0, oneBatch(t, 1, 100_000))
 	fetch := fetchRequest("t", 0, 0)
@@ -100,7 +100,7 @@ func TestDeletedTopicsRecordsGo(t *testing.T) {
 	drop := kmsg.NewPtrDeleteTopicsRequest()
 	drop.Version, drop.TimeoutMillis, drop.TopicNames = 5, 5000, []string{"t"}
 	require.Zero(t, dialRaw(t, c).ask(drop).(*kmsg.DeleteTopicsResponse).Topics[0].ErrorCode)
-	_, err := p.append(c.clock.NowMillis(), oneBatch(t, 1, 10), partitionlog.AppendOptions{Origin: partitionlog.OriginClient})
+	_, err := p.append(c.Clock.NowMillis(), oneBatch(t, 1, 10), partitionlog.AppendOptions{Origin: partitionlog.OriginClient})
 	require.Equal(t, wire.UnknownTopicOrPartition, wire.Code(err.Code), "a produce request that found the topic before it went")
 	p.mu.Lock()
 	require.Zero(t, p.log.Size())
@@ -114,8 +114,8 @@ func TestDeletedTopicsRecordsGo(t *testing.T) {
 
 // logSizes are what clients' topics hold, and the coordinators'.
 func logSizes(c *Cluster) (own, coordinators int64) {
-	c.Look(func() {
-		c.eachPartition(func(p *partition) {
+	c.Loop.Inspect(func() {
+		c.Meta.eachPartition(func(p *partition) {
 			p.mu.Lock()
 			defer p.mu.Unlock()
 			if isInternal(p.topic) {
@@ -136,15 +136,15 @@ func TestCoordinatorLogsAreBoundedWithoutMaxMemory(t *testing.T) {
 	})
 	cl := dialRaw(t, c)
 	cl.firstJoin("other") // creates __consumer_offsets
-	metadata := strings.Repeat("m", 32000)
+	text := strings.Repeat("m", 32000)
 	for offset := range int64(1000) {
 		req := kmsg.NewPtrOffsetCommitRequest()
 		req.Version, req.Group, req.Generation = 8, "busy", -1
-		req.Topics = []kmsg.OffsetCommitRequestTopic{{Topic: "t", Partitions: []kmsg.OffsetCommitRequestTopicPartition{{Offset: offset, LeaderEpoch: -1, Metadata: &metadata}}}}
+		req.Topics = []kmsg.OffsetCommitRequestTopic{{Topic: "t", Partitions: []kmsg.OffsetCommitRequestTopicPartition{{Offset: offset, LeaderEpoch: -1, Metadata: &text}}}}
 		require.Zero(t, cl.ask(req).(*kmsg.OffsetCommitResponse).Topics[0].Partitions[0].ErrorCode)
 	}
 	_, offsets := logSizes(c)
 	require.Less(t, offsets, int64(10<<20))
-	require.NoError(t, c.ReloadCoordinator("busy"))
+	require.NoError(t, c.Groups.ReloadCoordinator("busy"))
 	require.Equal(t, int64(999), simpleOffset(cl, "busy"))
 }

@@ -4,7 +4,6 @@ import (
 	"maps"
 	"slices"
 	"sync"
-	"sync/atomic"
 
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/config"
@@ -143,8 +142,8 @@ type groupsMetadata struct{ *metadata }
 
 func (g groupsMetadata) Topic(name string) (groups.Topic, bool)     { return g.describe(g.topics[name]) }
 func (g groupsMetadata) TopicByID(id [16]byte) (groups.Topic, bool) { return g.describe(g.ids[id]) }
-func (g groupsMetadata) TopicNames() []string                       { return g.topicNames() }
-func (g groupsMetadata) Version() int64                             { return g.version }
+func (g groupsMetadata) TopicNames() []string                       { return g.metadata.topicNames() }
+func (g groupsMetadata) Version() int64                             { return g.metadata.version }
 func (g groupsMetadata) LastCreated() int64                         { return g.lastCreated }
 
 func (g groupsMetadata) describe(t *topic) (groups.Topic, bool) {
@@ -169,5 +168,5 @@ func (m *metadata) hasRacks() bool {
 	return slices.ContainsFunc(m.nodes, func(n *nodeInfo) bool { return n.rack != "" })
 }
 
-// published holds the current picture.
-type published struct{ atomic.Pointer[metadata] }
+// forGroups returns the snapshot as the group state machine reads it.
+func (m *metadata) forGroups() groups.Metadata { return groupsMetadata{m} }

@@ -96,8 +96,8 @@ func OfASeries(x, y string) bool {
 }
 
 // WrittenInstead says of a topic without a record which others have one; "" where it has one itself, or none has.
-func (c *Cluster) WrittenInstead(name string) string {
-	m := c.meta.Load()
+func (st *store) WrittenInstead(name string) string {
+	m := st.Load()
 	written := func(t *topic) bool {
 		return t != nil && slices.ContainsFunc(t.partitions, func(p *partition) bool {
 			p.mu.Lock()
@@ -120,8 +120,8 @@ func (c *Cluster) WrittenInstead(name string) string {
 }
 
 // Unproduced are the topics, but Kafka's own, that have never had a record.
-func (c *Cluster) Unproduced() []string {
-	m := c.meta.Load()
+func (st *store) Unproduced() []string {
+	m := st.Load()
 	return slices.DeleteFunc(slices.Clone(m.topicNames()), func(name string) bool {
 		return isInternal(name) || slices.ContainsFunc(m.topic(name).partitions, func(p *partition) bool {
 			p.mu.Lock()

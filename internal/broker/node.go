@@ -11,25 +11,18 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
-
-	"github.com/fakekafka/fakekafka/internal/config"
 )
 
 // node is one broker of the cluster: a listener and its connections.
 type node struct {
-	cluster *Cluster
-	id      int32
-	listen  string // as asked for; after the first start with the port it got, which a restart keeps
-	rack    string
-
-	values atomic.Pointer[config.Values] // the settings in force, replaced by the loop when they change
+	set    *nodeSet
+	id     int32
+	listen string // as asked for; after the first start with the port it got, which a restart keeps
+	rack   string
 
 	link link
 
 	killed atomic.Bool // it was stopped without warning, and hasn't come back
-
-	sessions atomic.Pointer[fetchSessions]             // new with each start
-	expired  struct{ consumer, follower atomic.Int64 } // fetches ended by the clock
 
 	mu       sync.Mutex
 	listener net.Listener  // nil while stopped
@@ -50,14 +43,14 @@ func (n *node) start() error {
 
 // open opens the listener. Who connects waits until begin.
 func (n *node) open() error {
-	l, err := n.cluster.network.Listen(n.listen)
+	l, err := n.set.network.Listen(n.listen)
 	if addressInUse(err) {
 		return fmt.Errorf("broker %d can't listen on %s: %w; another program has this port: port 0 takes a free one", n.id, n.listen, err)
 	}
 	if err != nil {
 		return fmt.Errorf("broker %d can't listen on %s: %w", n.id, n.listen, err)
 	}
-	n.newSessions()
+	n.set.hooks.Starting(n.id)
 	stopped := make(chan struct{})
 	n.mu.Lock()
 	n.listener, n.stopped = l, stopped
@@ -74,7 +67,7 @@ func (n *node) begin() error {
 	if l == nil {
 		return fmt.Errorf("broker %d was stopped while it started", n.id)
 	}
-	if !n.cluster.spawn(func() { n.accept(l, stopped) }) {
+	if !n.set.Runner.spawn(func() { n.accept(l, stopped) }) {
 		n.stop("the broker is closing")
 		return errClosed
 	}
@@ -88,7 +81,7 @@ func (n *node) accept(l net.Listener, stopped chan struct{}) {
 			return
 		}
 		if err != nil { // such as too many open files: other connections may end
-			n.cluster.log.Warn("a connection can't be accepted", "broker", n.id, "reason", err)
+			n.set.Log.Warn("a connection can't be accepted", "broker", n.id, "reason", err)
 			if !sleepUnless(10*time.Millisecond, stopped) {
 				return
 			}
@@ -99,8 +92,8 @@ func (n *node) accept(l net.Listener, stopped chan struct{}) {
 			nc.Close()
 			continue
 		}
-		if wait := n.overConnectionRate(host); wait > 0 {
-			if !n.cluster.spawn(func() { sleepUnless(wait, stopped); nc.Close() }) {
+		if wait := n.set.hooks.Throttle(n.id, host); wait > 0 {
+			if !n.set.Runner.spawn(func() { sleepUnless(wait, stopped); nc.Close() }) {
 				nc.Close()
 				return
 			}
@@ -115,10 +108,11 @@ func (n *node) accept(l net.Listener, stopped chan struct{}) {
 		}
 		n.mu.Unlock()
 		if gone {
+			n.forget(c)
 			nc.Close()
 			return
 		}
-		if !n.cluster.spawn(c.serve) {
+		if !n.set.Runner.spawn(c.serve) {
 			c.shut("the broker is closing")
 			return
 		}
@@ -180,8 +174,8 @@ func (n *node) addr() (host string, port int32) {
 		panic(err) // the listener's own address
 	}
 	switch {
-	case n.cluster.advertise != "":
-		host = n.cluster.advertise
+	case n.set.advertise != "":
+		host = n.set.advertise
 	case unspecified(host):
 		host = "127.0.0.1"
 	}
@@ -189,8 +183,8 @@ func (n *node) addr() (host string, port int32) {
 }
 
 // listeners tells package config where a broker listens, and where clients are told to connect to; "" while it doesn't listen.
-func (c *Cluster) listeners(id int32) (listens, advertised string) {
-	n := c.nodes[id-1]
+func (ns *nodeSet) listeners(id int32) (listens, advertised string) {
+	n := ns.nodes[id-1]
 	n.mu.Lock()
 	open := n.listener != nil
 	listens = n.listen
@@ -211,10 +205,20 @@ func unspecified(host string) bool {
 // brokerHost is the host by which the client is told to reach a broker. Of one that listens on all addresses that is the address by which the client has reached this
 // broker: another machine is told another one than this one.
 func (r *request) brokerHost(n *nodeInfo) string {
-	if n.everywhere && r.conn.nc != nil {
-		if a, ok := r.conn.nc.LocalAddr().(*net.TCPAddr); ok {
+	if n.everywhere {
+		if a, ok := r.session.localAddr.(*net.TCPAddr); ok {
 			return a.IP.String()
 		}
 	}
 	return n.host
+}
+
+// forget removes a closed connection.
+func (n *node) forget(c *conn) {
+	n.set.Journal.CloseLog(c.requests)
+	n.mu.Lock()
+	delete(n.conns, c)
+	n.mu.Unlock()
+	signal(n.freed)
+	n.set.Loop.changed()
 }

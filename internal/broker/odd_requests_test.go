@@ -105,7 +105,7 @@ func TestFetchOfIDsThatAreNone(t *testing.T) {
 	t.Parallel()
 	c := startCluster(t, Options{Topics: []TopicSpec{{Name: "t", Partitions: 1}}})
 	cl := dialRaw(t, c)
-	id, zero, unknown := c.meta.Load().topic("t").id, [16]byte{}, [16]byte{7}
+	id, zero, unknown := c.Meta.Load().topic("t").id, [16]byte{}, [16]byte{7}
 	codes := func(req *kmsg.FetchRequest) (code wire.Code, topics [][16]byte) {
 		resp := cl.ask(req).(*kmsg.FetchResponse)
 		for _, rt := range resp.Topics {
@@ -153,7 +153,7 @@ func TestPartitionsAreCountedOverARequest(t *testing.T) {
 
 	req.ValidateOnly = false
 	require.Equal(t, []wire.Code{wire.UnknownServerError, wire.UnknownServerError}, grow(to("a", 20_000), to("b", 2)))
-	require.Equal(t, []int{10_001, 1}, []int{len(c.meta.Load().topic("a").partitions), len(c.meta.Load().topic("b").partitions)}, "those that fit are made")
+	require.Equal(t, []int{10_001, 1}, []int{len(c.Meta.Load().topic("a").partitions), len(c.Meta.Load().topic("b").partitions)}, "those that fit are made")
 
 	codes := createCodes(cl.ask(createRequest(newTopic("x", 10_000, 1), newTopic("y", 0, 1))))
 	require.Equal(t, wire.PolicyViolation, codes["x"], "0 counts like -1")
@@ -190,7 +190,7 @@ func TestOddIsolationNeedsSomethingToRead(t *testing.T) {
 	}
 	require.Equal(t, wire.None, ask())
 	require.Equal(t, wire.None, ask([16]byte{7}))
-	require.Equal(t, wire.UnknownServerError, ask([16]byte{7}, c.meta.Load().topic("t").id))
+	require.Equal(t, wire.UnknownServerError, ask([16]byte{7}, c.Meta.Load().topic("t").id))
 }
 
 func TestPartitionsNamedTwiceInAdminRequests(t *testing.T) {

@@ -274,7 +274,7 @@ func TestProducersOfForgottenTransactionalIDsAreForgotten(t *testing.T) {
 	t.Parallel()
 	c := startCluster(t, Options{Config: map[string]string{"transactional.id.expiration.ms": "60000", "transaction.remove.expired.transaction.cleanup.interval.ms": "10000"}})
 	producers := func() (n int) {
-		c.Look(func() { n = len(c.txns.producers) })
+		c.Loop.Inspect(func() { n = c.Txns.ClientCount() })
 		return n
 	}
 	transactionalOn(t, c)

@@ -18,18 +18,18 @@ import (
 //
 // Locks are taken in this order: a shard of fetch sessions, a fetch session, a partition, an inbox.
 type partition struct {
-	cluster *Cluster
-	topic   string
-	id      [16]byte // the topic's
-	index   int32
-	state   atomic.Pointer[partitionState] // changed on the control loop only
-	seed    rand.PCG                       // of random
-	random  rand.Rand                      // the log's
+	store  *store
+	topic  string
+	id     [16]byte // the topic's
+	index  int32
+	state  atomic.Pointer[partitionState] // changed on the control loop only
+	seed   rand.PCG                       // of random
+	random rand.Rand                      // the log's
 
 	mu       sync.Mutex
 	log      *partitionlog.Log
-	minISR   int32     // min.insync.replicas; changed on the control loop only
-	watchers []*target // told once, at the next change
+	minISR   int32              // min.insync.replicas; changed on the control loop only
+	watchers []partitionWatcher // told once, at the next change
 
 	deliveries ledger.Partition // what each group was sent; its own lock is taken after mu
 
@@ -50,7 +50,7 @@ func (p *partition) append(now int64, batch []byte, o partitionlog.AppendOptions
 	res, err := p.log.Append(now, batch, o)
 	if err == nil && !res.Duplicate {
 		p.changed()
-		p.cluster.boundMemory(res.Bytes)
+		p.store.boundMemory(res.Bytes)
 	}
 	return res, err
 }
@@ -61,7 +61,7 @@ func (p *partition) appendInternal(now time.Time, batch []byte) error {
 	if err != nil {
 		return err
 	}
-	p.cluster.boundCoordinatorLogs(len(batch))
+	p.store.boundCoordinatorLogs(len(batch))
 	return nil
 }
 
@@ -116,7 +116,7 @@ func (p *partition) delete() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.deleted.Store(true)
-	p.log = partitionlog.New(p.log.Config(), p.cluster.clock.NowMillis(), &p.random)
+	p.log = partitionlog.New(p.log.Config(), p.store.Clock.NowMillis(), &p.random)
 	p.changed()
 }
 
@@ -153,36 +153,36 @@ func (p *partition) setState(s *partitionState) {
 }
 
 // watch subscribes t to the next change. With p.mu held.
-func (p *partition) watch(t *target) {
-	if t.place == 0 {
+func (p *partition) watch(t partitionWatcher) {
+	if t.slot().place == 0 {
 		p.watchers = append(p.watchers, t)
-		t.place = len(p.watchers)
+		t.slot().place = len(p.watchers)
 	}
 }
 
 // unwatch takes t back. With p.mu held.
-func (p *partition) unwatch(t *target) {
-	if t.place == 0 {
+func (p *partition) unwatch(t partitionWatcher) {
+	if t.slot().place == 0 {
 		return
 	}
 	last := len(p.watchers) - 1
 	moved := p.watchers[last]
-	p.watchers[t.place-1] = moved
-	moved.place = t.place
+	p.watchers[t.slot().place-1] = moved
+	moved.slot().place = t.slot().place
 	p.watchers[last] = nil
 	p.watchers = p.watchers[:last]
-	t.place = 0
+	t.slot().place = 0
 }
 
 // changed tells those who watch. Each is told once; who wants to hear more watches again. With p.mu held.
 func (p *partition) changed() {
 	for i, t := range p.watchers {
 		p.watchers[i] = nil
-		t.place = 0
-		t.inbox.put(t)
+		t.slot().place = 0
+		t.Changed()
 	}
 	p.watchers = p.watchers[:0]
-	p.cluster.changed()
+	p.store.Loop.changed()
 }
 
 // checkLeaderEpoch compares the current leader epoch of a request with the partition's.
@@ -209,7 +209,7 @@ func (l ledgerLog) Bounds() ledger.Span {
 
 func (l ledgerLog) Records(s ledger.Span) iter.Seq[ledger.Span] { return ledger.RecordsIn(l.p.log, s) }
 func (l ledgerLog) Wake()                                       { l.p.changed() }
-func (l ledgerLog) Now() time.Time                              { return l.p.cluster.clock.Now() }
+func (l ledgerLog) Now() time.Time                              { return l.p.store.Clock.Now() }
 
 // inbox collects what changed for one fetch session, or for one waiting fetch.
 type inbox struct {
@@ -252,3 +252,6 @@ func signal(ch chan struct{}) {
 	default:
 	}
 }
+
+// ledgerView returns the log as the delivery ledger reads it. The caller holds the partition's lock.
+func (p *partition) ledgerView() ledger.Log { return ledgerLog{p} }

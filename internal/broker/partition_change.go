@@ -1,6 +1,8 @@
 package broker
 
-import "slices"
+import (
+	"slices"
+)
 
 // How the controller changes a partition: who is in sync, who is eligible, who leads, at which epoch (KIP-455, KIP-966). What is Kafka's
 // is the order of steps and what each makes of the sets; that a follower which runs is in sync at once is ours, since all replicas share one log.

@@ -204,7 +204,7 @@ func changePartition(t *testing.T, c *Cluster, step string) wire.Code {
 
 // dialRunning connects to the first broker that runs.
 func dialRunning(t *testing.T, c *Cluster) *rawClient {
-	return dialNode(t, c, c.meta.Load().alive()[0])
+	return dialNode(t, c, c.Meta.Load().alive()[0])
 }
 
 // describedPartition is what DescribeTopicPartitions says of a partition of topic t, and ListPartitionReassignments of the first one.
@@ -263,13 +263,13 @@ func TestHighWatermarkWaitsForTheISR(t *testing.T) {
 	produce := func(acks int16) wire.Code {
 		req := produceRequest("t", 0, oneBatch(t, 1, 10))
 		req.Acks = acks
-		return wire.Code(dialNode(t, c, c.meta.Load().partition("t", 0).state.Load().leader).ask(req).(*kmsg.ProduceResponse).Topics[0].Partitions[0].ErrorCode)
+		return wire.Code(dialNode(t, c, c.Meta.Load().partition("t", 0).state.Load().leader).ask(req).(*kmsg.ProduceResponse).Topics[0].Partitions[0].ErrorCode)
 	}
 	list := func(version int16) string {
 		req := kmsg.NewPtrListOffsetsRequest()
 		req.Version, req.ReplicaID = version, -1
 		req.Topics = []kmsg.ListOffsetsRequestTopic{{Topic: "t", Partitions: []kmsg.ListOffsetsRequestTopicPartition{{Timestamp: -1, CurrentLeaderEpoch: -1}}}}
-		p := dialNode(t, c, c.meta.Load().partition("t", 0).state.Load().leader).ask(req).(*kmsg.ListOffsetsResponse).Topics[0].Partitions[0]
+		p := dialNode(t, c, c.Meta.Load().partition("t", 0).state.Load().leader).ask(req).(*kmsg.ListOffsetsResponse).Topics[0].Partitions[0]
 		return fmt.Sprintf("code %d offset %d", p.ErrorCode, p.Offset)
 	}
 	require.Equal(t, wire.None, produce(-1))
@@ -278,7 +278,7 @@ func TestHighWatermarkWaitsForTheISR(t *testing.T) {
 	require.Equal(t, wire.None, produce(1))
 	require.Equal(t, "code 0 offset 1", list(7))
 
-	leader := c.meta.Load().partition("t", 0).state.Load().leader
+	leader := c.Meta.Load().partition("t", 0).state.Load().leader
 	cl := dialNode(t, c, leader)
 	read := fetchRequest("t", 0, 0)
 	got := cl.ask(read).(*kmsg.FetchResponse).Topics[0].Partitions[0]

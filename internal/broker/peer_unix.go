@@ -2,7 +2,9 @@
 
 package broker
 
-import "syscall"
+import (
+	"syscall"
+)
 
 // endOfInput tells whether the other end has closed a socket, and nothing that it sent is left to read.
 func endOfInput(sc syscall.Conn) (ended bool) {

@@ -68,7 +68,7 @@ func (p *producing) needsCoordinator(e *produceEntry, now int64) bool {
 	if !partitionlog.OfTransaction(e.batch) {
 		return false
 	}
-	if s := e.part.state.Load(); s.leader != p.r.node.id {
+	if s := e.part.state.Load(); s.leader != p.r.nodeID {
 		return false // refused by append, in Kafka's words
 	}
 	e.part.mu.Lock()
@@ -100,16 +100,16 @@ func (p *producing) askCoordinator(producer transactions.Producer, entries []*pr
 	for i, e := range entries {
 		tps[i] = transactions.TopicPartition{Topic: e.part.topic, Partition: e.part.index}
 	}
-	v := p.r.cluster.settings(p.r.node.id)
+	v := p.h.Meta.settings(p.r.nodeID)
 	until := time.Now().Add(v.Duration("add.partitions.to.txn.retry.backoff.max.ms"))
 	for {
-		codes, err := onLoop(p.r.cluster, func() []wire.Code {
-			return p.r.cluster.txns.askTransaction(*p.req.TransactionID, producer, tps, p.adds())
+		codes, err := onLoop(p.h.Loop, func() []wire.Code {
+			return p.h.Txns.VerifyPartitions(*p.req.TransactionID, producer, tps, p.adds())
 		})
 		if err != nil || codes[0] != wire.ConcurrentTransactions || !p.adds() || !time.Now().Before(until) {
 			return codes, err
 		}
-		if err := p.r.conn.sleep(v.Duration("add.partitions.to.txn.retry.backoff.ms")); err != nil {
+		if err := p.r.sleep(v.Duration("add.partitions.to.txn.retry.backoff.ms")); err != nil {
 			return codes, err
 		}
 	}

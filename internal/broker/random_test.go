@@ -99,7 +99,7 @@ func randomRequests(t *testing.T, seed uint64, each int, rules []*Rule) {
 	t.Helper()
 	c := startCluster(t, Options{Brokers: 2, Seed: seed + 1, Topics: []TopicSpec{{Name: "t", Partitions: 2}, {Name: "u", Partitions: 1, ReplicationFactor: 2}}})
 	r := &randomizer{Rand: rand.New(rand.NewPCG(seed, 7))}
-	c.AddRule(&Rule{Key: AnyKey, Partition: -1, Name: "the tables of errors", Action: Action{Observe: func(call *Call) {
+	c.Faults.AddRule(&Rule{Key: AnyKey, Partition: -1, Name: "the tables of errors", Action: Action{Observe: func(call *Call) {
 		if call.Response == nil { // acks 0
 			return
 		}
@@ -114,12 +114,12 @@ func randomRequests(t *testing.T, seed uint64, each int, rules []*Rule) {
 		rule.Key, rule.Name, rule.When = AnyKey, "a failure", func(*Call) bool { return failing.Load() }
 		code := wire.UnknownServerError
 		rule.Action.Fail = &code
-		c.AddRule(rule)
+		c.Faults.AddRule(rule)
 	}
 	for _, key := range wire.Keys() {
 		failing.Store(false)
 		dialRaw(t, c).ask(createRequest(newTopic("t", 2, 1), newTopic("u", 1, 2))) // they may have been deleted
-		m := c.meta.Load()
+		m := c.Meta.Load()
 		r.ids = [][16]byte{m.topic("t").id, m.topic("u").id, {9}, {}}
 		failing.Store(true)
 		for version := int16(0); version <= 20; version++ {

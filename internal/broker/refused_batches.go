@@ -37,8 +37,8 @@ func (r *refusedBatches) forget(topic string) {
 }
 
 // RefusedBatches tells of the batches that brokers refused by themselves, by topic; rules of the test, which tell of their own, are not among them.
-func (c *Cluster) RefusedBatches() map[string]RefusedBatches {
-	c.refused.mu.Lock()
-	defer c.refused.mu.Unlock()
-	return maps.Clone(c.refused.of)
+func (j *eventJournal) RefusedBatches() map[string]RefusedBatches {
+	j.refused.mu.Lock()
+	defer j.refused.mu.Unlock()
+	return maps.Clone(j.refused.of)
 }

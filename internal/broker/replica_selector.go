@@ -10,7 +10,7 @@ func (f *fetching) preferredReadReplica(s *partitionState, logStart, end, offset
 	if f.rack == "" || offset < logStart || offset > end {
 		return -1
 	}
-	m := f.r.cluster.meta.Load()
+	m := f.h.Meta.Load()
 	inRack := func(id int32) bool {
 		n := m.node(id)
 		return n != nil && n.rack == f.rack
@@ -28,6 +28,6 @@ func (f *fetching) preferredReadReplica(s *partitionState, logStart, end, offset
 }
 
 // selectsReplicas tells whether a replica selector is configured on the node.
-func (n *node) selectsReplicas() bool {
-	return n.cluster.settings(n.id).String("replica.selector.class") == rackAwareSelector
+func (h *dataHandler) selectsReplicas(broker int32) bool {
+	return h.Meta.settings(broker).String("replica.selector.class") == rackAwareSelector
 }

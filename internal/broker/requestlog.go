@@ -57,13 +57,12 @@ func (l *logged) entry() RequestEntry {
 	return RequestEntry{At: time.Unix(0, l.at), Key: l.key, Version: l.version, Client: l.who.client, Broker: l.who.broker, Group: l.who.group}
 }
 
-func (l *requestLog) add(r *request) {
-	if r.script != nil {
-		r.conn.touch() // a script's request comes through no socket
-	}
-	who := requester{client: LoggedName(r.client), broker: r.node.id}
-	if isGroupKey(r.key) || r.key == wire.FindCoordinator {
-		who.group = LoggedName(groupOf(r.body))
+// add records a request that arrived at the given wall-clock time, in Unix nanoseconds.
+func (l *requestLog) add(at int64, broker int32, client string, req kmsg.Request) {
+	key := wire.Key(req.Key())
+	who := requester{client: LoggedName(client), broker: broker}
+	if isGroupKey(key) || key == wire.FindCoordinator {
+		who.group = LoggedName(groupOf(req))
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -71,7 +70,7 @@ func (l *requestLog) add(r *request) {
 		fresh := who
 		l.who = &fresh
 	}
-	l.put(logged{at: r.conn.active.Load(), who: l.who, key: r.key, version: r.version})
+	l.put(logged{at: at, who: l.who, key: key, version: req.GetVersion()})
 }
 
 // groupOf is the one group that a request names, "" for none or several. It is asked of every request of a member, and makes no list.
@@ -175,17 +174,11 @@ func (q RequestQuery) takes(e *RequestEntry) bool {
 }
 
 // Requests answers how many requests a query selects, and the recent ones among them in order of arrival.
-func (c *Cluster) Requests(q RequestQuery) (count int, recent []RequestEntry) {
+func (j *eventJournal) Requests(q RequestQuery) (count int, recent []RequestEntry) {
 	q.Client, q.Group = LoggedName(q.Client), LoggedName(q.Group)
-	c.logs.Lock()
-	defer c.logs.Unlock()
-	logs := []*requestLog{&c.ended}
-	for _, n := range c.nodes {
-		for _, cn := range n.connections() {
-			logs = append(logs, cn.requests)
-		}
-	}
-	for _, l := range logs {
+	j.logs.Lock()
+	defer j.logs.Unlock()
+	for _, l := range j.allLogs() {
 		l.mu.Lock()
 		for i := range l.recent {
 			if e := l.recent[i].entry(); q.takes(&e) {

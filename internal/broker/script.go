@@ -3,6 +3,7 @@ package broker
 import (
 	"errors"
 	"fmt"
+	"net"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -44,9 +45,9 @@ const (
 
 // Script is one scripted member. Everything in it is owned by the control loop.
 type Script struct {
-	c     *Cluster
-	group string
-	spec  ScriptSpec
+	driver *scripts
+	group  string
+	spec   ScriptSpec
 
 	phase    scriptPhase
 	id       string // member id
@@ -74,6 +75,10 @@ type Script struct {
 
 // scripts are all scripted members and those that have something to do.
 type scripts struct {
+	scriptDeps
+	faults Faults
+	handle handler
+
 	byGroup map[string][]*Script
 	ready   []*Script
 	waiting []*Script // for a time to come (again)
@@ -81,9 +86,9 @@ type scripts struct {
 }
 
 // StoppedScripts says of a group's scripted members which have stopped, and why.
-func (c *Cluster) StoppedScripts(group string) (stopped []string) {
-	c.loop.look(func() {
-		for _, s := range c.groups.scripts.byGroup[group] {
+func (dr *scripts) StoppedScripts(group string) (stopped []string) {
+	dr.Loop.Inspect(func() {
+		for _, s := range dr.byGroup[group] {
 			if s.err != nil {
 				stopped = append(stopped, fmt.Sprintf("%s has stopped: %v", s.spec.Client, s.err))
 			}
@@ -99,25 +104,24 @@ var errNoScript = errors.New("this member could not join")
 const retryAfter = 100 * time.Millisecond
 
 // AddScripts makes members join a group, all in one step of the loop, in their order.
-func (c *Cluster) AddScripts(group string, specs []ScriptSpec) ([]*Script, error) {
+func (dr *scripts) AddScripts(group string, specs []ScriptSpec) ([]*Script, error) {
 	list := make([]*Script, len(specs))
 	for i, spec := range specs {
-		list[i] = &Script{c: c, group: group, spec: spec, refuses: spec.KeepOnLoss, owned: map[string][]int32{}}
+		list[i] = &Script{driver: dr, group: group, spec: spec, refuses: spec.KeepOnLoss, owned: map[string][]int32{}}
 	}
 	var err error
-	ok := c.loop.do(func() {
-		if _, err = c.needOffsets(); err != nil {
+	ok := dr.Loop.do(func() {
+		if _, err = dr.Meta.needOffsets(); err != nil {
 			return
 		}
-		co := c.groups
-		if co.scripts.byGroup == nil {
-			co.scripts.byGroup = map[string][]*Script{}
+		if dr.byGroup == nil {
+			dr.byGroup = map[string][]*Script{}
 		}
-		co.scripts.byGroup[group] = append(co.scripts.byGroup[group], list...)
+		dr.byGroup[group] = append(dr.byGroup[group], list...)
 		for _, s := range list {
-			co.scripts.wake(s)
+			dr.wake(s)
 		}
-		c.endTurn(c.clock.Now())
+		dr.Loop.finishTurn(dr.Clock.Now())
 	})
 	if !ok {
 		return nil, errClosed
@@ -125,21 +129,21 @@ func (c *Cluster) AddScripts(group string, specs []ScriptSpec) ([]*Script, error
 	if err != nil {
 		return nil, err
 	}
-	c.Rest()
+	dr.AwaitIdle()
 	return list, nil
 }
 
 // wake puts a script in the queue of those that look for something to do.
-func (ss *scripts) wake(s *Script) {
+func (dr *scripts) wake(s *Script) {
 	if !s.queued {
 		s.queued = true
-		ss.ready = append(ss.ready, s)
+		dr.ready = append(dr.ready, s)
 	}
 }
 
-// see tells the scripts of a group what happened in it: what a heartbeat would tell them.
-func (ss *scripts) see(ev groups.Event) {
-	list := ss.byGroup[ev.Group]
+// GroupEvent tells the scripts of a group what happened in it: what a heartbeat would tell them.
+func (dr *scripts) GroupEvent(ev groups.Event) {
+	list := dr.byGroup[ev.Group]
 	if len(list) == 0 {
 		return
 	}
@@ -151,28 +155,28 @@ func (ss *scripts) see(ev groups.Event) {
 	switch ev.Kind {
 	case groups.EventRebalance, groups.EventTarget, groups.EventEpoch, groups.EventRevoked, groups.EventLoaded, groups.EventConverted:
 		for _, s := range list {
-			ss.tell(s)
+			dr.tell(s)
 		}
 	case groups.EventExpired, groups.EventEvicted, groups.EventLeft:
 		for _, s := range list {
 			if s.spec.Consumer || s.id == ev.Member { // what it had may be free now
-				ss.tell(s)
+				dr.tell(s)
 			}
 		}
 	}
 }
 
-func (ss *scripts) tell(s *Script) {
+func (dr *scripts) tell(s *Script) {
 	s.news = true
-	ss.wake(s)
+	dr.wake(s)
 }
 
-// topicsChanged tells the scripts that the picture of the topics is another one.
-func (ss *scripts) topicsChanged() {
-	for _, group := range sortedKeys(ss.byGroup) {
-		for _, s := range ss.byGroup[group] {
+// TopicsChanged tells the scripts that the picture of the topics is another one.
+func (dr *scripts) TopicsChanged() {
+	for _, group := range sortedKeys(dr.byGroup) {
+		for _, s := range dr.byGroup[group] {
 			if s.spec.Consumer {
-				ss.tell(s)
+				dr.tell(s)
 			} else {
 				s.lookAtTopics()
 			}
@@ -180,18 +184,18 @@ func (ss *scripts) topicsChanged() {
 	}
 }
 
-// resumed lets everybody look who may have been paused.
-func (ss *scripts) resumed() {
-	for _, group := range sortedKeys(ss.byGroup) {
-		for _, s := range ss.byGroup[group] {
-			ss.tell(s)
+// Resumed lets everybody look who may have been paused.
+func (dr *scripts) Resumed() {
+	for _, group := range sortedKeys(dr.byGroup) {
+		for _, s := range dr.byGroup[group] {
+			dr.tell(s)
 		}
 	}
 }
 
-// keepAlive renews the sessions that would end now of scripted members that are alive: scripts send no heartbeats by the clock.
-func (ss *scripts) keepAlive(now time.Time, sh *shard, voices map[memberKey]voice) {
-	if len(ss.byGroup) == 0 {
+// BeforeTimers renews the sessions that would end now of scripted members that are alive: scripts send no heartbeats by the clock.
+func (dr *scripts) BeforeTimers(now time.Time, sh *groups.Shard) {
+	if len(dr.byGroup) == 0 {
 		return
 	}
 	for {
@@ -199,8 +203,8 @@ func (ss *scripts) keepAlive(now time.Time, sh *shard, voices map[memberKey]voic
 			if t.Kind != "session" || t.Deadline.After(now) {
 				return false
 			}
-			s, scripted := voices[memberKey{t.Group, t.Member}].(*Script)
-			return scripted && s.alive()
+			s, scripted := dr.Groups.ClientOf(t.Group, t.Member).(*Script)
+			return scripted && s.Alive()
 		})
 		if !ok {
 			return
@@ -210,8 +214,8 @@ func (ss *scripts) keepAlive(now time.Time, sh *shard, voices map[memberKey]voic
 }
 
 // deadline is when a script wants to repeat something.
-func (ss *scripts) deadline() (at time.Time, ok bool) {
-	for _, s := range ss.waiting {
+func (dr *scripts) deadline() (at time.Time, ok bool) {
+	for _, s := range dr.waiting {
 		if !ok || s.again.Before(at) {
 			at, ok = s.again, true
 		}
@@ -220,72 +224,68 @@ func (ss *scripts) deadline() (at time.Time, ok bool) {
 }
 
 // tick wakes those whose time has come.
-func (ss *scripts) tick(now time.Time) {
-	kept := ss.waiting[:0]
-	for _, s := range ss.waiting {
+func (dr *scripts) tick(now time.Time) {
+	kept := dr.waiting[:0]
+	for _, s := range dr.waiting {
 		if s.again.After(now) {
 			kept = append(kept, s)
 			continue
 		}
 		s.again = time.Time{}
-		ss.tell(s)
+		dr.tell(s)
 	}
-	clear(ss.waiting[len(kept):])
-	ss.waiting = kept
+	clear(dr.waiting[len(kept):])
+	dr.waiting = kept
 }
 
 // maxScriptSteps bounds what scripts do without any time passing; nothing well-behaved comes near it.
 const maxScriptSteps = 1 << 20
 
 // settle lets the scripts act until none has anything to do, and the shards finish what that began.
-func (co *coordinator) settle(now time.Time) {
-	for n := 0; len(co.scripts.ready) > 0; {
-		for len(co.scripts.ready) > 0 {
-			list := co.scripts.ready
-			co.scripts.ready = nil
+func (dr *scripts) settle(now time.Time) {
+	for n := 0; len(dr.ready) > 0; {
+		for len(dr.ready) > 0 {
+			list := dr.ready
+			dr.ready = nil
 			for _, s := range list {
 				s.queued = false
 				s.act()
 			}
 			if n += len(list); n > maxScriptSteps {
-				co.c.bug("the scripted members of %q don't come to rest", list[0].group)
-				co.scripts.ready = nil
+				dr.Runner.bug("the scripted members of %q don't come to rest", list[0].group)
+				dr.ready = nil
 				return
 			}
 		}
-		co.flush(now)
+		dr.Groups.flush(now)
 	}
 }
 
-func (s *Script) clientID() string { return s.spec.Client }
+func (s *Script) ClientID() string { return s.spec.Client }
 
-// alive tells whether the member can be heard.
-func (s *Script) alive() bool {
+// Alive tells whether the member can be heard.
+func (s *Script) Alive() bool {
 	return s.phase != scriptGone && !s.silent && !s.standing.heartbeat() && !s.paused(wire.Heartbeat)
 }
 
-// acts is false for one that has nothing under way: it has done already what it will do by itself.
-func (s *Script) acts() bool { return s.alive() && s.flying && s.standing.Load() == 0 }
+// Acts is false for one that has nothing under way: it has done already what it will do by itself.
+func (s *Script) Acts() bool { return s.Alive() && s.flying && s.standing.Load() == 0 }
 
 func (s *Script) paused(key wire.Key) bool {
-	return s.c.pauses.at(s.spec.Client, s.node(), key) != nil
+	return s.driver.faults.Paused(s.spec.Client, s.node(), key)
 }
 
-// node is the group's coordinator, 0 while there is none.
+// node returns the ID of the group's coordinator, or -1.
 func (s *Script) node() int32 {
-	t := s.c.meta.Load().topic(offsetsTopic)
-	if t == nil {
-		return 0
+	if id, ok := s.driver.Groups.NodeOf(s.group); ok {
+		return id
 	}
-	if sh := s.c.groups.shards[groupPartition(s.group, len(t.partitions))]; sh != nil {
-		return sh.node
-	}
-	return 0
+	return -1
 }
 
 // act does the next thing, if there is one. On the loop.
 func (s *Script) act() {
-	if s.silent || s.node() == 0 || s.paused(wire.Heartbeat) {
+	if s.silent || s.node() < 0 || s.paused(wire.Heartbeat) {
 		return // what ends that wakes it
 	}
 	if s.late != nil {
@@ -311,25 +311,27 @@ func (s *Script) act() {
 func (s *Script) send(req kmsg.Request) {
 	s.flying = true
 	r := s.request(req)
-	if s.c.rules.mayTake(r) {
-		s.c.groups.scripts.flights.takeOff(s, r)
+	if s.driver.faults.MayApply(r) {
+		s.driver.flights.takeOff(r.peer.(*flight))
 		return
 	}
-	s.c.ended.add(r)
-	w := &waitingRequest{body: req, client: r.groupClient(), voice: s, script: s}
-	s.c.groups.handle(w, r.node.id, s.group)
-	if w.bears > 0 { // under a manual clock nothing else ends this wait
-		s.c.afterReal(w.bears, func() { s.c.groups.endWait(w, s.group) })
-	}
+	r.record()
+	s.driver.Groups.Submit(r, s.group, s.hear)
 }
 
-// request dresses a request as if it had come from a client.
+// loopback is the address that scripted members appear to connect from.
+var loopback = &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)}
+
+// request wraps req as if a client had sent it.
 func (s *Script) request(req kmsg.Request) *request {
-	node := s.c.nodeByID(s.node())
-	return &request{
-		conn:    &conn{cluster: s.c, node: node, host: "/127.0.0.1", done: s.c.closing, ahead: make(chan frameOrError, 1), requests: &s.c.ended, standing: &s.standing},
-		cluster: s.c, node: node, key: wire.Key(req.Key()), version: req.GetVersion(), client: s.spec.Client, body: req, script: s,
+	r := &request{
+		key: wire.Key(req.Key()), version: req.GetVersion(), client: s.spec.Client, nodeID: s.node(),
+		principal: Anonymous, body: req,
+		session: &session{host: "/127.0.0.1", remoteAddr: loopback, requests: s.driver.Journal.SharedLog(), standing: &s.standing},
 	}
+	r.session.active.Store(time.Now().UnixNano())
+	r.peer = &flight{s: s, r: r}
+	return r
 }
 
 // hear takes an answer; one that comes while it hangs is looked at later. On the loop.
@@ -339,7 +341,7 @@ func (s *Script) hear(resp kmsg.Response) {
 		return
 	}
 	s.take(resp)
-	s.c.groups.scripts.wake(s)
+	s.driver.wake(s)
 }
 
 // take follows an answer of a request of the autopilot.
@@ -366,8 +368,8 @@ func (s *Script) lost() {
 // later repeats what is to be done after a while.
 func (s *Script) later() {
 	if s.again.IsZero() {
-		s.again = s.c.clock.Now().Add(retryAfter)
-		s.c.groups.scripts.waiting = append(s.c.groups.scripts.waiting, s)
+		s.again = s.driver.Clock.Now().Add(retryAfter)
+		s.driver.waiting = append(s.driver.waiting, s)
 	}
 }
 
@@ -391,10 +393,10 @@ func retriable(code wire.Code) bool {
 
 // topicsOf are the subscribed topics that exist, with their numbers of partitions.
 func (s *Script) topicsOf(names []string) map[string]assignors.Topic {
-	m := s.c.meta.Load()
+	m := s.driver.Meta.Load()
 	known := map[string]assignors.Topic{}
 	for _, name := range names {
-		if t, ok := (groupsMetadata{m}).Topic(name); ok {
+		if t, ok := m.forGroups().Topic(name); ok {
 			known[name] = assignors.Topic{Partitions: t.Partitions, ID: t.ID, Racks: t.Racks}
 		}
 	}

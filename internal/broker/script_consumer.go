@@ -30,7 +30,7 @@ func (s *Script) consumerBeat(joins bool) kmsg.Request {
 	req := kmsg.NewPtrConsumerGroupHeartbeatRequest()
 	req.Version, req.Group, req.MemberEpoch, req.InstanceID = 1, s.group, s.epoch, optional(s.spec.Instance)
 	if s.id == "" {
-		id := s.c.uuid() // from v1 on a member makes its own
+		id := s.driver.Meta.uuid() // from v1 on a member makes its own
 		s.id = base64.RawURLEncoding.EncodeToString(id[:])
 	}
 	req.MemberID = s.id
@@ -56,7 +56,7 @@ func (s *Script) consumerBeat(joins bool) kmsg.Request {
 
 func (s *Script) ownedByID() []kmsg.ConsumerGroupHeartbeatRequestTopic {
 	list := []kmsg.ConsumerGroupHeartbeatRequestTopic{} // null would be "as before"
-	m := s.c.meta.Load()
+	m := s.driver.Meta.Load()
 	for _, name := range sortedKeys(s.owned) {
 		if t := m.topic(name); t != nil && len(s.owned[name]) > 0 {
 			rt := kmsg.NewConsumerGroupHeartbeatRequestTopic()
@@ -79,7 +79,7 @@ func (s *Script) beatenConsumer(resp *kmsg.ConsumerGroupHeartbeatResponse) {
 		if resp.Assignment == nil {
 			return
 		}
-		m := s.c.meta.Load()
+		m := s.driver.Meta.Load()
 		next := map[string][]int32{}
 		for _, t := range resp.Assignment.Topics {
 			if known := m.topicByID(t.TopicID); known != nil {

@@ -25,7 +25,7 @@ func (s *Script) State() (st ScriptState) {
 	if s == nil {
 		return ScriptState{Out: true, Err: errNoScript}
 	}
-	s.c.loop.look(func() { st = s.StateNow() })
+	s.driver.Loop.Inspect(func() { st = s.StateNow() })
 	return st
 }
 
@@ -43,15 +43,15 @@ func (s *Script) Do(change func(*Script)) error {
 	if s == nil {
 		return errNoScript
 	}
-	ok := s.c.loop.do(func() {
+	ok := s.driver.Loop.do(func() {
 		change(s)
-		s.c.groups.scripts.wake(s)
-		s.c.endTurn(s.c.clock.Now())
+		s.driver.wake(s)
+		s.driver.Loop.finishTurn(s.driver.Clock.Now())
 	})
 	if !ok {
 		return errClosed
 	}
-	s.c.Rest()
+	s.driver.AwaitIdle()
 	return nil
 }
 
@@ -88,9 +88,9 @@ func (s *Script) Ask(done <-chan struct{}, req kmsg.Request) (kmsg.Response, err
 	}
 	var r *request
 	var err error
-	if !s.c.loop.do(func() {
+	if !s.driver.Loop.do(func() {
 		s.fill(req)
-		if s.node() == 0 {
+		if s.node() < 0 {
 			err = fmt.Errorf("group %q has no coordinator: the brokers that could be it are stopped", s.group)
 			return
 		}
@@ -101,7 +101,7 @@ func (s *Script) Ask(done <-chan struct{}, req kmsg.Request) (kmsg.Response, err
 	if err != nil {
 		return nil, err
 	}
-	if r.key < 0 || r.key >= maxKey || s.c.handlers[r.key] == nil {
+	if !s.driver.Served(r.key) {
 		return nil, fmt.Errorf("%s is not served here", r.key)
 	}
 	if !wire.Accepted(r.key, r.version) {
@@ -112,8 +112,8 @@ func (s *Script) Ask(done <-chan struct{}, req kmsg.Request) (kmsg.Response, err
 		err error
 	}
 	ch := make(chan result, 1)
-	if !s.c.spawn(func() {
-		ans, err := s.c.intercepted(r, s.c.handlers[r.key])
+	if !s.driver.Runner.spawn(func() {
+		ans, err := s.driver.handle(r)
 		ch <- result{ans, err}
 	}) {
 		return nil, errClosed
@@ -130,7 +130,7 @@ func (s *Script) Ask(done <-chan struct{}, req kmsg.Request) (kmsg.Response, err
 		if s.spec.ByHand {
 			return resp, s.Do(func(s *Script) { s.take(resp) })
 		}
-		s.c.Rest() // others may have something to do now
+		s.driver.AwaitIdle() // others may have something to do now
 		return resp, nil
 	case <-done:
 		return nil, fmt.Errorf("%s of %q for group %q was not answered in time: is it paused, or does it stand at a hold?", r.key, s.spec.Client, s.group)
@@ -246,7 +246,7 @@ func (s *Script) step(done <-chan struct{}, build func() kmsg.Request) (wire.Cod
 		return 0, errNoScript
 	}
 	var req kmsg.Request
-	if !s.c.loop.do(func() { req = build() }) {
+	if !s.driver.Loop.do(func() { req = build() }) {
 		return 0, errClosed
 	}
 	resp, err := s.Ask(done, req)

@@ -17,7 +17,7 @@ func TestSessionsUnderEverythingAtOnce(t *testing.T) {
 	t.Parallel()
 	const partitions, records, consumers = 4, 300, 4
 	c := startCluster(t, Options{Seed: 7, Topics: []TopicSpec{{Name: "orders", Partitions: partitions}}})
-	id := c.meta.Load().topic("orders").id
+	id := c.Meta.Load().topic("orders").id
 	done := make(chan struct{})
 	var work, noise sync.WaitGroup
 
@@ -39,7 +39,7 @@ func TestSessionsUnderEverythingAtOnce(t *testing.T) {
 			case <-done:
 				return
 			case <-time.After(2 * time.Millisecond):
-				c.EvictAllFetchSessions()
+				c.Data.EvictAllFetchSessions()
 			}
 		}
 	})
@@ -50,13 +50,13 @@ func TestSessionsUnderEverythingAtOnce(t *testing.T) {
 				return
 			default:
 			}
-			if c.meta.Load().topic("comes-and-goes") != nil {
-				if err := c.DeleteTopicNow("comes-and-goes"); err != nil {
+			if c.Meta.Load().topic("comes-and-goes") != nil {
+				if err := c.Meta.DeleteTopicNow("comes-and-goes"); err != nil {
 					t.Error(err)
 					return
 				}
 			}
-			if err := c.CreateTopicNow(TopicSpec{Name: "comes-and-goes", Partitions: 2}); err != nil {
+			if err := c.Meta.CreateTopicNow(TopicSpec{Name: "comes-and-goes", Partitions: 2}); err != nil {
 				t.Error(err)
 				return
 			}
@@ -66,16 +66,16 @@ func TestSessionsUnderEverythingAtOnce(t *testing.T) {
 	close(done)
 	noise.Wait()
 
-	c.EvictAllFetchSessions()
-	m := c.meta.Load()
+	c.Data.EvictAllFetchSessions()
+	m := c.Meta.Load()
 	for _, name := range m.topicNames() {
 		for _, p := range m.topic(name).partitions {
 			p.mu.Lock()
-			require.Empty(t, p.watchers, fmt.Sprintf("%s-%d", p.topic, p.index))
+			require.Zero(t, p.Watchers(), fmt.Sprintf("%s-%d", p.topic, p.index))
 			p.mu.Unlock()
 		}
 	}
-	stats := c.FetchSessionStats().Clients["raw"]
+	stats := c.Data.FetchSessionStats().Clients["raw"]
 	t.Logf("%+v", stats)
 	require.Positive(t, stats.NotFound)
 	require.Positive(t, stats.Incremental)

@@ -145,5 +145,5 @@ func TestAReassignmentRequestIsJudgedByWhatWas(t *testing.T) {
 	for _, p := range cl.ask(twice).(*kmsg.AlterPartitionAssignmentsResponse).Topics[0].Partitions {
 		require.Zero(t, p.ErrorCode)
 	}
-	require.Equal(t, []int32{2, 1}, c.meta.Load().partition("t", 0).state.Load().replicas)
+	require.Equal(t, []int32{2, 1}, c.Meta.Load().partition("t", 0).state.Load().replicas)
 }

@@ -6,8 +6,6 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
-
-	"github.com/fakekafka/fakekafka/groups"
 )
 
 // A Java consumer waits for its heartbeat's answer when it is closed. Mostly it sends a LeaveGroup before that, which has a held heartbeat answered; one that
@@ -68,7 +66,8 @@ func (ps *fetchPulses) leave(k pulseKey) bool {
 }
 
 // silence is for how long a client has had no Fetch under way; from is what counts for one that has never fetched.
-func (ps *fetchPulses) silence(k pulseKey, from time.Time) time.Duration {
+func (ps *fetchPulses) silence(client, host string, from time.Time) time.Duration {
+	k := pulseKey{client, host}
 	ps.mu.Lock()
 	defer ps.mu.Unlock()
 	p := ps.of[k]
@@ -86,7 +85,7 @@ func (c *conn) pulse(client string) *fetchPulse {
 	if c.fetches == nil || c.fetchesFor != client {
 		c.endPulse()
 		c.fetchesFor = client
-		c.fetches = c.cluster.pulses.join(pulseKey{client, c.host})
+		c.fetches = c.node.set.pulses.join(pulseKey{client, c.host})
 	}
 	return c.fetches
 }
@@ -94,16 +93,16 @@ func (c *conn) pulse(client string) *fetchPulse {
 // endPulse forgets that the connection fetched.
 func (c *conn) endPulse() {
 	if c.fetches != nil {
-		last := c.cluster.pulses.leave(pulseKey{c.fetchesFor, c.host})
+		last := c.node.set.pulses.leave(pulseKey{c.fetchesFor, c.host})
 		if last {
-			c.cluster.groups.fetchingStopped(groups.Client{ID: c.fetchesFor, Host: c.host})
+			c.node.set.hooks.FetchingStopped(c.fetchesFor, c.host)
 		}
 		c.fetches = nil
 	}
 }
 
 // silenceOf is a timer for the next look whether the client of a held heartbeat is silent; nil unless it may be closing unheard.
-func (r *request) silenceOf(w *waitingRequest) *time.Timer {
+func silenceOf(r *request, w *waitingRequest) *time.Timer {
 	if !w.mayClose {
 		return nil
 	}

@@ -47,7 +47,7 @@ func TestHostileClients(t *testing.T) {
 	sane(t, c, time.Now().Add(long))
 	close(over)
 	within(t, "the hostile clients' end", wg.Wait)
-	for _, n := range c.nodes {
+	for _, n := range c.Servers.All() {
 		if !n.running() {
 			require.NoError(t, c.StartBroker(n.id))
 		}
@@ -94,11 +94,11 @@ func sane(t *testing.T, c *Cluster, until time.Time) {
 
 // saneRound produces a record and fetches it. It answers false where a broker was restarted or lost its leadership meanwhile.
 func saneRound(c *Cluster) bool {
-	leader, err := c.Leader("good", 0)
+	leader, err := c.Meta.Leader("good", 0)
 	if err != nil || leader < 0 {
 		return false
 	}
-	nc, err := net.Dial("tcp", c.Addrs()[leader-1])
+	nc, err := net.Dial("tcp", c.Servers.Addrs()[leader-1])
 	if err != nil {
 		return false
 	}
@@ -175,14 +175,14 @@ func disturb(c *Cluster, r *rand.Rand, over <-chan struct{}) {
 			_ = c.StopBroker(id, r.IntN(2) == 0)
 			_ = c.StartBroker(id)
 		case 1:
-			_ = c.MoveLeader("t", int32(r.IntN(4)), id)
-			_ = c.MoveLeader("good", 0, id)
+			_ = c.Meta.MoveLeader("t", int32(r.IntN(4)), id)
+			_ = c.Meta.MoveLeader("good", 0, id)
 		case 2:
-			_ = c.MoveCoordinator("g", id)
+			_ = c.Groups.MoveCoordinator("g", id)
 		case 3:
-			_ = c.ReloadCoordinator("g")
+			_ = c.Groups.ReloadCoordinator("g")
 		case 4:
-			c.EvictAllFetchSessions()
+			c.Data.EvictAllFetchSessions()
 		case 5:
 			_ = c.FastForward(time.Duration(r.IntN(60))*time.Second, 10*time.Millisecond, nil)
 		}
@@ -197,7 +197,7 @@ type hostile struct {
 
 func (h *hostile) run(over <-chan struct{}) {
 	for sleepUnless(0, over) {
-		m := h.c.meta.Load()
+		m := h.c.Meta.Load()
 		h.ids = [][16]byte{{9}, {}}
 		for _, name := range m.topicNames() {
 			if name != "good" { // which is not to be deleted
@@ -210,7 +210,7 @@ func (h *hostile) run(over <-chan struct{}) {
 
 // connection sends some requests and takes leave, one way or another.
 func (h *hostile) connection() {
-	nc, err := net.Dial("tcp", h.c.Addrs()[h.IntN(3)])
+	nc, err := net.Dial("tcp", h.c.Servers.Addrs()[h.IntN(3)])
 	if err != nil {
 		return
 	}

@@ -53,15 +53,16 @@ const maxTelemetryInstances = 16384
 var telemetryCompressions = []int8{4, 3, 1, 2}
 
 // instance is a client's entry, made on first sight, with the subscription that is in force now.
-func (t *telemetry) instance(r *request, id [16]byte) *telemetryInstance {
-	k := telemetryKey{r.node.id, id}
-	i, s := t.instances[k], r.subscriptionOf(id)
+func (h *adminHandler) instance(r *request, id [16]byte) *telemetryInstance {
+	t := &h.telemetry
+	k := telemetryKey{r.nodeID, id}
+	i, s := t.instances[k], h.subscriptionOf(r, id)
 	if i == nil || i.revision != t.revision { // a change of any subscription makes a broker forget all it knows of the client
 		if len(t.instances) >= maxTelemetryInstances {
 			t.forgetOldest()
 		}
 		i = &telemetryInstance{revision: t.revision}
-		r.conn.telemetry.Store(&k)
+		h.forgetOnClose(r.session, k)
 		if t.instances == nil {
 			t.instances = map[telemetryKey]*telemetryInstance{}
 		}
@@ -72,10 +73,10 @@ func (t *telemetry) instance(r *request, id [16]byte) *telemetryInstance {
 }
 
 // subscriptionsAltered notes whether anything is different after a client metrics resource was altered. On the loop.
-func (c *Cluster) subscriptionsAltered(node int32) {
+func (h *adminHandler) subscriptionsAltered(node int32) {
 	sum := crc32.NewIEEE()
-	for _, name := range c.config.ClientMetricsSubscriptions() {
-		entries, err := c.config.Describe(node, config.ClientMetricsResource, name, nil, c.topicExists)
+	for _, name := range h.Meta.config.ClientMetricsSubscriptions() {
+		entries, err := h.Meta.config.Describe(node, config.ClientMetricsResource, name, nil, h.Meta.HasTopic)
 		if err != nil {
 			continue
 		}
@@ -83,9 +84,9 @@ func (c *Cluster) subscriptionsAltered(node int32) {
 			fmt.Fprintf(sum, "%q%q%q", name, e.Name, *e.Value)
 		}
 	}
-	if all := sum.Sum32(); all != c.telemetry.all {
-		c.telemetry.all = all
-		c.telemetry.revision++
+	if all := sum.Sum32(); all != h.telemetry.all {
+		h.telemetry.all = all
+		h.telemetry.revision++
 	}
 }
 
@@ -147,11 +148,10 @@ func (i *telemetryInstance) mayPush(now time.Time, terminating bool, subscriptio
 const longestTelemetryInterval = 300 * time.Second
 
 // subscriptionOf joins the subscriptions that match the client: all their metrics, at the shortest interval. On the loop.
-func (r *request) subscriptionOf(id [16]byte) subscription {
-	c := r.cluster
+func (h *adminHandler) subscriptionOf(r *request, id [16]byte) subscription {
 	s := subscription{interval: longestTelemetryInterval}
-	for _, name := range c.config.ClientMetricsSubscriptions() {
-		entries, err := c.config.Describe(r.node.id, config.ClientMetricsResource, name, nil, c.topicExists)
+	for _, name := range h.Meta.config.ClientMetricsSubscriptions() {
+		entries, err := h.Meta.config.Describe(r.nodeID, config.ClientMetricsResource, name, nil, h.Meta.HasTopic)
 		if err != nil {
 			continue
 		}
@@ -159,7 +159,7 @@ func (r *request) subscriptionOf(id [16]byte) subscription {
 		for _, e := range entries {
 			values[e.Name] = *e.Value
 		}
-		if !r.matchesAll(id, splitList(values["match"])) {
+		if !matchesAll(r, id, splitList(values["match"])) {
 			continue
 		}
 		s.metrics = append(s.metrics, splitList(values["metrics"])...)
@@ -190,16 +190,16 @@ func splitList(text string) []string {
 }
 
 // matchesAll tells whether the client fits all selectors, each name=regular expression over the whole value.
-func (r *request) matchesAll(id [16]byte, selectors []string) bool {
-	host, port, err := net.SplitHostPort(r.conn.nc.RemoteAddr().String())
+func matchesAll(r *request, id [16]byte, selectors []string) bool {
+	host, port, err := net.SplitHostPort(r.session.remoteAddr.String())
 	if err != nil {
-		host = r.conn.nc.RemoteAddr().String()
+		host = r.session.remoteAddr.String()
 	}
 	client := map[string]string{
 		"client_instance_id":      base64.RawURLEncoding.EncodeToString(id[:]),
 		"client_id":               r.client,
-		"client_software_name":    r.conn.software,
-		"client_software_version": r.conn.softwareVersion,
+		"client_software_name":    r.session.software,
+		"client_software_version": r.session.softwareVersion,
 		"client_source_address":   host,
 		"client_source_port":      port,
 	}
@@ -211,4 +211,14 @@ func (r *request) matchesAll(id [16]byte, selectors []string) bool {
 		}
 	}
 	return true
+}
+
+// forgetOnClose removes an instance when its connection closes. As in Kafka, this applies only to
+// the last instance that a connection has introduced.
+func (h *adminHandler) forgetOnClose(s *session, k telemetryKey) {
+	last := slot[*telemetryKey](s)
+	if *last == nil {
+		s.OnClose(func() { h.Loop.post(func() { delete(h.telemetry.instances, **last) }) })
+	}
+	*last = &k
 }

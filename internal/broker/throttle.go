@@ -71,9 +71,10 @@ func (t quotaTable) limit(node int32, quota, user, client string) (value float64
 }
 
 // publish makes what was set known to the connections. On the loop.
-func (q *quotas) publish(c *Cluster) {
+func (qm *quotaManager) publish() {
+	q := &qm.quotas
 	if len(q.entities) == 0 {
-		c.quotaTable.Store(nil)
+		qm.quotaTable.Store(nil)
 		return
 	}
 	t := quotaTable{}
@@ -84,7 +85,7 @@ func (q *quotas) publish(c *Cluster) {
 		}
 		t[k] = values
 	}
-	c.quotaTable.Store(&t)
+	qm.quotaTable.Store(&t)
 }
 
 // rate is an observed rate over a sliding window of samples.
@@ -142,23 +143,23 @@ func throttleTime(observed, limit float64, window time.Duration) time.Duration {
 }
 
 // countBytes counts bytes for the client of a request and answers how long it is to be throttled.
-func (r *request) countBytes(quota string, n int) time.Duration {
-	t := r.cluster.quotaTable.Load()
+func (qm *quotaManager) countBytes(r *request, quota string, n int) time.Duration {
+	t := qm.quotaTable.Load()
 	if t == nil {
 		return 0
 	}
-	limit, key, ok := t.limit(r.node.id, quota, anonymous, r.client)
+	limit, key, ok := t.limit(r.nodeID, quota, anonymous, r.client)
 	if !ok {
 		return 0
 	}
-	return r.node.countAgainst(key, limit, float64(n))
+	return qm.countAgainst(key, limit, float64(n))
 }
 
 // countAgainst adds to what was counted for a key, and answers how long it is over its limit.
-func (n *node) countAgainst(key rateKey, limit, more float64) time.Duration {
-	v := n.cluster.settings(n.id)
+func (qm *quotaManager) countAgainst(key rateKey, limit, more float64) time.Duration {
+	v := qm.Meta.settings(key.node)
 	now := time.Now()
-	th := &n.cluster.throttles
+	th := &qm.throttles
 	th.mu.Lock()
 	defer th.mu.Unlock()
 	ra := th.rates[key]
@@ -174,8 +175,8 @@ func (n *node) countAgainst(key rateKey, limit, more float64) time.Duration {
 
 // overConnectionRate counts a new connection of an address against connection_creation_rate (KIP-612). One above it isn't served, and closed after the time
 // that it answers, which is a window of the quota at most.
-func (n *node) overConnectionRate(host string) time.Duration {
-	t := n.cluster.quotaTable.Load()
+func (qm *quotaManager) overConnectionRate(broker int32, host string) time.Duration {
+	t := qm.quotaTable.Load()
 	if t == nil {
 		return 0
 	}
@@ -184,12 +185,12 @@ func (n *node) overConnectionRate(host string) time.Duration {
 	if !ok {
 		return 0
 	}
-	key := rateKey{node: n.id, quota: quota, client: host}
-	wait := n.countAgainst(key, limit, 1)
+	key := rateKey{node: broker, quota: quota, client: host}
+	wait := qm.countAgainst(key, limit, 1)
 	if wait > 0 {
-		n.countAgainst(key, limit, -1) // it doesn't count
+		qm.countAgainst(key, limit, -1) // it doesn't count
 	}
-	return min(wait, n.cluster.settings(n.id).Duration("quota.window.size.seconds"))
+	return min(wait, qm.Meta.settings(broker).Duration("quota.window.size.seconds"))
 }
 
 // ofAddress finds an address's quota, under whatever name it was set, else the one for all.
@@ -231,14 +232,14 @@ func (th *throttles) forget(now time.Time) {
 }
 
 // clampFetch lets a Fetch ask for no more than what its quota allows in a window: a larger answer could never be sent.
-func (r *request) clampFetch() {
+func (qm *quotaManager) clampFetch(r *request) {
 	req, ok := r.body.(*kmsg.FetchRequest)
-	t := r.cluster.quotaTable.Load()
+	t := qm.quotaTable.Load()
 	if !ok || t == nil {
 		return
 	}
-	if limit, _, ok := t.limit(r.node.id, "consumer_byte_rate", anonymous, r.client); ok {
-		v := r.cluster.settings(r.node.id)
+	if limit, _, ok := t.limit(r.nodeID, "consumer_byte_rate", anonymous, r.client); ok {
+		v := qm.Meta.settings(r.nodeID)
 		most := limit * float64(v.Int("quota.window.num")-1) * v.Duration("quota.window.size.seconds").Seconds()
 		if math.IsNaN(most) {
 			most = 0 // Java's number for it
@@ -248,32 +249,32 @@ func (r *request) clampFetch() {
 }
 
 // throttled sets the throttle time of an answer to a Produce or Fetch, and takes the records out of a Fetch that is over its quota.
-func (r *request) throttled(a answer) (answer, time.Duration) {
-	if r.cluster.quotaTable.Load() == nil {
+func (qm *quotaManager) throttled(r *request, a answer) (answer, time.Duration) {
+	if qm.quotaTable.Load() == nil {
 		return a, 0
 	}
 	var wait time.Duration
 	switch resp := a.(type) {
 	case *kmsg.ProduceResponse:
-		wait = r.countBytes("producer_byte_rate", len(r.frame))
+		wait = qm.countBytes(r, "producer_byte_rate", len(r.frame))
 		resp.ThrottleMillis = max(resp.ThrottleMillis, int32(wait.Milliseconds()))
 	case *wire.FetchResponse:
-		size := r.conn.fetch.QuotaSize(r.version, resp)
-		if wait = r.countBytes("consumer_byte_rate", size); wait > 0 {
+		size := slot[fetchSizer](r.session).QuotaSize(r.version, resp)
+		if wait = qm.countBytes(r, "consumer_byte_rate", size); wait > 0 {
 			resp.Topics, resp.NodeEndpoints = nil, nil
 			resp.ThrottleMillis = max(resp.ThrottleMillis, int32(wait.Milliseconds()))
-			r.uncountBytes("consumer_byte_rate", size)
+			qm.uncountBytes(r, "consumer_byte_rate", size)
 		}
 	case nil:
 		if r.key == wire.Produce {
-			wait = r.countBytes("producer_byte_rate", len(r.frame))
+			wait = qm.countBytes(r, "producer_byte_rate", len(r.frame))
 		}
 	}
 	return a, wait
 }
 
 // uncountBytes takes back bytes that weren't sent after all.
-func (r *request) uncountBytes(quota string, n int) { r.countBytes(quota, -n) }
+func (qm *quotaManager) uncountBytes(r *request, quota string, n int) { qm.countBytes(r, quota, -n) }
 
 // bucket holds tokens for changes of the cluster: partitions that are created and deleted (KIP-599). It fills at the quota's rate
 // up to what a whole window allows, and may go below zero once.
@@ -304,8 +305,8 @@ type mutations struct {
 }
 
 // mutations begins to count a request's changes. strictFrom is the version from which its API knows the error. On the loop.
-func (r *request) mutations(strictFrom int16) *mutations {
-	t := r.cluster.quotaTable.Load()
+func (qm *quotaManager) mutations(r *request, strictFrom int16) *mutations {
+	t := qm.quotaTable.Load()
 	if t == nil {
 		return &mutations{}
 	}
@@ -313,8 +314,8 @@ func (r *request) mutations(strictFrom int16) *mutations {
 	if !ok {
 		return &mutations{}
 	}
-	v := r.cluster.settings(r.node.id)
-	th := &r.cluster.throttles
+	v := qm.Meta.settings(r.nodeID)
+	th := &qm.throttles
 	th.mu.Lock()
 	defer th.mu.Unlock()
 	b := th.buckets[key]

@@ -62,16 +62,15 @@ func TestSilentClientsAreForgotten(t *testing.T) {
 func TestMostSpecificQuotaCounts(t *testing.T) {
 	t.Parallel()
 	name := func(s string) *string { return &s }
-	var q quotas
+	var qm quotaManager
 	set := func(value float64, parts ...quotaPart) {
 		e, err := newQuotaEntity(parts)
 		require.Nil(t, err)
-		q.alter(e, []quotaOp{{"producer_byte_rate", value, false}})
+		qm.quotas.alter(e, []quotaOp{{"producer_byte_rate", value, false}})
 	}
-	var c Cluster
 	limit := func(user, client string) float64 {
-		q.publish(&c)
-		v, _, _ := c.quotaTable.Load().limit(1, "producer_byte_rate", user, client)
+		qm.publish()
+		v, _, _ := qm.quotaTable.Load().limit(1, "producer_byte_rate", user, client)
 		return v
 	}
 	set(1, quotaPart{quotaClient, nil})
@@ -135,7 +134,7 @@ func TestThrottledProduceAndFetch(t *testing.T) {
 	require.Positive(t, fetched.ThrottleMillis)
 	require.Empty(t, fetched.Topics, "no records over the quota")
 	other.setQuota(quotaClient, "raw", "consumer_byte_rate", 0)
-	require.Nil(t, c.quotaTable.Load(), "nothing is set, nothing is counted")
+	require.False(t, c.Quotas.Active(), "nothing is set, nothing is counted")
 	fetched = other.ask(fetchRequest("t", 0, 0)).(*kmsg.FetchResponse)
 	require.Zero(t, fetched.ThrottleMillis)
 	require.NotEmpty(t, fetched.Topics)

@@ -83,7 +83,7 @@ func TestGroupsWithTooFewInSync(t *testing.T) {
 		}
 		return cl.ask(req).(*kmsg.ConsumerGroupHeartbeatResponse)
 	}
-	for _, id := range c.meta.Load().alive() {
+	for _, id := range c.Meta.Load().alive() {
 		if id != cl.node {
 			require.NoError(t, c.StopBroker(id, true))
 		}
@@ -170,7 +170,7 @@ func TestDifferenceNothingIsLostWithABroker(t *testing.T) {
 	require.Zero(t, dialNode(t, c, 2).ask(req).(*kmsg.ProduceResponse).Topics[0].Partitions[0].ErrorCode)
 	require.NoError(t, c.StopBroker(2, false)) // the only one that has the record
 	require.NoError(t, c.StartBroker(1))
-	require.EqualValues(t, 1, c.meta.Load().partition("t", 0).state.Load().leader)
+	require.EqualValues(t, 1, c.Meta.Load().partition("t", 0).state.Load().leader)
 	require.NoError(t, c.StartBroker(2))
 	require.EqualValues(t, 1, dialNode(t, c, 1).produce("t", 0, oneBatch(t, 1, 10)), "its offset isn't given again")
 }
@@ -184,7 +184,7 @@ func TestDifferenceAReassignmentIsCompleteAtOnce(t *testing.T) {
 	cl := dialRaw(t, c)
 	require.Equal(t, wire.None, cl.reassign("t", 0, 2))
 	require.Equal(t, wire.NoReassignmentInProgress, cl.reassign("t", 0), "there is nothing to cancel")
-	require.Equal(t, []int32{2}, c.meta.Load().partition("t", 0).state.Load().isr)
+	require.Equal(t, []int32{2}, c.Meta.Load().partition("t", 0).state.Load().isr)
 }
 
 func TestDifferenceLeadersStay(t *testing.T) {
@@ -193,5 +193,5 @@ func TestDifferenceLeadersStay(t *testing.T) {
 	require.NoError(t, c.StopBroker(1, true))
 	require.NoError(t, c.StartBroker(1))
 	require.NoError(t, c.FastForward(time.Hour, 10*time.Second, func() {}))
-	require.EqualValues(t, 2, c.meta.Load().partition("t", 0).state.Load().leader)
+	require.EqualValues(t, 2, c.Meta.Load().partition("t", 0).state.Load().leader)
 }

@@ -17,8 +17,8 @@ import (
 // What a test does with topics directly, without a client.
 
 // needTopic finds a topic, or says which there are.
-func (c *Cluster) needTopic(name string) (*topic, error) {
-	m := c.meta.Load()
+func (st *store) needTopic(name string) (*topic, error) {
+	m := st.Load()
 	if t := m.topic(name); t != nil {
 		return t, nil
 	}
@@ -32,8 +32,8 @@ func (c *Cluster) needTopic(name string) (*topic, error) {
 	return nil, fmt.Errorf("there is no topic %q; there are %q%s", LoggedName(name), names, more)
 }
 
-func (c *Cluster) needPartition(name string, index int32) (*partition, error) {
-	t, err := c.needTopic(name)
+func (st *store) needPartition(name string, index int32) (*partition, error) {
+	t, err := st.needTopic(name)
 	if err != nil {
 		return nil, err
 	}
@@ -56,14 +56,14 @@ func noPartition(t *topic, index int32) error {
 func deletedMeanwhile(name string) error { return fmt.Errorf("topic %q was deleted meanwhile", name) }
 
 // CheckPartition answers that a topic or its partition isn't there, with what there is.
-func (c *Cluster) CheckPartition(topicName string, index int32) error {
-	_, err := c.needPartition(topicName, index)
+func (st *store) CheckPartition(topicName string, index int32) error {
+	_, err := st.needPartition(topicName, index)
 	return err
 }
 
 // Partitions is how many partitions a topic has.
-func (c *Cluster) Partitions(name string) (int32, error) {
-	t, err := c.needTopic(name)
+func (st *store) Partitions(name string) (int32, error) {
+	t, err := st.needTopic(name)
 	if err != nil {
 		return 0, err
 	}
@@ -71,8 +71,8 @@ func (c *Cluster) Partitions(name string) (int32, error) {
 }
 
 // TopicID is a topic's id, which it shares with no other topic, not even one of its name before or after it, and how many partitions it has.
-func (c *Cluster) TopicID(name string) (id [16]byte, partitions int32, err error) {
-	t, err := c.needTopic(name)
+func (st *store) TopicID(name string) (id [16]byte, partitions int32, err error) {
+	t, err := st.needTopic(name)
 	if err != nil {
 		return id, 0, err
 	}
@@ -81,8 +81,8 @@ func (c *Cluster) TopicID(name string) (id [16]byte, partitions int32, err error
 
 // ReadLog decodes the records of a partition from an offset on; markers of transactions are left out. hidden says why a read committed consumer doesn't
 // see a record; "" where it does.
-func (c *Cluster) ReadLog(name string, index int32, from int64) (recs []partitionlog.Record, hidden func(partitionlog.Record) string, err error) {
-	p, err := c.needPartition(name, index)
+func (st *store) ReadLog(name string, index int32, from int64) (recs []partitionlog.Record, hidden func(partitionlog.Record) string, err error) {
+	p, err := st.needPartition(name, index)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -94,8 +94,8 @@ func (c *Cluster) ReadLog(name string, index int32, from int64) (recs []partitio
 	}
 	hidden = hiddenRecords(p.log, start)
 	p.mu.Unlock() // batches don't change once they are kept
-	scratch := c.codecs.Get().(*partitionlog.Codecs)
-	defer c.codecs.Put(scratch)
+	scratch := st.codecs.Get().(*partitionlog.Codecs)
+	defer st.codecs.Put(scratch)
 	for _, b := range batches {
 		n := len(recs)
 		if recs, err = partitionlog.DecodeBatch(recs, b, scratch); err != nil {
@@ -148,8 +148,8 @@ func hiddenRecords(l *partitionlog.Log, from int64) func(partitionlog.Record) st
 }
 
 // DeleteRecordsTo moves the log start of a partition to an offset, as the DeleteRecords request does; -1 is the log's end.
-func (c *Cluster) DeleteRecordsTo(name string, index int32, offset int64) error {
-	p, err := c.needPartition(name, index)
+func (st *store) DeleteRecordsTo(name string, index int32, offset int64) error {
+	p, err := st.needPartition(name, index)
 	if err != nil {
 		return err
 	}
@@ -171,15 +171,15 @@ func (c *Cluster) DeleteRecordsTo(name string, index int32, offset int64) error 
 
 // CompactTopic runs the log cleaner on all partitions of a topic, due or not. The active segment is rolled first, so that all that was
 // produced so far takes part.
-func (c *Cluster) CompactTopic(name string) error {
-	t, err := c.needTopic(name)
+func (st *store) CompactTopic(name string) error {
+	t, err := st.needTopic(name)
 	if err != nil {
 		return err
 	}
 	if !t.configs.CleanupPolicyCompact {
 		return fmt.Errorf("topic %q is not compacted: its cleanup.policy doesn't contain compact", name)
 	}
-	now := c.clock.Now()
+	now := st.Clock.Now()
 	for _, p := range t.partitions {
 		code := p.update(func(l *partitionlog.Log) wire.Code {
 			l.Roll(now.UnixMilli())
@@ -197,13 +197,13 @@ func (c *Cluster) CompactTopic(name string) error {
 
 // ApplyTopicRetention removes what is past its retention now, as the brokers' check does every log.retention.check.interval.ms. It
 // answers how many segments went.
-func (c *Cluster) ApplyTopicRetention(name string) (segments int, err error) {
-	t, err := c.needTopic(name)
+func (st *store) ApplyTopicRetention(name string) (segments int, err error) {
+	t, err := st.needTopic(name)
 	if err != nil {
 		return 0, err
 	}
 	for _, p := range t.partitions {
-		segments += p.applyRetention(c.clock.Now()).Segments
+		segments += p.applyRetention(st.Clock.Now()).Segments
 	}
 	return segments, nil
 }
@@ -212,12 +212,12 @@ func (c *Cluster) ApplyTopicRetention(name string) (segments int, err error) {
 const maxPartitionsAtOnce = 1_000_000
 
 // GrowTopic adds n partitions.
-func (c *Cluster) GrowTopic(name string, n int) error {
+func (st *store) GrowTopic(name string, n int) error {
 	if n < 1 || n > maxPartitionsAtOnce {
 		return fmt.Errorf("%d partitions to add: give a number from 1 to %d", n, maxPartitionsAtOnce)
 	}
-	return c.onTopics(func(m *metadata) error {
-		t, err := c.needTopic(name)
+	return st.onTopics(func(m *metadata) error {
+		t, err := st.needTopic(name)
 		if err != nil {
 			return err
 		}
@@ -225,40 +225,40 @@ func (c *Cluster) GrowTopic(name string, n int) error {
 		if refused != nil {
 			return refused
 		}
-		c.addPartitions([]growth{{t, assignments}})
+		st.addPartitions([]growth{{t, assignments}})
 		return nil
 	})
 }
 
 // CreateTopicNow creates a topic while the cluster runs.
-func (c *Cluster) CreateTopicNow(s TopicSpec) error {
-	return c.onTopics(func(*metadata) error { return c.createFirst([]TopicSpec{s}) })
+func (st *store) CreateTopicNow(s TopicSpec) error {
+	return st.onTopics(func(*metadata) error { return st.createFirst([]TopicSpec{s}) })
 }
 
 // onTopics changes topics on the loop.
-func (c *Cluster) onTopics(change func(m *metadata) error) (err error) {
-	if !c.loop.do(func() { err = change(c.meta.Load()) }) {
+func (st *store) onTopics(change func(m *metadata) error) (err error) {
+	if !st.Loop.do(func() { err = change(st.Load()) }) {
 		return errClosed
 	}
 	return err
 }
 
 // DeleteTopicNow deletes a topic.
-func (c *Cluster) DeleteTopicNow(name string) error {
-	return c.onTopics(func(*metadata) error {
-		t, err := c.needTopic(name)
+func (st *store) DeleteTopicNow(name string) error {
+	return st.onTopics(func(*metadata) error {
+		t, err := st.needTopic(name)
 		if err != nil {
 			return err
 		}
-		c.deleteTopics([]*topic{t})
+		st.deleteTopics([]*topic{t})
 		return nil
 	})
 }
 
 // SetTopicConfig sets a config of a topic by Kafka's name; nil takes the topic's own value away.
-func (c *Cluster) SetTopicConfig(name, key string, value *string) error {
-	return c.onTopics(func(m *metadata) error {
-		if _, err := c.needTopic(name); err != nil {
+func (st *store) SetTopicConfig(name, key string, value *string) error {
+	return st.onTopics(func(m *metadata) error {
+		if _, err := st.needTopic(name); err != nil {
 			return err
 		}
 		if err := config.CheckTopicSettingName(key); err != nil {
@@ -270,19 +270,19 @@ func (c *Cluster) SetTopicConfig(name, key string, value *string) error {
 		}
 		alter := []config.Alteration{{Type: config.TopicResource, Name: name, Settings: []config.AlterSetting{{Name: key, Op: op, Value: value}}}}
 		exists := func(t string) bool { return m.topic(t) != nil }
-		for _, res := range c.config.IncrementalAlter(c.nodes[0].id, alter, exists, false) {
+		for _, res := range st.config.IncrementalAlter(st.brokerIDs[0], alter, exists, false) {
 			if res.Err != nil {
 				return res.Err
 			}
 		}
-		c.topicConfigsChanged([]string{name})
+		st.topicConfigsChanged([]string{name})
 		return nil
 	})
 }
 
 // Leader is the node that leads a partition, -1 for none.
-func (c *Cluster) Leader(name string, index int32) (int32, error) {
-	p, err := c.needPartition(name, index)
+func (st *store) Leader(name string, index int32) (int32, error) {
+	p, err := st.needPartition(name, index)
 	if err != nil {
 		return -1, err
 	}
@@ -290,13 +290,13 @@ func (c *Cluster) Leader(name string, index int32) (int32, error) {
 }
 
 // OffsetAt is the earliest offset with a timestamp at or after t; the log's end where there is none.
-func (c *Cluster) OffsetAt(name string, index int32, t time.Time) (int64, error) {
-	p, err := c.needPartition(name, index)
+func (st *store) OffsetAt(name string, index int32, t time.Time) (int64, error) {
+	p, err := st.needPartition(name, index)
 	if err != nil {
 		return 0, err
 	}
-	scratch := c.codecs.Get().(*partitionlog.Codecs)
-	defer c.codecs.Put(scratch)
+	scratch := st.codecs.Get().(*partitionlog.Codecs)
+	defer st.codecs.Put(scratch)
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	res := p.log.ListOffsets(t.UnixMilli(), partitionlog.ListOptions{Codecs: scratch})

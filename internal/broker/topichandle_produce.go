@@ -10,15 +10,15 @@ import (
 
 // ProduceTo appends records to a partition and returns the offset of the first. Like a producer,
 // it splits them into batches that the topic accepts. If a record is invalid, none is appended.
-func (c *Cluster) ProduceTo(name string, index int32, recs []partitionlog.Record) (int64, error) {
-	if err := c.CheckOpen(); err != nil {
+func (st *store) ProduceTo(name string, index int32, recs []partitionlog.Record) (int64, error) {
+	if err := st.Runner.CheckOpen(); err != nil {
 		return 0, err
 	}
-	p, err := c.needPartition(name, index)
+	p, err := st.needPartition(name, index)
 	if err != nil {
 		return 0, err
 	}
-	made, now := c.clock.NowMillis(), c.clock.recordTime().UnixMilli()
+	made, now := st.Clock.NowMillis(), st.Clock.recordTime().UnixMilli()
 	for i := range recs {
 		if recs[i].Timestamp == 0 {
 			recs[i].Timestamp = made
@@ -31,8 +31,8 @@ func (c *Cluster) ProduceTo(name string, index int32, recs []partitionlog.Record
 	if err != nil {
 		return 0, err
 	}
-	scratch := c.codecs.Get().(*partitionlog.Codecs)
-	defer c.codecs.Put(scratch)
+	scratch := st.codecs.Get().(*partitionlog.Codecs)
+	defer st.codecs.Put(scratch)
 	options := partitionlog.AppendOptions{Origin: partitionlog.OriginClient, Codecs: scratch}
 	rejected := func(e *partitionlog.AppendError) error {
 		return fmt.Errorf("%s-%d refused the records: %s", name, index, e.Reason)

@@ -31,10 +31,10 @@ func TestProduceToSplitsIntoBatches(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			c := startCluster(t, Options{Topics: []TopicSpec{{Name: "t", Partitions: 1, Configs: configs}}})
 			want := incompressibleRecords(1100, 1000)
-			first, err := c.ProduceTo("t", 0, want)
+			first, err := c.Meta.ProduceTo("t", 0, want)
 			require.NoError(t, err)
 			require.Zero(t, first)
-			got, _, err := c.ReadLog("t", 0, 0)
+			got, _, err := c.Meta.ReadLog("t", 0, 0)
 			require.NoError(t, err)
 			require.Len(t, got, len(want))
 			for i := range got {
@@ -52,9 +52,9 @@ func TestProduceToAppendsNothingIfARecordIsInvalid(t *testing.T) {
 		"too large": incompressibleRecords(1, 3000)[0],
 		"no key":    {Value: []byte("v")},
 	} {
-		_, err := c.ProduceTo("t", 0, append(incompressibleRecords(10, 1000), bad))
+		_, err := c.Meta.ProduceTo("t", 0, append(incompressibleRecords(10, 1000), bad))
 		require.Error(t, err, name)
-		_, end, _ := c.LogEnds("t", 0)
+		_, end, _ := c.Meta.LogEnds("t", 0)
 		require.Zero(t, end, name)
 	}
 }

@@ -94,7 +94,7 @@ func (m *metadata) collides(name string) (other string, found bool) {
 }
 
 // planTopic checks a topic in Kafka's order and decides where its partitions go. On the loop (or before it runs).
-func (c *Cluster) planTopic(m *metadata, w wantedTopic) (*topicPlan, *topicError) {
+func (st *store) planTopic(m *metadata, w wantedTopic) (*topicPlan, *topicError) {
 	if w.name == controllerTopic {
 		return nil, errControllerTopic
 	}
@@ -107,22 +107,22 @@ func (c *Cluster) planTopic(m *metadata, w wantedTopic) (*topicPlan, *topicError
 	if other, found := m.collides(w.name); found {
 		return nil, refuse(wire.InvalidTopicException, "Topic '%s' collides with existing topic: %s", w.name, other)
 	}
-	if err := c.config.CheckTopic(w.configs); err != nil {
-		return nil, &topicError{err.Code, err.Message}
+	if err := st.config.CheckTopic(w.configs); err != nil {
+		return nil, &topicError{code: err.Code, text: err.Message}
 	}
-	assignments, err := c.assign(m, w)
+	assignments, err := st.assign(m, w)
 	if err != nil {
 		return nil, err
 	}
-	return &topicPlan{name: w.name, id: c.uuid(), configs: w.configs, assignments: assignments}, nil
+	return &topicPlan{name: w.name, id: st.uuid(), configs: w.configs, assignments: assignments}, nil
 }
 
 // assign gives the replicas of a new topic's partitions: those that were asked for, or the placer's.
-func (c *Cluster) assign(m *metadata, w wantedTopic) ([][]int32, *topicError) {
+func (st *store) assign(m *metadata, w wantedTopic) ([][]int32, *topicError) {
 	if len(w.assignments) > 0 {
 		return manualAssignment(m, w)
 	}
-	v := c.settings(c.nodes[0].id)
+	v := st.clusterSettings()
 	replicas, count := w.replicas, w.partitions
 	switch {
 	case replicas < -1 || replicas == 0:
@@ -266,26 +266,26 @@ func nextInRack(rack []*nodeInfo, start, n int, leader int32) int32 {
 }
 
 // createTopics makes planned topics, in one change of the metadata. On the loop (or before it runs).
-func (c *Cluster) createTopics(plans []*topicPlan) {
-	c.change(func(m *metadata) {
+func (st *store) createTopics(plans []*topicPlan) {
+	st.change(func(m *metadata) {
 		for _, p := range plans {
-			c.config.CreateTopic(p.name, p.configs)
-			t := &topic{name: p.name, id: p.id, internal: isInternal(p.name), configs: c.config.Topic(p.name)}
-			c.addTo(m, t, p.assignments)
+			st.config.CreateTopic(p.name, p.configs)
+			t := &topic{name: p.name, id: p.id, internal: isInternal(p.name), configs: st.config.Topic(p.name)}
+			st.addTo(m, t, p.assignments)
 			m.put(t)
 		}
 	})
 }
 
 // addTo makes further partitions of a topic that isn't published yet.
-func (c *Cluster) addTo(m *metadata, t *topic, assignments [][]int32) {
-	cfg, now := logConfig(t.configs, c.derived(c.nodes[0].id)), c.clock.NowMillis()
+func (st *store) addTo(m *metadata, t *topic, assignments [][]int32) {
+	cfg, now := logConfig(t.configs, st.clusterDerived()), st.Clock.NowMillis()
 	t.partitions = slices.Grow(t.partitions, len(assignments))
 	made := make([]partition, len(assignments))
 	for i, replicas := range assignments {
 		p := &made[i]
-		p.cluster, p.topic, p.id, p.index = c, t.name, t.id, int32(len(t.partitions))
-		p.seed.Seed(c.rand.Uint64(), 0)
+		p.store, p.topic, p.id, p.index = st, t.name, t.id, int32(len(t.partitions))
+		p.seed.Seed(st.rand.Uint64(), 0)
 		p.random = *rand.New(&p.seed)
 		p.log = partitionlog.New(cfg, now, &p.random)
 		p.minISR = t.configs.MinInsyncReplicas
@@ -297,8 +297,8 @@ func (c *Cluster) addTo(m *metadata, t *topic, assignments [][]int32) {
 }
 
 // partitionsChanged puts other states of partitions into force. On the loop.
-func (c *Cluster) partitionsChanged(states map[*partition]*partitionState) {
-	c.change(func(*metadata) {
+func (st *store) partitionsChanged(states map[*partition]*partitionState) {
+	st.change(func(*metadata) {
 		for p, s := range states { // in no order: they don't touch each other
 			p.setState(s)
 		}
@@ -306,49 +306,49 @@ func (c *Cluster) partitionsChanged(states map[*partition]*partitionState) {
 }
 
 // addPartitions grows topics. On the loop.
-func (c *Cluster) addPartitions(growths []growth) {
-	c.change(func(m *metadata) {
+func (st *store) addPartitions(growths []growth) {
+	st.change(func(m *metadata) {
 		for _, g := range growths {
 			grown := *g.topic
 			grown.partitions = slices.Clone(g.topic.partitions)
-			c.addTo(m, &grown, g.assignments)
+			st.addTo(m, &grown, g.assignments)
 			m.put(&grown)
 		}
 	})
 }
 
 // deleteTopics removes topics; fetches that wait on them are woken. On the loop.
-func (c *Cluster) deleteTopics(ts []*topic) {
-	c.change(func(m *metadata) {
+func (st *store) deleteTopics(ts []*topic) {
+	st.change(func(m *metadata) {
 		for _, t := range ts {
 			m.remove(t)
-			c.config.DeleteTopic(t.name)
+			st.config.DeleteTopic(t.name)
 		}
 	})
 	for _, t := range ts {
 		for _, p := range t.partitions {
 			p.delete()
 		}
-		c.refused.forget(t.name)
+		st.Journal.refused.forget(t.name)
 	}
 }
 
 // topicConfigsChanged publishes the settings of a topic after a change; they take effect at once. On the loop.
-func (c *Cluster) topicConfigsChanged(names []string) {
-	c.change(func(m *metadata) {
+func (st *store) topicConfigsChanged(names []string) {
+	st.change(func(m *metadata) {
 		for _, name := range names {
 			t := m.topic(name)
 			if t == nil {
 				continue
 			}
 			changed := *t
-			changed.configs = c.config.Topic(name)
+			changed.configs = st.config.Topic(name)
 			for _, p := range t.partitions {
 				if s := *p.state.Load(); len(s.elr) > 0 && changed.configs.MinInsyncReplicas != t.configs.MinInsyncReplicas {
 					s.elr, s.lastKnownELR = nil, nil // who was eligible was so by the old number
 					p.setState(&s)
 				}
-				p.setConfig(logConfig(changed.configs, c.derived(c.nodes[0].id)), changed.configs.MinInsyncReplicas)
+				p.setConfig(logConfig(changed.configs, st.clusterDerived()), changed.configs.MinInsyncReplicas)
 			}
 			m.put(&changed)
 		}

@@ -238,8 +238,8 @@ func TestControllerDropsWhatHasNoTime(t *testing.T) {
 	require.Equal(t, []wire.Code{late}, create("new"))
 	require.Equal(t, []wire.Code{late}, remove("t"))
 	require.Equal(t, []wire.Code{late}, grow("t"))
-	require.Len(t, c.meta.Load().topicNames(), 1)
-	require.Len(t, c.meta.Load().topic("t").partitions, 1)
+	require.Len(t, c.Meta.Load().topicNames(), 1)
+	require.Len(t, c.Meta.Load().topic("t").partitions, 1)
 
 	elect := kmsg.NewPtrElectLeadersRequest()
 	elect.Version, elect.TimeoutMillis, elect.ElectionType = 2, 0, 5
@@ -278,7 +278,7 @@ func TestReassignments(t *testing.T) {
 	c := startCluster(t, Options{Brokers: 3, Topics: []TopicSpec{{Name: "t", Partitions: 1, ReplicationFactor: 2}}})
 	cl := dialRaw(t, c)
 	state := func() string {
-		s := c.meta.Load().partition("t", 0).state.Load()
+		s := c.Meta.Load().partition("t", 0).state.Load()
 		return fmt.Sprintf("leader %d epoch %d replicas %v isr %v adding %v removing %v", s.leader, s.epoch, s.replicas, s.isr, s.adding, s.removing)
 	}
 	list := func() int {
@@ -338,9 +338,9 @@ func TestElections(t *testing.T) {
 	require.NoError(t, c.StopBroker(2, true))
 	require.Equal(t, map[int32]wire.Code{1: wire.PreferredLeaderNotAvailable}, elect(preferredElection))
 	require.NoError(t, c.StartBroker(2))
-	require.EqualValues(t, 1, c.meta.Load().partition("t", 1).state.Load().leader)
+	require.EqualValues(t, 1, c.Meta.Load().partition("t", 1).state.Load().leader)
 	require.Equal(t, map[int32]wire.Code{1: wire.None}, elect(preferredElection))
-	s := c.meta.Load().partition("t", 1).state.Load()
+	s := c.Meta.Load().partition("t", 1).state.Load()
 	require.EqualValues(t, 2, s.leader)
 	require.EqualValues(t, 2, s.epoch)
 	require.Empty(t, elect(preferredElection), "all are led as preferred")
@@ -360,8 +360,8 @@ func TestNobodyMakesTheControllersTopic(t *testing.T) {
 		ask.Topics = append(ask.Topics, rt)
 	}
 	require.Len(t, cl.ask(ask).(*kmsg.MetadataResponse).Topics, 2)
-	c.Look(func() {}) // behind the creation
-	require.Equal(t, []string{"beside"}, c.meta.Load().topicNames())
+	c.Loop.Inspect(func() {}) // behind the creation
+	require.Equal(t, []string{"beside"}, c.Meta.Load().topicNames())
 	var order []string
 	for _, rt := range cl.ask(createRequest(newTopic(controllerTopic, 1, 1), newTopic("twice", 1, 1), newTopic("twice", 1, 1), newTopic("new", 1, 1))).(*kmsg.CreateTopicsResponse).Topics {
 		order = append(order, rt.Topic)
@@ -376,7 +376,7 @@ func TestTopicIDsDoNotStartWithADash(t *testing.T) {
 	c, err := build(Options{Seed: 1})
 	require.NoError(t, err)
 	for range 2000 {
-		id := c.uuid()
+		id := c.Meta.uuid()
 		require.NotEqual(t, "-", base64.RawURLEncoding.EncodeToString(id[:])[:1])
 	}
 }

@@ -24,7 +24,7 @@ type ClientTrace struct {
 func (c *Cluster) ClientTraces() []*ClientTrace {
 	var order []*ClientTrace
 	traces := map[string]*ClientTrace{}
-	_, requests := c.Requests(RequestQuery{Key: AnyKey})
+	_, requests := c.Journal.Requests(RequestQuery{Key: AnyKey})
 	type noted struct { // a client may have asked about tens of thousands of groups
 		client, group string
 		joins         bool
@@ -51,15 +51,15 @@ func (c *Cluster) ClientTraces() []*ClientTrace {
 		}
 		seen[n] = true
 	}
-	for _, n := range c.nodes {
+	for _, n := range c.Servers.All() {
 		for _, cn := range n.connections() {
 			if t := traces[LoggedName(cn.clientID())]; t != nil {
 				t.Connected = true
 			}
 		}
 	}
-	m := c.meta.Load()
-	for _, s := range c.strays.all() {
+	m := c.Meta.Load()
+	for _, s := range c.Journal.strays.all() {
 		switch t := traces[s.client]; {
 		case t == nil:
 		case s.topic == allTopics:
@@ -89,19 +89,19 @@ func fewOf(requests []RequestEntry, name func(*RequestEntry) string) (few []stri
 }
 
 // HasTopic tells whether there is a topic.
-func (c *Cluster) HasTopic(name string) bool { return c.meta.Load().topic(name) != nil }
+func (st *store) HasTopic(name string) bool { return st.Load().topic(name) != nil }
 
 // Senders says, for messages, which clients have sent requests.
-func (c *Cluster) Senders() string {
-	if _, all := c.Requests(RequestQuery{Key: AnyKey}); len(all) > 0 {
+func (j *eventJournal) Senders() string {
+	if _, all := j.Requests(RequestQuery{Key: AnyKey}); len(all) > 0 {
 		return "requests came from " + ClientsOf(all)
 	}
 	return "no client has sent anything"
 }
 
 // TopicsText says, for messages, which topics there are.
-func (c *Cluster) TopicsText() string {
-	names, more := firstNames(c.meta.Load().topicNames())
+func (st *store) TopicsText() string {
+	names, more := firstNames(st.Load().topicNames())
 	if len(names) == 0 {
 		return "there is none at all"
 	}
@@ -115,9 +115,9 @@ type stray struct{ client, topic string }
 const allTopics = ""
 
 // Misspelled says of topics that were made because a client asked for them, and whose name is nearly that of another topic, who did, for messages: a line each.
-func (c *Cluster) Misspelled() (told []string) {
-	m := c.meta.Load()
-	for _, s := range c.created.all() {
+func (st *store) Misspelled() (told []string) {
+	m := st.Load()
+	for _, s := range st.Journal.created.all() {
 		if m.topic(s.topic) == nil {
 			continue
 		}

@@ -3,6 +3,7 @@ package broker
 import (
 	"fmt"
 	"maps"
+	"sync/atomic"
 	"time"
 
 	"github.com/fakekafka/fakekafka/groups"
@@ -14,9 +15,11 @@ import (
 // txnCoordinator drives the transaction shards: one for each partition of __transaction_state, on the node that leads it. It carries the outcome of a
 // transaction to the partitions' logs and to the groups' pending offsets. Everything here runs on the control loop.
 type txnCoordinator struct {
-	c         *Cluster
-	shards    map[int32]*txnShard
-	producers map[string]string // by transactional id, the client that was given its epoch last, as LoggedName has it: for messages
+	coordinatorDeps
+	groups         *coordinator
+	nextProducerID atomic.Int64 // the last one allocated; safe for concurrent use
+	shards         map[int32]*txnShard
+	producers      map[string]string // by transactional id, the client that was given its epoch last, as LoggedName has it: for messages
 }
 
 type txnShard struct {
@@ -26,12 +29,8 @@ type txnShard struct {
 	epoch int32      // of that leader: the coordinator epoch of its markers
 }
 
-func newTxnCoordinator(c *Cluster) *txnCoordinator {
-	return &txnCoordinator{c: c, shards: map[int32]*txnShard{}, producers: map[string]string{}}
-}
-
 func (tc *txnCoordinator) config() transactions.Config {
-	v := tc.c.settings(tc.c.nodes[0].id)
+	v := tc.Meta.clusterSettings()
 	return transactions.Config{
 		MaxTimeout: v.Duration("transaction.max.timeout.ms"),
 		Expiration: v.Duration("transactional.id.expiration.ms"),
@@ -46,11 +45,11 @@ const (
 
 // schedule begins the housekeeping at a cluster's start.
 func (tc *txnCoordinator) schedule() {
-	d := tc.c.derived(tc.c.nodes[0].id)
-	tc.c.schedule("overdue transactions", d.txnTimeoutInterval, txnTimeoutInterval, func(now time.Time) {
+	d := tc.Meta.clusterDerived()
+	tc.Tasks.schedule("overdue transactions", d.txnTimeoutInterval, tc.Meta.interval(txnTimeoutInterval), func(now time.Time) {
 		tc.each(func(sh *txnShard) { tc.apply(now, sh, sh.AbortTimedOut(now)) })
 	}).idle = func(time.Time) bool { return !tc.used() }
-	tc.c.schedule("unused transactional ids", d.txnExpiryInterval, txnExpiryInterval, func(now time.Time) {
+	tc.Tasks.schedule("unused transactional ids", d.txnExpiryInterval, tc.Meta.interval(txnExpiryInterval), func(now time.Time) {
 		tc.each(func(sh *txnShard) { tc.apply(now, sh, sh.RemoveExpired(now)) })
 		maps.DeleteFunc(tc.producers, func(id, _ string) bool { sh, _ := tc.shardOf(id); return sh != nil && !sh.Has(id) })
 	})
@@ -82,7 +81,7 @@ func (tc *txnCoordinator) each(fn func(*txnShard)) {
 
 // metadataChanged follows the leaders of __transaction_state, and writes the markers that waited for a leader or whose topic is gone.
 func (tc *txnCoordinator) metadataChanged(now time.Time) {
-	t := tc.c.meta.Load().topic(transactionsTopic)
+	t := tc.Meta.Load().topic(transactionsTopic)
 	for index, sh := range tc.shards {
 		if t.partition(index) != sh.log {
 			delete(tc.shards, index)
@@ -112,14 +111,14 @@ func (tc *txnCoordinator) follow(now time.Time, p *partition) {
 		return
 	}
 	sh = &txnShard{
-		Shard: transactions.NewShard(tc.config(), func() int64 { return tc.c.nextProducerID.Add(1) }),
+		Shard: transactions.NewShard(tc.config(), func() int64 { return tc.nextProducerID.Add(1) }),
 		log:   p, node: s.leader, epoch: s.epoch,
 	}
-	err := p.eachRecord(tc.c.loopCodecs(), func(r partitionlog.Record) error {
+	err := p.eachRecord(tc.Meta.loopCodecs(), func(r partitionlog.Record) error {
 		return sh.Replay(transactions.Record{Key: r.Key, Value: r.Value})
 	})
 	if err != nil {
-		tc.c.bug("the log of %s-%d can't be read back: %v", transactionsTopic, p.index, err)
+		tc.Runner.bug("the log of %s-%d can't be read back: %v", transactionsTopic, p.index, err)
 	}
 	tc.shards[p.index] = sh
 	sh.SetReadOnly(p.underMinISR())
@@ -128,7 +127,7 @@ func (tc *txnCoordinator) follow(now time.Time, p *partition) {
 
 // shardOf finds the shard of a transactional id, on whatever node. The code is NOT_COORDINATOR where there is none.
 func (tc *txnCoordinator) shardOf(id string) (*txnShard, wire.Code) {
-	t := tc.c.meta.Load().topic(transactionsTopic)
+	t := tc.Meta.Load().topic(transactionsTopic)
 	if t == nil {
 		return nil, wire.NotCoordinator
 	}
@@ -151,16 +150,16 @@ func (tc *txnCoordinator) shardOn(node int32, id string) (*txnShard, wire.Code) 
 // apply does what a step of a shard asks for: write, send markers, tell.
 func (tc *txnCoordinator) apply(now time.Time, sh *txnShard, e transactions.Effects) {
 	for _, r := range e.Records {
-		batch, err := partitionlog.BuildBatch([]partitionlog.Record{{Timestamp: now.UnixMilli(), Key: r.Key, Value: r.Value}}, partitionlog.BatchOptions{Codecs: tc.c.loopCodecs()})
+		batch, err := partitionlog.BuildBatch([]partitionlog.Record{{Timestamp: now.UnixMilli(), Key: r.Key, Value: r.Value}}, partitionlog.BatchOptions{Codecs: tc.Meta.loopCodecs()})
 		if err == nil {
 			err = sh.log.appendInternal(now, batch)
 		}
 		if err != nil {
-			tc.c.bug("a record can't be written to %s-%d: %v", transactionsTopic, sh.log.index, err)
+			tc.Runner.bug("a record can't be written to %s-%d: %v", transactionsTopic, sh.log.index, err)
 		}
 	}
 	for _, ev := range e.Events {
-		tc.c.historyAdd(EventTransaction, "", ev.TransactionalID+" is "+ev.State.String()+": "+ev.Cause)
+		tc.Journal.historyAdd(EventTransaction, "", ev.TransactionalID+" is "+ev.State.String()+": "+ev.Cause)
 	}
 	for _, m := range e.Markers {
 		tc.writeMarkers(now, sh, m)
@@ -172,12 +171,12 @@ func (tc *txnCoordinator) writeMarkers(now time.Time, sh *txnShard, m transactio
 	var written []transactions.TopicPartition
 	refused := false
 	for _, tp := range m.Partitions {
-		p := tc.c.meta.Load().partition(tp.Topic, tp.Partition)
+		p := tc.Meta.Load().partition(tp.Topic, tp.Partition)
 		if p != nil {
 			if p.state.Load().leader < 0 || p.underMinISR() {
 				continue
 			}
-			_, code := tc.c.appendMarker(now, p, partitionlog.Marker{
+			_, code := tc.appendMarker(now, p, partitionlog.Marker{
 				ProducerID: m.ProducerID, ProducerEpoch: m.ProducerEpoch, Commit: m.Commit, CoordinatorEpoch: sh.epoch, TransactionVersion: m.TransactionVersion,
 			})
 			if code != wire.None {
@@ -194,7 +193,7 @@ func (tc *txnCoordinator) writeMarkers(now time.Time, sh *txnShard, m transactio
 }
 
 // appendMarker writes a marker to a partition; one of __consumer_offsets carries the outcome to the groups' pending offsets. On the loop.
-func (c *Cluster) appendMarker(now time.Time, p *partition, m partitionlog.Marker) (offset int64, code wire.Code) {
+func (tc *txnCoordinator) appendMarker(now time.Time, p *partition, m partitionlog.Marker) (offset int64, code wire.Code) {
 	if p.underMinISR() {
 		return 0, wire.NotEnoughReplicas
 	}
@@ -210,8 +209,8 @@ func (c *Cluster) appendMarker(now time.Time, p *partition, m partitionlog.Marke
 		return 0, code
 	}
 	if p.topic == offsetsTopic {
-		if gs := c.groups.shards[p.index]; gs != nil {
-			c.groups.apply(now, gs, gs.CompleteTransaction(now, m.ProducerID, m.Commit, offset))
+		if gs := tc.groups.shards[p.index]; gs != nil {
+			tc.groups.apply(now, gs, gs.CompleteTransaction(now, m.ProducerID, m.Commit, offset))
 		}
 	}
 	return offset, wire.None
@@ -220,15 +219,15 @@ func (c *Cluster) appendMarker(now time.Time, p *partition, m partitionlog.Marke
 // EventTransaction is a step of a transactional id.
 const EventTransaction groups.EventKind = "transaction"
 
-// askTransaction asks the coordinator on behalf of partitions: to confirm that they are in the producer's transaction, or (add) to put them in. The codes, one for
+// VerifyPartitions asks the coordinator on behalf of partitions: to confirm that they are in the producer's transaction, or (add) to put them in. The codes, one for
 // each partition, are the coordinator's own. On the loop.
-func (tc *txnCoordinator) askTransaction(id string, p transactions.Producer, tps []transactions.TopicPartition, add bool) []wire.Code {
+func (tc *txnCoordinator) VerifyPartitions(id string, p transactions.Producer, tps []transactions.TopicPartition, add bool) []wire.Code {
 	codes := make([]wire.Code, len(tps))
 	sh, one := tc.shardOf(id)
 	switch {
 	case sh == nil:
 	case add:
-		now := tc.c.clock.Now()
+		now := tc.Clock.Now()
 		c, fx := sh.AddPartitions(now, id, p, tps, 2)
 		tc.apply(now, sh, fx)
 		one = wire.Code(c)
@@ -243,3 +242,6 @@ func (tc *txnCoordinator) askTransaction(id string, p transactions.Producer, tps
 	}
 	return codes
 }
+
+// ClientCount returns the number of transactional IDs whose client is known. It runs on the loop.
+func (tc *txnCoordinator) ClientCount() int { return len(tc.producers) }

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"runtime"
 	"runtime/debug"
-	"strings"
+	"slices"
 	"sync/atomic"
 )
 
@@ -13,40 +13,40 @@ import (
 
 // runUser runs fn and then, here, what it returned, if the call came to its end. It answers false where it did not: after a panic or FailNow, which it
 // reports, and when the cluster is closed meanwhile.
-func (c *Cluster) runUser(where string, fn func() (take func())) bool {
+func (rn *runner) runUser(where string, fn func() (take func())) bool {
 	select {
-	case take, ok := <-c.startUser(where, fn):
+	case take, ok := <-rn.startUser(where, fn):
 		if ok && take != nil {
 			take()
 		}
 		return ok
-	case <-c.closing:
+	case <-rn.closing:
 		return false
 	}
 }
 
 // startUser begins fn; the channel has what it returned, or is closed without.
-func (c *Cluster) startUser(where string, fn func() (take func())) <-chan func() {
+func (rn *runner) startUser(where string, fn func() (take func())) <-chan func() {
 	result := make(chan func(), 1)
-	c.users.Add(1)
+	rn.users.Add(1)
 	userGoroutines.Add(1)
-	go c.userGoroutine(where, fn, result)
+	go rn.userGoroutine(where, fn, result)
 	return result
 }
 
-func (c *Cluster) userGoroutine(where string, fn func() func(), result chan<- func()) {
-	defer c.users.Done()
+func (rn *runner) userGoroutine(where string, fn func() func(), result chan<- func()) {
+	defer rn.users.Done()
 	defer userGoroutines.Add(-1)
 	defer close(result)
 	ended := false
 	defer func() {
 		if p := recover(); p != nil {
-			c.reportUser(fmt.Sprintf("%s panicked: %v", where, p), debug.Stack())
+			rn.reportUser(fmt.Sprintf("%s panicked: %v", where, p), debug.Stack())
 		} else if !ended {
-			c.reportUser(where+" ended its goroutine, as t.Fatal and t.FailNow do; use t.Error there", debug.Stack())
+			rn.reportUser(where+" ended its goroutine, as t.Fatal and t.FailNow do; use t.Error there", debug.Stack())
 		}
 	}()
-	take := fn()
+	take := invoke(fn)
 	ended = true
 	result <- take
 }
@@ -54,36 +54,43 @@ func (c *Cluster) userGoroutine(where string, fn func() func(), result chan<- fu
 // userGoroutines counts those of all clusters.
 var userGoroutines atomic.Int64
 
-// inUserCode tells whether the caller runs in user code, of whatever cluster.
+// invoke calls fn. Every callback runs below this function, which marks its goroutine.
+//
+//go:noinline
+func invoke(fn func() func()) func() { return fn() }
+
+// invokePC is the return address that invoke leaves on a callback's stack.
+var invokePC = func() uintptr {
+	var pc [1]uintptr
+	invoke(func() func() { runtime.Callers(2, pc[:]); return nil })
+	return pc[0]
+}()
+
+// inUserCode reports whether the caller runs in a user's callback, of any cluster.
 func inUserCode() bool {
 	if userGoroutines.Load() == 0 {
-		return false // the usual case, known without a walk up the stack
+		return false
 	}
-	pcs := make([]uintptr, 16)
+	var pcs [64]uintptr
 	for skip := 0; ; skip += len(pcs) {
-		n := runtime.Callers(skip, pcs)
-		if n == 0 {
-			return false
+		n := runtime.Callers(skip, pcs[:])
+		if slices.Contains(pcs[:n], invokePC) {
+			return true
 		}
-		frames := runtime.CallersFrames(pcs[:n])
-		for more := true; more; {
-			var f runtime.Frame
-			f, more = frames.Next()
-			if strings.HasSuffix(f.Function, "(*Cluster).userGoroutine") {
-				return true
-			}
+		if n < len(pcs) {
+			return false
 		}
 	}
 }
 
 // reportUser reports a mistake in the test's own code.
-func (c *Cluster) reportUser(text string, stack []byte) {
+func (rn *runner) reportUser(text string, stack []byte) {
 	if len(stack) > 0 {
 		text += "\n" + string(stack)
 	}
-	if f := c.options.User; f != nil {
+	if f := rn.onUserError; f != nil {
 		f(text) // the test says it: in the log it would stand there twice
 		return
 	}
-	c.log.Error("in the test's own code", "what", text)
+	rn.Log.Error("in the test's own code", "what", text)
 }

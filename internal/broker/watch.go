@@ -19,16 +19,16 @@ type watcher struct {
 
 // Await returns when check, which runs on the control loop, answers true: at once, or after the change that made it so. The error
 // is the context's, or that the cluster is closed.
-func (c *Cluster) Await(ctx context.Context, check func() bool) error {
+func (l *loop) Await(ctx context.Context, check func() bool) error {
 	w := &watcher{check: check, met: make(chan struct{})}
-	ok := c.loop.do(func() {
-		c.watchers.count.Add(1) // before the look: a change off the loop right after it must find that somebody waits
+	ok := l.do(func() {
+		l.watchers.count.Add(1) // before the look: a change off the loop right after it must find that somebody waits
 		if check() {
-			c.watchers.count.Add(-1)
+			l.watchers.count.Add(-1)
 			close(w.met)
 			return
 		}
-		c.watchers.list = append(c.watchers.list, w)
+		l.watchers.list = append(l.watchers.list, w)
 	})
 	if !ok {
 		return errClosed
@@ -42,14 +42,14 @@ func (c *Cluster) Await(ctx context.Context, check func() bool) error {
 	case <-w.met:
 		return nil
 	case <-ctx.Done():
-		c.loop.do(func() { c.watchers.drop(w) })
+		l.do(func() { l.watchers.drop(w) })
 		select {
 		case <-w.met: // in the last moment
 			return nil
 		default:
 			return ctx.Err()
 		}
-	case <-c.loop.done:
+	case <-l.done:
 		return errClosed
 	}
 }
@@ -82,12 +82,8 @@ func (ws *watchers) look() {
 
 // changed tells the waits that something changed off the loop: records were appended, a fetch was positioned. It costs one atomic read
 // where nobody waits.
-func (c *Cluster) changed() {
-	if c.watchers.count.Load() > 0 && !c.watchers.poked.Swap(true) {
-		c.loop.post(func() {})
+func (l *loop) changed() {
+	if l.watchers.count.Load() > 0 && !l.watchers.poked.Swap(true) {
+		l.post(func() {})
 	}
 }
-
-// Look runs fn, which changes nothing, on the control loop, between two steps, and waits for it. When the cluster is closed it finds the state in
-// which that was left.
-func (c *Cluster) Look(fn func()) { c.loop.look(fn) }

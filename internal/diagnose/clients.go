@@ -101,7 +101,7 @@ func (g Group) setupQuestion(members, clients bool) string {
 	if g.InMemory {
 		dialer = " the cluster's DialContext as its dialer,"
 	}
-	return fmt.Sprintf("%s started, with the address of this cluster, %s,%s and with group.id %q?", nobody, g.Broker.Addrs()[0], dialer, broker.LoggedName(g.id))
+	return fmt.Sprintf("%s started, with the address of this cluster, %s,%s and with group.id %q?", nobody, g.Broker.Servers.Addrs()[0], dialer, broker.LoggedName(g.id))
 }
 
 // successor returns a clause that names the member that replaced a client, or "".
@@ -128,7 +128,7 @@ func (g Group) successor(s groups.State, name string, out groups.Event) string {
 func (g Group) departures() map[string]groups.Event {
 	out := map[string]groups.Event{}
 	clients := map[string]string{}
-	for _, e := range g.Broker.History(g.id) {
+	for _, e := range g.Broker.Journal.History(g.id) {
 		e.ClientID = broker.LoggedName(cmp.Or(e.ClientID, clients[e.Member]))
 		switch e.Kind {
 		case groups.EventJoined:
@@ -168,7 +168,7 @@ func (g Group) activity(c *broker.ClientTrace, out groups.Event) (did string, fo
 	}
 	switch {
 	case !out.At.IsZero():
-		return fmt.Sprintf("has been out of the group since +%.3fs: %s", out.At.Sub(g.Broker.StartedAt()).Seconds(), timeline.Describe(out)), true
+		return fmt.Sprintf("has been out of the group since +%.3fs: %s", out.At.Sub(g.Broker.Journal.StartedAt()).Seconds(), timeline.Describe(out)), true
 	case slices.Contains(c.Joins, broker.LoggedName(g.id)):
 		return "has sent a join request and is not a member yet", true
 	case slices.Contains(c.Groups, broker.LoggedName(g.id)):
@@ -180,7 +180,7 @@ func (g Group) activity(c *broker.ClientTrace, out groups.Event) (did string, fo
 	}
 	pattern := ""
 	if c.AllTopics {
-		pattern = "; it asked for all topics: is it waiting for a topic that matches its pattern? " + g.Broker.TopicsText()
+		pattern = "; it asked for all topics: is it waiting for a topic that matches its pattern? " + g.Broker.Meta.TopicsText()
 	}
 	return fmt.Sprintf("has sent no group request; it sent %s%s%s", apiList(c.Sent), closed, pattern), false
 }

@@ -7,43 +7,13 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
-	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/broker"
 	"github.com/fakekafka/fakekafka/internal/textfmt"
 )
 
-// Broker is the read-only part of a broker.Cluster that diagnoses use.
-type Broker interface {
-	Addrs() []string
-	CheckOpen() error
-	Now() time.Time
-	StartedAt() time.Time
-
-	// Look runs fn on the control loop, which the other methods in this block require.
-	Look(fn func())
-	GroupIDs() []string
-	GroupState(group string) (groups.State, bool)
-	Expected(group string) broker.Expectation
-	Silent(group, member string) bool
-	Unled(group string) bool
-	OpenTransactions() []string
-
-	History(group string) []groups.Event
-	ClientTraces() []*broker.ClientTrace
-	Requests(broker.RequestQuery) (int, []broker.RequestEntry)
-	RefusedBatches() map[string]broker.RefusedBatches
-	RulesThatActed() []string
-	Senders() string
-
-	HasTopic(name string) bool
-	Partitions(topic string) (int32, error)
-	Misspelled() []string
-	TopicsText() string
-	Unproduced() []string
-	WrittenInstead(topic string) string
-}
+// Broker is the cluster that diagnoses read.
+type Broker = *broker.Cluster
 
 // Cluster diagnoses one cluster.
 type Cluster struct {
@@ -57,8 +27,8 @@ const maxTopics = 3
 // Obstacles lists faults that have acted, open transactions, and topics that a typo has created.
 func (c Cluster) Obstacles() []string {
 	var open []string
-	c.Broker.Look(func() { open = c.Broker.OpenTransactions() })
-	return slices.Concat(textfmt.Few(c.Broker.RulesThatActed(), "faults"), textfmt.Few(open, "transactions"), textfmt.Few(c.Broker.Misspelled(), "topics"))
+	c.Broker.Loop.Inspect(func() { open = c.Broker.Txns.OpenTransactions() })
+	return slices.Concat(textfmt.Few(c.Broker.Faults.RulesThatActed(), "faults"), textfmt.Few(open, "transactions"), textfmt.Few(c.Broker.Meta.Misspelled(), "topics"))
 }
 
 // UnknownTopics lists the clients that requested topics that do not exist, other than those in skip.
@@ -85,13 +55,13 @@ func (c Cluster) missingTopics(topics []string) string {
 	var parts []string
 	n := 0
 	for _, topic := range topics {
-		if c.Broker.HasTopic(topic) {
+		if c.Broker.Meta.HasTopic(topic) {
 			continue
 		}
 		if n++; n > maxTopics {
 			continue
 		}
-		if _, err := c.Broker.Partitions(topic); err != nil {
+		if _, err := c.Broker.Meta.Partitions(topic); err != nil {
 			parts = append(parts, fmt.Sprintf("topic %q: %v", broker.LoggedName(topic), err))
 		}
 	}

@@ -21,7 +21,7 @@ type Group struct {
 func (c Cluster) Group(id string) Group { return Group{c, id} }
 
 func (g Group) state() (s groups.State) {
-	g.Broker.Look(func() { s, _ = g.Broker.GroupState(g.id) })
+	g.Broker.Loop.Inspect(func() { s, _ = g.Broker.Groups.GroupState(g.id) })
 	return s
 }
 
@@ -31,7 +31,7 @@ func (g Group) Membership(n int, members ...string) (headline string, hints []st
 	s := g.state()
 	var expected broker.Expectation
 	var unloaded bool
-	g.Broker.Look(func() { expected, unloaded = g.Broker.Expected(g.id), g.Broker.Unled(g.id) })
+	g.Broker.Loop.Inspect(func() { expected, unloaded = g.Broker.Groups.Expected(g.id), g.Broker.Groups.Unled(g.id) })
 	hints = append(g.badSubscriptions(s), textfmt.Few(g.silentMembers(s), "members")...)
 	missing := slices.DeleteFunc(slices.Clone(members), func(name string) bool { return HasMember(s, name) })
 	enough := len(s.Members) >= max(n, expected.N)
@@ -73,7 +73,7 @@ func are(n int, thing string) string {
 func (g Group) badSubscriptions(s groups.State) (hints []string) {
 	n := 0
 	for _, m := range s.Members {
-		unknown, pattern := slices.ContainsFunc(m.Subscribed, func(topic string) bool { return !g.Broker.HasTopic(topic) }), patternUnmatched(m)
+		unknown, pattern := slices.ContainsFunc(m.Subscribed, func(topic string) bool { return !g.Broker.Meta.HasTopic(topic) }), patternUnmatched(m)
 		if !unknown && !pattern {
 			continue
 		}
@@ -83,7 +83,7 @@ func (g Group) badSubscriptions(s groups.State) (hints []string) {
 		if unknown {
 			hints = append(hints, fmt.Sprintf("%s subscribes to %s", MemberLabel(m), g.missingTopics(m.Subscribed)))
 		} else {
-			hints = append(hints, fmt.Sprintf("%s subscribes to /%s/ and has no target partitions: does the pattern match a topic? %s", MemberLabel(m), broker.Shown(m.SubscribedRegex), g.Broker.TopicsText()))
+			hints = append(hints, fmt.Sprintf("%s subscribes to /%s/ and has no target partitions: does the pattern match a topic? %s", MemberLabel(m), broker.Shown(m.SubscribedRegex), g.Broker.Meta.TopicsText()))
 		}
 	}
 	return textfmt.FewOf(hints, n, "members")
@@ -92,7 +92,7 @@ func (g Group) badSubscriptions(s groups.State) (hints []string) {
 // duplicateInstances lists instance IDs that two processes use. Kafka fences the older process.
 func (g Group) duplicateInstances(s groups.State) (hints []string) {
 	fenced := map[string]groups.Event{}
-	for _, e := range g.Broker.History(g.id) {
+	for _, e := range g.Broker.Journal.History(g.id) {
 		switch {
 		case e.Kind == groups.EventReplaced:
 			delete(fenced, e.InstanceID)
@@ -103,7 +103,7 @@ func (g Group) duplicateInstances(s groups.State) (hints []string) {
 	for _, m := range s.Members {
 		if e, ok := fenced[m.InstanceID]; ok && e.Member != m.ID {
 			hints = append(hints, fmt.Sprintf("two processes have the instance id %q: client %q was fenced at +%.3fs, as client %q has taken its place",
-				broker.LoggedName(m.InstanceID), broker.LoggedName(e.ClientID), e.At.Sub(g.Broker.StartedAt()).Seconds(), broker.LoggedName(m.ClientID)))
+				broker.LoggedName(m.InstanceID), broker.LoggedName(e.ClientID), e.At.Sub(g.Broker.Journal.StartedAt()).Seconds(), broker.LoggedName(m.ClientID)))
 		}
 	}
 	return hints
@@ -112,9 +112,9 @@ func (g Group) duplicateInstances(s groups.State) (hints []string) {
 // silentMembers lists members that have stopped sending heartbeats and have not expired yet.
 func (g Group) silentMembers(s groups.State) (hints []string) {
 	now := g.Broker.Now()
-	g.Broker.Look(func() {
+	g.Broker.Loop.Inspect(func() {
 		for _, m := range s.Members {
-			if left := m.SessionDeadline.Sub(now); left > 0 && g.Broker.Silent(g.id, m.ID) {
+			if left := m.SessionDeadline.Sub(now); left > 0 && g.Broker.Groups.Silent(g.id, m.ID) {
 				hints = append(hints, fmt.Sprintf("%s is not sending heartbeats; its session expires in %s of broker time; use FastForward to skip the wait", MemberLabel(m), left.Round(time.Millisecond)))
 			}
 		}

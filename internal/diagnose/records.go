@@ -13,17 +13,17 @@ import (
 // MissingRecords explains why records may not have reached a topic.
 func (c Cluster) MissingRecords(topic string) (hints []string) {
 	hints = c.UnknownTopics(nil)
-	switch n, recent := c.Broker.Requests(broker.RequestQuery{Key: wire.Produce}); {
+	switch n, recent := c.Broker.Journal.Requests(broker.RequestQuery{Key: wire.Produce}); {
 	case n > 0:
 		hints = append(hints, fmt.Sprintf("%d Produce request(s) arrived, for any topic, from %s", n, broker.ClientsOf(recent)))
-		if r := c.Broker.RefusedBatches()[topic]; r.N > 0 {
+		if r := c.Broker.Journal.RefusedBatches()[topic]; r.N > 0 {
 			hints = append(hints, rejectedText(topic, r))
 		}
-		if elsewhere := c.Broker.WrittenInstead(topic); elsewhere != "" {
+		if elsewhere := c.Broker.Meta.WrittenInstead(topic); elsewhere != "" {
 			hints = append(hints, elsewhere)
 		}
 	default:
-		hints = append(hints, "no client has sent a Produce; "+c.Broker.Senders())
+		hints = append(hints, "no client has sent a Produce; "+c.Broker.Journal.Senders())
 	}
 	return hints
 }
@@ -31,7 +31,7 @@ func (c Cluster) MissingRecords(topic string) (hints []string) {
 // BlockedOutput explains what may keep members from producing their results, and so from committing.
 func (g Group) BlockedOutput() []string {
 	s := g.state()
-	if len(s.Members) == 0 || g.Broker.CheckOpen() != nil {
+	if len(s.Members) == 0 || g.Broker.Runner.CheckOpen() != nil {
 		return nil
 	}
 	reads := map[string]bool{}
@@ -45,12 +45,12 @@ func (g Group) BlockedOutput() []string {
 	}
 	hints := g.UnknownTopics(reads)
 	var rejected []string
-	batches := g.Broker.RefusedBatches()
+	batches := g.Broker.Journal.RefusedBatches()
 	for _, topic := range slices.Sorted(maps.Keys(batches)) {
 		rejected = append(rejected, rejectedText(topic, batches[topic]))
 	}
 	hints = append(hints, textfmt.Few(rejected, "topics")...)
-	empty := slices.DeleteFunc(g.Broker.Unproduced(), func(topic string) bool { return reads[topic] })
+	empty := slices.DeleteFunc(g.Broker.Meta.Unproduced(), func(topic string) bool { return reads[topic] })
 	switch more := len(empty) - maxTopics; {
 	case more > 0:
 		hints = append(hints, fmt.Sprintf("nothing was produced to the topics %q, and to %d more", empty[:maxTopics], more))

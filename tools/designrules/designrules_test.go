@@ -54,14 +54,14 @@ var exceptions = map[string]string{}
 // what a package may import and doesn't fails the test as well.
 var mayImport = map[string][]string{
 	"cmd":               {"fakekafka"},
-	"fakekafka":         {"internal/ledger", "internal/broker", "internal/memnet", "internal/wire", "groups", "fetchsession", "partitionlog", "assignors", "internal/match", "internal/jsonl", "internal/textfmt", "internal/timeline", "internal/diagnose", "internal/backend"},
-	"internal/backend":  {"internal/broker", "internal/match", "internal/wire", "groups", "partitionlog"},
-	"internal/diagnose": {"internal/broker", "internal/textfmt", "internal/timeline", "internal/wire", "groups"},
-	"internal/timeline": {"internal/broker", "internal/textfmt", "groups"},
+	"fakekafka":         {"assignors", "fetchsession", "groups", "internal/backend", "internal/broker", "internal/diagnose", "internal/jsonl", "internal/ledger", "internal/match", "internal/memnet", "internal/textfmt", "internal/timeline", "internal/wire", "partitionlog"},
+	"internal/backend":  {"groups", "internal/broker", "internal/match", "internal/wire", "partitionlog"},
+	"internal/diagnose": {"groups", "internal/broker", "internal/textfmt", "internal/timeline", "internal/wire"},
+	"internal/timeline": {"groups", "internal/broker", "internal/textfmt"},
 	"internal/textfmt":  {},
 	"internal/jsonl":    {"partitionlog"},
 	"internal/match":    {"internal/textfmt", "partitionlog"},
-	"internal/broker":   {"internal/ledger", "internal/memnet", "internal/wire", "internal/config", "internal/javatext", "groups", "transactions", "fetchsession", "partitionlog", "assignors"},
+	"internal/broker":   {"assignors", "fetchsession", "groups", "internal/config", "internal/javatext", "internal/ledger", "internal/memnet", "internal/wire", "partitionlog", "transactions"},
 	"internal/config":   {"internal/wire", "internal/javatext"}, // an unknown setting has an error code; operations in the order of a map
 	"internal/wire":     {"internal/javatext"},
 	"internal/javatext": {},
@@ -250,11 +250,11 @@ func TestImportsPointDown(t *testing.T) {
 		var allowed []string
 		known := false
 		for pkg, a := range mayImport {
-			if within(dir, pkg) {
+			if within(dir, pkg) && len(pkg) > len(importer) { // the most specific row applies
 				importer, allowed, known = pkg, append(slices.Clone(a), pkg), true
 			}
 		}
-		if !known {
+		if !known || importer == "internal/broker" && dir != importer { // each component needs a row
 			if !within(dir, "tools") {
 				t.Errorf("%s is in no row of mayImport: say what it may know", dir)
 			}

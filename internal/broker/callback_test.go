@@ -1,0 +1,43 @@
+package broker
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+func TestCallbackIsRecognizedAtAnyDepth(t *testing.T) {
+	t.Parallel()
+	var at func(depth int) bool
+	at = func(depth int) bool {
+		if depth == 0 {
+			return inUserCode()
+		}
+		return at(depth - 1)
+	}
+	var shallow, deep, other bool
+	rn := newEnv(envOptions{}).Runner
+	require.True(t, rn.runUser("test", func() func() {
+		shallow, deep = at(0), at(500)
+		result := make(chan bool)
+		go func() { result <- at(0) }()
+		other = <-result
+		return nil
+	}))
+	require.True(t, shallow)
+	require.True(t, deep)
+	require.False(t, other, "another goroutine is not in the callback")
+}
+
+func TestStoppedRunnerStartsNothing(t *testing.T) {
+	t.Parallel()
+	rn := newEnv(envOptions{}).Runner
+	finished := false
+	require.True(t, rn.spawn(func() { <-rn.Done(); finished = true }))
+	require.True(t, rn.Stop())
+	require.False(t, rn.Stop())
+	require.False(t, rn.spawn(func() { t.Error("started after Stop") }))
+	require.NoError(t, rn.Wait())
+	require.True(t, finished)
+	require.ErrorIs(t, rn.CheckOpen(), errClosed)
+}

@@ -1,0 +1,57 @@
+package broker
+
+import (
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/fakekafka/fakekafka/internal/ledger"
+	"github.com/fakekafka/fakekafka/internal/wire"
+	"github.com/fakekafka/fakekafka/transactions"
+)
+
+// TxnVerifier is the part of the transaction coordinator that Produce needs.
+type TxnVerifier interface {
+	// VerifyPartitions checks that the partitions belong to the producer's transaction, or adds
+	// them. It returns a code for each partition and runs on the loop.
+	VerifyPartitions(id string, p transactions.Producer, tps []transactions.TopicPartition, add bool) []wire.Code
+}
+
+// dataDeps lists what a Handler needs.
+type dataDeps struct {
+	env
+	Meta    *store
+	Journal *eventJournal
+	Ledger  *ledger.Ledger
+	Txns    TxnVerifier
+
+	Seed          uint64        // for fetch session IDs
+	MaxFetchWait  time.Duration // caps a consumer's wait for one byte; 0 for no cap
+	IdleFetchWait time.Duration // the cap for a connection that has had only empty responses for a while
+}
+
+// dataHandler serves the APIs that read and write partition logs.
+type dataHandler struct {
+	dataDeps
+	produces atomic.Int64
+
+	mu     sync.Mutex                               // serializes replacements of caches
+	caches atomic.Pointer[map[int32]*fetchSessions] // by broker; the map is immutable
+}
+
+// newDataHandler returns a handler. Call ResetSessions for each broker before it serves requests.
+func newDataHandler(d dataDeps) *dataHandler {
+	h := &dataHandler{dataDeps: d}
+	h.caches.Store(&map[int32]*fetchSessions{})
+	return h
+}
+
+// dataRoutes lists the APIs that this package serves.
+var dataRoutes = routes[*dataHandler]{
+	wire.Produce:              (*dataHandler).produce,
+	wire.Fetch:                (*dataHandler).fetch,
+	wire.ListOffsets:          (*dataHandler).listOffsets,
+	wire.DeleteRecords:        (*dataHandler).deleteRecords,
+	wire.OffsetForLeaderEpoch: (*dataHandler).offsetForLeaderEpoch,
+	wire.DescribeProducers:    (*dataHandler).describeProducers,
+}

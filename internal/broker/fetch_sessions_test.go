@@ -1,0 +1,58 @@
+package broker
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/fakekafka/fakekafka/internal/config"
+	"github.com/fakekafka/fakekafka/internal/ledger"
+	"github.com/fakekafka/fakekafka/internal/wire"
+	"github.com/fakekafka/fakekafka/partitionlog"
+)
+
+// openPeer is a peer for requests that never wait.
+type openPeer struct{ peer }
+
+func (openPeer) Done() <-chan struct{} { return nil }
+
+// The first incremental fetch does not read again what the full fetch has read to its end.
+func TestFirstIncrementalReadsOnlyWhatIsOpen(t *testing.T) {
+	t.Parallel()
+	configs, err := config.New(config.Start{PerBroker: map[int32]map[string]string{1: nil}})
+	require.NoError(t, err)
+	e := newEnv(envOptions{})
+	j := newJournal(e, 0)
+	st := newStore(e, j, storeOptions{Config: configs, Brokers: []*nodeInfo{{id: 1, alive: true}}})
+	require.NoError(t, st.createFirst([]TopicSpec{{Name: "orders", Partitions: 50}}))
+	_, err = st.ProduceTo("orders", 7, []partitionlog.Record{{Value: []byte("v")}})
+	require.NoError(t, err)
+	h := newDataHandler(dataDeps{env: e, Meta: st, Journal: j, Ledger: ledger.New(nil)})
+	h.ResetSessions(1)
+
+	s := &session{}
+	fetch := func(id, epoch, from, to int32, offset int64) *wire.FetchResponse {
+		req := kmsg.NewPtrFetchRequest()
+		req.Version, req.SessionID, req.SessionEpoch = 12, id, epoch
+		req.Topics = []kmsg.FetchRequestTopic{{Topic: "orders"}}
+		for i := from; i < to; i++ {
+			p := kmsg.NewFetchRequestTopicPartition()
+			p.Partition, p.FetchOffset, p.PartitionMaxBytes = i, offset, 1<<20
+			req.Topics[0].Partitions = append(req.Topics[0].Partitions, p)
+		}
+		resp, err := h.fetch(&request{key: wire.Fetch, version: req.Version, nodeID: 1, body: req, peer: openPeer{}, session: s})
+		require.NoError(t, err)
+		return resp.(*wire.FetchResponse)
+	}
+	id := fetch(0, 0, 0, 50, 0).SessionID
+	due := func() (list []int32) {
+		for _, m := range h.cache(1).shardOf(id).Session(id).Due() {
+			list = append(list, m.Partition.Partition)
+		}
+		return list
+	}
+	require.Equal(t, []int32{7}, due())
+	require.Empty(t, fetch(id, 1, 7, 8, 1).Topics)
+	require.Empty(t, due())
+}

@@ -1,0 +1,35 @@
+package broker
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/fakekafka/fakekafka/internal/wire"
+)
+
+func TestRuleCountsOnlyMatchingRequests(t *testing.T) {
+	e := newEnv(envOptions{})
+	in := newInjector(faultDeps{env: e, Journal: newJournal(e, 0)})
+	code := wire.NotCoordinator
+	rule := &Rule{Key: wire.Heartbeat, Partition: -1, Group: "g", After: 1, Times: 2, Action: Action{Fail: &code}}
+	in.AddRule(rule)
+	var got []wire.Code
+	for _, group := range []string{"other", "g", "g", "other", "g", "g"} {
+		r := &request{key: wire.Heartbeat, nodeID: 1, body: &kmsg.HeartbeatRequest{Group: group}}
+		resp, err := in.Inject(r, func(r *request) (answer, error) { return r.body.ResponseKind(), nil })
+		require.NoError(t, err)
+		got = append(got, wire.Code(resp.(*kmsg.HeartbeatResponse).ErrorCode))
+	}
+	require.Equal(t, []wire.Code{0, 0, code, 0, code, 0}, got)
+	require.Equal(t, 2, rule.Acted())
+}
+
+func TestGroupOnlyPauseLetsFetchesThrough(t *testing.T) {
+	in := newInjector(faultDeps{})
+	in.pauses.add(&pause{client: "a", groupOnly: true, gate: in.NewGate("pause")})
+	require.True(t, in.Paused("a", 1, wire.Heartbeat))
+	require.False(t, in.Paused("a", 1, wire.Fetch))
+	require.False(t, in.Paused("b", 1, wire.Heartbeat))
+}

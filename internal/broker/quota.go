@@ -1,0 +1,46 @@
+package broker
+
+import (
+	"sync/atomic"
+
+	"github.com/fakekafka/fakekafka/internal/wire"
+)
+
+// quotaManager holds a cluster's client quotas and the observed rates.
+type quotaManager struct {
+	env
+	Meta *store
+
+	quotas     quotas                     // owned by the control loop
+	quotaTable atomic.Pointer[quotaTable] // an immutable copy of quotas; nil if there are none
+	throttles  throttles
+}
+
+// newQuotas returns a manager without quotas.
+func newQuotas(e env, st *store) *quotaManager { return &quotaManager{env: e, Meta: st} }
+
+// Enforce is the stage that applies byte-rate quotas to Produce and Fetch.
+func (qm *quotaManager) Enforce(r *request, next handler) (answer, error) {
+	if qm.Active() {
+		qm.clampFetch(r)
+	}
+	resp, err := next(r)
+	if err != nil {
+		return nil, err
+	}
+	resp, wait := qm.throttled(r, resp)
+	r.wait = max(r.wait, wait)
+	return resp, nil
+}
+
+// Active reports whether any quota is set.
+func (qm *quotaManager) Active() bool { return qm.quotaTable.Load() != nil }
+
+// fetchSizer measures the Fetch responses of one connection.
+type fetchSizer struct{ wire.FetchEncoder }
+
+// quotaRoutes lists the APIs that this package serves.
+var quotaRoutes = routes[*quotaManager]{
+	wire.DescribeClientQuotas: (*quotaManager).describeClientQuotas,
+	wire.AlterClientQuotas:    (*quotaManager).alterClientQuotas,
+}

@@ -1,0 +1,41 @@
+package broker
+
+import (
+	"fmt"
+
+	"github.com/fakekafka/fakekafka/internal/wire"
+)
+
+// scriptDeps lists what a Driver needs from lower layers.
+type scriptDeps struct {
+	env
+	Meta    *store
+	Journal *eventJournal
+	Groups  *coordinator
+	// Served reports whether an API has a handler.
+	Served func(wire.Key) bool
+}
+
+// Faults is the part of fault injection that scripted members consult on the loop.
+type Faults interface {
+	MayApply(*request) bool
+	Paused(client string, broker int32, key wire.Key) bool
+}
+
+// newScripts returns a driver without members. Call Attach before adding one.
+func newScripts(d scriptDeps) *scripts { return &scripts{scriptDeps: d} }
+
+// Attach sets the faults, and the handler for requests that cannot run on the loop.
+func (dr *scripts) Attach(f Faults, h handler) { dr.faults, dr.handle = f, h }
+
+// InFlight describes the requests that have no response yet. It runs on the loop.
+func (dr *scripts) InFlight() (busy []string) {
+	for _, group := range sortedKeys(dr.byGroup) {
+		for _, s := range dr.byGroup[group] {
+			if s.flying && s.Alive() {
+				busy = append(busy, fmt.Sprintf("a request of scripted member %q is in flight", s.spec.Client))
+			}
+		}
+	}
+	return busy
+}

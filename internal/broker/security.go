@@ -1,0 +1,40 @@
+package broker
+
+import (
+	"github.com/fakekafka/fakekafka/internal/wire"
+)
+
+// securityManager holds a cluster's credentials.
+type securityManager struct {
+	env
+	scram scramCredentials // owned by the control loop
+}
+
+// newSecurity returns a manager without credentials.
+func newSecurity(e env) *securityManager { return &securityManager{env: e, scram: scramCredentials{}} }
+
+// Authenticate is the stage that sets the request's principal. All listeners are plaintext, so
+// every client is anonymous.
+func (sm *securityManager) Authenticate(r *request, next handler) (answer, error) {
+	r.principal = Anonymous
+	return next(r)
+}
+
+// Authorize is the stage that checks the principal's access. Without an authorizer, Kafka allows
+// every request.
+func (sm *securityManager) Authorize(r *request, next handler) (answer, error) { return next(r) }
+
+// securityRoutes lists the APIs that this package serves.
+var securityRoutes = routes[*securityManager]{
+	wire.SASLHandshake:                (*securityManager).saslHandshake,
+	wire.DescribeACLs:                 (*securityManager).withoutAuthorizer,
+	wire.CreateACLs:                   (*securityManager).withoutAuthorizer,
+	wire.DeleteACLs:                   (*securityManager).withoutAuthorizer,
+	wire.SASLAuthenticate:             (*securityManager).saslAuthenticate,
+	wire.CreateDelegationToken:        (*securityManager).tokenWithoutAuthentication,
+	wire.RenewDelegationToken:         (*securityManager).tokenWithoutAuthentication,
+	wire.ExpireDelegationToken:        (*securityManager).tokenWithoutAuthentication,
+	wire.DescribeDelegationToken:      (*securityManager).tokenWithoutAuthentication,
+	wire.DescribeUserSCRAMCredentials: (*securityManager).describeUserScramCredentials,
+	wire.AlterUserSCRAMCredentials:    (*securityManager).alterUserScramCredentials,
+}
