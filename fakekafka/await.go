@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/fakekafka/fakekafka/internal/broker"
+	"github.com/fakekafka/fakekafka/internal/display"
 )
 
 // A wait is woken by the change that it waits for; it never sleeps or polls. The limit is a safety net.
@@ -77,7 +77,7 @@ func (k *Cluster) await(ctx context.Context, wanted string, check func() (ok boo
 
 // waitFailed describes a wait that its context or the cluster's shutdown ended with err.
 func (k *Cluster) waitFailed(err error, began time.Time, wanted, saw string) error {
-	wanted = broker.OneLine(wanted)
+	wanted = display.OneLine(wanted)
 	switch {
 	case errors.Is(err, context.DeadlineExceeded):
 		return &waitError{fmt.Sprintf("wanted %s; after %s there was:%s", wanted, time.Since(began).Round(time.Millisecond), after(saw)), err}
@@ -113,10 +113,10 @@ func (k *Cluster) now(wanted string, check func() (ok bool, saw string)) error {
 	var saw string
 	k.b.Look(func() { ok, saw = check() })
 	if err := k.b.Err(); err != nil {
-		return fmt.Errorf("wanted %s: %w", broker.OneLine(wanted), err)
+		return fmt.Errorf("wanted %s: %w", display.OneLine(wanted), err)
 	}
 	if !ok {
-		return fmt.Errorf("wanted %s; there was: %s", broker.OneLine(wanted), saw)
+		return fmt.Errorf("wanted %s; there was: %s", display.OneLine(wanted), saw)
 	}
 	return nil
 }

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/fakekafka/fakekafka/internal/broker"
+	"github.com/fakekafka/fakekafka/internal/display"
 	"github.com/fakekafka/fakekafka/internal/ledger"
 )
 
@@ -85,7 +85,7 @@ func (g *Group) findingTexts(all []ledger.Finding) []string {
 	var texts []string
 	for _, f := range all {
 		since := f.At.Sub(g.k.embedded().Journal.StartedAt()).Seconds()
-		texts = append(texts, fmt.Sprintf("+%.3fs %s: %s", since, broker.Shown(f.Client), broker.OneLine(f.Text)))
+		texts = append(texts, fmt.Sprintf("+%.3fs %s: %s", since, display.Name(f.Client), display.OneLine(f.Text)))
 	}
 	return texts
 }

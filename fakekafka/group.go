@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/groups"
-	"github.com/fakekafka/fakekafka/internal/broker"
 	"github.com/fakekafka/fakekafka/internal/diagnose"
+	"github.com/fakekafka/fakekafka/internal/display"
 )
 
 // GroupState is a group as it stands at one moment, of either protocol; see the groups package for its fields.
@@ -62,7 +62,7 @@ func (g *Group) failed(err error, hints ...string) error {
 		return nil
 	}
 	if g.k.IsReal() {
-		return fmt.Errorf("fakekafka: group %s: %w", broker.Shown(g.id), err)
+		return fmt.Errorf("fakekafka: group %s: %w", display.Name(g.id), err)
 	}
 	events := g.k.embedded().Journal.HistoryAround(g.id)
 	stopped := ""
@@ -74,7 +74,7 @@ func (g *Group) failed(err error, hints ...string) error {
 		stopped += "\n    scripted member " + s
 	}
 	stopped += lines(g.k.inTheWay()) + lines(hints)
-	return &groupError{g, fmt.Errorf("fakekafka: group %s: %w%s\n%s", broker.Shown(g.id), err, stopped, g.recent(events, 0)), len(events)}
+	return &groupError{g, fmt.Errorf("fakekafka: group %s: %w%s\n%s", display.Name(g.id), err, stopped, g.recent(events, 0)), len(events)}
 }
 
 // groupError is an error that shows a group's timeline.

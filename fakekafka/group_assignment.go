@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/fakekafka/fakekafka/internal/broker"
 	"github.com/fakekafka/fakekafka/internal/diagnose"
+	"github.com/fakekafka/fakekafka/internal/display"
 )
 
 // Assignment says who owns what: member, topic, partitions. Members are named as in [Group.Member]: by client id, or by group.instance.id or member id where that is
@@ -31,7 +31,7 @@ func assignmentOf(s GroupState) Assignment {
 
 // memberNames are names, by member id, that fit no other member of the group: the client id, or the member id where another is called that, too, or there is none.
 func memberNames(s GroupState) map[string]string {
-	called, names := broker.TimesCalled(s), map[string]string{}
+	called, names := display.NameCounts(s), map[string]string{}
 	for _, m := range s.Members {
 		names[m.ID] = m.ClientID
 		if called[m.ClientID] > 1 || m.ClientID == "" {
@@ -53,21 +53,21 @@ func (want Assignment) matches(s GroupState) (bool, string) {
 			ok = false
 			why := "no member is called so"
 			if !listed { // the members: once is enough
-				why = broker.NoMember(s, name).Error()
+				why = display.NoMember(s, name).Error()
 			}
 			listed = true
-			lines = append(lines, fmt.Sprintf("    %s: wanted %s; %s", broker.Shown(name), partitionsText(want[name]), why))
+			lines = append(lines, fmt.Sprintf("    %s: wanted %s; %s", display.Name(name), partitionsText(want[name]), why))
 			continue
 		}
-		m, err := broker.ResolveMember(s, name)
+		m, err := display.ResolveMember(s, name)
 		if err != nil {
 			ok = false
-			lines = append(lines, fmt.Sprintf("    %s: wanted %s; %v", broker.Shown(name), partitionsText(want[name]), err))
+			lines = append(lines, fmt.Sprintf("    %s: wanted %s; %v", display.Name(name), partitionsText(want[name]), err))
 			continue
 		}
 		used[m.ID] = true
 		if samePartitions(want[name], m.Owned) {
-			line := fmt.Sprintf("    %s: %s, as wanted", broker.Shown(name), partitionsText(m.Owned))
+			line := fmt.Sprintf("    %s: %s, as wanted", display.Name(name), partitionsText(m.Owned))
 			if unsettled(m) {
 				line += fmt.Sprintf(", but it is not settled: %s (AwaitAssignment waits for it)", cmp.Or(m.State, "it has a step to go"))
 			}
@@ -75,7 +75,7 @@ func (want Assignment) matches(s GroupState) (bool, string) {
 			continue
 		}
 		ok = false
-		lines = append(lines, fmt.Sprintf("    %s: wanted %s; %s%s", broker.Shown(name), partitionsText(want[name]), diagnose.Owns(s, m), diagnose.Waiting(s, m)))
+		lines = append(lines, fmt.Sprintf("    %s: wanted %s; %s%s", display.Name(name), partitionsText(want[name]), diagnose.Owns(s, m), diagnose.Waiting(s, m)))
 	}
 	unwanted := 0
 	for _, m := range s.Members {
@@ -187,20 +187,20 @@ func (g *Group) hasOwner(topic string, partition int32, member string) func() (b
 			return false, g.nothing()
 		}
 		owner, owned := ownerIn(s, topic, partition)
-		called := broker.MembersCalled(s, member)
+		called := display.MembersNamed(s, member)
 		if owned && len(called) == 1 && called[0].ID == owner.ID {
 			return true, ""
 		}
 		saw := "nobody owns it"
 		switch {
 		case owned && len(called) > 1:
-			saw = broker.Shown(owner.ID) + " owns it"
+			saw = display.Name(owner.ID) + " owns it"
 		case owned:
 			saw = memberLabel(owner) + " owns it"
 		}
 		saw += g.misnamed(topic, partition)
 		if len(called) > 1 {
-			_, err := broker.ResolveMember(s, member)
+			_, err := display.ResolveMember(s, member)
 			saw += "; " + err.Error()
 		}
 		return false, saw + ": " + summary(s)
@@ -213,7 +213,7 @@ func (g *Group) unmetOwner(err error, member string) error {
 		return nil
 	}
 	if !g.k.IsReal() && g.k.diagnose().Group(g.id).UnknownMember(member) {
-		err = fmt.Errorf("%w\n    no member is called %q", err, broker.LoggedName(member))
+		err = fmt.Errorf("%w\n    no member is called %q", err, display.Bounded(member))
 	}
 	return g.unmet(err, 0, member)
 }

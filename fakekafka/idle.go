@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/fakekafka/fakekafka/internal/broker"
+	"github.com/fakekafka/fakekafka/internal/display"
 )
 
 // Idle is like [Cluster.AwaitIdle], but returns an error. The context bounds the wait.
@@ -43,16 +43,16 @@ func (k *Cluster) busyGroups() (busy []string) {
 			continue
 		}
 		if len(s.PendingMembers) > 0 {
-			busy = append(busy, fmt.Sprintf("group %s waits for %s: a member id was given, and nobody has joined with it yet", broker.Shown(id), pendingText(s.PendingMembers)))
+			busy = append(busy, fmt.Sprintf("group %s waits for %s: a member id was given, and nobody has joined with it yet", display.Name(id), pendingText(s.PendingMembers)))
 		}
 		if len(s.Members) == 0 {
 			continue // nobody is there to do anything
 		}
 		g := k.Group(id)
 		if settled, saw := g.stable(len(s.Members)); !settled {
-			busy = append(busy, "group "+broker.Shown(id)+" is not stable: "+saw)
+			busy = append(busy, "group "+display.Name(id)+" is not stable: "+saw)
 		} else if lag, saw, _ := g.lag(); lag > 0 {
-			busy = append(busy, "group "+broker.Shown(id)+" has "+saw)
+			busy = append(busy, "group "+display.Name(id)+" has "+saw)
 		}
 	}
 	return busy
@@ -64,7 +64,7 @@ func pendingText(ids []string) string {
 	var names []string
 	for _, id := range ids[:min(len(ids), mostTold)] {
 		client := id[:max(0, len(id)-uuid)]
-		names = append(names, fmt.Sprintf("%s (%s)", broker.Shown(client), broker.ShortID(id, client)))
+		names = append(names, fmt.Sprintf("%s (%s)", display.Name(client), display.ShortID(id, client)))
 	}
 	if more := len(ids) - mostTold; more > 0 {
 		names = append(names, fmt.Sprintf("%d more", more))

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/groups"
-	"github.com/fakekafka/fakekafka/internal/broker"
 	"github.com/fakekafka/fakekafka/internal/diagnose"
+	"github.com/fakekafka/fakekafka/internal/display"
 )
 
 // Member is the handle of one member of a group, named by client id, group.instance.id or member id. It is looked up at each call. The client id is that of the
@@ -28,7 +28,7 @@ func (m *MemberHandle) find() (found MemberState, err error) {
 			err = fmt.Errorf("there is no group %q; %s", m.g.id, diagnose.ExistingGroups(m.g.k.embedded().Groups.GroupIDs()))
 			return
 		}
-		found, err = broker.ResolveMember(s, m.name)
+		found, err = display.ResolveMember(s, m.name)
 	})
 	return found, err
 }

@@ -3,6 +3,7 @@ package broker
 import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/display"
 	"github.com/fakekafka/fakekafka/internal/wire"
 	"github.com/fakekafka/fakekafka/transactions"
 )
@@ -27,7 +28,7 @@ func (tc *txnCoordinator) initProducerID(r *request) (answer, error) {
 		code, err := tc.txnStep(r, *req.TransactionalID, func(tc *txnCoordinator, sh *txnShard) (code int16, fx transactions.Effects) {
 			p, code, fx = sh.InitProducerID(tc.Clock.Now(), *req.TransactionalID, req.TransactionTimeoutMillis, transactions.Producer{ID: req.ProducerID, Epoch: req.ProducerEpoch})
 			if wire.Code(code) == wire.None {
-				tc.producers[*req.TransactionalID] = LoggedName(r.client)
+				tc.producers[*req.TransactionalID] = display.Bounded(r.client)
 			}
 			return code, fx
 		})

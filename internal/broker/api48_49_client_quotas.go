@@ -3,6 +3,7 @@ package broker
 import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -28,7 +29,7 @@ func (qm *quotaManager) describeClientQuotas(r *request) (answer, error) {
 				o.Type, o.Name = p.kind, p.name
 				out.Entity = append(out.Entity, o)
 			}
-			for _, k := range sortedKeys(e.values) {
+			for _, k := range sorted.Keys(e.values) {
 				o := kmsg.NewDescribeClientQuotasResponseEntryValue()
 				o.Key, o.Value = k, e.values[k]
 				out.Values = append(out.Values, o)

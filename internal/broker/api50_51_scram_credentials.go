@@ -6,6 +6,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -24,7 +25,7 @@ func (sm *securityManager) describeUserScramCredentials(r *request) (answer, err
 			}
 		}
 		if len(req.Users) == 0 {
-			users = sortedKeys(sm.scram)
+			users = sorted.Keys(sm.scram)
 		}
 		for _, user := range users {
 			resp.Results = append(resp.Results, sm.scram.describe(user, times[user] > 1))
@@ -124,7 +125,7 @@ func alteredUsers(req *kmsg.AlterUserSCRAMCredentialsRequest) []string {
 	for _, u := range req.Upsertions {
 		users[u.Name] = true
 	}
-	return sortedKeys(users)
+	return sorted.Keys(users)
 }
 
 func scramResult(user string, err *topicError) kmsg.AlterUserSCRAMCredentialsResponseResult {

@@ -3,6 +3,8 @@ package broker
 import (
 	"fmt"
 	"slices"
+
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // Stopping and starting brokers, and moving leaders. Replicas share one log, so nothing is lost whoever leads.
@@ -112,7 +114,7 @@ func (st *store) brokersChanged(brokers []*nodeInfo, alive map[int32]bool, kille
 			}
 		}
 	})
-	for _, id := range sortedKeys(alive) {
+	for _, id := range sorted.Keys(alive) {
 		what := EventBrokerStopped
 		if alive[id] {
 			what = EventBrokerStarted

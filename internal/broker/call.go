@@ -6,6 +6,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/display"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -100,8 +101,8 @@ func isGroupKey(k wire.Key) bool {
 func (c *Call) String() string {
 	s := fmt.Sprintf("%s v%d from %q", c.Key, c.Version, c.Client)
 	if g := groupsOf(c.Request); len(g) > 0 {
-		named, more := firstNames(g)
-		s += " for group " + Shown(strings.Join(named, ", ")) + more
+		named, more := display.First(g)
+		s += " for group " + display.Name(strings.Join(named, ", ")) + more
 	}
 	return s
 }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/assignors"
 	"github.com/fakekafka/fakekafka/internal/config"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/wire"
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
@@ -215,7 +216,7 @@ func (o *Options) configs(brokers []*nodeInfo, listeners func(int32) (string, st
 	if err != nil || o.Logger == nil {
 		return configs, err
 	}
-	for _, name := range sortedKeys(o.Config) {
+	for _, name := range sorted.Keys(o.Config) {
 		if noEffect, _ := config.Check(name, o.Config[name]); noEffect { // config.New has reported errors
 			o.Logger.Warn("this setting is Kafka's, but changes nothing here", "config", name, "value", o.Config[name])
 		}
@@ -312,7 +313,7 @@ func (st *store) createFirst(specs []TopicSpec) error {
 		if w.replicas == 0 {
 			w.replicas = int16(min(st.clusterSettings().Int("default.replication.factor"), len(st.brokerIDs)))
 		}
-		for _, k := range sortedKeys(s.Configs) {
+		for _, k := range sorted.Keys(s.Configs) {
 			if err := config.CheckTopicSettingName(k); err != nil {
 				return fmt.Errorf("topic %q: %w", s.Name, err)
 			}

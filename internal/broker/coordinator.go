@@ -10,6 +10,7 @@ import (
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/javatext"
 	"github.com/fakekafka/fakekafka/internal/ledger"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/wire"
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
@@ -172,7 +173,7 @@ func (co *coordinator) unload(now time.Time, sh *shard) {
 	}
 	co.steering[sh.partition] = sh.Steering()
 	delete(co.shards, sh.partition)
-	co.order = sortedKeys(co.shards)
+	co.order = sorted.Keys(co.shards)
 }
 
 // load replays the partition's log into a fresh shard.
@@ -287,7 +288,7 @@ func (co *coordinator) flush(now time.Time) {
 	if len(co.dirty) == 0 {
 		return
 	}
-	for _, p := range sortedKeys(co.dirty) {
+	for _, p := range sorted.Keys(co.dirty) {
 		delete(co.dirty, p)
 		if sh := co.shards[p]; sh != nil {
 			co.apply(now, sh, sh.Flush(now))

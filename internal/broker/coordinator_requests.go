@@ -8,6 +8,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/javatext"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -233,7 +234,7 @@ func (co *coordinator) waitingAt(broker int32) []*conn {
 
 func (co *coordinator) sortedWaiting(sh *shard) []*waitingRequest {
 	all := make([]*waitingRequest, 0, len(sh.waiting))
-	for _, t := range sortedKeys(sh.waiting) {
+	for _, t := range sorted.Keys(sh.waiting) {
 		all = append(all, sh.waiting[t])
 	}
 	return all

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // Expectation is an ExpectMembers that has not been met.
@@ -22,14 +23,14 @@ func (co *coordinator) Expected(group string) Expectation { return co.expected[g
 // reorder gives a fresh shard the orders of the test for its groups.
 func (co *coordinator) reorder(now time.Time, sh *shard) {
 	partitions := len(co.Meta.Load().topic(offsetsTopic).partitions)
-	for _, group := range sortedKeys(co.holds) {
+	for _, group := range sorted.Keys(co.holds) {
 		if groupPartition(group, partitions) == sh.partition {
 			for _, step := range co.holds[group] {
 				sh.Hold(group, step)
 			}
 		}
 	}
-	for _, group := range sortedKeys(co.expected) {
+	for _, group := range sorted.Keys(co.expected) {
 		if e := co.expected[group]; e.Missed == "" && groupPartition(group, partitions) == sh.partition {
 			co.apply(now, sh, sh.ExpectMembers(now, group, e.N, e.Limit))
 		}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/display"
 )
 
 // FastForward moves the broker's time ahead by d. Timers fire one at a time in order of deadline, and what a timer sets off on the loop is
@@ -180,7 +181,7 @@ func (co *coordinator) awaitClients(t groups.Timer, limit time.Duration) error {
 	var names []string
 	co.Loop.do(func() {
 		s, _ := co.GroupState(t.Group)
-		label := labels(s)
+		label := display.MemberLabels(s)
 		for _, id := range co.awaited(t) {
 			for _, m := range s.Members {
 				if m.ID == id {

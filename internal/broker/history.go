@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/display"
 )
 
 // Kinds of events that are not the coordinator's.
@@ -166,7 +167,7 @@ func (in *injector) NoteEnd(how groups.EventKind, holds []string) {
 	if len(all) == 0 {
 		return
 	}
-	all, more := firstNames(all)
+	all, more := display.First(all)
 	in.Loop.do(func() { in.Journal.historyAdd(how, "", "let go are "+strings.Join(all, ", ")+more) })
 }
 

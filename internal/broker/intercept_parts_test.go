@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -92,7 +93,7 @@ func (p *partTest) try(t *testing.T, version int16) {
 	}
 
 	served, failed := effect(without), effect(with)
-	require.Equal(t, sortedKeys(served), sortedKeys(failed), "v%d", version)
+	require.Equal(t, sorted.Keys(served), sorted.Keys(failed), "v%d", version)
 	for place, is := range failed {
 		if _, fails := p.fails[place]; fails {
 			require.Equal(t, before[place], is, "v%d: %s took effect", version, place)

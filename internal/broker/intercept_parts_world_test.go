@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -134,7 +135,7 @@ func (w *partWorld) look(resp kmsg.Response, fails map[string]wire.Code) *partAn
 	walk = func(v any, at string) any {
 		switch v := v.(type) {
 		case map[string]any:
-			for _, name := range sortedKeys(v) {
+			for _, name := range sorted.Keys(v) {
 				switch name {
 				case "ClusterID", "Host", "Port", "TopicID": // others in each cluster
 					delete(v, name)

@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"github.com/fakekafka/fakekafka/internal/config"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // createInternal makes one of the topics that brokers create by themselves, with the partitions, copies and configs that the
@@ -41,7 +42,7 @@ func (st *store) createInternal(name string) {
 		return
 	}
 	w := wantedTopic{name: name, partitions: partitions, replicas: int16(min(copies, len(st.brokerIDs)))}
-	for _, k := range sortedKeys(configs) {
+	for _, k := range sorted.Keys(configs) {
 		value := configs[k]
 		w.configs = append(w.configs, config.Setting{Name: k, Value: &value})
 	}

@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/display"
 	"github.com/fakekafka/fakekafka/internal/ledger"
 )
 
@@ -59,4 +60,4 @@ func (e ledgerEnv) HasMember(group, member string) bool {
 }
 
 func (ledgerEnv) Wall() int64             { return time.Now().UnixNano() }
-func (ledgerEnv) Show(name string) string { return Shown(name) }
+func (ledgerEnv) Show(name string) string { return display.Name(name) }

@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
 
@@ -20,7 +21,7 @@ import (
 // Lists of a bounded length, such as the log of requests, are full before, and maps have had room for as many.
 func BenchmarkLeftovers(b *testing.B) {
 	const passers = 3000
-	for _, name := range sortedKeys(lives) {
+	for _, name := range sorted.Keys(lives) {
 		b.Run(name, func(b *testing.B) {
 			c := startCluster(b, Options{
 				MaxMemory: 1 << 20, Topics: []TopicSpec{{Name: "steady", Partitions: 1}},

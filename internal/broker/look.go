@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/display"
 	"github.com/fakekafka/fakekafka/internal/wire"
 	"github.com/fakekafka/fakekafka/transactions"
 )
@@ -82,7 +83,7 @@ func (tc *txnCoordinator) OpenTransactions() (told []string) {
 					held += ", and a group's offsets are pending"
 				}
 			}
-			told = append(told, fmt.Sprintf("transactional.id %q%s has been %s for %s: %s until it ends", LoggedName(id), tc.producerText(id), d.State, now.Sub(time.UnixMilli(d.StartTimestamp)).Round(time.Millisecond), held))
+			told = append(told, fmt.Sprintf("transactional.id %q%s has been %s for %s: %s until it ends", display.Bounded(id), tc.producerText(id), d.State, now.Sub(time.UnixMilli(d.StartTimestamp)).Round(time.Millisecond), held))
 		}
 	})
 	return told

@@ -1,10 +1,6 @@
 package broker
 
 import (
-	"fmt"
-	"slices"
-	"strings"
-
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/groups"
@@ -133,106 +129,6 @@ func (co *coordinator) living(group, member string) bool {
 
 // Silent tells whether a member can't be heard: its client isn't connected, or is paused, or its script is silent. On the loop.
 func (co *coordinator) Silent(group, member string) bool { return !co.living(group, member) }
-
-// MembersCalled are the members that a name may mean: the one of this member id, or else those of this instance id or with this client id of who speaks for them.
-func MembersCalled(s groups.State, name string) (called []groups.MemberState) {
-	for _, m := range s.Members {
-		switch {
-		case m.ID == name:
-			return []groups.MemberState{m}
-		case m.InstanceID == name && name != "", m.ClientID == name:
-			called = append(called, m)
-		}
-	}
-	return called
-}
-
-// TimesCalled counts how many members each name fits: their client ids, instance ids and member ids.
-func TimesCalled(s groups.State) map[string]int {
-	called := map[string]int{}
-	for _, m := range s.Members {
-		called[m.ClientID]++
-		if m.InstanceID != m.ClientID {
-			called[m.InstanceID]++
-		}
-		if m.ID != m.ClientID && m.ID != m.InstanceID {
-			called[m.ID]++ // in the consumer protocol it is the client's choice
-		}
-	}
-	return called
-}
-
-// ResolveMember finds a member by client id, instance id or member id. One that fits none or two is an error that lists the members.
-func ResolveMember(s groups.State, name string) (groups.MemberState, error) {
-	called := MembersCalled(s, name)
-	switch len(called) {
-	case 1:
-		return called[0], nil
-	case 0:
-		err := NoMember(s, name)
-		if heir, ok := Heir(s, name); ok {
-			err = fmt.Errorf("%w; client %[2]q has taken the place of client %[3]q: name it %[2]q", err, heir.ClientID, name)
-		}
-		return groups.MemberState{}, err
-	}
-	return groups.MemberState{}, fmt.Errorf("group %q has %d members %q: give each client a client.id of its own, or name the one you mean by another of its names: %s", s.ID, len(called), name, memberList(called, wholeLabel))
-}
-
-// NoMember is the error of a name that fits none; it lists the members.
-func NoMember(s groups.State, name string) error {
-	list := "it has none"
-	if len(s.Members) > 0 {
-		list = "it has " + memberList(s.Members, labels(s))
-	}
-	return fmt.Errorf("group %q has no member %q by client id, instance id or member id; %s", s.ID, name, list)
-}
-
-// memberList lists members; of many the first ones.
-func memberList(members []groups.MemberState, label func(groups.MemberState) string) string {
-	all := make([]string, len(members))
-	for i, m := range members {
-		all[i] = label(m)
-	}
-	slices.Sort(all)
-	all, more := firstNames(all)
-	return strings.Join(all, ", ") + more
-}
-
-// labels is how messages name a group's members in words by which the test may name them, too: the client id and the instance id or the start of the member id, as a timeline does; and
-// of one whose name fits another, or that has none, the whole member id.
-func labels(s groups.State) func(groups.MemberState) string {
-	called := TimesCalled(s)
-	return func(m groups.MemberState) string {
-		switch {
-		case m.ClientID == "" || called[m.ClientID] > 1 || m.InstanceID != "" && called[m.InstanceID] > 1:
-			return wholeLabel(m)
-		case m.InstanceID != "" && m.InstanceID != m.ClientID:
-			return fmt.Sprintf("%s (instance %s)", Shown(m.ClientID), Shown(m.InstanceID))
-		case m.ID == m.ClientID:
-			return Shown(m.ClientID)
-		}
-		return fmt.Sprintf("%s (%s)", Shown(m.ClientID), ShortID(m.ID, m.ClientID))
-	}
-}
-
-// wholeLabel is every name of a member.
-func wholeLabel(m groups.MemberState) string {
-	label := fmt.Sprintf("%s (client %q", Shown(m.ID), LoggedName(m.ClientID))
-	if m.InstanceID != "" {
-		label += fmt.Sprintf(", instance %q", LoggedName(m.InstanceID))
-	}
-	return label + ")"
-}
-
-// Heir is the member whose place was that of a client of this name, as Kafka goes on to call it; ok is false where there is none.
-func Heir(s groups.State, name string) (heir groups.MemberState, ok bool) {
-	for _, m := range s.Members {
-		if m.DescribedClientID == name && m.ClientID != name && name != "" {
-			return m, true
-		}
-	}
-	return groups.MemberState{}, false
-}
 
 // ClientOf returns a member's current client, or nil. It runs on the loop.
 func (co *coordinator) ClientOf(group, member string) voice {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/config"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // metadata is an immutable picture of the cluster. Handlers read the current one without a lock; only the control loop makes the next.
@@ -73,7 +74,7 @@ func (m *metadata) topicByID(id [16]byte) *topic { return m.ids[id] }
 
 // topicNames returns all topic names in ascending order. The caller must not modify the slice.
 func (m *metadata) topicNames() []string {
-	m.names.once.Do(func() { m.names.list = sortedKeys(m.topics) })
+	m.names.once.Do(func() { m.names.list = sorted.Keys(m.topics) })
 	return m.names.list
 }
 

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -195,7 +196,7 @@ func checkQuotaFilter(ms []quotaMatch) *topicError {
 // find lists the entities that a filter means. strict: none that has a type which the filter doesn't name.
 func (q *quotas) find(ms []quotaMatch, strict bool) []*quotaEntity {
 	var found []*quotaEntity
-	for _, k := range sortedKeys(q.entities) {
+	for _, k := range sorted.Keys(q.entities) {
 		e := q.entities[k]
 		if strict && len(e.parts) != len(ms) {
 			continue

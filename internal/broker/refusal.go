@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/display"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -61,9 +62,9 @@ func refusal(body kmsg.Request, answer kmsg.Response) (groups.Event, bool) {
 	if req, ok := body.(*kmsg.JoinGroupRequest); ok && wire.Code(code) == wire.InconsistentGroupProtocol {
 		var names []string
 		for _, p := range req.Protocols[:min(len(req.Protocols), mostOffered)] {
-			names = append(names, firstBytes(p.Name))
+			names = append(names, display.Prefix(p.Name))
 		}
-		cause += fmt.Sprintf(": it offers %q for a group of type %q", names, firstBytes(req.ProtocolType))
+		cause += fmt.Sprintf(": it offers %q for a group of type %q", names, display.Prefix(req.ProtocolType))
 	}
 	if said != nil {
 		cause += ": " + strings.ToValidUTF8((*said)[:min(len(*said), mostSaid)], "")

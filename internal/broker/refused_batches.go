@@ -4,6 +4,7 @@ import (
 	"maps"
 	"sync"
 
+	"github.com/fakekafka/fakekafka/internal/display"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -11,7 +12,7 @@ import (
 type RefusedBatches struct {
 	N      int       // how many batches
 	Code   wire.Code // of the last one
-	Client string    // whose it was, as LoggedName has it
+	Client string    // whose it was, as Bounded has it
 }
 
 // refusedBatches are those of each topic that there is, by name.
@@ -26,7 +27,7 @@ func (r *refusedBatches) add(topic, client string, code wire.Code) {
 	if r.of == nil {
 		r.of = map[string]RefusedBatches{}
 	}
-	r.of[topic] = RefusedBatches{N: r.of[topic].N + 1, Code: code, Client: LoggedName(client)}
+	r.of[topic] = RefusedBatches{N: r.of[topic].N + 1, Code: code, Client: display.Bounded(client)}
 }
 
 // forget drops those of a topic that is deleted: names of topics are the clients' own.

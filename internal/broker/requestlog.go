@@ -7,6 +7,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/display"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -60,9 +61,9 @@ func (l *logged) entry() RequestEntry {
 // add records a request that arrived at the given wall-clock time, in Unix nanoseconds.
 func (l *requestLog) add(at int64, broker int32, client string, req kmsg.Request) {
 	key := wire.Key(req.Key())
-	who := requester{client: LoggedName(client), broker: broker}
+	who := requester{client: display.Bounded(client), broker: broker}
 	if isGroupKey(key) || key == wire.FindCoordinator {
-		who.group = LoggedName(groupOf(req))
+		who.group = display.Bounded(groupOf(req))
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -175,7 +176,7 @@ func (q RequestQuery) takes(e *RequestEntry) bool {
 
 // Requests answers how many requests a query selects, and the recent ones among them in order of arrival.
 func (j *eventJournal) Requests(q RequestQuery) (count int, recent []RequestEntry) {
-	q.Client, q.Group = LoggedName(q.Client), LoggedName(q.Group)
+	q.Client, q.Group = display.Bounded(q.Client), display.Bounded(q.Group)
 	j.logs.Lock()
 	defer j.logs.Unlock()
 	for _, l := range j.allLogs() {

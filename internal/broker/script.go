@@ -10,6 +10,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/assignors"
 	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -173,7 +174,7 @@ func (dr *scripts) tell(s *Script) {
 
 // TopicsChanged tells the scripts that the picture of the topics is another one.
 func (dr *scripts) TopicsChanged() {
-	for _, group := range sortedKeys(dr.byGroup) {
+	for _, group := range sorted.Keys(dr.byGroup) {
 		for _, s := range dr.byGroup[group] {
 			if s.spec.Consumer {
 				dr.tell(s)
@@ -186,7 +187,7 @@ func (dr *scripts) TopicsChanged() {
 
 // Resumed lets everybody look who may have been paused.
 func (dr *scripts) Resumed() {
-	for _, group := range sortedKeys(dr.byGroup) {
+	for _, group := range sorted.Keys(dr.byGroup) {
 		for _, s := range dr.byGroup[group] {
 			dr.tell(s)
 		}

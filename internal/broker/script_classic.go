@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/assignors"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -254,7 +255,7 @@ func loses(a, b map[string][]int32) bool {
 
 func partitionList(owned map[string][]int32) []assignors.TopicPartition {
 	var list []assignors.TopicPartition
-	for _, t := range sortedKeys(owned) {
+	for _, t := range sorted.Keys(owned) {
 		for _, p := range owned[t] {
 			list = append(list, assignors.TopicPartition{Topic: t, Partition: p})
 		}

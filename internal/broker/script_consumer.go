@@ -5,6 +5,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -57,7 +58,7 @@ func (s *Script) consumerBeat(joins bool) kmsg.Request {
 func (s *Script) ownedByID() []kmsg.ConsumerGroupHeartbeatRequestTopic {
 	list := []kmsg.ConsumerGroupHeartbeatRequestTopic{} // null would be "as before"
 	m := s.driver.Meta.Load()
-	for _, name := range sortedKeys(s.owned) {
+	for _, name := range sorted.Keys(s.owned) {
 		if t := m.topic(name); t != nil && len(s.owned[name]) > 0 {
 			rt := kmsg.NewConsumerGroupHeartbeatRequestTopic()
 			rt.TopicID, rt.Partitions = t.id, s.owned[name]

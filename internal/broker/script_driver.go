@@ -3,6 +3,7 @@ package broker
 import (
 	"fmt"
 
+	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -30,7 +31,7 @@ func (dr *scripts) Attach(f Faults, h handler) { dr.faults, dr.handle = f, h }
 
 // InFlight describes the requests that have no response yet. It runs on the loop.
 func (dr *scripts) InFlight() (busy []string) {
-	for _, group := range sortedKeys(dr.byGroup) {
+	for _, group := range sorted.Keys(dr.byGroup) {
 		for _, s := range dr.byGroup[group] {
 			if s.flying && s.Alive() {
 				busy = append(busy, fmt.Sprintf("a request of scripted member %q is in flight", s.spec.Client))

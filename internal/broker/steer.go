@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/display"
 	"github.com/fakekafka/fakekafka/internal/memnet"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
@@ -167,14 +168,14 @@ func (ps *pauses) remove(fn func(*pause) bool) (removed []*pause) {
 // Pause stops a client, by client id: as if its process hung. With groupOnly it still produces and fetches, and only its group requests wait.
 // A heartbeat that the coordinator holds is let go, into the pause. It is of who speaks for the member that the test calls so in the group.
 func (in *injector) Pause(client, group, called string, groupOnly bool) error {
-	return in.stopClient(&pause{client: client, asked: memberName{group, called}, groupOnly: groupOnly, gate: in.NewGate("pause of " + Shown(client))},
+	return in.stopClient(&pause{client: client, asked: memberName{group, called}, groupOnly: groupOnly, gate: in.NewGate("pause of " + display.Name(client))},
 		fmt.Sprintf("client %q is paused already", client))
 }
 
 func (in *injector) stopClient(p *pause, twice string) error {
 	if already := in.pauses.add(p); already != nil {
 		if already.asked.group != p.asked.group {
-			twice += fmt.Sprintf(", as a member of group %q: a pause stops all clients of a client.id, whatever their group", LoggedName(already.asked.group))
+			twice += fmt.Sprintf(", as a member of group %q: a pause stops all clients of a client.id, whatever their group", display.Bounded(already.asked.group))
 		}
 		return errors.New(twice)
 	}

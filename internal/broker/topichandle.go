@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/internal/config"
+	"github.com/fakekafka/fakekafka/internal/display"
 	"github.com/fakekafka/fakekafka/internal/wire"
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
@@ -23,13 +24,13 @@ func (st *store) needTopic(name string) (*topic, error) {
 		return t, nil
 	}
 	if len(m.topicNames()) == 0 {
-		return nil, fmt.Errorf("there is no topic %q; there is none at all", LoggedName(name))
+		return nil, fmt.Errorf("there is no topic %q; there is none at all", display.Bounded(name))
 	}
-	names, more := firstNames(m.topicNames())
-	if near := NearName(name, m.topicNames()); near != "" {
+	names, more := display.First(m.topicNames())
+	if near := display.NearName(name, m.topicNames()); near != "" {
 		more += fmt.Sprintf("; did you mean %q?", near)
 	}
-	return nil, fmt.Errorf("there is no topic %q; there are %q%s", LoggedName(name), names, more)
+	return nil, fmt.Errorf("there is no topic %q; there are %q%s", display.Bounded(name), names, more)
 }
 
 func (st *store) needPartition(name string, index int32) (*partition, error) {

@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/internal/config"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/wire"
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
@@ -226,7 +227,7 @@ func place(m *metadata, first, count int32, replicas int16) ([][]int32, *topicEr
 			}
 		}
 	}
-	names := sortedKeys(racks)
+	names := sorted.Keys(racks)
 	for i := range all {
 		leader := m.node(all[i][0])
 		// What the n-th broker of a rack leads, the n-th of another copies, and in the next round the one after it: racks of one size share the copies evenly.

@@ -6,12 +6,13 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/fakekafka/fakekafka/internal/display"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
 // ClientTrace is what a client has asked for so far, for messages to a test that waits for it.
 type ClientTrace struct {
-	Client    string     // as the log of requests keeps it (LoggedName), as are groups
+	Client    string     // as the log of requests keeps it (Bounded), as are groups
 	Sent      []wire.Key // which requests, in the order of the first of each
 	Joins     []string   // groups that it asked to join
 	Groups    []string   // groups that it asked about otherwise: first for their coordinator
@@ -53,7 +54,7 @@ func (c *Cluster) ClientTraces() []*ClientTrace {
 	}
 	for _, n := range c.Servers.All() {
 		for _, cn := range n.connections() {
-			if t := traces[LoggedName(cn.clientID())]; t != nil {
+			if t := traces[display.Bounded(cn.clientID())]; t != nil {
 				t.Connected = true
 			}
 		}
@@ -101,7 +102,7 @@ func (j *eventJournal) Senders() string {
 
 // TopicsText says, for messages, which topics there are.
 func (st *store) TopicsText() string {
-	names, more := firstNames(st.Load().topicNames())
+	names, more := display.First(st.Load().topicNames())
 	if len(names) == 0 {
 		return "there is none at all"
 	}
@@ -121,8 +122,8 @@ func (st *store) Misspelled() (told []string) {
 		if m.topic(s.topic) == nil {
 			continue
 		}
-		others := slices.DeleteFunc(slices.Clone(m.topicNames()), func(name string) bool { return OfASeries(name, s.topic) })
-		if near := NearName(s.topic, others); near != "" {
+		others := slices.DeleteFunc(slices.Clone(m.topicNames()), func(name string) bool { return display.SameSeries(name, s.topic) })
+		if near := display.NearName(s.topic, others); near != "" {
 			told = append(told, fmt.Sprintf("topic %q was created because client %q asked for it; did you mean %q?", s.topic, s.client, near))
 		}
 	}
@@ -141,7 +142,7 @@ type strays struct {
 func (ss *strays) add(client, topic string) {
 	ss.mu.Lock()
 	defer ss.mu.Unlock()
-	s := stray{LoggedName(client), topic}
+	s := stray{display.Bounded(client), topic}
 	if slices.Contains(ss.seen, s) {
 		return
 	}

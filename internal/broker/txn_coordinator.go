@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/wire"
 	"github.com/fakekafka/fakekafka/partitionlog"
 	"github.com/fakekafka/fakekafka/transactions"
@@ -19,7 +20,7 @@ type txnCoordinator struct {
 	groups         *coordinator
 	nextProducerID atomic.Int64 // the last one allocated; safe for concurrent use
 	shards         map[int32]*txnShard
-	producers      map[string]string // by transactional id, the client that was given its epoch last, as LoggedName has it: for messages
+	producers      map[string]string // by transactional id, the client that was given its epoch last, as Bounded has it: for messages
 }
 
 type txnShard struct {
@@ -74,7 +75,7 @@ func (tc *txnCoordinator) used() bool {
 }
 
 func (tc *txnCoordinator) each(fn func(*txnShard)) {
-	for _, p := range sortedKeys(tc.shards) {
+	for _, p := range sorted.Keys(tc.shards) {
 		fn(tc.shards[p])
 	}
 }

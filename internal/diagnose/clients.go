@@ -9,6 +9,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/broker"
+	"github.com/fakekafka/fakekafka/internal/display"
 	"github.com/fakekafka/fakekafka/internal/textfmt"
 	"github.com/fakekafka/fakekafka/internal/timeline"
 	"github.com/fakekafka/fakekafka/internal/wire"
@@ -21,11 +22,11 @@ func (g Group) nonMembers(s groups.State, wanted []string, complete bool) (hints
 	out, asked, n := g.departures(), false, 0
 	members := map[string]bool{}
 	for _, m := range s.Members {
-		members[broker.LoggedName(m.ClientID)] = true
+		members[display.Bounded(m.ClientID)] = true
 	}
 	byName := map[string]string{}
 	for _, name := range wanted {
-		byName[broker.LoggedName(name)] = name
+		byName[display.Bounded(name)] = name
 	}
 	for _, c := range g.tracesByRelevance(byName) {
 		did, forThis := "", false
@@ -55,7 +56,7 @@ func (g Group) nonMembers(s groups.State, wanted []string, complete bool) (hints
 		if n >= textfmt.MaxItems {
 			break
 		}
-		if after := g.successor(s, name, out[broker.LoggedName(name)]); after != "" {
+		if after := g.successor(s, name, out[display.Bounded(name)]); after != "" {
 			n++
 			hints = append(hints, fmt.Sprintf("client %q is no longer a member%s", name, after))
 		}
@@ -85,7 +86,7 @@ func (g Group) tracesByRelevance(names map[string]string) []*broker.ClientTrace 
 
 // misspelled reports whether id may be a typo for this group's ID.
 func (g Group) misspelled(id string) bool {
-	return broker.NearName(g.id, []string{id}) != "" && !broker.OfASeries(g.id, id)
+	return display.NearName(g.id, []string{id}) != "" && !display.SameSeries(g.id, id)
 }
 
 // setupQuestion is the hint for a group that no client outside it has asked for.
@@ -101,12 +102,12 @@ func (g Group) setupQuestion(members, clients bool) string {
 	if g.InMemory {
 		dialer = " the cluster's DialContext as its dialer,"
 	}
-	return fmt.Sprintf("%s started, with the address of this cluster, %s,%s and with group.id %q?", nobody, g.Broker.Servers.Addrs()[0], dialer, broker.LoggedName(g.id))
+	return fmt.Sprintf("%s started, with the address of this cluster, %s,%s and with group.id %q?", nobody, g.Broker.Servers.Addrs()[0], dialer, display.Bounded(g.id))
 }
 
 // successor returns a clause that names the member that replaced a client, or "".
 func (g Group) successor(s groups.State, name string, out groups.Event) string {
-	successor, ok := broker.Heir(s, name)
+	successor, ok := display.Successor(s, name)
 	if !ok && out.Kind == groups.EventReplaced && out.InstanceID != "" {
 		at := slices.IndexFunc(s.Members, func(m groups.MemberState) bool { return m.InstanceID == out.InstanceID })
 		if ok = at >= 0; ok {
@@ -117,7 +118,7 @@ func (g Group) successor(s groups.State, name string, out groups.Event) string {
 		return ""
 	}
 	called := successor.ClientID
-	if len(broker.MembersCalled(s, called)) != 1 {
+	if len(display.MembersNamed(s, called)) != 1 {
 		called = successor.InstanceID
 	}
 	return fmt.Sprintf("; client %q has replaced it: use the name %q", successor.ClientID, called)
@@ -129,7 +130,7 @@ func (g Group) departures() map[string]groups.Event {
 	out := map[string]groups.Event{}
 	clients := map[string]string{}
 	for _, e := range g.Broker.Journal.History(g.id) {
-		e.ClientID = broker.LoggedName(cmp.Or(e.ClientID, clients[e.Member]))
+		e.ClientID = display.Bounded(cmp.Or(e.ClientID, clients[e.Member]))
 		switch e.Kind {
 		case groups.EventJoined:
 			clients[e.Member] = e.ClientID
@@ -153,7 +154,7 @@ func (g Group) departures() map[string]groups.Event {
 // otherGroups describes the other groups of a member's client ID, which the missing client may
 // share.
 func (g Group) otherGroups(c *broker.ClientTrace) string {
-	others := slices.DeleteFunc(slices.Clone(c.Joins), func(id string) bool { return id == broker.LoggedName(g.id) })
+	others := slices.DeleteFunc(slices.Clone(c.Joins), func(id string) bool { return id == display.Bounded(g.id) })
 	if len(others) == 0 {
 		return ""
 	}
@@ -169,9 +170,9 @@ func (g Group) activity(c *broker.ClientTrace, out groups.Event) (did string, fo
 	switch {
 	case !out.At.IsZero():
 		return fmt.Sprintf("has been out of the group since +%.3fs: %s", out.At.Sub(g.Broker.Journal.StartedAt()).Seconds(), timeline.Describe(out)), true
-	case slices.Contains(c.Joins, broker.LoggedName(g.id)):
+	case slices.Contains(c.Joins, display.Bounded(g.id)):
 		return "has sent a join request and is not a member yet", true
-	case slices.Contains(c.Groups, broker.LoggedName(g.id)):
+	case slices.Contains(c.Groups, display.Bounded(g.id)):
 		return fmt.Sprintf("looked up the coordinator but has not tried to join; it sent %s%s", apiList(c.Sent), closed), true
 	case len(c.Joins) > 0:
 		return fmt.Sprintf("has joined another group: %s", g.groupList(c.Joins)), false

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/fakekafka/fakekafka/internal/broker"
+	"github.com/fakekafka/fakekafka/internal/display"
 	"github.com/fakekafka/fakekafka/internal/textfmt"
 )
 
@@ -62,7 +63,7 @@ func (c Cluster) missingTopics(topics []string) string {
 			continue
 		}
 		if _, err := c.Broker.Meta.Partitions(topic); err != nil {
-			parts = append(parts, fmt.Sprintf("topic %q: %v", broker.LoggedName(topic), err))
+			parts = append(parts, fmt.Sprintf("topic %q: %v", display.Bounded(topic), err))
 		}
 	}
 	if more := n - maxTopics; more > 0 {
@@ -76,7 +77,7 @@ func ExistingGroups(ids []string) string {
 	const maxGroups = 20
 	var names []string
 	for _, id := range ids[:min(len(ids), maxGroups)] {
-		names = append(names, broker.LoggedName(id))
+		names = append(names, display.Bounded(id))
 	}
 	switch n := len(ids); {
 	case n == 0:

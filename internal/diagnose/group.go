@@ -8,6 +8,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/broker"
+	"github.com/fakekafka/fakekafka/internal/display"
 	"github.com/fakekafka/fakekafka/internal/textfmt"
 )
 
@@ -45,7 +46,7 @@ func (g Group) Membership(n int, members ...string) (headline string, hints []st
 // UnknownMember reports whether the group has members, and none of them has or has replaced this name.
 func (g Group) UnknownMember(name string) bool {
 	s := g.state()
-	return len(s.Members) > 0 && !HasMember(s, name) && g.successor(s, name, g.departures()[broker.LoggedName(name)]) == ""
+	return len(s.Members) > 0 && !HasMember(s, name) && g.successor(s, name, g.departures()[display.Bounded(name)]) == ""
 }
 
 // expectationText describes an unmet ExpectMembers. An empty group has a more basic problem, so it
@@ -83,7 +84,7 @@ func (g Group) badSubscriptions(s groups.State) (hints []string) {
 		if unknown {
 			hints = append(hints, fmt.Sprintf("%s subscribes to %s", MemberLabel(m), g.missingTopics(m.Subscribed)))
 		} else {
-			hints = append(hints, fmt.Sprintf("%s subscribes to /%s/ and has no target partitions: does the pattern match a topic? %s", MemberLabel(m), broker.Shown(m.SubscribedRegex), g.Broker.Meta.TopicsText()))
+			hints = append(hints, fmt.Sprintf("%s subscribes to /%s/ and has no target partitions: does the pattern match a topic? %s", MemberLabel(m), display.Name(m.SubscribedRegex), g.Broker.Meta.TopicsText()))
 		}
 	}
 	return textfmt.FewOf(hints, n, "members")
@@ -103,7 +104,7 @@ func (g Group) duplicateInstances(s groups.State) (hints []string) {
 	for _, m := range s.Members {
 		if e, ok := fenced[m.InstanceID]; ok && e.Member != m.ID {
 			hints = append(hints, fmt.Sprintf("two processes have the instance id %q: client %q was fenced at +%.3fs, as client %q has taken its place",
-				broker.LoggedName(m.InstanceID), broker.LoggedName(e.ClientID), e.At.Sub(g.Broker.Journal.StartedAt()).Seconds(), broker.LoggedName(m.ClientID)))
+				display.Bounded(m.InstanceID), display.Bounded(e.ClientID), e.At.Sub(g.Broker.Journal.StartedAt()).Seconds(), display.Bounded(m.ClientID)))
 		}
 	}
 	return hints

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/fakekafka/fakekafka/groups"
-	"github.com/fakekafka/fakekafka/internal/broker"
+	"github.com/fakekafka/fakekafka/internal/display"
 	"github.com/fakekafka/fakekafka/internal/textfmt"
 	"github.com/fakekafka/fakekafka/internal/timeline"
 )
@@ -31,7 +31,7 @@ func Summary(s groups.State) string {
 			fmt.Fprintf(&b, ", subscribes to %s", subscribedText(m.Subscribed))
 		}
 		if patternUnmatched(m) {
-			fmt.Fprintf(&b, ", subscribes to /%s/", broker.Shown(m.SubscribedRegex))
+			fmt.Fprintf(&b, ", subscribes to /%s/", display.Name(m.SubscribedRegex))
 		}
 		if len(m.Revoking) > 0 {
 			fmt.Fprintf(&b, ", must revoke %s", timeline.Partitions(m.Revoking))
@@ -63,7 +63,7 @@ func Owns(s groups.State, m groups.MemberState) string {
 func subscribedText(topics []string) string {
 	var names []string
 	for _, topic := range topics[:min(len(topics), textfmt.MaxItems)] {
-		names = append(names, broker.Shown(topic))
+		names = append(names, display.Name(topic))
 	}
 	if more := len(topics) - textfmt.MaxItems; more > 0 {
 		return fmt.Sprintf("%s and %d more", strings.Join(names, ", "), more)
@@ -113,15 +113,15 @@ func MemberLabel(m groups.MemberState) string {
 	if name == "" {
 		name = m.ID
 	}
-	label := broker.Shown(name)
+	label := display.Name(name)
 	if m.InstanceID != "" && m.InstanceID != name {
-		label += " (instance " + broker.Shown(m.InstanceID) + ")"
+		label += " (instance " + display.Name(m.InstanceID) + ")"
 	}
 	return label
 }
 
 // HasMember reports whether a client ID, instance ID or member ID belongs to a member.
-func HasMember(s groups.State, name string) bool { return len(broker.MembersCalled(s, name)) > 0 }
+func HasMember(s groups.State, name string) bool { return len(display.MembersNamed(s, name)) > 0 }
 
 // SamePartitions compares two sets. A topic without partitions counts as absent.
 func SamePartitions(a, b map[string][]int32) bool {

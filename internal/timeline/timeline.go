@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/groups"
-	"github.com/fakekafka/fakekafka/internal/broker"
+	"github.com/fakekafka/fakekafka/internal/display"
 	"github.com/fakekafka/fakekafka/internal/textfmt"
 )
 
@@ -43,12 +43,12 @@ func Recent(s groups.State, events []groups.Event, from int, start time.Time) st
 
 // Title names a group with its protocol and assignor.
 func Title(s groups.State) string {
-	head := "group " + broker.Shown(s.ID)
+	head := "group " + display.Name(s.ID)
 	if s.Protocol != "" {
 		head += " · " + s.Protocol + " protocol"
 	}
 	if s.Assignor != "" {
-		head += " · " + broker.Shown(s.Assignor) + " assignor"
+		head += " · " + display.Name(s.Assignor) + " assignor"
 	}
 	return head
 }
@@ -103,7 +103,7 @@ func table(events []groups.Event, shown []row, start time.Time, note string, wit
 		if !withGroup {
 			return ""
 		}
-		return broker.Shown(name) + "\t"
+		return display.Name(name) + "\t"
 	}
 	fmt.Fprintf(w, "     t\t%sepoch\tmember\twhat\n", groupCell("group"))
 	lastID := map[string]string{}
@@ -122,7 +122,7 @@ func table(events []groups.Event, shown []row, start time.Time, note string, wit
 			again = fmt.Sprintf(" (repeated until +%.3fs)", r.last.Sub(start).Seconds())
 		}
 		shown = shown[1:]
-		fmt.Fprintf(w, "   +%.3fs\t%s%s\t%s\t%s%s\n", e.At.Sub(start).Seconds(), groupCell(e.Group), epochText(e), broker.Shown(memberText(e, lastID)), broker.OneLine(Describe(e)), again)
+		fmt.Fprintf(w, "   +%.3fs\t%s%s\t%s\t%s%s\n", e.At.Sub(start).Seconds(), groupCell(e.Group), epochText(e), display.Name(memberText(e, lastID)), display.OneLine(Describe(e)), again)
 	}
 	w.Flush()
 	header, rows, _ := strings.Cut(b.String(), "\n")
@@ -147,7 +147,7 @@ func memberText(e groups.Event, lastID map[string]string) string {
 		return name
 	}
 	if name == "" {
-		return broker.ShortID(e.Member, "")
+		return display.ShortID(e.Member, "")
 	}
 	if e.Kind == groups.EventFenced && e.ClientID != "" && e.ClientID != name {
 		return fmt.Sprintf("%s (instance %s)", e.ClientID, e.InstanceID)
@@ -156,7 +156,7 @@ func memberText(e groups.Event, lastID map[string]string) string {
 		return name
 	}
 	lastID[name] = e.Member
-	return fmt.Sprintf("%s (%s)", name, broker.ShortID(e.Member, name))
+	return fmt.Sprintf("%s (%s)", name, display.ShortID(e.Member, name))
 }
 
 // Describe says what happened in an event, and why.
@@ -179,7 +179,7 @@ func Partitions(p map[string][]int32) string {
 	var topics []string
 	for _, t := range slices.Sorted(maps.Keys(p)) {
 		if len(p[t]) > 0 {
-			topics = append(topics, broker.Shown(t)+" "+textfmt.Ranges(p[t]))
+			topics = append(topics, display.Name(t)+" "+textfmt.Ranges(p[t]))
 		}
 	}
 	if len(topics) == 0 {

@@ -54,14 +54,16 @@ var exceptions = map[string]string{}
 // what a package may import and doesn't fails the test as well.
 var mayImport = map[string][]string{
 	"cmd":               {"fakekafka"},
-	"fakekafka":         {"assignors", "fetchsession", "groups", "internal/backend", "internal/broker", "internal/diagnose", "internal/jsonl", "internal/ledger", "internal/match", "internal/memnet", "internal/textfmt", "internal/timeline", "internal/wire", "partitionlog"},
+	"fakekafka":         {"assignors", "fetchsession", "groups", "internal/backend", "internal/broker", "internal/diagnose", "internal/display", "internal/jsonl", "internal/ledger", "internal/match", "internal/memnet", "internal/textfmt", "internal/timeline", "internal/wire", "partitionlog"},
 	"internal/backend":  {"groups", "internal/broker", "internal/match", "internal/wire", "partitionlog"},
-	"internal/diagnose": {"groups", "internal/broker", "internal/textfmt", "internal/timeline", "internal/wire"},
-	"internal/timeline": {"groups", "internal/broker", "internal/textfmt"},
+	"internal/diagnose": {"groups", "internal/broker", "internal/display", "internal/textfmt", "internal/timeline", "internal/wire"},
+	"internal/timeline": {"groups", "internal/broker", "internal/display", "internal/textfmt"},
 	"internal/textfmt":  {},
 	"internal/jsonl":    {"partitionlog"},
 	"internal/match":    {"internal/textfmt", "partitionlog"},
-	"internal/broker":   {"assignors", "fetchsession", "groups", "internal/config", "internal/javatext", "internal/ledger", "internal/memnet", "internal/wire", "partitionlog", "transactions"},
+	"internal/broker":   {"assignors", "fetchsession", "groups", "internal/config", "internal/display", "internal/javatext", "internal/ledger", "internal/memnet", "internal/sorted", "internal/wire", "partitionlog", "transactions"},
+	"internal/sorted":   {},
+	"internal/display":  {"groups", "internal/config"},
 	"internal/config":   {"internal/wire", "internal/javatext"}, // an unknown setting has an error code; operations in the order of a map
 	"internal/wire":     {"internal/javatext"},
 	"internal/javatext": {},

@@ -1,12 +1,12 @@
-package broker
+package sorted
 
 import (
 	"cmp"
 	"slices"
 )
 
-// sortedKeys are a map's keys, ascending; nil for none.
-func sortedKeys[K cmp.Ordered, V any](m map[K]V) []K {
+// Keys are a map's keys, ascending; nil for none.
+func Keys[K cmp.Ordered, V any](m map[K]V) []K {
 	if len(m) == 0 {
 		return nil
 	}

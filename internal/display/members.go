@@ -1,0 +1,109 @@
+package display
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/fakekafka/fakekafka/groups"
+)
+
+// MembersNamed are the members that a name may mean: the one of this member id, or else those of this instance id or with this client id of who speaks for them.
+func MembersNamed(s groups.State, name string) (called []groups.MemberState) {
+	for _, m := range s.Members {
+		switch {
+		case m.ID == name:
+			return []groups.MemberState{m}
+		case m.InstanceID == name && name != "", m.ClientID == name:
+			called = append(called, m)
+		}
+	}
+	return called
+}
+
+// NameCounts counts how many members each name fits: their client ids, instance ids and member ids.
+func NameCounts(s groups.State) map[string]int {
+	called := map[string]int{}
+	for _, m := range s.Members {
+		called[m.ClientID]++
+		if m.InstanceID != m.ClientID {
+			called[m.InstanceID]++
+		}
+		if m.ID != m.ClientID && m.ID != m.InstanceID {
+			called[m.ID]++ // in the consumer protocol it is the client's choice
+		}
+	}
+	return called
+}
+
+// ResolveMember finds a member by client id, instance id or member id. One that fits none or two is an error that lists the members.
+func ResolveMember(s groups.State, name string) (groups.MemberState, error) {
+	called := MembersNamed(s, name)
+	switch len(called) {
+	case 1:
+		return called[0], nil
+	case 0:
+		err := NoMember(s, name)
+		if heir, ok := Successor(s, name); ok {
+			err = fmt.Errorf("%w; client %[2]q has taken the place of client %[3]q: name it %[2]q", err, heir.ClientID, name)
+		}
+		return groups.MemberState{}, err
+	}
+	return groups.MemberState{}, fmt.Errorf("group %q has %d members %q: give each client a client.id of its own, or name the one you mean by another of its names: %s", s.ID, len(called), name, memberList(called, fullLabel))
+}
+
+// NoMember is the error of a name that fits none; it lists the members.
+func NoMember(s groups.State, name string) error {
+	list := "it has none"
+	if len(s.Members) > 0 {
+		list = "it has " + memberList(s.Members, MemberLabels(s))
+	}
+	return fmt.Errorf("group %q has no member %q by client id, instance id or member id; %s", s.ID, name, list)
+}
+
+// memberList lists members; of many the first ones.
+func memberList(members []groups.MemberState, label func(groups.MemberState) string) string {
+	all := make([]string, len(members))
+	for i, m := range members {
+		all[i] = label(m)
+	}
+	slices.Sort(all)
+	all, more := First(all)
+	return strings.Join(all, ", ") + more
+}
+
+// MemberLabels is how messages name a group's members in words by which the test may name them, too: the client id and the instance id or the start of the member id, as a timeline does; and
+// of one whose name fits another, or that has none, the whole member id.
+func MemberLabels(s groups.State) func(groups.MemberState) string {
+	called := NameCounts(s)
+	return func(m groups.MemberState) string {
+		switch {
+		case m.ClientID == "" || called[m.ClientID] > 1 || m.InstanceID != "" && called[m.InstanceID] > 1:
+			return fullLabel(m)
+		case m.InstanceID != "" && m.InstanceID != m.ClientID:
+			return fmt.Sprintf("%s (instance %s)", Name(m.ClientID), Name(m.InstanceID))
+		case m.ID == m.ClientID:
+			return Name(m.ClientID)
+		}
+		return fmt.Sprintf("%s (%s)", Name(m.ClientID), ShortID(m.ID, m.ClientID))
+	}
+}
+
+// fullLabel is every name of a member.
+func fullLabel(m groups.MemberState) string {
+	label := fmt.Sprintf("%s (client %q", Name(m.ID), Bounded(m.ClientID))
+	if m.InstanceID != "" {
+		label += fmt.Sprintf(", instance %q", Bounded(m.InstanceID))
+	}
+	return label + ")"
+}
+
+// Successor is the member whose place was that of a client of this name, as Kafka goes on to call it; ok is false where there is none.
+func Successor(s groups.State, name string) (heir groups.MemberState, ok bool) {
+	for _, m := range s.Members {
+		if m.DescribedClientID == name && m.ClientID != name && name != "" {
+			return m, true
+		}
+	}
+	return groups.MemberState{}, false
+}

@@ -1,0 +1,2 @@
+// Package sorted iterates over maps in a repeatable order.
+package sorted
