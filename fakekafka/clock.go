@@ -7,7 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/fakekafka/fakekafka/internal/broker"
+	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 )
 
 // ManualClock stops the brokers' clock at start; only FastForward moves it. This stops the timers of
@@ -19,8 +19,8 @@ func ManualClock(start time.Time) Option {
 		if start.IsZero() {
 			return errors.New("ManualClock: give the instant to begin at, such as time.Now()")
 		}
-		if start.Before(time.Unix(0, 0)) || start.After(broker.EndOfTime) {
-			return fmt.Errorf("ManualClock(%s): give an instant from 1970 to %s", start.Format(time.RFC3339), broker.EndOfTime.Format(time.DateOnly))
+		if start.Before(time.Unix(0, 0)) || start.After(eventloop.EndOfTime) {
+			return fmt.Errorf("ManualClock(%s): give an instant from 1970 to %s", start.Format(time.RFC3339), eventloop.EndOfTime.Format(time.DateOnly))
 		}
 		o.broker.ManualClock = start
 		return nil
@@ -43,8 +43,8 @@ func (k *Cluster) Now() time.Time { return k.b.Now() }
 // with a request in flight stay connected.
 func (k *Cluster) FastForward(d time.Duration) error {
 	k.mark.Helper()
-	if to := k.Now().Add(d); to.After(broker.EndOfTime) {
-		return k.steered(fmt.Sprintf("FastForward(%s)", d), fmt.Errorf("that would be in %d; the clock ends at %s", to.UTC().Year(), broker.EndOfTime.Format(time.DateOnly)))
+	if to := k.Now().Add(d); to.After(eventloop.EndOfTime) {
+		return k.steered(fmt.Sprintf("FastForward(%s)", d), fmt.Errorf("that would be in %d; the clock ends at %s", to.UTC().Year(), eventloop.EndOfTime.Format(time.DateOnly)))
 	}
 	var rest func()
 	if k.o.memory != nil {

@@ -1,12 +1,13 @@
 package broker
 
 import (
+	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
 // adminDeps lists what a Handler needs.
 type adminDeps struct {
-	env
+	eventloop.Env
 	Meta    *store
 	Journal *eventJournal
 	Quotas  *quotaManager

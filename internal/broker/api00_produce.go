@@ -190,7 +190,7 @@ func (p *producing) checkAcks() {
 
 // appendAll appends partition by partition, once the transaction coordinator has agreed where it has a say.
 func (p *producing) appendAll() error {
-	now := p.h.Clock.recordTime().UnixMilli()
+	now := p.h.Clock.RecordTime().UnixMilli()
 	if err := p.verifyTransactions(now); err != nil {
 		return err
 	}
@@ -203,7 +203,7 @@ func (p *producing) appendAll() error {
 			size += len(b)
 		}
 	}
-	o := partitionlog.AppendOptions{Origin: partitionlog.OriginClient, FrameSize: frame, Clocks: p.h.Clock.clocks()}
+	o := partitionlog.AppendOptions{Origin: partitionlog.OriginClient, FrameSize: frame, Clocks: p.h.Clock.Clocks()}
 	o.Keep = batches > 1 && partitionlog.KeepFrame(frame, batches, size)
 	o.Codecs = p.h.Meta.codecs.Get().(*partitionlog.Codecs)
 	defer p.h.Meta.codecs.Put(o.Codecs)

@@ -76,7 +76,7 @@ func (h *adminHandler) metadata(r *request) (answer, error) {
 	}
 	if len(create) > 0 {
 		// Kafka answers before the topics exist, and so do we: clients are built for that.
-		h.Loop.post(func() { h.autoCreate(r.client, create) })
+		h.Loop.Post(func() { h.autoCreate(r.client, create) })
 	}
 	return resp, nil
 }

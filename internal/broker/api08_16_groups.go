@@ -6,6 +6,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/javatext"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
@@ -53,7 +54,7 @@ func (co *coordinator) offsetFetch(r *request) (answer, error) {
 	if r.version < 8 {
 		return co.toGroup(r, req.Group)
 	}
-	return onLoop(co.Loop, func() answer {
+	return eventloop.Call(co.Loop, func() answer {
 		resp := req.ResponseKind().(*kmsg.OffsetFetchResponse)
 		for _, g := range req.Groups {
 			one := *req
@@ -66,7 +67,7 @@ func (co *coordinator) offsetFetch(r *request) (answer, error) {
 
 func (co *coordinator) describeGroups(r *request) (answer, error) {
 	req := r.body.(*kmsg.DescribeGroupsRequest)
-	return onLoop(co.Loop, func() answer {
+	return eventloop.Call(co.Loop, func() answer {
 		resp := req.ResponseKind().(*kmsg.DescribeGroupsResponse)
 		co.askEach(r, req.Groups, func(names []string) kmsg.Request {
 			part := *req
@@ -84,7 +85,7 @@ func (co *coordinator) consumerGroupDescribe(r *request) (answer, error) {
 	if !co.consumerProtocol { // without it the groups are answered in the order asked, not by coordinator
 		return groups.Refuse(req, int16(wire.UnsupportedVersion)), nil
 	}
-	return onLoop(co.Loop, func() answer {
+	return eventloop.Call(co.Loop, func() answer {
 		resp := req.ResponseKind().(*kmsg.ConsumerGroupDescribeResponse)
 		ask := func(names []string) kmsg.Request {
 			part := *req
@@ -110,7 +111,7 @@ func (co *coordinator) consumerGroupDescribe(r *request) (answer, error) {
 // deleteGroups deletes the groups of a partition in the order of Kafka's set of them; a group named twice is deleted once.
 func (co *coordinator) deleteGroups(r *request) (answer, error) {
 	req := r.body.(*kmsg.DeleteGroupsRequest)
-	return onLoop(co.Loop, func() answer {
+	return eventloop.Call(co.Loop, func() answer {
 		resp := req.ResponseKind().(*kmsg.DeleteGroupsResponse)
 		done := make(map[string]bool, len(req.Groups))
 		var names []string
@@ -134,7 +135,7 @@ func (co *coordinator) deleteGroups(r *request) (answer, error) {
 // listGroups lists the groups that this broker coordinates, partition by partition in the order of Kafka's table of coordinators.
 func (co *coordinator) listGroups(r *request) (answer, error) {
 	req := r.body.(*kmsg.ListGroupsRequest)
-	return onLoop(co.Loop, func() answer {
+	return eventloop.Call(co.Loop, func() answer {
 		resp := req.ResponseKind().(*kmsg.ListGroupsResponse)
 		mine := slices.DeleteFunc(slices.Clone(co.order), func(p int32) bool { return co.shards[p].node != r.nodeID })
 		for _, p := range javatext.ConcurrentMapOrder(mine, offsetsPartitionHash) {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -42,7 +43,7 @@ func (co *coordinator) findCoordinator(r *request) (answer, error) {
 		}
 		// A member asks for its one group. Who asks for many looks at them, and the loop is spared a step for each.
 		if len(keys) == 1 && req.CoordinatorType == coordinatorGroup && f.code == wire.None && !co.options.KafkaTimings {
-			co.Loop.post(func() { co.lookedUp(f.node, key) })
+			co.Loop.Post(func() { co.lookedUp(f.node, key) })
 		}
 		if r.version < 4 {
 			resp.ErrorCode, resp.NodeID, resp.Host, resp.Port = int16(f.code), f.node, f.host, f.port
@@ -110,10 +111,10 @@ func (co *coordinator) leaderOf(r *request, topicName, key string) (found, error
 	if t == nil {
 		create := func() { co.Meta.createInternal(topicName) }
 		if co.options.KafkaTimings {
-			co.Loop.post(create)
+			co.Loop.Post(create)
 		} else {
-			if !co.Loop.do(create) {
-				return found{}, errClosed
+			if !co.Loop.Do(create) {
+				return found{}, eventloop.ErrClosed
 			}
 			m = co.Meta.Load()
 			t = m.topic(topicName)

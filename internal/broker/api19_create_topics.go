@@ -5,6 +5,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/config"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
@@ -20,7 +21,7 @@ const maxBatchRecords = 10_000
 
 func (h *adminHandler) createTopics(r *request) (answer, error) {
 	req := r.body.(*kmsg.CreateTopicsRequest)
-	return onLoop(h.Loop, func() answer { return h.createWanted(r, req) })
+	return eventloop.Call(h.Loop, func() answer { return h.createWanted(r, req) })
 }
 
 // createWanted checks the topics of a request, each for itself, and creates those that are right. On the loop.

@@ -3,6 +3,7 @@ package broker
 import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -21,7 +22,7 @@ func (h *adminHandler) deleteTopics(r *request) (answer, error) {
 	if outOfTime(req.TimeoutMillis) && anyMeantOnce(namedTopics(req)) {
 		return errorResponse(req, wire.RequestTimedOut), nil
 	}
-	return onLoop(h.Loop, func() answer { return h.deleteWanted(r, req) })
+	return eventloop.Call(h.Loop, func() answer { return h.deleteWanted(r, req) })
 }
 
 // meaning is how an entry names its topic: by a name or by an id. Both or neither is wrong.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/wire"
 	"github.com/fakekafka/fakekafka/partitionlog"
 	"github.com/fakekafka/fakekafka/transactions"
@@ -19,7 +20,7 @@ import (
 
 // txnStep runs a step of the shard of a transactional id, on the loop.
 func (tc *txnCoordinator) txnStep(r *request, id string, step func(tc *txnCoordinator, sh *txnShard) (int16, transactions.Effects)) (wire.Code, error) {
-	return onLoop(tc.Loop, func() wire.Code {
+	return eventloop.Call(tc.Loop, func() wire.Code {
 		sh, code := tc.shardOn(r.nodeID, id)
 		if sh == nil {
 			if id == "" {
@@ -132,7 +133,7 @@ func (tc *txnCoordinator) addPartitionsBatch(r *request, req *kmsg.AddPartitions
 	if repeated > mostRepeated {
 		return errorResponse(req, wire.UnknownServerError), nil
 	}
-	return onLoop(tc.Loop, func() answer {
+	return eventloop.Call(tc.Loop, func() answer {
 		resp := req.ResponseKind().(*kmsg.AddPartitionsToTxnResponse)
 		for _, txn := range req.Transactions {
 			txn.Topics = req.Transactions[last[txn.TransactionalID]].Topics
@@ -249,7 +250,7 @@ func (tc *txnCoordinator) endTxn(r *request) (answer, error) {
 // writeTxnMarkers is for coordinators, but any client may send it. It doesn't touch the coordinator's state.
 func (tc *txnCoordinator) writeTxnMarkers(r *request) (answer, error) {
 	req := r.body.(*kmsg.WriteTxnMarkersRequest)
-	return onLoop(tc.Loop, func() answer {
+	return eventloop.Call(tc.Loop, func() answer {
 		now, m := tc.Clock.Now(), tc.Meta.Load()
 		written := newWrittenMarkers(req)
 		for _, w := range req.Markers {
@@ -365,7 +366,7 @@ func (tc *txnCoordinator) verifyOffsets(req *kmsg.TxnOffsetCommitRequest) wire.C
 
 func (tc *txnCoordinator) describeTransactions(r *request) (answer, error) {
 	req := r.body.(*kmsg.DescribeTransactionsRequest)
-	return onLoop(tc.Loop, func() answer {
+	return eventloop.Call(tc.Loop, func() answer {
 		resp := req.ResponseKind().(*kmsg.DescribeTransactionsResponse)
 		for _, id := range req.TransactionalIDs {
 			s := kmsg.NewDescribeTransactionsResponseTransactionState()
@@ -429,7 +430,7 @@ func (tc *txnCoordinator) listTransactions(r *request) (answer, error) {
 	if len(req.StateFilters) > 0 && len(known) == 0 {
 		return resp, nil
 	}
-	return onLoop(tc.Loop, func() answer {
+	return eventloop.Call(tc.Loop, func() answer {
 		now := tc.Clock.NowMillis()
 		tc.each(func(sh *txnShard) {
 			if sh.node != r.nodeID {

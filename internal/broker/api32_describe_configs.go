@@ -3,6 +3,7 @@ package broker
 import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/config"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
@@ -20,7 +21,7 @@ func (h *adminHandler) describeConfigs(r *request) (answer, error) {
 			return errorWithText(req, wire.InvalidRequest, "Unexpected resource type "+res.ResourceType.String()), nil
 		}
 	}
-	return onLoop(h.Loop, func() answer {
+	return eventloop.Call(h.Loop, func() answer {
 		resp := req.ResponseKind().(*kmsg.DescribeConfigsResponse)
 		for _, res := range req.Resources {
 			resp.Resources = append(resp.Resources, h.describeResource(r.nodeID, req, res))

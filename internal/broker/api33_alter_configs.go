@@ -3,6 +3,7 @@ package broker
 import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/config"
 )
 
@@ -18,7 +19,7 @@ func (h *adminHandler) alterConfigs(r *request) (answer, error) {
 			wanted[i].Settings = append(wanted[i].Settings, config.AlterSetting{Name: s.Name, Value: s.Value})
 		}
 	}
-	return onLoop(h.Loop, func() answer {
+	return eventloop.Call(h.Loop, func() answer {
 		resp := req.ResponseKind().(*kmsg.AlterConfigsResponse)
 		results := h.Meta.config.Alter(r.nodeID, wanted, h.Meta.HasTopic, req.ValidateOnly)
 		for _, res := range results {
@@ -45,7 +46,7 @@ func (h *adminHandler) incrementalAlterConfigs(r *request) (answer, error) {
 			wanted[i].Settings = append(wanted[i].Settings, config.AlterSetting{Name: s.Name, Op: config.Op(s.Op), Value: s.Value})
 		}
 	}
-	return onLoop(h.Loop, func() answer {
+	return eventloop.Call(h.Loop, func() answer {
 		resp := req.ResponseKind().(*kmsg.IncrementalAlterConfigsResponse)
 		results := h.Meta.config.IncrementalAlter(r.nodeID, wanted, h.Meta.HasTopic, req.ValidateOnly)
 		for _, res := range results {

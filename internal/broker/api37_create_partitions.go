@@ -5,6 +5,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -13,7 +14,7 @@ import (
 
 func (h *adminHandler) createPartitions(r *request) (answer, error) {
 	req := r.body.(*kmsg.CreatePartitionsRequest)
-	return onLoop(h.Loop, func() answer { return h.growWanted(r, req) })
+	return eventloop.Call(h.Loop, func() answer { return h.growWanted(r, req) })
 }
 
 // growth is a topic that gets more partitions.

@@ -6,6 +6,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -28,7 +29,7 @@ func (h *adminHandler) electLeaders(r *request) (answer, error) {
 	if req.ElectionType != preferredElection && req.ElectionType != uncleanElection {
 		return errorWithText(req, wire.InvalidRequest, "Unknown election type "+strconv.Itoa(int(req.ElectionType))), nil
 	}
-	return onLoop(h.Loop, func() answer { return h.electWanted(req) })
+	return eventloop.Call(h.Loop, func() answer { return h.electWanted(req) })
 }
 
 // electWanted holds the elections that a request asks for. On the loop.

@@ -5,6 +5,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -17,7 +18,7 @@ func (h *adminHandler) alterPartitionReassignments(r *request) (answer, error) {
 	if outOfTime(req.TimeoutMillis) && len(req.Topics) > 0 {
 		return errorResponse(req, wire.RequestTimedOut), nil
 	}
-	return onLoop(h.Loop, func() answer {
+	return eventloop.Call(h.Loop, func() answer {
 		resp := req.ResponseKind().(*kmsg.AlterPartitionAssignmentsResponse)
 		resp.AllowReplicationFactorChange = req.AllowReplicationFactorChange || len(req.Topics) == 0 // nothing is asked of the controller then
 		if len(req.Topics) == 0 {

@@ -3,6 +3,7 @@ package broker
 import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
@@ -18,7 +19,7 @@ func (qm *quotaManager) describeClientQuotas(r *request) (answer, error) {
 	if err := checkQuotaFilter(filter); err != nil {
 		return errorWithText(req, err.code, err.text), nil
 	}
-	return onLoop(qm.Loop, func() answer {
+	return eventloop.Call(qm.Loop, func() answer {
 		resp := req.ResponseKind().(*kmsg.DescribeClientQuotasResponse)
 		resp.ErrorMessage = kmsg.StringPtr("")
 		resp.Entries = []kmsg.DescribeClientQuotasResponseEntry{} // null is for errors
@@ -42,7 +43,7 @@ func (qm *quotaManager) describeClientQuotas(r *request) (answer, error) {
 
 func (qm *quotaManager) alterClientQuotas(r *request) (answer, error) {
 	req := r.body.(*kmsg.AlterClientQuotasRequest)
-	return onLoop(qm.Loop, func() answer {
+	return eventloop.Call(qm.Loop, func() answer {
 		resp := req.ResponseKind().(*kmsg.AlterClientQuotasResponse)
 		seen := map[string]int{} // entity -> its place in the answer
 		for _, w := range req.Entries {

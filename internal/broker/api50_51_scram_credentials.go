@@ -6,6 +6,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
@@ -14,7 +15,7 @@ import (
 
 func (sm *securityManager) describeUserScramCredentials(r *request) (answer, error) {
 	req := r.body.(*kmsg.DescribeUserSCRAMCredentialsRequest)
-	return onLoop(sm.Loop, func() answer {
+	return eventloop.Call(sm.Loop, func() answer {
 		resp := req.ResponseKind().(*kmsg.DescribeUserSCRAMCredentialsResponse)
 		resp.ErrorMessage = kmsg.StringPtr("")
 		var users []string
@@ -56,7 +57,7 @@ func (s scramCredentials) describe(user string, twice bool) kmsg.DescribeUserSCR
 
 func (sm *securityManager) alterUserScramCredentials(r *request) (answer, error) {
 	req := r.body.(*kmsg.AlterUserSCRAMCredentialsRequest)
-	return onLoop(sm.Loop, func() answer {
+	return eventloop.Call(sm.Loop, func() answer {
 		results := sm.scram.check(req)
 		for _, d := range req.Deletions {
 			if results[d.Name] == nil {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -51,7 +52,7 @@ func withConsumerProtocol(fn func(*coordinator, *request) (answer, error)) func(
 
 func (h *adminHandler) updateFeatures(r *request) (answer, error) {
 	req := r.body.(*kmsg.UpdateFeaturesRequest)
-	return onLoop(h.Loop, func() answer {
+	return eventloop.Call(h.Loop, func() answer {
 		resp := req.ResponseKind().(*kmsg.UpdateFeaturesResponse)
 		levels := map[string]int16{}
 		if old := h.Meta.features.Load(); old != nil {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -13,7 +14,7 @@ import (
 
 func (h *adminHandler) unregisterBroker(r *request) (answer, error) {
 	req := r.body.(*kmsg.UnregisterBrokerRequest)
-	return onLoop(h.Loop, func() answer {
+	return eventloop.Call(h.Loop, func() answer {
 		n := h.Meta.Load().node(req.BrokerID)
 		if n == nil {
 			return errorWithText(req, wire.BrokerIDNotRegistered, fmt.Sprintf("Broker ID %d is not currently registered", req.BrokerID))

@@ -3,6 +3,7 @@ package broker
 import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -11,7 +12,7 @@ import (
 
 func (h *adminHandler) getTelemetrySubscriptions(r *request) (answer, error) {
 	req := r.body.(*kmsg.GetTelemetrySubscriptionsRequest)
-	return onLoop(h.Loop, func() answer {
+	return eventloop.Call(h.Loop, func() answer {
 		id := req.ClientInstanceID
 		if id == ([16]byte{}) {
 			id = h.Meta.uuid()
@@ -38,7 +39,7 @@ func (h *adminHandler) pushTelemetry(r *request) (answer, error) {
 	if id := req.ClientInstanceID; id == ([16]byte{}) || id == [16]byte{15: 1} {
 		return errorResponse(r.body, wire.InvalidRequest), nil
 	}
-	return onLoop(h.Loop, func() answer {
+	return eventloop.Call(h.Loop, func() answer {
 		limit := h.Meta.settings(r.nodeID).Int("telemetry.max.bytes")
 		i := h.instance(r, req.ClientInstanceID)
 		return errorResponse(req, i.push(h.Clock.Now(), req.Terminating, req.SubscriptionID, req.CompressionType, len(req.Metrics), limit))

@@ -6,6 +6,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/config"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
@@ -31,7 +32,7 @@ func (h *adminHandler) listConfigResources(r *request) (answer, error) {
 			}
 		}
 	}
-	return onLoop(h.Loop, func() answer {
+	return eventloop.Call(h.Loop, func() answer {
 		resp := req.ResponseKind().(*kmsg.ListConfigResourcesResponse)
 		for _, t := range types {
 			for _, name := range h.configResources(t) {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/assignors"
+	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 )
 
 // assignorPatience is how long, in real time, the control loop waits for a server-side assignor of the test's own.
@@ -14,12 +15,12 @@ const assignorPatience = 10 * time.Second
 // guardedAssignor is a server-side assignor of the test's own. It is user code: its panic, its nonsense and its silence fail the test by name, and
 // the coordinator goes on. Its group is in the middle of a step meanwhile, so the loop waits; what only looks at the cluster is let in.
 type guardedAssignor struct {
-	env   env
+	env   eventloop.Env
 	name  string
 	inner assignors.ServerAssignor
 }
 
-func guardAssignor(e env, a assignors.ServerAssignor) assignors.ServerAssignor {
+func guardAssignor(e eventloop.Env, a assignors.ServerAssignor) assignors.ServerAssignor {
 	return guardedAssignor{e, a.Name(), assignors.Checked(a)}
 }
 
@@ -28,12 +29,12 @@ func (g guardedAssignor) Name() string { return g.name }
 func (g guardedAssignor) Assign(in assignors.ServerInput) (out map[string]assignors.Partitions, err error) {
 	where := fmt.Sprintf("the server-side assignor %q", g.name)
 	start := func() <-chan func() {
-		return g.env.Runner.startUser(where, func() func() {
+		return g.env.Runner.StartCallback(where, func() func() {
 			o, e := g.inner.Assign(in)
 			return func() { out, err = o, e }
 		})
 	}
-	take, ok := g.env.Loop.lend(start, assignorPatience, g.env.Runner.Done())
+	take, ok := g.env.Loop.AwaitCallback(start, assignorPatience, g.env.Runner.Done())
 	switch {
 	case take != nil:
 		take()
@@ -47,7 +48,7 @@ func (g guardedAssignor) Assign(in assignors.ServerInput) (out map[string]assign
 		if wrong := (*assignors.AssignorError)(nil); errors.As(err, &wrong) {
 			stack = wrong.Stack
 		}
-		g.env.Runner.reportUser(where+": "+err.Error(), stack)
+		g.env.Runner.ReportUser(where+": "+err.Error(), stack)
 	}
 	return out, err
 }

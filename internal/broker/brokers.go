@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
@@ -47,8 +48,8 @@ func (c *Cluster) StopBroker(id int32, clean bool) error {
 	handOver := func() { c.Meta.brokersChanged(c.Servers.describeNodes(), map[int32]bool{id: false}) }
 	if clean {
 		var told []*conn // who waits in a group hears that the coordinator is another
-		if !c.Loop.do(func() { told = c.Groups.waitingAt(id); handOver() }) {
-			return errClosed
+		if !c.Loop.Do(func() { told = c.Groups.waitingAt(id); handOver() }) {
+			return eventloop.ErrClosed
 		}
 		const why = "the broker was stopped by the test"
 		finish(told, why)
@@ -57,8 +58,8 @@ func (c *Cluster) StopBroker(id int32, clean bool) error {
 	}
 	n.stop("the broker was killed by the test")
 	n.killed.Store(true)
-	if !c.Loop.do(handOver) {
-		return errClosed
+	if !c.Loop.Do(handOver) {
+		return eventloop.ErrClosed
 	}
 	return nil
 }
@@ -82,8 +83,8 @@ func (c *Cluster) StartBroker(id int32) error {
 	if n.killed.Swap(false) {
 		killed = append(killed, id)
 	}
-	if !c.Loop.do(func() { c.Meta.brokersChanged(c.Servers.describeNodes(), map[int32]bool{id: true}, killed...) }) {
-		return errClosed
+	if !c.Loop.Do(func() { c.Meta.brokersChanged(c.Servers.describeNodes(), map[int32]bool{id: true}, killed...) }) {
+		return eventloop.ErrClosed
 	}
 	return nil
 }
@@ -126,14 +127,14 @@ func (st *store) brokersChanged(brokers []*nodeInfo, alive map[int32]bool, kille
 // MoveLeader makes a running replica the leader of a partition.
 func (st *store) MoveLeader(topicName string, index, to int32) error {
 	var err error
-	ok := st.Loop.do(func() {
+	ok := st.Loop.Do(func() {
 		var p *partition
 		if p, err = st.needPartition(topicName, index); err == nil {
 			err = st.moveLeader(p, to)
 		}
 	})
 	if !ok {
-		return errClosed
+		return eventloop.ErrClosed
 	}
 	return err
 }
@@ -168,14 +169,14 @@ func (st *store) moveLeader(p *partition, to int32) error {
 // MoveCoordinator makes another broker the coordinator of a group: leader of its partition of __consumer_offsets.
 func (co *coordinator) MoveCoordinator(group string, to int32) error {
 	var err error
-	ok := co.Loop.do(func() {
+	ok := co.Loop.Do(func() {
 		var t *topic
 		if t, err = co.Meta.needOffsets(); err == nil {
 			err = co.Meta.moveLeader(t.partitions[groupPartition(group, len(t.partitions))], to)
 		}
 	})
 	if !ok {
-		return errClosed
+		return eventloop.ErrClosed
 	}
 	return err
 }
@@ -183,7 +184,7 @@ func (co *coordinator) MoveCoordinator(group string, to int32) error {
 // ReloadCoordinator makes the group's coordinator forget what it holds in memory and load it from its log, as after a restart of the broker.
 func (co *coordinator) ReloadCoordinator(group string) error {
 	var err error
-	ok := co.Loop.do(func() {
+	ok := co.Loop.Do(func() {
 		var t *topic
 		if t, err = co.Meta.needOffsets(); err != nil {
 			return
@@ -196,7 +197,7 @@ func (co *coordinator) ReloadCoordinator(group string) error {
 		co.follow(now, p)
 	})
 	if !ok {
-		return errClosed
+		return eventloop.ErrClosed
 	}
 	return err
 }

@@ -5,6 +5,8 @@ import (
 	"fmt"
 
 	"golang.org/x/sync/semaphore"
+
+	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 )
 
 // budget bounds the memory of requests that are decoded at the same time. A decoded request can be
@@ -27,7 +29,7 @@ func (b *budget) acquire(ctx context.Context, n int) error {
 	case n > b.limit:
 		return fmt.Errorf("it would take %d bytes of memory, the limit is %d", n, b.limit)
 	case b.sem.Acquire(ctx, int64(n)) != nil:
-		return errClosed
+		return eventloop.ErrClosed
 	}
 	return nil
 }

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/assignors"
+	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/config"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/wire"
@@ -64,7 +65,7 @@ type TopicSpec struct {
 
 // Cluster is a running set of brokers. It wires the components together; none of them refers to it.
 type Cluster struct {
-	env
+	eventloop.Env
 	Journal  *eventJournal
 	Meta     *store
 	Servers  *nodeSet
@@ -99,7 +100,7 @@ func New(o Options) (*Cluster, error) {
 		return nil, err
 	}
 	c.Meta.Open(c.Servers.describeNodes()) // the ports are known only now
-	c.Runner.spawn(c.Loop.run)
+	c.Runner.Go(c.Loop.Run)
 	if err := c.Servers.Accept(); err != nil {
 		return nil, errors.Join(err, c.Close())
 	}
@@ -117,28 +118,28 @@ func build(o Options) (*Cluster, error) {
 	if err != nil {
 		return nil, err
 	}
-	e := newEnv(envOptions{Logger: o.Logger, ManualClock: o.ManualClock, OnUserError: o.User, OnBug: o.Bug})
-	c.env = e
+	e := eventloop.NewEnv(eventloop.Options{Logger: o.Logger, ManualClock: o.ManualClock, OnUserError: o.User, OnBug: o.Bug})
+	c.Env = e
 	c.Journal = newJournal(e, o.MaxMemory)
 	c.Meta = newStore(e, c.Journal, storeOptions{Config: configs, Brokers: brokers, Seed: o.Seed, MaxMemory: o.MaxMemory})
 	c.Servers = newNodeSet(e, c.Meta, c.Journal, transportOptions{Network: o.Network, Listen: o.Listen, Advertise: o.Advertise, MaxDecodingBytes: o.maxDecodingBytes})
 	c.Security = newSecurity(e)
 	c.Quotas = newQuotas(e, c.Meta)
 	c.Groups, c.Txns = newCoordinators(
-		coordinatorDeps{env: e, Meta: c.Meta, Journal: c.Journal, Fetches: &c.Servers.pulses},
+		coordinatorDeps{Env: e, Meta: c.Meta, Journal: c.Journal, Fetches: &c.Servers.pulses},
 		coordinatorOptions{KafkaTimings: o.KafkaTimings, Config: o.Config, Assignors: o.Assignors},
 	)
 	c.Data = newDataHandler(dataDeps{
-		env: e, Meta: c.Meta, Journal: c.Journal, Ledger: c.Groups.Ledger(), Txns: c.Txns,
+		Env: e, Meta: c.Meta, Journal: c.Journal, Ledger: c.Groups.Ledger(), Txns: c.Txns,
 		Seed: o.Seed, MaxFetchWait: o.MaxFetchWait, IdleFetchWait: o.IdleFetchWait,
 	})
 	c.Admin = newAdminHandler(adminDeps{
-		env: e, Meta: c.Meta, Journal: c.Journal, Quotas: c.Quotas,
+		Env: e, Meta: c.Meta, Journal: c.Journal, Quotas: c.Quotas,
 		Served: Served, OnMetadata: c.Groups.metadataRequested,
 	})
-	c.Scripts = newScripts(scriptDeps{env: e, Meta: c.Meta, Journal: c.Journal, Groups: c.Groups, Served: Served})
+	c.Scripts = newScripts(scriptDeps{Env: e, Meta: c.Meta, Journal: c.Journal, Groups: c.Groups, Served: Served})
 	c.Faults = newInjector(faultDeps{
-		env: e, Meta: c.Meta, Journal: c.Journal, Servers: c.Servers,
+		Env: e, Meta: c.Meta, Journal: c.Journal, Servers: c.Servers,
 		Groups: c.Groups, Data: c.Data, Scripts: c.Scripts,
 	})
 	c.Groups.Attach(c.Faults, c.Scripts)
@@ -163,7 +164,7 @@ func (c *Cluster) listenersOf(id int32) (bound, advertised string) {
 func (c *Cluster) Close() error {
 	if c.Runner.Stop() {
 		c.Servers.Stop("the broker is closing")
-		c.Loop.close()
+		c.Loop.Close()
 	}
 	return c.Runner.Wait()
 }
@@ -176,8 +177,8 @@ func (c *Cluster) endTurn(now time.Time) {
 // deadline returns when the next timer of any component is due.
 func (c *Cluster) deadline() (time.Time, bool) {
 	at, ok := c.Groups.deadline()
-	if t := c.Tasks.nextTask(); t != nil && (!ok || t.at.Before(at)) {
-		at, ok = t.at, true
+	if t := c.Tasks.NextTask(); t != nil && (!ok || t.At.Before(at)) {
+		at, ok = t.At, true
 	}
 	if t, has := c.Scripts.deadline(); has && (!ok || t.Before(at)) {
 		at, ok = t, true
@@ -186,7 +187,7 @@ func (c *Cluster) deadline() (time.Time, bool) {
 }
 
 func (c *Cluster) tick(now time.Time) {
-	c.Tasks.runTasks(now)
+	c.Tasks.RunTasks(now)
 	c.Scripts.tick(now)
 	c.Groups.tick(now)
 }

@@ -15,6 +15,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -67,7 +68,7 @@ func newConn(n *node, nc net.Conn, host string) *conn {
 	c.requests = n.set.Journal.OpenLog(n.id, c.id)
 	c.ctx, c.cancel = context.WithCancel(context.Background())
 	c.done = c.ctx.Done()
-	c.input.init(nc, n.set.Loop.changed)
+	c.input.init(nc, n.set.Loop.Notify)
 	c.frames = wire.NewFrameReader(c, n.set.Meta.derived(n.id).frameLimit)
 	c.touch()
 	return c
@@ -121,8 +122,6 @@ func (e errNoAnswer) Error() string { return e.why }
 // noAnswer is the error of a handler that wants the connection closed unanswered.
 func noAnswer(format string, args ...any) error { return errNoAnswer{fmt.Sprintf(format, args...)} }
 
-var errClosed = errors.New("the cluster is closed")
-
 func (c *conn) serve() { c.end(c.loop(c.next())) }
 
 // end closes the connection because of err. If another goroutine has taken the connection over, it does nothing.
@@ -170,15 +169,15 @@ func (c *conn) loop(frame []byte, err error) error {
 		c.doing.Store(doesNothing)
 		if why := c.lastAnswer.Load(); why != nil {
 			c.shut(*why)
-			return errClosed
+			return eventloop.ErrClosed
 		}
-		c.node.set.Loop.changed()
+		c.node.set.Loop.Notify()
 		c.touch()
 		if c.mute > 0 {
 			wait := c.mute
 			c.mute = 0
-			if !sleepUnless(wait, c.done) {
-				return errClosed
+			if !eventloop.SleepUnless(wait, c.done) {
+				return eventloop.ErrClosed
 			}
 		}
 	}
@@ -234,7 +233,7 @@ func (c *conn) ReadAhead() chan frameOrError {
 		}
 		c.ahead = c.aheadChan
 		c.reader.Store(readsAhead)
-		c.node.set.Runner.fork(c.aheadReader)
+		c.node.set.Runner.Fork(c.aheadReader)
 	}
 	return c.ahead
 }
@@ -260,10 +259,10 @@ func mayWait(k wire.Key) bool {
 
 // run calls a handler. One that fails unexpectedly answers the API's error form with UNKNOWN_SERVER_ERROR, as a real broker
 // does, and the connection goes on; the stack goes to the log and fails a test.
-func (r *request) run(rn *runner, fn handler) (a answer, err error) {
+func (r *request) run(rn *eventloop.Runner, fn handler) (a answer, err error) {
 	defer func() {
 		if p := recover(); p != nil {
-			rn.bug("%s v%d from %q: %v\n%s", r.key, r.version, r.client, p, debug.Stack())
+			rn.Bug("%s v%d from %q: %v\n%s", r.key, r.version, r.client, p, debug.Stack())
 			a, err = errorResponse(r.body, wire.UnknownServerError), nil
 		}
 	}()

@@ -51,7 +51,7 @@ func (n *node) watchIdle(l net.Listener) {
 		return
 	}
 	n.idle = time.AfterFunc(max(idle, time.Millisecond), func() {
-		n.set.Runner.spawn(func() { n.closeIdle(idle, l) })
+		n.set.Runner.Go(func() { n.closeIdle(idle, l) })
 	})
 }
 

@@ -20,6 +20,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -321,7 +322,7 @@ func TestBudget(t *testing.T) {
 		require.Empty(t, granted)
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
-		require.ErrorIs(t, b.acquire(ctx, 2*smallCost), errClosed, "it would fit, but an earlier request waits")
+		require.ErrorIs(t, b.acquire(ctx, 2*smallCost), eventloop.ErrClosed, "it would fit, but an earlier request waits")
 		b.release(6 * smallCost)
 		require.NoError(t, <-granted)
 		b.release(6 * smallCost)
@@ -365,7 +366,7 @@ func TestPanicOfAHandler(t *testing.T) {
 	own := *handlers()
 	own[wire.Metadata] = func(*Cluster, *request) (answer, error) { panic("here") }
 	own[wire.DescribeCluster] = func(c *Cluster, _ *request) (answer, error) {
-		return onLoop(c.Loop, func() answer { panic("on the loop") })
+		return eventloop.Call(c.Loop, func() answer { panic("on the loop") })
 	}
 	c, err := New(Options{handlers: &own, Bug: func(text string) { fmt.Fprintln(&bugs, text) }})
 	require.NoError(t, err)

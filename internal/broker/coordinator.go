@@ -75,7 +75,7 @@ func (co *coordinator) readConfig() groups.Config {
 	_, cfg.ConsumerAssignmentSet = o.Config["group.consumer.assignment.interval.ms"]
 	cfg.GroupConfig = co.Meta.config.GroupSetting
 	for _, a := range o.Assignors {
-		cfg.Assignors = append(cfg.Assignors, guardAssignor(co.env, a))
+		cfg.Assignors = append(cfg.Assignors, guardAssignor(co.Env, a))
 	}
 	return cfg
 }
@@ -190,7 +190,7 @@ func (co *coordinator) load(now time.Time, p *partition, node int32) {
 		ClientTime:    time.Now,
 	})
 	if err := co.replay(p, sh.Shard); err != nil {
-		co.Runner.bug("the log of %s-%d can't be read back: %v", offsetsTopic, p.index, err)
+		co.Runner.Bug("the log of %s-%d can't be read back: %v", offsetsTopic, p.index, err)
 	}
 	sh.SetReadOnly(p.underMinISR())
 	sh.Resteer(co.steering[p.index])
@@ -280,7 +280,7 @@ func (co *coordinator) write(now time.Time, sh *shard, b groups.Batch) {
 		err = sh.log.appendInternal(now, batch)
 	}
 	if err != nil {
-		co.Runner.bug("a batch of %d records can't be written to %s-%d: %v", len(recs), offsetsTopic, sh.partition, err)
+		co.Runner.Bug("a batch of %d records can't be written to %s-%d: %v", len(recs), offsetsTopic, sh.partition, err)
 	}
 }
 

@@ -5,12 +5,13 @@ import (
 
 	"github.com/fakekafka/fakekafka/assignors"
 	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
 // coordinatorDeps lists what the coordinators need from lower layers.
 type coordinatorDeps struct {
-	env
+	eventloop.Env
 	Meta    *store
 	Journal *eventJournal
 	Fetches *fetchPulses

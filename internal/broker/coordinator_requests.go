@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/javatext"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/wire"
@@ -37,10 +38,10 @@ type waitingRequest struct {
 
 // requestNews is what a connection is told of a request that it waits for: one of the fields.
 type requestNews struct {
-	resp   kmsg.Response // the answer
-	parked bool          // it wasn't answered at once
-	paused func() error  // it wasn't handled, its client is paused
-	failed *panicked     // handling it failed unexpectedly
+	resp   kmsg.Response    // the answer
+	parked bool             // it wasn't answered at once
+	paused func() error     // it wasn't handled, its client is paused
+	failed *eventloop.Panic // handling it failed unexpectedly
 }
 
 // tell gives the answer to who waits for it. On the loop.
@@ -188,7 +189,7 @@ func (co *coordinator) eachWaiting(fn func(*shard, *waitingRequest)) {
 
 // ReleaseHeartbeats answers a group's heartbeats that wait for news: each client sends its next one after its interval.
 func (co *coordinator) ReleaseHeartbeats(group string) {
-	co.Loop.do(func() {
+	co.Loop.Do(func() {
 		co.releaseWhere(func(_ *shard, w *waitingRequest) bool {
 			m, ok := memberOf(w.body)
 			return ok && m.group == group
@@ -246,7 +247,7 @@ func (co *coordinator) Submit(r *request, group string, deliver func(kmsg.Respon
 	w := &waitingRequest{body: r.body, client: groupClient(r), voice: co.voice(r), deliver: deliver}
 	co.handle(w, r.nodeID, group)
 	if w.bears > 0 { // under a manual clock, nothing else ends this wait
-		co.afterReal(w.bears, func() { co.endWait(w, group) })
+		co.AfterReal(w.bears, func() { co.endWait(w, group) })
 	}
 }
 

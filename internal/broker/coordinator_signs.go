@@ -38,7 +38,7 @@ func (co *coordinator) fetchingStopped(clientID, host string) {
 }
 
 func (co *coordinator) postToWaitingShards(step func(*shard, time.Time) groups.Effects) {
-	co.Loop.post(func() {
+	co.Loop.Post(func() {
 		now := co.Clock.Now()
 		for _, p := range co.order {
 			if sh := co.shards[p]; len(sh.waiting) > 0 {

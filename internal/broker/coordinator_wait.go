@@ -6,6 +6,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 )
 
 // A connection's side of a request for a group: it gives it to the coordinator and waits.
@@ -24,18 +25,18 @@ func (co *coordinator) toGroup(r *request, group string) (answer, error) {
 			body: r.body, client: groupClient(r), voice: co.voice(r), peer: r.peer,
 			news: make(chan requestNews, 2), likelyWaits: co.likelyWaits(r),
 		}
-		ok := co.Loop.post(func() {
+		ok := co.Loop.Post(func() {
 			if g := co.pauser.PauseOf(r); g != nil {
 				w.news <- requestNews{paused: g}
 				return
 			}
-			if p := caught(func() { co.handle(w, r.nodeID, group) }); p != nil {
+			if p := eventloop.Catch(func() { co.handle(w, r.nodeID, group) }); p != nil {
 				co.abandon(w)
 				w.news <- requestNews{failed: p}
 			}
 		})
 		if !ok {
-			return nil, errClosed
+			return nil, eventloop.ErrClosed
 		}
 		n, err := co.firstNews(r, w, group)
 		switch {
@@ -66,7 +67,7 @@ func (co *coordinator) firstNews(r *request, w *waitingRequest, group string) (r
 		}
 		return n, nil
 	case <-r.peer.Done():
-		return requestNews{}, errClosed
+		return requestNews{}, eventloop.ErrClosed
 	}
 }
 
@@ -86,7 +87,7 @@ func (co *coordinator) likelyWaits(r *request) bool {
 
 // whileParked waits for the answer of a parked request.
 func (co *coordinator) whileParked(r *request, w *waitingRequest, group string) (requestNews, error) {
-	post := func(fn func(*coordinator)) bool { return co.Loop.post(func() { fn(co) }) }
+	post := func(fn func(*coordinator)) bool { return co.Loop.Post(func() { fn(co) }) }
 	var patience <-chan time.Time
 	if w.bears > 0 {
 		t := time.NewTimer(w.bears)
@@ -98,7 +99,7 @@ func (co *coordinator) whileParked(r *request, w *waitingRequest, group string) 
 	}
 	if r.peer.Ordered() {
 		// An answer that waits for nothing but the end of the loop's turn is there after this; the request never was at rest then.
-		co.Loop.do(func() {})
+		co.Loop.Do(func() {})
 		select {
 		case n := <-w.news:
 			return n, nil
@@ -131,7 +132,7 @@ func (co *coordinator) whileParked(r *request, w *waitingRequest, group string) 
 				letGo = func(co *coordinator, w *waitingRequest) { co.gaveUp(w, waited) }
 			}
 			if !post(func(co *coordinator) { letGo(co, w) }) {
-				return requestNews{}, errClosed
+				return requestNews{}, eventloop.ErrClosed
 			}
 			if f.err != nil {
 				return requestNews{}, f.err // whoever waits in a join stays a member until its time is over, as in Kafka
@@ -139,7 +140,7 @@ func (co *coordinator) whileParked(r *request, w *waitingRequest, group string) 
 			ahead = nil
 		case <-patience:
 			if !post(func(co *coordinator) { co.endWait(w, group) }) {
-				return requestNews{}, errClosed
+				return requestNews{}, eventloop.ErrClosed
 			}
 			patience = nil
 		case <-look:
@@ -148,12 +149,12 @@ func (co *coordinator) whileParked(r *request, w *waitingRequest, group string) 
 				continue
 			}
 			if !post(func(co *coordinator) { co.release(w) }) {
-				return requestNews{}, errClosed
+				return requestNews{}, eventloop.ErrClosed
 			}
 			look = nil
 		case <-r.peer.Done():
 			post(func(co *coordinator) { co.gaveUp(w, 0) })
-			return requestNews{}, errClosed
+			return requestNews{}, eventloop.ErrClosed
 		}
 	}
 }

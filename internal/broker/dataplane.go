@@ -5,6 +5,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/ledger"
 	"github.com/fakekafka/fakekafka/internal/wire"
 	"github.com/fakekafka/fakekafka/transactions"
@@ -19,7 +20,7 @@ type TxnVerifier interface {
 
 // dataDeps lists what a Handler needs.
 type dataDeps struct {
-	env
+	eventloop.Env
 	Meta    *store
 	Journal *eventJournal
 	Ledger  *ledger.Ledger

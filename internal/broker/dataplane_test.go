@@ -412,7 +412,7 @@ func TestMemoryBound(t *testing.T) {
 	for i := range 400 {
 		p := int32(i % 2)
 		last[p] = a.produce("big", p, oneBatch(t, 1, 16<<10)) + 1
-		c.Loop.do(func() {}) // what the append has set off is done
+		c.Loop.Do(func() {}) // what the append has set off is done
 		total := int64(0)
 		c.Meta.eachPartition(func(p *partition) {
 			p.mu.Lock()

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 )
 
 // A client that never stops writing may never be seen with an empty socket. Its connection counts
@@ -32,7 +34,7 @@ type drainingConn struct {
 // Observe the Drain is empty, because it would wait for its own caller.
 func (ns *nodeSet) StartDrain() *Drain {
 	d := &Drain{}
-	if inUserCode() {
+	if eventloop.InCallback() {
 		return d
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), maxFlushWait)

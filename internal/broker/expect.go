@@ -65,7 +65,7 @@ func (co *coordinator) ExpectMembers(group string, n int, limit time.Duration) e
 	})
 	if err == nil && co.Clock.Manual() {
 		// Nothing moves that clock while clients wait in their joins.
-		co.Runner.spawn(func() { co.limitExpectation(group, limit) })
+		co.Runner.Go(func() { co.limitExpectation(group, limit) })
 	}
 	return err
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/display"
 )
 
@@ -25,7 +26,7 @@ func (c *Cluster) FastForward(d, limit time.Duration, rest func()) error {
 	c.Servers.drainBeforeSkip()
 	var target time.Time
 	var idle map[*conn]int64
-	ok := c.Loop.do(func() {
+	ok := c.Loop.Do(func() {
 		c.Groups.noticeGone()
 		idle = c.Servers.idleConns(c.Groups.MemberConns())
 		target = c.Clock.Now().Add(d)
@@ -34,7 +35,7 @@ func (c *Cluster) FastForward(d, limit time.Duration, rest func()) error {
 	for ok {
 		var done bool
 		var blocked *groups.Timer
-		ok = c.Loop.do(func() { done, blocked = c.forwardOnce(target, limit) })
+		ok = c.Loop.Do(func() { done, blocked = c.forwardOnce(target, limit) })
 		if !ok || done {
 			break
 		}
@@ -52,7 +53,7 @@ func (c *Cluster) FastForward(d, limit time.Duration, rest func()) error {
 		}
 	}
 	if !ok {
-		return errClosed
+		return eventloop.ErrClosed
 	}
 	c.Servers.ageConns(idle, d)
 	return nil
@@ -84,8 +85,8 @@ func (c *Cluster) forwardOnce(target time.Time, limit time.Duration) (done bool,
 	if ok && next.Deadline.Before(at) {
 		at = next.Deadline
 	}
-	if t := c.Tasks.nextTaskWithWork(at); t != nil && t.at.Before(at) {
-		at = t.at
+	if t := c.Tasks.NextTaskWithWork(at); t != nil && t.At.Before(at) {
+		at = t.At
 	}
 	if t, has := c.Scripts.deadline(); has && t.Before(at) {
 		at = t
@@ -109,7 +110,7 @@ func (c *Cluster) forwardOnce(target time.Time, limit time.Duration) (done bool,
 	} else {
 		c.tick(now)
 	}
-	c.Loop.finishTurn(now)
+	c.Loop.FinishTurn(now)
 	// At the target itself there may be more than one.
 	return !at.Before(target) && !c.due(now), nil
 }
@@ -118,7 +119,7 @@ func (c *Cluster) forwardOnce(target time.Time, limit time.Duration) (done bool,
 // that these wait as long as they would have.
 func (c *Cluster) leap(to time.Time) {
 	before := c.Clock.Now()
-	c.Clock.moveTo(to)
+	c.Clock.MoveTo(to)
 	now := c.Clock.Now()
 	c.Groups.TimeSkipped(now, now.Sub(before))
 }
@@ -179,7 +180,7 @@ func (co *coordinator) awaitClients(t groups.Timer, limit time.Duration) error {
 		return err
 	}
 	var names []string
-	co.Loop.do(func() {
+	co.Loop.Do(func() {
 		s, _ := co.GroupState(t.Group)
 		label := display.MemberLabels(s)
 		for _, id := range co.awaited(t) {

@@ -28,7 +28,7 @@ func (f *fetching) recordRead(t *target, next int64) (again bool) {
 		})
 	}
 	if out.Positioned {
-		f.h.Loop.changed()
+		f.h.Loop.Notify()
 	}
 	return out.Again
 }

@@ -6,6 +6,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/config"
 	"github.com/fakekafka/fakekafka/internal/ledger"
 	"github.com/fakekafka/fakekafka/internal/wire"
@@ -22,13 +23,13 @@ func TestFirstIncrementalReadsOnlyWhatIsOpen(t *testing.T) {
 	t.Parallel()
 	configs, err := config.New(config.Start{PerBroker: map[int32]map[string]string{1: nil}})
 	require.NoError(t, err)
-	e := newEnv(envOptions{})
+	e := eventloop.NewEnv(eventloop.Options{})
 	j := newJournal(e, 0)
 	st := newStore(e, j, storeOptions{Config: configs, Brokers: []*nodeInfo{{id: 1, alive: true}}})
 	require.NoError(t, st.createFirst([]TopicSpec{{Name: "orders", Partitions: 50}}))
 	_, err = st.ProduceTo("orders", 7, []partitionlog.Record{{Value: []byte("v")}})
 	require.NoError(t, err)
-	h := newDataHandler(dataDeps{env: e, Meta: st, Journal: j, Ledger: ledger.New(nil)})
+	h := newDataHandler(dataDeps{Env: e, Meta: st, Journal: j, Ledger: ledger.New(nil)})
 	h.ResetSessions(1)
 
 	s := &session{}

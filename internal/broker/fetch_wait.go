@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/fetchsession"
+	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -112,7 +113,7 @@ func (f *fetching) waitIn(box *inbox) error {
 			continue
 		case <-f.r.peer.Done():
 			f.lock()
-			return errClosed
+			return eventloop.ErrClosed
 		}
 		f.lock()
 		switch {
@@ -193,7 +194,7 @@ func (f *fetching) overtake() {
 	f.overtaken = true
 	f.session.inbox.wakes(nil)
 	f.session.waiter = nil
-	signal(f.wake)
+	eventloop.Signal(f.wake)
 }
 
 func (f *fetching) lock() {

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 )
 
 // flight is the sender of one scripted request.
@@ -28,7 +30,7 @@ type flight struct {
 func (p *flight) Member() voice                { return p.s }
 func (p *flight) Done() <-chan struct{}        { return p.s.driver.Runner.Done() }
 func (p *flight) ReadAhead() chan frameOrError { return nil }
-func (p *flight) HoldUntil(<-chan struct{})    { p.s.driver.Loop.changed() }
+func (p *flight) HoldUntil(<-chan struct{})    { p.s.driver.Loop.Notify() }
 func (p *flight) LongPoll() func()             { return func() {} }
 func (p *flight) Ordered() bool                { return p.turn != nil }
 
@@ -38,7 +40,7 @@ func (p *flight) Park() func() {
 	}
 	p.s.driver.flights.busy.Add(-1)
 	p.landed <- struct{}{}
-	p.s.driver.Loop.changed()
+	p.s.driver.Loop.Notify()
 	return func() {
 		p.Wake()
 		select {
@@ -58,19 +60,19 @@ func (p *flight) Wake() {
 func (p *flight) fly() {
 	dr := p.s.driver
 	result, err := dr.handle(p.r)
-	failed := caught(func() {
-		dr.Loop.do(func() {
+	failed := eventloop.Catch(func() {
+		dr.Loop.Do(func() {
 			defer dr.flights.busy.Add(-1)
 			if resp, ok := result.(kmsg.Response); ok && err == nil {
 				p.s.hear(resp)
 			} else {
 				p.s.lost()
 			}
-			dr.Loop.finishTurn(dr.Clock.Now()) // queues follow-up requests while this one is still busy
+			dr.Loop.FinishTurn(dr.Clock.Now()) // queues follow-up requests while this one is still busy
 		})
 	})
 	if failed != nil {
-		dr.Runner.bug("the response to a scripted member's %s: %v", p.r.key, failed.value)
+		dr.Runner.Bug("the response to a scripted member's %s: %v", p.r.key, failed.Value)
 	}
 	p.landed <- struct{}{}
 }
@@ -95,7 +97,7 @@ func (q *flights) add(p *flight) {
 	q.busy.Add(1)
 	q.queue = append(q.queue, p)
 	if !q.going {
-		q.going = p.s.driver.Runner.spawn(q.run)
+		q.going = p.s.driver.Runner.Go(q.run)
 	}
 }
 
@@ -114,7 +116,7 @@ func (q *flights) run() {
 			p.turn <- struct{}{}
 		} else {
 			p.aloft = true
-			if !p.s.driver.Runner.spawn(p.fly) {
+			if !p.s.driver.Runner.Go(p.fly) {
 				return
 			}
 		}

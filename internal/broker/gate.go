@@ -4,6 +4,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 )
 
 // Gate is where requests wait until the test lets them go. The zero value is not useful: see NewGate.
@@ -60,13 +62,13 @@ func (g *Gate) enter(call *Call, f peer) (open <-chan struct{}, leave func()) {
 	g.stood = append(g.stood, call)
 	g.ever++
 	g.mu.Unlock()
-	g.in.Loop.changed()
+	g.in.Loop.Notify()
 	return g.open, func() {
 		g.mu.Lock()
 		g.ordered = slices.DeleteFunc(g.ordered, func(o peer) bool { return o == f })
 		g.stood = slices.DeleteFunc(g.stood, func(o *Call) bool { return o == call })
 		g.mu.Unlock()
-		g.in.Loop.changed()
+		g.in.Loop.Notify()
 	}
 }
 
@@ -115,7 +117,7 @@ func (r *request) waitFor(ready <-chan struct{}, o orphan) error {
 		case <-ready:
 			return nil
 		case <-r.peer.Done():
-			return errClosed
+			return eventloop.ErrClosed
 		case f := <-ahead:
 			ahead <- f // left for conn.next
 			if f.err != nil {

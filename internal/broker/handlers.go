@@ -35,7 +35,7 @@ func (c *Cluster) scriptedChain() handler {
 
 func (c *Cluster) logRequest(r *request, next handler) (answer, error) {
 	r.record()
-	c.Loop.changed()
+	c.Loop.Notify()
 	return next(r)
 }
 

@@ -154,7 +154,7 @@ func (j *eventJournal) historyAdd(kind groups.EventKind, client, cause string) {
 
 // note adds to the history from off the loop.
 func (j *eventJournal) note(e groups.Event) {
-	j.Loop.post(func() {
+	j.Loop.Post(func() {
 		e.At = j.Clock.Now()
 		j.history.add(e)
 	})
@@ -168,7 +168,7 @@ func (in *injector) NoteEnd(how groups.EventKind, holds []string) {
 		return
 	}
 	all, more := display.First(all)
-	in.Loop.do(func() { in.Journal.historyAdd(how, "", "let go are "+strings.Join(all, ", ")+more) })
+	in.Loop.Do(func() { in.Journal.historyAdd(how, "", "let go are "+strings.Join(all, ", ")+more) })
 }
 
 // History is what happened to a group, and to the cluster at large, in order; "" for everything. From off the loop.

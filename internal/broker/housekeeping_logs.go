@@ -15,9 +15,9 @@ const producerExpiryInterval = "producer.id.expiration.check.interval.ms"
 // scheduleLogs begins the housekeeping at a cluster's start.
 func (st *store) scheduleLogs() {
 	d := st.clusterDerived()
-	st.Tasks.schedule("retention", d.logTaskDelay, st.interval("log.retention.check.interval.ms"), st.applyRetention)
-	st.Tasks.schedule("expiry of producer ids", d.producerExpiryInterval, st.interval(producerExpiryInterval), st.expireProducers)
-	st.Tasks.schedule("log cleaner", d.logTaskDelay, st.interval("log.cleaner.backoff.ms"), st.cleanLogs).idle = func(until time.Time) bool {
+	st.Tasks.Schedule("retention", d.logTaskDelay, st.interval("log.retention.check.interval.ms"), st.applyRetention)
+	st.Tasks.Schedule("expiry of producer ids", d.producerExpiryInterval, st.interval(producerExpiryInterval), st.expireProducers)
+	st.Tasks.Schedule("log cleaner", d.logTaskDelay, st.interval("log.cleaner.backoff.ms"), st.cleanLogs).Idle = func(until time.Time) bool {
 		return len(st.cleanable(until)) == 0 // a log that is due once stays so
 	}
 }

@@ -20,7 +20,7 @@ const (
 // LongPoll marks the time in which a request only waits for something to happen; the returned function ends it.
 func (c *conn) LongPoll() func() {
 	c.doing.Store(waits)
-	c.node.set.Loop.changed()
+	c.node.set.Loop.Notify()
 	return func() { c.doing.Store(handles) }
 }
 
@@ -40,7 +40,7 @@ func (c *conn) Done() <-chan struct{} { return c.done }
 // HoldUntil implements Peer.
 func (c *conn) HoldUntil(released <-chan struct{}) {
 	c.input.holdUntil(released)
-	c.node.set.Loop.changed()
+	c.node.set.Loop.Notify()
 }
 
 // Ordered implements Peer. Connections run concurrently.

@@ -1,12 +1,13 @@
 package broker
 
 import (
+	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
 // faultDeps lists what an Injector needs.
 type faultDeps struct {
-	env
+	eventloop.Env
 	Meta    *store
 	Journal *eventJournal
 	Servers *nodeSet

@@ -6,12 +6,13 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
 func TestRuleCountsOnlyMatchingRequests(t *testing.T) {
-	e := newEnv(envOptions{})
-	in := newInjector(faultDeps{env: e, Journal: newJournal(e, 0)})
+	e := eventloop.NewEnv(eventloop.Options{})
+	in := newInjector(faultDeps{Env: e, Journal: newJournal(e, 0)})
 	code := wire.NotCoordinator
 	rule := &Rule{Key: wire.Heartbeat, Partition: -1, Group: "g", After: 1, Times: 2, Action: Action{Fail: &code}}
 	in.AddRule(rule)

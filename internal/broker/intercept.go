@@ -214,7 +214,7 @@ func (in *injector) userBool(r *Rule, call *Call) (yes bool) {
 	if r.Internal { // a hold's own
 		return r.When(call)
 	}
-	in.Runner.runUser("When of "+r.Name, func() func() {
+	in.Runner.RunCallback("When of "+r.Name, func() func() {
 		answer := r.When(call)
 		return func() { yes = answer }
 	})
@@ -344,19 +344,19 @@ func messageOf(a answer, version int16) kmsg.Response {
 }
 
 func (in *injector) userReply(rule *Rule, call *Call) (resp kmsg.Response) {
-	in.Runner.runUser("Reply of "+rule.Name, func() func() {
+	in.Runner.RunCallback("Reply of "+rule.Name, func() func() {
 		answer := rule.Action.Reply(call)
 		return func() { resp = answer }
 	})
 	if resp != nil && resp.Key() != int16(call.Key) {
-		in.Runner.reportUser(fmt.Sprintf("Reply of %s returned a %T; the request is a %s: return its %T, or nil for UNKNOWN_SERVER_ERROR", rule.Name, resp, call.Key, call.Request.ResponseKind()), nil)
+		in.Runner.ReportUser(fmt.Sprintf("Reply of %s returned a %T; the request is a %s: return its %T, or nil for UNKNOWN_SERVER_ERROR", rule.Name, resp, call.Key, call.Request.ResponseKind()), nil)
 		return nil
 	}
 	return resp
 }
 
 func (in *injector) userObserve(rule *Rule, call *Call) {
-	in.Runner.runUser("Observe of "+rule.Name, func() func() { rule.Action.Observe(call); return nil })
+	in.Runner.RunCallback("Observe of "+rule.Name, func() func() { rule.Action.Observe(call); return nil })
 }
 
 // noteRule writes into the history what a rule did to a request.

@@ -7,11 +7,12 @@ import (
 	"sync"
 
 	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 )
 
 // eventJournal records the events and requests of one cluster.
 type eventJournal struct {
-	env
+	eventloop.Env
 	history history // owned by the control loop
 	refused refusedBatches
 	strays  strays // topics that clients requested and that did not exist
@@ -29,8 +30,8 @@ type logOrder struct {
 }
 
 // newJournal returns an empty journal whose history is sized for the memory limit (0 for none).
-func newJournal(e env, maxMemory int64) *eventJournal {
-	j := &eventJournal{env: e, live: map[*requestLog]logOrder{}}
+func newJournal(e eventloop.Env, maxMemory int64) *eventJournal {
+	j := &eventJournal{Env: e, live: map[*requestLog]logOrder{}}
 	j.history.started, j.history.limit = e.Clock.Now(), historyFor(maxMemory)
 	return j
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -71,7 +72,7 @@ func (c *conn) received(n int) error {
 	if perSecond <= 0 {
 		return nil
 	}
-	if !sleepUnless(c.node.link.in.take(time.Now(), n, perSecond), c.done) {
+	if !eventloop.SleepUnless(c.node.link.in.take(time.Now(), n, perSecond), c.done) {
 		return net.ErrClosed
 	}
 	return nil
@@ -112,8 +113,8 @@ func (c *conn) send(a answer) error {
 	}
 	if c.underway == nil {
 		u := &underway{wake: make(chan struct{}, 1), room: make(chan struct{}, 1)}
-		if !c.node.set.Runner.spawn(func() { c.deliver(u) }) {
-			return errClosed
+		if !c.node.set.Runner.Go(func() { c.deliver(u) }) {
+			return eventloop.ErrClosed
 		}
 		c.underway = u
 	}
@@ -122,10 +123,10 @@ func (c *conn) send(a answer) error {
 		select {
 		case <-u.room:
 		case <-c.done:
-			return errClosed
+			return eventloop.ErrClosed
 		}
 	}
-	signal(u.wake)
+	eventloop.Signal(u.wake)
 	return nil
 }
 
@@ -146,7 +147,7 @@ func (u *underway) written(d delayed) {
 	u.mu.Lock()
 	u.bytes -= len(d.b)
 	u.mu.Unlock()
-	signal(u.room)
+	eventloop.Signal(u.room)
 }
 
 func (c *conn) deliver(u *underway) {
@@ -168,7 +169,7 @@ func (c *conn) deliver(u *underway) {
 			if perSecond := c.node.link.bandwidth.Load(); perSecond > 0 {
 				wait = max(wait, 0) + c.node.link.out.take(time.Now().Add(max(wait, 0)), len(d.b), perSecond)
 			}
-			if wait > 0 && !sleepUnless(wait, c.done) {
+			if wait > 0 && !eventloop.SleepUnless(wait, c.done) {
 				return
 			}
 			if _, err := c.nc.Write(d.b); err != nil {

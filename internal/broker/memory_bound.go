@@ -32,7 +32,7 @@ const coordinatorCompactionBytes = 8 << 20
 func (st *store) boundCoordinatorLogs(n int) {
 	total := st.memory.coordinatorBytes.Add(int64(n))
 	if total%coordinatorCompactionBytes < int64(n) {
-		st.Loop.post(st.compactCoordinatorLogs)
+		st.Loop.Post(st.compactCoordinatorLogs)
 	}
 }
 
@@ -57,7 +57,7 @@ func (st *store) boundMemory(n int) {
 	if b.limit == 0 || b.appended.Add(int64(n)) < b.limit/32 || b.looking.Swap(true) {
 		return
 	}
-	st.Loop.post(st.makeRoom)
+	st.Loop.Post(st.makeRoom)
 }
 
 // makeRoom compacts the coordinators' topics, and frees an eighth of the limit when the logs have reached it: the oldest records of each other topic go, more of

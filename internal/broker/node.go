@@ -11,6 +11,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 )
 
 // node is one broker of the cluster: a listener and its connections.
@@ -67,9 +69,9 @@ func (n *node) begin() error {
 	if l == nil {
 		return fmt.Errorf("broker %d was stopped while it started", n.id)
 	}
-	if !n.set.Runner.spawn(func() { n.accept(l, stopped) }) {
+	if !n.set.Runner.Go(func() { n.accept(l, stopped) }) {
 		n.stop("the broker is closing")
-		return errClosed
+		return eventloop.ErrClosed
 	}
 	return nil
 }
@@ -82,7 +84,7 @@ func (n *node) accept(l net.Listener, stopped chan struct{}) {
 		}
 		if err != nil { // such as too many open files: other connections may end
 			n.set.Log.Warn("a connection can't be accepted", "broker", n.id, "reason", err)
-			if !sleepUnless(10*time.Millisecond, stopped) {
+			if !eventloop.SleepUnless(10*time.Millisecond, stopped) {
 				return
 			}
 			continue
@@ -93,7 +95,7 @@ func (n *node) accept(l net.Listener, stopped chan struct{}) {
 			continue
 		}
 		if wait := n.set.hooks.Throttle(n.id, host); wait > 0 {
-			if !n.set.Runner.spawn(func() { sleepUnless(wait, stopped); nc.Close() }) {
+			if !n.set.Runner.Go(func() { eventloop.SleepUnless(wait, stopped); nc.Close() }) {
 				nc.Close()
 				return
 			}
@@ -112,22 +114,10 @@ func (n *node) accept(l net.Listener, stopped chan struct{}) {
 			nc.Close()
 			return
 		}
-		if !n.set.Runner.spawn(c.serve) {
+		if !n.set.Runner.Go(c.serve) {
 			c.shut("the broker is closing")
 			return
 		}
-	}
-}
-
-// sleepUnless waits for d. It answers false when the broker was stopped meanwhile.
-func sleepUnless(d time.Duration, stopped <-chan struct{}) bool {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-		return true
-	case <-stopped:
-		return false
 	}
 }
 
@@ -219,6 +209,6 @@ func (n *node) forget(c *conn) {
 	n.mu.Lock()
 	delete(n.conns, c)
 	n.mu.Unlock()
-	signal(n.freed)
-	n.set.Loop.changed()
+	eventloop.Signal(n.freed)
+	n.set.Loop.Notify()
 }

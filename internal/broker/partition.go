@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/ledger"
 	"github.com/fakekafka/fakekafka/internal/wire"
 	"github.com/fakekafka/fakekafka/partitionlog"
@@ -182,7 +183,7 @@ func (p *partition) changed() {
 		t.Changed()
 	}
 	p.watchers = p.watchers[:0]
-	p.store.Loop.changed()
+	p.store.Loop.Notify()
 }
 
 // checkLeaderEpoch compares the current leader epoch of a request with the partition's.
@@ -224,7 +225,7 @@ func (b *inbox) put(t *target) {
 	wake := b.wake
 	b.mu.Unlock()
 	if wake != nil {
-		signal(wake)
+		eventloop.Signal(wake)
 	}
 }
 
@@ -243,14 +244,6 @@ func (b *inbox) wakes(ch chan struct{}) {
 	b.mu.Lock()
 	b.wake = ch
 	b.mu.Unlock()
-}
-
-// signal leaves a token in a channel of capacity 1.
-func signal(ch chan struct{}) {
-	select {
-	case ch <- struct{}{}:
-	default:
-	}
 }
 
 // ledgerView returns the log as the delivery ledger reads it. The caller holds the partition's lock.

@@ -6,6 +6,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/wire"
 	"github.com/fakekafka/fakekafka/partitionlog"
 	"github.com/fakekafka/fakekafka/transactions"
@@ -103,7 +104,7 @@ func (p *producing) askCoordinator(producer transactions.Producer, entries []*pr
 	v := p.h.Meta.settings(p.r.nodeID)
 	until := time.Now().Add(v.Duration("add.partitions.to.txn.retry.backoff.max.ms"))
 	for {
-		codes, err := onLoop(p.h.Loop, func() []wire.Code {
+		codes, err := eventloop.Call(p.h.Loop, func() []wire.Code {
 			return p.h.Txns.VerifyPartitions(*p.req.TransactionID, producer, tps, p.adds())
 		})
 		if err != nil || codes[0] != wire.ConcurrentTransactions || !p.adds() || !time.Now().Before(until) {

@@ -3,12 +3,13 @@ package broker
 import (
 	"sync/atomic"
 
+	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
 // quotaManager holds a cluster's client quotas and the observed rates.
 type quotaManager struct {
-	env
+	eventloop.Env
 	Meta *store
 
 	quotas     quotas                     // owned by the control loop
@@ -17,7 +18,7 @@ type quotaManager struct {
 }
 
 // newQuotas returns a manager without quotas.
-func newQuotas(e env, st *store) *quotaManager { return &quotaManager{env: e, Meta: st} }
+func newQuotas(e eventloop.Env, st *store) *quotaManager { return &quotaManager{Env: e, Meta: st} }
 
 // Enforce is the stage that applies byte-rate quotas to Produce and Fetch.
 func (qm *quotaManager) Enforce(r *request, next handler) (answer, error) {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/assignors"
 	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
@@ -111,7 +112,7 @@ func (dr *scripts) AddScripts(group string, specs []ScriptSpec) ([]*Script, erro
 		list[i] = &Script{driver: dr, group: group, spec: spec, refuses: spec.KeepOnLoss, owned: map[string][]int32{}}
 	}
 	var err error
-	ok := dr.Loop.do(func() {
+	ok := dr.Loop.Do(func() {
 		if _, err = dr.Meta.needOffsets(); err != nil {
 			return
 		}
@@ -122,10 +123,10 @@ func (dr *scripts) AddScripts(group string, specs []ScriptSpec) ([]*Script, erro
 		for _, s := range list {
 			dr.wake(s)
 		}
-		dr.Loop.finishTurn(dr.Clock.Now())
+		dr.Loop.FinishTurn(dr.Clock.Now())
 	})
 	if !ok {
-		return nil, errClosed
+		return nil, eventloop.ErrClosed
 	}
 	if err != nil {
 		return nil, err
@@ -253,7 +254,7 @@ func (dr *scripts) settle(now time.Time) {
 				s.act()
 			}
 			if n += len(list); n > maxScriptSteps {
-				dr.Runner.bug("the scripted members of %q don't come to rest", list[0].group)
+				dr.Runner.Bug("the scripted members of %q don't come to rest", list[0].group)
 				dr.ready = nil
 				return
 			}

@@ -3,13 +3,14 @@ package broker
 import (
 	"fmt"
 
+	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
 // scriptDeps lists what a Driver needs from lower layers.
 type scriptDeps struct {
-	env
+	eventloop.Env
 	Meta    *store
 	Journal *eventJournal
 	Groups  *coordinator

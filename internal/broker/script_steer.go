@@ -6,6 +6,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -43,13 +44,13 @@ func (s *Script) Do(change func(*Script)) error {
 	if s == nil {
 		return errNoScript
 	}
-	ok := s.driver.Loop.do(func() {
+	ok := s.driver.Loop.Do(func() {
 		change(s)
 		s.driver.wake(s)
-		s.driver.Loop.finishTurn(s.driver.Clock.Now())
+		s.driver.Loop.FinishTurn(s.driver.Clock.Now())
 	})
 	if !ok {
-		return errClosed
+		return eventloop.ErrClosed
 	}
 	s.driver.AwaitIdle()
 	return nil
@@ -88,7 +89,7 @@ func (s *Script) Ask(done <-chan struct{}, req kmsg.Request) (kmsg.Response, err
 	}
 	var r *request
 	var err error
-	if !s.driver.Loop.do(func() {
+	if !s.driver.Loop.Do(func() {
 		s.fill(req)
 		if s.node() < 0 {
 			err = fmt.Errorf("group %q has no coordinator: the brokers that could be it are stopped", s.group)
@@ -96,7 +97,7 @@ func (s *Script) Ask(done <-chan struct{}, req kmsg.Request) (kmsg.Response, err
 		}
 		r = s.request(req)
 	}) {
-		return nil, errClosed
+		return nil, eventloop.ErrClosed
 	}
 	if err != nil {
 		return nil, err
@@ -112,11 +113,11 @@ func (s *Script) Ask(done <-chan struct{}, req kmsg.Request) (kmsg.Response, err
 		err error
 	}
 	ch := make(chan result, 1)
-	if !s.driver.Runner.spawn(func() {
+	if !s.driver.Runner.Go(func() {
 		ans, err := s.driver.handle(r)
 		ch <- result{ans, err}
 	}) {
-		return nil, errClosed
+		return nil, eventloop.ErrClosed
 	}
 	select {
 	case res := <-ch:
@@ -246,8 +247,8 @@ func (s *Script) step(done <-chan struct{}, build func() kmsg.Request) (wire.Cod
 		return 0, errNoScript
 	}
 	var req kmsg.Request
-	if !s.driver.Loop.do(func() { req = build() }) {
-		return 0, errClosed
+	if !s.driver.Loop.Do(func() { req = build() }) {
+		return 0, eventloop.ErrClosed
 	}
 	resp, err := s.Ask(done, req)
 	if err != nil {

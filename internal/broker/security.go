@@ -1,17 +1,20 @@
 package broker
 
 import (
+	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
 // securityManager holds a cluster's credentials.
 type securityManager struct {
-	env
+	eventloop.Env
 	scram scramCredentials // owned by the control loop
 }
 
 // newSecurity returns a manager without credentials.
-func newSecurity(e env) *securityManager { return &securityManager{env: e, scram: scramCredentials{}} }
+func newSecurity(e eventloop.Env) *securityManager {
+	return &securityManager{Env: e, scram: scramCredentials{}}
+}
 
 // Authenticate is the stage that sets the request's principal. All listeners are plaintext, so
 // every client is anonymous.

@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -40,7 +41,7 @@ const maxDecodingBytes = 256 << 20
 
 // nodeSet is the set of a cluster's servers, one for each broker.
 type nodeSet struct {
-	env
+	eventloop.Env
 	Meta    *store
 	Journal *eventJournal
 	pulses  fetchPulses
@@ -54,10 +55,10 @@ type nodeSet struct {
 }
 
 // newNodeSet returns a stopped server for each broker of the store. o.Listen must be valid.
-func newNodeSet(e env, st *store, j *eventJournal, o transportOptions) *nodeSet {
+func newNodeSet(e eventloop.Env, st *store, j *eventJournal, o transportOptions) *nodeSet {
 	ns := &nodeSet{
-		env: e, Meta: st, Journal: j, advertise: o.Advertise,
-		network: flushableNetwork{o.Network, e.Loop.changed}, decoding: newBudget(cmp.Or(o.MaxDecodingBytes, maxDecodingBytes)),
+		Env: e, Meta: st, Journal: j, advertise: o.Advertise,
+		network: flushableNetwork{o.Network, e.Loop.Notify}, decoding: newBudget(cmp.Or(o.MaxDecodingBytes, maxDecodingBytes)),
 	}
 	host, port, _ := splitAddr(o.Listen)
 	for i, b := range st.Load().nodes {

@@ -17,6 +17,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/wire"
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
@@ -168,7 +169,7 @@ func goodFetch(topic string, offset int64, wait int32) *kmsg.FetchRequest {
 
 // disturb restarts brokers, moves leaders and coordinators and evicts fetch sessions.
 func disturb(c *Cluster, r *rand.Rand, over <-chan struct{}) {
-	for sleepUnless(time.Duration(r.IntN(20))*time.Millisecond, over) {
+	for eventloop.SleepUnless(time.Duration(r.IntN(20))*time.Millisecond, over) {
 		id := int32(r.IntN(3) + 1)
 		switch r.IntN(6) { // errors are those of a broker that is stopped just now, or a topic that was deleted
 		case 0:
@@ -196,7 +197,7 @@ type hostile struct {
 }
 
 func (h *hostile) run(over <-chan struct{}) {
-	for sleepUnless(0, over) {
+	for eventloop.SleepUnless(0, over) {
 		m := h.c.Meta.Load()
 		h.ids = [][16]byte{{9}, {}}
 		for _, name := range m.topicNames() {

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/display"
 	"github.com/fakekafka/fakekafka/internal/memnet"
 	"github.com/fakekafka/fakekafka/internal/wire"
@@ -35,7 +36,7 @@ func (co *coordinator) groupShard(group string) (*shard, error) {
 // SteerGroup runs a steering call of the group's shard on the loop.
 func (co *coordinator) SteerGroup(group string, do func(now time.Time, s *groups.Shard) (groups.Effects, error)) error {
 	var err error
-	ok := co.Loop.do(func() {
+	ok := co.Loop.Do(func() {
 		var sh *shard
 		if sh, err = co.groupShard(group); err != nil {
 			return
@@ -47,7 +48,7 @@ func (co *coordinator) SteerGroup(group string, do func(now time.Time, s *groups
 		co.dirty[sh.partition] = struct{}{}
 	})
 	if !ok {
-		return errClosed
+		return eventloop.ErrClosed
 	}
 	co.observer.AwaitIdle()
 	return err
@@ -179,12 +180,12 @@ func (in *injector) stopClient(p *pause, twice string) error {
 		}
 		return errors.New(twice)
 	}
-	ok := in.Loop.do(func() {
+	ok := in.Loop.Do(func() {
 		in.Journal.historyAdd(EventPaused, p.client, p.gate.Name)
 		in.Groups.ReleaseClients(func(client string, broker int32) bool { return p.stops(client, broker, wire.Heartbeat) })
 	})
 	if !ok {
-		return errClosed
+		return eventloop.ErrClosed
 	}
 	return nil
 }
@@ -224,7 +225,7 @@ func (in *injector) LiftPauses() { in.goOn(func(*pause) bool { return true }) }
 // goOn ends pauses.
 func (in *injector) goOn(which func(*pause) bool) bool {
 	removed := in.pauses.remove(which)
-	in.Loop.do(func() {
+	in.Loop.Do(func() {
 		for _, p := range removed {
 			in.Journal.historyAdd(EventResumed, p.client, "end of the "+p.gate.Name)
 		}

@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/config"
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
@@ -23,7 +24,7 @@ type storeOptions struct {
 // store holds a cluster's topics, partitions and configs. Any goroutine may read a snapshot. Only
 // the control loop publishes one.
 type store struct {
-	env
+	eventloop.Env
 	Journal   *eventJournal
 	clusterID string
 
@@ -48,8 +49,8 @@ type store struct {
 }
 
 // newStore returns a store without topics and schedules the maintenance of its logs.
-func newStore(e env, j *eventJournal, o storeOptions) *store {
-	st := &store{env: e, Journal: j, config: o.Config, rand: rand.New(rand.NewPCG(o.Seed, 0))}
+func newStore(e eventloop.Env, j *eventJournal, o storeOptions) *store {
+	st := &store{Env: e, Journal: j, config: o.Config, rand: rand.New(rand.NewPCG(o.Seed, 0))}
 	st.codecs.New = func() any { return new(partitionlog.Codecs) }
 	st.memory.limit = o.MaxMemory
 	id := st.uuid()

@@ -218,7 +218,7 @@ func matchesAll(r *request, id [16]byte, selectors []string) bool {
 func (h *adminHandler) forgetOnClose(s *session, k telemetryKey) {
 	last := slot[*telemetryKey](s)
 	if *last == nil {
-		s.OnClose(func() { h.Loop.post(func() { delete(h.telemetry.instances, **last) }) })
+		s.OnClose(func() { h.Loop.Post(func() { delete(h.telemetry.instances, **last) }) })
 	}
 	*last = &k
 }

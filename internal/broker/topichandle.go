@@ -9,6 +9,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/config"
 	"github.com/fakekafka/fakekafka/internal/display"
 	"github.com/fakekafka/fakekafka/internal/wire"
@@ -238,8 +239,8 @@ func (st *store) CreateTopicNow(s TopicSpec) error {
 
 // onTopics changes topics on the loop.
 func (st *store) onTopics(change func(m *metadata) error) (err error) {
-	if !st.Loop.do(func() { err = change(st.Load()) }) {
-		return errClosed
+	if !st.Loop.Do(func() { err = change(st.Load()) }) {
+		return eventloop.ErrClosed
 	}
 	return err
 }

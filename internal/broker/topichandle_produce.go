@@ -18,7 +18,7 @@ func (st *store) ProduceTo(name string, index int32, recs []partitionlog.Record)
 	if err != nil {
 		return 0, err
 	}
-	made, now := st.Clock.NowMillis(), st.Clock.recordTime().UnixMilli()
+	made, now := st.Clock.NowMillis(), st.Clock.RecordTime().UnixMilli()
 	for i := range recs {
 		if recs[i].Timestamp == 0 {
 			recs[i].Timestamp = made

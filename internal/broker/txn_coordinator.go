@@ -47,10 +47,10 @@ const (
 // schedule begins the housekeeping at a cluster's start.
 func (tc *txnCoordinator) schedule() {
 	d := tc.Meta.clusterDerived()
-	tc.Tasks.schedule("overdue transactions", d.txnTimeoutInterval, tc.Meta.interval(txnTimeoutInterval), func(now time.Time) {
+	tc.Tasks.Schedule("overdue transactions", d.txnTimeoutInterval, tc.Meta.interval(txnTimeoutInterval), func(now time.Time) {
 		tc.each(func(sh *txnShard) { tc.apply(now, sh, sh.AbortTimedOut(now)) })
-	}).idle = func(time.Time) bool { return !tc.used() }
-	tc.Tasks.schedule("unused transactional ids", d.txnExpiryInterval, tc.Meta.interval(txnExpiryInterval), func(now time.Time) {
+	}).Idle = func(time.Time) bool { return !tc.used() }
+	tc.Tasks.Schedule("unused transactional ids", d.txnExpiryInterval, tc.Meta.interval(txnExpiryInterval), func(now time.Time) {
 		tc.each(func(sh *txnShard) { tc.apply(now, sh, sh.RemoveExpired(now)) })
 		maps.DeleteFunc(tc.producers, func(id, _ string) bool { sh, _ := tc.shardOf(id); return sh != nil && !sh.Has(id) })
 	})
@@ -119,7 +119,7 @@ func (tc *txnCoordinator) follow(now time.Time, p *partition) {
 		return sh.Replay(transactions.Record{Key: r.Key, Value: r.Value})
 	})
 	if err != nil {
-		tc.Runner.bug("the log of %s-%d can't be read back: %v", transactionsTopic, p.index, err)
+		tc.Runner.Bug("the log of %s-%d can't be read back: %v", transactionsTopic, p.index, err)
 	}
 	tc.shards[p.index] = sh
 	sh.SetReadOnly(p.underMinISR())
@@ -156,7 +156,7 @@ func (tc *txnCoordinator) apply(now time.Time, sh *txnShard, e transactions.Effe
 			err = sh.log.appendInternal(now, batch)
 		}
 		if err != nil {
-			tc.Runner.bug("a record can't be written to %s-%d: %v", transactionsTopic, sh.log.index, err)
+			tc.Runner.Bug("a record can't be written to %s-%d: %v", transactionsTopic, sh.log.index, err)
 		}
 	}
 	for _, ev := range e.Events {

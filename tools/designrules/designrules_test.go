@@ -80,6 +80,9 @@ var mayImport = map[string][]string{
 	"fetchsession":      {},
 	"partitionlog":      {"internal/javatext"}, // a batch that is written anew
 	"assignors":         {},
+
+	// The components of a broker. Each imports only those listed before it, and none the root.
+	"internal/broker/eventloop": {"partitionlog"},
 }
 
 type sources struct {

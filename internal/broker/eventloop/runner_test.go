@@ -1,4 +1,4 @@
-package broker
+package eventloop
 
 import (
 	"testing"
@@ -11,13 +11,13 @@ func TestCallbackIsRecognizedAtAnyDepth(t *testing.T) {
 	var at func(depth int) bool
 	at = func(depth int) bool {
 		if depth == 0 {
-			return inUserCode()
+			return InCallback()
 		}
 		return at(depth - 1)
 	}
 	var shallow, deep, other bool
-	rn := newEnv(envOptions{}).Runner
-	require.True(t, rn.runUser("test", func() func() {
+	rn := NewEnv(Options{}).Runner
+	require.True(t, rn.RunCallback("test", func() func() {
 		shallow, deep = at(0), at(500)
 		result := make(chan bool)
 		go func() { result <- at(0) }()
@@ -31,13 +31,13 @@ func TestCallbackIsRecognizedAtAnyDepth(t *testing.T) {
 
 func TestStoppedRunnerStartsNothing(t *testing.T) {
 	t.Parallel()
-	rn := newEnv(envOptions{}).Runner
+	rn := NewEnv(Options{}).Runner
 	finished := false
-	require.True(t, rn.spawn(func() { <-rn.Done(); finished = true }))
+	require.True(t, rn.Go(func() { <-rn.Done(); finished = true }))
 	require.True(t, rn.Stop())
 	require.False(t, rn.Stop())
-	require.False(t, rn.spawn(func() { t.Error("started after Stop") }))
+	require.False(t, rn.Go(func() { t.Error("started after Stop") }))
 	require.NoError(t, rn.Wait())
 	require.True(t, finished)
-	require.ErrorIs(t, rn.CheckOpen(), errClosed)
+	require.ErrorIs(t, rn.CheckOpen(), ErrClosed)
 }

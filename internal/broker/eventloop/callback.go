@@ -1,4 +1,4 @@
-package broker
+package eventloop
 
 import (
 	"fmt"
@@ -8,14 +8,14 @@ import (
 	"sync/atomic"
 )
 
-// User code (When, Observe, Reply, a custom assignor) runs on a goroutine of its own, and whoever needs its answer waits. So a panic fails the
+// User code (When, Observe, Reply, a custom assignor) runs on a goroutine of its own, and whoever needs its response waits. So a panic fails the
 // test and not the broker, FailNow, which ends the goroutine that calls it, ends no connection, and Close can be called from inside.
 
-// runUser runs fn and then, here, what it returned, if the call came to its end. It answers false where it did not: after a panic or FailNow, which it
+// RunCallback runs fn and then, here, what it returned, if the call came to its end. It returns false where it did not: after a panic or FailNow, which it
 // reports, and when the cluster is closed meanwhile.
-func (rn *runner) runUser(where string, fn func() (take func())) bool {
+func (rn *Runner) RunCallback(where string, fn func() (take func())) bool {
 	select {
-	case take, ok := <-rn.startUser(where, fn):
+	case take, ok := <-rn.StartCallback(where, fn):
 		if ok && take != nil {
 			take()
 		}
@@ -25,25 +25,25 @@ func (rn *runner) runUser(where string, fn func() (take func())) bool {
 	}
 }
 
-// startUser begins fn; the channel has what it returned, or is closed without.
-func (rn *runner) startUser(where string, fn func() (take func())) <-chan func() {
+// StartCallback begins fn; the channel has what it returned, or is closed without.
+func (rn *Runner) StartCallback(where string, fn func() (take func())) <-chan func() {
 	result := make(chan func(), 1)
-	rn.users.Add(1)
-	userGoroutines.Add(1)
-	go rn.userGoroutine(where, fn, result)
+	rn.callbacks.Add(1)
+	activeCallbacks.Add(1)
+	go rn.callbackGoroutine(where, fn, result)
 	return result
 }
 
-func (rn *runner) userGoroutine(where string, fn func() func(), result chan<- func()) {
-	defer rn.users.Done()
-	defer userGoroutines.Add(-1)
+func (rn *Runner) callbackGoroutine(where string, fn func() func(), result chan<- func()) {
+	defer rn.callbacks.Done()
+	defer activeCallbacks.Add(-1)
 	defer close(result)
 	ended := false
 	defer func() {
 		if p := recover(); p != nil {
-			rn.reportUser(fmt.Sprintf("%s panicked: %v", where, p), debug.Stack())
+			rn.ReportUser(fmt.Sprintf("%s panicked: %v", where, p), debug.Stack())
 		} else if !ended {
-			rn.reportUser(where+" ended its goroutine, as t.Fatal and t.FailNow do; use t.Error there", debug.Stack())
+			rn.ReportUser(where+" ended its goroutine, as t.Fatal and t.FailNow do; use t.Error there", debug.Stack())
 		}
 	}()
 	take := invoke(fn)
@@ -51,8 +51,8 @@ func (rn *runner) userGoroutine(where string, fn func() func(), result chan<- fu
 	result <- take
 }
 
-// userGoroutines counts those of all clusters.
-var userGoroutines atomic.Int64
+// activeCallbacks counts those of all clusters.
+var activeCallbacks atomic.Int64
 
 // invoke calls fn. Every callback runs below this function, which marks its goroutine.
 //
@@ -66,9 +66,9 @@ var invokePC = func() uintptr {
 	return pc[0]
 }()
 
-// inUserCode reports whether the caller runs in a user's callback, of any cluster.
-func inUserCode() bool {
-	if userGoroutines.Load() == 0 {
+// InCallback reports whether the caller runs in a user's callback, of any cluster.
+func InCallback() bool {
+	if activeCallbacks.Load() == 0 {
 		return false
 	}
 	var pcs [64]uintptr
@@ -83,8 +83,8 @@ func inUserCode() bool {
 	}
 }
 
-// reportUser reports a mistake in the test's own code.
-func (rn *runner) reportUser(text string, stack []byte) {
+// ReportUser reports a mistake in the test's own code.
+func (rn *Runner) ReportUser(text string, stack []byte) {
 	if len(stack) > 0 {
 		text += "\n" + string(stack)
 	}

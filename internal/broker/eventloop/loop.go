@@ -1,4 +1,4 @@
-package broker
+package eventloop
 
 import (
 	"fmt"
@@ -23,13 +23,13 @@ type loop struct {
 
 	// While lent is true the loop waits, in the middle of a step, for user code (an assignor of the test's own). That code may look at the
 	// cluster meanwhile: looks carries what it wants to be run.
-	looks chan func()
-	lent  atomic.Bool
-	// still is held by a look that runs after the loop has ended. Nothing changes any more, but looks may come from several goroutines.
-	still sync.Mutex
+	inspections chan func()
+	inCallback  atomic.Bool
+	// afterClose is held by a look that runs after the loop has ended. Nothing changes any more, but looks may come from several goroutines.
+	afterClose sync.Mutex
 
 	// failed is told of a panic in something that was posted; the loop goes on.
-	failed func(*panicked)
+	failed func(*Panic)
 	// endTurn runs after each drained queue, before the loop sleeps.
 	endTurn func(now time.Time)
 	// deadline is when tick is next wanted.
@@ -37,15 +37,15 @@ type loop struct {
 	tick     func(now time.Time)
 }
 
-// maxTicks bounds how often timers that set each other anew fire before the queue gets its turn.
+// maxTicks bounds how often timers that set each other again fire before the queue gets its turn.
 const maxTicks = 1000
 
-func newLoop(c *clock) *loop {
-	return &loop{clock: c, wake: make(chan struct{}, 1), done: make(chan struct{}), looks: make(chan func())}
+func New(c *clock) *loop {
+	return &loop{clock: c, wake: make(chan struct{}, 1), done: make(chan struct{}), inspections: make(chan func())}
 }
 
-// post queues fn. It answers false when the loop has ended and fn will never run.
-func (l *loop) post(fn func()) bool {
+// Post queues fn. It returns false when the loop has ended and fn will never run.
+func (l *loop) Post(fn func()) bool {
 	l.mu.Lock()
 	if l.closed {
 		l.mu.Unlock()
@@ -53,15 +53,15 @@ func (l *loop) post(fn func()) bool {
 	}
 	l.queue = append(l.queue, fn)
 	l.mu.Unlock()
-	signal(l.wake)
+	Signal(l.wake)
 	return true
 }
 
-// do runs fn on the loop and waits for it. It must not be called on the loop. A panic of fn is the caller's.
-func (l *loop) do(fn func()) bool {
+// Do runs fn on the loop and waits for it. It must not be called on the loop. A panic of fn is the caller's.
+func (l *loop) Do(fn func()) bool {
 	ran := make(chan struct{})
-	var failed *panicked
-	if !l.post(func() { failed = caught(fn); close(ran) }) {
+	var failed *Panic
+	if !l.Post(func() { failed = Catch(fn); close(ran) }) {
 		return false
 	}
 	select {
@@ -83,13 +83,13 @@ func (l *loop) do(fn func()) bool {
 // Inspect runs fn, which changes nothing, between two steps, and waits for it; when the loop has ended it finds everything as it was left.
 func (l *loop) Inspect(fn func()) {
 	var once sync.Once
-	var failed *panicked
+	var failed *Panic
 	ran := make(chan struct{})
-	run := func() { once.Do(func() { failed = caught(fn); close(ran) }) }
-	if l.post(run) {
+	run := func() { once.Do(func() { failed = Catch(fn); close(ran) }) }
+	if l.Post(run) {
 		var looks chan<- func()
-		if l.lent.Load() && inUserCode() {
-			looks = l.looks
+		if l.inCallback.Load() && InCallback() {
+			looks = l.inspections
 		}
 		select {
 		case <-ran:
@@ -103,20 +103,20 @@ func (l *loop) Inspect(fn func()) {
 	select {
 	case <-ran:
 	default:
-		l.still.Lock()
+		l.afterClose.Lock()
 		run()
-		l.still.Unlock()
+		l.afterClose.Unlock()
 	}
 	if failed != nil {
 		panic(failed)
 	}
 }
 
-// lend starts user code in the middle of a step, waits for it, and lets it look at the state meanwhile. It answers the function that the code
+// AwaitCallback starts user code in the middle of a step, waits for it, and lets it look at the state meanwhile. It returns the function that the code
 // returned: nil with ok if that took longer than patience, nil without ok if the code panicked or the cluster closes. On the loop.
-func (l *loop) lend(start func() (result <-chan func()), patience time.Duration, closing <-chan struct{}) (take func(), ok bool) {
-	l.lent.Store(true) // before the code runs: its first look must find it so
-	defer l.lent.Store(false)
+func (l *loop) AwaitCallback(start func() (result <-chan func()), patience time.Duration, closing <-chan struct{}) (take func(), ok bool) {
+	l.inCallback.Store(true) // before the code runs: its first look must find it so
+	defer l.inCallback.Store(false)
 	result := start()
 	late := time.NewTimer(patience)
 	defer late.Stop()
@@ -124,7 +124,7 @@ func (l *loop) lend(start func() (result <-chan func()), patience time.Duration,
 		select {
 		case take, ok = <-result:
 			return take, ok
-		case look := <-l.looks:
+		case look := <-l.inspections:
 			look()
 		case <-late.C:
 			return nil, true
@@ -134,47 +134,47 @@ func (l *loop) lend(start func() (result <-chan func()), patience time.Duration,
 	}
 }
 
-// panicked is a panic on the loop, with the stack there.
-type panicked struct {
-	value any
+// Panic is a panic on the loop, with the stack there.
+type Panic struct {
+	Value any
 	stack []byte
 }
 
-func (p *panicked) Error() string { return fmt.Sprintf("%v\n%s", p.value, p.stack) }
+func (p *Panic) Error() string { return fmt.Sprintf("%v\n%s", p.Value, p.stack) }
 
-// caught runs fn and answers its panic, nil if it returned.
-func caught(fn func()) (p *panicked) {
+// Catch runs fn and returns its panic, nil if it returned.
+func Catch(fn func()) (p *Panic) {
 	defer func() {
 		if v := recover(); v != nil {
-			p = &panicked{v, debug.Stack()}
+			p = &Panic{v, debug.Stack()}
 		}
 	}()
 	fn()
 	return nil
 }
 
-// guarded runs fn; a panic in it is told, and the loop goes on. It answers whether fn came to its end.
+// guarded runs fn; a panic in it is told, and the loop goes on. It returns whether fn came to its end.
 func (l *loop) guarded(fn func(time.Time), now time.Time) bool {
-	p := caught(func() { fn(now) })
+	p := Catch(func() { fn(now) })
 	if p != nil {
 		l.failed(p)
 	}
 	return p == nil
 }
 
-// afterFailure is how long a tick that failed is left alone, in real time: its deadline may stay past, and a loop that tried again at once would do nothing
+// failureBackoff is how long a tick that failed is left alone, in real time: its deadline may stay past, and a loop that tried again at once would do nothing
 // else and fill the log.
-const afterFailure = time.Second
+const failureBackoff = time.Second
 
-// close makes the loop end after what is queued. It doesn't wait.
-func (l *loop) close() {
+// Close makes the loop end after what is queued. It doesn't wait.
+func (l *loop) Close() {
 	l.mu.Lock()
 	l.closed = true
 	l.mu.Unlock()
-	signal(l.wake)
+	Signal(l.wake)
 }
 
-func (l *loop) run() {
+func (l *loop) Run() {
 	defer close(l.done)
 	var timer *time.Timer
 	var batch []func()
@@ -184,14 +184,14 @@ func (l *loop) run() {
 		closed := l.closed
 		l.mu.Unlock()
 		for i, fn := range batch {
-			if p := caught(fn); p != nil {
+			if p := Catch(fn); p != nil {
 				l.failed(p)
 			}
 			batch[i] = nil
 		}
 		now := l.clock.Now()
 		if len(batch) > 0 {
-			l.guarded(l.finishTurn, now)
+			l.guarded(l.FinishTurn, now)
 		}
 		if closed { // nothing is queued any more, and the token by which close woke the loop may be used up: don't wait for another
 			if timer != nil {
@@ -204,11 +204,11 @@ func (l *loop) run() {
 		sound := true
 		for n := 0; ok && !at.After(now) && n < maxTicks && sound; n++ {
 			sound = l.guarded(l.tick, now)
-			l.guarded(l.finishTurn, now)
+			l.guarded(l.FinishTurn, now)
 			at, ok = l.deadline()
 		}
 		if !sound {
-			at, ok = now.Add(afterFailure), true
+			at, ok = now.Add(failureBackoff), true
 		}
 		if ok && !at.After(now) {
 			continue
@@ -229,11 +229,11 @@ func (l *loop) run() {
 	}
 }
 
-// onLoop runs fn on the control loop and gives its answer.
-func onLoop[T any](l *loop, fn func() T) (T, error) {
+// Call runs fn on the control loop and gives its response.
+func Call[T any](l *loop, fn func() T) (T, error) {
 	var v T
-	if !l.do(func() { v = fn() }) {
-		return v, errClosed
+	if !l.Do(func() { v = fn() }) {
+		return v, ErrClosed
 	}
 	return v, nil
 }
@@ -244,8 +244,8 @@ func (l *loop) SetHooks(endTurn func(time.Time), deadline func() (time.Time, boo
 	l.endTurn, l.deadline, l.tick = endTurn, deadline, tick
 }
 
-// finishTurn completes pending work and checks the conditions of Await. It runs on the loop.
-func (l *loop) finishTurn(now time.Time) {
+// FinishTurn completes pending work and checks the conditions of Await. It runs on the loop.
+func (l *loop) FinishTurn(now time.Time) {
 	l.endTurn(now)
-	l.watchers.look()
+	l.watchers.check()
 }

@@ -1,4 +1,4 @@
-package broker
+package eventloop
 
 import (
 	"sync/atomic"
@@ -39,16 +39,16 @@ func (c *clock) Now() time.Time {
 // NowMillis is Now as Kafka counts it on the wire.
 func (c *clock) NowMillis() int64 { return c.Now().UnixMilli() }
 
-// moveTo sets the time to t if that is later.
-func (c *clock) moveTo(t time.Time) {
+// MoveTo sets the time to t if that is later.
+func (c *clock) MoveTo(t time.Time) {
 	if d := t.Sub(c.Now()); d > 0 {
 		c.ahead.Add(int64(d))
 	}
 }
 
-// recordTime is what a record's timestamp is judged against: the later of both clocks, so that a client that lives in
+// RecordTime is what a record's timestamp is judged against: the later of both clocks, so that a client that lives in
 // the machine's time can produce to a broker whose manual clock stands in the past, and the other way round.
-func (c *clock) recordTime() time.Time {
+func (c *clock) RecordTime() time.Time {
 	now := c.Now()
 	if !c.manual { // it is the machine's, or ahead of that
 		return now
@@ -59,22 +59,13 @@ func (c *clock) recordTime() time.Time {
 	return now
 }
 
-// clocks returns the clients' time and the broker's, so that a log can allow for the difference.
-func (c *clock) clocks() partitionlog.Clocks {
+// Clocks returns the clients' time and the broker's, so that a log can allow for the difference.
+func (c *clock) Clocks() partitionlog.Clocks {
 	wall, ahead := time.Now().UnixMilli(), time.Duration(c.ahead.Load()).Milliseconds()
 	if c.manual {
 		return partitionlog.Clocks{Producer: wall, Log: ahead}
 	}
 	return partitionlog.Clocks{Producer: wall, Log: wall + ahead}
-}
-
-// afterReal runs fn on the control loop after d of real time, unless the cluster is closed before.
-func (e env) afterReal(d time.Duration, fn func()) {
-	e.Runner.spawn(func() {
-		if sleepUnless(d, e.Runner.Done()) {
-			e.Loop.post(fn)
-		}
-	})
 }
 
 // Manual reports whether the clock advances only when it is moved.

@@ -1,4 +1,4 @@
-package broker
+package eventloop
 
 import (
 	"context"
@@ -7,9 +7,9 @@ import (
 
 // watchers are the waits of Await: conditions that are looked at on the control loop after every change, and never by polling.
 type watchers struct {
-	count atomic.Int32 // so that who changes something off the loop knows for free that nobody waits
-	poked atomic.Bool
-	list  []*watcher // owned by the loop
+	count    atomic.Int32 // so that who changes something off the loop knows for free that nobody waits
+	notified atomic.Bool
+	list     []*watcher // owned by the loop
 }
 
 type watcher struct {
@@ -21,7 +21,7 @@ type watcher struct {
 // is the context's, or that the cluster is closed.
 func (l *loop) Await(ctx context.Context, check func() bool) error {
 	w := &watcher{check: check, met: make(chan struct{})}
-	ok := l.do(func() {
+	ok := l.Do(func() {
 		l.watchers.count.Add(1) // before the look: a change off the loop right after it must find that somebody waits
 		if check() {
 			l.watchers.count.Add(-1)
@@ -31,7 +31,7 @@ func (l *loop) Await(ctx context.Context, check func() bool) error {
 		l.watchers.list = append(l.watchers.list, w)
 	})
 	if !ok {
-		return errClosed
+		return ErrClosed
 	}
 	select {
 	case <-w.met: // what is true already counts, even if the context has ended
@@ -42,7 +42,7 @@ func (l *loop) Await(ctx context.Context, check func() bool) error {
 	case <-w.met:
 		return nil
 	case <-ctx.Done():
-		l.do(func() { l.watchers.drop(w) })
+		l.Do(func() { l.watchers.drop(w) })
 		select {
 		case <-w.met: // in the last moment
 			return nil
@@ -50,7 +50,7 @@ func (l *loop) Await(ctx context.Context, check func() bool) error {
 			return ctx.Err()
 		}
 	case <-l.done:
-		return errClosed
+		return ErrClosed
 	}
 }
 
@@ -64,9 +64,9 @@ func (ws *watchers) drop(w *watcher) {
 	}
 }
 
-// look runs the conditions. On the loop, at the end of each turn.
-func (ws *watchers) look() {
-	ws.poked.Store(false)
+// check runs the conditions. On the loop, at the end of each turn.
+func (ws *watchers) check() {
+	ws.notified.Store(false)
 	kept := ws.list[:0]
 	for _, w := range ws.list {
 		if w.check() {
@@ -80,10 +80,10 @@ func (ws *watchers) look() {
 	ws.list = kept
 }
 
-// changed tells the waits that something changed off the loop: records were appended, a fetch was positioned. It costs one atomic read
+// Notify tells the waits that something changed off the loop: records were appended, a fetch was positioned. It costs one atomic read
 // where nobody waits.
-func (l *loop) changed() {
-	if l.watchers.count.Load() > 0 && !l.watchers.poked.Swap(true) {
-		l.post(func() {})
+func (l *loop) Notify() {
+	if l.watchers.count.Load() > 0 && !l.watchers.notified.Swap(true) {
+		l.Post(func() {})
 	}
 }

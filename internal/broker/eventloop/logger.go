@@ -1,4 +1,4 @@
-package broker
+package eventloop
 
 import (
 	"context"
@@ -14,7 +14,7 @@ var discard = slog.New(slog.DiscardHandler)
 
 // logQueue is the records that wait for the handler. Its goroutine lives while there are some.
 type logQueue struct {
-	runner  *runner
+	runner  *Runner
 	mu      sync.Mutex
 	waiting []func()
 	running bool
@@ -27,7 +27,7 @@ func (q *logQueue) put(handle func()) {
 	q.waiting = append(q.waiting, handle)
 	if !q.running {
 		q.running = true
-		q.runner.startUser("the Logger", q.drain)
+		q.runner.StartCallback("the Logger", q.drain)
 	}
 }
 
@@ -59,38 +59,38 @@ func (q *logQueue) handled(handle func()) {
 	defer func() {
 		if p := recover(); p != nil {
 			if f := q.runner.onUserError; f != nil {
-				f("the Logger panicked: " + (&panicked{value: p}).Error())
+				f("the Logger panicked: " + (&Panic{Value: p}).Error())
 			}
 		}
 	}()
 	handle()
 }
 
-// laterHandler hands records to another handler by way of a queue.
-type laterHandler struct {
+// asyncHandler hands records to another handler by way of a queue.
+type asyncHandler struct {
 	q *logQueue
 	h slog.Handler
 }
 
-// later gives a logger whose handler doesn't run on the goroutine that logs.
-func (rn *runner) later(l *slog.Logger) *slog.Logger {
-	return slog.New(&laterHandler{&logQueue{runner: rn}, l.Handler()})
+// asyncLogger gives a logger whose handler doesn't run on the goroutine that logs.
+func (rn *Runner) asyncLogger(l *slog.Logger) *slog.Logger {
+	return slog.New(&asyncHandler{&logQueue{runner: rn}, l.Handler()})
 }
 
-func (h *laterHandler) Enabled(ctx context.Context, level slog.Level) bool {
+func (h *asyncHandler) Enabled(ctx context.Context, level slog.Level) bool {
 	return h.h.Enabled(ctx, level)
 }
 
-func (h *laterHandler) Handle(ctx context.Context, r slog.Record) error {
+func (h *asyncHandler) Handle(ctx context.Context, r slog.Record) error {
 	r = r.Clone()
 	h.q.put(func() { _ = h.h.Handle(ctx, r) }) // slog.Logger drops a handler's error too
 	return nil
 }
 
-func (h *laterHandler) WithAttrs(attrs []slog.Attr) slog.Handler {
-	return &laterHandler{h.q, h.h.WithAttrs(attrs)}
+func (h *asyncHandler) WithAttrs(attrs []slog.Attr) slog.Handler {
+	return &asyncHandler{h.q, h.h.WithAttrs(attrs)}
 }
 
-func (h *laterHandler) WithGroup(name string) slog.Handler {
-	return &laterHandler{h.q, h.h.WithGroup(name)}
+func (h *asyncHandler) WithGroup(name string) slog.Handler {
+	return &asyncHandler{h.q, h.h.WithGroup(name)}
 }

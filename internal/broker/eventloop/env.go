@@ -1,0 +1,47 @@
+package eventloop
+
+import (
+	"log/slog"
+	"time"
+)
+
+// AfterReal runs fn on the control loop after d of real time, unless the cluster is closed before.
+func (e Env) AfterReal(d time.Duration, fn func()) {
+	e.Runner.Go(func() {
+		if SleepUnless(d, e.Runner.Done()) {
+			e.Loop.Post(fn)
+		}
+	})
+}
+
+// Env is the execution environment that the components of one cluster share.
+type Env struct {
+	Runner *Runner
+	Loop   *loop
+	Tasks  *scheduler
+	Clock  *clock
+	Log    *slog.Logger
+}
+
+// Options configures an Env.
+type Options struct {
+	Logger      *slog.Logger      // nil discards
+	ManualClock time.Time         // the start of a manual clock; zero selects wall-clock time
+	OnUserError func(text string) // called for a failure in a user's callback; may be nil
+	OnBug       func(text string) // called for a defect in fakekafka; may be nil
+}
+
+// NewEnv returns an environment whose loop has not started.
+func NewEnv(o Options) Env {
+	rn := &Runner{closing: make(chan struct{}), Log: discard, onUserError: o.OnUserError, onBug: o.OnBug}
+	if o.Logger != nil {
+		rn.Log = rn.asyncLogger(o.Logger)
+	}
+	c := newClock()
+	if !o.ManualClock.IsZero() {
+		c = newManualClock(o.ManualClock)
+	}
+	l := New(c)
+	l.failed = func(p *Panic) { rn.Bug("on the control loop: %v", p) }
+	return Env{Runner: rn, Loop: l, Tasks: &scheduler{Clock: c}, Clock: c, Log: rn.Log}
+}
