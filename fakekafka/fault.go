@@ -14,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/internal/broker"
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -200,9 +201,9 @@ func (f *FaultRule) senseless(a broker.Action) error {
 		return noBroker(0, len(f.k.Addrs()))
 	case f.empty != "":
 		return fmt.Errorf("what is given to %s names nothing: give a name, or leave %[1]s out", f.empty)
-	case (r.Topic != "" || r.Partition >= 0) && !broker.NamesTopics(r.Key):
+	case (r.Topic != "" || r.Partition >= 0) && !protocol.NamesTopics(r.Key):
 		return fmt.Errorf("%s requests name no topic; leave Topic and Partition out", api)
-	case r.Group != "" && !broker.NamesGroups(r.Key):
+	case r.Group != "" && !protocol.NamesGroups(r.Key):
 		return fmt.Errorf("%s requests name no group; leave Group out", api)
 	case a.Delay < 0:
 		return fmt.Errorf("a delay of %s: give 0 or more", a.Delay)
@@ -211,7 +212,7 @@ func (f *FaultRule) senseless(a broker.Action) error {
 	case r.Broker < 0 || int(r.Broker) > len(f.k.Addrs()):
 		return noBroker(int(r.Broker), len(f.k.Addrs()))
 	case a.Fail != nil && !f.forced:
-		if err := broker.CheckFail(r.Key, *a.Fail); err != nil {
+		if err := protocol.CheckFail(r.Key, *a.Fail); err != nil {
 			return err
 		}
 	}

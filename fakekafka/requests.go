@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/broker"
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -114,7 +115,7 @@ func (q *RequestQuery) others() string {
 		return ""
 	}
 	if client := q.q.Client; client != "" {
-		if n, _ := q.k.embedded().Journal.Requests(broker.RequestQuery{Key: broker.AnyKey, Client: client}); n == 0 {
+		if n, _ := q.k.embedded().Journal.Requests(broker.RequestQuery{Key: protocol.AnyKey, Client: client}); n == 0 {
 			return fmt.Sprintf("; client %q has sent nothing; %s", client, q.k.embedded().Journal.Senders())
 		}
 	}
@@ -146,7 +147,7 @@ func noBroker(id, brokers int) error {
 // text says what is asked for.
 func (q *RequestQuery) text() string {
 	what := "any API"
-	if q.q.Key != broker.AnyKey {
+	if q.q.Key != protocol.AnyKey {
 		what = q.q.Key.String()
 	}
 	if q.q.Client != "" {

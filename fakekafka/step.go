@@ -7,6 +7,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/broker"
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -97,7 +98,7 @@ func stepRequests(s Step) (when func(*broker.Call) bool, key wire.Key) {
 	case Join:
 		return func(c *broker.Call) bool {
 			return c.Key == wire.JoinGroup || heartbeat(func(r *kmsg.ConsumerGroupHeartbeatRequest) bool { return r.MemberEpoch == 0 })(c)
-		}, broker.AnyKey
+		}, protocol.AnyKey
 	case Sync:
 		return func(c *broker.Call) bool {
 			req, ok := c.Request.(*kmsg.SyncGroupRequest)
@@ -106,17 +107,17 @@ func stepRequests(s Step) (when func(*broker.Call) bool, key wire.Key) {
 	case RevokeAck:
 		return heartbeat(func(r *kmsg.ConsumerGroupHeartbeatRequest) bool { return r.MemberEpoch > 0 && r.Topics != nil }), wire.ConsumerGroupHeartbeat
 	case Commit:
-		return func(c *broker.Call) bool { return c.Key == wire.OffsetCommit || c.Key == wire.TxnOffsetCommit }, broker.AnyKey
+		return func(c *broker.Call) bool { return c.Key == wire.OffsetCommit || c.Key == wire.TxnOffsetCommit }, protocol.AnyKey
 	case Beat:
 		return func(c *broker.Call) bool {
 			return c.Key == wire.Heartbeat || heartbeat(func(r *kmsg.ConsumerGroupHeartbeatRequest) bool { return r.MemberEpoch > 0 })(c)
-		}, broker.AnyKey
+		}, protocol.AnyKey
 	case Leave:
 		return func(c *broker.Call) bool {
 			return c.Key == wire.LeaveGroup || heartbeat(func(r *kmsg.ConsumerGroupHeartbeatRequest) bool { return r.MemberEpoch < 0 })(c)
-		}, broker.AnyKey
+		}, protocol.AnyKey
 	}
-	return nil, broker.AnyKey
+	return nil, protocol.AnyKey
 }
 
 // unreachedSteps says of each step why nothing may come there though the group has members. Of a Commit it depends on what came before: see [Group.uncommitted].

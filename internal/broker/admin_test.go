@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -49,7 +50,7 @@ func TestQuotaEntities(t *testing.T) {
 		}
 		require.Equal(t, c.ok, err == nil, "%s: %v", c.what, err)
 		if !c.ok {
-			require.Equal(t, wire.InvalidRequest, err.code, c.what)
+			require.Equal(t, wire.InvalidRequest, err.Code, c.what)
 		}
 	}
 }
@@ -90,9 +91,9 @@ func TestQuotaFilters(t *testing.T) {
 		"another way":         {{quotaUser, 7, nil}},
 		"an address and more": {{quotaUser, matchAny, nil}, {quotaIP, matchAny, nil}},
 	} {
-		require.Equal(t, wire.InvalidRequest, checkQuotaFilter(ms).code, what)
+		require.Equal(t, wire.InvalidRequest, checkQuotaFilter(ms).Code, what)
 	}
-	require.Equal(t, wire.UnsupportedVersion, checkQuotaFilter([]quotaMatch{{"group", matchAny, nil}}).code)
+	require.Equal(t, wire.UnsupportedVersion, checkQuotaFilter([]quotaMatch{{"group", matchAny, nil}}).Code)
 }
 
 // The example of RFC 7677, section 3: user "user", password "pencil", SCRAM-SHA-256.
@@ -336,7 +337,7 @@ func TestScramChangesOfOneUser(t *testing.T) {
 		req.Upsertions, req.Deletions = c.ups, c.dels
 		code := wire.None
 		if err := s.check(req)["has"]; err != nil {
-			code = err.code
+			code = err.Code
 		}
 		require.Equal(t, c.want, code, c.what)
 	}
@@ -375,7 +376,7 @@ func TestDeletingTheOffsetsTopic(t *testing.T) {
 	require.Equal(t, wire.None, commit())
 	require.EqualValues(t, 7, committed())
 	del := kmsg.NewPtrDeleteTopicsRequest()
-	del.Version, del.TopicNames = 4, []string{offsetsTopic}
+	del.Version, del.TopicNames = 4, []string{protocol.OffsetsTopic}
 	require.Zero(t, cl.ask(del).(*kmsg.DeleteTopicsResponse).Topics[0].ErrorCode)
 	require.Equal(t, wire.NotCoordinator, commit())
 	find()

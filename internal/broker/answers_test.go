@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -26,7 +27,7 @@ func TestEveryAPIHasATableOfErrors(t *testing.T) {
 		}
 	}
 	for _, key := range keys {
-		codes := answersOf(key)
+		codes := protocol.ErrorCodes(key)
 		if !Served(key) {
 			require.Nil(t, codes, "%s", key)
 			continue
@@ -35,7 +36,7 @@ func TestEveryAPIHasATableOfErrors(t *testing.T) {
 		require.Contains(t, codes, wire.UnknownServerError, "%s", key)
 		require.NotContains(t, codes, wire.None, "%s", key)
 		for _, code := range wire.Codes() {
-			err := CheckFail(key, code)
+			err := protocol.CheckFail(key, code)
 			if known := slices.Contains(codes, code); known {
 				require.NoError(t, err, "%s %s", key, code)
 				continue
@@ -47,7 +48,7 @@ func TestEveryAPIHasATableOfErrors(t *testing.T) {
 			require.ErrorContains(t, err, "Forced()")
 		}
 	}
-	require.ErrorContains(t, CheckFail(52, wire.UnknownServerError), "key 52 is not served here")
+	require.ErrorContains(t, protocol.CheckFail(52, wire.UnknownServerError), "key 52 is not served here")
 }
 
 // Every error that a real Kafka answered in a recording is in the table of its API.
@@ -93,7 +94,7 @@ func TestRecordedErrorsAreInTheTables(t *testing.T) {
 					recorded[key] = map[wire.Code]bool{}
 				}
 				recorded[key][code] = true
-				require.NoError(t, CheckFail(key, code), "%s, step %d", path, i)
+				require.NoError(t, protocol.CheckFail(key, code), "%s, step %d", path, i)
 			})
 		}
 		return nil

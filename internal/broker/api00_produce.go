@@ -3,6 +3,7 @@ package broker
 import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/wire"
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
@@ -36,7 +37,7 @@ type produceEntry struct {
 	verification partitionlog.Verification // the coordinator's word on a transactional batch
 }
 
-func (h *dataHandler) produce(r *request) (answer, error) {
+func (h *dataHandler) produce(r *request) (protocol.Response, error) {
 	p := &producing{h: h, r: r, req: r.body.(*kmsg.ProduceRequest)}
 	defer h.produces.Add(1)
 	p.collect()
@@ -279,7 +280,7 @@ func (e *produceEntry) answerBad() {
 	e.refuse(e.bad, -1)
 }
 
-func (p *producing) answer() answer {
+func (p *producing) answer() protocol.Response {
 	resp := p.req.ResponseKind().(*kmsg.ProduceResponse)
 	var nodes hintedNodes
 	type topicKey struct {

@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/fetchsession"
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -67,7 +68,7 @@ type fetching struct {
 	response wire.FetchResponse
 }
 
-func (h *dataHandler) fetch(r *request) (answer, error) {
+func (h *dataHandler) fetch(r *request) (protocol.Response, error) {
 	req := r.body.(*kmsg.FetchRequest)
 	f := h.newFetching(r, req)
 	defer f.forget()
@@ -81,7 +82,7 @@ func (h *dataHandler) fetch(r *request) (answer, error) {
 		return f.incremental(req, id, epoch)
 	}
 	if !f.sessions.close(id, "closed by its client") {
-		return errorResponse(r.body, wire.UnknownServerError), nil
+		return protocol.ErrorResponse(r.body, wire.UnknownServerError), nil
 	}
 	return f.full(req, kind)
 }
@@ -169,7 +170,7 @@ func forgotten(req *kmsg.FetchRequest) []fetchsession.Partition {
 func validIsolation(level int8) bool { return level == 0 || level == 1 }
 
 // full answers all partitions of the request, and may open a session.
-func (f *fetching) full(req *kmsg.FetchRequest, kind fetchsession.Kind) (answer, error) {
+func (f *fetching) full(req *kmsg.FetchRequest, kind fetchsession.Kind) (protocol.Response, error) {
 	list := fetchsession.Merge(f.partitions(req), f.byID)
 	opening := &openSession{}
 	f.box = &opening.inbox
@@ -187,7 +188,7 @@ func (f *fetching) full(req *kmsg.FetchRequest, kind fetchsession.Kind) (answer,
 	}
 	if !validIsolation(req.IsolationLevel) && f.reads() {
 		f.release()
-		return errorResponse(f.r.body, wire.UnknownServerError), nil
+		return protocol.ErrorResponse(f.r.body, wire.UnknownServerError), nil
 	}
 	f.readAll()
 	if !f.answerNow() {
@@ -200,7 +201,7 @@ func (f *fetching) full(req *kmsg.FetchRequest, kind fetchsession.Kind) (answer,
 
 	if !f.build(func(int) bool { return true }) {
 		f.release()
-		return errorResponse(f.r.body, wire.UnknownServerError), nil
+		return protocol.ErrorResponse(f.r.body, wire.UnknownServerError), nil
 	}
 	id := fetchsession.NoSession
 	if kind == fetchsession.Full {
@@ -264,10 +265,10 @@ func (f *fetching) release() {
 }
 
 // incremental changes and reads a session.
-func (f *fetching) incremental(req *kmsg.FetchRequest, id, epoch int32) (answer, error) {
+func (f *fetching) incremental(req *kmsg.FetchRequest, id, epoch int32) (protocol.Response, error) {
 	sh := f.sessions.shardOf(id)
 	if sh == nil {
-		return errorResponse(f.r.body, wire.UnknownServerError), nil
+		return protocol.ErrorResponse(f.r.body, wire.UnknownServerError), nil
 	}
 	named, left := f.partitions(req), forgotten(req)
 
@@ -318,7 +319,7 @@ func (f *fetching) incremental(req *kmsg.FetchRequest, id, epoch int32) (answer,
 }
 
 // incrementalAnswer reads what is due in the session and answers it. With the session's lock.
-func (f *fetching) incrementalAnswer(req *kmsg.FetchRequest, epoch int32) (answer, error) {
+func (f *fetching) incrementalAnswer(req *kmsg.FetchRequest, epoch int32) (protocol.Response, error) {
 	o := f.session
 	if !validIsolation(req.IsolationLevel) {
 		o.s.TouchAll() // each member counts, due or not
@@ -327,7 +328,7 @@ func (f *fetching) incrementalAnswer(req *kmsg.FetchRequest, epoch int32) (answe
 			f.start(t)
 		}
 		if f.reads() {
-			return errorResponse(f.r.body, wire.UnknownServerError), nil
+			return protocol.ErrorResponse(f.r.body, wire.UnknownServerError), nil
 		}
 	}
 	o.s.StartReading(f.reading)
@@ -355,7 +356,7 @@ func (f *fetching) incrementalAnswer(req *kmsg.FetchRequest, epoch int32) (answe
 
 	if !f.build(func(i int) bool { return o.s.Answer(f.targets[i].member, f.result(i)) }) {
 		o.s.TouchAll() // what was read has not been answered
-		return errorResponse(f.r.body, wire.UnknownServerError), nil
+		return protocol.ErrorResponse(f.r.body, wire.UnknownServerError), nil
 	}
 	return f.end(o.s.ID()), nil
 }
@@ -375,7 +376,7 @@ func (f *fetching) takeDue() {
 }
 
 // sessionError is an answer without partitions.
-func (f *fetching) sessionError(code wire.Code, session int32) answer {
+func (f *fetching) sessionError(code wire.Code, session int32) protocol.Response {
 	f.response = wire.FetchResponse{ErrorCode: code, SessionID: session}
 	return &f.response
 }
@@ -442,11 +443,11 @@ func (f *fetching) zeroIDBreaks() bool {
 }
 
 // end completes the answer.
-func (f *fetching) end(session int32) answer {
+func (f *fetching) end(session int32) protocol.Response {
 	if f.r.version < 12 { // a session remembers what a request of v12 asked for; Kafka fails when it writes that
 		for i := range f.named {
 			if f.named[i].DivergingEpoch != (wire.EpochEndOffset{Epoch: -1, EndOffset: -1}) {
-				return errorResponse(f.r.body, wire.UnsupportedVersion)
+				return protocol.ErrorResponse(f.r.body, wire.UnsupportedVersion)
 			}
 		}
 	}

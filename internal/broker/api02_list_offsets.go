@@ -3,6 +3,7 @@ package broker
 import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/wire"
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
@@ -13,26 +14,26 @@ import (
 // debuggingReplica may read from any replica.
 const debuggingReplica = -2
 
-func (h *dataHandler) listOffsets(r *request) (answer, error) {
+func (h *dataHandler) listOffsets(r *request) (protocol.Response, error) {
 	req := r.body.(*kmsg.ListOffsetsRequest)
 	if !validIsolation(req.IsolationLevel) {
-		return errorResponse(r.body, wire.UnknownServerError), nil
+		return protocol.ErrorResponse(r.body, wire.UnknownServerError), nil
 	}
-	times := map[topicPartition]int{} // how often the request names each
+	times := map[protocol.TopicPartition]int{} // how often the request names each
 	for i := range req.Topics {
 		for j := range req.Topics[i].Partitions {
-			times[topicPartition{topic: req.Topics[i].Topic, partition: req.Topics[i].Partitions[j].Partition}]++
+			times[protocol.TopicPartition{Topic: req.Topics[i].Topic, Partition: req.Topics[i].Partitions[j].Partition}]++
 		}
 	}
 	scratch := h.Meta.codecs.Get().(*partitionlog.Codecs)
 	defer h.Meta.codecs.Put(scratch)
 	resp := req.ResponseKind().(*kmsg.ListOffsetsResponse)
-	var named mentions
+	var named protocol.PartitionIndex
 	for i := range req.Topics {
 		t := &req.Topics[i]
 		for j := range t.Partitions {
 			p := &t.Partitions[j]
-			at, _, first := named.place(t.Topic, p.Partition)
+			at, _, first := named.Place(t.Topic, p.Partition)
 			if !first {
 				continue
 			}
@@ -42,7 +43,7 @@ func (h *dataHandler) listOffsets(r *request) (answer, error) {
 			}
 			found := partitionlog.OffsetResult{Timestamp: -1, Offset: -1, LeaderEpoch: -1}
 			switch {
-			case times[topicPartition{topic: t.Topic, partition: p.Partition}] > 1:
+			case times[protocol.TopicPartition{Topic: t.Topic, Partition: p.Partition}] > 1:
 				found.Code = int16(wire.InvalidRequest)
 			case !partitionlog.ListOffsetsAllows(p.Timestamp, r.version):
 				found.Code = int16(wire.UnsupportedVersion)
@@ -79,11 +80,6 @@ func (h *dataHandler) listOffset(r *request, req *kmsg.ListOffsetsRequest, topic
 		found.Code = int16(wire.LeaderNotAvailable)
 	}
 	return found
-}
-
-type topicPartition struct {
-	topic     string
-	partition int32
 }
 
 // replica finds a partition of a request by name, with Kafka's checks in order: unknown 3, not on this node 6, the request's idea of

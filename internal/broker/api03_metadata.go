@@ -5,32 +5,23 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
-// Metadata, key 3, versions 0-13.
-//   v1: null asks for all topics, empty for none; v4: AllowAutoTopicCreation; v8: authorized operations;
-//   v10: topic ids in the answer; v12: topics may be asked for by id; v13: top-level error.
-
-const (
-	noOperations      = -1 << 31 // not asked for
-	topicOperations   = 3576     // what ANONYMOUS may do without an authorizer
-	clusterOperations = 8096
-)
-
-func (h *adminHandler) metadata(r *request) (answer, error) {
+func (h *adminHandler) metadata(r *request) (protocol.Response, error) {
 	req := r.body.(*kmsg.MetadataRequest)
 	m := h.Meta.Load()
 	resp := req.ResponseKind().(*kmsg.MetadataResponse)
 	if code := checkMetadataRequest(req); code != wire.None {
-		return metadataError(req, code), nil
+		return protocol.MetadataError(req, code), nil
 	}
 	h.OnMetadata(r)
 	h.describeBrokers(r, m, resp)
 	resp.ClusterID = &h.Meta.clusterID
-	resp.AuthorizedOperations = noOperations
+	resp.AuthorizedOperations = protocol.NoOperations
 	if req.IncludeClusterAuthorizedOperations {
-		resp.AuthorizedOperations = clusterOperations
+		resp.AuthorizedOperations = protocol.ClusterOperations
 	}
 	if req.Topics == nil || r.version == 0 && len(req.Topics) == 0 {
 		h.Journal.strays.add(r.client, allTopics)
@@ -52,7 +43,7 @@ func (h *adminHandler) metadata(r *request) (answer, error) {
 		}
 		seen[name] = true
 		if code := r.failedTopic(name, [16]byte{}); code != wire.None {
-			resp.Topics = append(resp.Topics, unknownTopic(&name, [16]byte{}, code))
+			resp.Topics = append(resp.Topics, protocol.UnknownTopic(&name, [16]byte{}, code))
 			continue
 		}
 		if known := m.topic(name); known != nil {
@@ -60,17 +51,17 @@ func (h *adminHandler) metadata(r *request) (answer, error) {
 			continue
 		}
 		code := wire.UnknownTopicOrPartition
-		if validateTopicName(name) != nil {
+		if protocol.ValidateTopicName(name) != nil {
 			code = wire.InvalidTopicException
 		} else if h.autoCreates(r, req) {
 			create = append(create, name)
 		} else {
 			h.Journal.strays.add(r.client, name)
 		}
-		t := unknownTopic(&name, [16]byte{}, code)
-		t.IsInternal = isInternal(name)
+		t := protocol.UnknownTopic(&name, [16]byte{}, code)
+		t.IsInternal = protocol.IsInternal(name)
 		if req.IncludeTopicAuthorizedOperations {
-			t.AuthorizedOperations = topicOperations
+			t.AuthorizedOperations = protocol.TopicOperations
 		}
 		resp.Topics = append(resp.Topics, t)
 	}
@@ -109,11 +100,11 @@ func (h *adminHandler) metadataByID(r *request, m *metadata, req *kmsg.MetadataR
 		}
 		seen[t.TopicID] = true
 		if code := r.failedTopic("", t.TopicID); code != wire.None {
-			resp.Topics = append(resp.Topics, unknownTopic(nil, t.TopicID, code))
+			resp.Topics = append(resp.Topics, protocol.UnknownTopic(nil, t.TopicID, code))
 		} else if known := m.topicByID(t.TopicID); known != nil {
 			resp.Topics = append(resp.Topics, h.describeTopic(r, m, req, known))
 		} else {
-			resp.Topics = append(resp.Topics, unknownTopic(nil, t.TopicID, wire.UnknownTopicID))
+			resp.Topics = append(resp.Topics, protocol.UnknownTopic(nil, t.TopicID, wire.UnknownTopicID))
 		}
 	}
 }
@@ -145,19 +136,12 @@ func rackPtr(rack string) *string {
 	return &rack
 }
 
-func unknownTopic(name *string, id [16]byte, code wire.Code) kmsg.MetadataResponseTopic {
-	t := kmsg.NewMetadataResponseTopic()
-	t.ErrorCode, t.Topic, t.TopicID = int16(code), name, id
-	t.AuthorizedOperations = noOperations
-	return t
-}
-
 func (h *adminHandler) describeTopic(r *request, m *metadata, req *kmsg.MetadataRequest, known *topic) kmsg.MetadataResponseTopic {
 	t := kmsg.NewMetadataResponseTopic()
 	t.Topic, t.TopicID, t.IsInternal = &known.name, known.id, known.internal
-	t.AuthorizedOperations = noOperations
+	t.AuthorizedOperations = protocol.NoOperations
 	if req.IncludeTopicAuthorizedOperations {
-		t.AuthorizedOperations = topicOperations
+		t.AuthorizedOperations = protocol.TopicOperations
 	}
 	t.Partitions = make([]kmsg.MetadataResponseTopicPartition, len(known.partitions))
 	for i, p := range known.partitions {
@@ -190,28 +174,13 @@ func leaderWith(code wire.Code, leader int32) int32 {
 	return -1
 }
 
-func metadataError(req *kmsg.MetadataRequest, code wire.Code) *kmsg.MetadataResponse {
-	resp := req.ResponseKind().(*kmsg.MetadataResponse)
-	resp.AuthorizedOperations = noOperations
-	resp.ControllerID = -1
-	resp.ErrorCode = int16(code)
-	for _, t := range req.Topics {
-		name := t.Topic
-		if name == nil {
-			name = kmsg.StringPtr("")
-		}
-		resp.Topics = append(resp.Topics, unknownTopic(name, t.TopicID, code))
-	}
-	return resp
-}
-
 // autoCreate makes topics that a Metadata request named, with the broker's defaults. One that can't be created is left out: the
 // client goes on hearing that it is unknown. On the loop.
 func (h *adminHandler) autoCreate(client string, names []string) {
 	m := h.Meta.Load()
 	var plans []*topicPlan
 	for _, name := range names {
-		if isInternal(name) {
+		if protocol.IsInternal(name) {
 			h.Meta.createInternal(name)
 			continue
 		}
@@ -219,8 +188,8 @@ func (h *adminHandler) autoCreate(client string, names []string) {
 		if err == nil {
 			plans = append(plans, p)
 			h.Journal.created.add(client, name)
-		} else if err.code != wire.TopicAlreadyExists { // created since the client asked
-			h.Log.Warn("a topic can't be created automatically", "topic", name, "reason", err.text)
+		} else if err.Code != wire.TopicAlreadyExists { // created since the client asked
+			h.Log.Warn("a topic can't be created automatically", "topic", name, "reason", err.Text)
 		}
 	}
 	if len(plans) > 0 {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/javatext"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
@@ -16,31 +17,31 @@ import (
 //	OffsetCommit 8 (v2-10) · JoinGroup 11 (v0-9) · Heartbeat 12 (v0-4) · LeaveGroup 13 (v0-5) · SyncGroup 14 (v0-5) ·
 //	OffsetDelete 47 (v0) · ConsumerGroupHeartbeat 68 (v0-1, KIP-848)
 
-func (co *coordinator) offsetCommit(r *request) (answer, error) {
+func (co *coordinator) offsetCommit(r *request) (protocol.Response, error) {
 	return co.toGroup(r, r.body.(*kmsg.OffsetCommitRequest).Group)
 }
 
-func (co *coordinator) joinGroup(r *request) (answer, error) {
+func (co *coordinator) joinGroup(r *request) (protocol.Response, error) {
 	return co.toGroup(r, r.body.(*kmsg.JoinGroupRequest).Group)
 }
 
-func (co *coordinator) heartbeat(r *request) (answer, error) {
+func (co *coordinator) heartbeat(r *request) (protocol.Response, error) {
 	return co.toGroup(r, r.body.(*kmsg.HeartbeatRequest).Group)
 }
 
-func (co *coordinator) leaveGroup(r *request) (answer, error) {
+func (co *coordinator) leaveGroup(r *request) (protocol.Response, error) {
 	return co.toGroup(r, r.body.(*kmsg.LeaveGroupRequest).Group)
 }
 
-func (co *coordinator) syncGroup(r *request) (answer, error) {
+func (co *coordinator) syncGroup(r *request) (protocol.Response, error) {
 	return co.toGroup(r, r.body.(*kmsg.SyncGroupRequest).Group)
 }
 
-func (co *coordinator) offsetDelete(r *request) (answer, error) {
+func (co *coordinator) offsetDelete(r *request) (protocol.Response, error) {
 	return co.toGroup(r, r.body.(*kmsg.OffsetDeleteRequest).Group)
 }
 
-func (co *coordinator) consumerGroupHeartbeat(r *request) (answer, error) {
+func (co *coordinator) consumerGroupHeartbeat(r *request) (protocol.Response, error) {
 	return co.toGroup(r, r.body.(*kmsg.ConsumerGroupHeartbeatRequest).Group)
 }
 
@@ -49,12 +50,12 @@ func (co *coordinator) consumerGroupHeartbeat(r *request) (answer, error) {
 //	OffsetFetch 9 (v1-10; several groups from v8) · DescribeGroups 15 (v0-6) · ListGroups 16 (v0-5) · DeleteGroups 42 (v0-2) ·
 //	ConsumerGroupDescribe 69 (v0-1)
 
-func (co *coordinator) offsetFetch(r *request) (answer, error) {
+func (co *coordinator) offsetFetch(r *request) (protocol.Response, error) {
 	req := r.body.(*kmsg.OffsetFetchRequest)
 	if r.version < 8 {
 		return co.toGroup(r, req.Group)
 	}
-	return eventloop.Call(co.Loop, func() answer {
+	return eventloop.Call(co.Loop, func() protocol.Response {
 		resp := req.ResponseKind().(*kmsg.OffsetFetchResponse)
 		for _, g := range req.Groups {
 			one := *req
@@ -65,9 +66,9 @@ func (co *coordinator) offsetFetch(r *request) (answer, error) {
 	})
 }
 
-func (co *coordinator) describeGroups(r *request) (answer, error) {
+func (co *coordinator) describeGroups(r *request) (protocol.Response, error) {
 	req := r.body.(*kmsg.DescribeGroupsRequest)
-	return eventloop.Call(co.Loop, func() answer {
+	return eventloop.Call(co.Loop, func() protocol.Response {
 		resp := req.ResponseKind().(*kmsg.DescribeGroupsResponse)
 		co.askEach(r, req.Groups, func(names []string) kmsg.Request {
 			part := *req
@@ -80,12 +81,12 @@ func (co *coordinator) describeGroups(r *request) (answer, error) {
 	})
 }
 
-func (co *coordinator) consumerGroupDescribe(r *request) (answer, error) {
+func (co *coordinator) consumerGroupDescribe(r *request) (protocol.Response, error) {
 	req := r.body.(*kmsg.ConsumerGroupDescribeRequest)
 	if !co.consumerProtocol { // without it the groups are answered in the order asked, not by coordinator
 		return groups.Refuse(req, int16(wire.UnsupportedVersion)), nil
 	}
-	return eventloop.Call(co.Loop, func() answer {
+	return eventloop.Call(co.Loop, func() protocol.Response {
 		resp := req.ResponseKind().(*kmsg.ConsumerGroupDescribeResponse)
 		ask := func(names []string) kmsg.Request {
 			part := *req
@@ -109,9 +110,9 @@ func (co *coordinator) consumerGroupDescribe(r *request) (answer, error) {
 }
 
 // deleteGroups deletes the groups of a partition in the order of Kafka's set of them; a group named twice is deleted once.
-func (co *coordinator) deleteGroups(r *request) (answer, error) {
+func (co *coordinator) deleteGroups(r *request) (protocol.Response, error) {
 	req := r.body.(*kmsg.DeleteGroupsRequest)
-	return eventloop.Call(co.Loop, func() answer {
+	return eventloop.Call(co.Loop, func() protocol.Response {
 		resp := req.ResponseKind().(*kmsg.DeleteGroupsResponse)
 		done := make(map[string]bool, len(req.Groups))
 		var names []string
@@ -133,9 +134,9 @@ func (co *coordinator) deleteGroups(r *request) (answer, error) {
 }
 
 // listGroups lists the groups that this broker coordinates, partition by partition in the order of Kafka's table of coordinators.
-func (co *coordinator) listGroups(r *request) (answer, error) {
+func (co *coordinator) listGroups(r *request) (protocol.Response, error) {
 	req := r.body.(*kmsg.ListGroupsRequest)
-	return eventloop.Call(co.Loop, func() answer {
+	return eventloop.Call(co.Loop, func() protocol.Response {
 		resp := req.ResponseKind().(*kmsg.ListGroupsResponse)
 		mine := slices.DeleteFunc(slices.Clone(co.order), func(p int32) bool { return co.shards[p].node != r.nodeID })
 		for _, p := range javatext.ConcurrentMapOrder(mine, offsetsPartitionHash) {

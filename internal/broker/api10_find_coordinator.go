@@ -8,16 +8,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/wire"
-)
-
-// FindCoordinator, key 10, versions 0-6.
-//   v1: key type; v3: flexible; v4: many keys (KIP-699); v6: share groups (KIP-932).
-
-const (
-	coordinatorGroup       = 0
-	coordinatorTransaction = 1
-	coordinatorShare       = 2
 )
 
 // found is the answer for one key.
@@ -29,7 +21,7 @@ type found struct {
 	port int32
 }
 
-func (co *coordinator) findCoordinator(r *request) (answer, error) {
+func (co *coordinator) findCoordinator(r *request) (protocol.Response, error) {
 	req := r.body.(*kmsg.FindCoordinatorRequest)
 	resp := req.ResponseKind().(*kmsg.FindCoordinatorResponse)
 	keys := req.CoordinatorKeys
@@ -42,7 +34,7 @@ func (co *coordinator) findCoordinator(r *request) (answer, error) {
 			return nil, err
 		}
 		// A member asks for its one group. Who asks for many looks at them, and the loop is spared a step for each.
-		if len(keys) == 1 && req.CoordinatorType == coordinatorGroup && f.code == wire.None && !co.options.KafkaTimings {
+		if len(keys) == 1 && req.CoordinatorType == protocol.CoordinatorGroup && f.code == wire.None && !co.options.KafkaTimings {
 			co.Loop.Post(func() { co.lookedUp(f.node, key) })
 		}
 		if r.version < 4 {
@@ -56,29 +48,12 @@ func (co *coordinator) findCoordinator(r *request) (answer, error) {
 		c := kmsg.NewFindCoordinatorResponseCoordinator()
 		c.Key, c.ErrorCode, c.NodeID, c.Host, c.Port = key, int16(f.code), f.node, f.host, f.port
 		c.ErrorMessage = kmsg.StringPtr("")
-		if f.code == wire.InvalidRequest && req.CoordinatorType != coordinatorShare {
+		if f.code == wire.InvalidRequest && req.CoordinatorType != protocol.CoordinatorShare {
 			c.ErrorMessage = &f.text // only the refusal of an unknown type has a text here
 		}
 		resp.Coordinators = append(resp.Coordinators, c)
 	}
 	return resp, nil
-}
-
-func findCoordinatorError(req *kmsg.FindCoordinatorRequest, code wire.Code, text string) *kmsg.FindCoordinatorResponse {
-	resp := req.ResponseKind().(*kmsg.FindCoordinatorResponse)
-	if text == "" {
-		text = code.String() // never null
-	}
-	if req.Version < 4 {
-		resp.ErrorCode, resp.ErrorMessage, resp.NodeID, resp.Port = int16(code), &text, -1, -1
-		return resp
-	}
-	for _, key := range req.CoordinatorKeys {
-		c := kmsg.NewFindCoordinatorResponseCoordinator()
-		c.Key, c.ErrorCode, c.ErrorMessage, c.NodeID, c.Port = key, int16(code), &text, -1, -1
-		resp.Coordinators = append(resp.Coordinators, c)
-	}
-	return resp
 }
 
 func notFound(code wire.Code, text string) found {
@@ -88,15 +63,15 @@ func notFound(code wire.Code, text string) found {
 func (co *coordinator) coordinatorOf(r *request, kind int8, key string) (found, error) {
 	var topicName string
 	switch {
-	case kind == coordinatorGroup:
-		topicName = offsetsTopic
-	case kind == coordinatorTransaction:
-		topicName = transactionsTopic
-	case kind == coordinatorShare && r.version >= 6:
+	case kind == protocol.CoordinatorGroup:
+		topicName = protocol.OffsetsTopic
+	case kind == protocol.CoordinatorTransaction:
+		topicName = protocol.TransactionsTopic
+	case kind == protocol.CoordinatorShare && r.version >= 6:
 		if !shareKey(key) {
 			return notFound(wire.InvalidRequest, "Invalid share coordinator key: "+key), nil
 		}
-		topicName = shareStateTopic
+		topicName = protocol.ShareStateTopic
 	default:
 		return notFound(wire.InvalidRequest, "Invalid coordinator type "+strconv.Itoa(int(kind))), nil
 	}

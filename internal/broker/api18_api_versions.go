@@ -3,6 +3,7 @@ package broker
 import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -24,7 +25,7 @@ func softwareName(s string) bool {
 	return s != ""
 }
 
-func (h *adminHandler) apiVersions(r *request) (answer, error) {
+func (h *adminHandler) apiVersions(r *request) (protocol.Response, error) {
 	req := r.body.(*kmsg.ApiVersionsRequest)
 	resp := req.ResponseKind().(*kmsg.ApiVersionsResponse)
 	if r.version >= 3 {
@@ -34,8 +35,8 @@ func (h *adminHandler) apiVersions(r *request) (answer, error) {
 		}
 		r.session.software, r.session.softwareVersion = req.ClientSoftwareName, req.ClientSoftwareVersion
 	}
-	resp.ApiKeys = make([]kmsg.ApiVersionsResponseApiKey, 0, maxKey)
-	for k := range wire.Key(maxKey) {
+	resp.ApiKeys = make([]kmsg.ApiVersionsResponseApiKey, 0, protocol.MaxKey)
+	for k := range wire.Key(protocol.MaxKey) {
 		min, max, ok := wire.Advertised(k)
 		if !ok || !h.Served(k) {
 			continue
@@ -67,15 +68,4 @@ func (h *adminHandler) features(r *request, resp *kmsg.ApiVersionsResponse) {
 			resp.FinalizedFeatures = append(resp.FinalizedFeatures, s)
 		}
 	}
-}
-
-// apiVersionsUnsupported answers an ApiVersions of a version that isn't known, in the v0 form, so that the client can ask again.
-func apiVersionsUnsupported() answer {
-	resp := kmsg.NewPtrApiVersionsResponse()
-	resp.ErrorCode = int16(wire.UnsupportedVersion)
-	a := kmsg.NewApiVersionsResponseApiKey()
-	a.ApiKey = int16(wire.ApiVersions)
-	_, a.MaxVersion, _ = wire.Advertised(wire.ApiVersions)
-	resp.ApiKeys = append(resp.ApiKeys, a)
-	return resp
 }

@@ -6,6 +6,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/config"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
@@ -19,26 +20,26 @@ const maxPartitionsPerRequest = 10_000
 // maxBatchRecords bounds what the controller writes to its log for one request: a record for each topic, each setting and each partition.
 const maxBatchRecords = 10_000
 
-func (h *adminHandler) createTopics(r *request) (answer, error) {
+func (h *adminHandler) createTopics(r *request) (protocol.Response, error) {
 	req := r.body.(*kmsg.CreateTopicsRequest)
-	return eventloop.Call(h.Loop, func() answer { return h.createWanted(r, req) })
+	return eventloop.Call(h.Loop, func() protocol.Response { return h.createWanted(r, req) })
 }
 
 // createWanted checks the topics of a request, each for itself, and creates those that are right. On the loop.
-func (h *adminHandler) createWanted(r *request, req *kmsg.CreateTopicsRequest) answer {
+func (h *adminHandler) createWanted(r *request, req *kmsg.CreateTopicsRequest) protocol.Response {
 	resp := req.ResponseKind().(*kmsg.CreateTopicsResponse)
 	times := map[string]int{}
 	for _, t := range req.Topics {
 		times[t.Topic]++
 	}
 	forController := func(t kmsg.CreateTopicsRequestTopic) bool {
-		return times[t.Topic] == 1 && t.Topic != controllerTopic
+		return times[t.Topic] == 1 && t.Topic != protocol.ControllerTopic
 	}
-	if outOfTime(req.TimeoutMillis) && slices.ContainsFunc(req.Topics, forController) {
-		return errorResponse(req, wire.RequestTimedOut)
+	if protocol.TimedOut(req.TimeoutMillis) && slices.ContainsFunc(req.Topics, forController) {
+		return protocol.ErrorResponse(req, wire.RequestTimedOut)
 	}
 	if h.countWanted(req, times) > maxPartitionsPerRequest {
-		return errorWithText(req, wire.PolicyViolation, "Excessively large number of partitions per request.")
+		return protocol.ErrorWithText(req, wire.PolicyViolation, "Excessively large number of partitions per request.")
 	}
 	m := h.Meta.Load()
 	mutations := h.Quotas.mutations(r, 6)
@@ -50,11 +51,11 @@ func (h *adminHandler) createWanted(r *request, req *kmsg.CreateTopicsRequest) a
 		case n < 0:
 			continue
 		case n > 1:
-			refused = append(refused, createError(t.Topic, refuse(wire.InvalidRequest, "Duplicate topic name.")))
+			refused = append(refused, protocol.CreateTopicError(t.Topic, protocol.Reject(wire.InvalidRequest, "Duplicate topic name.")))
 			times[t.Topic] = -1 // answered once
 			continue
-		case t.Topic == controllerTopic:
-			prohibited = append(prohibited, createError(t.Topic, errControllerTopic))
+		case t.Topic == protocol.ControllerTopic:
+			prohibited = append(prohibited, protocol.CreateTopicError(t.Topic, errControllerTopic))
 			continue
 		}
 		w := wantedTopic{name: t.Topic, partitions: t.NumPartitions, replicas: t.ReplicationFactor, assignments: t.ReplicaAssignment}
@@ -66,11 +67,11 @@ func (h *adminHandler) createWanted(r *request, req *kmsg.CreateTopicsRequest) a
 			err = mutations.take(len(p.assignments)) // also with validate_only
 		}
 		if err != nil {
-			resp.Topics = append(resp.Topics, createError(t.Topic, err))
+			resp.Topics = append(resp.Topics, protocol.CreateTopicError(t.Topic, err))
 			continue
 		}
 		if records += p.records(); records > maxBatchRecords {
-			return errorWithText(req, wire.PolicyViolation, "Unable to perform excessively large batch operation.")
+			return protocol.ErrorWithText(req, wire.PolicyViolation, "Unable to perform excessively large batch operation.")
 		}
 		plans = append(plans, p)
 		resp.Topics = append(resp.Topics, h.createdTopic(r, p))
@@ -96,7 +97,7 @@ func (p *topicPlan) records() int {
 func (h *adminHandler) countWanted(req *kmsg.CreateTopicsRequest, times map[string]int) (sum int64) {
 	for _, t := range req.Topics {
 		switch {
-		case times[t.Topic] > 1 || t.Topic == controllerTopic:
+		case times[t.Topic] > 1 || t.Topic == protocol.ControllerTopic:
 		case len(t.ReplicaAssignment) > 0:
 			sum += int64(len(t.ReplicaAssignment))
 		case t.NumPartitions <= 0: // 0 and the like are refused later; until then they count like -1
@@ -106,13 +107,6 @@ func (h *adminHandler) countWanted(req *kmsg.CreateTopicsRequest, times map[stri
 		}
 	}
 	return sum
-}
-
-func createError(name string, err *topicError) kmsg.CreateTopicsResponseTopic {
-	t := kmsg.NewCreateTopicsResponseTopic()
-	t.Topic, t.ErrorCode, t.ErrorMessage = name, int16(err.code), message(err.text)
-	t.NumPartitions, t.ReplicationFactor, t.Configs = -1, -1, []kmsg.CreateTopicsResponseTopicConfig{}
-	return t
 }
 
 func (h *adminHandler) createdTopic(r *request, p *topicPlan) kmsg.CreateTopicsResponseTopic {

@@ -4,25 +4,26 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
 // DeleteTopics, key 20, versions 1-6.
 //   v4: flexible; v5: messages and quota errors (KIP-599); v6: topics by id (KIP-516).
 
-func (h *adminHandler) deleteTopics(r *request) (answer, error) {
+func (h *adminHandler) deleteTopics(r *request) (protocol.Response, error) {
 	req := r.body.(*kmsg.DeleteTopicsRequest)
 	if !h.Meta.settings(r.nodeID).Bool("delete.topic.enable") {
 		code := wire.TopicDeletionDisabled
 		if r.version < 3 {
 			code = wire.InvalidRequest
 		}
-		return errorWithText(req, code, "Topic deletion is disabled."), nil
+		return protocol.ErrorWithText(req, code, "Topic deletion is disabled."), nil
 	}
-	if outOfTime(req.TimeoutMillis) && anyMeantOnce(namedTopics(req)) {
-		return errorResponse(req, wire.RequestTimedOut), nil
+	if protocol.TimedOut(req.TimeoutMillis) && anyMeantOnce(protocol.NamedTopics(req)) {
+		return protocol.ErrorResponse(req, wire.RequestTimedOut), nil
 	}
-	return eventloop.Call(h.Loop, func() answer { return h.deleteWanted(r, req) })
+	return eventloop.Call(h.Loop, func() protocol.Response { return h.deleteWanted(r, req) })
 }
 
 // meaning is how an entry names its topic: by a name or by an id. Both or neither is wrong.
@@ -65,23 +66,23 @@ type deletion struct {
 	name  *string
 	id    [16]byte
 	topic *topic
-	err   *topicError
+	err   *protocol.APIError
 }
 
 // deleteWanted deletes the topics of a request, each for itself. On the loop.
-func (h *adminHandler) deleteWanted(r *request, req *kmsg.DeleteTopicsRequest) answer {
+func (h *adminHandler) deleteWanted(r *request, req *kmsg.DeleteTopicsRequest) protocol.Response {
 	m := h.Meta.Load()
 	resp := req.ResponseKind().(*kmsg.DeleteTopicsResponse)
 	mutations := h.Quotas.mutations(r, 5)
 	var gone []*topic
-	for _, d := range resolveDeletions(m, namedTopics(req)) {
+	for _, d := range resolveDeletions(m, protocol.NamedTopics(req)) {
 		t := kmsg.NewDeleteTopicsResponseTopic()
 		t.Topic, t.TopicID = d.name, d.id
 		if d.err == nil {
 			d.err = mutations.take(len(d.topic.partitions))
 		}
 		if d.err != nil {
-			t.ErrorCode, t.ErrorMessage = int16(d.err.code), message(d.err.text)
+			t.ErrorCode, t.ErrorMessage = int16(d.err.Code), protocol.Message(d.err.Text)
 		} else {
 			gone = append(gone, d.topic)
 		}
@@ -94,18 +95,6 @@ func (h *adminHandler) deleteWanted(r *request, req *kmsg.DeleteTopicsRequest) a
 	return resp
 }
 
-// namedTopics are the topics of a request in the form of v6.
-func namedTopics(req *kmsg.DeleteTopicsRequest) []kmsg.DeleteTopicsRequestTopic {
-	if req.Version >= 6 {
-		return req.Topics
-	}
-	topics := make([]kmsg.DeleteTopicsRequestTopic, len(req.TopicNames))
-	for i := range topics {
-		topics[i].Topic = &req.TopicNames[i]
-	}
-	return topics
-}
-
 // resolveDeletions finds out what each entry means. A name or an id that is there twice is answered once and means nothing. A name whose id is there too, once or
 // more, is refused; an id that is there once goes with the name, if that is there once.
 func resolveDeletions(m *metadata, wanted []kmsg.DeleteTopicsRequestTopic) []*deletion {
@@ -116,26 +105,26 @@ func resolveDeletions(m *metadata, wanted []kmsg.DeleteTopicsRequestTopic) []*de
 		key, ok := meaningOf(w)
 		switch {
 		case !ok && w.Topic == nil:
-			d.err = refuse(wire.InvalidRequest, "Neither topic name nor id were specified.")
+			d.err = protocol.Reject(wire.InvalidRequest, "Neither topic name nor id were specified.")
 		case !ok:
-			d.err = refuse(wire.InvalidRequest, "You may not specify both topic name and topic id.")
+			d.err = protocol.Reject(wire.InvalidRequest, "You may not specify both topic name and topic id.")
 		case answered[key]:
 			continue
 		case times[key] > 1 && key.byName:
-			d.err = refuse(wire.InvalidRequest, "Duplicate topic name.")
+			d.err = protocol.Reject(wire.InvalidRequest, "Duplicate topic name.")
 		case times[key] > 1:
-			d.err = refuse(wire.InvalidRequest, "Duplicate topic id.")
+			d.err = protocol.Reject(wire.InvalidRequest, "Duplicate topic id.")
 		case key.byName:
 			d.topic = m.topic(key.name)
 			if d.topic == nil {
-				d.err = refuse(wire.UnknownTopicOrPartition, "This server does not host this topic-partition.")
+				d.err = protocol.Reject(wire.UnknownTopicOrPartition, "This server does not host this topic-partition.")
 			} else if times[meaning{id: d.topic.id}] > 0 {
-				d.err = refuse(wire.InvalidRequest, "The provided topic name maps to an ID that was already supplied.")
+				d.err = protocol.Reject(wire.InvalidRequest, "The provided topic name maps to an ID that was already supplied.")
 			}
 		default:
 			d.topic = m.topicByID(key.id)
 			if d.topic == nil {
-				d.err = refuse(wire.UnknownTopicID, "This server does not host this topic ID.")
+				d.err = protocol.Reject(wire.UnknownTopicID, "This server does not host this topic ID.")
 			} else if times[meaning{name: d.topic.name, byName: true}] == 1 {
 				continue // the answer for the name is one for both
 			}

@@ -3,6 +3,7 @@ package broker
 import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/wire"
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
@@ -10,21 +11,21 @@ import (
 // DeleteRecords, v0-2. The low watermark is the smallest log start over the replicas, which share one log here, so there is
 // nothing to wait for.
 
-func (h *dataHandler) deleteRecords(r *request) (answer, error) {
+func (h *dataHandler) deleteRecords(r *request) (protocol.Response, error) {
 	req := r.body.(*kmsg.DeleteRecordsRequest)
 	resp := req.ResponseKind().(*kmsg.DeleteRecordsResponse)
 	// A partition that is named twice is one entry with the last one's offset; a topic without partitions isn't answered.
-	last := map[topicPartition]int64{}
+	last := map[protocol.TopicPartition]int64{}
 	for i := range req.Topics {
 		for _, p := range req.Topics[i].Partitions {
-			last[topicPartition{topic: req.Topics[i].Topic, partition: p.Partition}] = p.Offset
+			last[protocol.TopicPartition{Topic: req.Topics[i].Topic, Partition: p.Partition}] = p.Offset
 		}
 	}
-	var named mentions
+	var named protocol.PartitionIndex
 	for i := range req.Topics {
 		t := &req.Topics[i]
 		for _, p := range t.Partitions {
-			at, _, first := named.place(t.Topic, p.Partition)
+			at, _, first := named.Place(t.Topic, p.Partition)
 			if !first {
 				continue
 			}
@@ -34,7 +35,7 @@ func (h *dataHandler) deleteRecords(r *request) (answer, error) {
 			}
 			rp := kmsg.NewDeleteRecordsResponseTopicPartition()
 			rp.Partition = p.Partition
-			low, code := h.deleteUpTo(r, t.Topic, p.Partition, last[topicPartition{topic: t.Topic, partition: p.Partition}])
+			low, code := h.deleteUpTo(r, t.Topic, p.Partition, last[protocol.TopicPartition{Topic: t.Topic, Partition: p.Partition}])
 			rp.LowWatermark, rp.ErrorCode = low, int16(code)
 			resp.Topics[at].Partitions = append(resp.Topics[at].Partitions, rp)
 		}
@@ -47,7 +48,7 @@ func (h *dataHandler) deleteUpTo(r *request, topic string, index int32, offset i
 	switch {
 	case p == nil:
 		return -1, wire.UnknownTopicOrPartition
-	case isInternal(topic):
+	case protocol.IsInternal(topic):
 		return -1, wire.InvalidTopicException
 	case p.state.Load().leader != r.nodeID:
 		return -1, wire.NotLeaderOrFollower

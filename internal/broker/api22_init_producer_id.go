@@ -3,6 +3,7 @@ package broker
 import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/display"
 	"github.com/fakekafka/fakekafka/internal/wire"
 	"github.com/fakekafka/fakekafka/transactions"
@@ -10,7 +11,7 @@ import (
 
 // InitProducerId, v0-5. Idempotent producers get an id of their own; transactional ones are the transaction coordinator's.
 
-func (tc *txnCoordinator) initProducerID(r *request) (answer, error) {
+func (tc *txnCoordinator) initProducerID(r *request) (protocol.Response, error) {
 	req := r.body.(*kmsg.InitProducerIDRequest)
 	resp := req.ResponseKind().(*kmsg.InitProducerIDResponse)
 	resp.ProducerID, resp.ProducerEpoch = -1, -1

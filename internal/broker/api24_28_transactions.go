@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/wire"
 	"github.com/fakekafka/fakekafka/partitionlog"
 	"github.com/fakekafka/fakekafka/transactions"
@@ -42,7 +43,7 @@ func fencedBefore(code wire.Code, version, since int16) wire.Code {
 	return code
 }
 
-func (tc *txnCoordinator) addPartitionsToTxn(r *request) (answer, error) {
+func (tc *txnCoordinator) addPartitionsToTxn(r *request) (protocol.Response, error) {
 	req := r.body.(*kmsg.AddPartitionsToTxnRequest)
 	if r.version >= 4 {
 		return tc.addPartitionsBatch(r, req)
@@ -55,7 +56,7 @@ func (tc *txnCoordinator) addPartitionsToTxn(r *request) (answer, error) {
 		for _, p := range t.Partitions {
 			tp := transactions.TopicPartition{Topic: t.Topic, Partition: p}
 			wanted = append(wanted, tp)
-			if isInternal(t.Topic) { // no client may write to it
+			if protocol.IsInternal(t.Topic) { // no client may write to it
 				refused[tp] = wire.TopicAuthorizationFailed
 			} else if m.partition(t.Topic, p) == nil {
 				refused[tp] = wire.UnknownTopicOrPartition
@@ -73,7 +74,7 @@ func (tc *txnCoordinator) addPartitionsToTxn(r *request) (answer, error) {
 		}
 		code = fencedBefore(code, r.version, 2)
 	}
-	txn := addedToTransaction(kmsg.AddPartitionsToTxnRequestTransaction{Topics: batchTopics(req.Topics)}, len(refused) > 0, func(topic string, p int32) wire.Code {
+	txn := protocol.AddedToTransaction(kmsg.AddPartitionsToTxnRequestTransaction{Topics: batchTopics(req.Topics)}, len(refused) > 0, func(topic string, p int32) wire.Code {
 		if own, ok := refused[transactions.TopicPartition{Topic: topic, Partition: p}]; ok {
 			return own
 		}
@@ -107,7 +108,7 @@ const mostRepeated = 1 << 20
 
 // addPartitionsBatch is the form that brokers use among themselves: several transactions, to be added to or only asked about. Of entries with the same transactional id
 // each has its own producer and question, but all are about the partitions of the last; an answer with one code for all shows the topics of the first.
-func (tc *txnCoordinator) addPartitionsBatch(r *request, req *kmsg.AddPartitionsToTxnRequest) (answer, error) {
+func (tc *txnCoordinator) addPartitionsBatch(r *request, req *kmsg.AddPartitionsToTxnRequest) (protocol.Response, error) {
 	first, last := map[string]int{}, map[string]int{}
 	for i, txn := range req.Transactions {
 		if _, again := first[txn.TransactionalID]; !again {
@@ -131,9 +132,9 @@ func (tc *txnCoordinator) addPartitionsBatch(r *request, req *kmsg.AddPartitions
 		}
 	}
 	if repeated > mostRepeated {
-		return errorResponse(req, wire.UnknownServerError), nil
+		return protocol.ErrorResponse(req, wire.UnknownServerError), nil
 	}
-	return eventloop.Call(tc.Loop, func() answer {
+	return eventloop.Call(tc.Loop, func() protocol.Response {
 		resp := req.ResponseKind().(*kmsg.AddPartitionsToTxnResponse)
 		for _, txn := range req.Transactions {
 			txn.Topics = req.Transactions[last[txn.TransactionalID]].Topics
@@ -141,41 +142,10 @@ func (tc *txnCoordinator) addPartitionsBatch(r *request, req *kmsg.AddPartitions
 			if !each {
 				txn.Topics = req.Transactions[first[txn.TransactionalID]].Topics
 			}
-			resp.Transactions = append(resp.Transactions, addedToTransaction(txn, each, code))
+			resp.Transactions = append(resp.Transactions, protocol.AddedToTransaction(txn, each, code))
 		}
 		return resp
 	})
-}
-
-// addedToTransaction gives every partition of a transaction of a batch its code. Where each was judged for itself, each is
-// answered once; where the transaction has one code, the topics are answered as they stand in the request.
-func addedToTransaction(txn kmsg.AddPartitionsToTxnRequestTransaction, each bool, code func(topic string, p int32) wire.Code) kmsg.AddPartitionsToTxnResponseTransaction {
-	rt := kmsg.NewAddPartitionsToTxnResponseTransaction()
-	rt.TransactionalID = txn.TransactionalID
-	var named mentions
-	for i, t := range txn.Topics {
-		if !each {
-			rt.Topics = append(rt.Topics, kmsg.NewAddPartitionsToTxnResponseTransactionTopic())
-			rt.Topics[i].Topic = t.Topic
-		}
-		for _, p := range t.Partitions {
-			at := i
-			if each {
-				place, _, first := named.place(t.Topic, p)
-				if !first {
-					continue
-				}
-				if at = place; at == len(rt.Topics) {
-					rt.Topics = append(rt.Topics, kmsg.NewAddPartitionsToTxnResponseTransactionTopic())
-					rt.Topics[at].Topic = t.Topic
-				}
-			}
-			po := kmsg.NewAddPartitionsToTxnResponseTransactionTopicPartition()
-			po.Partition, po.ErrorCode = p, int16(code(t.Topic, p))
-			rt.Topics[at].Partitions = append(rt.Topics[at].Partitions, po)
-		}
-	}
-	return rt
 }
 
 // addOrVerify handles one transaction of a batch; it answers each partition's code, and whether each was judged for itself. On the loop.
@@ -216,7 +186,7 @@ func (tc *txnCoordinator) addOrVerify(r *request, txn kmsg.AddPartitionsToTxnReq
 	return func(string, int32) wire.Code { return one }, txn.VerifyOnly
 }
 
-func (tc *txnCoordinator) addOffsetsToTxn(r *request) (answer, error) {
+func (tc *txnCoordinator) addOffsetsToTxn(r *request) (protocol.Response, error) {
 	req := r.body.(*kmsg.AddOffsetsToTxnRequest)
 	resp := req.ResponseKind().(*kmsg.AddOffsetsToTxnResponse)
 	code, err := tc.txnStep(r, req.TransactionalID, func(tc *txnCoordinator, sh *txnShard) (int16, transactions.Effects) {
@@ -229,12 +199,12 @@ func (tc *txnCoordinator) addOffsetsToTxn(r *request) (answer, error) {
 
 // offsetsPartition is the partition of __consumer_offsets that holds a group. On the loop.
 func (tc *txnCoordinator) offsetsPartition(group string) transactions.TopicPartition {
-	tc.Meta.createInternal(offsetsTopic)
-	n := len(tc.Meta.Load().topic(offsetsTopic).partitions)
-	return transactions.TopicPartition{Topic: offsetsTopic, Partition: groupPartition(group, n)}
+	tc.Meta.createInternal(protocol.OffsetsTopic)
+	n := len(tc.Meta.Load().topic(protocol.OffsetsTopic).partitions)
+	return transactions.TopicPartition{Topic: protocol.OffsetsTopic, Partition: groupPartition(group, n)}
 }
 
-func (tc *txnCoordinator) endTxn(r *request) (answer, error) {
+func (tc *txnCoordinator) endTxn(r *request) (protocol.Response, error) {
 	req := r.body.(*kmsg.EndTxnRequest)
 	resp := req.ResponseKind().(*kmsg.EndTxnResponse)
 	next := transactions.Producer{ID: -1, Epoch: -1}
@@ -248,82 +218,41 @@ func (tc *txnCoordinator) endTxn(r *request) (answer, error) {
 }
 
 // writeTxnMarkers is for coordinators, but any client may send it. It doesn't touch the coordinator's state.
-func (tc *txnCoordinator) writeTxnMarkers(r *request) (answer, error) {
+func (tc *txnCoordinator) writeTxnMarkers(r *request) (protocol.Response, error) {
 	req := r.body.(*kmsg.WriteTxnMarkersRequest)
-	return eventloop.Call(tc.Loop, func() answer {
+	return eventloop.Call(tc.Loop, func() protocol.Response {
 		now, m := tc.Clock.Now(), tc.Meta.Load()
-		written := newWrittenMarkers(req)
+		written := protocol.NewWrittenMarkers(req)
 		for _, w := range req.Markers {
 			marker := partitionlog.Marker{ProducerID: w.ProducerID, ProducerEpoch: w.ProducerEpoch, Commit: w.Committed, CoordinatorEpoch: w.CoordinatorEpoch}
 			if r.version >= 2 {
 				marker.TransactionVersion = int16(w.TransactionVersion)
 			}
-			var named mentions
+			var named protocol.PartitionIndex
 			for _, t := range w.Topics {
 				for _, index := range t.Partitions {
-					if _, _, first := named.place(t.Topic, index); !first {
+					if _, _, first := named.Place(t.Topic, index); !first {
 						continue
 					}
 					code := wire.UnknownTopicOrPartition
 					if p := m.partition(t.Topic, index); p != nil {
 						if w.ProducerID == -1 || w.ProducerEpoch == -1 { // a batch of nobody can't be built
-							return errorResponse(req, wire.UnknownServerError)
+							return protocol.ErrorResponse(req, wire.UnknownServerError)
 						}
 						code = wire.NotLeaderOrFollower
 						if p.state.Load().leader == r.nodeID {
 							_, code = tc.appendMarker(now, p, marker)
 						}
 					}
-					written.set(w.ProducerID, t.Topic, index, code)
+					written.Set(w.ProducerID, t.Topic, index, code)
 				}
 			}
 		}
-		return written.resp
+		return written.Resp
 	})
 }
 
-// writtenMarkers is the answer of WriteTxnMarkers: one entry for each producer id that named partitions, and in it each partition once, with the code of the last marker.
-type writtenMarkers struct {
-	resp  *kmsg.WriteTxnMarkersResponse
-	at    map[int64]int
-	named map[int64]*mentions
-}
-
-func newWrittenMarkers(req *kmsg.WriteTxnMarkersRequest) writtenMarkers {
-	return writtenMarkers{resp: req.ResponseKind().(*kmsg.WriteTxnMarkersResponse), at: map[int64]int{}, named: map[int64]*mentions{}}
-}
-
-// of is the producer id's entry.
-func (w *writtenMarkers) of(producerID int64) *kmsg.WriteTxnMarkersResponseMarker {
-	i, known := w.at[producerID]
-	if !known {
-		i = len(w.resp.Markers)
-		w.at[producerID], w.named[producerID] = i, &mentions{}
-		rm := kmsg.NewWriteTxnMarkersResponseMarker()
-		rm.ProducerID = producerID
-		w.resp.Markers = append(w.resp.Markers, rm)
-	}
-	return &w.resp.Markers[i]
-}
-
-func (w *writtenMarkers) set(producerID int64, topic string, partition int32, code wire.Code) {
-	rm := w.of(producerID)
-	ti, pi, first := w.named[producerID].place(topic, partition)
-	if ti == len(rm.Topics) {
-		rt := kmsg.NewWriteTxnMarkersResponseMarkerTopic()
-		rt.Topic = topic
-		rm.Topics = append(rm.Topics, rt)
-	}
-	rt := &rm.Topics[ti]
-	if first {
-		rp := kmsg.NewWriteTxnMarkersResponseMarkerTopicPartition()
-		rp.Partition = partition
-		rt.Partitions = append(rt.Partitions, rp)
-	}
-	rt.Partitions[pi].ErrorCode = int16(code)
-}
-
-func (co *coordinator) txnOffsetCommit(r *request) (answer, error) {
+func (co *coordinator) txnOffsetCommit(r *request) (protocol.Response, error) {
 	return co.toGroup(r, r.body.(*kmsg.TxnOffsetCommitRequest).Group)
 }
 
@@ -364,9 +293,9 @@ func (tc *txnCoordinator) verifyOffsets(req *kmsg.TxnOffsetCommitRequest) wire.C
 	return code
 }
 
-func (tc *txnCoordinator) describeTransactions(r *request) (answer, error) {
+func (tc *txnCoordinator) describeTransactions(r *request) (protocol.Response, error) {
 	req := r.body.(*kmsg.DescribeTransactionsRequest)
-	return eventloop.Call(tc.Loop, func() answer {
+	return eventloop.Call(tc.Loop, func() protocol.Response {
 		resp := req.ResponseKind().(*kmsg.DescribeTransactionsResponse)
 		for _, id := range req.TransactionalIDs {
 			s := kmsg.NewDescribeTransactionsResponseTransactionState()
@@ -407,7 +336,7 @@ func describedTopics(ps []transactions.TopicPartition) []kmsg.DescribeTransactio
 }
 
 // listTransactions lists the transactional ids that this broker coordinates.
-func (tc *txnCoordinator) listTransactions(r *request) (answer, error) {
+func (tc *txnCoordinator) listTransactions(r *request) (protocol.Response, error) {
 	req := r.body.(*kmsg.ListTransactionsRequest)
 	resp := req.ResponseKind().(*kmsg.ListTransactionsResponse)
 	var pattern *regexp.Regexp
@@ -430,7 +359,7 @@ func (tc *txnCoordinator) listTransactions(r *request) (answer, error) {
 	if len(req.StateFilters) > 0 && len(known) == 0 {
 		return resp, nil
 	}
-	return eventloop.Call(tc.Loop, func() answer {
+	return eventloop.Call(tc.Loop, func() protocol.Response {
 		now := tc.Clock.NowMillis()
 		tc.each(func(sh *txnShard) {
 			if sh.node != r.nodeID {
@@ -452,32 +381,4 @@ func (tc *txnCoordinator) listTransactions(r *request) (answer, error) {
 		})
 		return resp
 	})
-}
-
-// mentions finds the places of an answer that has every topic and every partition once, however often a request names them.
-type mentions struct {
-	topics     map[string]int
-	partitions map[topicPartition]int
-	counts     []int // of partitions, by topic
-}
-
-// place gives where the topic stands in the answer, and where the partition in the topic; first is whether it wasn't named before.
-func (m *mentions) place(topic string, partition int32) (at, i int, first bool) {
-	if m.topics == nil {
-		m.topics, m.partitions = map[string]int{}, map[topicPartition]int{}
-	}
-	at, known := m.topics[topic]
-	if !known {
-		at = len(m.counts)
-		m.topics[topic] = at
-		m.counts = append(m.counts, 0)
-	}
-	key := topicPartition{topic: topic, partition: partition}
-	i, known = m.partitions[key]
-	if !known {
-		i = m.counts[at]
-		m.partitions[key] = i
-		m.counts[at]++
-	}
-	return at, i, !known
 }

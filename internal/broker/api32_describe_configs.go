@@ -4,6 +4,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/config"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
@@ -12,16 +13,16 @@ import (
 //   v1: synonyms (KIP-226); v3: types and documentation (KIP-569); v4: flexible.
 // The documentation of a setting is a text of ours: Kafka's are not ours to hand out.
 
-func (h *adminHandler) describeConfigs(r *request) (answer, error) {
+func (h *adminHandler) describeConfigs(r *request) (protocol.Response, error) {
 	req := r.body.(*kmsg.DescribeConfigsRequest)
 	for _, res := range req.Resources {
 		switch config.ResourceType(res.ResourceType) {
 		case config.TopicResource, config.BrokerResource, config.BrokerLoggerResource, config.ClientMetricsResource, config.GroupResource:
 		default: // the whole request fails, not just this resource
-			return errorWithText(req, wire.InvalidRequest, "Unexpected resource type "+res.ResourceType.String()), nil
+			return protocol.ErrorWithText(req, wire.InvalidRequest, "Unexpected resource type "+res.ResourceType.String()), nil
 		}
 	}
-	return eventloop.Call(h.Loop, func() answer {
+	return eventloop.Call(h.Loop, func() protocol.Response {
 		resp := req.ResponseKind().(*kmsg.DescribeConfigsResponse)
 		for _, res := range req.Resources {
 			resp.Resources = append(resp.Resources, h.describeResource(r.nodeID, req, res))

@@ -4,13 +4,14 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/config"
 )
 
 // AlterConfigs, key 33, versions 0-2, and IncrementalAlterConfigs, key 44, versions 0-1 (KIP-339): the rules are in package config.
 //   33 v2, 44 v1: flexible.
 
-func (h *adminHandler) alterConfigs(r *request) (answer, error) {
+func (h *adminHandler) alterConfigs(r *request) (protocol.Response, error) {
 	req := r.body.(*kmsg.AlterConfigsRequest)
 	wanted := make([]config.Alteration, len(req.Resources))
 	for i, res := range req.Resources {
@@ -19,14 +20,14 @@ func (h *adminHandler) alterConfigs(r *request) (answer, error) {
 			wanted[i].Settings = append(wanted[i].Settings, config.AlterSetting{Name: s.Name, Value: s.Value})
 		}
 	}
-	return eventloop.Call(h.Loop, func() answer {
+	return eventloop.Call(h.Loop, func() protocol.Response {
 		resp := req.ResponseKind().(*kmsg.AlterConfigsResponse)
 		results := h.Meta.config.Alter(r.nodeID, wanted, h.Meta.HasTopic, req.ValidateOnly)
 		for _, res := range results {
 			out := kmsg.NewAlterConfigsResponseResource()
 			out.ResourceType, out.ResourceName = kmsg.ConfigResourceType(res.Type), res.Name
 			if res.Err != nil {
-				out.ErrorCode, out.ErrorMessage = int16(res.Err.Code), message(res.Err.Message)
+				out.ErrorCode, out.ErrorMessage = int16(res.Err.Code), protocol.Message(res.Err.Message)
 			}
 			resp.Resources = append(resp.Resources, out)
 		}
@@ -37,7 +38,7 @@ func (h *adminHandler) alterConfigs(r *request) (answer, error) {
 	})
 }
 
-func (h *adminHandler) incrementalAlterConfigs(r *request) (answer, error) {
+func (h *adminHandler) incrementalAlterConfigs(r *request) (protocol.Response, error) {
 	req := r.body.(*kmsg.IncrementalAlterConfigsRequest)
 	wanted := make([]config.Alteration, len(req.Resources))
 	for i, res := range req.Resources {
@@ -46,14 +47,14 @@ func (h *adminHandler) incrementalAlterConfigs(r *request) (answer, error) {
 			wanted[i].Settings = append(wanted[i].Settings, config.AlterSetting{Name: s.Name, Op: config.Op(s.Op), Value: s.Value})
 		}
 	}
-	return eventloop.Call(h.Loop, func() answer {
+	return eventloop.Call(h.Loop, func() protocol.Response {
 		resp := req.ResponseKind().(*kmsg.IncrementalAlterConfigsResponse)
 		results := h.Meta.config.IncrementalAlter(r.nodeID, wanted, h.Meta.HasTopic, req.ValidateOnly)
 		for _, res := range results {
 			out := kmsg.NewIncrementalAlterConfigsResponseResource()
 			out.ResourceType, out.ResourceName = kmsg.ConfigResourceType(res.Type), res.Name
 			if res.Err != nil {
-				out.ErrorCode, out.ErrorMessage = int16(res.Err.Code), message(res.Err.Message)
+				out.ErrorCode, out.ErrorMessage = int16(res.Err.Code), protocol.Message(res.Err.Message)
 			}
 			resp.Resources = append(resp.Resources, out)
 		}

@@ -6,16 +6,17 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
 // AlterReplicaLogDirs, key 34, versions 1-2 (KIP-113). v2: flexible. A broker has one log directory, in name only, so every replica is
 // where it could be moved to.
 
-func (h *adminHandler) alterReplicaLogDirs(r *request) (answer, error) {
+func (h *adminHandler) alterReplicaLogDirs(r *request) (protocol.Response, error) {
 	req := r.body.(*kmsg.AlterReplicaLogDirsRequest)
 	m := h.Meta.Load()
-	return alterLogDirsAnswer(req, func(dir, topic string, index int32) wire.Code {
+	return protocol.AlterLogDirsResponse(req, func(dir, topic string, index int32) wire.Code {
 		p := m.partition(topic, index)
 		switch {
 		case tooLongToMove(topic, index):
@@ -36,30 +37,4 @@ func tooLongToMove(topic string, index int32) bool {
 	const maxFileName = 255
 	length := len(utf16.Encode([]rune(topic))) + len("-") + len(strconv.Itoa(int(index)))
 	return length+len(".")+32+len("-future") > maxFileName
-}
-
-// alterLogDirsAnswer gives every partition of a request its code, once: where it is named again, the last directory counts.
-func alterLogDirsAnswer(req *kmsg.AlterReplicaLogDirsRequest, code func(dir, topic string, index int32) wire.Code) *kmsg.AlterReplicaLogDirsResponse {
-	resp := req.ResponseKind().(*kmsg.AlterReplicaLogDirsResponse)
-	var named mentions
-	for _, d := range req.Dirs {
-		for _, w := range d.Topics {
-			for _, index := range w.Partitions {
-				at, i, _ := named.place(w.Topic, index)
-				if at == len(resp.Topics) {
-					t := kmsg.NewAlterReplicaLogDirsResponseTopic()
-					t.Topic = w.Topic
-					resp.Topics = append(resp.Topics, t)
-				}
-				t := &resp.Topics[at]
-				if i == len(t.Partitions) {
-					p := kmsg.NewAlterReplicaLogDirsResponseTopicPartition()
-					p.Partition = index
-					t.Partitions = append(t.Partitions, p)
-				}
-				t.Partitions[i].ErrorCode = int16(code(d.Dir, w.Topic, index))
-			}
-		}
-	}
-	return resp
 }

@@ -3,7 +3,7 @@ package broker
 import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"github.com/fakekafka/fakekafka/internal/wire"
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 )
 
 // DescribeLogDirs, v1-5. There is one directory, which exists in name only; v4 asks for its size, v5 whether it is cordoned.
@@ -11,7 +11,7 @@ import (
 // diskBytes is what the directory claims to hold and to have free: an amount that no one runs out of.
 const diskBytes = 1 << 40
 
-func (h *adminHandler) describeLogDirs(r *request) (answer, error) {
+func (h *adminHandler) describeLogDirs(r *request) (protocol.Response, error) {
 	req := r.body.(*kmsg.DescribeLogDirsRequest)
 	resp := req.ResponseKind().(*kmsg.DescribeLogDirsResponse)
 	m := h.Meta.Load()
@@ -24,7 +24,7 @@ func (h *adminHandler) describeLogDirs(r *request) (answer, error) {
 		rt := kmsg.NewDescribeLogDirsResponseDirTopic()
 		rt.Topic = name
 		for _, p := range m.topic(name).partitions {
-			if !p.state.Load().hosted(r.nodeID) || wanted != nil && !wanted[topicPartition{topic: name, partition: p.index}] {
+			if !p.state.Load().hosted(r.nodeID) || wanted != nil && !wanted[protocol.TopicPartition{Topic: name, Partition: p.index}] {
 				continue
 			}
 			rp := kmsg.NewDescribeLogDirsResponseDirTopicPartition()
@@ -43,24 +43,15 @@ func (h *adminHandler) describeLogDirs(r *request) (answer, error) {
 	return resp, nil
 }
 
-// offlineLogDir has the error of a directory that can't be read, which stands at the directory; those of the request as a whole stand at the top, from v3 on.
-func offlineLogDir(req *kmsg.DescribeLogDirsRequest, name string) *kmsg.DescribeLogDirsResponse {
-	resp := req.ResponseKind().(*kmsg.DescribeLogDirsResponse)
-	dir := kmsg.NewDescribeLogDirsResponseDir()
-	dir.Dir, dir.ErrorCode = name, int16(wire.KafkaStorageError)
-	resp.Dirs = append(resp.Dirs, dir)
-	return resp
-}
-
 // wantedPartitions is the set a request asks for, nil for all.
-func wantedPartitions(req *kmsg.DescribeLogDirsRequest) map[topicPartition]bool {
+func wantedPartitions(req *kmsg.DescribeLogDirsRequest) map[protocol.TopicPartition]bool {
 	if req.Topics == nil {
 		return nil
 	}
-	wanted := map[topicPartition]bool{}
+	wanted := map[protocol.TopicPartition]bool{}
 	for i := range req.Topics {
 		for _, index := range req.Topics[i].Partitions {
-			wanted[topicPartition{topic: req.Topics[i].Topic, partition: index}] = true
+			wanted[protocol.TopicPartition{Topic: req.Topics[i].Topic, Partition: index}] = true
 		}
 	}
 	return wanted

@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -18,22 +19,22 @@ const (
 	uncleanElection   = 1
 )
 
-func (h *adminHandler) electLeaders(r *request) (answer, error) {
+func (h *adminHandler) electLeaders(r *request) (protocol.Response, error) {
 	req := r.body.(*kmsg.ElectLeadersRequest)
 	if req.Topics != nil && len(req.Topics) == 0 {
 		return req.ResponseKind().(*kmsg.ElectLeadersResponse), nil // nothing to elect, of whatever type
 	}
-	if outOfTime(req.TimeoutMillis) {
-		return errorResponse(req, wire.RequestTimedOut), nil
+	if protocol.TimedOut(req.TimeoutMillis) {
+		return protocol.ErrorResponse(req, wire.RequestTimedOut), nil
 	}
 	if req.ElectionType != preferredElection && req.ElectionType != uncleanElection {
-		return errorWithText(req, wire.InvalidRequest, "Unknown election type "+strconv.Itoa(int(req.ElectionType))), nil
+		return protocol.ErrorWithText(req, wire.InvalidRequest, "Unknown election type "+strconv.Itoa(int(req.ElectionType))), nil
 	}
-	return eventloop.Call(h.Loop, func() answer { return h.electWanted(req) })
+	return eventloop.Call(h.Loop, func() protocol.Response { return h.electWanted(req) })
 }
 
 // electWanted holds the elections that a request asks for. On the loop.
-func (h *adminHandler) electWanted(req *kmsg.ElectLeadersRequest) answer {
+func (h *adminHandler) electWanted(req *kmsg.ElectLeadersRequest) protocol.Response {
 	m := h.Meta.Load()
 	resp := req.ResponseKind().(*kmsg.ElectLeadersResponse)
 	unclean := req.ElectionType == uncleanElection
@@ -48,8 +49,8 @@ func (h *adminHandler) electWanted(req *kmsg.ElectLeadersRequest) answer {
 				if err == nil {
 					states[p] = s
 				}
-				if err == nil || err.code != wire.ElectionNotNeeded {
-					t.Partitions = append(t.Partitions, electionResult(p.index, err))
+				if err == nil || err.Code != wire.ElectionNotNeeded {
+					t.Partitions = append(t.Partitions, protocol.ElectionResult(p.index, err))
 				}
 			}
 			resp.Topics = append(resp.Topics, t)
@@ -60,47 +61,38 @@ func (h *adminHandler) electWanted(req *kmsg.ElectLeadersRequest) answer {
 		t := kmsg.NewElectLeadersResponseTopic()
 		t.Topic = w.Topic
 		for _, index := range w.Partitions {
-			var err *topicError
+			var err *protocol.APIError
 			if topic := m.topic(w.Topic); topic == nil {
-				err = refuse(wire.UnknownTopicOrPartition, "No such topic as %s", w.Topic)
+				err = protocol.Reject(wire.UnknownTopicOrPartition, "No such topic as %s", w.Topic)
 			} else if p := topic.partition(index); p == nil {
-				err = refuse(wire.UnknownTopicOrPartition, "No such partition as %s-%d", w.Topic, index)
+				err = protocol.Reject(wire.UnknownTopicOrPartition, "No such partition as %s-%d", w.Topic, index)
 			} else {
 				var s *partitionState
 				if s, err = h.elect(m, p, unclean); err == nil {
 					states[p] = s
 				}
 			}
-			t.Partitions = append(t.Partitions, electionResult(index, err))
+			t.Partitions = append(t.Partitions, protocol.ElectionResult(index, err))
 		}
 		resp.Topics = append(resp.Topics, t)
 	}
 	return resp
 }
 
-func electionResult(index int32, err *topicError) kmsg.ElectLeadersResponseTopicPartition {
-	o := kmsg.NewElectLeadersResponseTopicPartition()
-	o.Partition = index
-	if err != nil {
-		o.ErrorCode, o.ErrorMessage = int16(err.code), message(err.text)
-	}
-	return o
-}
-
 // elect holds one election: the first replica is to lead, or (unclean) any that runs, where there is no leader. On the loop.
-func (h *adminHandler) elect(m *metadata, p *partition, unclean bool) (*partitionState, *topicError) {
+func (h *adminHandler) elect(m *metadata, p *partition, unclean bool) (*partitionState, *protocol.APIError) {
 	s := p.state.Load()
 	switch {
 	case unclean && s.leader >= 0, !unclean && s.leader == s.replicas[0]:
-		return nil, refuse(wire.ElectionNotNeeded, "Leader election not needed for topic partition.")
+		return nil, protocol.Reject(wire.ElectionNotNeeded, "Leader election not needed for topic partition.")
 	case unclean:
 		elected := p.afterElection(m, true, func(*partitionState) {})
 		if elected.leader < 0 {
-			return nil, refuse(wire.EligibleLeadersNotAvailable, "Eligible topic partition leaders are not available.")
+			return nil, protocol.Reject(wire.EligibleLeadersNotAvailable, "Eligible topic partition leaders are not available.")
 		}
 		return elected, nil
 	case !m.isAlive(s.replicas[0]) || !slices.Contains(s.isr, s.replicas[0]):
-		return nil, refuse(wire.PreferredLeaderNotAvailable, "The preferred leader was not available.")
+		return nil, protocol.Reject(wire.PreferredLeaderNotAvailable, "The preferred leader was not available.")
 	}
 	return p.after(m, func(s *partitionState) { s.leader = s.replicas[0] }), nil
 }

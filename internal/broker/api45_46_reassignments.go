@@ -6,6 +6,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -13,12 +14,12 @@ import (
 //   45 v1: AllowReplicationFactorChange (KIP-860).
 // All replicas share one log, so a reassignment is complete as soon as all wanted brokers run; else it goes on until they do.
 
-func (h *adminHandler) alterPartitionReassignments(r *request) (answer, error) {
+func (h *adminHandler) alterPartitionReassignments(r *request) (protocol.Response, error) {
 	req := r.body.(*kmsg.AlterPartitionAssignmentsRequest)
-	if outOfTime(req.TimeoutMillis) && len(req.Topics) > 0 {
-		return errorResponse(req, wire.RequestTimedOut), nil
+	if protocol.TimedOut(req.TimeoutMillis) && len(req.Topics) > 0 {
+		return protocol.ErrorResponse(req, wire.RequestTimedOut), nil
 	}
-	return eventloop.Call(h.Loop, func() answer {
+	return eventloop.Call(h.Loop, func() protocol.Response {
 		resp := req.ResponseKind().(*kmsg.AlterPartitionAssignmentsResponse)
 		resp.AllowReplicationFactorChange = req.AllowReplicationFactorChange || len(req.Topics) == 0 // nothing is asked of the controller then
 		if len(req.Topics) == 0 {
@@ -33,7 +34,7 @@ func (h *adminHandler) alterPartitionReassignments(r *request) (answer, error) {
 				if p != nil {
 					states[p] = s
 				}
-				t.Partitions = append(t.Partitions, reassignmentResult(wp.Partition, err))
+				t.Partitions = append(t.Partitions, protocol.ReassignmentResult(wp.Partition, err))
 			}
 			resp.Topics = append(resp.Topics, t)
 		}
@@ -42,33 +43,24 @@ func (h *adminHandler) alterPartitionReassignments(r *request) (answer, error) {
 	})
 }
 
-func reassignmentResult(index int32, err *topicError) kmsg.AlterPartitionAssignmentsResponseTopicPartition {
-	o := kmsg.NewAlterPartitionAssignmentsResponseTopicPartition()
-	o.Partition = index
-	if err != nil {
-		o.ErrorCode, o.ErrorMessage = int16(err.code), message(err.text)
-	}
-	return o
-}
-
 // reassignWanted begins or cancels the reassignment of one partition: it is the state to be put into force, nil where nothing changes. On the loop.
-func (h *adminHandler) reassignWanted(topicName string, w kmsg.AlterPartitionAssignmentsRequestTopicPartition, otherCount bool) (*partition, *partitionState, *topicError) {
+func (h *adminHandler) reassignWanted(topicName string, w kmsg.AlterPartitionAssignmentsRequestTopicPartition, otherCount bool) (*partition, *partitionState, *protocol.APIError) {
 	m := h.Meta.Load()
 	t := m.topic(topicName)
 	if t == nil {
-		return nil, nil, refuse(wire.UnknownTopicOrPartition, "Unable to find a topic named %s.", topicName)
+		return nil, nil, protocol.Reject(wire.UnknownTopicOrPartition, "Unable to find a topic named %s.", topicName)
 	}
 	p := t.partition(w.Partition)
 	if p == nil {
-		return nil, nil, refuse(wire.UnknownTopicOrPartition, "Unable to find partition %s:%d.", topicName, w.Partition)
+		return nil, nil, protocol.Reject(wire.UnknownTopicOrPartition, "Unable to find partition %s:%d.", topicName, w.Partition)
 	}
 	s := p.state.Load()
 	if w.Replicas == nil {
 		switch {
 		case !s.reassigning():
-			return nil, nil, &topicError{code: wire.NoReassignmentInProgress}
+			return nil, nil, &protocol.APIError{Code: wire.NoReassignmentInProgress}
 		case len(without(s.isr, s.adding)) == 0 && !t.configs.UncleanLeaderElection:
-			return nil, nil, refuse(wire.InvalidReplicaAssignment, "Unable to revert partition assignment for %s:%d because it would require an unclean leader election.", topicName, w.Partition)
+			return nil, nil, protocol.Reject(wire.InvalidReplicaAssignment, "Unable to revert partition assignment for %s:%d because it would require an unclean leader election.", topicName, w.Partition)
 		}
 		return p, p.after(m, (*partitionState).cancel), nil
 	}
@@ -76,7 +68,7 @@ func (h *adminHandler) reassignWanted(topicName string, w kmsg.AlterPartitionAss
 		return nil, nil, err
 	}
 	if !otherCount && len(w.Replicas) != len(s.settled()) {
-		return nil, nil, refuse(wire.InvalidReplicationFactor, "The replication factor is changed from %d to %d", len(s.settled()), len(w.Replicas))
+		return nil, nil, protocol.Reject(wire.InvalidReplicationFactor, "The replication factor is changed from %d to %d", len(s.settled()), len(w.Replicas))
 	}
 	if !s.reassigning() && slices.Equal(s.replicas, w.Replicas) {
 		return nil, nil, nil
@@ -109,7 +101,7 @@ func (s *partitionState) cancel() {
 // settled are the replicas without those that a reassignment is adding.
 func (s *partitionState) settled() []int32 { return without(s.replicas, s.adding) }
 
-func (h *adminHandler) listPartitionReassignments(r *request) (answer, error) {
+func (h *adminHandler) listPartitionReassignments(r *request) (protocol.Response, error) {
 	req := r.body.(*kmsg.ListPartitionReassignmentsRequest)
 	resp := req.ResponseKind().(*kmsg.ListPartitionReassignmentsResponse)
 	m := h.Meta.Load()

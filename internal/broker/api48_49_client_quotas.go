@@ -4,22 +4,23 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
 // DescribeClientQuotas, key 48, versions 0-1, and AlterClientQuotas, key 49, versions 0-1 (KIP-546). v1: flexible.
 
-func (qm *quotaManager) describeClientQuotas(r *request) (answer, error) {
+func (qm *quotaManager) describeClientQuotas(r *request) (protocol.Response, error) {
 	req := r.body.(*kmsg.DescribeClientQuotasRequest)
 	filter := make([]quotaMatch, len(req.Components))
 	for i, m := range req.Components {
 		filter[i] = quotaMatch{m.EntityType, int8(m.MatchType), m.Match}
 	}
 	if err := checkQuotaFilter(filter); err != nil {
-		return errorWithText(req, err.code, err.text), nil
+		return protocol.ErrorWithText(req, err.Code, err.Text), nil
 	}
-	return eventloop.Call(qm.Loop, func() answer {
+	return eventloop.Call(qm.Loop, func() protocol.Response {
 		resp := req.ResponseKind().(*kmsg.DescribeClientQuotasResponse)
 		resp.ErrorMessage = kmsg.StringPtr("")
 		resp.Entries = []kmsg.DescribeClientQuotasResponseEntry{} // null is for errors
@@ -41,9 +42,9 @@ func (qm *quotaManager) describeClientQuotas(r *request) (answer, error) {
 	})
 }
 
-func (qm *quotaManager) alterClientQuotas(r *request) (answer, error) {
+func (qm *quotaManager) alterClientQuotas(r *request) (protocol.Response, error) {
 	req := r.body.(*kmsg.AlterClientQuotasRequest)
-	return eventloop.Call(qm.Loop, func() answer {
+	return eventloop.Call(qm.Loop, func() protocol.Response {
 		resp := req.ResponseKind().(*kmsg.AlterClientQuotasResponse)
 		seen := map[string]int{} // entity -> its place in the answer
 		for _, w := range req.Entries {
@@ -57,7 +58,7 @@ func (qm *quotaManager) alterClientQuotas(r *request) (answer, error) {
 			}
 			e, err := newQuotaEntity(parts)
 			if first, twice := seen[e.key()]; twice { // the first has taken effect already, if it was right
-				resp.Entries[first] = quotaResult(e.wire(), refuse(wire.InvalidRequest, "Attempting to alter a client quota entity more than once in the same request."))
+				resp.Entries[first] = protocol.QuotaResult(e.wire(), protocol.Reject(wire.InvalidRequest, "Attempting to alter a client quota entity more than once in the same request."))
 				continue
 			}
 			seen[e.key()] = len(resp.Entries)
@@ -67,7 +68,7 @@ func (qm *quotaManager) alterClientQuotas(r *request) (answer, error) {
 			if err == nil && !req.ValidateOnly {
 				qm.quotas.alter(e, ops)
 			}
-			resp.Entries = append(resp.Entries, quotaResult(e.wire(), err))
+			resp.Entries = append(resp.Entries, protocol.QuotaResult(e.wire(), err))
 		}
 		qm.publish()
 		return resp
@@ -83,17 +84,4 @@ func (e *quotaEntity) wire() []kmsg.AlterClientQuotasRequestEntryEntity {
 		parts = append(parts, o)
 	}
 	return parts
-}
-
-func quotaResult(entity []kmsg.AlterClientQuotasRequestEntryEntity, err *topicError) kmsg.AlterClientQuotasResponseEntry {
-	out := kmsg.NewAlterClientQuotasResponseEntry()
-	if err != nil {
-		out.ErrorCode, out.ErrorMessage = int16(err.code), message(err.text)
-	}
-	for _, p := range entity {
-		o := kmsg.NewAlterClientQuotasResponseEntryEntity()
-		o.Type, o.Name = p.Type, p.Name
-		out.Entity = append(out.Entity, o)
-	}
-	return out
 }

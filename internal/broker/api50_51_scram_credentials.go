@@ -7,15 +7,16 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
 // DescribeUserScramCredentials, key 50, version 0, and AlterUserScramCredentials, key 51, version 0 (KIP-554).
 
-func (sm *securityManager) describeUserScramCredentials(r *request) (answer, error) {
+func (sm *securityManager) describeUserScramCredentials(r *request) (protocol.Response, error) {
 	req := r.body.(*kmsg.DescribeUserSCRAMCredentialsRequest)
-	return eventloop.Call(sm.Loop, func() answer {
+	return eventloop.Call(sm.Loop, func() protocol.Response {
 		resp := req.ResponseKind().(*kmsg.DescribeUserSCRAMCredentialsResponse)
 		resp.ErrorMessage = kmsg.StringPtr("")
 		var users []string
@@ -55,9 +56,9 @@ func (s scramCredentials) describe(user string, twice bool) kmsg.DescribeUserSCR
 	return out
 }
 
-func (sm *securityManager) alterUserScramCredentials(r *request) (answer, error) {
+func (sm *securityManager) alterUserScramCredentials(r *request) (protocol.Response, error) {
 	req := r.body.(*kmsg.AlterUserSCRAMCredentialsRequest)
-	return eventloop.Call(sm.Loop, func() answer {
+	return eventloop.Call(sm.Loop, func() protocol.Response {
 		results := sm.scram.check(req)
 		for _, d := range req.Deletions {
 			if results[d.Name] == nil {
@@ -70,38 +71,38 @@ func (sm *securityManager) alterUserScramCredentials(r *request) (answer, error)
 			}
 		}
 		resp := req.ResponseKind().(*kmsg.AlterUserSCRAMCredentialsResponse)
-		for _, user := range alteredUsers(req) {
-			resp.Results = append(resp.Results, scramResult(user, results[user]))
+		for _, user := range protocol.AlteredUsers(req) {
+			resp.Results = append(resp.Results, protocol.ScramResult(user, results[user]))
 		}
 		return resp
 	})
 }
 
 // check finds what is wrong with the changes of each user: the first thing that is, and that there is more than one.
-func (s scramCredentials) check(req *kmsg.AlterUserSCRAMCredentialsRequest) map[string]*topicError {
-	results := map[string]*topicError{}
+func (s scramCredentials) check(req *kmsg.AlterUserSCRAMCredentialsRequest) map[string]*protocol.APIError {
+	results := map[string]*protocol.APIError{}
 	seen := map[string]bool{}
-	note := func(user string, check func() *topicError) {
+	note := func(user string, check func() *protocol.APIError) {
 		switch {
 		case results[user] != nil:
 		case seen[user]:
-			results[user] = refuse(wire.DuplicateResource, "A user credential cannot be altered twice in the same request")
+			results[user] = protocol.Reject(wire.DuplicateResource, "A user credential cannot be altered twice in the same request")
 		default:
 			results[user] = check()
 		}
 		seen[user] = true
 	}
 	for _, d := range req.Deletions {
-		note(d.Name, func() *topicError {
+		note(d.Name, func() *protocol.APIError {
 			err := checkScramUser(d.Name, d.Mechanism)
 			if _, has := s[d.Name][d.Mechanism]; err == nil && !has {
-				err = refuse(wire.ResourceNotFound, "Attempt to delete a user credential that does not exist")
+				err = protocol.Reject(wire.ResourceNotFound, "Attempt to delete a user credential that does not exist")
 			}
 			return err
 		})
 	}
 	for _, u := range req.Upsertions {
-		note(u.Name, func() *topicError {
+		note(u.Name, func() *protocol.APIError {
 			err := checkScramUser(u.Name, u.Mechanism)
 			if err == nil {
 				err = checkScramIterations(u.Iterations)
@@ -111,29 +112,8 @@ func (s scramCredentials) check(req *kmsg.AlterUserSCRAMCredentialsRequest) map[
 	}
 	for _, u := range req.Upsertions {
 		if results[u.Name] == nil && len(u.SaltedPassword) == 0 {
-			results[u.Name] = &topicError{code: wire.UnknownServerError} // Java makes no keys of an empty password, and the controller fails at it
+			results[u.Name] = &protocol.APIError{Code: wire.UnknownServerError} // Java makes no keys of an empty password, and the controller fails at it
 		}
 	}
 	return results
-}
-
-// alteredUsers are the users that a request names, each once.
-func alteredUsers(req *kmsg.AlterUserSCRAMCredentialsRequest) []string {
-	users := map[string]bool{}
-	for _, d := range req.Deletions {
-		users[d.Name] = true
-	}
-	for _, u := range req.Upsertions {
-		users[u.Name] = true
-	}
-	return sorted.Keys(users)
-}
-
-func scramResult(user string, err *topicError) kmsg.AlterUserSCRAMCredentialsResponseResult {
-	out := kmsg.NewAlterUserSCRAMCredentialsResponseResult()
-	out.User = user
-	if err != nil {
-		out.ErrorCode, out.ErrorMessage = int16(err.code), message(err.text)
-	}
-	return out
 }

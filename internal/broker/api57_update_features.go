@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -40,19 +41,19 @@ func featureNamed(name string) (wire.Feature, bool) {
 
 // withConsumerProtocol serves a KIP-848 API only if group.version and
 // group.coordinator.rebalance.protocols enable it. Kafka checks this before it finds the group.
-func withConsumerProtocol(fn func(*coordinator, *request) (answer, error)) func(*coordinator, *request) (answer, error) {
+func withConsumerProtocol(fn func(*coordinator, *request) (protocol.Response, error)) func(*coordinator, *request) (protocol.Response, error) {
 	feature, _ := featureNamed("group.version")
-	return func(co *coordinator, r *request) (answer, error) {
+	return func(co *coordinator, r *request) (protocol.Response, error) {
 		if co.Meta.finalized(feature) == 0 || !co.consumerProtocol {
-			return errorResponse(r.body, wire.UnsupportedVersion), nil
+			return protocol.ErrorResponse(r.body, wire.UnsupportedVersion), nil
 		}
 		return fn(co, r)
 	}
 }
 
-func (h *adminHandler) updateFeatures(r *request) (answer, error) {
+func (h *adminHandler) updateFeatures(r *request) (protocol.Response, error) {
 	req := r.body.(*kmsg.UpdateFeaturesRequest)
-	return eventloop.Call(h.Loop, func() answer {
+	return eventloop.Call(h.Loop, func() protocol.Response {
 		resp := req.ResponseKind().(*kmsg.UpdateFeaturesResponse)
 		levels := map[string]int16{}
 		if old := h.Meta.features.Load(); old != nil {
@@ -64,7 +65,7 @@ func (h *adminHandler) updateFeatures(r *request) (answer, error) {
 				kind = featureUpgrade // whatever AllowDowngrade says
 			}
 			if err := h.checkFeature(u.Feature, u.MaxVersionLevel, kind); err != nil {
-				return errorWithText(req, err.code, "The update failed for all features since the following feature had an error: "+err.text)
+				return protocol.ErrorWithText(req, err.Code, "The update failed for all features since the following feature had an error: "+err.Text)
 			}
 			levels[u.Feature] = u.MaxVersionLevel
 			o := kmsg.NewUpdateFeaturesResponseResult()
@@ -80,24 +81,24 @@ func (h *adminHandler) updateFeatures(r *request) (answer, error) {
 }
 
 // checkFeature tells whether a feature may be set to a level. On the loop.
-func (h *adminHandler) checkFeature(name string, level int16, kind int8) *topicError {
+func (h *adminHandler) checkFeature(name string, level int16, kind int8) *protocol.APIError {
 	f, ok := featureNamed(name)
 	now := h.Meta.finalized(f)
 	switch {
 	case kind < featureUpgrade || kind > featureUnsafeDowngrade:
-		return refuse(wire.InvalidUpdateVersion, "Invalid update version %d for feature %s. The controller does not support the given upgrade type.", level, name)
+		return protocol.Reject(wire.InvalidUpdateVersion, "Invalid update version %d for feature %s. The controller does not support the given upgrade type.", level, name)
 	case !ok:
-		return refuse(wire.InvalidUpdateVersion, "Invalid update version %d for feature %s. Local controller %d does not support this feature.", level, name, h.Meta.controller(h.Meta.Load()))
+		return protocol.Reject(wire.InvalidUpdateVersion, "Invalid update version %d for feature %s. Local controller %d does not support this feature.", level, name, h.Meta.controller(h.Meta.Load()))
 	case level < f.Min || level > f.Max:
-		return refuse(wire.InvalidUpdateVersion, "Invalid update version %d for feature %s. Local controller %d only supports versions %d-%d", level, name, h.Meta.controller(h.Meta.Load()), f.Min, f.Max)
+		return protocol.Reject(wire.InvalidUpdateVersion, "Invalid update version %d for feature %s. Local controller %d only supports versions %d-%d", level, name, h.Meta.controller(h.Meta.Load()), f.Min, f.Max)
 	case level < now && kind == featureUpgrade:
-		return refuse(wire.InvalidUpdateVersion, "Invalid update version %d for feature %s. Can't downgrade the version of this feature without setting the upgrade type to either safe or unsafe downgrade.", level, name)
+		return protocol.Reject(wire.InvalidUpdateVersion, "Invalid update version %d for feature %s. Can't downgrade the version of this feature without setting the upgrade type to either safe or unsafe downgrade.", level, name)
 	case level > now && kind != featureUpgrade:
-		return refuse(wire.InvalidUpdateVersion, "Invalid update version %d for feature %s. Can't downgrade to a newer version.", level, name)
+		return protocol.Reject(wire.InvalidUpdateVersion, "Invalid update version %d for feature %s. Can't downgrade to a newer version.", level, name)
 	case level != now && name == "metadata.version":
-		return refuse(wire.InvalidUpdateVersion, "Unsupported metadata.version downgrade from %d to %d. There is no metadata log here whose format could change.", now, level)
+		return protocol.Reject(wire.InvalidUpdateVersion, "Unsupported metadata.version downgrade from %d to %d. There is no metadata log here whose format could change.", now, level)
 	case level < now && name == "kraft.version":
-		return refuse(wire.InvalidUpdateVersion, "Invalid update version %d for feature %s. Can't downgrade the version of this feature.", level, name)
+		return protocol.Reject(wire.InvalidUpdateVersion, "Invalid update version %d for feature %s. Can't downgrade the version of this feature.", level, name)
 	}
 	return nil
 }

@@ -5,13 +5,14 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/wire"
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
 
 // DescribeProducers, v0 (KIP-664). Any replica answers.
 
-func (h *dataHandler) describeProducers(r *request) (answer, error) {
+func (h *dataHandler) describeProducers(r *request) (protocol.Response, error) {
 	req := r.body.(*kmsg.DescribeProducersRequest)
 	resp := req.ResponseKind().(*kmsg.DescribeProducersResponse)
 	m := h.Meta.Load()
@@ -19,15 +20,15 @@ func (h *dataHandler) describeProducers(r *request) (answer, error) {
 		t := &req.Topics[i]
 		rt := kmsg.NewDescribeProducersResponseTopic()
 		rt.Topic = t.Topic
-		var refused *topicError
-		if refused = validateTopicName(t.Topic); refused == nil && m.topic(t.Topic) == nil {
-			refused = &topicError{code: wire.UnknownTopicOrPartition, text: fmt.Sprintf("there is no topic %q", t.Topic)}
+		var refused *protocol.APIError
+		if refused = protocol.ValidateTopicName(t.Topic); refused == nil && m.topic(t.Topic) == nil {
+			refused = &protocol.APIError{Code: wire.UnknownTopicOrPartition, Text: fmt.Sprintf("there is no topic %q", t.Topic)}
 		}
 		for _, index := range t.Partitions {
 			rp := kmsg.NewDescribeProducersResponseTopicPartition()
 			rp.Partition = index
 			if refused != nil {
-				rp.ErrorCode, rp.ErrorMessage = int16(refused.code), &refused.text
+				rp.ErrorCode, rp.ErrorMessage = int16(refused.Code), &refused.Text
 			} else {
 				describePartitionProducers(r, m.partition(t.Topic, index), &rp)
 			}

@@ -7,17 +7,18 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
 // UnregisterBroker, key 64, version 0: forgets a broker until it starts again. One that runs stays, unlike in Kafka.
 
-func (h *adminHandler) unregisterBroker(r *request) (answer, error) {
+func (h *adminHandler) unregisterBroker(r *request) (protocol.Response, error) {
 	req := r.body.(*kmsg.UnregisterBrokerRequest)
-	return eventloop.Call(h.Loop, func() answer {
+	return eventloop.Call(h.Loop, func() protocol.Response {
 		n := h.Meta.Load().node(req.BrokerID)
 		if n == nil {
-			return errorWithText(req, wire.BrokerIDNotRegistered, fmt.Sprintf("Broker ID %d is not currently registered", req.BrokerID))
+			return protocol.ErrorWithText(req, wire.BrokerIDNotRegistered, fmt.Sprintf("Broker ID %d is not currently registered", req.BrokerID))
 		}
 		if !n.alive {
 			h.Meta.change(func(m *metadata) {

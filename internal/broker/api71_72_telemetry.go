@@ -4,22 +4,23 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
 // GetTelemetrySubscriptions, key 71, version 0, and PushTelemetry, key 72, version 0 (KIP-714). Answered, but not advertised: clients
 // send them only where a broker has a receiver for metrics, and this one has none.
 
-func (h *adminHandler) getTelemetrySubscriptions(r *request) (answer, error) {
+func (h *adminHandler) getTelemetrySubscriptions(r *request) (protocol.Response, error) {
 	req := r.body.(*kmsg.GetTelemetrySubscriptionsRequest)
-	return eventloop.Call(h.Loop, func() answer {
+	return eventloop.Call(h.Loop, func() protocol.Response {
 		id := req.ClientInstanceID
 		if id == ([16]byte{}) {
 			id = h.Meta.uuid()
 		}
 		i := h.instance(r, id)
 		if code := i.get(h.Clock.Now()); code != wire.None {
-			return errorResponse(req, code)
+			return protocol.ErrorResponse(req, code)
 		}
 		resp := req.ResponseKind().(*kmsg.GetTelemetrySubscriptionsResponse)
 		resp.ClientInstanceID = id
@@ -33,15 +34,15 @@ func (h *adminHandler) getTelemetrySubscriptions(r *request) (answer, error) {
 	})
 }
 
-func (h *adminHandler) pushTelemetry(r *request) (answer, error) {
+func (h *adminHandler) pushTelemetry(r *request) (protocol.Response, error) {
 	req := r.body.(*kmsg.PushTelemetryRequest)
 	// No client can push as 0, nor as 1, which was the metadata log's id.
 	if id := req.ClientInstanceID; id == ([16]byte{}) || id == [16]byte{15: 1} {
-		return errorResponse(r.body, wire.InvalidRequest), nil
+		return protocol.ErrorResponse(r.body, wire.InvalidRequest), nil
 	}
-	return eventloop.Call(h.Loop, func() answer {
+	return eventloop.Call(h.Loop, func() protocol.Response {
 		limit := h.Meta.settings(r.nodeID).Int("telemetry.max.bytes")
 		i := h.instance(r, req.ClientInstanceID)
-		return errorResponse(req, i.push(h.Clock.Now(), req.Terminating, req.SubscriptionID, req.CompressionType, len(req.Metrics), limit))
+		return protocol.ErrorResponse(req, i.push(h.Clock.Now(), req.Terminating, req.SubscriptionID, req.CompressionType, len(req.Metrics), limit))
 	})
 }

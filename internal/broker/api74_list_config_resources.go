@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/config"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
@@ -14,7 +15,7 @@ import (
 // ListConfigResources, key 74, versions 0-1 (KIP-714, KIP-1142).
 //   v0 lists client metrics subscriptions only; v1 by types, none given: all.
 
-func (h *adminHandler) listConfigResources(r *request) (answer, error) {
+func (h *adminHandler) listConfigResources(r *request) (protocol.Response, error) {
 	req := r.body.(*kmsg.ListConfigResourcesRequest)
 	types := []config.ResourceType{config.ClientMetricsResource}
 	if r.version >= 1 {
@@ -25,14 +26,14 @@ func (h *adminHandler) listConfigResources(r *request) (answer, error) {
 		}
 		for _, t := range req.ResourceTypes {
 			if !slices.Contains(supported, config.ResourceType(t)) {
-				return errorResponse(req, wire.UnsupportedVersion), nil
+				return protocol.ErrorResponse(req, wire.UnsupportedVersion), nil
 			}
 			if !slices.Contains(types, config.ResourceType(t)) {
 				types = append(types, config.ResourceType(t))
 			}
 		}
 	}
-	return eventloop.Call(h.Loop, func() answer {
+	return eventloop.Call(h.Loop, func() protocol.Response {
 		resp := req.ResponseKind().(*kmsg.ListConfigResourcesResponse)
 		for _, t := range types {
 			for _, name := range h.configResources(t) {

@@ -5,12 +5,13 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
 // DescribeTopicPartitions, key 75, version 0 (KIP-966): Metadata in pages, without the brokers.
 
-func (h *adminHandler) describeTopicPartitions(r *request) (answer, error) {
+func (h *adminHandler) describeTopicPartitions(r *request) (protocol.Response, error) {
 	req := r.body.(*kmsg.DescribeTopicPartitionsRequest)
 	m := h.Meta.Load()
 	names := make([]string, 0, len(req.Topics))
@@ -28,15 +29,15 @@ func (h *adminHandler) describeTopicPartitions(r *request) (answer, error) {
 		at, found := slices.BinarySearch(names, c.Topic)
 		switch {
 		case c.Partition < 0:
-			return errorResponse(req, wire.InvalidRequest), nil
+			return protocol.ErrorResponse(req, wire.InvalidRequest), nil
 		case !found && !all:
-			return errorResponse(req, wire.InvalidRequest), nil
+			return protocol.ErrorResponse(req, wire.InvalidRequest), nil
 		case found:
 			from = c.Partition
 		}
 		names = names[at:]
 	} else if !all && names[0] == "" {
-		return errorResponse(req, wire.UnknownServerError), nil // Kafka takes the empty name for that of a cursor, which isn't there
+		return protocol.ErrorResponse(req, wire.UnknownServerError), nil // Kafka takes the empty name for that of a cursor, which isn't there
 	}
 	resp := req.ResponseKind().(*kmsg.DescribeTopicPartitionsResponse)
 	left := max(1, min(int(req.ResponsePartitionLimit), h.Meta.settings(r.nodeID).Int("max.request.partition.size.limit")))
@@ -50,16 +51,16 @@ func (h *adminHandler) describeTopicPartitions(r *request) (answer, error) {
 			code = failed
 		} else if t == nil {
 			code = wire.UnknownTopicOrPartition
-			if validateTopicName(name) != nil {
+			if protocol.ValidateTopicName(name) != nil {
 				code = wire.InvalidTopicException
 			}
 		}
 		if code != wire.None {
-			resp.Topics = append(resp.Topics, describeTopicError(name, code, topicOperations))
+			resp.Topics = append(resp.Topics, protocol.DescribeTopicError(name, code, protocol.TopicOperations))
 			from = 0
 			continue
 		}
-		out := describeTopicError(name, wire.None, topicOperations)
+		out := protocol.DescribeTopicError(name, wire.None, protocol.TopicOperations)
 		out.TopicID, out.IsInternal = t.id, t.internal
 		if end := from + int32(left); end < from { // as in Kafka, which goes on from there
 			resp.Topics, resp.NextCursor = append(resp.Topics, out), cursorAt(name, end)
@@ -89,12 +90,6 @@ func cursorAt(topic string, partition int32) *kmsg.DescribeTopicPartitionsRespon
 	c := kmsg.NewDescribeTopicPartitionsResponseNextCursor()
 	c.Topic, c.Partition = topic, partition
 	return &c
-}
-
-func describeTopicError(name string, code wire.Code, operations int32) kmsg.DescribeTopicPartitionsResponseTopic {
-	t := kmsg.NewDescribeTopicPartitionsResponseTopic()
-	t.Topic, t.ErrorCode, t.IsInternal, t.AuthorizedOperations = &name, int16(code), isInternal(name), operations
-	return t
 }
 
 func describePartition(p *partition) kmsg.DescribeTopicPartitionsResponseTopicPartition {

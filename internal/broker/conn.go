@@ -16,6 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -97,9 +98,6 @@ func newCall(r *request) *Call {
 	return &Call{Key: r.key, Version: r.version, Client: r.client, Broker: r.nodeID, Request: r.body}
 }
 
-// answer is what a handler returns: a kmsg.Response, a *wire.FetchResponse, or nil for no answer at all (acks 0).
-type answer any
-
 // badInput is a request that is refused by closing its connection, as a real broker does.
 type badInput struct{ error }
 
@@ -161,7 +159,7 @@ func (c *conn) loop(frame []byte, err error) error {
 		err := c.node.set.hooks.Serve(c, frame)
 		if err == errUnknownApiVersions {
 			c.input.end(true)
-			err = c.write(apiVersionsUnsupported())
+			err = c.write(protocol.ApiVersionsUnsupported())
 		}
 		if err != nil {
 			return err
@@ -259,16 +257,16 @@ func mayWait(k wire.Key) bool {
 
 // run calls a handler. One that fails unexpectedly answers the API's error form with UNKNOWN_SERVER_ERROR, as a real broker
 // does, and the connection goes on; the stack goes to the log and fails a test.
-func (r *request) run(rn *eventloop.Runner, fn handler) (a answer, err error) {
+func (r *request) run(rn *eventloop.Runner, fn handler) (a protocol.Response, err error) {
 	defer func() {
 		if p := recover(); p != nil {
 			rn.Bug("%s v%d from %q: %v\n%s", r.key, r.version, r.client, p, debug.Stack())
-			a, err = errorResponse(r.body, wire.UnknownServerError), nil
+			a, err = protocol.ErrorResponse(r.body, wire.UnknownServerError), nil
 		}
 	}()
 	a, err = fn(r)
 	if resp, ok := a.(kmsg.Response); ok && err == nil && r.key != wire.Produce && len(r.frame) > quotable && !wire.Writable(resp) {
-		a = errorResponse(r.body, wire.UnknownServerError)
+		a = protocol.ErrorResponse(r.body, wire.UnknownServerError)
 	}
 	return a, err
 }
@@ -284,7 +282,7 @@ var lent = sync.Pool{New: func() any { b := make([]byte, 0, 4<<10); return &b }}
 const largestLent = 64 << 10
 
 // write sends an answer.
-func (c *conn) write(a answer) error {
+func (c *conn) write(a protocol.Response) error {
 	if c.underway != nil || c.node.link.slow() {
 		return c.send(a)
 	}

@@ -7,6 +7,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 )
 
 // closeIdle cuts connections on which nothing was read or written for connections.max.idle.ms, whatever they wait for: also those
@@ -79,7 +81,7 @@ func perHost(host string, limit int, overrides string) int {
 	if overrides == "" {
 		return limit
 	}
-	for _, o := range splitList(overrides) { // host:count, checked when it was set
+	for _, o := range protocol.SplitList(overrides) { // host:count, checked when it was set
 		i := strings.LastIndex(o, ":")
 		if i < 0 || strings.Trim(o[:i], "[]") != strings.TrimPrefix(host, "/") {
 			continue

@@ -21,6 +21,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -364,9 +365,9 @@ func TestPanicOfAHandler(t *testing.T) {
 	t.Parallel()
 	var bugs syncBuffer
 	own := *handlers()
-	own[wire.Metadata] = func(*Cluster, *request) (answer, error) { panic("here") }
-	own[wire.DescribeCluster] = func(c *Cluster, _ *request) (answer, error) {
-		return eventloop.Call(c.Loop, func() answer { panic("on the loop") })
+	own[wire.Metadata] = func(*Cluster, *request) (protocol.Response, error) { panic("here") }
+	own[wire.DescribeCluster] = func(c *Cluster, _ *request) (protocol.Response, error) {
+		return eventloop.Call(c.Loop, func() protocol.Response { panic("on the loop") })
 	}
 	c, err := New(Options{handlers: &own, Bug: func(text string) { fmt.Fprintln(&bugs, text) }})
 	require.NoError(t, err)

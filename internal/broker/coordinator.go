@@ -8,6 +8,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/assignors"
 	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/javatext"
 	"github.com/fakekafka/fakekafka/internal/ledger"
 	"github.com/fakekafka/fakekafka/internal/sorted"
@@ -112,7 +113,7 @@ func groupPartition(group string, partitions int) int32 {
 // partitionOf is the partition of __consumer_offsets that holds a group. While there is no such topic, it is that of
 // one with as many partitions as the settings of the asked node give it.
 func (co *coordinator) partitionOf(node int32, group string) int32 {
-	if t := co.Meta.Load().topic(offsetsTopic); t != nil {
+	if t := co.Meta.Load().topic(protocol.OffsetsTopic); t != nil {
 		return groupPartition(group, len(t.partitions))
 	}
 	return groupPartition(group, int(co.Meta.settings(node).Int32("offsets.topic.num.partitions")))
@@ -131,7 +132,7 @@ func (co *coordinator) shardOf(node int32, group string) (*shard, wire.Code) {
 // metadataChanged follows the leaders of __consumer_offsets and shows the shards the new picture.
 func (co *coordinator) metadataChanged(now time.Time) {
 	m := co.Meta.Load()
-	t := m.topic(offsetsTopic)
+	t := m.topic(protocol.OffsetsTopic)
 	for _, index := range co.order {
 		if sh := co.shards[index]; t.partition(index) != sh.log { // the topic was deleted, and perhaps made anew
 			co.unload(now, sh)
@@ -190,7 +191,7 @@ func (co *coordinator) load(now time.Time, p *partition, node int32) {
 		ClientTime:    time.Now,
 	})
 	if err := co.replay(p, sh.Shard); err != nil {
-		co.Runner.Bug("the log of %s-%d can't be read back: %v", offsetsTopic, p.index, err)
+		co.Runner.Bug("the log of %s-%d can't be read back: %v", protocol.OffsetsTopic, p.index, err)
 	}
 	sh.SetReadOnly(p.underMinISR())
 	sh.Resteer(co.steering[p.index])
@@ -280,7 +281,7 @@ func (co *coordinator) write(now time.Time, sh *shard, b groups.Batch) {
 		err = sh.log.appendInternal(now, batch)
 	}
 	if err != nil {
-		co.Runner.Bug("a batch of %d records can't be written to %s-%d: %v", len(recs), offsetsTopic, sh.partition, err)
+		co.Runner.Bug("a batch of %d records can't be written to %s-%d: %v", len(recs), protocol.OffsetsTopic, sh.partition, err)
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/javatext"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/wire"
@@ -96,7 +97,7 @@ func (co *coordinator) handle(w *waitingRequest, node int32, group string) {
 // unreached answers a request for whose group this node has no shard. On the loop.
 func (co *coordinator) unreached(cmd groups.Command, code wire.Code) kmsg.Response {
 	m := co.Meta.Load()
-	if m.topic(offsetsTopic) == nil && m.topic(transactionsTopic) == nil {
+	if m.topic(protocol.OffsetsTopic) == nil && m.topic(protocol.TransactionsTopic) == nil {
 		// Kafka asks the transaction coordinator first, whether the offsets belong to a transaction.
 		cmd.Verify = func() int16 { return int16(wire.CoordinatorNotAvailable) }
 	}
@@ -131,7 +132,7 @@ func (co *coordinator) askEach(r *request, names []string, ask func(names []stri
 
 // offsetsPartitionHash is the hash code that a partition of __consumer_offsets has in Kafka's tables.
 func offsetsPartitionHash(partition int32) int32 {
-	return 31*(31+partition) + javatext.HashCode(offsetsTopic)
+	return 31*(31+partition) + javatext.HashCode(protocol.OffsetsTopic)
 }
 
 func (co *coordinator) askShard(r *request, sh *shard, req kmsg.Request) kmsg.Response {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 )
 
 // A connection's side of a request for a group: it gives it to the coordinator and waits.
@@ -19,7 +20,7 @@ func groupClient(r *request) groups.Client {
 // toGroup is the handler of requests for one group: it waits for the coordinator's answer, however long that takes.
 // While the request is parked the connection reads one frame ahead: a client that has something else to say, or is gone,
 // must not wait behind a held heartbeat.
-func (co *coordinator) toGroup(r *request, group string) (answer, error) {
+func (co *coordinator) toGroup(r *request, group string) (protocol.Response, error) {
 	for {
 		w := &waitingRequest{
 			body: r.body, client: groupClient(r), voice: co.voice(r), peer: r.peer,

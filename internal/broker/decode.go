@@ -6,6 +6,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -69,7 +70,7 @@ func (r *request) noAcks() bool {
 
 // respond finishes a request with its handler's result. It encodes and writes the response, or
 // returns the error that closes the connection.
-func (c *conn) respond(r *request, resp answer, err error) error {
+func (c *conn) respond(r *request, resp protocol.Response, err error) error {
 	c.node.set.decoding.release(c.cost)
 	if r.key == wire.Fetch {
 		c.fetches.end()

@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -79,7 +80,7 @@ func codesIn(resp kmsg.Response) []wire.Code {
 }
 
 // onWire is an answer as a client reads it.
-func onWire(t *testing.T, req kmsg.Request, ans answer) kmsg.Response {
+func onWire(t *testing.T, req kmsg.Request, ans protocol.Response) kmsg.Response {
 	t.Helper()
 	var body []byte
 	if f, is := ans.(*wire.FetchResponse); is {
@@ -110,7 +111,7 @@ func TestEveryErrorHasAPlaceInEveryVersion(t *testing.T) {
 				continue
 			}
 			versions++
-			for _, code := range answersOf(key) {
+			for _, code := range protocol.ErrorCodes(key) {
 				r := &request{nodeID: 1, key: key, version: version, body: filled(key, version)}
 				want := []wire.Code{code}
 				switch {
@@ -174,7 +175,7 @@ func TestFailActsOnEveryServedAPI(t *testing.T) {
 		for !wire.Accepted(key, version) {
 			version--
 		}
-		for _, code := range answersOf(key) {
+		for _, code := range protocol.ErrorCodes(key) {
 			rule := &Rule{Key: key, Partition: -1, Times: 1, Name: "the rule", Action: Action{Fail: &code}}
 			c.Faults.AddRule(rule)
 			req := filled(key, version)

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
@@ -22,7 +23,7 @@ func (co *coordinator) Expected(group string) Expectation { return co.expected[g
 
 // reorder gives a fresh shard the orders of the test for its groups.
 func (co *coordinator) reorder(now time.Time, sh *shard) {
-	partitions := len(co.Meta.Load().topic(offsetsTopic).partitions)
+	partitions := len(co.Meta.Load().topic(protocol.OffsetsTopic).partitions)
 	for _, group := range sorted.Keys(co.holds) {
 		if groupPartition(group, partitions) == sh.partition {
 			for _, step := range co.holds[group] {

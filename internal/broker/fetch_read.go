@@ -2,6 +2,7 @@ package broker
 
 import (
 	"github.com/fakekafka/fakekafka/fetchsession"
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/ledger"
 	"github.com/fakekafka/fakekafka/internal/wire"
 	"github.com/fakekafka/fakekafka/partitionlog"
@@ -91,7 +92,7 @@ func (f *fetching) readAll() {
 		res, part := &f.results[i], &f.parts[i]
 		if t.early != wire.None {
 			*part = wire.NewFetchPartition(t.part.Partition, t.early)
-			part.AbortedTransactions = noneAborted
+			part.AbortedTransactions = protocol.NoneAborted
 			continue
 		}
 		f.tried++
@@ -109,9 +110,6 @@ func (f *fetching) readAll() {
 		f.recordWithheld()
 	}
 }
-
-// noneAborted is an empty list, where null would be something else.
-var noneAborted = []wire.AbortedTransaction{}
 
 // hint tells whether the answer sends the client elsewhere.
 func hint(p *wire.FetchPartition) bool {
@@ -198,7 +196,7 @@ func (f *fetching) read(t *target, out *wire.FetchPartition, res *result, limit 
 			out.AbortedTransactions[i] = wire.AbortedTransaction{ProducerID: a.ProducerID, FirstOffset: a.FirstOffset}
 		}
 	case got.Aborted != nil:
-		out.AbortedTransactions = noneAborted
+		out.AbortedTransactions = protocol.NoneAborted
 	}
 	if len(got.Records) > before {
 		out.Records = got.Records[before:len(got.Records):len(got.Records)]

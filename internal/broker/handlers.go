@@ -3,6 +3,7 @@ package broker
 import (
 	"sync"
 
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -33,20 +34,20 @@ func (c *Cluster) scriptedChain() handler {
 	return chain([]stage{c.logRequest, c.Faults.Inject, c.recoverPanic}, c.dispatch)
 }
 
-func (c *Cluster) logRequest(r *request, next handler) (answer, error) {
+func (c *Cluster) logRequest(r *request, next handler) (protocol.Response, error) {
 	r.record()
 	c.Loop.Notify()
 	return next(r)
 }
 
-func (c *Cluster) recoverPanic(r *request, next handler) (answer, error) {
+func (c *Cluster) recoverPanic(r *request, next handler) (protocol.Response, error) {
 	return r.run(c.Runner, next)
 }
 
-func (c *Cluster) dispatch(r *request) (answer, error) { return c.handlers[r.key](c, r) }
+func (c *Cluster) dispatch(r *request) (protocol.Response, error) { return c.handlers[r.key](c, r) }
 
 // handlerTable maps API keys to handlers. An API without one is neither served nor advertised.
-type handlerTable [maxKey]func(*Cluster, *request) (answer, error)
+type handlerTable [protocol.MaxKey]func(*Cluster, *request) (protocol.Response, error)
 
 // handlers returns the table that all clusters share.
 var handlers = sync.OnceValue(func() *handlerTable {
@@ -63,12 +64,9 @@ var handlers = sync.OnceValue(func() *handlerTable {
 // mount adds the routes of one component to the table.
 func mount[T any](t *handlerTable, rs routes[T], component func(*Cluster) T) {
 	for key, fn := range rs {
-		t[key] = func(c *Cluster, r *request) (answer, error) { return fn(component(c), r) }
+		t[key] = func(c *Cluster, r *request) (protocol.Response, error) { return fn(component(c), r) }
 	}
 }
 
-// maxKey is greater than every API key of Kafka 4.3.1.
-const maxKey = 93
-
 // Served reports whether an API has a handler.
-func Served(key wire.Key) bool { return key >= 0 && key < maxKey && handlers()[key] != nil }
+func Served(key wire.Key) bool { return key >= 0 && key < protocol.MaxKey && handlers()[key] != nil }

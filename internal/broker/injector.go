@@ -2,6 +2,7 @@ package broker
 
 import (
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -45,7 +46,7 @@ type injector struct {
 func newInjector(d faultDeps) *injector { return &injector{faultDeps: d} }
 
 // Inject is the stage that applies pauses and rules before and after a request is handled.
-func (in *injector) Inject(r *request, next handler) (answer, error) {
+func (in *injector) Inject(r *request, next handler) (protocol.Response, error) {
 	if err := in.atPause(r); err != nil {
 		return nil, err
 	}

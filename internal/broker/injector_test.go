@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -19,7 +20,7 @@ func TestRuleCountsOnlyMatchingRequests(t *testing.T) {
 	var got []wire.Code
 	for _, group := range []string{"other", "g", "g", "other", "g", "g"} {
 		r := &request{key: wire.Heartbeat, nodeID: 1, body: &kmsg.HeartbeatRequest{Group: group}}
-		resp, err := in.Inject(r, func(r *request) (answer, error) { return r.body.ResponseKind(), nil })
+		resp, err := in.Inject(r, func(r *request) (protocol.Response, error) { return r.body.ResponseKind(), nil })
 		require.NoError(t, err)
 		got = append(got, wire.Code(resp.(*kmsg.HeartbeatResponse).ErrorCode))
 	}

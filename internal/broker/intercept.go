@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -45,9 +46,6 @@ type Rule struct {
 	endless endless
 }
 
-// AnyKey matches requests of every API.
-const AnyKey wire.Key = -1
-
 // Action is what a rule does to a request. One of the fields is set.
 type Action struct {
 	Fail      *wire.Code
@@ -75,8 +73,8 @@ type rules struct {
 // mayTake tells whether a rule may apply to a request, by those of its conditions that neither run user code nor count.
 func (rs *rules) mayTake(r *request) bool {
 	for _, rule := range rs.all() {
-		if (rule.Key == AnyKey || rule.Key == r.key) && (rule.Client == "" || rule.Client == r.client) && (rule.Broker == 0 || rule.Broker == r.nodeID) &&
-			(rule.Group == "" || slices.Contains(groupsOf(r.body), rule.Group)) && !rule.spent() {
+		if (rule.Key == protocol.AnyKey || rule.Key == r.key) && (rule.Client == "" || rule.Client == r.client) && (rule.Broker == 0 || rule.Broker == r.nodeID) &&
+			(rule.Group == "" || slices.Contains(protocol.GroupsOf(r.body), rule.Group)) && !rule.spent() {
 			return true
 		}
 	}
@@ -147,14 +145,14 @@ func (r *Rule) spent() bool {
 
 // takes tells whether the rule acts on this request, and counts it. A Fail acts only where the rules before it have left something of what it names.
 func (r *Rule) takes(in *injector, call *Call, left kmsg.Request) bool {
-	if r.Key != AnyKey && r.Key != call.Key || r.Client != "" && r.Client != call.Client || r.Broker != 0 && r.Broker != call.Broker {
+	if r.Key != protocol.AnyKey && r.Key != call.Key || r.Client != "" && r.Client != call.Client || r.Broker != 0 && r.Broker != call.Broker {
 		return false
 	}
 	about := call.Request
 	if r.Action.Fail != nil {
 		about = left
 	}
-	if r.Group != "" && !slices.Contains(groupsOf(about), r.Group) {
+	if r.Group != "" && !slices.Contains(protocol.GroupsOf(about), r.Group) {
 		return false
 	}
 	if (r.Topic != "" || r.Partition >= 0) && !in.names(about, call, r) {
@@ -222,7 +220,7 @@ func (in *injector) userBool(r *Rule, call *Call) (yes bool) {
 }
 
 // underRules handles a request by the rules that match it.
-func (in *injector) underRules(r *request, fn handler) (answer, error) {
+func (in *injector) underRules(r *request, fn handler) (protocol.Response, error) {
 	list := in.rules.list.Load()
 	if list == nil {
 		return fn(r)
@@ -276,14 +274,14 @@ func (w *walk) meet(rule *Rule) error {
 			w.left = w.in.leftBy(r, w.partial)
 			return nil
 		}
-		w.fn, w.serving, w.left = func(r *request) (answer, error) { return w.in.errorForm(r, *a.Fail), nil }, false, nil
+		w.fn, w.serving, w.left = func(r *request) (protocol.Response, error) { return w.in.errorForm(r, *a.Fail), nil }, false, nil
 	case a.Reply != nil:
 		w.in.noteRule(rule, r, "answered by the test")
 		own := w.in.errorForm(r, wire.UnknownServerError)
 		if resp := w.in.userReply(rule, w.call); resp != nil {
 			own = resp
 		}
-		w.fn, w.serving, w.left, w.partial = func(*request) (answer, error) { return own, nil }, false, nil, nil // it answers for everything
+		w.fn, w.serving, w.left, w.partial = func(*request) (protocol.Response, error) { return own, nil }, false, nil, nil // it answers for everything
 	case a.Delay > 0:
 		w.in.noteRule(rule, r, fmt.Sprintf("delayed by %s", a.Delay))
 		return r.sleep(a.Delay)
@@ -297,10 +295,10 @@ func (w *walk) meet(rule *Rule) error {
 }
 
 // handle answers the request, or what the rules have left of it.
-func (w *walk) handle() (answer, error) {
+func (w *walk) handle() (protocol.Response, error) {
 	fn := w.fn
 	if len(w.partial) > 0 { // what takes requests apart is under run's eyes, too
-		fn = func(r *request) (answer, error) { return w.in.handlePartly(r, w.fn, w.serving, w.partial) }
+		fn = func(r *request) (protocol.Response, error) { return w.in.handlePartly(r, w.fn, w.serving, w.partial) }
 	}
 	ans, err := w.r.run(w.in.Runner, fn)
 	if err != nil {
@@ -313,7 +311,7 @@ func (w *walk) handle() (answer, error) {
 }
 
 // answered does what the rules say of the answer.
-func (w *walk) answered(ans answer) error {
+func (w *walk) answered(ans protocol.Response) error {
 	for _, rule := range w.after {
 		a := &rule.Action
 		switch {
@@ -328,17 +326,6 @@ func (w *walk) answered(ans answer) error {
 			w.in.noteRule(rule, w.r, "handled, the answer was lost")
 			return fmt.Errorf("%s: answer lost by the test", rule.Name)
 		}
-	}
-	return nil
-}
-
-// messageOf is an answer as kmsg's struct, nil for none.
-func messageOf(a answer, version int16) kmsg.Response {
-	switch a := a.(type) {
-	case *wire.FetchResponse:
-		return a.Message(version)
-	case kmsg.Response:
-		return a
 	}
 	return nil
 }
@@ -362,7 +349,7 @@ func (in *injector) userObserve(rule *Rule, call *Call) {
 // noteRule writes into the history what a rule did to a request.
 func (in *injector) noteRule(rule *Rule, r *request, what string) {
 	in.Journal.note(groups.Event{
-		Kind: EventFault, Group: groupOf(r.body), ClientID: r.client,
+		Kind: EventFault, Group: protocol.GroupOf(r.body), ClientID: r.client,
 		Cause: newCall(r).String() + ": " + what + " (" + rule.Name + ")",
 	})
 }

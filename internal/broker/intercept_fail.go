@@ -5,6 +5,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -13,7 +14,7 @@ import (
 // failsPart tells whether a Fail rule fails only what it names, while the rest of the request is served.
 func failsPart(rule *Rule, r *request) bool {
 	switch {
-	case failsRequest(r.body, *rule.Action.Fail):
+	case protocol.FailsRequest(r.body, *rule.Action.Fail):
 		return false
 	case r.key == wire.Fetch, rule.Topic != "", rule.Partition >= 0:
 		return true
@@ -23,7 +24,7 @@ func failsPart(rule *Rule, r *request) bool {
 
 // failsInside tells whether a Fail rule fails a partition of a request that names only topics, since Kafka has its error at each partition of the answer.
 func failsInside(rule *Rule, req kmsg.Request) bool {
-	if rule.Partition < 0 || rule.Action.Fail == nil || !aboutLeader(*rule.Action.Fail) {
+	if rule.Partition < 0 || rule.Action.Fail == nil || !protocol.AboutLeader(*rule.Action.Fail) {
 		return false
 	}
 	switch req.(type) {
@@ -40,15 +41,6 @@ func failedInside(before []*Rule, rule *Rule, req kmsg.Request) bool {
 	})
 }
 
-// aboutLeader tells of an error of Metadata whether it is one of a partition, not of the topic.
-func aboutLeader(code wire.Code) bool {
-	switch code {
-	case wire.LeaderNotAvailable, wire.ListenerNotFound, wire.ReplicaNotAvailable:
-		return true
-	}
-	return false
-}
-
 // groupsApart tells whether a request has an entry for each of several groups.
 func groupsApart(r *request) bool {
 	switch r.key {
@@ -62,94 +54,28 @@ func groupsApart(r *request) bool {
 	return false
 }
 
-// failsRequest tells of an error whether it is one of the request as a whole in Kafka, so that it can't be that of a part of it: it stands at the top of the
-// answer, or of old versions at everything that is named.
-func failsRequest(req kmsg.Request, code wire.Code) bool {
-	switch req := req.(type) {
-	case *kmsg.FetchRequest:
-		switch code {
-		case wire.FetchSessionIDNotFound, wire.InvalidFetchSessionEpoch, wire.FetchSessionTopicIDError, wire.UnknownServerError:
-			return true
-		}
-	case *kmsg.ElectLeadersRequest, *kmsg.AlterPartitionAssignmentsRequest:
-		return !aboutPartition(code)
-	case *kmsg.ListPartitionReassignmentsRequest, *kmsg.DescribeLogDirsRequest, *kmsg.DescribeQuorumRequest:
-		return true
-	case *kmsg.OffsetDeleteRequest:
-		return !aboutOffset(code)
-	case *kmsg.OffsetFetchRequest:
-		return req.Version < 8 && !aboutOffset(code)
-	case *kmsg.AddPartitionsToTxnRequest:
-		if req.Version < 4 {
-			return !aboutAddedPartition(code)
-		}
-		return code == wire.ClusterAuthorizationFailed || code == wire.UnknownServerError
-	}
-	return false
-}
-
-// failsBeside is the error that the other entries of a group or transaction get when e fails with code: NONE where each entry stands for itself.
-func failsBeside(req kmsg.Request, e *entry, code wire.Code) wire.Code {
-	switch req := req.(type) {
-	case *kmsg.OffsetFetchRequest:
-		if !aboutOffset(code) {
-			return code
-		}
-	case *kmsg.AddPartitionsToTxnRequest: // all of a transaction's partitions are added, or none
-		switch {
-		case aboutAddedPartition(code):
-			return wire.OperationNotAttempted
-		case req.Version >= 4 && req.Transactions[e.parent].VerifyOnly && (code == wire.TransactionAbortable || code == wire.InvalidTxnState):
-			return wire.None // whether a partition is in the transaction is asked of each
-		}
-		return code
-	}
-	return wire.None
-}
-
-// aboutOffset tells of an error of OffsetFetch or OffsetDelete whether it is one of a partition, not of the group.
-func aboutOffset(code wire.Code) bool {
-	switch code {
-	case wire.UnknownTopicOrPartition, wire.TopicAuthorizationFailed, wire.UnknownTopicID, wire.UnstableOffsetCommit, wire.GroupSubscribedToTopic:
-		return true
-	}
-	return false
-}
-
-// aboutAddedPartition tells of an error of AddPartitionsToTxn whether it is one of a partition, not of the transaction.
-func aboutAddedPartition(code wire.Code) bool {
-	switch code {
-	case wire.UnknownTopicOrPartition, wire.TopicAuthorizationFailed, wire.OperationNotAttempted:
-		return true
-	}
-	return false
-}
-
-// failCode is the error of an entry that the test fails, NONE for others.
-type failCode func(*entry) wire.Code
-
 // codesOf is what rules make of the entries of a request; of several that name the same the first one counts.
-func (in *injector) codesOf(req kmsg.Request, rules []*Rule) failCode {
-	named := func(e *entry) wire.Code {
+func (in *injector) codesOf(req kmsg.Request, rules []*Rule) protocol.ResourceError {
+	named := func(e *protocol.Resource) wire.Code {
 		for _, rule := range rules {
-			if in.means(rule, e) && (e.ofPartition || !failsInside(rule, req)) {
+			if in.means(rule, e) && (e.OfPartition || !failsInside(rule, req)) {
 				return *rule.Action.Fail
 			}
 		}
 		return wire.None
 	}
 	beside := map[int]wire.Code{} // by parent
-	part(req, false, func(e *entry) bool {
-		if code := named(e); code != wire.None && beside[e.parent] == wire.None {
-			beside[e.parent] = failsBeside(req, e, code)
+	protocol.Filter(req, false, func(e *protocol.Resource) bool {
+		if code := named(e); code != wire.None && beside[e.Parent] == wire.None {
+			beside[e.Parent] = protocol.SiblingError(req, e, code)
 		}
 		return false
 	})
-	return func(e *entry) wire.Code {
+	return func(e *protocol.Resource) wire.Code {
 		if code := named(e); code != wire.None {
 			return code
 		}
-		return beside[e.parent]
+		return beside[e.Parent]
 	}
 }
 
@@ -163,7 +89,7 @@ func (in *injector) leftBy(r *request, failing []*Rule) kmsg.Request {
 		return r.body
 	}
 	codeOf := in.codesOf(r.body, failing)
-	if rest, n := part(r.body, true, func(e *entry) bool { return codeOf(e) == wire.None }); n > 0 {
+	if rest, n := protocol.Filter(r.body, true, func(e *protocol.Resource) bool { return codeOf(e) == wire.None }); n > 0 {
 		return rest
 	}
 	return nil
@@ -174,7 +100,7 @@ func (r *request) failedTopic(topic string, id [16]byte) wire.Code {
 	if r.fails == nil {
 		return wire.None
 	}
-	return r.fails(&entry{ofTopic: true, topic: topic, id: id})
+	return r.fails(&protocol.Resource{OfTopic: true, Topic: topic, ID: id})
 }
 
 // failedPartition is the same of a partition.
@@ -182,7 +108,7 @@ func (r *request) failedPartition(topic string, id [16]byte, index int32) wire.C
 	if r.fails == nil {
 		return wire.None
 	}
-	return r.fails(&entry{ofTopic: true, topic: topic, id: id, ofPartition: true, partition: index})
+	return r.fails(&protocol.Resource{OfTopic: true, Topic: topic, ID: id, OfPartition: true, Partition: index})
 }
 
 // failsItself tells whether an API's handler puts errors of a part into its answer by itself, since that depends on more than the request names: on what a session
@@ -193,7 +119,7 @@ func failsItself(key wire.Key) bool {
 
 // handlePartly handles a request of which rules fail a part: what they name is taken out, the rest is handled as if it were all, and then the
 // errors are put into the answer at the places that they have in the request. serving tells that fn serves the request, not the test.
-func (in *injector) handlePartly(r *request, fn handler, serving bool, failing []*Rule) (answer, error) {
+func (in *injector) handlePartly(r *request, fn handler, serving bool, failing []*Rule) (protocol.Response, error) {
 	switch {
 	case serving && failsItself(r.key):
 		r.fails = in.codesOf(r.body, failing)
@@ -205,7 +131,7 @@ func (in *injector) handlePartly(r *request, fn handler, serving bool, failing [
 	var codes []wire.Code // that are answered, in the order of the request
 	rest := *r
 	var left int
-	rest.body, left = part(r.body, true, func(e *entry) bool {
+	rest.body, left = protocol.Filter(r.body, true, func(e *protocol.Resource) bool {
 		code := codeOf(e)
 		if code != wire.None && !slices.Contains(codes, code) {
 			codes = append(codes, code)
@@ -233,8 +159,8 @@ func (in *injector) handlePartly(r *request, fn handler, serving bool, failing [
 	}
 	for _, code := range codes {
 		failed := *r
-		failed.body, _ = part(r.body, false, func(e *entry) bool { return codeOf(e) == code })
-		join(resp, in.errorForm(&failed, code).(kmsg.Response), in.errorForm(r, code).(kmsg.Response))
+		failed.body, _ = protocol.Filter(r.body, false, func(e *protocol.Resource) bool { return codeOf(e) == code })
+		protocol.Merge(resp, in.errorForm(&failed, code).(kmsg.Response), in.errorForm(r, code).(kmsg.Response))
 	}
 	return resp, nil
 }

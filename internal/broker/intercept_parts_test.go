@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
@@ -64,7 +65,7 @@ func TestFailFailsOnlyWhatItNames(t *testing.T) {
 		})
 	}
 	for _, key := range wire.Keys() {
-		if NamesTopics(key) || key == wire.DescribeGroups || key == wire.DeleteGroups || key == wire.ConsumerGroupDescribe || key == wire.FindCoordinator {
+		if protocol.NamesTopics(key) || key == wire.DescribeGroups || key == wire.DeleteGroups || key == wire.ConsumerGroupDescribe || key == wire.FindCoordinator {
 			require.True(t, tried[key], "%s names topics or groups", key)
 		}
 	}
@@ -300,7 +301,7 @@ func FuzzParts(f *testing.F) {
 		r := &randomizer{Rand: rand.New(rand.NewPCG(seed, 7)), ids: [][16]byte{{1}, {2}, {}}}
 		for _, p := range partTests() {
 			for version := p.from; version <= 20 && (p.to == 0 || version <= p.to); version++ {
-				if !wire.Accepted(p.key, version) || failsItself(p.key) || p.key == wire.OffsetFetch && !aboutOffset(p.code) {
+				if !wire.Accepted(p.key, version) || failsItself(p.key) || p.key == wire.OffsetFetch && !protocol.AboutOffset(p.code) {
 					continue
 				}
 				sent := kmsg.RequestForKey(int16(p.key))
@@ -319,26 +320,26 @@ func FuzzParts(f *testing.F) {
 				req, err := wire.Decode(p.key, version, sent.AppendTo(nil), true) // what this version has of it
 				require.NoError(t, err)
 				before := fmt.Sprintf("%+v", req)
-				side := func(wanted bool) func(*entry) bool {
-					return func(e *entry) bool {
-						name := e.topic
-						if e.id != [16]byte{} {
-							name = string(e.id[:])
+				side := func(wanted bool) func(*protocol.Resource) bool {
+					return func(e *protocol.Resource) bool {
+						name := e.Topic
+						if e.ID != [16]byte{} {
+							name = string(e.ID[:])
 						}
-						return (len(name)+len(e.group)+int(name0(name))+int(e.partition))%2 == 0 == wanted
+						return (len(name)+len(e.Group)+int(name0(name))+int(e.Partition))%2 == 0 == wanted
 					}
 				}
-				all, n := part(req, true, func(*entry) bool { return true })
+				all, n := protocol.Filter(req, true, func(*protocol.Resource) bool { return true })
 				require.Equal(t, req, all, "%s v%d", p.key, version)
-				ours, a := part(req, false, side(true))
-				theirs, b := part(req, true, side(false))
+				ours, a := protocol.Filter(req, false, side(true))
+				theirs, b := protocol.Filter(req, true, side(false))
 				require.Equal(t, n, a+b, "%s v%d", p.key, version)
 				if a == 0 || b == 0 {
 					continue
 				}
-				form := func(req kmsg.Request) kmsg.Response { return errorResponse(req, p.code).(kmsg.Response) }
+				form := func(req kmsg.Request) kmsg.Response { return protocol.ErrorResponse(req, p.code).(kmsg.Response) }
 				resp := form(theirs)
-				join(resp, form(ours), form(req))
+				protocol.Merge(resp, form(ours), form(req))
 				require.Equal(t, codesIn(form(req)), codesIn(resp), "%s v%d, seed %d: %+v", p.key, version, seed, req)
 				require.Equal(t, before, fmt.Sprintf("%+v", req), "the request is left as it was")
 			}

@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
@@ -68,7 +69,7 @@ func (w *partWorld) request(p *partTest, version int16) kmsg.Request {
 
 // nameAll fills the lists in a request.
 func (w *partWorld) nameAll(v reflect.Value) {
-	for _, field := range requestLists {
+	for _, field := range protocol.RequestLists {
 		list := v.FieldByName(field)
 		if !list.IsValid() {
 			continue
@@ -248,7 +249,7 @@ func coordinate(w *partWorld) {
 		req.CoordinatorType, req.CoordinatorKeys = kind, partGroups
 		w.raw.ask(req)
 	}
-	for _, name := range []string{offsetsTopic, transactionsTopic} {
+	for _, name := range []string{protocol.OffsetsTopic, protocol.TransactionsTopic} {
 		for _, id := range partGroups {
 			w.ledBy(name, groupPartition(id, len(w.c.Meta.Load().topic(name).partitions)), 1)
 		}

@@ -3,6 +3,8 @@ package broker
 import (
 	"fmt"
 	"slices"
+
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 )
 
 // What rules have done so far, for messages.
@@ -46,7 +48,7 @@ func (in *injector) whyIdle(r *Rule) string {
 	if r.matched > 0 {
 		text = fmt.Sprintf("%s: %d matched, all of them let pass by After(%d)", text, r.matched, r.After)
 		if slices.ContainsFunc(in.rules.all(), func(o *Rule) bool {
-			return o != r && o.live.Load() && (o.Key == r.Key || o.Key == AnyKey) && o.Action.ends()
+			return o != r && o.live.Load() && (o.Key == r.Key || o.Key == protocol.AnyKey) && o.Action.ends()
 		}) {
 			text += "; a request that a rule before this one ends doesn't count, for it never comes here"
 		}
@@ -57,7 +59,7 @@ func (in *injector) whyIdle(r *Rule) string {
 	} else if t != nil && r.Partition >= 0 && t.partition(r.Partition) == nil {
 		text += "; " + noPartition(t, r.Partition).Error()
 	}
-	if r.Key == AnyKey {
+	if r.Key == protocol.AnyKey {
 		return text
 	}
 	count, recent := in.Journal.Requests(RequestQuery{Key: r.Key})

@@ -6,17 +6,18 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/fetchsession"
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 )
 
 // What a rule's Topic, Partition and Group mean: which requests name them.
 
 // names tells whether a request, or what is left of one, is about what a rule names. An incremental Fetch is about what its session has, too.
 func (in *injector) names(req kmsg.Request, call *Call, rule *Rule) bool {
-	if !NamesTopics(call.Key) {
+	if !protocol.NamesTopics(call.Key) {
 		return false
 	}
 	found, inside := false, failsInside(rule, req)
-	part(req, false, func(e *entry) bool {
+	protocol.Filter(req, false, func(e *protocol.Resource) bool {
 		found = found || in.means(rule, e) && (!inside || in.hasPartition(e, rule.Partition))
 		return false
 	})
@@ -27,14 +28,14 @@ func (in *injector) names(req kmsg.Request, call *Call, rule *Rule) bool {
 }
 
 // means tells whether a rule names an entry of a request. A partition counts only where the request names some.
-func (in *injector) means(rule *Rule, e *entry) bool {
-	if rule.Group != "" && e.grouped && e.group != rule.Group {
+func (in *injector) means(rule *Rule, e *protocol.Resource) bool {
+	if rule.Group != "" && e.Grouped && e.Group != rule.Group {
 		return false
 	}
 	if rule.Topic == "" && rule.Partition < 0 {
 		return true
 	}
-	return e.ofTopic && in.Meta.Load().isTopic(e.topic, e.id, rule.Topic) && (rule.Partition < 0 || !e.ofPartition || e.partition == rule.Partition)
+	return e.OfTopic && in.Meta.Load().isTopic(e.Topic, e.ID, rule.Topic) && (rule.Partition < 0 || !e.OfPartition || e.Partition == rule.Partition)
 }
 
 // SessionHas tells whether a fetch session of a broker is about a topic and partition.
@@ -62,11 +63,11 @@ func (h *dataHandler) SessionHas(broker, session int32, topic string, partition 
 }
 
 // hasPartition tells whether the topic of an entry, which there may not be, has a partition.
-func (in *injector) hasPartition(e *entry, partition int32) bool {
+func (in *injector) hasPartition(e *protocol.Resource, partition int32) bool {
 	m := in.Meta.Load()
-	t := m.topic(e.topic)
-	if e.id != ([16]byte{}) {
-		t = m.topicByID(e.id)
+	t := m.topic(e.Topic)
+	if e.ID != ([16]byte{}) {
+		t = m.topicByID(e.ID)
 	}
 	return t.partition(partition) != nil
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strconv"
 
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/config"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 )
@@ -19,19 +20,19 @@ func (st *store) createInternal(name string) {
 	var copies int
 	configs := map[string]string{}
 	switch name {
-	case offsetsTopic:
+	case protocol.OffsetsTopic:
 		partitions, copies = v.Int32("offsets.topic.num.partitions"), v.Int("offsets.topic.replication.factor")
 		configs["cleanup.policy"] = "compact"
 		configs["compression.type"] = "producer"
 		configs["segment.bytes"] = strconv.Itoa(v.Int("offsets.topic.segment.bytes"))
-	case transactionsTopic:
+	case protocol.TransactionsTopic:
 		partitions, copies = v.Int32("transaction.state.log.num.partitions"), v.Int("transaction.state.log.replication.factor")
 		configs["cleanup.policy"] = "compact"
 		configs["compression.type"] = "uncompressed"
 		configs["min.insync.replicas"] = strconv.Itoa(v.Int("transaction.state.log.min.isr"))
 		configs["segment.bytes"] = strconv.Itoa(v.Int("transaction.state.log.segment.bytes"))
 		configs["unclean.leader.election.enable"] = "false"
-	case shareStateTopic:
+	case protocol.ShareStateTopic:
 		partitions, copies = v.Int32("share.coordinator.state.topic.num.partitions"), v.Int("share.coordinator.state.topic.replication.factor")
 		configs["cleanup.policy"] = "delete"
 		configs["compression.type"] = "producer"
@@ -48,7 +49,7 @@ func (st *store) createInternal(name string) {
 	}
 	p, err := st.planTopic(st.Load(), w)
 	if err != nil {
-		st.Log.Warn("an internal topic can't be created", "topic", name, "reason", err.text)
+		st.Log.Warn("an internal topic can't be created", "topic", name, "reason", err.Text)
 		return
 	}
 	st.createTopics([]*topicPlan{p})
@@ -56,10 +57,10 @@ func (st *store) createInternal(name string) {
 
 // needOffsets is the topic of the group coordinators; where nobody has asked for one yet it is created, for which a broker must run. On the loop.
 func (st *store) needOffsets() (*topic, error) {
-	st.createInternal(offsetsTopic)
+	st.createInternal(protocol.OffsetsTopic)
 	m := st.Load()
-	if t := m.topic(offsetsTopic); t != nil {
+	if t := m.topic(protocol.OffsetsTopic); t != nil {
 		return t, nil
 	}
-	return nil, fmt.Errorf("no group has a coordinator yet, and %s can't be created: running are the brokers %v; Start one", offsetsTopic, m.alive())
+	return nil, fmt.Errorf("no group has a coordinator yet, and %s can't be created: running are the brokers %v; Start one", protocol.OffsetsTopic, m.alive())
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
@@ -67,7 +68,7 @@ func fillBounded(b *testing.B, c *Cluster) {
 func whatStays(b *testing.B, c *Cluster) int64 {
 	for range 2 { // the second time goes what was marked to go by the first
 		require.NoError(b, c.FastForward(8*24*time.Hour, time.Second, nil))
-		for _, topic := range []string{offsetsTopic, transactionsTopic} {
+		for _, topic := range []string{protocol.OffsetsTopic, protocol.TransactionsTopic} {
 			require.NoError(b, c.Meta.CompactTopic(topic))
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -97,7 +98,7 @@ type delayed struct {
 }
 
 // send lets an answer travel. What follows on this connection travels behind it, also when the link is fast again.
-func (c *conn) send(a answer) error {
+func (c *conn) send(a protocol.Response) error {
 	var b []byte
 	switch a := a.(type) {
 	case nil:

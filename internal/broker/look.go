@@ -2,13 +2,12 @@ package broker
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
 	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/display"
-	"github.com/fakekafka/fakekafka/internal/wire"
 	"github.com/fakekafka/fakekafka/transactions"
 )
 
@@ -65,7 +64,7 @@ func (tc *txnCoordinator) OpenTransactions() (told []string) {
 			offsets := false
 			for _, tp := range d.Partitions {
 				switch {
-				case tp.Topic == offsetsTopic:
+				case tp.Topic == protocol.OffsetsTopic:
 					offsets = true
 				case len(in) < mostHeldUp:
 					in = append(in, fmt.Sprintf("%s-%d", tp.Topic, tp.Partition))
@@ -91,49 +90,10 @@ func (tc *txnCoordinator) OpenTransactions() (told []string) {
 
 // HeldAt tells whether a group stands at a held step. On the loop.
 func (co *coordinator) HeldAt(group string, step groups.Step) bool {
-	t := co.Meta.Load().topic(offsetsTopic)
+	t := co.Meta.Load().topic(protocol.OffsetsTopic)
 	if t == nil {
 		return false
 	}
 	sh := co.shards[groupPartition(group, len(t.partitions))]
 	return sh != nil && sh.Held(group, step)
-}
-
-// CheckFail refuses an error that Kafka never answers for an API.
-func CheckFail(key wire.Key, code wire.Code) error {
-	known := answersOf(key)
-	switch {
-	case known == nil:
-		return fmt.Errorf("%s is not served here: there is no request to fail", key)
-	case slices.Contains(known, code):
-		return nil
-	}
-	api := key.String()
-	if key == AnyKey {
-		api = "every API"
-	}
-	return fmt.Errorf("%s is never answered to %s by Apache Kafka, which answers %v; Forced() sends it all the same", code, api, known)
-}
-
-// NamesTopics tells whether requests of an API name topics, so that a rule can go by them.
-func NamesTopics(key wire.Key) bool {
-	switch key {
-	case AnyKey, wire.Produce, wire.Fetch, wire.ListOffsets, wire.OffsetForLeaderEpoch, wire.DeleteRecords, wire.OffsetCommit, wire.TxnOffsetCommit,
-		wire.OffsetFetch, wire.Metadata, wire.CreateTopics, wire.CreatePartitions, wire.DeleteTopics, wire.AddPartitionsToTxn, wire.OffsetDelete,
-		wire.WriteTxnMarkers, wire.DescribeProducers, wire.DescribeTopicPartitions, wire.ElectLeaders, wire.AlterPartitionReassignments,
-		wire.ListPartitionReassignments, wire.AlterReplicaLogDirs, wire.DescribeLogDirs, wire.DescribeQuorum,
-		wire.DescribeConfigs, wire.AlterConfigs, wire.IncrementalAlterConfigs:
-		return true
-	}
-	return false
-}
-
-// NamesGroups tells whether requests of an API name groups.
-func NamesGroups(key wire.Key) bool {
-	switch key {
-	case AnyKey, wire.JoinGroup, wire.SyncGroup, wire.Heartbeat, wire.LeaveGroup, wire.OffsetCommit, wire.TxnOffsetCommit, wire.AddOffsetsToTxn, wire.OffsetDelete,
-		wire.ConsumerGroupHeartbeat, wire.ConsumerGroupDescribe, wire.DescribeGroups, wire.DeleteGroups, wire.FindCoordinator, wire.OffsetFetch:
-		return true
-	}
-	return false
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 )
 
 // EventDropped is records that went because of Options.MaxMemory.
@@ -42,7 +43,7 @@ func (st *store) compactCoordinatorLogs() {
 		return
 	}
 	m, now := st.Load(), st.Clock.Now()
-	for _, name := range []string{offsetsTopic, transactionsTopic, shareStateTopic} {
+	for _, name := range []string{protocol.OffsetsTopic, protocol.TransactionsTopic, protocol.ShareStateTopic} {
 		if t := m.topic(name); t != nil {
 			for _, p := range t.partitions {
 				p.boundedSize(now, coordinatorCompactionBytes)
@@ -77,7 +78,7 @@ func (st *store) makeRoom() {
 	st.eachPartition(func(p *partition) {
 		size := p.boundedSize(now, b.limit)
 		total += size
-		if !isInternal(p.topic) && size > 0 {
+		if !protocol.IsInternal(p.topic) && size > 0 {
 			logs = append(logs, log{p, size})
 			droppable += size
 		}
@@ -118,7 +119,7 @@ func (p *partition) boundedSize(now time.Time, limit int64) int64 {
 	defer p.mu.Unlock()
 	cfg := p.log.Config()
 	const little = 512 // a cluster has a hundred such logs
-	if !isInternal(p.topic) || !cfg.CleanupCompact || p.log.Size() < 2*p.compacted+limit/little {
+	if !protocol.IsInternal(p.topic) || !cfg.CleanupCompact || p.log.Size() < 2*p.compacted+limit/little {
 		return p.log.Size()
 	}
 	p.log.Roll(now.UnixMilli())

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/wire"
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
@@ -118,7 +119,7 @@ func logSizes(c *Cluster) (own, coordinators int64) {
 		c.Meta.eachPartition(func(p *partition) {
 			p.mu.Lock()
 			defer p.mu.Unlock()
-			if isInternal(p.topic) {
+			if protocol.IsInternal(p.topic) {
 				coordinators += p.log.Size()
 			} else {
 				own += p.log.Size()

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/display"
 )
 
@@ -20,7 +21,7 @@ func (st *store) WrittenInstead(name string) string {
 	if written(m.topic(name)) {
 		return ""
 	}
-	others := slices.DeleteFunc(slices.Clone(m.topicNames()), func(other string) bool { return isInternal(other) || !written(m.topic(other)) })
+	others := slices.DeleteFunc(slices.Clone(m.topicNames()), func(other string) bool { return protocol.IsInternal(other) || !written(m.topic(other)) })
 	if len(others) == 0 {
 		return ""
 	}
@@ -35,7 +36,7 @@ func (st *store) WrittenInstead(name string) string {
 func (st *store) Unproduced() []string {
 	m := st.Load()
 	return slices.DeleteFunc(slices.Clone(m.topicNames()), func(name string) bool {
-		return isInternal(name) || slices.ContainsFunc(m.topic(name).partitions, func(p *partition) bool {
+		return protocol.IsInternal(name) || slices.ContainsFunc(m.topic(name).partitions, func(p *partition) bool {
 			p.mu.Lock()
 			defer p.mu.Unlock()
 			return p.log.End() > 0

@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/wire"
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
@@ -75,7 +76,7 @@ func (cl txnClient) add(topics ...string) (codes []wire.Code) {
 func TestInternalTopicsAreNotAddedForClients(t *testing.T) {
 	t.Parallel()
 	cl := startTransactional(t, nil)
-	require.Equal(t, []wire.Code{wire.OperationNotAttempted, wire.TopicAuthorizationFailed}, cl.add("t", offsetsTopic))
+	require.Equal(t, []wire.Code{wire.OperationNotAttempted, wire.TopicAuthorizationFailed}, cl.add("t", protocol.OffsetsTopic))
 	require.Equal(t, []wire.Code{wire.None}, cl.add("t"))
 }
 

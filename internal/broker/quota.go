@@ -4,6 +4,7 @@ import (
 	"sync/atomic"
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -21,7 +22,7 @@ type quotaManager struct {
 func newQuotas(e eventloop.Env, st *store) *quotaManager { return &quotaManager{Env: e, Meta: st} }
 
 // Enforce is the stage that applies byte-rate quotas to Produce and Fetch.
-func (qm *quotaManager) Enforce(r *request, next handler) (answer, error) {
+func (qm *quotaManager) Enforce(r *request, next handler) (protocol.Response, error) {
 	if qm.Active() {
 		qm.clampFetch(r)
 	}

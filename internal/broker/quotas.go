@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
@@ -73,7 +74,7 @@ func (e *quotaEntity) part(kind string) (quotaPart, bool) {
 }
 
 // newQuotaEntity checks whom a quota is for. Of a type that is given twice the last counts.
-func newQuotaEntity(parts []quotaPart) (*quotaEntity, *topicError) {
+func newQuotaEntity(parts []quotaPart) (*quotaEntity, *protocol.APIError) {
 	e := &quotaEntity{values: map[string]float64{}}
 	for _, p := range parts {
 		if i := slices.IndexFunc(e.parts, func(o quotaPart) bool { return o.kind == p.kind }); i >= 0 {
@@ -84,18 +85,18 @@ func newQuotaEntity(parts []quotaPart) (*quotaEntity, *topicError) {
 	}
 	slices.SortFunc(e.parts, func(a, b quotaPart) int { return cmp.Compare(a.kind, b.kind) })
 	if len(parts) == 0 {
-		return e, refuse(wire.InvalidRequest, "Invalid empty client quota entity")
+		return e, protocol.Reject(wire.InvalidRequest, "Invalid empty client quota entity")
 	}
 	for _, p := range e.parts {
 		switch {
 		case p.kind != quotaUser && p.kind != quotaClient && p.kind != quotaIP:
-			return e, refuse(wire.InvalidRequest, "Unhandled client quota entity type: %s", p.kind)
+			return e, protocol.Reject(wire.InvalidRequest, "Unhandled client quota entity type: %s", p.kind)
 		case p.name != nil && *p.name == "":
-			return e, refuse(wire.InvalidRequest, "Empty %s not supported", p.kind)
+			return e, protocol.Reject(wire.InvalidRequest, "Empty %s not supported", p.kind)
 		case p.kind == quotaIP && len(e.parts) > 1:
-			return e, refuse(wire.InvalidRequest, "Invalid quota entity combination: an ip stands alone")
+			return e, protocol.Reject(wire.InvalidRequest, "Invalid quota entity combination: an ip stands alone")
 		case p.kind == quotaIP && p.name != nil && !resolvable(*p.name):
-			return e, refuse(wire.InvalidRequest, "%s is not a valid IP or resolvable host.", *p.name)
+			return e, protocol.Reject(wire.InvalidRequest, "%s is not a valid IP or resolvable host.", *p.name)
 		}
 	}
 	return e, nil
@@ -104,22 +105,22 @@ func newQuotaEntity(parts []quotaPart) (*quotaEntity, *topicError) {
 // resolvable tells whether a name is an address, or the one name that needs no resolver: a test's broker asks no name server.
 func resolvable(name string) bool { return net.ParseIP(name) != nil || name == "localhost" }
 
-func (e *quotaEntity) check(ops []quotaOp) *topicError {
+func (e *quotaEntity) check(ops []quotaOp) *protocol.APIError {
 	_, ip := e.part(quotaIP)
 	for i, o := range ops {
 		limit, known := quotaLimits[o.key]
 		switch {
 		case slices.ContainsFunc(ops[:i], func(p quotaOp) bool { return p.key == o.key }):
-			return refuse(wire.InvalidRequest, "Duplicate client quota configuration key: %s", o.key)
+			return protocol.Reject(wire.InvalidRequest, "Duplicate client quota configuration key: %s", o.key)
 		case o.remove: // whatever it is, it is not set afterwards
 		case !known || limit.forIP != ip:
-			return refuse(wire.InvalidRequest, "Invalid configuration key %s", o.key)
+			return protocol.Reject(wire.InvalidRequest, "Invalid configuration key %s", o.key)
 		case o.value <= 0: // NaN passes here and below, as in Kafka; nothing is above it
-			return refuse(wire.InvalidRequest, "Quota %s must be greater than 0", o.key)
+			return protocol.Reject(wire.InvalidRequest, "Quota %s must be greater than 0", o.key)
 		case !limit.fraction && !whole(o.value):
-			return refuse(wire.InvalidRequest, "%s cannot be a fractional value.", o.key)
+			return protocol.Reject(wire.InvalidRequest, "%s cannot be a fractional value.", o.key)
 		case limit.forIP && math.Trunc(o.value) > math.MaxInt32: // a rate of connections is an int, one of bytes a long
-			return refuse(wire.InvalidRequest, "Configuration %s must not be greater than %d", o.key, math.MaxInt32)
+			return protocol.Reject(wire.InvalidRequest, "Configuration %s must not be greater than %d", o.key, math.MaxInt32)
 		}
 	}
 	return nil
@@ -170,25 +171,25 @@ const (
 	matchAny   = 2 // any, the default of the type too
 )
 
-func checkQuotaFilter(ms []quotaMatch) *topicError {
+func checkQuotaFilter(ms []quotaMatch) *protocol.APIError {
 	for i, m := range ms {
 		switch {
 		case m.kind == "":
-			return refuse(wire.InvalidRequest, "Invalid empty entity type.")
+			return protocol.Reject(wire.InvalidRequest, "Invalid empty entity type.")
 		case slices.ContainsFunc(ms[:i], func(p quotaMatch) bool { return p.kind == m.kind }):
-			return refuse(wire.InvalidRequest, "Duplicate filter component: %s", m.kind)
+			return protocol.Reject(wire.InvalidRequest, "Duplicate filter component: %s", m.kind)
 		case m.kind != quotaUser && m.kind != quotaClient && m.kind != quotaIP:
-			return refuse(wire.UnsupportedVersion, "Custom entity type %s not supported", m.kind)
+			return protocol.Reject(wire.UnsupportedVersion, "Custom entity type %s not supported", m.kind)
 		case m.how != matchExact && m.how != matchNone && m.how != matchAny:
-			return refuse(wire.InvalidRequest, "Unknown match type %d", m.how)
+			return protocol.Reject(wire.InvalidRequest, "Unknown match type %d", m.how)
 		case m.how == matchExact && m.name == nil:
-			return refuse(wire.InvalidRequest, "Request specified MATCH_TYPE_EXACT, but set match to null.")
+			return protocol.Reject(wire.InvalidRequest, "Request specified MATCH_TYPE_EXACT, but set match to null.")
 		case m.how != matchExact && m.name != nil:
-			return refuse(wire.InvalidRequest, "Request specified match type %d, but also specified a match string.", m.how)
+			return protocol.Reject(wire.InvalidRequest, "Request specified match type %d, but also specified a match string.", m.how)
 		}
 	}
 	if len(ms) > 1 && slices.ContainsFunc(ms, func(m quotaMatch) bool { return m.kind == quotaIP }) {
-		return refuse(wire.InvalidRequest, "Invalid entity filter component combination: an ip stands alone")
+		return protocol.Reject(wire.InvalidRequest, "Invalid entity filter component combination: an ip stands alone")
 	}
 	return nil
 }

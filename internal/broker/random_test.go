@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -21,7 +22,7 @@ type randomizer struct {
 }
 
 var (
-	texts   = []string{"", "t", "t", "t", "u", "g", "g", "a b", "1", "2", "user", "client-id", "ip", "retention.ms", "cleanup.policy", "compact", "1000", "range", "consumer", offsetsTopic}
+	texts   = []string{"", "t", "t", "t", "u", "g", "g", "a b", "1", "2", "user", "client-id", "ip", "retention.ms", "cleanup.policy", "compact", "1000", "range", "consumer", protocol.OffsetsTopic}
 	numbers = []int64{-1 << 31, -2, -1, -1, 0, 0, 0, 0, 1, 1, 1, 2, 3, 4, 8, 9, 16, 32, 1000, 1<<31 - 1}
 )
 
@@ -99,19 +100,19 @@ func randomRequests(t *testing.T, seed uint64, each int, rules []*Rule) {
 	t.Helper()
 	c := startCluster(t, Options{Brokers: 2, Seed: seed + 1, Topics: []TopicSpec{{Name: "t", Partitions: 2}, {Name: "u", Partitions: 1, ReplicationFactor: 2}}})
 	r := &randomizer{Rand: rand.New(rand.NewPCG(seed, 7))}
-	c.Faults.AddRule(&Rule{Key: AnyKey, Partition: -1, Name: "the tables of errors", Action: Action{Observe: func(call *Call) {
+	c.Faults.AddRule(&Rule{Key: protocol.AnyKey, Partition: -1, Name: "the tables of errors", Action: Action{Observe: func(call *Call) {
 		if call.Response == nil { // acks 0
 			return
 		}
 		for _, code := range codesIn(call.Response) {
-			if err := CheckFail(call.Key, code); err != nil {
+			if err := protocol.CheckFail(call.Key, code); err != nil {
 				t.Errorf("%s v%d: the broker answers what Kafka doesn't, or its table has a hole: %v", call.Key, call.Version, err)
 			}
 		}
 	}}})
 	var failing atomic.Bool
 	for _, rule := range rules {
-		rule.Key, rule.Name, rule.When = AnyKey, "a failure", func(*Call) bool { return failing.Load() }
+		rule.Key, rule.Name, rule.When = protocol.AnyKey, "a failure", func(*Call) bool { return failing.Load() }
 		code := wire.UnknownServerError
 		rule.Action.Fail = &code
 		c.Faults.AddRule(rule)

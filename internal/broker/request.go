@@ -6,6 +6,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -24,7 +25,7 @@ type request struct {
 
 	// fails returns the error that an earlier stage has chosen for one resource, or is nil. Only
 	// Fetch, Metadata and DescribeTopicPartitions read it. Other requests are split instead.
-	fails failCode
+	fails protocol.ResourceError
 	// wait is how long the connection is muted after the response, because of a quota.
 	wait time.Duration
 }
@@ -34,22 +35,22 @@ const Anonymous = "User:ANONYMOUS"
 
 // handler returns the response to a request, nil for none (acks=0), or an error that closes the
 // connection.
-type handler func(*request) (answer, error)
+type handler func(*request) (protocol.Response, error)
 
 // stage is one step of the request chain. It may call next or respond by itself.
-type stage func(r *request, next handler) (answer, error)
+type stage func(r *request, next handler) (protocol.Response, error)
 
 // chain returns a handler that passes a request through the stages, in order, and then to h.
 func chain(stages []stage, h handler) handler {
 	for _, s := range slices.Backward(stages) {
 		next := h
-		h = func(r *request) (answer, error) { return s(r, next) }
+		h = func(r *request) (protocol.Response, error) { return s(r, next) }
 	}
 	return h
 }
 
 // routes lists the APIs that a component of type T serves.
-type routes[T any] map[wire.Key]func(T, *request) (answer, error)
+type routes[T any] map[wire.Key]func(T, *request) (protocol.Response, error)
 
 // peer is the sender of a request: a connection or a scripted member. Code that blocks a request
 // uses it to notice a disconnect and to report that the request is waiting.

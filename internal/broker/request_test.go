@@ -4,12 +4,14 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 )
 
 func TestChainRunsStagesInOrder(t *testing.T) {
 	var calls []string
 	step := func(name string) stage {
-		return func(r *request, next handler) (answer, error) {
+		return func(r *request, next handler) (protocol.Response, error) {
 			calls = append(calls, name)
 			if r.client == name {
 				return name, nil
@@ -17,7 +19,7 @@ func TestChainRunsStagesInOrder(t *testing.T) {
 			return next(r)
 		}
 	}
-	h := chain([]stage{step("a"), step("b")}, func(*request) (answer, error) { return "handler", nil })
+	h := chain([]stage{step("a"), step("b")}, func(*request) (protocol.Response, error) { return "handler", nil })
 	for _, responder := range []string{"handler", "a"} {
 		resp, err := h(&request{client: responder})
 		require.NoError(t, err)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/display"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
@@ -62,8 +63,8 @@ func (l *logged) entry() RequestEntry {
 func (l *requestLog) add(at int64, broker int32, client string, req kmsg.Request) {
 	key := wire.Key(req.Key())
 	who := requester{client: display.Bounded(client), broker: broker}
-	if isGroupKey(key) || key == wire.FindCoordinator {
-		who.group = display.Bounded(groupOf(req))
+	if protocol.IsGroupKey(key) || key == wire.FindCoordinator {
+		who.group = display.Bounded(protocol.GroupOf(req))
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -72,24 +73,6 @@ func (l *requestLog) add(at int64, broker int32, client string, req kmsg.Request
 		l.who = &fresh
 	}
 	l.put(logged{at: at, who: l.who, key: key, version: req.GetVersion()})
-}
-
-// groupOf is the one group that a request names, "" for none or several. It is asked of every request of a member, and makes no list.
-func groupOf(req kmsg.Request) string {
-	switch req := req.(type) {
-	case *kmsg.JoinGroupRequest:
-		return req.Group
-	case *kmsg.SyncGroupRequest:
-		return req.Group
-	case *kmsg.HeartbeatRequest:
-		return req.Group
-	case *kmsg.ConsumerGroupHeartbeatRequest:
-		return req.Group
-	}
-	if g := groupsOf(req); len(g) == 1 {
-		return g[0]
-	}
-	return ""
 }
 
 // last names the latest request, for messages.
@@ -170,7 +153,7 @@ type RequestQuery struct {
 }
 
 func (q RequestQuery) takes(e *RequestEntry) bool {
-	return (q.Key == AnyKey || q.Key == e.Key) && (q.Client == "" || q.Client == e.Client) && (q.Group == "" || q.Group == e.Group) &&
+	return (q.Key == protocol.AnyKey || q.Key == e.Key) && (q.Client == "" || q.Client == e.Client) && (q.Group == "" || q.Group == e.Group) &&
 		(q.Broker == 0 || q.Broker == e.Broker)
 }
 

@@ -6,6 +6,7 @@ import (
 	"crypto/sha512"
 	"hash"
 
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -48,22 +49,22 @@ func newScramCredential(mechanism int8, iterations int32, salt, saltedPassword [
 	}
 }
 
-func checkScramUser(user string, mechanism int8) *topicError {
+func checkScramUser(user string, mechanism int8) *protocol.APIError {
 	switch {
 	case user == "":
-		return refuse(wire.UnacceptableCredential, "Username must not be empty")
+		return protocol.Reject(wire.UnacceptableCredential, "Username must not be empty")
 	case scramMechanisms[mechanism] == nil:
-		return refuse(wire.UnsupportedSASLMechanism, "Unknown SCRAM mechanism")
+		return protocol.Reject(wire.UnsupportedSASLMechanism, "Unknown SCRAM mechanism")
 	}
 	return nil
 }
 
-func checkScramIterations(n int32) *topicError {
+func checkScramIterations(n int32) *protocol.APIError {
 	switch {
 	case n < scramMinIterations:
-		return refuse(wire.UnacceptableCredential, "Too few iterations")
+		return protocol.Reject(wire.UnacceptableCredential, "Too few iterations")
 	case n > scramMaxIterations:
-		return refuse(wire.UnacceptableCredential, "Too many iterations")
+		return protocol.Reject(wire.UnacceptableCredential, "Too many iterations")
 	}
 	return nil
 }

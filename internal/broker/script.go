@@ -404,10 +404,3 @@ func (s *Script) topicsOf(names []string) map[string]assignors.Topic {
 	}
 	return known
 }
-
-func optional(s string) *string {
-	if s == "" {
-		return nil
-	}
-	return &s
-}

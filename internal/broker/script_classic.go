@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/assignors"
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
@@ -45,14 +46,14 @@ func (s *Script) nextClassic() kmsg.Request {
 
 func (s *Script) classicBeat() kmsg.Request {
 	req := kmsg.NewPtrHeartbeatRequest()
-	req.Version, req.Group, req.MemberID, req.Generation, req.InstanceID = 4, s.group, s.id, s.epoch, optional(s.spec.Instance)
+	req.Version, req.Group, req.MemberID, req.Generation, req.InstanceID = 4, s.group, s.id, s.epoch, protocol.Optional(s.spec.Instance)
 	return req
 }
 
 func (s *Script) join() kmsg.Request {
 	s.rejoins, s.news = false, false
 	req := kmsg.NewPtrJoinGroupRequest()
-	req.Version, req.Group, req.MemberID, req.InstanceID = 9, s.group, s.id, optional(s.spec.Instance)
+	req.Version, req.Group, req.MemberID, req.InstanceID = 9, s.group, s.id, protocol.Optional(s.spec.Instance)
 	req.SessionTimeoutMillis, req.RebalanceTimeoutMillis = int32(s.spec.Session.Milliseconds()), int32(s.spec.Rebalance.Milliseconds())
 	req.ProtocolType = "consumer"
 	for _, name := range s.spec.Assignors {
@@ -65,7 +66,7 @@ func (s *Script) join() kmsg.Request {
 
 // subscription is what it tells the leader. An eager member has given up everything before it joins.
 func (s *Script) subscription(assignor string) []byte {
-	sub := assignors.Subscription{Topics: s.spec.Topics, Generation: -1, Rack: optional(s.spec.Rack)}
+	sub := assignors.Subscription{Topics: s.spec.Topics, Generation: -1, Rack: protocol.Optional(s.spec.Rack)}
 	owned := partitionList(s.owned)
 	switch {
 	case s.epoch <= 0:
@@ -114,7 +115,7 @@ func (s *Script) reset() {
 
 func (s *Script) sync() kmsg.Request {
 	req := kmsg.NewPtrSyncGroupRequest()
-	req.Version, req.Group, req.MemberID, req.Generation, req.InstanceID = 5, s.group, s.id, s.epoch, optional(s.spec.Instance)
+	req.Version, req.Group, req.MemberID, req.Generation, req.InstanceID = 5, s.group, s.id, s.epoch, protocol.Optional(s.spec.Instance)
 	req.ProtocolType, req.Protocol = kmsg.StringPtr("consumer"), &s.protocol
 	if s.leader != nil && !s.leader.SkipAssignment {
 		req.GroupAssignment = s.assign()

@@ -5,6 +5,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
@@ -29,7 +30,7 @@ func (s *Script) nextConsumer() kmsg.Request {
 // consumerBeat is a heartbeat: with everything in it when it joins, with what it owns when that has changed.
 func (s *Script) consumerBeat(joins bool) kmsg.Request {
 	req := kmsg.NewPtrConsumerGroupHeartbeatRequest()
-	req.Version, req.Group, req.MemberEpoch, req.InstanceID = 1, s.group, s.epoch, optional(s.spec.Instance)
+	req.Version, req.Group, req.MemberEpoch, req.InstanceID = 1, s.group, s.epoch, protocol.Optional(s.spec.Instance)
 	if s.id == "" {
 		id := s.driver.Meta.uuid() // from v1 on a member makes its own
 		s.id = base64.RawURLEncoding.EncodeToString(id[:])
@@ -37,7 +38,7 @@ func (s *Script) consumerBeat(joins bool) kmsg.Request {
 	req.MemberID = s.id
 	if joins {
 		s.epoch, req.MemberEpoch = 0, 0
-		req.RackID = optional(s.spec.Rack)
+		req.RackID = protocol.Optional(s.spec.Rack)
 		req.RebalanceTimeoutMillis = int32(s.spec.Rebalance.Milliseconds())
 		if s.spec.Regex != "" {
 			req.SubscribedTopicRegex = &s.spec.Regex

@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -109,7 +110,7 @@ func (s *Script) Ask(done <-chan struct{}, req kmsg.Request) (kmsg.Response, err
 		return nil, fmt.Errorf("%w; set the request's Version to one of these", &wire.UnsupportedError{Key: r.key, Version: r.version})
 	}
 	type result struct {
-		ans answer
+		ans protocol.Response
 		err error
 	}
 	ch := make(chan result, 1)
@@ -148,7 +149,7 @@ func (s *Script) fill(req kmsg.Request) {
 			*member = s.id
 		}
 		if *instance == nil {
-			*instance = optional(s.spec.Instance)
+			*instance = protocol.Optional(s.spec.Instance)
 		}
 	}
 	switch req := req.(type) {

@@ -2,6 +2,7 @@ package broker
 
 import (
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -18,14 +19,16 @@ func newSecurity(e eventloop.Env) *securityManager {
 
 // Authenticate is the stage that sets the request's principal. All listeners are plaintext, so
 // every client is anonymous.
-func (sm *securityManager) Authenticate(r *request, next handler) (answer, error) {
+func (sm *securityManager) Authenticate(r *request, next handler) (protocol.Response, error) {
 	r.principal = Anonymous
 	return next(r)
 }
 
 // Authorize is the stage that checks the principal's access. Without an authorizer, Kafka allows
 // every request.
-func (sm *securityManager) Authorize(r *request, next handler) (answer, error) { return next(r) }
+func (sm *securityManager) Authorize(r *request, next handler) (protocol.Response, error) {
+	return next(r)
+}
 
 // securityRoutes lists the APIs that this package serves.
 var securityRoutes = routes[*securityManager]{

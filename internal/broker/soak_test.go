@@ -18,6 +18,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/wire"
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
@@ -255,7 +256,7 @@ func (h *hostile) request() kmsg.Request {
 		return h.likely()
 	}
 	for {
-		key := wire.Key(h.IntN(maxKey))
+		key := wire.Key(h.IntN(protocol.MaxKey))
 		version := int16(h.IntN(20))
 		if h.c.handlers[key] == nil || !wire.Accepted(key, version) {
 			continue

@@ -12,6 +12,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/display"
 	"github.com/fakekafka/fakekafka/internal/memnet"
 	"github.com/fakekafka/fakekafka/internal/wire"
@@ -28,7 +29,7 @@ func (co *coordinator) groupShard(group string) (*shard, error) {
 	p := groupPartition(group, len(t.partitions))
 	sh := co.shards[p]
 	if sh == nil {
-		return nil, fmt.Errorf("group %q has no coordinator: broker %v of %s-%d is stopped", group, t.partitions[p].state.Load().replicas, offsetsTopic, p)
+		return nil, fmt.Errorf("group %q has no coordinator: broker %v of %s-%d is stopped", group, t.partitions[p].state.Load().replicas, protocol.OffsetsTopic, p)
 	}
 	return sh, nil
 }
@@ -66,13 +67,13 @@ func (co *coordinator) GroupState(group string) (s groups.State, ok bool) {
 
 // Unled tells that no broker leads the group's partition of __consumer_offsets: whatever there is of the group is not loaded. On the loop.
 func (co *coordinator) Unled(group string) bool {
-	t := co.Meta.Load().topic(offsetsTopic)
+	t := co.Meta.Load().topic(protocol.OffsetsTopic)
 	return t != nil && t.partitions[groupPartition(group, len(t.partitions))].state.Load().leader < 0
 }
 
 // shardNow is the shard of a group, nil while there is none. On the loop.
 func (co *coordinator) shardNow(group string) *shard {
-	t := co.Meta.Load().topic(offsetsTopic)
+	t := co.Meta.Load().topic(protocol.OffsetsTopic)
 	if t == nil {
 		return nil
 	}
@@ -102,7 +103,7 @@ type pause struct {
 }
 
 func (p *pause) stops(client string, broker int32, key wire.Key) bool {
-	return (p.client == "" || p.client == client) && (p.broker == 0 || p.broker == broker) && (!p.groupOnly || isGroupKey(key))
+	return (p.client == "" || p.client == client) && (p.broker == 0 || p.broker == broker) && (!p.groupOnly || protocol.IsGroupKey(key))
 }
 
 // pauses are the paused clients, and those that can't reach a broker.
@@ -249,7 +250,7 @@ func (in *injector) warnOfStranger(p *pause) {
 
 // WarnOfStranger tells that what the test did to a client did nothing, if that client never came.
 func (j *eventJournal) WarnOfStranger(what, client string) {
-	if n, _ := j.Requests(RequestQuery{Key: AnyKey, Client: client}); n > 0 {
+	if n, _ := j.Requests(RequestQuery{Key: protocol.AnyKey, Client: client}); n > 0 {
 		return
 	}
 	j.Log.Warn(fmt.Sprintf("%s did nothing: no client of this client.id ever sent a request; %s", what, j.Senders()))

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/config"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
@@ -159,10 +160,10 @@ func (h *adminHandler) subscriptionOf(r *request, id [16]byte) subscription {
 		for _, e := range entries {
 			values[e.Name] = *e.Value
 		}
-		if !matchesAll(r, id, splitList(values["match"])) {
+		if !matchesAll(r, id, protocol.SplitList(values["match"])) {
 			continue
 		}
-		s.metrics = append(s.metrics, splitList(values["metrics"])...)
+		s.metrics = append(s.metrics, protocol.SplitList(values["metrics"])...)
 		ms, _ := strconv.Atoi(values["interval.ms"]) // checked when it was set
 		s.interval = min(s.interval, time.Duration(ms)*time.Millisecond)
 	}
@@ -177,16 +178,6 @@ func (h *adminHandler) subscriptionOf(r *request, id [16]byte) subscription {
 	sum.Write(binary.BigEndian.AppendUint64(nil, uint64(s.interval)))
 	s.id = int32(sum.Sum32())
 	return s
-}
-
-func splitList(text string) []string {
-	var list []string
-	for part := range strings.SplitSeq(text, ",") {
-		if part = strings.TrimSpace(part); part != "" {
-			list = append(list, part)
-		}
-	}
-	return list
 }
 
 // matchesAll tells whether the client fits all selectors, each name=regular expression over the whole value.

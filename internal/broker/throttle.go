@@ -9,6 +9,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -249,7 +250,7 @@ func (qm *quotaManager) clampFetch(r *request) {
 }
 
 // throttled sets the throttle time of an answer to a Produce or Fetch, and takes the records out of a Fetch that is over its quota.
-func (qm *quotaManager) throttled(r *request, a answer) (answer, time.Duration) {
+func (qm *quotaManager) throttled(r *request, a protocol.Response) (protocol.Response, time.Duration) {
 	if qm.quotaTable.Load() == nil {
 		return a, 0
 	}
@@ -329,14 +330,14 @@ func (qm *quotaManager) mutations(r *request, strictFrom int16) *mutations {
 }
 
 // take counts n changes.
-func (m *mutations) take(n int) *topicError {
+func (m *mutations) take(n int) *protocol.APIError {
 	if m.bucket == nil {
 		return nil
 	}
 	m.bucket.refill(time.Now(), m.limit, m.burst)
 	if m.strict && m.bucket.tokens < 0 {
 		m.refused = true
-		return &topicError{code: wire.ThrottlingQuotaExceeded} // Kafka says no more of it
+		return &protocol.APIError{Code: wire.ThrottlingQuotaExceeded} // Kafka says no more of it
 	}
 	m.bucket.tokens -= float64(n)
 	return nil

@@ -1,44 +1,20 @@
 package broker
 
 import (
-	"fmt"
 	"math/rand/v2"
 	"slices"
 	"strings"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/config"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/wire"
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
 
-const (
-	offsetsTopic      = "__consumer_offsets"
-	transactionsTopic = "__transaction_state"
-	shareStateTopic   = "__share_group_state"
-	controllerTopic   = "__cluster_metadata" // the controller's own log: no topic of that name can be created
-)
-
-var errControllerTopic = refuse(wire.InvalidRequest, "Creation of internal topic %s is prohibited.", controllerTopic)
-
-// isInternal tells whether clients see the topic as internal.
-func isInternal(name string) bool {
-	return name == offsetsTopic || name == transactionsTopic || name == shareStateTopic
-}
-
-// topicError is why a topic can't be created or changed: the code and the text for the client.
-type topicError struct {
-	code wire.Code
-	text string
-}
-
-func (e *topicError) Error() string { return e.text }
-
-func refuse(code wire.Code, format string, args ...any) *topicError {
-	return &topicError{code, fmt.Sprintf(format, args...)}
-}
+var errControllerTopic = protocol.Reject(wire.InvalidRequest, "Creation of internal topic %s is prohibited.", protocol.ControllerTopic)
 
 // wantedTopic is a topic that somebody wants created: a client, the options, or a broker for itself.
 type wantedTopic struct {
@@ -58,28 +34,6 @@ type topicPlan struct {
 	assignments [][]int32 // replicas by partition
 }
 
-// outOfTime says that the controller doesn't come to a request: it drops one that waits for longer than its timeout, and with a timeout of
-// zero or less that is every one. What needs no controller is answered all the same.
-func outOfTime(timeoutMillis int32) bool { return timeoutMillis <= 0 }
-
-// validateTopicName applies Kafka's rules for the names of topics.
-func validateTopicName(name string) *topicError {
-	switch {
-	case name == "":
-		return refuse(wire.InvalidTopicException, "Topic name is invalid: the empty string is not allowed")
-	case name == "." || name == "..":
-		return refuse(wire.InvalidTopicException, "Topic name is invalid: '%s' is not allowed", name)
-	case len(name) > 249:
-		return refuse(wire.InvalidTopicException, "Topic name is invalid: the length of '%s' is longer than the max allowed length 249", name)
-	}
-	for _, r := range name {
-		if !(r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' || r == '.' || r == '_' || r == '-') {
-			return refuse(wire.InvalidTopicException, "Topic name is invalid: '%s' contains one or more characters other than ASCII alphanumerics, '.', '_' and '-'", name)
-		}
-	}
-	return nil
-}
-
 // collides finds an existing topic whose name differs from this one only by '.' and '_', which metrics can't tell apart.
 func (m *metadata) collides(name string) (other string, found bool) {
 	if !strings.ContainsAny(name, "._") {
@@ -95,21 +49,21 @@ func (m *metadata) collides(name string) (other string, found bool) {
 }
 
 // planTopic checks a topic in Kafka's order and decides where its partitions go. On the loop (or before it runs).
-func (st *store) planTopic(m *metadata, w wantedTopic) (*topicPlan, *topicError) {
-	if w.name == controllerTopic {
+func (st *store) planTopic(m *metadata, w wantedTopic) (*topicPlan, *protocol.APIError) {
+	if w.name == protocol.ControllerTopic {
 		return nil, errControllerTopic
 	}
-	if err := validateTopicName(w.name); err != nil {
+	if err := protocol.ValidateTopicName(w.name); err != nil {
 		return nil, err
 	}
 	if m.topic(w.name) != nil {
-		return nil, refuse(wire.TopicAlreadyExists, "Topic '%s' already exists.", w.name)
+		return nil, protocol.Reject(wire.TopicAlreadyExists, "Topic '%s' already exists.", w.name)
 	}
 	if other, found := m.collides(w.name); found {
-		return nil, refuse(wire.InvalidTopicException, "Topic '%s' collides with existing topic: %s", w.name, other)
+		return nil, protocol.Reject(wire.InvalidTopicException, "Topic '%s' collides with existing topic: %s", w.name, other)
 	}
 	if err := st.config.CheckTopic(w.configs); err != nil {
-		return nil, &topicError{code: err.Code, text: err.Message}
+		return nil, &protocol.APIError{Code: err.Code, Text: err.Message}
 	}
 	assignments, err := st.assign(m, w)
 	if err != nil {
@@ -119,7 +73,7 @@ func (st *store) planTopic(m *metadata, w wantedTopic) (*topicPlan, *topicError)
 }
 
 // assign gives the replicas of a new topic's partitions: those that were asked for, or the placer's.
-func (st *store) assign(m *metadata, w wantedTopic) ([][]int32, *topicError) {
+func (st *store) assign(m *metadata, w wantedTopic) ([][]int32, *protocol.APIError) {
 	if len(w.assignments) > 0 {
 		return manualAssignment(m, w)
 	}
@@ -127,9 +81,9 @@ func (st *store) assign(m *metadata, w wantedTopic) ([][]int32, *topicError) {
 	replicas, count := w.replicas, w.partitions
 	switch {
 	case replicas < -1 || replicas == 0:
-		return nil, refuse(wire.InvalidReplicationFactor, "Replication factor must be larger than 0, or -1 to use the default value.")
+		return nil, protocol.Reject(wire.InvalidReplicationFactor, "Replication factor must be larger than 0, or -1 to use the default value.")
 	case count < -1 || count == 0:
-		return nil, refuse(wire.InvalidPartitions, "Number of partitions was set to an invalid non-positive value.")
+		return nil, protocol.Reject(wire.InvalidPartitions, "Number of partitions was set to an invalid non-positive value.")
 	}
 	if replicas == -1 {
 		replicas = int16(v.Int("default.replication.factor"))
@@ -140,19 +94,19 @@ func (st *store) assign(m *metadata, w wantedTopic) ([][]int32, *topicError) {
 	return place(m, 0, count, replicas)
 }
 
-func manualAssignment(m *metadata, w wantedTopic) ([][]int32, *topicError) {
+func manualAssignment(m *metadata, w wantedTopic) ([][]int32, *protocol.APIError) {
 	if w.replicas != -1 {
-		return nil, refuse(wire.InvalidRequest, "A manual partition assignment was specified, but replication factor was not set to -1.")
+		return nil, protocol.Reject(wire.InvalidRequest, "A manual partition assignment was specified, but replication factor was not set to -1.")
 	}
 	if w.partitions != -1 {
-		return nil, refuse(wire.InvalidRequest, "A manual partition assignment was specified, but numPartitions was not set to -1.")
+		return nil, protocol.Reject(wire.InvalidRequest, "A manual partition assignment was specified, but numPartitions was not set to -1.")
 	}
 	all := make([][]int32, len(w.assignments))
 	seen := map[int32]bool{}
 	copies := 0
 	for _, a := range w.assignments {
 		if seen[a.Partition] {
-			return nil, refuse(wire.InvalidReplicaAssignment, "Found multiple manual partition assignments for partition %d", a.Partition)
+			return nil, protocol.Reject(wire.InvalidReplicaAssignment, "Found multiple manual partition assignments for partition %d", a.Partition)
 		}
 		seen[a.Partition] = true
 		if err := checkReplicas(m, a.Replicas, copies); err != nil {
@@ -160,7 +114,7 @@ func manualAssignment(m *metadata, w wantedTopic) ([][]int32, *topicError) {
 		}
 		copies = len(a.Replicas)
 		if !anyAlive(m, a.Replicas) {
-			return nil, refuse(wire.InvalidReplicaAssignment, "All brokers specified in the manual partition assignment for partition %d are fenced or in controlled shutdown.", a.Partition)
+			return nil, protocol.Reject(wire.InvalidReplicaAssignment, "All brokers specified in the manual partition assignment for partition %d are fenced or in controlled shutdown.", a.Partition)
 		}
 		if a.Partition >= 0 && int(a.Partition) < len(all) {
 			all[a.Partition] = a.Replicas
@@ -168,28 +122,28 @@ func manualAssignment(m *metadata, w wantedTopic) ([][]int32, *topicError) {
 	}
 	for i := range all {
 		if all[i] == nil {
-			return nil, refuse(wire.InvalidReplicaAssignment, "partitions should be a consecutive 0-based integer sequence")
+			return nil, protocol.Reject(wire.InvalidReplicaAssignment, "partitions should be a consecutive 0-based integer sequence")
 		}
 	}
 	return all, nil
 }
 
 // checkReplicas checks the replicas that a client wants for one partition. copies is how many there must be; 0: any number.
-func checkReplicas(m *metadata, replicas []int32, copies int) *topicError {
+func checkReplicas(m *metadata, replicas []int32, copies int) *protocol.APIError {
 	if len(replicas) == 0 {
-		return refuse(wire.InvalidReplicaAssignment, "The manual partition assignment includes an empty replica list.")
+		return protocol.Reject(wire.InvalidReplicaAssignment, "The manual partition assignment includes an empty replica list.")
 	}
 	ascending := slices.Sorted(slices.Values(replicas))
 	for i, id := range ascending {
 		switch {
 		case i > 0 && ascending[i-1] == id:
-			return refuse(wire.InvalidReplicaAssignment, "The manual partition assignment includes the broker %d more than once.", id)
+			return protocol.Reject(wire.InvalidReplicaAssignment, "The manual partition assignment includes the broker %d more than once.", id)
 		case m.node(id) == nil:
-			return refuse(wire.InvalidReplicaAssignment, "The manual partition assignment includes broker %d, but no such broker is registered.", id)
+			return protocol.Reject(wire.InvalidReplicaAssignment, "The manual partition assignment includes broker %d, but no such broker is registered.", id)
 		}
 	}
 	if copies != 0 && len(replicas) != copies {
-		return refuse(wire.InvalidReplicaAssignment, "The manual partition assignment includes a partition with %d replica(s), but this is not consistent with previous partitions, which have %d replica(s).", len(replicas), copies)
+		return protocol.Reject(wire.InvalidReplicaAssignment, "The manual partition assignment includes a partition with %d replica(s), but this is not consistent with previous partitions, which have %d replica(s).", len(replicas), copies)
 	}
 	return nil
 }
@@ -200,15 +154,15 @@ func anyAlive(m *metadata, replicas []int32) bool { return slices.ContainsFunc(r
 // that run; the further replicas come from the racks after the leader's, in turn, from each a broker that runs before one that doesn't.
 // Kafka begins at a random broker and shuffles now and then; a fixed order is within its contract and lets a test know where a
 // partition is.
-func place(m *metadata, first, count int32, replicas int16) ([][]int32, *topicError) {
+func place(m *metadata, first, count int32, replicas int16) ([][]int32, *protocol.APIError) {
 	alive := m.alive()
 	switch {
 	case replicas <= 0:
-		return nil, refuse(wire.InvalidReplicationFactor, "Invalid replication factor %d: the replication factor must be positive.", replicas)
+		return nil, protocol.Reject(wire.InvalidReplicationFactor, "Invalid replication factor %d: the replication factor must be positive.", replicas)
 	case int(replicas) > len(m.nodes):
-		return nil, refuse(wire.InvalidReplicationFactor, "Unable to replicate the partition %d time(s): The target replication factor of %d cannot be reached because only %d broker(s) are registered or some brokers have all their log directories cordoned.", replicas, replicas, len(m.nodes))
+		return nil, protocol.Reject(wire.InvalidReplicationFactor, "Unable to replicate the partition %d time(s): The target replication factor of %d cannot be reached because only %d broker(s) are registered or some brokers have all their log directories cordoned.", replicas, replicas, len(m.nodes))
 	case len(alive) == 0:
-		return nil, refuse(wire.InvalidReplicationFactor, "All brokers are currently fenced.")
+		return nil, protocol.Reject(wire.InvalidReplicationFactor, "All brokers are currently fenced.")
 	}
 	all := make([][]int32, count)
 	memory := make([]int32, int(count)*int(replicas))
@@ -271,7 +225,7 @@ func (st *store) createTopics(plans []*topicPlan) {
 	st.change(func(m *metadata) {
 		for _, p := range plans {
 			st.config.CreateTopic(p.name, p.configs)
-			t := &topic{name: p.name, id: p.id, internal: isInternal(p.name), configs: st.config.Topic(p.name)}
+			t := &topic{name: p.name, id: p.id, internal: protocol.IsInternal(p.name), configs: st.config.Topic(p.name)}
 			st.addTo(m, t, p.assignments)
 			m.put(t)
 		}

@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -49,9 +50,9 @@ func TestPlacement(t *testing.T) {
 		require.Equal(t, c.want[1:], rest, "%s: a grown topic goes on where it was", c.what)
 	}
 	_, err := place(brokersIn("", ""), 0, 1, 3)
-	require.Equal(t, wire.InvalidReplicationFactor, err.code)
+	require.Equal(t, wire.InvalidReplicationFactor, err.Code)
 	_, err = place(brokersIn("!", "!"), 0, 1, 1)
-	require.Equal(t, wire.InvalidReplicationFactor, err.code)
+	require.Equal(t, wire.InvalidReplicationFactor, err.Code)
 }
 
 func TestPlacementUsesEveryBrokerOnce(t *testing.T) {
@@ -85,16 +86,6 @@ func TestPlacementIsEvenOverRacksOfOneSize(t *testing.T) {
 			}
 			require.Equal(t, slices.Repeat([]int{rounds * replicas}, len(racks)), copies, "copies of each broker, racks %v, %d replicas", racks, replicas)
 		}
-	}
-}
-
-func TestTopicNames(t *testing.T) {
-	t.Parallel()
-	for name, ok := range map[string]bool{
-		"a": true, "A-b_c.9": true, strings.Repeat("x", 249): true, "...": true,
-		"": false, ".": false, "..": false, strings.Repeat("x", 250): false, "a b": false, "é": false, "a/b": false,
-	} {
-		require.Equal(t, ok, validateTopicName(name) == nil, "%q", name)
 	}
 }
 
@@ -183,7 +174,7 @@ func TestDeleteTopicsResolvesEachEntry(t *testing.T) {
 		for _, d := range resolveDeletions(m, c.wanted) {
 			code := wire.None
 			if d.err != nil {
-				code = d.err.code
+				code = d.err.Code
 			}
 			codes = append(codes, code)
 		}
@@ -354,7 +345,7 @@ func TestNobodyMakesTheControllersTopic(t *testing.T) {
 	cl := dialRaw(t, c)
 	ask := kmsg.NewPtrMetadataRequest()
 	ask.Version = 1 // a version that always creates
-	for _, name := range []string{controllerTopic, "beside"} {
+	for _, name := range []string{protocol.ControllerTopic, "beside"} {
 		rt := kmsg.NewMetadataRequestTopic()
 		rt.Topic = &name
 		ask.Topics = append(ask.Topics, rt)
@@ -363,11 +354,11 @@ func TestNobodyMakesTheControllersTopic(t *testing.T) {
 	c.Loop.Inspect(func() {}) // behind the creation
 	require.Equal(t, []string{"beside"}, c.Meta.Load().topicNames())
 	var order []string
-	for _, rt := range cl.ask(createRequest(newTopic(controllerTopic, 1, 1), newTopic("twice", 1, 1), newTopic("twice", 1, 1), newTopic("new", 1, 1))).(*kmsg.CreateTopicsResponse).Topics {
+	for _, rt := range cl.ask(createRequest(newTopic(protocol.ControllerTopic, 1, 1), newTopic("twice", 1, 1), newTopic("twice", 1, 1), newTopic("new", 1, 1))).(*kmsg.CreateTopicsResponse).Topics {
 		order = append(order, rt.Topic)
 	}
-	require.Equal(t, []string{"new", "twice", controllerTopic}, order)
-	_, err := New(Options{Topics: []TopicSpec{{Name: controllerTopic, Partitions: 1}}})
+	require.Equal(t, []string{"new", "twice", protocol.ControllerTopic}, order)
+	_, err := New(Options{Topics: []TopicSpec{{Name: protocol.ControllerTopic, Partitions: 1}}})
 	require.ErrorContains(t, err, "prohibited")
 }
 

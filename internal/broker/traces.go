@@ -6,6 +6,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/display"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
@@ -25,7 +26,7 @@ type ClientTrace struct {
 func (c *Cluster) ClientTraces() []*ClientTrace {
 	var order []*ClientTrace
 	traces := map[string]*ClientTrace{}
-	_, requests := c.Journal.Requests(RequestQuery{Key: AnyKey})
+	_, requests := c.Journal.Requests(RequestQuery{Key: protocol.AnyKey})
 	type noted struct { // a client may have asked about tens of thousands of groups
 		client, group string
 		joins         bool
@@ -94,7 +95,7 @@ func (st *store) HasTopic(name string) bool { return st.Load().topic(name) != ni
 
 // Senders says, for messages, which clients have sent requests.
 func (j *eventJournal) Senders() string {
-	if _, all := j.Requests(RequestQuery{Key: AnyKey}); len(all) > 0 {
+	if _, all := j.Requests(RequestQuery{Key: protocol.AnyKey}); len(all) > 0 {
 		return "requests came from " + ClientsOf(all)
 	}
 	return "no client has sent anything"

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/wire"
 	"github.com/fakekafka/fakekafka/partitionlog"
@@ -82,7 +83,7 @@ func (tc *txnCoordinator) each(fn func(*txnShard)) {
 
 // metadataChanged follows the leaders of __transaction_state, and writes the markers that waited for a leader or whose topic is gone.
 func (tc *txnCoordinator) metadataChanged(now time.Time) {
-	t := tc.Meta.Load().topic(transactionsTopic)
+	t := tc.Meta.Load().topic(protocol.TransactionsTopic)
 	for index, sh := range tc.shards {
 		if t.partition(index) != sh.log {
 			delete(tc.shards, index)
@@ -119,7 +120,7 @@ func (tc *txnCoordinator) follow(now time.Time, p *partition) {
 		return sh.Replay(transactions.Record{Key: r.Key, Value: r.Value})
 	})
 	if err != nil {
-		tc.Runner.Bug("the log of %s-%d can't be read back: %v", transactionsTopic, p.index, err)
+		tc.Runner.Bug("the log of %s-%d can't be read back: %v", protocol.TransactionsTopic, p.index, err)
 	}
 	tc.shards[p.index] = sh
 	sh.SetReadOnly(p.underMinISR())
@@ -128,7 +129,7 @@ func (tc *txnCoordinator) follow(now time.Time, p *partition) {
 
 // shardOf finds the shard of a transactional id, on whatever node. The code is NOT_COORDINATOR where there is none.
 func (tc *txnCoordinator) shardOf(id string) (*txnShard, wire.Code) {
-	t := tc.Meta.Load().topic(transactionsTopic)
+	t := tc.Meta.Load().topic(protocol.TransactionsTopic)
 	if t == nil {
 		return nil, wire.NotCoordinator
 	}
@@ -156,7 +157,7 @@ func (tc *txnCoordinator) apply(now time.Time, sh *txnShard, e transactions.Effe
 			err = sh.log.appendInternal(now, batch)
 		}
 		if err != nil {
-			tc.Runner.Bug("a record can't be written to %s-%d: %v", transactionsTopic, sh.log.index, err)
+			tc.Runner.Bug("a record can't be written to %s-%d: %v", protocol.TransactionsTopic, sh.log.index, err)
 		}
 	}
 	for _, ev := range e.Events {
@@ -209,7 +210,7 @@ func (tc *txnCoordinator) appendMarker(now time.Time, p *partition, m partitionl
 	if code != wire.None {
 		return 0, code
 	}
-	if p.topic == offsetsTopic {
+	if p.topic == protocol.OffsetsTopic {
 		if gs := tc.groups.shards[p.index]; gs != nil {
 			tc.groups.apply(now, gs, gs.CompleteTransaction(now, m.ProducerID, m.Commit, offset))
 		}

@@ -83,6 +83,7 @@ var mayImport = map[string][]string{
 
 	// The components of a broker. Each imports only those listed before it, and none the root.
 	"internal/broker/eventloop": {"partitionlog"},
+	"internal/broker/protocol":  {"groups", "internal/sorted", "internal/wire"},
 }
 
 type sources struct {

@@ -1,4 +1,4 @@
-package broker
+package protocol
 
 import (
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -6,9 +6,9 @@ import (
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
-// dataErrorForm is errorForm for the requests of the data plane, nil for others. Most repeat the code in every partition that
+// dataErrorResponse is ErrorResponse for the requests of the data plane, nil for others. Most repeat the code in every partition that
 // was asked for; Fetch has it at the top, with the session's id, and lists partitions only below v13.
-func dataErrorForm(body kmsg.Request, code wire.Code) answer {
+func dataErrorResponse(body kmsg.Request, code wire.Code) Response {
 	switch req := body.(type) {
 	case *kmsg.ProduceRequest:
 		resp := req.ResponseKind().(*kmsg.ProduceResponse)
@@ -25,7 +25,7 @@ func dataErrorForm(body kmsg.Request, code wire.Code) answer {
 		}
 		return resp
 	case *kmsg.FetchRequest:
-		return fetchErrorForm(req, code)
+		return fetchErrorResponse(req, code)
 	case *kmsg.ListOffsetsRequest:
 		resp := req.ResponseKind().(*kmsg.ListOffsetsResponse)
 		for i := range req.Topics {
@@ -90,7 +90,7 @@ func dataErrorForm(body kmsg.Request, code wire.Code) answer {
 	return nil
 }
 
-func fetchErrorForm(req *kmsg.FetchRequest, code wire.Code) answer {
+func fetchErrorResponse(req *kmsg.FetchRequest, code wire.Code) Response {
 	resp := &wire.FetchResponse{ErrorCode: code, SessionID: req.SessionID}
 	if req.GetVersion() >= 13 {
 		return resp
@@ -99,10 +99,13 @@ func fetchErrorForm(req *kmsg.FetchRequest, code wire.Code) answer {
 		t := wire.FetchTopic{Topic: req.Topics[i].Topic}
 		for j := range req.Topics[i].Partitions {
 			p := wire.NewFetchPartition(req.Topics[i].Partitions[j].Partition, code)
-			p.AbortedTransactions = noneAborted
+			p.AbortedTransactions = NoneAborted
 			t.Partitions = append(t.Partitions, p)
 		}
 		resp.Topics = append(resp.Topics, t)
 	}
 	return resp
 }
+
+// NoneAborted is an empty list, where null would be something else.
+var NoneAborted = []wire.AbortedTransaction{}

@@ -1,12 +1,12 @@
-package broker
+package protocol
 
 import (
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
-// topicAnswers: topics and where their partitions are.
-func topicAnswers(key wire.Key) []wire.Code {
-	// A quota for changes of topics (KIP-599) is the only one that refuses instead of slowing down.
+// topicErrorCodes: topics and where their partitions are.
+func topicErrorCodes(key wire.Key) []wire.Code {
+	// A quota for changes of topics (KIP-599) is the only one that rejects instead of slowing down.
 	counted := with(changeErrors(), wire.ThrottlingQuotaExceeded)
 	switch key {
 	case wire.Metadata:
@@ -32,8 +32,8 @@ func topicAnswers(key wire.Key) []wire.Code {
 	return nil
 }
 
-// clusterAnswers: brokers, the quorum, features and telemetry.
-func clusterAnswers(key wire.Key) []wire.Code {
+// clusterErrorCodes: brokers, the quorum, features and telemetry.
+func clusterErrorCodes(key wire.Key) []wire.Code {
 	// The quorum answers for itself: it may have another leader by then, or be shutting down.
 	quorum := with(forwardedErrors(), wire.NotLeaderOrFollower, wire.BrokerNotAvailable)
 	switch key {
@@ -59,8 +59,8 @@ func clusterAnswers(key wire.Key) []wire.Code {
 	return nil
 }
 
-// configAnswers: configurations and quotas.
-func configAnswers(key wire.Key) []wire.Code {
+// configErrorCodes: configurations and quotas.
+func configErrorCodes(key wire.Key) []wire.Code {
 	// By type of the resource: topics, groups, and the cluster for brokers, their loggers and client metrics.
 	resource := []wire.Code{wire.InvalidRequest, wire.UnknownTopicOrPartition, wire.InvalidTopicException, wire.TopicAuthorizationFailed, wire.GroupAuthorizationFailed,
 		wire.ClusterAuthorizationFailed}
@@ -79,8 +79,8 @@ func configAnswers(key wire.Key) []wire.Code {
 	return nil
 }
 
-// securityAnswers: who one is and what one may do.
-func securityAnswers(key wire.Key) []wire.Code {
+// securityErrorCodes: who one is and what one may do.
+func securityErrorCodes(key wire.Key) []wire.Code {
 	// Only who has authenticated with something else than a token may ask for tokens, where the broker has a secret key for them.
 	token := []wire.Code{wire.DelegationTokenRequestNotAllowed, wire.DelegationTokenAuthDisabled}
 	newToken := with(with(changeErrors(), token...), wire.DelegationTokenAuthorizationFailed, wire.InvalidPrincipalType)

@@ -1,4 +1,4 @@
-package broker
+package protocol
 
 import (
 	"reflect"
@@ -9,30 +9,30 @@ import (
 
 // Answers to parts of a request, put together. As in requests, kmsg calls the same things by the same names everywhere.
 
-// answerLists are the lists of answers that answer the requests' entry by entry.
-var answerLists = []string{"Groups", "Coordinators", "Transactions", "Markers", "Topics", "Partitions", "Resources"}
+// responseLists are the lists of responses that answer the requests' entry by entry.
+var responseLists = []string{"Groups", "Coordinators", "Transactions", "Markers", "Topics", "Partitions", "Resources"}
 
-// join merges more, the answer to a part of a request, into ans, the answer to the rest of it. like is an answer to the whole request: the merged
+// Merge merges more, the response to a part of a request, into ans, the response to the rest of it. like is a response to the whole request: the merged
 // entries stand in its order.
-func join(ans, more, like kmsg.Response) {
-	joinLists(reflect.ValueOf(ans).Elem(), reflect.ValueOf(more).Elem(), reflect.ValueOf(like).Elem())
+func Merge(ans, more, like kmsg.Response) {
+	mergeLists(reflect.ValueOf(ans).Elem(), reflect.ValueOf(more).Elem(), reflect.ValueOf(like).Elem())
 }
 
-func joinLists(ans, more, like reflect.Value) {
-	for _, field := range answerLists {
+func mergeLists(ans, more, like reflect.Value) {
+	for _, field := range responseLists {
 		list := more.FieldByName(field)
 		if !list.IsValid() || list.Len() == 0 {
 			continue
 		}
 		order, into := like.FieldByName(field), ans.FieldByName(field)
 		names, has := namesIn(list), namesIn(into)
-		rank, have := spotsOf(namesIn(order)), spotsOf(has)
+		rank, have := indexEntries(namesIn(order)), indexEntries(has)
 		var fresh []int // of list, in the order of the request
 		for i, name := range names {
 			at, known := have.of(name)
 			r, ranked := rank.of(name)
 			if known && ranked && hasLists(list.Type().Elem()) {
-				joinLists(into.Index(at), list.Index(i), order.Index(r))
+				mergeLists(into.Index(at), list.Index(i), order.Index(r))
 			} else {
 				fresh = append(fresh, i)
 			}
@@ -57,18 +57,18 @@ func joinLists(ans, more, like reflect.Value) {
 }
 
 func hasLists(t reflect.Type) bool {
-	return slices.ContainsFunc(answerLists, func(field string) bool { _, has := t.FieldByName(field); return has })
+	return slices.ContainsFunc(responseLists, func(field string) bool { _, has := t.FieldByName(field); return has })
 }
 
-// spot is what an entry of an answer is about. A topic may have an id, a name or both, by what the answer was made from.
-type spot struct {
-	byID   named
-	byName named
+// entryKey is what an entry of a response is about. A topic may have an id, a name or both, by what the response was made from.
+type entryKey struct {
+	byID   entryID
+	byName entryID
 }
 
-// named identifies an entry by its id, or by name and number; again says how many with the same stand before it in the list. The zero value is no
+// entryID identifies an entry by its id, or by name and number; again says how many with the same stand before it in the list. The zero value is no
 // name.
-type named struct {
+type entryID struct {
 	is     bool
 	id     [16]byte
 	text   string
@@ -76,9 +76,9 @@ type named struct {
 	again  int
 }
 
-func namesIn(list reflect.Value) []spot {
-	all, times := make([]spot, list.Len()), map[named]int{}
-	nth := func(n named) named {
+func namesIn(list reflect.Value) []entryKey {
+	all, times := make([]entryKey, list.Len()), map[entryID]int{}
+	nth := func(n entryID) entryID {
 		n.is = true
 		times[n]++
 		n.again = times[n] - 1
@@ -87,9 +87,9 @@ func namesIn(list reflect.Value) []spot {
 	for i := range all {
 		o := list.Index(i)
 		if id := o.FieldByName("TopicID"); id.IsValid() && !id.IsZero() {
-			all[i].byID = nth(named{id: id.Interface().([16]byte)})
+			all[i].byID = nth(entryID{id: id.Interface().([16]byte)})
 		}
-		var n named
+		var n entryID
 		for _, field := range []string{"Topic", "Group", "Key", "TransactionalID", "ResourceName"} {
 			n.text += textIn(o, field)
 		}
@@ -105,13 +105,13 @@ func namesIn(list reflect.Value) []spot {
 	return all
 }
 
-// spots finds entries of a list.
-type spots map[named]int
+// entryIndex finds entries of a list.
+type entryIndex map[entryID]int
 
-func spotsOf(list []spot) spots {
-	ss := make(spots, len(list))
+func indexEntries(list []entryKey) entryIndex {
+	ss := make(entryIndex, len(list))
 	for i, s := range list {
-		for _, n := range []named{s.byID, s.byName} {
+		for _, n := range []entryID{s.byID, s.byName} {
 			if n.is {
 				ss[n] = i
 			}
@@ -120,7 +120,7 @@ func spotsOf(list []spot) spots {
 	return ss
 }
 
-func (ss spots) of(s spot) (i int, ok bool) {
+func (ss entryIndex) of(s entryKey) (i int, ok bool) {
 	if i, ok = ss[s.byID]; !ok {
 		i, ok = ss[s.byName]
 	}

@@ -1,4 +1,4 @@
-package broker
+package protocol
 
 import (
 	"cmp"
@@ -8,35 +8,35 @@ import (
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
-// adminErrorForm is errorForm for the requests of administrators, of transactions and of brokers among themselves; nil for others.
+// adminErrorResponse is ErrorResponse for the requests of administrators, of transactions and of brokers among themselves; nil for others.
 // text stands where the API has a message.
-func adminErrorForm(body kmsg.Request, code wire.Code, text string) kmsg.Response {
+func adminErrorResponse(body kmsg.Request, code wire.Code, text string) kmsg.Response {
 	for _, form := range []func(kmsg.Request, wire.Code, string) kmsg.Response{
-		topicErrorForm, replicaErrorForm, clusterErrorForm, configErrorForm, securityErrorForm,
+		topicErrorResponse, replicaErrorResponse, clusterErrorResponse, configErrorResponse, securityErrorResponse,
 	} {
 		if resp := form(body, code, text); resp != nil {
 			return resp
 		}
 	}
-	return transactionErrorForm(body, code)
+	return transactionErrorResponse(body, code)
 }
 
-// topicErrorForm: what topics there are.
-func topicErrorForm(body kmsg.Request, code wire.Code, text string) kmsg.Response {
+// topicErrorResponse: what topics there are.
+func topicErrorResponse(body kmsg.Request, code wire.Code, text string) kmsg.Response {
 	switch req := body.(type) {
 	case *kmsg.MetadataRequest:
-		return metadataError(req, code)
+		return MetadataError(req, code)
 	case *kmsg.FindCoordinatorRequest:
 		return findCoordinatorError(req, code, text)
 	case *kmsg.CreateTopicsRequest:
 		resp := req.ResponseKind().(*kmsg.CreateTopicsResponse)
 		for _, t := range req.Topics {
-			resp.Topics = append(resp.Topics, createError(t.Topic, refuse(code, "%s", text)))
+			resp.Topics = append(resp.Topics, CreateTopicError(t.Topic, Reject(code, "%s", text)))
 		}
 		return resp
 	case *kmsg.DeleteTopicsRequest: // without messages, though v5+ could carry them
 		resp := req.ResponseKind().(*kmsg.DeleteTopicsResponse)
-		for _, w := range namedTopics(req) {
+		for _, w := range NamedTopics(req) {
 			t := kmsg.NewDeleteTopicsResponseTopic()
 			t.Topic, t.TopicID, t.ErrorCode = w.Topic, w.TopicID, int16(code)
 			resp.Topics = append(resp.Topics, t)
@@ -46,14 +46,14 @@ func topicErrorForm(body kmsg.Request, code wire.Code, text string) kmsg.Respons
 		resp := req.ResponseKind().(*kmsg.CreatePartitionsResponse)
 		for _, w := range req.Topics {
 			t := kmsg.NewCreatePartitionsResponseTopic()
-			t.Topic, t.ErrorCode, t.ErrorMessage = w.Topic, int16(code), message(text)
+			t.Topic, t.ErrorCode, t.ErrorMessage = w.Topic, int16(code), Message(text)
 			resp.Topics = append(resp.Topics, t)
 		}
 		return resp
 	case *kmsg.DescribeTopicPartitionsRequest:
 		resp := req.ResponseKind().(*kmsg.DescribeTopicPartitionsResponse)
 		for _, w := range req.Topics {
-			t := describeTopicError(w.Topic, code, noOperations)
+			t := DescribeTopicError(w.Topic, code, NoOperations)
 			t.IsInternal = false
 			resp.Topics = append(resp.Topics, t)
 		}
@@ -62,8 +62,8 @@ func topicErrorForm(body kmsg.Request, code wire.Code, text string) kmsg.Respons
 	return nil
 }
 
-// replicaErrorForm: where the replicas of partitions are, and who leads.
-func replicaErrorForm(body kmsg.Request, code wire.Code, text string) kmsg.Response {
+// replicaErrorResponse: where the replicas of partitions are, and who leads.
+func replicaErrorResponse(body kmsg.Request, code wire.Code, text string) kmsg.Response {
 	switch req := body.(type) {
 	case *kmsg.ElectLeadersRequest:
 		resp := req.ResponseKind().(*kmsg.ElectLeadersResponse)
@@ -74,7 +74,7 @@ func replicaErrorForm(body kmsg.Request, code wire.Code, text string) kmsg.Respo
 			t := kmsg.NewElectLeadersResponseTopic()
 			t.Topic = w.Topic
 			for _, p := range w.Partitions {
-				t.Partitions = append(t.Partitions, electionResult(p, refuse(code, "%s", text)))
+				t.Partitions = append(t.Partitions, ElectionResult(p, Reject(code, "%s", text)))
 			}
 			resp.Topics = append(resp.Topics, t)
 		}
@@ -82,20 +82,20 @@ func replicaErrorForm(body kmsg.Request, code wire.Code, text string) kmsg.Respo
 	case *kmsg.AlterPartitionAssignmentsRequest:
 		resp := req.ResponseKind().(*kmsg.AlterPartitionAssignmentsResponse)
 		if !aboutPartition(code) {
-			resp.ErrorCode, resp.ErrorMessage = int16(code), message(text)
+			resp.ErrorCode, resp.ErrorMessage = int16(code), Message(text)
 		}
 		for _, w := range req.Topics {
 			t := kmsg.NewAlterPartitionAssignmentsResponseTopic()
 			t.Topic = w.Topic
 			for _, p := range w.Partitions {
-				t.Partitions = append(t.Partitions, reassignmentResult(p.Partition, refuse(code, "%s", text)))
+				t.Partitions = append(t.Partitions, ReassignmentResult(p.Partition, Reject(code, "%s", text)))
 			}
 			resp.Topics = append(resp.Topics, t)
 		}
 		return resp
 	case *kmsg.ListPartitionReassignmentsRequest:
 		resp := req.ResponseKind().(*kmsg.ListPartitionReassignmentsResponse)
-		resp.ErrorCode, resp.ErrorMessage = int16(code), message(text)
+		resp.ErrorCode, resp.ErrorMessage = int16(code), Message(text)
 		for _, w := range req.Topics {
 			t := kmsg.NewListPartitionReassignmentsResponseTopic()
 			t.Topic = w.Topic
@@ -108,7 +108,7 @@ func replicaErrorForm(body kmsg.Request, code wire.Code, text string) kmsg.Respo
 		}
 		return resp
 	case *kmsg.AlterReplicaLogDirsRequest:
-		return alterLogDirsAnswer(req, func(_, _ string, _ int32) wire.Code { return code })
+		return AlterLogDirsResponse(req, func(_, _ string, _ int32) wire.Code { return code })
 	}
 	return nil
 }
@@ -123,14 +123,14 @@ func aboutPartition(code wire.Code) bool {
 	return false
 }
 
-// clusterErrorForm: the requests that have their error at the top.
-func clusterErrorForm(body kmsg.Request, code wire.Code, text string) kmsg.Response {
+// clusterErrorResponse: the requests that have their error at the top.
+func clusterErrorResponse(body kmsg.Request, code wire.Code, text string) kmsg.Response {
 	switch req := body.(type) {
 	case *kmsg.DescribeClusterRequest:
-		return describeClusterError(req, code, text)
+		return DescribeClusterError(req, code, text)
 	case *kmsg.DescribeQuorumRequest:
 		if code == wire.UnknownTopicOrPartition {
-			return noQuorum(req)
+			return NoQuorum(req)
 		}
 		return topError(body, code, text)
 	case *kmsg.ApiVersionsRequest, *kmsg.UpdateFeaturesRequest, *kmsg.UnregisterBrokerRequest, *kmsg.AddRaftVoterRequest, *kmsg.RemoveRaftVoterRequest,
@@ -140,8 +140,8 @@ func clusterErrorForm(body kmsg.Request, code wire.Code, text string) kmsg.Respo
 	return nil
 }
 
-// configErrorForm: configs and quotas.
-func configErrorForm(body kmsg.Request, code wire.Code, text string) kmsg.Response {
+// configErrorResponse: configs and quotas.
+func configErrorResponse(body kmsg.Request, code wire.Code, text string) kmsg.Response {
 	always := cmp.Or(text, code.String()) // two APIs are never without a text
 	switch req := body.(type) {
 	case *kmsg.DescribeConfigsRequest:
@@ -156,7 +156,7 @@ func configErrorForm(body kmsg.Request, code wire.Code, text string) kmsg.Respon
 		resp := req.ResponseKind().(*kmsg.AlterConfigsResponse)
 		for _, w := range req.Resources {
 			o := kmsg.NewAlterConfigsResponseResource()
-			o.ResourceType, o.ResourceName, o.ErrorCode, o.ErrorMessage = w.ResourceType, w.ResourceName, int16(code), message(text)
+			o.ResourceType, o.ResourceName, o.ErrorCode, o.ErrorMessage = w.ResourceType, w.ResourceName, int16(code), Message(text)
 			resp.Resources = append(resp.Resources, o)
 		}
 		return resp
@@ -164,14 +164,14 @@ func configErrorForm(body kmsg.Request, code wire.Code, text string) kmsg.Respon
 		resp := req.ResponseKind().(*kmsg.IncrementalAlterConfigsResponse)
 		for _, w := range req.Resources {
 			o := kmsg.NewIncrementalAlterConfigsResponseResource()
-			o.ResourceType, o.ResourceName, o.ErrorCode, o.ErrorMessage = w.ResourceType, w.ResourceName, int16(code), message(text)
+			o.ResourceType, o.ResourceName, o.ErrorCode, o.ErrorMessage = w.ResourceType, w.ResourceName, int16(code), Message(text)
 			resp.Resources = append(resp.Resources, o)
 		}
 		return resp
 	case *kmsg.AlterClientQuotasRequest:
 		resp := req.ResponseKind().(*kmsg.AlterClientQuotasResponse)
 		for _, w := range req.Entries {
-			resp.Entries = append(resp.Entries, quotaResult(w.Entity, refuse(code, "%s", always)))
+			resp.Entries = append(resp.Entries, QuotaResult(w.Entity, Reject(code, "%s", always)))
 		}
 		return resp
 	case *kmsg.DescribeClientQuotasRequest: // the entries are null, not empty
@@ -180,14 +180,14 @@ func configErrorForm(body kmsg.Request, code wire.Code, text string) kmsg.Respon
 	return nil
 }
 
-// securityErrorForm: who one is and what one may do.
-func securityErrorForm(body kmsg.Request, code wire.Code, text string) kmsg.Response {
+// securityErrorResponse: who one is and what one may do.
+func securityErrorResponse(body kmsg.Request, code wire.Code, text string) kmsg.Response {
 	switch req := body.(type) {
 	case *kmsg.CreateACLsRequest:
 		resp := req.ResponseKind().(*kmsg.CreateACLsResponse)
 		for range req.Creations {
 			o := kmsg.NewCreateACLsResponseResult()
-			o.ErrorCode, o.ErrorMessage = int16(code), message(text)
+			o.ErrorCode, o.ErrorMessage = int16(code), Message(text)
 			resp.Results = append(resp.Results, o)
 		}
 		return resp
@@ -195,12 +195,12 @@ func securityErrorForm(body kmsg.Request, code wire.Code, text string) kmsg.Resp
 		resp := req.ResponseKind().(*kmsg.DeleteACLsResponse)
 		for range req.Filters {
 			o := kmsg.NewDeleteACLsResponseResult()
-			o.ErrorCode, o.ErrorMessage = int16(code), message(text)
+			o.ErrorCode, o.ErrorMessage = int16(code), Message(text)
 			resp.Results = append(resp.Results, o)
 		}
 		return resp
 	case *kmsg.CreateDelegationTokenRequest:
-		return createTokenError(req, code)
+		return CreateTokenError(req, code)
 	case *kmsg.RenewDelegationTokenRequest:
 		resp := req.ResponseKind().(*kmsg.RenewDelegationTokenResponse)
 		resp.ErrorCode, resp.ExpiryTimestamp = int16(code), -1
@@ -214,22 +214,22 @@ func securityErrorForm(body kmsg.Request, code wire.Code, text string) kmsg.Resp
 		if len(req.Users) > 0 && (code == wire.ResourceNotFound || code == wire.DuplicateResource) { // about a user
 			for _, u := range req.Users {
 				o := kmsg.NewDescribeUserSCRAMCredentialsResponseResult()
-				o.User, o.ErrorCode, o.ErrorMessage = u.Name, int16(code), message(text)
+				o.User, o.ErrorCode, o.ErrorMessage = u.Name, int16(code), Message(text)
 				resp.Results = append(resp.Results, o)
 			}
 			return resp
 		}
-		resp.ErrorCode, resp.ErrorMessage = int16(code), message(text)
+		resp.ErrorCode, resp.ErrorMessage = int16(code), Message(text)
 		for range req.Users { // they have the error, too, but no names
 			o := kmsg.NewDescribeUserSCRAMCredentialsResponseResult()
-			o.ErrorCode, o.ErrorMessage = int16(code), message(text)
+			o.ErrorCode, o.ErrorMessage = int16(code), Message(text)
 			resp.Results = append(resp.Results, o)
 		}
 		return resp
 	case *kmsg.AlterUserSCRAMCredentialsRequest:
 		resp := req.ResponseKind().(*kmsg.AlterUserSCRAMCredentialsResponse)
-		for _, user := range alteredUsers(req) {
-			resp.Results = append(resp.Results, scramResult(user, refuse(code, "%s", text)))
+		for _, user := range AlteredUsers(req) {
+			resp.Results = append(resp.Results, ScramResult(user, Reject(code, "%s", text)))
 		}
 		return resp
 	case *kmsg.SASLHandshakeRequest, *kmsg.SASLAuthenticateRequest, *kmsg.DescribeACLsRequest, *kmsg.DescribeDelegationTokenRequest:
@@ -238,17 +238,17 @@ func securityErrorForm(body kmsg.Request, code wire.Code, text string) kmsg.Resp
 	return nil
 }
 
-func transactionErrorForm(body kmsg.Request, code wire.Code) kmsg.Response {
+func transactionErrorResponse(body kmsg.Request, code wire.Code) kmsg.Response {
 	switch req := body.(type) {
 	case *kmsg.AddPartitionsToTxnRequest:
 		resp := req.ResponseKind().(*kmsg.AddPartitionsToTxnResponse)
 		if req.Version >= 4 {
-			if failsRequest(req, code) {
+			if FailsRequest(req, code) {
 				resp.ErrorCode = int16(code)
 				return resp
 			}
 			for _, txn := range req.Transactions {
-				resp.Transactions = append(resp.Transactions, addedToTransaction(txn, false, func(string, int32) wire.Code { return code }))
+				resp.Transactions = append(resp.Transactions, AddedToTransaction(txn, false, func(string, int32) wire.Code { return code }))
 			}
 			return resp
 		}
@@ -268,7 +268,7 @@ func transactionErrorForm(body kmsg.Request, code wire.Code) kmsg.Response {
 		for i, w := range req.Markers {
 			last[w.ProducerID] = i
 		}
-		written := newWrittenMarkers(req)
+		written := NewWrittenMarkers(req)
 		for i, w := range req.Markers {
 			if last[w.ProducerID] != i {
 				continue
@@ -276,11 +276,11 @@ func transactionErrorForm(body kmsg.Request, code wire.Code) kmsg.Response {
 			written.of(w.ProducerID) // also where it names no partition
 			for _, t := range w.Topics {
 				for _, p := range t.Partitions {
-					written.set(w.ProducerID, t.Topic, p, code)
+					written.Set(w.ProducerID, t.Topic, p, code)
 				}
 			}
 		}
-		return written.resp
+		return written.Resp
 	case *kmsg.DescribeTransactionsRequest:
 		resp := req.ResponseKind().(*kmsg.DescribeTransactionsResponse)
 		for _, id := range req.TransactionalIDs {

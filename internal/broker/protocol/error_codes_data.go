@@ -1,11 +1,11 @@
-package broker
+package protocol
 
 import (
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
-// dataAnswers: records and where they are.
-func dataAnswers(key wire.Key) []wire.Code {
+// dataErrorCodes: records and where they are.
+func dataErrorCodes(key wire.Key) []wire.Code {
 	switch key {
 	case wire.Produce: // what the transaction coordinator says of the partitions passes through, INVALID_REQUEST for an empty transactional id too
 		return []wire.Code{wire.CorruptMessage, wire.UnknownTopicOrPartition, wire.NotLeaderOrFollower, wire.RequestTimedOut,
@@ -35,8 +35,8 @@ func dataAnswers(key wire.Key) []wire.Code {
 	return nil
 }
 
-// transactionAnswers: producers' ids and transactions.
-func transactionAnswers(key wire.Key) []wire.Code {
+// transactionErrorCodes: producers' ids and transactions.
+func transactionErrorCodes(key wire.Key) []wire.Code {
 	producer := with(coordinatorErrors(), wire.TransactionalIDAuthorizationFailed, wire.InvalidProducerIDMapping, wire.ProducerFenced, wire.InvalidProducerEpoch,
 		wire.InvalidRequest, wire.ConcurrentTransactions)
 	switch key {

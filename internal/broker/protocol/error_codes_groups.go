@@ -1,11 +1,11 @@
-package broker
+package protocol
 
 import (
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
-// groupAnswers: both protocols of groups, and offsets.
-func groupAnswers(key wire.Key) []wire.Code {
+// groupErrorCodes: both protocols of groups, and offsets.
+func groupErrorCodes(key wire.Key) []wire.Code {
 	switch key {
 	case wire.FindCoordinator: // by type of the key: group, transactional id, share partition
 		return []wire.Code{wire.CoordinatorNotAvailable, wire.GroupAuthorizationFailed, wire.TransactionalIDAuthorizationFailed, wire.ClusterAuthorizationFailed, wire.InvalidRequest}

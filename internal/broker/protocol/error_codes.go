@@ -1,25 +1,26 @@
-package broker
+package protocol
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
-// What Apache Kafka 4.3.1 can answer: an error that isn't here is refused for a Fail, unless it is forced. The lists are what its handlers return or
-// throw, at any level of the answer; where an error then stands is errorForm's business. An error that clients know from older brokers, and that
+// What Apache Kafka 4.3.1 can answer: an error that isn't here is rejected for a Fail, unless it is forced. The lists are what its handlers return or
+// throw, at any level of the response; where an error then stands is ErrorResponse's business. An error that clients know from older brokers, and that
 // no code of 4.3.1 makes any more, isn't in them.
 //
 // ILLEGAL_SASL_STATE is answered to any request before authentication is over, and ends the connection, so it counts for the SASL APIs only.
 
-// answersOf are the errors of an API, ascending; nil for one that isn't served here. UNKNOWN_SERVER_ERROR is everywhere: that is
+// ErrorCodes are the errors of an API, ascending; nil for one that isn't served here. UNKNOWN_SERVER_ERROR is everywhere: that is
 // what an unexpected failure of a handler becomes. Of all APIs at once (AnyKey) nothing else can be said.
-func answersOf(key wire.Key) []wire.Code {
+func ErrorCodes(key wire.Key) []wire.Code {
 	everywhere := []wire.Code{wire.UnknownServerError}
 	if key == AnyKey {
 		return everywhere
 	}
-	for _, table := range []func(wire.Key) []wire.Code{dataAnswers, transactionAnswers, groupAnswers, topicAnswers, clusterAnswers, configAnswers, securityAnswers} {
+	for _, table := range []func(wire.Key) []wire.Code{dataErrorCodes, transactionErrorCodes, groupErrorCodes, topicErrorCodes, clusterErrorCodes, configErrorCodes, securityErrorCodes} {
 		if own := table(key); own != nil {
 			codes := with(everywhere, own...)
 			slices.Sort(codes)
@@ -69,4 +70,20 @@ func forwardedErrors() []wire.Code {
 // changeErrors: the same, for what writes to the metadata log, where one batch is limited: POLICY_VIOLATION beyond.
 func changeErrors() []wire.Code {
 	return with(forwardedErrors(), wire.PolicyViolation)
+}
+
+// CheckFail rejects an error that Kafka never answers for an API.
+func CheckFail(key wire.Key, code wire.Code) error {
+	known := ErrorCodes(key)
+	switch {
+	case known == nil:
+		return fmt.Errorf("%s is not served here: there is no request to fail", key)
+	case slices.Contains(known, code):
+		return nil
+	}
+	api := key.String()
+	if key == AnyKey {
+		api = "every API"
+	}
+	return fmt.Errorf("%s is never answered to %s by Apache Kafka, which answers %v; Forced() sends it all the same", code, api, known)
 }

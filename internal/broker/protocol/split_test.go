@@ -1,4 +1,4 @@
-package broker
+package protocol
 
 import (
 	"testing"
@@ -15,18 +15,18 @@ func TestFilterAndMergeKeepRequestOrder(t *testing.T) {
 		{Topic: "a", Partitions: []kmsg.DeleteRecordsRequestTopicPartition{{Partition: 0}, {Partition: 1}}},
 		{Topic: "b", Partitions: []kmsg.DeleteRecordsRequestTopicPartition{{Partition: 0}}},
 	}
-	denied := func(e *entry) bool { return e.topic == "a" && e.partition == 0 }
-	failed, n := part(req, false, denied)
+	denied := func(e *Resource) bool { return e.Topic == "a" && e.Partition == 0 }
+	failed, n := Filter(req, false, denied)
 	require.Equal(t, 1, n)
-	rest, n := part(req, false, func(e *entry) bool { return !denied(e) })
+	rest, n := Filter(req, false, func(e *Resource) bool { return !denied(e) })
 	require.Equal(t, 2, n)
 	require.Len(t, req.Topics[0].Partitions, 2, "the original request is unchanged")
 
 	respond := func(req kmsg.Request, code wire.Code) *kmsg.DeleteRecordsResponse {
-		return errorResponse(req, code).(*kmsg.DeleteRecordsResponse)
+		return ErrorResponse(req, code).(*kmsg.DeleteRecordsResponse)
 	}
 	got := respond(rest, wire.None)
-	join(got, respond(failed, wire.TopicAuthorizationFailed), respond(req, wire.None))
+	Merge(got, respond(failed, wire.TopicAuthorizationFailed), respond(req, wire.None))
 	want := respond(req, wire.None)
 	want.Topics[0].Partitions[0].ErrorCode = int16(wire.TopicAuthorizationFailed)
 	require.Equal(t, want, got)

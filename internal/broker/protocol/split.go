@@ -1,31 +1,33 @@
-package broker
+package protocol
 
 import (
 	"reflect"
 	"sync"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
 // Requests that name several topics, partitions or groups, taken apart. kmsg calls the same things by the same names in every API and version, so that one
 // walk serves them all.
 
-// entry is the smallest thing in a request that is answered by itself: a partition; a topic, where no partitions are named; or one of several groups.
-type entry struct {
-	parent      int // which of the request's groups or transactions it is in; 0 where there is one
-	grouped     bool
-	group       string // if grouped
-	ofTopic     bool
-	topic       string // or id
-	id          [16]byte
-	ofPartition bool
-	partition   int32
+// Resource is the smallest thing in a request that is answered by itself: a partition; a topic, where no partitions are named; or one of several groups.
+type Resource struct {
+	Parent      int // which of the request's groups or transactions it is in; 0 where there is one
+	Grouped     bool
+	Group       string // if grouped
+	OfTopic     bool
+	Topic       string // or id
+	ID          [16]byte
+	OfPartition bool
+	Partition   int32
 }
 
-// requestLists are the fields of requests, and of what is in their lists, that hold entries or lists of them.
-var requestLists = []string{"Groups", "CoordinatorKeys", "Transactions", "Markers", "Dirs", "Topics", "TopicNames", "Partitions", "Resources"}
+// RequestLists are the fields of requests, and of what is in their lists, that hold entries or lists of them.
+var RequestLists = []string{"Groups", "CoordinatorKeys", "Transactions", "Markers", "Dirs", "Topics", "TopicNames", "Partitions", "Resources"}
 
-// listsIn are the requestLists that a type of struct has, found once for each.
+// listsIn are the RequestLists that a type of struct has, found once for each.
 var listsIn sync.Map
 
 // listField says which field is which list.
@@ -36,7 +38,7 @@ func listsOf(t reflect.Type) []listField {
 		return known.([]listField)
 	}
 	var found []listField
-	for i, name := range requestLists {
+	for i, name := range RequestLists {
 		if f, has := t.FieldByName(name); has {
 			found = append(found, listField{i, f.Index[0]})
 		}
@@ -45,18 +47,18 @@ func listsOf(t reflect.Type) []listField {
 	return found
 }
 
-// part is a copy of a request with the entries that keep takes, and how many these are. A topic without partitions has no entry; it stays if bare.
-func part(req kmsg.Request, bare bool, keep func(*entry) bool) (kmsg.Request, int) {
+// Filter is a copy of a request with the entries that keep takes, and how many these are. A topic without partitions has no entry; it stays if bare.
+func Filter(req kmsg.Request, bare bool, keep func(*Resource) bool) (kmsg.Request, int) {
 	p := reflect.New(reflect.TypeOf(req).Elem())
 	p.Elem().Set(reflect.ValueOf(req).Elem())
-	_, kept := keepIn(p.Elem(), entry{}, bare, keep)
+	_, kept := keepIn(p.Elem(), Resource{}, bare, keep)
 	return p.Interface().(kmsg.Request), kept
 }
 
-// keepIn replaces the lists of a struct by what is kept of them. It answers how many entries there were, and how many were kept.
-func keepIn(v reflect.Value, around entry, bare bool, keep func(*entry) bool) (had, kept int) {
+// keepIn replaces the lists of a struct by what is kept of them. It returns how many entries there were, and how many were kept.
+func keepIn(v reflect.Value, around Resource, bare bool, keep func(*Resource) bool) (had, kept int) {
 	for _, f := range listsOf(v.Type()) {
-		name, list := requestLists[f.list], v.Field(f.field)
+		name, list := RequestLists[f.list], v.Field(f.field)
 		if list.Len() == 0 {
 			continue
 		}
@@ -88,38 +90,38 @@ func keepIn(v reflect.Value, around entry, bare bool, keep func(*entry) bool) (h
 	return had, kept
 }
 
-// enter describes what stands at i in a list. It tells whether the entries are inside of it.
-func (e *entry) enter(list string, i int, o reflect.Value) (inner bool) {
+// enter describes what stands at i in a list. It reports whether the entries are inside of it.
+func (e *Resource) enter(list string, i int, o reflect.Value) (inner bool) {
 	switch list {
 	case "Groups", "CoordinatorKeys":
-		e.parent, e.grouped = i, true
+		e.Parent, e.Grouped = i, true
 		if o.Kind() == reflect.String {
-			e.group = o.String()
+			e.Group = o.String()
 			return false
 		}
-		e.group = o.FieldByName("Group").String()
+		e.Group = o.FieldByName("Group").String()
 		return true
 	case "Transactions":
-		e.parent = i
+		e.Parent = i
 		return true
 	case "Topics":
-		e.ofTopic = true
-		e.topic = textIn(o, "Topic")
+		e.OfTopic = true
+		e.Topic = textIn(o, "Topic")
 		if id := o.FieldByName("TopicID"); id.IsValid() {
-			e.id = id.Interface().([16]byte)
+			e.ID = id.Interface().([16]byte)
 		}
 		return o.FieldByName("Partitions").IsValid()
 	case "TopicNames":
-		e.ofTopic, e.topic = true, o.String()
+		e.OfTopic, e.Topic = true, o.String()
 	case "Resources":
-		e.ofTopic = o.FieldByName("ResourceType").Int() == int64(kmsg.ConfigResourceTypeTopic)
-		e.topic = textIn(o, "ResourceName")
+		e.OfTopic = o.FieldByName("ResourceType").Int() == int64(kmsg.ConfigResourceTypeTopic)
+		e.Topic = textIn(o, "ResourceName")
 	case "Partitions":
-		e.ofPartition = true
+		e.OfPartition = true
 		if o.Kind() == reflect.Struct {
 			o = o.FieldByName("Partition")
 		}
-		e.partition = int32(o.Int())
+		e.Partition = int32(o.Int())
 	default: // Markers, Dirs
 		return true
 	}
@@ -137,3 +139,6 @@ func textIn(v reflect.Value, field string) string {
 	}
 	return f.String()
 }
+
+// ResourceError is the error of an entry that the test fails, NONE for others.
+type ResourceError func(*Resource) wire.Code

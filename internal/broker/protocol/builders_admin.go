@@ -1,0 +1,213 @@
+package protocol
+
+import (
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/wire"
+)
+
+func UnknownTopic(name *string, id [16]byte, code wire.Code) kmsg.MetadataResponseTopic {
+	t := kmsg.NewMetadataResponseTopic()
+	t.ErrorCode, t.Topic, t.TopicID = int16(code), name, id
+	t.AuthorizedOperations = NoOperations
+	return t
+}
+
+func MetadataError(req *kmsg.MetadataRequest, code wire.Code) *kmsg.MetadataResponse {
+	resp := req.ResponseKind().(*kmsg.MetadataResponse)
+	resp.AuthorizedOperations = NoOperations
+	resp.ControllerID = -1
+	resp.ErrorCode = int16(code)
+	for _, t := range req.Topics {
+		name := t.Topic
+		if name == nil {
+			name = kmsg.StringPtr("")
+		}
+		resp.Topics = append(resp.Topics, UnknownTopic(name, t.TopicID, code))
+	}
+	return resp
+}
+
+func findCoordinatorError(req *kmsg.FindCoordinatorRequest, code wire.Code, text string) *kmsg.FindCoordinatorResponse {
+	resp := req.ResponseKind().(*kmsg.FindCoordinatorResponse)
+	if text == "" {
+		text = code.String() // never null
+	}
+	if req.Version < 4 {
+		resp.ErrorCode, resp.ErrorMessage, resp.NodeID, resp.Port = int16(code), &text, -1, -1
+		return resp
+	}
+	for _, key := range req.CoordinatorKeys {
+		c := kmsg.NewFindCoordinatorResponseCoordinator()
+		c.Key, c.ErrorCode, c.ErrorMessage, c.NodeID, c.Port = key, int16(code), &text, -1, -1
+		resp.Coordinators = append(resp.Coordinators, c)
+	}
+	return resp
+}
+
+// ApiVersionsUnsupported answers an ApiVersions of a version that isn't known, in the v0 form, so that the client can ask again.
+func ApiVersionsUnsupported() Response {
+	resp := kmsg.NewPtrApiVersionsResponse()
+	resp.ErrorCode = int16(wire.UnsupportedVersion)
+	a := kmsg.NewApiVersionsResponseApiKey()
+	a.ApiKey = int16(wire.ApiVersions)
+	_, a.MaxVersion, _ = wire.Advertised(wire.ApiVersions)
+	resp.ApiKeys = append(resp.ApiKeys, a)
+	return resp
+}
+
+func CreateTopicError(name string, err *APIError) kmsg.CreateTopicsResponseTopic {
+	t := kmsg.NewCreateTopicsResponseTopic()
+	t.Topic, t.ErrorCode, t.ErrorMessage = name, int16(err.Code), Message(err.Text)
+	t.NumPartitions, t.ReplicationFactor, t.Configs = -1, -1, []kmsg.CreateTopicsResponseTopicConfig{}
+	return t
+}
+
+// NamedTopics are the topics of a request in the form of v6.
+func NamedTopics(req *kmsg.DeleteTopicsRequest) []kmsg.DeleteTopicsRequestTopic {
+	if req.Version >= 6 {
+		return req.Topics
+	}
+	topics := make([]kmsg.DeleteTopicsRequestTopic, len(req.TopicNames))
+	for i := range topics {
+		topics[i].Topic = &req.TopicNames[i]
+	}
+	return topics
+}
+
+// AlterLogDirsResponse gives every partition of a request its code, once: where it is named again, the last directory counts.
+func AlterLogDirsResponse(req *kmsg.AlterReplicaLogDirsRequest, code func(dir, topic string, index int32) wire.Code) *kmsg.AlterReplicaLogDirsResponse {
+	resp := req.ResponseKind().(*kmsg.AlterReplicaLogDirsResponse)
+	var named PartitionIndex
+	for _, d := range req.Dirs {
+		for _, w := range d.Topics {
+			for _, index := range w.Partitions {
+				at, i, _ := named.Place(w.Topic, index)
+				if at == len(resp.Topics) {
+					t := kmsg.NewAlterReplicaLogDirsResponseTopic()
+					t.Topic = w.Topic
+					resp.Topics = append(resp.Topics, t)
+				}
+				t := &resp.Topics[at]
+				if i == len(t.Partitions) {
+					p := kmsg.NewAlterReplicaLogDirsResponseTopicPartition()
+					p.Partition = index
+					t.Partitions = append(t.Partitions, p)
+				}
+				t.Partitions[i].ErrorCode = int16(code(d.Dir, w.Topic, index))
+			}
+		}
+	}
+	return resp
+}
+
+// OfflineLogDir has the error of a directory that can't be read, which stands at the directory; those of the request as a whole stand at the top, from v3 on.
+func OfflineLogDir(req *kmsg.DescribeLogDirsRequest, name string) *kmsg.DescribeLogDirsResponse {
+	resp := req.ResponseKind().(*kmsg.DescribeLogDirsResponse)
+	dir := kmsg.NewDescribeLogDirsResponseDir()
+	dir.Dir, dir.ErrorCode = name, int16(wire.KafkaStorageError)
+	resp.Dirs = append(resp.Dirs, dir)
+	return resp
+}
+
+func CreateTokenError(req *kmsg.CreateDelegationTokenRequest, code wire.Code) *kmsg.CreateDelegationTokenResponse {
+	resp := req.ResponseKind().(*kmsg.CreateDelegationTokenResponse)
+	resp.ErrorCode = int16(code)
+	resp.PrincipalType, resp.PrincipalName = "User", "ANONYMOUS"
+	resp.TokenRequesterPrincipalType, resp.TokenRequesterPrincipalName = "User", "ANONYMOUS"
+	resp.IssueTimestamp, resp.ExpiryTimestamp, resp.MaxTimestamp = -1, -1, -1
+	return resp
+}
+
+func ElectionResult(index int32, err *APIError) kmsg.ElectLeadersResponseTopicPartition {
+	o := kmsg.NewElectLeadersResponseTopicPartition()
+	o.Partition = index
+	if err != nil {
+		o.ErrorCode, o.ErrorMessage = int16(err.Code), Message(err.Text)
+	}
+	return o
+}
+
+func ReassignmentResult(index int32, err *APIError) kmsg.AlterPartitionAssignmentsResponseTopicPartition {
+	o := kmsg.NewAlterPartitionAssignmentsResponseTopicPartition()
+	o.Partition = index
+	if err != nil {
+		o.ErrorCode, o.ErrorMessage = int16(err.Code), Message(err.Text)
+	}
+	return o
+}
+
+func QuotaResult(entity []kmsg.AlterClientQuotasRequestEntryEntity, err *APIError) kmsg.AlterClientQuotasResponseEntry {
+	out := kmsg.NewAlterClientQuotasResponseEntry()
+	if err != nil {
+		out.ErrorCode, out.ErrorMessage = int16(err.Code), Message(err.Text)
+	}
+	for _, p := range entity {
+		o := kmsg.NewAlterClientQuotasResponseEntryEntity()
+		o.Type, o.Name = p.Type, p.Name
+		out.Entity = append(out.Entity, o)
+	}
+	return out
+}
+
+// AlteredUsers are the users that a request names, each once.
+func AlteredUsers(req *kmsg.AlterUserSCRAMCredentialsRequest) []string {
+	users := map[string]bool{}
+	for _, d := range req.Deletions {
+		users[d.Name] = true
+	}
+	for _, u := range req.Upsertions {
+		users[u.Name] = true
+	}
+	return sorted.Keys(users)
+}
+
+func ScramResult(user string, err *APIError) kmsg.AlterUserSCRAMCredentialsResponseResult {
+	out := kmsg.NewAlterUserSCRAMCredentialsResponseResult()
+	out.User = user
+	if err != nil {
+		out.ErrorCode, out.ErrorMessage = int16(err.Code), Message(err.Text)
+	}
+	return out
+}
+
+// NoQuorum rejects the partitions that a request asks for: none but the metadata log's has one.
+func NoQuorum(req *kmsg.DescribeQuorumRequest) *kmsg.DescribeQuorumResponse {
+	resp := req.ResponseKind().(*kmsg.DescribeQuorumResponse)
+	resp.ErrorMessage = kmsg.StringPtr("")
+	text := wire.UnknownTopicOrPartition.String()
+	for _, w := range req.Topics {
+		t := kmsg.NewDescribeQuorumResponseTopic()
+		t.Topic = w.Topic
+		for _, wp := range w.Partitions {
+			p := kmsg.NewDescribeQuorumResponseTopicPartition()
+			p.Partition, p.ErrorCode, p.ErrorMessage = wp.Partition, int16(wire.UnknownTopicOrPartition), &text
+			t.Partitions = append(t.Partitions, p)
+		}
+		resp.Topics = append(resp.Topics, t)
+	}
+	return resp
+}
+
+// DescribeCluster, key 60, versions 0-2 (KIP-700).
+//   v1: endpoint type (KIP-919); v2: fenced brokers (KIP-1073), which are our stopped ones.
+
+const (
+	EndpointBrokers     = 1
+	EndpointControllers = 2
+)
+
+func DescribeClusterError(req *kmsg.DescribeClusterRequest, code wire.Code, text string) *kmsg.DescribeClusterResponse {
+	resp := req.ResponseKind().(*kmsg.DescribeClusterResponse)
+	resp.ErrorCode, resp.ErrorMessage = int16(code), Message(text)
+	resp.ControllerID, resp.EndpointType = -1, EndpointBrokers
+	resp.ClusterAuthorizedOperations = NoOperations
+	return resp
+}
+
+func DescribeTopicError(name string, code wire.Code, operations int32) kmsg.DescribeTopicPartitionsResponseTopic {
+	t := kmsg.NewDescribeTopicPartitionsResponseTopic()
+	t.Topic, t.ErrorCode, t.IsInternal, t.AuthorizedOperations = &name, int16(code), IsInternal(name), operations
+	return t
+}

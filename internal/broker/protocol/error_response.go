@@ -1,0 +1,114 @@
+package protocol
+
+import (
+	"reflect"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/wire"
+)
+
+func ErrorResponse(body kmsg.Request, code wire.Code) Response {
+	return ErrorWithText(body, code, "")
+}
+
+// ErrorWithText is ErrorResponse with the text for the client, which stands where the API has a message.
+func ErrorWithText(body kmsg.Request, code wire.Code, text string) Response {
+	switch req := body.(type) {
+	case *kmsg.LeaveGroupRequest:
+		if req.Version >= 3 && (code == wire.UnknownMemberID || code == wire.FencedInstanceID) {
+			return leaveErrors(req, code)
+		}
+	case *kmsg.OffsetDeleteRequest:
+		if AboutOffset(code) {
+			return offsetDeleteErrors(req, code)
+		}
+	case *kmsg.OffsetFetchRequest:
+		if AboutOffset(code) {
+			return offsetFetchErrors(req, code)
+		}
+	case *kmsg.HeartbeatRequest: // groups.Refuse has another one say COORDINATOR_LOAD_IN_PROGRESS
+		return topError(req, code, "")
+	}
+	if resp := dataErrorResponse(body, code); resp != nil {
+		return resp
+	}
+	if resp := adminErrorResponse(body, code, text); resp != nil {
+		return resp
+	}
+	return groups.Refuse(body, int16(code))
+}
+
+// topError is the form of an API that has its error at the top of the response and nowhere else. kmsg calls the fields the same everywhere.
+func topError(body kmsg.Request, code wire.Code, text string) kmsg.Response {
+	resp := body.ResponseKind()
+	top := reflect.ValueOf(resp).Elem()
+	top.FieldByName("ErrorCode").SetInt(int64(code))
+	if m := top.FieldByName("ErrorMessage"); m.IsValid() {
+		m.Set(reflect.ValueOf(Message(text)))
+	}
+	return resp
+}
+
+// leaveErrors has the error at each member, where LeaveGroup has those about a member from v3 on.
+func leaveErrors(req *kmsg.LeaveGroupRequest, code wire.Code) Response {
+	resp := req.ResponseKind().(*kmsg.LeaveGroupResponse)
+	for _, m := range req.Members {
+		rm := kmsg.NewLeaveGroupResponseMember()
+		rm.MemberID, rm.InstanceID, rm.ErrorCode = m.MemberID, m.InstanceID, int16(code)
+		resp.Members = append(resp.Members, rm)
+	}
+	return resp
+}
+
+// offsetDeleteErrors has the error at each partition.
+func offsetDeleteErrors(req *kmsg.OffsetDeleteRequest, code wire.Code) Response {
+	resp := req.ResponseKind().(*kmsg.OffsetDeleteResponse)
+	for _, w := range req.Topics {
+		t := kmsg.NewOffsetDeleteResponseTopic()
+		t.Topic = w.Topic
+		for _, wp := range w.Partitions {
+			p := kmsg.NewOffsetDeleteResponseTopicPartition()
+			p.Partition, p.ErrorCode = wp.Partition, int16(code)
+			t.Partitions = append(t.Partitions, p)
+		}
+		resp.Topics = append(resp.Topics, t)
+	}
+	return resp
+}
+
+// offsetFetchErrors has the error at each partition, and where none are named at the group.
+func offsetFetchErrors(req *kmsg.OffsetFetchRequest, code wire.Code) Response {
+	resp := groups.Refuse(req, int16(code)).(*kmsg.OffsetFetchResponse)
+	failed := func(partition int32) kmsg.OffsetFetchResponseGroupTopicPartition {
+		p := kmsg.NewOffsetFetchResponseGroupTopicPartition()
+		p.Partition, p.Offset, p.LeaderEpoch, p.Metadata, p.ErrorCode = partition, -1, -1, kmsg.StringPtr(""), int16(code)
+		return p
+	}
+	if req.Version >= 8 {
+		for i, g := range req.Groups {
+			for _, w := range g.Topics {
+				t := kmsg.NewOffsetFetchResponseGroupTopic()
+				t.Topic, t.TopicID = w.Topic, w.TopicID
+				for _, p := range w.Partitions {
+					resp.Groups[i].ErrorCode = int16(wire.None)
+					t.Partitions = append(t.Partitions, failed(p))
+				}
+				resp.Groups[i].Topics = append(resp.Groups[i].Topics, t)
+			}
+		}
+		return resp
+	}
+	resp.Topics = nil
+	for _, w := range req.Topics {
+		t := kmsg.NewOffsetFetchResponseTopic()
+		t.Topic = w.Topic
+		for _, p := range w.Partitions {
+			resp.ErrorCode = int16(wire.None)
+			t.Partitions = append(t.Partitions, kmsg.OffsetFetchResponseTopicPartition(failed(p)))
+		}
+		resp.Topics = append(resp.Topics, t)
+	}
+	return resp
+}

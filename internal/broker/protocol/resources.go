@@ -1,0 +1,106 @@
+package protocol
+
+import (
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/fakekafka/fakekafka/internal/wire"
+)
+
+// GroupsOf are the groups a request names.
+func GroupsOf(req kmsg.Request) []string {
+	switch req := req.(type) {
+	case *kmsg.JoinGroupRequest:
+		return []string{req.Group}
+	case *kmsg.SyncGroupRequest:
+		return []string{req.Group}
+	case *kmsg.HeartbeatRequest:
+		return []string{req.Group}
+	case *kmsg.LeaveGroupRequest:
+		return []string{req.Group}
+	case *kmsg.OffsetCommitRequest:
+		return []string{req.Group}
+	case *kmsg.TxnOffsetCommitRequest:
+		return []string{req.Group}
+	case *kmsg.AddOffsetsToTxnRequest:
+		return []string{req.Group}
+	case *kmsg.OffsetDeleteRequest:
+		return []string{req.Group}
+	case *kmsg.ConsumerGroupHeartbeatRequest:
+		return []string{req.Group}
+	case *kmsg.ConsumerGroupDescribeRequest:
+		return req.Groups
+	case *kmsg.DescribeGroupsRequest:
+		return req.Groups
+	case *kmsg.DeleteGroupsRequest:
+		return req.Groups
+	case *kmsg.FindCoordinatorRequest:
+		if req.CoordinatorType != CoordinatorGroup {
+			return nil
+		}
+		if req.Version < 4 {
+			return []string{req.CoordinatorKey}
+		}
+		return req.CoordinatorKeys
+	case *kmsg.OffsetFetchRequest:
+		if req.Version < 8 {
+			return []string{req.Group}
+		}
+		ids := make([]string, len(req.Groups))
+		for i, g := range req.Groups {
+			ids[i] = g.Group
+		}
+		return ids
+	}
+	return nil
+}
+
+// IsGroupKey reports whether an API is group traffic: what a member of a group sends to its coordinator.
+func IsGroupKey(k wire.Key) bool {
+	switch k {
+	case wire.JoinGroup, wire.SyncGroup, wire.Heartbeat, wire.LeaveGroup, wire.OffsetCommit, wire.OffsetFetch, wire.ConsumerGroupHeartbeat,
+		wire.TxnOffsetCommit:
+		return true
+	}
+	return false
+}
+
+// NamesTopics reports whether requests of an API name topics, so that a rule can go by them.
+func NamesTopics(key wire.Key) bool {
+	switch key {
+	case AnyKey, wire.Produce, wire.Fetch, wire.ListOffsets, wire.OffsetForLeaderEpoch, wire.DeleteRecords, wire.OffsetCommit, wire.TxnOffsetCommit,
+		wire.OffsetFetch, wire.Metadata, wire.CreateTopics, wire.CreatePartitions, wire.DeleteTopics, wire.AddPartitionsToTxn, wire.OffsetDelete,
+		wire.WriteTxnMarkers, wire.DescribeProducers, wire.DescribeTopicPartitions, wire.ElectLeaders, wire.AlterPartitionReassignments,
+		wire.ListPartitionReassignments, wire.AlterReplicaLogDirs, wire.DescribeLogDirs, wire.DescribeQuorum,
+		wire.DescribeConfigs, wire.AlterConfigs, wire.IncrementalAlterConfigs:
+		return true
+	}
+	return false
+}
+
+// NamesGroups reports whether requests of an API name groups.
+func NamesGroups(key wire.Key) bool {
+	switch key {
+	case AnyKey, wire.JoinGroup, wire.SyncGroup, wire.Heartbeat, wire.LeaveGroup, wire.OffsetCommit, wire.TxnOffsetCommit, wire.AddOffsetsToTxn, wire.OffsetDelete,
+		wire.ConsumerGroupHeartbeat, wire.ConsumerGroupDescribe, wire.DescribeGroups, wire.DeleteGroups, wire.FindCoordinator, wire.OffsetFetch:
+		return true
+	}
+	return false
+}
+
+// GroupOf is the one group that a request names, "" for none or several. It is asked of every request of a member, and makes no list.
+func GroupOf(req kmsg.Request) string {
+	switch req := req.(type) {
+	case *kmsg.JoinGroupRequest:
+		return req.Group
+	case *kmsg.SyncGroupRequest:
+		return req.Group
+	case *kmsg.HeartbeatRequest:
+		return req.Group
+	case *kmsg.ConsumerGroupHeartbeatRequest:
+		return req.Group
+	}
+	if g := GroupsOf(req); len(g) == 1 {
+		return g[0]
+	}
+	return ""
+}
