@@ -3,7 +3,7 @@ package fakekafka
 import (
 	"slices"
 
-	"github.com/fakekafka/fakekafka/internal/broker"
+	"github.com/fakekafka/fakekafka/internal/broker/journal"
 )
 
 // ReleaseAll ends every pause, isolation and hold, so that clients can close without blocking. It
@@ -55,7 +55,7 @@ func (k *Cluster) releaseBeforeCleanups() {
 	defer k.untying.Unlock()
 	held := slices.ContainsFunc(k.holds.all(), func(h *Hold) bool { return !h.letGo })
 	if held || len(k.pauses.all()) > 0 {
-		k.tb.Cleanup(func() { k.untie(broker.EventTestEnded) })
+		k.tb.Cleanup(func() { k.untie(journal.EventTestEnded) })
 	}
 }
 

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/fakekafka/fakekafka/internal/broker"
+	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -96,7 +96,7 @@ func (g *Group) uncommitted() []string {
 // commits is how many commits clients have sent for the group.
 func (g *Group) commits() (sent int) {
 	for _, key := range []wire.Key{wire.OffsetCommit, wire.TxnOffsetCommit} {
-		n, _ := g.k.embedded().Journal.Requests(broker.RequestQuery{Key: key, Group: g.id})
+		n, _ := g.k.embedded().Journal.Requests(journal.RequestQuery{Key: key, Group: g.id})
 		sent += n
 	}
 	return sent

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/fakekafka/fakekafka/internal/broker"
+	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
@@ -17,13 +17,13 @@ import (
 // What can't be asked for (an API that there isn't, a broker that there isn't, no name) fails the test when the answer is asked for.
 type RequestQuery struct {
 	k     *Cluster
-	q     broker.RequestQuery
+	q     journal.RequestQuery
 	wrong error // what can't be asked for
 }
 
 // Requests begins a query for requests of one API; [AnyAPI] takes all.
 func (k *Cluster) Requests(api API) *RequestQuery {
-	q := &RequestQuery{k: k, q: broker.RequestQuery{Key: wire.Key(api)}}
+	q := &RequestQuery{k: k, q: journal.RequestQuery{Key: wire.Key(api)}}
 	if api != AnyAPI && !knownAPI(api.String()) {
 		q.refuse("", noAPI(api))
 	}
@@ -115,15 +115,15 @@ func (q *RequestQuery) others() string {
 		return ""
 	}
 	if client := q.q.Client; client != "" {
-		if n, _ := q.k.embedded().Journal.Requests(broker.RequestQuery{Key: protocol.AnyKey, Client: client}); n == 0 {
+		if n, _ := q.k.embedded().Journal.Requests(journal.RequestQuery{Key: protocol.AnyKey, Client: client}); n == 0 {
 			return fmt.Sprintf("; client %q has sent nothing; %s", client, q.k.embedded().Journal.Senders())
 		}
 	}
-	n, recent := q.k.embedded().Journal.Requests(broker.RequestQuery{Key: q.q.Key})
+	n, recent := q.k.embedded().Journal.Requests(journal.RequestQuery{Key: q.q.Key})
 	if n == 0 {
 		return "; no client sent any"
 	}
-	return fmt.Sprintf("; with those of others %d came, from %s", n, broker.ClientsOf(recent))
+	return fmt.Sprintf("; with those of others %d came, from %s", n, journal.ClientsOf(recent))
 }
 
 // AwaitCount waits until there were at least n: that a client has asked, not that it was answered.
@@ -192,7 +192,7 @@ func (q *RequestQuery) List() []RequestEntry {
 func (k *Cluster) DropConnections(client string) int {
 	n := k.embedded().Servers.DropConnections(client)
 	if n == 0 {
-		k.embedded().Journal.WarnOfStranger(fmt.Sprintf("DropConnections(%q)", client), client)
+		k.embedded().Journal.WarnIfUnknownClient(fmt.Sprintf("DropConnections(%q)", client), client)
 	}
 	return n
 }

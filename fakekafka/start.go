@@ -12,6 +12,7 @@ import (
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/backend"
 	"github.com/fakekafka/fakekafka/internal/broker"
+	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -124,11 +125,11 @@ func (k *Cluster) untieAtEnd() {
 	k.rearm = ctx.Done() == nil || ctx.Done() != testContext(k.tb).Done()
 	stop := context.AfterFunc(ctx, func() {
 		defer close(done)
-		k.untie(broker.EventTestEnded)
+		k.untie(journal.EventTestEnded)
 	})
 	k.untied = func() {
 		if stop() {
-			k.untie(broker.EventTestEnded)
+			k.untie(journal.EventTestEnded)
 			return
 		}
 		<-done
@@ -154,7 +155,7 @@ func (k *Cluster) untieBeforeDeadline() {
 		}
 		k.errorf("fakekafka: go test ends this test in %s. It may wait for what it has stopped itself: %s. That is let go now. A client is to be closed in t.Cleanup, "+
 			"which comes after the end of pauses and holds, and not in a defer; or Resume and Release before", lastWords, strings.Join(stopped, "; "))
-		k.untie(broker.EventDeadline)
+		k.untie(journal.EventDeadline)
 	})
 	untied := k.untied
 	k.untied = func() {

@@ -2,6 +2,7 @@ package broker
 
 import (
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -9,7 +10,7 @@ import (
 type adminDeps struct {
 	eventloop.Env
 	Meta    *store
-	Journal *eventJournal
+	Journal *journal.Journal
 	Quotas  *quotaManager
 
 	// Served reports whether ApiVersions should advertise an API.

@@ -307,7 +307,7 @@ func (p *producing) answer() protocol.Response {
 			}
 		}
 		if e.resp.ErrorCode != 0 && e.part != nil && !e.part.deleted.Load() {
-			p.h.Journal.refused.add(e.part.topic, p.r.client, wire.Code(e.resp.ErrorCode))
+			p.h.Journal.Rejected.Add(e.part.topic, p.r.client, wire.Code(e.resp.ErrorCode))
 		}
 		t := &resp.Topics[at]
 		t.Partitions = append(t.Partitions, e.resp)

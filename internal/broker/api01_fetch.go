@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/fetchsession"
+	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
@@ -244,7 +245,7 @@ func (f *fetching) open(o *openSession) int32 {
 	if opened == nil {
 		return fetchsession.NoSession
 	}
-	f.sessions.tell(EventSessionOpened, opened, fmt.Sprintf("%d partitions", len(f.targets)))
+	f.sessions.tell(journal.EventSessionOpened, opened, fmt.Sprintf("%d partitions", len(f.targets)))
 	return opened.ID()
 }
 

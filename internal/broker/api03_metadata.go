@@ -5,6 +5,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
@@ -24,7 +25,7 @@ func (h *adminHandler) metadata(r *request) (protocol.Response, error) {
 		resp.AuthorizedOperations = protocol.ClusterOperations
 	}
 	if req.Topics == nil || r.version == 0 && len(req.Topics) == 0 {
-		h.Journal.strays.add(r.client, allTopics)
+		h.Journal.UnknownTopics.Add(r.client, journal.AllTopics)
 		for _, name := range m.topicNames() {
 			resp.Topics = append(resp.Topics, h.describeTopic(r, m, req, m.topic(name)))
 		}
@@ -56,7 +57,7 @@ func (h *adminHandler) metadata(r *request) (protocol.Response, error) {
 		} else if h.autoCreates(r, req) {
 			create = append(create, name)
 		} else {
-			h.Journal.strays.add(r.client, name)
+			h.Journal.UnknownTopics.Add(r.client, name)
 		}
 		t := protocol.UnknownTopic(&name, [16]byte{}, code)
 		t.IsInternal = protocol.IsInternal(name)
@@ -187,7 +188,7 @@ func (h *adminHandler) autoCreate(client string, names []string) {
 		p, err := h.Meta.planTopic(m, wantedTopic{name: name, partitions: -1, replicas: -1})
 		if err == nil {
 			plans = append(plans, p)
-			h.Journal.created.add(client, name)
+			h.Journal.AutoCreated.Add(client, name)
 		} else if err.Code != wire.TopicAlreadyExists { // created since the client asked
 			h.Log.Warn("a topic can't be created automatically", "topic", name, "reason", err.Text)
 		}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
@@ -116,11 +117,11 @@ func (st *store) brokersChanged(brokers []*nodeInfo, alive map[int32]bool, kille
 		}
 	})
 	for _, id := range sorted.Keys(alive) {
-		what := EventBrokerStopped
+		what := journal.EventBrokerStopped
 		if alive[id] {
-			what = EventBrokerStarted
+			what = journal.EventBrokerStarted
 		}
-		st.Journal.historyAdd(what, "", fmt.Sprintf("broker %d; %d partitions have another leader", id, len(moved)))
+		st.Journal.Record(what, "", fmt.Sprintf("broker %d; %d partitions have another leader", id, len(moved)))
 	}
 }
 
@@ -162,7 +163,7 @@ func (st *store) moveLeader(p *partition, to int32) error {
 	s.epoch++
 	s.elr, s.lastKnownELR = without(s.elr, s.isr), nil
 	st.change(func(*metadata) { p.setState(&s) })
-	st.Journal.historyAdd(EventLeaderMoved, "", fmt.Sprintf("%s-%d is led by broker %d at leader epoch %d", p.topic, p.index, to, s.epoch))
+	st.Journal.Record(journal.EventLeaderMoved, "", fmt.Sprintf("%s-%d is led by broker %d at leader epoch %d", p.topic, p.index, to, s.epoch))
 	return nil
 }
 

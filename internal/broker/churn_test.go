@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/wire"
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
@@ -21,7 +22,7 @@ func TestWhoIsGoneLeavesNothing(t *testing.T) {
 	for place, n := range many {
 		most := few[place] + 100
 		if strings.HasSuffix(place, ".history.chunks") {
-			most = 2 * chunk // it is full, and forgets a chunk at a time
+			most = 2 * journal.ChunkSize // it is full, and forgets a chunk at a time
 		}
 		require.LessOrEqual(t, n, most, "%s grew from %d to %d entries with 250 more clients that came and went", place, few[place], n)
 	}

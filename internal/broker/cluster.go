@@ -14,6 +14,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/assignors"
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/config"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/wire"
@@ -66,7 +67,7 @@ type TopicSpec struct {
 // Cluster is a running set of brokers. It wires the components together; none of them refers to it.
 type Cluster struct {
 	eventloop.Env
-	Journal  *eventJournal
+	Journal  *journal.Journal
 	Meta     *store
 	Servers  *nodeSet
 	Security *securityManager
@@ -120,7 +121,7 @@ func build(o Options) (*Cluster, error) {
 	}
 	e := eventloop.NewEnv(eventloop.Options{Logger: o.Logger, ManualClock: o.ManualClock, OnUserError: o.User, OnBug: o.Bug})
 	c.Env = e
-	c.Journal = newJournal(e, o.MaxMemory)
+	c.Journal = journal.New(e, o.MaxMemory)
 	c.Meta = newStore(e, c.Journal, storeOptions{Config: configs, Brokers: brokers, Seed: o.Seed, MaxMemory: o.MaxMemory})
 	c.Servers = newNodeSet(e, c.Meta, c.Journal, transportOptions{Network: o.Network, Listen: o.Listen, Advertise: o.Advertise, MaxDecodingBytes: o.maxDecodingBytes})
 	c.Security = newSecurity(e)

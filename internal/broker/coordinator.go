@@ -8,6 +8,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/assignors"
 	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/javatext"
 	"github.com/fakekafka/fakekafka/internal/ledger"
@@ -236,7 +237,7 @@ func (co *coordinator) apply(now time.Time, sh *shard, e groups.Effects) {
 	for _, r := range e.Replies {
 		if w := sh.waiting[r.Ticket]; w != nil {
 			delete(sh.waiting, r.Ticket)
-			if ev, ok := refusal(w.body, r.Response); ok {
+			if ev, ok := journal.Rejection(w.body, r.Response); ok {
 				co.unheard(w)
 				ev.At, ev.ClientID = now, w.client.ID
 				refused = append(refused, ev)

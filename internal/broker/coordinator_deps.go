@@ -6,6 +6,7 @@ import (
 	"github.com/fakekafka/fakekafka/assignors"
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -13,7 +14,7 @@ import (
 type coordinatorDeps struct {
 	eventloop.Env
 	Meta    *store
-	Journal *eventJournal
+	Journal *journal.Journal
 	Fetches *fetchPulses
 }
 

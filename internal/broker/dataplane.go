@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/ledger"
 	"github.com/fakekafka/fakekafka/internal/wire"
 	"github.com/fakekafka/fakekafka/transactions"
@@ -22,7 +23,7 @@ type TxnVerifier interface {
 type dataDeps struct {
 	eventloop.Env
 	Meta    *store
-	Journal *eventJournal
+	Journal *journal.Journal
 	Ledger  *ledger.Ledger
 	Txns    TxnVerifier
 

@@ -14,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/wire"
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
@@ -428,7 +429,7 @@ func TestMemoryBound(t *testing.T) {
 		require.Greater(t, p.log.Size(), int64(limit)/4)
 	}
 	require.Zero(t, m.topic("small").partitions[0].log.LogStart())
-	require.True(t, slices.ContainsFunc(c.Journal.History(""), func(e groups.Event) bool { return e.Kind == EventDropped }))
+	require.True(t, slices.ContainsFunc(c.Journal.History(""), func(e groups.Event) bool { return e.Kind == journal.EventDropped }))
 }
 
 // A leader that moves ends the wait of a fetch, and its answer, as that of a produce, says where the leader is now (KIP-951).

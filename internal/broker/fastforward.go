@@ -9,6 +9,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/display"
 )
 
@@ -30,7 +31,7 @@ func (c *Cluster) FastForward(d, limit time.Duration, rest func()) error {
 		c.Groups.noticeGone()
 		idle = c.Servers.idleConns(c.Groups.MemberConns())
 		target = c.Clock.Now().Add(d)
-		c.Journal.historyAdd(EventTimeMoved, "", fmt.Sprintf("FastForward(%s)", d))
+		c.Journal.Record(journal.EventTimeMoved, "", fmt.Sprintf("FastForward(%s)", d))
 	})
 	for ok {
 		var done bool

@@ -2,11 +2,9 @@ package broker
 
 import (
 	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/ledger"
 )
-
-// EventSkipped is a fetch past records that the owner's group was never sent and has not committed.
-const EventSkipped groups.EventKind = "skipped"
 
 // recordRead tells the ledger that the response holds the target's records up to offset next. It
 // reports whether a session must read the partition again in its next request. The caller holds
@@ -22,8 +20,8 @@ func (f *fetching) recordRead(t *target, next int64) (again bool) {
 	}, p.ledgerView())
 	t.unread = false
 	for group, text := range out.Skips {
-		f.h.Journal.note(groups.Event{
-			Group: group, Kind: EventSkipped, ClientID: r.client, Offset: t.part.FetchOffset,
+		f.h.Journal.Post(groups.Event{
+			Group: group, Kind: journal.EventSkipped, ClientID: r.client, Offset: t.part.FetchOffset,
 			Partitions: map[string][]int32{p.topic: {p.index}}, Cause: text,
 		})
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/fetchsession"
 	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/broker/journal"
 )
 
 // fetchSessions is a node's cache of fetch sessions: the shards of fetchsession, each behind a lock of its own.
@@ -147,12 +148,12 @@ func (f *fetchSessions) gone(s *fetchsession.Session, why string) {
 		o.release()
 	}
 	o.mu.Unlock()
-	f.tell(EventSessionGone, s, why)
+	f.tell(journal.EventSessionGone, s, why)
 }
 
 // tell adds what became of a session to the history.
 func (f *fetchSessions) tell(kind groups.EventKind, s *fetchsession.Session, why string) {
-	f.h.Journal.note(groups.Event{
+	f.h.Journal.Post(groups.Event{
 		Kind: kind, ClientID: s.ClientID(), Cause: fmt.Sprintf("broker %d, session %d: %s", f.broker, s.ID(), why),
 	})
 }

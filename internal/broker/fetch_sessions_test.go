@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/config"
 	"github.com/fakekafka/fakekafka/internal/ledger"
 	"github.com/fakekafka/fakekafka/internal/wire"
@@ -24,7 +25,7 @@ func TestFirstIncrementalReadsOnlyWhatIsOpen(t *testing.T) {
 	configs, err := config.New(config.Start{PerBroker: map[int32]map[string]string{1: nil}})
 	require.NoError(t, err)
 	e := eventloop.NewEnv(eventloop.Options{})
-	j := newJournal(e, 0)
+	j := journal.New(e, 0)
 	st := newStore(e, j, storeOptions{Config: configs, Brokers: []*nodeInfo{{id: 1, alive: true}}})
 	require.NoError(t, st.createFirst([]TopicSpec{{Name: "orders", Partitions: 50}}))
 	_, err = st.ProduceTo("orders", 7, []partitionlog.Record{{Value: []byte("v")}})

@@ -57,7 +57,7 @@ func (ns *nodeSet) InFlight() (busy []string) {
 	for _, n := range ns.nodes {
 		for _, cn := range n.connections() {
 			if cn.doing.Load() == handles {
-				busy = append(busy, fmt.Sprintf("%s of client %q at broker %d is in flight", cn.requests.last(), cn.clientID(), n.id))
+				busy = append(busy, fmt.Sprintf("%s of client %q at broker %d is in flight", cn.requests.Last(), cn.clientID(), n.id))
 			}
 		}
 	}

@@ -2,6 +2,7 @@ package broker
 
 import (
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
@@ -10,7 +11,7 @@ import (
 type faultDeps struct {
 	eventloop.Env
 	Meta    *store
-	Journal *eventJournal
+	Journal *journal.Journal
 	Servers *nodeSet
 	Groups  HeartbeatReleaser
 	Data    SessionIndex

@@ -7,13 +7,14 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
 func TestRuleCountsOnlyMatchingRequests(t *testing.T) {
 	e := eventloop.NewEnv(eventloop.Options{})
-	in := newInjector(faultDeps{Env: e, Journal: newJournal(e, 0)})
+	in := newInjector(faultDeps{Env: e, Journal: journal.New(e, 0)})
 	code := wire.NotCoordinator
 	rule := &Rule{Key: wire.Heartbeat, Partition: -1, Group: "g", After: 1, Times: 2, Action: Action{Fail: &code}}
 	in.AddRule(rule)

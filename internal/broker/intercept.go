@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
@@ -93,7 +94,7 @@ func (in *injector) AddRule(r *Rule) {
 
 // RejectRule records in the timeline and the log that a rule was invalid and will not act.
 func (in *injector) RejectRule(name string, err error) {
-	in.Journal.note(groups.Event{Kind: EventFault, Cause: fmt.Sprintf("rule %s was rejected: %v", name, err)})
+	in.Journal.Post(groups.Event{Kind: journal.EventFault, Cause: fmt.Sprintf("rule %s was rejected: %v", name, err)})
 	in.Log.Warn("fault rule rejected", "rule", name, "reason", err)
 }
 
@@ -348,8 +349,8 @@ func (in *injector) userObserve(rule *Rule, call *Call) {
 
 // noteRule writes into the history what a rule did to a request.
 func (in *injector) noteRule(rule *Rule, r *request, what string) {
-	in.Journal.note(groups.Event{
-		Kind: EventFault, Group: protocol.GroupOf(r.body), ClientID: r.client,
+	in.Journal.Post(groups.Event{
+		Kind: journal.EventFault, Group: protocol.GroupOf(r.body), ClientID: r.client,
 		Cause: newCall(r).String() + ": " + what + " (" + rule.Name + ")",
 	})
 }

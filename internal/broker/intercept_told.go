@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 )
 
@@ -62,15 +63,15 @@ func (in *injector) whyIdle(r *Rule) string {
 	if r.Key == protocol.AnyKey {
 		return text
 	}
-	count, recent := in.Journal.Requests(RequestQuery{Key: r.Key})
+	count, recent := in.Journal.Requests(journal.RequestQuery{Key: r.Key})
 	if count == 0 {
 		return fmt.Sprintf("%s: no client sent %s", text, r.Key)
 	}
 	of := ""
 	if r.Group != "" {
-		of = fmt.Sprintf(", for groups %q", fewOf(recent, func(e *RequestEntry) string { return e.Group }))
+		of = fmt.Sprintf(", for groups %q", journal.FewOf(recent, func(e *journal.RequestEntry) string { return e.Group }))
 	}
-	return fmt.Sprintf("%s: %d %s came, from %s%s, and none fitted", text, count, r.Key, ClientsOf(recent), of)
+	return fmt.Sprintf("%s: %d %s came, from %s%s, and none fitted", text, count, r.Key, journal.ClientsOf(recent), of)
 }
 
 // RulesThatActed tells of them in their order, for messages. Those that only look, and holds, which tell of themselves, are left out.

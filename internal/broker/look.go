@@ -11,7 +11,7 @@ import (
 	"github.com/fakekafka/fakekafka/transactions"
 )
 
-// What the test may look at, beside groups (steer.go) and requests (requestlog.go).
+// What the test may look at, beside groups (steer.go) and requests (request_log.go).
 
 // LogEnds are the log start offset and the high watermark of a partition.
 func (st *store) LogEnds(topicName string, index int32) (start, end int64, ok bool) {

@@ -7,12 +7,9 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 )
-
-// EventDropped is records that went because of Options.MaxMemory.
-const EventDropped groups.EventKind = "records dropped"
 
 // memoryBound keeps what all logs hold together under a limit, for a broker that runs for days. Kafka has no such thing: its disk
 // is larger, and retention takes care of it.
@@ -109,7 +106,7 @@ func (st *store) makeRoom() {
 	}
 	text := fmt.Sprintf("the oldest %d bytes of %d partitions: all logs together had %d bytes, %d of them the coordinators'; the bound is %d", freed, touched, total, total-droppable, b.limit)
 	st.Log.Warn("records dropped to stay within the memory bound", "bytes", freed, "partitions", touched, "held", total, "coordinators", total-droppable, "bound", b.limit)
-	st.Journal.historyAdd(EventDropped, "", text)
+	st.Journal.Record(journal.EventDropped, "", text)
 }
 
 // boundedSize is the size of the log; that of a coordinator is compacted first if it has doubled since the last time. The log cleaner leaves the active segment alone,

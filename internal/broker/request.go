@@ -76,5 +76,5 @@ type peer interface {
 
 // record adds the request to its session's request log.
 func (r *request) record() {
-	r.session.requests.add(r.session.active.Load(), r.nodeID, r.client, r.body)
+	r.session.requests.Add(r.session.active.Load(), r.nodeID, r.client, r.body)
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
@@ -12,7 +13,7 @@ import (
 type scriptDeps struct {
 	eventloop.Env
 	Meta    *store
-	Journal *eventJournal
+	Journal *journal.Journal
 	Groups  *coordinator
 	// Served reports whether an API has a handler.
 	Served func(wire.Key) bool

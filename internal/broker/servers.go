@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -43,7 +44,7 @@ const maxDecodingBytes = 256 << 20
 type nodeSet struct {
 	eventloop.Env
 	Meta    *store
-	Journal *eventJournal
+	Journal *journal.Journal
 	pulses  fetchPulses
 
 	hooks     hooks
@@ -55,7 +56,7 @@ type nodeSet struct {
 }
 
 // newNodeSet returns a stopped server for each broker of the store. o.Listen must be valid.
-func newNodeSet(e eventloop.Env, st *store, j *eventJournal, o transportOptions) *nodeSet {
+func newNodeSet(e eventloop.Env, st *store, j *journal.Journal, o transportOptions) *nodeSet {
 	ns := &nodeSet{
 		Env: e, Meta: st, Journal: j, advertise: o.Advertise,
 		network: flushableNetwork{o.Network, e.Loop.Notify}, decoding: newBudget(cmp.Or(o.MaxDecodingBytes, maxDecodingBytes)),

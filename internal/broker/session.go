@@ -3,6 +3,8 @@ package broker
 import (
 	"net"
 	"sync/atomic"
+
+	"github.com/fakekafka/fakekafka/internal/broker/journal"
 )
 
 // session is the state that the requests of one connection share. Unless noted, only the request
@@ -15,7 +17,7 @@ type session struct {
 	software, softwareVersion string // from ApiVersions; "" if the client sent none
 
 	// These fields are safe for concurrent use.
-	requests *requestLog
+	requests *journal.RequestLog
 	standing *standing
 	active   atomic.Int64 // wall-clock time of the last byte read or written, in Unix nanoseconds
 

@@ -12,6 +12,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/display"
 	"github.com/fakekafka/fakekafka/internal/memnet"
@@ -182,7 +183,7 @@ func (in *injector) stopClient(p *pause, twice string) error {
 		return errors.New(twice)
 	}
 	ok := in.Loop.Do(func() {
-		in.Journal.historyAdd(EventPaused, p.client, p.gate.Name)
+		in.Journal.Record(journal.EventPaused, p.client, p.gate.Name)
 		in.Groups.ReleaseClients(func(client string, broker int32) bool { return p.stops(client, broker, wire.Heartbeat) })
 	})
 	if !ok {
@@ -228,7 +229,7 @@ func (in *injector) goOn(which func(*pause) bool) bool {
 	removed := in.pauses.remove(which)
 	in.Loop.Do(func() {
 		for _, p := range removed {
-			in.Journal.historyAdd(EventResumed, p.client, "end of the "+p.gate.Name)
+			in.Journal.Record(journal.EventResumed, p.client, "end of the "+p.gate.Name)
 		}
 		in.Scripts.Resumed()
 	})
@@ -245,15 +246,7 @@ func (in *injector) warnOfStranger(p *pause) {
 	if p.broker == 0 || p.client == "" || p.gate.Ever() > 0 {
 		return
 	}
-	in.Journal.WarnOfStranger("the "+p.gate.Name, p.client)
-}
-
-// WarnOfStranger tells that what the test did to a client did nothing, if that client never came.
-func (j *eventJournal) WarnOfStranger(what, client string) {
-	if n, _ := j.Requests(RequestQuery{Key: protocol.AnyKey, Client: client}); n > 0 {
-		return
-	}
-	j.Log.Warn(fmt.Sprintf("%s did nothing: no client of this client.id ever sent a request; %s", what, j.Senders()))
+	in.Journal.WarnIfUnknownClient("the "+p.gate.Name, p.client)
 }
 
 // Isolate cuts clients off from a broker, as a network does that loses every packet: what they send there gets no answer, and their

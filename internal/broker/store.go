@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/config"
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
@@ -25,7 +26,7 @@ type storeOptions struct {
 // the control loop publishes one.
 type store struct {
 	eventloop.Env
-	Journal   *eventJournal
+	Journal   *journal.Journal
 	clusterID string
 
 	// codecs holds scratch memory for compressed batches. It contains channels, so clusters in
@@ -49,7 +50,7 @@ type store struct {
 }
 
 // newStore returns a store without topics and schedules the maintenance of its logs.
-func newStore(e eventloop.Env, j *eventJournal, o storeOptions) *store {
+func newStore(e eventloop.Env, j *journal.Journal, o storeOptions) *store {
 	st := &store{Env: e, Journal: j, config: o.Config, rand: rand.New(rand.NewPCG(o.Seed, 0))}
 	st.codecs.New = func() any { return new(partitionlog.Codecs) }
 	st.memory.limit = o.MaxMemory

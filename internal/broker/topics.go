@@ -284,7 +284,7 @@ func (st *store) deleteTopics(ts []*topic) {
 		for _, p := range t.partitions {
 			p.delete()
 		}
-		st.Journal.refused.forget(t.name)
+		st.Journal.Rejected.Forget(t.name)
 	}
 }
 

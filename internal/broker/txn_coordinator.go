@@ -6,7 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/wire"
@@ -161,7 +161,7 @@ func (tc *txnCoordinator) apply(now time.Time, sh *txnShard, e transactions.Effe
 		}
 	}
 	for _, ev := range e.Events {
-		tc.Journal.historyAdd(EventTransaction, "", ev.TransactionalID+" is "+ev.State.String()+": "+ev.Cause)
+		tc.Journal.Record(journal.EventTransaction, "", ev.TransactionalID+" is "+ev.State.String()+": "+ev.Cause)
 	}
 	for _, m := range e.Markers {
 		tc.writeMarkers(now, sh, m)
@@ -217,9 +217,6 @@ func (tc *txnCoordinator) appendMarker(now time.Time, p *partition, m partitionl
 	}
 	return offset, wire.None
 }
-
-// EventTransaction is a step of a transactional id.
-const EventTransaction groups.EventKind = "transaction"
 
 // VerifyPartitions asks the coordinator on behalf of partitions: to confirm that they are in the producer's transaction, or (add) to put them in. The codes, one for
 // each partition, are the coordinator's own. On the loop.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/broker"
+	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/display"
 	"github.com/fakekafka/fakekafka/internal/textfmt"
 	"github.com/fakekafka/fakekafka/internal/timeline"
@@ -140,7 +141,7 @@ func (g Group) departures() map[string]groups.Event {
 			clients[e.Member] = e.ClientID
 		case groups.EventLeft, groups.EventExpired, groups.EventEvicted:
 			out[e.ClientID] = e
-		case broker.EventRefused:
+		case journal.EventRejected:
 			before := out[e.ClientID]
 			fenced := before.Kind == groups.EventReplaced && strings.Contains(e.Cause, " was answered "+wire.FencedInstanceID.String())
 			if e.At.After(before.At) && !fenced {

@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/fakekafka/fakekafka/internal/broker"
+	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/textfmt"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
@@ -13,10 +13,10 @@ import (
 // MissingRecords explains why records may not have reached a topic.
 func (c Cluster) MissingRecords(topic string) (hints []string) {
 	hints = c.UnknownTopics(nil)
-	switch n, recent := c.Broker.Journal.Requests(broker.RequestQuery{Key: wire.Produce}); {
+	switch n, recent := c.Broker.Journal.Requests(journal.RequestQuery{Key: wire.Produce}); {
 	case n > 0:
-		hints = append(hints, fmt.Sprintf("%d Produce request(s) arrived, for any topic, from %s", n, broker.ClientsOf(recent)))
-		if r := c.Broker.Journal.RefusedBatches()[topic]; r.N > 0 {
+		hints = append(hints, fmt.Sprintf("%d Produce request(s) arrived, for any topic, from %s", n, journal.ClientsOf(recent)))
+		if r := c.Broker.Journal.RejectedBatches()[topic]; r.N > 0 {
 			hints = append(hints, rejectedText(topic, r))
 		}
 		if elsewhere := c.Broker.Meta.WrittenInstead(topic); elsewhere != "" {
@@ -45,7 +45,7 @@ func (g Group) BlockedOutput() []string {
 	}
 	hints := g.UnknownTopics(reads)
 	var rejected []string
-	batches := g.Broker.Journal.RefusedBatches()
+	batches := g.Broker.Journal.RejectedBatches()
 	for _, topic := range slices.Sorted(maps.Keys(batches)) {
 		rejected = append(rejected, rejectedText(topic, batches[topic]))
 	}
@@ -62,6 +62,6 @@ func (g Group) BlockedOutput() []string {
 	return hints
 }
 
-func rejectedText(topic string, r broker.RefusedBatches) string {
+func rejectedText(topic string, r journal.RejectedBatches) string {
 	return fmt.Sprintf("rejected batches for topic %s: %d, the last one from %q with %s", topic, r.N, r.Client, r.Code)
 }

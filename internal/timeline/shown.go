@@ -5,7 +5,7 @@ import (
 	"sync"
 
 	"github.com/fakekafka/fakekafka/groups"
-	"github.com/fakekafka/fakekafka/internal/broker"
+	"github.com/fakekafka/fakekafka/internal/broker/journal"
 )
 
 // Shown counts, by group, the events that failure messages have already printed.
@@ -37,14 +37,14 @@ func ShutdownStart(events []groups.Event, from int) int {
 	for at > from && slices.Contains(shutdownKinds, events[at-1].Kind) {
 		at--
 	}
-	for at < len(events) && events[at].Kind != groups.EventLeft && events[at].Kind != broker.EventResumed && events[at].Kind != broker.EventTestEnded {
+	for at < len(events) && events[at].Kind != groups.EventLeft && events[at].Kind != journal.EventResumed && events[at].Kind != journal.EventTestEnded {
 		at++
 	}
 	return at
 }
 
 var shutdownKinds = []groups.EventKind{
-	groups.EventLeft, broker.EventTestEnded, broker.EventResumed, groups.EventCommitted, broker.EventSessionGone, groups.EventRebalance, groups.EventToldToRebalance, groups.EventRejoined,
+	groups.EventLeft, journal.EventTestEnded, journal.EventResumed, groups.EventCommitted, journal.EventSessionGone, groups.EventRebalance, groups.EventToldToRebalance, groups.EventRejoined,
 	groups.EventGeneration, groups.EventSynced, groups.EventStable, groups.EventAssigned, groups.EventEmpty,
 	groups.EventEpoch, groups.EventTarget, groups.EventToldToRevoke, groups.EventRevoked,
 }

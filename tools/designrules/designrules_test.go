@@ -84,6 +84,7 @@ var mayImport = map[string][]string{
 	// The components of a broker. Each imports only those listed before it, and none the root.
 	"internal/broker/eventloop": {"partitionlog"},
 	"internal/broker/protocol":  {"groups", "internal/sorted", "internal/wire"},
+	"internal/broker/journal":   {"groups", "internal/broker/eventloop", "internal/broker/protocol", "internal/display", "internal/wire"},
 }
 
 type sources struct {

@@ -1,7 +1,9 @@
-package broker
+package journal
 
 import (
+	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -25,17 +27,17 @@ type RequestEntry struct {
 // maxLogged bounds what a connection remembers one by one; the counts go on beyond it.
 const maxLogged = 4096
 
-// requestLog is what a connection was asked. It has a lock of its own, so that connections don't share one.
-type requestLog struct {
+// RequestLog is what a connection was asked. It has a lock of its own, so that connections don't share one.
+type RequestLog struct {
 	mu      sync.Mutex
-	recent  []logged // the last maxLogged, a ring once it is full
+	recent  []logEntry // the last maxLogged, a ring once it is full
 	next    int
 	who     *requester       // of the entry before: it is mostly the same again
 	dropped map[countKey]int // those that the ring has lost
 }
 
-// logged is an entry as it is kept: a connection has thousands of them.
-type logged struct {
+// logEntry is an entry as it is kept: a connection has thousands of them.
+type logEntry struct {
 	at      int64 // Unix nanoseconds
 	who     *requester
 	key     wire.Key
@@ -55,12 +57,12 @@ type countKey struct {
 }
 
 // entry is what the log's users see.
-func (l *logged) entry() RequestEntry {
+func (l *logEntry) entry() RequestEntry {
 	return RequestEntry{At: time.Unix(0, l.at), Key: l.key, Version: l.version, Client: l.who.client, Broker: l.who.broker, Group: l.who.group}
 }
 
-// add records a request that arrived at the given wall-clock time, in Unix nanoseconds.
-func (l *requestLog) add(at int64, broker int32, client string, req kmsg.Request) {
+// Add records a request that arrived at the given wall-clock time, in Unix nanoseconds.
+func (l *RequestLog) Add(at int64, broker int32, client string, req kmsg.Request) {
 	key := wire.Key(req.Key())
 	who := requester{client: display.Bounded(client), broker: broker}
 	if protocol.IsGroupKey(key) || key == wire.FindCoordinator {
@@ -72,11 +74,11 @@ func (l *requestLog) add(at int64, broker int32, client string, req kmsg.Request
 		fresh := who
 		l.who = &fresh
 	}
-	l.put(logged{at: at, who: l.who, key: key, version: req.GetVersion()})
+	l.put(logEntry{at: at, who: l.who, key: key, version: req.GetVersion()})
 }
 
-// last names the latest request, for messages.
-func (l *requestLog) last() string {
+// Last names the latest request, for messages.
+func (l *RequestLog) Last() string {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if len(l.recent) == 0 {
@@ -90,9 +92,9 @@ func (l *requestLog) last() string {
 }
 
 // put adds an entry. With l.mu held.
-func (l *requestLog) put(e logged) {
+func (l *RequestLog) put(e logEntry) {
 	if l.recent == nil {
-		l.recent = make([]logged, 0, 8)
+		l.recent = make([]logEntry, 0, 8)
 	}
 	if len(l.recent) < maxLogged {
 		l.recent = append(l.recent, e)
@@ -106,7 +108,7 @@ func (l *requestLog) put(e logged) {
 
 // drop counts entries that the ring has lost, by client and group. A client that makes up a new name for each request must not make this grow
 // without end: past maxLogged names the others are counted without one. With l.mu held.
-func (l *requestLog) drop(k countKey, n int) {
+func (l *RequestLog) drop(k countKey, n int) {
 	if l.dropped == nil {
 		l.dropped = map[countKey]int{}
 	}
@@ -117,7 +119,7 @@ func (l *requestLog) drop(k countKey, n int) {
 }
 
 // takeOver makes the first log that comes this one. With l.mu held.
-func (l *requestLog) takeOver(ended *requestLog) bool {
+func (l *RequestLog) takeOver(ended *RequestLog) bool {
 	if len(l.recent) > 0 || len(l.dropped) > 0 {
 		return false
 	}
@@ -127,7 +129,7 @@ func (l *requestLog) takeOver(ended *requestLog) bool {
 }
 
 // absorb takes over the log of a connection that has ended.
-func (l *requestLog) absorb(ended *requestLog) {
+func (l *RequestLog) absorb(ended *RequestLog) {
 	ended.mu.Lock()
 	defer ended.mu.Unlock()
 	l.mu.Lock()
@@ -152,25 +154,25 @@ type RequestQuery struct {
 	Broker int32
 }
 
-func (q RequestQuery) takes(e *RequestEntry) bool {
+func (q RequestQuery) matches(e *RequestEntry) bool {
 	return (q.Key == protocol.AnyKey || q.Key == e.Key) && (q.Client == "" || q.Client == e.Client) && (q.Group == "" || q.Group == e.Group) &&
 		(q.Broker == 0 || q.Broker == e.Broker)
 }
 
 // Requests answers how many requests a query selects, and the recent ones among them in order of arrival.
-func (j *eventJournal) Requests(q RequestQuery) (count int, recent []RequestEntry) {
+func (j *Journal) Requests(q RequestQuery) (count int, recent []RequestEntry) {
 	q.Client, q.Group = display.Bounded(q.Client), display.Bounded(q.Group)
 	j.logs.Lock()
 	defer j.logs.Unlock()
 	for _, l := range j.allLogs() {
 		l.mu.Lock()
 		for i := range l.recent {
-			if e := l.recent[i].entry(); q.takes(&e) {
+			if e := l.recent[i].entry(); q.matches(&e) {
 				recent = append(recent, e)
 			}
 		}
 		for k, n := range l.dropped {
-			if q.takes(&RequestEntry{Key: k.key, Client: k.client, Group: k.group, Broker: k.broker}) {
+			if q.matches(&RequestEntry{Key: k.key, Client: k.client, Group: k.group, Broker: k.broker}) {
 				count += n
 			}
 		}
@@ -178,4 +180,37 @@ func (j *eventJournal) Requests(q RequestQuery) (count int, recent []RequestEntr
 	}
 	slices.SortStableFunc(recent, func(a, b RequestEntry) int { return a.At.Compare(b.At) })
 	return count + len(recent), recent
+}
+
+// WarnIfUnknownClient tells that what the test did to a client did nothing, if that client never came.
+func (j *Journal) WarnIfUnknownClient(what, client string) {
+	if n, _ := j.Requests(RequestQuery{Key: protocol.AnyKey, Client: client}); n > 0 {
+		return
+	}
+	j.Log.Warn(fmt.Sprintf("%s did nothing: no client of this client.id ever sent a request; %s", what, j.Senders()))
+}
+
+// ClientsOf names some of those who sent requests, for messages.
+func ClientsOf(requests []RequestEntry) string {
+	clients := FewOf(requests, func(e *RequestEntry) string { return fmt.Sprintf("%q", e.Client) })
+	slices.Sort(clients)
+	return strings.Join(clients, ", ")
+}
+
+// FewOf are the first few different names in requests, without those that have none.
+func FewOf(requests []RequestEntry, name func(*RequestEntry) string) (few []string) {
+	for i := range requests {
+		if n := name(&requests[i]); n != "" && len(few) < 5 && !slices.Contains(few, n) {
+			few = append(few, n)
+		}
+	}
+	return few
+}
+
+// Senders says, for messages, which clients have sent requests.
+func (j *Journal) Senders() string {
+	if _, all := j.Requests(RequestQuery{Key: protocol.AnyKey}); len(all) > 0 {
+		return "requests came from " + ClientsOf(all)
+	}
+	return "no client has sent anything"
 }

@@ -1,4 +1,4 @@
-package broker
+package journal
 
 import (
 	"strconv"
@@ -14,15 +14,15 @@ import (
 func TestABoundedHistoryForgetsTheOldest(t *testing.T) {
 	t.Parallel()
 	require.Equal(t, maxHistory, historyFor(0))
-	require.Equal(t, 2*chunk, historyFor(1<<20), "the least there is")
+	require.Equal(t, 2*ChunkSize, historyFor(1<<20), "the least there is")
 	require.Equal(t, maxHistory, historyFor(1<<40))
 
 	h := history{limit: historyFor(1 << 20)}
-	const all = 5*chunk + 7
+	const all = 5*ChunkSize + 7
 	for i := range all {
 		h.add(groups.Event{Cause: strconv.Itoa(i)})
 		require.LessOrEqual(t, h.n, h.limit)
-		require.GreaterOrEqual(t, h.n, min(i+1, h.limit-chunk))
+		require.GreaterOrEqual(t, h.n, min(i+1, h.limit-ChunkSize))
 	}
 	next := all - h.n
 	for _, some := range h.chunks {
@@ -39,12 +39,12 @@ func TestALongNamesHistoryIsBounded(t *testing.T) {
 	t.Parallel()
 	h := history{limit: historyFor(1 << 20)}
 	long := strings.Repeat("x", 32_000)
-	for i := range 5 * chunk {
-		h.add(groups.Event{Kind: EventRefused, Group: long, ClientID: strconv.Itoa(i), Partitions: map[string][]int32{long: {0}}})
-		require.LessOrEqual(t, h.long, h.limit*usualEvent+chunk*65_000)
+	for i := range 5 * ChunkSize {
+		h.add(groups.Event{Kind: EventRejected, Group: long, ClientID: strconv.Itoa(i), Partitions: map[string][]int32{long: {0}}})
+		require.LessOrEqual(t, h.long, h.limit*usualEvent+ChunkSize*65_000)
 	}
-	require.LessOrEqual(t, h.n, chunk)
-	for range 3 * chunk {
+	require.LessOrEqual(t, h.n, ChunkSize)
+	for range 3 * ChunkSize {
 		h.add(groups.Event{Group: "g"})
 	}
 	require.Zero(t, h.long)
@@ -54,7 +54,7 @@ func TestHistoryOfLargeAssignmentsIsBounded(t *testing.T) {
 	t.Parallel()
 	h := history{limit: historyFor(0)}
 	megabyte := map[string][]int32{"t": make([]int32, 1<<18)}
-	for i := range 3 * chunk {
+	for i := range 3 * ChunkSize {
 		h.add(groups.Event{Kind: groups.EventAssigned, Partitions: megabyte})
 		require.LessOrEqual(t, h.n, 52)
 		require.GreaterOrEqual(t, h.n, min(i+1, 25))

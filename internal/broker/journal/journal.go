@@ -1,4 +1,4 @@
-package broker
+package journal
 
 import (
 	"cmp"
@@ -10,17 +10,17 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 )
 
-// eventJournal records the events and requests of one cluster.
-type eventJournal struct {
+// Journal records the events and requests of one cluster.
+type Journal struct {
 	eventloop.Env
-	history history // owned by the control loop
-	refused refusedBatches
-	strays  strays // topics that clients requested and that did not exist
-	created strays // topics that a client's request created
+	history       history // owned by the control loop
+	Rejected      BatchRejections
+	UnknownTopics TopicLookups // topics that clients requested and that did not exist
+	AutoCreated   TopicLookups // topics that a client's request created
 
 	logs  sync.Mutex // guards live, and moves to ended, so that each request is counted once
-	live  map[*requestLog]logOrder
-	ended requestLog // of closed connections and of scripted members
+	live  map[*RequestLog]logOrder
+	ended RequestLog // of closed connections and of scripted members
 }
 
 // logOrder sorts requests that arrived at the same instant.
@@ -29,22 +29,22 @@ type logOrder struct {
 	conn   uint64
 }
 
-// newJournal returns an empty journal whose history is sized for the memory limit (0 for none).
-func newJournal(e eventloop.Env, maxMemory int64) *eventJournal {
-	j := &eventJournal{Env: e, live: map[*requestLog]logOrder{}}
+// New returns an empty journal whose history is sized for the memory limit (0 for none).
+func New(e eventloop.Env, maxMemory int64) *Journal {
+	j := &Journal{Env: e, live: map[*RequestLog]logOrder{}}
 	j.history.started, j.history.limit = e.Clock.Now(), historyFor(maxMemory)
 	return j
 }
 
 // Add appends an event to the history. It runs on the loop.
-func (j *eventJournal) Add(e groups.Event) { j.history.add(e) }
+func (j *Journal) Add(e groups.Event) { j.history.add(e) }
 
 // Repeats reports whether an equal event was added recently. It runs on the loop.
-func (j *eventJournal) Repeats(e groups.Event) bool { return j.history.repeats(e) }
+func (j *Journal) Repeats(e groups.Event) bool { return j.history.repeats(e) }
 
 // OpenLog returns the request log for a new connection.
-func (j *eventJournal) OpenLog(broker int32, connID uint64) *requestLog {
-	l := &requestLog{}
+func (j *Journal) OpenLog(broker int32, connID uint64) *RequestLog {
+	l := &RequestLog{}
 	j.logs.Lock()
 	defer j.logs.Unlock()
 	j.live[l] = logOrder{broker, connID}
@@ -52,7 +52,7 @@ func (j *eventJournal) OpenLog(broker int32, connID uint64) *requestLog {
 }
 
 // CloseLog moves the requests of a closed connection to the shared log.
-func (j *eventJournal) CloseLog(l *requestLog) {
+func (j *Journal) CloseLog(l *RequestLog) {
 	j.logs.Lock()
 	defer j.logs.Unlock()
 	delete(j.live, l)
@@ -60,11 +60,11 @@ func (j *eventJournal) CloseLog(l *requestLog) {
 }
 
 // SharedLog returns the log for requests that have no open connection.
-func (j *eventJournal) SharedLog() *requestLog { return &j.ended }
+func (j *Journal) SharedLog() *RequestLog { return &j.ended }
 
 // allLogs returns the logs in a repeatable order. The caller holds j.logs.
-func (j *eventJournal) allLogs() []*requestLog {
-	live := slices.SortedFunc(maps.Keys(j.live), func(a, b *requestLog) int {
+func (j *Journal) allLogs() []*RequestLog {
+	live := slices.SortedFunc(maps.Keys(j.live), func(a, b *RequestLog) int {
 		x, y := j.live[a], j.live[b]
 		return cmp.Or(cmp.Compare(x.broker, y.broker), cmp.Compare(x.conn, y.conn))
 	})
@@ -72,6 +72,6 @@ func (j *eventJournal) allLogs() []*requestLog {
 }
 
 // ClearHistory drops all events. It runs on the loop.
-func (j *eventJournal) ClearHistory() {
+func (j *Journal) ClearHistory() {
 	j.history = history{started: j.history.started, limit: j.history.limit}
 }

@@ -1,4 +1,4 @@
-package broker
+package journal
 
 import (
 	"fmt"
@@ -11,12 +11,12 @@ import (
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
-// refusal is the event that a coordinator refused what a member asked for: to who reads a timeline that is why a member isn't there, or why its commit didn't
+// Rejection is the event that a coordinator rejected what a member asked for: to who reads a timeline that is why a member isn't there, or why its commit didn't
 // count. Answers that are a step of the protocol, or of a coordinator's move, are none.
-func refusal(body kmsg.Request, answer kmsg.Response) (groups.Event, bool) {
+func Rejection(body kmsg.Request, answer kmsg.Response) (groups.Event, bool) {
 	var group string
 	var code int16
-	var refused refusedOffsets
+	var refused rejectedOffsets
 	var said *string
 	switch req := body.(type) {
 	case *kmsg.JoinGroupRequest:
@@ -61,40 +61,40 @@ func refusal(body kmsg.Request, answer kmsg.Response) (groups.Event, bool) {
 	cause := wire.Key(body.Key()).String() + " was answered " + wire.Code(code).String()
 	if req, ok := body.(*kmsg.JoinGroupRequest); ok && wire.Code(code) == wire.InconsistentGroupProtocol {
 		var names []string
-		for _, p := range req.Protocols[:min(len(req.Protocols), mostOffered)] {
+		for _, p := range req.Protocols[:min(len(req.Protocols), maxProtocols)] {
 			names = append(names, display.Prefix(p.Name))
 		}
 		cause += fmt.Sprintf(": it offers %q for a group of type %q", names, display.Prefix(req.ProtocolType))
 	}
 	if said != nil {
-		cause += ": " + strings.ToValidUTF8((*said)[:min(len(*said), mostSaid)], "")
+		cause += ": " + strings.ToValidUTF8((*said)[:min(len(*said), maxMessageBytes)], "")
 	}
-	if refused.n > mostRefused {
+	if refused.n > maxPartitions {
 		cause += fmt.Sprintf(" for %d partitions; the first ones are told", refused.n)
 	}
-	return groups.Event{Group: group, Kind: EventRefused, Partitions: refused.partitions, Cause: cause}, true
+	return groups.Event{Group: group, Kind: EventRejected, Partitions: refused.partitions, Cause: cause}, true
 }
 
-// What the history keeps of one refused request, whatever the client put into it.
+// What the history keeps of one rejected request, whatever the client put into it.
 const (
-	mostOffered = 10   // protocols
-	mostRefused = 1000 // partitions
-	mostSaid    = 400  // bytes of the answer's own words, which may repeat the client's
+	maxProtocols    = 10   // protocols
+	maxPartitions   = 1000 // partitions
+	maxMessageBytes = 400  // bytes of the response's own words, which may repeat the client's
 )
 
-// refusedOffsets are the partitions of a commit that were answered an error: the first one that there is, if there are several.
-type refusedOffsets struct {
+// rejectedOffsets are the partitions of a commit that were answered an error: the first one that there is, if there are several.
+type rejectedOffsets struct {
 	code       int16
 	n          int
 	partitions map[string][]int32
 }
 
-func (r *refusedOffsets) add(topic string, partition int32, code int16) {
+func (r *rejectedOffsets) add(topic string, partition int32, code int16) {
 	if code == 0 || r.code != 0 && r.code != code {
 		return
 	}
 	r.code = code
-	if r.n++; r.n > mostRefused {
+	if r.n++; r.n > maxPartitions {
 		return
 	}
 	if topic == "" { // newer clients name it by its id alone

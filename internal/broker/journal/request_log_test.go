@@ -1,4 +1,4 @@
-package broker
+package journal
 
 import (
 	"strconv"
@@ -12,12 +12,12 @@ import (
 // A client that calls itself otherwise with each request costs no memory without end; every request is counted all the same, over its connections, too.
 func TestRequestsOfVeryManyNames(t *testing.T) {
 	t.Parallel()
-	var all requestLog
+	var all RequestLog
 	const requests, conns = 20_000, 3
 	for range conns {
-		var l requestLog
+		var l RequestLog
 		for i := range requests {
-			l.put(logged{at: int64(i), who: &requester{client: strconv.Itoa(i), broker: 1}, key: wire.Fetch})
+			l.put(logEntry{at: int64(i), who: &requester{client: strconv.Itoa(i), broker: 1}, key: wire.Fetch})
 		}
 		all.absorb(&l)
 	}
