@@ -11,6 +11,7 @@ import (
 	"github.com/fakekafka/fakekafka/assignors"
 	"github.com/fakekafka/fakekafka/internal/backend"
 	"github.com/fakekafka/fakekafka/internal/broker"
+	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/memnet"
 )
 
@@ -102,7 +103,7 @@ func Replicas(n int) TopicConfig { return TopicConfig{replicationFactor, fmt.Spr
 // Topic creates a topic before the cluster accepts clients. Partition p is led by broker (p mod n)+1 of n.
 func Topic(name string, partitions int, configs ...TopicConfig) Option {
 	return func(o *options) error {
-		t := broker.TopicSpec{Name: name, Partitions: int32(partitions)}
+		t := metadata.TopicSpec{Name: name, Partitions: int32(partitions)}
 		if partitions < 1 || partitions > 1_000_000 {
 			return fmt.Errorf("Topic(%q, %d): the number of partitions must be from 1 to 1000000", name, partitions)
 		}

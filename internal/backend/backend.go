@@ -8,13 +8,13 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/groups"
-	"github.com/fakekafka/fakekafka/internal/broker"
+	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/match"
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
 
 // TopicSpec describes a topic to create.
-type TopicSpec = broker.TopicSpec
+type TopicSpec = metadata.TopicSpec
 
 // Backend is a cluster that a test can seed and inspect. Methods without a comment behave like
 // those of Embedded.

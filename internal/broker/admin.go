@@ -3,13 +3,14 @@ package broker
 import (
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
+	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
 // adminDeps lists what a Handler needs.
 type adminDeps struct {
 	eventloop.Env
-	Meta    *store
+	Meta    *metadata.Store
 	Journal *journal.Journal
 	Quotas  *quotaManager
 

@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
@@ -261,7 +262,7 @@ func TestUnregisterBroker(t *testing.T) {
 
 func TestDifferenceABrokerThatRunsStaysRegistered(t *testing.T) {
 	t.Parallel()
-	c := startCluster(t, Options{Brokers: 2, Topics: []TopicSpec{{Name: "t", Partitions: 1, ReplicationFactor: 2}}})
+	c := startCluster(t, Options{Brokers: 2, Topics: []metadata.TopicSpec{{Name: "t", Partitions: 1, ReplicationFactor: 2}}})
 	cl := dialRaw(t, c)
 	req := kmsg.NewPtrUnregisterBrokerRequest()
 	req.BrokerID = 2
@@ -274,7 +275,7 @@ func TestDifferenceABrokerThatRunsStaysRegistered(t *testing.T) {
 
 func TestConfigChangesTakeEffectAtOnce(t *testing.T) {
 	t.Parallel()
-	c := startCluster(t, Options{Topics: []TopicSpec{{Name: "t", Partitions: 1}}})
+	c := startCluster(t, Options{Topics: []metadata.TopicSpec{{Name: "t", Partitions: 1}}})
 	cl := dialRaw(t, c)
 	alter := func(kind kmsg.ConfigResourceType, name, key, value string) {
 		req := kmsg.NewPtrIncrementalAlterConfigsRequest()
@@ -288,7 +289,7 @@ func TestConfigChangesTakeEffectAtOnce(t *testing.T) {
 		resp := cl.ask(req).(*kmsg.IncrementalAlterConfigsResponse)
 		require.Zero(t, resp.Resources[0].ErrorCode, resp.Resources[0].ErrorMessage)
 	}
-	limit := func() int32 { return c.Meta.Load().topic("t").configs.MaxMessageBytes }
+	limit := func() int32 { return c.Meta.Load().Topic("t").Configs.MaxMessageBytes }
 	require.EqualValues(t, 1048588, limit())
 	alter(kmsg.ConfigResourceTypeBroker, "", "message.max.bytes", "5000")
 	require.EqualValues(t, 5000, limit(), "the broker's setting is the topic's default")
@@ -346,7 +347,7 @@ func TestScramChangesOfOneUser(t *testing.T) {
 // TestDeletingTheOffsetsTopic takes the groups with it; the next who asks for a coordinator finds an empty one.
 func TestDeletingTheOffsetsTopic(t *testing.T) {
 	t.Parallel()
-	c := startCluster(t, Options{Topics: []TopicSpec{{Name: "t", Partitions: 1}}})
+	c := startCluster(t, Options{Topics: []metadata.TopicSpec{{Name: "t", Partitions: 1}}})
 	cl := dialRaw(t, c)
 	find := func() {
 		req := kmsg.NewPtrFindCoordinatorRequest()
@@ -390,7 +391,7 @@ func TestDeletingTheOffsetsTopic(t *testing.T) {
 // sarama's own tests of its admin client want a text. A logger's is the default of the field, whether it was asked for or not.
 func TestDifferenceDocumentationOfSettings(t *testing.T) {
 	t.Parallel()
-	cl := dialRaw(t, startCluster(t, Options{Topics: []TopicSpec{{Name: "t", Partitions: 1}}}))
+	cl := dialRaw(t, startCluster(t, Options{Topics: []metadata.TopicSpec{{Name: "t", Partitions: 1}}}))
 	describe := func(kind kmsg.ConfigResourceType, name string, documentation bool) []kmsg.DescribeConfigsResponseResourceConfig {
 		req := kmsg.NewPtrDescribeConfigsRequest()
 		req.Version, req.IncludeDocumentation = 4, documentation
@@ -476,7 +477,7 @@ func TestDifferenceOneLogger(t *testing.T) {
 
 func TestDifferenceOneLogDirectory(t *testing.T) {
 	t.Parallel()
-	cl := dialRaw(t, startCluster(t, Options{Topics: []TopicSpec{{Name: "t", Partitions: 1}}, Config: map[string]string{"log.dirs": "/first,/second"}}))
+	cl := dialRaw(t, startCluster(t, Options{Topics: []metadata.TopicSpec{{Name: "t", Partitions: 1}}, Config: map[string]string{"log.dirs": "/first,/second"}}))
 	describe := kmsg.NewPtrDescribeLogDirsRequest()
 	describe.Version = 4
 	dirs := cl.ask(describe).(*kmsg.DescribeLogDirsResponse).Dirs
@@ -528,7 +529,7 @@ func TestDifferenceRequestTimeIsNotThrottled(t *testing.T) {
 
 func TestDescribeTopicPartitionsBehindTheLast(t *testing.T) {
 	t.Parallel()
-	cl := dialRaw(t, startCluster(t, Options{Topics: []TopicSpec{{Name: "t", Partitions: 2}}}))
+	cl := dialRaw(t, startCluster(t, Options{Topics: []metadata.TopicSpec{{Name: "t", Partitions: 2}}}))
 	for from, want := range map[int32]*int32{5: nil, math.MaxInt32 - 1: nil, math.MaxInt32: &[]int32{math.MinInt32}[0]} {
 		req := kmsg.NewPtrDescribeTopicPartitionsRequest()
 		topic := kmsg.NewDescribeTopicPartitionsRequestTopic()

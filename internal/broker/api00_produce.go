@@ -3,6 +3,7 @@ package broker
 import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/wire"
 	"github.com/fakekafka/fakekafka/partitionlog"
@@ -29,8 +30,8 @@ type produceEntry struct {
 	again   [][]byte  // the records of the same partition's later mentions in the request
 	batch   []byte    // the one batch of records, once the entry has passed the checks that touch no log
 	bad     wire.Code // of the last mention whose records are none: answered even where another one is appended
-	on      *topic
-	part    *partition
+	on      *metadata.Topic
+	part    *metadata.Partition
 	resp    kmsg.ProduceResponseTopicPartition
 	leader  int32 // of the hint, -1 without one
 
@@ -147,14 +148,14 @@ func (p *producing) check() bool {
 	m := p.h.Meta.Load()
 	for i := range p.entries {
 		e := &p.entries[i]
-		e.on = m.topic(e.topic)
+		e.on = m.Topic(e.topic)
 		if p.r.version >= 13 {
-			if e.on = m.topicByID(e.id); e.on == nil {
+			if e.on = m.TopicByID(e.id); e.on == nil {
 				e.refuse(wire.UnknownTopicID, -1)
 				continue
 			}
 		}
-		if e.part = e.on.partition(e.resp.Partition); e.part == nil {
+		if e.part = e.on.Partition(e.resp.Partition); e.part == nil {
 			e.refuse(wire.UnknownTopicOrPartition, -1)
 			continue
 		}
@@ -206,8 +207,8 @@ func (p *producing) appendAll() error {
 	}
 	o := partitionlog.AppendOptions{Origin: partitionlog.OriginClient, FrameSize: frame, Clocks: p.h.Clock.Clocks()}
 	o.Keep = batches > 1 && partitionlog.KeepFrame(frame, batches, size)
-	o.Codecs = p.h.Meta.codecs.Get().(*partitionlog.Codecs)
-	defer p.h.Meta.codecs.Put(o.Codecs)
+	o.Codecs = p.h.Meta.Codecs.Get().(*partitionlog.Codecs)
+	defer p.h.Meta.Codecs.Put(o.Codecs)
 	for i := range p.entries {
 		e := &p.entries[i]
 		if e.batch != nil {
@@ -227,27 +228,27 @@ const adminClientID = "__admin_client"
 // append appends one batch: the checks of the partition in Kafka's order, then those of its log.
 func (p *producing) append(e *produceEntry, now int64, o partitionlog.AppendOptions) {
 	r, part := p.r, e.part
-	if e.on.internal && r.client != adminClientID {
+	if e.on.Internal && r.client != adminClientID {
 		e.refuse(wire.InvalidTopicException, -1)
 		return
 	}
-	s := part.state.Load()
-	if !s.hosted(r.nodeID) || s.leader != r.nodeID {
+	s := part.State.Load()
+	if !s.Hosted(r.nodeID) || s.Leader != r.nodeID {
 		e.refuse(wire.NotLeaderOrFollower, -1)
 		if r.version >= 10 {
-			e.resp.CurrentLeader.LeaderID, e.resp.CurrentLeader.LeaderEpoch = s.leader, s.epoch
-			e.leader = s.leader
+			e.resp.CurrentLeader.LeaderID, e.resp.CurrentLeader.LeaderEpoch = s.Leader, s.Epoch
+			e.leader = s.Leader
 		}
 		return
 	}
-	if p.req.Acks == -1 && len(s.isr) < effectiveMinISR(e.on.configs.MinInsyncReplicas, len(s.replicas)) {
-		part.mu.Lock()
-		start := part.log.LogStart()
-		part.mu.Unlock()
+	if p.req.Acks == -1 && len(s.ISR) < metadata.EffectiveMinISR(e.on.Configs.MinInsyncReplicas, len(s.Replicas)) {
+		part.Mu.Lock()
+		start := part.Log.LogStart()
+		part.Mu.Unlock()
 		e.refuse(wire.NotEnoughReplicas, start)
 		return
 	}
-	res, err := part.append(now, e.batch, o)
+	res, err := part.Append(now, e.batch, o)
 	if err != nil {
 		e.refuse(wire.Code(err.Code), err.LogStart)
 		if err.Message != "" {
@@ -258,7 +259,7 @@ func (p *producing) append(e *produceEntry, now int64, o partitionlog.AppendOpti
 			bad.RelativeOffset, bad.ErrorMessage = err.Records[i].Index, &err.Records[i].Message
 			e.resp.ErrorRecords = append(e.resp.ErrorRecords, bad)
 		}
-		p.h.Log.Debug("batch refused", "client", r.client, "topic", part.topic, "partition", part.index,
+		p.h.Log.Debug("batch refused", "client", r.client, "topic", part.Topic, "partition", part.Index,
 			"code", wire.Code(err.Code).String(), "reason", err.Reason)
 		return
 	}
@@ -306,8 +307,8 @@ func (p *producing) answer() protocol.Response {
 				}
 			}
 		}
-		if e.resp.ErrorCode != 0 && e.part != nil && !e.part.deleted.Load() {
-			p.h.Journal.Rejected.Add(e.part.topic, p.r.client, wire.Code(e.resp.ErrorCode))
+		if e.resp.ErrorCode != 0 && e.part != nil && !e.part.Deleted.Load() {
+			p.h.Journal.Rejected.Add(e.part.Topic, p.r.client, wire.Code(e.resp.ErrorCode))
 		}
 		t := &resp.Topics[at]
 		t.Partitions = append(t.Partitions, e.resp)
@@ -317,9 +318,9 @@ func (p *producing) answer() protocol.Response {
 	}
 	for _, n := range nodes {
 		b := kmsg.NewProduceResponseBroker()
-		b.NodeID, b.Host, b.Port = n.id, p.r.brokerHost(n), n.port
-		if n.rack != "" {
-			b.Rack = &n.rack
+		b.NodeID, b.Host, b.Port = n.ID, p.r.brokerHost(n), n.Port
+		if n.Rack != "" {
+			b.Rack = &n.Rack
 		}
 		resp.Brokers = append(resp.Brokers, b)
 	}

@@ -95,7 +95,7 @@ func (h *dataHandler) newFetching(r *request, req *kmsg.FetchRequest) *fetching 
 	if r.version >= 15 {
 		replica = req.ReplicaState.ID
 	}
-	settings := h.Meta.settings(r.nodeID)
+	settings := h.Meta.Values(r.nodeID)
 	clear(f.parts) // of the last request
 	f.r, f.session, f.overtaken, f.emptied, f.own = r, nil, false, false, nil
 	f.byID = r.version >= 13
@@ -139,8 +139,8 @@ func (f *fetching) partitions(req *kmsg.FetchRequest) []fetchsession.Partition {
 		name := t.Topic
 		if f.byID {
 			name = ""
-			if known := m.topicByID(t.TopicID); known != nil {
-				name = known.name
+			if known := m.TopicByID(t.TopicID); known != nil {
+				name = known.Name
 			}
 		}
 		for j := range t.Partitions {
@@ -467,7 +467,7 @@ func (f *fetching) end(session int32) protocol.Response {
 			}
 		}
 		for _, n := range nodes {
-			f.response.NodeEndpoints = append(f.response.NodeEndpoints, wire.FetchNode{NodeID: n.id, Host: f.r.brokerHost(n), Port: n.port, Rack: n.rack})
+			f.response.NodeEndpoints = append(f.response.NodeEndpoints, wire.FetchNode{NodeID: n.ID, Host: f.r.brokerHost(n), Port: n.Port, Rack: n.Rack})
 		}
 	}
 	return &f.response

@@ -3,6 +3,7 @@ package broker
 import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/wire"
 	"github.com/fakekafka/fakekafka/partitionlog"
@@ -25,8 +26,8 @@ func (h *dataHandler) listOffsets(r *request) (protocol.Response, error) {
 			times[protocol.TopicPartition{Topic: req.Topics[i].Topic, Partition: req.Topics[i].Partitions[j].Partition}]++
 		}
 	}
-	scratch := h.Meta.codecs.Get().(*partitionlog.Codecs)
-	defer h.Meta.codecs.Put(scratch)
+	scratch := h.Meta.Codecs.Get().(*partitionlog.Codecs)
+	defer h.Meta.Codecs.Put(scratch)
 	resp := req.ResponseKind().(*kmsg.ListOffsetsResponse)
 	var named protocol.PartitionIndex
 	for i := range req.Topics {
@@ -63,9 +64,9 @@ func (h *dataHandler) listOffset(r *request, req *kmsg.ListOffsetsRequest, topic
 	part, code := h.replica(r, topic, p.Partition, p.CurrentLeaderEpoch, req.ReplicaID != debuggingReplica)
 	var found partitionlog.OffsetResult
 	if code == wire.None {
-		code = part.look(func(l *partitionlog.Log) wire.Code {
+		code = part.Inspect(func(l *partitionlog.Log) wire.Code {
 			if p.Timestamp == -1 { // latest
-				part.deliveries.ListedEnd(r.client)
+				part.Deliveries.ListedEnd(r.client)
 			}
 			found = l.ListOffsets(p.Timestamp, partitionlog.ListOptions{
 				ReadCommitted: req.IsolationLevel == 1, Follower: req.ReplicaID != -1, CurrentLeaderEpoch: -1, Codecs: scratch,
@@ -84,21 +85,21 @@ func (h *dataHandler) listOffset(r *request, req *kmsg.ListOffsetsRequest, topic
 
 // replica finds a partition of a request by name, with Kafka's checks in order: unknown 3, not on this node 6, the request's idea of
 // the leader epoch 74 or 75, and (where only the leader may answer) not the leader 6.
-func (h *dataHandler) replica(r *request, topic string, index, currentLeaderEpoch int32, onlyLeader bool) (*partition, wire.Code) {
-	p := h.Meta.Load().partition(topic, index)
+func (h *dataHandler) replica(r *request, topic string, index, currentLeaderEpoch int32, onlyLeader bool) (*metadata.Partition, wire.Code) {
+	p := h.Meta.Load().Partition(topic, index)
 	if p == nil {
 		return nil, wire.UnknownTopicOrPartition
 	}
-	s := p.state.Load()
-	if !s.hosted(r.nodeID) {
+	s := p.State.Load()
+	if !s.Hosted(r.nodeID) {
 		return nil, wire.NotLeaderOrFollower
 	}
 	if currentLeaderEpoch != -1 { // any other number is compared, unlike in a Fetch
-		if code := s.checkLeaderEpoch(currentLeaderEpoch); code != wire.None {
+		if code := s.CheckLeaderEpoch(currentLeaderEpoch); code != wire.None {
 			return nil, code
 		}
 	}
-	if onlyLeader && s.leader != r.nodeID {
+	if onlyLeader && s.Leader != r.nodeID {
 		return nil, wire.NotLeaderOrFollower
 	}
 	return p, wire.None

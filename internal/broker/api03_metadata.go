@@ -6,6 +6,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
+	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
@@ -19,15 +20,15 @@ func (h *adminHandler) metadata(r *request) (protocol.Response, error) {
 	}
 	h.OnMetadata(r)
 	h.describeBrokers(r, m, resp)
-	resp.ClusterID = &h.Meta.clusterID
+	resp.ClusterID = &h.Meta.ClusterID
 	resp.AuthorizedOperations = protocol.NoOperations
 	if req.IncludeClusterAuthorizedOperations {
 		resp.AuthorizedOperations = protocol.ClusterOperations
 	}
 	if req.Topics == nil || r.version == 0 && len(req.Topics) == 0 {
 		h.Journal.UnknownTopics.Add(r.client, journal.AllTopics)
-		for _, name := range m.topicNames() {
-			resp.Topics = append(resp.Topics, h.describeTopic(r, m, req, m.topic(name)))
+		for _, name := range m.TopicNames() {
+			resp.Topics = append(resp.Topics, h.describeTopic(r, m, req, m.Topic(name)))
 		}
 		return resp, nil
 	}
@@ -47,7 +48,7 @@ func (h *adminHandler) metadata(r *request) (protocol.Response, error) {
 			resp.Topics = append(resp.Topics, protocol.UnknownTopic(&name, [16]byte{}, code))
 			continue
 		}
-		if known := m.topic(name); known != nil {
+		if known := m.Topic(name); known != nil {
 			resp.Topics = append(resp.Topics, h.describeTopic(r, m, req, known))
 			continue
 		}
@@ -90,10 +91,10 @@ func checkMetadataRequest(req *kmsg.MetadataRequest) wire.Code {
 }
 
 func (h *adminHandler) autoCreates(r *request, req *kmsg.MetadataRequest) bool {
-	return (r.version < 4 || req.AllowAutoTopicCreation) && h.Meta.settings(r.nodeID).Bool("auto.create.topics.enable")
+	return (r.version < 4 || req.AllowAutoTopicCreation) && h.Meta.Values(r.nodeID).Bool("auto.create.topics.enable")
 }
 
-func (h *adminHandler) metadataByID(r *request, m *metadata, req *kmsg.MetadataRequest, resp *kmsg.MetadataResponse) {
+func (h *adminHandler) metadataByID(r *request, m *metadata.Snapshot, req *kmsg.MetadataRequest, resp *kmsg.MetadataResponse) {
 	seen := map[[16]byte]bool{}
 	for _, t := range req.Topics {
 		if t.TopicID == ([16]byte{}) || seen[t.TopicID] {
@@ -102,7 +103,7 @@ func (h *adminHandler) metadataByID(r *request, m *metadata, req *kmsg.MetadataR
 		seen[t.TopicID] = true
 		if code := r.failedTopic("", t.TopicID); code != wire.None {
 			resp.Topics = append(resp.Topics, protocol.UnknownTopic(nil, t.TopicID, code))
-		} else if known := m.topicByID(t.TopicID); known != nil {
+		} else if known := m.TopicByID(t.TopicID); known != nil {
 			resp.Topics = append(resp.Topics, h.describeTopic(r, m, req, known))
 		} else {
 			resp.Topics = append(resp.Topics, protocol.UnknownTopic(nil, t.TopicID, wire.UnknownTopicID))
@@ -110,24 +111,16 @@ func (h *adminHandler) metadataByID(r *request, m *metadata, req *kmsg.MetadataR
 	}
 }
 
-func (h *adminHandler) describeBrokers(r *request, m *metadata, resp *kmsg.MetadataResponse) {
-	for _, n := range m.nodes {
-		if !n.alive {
+func (h *adminHandler) describeBrokers(r *request, m *metadata.Snapshot, resp *kmsg.MetadataResponse) {
+	for _, n := range m.Brokers {
+		if !n.Alive {
 			continue
 		}
 		b := kmsg.NewMetadataResponseBroker()
-		b.NodeID, b.Host, b.Port, b.Rack = n.id, r.brokerHost(n), n.port, rackPtr(n.rack)
+		b.NodeID, b.Host, b.Port, b.Rack = n.ID, r.brokerHost(n), n.Port, rackPtr(n.Rack)
 		resp.Brokers = append(resp.Brokers, b)
 	}
-	resp.ControllerID = h.Meta.controller(m)
-}
-
-// controller is the broker that clients shall send controller requests to. Any will do: Kafka answers a random one.
-func (st *store) controller(m *metadata) int32 {
-	if alive := m.alive(); len(alive) > 0 {
-		return alive[0]
-	}
-	return -1
+	resp.ControllerID = h.Meta.Controller(m)
 }
 
 func rackPtr(rack string) *string {
@@ -137,28 +130,28 @@ func rackPtr(rack string) *string {
 	return &rack
 }
 
-func (h *adminHandler) describeTopic(r *request, m *metadata, req *kmsg.MetadataRequest, known *topic) kmsg.MetadataResponseTopic {
+func (h *adminHandler) describeTopic(r *request, m *metadata.Snapshot, req *kmsg.MetadataRequest, known *metadata.Topic) kmsg.MetadataResponseTopic {
 	t := kmsg.NewMetadataResponseTopic()
-	t.Topic, t.TopicID, t.IsInternal = &known.name, known.id, known.internal
+	t.Topic, t.TopicID, t.IsInternal = &known.Name, known.ID, known.Internal
 	t.AuthorizedOperations = protocol.NoOperations
 	if req.IncludeTopicAuthorizedOperations {
 		t.AuthorizedOperations = protocol.TopicOperations
 	}
-	t.Partitions = make([]kmsg.MetadataResponseTopicPartition, len(known.partitions))
-	for i, p := range known.partitions {
-		s := p.state.Load()
+	t.Partitions = make([]kmsg.MetadataResponseTopicPartition, len(known.Partitions))
+	for i, p := range known.Partitions {
+		s := p.State.Load()
 		out := &t.Partitions[i]
 		*out = kmsg.NewMetadataResponseTopicPartition()
-		out.Partition, out.Leader, out.LeaderEpoch = p.index, s.leader, s.epoch
-		out.Replicas, out.ISR, out.OfflineReplicas = s.replicas, s.isr, s.offline
-		if s.leader < 0 {
+		out.Partition, out.Leader, out.LeaderEpoch = p.Index, s.Leader, s.Epoch
+		out.Replicas, out.ISR, out.OfflineReplicas = s.Replicas, s.ISR, s.Offline
+		if s.Leader < 0 {
 			out.ErrorCode = int16(wire.LeaderNotAvailable)
 		}
-		if code := r.failedPartition(known.name, known.id, p.index); code != wire.None {
-			out.ErrorCode, out.Leader = int16(code), leaderWith(code, s.leader)
+		if code := r.failedPartition(known.Name, known.ID, p.Index); code != wire.None {
+			out.ErrorCode, out.Leader = int16(code), leaderWith(code, s.Leader)
 		}
-		if r.version == 0 && len(s.offline) > 0 { // v0 knows no offline replicas: it leaves them out and says so
-			out.Replicas = without(s.replicas, s.offline)
+		if r.version == 0 && len(s.Offline) > 0 { // v0 knows no offline replicas: it leaves them out and says so
+			out.Replicas = metadata.Without(s.Replicas, s.Offline)
 			if out.ErrorCode == 0 {
 				out.ErrorCode = int16(wire.ReplicaNotAvailable)
 			}
@@ -179,13 +172,13 @@ func leaderWith(code wire.Code, leader int32) int32 {
 // client goes on hearing that it is unknown. On the loop.
 func (h *adminHandler) autoCreate(client string, names []string) {
 	m := h.Meta.Load()
-	var plans []*topicPlan
+	var plans []*metadata.TopicPlan
 	for _, name := range names {
 		if protocol.IsInternal(name) {
-			h.Meta.createInternal(name)
+			h.Meta.CreateInternal(name)
 			continue
 		}
-		p, err := h.Meta.planTopic(m, wantedTopic{name: name, partitions: -1, replicas: -1})
+		p, err := h.Meta.PlanTopic(m, metadata.TopicRequest{Name: name, Partitions: -1, Replicas: -1})
 		if err == nil {
 			plans = append(plans, p)
 			h.Journal.AutoCreated.Add(client, name)
@@ -194,6 +187,6 @@ func (h *adminHandler) autoCreate(client string, names []string) {
 		}
 	}
 	if len(plans) > 0 {
-		h.Meta.createTopics(plans)
+		h.Meta.CreateTopics(plans)
 	}
 }

@@ -82,9 +82,9 @@ func (co *coordinator) coordinatorOf(r *request, kind int8, key string) (found, 
 // timings the client is told to come back, as Kafka does while the creation goes on; else the answer waits for it.
 func (co *coordinator) leaderOf(r *request, topicName, key string) (found, error) {
 	m := co.Meta.Load()
-	t := m.topic(topicName)
+	t := m.Topic(topicName)
 	if t == nil {
-		create := func() { co.Meta.createInternal(topicName) }
+		create := func() { co.Meta.CreateInternal(topicName) }
 		if co.options.KafkaTimings {
 			co.Loop.Post(create)
 		} else {
@@ -92,18 +92,18 @@ func (co *coordinator) leaderOf(r *request, topicName, key string) (found, error
 				return found{}, eventloop.ErrClosed
 			}
 			m = co.Meta.Load()
-			t = m.topic(topicName)
+			t = m.Topic(topicName)
 		}
 	}
 	if t == nil {
 		return notFound(wire.CoordinatorNotAvailable, "The coordinator is not available."), nil
 	}
-	p := t.partitions[groupPartition(key, len(t.partitions))]
-	n := m.node(p.state.Load().leader)
-	if n == nil || !n.alive {
+	p := t.Partitions[groupPartition(key, len(t.Partitions))]
+	n := m.Broker(p.State.Load().Leader)
+	if n == nil || !n.Alive {
 		return notFound(wire.CoordinatorNotAvailable, "The coordinator is not available."), nil
 	}
-	return found{node: n.id, host: r.brokerHost(n), port: n.port}, nil
+	return found{node: n.ID, host: r.brokerHost(n), port: n.Port}, nil
 }
 
 // shareKey tells whether a key has the form group:topicId:partition. The group may have colons of its own.

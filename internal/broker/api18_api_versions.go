@@ -52,7 +52,7 @@ func (h *adminHandler) apiVersions(r *request) (protocol.Response, error) {
 }
 
 func (h *adminHandler) features(r *request, resp *kmsg.ApiVersionsResponse) {
-	resp.FinalizedFeaturesEpoch = h.Meta.Load().version
+	resp.FinalizedFeaturesEpoch = h.Meta.Load().Version
 	features := wire.Features()
 	resp.SupportedFeatures = make([]kmsg.ApiVersionsResponseSupportedFeature, 0, len(features))
 	resp.FinalizedFeatures = make([]kmsg.ApiVersionsResponseFinalizedFeature, 0, len(features))
@@ -62,7 +62,7 @@ func (h *adminHandler) features(r *request, resp *kmsg.ApiVersionsResponse) {
 			s.Name, s.MinVersion, s.MaxVersion = f.Name, f.Min, f.Max
 			resp.SupportedFeatures = append(resp.SupportedFeatures, s)
 		}
-		if level := h.Meta.finalized(f); level > 0 {
+		if level := h.Meta.Finalized(f); level > 0 {
 			s := kmsg.NewApiVersionsResponseFinalizedFeature()
 			s.Name, s.MinVersionLevel, s.MaxVersionLevel = f.Name, level, level
 			resp.FinalizedFeatures = append(resp.FinalizedFeatures, s)

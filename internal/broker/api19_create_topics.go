@@ -6,6 +6,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/config"
 	"github.com/fakekafka/fakekafka/internal/wire"
@@ -43,7 +44,7 @@ func (h *adminHandler) createWanted(r *request, req *kmsg.CreateTopicsRequest) p
 	}
 	m := h.Meta.Load()
 	mutations := h.Quotas.mutations(r, 6)
-	var plans []*topicPlan
+	var plans []*metadata.TopicPlan
 	records := 0
 	var refused, prohibited []kmsg.CreateTopicsResponseTopic // they follow the others
 	for _, t := range req.Topics {
@@ -55,22 +56,22 @@ func (h *adminHandler) createWanted(r *request, req *kmsg.CreateTopicsRequest) p
 			times[t.Topic] = -1 // answered once
 			continue
 		case t.Topic == protocol.ControllerTopic:
-			prohibited = append(prohibited, protocol.CreateTopicError(t.Topic, errControllerTopic))
+			prohibited = append(prohibited, protocol.CreateTopicError(t.Topic, metadata.ErrControllerTopic))
 			continue
 		}
-		w := wantedTopic{name: t.Topic, partitions: t.NumPartitions, replicas: t.ReplicationFactor, assignments: t.ReplicaAssignment}
+		w := metadata.TopicRequest{Name: t.Topic, Partitions: t.NumPartitions, Replicas: t.ReplicationFactor, Assignments: t.ReplicaAssignment}
 		for _, s := range t.Configs {
-			w.configs = append(w.configs, config.Setting{Name: s.Name, Value: s.Value})
+			w.Configs = append(w.Configs, config.Setting{Name: s.Name, Value: s.Value})
 		}
-		p, err := h.Meta.planTopic(m, w)
+		p, err := h.Meta.PlanTopic(m, w)
 		if err == nil {
-			err = mutations.take(len(p.assignments)) // also with validate_only
+			err = mutations.take(len(p.Assignments)) // also with validate_only
 		}
 		if err != nil {
 			resp.Topics = append(resp.Topics, protocol.CreateTopicError(t.Topic, err))
 			continue
 		}
-		if records += p.records(); records > maxBatchRecords {
+		if records += p.Records(); records > maxBatchRecords {
 			return protocol.ErrorWithText(req, wire.PolicyViolation, "Unable to perform excessively large batch operation.")
 		}
 		plans = append(plans, p)
@@ -78,19 +79,10 @@ func (h *adminHandler) createWanted(r *request, req *kmsg.CreateTopicsRequest) p
 	}
 	resp.Topics = slices.Concat(resp.Topics, refused, prohibited)
 	if len(plans) > 0 && !req.ValidateOnly {
-		h.Meta.createTopics(plans)
+		h.Meta.CreateTopics(plans)
 	}
 	mutations.end(resp)
 	return resp
-}
-
-// records is how many the controller would write for the topic.
-func (p *topicPlan) records() int {
-	settings := map[string]bool{}
-	for _, s := range p.configs {
-		settings[s.Name] = true
-	}
-	return 1 + len(settings) + len(p.assignments)
 }
 
 // countWanted adds up the partitions that a request asks for, those of names that the controller doesn't get to see not.
@@ -101,7 +93,7 @@ func (h *adminHandler) countWanted(req *kmsg.CreateTopicsRequest, times map[stri
 		case len(t.ReplicaAssignment) > 0:
 			sum += int64(len(t.ReplicaAssignment))
 		case t.NumPartitions <= 0: // 0 and the like are refused later; until then they count like -1
-			sum += h.Meta.clusterSettings().Int64("num.partitions")
+			sum += h.Meta.ClusterValues().Int64("num.partitions")
 		default:
 			sum += int64(t.NumPartitions)
 		}
@@ -109,14 +101,14 @@ func (h *adminHandler) countWanted(req *kmsg.CreateTopicsRequest, times map[stri
 	return sum
 }
 
-func (h *adminHandler) createdTopic(r *request, p *topicPlan) kmsg.CreateTopicsResponseTopic {
+func (h *adminHandler) createdTopic(r *request, p *metadata.TopicPlan) kmsg.CreateTopicsResponseTopic {
 	t := kmsg.NewCreateTopicsResponseTopic()
-	t.Topic, t.TopicID = p.name, p.id
-	t.NumPartitions, t.ReplicationFactor = int32(len(p.assignments)), int16(len(p.assignments[0]))
+	t.Topic, t.TopicID = p.Name, p.ID
+	t.NumPartitions, t.ReplicationFactor = int32(len(p.Assignments)), int16(len(p.Assignments[0]))
 	if r.version < 5 {
 		return t
 	}
-	for _, e := range h.Meta.config.NewTopicEntries(r.nodeID, p.configs) {
+	for _, e := range h.Meta.Configs.NewTopicEntries(r.nodeID, p.Configs) {
 		o := kmsg.NewCreateTopicsResponseTopicConfig()
 		o.Name, o.Value, o.ReadOnly, o.Source, o.IsSensitive = e.Name, e.Value, e.ReadOnly, int8(e.Source), e.Sensitive
 		t.Configs = append(t.Configs, o)

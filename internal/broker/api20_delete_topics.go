@@ -4,6 +4,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
@@ -13,7 +14,7 @@ import (
 
 func (h *adminHandler) deleteTopics(r *request) (protocol.Response, error) {
 	req := r.body.(*kmsg.DeleteTopicsRequest)
-	if !h.Meta.settings(r.nodeID).Bool("delete.topic.enable") {
+	if !h.Meta.Values(r.nodeID).Bool("delete.topic.enable") {
 		code := wire.TopicDeletionDisabled
 		if r.version < 3 {
 			code = wire.InvalidRequest
@@ -65,7 +66,7 @@ func anyMeantOnce(wanted []kmsg.DeleteTopicsRequestTopic) bool {
 type deletion struct {
 	name  *string
 	id    [16]byte
-	topic *topic
+	topic *metadata.Topic
 	err   *protocol.APIError
 }
 
@@ -74,12 +75,12 @@ func (h *adminHandler) deleteWanted(r *request, req *kmsg.DeleteTopicsRequest) p
 	m := h.Meta.Load()
 	resp := req.ResponseKind().(*kmsg.DeleteTopicsResponse)
 	mutations := h.Quotas.mutations(r, 5)
-	var gone []*topic
+	var gone []*metadata.Topic
 	for _, d := range resolveDeletions(m, protocol.NamedTopics(req)) {
 		t := kmsg.NewDeleteTopicsResponseTopic()
 		t.Topic, t.TopicID = d.name, d.id
 		if d.err == nil {
-			d.err = mutations.take(len(d.topic.partitions))
+			d.err = mutations.take(len(d.topic.Partitions))
 		}
 		if d.err != nil {
 			t.ErrorCode, t.ErrorMessage = int16(d.err.Code), protocol.Message(d.err.Text)
@@ -89,7 +90,7 @@ func (h *adminHandler) deleteWanted(r *request, req *kmsg.DeleteTopicsRequest) p
 		resp.Topics = append(resp.Topics, t)
 	}
 	if len(gone) > 0 {
-		h.Meta.deleteTopics(gone)
+		h.Meta.DeleteTopics(gone)
 	}
 	mutations.end(resp)
 	return resp
@@ -97,7 +98,7 @@ func (h *adminHandler) deleteWanted(r *request, req *kmsg.DeleteTopicsRequest) p
 
 // resolveDeletions finds out what each entry means. A name or an id that is there twice is answered once and means nothing. A name whose id is there too, once or
 // more, is refused; an id that is there once goes with the name, if that is there once.
-func resolveDeletions(m *metadata, wanted []kmsg.DeleteTopicsRequestTopic) []*deletion {
+func resolveDeletions(m *metadata.Snapshot, wanted []kmsg.DeleteTopicsRequestTopic) []*deletion {
 	var all []*deletion
 	times, answered := timesMeant(wanted), map[meaning]bool{}
 	for _, w := range wanted {
@@ -115,17 +116,17 @@ func resolveDeletions(m *metadata, wanted []kmsg.DeleteTopicsRequestTopic) []*de
 		case times[key] > 1:
 			d.err = protocol.Reject(wire.InvalidRequest, "Duplicate topic id.")
 		case key.byName:
-			d.topic = m.topic(key.name)
+			d.topic = m.Topic(key.name)
 			if d.topic == nil {
 				d.err = protocol.Reject(wire.UnknownTopicOrPartition, "This server does not host this topic-partition.")
-			} else if times[meaning{id: d.topic.id}] > 0 {
+			} else if times[meaning{id: d.topic.ID}] > 0 {
 				d.err = protocol.Reject(wire.InvalidRequest, "The provided topic name maps to an ID that was already supplied.")
 			}
 		default:
-			d.topic = m.topicByID(key.id)
+			d.topic = m.TopicByID(key.id)
 			if d.topic == nil {
 				d.err = protocol.Reject(wire.UnknownTopicID, "This server does not host this topic ID.")
-			} else if times[meaning{name: d.topic.name, byName: true}] == 1 {
+			} else if times[meaning{name: d.topic.Name, byName: true}] == 1 {
 				continue // the answer for the name is one for both
 			}
 		}
@@ -133,7 +134,7 @@ func resolveDeletions(m *metadata, wanted []kmsg.DeleteTopicsRequestTopic) []*de
 			answered[key] = true
 		}
 		if d.topic != nil {
-			d.name, d.id = &d.topic.name, d.topic.id
+			d.name, d.id = &d.topic.Name, d.topic.ID
 		}
 		all = append(all, d)
 	}

@@ -44,17 +44,17 @@ func (h *dataHandler) deleteRecords(r *request) (protocol.Response, error) {
 }
 
 func (h *dataHandler) deleteUpTo(r *request, topic string, index int32, offset int64) (int64, wire.Code) {
-	p := h.Meta.Load().partition(topic, index)
+	p := h.Meta.Load().Partition(topic, index)
 	switch {
 	case p == nil:
 		return -1, wire.UnknownTopicOrPartition
 	case protocol.IsInternal(topic):
 		return -1, wire.InvalidTopicException
-	case p.state.Load().leader != r.nodeID:
+	case p.State.Load().Leader != r.nodeID:
 		return -1, wire.NotLeaderOrFollower
 	}
 	low := int64(-1)
-	code := p.update(func(l *partitionlog.Log) wire.Code {
+	code := p.Update(func(l *partitionlog.Log) wire.Code {
 		var code int16
 		low, code = l.DeleteRecords(offset)
 		return wire.Code(code)

@@ -23,7 +23,7 @@ func (h *dataHandler) offsetForLeaderEpoch(r *request) (protocol.Response, error
 			rp.Partition, rp.LeaderEpoch, rp.EndOffset = p.Partition, -1, -1
 			part, code := h.replica(r, t.Topic, p.Partition, p.CurrentLeaderEpoch, true)
 			if code == wire.None {
-				code = part.look(func(l *partitionlog.Log) wire.Code {
+				code = part.Inspect(func(l *partitionlog.Log) wire.Code {
 					end := l.OffsetForLeaderEpoch(p.LeaderEpoch)
 					rp.LeaderEpoch, rp.EndOffset = end.Epoch, end.EndOffset
 					return wire.None

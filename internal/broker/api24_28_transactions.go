@@ -58,7 +58,7 @@ func (tc *txnCoordinator) addPartitionsToTxn(r *request) (protocol.Response, err
 			wanted = append(wanted, tp)
 			if protocol.IsInternal(t.Topic) { // no client may write to it
 				refused[tp] = wire.TopicAuthorizationFailed
-			} else if m.partition(t.Topic, p) == nil {
+			} else if m.Partition(t.Topic, p) == nil {
 				refused[tp] = wire.UnknownTopicOrPartition
 			}
 		}
@@ -156,12 +156,12 @@ func (tc *txnCoordinator) addOrVerify(r *request, txn kmsg.AddPartitionsToTxnReq
 	for _, t := range txn.Topics {
 		for _, p := range t.Partitions {
 			wanted = append(wanted, transactions.TopicPartition{Topic: t.Topic, Partition: p})
-			unknown = unknown || m.partition(t.Topic, p) == nil
+			unknown = unknown || m.Partition(t.Topic, p) == nil
 		}
 	}
 	if unknown {
 		return func(topic string, p int32) wire.Code {
-			if m.partition(topic, p) == nil {
+			if m.Partition(topic, p) == nil {
 				return wire.UnknownTopicOrPartition
 			}
 			return wire.OperationNotAttempted
@@ -199,8 +199,8 @@ func (tc *txnCoordinator) addOffsetsToTxn(r *request) (protocol.Response, error)
 
 // offsetsPartition is the partition of __consumer_offsets that holds a group. On the loop.
 func (tc *txnCoordinator) offsetsPartition(group string) transactions.TopicPartition {
-	tc.Meta.createInternal(protocol.OffsetsTopic)
-	n := len(tc.Meta.Load().topic(protocol.OffsetsTopic).partitions)
+	tc.Meta.CreateInternal(protocol.OffsetsTopic)
+	n := len(tc.Meta.Load().Topic(protocol.OffsetsTopic).Partitions)
 	return transactions.TopicPartition{Topic: protocol.OffsetsTopic, Partition: groupPartition(group, n)}
 }
 
@@ -235,12 +235,12 @@ func (tc *txnCoordinator) writeTxnMarkers(r *request) (protocol.Response, error)
 						continue
 					}
 					code := wire.UnknownTopicOrPartition
-					if p := m.partition(t.Topic, index); p != nil {
+					if p := m.Partition(t.Topic, index); p != nil {
 						if w.ProducerID == -1 || w.ProducerEpoch == -1 { // a batch of nobody can't be built
 							return protocol.ErrorResponse(req, wire.UnknownServerError)
 						}
 						code = wire.NotLeaderOrFollower
-						if p.state.Load().leader == r.nodeID {
+						if p.State.Load().Leader == r.nodeID {
 							_, code = tc.appendMarker(now, p, marker)
 						}
 					}
@@ -259,14 +259,14 @@ func (co *coordinator) txnOffsetCommit(r *request) (protocol.Response, error) {
 // verifyOffsets is what the group coordinator asks before it takes a producer's offsets: that its partition is in the producer's transaction, or is put there
 // (v5). On the loop.
 func (tc *txnCoordinator) verifyOffsets(req *kmsg.TxnOffsetCommitRequest) wire.Code {
-	if req.Version < 5 && !tc.Meta.clusterSettings().Bool("transaction.partition.verification.enable") {
+	if req.Version < 5 && !tc.Meta.ClusterValues().Bool("transaction.partition.verification.enable") {
 		return wire.None
 	}
 	tp := tc.offsetsPartition(req.Group)
-	if p := tc.Meta.Load().partition(tp.Topic, tp.Partition); p != nil {
-		p.mu.Lock()
-		stale, open := p.log.ProducerState(req.ProducerID, req.ProducerEpoch)
-		p.mu.Unlock()
+	if p := tc.Meta.Load().Partition(tp.Topic, tp.Partition); p != nil {
+		p.Mu.Lock()
+		stale, open := p.Log.ProducerState(req.ProducerID, req.ProducerEpoch)
+		p.Mu.Unlock()
 		if stale {
 			return wire.InvalidProducerEpoch
 		}

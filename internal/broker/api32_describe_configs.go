@@ -34,7 +34,7 @@ func (h *adminHandler) describeConfigs(r *request) (protocol.Response, error) {
 func (h *adminHandler) describeResource(node int32, req *kmsg.DescribeConfigsRequest, res kmsg.DescribeConfigsRequestResource) kmsg.DescribeConfigsResponseResource {
 	out := kmsg.NewDescribeConfigsResponseResource()
 	out.ResourceType, out.ResourceName = res.ResourceType, res.ResourceName
-	entries, err := h.Meta.config.Describe(node, config.ResourceType(res.ResourceType), res.ResourceName, res.ConfigNames, h.Meta.HasTopic)
+	entries, err := h.Meta.Configs.Describe(node, config.ResourceType(res.ResourceType), res.ResourceName, res.ConfigNames, h.Meta.HasTopic)
 	if err != nil {
 		out.ErrorCode, out.ErrorMessage = int16(err.Code), &err.Message
 		return out

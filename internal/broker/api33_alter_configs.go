@@ -22,7 +22,7 @@ func (h *adminHandler) alterConfigs(r *request) (protocol.Response, error) {
 	}
 	return eventloop.Call(h.Loop, func() protocol.Response {
 		resp := req.ResponseKind().(*kmsg.AlterConfigsResponse)
-		results := h.Meta.config.Alter(r.nodeID, wanted, h.Meta.HasTopic, req.ValidateOnly)
+		results := h.Meta.Configs.Alter(r.nodeID, wanted, h.Meta.HasTopic, req.ValidateOnly)
 		for _, res := range results {
 			out := kmsg.NewAlterConfigsResponseResource()
 			out.ResourceType, out.ResourceName = kmsg.ConfigResourceType(res.Type), res.Name
@@ -49,7 +49,7 @@ func (h *adminHandler) incrementalAlterConfigs(r *request) (protocol.Response, e
 	}
 	return eventloop.Call(h.Loop, func() protocol.Response {
 		resp := req.ResponseKind().(*kmsg.IncrementalAlterConfigsResponse)
-		results := h.Meta.config.IncrementalAlter(r.nodeID, wanted, h.Meta.HasTopic, req.ValidateOnly)
+		results := h.Meta.Configs.IncrementalAlter(r.nodeID, wanted, h.Meta.HasTopic, req.ValidateOnly)
 		for _, res := range results {
 			out := kmsg.NewIncrementalAlterConfigsResponseResource()
 			out.ResourceType, out.ResourceName = kmsg.ConfigResourceType(res.Type), res.Name
@@ -86,12 +86,12 @@ func (h *adminHandler) configsAltered(node int32, results []config.Result) {
 	}
 	switch {
 	case brokers: // the topics' defaults are among the brokers' settings
-		h.Meta.refreshSettings()
-		topics = h.Meta.Load().topicNames()
+		h.Meta.RefreshConfigs()
+		topics = h.Meta.Load().TopicNames()
 	case groups:
-		h.Meta.refreshSettings()
+		h.Meta.RefreshConfigs()
 	}
 	if len(topics) > 0 {
-		h.Meta.topicConfigsChanged(topics)
+		h.Meta.TopicConfigsChanged(topics)
 	}
 }

@@ -17,15 +17,15 @@ func (h *adminHandler) alterReplicaLogDirs(r *request) (protocol.Response, error
 	req := r.body.(*kmsg.AlterReplicaLogDirsRequest)
 	m := h.Meta.Load()
 	return protocol.AlterLogDirsResponse(req, func(dir, topic string, index int32) wire.Code {
-		p := m.partition(topic, index)
+		p := m.Partition(topic, index)
 		switch {
 		case tooLongToMove(topic, index):
 			return wire.InvalidTopicException
-		case dir != h.Meta.logDir(r.nodeID):
+		case dir != h.Meta.LogDir(r.nodeID):
 			return wire.LogDirNotFound
 		case p == nil:
 			return wire.UnknownTopicOrPartition
-		case !p.state.Load().hosted(r.nodeID):
+		case !p.State.Load().Hosted(r.nodeID):
 			return wire.ReplicaNotAvailable // Kafka's word for NOT_LEADER_OR_FOLLOWER here
 		}
 		return wire.None

@@ -17,20 +17,20 @@ func (h *adminHandler) describeLogDirs(r *request) (protocol.Response, error) {
 	m := h.Meta.Load()
 
 	dir := kmsg.NewDescribeLogDirsResponseDir()
-	dir.Dir = h.Meta.logDir(r.nodeID)
+	dir.Dir = h.Meta.LogDir(r.nodeID)
 	used := int64(0)
 	wanted := wantedPartitions(req)
-	for _, name := range m.topicNames() {
+	for _, name := range m.TopicNames() {
 		rt := kmsg.NewDescribeLogDirsResponseDirTopic()
 		rt.Topic = name
-		for _, p := range m.topic(name).partitions {
-			if !p.state.Load().hosted(r.nodeID) || wanted != nil && !wanted[protocol.TopicPartition{Topic: name, Partition: p.index}] {
+		for _, p := range m.Topic(name).Partitions {
+			if !p.State.Load().Hosted(r.nodeID) || wanted != nil && !wanted[protocol.TopicPartition{Topic: name, Partition: p.Index}] {
 				continue
 			}
 			rp := kmsg.NewDescribeLogDirsResponseDirTopicPartition()
-			p.mu.Lock()
-			rp.Partition, rp.Size = p.index, p.log.Size()
-			p.mu.Unlock()
+			p.Mu.Lock()
+			rp.Partition, rp.Size = p.Index, p.Log.Size()
+			p.Mu.Unlock()
 			used += rp.Size
 			rt.Partitions = append(rt.Partitions, rp)
 		}
@@ -55,13 +55,4 @@ func wantedPartitions(req *kmsg.DescribeLogDirsRequest) map[protocol.TopicPartit
 		}
 	}
 	return wanted
-}
-
-// logDir is the directory's name: the first of log.dirs, else log.dir.
-func (st *store) logDir(node int32) string {
-	v := st.settings(node)
-	if dirs := v.List("log.dirs"); len(dirs) > 0 && dirs[0] != "" {
-		return dirs[0]
-	}
-	return v.String("log.dir")
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
@@ -38,19 +39,19 @@ func (h *adminHandler) electWanted(req *kmsg.ElectLeadersRequest) protocol.Respo
 	m := h.Meta.Load()
 	resp := req.ResponseKind().(*kmsg.ElectLeadersResponse)
 	unclean := req.ElectionType == uncleanElection
-	states := map[*partition]*partitionState{} // all are judged by what was before the request
-	defer func() { h.Meta.partitionsChanged(states) }()
+	states := map[*metadata.Partition]*metadata.PartitionState{} // all are judged by what was before the request
+	defer func() { h.Meta.PartitionsChanged(states) }()
 	if req.Topics == nil { // all topics; of their partitions those where there is something to do
-		for _, name := range m.topicNames() {
+		for _, name := range m.TopicNames() {
 			t := kmsg.NewElectLeadersResponseTopic()
 			t.Topic = name
-			for _, p := range m.topic(name).partitions {
+			for _, p := range m.Topic(name).Partitions {
 				s, err := h.elect(m, p, unclean)
 				if err == nil {
 					states[p] = s
 				}
 				if err == nil || err.Code != wire.ElectionNotNeeded {
-					t.Partitions = append(t.Partitions, protocol.ElectionResult(p.index, err))
+					t.Partitions = append(t.Partitions, protocol.ElectionResult(p.Index, err))
 				}
 			}
 			resp.Topics = append(resp.Topics, t)
@@ -62,12 +63,12 @@ func (h *adminHandler) electWanted(req *kmsg.ElectLeadersRequest) protocol.Respo
 		t.Topic = w.Topic
 		for _, index := range w.Partitions {
 			var err *protocol.APIError
-			if topic := m.topic(w.Topic); topic == nil {
+			if topic := m.Topic(w.Topic); topic == nil {
 				err = protocol.Reject(wire.UnknownTopicOrPartition, "No such topic as %s", w.Topic)
-			} else if p := topic.partition(index); p == nil {
+			} else if p := topic.Partition(index); p == nil {
 				err = protocol.Reject(wire.UnknownTopicOrPartition, "No such partition as %s-%d", w.Topic, index)
 			} else {
-				var s *partitionState
+				var s *metadata.PartitionState
 				if s, err = h.elect(m, p, unclean); err == nil {
 					states[p] = s
 				}
@@ -80,19 +81,19 @@ func (h *adminHandler) electWanted(req *kmsg.ElectLeadersRequest) protocol.Respo
 }
 
 // elect holds one election: the first replica is to lead, or (unclean) any that runs, where there is no leader. On the loop.
-func (h *adminHandler) elect(m *metadata, p *partition, unclean bool) (*partitionState, *protocol.APIError) {
-	s := p.state.Load()
+func (h *adminHandler) elect(m *metadata.Snapshot, p *metadata.Partition, unclean bool) (*metadata.PartitionState, *protocol.APIError) {
+	s := p.State.Load()
 	switch {
-	case unclean && s.leader >= 0, !unclean && s.leader == s.replicas[0]:
+	case unclean && s.Leader >= 0, !unclean && s.Leader == s.Replicas[0]:
 		return nil, protocol.Reject(wire.ElectionNotNeeded, "Leader election not needed for topic partition.")
 	case unclean:
-		elected := p.afterElection(m, true, func(*partitionState) {})
-		if elected.leader < 0 {
+		elected := p.AfterElection(m, true, func(*metadata.PartitionState) {})
+		if elected.Leader < 0 {
 			return nil, protocol.Reject(wire.EligibleLeadersNotAvailable, "Eligible topic partition leaders are not available.")
 		}
 		return elected, nil
-	case !m.isAlive(s.replicas[0]) || !slices.Contains(s.isr, s.replicas[0]):
+	case !m.IsAlive(s.Replicas[0]) || !slices.Contains(s.ISR, s.Replicas[0]):
 		return nil, protocol.Reject(wire.PreferredLeaderNotAvailable, "The preferred leader was not available.")
 	}
-	return p.after(m, func(s *partitionState) { s.leader = s.replicas[0] }), nil
+	return p.After(m, func(s *metadata.PartitionState) { s.Leader = s.Replicas[0] }), nil
 }

@@ -24,10 +24,10 @@ func (h *adminHandler) describeQuorum(r *request) (protocol.Response, error) {
 	now := h.Clock.NowMillis()
 	p := kmsg.NewDescribeQuorumResponseTopicPartition()
 	p.ErrorMessage = kmsg.StringPtr("")
-	p.LeaderID, p.LeaderEpoch, p.HighWatermark = m.nodes[0].id, 1, m.version
-	for i, n := range m.nodes {
+	p.LeaderID, p.LeaderEpoch, p.HighWatermark = m.Brokers[0].ID, 1, m.Version
+	for i, n := range m.Brokers {
 		s := kmsg.NewDescribeQuorumResponseTopicPartitionReplicaState()
-		s.ReplicaID, s.LogEndOffset, s.LastFetchTimestamp, s.LastCaughtUpTimestamp = n.id, m.version, now, now
+		s.ReplicaID, s.LogEndOffset, s.LastFetchTimestamp, s.LastCaughtUpTimestamp = n.ID, m.Version, now, now
 		if i == 0 {
 			p.CurrentVoters = append(p.CurrentVoters, s)
 		} else {
@@ -40,9 +40,9 @@ func (h *adminHandler) describeQuorum(r *request) (protocol.Response, error) {
 	resp.Topics = append(resp.Topics, t)
 	// The controller has no listener of its own; its broker's address is the nearest truth.
 	node := kmsg.NewDescribeQuorumResponseNode()
-	node.NodeID = m.nodes[0].id
+	node.NodeID = m.Brokers[0].ID
 	l := kmsg.NewDescribeQuorumResponseNodeListener()
-	l.Name, l.Host, l.Port = controllerListener, r.brokerHost(m.nodes[0]), uint16(m.nodes[0].port)
+	l.Name, l.Host, l.Port = controllerListener, r.brokerHost(m.Brokers[0]), uint16(m.Brokers[0].Port)
 	node.Listeners = append(node.Listeners, l)
 	resp.Nodes = append(resp.Nodes, node)
 	return resp, nil
@@ -57,7 +57,7 @@ func (h *adminHandler) addRaftVoter(r *request) (protocol.Response, error) {
 	req := r.body.(*kmsg.AddRaftVoterRequest)
 	named := slices.ContainsFunc(req.Listeners, func(l kmsg.AddRaftVoterRequestListener) bool { return l.Name == controllerListener })
 	switch {
-	case req.ClusterID != nil && *req.ClusterID != h.Meta.clusterID:
+	case req.ClusterID != nil && *req.ClusterID != h.Meta.ClusterID:
 		return h.otherCluster(r, *req.ClusterID), nil
 	case req.VoterID < 0:
 		return protocol.ErrorWithText(req, wire.InvalidRequest, "Add voter request didn't include a valid voter"), nil
@@ -70,7 +70,7 @@ func (h *adminHandler) addRaftVoter(r *request) (protocol.Response, error) {
 func (h *adminHandler) removeRaftVoter(r *request) (protocol.Response, error) {
 	req := r.body.(*kmsg.RemoveRaftVoterRequest)
 	switch {
-	case req.ClusterID != nil && *req.ClusterID != h.Meta.clusterID:
+	case req.ClusterID != nil && *req.ClusterID != h.Meta.ClusterID:
 		return h.otherCluster(r, *req.ClusterID), nil
 	case req.VoterID < 0:
 		return protocol.ErrorWithText(req, wire.InvalidRequest, "Remove voter request didn't include a valid voter"), nil
@@ -79,5 +79,5 @@ func (h *adminHandler) removeRaftVoter(r *request) (protocol.Response, error) {
 }
 
 func (h *adminHandler) otherCluster(r *request, id string) protocol.Response {
-	return protocol.ErrorWithText(r.body, wire.InconsistentClusterID, fmt.Sprintf("The given id %q doesn't match the cluster id %q", id, h.Meta.clusterID))
+	return protocol.ErrorWithText(r.body, wire.InconsistentClusterID, fmt.Sprintf("The given id %q doesn't match the cluster id %q", id, h.Meta.ClusterID))
 }

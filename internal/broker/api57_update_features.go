@@ -2,11 +2,11 @@ package broker
 
 import (
 	"maps"
-	"slices"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
@@ -20,31 +20,12 @@ const (
 	featureUnsafeDowngrade = 3
 )
 
-// finalized is the level of a feature that is in force.
-func (st *store) finalized(f wire.Feature) int16 {
-	if levels := st.features.Load(); levels != nil {
-		if level, changed := (*levels)[f.Name]; changed {
-			return level
-		}
-	}
-	return f.Finalized
-}
-
-func featureNamed(name string) (wire.Feature, bool) {
-	all := wire.Features()
-	i := slices.IndexFunc(all, func(f wire.Feature) bool { return f.Name == name })
-	if i < 0 {
-		return wire.Feature{}, false
-	}
-	return all[i], true
-}
-
 // withConsumerProtocol serves a KIP-848 API only if group.version and
 // group.coordinator.rebalance.protocols enable it. Kafka checks this before it finds the group.
 func withConsumerProtocol(fn func(*coordinator, *request) (protocol.Response, error)) func(*coordinator, *request) (protocol.Response, error) {
-	feature, _ := featureNamed("group.version")
+	feature, _ := metadata.FeatureNamed("group.version")
 	return func(co *coordinator, r *request) (protocol.Response, error) {
-		if co.Meta.finalized(feature) == 0 || !co.consumerProtocol {
+		if co.Meta.Finalized(feature) == 0 || !co.consumerProtocol {
 			return protocol.ErrorResponse(r.body, wire.UnsupportedVersion), nil
 		}
 		return fn(co, r)
@@ -56,7 +37,7 @@ func (h *adminHandler) updateFeatures(r *request) (protocol.Response, error) {
 	return eventloop.Call(h.Loop, func() protocol.Response {
 		resp := req.ResponseKind().(*kmsg.UpdateFeaturesResponse)
 		levels := map[string]int16{}
-		if old := h.Meta.features.Load(); old != nil {
+		if old := h.Meta.Features.Load(); old != nil {
 			maps.Copy(levels, *old)
 		}
 		for _, u := range req.FeatureUpdates {
@@ -73,8 +54,8 @@ func (h *adminHandler) updateFeatures(r *request) (protocol.Response, error) {
 			resp.Results = append(resp.Results, o)
 		}
 		if !req.ValidateOnly {
-			h.Meta.features.Store(&levels)
-			h.Meta.change(func(*metadata) {}) // the epoch of the features grows
+			h.Meta.Features.Store(&levels)
+			h.Meta.Change(func(*metadata.Snapshot) {}) // the epoch of the features grows
 		}
 		return resp
 	})
@@ -82,15 +63,15 @@ func (h *adminHandler) updateFeatures(r *request) (protocol.Response, error) {
 
 // checkFeature tells whether a feature may be set to a level. On the loop.
 func (h *adminHandler) checkFeature(name string, level int16, kind int8) *protocol.APIError {
-	f, ok := featureNamed(name)
-	now := h.Meta.finalized(f)
+	f, ok := metadata.FeatureNamed(name)
+	now := h.Meta.Finalized(f)
 	switch {
 	case kind < featureUpgrade || kind > featureUnsafeDowngrade:
 		return protocol.Reject(wire.InvalidUpdateVersion, "Invalid update version %d for feature %s. The controller does not support the given upgrade type.", level, name)
 	case !ok:
-		return protocol.Reject(wire.InvalidUpdateVersion, "Invalid update version %d for feature %s. Local controller %d does not support this feature.", level, name, h.Meta.controller(h.Meta.Load()))
+		return protocol.Reject(wire.InvalidUpdateVersion, "Invalid update version %d for feature %s. Local controller %d does not support this feature.", level, name, h.Meta.Controller(h.Meta.Load()))
 	case level < f.Min || level > f.Max:
-		return protocol.Reject(wire.InvalidUpdateVersion, "Invalid update version %d for feature %s. Local controller %d only supports versions %d-%d", level, name, h.Meta.controller(h.Meta.Load()), f.Min, f.Max)
+		return protocol.Reject(wire.InvalidUpdateVersion, "Invalid update version %d for feature %s. Local controller %d only supports versions %d-%d", level, name, h.Meta.Controller(h.Meta.Load()), f.Min, f.Max)
 	case level < now && kind == featureUpgrade:
 		return protocol.Reject(wire.InvalidUpdateVersion, "Invalid update version %d for feature %s. Can't downgrade the version of this feature without setting the upgrade type to either safe or unsafe downgrade.", level, name)
 	case level > now && kind != featureUpgrade:

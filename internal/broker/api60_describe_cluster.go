@@ -20,15 +20,15 @@ func (h *adminHandler) describeCluster(r *request) (protocol.Response, error) {
 	}
 	m := h.Meta.Load()
 	resp := req.ResponseKind().(*kmsg.DescribeClusterResponse)
-	resp.ClusterID = h.Meta.clusterID
-	resp.ControllerID = h.Meta.controller(m)
+	resp.ClusterID = h.Meta.ClusterID
+	resp.ControllerID = h.Meta.Controller(m)
 	resp.EndpointType = protocol.EndpointBrokers
-	for _, n := range m.nodes {
-		if !n.alive && !req.IncludeFencedBrokers {
+	for _, n := range m.Brokers {
+		if !n.Alive && !req.IncludeFencedBrokers {
 			continue
 		}
 		b := kmsg.NewDescribeClusterResponseBroker()
-		b.NodeID, b.Host, b.Port, b.Rack, b.IsFenced = n.id, r.brokerHost(n), n.port, rackPtr(n.rack), !n.alive
+		b.NodeID, b.Host, b.Port, b.Rack, b.IsFenced = n.ID, r.brokerHost(n), n.Port, rackPtr(n.Rack), !n.Alive
 		resp.Brokers = append(resp.Brokers, b)
 	}
 	resp.ClusterAuthorizedOperations = protocol.NoOperations

@@ -5,6 +5,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/wire"
 	"github.com/fakekafka/fakekafka/partitionlog"
@@ -21,7 +22,7 @@ func (h *dataHandler) describeProducers(r *request) (protocol.Response, error) {
 		rt := kmsg.NewDescribeProducersResponseTopic()
 		rt.Topic = t.Topic
 		var refused *protocol.APIError
-		if refused = protocol.ValidateTopicName(t.Topic); refused == nil && m.topic(t.Topic) == nil {
+		if refused = protocol.ValidateTopicName(t.Topic); refused == nil && m.Topic(t.Topic) == nil {
 			refused = &protocol.APIError{Code: wire.UnknownTopicOrPartition, Text: fmt.Sprintf("there is no topic %q", t.Topic)}
 		}
 		for _, index := range t.Partitions {
@@ -30,7 +31,7 @@ func (h *dataHandler) describeProducers(r *request) (protocol.Response, error) {
 			if refused != nil {
 				rp.ErrorCode, rp.ErrorMessage = int16(refused.Code), &refused.Text
 			} else {
-				describePartitionProducers(r, m.partition(t.Topic, index), &rp)
+				describePartitionProducers(r, m.Partition(t.Topic, index), &rp)
 			}
 			rt.Partitions = append(rt.Partitions, rp)
 		}
@@ -39,16 +40,16 @@ func (h *dataHandler) describeProducers(r *request) (protocol.Response, error) {
 	return resp, nil
 }
 
-func describePartitionProducers(r *request, p *partition, rp *kmsg.DescribeProducersResponseTopicPartition) {
+func describePartitionProducers(r *request, p *metadata.Partition, rp *kmsg.DescribeProducersResponseTopicPartition) {
 	if p == nil {
 		rp.ErrorCode = int16(wire.UnknownTopicOrPartition)
 		return
 	}
-	if !p.state.Load().hosted(r.nodeID) {
+	if !p.State.Load().Hosted(r.nodeID) {
 		rp.ErrorCode = int16(wire.NotLeaderOrFollower)
 		return
 	}
-	rp.ErrorCode = int16(p.look(func(l *partitionlog.Log) wire.Code {
+	rp.ErrorCode = int16(p.Inspect(func(l *partitionlog.Log) wire.Code {
 		for _, s := range l.Producers() {
 			a := kmsg.NewDescribeProducersResponseTopicPartitionActiveProducer()
 			a.ProducerID, a.ProducerEpoch = s.ProducerID, int32(s.Epoch)

@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
@@ -16,13 +17,13 @@ import (
 func (h *adminHandler) unregisterBroker(r *request) (protocol.Response, error) {
 	req := r.body.(*kmsg.UnregisterBrokerRequest)
 	return eventloop.Call(h.Loop, func() protocol.Response {
-		n := h.Meta.Load().node(req.BrokerID)
+		n := h.Meta.Load().Broker(req.BrokerID)
 		if n == nil {
 			return protocol.ErrorWithText(req, wire.BrokerIDNotRegistered, fmt.Sprintf("Broker ID %d is not currently registered", req.BrokerID))
 		}
-		if !n.alive {
-			h.Meta.change(func(m *metadata) {
-				m.nodes = slices.DeleteFunc(slices.Clone(m.nodes), func(o *nodeInfo) bool { return o.id == n.id })
+		if !n.Alive {
+			h.Meta.Change(func(m *metadata.Snapshot) {
+				m.Brokers = slices.DeleteFunc(slices.Clone(m.Brokers), func(o *metadata.Broker) bool { return o.ID == n.ID })
 			})
 		}
 		resp := req.ResponseKind().(*kmsg.UnregisterBrokerResponse)

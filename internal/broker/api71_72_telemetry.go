@@ -16,7 +16,7 @@ func (h *adminHandler) getTelemetrySubscriptions(r *request) (protocol.Response,
 	return eventloop.Call(h.Loop, func() protocol.Response {
 		id := req.ClientInstanceID
 		if id == ([16]byte{}) {
-			id = h.Meta.uuid()
+			id = h.Meta.NewUUID()
 		}
 		i := h.instance(r, id)
 		if code := i.get(h.Clock.Now()); code != wire.None {
@@ -27,7 +27,7 @@ func (h *adminHandler) getTelemetrySubscriptions(r *request) (protocol.Response,
 		resp.SubscriptionID = i.subscription.id
 		resp.AcceptedCompressionTypes = telemetryCompressions
 		resp.PushIntervalMillis = int32(i.subscription.interval.Milliseconds())
-		resp.TelemetryMaxBytes = h.Meta.settings(r.nodeID).Int32("telemetry.max.bytes")
+		resp.TelemetryMaxBytes = h.Meta.Values(r.nodeID).Int32("telemetry.max.bytes")
 		resp.DeltaTemporality = true
 		resp.RequestedMetrics = i.subscription.metrics
 		return resp
@@ -41,7 +41,7 @@ func (h *adminHandler) pushTelemetry(r *request) (protocol.Response, error) {
 		return protocol.ErrorResponse(r.body, wire.InvalidRequest), nil
 	}
 	return eventloop.Call(h.Loop, func() protocol.Response {
-		limit := h.Meta.settings(r.nodeID).Int("telemetry.max.bytes")
+		limit := h.Meta.Values(r.nodeID).Int("telemetry.max.bytes")
 		i := h.instance(r, req.ClientInstanceID)
 		return protocol.ErrorResponse(req, i.push(h.Clock.Now(), req.Terminating, req.SubscriptionID, req.CompressionType, len(req.Metrics), limit))
 	})

@@ -50,17 +50,17 @@ func (h *adminHandler) configResources(t config.ResourceType) []string {
 	m := h.Meta.Load()
 	switch t {
 	case config.TopicResource:
-		return m.topicNames()
+		return m.TopicNames()
 	case config.BrokerResource, config.BrokerLoggerResource:
 		var ids []string
-		for _, n := range m.nodes { // the stopped ones are registered still
-			ids = append(ids, strconv.Itoa(int(n.id)))
+		for _, n := range m.Brokers { // the stopped ones are registered still
+			ids = append(ids, strconv.Itoa(int(n.ID)))
 		}
 		return ids
 	case config.ClientMetricsResource:
-		return h.Meta.config.ClientMetricsSubscriptions()
+		return h.Meta.Configs.ClientMetricsSubscriptions()
 	case config.GroupResource:
-		return h.Meta.config.GroupsWithConfigs()
+		return h.Meta.Configs.GroupsWithConfigs()
 	}
 	return nil
 }

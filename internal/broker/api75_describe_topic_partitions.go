@@ -5,6 +5,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
@@ -22,7 +23,7 @@ func (h *adminHandler) describeTopicPartitions(r *request) (protocol.Response, e
 	names = slices.Compact(names)
 	all := len(names) == 0
 	if all {
-		names = m.topicNames()
+		names = m.TopicNames()
 	}
 	from := int32(0)
 	if c := req.Cursor; c != nil {
@@ -40,13 +41,13 @@ func (h *adminHandler) describeTopicPartitions(r *request) (protocol.Response, e
 		return protocol.ErrorResponse(req, wire.UnknownServerError), nil // Kafka takes the empty name for that of a cursor, which isn't there
 	}
 	resp := req.ResponseKind().(*kmsg.DescribeTopicPartitionsResponse)
-	left := max(1, min(int(req.ResponsePartitionLimit), h.Meta.settings(r.nodeID).Int("max.request.partition.size.limit")))
+	left := max(1, min(int(req.ResponsePartitionLimit), h.Meta.Values(r.nodeID).Int("max.request.partition.size.limit")))
 	for _, name := range names {
 		if left == 0 {
 			resp.NextCursor = cursorAt(name, 0)
 			break
 		}
-		t, code := m.topic(name), wire.None
+		t, code := m.Topic(name), wire.None
 		if failed := r.failedTopic(name, [16]byte{}); failed != wire.None {
 			code = failed
 		} else if t == nil {
@@ -61,16 +62,16 @@ func (h *adminHandler) describeTopicPartitions(r *request) (protocol.Response, e
 			continue
 		}
 		out := protocol.DescribeTopicError(name, wire.None, protocol.TopicOperations)
-		out.TopicID, out.IsInternal = t.id, t.internal
+		out.TopicID, out.IsInternal = t.ID, t.Internal
 		if end := from + int32(left); end < from { // as in Kafka, which goes on from there
 			resp.Topics, resp.NextCursor = append(resp.Topics, out), cursorAt(name, end)
 			break
 		}
-		first := min(int(from), len(t.partitions))
-		end := min(first+left, len(t.partitions))
-		for _, p := range t.partitions[first:end] {
+		first := min(int(from), len(t.Partitions))
+		end := min(first+left, len(t.Partitions))
+		for _, p := range t.Partitions[first:end] {
 			described := describePartition(p)
-			if code := r.failedPartition(name, t.id, p.index); code != wire.None {
+			if code := r.failedPartition(name, t.ID, p.Index); code != wire.None {
 				described.ErrorCode, described.LeaderID = int16(code), leaderWith(code, described.LeaderID)
 			}
 			out.Partitions = append(out.Partitions, described)
@@ -78,7 +79,7 @@ func (h *adminHandler) describeTopicPartitions(r *request) (protocol.Response, e
 		resp.Topics = append(resp.Topics, out)
 		left -= end - first
 		from = 0
-		if end < len(t.partitions) {
+		if end < len(t.Partitions) {
 			resp.NextCursor = cursorAt(name, int32(end))
 			break
 		}
@@ -92,11 +93,11 @@ func cursorAt(topic string, partition int32) *kmsg.DescribeTopicPartitionsRespon
 	return &c
 }
 
-func describePartition(p *partition) kmsg.DescribeTopicPartitionsResponseTopicPartition {
-	s := p.state.Load()
+func describePartition(p *metadata.Partition) kmsg.DescribeTopicPartitionsResponseTopicPartition {
+	s := p.State.Load()
 	out := kmsg.NewDescribeTopicPartitionsResponseTopicPartition()
-	out.Partition, out.LeaderID, out.LeaderEpoch = p.index, s.leader, s.epoch
-	out.Replicas, out.ISR, out.OfflineReplicas = s.replicas, s.isr, s.offline
-	out.EligibleLeaderReplicas, out.LastKnownELR = append([]int32{}, s.elr...), append([]int32{}, s.lastKnownELR...) // never null
+	out.Partition, out.LeaderID, out.LeaderEpoch = p.Index, s.Leader, s.Epoch
+	out.Replicas, out.ISR, out.OfflineReplicas = s.Replicas, s.ISR, s.Offline
+	out.EligibleLeaderReplicas, out.LastKnownELR = append([]int32{}, s.ELR...), append([]int32{}, s.LastKnownELR...) // never null
 	return out
 }

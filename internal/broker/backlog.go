@@ -82,6 +82,6 @@ func (n *node) flushBacklog() (done func() bool) {
 	}
 	flushed := l.flush()
 	return func() bool {
-		return flushed() || !n.running() || n.count() >= n.set.Meta.derived(n.id).maxConnections
+		return flushed() || !n.running() || n.count() >= n.set.Meta.BrokerConfig(n.id).MaxConnections
 	}
 }

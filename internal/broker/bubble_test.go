@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/memnet"
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
@@ -17,7 +18,7 @@ func TestBubblesShareNothing(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			c := startCluster(t, Options{
 				Network: memnet.New(),
-				Topics:  []TopicSpec{{Name: "orders", Partitions: 1, Configs: map[string]string{"compression.type": "zstd"}}},
+				Topics:  []metadata.TopicSpec{{Name: "orders", Partitions: 1, Configs: map[string]string{"compression.type": "zstd"}}},
 			})
 			_, err := c.Meta.ProduceTo("orders", 0, []partitionlog.Record{{Value: bytes.Repeat([]byte("x"), 10_000)}})
 			require.NoError(t, err)

@@ -2,7 +2,6 @@ package broker
 
 import (
 	"cmp"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -15,15 +14,15 @@ import (
 	"github.com/fakekafka/fakekafka/assignors"
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
+	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/config"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/wire"
-	"github.com/fakekafka/fakekafka/partitionlog"
 )
 
 // Options is how a cluster is started. The zero value is one broker on a free loopback port.
 type Options struct {
-	Topics    []TopicSpec
+	Topics    []metadata.TopicSpec
 	Brokers   int               // default 1
 	Racks     []string          // the i-th for node i+1; empty or as many as brokers
 	Config    map[string]string // broker settings by Kafka's names
@@ -56,19 +55,11 @@ type Options struct {
 	handlers         *handlerTable
 }
 
-// TopicSpec is a topic to be there from the start.
-type TopicSpec struct {
-	Name              string
-	Partitions        int32
-	ReplicationFactor int16 // 0: default.replication.factor, at most the number of brokers
-	Configs           map[string]string
-}
-
 // Cluster is a running set of brokers. It wires the components together; none of them refers to it.
 type Cluster struct {
 	eventloop.Env
 	Journal  *journal.Journal
-	Meta     *store
+	Meta     *metadata.Store
 	Servers  *nodeSet
 	Security *securityManager
 	Quotas   *quotaManager
@@ -122,7 +113,7 @@ func build(o Options) (*Cluster, error) {
 	e := eventloop.NewEnv(eventloop.Options{Logger: o.Logger, ManualClock: o.ManualClock, OnUserError: o.User, OnBug: o.Bug})
 	c.Env = e
 	c.Journal = journal.New(e, o.MaxMemory)
-	c.Meta = newStore(e, c.Journal, storeOptions{Config: configs, Brokers: brokers, Seed: o.Seed, MaxMemory: o.MaxMemory})
+	c.Meta = metadata.NewStore(e, c.Journal, metadata.Options{Config: configs, Brokers: brokers, Seed: o.Seed, MaxMemory: o.MaxMemory})
 	c.Servers = newNodeSet(e, c.Meta, c.Journal, transportOptions{Network: o.Network, Listen: o.Listen, Advertise: o.Advertise, MaxDecodingBytes: o.maxDecodingBytes})
 	c.Security = newSecurity(e)
 	c.Quotas = newQuotas(e, c.Meta)
@@ -146,7 +137,7 @@ func build(o Options) (*Cluster, error) {
 	c.Groups.Attach(c.Faults, c.Scripts)
 	c.Scripts.Attach(c.Faults, c.scriptedChain())
 	c.Loop.SetHooks(c.endTurn, c.deadline, c.tick)
-	if err := c.Meta.createFirst(o.Topics); err != nil {
+	if err := c.Meta.CreateFromSpecs(o.Topics); err != nil {
 		return nil, err
 	}
 	return c, nil
@@ -194,24 +185,24 @@ func (c *Cluster) tick(now time.Time) {
 }
 
 // brokers describes the brokers that are about to start. Their addresses are not known yet.
-func (o *Options) brokers() []*nodeInfo {
-	all := make([]*nodeInfo, o.Brokers)
+func (o *Options) brokers() []*metadata.Broker {
+	all := make([]*metadata.Broker, o.Brokers)
 	for i := range all {
-		all[i] = &nodeInfo{id: int32(i + 1), alive: true}
+		all[i] = &metadata.Broker{ID: int32(i + 1), Alive: true}
 		if len(o.Racks) > 0 {
-			all[i].rack = o.Racks[i]
+			all[i].Rack = o.Racks[i]
 		}
 	}
 	return all
 }
 
 // configs validates the broker configs and warns about those that have no effect.
-func (o *Options) configs(brokers []*nodeInfo, listeners func(int32) (string, string)) (*config.Cluster, error) {
+func (o *Options) configs(brokers []*metadata.Broker, listeners func(int32) (string, string)) (*config.Cluster, error) {
 	perBroker := make(map[int32]map[string]string, len(brokers))
 	for _, b := range brokers {
-		perBroker[b.id] = nil
+		perBroker[b.ID] = nil
 		if len(o.Racks) > 0 {
-			perBroker[b.id] = map[string]string{"broker.rack": b.rack}
+			perBroker[b.ID] = map[string]string{"broker.rack": b.Rack}
 		}
 	}
 	configs, err := config.New(config.Start{Static: o.Config, PerBroker: perBroker, Listeners: listeners, Defaults: defaults(o)})
@@ -302,60 +293,6 @@ func (k defaultsKind) settings() *config.Defaults {
 	return d
 }
 
-// createFirst creates the topics of the options, before anything runs.
-func (st *store) createFirst(specs []TopicSpec) error {
-	if len(specs) == 0 {
-		return nil
-	}
-	m := st.Load()
-	var plans []*topicPlan
-	given := make(map[string]bool, len(specs))
-	for _, s := range specs {
-		w := wantedTopic{name: s.Name, partitions: s.Partitions, replicas: s.ReplicationFactor}
-		if w.replicas == 0 {
-			w.replicas = int16(min(st.clusterSettings().Int("default.replication.factor"), len(st.brokerIDs)))
-		}
-		for _, k := range sorted.Keys(s.Configs) {
-			if err := config.CheckTopicSettingName(k); err != nil {
-				return fmt.Errorf("topic %q: %w", s.Name, err)
-			}
-			value := s.Configs[k]
-			w.configs = append(w.configs, config.Setting{Name: k, Value: &value})
-		}
-		if given[s.Name] {
-			return fmt.Errorf("topic %q is given twice", s.Name)
-		}
-		given[s.Name] = true
-		p, err := st.planTopic(m, w)
-		if err != nil {
-			return fmt.Errorf("topic %q: %w", s.Name, err)
-		}
-		plans = append(plans, p)
-	}
-	st.createTopics(plans)
-	return nil
-}
-
-// loopCodecs is the scratch memory of what reads and writes the coordinators' records; it is made when there are some. On the loop.
-func (st *store) loopCodecs() *partitionlog.Codecs {
-	if st.scratch == nil {
-		st.scratch = new(partitionlog.Codecs)
-	}
-	return st.scratch
-}
-
-// uuid makes a topic, cluster or directory id. On the loop (or before it runs).
-func (st *store) uuid() (id [16]byte) {
-	binary.BigEndian.PutUint64(id[:8], st.rand.Uint64())
-	binary.BigEndian.PutUint64(id[8:], st.rand.Uint64())
-	id[6] = id[6]&0x0f | 0x40 // a version 4 UUID, as Kafka's random ids
-	id[8] = id[8]&0x3f | 0x80
-	if id[0]>>2 == 62 { // the first six bits are "-" in URL-safe base64
-		id[0] &= 0b11 // Kafka avoids ids whose text begins with a dash
-	}
-	return id
-}
-
 // Addrs are the brokers' addresses, by node id.
 func (ns *nodeSet) Addrs() []string {
 	addrs := make([]string, len(ns.nodes))
@@ -377,14 +314,14 @@ func (c *Cluster) unserved(client string, key wire.Key, version int16) {
 	}
 }
 
-func (ns *nodeSet) describeNodes() []*nodeInfo {
-	infos := make([]*nodeInfo, len(ns.nodes))
+func (ns *nodeSet) describeNodes() []*metadata.Broker {
+	infos := make([]*metadata.Broker, len(ns.nodes))
 	for i, n := range ns.nodes {
 		host, port := n.addr()
 		n.mu.Lock()
-		infos[i] = &nodeInfo{id: n.id, host: host, port: port, rack: n.rack, alive: n.listener != nil}
+		infos[i] = &metadata.Broker{ID: n.id, Host: host, Port: port, Rack: n.rack, Alive: n.listener != nil}
 		if listens, _, err := splitAddr(n.listen); err == nil {
-			infos[i].everywhere = ns.advertise == "" && unspecified(listens)
+			infos[i].Everywhere = ns.advertise == "" && unspecified(listens)
 		}
 		n.mu.Unlock()
 	}

@@ -70,7 +70,7 @@ func newConn(n *node, nc net.Conn, host string) *conn {
 	c.ctx, c.cancel = context.WithCancel(context.Background())
 	c.done = c.ctx.Done()
 	c.input.init(nc, n.set.Loop.Notify)
-	c.frames = wire.NewFrameReader(c, n.set.Meta.derived(n.id).frameLimit)
+	c.frames = wire.NewFrameReader(c, n.set.Meta.BrokerConfig(n.id).FrameLimit)
 	c.touch()
 	return c
 }

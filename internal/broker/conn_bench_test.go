@@ -5,11 +5,13 @@ import (
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 )
 
 // BenchmarkRequest is a whole round trip of small requests through a socket of this machine.
 func BenchmarkRequest(b *testing.B) {
-	c := startCluster(b, Options{Topics: []TopicSpec{{Name: "one", Partitions: 1}, {Name: "wide", Partitions: 1000}}})
+	c := startCluster(b, Options{Topics: []metadata.TopicSpec{{Name: "one", Partitions: 1}, {Name: "wide", Partitions: 1000}}})
 	versions := kmsg.NewPtrApiVersionsRequest()
 	for name, req := range map[string]kmsg.Request{
 		"ApiVersions":              versions,
@@ -28,7 +30,7 @@ func BenchmarkRequest(b *testing.B) {
 
 // BenchmarkMemberRequest is a whole round trip of what a member and a producer send again and again.
 func BenchmarkMemberRequest(b *testing.B) {
-	c := startCluster(b, Options{KafkaTimings: true, Topics: []TopicSpec{{Name: "one", Partitions: 1}}})
+	c := startCluster(b, Options{KafkaTimings: true, Topics: []metadata.TopicSpec{{Name: "one", Partitions: 1}}})
 	cl := dialRaw(b, c)
 	find := kmsg.NewPtrFindCoordinatorRequest()
 	find.CoordinatorKey = "billing"
@@ -62,7 +64,7 @@ func BenchmarkCreateTopic(b *testing.B) {
 		b.Run(fmt.Sprintf("among %d", n), func(b *testing.B) {
 			o := Options{}
 			for i := range n {
-				o.Topics = append(o.Topics, TopicSpec{Name: fmt.Sprintf("t%d", i), Partitions: 1})
+				o.Topics = append(o.Topics, metadata.TopicSpec{Name: fmt.Sprintf("t%d", i), Partitions: 1})
 			}
 			c := startCluster(b, o)
 			cl := dialRaw(b, c)

@@ -42,13 +42,13 @@ func (n *node) closeIdleNow() {
 	l, watching := n.listener, n.idle != nil
 	n.mu.Unlock()
 	if watching {
-		n.closeIdle(n.set.Meta.derived(n.id).connectionsMaxIdle, l)
+		n.closeIdle(n.set.Meta.BrokerConfig(n.id).ConnectionsMaxIdle, l)
 	}
 }
 
 // watchIdle begins to look for idle connections, if nobody does yet. With n.mu held.
 func (n *node) watchIdle(l net.Listener) {
-	idle := n.set.Meta.derived(n.id).connectionsMaxIdle
+	idle := n.set.Meta.BrokerConfig(n.id).ConnectionsMaxIdle
 	if n.idle != nil || idle < 0 {
 		return
 	}
@@ -60,13 +60,13 @@ func (n *node) watchIdle(l net.Listener) {
 // admit applies the limits of connections. One above max.connections.per.ip is refused; one above max.connections waits until another
 // ends, and all who come after it.
 func (n *node) admit(nc net.Conn, host string, stopped <-chan struct{}) bool {
-	d := n.set.Meta.derived(n.id)
-	limit := perHost(host, d.maxConnectionsPerIP, d.perIPOverrides)
+	d := n.set.Meta.BrokerConfig(n.id)
+	limit := perHost(host, d.MaxConnectionsPerIP, d.PerIPOverrides)
 	if limit < math.MaxInt32 && n.countFrom(host) >= limit { // no limit needs no counting
 		n.set.Log.Warn("connection refused: too many from its address", "broker", n.id, "remote", nc.RemoteAddr().String(), "limit", limit)
 		return false
 	}
-	for n.count() >= n.set.Meta.derived(n.id).maxConnections {
+	for n.count() >= n.set.Meta.BrokerConfig(n.id).MaxConnections {
 		select {
 		case <-n.freed:
 		case <-stopped:

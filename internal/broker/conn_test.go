@@ -21,6 +21,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
@@ -243,7 +244,7 @@ func setDefaults(req kmsg.Request) {
 // TestAClientThatNeverReads doesn't keep others, or Close, waiting.
 func TestAClientThatNeverReads(t *testing.T) {
 	t.Parallel()
-	c := startCluster(t, Options{Topics: []TopicSpec{{Name: "wide", Partitions: 2000}}})
+	c := startCluster(t, Options{Topics: []metadata.TopicSpec{{Name: "wide", Partitions: 2000}}})
 	stubborn := dial(t, c)
 	ask := rawFormatter.AppendRequest(nil, topicsRequest("wide"), 1)
 	for { // until neither side's buffers take more
@@ -334,7 +335,7 @@ func TestBudget(t *testing.T) {
 
 func TestIdleConnectionsAreClosed(t *testing.T) {
 	t.Parallel()
-	c := startCluster(t, Options{Config: map[string]string{"connections.max.idle.ms": "100"}, Topics: []TopicSpec{{Name: "t", Partitions: 1}}})
+	c := startCluster(t, Options{Config: map[string]string{"connections.max.idle.ms": "100"}, Topics: []metadata.TopicSpec{{Name: "t", Partitions: 1}}})
 	silent := dial(t, c)
 	waiting := dialRaw(t, c)
 	waiting.send(fetchRequest("t", time.Minute, 0))

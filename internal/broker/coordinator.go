@@ -6,9 +6,9 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/fakekafka/fakekafka/assignors"
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
+	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/javatext"
 	"github.com/fakekafka/fakekafka/internal/ledger"
@@ -48,8 +48,8 @@ type coordinator struct {
 type shard struct {
 	*groups.Shard
 	partition int32
-	log       *partition // that partition
-	node      int32      // the coordinator: leader of the partition
+	log       *metadata.Partition // that partition
+	node      int32               // the coordinator: leader of the partition
 	waiting   map[groups.Ticket]*waitingRequest
 	seed      rand.PCG  // of random
 	random    rand.Rand // the shard's
@@ -70,27 +70,16 @@ func newCoordinator(d coordinatorDeps, o coordinatorOptions) *coordinator {
 // readConfig gathers what the shards must know of the settings and the options.
 func (co *coordinator) readConfig() groups.Config {
 	o := &co.options
-	cfg := co.Meta.clusterDerived().groups
+	cfg := co.Meta.ClusterConfig().Groups
 	cfg.Prompt = !o.KafkaTimings
 	_, cfg.InitialRebalanceDelaySet = o.Config["group.initial.rebalance.delay.ms"]
 	_, cfg.ConsumerHeartbeatSet = o.Config["group.consumer.heartbeat.interval.ms"]
 	_, cfg.ConsumerAssignmentSet = o.Config["group.consumer.assignment.interval.ms"]
-	cfg.GroupConfig = co.Meta.config.GroupSetting
+	cfg.GroupConfig = co.Meta.Configs.GroupSetting
 	for _, a := range o.Assignors {
 		cfg.Assignors = append(cfg.Assignors, guardAssignor(co.Env, a))
 	}
 	return cfg
-}
-
-// serverAssignor is one of Kafka's own, by its name or its class's.
-func serverAssignor(name string) assignors.ServerAssignor {
-	switch name {
-	case "uniform", "org.apache.kafka.coordinator.group.assignor.UniformAssignor":
-		return assignors.NewUniform()
-	case "range", "org.apache.kafka.coordinator.group.assignor.RangeAssignor":
-		return assignors.NewServerRange()
-	}
-	return nil
 }
 
 func (co *coordinator) configChanged() {
@@ -114,10 +103,10 @@ func groupPartition(group string, partitions int) int32 {
 // partitionOf is the partition of __consumer_offsets that holds a group. While there is no such topic, it is that of
 // one with as many partitions as the settings of the asked node give it.
 func (co *coordinator) partitionOf(node int32, group string) int32 {
-	if t := co.Meta.Load().topic(protocol.OffsetsTopic); t != nil {
-		return groupPartition(group, len(t.partitions))
+	if t := co.Meta.Load().Topic(protocol.OffsetsTopic); t != nil {
+		return groupPartition(group, len(t.Partitions))
 	}
-	return groupPartition(group, int(co.Meta.settings(node).Int32("offsets.topic.num.partitions")))
+	return groupPartition(group, int(co.Meta.Values(node).Int32("offsets.topic.num.partitions")))
 }
 
 // shardOf finds the shard of a group on a node. The code is NOT_COORDINATOR where the node doesn't coordinate it, or there
@@ -133,30 +122,30 @@ func (co *coordinator) shardOf(node int32, group string) (*shard, wire.Code) {
 // metadataChanged follows the leaders of __consumer_offsets and shows the shards the new picture.
 func (co *coordinator) metadataChanged(now time.Time) {
 	m := co.Meta.Load()
-	t := m.topic(protocol.OffsetsTopic)
+	t := m.Topic(protocol.OffsetsTopic)
 	for _, index := range co.order {
-		if sh := co.shards[index]; t.partition(index) != sh.log { // the topic was deleted, and perhaps made anew
+		if sh := co.shards[index]; t.Partition(index) != sh.log { // the topic was deleted, and perhaps made anew
 			co.unload(now, sh)
 		}
 	}
 	if t != nil {
-		for _, p := range t.partitions {
+		for _, p := range t.Partitions {
 			co.follow(now, p)
 		}
 	}
 	for _, p := range co.order {
 		sh := co.shards[p]
 		co.dirty[p] = struct{}{} // held heartbeats may have news
-		sh.SetReadOnly(sh.log.underMinISR())
-		co.apply(now, sh, sh.MetadataChanged(now, m.forGroups()))
+		sh.SetReadOnly(sh.log.UnderMinISR())
+		co.apply(now, sh, sh.MetadataChanged(now, m.ForGroups()))
 	}
 	co.observer.TopicsChanged()
 }
 
 // follow makes the leader of a partition of __consumer_offsets its coordinator.
-func (co *coordinator) follow(now time.Time, p *partition) {
-	leader := p.state.Load().leader
-	sh := co.shards[p.index]
+func (co *coordinator) follow(now time.Time, p *metadata.Partition) {
+	leader := p.State.Load().Leader
+	sh := co.shards[p.Index]
 	if sh != nil && sh.node == leader {
 		return
 	}
@@ -179,35 +168,35 @@ func (co *coordinator) unload(now time.Time, sh *shard) {
 }
 
 // load replays the partition's log into a fresh shard.
-func (co *coordinator) load(now time.Time, p *partition, node int32) {
-	sh := &shard{partition: p.index, log: p, node: node, waiting: map[groups.Ticket]*waitingRequest{}}
-	sh.seed.Seed(co.Meta.rand.Uint64(), uint64(p.index))
+func (co *coordinator) load(now time.Time, p *metadata.Partition, node int32) {
+	sh := &shard{partition: p.Index, log: p, node: node, waiting: map[groups.Ticket]*waitingRequest{}}
+	sh.seed.Seed(co.Meta.Rand.Uint64(), uint64(p.Index))
 	sh.random = *rand.New(&sh.seed)
 	sh.Shard = groups.NewShard(co.config, groups.Deps{
-		Partition: p.index,
+		Partition: p.Index,
 		Rand:      &sh.random,
-		Metadata:  co.Meta.Load().forGroups(),
+		Metadata:  co.Meta.Load().ForGroups(),
 
-		MaxBatchBytes: p.maxBatchBytes,
+		MaxBatchBytes: p.MaxBatchBytes,
 		ClientTime:    time.Now,
 	})
 	if err := co.replay(p, sh.Shard); err != nil {
-		co.Runner.Bug("the log of %s-%d can't be read back: %v", protocol.OffsetsTopic, p.index, err)
+		co.Runner.Bug("the log of %s-%d can't be read back: %v", protocol.OffsetsTopic, p.Index, err)
 	}
-	sh.SetReadOnly(p.underMinISR())
-	sh.Resteer(co.steering[p.index])
-	delete(co.steering, p.index)
+	sh.SetReadOnly(p.UnderMinISR())
+	sh.Resteer(co.steering[p.Index])
+	delete(co.steering, p.Index)
 	co.reorder(now, sh)
-	co.shards[p.index] = sh
-	if i, there := slices.BinarySearch(co.order, p.index); !there {
-		co.order = slices.Insert(co.order, i, p.index)
+	co.shards[p.Index] = sh
+	if i, there := slices.BinarySearch(co.order, p.Index); !there {
+		co.order = slices.Insert(co.order, i, p.Index)
 	}
 	co.apply(now, sh, sh.Loaded(now))
 }
 
 // replay feeds a partition's log to a shard.
-func (co *coordinator) replay(p *partition, s *groups.Shard) error {
-	return p.eachRecord(co.Meta.loopCodecs(), func(r partitionlog.Record) error {
+func (co *coordinator) replay(p *metadata.Partition, s *groups.Shard) error {
+	return p.EachRecord(co.Meta.LoopCodecs(), func(r partitionlog.Record) error {
 		if r.Control {
 			if m, ok := partitionlog.ParseMarker(r); ok {
 				s.ReplayMarker(r.Offset, r.ProducerID, m.Commit)
@@ -271,7 +260,7 @@ func (co *coordinator) write(now time.Time, sh *shard, b groups.Batch) {
 		recs[i] = partitionlog.Record{Timestamp: now.UnixMilli(), Key: r.Key, Value: r.Value}
 	}
 	o := partitionlog.BatchOptions{
-		Codecs: co.Meta.loopCodecs(), Codec: co.Meta.derived(sh.node).offsetsCodec,
+		Codecs: co.Meta.LoopCodecs(), Codec: co.Meta.BrokerConfig(sh.node).OffsetsCodec,
 		Idempotent: true, ProducerID: -1, ProducerEpoch: -1, // Kafka's coordinator has a base sequence of 0 without a producer, too
 	}
 	if b.ProducerID >= 0 {
@@ -279,7 +268,7 @@ func (co *coordinator) write(now time.Time, sh *shard, b groups.Batch) {
 	}
 	batch, err := partitionlog.BuildBatch(recs, o)
 	if err == nil {
-		err = sh.log.appendInternal(now, batch)
+		err = sh.log.AppendInternal(now, batch)
 	}
 	if err != nil {
 		co.Runner.Bug("a batch of %d records can't be written to %s-%d: %v", len(recs), protocol.OffsetsTopic, sh.partition, err)

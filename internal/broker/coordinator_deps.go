@@ -7,13 +7,14 @@ import (
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
+	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
 // coordinatorDeps lists what the coordinators need from lower layers.
 type coordinatorDeps struct {
 	eventloop.Env
-	Meta    *store
+	Meta    *metadata.Store
 	Journal *journal.Journal
 	Fetches *fetchPulses
 }

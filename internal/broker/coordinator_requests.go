@@ -97,11 +97,11 @@ func (co *coordinator) handle(w *waitingRequest, node int32, group string) {
 // unreached answers a request for whose group this node has no shard. On the loop.
 func (co *coordinator) unreached(cmd groups.Command, code wire.Code) kmsg.Response {
 	m := co.Meta.Load()
-	if m.topic(protocol.OffsetsTopic) == nil && m.topic(protocol.TransactionsTopic) == nil {
+	if m.Topic(protocol.OffsetsTopic) == nil && m.Topic(protocol.TransactionsTopic) == nil {
 		// Kafka asks the transaction coordinator first, whether the offsets belong to a transaction.
 		cmd.Verify = func() int16 { return int16(wire.CoordinatorNotAvailable) }
 	}
-	return groups.Unreached(co.config, m.forGroups(), cmd, int16(code))
+	return groups.Unreached(co.config, m.ForGroups(), cmd, int16(code))
 }
 
 // ask gives the shard of a group a request that is always answered at once. On the loop.

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -36,7 +37,7 @@ func TestGroupPartition(t *testing.T) {
 // the topic exists or not.
 func TestOrderOfManyGroups(t *testing.T) {
 	t.Parallel()
-	cl := dialRaw(t, startCluster(t, Options{Topics: []TopicSpec{{Name: "t", Partitions: 1}}, Config: map[string]string{"offsets.topic.num.partitions": "4"}}))
+	cl := dialRaw(t, startCluster(t, Options{Topics: []metadata.TopicSpec{{Name: "t", Partitions: 1}}, Config: map[string]string{"offsets.topic.num.partitions": "4"}}))
 	asked := omNames("alpha beta gamma delta eps zeta eta theta iota kappa lambda mu nu xi omicron pi rho sigma tau upsilon phi chi psi omega")
 	described := omNames("gamma kappa xi pi delta eps mu tau upsilon chi alpha beta zeta eta theta psi iota lambda nu omicron rho sigma phi omega")
 	deleted := omNames("gamma pi kappa xi eps upsilon mu tau chi delta zeta alpha beta psi theta eta omicron omega phi nu rho iota lambda sigma")

@@ -7,6 +7,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
+	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/ledger"
 	"github.com/fakekafka/fakekafka/internal/wire"
 	"github.com/fakekafka/fakekafka/transactions"
@@ -22,7 +23,7 @@ type TxnVerifier interface {
 // dataDeps lists what a Handler needs.
 type dataDeps struct {
 	eventloop.Env
-	Meta    *store
+	Meta    *metadata.Store
 	Journal *journal.Journal
 	Ledger  *ledger.Ledger
 	Txns    TxnVerifier

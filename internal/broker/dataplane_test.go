@@ -15,6 +15,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
+	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/wire"
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
@@ -145,7 +146,7 @@ func fetchRequest(topic string, wait time.Duration, partitions ...int32) *kmsg.F
 
 func TestProduceAndFetch(t *testing.T) {
 	t.Parallel()
-	c := startCluster(t, Options{Topics: []TopicSpec{{Name: "orders", Partitions: 3}}})
+	c := startCluster(t, Options{Topics: []metadata.TopicSpec{{Name: "orders", Partitions: 3}}})
 	a, b := dialRaw(t, c), dialRaw(t, c)
 
 	waiting := fetchRequest("orders", 20*time.Second, 0, 1, 2)
@@ -162,7 +163,7 @@ func TestProduceAndFetch(t *testing.T) {
 
 func TestSessionWaits(t *testing.T) {
 	t.Parallel()
-	c := startCluster(t, Options{Topics: []TopicSpec{{Name: "orders", Partitions: 3}}})
+	c := startCluster(t, Options{Topics: []metadata.TopicSpec{{Name: "orders", Partitions: 3}}})
 	a, b := dialRaw(t, c), dialRaw(t, c)
 	open := fetchRequest("orders", 0, 0, 1, 2)
 	open.SessionEpoch = 0
@@ -203,7 +204,7 @@ func TestSessionWaits(t *testing.T) {
 // A request that another one overtakes on the same session goes on waiting for what it had asked, and then is told so.
 func TestOvertakenWhileWaiting(t *testing.T) {
 	t.Parallel()
-	c := startCluster(t, Options{Topics: []TopicSpec{{Name: "orders", Partitions: 2}}})
+	c := startCluster(t, Options{Topics: []metadata.TopicSpec{{Name: "orders", Partitions: 2}}})
 	a, b, p := dialRaw(t, c), dialRaw(t, c), dialRaw(t, c)
 	open := fetchRequest("orders", 0, 0, 1)
 	open.SessionEpoch = 0
@@ -230,7 +231,7 @@ func TestOvertakenWhileWaiting(t *testing.T) {
 // no error, as the session's epoch did not move.
 func TestEmptiedWhileWaiting(t *testing.T) {
 	t.Parallel()
-	c := startCluster(t, Options{Topics: []TopicSpec{{Name: "orders", Partitions: 2}}})
+	c := startCluster(t, Options{Topics: []metadata.TopicSpec{{Name: "orders", Partitions: 2}}})
 	a, b, p := dialRaw(t, c), dialRaw(t, c), dialRaw(t, c)
 	open := fetchRequest("orders", 0, 0, 1)
 	open.SessionEpoch = 0
@@ -242,7 +243,7 @@ func TestEmptiedWhileWaiting(t *testing.T) {
 	emptying := fetchRequest("orders", 0)
 	emptying.SessionID, emptying.SessionEpoch = id, 2
 	forgotten := kmsg.NewFetchRequestForgottenTopic()
-	forgotten.Topic, forgotten.TopicID, forgotten.Partitions = "orders", c.Meta.Load().topic("orders").id, []int32{0, 1}
+	forgotten.Topic, forgotten.TopicID, forgotten.Partitions = "orders", c.Meta.Load().Topic("orders").ID, []int32{0, 1}
 	emptying.ForgottenTopics = append(emptying.ForgottenTopics, forgotten)
 	got := b.ask(emptying).(*kmsg.FetchResponse)
 	require.Zero(t, got.ErrorCode)
@@ -259,7 +260,7 @@ func TestEmptiedWhileWaiting(t *testing.T) {
 // A session that a consumer and a follower take turns with: what one was told is nothing to the other.
 func TestSessionOfAConsumerAndAFollower(t *testing.T) {
 	t.Parallel()
-	c := startCluster(t, Options{Topics: []TopicSpec{{Name: "orders", Partitions: 2}}})
+	c := startCluster(t, Options{Topics: []metadata.TopicSpec{{Name: "orders", Partitions: 2}}})
 	a := dialRaw(t, c)
 	ask := func(id, epoch, replica int32, partitions ...int32) *kmsg.FetchResponse {
 		req := fetchRequest("orders", 0, partitions...)
@@ -282,7 +283,7 @@ func TestSessionOfAConsumerAndAFollower(t *testing.T) {
 // Watching must not leave anything behind on partitions that nothing ever happens to.
 func TestNobodyWatchesForClosedSessions(t *testing.T) {
 	t.Parallel()
-	c := startCluster(t, Options{Topics: []TopicSpec{{Name: "orders", Partitions: 2}}})
+	c := startCluster(t, Options{Topics: []metadata.TopicSpec{{Name: "orders", Partitions: 2}}})
 	a := dialRaw(t, c)
 	for range 5 {
 		open := fetchRequest("orders", 0, 0, 1)
@@ -296,10 +297,10 @@ func TestNobodyWatchesForClosedSessions(t *testing.T) {
 	}
 	short := fetchRequest("orders", 2*time.Millisecond, 0, 1)
 	a.ask(short)
-	for _, p := range c.Meta.Load().topic("orders").partitions {
-		p.mu.Lock()
+	for _, p := range c.Meta.Load().Topic("orders").Partitions {
+		p.Mu.Lock()
 		require.Zero(t, p.Watchers())
-		p.mu.Unlock()
+		p.Mu.Unlock()
 	}
 }
 
@@ -307,7 +308,7 @@ func TestNobodyWatchesForClosedSessions(t *testing.T) {
 func BenchmarkFullFetch(b *testing.B) {
 	for _, n := range []int32{1, 100, 10_000} {
 		b.Run(fmt.Sprintf("partitions=%d", n), func(b *testing.B) {
-			c := startCluster(b, Options{Topics: []TopicSpec{{Name: "wide", Partitions: n}}})
+			c := startCluster(b, Options{Topics: []metadata.TopicSpec{{Name: "wide", Partitions: n}}})
 			raw := dialRaw(b, c)
 			all := make([]int32, n)
 			for i := range all {
@@ -330,7 +331,7 @@ func BenchmarkSessionFetch(b *testing.B) {
 	for _, n := range []int32{1, 100, 10_000, 100_000} {
 		for _, active := range []bool{false, true} {
 			b.Run(fmt.Sprintf("active=%v/partitions=%d", active, n), func(b *testing.B) {
-				c := startCluster(b, Options{Topics: []TopicSpec{{Name: "wide", Partitions: n}}})
+				c := startCluster(b, Options{Topics: []metadata.TopicSpec{{Name: "wide", Partitions: n}}})
 				raw := dialRaw(b, c)
 				all := make([]int32, n)
 				for i := range all {
@@ -349,7 +350,7 @@ func BenchmarkSessionFetch(b *testing.B) {
 					return raw.ask(req).(*kmsg.FetchResponse)
 				}
 				batch := oneBatch(b, 1, 100)
-				p := c.Meta.Load().topic("wide").partitions[n/2]
+				p := c.Meta.Load().Topic("wide").Partitions[n/2]
 				b.ReportAllocs()
 				b.ResetTimer()
 				for b.Loop() {
@@ -357,7 +358,7 @@ func BenchmarkSessionFetch(b *testing.B) {
 						next(none)
 						continue
 					}
-					_, err := p.append(time.Now().UnixMilli(), append([]byte(nil), batch...), partitionlog.AppendOptions{})
+					_, err := p.Append(time.Now().UnixMilli(), append([]byte(nil), batch...), partitionlog.AppendOptions{})
 					if err != nil {
 						b.Fatal(err)
 					}
@@ -374,11 +375,11 @@ func BenchmarkSessionFetch(b *testing.B) {
 
 // BenchmarkFetchRandom reads so much at random offsets of a log of 100 MB in batches of 14 KB.
 func BenchmarkFetchRandom(b *testing.B) {
-	c := startCluster(b, Options{Topics: []TopicSpec{{Name: "orders", Partitions: 1}}})
-	p := c.Meta.Load().topic("orders").partitions[0]
+	c := startCluster(b, Options{Topics: []metadata.TopicSpec{{Name: "orders", Partitions: 1}}})
+	p := c.Meta.Load().Topic("orders").Partitions[0]
 	const batches = 7000
 	for range batches {
-		if _, err := p.append(time.Now().UnixMilli(), oneBatch(b, 100, 130), partitionlog.AppendOptions{}); err != nil {
+		if _, err := p.Append(time.Now().UnixMilli(), oneBatch(b, 100, 130), partitionlog.AppendOptions{}); err != nil {
 			b.Fatal(err)
 		}
 	}
@@ -406,7 +407,7 @@ func BenchmarkFetchRandom(b *testing.B) {
 func TestMemoryBound(t *testing.T) {
 	t.Parallel()
 	const limit = 2 << 20
-	c := startCluster(t, Options{MaxMemory: limit, Topics: []TopicSpec{{Name: "big", Partitions: 2}, {Name: "small", Partitions: 1}}})
+	c := startCluster(t, Options{MaxMemory: limit, Topics: []metadata.TopicSpec{{Name: "big", Partitions: 2}, {Name: "small", Partitions: 1}}})
 	a := dialRaw(t, c)
 	a.produce("small", 0, oneBatch(t, 1, 100))
 	last := map[int32]int64{}
@@ -415,39 +416,39 @@ func TestMemoryBound(t *testing.T) {
 		last[p] = a.produce("big", p, oneBatch(t, 1, 16<<10)) + 1
 		c.Loop.Do(func() {}) // what the append has set off is done
 		total := int64(0)
-		c.Meta.eachPartition(func(p *partition) {
-			p.mu.Lock()
-			total += p.log.Size()
-			p.mu.Unlock()
+		c.Meta.EachPartition(func(p *metadata.Partition) {
+			p.Mu.Lock()
+			total += p.Log.Size()
+			p.Mu.Unlock()
 		})
 		require.LessOrEqual(t, total, int64(limit))
 	}
 	m := c.Meta.Load()
-	for i, p := range m.topic("big").partitions {
-		require.Positive(t, p.log.LogStart())
-		require.Equal(t, last[int32(i)], p.log.End())
-		require.Greater(t, p.log.Size(), int64(limit)/4)
+	for i, p := range m.Topic("big").Partitions {
+		require.Positive(t, p.Log.LogStart())
+		require.Equal(t, last[int32(i)], p.Log.End())
+		require.Greater(t, p.Log.Size(), int64(limit)/4)
 	}
-	require.Zero(t, m.topic("small").partitions[0].log.LogStart())
+	require.Zero(t, m.Topic("small").Partitions[0].Log.LogStart())
 	require.True(t, slices.ContainsFunc(c.Journal.History(""), func(e groups.Event) bool { return e.Kind == journal.EventDropped }))
 }
 
 // A leader that moves ends the wait of a fetch, and its answer, as that of a produce, says where the leader is now (KIP-951).
 func TestLeaderMovesWhileAFetchWaits(t *testing.T) {
 	t.Parallel()
-	c := startCluster(t, Options{Brokers: 2, Racks: []string{"a", "b"}, Topics: []TopicSpec{{Name: "orders", Partitions: 1}}})
-	p := c.Meta.Load().topic("orders").partitions[0]
-	leader := p.state.Load().leader
+	c := startCluster(t, Options{Brokers: 2, Racks: []string{"a", "b"}, Topics: []metadata.TopicSpec{{Name: "orders", Partitions: 1}}})
+	p := c.Meta.Load().Topic("orders").Partitions[0]
+	leader := p.State.Load().Leader
 	require.Equal(t, int32(1), leader, "the raw client talks to broker 1")
 	a, b := dialRaw(t, c), dialRaw(t, c)
 
 	req := fetchRequest("orders", 20*time.Second, 0)
 	req.Version = 16
-	req.Topics[0].Topic, req.Topics[0].TopicID = "", p.id
+	req.Topics[0].Topic, req.Topics[0].TopicID = "", p.TopicID
 	a.send(req)
 	require.Eventually(t, func() bool {
-		p.mu.Lock()
-		defer p.mu.Unlock()
+		p.Mu.Lock()
+		defer p.Mu.Unlock()
 		return p.Watchers() == 1
 	}, 10*time.Second, time.Millisecond)
 	require.NoError(t, c.Meta.MoveLeader("orders", 0, 2))
@@ -470,13 +471,13 @@ func TestLeaderMovesWhileAFetchWaits(t *testing.T) {
 // A client that goes away while its fetch waits is noticed, however long the fetch would wait.
 func TestClientGoneWhileAFetchWaits(t *testing.T) {
 	t.Parallel()
-	c := startCluster(t, Options{Topics: []TopicSpec{{Name: "orders", Partitions: 1}}})
+	c := startCluster(t, Options{Topics: []metadata.TopicSpec{{Name: "orders", Partitions: 1}}})
 	a := dialRaw(t, c)
 	a.send(fetchRequest("orders", time.Hour, 0))
-	p := c.Meta.Load().topic("orders").partitions[0]
+	p := c.Meta.Load().Topic("orders").Partitions[0]
 	watched := func() int {
-		p.mu.Lock()
-		defer p.mu.Unlock()
+		p.Mu.Lock()
+		defer p.Mu.Unlock()
 		return p.Watchers()
 	}
 	require.Eventually(t, func() bool { return watched() == 1 }, 10*time.Second, time.Millisecond)
@@ -487,7 +488,7 @@ func TestClientGoneWhileAFetchWaits(t *testing.T) {
 // The log keeps the bytes that came in: what it stores of a large batch lies in the request's frame, and a read hands out the same.
 func TestProduceKeepsTheFrame(t *testing.T) {
 	t.Parallel()
-	c := startCluster(t, Options{Topics: []TopicSpec{{Name: "orders", Partitions: 1}}})
+	c := startCluster(t, Options{Topics: []metadata.TopicSpec{{Name: "orders", Partitions: 1}}})
 	req := produceRequest("orders", 0, oneBatch(t, 1, 800<<10))
 	frame := rawFormatter.AppendRequest(nil, req, 1)[4:]
 	frame = slices.Clip(append(make([]byte, 0, len(frame)), frame...))
@@ -501,17 +502,17 @@ func TestProduceKeepsTheFrame(t *testing.T) {
 	require.NoError(t, err)
 	require.Zero(t, ans.(*kmsg.ProduceResponse).Topics[0].Partitions[0].ErrorCode)
 
-	p := c.Meta.Load().topic("orders").partitions[0]
-	p.mu.Lock()
-	defer p.mu.Unlock()
+	p := c.Meta.Load().Topic("orders").Partitions[0]
+	p.Mu.Lock()
+	defer p.Mu.Unlock()
 	inFrame := func(b []byte) bool {
 		at := uintptr(unsafe.Pointer(&b[0]))
 		return at >= uintptr(unsafe.Pointer(&frame[0])) && at+uintptr(len(b)) <= uintptr(unsafe.Pointer(&frame[0]))+uintptr(len(frame))
 	}
-	for b := range p.log.Batches(0) {
+	for b := range p.Log.Batches(0) {
 		require.True(t, inFrame(b), "the kept batch")
 	}
-	got := p.log.Read(partitionlog.ReadOptions{MaxBytes: 1 << 20, First: true, CurrentLeaderEpoch: -1, LastFetchedEpoch: -1})
+	got := p.Log.Read(partitionlog.ReadOptions{MaxBytes: 1 << 20, First: true, CurrentLeaderEpoch: -1, LastFetchedEpoch: -1})
 	require.Len(t, got.Records, 1)
 	require.True(t, inFrame(got.Records[0]), "what a fetch writes")
 }

@@ -6,16 +6,17 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
 // A request that found its partition before the topic was deleted sees no empty log.
 func TestRequestsRaceADeletion(t *testing.T) {
 	t.Parallel()
-	c := startCluster(t, Options{Topics: []TopicSpec{{Name: "t", Partitions: 1}}})
+	c := startCluster(t, Options{Topics: []metadata.TopicSpec{{Name: "t", Partitions: 1}}})
 	client := dialRaw(t, c)
 	require.Zero(t, client.produce("t", 0, oneBatch(t, 3, 10)))
-	c.Meta.Load().partition("t", 0).delete() // and its name is still known, as to the request
+	c.Meta.Load().Partition("t", 0).Delete() // and its name is still known, as to the request
 
 	list := kmsg.NewPtrListOffsetsRequest()
 	list.Version = 7
@@ -51,8 +52,8 @@ func TestRequestsRaceADeletion(t *testing.T) {
 // So does a test's own call, which says why it did nothing.
 func TestHandleCallsRaceADeletion(t *testing.T) {
 	t.Parallel()
-	c := startCluster(t, Options{Topics: []TopicSpec{{Name: "t", Partitions: 1, Configs: map[string]string{"cleanup.policy": "compact"}}}})
-	c.Meta.Load().partition("t", 0).delete()
+	c := startCluster(t, Options{Topics: []metadata.TopicSpec{{Name: "t", Partitions: 1, Configs: map[string]string{"cleanup.policy": "compact"}}}})
+	c.Meta.Load().Partition("t", 0).Delete()
 
 	require.EqualError(t, c.Meta.DeleteRecordsTo("t", 0, 1), `topic "t" was deleted meanwhile`)
 	require.EqualError(t, c.Meta.CompactTopic("t"), `topic "t" was deleted meanwhile`)

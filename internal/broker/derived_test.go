@@ -8,13 +8,14 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
 // Clusters that set nothing share their settings and what is made of them; what one of them alters, while others start and are asked, is its own.
 func TestWhatAClusterAltersIsItsOwn(t *testing.T) {
 	t.Parallel()
-	topics := []TopicSpec{{Name: "orders", Partitions: 1}}
+	topics := []metadata.TopicSpec{{Name: "orders", Partitions: 1}}
 	alter := func(raw *rawClient, kind kmsg.ConfigResourceType, name, setting, value string) {
 		req := kmsg.NewPtrIncrementalAlterConfigsRequest()
 		res := kmsg.NewIncrementalAlterConfigsRequestResource()
@@ -26,10 +27,10 @@ func TestWhatAClusterAltersIsItsOwn(t *testing.T) {
 	}
 	inForce := func(c *Cluster) []any {
 		var topic any
-		c.Loop.Inspect(func() { topic = *c.Meta.Load().topic("orders").configs })
-		d := *c.Meta.derived(1)
-		d.groups.GroupConfig = nil
-		return []any{d, topic, c.Meta.settings(1).Int("num.partitions")}
+		c.Loop.Inspect(func() { topic = *c.Meta.Load().Topic("orders").Configs })
+		d := *c.Meta.BrokerConfig(1)
+		d.Groups.GroupConfig = nil
+		return []any{d, topic, c.Meta.Values(1).Int("num.partitions")}
 	}
 	witness := startCluster(t, Options{Topics: topics})
 	before := inForce(witness)
@@ -43,11 +44,11 @@ func TestWhatAClusterAltersIsItsOwn(t *testing.T) {
 			alter(raw, kmsg.ConfigResourceTypeBroker, "1", "max.connections", strconv.Itoa(n))
 			alter(raw, kmsg.ConfigResourceTypeBroker, "", "log.retention.ms", strconv.Itoa(n))
 			alter(raw, kmsg.ConfigResourceTypeTopic, "orders", "max.message.bytes", strconv.Itoa(n))
-			if d := c.Meta.derived(1); d.log.ProducerIDExpirationMs != int64(n) || d.maxConnections != n {
+			if d := c.Meta.BrokerConfig(1); d.Log.ProducerIDExpirationMs != int64(n) || d.MaxConnections != n {
 				t.Errorf("cluster %d has %+v", i, d)
 			}
 			c.Loop.Inspect(func() {
-				if got := c.Meta.Load().topic("orders").configs; got.RetentionMs != int64(n) || int(got.MaxMessageBytes) != n {
+				if got := c.Meta.Load().Topic("orders").Configs; got.RetentionMs != int64(n) || int(got.MaxMessageBytes) != n {
 					t.Errorf("cluster %d: %+v", i, got)
 				}
 			})

@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -14,7 +15,7 @@ import (
 
 func TestDifferenceNullRecordsAreAnswered(t *testing.T) {
 	t.Parallel()
-	cl := dialRaw(t, startCluster(t, Options{Topics: []TopicSpec{{Name: "t", Partitions: 1}}}))
+	cl := dialRaw(t, startCluster(t, Options{Topics: []metadata.TopicSpec{{Name: "t", Partitions: 1}}}))
 	resp := cl.ask(produceRequest("t", 0, nil)).(*kmsg.ProduceResponse)
 	require.Equal(t, int16(wire.InvalidRecord), resp.Topics[0].Partitions[0].ErrorCode)
 	require.EqualValues(t, 0, cl.produce("t", 0, oneBatch(t, 1, 1)), "nothing was stored")
@@ -22,7 +23,7 @@ func TestDifferenceNullRecordsAreAnswered(t *testing.T) {
 
 func TestDifferenceWhatStandsTwiceIsAnswered(t *testing.T) {
 	t.Parallel()
-	cl := dialRaw(t, startCluster(t, Options{Topics: []TopicSpec{{Name: "t", Partitions: 1}}}))
+	cl := dialRaw(t, startCluster(t, Options{Topics: []metadata.TopicSpec{{Name: "t", Partitions: 1}}}))
 
 	alter := kmsg.NewPtrAlterConfigsRequest()
 	for range 2 {
@@ -130,7 +131,7 @@ func TestDifferenceRegexesOfManyRepetitions(t *testing.T) {
 func TestDifferenceALostAssignmentIsGivenAgain(t *testing.T) {
 	t.Parallel()
 	for _, timings := range []bool{false, true} {
-		k := startCluster(t, Options{KafkaTimings: timings, Topics: []TopicSpec{{Name: "orders", Partitions: 2}}})
+		k := startCluster(t, Options{KafkaTimings: timings, Topics: []metadata.TopicSpec{{Name: "orders", Partitions: 2}}})
 		first, second := dialRaw(t, k), dialRaw(t, k)
 		find := kmsg.NewPtrFindCoordinatorRequest()
 		find.CoordinatorKey = "g"
@@ -156,7 +157,7 @@ func TestDifferenceALostAssignmentIsGivenAgain(t *testing.T) {
 
 func TestDifferenceWhatARefusedWriteLeavesIsListedOnce(t *testing.T) {
 	t.Parallel()
-	cl := dialRaw(t, startCluster(t, Options{Topics: []TopicSpec{{Name: "t", Partitions: 1}}}))
+	cl := dialRaw(t, startCluster(t, Options{Topics: []metadata.TopicSpec{{Name: "t", Partitions: 1}}}))
 	find := kmsg.NewPtrFindCoordinatorRequest()
 	find.CoordinatorKey = "g"
 	cl.ask(find)

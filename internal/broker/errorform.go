@@ -11,7 +11,7 @@ import (
 // top, or in every entry that was asked for. Where there is no such place the answer just looks empty, as Kafka's does.
 func (in *injector) errorForm(r *request, code wire.Code) protocol.Response {
 	if req, ok := r.body.(*kmsg.DescribeLogDirsRequest); ok && code == wire.KafkaStorageError {
-		return protocol.OfflineLogDir(req, in.Meta.logDir(r.nodeID))
+		return protocol.OfflineLogDir(req, in.Meta.LogDir(r.nodeID))
 	}
 	return protocol.ErrorResponse(r.body, code)
 }

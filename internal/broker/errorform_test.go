@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
@@ -164,7 +165,7 @@ func TestErrorsStandAtTheirLevel(t *testing.T) {
 // A rule fails requests of every API that is served, with every error that it has.
 func TestFailActsOnEveryServedAPI(t *testing.T) {
 	t.Parallel()
-	c := startCluster(t, Options{Topics: []TopicSpec{{Name: "orders", Partitions: 1}}})
+	c := startCluster(t, Options{Topics: []metadata.TopicSpec{{Name: "orders", Partitions: 1}}})
 	raw := dialRaw(t, c)
 	for key, handle := range handlers() {
 		if handle == nil {
@@ -180,7 +181,7 @@ func TestFailActsOnEveryServedAPI(t *testing.T) {
 			c.Faults.AddRule(rule)
 			req := filled(key, version)
 			if f, ok := req.(*kmsg.FetchRequest); ok { // fails the partitions that there are
-				f.Topics[0].TopicID = c.Meta.Load().topic("orders").id
+				f.Topics[0].TopicID = c.Meta.Load().Topic("orders").ID
 			}
 			require.Contains(t, codesIn(raw.ask(req)), code, "%s v%d", key, version)
 			require.Equal(t, 1, rule.Acted())

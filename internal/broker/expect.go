@@ -23,7 +23,7 @@ func (co *coordinator) Expected(group string) Expectation { return co.expected[g
 
 // reorder gives a fresh shard the orders of the test for its groups.
 func (co *coordinator) reorder(now time.Time, sh *shard) {
-	partitions := len(co.Meta.Load().topic(protocol.OffsetsTopic).partitions)
+	partitions := len(co.Meta.Load().Topic(protocol.OffsetsTopic).Partitions)
 	for _, group := range sorted.Keys(co.holds) {
 		if groupPartition(group, partitions) == sh.partition {
 			for _, step := range co.holds[group] {

@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/memnet"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
@@ -53,7 +54,7 @@ func TestFastForwardAfterClose(t *testing.T) {
 // way, at its time, that the offsets' retention is over.
 func TestFastForwardPassesIdleCleanUp(t *testing.T) {
 	t.Parallel()
-	c := startCluster(t, Options{Topics: []TopicSpec{{Name: "t", Partitions: 1}}})
+	c := startCluster(t, Options{Topics: []metadata.TopicSpec{{Name: "t", Partitions: 1}}})
 	cl := dialNode(t, c, coordinatorOf(t, c, "g"))
 	require.Equal(t, wire.None, simpleCommit(t, cl, "g", 6))
 	steps := 0

@@ -14,15 +14,15 @@ func (f *fetching) recordRead(t *target, next int64) (again bool) {
 		return false
 	}
 	r, p := f.r, t.p
-	out := p.deliveries.Fetch(ledger.Fetch{
+	out := p.Deliveries.Fetch(ledger.Fetch{
 		Conn: ledger.Conn{Broker: r.nodeID, Done: r.peer.Done()}, Client: r.client,
 		Arrived: t.arrived, First: t.unread, Offset: t.part.FetchOffset, Next: next,
-	}, p.ledgerView())
+	}, p.LedgerView())
 	t.unread = false
 	for group, text := range out.Skips {
 		f.h.Journal.Post(groups.Event{
 			Group: group, Kind: journal.EventSkipped, ClientID: r.client, Offset: t.part.FetchOffset,
-			Partitions: map[string][]int32{p.topic: {p.index}}, Cause: text,
+			Partitions: map[string][]int32{p.Topic: {p.Index}}, Cause: text,
 		})
 	}
 	if out.Positioned {
@@ -36,9 +36,9 @@ func (f *fetching) recordRead(t *target, next int64) (again bool) {
 func (f *fetching) recordWithheld() {
 	for i, t := range f.targets {
 		if next := f.results[i].withheld; next > 0 {
-			t.p.mu.Lock()
+			t.p.Mu.Lock()
 			f.recordRead(t, next)
-			t.p.mu.Unlock()
+			t.p.Mu.Unlock()
 		}
 	}
 }

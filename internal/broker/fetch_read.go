@@ -2,6 +2,7 @@ package broker
 
 import (
 	"github.com/fakekafka/fakekafka/fetchsession"
+	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/ledger"
 	"github.com/fakekafka/fakekafka/internal/wire"
@@ -13,10 +14,10 @@ type target struct {
 	part   *fetchsession.Partition
 	member *fetchsession.Member // nil outside a session
 	early  wire.Code            // found before any log was touched, and not looked at again in this request
-	p      *partition           // as last resolved; it may have been deleted since
+	p      *metadata.Partition  // as last resolved; it may have been deleted since
 
 	inbox *inbox // told when p changes
-	watchSlot
+	metadata.WatchSlot
 
 	begin     partitionlog.Position // where the last read began
 	counted   int64                 // bytes it adds to what a waiting fetch has
@@ -32,9 +33,9 @@ func (t *target) Changed() { t.inbox.put(t) }
 // release stops the watching.
 func (t *target) release() {
 	if p := t.p; p != nil {
-		p.mu.Lock()
-		p.unwatch(t)
-		p.mu.Unlock()
+		p.Mu.Lock()
+		p.Unwatch(t)
+		p.Mu.Unlock()
 	}
 }
 
@@ -50,13 +51,13 @@ type result struct {
 func (f *fetching) resolve(t *target) wire.Code {
 	m := f.h.Meta.Load()
 	if f.byID && t.part.Topic == "" {
-		topic := m.topicByID(t.part.TopicID)
+		topic := m.TopicByID(t.part.TopicID)
 		if topic == nil {
 			return wire.UnknownTopicID
 		}
-		t.part.Topic = topic.name // a session remembers it
+		t.part.Topic = topic.Name // a session remembers it
 	}
-	p := m.partition(t.part.Topic, t.part.Partition)
+	p := m.Partition(t.part.Topic, t.part.Partition)
 	if p == nil {
 		return wire.UnknownTopicOrPartition
 	}
@@ -71,7 +72,7 @@ func (f *fetching) resolve(t *target) wire.Code {
 func (f *fetching) start(t *target) {
 	t.early = wire.None
 	t.arrived, t.unread = ledger.Stamp{Seq: f.h.Ledger.Seq(), Wall: f.r.session.active.Load()}, true
-	if p := t.p; p == nil || p.deleted.Load() {
+	if p := t.p; p == nil || p.Deleted.Load() {
 		t.early = f.resolve(t)
 	}
 }
@@ -124,40 +125,40 @@ func (f *fetching) read(t *target, out *wire.FetchPartition, res *result, limit 
 		return
 	}
 	p := t.p
-	p.mu.Lock()
-	for p.deleted.Load() {
-		p.mu.Unlock()
+	p.Mu.Lock()
+	for p.Deleted.Load() {
+		p.Mu.Unlock()
 		// It went while the request waited. Its name may stand for another partition by now.
-		if p = f.h.Meta.Load().partition(part.Topic, part.Partition); p == nil {
+		if p = f.h.Meta.Load().Partition(part.Topic, part.Partition); p == nil {
 			*out = wire.NewFetchPartition(part.Partition, wire.UnknownTopicOrPartition)
 			return
 		}
 		t.p = p
-		p.mu.Lock()
+		p.Mu.Lock()
 	}
-	defer p.mu.Unlock()
+	defer p.Mu.Unlock()
 
-	s := p.state.Load()
+	s := p.State.Load()
 	fail := func(c wire.Code) { f.fail(out, part.Partition, s, c) }
-	if !s.hosted(f.r.nodeID) {
+	if !s.Hosted(f.r.nodeID) {
 		fail(wire.NotLeaderOrFollower)
 		return
 	}
-	if f.byID && p.id != part.TopicID {
+	if f.byID && p.TopicID != part.TopicID {
 		fail(wire.InconsistentTopicID)
 		return
 	}
 	if part.CurrentLeaderEpoch >= 0 {
-		if c := s.checkLeaderEpoch(part.CurrentLeaderEpoch); c != wire.None {
+		if c := s.CheckLeaderEpoch(part.CurrentLeaderEpoch); c != wire.None {
 			fail(c)
 			return
 		}
 	}
-	leads := s.leader == f.r.nodeID
+	leads := s.Leader == f.r.nodeID
 	if f.selector && leads {
-		if id := f.preferredReadReplica(s, p.log.LogStart(), p.log.End(), part.FetchOffset); id >= 0 {
+		if id := f.preferredReadReplica(s, p.Log.LogStart(), p.Log.End(), part.FetchOffset); id >= 0 {
 			*out = wire.NewFetchPartition(part.Partition, wire.None)
-			out.HighWatermark, out.LastStableOffset, out.LogStartOffset = p.log.HighWatermark(), p.log.LastStable(), p.log.LogStart()
+			out.HighWatermark, out.LastStableOffset, out.LogStartOffset = p.Log.HighWatermark(), p.Log.LastStable(), p.Log.LogStart()
 			out.PreferredReadReplica = id
 			return
 		}
@@ -166,7 +167,7 @@ func (f *fetching) read(t *target, out *wire.FetchPartition, res *result, limit 
 		fail(wire.NotLeaderOrFollower)
 		return
 	}
-	if f.follower && (f.replica == s.leader || !s.hosted(f.replica)) {
+	if f.follower && (f.replica == s.Leader || !s.Hosted(f.replica)) {
 		// Nobody knows this follower. One that knows the leader epoch must know something newer.
 		if part.CurrentLeaderEpoch >= 0 {
 			fail(wire.UnknownLeaderEpoch)
@@ -178,7 +179,7 @@ func (f *fetching) read(t *target, out *wire.FetchPartition, res *result, limit 
 	before := len(f.records)
 	o := f.options(part, leads)
 	o.MaxBytes, o.First, o.Into = limit, first, f.records
-	got := p.log.Read(o)
+	got := p.Log.Read(o)
 	t.begin = got.Start
 	if got.Code != partitionlog.CodeNone {
 		fail(wire.Code(got.Code))
@@ -213,7 +214,7 @@ func (f *fetching) read(t *target, out *wire.FetchPartition, res *result, limit 
 	}
 	res.readable = f.recordRead(t, next) || part.FetchOffset < end
 	if f.watches && !res.readable && res.bytes == 0 && !hint(out) {
-		p.watch(t) // it has nothing more to say, so the next request need not look at it
+		p.Watch(t) // it has nothing more to say, so the next request need not look at it
 	}
 }
 
@@ -227,9 +228,9 @@ func (f *fetching) options(part *fetchsession.Partition, leads bool) partitionlo
 }
 
 // fail is the answer of a partition whose reading failed.
-func (f *fetching) fail(out *wire.FetchPartition, index int32, s *partitionState, code wire.Code) {
+func (f *fetching) fail(out *wire.FetchPartition, index int32, s *metadata.PartitionState, code wire.Code) {
 	*out = wire.NewFetchPartition(index, code)
 	if f.r.version >= 16 && (code == wire.NotLeaderOrFollower || code == wire.FencedLeaderEpoch) {
-		out.CurrentLeader = wire.LeaderIDAndEpoch{LeaderID: s.leader, LeaderEpoch: s.epoch}
+		out.CurrentLeader = wire.LeaderIDAndEpoch{LeaderID: s.Leader, LeaderEpoch: s.Epoch}
 	}
 }

@@ -65,7 +65,7 @@ func (h *dataHandler) ResetSessions(broker int32) {
 	h.mu.Lock()
 	next := maps.Clone(*h.caches.Load())
 	old := next[broker]
-	next[broker] = &fetchSessions{h: h, broker: broker, slots: h.Meta.derived(broker).fetchSessionSlots}
+	next[broker] = &fetchSessions{h: h, broker: broker, slots: h.Meta.BrokerConfig(broker).FetchSessionSlots}
 	h.caches.Store(&next)
 	h.mu.Unlock()
 	if old != nil {

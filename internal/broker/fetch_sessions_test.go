@@ -8,6 +8,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
+	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/config"
 	"github.com/fakekafka/fakekafka/internal/ledger"
 	"github.com/fakekafka/fakekafka/internal/wire"
@@ -26,8 +27,8 @@ func TestFirstIncrementalReadsOnlyWhatIsOpen(t *testing.T) {
 	require.NoError(t, err)
 	e := eventloop.NewEnv(eventloop.Options{})
 	j := journal.New(e, 0)
-	st := newStore(e, j, storeOptions{Config: configs, Brokers: []*nodeInfo{{id: 1, alive: true}}})
-	require.NoError(t, st.createFirst([]TopicSpec{{Name: "orders", Partitions: 50}}))
+	st := metadata.NewStore(e, j, metadata.Options{Config: configs, Brokers: []*metadata.Broker{{ID: 1, Alive: true}}})
+	require.NoError(t, st.CreateFromSpecs([]metadata.TopicSpec{{Name: "orders", Partitions: 50}}))
 	_, err = st.ProduceTo("orders", 7, []partitionlog.Record{{Value: []byte("v")}})
 	require.NoError(t, err)
 	h := newDataHandler(dataDeps{Env: e, Meta: st, Journal: j, Ledger: ledger.New(nil)})

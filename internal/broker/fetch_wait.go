@@ -159,19 +159,19 @@ func (f *fetching) count(box *inbox, t *target) (enough bool) {
 		t.counted, t.countedIn = 0, f.waitID
 	}
 	p := t.p
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if p.deleted.Load() {
+	p.Mu.Lock()
+	defer p.Mu.Unlock()
+	if p.Deleted.Load() {
 		return true
 	}
 	t.inbox = box
-	p.watch(t)
-	s := p.state.Load()
-	fenced := t.part.CurrentLeaderEpoch >= 0 && s.checkLeaderEpoch(t.part.CurrentLeaderEpoch) == wire.FencedLeaderEpoch
-	if fenced || !s.hosted(f.r.nodeID) || f.onlyLeader && s.leader != f.r.nodeID {
+	p.Watch(t)
+	s := p.State.Load()
+	fenced := t.part.CurrentLeaderEpoch >= 0 && s.CheckLeaderEpoch(t.part.CurrentLeaderEpoch) == wire.FencedLeaderEpoch
+	if fenced || !s.Hosted(f.r.nodeID) || f.onlyLeader && s.Leader != f.r.nodeID {
 		return true
 	}
-	have := p.log.Available(t.begin, f.options(t.part, s.leader == f.r.nodeID))
+	have := p.Log.Available(t.begin, f.options(t.part, s.Leader == f.r.nodeID))
 	if have.Ready {
 		return true
 	}

@@ -3,6 +3,7 @@ package broker
 import (
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
+	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
@@ -10,7 +11,7 @@ import (
 // faultDeps lists what an Injector needs.
 type faultDeps struct {
 	eventloop.Env
-	Meta    *store
+	Meta    *metadata.Store
 	Journal *journal.Journal
 	Servers *nodeSet
 	Groups  HeartbeatReleaser

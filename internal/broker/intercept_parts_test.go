@@ -202,8 +202,8 @@ func partTests() []*partTest {
 		}},
 		{key: wire.ElectLeaders, rule: oneOfFour, code: wire.EligibleLeadersNotAvailable, effect: leaders, prepare: func(w *partWorld) {
 			for _, name := range partTopics {
-				for _, p := range w.c.Meta.Load().topic(name).partitions {
-					w.ledBy(name, p.index, p.state.Load().replicas[1])
+				for _, p := range w.c.Meta.Load().Topic(name).Partitions {
+					w.ledBy(name, p.Index, p.State.Load().Replicas[1])
 				}
 			}
 		}},
@@ -211,7 +211,7 @@ func partTests() []*partTest {
 			r := req.(*kmsg.AlterPartitionAssignmentsRequest)
 			for i := range r.Topics {
 				for j := range r.Topics[i].Partitions {
-					now := w.c.Meta.Load().partition(partTopics[i], int32(j)).state.Load().replicas
+					now := w.c.Meta.Load().Partition(partTopics[i], int32(j)).State.Load().Replicas
 					r.Topics[i].Partitions[j].Replicas = []int32{now[1], now[0]}
 				}
 			}
@@ -219,7 +219,7 @@ func partTests() []*partTest {
 		{key: wire.AlterReplicaLogDirs, rule: oneOfFour, code: wire.KafkaStorageError, fill: func(w *partWorld, req kmsg.Request) {
 			r := req.(*kmsg.AlterReplicaLogDirsRequest)
 			r.Dirs = r.Dirs[:1]
-			r.Dirs[0].Dir = w.c.Meta.logDir(1)
+			r.Dirs[0].Dir = w.c.Meta.LogDir(1)
 		}},
 		{key: wire.DescribeConfigs, rule: oneTopic, code: wire.TopicAuthorizationFailed, fails: topicFails(wire.TopicAuthorizationFailed), fill: func(_ *partWorld, req kmsg.Request) {
 			r := req.(*kmsg.DescribeConfigsRequest)

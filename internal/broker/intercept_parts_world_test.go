@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/wire"
@@ -25,7 +26,7 @@ type partWorld struct {
 }
 
 func newPartWorld(t *testing.T, p *partTest) *partWorld {
-	c := startCluster(t, Options{Brokers: 2, Seed: 1, Topics: []TopicSpec{
+	c := startCluster(t, Options{Brokers: 2, Seed: 1, Topics: []metadata.TopicSpec{
 		{Name: "orders", Partitions: 2, ReplicationFactor: 2}, {Name: "refunds", Partitions: 2, ReplicationFactor: 2},
 	}})
 	w := &partWorld{t: t, c: c, raw: dialRaw(t, c)}
@@ -127,8 +128,8 @@ func (w *partWorld) look(resp kmsg.Response, fails map[string]wire.Code) *partAn
 	require.NoError(w.t, json.Unmarshal(raw, &a.rest))
 	names := map[string]string{}
 	m := w.c.Meta.Load()
-	for _, name := range m.topicNames() {
-		id, err := json.Marshal(m.topic(name).id)
+	for _, name := range m.TopicNames() {
+		id, err := json.Marshal(m.Topic(name).ID)
 		require.NoError(w.t, err)
 		names[string(id)] = name
 	}
@@ -178,12 +179,12 @@ func (w *partWorld) look(resp kmsg.Response, fails map[string]wire.Code) *partAn
 }
 
 // eachOfFour has a value for each partition.
-func eachOfFour(of func(w *partWorld, name string, p *partition) any) func(*partWorld) map[string]any {
+func eachOfFour(of func(w *partWorld, name string, p *metadata.Partition) any) func(*partWorld) map[string]any {
 	return func(w *partWorld) map[string]any {
 		all := map[string]any{}
 		for _, name := range partTopics {
-			for _, p := range w.c.Meta.Load().topic(name).partitions {
-				all[fmt.Sprintf("%s/%d", name, p.index)] = of(w, name, p)
+			for _, p := range w.c.Meta.Load().Topic(name).Partitions {
+				all[fmt.Sprintf("%s/%d", name, p.Index)] = of(w, name, p)
 			}
 		}
 		return all
@@ -191,17 +192,17 @@ func eachOfFour(of func(w *partWorld, name string, p *partition) any) func(*part
 }
 
 var (
-	starts  = eachOfFour(func(_ *partWorld, _ string, p *partition) any { return p.log.LogStart() })
-	ends    = eachOfFour(func(_ *partWorld, _ string, p *partition) any { return p.log.End() })
-	leaders = eachOfFour(func(_ *partWorld, _ string, p *partition) any { return p.state.Load().leader })
-	first   = eachOfFour(func(_ *partWorld, _ string, p *partition) any { return p.state.Load().replicas })
+	starts  = eachOfFour(func(_ *partWorld, _ string, p *metadata.Partition) any { return p.Log.LogStart() })
+	ends    = eachOfFour(func(_ *partWorld, _ string, p *metadata.Partition) any { return p.Log.End() })
+	leaders = eachOfFour(func(_ *partWorld, _ string, p *metadata.Partition) any { return p.State.Load().Leader })
+	first   = eachOfFour(func(_ *partWorld, _ string, p *metadata.Partition) any { return p.State.Load().Replicas })
 )
 
 // committed are the offsets of the first group.
-var committed = eachOfFour(func(w *partWorld, name string, p *partition) any {
+var committed = eachOfFour(func(w *partWorld, name string, p *metadata.Partition) any {
 	s, _ := w.c.Groups.GroupState(partGroups[0])
 	for _, o := range s.Offsets {
-		if o.Topic == name && o.Partition == p.index {
+		if o.Topic == name && o.Partition == p.Index {
 			return o.Offset
 		}
 	}
@@ -251,7 +252,7 @@ func coordinate(w *partWorld) {
 	}
 	for _, name := range []string{protocol.OffsetsTopic, protocol.TransactionsTopic} {
 		for _, id := range partGroups {
-			w.ledBy(name, groupPartition(id, len(w.c.Meta.Load().topic(name).partitions)), 1)
+			w.ledBy(name, groupPartition(id, len(w.c.Meta.Load().Topic(name).Partitions)), 1)
 		}
 	}
 }
@@ -318,11 +319,11 @@ func addToTransactions(w *partWorld, req kmsg.Request) {
 }
 
 // inTransaction tells what is in the first transaction.
-var inTransaction = eachOfFour(func(w *partWorld, name string, p *partition) any {
+var inTransaction = eachOfFour(func(w *partWorld, name string, p *metadata.Partition) any {
 	req := kmsg.NewPtrDescribeTransactionsRequest()
 	req.TransactionalIDs = partGroups[:1]
 	for _, t := range w.raw.ask(req).(*kmsg.DescribeTransactionsResponse).TransactionStates[0].Topics {
-		if t.Topic == name && slices.Contains(t.Partitions, p.index) {
+		if t.Topic == name && slices.Contains(t.Partitions, p.Index) {
 			return true
 		}
 	}

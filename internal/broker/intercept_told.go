@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
+	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 )
 
@@ -55,10 +56,10 @@ func (in *injector) whyIdle(r *Rule) string {
 		}
 		return text
 	}
-	if t := in.Meta.Load().topic(r.Topic); r.Topic != "" && t == nil {
+	if t := in.Meta.Load().Topic(r.Topic); r.Topic != "" && t == nil {
 		text += fmt.Sprintf("; there is no topic %q", r.Topic)
-	} else if t != nil && r.Partition >= 0 && t.partition(r.Partition) == nil {
-		text += "; " + noPartition(t, r.Partition).Error()
+	} else if t != nil && r.Partition >= 0 && t.Partition(r.Partition) == nil {
+		text += "; " + metadata.NoPartition(t, r.Partition).Error()
 	}
 	if r.Key == protocol.AnyKey {
 		return text

@@ -35,7 +35,7 @@ func (in *injector) means(rule *Rule, e *protocol.Resource) bool {
 	if rule.Topic == "" && rule.Partition < 0 {
 		return true
 	}
-	return e.OfTopic && in.Meta.Load().isTopic(e.Topic, e.ID, rule.Topic) && (rule.Partition < 0 || !e.OfPartition || e.Partition == rule.Partition)
+	return e.OfTopic && in.Meta.Load().IsTopic(e.Topic, e.ID, rule.Topic) && (rule.Partition < 0 || !e.OfPartition || e.Partition == rule.Partition)
 }
 
 // SessionHas tells whether a fetch session of a broker is about a topic and partition.
@@ -58,28 +58,16 @@ func (h *dataHandler) SessionHas(broker, session int32, topic string, partition 
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	return slices.ContainsFunc(s.Members(), func(m *fetchsession.Member) bool {
-		return h.Meta.Load().isTopic(m.Topic, m.TopicID, topic) && (partition < 0 || m.Partition.Partition == partition)
+		return h.Meta.Load().IsTopic(m.Topic, m.TopicID, topic) && (partition < 0 || m.Partition.Partition == partition)
 	})
 }
 
 // hasPartition tells whether the topic of an entry, which there may not be, has a partition.
 func (in *injector) hasPartition(e *protocol.Resource, partition int32) bool {
 	m := in.Meta.Load()
-	t := m.topic(e.Topic)
+	t := m.Topic(e.Topic)
 	if e.ID != ([16]byte{}) {
-		t = m.topicByID(e.ID)
+		t = m.TopicByID(e.ID)
 	}
-	return t.partition(partition) != nil
-}
-
-// isTopic tells whether a topic, given by name or by id, is the wanted one; "" wants any.
-func (m *metadata) isTopic(name string, id [16]byte, want string) bool {
-	if want == "" {
-		return true
-	}
-	if id != ([16]byte{}) {
-		t := m.topicByID(id)
-		return t != nil && t.name == want
-	}
-	return name == want
+	return t.Partition(partition) != nil
 }

@@ -1,17 +1,21 @@
 package broker
 
+import (
+	"github.com/fakekafka/fakekafka/internal/broker/metadata"
+)
+
 // KIP-951: an answer to a client that asked the wrong broker says who leads now, and how to get there.
 
 // hintedNodes collects the brokers that hints name, each once.
-type hintedNodes []*nodeInfo
+type hintedNodes []*metadata.Broker
 
-func (h *hintedNodes) add(m *metadata, id int32) {
-	n := m.node(id)
-	if n == nil || !n.alive {
+func (h *hintedNodes) add(m *metadata.Snapshot, id int32) {
+	n := m.Broker(id)
+	if n == nil || !n.Alive {
 		return
 	}
 	for _, have := range *h {
-		if have.id == id {
+		if have.ID == id {
 			return
 		}
 	}

@@ -40,10 +40,10 @@ func (co *coordinator) recordJoin(body kmsg.Request) {
 type ledgerEnv struct{ co *coordinator }
 
 func (e ledgerEnv) WithPartition(tp ledger.TopicPartition, fn func(*ledger.Partition, ledger.Log)) {
-	if p := e.co.Meta.Load().partition(tp.Topic, tp.Partition); p != nil {
-		p.mu.Lock()
-		defer p.mu.Unlock()
-		fn(&p.deliveries, p.ledgerView())
+	if p := e.co.Meta.Load().Partition(tp.Topic, tp.Partition); p != nil {
+		p.Mu.Lock()
+		defer p.Mu.Unlock()
+		fn(&p.Deliveries, p.LedgerView())
 	}
 }
 

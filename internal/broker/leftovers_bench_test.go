@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/partitionlog"
@@ -25,7 +26,7 @@ func BenchmarkLeftovers(b *testing.B) {
 	for _, name := range sorted.Keys(lives) {
 		b.Run(name, func(b *testing.B) {
 			c := startCluster(b, Options{
-				MaxMemory: 1 << 20, Topics: []TopicSpec{{Name: "steady", Partitions: 1}},
+				MaxMemory: 1 << 20, Topics: []metadata.TopicSpec{{Name: "steady", Partitions: 1}},
 				Config: map[string]string{
 					"auto.create.topics.enable": "false", "group.initial.rebalance.delay.ms": "0",
 					"offsets.topic.num.partitions": "2", "transaction.state.log.num.partitions": "2",

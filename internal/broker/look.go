@@ -11,46 +11,6 @@ import (
 	"github.com/fakekafka/fakekafka/transactions"
 )
 
-// What the test may look at, beside groups (steer.go) and requests (request_log.go).
-
-// LogEnds are the log start offset and the high watermark of a partition.
-func (st *store) LogEnds(topicName string, index int32) (start, end int64, ok bool) {
-	p := st.Load().partition(topicName, index)
-	if p == nil {
-		return 0, 0, false
-	}
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	return p.log.LogStart(), p.log.HighWatermark(), true
-}
-
-// LastStable is up to where read_committed consumers read a partition; ok is false where there is none.
-func (st *store) LastStable(topicName string, index int32) (offset int64, ok bool) {
-	p := st.Load().partition(topicName, index)
-	if p == nil {
-		return 0, false
-	}
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	return p.log.LastStable(), true
-}
-
-// OnlyMarkers tells whether there is nothing from an offset on but markers of transactions, which no consumer is given.
-func (st *store) OnlyMarkers(topicName string, index int32, from int64) bool {
-	p := st.Load().partition(topicName, index)
-	if p == nil {
-		return false
-	}
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	for b := range p.log.Batches(from) {
-		if !b.Control() {
-			return false
-		}
-	}
-	return true
-}
-
 // mostHeldUp is how many of the partitions that a transaction holds up are named.
 const mostHeldUp = 5
 
@@ -90,10 +50,10 @@ func (tc *txnCoordinator) OpenTransactions() (told []string) {
 
 // HeldAt tells whether a group stands at a held step. On the loop.
 func (co *coordinator) HeldAt(group string, step groups.Step) bool {
-	t := co.Meta.Load().topic(protocol.OffsetsTopic)
+	t := co.Meta.Load().Topic(protocol.OffsetsTopic)
 	if t == nil {
 		return false
 	}
-	sh := co.shards[groupPartition(group, len(t.partitions))]
+	sh := co.shards[groupPartition(group, len(t.Partitions))]
 	return sh != nil && sh.Held(group, step)
 }

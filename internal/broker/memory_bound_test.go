@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/wire"
 	"github.com/fakekafka/fakekafka/partitionlog"
@@ -18,7 +19,7 @@ import (
 func TestMemoryBoundCompactsTheCoordinators(t *testing.T) {
 	t.Parallel()
 	const limit = 1 << 20
-	c := startCluster(t, Options{MaxMemory: limit, Topics: []TopicSpec{{Name: "t", Partitions: 1}}, Config: map[string]string{"offsets.topic.num.partitions": "5"}})
+	c := startCluster(t, Options{MaxMemory: limit, Topics: []metadata.TopicSpec{{Name: "t", Partitions: 1}}, Config: map[string]string{"offsets.topic.num.partitions": "5"}})
 	cl := dialRaw(t, c)
 	cl.produce("t", 0, oneBatch(t, 1, limit/2))
 	lives := cl.firstJoin("lives")
@@ -59,7 +60,7 @@ func TestMemoryBoundCompactsTheCoordinators(t *testing.T) {
 func TestMemoryBoundAfterALongTransaction(t *testing.T) {
 	t.Parallel()
 	const limit = 1 << 20
-	c := startCluster(t, Options{MaxMemory: limit, Topics: []TopicSpec{{Name: "t", Partitions: 1}}, Config: map[string]string{"offsets.topic.num.partitions": "1"}})
+	c := startCluster(t, Options{MaxMemory: limit, Topics: []metadata.TopicSpec{{Name: "t", Partitions: 1}}, Config: map[string]string{"offsets.topic.num.partitions": "1"}})
 	cl := transactionalOn(t, c)
 	cl.find(0, "g")
 	require.Equal(t, wire.None, cl.commitOffset(5, cl.id, cl.epoch))
@@ -89,8 +90,8 @@ func TestMemoryBoundAfterALongTransaction(t *testing.T) {
 // The fetch session of a client that is gone stays, as in Kafka, but the records of a deleted topic don't stay with it.
 func TestDeletedTopicsRecordsGo(t *testing.T) {
 	t.Parallel()
-	c := startCluster(t, Options{Topics: []TopicSpec{{Name: "t", Partitions: 1}}})
-	p := c.Meta.Load().topic("t").partitions[0]
+	c := startCluster(t, Options{Topics: []metadata.TopicSpec{{Name: "t", Partitions: 1}}})
+	p := c.Meta.Load().Topic("t").Partitions[0]
 	cl := dialRaw(t, c)
 	cl.produce("t", 0, oneBatch(t, 1, 100_000))
 	fetch := fetchRequest("t", 0, 0)
@@ -101,11 +102,11 @@ func TestDeletedTopicsRecordsGo(t *testing.T) {
 	drop := kmsg.NewPtrDeleteTopicsRequest()
 	drop.Version, drop.TimeoutMillis, drop.TopicNames = 5, 5000, []string{"t"}
 	require.Zero(t, dialRaw(t, c).ask(drop).(*kmsg.DeleteTopicsResponse).Topics[0].ErrorCode)
-	_, err := p.append(c.Clock.NowMillis(), oneBatch(t, 1, 10), partitionlog.AppendOptions{Origin: partitionlog.OriginClient})
+	_, err := p.Append(c.Clock.NowMillis(), oneBatch(t, 1, 10), partitionlog.AppendOptions{Origin: partitionlog.OriginClient})
 	require.Equal(t, wire.UnknownTopicOrPartition, wire.Code(err.Code), "a produce request that found the topic before it went")
-	p.mu.Lock()
-	require.Zero(t, p.log.Size())
-	p.mu.Unlock()
+	p.Mu.Lock()
+	require.Zero(t, p.Log.Size())
+	p.Mu.Unlock()
 
 	fetch.SessionEpoch, fetch.Topics = 1, nil
 	got := cl.ask(fetch).(*kmsg.FetchResponse)
@@ -116,13 +117,13 @@ func TestDeletedTopicsRecordsGo(t *testing.T) {
 // logSizes are what clients' topics hold, and the coordinators'.
 func logSizes(c *Cluster) (own, coordinators int64) {
 	c.Loop.Inspect(func() {
-		c.Meta.eachPartition(func(p *partition) {
-			p.mu.Lock()
-			defer p.mu.Unlock()
-			if protocol.IsInternal(p.topic) {
-				coordinators += p.log.Size()
+		c.Meta.EachPartition(func(p *metadata.Partition) {
+			p.Mu.Lock()
+			defer p.Mu.Unlock()
+			if protocol.IsInternal(p.Topic) {
+				coordinators += p.Log.Size()
 			} else {
-				own += p.log.Size()
+				own += p.Log.Size()
 			}
 		})
 	})
@@ -132,7 +133,7 @@ func logSizes(c *Cluster) (own, coordinators int64) {
 func TestCoordinatorLogsAreBoundedWithoutMaxMemory(t *testing.T) {
 	t.Parallel()
 	c := startCluster(t, Options{
-		Topics: []TopicSpec{{Name: "t", Partitions: 1}},
+		Topics: []metadata.TopicSpec{{Name: "t", Partitions: 1}},
 		Config: map[string]string{"offset.metadata.max.bytes": "32000"},
 	})
 	cl := dialRaw(t, c)

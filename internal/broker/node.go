@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 )
 
 // node is one broker of the cluster: a listener and its connections.
@@ -194,13 +195,13 @@ func unspecified(host string) bool {
 
 // brokerHost is the host by which the client is told to reach a broker. Of one that listens on all addresses that is the address by which the client has reached this
 // broker: another machine is told another one than this one.
-func (r *request) brokerHost(n *nodeInfo) string {
-	if n.everywhere {
+func (r *request) brokerHost(n *metadata.Broker) string {
+	if n.Everywhere {
 		if a, ok := r.session.localAddr.(*net.TCPAddr); ok {
 			return a.IP.String()
 		}
 	}
-	return n.host
+	return n.Host
 }
 
 // forget removes a closed connection.

@@ -6,6 +6,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -22,7 +23,7 @@ func produceTo(topic string, mentions ...[]byte) *kmsg.ProduceRequest {
 
 func TestProduceMentionsAPartitionTwice(t *testing.T) {
 	t.Parallel()
-	cl := dialRaw(t, startCluster(t, Options{Topics: []TopicSpec{{Name: "t", Partitions: 1}}}))
+	cl := dialRaw(t, startCluster(t, Options{Topics: []metadata.TopicSpec{{Name: "t", Partitions: 1}}}))
 	good, empty := oneBatch(t, 1, 1), []byte{}
 	answer := func(req *kmsg.ProduceRequest) kmsg.ProduceResponseTopicPartition {
 		resp := cl.ask(req).(*kmsg.ProduceResponse)
@@ -51,7 +52,7 @@ func TestProduceMentionsAPartitionTwice(t *testing.T) {
 
 func TestProduceLooksForTransactionsInOrder(t *testing.T) {
 	t.Parallel()
-	cl := dialRaw(t, startCluster(t, Options{Topics: []TopicSpec{{Name: "t", Partitions: 2}}}))
+	cl := dialRaw(t, startCluster(t, Options{Topics: []metadata.TopicSpec{{Name: "t", Partitions: 2}}}))
 	transactional, broken := oneBatch(t, 1, 1), oneBatch(t, 1, 1)
 	transactional[22] |= 0x10
 	broken[16] = 3
@@ -66,7 +67,7 @@ func TestProduceLooksForTransactionsInOrder(t *testing.T) {
 
 func TestTopicThatComesBackIsAnsweredOnce(t *testing.T) {
 	t.Parallel()
-	cl := dialRaw(t, startCluster(t, Options{Topics: []TopicSpec{{Name: "t", Partitions: 2}}}))
+	cl := dialRaw(t, startCluster(t, Options{Topics: []metadata.TopicSpec{{Name: "t", Partitions: 2}}}))
 
 	list := kmsg.NewPtrListOffsetsRequest()
 	list.Version, list.ReplicaID = 7, -1
@@ -103,9 +104,9 @@ func fetchIDs(ids ...[16]byte) *kmsg.FetchRequest {
 
 func TestFetchOfIDsThatAreNone(t *testing.T) {
 	t.Parallel()
-	c := startCluster(t, Options{Topics: []TopicSpec{{Name: "t", Partitions: 1}}})
+	c := startCluster(t, Options{Topics: []metadata.TopicSpec{{Name: "t", Partitions: 1}}})
 	cl := dialRaw(t, c)
-	id, zero, unknown := c.Meta.Load().topic("t").id, [16]byte{}, [16]byte{7}
+	id, zero, unknown := c.Meta.Load().Topic("t").ID, [16]byte{}, [16]byte{7}
 	codes := func(req *kmsg.FetchRequest) (code wire.Code, topics [][16]byte) {
 		resp := cl.ask(req).(*kmsg.FetchResponse)
 		for _, rt := range resp.Topics {
@@ -132,7 +133,7 @@ func TestFetchOfIDsThatAreNone(t *testing.T) {
 
 func TestPartitionsAreCountedOverARequest(t *testing.T) {
 	t.Parallel()
-	c := startCluster(t, Options{Topics: []TopicSpec{{Name: "a", Partitions: 1}, {Name: "b", Partitions: 1}}})
+	c := startCluster(t, Options{Topics: []metadata.TopicSpec{{Name: "a", Partitions: 1}, {Name: "b", Partitions: 1}}})
 	cl := dialRaw(t, c)
 	req := kmsg.NewPtrCreatePartitionsRequest()
 	req.Version, req.ValidateOnly = 3, true
@@ -153,7 +154,7 @@ func TestPartitionsAreCountedOverARequest(t *testing.T) {
 
 	req.ValidateOnly = false
 	require.Equal(t, []wire.Code{wire.UnknownServerError, wire.UnknownServerError}, grow(to("a", 20_000), to("b", 2)))
-	require.Equal(t, []int{10_001, 1}, []int{len(c.Meta.Load().topic("a").partitions), len(c.Meta.Load().topic("b").partitions)}, "those that fit are made")
+	require.Equal(t, []int{10_001, 1}, []int{len(c.Meta.Load().Topic("a").Partitions), len(c.Meta.Load().Topic("b").Partitions)}, "those that fit are made")
 
 	codes := createCodes(cl.ask(createRequest(newTopic("x", 10_000, 1), newTopic("y", 0, 1))))
 	require.Equal(t, wire.PolicyViolation, codes["x"], "0 counts like -1")
@@ -161,7 +162,7 @@ func TestPartitionsAreCountedOverARequest(t *testing.T) {
 
 func TestAdminRequestsForNothing(t *testing.T) {
 	t.Parallel()
-	cl := dialRaw(t, startCluster(t, Options{Topics: []TopicSpec{{Name: "a", Partitions: 1}}}))
+	cl := dialRaw(t, startCluster(t, Options{Topics: []metadata.TopicSpec{{Name: "a", Partitions: 1}}}))
 
 	elect := kmsg.NewPtrElectLeadersRequest()
 	elect.Version, elect.ElectionType, elect.Topics = 2, 7, []kmsg.ElectLeadersRequestTopic{}
@@ -181,7 +182,7 @@ func TestAdminRequestsForNothing(t *testing.T) {
 
 func TestOddIsolationNeedsSomethingToRead(t *testing.T) {
 	t.Parallel()
-	c := startCluster(t, Options{Topics: []TopicSpec{{Name: "t", Partitions: 1}}})
+	c := startCluster(t, Options{Topics: []metadata.TopicSpec{{Name: "t", Partitions: 1}}})
 	cl := dialRaw(t, c)
 	ask := func(ids ...[16]byte) wire.Code {
 		req := fetchIDs(ids...)
@@ -190,12 +191,12 @@ func TestOddIsolationNeedsSomethingToRead(t *testing.T) {
 	}
 	require.Equal(t, wire.None, ask())
 	require.Equal(t, wire.None, ask([16]byte{7}))
-	require.Equal(t, wire.UnknownServerError, ask([16]byte{7}, c.Meta.Load().topic("t").id))
+	require.Equal(t, wire.UnknownServerError, ask([16]byte{7}, c.Meta.Load().Topic("t").ID))
 }
 
 func TestPartitionsNamedTwiceInAdminRequests(t *testing.T) {
 	t.Parallel()
-	cl := dialRaw(t, startCluster(t, Options{Topics: []TopicSpec{{Name: "t", Partitions: 2}}}))
+	cl := dialRaw(t, startCluster(t, Options{Topics: []metadata.TopicSpec{{Name: "t", Partitions: 2}}}))
 	move := kmsg.NewPtrAlterReplicaLogDirsRequest()
 	move.Version = 2
 	for _, partitions := range [][]int32{{0, 0}, {}, {1, 0}} {
@@ -233,7 +234,7 @@ func TestRefusedTokenNamesItsOwner(t *testing.T) {
 
 func TestTransactionalOffsetsOfNoGroup(t *testing.T) {
 	t.Parallel()
-	cl := dialRaw(t, startCluster(t, Options{Topics: []TopicSpec{{Name: "t", Partitions: 1}, {Name: "empty", Partitions: 1}}}))
+	cl := dialRaw(t, startCluster(t, Options{Topics: []metadata.TopicSpec{{Name: "t", Partitions: 1}, {Name: "empty", Partitions: 1}}}))
 	find := kmsg.NewPtrFindCoordinatorRequest() // which makes the offsets topic
 	find.CoordinatorKey = "g"
 	cl.ask(find)

@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/wire"
 	"github.com/fakekafka/fakekafka/partitionlog"
@@ -23,7 +24,7 @@ type txnClient struct {
 }
 
 func startTransactional(t *testing.T, config map[string]string) txnClient {
-	return transactionalOn(t, startCluster(t, Options{Topics: []TopicSpec{{Name: "t", Partitions: 2}}, Config: config}))
+	return transactionalOn(t, startCluster(t, Options{Topics: []metadata.TopicSpec{{Name: "t", Partitions: 2}}, Config: config}))
 }
 
 func transactionalOn(t *testing.T, c *Cluster) txnClient {
@@ -244,7 +245,7 @@ func TestRefusedMarkerLeavesTheTransactionPending(t *testing.T) {
 // Recorded from Apache Kafka 4.3.1: without __transaction_state nobody can be asked, which each API says in its own words.
 func TestWithoutATransactionLog(t *testing.T) {
 	t.Parallel()
-	cl := dialRaw(t, startCluster(t, Options{KafkaTimings: true, Topics: []TopicSpec{{Name: "t", Partitions: 1}}}))
+	cl := dialRaw(t, startCluster(t, Options{KafkaTimings: true, Topics: []metadata.TopicSpec{{Name: "t", Partitions: 1}}}))
 	find := kmsg.NewPtrFindCoordinatorRequest()
 	find.CoordinatorKey = "g"
 	require.Eventually(t, func() bool { return cl.ask(find).(*kmsg.FindCoordinatorResponse).ErrorCode == 0 }, 10*time.Second, time.Millisecond)

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -204,7 +205,7 @@ func changePartition(t *testing.T, c *Cluster, step string) wire.Code {
 
 // dialRunning connects to the first broker that runs.
 func dialRunning(t *testing.T, c *Cluster) *rawClient {
-	return dialNode(t, c, c.Meta.Load().alive()[0])
+	return dialNode(t, c, c.Meta.Load().AliveIDs()[0])
 }
 
 // describedPartition is what DescribeTopicPartitions says of a partition of topic t, and ListPartitionReassignments of the first one.
@@ -235,7 +236,7 @@ func describedPartition(t *testing.T, c *Cluster, index int) string {
 func TestMinISROfTheFirstPartition(t *testing.T) {
 	t.Parallel()
 	start := func(minISR string) *Cluster {
-		return startCluster(t, Options{Brokers: 3, Topics: []TopicSpec{{Name: "t", Partitions: 2, ReplicationFactor: 3, Configs: map[string]string{"min.insync.replicas": minISR}}}})
+		return startCluster(t, Options{Brokers: 3, Topics: []metadata.TopicSpec{{Name: "t", Partitions: 2, ReplicationFactor: 3, Configs: map[string]string{"min.insync.replicas": minISR}}}})
 	}
 	assign := func(c *Cluster, index int32, replicas ...int32) {
 		resp := dialRunning(t, c).ask(reassign("t", index, replicas...)).(*kmsg.AlterPartitionAssignmentsResponse)
@@ -259,17 +260,17 @@ func TestMinISROfTheFirstPartition(t *testing.T) {
 // TestHighWatermarkWaitsForTheISR: what is acknowledged by too few is not read, as Apache Kafka 4.3.1 has it.
 func TestHighWatermarkWaitsForTheISR(t *testing.T) {
 	t.Parallel()
-	c := startCluster(t, Options{Brokers: 3, Topics: []TopicSpec{{Name: "t", Partitions: 1, ReplicationFactor: 3, Configs: map[string]string{"min.insync.replicas": "3"}}}})
+	c := startCluster(t, Options{Brokers: 3, Topics: []metadata.TopicSpec{{Name: "t", Partitions: 1, ReplicationFactor: 3, Configs: map[string]string{"min.insync.replicas": "3"}}}})
 	produce := func(acks int16) wire.Code {
 		req := produceRequest("t", 0, oneBatch(t, 1, 10))
 		req.Acks = acks
-		return wire.Code(dialNode(t, c, c.Meta.Load().partition("t", 0).state.Load().leader).ask(req).(*kmsg.ProduceResponse).Topics[0].Partitions[0].ErrorCode)
+		return wire.Code(dialNode(t, c, c.Meta.Load().Partition("t", 0).State.Load().Leader).ask(req).(*kmsg.ProduceResponse).Topics[0].Partitions[0].ErrorCode)
 	}
 	list := func(version int16) string {
 		req := kmsg.NewPtrListOffsetsRequest()
 		req.Version, req.ReplicaID = version, -1
 		req.Topics = []kmsg.ListOffsetsRequestTopic{{Topic: "t", Partitions: []kmsg.ListOffsetsRequestTopicPartition{{Timestamp: -1, CurrentLeaderEpoch: -1}}}}
-		p := dialNode(t, c, c.Meta.Load().partition("t", 0).state.Load().leader).ask(req).(*kmsg.ListOffsetsResponse).Topics[0].Partitions[0]
+		p := dialNode(t, c, c.Meta.Load().Partition("t", 0).State.Load().Leader).ask(req).(*kmsg.ListOffsetsResponse).Topics[0].Partitions[0]
 		return fmt.Sprintf("code %d offset %d", p.ErrorCode, p.Offset)
 	}
 	require.Equal(t, wire.None, produce(-1))
@@ -278,7 +279,7 @@ func TestHighWatermarkWaitsForTheISR(t *testing.T) {
 	require.Equal(t, wire.None, produce(1))
 	require.Equal(t, "code 0 offset 1", list(7))
 
-	leader := c.Meta.Load().partition("t", 0).state.Load().leader
+	leader := c.Meta.Load().Partition("t", 0).State.Load().Leader
 	cl := dialNode(t, c, leader)
 	read := fetchRequest("t", 0, 0)
 	got := cl.ask(read).(*kmsg.FetchResponse).Topics[0].Partitions[0]

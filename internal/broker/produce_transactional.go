@@ -69,22 +69,22 @@ func (p *producing) needsCoordinator(e *produceEntry, now int64) bool {
 	if !partitionlog.OfTransaction(e.batch) {
 		return false
 	}
-	if s := e.part.state.Load(); s.leader != p.r.nodeID {
+	if s := e.part.State.Load(); s.Leader != p.r.nodeID {
 		return false // refused by append, in Kafka's words
 	}
-	e.part.mu.Lock()
-	if !p.adds() && !e.part.log.Config().TransactionVerification {
-		e.part.mu.Unlock()
+	e.part.Mu.Lock()
+	if !p.adds() && !e.part.Log.Config().TransactionVerification {
+		e.part.Mu.Unlock()
 		return false
 	}
-	if e.part.log.StaleEpoch(e.batch) {
-		e.part.mu.Unlock()
+	if e.part.Log.StaleEpoch(e.batch) {
+		e.part.Mu.Unlock()
 		e.refuse(wire.InvalidProducerEpoch, -1)
 		e.batch = nil
 		return false
 	}
-	token, needed := e.part.log.BeginVerification(now, e.batch, p.r.version)
-	e.part.mu.Unlock()
+	token, needed := e.part.Log.BeginVerification(now, e.batch, p.r.version)
+	e.part.Mu.Unlock()
 	if needed {
 		e.verification = token
 	}
@@ -99,9 +99,9 @@ func (p *producing) adds() bool { return p.r.version >= 12 }
 func (p *producing) askCoordinator(producer transactions.Producer, entries []*produceEntry) ([]wire.Code, error) {
 	tps := make([]transactions.TopicPartition, len(entries))
 	for i, e := range entries {
-		tps[i] = transactions.TopicPartition{Topic: e.part.topic, Partition: e.part.index}
+		tps[i] = transactions.TopicPartition{Topic: e.part.Topic, Partition: e.part.Index}
 	}
-	v := p.h.Meta.settings(p.r.nodeID)
+	v := p.h.Meta.Values(p.r.nodeID)
 	until := time.Now().Add(v.Duration("add.partitions.to.txn.retry.backoff.max.ms"))
 	for {
 		codes, err := eventloop.Call(p.h.Loop, func() []wire.Code {

@@ -4,6 +4,7 @@ import (
 	"sync/atomic"
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
@@ -11,7 +12,7 @@ import (
 // quotaManager holds a cluster's client quotas and the observed rates.
 type quotaManager struct {
 	eventloop.Env
-	Meta *store
+	Meta *metadata.Store
 
 	quotas     quotas                     // owned by the control loop
 	quotaTable atomic.Pointer[quotaTable] // an immutable copy of quotas; nil if there are none
@@ -19,7 +20,9 @@ type quotaManager struct {
 }
 
 // newQuotas returns a manager without quotas.
-func newQuotas(e eventloop.Env, st *store) *quotaManager { return &quotaManager{Env: e, Meta: st} }
+func newQuotas(e eventloop.Env, st *metadata.Store) *quotaManager {
+	return &quotaManager{Env: e, Meta: st}
+}
 
 // Enforce is the stage that applies byte-rate quotas to Produce and Fetch.
 func (qm *quotaManager) Enforce(r *request, next handler) (protocol.Response, error) {

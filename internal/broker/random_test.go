@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
@@ -98,7 +99,7 @@ func FuzzFailedRequests(f *testing.F) {
 // randomRequests sends requests, of which rules fail what they name.
 func randomRequests(t *testing.T, seed uint64, each int, rules []*Rule) {
 	t.Helper()
-	c := startCluster(t, Options{Brokers: 2, Seed: seed + 1, Topics: []TopicSpec{{Name: "t", Partitions: 2}, {Name: "u", Partitions: 1, ReplicationFactor: 2}}})
+	c := startCluster(t, Options{Brokers: 2, Seed: seed + 1, Topics: []metadata.TopicSpec{{Name: "t", Partitions: 2}, {Name: "u", Partitions: 1, ReplicationFactor: 2}}})
 	r := &randomizer{Rand: rand.New(rand.NewPCG(seed, 7))}
 	c.Faults.AddRule(&Rule{Key: protocol.AnyKey, Partition: -1, Name: "the tables of errors", Action: Action{Observe: func(call *Call) {
 		if call.Response == nil { // acks 0
@@ -121,7 +122,7 @@ func randomRequests(t *testing.T, seed uint64, each int, rules []*Rule) {
 		failing.Store(false)
 		dialRaw(t, c).ask(createRequest(newTopic("t", 2, 1), newTopic("u", 1, 2))) // they may have been deleted
 		m := c.Meta.Load()
-		r.ids = [][16]byte{m.topic("t").id, m.topic("u").id, {9}, {}}
+		r.ids = [][16]byte{m.Topic("t").ID, m.Topic("u").ID, {9}, {}}
 		failing.Store(true)
 		for version := int16(0); version <= 20; version++ {
 			if c.handlers[key] == nil || !wire.Accepted(key, version) {

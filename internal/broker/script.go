@@ -113,7 +113,7 @@ func (dr *scripts) AddScripts(group string, specs []ScriptSpec) ([]*Script, erro
 	}
 	var err error
 	ok := dr.Loop.Do(func() {
-		if _, err = dr.Meta.needOffsets(); err != nil {
+		if _, err = dr.Meta.EnsureOffsetsTopic(); err != nil {
 			return
 		}
 		if dr.byGroup == nil {
@@ -398,7 +398,7 @@ func (s *Script) topicsOf(names []string) map[string]assignors.Topic {
 	m := s.driver.Meta.Load()
 	known := map[string]assignors.Topic{}
 	for _, name := range names {
-		if t, ok := m.forGroups().Topic(name); ok {
+		if t, ok := m.ForGroups().Topic(name); ok {
 			known[name] = assignors.Topic{Partitions: t.Partitions, ID: t.ID, Racks: t.Racks}
 		}
 	}

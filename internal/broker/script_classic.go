@@ -231,8 +231,8 @@ func (s *Script) lookAtTopics() {
 	m := s.driver.Meta.Load()
 	for name, n := range s.counts {
 		have := 0
-		if t := m.topic(name); t != nil {
-			have = len(t.partitions)
+		if t := m.Topic(name); t != nil {
+			have = len(t.Partitions)
 		}
 		if have != n {
 			s.rejoins = true

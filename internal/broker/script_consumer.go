@@ -32,7 +32,7 @@ func (s *Script) consumerBeat(joins bool) kmsg.Request {
 	req := kmsg.NewPtrConsumerGroupHeartbeatRequest()
 	req.Version, req.Group, req.MemberEpoch, req.InstanceID = 1, s.group, s.epoch, protocol.Optional(s.spec.Instance)
 	if s.id == "" {
-		id := s.driver.Meta.uuid() // from v1 on a member makes its own
+		id := s.driver.Meta.NewUUID() // from v1 on a member makes its own
 		s.id = base64.RawURLEncoding.EncodeToString(id[:])
 	}
 	req.MemberID = s.id
@@ -60,9 +60,9 @@ func (s *Script) ownedByID() []kmsg.ConsumerGroupHeartbeatRequestTopic {
 	list := []kmsg.ConsumerGroupHeartbeatRequestTopic{} // null would be "as before"
 	m := s.driver.Meta.Load()
 	for _, name := range sorted.Keys(s.owned) {
-		if t := m.topic(name); t != nil && len(s.owned[name]) > 0 {
+		if t := m.Topic(name); t != nil && len(s.owned[name]) > 0 {
 			rt := kmsg.NewConsumerGroupHeartbeatRequestTopic()
-			rt.TopicID, rt.Partitions = t.id, s.owned[name]
+			rt.TopicID, rt.Partitions = t.ID, s.owned[name]
 			list = append(list, rt)
 		}
 	}
@@ -84,8 +84,8 @@ func (s *Script) beatenConsumer(resp *kmsg.ConsumerGroupHeartbeatResponse) {
 		m := s.driver.Meta.Load()
 		next := map[string][]int32{}
 		for _, t := range resp.Assignment.Topics {
-			if known := m.topicByID(t.TopicID); known != nil {
-				next[known.name] = append([]int32(nil), t.Partitions...)
+			if known := m.TopicByID(t.TopicID); known != nil {
+				next[known.Name] = append([]int32(nil), t.Partitions...)
 			}
 		}
 		lost := loses(s.owned, next)

@@ -5,6 +5,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
+	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
@@ -12,7 +13,7 @@ import (
 // scriptDeps lists what a Driver needs from lower layers.
 type scriptDeps struct {
 	eventloop.Env
-	Meta    *store
+	Meta    *metadata.Store
 	Journal *journal.Journal
 	Groups  *coordinator
 	// Served reports whether an API has a handler.

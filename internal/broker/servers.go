@@ -9,6 +9,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
+	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -43,7 +44,7 @@ const maxDecodingBytes = 256 << 20
 // nodeSet is the set of a cluster's servers, one for each broker.
 type nodeSet struct {
 	eventloop.Env
-	Meta    *store
+	Meta    *metadata.Store
 	Journal *journal.Journal
 	pulses  fetchPulses
 
@@ -56,14 +57,14 @@ type nodeSet struct {
 }
 
 // newNodeSet returns a stopped server for each broker of the store. o.Listen must be valid.
-func newNodeSet(e eventloop.Env, st *store, j *journal.Journal, o transportOptions) *nodeSet {
+func newNodeSet(e eventloop.Env, st *metadata.Store, j *journal.Journal, o transportOptions) *nodeSet {
 	ns := &nodeSet{
 		Env: e, Meta: st, Journal: j, advertise: o.Advertise,
 		network: flushableNetwork{o.Network, e.Loop.Notify}, decoding: newBudget(cmp.Or(o.MaxDecodingBytes, maxDecodingBytes)),
 	}
 	host, port, _ := splitAddr(o.Listen)
-	for i, b := range st.Load().nodes {
-		n := &node{set: ns, id: b.id, rack: b.rack, listen: o.Listen, conns: map[*conn]struct{}{}, freed: make(chan struct{}, 1)}
+	for i, b := range st.Load().Brokers {
+		n := &node{set: ns, id: b.ID, rack: b.Rack, listen: o.Listen, conns: map[*conn]struct{}{}, freed: make(chan struct{}, 1)}
 		if port > 0 && i > 0 {
 			n.listen = net.JoinHostPort(host, strconv.Itoa(int(port)+i))
 		}

@@ -10,14 +10,16 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 )
 
 // Consumers with sessions, producers, evictions and a topic that comes and goes, all at once: every consumer sees every record once and in order, nothing hangs, and nobody watches when all is over.
 func TestSessionsUnderEverythingAtOnce(t *testing.T) {
 	t.Parallel()
 	const partitions, records, consumers = 4, 300, 4
-	c := startCluster(t, Options{Seed: 7, Topics: []TopicSpec{{Name: "orders", Partitions: partitions}}})
-	id := c.Meta.Load().topic("orders").id
+	c := startCluster(t, Options{Seed: 7, Topics: []metadata.TopicSpec{{Name: "orders", Partitions: partitions}}})
+	id := c.Meta.Load().Topic("orders").ID
 	done := make(chan struct{})
 	var work, noise sync.WaitGroup
 
@@ -50,13 +52,13 @@ func TestSessionsUnderEverythingAtOnce(t *testing.T) {
 				return
 			default:
 			}
-			if c.Meta.Load().topic("comes-and-goes") != nil {
+			if c.Meta.Load().Topic("comes-and-goes") != nil {
 				if err := c.Meta.DeleteTopicNow("comes-and-goes"); err != nil {
 					t.Error(err)
 					return
 				}
 			}
-			if err := c.Meta.CreateTopicNow(TopicSpec{Name: "comes-and-goes", Partitions: 2}); err != nil {
+			if err := c.Meta.CreateTopicNow(metadata.TopicSpec{Name: "comes-and-goes", Partitions: 2}); err != nil {
 				t.Error(err)
 				return
 			}
@@ -68,11 +70,11 @@ func TestSessionsUnderEverythingAtOnce(t *testing.T) {
 
 	c.Data.EvictAllFetchSessions()
 	m := c.Meta.Load()
-	for _, name := range m.topicNames() {
-		for _, p := range m.topic(name).partitions {
-			p.mu.Lock()
-			require.Zero(t, p.Watchers(), fmt.Sprintf("%s-%d", p.topic, p.index))
-			p.mu.Unlock()
+	for _, name := range m.TopicNames() {
+		for _, p := range m.Topic(name).Partitions {
+			p.Mu.Lock()
+			require.Zero(t, p.Watchers(), fmt.Sprintf("%s-%d", p.Topic, p.Index))
+			p.Mu.Unlock()
 		}
 	}
 	stats := c.Data.FetchSessionStats().Clients["raw"]

@@ -6,6 +6,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -62,7 +63,7 @@ func TestTextsOfTools(t *testing.T) {
 // TestTextsOfSeveralBrokers has codes and texts of three brokers of Apache Kafka 4.3.1.
 func TestTextsOfSeveralBrokers(t *testing.T) {
 	t.Parallel()
-	c := startCluster(t, Options{Brokers: 3, Topics: []TopicSpec{{Name: "t", Partitions: 2, ReplicationFactor: 2}}})
+	c := startCluster(t, Options{Brokers: 3, Topics: []metadata.TopicSpec{{Name: "t", Partitions: 2, ReplicationFactor: 2}}})
 	cl := dialRaw(t, c)
 	check := func(code wire.Code, text string, gotCode int16, gotText *string) {
 		t.Helper()
@@ -136,7 +137,7 @@ func TestTextsOfSeveralBrokers(t *testing.T) {
 // TestAReassignmentRequestIsJudgedByWhatWas: of a partition that a request names twice, both are compared with what was before the request.
 func TestAReassignmentRequestIsJudgedByWhatWas(t *testing.T) {
 	t.Parallel()
-	c := startCluster(t, Options{Brokers: 2, Topics: []TopicSpec{{Name: "t", Partitions: 1, ReplicationFactor: 2}}})
+	c := startCluster(t, Options{Brokers: 2, Topics: []metadata.TopicSpec{{Name: "t", Partitions: 1, ReplicationFactor: 2}}})
 	cl := dialRaw(t, c)
 	twice := reassign("t", 0, 2, 1)
 	again := twice.Topics[0].Partitions[0]
@@ -145,5 +146,5 @@ func TestAReassignmentRequestIsJudgedByWhatWas(t *testing.T) {
 	for _, p := range cl.ask(twice).(*kmsg.AlterPartitionAssignmentsResponse).Topics[0].Partitions {
 		require.Zero(t, p.ErrorCode)
 	}
-	require.Equal(t, []int32{2, 1}, c.Meta.Load().partition("t", 0).state.Load().replicas)
+	require.Equal(t, []int32{2, 1}, c.Meta.Load().Partition("t", 0).State.Load().Replicas)
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/wire"
 	"github.com/fakekafka/fakekafka/partitionlog"
@@ -36,7 +37,7 @@ func TestHostileClients(t *testing.T) {
 	t.Logf("seed %d", seed)
 	c, err := New(Options{
 		Brokers: 3, Seed: seed | 1, Bug: func(text string) { t.Error(text) },
-		Topics: []TopicSpec{{Name: "t", Partitions: 4}, {Name: "u", Partitions: 1, ReplicationFactor: 2}, {Name: "good", Partitions: 1, ReplicationFactor: 3}},
+		Topics: []metadata.TopicSpec{{Name: "t", Partitions: 4}, {Name: "u", Partitions: 1, ReplicationFactor: 2}, {Name: "good", Partitions: 1, ReplicationFactor: 3}},
 	})
 	require.NoError(t, err)
 	over := make(chan struct{})
@@ -201,9 +202,9 @@ func (h *hostile) run(over <-chan struct{}) {
 	for eventloop.SleepUnless(0, over) {
 		m := h.c.Meta.Load()
 		h.ids = [][16]byte{{9}, {}}
-		for _, name := range m.topicNames() {
+		for _, name := range m.TopicNames() {
 			if name != "good" { // which is not to be deleted
-				h.ids = append(h.ids, m.topic(name).id)
+				h.ids = append(h.ids, m.Topic(name).ID)
 			}
 		}
 		h.connection()

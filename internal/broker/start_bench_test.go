@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 )
 
 // BenchmarkStartClose is the life of a cluster that no client comes to, by its number of brokers; start-ns and close-ns are the medians of its two halves.
@@ -57,7 +59,7 @@ func BenchmarkFirstRecord(b *testing.B) {
 }
 
 func benchCluster(b *testing.B, brokers int) *Cluster {
-	c, err := New(Options{Brokers: brokers, Topics: []TopicSpec{{Name: "t", Partitions: 1}}})
+	c, err := New(Options{Brokers: brokers, Topics: []metadata.TopicSpec{{Name: "t", Partitions: 1}}})
 	if err != nil {
 		b.Fatal(err)
 	}

@@ -23,14 +23,14 @@ import (
 
 // groupShard finds a group's shard on whatever node. On the loop. It creates __consumer_offsets where nobody has asked for a coordinator yet.
 func (co *coordinator) groupShard(group string) (*shard, error) {
-	t, err := co.Meta.needOffsets()
+	t, err := co.Meta.EnsureOffsetsTopic()
 	if err != nil {
 		return nil, err
 	}
-	p := groupPartition(group, len(t.partitions))
+	p := groupPartition(group, len(t.Partitions))
 	sh := co.shards[p]
 	if sh == nil {
-		return nil, fmt.Errorf("group %q has no coordinator: broker %v of %s-%d is stopped", group, t.partitions[p].state.Load().replicas, protocol.OffsetsTopic, p)
+		return nil, fmt.Errorf("group %q has no coordinator: broker %v of %s-%d is stopped", group, t.Partitions[p].State.Load().Replicas, protocol.OffsetsTopic, p)
 	}
 	return sh, nil
 }
@@ -68,17 +68,17 @@ func (co *coordinator) GroupState(group string) (s groups.State, ok bool) {
 
 // Unled tells that no broker leads the group's partition of __consumer_offsets: whatever there is of the group is not loaded. On the loop.
 func (co *coordinator) Unled(group string) bool {
-	t := co.Meta.Load().topic(protocol.OffsetsTopic)
-	return t != nil && t.partitions[groupPartition(group, len(t.partitions))].state.Load().leader < 0
+	t := co.Meta.Load().Topic(protocol.OffsetsTopic)
+	return t != nil && t.Partitions[groupPartition(group, len(t.Partitions))].State.Load().Leader < 0
 }
 
 // shardNow is the shard of a group, nil while there is none. On the loop.
 func (co *coordinator) shardNow(group string) *shard {
-	t := co.Meta.Load().topic(protocol.OffsetsTopic)
+	t := co.Meta.Load().Topic(protocol.OffsetsTopic)
 	if t == nil {
 		return nil
 	}
-	return co.shards[groupPartition(group, len(t.partitions))]
+	return co.shards[groupPartition(group, len(t.Partitions))]
 }
 
 // GroupIDs are all groups, ascending. On the loop.

@@ -76,8 +76,8 @@ func (h *adminHandler) instance(r *request, id [16]byte) *telemetryInstance {
 // subscriptionsAltered notes whether anything is different after a client metrics resource was altered. On the loop.
 func (h *adminHandler) subscriptionsAltered(node int32) {
 	sum := crc32.NewIEEE()
-	for _, name := range h.Meta.config.ClientMetricsSubscriptions() {
-		entries, err := h.Meta.config.Describe(node, config.ClientMetricsResource, name, nil, h.Meta.HasTopic)
+	for _, name := range h.Meta.Configs.ClientMetricsSubscriptions() {
+		entries, err := h.Meta.Configs.Describe(node, config.ClientMetricsResource, name, nil, h.Meta.HasTopic)
 		if err != nil {
 			continue
 		}
@@ -151,8 +151,8 @@ const longestTelemetryInterval = 300 * time.Second
 // subscriptionOf joins the subscriptions that match the client: all their metrics, at the shortest interval. On the loop.
 func (h *adminHandler) subscriptionOf(r *request, id [16]byte) subscription {
 	s := subscription{interval: longestTelemetryInterval}
-	for _, name := range h.Meta.config.ClientMetricsSubscriptions() {
-		entries, err := h.Meta.config.Describe(r.nodeID, config.ClientMetricsResource, name, nil, h.Meta.HasTopic)
+	for _, name := range h.Meta.Configs.ClientMetricsSubscriptions() {
+		entries, err := h.Meta.Configs.Describe(r.nodeID, config.ClientMetricsResource, name, nil, h.Meta.HasTopic)
 		if err != nil {
 			continue
 		}

@@ -158,7 +158,7 @@ func (qm *quotaManager) countBytes(r *request, quota string, n int) time.Duratio
 
 // countAgainst adds to what was counted for a key, and answers how long it is over its limit.
 func (qm *quotaManager) countAgainst(key rateKey, limit, more float64) time.Duration {
-	v := qm.Meta.settings(key.node)
+	v := qm.Meta.Values(key.node)
 	now := time.Now()
 	th := &qm.throttles
 	th.mu.Lock()
@@ -191,7 +191,7 @@ func (qm *quotaManager) overConnectionRate(broker int32, host string) time.Durat
 	if wait > 0 {
 		qm.countAgainst(key, limit, -1) // it doesn't count
 	}
-	return min(wait, qm.Meta.settings(broker).Duration("quota.window.size.seconds"))
+	return min(wait, qm.Meta.Values(broker).Duration("quota.window.size.seconds"))
 }
 
 // ofAddress finds an address's quota, under whatever name it was set, else the one for all.
@@ -240,7 +240,7 @@ func (qm *quotaManager) clampFetch(r *request) {
 		return
 	}
 	if limit, _, ok := t.limit(r.nodeID, "consumer_byte_rate", anonymous, r.client); ok {
-		v := qm.Meta.settings(r.nodeID)
+		v := qm.Meta.Values(r.nodeID)
 		most := limit * float64(v.Int("quota.window.num")-1) * v.Duration("quota.window.size.seconds").Seconds()
 		if math.IsNaN(most) {
 			most = 0 // Java's number for it
@@ -315,7 +315,7 @@ func (qm *quotaManager) mutations(r *request, strictFrom int16) *mutations {
 	if !ok {
 		return &mutations{}
 	}
-	v := qm.Meta.settings(r.nodeID)
+	v := qm.Meta.Values(r.nodeID)
 	th := &qm.throttles
 	th.mu.Lock()
 	defer th.mu.Unlock()

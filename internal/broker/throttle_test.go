@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -110,7 +111,7 @@ func (c *rawClient) setQuota(kind, name, key string, value float64) {
 
 func TestThrottledProduceAndFetch(t *testing.T) {
 	t.Parallel()
-	c := startCluster(t, Options{Topics: []TopicSpec{{Name: "t", Partitions: 1}}})
+	c := startCluster(t, Options{Topics: []metadata.TopicSpec{{Name: "t", Partitions: 1}}})
 	cl := dialRaw(t, c)
 	other := dialRaw(t, c)
 	batch := oneBatch(t, 1, 20_000)
@@ -171,7 +172,7 @@ func TestConnectionRateQuota(t *testing.T) {
 	for _, name := range []string{"127.0.0.1", "localhost", ""} {
 		t.Run("of "+name, func(t *testing.T) {
 			t.Parallel()
-			c := startCluster(t, Options{Topics: []TopicSpec{{Name: "t", Partitions: 1}}})
+			c := startCluster(t, Options{Topics: []metadata.TopicSpec{{Name: "t", Partitions: 1}}})
 			first := dialRaw(t, c)
 			alter := kmsg.NewPtrAlterClientQuotasRequest()
 			entry := kmsg.NewAlterClientQuotasRequestEntry()
@@ -208,7 +209,7 @@ func TestConnectionRateQuota(t *testing.T) {
 // A quota of NaN, which Kafka takes, limits an answer to no bytes, so that its first batch comes all the same.
 func TestFetchUnderNaN(t *testing.T) {
 	t.Parallel()
-	cl := dialRaw(t, startCluster(t, Options{Topics: []TopicSpec{{Name: "t", Partitions: 1}}}))
+	cl := dialRaw(t, startCluster(t, Options{Topics: []metadata.TopicSpec{{Name: "t", Partitions: 1}}}))
 	for range 2 {
 		cl.ask(produceRequest("t", 0, oneBatch(t, 1, 100)))
 	}

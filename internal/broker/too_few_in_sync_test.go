@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -14,7 +15,7 @@ import (
 // answers COORDINATOR_NOT_AVAILABLE to what would be written, after its other checks, and goes on where it was when enough are back.
 func TestTransactionsWithTooFewInSync(t *testing.T) {
 	t.Parallel()
-	c := startCluster(t, Options{Brokers: 3, Topics: []TopicSpec{{Name: "t", Partitions: 1, ReplicationFactor: 3}}})
+	c := startCluster(t, Options{Brokers: 3, Topics: []metadata.TopicSpec{{Name: "t", Partitions: 1, ReplicationFactor: 3}}})
 	coordinator := func() *rawClient {
 		find := kmsg.NewPtrFindCoordinatorRequest()
 		find.Version, find.CoordinatorKey, find.CoordinatorType = 3, "x", 1
@@ -58,7 +59,7 @@ func TestTransactionsWithTooFewInSync(t *testing.T) {
 // COORDINATOR_NOT_AVAILABLE, after the other checks. Apache Kafka 4.3.1 says so five seconds later: see TestDifferenceTooFewInSyncIsSaidAtOnce.
 func TestGroupsWithTooFewInSync(t *testing.T) {
 	t.Parallel()
-	c := startCluster(t, Options{Brokers: 3, Config: map[string]string{"min.insync.replicas": "2"}, Topics: []TopicSpec{{Name: "t", Partitions: 1, ReplicationFactor: 3}}})
+	c := startCluster(t, Options{Brokers: 3, Config: map[string]string{"min.insync.replicas": "2"}, Topics: []metadata.TopicSpec{{Name: "t", Partitions: 1, ReplicationFactor: 3}}})
 	cl := dialNode(t, c, coordinatorOf(t, c, "g"))
 	stored := simpleCommit(t, cl, "g", 5)
 	require.Equal(t, wire.None, stored)
@@ -83,7 +84,7 @@ func TestGroupsWithTooFewInSync(t *testing.T) {
 		}
 		return cl.ask(req).(*kmsg.ConsumerGroupHeartbeatResponse)
 	}
-	for _, id := range c.Meta.Load().alive() {
+	for _, id := range c.Meta.Load().AliveIDs() {
 		if id != cl.node {
 			require.NoError(t, c.StopBroker(id, true))
 		}
@@ -153,7 +154,7 @@ func simpleOffset(cl *rawClient, group string) int64 {
 
 func TestDifferenceTooFewInSyncIsSaidAtOnce(t *testing.T) {
 	t.Parallel()
-	c := startCluster(t, Options{Brokers: 2, Config: map[string]string{"min.insync.replicas": "2"}, Topics: []TopicSpec{{Name: "t", Partitions: 1}}})
+	c := startCluster(t, Options{Brokers: 2, Config: map[string]string{"min.insync.replicas": "2"}, Topics: []metadata.TopicSpec{{Name: "t", Partitions: 1}}})
 	cl := dialNode(t, c, coordinatorOf(t, c, "g"))
 	require.NoError(t, c.StopBroker(3-cl.node, true))
 	require.Equal(t, wire.CoordinatorNotAvailable, simpleCommit(t, cl, "g", 6))
@@ -163,35 +164,35 @@ func TestDifferenceTooFewInSyncIsSaidAtOnce(t *testing.T) {
 
 func TestDifferenceNothingIsLostWithABroker(t *testing.T) {
 	t.Parallel()
-	c := startCluster(t, Options{Brokers: 2, Topics: []TopicSpec{{Name: "t", Partitions: 1, ReplicationFactor: 2, Configs: map[string]string{"min.insync.replicas": "2"}}}})
+	c := startCluster(t, Options{Brokers: 2, Topics: []metadata.TopicSpec{{Name: "t", Partitions: 1, ReplicationFactor: 2, Configs: map[string]string{"min.insync.replicas": "2"}}}})
 	require.NoError(t, c.StopBroker(1, true))
 	req := produceRequest("t", 0, oneBatch(t, 1, 10))
 	req.Acks = 1
 	require.Zero(t, dialNode(t, c, 2).ask(req).(*kmsg.ProduceResponse).Topics[0].Partitions[0].ErrorCode)
 	require.NoError(t, c.StopBroker(2, false)) // the only one that has the record
 	require.NoError(t, c.StartBroker(1))
-	require.EqualValues(t, 1, c.Meta.Load().partition("t", 0).state.Load().leader)
+	require.EqualValues(t, 1, c.Meta.Load().Partition("t", 0).State.Load().Leader)
 	require.NoError(t, c.StartBroker(2))
 	require.EqualValues(t, 1, dialNode(t, c, 1).produce("t", 0, oneBatch(t, 1, 10)), "its offset isn't given again")
 }
 
 func TestDifferenceAReassignmentIsCompleteAtOnce(t *testing.T) {
 	t.Parallel()
-	c := startCluster(t, Options{Brokers: 2, Topics: []TopicSpec{{
+	c := startCluster(t, Options{Brokers: 2, Topics: []metadata.TopicSpec{{
 		Name: "t", Partitions: 1, ReplicationFactor: 1,
 		Configs: map[string]string{"leader.replication.throttled.replicas": "*", "follower.replication.throttled.replicas": "*"},
 	}}, Config: map[string]string{"replica.fetch.max.bytes": "1"}})
 	cl := dialRaw(t, c)
 	require.Equal(t, wire.None, cl.reassign("t", 0, 2))
 	require.Equal(t, wire.NoReassignmentInProgress, cl.reassign("t", 0), "there is nothing to cancel")
-	require.Equal(t, []int32{2}, c.Meta.Load().partition("t", 0).state.Load().isr)
+	require.Equal(t, []int32{2}, c.Meta.Load().Partition("t", 0).State.Load().ISR)
 }
 
 func TestDifferenceLeadersStay(t *testing.T) {
 	t.Parallel()
-	c := startCluster(t, Options{Brokers: 2, Topics: []TopicSpec{{Name: "t", Partitions: 1, ReplicationFactor: 2}}})
+	c := startCluster(t, Options{Brokers: 2, Topics: []metadata.TopicSpec{{Name: "t", Partitions: 1, ReplicationFactor: 2}}})
 	require.NoError(t, c.StopBroker(1, true))
 	require.NoError(t, c.StartBroker(1))
 	require.NoError(t, c.FastForward(time.Hour, 10*time.Second, func() {}))
-	require.EqualValues(t, 2, c.Meta.Load().partition("t", 0).state.Load().leader)
+	require.EqualValues(t, 2, c.Meta.Load().Partition("t", 0).State.Load().Leader)
 }

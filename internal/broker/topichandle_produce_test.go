@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
 
@@ -29,7 +30,7 @@ func TestProduceToSplitsIntoBatches(t *testing.T) {
 		"append time":    {"message.timestamp.type": "LogAppendTime"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			c := startCluster(t, Options{Topics: []TopicSpec{{Name: "t", Partitions: 1, Configs: configs}}})
+			c := startCluster(t, Options{Topics: []metadata.TopicSpec{{Name: "t", Partitions: 1, Configs: configs}}})
 			want := incompressibleRecords(1100, 1000)
 			first, err := c.Meta.ProduceTo("t", 0, want)
 			require.NoError(t, err)
@@ -47,7 +48,7 @@ func TestProduceToSplitsIntoBatches(t *testing.T) {
 func TestProduceToAppendsNothingIfARecordIsInvalid(t *testing.T) {
 	t.Parallel()
 	configs := map[string]string{"max.message.bytes": "2500", "cleanup.policy": "compact"}
-	c := startCluster(t, Options{Topics: []TopicSpec{{Name: "t", Partitions: 1, Configs: configs}}})
+	c := startCluster(t, Options{Topics: []metadata.TopicSpec{{Name: "t", Partitions: 1, Configs: configs}}})
 	for name, bad := range map[string]partitionlog.Record{
 		"too large": incompressibleRecords(1, 3000)[0],
 		"no key":    {Value: []byte("v")},

@@ -3,91 +3,15 @@ package broker
 import (
 	"encoding/base64"
 	"fmt"
-	"slices"
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
-
-// brokersIn is a picture of brokers 1, 2, ... in these racks; a rack with a "!" stands for a broker that doesn't run.
-func brokersIn(racks ...string) *metadata {
-	m := &metadata{}
-	for i, r := range racks {
-		down := strings.HasSuffix(r, "!")
-		m.nodes = append(m.nodes, &nodeInfo{id: int32(i + 1), rack: strings.TrimSuffix(r, "!"), alive: !down})
-	}
-	return m
-}
-
-func TestPlacement(t *testing.T) {
-	t.Parallel()
-	for _, c := range []struct {
-		what     string
-		racks    []string
-		replicas int16
-		want     [][]int32
-	}{
-		{"round robin", []string{"", "", ""}, 2, [][]int32{{1, 2}, {2, 3}, {3, 1}, {1, 2}}},
-		{"as many as brokers", []string{"", "", ""}, 3, [][]int32{{1, 2, 3}, {2, 3, 1}, {3, 1, 2}}},
-		{"a rack each", []string{"a", "b", "c"}, 2, [][]int32{{1, 2}, {2, 3}, {3, 1}}},
-		{"two racks: both have a copy", []string{"a", "b", "a", "b"}, 2, [][]int32{{1, 2}, {2, 1}, {3, 4}, {4, 3}}},
-		{"a rack after the other", []string{"a", "a", "b", "b"}, 2, [][]int32{{1, 3}, {2, 4}, {3, 1}, {4, 2}, {1, 4}, {2, 3}, {3, 2}, {4, 1}}},
-		{"uneven racks", []string{"a", "a", "b"}, 2, [][]int32{{1, 3}, {2, 3}, {3, 1}, {1, 3}, {2, 3}, {3, 2}}},
-		{"all of uneven racks", []string{"a", "a", "b"}, 3, [][]int32{{1, 3, 2}, {2, 3, 1}, {3, 1, 2}}},
-		{"one stopped: it never leads and comes last", []string{"", "!", ""}, 2, [][]int32{{1, 3}, {3, 1}, {1, 3}}},
-		{"one stopped, all wanted", []string{"", "!", ""}, 3, [][]int32{{1, 3, 2}, {3, 1, 2}}},
-	} {
-		got, err := place(brokersIn(c.racks...), 0, int32(len(c.want)), c.replicas)
-		require.Nil(t, err, c.what)
-		require.Equal(t, c.want, got, c.what)
-		rest, err := place(brokersIn(c.racks...), 1, int32(len(c.want))-1, c.replicas)
-		require.Nil(t, err, c.what)
-		require.Equal(t, c.want[1:], rest, "%s: a grown topic goes on where it was", c.what)
-	}
-	_, err := place(brokersIn("", ""), 0, 1, 3)
-	require.Equal(t, wire.InvalidReplicationFactor, err.Code)
-	_, err = place(brokersIn("!", "!"), 0, 1, 1)
-	require.Equal(t, wire.InvalidReplicationFactor, err.Code)
-}
-
-func TestPlacementUsesEveryBrokerOnce(t *testing.T) {
-	t.Parallel()
-	for _, racks := range [][]string{{""}, {"", "", ""}, {"a", "b"}, {"a", "a", "b!"}, {"a", "b", "a!", "c", "a", "b!"}, {"a", "b", "", "a", "b", "", "a"}} {
-		m := brokersIn(racks...)
-		for replicas := 1; replicas <= len(racks); replicas++ {
-			all, err := place(m, 0, 50, int16(replicas))
-			require.Nil(t, err)
-			for _, ids := range all {
-				require.Len(t, ids, replicas)
-				require.Len(t, slices.Compact(slices.Sorted(slices.Values(ids))), replicas, "%v twice in %v", ids, racks)
-				require.True(t, m.isAlive(ids[0]), "%v: broker %d leads and doesn't run", racks, ids[0])
-			}
-		}
-	}
-}
-
-func TestPlacementIsEvenOverRacksOfOneSize(t *testing.T) {
-	t.Parallel()
-	for _, racks := range [][]string{{"", "", ""}, {"a", "a", "b", "b"}, {"a", "b", "a", "b"}, {"a", "b", "b", "a"}, {"b", "a", "a", "b", "c", "c"}, {"a", "a", "a", "b", "b", "b"}} {
-		for replicas := 1; replicas <= len(racks); replicas++ {
-			const rounds = 3
-			all, err := place(brokersIn(racks...), 0, int32(rounds*len(racks)), int16(replicas))
-			require.Nil(t, err)
-			copies := make([]int, len(racks))
-			for _, ids := range all {
-				for _, id := range ids {
-					copies[id-1]++
-				}
-			}
-			require.Equal(t, slices.Repeat([]int{rounds * replicas}, len(racks)), copies, "copies of each broker, racks %v, %d replicas", racks, replicas)
-		}
-	}
-}
 
 func createRequest(topics ...kmsg.CreateTopicsRequestTopic) *kmsg.CreateTopicsRequest {
 	req := kmsg.NewPtrCreateTopicsRequest()
@@ -112,7 +36,7 @@ func createCodes(resp kmsg.Response) map[string]wire.Code {
 
 func TestCreateTopicsChecksInOrder(t *testing.T) {
 	t.Parallel()
-	c := startCluster(t, Options{Topics: []TopicSpec{{Name: "a.b", Partitions: 1}, {Name: "plain", Partitions: 1}}})
+	c := startCluster(t, Options{Topics: []metadata.TopicSpec{{Name: "a.b", Partitions: 1}, {Name: "plain", Partitions: 1}}})
 	cl := dialRaw(t, c)
 	require.Equal(t, map[string]wire.Code{
 		"a_b":      wire.InvalidTopicException, // collides
@@ -133,7 +57,7 @@ func TestCreateTopicsChecksInOrder(t *testing.T) {
 
 func TestHugeCountsAreRefusedAtOnce(t *testing.T) {
 	t.Parallel()
-	c := startCluster(t, Options{Topics: []TopicSpec{{Name: "t", Partitions: 1}}})
+	c := startCluster(t, Options{Topics: []metadata.TopicSpec{{Name: "t", Partitions: 1}}})
 	cl := dialRaw(t, c)
 	require.Equal(t, map[string]wire.Code{"huge": wire.PolicyViolation}, createCodes(cl.ask(createRequest(newTopic("huge", 1<<31-1, 1)))))
 	grow := kmsg.NewPtrCreatePartitionsRequest()
@@ -147,9 +71,9 @@ func TestHugeCountsAreRefusedAtOnce(t *testing.T) {
 func TestDeleteTopicsResolvesEachEntry(t *testing.T) {
 	t.Parallel()
 	name := func(s string) *string { return &s }
-	m := newMetadata(nil)
-	m.put(&topic{name: "t", id: [16]byte{1}})
-	m.put(&topic{name: "u", id: [16]byte{2}})
+	m := metadata.NewSnapshot(nil)
+	m.Put(&metadata.Topic{Name: "t", ID: [16]byte{1}})
+	m.Put(&metadata.Topic{Name: "u", ID: [16]byte{2}})
 	type entry = kmsg.DeleteTopicsRequestTopic
 	for _, c := range []struct {
 		what   string
@@ -184,7 +108,7 @@ func TestDeleteTopicsResolvesEachEntry(t *testing.T) {
 
 func TestControllerDropsWhatHasNoTime(t *testing.T) {
 	t.Parallel()
-	c := startCluster(t, Options{Topics: []TopicSpec{{Name: "t", Partitions: 1}}})
+	c := startCluster(t, Options{Topics: []metadata.TopicSpec{{Name: "t", Partitions: 1}}})
 	cl := dialRaw(t, c)
 	create := func(names ...string) (codes []wire.Code) {
 		req := kmsg.NewPtrCreateTopicsRequest()
@@ -229,8 +153,8 @@ func TestControllerDropsWhatHasNoTime(t *testing.T) {
 	require.Equal(t, []wire.Code{late}, create("new"))
 	require.Equal(t, []wire.Code{late}, remove("t"))
 	require.Equal(t, []wire.Code{late}, grow("t"))
-	require.Len(t, c.Meta.Load().topicNames(), 1)
-	require.Len(t, c.Meta.Load().topic("t").partitions, 1)
+	require.Len(t, c.Meta.Load().TopicNames(), 1)
+	require.Len(t, c.Meta.Load().Topic("t").Partitions, 1)
 
 	elect := kmsg.NewPtrElectLeadersRequest()
 	elect.Version, elect.TimeoutMillis, elect.ElectionType = 2, 0, 5
@@ -266,11 +190,11 @@ func (c *rawClient) reassign(topic string, partition int32, replicas ...int32) w
 
 func TestReassignments(t *testing.T) {
 	t.Parallel()
-	c := startCluster(t, Options{Brokers: 3, Topics: []TopicSpec{{Name: "t", Partitions: 1, ReplicationFactor: 2}}})
+	c := startCluster(t, Options{Brokers: 3, Topics: []metadata.TopicSpec{{Name: "t", Partitions: 1, ReplicationFactor: 2}}})
 	cl := dialRaw(t, c)
 	state := func() string {
-		s := c.Meta.Load().partition("t", 0).state.Load()
-		return fmt.Sprintf("leader %d epoch %d replicas %v isr %v adding %v removing %v", s.leader, s.epoch, s.replicas, s.isr, s.adding, s.removing)
+		s := c.Meta.Load().Partition("t", 0).State.Load()
+		return fmt.Sprintf("leader %d epoch %d replicas %v isr %v adding %v removing %v", s.Leader, s.Epoch, s.Replicas, s.ISR, s.Adding, s.Removing)
 	}
 	list := func() int {
 		req := kmsg.NewPtrListPartitionReassignmentsRequest()
@@ -313,7 +237,7 @@ func TestReassignments(t *testing.T) {
 
 func TestElections(t *testing.T) {
 	t.Parallel()
-	c := startCluster(t, Options{Brokers: 2, Topics: []TopicSpec{{Name: "t", Partitions: 2, ReplicationFactor: 2}}})
+	c := startCluster(t, Options{Brokers: 2, Topics: []metadata.TopicSpec{{Name: "t", Partitions: 2, ReplicationFactor: 2}}})
 	cl := dialRaw(t, c)
 	elect := func(kind int8) map[int32]wire.Code {
 		req := kmsg.NewPtrElectLeadersRequest()
@@ -329,11 +253,11 @@ func TestElections(t *testing.T) {
 	require.NoError(t, c.StopBroker(2, true))
 	require.Equal(t, map[int32]wire.Code{1: wire.PreferredLeaderNotAvailable}, elect(preferredElection))
 	require.NoError(t, c.StartBroker(2))
-	require.EqualValues(t, 1, c.Meta.Load().partition("t", 1).state.Load().leader)
+	require.EqualValues(t, 1, c.Meta.Load().Partition("t", 1).State.Load().Leader)
 	require.Equal(t, map[int32]wire.Code{1: wire.None}, elect(preferredElection))
-	s := c.Meta.Load().partition("t", 1).state.Load()
-	require.EqualValues(t, 2, s.leader)
-	require.EqualValues(t, 2, s.epoch)
+	s := c.Meta.Load().Partition("t", 1).State.Load()
+	require.EqualValues(t, 2, s.Leader)
+	require.EqualValues(t, 2, s.Epoch)
 	require.Empty(t, elect(preferredElection), "all are led as preferred")
 	require.Empty(t, elect(uncleanElection), "all are led")
 }
@@ -352,13 +276,13 @@ func TestNobodyMakesTheControllersTopic(t *testing.T) {
 	}
 	require.Len(t, cl.ask(ask).(*kmsg.MetadataResponse).Topics, 2)
 	c.Loop.Inspect(func() {}) // behind the creation
-	require.Equal(t, []string{"beside"}, c.Meta.Load().topicNames())
+	require.Equal(t, []string{"beside"}, c.Meta.Load().TopicNames())
 	var order []string
 	for _, rt := range cl.ask(createRequest(newTopic(protocol.ControllerTopic, 1, 1), newTopic("twice", 1, 1), newTopic("twice", 1, 1), newTopic("new", 1, 1))).(*kmsg.CreateTopicsResponse).Topics {
 		order = append(order, rt.Topic)
 	}
 	require.Equal(t, []string{"new", "twice", protocol.ControllerTopic}, order)
-	_, err := New(Options{Topics: []TopicSpec{{Name: protocol.ControllerTopic, Partitions: 1}}})
+	_, err := New(Options{Topics: []metadata.TopicSpec{{Name: protocol.ControllerTopic, Partitions: 1}}})
 	require.ErrorContains(t, err, "prohibited")
 }
 
@@ -367,7 +291,7 @@ func TestTopicIDsDoNotStartWithADash(t *testing.T) {
 	c, err := build(Options{Seed: 1})
 	require.NoError(t, err)
 	for range 2000 {
-		id := c.Meta.uuid()
+		id := c.Meta.NewUUID()
 		require.NotEqual(t, "-", base64.RawURLEncoding.EncodeToString(id[:])[:1])
 	}
 }

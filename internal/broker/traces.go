@@ -1,7 +1,6 @@
 package broker
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
@@ -65,36 +64,9 @@ func (c *Cluster) ClientTraces() []*ClientTrace {
 		case t == nil:
 		case s.Topic == journal.AllTopics:
 			t.AllTopics = true
-		case m.topic(s.Topic) == nil:
+		case m.Topic(s.Topic) == nil:
 			t.Unknown = append(t.Unknown, s.Topic)
 		}
 	}
 	return order
-}
-
-// HasTopic tells whether there is a topic.
-func (st *store) HasTopic(name string) bool { return st.Load().topic(name) != nil }
-
-// TopicsText says, for messages, which topics there are.
-func (st *store) TopicsText() string {
-	names, more := display.First(st.Load().topicNames())
-	if len(names) == 0 {
-		return "there is none at all"
-	}
-	return fmt.Sprintf("there are %q%s", names, more)
-}
-
-// Misspelled says of topics that were made because a client asked for them, and whose name is nearly that of another topic, who did, for messages: a line each.
-func (st *store) Misspelled() (told []string) {
-	m := st.Load()
-	for _, s := range st.Journal.AutoCreated.All() {
-		if m.topic(s.Topic) == nil {
-			continue
-		}
-		others := slices.DeleteFunc(slices.Clone(m.topicNames()), func(name string) bool { return display.SameSeries(name, s.Topic) })
-		if near := display.NearName(s.Topic, others); near != "" {
-			told = append(told, fmt.Sprintf("topic %q was created because client %q asked for it; did you mean %q?", s.Topic, s.Client, near))
-		}
-	}
-	return told
 }

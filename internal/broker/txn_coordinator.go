@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
+	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/wire"
@@ -26,32 +27,26 @@ type txnCoordinator struct {
 
 type txnShard struct {
 	*transactions.Shard
-	log   *partition // its partition of __transaction_state
-	node  int32      // the coordinator: leader of the partition
-	epoch int32      // of that leader: the coordinator epoch of its markers
+	log   *metadata.Partition // its partition of __transaction_state
+	node  int32               // the coordinator: leader of the partition
+	epoch int32               // of that leader: the coordinator epoch of its markers
 }
 
 func (tc *txnCoordinator) config() transactions.Config {
-	v := tc.Meta.clusterSettings()
+	v := tc.Meta.ClusterValues()
 	return transactions.Config{
 		MaxTimeout: v.Duration("transaction.max.timeout.ms"),
 		Expiration: v.Duration("transactional.id.expiration.ms"),
 	}
 }
 
-// The settings that say how often the housekeeping is done.
-const (
-	txnTimeoutInterval = "transaction.abort.timed.out.transaction.cleanup.interval.ms"
-	txnExpiryInterval  = "transaction.remove.expired.transaction.cleanup.interval.ms"
-)
-
 // schedule begins the housekeeping at a cluster's start.
 func (tc *txnCoordinator) schedule() {
-	d := tc.Meta.clusterDerived()
-	tc.Tasks.Schedule("overdue transactions", d.txnTimeoutInterval, tc.Meta.interval(txnTimeoutInterval), func(now time.Time) {
+	d := tc.Meta.ClusterConfig()
+	tc.Tasks.Schedule("overdue transactions", d.TxnTimeoutInterval, tc.Meta.Interval(metadata.TxnTimeoutInterval), func(now time.Time) {
 		tc.each(func(sh *txnShard) { tc.apply(now, sh, sh.AbortTimedOut(now)) })
 	}).Idle = func(time.Time) bool { return !tc.used() }
-	tc.Tasks.Schedule("unused transactional ids", d.txnExpiryInterval, tc.Meta.interval(txnExpiryInterval), func(now time.Time) {
+	tc.Tasks.Schedule("unused transactional ids", d.TxnExpiryInterval, tc.Meta.Interval(metadata.TxnExpiryInterval), func(now time.Time) {
 		tc.each(func(sh *txnShard) { tc.apply(now, sh, sh.RemoveExpired(now)) })
 		maps.DeleteFunc(tc.producers, func(id, _ string) bool { sh, _ := tc.shardOf(id); return sh != nil && !sh.Has(id) })
 	})
@@ -83,57 +78,57 @@ func (tc *txnCoordinator) each(fn func(*txnShard)) {
 
 // metadataChanged follows the leaders of __transaction_state, and writes the markers that waited for a leader or whose topic is gone.
 func (tc *txnCoordinator) metadataChanged(now time.Time) {
-	t := tc.Meta.Load().topic(protocol.TransactionsTopic)
+	t := tc.Meta.Load().Topic(protocol.TransactionsTopic)
 	for index, sh := range tc.shards {
-		if t.partition(index) != sh.log {
+		if t.Partition(index) != sh.log {
 			delete(tc.shards, index)
 		}
 	}
 	if t != nil {
-		for _, p := range t.partitions {
+		for _, p := range t.Partitions {
 			tc.follow(now, p)
 		}
 	}
 	tc.each(func(sh *txnShard) {
-		sh.SetReadOnly(sh.log.underMinISR())
+		sh.SetReadOnly(sh.log.UnderMinISR())
 		for _, m := range sh.Outstanding() {
 			tc.writeMarkers(now, sh, m)
 		}
 	})
 }
 
-func (tc *txnCoordinator) follow(now time.Time, p *partition) {
-	s := p.state.Load()
-	sh := tc.shards[p.index]
-	if sh != nil && sh.node == s.leader && sh.epoch == s.epoch {
+func (tc *txnCoordinator) follow(now time.Time, p *metadata.Partition) {
+	s := p.State.Load()
+	sh := tc.shards[p.Index]
+	if sh != nil && sh.node == s.Leader && sh.epoch == s.Epoch {
 		return
 	}
-	delete(tc.shards, p.index)
-	if s.leader < 0 {
+	delete(tc.shards, p.Index)
+	if s.Leader < 0 {
 		return
 	}
 	sh = &txnShard{
 		Shard: transactions.NewShard(tc.config(), func() int64 { return tc.nextProducerID.Add(1) }),
-		log:   p, node: s.leader, epoch: s.epoch,
+		log:   p, node: s.Leader, epoch: s.Epoch,
 	}
-	err := p.eachRecord(tc.Meta.loopCodecs(), func(r partitionlog.Record) error {
+	err := p.EachRecord(tc.Meta.LoopCodecs(), func(r partitionlog.Record) error {
 		return sh.Replay(transactions.Record{Key: r.Key, Value: r.Value})
 	})
 	if err != nil {
-		tc.Runner.Bug("the log of %s-%d can't be read back: %v", protocol.TransactionsTopic, p.index, err)
+		tc.Runner.Bug("the log of %s-%d can't be read back: %v", protocol.TransactionsTopic, p.Index, err)
 	}
-	tc.shards[p.index] = sh
-	sh.SetReadOnly(p.underMinISR())
+	tc.shards[p.Index] = sh
+	sh.SetReadOnly(p.UnderMinISR())
 	tc.apply(now, sh, sh.Loaded())
 }
 
 // shardOf finds the shard of a transactional id, on whatever node. The code is NOT_COORDINATOR where there is none.
 func (tc *txnCoordinator) shardOf(id string) (*txnShard, wire.Code) {
-	t := tc.Meta.Load().topic(protocol.TransactionsTopic)
+	t := tc.Meta.Load().Topic(protocol.TransactionsTopic)
 	if t == nil {
 		return nil, wire.NotCoordinator
 	}
-	sh := tc.shards[groupPartition(id, len(t.partitions))]
+	sh := tc.shards[groupPartition(id, len(t.Partitions))]
 	if sh == nil {
 		return nil, wire.NotCoordinator
 	}
@@ -152,12 +147,12 @@ func (tc *txnCoordinator) shardOn(node int32, id string) (*txnShard, wire.Code) 
 // apply does what a step of a shard asks for: write, send markers, tell.
 func (tc *txnCoordinator) apply(now time.Time, sh *txnShard, e transactions.Effects) {
 	for _, r := range e.Records {
-		batch, err := partitionlog.BuildBatch([]partitionlog.Record{{Timestamp: now.UnixMilli(), Key: r.Key, Value: r.Value}}, partitionlog.BatchOptions{Codecs: tc.Meta.loopCodecs()})
+		batch, err := partitionlog.BuildBatch([]partitionlog.Record{{Timestamp: now.UnixMilli(), Key: r.Key, Value: r.Value}}, partitionlog.BatchOptions{Codecs: tc.Meta.LoopCodecs()})
 		if err == nil {
-			err = sh.log.appendInternal(now, batch)
+			err = sh.log.AppendInternal(now, batch)
 		}
 		if err != nil {
-			tc.Runner.Bug("a record can't be written to %s-%d: %v", protocol.TransactionsTopic, sh.log.index, err)
+			tc.Runner.Bug("a record can't be written to %s-%d: %v", protocol.TransactionsTopic, sh.log.Index, err)
 		}
 	}
 	for _, ev := range e.Events {
@@ -173,9 +168,9 @@ func (tc *txnCoordinator) writeMarkers(now time.Time, sh *txnShard, m transactio
 	var written []transactions.TopicPartition
 	refused := false
 	for _, tp := range m.Partitions {
-		p := tc.Meta.Load().partition(tp.Topic, tp.Partition)
+		p := tc.Meta.Load().Partition(tp.Topic, tp.Partition)
 		if p != nil {
-			if p.state.Load().leader < 0 || p.underMinISR() {
+			if p.State.Load().Leader < 0 || p.UnderMinISR() {
 				continue
 			}
 			_, code := tc.appendMarker(now, p, partitionlog.Marker{
@@ -195,11 +190,11 @@ func (tc *txnCoordinator) writeMarkers(now time.Time, sh *txnShard, m transactio
 }
 
 // appendMarker writes a marker to a partition; one of __consumer_offsets carries the outcome to the groups' pending offsets. On the loop.
-func (tc *txnCoordinator) appendMarker(now time.Time, p *partition, m partitionlog.Marker) (offset int64, code wire.Code) {
-	if p.underMinISR() {
+func (tc *txnCoordinator) appendMarker(now time.Time, p *metadata.Partition, m partitionlog.Marker) (offset int64, code wire.Code) {
+	if p.UnderMinISR() {
 		return 0, wire.NotEnoughReplicas
 	}
-	code = p.update(func(l *partitionlog.Log) wire.Code {
+	code = p.Update(func(l *partitionlog.Log) wire.Code {
 		res, err := l.AppendMarker(now.UnixMilli(), m)
 		if err != nil {
 			return wire.Code(err.Code)
@@ -210,8 +205,8 @@ func (tc *txnCoordinator) appendMarker(now time.Time, p *partition, m partitionl
 	if code != wire.None {
 		return 0, code
 	}
-	if p.topic == protocol.OffsetsTopic {
-		if gs := tc.groups.shards[p.index]; gs != nil {
+	if p.Topic == protocol.OffsetsTopic {
+		if gs := tc.groups.shards[p.Index]; gs != nil {
 			tc.groups.apply(now, gs, gs.CompleteTransaction(now, m.ProducerID, m.Commit, offset))
 		}
 	}

@@ -85,6 +85,7 @@ var mayImport = map[string][]string{
 	"internal/broker/eventloop": {"partitionlog"},
 	"internal/broker/protocol":  {"groups", "internal/sorted", "internal/wire"},
 	"internal/broker/journal":   {"groups", "internal/broker/eventloop", "internal/broker/protocol", "internal/display", "internal/wire"},
+	"internal/broker/metadata":  {"assignors", "groups", "internal/broker/eventloop", "internal/broker/journal", "internal/broker/protocol", "internal/config", "internal/display", "internal/ledger", "internal/sorted", "internal/wire", "partitionlog"},
 }
 
 type sources struct {

@@ -1,4 +1,4 @@
-package broker
+package metadata
 
 import (
 	"fmt"
@@ -10,11 +10,11 @@ import (
 
 // ProduceTo appends records to a partition and returns the offset of the first. Like a producer,
 // it splits them into batches that the topic accepts. If a record is invalid, none is appended.
-func (st *store) ProduceTo(name string, index int32, recs []partitionlog.Record) (int64, error) {
+func (st *Store) ProduceTo(name string, index int32, recs []partitionlog.Record) (int64, error) {
 	if err := st.Runner.CheckOpen(); err != nil {
 		return 0, err
 	}
-	p, err := st.needPartition(name, index)
+	p, err := st.findPartition(name, index)
 	if err != nil {
 		return 0, err
 	}
@@ -24,15 +24,15 @@ func (st *store) ProduceTo(name string, index int32, recs []partitionlog.Record)
 			recs[i].Timestamp = made
 		}
 	}
-	p.mu.Lock()
-	cfg := p.log.Config()
-	p.mu.Unlock()
+	p.Mu.Lock()
+	cfg := p.Log.Config()
+	p.Mu.Unlock()
 	batches, err := buildBatches(recs, min(cfg.MaxMessageBytes, cfg.SegmentBytes))
 	if err != nil {
 		return 0, err
 	}
-	scratch := st.codecs.Get().(*partitionlog.Codecs)
-	defer st.codecs.Put(scratch)
+	scratch := st.Codecs.Get().(*partitionlog.Codecs)
+	defer st.Codecs.Put(scratch)
 	options := partitionlog.AppendOptions{Origin: partitionlog.OriginClient, Codecs: scratch}
 	rejected := func(e *partitionlog.AppendError) error {
 		return fmt.Errorf("%s-%d refused the records: %s", name, index, e.Reason)
@@ -46,7 +46,7 @@ func (st *store) ProduceTo(name string, index int32, recs []partitionlog.Record)
 	}
 	var first int64
 	for i, batch := range batches {
-		res, e := p.append(now, batch, options)
+		res, e := p.Append(now, batch, options)
 		if e != nil {
 			return 0, rejected(e)
 		}

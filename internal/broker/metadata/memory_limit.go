@@ -1,4 +1,4 @@
-package broker
+package metadata
 
 import (
 	"cmp"
@@ -11,12 +11,12 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 )
 
-// memoryBound keeps what all logs hold together under a limit, for a broker that runs for days. Kafka has no such thing: its disk
+// memoryLimit keeps what all logs hold together under a limit, for a broker that runs for days. Kafka has no such thing: its disk
 // is larger, and retention takes care of it.
-type memoryBound struct {
+type memoryLimit struct {
 	limit    int64 // 0: none
 	appended atomic.Int64
-	looking  atomic.Bool
+	checking atomic.Bool
 
 	coordinatorBytes atomic.Int64 // all bytes that the coordinators have appended
 }
@@ -27,7 +27,7 @@ const coordinatorCompactionBytes = 8 << 20
 
 // boundCoordinatorLogs counts n bytes appended by a coordinator and schedules a compaction when
 // one is due. It applies with or without a memory limit.
-func (st *store) boundCoordinatorLogs(n int) {
+func (st *Store) boundCoordinatorLogs(n int) {
 	total := st.memory.coordinatorBytes.Add(int64(n))
 	if total%coordinatorCompactionBytes < int64(n) {
 		st.Loop.Post(st.compactCoordinatorLogs)
@@ -35,14 +35,14 @@ func (st *store) boundCoordinatorLogs(n int) {
 }
 
 // compactCoordinatorLogs compacts the coordinators' logs that have doubled. It runs on the loop.
-func (st *store) compactCoordinatorLogs() {
-	if !st.clusterSettings().Bool("log.cleaner.enable") {
+func (st *Store) compactCoordinatorLogs() {
+	if !st.ClusterValues().Bool("log.cleaner.enable") {
 		return
 	}
 	m, now := st.Load(), st.Clock.Now()
 	for _, name := range []string{protocol.OffsetsTopic, protocol.TransactionsTopic, protocol.ShareStateTopic} {
-		if t := m.topic(name); t != nil {
-			for _, p := range t.partitions {
+		if t := m.Topic(name); t != nil {
+			for _, p := range t.Partitions {
 				p.boundedSize(now, coordinatorCompactionBytes)
 			}
 		}
@@ -50,9 +50,9 @@ func (st *store) compactCoordinatorLogs() {
 }
 
 // boundMemory counts appended bytes, and looks at the logs now and then.
-func (st *store) boundMemory(n int) {
+func (st *Store) boundMemory(n int) {
 	b := &st.memory
-	if b.limit == 0 || b.appended.Add(int64(n)) < b.limit/32 || b.looking.Swap(true) {
+	if b.limit == 0 || b.appended.Add(int64(n)) < b.limit/32 || b.checking.Swap(true) {
 		return
 	}
 	st.Loop.Post(st.makeRoom)
@@ -60,22 +60,22 @@ func (st *store) boundMemory(n int) {
 
 // makeRoom compacts the coordinators' topics, and frees an eighth of the limit when the logs have reached it: the oldest records of each other topic go, more of
 // the larger ones. On the loop.
-func (st *store) makeRoom() {
+func (st *Store) makeRoom() {
 	b := &st.memory
 	b.appended.Store(0)
-	b.looking.Store(false)
+	b.checking.Store(false)
 
 	now := st.Clock.Now()
 	type log struct {
-		p    *partition
+		p    *Partition
 		size int64
 	}
 	var logs []log
 	var total, droppable int64
-	st.eachPartition(func(p *partition) {
+	st.EachPartition(func(p *Partition) {
 		size := p.boundedSize(now, b.limit)
 		total += size
-		if !protocol.IsInternal(p.topic) && size > 0 {
+		if !protocol.IsInternal(p.Topic) && size > 0 {
 			logs = append(logs, log{p, size})
 			droppable += size
 		}
@@ -90,12 +90,12 @@ func (st *store) makeRoom() {
 		if freed >= want {
 			break
 		}
-		l.p.mu.Lock()
-		removed := l.p.log.DropOldest(now.UnixMilli(), want*l.size/droppable+1)
+		l.p.Mu.Lock()
+		removed := l.p.Log.DropOldest(now.UnixMilli(), want*l.size/droppable+1)
 		if removed.Bytes > 0 {
 			l.p.changed()
 		}
-		l.p.mu.Unlock()
+		l.p.Mu.Unlock()
 		if removed.Bytes > 0 {
 			freed += removed.Bytes
 			touched++
@@ -111,24 +111,24 @@ func (st *store) makeRoom() {
 
 // boundedSize is the size of the log; that of a coordinator is compacted first if it has doubled since the last time. The log cleaner leaves the active segment alone,
 // which may have 100 MiB there. Tombstones don't stay for delete.retention.ms: a coordinator that loads reads the whole log. On the loop.
-func (p *partition) boundedSize(now time.Time, limit int64) int64 {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	cfg := p.log.Config()
+func (p *Partition) boundedSize(now time.Time, limit int64) int64 {
+	p.Mu.Lock()
+	defer p.Mu.Unlock()
+	cfg := p.Log.Config()
 	const little = 512 // a cluster has a hundred such logs
-	if !protocol.IsInternal(p.topic) || !cfg.CleanupCompact || p.log.Size() < 2*p.compacted+limit/little {
-		return p.log.Size()
+	if !protocol.IsInternal(p.Topic) || !cfg.CleanupCompact || p.Log.Size() < 2*p.compacted+limit/little {
+		return p.Log.Size()
 	}
-	p.log.Roll(now.UnixMilli())
+	p.Log.Roll(now.UnixMilli())
 	for _, at := range []int64{now.UnixMilli(), now.UnixMilli() + cfg.DeleteRetentionMs} {
-		res, err := p.log.Compact(at, p.store.loopCodecs())
+		res, err := p.Log.Compact(at, p.store.LoopCodecs())
 		p.compacted = res.BytesAfter // and not what stands behind an open transaction
 		if err != nil {
-			p.compacted = p.log.Size()
-			p.store.Log.Warn("a coordinator's partition can't be compacted", "topic", p.topic, "partition", p.index, "reason", err)
+			p.compacted = p.Log.Size()
+			p.store.Log.Warn("a coordinator's partition can't be compacted", "topic", p.Topic, "partition", p.Index, "reason", err)
 			break
 		}
 	}
 	p.changed()
-	return p.log.Size()
+	return p.Log.Size()
 }

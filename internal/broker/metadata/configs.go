@@ -1,54 +1,55 @@
-package broker
+package metadata
 
 import (
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/fakekafka/fakekafka/assignors"
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/config"
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
 
-// derived is what every start, connection and new topic needs of a broker's settings, gathered once: clusters that set nothing share it, so that the
+// BrokerConfig is what every start, connection and new topic needs of a broker's settings, gathered once: clusters that set nothing share it, so that the
 // next one of a test needn't look up a hundred names.
-type derived struct {
-	groups groups.Config // but for what the options say
-	log    partitionlog.Config
+type BrokerConfig struct {
+	Groups groups.Config // but for what the options say
+	Log    partitionlog.Config
 
-	frameLimit             int32
-	maxConnections         int
-	maxConnectionsPerIP    int
-	perIPOverrides         string
-	connectionsMaxIdle     time.Duration
-	fetchSessionSlots      int
-	offsetsCodec           int // of the coordinator's own batches
+	FrameLimit             int32
+	MaxConnections         int
+	MaxConnectionsPerIP    int
+	PerIPOverrides         string
+	ConnectionsMaxIdle     time.Duration
+	FetchSessionSlots      int
+	OffsetsCodec           int // of the coordinator's own batches
 	logTaskDelay           time.Duration
 	producerExpiryInterval time.Duration
-	txnTimeoutInterval     time.Duration
-	txnExpiryInterval      time.Duration
+	TxnTimeoutInterval     time.Duration
+	TxnExpiryInterval      time.Duration
 }
 
-// derived are the settings in force at a node that are needed often. Safe from any goroutine.
-func (st *store) derived(node int32) *derived { return deriveFrom(st.settings(node)) }
+// BrokerConfig are the settings in force at a node that are needed often. Safe from any goroutine.
+func (st *Store) BrokerConfig(node int32) *BrokerConfig { return deriveFrom(st.Values(node)) }
 
-func deriveFrom(v *config.Values) *derived { return v.Derived(derive).(*derived) }
+func deriveFrom(v *config.Values) *BrokerConfig { return v.Derived(derive).(*BrokerConfig) }
 
 func derive(v *config.Values) any {
-	return &derived{
-		groups:                 groupConfig(v),
-		frameLimit:             v.Int32("socket.request.max.bytes"),
-		maxConnections:         v.Int("max.connections"),
-		maxConnectionsPerIP:    v.Int("max.connections.per.ip"),
-		perIPOverrides:         v.String("max.connections.per.ip.overrides"),
-		connectionsMaxIdle:     v.Duration("connections.max.idle.ms"),
-		fetchSessionSlots:      v.Int("max.incremental.fetch.session.cache.slots"),
-		offsetsCodec:           v.Int("offsets.topic.compression.codec"),
+	return &BrokerConfig{
+		Groups:                 groupConfig(v),
+		FrameLimit:             v.Int32("socket.request.max.bytes"),
+		MaxConnections:         v.Int("max.connections"),
+		MaxConnectionsPerIP:    v.Int("max.connections.per.ip"),
+		PerIPOverrides:         v.String("max.connections.per.ip.overrides"),
+		ConnectionsMaxIdle:     v.Duration("connections.max.idle.ms"),
+		FetchSessionSlots:      v.Int("max.incremental.fetch.session.cache.slots"),
+		OffsetsCodec:           v.Int("offsets.topic.compression.codec"),
 		logTaskDelay:           v.Duration("log.initial.task.delay.ms"),
 		producerExpiryInterval: v.Duration(producerExpiryInterval),
-		txnTimeoutInterval:     v.Duration(txnTimeoutInterval),
-		txnExpiryInterval:      v.Duration(txnExpiryInterval),
-		log: partitionlog.Config{
+		TxnTimeoutInterval:     v.Duration(TxnTimeoutInterval),
+		TxnExpiryInterval:      v.Duration(TxnExpiryInterval),
+		Log: partitionlog.Config{
 			ProducerIDExpirationMs:  v.Int64("producer.id.expiration.ms"),
 			TransactionVerification: v.Bool("transaction.partition.verification.enable"),
 		},
@@ -88,7 +89,7 @@ func groupConfig(v *config.Values) groups.Config {
 }
 
 // logConfig is what a partition's log must know of its topic's and its broker's settings.
-func logConfig(t *config.Topic, d *derived) partitionlog.Config {
+func logConfig(t *config.Topic, d *BrokerConfig) partitionlog.Config {
 	c := partitionlog.Config{
 		CleanupDelete:           t.CleanupPolicyDelete,
 		CleanupCompact:          t.CleanupPolicyCompact,
@@ -110,11 +111,37 @@ func logConfig(t *config.Topic, d *derived) partitionlog.Config {
 		MinCompactionLagMs:      t.MinCompactionLagMs,
 		MaxCompactionLagMs:      t.MaxCompactionLagMs,
 		MinCleanableDirtyRatio:  t.MinCleanableDirtyRatio,
-		ProducerIDExpirationMs:  d.log.ProducerIDExpirationMs,
-		TransactionVerification: d.log.TransactionVerification,
+		ProducerIDExpirationMs:  d.Log.ProducerIDExpirationMs,
+		TransactionVerification: d.Log.TransactionVerification,
 	}
 	if t.LogAppendTime {
 		c.TimestampType = partitionlog.LogAppendTime
 	}
 	return c
 }
+
+// LogDir is the directory's name: the first of log.dirs, else log.dir.
+func (st *Store) LogDir(node int32) string {
+	v := st.Values(node)
+	if dirs := v.List("log.dirs"); len(dirs) > 0 && dirs[0] != "" {
+		return dirs[0]
+	}
+	return v.String("log.dir")
+}
+
+// serverAssignor is one of Kafka's own, by its name or its class's.
+func serverAssignor(name string) assignors.ServerAssignor {
+	switch name {
+	case "uniform", "org.apache.kafka.coordinator.group.assignor.UniformAssignor":
+		return assignors.NewUniform()
+	case "range", "org.apache.kafka.coordinator.group.assignor.RangeAssignor":
+		return assignors.NewServerRange()
+	}
+	return nil
+}
+
+// The settings that say how often the housekeeping is done.
+const (
+	TxnTimeoutInterval = "transaction.abort.timed.out.transaction.cleanup.interval.ms"
+	TxnExpiryInterval  = "transaction.remove.expired.transaction.cleanup.interval.ms"
+)

@@ -1,4 +1,4 @@
-package broker
+package metadata
 
 import (
 	"fmt"
@@ -9,13 +9,13 @@ import (
 	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
-// createInternal makes one of the topics that brokers create by themselves, with the partitions, copies and configs that the
+// CreateInternal makes one of the topics that brokers create by themselves, with the partitions, copies and configs that the
 // settings of its coordinator say. On the loop.
-func (st *store) createInternal(name string) {
-	if st.Load().topic(name) != nil {
+func (st *Store) CreateInternal(name string) {
+	if st.Load().Topic(name) != nil {
 		return
 	}
-	v := st.clusterSettings()
+	v := st.ClusterValues()
 	var partitions int32
 	var copies int
 	configs := map[string]string{}
@@ -42,25 +42,25 @@ func (st *store) createInternal(name string) {
 	default:
 		return
 	}
-	w := wantedTopic{name: name, partitions: partitions, replicas: int16(min(copies, len(st.brokerIDs)))}
+	w := TopicRequest{Name: name, Partitions: partitions, Replicas: int16(min(copies, len(st.brokerIDs)))}
 	for _, k := range sorted.Keys(configs) {
 		value := configs[k]
-		w.configs = append(w.configs, config.Setting{Name: k, Value: &value})
+		w.Configs = append(w.Configs, config.Setting{Name: k, Value: &value})
 	}
-	p, err := st.planTopic(st.Load(), w)
+	p, err := st.PlanTopic(st.Load(), w)
 	if err != nil {
 		st.Log.Warn("an internal topic can't be created", "topic", name, "reason", err.Text)
 		return
 	}
-	st.createTopics([]*topicPlan{p})
+	st.CreateTopics([]*TopicPlan{p})
 }
 
-// needOffsets is the topic of the group coordinators; where nobody has asked for one yet it is created, for which a broker must run. On the loop.
-func (st *store) needOffsets() (*topic, error) {
-	st.createInternal(protocol.OffsetsTopic)
+// EnsureOffsetsTopic is the topic of the group coordinators; where nobody has asked for one yet it is created, for which a broker must run. On the loop.
+func (st *Store) EnsureOffsetsTopic() (*Topic, error) {
+	st.CreateInternal(protocol.OffsetsTopic)
 	m := st.Load()
-	if t := m.topic(protocol.OffsetsTopic); t != nil {
+	if t := m.Topic(protocol.OffsetsTopic); t != nil {
 		return t, nil
 	}
-	return nil, fmt.Errorf("no group has a coordinator yet, and %s can't be created: running are the brokers %v; Start one", protocol.OffsetsTopic, m.alive())
+	return nil, fmt.Errorf("no group has a coordinator yet, and %s can't be created: running are the brokers %v; Start one", protocol.OffsetsTopic, m.AliveIDs())
 }

@@ -1,4 +1,4 @@
-package broker
+package metadata
 
 import (
 	"cmp"
@@ -18,86 +18,86 @@ import (
 
 // What a test does with topics directly, without a client.
 
-// needTopic finds a topic, or says which there are.
-func (st *store) needTopic(name string) (*topic, error) {
+// findTopic finds a topic, or says which there are.
+func (st *Store) findTopic(name string) (*Topic, error) {
 	m := st.Load()
-	if t := m.topic(name); t != nil {
+	if t := m.Topic(name); t != nil {
 		return t, nil
 	}
-	if len(m.topicNames()) == 0 {
+	if len(m.TopicNames()) == 0 {
 		return nil, fmt.Errorf("there is no topic %q; there is none at all", display.Bounded(name))
 	}
-	names, more := display.First(m.topicNames())
-	if near := display.NearName(name, m.topicNames()); near != "" {
+	names, more := display.First(m.TopicNames())
+	if near := display.NearName(name, m.TopicNames()); near != "" {
 		more += fmt.Sprintf("; did you mean %q?", near)
 	}
 	return nil, fmt.Errorf("there is no topic %q; there are %q%s", display.Bounded(name), names, more)
 }
 
-func (st *store) needPartition(name string, index int32) (*partition, error) {
-	t, err := st.needTopic(name)
+func (st *Store) findPartition(name string, index int32) (*Partition, error) {
+	t, err := st.findTopic(name)
 	if err != nil {
 		return nil, err
 	}
-	p := t.partition(index)
+	p := t.Partition(index)
 	if p == nil {
-		return nil, noPartition(t, index)
+		return nil, NoPartition(t, index)
 	}
 	return p, nil
 }
 
-func noPartition(t *topic, index int32) error {
+func NoPartition(t *Topic, index int32) error {
 	counted := ""
-	if int(index) == len(t.partitions) {
+	if int(index) == len(t.Partitions) {
 		counted = ", counted from 0"
 	}
-	return fmt.Errorf("topic %q has no partition %d; it has %d%s", t.name, index, len(t.partitions), counted)
+	return fmt.Errorf("topic %q has no partition %d; it has %d%s", t.Name, index, len(t.Partitions), counted)
 }
 
 // deletedMeanwhile is of a topic that was there when the call began.
 func deletedMeanwhile(name string) error { return fmt.Errorf("topic %q was deleted meanwhile", name) }
 
 // CheckPartition answers that a topic or its partition isn't there, with what there is.
-func (st *store) CheckPartition(topicName string, index int32) error {
-	_, err := st.needPartition(topicName, index)
+func (st *Store) CheckPartition(topicName string, index int32) error {
+	_, err := st.findPartition(topicName, index)
 	return err
 }
 
 // Partitions is how many partitions a topic has.
-func (st *store) Partitions(name string) (int32, error) {
-	t, err := st.needTopic(name)
+func (st *Store) Partitions(name string) (int32, error) {
+	t, err := st.findTopic(name)
 	if err != nil {
 		return 0, err
 	}
-	return int32(len(t.partitions)), nil
+	return int32(len(t.Partitions)), nil
 }
 
 // TopicID is a topic's id, which it shares with no other topic, not even one of its name before or after it, and how many partitions it has.
-func (st *store) TopicID(name string) (id [16]byte, partitions int32, err error) {
-	t, err := st.needTopic(name)
+func (st *Store) TopicID(name string) (id [16]byte, partitions int32, err error) {
+	t, err := st.findTopic(name)
 	if err != nil {
 		return id, 0, err
 	}
-	return t.id, int32(len(t.partitions)), nil
+	return t.ID, int32(len(t.Partitions)), nil
 }
 
 // ReadLog decodes the records of a partition from an offset on; markers of transactions are left out. hidden says why a read committed consumer doesn't
 // see a record; "" where it does.
-func (st *store) ReadLog(name string, index int32, from int64) (recs []partitionlog.Record, hidden func(partitionlog.Record) string, err error) {
-	p, err := st.needPartition(name, index)
+func (st *Store) ReadLog(name string, index int32, from int64) (recs []partitionlog.Record, hidden func(partitionlog.Record) string, err error) {
+	p, err := st.findPartition(name, index)
 	if err != nil {
 		return nil, nil, err
 	}
-	p.mu.Lock()
-	start := max(from, p.log.LogStart())
+	p.Mu.Lock()
+	start := max(from, p.Log.LogStart())
 	var batches []partitionlog.Batch
-	for b := range p.log.Batches(start) {
+	for b := range p.Log.Batches(start) {
 		batches = append(batches, b)
 	}
-	hidden = hiddenRecords(p.log, start)
-	p.mu.Unlock() // batches don't change once they are kept
-	scratch := st.codecs.Get().(*partitionlog.Codecs)
-	defer st.codecs.Put(scratch)
+	hidden = hiddenRecords(p.Log, start)
+	p.Mu.Unlock() // batches don't change once they are kept
+	scratch := st.Codecs.Get().(*partitionlog.Codecs)
+	defer st.Codecs.Put(scratch)
 	for _, b := range batches {
 		n := len(recs)
 		if recs, err = partitionlog.DecodeBatch(recs, b, scratch); err != nil {
@@ -150,13 +150,13 @@ func hiddenRecords(l *partitionlog.Log, from int64) func(partitionlog.Record) st
 }
 
 // DeleteRecordsTo moves the log start of a partition to an offset, as the DeleteRecords request does; -1 is the log's end.
-func (st *store) DeleteRecordsTo(name string, index int32, offset int64) error {
-	p, err := st.needPartition(name, index)
+func (st *Store) DeleteRecordsTo(name string, index int32, offset int64) error {
+	p, err := st.findPartition(name, index)
 	if err != nil {
 		return err
 	}
 	var end int64
-	code := p.update(func(l *partitionlog.Log) wire.Code {
+	code := p.Update(func(l *partitionlog.Log) wire.Code {
 		end = l.End()
 		_, code := l.DeleteRecords(offset)
 		return wire.Code(code)
@@ -173,17 +173,17 @@ func (st *store) DeleteRecordsTo(name string, index int32, offset int64) error {
 
 // CompactTopic runs the log cleaner on all partitions of a topic, due or not. The active segment is rolled first, so that all that was
 // produced so far takes part.
-func (st *store) CompactTopic(name string) error {
-	t, err := st.needTopic(name)
+func (st *Store) CompactTopic(name string) error {
+	t, err := st.findTopic(name)
 	if err != nil {
 		return err
 	}
-	if !t.configs.CleanupPolicyCompact {
+	if !t.Configs.CleanupPolicyCompact {
 		return fmt.Errorf("topic %q is not compacted: its cleanup.policy doesn't contain compact", name)
 	}
 	now := st.Clock.Now()
-	for _, p := range t.partitions {
-		code := p.update(func(l *partitionlog.Log) wire.Code {
+	for _, p := range t.Partitions {
+		code := p.Update(func(l *partitionlog.Log) wire.Code {
 			l.Roll(now.UnixMilli())
 			return wire.None
 		})
@@ -199,12 +199,12 @@ func (st *store) CompactTopic(name string) error {
 
 // ApplyTopicRetention removes what is past its retention now, as the brokers' check does every log.retention.check.interval.ms. It
 // answers how many segments went.
-func (st *store) ApplyTopicRetention(name string) (segments int, err error) {
-	t, err := st.needTopic(name)
+func (st *Store) ApplyTopicRetention(name string) (segments int, err error) {
+	t, err := st.findTopic(name)
 	if err != nil {
 		return 0, err
 	}
-	for _, p := range t.partitions {
+	for _, p := range t.Partitions {
 		segments += p.applyRetention(st.Clock.Now()).Segments
 	}
 	return segments, nil
@@ -214,31 +214,31 @@ func (st *store) ApplyTopicRetention(name string) (segments int, err error) {
 const maxPartitionsAtOnce = 1_000_000
 
 // GrowTopic adds n partitions.
-func (st *store) GrowTopic(name string, n int) error {
+func (st *Store) GrowTopic(name string, n int) error {
 	if n < 1 || n > maxPartitionsAtOnce {
 		return fmt.Errorf("%d partitions to add: give a number from 1 to %d", n, maxPartitionsAtOnce)
 	}
-	return st.onTopics(func(m *metadata) error {
-		t, err := st.needTopic(name)
+	return st.onTopics(func(m *Snapshot) error {
+		t, err := st.findTopic(name)
 		if err != nil {
 			return err
 		}
-		assignments, refused := planGrowth(m, t, kmsg.CreatePartitionsRequestTopic{Topic: name, Count: int32(len(t.partitions) + n)}, math.MaxInt64)
+		assignments, refused := PlanGrowth(m, t, kmsg.CreatePartitionsRequestTopic{Topic: name, Count: int32(len(t.Partitions) + n)}, math.MaxInt64)
 		if refused != nil {
 			return refused
 		}
-		st.addPartitions([]growth{{t, assignments}})
+		st.AddPartitions([]TopicGrowth{{t, assignments}})
 		return nil
 	})
 }
 
 // CreateTopicNow creates a topic while the cluster runs.
-func (st *store) CreateTopicNow(s TopicSpec) error {
-	return st.onTopics(func(*metadata) error { return st.createFirst([]TopicSpec{s}) })
+func (st *Store) CreateTopicNow(s TopicSpec) error {
+	return st.onTopics(func(*Snapshot) error { return st.CreateFromSpecs([]TopicSpec{s}) })
 }
 
 // onTopics changes topics on the loop.
-func (st *store) onTopics(change func(m *metadata) error) (err error) {
+func (st *Store) onTopics(change func(m *Snapshot) error) (err error) {
 	if !st.Loop.Do(func() { err = change(st.Load()) }) {
 		return eventloop.ErrClosed
 	}
@@ -246,21 +246,21 @@ func (st *store) onTopics(change func(m *metadata) error) (err error) {
 }
 
 // DeleteTopicNow deletes a topic.
-func (st *store) DeleteTopicNow(name string) error {
-	return st.onTopics(func(*metadata) error {
-		t, err := st.needTopic(name)
+func (st *Store) DeleteTopicNow(name string) error {
+	return st.onTopics(func(*Snapshot) error {
+		t, err := st.findTopic(name)
 		if err != nil {
 			return err
 		}
-		st.deleteTopics([]*topic{t})
+		st.DeleteTopics([]*Topic{t})
 		return nil
 	})
 }
 
 // SetTopicConfig sets a config of a topic by Kafka's name; nil takes the topic's own value away.
-func (st *store) SetTopicConfig(name, key string, value *string) error {
-	return st.onTopics(func(m *metadata) error {
-		if _, err := st.needTopic(name); err != nil {
+func (st *Store) SetTopicConfig(name, key string, value *string) error {
+	return st.onTopics(func(m *Snapshot) error {
+		if _, err := st.findTopic(name); err != nil {
 			return err
 		}
 		if err := config.CheckTopicSettingName(key); err != nil {
@@ -271,39 +271,39 @@ func (st *store) SetTopicConfig(name, key string, value *string) error {
 			op = config.Delete
 		}
 		alter := []config.Alteration{{Type: config.TopicResource, Name: name, Settings: []config.AlterSetting{{Name: key, Op: op, Value: value}}}}
-		exists := func(t string) bool { return m.topic(t) != nil }
-		for _, res := range st.config.IncrementalAlter(st.brokerIDs[0], alter, exists, false) {
+		exists := func(t string) bool { return m.Topic(t) != nil }
+		for _, res := range st.Configs.IncrementalAlter(st.brokerIDs[0], alter, exists, false) {
 			if res.Err != nil {
 				return res.Err
 			}
 		}
-		st.topicConfigsChanged([]string{name})
+		st.TopicConfigsChanged([]string{name})
 		return nil
 	})
 }
 
 // Leader is the node that leads a partition, -1 for none.
-func (st *store) Leader(name string, index int32) (int32, error) {
-	p, err := st.needPartition(name, index)
+func (st *Store) Leader(name string, index int32) (int32, error) {
+	p, err := st.findPartition(name, index)
 	if err != nil {
 		return -1, err
 	}
-	return p.state.Load().leader, nil
+	return p.State.Load().Leader, nil
 }
 
 // OffsetAt is the earliest offset with a timestamp at or after t; the log's end where there is none.
-func (st *store) OffsetAt(name string, index int32, t time.Time) (int64, error) {
-	p, err := st.needPartition(name, index)
+func (st *Store) OffsetAt(name string, index int32, t time.Time) (int64, error) {
+	p, err := st.findPartition(name, index)
 	if err != nil {
 		return 0, err
 	}
-	scratch := st.codecs.Get().(*partitionlog.Codecs)
-	defer st.codecs.Put(scratch)
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	res := p.log.ListOffsets(t.UnixMilli(), partitionlog.ListOptions{Codecs: scratch})
+	scratch := st.Codecs.Get().(*partitionlog.Codecs)
+	defer st.Codecs.Put(scratch)
+	p.Mu.Lock()
+	defer p.Mu.Unlock()
+	res := p.Log.ListOffsets(t.UnixMilli(), partitionlog.ListOptions{Codecs: scratch})
 	if res.Offset < 0 {
-		return p.log.End(), nil
+		return p.Log.End(), nil
 	}
 	return res.Offset, nil
 }

@@ -1,0 +1,3 @@
+// Package metadata stores brokers, topics, partitions and configs, and publishes them as immutable
+// snapshots.
+package metadata

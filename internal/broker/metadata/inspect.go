@@ -1,0 +1,112 @@
+package metadata
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/display"
+)
+
+// HasTopic reports whether there is a topic.
+func (st *Store) HasTopic(name string) bool { return st.Load().Topic(name) != nil }
+
+// TopicsText says, for messages, which topics there are.
+func (st *Store) TopicsText() string {
+	names, more := display.First(st.Load().TopicNames())
+	if len(names) == 0 {
+		return "there is none at all"
+	}
+	return fmt.Sprintf("there are %q%s", names, more)
+}
+
+// Misspelled says of topics that were made because a client asked for them, and whose name is nearly that of another topic, who did, for messages: a line each.
+func (st *Store) Misspelled() (told []string) {
+	m := st.Load()
+	for _, s := range st.Journal.AutoCreated.All() {
+		if m.Topic(s.Topic) == nil {
+			continue
+		}
+		others := slices.DeleteFunc(slices.Clone(m.TopicNames()), func(name string) bool { return display.SameSeries(name, s.Topic) })
+		if near := display.NearName(s.Topic, others); near != "" {
+			told = append(told, fmt.Sprintf("topic %q was created because client %q asked for it; did you mean %q?", s.Topic, s.Client, near))
+		}
+	}
+	return told
+}
+
+// What the test may look at, beside groups (steer.go) and requests (request_log.go).
+
+// LogEnds are the log start offset and the high watermark of a partition.
+func (st *Store) LogEnds(topicName string, index int32) (start, end int64, ok bool) {
+	p := st.Load().Partition(topicName, index)
+	if p == nil {
+		return 0, 0, false
+	}
+	p.Mu.Lock()
+	defer p.Mu.Unlock()
+	return p.Log.LogStart(), p.Log.HighWatermark(), true
+}
+
+// LastStable is up to where read_committed consumers read a partition; ok is false where there is none.
+func (st *Store) LastStable(topicName string, index int32) (offset int64, ok bool) {
+	p := st.Load().Partition(topicName, index)
+	if p == nil {
+		return 0, false
+	}
+	p.Mu.Lock()
+	defer p.Mu.Unlock()
+	return p.Log.LastStable(), true
+}
+
+// OnlyMarkers reports whether there is nothing from an offset on but markers of transactions, which no consumer is given.
+func (st *Store) OnlyMarkers(topicName string, index int32, from int64) bool {
+	p := st.Load().Partition(topicName, index)
+	if p == nil {
+		return false
+	}
+	p.Mu.Lock()
+	defer p.Mu.Unlock()
+	for b := range p.Log.Batches(from) {
+		if !b.Control() {
+			return false
+		}
+	}
+	return true
+}
+
+// WrittenInstead says of a topic without a record which others have one; "" where it has one itself, or none has.
+func (st *Store) WrittenInstead(name string) string {
+	m := st.Load()
+	written := func(t *Topic) bool {
+		return t != nil && slices.ContainsFunc(t.Partitions, func(p *Partition) bool {
+			p.Mu.Lock()
+			defer p.Mu.Unlock()
+			return p.Log.End() > p.Log.LogStart()
+		})
+	}
+	if written(m.Topic(name)) {
+		return ""
+	}
+	others := slices.DeleteFunc(slices.Clone(m.TopicNames()), func(other string) bool { return protocol.IsInternal(other) || !written(m.Topic(other)) })
+	if len(others) == 0 {
+		return ""
+	}
+	names, more := display.First(others)
+	if display.NearName(name, others) != "" {
+		more += fmt.Sprintf(" (here it is %q: is one of them misspelled?)", name)
+	}
+	return fmt.Sprintf("records are in other topics: %q%s", names, more)
+}
+
+// Unproduced are the topics, but Kafka's own, that have never had a record.
+func (st *Store) Unproduced() []string {
+	m := st.Load()
+	return slices.DeleteFunc(slices.Clone(m.TopicNames()), func(name string) bool {
+		return protocol.IsInternal(name) || slices.ContainsFunc(m.Topic(name).Partitions, func(p *Partition) bool {
+			p.Mu.Lock()
+			defer p.Mu.Unlock()
+			return p.Log.End() > 0
+		})
+	})
+}

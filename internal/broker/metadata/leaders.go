@@ -1,0 +1,101 @@
+package metadata
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/broker/journal"
+	"github.com/fakekafka/fakekafka/internal/sorted"
+)
+
+// BrokersChanged makes the cluster follow what became of brokers. Of those that come back after they were killed nobody knows whether they have
+// all that was acknowledged. On the loop.
+func (st *Store) BrokersChanged(brokers []*Broker, alive map[int32]bool, killed ...int32) {
+	var moved []*Partition
+	st.Change(func(m *Snapshot) {
+		m.Brokers = brokers
+		for _, n := range m.Brokers {
+			if a, ok := alive[n.ID]; ok {
+				n.Alive = a
+			}
+		}
+		for _, name := range m.TopicNames() {
+			for _, p := range m.Topic(name).Partitions {
+				old := p.State.Load()
+				changed := slices.ContainsFunc(old.Replicas, func(id int32) bool { _, changed := alive[id]; return changed })
+				if !changed && len(Without(killed, old.ELR)) == len(killed) { // who is eligible need not be a replica
+					continue
+				}
+				s := p.After(m, func(s *PartitionState) { s.ELR = Without(s.ELR, killed) })
+				p.setState(s)
+				if s.Epoch != old.Epoch {
+					moved = append(moved, p)
+				}
+			}
+		}
+	})
+	for _, id := range sorted.Keys(alive) {
+		what := journal.EventBrokerStopped
+		if alive[id] {
+			what = journal.EventBrokerStarted
+		}
+		st.Journal.Record(what, "", fmt.Sprintf("broker %d; %d partitions have another leader", id, len(moved)))
+	}
+}
+
+// MoveLeader makes a running replica the leader of a partition.
+func (st *Store) MoveLeader(topicName string, index, to int32) error {
+	var err error
+	ok := st.Loop.Do(func() {
+		var p *Partition
+		if p, err = st.findPartition(topicName, index); err == nil {
+			err = st.SetLeader(p, to)
+		}
+	})
+	if !ok {
+		return eventloop.ErrClosed
+	}
+	return err
+}
+
+// SetLeader is MoveLeader on the loop.
+func (st *Store) SetLeader(p *Partition, to int32) error {
+	m := st.Load()
+	n := m.Broker(to)
+	if n == nil {
+		return fmt.Errorf("%s-%d can't be led by broker %d: there is no such broker, node ids are 1 to %d; running are %v", p.Topic, p.Index, to, len(st.brokerIDs), m.AliveIDs())
+	}
+	if !n.Alive {
+		return fmt.Errorf("%s-%d can't be led by broker %d: it doesn't run; running are %v", p.Topic, p.Index, to, m.AliveIDs())
+	}
+	s := *p.State.Load()
+	if s.Leader == to {
+		return nil
+	}
+	if !slices.Contains(s.Replicas, to) {
+		// Replicas share one log: a broker becomes one by being named.
+		s.Replicas = replaceReplica(s.Replicas, s.Leader, to)
+		s.ISR = replaceReplica(s.ISR, s.Leader, to)
+	}
+	s.Leader = to
+	s.Epoch++
+	s.ELR, s.LastKnownELR = Without(s.ELR, s.ISR), nil
+	st.Change(func(*Snapshot) { p.setState(&s) })
+	st.Journal.Record(journal.EventLeaderMoved, "", fmt.Sprintf("%s-%d is led by broker %d at leader epoch %d", p.Topic, p.Index, to, s.Epoch))
+	return nil
+}
+
+func replaceReplica(ids []int32, old, id int32) []int32 {
+	out := make([]int32, 0, len(ids))
+	for _, i := range ids {
+		if i == old {
+			i = id
+		}
+		out = append(out, i)
+	}
+	if !slices.Contains(out, id) {
+		out = append(out, id)
+	}
+	return out
+}

@@ -1,0 +1,98 @@
+package metadata
+
+import (
+	"time"
+
+	"github.com/fakekafka/fakekafka/partitionlog"
+)
+
+// What the brokers do to their logs from time to time: retention, compaction, forgetting producers. It runs on the control loop,
+// driven by the broker's clock, so that FastForward passes through each occasion.
+
+// producerExpiryInterval is the setting of a task whose first run, too, comes an interval after the start.
+const producerExpiryInterval = "producer.id.expiration.check.interval.ms"
+
+// scheduleLogs begins the housekeeping at a cluster's start.
+func (st *Store) scheduleLogs() {
+	d := st.ClusterConfig()
+	st.Tasks.Schedule("retention", d.logTaskDelay, st.Interval("log.retention.check.interval.ms"), st.applyRetention)
+	st.Tasks.Schedule("expiry of producer ids", d.producerExpiryInterval, st.Interval(producerExpiryInterval), st.expireProducers)
+	st.Tasks.Schedule("log cleaner", d.logTaskDelay, st.Interval("log.cleaner.backoff.ms"), st.cleanLogs).Idle = func(until time.Time) bool {
+		return len(st.cleanable(until)) == 0 // a log that is due once stays so
+	}
+}
+
+// EachPartition calls fn for all partitions, in the order of names and numbers.
+func (st *Store) EachPartition(fn func(*Partition)) {
+	m := st.Load()
+	for _, name := range m.TopicNames() {
+		for _, p := range m.Topic(name).Partitions {
+			fn(p)
+		}
+	}
+}
+
+func (st *Store) applyRetention(now time.Time) {
+	st.EachPartition(func(p *Partition) { p.applyRetention(now) })
+}
+
+// applyRetention removes the segments that are past their retention.
+func (p *Partition) applyRetention(now time.Time) partitionlog.Removed {
+	p.Mu.Lock()
+	defer p.Mu.Unlock()
+	removed := p.Log.ApplyRetention(now.UnixMilli())
+	if removed.Segments > 0 {
+		p.changed()
+	}
+	return removed
+}
+
+func (st *Store) expireProducers(now time.Time) {
+	st.EachPartition(func(p *Partition) {
+		p.Mu.Lock()
+		defer p.Mu.Unlock()
+		p.Log.ExpireProducers(now.UnixMilli())
+	})
+}
+
+// cleanLogs compacts the logs that are due.
+func (st *Store) cleanLogs(now time.Time) {
+	if !st.ClusterValues().Bool("log.cleaner.enable") {
+		return
+	}
+	for _, p := range st.cleanable(now) {
+		if _, err := p.compact(now); err != nil {
+			st.Log.Warn("a partition can't be compacted, and is left alone from now on", "topic", p.Topic, "partition", p.Index, "reason", err)
+		}
+	}
+}
+
+// cleanable returns the partitions that are due for compaction at the given time.
+func (st *Store) cleanable(now time.Time) (due []*Partition) {
+	m := st.Load()
+	for _, name := range m.TopicNames() {
+		t := m.Topic(name)
+		if !t.Configs.CleanupPolicyCompact {
+			continue
+		}
+		for _, p := range t.Partitions {
+			p.Mu.Lock()
+			if p.Log.Cleanable(now.UnixMilli()).Due {
+				due = append(due, p)
+			}
+			p.Mu.Unlock()
+		}
+	}
+	return due
+}
+
+// compact runs one pass of the cleaner.
+func (p *Partition) compact(now time.Time) (partitionlog.CompactResult, error) {
+	scratch := p.store.Codecs.Get().(*partitionlog.Codecs)
+	defer p.store.Codecs.Put(scratch)
+	p.Mu.Lock()
+	defer p.Mu.Unlock()
+	res, err := p.Log.Compact(now.UnixMilli(), scratch)
+	p.changed()
+	return res, err
+}

@@ -1,0 +1,193 @@
+package metadata
+
+import (
+	"maps"
+	"slices"
+	"sync"
+
+	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/config"
+	"github.com/fakekafka/fakekafka/internal/sorted"
+)
+
+// Snapshot is an immutable snapshot of the cluster. Handlers read the current one without a lock; only the control loop makes the next.
+type Snapshot struct {
+	topics map[string]*Topic
+	ids    map[[16]byte]*Topic
+	names  *sortedNames // shared by snapshots that have the same names
+
+	Brokers []*Broker // ascending by id, the stopped ones included
+
+	Version     int64 // grows with every change
+	lastCreated int64 // version of the last change that created a topic
+}
+
+// Topic is immutable but for its partitions' state: a changed topic (grown, other configs) is a new one that shares the partitions.
+type Topic struct {
+	Name       string
+	ID         [16]byte
+	Internal   bool
+	Partitions []*Partition
+	Configs    *config.Topic
+}
+
+// Broker is what clients may know of a broker.
+type Broker struct {
+	ID   int32
+	Host string
+	// Everywhere: it listens on all addresses and no host was advertised, so that each client is told the one by which it came: see request.brokerHost.
+	Everywhere bool
+	Port       int32
+	Rack       string // "": none
+	Alive      bool
+}
+
+// PartitionState is who leads a partition and who follows; immutable.
+type PartitionState struct {
+	Leader   int32 // -1: none
+	Epoch    int32
+	Replicas []int32
+	ISR      []int32
+	// ELR are out of the ISR but have all that was acknowledged (KIP-966); LastKnownELR is who led last, where nobody does.
+	ELR, LastKnownELR []int32
+	Offline           []int32
+	// A reassignment that goes on: replicas has both kinds.
+	Adding, Removing []int32
+}
+
+// sortedNames caches the list of topic names. It is built on first use.
+type sortedNames struct {
+	once sync.Once
+	list []string
+}
+
+// NewSnapshot returns a snapshot without topics.
+func NewSnapshot(nodes []*Broker) *Snapshot {
+	return &Snapshot{topics: map[string]*Topic{}, ids: map[[16]byte]*Topic{}, names: new(sortedNames), Brokers: nodes}
+}
+
+// Topic returns the topic with the given name, or nil.
+func (m *Snapshot) Topic(name string) *Topic { return m.topics[name] }
+
+// TopicByID returns the topic with the given ID, or nil.
+func (m *Snapshot) TopicByID(id [16]byte) *Topic { return m.ids[id] }
+
+// TopicNames returns all topic names in ascending order. The caller must not modify the slice.
+func (m *Snapshot) TopicNames() []string {
+	m.names.once.Do(func() { m.names.list = sorted.Keys(m.topics) })
+	return m.names.list
+}
+
+func (m *Snapshot) Partition(name string, p int32) *Partition {
+	return m.topics[name].Partition(p)
+}
+
+// Partition is nil for a number the topic doesn't have, and for a nil topic.
+func (t *Topic) Partition(p int32) *Partition {
+	if t == nil || p < 0 || int(p) >= len(t.Partitions) {
+		return nil
+	}
+	return t.Partitions[p]
+}
+
+func (m *Snapshot) Broker(id int32) *Broker {
+	i, ok := slices.BinarySearchFunc(m.Brokers, id, func(n *Broker, id int32) int { return int(n.ID - id) })
+	if !ok {
+		return nil
+	}
+	return m.Brokers[i]
+}
+
+func (m *Snapshot) IsAlive(id int32) bool {
+	n := m.Broker(id)
+	return n != nil && n.Alive
+}
+
+// AliveIDs lists the running brokers' ids, ascending.
+func (m *Snapshot) AliveIDs() []int32 {
+	ids := make([]int32, 0, len(m.Brokers))
+	for _, n := range m.Brokers {
+		if n.Alive {
+			ids = append(ids, n.ID)
+		}
+	}
+	return ids
+}
+
+// next is a copy to be changed before it is published.
+func (m *Snapshot) next() *Snapshot {
+	n := *m
+	n.topics = maps.Clone(m.topics)
+	n.ids = maps.Clone(m.ids)
+	n.Version++
+	return &n
+}
+
+func (m *Snapshot) Put(t *Topic) {
+	if old := m.topics[t.Name]; old == nil {
+		m.lastCreated = m.Version
+		m.names = new(sortedNames)
+	}
+	m.topics[t.Name] = t
+	m.ids[t.ID] = t
+}
+
+func (m *Snapshot) remove(t *Topic) {
+	delete(m.topics, t.Name)
+	delete(m.ids, t.ID)
+	m.names = new(sortedNames)
+}
+
+// groupsView shows the snapshot to the group coordinator.
+type groupsView struct{ *Snapshot }
+
+func (g groupsView) Topic(name string) (groups.Topic, bool)     { return g.describe(g.topics[name]) }
+func (g groupsView) TopicByID(id [16]byte) (groups.Topic, bool) { return g.describe(g.ids[id]) }
+func (g groupsView) TopicNames() []string                       { return g.Snapshot.TopicNames() }
+func (g groupsView) Version() int64                             { return g.Snapshot.Version }
+func (g groupsView) LastCreated() int64                         { return g.lastCreated }
+
+func (g groupsView) describe(t *Topic) (groups.Topic, bool) {
+	if t == nil {
+		return groups.Topic{}, false
+	}
+	d := groups.Topic{Name: t.Name, ID: t.ID, Partitions: int32(len(t.Partitions))}
+	if g.hasRacks() {
+		d.Racks = make([][]string, len(t.Partitions))
+		for i, p := range t.Partitions {
+			for _, r := range p.State.Load().Replicas {
+				if n := g.Broker(r); n != nil && n.Rack != "" {
+					d.Racks[i] = append(d.Racks[i], n.Rack)
+				}
+			}
+		}
+	}
+	return d, true
+}
+
+func (m *Snapshot) hasRacks() bool {
+	return slices.ContainsFunc(m.Brokers, func(n *Broker) bool { return n.Rack != "" })
+}
+
+// ForGroups returns the snapshot as the group state machine reads it.
+func (m *Snapshot) ForGroups() groups.Metadata { return groupsView{m} }
+
+// Controller is the broker that clients shall send controller requests to. Any will do: Kafka answers a random one.
+func (st *Store) Controller(m *Snapshot) int32 {
+	if alive := m.AliveIDs(); len(alive) > 0 {
+		return alive[0]
+	}
+	return -1
+}
+
+// IsTopic reports whether a topic, given by name or by id, is the wanted one; "" wants any.
+func (m *Snapshot) IsTopic(name string, id [16]byte, want string) bool {
+	if want == "" {
+		return true
+	}
+	if id != ([16]byte{}) {
+		t := m.TopicByID(id)
+		return t != nil && t.Name == want
+	}
+	return name == want
+}

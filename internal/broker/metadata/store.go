@@ -1,0 +1,147 @@
+package metadata
+
+import (
+	"encoding/base64"
+	"encoding/binary"
+	"math/rand/v2"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/broker/journal"
+	"github.com/fakekafka/fakekafka/internal/config"
+	"github.com/fakekafka/fakekafka/partitionlog"
+)
+
+// Options configures a Store.
+type Options struct {
+	Config    *config.Cluster
+	Brokers   []*Broker // in ascending order of ID
+	Seed      uint64
+	MaxMemory int64 // the limit for all logs together; 0 for none
+}
+
+// Store holds a cluster's topics, partitions and configs. Any goroutine may read a snapshot. Only
+// the control loop publishes one.
+type Store struct {
+	eventloop.Env
+	Journal   *journal.Journal
+	ClusterID string
+
+	// Codecs holds scratch memory for compressed batches. It contains channels, so clusters in
+	// different synctest bubbles cannot share it.
+	Codecs sync.Pool
+	// Features holds the finalized levels that were changed. The loop replaces the whole map.
+	Features atomic.Pointer[map[string]int16]
+
+	current      atomic.Pointer[Snapshot]
+	brokerIDs    []int32
+	brokerValues atomic.Pointer[[]*config.Values] // in the order of brokerIDs
+	memory       memoryLimit
+
+	// The remaining fields belong to the control loop.
+	Configs        *config.Cluster
+	Rand           *rand.Rand
+	scratch        *partitionlog.Codecs
+	public         bool // other goroutines may hold the current snapshot
+	onChange       []func(now time.Time)
+	onConfigChange []func()
+}
+
+// NewStore returns a store without topics and schedules the maintenance of its logs.
+func NewStore(e eventloop.Env, j *journal.Journal, o Options) *Store {
+	st := &Store{Env: e, Journal: j, Configs: o.Config, Rand: rand.New(rand.NewPCG(o.Seed, 0))}
+	st.Codecs.New = func() any { return new(partitionlog.Codecs) }
+	st.memory.limit = o.MaxMemory
+	id := st.NewUUID()
+	st.ClusterID = base64.RawURLEncoding.EncodeToString(id[:])
+	for _, b := range o.Brokers {
+		st.brokerIDs = append(st.brokerIDs, b.ID)
+	}
+	st.RefreshConfigs()
+	st.current.Store(NewSnapshot(o.Brokers))
+	st.scheduleLogs()
+	return st
+}
+
+// Open publishes the brokers' final addresses. From then on, every change copies the snapshot.
+func (st *Store) Open(brokers []*Broker) {
+	st.Change(func(m *Snapshot) { m.Brokers = brokers })
+	st.public = true
+}
+
+// Load returns the current snapshot.
+func (st *Store) Load() *Snapshot { return st.current.Load() }
+
+// Subscribe registers fn to run on the loop after every change, in order of registration.
+func (st *Store) Subscribe(fn func(now time.Time)) { st.onChange = append(st.onChange, fn) }
+
+// SubscribeConfigs registers fn to run on the loop after broker or group configs change.
+func (st *Store) SubscribeConfigs(fn func()) { st.onConfigChange = append(st.onConfigChange, fn) }
+
+// Change publishes an edited snapshot and notifies subscribers. It runs on the loop, or before the
+// loop starts.
+func (st *Store) Change(edit func(*Snapshot)) {
+	m := st.Load()
+	if st.public {
+		m = m.next()
+	} else {
+		m.Version++
+	}
+	edit(m)
+	st.current.Store(m)
+	for _, fn := range st.onChange {
+		fn(st.Clock.Now())
+	}
+}
+
+// Values returns the config values of a broker. Any goroutine may call it.
+func (st *Store) Values(broker int32) *config.Values {
+	i, _ := slices.BinarySearch(st.brokerIDs, broker)
+	return (*st.brokerValues.Load())[i]
+}
+
+// ClusterValues returns the values for cluster-wide decisions, which are the first broker's.
+func (st *Store) ClusterValues() *config.Values { return (*st.brokerValues.Load())[0] }
+
+// ClusterConfig returns the parsed form of ClusterValues.
+func (st *Store) ClusterConfig() *BrokerConfig { return deriveFrom(st.ClusterValues()) }
+
+// Interval returns a function that reads the current value of a duration config.
+func (st *Store) Interval(name string) func() time.Duration {
+	return func() time.Duration { return st.ClusterValues().Duration(name) }
+}
+
+// RefreshConfigs publishes altered configs and notifies subscribers. It runs on the loop.
+func (st *Store) RefreshConfigs() {
+	all := make([]*config.Values, len(st.brokerIDs))
+	for i, id := range st.brokerIDs {
+		all[i] = st.Configs.Broker(id)
+	}
+	st.brokerValues.Store(&all)
+	for _, fn := range st.onConfigChange {
+		fn()
+	}
+}
+
+// LoopCodecs is the scratch memory of what reads and writes the coordinators' records; it is made when there are some. On the loop.
+func (st *Store) LoopCodecs() *partitionlog.Codecs {
+	if st.scratch == nil {
+		st.scratch = new(partitionlog.Codecs)
+	}
+	return st.scratch
+}
+
+// NewUUID makes a topic, cluster or directory id. On the loop (or before it runs).
+func (st *Store) NewUUID() (id [16]byte) {
+	binary.BigEndian.PutUint64(id[:8], st.Rand.Uint64())
+	binary.BigEndian.PutUint64(id[8:], st.Rand.Uint64())
+	id[6] = id[6]&0x0f | 0x40 // a version 4 UUID, as Kafka's random ids
+	id[8] = id[8]&0x3f | 0x80
+	if id[0]>>2 == 62 { // the first six bits are "-" in URL-safe base64
+		id[0] &= 0b11 // Kafka avoids ids whose text begins with a dash
+	}
+	return id
+}

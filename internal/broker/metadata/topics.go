@@ -1,0 +1,215 @@
+package metadata
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/config"
+	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/wire"
+	"github.com/fakekafka/fakekafka/partitionlog"
+)
+
+var ErrControllerTopic = protocol.Reject(wire.InvalidRequest, "Creation of internal topic %s is prohibited.", protocol.ControllerTopic)
+
+// TopicRequest is a topic that somebody wants created: a client, the options, or a broker for itself.
+type TopicRequest struct {
+	Name       string
+	Partitions int32 // -1: num.partitions
+	Replicas   int16 // -1: default.replication.factor
+	Configs    []config.Setting
+	// Assignments are the replicas by partition, where the client chooses them; partitions and replicas must be -1 then.
+	Assignments []kmsg.CreateTopicsRequestTopicReplicaAssignment
+}
+
+// TopicPlan is a topic that passed all checks.
+type TopicPlan struct {
+	Name        string
+	ID          [16]byte
+	Configs     []config.Setting
+	Assignments [][]int32 // replicas by partition
+}
+
+// collides finds an existing topic whose name differs from this one only by '.' and '_', which metrics can't tell apart.
+func (m *Snapshot) collides(name string) (other string, found bool) {
+	if !strings.ContainsAny(name, "._") {
+		return "", false
+	}
+	same := strings.ReplaceAll(name, ".", "_")
+	for _, other := range m.TopicNames() {
+		if strings.ReplaceAll(other, ".", "_") == same {
+			return other, true
+		}
+	}
+	return "", false
+}
+
+// PlanTopic checks a topic in Kafka's order and decides where its partitions go. On the loop (or before it runs).
+func (st *Store) PlanTopic(m *Snapshot, w TopicRequest) (*TopicPlan, *protocol.APIError) {
+	if w.Name == protocol.ControllerTopic {
+		return nil, ErrControllerTopic
+	}
+	if err := protocol.ValidateTopicName(w.Name); err != nil {
+		return nil, err
+	}
+	if m.Topic(w.Name) != nil {
+		return nil, protocol.Reject(wire.TopicAlreadyExists, "Topic '%s' already exists.", w.Name)
+	}
+	if other, found := m.collides(w.Name); found {
+		return nil, protocol.Reject(wire.InvalidTopicException, "Topic '%s' collides with existing topic: %s", w.Name, other)
+	}
+	if err := st.Configs.CheckTopic(w.Configs); err != nil {
+		return nil, &protocol.APIError{Code: err.Code, Text: err.Message}
+	}
+	assignments, err := st.assign(m, w)
+	if err != nil {
+		return nil, err
+	}
+	return &TopicPlan{Name: w.Name, ID: st.NewUUID(), Configs: w.Configs, Assignments: assignments}, nil
+}
+
+// CreateTopics makes planned topics, in one change of the metadata. On the loop (or before it runs).
+func (st *Store) CreateTopics(plans []*TopicPlan) {
+	st.Change(func(m *Snapshot) {
+		for _, p := range plans {
+			st.Configs.CreateTopic(p.Name, p.Configs)
+			t := &Topic{Name: p.Name, ID: p.ID, Internal: protocol.IsInternal(p.Name), Configs: st.Configs.Topic(p.Name)}
+			st.addTo(m, t, p.Assignments)
+			m.Put(t)
+		}
+	})
+}
+
+// addTo makes further partitions of a topic that isn't published yet.
+func (st *Store) addTo(m *Snapshot, t *Topic, assignments [][]int32) {
+	cfg, now := logConfig(t.Configs, st.ClusterConfig()), st.Clock.NowMillis()
+	t.Partitions = slices.Grow(t.Partitions, len(assignments))
+	made := make([]Partition, len(assignments))
+	for i, replicas := range assignments {
+		p := &made[i]
+		p.store, p.Topic, p.TopicID, p.Index = st, t.Name, t.ID, int32(len(t.Partitions))
+		p.seed.Seed(st.Rand.Uint64(), 0)
+		p.random = *rand.New(&p.seed)
+		p.Log = partitionlog.New(cfg, now, &p.random)
+		p.minISR = t.Configs.MinInsyncReplicas
+		p.State.Store(newPartitionState(replicas, m))
+		p.Log.NewLeaderEpoch(p.State.Load().Epoch, p.State.Load().Leader)
+		p.holdHighWatermark()
+		t.Partitions = append(t.Partitions, p)
+	}
+}
+
+// PartitionsChanged puts other states of partitions into force. On the loop.
+func (st *Store) PartitionsChanged(states map[*Partition]*PartitionState) {
+	st.Change(func(*Snapshot) {
+		for p, s := range states { // in no order: they don't touch each other
+			p.setState(s)
+		}
+	})
+}
+
+// AddPartitions grows topics. On the loop.
+func (st *Store) AddPartitions(growths []TopicGrowth) {
+	st.Change(func(m *Snapshot) {
+		for _, g := range growths {
+			grown := *g.Topic
+			grown.Partitions = slices.Clone(g.Topic.Partitions)
+			st.addTo(m, &grown, g.Assignments)
+			m.Put(&grown)
+		}
+	})
+}
+
+// DeleteTopics removes topics; fetches that wait on them are woken. On the loop.
+func (st *Store) DeleteTopics(ts []*Topic) {
+	st.Change(func(m *Snapshot) {
+		for _, t := range ts {
+			m.remove(t)
+			st.Configs.DeleteTopic(t.Name)
+		}
+	})
+	for _, t := range ts {
+		for _, p := range t.Partitions {
+			p.Delete()
+		}
+		st.Journal.Rejected.Forget(t.Name)
+	}
+}
+
+// TopicConfigsChanged publishes the settings of a topic after a change; they take effect at once. On the loop.
+func (st *Store) TopicConfigsChanged(names []string) {
+	st.Change(func(m *Snapshot) {
+		for _, name := range names {
+			t := m.Topic(name)
+			if t == nil {
+				continue
+			}
+			changed := *t
+			changed.Configs = st.Configs.Topic(name)
+			for _, p := range t.Partitions {
+				if s := *p.State.Load(); len(s.ELR) > 0 && changed.Configs.MinInsyncReplicas != t.Configs.MinInsyncReplicas {
+					s.ELR, s.LastKnownELR = nil, nil // who was eligible was so by the old number
+					p.setState(&s)
+				}
+				p.setConfig(logConfig(changed.Configs, st.ClusterConfig()), changed.Configs.MinInsyncReplicas)
+			}
+			m.Put(&changed)
+		}
+	})
+}
+
+// Records is how many the controller would write for the topic.
+func (p *TopicPlan) Records() int {
+	settings := map[string]bool{}
+	for _, s := range p.Configs {
+		settings[s.Name] = true
+	}
+	return 1 + len(settings) + len(p.Assignments)
+}
+
+// TopicSpec is a topic to be there from the start.
+type TopicSpec struct {
+	Name              string
+	Partitions        int32
+	ReplicationFactor int16 // 0: default.replication.factor, at most the number of brokers
+	Configs           map[string]string
+}
+
+// CreateFromSpecs creates the topics of the options, before anything runs.
+func (st *Store) CreateFromSpecs(specs []TopicSpec) error {
+	if len(specs) == 0 {
+		return nil
+	}
+	m := st.Load()
+	var plans []*TopicPlan
+	given := make(map[string]bool, len(specs))
+	for _, s := range specs {
+		w := TopicRequest{Name: s.Name, Partitions: s.Partitions, Replicas: s.ReplicationFactor}
+		if w.Replicas == 0 {
+			w.Replicas = int16(min(st.ClusterValues().Int("default.replication.factor"), len(st.brokerIDs)))
+		}
+		for _, k := range sorted.Keys(s.Configs) {
+			if err := config.CheckTopicSettingName(k); err != nil {
+				return fmt.Errorf("topic %q: %w", s.Name, err)
+			}
+			value := s.Configs[k]
+			w.Configs = append(w.Configs, config.Setting{Name: k, Value: &value})
+		}
+		if given[s.Name] {
+			return fmt.Errorf("topic %q is given twice", s.Name)
+		}
+		given[s.Name] = true
+		p, err := st.PlanTopic(m, w)
+		if err != nil {
+			return fmt.Errorf("topic %q: %w", s.Name, err)
+		}
+		plans = append(plans, p)
+	}
+	st.CreateTopics(plans)
+	return nil
+}
