@@ -4,6 +4,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -17,7 +18,7 @@ type adminDeps struct {
 	// Served reports whether ApiVersions should advertise an API.
 	Served func(wire.Key) bool
 	// OnMetadata is called for each valid Metadata request.
-	OnMetadata func(*request)
+	OnMetadata func(*transport.Request)
 }
 
 // adminHandler serves the APIs that describe and alter topics, configs and the cluster.
@@ -30,7 +31,7 @@ type adminHandler struct {
 func newAdminHandler(d adminDeps) *adminHandler { return &adminHandler{adminDeps: d} }
 
 // adminRoutes lists the APIs that this package serves.
-var adminRoutes = routes[*adminHandler]{
+var adminRoutes = transport.Routes[*adminHandler]{
 	wire.Metadata:                    (*adminHandler).metadata,
 	wire.ApiVersions:                 (*adminHandler).apiVersions,
 	wire.CreateTopics:                (*adminHandler).createTopics,

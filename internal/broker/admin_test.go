@@ -508,7 +508,7 @@ func TestDifferenceQuorumIsItsBroker(t *testing.T) {
 	require.EqualValues(t, 1, p.LeaderID)
 	require.Len(t, p.CurrentVoters, 1)
 	require.Len(t, p.Observers, 1, "the other broker follows")
-	_, port := c.Servers.All()[0].addr()
+	_, port := c.Servers.All()[0].Addr()
 	require.EqualValues(t, port, resp.Nodes[0].Listeners[0].Port, "the controller has no listener of its own")
 
 	voter := kmsg.NewPtrAddRaftVoterRequest()

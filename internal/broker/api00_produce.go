@@ -5,6 +5,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/wire"
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
@@ -17,7 +18,7 @@ import (
 // producing is one Produce under way.
 type producing struct {
 	h       *dataHandler
-	r       *request
+	r       *transport.Request
 	req     *kmsg.ProduceRequest
 	entries []produceEntry
 }
@@ -38,8 +39,8 @@ type produceEntry struct {
 	verification partitionlog.Verification // the coordinator's word on a transactional batch
 }
 
-func (h *dataHandler) produce(r *request) (protocol.Response, error) {
-	p := &producing{h: h, r: r, req: r.body.(*kmsg.ProduceRequest)}
+func (h *dataHandler) produce(r *transport.Request) (protocol.Response, error) {
+	p := &producing{h: h, r: r, req: r.Body.(*kmsg.ProduceRequest)}
 	defer h.produces.Add(1)
 	p.collect()
 	if code, why := p.wholeRequest(); code != wire.None {
@@ -51,7 +52,7 @@ func (h *dataHandler) produce(r *request) (protocol.Response, error) {
 		}
 	} else if !p.check() {
 		if p.req.Acks == 0 {
-			return nil, noAnswer("a Produce with acks=0 failed: %s", wire.UnknownServerError)
+			return nil, transport.NoResponse("a Produce with acks=0 failed: %s", wire.UnknownServerError)
 		}
 		for i := range p.entries {
 			p.entries[i].refuse(wire.UnknownServerError, -1)
@@ -62,7 +63,7 @@ func (h *dataHandler) produce(r *request) (protocol.Response, error) {
 	if p.req.Acks == 0 {
 		for i := range p.entries {
 			if e := &p.entries[i]; e.resp.ErrorCode != 0 {
-				return nil, noAnswer("a Produce with acks=0 failed: %s-%d %s", e.topic, e.resp.Partition, wire.Code(e.resp.ErrorCode))
+				return nil, transport.NoResponse("a Produce with acks=0 failed: %s-%d %s", e.topic, e.resp.Partition, wire.Code(e.resp.ErrorCode))
 			}
 		}
 		return nil, nil
@@ -149,7 +150,7 @@ func (p *producing) check() bool {
 	for i := range p.entries {
 		e := &p.entries[i]
 		e.on = m.Topic(e.topic)
-		if p.r.version >= 13 {
+		if p.r.Version >= 13 {
 			if e.on = m.TopicByID(e.id); e.on == nil {
 				e.refuse(wire.UnknownTopicID, -1)
 				continue
@@ -161,7 +162,7 @@ func (p *producing) check() bool {
 		}
 		// Of several mentions the last good one is appended, and the last bad one is the answer.
 		for records := range e.mentions {
-			switch batch, code := partitionlog.SplitProduce(records, p.r.version); code {
+			switch batch, code := partitionlog.SplitProduce(records, p.r.Version); code {
 			case 0:
 				e.batch = batch
 			case partitionlog.CodeUnknownServerError:
@@ -197,7 +198,7 @@ func (p *producing) appendAll() error {
 		return err
 	}
 	p.checkAcks()
-	frame := cap(p.r.frame)
+	frame := cap(p.r.Frame)
 	batches, size := 0, 0
 	for i := range p.entries {
 		if b := p.entries[i].batch; b != nil {
@@ -228,14 +229,14 @@ const adminClientID = "__admin_client"
 // append appends one batch: the checks of the partition in Kafka's order, then those of its log.
 func (p *producing) append(e *produceEntry, now int64, o partitionlog.AppendOptions) {
 	r, part := p.r, e.part
-	if e.on.Internal && r.client != adminClientID {
+	if e.on.Internal && r.ClientID != adminClientID {
 		e.refuse(wire.InvalidTopicException, -1)
 		return
 	}
 	s := part.State.Load()
-	if !s.Hosted(r.nodeID) || s.Leader != r.nodeID {
+	if !s.Hosted(r.NodeID) || s.Leader != r.NodeID {
 		e.refuse(wire.NotLeaderOrFollower, -1)
-		if r.version >= 10 {
+		if r.Version >= 10 {
 			e.resp.CurrentLeader.LeaderID, e.resp.CurrentLeader.LeaderEpoch = s.Leader, s.Epoch
 			e.leader = s.Leader
 		}
@@ -259,7 +260,7 @@ func (p *producing) append(e *produceEntry, now int64, o partitionlog.AppendOpti
 			bad.RelativeOffset, bad.ErrorMessage = err.Records[i].Index, &err.Records[i].Message
 			e.resp.ErrorRecords = append(e.resp.ErrorRecords, bad)
 		}
-		p.h.Log.Debug("batch refused", "client", r.client, "topic", part.Topic, "partition", part.Index,
+		p.h.Log.Debug("batch refused", "client", r.ClientID, "topic", part.Topic, "partition", part.Index,
 			"code", wire.Code(err.Code).String(), "reason", err.Reason)
 		return
 	}
@@ -308,7 +309,7 @@ func (p *producing) answer() protocol.Response {
 			}
 		}
 		if e.resp.ErrorCode != 0 && e.part != nil && !e.part.Deleted.Load() {
-			p.h.Journal.Rejected.Add(e.part.Topic, p.r.client, wire.Code(e.resp.ErrorCode))
+			p.h.Journal.Rejected.Add(e.part.Topic, p.r.ClientID, wire.Code(e.resp.ErrorCode))
 		}
 		t := &resp.Topics[at]
 		t.Partitions = append(t.Partitions, e.resp)
@@ -318,7 +319,7 @@ func (p *producing) answer() protocol.Response {
 	}
 	for _, n := range nodes {
 		b := kmsg.NewProduceResponseBroker()
-		b.NodeID, b.Host, b.Port = n.ID, p.r.brokerHost(n), n.Port
+		b.NodeID, b.Host, b.Port = n.ID, p.r.BrokerHost(n), n.Port
 		if n.Rack != "" {
 			b.Rack = &n.Rack
 		}

@@ -10,6 +10,7 @@ import (
 	"github.com/fakekafka/fakekafka/fetchsession"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -22,7 +23,7 @@ import (
 // fetching is one Fetch under way. A connection has one and uses its memory again.
 type fetching struct {
 	h         *dataHandler
-	r         *request
+	r         *transport.Request
 	byID      bool // v13+
 	follower  bool // replica id >= 0
 	replica   int32
@@ -69,42 +70,42 @@ type fetching struct {
 	response wire.FetchResponse
 }
 
-func (h *dataHandler) fetch(r *request) (protocol.Response, error) {
-	req := r.body.(*kmsg.FetchRequest)
+func (h *dataHandler) fetch(r *transport.Request) (protocol.Response, error) {
+	req := r.Body.(*kmsg.FetchRequest)
 	f := h.newFetching(r, req)
 	defer f.forget()
 	id, epoch := req.SessionID, req.SessionEpoch
-	if r.version < 7 {
+	if r.Version < 7 {
 		id, epoch = fetchsession.NoSession, fetchsession.FinalEpoch
 	}
-	f.sessions = h.cache(r.nodeID)
+	f.sessions = h.cache(r.NodeID)
 	kind := fetchsession.KindOf(epoch)
 	if kind == fetchsession.Incremental {
 		return f.incremental(req, id, epoch)
 	}
 	if !f.sessions.close(id, "closed by its client") {
-		return protocol.ErrorResponse(r.body, wire.UnknownServerError), nil
+		return protocol.ErrorResponse(r.Body, wire.UnknownServerError), nil
 	}
 	return f.full(req, kind)
 }
 
-func (h *dataHandler) newFetching(r *request, req *kmsg.FetchRequest) *fetching {
-	f := slot[fetching](r.session)
+func (h *dataHandler) newFetching(r *transport.Request, req *kmsg.FetchRequest) *fetching {
+	f := transport.Slot[fetching](r.Session)
 	f.h = h
 	replica := req.ReplicaID
-	if r.version >= 15 {
+	if r.Version >= 15 {
 		replica = req.ReplicaState.ID
 	}
-	settings := h.Meta.Values(r.nodeID)
+	settings := h.Meta.Values(r.NodeID)
 	clear(f.parts) // of the last request
 	f.r, f.session, f.overtaken, f.emptied, f.own = r, nil, false, false, nil
-	f.byID = r.version >= 13
+	f.byID = r.Version >= 13
 	f.follower, f.replica = replica >= 0, replica
 	f.committed = req.IsolationLevel == 1 && !f.follower
-	f.onlyLeader = f.follower || r.version < 11
+	f.onlyLeader = f.follower || r.Version < 11
 	f.rack = req.Rack
-	f.reading = fetchsession.Reading{Version: r.version, Isolation: req.IsolationLevel, Rack: req.Rack, Replica: replica}
-	f.selector = r.version >= 11 && !f.follower && h.selectsReplicas(r.nodeID)
+	f.reading = fetchsession.Reading{Version: r.Version, Isolation: req.IsolationLevel, Rack: req.Rack, Replica: replica}
+	f.selector = r.Version >= 11 && !f.follower && h.selectsReplicas(r.NodeID)
 	f.maxWait = time.Duration(req.MaxWaitMillis) * time.Millisecond
 	if limit := f.waitCap(); limit > 0 && req.MinBytes <= 1 && !f.follower {
 		f.maxWait = min(f.maxWait, limit)
@@ -189,7 +190,7 @@ func (f *fetching) full(req *kmsg.FetchRequest, kind fetchsession.Kind) (protoco
 	}
 	if !validIsolation(req.IsolationLevel) && f.reads() {
 		f.release()
-		return protocol.ErrorResponse(f.r.body, wire.UnknownServerError), nil
+		return protocol.ErrorResponse(f.r.Body, wire.UnknownServerError), nil
 	}
 	f.readAll()
 	if !f.answerNow() {
@@ -202,7 +203,7 @@ func (f *fetching) full(req *kmsg.FetchRequest, kind fetchsession.Kind) (protoco
 
 	if !f.build(func(int) bool { return true }) {
 		f.release()
-		return protocol.ErrorResponse(f.r.body, wire.UnknownServerError), nil
+		return protocol.ErrorResponse(f.r.Body, wire.UnknownServerError), nil
 	}
 	id := fetchsession.NoSession
 	if kind == fetchsession.Full {
@@ -210,7 +211,7 @@ func (f *fetching) full(req *kmsg.FetchRequest, kind fetchsession.Kind) (protoco
 	} else {
 		sh := f.sessions.shardOf(fetchsession.NoSession)
 		sh.mu.Lock()
-		sh.CountFull(f.r.client)
+		sh.CountFull(f.r.ClientID)
 		sh.mu.Unlock()
 	}
 	if id == fetchsession.NoSession {
@@ -234,8 +235,8 @@ func (f *fetching) open(o *openSession) int32 {
 		return f.result(at)
 	}
 	sh.mu.Lock()
-	sh.CountFull(f.r.client)
-	opened, evicted := sh.Open(f.h.Clock.Now(), f.r.client, f.follower, f.byID, len(f.targets),
+	sh.CountFull(f.r.ClientID)
+	opened, evicted := sh.Open(f.h.Clock.Now(), f.r.ClientID, f.follower, f.byID, len(f.targets),
 		func(s *fetchsession.Session) {
 			s.Holder, o.s = o, s
 			s.StartReading(f.reading)
@@ -269,7 +270,7 @@ func (f *fetching) release() {
 func (f *fetching) incremental(req *kmsg.FetchRequest, id, epoch int32) (protocol.Response, error) {
 	sh := f.sessions.shardOf(id)
 	if sh == nil {
-		return protocol.ErrorResponse(f.r.body, wire.UnknownServerError), nil
+		return protocol.ErrorResponse(f.r.Body, wire.UnknownServerError), nil
 	}
 	named, left := f.partitions(req), forgotten(req)
 
@@ -285,7 +286,7 @@ func (f *fetching) incremental(req *kmsg.FetchRequest, id, epoch int32) (protoco
 			overtaken.overtake()
 		}
 	}
-	gone, empty, code := sh.Use(s, f.h.Clock.Now(), f.r.client, epoch, f.byID, named, left)
+	gone, empty, code := sh.Use(s, f.h.Clock.Now(), f.r.ClientID, epoch, f.byID, named, left)
 	sh.mu.Unlock()
 
 	if code != fetchsession.OK {
@@ -313,7 +314,7 @@ func (f *fetching) incremental(req *kmsg.FetchRequest, id, epoch int32) (protoco
 	o.mu.Unlock()
 	if f.overtaken && !f.emptied && err == nil {
 		sh.mu.Lock()
-		sh.CountOvertaken(f.r.client)
+		sh.CountOvertaken(f.r.ClientID)
 		sh.mu.Unlock()
 	}
 	return a, err
@@ -329,11 +330,11 @@ func (f *fetching) incrementalAnswer(req *kmsg.FetchRequest, epoch int32) (proto
 			f.start(t)
 		}
 		if f.reads() {
-			return protocol.ErrorResponse(f.r.body, wire.UnknownServerError), nil
+			return protocol.ErrorResponse(f.r.Body, wire.UnknownServerError), nil
 		}
 	}
 	o.s.StartReading(f.reading)
-	if f.maxBytes < 0 || f.r.fails != nil {
+	if f.maxBytes < 0 || f.r.ResourceError != nil {
 		o.s.TouchAll() // the limit fails the first member of all, due or not
 	}
 	f.takeDue()
@@ -357,7 +358,7 @@ func (f *fetching) incrementalAnswer(req *kmsg.FetchRequest, epoch int32) (proto
 
 	if !f.build(func(i int) bool { return o.s.Answer(f.targets[i].member, f.result(i)) }) {
 		o.s.TouchAll() // what was read has not been answered
-		return protocol.ErrorResponse(f.r.body, wire.UnknownServerError), nil
+		return protocol.ErrorResponse(f.r.Body, wire.UnknownServerError), nil
 	}
 	return f.end(o.s.ID()), nil
 }
@@ -445,10 +446,10 @@ func (f *fetching) zeroIDBreaks() bool {
 
 // end completes the answer.
 func (f *fetching) end(session int32) protocol.Response {
-	if f.r.version < 12 { // a session remembers what a request of v12 asked for; Kafka fails when it writes that
+	if f.r.Version < 12 { // a session remembers what a request of v12 asked for; Kafka fails when it writes that
 		for i := range f.named {
 			if f.named[i].DivergingEpoch != (wire.EpochEndOffset{Epoch: -1, EndOffset: -1}) {
-				return protocol.ErrorResponse(f.r.body, wire.UnsupportedVersion)
+				return protocol.ErrorResponse(f.r.Body, wire.UnsupportedVersion)
 			}
 		}
 	}
@@ -458,7 +459,7 @@ func (f *fetching) end(session int32) protocol.Response {
 	}
 	f.response.SessionID = session
 	f.response.Topics = f.topics
-	if f.r.version >= 16 && !f.follower { // a follower knows the brokers
+	if f.r.Version >= 16 && !f.follower { // a follower knows the brokers
 		var nodes hintedNodes
 		m := f.h.Meta.Load()
 		for i := range f.named {
@@ -467,7 +468,7 @@ func (f *fetching) end(session int32) protocol.Response {
 			}
 		}
 		for _, n := range nodes {
-			f.response.NodeEndpoints = append(f.response.NodeEndpoints, wire.FetchNode{NodeID: n.ID, Host: f.r.brokerHost(n), Port: n.Port, Rack: n.Rack})
+			f.response.NodeEndpoints = append(f.response.NodeEndpoints, wire.FetchNode{NodeID: n.ID, Host: f.r.BrokerHost(n), Port: n.Port, Rack: n.Rack})
 		}
 	}
 	return &f.response

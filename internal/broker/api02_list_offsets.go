@@ -5,6 +5,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/wire"
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
@@ -15,10 +16,10 @@ import (
 // debuggingReplica may read from any replica.
 const debuggingReplica = -2
 
-func (h *dataHandler) listOffsets(r *request) (protocol.Response, error) {
-	req := r.body.(*kmsg.ListOffsetsRequest)
+func (h *dataHandler) listOffsets(r *transport.Request) (protocol.Response, error) {
+	req := r.Body.(*kmsg.ListOffsetsRequest)
 	if !validIsolation(req.IsolationLevel) {
-		return protocol.ErrorResponse(r.body, wire.UnknownServerError), nil
+		return protocol.ErrorResponse(r.Body, wire.UnknownServerError), nil
 	}
 	times := map[protocol.TopicPartition]int{} // how often the request names each
 	for i := range req.Topics {
@@ -46,7 +47,7 @@ func (h *dataHandler) listOffsets(r *request) (protocol.Response, error) {
 			switch {
 			case times[protocol.TopicPartition{Topic: t.Topic, Partition: p.Partition}] > 1:
 				found.Code = int16(wire.InvalidRequest)
-			case !partitionlog.ListOffsetsAllows(p.Timestamp, r.version):
+			case !partitionlog.ListOffsetsAllows(p.Timestamp, r.Version):
 				found.Code = int16(wire.UnsupportedVersion)
 			default:
 				found = h.listOffset(r, req, t.Topic, p, scratch)
@@ -60,13 +61,13 @@ func (h *dataHandler) listOffsets(r *request) (protocol.Response, error) {
 	return resp, nil
 }
 
-func (h *dataHandler) listOffset(r *request, req *kmsg.ListOffsetsRequest, topic string, p *kmsg.ListOffsetsRequestTopicPartition, scratch *partitionlog.Codecs) partitionlog.OffsetResult {
+func (h *dataHandler) listOffset(r *transport.Request, req *kmsg.ListOffsetsRequest, topic string, p *kmsg.ListOffsetsRequestTopicPartition, scratch *partitionlog.Codecs) partitionlog.OffsetResult {
 	part, code := h.replica(r, topic, p.Partition, p.CurrentLeaderEpoch, req.ReplicaID != debuggingReplica)
 	var found partitionlog.OffsetResult
 	if code == wire.None {
 		code = part.Inspect(func(l *partitionlog.Log) wire.Code {
 			if p.Timestamp == -1 { // latest
-				part.Deliveries.ListedEnd(r.client)
+				part.Deliveries.ListedEnd(r.ClientID)
 			}
 			found = l.ListOffsets(p.Timestamp, partitionlog.ListOptions{
 				ReadCommitted: req.IsolationLevel == 1, Follower: req.ReplicaID != -1, CurrentLeaderEpoch: -1, Codecs: scratch,
@@ -77,7 +78,7 @@ func (h *dataHandler) listOffset(r *request, req *kmsg.ListOffsetsRequest, topic
 	if code != wire.None {
 		return partitionlog.OffsetResult{Code: int16(code), Timestamp: -1, Offset: -1, LeaderEpoch: -1}
 	}
-	if found.Code == partitionlog.CodeOffsetNotAvailable && r.version < 5 { // which doesn't know that code
+	if found.Code == partitionlog.CodeOffsetNotAvailable && r.Version < 5 { // which doesn't know that code
 		found.Code = int16(wire.LeaderNotAvailable)
 	}
 	return found
@@ -85,13 +86,13 @@ func (h *dataHandler) listOffset(r *request, req *kmsg.ListOffsetsRequest, topic
 
 // replica finds a partition of a request by name, with Kafka's checks in order: unknown 3, not on this node 6, the request's idea of
 // the leader epoch 74 or 75, and (where only the leader may answer) not the leader 6.
-func (h *dataHandler) replica(r *request, topic string, index, currentLeaderEpoch int32, onlyLeader bool) (*metadata.Partition, wire.Code) {
+func (h *dataHandler) replica(r *transport.Request, topic string, index, currentLeaderEpoch int32, onlyLeader bool) (*metadata.Partition, wire.Code) {
 	p := h.Meta.Load().Partition(topic, index)
 	if p == nil {
 		return nil, wire.UnknownTopicOrPartition
 	}
 	s := p.State.Load()
-	if !s.Hosted(r.nodeID) {
+	if !s.Hosted(r.NodeID) {
 		return nil, wire.NotLeaderOrFollower
 	}
 	if currentLeaderEpoch != -1 { // any other number is compared, unlike in a Fetch
@@ -99,7 +100,7 @@ func (h *dataHandler) replica(r *request, topic string, index, currentLeaderEpoc
 			return nil, code
 		}
 	}
-	if onlyLeader && s.Leader != r.nodeID {
+	if onlyLeader && s.Leader != r.NodeID {
 		return nil, wire.NotLeaderOrFollower
 	}
 	return p, wire.None

@@ -8,11 +8,12 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
-func (h *adminHandler) metadata(r *request) (protocol.Response, error) {
-	req := r.body.(*kmsg.MetadataRequest)
+func (h *adminHandler) metadata(r *transport.Request) (protocol.Response, error) {
+	req := r.Body.(*kmsg.MetadataRequest)
 	m := h.Meta.Load()
 	resp := req.ResponseKind().(*kmsg.MetadataResponse)
 	if code := checkMetadataRequest(req); code != wire.None {
@@ -25,8 +26,8 @@ func (h *adminHandler) metadata(r *request) (protocol.Response, error) {
 	if req.IncludeClusterAuthorizedOperations {
 		resp.AuthorizedOperations = protocol.ClusterOperations
 	}
-	if req.Topics == nil || r.version == 0 && len(req.Topics) == 0 {
-		h.Journal.UnknownTopics.Add(r.client, journal.AllTopics)
+	if req.Topics == nil || r.Version == 0 && len(req.Topics) == 0 {
+		h.Journal.UnknownTopics.Add(r.ClientID, journal.AllTopics)
 		for _, name := range m.TopicNames() {
 			resp.Topics = append(resp.Topics, h.describeTopic(r, m, req, m.Topic(name)))
 		}
@@ -44,7 +45,7 @@ func (h *adminHandler) metadata(r *request) (protocol.Response, error) {
 			continue
 		}
 		seen[name] = true
-		if code := r.failedTopic(name, [16]byte{}); code != wire.None {
+		if code := r.FailedTopic(name, [16]byte{}); code != wire.None {
 			resp.Topics = append(resp.Topics, protocol.UnknownTopic(&name, [16]byte{}, code))
 			continue
 		}
@@ -58,7 +59,7 @@ func (h *adminHandler) metadata(r *request) (protocol.Response, error) {
 		} else if h.autoCreates(r, req) {
 			create = append(create, name)
 		} else {
-			h.Journal.UnknownTopics.Add(r.client, name)
+			h.Journal.UnknownTopics.Add(r.ClientID, name)
 		}
 		t := protocol.UnknownTopic(&name, [16]byte{}, code)
 		t.IsInternal = protocol.IsInternal(name)
@@ -69,7 +70,7 @@ func (h *adminHandler) metadata(r *request) (protocol.Response, error) {
 	}
 	if len(create) > 0 {
 		// Kafka answers before the topics exist, and so do we: clients are built for that.
-		h.Loop.Post(func() { h.autoCreate(r.client, create) })
+		h.Loop.Post(func() { h.autoCreate(r.ClientID, create) })
 	}
 	return resp, nil
 }
@@ -90,18 +91,18 @@ func checkMetadataRequest(req *kmsg.MetadataRequest) wire.Code {
 	return wire.None
 }
 
-func (h *adminHandler) autoCreates(r *request, req *kmsg.MetadataRequest) bool {
-	return (r.version < 4 || req.AllowAutoTopicCreation) && h.Meta.Values(r.nodeID).Bool("auto.create.topics.enable")
+func (h *adminHandler) autoCreates(r *transport.Request, req *kmsg.MetadataRequest) bool {
+	return (r.Version < 4 || req.AllowAutoTopicCreation) && h.Meta.Values(r.NodeID).Bool("auto.create.topics.enable")
 }
 
-func (h *adminHandler) metadataByID(r *request, m *metadata.Snapshot, req *kmsg.MetadataRequest, resp *kmsg.MetadataResponse) {
+func (h *adminHandler) metadataByID(r *transport.Request, m *metadata.Snapshot, req *kmsg.MetadataRequest, resp *kmsg.MetadataResponse) {
 	seen := map[[16]byte]bool{}
 	for _, t := range req.Topics {
 		if t.TopicID == ([16]byte{}) || seen[t.TopicID] {
 			continue // once one topic is asked for by id, names are not looked at
 		}
 		seen[t.TopicID] = true
-		if code := r.failedTopic("", t.TopicID); code != wire.None {
+		if code := r.FailedTopic("", t.TopicID); code != wire.None {
 			resp.Topics = append(resp.Topics, protocol.UnknownTopic(nil, t.TopicID, code))
 		} else if known := m.TopicByID(t.TopicID); known != nil {
 			resp.Topics = append(resp.Topics, h.describeTopic(r, m, req, known))
@@ -111,13 +112,13 @@ func (h *adminHandler) metadataByID(r *request, m *metadata.Snapshot, req *kmsg.
 	}
 }
 
-func (h *adminHandler) describeBrokers(r *request, m *metadata.Snapshot, resp *kmsg.MetadataResponse) {
+func (h *adminHandler) describeBrokers(r *transport.Request, m *metadata.Snapshot, resp *kmsg.MetadataResponse) {
 	for _, n := range m.Brokers {
 		if !n.Alive {
 			continue
 		}
 		b := kmsg.NewMetadataResponseBroker()
-		b.NodeID, b.Host, b.Port, b.Rack = n.ID, r.brokerHost(n), n.Port, rackPtr(n.Rack)
+		b.NodeID, b.Host, b.Port, b.Rack = n.ID, r.BrokerHost(n), n.Port, rackPtr(n.Rack)
 		resp.Brokers = append(resp.Brokers, b)
 	}
 	resp.ControllerID = h.Meta.Controller(m)
@@ -130,7 +131,7 @@ func rackPtr(rack string) *string {
 	return &rack
 }
 
-func (h *adminHandler) describeTopic(r *request, m *metadata.Snapshot, req *kmsg.MetadataRequest, known *metadata.Topic) kmsg.MetadataResponseTopic {
+func (h *adminHandler) describeTopic(r *transport.Request, m *metadata.Snapshot, req *kmsg.MetadataRequest, known *metadata.Topic) kmsg.MetadataResponseTopic {
 	t := kmsg.NewMetadataResponseTopic()
 	t.Topic, t.TopicID, t.IsInternal = &known.Name, known.ID, known.Internal
 	t.AuthorizedOperations = protocol.NoOperations
@@ -147,10 +148,10 @@ func (h *adminHandler) describeTopic(r *request, m *metadata.Snapshot, req *kmsg
 		if s.Leader < 0 {
 			out.ErrorCode = int16(wire.LeaderNotAvailable)
 		}
-		if code := r.failedPartition(known.Name, known.ID, p.Index); code != wire.None {
+		if code := r.FailedPartition(known.Name, known.ID, p.Index); code != wire.None {
 			out.ErrorCode, out.Leader = int16(code), leaderWith(code, s.Leader)
 		}
-		if r.version == 0 && len(s.Offline) > 0 { // v0 knows no offline replicas: it leaves them out and says so
+		if r.Version == 0 && len(s.Offline) > 0 { // v0 knows no offline replicas: it leaves them out and says so
 			out.Replicas = metadata.Without(s.Replicas, s.Offline)
 			if out.ErrorCode == 0 {
 				out.ErrorCode = int16(wire.ReplicaNotAvailable)

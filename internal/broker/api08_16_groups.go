@@ -8,6 +8,7 @@ import (
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/javatext"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
@@ -17,32 +18,32 @@ import (
 //	OffsetCommit 8 (v2-10) · JoinGroup 11 (v0-9) · Heartbeat 12 (v0-4) · LeaveGroup 13 (v0-5) · SyncGroup 14 (v0-5) ·
 //	OffsetDelete 47 (v0) · ConsumerGroupHeartbeat 68 (v0-1, KIP-848)
 
-func (co *coordinator) offsetCommit(r *request) (protocol.Response, error) {
-	return co.toGroup(r, r.body.(*kmsg.OffsetCommitRequest).Group)
+func (co *coordinator) offsetCommit(r *transport.Request) (protocol.Response, error) {
+	return co.toGroup(r, r.Body.(*kmsg.OffsetCommitRequest).Group)
 }
 
-func (co *coordinator) joinGroup(r *request) (protocol.Response, error) {
-	return co.toGroup(r, r.body.(*kmsg.JoinGroupRequest).Group)
+func (co *coordinator) joinGroup(r *transport.Request) (protocol.Response, error) {
+	return co.toGroup(r, r.Body.(*kmsg.JoinGroupRequest).Group)
 }
 
-func (co *coordinator) heartbeat(r *request) (protocol.Response, error) {
-	return co.toGroup(r, r.body.(*kmsg.HeartbeatRequest).Group)
+func (co *coordinator) heartbeat(r *transport.Request) (protocol.Response, error) {
+	return co.toGroup(r, r.Body.(*kmsg.HeartbeatRequest).Group)
 }
 
-func (co *coordinator) leaveGroup(r *request) (protocol.Response, error) {
-	return co.toGroup(r, r.body.(*kmsg.LeaveGroupRequest).Group)
+func (co *coordinator) leaveGroup(r *transport.Request) (protocol.Response, error) {
+	return co.toGroup(r, r.Body.(*kmsg.LeaveGroupRequest).Group)
 }
 
-func (co *coordinator) syncGroup(r *request) (protocol.Response, error) {
-	return co.toGroup(r, r.body.(*kmsg.SyncGroupRequest).Group)
+func (co *coordinator) syncGroup(r *transport.Request) (protocol.Response, error) {
+	return co.toGroup(r, r.Body.(*kmsg.SyncGroupRequest).Group)
 }
 
-func (co *coordinator) offsetDelete(r *request) (protocol.Response, error) {
-	return co.toGroup(r, r.body.(*kmsg.OffsetDeleteRequest).Group)
+func (co *coordinator) offsetDelete(r *transport.Request) (protocol.Response, error) {
+	return co.toGroup(r, r.Body.(*kmsg.OffsetDeleteRequest).Group)
 }
 
-func (co *coordinator) consumerGroupHeartbeat(r *request) (protocol.Response, error) {
-	return co.toGroup(r, r.body.(*kmsg.ConsumerGroupHeartbeatRequest).Group)
+func (co *coordinator) consumerGroupHeartbeat(r *transport.Request) (protocol.Response, error) {
+	return co.toGroup(r, r.Body.(*kmsg.ConsumerGroupHeartbeatRequest).Group)
 }
 
 // The requests for several groups are split: OffsetFetch by group, and answered in the order asked; the others by coordinator (askEach).
@@ -50,9 +51,9 @@ func (co *coordinator) consumerGroupHeartbeat(r *request) (protocol.Response, er
 //	OffsetFetch 9 (v1-10; several groups from v8) · DescribeGroups 15 (v0-6) · ListGroups 16 (v0-5) · DeleteGroups 42 (v0-2) ·
 //	ConsumerGroupDescribe 69 (v0-1)
 
-func (co *coordinator) offsetFetch(r *request) (protocol.Response, error) {
-	req := r.body.(*kmsg.OffsetFetchRequest)
-	if r.version < 8 {
+func (co *coordinator) offsetFetch(r *transport.Request) (protocol.Response, error) {
+	req := r.Body.(*kmsg.OffsetFetchRequest)
+	if r.Version < 8 {
 		return co.toGroup(r, req.Group)
 	}
 	return eventloop.Call(co.Loop, func() protocol.Response {
@@ -66,8 +67,8 @@ func (co *coordinator) offsetFetch(r *request) (protocol.Response, error) {
 	})
 }
 
-func (co *coordinator) describeGroups(r *request) (protocol.Response, error) {
-	req := r.body.(*kmsg.DescribeGroupsRequest)
+func (co *coordinator) describeGroups(r *transport.Request) (protocol.Response, error) {
+	req := r.Body.(*kmsg.DescribeGroupsRequest)
 	return eventloop.Call(co.Loop, func() protocol.Response {
 		resp := req.ResponseKind().(*kmsg.DescribeGroupsResponse)
 		co.askEach(r, req.Groups, func(names []string) kmsg.Request {
@@ -81,8 +82,8 @@ func (co *coordinator) describeGroups(r *request) (protocol.Response, error) {
 	})
 }
 
-func (co *coordinator) consumerGroupDescribe(r *request) (protocol.Response, error) {
-	req := r.body.(*kmsg.ConsumerGroupDescribeRequest)
+func (co *coordinator) consumerGroupDescribe(r *transport.Request) (protocol.Response, error) {
+	req := r.Body.(*kmsg.ConsumerGroupDescribeRequest)
 	if !co.consumerProtocol { // without it the groups are answered in the order asked, not by coordinator
 		return groups.Refuse(req, int16(wire.UnsupportedVersion)), nil
 	}
@@ -110,8 +111,8 @@ func (co *coordinator) consumerGroupDescribe(r *request) (protocol.Response, err
 }
 
 // deleteGroups deletes the groups of a partition in the order of Kafka's set of them; a group named twice is deleted once.
-func (co *coordinator) deleteGroups(r *request) (protocol.Response, error) {
-	req := r.body.(*kmsg.DeleteGroupsRequest)
+func (co *coordinator) deleteGroups(r *transport.Request) (protocol.Response, error) {
+	req := r.Body.(*kmsg.DeleteGroupsRequest)
 	return eventloop.Call(co.Loop, func() protocol.Response {
 		resp := req.ResponseKind().(*kmsg.DeleteGroupsResponse)
 		done := make(map[string]bool, len(req.Groups))
@@ -134,11 +135,11 @@ func (co *coordinator) deleteGroups(r *request) (protocol.Response, error) {
 }
 
 // listGroups lists the groups that this broker coordinates, partition by partition in the order of Kafka's table of coordinators.
-func (co *coordinator) listGroups(r *request) (protocol.Response, error) {
-	req := r.body.(*kmsg.ListGroupsRequest)
+func (co *coordinator) listGroups(r *transport.Request) (protocol.Response, error) {
+	req := r.Body.(*kmsg.ListGroupsRequest)
 	return eventloop.Call(co.Loop, func() protocol.Response {
 		resp := req.ResponseKind().(*kmsg.ListGroupsResponse)
-		mine := slices.DeleteFunc(slices.Clone(co.order), func(p int32) bool { return co.shards[p].node != r.nodeID })
+		mine := slices.DeleteFunc(slices.Clone(co.order), func(p int32) bool { return co.shards[p].node != r.NodeID })
 		for _, p := range javatext.ConcurrentMapOrder(mine, offsetsPartitionHash) {
 			part := co.askShard(r, co.shards[p], req).(*kmsg.ListGroupsResponse)
 			if part.ErrorCode != 0 {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -21,11 +22,11 @@ type found struct {
 	port int32
 }
 
-func (co *coordinator) findCoordinator(r *request) (protocol.Response, error) {
-	req := r.body.(*kmsg.FindCoordinatorRequest)
+func (co *coordinator) findCoordinator(r *transport.Request) (protocol.Response, error) {
+	req := r.Body.(*kmsg.FindCoordinatorRequest)
 	resp := req.ResponseKind().(*kmsg.FindCoordinatorResponse)
 	keys := req.CoordinatorKeys
-	if r.version < 4 {
+	if r.Version < 4 {
 		keys = []string{req.CoordinatorKey}
 	}
 	for _, key := range keys {
@@ -37,7 +38,7 @@ func (co *coordinator) findCoordinator(r *request) (protocol.Response, error) {
 		if len(keys) == 1 && req.CoordinatorType == protocol.CoordinatorGroup && f.code == wire.None && !co.options.KafkaTimings {
 			co.Loop.Post(func() { co.lookedUp(f.node, key) })
 		}
-		if r.version < 4 {
+		if r.Version < 4 {
 			resp.ErrorCode, resp.NodeID, resp.Host, resp.Port = int16(f.code), f.node, f.host, f.port
 			if f.code == wire.None {
 				f.text = "NONE"
@@ -60,14 +61,14 @@ func notFound(code wire.Code, text string) found {
 	return found{code: code, text: text, node: -1, port: -1}
 }
 
-func (co *coordinator) coordinatorOf(r *request, kind int8, key string) (found, error) {
+func (co *coordinator) coordinatorOf(r *transport.Request, kind int8, key string) (found, error) {
 	var topicName string
 	switch {
 	case kind == protocol.CoordinatorGroup:
 		topicName = protocol.OffsetsTopic
 	case kind == protocol.CoordinatorTransaction:
 		topicName = protocol.TransactionsTopic
-	case kind == protocol.CoordinatorShare && r.version >= 6:
+	case kind == protocol.CoordinatorShare && r.Version >= 6:
 		if !shareKey(key) {
 			return notFound(wire.InvalidRequest, "Invalid share coordinator key: "+key), nil
 		}
@@ -80,7 +81,7 @@ func (co *coordinator) coordinatorOf(r *request, kind int8, key string) (found, 
 
 // leaderOf finds the broker that leads key's partition of an internal topic. A missing topic is created: under Kafka's
 // timings the client is told to come back, as Kafka does while the creation goes on; else the answer waits for it.
-func (co *coordinator) leaderOf(r *request, topicName, key string) (found, error) {
+func (co *coordinator) leaderOf(r *transport.Request, topicName, key string) (found, error) {
 	m := co.Meta.Load()
 	t := m.Topic(topicName)
 	if t == nil {
@@ -103,7 +104,7 @@ func (co *coordinator) leaderOf(r *request, topicName, key string) (found, error
 	if n == nil || !n.Alive {
 		return notFound(wire.CoordinatorNotAvailable, "The coordinator is not available."), nil
 	}
-	return found{node: n.ID, host: r.brokerHost(n), port: n.Port}, nil
+	return found{node: n.ID, host: r.BrokerHost(n), port: n.Port}, nil
 }
 
 // shareKey tells whether a key has the form group:topicId:partition. The group may have colons of its own.

@@ -4,6 +4,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -25,15 +26,15 @@ func softwareName(s string) bool {
 	return s != ""
 }
 
-func (h *adminHandler) apiVersions(r *request) (protocol.Response, error) {
-	req := r.body.(*kmsg.ApiVersionsRequest)
+func (h *adminHandler) apiVersions(r *transport.Request) (protocol.Response, error) {
+	req := r.Body.(*kmsg.ApiVersionsRequest)
 	resp := req.ResponseKind().(*kmsg.ApiVersionsResponse)
-	if r.version >= 3 {
+	if r.Version >= 3 {
 		if !softwareName(req.ClientSoftwareName) || !softwareName(req.ClientSoftwareVersion) {
 			resp.ErrorCode = int16(wire.InvalidRequest)
 			return resp, nil
 		}
-		r.session.software, r.session.softwareVersion = req.ClientSoftwareName, req.ClientSoftwareVersion
+		r.Session.Software, r.Session.SoftwareVersion = req.ClientSoftwareName, req.ClientSoftwareVersion
 	}
 	resp.ApiKeys = make([]kmsg.ApiVersionsResponseApiKey, 0, protocol.MaxKey)
 	for k := range wire.Key(protocol.MaxKey) {
@@ -45,19 +46,19 @@ func (h *adminHandler) apiVersions(r *request) (protocol.Response, error) {
 		a.ApiKey, a.MinVersion, a.MaxVersion = int16(k), min, max
 		resp.ApiKeys = append(resp.ApiKeys, a)
 	}
-	if r.version >= 3 {
+	if r.Version >= 3 {
 		h.features(r, resp)
 	}
 	return resp, nil
 }
 
-func (h *adminHandler) features(r *request, resp *kmsg.ApiVersionsResponse) {
+func (h *adminHandler) features(r *transport.Request, resp *kmsg.ApiVersionsResponse) {
 	resp.FinalizedFeaturesEpoch = h.Meta.Load().Version
 	features := wire.Features()
 	resp.SupportedFeatures = make([]kmsg.ApiVersionsResponseSupportedFeature, 0, len(features))
 	resp.FinalizedFeatures = make([]kmsg.ApiVersionsResponseFinalizedFeature, 0, len(features))
 	for _, f := range features {
-		if r.version >= 4 || f.Min > 0 { // v3 clients choke on a minimum of 0 (KAFKA-17011)
+		if r.Version >= 4 || f.Min > 0 { // v3 clients choke on a minimum of 0 (KAFKA-17011)
 			s := kmsg.NewApiVersionsResponseSupportedFeature()
 			s.Name, s.MinVersion, s.MaxVersion = f.Name, f.Min, f.Max
 			resp.SupportedFeatures = append(resp.SupportedFeatures, s)

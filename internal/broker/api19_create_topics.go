@@ -8,6 +8,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/config"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
@@ -21,13 +22,13 @@ const maxPartitionsPerRequest = 10_000
 // maxBatchRecords bounds what the controller writes to its log for one request: a record for each topic, each setting and each partition.
 const maxBatchRecords = 10_000
 
-func (h *adminHandler) createTopics(r *request) (protocol.Response, error) {
-	req := r.body.(*kmsg.CreateTopicsRequest)
+func (h *adminHandler) createTopics(r *transport.Request) (protocol.Response, error) {
+	req := r.Body.(*kmsg.CreateTopicsRequest)
 	return eventloop.Call(h.Loop, func() protocol.Response { return h.createWanted(r, req) })
 }
 
 // createWanted checks the topics of a request, each for itself, and creates those that are right. On the loop.
-func (h *adminHandler) createWanted(r *request, req *kmsg.CreateTopicsRequest) protocol.Response {
+func (h *adminHandler) createWanted(r *transport.Request, req *kmsg.CreateTopicsRequest) protocol.Response {
 	resp := req.ResponseKind().(*kmsg.CreateTopicsResponse)
 	times := map[string]int{}
 	for _, t := range req.Topics {
@@ -101,14 +102,14 @@ func (h *adminHandler) countWanted(req *kmsg.CreateTopicsRequest, times map[stri
 	return sum
 }
 
-func (h *adminHandler) createdTopic(r *request, p *metadata.TopicPlan) kmsg.CreateTopicsResponseTopic {
+func (h *adminHandler) createdTopic(r *transport.Request, p *metadata.TopicPlan) kmsg.CreateTopicsResponseTopic {
 	t := kmsg.NewCreateTopicsResponseTopic()
 	t.Topic, t.TopicID = p.Name, p.ID
 	t.NumPartitions, t.ReplicationFactor = int32(len(p.Assignments)), int16(len(p.Assignments[0]))
-	if r.version < 5 {
+	if r.Version < 5 {
 		return t
 	}
-	for _, e := range h.Meta.Configs.NewTopicEntries(r.nodeID, p.Configs) {
+	for _, e := range h.Meta.Configs.NewTopicEntries(r.NodeID, p.Configs) {
 		o := kmsg.NewCreateTopicsResponseTopicConfig()
 		o.Name, o.Value, o.ReadOnly, o.Source, o.IsSensitive = e.Name, e.Value, e.ReadOnly, int8(e.Source), e.Sensitive
 		t.Configs = append(t.Configs, o)

@@ -6,17 +6,18 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
 // DeleteTopics, key 20, versions 1-6.
 //   v4: flexible; v5: messages and quota errors (KIP-599); v6: topics by id (KIP-516).
 
-func (h *adminHandler) deleteTopics(r *request) (protocol.Response, error) {
-	req := r.body.(*kmsg.DeleteTopicsRequest)
-	if !h.Meta.Values(r.nodeID).Bool("delete.topic.enable") {
+func (h *adminHandler) deleteTopics(r *transport.Request) (protocol.Response, error) {
+	req := r.Body.(*kmsg.DeleteTopicsRequest)
+	if !h.Meta.Values(r.NodeID).Bool("delete.topic.enable") {
 		code := wire.TopicDeletionDisabled
-		if r.version < 3 {
+		if r.Version < 3 {
 			code = wire.InvalidRequest
 		}
 		return protocol.ErrorWithText(req, code, "Topic deletion is disabled."), nil
@@ -71,7 +72,7 @@ type deletion struct {
 }
 
 // deleteWanted deletes the topics of a request, each for itself. On the loop.
-func (h *adminHandler) deleteWanted(r *request, req *kmsg.DeleteTopicsRequest) protocol.Response {
+func (h *adminHandler) deleteWanted(r *transport.Request, req *kmsg.DeleteTopicsRequest) protocol.Response {
 	m := h.Meta.Load()
 	resp := req.ResponseKind().(*kmsg.DeleteTopicsResponse)
 	mutations := h.Quotas.mutations(r, 5)

@@ -4,6 +4,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/wire"
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
@@ -11,8 +12,8 @@ import (
 // DeleteRecords, v0-2. The low watermark is the smallest log start over the replicas, which share one log here, so there is
 // nothing to wait for.
 
-func (h *dataHandler) deleteRecords(r *request) (protocol.Response, error) {
-	req := r.body.(*kmsg.DeleteRecordsRequest)
+func (h *dataHandler) deleteRecords(r *transport.Request) (protocol.Response, error) {
+	req := r.Body.(*kmsg.DeleteRecordsRequest)
 	resp := req.ResponseKind().(*kmsg.DeleteRecordsResponse)
 	// A partition that is named twice is one entry with the last one's offset; a topic without partitions isn't answered.
 	last := map[protocol.TopicPartition]int64{}
@@ -43,14 +44,14 @@ func (h *dataHandler) deleteRecords(r *request) (protocol.Response, error) {
 	return resp, nil
 }
 
-func (h *dataHandler) deleteUpTo(r *request, topic string, index int32, offset int64) (int64, wire.Code) {
+func (h *dataHandler) deleteUpTo(r *transport.Request, topic string, index int32, offset int64) (int64, wire.Code) {
 	p := h.Meta.Load().Partition(topic, index)
 	switch {
 	case p == nil:
 		return -1, wire.UnknownTopicOrPartition
 	case protocol.IsInternal(topic):
 		return -1, wire.InvalidTopicException
-	case p.State.Load().Leader != r.nodeID:
+	case p.State.Load().Leader != r.NodeID:
 		return -1, wire.NotLeaderOrFollower
 	}
 	low := int64(-1)

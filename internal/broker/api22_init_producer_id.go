@@ -4,6 +4,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/display"
 	"github.com/fakekafka/fakekafka/internal/wire"
 	"github.com/fakekafka/fakekafka/transactions"
@@ -11,8 +12,8 @@ import (
 
 // InitProducerId, v0-5. Idempotent producers get an id of their own; transactional ones are the transaction coordinator's.
 
-func (tc *txnCoordinator) initProducerID(r *request) (protocol.Response, error) {
-	req := r.body.(*kmsg.InitProducerIDRequest)
+func (tc *txnCoordinator) initProducerID(r *transport.Request) (protocol.Response, error) {
+	req := r.Body.(*kmsg.InitProducerIDRequest)
 	resp := req.ResponseKind().(*kmsg.InitProducerIDResponse)
 	resp.ProducerID, resp.ProducerEpoch = -1, -1
 	switch {
@@ -29,14 +30,14 @@ func (tc *txnCoordinator) initProducerID(r *request) (protocol.Response, error) 
 		code, err := tc.txnStep(r, *req.TransactionalID, func(tc *txnCoordinator, sh *txnShard) (code int16, fx transactions.Effects) {
 			p, code, fx = sh.InitProducerID(tc.Clock.Now(), *req.TransactionalID, req.TransactionTimeoutMillis, transactions.Producer{ID: req.ProducerID, Epoch: req.ProducerEpoch})
 			if wire.Code(code) == wire.None {
-				tc.producers[*req.TransactionalID] = display.Bounded(r.client)
+				tc.producers[*req.TransactionalID] = display.Bounded(r.ClientID)
 			}
 			return code, fx
 		})
 		if err != nil {
 			return nil, err
 		}
-		resp.ErrorCode = int16(fencedBefore(code, r.version, 4))
+		resp.ErrorCode = int16(fencedBefore(code, r.Version, 4))
 		if code == wire.None {
 			resp.ProducerID, resp.ProducerEpoch = p.ID, p.Epoch
 		}

@@ -4,14 +4,15 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/wire"
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
 
 // OffsetForLeaderEpoch, v2-4 (KIP-320): where an epoch ends in the leader's log.
 
-func (h *dataHandler) offsetForLeaderEpoch(r *request) (protocol.Response, error) {
-	req := r.body.(*kmsg.OffsetForLeaderEpochRequest)
+func (h *dataHandler) offsetForLeaderEpoch(r *transport.Request) (protocol.Response, error) {
+	req := r.Body.(*kmsg.OffsetForLeaderEpochRequest)
 	resp := req.ResponseKind().(*kmsg.OffsetForLeaderEpochResponse)
 	for i := range req.Topics {
 		t := &req.Topics[i]

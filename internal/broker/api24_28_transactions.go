@@ -9,6 +9,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/wire"
 	"github.com/fakekafka/fakekafka/partitionlog"
 	"github.com/fakekafka/fakekafka/transactions"
@@ -20,9 +21,9 @@ import (
 //	TxnOffsetCommit 28 (v0-5) · DescribeTransactions 65 (v0) · ListTransactions 66 (v0-2)
 
 // txnStep runs a step of the shard of a transactional id, on the loop.
-func (tc *txnCoordinator) txnStep(r *request, id string, step func(tc *txnCoordinator, sh *txnShard) (int16, transactions.Effects)) (wire.Code, error) {
+func (tc *txnCoordinator) txnStep(r *transport.Request, id string, step func(tc *txnCoordinator, sh *txnShard) (int16, transactions.Effects)) (wire.Code, error) {
 	return eventloop.Call(tc.Loop, func() wire.Code {
-		sh, code := tc.shardOn(r.nodeID, id)
+		sh, code := tc.shardOn(r.NodeID, id)
 		if sh == nil {
 			if id == "" {
 				return wire.InvalidRequest
@@ -43,9 +44,9 @@ func fencedBefore(code wire.Code, version, since int16) wire.Code {
 	return code
 }
 
-func (tc *txnCoordinator) addPartitionsToTxn(r *request) (protocol.Response, error) {
-	req := r.body.(*kmsg.AddPartitionsToTxnRequest)
-	if r.version >= 4 {
+func (tc *txnCoordinator) addPartitionsToTxn(r *transport.Request) (protocol.Response, error) {
+	req := r.Body.(*kmsg.AddPartitionsToTxnRequest)
+	if r.Version >= 4 {
 		return tc.addPartitionsBatch(r, req)
 	}
 	resp := req.ResponseKind().(*kmsg.AddPartitionsToTxnResponse)
@@ -72,7 +73,7 @@ func (tc *txnCoordinator) addPartitionsToTxn(r *request) (protocol.Response, err
 		if err != nil {
 			return nil, err
 		}
-		code = fencedBefore(code, r.version, 2)
+		code = fencedBefore(code, r.Version, 2)
 	}
 	txn := protocol.AddedToTransaction(kmsg.AddPartitionsToTxnRequestTransaction{Topics: batchTopics(req.Topics)}, len(refused) > 0, func(topic string, p int32) wire.Code {
 		if own, ok := refused[transactions.TopicPartition{Topic: topic, Partition: p}]; ok {
@@ -108,7 +109,7 @@ const mostRepeated = 1 << 20
 
 // addPartitionsBatch is the form that brokers use among themselves: several transactions, to be added to or only asked about. Of entries with the same transactional id
 // each has its own producer and question, but all are about the partitions of the last; an answer with one code for all shows the topics of the first.
-func (tc *txnCoordinator) addPartitionsBatch(r *request, req *kmsg.AddPartitionsToTxnRequest) (protocol.Response, error) {
+func (tc *txnCoordinator) addPartitionsBatch(r *transport.Request, req *kmsg.AddPartitionsToTxnRequest) (protocol.Response, error) {
 	first, last := map[string]int{}, map[string]int{}
 	for i, txn := range req.Transactions {
 		if _, again := first[txn.TransactionalID]; !again {
@@ -149,7 +150,7 @@ func (tc *txnCoordinator) addPartitionsBatch(r *request, req *kmsg.AddPartitions
 }
 
 // addOrVerify handles one transaction of a batch; it answers each partition's code, and whether each was judged for itself. On the loop.
-func (tc *txnCoordinator) addOrVerify(r *request, txn kmsg.AddPartitionsToTxnRequestTransaction) (code func(topic string, p int32) wire.Code, each bool) {
+func (tc *txnCoordinator) addOrVerify(r *transport.Request, txn kmsg.AddPartitionsToTxnRequestTransaction) (code func(topic string, p int32) wire.Code, each bool) {
 	m := tc.Meta.Load()
 	var wanted []transactions.TopicPartition
 	unknown := false
@@ -167,7 +168,7 @@ func (tc *txnCoordinator) addOrVerify(r *request, txn kmsg.AddPartitionsToTxnReq
 			return wire.OperationNotAttempted
 		}, true
 	}
-	sh, one := tc.shardOn(r.nodeID, txn.TransactionalID)
+	sh, one := tc.shardOn(r.NodeID, txn.TransactionalID)
 	producer := transactions.Producer{ID: txn.ProducerID, Epoch: txn.ProducerEpoch}
 	switch {
 	case txn.TransactionalID == "":
@@ -186,14 +187,14 @@ func (tc *txnCoordinator) addOrVerify(r *request, txn kmsg.AddPartitionsToTxnReq
 	return func(string, int32) wire.Code { return one }, txn.VerifyOnly
 }
 
-func (tc *txnCoordinator) addOffsetsToTxn(r *request) (protocol.Response, error) {
-	req := r.body.(*kmsg.AddOffsetsToTxnRequest)
+func (tc *txnCoordinator) addOffsetsToTxn(r *transport.Request) (protocol.Response, error) {
+	req := r.Body.(*kmsg.AddOffsetsToTxnRequest)
 	resp := req.ResponseKind().(*kmsg.AddOffsetsToTxnResponse)
 	code, err := tc.txnStep(r, req.TransactionalID, func(tc *txnCoordinator, sh *txnShard) (int16, transactions.Effects) {
 		return sh.AddPartitions(tc.Clock.Now(), req.TransactionalID, transactions.Producer{ID: req.ProducerID, Epoch: req.ProducerEpoch},
 			[]transactions.TopicPartition{tc.offsetsPartition(req.Group)}, 0)
 	})
-	resp.ErrorCode = int16(fencedBefore(code, r.version, 2))
+	resp.ErrorCode = int16(fencedBefore(code, r.Version, 2))
 	return resp, err
 }
 
@@ -204,28 +205,28 @@ func (tc *txnCoordinator) offsetsPartition(group string) transactions.TopicParti
 	return transactions.TopicPartition{Topic: protocol.OffsetsTopic, Partition: groupPartition(group, n)}
 }
 
-func (tc *txnCoordinator) endTxn(r *request) (protocol.Response, error) {
-	req := r.body.(*kmsg.EndTxnRequest)
+func (tc *txnCoordinator) endTxn(r *transport.Request) (protocol.Response, error) {
+	req := r.Body.(*kmsg.EndTxnRequest)
 	resp := req.ResponseKind().(*kmsg.EndTxnResponse)
 	next := transactions.Producer{ID: -1, Epoch: -1}
 	code, err := tc.txnStep(r, req.TransactionalID, func(_ *txnCoordinator, sh *txnShard) (code int16, fx transactions.Effects) {
-		next, code, fx = sh.EndTxn(tc.Clock.Now(), req.TransactionalID, transactions.Producer{ID: req.ProducerID, Epoch: req.ProducerEpoch}, req.Commit, r.version)
+		next, code, fx = sh.EndTxn(tc.Clock.Now(), req.TransactionalID, transactions.Producer{ID: req.ProducerID, Epoch: req.ProducerEpoch}, req.Commit, r.Version)
 		return code, fx
 	})
-	resp.ErrorCode = int16(fencedBefore(code, r.version, 2))
+	resp.ErrorCode = int16(fencedBefore(code, r.Version, 2))
 	resp.ProducerID, resp.ProducerEpoch = next.ID, next.Epoch
 	return resp, err
 }
 
 // writeTxnMarkers is for coordinators, but any client may send it. It doesn't touch the coordinator's state.
-func (tc *txnCoordinator) writeTxnMarkers(r *request) (protocol.Response, error) {
-	req := r.body.(*kmsg.WriteTxnMarkersRequest)
+func (tc *txnCoordinator) writeTxnMarkers(r *transport.Request) (protocol.Response, error) {
+	req := r.Body.(*kmsg.WriteTxnMarkersRequest)
 	return eventloop.Call(tc.Loop, func() protocol.Response {
 		now, m := tc.Clock.Now(), tc.Meta.Load()
 		written := protocol.NewWrittenMarkers(req)
 		for _, w := range req.Markers {
 			marker := partitionlog.Marker{ProducerID: w.ProducerID, ProducerEpoch: w.ProducerEpoch, Commit: w.Committed, CoordinatorEpoch: w.CoordinatorEpoch}
-			if r.version >= 2 {
+			if r.Version >= 2 {
 				marker.TransactionVersion = int16(w.TransactionVersion)
 			}
 			var named protocol.PartitionIndex
@@ -240,7 +241,7 @@ func (tc *txnCoordinator) writeTxnMarkers(r *request) (protocol.Response, error)
 							return protocol.ErrorResponse(req, wire.UnknownServerError)
 						}
 						code = wire.NotLeaderOrFollower
-						if p.State.Load().Leader == r.nodeID {
+						if p.State.Load().Leader == r.NodeID {
 							_, code = tc.appendMarker(now, p, marker)
 						}
 					}
@@ -252,8 +253,8 @@ func (tc *txnCoordinator) writeTxnMarkers(r *request) (protocol.Response, error)
 	})
 }
 
-func (co *coordinator) txnOffsetCommit(r *request) (protocol.Response, error) {
-	return co.toGroup(r, r.body.(*kmsg.TxnOffsetCommitRequest).Group)
+func (co *coordinator) txnOffsetCommit(r *transport.Request) (protocol.Response, error) {
+	return co.toGroup(r, r.Body.(*kmsg.TxnOffsetCommitRequest).Group)
 }
 
 // verifyOffsets is what the group coordinator asks before it takes a producer's offsets: that its partition is in the producer's transaction, or is put there
@@ -293,14 +294,14 @@ func (tc *txnCoordinator) verifyOffsets(req *kmsg.TxnOffsetCommitRequest) wire.C
 	return code
 }
 
-func (tc *txnCoordinator) describeTransactions(r *request) (protocol.Response, error) {
-	req := r.body.(*kmsg.DescribeTransactionsRequest)
+func (tc *txnCoordinator) describeTransactions(r *transport.Request) (protocol.Response, error) {
+	req := r.Body.(*kmsg.DescribeTransactionsRequest)
 	return eventloop.Call(tc.Loop, func() protocol.Response {
 		resp := req.ResponseKind().(*kmsg.DescribeTransactionsResponse)
 		for _, id := range req.TransactionalIDs {
 			s := kmsg.NewDescribeTransactionsResponseTransactionState()
 			s.TransactionalID = id
-			sh, code := tc.shardOn(r.nodeID, id)
+			sh, code := tc.shardOn(r.NodeID, id)
 			if sh != nil {
 				var d transactions.Description
 				var c int16
@@ -336,11 +337,11 @@ func describedTopics(ps []transactions.TopicPartition) []kmsg.DescribeTransactio
 }
 
 // listTransactions lists the transactional ids that this broker coordinates.
-func (tc *txnCoordinator) listTransactions(r *request) (protocol.Response, error) {
-	req := r.body.(*kmsg.ListTransactionsRequest)
+func (tc *txnCoordinator) listTransactions(r *transport.Request) (protocol.Response, error) {
+	req := r.Body.(*kmsg.ListTransactionsRequest)
 	resp := req.ResponseKind().(*kmsg.ListTransactionsResponse)
 	var pattern *regexp.Regexp
-	if p := req.TransactionalIDPattern; r.version >= 2 && p != nil && *p != "" {
+	if p := req.TransactionalIDPattern; r.Version >= 2 && p != nil && *p != "" {
 		var err error
 		if pattern, err = regexp.Compile(`^(?:` + *p + `)$`); err != nil {
 			resp.ErrorCode = int16(wire.InvalidRegularExpression)
@@ -362,7 +363,7 @@ func (tc *txnCoordinator) listTransactions(r *request) (protocol.Response, error
 	return eventloop.Call(tc.Loop, func() protocol.Response {
 		now := tc.Clock.NowMillis()
 		tc.each(func(sh *txnShard) {
-			if sh.node != r.nodeID {
+			if sh.node != r.NodeID {
 				return
 			}
 			for _, id := range sh.IDs() {
@@ -370,7 +371,7 @@ func (tc *txnCoordinator) listTransactions(r *request) (protocol.Response, error
 				switch {
 				case len(known) > 0 && !known[d.State.String()],
 					len(req.ProducerIDFilters) > 0 && !slices.Contains(req.ProducerIDFilters, d.Producer.ID),
-					r.version >= 1 && req.DurationFilterMillis >= 0 && now-d.StartTimestamp <= req.DurationFilterMillis,
+					r.Version >= 1 && req.DurationFilterMillis >= 0 && now-d.StartTimestamp <= req.DurationFilterMillis,
 					pattern != nil && !pattern.MatchString(id):
 					continue
 				}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/config"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
@@ -13,8 +14,8 @@ import (
 //   v1: synonyms (KIP-226); v3: types and documentation (KIP-569); v4: flexible.
 // The documentation of a setting is a text of ours: Kafka's are not ours to hand out.
 
-func (h *adminHandler) describeConfigs(r *request) (protocol.Response, error) {
-	req := r.body.(*kmsg.DescribeConfigsRequest)
+func (h *adminHandler) describeConfigs(r *transport.Request) (protocol.Response, error) {
+	req := r.Body.(*kmsg.DescribeConfigsRequest)
 	for _, res := range req.Resources {
 		switch config.ResourceType(res.ResourceType) {
 		case config.TopicResource, config.BrokerResource, config.BrokerLoggerResource, config.ClientMetricsResource, config.GroupResource:
@@ -25,7 +26,7 @@ func (h *adminHandler) describeConfigs(r *request) (protocol.Response, error) {
 	return eventloop.Call(h.Loop, func() protocol.Response {
 		resp := req.ResponseKind().(*kmsg.DescribeConfigsResponse)
 		for _, res := range req.Resources {
-			resp.Resources = append(resp.Resources, h.describeResource(r.nodeID, req, res))
+			resp.Resources = append(resp.Resources, h.describeResource(r.NodeID, req, res))
 		}
 		return resp
 	})

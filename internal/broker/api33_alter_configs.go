@@ -5,14 +5,15 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/config"
 )
 
 // AlterConfigs, key 33, versions 0-2, and IncrementalAlterConfigs, key 44, versions 0-1 (KIP-339): the rules are in package config.
 //   33 v2, 44 v1: flexible.
 
-func (h *adminHandler) alterConfigs(r *request) (protocol.Response, error) {
-	req := r.body.(*kmsg.AlterConfigsRequest)
+func (h *adminHandler) alterConfigs(r *transport.Request) (protocol.Response, error) {
+	req := r.Body.(*kmsg.AlterConfigsRequest)
 	wanted := make([]config.Alteration, len(req.Resources))
 	for i, res := range req.Resources {
 		wanted[i] = config.Alteration{Type: config.ResourceType(res.ResourceType), Name: res.ResourceName}
@@ -22,7 +23,7 @@ func (h *adminHandler) alterConfigs(r *request) (protocol.Response, error) {
 	}
 	return eventloop.Call(h.Loop, func() protocol.Response {
 		resp := req.ResponseKind().(*kmsg.AlterConfigsResponse)
-		results := h.Meta.Configs.Alter(r.nodeID, wanted, h.Meta.HasTopic, req.ValidateOnly)
+		results := h.Meta.Configs.Alter(r.NodeID, wanted, h.Meta.HasTopic, req.ValidateOnly)
 		for _, res := range results {
 			out := kmsg.NewAlterConfigsResponseResource()
 			out.ResourceType, out.ResourceName = kmsg.ConfigResourceType(res.Type), res.Name
@@ -32,14 +33,14 @@ func (h *adminHandler) alterConfigs(r *request) (protocol.Response, error) {
 			resp.Resources = append(resp.Resources, out)
 		}
 		if !req.ValidateOnly {
-			h.configsAltered(r.nodeID, results)
+			h.configsAltered(r.NodeID, results)
 		}
 		return resp
 	})
 }
 
-func (h *adminHandler) incrementalAlterConfigs(r *request) (protocol.Response, error) {
-	req := r.body.(*kmsg.IncrementalAlterConfigsRequest)
+func (h *adminHandler) incrementalAlterConfigs(r *transport.Request) (protocol.Response, error) {
+	req := r.Body.(*kmsg.IncrementalAlterConfigsRequest)
 	wanted := make([]config.Alteration, len(req.Resources))
 	for i, res := range req.Resources {
 		wanted[i] = config.Alteration{Type: config.ResourceType(res.ResourceType), Name: res.ResourceName}
@@ -49,7 +50,7 @@ func (h *adminHandler) incrementalAlterConfigs(r *request) (protocol.Response, e
 	}
 	return eventloop.Call(h.Loop, func() protocol.Response {
 		resp := req.ResponseKind().(*kmsg.IncrementalAlterConfigsResponse)
-		results := h.Meta.Configs.IncrementalAlter(r.nodeID, wanted, h.Meta.HasTopic, req.ValidateOnly)
+		results := h.Meta.Configs.IncrementalAlter(r.NodeID, wanted, h.Meta.HasTopic, req.ValidateOnly)
 		for _, res := range results {
 			out := kmsg.NewIncrementalAlterConfigsResponseResource()
 			out.ResourceType, out.ResourceName = kmsg.ConfigResourceType(res.Type), res.Name
@@ -59,7 +60,7 @@ func (h *adminHandler) incrementalAlterConfigs(r *request) (protocol.Response, e
 			resp.Resources = append(resp.Resources, out)
 		}
 		if !req.ValidateOnly {
-			h.configsAltered(r.nodeID, results)
+			h.configsAltered(r.NodeID, results)
 		}
 		return resp
 	})

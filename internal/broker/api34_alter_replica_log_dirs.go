@@ -7,25 +7,26 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
 // AlterReplicaLogDirs, key 34, versions 1-2 (KIP-113). v2: flexible. A broker has one log directory, in name only, so every replica is
 // where it could be moved to.
 
-func (h *adminHandler) alterReplicaLogDirs(r *request) (protocol.Response, error) {
-	req := r.body.(*kmsg.AlterReplicaLogDirsRequest)
+func (h *adminHandler) alterReplicaLogDirs(r *transport.Request) (protocol.Response, error) {
+	req := r.Body.(*kmsg.AlterReplicaLogDirsRequest)
 	m := h.Meta.Load()
 	return protocol.AlterLogDirsResponse(req, func(dir, topic string, index int32) wire.Code {
 		p := m.Partition(topic, index)
 		switch {
 		case tooLongToMove(topic, index):
 			return wire.InvalidTopicException
-		case dir != h.Meta.LogDir(r.nodeID):
+		case dir != h.Meta.LogDir(r.NodeID):
 			return wire.LogDirNotFound
 		case p == nil:
 			return wire.UnknownTopicOrPartition
-		case !p.State.Load().Hosted(r.nodeID):
+		case !p.State.Load().Hosted(r.NodeID):
 			return wire.ReplicaNotAvailable // Kafka's word for NOT_LEADER_OR_FOLLOWER here
 		}
 		return wire.None

@@ -4,6 +4,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
 )
 
 // DescribeLogDirs, v1-5. There is one directory, which exists in name only; v4 asks for its size, v5 whether it is cordoned.
@@ -11,20 +12,20 @@ import (
 // diskBytes is what the directory claims to hold and to have free: an amount that no one runs out of.
 const diskBytes = 1 << 40
 
-func (h *adminHandler) describeLogDirs(r *request) (protocol.Response, error) {
-	req := r.body.(*kmsg.DescribeLogDirsRequest)
+func (h *adminHandler) describeLogDirs(r *transport.Request) (protocol.Response, error) {
+	req := r.Body.(*kmsg.DescribeLogDirsRequest)
 	resp := req.ResponseKind().(*kmsg.DescribeLogDirsResponse)
 	m := h.Meta.Load()
 
 	dir := kmsg.NewDescribeLogDirsResponseDir()
-	dir.Dir = h.Meta.LogDir(r.nodeID)
+	dir.Dir = h.Meta.LogDir(r.NodeID)
 	used := int64(0)
 	wanted := wantedPartitions(req)
 	for _, name := range m.TopicNames() {
 		rt := kmsg.NewDescribeLogDirsResponseDirTopic()
 		rt.Topic = name
 		for _, p := range m.Topic(name).Partitions {
-			if !p.State.Load().Hosted(r.nodeID) || wanted != nil && !wanted[protocol.TopicPartition{Topic: name, Partition: p.Index}] {
+			if !p.State.Load().Hosted(r.NodeID) || wanted != nil && !wanted[protocol.TopicPartition{Topic: name, Partition: p.Index}] {
 				continue
 			}
 			rp := kmsg.NewDescribeLogDirsResponseDirTopicPartition()

@@ -9,6 +9,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -20,8 +21,8 @@ const (
 	uncleanElection   = 1
 )
 
-func (h *adminHandler) electLeaders(r *request) (protocol.Response, error) {
-	req := r.body.(*kmsg.ElectLeadersRequest)
+func (h *adminHandler) electLeaders(r *transport.Request) (protocol.Response, error) {
+	req := r.Body.(*kmsg.ElectLeadersRequest)
 	if req.Topics != nil && len(req.Topics) == 0 {
 		return req.ResponseKind().(*kmsg.ElectLeadersResponse), nil // nothing to elect, of whatever type
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -15,8 +16,8 @@ import (
 //   45 v1: AllowReplicationFactorChange (KIP-860).
 // All replicas share one log, so a reassignment is complete as soon as all wanted brokers run; else it goes on until they do.
 
-func (h *adminHandler) alterPartitionReassignments(r *request) (protocol.Response, error) {
-	req := r.body.(*kmsg.AlterPartitionAssignmentsRequest)
+func (h *adminHandler) alterPartitionReassignments(r *transport.Request) (protocol.Response, error) {
+	req := r.Body.(*kmsg.AlterPartitionAssignmentsRequest)
 	if protocol.TimedOut(req.TimeoutMillis) && len(req.Topics) > 0 {
 		return protocol.ErrorResponse(req, wire.RequestTimedOut), nil
 	}
@@ -31,7 +32,7 @@ func (h *adminHandler) alterPartitionReassignments(r *request) (protocol.Respons
 			t := kmsg.NewAlterPartitionAssignmentsResponseTopic()
 			t.Topic = w.Topic
 			for _, wp := range w.Partitions {
-				p, s, err := h.reassignWanted(w.Topic, wp, r.version == 0 || req.AllowReplicationFactorChange)
+				p, s, err := h.reassignWanted(w.Topic, wp, r.Version == 0 || req.AllowReplicationFactorChange)
 				if p != nil {
 					states[p] = s
 				}
@@ -78,8 +79,8 @@ func (h *adminHandler) reassignWanted(topicName string, w kmsg.AlterPartitionAss
 	return p, p.AfterElection(m, false, func(s *metadata.PartitionState) { s.Reassign(w.Replicas) }), nil
 }
 
-func (h *adminHandler) listPartitionReassignments(r *request) (protocol.Response, error) {
-	req := r.body.(*kmsg.ListPartitionReassignmentsRequest)
+func (h *adminHandler) listPartitionReassignments(r *transport.Request) (protocol.Response, error) {
+	req := r.Body.(*kmsg.ListPartitionReassignmentsRequest)
 	resp := req.ResponseKind().(*kmsg.ListPartitionReassignmentsResponse)
 	m := h.Meta.Load()
 	list := func(t *metadata.Topic, indexes []int32) {

@@ -5,14 +5,15 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
 // DescribeClientQuotas, key 48, versions 0-1, and AlterClientQuotas, key 49, versions 0-1 (KIP-546). v1: flexible.
 
-func (qm *quotaManager) describeClientQuotas(r *request) (protocol.Response, error) {
-	req := r.body.(*kmsg.DescribeClientQuotasRequest)
+func (qm *quotaManager) describeClientQuotas(r *transport.Request) (protocol.Response, error) {
+	req := r.Body.(*kmsg.DescribeClientQuotasRequest)
 	filter := make([]quotaMatch, len(req.Components))
 	for i, m := range req.Components {
 		filter[i] = quotaMatch{m.EntityType, int8(m.MatchType), m.Match}
@@ -42,8 +43,8 @@ func (qm *quotaManager) describeClientQuotas(r *request) (protocol.Response, err
 	})
 }
 
-func (qm *quotaManager) alterClientQuotas(r *request) (protocol.Response, error) {
-	req := r.body.(*kmsg.AlterClientQuotasRequest)
+func (qm *quotaManager) alterClientQuotas(r *transport.Request) (protocol.Response, error) {
+	req := r.Body.(*kmsg.AlterClientQuotasRequest)
 	return eventloop.Call(qm.Loop, func() protocol.Response {
 		resp := req.ResponseKind().(*kmsg.AlterClientQuotasResponse)
 		seen := map[string]int{} // entity -> its place in the answer

@@ -8,14 +8,15 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
 // DescribeUserScramCredentials, key 50, version 0, and AlterUserScramCredentials, key 51, version 0 (KIP-554).
 
-func (sm *securityManager) describeUserScramCredentials(r *request) (protocol.Response, error) {
-	req := r.body.(*kmsg.DescribeUserSCRAMCredentialsRequest)
+func (sm *securityManager) describeUserScramCredentials(r *transport.Request) (protocol.Response, error) {
+	req := r.Body.(*kmsg.DescribeUserSCRAMCredentialsRequest)
 	return eventloop.Call(sm.Loop, func() protocol.Response {
 		resp := req.ResponseKind().(*kmsg.DescribeUserSCRAMCredentialsResponse)
 		resp.ErrorMessage = kmsg.StringPtr("")
@@ -56,8 +57,8 @@ func (s scramCredentials) describe(user string, twice bool) kmsg.DescribeUserSCR
 	return out
 }
 
-func (sm *securityManager) alterUserScramCredentials(r *request) (protocol.Response, error) {
-	req := r.body.(*kmsg.AlterUserSCRAMCredentialsRequest)
+func (sm *securityManager) alterUserScramCredentials(r *transport.Request) (protocol.Response, error) {
+	req := r.Body.(*kmsg.AlterUserSCRAMCredentialsRequest)
 	return eventloop.Call(sm.Loop, func() protocol.Response {
 		results := sm.scram.check(req)
 		for _, d := range req.Deletions {

@@ -7,14 +7,15 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
 // DescribeQuorum, key 55, versions 0-2 (KIP-595). v1: timestamps; v2: messages, directory ids, the voters' addresses (KIP-853).
 // There is no quorum: the control loop decides. What is told is that of a cluster whose node 1 is its one controller.
 
-func (h *adminHandler) describeQuorum(r *request) (protocol.Response, error) {
-	req := r.body.(*kmsg.DescribeQuorumRequest)
+func (h *adminHandler) describeQuorum(r *transport.Request) (protocol.Response, error) {
+	req := r.Body.(*kmsg.DescribeQuorumRequest)
 	if len(req.Topics) != 1 || req.Topics[0].Topic != protocol.ControllerTopic || len(req.Topics[0].Partitions) != 1 || req.Topics[0].Partitions[0].Partition != 0 {
 		return protocol.NoQuorum(req), nil
 	}
@@ -42,7 +43,7 @@ func (h *adminHandler) describeQuorum(r *request) (protocol.Response, error) {
 	node := kmsg.NewDescribeQuorumResponseNode()
 	node.NodeID = m.Brokers[0].ID
 	l := kmsg.NewDescribeQuorumResponseNodeListener()
-	l.Name, l.Host, l.Port = controllerListener, r.brokerHost(m.Brokers[0]), uint16(m.Brokers[0].Port)
+	l.Name, l.Host, l.Port = controllerListener, r.BrokerHost(m.Brokers[0]), uint16(m.Brokers[0].Port)
 	node.Listeners = append(node.Listeners, l)
 	resp.Nodes = append(resp.Nodes, node)
 	return resp, nil
@@ -53,8 +54,8 @@ const controllerListener = "CONTROLLER"
 // AddRaftVoter, key 80, versions 0-1, and RemoveRaftVoter, key 81, version 0 (KIP-853): a quorum that was given at the start, as ours,
 // can't be changed.
 
-func (h *adminHandler) addRaftVoter(r *request) (protocol.Response, error) {
-	req := r.body.(*kmsg.AddRaftVoterRequest)
+func (h *adminHandler) addRaftVoter(r *transport.Request) (protocol.Response, error) {
+	req := r.Body.(*kmsg.AddRaftVoterRequest)
 	named := slices.ContainsFunc(req.Listeners, func(l kmsg.AddRaftVoterRequestListener) bool { return l.Name == controllerListener })
 	switch {
 	case req.ClusterID != nil && *req.ClusterID != h.Meta.ClusterID:
@@ -67,8 +68,8 @@ func (h *adminHandler) addRaftVoter(r *request) (protocol.Response, error) {
 	return protocol.ErrorWithText(req, wire.UnsupportedVersion, "Cluster doesn't support adding voter: its quorum is fixed"), nil
 }
 
-func (h *adminHandler) removeRaftVoter(r *request) (protocol.Response, error) {
-	req := r.body.(*kmsg.RemoveRaftVoterRequest)
+func (h *adminHandler) removeRaftVoter(r *transport.Request) (protocol.Response, error) {
+	req := r.Body.(*kmsg.RemoveRaftVoterRequest)
 	switch {
 	case req.ClusterID != nil && *req.ClusterID != h.Meta.ClusterID:
 		return h.otherCluster(r, *req.ClusterID), nil
@@ -78,6 +79,6 @@ func (h *adminHandler) removeRaftVoter(r *request) (protocol.Response, error) {
 	return protocol.ErrorWithText(req, wire.UnsupportedVersion, "Cluster doesn't support removing voter: its quorum is fixed"), nil
 }
 
-func (h *adminHandler) otherCluster(r *request, id string) protocol.Response {
-	return protocol.ErrorWithText(r.body, wire.InconsistentClusterID, fmt.Sprintf("The given id %q doesn't match the cluster id %q", id, h.Meta.ClusterID))
+func (h *adminHandler) otherCluster(r *transport.Request, id string) protocol.Response {
+	return protocol.ErrorWithText(r.Body, wire.InconsistentClusterID, fmt.Sprintf("The given id %q doesn't match the cluster id %q", id, h.Meta.ClusterID))
 }

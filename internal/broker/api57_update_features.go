@@ -8,6 +8,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -22,18 +23,18 @@ const (
 
 // withConsumerProtocol serves a KIP-848 API only if group.version and
 // group.coordinator.rebalance.protocols enable it. Kafka checks this before it finds the group.
-func withConsumerProtocol(fn func(*coordinator, *request) (protocol.Response, error)) func(*coordinator, *request) (protocol.Response, error) {
+func withConsumerProtocol(fn func(*coordinator, *transport.Request) (protocol.Response, error)) func(*coordinator, *transport.Request) (protocol.Response, error) {
 	feature, _ := metadata.FeatureNamed("group.version")
-	return func(co *coordinator, r *request) (protocol.Response, error) {
+	return func(co *coordinator, r *transport.Request) (protocol.Response, error) {
 		if co.Meta.Finalized(feature) == 0 || !co.consumerProtocol {
-			return protocol.ErrorResponse(r.body, wire.UnsupportedVersion), nil
+			return protocol.ErrorResponse(r.Body, wire.UnsupportedVersion), nil
 		}
 		return fn(co, r)
 	}
 }
 
-func (h *adminHandler) updateFeatures(r *request) (protocol.Response, error) {
-	req := r.body.(*kmsg.UpdateFeaturesRequest)
+func (h *adminHandler) updateFeatures(r *transport.Request) (protocol.Response, error) {
+	req := r.Body.(*kmsg.UpdateFeaturesRequest)
 	return eventloop.Call(h.Loop, func() protocol.Response {
 		resp := req.ResponseKind().(*kmsg.UpdateFeaturesResponse)
 		levels := map[string]int16{}
@@ -42,7 +43,7 @@ func (h *adminHandler) updateFeatures(r *request) (protocol.Response, error) {
 		}
 		for _, u := range req.FeatureUpdates {
 			kind := u.UpgradeType
-			if r.version == 0 {
+			if r.Version == 0 {
 				kind = featureUpgrade // whatever AllowDowngrade says
 			}
 			if err := h.checkFeature(u.Feature, u.MaxVersionLevel, kind); err != nil {

@@ -4,12 +4,13 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
-func (h *adminHandler) describeCluster(r *request) (protocol.Response, error) {
-	req := r.body.(*kmsg.DescribeClusterRequest)
-	if r.version >= 1 {
+func (h *adminHandler) describeCluster(r *transport.Request) (protocol.Response, error) {
+	req := r.Body.(*kmsg.DescribeClusterRequest)
+	if r.Version >= 1 {
 		switch req.EndpointType {
 		case protocol.EndpointBrokers:
 		case protocol.EndpointControllers:
@@ -28,7 +29,7 @@ func (h *adminHandler) describeCluster(r *request) (protocol.Response, error) {
 			continue
 		}
 		b := kmsg.NewDescribeClusterResponseBroker()
-		b.NodeID, b.Host, b.Port, b.Rack, b.IsFenced = n.ID, r.brokerHost(n), n.Port, rackPtr(n.Rack), !n.Alive
+		b.NodeID, b.Host, b.Port, b.Rack, b.IsFenced = n.ID, r.BrokerHost(n), n.Port, rackPtr(n.Rack), !n.Alive
 		resp.Brokers = append(resp.Brokers, b)
 	}
 	resp.ClusterAuthorizedOperations = protocol.NoOperations

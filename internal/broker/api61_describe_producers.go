@@ -7,14 +7,15 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/wire"
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
 
 // DescribeProducers, v0 (KIP-664). Any replica answers.
 
-func (h *dataHandler) describeProducers(r *request) (protocol.Response, error) {
-	req := r.body.(*kmsg.DescribeProducersRequest)
+func (h *dataHandler) describeProducers(r *transport.Request) (protocol.Response, error) {
+	req := r.Body.(*kmsg.DescribeProducersRequest)
 	resp := req.ResponseKind().(*kmsg.DescribeProducersResponse)
 	m := h.Meta.Load()
 	for i := range req.Topics {
@@ -40,12 +41,12 @@ func (h *dataHandler) describeProducers(r *request) (protocol.Response, error) {
 	return resp, nil
 }
 
-func describePartitionProducers(r *request, p *metadata.Partition, rp *kmsg.DescribeProducersResponseTopicPartition) {
+func describePartitionProducers(r *transport.Request, p *metadata.Partition, rp *kmsg.DescribeProducersResponseTopicPartition) {
 	if p == nil {
 		rp.ErrorCode = int16(wire.UnknownTopicOrPartition)
 		return
 	}
-	if !p.State.Load().Hosted(r.nodeID) {
+	if !p.State.Load().Hosted(r.NodeID) {
 		rp.ErrorCode = int16(wire.NotLeaderOrFollower)
 		return
 	}

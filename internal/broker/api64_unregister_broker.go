@@ -9,13 +9,14 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
 // UnregisterBroker, key 64, version 0: forgets a broker until it starts again. One that runs stays, unlike in Kafka.
 
-func (h *adminHandler) unregisterBroker(r *request) (protocol.Response, error) {
-	req := r.body.(*kmsg.UnregisterBrokerRequest)
+func (h *adminHandler) unregisterBroker(r *transport.Request) (protocol.Response, error) {
+	req := r.Body.(*kmsg.UnregisterBrokerRequest)
 	return eventloop.Call(h.Loop, func() protocol.Response {
 		n := h.Meta.Load().Broker(req.BrokerID)
 		if n == nil {

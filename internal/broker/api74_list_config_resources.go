@@ -8,6 +8,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/config"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
@@ -15,10 +16,10 @@ import (
 // ListConfigResources, key 74, versions 0-1 (KIP-714, KIP-1142).
 //   v0 lists client metrics subscriptions only; v1 by types, none given: all.
 
-func (h *adminHandler) listConfigResources(r *request) (protocol.Response, error) {
-	req := r.body.(*kmsg.ListConfigResourcesRequest)
+func (h *adminHandler) listConfigResources(r *transport.Request) (protocol.Response, error) {
+	req := r.Body.(*kmsg.ListConfigResourcesRequest)
 	types := []config.ResourceType{config.ClientMetricsResource}
-	if r.version >= 1 {
+	if r.Version >= 1 {
 		supported := []config.ResourceType{config.TopicResource, config.BrokerResource, config.BrokerLoggerResource, config.ClientMetricsResource, config.GroupResource}
 		types = supported
 		if len(req.ResourceTypes) > 0 {

@@ -7,13 +7,14 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
 // DescribeTopicPartitions, key 75, version 0 (KIP-966): Metadata in pages, without the brokers.
 
-func (h *adminHandler) describeTopicPartitions(r *request) (protocol.Response, error) {
-	req := r.body.(*kmsg.DescribeTopicPartitionsRequest)
+func (h *adminHandler) describeTopicPartitions(r *transport.Request) (protocol.Response, error) {
+	req := r.Body.(*kmsg.DescribeTopicPartitionsRequest)
 	m := h.Meta.Load()
 	names := make([]string, 0, len(req.Topics))
 	for _, t := range req.Topics {
@@ -41,14 +42,14 @@ func (h *adminHandler) describeTopicPartitions(r *request) (protocol.Response, e
 		return protocol.ErrorResponse(req, wire.UnknownServerError), nil // Kafka takes the empty name for that of a cursor, which isn't there
 	}
 	resp := req.ResponseKind().(*kmsg.DescribeTopicPartitionsResponse)
-	left := max(1, min(int(req.ResponsePartitionLimit), h.Meta.Values(r.nodeID).Int("max.request.partition.size.limit")))
+	left := max(1, min(int(req.ResponsePartitionLimit), h.Meta.Values(r.NodeID).Int("max.request.partition.size.limit")))
 	for _, name := range names {
 		if left == 0 {
 			resp.NextCursor = cursorAt(name, 0)
 			break
 		}
 		t, code := m.Topic(name), wire.None
-		if failed := r.failedTopic(name, [16]byte{}); failed != wire.None {
+		if failed := r.FailedTopic(name, [16]byte{}); failed != wire.None {
 			code = failed
 		} else if t == nil {
 			code = wire.UnknownTopicOrPartition
@@ -71,7 +72,7 @@ func (h *adminHandler) describeTopicPartitions(r *request) (protocol.Response, e
 		end := min(first+left, len(t.Partitions))
 		for _, p := range t.Partitions[first:end] {
 			described := describePartition(p)
-			if code := r.failedPartition(name, t.ID, p.Index); code != wire.None {
+			if code := r.FailedPartition(name, t.ID, p.Index); code != wire.None {
 				described.ErrorCode, described.LeaderID = int16(code), leaderWith(code, described.LeaderID)
 			}
 			out.Partitions = append(out.Partitions, described)

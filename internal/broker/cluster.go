@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"log/slog"
 	mathrand "math/rand/v2"
-	"net"
 	"strconv"
 	"sync"
 	"time"
@@ -15,6 +14,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/config"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/wire"
@@ -41,7 +41,7 @@ type Options struct {
 	// IdleFetchWait, if longer, replaces MaxFetchWait on a connection whose fetches stay empty.
 	IdleFetchWait time.Duration
 	// Network is where brokers listen; nil: TCP.
-	Network network
+	Network transport.Network
 
 	// Unserved is told of each request that this broker doesn't serve; its connection is closed. Called from any goroutine.
 	Unserved func(client string, key wire.Key, version int16)
@@ -60,7 +60,7 @@ type Cluster struct {
 	eventloop.Env
 	Journal  *journal.Journal
 	Meta     *metadata.Store
-	Servers  *nodeSet
+	Servers  *transport.Servers
 	Security *securityManager
 	Quotas   *quotaManager
 	Groups   *coordinator
@@ -80,7 +80,7 @@ func New(o Options) (*Cluster, error) {
 	if err != nil {
 		return nil, err
 	}
-	err = c.Servers.Listen(hooks{
+	err = c.Servers.Listen(transport.Hooks{
 		Serve:           c.requestChain(),
 		Served:          Served,
 		Unserved:        c.unserved,
@@ -91,7 +91,7 @@ func New(o Options) (*Cluster, error) {
 	if err != nil {
 		return nil, err
 	}
-	c.Meta.Open(c.Servers.describeNodes()) // the ports are known only now
+	c.Meta.Open(c.Servers.Describe()) // the ports are known only now
 	c.Runner.Go(c.Loop.Run)
 	if err := c.Servers.Accept(); err != nil {
 		return nil, errors.Join(err, c.Close())
@@ -114,11 +114,11 @@ func build(o Options) (*Cluster, error) {
 	c.Env = e
 	c.Journal = journal.New(e, o.MaxMemory)
 	c.Meta = metadata.NewStore(e, c.Journal, metadata.Options{Config: configs, Brokers: brokers, Seed: o.Seed, MaxMemory: o.MaxMemory})
-	c.Servers = newNodeSet(e, c.Meta, c.Journal, transportOptions{Network: o.Network, Listen: o.Listen, Advertise: o.Advertise, MaxDecodingBytes: o.maxDecodingBytes})
+	c.Servers = transport.NewServers(e, c.Meta, c.Journal, transport.Options{Network: o.Network, Listen: o.Listen, Advertise: o.Advertise, MaxDecodingBytes: o.maxDecodingBytes})
 	c.Security = newSecurity(e)
 	c.Quotas = newQuotas(e, c.Meta)
 	c.Groups, c.Txns = newCoordinators(
-		coordinatorDeps{Env: e, Meta: c.Meta, Journal: c.Journal, Fetches: &c.Servers.pulses},
+		coordinatorDeps{Env: e, Meta: c.Meta, Journal: c.Journal, Fetches: &c.Servers.Fetches},
 		coordinatorOptions{KafkaTimings: o.KafkaTimings, Config: o.Config, Assignors: o.Assignors},
 	)
 	c.Data = newDataHandler(dataDeps{
@@ -148,7 +148,7 @@ func (c *Cluster) listenersOf(id int32) (bound, advertised string) {
 	if c.Servers == nil {
 		return "", ""
 	}
-	return c.Servers.listeners(id)
+	return c.Servers.Listeners(id)
 }
 
 // Close closes all connections and waits for the cluster's goroutines. It may be called more than
@@ -231,7 +231,7 @@ func (o *Options) complete() error {
 	if o.Listen == "" {
 		o.Listen = "127.0.0.1:0"
 	}
-	_, port, err := splitAddr(o.Listen)
+	_, port, err := transport.SplitAddr(o.Listen)
 	if err != nil {
 		return fmt.Errorf("listen: %q is not HOST:PORT: %w", o.Listen, err)
 	}
@@ -239,7 +239,7 @@ func (o *Options) complete() error {
 		return fmt.Errorf("listen: %d brokers from port %d on need ports up to %d", o.Brokers, port, int(port)+o.Brokers-1)
 	}
 	if o.Network == nil {
-		o.Network = tcp{}
+		o.Network = transport.TCP{}
 	}
 	if o.Seed == 0 {
 		o.Seed = mathrand.Uint64() | 1
@@ -293,16 +293,6 @@ func (k defaultsKind) settings() *config.Defaults {
 	return d
 }
 
-// Addrs are the brokers' addresses, by node id.
-func (ns *nodeSet) Addrs() []string {
-	addrs := make([]string, len(ns.nodes))
-	for i, n := range ns.nodes {
-		host, port := n.addr()
-		addrs[i] = net.JoinHostPort(host, strconv.Itoa(int(port)))
-	}
-	return addrs
-}
-
 // Seed is what ids and choices are drawn from.
 func (c *Cluster) Seed() uint64 { return c.options.Seed }
 
@@ -312,18 +302,4 @@ func (c *Cluster) unserved(client string, key wire.Key, version int16) {
 	if f := c.options.Unserved; f != nil {
 		f(client, key, version)
 	}
-}
-
-func (ns *nodeSet) describeNodes() []*metadata.Broker {
-	infos := make([]*metadata.Broker, len(ns.nodes))
-	for i, n := range ns.nodes {
-		host, port := n.addr()
-		n.mu.Lock()
-		infos[i] = &metadata.Broker{ID: n.id, Host: host, Port: port, Rack: n.rack, Alive: n.listener != nil}
-		if listens, _, err := splitAddr(n.listen); err == nil {
-			infos[i].Everywhere = ns.advertise == "" && unspecified(listens)
-		}
-		n.mu.Unlock()
-	}
-	return infos
 }

@@ -2,7 +2,6 @@ package broker
 
 import (
 	"bytes"
-	"context"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -14,7 +13,6 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -23,6 +21,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -188,7 +187,7 @@ func TestRandomBytes(t *testing.T) {
 				_, err := nc.Write(frame(h, random(rnd.IntN(80))))
 				require.NoError(t, err)
 				require.NoError(t, nc.(*net.TCPConn).CloseWrite())
-				if !mayWait(key) { // the others may wait for a minute
+				if !transport.MayWait(key) { // the others may wait for a minute
 					require.NoError(t, nc.SetReadDeadline(time.Now().Add(20*time.Second)))
 					_, err = io.Copy(io.Discard, nc)
 					var timeout net.Error
@@ -282,7 +281,7 @@ func TestAnnouncedBytesAreNotHeld(t *testing.T) {
 		_, err := nc.Write(append([]byte{0x06, 0x40, 0x00, 0x00}, make([]byte, sent)...))
 		require.NoError(t, err)
 	}
-	require.Eventually(t, func() bool { return c.Servers.All()[0].count() == conns }, 20*time.Second, time.Millisecond)
+	require.Eventually(t, func() bool { return c.Servers.All()[0].Count() == conns }, 20*time.Second, time.Millisecond)
 	dialRaw(t, c).ask(topicsRequest())
 	runtime.GC()
 	runtime.ReadMemStats(&after)
@@ -303,34 +302,6 @@ func TestCostlyRequestsAreRefused(t *testing.T) {
 	require.NoError(t, err)
 	requireClosed(t, nc, "a request above the budget")
 	dialRaw(t, c).ask(topicsRequest())
-}
-
-func TestBudget(t *testing.T) {
-	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
-		b := newBudget(10 * smallCost)
-		requireUnused := func() {
-			require.True(t, b.sem.TryAcquire(10*smallCost))
-			b.sem.Release(10 * smallCost)
-		}
-		require.NoError(t, b.acquire(t.Context(), smallCost))
-		requireUnused() // small requests do not count
-		b.release(smallCost)
-
-		require.NoError(t, b.acquire(t.Context(), 6*smallCost))
-		granted := make(chan error, 1)
-		go func() { granted <- b.acquire(t.Context(), 6*smallCost) }()
-		synctest.Wait()
-		require.Empty(t, granted)
-		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
-		defer cancel()
-		require.ErrorIs(t, b.acquire(ctx, 2*smallCost), eventloop.ErrClosed, "it would fit, but an earlier request waits")
-		b.release(6 * smallCost)
-		require.NoError(t, <-granted)
-		b.release(6 * smallCost)
-		requireUnused()
-		require.ErrorContains(t, b.acquire(t.Context(), 11*smallCost), "the limit is")
-	})
 }
 
 func TestIdleConnectionsAreClosed(t *testing.T) {
@@ -366,8 +337,8 @@ func TestPanicOfAHandler(t *testing.T) {
 	t.Parallel()
 	var bugs syncBuffer
 	own := *handlers()
-	own[wire.Metadata] = func(*Cluster, *request) (protocol.Response, error) { panic("here") }
-	own[wire.DescribeCluster] = func(c *Cluster, _ *request) (protocol.Response, error) {
+	own[wire.Metadata] = func(*Cluster, *transport.Request) (protocol.Response, error) { panic("here") }
+	own[wire.DescribeCluster] = func(c *Cluster, _ *transport.Request) (protocol.Response, error) {
 		return eventloop.Call(c.Loop, func() protocol.Response { panic("on the loop") })
 	}
 	c, err := New(Options{handlers: &own, Bug: func(text string) { fmt.Fprintln(&bugs, text) }})

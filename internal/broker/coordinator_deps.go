@@ -8,6 +8,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -16,7 +17,7 @@ type coordinatorDeps struct {
 	eventloop.Env
 	Meta    *metadata.Store
 	Journal *journal.Journal
-	Fetches *fetchPulses
+	Fetches *transport.FetchTracker
 }
 
 // coordinatorOptions configures the group coordinator.
@@ -31,7 +32,7 @@ type Pauser interface {
 	// Paused reports whether a client's requests of one API are blocked at a broker.
 	Paused(client string, broker int32, key wire.Key) bool
 	// PauseOf returns a function that waits out the request's pause, or nil if it has none.
-	PauseOf(*request) (wait func() error)
+	PauseOf(*transport.Request) (wait func() error)
 }
 
 // Observer follows the group coordinator on behalf of members that run inside the broker. All
@@ -64,7 +65,7 @@ func newCoordinators(d coordinatorDeps, o coordinatorOptions) (*coordinator, *tx
 func (co *coordinator) Attach(p Pauser, o Observer) { co.pauser, co.observer = p, o }
 
 // groupRoutes lists the APIs of the group coordinator.
-var groupRoutes = routes[*coordinator]{
+var groupRoutes = transport.Routes[*coordinator]{
 	wire.OffsetCommit:           (*coordinator).offsetCommit,
 	wire.OffsetFetch:            (*coordinator).offsetFetch,
 	wire.FindCoordinator:        (*coordinator).findCoordinator,
@@ -82,7 +83,7 @@ var groupRoutes = routes[*coordinator]{
 }
 
 // transactionRoutes lists the APIs of the transaction coordinator.
-var transactionRoutes = routes[*txnCoordinator]{
+var transactionRoutes = transport.Routes[*txnCoordinator]{
 	wire.InitProducerID:       (*txnCoordinator).initProducerID,
 	wire.AddPartitionsToTxn:   (*txnCoordinator).addPartitionsToTxn,
 	wire.AddOffsetsToTxn:      (*txnCoordinator).addOffsetsToTxn,

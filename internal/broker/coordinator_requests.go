@@ -9,6 +9,7 @@ import (
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/javatext"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/wire"
@@ -24,13 +25,13 @@ type waitingRequest struct {
 	before voice // who spoke before for the member that it names
 	shard  *shard
 	ticket groups.Ticket
-	peer   peer // waits for the response; nil if nothing blocks
+	peer   transport.Peer // waits for the response; nil if nothing blocks
 	// deliver receives the response on the loop. If it is nil, the response goes to the channel.
 	deliver func(kmsg.Response)
 	news    chan requestNews // capacity 2: it was parked, and the answer
 	// likelyWaits: the connection waits for the answer as if the request were parked, and needn't be told that it is.
 	likelyWaits bool
-	// mayClose: nothing but the client's silence tells that it is being closed (silence.go).
+	// mayClose: nothing but the client's silence tells that it is being closed (fetch_activity.go).
 	mayClose bool
 	// bears is how long the client waits, in real time, before the timer that delays its answer is fired all the same: under a manual clock
 	// that timer would never end. 0: no timer delays it, or the clock is not manual.
@@ -105,8 +106,8 @@ func (co *coordinator) unreached(cmd groups.Command, code wire.Code) kmsg.Respon
 }
 
 // ask gives the shard of a group a request that is always answered at once. On the loop.
-func (co *coordinator) ask(r *request, group string, req kmsg.Request) kmsg.Response {
-	sh, code := co.shardOf(r.nodeID, group)
+func (co *coordinator) ask(r *transport.Request, group string, req kmsg.Request) kmsg.Response {
+	sh, code := co.shardOf(r.NodeID, group)
 	if sh == nil {
 		return co.unreached(groups.Command{Client: groupClient(r), Request: req}, code)
 	}
@@ -115,11 +116,11 @@ func (co *coordinator) ask(r *request, group string, req kmsg.Request) kmsg.Resp
 
 // askEach asks for several groups: the coordinator of each partition once, for all of its groups, so that what it writes for them is one batch. Kafka keeps
 // the partitions in a hash map, whose order is that of the answers. On the loop.
-func (co *coordinator) askEach(r *request, names []string, ask func(names []string) kmsg.Request, hear func(kmsg.Response)) {
+func (co *coordinator) askEach(r *transport.Request, names []string, ask func(names []string) kmsg.Request, hear func(kmsg.Response)) {
 	var order []int32
 	of := map[int32][]string{}
 	for _, name := range names {
-		p := co.partitionOf(r.nodeID, name)
+		p := co.partitionOf(r.NodeID, name)
 		if of[p] == nil {
 			order = append(order, p)
 		}
@@ -135,7 +136,7 @@ func offsetsPartitionHash(partition int32) int32 {
 	return 31*(31+partition) + javatext.HashCode(protocol.OffsetsTopic)
 }
 
-func (co *coordinator) askShard(r *request, sh *shard, req kmsg.Request) kmsg.Response {
+func (co *coordinator) askShard(r *transport.Request, sh *shard, req kmsg.Request) kmsg.Response {
 	now := co.Clock.Now()
 	w := &waitingRequest{body: req, news: make(chan requestNews, 1)}
 	t := groups.Ticket(co.tickets.Add(1))
@@ -222,11 +223,11 @@ func (co *coordinator) lookedUp(node int32, group string) {
 }
 
 // waitingAt are the connections of a node that wait for an answer of its shards. On the loop.
-func (co *coordinator) waitingAt(broker int32) []*conn {
-	var all []*conn
+func (co *coordinator) waitingAt(broker int32) []*transport.Conn {
+	var all []*transport.Conn
 	for _, index := range co.order {
 		for _, w := range co.sortedWaiting(co.shards[index]) {
-			if c, ok := w.peer.(*conn); ok && c.NodeID() == broker {
+			if c, ok := w.peer.(*transport.Conn); ok && c.NodeID() == broker {
 				all = append(all, c)
 			}
 		}
@@ -244,9 +245,9 @@ func (co *coordinator) sortedWaiting(sh *shard) []*waitingRequest {
 
 // Submit handles a request without blocking and passes its response to deliver, now or later. Both
 // run on the loop.
-func (co *coordinator) Submit(r *request, group string, deliver func(kmsg.Response)) {
-	w := &waitingRequest{body: r.body, client: groupClient(r), voice: co.voice(r), deliver: deliver}
-	co.handle(w, r.nodeID, group)
+func (co *coordinator) Submit(r *transport.Request, group string, deliver func(kmsg.Response)) {
+	w := &waitingRequest{body: r.Body, client: groupClient(r), voice: co.voice(r), deliver: deliver}
+	co.handle(w, r.NodeID, group)
 	if w.bears > 0 { // under a manual clock, nothing else ends this wait
 		co.AfterReal(w.bears, func() { co.endWait(w, group) })
 	}

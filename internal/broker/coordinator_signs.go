@@ -6,14 +6,15 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
 )
 
 // This file reports traffic that may precede a client's own rejoin to the group shards, which
 // then release that client's held heartbeat.
 
 // metadataRequested reports a Metadata request. It may be called from any goroutine.
-func (co *coordinator) metadataRequested(r *request) {
-	client, req := groupClient(r), r.body.(*kmsg.MetadataRequest)
+func (co *coordinator) metadataRequested(r *transport.Request) {
+	client, req := groupClient(r), r.Body.(*kmsg.MetadataRequest)
 	var topics map[string]bool
 	if req.Topics != nil {
 		topics = make(map[string]bool)

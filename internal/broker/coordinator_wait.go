@@ -8,22 +8,23 @@ import (
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
 )
 
 // A connection's side of a request for a group: it gives it to the coordinator and waits.
 
 // groupClient is who sent the request, as the coordinator sees it.
-func groupClient(r *request) groups.Client {
-	return groups.Client{ID: r.client, Host: r.session.host, Software: r.session.software, Principal: r.principal, Connection: r.session.id}
+func groupClient(r *transport.Request) groups.Client {
+	return groups.Client{ID: r.ClientID, Host: r.Session.Host, Software: r.Session.Software, Principal: r.Principal, Connection: r.Session.ID}
 }
 
 // toGroup is the handler of requests for one group: it waits for the coordinator's answer, however long that takes.
 // While the request is parked the connection reads one frame ahead: a client that has something else to say, or is gone,
 // must not wait behind a held heartbeat.
-func (co *coordinator) toGroup(r *request, group string) (protocol.Response, error) {
+func (co *coordinator) toGroup(r *transport.Request, group string) (protocol.Response, error) {
 	for {
 		w := &waitingRequest{
-			body: r.body, client: groupClient(r), voice: co.voice(r), peer: r.peer,
+			body: r.Body, client: groupClient(r), voice: co.voice(r), peer: r.Peer,
 			news: make(chan requestNews, 2), likelyWaits: co.likelyWaits(r),
 		}
 		ok := co.Loop.Post(func() {
@@ -31,7 +32,7 @@ func (co *coordinator) toGroup(r *request, group string) (protocol.Response, err
 				w.news <- requestNews{paused: g}
 				return
 			}
-			if p := eventloop.Catch(func() { co.handle(w, r.nodeID, group) }); p != nil {
+			if p := eventloop.Catch(func() { co.handle(w, r.NodeID, group) }); p != nil {
 				co.abandon(w)
 				w.news <- requestNews{failed: p}
 			}
@@ -57,7 +58,7 @@ func (co *coordinator) toGroup(r *request, group string) (protocol.Response, err
 
 // firstNews waits for what becomes of the request. One that is likely to be parked is treated so at once: to wake its connection only to tell it that
 // would cost a change of goroutines for each of a thousand members.
-func (co *coordinator) firstNews(r *request, w *waitingRequest, group string) (requestNews, error) {
+func (co *coordinator) firstNews(r *transport.Request, w *waitingRequest, group string) (requestNews, error) {
 	if w.likelyWaits {
 		return co.whileParked(r, w, group)
 	}
@@ -67,17 +68,17 @@ func (co *coordinator) firstNews(r *request, w *waitingRequest, group string) (r
 			return co.whileParked(r, w, group)
 		}
 		return n, nil
-	case <-r.peer.Done():
+	case <-r.Peer.Done():
 		return requestNews{}, eventloop.ErrClosed
 	}
 }
 
 // likelyWaits tells whether a request of a classic member waits for the other members, unless it is the last.
-func (co *coordinator) likelyWaits(r *request) bool {
-	if co.Clock.Manual() || r.peer.Ordered() { // then it counts whether the request was parked
+func (co *coordinator) likelyWaits(r *transport.Request) bool {
+	if co.Clock.Manual() || r.Peer.Ordered() { // then it counts whether the request was parked
 		return false
 	}
-	switch req := r.body.(type) {
+	switch req := r.Body.(type) {
 	case *kmsg.JoinGroupRequest:
 		return req.MemberID != ""
 	case *kmsg.SyncGroupRequest:
@@ -87,7 +88,7 @@ func (co *coordinator) likelyWaits(r *request) bool {
 }
 
 // whileParked waits for the answer of a parked request.
-func (co *coordinator) whileParked(r *request, w *waitingRequest, group string) (requestNews, error) {
+func (co *coordinator) whileParked(r *transport.Request, w *waitingRequest, group string) (requestNews, error) {
 	post := func(fn func(*coordinator)) bool { return co.Loop.Post(func() { fn(co) }) }
 	var patience <-chan time.Time
 	if w.bears > 0 {
@@ -95,10 +96,10 @@ func (co *coordinator) whileParked(r *request, w *waitingRequest, group string) 
 		defer t.Stop()
 		patience = t.C
 	}
-	if onlyWaits(r.key) {
-		defer r.peer.LongPoll()()
+	if onlyWaits(r.Key) {
+		defer r.Peer.LongPoll()()
 	}
-	if r.peer.Ordered() {
+	if r.Peer.Ordered() {
 		// An answer that waits for nothing but the end of the loop's turn is there after this; the request never was at rest then.
 		co.Loop.Do(func() {})
 		select {
@@ -106,7 +107,7 @@ func (co *coordinator) whileParked(r *request, w *waitingRequest, group string) 
 			return n, nil
 		default:
 		}
-		defer r.peer.Park()()
+		defer r.Peer.Park()()
 	}
 	since := time.Now()
 	var look <-chan time.Time
@@ -115,7 +116,7 @@ func (co *coordinator) whileParked(r *request, w *waitingRequest, group string) 
 		defer silence.Stop()
 		look = silence.C
 	}
-	ahead := r.peer.ReadAhead()
+	ahead := r.Peer.ReadAhead()
 	for {
 		select {
 		case n := <-w.news:
@@ -123,10 +124,10 @@ func (co *coordinator) whileParked(r *request, w *waitingRequest, group string) 
 		case f := <-ahead:
 			ahead <- f // left for conn.next
 			letGo := (*coordinator).release
-			if f.err != nil {
+			if f.Err != nil {
 				waited := time.Since(since)
 				select {
-				case <-r.peer.Done(): // it was cut here, which tells nothing of how long its client waits
+				case <-r.Peer.Done(): // it was cut here, which tells nothing of how long its client waits
 					waited = 0
 				default:
 				}
@@ -135,8 +136,8 @@ func (co *coordinator) whileParked(r *request, w *waitingRequest, group string) 
 			if !post(func(co *coordinator) { letGo(co, w) }) {
 				return requestNews{}, eventloop.ErrClosed
 			}
-			if f.err != nil {
-				return requestNews{}, f.err // whoever waits in a join stays a member until its time is over, as in Kafka
+			if f.Err != nil {
+				return requestNews{}, f.Err // whoever waits in a join stays a member until its time is over, as in Kafka
 			}
 			ahead = nil
 		case <-patience:
@@ -145,7 +146,7 @@ func (co *coordinator) whileParked(r *request, w *waitingRequest, group string) 
 			}
 			patience = nil
 		case <-look:
-			if left := silentFor - co.Fetches.silence(r.client, r.session.host, since); left > 0 {
+			if left := silentFor - co.Fetches.IdleTime(r.ClientID, r.Session.Host, since); left > 0 {
 				silence.Reset(left)
 				continue
 			}
@@ -153,7 +154,7 @@ func (co *coordinator) whileParked(r *request, w *waitingRequest, group string) 
 				return requestNews{}, eventloop.ErrClosed
 			}
 			look = nil
-		case <-r.peer.Done():
+		case <-r.Peer.Done():
 			post(func(co *coordinator) { co.gaveUp(w, 0) })
 			return requestNews{}, eventloop.ErrClosed
 		}

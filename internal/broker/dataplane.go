@@ -8,6 +8,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/ledger"
 	"github.com/fakekafka/fakekafka/internal/wire"
 	"github.com/fakekafka/fakekafka/transactions"
@@ -50,7 +51,7 @@ func newDataHandler(d dataDeps) *dataHandler {
 }
 
 // dataRoutes lists the APIs that this package serves.
-var dataRoutes = routes[*dataHandler]{
+var dataRoutes = transport.Routes[*dataHandler]{
 	wire.Produce:              (*dataHandler).produce,
 	wire.Fetch:                (*dataHandler).fetch,
 	wire.ListOffsets:          (*dataHandler).listOffsets,

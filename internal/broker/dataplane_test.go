@@ -16,6 +16,7 @@ import (
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/wire"
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
@@ -497,7 +498,7 @@ func TestProduceKeepsTheFrame(t *testing.T) {
 	require.NoError(t, err)
 	decoded, err := wire.Decode(h.Key, h.Version, body, true)
 	require.NoError(t, err)
-	r := &request{nodeID: 1, key: h.Key, version: h.Version, body: decoded, frame: frame}
+	r := &transport.Request{NodeID: 1, Key: h.Key, Version: h.Version, Body: decoded, Frame: frame}
 	ans, err := c.dispatch(r)
 	require.NoError(t, err)
 	require.Zero(t, ans.(*kmsg.ProduceResponse).Topics[0].Partitions[0].ErrorCode)

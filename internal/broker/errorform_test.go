@@ -12,6 +12,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -113,7 +114,7 @@ func TestEveryErrorHasAPlaceInEveryVersion(t *testing.T) {
 			}
 			versions++
 			for _, code := range protocol.ErrorCodes(key) {
-				r := &request{nodeID: 1, key: key, version: version, body: filled(key, version)}
+				r := &transport.Request{NodeID: 1, Key: key, Version: version, Body: filled(key, version)}
 				want := []wire.Code{code}
 				switch {
 				case key == wire.TxnOffsetCommit && version < 2 && code == wire.CoordinatorLoadInProgress:
@@ -121,7 +122,7 @@ func TestEveryErrorHasAPlaceInEveryVersion(t *testing.T) {
 				case key == wire.DescribeLogDirs && version < 3 && code != wire.KafkaStorageError:
 					want = nil // there is no place for it: Kafka lists no directories
 				}
-				got := codesIn(onWire(t, r.body, c.Faults.errorForm(r, code)))
+				got := codesIn(onWire(t, r.Body, c.Faults.errorForm(r, code)))
 				slices.Sort(got)
 				require.Equal(t, want, slices.Compact(got), "%s v%d %s", key, version, code)
 			}
@@ -155,8 +156,8 @@ func TestErrorsStandAtTheirLevel(t *testing.T) {
 		{wire.AddPartitionsToTxn, wire.ClusterAuthorizationFailed, true},
 	} {
 		_, version, _ := wire.Advertised(e.key)
-		r := &request{nodeID: 1, key: e.key, version: version, body: filled(e.key, version)}
-		resp := onWire(t, r.body, c.Faults.errorForm(r, e.code))
+		r := &transport.Request{NodeID: 1, Key: e.key, Version: version, Body: filled(e.key, version)}
+		resp := onWire(t, r.Body, c.Faults.errorForm(r, e.code))
 		top := wire.Code(reflect.ValueOf(resp).Elem().FieldByName("ErrorCode").Int())
 		require.Equal(t, e.top, top == e.code, "%s %s: %s at the top", e.key, e.code, top)
 	}

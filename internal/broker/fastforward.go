@@ -10,6 +10,7 @@ import (
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/display"
 )
 
@@ -24,12 +25,12 @@ func (c *Cluster) FastForward(d, limit time.Duration, rest func()) error {
 	if rest != nil {
 		rest()
 	}
-	c.Servers.drainBeforeSkip()
+	c.Servers.DrainBeforeSkip()
 	var target time.Time
-	var idle map[*conn]int64
+	var idle map[*transport.Conn]int64
 	ok := c.Loop.Do(func() {
 		c.Groups.noticeGone()
-		idle = c.Servers.idleConns(c.Groups.MemberConns())
+		idle = c.Servers.IdleConns(c.Groups.MemberConns())
 		target = c.Clock.Now().Add(d)
 		c.Journal.Record(journal.EventTimeMoved, "", fmt.Sprintf("FastForward(%s)", d))
 	})
@@ -56,7 +57,7 @@ func (c *Cluster) FastForward(d, limit time.Duration, rest func()) error {
 	if !ok {
 		return eventloop.ErrClosed
 	}
-	c.Servers.ageConns(idle, d)
+	c.Servers.AgeConns(idle, d)
 	return nil
 }
 
@@ -64,12 +65,12 @@ func (c *Cluster) FastForward(d, limit time.Duration, rest func()) error {
 // must not depend on who comes first. Their held heartbeats are over before time moves. On the loop.
 func (co *coordinator) noticeGone() {
 	for _, v := range co.voices {
-		if s, ok := v.(*speaker); ok && s.conn.standing.Load() == 0 && s.conn.closedByPeer() {
-			s.conn.shut("the client closed it")
+		if s, ok := v.(*speaker); ok && s.conn.Blocked.Load() == 0 && s.conn.ClosedByPeer() {
+			s.conn.Close("the client closed it")
 		}
 	}
 	co.eachWaiting(func(_ *shard, w *waitingRequest) {
-		if s, ok := w.voice.(*speaker); ok && !s.conn.open() {
+		if s, ok := w.voice.(*speaker); ok && !s.conn.IsOpen() {
 			co.gaveUp(w, 0)
 		}
 	})

@@ -15,13 +15,13 @@ func (f *fetching) recordRead(t *target, next int64) (again bool) {
 	}
 	r, p := f.r, t.p
 	out := p.Deliveries.Fetch(ledger.Fetch{
-		Conn: ledger.Conn{Broker: r.nodeID, Done: r.peer.Done()}, Client: r.client,
+		Conn: ledger.Conn{Broker: r.NodeID, Done: r.Peer.Done()}, Client: r.ClientID,
 		Arrived: t.arrived, First: t.unread, Offset: t.part.FetchOffset, Next: next,
 	}, p.LedgerView())
 	t.unread = false
 	for group, text := range out.Skips {
 		f.h.Journal.Post(groups.Event{
-			Group: group, Kind: journal.EventSkipped, ClientID: r.client, Offset: t.part.FetchOffset,
+			Group: group, Kind: journal.EventSkipped, ClientID: r.ClientID, Offset: t.part.FetchOffset,
 			Partitions: map[string][]int32{p.Topic: {p.Index}}, Cause: text,
 		})
 	}

@@ -71,7 +71,7 @@ func (f *fetching) resolve(t *target) wire.Code {
 // start readies a target for a new request.
 func (f *fetching) start(t *target) {
 	t.early = wire.None
-	t.arrived, t.unread = ledger.Stamp{Seq: f.h.Ledger.Seq(), Wall: f.r.session.active.Load()}, true
+	t.arrived, t.unread = ledger.Stamp{Seq: f.h.Ledger.Seq(), Wall: f.r.Session.Active.Load()}, true
 	if p := t.p; p == nil || p.Deleted.Load() {
 		t.early = f.resolve(t)
 	}
@@ -120,7 +120,7 @@ func hint(p *wire.FetchPartition) bool {
 // read reads one partition, in Kafka's order of checks.
 func (f *fetching) read(t *target, out *wire.FetchPartition, res *result, limit int, first bool) {
 	part := t.part
-	if code := f.r.failedPartition(part.Topic, part.TopicID, part.Partition); code != wire.None {
+	if code := f.r.FailedPartition(part.Topic, part.TopicID, part.Partition); code != wire.None {
 		*out = wire.NewFetchPartition(part.Partition, code)
 		return
 	}
@@ -140,7 +140,7 @@ func (f *fetching) read(t *target, out *wire.FetchPartition, res *result, limit 
 
 	s := p.State.Load()
 	fail := func(c wire.Code) { f.fail(out, part.Partition, s, c) }
-	if !s.Hosted(f.r.nodeID) {
+	if !s.Hosted(f.r.NodeID) {
 		fail(wire.NotLeaderOrFollower)
 		return
 	}
@@ -154,7 +154,7 @@ func (f *fetching) read(t *target, out *wire.FetchPartition, res *result, limit 
 			return
 		}
 	}
-	leads := s.Leader == f.r.nodeID
+	leads := s.Leader == f.r.NodeID
 	if f.selector && leads {
 		if id := f.preferredReadReplica(s, p.Log.LogStart(), p.Log.End(), part.FetchOffset); id >= 0 {
 			*out = wire.NewFetchPartition(part.Partition, wire.None)
@@ -221,7 +221,7 @@ func (f *fetching) read(t *target, out *wire.FetchPartition, res *result, limit 
 // options are what the log must know to read, without limits.
 func (f *fetching) options(part *fetchsession.Partition, leads bool) partitionlog.ReadOptions {
 	return partitionlog.ReadOptions{
-		Offset: part.FetchOffset, ReadCommitted: f.committed, Follower: f.follower, FromFollower: !leads, Broker: f.r.nodeID,
+		Offset: part.FetchOffset, ReadCommitted: f.committed, Follower: f.follower, FromFollower: !leads, Broker: f.r.NodeID,
 		CurrentLeaderEpoch: -1, // checked before, since a follower of the partition must answer it too
 		LastFetchedEpoch:   part.LastFetchedEpoch,
 	}
@@ -230,7 +230,7 @@ func (f *fetching) options(part *fetchsession.Partition, leads bool) partitionlo
 // fail is the answer of a partition whose reading failed.
 func (f *fetching) fail(out *wire.FetchPartition, index int32, s *metadata.PartitionState, code wire.Code) {
 	*out = wire.NewFetchPartition(index, code)
-	if f.r.version >= 16 && (code == wire.NotLeaderOrFollower || code == wire.FencedLeaderEpoch) {
+	if f.r.Version >= 16 && (code == wire.NotLeaderOrFollower || code == wire.FencedLeaderEpoch) {
 		out.CurrentLeader = wire.LeaderIDAndEpoch{LeaderID: s.Leader, LeaderEpoch: s.Epoch}
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/config"
 	"github.com/fakekafka/fakekafka/internal/ledger"
 	"github.com/fakekafka/fakekafka/internal/wire"
@@ -16,7 +17,7 @@ import (
 )
 
 // openPeer is a peer for requests that never wait.
-type openPeer struct{ peer }
+type openPeer struct{ transport.Peer }
 
 func (openPeer) Done() <-chan struct{} { return nil }
 
@@ -34,7 +35,7 @@ func TestFirstIncrementalReadsOnlyWhatIsOpen(t *testing.T) {
 	h := newDataHandler(dataDeps{Env: e, Meta: st, Journal: j, Ledger: ledger.New(nil)})
 	h.ResetSessions(1)
 
-	s := &session{}
+	s := &transport.Session{}
 	fetch := func(id, epoch, from, to int32, offset int64) *wire.FetchResponse {
 		req := kmsg.NewPtrFetchRequest()
 		req.Version, req.SessionID, req.SessionEpoch = 12, id, epoch
@@ -44,7 +45,7 @@ func TestFirstIncrementalReadsOnlyWhatIsOpen(t *testing.T) {
 			p.Partition, p.FetchOffset, p.PartitionMaxBytes = i, offset, 1<<20
 			req.Topics[0].Partitions = append(req.Topics[0].Partitions, p)
 		}
-		resp, err := h.fetch(&request{key: wire.Fetch, version: req.Version, nodeID: 1, body: req, peer: openPeer{}, session: s})
+		resp, err := h.fetch(&transport.Request{Key: wire.Fetch, Version: req.Version, NodeID: 1, Body: req, Peer: openPeer{}, Session: s})
 		require.NoError(t, err)
 		return resp.(*wire.FetchResponse)
 	}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/fetchsession"
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -55,7 +56,7 @@ func (f *fetching) wait() error {
 	default:
 	}
 	f.box.wakes(f.wake)
-	over := f.r.peer.LongPoll()
+	over := f.r.Peer.LongPoll()
 	err := f.waitIn(f.box)
 	over()
 	if f.overtaken {
@@ -83,7 +84,7 @@ func (f *fetching) waitIn(box *inbox) error {
 		f.timer.Reset(first)
 	}
 	defer f.timer.Stop()
-	var ahead chan frameOrError
+	var ahead chan transport.Frame
 
 	enough := f.subscribe(box, f.targets)
 	for !enough {
@@ -98,20 +99,20 @@ func (f *fetching) waitIn(box *inbox) error {
 			}
 			f.timer.Reset(left)
 			if ahead == nil {
-				ahead = f.r.peer.ReadAhead()
+				ahead = f.r.Peer.ReadAhead()
 			}
 			f.lock()
 			continue
 		case frame := <-ahead:
 			ahead <- frame // left for conn.next
-			if frame.err != nil {
+			if frame.Err != nil {
 				f.lock()
-				return frame.err
+				return frame.Err
 			}
 			ahead = nil
 			f.lock()
 			continue
-		case <-f.r.peer.Done():
+		case <-f.r.Peer.Done():
 			f.lock()
 			return eventloop.ErrClosed
 		}
@@ -168,10 +169,10 @@ func (f *fetching) count(box *inbox, t *target) (enough bool) {
 	p.Watch(t)
 	s := p.State.Load()
 	fenced := t.part.CurrentLeaderEpoch >= 0 && s.CheckLeaderEpoch(t.part.CurrentLeaderEpoch) == wire.FencedLeaderEpoch
-	if fenced || !s.Hosted(f.r.nodeID) || f.onlyLeader && s.Leader != f.r.nodeID {
+	if fenced || !s.Hosted(f.r.NodeID) || f.onlyLeader && s.Leader != f.r.NodeID {
 		return true
 	}
-	have := p.Log.Available(t.begin, f.options(t.part, s.Leader == f.r.nodeID))
+	have := p.Log.Available(t.begin, f.options(t.part, s.Leader == f.r.NodeID))
 	if have.Ready {
 		return true
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
 )
 
 // flight is the sender of one scripted request.
@@ -18,7 +19,7 @@ import (
 // released. A scenario with faults therefore has the same timeline in every run.
 type flight struct {
 	s *Script
-	r *request
+	r *transport.Request
 
 	// These fields are used only if the request takes turns.
 	aloft  bool
@@ -27,12 +28,12 @@ type flight struct {
 	rests  atomic.Bool
 }
 
-func (p *flight) Member() voice                { return p.s }
-func (p *flight) Done() <-chan struct{}        { return p.s.driver.Runner.Done() }
-func (p *flight) ReadAhead() chan frameOrError { return nil }
-func (p *flight) HoldUntil(<-chan struct{})    { p.s.driver.Loop.Notify() }
-func (p *flight) LongPoll() func()             { return func() {} }
-func (p *flight) Ordered() bool                { return p.turn != nil }
+func (p *flight) Member() voice                   { return p.s }
+func (p *flight) Done() <-chan struct{}           { return p.s.driver.Runner.Done() }
+func (p *flight) ReadAhead() chan transport.Frame { return nil }
+func (p *flight) HoldUntil(<-chan struct{})       { p.s.driver.Loop.Notify() }
+func (p *flight) LongPoll() func()                { return func() {} }
+func (p *flight) Ordered() bool                   { return p.turn != nil }
 
 func (p *flight) Park() func() {
 	if !p.Ordered() || !p.rests.CompareAndSwap(false, true) {
@@ -72,7 +73,7 @@ func (p *flight) fly() {
 		})
 	})
 	if failed != nil {
-		dr.Runner.Bug("the response to a scripted member's %s: %v", p.r.key, failed.Value)
+		dr.Runner.Bug("the response to a scripted member's %s: %v", p.r.Key, failed.Value)
 	}
 	p.landed <- struct{}{}
 }

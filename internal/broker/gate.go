@@ -3,9 +3,8 @@ package broker
 import (
 	"slices"
 	"sync"
-	"time"
 
-	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
 )
 
 // Gate is where requests wait until the test lets them go. The zero value is not useful: see NewGate.
@@ -18,7 +17,7 @@ type Gate struct {
 	ever  int
 	stood []*Call // who waits now
 	// ordered are the requests of scripted members among them.
-	ordered []peer
+	ordered []transport.Peer
 }
 
 // NewGate makes a closed gate.
@@ -54,7 +53,7 @@ func (g *Gate) Ever() int {
 	return g.ever
 }
 
-func (g *Gate) enter(call *Call, f peer) (open <-chan struct{}, leave func()) {
+func (g *Gate) enter(call *Call, f transport.Peer) (open <-chan struct{}, leave func()) {
 	g.mu.Lock()
 	if f.Ordered() {
 		g.ordered = append(g.ordered, f)
@@ -65,65 +64,19 @@ func (g *Gate) enter(call *Call, f peer) (open <-chan struct{}, leave func()) {
 	g.in.Loop.Notify()
 	return g.open, func() {
 		g.mu.Lock()
-		g.ordered = slices.DeleteFunc(g.ordered, func(o peer) bool { return o == f })
+		g.ordered = slices.DeleteFunc(g.ordered, func(o transport.Peer) bool { return o == f })
 		g.stood = slices.DeleteFunc(g.stood, func(o *Call) bool { return o == call })
 		g.mu.Unlock()
 		g.in.Loop.Notify()
 	}
 }
 
-// orphan says what becomes of a waiting request when its client ends the connection.
-type orphan bool
-
-const (
-	// sent: the request has been sent and takes effect all the same, as in Kafka.
-	sent orphan = true
-	// unhandled: it is dropped. The client's process or network is what hangs; it never got here.
-	unhandled orphan = false
-)
-
 // wait keeps the request at a gate. The connection reads one frame ahead meanwhile, so that a client that gives up is noticed.
-func (g *Gate) wait(r *request, o orphan) error {
-	r.session.standing.Store(int32(r.key) + 1) // before the gate tells that somebody came, or a wait that looks then finds the client still busy
-	open, leave := g.enter(newCall(r), r.peer)
+func (g *Gate) wait(r *transport.Request, o transport.OnDisconnect) error {
+	r.Session.Blocked.Store(int32(r.Key) + 1) // before the gate tells that somebody came, or a wait that looks then finds the client still busy
+	open, leave := g.enter(newCall(r), r.Peer)
 	defer leave()
-	defer r.session.standing.Store(0)
-	defer r.peer.Park()()
-	return r.waitFor(open, o)
-}
-
-// sleep waits for d of real time.
-func (r *request) sleep(d time.Duration) error {
-	over := make(chan struct{})
-	t := time.AfterFunc(d, func() { close(over) })
-	defer t.Stop()
-	defer r.peer.Park()()
-	return r.waitFor(over, sent)
-}
-
-func (r *request) waitFor(ready <-chan struct{}, o orphan) error {
-	select {
-	case <-ready:
-		return nil
-	default:
-	}
-	r.peer.HoldUntil(ready)
-	var ahead chan frameOrError
-	if o == unhandled {
-		ahead = r.peer.ReadAhead()
-	}
-	for {
-		select {
-		case <-ready:
-			return nil
-		case <-r.peer.Done():
-			return eventloop.ErrClosed
-		case f := <-ahead:
-			ahead <- f // left for conn.next
-			if f.err != nil {
-				return f.err
-			}
-			ahead = nil
-		}
-	}
+	defer r.Session.Blocked.Store(0)
+	defer r.Peer.Park()()
+	return r.WaitFor(open, o)
 }

@@ -4,13 +4,14 @@ import (
 	"sync"
 
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
 // requestChain returns the path of every request from a client: decode, quota, authentication,
 // fault injection, authorization, handler, encode.
-func (c *Cluster) requestChain() frameHandler {
-	handle := chain([]stage{
+func (c *Cluster) requestChain() transport.FrameHandler {
+	handle := transport.Chain([]transport.Stage{
 		c.logRequest,
 		c.Quotas.Enforce,
 		c.Security.Authenticate,
@@ -18,36 +19,38 @@ func (c *Cluster) requestChain() frameHandler {
 		c.recoverPanic,
 		c.Security.Authorize,
 	}, c.dispatch)
-	return func(cn *conn, frame []byte) error {
-		r, err := cn.decode(frame)
+	return func(cn *transport.Conn, frame []byte) error {
+		r, err := cn.Decode(frame)
 		if err != nil {
 			return err
 		}
 		resp, err := handle(r)
-		return cn.respond(r, resp, err)
+		return cn.Respond(r, resp, err)
 	}
 }
 
 // scriptedChain returns the path of a scripted member's request. Such a member is part of the test,
 // so quotas and security do not apply.
-func (c *Cluster) scriptedChain() handler {
-	return chain([]stage{c.logRequest, c.Faults.Inject, c.recoverPanic}, c.dispatch)
+func (c *Cluster) scriptedChain() transport.Handler {
+	return transport.Chain([]transport.Stage{c.logRequest, c.Faults.Inject, c.recoverPanic}, c.dispatch)
 }
 
-func (c *Cluster) logRequest(r *request, next handler) (protocol.Response, error) {
-	r.record()
+func (c *Cluster) logRequest(r *transport.Request, next transport.Handler) (protocol.Response, error) {
+	r.Record()
 	c.Loop.Notify()
 	return next(r)
 }
 
-func (c *Cluster) recoverPanic(r *request, next handler) (protocol.Response, error) {
-	return r.run(c.Runner, next)
+func (c *Cluster) recoverPanic(r *transport.Request, next transport.Handler) (protocol.Response, error) {
+	return r.Guard(c.Runner, next)
 }
 
-func (c *Cluster) dispatch(r *request) (protocol.Response, error) { return c.handlers[r.key](c, r) }
+func (c *Cluster) dispatch(r *transport.Request) (protocol.Response, error) {
+	return c.handlers[r.Key](c, r)
+}
 
 // handlerTable maps API keys to handlers. An API without one is neither served nor advertised.
-type handlerTable [protocol.MaxKey]func(*Cluster, *request) (protocol.Response, error)
+type handlerTable [protocol.MaxKey]func(*Cluster, *transport.Request) (protocol.Response, error)
 
 // handlers returns the table that all clusters share.
 var handlers = sync.OnceValue(func() *handlerTable {
@@ -62,9 +65,9 @@ var handlers = sync.OnceValue(func() *handlerTable {
 })
 
 // mount adds the routes of one component to the table.
-func mount[T any](t *handlerTable, rs routes[T], component func(*Cluster) T) {
+func mount[T any](t *handlerTable, rs transport.Routes[T], component func(*Cluster) T) {
 	for key, fn := range rs {
-		t[key] = func(c *Cluster, r *request) (protocol.Response, error) { return fn(component(c), r) }
+		t[key] = func(c *Cluster, r *transport.Request) (protocol.Response, error) { return fn(component(c), r) }
 	}
 }
 

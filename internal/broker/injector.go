@@ -5,6 +5,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -13,7 +14,7 @@ type faultDeps struct {
 	eventloop.Env
 	Meta    *metadata.Store
 	Journal *journal.Journal
-	Servers *nodeSet
+	Servers *transport.Servers
 	Groups  HeartbeatReleaser
 	Data    SessionIndex
 	Scripts MemberDriver
@@ -48,7 +49,7 @@ type injector struct {
 func newInjector(d faultDeps) *injector { return &injector{faultDeps: d} }
 
 // Inject is the stage that applies pauses and rules before and after a request is handled.
-func (in *injector) Inject(r *request, next handler) (protocol.Response, error) {
+func (in *injector) Inject(r *transport.Request, next transport.Handler) (protocol.Response, error) {
 	if err := in.atPause(r); err != nil {
 		return nil, err
 	}
@@ -60,7 +61,7 @@ func (in *injector) Inject(r *request, next handler) (protocol.Response, error) 
 }
 
 // MayApply reports whether a rule might act on a request. It runs no user code.
-func (in *injector) MayApply(r *request) bool { return in.rules.mayTake(r) }
+func (in *injector) MayApply(r *transport.Request) bool { return in.rules.mayTake(r) }
 
 // Paused reports whether a client's requests of one API are blocked at a broker.
 func (in *injector) Paused(client string, broker int32, key wire.Key) bool {
@@ -68,9 +69,9 @@ func (in *injector) Paused(client string, broker int32, key wire.Key) bool {
 }
 
 // PauseOf returns a function that waits out the request's pause, or nil if it has none.
-func (in *injector) PauseOf(r *request) (wait func() error) {
+func (in *injector) PauseOf(r *transport.Request) (wait func() error) {
 	if g := in.pauses.find(r); g != nil {
-		return func() error { return g.wait(r, unhandled) }
+		return func() error { return g.wait(r, transport.DropRequest) }
 	}
 	return nil
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -20,8 +21,8 @@ func TestRuleCountsOnlyMatchingRequests(t *testing.T) {
 	in.AddRule(rule)
 	var got []wire.Code
 	for _, group := range []string{"other", "g", "g", "other", "g", "g"} {
-		r := &request{key: wire.Heartbeat, nodeID: 1, body: &kmsg.HeartbeatRequest{Group: group}}
-		resp, err := in.Inject(r, func(r *request) (protocol.Response, error) { return r.body.ResponseKind(), nil })
+		r := &transport.Request{Key: wire.Heartbeat, NodeID: 1, Body: &kmsg.HeartbeatRequest{Group: group}}
+		resp, err := in.Inject(r, func(r *transport.Request) (protocol.Response, error) { return r.Body.ResponseKind(), nil })
 		require.NoError(t, err)
 		got = append(got, wire.Code(resp.(*kmsg.HeartbeatResponse).ErrorCode))
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -72,10 +73,10 @@ type rules struct {
 }
 
 // mayTake tells whether a rule may apply to a request, by those of its conditions that neither run user code nor count.
-func (rs *rules) mayTake(r *request) bool {
+func (rs *rules) mayTake(r *transport.Request) bool {
 	for _, rule := range rs.all() {
-		if (rule.Key == protocol.AnyKey || rule.Key == r.key) && (rule.Client == "" || rule.Client == r.client) && (rule.Broker == 0 || rule.Broker == r.nodeID) &&
-			(rule.Group == "" || slices.Contains(protocol.GroupsOf(r.body), rule.Group)) && !rule.spent() {
+		if (rule.Key == protocol.AnyKey || rule.Key == r.Key) && (rule.Client == "" || rule.Client == r.ClientID) && (rule.Broker == 0 || rule.Broker == r.NodeID) &&
+			(rule.Group == "" || slices.Contains(protocol.GroupsOf(r.Body), rule.Group)) && !rule.spent() {
 			return true
 		}
 	}
@@ -221,20 +222,20 @@ func (in *injector) userBool(r *Rule, call *Call) (yes bool) {
 }
 
 // underRules handles a request by the rules that match it.
-func (in *injector) underRules(r *request, fn handler) (protocol.Response, error) {
+func (in *injector) underRules(r *transport.Request, fn transport.Handler) (protocol.Response, error) {
 	list := in.rules.list.Load()
 	if list == nil {
 		return fn(r)
 	}
 	w := &walk{
 		in: in, r: r, call: newCall(r),
-		fn: fn, serving: true, left: r.body,
+		fn: fn, serving: true, left: r.Body,
 	}
 	for _, rule := range *list {
 		if w.left == nil {
 			break
 		}
-		if failedInside(w.partial, rule, r.body) || !rule.takes(in, w.call, w.left) {
+		if failedInside(w.partial, rule, r.Body) || !rule.takes(in, w.call, w.left) {
 			continue
 		}
 		if err := w.meet(rule); err != nil {
@@ -251,14 +252,14 @@ func (in *injector) underRules(r *request, fn handler) (protocol.Response, error
 // walk is a request's way along its rules.
 type walk struct {
 	in   *injector
-	r    *request
+	r    *transport.Request
 	call *Call
 
-	fn      handler      // what is to answer it
-	serving bool         // fn is the broker's own
-	left    kmsg.Request // what no rule has failed yet; nil: nothing
-	partial []*Rule      // those that fail some of it
-	after   []*Rule      // those that want its answer
+	fn      transport.Handler // what is to answer it
+	serving bool              // fn is the broker's own
+	left    kmsg.Request      // what no rule has failed yet; nil: nothing
+	partial []*Rule           // those that fail some of it
+	after   []*Rule           // those that want its answer
 }
 
 // meet does what a rule says of the request before it is handled.
@@ -275,20 +276,20 @@ func (w *walk) meet(rule *Rule) error {
 			w.left = w.in.leftBy(r, w.partial)
 			return nil
 		}
-		w.fn, w.serving, w.left = func(r *request) (protocol.Response, error) { return w.in.errorForm(r, *a.Fail), nil }, false, nil
+		w.fn, w.serving, w.left = func(r *transport.Request) (protocol.Response, error) { return w.in.errorForm(r, *a.Fail), nil }, false, nil
 	case a.Reply != nil:
 		w.in.noteRule(rule, r, "answered by the test")
 		own := w.in.errorForm(r, wire.UnknownServerError)
 		if resp := w.in.userReply(rule, w.call); resp != nil {
 			own = resp
 		}
-		w.fn, w.serving, w.left, w.partial = func(*request) (protocol.Response, error) { return own, nil }, false, nil, nil // it answers for everything
+		w.fn, w.serving, w.left, w.partial = func(*transport.Request) (protocol.Response, error) { return own, nil }, false, nil, nil // it answers for everything
 	case a.Delay > 0:
 		w.in.noteRule(rule, r, fmt.Sprintf("delayed by %s", a.Delay))
-		return r.sleep(a.Delay)
+		return r.Sleep(a.Delay)
 	case a.Hold != nil:
 		w.in.noteRule(rule, r, "stands here before it is handled")
-		return a.Hold.wait(r, sent)
+		return a.Hold.wait(r, transport.KeepRequest)
 	case a.HoldReply != nil, a.LoseReply, a.Observe != nil:
 		w.after = append(w.after, rule)
 	}
@@ -299,14 +300,16 @@ func (w *walk) meet(rule *Rule) error {
 func (w *walk) handle() (protocol.Response, error) {
 	fn := w.fn
 	if len(w.partial) > 0 { // what takes requests apart is under run's eyes, too
-		fn = func(r *request) (protocol.Response, error) { return w.in.handlePartly(r, w.fn, w.serving, w.partial) }
+		fn = func(r *transport.Request) (protocol.Response, error) {
+			return w.in.handlePartly(r, w.fn, w.serving, w.partial)
+		}
 	}
-	ans, err := w.r.run(w.in.Runner, fn)
+	ans, err := w.r.Guard(w.in.Runner, fn)
 	if err != nil {
 		return nil, err
 	}
-	if p, ok := w.r.body.(*kmsg.ProduceRequest); ok && p.Acks == 0 && (!w.serving || len(w.partial) > 0) {
-		return nil, noAnswer("a Produce with acks=0 was failed by the test: Kafka closes the connection")
+	if p, ok := w.r.Body.(*kmsg.ProduceRequest); ok && p.Acks == 0 && (!w.serving || len(w.partial) > 0) {
+		return nil, transport.NoResponse("a Produce with acks=0 was failed by the test: Kafka closes the connection")
 	}
 	return ans, nil
 }
@@ -320,7 +323,7 @@ func (w *walk) answered(ans protocol.Response) error {
 			w.in.userObserve(rule, w.call.snapshot(ans))
 		case a.HoldReply != nil:
 			w.in.noteRule(rule, w.r, "was handled; its answer stands here")
-			if err := a.HoldReply.wait(w.r, sent); err != nil {
+			if err := a.HoldReply.wait(w.r, transport.KeepRequest); err != nil {
 				return err
 			}
 		case a.LoseReply:
@@ -348,9 +351,9 @@ func (in *injector) userObserve(rule *Rule, call *Call) {
 }
 
 // noteRule writes into the history what a rule did to a request.
-func (in *injector) noteRule(rule *Rule, r *request, what string) {
+func (in *injector) noteRule(rule *Rule, r *transport.Request, what string) {
 	in.Journal.Post(groups.Event{
-		Kind: journal.EventFault, Group: protocol.GroupOf(r.body), ClientID: r.client,
+		Kind: journal.EventFault, Group: protocol.GroupOf(r.Body), ClientID: r.ClientID,
 		Cause: newCall(r).String() + ": " + what + " (" + rule.Name + ")",
 	})
 }

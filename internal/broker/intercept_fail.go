@@ -6,17 +6,18 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
 // How a Fail rule fails only what it names.
 
 // failsPart tells whether a Fail rule fails only what it names, while the rest of the request is served.
-func failsPart(rule *Rule, r *request) bool {
+func failsPart(rule *Rule, r *transport.Request) bool {
 	switch {
-	case protocol.FailsRequest(r.body, *rule.Action.Fail):
+	case protocol.FailsRequest(r.Body, *rule.Action.Fail):
 		return false
-	case r.key == wire.Fetch, rule.Topic != "", rule.Partition >= 0:
+	case r.Key == wire.Fetch, rule.Topic != "", rule.Partition >= 0:
 		return true
 	}
 	return rule.Group != "" && groupsApart(r)
@@ -42,14 +43,14 @@ func failedInside(before []*Rule, rule *Rule, req kmsg.Request) bool {
 }
 
 // groupsApart tells whether a request has an entry for each of several groups.
-func groupsApart(r *request) bool {
-	switch r.key {
+func groupsApart(r *transport.Request) bool {
+	switch r.Key {
 	case wire.DescribeGroups, wire.DeleteGroups, wire.ConsumerGroupDescribe:
 		return true
 	case wire.OffsetFetch:
-		return r.version >= 8
+		return r.Version >= 8
 	case wire.FindCoordinator:
-		return r.version >= 4
+		return r.Version >= 4
 	}
 	return false
 }
@@ -81,34 +82,18 @@ func (in *injector) codesOf(req kmsg.Request, rules []*Rule) protocol.ResourceEr
 
 // leftBy is what rules that fail parts leave of a request, nil for nothing. An incremental Fetch stays whole, since it is also about partitions of its
 // session that it doesn't name.
-func (in *injector) leftBy(r *request, failing []*Rule) kmsg.Request {
-	if f, ok := r.body.(*kmsg.FetchRequest); ok && f.SessionEpoch > 0 {
+func (in *injector) leftBy(r *transport.Request, failing []*Rule) kmsg.Request {
+	if f, ok := r.Body.(*kmsg.FetchRequest); ok && f.SessionEpoch > 0 {
 		if last := failing[len(failing)-1]; last.Topic == "" && last.Partition < 0 {
 			return nil
 		}
-		return r.body
+		return r.Body
 	}
-	codeOf := in.codesOf(r.body, failing)
-	if rest, n := protocol.Filter(r.body, true, func(e *protocol.Resource) bool { return codeOf(e) == wire.None }); n > 0 {
+	codeOf := in.codesOf(r.Body, failing)
+	if rest, n := protocol.Filter(r.Body, true, func(e *protocol.Resource) bool { return codeOf(e) == wire.None }); n > 0 {
 		return rest
 	}
 	return nil
-}
-
-// failedTopic is the error that the test wants for a topic, by name or id; NONE: it is served.
-func (r *request) failedTopic(topic string, id [16]byte) wire.Code {
-	if r.fails == nil {
-		return wire.None
-	}
-	return r.fails(&protocol.Resource{OfTopic: true, Topic: topic, ID: id})
-}
-
-// failedPartition is the same of a partition.
-func (r *request) failedPartition(topic string, id [16]byte, index int32) wire.Code {
-	if r.fails == nil {
-		return wire.None
-	}
-	return r.fails(&protocol.Resource{OfTopic: true, Topic: topic, ID: id, OfPartition: true, Partition: index})
 }
 
 // failsItself tells whether an API's handler puts errors of a part into its answer by itself, since that depends on more than the request names: on what a session
@@ -119,19 +104,19 @@ func failsItself(key wire.Key) bool {
 
 // handlePartly handles a request of which rules fail a part: what they name is taken out, the rest is handled as if it were all, and then the
 // errors are put into the answer at the places that they have in the request. serving tells that fn serves the request, not the test.
-func (in *injector) handlePartly(r *request, fn handler, serving bool, failing []*Rule) (protocol.Response, error) {
+func (in *injector) handlePartly(r *transport.Request, fn transport.Handler, serving bool, failing []*Rule) (protocol.Response, error) {
 	switch {
-	case serving && failsItself(r.key):
-		r.fails = in.codesOf(r.body, failing)
-		return r.run(in.Runner, fn)
-	case r.key == wire.Fetch: // a rule after these answers for the whole of it
-		return r.run(in.Runner, fn)
+	case serving && failsItself(r.Key):
+		r.ResourceError = in.codesOf(r.Body, failing)
+		return r.Guard(in.Runner, fn)
+	case r.Key == wire.Fetch: // a rule after these answers for the whole of it
+		return r.Guard(in.Runner, fn)
 	}
-	codeOf := in.codesOf(r.body, failing)
+	codeOf := in.codesOf(r.Body, failing)
 	var codes []wire.Code // that are answered, in the order of the request
 	rest := *r
 	var left int
-	rest.body, left = protocol.Filter(r.body, true, func(e *protocol.Resource) bool {
+	rest.Body, left = protocol.Filter(r.Body, true, func(e *protocol.Resource) bool {
 		code := codeOf(e)
 		if code != wire.None && !slices.Contains(codes, code) {
 			codes = append(codes, code)
@@ -140,14 +125,14 @@ func (in *injector) handlePartly(r *request, fn handler, serving bool, failing [
 	})
 	switch {
 	case len(codes) == 0: // what the rules named is gone by now
-		return r.run(in.Runner, fn)
+		return r.Guard(in.Runner, fn)
 	case left == 0 && len(codes) == 1:
 		return in.errorForm(r, codes[0]), nil
 	}
-	resp := r.body.ResponseKind()
+	resp := r.Body.ResponseKind()
 	if left > 0 {
-		ans, err := rest.run(in.Runner, fn)
-		r.wait = rest.wait
+		ans, err := rest.Guard(in.Runner, fn)
+		r.Throttle = rest.Throttle
 		if err != nil {
 			return nil, err
 		}
@@ -159,7 +144,7 @@ func (in *injector) handlePartly(r *request, fn handler, serving bool, failing [
 	}
 	for _, code := range codes {
 		failed := *r
-		failed.body, _ = protocol.Filter(r.body, false, func(e *protocol.Resource) bool { return codeOf(e) == code })
+		failed.Body, _ = protocol.Filter(r.Body, false, func(e *protocol.Resource) bool { return codeOf(e) == code })
 		protocol.Merge(resp, in.errorForm(&failed, code).(kmsg.Response), in.errorForm(r, code).(kmsg.Response))
 	}
 	return resp, nil

@@ -6,6 +6,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -51,7 +52,7 @@ func TestFailOfTheWhole(t *testing.T) {
 					r.CoordinatorKey = partGroups[0]
 				}
 			}}, version)
-			r := &request{nodeID: 1, key: e.key, version: version, body: req}
+			r := &transport.Request{NodeID: 1, Key: e.key, Version: version, Body: req}
 			require.Equal(t, onWire(t, req, w.c.Faults.errorForm(r, e.code)), w.raw.ask(req), "%s v%d", e.key, version)
 			require.Equal(t, 1, rule.Acted(), "%s v%d", e.key, version)
 			w.c.Faults.RemoveRule(rule)

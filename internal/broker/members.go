@@ -4,6 +4,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -43,20 +44,20 @@ func memberOf(body kmsg.Request) (k memberKey, ok bool) {
 }
 
 // voice is who speaks in a request of a member.
-func (co *coordinator) voice(r *request) voice {
-	if p, ok := r.peer.(MemberPeer); ok {
+func (co *coordinator) voice(r *transport.Request) voice {
+	if p, ok := r.Peer.(MemberPeer); ok {
 		return p.Member()
 	}
-	last := slot[*speaker](r.session)
-	if *last == nil || (*last).client != r.client {
-		*last = &speaker{conn: r.peer.(*conn), client: r.client, pauser: co.pauser}
+	last := transport.Slot[*speaker](r.Session)
+	if *last == nil || (*last).client != r.ClientID {
+		*last = &speaker{conn: r.Peer.(*transport.Conn), client: r.ClientID, pauser: co.pauser}
 	}
 	return *last
 }
 
 // speaker is a client on a connection. Another may use the same connection, such as that of a proxy, and is not heard for it.
 type speaker struct {
-	conn   *conn
+	conn   *transport.Conn
 	client string
 	pauser Pauser
 }
@@ -66,10 +67,10 @@ func (s *speaker) ClientID() string { return s.client }
 // Alive tells whether the client is connected and its heartbeats come through.
 func (s *speaker) Alive() bool {
 	c := s.conn
-	return c.open() && !c.standing.heartbeat() && !s.pauser.Paused(s.client, c.NodeID(), wire.Heartbeat)
+	return c.IsOpen() && !c.Blocked.Heartbeat() && !s.pauser.Paused(s.client, c.NodeID(), wire.Heartbeat)
 }
 
-func (s *speaker) Acts() bool { return s.Alive() && s.conn.standing.Load() == 0 }
+func (s *speaker) Acts() bool { return s.Alive() && s.conn.Blocked.Load() == 0 }
 
 // heard notes who speaks for the member that a request names. Ids that the group doesn't know are left out: a client may name any number of them,
 // and whoever speaks for one would be kept for as long as the cluster runs. On the loop.
@@ -136,9 +137,9 @@ func (co *coordinator) ClientOf(group, member string) voice {
 }
 
 // MemberConns returns the open connections of all members. It runs on the loop.
-func (co *coordinator) MemberConns() (conns []*conn) {
+func (co *coordinator) MemberConns() (conns []*transport.Conn) {
 	for _, v := range co.voices {
-		if s, ok := v.(*speaker); ok && s.conn.open() {
+		if s, ok := v.(*speaker); ok && s.conn.IsOpen() {
 			conns = append(conns, s.conn)
 		}
 	}

@@ -54,7 +54,7 @@ func (p *producing) verifyTransactions(now int64) error {
 		if codes[i] == wire.None {
 			continue
 		}
-		translated := translateVerification(codes[i], p.r.version)
+		translated := translateVerification(codes[i], p.r.Version)
 		e.refuse(translated, -1)
 		if translated == wire.InvalidTxnState || translated == wire.NotEnoughReplicas { // Kafka explains only these
 			e.resp.ErrorMessage = kmsg.StringPtr(fmt.Sprintf("the transaction coordinator answered %s for the partition", codes[i]))
@@ -69,7 +69,7 @@ func (p *producing) needsCoordinator(e *produceEntry, now int64) bool {
 	if !partitionlog.OfTransaction(e.batch) {
 		return false
 	}
-	if s := e.part.State.Load(); s.Leader != p.r.nodeID {
+	if s := e.part.State.Load(); s.Leader != p.r.NodeID {
 		return false // refused by append, in Kafka's words
 	}
 	e.part.Mu.Lock()
@@ -83,7 +83,7 @@ func (p *producing) needsCoordinator(e *produceEntry, now int64) bool {
 		e.batch = nil
 		return false
 	}
-	token, needed := e.part.Log.BeginVerification(now, e.batch, p.r.version)
+	token, needed := e.part.Log.BeginVerification(now, e.batch, p.r.Version)
 	e.part.Mu.Unlock()
 	if needed {
 		e.verification = token
@@ -92,7 +92,7 @@ func (p *producing) needsCoordinator(e *produceEntry, now int64) bool {
 }
 
 // adds: from v12 on the broker puts the partitions into the transaction itself.
-func (p *producing) adds() bool { return p.r.version >= 12 }
+func (p *producing) adds() bool { return p.r.Version >= 12 }
 
 // askCoordinator puts one question about all partitions, and gives the code of each. To v12 and up CONCURRENT_TRANSACTIONS is waited out for a moment: the end of the
 // producer's last transaction may still be under way.
@@ -101,7 +101,7 @@ func (p *producing) askCoordinator(producer transactions.Producer, entries []*pr
 	for i, e := range entries {
 		tps[i] = transactions.TopicPartition{Topic: e.part.Topic, Partition: e.part.Index}
 	}
-	v := p.h.Meta.Values(p.r.nodeID)
+	v := p.h.Meta.Values(p.r.NodeID)
 	until := time.Now().Add(v.Duration("add.partitions.to.txn.retry.backoff.max.ms"))
 	for {
 		codes, err := eventloop.Call(p.h.Loop, func() []wire.Code {
@@ -110,7 +110,7 @@ func (p *producing) askCoordinator(producer transactions.Producer, entries []*pr
 		if err != nil || codes[0] != wire.ConcurrentTransactions || !p.adds() || !time.Now().Before(until) {
 			return codes, err
 		}
-		if err := p.r.sleep(v.Duration("add.partitions.to.txn.retry.backoff.ms")); err != nil {
+		if err := p.r.Sleep(v.Duration("add.partitions.to.txn.retry.backoff.ms")); err != nil {
 			return codes, err
 		}
 	}

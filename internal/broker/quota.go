@@ -6,6 +6,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -25,7 +26,7 @@ func newQuotas(e eventloop.Env, st *metadata.Store) *quotaManager {
 }
 
 // Enforce is the stage that applies byte-rate quotas to Produce and Fetch.
-func (qm *quotaManager) Enforce(r *request, next handler) (protocol.Response, error) {
+func (qm *quotaManager) Enforce(r *transport.Request, next transport.Handler) (protocol.Response, error) {
 	if qm.Active() {
 		qm.clampFetch(r)
 	}
@@ -34,7 +35,7 @@ func (qm *quotaManager) Enforce(r *request, next handler) (protocol.Response, er
 		return nil, err
 	}
 	resp, wait := qm.throttled(r, resp)
-	r.wait = max(r.wait, wait)
+	r.Throttle = max(r.Throttle, wait)
 	return resp, nil
 }
 
@@ -45,7 +46,7 @@ func (qm *quotaManager) Active() bool { return qm.quotaTable.Load() != nil }
 type fetchSizer struct{ wire.FetchEncoder }
 
 // quotaRoutes lists the APIs that this package serves.
-var quotaRoutes = routes[*quotaManager]{
+var quotaRoutes = transport.Routes[*quotaManager]{
 	wire.DescribeClientQuotas: (*quotaManager).describeClientQuotas,
 	wire.AlterClientQuotas:    (*quotaManager).alterClientQuotas,
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -135,7 +136,7 @@ func randomRequests(t *testing.T, seed uint64, each int, rules []*Rule) {
 				nc := dial(t, c)
 				_, err := nc.Write(rawFormatter.AppendRequest(nil, req, 1))
 				require.NoError(t, err)
-				if !mayWait(key) {
+				if !transport.MayWait(key) {
 					requireAnsweredOrClosed(t, nc, "%s v%d, seed %d: %+v", key, version, seed, req)
 				}
 				nc.Close()

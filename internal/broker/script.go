@@ -11,6 +11,7 @@ import (
 	"github.com/fakekafka/fakekafka/assignors"
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
@@ -65,7 +66,7 @@ type Script struct {
 	leaving bool // its LeaveGroup is under way
 	refuses bool // doesn't give up what it is told to revoke
 
-	standing standing
+	standing transport.BlockedRequest
 	flying   bool          // a request of the autopilot has no answer yet
 	late     kmsg.Response // an answer that came while it was paused or silent
 	news     bool          // something may have changed: a heartbeat would tell
@@ -79,7 +80,7 @@ type Script struct {
 type scripts struct {
 	scriptDeps
 	faults Faults
-	handle handler
+	handle transport.Handler
 
 	byGroup map[string][]*Script
 	ready   []*Script
@@ -267,7 +268,7 @@ func (s *Script) ClientID() string { return s.spec.Client }
 
 // Alive tells whether the member can be heard.
 func (s *Script) Alive() bool {
-	return s.phase != scriptGone && !s.silent && !s.standing.heartbeat() && !s.paused(wire.Heartbeat)
+	return s.phase != scriptGone && !s.silent && !s.standing.Heartbeat() && !s.paused(wire.Heartbeat)
 }
 
 // Acts is false for one that has nothing under way: it has done already what it will do by itself.
@@ -314,10 +315,10 @@ func (s *Script) send(req kmsg.Request) {
 	s.flying = true
 	r := s.request(req)
 	if s.driver.faults.MayApply(r) {
-		s.driver.flights.takeOff(r.peer.(*flight))
+		s.driver.flights.takeOff(r.Peer.(*flight))
 		return
 	}
-	r.record()
+	r.Record()
 	s.driver.Groups.Submit(r, s.group, s.hear)
 }
 
@@ -325,14 +326,14 @@ func (s *Script) send(req kmsg.Request) {
 var loopback = &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)}
 
 // request wraps req as if a client had sent it.
-func (s *Script) request(req kmsg.Request) *request {
-	r := &request{
-		key: wire.Key(req.Key()), version: req.GetVersion(), client: s.spec.Client, nodeID: s.node(),
-		principal: Anonymous, body: req,
-		session: &session{host: "/127.0.0.1", remoteAddr: loopback, requests: s.driver.Journal.SharedLog(), standing: &s.standing},
+func (s *Script) request(req kmsg.Request) *transport.Request {
+	r := &transport.Request{
+		Key: wire.Key(req.Key()), Version: req.GetVersion(), ClientID: s.spec.Client, NodeID: s.node(),
+		Principal: transport.Anonymous, Body: req,
+		Session: &transport.Session{Host: "/127.0.0.1", RemoteAddr: loopback, Requests: s.driver.Journal.SharedLog(), Blocked: &s.standing},
 	}
-	r.session.active.Store(time.Now().UnixNano())
-	r.peer = &flight{s: s, r: r}
+	r.Session.Active.Store(time.Now().UnixNano())
+	r.Peer = &flight{s: s, r: r}
 	return r
 }
 

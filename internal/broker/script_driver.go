@@ -6,6 +6,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
@@ -22,7 +23,7 @@ type scriptDeps struct {
 
 // Faults is the part of fault injection that scripted members consult on the loop.
 type Faults interface {
-	MayApply(*request) bool
+	MayApply(*transport.Request) bool
 	Paused(client string, broker int32, key wire.Key) bool
 }
 
@@ -30,7 +31,7 @@ type Faults interface {
 func newScripts(d scriptDeps) *scripts { return &scripts{scriptDeps: d} }
 
 // Attach sets the faults, and the handler for requests that cannot run on the loop.
-func (dr *scripts) Attach(f Faults, h handler) { dr.faults, dr.handle = f, h }
+func (dr *scripts) Attach(f Faults, h transport.Handler) { dr.faults, dr.handle = f, h }
 
 // InFlight describes the requests that have no response yet. It runs on the loop.
 func (dr *scripts) InFlight() (busy []string) {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -88,7 +89,7 @@ func (s *Script) Ask(done <-chan struct{}, req kmsg.Request) (kmsg.Response, err
 	if s == nil {
 		return nil, errNoScript
 	}
-	var r *request
+	var r *transport.Request
 	var err error
 	if !s.driver.Loop.Do(func() {
 		s.fill(req)
@@ -103,11 +104,11 @@ func (s *Script) Ask(done <-chan struct{}, req kmsg.Request) (kmsg.Response, err
 	if err != nil {
 		return nil, err
 	}
-	if !s.driver.Served(r.key) {
-		return nil, fmt.Errorf("%s is not served here", r.key)
+	if !s.driver.Served(r.Key) {
+		return nil, fmt.Errorf("%s is not served here", r.Key)
 	}
-	if !wire.Accepted(r.key, r.version) {
-		return nil, fmt.Errorf("%w; set the request's Version to one of these", &wire.UnsupportedError{Key: r.key, Version: r.version})
+	if !wire.Accepted(r.Key, r.Version) {
+		return nil, fmt.Errorf("%w; set the request's Version to one of these", &wire.UnsupportedError{Key: r.Key, Version: r.Version})
 	}
 	type result struct {
 		ans protocol.Response
@@ -127,7 +128,7 @@ func (s *Script) Ask(done <-chan struct{}, req kmsg.Request) (kmsg.Response, err
 		}
 		resp, ok := res.ans.(kmsg.Response)
 		if !ok {
-			return nil, fmt.Errorf("%s has an answer that a scripted member can't read", r.key)
+			return nil, fmt.Errorf("%s has an answer that a scripted member can't read", r.Key)
 		}
 		if s.spec.ByHand {
 			return resp, s.Do(func(s *Script) { s.take(resp) })
@@ -135,7 +136,7 @@ func (s *Script) Ask(done <-chan struct{}, req kmsg.Request) (kmsg.Response, err
 		s.driver.AwaitIdle() // others may have something to do now
 		return resp, nil
 	case <-done:
-		return nil, fmt.Errorf("%s of %q for group %q was not answered in time: is it paused, or does it stand at a hold?", r.key, s.spec.Client, s.group)
+		return nil, fmt.Errorf("%s of %q for group %q was not answered in time: is it paused, or does it stand at a hold?", r.Key, s.spec.Client, s.group)
 	}
 }
 

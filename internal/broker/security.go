@@ -3,6 +3,7 @@ package broker
 import (
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -19,19 +20,19 @@ func newSecurity(e eventloop.Env) *securityManager {
 
 // Authenticate is the stage that sets the request's principal. All listeners are plaintext, so
 // every client is anonymous.
-func (sm *securityManager) Authenticate(r *request, next handler) (protocol.Response, error) {
-	r.principal = Anonymous
+func (sm *securityManager) Authenticate(r *transport.Request, next transport.Handler) (protocol.Response, error) {
+	r.Principal = transport.Anonymous
 	return next(r)
 }
 
 // Authorize is the stage that checks the principal's access. Without an authorizer, Kafka allows
 // every request.
-func (sm *securityManager) Authorize(r *request, next handler) (protocol.Response, error) {
+func (sm *securityManager) Authorize(r *transport.Request, next transport.Handler) (protocol.Response, error) {
 	return next(r)
 }
 
 // securityRoutes lists the APIs that this package serves.
-var securityRoutes = routes[*securityManager]{
+var securityRoutes = transport.Routes[*securityManager]{
 	wire.SASLHandshake:                (*securityManager).saslHandshake,
 	wire.DescribeACLs:                 (*securityManager).withoutAuthorizer,
 	wire.CreateACLs:                   (*securityManager).withoutAuthorizer,

@@ -51,8 +51,8 @@ func TestHostileClients(t *testing.T) {
 	close(over)
 	within(t, "the hostile clients' end", wg.Wait)
 	for _, n := range c.Servers.All() {
-		if !n.running() {
-			require.NoError(t, c.StartBroker(n.id))
+		if !n.Running() {
+			require.NoError(t, c.StartBroker(n.ID))
 		}
 	}
 	sane(t, c, time.Now())

@@ -7,15 +7,14 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
-	"syscall"
 	"time"
 
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/display"
-	"github.com/fakekafka/fakekafka/internal/memnet"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -115,7 +114,7 @@ type pauses struct {
 }
 
 // find is the gate at which a request has to wait, nil for none.
-func (ps *pauses) find(r *request) *Gate { return ps.at(r.client, r.nodeID, r.key) }
+func (ps *pauses) find(r *transport.Request) *Gate { return ps.at(r.ClientID, r.NodeID, r.Key) }
 
 func (ps *pauses) at(client string, broker int32, key wire.Key) *Gate {
 	if ps.count.Load() == 0 {
@@ -211,8 +210,8 @@ func (in *injector) Disturbances() (all []string) {
 		return nil
 	}
 	for _, n := range in.Servers.All() {
-		if !n.running() {
-			all = append(all, fmt.Sprintf("broker %d doesn't run", n.id))
+		if !n.Running() {
+			all = append(all, fmt.Sprintf("broker %d doesn't run", n.ID))
 		}
 	}
 	for _, name := range in.pauses.names() {
@@ -252,7 +251,7 @@ func (in *injector) warnOfStranger(p *pause) {
 // Isolate cuts clients off from a broker, as a network does that loses every packet: what they send there gets no answer, and their
 // connections stay. Without clients it cuts off all.
 func (in *injector) Isolate(broker int32, clients ...string) error {
-	if _, err := in.Servers.needNode(broker); err != nil {
+	if _, err := in.Servers.Find(broker); err != nil {
 		return err
 	}
 	if len(clients) == 0 {
@@ -273,7 +272,7 @@ func (in *injector) Isolate(broker int32, clients ...string) error {
 
 // Heal ends what Isolate did at a broker.
 func (in *injector) Heal(broker int32) error {
-	if _, err := in.Servers.needNode(broker); err != nil {
+	if _, err := in.Servers.Find(broker); err != nil {
 		return err
 	}
 	if !in.goOn(func(p *pause) bool { return p.broker == broker }) {
@@ -283,56 +282,14 @@ func (in *injector) Heal(broker int32) error {
 }
 
 // atPause waits while the request's client is paused.
-func (in *injector) atPause(r *request) error {
+func (in *injector) atPause(r *transport.Request) error {
 	for {
 		g := in.pauses.find(r)
 		if g == nil {
 			return nil
 		}
-		if err := g.wait(r, unhandled); err != nil {
+		if err := g.wait(r, transport.DropRequest); err != nil {
 			return err
 		}
 	}
-}
-
-// DropConnections cuts all connections of a client id and answers how many there were.
-func (ns *nodeSet) DropConnections(client string) int {
-	n := 0
-	for _, node := range ns.nodes {
-		for _, cn := range node.connections() {
-			if cn.clientID() == client {
-				cn.shut("cut by the test (DropConnections)")
-				n++
-			}
-		}
-	}
-	return n
-}
-
-func (c *conn) open() bool {
-	select {
-	case <-c.done:
-		return false
-	default:
-		return true
-	}
-}
-
-// closedByPeer tells whether the client has closed the connection and all that it sent is read.
-func (c *conn) closedByPeer() bool {
-	switch nc := c.nc.(type) {
-	case *memnet.Conn:
-		return nc.Ended()
-	case syscall.Conn:
-		return endOfInput(nc)
-	}
-	return false
-}
-
-// standing is the request that stands at a gate: its API's key + 1, 0 for none.
-type standing struct{ atomic.Int32 }
-
-func (s *standing) heartbeat() bool {
-	k := wire.Key(s.Load() - 1)
-	return k == wire.Heartbeat || k == wire.ConsumerGroupHeartbeat
 }

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/config"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
@@ -54,16 +55,16 @@ const maxTelemetryInstances = 16384
 var telemetryCompressions = []int8{4, 3, 1, 2}
 
 // instance is a client's entry, made on first sight, with the subscription that is in force now.
-func (h *adminHandler) instance(r *request, id [16]byte) *telemetryInstance {
+func (h *adminHandler) instance(r *transport.Request, id [16]byte) *telemetryInstance {
 	t := &h.telemetry
-	k := telemetryKey{r.nodeID, id}
+	k := telemetryKey{r.NodeID, id}
 	i, s := t.instances[k], h.subscriptionOf(r, id)
 	if i == nil || i.revision != t.revision { // a change of any subscription makes a broker forget all it knows of the client
 		if len(t.instances) >= maxTelemetryInstances {
 			t.forgetOldest()
 		}
 		i = &telemetryInstance{revision: t.revision}
-		h.forgetOnClose(r.session, k)
+		h.forgetOnClose(r.Session, k)
 		if t.instances == nil {
 			t.instances = map[telemetryKey]*telemetryInstance{}
 		}
@@ -149,10 +150,10 @@ func (i *telemetryInstance) mayPush(now time.Time, terminating bool, subscriptio
 const longestTelemetryInterval = 300 * time.Second
 
 // subscriptionOf joins the subscriptions that match the client: all their metrics, at the shortest interval. On the loop.
-func (h *adminHandler) subscriptionOf(r *request, id [16]byte) subscription {
+func (h *adminHandler) subscriptionOf(r *transport.Request, id [16]byte) subscription {
 	s := subscription{interval: longestTelemetryInterval}
 	for _, name := range h.Meta.Configs.ClientMetricsSubscriptions() {
-		entries, err := h.Meta.Configs.Describe(r.nodeID, config.ClientMetricsResource, name, nil, h.Meta.HasTopic)
+		entries, err := h.Meta.Configs.Describe(r.NodeID, config.ClientMetricsResource, name, nil, h.Meta.HasTopic)
 		if err != nil {
 			continue
 		}
@@ -181,16 +182,16 @@ func (h *adminHandler) subscriptionOf(r *request, id [16]byte) subscription {
 }
 
 // matchesAll tells whether the client fits all selectors, each name=regular expression over the whole value.
-func matchesAll(r *request, id [16]byte, selectors []string) bool {
-	host, port, err := net.SplitHostPort(r.session.remoteAddr.String())
+func matchesAll(r *transport.Request, id [16]byte, selectors []string) bool {
+	host, port, err := net.SplitHostPort(r.Session.RemoteAddr.String())
 	if err != nil {
-		host = r.session.remoteAddr.String()
+		host = r.Session.RemoteAddr.String()
 	}
 	client := map[string]string{
 		"client_instance_id":      base64.RawURLEncoding.EncodeToString(id[:]),
-		"client_id":               r.client,
-		"client_software_name":    r.session.software,
-		"client_software_version": r.session.softwareVersion,
+		"client_id":               r.ClientID,
+		"client_software_name":    r.Session.Software,
+		"client_software_version": r.Session.SoftwareVersion,
 		"client_source_address":   host,
 		"client_source_port":      port,
 	}
@@ -206,8 +207,8 @@ func matchesAll(r *request, id [16]byte, selectors []string) bool {
 
 // forgetOnClose removes an instance when its connection closes. As in Kafka, this applies only to
 // the last instance that a connection has introduced.
-func (h *adminHandler) forgetOnClose(s *session, k telemetryKey) {
-	last := slot[*telemetryKey](s)
+func (h *adminHandler) forgetOnClose(s *transport.Session, k telemetryKey) {
+	last := transport.Slot[*telemetryKey](s)
 	if *last == nil {
 		s.OnClose(func() { h.Loop.Post(func() { delete(h.telemetry.instances, **last) }) })
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -144,12 +145,12 @@ func throttleTime(observed, limit float64, window time.Duration) time.Duration {
 }
 
 // countBytes counts bytes for the client of a request and answers how long it is to be throttled.
-func (qm *quotaManager) countBytes(r *request, quota string, n int) time.Duration {
+func (qm *quotaManager) countBytes(r *transport.Request, quota string, n int) time.Duration {
 	t := qm.quotaTable.Load()
 	if t == nil {
 		return 0
 	}
-	limit, key, ok := t.limit(r.nodeID, quota, anonymous, r.client)
+	limit, key, ok := t.limit(r.NodeID, quota, anonymous, r.ClientID)
 	if !ok {
 		return 0
 	}
@@ -233,14 +234,14 @@ func (th *throttles) forget(now time.Time) {
 }
 
 // clampFetch lets a Fetch ask for no more than what its quota allows in a window: a larger answer could never be sent.
-func (qm *quotaManager) clampFetch(r *request) {
-	req, ok := r.body.(*kmsg.FetchRequest)
+func (qm *quotaManager) clampFetch(r *transport.Request) {
+	req, ok := r.Body.(*kmsg.FetchRequest)
 	t := qm.quotaTable.Load()
 	if !ok || t == nil {
 		return
 	}
-	if limit, _, ok := t.limit(r.nodeID, "consumer_byte_rate", anonymous, r.client); ok {
-		v := qm.Meta.Values(r.nodeID)
+	if limit, _, ok := t.limit(r.NodeID, "consumer_byte_rate", anonymous, r.ClientID); ok {
+		v := qm.Meta.Values(r.NodeID)
 		most := limit * float64(v.Int("quota.window.num")-1) * v.Duration("quota.window.size.seconds").Seconds()
 		if math.IsNaN(most) {
 			most = 0 // Java's number for it
@@ -250,32 +251,34 @@ func (qm *quotaManager) clampFetch(r *request) {
 }
 
 // throttled sets the throttle time of an answer to a Produce or Fetch, and takes the records out of a Fetch that is over its quota.
-func (qm *quotaManager) throttled(r *request, a protocol.Response) (protocol.Response, time.Duration) {
+func (qm *quotaManager) throttled(r *transport.Request, a protocol.Response) (protocol.Response, time.Duration) {
 	if qm.quotaTable.Load() == nil {
 		return a, 0
 	}
 	var wait time.Duration
 	switch resp := a.(type) {
 	case *kmsg.ProduceResponse:
-		wait = qm.countBytes(r, "producer_byte_rate", len(r.frame))
+		wait = qm.countBytes(r, "producer_byte_rate", len(r.Frame))
 		resp.ThrottleMillis = max(resp.ThrottleMillis, int32(wait.Milliseconds()))
 	case *wire.FetchResponse:
-		size := slot[fetchSizer](r.session).QuotaSize(r.version, resp)
+		size := transport.Slot[fetchSizer](r.Session).QuotaSize(r.Version, resp)
 		if wait = qm.countBytes(r, "consumer_byte_rate", size); wait > 0 {
 			resp.Topics, resp.NodeEndpoints = nil, nil
 			resp.ThrottleMillis = max(resp.ThrottleMillis, int32(wait.Milliseconds()))
 			qm.uncountBytes(r, "consumer_byte_rate", size)
 		}
 	case nil:
-		if r.key == wire.Produce {
-			wait = qm.countBytes(r, "producer_byte_rate", len(r.frame))
+		if r.Key == wire.Produce {
+			wait = qm.countBytes(r, "producer_byte_rate", len(r.Frame))
 		}
 	}
 	return a, wait
 }
 
 // uncountBytes takes back bytes that weren't sent after all.
-func (qm *quotaManager) uncountBytes(r *request, quota string, n int) { qm.countBytes(r, quota, -n) }
+func (qm *quotaManager) uncountBytes(r *transport.Request, quota string, n int) {
+	qm.countBytes(r, quota, -n)
+}
 
 // bucket holds tokens for changes of the cluster: partitions that are created and deleted (KIP-599). It fills at the quota's rate
 // up to what a whole window allows, and may go below zero once.
@@ -295,7 +298,7 @@ func (b *bucket) refill(now time.Time, limit, burst float64) {
 
 // mutations counts the changes that one request makes against controller_mutation_rate. Its zero value counts nothing.
 type mutations struct {
-	r      *request
+	r      *transport.Request
 	limit  float64
 	burst  float64
 	bucket *bucket
@@ -306,16 +309,16 @@ type mutations struct {
 }
 
 // mutations begins to count a request's changes. strictFrom is the version from which its API knows the error. On the loop.
-func (qm *quotaManager) mutations(r *request, strictFrom int16) *mutations {
+func (qm *quotaManager) mutations(r *transport.Request, strictFrom int16) *mutations {
 	t := qm.quotaTable.Load()
 	if t == nil {
 		return &mutations{}
 	}
-	limit, key, ok := t.limit(0, "controller_mutation_rate", anonymous, r.client)
+	limit, key, ok := t.limit(0, "controller_mutation_rate", anonymous, r.ClientID)
 	if !ok {
 		return &mutations{}
 	}
-	v := qm.Meta.Values(r.nodeID)
+	v := qm.Meta.Values(r.NodeID)
 	th := &qm.throttles
 	th.mu.Lock()
 	defer th.mu.Unlock()
@@ -326,7 +329,7 @@ func (qm *quotaManager) mutations(r *request, strictFrom int16) *mutations {
 		th.buckets[key] = b
 	}
 	window := v.Duration("controller.quota.window.size.seconds").Seconds() * float64(v.Int("controller.quota.window.num"))
-	return &mutations{r: r, limit: limit, burst: limit * window, bucket: b, strict: r.version >= strictFrom}
+	return &mutations{r: r, limit: limit, burst: limit * window, bucket: b, strict: r.Version >= strictFrom}
 }
 
 // take counts n changes.
@@ -356,5 +359,5 @@ func (m *mutations) end(resp kmsg.Response) {
 	if s, ok := resp.(kmsg.SetThrottleResponse); ok {
 		s.SetThrottle(int32(min(wait.Milliseconds(), math.MaxInt32)))
 	}
-	m.r.wait = wait
+	m.r.Throttle = wait
 }

@@ -52,8 +52,8 @@ func (c *Cluster) ClientTraces() []*ClientTrace {
 		seen[n] = true
 	}
 	for _, n := range c.Servers.All() {
-		for _, cn := range n.connections() {
-			if t := traces[display.Bounded(cn.clientID())]; t != nil {
+		for _, cn := range n.Connections() {
+			if t := traces[display.Bounded(cn.ClientID())]; t != nil {
 				t.Connected = true
 			}
 		}

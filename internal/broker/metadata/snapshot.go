@@ -35,7 +35,7 @@ type Topic struct {
 type Broker struct {
 	ID   int32
 	Host string
-	// Everywhere: it listens on all addresses and no host was advertised, so that each client is told the one by which it came: see request.brokerHost.
+	// Everywhere: it listens on all addresses and no host was advertised, so that each client is told the one by which it came: see request.BrokerHost.
 	Everywhere bool
 	Port       int32
 	Rack       string // "": none

@@ -1,4 +1,4 @@
-package broker
+package transport
 
 import (
 	"errors"
@@ -12,12 +12,12 @@ import (
 
 // flushableNetwork is a network whose listeners are flushableListeners.
 type flushableNetwork struct {
-	network
+	Network
 	changed func()
 }
 
 func (n flushableNetwork) Listen(addr string) (net.Listener, error) {
-	l, err := n.network.Listen(addr)
+	l, err := n.Network.Listen(addr)
 	if err != nil {
 		return nil, err
 	}
@@ -73,7 +73,7 @@ func (l *flushableListener) flush() (done func() bool) {
 
 // flushBacklog returns a function that reports whether the node has accepted the connections
 // dialed so far, or cannot accept any more.
-func (n *node) flushBacklog() (done func() bool) {
+func (n *Server) flushBacklog() (done func() bool) {
 	n.mu.Lock()
 	l, ok := n.listener.(*flushableListener)
 	n.mu.Unlock()
@@ -82,6 +82,6 @@ func (n *node) flushBacklog() (done func() bool) {
 	}
 	flushed := l.flush()
 	return func() bool {
-		return flushed() || !n.running() || n.count() >= n.set.Meta.BrokerConfig(n.id).MaxConnections
+		return flushed() || !n.Running() || n.Count() >= n.set.Meta.BrokerConfig(n.ID).MaxConnections
 	}
 }

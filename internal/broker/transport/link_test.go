@@ -1,4 +1,4 @@
-package broker
+package transport
 
 import (
 	"testing"
@@ -9,12 +9,12 @@ import (
 // What travels on a connection is bounded, but one answer alone always has room.
 func TestUnderwayIsBounded(t *testing.T) {
 	t.Parallel()
-	u := &underway{wake: make(chan struct{}, 1), room: make(chan struct{}, 1)}
-	large := delayed{b: make([]byte, mostUnderway+1)}
+	u := &sendQueue{wake: make(chan struct{}, 1), room: make(chan struct{}, 1)}
+	large := delayedResponse{b: make([]byte, maxQueuedBytes+1)}
 	require.True(t, u.put(large), "alone")
-	require.False(t, u.put(delayed{b: []byte{1}}))
+	require.False(t, u.put(delayedResponse{b: []byte{1}}))
 	u.written(large)
 	<-u.room
-	require.True(t, u.put(delayed{b: []byte{1}}))
+	require.True(t, u.put(delayedResponse{b: []byte{1}}))
 	require.False(t, u.put(large))
 }

@@ -1,4 +1,4 @@
-package broker
+package transport
 
 import (
 	"fmt"
@@ -11,10 +11,10 @@ import (
 
 // StillConnected names the clients that are connected: client id and address, sorted. One that has just closed its socket is given until
 // patience to be noticed, and is not named.
-func (ns *nodeSet) StillConnected(patience time.Duration) []string {
-	var conns []*conn
+func (ns *Servers) StillConnected(patience time.Duration) []string {
+	var conns []*Conn
 	for _, n := range ns.nodes {
-		conns = append(conns, n.connections()...)
+		conns = append(conns, n.Connections()...)
 	}
 	if len(conns) == 0 {
 		return nil
@@ -30,8 +30,8 @@ func (ns *nodeSet) StillConnected(patience time.Duration) []string {
 		select {
 		case <-cn.done:
 		case <-limit:
-			if cn.open() && !cn.abandoned() {
-				left = append(left, fmt.Sprintf("%q (%s)", cn.clientID(), cn.nc.RemoteAddr()))
+			if cn.IsOpen() && !cn.abandoned() {
+				left = append(left, fmt.Sprintf("%q (%s)", cn.ClientID(), cn.nc.RemoteAddr()))
 			}
 		}
 	}
@@ -39,13 +39,13 @@ func (ns *nodeSet) StillConnected(patience time.Duration) []string {
 	return left
 }
 
-// abandoned tells whether the client has closed the connection, even where its reader can't know: it stands behind a fetch that waits, for fetch.max.wait.ms,
+// abandoned reports whether the client has closed the connection, even where its reader can't know: it stands behind a fetch that waits, for fetch.max.wait.ms,
 // and requests that the client sent before it closed may wait behind that one.
-func (c *conn) abandoned() bool {
+func (c *Conn) abandoned() bool {
 	if mem, ok := c.nc.(*memnet.Conn); ok {
 		return mem.PeerClosed()
 	}
-	if c.closedByPeer() {
+	if c.ClosedByPeer() {
 		return true
 	}
 	sc, socket := c.nc.(syscall.Conn)

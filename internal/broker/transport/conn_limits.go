@@ -1,4 +1,4 @@
-package broker
+package transport
 
 import (
 	"fmt"
@@ -15,13 +15,13 @@ import (
 // with a fetch that waits, and those whose client doesn't read.
 //
 // It is a timer and not a goroutine, so that an idle broker costs none; it ends when the broker is stopped.
-func (n *node) closeIdle(idle time.Duration, l net.Listener) {
+func (n *Server) closeIdle(idle time.Duration, l net.Listener) {
 	now := time.Now()
 	next := now.Add(idle)
 	n.mu.Lock()
-	var cut []*conn
+	var cut []*Conn
 	for _, c := range n.sortedConns() {
-		if at := time.Unix(0, c.active.Load()).Add(idle).Add(-time.Duration(c.skipped.Load())); !at.After(now) {
+		if at := time.Unix(0, c.Active.Load()).Add(idle).Add(-time.Duration(c.skipped.Load())); !at.After(now) {
 			cut = append(cut, c)
 		} else if at.Before(next) {
 			next = at
@@ -32,23 +32,23 @@ func (n *node) closeIdle(idle time.Duration, l net.Listener) {
 	}
 	n.mu.Unlock()
 	for _, c := range cut {
-		c.shut(fmt.Sprintf("idle for %s (connections.max.idle.ms)", idle))
+		c.Close(fmt.Sprintf("idle for %s (connections.max.idle.ms)", idle))
 	}
 }
 
 // closeIdleNow runs closeIdle ahead of its timer, if there is one.
-func (n *node) closeIdleNow() {
+func (n *Server) closeIdleNow() {
 	n.mu.Lock()
 	l, watching := n.listener, n.idle != nil
 	n.mu.Unlock()
 	if watching {
-		n.closeIdle(n.set.Meta.BrokerConfig(n.id).ConnectionsMaxIdle, l)
+		n.closeIdle(n.set.Meta.BrokerConfig(n.ID).ConnectionsMaxIdle, l)
 	}
 }
 
 // watchIdle begins to look for idle connections, if nobody does yet. With n.mu held.
-func (n *node) watchIdle(l net.Listener) {
-	idle := n.set.Meta.BrokerConfig(n.id).ConnectionsMaxIdle
+func (n *Server) watchIdle(l net.Listener) {
+	idle := n.set.Meta.BrokerConfig(n.ID).ConnectionsMaxIdle
 	if n.idle != nil || idle < 0 {
 		return
 	}
@@ -57,16 +57,16 @@ func (n *node) watchIdle(l net.Listener) {
 	})
 }
 
-// admit applies the limits of connections. One above max.connections.per.ip is refused; one above max.connections waits until another
+// admit applies the limits of connections. One above max.connections.per.ip is rejected; one above max.connections waits until another
 // ends, and all who come after it.
-func (n *node) admit(nc net.Conn, host string, stopped <-chan struct{}) bool {
-	d := n.set.Meta.BrokerConfig(n.id)
+func (n *Server) admit(nc net.Conn, host string, stopped <-chan struct{}) bool {
+	d := n.set.Meta.BrokerConfig(n.ID)
 	limit := perHost(host, d.MaxConnectionsPerIP, d.PerIPOverrides)
 	if limit < math.MaxInt32 && n.countFrom(host) >= limit { // no limit needs no counting
-		n.set.Log.Warn("connection refused: too many from its address", "broker", n.id, "remote", nc.RemoteAddr().String(), "limit", limit)
+		n.set.Log.Warn("connection refused: too many from its address", "broker", n.ID, "remote", nc.RemoteAddr().String(), "limit", limit)
 		return false
 	}
-	for n.count() >= n.set.Meta.BrokerConfig(n.id).MaxConnections {
+	for n.Count() >= n.set.Meta.BrokerConfig(n.ID).MaxConnections {
 		select {
 		case <-n.freed:
 		case <-stopped:
@@ -93,18 +93,18 @@ func perHost(host string, limit int, overrides string) int {
 	return limit
 }
 
-func (n *node) count() int {
+func (n *Server) Count() int {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	return len(n.conns)
 }
 
-func (n *node) countFrom(host string) int {
+func (n *Server) countFrom(host string) int {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	count := 0
 	for c := range n.conns {
-		if c.host == host {
+		if c.Host == host {
 			count++
 		}
 	}

@@ -1,4 +1,4 @@
-package broker
+package transport
 
 import (
 	"cmp"
@@ -13,31 +13,30 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
-	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 )
 
-// node is one broker of the cluster: a listener and its connections.
-type node struct {
-	set    *nodeSet
-	id     int32
+// Server is one broker of the cluster: a listener and its connections.
+type Server struct {
+	set    *Servers
+	ID     int32
 	listen string // as asked for; after the first start with the port it got, which a restart keeps
 	rack   string
 
 	link link
 
-	killed atomic.Bool // it was stopped without warning, and hasn't come back
+	Killed atomic.Bool // it was stopped without warning, and hasn't come back
 
 	mu       sync.Mutex
 	listener net.Listener  // nil while stopped
 	stopped  chan struct{} // closed by stop, new with each start
-	conns    map[*conn]struct{}
+	conns    map[*Conn]struct{}
 	idle     *time.Timer // looks for idle connections, from the first one on; nil where connections.max.idle.ms says never
 
 	freed chan struct{} // capacity 1: a connection has ended
 }
 
-// start opens the listener and begins to accept.
-func (n *node) start() error {
+// Start opens the listener and begins to accept.
+func (n *Server) Start() error {
 	if err := n.open(); err != nil {
 		return err
 	}
@@ -45,15 +44,15 @@ func (n *node) start() error {
 }
 
 // open opens the listener. Who connects waits until begin.
-func (n *node) open() error {
+func (n *Server) open() error {
 	l, err := n.set.network.Listen(n.listen)
 	if addressInUse(err) {
-		return fmt.Errorf("broker %d can't listen on %s: %w; another program has this port: port 0 takes a free one", n.id, n.listen, err)
+		return fmt.Errorf("broker %d can't listen on %s: %w; another program has this port: port 0 takes a free one", n.ID, n.listen, err)
 	}
 	if err != nil {
-		return fmt.Errorf("broker %d can't listen on %s: %w", n.id, n.listen, err)
+		return fmt.Errorf("broker %d can't listen on %s: %w", n.ID, n.listen, err)
 	}
-	n.set.hooks.Starting(n.id)
+	n.set.hooks.Starting(n.ID)
 	stopped := make(chan struct{})
 	n.mu.Lock()
 	n.listener, n.stopped = l, stopped
@@ -63,28 +62,28 @@ func (n *node) open() error {
 }
 
 // begin lets clients in.
-func (n *node) begin() error {
+func (n *Server) begin() error {
 	n.mu.Lock()
 	l, stopped := n.listener, n.stopped
 	n.mu.Unlock()
 	if l == nil {
-		return fmt.Errorf("broker %d was stopped while it started", n.id)
+		return fmt.Errorf("broker %d was stopped while it started", n.ID)
 	}
 	if !n.set.Runner.Go(func() { n.accept(l, stopped) }) {
-		n.stop("the broker is closing")
+		n.Stop("the broker is closing")
 		return eventloop.ErrClosed
 	}
 	return nil
 }
 
-func (n *node) accept(l net.Listener, stopped chan struct{}) {
+func (n *Server) accept(l net.Listener, stopped chan struct{}) {
 	for {
 		nc, err := l.Accept()
 		if errors.Is(err, net.ErrClosed) {
 			return
 		}
 		if err != nil { // such as too many open files: other connections may end
-			n.set.Log.Warn("a connection can't be accepted", "broker", n.id, "reason", err)
+			n.set.Log.Warn("a connection can't be accepted", "broker", n.ID, "reason", err)
 			if !eventloop.SleepUnless(10*time.Millisecond, stopped) {
 				return
 			}
@@ -95,7 +94,7 @@ func (n *node) accept(l net.Listener, stopped chan struct{}) {
 			nc.Close()
 			continue
 		}
-		if wait := n.set.hooks.Throttle(n.id, host); wait > 0 {
+		if wait := n.set.hooks.Throttle(n.ID, host); wait > 0 {
 			if !n.set.Runner.Go(func() { eventloop.SleepUnless(wait, stopped); nc.Close() }) {
 				nc.Close()
 				return
@@ -116,26 +115,26 @@ func (n *node) accept(l net.Listener, stopped chan struct{}) {
 			return
 		}
 		if !n.set.Runner.Go(c.serve) {
-			c.shut("the broker is closing")
+			c.Close("the broker is closing")
 			return
 		}
 	}
 }
 
-// connections are the open ones in the order in which they were accepted, so that what is done to all of them has the same order in every run.
-func (n *node) connections() []*conn {
+// Connections are the open ones in the order in which they were accepted, so that what is done to all of them has the same order in every run.
+func (n *Server) Connections() []*Conn {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	return n.sortedConns()
 }
 
 // sortedConns is connections with n.mu held.
-func (n *node) sortedConns() []*conn {
-	return slices.SortedFunc(maps.Keys(n.conns), func(a, b *conn) int { return cmp.Compare(a.id, b.id) })
+func (n *Server) sortedConns() []*Conn {
+	return slices.SortedFunc(maps.Keys(n.conns), func(a, b *Conn) int { return cmp.Compare(a.ID, b.ID) })
 }
 
-// stop closes the listener and cuts the connections.
-func (n *node) stop(why string) {
+// Stop closes the listener and cuts the connections.
+func (n *Server) Stop(why string) {
 	n.mu.Lock()
 	l := n.listener
 	n.listener = nil
@@ -152,15 +151,15 @@ func (n *node) stop(why string) {
 		l.Close()
 	}
 	for _, c := range conns {
-		c.shut(why)
+		c.Close(why)
 	}
 }
 
-// addr is where clients reach the node: the advertised host with the listener's port.
-func (n *node) addr() (host string, port int32) {
+// Addr is where clients reach the node: the advertised host with the listener's port.
+func (n *Server) Addr() (host string, port int32) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	host, port, err := splitAddr(n.listen)
+	host, port, err := SplitAddr(n.listen)
 	if err != nil {
 		panic(err) // the listener's own address
 	}
@@ -173,8 +172,8 @@ func (n *node) addr() (host string, port int32) {
 	return host, port
 }
 
-// listeners tells package config where a broker listens, and where clients are told to connect to; "" while it doesn't listen.
-func (ns *nodeSet) listeners(id int32) (listens, advertised string) {
+// Listeners tells package config where a broker listens, and where clients are told to connect to; "" while it doesn't listen.
+func (ns *Servers) Listeners(id int32) (listens, advertised string) {
 	n := ns.nodes[id-1]
 	n.mu.Lock()
 	open := n.listener != nil
@@ -183,33 +182,28 @@ func (ns *nodeSet) listeners(id int32) (listens, advertised string) {
 	if !open {
 		return "", ""
 	}
-	host, port := n.addr()
+	host, port := n.Addr()
 	return listens, net.JoinHostPort(host, strconv.Itoa(int(port)))
 }
 
-// unspecified tells whether a host stands for all addresses of the machine. To a client it is no address: it would connect to itself.
+// unspecified reports whether a host stands for all addresses of the machine. To a client it is no address: it would connect to itself.
 func unspecified(host string) bool {
 	ip := net.ParseIP(host)
 	return ip != nil && ip.IsUnspecified()
 }
 
-// brokerHost is the host by which the client is told to reach a broker. Of one that listens on all addresses that is the address by which the client has reached this
-// broker: another machine is told another one than this one.
-func (r *request) brokerHost(n *metadata.Broker) string {
-	if n.Everywhere {
-		if a, ok := r.session.localAddr.(*net.TCPAddr); ok {
-			return a.IP.String()
-		}
-	}
-	return n.Host
-}
-
 // forget removes a closed connection.
-func (n *node) forget(c *conn) {
-	n.set.Journal.CloseLog(c.requests)
+func (n *Server) forget(c *Conn) {
+	n.set.Journal.CloseLog(c.Requests)
 	n.mu.Lock()
 	delete(n.conns, c)
 	n.mu.Unlock()
 	eventloop.Signal(n.freed)
 	n.set.Loop.Notify()
+}
+
+func (n *Server) Running() bool {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return n.listener != nil
 }

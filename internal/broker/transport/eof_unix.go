@@ -1,12 +1,12 @@
 //go:build linux || darwin
 
-package broker
+package transport
 
 import (
 	"syscall"
 )
 
-// endOfInput tells whether the other end has closed a socket, and nothing that it sent is left to read.
+// endOfInput reports whether the other end has closed a socket, and nothing that it sent is left to read.
 func endOfInput(sc syscall.Conn) (ended bool) {
 	raw, err := sc.SyscallConn()
 	if err != nil {

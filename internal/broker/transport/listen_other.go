@@ -1,6 +1,6 @@
 //go:build !linux
 
-package broker
+package transport
 
 // tuneLoopback leaves what connections inherit from a listener as the system has it.
 func tuneLoopback(uintptr) {}

@@ -1,11 +1,11 @@
-package broker
+package transport
 
 import (
 	"encoding/binary"
 	"syscall"
 )
 
-// hungUp tells whether the other end has closed a TCP connection, though what it sent before may still be unread.
+// hungUp reports whether the other end has closed a TCP connection, though what it sent before may still be unread.
 func hungUp(sc syscall.Conn) (closed bool) {
 	raw, err := sc.SyscallConn()
 	if err != nil {

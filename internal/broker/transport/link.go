@@ -1,4 +1,4 @@
-package broker
+package transport
 
 import (
 	"fmt"
@@ -14,7 +14,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
-// link is the network in front of a broker: how long an answer travels, and how many bytes a second go through in each direction. All of it is
+// link is the network in front of a broker: how long a response travels, and how many bytes a second go through in each direction. All of it is
 // real time, since clients live in that.
 type link struct {
 	latency   atomic.Int64 // nanoseconds
@@ -39,9 +39,9 @@ func (p *pacer) take(now time.Time, n int, perSecond int64) time.Duration {
 	return p.free.Sub(now)
 }
 
-// SetLatency makes every answer of a broker arrive later by d; 0 takes it back.
-func (ns *nodeSet) SetLatency(broker int32, d time.Duration) error {
-	n, err := ns.needNode(broker)
+// SetLatency makes every response of a broker arrive later by d; 0 takes it back.
+func (ns *Servers) SetLatency(broker int32, d time.Duration) error {
+	n, err := ns.Find(broker)
 	if err != nil {
 		return err
 	}
@@ -53,8 +53,8 @@ func (ns *nodeSet) SetLatency(broker int32, d time.Duration) error {
 }
 
 // SetBandwidth limits what a broker sends and what it receives, each to so many bytes a second; 0 takes it back.
-func (ns *nodeSet) SetBandwidth(broker int32, perSecond int64) error {
-	n, err := ns.needNode(broker)
+func (ns *Servers) SetBandwidth(broker int32, perSecond int64) error {
+	n, err := ns.Find(broker)
 	if err != nil {
 		return err
 	}
@@ -68,37 +68,37 @@ func (ns *nodeSet) SetBandwidth(broker int32, perSecond int64) error {
 func (l *link) slow() bool { return l.latency.Load() > 0 || l.bandwidth.Load() > 0 }
 
 // received waits until the bytes that were read are through.
-func (c *conn) received(n int) error {
-	perSecond := c.node.link.bandwidth.Load()
+func (c *Conn) received(n int) error {
+	perSecond := c.server.link.bandwidth.Load()
 	if perSecond <= 0 {
 		return nil
 	}
-	if !eventloop.SleepUnless(c.node.link.in.take(time.Now(), n, perSecond), c.done) {
+	if !eventloop.SleepUnless(c.server.link.in.take(time.Now(), n, perSecond), c.done) {
 		return net.ErrClosed
 	}
 	return nil
 }
 
-// underway are the answers of a connection that travel: one goroutine lets them arrive, in order.
-type underway struct {
+// sendQueue are the responses of a connection that travel: one goroutine lets them arrive, in order.
+type sendQueue struct {
 	mu    sync.Mutex
-	queue []delayed
+	queue []delayedResponse
 	bytes int           // of the queue and of what was taken from it and isn't written yet
 	wake  chan struct{} // capacity 1
 	room  chan struct{} // capacity 1: something was written
 }
 
-// mostUnderway is how many bytes of answers may travel on a connection; the next request is handled when there is room. So a client that
+// maxQueuedBytes is how many bytes of responses may travel on a connection; the next request is handled when there is room. So a client that
 // asks and never reads can't make a slow broker hold more than that, as a socket's buffers would see to on a fast one.
-const mostUnderway = 16 << 20
+const maxQueuedBytes = 16 << 20
 
-type delayed struct {
+type delayedResponse struct {
 	b  []byte
 	at time.Time
 }
 
-// send lets an answer travel. What follows on this connection travels behind it, also when the link is fast again.
-func (c *conn) send(a protocol.Response) error {
+// send lets a response travel. What follows on this connection travels behind it, also when the link is fast again.
+func (c *Conn) send(a protocol.Response) error {
 	var b []byte
 	switch a := a.(type) {
 	case nil:
@@ -112,15 +112,15 @@ func (c *conn) send(a protocol.Response) error {
 	default:
 		panic(fmt.Sprintf("broker: an answer of type %T", a))
 	}
-	if c.underway == nil {
-		u := &underway{wake: make(chan struct{}, 1), room: make(chan struct{}, 1)}
-		if !c.node.set.Runner.Go(func() { c.deliver(u) }) {
+	if c.sendQueue == nil {
+		u := &sendQueue{wake: make(chan struct{}, 1), room: make(chan struct{}, 1)}
+		if !c.server.set.Runner.Go(func() { c.deliver(u) }) {
 			return eventloop.ErrClosed
 		}
-		c.underway = u
+		c.sendQueue = u
 	}
-	u := c.underway
-	for !u.put(delayed{b, time.Now().Add(time.Duration(c.node.link.latency.Load()))}) {
+	u := c.sendQueue
+	for !u.put(delayedResponse{b, time.Now().Add(time.Duration(c.server.link.latency.Load()))}) {
 		select {
 		case <-u.room:
 		case <-c.done:
@@ -131,11 +131,11 @@ func (c *conn) send(a protocol.Response) error {
 	return nil
 }
 
-// put lets an answer travel if there is room for it; one alone always has room.
-func (u *underway) put(d delayed) bool {
+// put lets a response travel if there is room for it; one alone always has room.
+func (u *sendQueue) put(d delayedResponse) bool {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	if u.bytes > 0 && u.bytes+len(d.b) > mostUnderway {
+	if u.bytes > 0 && u.bytes+len(d.b) > maxQueuedBytes {
 		return false
 	}
 	u.queue = append(u.queue, d)
@@ -144,14 +144,14 @@ func (u *underway) put(d delayed) bool {
 }
 
 // written makes room.
-func (u *underway) written(d delayed) {
+func (u *sendQueue) written(d delayedResponse) {
 	u.mu.Lock()
 	u.bytes -= len(d.b)
 	u.mu.Unlock()
 	eventloop.Signal(u.room)
 }
 
-func (c *conn) deliver(u *underway) {
+func (c *Conn) deliver(u *sendQueue) {
 	for {
 		u.mu.Lock()
 		list := u.queue
@@ -167,14 +167,14 @@ func (c *conn) deliver(u *underway) {
 		}
 		for _, d := range list {
 			wait := time.Until(d.at)
-			if perSecond := c.node.link.bandwidth.Load(); perSecond > 0 {
-				wait = max(wait, 0) + c.node.link.out.take(time.Now().Add(max(wait, 0)), len(d.b), perSecond)
+			if perSecond := c.server.link.bandwidth.Load(); perSecond > 0 {
+				wait = max(wait, 0) + c.server.link.out.take(time.Now().Add(max(wait, 0)), len(d.b), perSecond)
 			}
 			if wait > 0 && !eventloop.SleepUnless(wait, c.done) {
 				return
 			}
 			if _, err := c.nc.Write(d.b); err != nil {
-				c.shut(err.Error())
+				c.Close(err.Error())
 				return
 			}
 			u.written(d)

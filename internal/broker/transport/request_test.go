@@ -1,4 +1,4 @@
-package broker
+package transport
 
 import (
 	"testing"
@@ -10,18 +10,18 @@ import (
 
 func TestChainRunsStagesInOrder(t *testing.T) {
 	var calls []string
-	step := func(name string) stage {
-		return func(r *request, next handler) (protocol.Response, error) {
+	step := func(name string) Stage {
+		return func(r *Request, next Handler) (protocol.Response, error) {
 			calls = append(calls, name)
-			if r.client == name {
+			if r.ClientID == name {
 				return name, nil
 			}
 			return next(r)
 		}
 	}
-	h := chain([]stage{step("a"), step("b")}, func(*request) (protocol.Response, error) { return "handler", nil })
+	h := Chain([]Stage{step("a"), step("b")}, func(*Request) (protocol.Response, error) { return "handler", nil })
 	for _, responder := range []string{"handler", "a"} {
-		resp, err := h(&request{client: responder})
+		resp, err := h(&Request{ClientID: responder})
 		require.NoError(t, err)
 		require.Equal(t, responder, resp)
 	}
@@ -31,9 +31,9 @@ func TestChainRunsStagesInOrder(t *testing.T) {
 func TestSlotsAreSeparateByTypeAndSession(t *testing.T) {
 	type first int
 	type second int
-	var a, b session
-	*slot[first](&a) = 7
-	require.EqualValues(t, 7, *slot[first](&a))
-	require.Zero(t, *slot[second](&a))
-	require.Zero(t, *slot[first](&b))
+	var a, b Session
+	*Slot[first](&a) = 7
+	require.EqualValues(t, 7, *Slot[first](&a))
+	require.Zero(t, *Slot[second](&a))
+	require.Zero(t, *Slot[first](&b))
 }

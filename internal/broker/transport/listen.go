@@ -1,15 +1,17 @@
-package broker
+package transport
 
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net"
 	"net/netip"
+	"strconv"
 	"syscall"
 )
 
-// network is where brokers listen: TCP, or memory.
-type network interface {
+// Network is where brokers listen: TCP, or memory.
+type Network interface {
 	Listen(addr string) (net.Listener, error)
 }
 
@@ -22,11 +24,11 @@ func addressInUse(err error) bool {
 	return errors.Is(err, syscall.EADDRINUSE) || errors.Is(err, wsaEADDRINUSE)
 }
 
-type tcp struct{}
+type TCP struct{}
 
 // Listen listens with plain TCP: no client of Kafka's speaks more, and trying multipath TCP first costs each start and each connection. So do
 // keep-alives, by four calls of the system: they find peers whose machine is gone, and behind a loopback address there is no other machine.
-func (tcp) Listen(addr string) (net.Listener, error) {
+func (TCP) Listen(addr string) (net.Listener, error) {
 	var lc net.ListenConfig
 	lc.SetMultipathTCP(false)
 	if at, err := netip.ParseAddrPort(addr); err == nil && at.Addr().IsLoopback() {
@@ -34,4 +36,28 @@ func (tcp) Listen(addr string) (net.Listener, error) {
 		lc.Control = func(_, _ string, c syscall.RawConn) error { return c.Control(tuneLoopback) }
 	}
 	return lc.Listen(context.Background(), "tcp", addr)
+}
+
+// hostOf is a client's address in Kafka's notation, "/127.0.0.1".
+func hostOf(a net.Addr) string {
+	if t, ok := a.(*net.TCPAddr); ok && t.Zone == "" {
+		return "/" + t.IP.String()
+	}
+	if host, _, err := net.SplitHostPort(a.String()); err == nil {
+		return "/" + host
+	}
+	return "/" + a.String()
+}
+
+// SplitAddr is host and port of an address such as 127.0.0.1:9092.
+func SplitAddr(addr string) (string, int32, error) {
+	host, port, err := net.SplitHostPort(addr)
+	if err != nil {
+		return "", 0, err
+	}
+	p, err := strconv.ParseUint(port, 10, 16)
+	if err != nil {
+		return "", 0, fmt.Errorf("port %q is not a number from 0 to 65535", port)
+	}
+	return host, int32(p), nil
 }

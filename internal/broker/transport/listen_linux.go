@@ -1,4 +1,4 @@
-package broker
+package transport
 
 import (
 	"syscall"
@@ -7,9 +7,9 @@ import (
 // loopbackWindow is how much a client may send at once from its first byte on: two batches of the size that clients cut them at.
 const loopbackWindow = 2 << 20
 
-// tuneLoopback sets what the connections of a listener on a loopback address inherit from it. A kernel that refuses has its defaults, which work.
+// tuneLoopback sets what the connections of a listener on a loopback address inherit from it. A kernel that rejects has its defaults, which work.
 func tuneLoopback(fd uintptr) {
-	// A congestion control that paces what it sends, such as BBR where that is the system's default, costs a fifth of the CPU of an answer, on a path that
+	// A congestion control that paces what it sends, such as BBR where that is the system's default, costs a fifth of the CPU of a response, on a path that
 	// is never congested. Reno doesn't, and every kernel has it.
 	_ = syscall.SetsockoptString(int(fd), syscall.IPPROTO_TCP, syscall.TCP_CONGESTION, "reno")
 	// A receive window that grows from 64 KiB lets a producer send in small pieces, each of which wakes the reader. To ask for the wanted low-water mark

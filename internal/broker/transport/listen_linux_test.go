@@ -1,4 +1,4 @@
-package broker
+package transport
 
 import (
 	"io"
@@ -15,7 +15,7 @@ import (
 // What is set on a listener on loopback is what its connections have: the room for a client's first batches, and a reader that wakes at the first byte.
 func TestConnectionsInheritTheTuningOfLoopback(t *testing.T) {
 	t.Parallel()
-	l, err := tcp{}.Listen("127.0.0.1:0")
+	l, err := TCP{}.Listen("127.0.0.1:0")
 	require.NoError(t, err)
 	defer l.Close()
 	client, err := net.Dial("tcp", l.Addr().String())

@@ -1,0 +1,66 @@
+package transport
+
+import (
+	"fmt"
+	"sync/atomic"
+	"syscall"
+
+	"github.com/fakekafka/fakekafka/internal/memnet"
+)
+
+// connState is what a connection does at the moment, for who waits until nothing happens any more.
+type connState struct{ atomic.Int32 }
+
+const (
+	stateIdle     int32 = iota
+	stateHandling       // a request
+	stateWaiting        // for something to happen: records, news for a heartbeat
+)
+
+// LongPoll marks the time in which a request only waits for something to happen; the returned function ends it.
+func (c *Conn) LongPoll() func() {
+	c.state.Store(stateWaiting)
+	c.server.set.Loop.Notify()
+	return func() { c.state.Store(stateHandling) }
+}
+
+// Done implements Peer.
+func (c *Conn) Done() <-chan struct{} { return c.done }
+
+// HoldUntil implements Peer.
+func (c *Conn) HoldUntil(released <-chan struct{}) {
+	c.input.holdUntil(released)
+	c.server.set.Loop.Notify()
+}
+
+// Ordered implements Peer. Connections run concurrently.
+func (*Conn) Ordered() bool { return false }
+
+// Park implements Peer.
+func (*Conn) Park() func() { return func() {} }
+
+// Wake implements Peer.
+func (*Conn) Wake() {}
+
+// InFlight describes the requests that are being handled, except long polls.
+func (ns *Servers) InFlight() (busy []string) {
+	for _, n := range ns.nodes {
+		for _, cn := range n.Connections() {
+			if cn.state.Load() == stateHandling {
+				busy = append(busy, fmt.Sprintf("%s of client %q at broker %d is in flight", cn.Requests.Last(), cn.ClientID(), n.ID))
+			}
+		}
+	}
+	return busy
+}
+
+// ClosedByPeer reports whether the client has closed the connection and all that it sent is read.
+func (c *Conn) ClosedByPeer() bool {
+	switch nc := c.nc.(type) {
+	case *memnet.Conn:
+		return nc.Ended()
+	case syscall.Conn:
+		return endOfInput(nc)
+	}
+	return false
+}

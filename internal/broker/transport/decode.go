@@ -1,0 +1,91 @@
+package transport
+
+import (
+	"errors"
+	"fmt"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/fakekafka/fakekafka/internal/wire"
+)
+
+// errUnknownApiVersions is an ApiVersions request of an unknown version. It cannot be decoded, but
+// it gets a response so that the client can retry.
+var errUnknownApiVersions = errors.New("unknown version of ApiVersions")
+
+// Decode validates and decodes a frame. If it succeeds, the caller must call Respond.
+func (c *Conn) Decode(frame []byte) (*Request, error) {
+	h, ns := &c.header, c.server.set
+	body, err := h.Parse(frame)
+	if c.ClientID() != h.ClientID {
+		id := h.ClientID
+		c.lastClient.Store(&id)
+	}
+	if err != nil {
+		return nil, badInput{err}
+	}
+	if h.Key == wire.ApiVersions && !wire.Accepted(h.Key, h.Version) {
+		return nil, errUnknownApiVersions
+	}
+	if !ns.hooks.Served(h.Key) {
+		ns.hooks.Unserved(h.ClientID, h.Key, h.Version)
+		return nil, &wire.UnsupportedError{Key: h.Key, Version: h.Version}
+	}
+	cost, text, err := wire.CheckBody(h.Key, h.Version, body)
+	if err != nil {
+		return nil, badInput{err}
+	}
+	if err := ns.decoding.acquire(c.ctx, cost); err != nil {
+		return nil, badInput{fmt.Errorf("%s v%d: %w", h.Key, h.Version, err)}
+	}
+	req, err := wire.Decode(h.Key, h.Version, body, text)
+	if err != nil || MayWait(h.Key) { // a request that waits for others must not block them
+		ns.decoding.release(cost)
+		cost = 0
+	}
+	if err != nil {
+		return nil, badInput{err}
+	}
+	c.cost = cost
+	r := &Request{
+		Key: h.Key, Version: h.Version, ClientID: h.ClientID, NodeID: c.server.ID,
+		Body: req, Frame: frame, Peer: c, Session: &c.Session,
+	}
+	if r.noAcks() || r.Key == wire.Fetch {
+		c.survivesSkips.Store(true)
+	}
+	c.input.begin(r.Key, !r.noAcks())
+	if r.Key == wire.Fetch {
+		c.fetchActivity(r.ClientID).begin()
+	}
+	return r, nil
+}
+
+// noAcks reports whether the request is a Produce with acks=0.
+func (r *Request) noAcks() bool {
+	p, ok := r.Body.(*kmsg.ProduceRequest)
+	return ok && p.Acks == 0
+}
+
+// badInput is a request that is rejected by closing its connection, as a real broker does.
+type badInput struct{ error }
+
+func (e badInput) Unwrap() error { return e.error }
+
+// remedy is what a reader of the log can do about a bad request; "" for nothing.
+func remedy(err error) string {
+	var u *wire.UnsupportedError
+	if errors.As(err, &u) && u.TooOld() {
+		return ". Apache Kafka 4 serves no version older than that either (KIP-896): update the client (sarama: to 1.41 or newer), or have it take the broker for 2.1 or newer (sarama: Config.Version)"
+	}
+	return ""
+}
+
+// MayWait reports whether requests of an API may be parked for long.
+func MayWait(k wire.Key) bool {
+	switch k {
+	case wire.Produce, wire.Fetch, wire.JoinGroup, wire.SyncGroup, wire.Heartbeat, wire.ConsumerGroupHeartbeat:
+		return true
+	}
+	return false
+}

@@ -1,0 +1,2 @@
+// Package transport accepts connections, decodes their requests and encodes the responses.
+package transport

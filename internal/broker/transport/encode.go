@@ -1,0 +1,61 @@
+package transport
+
+import (
+	"fmt"
+	"net"
+	"sync"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/wire"
+)
+
+// bufferPool are the buffers in which answers are encoded, for the time of a write: a test has many connections, of which few write at once.
+var bufferPool = sync.Pool{New: func() any { b := make([]byte, 0, 4<<10); return &b }}
+
+// maxPooledBytes is the size from which on a buffer isn't kept: one large response must not stay in memory.
+const maxPooledBytes = 64 << 10
+
+// write sends a response.
+func (c *Conn) write(a protocol.Response) error {
+	if c.sendQueue != nil || c.server.link.slow() {
+		return c.send(a)
+	}
+	switch a := a.(type) {
+	case nil:
+		return nil
+	case *wire.FetchResponse:
+		parts := net.Buffers(c.fetch.Encode(c.header.CorrelationID, c.header.Version, a))
+		_, err := parts.WriteTo(c.nc)
+		return err
+	case kmsg.Response:
+		buf := bufferPool.Get().(*[]byte)
+		*buf = wire.AppendResponse((*buf)[:0], c.header.CorrelationID, a)
+		_, err := c.nc.Write(*buf)
+		if cap(*buf) <= maxPooledBytes {
+			bufferPool.Put(buf)
+		}
+		return err
+	default:
+		panic(fmt.Sprintf("broker: an answer of type %T", a))
+	}
+}
+
+// Respond finishes a request with its handler's result. It encodes and writes the response, or
+// returns the error that closes the connection.
+func (c *Conn) Respond(r *Request, resp protocol.Response, err error) error {
+	c.server.set.decoding.release(c.cost)
+	if r.Key == wire.Fetch {
+		c.fetches.end()
+	}
+	if err != nil {
+		return err
+	}
+	if resp != nil && r.noAcks() {
+		return NoResponse("a Produce with acks 0 failed; there is no other way to tell")
+	}
+	c.mute = r.Throttle
+	c.input.end(resp != nil)
+	return c.write(resp)
+}

@@ -1,0 +1,118 @@
+package transport
+
+import (
+	"fmt"
+	"net"
+	"slices"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/fakekafka/fakekafka/internal/broker/metadata"
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/wire"
+)
+
+// Request is a decoded request and its origin.
+type Request struct {
+	Key       wire.Key
+	Version   int16
+	ClientID  string // client.id; "" if null
+	NodeID    int32  // the broker that received the request
+	Principal string // such as "User:alice"; set by the authentication stage
+	Body      kmsg.Request
+	Frame     []byte // the record bytes of a Produce point into it
+
+	Peer    Peer
+	Session *Session
+
+	// ResourceError returns the error that an earlier stage has chosen for one resource, or is nil. Only
+	// Fetch, Metadata and DescribeTopicPartitions read it. Other requests are split instead.
+	ResourceError protocol.ResourceError
+	// Throttle is how long the connection is muted after the response, because of a quota.
+	Throttle time.Duration
+}
+
+// Anonymous is the principal of a client that has not authenticated.
+const Anonymous = "User:ANONYMOUS"
+
+// Handler returns the response to a request, nil for none (acks=0), or an error that closes the
+// connection.
+type Handler func(*Request) (protocol.Response, error)
+
+// Stage is one step of the request chain. It may call next or respond by itself.
+type Stage func(r *Request, next Handler) (protocol.Response, error)
+
+// Chain returns a handler that passes a request through the stages, in order, and then to h.
+func Chain(stages []Stage, h Handler) Handler {
+	for _, s := range slices.Backward(stages) {
+		next := h
+		h = func(r *Request) (protocol.Response, error) { return s(r, next) }
+	}
+	return h
+}
+
+// Routes lists the APIs that a component of type T serves.
+type Routes[T any] map[wire.Key]func(T, *Request) (protocol.Response, error)
+
+// Peer is the sender of a request: a connection or a scripted member. Code that blocks a request
+// uses it to notice a disconnect and to report that the request is waiting.
+type Peer interface {
+	// Done is closed when the broker closes the connection.
+	Done() <-chan struct{}
+	// ReadAhead delivers the next frame or the end of the connection. The receiver must send the
+	// value back into the channel.
+	ReadAhead() chan Frame
+	// LongPoll marks the request as idle until the returned function is called.
+	LongPoll() (end func())
+	// HoldUntil records that the request cannot proceed until released is closed.
+	HoldUntil(released <-chan struct{})
+
+	// Ordered reports whether the request takes turns with others so that runs are repeatable.
+	// If it does not, Park and Wake do nothing.
+	Ordered() bool
+	// Park gives up the turn. The returned function waits for the next one.
+	Park() (unpark func())
+	// Wake queues a parked request for its turn. The code that unblocks the request calls it.
+	Wake()
+}
+
+// Record adds the request to its session's request log.
+func (r *Request) Record() {
+	r.Session.Requests.Add(r.Session.Active.Load(), r.NodeID, r.ClientID, r.Body)
+}
+
+// errNoResponse closes the connection without a response.
+type errNoResponse struct{ why string }
+
+func (e errNoResponse) Error() string { return e.why }
+
+// NoResponse is the error of a handler that wants the connection closed unanswered.
+func NoResponse(format string, args ...any) error { return errNoResponse{fmt.Sprintf(format, args...)} }
+
+// FailedTopic is the error that the test wants for a topic, by name or id; NONE: it is served.
+func (r *Request) FailedTopic(topic string, id [16]byte) wire.Code {
+	if r.ResourceError == nil {
+		return wire.None
+	}
+	return r.ResourceError(&protocol.Resource{OfTopic: true, Topic: topic, ID: id})
+}
+
+// FailedPartition is the same of a partition.
+func (r *Request) FailedPartition(topic string, id [16]byte, index int32) wire.Code {
+	if r.ResourceError == nil {
+		return wire.None
+	}
+	return r.ResourceError(&protocol.Resource{OfTopic: true, Topic: topic, ID: id, OfPartition: true, Partition: index})
+}
+
+// BrokerHost is the host by which the client is told to reach a broker. Of one that listens on all addresses that is the address by which the client has reached this
+// broker: another machine is told another one than this one.
+func (r *Request) BrokerHost(n *metadata.Broker) string {
+	if n.Everywhere {
+		if a, ok := r.Session.localAddr.(*net.TCPAddr); ok {
+			return a.IP.String()
+		}
+	}
+	return n.Host
+}

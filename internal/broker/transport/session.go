@@ -1,0 +1,51 @@
+package transport
+
+import (
+	"net"
+	"sync/atomic"
+
+	"github.com/fakekafka/fakekafka/internal/broker/journal"
+	"github.com/fakekafka/fakekafka/internal/wire"
+)
+
+// Session is the state that the requests of one connection share. Unless noted, only the request
+// in progress may use it.
+type Session struct {
+	ID                    uint64 // 0 for a scripted member
+	Host                  string // in Kafka's notation, "/127.0.0.1"
+	localAddr, RemoteAddr net.Addr
+
+	Software, SoftwareVersion string // from ApiVersions; "" if the client sent none
+
+	// These fields are safe for concurrent use.
+	Requests *journal.RequestLog
+	Blocked  *BlockedRequest
+	Active   atomic.Int64 // wall-clock time of the last byte read or written, in Unix nanoseconds
+
+	slots   []any
+	onClose []func()
+}
+
+// OnClose registers fn to run after the connection has closed.
+func (s *Session) OnClose(fn func()) { s.onClose = append(s.onClose, fn) }
+
+// Slot returns the session's value of type T, which is zero on first use. A higher layer keeps its
+// per-connection state under an unexported type of its own.
+func Slot[T any](s *Session) *T {
+	for _, v := range s.slots {
+		if p, ok := v.(*T); ok {
+			return p
+		}
+	}
+	p := new(T)
+	s.slots = append(s.slots, p)
+	return p
+}
+
+// BlockedRequest is the request that is blocked at a gate: its API's key + 1, 0 for none.
+type BlockedRequest struct{ atomic.Int32 }
+
+func (s *BlockedRequest) Heartbeat() bool {
+	k := wire.Key(s.Load() - 1)
+	return k == wire.Heartbeat || k == wire.ConsumerGroupHeartbeat
+}
