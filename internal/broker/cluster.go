@@ -14,6 +14,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
+	"github.com/fakekafka/fakekafka/internal/broker/security"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/config"
 	"github.com/fakekafka/fakekafka/internal/sorted"
@@ -61,7 +62,7 @@ type Cluster struct {
 	Journal  *journal.Journal
 	Meta     *metadata.Store
 	Servers  *transport.Servers
-	Security *securityManager
+	Security *security.Manager
 	Quotas   *quotaManager
 	Groups   *coordinator
 	Txns     *txnCoordinator
@@ -115,7 +116,7 @@ func build(o Options) (*Cluster, error) {
 	c.Journal = journal.New(e, o.MaxMemory)
 	c.Meta = metadata.NewStore(e, c.Journal, metadata.Options{Config: configs, Brokers: brokers, Seed: o.Seed, MaxMemory: o.MaxMemory})
 	c.Servers = transport.NewServers(e, c.Meta, c.Journal, transport.Options{Network: o.Network, Listen: o.Listen, Advertise: o.Advertise, MaxDecodingBytes: o.maxDecodingBytes})
-	c.Security = newSecurity(e)
+	c.Security = security.New(e)
 	c.Quotas = newQuotas(e, c.Meta)
 	c.Groups, c.Txns = newCoordinators(
 		coordinatorDeps{Env: e, Meta: c.Meta, Journal: c.Journal, Fetches: &c.Servers.Fetches},

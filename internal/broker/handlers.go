@@ -4,6 +4,7 @@ import (
 	"sync"
 
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/broker/security"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
@@ -59,7 +60,7 @@ var handlers = sync.OnceValue(func() *handlerTable {
 	mount(t, groupRoutes, func(c *Cluster) *coordinator { return c.Groups })
 	mount(t, transactionRoutes, func(c *Cluster) *txnCoordinator { return c.Txns })
 	mount(t, adminRoutes, func(c *Cluster) *adminHandler { return c.Admin })
-	mount(t, securityRoutes, func(c *Cluster) *securityManager { return c.Security })
+	mount(t, security.Routes, func(c *Cluster) *security.Manager { return c.Security })
 	mount(t, quotaRoutes, func(c *Cluster) *quotaManager { return c.Quotas })
 	return t
 })

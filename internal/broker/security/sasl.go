@@ -1,4 +1,4 @@
-package broker
+package security
 
 import (
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -11,13 +11,13 @@ import (
 // SaslHandshake, key 17, versions 0-1, and SaslAuthenticate, key 36, versions 0-2. Listeners are PLAINTEXT: there both are
 // out of place, and the connection stays usable.
 
-func (sm *securityManager) saslHandshake(r *transport.Request) (protocol.Response, error) {
+func (sm *Manager) saslHandshake(r *transport.Request) (protocol.Response, error) {
 	resp := r.Body.ResponseKind().(*kmsg.SASLHandshakeResponse)
 	resp.ErrorCode = int16(wire.IllegalSASLState)
 	return resp, nil
 }
 
-func (sm *securityManager) saslAuthenticate(r *transport.Request) (protocol.Response, error) {
+func (sm *Manager) saslAuthenticate(r *transport.Request) (protocol.Response, error) {
 	resp := r.Body.ResponseKind().(*kmsg.SASLAuthenticateResponse)
 	resp.ErrorCode = int16(wire.IllegalSASLState)
 	resp.ErrorMessage = kmsg.StringPtr("SaslAuthenticate request received after successful authentication")

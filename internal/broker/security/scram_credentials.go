@@ -1,4 +1,4 @@
-package broker
+package security
 
 import (
 	"maps"
@@ -15,7 +15,7 @@ import (
 
 // DescribeUserScramCredentials, key 50, version 0, and AlterUserScramCredentials, key 51, version 0 (KIP-554).
 
-func (sm *securityManager) describeUserScramCredentials(r *transport.Request) (protocol.Response, error) {
+func (sm *Manager) describeUserScramCredentials(r *transport.Request) (protocol.Response, error) {
 	req := r.Body.(*kmsg.DescribeUserSCRAMCredentialsRequest)
 	return eventloop.Call(sm.Loop, func() protocol.Response {
 		resp := req.ResponseKind().(*kmsg.DescribeUserSCRAMCredentialsResponse)
@@ -57,7 +57,7 @@ func (s scramCredentials) describe(user string, twice bool) kmsg.DescribeUserSCR
 	return out
 }
 
-func (sm *securityManager) alterUserScramCredentials(r *transport.Request) (protocol.Response, error) {
+func (sm *Manager) alterUserScramCredentials(r *transport.Request) (protocol.Response, error) {
 	req := r.Body.(*kmsg.AlterUserSCRAMCredentialsRequest)
 	return eventloop.Call(sm.Loop, func() protocol.Response {
 		results := sm.scram.check(req)
