@@ -4,6 +4,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
+	"github.com/fakekafka/fakekafka/internal/broker/quota"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
@@ -13,7 +14,7 @@ type adminDeps struct {
 	eventloop.Env
 	Meta    *metadata.Store
 	Journal *journal.Journal
-	Quotas  *quotaManager
+	Quotas  *quota.Manager
 
 	// Served reports whether ApiVersions should advertise an API.
 	Served func(wire.Key) bool

@@ -12,89 +12,9 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/broker/quota"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
-
-func TestQuotaEntities(t *testing.T) {
-	t.Parallel()
-	name := func(s string) *string { return &s }
-	user, client, ip := quotaPart{quotaUser, name("u")}, quotaPart{quotaClient, name("c")}, quotaPart{quotaIP, name("10.0.0.1")}
-	for _, c := range []struct {
-		what  string
-		parts []quotaPart
-		ops   []quotaOp
-		ok    bool
-	}{
-		{"user and client", []quotaPart{user, client}, []quotaOp{{"producer_byte_rate", 1, false}}, true},
-		{"the default user", []quotaPart{{quotaUser, nil}}, []quotaOp{{"controller_mutation_rate", 0.5, false}}, true},
-		{"an address", []quotaPart{ip}, []quotaOp{{"connection_creation_rate", 3, false}}, true},
-		{"removing what is not set", []quotaPart{user}, []quotaOp{{"producer_byte_rate", 0, true}}, true},
-		{"nobody", nil, nil, false},
-		{"an unknown type", []quotaPart{{"group", name("g")}}, nil, false},
-		{"a type twice: the last counts", []quotaPart{{quotaUser, name("")}, user}, nil, true},
-		{"removing what there is not", []quotaPart{user}, []quotaOp{{"nope", 0, true}}, true},
-		{"an empty name", []quotaPart{{quotaUser, name("")}}, nil, false},
-		{"an address with a user", []quotaPart{ip, user}, nil, false},
-		{"no address", []quotaPart{{quotaIP, name("no such host!")}}, nil, false},
-		{"an unknown key", []quotaPart{user}, []quotaOp{{"nope", 1, false}}, false},
-		{"a key of addresses", []quotaPart{user}, []quotaOp{{"connection_creation_rate", 1, false}}, false},
-		{"a key of users", []quotaPart{ip}, []quotaOp{{"producer_byte_rate", 1, false}}, false},
-		{"zero", []quotaPart{user}, []quotaOp{{"producer_byte_rate", 0, false}}, false},
-		{"not a number", []quotaPart{user}, []quotaOp{{"producer_byte_rate", math.NaN(), false}, {"request_percentage", math.NaN(), false}}, true},
-		{"a fraction of bytes", []quotaPart{user}, []quotaOp{{"producer_byte_rate", 1.5, false}}, false},
-		{"a key twice", []quotaPart{user}, []quotaOp{{"producer_byte_rate", 1, false}, {"producer_byte_rate", 2, false}}, false},
-	} {
-		e, err := newQuotaEntity(c.parts)
-		if err == nil {
-			err = e.check(c.ops)
-		}
-		require.Equal(t, c.ok, err == nil, "%s: %v", c.what, err)
-		if !c.ok {
-			require.Equal(t, wire.InvalidRequest, err.Code, c.what)
-		}
-	}
-}
-
-func TestQuotaFilters(t *testing.T) {
-	t.Parallel()
-	name := func(s string) *string { return &s }
-	var q quotas
-	set := func(parts ...quotaPart) string {
-		e, err := newQuotaEntity(parts)
-		require.Nil(t, err)
-		q.alter(e, []quotaOp{{"producer_byte_rate", 1, false}})
-		return e.key()
-	}
-	u := set(quotaPart{quotaUser, name("u")})
-	byDefault := set(quotaPart{quotaUser, nil})
-	both := set(quotaPart{quotaUser, name("u")}, quotaPart{quotaClient, name("c")})
-	find := func(strict bool, ms ...quotaMatch) []string {
-		require.Nil(t, checkQuotaFilter(ms))
-		keys := []string{}
-		for _, e := range q.find(ms, strict) {
-			keys = append(keys, e.key())
-		}
-		return keys
-	}
-	require.ElementsMatch(t, []string{u, byDefault, both}, find(false))
-	require.Empty(t, find(true))
-	require.ElementsMatch(t, []string{u, both}, find(false, quotaMatch{quotaUser, matchExact, name("u")}))
-	require.ElementsMatch(t, []string{u}, find(true, quotaMatch{quotaUser, matchExact, name("u")}))
-	require.ElementsMatch(t, []string{byDefault}, find(false, quotaMatch{quotaUser, matchNone, nil}))
-	require.ElementsMatch(t, []string{u, byDefault, both}, find(false, quotaMatch{quotaUser, matchAny, nil}), "the default, too")
-	require.ElementsMatch(t, []string{both}, find(false, quotaMatch{quotaUser, matchAny, nil}, quotaMatch{quotaClient, matchAny, nil}))
-	for what, ms := range map[string][]quotaMatch{
-		"no type":             {{"", matchAny, nil}},
-		"a type twice":        {{quotaUser, matchAny, nil}, {quotaUser, matchAny, nil}},
-		"exact without name":  {{quotaUser, matchExact, nil}},
-		"any with a name":     {{quotaUser, matchAny, name("u")}},
-		"another way":         {{quotaUser, 7, nil}},
-		"an address and more": {{quotaUser, matchAny, nil}, {quotaIP, matchAny, nil}},
-	} {
-		require.Equal(t, wire.InvalidRequest, checkQuotaFilter(ms).Code, what)
-	}
-	require.Equal(t, wire.UnsupportedVersion, checkQuotaFilter([]quotaMatch{{"group", matchAny, nil}}).Code)
-}
 
 func TestTelemetryRules(t *testing.T) {
 	t.Parallel()
@@ -153,13 +73,6 @@ func TestTelemetryEndsWithItsConnection(t *testing.T) {
 	require.Equal(t, wire.ThrottlingQuotaExceeded, get(other))
 	require.NoError(t, first.nc.Close())
 	require.Eventually(t, func() bool { return get(other) == wire.None }, 10*time.Second, time.Millisecond)
-}
-
-func TestWholeQuotas(t *testing.T) {
-	t.Parallel()
-	for v, want := range map[float64]bool{1000: true, 1000.0000001: true, 999.9999999: false, 0.5: false, 1e18: true, 1e19: false, math.Inf(1): false, 1 << 63: true} {
-		require.Equal(t, want, whole(v), "%v", v)
-	}
 }
 
 func TestAlterReplicaLogDirsOfLongNames(t *testing.T) {
@@ -461,7 +374,7 @@ func TestDifferenceQuorumIsItsBroker(t *testing.T) {
 func TestDifferenceRequestTimeIsNotThrottled(t *testing.T) {
 	t.Parallel()
 	cl := dialRaw(t, startCluster(t, Options{}))
-	cl.setQuota(quotaClient, "raw", "request_percentage", 0.001)
+	cl.setQuota(quota.EntityClient, "raw", "request_percentage", 0.001)
 	for range 20 {
 		require.Zero(t, cl.ask(topicsRequest()).(*kmsg.MetadataResponse).ThrottleMillis)
 	}

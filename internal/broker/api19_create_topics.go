@@ -44,7 +44,7 @@ func (h *adminHandler) createWanted(r *transport.Request, req *kmsg.CreateTopics
 		return protocol.ErrorWithText(req, wire.PolicyViolation, "Excessively large number of partitions per request.")
 	}
 	m := h.Meta.Load()
-	mutations := h.Quotas.mutations(r, 6)
+	mutations := h.Quotas.Mutations(r, 6)
 	var plans []*metadata.TopicPlan
 	records := 0
 	var refused, prohibited []kmsg.CreateTopicsResponseTopic // they follow the others
@@ -66,7 +66,7 @@ func (h *adminHandler) createWanted(r *transport.Request, req *kmsg.CreateTopics
 		}
 		p, err := h.Meta.PlanTopic(m, w)
 		if err == nil {
-			err = mutations.take(len(p.Assignments)) // also with validate_only
+			err = mutations.Take(len(p.Assignments)) // also with validate_only
 		}
 		if err != nil {
 			resp.Topics = append(resp.Topics, protocol.CreateTopicError(t.Topic, err))
@@ -82,7 +82,7 @@ func (h *adminHandler) createWanted(r *transport.Request, req *kmsg.CreateTopics
 	if len(plans) > 0 && !req.ValidateOnly {
 		h.Meta.CreateTopics(plans)
 	}
-	mutations.end(resp)
+	mutations.End(resp)
 	return resp
 }
 

@@ -75,13 +75,13 @@ type deletion struct {
 func (h *adminHandler) deleteWanted(r *transport.Request, req *kmsg.DeleteTopicsRequest) protocol.Response {
 	m := h.Meta.Load()
 	resp := req.ResponseKind().(*kmsg.DeleteTopicsResponse)
-	mutations := h.Quotas.mutations(r, 5)
+	mutations := h.Quotas.Mutations(r, 5)
 	var gone []*metadata.Topic
 	for _, d := range resolveDeletions(m, protocol.NamedTopics(req)) {
 		t := kmsg.NewDeleteTopicsResponseTopic()
 		t.Topic, t.TopicID = d.name, d.id
 		if d.err == nil {
-			d.err = mutations.take(len(d.topic.Partitions))
+			d.err = mutations.Take(len(d.topic.Partitions))
 		}
 		if d.err != nil {
 			t.ErrorCode, t.ErrorMessage = int16(d.err.Code), protocol.Message(d.err.Text)
@@ -93,7 +93,7 @@ func (h *adminHandler) deleteWanted(r *transport.Request, req *kmsg.DeleteTopics
 	if len(gone) > 0 {
 		h.Meta.DeleteTopics(gone)
 	}
-	mutations.end(resp)
+	mutations.End(resp)
 	return resp
 }
 

@@ -32,7 +32,7 @@ func (h *adminHandler) growWanted(r *transport.Request, req *kmsg.CreatePartitio
 		return protocol.ErrorResponse(req, wire.RequestTimedOut)
 	}
 	room := int64(maxPartitionsPerRequest) // counted over the topics, as they come
-	mutations := h.Quotas.mutations(r, 3)
+	mutations := h.Quotas.Mutations(r, 3)
 	var growths []metadata.TopicGrowth
 	for _, t := range req.Topics {
 		out := kmsg.NewCreatePartitionsResponseTopic()
@@ -48,7 +48,7 @@ func (h *adminHandler) growWanted(r *transport.Request, req *kmsg.CreatePartitio
 			assignments, err := metadata.PlanGrowth(m, known, t, room)
 			room -= int64(len(assignments))
 			if err == nil {
-				err = mutations.take(len(assignments)) // also with validate_only
+				err = mutations.Take(len(assignments)) // also with validate_only
 			}
 			if err != nil {
 				out.ErrorCode, out.ErrorMessage = int16(err.Code), protocol.Message(err.Text)
@@ -62,6 +62,6 @@ func (h *adminHandler) growWanted(r *transport.Request, req *kmsg.CreatePartitio
 	if len(growths) > 0 && !req.ValidateOnly {
 		h.Meta.AddPartitions(growths)
 	}
-	mutations.end(resp)
+	mutations.End(resp)
 	return resp
 }

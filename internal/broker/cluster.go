@@ -14,6 +14,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
+	"github.com/fakekafka/fakekafka/internal/broker/quota"
 	"github.com/fakekafka/fakekafka/internal/broker/security"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/config"
@@ -63,7 +64,7 @@ type Cluster struct {
 	Meta     *metadata.Store
 	Servers  *transport.Servers
 	Security *security.Manager
-	Quotas   *quotaManager
+	Quotas   *quota.Manager
 	Groups   *coordinator
 	Txns     *txnCoordinator
 	Data     *dataHandler
@@ -86,7 +87,7 @@ func New(o Options) (*Cluster, error) {
 		Served:          Served,
 		Unserved:        c.unserved,
 		Starting:        c.Data.ResetSessions,
-		Throttle:        c.Quotas.overConnectionRate,
+		Throttle:        c.Quotas.OverConnectionRate,
 		FetchingStopped: c.Groups.fetchingStopped,
 	})
 	if err != nil {
@@ -117,7 +118,7 @@ func build(o Options) (*Cluster, error) {
 	c.Meta = metadata.NewStore(e, c.Journal, metadata.Options{Config: configs, Brokers: brokers, Seed: o.Seed, MaxMemory: o.MaxMemory})
 	c.Servers = transport.NewServers(e, c.Meta, c.Journal, transport.Options{Network: o.Network, Listen: o.Listen, Advertise: o.Advertise, MaxDecodingBytes: o.maxDecodingBytes})
 	c.Security = security.New(e)
-	c.Quotas = newQuotas(e, c.Meta)
+	c.Quotas = quota.New(e, c.Meta)
 	c.Groups, c.Txns = newCoordinators(
 		coordinatorDeps{Env: e, Meta: c.Meta, Journal: c.Journal, Fetches: &c.Servers.Fetches},
 		coordinatorOptions{KafkaTimings: o.KafkaTimings, Config: o.Config, Assignors: o.Assignors},

@@ -4,6 +4,7 @@ import (
 	"sync"
 
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/broker/quota"
 	"github.com/fakekafka/fakekafka/internal/broker/security"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/wire"
@@ -61,7 +62,7 @@ var handlers = sync.OnceValue(func() *handlerTable {
 	mount(t, transactionRoutes, func(c *Cluster) *txnCoordinator { return c.Txns })
 	mount(t, adminRoutes, func(c *Cluster) *adminHandler { return c.Admin })
 	mount(t, security.Routes, func(c *Cluster) *security.Manager { return c.Security })
-	mount(t, quotaRoutes, func(c *Cluster) *quotaManager { return c.Quotas })
+	mount(t, quota.Routes, func(c *Cluster) *quota.Manager { return c.Quotas })
 	return t
 })
 

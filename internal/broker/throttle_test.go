@@ -3,7 +3,6 @@ package broker
 import (
 	"math"
 	"os"
-	"strconv"
 	"testing"
 	"time"
 
@@ -11,88 +10,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
+	"github.com/fakekafka/fakekafka/internal/broker/quota"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
-
-func TestRate(t *testing.T) {
-	t.Parallel()
-	start := time.Unix(1000, 0)
-	at := func(s float64) time.Time { return start.Add(time.Duration(s * float64(time.Second))) }
-	r := &rate{window: time.Second, num: 11}
-	r.record(at(0), 1000)
-	got, window := r.observe(at(0))
-	require.Equal(t, 10*time.Second, window, "a first burst counts over all but one sample")
-	require.Equal(t, 100.0, got)
-	r.record(at(5), 1000)
-	got, _ = r.observe(at(5))
-	require.Equal(t, 200.0, got)
-	got, _ = r.observe(at(10))
-	require.Equal(t, 200.0, got)
-	got, window = r.observe(at(11))
-	require.Equal(t, 10*time.Second, window)
-	require.Equal(t, 100.0, got, "the first sample is past the window")
-	got, _ = r.observe(at(16))
-	require.Zero(t, got)
-
-	require.Zero(t, throttleTime(100, 100, 10*time.Second))
-	require.Zero(t, throttleTime(100, math.NaN(), 10*time.Second))
-	require.Equal(t, 10*time.Second, throttleTime(200, 100, 10*time.Second))
-}
-
-// Clients that are counted no more are forgotten, however many names they have had.
-func TestSilentClientsAreForgotten(t *testing.T) {
-	t.Parallel()
-	start := time.Unix(1000, 0)
-	var th throttles
-	th.forget(start)
-	for i := range maxRates {
-		key := rateKey{client: strconv.Itoa(i)}
-		th.rates[key] = &rate{window: time.Second, num: 11}
-		th.rates[key].record(start, 1)
-		th.buckets[key] = &bucket{at: start}
-	}
-	th.forget(start.Add(time.Second))
-	require.Len(t, th.rates, maxRates)
-	th.forget(start.Add(time.Minute))
-	require.Empty(t, th.rates)
-	require.Len(t, th.buckets, maxRates)
-	th.forget(start.Add(time.Hour))
-	require.Empty(t, th.buckets)
-}
-
-func TestMostSpecificQuotaCounts(t *testing.T) {
-	t.Parallel()
-	name := func(s string) *string { return &s }
-	var qm quotaManager
-	set := func(value float64, parts ...quotaPart) {
-		e, err := newQuotaEntity(parts)
-		require.Nil(t, err)
-		qm.quotas.alter(e, []quotaOp{{"producer_byte_rate", value, false}})
-	}
-	limit := func(user, client string) float64 {
-		qm.publish()
-		v, _, _ := qm.quotaTable.Load().limit(1, "producer_byte_rate", user, client)
-		return v
-	}
-	set(1, quotaPart{quotaClient, nil})
-	require.Equal(t, 1.0, limit("u", "c"))
-	set(2, quotaPart{quotaClient, name("c")})
-	require.Equal(t, 2.0, limit("u", "c"))
-	set(3, quotaPart{quotaUser, nil})
-	require.Equal(t, 3.0, limit("u", "c"))
-	set(4, quotaPart{quotaUser, nil}, quotaPart{quotaClient, nil})
-	require.Equal(t, 4.0, limit("u", "c"))
-	set(5, quotaPart{quotaUser, nil}, quotaPart{quotaClient, name("c")})
-	require.Equal(t, 5.0, limit("u", "c"))
-	set(6, quotaPart{quotaUser, name("u")})
-	require.Equal(t, 6.0, limit("u", "c"))
-	set(7, quotaPart{quotaUser, name("u")}, quotaPart{quotaClient, nil})
-	require.Equal(t, 7.0, limit("u", "c"))
-	set(8, quotaPart{quotaUser, name("u")}, quotaPart{quotaClient, name("c")})
-	require.Equal(t, 8.0, limit("u", "c"))
-	require.Equal(t, 7.0, limit("u", "other"))
-	require.Equal(t, 5.0, limit("other", "c"))
-}
 
 func (c *rawClient) setQuota(kind, name, key string, value float64) {
 	c.tb.Helper()
@@ -118,7 +38,7 @@ func TestThrottledProduceAndFetch(t *testing.T) {
 	resp := cl.ask(produceRequest("t", 0, batch)).(*kmsg.ProduceResponse)
 	require.Zero(t, resp.ThrottleMillis, "no quota, no throttling")
 
-	cl.setQuota(quotaClient, "raw", "producer_byte_rate", 1900)
+	cl.setQuota(quota.EntityClient, "raw", "producer_byte_rate", 1900)
 	began := time.Now()
 	resp = cl.ask(produceRequest("t", 0, batch)).(*kmsg.ProduceResponse)
 	told := time.Duration(resp.ThrottleMillis) * time.Millisecond
@@ -129,12 +49,12 @@ func TestThrottledProduceAndFetch(t *testing.T) {
 	cl.ask(topicsRequest("t"))
 	require.GreaterOrEqual(t, time.Since(began), told, "the next request isn't read before")
 
-	other.setQuota(quotaClient, "raw", "producer_byte_rate", 0)
-	other.setQuota(quotaClient, "raw", "consumer_byte_rate", 100)
+	other.setQuota(quota.EntityClient, "raw", "producer_byte_rate", 0)
+	other.setQuota(quota.EntityClient, "raw", "consumer_byte_rate", 100)
 	fetched := dialRaw(t, c).ask(fetchRequest("t", 0, 0)).(*kmsg.FetchResponse)
 	require.Positive(t, fetched.ThrottleMillis)
 	require.Empty(t, fetched.Topics, "no records over the quota")
-	other.setQuota(quotaClient, "raw", "consumer_byte_rate", 0)
+	other.setQuota(quota.EntityClient, "raw", "consumer_byte_rate", 0)
 	require.False(t, c.Quotas.Active(), "nothing is set, nothing is counted")
 	fetched = other.ask(fetchRequest("t", 0, 0)).(*kmsg.FetchResponse)
 	require.Zero(t, fetched.ThrottleMillis)
@@ -145,7 +65,7 @@ func TestMutationQuota(t *testing.T) {
 	t.Parallel()
 	c := startCluster(t, Options{})
 	other := dialRaw(t, c)
-	other.setQuota(quotaUser, anonymous, "controller_mutation_rate", 1) // 11 tokens to begin with
+	other.setQuota(quota.EntityUser, quota.Anonymous, "controller_mutation_rate", 1) // 11 tokens to begin with
 	ask := func(version int16, name string, partitions int32) (wire.Code, int32) {
 		req := createRequest(newTopic(name, partitions, 1))
 		req.Version = version
@@ -177,7 +97,7 @@ func TestConnectionRateQuota(t *testing.T) {
 			alter := kmsg.NewPtrAlterClientQuotasRequest()
 			entry := kmsg.NewAlterClientQuotasRequestEntry()
 			part := kmsg.NewAlterClientQuotasRequestEntryEntity()
-			part.Type = quotaIP
+			part.Type = quota.EntityIP
 			if name != "" {
 				part.Name = &name
 			}
@@ -214,7 +134,7 @@ func TestFetchUnderNaN(t *testing.T) {
 		cl.ask(produceRequest("t", 0, oneBatch(t, 1, 100)))
 	}
 	all := cl.ask(fetchRequest("t", 0, 0)).(*kmsg.FetchResponse).Topics[0].Partitions[0].RecordBatches
-	cl.setQuota(quotaClient, "raw", "consumer_byte_rate", math.NaN())
+	cl.setQuota(quota.EntityClient, "raw", "consumer_byte_rate", math.NaN())
 	got := cl.ask(fetchRequest("t", 0, 0)).(*kmsg.FetchResponse).Topics[0].Partitions[0]
 	require.Zero(t, got.ErrorCode)
 	require.Len(t, got.RecordBatches, len(all)/2)

@@ -88,6 +88,7 @@ var mayImport = map[string][]string{
 	"internal/broker/metadata":  {"assignors", "groups", "internal/broker/eventloop", "internal/broker/journal", "internal/broker/protocol", "internal/config", "internal/display", "internal/ledger", "internal/sorted", "internal/wire", "partitionlog"},
 	"internal/broker/transport": {"internal/broker/eventloop", "internal/broker/journal", "internal/broker/metadata", "internal/broker/protocol", "internal/memnet", "internal/wire"},
 	"internal/broker/security":  {"internal/broker/eventloop", "internal/broker/protocol", "internal/broker/transport", "internal/sorted", "internal/wire"},
+	"internal/broker/quota":     {"internal/broker/eventloop", "internal/broker/metadata", "internal/broker/protocol", "internal/broker/transport", "internal/sorted", "internal/wire"},
 }
 
 type sources struct {

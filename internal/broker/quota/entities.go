@@ -1,4 +1,4 @@
-package broker
+package quota
 
 import (
 	"cmp"
@@ -31,9 +31,9 @@ type quotaPart struct {
 }
 
 const (
-	quotaUser   = "user"
-	quotaClient = "client-id"
-	quotaIP     = "ip"
+	EntityUser   = "user"
+	EntityClient = "client-id"
+	EntityIP     = "ip"
 )
 
 // quotaLimits are the quotas there are: whom they can be for, and whether a fraction makes sense.
@@ -89,24 +89,24 @@ func newQuotaEntity(parts []quotaPart) (*quotaEntity, *protocol.APIError) {
 	}
 	for _, p := range e.parts {
 		switch {
-		case p.kind != quotaUser && p.kind != quotaClient && p.kind != quotaIP:
+		case p.kind != EntityUser && p.kind != EntityClient && p.kind != EntityIP:
 			return e, protocol.Reject(wire.InvalidRequest, "Unhandled client quota entity type: %s", p.kind)
 		case p.name != nil && *p.name == "":
 			return e, protocol.Reject(wire.InvalidRequest, "Empty %s not supported", p.kind)
-		case p.kind == quotaIP && len(e.parts) > 1:
+		case p.kind == EntityIP && len(e.parts) > 1:
 			return e, protocol.Reject(wire.InvalidRequest, "Invalid quota entity combination: an ip stands alone")
-		case p.kind == quotaIP && p.name != nil && !resolvable(*p.name):
+		case p.kind == EntityIP && p.name != nil && !resolvable(*p.name):
 			return e, protocol.Reject(wire.InvalidRequest, "%s is not a valid IP or resolvable host.", *p.name)
 		}
 	}
 	return e, nil
 }
 
-// resolvable tells whether a name is an address, or the one name that needs no resolver: a test's broker asks no name server.
+// resolvable reports whether a name is an address, or the one name that needs no resolver: a test's broker asks no name server.
 func resolvable(name string) bool { return net.ParseIP(name) != nil || name == "localhost" }
 
 func (e *quotaEntity) check(ops []quotaOp) *protocol.APIError {
-	_, ip := e.part(quotaIP)
+	_, ip := e.part(EntityIP)
 	for i, o := range ops {
 		limit, known := quotaLimits[o.key]
 		switch {
@@ -126,7 +126,7 @@ func (e *quotaEntity) check(ops []quotaOp) *protocol.APIError {
 	return nil
 }
 
-// whole tells whether a value is a whole number that Java's long can hold, or only just above one.
+// whole reports whether a value is a whole number that Java's long can hold, or only just above one.
 func whole(v float64) bool {
 	const epsilon = 1e-6
 	if v >= math.MaxInt64 {
@@ -178,7 +178,7 @@ func checkQuotaFilter(ms []quotaMatch) *protocol.APIError {
 			return protocol.Reject(wire.InvalidRequest, "Invalid empty entity type.")
 		case slices.ContainsFunc(ms[:i], func(p quotaMatch) bool { return p.kind == m.kind }):
 			return protocol.Reject(wire.InvalidRequest, "Duplicate filter component: %s", m.kind)
-		case m.kind != quotaUser && m.kind != quotaClient && m.kind != quotaIP:
+		case m.kind != EntityUser && m.kind != EntityClient && m.kind != EntityIP:
 			return protocol.Reject(wire.UnsupportedVersion, "Custom entity type %s not supported", m.kind)
 		case m.how != matchExact && m.how != matchNone && m.how != matchAny:
 			return protocol.Reject(wire.InvalidRequest, "Unknown match type %d", m.how)
@@ -188,7 +188,7 @@ func checkQuotaFilter(ms []quotaMatch) *protocol.APIError {
 			return protocol.Reject(wire.InvalidRequest, "Request specified match type %d, but also specified a match string.", m.how)
 		}
 	}
-	if len(ms) > 1 && slices.ContainsFunc(ms, func(m quotaMatch) bool { return m.kind == quotaIP }) {
+	if len(ms) > 1 && slices.ContainsFunc(ms, func(m quotaMatch) bool { return m.kind == EntityIP }) {
 		return protocol.Reject(wire.InvalidRequest, "Invalid entity filter component combination: an ip stands alone")
 	}
 	return nil

@@ -1,4 +1,4 @@
-package broker
+package quota
 
 import (
 	"sync/atomic"
@@ -10,8 +10,8 @@ import (
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
-// quotaManager holds a cluster's client quotas and the observed rates.
-type quotaManager struct {
+// Manager holds a cluster's client quotas and the observed rates.
+type Manager struct {
 	eventloop.Env
 	Meta *metadata.Store
 
@@ -20,13 +20,11 @@ type quotaManager struct {
 	throttles  throttles
 }
 
-// newQuotas returns a manager without quotas.
-func newQuotas(e eventloop.Env, st *metadata.Store) *quotaManager {
-	return &quotaManager{Env: e, Meta: st}
-}
+// New returns a manager without quotas.
+func New(e eventloop.Env, st *metadata.Store) *Manager { return &Manager{Env: e, Meta: st} }
 
 // Enforce is the stage that applies byte-rate quotas to Produce and Fetch.
-func (qm *quotaManager) Enforce(r *transport.Request, next transport.Handler) (protocol.Response, error) {
+func (qm *Manager) Enforce(r *transport.Request, next transport.Handler) (protocol.Response, error) {
 	if qm.Active() {
 		qm.clampFetch(r)
 	}
@@ -40,13 +38,13 @@ func (qm *quotaManager) Enforce(r *transport.Request, next transport.Handler) (p
 }
 
 // Active reports whether any quota is set.
-func (qm *quotaManager) Active() bool { return qm.quotaTable.Load() != nil }
+func (qm *Manager) Active() bool { return qm.quotaTable.Load() != nil }
 
 // fetchSizer measures the Fetch responses of one connection.
 type fetchSizer struct{ wire.FetchEncoder }
 
-// quotaRoutes lists the APIs that this package serves.
-var quotaRoutes = transport.Routes[*quotaManager]{
-	wire.DescribeClientQuotas: (*quotaManager).describeClientQuotas,
-	wire.AlterClientQuotas:    (*quotaManager).alterClientQuotas,
+// Routes lists the APIs that this package serves.
+var Routes = transport.Routes[*Manager]{
+	wire.DescribeClientQuotas: (*Manager).describeClientQuotas,
+	wire.AlterClientQuotas:    (*Manager).alterClientQuotas,
 }

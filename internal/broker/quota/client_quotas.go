@@ -1,4 +1,4 @@
-package broker
+package quota
 
 import (
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -12,7 +12,7 @@ import (
 
 // DescribeClientQuotas, key 48, versions 0-1, and AlterClientQuotas, key 49, versions 0-1 (KIP-546). v1: flexible.
 
-func (qm *quotaManager) describeClientQuotas(r *transport.Request) (protocol.Response, error) {
+func (qm *Manager) describeClientQuotas(r *transport.Request) (protocol.Response, error) {
 	req := r.Body.(*kmsg.DescribeClientQuotasRequest)
 	filter := make([]quotaMatch, len(req.Components))
 	for i, m := range req.Components {
@@ -43,11 +43,11 @@ func (qm *quotaManager) describeClientQuotas(r *transport.Request) (protocol.Res
 	})
 }
 
-func (qm *quotaManager) alterClientQuotas(r *transport.Request) (protocol.Response, error) {
+func (qm *Manager) alterClientQuotas(r *transport.Request) (protocol.Response, error) {
 	req := r.Body.(*kmsg.AlterClientQuotasRequest)
 	return eventloop.Call(qm.Loop, func() protocol.Response {
 		resp := req.ResponseKind().(*kmsg.AlterClientQuotasResponse)
-		seen := map[string]int{} // entity -> its place in the answer
+		seen := map[string]int{} // entity -> its place in the response
 		for _, w := range req.Entries {
 			parts := make([]quotaPart, len(w.Entity))
 			for i, p := range w.Entity {
@@ -76,7 +76,7 @@ func (qm *quotaManager) alterClientQuotas(r *transport.Request) (protocol.Respon
 	})
 }
 
-// wire is the entity as an answer names it.
+// wire is the entity as a response names it.
 func (e *quotaEntity) wire() []kmsg.AlterClientQuotasRequestEntryEntity {
 	var parts []kmsg.AlterClientQuotasRequestEntryEntity
 	for _, p := range e.parts {

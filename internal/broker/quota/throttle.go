@@ -1,4 +1,4 @@
-package broker
+package quota
 
 import (
 	"math"
@@ -14,7 +14,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
-// The effect of client quotas (KIP-13, KIP-124, KIP-219, KIP-599): the answer goes out at once and names a throttle time, for which the
+// The effect of client quotas (KIP-13, KIP-124, KIP-219, KIP-599): the response goes out at once and names a throttle time, for which the
 // broker then doesn't read from the connection. Bytes are counted by the machine's clock. request_percentage has no effect: the time
 // that threads spend on a request says nothing about a broker in a test's process.
 
@@ -42,18 +42,18 @@ const maxRates = 10_000
 // expires after as long.
 const silentBucket = time.Hour
 
-// anonymous is the user of every connection without authentication.
-const anonymous = "ANONYMOUS"
+// Anonymous is the user of every connection without authentication.
+const Anonymous = "ANONYMOUS"
 
 // limit finds the most specific quota that counts for a client, and whom it is counted for.
 func (t quotaTable) limit(node int32, quota, user, client string) (value float64, key rateKey, ok bool) {
 	named := func(kind, name string) quotaPart { return quotaPart{kind, &name} }
 	other := func(kind string) quotaPart { return quotaPart{kind, nil} }
-	u, c := named(quotaUser, user), named(quotaClient, client)
+	u, c := named(EntityUser, user), named(EntityClient, client)
 	for _, parts := range [][]quotaPart{
-		{c, u}, {other(quotaClient), u}, {u},
-		{c, other(quotaUser)}, {other(quotaClient), other(quotaUser)}, {other(quotaUser)},
-		{c}, {other(quotaClient)},
+		{c, u}, {other(EntityClient), u}, {u},
+		{c, other(EntityUser)}, {other(EntityClient), other(EntityUser)}, {other(EntityUser)},
+		{c}, {other(EntityClient)},
 	} {
 		value, ok := t[(&quotaEntity{parts: parts}).key()][quota]
 		if !ok {
@@ -61,7 +61,7 @@ func (t quotaTable) limit(node int32, quota, user, client string) (value float64
 		}
 		key := rateKey{node: node, quota: quota}
 		for _, p := range parts {
-			if p.kind == quotaUser {
+			if p.kind == EntityUser {
 				key.user = user
 			} else {
 				key.client = client
@@ -73,7 +73,7 @@ func (t quotaTable) limit(node int32, quota, user, client string) (value float64
 }
 
 // publish makes what was set known to the connections. On the loop.
-func (qm *quotaManager) publish() {
+func (qm *Manager) publish() {
 	q := &qm.quotas
 	if len(q.entities) == 0 {
 		qm.quotaTable.Store(nil)
@@ -144,21 +144,21 @@ func throttleTime(observed, limit float64, window time.Duration) time.Duration {
 	return time.Duration(min(ms, math.MaxInt32)) * time.Millisecond
 }
 
-// countBytes counts bytes for the client of a request and answers how long it is to be throttled.
-func (qm *quotaManager) countBytes(r *transport.Request, quota string, n int) time.Duration {
+// countBytes counts bytes for the client of a request and returns how long it is to be throttled.
+func (qm *Manager) countBytes(r *transport.Request, quota string, n int) time.Duration {
 	t := qm.quotaTable.Load()
 	if t == nil {
 		return 0
 	}
-	limit, key, ok := t.limit(r.NodeID, quota, anonymous, r.ClientID)
+	limit, key, ok := t.limit(r.NodeID, quota, Anonymous, r.ClientID)
 	if !ok {
 		return 0
 	}
 	return qm.countAgainst(key, limit, float64(n))
 }
 
-// countAgainst adds to what was counted for a key, and answers how long it is over its limit.
-func (qm *quotaManager) countAgainst(key rateKey, limit, more float64) time.Duration {
+// countAgainst adds to what was counted for a key, and returns how long it is over its limit.
+func (qm *Manager) countAgainst(key rateKey, limit, more float64) time.Duration {
 	v := qm.Meta.Values(key.node)
 	now := time.Now()
 	th := &qm.throttles
@@ -175,9 +175,9 @@ func (qm *quotaManager) countAgainst(key rateKey, limit, more float64) time.Dura
 	return throttleTime(observed, limit, window)
 }
 
-// overConnectionRate counts a new connection of an address against connection_creation_rate (KIP-612). One above it isn't served, and closed after the time
+// OverConnectionRate counts a new connection of an address against connection_creation_rate (KIP-612). One above it isn't served, and closed after the time
 // that it answers, which is a window of the quota at most.
-func (qm *quotaManager) overConnectionRate(broker int32, host string) time.Duration {
+func (qm *Manager) OverConnectionRate(broker int32, host string) time.Duration {
 	t := qm.quotaTable.Load()
 	if t == nil {
 		return 0
@@ -204,7 +204,7 @@ func (t quotaTable) ofAddress(host, quota string) (value float64, ok bool) {
 		names = []*string{&host, &local, nil}
 	}
 	for _, name := range names {
-		e := quotaEntity{parts: []quotaPart{{quotaIP, name}}}
+		e := quotaEntity{parts: []quotaPart{{EntityIP, name}}}
 		if value, ok = t[e.key()][quota]; ok {
 			return value, true
 		}
@@ -234,13 +234,13 @@ func (th *throttles) forget(now time.Time) {
 }
 
 // clampFetch lets a Fetch ask for no more than what its quota allows in a window: a larger answer could never be sent.
-func (qm *quotaManager) clampFetch(r *transport.Request) {
+func (qm *Manager) clampFetch(r *transport.Request) {
 	req, ok := r.Body.(*kmsg.FetchRequest)
 	t := qm.quotaTable.Load()
 	if !ok || t == nil {
 		return
 	}
-	if limit, _, ok := t.limit(r.NodeID, "consumer_byte_rate", anonymous, r.ClientID); ok {
+	if limit, _, ok := t.limit(r.NodeID, "consumer_byte_rate", Anonymous, r.ClientID); ok {
 		v := qm.Meta.Values(r.NodeID)
 		most := limit * float64(v.Int("quota.window.num")-1) * v.Duration("quota.window.size.seconds").Seconds()
 		if math.IsNaN(most) {
@@ -250,8 +250,8 @@ func (qm *quotaManager) clampFetch(r *transport.Request) {
 	}
 }
 
-// throttled sets the throttle time of an answer to a Produce or Fetch, and takes the records out of a Fetch that is over its quota.
-func (qm *quotaManager) throttled(r *transport.Request, a protocol.Response) (protocol.Response, time.Duration) {
+// throttled sets the throttle time of a response to a Produce or Fetch, and takes the records out of a Fetch that is over its quota.
+func (qm *Manager) throttled(r *transport.Request, a protocol.Response) (protocol.Response, time.Duration) {
 	if qm.quotaTable.Load() == nil {
 		return a, 0
 	}
@@ -276,88 +276,6 @@ func (qm *quotaManager) throttled(r *transport.Request, a protocol.Response) (pr
 }
 
 // uncountBytes takes back bytes that weren't sent after all.
-func (qm *quotaManager) uncountBytes(r *transport.Request, quota string, n int) {
+func (qm *Manager) uncountBytes(r *transport.Request, quota string, n int) {
 	qm.countBytes(r, quota, -n)
-}
-
-// bucket holds tokens for changes of the cluster: partitions that are created and deleted (KIP-599). It fills at the quota's rate
-// up to what a whole window allows, and may go below zero once.
-type bucket struct {
-	tokens float64
-	at     time.Time
-}
-
-func (b *bucket) refill(now time.Time, limit, burst float64) {
-	if b.at.IsZero() {
-		b.tokens = burst
-	} else {
-		b.tokens = min(burst, b.tokens+limit*now.Sub(b.at).Seconds())
-	}
-	b.at = now
-}
-
-// mutations counts the changes that one request makes against controller_mutation_rate. Its zero value counts nothing.
-type mutations struct {
-	r      *transport.Request
-	limit  float64
-	burst  float64
-	bucket *bucket
-	// strict refuses what comes when there are no tokens left, and throttles for that; else it is let through, and what goes below
-	// zero is throttled.
-	strict  bool
-	refused bool
-}
-
-// mutations begins to count a request's changes. strictFrom is the version from which its API knows the error. On the loop.
-func (qm *quotaManager) mutations(r *transport.Request, strictFrom int16) *mutations {
-	t := qm.quotaTable.Load()
-	if t == nil {
-		return &mutations{}
-	}
-	limit, key, ok := t.limit(0, "controller_mutation_rate", anonymous, r.ClientID)
-	if !ok {
-		return &mutations{}
-	}
-	v := qm.Meta.Values(r.NodeID)
-	th := &qm.throttles
-	th.mu.Lock()
-	defer th.mu.Unlock()
-	b := th.buckets[key]
-	if b == nil {
-		th.forget(time.Now())
-		b = &bucket{}
-		th.buckets[key] = b
-	}
-	window := v.Duration("controller.quota.window.size.seconds").Seconds() * float64(v.Int("controller.quota.window.num"))
-	return &mutations{r: r, limit: limit, burst: limit * window, bucket: b, strict: r.Version >= strictFrom}
-}
-
-// take counts n changes.
-func (m *mutations) take(n int) *protocol.APIError {
-	if m.bucket == nil {
-		return nil
-	}
-	m.bucket.refill(time.Now(), m.limit, m.burst)
-	if m.strict && m.bucket.tokens < 0 {
-		m.refused = true
-		return &protocol.APIError{Code: wire.ThrottlingQuotaExceeded} // Kafka says no more of it
-	}
-	m.bucket.tokens -= float64(n)
-	return nil
-}
-
-// end sets the answer's throttle time and makes the connection pause after it.
-func (m *mutations) end(resp kmsg.Response) {
-	if m.bucket == nil || m.strict && !m.refused {
-		return
-	}
-	m.bucket.refill(time.Now(), m.limit, m.burst)
-	if m.bucket.tokens >= 0 {
-		return
-	}
-	wait := time.Duration(math.Ceil(-m.bucket.tokens/m.limit*1000)) * time.Millisecond
-	if s, ok := resp.(kmsg.SetThrottleResponse); ok {
-		s.SetThrottle(int32(min(wait.Milliseconds(), math.MaxInt32)))
-	}
-	m.r.Throttle = wait
 }
