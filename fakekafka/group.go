@@ -154,9 +154,9 @@ func (g *Group) ExpectMembers(n int) error {
 // Rebalance starts a rebalance: a classic group enters PreparingRebalance, a consumer group's epoch is raised.
 func (g *Group) Rebalance() error {
 	g.k.mark.Helper()
-	return g.k.steered("Rebalance of group "+g.id, g.k.embedded().Groups.SteerGroup(g.id, func(now time.Time, s *groups.Shard) (groups.Effects, error) {
+	return g.k.steered("Rebalance of group "+g.id, g.k.embedded().Groups.Control(g.id, func(now time.Time, s *groups.Shard) (groups.Effects, error) {
 		if _, ok := s.State(g.id); !ok {
-			return groups.Effects{}, fmt.Errorf("there is no such group; %s", diagnose.ExistingGroups(g.k.embedded().Groups.GroupIDs()))
+			return groups.Effects{}, fmt.Errorf("there is no such group; %s", diagnose.ExistingGroups(g.k.embedded().Groups.IDs()))
 		}
 		return s.Rebalance(now, g.id, "asked for by the test")
 	}))

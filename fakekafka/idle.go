@@ -37,7 +37,7 @@ func (k *Cluster) Idle(ctx context.Context) error {
 
 // busyGroups describes the groups that are rebalancing or have lag. On the loop.
 func (k *Cluster) busyGroups() (busy []string) {
-	for _, id := range k.embedded().Groups.GroupIDs() {
+	for _, id := range k.embedded().Groups.IDs() {
 		s, ok := k.b.GroupState(id)
 		if !ok {
 			continue

@@ -25,7 +25,7 @@ func (m *MemberHandle) find() (found MemberState, err error) {
 	m.g.k.b.Look(func() {
 		s, ok := m.g.k.b.GroupState(m.g.id)
 		if !ok && !m.g.k.IsReal() {
-			err = fmt.Errorf("there is no group %q; %s", m.g.id, diagnose.ExistingGroups(m.g.k.embedded().Groups.GroupIDs()))
+			err = fmt.Errorf("there is no group %q; %s", m.g.id, diagnose.ExistingGroups(m.g.k.embedded().Groups.IDs()))
 			return
 		}
 		found, err = display.ResolveMember(s, m.name)
@@ -97,7 +97,7 @@ func (m *MemberHandle) steer(what string, do func(s *groups.Shard, now time.Time
 	m.g.k.mark.Helper()
 	s, err := m.find()
 	if err == nil {
-		err = m.g.k.embedded().Groups.SteerGroup(m.g.id, func(now time.Time, sh *groups.Shard) (groups.Effects, error) {
+		err = m.g.k.embedded().Groups.Control(m.g.id, func(now time.Time, sh *groups.Shard) (groups.Effects, error) {
 			return do(sh, now, m.g.id, s.ID, "by the test")
 		})
 	}

@@ -221,7 +221,7 @@ const mostReported = 8
 func (k *Cluster) report() {
 	k.tb.Helper()
 	var ids []string
-	k.b.Look(func() { ids = k.embedded().Groups.GroupIDs() })
+	k.b.Look(func() { ids = k.embedded().Groups.IDs() })
 	slices.SortStableFunc(ids, func(a, b string) int { return min(k.shown.Of(b), 1) - min(k.shown.Of(a), 1) })
 	printed, more := 0, 0
 	for _, id := range ids {

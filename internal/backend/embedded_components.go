@@ -68,8 +68,6 @@ func (e Embedded) OnlyMarkers(topic string, partition int32, from int64) bool {
 	return e.Meta.OnlyMarkers(topic, partition, from)
 }
 
-func (e Embedded) GroupState(group string) (groups.State, bool) {
-	return e.Groups.GroupState(group)
-}
+func (e Embedded) GroupState(group string) (groups.State, bool) { return e.Groups.State(group) }
 
-func (e Embedded) Unled(group string) bool { return e.Groups.Unled(group) }
+func (e Embedded) Unled(group string) bool { return e.Groups.Leaderless(group) }

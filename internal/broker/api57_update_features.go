@@ -21,18 +21,6 @@ const (
 	featureUnsafeDowngrade = 3
 )
 
-// withConsumerProtocol serves a KIP-848 API only if group.version and
-// group.coordinator.rebalance.protocols enable it. Kafka checks this before it finds the group.
-func withConsumerProtocol(fn func(*coordinator, *transport.Request) (protocol.Response, error)) func(*coordinator, *transport.Request) (protocol.Response, error) {
-	feature, _ := metadata.FeatureNamed("group.version")
-	return func(co *coordinator, r *transport.Request) (protocol.Response, error) {
-		if co.Meta.Finalized(feature) == 0 || !co.consumerProtocol {
-			return protocol.ErrorResponse(r.Body, wire.UnsupportedVersion), nil
-		}
-		return fn(co, r)
-	}
-}
-
 func (h *adminHandler) updateFeatures(r *transport.Request) (protocol.Response, error) {
 	req := r.Body.(*kmsg.UpdateFeaturesRequest)
 	return eventloop.Call(h.Loop, func() protocol.Response {

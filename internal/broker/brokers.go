@@ -4,7 +4,6 @@ import (
 	"fmt"
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
-	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
 )
 
@@ -24,7 +23,7 @@ func (c *Cluster) StopBroker(id int32, clean bool) error {
 	handOver := func() { c.Meta.BrokersChanged(c.Servers.Describe(), map[int32]bool{id: false}) }
 	if clean {
 		var told []*transport.Conn // who waits in a group hears that the coordinator is another
-		if !c.Loop.Do(func() { told = c.Groups.waitingAt(id); handOver() }) {
+		if !c.Loop.Do(func() { told = c.Groups.WaitingAt(id); handOver() }) {
 			return eventloop.ErrClosed
 		}
 		const why = "the broker was stopped by the test"
@@ -63,40 +62,4 @@ func (c *Cluster) StartBroker(id int32) error {
 		return eventloop.ErrClosed
 	}
 	return nil
-}
-
-// MoveCoordinator makes another broker the coordinator of a group: leader of its partition of __consumer_offsets.
-func (co *coordinator) MoveCoordinator(group string, to int32) error {
-	var err error
-	ok := co.Loop.Do(func() {
-		var t *metadata.Topic
-		if t, err = co.Meta.EnsureOffsetsTopic(); err == nil {
-			err = co.Meta.SetLeader(t.Partitions[groupPartition(group, len(t.Partitions))], to)
-		}
-	})
-	if !ok {
-		return eventloop.ErrClosed
-	}
-	return err
-}
-
-// ReloadCoordinator makes the group's coordinator forget what it holds in memory and load it from its log, as after a restart of the broker.
-func (co *coordinator) ReloadCoordinator(group string) error {
-	var err error
-	ok := co.Loop.Do(func() {
-		var t *metadata.Topic
-		if t, err = co.Meta.EnsureOffsetsTopic(); err != nil {
-			return
-		}
-		p := t.Partitions[groupPartition(group, len(t.Partitions))]
-		now := co.Clock.Now()
-		if sh := co.shards[p.Index]; sh != nil {
-			co.unload(now, sh)
-		}
-		co.follow(now, p)
-	})
-	if !ok {
-		return eventloop.ErrClosed
-	}
-	return err
 }

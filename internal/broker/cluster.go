@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/assignors"
+	"github.com/fakekafka/fakekafka/internal/broker/coordinator"
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
@@ -65,8 +66,8 @@ type Cluster struct {
 	Servers  *transport.Servers
 	Security *security.Manager
 	Quotas   *quota.Manager
-	Groups   *coordinator
-	Txns     *txnCoordinator
+	Groups   *coordinator.Groups
+	Txns     *coordinator.Transactions
 	Data     *dataHandler
 	Admin    *adminHandler
 	Faults   *injector
@@ -88,7 +89,7 @@ func New(o Options) (*Cluster, error) {
 		Unserved:        c.unserved,
 		Starting:        c.Data.ResetSessions,
 		Throttle:        c.Quotas.OverConnectionRate,
-		FetchingStopped: c.Groups.fetchingStopped,
+		FetchingStopped: c.Groups.FetchingStopped,
 	})
 	if err != nil {
 		return nil, err
@@ -119,9 +120,9 @@ func build(o Options) (*Cluster, error) {
 	c.Servers = transport.NewServers(e, c.Meta, c.Journal, transport.Options{Network: o.Network, Listen: o.Listen, Advertise: o.Advertise, MaxDecodingBytes: o.maxDecodingBytes})
 	c.Security = security.New(e)
 	c.Quotas = quota.New(e, c.Meta)
-	c.Groups, c.Txns = newCoordinators(
-		coordinatorDeps{Env: e, Meta: c.Meta, Journal: c.Journal, Fetches: &c.Servers.Fetches},
-		coordinatorOptions{KafkaTimings: o.KafkaTimings, Config: o.Config, Assignors: o.Assignors},
+	c.Groups, c.Txns = coordinator.New(
+		coordinator.Deps{Env: e, Meta: c.Meta, Journal: c.Journal, Fetches: &c.Servers.Fetches},
+		coordinator.Options{KafkaTimings: o.KafkaTimings, Config: o.Config, Assignors: o.Assignors},
 	)
 	c.Data = newDataHandler(dataDeps{
 		Env: e, Meta: c.Meta, Journal: c.Journal, Ledger: c.Groups.Ledger(), Txns: c.Txns,
@@ -129,7 +130,7 @@ func build(o Options) (*Cluster, error) {
 	})
 	c.Admin = newAdminHandler(adminDeps{
 		Env: e, Meta: c.Meta, Journal: c.Journal, Quotas: c.Quotas,
-		Served: Served, OnMetadata: c.Groups.metadataRequested,
+		Served: Served, OnMetadata: c.Groups.MetadataRequested,
 	})
 	c.Scripts = newScripts(scriptDeps{Env: e, Meta: c.Meta, Journal: c.Journal, Groups: c.Groups, Served: Served})
 	c.Faults = newInjector(faultDeps{
@@ -164,13 +165,13 @@ func (c *Cluster) Close() error {
 }
 
 func (c *Cluster) endTurn(now time.Time) {
-	c.Groups.flush(now)
+	c.Groups.Flush(now)
 	c.Scripts.settle(now)
 }
 
 // deadline returns when the next timer of any component is due.
 func (c *Cluster) deadline() (time.Time, bool) {
-	at, ok := c.Groups.deadline()
+	at, ok := c.Groups.Deadline()
 	if t := c.Tasks.NextTask(); t != nil && (!ok || t.At.Before(at)) {
 		at, ok = t.At, true
 	}
@@ -183,7 +184,7 @@ func (c *Cluster) deadline() (time.Time, bool) {
 func (c *Cluster) tick(now time.Time) {
 	c.Tasks.RunTasks(now)
 	c.Scripts.tick(now)
-	c.Groups.tick(now)
+	c.Groups.Tick(now)
 }
 
 // brokers describes the brokers that are about to start. Their addresses are not known yet.

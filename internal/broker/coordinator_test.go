@@ -8,30 +8,10 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/coordinator"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
-
-// A group's partition is the absolute value of Java's hash of its id, not that with the sign bit masked off.
-func TestGroupPartition(t *testing.T) {
-	t.Parallel()
-	for _, c := range []struct {
-		group      string
-		partitions int
-		want       int32
-	}{
-		{"", 50, 0},
-		{"a", 50, 97 % 50},
-		{"ab", 50, (97*31 + 98) % 50},
-		{"batches", 50, 331743896 % 50}, // its hash is negative
-		{"batches", 7, 331743896 % 7},
-		{"polygenelubricants", 50, 0},                 // the smallest number, which has no absolute value
-		{"\U0001f389", 50, (0xd83c*31 + 0xdf89) % 50}, // by the two units of UTF-16
-		{"batches", 1, 0},
-	} {
-		require.Equal(t, c.want, groupPartition(c.group, c.partitions), "%q of %d", c.group, c.partitions)
-	}
-}
 
 // In which order requests that name many groups are answered was seen at a real broker with four partitions of __consumer_offsets. It is the same whether
 // the topic exists or not.
@@ -83,7 +63,7 @@ func TestOrderOfManyGroups(t *testing.T) {
 	list.Version = 5
 	var partitions []int32
 	for _, g := range cl.ask(list).(*kmsg.ListGroupsResponse).Groups {
-		partitions = append(partitions, groupPartition(g.Group, 4))
+		partitions = append(partitions, coordinator.GroupPartition(g.Group, 4))
 	}
 	require.Len(t, partitions, len(asked))
 	require.Equal(t, []int32{0, 3, 1, 2}, slices.Compact(partitions))

@@ -1,17 +1,14 @@
 package broker
 
 import (
-	"context"
 	"errors"
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
-	"github.com/fakekafka/fakekafka/internal/display"
 )
 
 // FastForward moves the broker's time ahead by d. Timers fire one at a time in order of deadline, and what a timer sets off on the loop is
@@ -29,7 +26,7 @@ func (c *Cluster) FastForward(d, limit time.Duration, rest func()) error {
 	var target time.Time
 	var idle map[*transport.Conn]int64
 	ok := c.Loop.Do(func() {
-		c.Groups.noticeGone()
+		c.Groups.NoticeGone()
 		idle = c.Servers.IdleConns(c.Groups.MemberConns())
 		target = c.Clock.Now().Add(d)
 		c.Journal.Record(journal.EventTimeMoved, "", fmt.Sprintf("FastForward(%s)", d))
@@ -46,7 +43,7 @@ func (c *Cluster) FastForward(d, limit time.Duration, rest func()) error {
 			rest()
 		}
 		if blocked != nil {
-			if err := c.Groups.awaitClients(*blocked, limit); err != nil {
+			if err := c.Groups.AwaitClients(*blocked, limit); err != nil {
 				return err
 			}
 			if rest != nil {
@@ -59,21 +56,6 @@ func (c *Cluster) FastForward(d, limit time.Duration, rest func()) error {
 	}
 	c.Servers.AgeConns(idle, d)
 	return nil
-}
-
-// noticeGone ends the connections that members' clients have closed, which their readers may not have found out yet: a test that closes a client and moves time
-// must not depend on who comes first. Their held heartbeats are over before time moves. On the loop.
-func (co *coordinator) noticeGone() {
-	for _, v := range co.voices {
-		if s, ok := v.(*speaker); ok && s.conn.Blocked.Load() == 0 && s.conn.ClosedByPeer() {
-			s.conn.Close("the client closed it")
-		}
-	}
-	co.eachWaiting(func(_ *shard, w *waitingRequest) {
-		if s, ok := w.voice.(*speaker); ok && !s.conn.IsOpen() {
-			co.gaveUp(w, 0)
-		}
-	})
 }
 
 // busyMachine is how long the machine may keep this process from running without a timer firing that waits for a client's answer.
@@ -130,69 +112,4 @@ func (c *Cluster) leap(to time.Time) {
 func (c *Cluster) due(now time.Time) bool {
 	at, ok := c.deadline()
 	return ok && !at.After(now)
-}
-
-// nextTimer is the earliest of the shards' timers that want says yes to.
-func (co *coordinator) nextTimer(want func(*shard, groups.Timer) bool) (sh *shard, t groups.Timer, ok bool) {
-	for _, p := range co.order {
-		of := co.shards[p]
-		other, has := of.NextTimer(func(t groups.Timer) bool { return want(of, t) })
-		if has && (!ok || other.Deadline.Before(t.Deadline)) {
-			sh, t, ok = of, other, true
-		}
-	}
-	return sh, t, ok
-}
-
-// keptAlive tells whether a timer is the session of a member that counts as heartbeating.
-func (co *coordinator) keptAlive(t groups.Timer) bool {
-	return t.Kind == "session" && co.living(t.Group, t.Member)
-}
-
-// blocks tells whether time must not pass a timer: a living client can still do what it waits for.
-func (co *coordinator) blocks(t groups.Timer) bool {
-	return t.WaitsForClients && len(co.awaited(t)) > 0
-}
-
-// awaited are the living members for whose doing a timer waits.
-func (co *coordinator) awaited(t groups.Timer) []string {
-	sh, err := co.groupShard(t.Group)
-	if err != nil {
-		return nil
-	}
-	var ids []string
-	for _, id := range sh.AwaitedBy(t) {
-		if v := co.voices[memberKey{t.Group, id}]; v != nil && v.Acts() {
-			ids = append(ids, id)
-		}
-	}
-	return ids
-}
-
-// awaitClients waits, in real time, until the timer has gone because the clients it waits for have answered, or none of them is left.
-func (co *coordinator) awaitClients(t groups.Timer, limit time.Duration) error {
-	ctx, cancel := context.WithTimeout(context.Background(), limit)
-	defer cancel()
-	stands := func() bool {
-		_, _, there := co.nextTimer(func(_ *shard, o groups.Timer) bool { return o == t })
-		return there && co.blocks(t)
-	}
-	err := co.Loop.Await(ctx, func() bool { return !stands() })
-	if !errors.Is(err, context.DeadlineExceeded) {
-		return err
-	}
-	var names []string
-	co.Loop.Do(func() {
-		s, _ := co.GroupState(t.Group)
-		label := display.MemberLabels(s)
-		for _, id := range co.awaited(t) {
-			for _, m := range s.Members {
-				if m.ID == id {
-					names = append(names, label(m))
-				}
-			}
-		}
-	})
-	return fmt.Errorf("the %s timer of group %q waits for %s, which did not answer within %s of real time; pause or evict who is not to answer",
-		t.Kind, t.Group, strings.Join(names, ", "), limit)
 }

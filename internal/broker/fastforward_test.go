@@ -41,7 +41,7 @@ func TestFastForwardAfterClose(t *testing.T) {
 				require.NoError(t, cl.nc.Close())
 				require.NoError(t, k.FastForward(46*time.Second, time.Second, nil))
 				k.Loop.Inspect(func() {
-					s, ok := k.Groups.GroupState("g")
+					s, ok := k.Groups.State("g")
 					require.True(t, ok)
 					require.Empty(t, s.Members)
 				})
@@ -60,7 +60,7 @@ func TestFastForwardPassesIdleCleanUp(t *testing.T) {
 	steps := 0
 	require.NoError(t, c.FastForward(10*24*time.Hour, time.Second, func() { steps++ }))
 	require.Less(t, steps, 10*24*60/5*4, "as many as there are for the group and the logs")
-	state, ok := c.Groups.GroupState("g")
+	state, ok := c.Groups.State("g")
 	require.False(t, ok, "%v", state)
 	for _, e := range c.Journal.History("g") {
 		if e.Kind == groups.EventOffsetsExpired {

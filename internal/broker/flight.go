@@ -8,6 +8,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/coordinator"
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
 )
@@ -28,12 +29,12 @@ type flight struct {
 	rests  atomic.Bool
 }
 
-func (p *flight) Member() voice                   { return p.s }
-func (p *flight) Done() <-chan struct{}           { return p.s.driver.Runner.Done() }
-func (p *flight) ReadAhead() chan transport.Frame { return nil }
-func (p *flight) HoldUntil(<-chan struct{})       { p.s.driver.Loop.Notify() }
-func (p *flight) LongPoll() func()                { return func() {} }
-func (p *flight) Ordered() bool                   { return p.turn != nil }
+func (p *flight) Member() coordinator.MemberClient { return p.s }
+func (p *flight) Done() <-chan struct{}            { return p.s.driver.Runner.Done() }
+func (p *flight) ReadAhead() chan transport.Frame  { return nil }
+func (p *flight) HoldUntil(<-chan struct{})        { p.s.driver.Loop.Notify() }
+func (p *flight) LongPoll() func()                 { return func() {} }
+func (p *flight) Ordered() bool                    { return p.turn != nil }
 
 func (p *flight) Park() func() {
 	if !p.Ordered() || !p.rests.CompareAndSwap(false, true) {

@@ -3,6 +3,7 @@ package broker
 import (
 	"sync"
 
+	"github.com/fakekafka/fakekafka/internal/broker/coordinator"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/broker/quota"
 	"github.com/fakekafka/fakekafka/internal/broker/security"
@@ -58,8 +59,8 @@ type handlerTable [protocol.MaxKey]func(*Cluster, *transport.Request) (protocol.
 var handlers = sync.OnceValue(func() *handlerTable {
 	t := new(handlerTable)
 	mount(t, dataRoutes, func(c *Cluster) *dataHandler { return c.Data })
-	mount(t, groupRoutes, func(c *Cluster) *coordinator { return c.Groups })
-	mount(t, transactionRoutes, func(c *Cluster) *txnCoordinator { return c.Txns })
+	mount(t, coordinator.GroupRoutes, func(c *Cluster) *coordinator.Groups { return c.Groups })
+	mount(t, coordinator.TransactionRoutes, func(c *Cluster) *coordinator.Transactions { return c.Txns })
 	mount(t, adminRoutes, func(c *Cluster) *adminHandler { return c.Admin })
 	mount(t, security.Routes, func(c *Cluster) *security.Manager { return c.Security })
 	mount(t, quota.Routes, func(c *Cluster) *quota.Manager { return c.Quotas })

@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/coordinator"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/sorted"
@@ -200,7 +201,7 @@ var (
 
 // committed are the offsets of the first group.
 var committed = eachOfFour(func(w *partWorld, name string, p *metadata.Partition) any {
-	s, _ := w.c.Groups.GroupState(partGroups[0])
+	s, _ := w.c.Groups.State(partGroups[0])
 	for _, o := range s.Offsets {
 		if o.Topic == name && o.Partition == p.Index {
 			return o.Offset
@@ -252,7 +253,7 @@ func coordinate(w *partWorld) {
 	}
 	for _, name := range []string{protocol.OffsetsTopic, protocol.TransactionsTopic} {
 		for _, id := range partGroups {
-			w.ledBy(name, groupPartition(id, len(w.c.Meta.Load().Topic(name).Partitions)), 1)
+			w.ledBy(name, coordinator.GroupPartition(id, len(w.c.Meta.Load().Topic(name).Partitions)), 1)
 		}
 	}
 }
@@ -280,7 +281,7 @@ func commitOffsets(_ *partWorld, req kmsg.Request) {
 func groupsThere(w *partWorld) map[string]any {
 	there := map[string]any{}
 	for _, id := range partGroups {
-		_, there[id] = w.c.Groups.GroupState(id)
+		_, there[id] = w.c.Groups.State(id)
 	}
 	return there
 }

@@ -49,9 +49,9 @@ func TestMemoryBoundCompactsTheCoordinators(t *testing.T) {
 	for _, group := range []string{"lives", "busy", "short-lived 1"} {
 		require.NoError(t, c.Groups.ReloadCoordinator(group))
 	}
-	require.Equal(t, []string{"busy", "lives"}, c.Groups.GroupIDs())
+	require.Equal(t, []string{"busy", "lives"}, c.Groups.IDs())
 	require.Equal(t, int64(499), simpleOffset(cl, "busy"))
-	state, _ := c.Groups.GroupState("lives")
+	state, _ := c.Groups.State("lives")
 	require.Len(t, state.Members, 1)
 	require.Equal(t, lives, state.Members[0].ID)
 }

@@ -260,7 +260,7 @@ func (dr *scripts) settle(now time.Time) {
 				return
 			}
 		}
-		dr.Groups.flush(now)
+		dr.Groups.Flush(now)
 	}
 }
 

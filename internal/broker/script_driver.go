@@ -3,6 +3,7 @@ package broker
 import (
 	"fmt"
 
+	"github.com/fakekafka/fakekafka/internal/broker/coordinator"
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
@@ -16,7 +17,7 @@ type scriptDeps struct {
 	eventloop.Env
 	Meta    *metadata.Store
 	Journal *journal.Journal
-	Groups  *coordinator
+	Groups  *coordinator.Groups
 	// Served reports whether an API has a handler.
 	Served func(wire.Key) bool
 }

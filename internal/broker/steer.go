@@ -7,9 +7,7 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
-	"time"
 
-	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
@@ -17,78 +15,6 @@ import (
 	"github.com/fakekafka/fakekafka/internal/display"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
-
-// Steering of groups and members by the test.
-
-// groupShard finds a group's shard on whatever node. On the loop. It creates __consumer_offsets where nobody has asked for a coordinator yet.
-func (co *coordinator) groupShard(group string) (*shard, error) {
-	t, err := co.Meta.EnsureOffsetsTopic()
-	if err != nil {
-		return nil, err
-	}
-	p := groupPartition(group, len(t.Partitions))
-	sh := co.shards[p]
-	if sh == nil {
-		return nil, fmt.Errorf("group %q has no coordinator: broker %v of %s-%d is stopped", group, t.Partitions[p].State.Load().Replicas, protocol.OffsetsTopic, p)
-	}
-	return sh, nil
-}
-
-// SteerGroup runs a steering call of the group's shard on the loop.
-func (co *coordinator) SteerGroup(group string, do func(now time.Time, s *groups.Shard) (groups.Effects, error)) error {
-	var err error
-	ok := co.Loop.Do(func() {
-		var sh *shard
-		if sh, err = co.groupShard(group); err != nil {
-			return
-		}
-		now := co.Clock.Now()
-		var fx groups.Effects
-		fx, err = do(now, sh.Shard)
-		co.apply(now, sh, fx)
-		co.dirty[sh.partition] = struct{}{}
-	})
-	if !ok {
-		return eventloop.ErrClosed
-	}
-	co.observer.AwaitIdle()
-	return err
-}
-
-// GroupState is a group as it stands between two steps, its members called as those who speak for them; ok is false where there is no such group. On the
-// loop, or from elsewhere by Look.
-func (co *coordinator) GroupState(group string) (s groups.State, ok bool) {
-	if sh := co.shardNow(group); sh != nil {
-		s, ok = sh.State(group)
-		co.nameSpeakers(&s)
-	}
-	return s, ok
-}
-
-// Unled tells that no broker leads the group's partition of __consumer_offsets: whatever there is of the group is not loaded. On the loop.
-func (co *coordinator) Unled(group string) bool {
-	t := co.Meta.Load().Topic(protocol.OffsetsTopic)
-	return t != nil && t.Partitions[groupPartition(group, len(t.Partitions))].State.Load().Leader < 0
-}
-
-// shardNow is the shard of a group, nil while there is none. On the loop.
-func (co *coordinator) shardNow(group string) *shard {
-	t := co.Meta.Load().Topic(protocol.OffsetsTopic)
-	if t == nil {
-		return nil
-	}
-	return co.shards[groupPartition(group, len(t.Partitions))]
-}
-
-// GroupIDs are all groups, ascending. On the loop.
-func (co *coordinator) GroupIDs() []string {
-	var ids []string
-	for _, p := range co.order {
-		ids = append(ids, co.shards[p].GroupIDs()...)
-	}
-	slices.Sort(ids)
-	return ids
-}
 
 // memberName is the name by which a test refers to a member of a group.
 type memberName struct{ group, name string }

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/groups"
-	"github.com/fakekafka/fakekafka/internal/broker"
+	"github.com/fakekafka/fakekafka/internal/broker/coordinator"
 	"github.com/fakekafka/fakekafka/internal/display"
 	"github.com/fakekafka/fakekafka/internal/textfmt"
 )
@@ -22,7 +22,7 @@ type Group struct {
 func (c Cluster) Group(id string) Group { return Group{c, id} }
 
 func (g Group) state() (s groups.State) {
-	g.Broker.Loop.Inspect(func() { s, _ = g.Broker.Groups.GroupState(g.id) })
+	g.Broker.Loop.Inspect(func() { s, _ = g.Broker.Groups.State(g.id) })
 	return s
 }
 
@@ -30,9 +30,9 @@ func (g Group) state() (s groups.State) {
 // ones. n is 0 if no number is expected. The headline is "" unless an ExpectMembers is unmet.
 func (g Group) Membership(n int, members ...string) (headline string, hints []string) {
 	s := g.state()
-	var expected broker.Expectation
+	var expected coordinator.Expectation
 	var unloaded bool
-	g.Broker.Loop.Inspect(func() { expected, unloaded = g.Broker.Groups.Expected(g.id), g.Broker.Groups.Unled(g.id) })
+	g.Broker.Loop.Inspect(func() { expected, unloaded = g.Broker.Groups.Expected(g.id), g.Broker.Groups.Leaderless(g.id) })
 	hints = append(g.badSubscriptions(s), textfmt.Few(g.silentMembers(s), "members")...)
 	missing := slices.DeleteFunc(slices.Clone(members), func(name string) bool { return HasMember(s, name) })
 	enough := len(s.Members) >= max(n, expected.N)
@@ -51,7 +51,7 @@ func (g Group) UnknownMember(name string) bool {
 
 // expectationText describes an unmet ExpectMembers. An empty group has a more basic problem, so it
 // gets "".
-func expectationText(e broker.Expectation, members int) string {
+func expectationText(e coordinator.Expectation, members int) string {
 	switch {
 	case members >= e.N || members == 0:
 		return ""

@@ -61,7 +61,7 @@ var mayImport = map[string][]string{
 	"internal/textfmt":  {},
 	"internal/jsonl":    {"partitionlog"},
 	"internal/match":    {"internal/textfmt", "partitionlog"},
-	"internal/broker":   {"assignors", "fetchsession", "groups", "internal/config", "internal/display", "internal/javatext", "internal/ledger", "internal/sorted", "internal/wire", "partitionlog", "transactions"},
+	"internal/broker":   {"assignors", "fetchsession", "groups", "internal/config", "internal/display", "internal/ledger", "internal/sorted", "internal/wire", "partitionlog", "transactions"},
 	"internal/sorted":   {},
 	"internal/display":  {"groups", "internal/config"},
 	"internal/config":   {"internal/wire", "internal/javatext"}, // an unknown setting has an error code; operations in the order of a map
@@ -82,13 +82,14 @@ var mayImport = map[string][]string{
 	"assignors":         {},
 
 	// The components of a broker. Each imports only those listed before it, and none the root.
-	"internal/broker/eventloop": {"partitionlog"},
-	"internal/broker/protocol":  {"groups", "internal/sorted", "internal/wire"},
-	"internal/broker/journal":   {"groups", "internal/broker/eventloop", "internal/broker/protocol", "internal/display", "internal/wire"},
-	"internal/broker/metadata":  {"assignors", "groups", "internal/broker/eventloop", "internal/broker/journal", "internal/broker/protocol", "internal/config", "internal/display", "internal/ledger", "internal/sorted", "internal/wire", "partitionlog"},
-	"internal/broker/transport": {"internal/broker/eventloop", "internal/broker/journal", "internal/broker/metadata", "internal/broker/protocol", "internal/memnet", "internal/wire"},
-	"internal/broker/security":  {"internal/broker/eventloop", "internal/broker/protocol", "internal/broker/transport", "internal/sorted", "internal/wire"},
-	"internal/broker/quota":     {"internal/broker/eventloop", "internal/broker/metadata", "internal/broker/protocol", "internal/broker/transport", "internal/sorted", "internal/wire"},
+	"internal/broker/eventloop":   {"partitionlog"},
+	"internal/broker/protocol":    {"groups", "internal/sorted", "internal/wire"},
+	"internal/broker/journal":     {"groups", "internal/broker/eventloop", "internal/broker/protocol", "internal/display", "internal/wire"},
+	"internal/broker/metadata":    {"assignors", "groups", "internal/broker/eventloop", "internal/broker/journal", "internal/broker/protocol", "internal/config", "internal/display", "internal/ledger", "internal/sorted", "internal/wire", "partitionlog"},
+	"internal/broker/transport":   {"internal/broker/eventloop", "internal/broker/journal", "internal/broker/metadata", "internal/broker/protocol", "internal/memnet", "internal/wire"},
+	"internal/broker/security":    {"internal/broker/eventloop", "internal/broker/protocol", "internal/broker/transport", "internal/sorted", "internal/wire"},
+	"internal/broker/quota":       {"internal/broker/eventloop", "internal/broker/metadata", "internal/broker/protocol", "internal/broker/transport", "internal/sorted", "internal/wire"},
+	"internal/broker/coordinator": {"assignors", "groups", "internal/broker/eventloop", "internal/broker/journal", "internal/broker/metadata", "internal/broker/protocol", "internal/broker/transport", "internal/display", "internal/javatext", "internal/ledger", "internal/sorted", "internal/wire", "partitionlog", "transactions"},
 }
 
 type sources struct {

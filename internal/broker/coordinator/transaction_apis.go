@@ -1,4 +1,4 @@
-package broker
+package coordinator
 
 import (
 	"maps"
@@ -21,7 +21,7 @@ import (
 //	TxnOffsetCommit 28 (v0-5) · DescribeTransactions 65 (v0) · ListTransactions 66 (v0-2)
 
 // txnStep runs a step of the shard of a transactional id, on the loop.
-func (tc *txnCoordinator) txnStep(r *transport.Request, id string, step func(tc *txnCoordinator, sh *txnShard) (int16, transactions.Effects)) (wire.Code, error) {
+func (tc *Transactions) txnStep(r *transport.Request, id string, step func(tc *Transactions, sh *txnShard) (int16, transactions.Effects)) (wire.Code, error) {
 	return eventloop.Call(tc.Loop, func() wire.Code {
 		sh, code := tc.shardOn(r.NodeID, id)
 		if sh == nil {
@@ -44,7 +44,7 @@ func fencedBefore(code wire.Code, version, since int16) wire.Code {
 	return code
 }
 
-func (tc *txnCoordinator) addPartitionsToTxn(r *transport.Request) (protocol.Response, error) {
+func (tc *Transactions) addPartitionsToTxn(r *transport.Request) (protocol.Response, error) {
 	req := r.Body.(*kmsg.AddPartitionsToTxnRequest)
 	if r.Version >= 4 {
 		return tc.addPartitionsBatch(r, req)
@@ -67,7 +67,7 @@ func (tc *txnCoordinator) addPartitionsToTxn(r *transport.Request) (protocol.Res
 	code := wire.OperationNotAttempted
 	if len(refused) == 0 {
 		var err error
-		code, err = tc.txnStep(r, req.TransactionalID, func(_ *txnCoordinator, sh *txnShard) (int16, transactions.Effects) {
+		code, err = tc.txnStep(r, req.TransactionalID, func(_ *Transactions, sh *txnShard) (int16, transactions.Effects) {
 			return sh.AddPartitions(tc.Clock.Now(), req.TransactionalID, transactions.Producer{ID: req.ProducerID, Epoch: req.ProducerEpoch}, wanted, 0)
 		})
 		if err != nil {
@@ -103,13 +103,13 @@ func batchTopics(topics []kmsg.AddPartitionsToTxnRequestTopic) []kmsg.AddPartiti
 	return list
 }
 
-// mostRepeated is how many topics and partitions may be looked at once more because a batch names a transactional id several times: a request of a few MB could ask
-// for an answer of many GB, which a real broker fails at.
-const mostRepeated = 1 << 20
+// maxRepeated is how many topics and partitions may be looked at once more because a batch names a transactional id several times: a request of a few MB could ask
+// for a response of many GB, which a real broker fails at.
+const maxRepeated = 1 << 20
 
 // addPartitionsBatch is the form that brokers use among themselves: several transactions, to be added to or only asked about. Of entries with the same transactional id
-// each has its own producer and question, but all are about the partitions of the last; an answer with one code for all shows the topics of the first.
-func (tc *txnCoordinator) addPartitionsBatch(r *transport.Request, req *kmsg.AddPartitionsToTxnRequest) (protocol.Response, error) {
+// each has its own producer and question, but all are about the partitions of the last; a response with one code for all shows the topics of the first.
+func (tc *Transactions) addPartitionsBatch(r *transport.Request, req *kmsg.AddPartitionsToTxnRequest) (protocol.Response, error) {
 	first, last := map[string]int{}, map[string]int{}
 	for i, txn := range req.Transactions {
 		if _, again := first[txn.TransactionalID]; !again {
@@ -132,7 +132,7 @@ func (tc *txnCoordinator) addPartitionsBatch(r *transport.Request, req *kmsg.Add
 			repeated += sizes[txn.TransactionalID]
 		}
 	}
-	if repeated > mostRepeated {
+	if repeated > maxRepeated {
 		return protocol.ErrorResponse(req, wire.UnknownServerError), nil
 	}
 	return eventloop.Call(tc.Loop, func() protocol.Response {
@@ -149,8 +149,8 @@ func (tc *txnCoordinator) addPartitionsBatch(r *transport.Request, req *kmsg.Add
 	})
 }
 
-// addOrVerify handles one transaction of a batch; it answers each partition's code, and whether each was judged for itself. On the loop.
-func (tc *txnCoordinator) addOrVerify(r *transport.Request, txn kmsg.AddPartitionsToTxnRequestTransaction) (code func(topic string, p int32) wire.Code, each bool) {
+// addOrVerify handles one transaction of a batch; it returns each partition's code, and whether each was judged for itself. On the loop.
+func (tc *Transactions) addOrVerify(r *transport.Request, txn kmsg.AddPartitionsToTxnRequestTransaction) (code func(topic string, p int32) wire.Code, each bool) {
 	m := tc.Meta.Load()
 	var wanted []transactions.TopicPartition
 	unknown := false
@@ -187,10 +187,10 @@ func (tc *txnCoordinator) addOrVerify(r *transport.Request, txn kmsg.AddPartitio
 	return func(string, int32) wire.Code { return one }, txn.VerifyOnly
 }
 
-func (tc *txnCoordinator) addOffsetsToTxn(r *transport.Request) (protocol.Response, error) {
+func (tc *Transactions) addOffsetsToTxn(r *transport.Request) (protocol.Response, error) {
 	req := r.Body.(*kmsg.AddOffsetsToTxnRequest)
 	resp := req.ResponseKind().(*kmsg.AddOffsetsToTxnResponse)
-	code, err := tc.txnStep(r, req.TransactionalID, func(tc *txnCoordinator, sh *txnShard) (int16, transactions.Effects) {
+	code, err := tc.txnStep(r, req.TransactionalID, func(tc *Transactions, sh *txnShard) (int16, transactions.Effects) {
 		return sh.AddPartitions(tc.Clock.Now(), req.TransactionalID, transactions.Producer{ID: req.ProducerID, Epoch: req.ProducerEpoch},
 			[]transactions.TopicPartition{tc.offsetsPartition(req.Group)}, 0)
 	})
@@ -199,17 +199,17 @@ func (tc *txnCoordinator) addOffsetsToTxn(r *transport.Request) (protocol.Respon
 }
 
 // offsetsPartition is the partition of __consumer_offsets that holds a group. On the loop.
-func (tc *txnCoordinator) offsetsPartition(group string) transactions.TopicPartition {
+func (tc *Transactions) offsetsPartition(group string) transactions.TopicPartition {
 	tc.Meta.CreateInternal(protocol.OffsetsTopic)
 	n := len(tc.Meta.Load().Topic(protocol.OffsetsTopic).Partitions)
-	return transactions.TopicPartition{Topic: protocol.OffsetsTopic, Partition: groupPartition(group, n)}
+	return transactions.TopicPartition{Topic: protocol.OffsetsTopic, Partition: GroupPartition(group, n)}
 }
 
-func (tc *txnCoordinator) endTxn(r *transport.Request) (protocol.Response, error) {
+func (tc *Transactions) endTxn(r *transport.Request) (protocol.Response, error) {
 	req := r.Body.(*kmsg.EndTxnRequest)
 	resp := req.ResponseKind().(*kmsg.EndTxnResponse)
 	next := transactions.Producer{ID: -1, Epoch: -1}
-	code, err := tc.txnStep(r, req.TransactionalID, func(_ *txnCoordinator, sh *txnShard) (code int16, fx transactions.Effects) {
+	code, err := tc.txnStep(r, req.TransactionalID, func(_ *Transactions, sh *txnShard) (code int16, fx transactions.Effects) {
 		next, code, fx = sh.EndTxn(tc.Clock.Now(), req.TransactionalID, transactions.Producer{ID: req.ProducerID, Epoch: req.ProducerEpoch}, req.Commit, r.Version)
 		return code, fx
 	})
@@ -219,7 +219,7 @@ func (tc *txnCoordinator) endTxn(r *transport.Request) (protocol.Response, error
 }
 
 // writeTxnMarkers is for coordinators, but any client may send it. It doesn't touch the coordinator's state.
-func (tc *txnCoordinator) writeTxnMarkers(r *transport.Request) (protocol.Response, error) {
+func (tc *Transactions) writeTxnMarkers(r *transport.Request) (protocol.Response, error) {
 	req := r.Body.(*kmsg.WriteTxnMarkersRequest)
 	return eventloop.Call(tc.Loop, func() protocol.Response {
 		now, m := tc.Clock.Now(), tc.Meta.Load()
@@ -253,13 +253,9 @@ func (tc *txnCoordinator) writeTxnMarkers(r *transport.Request) (protocol.Respon
 	})
 }
 
-func (co *coordinator) txnOffsetCommit(r *transport.Request) (protocol.Response, error) {
-	return co.toGroup(r, r.Body.(*kmsg.TxnOffsetCommitRequest).Group)
-}
-
 // verifyOffsets is what the group coordinator asks before it takes a producer's offsets: that its partition is in the producer's transaction, or is put there
 // (v5). On the loop.
-func (tc *txnCoordinator) verifyOffsets(req *kmsg.TxnOffsetCommitRequest) wire.Code {
+func (tc *Transactions) verifyOffsets(req *kmsg.TxnOffsetCommitRequest) wire.Code {
 	if req.Version < 5 && !tc.Meta.ClusterValues().Bool("transaction.partition.verification.enable") {
 		return wire.None
 	}
@@ -294,7 +290,7 @@ func (tc *txnCoordinator) verifyOffsets(req *kmsg.TxnOffsetCommitRequest) wire.C
 	return code
 }
 
-func (tc *txnCoordinator) describeTransactions(r *transport.Request) (protocol.Response, error) {
+func (tc *Transactions) describeTransactions(r *transport.Request) (protocol.Response, error) {
 	req := r.Body.(*kmsg.DescribeTransactionsRequest)
 	return eventloop.Call(tc.Loop, func() protocol.Response {
 		resp := req.ResponseKind().(*kmsg.DescribeTransactionsResponse)
@@ -337,7 +333,7 @@ func describedTopics(ps []transactions.TopicPartition) []kmsg.DescribeTransactio
 }
 
 // listTransactions lists the transactional ids that this broker coordinates.
-func (tc *txnCoordinator) listTransactions(r *transport.Request) (protocol.Response, error) {
+func (tc *Transactions) listTransactions(r *transport.Request) (protocol.Response, error) {
 	req := r.Body.(*kmsg.ListTransactionsRequest)
 	resp := req.ResponseKind().(*kmsg.ListTransactionsResponse)
 	var pattern *regexp.Regexp

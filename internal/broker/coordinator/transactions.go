@@ -1,25 +1,27 @@
-package broker
+package coordinator
 
 import (
 	"fmt"
 	"maps"
+	"strings"
 	"sync/atomic"
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/display"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/wire"
 	"github.com/fakekafka/fakekafka/partitionlog"
 	"github.com/fakekafka/fakekafka/transactions"
 )
 
-// txnCoordinator drives the transaction shards: one for each partition of __transaction_state, on the node that leads it. It carries the outcome of a
+// Transactions drives the transaction shards: one for each partition of __transaction_state, on the node that leads it. It carries the outcome of a
 // transaction to the partitions' logs and to the groups' pending offsets. Everything here runs on the control loop.
-type txnCoordinator struct {
-	coordinatorDeps
-	groups         *coordinator
+type Transactions struct {
+	Deps
+	groups         *Groups
 	nextProducerID atomic.Int64 // the last one allocated; safe for concurrent use
 	shards         map[int32]*txnShard
 	producers      map[string]string // by transactional id, the client that was given its epoch last, as Bounded has it: for messages
@@ -32,7 +34,7 @@ type txnShard struct {
 	epoch int32               // of that leader: the coordinator epoch of its markers
 }
 
-func (tc *txnCoordinator) config() transactions.Config {
+func (tc *Transactions) config() transactions.Config {
 	v := tc.Meta.ClusterValues()
 	return transactions.Config{
 		MaxTimeout: v.Duration("transaction.max.timeout.ms"),
@@ -41,7 +43,7 @@ func (tc *txnCoordinator) config() transactions.Config {
 }
 
 // schedule begins the housekeeping at a cluster's start.
-func (tc *txnCoordinator) schedule() {
+func (tc *Transactions) schedule() {
 	d := tc.Meta.ClusterConfig()
 	tc.Tasks.Schedule("overdue transactions", d.TxnTimeoutInterval, tc.Meta.Interval(metadata.TxnTimeoutInterval), func(now time.Time) {
 		tc.each(func(sh *txnShard) { tc.apply(now, sh, sh.AbortTimedOut(now)) })
@@ -53,15 +55,15 @@ func (tc *txnCoordinator) schedule() {
 }
 
 // producerText says whose a transactional id is, for messages.
-func (tc *txnCoordinator) producerText(id string) string {
+func (tc *Transactions) producerText(id string) string {
 	if client, ok := tc.producers[id]; ok {
 		return fmt.Sprintf(" of client %q", client)
 	}
 	return ""
 }
 
-// used tells whether there are transactional ids.
-func (tc *txnCoordinator) used() bool {
+// used reports whether there are transactional ids.
+func (tc *Transactions) used() bool {
 	for _, sh := range tc.shards {
 		if len(sh.IDs()) > 0 {
 			return true
@@ -70,14 +72,14 @@ func (tc *txnCoordinator) used() bool {
 	return false
 }
 
-func (tc *txnCoordinator) each(fn func(*txnShard)) {
+func (tc *Transactions) each(fn func(*txnShard)) {
 	for _, p := range sorted.Keys(tc.shards) {
 		fn(tc.shards[p])
 	}
 }
 
 // metadataChanged follows the leaders of __transaction_state, and writes the markers that waited for a leader or whose topic is gone.
-func (tc *txnCoordinator) metadataChanged(now time.Time) {
+func (tc *Transactions) metadataChanged(now time.Time) {
 	t := tc.Meta.Load().Topic(protocol.TransactionsTopic)
 	for index, sh := range tc.shards {
 		if t.Partition(index) != sh.log {
@@ -97,7 +99,7 @@ func (tc *txnCoordinator) metadataChanged(now time.Time) {
 	})
 }
 
-func (tc *txnCoordinator) follow(now time.Time, p *metadata.Partition) {
+func (tc *Transactions) follow(now time.Time, p *metadata.Partition) {
 	s := p.State.Load()
 	sh := tc.shards[p.Index]
 	if sh != nil && sh.node == s.Leader && sh.epoch == s.Epoch {
@@ -123,12 +125,12 @@ func (tc *txnCoordinator) follow(now time.Time, p *metadata.Partition) {
 }
 
 // shardOf finds the shard of a transactional id, on whatever node. The code is NOT_COORDINATOR where there is none.
-func (tc *txnCoordinator) shardOf(id string) (*txnShard, wire.Code) {
+func (tc *Transactions) shardOf(id string) (*txnShard, wire.Code) {
 	t := tc.Meta.Load().Topic(protocol.TransactionsTopic)
 	if t == nil {
 		return nil, wire.NotCoordinator
 	}
-	sh := tc.shards[groupPartition(id, len(t.Partitions))]
+	sh := tc.shards[GroupPartition(id, len(t.Partitions))]
 	if sh == nil {
 		return nil, wire.NotCoordinator
 	}
@@ -136,7 +138,7 @@ func (tc *txnCoordinator) shardOf(id string) (*txnShard, wire.Code) {
 }
 
 // shardOn is shardOf for a client's request, which must reach the coordinator itself.
-func (tc *txnCoordinator) shardOn(node int32, id string) (*txnShard, wire.Code) {
+func (tc *Transactions) shardOn(node int32, id string) (*txnShard, wire.Code) {
 	sh, code := tc.shardOf(id)
 	if sh != nil && sh.node != node {
 		return nil, wire.NotCoordinator
@@ -145,7 +147,7 @@ func (tc *txnCoordinator) shardOn(node int32, id string) (*txnShard, wire.Code) 
 }
 
 // apply does what a step of a shard asks for: write, send markers, tell.
-func (tc *txnCoordinator) apply(now time.Time, sh *txnShard, e transactions.Effects) {
+func (tc *Transactions) apply(now time.Time, sh *txnShard, e transactions.Effects) {
 	for _, r := range e.Records {
 		batch, err := partitionlog.BuildBatch([]partitionlog.Record{{Timestamp: now.UnixMilli(), Key: r.Key, Value: r.Value}}, partitionlog.BatchOptions{Codecs: tc.Meta.LoopCodecs()})
 		if err == nil {
@@ -164,7 +166,7 @@ func (tc *txnCoordinator) apply(now time.Time, sh *txnShard, e transactions.Effe
 }
 
 // writeMarkers ends a transaction in those of its partitions that have a leader and enough in sync; the others wait for that. A partition that is gone needs none.
-func (tc *txnCoordinator) writeMarkers(now time.Time, sh *txnShard, m transactions.Markers) {
+func (tc *Transactions) writeMarkers(now time.Time, sh *txnShard, m transactions.Markers) {
 	var written []transactions.TopicPartition
 	refused := false
 	for _, tp := range m.Partitions {
@@ -190,7 +192,7 @@ func (tc *txnCoordinator) writeMarkers(now time.Time, sh *txnShard, m transactio
 }
 
 // appendMarker writes a marker to a partition; one of __consumer_offsets carries the outcome to the groups' pending offsets. On the loop.
-func (tc *txnCoordinator) appendMarker(now time.Time, p *metadata.Partition, m partitionlog.Marker) (offset int64, code wire.Code) {
+func (tc *Transactions) appendMarker(now time.Time, p *metadata.Partition, m partitionlog.Marker) (offset int64, code wire.Code) {
 	if p.UnderMinISR() {
 		return 0, wire.NotEnoughReplicas
 	}
@@ -215,7 +217,7 @@ func (tc *txnCoordinator) appendMarker(now time.Time, p *metadata.Partition, m p
 
 // VerifyPartitions asks the coordinator on behalf of partitions: to confirm that they are in the producer's transaction, or (add) to put them in. The codes, one for
 // each partition, are the coordinator's own. On the loop.
-func (tc *txnCoordinator) VerifyPartitions(id string, p transactions.Producer, tps []transactions.TopicPartition, add bool) []wire.Code {
+func (tc *Transactions) VerifyPartitions(id string, p transactions.Producer, tps []transactions.TopicPartition, add bool) []wire.Code {
 	codes := make([]wire.Code, len(tps))
 	sh, one := tc.shardOf(id)
 	switch {
@@ -238,4 +240,41 @@ func (tc *txnCoordinator) VerifyPartitions(id string, p transactions.Producer, t
 }
 
 // ClientCount returns the number of transactional IDs whose client is known. It runs on the loop.
-func (tc *txnCoordinator) ClientCount() int { return len(tc.producers) }
+func (tc *Transactions) ClientCount() int { return len(tc.producers) }
+
+// maxListedPartitions is how many of the partitions that a transaction holds up are named.
+const maxListedPartitions = 5
+
+// OpenTransactions says of each transaction that has not ended what it holds up, for messages. On the loop.
+func (tc *Transactions) OpenTransactions() (told []string) {
+	now := tc.Clock.Now()
+	tc.each(func(sh *txnShard) {
+		for _, id := range sh.IDs() {
+			d, _ := sh.Describe(id)
+			var in []string
+			offsets := false
+			for _, tp := range d.Partitions {
+				switch {
+				case tp.Topic == protocol.OffsetsTopic:
+					offsets = true
+				case len(in) < maxListedPartitions:
+					in = append(in, fmt.Sprintf("%s-%d", tp.Topic, tp.Partition))
+				case len(in) == maxListedPartitions:
+					in = append(in, "…")
+				}
+			}
+			if len(d.Partitions) == 0 || d.State != transactions.Ongoing && d.State != transactions.PrepareCommit && d.State != transactions.PrepareAbort {
+				continue
+			}
+			held := "a group's offsets are pending"
+			if len(in) > 0 {
+				held = "read_committed consumers are given nothing from it on in " + strings.Join(in, ", ")
+				if offsets {
+					held += ", and a group's offsets are pending"
+				}
+			}
+			told = append(told, fmt.Sprintf("transactional.id %q%s has been %s for %s: %s until it ends", display.Bounded(id), tc.producerText(id), d.State, now.Sub(time.UnixMilli(d.StartTimestamp)).Round(time.Millisecond), held))
+		}
+	})
+	return told
+}

@@ -1,4 +1,4 @@
-package broker
+package coordinator
 
 import (
 	"slices"
@@ -12,13 +12,13 @@ import (
 )
 
 // Ledger returns the delivery ledger. It may be used only on the control loop.
-func (co *coordinator) Ledger() *ledger.Ledger { return co.ledger }
+func (co *Groups) Ledger() *ledger.Ledger { return co.ledger }
 
 // recordEvent passes a coordinator event to the ledger.
-func (co *coordinator) recordEvent(e *groups.Event) {
+func (co *Groups) recordEvent(e *groups.Event) {
 	var from ledger.Conn
 	if w := co.handling; w != nil {
-		if s, ok := w.voice.(*speaker); ok {
+		if s, ok := w.sender.(*connClient); ok {
 			from = ledger.Conn{Broker: s.conn.NodeID(), Done: s.conn.Done()}
 		}
 	}
@@ -27,7 +27,7 @@ func (co *coordinator) recordEvent(e *groups.Event) {
 
 // recordJoin notifies the ledger of a JoinGroup request that offers one of Kafka's eager assignors.
 // A client rebalances cooperatively only if all of its assignors can.
-func (co *coordinator) recordJoin(body kmsg.Request) {
+func (co *Groups) recordJoin(body kmsg.Request) {
 	eager := func(p kmsg.JoinGroupRequestProtocol) bool {
 		return p.Name == "range" || p.Name == "roundrobin" || p.Name == "sticky"
 	}
@@ -37,7 +37,7 @@ func (co *coordinator) recordJoin(body kmsg.Request) {
 }
 
 // ledgerEnv implements ledger.Env.
-type ledgerEnv struct{ co *coordinator }
+type ledgerEnv struct{ co *Groups }
 
 func (e ledgerEnv) WithPartition(tp ledger.TopicPartition, fn func(*ledger.Partition, ledger.Log)) {
 	if p := e.co.Meta.Load().Partition(tp.Topic, tp.Partition); p != nil {

@@ -1,4 +1,4 @@
-package broker
+package coordinator
 
 import (
 	"encoding/base64"
@@ -13,8 +13,8 @@ import (
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
-// found is the answer for one key.
-type found struct {
+// location is the response for one key.
+type location struct {
 	code wire.Code
 	text string
 	node int32
@@ -22,7 +22,7 @@ type found struct {
 	port int32
 }
 
-func (co *coordinator) findCoordinator(r *transport.Request) (protocol.Response, error) {
+func (co *Groups) findCoordinator(r *transport.Request) (protocol.Response, error) {
 	req := r.Body.(*kmsg.FindCoordinatorRequest)
 	resp := req.ResponseKind().(*kmsg.FindCoordinatorResponse)
 	keys := req.CoordinatorKeys
@@ -50,18 +50,18 @@ func (co *coordinator) findCoordinator(r *transport.Request) (protocol.Response,
 		c.Key, c.ErrorCode, c.NodeID, c.Host, c.Port = key, int16(f.code), f.node, f.host, f.port
 		c.ErrorMessage = kmsg.StringPtr("")
 		if f.code == wire.InvalidRequest && req.CoordinatorType != protocol.CoordinatorShare {
-			c.ErrorMessage = &f.text // only the refusal of an unknown type has a text here
+			c.ErrorMessage = &f.text // only the rejection of an unknown type has a text here
 		}
 		resp.Coordinators = append(resp.Coordinators, c)
 	}
 	return resp, nil
 }
 
-func notFound(code wire.Code, text string) found {
-	return found{code: code, text: text, node: -1, port: -1}
+func notFound(code wire.Code, text string) location {
+	return location{code: code, text: text, node: -1, port: -1}
 }
 
-func (co *coordinator) coordinatorOf(r *transport.Request, kind int8, key string) (found, error) {
+func (co *Groups) coordinatorOf(r *transport.Request, kind int8, key string) (location, error) {
 	var topicName string
 	switch {
 	case kind == protocol.CoordinatorGroup:
@@ -80,8 +80,8 @@ func (co *coordinator) coordinatorOf(r *transport.Request, kind int8, key string
 }
 
 // leaderOf finds the broker that leads key's partition of an internal topic. A missing topic is created: under Kafka's
-// timings the client is told to come back, as Kafka does while the creation goes on; else the answer waits for it.
-func (co *coordinator) leaderOf(r *transport.Request, topicName, key string) (found, error) {
+// timings the client is told to come back, as Kafka does while the creation goes on; else the response waits for it.
+func (co *Groups) leaderOf(r *transport.Request, topicName, key string) (location, error) {
 	m := co.Meta.Load()
 	t := m.Topic(topicName)
 	if t == nil {
@@ -90,7 +90,7 @@ func (co *coordinator) leaderOf(r *transport.Request, topicName, key string) (fo
 			co.Loop.Post(create)
 		} else {
 			if !co.Loop.Do(create) {
-				return found{}, eventloop.ErrClosed
+				return location{}, eventloop.ErrClosed
 			}
 			m = co.Meta.Load()
 			t = m.Topic(topicName)
@@ -99,15 +99,15 @@ func (co *coordinator) leaderOf(r *transport.Request, topicName, key string) (fo
 	if t == nil {
 		return notFound(wire.CoordinatorNotAvailable, "The coordinator is not available."), nil
 	}
-	p := t.Partitions[groupPartition(key, len(t.Partitions))]
+	p := t.Partitions[GroupPartition(key, len(t.Partitions))]
 	n := m.Broker(p.State.Load().Leader)
 	if n == nil || !n.Alive {
 		return notFound(wire.CoordinatorNotAvailable, "The coordinator is not available."), nil
 	}
-	return found{node: n.ID, host: r.BrokerHost(n), port: n.Port}, nil
+	return location{node: n.ID, host: r.BrokerHost(n), port: n.Port}, nil
 }
 
-// shareKey tells whether a key has the form group:topicId:partition. The group may have colons of its own.
+// shareKey reports whether a key has the form group:topicId:partition. The group may have colons of its own.
 func shareKey(key string) bool {
 	rest, partition, ok := cutLast(key, ":")
 	if !ok {

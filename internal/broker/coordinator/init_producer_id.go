@@ -1,4 +1,4 @@
-package broker
+package coordinator
 
 import (
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -12,7 +12,7 @@ import (
 
 // InitProducerId, v0-5. Idempotent producers get an id of their own; transactional ones are the transaction coordinator's.
 
-func (tc *txnCoordinator) initProducerID(r *transport.Request) (protocol.Response, error) {
+func (tc *Transactions) initProducerID(r *transport.Request) (protocol.Response, error) {
 	req := r.Body.(*kmsg.InitProducerIDRequest)
 	resp := req.ResponseKind().(*kmsg.InitProducerIDResponse)
 	resp.ProducerID, resp.ProducerEpoch = -1, -1
@@ -27,7 +27,7 @@ func (tc *txnCoordinator) initProducerID(r *transport.Request) (protocol.Respons
 		resp.ErrorCode = int16(wire.InvalidTransactionTimeout)
 	default:
 		var p transactions.Producer
-		code, err := tc.txnStep(r, *req.TransactionalID, func(tc *txnCoordinator, sh *txnShard) (code int16, fx transactions.Effects) {
+		code, err := tc.txnStep(r, *req.TransactionalID, func(tc *Transactions, sh *txnShard) (code int16, fx transactions.Effects) {
 			p, code, fx = sh.InitProducerID(tc.Clock.Now(), *req.TransactionalID, req.TransactionTimeoutMillis, transactions.Producer{ID: req.ProducerID, Epoch: req.ProducerEpoch})
 			if wire.Code(code) == wire.None {
 				tc.producers[*req.TransactionalID] = display.Bounded(r.ClientID)

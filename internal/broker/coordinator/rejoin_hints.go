@@ -1,4 +1,4 @@
-package broker
+package coordinator
 
 import (
 	"time"
@@ -12,8 +12,8 @@ import (
 // This file reports traffic that may precede a client's own rejoin to the group shards, which
 // then release that client's held heartbeat.
 
-// metadataRequested reports a Metadata request. It may be called from any goroutine.
-func (co *coordinator) metadataRequested(r *transport.Request) {
+// MetadataRequested reports a Metadata request. It may be called from any goroutine.
+func (co *Groups) MetadataRequested(r *transport.Request) {
 	client, req := groupClient(r), r.Body.(*kmsg.MetadataRequest)
 	var topics map[string]bool
 	if req.Topics != nil {
@@ -29,16 +29,16 @@ func (co *coordinator) metadataRequested(r *transport.Request) {
 	})
 }
 
-// fetchingStopped reports that a client's last fetch connection closed. It may be called from any
+// FetchingStopped reports that a client's last fetch connection closed. It may be called from any
 // goroutine.
-func (co *coordinator) fetchingStopped(clientID, host string) {
+func (co *Groups) FetchingStopped(clientID, host string) {
 	client := groups.Client{ID: clientID, Host: host}
 	co.postToWaitingShards(func(sh *shard, now time.Time) groups.Effects {
 		return sh.FetchingStopped(now, client)
 	})
 }
 
-func (co *coordinator) postToWaitingShards(step func(*shard, time.Time) groups.Effects) {
+func (co *Groups) postToWaitingShards(step func(*shard, time.Time) groups.Effects) {
 	co.Loop.Post(func() {
 		now := co.Clock.Now()
 		for _, p := range co.order {

@@ -1,4 +1,4 @@
-package broker
+package coordinator
 
 import (
 	"slices"
@@ -7,6 +7,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/javatext"
@@ -18,31 +19,31 @@ import (
 //	OffsetCommit 8 (v2-10) · JoinGroup 11 (v0-9) · Heartbeat 12 (v0-4) · LeaveGroup 13 (v0-5) · SyncGroup 14 (v0-5) ·
 //	OffsetDelete 47 (v0) · ConsumerGroupHeartbeat 68 (v0-1, KIP-848)
 
-func (co *coordinator) offsetCommit(r *transport.Request) (protocol.Response, error) {
+func (co *Groups) offsetCommit(r *transport.Request) (protocol.Response, error) {
 	return co.toGroup(r, r.Body.(*kmsg.OffsetCommitRequest).Group)
 }
 
-func (co *coordinator) joinGroup(r *transport.Request) (protocol.Response, error) {
+func (co *Groups) joinGroup(r *transport.Request) (protocol.Response, error) {
 	return co.toGroup(r, r.Body.(*kmsg.JoinGroupRequest).Group)
 }
 
-func (co *coordinator) heartbeat(r *transport.Request) (protocol.Response, error) {
+func (co *Groups) heartbeat(r *transport.Request) (protocol.Response, error) {
 	return co.toGroup(r, r.Body.(*kmsg.HeartbeatRequest).Group)
 }
 
-func (co *coordinator) leaveGroup(r *transport.Request) (protocol.Response, error) {
+func (co *Groups) leaveGroup(r *transport.Request) (protocol.Response, error) {
 	return co.toGroup(r, r.Body.(*kmsg.LeaveGroupRequest).Group)
 }
 
-func (co *coordinator) syncGroup(r *transport.Request) (protocol.Response, error) {
+func (co *Groups) syncGroup(r *transport.Request) (protocol.Response, error) {
 	return co.toGroup(r, r.Body.(*kmsg.SyncGroupRequest).Group)
 }
 
-func (co *coordinator) offsetDelete(r *transport.Request) (protocol.Response, error) {
+func (co *Groups) offsetDelete(r *transport.Request) (protocol.Response, error) {
 	return co.toGroup(r, r.Body.(*kmsg.OffsetDeleteRequest).Group)
 }
 
-func (co *coordinator) consumerGroupHeartbeat(r *transport.Request) (protocol.Response, error) {
+func (co *Groups) consumerGroupHeartbeat(r *transport.Request) (protocol.Response, error) {
 	return co.toGroup(r, r.Body.(*kmsg.ConsumerGroupHeartbeatRequest).Group)
 }
 
@@ -51,7 +52,7 @@ func (co *coordinator) consumerGroupHeartbeat(r *transport.Request) (protocol.Re
 //	OffsetFetch 9 (v1-10; several groups from v8) · DescribeGroups 15 (v0-6) · ListGroups 16 (v0-5) · DeleteGroups 42 (v0-2) ·
 //	ConsumerGroupDescribe 69 (v0-1)
 
-func (co *coordinator) offsetFetch(r *transport.Request) (protocol.Response, error) {
+func (co *Groups) offsetFetch(r *transport.Request) (protocol.Response, error) {
 	req := r.Body.(*kmsg.OffsetFetchRequest)
 	if r.Version < 8 {
 		return co.toGroup(r, req.Group)
@@ -67,7 +68,7 @@ func (co *coordinator) offsetFetch(r *transport.Request) (protocol.Response, err
 	})
 }
 
-func (co *coordinator) describeGroups(r *transport.Request) (protocol.Response, error) {
+func (co *Groups) describeGroups(r *transport.Request) (protocol.Response, error) {
 	req := r.Body.(*kmsg.DescribeGroupsRequest)
 	return eventloop.Call(co.Loop, func() protocol.Response {
 		resp := req.ResponseKind().(*kmsg.DescribeGroupsResponse)
@@ -82,7 +83,7 @@ func (co *coordinator) describeGroups(r *transport.Request) (protocol.Response, 
 	})
 }
 
-func (co *coordinator) consumerGroupDescribe(r *transport.Request) (protocol.Response, error) {
+func (co *Groups) consumerGroupDescribe(r *transport.Request) (protocol.Response, error) {
 	req := r.Body.(*kmsg.ConsumerGroupDescribeRequest)
 	if !co.consumerProtocol { // without it the groups are answered in the order asked, not by coordinator
 		return groups.Refuse(req, int16(wire.UnsupportedVersion)), nil
@@ -103,7 +104,7 @@ func (co *coordinator) consumerGroupDescribe(r *transport.Request) (protocol.Res
 				named = append(named, g)
 				continue
 			}
-			hear(co.ask(r, g, ask([]string{g}))) // an empty id is refused before the others are asked for
+			hear(co.ask(r, g, ask([]string{g}))) // an empty id is rejected before the others are asked for
 		}
 		co.askEach(r, named, ask, hear)
 		return resp
@@ -111,7 +112,7 @@ func (co *coordinator) consumerGroupDescribe(r *transport.Request) (protocol.Res
 }
 
 // deleteGroups deletes the groups of a partition in the order of Kafka's set of them; a group named twice is deleted once.
-func (co *coordinator) deleteGroups(r *transport.Request) (protocol.Response, error) {
+func (co *Groups) deleteGroups(r *transport.Request) (protocol.Response, error) {
 	req := r.Body.(*kmsg.DeleteGroupsRequest)
 	return eventloop.Call(co.Loop, func() protocol.Response {
 		resp := req.ResponseKind().(*kmsg.DeleteGroupsResponse)
@@ -135,7 +136,7 @@ func (co *coordinator) deleteGroups(r *transport.Request) (protocol.Response, er
 }
 
 // listGroups lists the groups that this broker coordinates, partition by partition in the order of Kafka's table of coordinators.
-func (co *coordinator) listGroups(r *transport.Request) (protocol.Response, error) {
+func (co *Groups) listGroups(r *transport.Request) (protocol.Response, error) {
 	req := r.Body.(*kmsg.ListGroupsRequest)
 	return eventloop.Call(co.Loop, func() protocol.Response {
 		resp := req.ResponseKind().(*kmsg.ListGroupsResponse)
@@ -149,4 +150,20 @@ func (co *coordinator) listGroups(r *transport.Request) (protocol.Response, erro
 		}
 		return resp
 	})
+}
+
+func (co *Groups) txnOffsetCommit(r *transport.Request) (protocol.Response, error) {
+	return co.toGroup(r, r.Body.(*kmsg.TxnOffsetCommitRequest).Group)
+}
+
+// withConsumerProtocol serves a KIP-848 API only if group.version and
+// group.coordinator.rebalance.protocols enable it. Kafka checks this before it finds the group.
+func withConsumerProtocol(fn func(*Groups, *transport.Request) (protocol.Response, error)) func(*Groups, *transport.Request) (protocol.Response, error) {
+	feature, _ := metadata.FeatureNamed("group.version")
+	return func(co *Groups, r *transport.Request) (protocol.Response, error) {
+		if co.Meta.Finalized(feature) == 0 || !co.consumerProtocol {
+			return protocol.ErrorResponse(r.Body, wire.UnsupportedVersion), nil
+		}
+		return fn(co, r)
+	}
 }

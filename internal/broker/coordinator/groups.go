@@ -1,4 +1,4 @@
-package broker
+package coordinator
 
 import (
 	"math/rand/v2"
@@ -17,12 +17,12 @@ import (
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
 
-// coordinator drives the group shards: one for each partition of __consumer_offsets, on the node that leads it.
+// Groups drives the group shards: one for each partition of __consumer_offsets, on the node that leads it.
 // Everything here runs on the control loop.
-type coordinator struct {
-	coordinatorDeps
-	options  coordinatorOptions
-	txns     *txnCoordinator
+type Groups struct {
+	Deps
+	options  Options
+	txns     *Transactions
 	pauser   Pauser
 	observer Observer
 	tickets  atomic.Uint64
@@ -32,8 +32,8 @@ type coordinator struct {
 	config groups.Config
 	// consumerProtocol: group.coordinator.rebalance.protocols has KIP-848. It never changes, and is read off the loop.
 	consumerProtocol bool
-	dirty            map[int32]struct{}  // shards that handled something in this turn
-	voices           map[memberKey]voice // who speaks for a member
+	dirty            map[int32]struct{}         // shards that handled something in this turn
+	clients          map[memberKey]MemberClient // who speaks for a member
 	// handling is the request in a shard's Handle, whose events tell for whom it speaks; nil between two of them.
 	handling *waitingRequest
 	ledger   *ledger.Ledger
@@ -55,10 +55,10 @@ type shard struct {
 	random    rand.Rand // the shard's
 }
 
-func newCoordinator(d coordinatorDeps, o coordinatorOptions) *coordinator {
-	co := &coordinator{
-		coordinatorDeps: d, options: o,
-		shards: map[int32]*shard{}, dirty: map[int32]struct{}{}, voices: map[memberKey]voice{},
+func newCoordinator(d Deps, o Options) *Groups {
+	co := &Groups{
+		Deps: d, options: o,
+		shards: map[int32]*shard{}, dirty: map[int32]struct{}{}, clients: map[memberKey]MemberClient{},
 		holds: map[string][]groups.Step{}, expected: map[string]Expectation{}, steering: map[int32]groups.Steering{},
 	}
 	co.ledger = ledger.New(ledgerEnv{co})
@@ -68,7 +68,7 @@ func newCoordinator(d coordinatorDeps, o coordinatorOptions) *coordinator {
 }
 
 // readConfig gathers what the shards must know of the settings and the options.
-func (co *coordinator) readConfig() groups.Config {
+func (co *Groups) readConfig() groups.Config {
 	o := &co.options
 	cfg := co.Meta.ClusterConfig().Groups
 	cfg.Prompt = !o.KafkaTimings
@@ -82,15 +82,15 @@ func (co *coordinator) readConfig() groups.Config {
 	return cfg
 }
 
-func (co *coordinator) configChanged() {
+func (co *Groups) configChanged() {
 	co.config = co.readConfig()
 	for _, p := range co.order {
 		co.shards[p].SetConfig(co.config)
 	}
 }
 
-// groupPartition is the partition of __consumer_offsets that holds a group: the absolute value of Java's string hash, modulo.
-func groupPartition(group string, partitions int) int32 {
+// GroupPartition is the partition of __consumer_offsets that holds a group: the absolute value of Java's string hash, modulo.
+func GroupPartition(group string, partitions int) int32 {
 	h := javatext.HashCode(group)
 	if h == -1<<31 {
 		h = 0
@@ -102,16 +102,16 @@ func groupPartition(group string, partitions int) int32 {
 
 // partitionOf is the partition of __consumer_offsets that holds a group. While there is no such topic, it is that of
 // one with as many partitions as the settings of the asked node give it.
-func (co *coordinator) partitionOf(node int32, group string) int32 {
+func (co *Groups) partitionOf(node int32, group string) int32 {
 	if t := co.Meta.Load().Topic(protocol.OffsetsTopic); t != nil {
-		return groupPartition(group, len(t.Partitions))
+		return GroupPartition(group, len(t.Partitions))
 	}
-	return groupPartition(group, int(co.Meta.Values(node).Int32("offsets.topic.num.partitions")))
+	return GroupPartition(group, int(co.Meta.Values(node).Int32("offsets.topic.num.partitions")))
 }
 
 // shardOf finds the shard of a group on a node. The code is NOT_COORDINATOR where the node doesn't coordinate it, or there
 // is no __consumer_offsets yet.
-func (co *coordinator) shardOf(node int32, group string) (*shard, wire.Code) {
+func (co *Groups) shardOf(node int32, group string) (*shard, wire.Code) {
 	sh := co.shards[co.partitionOf(node, group)]
 	if sh == nil || sh.node != node {
 		return nil, wire.NotCoordinator
@@ -119,12 +119,12 @@ func (co *coordinator) shardOf(node int32, group string) (*shard, wire.Code) {
 	return sh, wire.None
 }
 
-// metadataChanged follows the leaders of __consumer_offsets and shows the shards the new picture.
-func (co *coordinator) metadataChanged(now time.Time) {
+// metadataChanged follows the leaders of __consumer_offsets and shows the shards the new snapshot.
+func (co *Groups) metadataChanged(now time.Time) {
 	m := co.Meta.Load()
 	t := m.Topic(protocol.OffsetsTopic)
 	for _, index := range co.order {
-		if sh := co.shards[index]; t.Partition(index) != sh.log { // the topic was deleted, and perhaps made anew
+		if sh := co.shards[index]; t.Partition(index) != sh.log { // the topic was deleted, and perhaps made again
 			co.unload(now, sh)
 		}
 	}
@@ -143,7 +143,7 @@ func (co *coordinator) metadataChanged(now time.Time) {
 }
 
 // follow makes the leader of a partition of __consumer_offsets its coordinator.
-func (co *coordinator) follow(now time.Time, p *metadata.Partition) {
+func (co *Groups) follow(now time.Time, p *metadata.Partition) {
 	leader := p.State.Load().Leader
 	sh := co.shards[p.Index]
 	if sh != nil && sh.node == leader {
@@ -157,10 +157,10 @@ func (co *coordinator) follow(now time.Time, p *metadata.Partition) {
 	}
 }
 
-func (co *coordinator) unload(now time.Time, sh *shard) {
+func (co *Groups) unload(now time.Time, sh *shard) {
 	co.apply(now, sh, sh.Unload(now))
 	for _, w := range co.sortedWaiting(sh) {
-		w.tell(groups.Refuse(w.body, int16(wire.NotCoordinator)))
+		w.respond(groups.Refuse(w.body, int16(wire.NotCoordinator)))
 	}
 	co.steering[sh.partition] = sh.Steering()
 	delete(co.shards, sh.partition)
@@ -168,7 +168,7 @@ func (co *coordinator) unload(now time.Time, sh *shard) {
 }
 
 // load replays the partition's log into a fresh shard.
-func (co *coordinator) load(now time.Time, p *metadata.Partition, node int32) {
+func (co *Groups) load(now time.Time, p *metadata.Partition, node int32) {
 	sh := &shard{partition: p.Index, log: p, node: node, waiting: map[groups.Ticket]*waitingRequest{}}
 	sh.seed.Seed(co.Meta.Rand.Uint64(), uint64(p.Index))
 	sh.random = *rand.New(&sh.seed)
@@ -186,7 +186,7 @@ func (co *coordinator) load(now time.Time, p *metadata.Partition, node int32) {
 	sh.SetReadOnly(p.UnderMinISR())
 	sh.Resteer(co.steering[p.Index])
 	delete(co.steering, p.Index)
-	co.reorder(now, sh)
+	co.restoreHolds(now, sh)
 	co.shards[p.Index] = sh
 	if i, there := slices.BinarySearch(co.order, p.Index); !there {
 		co.order = slices.Insert(co.order, i, p.Index)
@@ -195,7 +195,7 @@ func (co *coordinator) load(now time.Time, p *metadata.Partition, node int32) {
 }
 
 // replay feeds a partition's log to a shard.
-func (co *coordinator) replay(p *metadata.Partition, s *groups.Shard) error {
+func (co *Groups) replay(p *metadata.Partition, s *groups.Shard) error {
 	return p.EachRecord(co.Meta.LoopCodecs(), func(r partitionlog.Record) error {
 		if r.Control {
 			if m, ok := partitionlog.ParseMarker(r); ok {
@@ -213,13 +213,13 @@ func (co *coordinator) replay(p *metadata.Partition, s *groups.Shard) error {
 }
 
 // apply does what a step of a shard asks for: write, answer, tell.
-func (co *coordinator) apply(now time.Time, sh *shard, e groups.Effects) {
+func (co *Groups) apply(now time.Time, sh *shard, e groups.Effects) {
 	for _, b := range e.Batches {
 		co.write(now, sh, b)
 	}
-	for i := range e.Events { // before the answers: a client fetches what it is told to own at once
+	for i := range e.Events { // before the responses: a client fetches what it is told to own at once
 		ev := &e.Events[i]
-		co.noteVoice(ev)
+		co.trackClient(ev)
 		co.recordEvent(ev)
 	}
 	var refused []groups.Event
@@ -227,11 +227,11 @@ func (co *coordinator) apply(now time.Time, sh *shard, e groups.Effects) {
 		if w := sh.waiting[r.Ticket]; w != nil {
 			delete(sh.waiting, r.Ticket)
 			if ev, ok := journal.Rejection(w.body, r.Response); ok {
-				co.unheard(w)
+				co.unbindClient(w)
 				ev.At, ev.ClientID = now, w.client.ID
 				refused = append(refused, ev)
 			}
-			w.tell(r.Response)
+			w.respond(r.Response)
 		}
 	}
 	for _, ev := range e.Events {
@@ -254,7 +254,7 @@ func (co *coordinator) apply(now time.Time, sh *shard, e groups.Effects) {
 	sh.Recycle(e)
 }
 
-func (co *coordinator) write(now time.Time, sh *shard, b groups.Batch) {
+func (co *Groups) write(now time.Time, sh *shard, b groups.Batch) {
 	recs := make([]partitionlog.Record, len(b.Records))
 	for i, r := range b.Records {
 		recs[i] = partitionlog.Record{Timestamp: now.UnixMilli(), Key: r.Key, Value: r.Value}
@@ -275,7 +275,7 @@ func (co *coordinator) write(now time.Time, sh *shard, b groups.Batch) {
 	}
 }
 
-func (co *coordinator) flush(now time.Time) {
+func (co *Groups) Flush(now time.Time) {
 	if len(co.dirty) == 0 {
 		return
 	}
@@ -287,7 +287,7 @@ func (co *coordinator) flush(now time.Time) {
 	}
 }
 
-func (co *coordinator) deadline() (at time.Time, ok bool) {
+func (co *Groups) Deadline() (at time.Time, ok bool) {
 	for _, p := range co.order {
 		if d, has := co.shards[p].Deadline(); has && (!ok || d.Before(at)) {
 			at, ok = d, true
@@ -296,8 +296,8 @@ func (co *coordinator) deadline() (at time.Time, ok bool) {
 	return at, ok
 }
 
-// tick fires the due timers, of all shards the earliest first.
-func (co *coordinator) tick(now time.Time) {
+// Tick fires the due timers, of all shards the earliest first.
+func (co *Groups) Tick(now time.Time) {
 	for {
 		var next *shard
 		var at time.Time
@@ -317,10 +317,10 @@ func (co *coordinator) tick(now time.Time) {
 }
 
 // Flushed reports whether no shard has work left for the end of this turn. It runs on the loop.
-func (co *coordinator) Flushed() bool { return len(co.dirty) == 0 }
+func (co *Groups) Flushed() bool { return len(co.dirty) == 0 }
 
 // NodeOf returns the broker that coordinates a group, if there is one. It runs on the loop.
-func (co *coordinator) NodeOf(group string) (id int32, ok bool) {
+func (co *Groups) NodeOf(group string) (id int32, ok bool) {
 	if sh := co.shardNow(group); sh != nil {
 		return sh.node, true
 	}

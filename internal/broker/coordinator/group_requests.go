@@ -1,4 +1,4 @@
-package broker
+package coordinator
 
 import (
 	"fmt"
@@ -17,37 +17,37 @@ import (
 
 // The coordinator's side of a request for a group: it goes to a shard, and may wait there.
 
-// waitingRequest is a request whose answer somebody waits for: a connection, or a scripted member.
+// waitingRequest is a request whose response somebody waits for: a connection, or a scripted member.
 type waitingRequest struct {
 	body   kmsg.Request
 	client groups.Client
-	voice  voice
-	before voice // who spoke before for the member that it names
+	sender MemberClient
+	before MemberClient // who spoke before for the member that it names
 	shard  *shard
 	ticket groups.Ticket
 	peer   transport.Peer // waits for the response; nil if nothing blocks
 	// deliver receives the response on the loop. If it is nil, the response goes to the channel.
 	deliver func(kmsg.Response)
-	news    chan requestNews // capacity 2: it was parked, and the answer
-	// likelyWaits: the connection waits for the answer as if the request were parked, and needn't be told that it is.
+	updates chan requestUpdate // capacity 2: it was parked, and the response
+	// likelyWaits: the connection waits for the response as if the request were parked, and needn't be told that it is.
 	likelyWaits bool
 	// mayClose: nothing but the client's silence tells that it is being closed (fetch_activity.go).
 	mayClose bool
-	// bears is how long the client waits, in real time, before the timer that delays its answer is fired all the same: under a manual clock
+	// realTimeout is how long the client waits, in real time, before the timer that delays its response is fired all the same: under a manual clock
 	// that timer would never end. 0: no timer delays it, or the clock is not manual.
-	bears time.Duration
+	realTimeout time.Duration
 }
 
-// requestNews is what a connection is told of a request that it waits for: one of the fields.
-type requestNews struct {
-	resp   kmsg.Response    // the answer
+// requestUpdate is what a connection is told of a request that it waits for: one of the fields.
+type requestUpdate struct {
+	resp   kmsg.Response    // the response
 	parked bool             // it wasn't answered at once
 	paused func() error     // it wasn't handled, its client is paused
 	failed *eventloop.Panic // handling it failed unexpectedly
 }
 
-// tell gives the answer to who waits for it. On the loop.
-func (w *waitingRequest) tell(resp kmsg.Response) {
+// respond gives the response to who waits for it. On the loop.
+func (w *waitingRequest) respond(resp kmsg.Response) {
 	if w.deliver != nil {
 		w.deliver(resp)
 		return
@@ -55,18 +55,18 @@ func (w *waitingRequest) tell(resp kmsg.Response) {
 	if w.peer != nil {
 		w.peer.Wake()
 	}
-	w.news <- requestNews{resp: resp}
+	w.updates <- requestUpdate{resp: resp}
 }
 
-// waits tells whether the shard has yet to answer. On the loop.
+// waits reports whether the shard has yet to answer. On the loop.
 func (w *waitingRequest) waits() bool { return w.shard != nil && w.shard.waiting[w.ticket] == w }
 
 // handle gives a request to its group's shard. On the loop.
-func (co *coordinator) handle(w *waitingRequest, node int32, group string) {
+func (co *Groups) handle(w *waitingRequest, node int32, group string) {
 	now := co.Clock.Now()
 	sh, code := co.shardOf(node, group)
 	if sh == nil {
-		w.tell(co.unreached(groups.Command{Client: w.client, Request: w.body}, code))
+		w.respond(co.unreached(groups.Command{Client: w.client, Request: w.body}, code))
 		return
 	}
 	w.shard = sh
@@ -74,7 +74,7 @@ func (co *coordinator) handle(w *waitingRequest, node int32, group string) {
 	sh.waiting[w.ticket] = w
 	co.dirty[sh.partition] = struct{}{}
 	co.handling = w
-	co.heard(sh, w)
+	co.bindClient(sh, w)
 	co.recordJoin(w.body)
 	cmd := groups.Command{Ticket: w.ticket, Client: w.client, Request: w.body}
 	if req, ok := w.body.(*kmsg.TxnOffsetCommitRequest); ok {
@@ -87,16 +87,16 @@ func (co *coordinator) handle(w *waitingRequest, node int32, group string) {
 		return
 	}
 	if co.Clock.Manual() {
-		w.bears, _ = sh.WaitLeft(now, group, w.ticket)
+		w.realTimeout, _ = sh.WaitLeft(now, group, w.ticket)
 	}
 	if w.deliver == nil && !w.likelyWaits { // else nothing that the connection reads may be written here
-		w.mayClose = w.closesUnheard()
-		w.news <- requestNews{parked: true}
+		w.mayClose = w.closesWithoutLeave()
+		w.updates <- requestUpdate{parked: true}
 	}
 }
 
 // unreached answers a request for whose group this node has no shard. On the loop.
-func (co *coordinator) unreached(cmd groups.Command, code wire.Code) kmsg.Response {
+func (co *Groups) unreached(cmd groups.Command, code wire.Code) kmsg.Response {
 	m := co.Meta.Load()
 	if m.Topic(protocol.OffsetsTopic) == nil && m.Topic(protocol.TransactionsTopic) == nil {
 		// Kafka asks the transaction coordinator first, whether the offsets belong to a transaction.
@@ -106,7 +106,7 @@ func (co *coordinator) unreached(cmd groups.Command, code wire.Code) kmsg.Respon
 }
 
 // ask gives the shard of a group a request that is always answered at once. On the loop.
-func (co *coordinator) ask(r *transport.Request, group string, req kmsg.Request) kmsg.Response {
+func (co *Groups) ask(r *transport.Request, group string, req kmsg.Request) kmsg.Response {
 	sh, code := co.shardOf(r.NodeID, group)
 	if sh == nil {
 		return co.unreached(groups.Command{Client: groupClient(r), Request: req}, code)
@@ -115,8 +115,8 @@ func (co *coordinator) ask(r *transport.Request, group string, req kmsg.Request)
 }
 
 // askEach asks for several groups: the coordinator of each partition once, for all of its groups, so that what it writes for them is one batch. Kafka keeps
-// the partitions in a hash map, whose order is that of the answers. On the loop.
-func (co *coordinator) askEach(r *transport.Request, names []string, ask func(names []string) kmsg.Request, hear func(kmsg.Response)) {
+// the partitions in a hash map, whose order is that of the responses. On the loop.
+func (co *Groups) askEach(r *transport.Request, names []string, ask func(names []string) kmsg.Request, hear func(kmsg.Response)) {
 	var order []int32
 	of := map[int32][]string{}
 	for _, name := range names {
@@ -136,15 +136,15 @@ func offsetsPartitionHash(partition int32) int32 {
 	return 31*(31+partition) + javatext.HashCode(protocol.OffsetsTopic)
 }
 
-func (co *coordinator) askShard(r *transport.Request, sh *shard, req kmsg.Request) kmsg.Response {
+func (co *Groups) askShard(r *transport.Request, sh *shard, req kmsg.Request) kmsg.Response {
 	now := co.Clock.Now()
-	w := &waitingRequest{body: req, news: make(chan requestNews, 1)}
+	w := &waitingRequest{body: req, updates: make(chan requestUpdate, 1)}
 	t := groups.Ticket(co.tickets.Add(1))
 	sh.waiting[t] = w
 	co.dirty[sh.partition] = struct{}{}
 	co.apply(now, sh, sh.Handle(now, groups.Command{Ticket: t, Client: groupClient(r), Request: req}))
 	select {
-	case n := <-w.news:
+	case n := <-w.updates:
 		return n.resp
 	default:
 		delete(sh.waiting, t)
@@ -153,7 +153,7 @@ func (co *coordinator) askShard(r *transport.Request, sh *shard, req kmsg.Reques
 }
 
 // abandon forgets a request whose handling failed. On the loop.
-func (co *coordinator) abandon(w *waitingRequest) {
+func (co *Groups) abandon(w *waitingRequest) {
 	co.handling = nil
 	if w.waits() {
 		delete(w.shard.waiting, w.ticket)
@@ -161,17 +161,17 @@ func (co *coordinator) abandon(w *waitingRequest) {
 }
 
 // release answers a held heartbeat: its connection has something else to say. On the loop.
-func (co *coordinator) release(w *waitingRequest) {
-	co.letGo(w, func(now time.Time) groups.Effects { return w.shard.Unpark(now, w.ticket) })
+func (co *Groups) release(w *waitingRequest) {
+	co.wake(w, func(now time.Time) groups.Effects { return w.shard.Unpark(now, w.ticket) })
 }
 
-// gaveUp is release for a connection that is gone: its client closed it after it had waited for the answer so long in real time, or (0) it was cut here. On the loop.
-func (co *coordinator) gaveUp(w *waitingRequest, waited time.Duration) {
-	co.letGo(w, func(now time.Time) groups.Effects { return w.shard.GaveUp(now, w.ticket, waited) })
+// gaveUp is release for a connection that is gone: its client closed it after it had waited for the response so long in real time, or (0) it was cut here. On the loop.
+func (co *Groups) gaveUp(w *waitingRequest, waited time.Duration) {
+	co.wake(w, func(now time.Time) groups.Effects { return w.shard.GaveUp(now, w.ticket, waited) })
 }
 
 // releaseWhere answers the held heartbeats among the waiting requests that which says yes to. On the loop.
-func (co *coordinator) releaseWhere(which func(*shard, *waitingRequest) bool) {
+func (co *Groups) releaseWhere(which func(*shard, *waitingRequest) bool) {
 	co.eachWaiting(func(sh *shard, w *waitingRequest) {
 		if which(sh, w) {
 			co.release(w)
@@ -180,7 +180,7 @@ func (co *coordinator) releaseWhere(which func(*shard, *waitingRequest) bool) {
 }
 
 // eachWaiting gives fn each request that waits, in the order of their arrival. On the loop.
-func (co *coordinator) eachWaiting(fn func(*shard, *waitingRequest)) {
+func (co *Groups) eachWaiting(fn func(*shard, *waitingRequest)) {
 	for _, p := range co.order {
 		sh := co.shards[p]
 		for _, w := range co.sortedWaiting(sh) {
@@ -190,7 +190,7 @@ func (co *coordinator) eachWaiting(fn func(*shard, *waitingRequest)) {
 }
 
 // ReleaseHeartbeats answers a group's heartbeats that wait for news: each client sends its next one after its interval.
-func (co *coordinator) ReleaseHeartbeats(group string) {
+func (co *Groups) ReleaseHeartbeats(group string) {
 	co.Loop.Do(func() {
 		co.releaseWhere(func(_ *shard, w *waitingRequest) bool {
 			m, ok := memberOf(w.body)
@@ -200,13 +200,13 @@ func (co *coordinator) ReleaseHeartbeats(group string) {
 	co.observer.AwaitIdle()
 }
 
-// endWait fires the timer that delays the answer of a request, for a client that would give up (waitingRequest.bears). On the loop.
-func (co *coordinator) endWait(w *waitingRequest, group string) {
-	co.letGo(w, func(now time.Time) groups.Effects { return w.shard.EndWait(now, group, w.ticket) })
+// endWait fires the timer that delays the response of a request, for a client that would give up (waitingRequest.bears). On the loop.
+func (co *Groups) endWait(w *waitingRequest, group string) {
+	co.wake(w, func(now time.Time) groups.Effects { return w.shard.EndWait(now, group, w.ticket) })
 }
 
-// letGo has the shard do what may answer a request, if it still waits. On the loop.
-func (co *coordinator) letGo(w *waitingRequest, how func(now time.Time) groups.Effects) {
+// wake has the shard do what may answer a request, if it still waits. On the loop.
+func (co *Groups) wake(w *waitingRequest, how func(now time.Time) groups.Effects) {
 	if w.waits() {
 		now := co.Clock.Now()
 		co.apply(now, w.shard, how(now))
@@ -215,15 +215,15 @@ func (co *coordinator) letGo(w *waitingRequest, how func(now time.Time) groups.E
 }
 
 // lookedUp tells the shard of a group that a client is about to come. On the loop.
-func (co *coordinator) lookedUp(node int32, group string) {
+func (co *Groups) lookedUp(node int32, group string) {
 	if sh, code := co.shardOf(node, group); code == wire.None {
 		now := co.Clock.Now()
 		co.apply(now, sh, sh.LookedUp(now, group))
 	}
 }
 
-// waitingAt are the connections of a node that wait for an answer of its shards. On the loop.
-func (co *coordinator) waitingAt(broker int32) []*transport.Conn {
+// WaitingAt are the connections of a node that wait for a response of its shards. On the loop.
+func (co *Groups) WaitingAt(broker int32) []*transport.Conn {
 	var all []*transport.Conn
 	for _, index := range co.order {
 		for _, w := range co.sortedWaiting(co.shards[index]) {
@@ -235,7 +235,7 @@ func (co *coordinator) waitingAt(broker int32) []*transport.Conn {
 	return all
 }
 
-func (co *coordinator) sortedWaiting(sh *shard) []*waitingRequest {
+func (co *Groups) sortedWaiting(sh *shard) []*waitingRequest {
 	all := make([]*waitingRequest, 0, len(sh.waiting))
 	for _, t := range sorted.Keys(sh.waiting) {
 		all = append(all, sh.waiting[t])
@@ -245,15 +245,15 @@ func (co *coordinator) sortedWaiting(sh *shard) []*waitingRequest {
 
 // Submit handles a request without blocking and passes its response to deliver, now or later. Both
 // run on the loop.
-func (co *coordinator) Submit(r *transport.Request, group string, deliver func(kmsg.Response)) {
-	w := &waitingRequest{body: r.Body, client: groupClient(r), voice: co.voice(r), deliver: deliver}
+func (co *Groups) Submit(r *transport.Request, group string, deliver func(kmsg.Response)) {
+	w := &waitingRequest{body: r.Body, client: groupClient(r), sender: co.senderOf(r), deliver: deliver}
 	co.handle(w, r.NodeID, group)
-	if w.bears > 0 { // under a manual clock, nothing else ends this wait
-		co.AfterReal(w.bears, func() { co.endWait(w, group) })
+	if w.realTimeout > 0 { // under a manual clock, nothing else ends this wait
+		co.AfterReal(w.realTimeout, func() { co.endWait(w, group) })
 	}
 }
 
 // ReleaseClients responds to the held heartbeats of the matching clients. It runs on the loop.
-func (co *coordinator) ReleaseClients(match func(client string, broker int32) bool) {
-	co.releaseWhere(func(sh *shard, w *waitingRequest) bool { return w.voice != nil && match(w.client.ID, sh.node) })
+func (co *Groups) ReleaseClients(match func(client string, broker int32) bool) {
+	co.releaseWhere(func(sh *shard, w *waitingRequest) bool { return w.sender != nil && match(w.client.ID, sh.node) })
 }

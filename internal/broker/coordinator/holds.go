@@ -1,4 +1,4 @@
-package broker
+package coordinator
 
 import (
 	"context"
@@ -19,28 +19,28 @@ type Expectation struct {
 }
 
 // Expected is a group's ExpectMembers that has not been met; N is 0 where there is none. On the loop.
-func (co *coordinator) Expected(group string) Expectation { return co.expected[group] }
+func (co *Groups) Expected(group string) Expectation { return co.expected[group] }
 
-// reorder gives a fresh shard the orders of the test for its groups.
-func (co *coordinator) reorder(now time.Time, sh *shard) {
+// restoreHolds gives a fresh shard the orders of the test for its groups.
+func (co *Groups) restoreHolds(now time.Time, sh *shard) {
 	partitions := len(co.Meta.Load().Topic(protocol.OffsetsTopic).Partitions)
 	for _, group := range sorted.Keys(co.holds) {
-		if groupPartition(group, partitions) == sh.partition {
+		if GroupPartition(group, partitions) == sh.partition {
 			for _, step := range co.holds[group] {
 				sh.Hold(group, step)
 			}
 		}
 	}
 	for _, group := range sorted.Keys(co.expected) {
-		if e := co.expected[group]; e.Missed == "" && groupPartition(group, partitions) == sh.partition {
+		if e := co.expected[group]; e.Missed == "" && GroupPartition(group, partitions) == sh.partition {
 			co.apply(now, sh, sh.ExpectMembers(now, group, e.N, e.Limit))
 		}
 	}
 }
 
 // HoldGroup stops a group at a step inside its coordinator, whichever broker that is.
-func (co *coordinator) HoldGroup(group string, step groups.Step) error {
-	return co.SteerGroup(group, func(_ time.Time, s *groups.Shard) (groups.Effects, error) {
+func (co *Groups) HoldGroup(group string, step groups.Step) error {
+	return co.Control(group, func(_ time.Time, s *groups.Shard) (groups.Effects, error) {
 		co.holds[group] = append(co.holds[group], step)
 		s.Hold(group, step)
 		return groups.Effects{}, nil
@@ -48,8 +48,8 @@ func (co *coordinator) HoldGroup(group string, step groups.Step) error {
 }
 
 // ReleaseGroup lifts a hold inside the coordinator.
-func (co *coordinator) ReleaseGroup(group string, step groups.Step) error {
-	return co.SteerGroup(group, func(now time.Time, s *groups.Shard) (groups.Effects, error) {
+func (co *Groups) ReleaseGroup(group string, step groups.Step) error {
+	return co.Control(group, func(now time.Time, s *groups.Shard) (groups.Effects, error) {
 		rest := slices.DeleteFunc(co.holds[group], func(o groups.Step) bool { return o == step })
 		if co.holds[group] = rest; len(rest) == 0 {
 			delete(co.holds, group)
@@ -59,8 +59,8 @@ func (co *coordinator) ReleaseGroup(group string, step groups.Step) error {
 }
 
 // ExpectMembers makes a group's next assignment wait for n members; at most limit of real time from when the first is there.
-func (co *coordinator) ExpectMembers(group string, n int, limit time.Duration) error {
-	err := co.SteerGroup(group, func(now time.Time, s *groups.Shard) (groups.Effects, error) {
+func (co *Groups) ExpectMembers(group string, n int, limit time.Duration) error {
+	err := co.Control(group, func(now time.Time, s *groups.Shard) (groups.Effects, error) {
 		co.expected[group] = Expectation{N: n, Limit: limit}
 		return s.ExpectMembers(now, group, n, limit), nil
 	})
@@ -72,7 +72,7 @@ func (co *coordinator) ExpectMembers(group string, n int, limit time.Duration) e
 }
 
 // limitExpectation ends an expectation when its limit has passed on the machine's clock.
-func (co *coordinator) limitExpectation(group string, limit time.Duration) {
+func (co *Groups) limitExpectation(group string, limit time.Duration) {
 	expecting := func() (expecting, limited bool) {
 		sh, err := co.groupShard(group)
 		if err != nil {
@@ -88,7 +88,17 @@ func (co *coordinator) limitExpectation(group string, limit time.Duration) {
 	if err := co.Loop.Await(ctx, func() bool { e, _ := expecting(); return !e }); !errors.Is(err, context.DeadlineExceeded) {
 		return
 	}
-	_ = co.SteerGroup(group, func(now time.Time, s *groups.Shard) (groups.Effects, error) { // fails only when the coordinator is gone
+	_ = co.Control(group, func(now time.Time, s *groups.Shard) (groups.Effects, error) { // fails only when the coordinator is gone
 		return s.EndExpectation(now, group), nil
 	})
+}
+
+// HeldAt reports whether a group stands at a held step. On the loop.
+func (co *Groups) HeldAt(group string, step groups.Step) bool {
+	t := co.Meta.Load().Topic(protocol.OffsetsTopic)
+	if t == nil {
+		return false
+	}
+	sh := co.shards[GroupPartition(group, len(t.Partitions))]
+	return sh != nil && sh.Held(group, step)
 }

@@ -1,4 +1,4 @@
-package broker
+package coordinator
 
 import (
 	"errors"
@@ -9,8 +9,8 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 )
 
-// assignorPatience is how long, in real time, the control loop waits for a server-side assignor of the test's own.
-const assignorPatience = 10 * time.Second
+// assignorTimeout is how long, in real time, the control loop waits for a server-side assignor of the test's own.
+const assignorTimeout = 10 * time.Second
 
 // guardedAssignor is a server-side assignor of the test's own. It is user code: its panic, its nonsense and its silence fail the test by name, and
 // the coordinator goes on. Its group is in the middle of a step meanwhile, so the loop waits; what only looks at the cluster is let in.
@@ -34,12 +34,12 @@ func (g guardedAssignor) Assign(in assignors.ServerInput) (out map[string]assign
 			return func() { out, err = o, e }
 		})
 	}
-	take, ok := g.env.Loop.AwaitCallback(start, assignorPatience, g.env.Runner.Done())
+	take, ok := g.env.Loop.AwaitCallback(start, assignorTimeout, g.env.Runner.Done())
 	switch {
 	case take != nil:
 		take()
 	case ok:
-		err = fmt.Errorf("it did not return within %s; it can look at the cluster, but not steer it or wait for it, since its group stands still until it returns", assignorPatience)
+		err = fmt.Errorf("it did not return within %s; it can look at the cluster, but not steer it or wait for it, since its group stands still until it returns", assignorTimeout)
 	default:
 		return nil, errors.New("it panicked, or ended its goroutine")
 	}

@@ -1,0 +1,84 @@
+package coordinator
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/broker/metadata"
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+)
+
+// MoveCoordinator makes another broker the coordinator of a group: leader of its partition of __consumer_offsets.
+func (co *Groups) MoveCoordinator(group string, to int32) error {
+	var err error
+	ok := co.Loop.Do(func() {
+		var t *metadata.Topic
+		if t, err = co.Meta.EnsureOffsetsTopic(); err == nil {
+			err = co.Meta.SetLeader(t.Partitions[GroupPartition(group, len(t.Partitions))], to)
+		}
+	})
+	if !ok {
+		return eventloop.ErrClosed
+	}
+	return err
+}
+
+// ReloadCoordinator makes the group's coordinator forget what it holds in memory and load it from its log, as after a restart of the broker.
+func (co *Groups) ReloadCoordinator(group string) error {
+	var err error
+	ok := co.Loop.Do(func() {
+		var t *metadata.Topic
+		if t, err = co.Meta.EnsureOffsetsTopic(); err != nil {
+			return
+		}
+		p := t.Partitions[GroupPartition(group, len(t.Partitions))]
+		now := co.Clock.Now()
+		if sh := co.shards[p.Index]; sh != nil {
+			co.unload(now, sh)
+		}
+		co.follow(now, p)
+	})
+	if !ok {
+		return eventloop.ErrClosed
+	}
+	return err
+}
+
+// Steering of groups and members by the test.
+
+// groupShard finds a group's shard on whatever node. On the loop. It creates __consumer_offsets where nobody has asked for a coordinator yet.
+func (co *Groups) groupShard(group string) (*shard, error) {
+	t, err := co.Meta.EnsureOffsetsTopic()
+	if err != nil {
+		return nil, err
+	}
+	p := GroupPartition(group, len(t.Partitions))
+	sh := co.shards[p]
+	if sh == nil {
+		return nil, fmt.Errorf("group %q has no coordinator: broker %v of %s-%d is stopped", group, t.Partitions[p].State.Load().Replicas, protocol.OffsetsTopic, p)
+	}
+	return sh, nil
+}
+
+// Control runs a steering call of the group's shard on the loop.
+func (co *Groups) Control(group string, do func(now time.Time, s *groups.Shard) (groups.Effects, error)) error {
+	var err error
+	ok := co.Loop.Do(func() {
+		var sh *shard
+		if sh, err = co.groupShard(group); err != nil {
+			return
+		}
+		now := co.Clock.Now()
+		var fx groups.Effects
+		fx, err = do(now, sh.Shard)
+		co.apply(now, sh, fx)
+		co.dirty[sh.partition] = struct{}{}
+	})
+	if !ok {
+		return eventloop.ErrClosed
+	}
+	co.observer.AwaitIdle()
+	return err
+}

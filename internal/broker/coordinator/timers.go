@@ -1,0 +1,117 @@
+package coordinator
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/display"
+)
+
+// NextEffectiveTimer returns the first timer that would change something if time were skipped, and
+// a function that fires it. It runs on the loop.
+func (co *Groups) NextEffectiveTimer() (t groups.Timer, fire func(now time.Time), ok bool) {
+	sh, t, ok := co.nextTimer(func(sh *shard, t groups.Timer) bool { return !t.IO && !sh.Idle(t) && !co.keptAlive(t) })
+	return t, func(now time.Time) {
+		co.apply(now, sh, sh.Tick(now))
+		co.apply(now, sh, sh.Flush(now))
+	}, ok
+}
+
+// NextBlockingTimer returns the first timer that waits for a live client. It runs on the loop.
+func (co *Groups) NextBlockingTimer() (groups.Timer, bool) {
+	_, t, ok := co.nextTimer(func(_ *shard, t groups.Timer) bool { return co.blocks(t) })
+	return t, ok
+}
+
+// TimeSkipped renews the sessions of live members and extends long polls by d. It runs on the loop.
+func (co *Groups) TimeSkipped(now time.Time, d time.Duration) {
+	for _, p := range co.order {
+		sh := co.shards[p]
+		sh.ShiftWaits(d)
+		sh.TouchAll(now, co.living)
+	}
+}
+
+// NoticeGone ends the connections that members' clients have closed, which their readers may not have found out yet: a test that closes a client and moves time
+// must not depend on who comes first. Their held heartbeats are over before time moves. On the loop.
+func (co *Groups) NoticeGone() {
+	for _, v := range co.clients {
+		if s, ok := v.(*connClient); ok && s.conn.Blocked.Load() == 0 && s.conn.ClosedByPeer() {
+			s.conn.Close("the client closed it")
+		}
+	}
+	co.eachWaiting(func(_ *shard, w *waitingRequest) {
+		if s, ok := w.sender.(*connClient); ok && !s.conn.IsOpen() {
+			co.gaveUp(w, 0)
+		}
+	})
+}
+
+// nextTimer is the earliest of the shards' timers that want says yes to.
+func (co *Groups) nextTimer(want func(*shard, groups.Timer) bool) (sh *shard, t groups.Timer, ok bool) {
+	for _, p := range co.order {
+		of := co.shards[p]
+		other, has := of.NextTimer(func(t groups.Timer) bool { return want(of, t) })
+		if has && (!ok || other.Deadline.Before(t.Deadline)) {
+			sh, t, ok = of, other, true
+		}
+	}
+	return sh, t, ok
+}
+
+// keptAlive reports whether a timer is the session of a member that counts as heartbeating.
+func (co *Groups) keptAlive(t groups.Timer) bool {
+	return t.Kind == "session" && co.living(t.Group, t.Member)
+}
+
+// blocks reports whether time must not pass a timer: a living client can still do what it waits for.
+func (co *Groups) blocks(t groups.Timer) bool {
+	return t.WaitsForClients && len(co.awaited(t)) > 0
+}
+
+// awaited are the living members for whose doing a timer waits.
+func (co *Groups) awaited(t groups.Timer) []string {
+	sh, err := co.groupShard(t.Group)
+	if err != nil {
+		return nil
+	}
+	var ids []string
+	for _, id := range sh.AwaitedBy(t) {
+		if v := co.clients[memberKey{t.Group, id}]; v != nil && v.Acts() {
+			ids = append(ids, id)
+		}
+	}
+	return ids
+}
+
+// AwaitClients waits, in real time, until the timer has gone because the clients it waits for have answered, or none of them is left.
+func (co *Groups) AwaitClients(t groups.Timer, limit time.Duration) error {
+	ctx, cancel := context.WithTimeout(context.Background(), limit)
+	defer cancel()
+	stands := func() bool {
+		_, _, there := co.nextTimer(func(_ *shard, o groups.Timer) bool { return o == t })
+		return there && co.blocks(t)
+	}
+	err := co.Loop.Await(ctx, func() bool { return !stands() })
+	if !errors.Is(err, context.DeadlineExceeded) {
+		return err
+	}
+	var names []string
+	co.Loop.Do(func() {
+		s, _ := co.State(t.Group)
+		label := display.MemberLabels(s)
+		for _, id := range co.awaited(t) {
+			for _, m := range s.Members {
+				if m.ID == id {
+					names = append(names, label(m))
+				}
+			}
+		}
+	})
+	return fmt.Errorf("the %s timer of group %q waits for %s, which did not answer within %s of real time; pause or evict who is not to answer",
+		t.Kind, t.Group, strings.Join(names, ", "), limit)
+}
