@@ -2,11 +2,11 @@ package fakekafka
 
 import (
 	"github.com/fakekafka/fakekafka/fetchsession"
-	"github.com/fakekafka/fakekafka/internal/broker"
+	"github.com/fakekafka/fakekafka/internal/broker/dataplane"
 )
 
 // FetchSession is one incremental fetch session (KIP-227) and the broker that has it. It is a value.
-type FetchSession = broker.FetchSession
+type FetchSession = dataplane.FetchSession
 
 // FetchSessionStats counts fetch sessions under Kafka's metric names, and per client how its fetches were answered. It is a value.
 type FetchSessionStats = fetchsession.Stats

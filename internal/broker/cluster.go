@@ -12,6 +12,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/assignors"
 	"github.com/fakekafka/fakekafka/internal/broker/coordinator"
+	"github.com/fakekafka/fakekafka/internal/broker/dataplane"
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
@@ -68,7 +69,7 @@ type Cluster struct {
 	Quotas   *quota.Manager
 	Groups   *coordinator.Groups
 	Txns     *coordinator.Transactions
-	Data     *dataHandler
+	Data     *dataplane.Handler
 	Admin    *adminHandler
 	Faults   *injector
 	Scripts  *scripts
@@ -124,7 +125,7 @@ func build(o Options) (*Cluster, error) {
 		coordinator.Deps{Env: e, Meta: c.Meta, Journal: c.Journal, Fetches: &c.Servers.Fetches},
 		coordinator.Options{KafkaTimings: o.KafkaTimings, Config: o.Config, Assignors: o.Assignors},
 	)
-	c.Data = newDataHandler(dataDeps{
+	c.Data = dataplane.New(dataplane.Deps{
 		Env: e, Meta: c.Meta, Journal: c.Journal, Ledger: c.Groups.Ledger(), Txns: c.Txns,
 		Seed: o.Seed, MaxFetchWait: o.MaxFetchWait, IdleFetchWait: o.IdleFetchWait,
 	})

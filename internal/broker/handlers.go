@@ -4,6 +4,7 @@ import (
 	"sync"
 
 	"github.com/fakekafka/fakekafka/internal/broker/coordinator"
+	"github.com/fakekafka/fakekafka/internal/broker/dataplane"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/broker/quota"
 	"github.com/fakekafka/fakekafka/internal/broker/security"
@@ -58,7 +59,7 @@ type handlerTable [protocol.MaxKey]func(*Cluster, *transport.Request) (protocol.
 // handlers returns the table that all clusters share.
 var handlers = sync.OnceValue(func() *handlerTable {
 	t := new(handlerTable)
-	mount(t, dataRoutes, func(c *Cluster) *dataHandler { return c.Data })
+	mount(t, dataplane.Routes, func(c *Cluster) *dataplane.Handler { return c.Data })
 	mount(t, coordinator.GroupRoutes, func(c *Cluster) *coordinator.Groups { return c.Groups })
 	mount(t, coordinator.TransactionRoutes, func(c *Cluster) *coordinator.Transactions { return c.Txns })
 	mount(t, adminRoutes, func(c *Cluster) *adminHandler { return c.Admin })

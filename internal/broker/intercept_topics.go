@@ -1,11 +1,8 @@
 package broker
 
 import (
-	"slices"
-
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"github.com/fakekafka/fakekafka/fetchsession"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 )
 
@@ -36,30 +33,6 @@ func (in *injector) means(rule *Rule, e *protocol.Resource) bool {
 		return true
 	}
 	return e.OfTopic && in.Meta.Load().IsTopic(e.Topic, e.ID, rule.Topic) && (rule.Partition < 0 || !e.OfPartition || e.Partition == rule.Partition)
-}
-
-// SessionHas tells whether a fetch session of a broker is about a topic and partition.
-func (h *dataHandler) SessionHas(broker, session int32, topic string, partition int32) bool {
-	n := h.cache(broker)
-	if n == nil {
-		return false
-	}
-	sh := n.shardOf(session)
-	if sh == nil {
-		return false
-	}
-	sh.mu.Lock()
-	defer sh.mu.Unlock()
-	s := sh.Session(session)
-	if s == nil {
-		return false
-	}
-	o := s.Holder.(*openSession)
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	return slices.ContainsFunc(s.Members(), func(m *fetchsession.Member) bool {
-		return h.Meta.Load().IsTopic(m.Topic, m.TopicID, topic) && (partition < 0 || m.Partition.Partition == partition)
-	})
 }
 
 // hasPartition tells whether the topic of an entry, which there may not be, has a partition.

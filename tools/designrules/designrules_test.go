@@ -61,7 +61,7 @@ var mayImport = map[string][]string{
 	"internal/textfmt":  {},
 	"internal/jsonl":    {"partitionlog"},
 	"internal/match":    {"internal/textfmt", "partitionlog"},
-	"internal/broker":   {"assignors", "fetchsession", "groups", "internal/config", "internal/display", "internal/ledger", "internal/sorted", "internal/wire", "partitionlog", "transactions"},
+	"internal/broker":   {"assignors", "groups", "internal/config", "internal/display", "internal/sorted", "internal/wire"},
 	"internal/sorted":   {},
 	"internal/display":  {"groups", "internal/config"},
 	"internal/config":   {"internal/wire", "internal/javatext"}, // an unknown setting has an error code; operations in the order of a map
@@ -90,6 +90,7 @@ var mayImport = map[string][]string{
 	"internal/broker/security":    {"internal/broker/eventloop", "internal/broker/protocol", "internal/broker/transport", "internal/sorted", "internal/wire"},
 	"internal/broker/quota":       {"internal/broker/eventloop", "internal/broker/metadata", "internal/broker/protocol", "internal/broker/transport", "internal/sorted", "internal/wire"},
 	"internal/broker/coordinator": {"assignors", "groups", "internal/broker/eventloop", "internal/broker/journal", "internal/broker/metadata", "internal/broker/protocol", "internal/broker/transport", "internal/display", "internal/javatext", "internal/ledger", "internal/sorted", "internal/wire", "partitionlog", "transactions"},
+	"internal/broker/dataplane":   {"fetchsession", "groups", "internal/broker/eventloop", "internal/broker/journal", "internal/broker/metadata", "internal/broker/protocol", "internal/broker/transport", "internal/ledger", "internal/wire", "partitionlog", "transactions"},
 }
 
 type sources struct {

@@ -1,4 +1,4 @@
-package broker
+package dataplane
 
 import (
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
@@ -10,7 +10,7 @@ const rackAwareSelector = "org.apache.kafka.common.replica.RackAwareReplicaSelec
 // preferredReadReplica is KIP-392: the broker that the leader sends a consumer to, -1 for itself or without a selector. The
 // rack-aware selector looks for an in-sync replica in the consumer's rack whose log covers the offset; here all replicas share
 // one log, so those that cover it are as far as each other, and the lowest id is taken.
-func (f *fetching) preferredReadReplica(s *metadata.PartitionState, logStart, end, offset int64) int32 {
+func (f *fetchOp) preferredReadReplica(s *metadata.PartitionState, logStart, end, offset int64) int32 {
 	if f.rack == "" || offset < logStart || offset > end {
 		return -1
 	}
@@ -31,7 +31,7 @@ func (f *fetching) preferredReadReplica(s *metadata.PartitionState, logStart, en
 	return chosen
 }
 
-// selectsReplicas tells whether a replica selector is configured on the node.
-func (h *dataHandler) selectsReplicas(broker int32) bool {
+// selectsReplicas reports whether a replica selector is configured on the node.
+func (h *Handler) selectsReplicas(broker int32) bool {
 	return h.Meta.Values(broker).String("replica.selector.class") == rackAwareSelector
 }

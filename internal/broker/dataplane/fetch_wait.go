@@ -1,4 +1,4 @@
-package broker
+package dataplane
 
 import (
 	"time"
@@ -9,9 +9,9 @@ import (
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
-// answerNow tells whether a fetch is answered with what was just read. Only partitions without an early error count; if
+// ready reports whether a fetch is answered with what was just read. Only partitions without an early error count; if
 // there is none, there is nothing to wait for.
-func (f *fetching) answerNow() bool {
+func (f *fetchOp) ready() bool {
 	if f.maxWait <= 0 || f.bytes >= f.minBytes || f.settled {
 		return true
 	}
@@ -22,9 +22,9 @@ func (f *fetching) answerNow() bool {
 	return f.tried == 0
 }
 
-// quietly is how long a waiting fetch leaves the connection alone. Then somebody reads ahead, so that the end of a client
+// readAheadDelay is how long a waiting fetch leaves the connection alone. Then somebody reads ahead, so that the end of a client
 // that is gone is noticed; a fetch that is answered at once doesn't pay for it.
-const quietly = 5 * time.Millisecond
+const readAheadDelay = 5 * time.Millisecond
 
 // shortWait is the longest capped wait that does not read ahead. It ends soon anyway, and idle
 // consumers repeat it so often that the extra wakeup and goroutine would show in CPU use.
@@ -34,7 +34,7 @@ const shortWait = 200 * time.Millisecond
 const idleAfter = 40
 
 // waitCap returns the cap on this fetch's wait, or 0 for none.
-func (f *fetching) waitCap() time.Duration {
+func (f *fetchOp) waitCap() time.Duration {
 	if f.empties >= idleAfter {
 		return max(f.h.MaxFetchWait, f.h.IdleFetchWait)
 	}
@@ -43,7 +43,7 @@ func (f *fetching) waitCap() time.Duration {
 
 // wait returns when the fetch is to be read again and answered: some partition says so, there are enough bytes, or the time
 // is over. An error means that the connection has ended. With the session's lock, which is given up meanwhile.
-func (f *fetching) wait() error {
+func (f *fetchOp) wait() error {
 	if f.session != nil {
 		f.session.waits++
 		f.session.waiter = f
@@ -72,9 +72,9 @@ func (f *fetching) wait() error {
 	return err
 }
 
-func (f *fetching) waitIn(box *inbox) error {
+func (f *fetchOp) waitIn(box *inbox) error {
 	until := time.Now().Add(f.maxWait)
-	first := quietly
+	first := readAheadDelay
 	if f.maxWait <= min(f.waitCap(), shortWait) {
 		first = f.maxWait
 	}
@@ -119,7 +119,7 @@ func (f *fetching) waitIn(box *inbox) error {
 		f.lock()
 		switch {
 		case f.overtaken && box != f.own:
-			// Another request took the session over. This one waits on for the partitions it had, and its answer will say so.
+			// Another request took the session over. This one waits on for the partitions it had, and its response will say so.
 			box = f.own
 			enough = f.subscribe(box, f.targets)
 		case f.session != nil && !f.overtaken:
@@ -137,7 +137,7 @@ func (f *fetching) waitIn(box *inbox) error {
 }
 
 // subscribe begins the waiting: it watches the targets and looks at each once more.
-func (f *fetching) subscribe(box *inbox, targets []*target) bool {
+func (f *fetchOp) subscribe(box *inbox, targets []*target) bool {
 	f.sum, f.waitID = 0, 0
 	if f.session != nil {
 		f.waitID = f.session.waits
@@ -155,7 +155,7 @@ func (f *fetching) subscribe(box *inbox, targets []*target) bool {
 
 // count looks at one partition of a waiting fetch, as Kafka does after each change: whether it ends the waiting by itself, or
 // there are enough bytes now. A partition counts at most its max bytes. It watches the partition for the next change.
-func (f *fetching) count(box *inbox, t *target) (enough bool) {
+func (f *fetchOp) count(box *inbox, t *target) (enough bool) {
 	if t.countedIn != f.waitID {
 		t.counted, t.countedIn = 0, f.waitID
 	}
@@ -184,7 +184,7 @@ func (f *fetching) count(box *inbox, t *target) (enough bool) {
 
 // overtake detaches a waiting request from its session, because another request is about to change it: from here on it has a
 // copy of the partitions as they were. With the session's lock.
-func (f *fetching) overtake() {
+func (f *fetchOp) overtake() {
 	members := f.session.s.Members()
 	f.targets = make([]*target, 0, len(members))
 	f.own = &inbox{wake: f.wake}
@@ -198,20 +198,20 @@ func (f *fetching) overtake() {
 	eventloop.Signal(f.wake)
 }
 
-func (f *fetching) lock() {
+func (f *fetchOp) lock() {
 	if f.session != nil {
 		f.session.mu.Lock()
 	}
 }
 
-func (f *fetching) unlock() {
+func (f *fetchOp) unlock() {
 	if f.session != nil {
 		f.session.mu.Unlock()
 	}
 }
 
 // targetOf is a member's target, made when the member is first read.
-func (f *fetching) targetOf(m *fetchsession.Member) *target {
+func (f *fetchOp) targetOf(m *fetchsession.Member) *target {
 	t, ok := m.Watch.(*target)
 	if !ok {
 		t = &target{part: &m.Partition, member: m, inbox: &f.session.inbox}

@@ -1,4 +1,4 @@
-package broker
+package dataplane
 
 import (
 	"testing"
@@ -32,7 +32,7 @@ func TestFirstIncrementalReadsOnlyWhatIsOpen(t *testing.T) {
 	require.NoError(t, st.CreateFromSpecs([]metadata.TopicSpec{{Name: "orders", Partitions: 50}}))
 	_, err = st.ProduceTo("orders", 7, []partitionlog.Record{{Value: []byte("v")}})
 	require.NoError(t, err)
-	h := newDataHandler(dataDeps{Env: e, Meta: st, Journal: j, Ledger: ledger.New(nil)})
+	h := New(Deps{Env: e, Meta: st, Journal: j, Ledger: ledger.New(nil)})
 	h.ResetSessions(1)
 
 	s := &transport.Session{}

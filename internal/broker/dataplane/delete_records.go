@@ -1,4 +1,4 @@
-package broker
+package dataplane
 
 import (
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -12,7 +12,7 @@ import (
 // DeleteRecords, v0-2. The low watermark is the smallest log start over the replicas, which share one log here, so there is
 // nothing to wait for.
 
-func (h *dataHandler) deleteRecords(r *transport.Request) (protocol.Response, error) {
+func (h *Handler) deleteRecords(r *transport.Request) (protocol.Response, error) {
 	req := r.Body.(*kmsg.DeleteRecordsRequest)
 	resp := req.ResponseKind().(*kmsg.DeleteRecordsResponse)
 	// A partition that is named twice is one entry with the last one's offset; a topic without partitions isn't answered.
@@ -44,7 +44,7 @@ func (h *dataHandler) deleteRecords(r *transport.Request) (protocol.Response, er
 	return resp, nil
 }
 
-func (h *dataHandler) deleteUpTo(r *transport.Request, topic string, index int32, offset int64) (int64, wire.Code) {
+func (h *Handler) deleteUpTo(r *transport.Request, topic string, index int32, offset int64) (int64, wire.Code) {
 	p := h.Meta.Load().Partition(topic, index)
 	switch {
 	case p == nil:

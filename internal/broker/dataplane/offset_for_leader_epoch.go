@@ -1,4 +1,4 @@
-package broker
+package dataplane
 
 import (
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -11,7 +11,7 @@ import (
 
 // OffsetForLeaderEpoch, v2-4 (KIP-320): where an epoch ends in the leader's log.
 
-func (h *dataHandler) offsetForLeaderEpoch(r *transport.Request) (protocol.Response, error) {
+func (h *Handler) offsetForLeaderEpoch(r *transport.Request) (protocol.Response, error) {
 	req := r.Body.(*kmsg.OffsetForLeaderEpochRequest)
 	resp := req.ResponseKind().(*kmsg.OffsetForLeaderEpochResponse)
 	for i := range req.Topics {

@@ -1,7 +1,8 @@
-package broker
+package dataplane
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/fakekafka/fakekafka/fetchsession"
 )
@@ -15,7 +16,7 @@ type FetchSession struct {
 }
 
 // FetchSessions lists the open sessions, by broker and id.
-func (h *dataHandler) FetchSessions() []FetchSession {
+func (h *Handler) FetchSessions() []FetchSession {
 	var all []FetchSession
 	for _, n := range h.allCaches() {
 		for _, info := range n.list() {
@@ -26,7 +27,7 @@ func (h *dataHandler) FetchSessions() []FetchSession {
 }
 
 // FetchSessionStats sums up all brokers.
-func (h *dataHandler) FetchSessionStats() (sum fetchsession.Stats) {
+func (h *Handler) FetchSessionStats() (sum fetchsession.Stats) {
 	for _, n := range h.allCaches() {
 		n.addTo(&sum)
 	}
@@ -35,7 +36,7 @@ func (h *dataHandler) FetchSessionStats() (sum fetchsession.Stats) {
 
 // EvictFetchSession ends a session behind its client's back, as a full cache does: the client's next request is answered
 // FETCH_SESSION_ID_NOT_FOUND.
-func (h *dataHandler) EvictFetchSession(id int32) error {
+func (h *Handler) EvictFetchSession(id int32) error {
 	for _, n := range h.allCaches() {
 		if n.evict(id, "evicted by the test") {
 			return nil
@@ -49,10 +50,34 @@ func (h *dataHandler) EvictFetchSession(id int32) error {
 }
 
 // EvictAllFetchSessions ends all sessions behind their clients' backs and says how many there were.
-func (h *dataHandler) EvictAllFetchSessions() int {
+func (h *Handler) EvictAllFetchSessions() int {
 	total := 0
 	for _, n := range h.allCaches() {
 		total += n.evictAll("evicted by the test")
 	}
 	return total
+}
+
+// SessionHas reports whether a fetch session of a broker is about a topic and partition.
+func (h *Handler) SessionHas(broker, session int32, topic string, partition int32) bool {
+	n := h.cache(broker)
+	if n == nil {
+		return false
+	}
+	sh := n.shardOf(session)
+	if sh == nil {
+		return false
+	}
+	sh.mu.Lock()
+	defer sh.mu.Unlock()
+	s := sh.Session(session)
+	if s == nil {
+		return false
+	}
+	o := s.Holder.(*openSession)
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	return slices.ContainsFunc(s.Members(), func(m *fetchsession.Member) bool {
+		return h.Meta.Load().IsTopic(m.Topic, m.TopicID, topic) && (partition < 0 || m.Partition.Partition == partition)
+	})
 }

@@ -1,10 +1,10 @@
-package broker
+package dataplane
 
 import (
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 )
 
-// KIP-951: an answer to a client that asked the wrong broker says who leads now, and how to get there.
+// KIP-951: a response to a client that asked the wrong broker says who leads now, and how to get there.
 
 // hintedNodes collects the brokers that hints name, each once.
 type hintedNodes []*metadata.Broker

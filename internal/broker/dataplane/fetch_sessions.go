@@ -1,4 +1,4 @@
-package broker
+package dataplane
 
 import (
 	"cmp"
@@ -16,7 +16,7 @@ import (
 
 // fetchSessions is a node's cache of fetch sessions: the shards of fetchsession, each behind a lock of its own.
 type fetchSessions struct {
-	h      *dataHandler
+	h      *Handler
 	broker int32
 	slots  int                                                  // max.incremental.fetch.session.cache.slots when the broker started
 	turn   atomic.Uint32                                        // full requests answered so far
@@ -34,7 +34,7 @@ type openSession struct {
 	s      *fetchsession.Session
 	inbox  inbox
 	spare  []*target // memory for the inbox
-	waiter *fetching // the request that waits
+	waiter *fetchOp  // the request that waits
 	waits  uint32    // how many have
 	closed bool      // nobody finds it any more; its members stop watching when the waiting request is done
 }
@@ -61,7 +61,7 @@ func (f *fetchSessions) made(each func(*sessionShard)) {
 }
 
 // ResetSessions gives a starting broker an empty cache. Fetch sessions do not survive a restart.
-func (h *dataHandler) ResetSessions(broker int32) {
+func (h *Handler) ResetSessions(broker int32) {
 	h.mu.Lock()
 	next := maps.Clone(*h.caches.Load())
 	old := next[broker]
@@ -74,10 +74,10 @@ func (h *dataHandler) ResetSessions(broker int32) {
 }
 
 // cache returns a broker's fetch sessions, or nil for an unknown broker.
-func (h *dataHandler) cache(broker int32) *fetchSessions { return (*h.caches.Load())[broker] }
+func (h *Handler) cache(broker int32) *fetchSessions { return (*h.caches.Load())[broker] }
 
 // allCaches returns the caches in ascending order of broker ID.
-func (h *dataHandler) allCaches() []*fetchSessions {
+func (h *Handler) allCaches() []*fetchSessions {
 	return slices.SortedFunc(maps.Values(*h.caches.Load()), func(a, b *fetchSessions) int {
 		return cmp.Compare(a.broker, b.broker)
 	})
@@ -92,7 +92,7 @@ func (f *fetchSessions) shardOf(id int32) *sessionShard {
 	return f.shard(i)
 }
 
-// close ends the session of an id for its client. It answers false for an id that fails the request.
+// close ends the session of an id for its client. It returns false for an id that fails the request.
 func (f *fetchSessions) close(id int32, why string) bool {
 	sh := f.shardOf(id)
 	if sh == nil {
@@ -108,7 +108,7 @@ func (f *fetchSessions) close(id int32, why string) bool {
 	return true
 }
 
-// evict ends the session of an id behind its client's back. It answers false when there is none.
+// evict ends the session of an id behind its client's back. It returns false when there is none.
 func (f *fetchSessions) evict(id int32, why string) bool {
 	sh := f.shardOf(id)
 	if sh == nil {
@@ -148,11 +148,11 @@ func (f *fetchSessions) gone(s *fetchsession.Session, why string) {
 		o.release()
 	}
 	o.mu.Unlock()
-	f.tell(journal.EventSessionGone, s, why)
+	f.record(journal.EventSessionGone, s, why)
 }
 
-// tell adds what became of a session to the history.
-func (f *fetchSessions) tell(kind groups.EventKind, s *fetchsession.Session, why string) {
+// record adds what became of a session to the history.
+func (f *fetchSessions) record(kind groups.EventKind, s *fetchsession.Session, why string) {
 	f.h.Journal.Post(groups.Event{
 		Kind: kind, ClientID: s.ClientID(), Cause: fmt.Sprintf("broker %d, session %d: %s", f.broker, s.ID(), why),
 	})

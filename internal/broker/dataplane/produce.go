@@ -1,4 +1,4 @@
-package broker
+package dataplane
 
 import (
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -15,15 +15,15 @@ import (
 //
 // Kafka never answers null record data; here it is INVALID_RECORD, as empty data is.
 
-// producing is one Produce under way.
-type producing struct {
-	h       *dataHandler
+// produceOp is one Produce in flight.
+type produceOp struct {
+	h       *Handler
 	r       *transport.Request
 	req     *kmsg.ProduceRequest
 	entries []produceEntry
 }
 
-// produceEntry is one partition of the request and its answer.
+// produceEntry is one partition of the request and its response.
 type produceEntry struct {
 	topic   string
 	id      [16]byte
@@ -39,13 +39,13 @@ type produceEntry struct {
 	verification partitionlog.Verification // the coordinator's word on a transactional batch
 }
 
-func (h *dataHandler) produce(r *transport.Request) (protocol.Response, error) {
-	p := &producing{h: h, r: r, req: r.Body.(*kmsg.ProduceRequest)}
+func (h *Handler) produce(r *transport.Request) (protocol.Response, error) {
+	p := &produceOp{h: h, r: r, req: r.Body.(*kmsg.ProduceRequest)}
 	defer h.produces.Add(1)
 	p.collect()
 	if code, why := p.wholeRequest(); code != wire.None {
 		for i := range p.entries {
-			p.entries[i].refuse(code, -1)
+			p.entries[i].reject(code, -1)
 			if code == wire.CorruptMessage {
 				p.entries[i].resp.ErrorMessage = &why
 			}
@@ -55,7 +55,7 @@ func (h *dataHandler) produce(r *transport.Request) (protocol.Response, error) {
 			return nil, transport.NoResponse("a Produce with acks=0 failed: %s", wire.UnknownServerError)
 		}
 		for i := range p.entries {
-			p.entries[i].refuse(wire.UnknownServerError, -1)
+			p.entries[i].reject(wire.UnknownServerError, -1)
 		}
 	} else if err := p.appendAll(); err != nil {
 		return nil, err
@@ -68,11 +68,11 @@ func (h *dataHandler) produce(r *transport.Request) (protocol.Response, error) {
 		}
 		return nil, nil
 	}
-	return p.answer(), nil
+	return p.response(), nil
 }
 
 // collect lists the request's partitions. One that is named twice is one entry, answered once.
-func (p *producing) collect() {
+func (p *produceOp) collect() {
 	n := 0
 	for i := range p.req.Topics {
 		n += len(p.req.Topics[i].Partitions)
@@ -123,7 +123,7 @@ func (e *produceEntry) mentions(yield func(records []byte) bool) {
 
 // wholeRequest looks at the first batch of one partition after the other, before anything else, until one is transactional:
 // without a transactional id that fails the whole request, as does a header on the way there that can't be read.
-func (p *producing) wholeRequest() (code wire.Code, why string) {
+func (p *produceOp) wholeRequest() (code wire.Code, why string) {
 	for i := range p.req.Topics {
 		for j := range p.req.Topics[i].Partitions {
 			records := p.req.Topics[i].Partitions[j].Records
@@ -142,25 +142,25 @@ func (p *producing) wholeRequest() (code wire.Code, why string) {
 	return wire.None, ""
 }
 
-// check finds each entry's partition and its batch, before anything is appended. It answers false when the request fails
+// check finds each entry's partition and its batch, before anything is appended. It returns false when the request fails
 // as a whole: an old version looks at the codec here, and Kafka has no error for a codec that doesn't exist, nor for a batch
 // that ends before its producer's id.
-func (p *producing) check() bool {
+func (p *produceOp) check() bool {
 	m := p.h.Meta.Load()
 	for i := range p.entries {
 		e := &p.entries[i]
 		e.on = m.Topic(e.topic)
 		if p.r.Version >= 13 {
 			if e.on = m.TopicByID(e.id); e.on == nil {
-				e.refuse(wire.UnknownTopicID, -1)
+				e.reject(wire.UnknownTopicID, -1)
 				continue
 			}
 		}
 		if e.part = e.on.Partition(e.resp.Partition); e.part == nil {
-			e.refuse(wire.UnknownTopicOrPartition, -1)
+			e.reject(wire.UnknownTopicOrPartition, -1)
 			continue
 		}
-		// Of several mentions the last good one is appended, and the last bad one is the answer.
+		// Of several mentions the last good one is appended, and the last bad one is the response.
 		for records := range e.mentions {
 			switch batch, code := partitionlog.SplitProduce(records, p.r.Version); code {
 			case 0:
@@ -179,20 +179,20 @@ func (p *producing) check() bool {
 }
 
 // checkAcks is asked only after the transaction coordinator, which by then has added the partitions.
-func (p *producing) checkAcks() {
+func (p *produceOp) checkAcks() {
 	if p.req.Acks >= -1 && p.req.Acks <= 1 {
 		return
 	}
 	for i := range p.entries {
 		if e := &p.entries[i]; e.batch != nil {
 			e.batch = nil
-			e.refuse(wire.InvalidRequiredAcks, -1)
+			e.reject(wire.InvalidRequiredAcks, -1)
 		}
 	}
 }
 
 // appendAll appends partition by partition, once the transaction coordinator has agreed where it has a say.
-func (p *producing) appendAll() error {
+func (p *produceOp) appendAll() error {
 	now := p.h.Clock.RecordTime().UnixMilli()
 	if err := p.verifyTransactions(now); err != nil {
 		return err
@@ -217,7 +217,7 @@ func (p *producing) appendAll() error {
 			p.append(e, now, o)
 		}
 		if e.bad != wire.None {
-			e.answerBad()
+			e.rejectBadRecords()
 		}
 	}
 	return nil
@@ -227,15 +227,15 @@ func (p *producing) appendAll() error {
 const adminClientID = "__admin_client"
 
 // append appends one batch: the checks of the partition in Kafka's order, then those of its log.
-func (p *producing) append(e *produceEntry, now int64, o partitionlog.AppendOptions) {
+func (p *produceOp) append(e *produceEntry, now int64, o partitionlog.AppendOptions) {
 	r, part := p.r, e.part
 	if e.on.Internal && r.ClientID != adminClientID {
-		e.refuse(wire.InvalidTopicException, -1)
+		e.reject(wire.InvalidTopicException, -1)
 		return
 	}
 	s := part.State.Load()
 	if !s.Hosted(r.NodeID) || s.Leader != r.NodeID {
-		e.refuse(wire.NotLeaderOrFollower, -1)
+		e.reject(wire.NotLeaderOrFollower, -1)
 		if r.Version >= 10 {
 			e.resp.CurrentLeader.LeaderID, e.resp.CurrentLeader.LeaderEpoch = s.Leader, s.Epoch
 			e.leader = s.Leader
@@ -246,12 +246,12 @@ func (p *producing) append(e *produceEntry, now int64, o partitionlog.AppendOpti
 		part.Mu.Lock()
 		start := part.Log.LogStart()
 		part.Mu.Unlock()
-		e.refuse(wire.NotEnoughReplicas, start)
+		e.reject(wire.NotEnoughReplicas, start)
 		return
 	}
 	res, err := part.Append(now, e.batch, o)
 	if err != nil {
-		e.refuse(wire.Code(err.Code), err.LogStart)
+		e.reject(wire.Code(err.Code), err.LogStart)
 		if err.Message != "" {
 			e.resp.ErrorMessage = &err.Message
 		}
@@ -268,28 +268,28 @@ func (p *producing) append(e *produceEntry, now int64, o partitionlog.AppendOpti
 	e.resp.BaseOffset, e.resp.LogAppendTime, e.resp.LogStartOffset = res.BaseOffset, res.LogAppendTime, res.LogStart
 }
 
-func (e *produceEntry) refuse(code wire.Code, logStart int64) {
+func (e *produceEntry) reject(code wire.Code, logStart int64) {
 	e.resp.ErrorCode = int16(code)
 	e.resp.LogStartOffset = logStart
 }
 
-// answerBad puts the answer for a mention without usable records over that of a mention that was appended.
-func (e *produceEntry) answerBad() {
+// rejectBadRecords puts the response for a mention without usable records over that of a mention that was appended.
+func (e *produceEntry) rejectBadRecords() {
 	partition := e.resp.Partition
 	e.resp = kmsg.NewProduceResponseTopicPartition()
 	e.resp.Partition, e.leader = partition, -1
 	e.resp.BaseOffset, e.resp.LogAppendTime = -1, -1
-	e.refuse(e.bad, -1)
+	e.reject(e.bad, -1)
 }
 
-func (p *producing) answer() protocol.Response {
+func (p *produceOp) response() protocol.Response {
 	resp := p.req.ResponseKind().(*kmsg.ProduceResponse)
 	var nodes hintedNodes
 	type topicKey struct {
 		name string
 		id   [16]byte
 	}
-	var topics map[topicKey]int // where each topic is in the answer: one that comes back in the request is answered once
+	var topics map[topicKey]int // where each topic is in the response: one that comes back in the request is answered once
 	if len(p.req.Topics) > 1 {
 		topics = make(map[topicKey]int, len(p.req.Topics))
 	}

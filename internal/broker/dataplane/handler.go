@@ -1,4 +1,4 @@
-package broker
+package dataplane
 
 import (
 	"sync"
@@ -21,8 +21,8 @@ type TxnVerifier interface {
 	VerifyPartitions(id string, p transactions.Producer, tps []transactions.TopicPartition, add bool) []wire.Code
 }
 
-// dataDeps lists what a Handler needs.
-type dataDeps struct {
+// Deps lists what a Handler needs.
+type Deps struct {
 	eventloop.Env
 	Meta    *metadata.Store
 	Journal *journal.Journal
@@ -34,28 +34,31 @@ type dataDeps struct {
 	IdleFetchWait time.Duration // the cap for a connection that has had only empty responses for a while
 }
 
-// dataHandler serves the APIs that read and write partition logs.
-type dataHandler struct {
-	dataDeps
+// Handler serves the APIs that read and write partition logs.
+type Handler struct {
+	Deps
 	produces atomic.Int64
 
 	mu     sync.Mutex                               // serializes replacements of caches
 	caches atomic.Pointer[map[int32]*fetchSessions] // by broker; the map is immutable
 }
 
-// newDataHandler returns a handler. Call ResetSessions for each broker before it serves requests.
-func newDataHandler(d dataDeps) *dataHandler {
-	h := &dataHandler{dataDeps: d}
+// New returns a handler. Call ResetSessions for each broker before it serves requests.
+func New(d Deps) *Handler {
+	h := &Handler{Deps: d}
 	h.caches.Store(&map[int32]*fetchSessions{})
 	return h
 }
 
-// dataRoutes lists the APIs that this package serves.
-var dataRoutes = transport.Routes[*dataHandler]{
-	wire.Produce:              (*dataHandler).produce,
-	wire.Fetch:                (*dataHandler).fetch,
-	wire.ListOffsets:          (*dataHandler).listOffsets,
-	wire.DeleteRecords:        (*dataHandler).deleteRecords,
-	wire.OffsetForLeaderEpoch: (*dataHandler).offsetForLeaderEpoch,
-	wire.DescribeProducers:    (*dataHandler).describeProducers,
+// Routes lists the APIs that this package serves.
+var Routes = transport.Routes[*Handler]{
+	wire.Produce:              (*Handler).produce,
+	wire.Fetch:                (*Handler).fetch,
+	wire.ListOffsets:          (*Handler).listOffsets,
+	wire.DeleteRecords:        (*Handler).deleteRecords,
+	wire.OffsetForLeaderEpoch: (*Handler).offsetForLeaderEpoch,
+	wire.DescribeProducers:    (*Handler).describeProducers,
 }
+
+// ProduceCount returns the number of Produce requests that have been handled.
+func (h *Handler) ProduceCount() int64 { return h.produces.Load() }

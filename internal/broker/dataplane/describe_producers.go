@@ -1,4 +1,4 @@
-package broker
+package dataplane
 
 import (
 	"fmt"
@@ -14,7 +14,7 @@ import (
 
 // DescribeProducers, v0 (KIP-664). Any replica answers.
 
-func (h *dataHandler) describeProducers(r *transport.Request) (protocol.Response, error) {
+func (h *Handler) describeProducers(r *transport.Request) (protocol.Response, error) {
 	req := r.Body.(*kmsg.DescribeProducersRequest)
 	resp := req.ResponseKind().(*kmsg.DescribeProducersResponse)
 	m := h.Meta.Load()

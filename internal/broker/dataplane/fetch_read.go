@@ -1,4 +1,4 @@
-package broker
+package dataplane
 
 import (
 	"github.com/fakekafka/fakekafka/fetchsession"
@@ -39,16 +39,16 @@ func (t *target) release() {
 	}
 }
 
-// result is what reading a target came to, beside its entry of the answer.
+// result is what reading a target came to, beside its entry of the response.
 type result struct {
 	bytes    int
 	readable bool  // records are there, whether or not the limits left room for them; or the ledger needs another read
 	withheld int64 // the offset after records that the ledger has not been told of; 0 if there are none
 }
 
-// resolve finds a target's partition by what the cluster looks like now. Errors found here stand at the end of the answer and
+// resolve finds a target's partition by what the cluster looks like now. Errors found here stand at the end of the response and
 // don't shorten the waiting: an id without a name, an unknown topic or partition.
-func (f *fetching) resolve(t *target) wire.Code {
+func (f *fetchOp) resolve(t *target) wire.Code {
 	m := f.h.Meta.Load()
 	if f.byID && t.part.Topic == "" {
 		topic := m.TopicByID(t.part.TopicID)
@@ -69,7 +69,7 @@ func (f *fetching) resolve(t *target) wire.Code {
 }
 
 // start readies a target for a new request.
-func (f *fetching) start(t *target) {
+func (f *fetchOp) start(t *target) {
 	t.early = wire.None
 	t.arrived, t.unread = ledger.Stamp{Seq: f.h.Ledger.Seq(), Wall: f.r.Session.Active.Load()}, true
 	if p := t.p; p == nil || p.Deleted.Load() {
@@ -78,7 +78,7 @@ func (f *fetching) start(t *target) {
 }
 
 // readAll reads f.targets in order into f.results and f.parts.
-func (f *fetching) readAll() {
+func (f *fetchOp) readAll() {
 	n := len(f.targets)
 	if cap(f.parts) < n {
 		f.parts, f.results = make([]wire.FetchPartition, n), make([]result, n)
@@ -107,18 +107,18 @@ func (f *fetching) readAll() {
 			f.settled = true
 		}
 	}
-	if f.minBytes > 1 && f.answerNow() {
+	if f.minBytes > 1 && f.ready() {
 		f.recordWithheld()
 	}
 }
 
-// hint tells whether the answer sends the client elsewhere.
+// hint reports whether the response sends the client elsewhere.
 func hint(p *wire.FetchPartition) bool {
 	return p.PreferredReadReplica >= 0 || p.DivergingEpoch.Epoch >= 0
 }
 
 // read reads one partition, in Kafka's order of checks.
-func (f *fetching) read(t *target, out *wire.FetchPartition, res *result, limit int, first bool) {
+func (f *fetchOp) read(t *target, out *wire.FetchPartition, res *result, limit int, first bool) {
 	part := t.part
 	if code := f.r.FailedPartition(part.Topic, part.TopicID, part.Partition); code != wire.None {
 		*out = wire.NewFetchPartition(part.Partition, code)
@@ -219,7 +219,7 @@ func (f *fetching) read(t *target, out *wire.FetchPartition, res *result, limit 
 }
 
 // options are what the log must know to read, without limits.
-func (f *fetching) options(part *fetchsession.Partition, leads bool) partitionlog.ReadOptions {
+func (f *fetchOp) options(part *fetchsession.Partition, leads bool) partitionlog.ReadOptions {
 	return partitionlog.ReadOptions{
 		Offset: part.FetchOffset, ReadCommitted: f.committed, Follower: f.follower, FromFollower: !leads, Broker: f.r.NodeID,
 		CurrentLeaderEpoch: -1, // checked before, since a follower of the partition must answer it too
@@ -227,8 +227,8 @@ func (f *fetching) options(part *fetchsession.Partition, leads bool) partitionlo
 	}
 }
 
-// fail is the answer of a partition whose reading failed.
-func (f *fetching) fail(out *wire.FetchPartition, index int32, s *metadata.PartitionState, code wire.Code) {
+// fail is the response of a partition whose reading failed.
+func (f *fetchOp) fail(out *wire.FetchPartition, index int32, s *metadata.PartitionState, code wire.Code) {
 	*out = wire.NewFetchPartition(index, code)
 	if f.r.Version >= 16 && (code == wire.NotLeaderOrFollower || code == wire.FencedLeaderEpoch) {
 		out.CurrentLeader = wire.LeaderIDAndEpoch{LeaderID: s.Leader, LeaderEpoch: s.Epoch}

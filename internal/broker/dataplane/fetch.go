@@ -1,4 +1,4 @@
-package broker
+package dataplane
 
 import (
 	"fmt"
@@ -17,12 +17,12 @@ import (
 // Fetch, v4-18. v5 log start offsets, v7 sessions (KIP-227), v9 leader epoch check, v11 preferred read replica (KIP-392),
 // v12 diverging epochs, v13 topic ids, v15 replica state, v16 leader hints (KIP-951).
 //
-// Here a request becomes a list of partitions and the results become an answer; fetch_read.go reads, fetch_wait.go waits,
+// Here a request becomes a list of partitions and the results become a response; fetch_read.go reads, fetch_wait.go waits,
 // fetch_sessions.go keeps the sessions.
 
-// fetching is one Fetch under way. A connection has one and uses its memory again.
-type fetching struct {
-	h         *dataHandler
+// fetchOp is one Fetch in flight. A connection has one and uses its memory again.
+type fetchOp struct {
+	h         *Handler
 	r         *transport.Request
 	byID      bool // v13+
 	follower  bool // replica id >= 0
@@ -46,7 +46,7 @@ type fetching struct {
 	results  []result
 	bytes    int64 // read
 	tried    int   // targets without an early error
-	settled  bool  // something other than bytes asks for an answer
+	settled  bool  // something other than bytes asks for a response
 
 	empties int // consecutive responses without records on this connection
 
@@ -70,9 +70,9 @@ type fetching struct {
 	response wire.FetchResponse
 }
 
-func (h *dataHandler) fetch(r *transport.Request) (protocol.Response, error) {
+func (h *Handler) fetch(r *transport.Request) (protocol.Response, error) {
 	req := r.Body.(*kmsg.FetchRequest)
-	f := h.newFetching(r, req)
+	f := h.newFetchOp(r, req)
 	defer f.forget()
 	id, epoch := req.SessionID, req.SessionEpoch
 	if r.Version < 7 {
@@ -89,8 +89,8 @@ func (h *dataHandler) fetch(r *transport.Request) (protocol.Response, error) {
 	return f.full(req, kind)
 }
 
-func (h *dataHandler) newFetching(r *transport.Request, req *kmsg.FetchRequest) *fetching {
-	f := transport.Slot[fetching](r.Session)
+func (h *Handler) newFetchOp(r *transport.Request, req *kmsg.FetchRequest) *fetchOp {
+	f := transport.Slot[fetchOp](r.Session)
 	f.h = h
 	replica := req.ReplicaID
 	if r.Version >= 15 {
@@ -116,7 +116,7 @@ func (h *dataHandler) newFetching(r *transport.Request, req *kmsg.FetchRequest) 
 }
 
 // forget lets go of what the request held, but for memory to be used again.
-func (f *fetching) forget() {
+func (f *fetchOp) forget() {
 	f.r, f.sessions, f.session, f.own, f.box, f.named = nil, nil, nil, nil, nil, nil
 	if len(f.targets) > 1024 { // a full request of a large consumer, not to be kept for the life of the connection
 		f.list, f.memory, f.targets, f.parts, f.results, f.order, f.spare = nil, nil, nil, nil, nil, nil, nil
@@ -125,7 +125,7 @@ func (f *fetching) forget() {
 }
 
 // partitions reads the request's list. Topics named by id get their names, where they have one.
-func (f *fetching) partitions(req *kmsg.FetchRequest) []fetchsession.Partition {
+func (f *fetchOp) partitions(req *kmsg.FetchRequest) []fetchsession.Partition {
 	m := f.h.Meta.Load()
 	n := 0
 	for i := range req.Topics {
@@ -171,8 +171,8 @@ func forgotten(req *kmsg.FetchRequest) []fetchsession.Partition {
 // validIsolation: the levels that exist. Another one fails a request that has something to read, after the session's epoch has moved on.
 func validIsolation(level int8) bool { return level == 0 || level == 1 }
 
-// full answers all partitions of the request, and may open a session.
-func (f *fetching) full(req *kmsg.FetchRequest, kind fetchsession.Kind) (protocol.Response, error) {
+// full responses all partitions of the request, and may open a session.
+func (f *fetchOp) full(req *kmsg.FetchRequest, kind fetchsession.Kind) (protocol.Response, error) {
 	list := fetchsession.Merge(f.partitions(req), f.byID)
 	opening := &openSession{}
 	f.box = &opening.inbox
@@ -193,7 +193,7 @@ func (f *fetching) full(req *kmsg.FetchRequest, kind fetchsession.Kind) (protoco
 		return protocol.ErrorResponse(f.r.Body, wire.UnknownServerError), nil
 	}
 	f.readAll()
-	if !f.answerNow() {
+	if !f.ready() {
 		if err := f.wait(); err != nil {
 			f.release()
 			return nil, err
@@ -224,8 +224,8 @@ func (f *fetching) full(req *kmsg.FetchRequest, kind fetchsession.Kind) (protoco
 	return f.end(id), nil
 }
 
-// open opens a session for a full answer, in the shard whose turn it is. It returns the session's id, 0 when there was no room.
-func (f *fetching) open(o *openSession) int32 {
+// open opens a session for a full response, in the shard whose turn it is. It returns the session's id, 0 when there was no room.
+func (f *fetchOp) open(o *openSession) int32 {
 	sh := f.sessions.shard(fetchsession.ShardForTurn(f.sessions.turn.Add(1) - 1))
 	fill := func(i int, m *fetchsession.Member) fetchsession.Result {
 		at := f.order[i]
@@ -246,12 +246,12 @@ func (f *fetching) open(o *openSession) int32 {
 	if opened == nil {
 		return fetchsession.NoSession
 	}
-	f.sessions.tell(journal.EventSessionOpened, opened, fmt.Sprintf("%d partitions", len(f.targets)))
+	f.sessions.record(journal.EventSessionOpened, opened, fmt.Sprintf("%d partitions", len(f.targets)))
 	return opened.ID()
 }
 
 // result is what a session must know of what was read.
-func (f *fetching) result(i int) fetchsession.Result {
+func (f *fetchOp) result(i int) fetchsession.Result {
 	p := &f.parts[i]
 	return fetchsession.Result{
 		HighWatermark: p.HighWatermark, LogStart: p.LogStartOffset, Bytes: f.results[i].bytes,
@@ -260,14 +260,14 @@ func (f *fetching) result(i int) fetchsession.Result {
 }
 
 // release stops the watching of a request whose targets are its own.
-func (f *fetching) release() {
+func (f *fetchOp) release() {
 	for _, t := range f.targets {
 		t.release()
 	}
 }
 
 // incremental changes and reads a session.
-func (f *fetching) incremental(req *kmsg.FetchRequest, id, epoch int32) (protocol.Response, error) {
+func (f *fetchOp) incremental(req *kmsg.FetchRequest, id, epoch int32) (protocol.Response, error) {
 	sh := f.sessions.shardOf(id)
 	if sh == nil {
 		return protocol.ErrorResponse(f.r.Body, wire.UnknownServerError), nil
@@ -277,7 +277,7 @@ func (f *fetching) incremental(req *kmsg.FetchRequest, id, epoch int32) (protoco
 	sh.mu.Lock()
 	s := sh.Session(id)
 	var o *openSession
-	var overtaken *fetching
+	var overtaken *fetchOp
 	if s != nil {
 		o = s.Holder.(*openSession)
 		o.mu.Lock()
@@ -307,7 +307,7 @@ func (f *fetching) incremental(req *kmsg.FetchRequest, id, epoch int32) (protoco
 		return f.full(req, fetchsession.Sessionless)
 	}
 	f.session, f.box, f.watches = o, &o.inbox, true
-	a, err := f.incrementalAnswer(req, epoch)
+	a, err := f.incrementalResponse(req, epoch)
 	if o.closed && o.waiter == nil {
 		o.release()
 	}
@@ -320,8 +320,8 @@ func (f *fetching) incremental(req *kmsg.FetchRequest, id, epoch int32) (protoco
 	return a, err
 }
 
-// incrementalAnswer reads what is due in the session and answers it. With the session's lock.
-func (f *fetching) incrementalAnswer(req *kmsg.FetchRequest, epoch int32) (protocol.Response, error) {
+// incrementalResponse reads what is due in the session and answers it. With the session's lock.
+func (f *fetchOp) incrementalResponse(req *kmsg.FetchRequest, epoch int32) (protocol.Response, error) {
 	o := f.session
 	if !validIsolation(req.IsolationLevel) {
 		o.s.TouchAll() // each member counts, due or not
@@ -342,7 +342,7 @@ func (f *fetching) incrementalAnswer(req *kmsg.FetchRequest, epoch int32) (proto
 		f.start(t)
 	}
 	f.readAll()
-	if !f.answerNow() {
+	if !f.ready() {
 		if err := f.wait(); err != nil {
 			return nil, err
 		}
@@ -364,12 +364,12 @@ func (f *fetching) incrementalAnswer(req *kmsg.FetchRequest, epoch int32) (proto
 }
 
 // reads reports whether there is something to read among the targets, which have been started.
-func (f *fetching) reads() bool {
+func (f *fetchOp) reads() bool {
 	return slices.ContainsFunc(f.targets, func(t *target) bool { return t.early == wire.None })
 }
 
 // takeDue makes the session's due members the targets.
-func (f *fetching) takeDue() {
+func (f *fetchOp) takeDue() {
 	f.session.drain(nil)
 	f.targets = f.targets[:0]
 	for _, m := range f.session.s.Due() {
@@ -377,15 +377,15 @@ func (f *fetching) takeDue() {
 	}
 }
 
-// sessionError is an answer without partitions.
-func (f *fetching) sessionError(code wire.Code, session int32) protocol.Response {
+// sessionError is a response without partitions.
+func (f *fetchOp) sessionError(code wire.Code, session int32) protocol.Response {
 	f.response = wire.FetchResponse{ErrorCode: code, SessionID: session}
 	return &f.response
 }
 
-// build makes the answer of the results that are named, in the order of the list, then the early errors: to a consumer first
-// those of unknown ids, as they are found first. Neighbours of the same topic share an entry. It answers false, with nothing done, when the request fails.
-func (f *fetching) build(named func(i int) bool) bool {
+// build makes the response of the results that are named, in the order of the list, then the early errors: to a consumer first
+// those of unknown ids, as they are found first. Neighbours of the same topic share an entry. It returns false, with nothing done, when the request fails.
+func (f *fetchOp) build(named func(i int) bool) bool {
 	f.order = slices.Grow(f.order[:0], len(f.targets))
 	for i, t := range f.targets {
 		if t.early == wire.None {
@@ -431,8 +431,8 @@ func (f *fetching) build(named func(i int) bool) bool {
 }
 
 // zeroIDBreaks: where Kafka compares a partition's topic with that of the one before and that has the zero id, it goes by names,
-// of which there are none. So a partition of the zero id has an answer only as the last of all; else the request fails.
-func (f *fetching) zeroIDBreaks() bool {
+// of which there are none. So a partition of the zero id has a response only as the last of all; else the request fails.
+func (f *fetchOp) zeroIDBreaks() bool {
 	if !f.byID {
 		return false
 	}
@@ -444,8 +444,8 @@ func (f *fetching) zeroIDBreaks() bool {
 	return false
 }
 
-// end completes the answer.
-func (f *fetching) end(session int32) protocol.Response {
+// end completes the response.
+func (f *fetchOp) end(session int32) protocol.Response {
 	if f.r.Version < 12 { // a session remembers what a request of v12 asked for; Kafka fails when it writes that
 		for i := range f.named {
 			if f.named[i].DivergingEpoch != (wire.EpochEndOffset{Epoch: -1, EndOffset: -1}) {

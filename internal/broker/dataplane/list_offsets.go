@@ -1,4 +1,4 @@
-package broker
+package dataplane
 
 import (
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -16,7 +16,7 @@ import (
 // debuggingReplica may read from any replica.
 const debuggingReplica = -2
 
-func (h *dataHandler) listOffsets(r *transport.Request) (protocol.Response, error) {
+func (h *Handler) listOffsets(r *transport.Request) (protocol.Response, error) {
 	req := r.Body.(*kmsg.ListOffsetsRequest)
 	if !validIsolation(req.IsolationLevel) {
 		return protocol.ErrorResponse(r.Body, wire.UnknownServerError), nil
@@ -61,7 +61,7 @@ func (h *dataHandler) listOffsets(r *transport.Request) (protocol.Response, erro
 	return resp, nil
 }
 
-func (h *dataHandler) listOffset(r *transport.Request, req *kmsg.ListOffsetsRequest, topic string, p *kmsg.ListOffsetsRequestTopicPartition, scratch *partitionlog.Codecs) partitionlog.OffsetResult {
+func (h *Handler) listOffset(r *transport.Request, req *kmsg.ListOffsetsRequest, topic string, p *kmsg.ListOffsetsRequestTopicPartition, scratch *partitionlog.Codecs) partitionlog.OffsetResult {
 	part, code := h.replica(r, topic, p.Partition, p.CurrentLeaderEpoch, req.ReplicaID != debuggingReplica)
 	var found partitionlog.OffsetResult
 	if code == wire.None {
@@ -86,7 +86,7 @@ func (h *dataHandler) listOffset(r *transport.Request, req *kmsg.ListOffsetsRequ
 
 // replica finds a partition of a request by name, with Kafka's checks in order: unknown 3, not on this node 6, the request's idea of
 // the leader epoch 74 or 75, and (where only the leader may answer) not the leader 6.
-func (h *dataHandler) replica(r *transport.Request, topic string, index, currentLeaderEpoch int32, onlyLeader bool) (*metadata.Partition, wire.Code) {
+func (h *Handler) replica(r *transport.Request, topic string, index, currentLeaderEpoch int32, onlyLeader bool) (*metadata.Partition, wire.Code) {
 	p := h.Meta.Load().Partition(topic, index)
 	if p == nil {
 		return nil, wire.UnknownTopicOrPartition

@@ -1,4 +1,4 @@
-package broker
+package dataplane
 
 import (
 	"fmt"
@@ -13,10 +13,10 @@ import (
 )
 
 // verifyTransactions asks the transaction coordinator about the request's transactional batches, where their transaction isn't open in their partition
-// yet: up to v11 whether the partition was added, from v12 on to add it. An entry that may not be appended is refused here.
-func (p *producing) verifyTransactions(now int64) error {
+// yet: up to v11 whether the partition was added, from v12 on to add it. An entry that may not be appended is rejected here.
+func (p *produceOp) verifyTransactions(now int64) error {
 	if p.req.TransactionID == nil {
-		return nil // wholeRequest has refused transactional batches without an id
+		return nil // wholeRequest has rejected transactional batches without an id
 	}
 	var producer transactions.Producer
 	first := true
@@ -29,7 +29,7 @@ func (p *producing) verifyTransactions(now int64) error {
 		this := transactions.Producer{ID: b.ProducerID(), Epoch: b.ProducerEpoch()}
 		if !first && producer != this {
 			for j := range p.entries {
-				p.entries[j].refuse(wire.InvalidProducerIDMapping, -1)
+				p.entries[j].reject(wire.InvalidProducerIDMapping, -1)
 				p.entries[j].resp.ErrorMessage = kmsg.StringPtr("the transactional batches of the request are of more than one producer id or epoch")
 				p.entries[j].batch = nil
 			}
@@ -55,7 +55,7 @@ func (p *producing) verifyTransactions(now int64) error {
 			continue
 		}
 		translated := translateVerification(codes[i], p.r.Version)
-		e.refuse(translated, -1)
+		e.reject(translated, -1)
 		if translated == wire.InvalidTxnState || translated == wire.NotEnoughReplicas { // Kafka explains only these
 			e.resp.ErrorMessage = kmsg.StringPtr(fmt.Sprintf("the transaction coordinator answered %s for the partition", codes[i]))
 		}
@@ -64,13 +64,13 @@ func (p *producing) verifyTransactions(now int64) error {
 	return nil
 }
 
-// needsCoordinator tells whether the coordinator is to be asked about an entry; one with an old epoch is refused.
-func (p *producing) needsCoordinator(e *produceEntry, now int64) bool {
+// needsCoordinator reports whether the coordinator is to be asked about an entry; one with an old epoch is rejected.
+func (p *produceOp) needsCoordinator(e *produceEntry, now int64) bool {
 	if !partitionlog.OfTransaction(e.batch) {
 		return false
 	}
 	if s := e.part.State.Load(); s.Leader != p.r.NodeID {
-		return false // refused by append, in Kafka's words
+		return false // rejected by append, in Kafka's words
 	}
 	e.part.Mu.Lock()
 	if !p.adds() && !e.part.Log.Config().TransactionVerification {
@@ -79,7 +79,7 @@ func (p *producing) needsCoordinator(e *produceEntry, now int64) bool {
 	}
 	if e.part.Log.StaleEpoch(e.batch) {
 		e.part.Mu.Unlock()
-		e.refuse(wire.InvalidProducerEpoch, -1)
+		e.reject(wire.InvalidProducerEpoch, -1)
 		e.batch = nil
 		return false
 	}
@@ -92,11 +92,11 @@ func (p *producing) needsCoordinator(e *produceEntry, now int64) bool {
 }
 
 // adds: from v12 on the broker puts the partitions into the transaction itself.
-func (p *producing) adds() bool { return p.r.Version >= 12 }
+func (p *produceOp) adds() bool { return p.r.Version >= 12 }
 
 // askCoordinator puts one question about all partitions, and gives the code of each. To v12 and up CONCURRENT_TRANSACTIONS is waited out for a moment: the end of the
-// producer's last transaction may still be under way.
-func (p *producing) askCoordinator(producer transactions.Producer, entries []*produceEntry) ([]wire.Code, error) {
+// producer's last transaction may still be in flight.
+func (p *produceOp) askCoordinator(producer transactions.Producer, entries []*produceEntry) ([]wire.Code, error) {
 	tps := make([]transactions.TopicPartition, len(entries))
 	for i, e := range entries {
 		tps[i] = transactions.TopicPartition{Topic: e.part.Topic, Partition: e.part.Index}
@@ -116,7 +116,7 @@ func (p *producing) askCoordinator(producer transactions.Producer, entries []*pr
 	}
 }
 
-// translateVerification gives a coordinator's answer in the words of Produce.
+// translateVerification gives a coordinator's response in the words of Produce.
 func translateVerification(code wire.Code, version int16) wire.Code {
 	switch code {
 	case wire.ProducerFenced:

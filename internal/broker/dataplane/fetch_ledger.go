@@ -1,4 +1,4 @@
-package broker
+package dataplane
 
 import (
 	"github.com/fakekafka/fakekafka/groups"
@@ -9,7 +9,7 @@ import (
 // recordRead tells the ledger that the response holds the target's records up to offset next. It
 // reports whether a session must read the partition again in its next request. The caller holds
 // the partition's lock.
-func (f *fetching) recordRead(t *target, next int64) (again bool) {
+func (f *fetchOp) recordRead(t *target, next int64) (again bool) {
 	if f.follower {
 		return false
 	}
@@ -33,7 +33,7 @@ func (f *fetching) recordRead(t *target, next int64) (again bool) {
 
 // recordWithheld records the reads that were below the request's minimum size when they were made.
 // It is called once it is certain that the request will not wait.
-func (f *fetching) recordWithheld() {
+func (f *fetchOp) recordWithheld() {
 	for i, t := range f.targets {
 		if next := f.results[i].withheld; next > 0 {
 			t.p.Mu.Lock()
