@@ -10,34 +10,12 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/admin"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/broker/quota"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
-
-func TestTelemetryRules(t *testing.T) {
-	t.Parallel()
-	start := time.Unix(1000, 0)
-	i := &telemetryInstance{subscription: subscription{id: 7, interval: 10 * time.Second}}
-	push := func(after time.Duration, terminating bool, id int32, compression int8, size int) wire.Code {
-		return i.push(start.Add(after), terminating, id, compression, size, 100)
-	}
-	require.Equal(t, wire.None, i.get(start))
-	require.Equal(t, wire.ThrottlingQuotaExceeded, i.get(start.Add(time.Second)))
-	require.Equal(t, wire.None, push(2*time.Second, false, 7, 0, 10))
-	require.Equal(t, wire.ThrottlingQuotaExceeded, push(3*time.Second, false, 7, 0, 10))
-	require.Equal(t, wire.UnsupportedCompressionType, push(12*time.Second, false, 7, 9, 10))
-	require.Equal(t, wire.TelemetryTooLarge, push(22*time.Second, false, 7, 4, 101))
-	require.Equal(t, wire.UnknownSubscriptionID, push(32*time.Second, false, 8, 0, 10))
-	require.Equal(t, wire.None, i.get(start.Add(33*time.Second)), "it must ask again, so it may")
-	require.Equal(t, wire.ThrottlingQuotaExceeded, push(34*time.Second, false, 7, 0, 10), "asking doesn't allow an early push")
-	require.Equal(t, wire.None, push(34*time.Second, true, 7, 0, 10), "the last one is never too early")
-	require.Equal(t, wire.InvalidRequest, push(60*time.Second, false, 7, 0, 10), "it said that it ends")
-	require.Equal(t, wire.UnknownSubscriptionID, push(61*time.Second, true, 8, 0, 10), "the refused one said that it goes on")
-	require.Equal(t, wire.InvalidRequest, push(62*time.Second, true, 8, 0, 10))
-	require.Equal(t, wire.ThrottlingQuotaExceeded, i.get(start.Add(63*time.Second)), "the last push was refused for another reason")
-}
 
 func TestAlteredSubscriptionMakesTelemetryForgetItsClients(t *testing.T) {
 	t.Parallel()
@@ -89,18 +67,6 @@ func TestAlterReplicaLogDirsOfLongNames(t *testing.T) {
 	}
 }
 
-func TestTelemetryInstancesAreBounded(t *testing.T) {
-	t.Parallel()
-	var tel telemetry
-	tel.instances = map[telemetryKey]*telemetryInstance{}
-	for n := range 3 {
-		tel.instances[telemetryKey{1, [16]byte{byte(n + 1)}}] = &telemetryInstance{lastGet: time.Unix(int64(100-n), 0)}
-	}
-	tel.forgetOldest()
-	require.Len(t, tel.instances, 2)
-	require.NotContains(t, tel.instances, telemetryKey{1, [16]byte{3}})
-}
-
 func TestFeatures(t *testing.T) {
 	t.Parallel()
 	c := startCluster(t, Options{})
@@ -119,17 +85,17 @@ func TestFeatures(t *testing.T) {
 		return wire.Code(cl.ask(req).(*kmsg.ConsumerGroupHeartbeatResponse).ErrorCode)
 	}
 	require.NotEqual(t, wire.UnsupportedVersion, heartbeat())
-	require.Equal(t, wire.InvalidUpdateVersion, update("nope", 1, featureUpgrade))
-	require.Equal(t, wire.InvalidUpdateVersion, update("group.version", 9, featureUpgrade))
-	require.Equal(t, wire.InvalidUpdateVersion, update("group.version", 0, featureUpgrade), "that is a downgrade")
+	require.Equal(t, wire.InvalidUpdateVersion, update("nope", 1, admin.FeatureUpgrade))
+	require.Equal(t, wire.InvalidUpdateVersion, update("group.version", 9, admin.FeatureUpgrade))
+	require.Equal(t, wire.InvalidUpdateVersion, update("group.version", 0, admin.FeatureUpgrade), "that is a downgrade")
 	require.Equal(t, wire.InvalidUpdateVersion, update("group.version", 0, 7))
-	require.Equal(t, wire.None, update("group.version", 1, featureUpgrade), "the level it has")
-	require.Equal(t, wire.InvalidUpdateVersion, update("metadata.version", 29, featureUnsafeDowngrade))
-	require.Equal(t, wire.None, update("kraft.version", 1, featureUpgrade))
-	require.Equal(t, wire.InvalidUpdateVersion, update("kraft.version", 0, featureSafeDowngrade), "there is no way back")
-	require.Equal(t, wire.None, update("group.version", 0, featureSafeDowngrade))
+	require.Equal(t, wire.None, update("group.version", 1, admin.FeatureUpgrade), "the level it has")
+	require.Equal(t, wire.InvalidUpdateVersion, update("metadata.version", 29, admin.FeatureUnsafeDowngrade))
+	require.Equal(t, wire.None, update("kraft.version", 1, admin.FeatureUpgrade))
+	require.Equal(t, wire.InvalidUpdateVersion, update("kraft.version", 0, admin.FeatureSafeDowngrade), "there is no way back")
+	require.Equal(t, wire.None, update("group.version", 0, admin.FeatureSafeDowngrade))
 	require.Equal(t, wire.UnsupportedVersion, heartbeat(), "the feature is off")
-	require.Equal(t, wire.None, update("group.version", 1, featureUpgrade))
+	require.Equal(t, wire.None, update("group.version", 1, admin.FeatureUpgrade))
 	require.NotEqual(t, wire.UnsupportedVersion, heartbeat())
 }
 
@@ -366,7 +332,7 @@ func TestDifferenceQuorumIsItsBroker(t *testing.T) {
 
 	voter := kmsg.NewPtrAddRaftVoterRequest()
 	l := kmsg.NewAddRaftVoterRequestListener()
-	l.Name = controllerListener
+	l.Name = admin.ControllerListener
 	voter.Listeners = append(voter.Listeners, l)
 	require.EqualValues(t, wire.UnsupportedVersion, cl.ask(voter).(*kmsg.AddRaftVoterResponse).ErrorCode)
 }

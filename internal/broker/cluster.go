@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/assignors"
+	"github.com/fakekafka/fakekafka/internal/broker/admin"
 	"github.com/fakekafka/fakekafka/internal/broker/coordinator"
 	"github.com/fakekafka/fakekafka/internal/broker/dataplane"
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
@@ -70,7 +71,7 @@ type Cluster struct {
 	Groups   *coordinator.Groups
 	Txns     *coordinator.Transactions
 	Data     *dataplane.Handler
-	Admin    *adminHandler
+	Admin    *admin.Handler
 	Faults   *injector
 	Scripts  *scripts
 
@@ -129,7 +130,7 @@ func build(o Options) (*Cluster, error) {
 		Env: e, Meta: c.Meta, Journal: c.Journal, Ledger: c.Groups.Ledger(), Txns: c.Txns,
 		Seed: o.Seed, MaxFetchWait: o.MaxFetchWait, IdleFetchWait: o.IdleFetchWait,
 	})
-	c.Admin = newAdminHandler(adminDeps{
+	c.Admin = admin.New(admin.Deps{
 		Env: e, Meta: c.Meta, Journal: c.Journal, Quotas: c.Quotas,
 		Served: Served, OnMetadata: c.Groups.MetadataRequested,
 	})

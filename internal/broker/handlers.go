@@ -3,6 +3,7 @@ package broker
 import (
 	"sync"
 
+	"github.com/fakekafka/fakekafka/internal/broker/admin"
 	"github.com/fakekafka/fakekafka/internal/broker/coordinator"
 	"github.com/fakekafka/fakekafka/internal/broker/dataplane"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
@@ -62,7 +63,7 @@ var handlers = sync.OnceValue(func() *handlerTable {
 	mount(t, dataplane.Routes, func(c *Cluster) *dataplane.Handler { return c.Data })
 	mount(t, coordinator.GroupRoutes, func(c *Cluster) *coordinator.Groups { return c.Groups })
 	mount(t, coordinator.TransactionRoutes, func(c *Cluster) *coordinator.Transactions { return c.Txns })
-	mount(t, adminRoutes, func(c *Cluster) *adminHandler { return c.Admin })
+	mount(t, admin.Routes, func(c *Cluster) *admin.Handler { return c.Admin })
 	mount(t, security.Routes, func(c *Cluster) *security.Manager { return c.Security })
 	mount(t, quota.Routes, func(c *Cluster) *quota.Manager { return c.Quotas })
 	return t

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/admin"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
@@ -183,7 +184,7 @@ func changePartition(t *testing.T, c *Cluster, step string) wire.Code {
 		req := kmsg.NewPtrElectLeadersRequest()
 		req.Version = 2
 		if what == "unclean" {
-			req.ElectionType = uncleanElection
+			req.ElectionType = admin.UncleanElection
 		}
 		topic := kmsg.NewElectLeadersRequestTopic()
 		topic.Topic, topic.Partitions = "t", []int32{0}

@@ -6,6 +6,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/admin"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
@@ -42,7 +43,7 @@ func TestTextsOfTools(t *testing.T) {
 		req := kmsg.NewPtrUpdateFeaturesRequest()
 		req.Version = 2
 		u := kmsg.NewUpdateFeaturesRequestFeatureUpdate()
-		u.Feature, u.MaxVersionLevel, u.UpgradeType = name, level, featureUpgrade
+		u.Feature, u.MaxVersionLevel, u.UpgradeType = name, level, admin.FeatureUpgrade
 		req.FeatureUpdates = append(req.FeatureUpdates, u)
 		return cl.ask(req).(*kmsg.UpdateFeaturesResponse)
 	}
@@ -106,9 +107,9 @@ func TestTextsOfSeveralBrokers(t *testing.T) {
 		req.Topics = []kmsg.ElectLeadersRequestTopic{{Topic: topic, Partitions: []int32{7}}}
 		return &cl.ask(req).(*kmsg.ElectLeadersResponse).Topics[0].Partitions[0]
 	}
-	elected := elect(preferredElection, "none")
+	elected := elect(admin.PreferredElection, "none")
 	check(wire.UnknownTopicOrPartition, "No such topic as none", elected.ErrorCode, elected.ErrorMessage)
-	elected = elect(preferredElection, "t")
+	elected = elect(admin.PreferredElection, "t")
 	check(wire.UnknownTopicOrPartition, "No such partition as t-7", elected.ErrorCode, elected.ErrorMessage)
 	elected = elect(3, "t")
 	check(wire.InvalidRequest, "Unknown election type 3", elected.ErrorCode, elected.ErrorMessage)

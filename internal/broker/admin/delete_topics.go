@@ -1,4 +1,4 @@
-package broker
+package admin
 
 import (
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -13,7 +13,7 @@ import (
 // DeleteTopics, key 20, versions 1-6.
 //   v4: flexible; v5: messages and quota errors (KIP-599); v6: topics by id (KIP-516).
 
-func (h *adminHandler) deleteTopics(r *transport.Request) (protocol.Response, error) {
+func (h *Handler) deleteTopics(r *transport.Request) (protocol.Response, error) {
 	req := r.Body.(*kmsg.DeleteTopicsRequest)
 	if !h.Meta.Values(r.NodeID).Bool("delete.topic.enable") {
 		code := wire.TopicDeletionDisabled
@@ -22,40 +22,40 @@ func (h *adminHandler) deleteTopics(r *transport.Request) (protocol.Response, er
 		}
 		return protocol.ErrorWithText(req, code, "Topic deletion is disabled."), nil
 	}
-	if protocol.TimedOut(req.TimeoutMillis) && anyMeantOnce(protocol.NamedTopics(req)) {
+	if protocol.TimedOut(req.TimeoutMillis) && anyUniqueRef(protocol.NamedTopics(req)) {
 		return protocol.ErrorResponse(req, wire.RequestTimedOut), nil
 	}
 	return eventloop.Call(h.Loop, func() protocol.Response { return h.deleteWanted(r, req) })
 }
 
-// meaning is how an entry names its topic: by a name or by an id. Both or neither is wrong.
-type meaning struct {
+// topicRef is how an entry names its topic: by a name or by an id. Both or neither is wrong.
+type topicRef struct {
 	name   string
 	id     [16]byte
 	byName bool
 }
 
-func meaningOf(w kmsg.DeleteTopicsRequestTopic) (m meaning, ok bool) {
+func topicRefOf(w kmsg.DeleteTopicsRequestTopic) (m topicRef, ok bool) {
 	if w.Topic != nil {
-		return meaning{name: *w.Topic, byName: true}, w.TopicID == [16]byte{}
+		return topicRef{name: *w.Topic, byName: true}, w.TopicID == [16]byte{}
 	}
-	return meaning{id: w.TopicID}, w.TopicID != [16]byte{}
+	return topicRef{id: w.TopicID}, w.TopicID != [16]byte{}
 }
 
-// timesMeant counts how many entries name a topic in the same way. Those that are not alone don't get as far as the controller.
-func timesMeant(wanted []kmsg.DeleteTopicsRequestTopic) map[meaning]int {
-	times := map[meaning]int{}
+// countRefs counts how many entries name a topic in the same way. Those that are not alone don't get as far as the controller.
+func countRefs(wanted []kmsg.DeleteTopicsRequestTopic) map[topicRef]int {
+	times := map[topicRef]int{}
 	for _, w := range wanted {
-		if m, ok := meaningOf(w); ok {
+		if m, ok := topicRefOf(w); ok {
 			times[m]++
 		}
 	}
 	return times
 }
 
-// anyMeantOnce says whether there is something to ask the controller.
-func anyMeantOnce(wanted []kmsg.DeleteTopicsRequestTopic) bool {
-	for _, n := range timesMeant(wanted) {
+// anyUniqueRef says whether there is something to ask the controller.
+func anyUniqueRef(wanted []kmsg.DeleteTopicsRequestTopic) bool {
+	for _, n := range countRefs(wanted) {
 		if n == 1 {
 			return true
 		}
@@ -72,7 +72,7 @@ type deletion struct {
 }
 
 // deleteWanted deletes the topics of a request, each for itself. On the loop.
-func (h *adminHandler) deleteWanted(r *transport.Request, req *kmsg.DeleteTopicsRequest) protocol.Response {
+func (h *Handler) deleteWanted(r *transport.Request, req *kmsg.DeleteTopicsRequest) protocol.Response {
 	m := h.Meta.Load()
 	resp := req.ResponseKind().(*kmsg.DeleteTopicsResponse)
 	mutations := h.Quotas.Mutations(r, 5)
@@ -98,13 +98,13 @@ func (h *adminHandler) deleteWanted(r *transport.Request, req *kmsg.DeleteTopics
 }
 
 // resolveDeletions finds out what each entry means. A name or an id that is there twice is answered once and means nothing. A name whose id is there too, once or
-// more, is refused; an id that is there once goes with the name, if that is there once.
+// more, is rejected; an id that is there once goes with the name, if that is there once.
 func resolveDeletions(m *metadata.Snapshot, wanted []kmsg.DeleteTopicsRequestTopic) []*deletion {
 	var all []*deletion
-	times, answered := timesMeant(wanted), map[meaning]bool{}
+	times, answered := countRefs(wanted), map[topicRef]bool{}
 	for _, w := range wanted {
 		d := &deletion{name: w.Topic, id: w.TopicID}
-		key, ok := meaningOf(w)
+		key, ok := topicRefOf(w)
 		switch {
 		case !ok && w.Topic == nil:
 			d.err = protocol.Reject(wire.InvalidRequest, "Neither topic name nor id were specified.")
@@ -120,15 +120,15 @@ func resolveDeletions(m *metadata.Snapshot, wanted []kmsg.DeleteTopicsRequestTop
 			d.topic = m.Topic(key.name)
 			if d.topic == nil {
 				d.err = protocol.Reject(wire.UnknownTopicOrPartition, "This server does not host this topic-partition.")
-			} else if times[meaning{id: d.topic.ID}] > 0 {
+			} else if times[topicRef{id: d.topic.ID}] > 0 {
 				d.err = protocol.Reject(wire.InvalidRequest, "The provided topic name maps to an ID that was already supplied.")
 			}
 		default:
 			d.topic = m.TopicByID(key.id)
 			if d.topic == nil {
 				d.err = protocol.Reject(wire.UnknownTopicID, "This server does not host this topic ID.")
-			} else if times[meaning{name: d.topic.Name, byName: true}] == 1 {
-				continue // the answer for the name is one for both
+			} else if times[topicRef{name: d.topic.Name, byName: true}] == 1 {
+				continue // the response for the name is one for both
 			}
 		}
 		if ok { // a wrong one takes no name

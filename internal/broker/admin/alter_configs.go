@@ -1,4 +1,4 @@
-package broker
+package admin
 
 import (
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -12,7 +12,7 @@ import (
 // AlterConfigs, key 33, versions 0-2, and IncrementalAlterConfigs, key 44, versions 0-1 (KIP-339): the rules are in package config.
 //   33 v2, 44 v1: flexible.
 
-func (h *adminHandler) alterConfigs(r *transport.Request) (protocol.Response, error) {
+func (h *Handler) alterConfigs(r *transport.Request) (protocol.Response, error) {
 	req := r.Body.(*kmsg.AlterConfigsRequest)
 	wanted := make([]config.Alteration, len(req.Resources))
 	for i, res := range req.Resources {
@@ -39,7 +39,7 @@ func (h *adminHandler) alterConfigs(r *transport.Request) (protocol.Response, er
 	})
 }
 
-func (h *adminHandler) incrementalAlterConfigs(r *transport.Request) (protocol.Response, error) {
+func (h *Handler) incrementalAlterConfigs(r *transport.Request) (protocol.Response, error) {
 	req := r.Body.(*kmsg.IncrementalAlterConfigsRequest)
 	wanted := make([]config.Alteration, len(req.Resources))
 	for i, res := range req.Resources {
@@ -67,7 +67,7 @@ func (h *adminHandler) incrementalAlterConfigs(r *transport.Request) (protocol.R
 }
 
 // configsAltered puts altered configs into force: at once, where Kafka's brokers learn of them some milliseconds later. On the loop.
-func (h *adminHandler) configsAltered(node int32, results []config.Result) {
+func (h *Handler) configsAltered(node int32, results []config.Result) {
 	var topics []string
 	brokers, groups := false, false
 	for _, res := range results {

@@ -1,4 +1,4 @@
-package broker
+package admin
 
 import (
 	"slices"
@@ -12,7 +12,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
-func (h *adminHandler) metadata(r *transport.Request) (protocol.Response, error) {
+func (h *Handler) metadata(r *transport.Request) (protocol.Response, error) {
 	req := r.Body.(*kmsg.MetadataRequest)
 	m := h.Meta.Load()
 	resp := req.ResponseKind().(*kmsg.MetadataResponse)
@@ -91,11 +91,11 @@ func checkMetadataRequest(req *kmsg.MetadataRequest) wire.Code {
 	return wire.None
 }
 
-func (h *adminHandler) autoCreates(r *transport.Request, req *kmsg.MetadataRequest) bool {
+func (h *Handler) autoCreates(r *transport.Request, req *kmsg.MetadataRequest) bool {
 	return (r.Version < 4 || req.AllowAutoTopicCreation) && h.Meta.Values(r.NodeID).Bool("auto.create.topics.enable")
 }
 
-func (h *adminHandler) metadataByID(r *transport.Request, m *metadata.Snapshot, req *kmsg.MetadataRequest, resp *kmsg.MetadataResponse) {
+func (h *Handler) metadataByID(r *transport.Request, m *metadata.Snapshot, req *kmsg.MetadataRequest, resp *kmsg.MetadataResponse) {
 	seen := map[[16]byte]bool{}
 	for _, t := range req.Topics {
 		if t.TopicID == ([16]byte{}) || seen[t.TopicID] {
@@ -112,7 +112,7 @@ func (h *adminHandler) metadataByID(r *transport.Request, m *metadata.Snapshot, 
 	}
 }
 
-func (h *adminHandler) describeBrokers(r *transport.Request, m *metadata.Snapshot, resp *kmsg.MetadataResponse) {
+func (h *Handler) describeBrokers(r *transport.Request, m *metadata.Snapshot, resp *kmsg.MetadataResponse) {
 	for _, n := range m.Brokers {
 		if !n.Alive {
 			continue
@@ -131,7 +131,7 @@ func rackPtr(rack string) *string {
 	return &rack
 }
 
-func (h *adminHandler) describeTopic(r *transport.Request, m *metadata.Snapshot, req *kmsg.MetadataRequest, known *metadata.Topic) kmsg.MetadataResponseTopic {
+func (h *Handler) describeTopic(r *transport.Request, m *metadata.Snapshot, req *kmsg.MetadataRequest, known *metadata.Topic) kmsg.MetadataResponseTopic {
 	t := kmsg.NewMetadataResponseTopic()
 	t.Topic, t.TopicID, t.IsInternal = &known.Name, known.ID, known.Internal
 	t.AuthorizedOperations = protocol.NoOperations
@@ -171,7 +171,7 @@ func leaderWith(code wire.Code, leader int32) int32 {
 
 // autoCreate makes topics that a Metadata request named, with the broker's defaults. One that can't be created is left out: the
 // client goes on hearing that it is unknown. On the loop.
-func (h *adminHandler) autoCreate(client string, names []string) {
+func (h *Handler) autoCreate(client string, names []string) {
 	m := h.Meta.Load()
 	var plans []*metadata.TopicPlan
 	for _, name := range names {

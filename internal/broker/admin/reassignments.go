@@ -1,4 +1,4 @@
-package broker
+package admin
 
 import (
 	"slices"
@@ -16,7 +16,7 @@ import (
 //   45 v1: AllowReplicationFactorChange (KIP-860).
 // All replicas share one log, so a reassignment is complete as soon as all wanted brokers run; else it goes on until they do.
 
-func (h *adminHandler) alterPartitionReassignments(r *transport.Request) (protocol.Response, error) {
+func (h *Handler) alterPartitionReassignments(r *transport.Request) (protocol.Response, error) {
 	req := r.Body.(*kmsg.AlterPartitionAssignmentsRequest)
 	if protocol.TimedOut(req.TimeoutMillis) && len(req.Topics) > 0 {
 		return protocol.ErrorResponse(req, wire.RequestTimedOut), nil
@@ -46,7 +46,7 @@ func (h *adminHandler) alterPartitionReassignments(r *transport.Request) (protoc
 }
 
 // reassignWanted begins or cancels the reassignment of one partition: it is the state to be put into force, nil where nothing changes. On the loop.
-func (h *adminHandler) reassignWanted(topicName string, w kmsg.AlterPartitionAssignmentsRequestTopicPartition, otherCount bool) (*metadata.Partition, *metadata.PartitionState, *protocol.APIError) {
+func (h *Handler) reassignWanted(topicName string, w kmsg.AlterPartitionAssignmentsRequestTopicPartition, otherCount bool) (*metadata.Partition, *metadata.PartitionState, *protocol.APIError) {
 	m := h.Meta.Load()
 	t := m.Topic(topicName)
 	if t == nil {
@@ -79,7 +79,7 @@ func (h *adminHandler) reassignWanted(topicName string, w kmsg.AlterPartitionAss
 	return p, p.AfterElection(m, false, func(s *metadata.PartitionState) { s.Reassign(w.Replicas) }), nil
 }
 
-func (h *adminHandler) listPartitionReassignments(r *transport.Request) (protocol.Response, error) {
+func (h *Handler) listPartitionReassignments(r *transport.Request) (protocol.Response, error) {
 	req := r.Body.(*kmsg.ListPartitionReassignmentsRequest)
 	resp := req.ResponseKind().(*kmsg.ListPartitionReassignmentsResponse)
 	m := h.Meta.Load()

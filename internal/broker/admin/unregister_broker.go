@@ -1,4 +1,4 @@
-package broker
+package admin
 
 import (
 	"fmt"
@@ -15,7 +15,7 @@ import (
 
 // UnregisterBroker, key 64, version 0: forgets a broker until it starts again. One that runs stays, unlike in Kafka.
 
-func (h *adminHandler) unregisterBroker(r *transport.Request) (protocol.Response, error) {
+func (h *Handler) unregisterBroker(r *transport.Request) (protocol.Response, error) {
 	req := r.Body.(*kmsg.UnregisterBrokerRequest)
 	return eventloop.Call(h.Loop, func() protocol.Response {
 		n := h.Meta.Load().Broker(req.BrokerID)

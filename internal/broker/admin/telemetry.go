@@ -1,4 +1,4 @@
-package broker
+package admin
 
 import (
 	"encoding/base64"
@@ -55,7 +55,7 @@ const maxTelemetryInstances = 16384
 var telemetryCompressions = []int8{4, 3, 1, 2}
 
 // instance is a client's entry, made on first sight, with the subscription that is in force now.
-func (h *adminHandler) instance(r *transport.Request, id [16]byte) *telemetryInstance {
+func (h *Handler) instance(r *transport.Request, id [16]byte) *telemetryInstance {
 	t := &h.telemetry
 	k := telemetryKey{r.NodeID, id}
 	i, s := t.instances[k], h.subscriptionOf(r, id)
@@ -75,7 +75,7 @@ func (h *adminHandler) instance(r *transport.Request, id [16]byte) *telemetryIns
 }
 
 // subscriptionsAltered notes whether anything is different after a client metrics resource was altered. On the loop.
-func (h *adminHandler) subscriptionsAltered(node int32) {
+func (h *Handler) subscriptionsAltered(node int32) {
 	sum := crc32.NewIEEE()
 	for _, name := range h.Meta.Configs.ClientMetricsSubscriptions() {
 		entries, err := h.Meta.Configs.Describe(node, config.ClientMetricsResource, name, nil, h.Meta.HasTopic)
@@ -111,7 +111,7 @@ func (i *telemetryInstance) lastRequest() time.Time {
 	return i.lastGet
 }
 
-// get tells whether a client may ask for its subscription now.
+// get reports whether a client may ask for its subscription now.
 func (i *telemetryInstance) get(now time.Time) wire.Code {
 	if now.Sub(i.lastRequest()) < i.subscription.interval && !i.unknownSubscribe {
 		return wire.ThrottlingQuotaExceeded
@@ -120,7 +120,7 @@ func (i *telemetryInstance) get(now time.Time) wire.Code {
 	return wire.None
 }
 
-// push tells whether a client may push now, and this. Also a refused push decides what the next may be.
+// push reports whether a client may push now, and this. Also a rejected push decides what the next may be.
 func (i *telemetryInstance) push(now time.Time, terminating bool, subscription int32, compression int8, size, limit int) wire.Code {
 	code := i.mayPush(now, terminating, subscription, compression, size, limit)
 	i.terminated, i.unknownSubscribe = terminating, code == wire.UnknownSubscriptionID
@@ -150,7 +150,7 @@ func (i *telemetryInstance) mayPush(now time.Time, terminating bool, subscriptio
 const longestTelemetryInterval = 300 * time.Second
 
 // subscriptionOf joins the subscriptions that match the client: all their metrics, at the shortest interval. On the loop.
-func (h *adminHandler) subscriptionOf(r *transport.Request, id [16]byte) subscription {
+func (h *Handler) subscriptionOf(r *transport.Request, id [16]byte) subscription {
 	s := subscription{interval: longestTelemetryInterval}
 	for _, name := range h.Meta.Configs.ClientMetricsSubscriptions() {
 		entries, err := h.Meta.Configs.Describe(r.NodeID, config.ClientMetricsResource, name, nil, h.Meta.HasTopic)
@@ -181,7 +181,7 @@ func (h *adminHandler) subscriptionOf(r *transport.Request, id [16]byte) subscri
 	return s
 }
 
-// matchesAll tells whether the client fits all selectors, each name=regular expression over the whole value.
+// matchesAll reports whether the client fits all selectors, each name=regular expression over the whole value.
 func matchesAll(r *transport.Request, id [16]byte, selectors []string) bool {
 	host, port, err := net.SplitHostPort(r.Session.RemoteAddr.String())
 	if err != nil {
@@ -207,7 +207,7 @@ func matchesAll(r *transport.Request, id [16]byte, selectors []string) bool {
 
 // forgetOnClose removes an instance when its connection closes. As in Kafka, this applies only to
 // the last instance that a connection has introduced.
-func (h *adminHandler) forgetOnClose(s *transport.Session, k telemetryKey) {
+func (h *Handler) forgetOnClose(s *transport.Session, k telemetryKey) {
 	last := transport.Slot[*telemetryKey](s)
 	if *last == nil {
 		s.OnClose(func() { h.Loop.Post(func() { delete(h.telemetry.instances, **last) }) })

@@ -1,4 +1,4 @@
-package broker
+package admin
 
 import (
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -8,7 +8,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
-func (h *adminHandler) describeCluster(r *transport.Request) (protocol.Response, error) {
+func (h *Handler) describeCluster(r *transport.Request) (protocol.Response, error) {
 	req := r.Body.(*kmsg.DescribeClusterRequest)
 	if r.Version >= 1 {
 		switch req.EndpointType {

@@ -1,4 +1,4 @@
-package broker
+package admin
 
 import (
 	"slices"
@@ -14,7 +14,7 @@ import (
 )
 
 // CreateTopics, key 19, versions 2-7.
-//   v5: flexible; partition count, replication factor and effective configs in the answer (KIP-525); v6: quota errors (KIP-599); v7: topic ids.
+//   v5: flexible; partition count, replication factor and effective configs in the response (KIP-525); v6: quota errors (KIP-599); v7: topic ids.
 
 // maxPartitionsPerRequest bounds what one request may create.
 const maxPartitionsPerRequest = 10_000
@@ -22,13 +22,13 @@ const maxPartitionsPerRequest = 10_000
 // maxBatchRecords bounds what the controller writes to its log for one request: a record for each topic, each setting and each partition.
 const maxBatchRecords = 10_000
 
-func (h *adminHandler) createTopics(r *transport.Request) (protocol.Response, error) {
+func (h *Handler) createTopics(r *transport.Request) (protocol.Response, error) {
 	req := r.Body.(*kmsg.CreateTopicsRequest)
 	return eventloop.Call(h.Loop, func() protocol.Response { return h.createWanted(r, req) })
 }
 
 // createWanted checks the topics of a request, each for itself, and creates those that are right. On the loop.
-func (h *adminHandler) createWanted(r *transport.Request, req *kmsg.CreateTopicsRequest) protocol.Response {
+func (h *Handler) createWanted(r *transport.Request, req *kmsg.CreateTopicsRequest) protocol.Response {
 	resp := req.ResponseKind().(*kmsg.CreateTopicsResponse)
 	times := map[string]int{}
 	for _, t := range req.Topics {
@@ -87,13 +87,13 @@ func (h *adminHandler) createWanted(r *transport.Request, req *kmsg.CreateTopics
 }
 
 // countWanted adds up the partitions that a request asks for, those of names that the controller doesn't get to see not.
-func (h *adminHandler) countWanted(req *kmsg.CreateTopicsRequest, times map[string]int) (sum int64) {
+func (h *Handler) countWanted(req *kmsg.CreateTopicsRequest, times map[string]int) (sum int64) {
 	for _, t := range req.Topics {
 		switch {
 		case times[t.Topic] > 1 || t.Topic == protocol.ControllerTopic:
 		case len(t.ReplicaAssignment) > 0:
 			sum += int64(len(t.ReplicaAssignment))
-		case t.NumPartitions <= 0: // 0 and the like are refused later; until then they count like -1
+		case t.NumPartitions <= 0: // 0 and the like are rejected later; until then they count like -1
 			sum += h.Meta.ClusterValues().Int64("num.partitions")
 		default:
 			sum += int64(t.NumPartitions)
@@ -102,7 +102,7 @@ func (h *adminHandler) countWanted(req *kmsg.CreateTopicsRequest, times map[stri
 	return sum
 }
 
-func (h *adminHandler) createdTopic(r *transport.Request, p *metadata.TopicPlan) kmsg.CreateTopicsResponseTopic {
+func (h *Handler) createdTopic(r *transport.Request, p *metadata.TopicPlan) kmsg.CreateTopicsResponseTopic {
 	t := kmsg.NewCreateTopicsResponseTopic()
 	t.Topic, t.TopicID = p.Name, p.ID
 	t.NumPartitions, t.ReplicationFactor = int32(len(p.Assignments)), int16(len(p.Assignments[0]))

@@ -1,4 +1,4 @@
-package broker
+package admin
 
 import (
 	"slices"
@@ -13,7 +13,7 @@ import (
 
 // DescribeTopicPartitions, key 75, version 0 (KIP-966): Metadata in pages, without the brokers.
 
-func (h *adminHandler) describeTopicPartitions(r *transport.Request) (protocol.Response, error) {
+func (h *Handler) describeTopicPartitions(r *transport.Request) (protocol.Response, error) {
 	req := r.Body.(*kmsg.DescribeTopicPartitionsRequest)
 	m := h.Meta.Load()
 	names := make([]string, 0, len(req.Topics))

@@ -1,4 +1,4 @@
-package broker
+package admin
 
 import (
 	"strconv"
@@ -14,7 +14,7 @@ import (
 // AlterReplicaLogDirs, key 34, versions 1-2 (KIP-113). v2: flexible. A broker has one log directory, in name only, so every replica is
 // where it could be moved to.
 
-func (h *adminHandler) alterReplicaLogDirs(r *transport.Request) (protocol.Response, error) {
+func (h *Handler) alterReplicaLogDirs(r *transport.Request) (protocol.Response, error) {
 	req := r.Body.(*kmsg.AlterReplicaLogDirsRequest)
 	m := h.Meta.Load()
 	return protocol.AlterLogDirsResponse(req, func(dir, topic string, index int32) wire.Code {

@@ -1,4 +1,4 @@
-package broker
+package admin
 
 import (
 	"slices"
@@ -17,11 +17,11 @@ import (
 //   v0 knows preferred elections only; v1: unclean ones, top-level error; v2: flexible.
 
 const (
-	preferredElection = 0
-	uncleanElection   = 1
+	PreferredElection = 0
+	UncleanElection   = 1
 )
 
-func (h *adminHandler) electLeaders(r *transport.Request) (protocol.Response, error) {
+func (h *Handler) electLeaders(r *transport.Request) (protocol.Response, error) {
 	req := r.Body.(*kmsg.ElectLeadersRequest)
 	if req.Topics != nil && len(req.Topics) == 0 {
 		return req.ResponseKind().(*kmsg.ElectLeadersResponse), nil // nothing to elect, of whatever type
@@ -29,17 +29,17 @@ func (h *adminHandler) electLeaders(r *transport.Request) (protocol.Response, er
 	if protocol.TimedOut(req.TimeoutMillis) {
 		return protocol.ErrorResponse(req, wire.RequestTimedOut), nil
 	}
-	if req.ElectionType != preferredElection && req.ElectionType != uncleanElection {
+	if req.ElectionType != PreferredElection && req.ElectionType != UncleanElection {
 		return protocol.ErrorWithText(req, wire.InvalidRequest, "Unknown election type "+strconv.Itoa(int(req.ElectionType))), nil
 	}
 	return eventloop.Call(h.Loop, func() protocol.Response { return h.electWanted(req) })
 }
 
 // electWanted holds the elections that a request asks for. On the loop.
-func (h *adminHandler) electWanted(req *kmsg.ElectLeadersRequest) protocol.Response {
+func (h *Handler) electWanted(req *kmsg.ElectLeadersRequest) protocol.Response {
 	m := h.Meta.Load()
 	resp := req.ResponseKind().(*kmsg.ElectLeadersResponse)
-	unclean := req.ElectionType == uncleanElection
+	unclean := req.ElectionType == UncleanElection
 	states := map[*metadata.Partition]*metadata.PartitionState{} // all are judged by what was before the request
 	defer func() { h.Meta.PartitionsChanged(states) }()
 	if req.Topics == nil { // all topics; of their partitions those where there is something to do
@@ -82,7 +82,7 @@ func (h *adminHandler) electWanted(req *kmsg.ElectLeadersRequest) protocol.Respo
 }
 
 // elect holds one election: the first replica is to lead, or (unclean) any that runs, where there is no leader. On the loop.
-func (h *adminHandler) elect(m *metadata.Snapshot, p *metadata.Partition, unclean bool) (*metadata.PartitionState, *protocol.APIError) {
+func (h *Handler) elect(m *metadata.Snapshot, p *metadata.Partition, unclean bool) (*metadata.PartitionState, *protocol.APIError) {
 	s := p.State.Load()
 	switch {
 	case unclean && s.Leader >= 0, !unclean && s.Leader == s.Replicas[0]:

@@ -1,4 +1,4 @@
-package broker
+package admin
 
 import (
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -12,7 +12,7 @@ import (
 // GetTelemetrySubscriptions, key 71, version 0, and PushTelemetry, key 72, version 0 (KIP-714). Answered, but not advertised: clients
 // send them only where a broker has a receiver for metrics, and this one has none.
 
-func (h *adminHandler) getTelemetrySubscriptions(r *transport.Request) (protocol.Response, error) {
+func (h *Handler) getTelemetrySubscriptions(r *transport.Request) (protocol.Response, error) {
 	req := r.Body.(*kmsg.GetTelemetrySubscriptionsRequest)
 	return eventloop.Call(h.Loop, func() protocol.Response {
 		id := req.ClientInstanceID
@@ -35,7 +35,7 @@ func (h *adminHandler) getTelemetrySubscriptions(r *transport.Request) (protocol
 	})
 }
 
-func (h *adminHandler) pushTelemetry(r *transport.Request) (protocol.Response, error) {
+func (h *Handler) pushTelemetry(r *transport.Request) (protocol.Response, error) {
 	req := r.Body.(*kmsg.PushTelemetryRequest)
 	// No client can push as 0, nor as 1, which was the metadata log's id.
 	if id := req.ClientInstanceID; id == ([16]byte{}) || id == [16]byte{15: 1} {

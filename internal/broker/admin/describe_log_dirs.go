@@ -1,4 +1,4 @@
-package broker
+package admin
 
 import (
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -12,7 +12,7 @@ import (
 // diskBytes is what the directory claims to hold and to have free: an amount that no one runs out of.
 const diskBytes = 1 << 40
 
-func (h *adminHandler) describeLogDirs(r *transport.Request) (protocol.Response, error) {
+func (h *Handler) describeLogDirs(r *transport.Request) (protocol.Response, error) {
 	req := r.Body.(*kmsg.DescribeLogDirsRequest)
 	resp := req.ResponseKind().(*kmsg.DescribeLogDirsResponse)
 	m := h.Meta.Load()

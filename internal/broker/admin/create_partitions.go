@@ -1,4 +1,4 @@
-package broker
+package admin
 
 import (
 	"slices"
@@ -15,13 +15,13 @@ import (
 // CreatePartitions, key 37, versions 0-3 (KIP-195).
 //   v2: flexible; v3: quota errors (KIP-599).
 
-func (h *adminHandler) createPartitions(r *transport.Request) (protocol.Response, error) {
+func (h *Handler) createPartitions(r *transport.Request) (protocol.Response, error) {
 	req := r.Body.(*kmsg.CreatePartitionsRequest)
 	return eventloop.Call(h.Loop, func() protocol.Response { return h.growWanted(r, req) })
 }
 
 // growWanted gives the topics of a request more partitions, each for itself. On the loop.
-func (h *adminHandler) growWanted(r *transport.Request, req *kmsg.CreatePartitionsRequest) protocol.Response {
+func (h *Handler) growWanted(r *transport.Request, req *kmsg.CreatePartitionsRequest) protocol.Response {
 	m := h.Meta.Load()
 	resp := req.ResponseKind().(*kmsg.CreatePartitionsResponse)
 	times := map[string]int{}

@@ -1,4 +1,4 @@
-package broker
+package admin
 
 import (
 	"slices"
@@ -16,7 +16,7 @@ import (
 // ListConfigResources, key 74, versions 0-1 (KIP-714, KIP-1142).
 //   v0 lists client metrics subscriptions only; v1 by types, none given: all.
 
-func (h *adminHandler) listConfigResources(r *transport.Request) (protocol.Response, error) {
+func (h *Handler) listConfigResources(r *transport.Request) (protocol.Response, error) {
 	req := r.Body.(*kmsg.ListConfigResourcesRequest)
 	types := []config.ResourceType{config.ClientMetricsResource}
 	if r.Version >= 1 {
@@ -47,7 +47,7 @@ func (h *adminHandler) listConfigResources(r *transport.Request) (protocol.Respo
 	})
 }
 
-func (h *adminHandler) configResources(t config.ResourceType) []string {
+func (h *Handler) configResources(t config.ResourceType) []string {
 	m := h.Meta.Load()
 	switch t {
 	case config.TopicResource:

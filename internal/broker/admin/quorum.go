@@ -1,4 +1,4 @@
-package broker
+package admin
 
 import (
 	"fmt"
@@ -14,7 +14,7 @@ import (
 // DescribeQuorum, key 55, versions 0-2 (KIP-595). v1: timestamps; v2: messages, directory ids, the voters' addresses (KIP-853).
 // There is no quorum: the control loop decides. What is told is that of a cluster whose node 1 is its one controller.
 
-func (h *adminHandler) describeQuorum(r *transport.Request) (protocol.Response, error) {
+func (h *Handler) describeQuorum(r *transport.Request) (protocol.Response, error) {
 	req := r.Body.(*kmsg.DescribeQuorumRequest)
 	if len(req.Topics) != 1 || req.Topics[0].Topic != protocol.ControllerTopic || len(req.Topics[0].Partitions) != 1 || req.Topics[0].Partitions[0].Partition != 0 {
 		return protocol.NoQuorum(req), nil
@@ -43,32 +43,32 @@ func (h *adminHandler) describeQuorum(r *transport.Request) (protocol.Response, 
 	node := kmsg.NewDescribeQuorumResponseNode()
 	node.NodeID = m.Brokers[0].ID
 	l := kmsg.NewDescribeQuorumResponseNodeListener()
-	l.Name, l.Host, l.Port = controllerListener, r.BrokerHost(m.Brokers[0]), uint16(m.Brokers[0].Port)
+	l.Name, l.Host, l.Port = ControllerListener, r.BrokerHost(m.Brokers[0]), uint16(m.Brokers[0].Port)
 	node.Listeners = append(node.Listeners, l)
 	resp.Nodes = append(resp.Nodes, node)
 	return resp, nil
 }
 
-const controllerListener = "CONTROLLER"
+const ControllerListener = "CONTROLLER"
 
 // AddRaftVoter, key 80, versions 0-1, and RemoveRaftVoter, key 81, version 0 (KIP-853): a quorum that was given at the start, as ours,
 // can't be changed.
 
-func (h *adminHandler) addRaftVoter(r *transport.Request) (protocol.Response, error) {
+func (h *Handler) addRaftVoter(r *transport.Request) (protocol.Response, error) {
 	req := r.Body.(*kmsg.AddRaftVoterRequest)
-	named := slices.ContainsFunc(req.Listeners, func(l kmsg.AddRaftVoterRequestListener) bool { return l.Name == controllerListener })
+	named := slices.ContainsFunc(req.Listeners, func(l kmsg.AddRaftVoterRequestListener) bool { return l.Name == ControllerListener })
 	switch {
 	case req.ClusterID != nil && *req.ClusterID != h.Meta.ClusterID:
 		return h.otherCluster(r, *req.ClusterID), nil
 	case req.VoterID < 0:
 		return protocol.ErrorWithText(req, wire.InvalidRequest, "Add voter request didn't include a valid voter"), nil
 	case !named:
-		return protocol.ErrorWithText(req, wire.InvalidRequest, "Add voter request didn't include the endpoint for the default listener "+controllerListener), nil
+		return protocol.ErrorWithText(req, wire.InvalidRequest, "Add voter request didn't include the endpoint for the default listener "+ControllerListener), nil
 	}
 	return protocol.ErrorWithText(req, wire.UnsupportedVersion, "Cluster doesn't support adding voter: its quorum is fixed"), nil
 }
 
-func (h *adminHandler) removeRaftVoter(r *transport.Request) (protocol.Response, error) {
+func (h *Handler) removeRaftVoter(r *transport.Request) (protocol.Response, error) {
 	req := r.Body.(*kmsg.RemoveRaftVoterRequest)
 	switch {
 	case req.ClusterID != nil && *req.ClusterID != h.Meta.ClusterID:
@@ -79,6 +79,6 @@ func (h *adminHandler) removeRaftVoter(r *transport.Request) (protocol.Response,
 	return protocol.ErrorWithText(req, wire.UnsupportedVersion, "Cluster doesn't support removing voter: its quorum is fixed"), nil
 }
 
-func (h *adminHandler) otherCluster(r *transport.Request, id string) protocol.Response {
+func (h *Handler) otherCluster(r *transport.Request, id string) protocol.Response {
 	return protocol.ErrorWithText(r.Body, wire.InconsistentClusterID, fmt.Sprintf("The given id %q doesn't match the cluster id %q", id, h.Meta.ClusterID))
 }

@@ -1,4 +1,4 @@
-package broker
+package admin
 
 import (
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -10,9 +10,9 @@ import (
 
 // ApiVersions, key 18, versions 0-4 (KIP-35, KIP-511).
 //   v3: flexible; the client's software name and version.
-//   v4: features may have minimum 0 in the answer.
+//   v4: features may have minimum 0 in the response.
 
-// softwareName tells whether a client's software name or version has the form that KIP-511 asks for: letters and digits of ASCII, with hyphens and points
+// softwareName reports whether a client's software name or version has the form that KIP-511 asks for: letters and digits of ASCII, with hyphens and points
 // between them. Every connection asks it twice, so it is no regular expression.
 func softwareName(s string) bool {
 	for i, c := range []byte(s) {
@@ -26,7 +26,7 @@ func softwareName(s string) bool {
 	return s != ""
 }
 
-func (h *adminHandler) apiVersions(r *transport.Request) (protocol.Response, error) {
+func (h *Handler) apiVersions(r *transport.Request) (protocol.Response, error) {
 	req := r.Body.(*kmsg.ApiVersionsRequest)
 	resp := req.ResponseKind().(*kmsg.ApiVersionsResponse)
 	if r.Version >= 3 {
@@ -52,7 +52,7 @@ func (h *adminHandler) apiVersions(r *transport.Request) (protocol.Response, err
 	return resp, nil
 }
 
-func (h *adminHandler) features(r *transport.Request, resp *kmsg.ApiVersionsResponse) {
+func (h *Handler) features(r *transport.Request, resp *kmsg.ApiVersionsResponse) {
 	resp.FinalizedFeaturesEpoch = h.Meta.Load().Version
 	features := wire.Features()
 	resp.SupportedFeatures = make([]kmsg.ApiVersionsResponseSupportedFeature, 0, len(features))

@@ -1,4 +1,4 @@
-package broker
+package admin
 
 import (
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -14,7 +14,7 @@ import (
 //   v1: synonyms (KIP-226); v3: types and documentation (KIP-569); v4: flexible.
 // The documentation of a setting is a text of ours: Kafka's are not ours to hand out.
 
-func (h *adminHandler) describeConfigs(r *transport.Request) (protocol.Response, error) {
+func (h *Handler) describeConfigs(r *transport.Request) (protocol.Response, error) {
 	req := r.Body.(*kmsg.DescribeConfigsRequest)
 	for _, res := range req.Resources {
 		switch config.ResourceType(res.ResourceType) {
@@ -32,7 +32,7 @@ func (h *adminHandler) describeConfigs(r *transport.Request) (protocol.Response,
 	})
 }
 
-func (h *adminHandler) describeResource(node int32, req *kmsg.DescribeConfigsRequest, res kmsg.DescribeConfigsRequestResource) kmsg.DescribeConfigsResponseResource {
+func (h *Handler) describeResource(node int32, req *kmsg.DescribeConfigsRequest, res kmsg.DescribeConfigsRequestResource) kmsg.DescribeConfigsResponseResource {
 	out := kmsg.NewDescribeConfigsResponseResource()
 	out.ResourceType, out.ResourceName = res.ResourceType, res.ResourceName
 	entries, err := h.Meta.Configs.Describe(node, config.ResourceType(res.ResourceType), res.ResourceName, res.ConfigNames, h.Meta.HasTopic)

@@ -1,4 +1,4 @@
-package broker
+package admin
 
 import (
 	"maps"
@@ -16,12 +16,12 @@ import (
 // A level here changes what ApiVersions tells, and with it what clients do; a feature at level 0 has its APIs switched off.
 
 const (
-	featureUpgrade         = 1
-	featureSafeDowngrade   = 2
-	featureUnsafeDowngrade = 3
+	FeatureUpgrade         = 1
+	FeatureSafeDowngrade   = 2
+	FeatureUnsafeDowngrade = 3
 )
 
-func (h *adminHandler) updateFeatures(r *transport.Request) (protocol.Response, error) {
+func (h *Handler) updateFeatures(r *transport.Request) (protocol.Response, error) {
 	req := r.Body.(*kmsg.UpdateFeaturesRequest)
 	return eventloop.Call(h.Loop, func() protocol.Response {
 		resp := req.ResponseKind().(*kmsg.UpdateFeaturesResponse)
@@ -32,7 +32,7 @@ func (h *adminHandler) updateFeatures(r *transport.Request) (protocol.Response, 
 		for _, u := range req.FeatureUpdates {
 			kind := u.UpgradeType
 			if r.Version == 0 {
-				kind = featureUpgrade // whatever AllowDowngrade says
+				kind = FeatureUpgrade // whatever AllowDowngrade says
 			}
 			if err := h.checkFeature(u.Feature, u.MaxVersionLevel, kind); err != nil {
 				return protocol.ErrorWithText(req, err.Code, "The update failed for all features since the following feature had an error: "+err.Text)
@@ -50,20 +50,20 @@ func (h *adminHandler) updateFeatures(r *transport.Request) (protocol.Response, 
 	})
 }
 
-// checkFeature tells whether a feature may be set to a level. On the loop.
-func (h *adminHandler) checkFeature(name string, level int16, kind int8) *protocol.APIError {
+// checkFeature reports whether a feature may be set to a level. On the loop.
+func (h *Handler) checkFeature(name string, level int16, kind int8) *protocol.APIError {
 	f, ok := metadata.FeatureNamed(name)
 	now := h.Meta.Finalized(f)
 	switch {
-	case kind < featureUpgrade || kind > featureUnsafeDowngrade:
+	case kind < FeatureUpgrade || kind > FeatureUnsafeDowngrade:
 		return protocol.Reject(wire.InvalidUpdateVersion, "Invalid update version %d for feature %s. The controller does not support the given upgrade type.", level, name)
 	case !ok:
 		return protocol.Reject(wire.InvalidUpdateVersion, "Invalid update version %d for feature %s. Local controller %d does not support this feature.", level, name, h.Meta.Controller(h.Meta.Load()))
 	case level < f.Min || level > f.Max:
 		return protocol.Reject(wire.InvalidUpdateVersion, "Invalid update version %d for feature %s. Local controller %d only supports versions %d-%d", level, name, h.Meta.Controller(h.Meta.Load()), f.Min, f.Max)
-	case level < now && kind == featureUpgrade:
+	case level < now && kind == FeatureUpgrade:
 		return protocol.Reject(wire.InvalidUpdateVersion, "Invalid update version %d for feature %s. Can't downgrade the version of this feature without setting the upgrade type to either safe or unsafe downgrade.", level, name)
-	case level > now && kind != featureUpgrade:
+	case level > now && kind != FeatureUpgrade:
 		return protocol.Reject(wire.InvalidUpdateVersion, "Invalid update version %d for feature %s. Can't downgrade to a newer version.", level, name)
 	case level != now && name == "metadata.version":
 		return protocol.Reject(wire.InvalidUpdateVersion, "Unsupported metadata.version downgrade from %d to %d. There is no metadata log here whose format could change.", now, level)
