@@ -14,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/internal/broker"
+	"github.com/fakekafka/fakekafka/internal/broker/fault"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
@@ -28,7 +29,7 @@ type Call struct {
 	Response kmsg.Response // nil before the request is handled, and where there is no answer
 }
 
-func callOf(c *broker.Call) *Call {
+func callOf(c *fault.Call) *Call {
 	return &Call{API: API(c.Key), Version: c.Version, Client: c.Client, Broker: int(c.Broker), Request: c.Request, Response: c.Response}
 }
 
@@ -40,7 +41,7 @@ func callOf(c *broker.Call) *Call {
 // [Start] a rule that never acted fails the test by name.
 type FaultRule struct {
 	k      *Cluster
-	rule   *broker.Rule
+	rule   *fault.Rule
 	name   string
 	forced bool
 	added  bool
@@ -53,7 +54,7 @@ type FaultRule struct {
 
 // On begins a rule for requests of one API; [AnyAPI] takes all.
 func (k *Cluster) On(api API) *FaultRule {
-	f := &FaultRule{k: k, name: fmt.Sprintf("On(%s)", api), rule: &broker.Rule{Key: wire.Key(api), Partition: -1}}
+	f := &FaultRule{k: k, name: fmt.Sprintf("On(%s)", api), rule: &fault.Rule{Key: wire.Key(api), Partition: -1}}
 	if _, file, line, ok := runtime.Caller(1); ok { // what is left over is told at the line of Start
 		f.rule.At = fmt.Sprintf("%s:%d", filepath.Base(file), line)
 	}
@@ -62,7 +63,7 @@ func (k *Cluster) On(api API) *FaultRule {
 }
 
 // with narrows the rule, which must not have begun: from then on requests read it.
-func (f *FaultRule) with(narrow func(*broker.Rule), format string, args ...any) *FaultRule {
+func (f *FaultRule) with(narrow func(*fault.Rule), format string, args ...any) *FaultRule {
 	f.k.mark.Helper()
 	how := fmt.Sprintf(format, args...)
 	if f.added {
@@ -86,7 +87,7 @@ func (f *FaultRule) needs(named bool, call string) {
 func (f *FaultRule) Topic(name string) *FaultRule {
 	f.k.mark.Helper()
 	f.needs(name != "", "Topic")
-	return f.with(func(r *broker.Rule) { r.Topic = f.k.Name(name) }, ".Topic(%q)", name)
+	return f.with(func(r *fault.Rule) { r.Topic = f.k.Name(name) }, ".Topic(%q)", name)
 }
 
 // Partition takes only requests that name this partition (of Topic, if that is given), and those of APIs that name topics without their partitions, such as Metadata.
@@ -95,7 +96,7 @@ func (f *FaultRule) Topic(name string) *FaultRule {
 func (f *FaultRule) Partition(p int32) *FaultRule {
 	f.k.mark.Helper()
 	f.needs(p >= 0, "Partition")
-	return f.with(func(r *broker.Rule) { r.Partition = p }, ".Partition(%d)", p)
+	return f.with(func(r *fault.Rule) { r.Partition = p }, ".Partition(%d)", p)
 }
 
 // Group takes only requests for this group. Of a request for several (DescribeGroups, DeleteGroups, ConsumerGroupDescribe, and with newer clients OffsetFetch and
@@ -103,21 +104,21 @@ func (f *FaultRule) Partition(p int32) *FaultRule {
 func (f *FaultRule) Group(id string) *FaultRule {
 	f.k.mark.Helper()
 	f.needs(id != "", "Group")
-	return f.with(func(r *broker.Rule) { r.Group = f.k.Name(id) }, ".Group(%q)", id)
+	return f.with(func(r *fault.Rule) { r.Group = f.k.Name(id) }, ".Group(%q)", id)
 }
 
 // From takes only requests of this client, by client.id.
 func (f *FaultRule) From(client string) *FaultRule {
 	f.k.mark.Helper()
 	f.needs(client != "", "From")
-	return f.with(func(r *broker.Rule) { r.Client = client }, ".From(%q)", client)
+	return f.with(func(r *fault.Rule) { r.Client = client }, ".From(%q)", client)
 }
 
 // Broker takes only requests to this broker, by node id.
 func (f *FaultRule) Broker(id int) *FaultRule {
 	f.k.mark.Helper()
 	f.needs(id != 0, "Broker")
-	return f.with(func(r *broker.Rule) { r.Broker = int32(id) }, ".Broker(%d)", id)
+	return f.with(func(r *fault.Rule) { r.Broker = int32(id) }, ".Broker(%d)", id)
 }
 
 // Times acts on the first n matching requests only, 1 or more. Default: on all. A Fail, Drop or LoseReply without it may keep a client trying for ever: when it
@@ -125,33 +126,33 @@ func (f *FaultRule) Broker(id int) *FaultRule {
 func (f *FaultRule) Times(n int) *FaultRule {
 	f.k.mark.Helper()
 	if n == 0 { // to the broker that is a rule without a bound; add refuses this one
-		return f.with(func(r *broker.Rule) { r.Times = -1 }, ".Times(0)")
+		return f.with(func(r *fault.Rule) { r.Times = -1 }, ".Times(0)")
 	}
-	return f.with(func(r *broker.Rule) { r.Times = n }, ".Times(%d)", n)
+	return f.with(func(r *fault.Rule) { r.Times = n }, ".Times(%d)", n)
 }
 
 // After lets the first n matching requests pass. A request that a rule before this one has ended doesn't count: it never came here. So errors one after the other need no
 // After: rules of Times(1) take their turns.
 func (f *FaultRule) After(n int) *FaultRule {
 	f.k.mark.Helper()
-	return f.with(func(r *broker.Rule) { r.After = n }, ".After(%d)", n)
+	return f.with(func(r *fault.Rule) { r.After = n }, ".After(%d)", n)
 }
 
 // When takes only requests for which fn answers true. It runs off the control loop and may call the API; a panic in it fails the test.
 func (f *FaultRule) When(fn func(*Call) bool) *FaultRule {
 	f.k.mark.Helper()
 	f.nothing = f.nothing || fn == nil
-	return f.with(func(r *broker.Rule) { r.When = func(c *broker.Call) bool { return fn(callOf(c)) } }, ".When(…)")
+	return f.with(func(r *fault.Rule) { r.When = func(c *fault.Call) bool { return fn(callOf(c)) } }, ".When(…)")
 }
 
 // Forced allows Fail with a code that Apache Kafka never answers for this API.
 func (f *FaultRule) Forced() *FaultRule {
 	f.k.mark.Helper()
-	return f.with(func(*broker.Rule) { f.forced = true }, ".Forced()")
+	return f.with(func(*fault.Rule) { f.forced = true }, ".Forced()")
 }
 
 // add makes the rule count.
-func (f *FaultRule) add(action string, a broker.Action) *FaultRule {
+func (f *FaultRule) add(action string, a fault.Action) *FaultRule {
 	f.k.mark.Helper()
 	f.k.faults.remove(f)
 	name := f.name + action
@@ -182,7 +183,7 @@ func (f *FaultRule) reject(name string, err error) {
 func (f *FaultRule) Err() error { return f.err }
 
 // senseless tells why a rule could never act.
-func (f *FaultRule) senseless(a broker.Action) error {
+func (f *FaultRule) senseless(a fault.Action) error {
 	r := f.rule
 	api := API(r.Key)
 	if err := f.k.b.CheckOpen(); err != nil {
@@ -229,20 +230,20 @@ func (f *FaultRule) senseless(a broker.Action) error {
 func (f *FaultRule) Fail(code ErrorCode) *FaultRule {
 	f.k.mark.Helper()
 	c := wire.Code(code)
-	return f.add(fmt.Sprintf(".Fail(%s)", code), broker.Action{Fail: &c})
+	return f.add(fmt.Sprintf(".Fail(%s)", code), fault.Action{Fail: &c})
 }
 
 // Delay handles the request after d of real time. Like everything of a connection, what the client sends after it on the same connection waits too.
 func (f *FaultRule) Delay(d time.Duration) *FaultRule {
 	f.k.mark.Helper()
-	return f.add(fmt.Sprintf(".Delay(%s)", d), broker.Action{Delay: d})
+	return f.add(fmt.Sprintf(".Delay(%s)", d), fault.Action{Delay: d})
 }
 
 // Hold stops the requests before they are handled, until the hold is released.
 func (f *FaultRule) Hold() *Hold {
 	f.k.mark.Helper()
 	h := &Hold{k: f.k, gate: f.k.embedded().Faults.NewGate(f.name + ".Hold()"), rule: f.rule}
-	h.err = f.add(".Hold()", broker.Action{Hold: h.gate}).Err()
+	h.err = f.add(".Hold()", fault.Action{Hold: h.gate}).Err()
 	f.k.addHold(h)
 	return h
 }
@@ -251,7 +252,7 @@ func (f *FaultRule) Hold() *Hold {
 func (f *FaultRule) HoldReply() *Hold {
 	f.k.mark.Helper()
 	h := &Hold{k: f.k, gate: f.k.embedded().Faults.NewGate(f.name + ".HoldReply()"), rule: f.rule}
-	h.err = f.add(".HoldReply()", broker.Action{HoldReply: h.gate}).Err()
+	h.err = f.add(".HoldReply()", fault.Action{HoldReply: h.gate}).Err()
 	f.k.addHold(h)
 	return h
 }
@@ -259,20 +260,20 @@ func (f *FaultRule) HoldReply() *Hold {
 // LoseReply handles the request, so that it took effect, and cuts the connection instead of answering.
 func (f *FaultRule) LoseReply() *FaultRule {
 	f.k.mark.Helper()
-	return f.add(".LoseReply()", broker.Action{LoseReply: true})
+	return f.add(".LoseReply()", fault.Action{LoseReply: true})
 }
 
 // Drop cuts the connection before the request is handled: it took no effect.
 func (f *FaultRule) Drop() *FaultRule {
 	f.k.mark.Helper()
-	return f.add(".Drop()", broker.Action{Drop: true})
+	return f.add(".Drop()", fault.Action{Drop: true})
 }
 
 // Reply answers what fn returns instead of handling the request. The response's version is set to the request's. fn runs off the control loop.
 func (f *FaultRule) Reply(fn func(*Call) kmsg.Response) *FaultRule {
 	f.k.mark.Helper()
 	f.nothing = f.nothing || fn == nil
-	return f.add(".Reply(…)", broker.Action{Reply: func(c *broker.Call) kmsg.Response {
+	return f.add(".Reply(…)", fault.Action{Reply: func(c *fault.Call) kmsg.Response {
 		resp := fn(callOf(c))
 		if resp != nil {
 			resp.SetVersion(c.Version)
@@ -286,7 +287,7 @@ func (f *FaultRule) Reply(fn func(*Call) kmsg.Response) *FaultRule {
 func (f *FaultRule) Observe(fn func(*Call)) *FaultRule {
 	f.k.mark.Helper()
 	f.nothing = f.nothing || fn == nil
-	return f.add(".Observe(…)", broker.Action{Observe: func(c *broker.Call) { fn(callOf(c)) }})
+	return f.add(".Observe(…)", fault.Action{Observe: func(c *fault.Call) { fn(callOf(c)) }})
 }
 
 // Count is on how many requests the rule has acted.
@@ -298,8 +299,8 @@ func (f *FaultRule) Remove() { f.k.embedded().Faults.RemoveRule(f.rule) }
 // Hold is a place where requests, or a group, stand until the test releases them.
 type Hold struct {
 	k        *Cluster
-	gate     *broker.Gate // of requests; nil for a step inside the coordinator
-	rule     *broker.Rule
+	gate     *fault.Gate // of requests; nil for a step inside the coordinator
+	rule     *fault.Rule
 	err      error // why the rule was rejected
 	group    *Group
 	step     Step
@@ -330,7 +331,7 @@ func (h *Hold) standing() (bool, string) {
 	}
 	w := h.gate.Waiting()
 	if len(w) == 0 {
-		return false, fmt.Sprintf("nothing stands there (%s did)", count(h.gate.Ever(), "request"))
+		return false, fmt.Sprintf("nothing stands there (%s did)", count(h.gate.Total(), "request"))
 	}
 	return true, w[0].String()
 }

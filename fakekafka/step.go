@@ -6,7 +6,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/groups"
-	"github.com/fakekafka/fakekafka/internal/broker"
+	"github.com/fakekafka/fakekafka/internal/broker/fault"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
@@ -62,7 +62,7 @@ func (g *Group) Hold(step Step) *Hold {
 		_ = g.k.steered(h.gate.Name, fmt.Errorf("there is no step %q; there are %q", step, steps))
 		return h
 	}
-	h.rule = &broker.Rule{Key: key, Partition: -1, Group: g.id, Internal: true, Name: h.gate.Name, When: when, Action: broker.Action{Hold: h.gate}}
+	h.rule = &fault.Rule{Key: key, Partition: -1, Group: g.id, Internal: true, Name: h.gate.Name, When: when, Action: fault.Action{Hold: h.gate}}
 	if err := g.k.b.CheckOpen(); err != nil {
 		_ = g.k.steered(h.gate.Name, err)
 		return h
@@ -87,33 +87,33 @@ func groupsStep(s Step) groups.Step {
 }
 
 // stepRequests tells which requests are at a step.
-func stepRequests(s Step) (when func(*broker.Call) bool, key wire.Key) {
-	heartbeat := func(epoch func(*kmsg.ConsumerGroupHeartbeatRequest) bool) func(*broker.Call) bool {
-		return func(c *broker.Call) bool {
+func stepRequests(s Step) (when func(*fault.Call) bool, key wire.Key) {
+	heartbeat := func(epoch func(*kmsg.ConsumerGroupHeartbeatRequest) bool) func(*fault.Call) bool {
+		return func(c *fault.Call) bool {
 			req, ok := c.Request.(*kmsg.ConsumerGroupHeartbeatRequest)
 			return ok && epoch(req)
 		}
 	}
 	switch s {
 	case Join:
-		return func(c *broker.Call) bool {
+		return func(c *fault.Call) bool {
 			return c.Key == wire.JoinGroup || heartbeat(func(r *kmsg.ConsumerGroupHeartbeatRequest) bool { return r.MemberEpoch == 0 })(c)
 		}, protocol.AnyKey
 	case Sync:
-		return func(c *broker.Call) bool {
+		return func(c *fault.Call) bool {
 			req, ok := c.Request.(*kmsg.SyncGroupRequest)
 			return ok && len(req.GroupAssignment) > 0
 		}, wire.SyncGroup
 	case RevokeAck:
 		return heartbeat(func(r *kmsg.ConsumerGroupHeartbeatRequest) bool { return r.MemberEpoch > 0 && r.Topics != nil }), wire.ConsumerGroupHeartbeat
 	case Commit:
-		return func(c *broker.Call) bool { return c.Key == wire.OffsetCommit || c.Key == wire.TxnOffsetCommit }, protocol.AnyKey
+		return func(c *fault.Call) bool { return c.Key == wire.OffsetCommit || c.Key == wire.TxnOffsetCommit }, protocol.AnyKey
 	case Beat:
-		return func(c *broker.Call) bool {
+		return func(c *fault.Call) bool {
 			return c.Key == wire.Heartbeat || heartbeat(func(r *kmsg.ConsumerGroupHeartbeatRequest) bool { return r.MemberEpoch > 0 })(c)
 		}, protocol.AnyKey
 	case Leave:
-		return func(c *broker.Call) bool {
+		return func(c *fault.Call) bool {
 			return c.Key == wire.LeaveGroup || heartbeat(func(r *kmsg.ConsumerGroupHeartbeatRequest) bool { return r.MemberEpoch < 0 })(c)
 		}, protocol.AnyKey
 	}

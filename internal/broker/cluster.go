@@ -15,6 +15,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/coordinator"
 	"github.com/fakekafka/fakekafka/internal/broker/dataplane"
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/broker/fault"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/quota"
@@ -72,7 +73,7 @@ type Cluster struct {
 	Txns     *coordinator.Transactions
 	Data     *dataplane.Handler
 	Admin    *admin.Handler
-	Faults   *injector
+	Faults   *fault.Injector
 	Scripts  *scripts
 
 	options  Options
@@ -135,7 +136,7 @@ func build(o Options) (*Cluster, error) {
 		Served: Served, OnMetadata: c.Groups.MetadataRequested,
 	})
 	c.Scripts = newScripts(scriptDeps{Env: e, Meta: c.Meta, Journal: c.Journal, Groups: c.Groups, Served: Served})
-	c.Faults = newInjector(faultDeps{
+	c.Faults = fault.New(fault.Deps{
 		Env: e, Meta: c.Meta, Journal: c.Journal, Servers: c.Servers,
 		Groups: c.Groups, Data: c.Data, Scripts: c.Scripts,
 	})

@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/fault"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
@@ -122,7 +123,7 @@ func TestEveryErrorHasAPlaceInEveryVersion(t *testing.T) {
 				case key == wire.DescribeLogDirs && version < 3 && code != wire.KafkaStorageError:
 					want = nil // there is no place for it: Kafka lists no directories
 				}
-				got := codesIn(onWire(t, r.Body, c.Faults.errorForm(r, code)))
+				got := codesIn(onWire(t, r.Body, c.Faults.ErrorResponse(r, code)))
 				slices.Sort(got)
 				require.Equal(t, want, slices.Compact(got), "%s v%d %s", key, version, code)
 			}
@@ -157,7 +158,7 @@ func TestErrorsStandAtTheirLevel(t *testing.T) {
 	} {
 		_, version, _ := wire.Advertised(e.key)
 		r := &transport.Request{NodeID: 1, Key: e.key, Version: version, Body: filled(e.key, version)}
-		resp := onWire(t, r.Body, c.Faults.errorForm(r, e.code))
+		resp := onWire(t, r.Body, c.Faults.ErrorResponse(r, e.code))
 		top := wire.Code(reflect.ValueOf(resp).Elem().FieldByName("ErrorCode").Int())
 		require.Equal(t, e.top, top == e.code, "%s %s: %s at the top", e.key, e.code, top)
 	}
@@ -178,7 +179,7 @@ func TestFailActsOnEveryServedAPI(t *testing.T) {
 			version--
 		}
 		for _, code := range protocol.ErrorCodes(key) {
-			rule := &Rule{Key: key, Partition: -1, Times: 1, Name: "the rule", Action: Action{Fail: &code}}
+			rule := &fault.Rule{Key: key, Partition: -1, Times: 1, Name: "the rule", Action: fault.Action{Fail: &code}}
 			c.Faults.AddRule(rule)
 			req := filled(key, version)
 			if f, ok := req.(*kmsg.FetchRequest); ok { // fails the partitions that there are

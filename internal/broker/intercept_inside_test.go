@@ -6,6 +6,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/fault"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -46,8 +47,8 @@ func TestMetadataFailsOnePartition(t *testing.T) {
 func TestMetadataFailsSeveralPartitions(t *testing.T) {
 	t.Parallel()
 	w := newPartWorld(t, &partTest{})
-	once := func(n partNames, code wire.Code) *Rule {
-		rule := &Rule{Key: wire.Metadata, Topic: n.Topic, Partition: n.Partition, Times: 1, Name: "the rule", Action: Action{Fail: &code}}
+	once := func(n partNames, code wire.Code) *fault.Rule {
+		rule := &fault.Rule{Key: wire.Metadata, Topic: n.Topic, Partition: n.Partition, Times: 1, Name: "the rule", Action: fault.Action{Fail: &code}}
 		w.c.Faults.AddRule(rule)
 		return rule
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/fault"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/wire"
@@ -80,7 +81,7 @@ func (p *partTest) try(t *testing.T, version int16) {
 		}
 		return p.effect(w)
 	}
-	rule := &Rule{Key: p.key, Topic: p.rule.Topic, Partition: p.rule.Partition, Group: p.rule.Group, Times: 1, Name: "the rule", Action: Action{Fail: &p.code}}
+	rule := &fault.Rule{Key: p.key, Topic: p.rule.Topic, Partition: p.rule.Partition, Group: p.rule.Group, Times: 1, Name: "the rule", Action: fault.Action{Fail: &p.code}}
 	with.c.Faults.AddRule(rule)
 	before := effect(with)
 	want := without.look(without.raw.ask(without.request(p, version)), p.fails)
@@ -301,7 +302,7 @@ func FuzzParts(f *testing.F) {
 		r := &randomizer{Rand: rand.New(rand.NewPCG(seed, 7)), ids: [][16]byte{{1}, {2}, {}}}
 		for _, p := range partTests() {
 			for version := p.from; version <= 20 && (p.to == 0 || version <= p.to); version++ {
-				if !wire.Accepted(p.key, version) || failsItself(p.key) || p.key == wire.OffsetFetch && !protocol.AboutOffset(p.code) {
+				if !wire.Accepted(p.key, version) || fault.FailsItself(p.key) || p.key == wire.OffsetFetch && !protocol.AboutOffset(p.code) {
 					continue
 				}
 				sent := kmsg.RequestForKey(int16(p.key))
@@ -359,10 +360,10 @@ func BenchmarkRequestWithoutTheRulesTopic(b *testing.B) {
 	c := startCluster(b, Options{})
 	req := kmsg.NewPtrProduceRequest()
 	req.Topics = []kmsg.ProduceRequestTopic{{Topic: "orders", Partitions: make([]kmsg.ProduceRequestTopicPartition, 1)}}
-	rule, call := &Rule{Key: wire.Produce, Topic: "refunds", Partition: -1}, &Call{Key: wire.Produce, Request: req}
+	rule, call := &fault.Rule{Key: wire.Produce, Topic: "refunds", Partition: -1}, &fault.Call{Key: wire.Produce, Request: req}
 	b.ReportAllocs()
 	for b.Loop() {
-		if c.Faults.names(req, call, rule) {
+		if c.Faults.MatchesRequest(req, call, rule) {
 			b.Fatal("it names the topic")
 		}
 	}

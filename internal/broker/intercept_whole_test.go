@@ -6,13 +6,14 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/fault"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
 // fail adds a rule that fails what is partNames.
-func (w *partWorld) fail(key wire.Key, n partNames, code wire.Code) *Rule {
-	rule := &Rule{Key: key, Topic: n.Topic, Partition: n.Partition, Group: n.Group, Name: "the rule", Action: Action{Fail: &code}}
+func (w *partWorld) fail(key wire.Key, n partNames, code wire.Code) *fault.Rule {
+	rule := &fault.Rule{Key: key, Topic: n.Topic, Partition: n.Partition, Group: n.Group, Name: "the rule", Action: fault.Action{Fail: &code}}
 	w.c.Faults.AddRule(rule)
 	return rule
 }
@@ -53,7 +54,7 @@ func TestFailOfTheWhole(t *testing.T) {
 				}
 			}}, version)
 			r := &transport.Request{NodeID: 1, Key: e.key, Version: version, Body: req}
-			require.Equal(t, onWire(t, req, w.c.Faults.errorForm(r, e.code)), w.raw.ask(req), "%s v%d", e.key, version)
+			require.Equal(t, onWire(t, req, w.c.Faults.ErrorResponse(r, e.code)), w.raw.ask(req), "%s v%d", e.key, version)
 			require.Equal(t, 1, rule.Acted(), "%s v%d", e.key, version)
 			w.c.Faults.RemoveRule(rule)
 		}
@@ -103,15 +104,15 @@ func TestFetchFailsAsAWholeBehindParts(t *testing.T) {
 func TestFailuresInSequence(t *testing.T) {
 	t.Parallel()
 	w := newPartWorld(t, &partTest{})
-	add := func(n partNames, a Action) {
-		w.c.Faults.AddRule(&Rule{Key: wire.ListOffsets, Topic: n.Topic, Partition: n.Partition, Times: 1, Name: "a rule", Action: a})
+	add := func(n partNames, a fault.Action) {
+		w.c.Faults.AddRule(&fault.Rule{Key: wire.ListOffsets, Topic: n.Topic, Partition: n.Partition, Times: 1, Name: "a rule", Action: a})
 	}
 	one, two := wire.LeaderNotAvailable, wire.NotLeaderOrFollower
-	add(oneTopic, Action{Fail: &one})
-	add(oneTopic, Action{Fail: &two})
-	add(oneOfFour, Action{Fail: &one})
-	add(partNames{Topic: "refunds", Partition: -1}, Action{Fail: &two})
-	add(partNames{Partition: -1}, Action{Drop: true})
+	add(oneTopic, fault.Action{Fail: &one})
+	add(oneTopic, fault.Action{Fail: &two})
+	add(oneOfFour, fault.Action{Fail: &one})
+	add(partNames{Topic: "refunds", Partition: -1}, fault.Action{Fail: &two})
+	add(partNames{Partition: -1}, fault.Action{Drop: true})
 	req := w.request(&partTest{key: wire.ListOffsets, fill: func(_ *partWorld, req kmsg.Request) {
 		r := req.(*kmsg.ListOffsetsRequest)
 		r.ReplicaID, r.Topics[1].Partitions = -1, r.Topics[1].Partitions[:1]
@@ -136,13 +137,13 @@ func TestFailuresInSequence(t *testing.T) {
 func TestPartsThatFailAreObserved(t *testing.T) {
 	t.Parallel()
 	w := newPartWorld(t, &partTest{})
-	var seen *Call
-	w.c.Faults.AddRule(&Rule{Key: wire.DeleteRecords, Partition: -1, Name: "Observe", Action: Action{Observe: func(c *Call) { seen = c }}})
+	var seen *fault.Call
+	w.c.Faults.AddRule(&fault.Rule{Key: wire.DeleteRecords, Partition: -1, Name: "Observe", Action: fault.Action{Observe: func(c *fault.Call) { seen = c }}})
 	gate := w.c.Faults.NewGate("held")
-	held := &Rule{Key: wire.DeleteRecords, Topic: "refunds", Partition: -1, Name: "HoldReply", Action: Action{HoldReply: gate}}
+	held := &fault.Rule{Key: wire.DeleteRecords, Topic: "refunds", Partition: -1, Name: "HoldReply", Action: fault.Action{HoldReply: gate}}
 	w.c.Faults.AddRule(held)
 	code := wire.PolicyViolation
-	rule := &Rule{Key: wire.DeleteRecords, Topic: "orders", Partition: 1, After: 1, Times: 1, Name: "Fail", Action: Action{Fail: &code}}
+	rule := &fault.Rule{Key: wire.DeleteRecords, Topic: "orders", Partition: 1, After: 1, Times: 1, Name: "Fail", Action: fault.Action{Fail: &code}}
 	w.c.Faults.AddRule(rule)
 	req := w.request(&partTest{key: wire.DeleteRecords}, 2)
 	gate.Open()
@@ -151,7 +152,7 @@ func TestPartsThatFailAreObserved(t *testing.T) {
 	require.Equal(t, req, seen.Request)
 	require.Equal(t, []wire.Code{code}, codesIn(seen.Response))
 	require.Empty(t, codesIn(w.raw.ask(req)), "once was asked for")
-	require.Equal(t, 3, gate.Ever())
+	require.Equal(t, 3, gate.Total())
 	require.Equal(t, 1, rule.Acted())
 }
 

@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/fault"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
@@ -93,16 +94,16 @@ func FuzzFailedRequests(f *testing.F) {
 		f.Add(seed)
 	}
 	f.Fuzz(func(t *testing.T, seed uint64) {
-		randomRequests(t, seed, 6, []*Rule{{Topic: "a b", Partition: -1, Group: "g"}, {Topic: "t", Partition: 1}, {Topic: "u", Partition: -1}, {Group: "g", Partition: -1}})
+		randomRequests(t, seed, 6, []*fault.Rule{{Topic: "a b", Partition: -1, Group: "g"}, {Topic: "t", Partition: 1}, {Topic: "u", Partition: -1}, {Group: "g", Partition: -1}})
 	})
 }
 
 // randomRequests sends requests, of which rules fail what they name.
-func randomRequests(t *testing.T, seed uint64, each int, rules []*Rule) {
+func randomRequests(t *testing.T, seed uint64, each int, rules []*fault.Rule) {
 	t.Helper()
 	c := startCluster(t, Options{Brokers: 2, Seed: seed + 1, Topics: []metadata.TopicSpec{{Name: "t", Partitions: 2}, {Name: "u", Partitions: 1, ReplicationFactor: 2}}})
 	r := &randomizer{Rand: rand.New(rand.NewPCG(seed, 7))}
-	c.Faults.AddRule(&Rule{Key: protocol.AnyKey, Partition: -1, Name: "the tables of errors", Action: Action{Observe: func(call *Call) {
+	c.Faults.AddRule(&fault.Rule{Key: protocol.AnyKey, Partition: -1, Name: "the tables of errors", Action: fault.Action{Observe: func(call *fault.Call) {
 		if call.Response == nil { // acks 0
 			return
 		}
@@ -114,7 +115,7 @@ func randomRequests(t *testing.T, seed uint64, each int, rules []*Rule) {
 	}}})
 	var failing atomic.Bool
 	for _, rule := range rules {
-		rule.Key, rule.Name, rule.When = protocol.AnyKey, "a failure", func(*Call) bool { return failing.Load() }
+		rule.Key, rule.Name, rule.When = protocol.AnyKey, "a failure", func(*fault.Call) bool { return failing.Load() }
 		code := wire.UnknownServerError
 		rule.Action.Fail = &code
 		c.Faults.AddRule(rule)

@@ -35,7 +35,7 @@ func (st *Store) Misspelled() (told []string) {
 	return told
 }
 
-// What the test may look at, beside groups (steer.go) and requests (request_log.go).
+// What the test may look at, beside groups (pause.go) and requests (request_log.go).
 
 // LogEnds are the log start offset and the high watermark of a partition.
 func (st *Store) LogEnds(topicName string, index int32) (start, end int64, ok bool) {

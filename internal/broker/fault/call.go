@@ -1,4 +1,4 @@
-package broker
+package fault
 
 import (
 	"fmt"
@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/display"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
@@ -18,7 +19,7 @@ type Call struct {
 	Client  string // client.id
 	Broker  int32  // node id
 	Request kmsg.Request
-	// Response is nil before the request is handled, and for requests that have no answer.
+	// Response is nil before the request is handled, and for requests that have no response.
 	Response kmsg.Response
 }
 
@@ -48,4 +49,9 @@ func (c *Call) String() string {
 		s += " for group " + display.Name(strings.Join(named, ", ")) + more
 	}
 	return s
+}
+
+// call is the request as rules see it, before it is handled.
+func newCall(r *transport.Request) *Call {
+	return &Call{Key: r.Key, Version: r.Version, Client: r.ClientID, Broker: r.NodeID, Request: r.Body}
 }

@@ -1,4 +1,4 @@
-package broker
+package fault
 
 import (
 	"slices"
@@ -9,19 +9,19 @@ import (
 
 // Gate is where requests wait until the test lets them go. The zero value is not useful: see NewGate.
 type Gate struct {
-	Name  string
-	in    *injector
-	mu    sync.Mutex
-	open  chan struct{} // closed when the gate is open for good
-	done  bool
-	ever  int
-	stood []*Call // who waits now
+	Name    string
+	in      *Injector
+	mu      sync.Mutex
+	open    chan struct{} // closed when the gate is open for good
+	done    bool
+	ever    int
+	blocked []*Call // who waits now
 	// ordered are the requests of scripted members among them.
 	ordered []transport.Peer
 }
 
 // NewGate makes a closed gate.
-func (in *injector) NewGate(name string) *Gate {
+func (in *Injector) NewGate(name string) *Gate {
 	return &Gate{Name: name, in: in, open: make(chan struct{})}
 }
 
@@ -43,11 +43,11 @@ func (g *Gate) Open() {
 func (g *Gate) Waiting() []*Call {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	return slices.Clone(g.stood)
+	return slices.Clone(g.blocked)
 }
 
-// Ever is how many requests have stood at the gate.
-func (g *Gate) Ever() int {
+// Total is how many requests have stood at the gate.
+func (g *Gate) Total() int {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	return g.ever
@@ -58,14 +58,14 @@ func (g *Gate) enter(call *Call, f transport.Peer) (open <-chan struct{}, leave 
 	if f.Ordered() {
 		g.ordered = append(g.ordered, f)
 	}
-	g.stood = append(g.stood, call)
+	g.blocked = append(g.blocked, call)
 	g.ever++
 	g.mu.Unlock()
 	g.in.Loop.Notify()
 	return g.open, func() {
 		g.mu.Lock()
 		g.ordered = slices.DeleteFunc(g.ordered, func(o transport.Peer) bool { return o == f })
-		g.stood = slices.DeleteFunc(g.stood, func(o *Call) bool { return o == call })
+		g.blocked = slices.DeleteFunc(g.blocked, func(o *Call) bool { return o == call })
 		g.mu.Unlock()
 		g.in.Loop.Notify()
 	}

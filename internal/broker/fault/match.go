@@ -1,4 +1,4 @@
-package broker
+package fault
 
 import (
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -8,14 +8,14 @@ import (
 
 // What a rule's Topic, Partition and Group mean: which requests name them.
 
-// names tells whether a request, or what is left of one, is about what a rule names. An incremental Fetch is about what its session has, too.
-func (in *injector) names(req kmsg.Request, call *Call, rule *Rule) bool {
+// MatchesRequest reports whether a request, or what is left of one, is about what a rule names. An incremental Fetch is about what its session has, too.
+func (in *Injector) MatchesRequest(req kmsg.Request, call *Call, rule *Rule) bool {
 	if !protocol.NamesTopics(call.Key) {
 		return false
 	}
 	found, inside := false, failsInside(rule, req)
 	protocol.Filter(req, false, func(e *protocol.Resource) bool {
-		found = found || in.means(rule, e) && (!inside || in.hasPartition(e, rule.Partition))
+		found = found || in.matchesResource(rule, e) && (!inside || in.hasPartition(e, rule.Partition))
 		return false
 	})
 	if f, ok := req.(*kmsg.FetchRequest); ok && !found && f.SessionEpoch > 0 {
@@ -24,8 +24,8 @@ func (in *injector) names(req kmsg.Request, call *Call, rule *Rule) bool {
 	return found
 }
 
-// means tells whether a rule names an entry of a request. A partition counts only where the request names some.
-func (in *injector) means(rule *Rule, e *protocol.Resource) bool {
+// matchesResource reports whether a rule names an entry of a request. A partition counts only where the request names some.
+func (in *Injector) matchesResource(rule *Rule, e *protocol.Resource) bool {
 	if rule.Group != "" && e.Grouped && e.Group != rule.Group {
 		return false
 	}
@@ -35,8 +35,8 @@ func (in *injector) means(rule *Rule, e *protocol.Resource) bool {
 	return e.OfTopic && in.Meta.Load().IsTopic(e.Topic, e.ID, rule.Topic) && (rule.Partition < 0 || !e.OfPartition || e.Partition == rule.Partition)
 }
 
-// hasPartition tells whether the topic of an entry, which there may not be, has a partition.
-func (in *injector) hasPartition(e *protocol.Resource, partition int32) bool {
+// hasPartition reports whether the topic of an entry, which there may not be, has a partition.
+func (in *Injector) hasPartition(e *protocol.Resource, partition int32) bool {
 	m := in.Meta.Load()
 	t := m.Topic(e.Topic)
 	if e.ID != ([16]byte{}) {

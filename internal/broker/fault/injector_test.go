@@ -1,4 +1,4 @@
-package broker
+package fault
 
 import (
 	"testing"
@@ -15,7 +15,7 @@ import (
 
 func TestRuleCountsOnlyMatchingRequests(t *testing.T) {
 	e := eventloop.NewEnv(eventloop.Options{})
-	in := newInjector(faultDeps{Env: e, Journal: journal.New(e, 0)})
+	in := New(Deps{Env: e, Journal: journal.New(e, 0)})
 	code := wire.NotCoordinator
 	rule := &Rule{Key: wire.Heartbeat, Partition: -1, Group: "g", After: 1, Times: 2, Action: Action{Fail: &code}}
 	in.AddRule(rule)
@@ -31,7 +31,7 @@ func TestRuleCountsOnlyMatchingRequests(t *testing.T) {
 }
 
 func TestGroupOnlyPauseLetsFetchesThrough(t *testing.T) {
-	in := newInjector(faultDeps{})
+	in := New(Deps{})
 	in.pauses.add(&pause{client: "a", groupOnly: true, gate: in.NewGate("pause")})
 	require.True(t, in.Paused("a", 1, wire.Heartbeat))
 	require.False(t, in.Paused("a", 1, wire.Fetch))

@@ -1,4 +1,4 @@
-package broker
+package fault
 
 import (
 	"slices"
@@ -12,7 +12,7 @@ import (
 
 // How a Fail rule fails only what it names.
 
-// failsPart tells whether a Fail rule fails only what it names, while the rest of the request is served.
+// failsPart reports whether a Fail rule fails only what it names, while the rest of the request is served.
 func failsPart(rule *Rule, r *transport.Request) bool {
 	switch {
 	case protocol.FailsRequest(r.Body, *rule.Action.Fail):
@@ -23,7 +23,7 @@ func failsPart(rule *Rule, r *transport.Request) bool {
 	return rule.Group != "" && groupsApart(r)
 }
 
-// failsInside tells whether a Fail rule fails a partition of a request that names only topics, since Kafka has its error at each partition of the answer.
+// failsInside reports whether a Fail rule fails a partition of a request that names only topics, since Kafka has its error at each partition of the response.
 func failsInside(rule *Rule, req kmsg.Request) bool {
 	if rule.Partition < 0 || rule.Action.Fail == nil || !protocol.AboutLeader(*rule.Action.Fail) {
 		return false
@@ -35,14 +35,14 @@ func failsInside(rule *Rule, req kmsg.Request) bool {
 	return false
 }
 
-// failedInside tells whether rules before this one fail all that it fails inside of a topic.
+// failedInside reports whether rules before this one fail all that it fails inside of a topic.
 func failedInside(before []*Rule, rule *Rule, req kmsg.Request) bool {
 	return failsInside(rule, req) && slices.ContainsFunc(before, func(o *Rule) bool {
 		return failsInside(o, req) && o.Partition == rule.Partition && (o.Topic == "" || o.Topic == rule.Topic)
 	})
 }
 
-// groupsApart tells whether a request has an entry for each of several groups.
+// groupsApart reports whether a request has an entry for each of several groups.
 func groupsApart(r *transport.Request) bool {
 	switch r.Key {
 	case wire.DescribeGroups, wire.DeleteGroups, wire.ConsumerGroupDescribe:
@@ -56,10 +56,10 @@ func groupsApart(r *transport.Request) bool {
 }
 
 // codesOf is what rules make of the entries of a request; of several that name the same the first one counts.
-func (in *injector) codesOf(req kmsg.Request, rules []*Rule) protocol.ResourceError {
+func (in *Injector) codesOf(req kmsg.Request, rules []*Rule) protocol.ResourceError {
 	named := func(e *protocol.Resource) wire.Code {
 		for _, rule := range rules {
-			if in.means(rule, e) && (e.OfPartition || !failsInside(rule, req)) {
+			if in.matchesResource(rule, e) && (e.OfPartition || !failsInside(rule, req)) {
 				return *rule.Action.Fail
 			}
 		}
@@ -82,7 +82,7 @@ func (in *injector) codesOf(req kmsg.Request, rules []*Rule) protocol.ResourceEr
 
 // leftBy is what rules that fail parts leave of a request, nil for nothing. An incremental Fetch stays whole, since it is also about partitions of its
 // session that it doesn't name.
-func (in *injector) leftBy(r *transport.Request, failing []*Rule) kmsg.Request {
+func (in *Injector) leftBy(r *transport.Request, failing []*Rule) kmsg.Request {
 	if f, ok := r.Body.(*kmsg.FetchRequest); ok && f.SessionEpoch > 0 {
 		if last := failing[len(failing)-1]; last.Topic == "" && last.Partition < 0 {
 			return nil
@@ -96,17 +96,17 @@ func (in *injector) leftBy(r *transport.Request, failing []*Rule) kmsg.Request {
 	return nil
 }
 
-// failsItself tells whether an API's handler puts errors of a part into its answer by itself, since that depends on more than the request names: on what a session
+// FailsItself reports whether an API's handler puts errors of a part into its response by itself, since that depends on more than the request names: on what a session
 // has, on what is told of the cluster beside the topics, on where a page ends.
-func failsItself(key wire.Key) bool {
+func FailsItself(key wire.Key) bool {
 	return key == wire.Fetch || key == wire.Metadata || key == wire.DescribeTopicPartitions
 }
 
 // handlePartly handles a request of which rules fail a part: what they name is taken out, the rest is handled as if it were all, and then the
-// errors are put into the answer at the places that they have in the request. serving tells that fn serves the request, not the test.
-func (in *injector) handlePartly(r *transport.Request, fn transport.Handler, serving bool, failing []*Rule) (protocol.Response, error) {
+// errors are put into the response at the places that they have in the request. serving tells that fn serves the request, not the test.
+func (in *Injector) handlePartly(r *transport.Request, fn transport.Handler, serving bool, failing []*Rule) (protocol.Response, error) {
 	switch {
-	case serving && failsItself(r.Key):
+	case serving && FailsItself(r.Key):
 		r.ResourceError = in.codesOf(r.Body, failing)
 		return r.Guard(in.Runner, fn)
 	case r.Key == wire.Fetch: // a rule after these answers for the whole of it
@@ -127,7 +127,7 @@ func (in *injector) handlePartly(r *transport.Request, fn transport.Handler, ser
 	case len(codes) == 0: // what the rules named is gone by now
 		return r.Guard(in.Runner, fn)
 	case left == 0 && len(codes) == 1:
-		return in.errorForm(r, codes[0]), nil
+		return in.ErrorResponse(r, codes[0]), nil
 	}
 	resp := r.Body.ResponseKind()
 	if left > 0 {
@@ -145,7 +145,7 @@ func (in *injector) handlePartly(r *transport.Request, fn transport.Handler, ser
 	for _, code := range codes {
 		failed := *r
 		failed.Body, _ = protocol.Filter(r.Body, false, func(e *protocol.Resource) bool { return codeOf(e) == code })
-		protocol.Merge(resp, in.errorForm(&failed, code).(kmsg.Response), in.errorForm(r, code).(kmsg.Response))
+		protocol.Merge(resp, in.ErrorResponse(&failed, code).(kmsg.Response), in.ErrorResponse(r, code).(kmsg.Response))
 	}
 	return resp, nil
 }

@@ -1,18 +1,21 @@
-package broker
+package fault
 
 import (
 	"fmt"
 	"slices"
+	"strings"
 
+	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/display"
 )
 
 // What rules have done so far, for messages.
 
 // Unmatched names the rules that never acted on a request.
-func (in *injector) Unmatched() []string {
+func (in *Injector) Unmatched() []string {
 	in.rules.mu.Lock()
 	names := slices.Clone(in.rules.idle)
 	in.rules.mu.Unlock()
@@ -27,7 +30,7 @@ func (in *injector) Unmatched() []string {
 }
 
 // idleRule says of a rule that it never acted, why as far as that is known, and where it is. With r.mu held.
-func (in *injector) idleRule(r *Rule) string {
+func (in *Injector) idleRule(r *Rule) string {
 	text := in.whyIdle(r)
 	if r.At != "" {
 		text += "; the rule is at " + r.At
@@ -36,7 +39,7 @@ func (in *injector) idleRule(r *Rule) string {
 }
 
 // WhyIdle says of a rule that it has not acted, and why as far as that is known; "" where it has.
-func (in *injector) WhyIdle(r *Rule) string {
+func (in *Injector) WhyIdle(r *Rule) string {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.acted > 0 {
@@ -45,7 +48,7 @@ func (in *injector) WhyIdle(r *Rule) string {
 	return in.whyIdle(r)
 }
 
-func (in *injector) whyIdle(r *Rule) string {
+func (in *Injector) whyIdle(r *Rule) string {
 	text := r.Name + " never acted on a request"
 	if r.matched > 0 {
 		text = fmt.Sprintf("%s: %d matched, all of them let pass by After(%d)", text, r.matched, r.After)
@@ -76,7 +79,7 @@ func (in *injector) whyIdle(r *Rule) string {
 }
 
 // RulesThatActed tells of them in their order, for messages. Those that only look, and holds, which tell of themselves, are left out.
-func (in *injector) RulesThatActed() (told []string) {
+func (in *Injector) RulesThatActed() (told []string) {
 	for _, r := range in.rules.all() {
 		if a := &r.Action; !r.live.Load() || a.Observe != nil || a.Hold != nil || a.HoldReply != nil {
 			continue
@@ -89,4 +92,15 @@ func (in *injector) RulesThatActed() (told []string) {
 		}
 	}
 	return told
+}
+
+// NoteEnd notes, for who reads a timeline, that the test ends: these holds are released and all pauses lifted, so that what comes is not what the test saw. Where there are none it
+// notes nothing. From off the loop.
+func (in *Injector) NoteEnd(how groups.EventKind, holds []string) {
+	all := append(in.pauses.names(), holds...)
+	if len(all) == 0 {
+		return
+	}
+	all, more := display.First(all)
+	in.Loop.Do(func() { in.Journal.Record(how, "", "let go are "+strings.Join(all, ", ")+more) })
 }

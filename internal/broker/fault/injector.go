@@ -1,4 +1,4 @@
-package broker
+package fault
 
 import (
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
@@ -9,8 +9,8 @@ import (
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
-// faultDeps lists what an Injector needs.
-type faultDeps struct {
+// Deps lists what an Injector needs.
+type Deps struct {
 	eventloop.Env
 	Meta    *metadata.Store
 	Journal *journal.Journal
@@ -38,18 +38,18 @@ type MemberDriver interface {
 	AwaitIdle()
 }
 
-// injector holds the fault rules and pauses of a cluster.
-type injector struct {
-	faultDeps
+// Injector holds the fault rules and pauses of a cluster.
+type Injector struct {
+	Deps
 	rules  rules
 	pauses pauses
 }
 
-// newInjector returns an injector without rules or pauses.
-func newInjector(d faultDeps) *injector { return &injector{faultDeps: d} }
+// New returns an injector without rules or pauses.
+func New(d Deps) *Injector { return &Injector{Deps: d} }
 
 // Inject is the stage that applies pauses and rules before and after a request is handled.
-func (in *injector) Inject(r *transport.Request, next transport.Handler) (protocol.Response, error) {
+func (in *Injector) Inject(r *transport.Request, next transport.Handler) (protocol.Response, error) {
 	if err := in.atPause(r); err != nil {
 		return nil, err
 	}
@@ -61,15 +61,15 @@ func (in *injector) Inject(r *transport.Request, next transport.Handler) (protoc
 }
 
 // MayApply reports whether a rule might act on a request. It runs no user code.
-func (in *injector) MayApply(r *transport.Request) bool { return in.rules.mayTake(r) }
+func (in *Injector) MayApply(r *transport.Request) bool { return in.rules.mayTake(r) }
 
 // Paused reports whether a client's requests of one API are blocked at a broker.
-func (in *injector) Paused(client string, broker int32, key wire.Key) bool {
+func (in *Injector) Paused(client string, broker int32, key wire.Key) bool {
 	return in.pauses.at(client, broker, key) != nil
 }
 
 // PauseOf returns a function that waits out the request's pause, or nil if it has none.
-func (in *injector) PauseOf(r *transport.Request) (wait func() error) {
+func (in *Injector) PauseOf(r *transport.Request) (wait func() error) {
 	if g := in.pauses.find(r); g != nil {
 		return func() error { return g.wait(r, transport.DropRequest) }
 	}

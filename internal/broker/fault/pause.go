@@ -1,4 +1,4 @@
-package broker
+package fault
 
 import (
 	"errors"
@@ -94,13 +94,13 @@ func (ps *pauses) remove(fn func(*pause) bool) (removed []*pause) {
 }
 
 // Pause stops a client, by client id: as if its process hung. With groupOnly it still produces and fetches, and only its group requests wait.
-// A heartbeat that the coordinator holds is let go, into the pause. It is of who speaks for the member that the test calls so in the group.
-func (in *injector) Pause(client, group, called string, groupOnly bool) error {
+// A heartbeat that the coordinator holds is released, into the pause. It is of who speaks for the member that the test calls so in the group.
+func (in *Injector) Pause(client, group, called string, groupOnly bool) error {
 	return in.stopClient(&pause{client: client, asked: memberName{group, called}, groupOnly: groupOnly, gate: in.NewGate("pause of " + display.Name(client))},
 		fmt.Sprintf("client %q is paused already", client))
 }
 
-func (in *injector) stopClient(p *pause, twice string) error {
+func (in *Injector) stopClient(p *pause, twice string) error {
 	if already := in.pauses.add(p); already != nil {
 		if already.asked.group != p.asked.group {
 			twice += fmt.Sprintf(", as a member of group %q: a pause stops all clients of a client.id, whatever their group", display.Bounded(already.asked.group))
@@ -118,9 +118,9 @@ func (in *injector) stopClient(p *pause, twice string) error {
 }
 
 // Resume lets a paused client go on, and those that were paused when the test called the group's member the same: others may speak for it now.
-func (in *injector) Resume(client, group, called string) error {
+func (in *Injector) Resume(client, group, called string) error {
 	asked := memberName{group, called}
-	if !in.goOn(func(p *pause) bool { return p.broker == 0 && (p.client == client || p.asked == asked) }) {
+	if !in.endPauses(func(p *pause) bool { return p.broker == 0 && (p.client == client || p.asked == asked) }) {
 		now := "nobody is"
 		if all := in.Disturbances(); len(all) > 0 {
 			now = strings.Join(all, "; ")
@@ -131,7 +131,7 @@ func (in *injector) Resume(client, group, called string) error {
 }
 
 // Disturbances are what keeps brokers and clients apart at the moment, for messages: brokers that don't run, pauses, isolations.
-func (in *injector) Disturbances() (all []string) {
+func (in *Injector) Disturbances() (all []string) {
 	if in.Runner.CheckOpen() != nil {
 		return nil
 	}
@@ -147,10 +147,10 @@ func (in *injector) Disturbances() (all []string) {
 }
 
 // LiftPauses lets everybody go on who is paused or isolated.
-func (in *injector) LiftPauses() { in.goOn(func(*pause) bool { return true }) }
+func (in *Injector) LiftPauses() { in.endPauses(func(*pause) bool { return true }) }
 
-// goOn ends pauses.
-func (in *injector) goOn(which func(*pause) bool) bool {
+// endPauses ends pauses.
+func (in *Injector) endPauses(which func(*pause) bool) bool {
 	removed := in.pauses.remove(which)
 	in.Loop.Do(func() {
 		for _, p := range removed {
@@ -159,24 +159,24 @@ func (in *injector) goOn(which func(*pause) bool) bool {
 		in.Scripts.Resumed()
 	})
 	for _, p := range removed {
-		in.warnOfStranger(p)
+		in.warnIfUnused(p)
 		p.gate.Open()
 	}
 	in.Scripts.AwaitIdle()
 	return len(removed) > 0
 }
 
-// warnOfStranger tells of an isolation that was of a client that never came: perhaps its name is a slip of the pen.
-func (in *injector) warnOfStranger(p *pause) {
-	if p.broker == 0 || p.client == "" || p.gate.Ever() > 0 {
+// warnIfUnused tells of an isolation that was of a client that never came: perhaps its name is a slip of the pen.
+func (in *Injector) warnIfUnused(p *pause) {
+	if p.broker == 0 || p.client == "" || p.gate.Total() > 0 {
 		return
 	}
 	in.Journal.WarnIfUnknownClient("the "+p.gate.Name, p.client)
 }
 
-// Isolate cuts clients off from a broker, as a network does that loses every packet: what they send there gets no answer, and their
+// Isolate cuts clients off from a broker, as a network does that loses every packet: what they send there gets no response, and their
 // connections stay. Without clients it cuts off all.
-func (in *injector) Isolate(broker int32, clients ...string) error {
+func (in *Injector) Isolate(broker int32, clients ...string) error {
 	if _, err := in.Servers.Find(broker); err != nil {
 		return err
 	}
@@ -197,18 +197,18 @@ func (in *injector) Isolate(broker int32, clients ...string) error {
 }
 
 // Heal ends what Isolate did at a broker.
-func (in *injector) Heal(broker int32) error {
+func (in *Injector) Heal(broker int32) error {
 	if _, err := in.Servers.Find(broker); err != nil {
 		return err
 	}
-	if !in.goOn(func(p *pause) bool { return p.broker == broker }) {
+	if !in.endPauses(func(p *pause) bool { return p.broker == broker }) {
 		return fmt.Errorf("broker %d is not isolated from anybody", broker)
 	}
 	return nil
 }
 
 // atPause waits while the request's client is paused.
-func (in *injector) atPause(r *transport.Request) error {
+func (in *Injector) atPause(r *transport.Request) error {
 	for {
 		g := in.pauses.find(r)
 		if g == nil {

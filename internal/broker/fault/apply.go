@@ -1,0 +1,159 @@
+package fault
+
+import (
+	"fmt"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/broker/journal"
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
+	"github.com/fakekafka/fakekafka/internal/wire"
+)
+
+// ErrorResponse answers a request with one error for everything it asks, at the places where its API and version have errors: at the
+// top, or in every entry that was asked for. Where there is no such place the response just looks empty, as Kafka's does.
+func (in *Injector) ErrorResponse(r *transport.Request, code wire.Code) protocol.Response {
+	if req, ok := r.Body.(*kmsg.DescribeLogDirsRequest); ok && code == wire.KafkaStorageError {
+		return protocol.OfflineLogDir(req, in.Meta.LogDir(r.NodeID))
+	}
+	return protocol.ErrorResponse(r.Body, code)
+}
+
+// underRules handles a request by the rules that match it.
+func (in *Injector) underRules(r *transport.Request, fn transport.Handler) (protocol.Response, error) {
+	list := in.rules.list.Load()
+	if list == nil {
+		return fn(r)
+	}
+	w := &ruleRun{
+		in: in, r: r, call: newCall(r),
+		fn: fn, serving: true, left: r.Body,
+	}
+	for _, rule := range *list {
+		if w.left == nil {
+			break
+		}
+		if failedInside(w.partial, rule, r.Body) || !rule.matches(in, w.call, w.left) {
+			continue
+		}
+		if err := w.applyBefore(rule); err != nil {
+			return nil, err
+		}
+	}
+	ans, err := w.handle()
+	if err != nil {
+		return nil, err
+	}
+	return ans, w.applyAfter(ans)
+}
+
+// ruleRun is a request's way along its rules.
+type ruleRun struct {
+	in   *Injector
+	r    *transport.Request
+	call *Call
+
+	fn      transport.Handler // what is to answer it
+	serving bool              // fn is the broker's own
+	left    kmsg.Request      // what no rule has failed yet; nil: nothing
+	partial []*Rule           // those that fail some of it
+	after   []*Rule           // those that want its response
+}
+
+// applyBefore does what a rule says of the request before it is handled.
+func (w *ruleRun) applyBefore(rule *Rule) error {
+	r, a := w.r, &rule.Action
+	switch {
+	case a.Drop:
+		w.in.noteRule(rule, r, "connection cut before the request was handled")
+		return fmt.Errorf("%s: cut by the test before it was handled", rule.Name)
+	case a.Fail != nil:
+		w.in.noteRule(rule, r, "failed with "+a.Fail.String())
+		if failsPart(rule, r) {
+			w.partial = append(w.partial, rule)
+			w.left = w.in.leftBy(r, w.partial)
+			return nil
+		}
+		w.fn, w.serving, w.left = func(r *transport.Request) (protocol.Response, error) { return w.in.ErrorResponse(r, *a.Fail), nil }, false, nil
+	case a.Reply != nil:
+		w.in.noteRule(rule, r, "answered by the test")
+		own := w.in.ErrorResponse(r, wire.UnknownServerError)
+		if resp := w.in.userReply(rule, w.call); resp != nil {
+			own = resp
+		}
+		w.fn, w.serving, w.left, w.partial = func(*transport.Request) (protocol.Response, error) { return own, nil }, false, nil, nil // it answers for everything
+	case a.Delay > 0:
+		w.in.noteRule(rule, r, fmt.Sprintf("delayed by %s", a.Delay))
+		return r.Sleep(a.Delay)
+	case a.Hold != nil:
+		w.in.noteRule(rule, r, "stands here before it is handled")
+		return a.Hold.wait(r, transport.KeepRequest)
+	case a.HoldReply != nil, a.LoseReply, a.Observe != nil:
+		w.after = append(w.after, rule)
+	}
+	return nil
+}
+
+// handle answers the request, or what the rules have left of it.
+func (w *ruleRun) handle() (protocol.Response, error) {
+	fn := w.fn
+	if len(w.partial) > 0 { // what takes requests apart is under run's eyes, too
+		fn = func(r *transport.Request) (protocol.Response, error) {
+			return w.in.handlePartly(r, w.fn, w.serving, w.partial)
+		}
+	}
+	ans, err := w.r.Guard(w.in.Runner, fn)
+	if err != nil {
+		return nil, err
+	}
+	if p, ok := w.r.Body.(*kmsg.ProduceRequest); ok && p.Acks == 0 && (!w.serving || len(w.partial) > 0) {
+		return nil, transport.NoResponse("a Produce with acks=0 was failed by the test: Kafka closes the connection")
+	}
+	return ans, nil
+}
+
+// applyAfter does what the rules say of the response.
+func (w *ruleRun) applyAfter(ans protocol.Response) error {
+	for _, rule := range w.after {
+		a := &rule.Action
+		switch {
+		case a.Observe != nil:
+			w.in.userObserve(rule, w.call.snapshot(ans))
+		case a.HoldReply != nil:
+			w.in.noteRule(rule, w.r, "was handled; its answer stands here")
+			if err := a.HoldReply.wait(w.r, transport.KeepRequest); err != nil {
+				return err
+			}
+		case a.LoseReply:
+			w.in.noteRule(rule, w.r, "handled, the answer was lost")
+			return fmt.Errorf("%s: answer lost by the test", rule.Name)
+		}
+	}
+	return nil
+}
+
+func (in *Injector) userReply(rule *Rule, call *Call) (resp kmsg.Response) {
+	in.Runner.RunCallback("Reply of "+rule.Name, func() func() {
+		answer := rule.Action.Reply(call)
+		return func() { resp = answer }
+	})
+	if resp != nil && resp.Key() != int16(call.Key) {
+		in.Runner.ReportUser(fmt.Sprintf("Reply of %s returned a %T; the request is a %s: return its %T, or nil for UNKNOWN_SERVER_ERROR", rule.Name, resp, call.Key, call.Request.ResponseKind()), nil)
+		return nil
+	}
+	return resp
+}
+
+func (in *Injector) userObserve(rule *Rule, call *Call) {
+	in.Runner.RunCallback("Observe of "+rule.Name, func() func() { rule.Action.Observe(call); return nil })
+}
+
+// noteRule writes into the history what a rule did to a request.
+func (in *Injector) noteRule(rule *Rule, r *transport.Request, what string) {
+	in.Journal.Post(groups.Event{
+		Kind: journal.EventFault, Group: protocol.GroupOf(r.Body), ClientID: r.ClientID,
+		Cause: newCall(r).String() + ": " + what + " (" + rule.Name + ")",
+	})
+}

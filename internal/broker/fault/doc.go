@@ -1,0 +1,2 @@
+// Package fault applies a test's fault rules, holds and pauses to requests.
+package fault
