@@ -24,7 +24,12 @@ var (
 const mostTold = textfmt.MaxItems
 
 func (k *Cluster) diagnose() diagnose.Cluster {
-	return diagnose.Cluster{Broker: k.embedded(), InMemory: k.o.memory != nil}
+	c := k.embedded()
+	b := diagnose.Broker{
+		Env: c.Env, Journal: c.Journal, Meta: c.Meta, Servers: c.Servers,
+		Groups: c.Groups, Txns: c.Txns, Faults: c.Faults, ClientTraces: c.ClientTraces,
+	}
+	return diagnose.Cluster{Broker: b, InMemory: k.o.memory != nil}
 }
 
 // inTheWay lists what may be blocking progress, starting with the test's own pauses and holds.

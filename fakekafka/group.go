@@ -66,7 +66,7 @@ func (g *Group) failed(err error, hints ...string) error {
 	}
 	events := g.k.embedded().Journal.HistoryAround(g.id)
 	stopped := ""
-	for i, s := range g.k.embedded().Scripts.StoppedScripts(g.id) {
+	for i, s := range g.k.embedded().Scripts.Stopped(g.id) {
 		if i == diagnose.MaxMembers {
 			stopped += "\n    …"
 			break

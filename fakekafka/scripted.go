@@ -10,7 +10,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"github.com/fakekafka/fakekafka/internal/broker"
+	"github.com/fakekafka/fakekafka/internal/broker/scripted"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -60,7 +60,7 @@ type ScriptedMember struct {
 	k     *Cluster
 	group string
 	name  string
-	s     *broker.Script
+	s     *scripted.Member
 }
 
 // Join makes a scripted member join a group, which need not exist yet. When it returns the member has sent what it could: it is
@@ -83,7 +83,7 @@ func (k *Cluster) JoinAll(group string, members ...Member) []*ScriptedMember {
 		return nil
 	}
 	group = k.Name(group)
-	specs := make([]broker.ScriptSpec, len(members))
+	specs := make([]scripted.Spec, len(members))
 	for i, m := range members {
 		s, err := m.spec(int(k.joined.Add(1)))
 		if err != nil {
@@ -96,7 +96,7 @@ func (k *Cluster) JoinAll(group string, members ...Member) []*ScriptedMember {
 		}
 		specs[i] = s
 	}
-	scripts, err := k.embedded().Scripts.AddScripts(group, specs)
+	scripts, err := k.embedded().Scripts.Add(group, specs)
 	if err != nil {
 		_ = k.steered(fmt.Sprintf("Join of group %s", group), err)
 		return nil
@@ -109,8 +109,8 @@ func (k *Cluster) JoinAll(group string, members ...Member) []*ScriptedMember {
 }
 
 // spec checks the description and fills in the defaults.
-func (m Member) spec(n int) (broker.ScriptSpec, error) {
-	s := broker.ScriptSpec{
+func (m Member) spec(n int) (scripted.Spec, error) {
+	s := scripted.Spec{
 		Client: m.ClientID, Instance: m.InstanceID, Topics: m.Topics, Regex: m.Regex, Consumer: m.Protocol == Consumer, Assignors: m.Assignors,
 		Rack: m.Rack, Session: m.SessionTimeout, Rebalance: m.RebalanceTimeout, ByHand: m.ByHand, KeepOnLoss: m.RefuseRevoke,
 	}
@@ -144,7 +144,7 @@ func (m Member) spec(n int) (broker.ScriptSpec, error) {
 		s.Assignors = []string{"range"}
 	}
 	for _, a := range s.Assignors {
-		if known := broker.ClientAssignors(); !slices.Contains(known, a) {
+		if known := scripted.ClientAssignors(); !slices.Contains(known, a) {
 			return s, fmt.Errorf("there is no assignor %q; there are %q", a, known)
 		}
 	}
@@ -190,7 +190,7 @@ func (m *ScriptedMember) AwaitOwned(tb testing.TB, owned map[string][]int32) {
 	check(tb, m.Has(ctx, owned))
 }
 
-func (m *ScriptedMember) do(what string, change func(*broker.Script)) error {
+func (m *ScriptedMember) do(what string, change func(*scripted.Member)) error {
 	m.k.mark.Helper()
 	return m.k.steered(fmt.Sprintf("%s of scripted member %s", what, m.name), m.s.Do(change))
 }
@@ -198,25 +198,25 @@ func (m *ScriptedMember) do(what string, change func(*broker.Script)) error {
 // FallSilent makes it send nothing more and hear nothing, as a process that hangs: FastForward past the session timeout removes it.
 func (m *ScriptedMember) FallSilent() error {
 	m.k.mark.Helper()
-	return m.do("FallSilent", (*broker.Script).Silence)
+	return m.do("FallSilent", (*scripted.Member).Silence)
 }
 
 // Speak ends FallSilent: it goes on from where it believes to be, as a zombie does.
 func (m *ScriptedMember) Speak() error {
 	m.k.mark.Helper()
-	return m.do("Speak", (*broker.Script).Speak)
+	return m.do("Speak", (*scripted.Member).Unsilence)
 }
 
 // RefuseRevoke says whether it keeps what it is told to give up.
 func (m *ScriptedMember) RefuseRevoke(on bool) error {
 	m.k.mark.Helper()
-	return m.do("RefuseRevoke", func(s *broker.Script) { s.Refuse(on) })
+	return m.do("RefuseRevoke", func(s *scripted.Member) { s.KeepRevoked(on) })
 }
 
 // ComeBack makes it join again as a new process would: without its member id, under the same instance id. What it was before is not told goodbye.
 func (m *ScriptedMember) ComeBack() error {
 	m.k.mark.Helper()
-	return m.do("ComeBack", (*broker.Script).Return)
+	return m.do("ComeBack", (*scripted.Member).Return)
 }
 
 // answered bounds a request of the test's own by WaitLimit.

@@ -332,7 +332,7 @@ func TestConnectionLimits(t *testing.T) {
 	requireClosed(t, dial(t, c), "the second from one address")
 }
 
-// TestPanicOfAHandler answers the error form, and the connection goes on: on the connection's goroutine and on the loop.
+// TestPanicOfAHandler answers the error response, and the connection goes on: on the connection's goroutine and on the loop.
 func TestPanicOfAHandler(t *testing.T) {
 	t.Parallel()
 	var bugs syncBuffer

@@ -33,7 +33,7 @@ func TestOrderOfManyGroups(t *testing.T) {
 
 		got = nil
 		consumer := kmsg.NewPtrConsumerGroupDescribeRequest()
-		consumer.Version, consumer.Groups = 1, append(slices.Clone(asked), "") // which is refused before the others are looked for
+		consumer.Version, consumer.Groups = 1, append(slices.Clone(asked), "") // which is rejected before the others are looked for
 		for _, g := range cl.ask(consumer).(*kmsg.ConsumerGroupDescribeResponse).Groups {
 			got = append(got, g.Group)
 		}

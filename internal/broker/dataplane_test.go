@@ -82,7 +82,7 @@ func (c *rawClient) receive(req kmsg.Request) kmsg.Response {
 	return resp
 }
 
-// skip reads an answer without looking into it.
+// skip reads a response without looking into it.
 func (c *rawClient) skip() int {
 	var size [4]byte
 	_, err := io.ReadFull(c.nc, size[:])
@@ -228,7 +228,7 @@ func TestOvertakenWhileWaiting(t *testing.T) {
 	require.Len(t, b.ask(incremental(3, 0)).(*kmsg.FetchResponse).Topics, 1)
 }
 
-// A request that forgets the last partition ends the session. One that waits in it goes on waiting; its answer has no partitions, and is
+// A request that forgets the last partition ends the session. One that waits in it goes on waiting; its response has no partitions, and is
 // no error, as the session's epoch did not move.
 func TestEmptiedWhileWaiting(t *testing.T) {
 	t.Parallel()
@@ -434,7 +434,7 @@ func TestMemoryBound(t *testing.T) {
 	require.True(t, slices.ContainsFunc(c.Journal.History(""), func(e groups.Event) bool { return e.Kind == journal.EventDropped }))
 }
 
-// A leader that moves ends the wait of a fetch, and its answer, as that of a produce, says where the leader is now (KIP-951).
+// A leader that moves ends the wait of a fetch, and its response, as that of a produce, says where the leader is now (KIP-951).
 func TestLeaderMovesWhileAFetchWaits(t *testing.T) {
 	t.Parallel()
 	c := startCluster(t, Options{Brokers: 2, Racks: []string{"a", "b"}, Topics: []metadata.TopicSpec{{Name: "orders", Partitions: 1}}})

@@ -58,7 +58,7 @@ func (c *Cluster) FastForward(d, limit time.Duration, rest func()) error {
 	return nil
 }
 
-// busyMachine is how long the machine may keep this process from running without a timer firing that waits for a client's answer.
+// busyMachine is how long the machine may keep this process from running without a timer firing that waits for a client's response.
 const busyMachine = 10 * time.Second
 
 // forwardOnce moves time to the next deadline, if that is not after target, and fires what is due there; else to target. It doesn't move
@@ -72,7 +72,7 @@ func (c *Cluster) forwardOnce(target time.Time, limit time.Duration) (done bool,
 	if t := c.Tasks.NextTaskWithWork(at); t != nil && t.At.Before(at) {
 		at = t.At
 	}
-	if t, has := c.Scripts.deadline(); has && t.Before(at) {
+	if t, has := c.Scripts.Deadline(); has && t.Before(at) {
 		at = t
 	}
 	if t, has := c.Groups.NextBlockingTimer(); has {
@@ -99,7 +99,7 @@ func (c *Cluster) forwardOnce(target time.Time, limit time.Duration) (done bool,
 	return !at.Before(target) && !c.due(now), nil
 }
 
-// leap moves the clock. Living members count as heard at the new time, and the limits of requests that only wait for an answer move along, so
+// leap moves the clock. Living members count as heard at the new time, and the limits of requests that only wait for a response move along, so
 // that these wait as long as they would have.
 func (c *Cluster) leap(to time.Time) {
 	before := c.Clock.Now()
@@ -108,7 +108,7 @@ func (c *Cluster) leap(to time.Time) {
 	c.Groups.TimeSkipped(now, now.Sub(before))
 }
 
-// due tells whether something is to be done now.
+// due reports whether something is to be done now.
 func (c *Cluster) due(now time.Time) bool {
 	at, ok := c.deadline()
 	return ok && !at.After(now)

@@ -16,7 +16,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
-// partTest is a request for two topics of two partitions each, or for two groups, of which a rule fails a part. Places in the answer have names such as orders/1,
+// partTest is a request for two topics of two partitions each, or for two groups, of which a rule fails a part. Places in the response have names such as orders/1,
 // and billing/orders/1 within a group.
 type partTest struct {
 	what     string // beside the API
@@ -293,7 +293,7 @@ func partTests() []*partTest {
 	}
 }
 
-// FuzzParts takes well-formed requests of little sense apart and puts the answers to both parts together: no entry is lost, and none is made up.
+// FuzzParts takes well-formed requests of little sense apart and puts the responses to both parts together: no entry is lost, and none is made up.
 func FuzzParts(f *testing.F) {
 	for seed := range uint64(3) {
 		f.Add(seed)

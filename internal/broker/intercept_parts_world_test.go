@@ -115,7 +115,7 @@ func setFields(o reflect.Value, i int) {
 	}
 }
 
-// partAnswer is an answer without the places that fail; their codes, and all places in their order, stand beside it.
+// partAnswer is a response without the places that fail; their codes, and all places in their order, stand beside it.
 type partAnswer struct {
 	rest   any
 	failed map[string]wire.Code

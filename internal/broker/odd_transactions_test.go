@@ -105,7 +105,7 @@ func TestBatchNamesATransactionTwice(t *testing.T) {
 	require.Equal(t, []int32{1, 1}, partitions())
 }
 
-// The work and the answer stay in proportion to the request.
+// The work and the response stay in proportion to the request.
 func TestBatchNamesATransactionVeryOften(t *testing.T) {
 	t.Parallel()
 	cl := startTransactional(t, nil)

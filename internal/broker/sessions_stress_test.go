@@ -83,7 +83,7 @@ func TestSessionsUnderEverythingAtOnce(t *testing.T) {
 	require.Positive(t, stats.Incremental)
 }
 
-// consumeAll reads every record of a topic through fetch sessions, as a client does: it begins anew when its session is gone, names a
+// consumeAll reads every record of a topic through fetch sessions, as a client does: it begins again when its session is gone, names a
 // partition when its offset moved, and now and then forgets one for a while. A member that comes and goes is in its sessions too.
 func consumeAll(t *testing.T, raw *rawClient, id [16]byte, isolation int8, partitions int32, records int64) {
 	random := rand.New(rand.NewPCG(1, uint64(isolation)))

@@ -80,7 +80,7 @@ func within(t *testing.T, what string, fn func()) {
 	}
 }
 
-// sane is a client like any other: it wants its answers, until the given time and at least once.
+// sane is a client like any other: it wants its responses, until the given time and at least once.
 func sane(t *testing.T, c *Cluster, until time.Time) {
 	t.Helper()
 	for first := true; first || time.Now().Before(until); first = false {
@@ -95,7 +95,7 @@ func sane(t *testing.T, c *Cluster, until time.Time) {
 	}
 }
 
-// saneRound produces a record and fetches it. It answers false where a broker was restarted or lost its leadership meanwhile.
+// saneRound produces a record and fetches it. It returns false where a broker was restarted or lost its leadership meanwhile.
 func saneRound(c *Cluster) bool {
 	leader, err := c.Meta.Leader("good", 0)
 	if err != nil || leader < 0 {

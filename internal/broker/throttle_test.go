@@ -126,7 +126,7 @@ func TestConnectionRateQuota(t *testing.T) {
 	}
 }
 
-// A quota of NaN, which Kafka takes, limits an answer to no bytes, so that its first batch comes all the same.
+// A quota of NaN, which Kafka takes, limits a response to no bytes, so that its first batch comes all the same.
 func TestFetchUnderNaN(t *testing.T) {
 	t.Parallel()
 	cl := dialRaw(t, startCluster(t, Options{Topics: []metadata.TopicSpec{{Name: "t", Partitions: 1}}}))

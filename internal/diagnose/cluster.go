@@ -9,12 +9,27 @@ import (
 	"strings"
 
 	"github.com/fakekafka/fakekafka/internal/broker"
+	"github.com/fakekafka/fakekafka/internal/broker/coordinator"
+	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/broker/fault"
+	"github.com/fakekafka/fakekafka/internal/broker/journal"
+	"github.com/fakekafka/fakekafka/internal/broker/metadata"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/display"
 	"github.com/fakekafka/fakekafka/internal/textfmt"
 )
 
-// Broker is the cluster that diagnoses read.
-type Broker = *broker.Cluster
+// Broker holds the components of a cluster that diagnoses read.
+type Broker struct {
+	eventloop.Env
+	Journal      *journal.Journal
+	Meta         *metadata.Store
+	Servers      *transport.Servers
+	Groups       *coordinator.Groups
+	Txns         *coordinator.Transactions
+	Faults       *fault.Injector
+	ClientTraces func() []*broker.ClientTrace
+}
 
 // Cluster diagnoses one cluster.
 type Cluster struct {

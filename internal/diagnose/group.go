@@ -112,7 +112,7 @@ func (g Group) duplicateInstances(s groups.State) (hints []string) {
 
 // silentMembers lists members that have stopped sending heartbeats and have not expired yet.
 func (g Group) silentMembers(s groups.State) (hints []string) {
-	now := g.Broker.Now()
+	now := g.Broker.Clock.Now()
 	g.Broker.Loop.Inspect(func() {
 		for _, m := range s.Members {
 			if left := m.SessionDeadline.Sub(now); left > 0 && g.Broker.Groups.Silent(g.id, m.ID) {

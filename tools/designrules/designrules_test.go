@@ -93,6 +93,7 @@ var mayImport = map[string][]string{
 	"internal/broker/dataplane":   {"fetchsession", "groups", "internal/broker/eventloop", "internal/broker/journal", "internal/broker/metadata", "internal/broker/protocol", "internal/broker/transport", "internal/ledger", "internal/wire", "partitionlog", "transactions"},
 	"internal/broker/admin":       {"internal/broker/eventloop", "internal/broker/journal", "internal/broker/metadata", "internal/broker/protocol", "internal/broker/quota", "internal/broker/transport", "internal/config", "internal/wire"},
 	"internal/broker/fault":       {"groups", "internal/broker/eventloop", "internal/broker/journal", "internal/broker/metadata", "internal/broker/protocol", "internal/broker/transport", "internal/display", "internal/wire"},
+	"internal/broker/scripted":    {"assignors", "groups", "internal/broker/coordinator", "internal/broker/eventloop", "internal/broker/journal", "internal/broker/metadata", "internal/broker/protocol", "internal/broker/transport", "internal/sorted", "internal/wire"},
 }
 
 type sources struct {

@@ -1,4 +1,4 @@
-package broker
+package scripted
 
 import (
 	"testing"
@@ -11,7 +11,7 @@ import (
 )
 
 func TestClassicMemberFollowsTheProtocol(t *testing.T) {
-	s := &Script{group: "g", spec: ScriptSpec{Topics: []string{"t"}, Assignors: []string{"range"}}}
+	s := &Member{group: "g", spec: Spec{Topics: []string{"t"}, Assignors: []string{"range"}}}
 	require.Empty(t, s.nextClassic().(*kmsg.JoinGroupRequest).MemberID)
 	s.take(&kmsg.JoinGroupResponse{ErrorCode: int16(wire.MemberIDRequired), MemberID: "m"})
 	require.Equal(t, "m", s.nextClassic().(*kmsg.JoinGroupRequest).MemberID)

@@ -1,4 +1,4 @@
-package broker
+package scripted
 
 import (
 	"encoding/base64"
@@ -13,22 +13,22 @@ import (
 // A scripted member of a consumer group (KIP-848): ConsumerGroupHeartbeat v1.
 
 // nextConsumer is the next heartbeat of the autopilot, nil for none.
-func (s *Script) nextConsumer() kmsg.Request {
+func (s *Member) nextConsumer() kmsg.Request {
 	switch s.phase {
-	case scriptOut:
-		s.news, s.tells = false, false
-		return s.consumerBeat(true)
-	case scriptIn:
-		if s.news || s.tells {
-			s.news = false
-			return s.consumerBeat(false)
+	case phaseOut:
+		s.notified, s.reportOwned = false, false
+		return s.consumerHeartbeat(true)
+	case phaseStable:
+		if s.notified || s.reportOwned {
+			s.notified = false
+			return s.consumerHeartbeat(false)
 		}
 	}
 	return nil
 }
 
-// consumerBeat is a heartbeat: with everything in it when it joins, with what it owns when that has changed.
-func (s *Script) consumerBeat(joins bool) kmsg.Request {
+// consumerHeartbeat is a heartbeat: with everything in it when it joins, with what it owns when that has changed.
+func (s *Member) consumerHeartbeat(joins bool) kmsg.Request {
 	req := kmsg.NewPtrConsumerGroupHeartbeatRequest()
 	req.Version, req.Group, req.MemberEpoch, req.InstanceID = 1, s.group, s.epoch, protocol.Optional(s.spec.Instance)
 	if s.id == "" {
@@ -49,14 +49,14 @@ func (s *Script) consumerBeat(joins bool) kmsg.Request {
 			req.ServerAssignor = &s.spec.Assignors[0]
 		}
 	}
-	if joins || s.tells {
-		s.tells = false
+	if joins || s.reportOwned {
+		s.reportOwned = false
 		req.Topics = s.ownedByID()
 	}
 	return req
 }
 
-func (s *Script) ownedByID() []kmsg.ConsumerGroupHeartbeatRequestTopic {
+func (s *Member) ownedByID() []kmsg.ConsumerGroupHeartbeatRequestTopic {
 	list := []kmsg.ConsumerGroupHeartbeatRequestTopic{} // null would be "as before"
 	m := s.driver.Meta.Load()
 	for _, name := range sorted.Keys(s.owned) {
@@ -69,11 +69,11 @@ func (s *Script) ownedByID() []kmsg.ConsumerGroupHeartbeatRequestTopic {
 	return list
 }
 
-// beatenConsumer follows the answer of a heartbeat.
-func (s *Script) beatenConsumer(resp *kmsg.ConsumerGroupHeartbeatResponse) {
+// onConsumerHeartbeat follows the response of a heartbeat.
+func (s *Member) onConsumerHeartbeat(resp *kmsg.ConsumerGroupHeartbeatResponse) {
 	switch code := wire.Code(resp.ErrorCode); {
 	case code == wire.None:
-		s.phase = scriptIn
+		s.phase = phaseStable
 		if resp.MemberID != nil {
 			s.id = *resp.MemberID
 		}
@@ -89,17 +89,17 @@ func (s *Script) beatenConsumer(resp *kmsg.ConsumerGroupHeartbeatResponse) {
 			}
 		}
 		lost := loses(s.owned, next)
-		if lost && s.refuses {
-			s.told = next
+		if lost && s.keeps {
+			s.pending = next
 			return // it goes on as if it had not been told
 		}
 		if lost || loses(next, s.owned) {
-			s.owned, s.tells = next, true
+			s.owned, s.reportOwned = next, true
 		}
 	case code == wire.FencedMemberEpoch, code == wire.UnknownMemberID:
-		s.epoch, s.phase, s.owned, s.told = 0, scriptOut, map[string][]int32{}, nil
+		s.epoch, s.phase, s.owned, s.pending = 0, phaseOut, map[string][]int32{}, nil
 	case retriable(code):
-		s.news = true
+		s.notified = true
 		s.later()
 	case code == wire.UnreleasedInstanceID:
 		s.later() // until the one before is gone

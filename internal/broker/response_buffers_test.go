@@ -19,7 +19,7 @@ import (
 )
 
 // The buffers in which answers are encoded go from connection to connection: each client gets its own answers all the same, small and large ones, over slow links and
-// fast ones, beside clients that go away in the middle of an answer.
+// fast ones, beside clients that go away in the middle of a response.
 func TestAnswersOfConnectionsDontMix(t *testing.T) {
 	t.Parallel()
 	network := memnet.New()
@@ -53,7 +53,7 @@ func TestAnswersOfConnectionsDontMix(t *testing.T) {
 						}
 						_, err := nc.Write(kmsg.NewRequestFormatter(kmsg.FormatterClientID("c")).AppendRequest(nil, req, round))
 						if !assert.NoError(t, err) || i > 8 && round > 15 && r.IntN(10) == 0 {
-							return // without the answer
+							return // without the response
 						}
 						if !assert.NoError(t, ownAnswer(nc, req, round, own)) {
 							return
@@ -67,7 +67,7 @@ func TestAnswersOfConnectionsDontMix(t *testing.T) {
 	}
 }
 
-// ownAnswer reads an answer, and complains unless it is of this request.
+// ownAnswer reads a response, and complains unless it is of this request.
 func ownAnswer(nc net.Conn, req *kmsg.MetadataRequest, corr int32, own string) error {
 	var size [4]byte
 	if _, err := io.ReadFull(nc, size[:]); err != nil {

@@ -53,7 +53,7 @@ func fillOne(v reflect.Value) {
 	}
 }
 
-// codesIn are the error codes of an answer other than NONE, wherever they stand.
+// codesIn are the error codes of a response other than NONE, wherever they stand.
 func codesIn(resp kmsg.Response) []wire.Code {
 	var codes []wire.Code
 	var walk func(reflect.Value)
@@ -82,7 +82,7 @@ func codesIn(resp kmsg.Response) []wire.Code {
 	return codes
 }
 
-// onWire is an answer as a client reads it.
+// onWire is a response as a client reads it.
 func onWire(t *testing.T, req kmsg.Request, ans protocol.Response) kmsg.Response {
 	t.Helper()
 	var body []byte
@@ -100,7 +100,7 @@ func onWire(t *testing.T, req kmsg.Request, ans protocol.Response) kmsg.Response
 	return resp
 }
 
-// Every error that a rule may Fail with, in every version of its API, stands somewhere in the answer, and the answer can be read.
+// Every error that a rule may Fail with, in every version of its API, stands somewhere in the response, and the response can be read.
 func TestEveryErrorHasAPlaceInEveryVersion(t *testing.T) {
 	t.Parallel()
 	c := startCluster(t, Options{})

@@ -1,4 +1,4 @@
-package broker
+package scripted
 
 import (
 	"fmt"
@@ -14,8 +14,8 @@ import (
 
 // What the test sees of a scripted member and makes it do.
 
-// ScriptState is what a scripted member believes.
-type ScriptState struct {
+// State is what a scripted member believes.
+type State struct {
 	ID    string
 	Epoch int32
 	Owned map[string][]int32
@@ -24,25 +24,25 @@ type ScriptState struct {
 }
 
 // State is what the script believes now. From off the loop.
-func (s *Script) State() (st ScriptState) {
+func (s *Member) State() (st State) {
 	if s == nil {
-		return ScriptState{Out: true, Err: errNoScript}
+		return State{Out: true, Err: errNoScript}
 	}
 	s.driver.Loop.Inspect(func() { st = s.StateNow() })
 	return st
 }
 
 // StateNow is State for callers on the loop.
-func (s *Script) StateNow() ScriptState {
+func (s *Member) StateNow() State {
 	owned := make(map[string][]int32, len(s.owned))
 	for t, ps := range s.owned {
 		owned[t] = slices.Clone(ps)
 	}
-	return ScriptState{ID: s.id, Epoch: s.epoch, Owned: owned, Out: s.phase == scriptOut || s.phase == scriptGone, Err: s.err}
+	return State{ID: s.id, Epoch: s.epoch, Owned: owned, Out: s.phase == phaseOut || s.phase == phaseLeft, Err: s.err}
 }
 
 // Do runs a change of a script on the loop, and lets it act on it.
-func (s *Script) Do(change func(*Script)) error {
+func (s *Member) Do(change func(*Member)) error {
 	if s == nil {
 		return errNoScript
 	}
@@ -59,33 +59,33 @@ func (s *Script) Do(change func(*Script)) error {
 }
 
 // Silence makes it send nothing more and hear nothing, as a process that hangs or has lost its network.
-func (s *Script) Silence() { s.silent = true }
+func (s *Member) Silence() { s.silent = true }
 
-// Speak ends Silence.
-func (s *Script) Speak() { s.silent, s.news = false, true }
+// Unsilence ends Silence.
+func (s *Member) Unsilence() { s.silent, s.notified = false, true }
 
-// Refuse says whether it keeps what it is told to revoke.
-func (s *Script) Refuse(on bool) {
-	s.refuses, s.news = on, true
-	if !on && s.told != nil {
-		s.owned, s.told, s.tells = s.told, nil, true
+// KeepRevoked says whether it keeps what it is told to revoke.
+func (s *Member) KeepRevoked(on bool) {
+	s.keeps, s.notified = on, true
+	if !on && s.pending != nil {
+		s.owned, s.pending, s.reportOwned = s.pending, nil, true
 	}
 }
 
 // Return makes it join as a new process would, under its instance id if it has one.
-func (s *Script) Return() {
-	s.phase, s.id, s.epoch, s.err, s.silent, s.late, s.flying = scriptOut, "", 0, nil, false, nil, false
-	s.owned, s.told = map[string][]int32{}, nil
+func (s *Member) Return() {
+	s.phase, s.id, s.epoch, s.err, s.silent, s.late, s.inFlight = phaseOut, "", 0, nil, false, nil, false
+	s.owned, s.pending = map[string][]int32{}, nil
 }
 
 // gone is after it has left.
-func (s *Script) gone() {
-	s.phase, s.owned = scriptGone, map[string][]int32{}
+func (s *Member) gone() {
+	s.phase, s.owned = phaseLeft, map[string][]int32{}
 }
 
-// Ask sends a request of the test's own as this member and waits for the answer. Group, member id, instance id, and generation or epoch are
+// Ask sends a request of the test's own as this member and waits for the response. Group, member id, instance id, and generation or epoch are
 // filled in where they are empty. From off the loop.
-func (s *Script) Ask(done <-chan struct{}, req kmsg.Request) (kmsg.Response, error) {
+func (s *Member) Ask(done <-chan struct{}, req kmsg.Request) (kmsg.Response, error) {
 	if s == nil {
 		return nil, errNoScript
 	}
@@ -131,7 +131,7 @@ func (s *Script) Ask(done <-chan struct{}, req kmsg.Request) (kmsg.Response, err
 			return nil, fmt.Errorf("%s has an answer that a scripted member can't read", r.Key)
 		}
 		if s.spec.ByHand {
-			return resp, s.Do(func(s *Script) { s.take(resp) })
+			return resp, s.Do(func(s *Member) { s.take(resp) })
 		}
 		s.driver.AwaitIdle() // others may have something to do now
 		return resp, nil
@@ -141,7 +141,7 @@ func (s *Script) Ask(done <-chan struct{}, req kmsg.Request) (kmsg.Response, err
 }
 
 // fill puts in who the member is, where the request leaves it out.
-func (s *Script) fill(req kmsg.Request) {
+func (s *Member) fill(req kmsg.Request) {
 	identify := func(group, member *string, instance **string) {
 		if *group == "" {
 			*group = s.group
@@ -184,7 +184,7 @@ func (s *Script) fill(req kmsg.Request) {
 
 // Leave leaves the group: a static member of the classic protocol by its instance id, one of KIP-848 with epoch -1, or for a while with -2.
 // From off the loop.
-func (s *Script) Leave(done <-chan struct{}, forAWhile bool) (wire.Code, error) {
+func (s *Member) Leave(done <-chan struct{}, forAWhile bool) (wire.Code, error) {
 	if s == nil {
 		return 0, errNoScript
 	}
@@ -201,12 +201,12 @@ func (s *Script) Leave(done <-chan struct{}, forAWhile bool) (wire.Code, error) 
 		leave.Version = 5
 		req = leave
 	}
-	if err := s.Do(func(s *Script) { s.leaving = true }); err != nil {
+	if err := s.Do(func(s *Member) { s.leaving = true }); err != nil {
 		return 0, err
 	}
 	resp, err := s.Ask(done, req)
 	if err != nil {
-		_ = s.Do(func(s *Script) { s.leaving = false })
+		_ = s.Do(func(s *Member) { s.leaving = false })
 		return 0, err
 	}
 	code := wire.None
@@ -219,7 +219,7 @@ func (s *Script) Leave(done <-chan struct{}, forAWhile bool) (wire.Code, error) 
 			code = wire.Code(resp.Members[0].ErrorCode)
 		}
 	}
-	return code, s.Do(func(s *Script) {
+	return code, s.Do(func(s *Member) {
 		s.leaving = false
 		if code == wire.None {
 			s.gone()
@@ -227,24 +227,24 @@ func (s *Script) Leave(done <-chan struct{}, forAWhile bool) (wire.Code, error) 
 	})
 }
 
-// Heartbeat sends one and answers its code; one of KIP-848 that is no member joins by it. From off the loop.
-func (s *Script) Heartbeat(done <-chan struct{}) (wire.Code, error) {
+// Heartbeat sends one and returns its code; one of KIP-848 that is no member joins by it. From off the loop.
+func (s *Member) Heartbeat(done <-chan struct{}) (wire.Code, error) {
 	return s.step(done, func() kmsg.Request {
 		if s.spec.Consumer {
-			return s.consumerBeat(s.phase == scriptOut)
+			return s.consumerHeartbeat(s.phase == phaseOut)
 		}
-		return s.classicBeat()
+		return s.classicHeartbeat()
 	})
 }
 
-// JoinGroup sends one and answers its code. From off the loop.
-func (s *Script) JoinGroup(done <-chan struct{}) (wire.Code, error) { return s.step(done, s.join) }
+// JoinGroup sends one and returns its code. From off the loop.
+func (s *Member) JoinGroup(done <-chan struct{}) (wire.Code, error) { return s.step(done, s.join) }
 
-// SyncGroup sends one, with the assignment if it leads, and answers its code. From off the loop.
-func (s *Script) SyncGroup(done <-chan struct{}) (wire.Code, error) { return s.step(done, s.sync) }
+// SyncGroup sends one, with the assignment if it leads, and returns its code. From off the loop.
+func (s *Member) SyncGroup(done <-chan struct{}) (wire.Code, error) { return s.step(done, s.sync) }
 
 // step sends what build makes on the loop.
-func (s *Script) step(done <-chan struct{}, build func() kmsg.Request) (wire.Code, error) {
+func (s *Member) step(done <-chan struct{}, build func() kmsg.Request) (wire.Code, error) {
 	if s == nil {
 		return 0, errNoScript
 	}
@@ -269,11 +269,11 @@ func (s *Script) step(done <-chan struct{}, build func() kmsg.Request) (wire.Cod
 	return 0, fmt.Errorf("%s was answered by a %T", wire.Key(req.Key()), resp)
 }
 
-// ByHand tells whether it is a classic member whose every step the test takes.
-func (s *Script) ByHand() bool { return s != nil && s.spec.ByHand && !s.spec.Consumer }
+// ByHand reports whether it is a classic member whose every step the test takes.
+func (s *Member) ByHand() bool { return s != nil && s.spec.ByHand && !s.spec.Consumer }
 
-// Commit commits one offset and answers its code. From off the loop.
-func (s *Script) Commit(done <-chan struct{}, topicName string, partition int32, offset int64) (wire.Code, error) {
+// Commit commits one offset and returns its code. From off the loop.
+func (s *Member) Commit(done <-chan struct{}, topicName string, partition int32, offset int64) (wire.Code, error) {
 	req := kmsg.NewPtrOffsetCommitRequest()
 	req.Version = 9
 	t := kmsg.NewOffsetCommitRequestTopic()

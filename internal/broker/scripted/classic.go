@@ -1,4 +1,4 @@
-package broker
+package scripted
 
 import (
 	"maps"
@@ -26,32 +26,32 @@ func ClientAssignors() []string { return slices.Sorted(maps.Keys(clientAssignors
 const cooperative = "cooperative-sticky"
 
 // nextClassic is the next request of the autopilot, nil for none.
-func (s *Script) nextClassic() kmsg.Request {
+func (s *Member) nextClassic() kmsg.Request {
 	switch s.phase {
-	case scriptOut:
+	case phaseOut:
 		return s.join()
-	case scriptJoined:
+	case phaseJoined:
 		return s.sync()
-	case scriptIn:
+	case phaseStable:
 		switch {
-		case s.rejoins && !s.refuses:
+		case s.rejoins && !s.keeps:
 			return s.join()
-		case s.news:
-			s.news = false
-			return s.classicBeat()
+		case s.notified:
+			s.notified = false
+			return s.classicHeartbeat()
 		}
 	}
 	return nil
 }
 
-func (s *Script) classicBeat() kmsg.Request {
+func (s *Member) classicHeartbeat() kmsg.Request {
 	req := kmsg.NewPtrHeartbeatRequest()
 	req.Version, req.Group, req.MemberID, req.Generation, req.InstanceID = 4, s.group, s.id, s.epoch, protocol.Optional(s.spec.Instance)
 	return req
 }
 
-func (s *Script) join() kmsg.Request {
-	s.rejoins, s.news = false, false
+func (s *Member) join() kmsg.Request {
+	s.rejoins, s.notified = false, false
 	req := kmsg.NewPtrJoinGroupRequest()
 	req.Version, req.Group, req.MemberID, req.InstanceID = 9, s.group, s.id, protocol.Optional(s.spec.Instance)
 	req.SessionTimeoutMillis, req.RebalanceTimeoutMillis = int32(s.spec.Session.Milliseconds()), int32(s.spec.Rebalance.Milliseconds())
@@ -65,7 +65,7 @@ func (s *Script) join() kmsg.Request {
 }
 
 // subscription is what it tells the leader. An eager member has given up everything before it joins.
-func (s *Script) subscription(assignor string) []byte {
+func (s *Member) subscription(assignor string) []byte {
 	sub := assignors.Subscription{Topics: s.spec.Topics, Generation: -1, Rack: protocol.Optional(s.spec.Rack)}
 	owned := partitionList(s.owned)
 	switch {
@@ -83,11 +83,11 @@ func (s *Script) subscription(assignor string) []byte {
 	return b
 }
 
-// joined follows the answer of a JoinGroup.
-func (s *Script) joined(resp *kmsg.JoinGroupResponse) {
+// joined follows the response of a JoinGroup.
+func (s *Member) joined(resp *kmsg.JoinGroupResponse) {
 	switch code := wire.Code(resp.ErrorCode); code {
 	case wire.None:
-		s.id, s.epoch, s.phase = resp.MemberID, resp.Generation, scriptJoined
+		s.id, s.epoch, s.phase = resp.MemberID, resp.Generation, phaseJoined
 		s.protocol, s.leader = "", nil
 		if resp.Protocol != nil {
 			s.protocol = *resp.Protocol
@@ -96,7 +96,7 @@ func (s *Script) joined(resp *kmsg.JoinGroupResponse) {
 			s.leader = resp
 		}
 	case wire.MemberIDRequired:
-		s.id, s.phase = resp.MemberID, scriptOut
+		s.id, s.phase = resp.MemberID, phaseOut
 	case wire.UnknownMemberID:
 		s.reset()
 	default:
@@ -109,11 +109,11 @@ func (s *Script) joined(resp *kmsg.JoinGroupResponse) {
 }
 
 // reset is for a member that the coordinator doesn't know any more: it joins as a new one.
-func (s *Script) reset() {
-	s.id, s.epoch, s.phase, s.owned = "", 0, scriptOut, map[string][]int32{}
+func (s *Member) reset() {
+	s.id, s.epoch, s.phase, s.owned = "", 0, phaseOut, map[string][]int32{}
 }
 
-func (s *Script) sync() kmsg.Request {
+func (s *Member) sync() kmsg.Request {
 	req := kmsg.NewPtrSyncGroupRequest()
 	req.Version, req.Group, req.MemberID, req.Generation, req.InstanceID = 5, s.group, s.id, s.epoch, protocol.Optional(s.spec.Instance)
 	req.ProtocolType, req.Protocol = kmsg.StringPtr("consumer"), &s.protocol
@@ -124,7 +124,7 @@ func (s *Script) sync() kmsg.Request {
 }
 
 // assign is what the leader does with the members' subscriptions.
-func (s *Script) assign() []kmsg.SyncGroupRequestGroupAssignment {
+func (s *Member) assign() []kmsg.SyncGroupRequestGroupAssignment {
 	g := assignors.Group{LedGeneration: s.epoch - 1}
 	var names []string
 	for _, m := range s.leader.Members {
@@ -164,12 +164,12 @@ func (s *Script) assign() []kmsg.SyncGroupRequestGroupAssignment {
 	return list
 }
 
-// synced follows the answer of a SyncGroup.
-func (s *Script) synced(resp *kmsg.SyncGroupResponse) {
+// synced follows the response of a SyncGroup.
+func (s *Member) synced(resp *kmsg.SyncGroupResponse) {
 	switch code := wire.Code(resp.ErrorCode); code {
 	case wire.None:
 		had := s.owned
-		s.phase, s.owned = scriptIn, map[string][]int32{}
+		s.phase, s.owned = phaseStable, map[string][]int32{}
 		if a, err := assignors.DecodeAssignment(resp.MemberAssignment); err == nil || len(resp.MemberAssignment) == 0 {
 			for _, p := range a.Partitions {
 				s.owned[p.Topic] = append(s.owned[p.Topic], p.Partition)
@@ -182,15 +182,15 @@ func (s *Script) synced(resp *kmsg.SyncGroupResponse) {
 			s.rejoins = true // it has given them up; the next generation gives them to others
 		}
 	case wire.RebalanceInProgress:
-		s.phase = scriptIn
+		s.phase = phaseStable
 		s.rejoin()
 	default:
 		s.outOf(wire.SyncGroup, code)
 	}
 }
 
-// beaten follows the answer of a Heartbeat.
-func (s *Script) beaten(code wire.Code) {
+// onHeartbeat follows the response of a Heartbeat.
+func (s *Member) onHeartbeat(code wire.Code) {
 	switch code {
 	case wire.None:
 	case wire.RebalanceInProgress:
@@ -201,31 +201,31 @@ func (s *Script) beaten(code wire.Code) {
 }
 
 // rejoin is what a rebalance asks for. Under an eager assignor everything is given up before.
-func (s *Script) rejoin() {
+func (s *Member) rejoin() {
 	s.rejoins = true
-	if s.protocol != cooperative && s.protocol != "sticky" && !s.refuses {
+	if s.protocol != cooperative && s.protocol != "sticky" && !s.keeps {
 		s.owned = map[string][]int32{}
 	}
 }
 
 // outOf follows an error by which the member has lost its generation, its place in the group, or only its coordinator.
-func (s *Script) outOf(api wire.Key, code wire.Code) {
+func (s *Member) outOf(api wire.Key, code wire.Code) {
 	switch {
 	case retriable(code):
-		s.news = true
+		s.notified = true
 		s.later()
 	case code == wire.UnknownMemberID:
 		s.reset()
 	case code == wire.IllegalGeneration:
-		s.epoch, s.phase, s.owned = 0, scriptOut, map[string][]int32{}
+		s.epoch, s.phase, s.owned = 0, phaseOut, map[string][]int32{}
 	default:
 		s.stop(api, code, nil)
 	}
 }
 
-// lookAtTopics is a leader's look at the topics: it asks for another assignment when one has grown, or come or gone.
-func (s *Script) lookAtTopics() {
-	if s.leader == nil || s.phase != scriptIn || s.counts == nil {
+// checkTopics is a leader's look at the topics: it asks for another assignment when one has grown, or come or gone.
+func (s *Member) checkTopics() {
+	if s.leader == nil || s.phase != phaseStable || s.counts == nil {
 		return
 	}
 	m := s.driver.Meta.Load()
@@ -242,7 +242,7 @@ func (s *Script) lookAtTopics() {
 	}
 }
 
-// loses tells whether something of a is not in b.
+// loses reports whether something of a is not in b.
 func loses(a, b map[string][]int32) bool {
 	for t, ps := range a {
 		for _, p := range ps {

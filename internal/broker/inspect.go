@@ -70,3 +70,10 @@ func (c *Cluster) ClientTraces() []*ClientTrace {
 	}
 	return order
 }
+
+// Busy describes the requests in flight, including held and scripted ones. It runs on the loop.
+func (c *Cluster) Busy() []string {
+	busy := append(c.Servers.InFlight(), c.Scripts.InFlight()...)
+	slices.Sort(busy)
+	return busy
+}

@@ -1,0 +1,161 @@
+package broker
+
+import (
+	"fmt"
+	"log/slog"
+	mathrand "math/rand/v2"
+	"strconv"
+	"sync"
+	"time"
+
+	"github.com/fakekafka/fakekafka/assignors"
+	"github.com/fakekafka/fakekafka/internal/broker/metadata"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
+	"github.com/fakekafka/fakekafka/internal/config"
+	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/wire"
+)
+
+// Options is how a cluster is started. The zero value is one broker on a free loopback port.
+type Options struct {
+	Topics    []metadata.TopicSpec
+	Brokers   int               // default 1
+	Racks     []string          // the i-th for node i+1; empty or as many as brokers
+	Config    map[string]string // broker settings by Kafka's names
+	MaxMemory int64             // bytes of batches that all logs may hold together; 0: no bound
+	Listen    string            // default 127.0.0.1:0; with a port and several brokers they listen on consecutive ports
+	Advertise string            // host told to clients; default: the listener's
+	// KafkaTimings takes back what fakekafka does faster than Kafka.
+	KafkaTimings bool
+	Logger       *slog.Logger // default: discards
+	Seed         uint64       // of ids and choices; 0 draws one
+	Assignors    []assignors.ServerAssignor
+	// ManualClock stands at this instant until FastForward moves it; zero: the machine's time.
+	ManualClock time.Time
+	// MaxFetchWait caps the wait of a consumer's fetch for at most one byte; 0: no cap.
+	MaxFetchWait time.Duration
+	// IdleFetchWait, if longer, replaces MaxFetchWait on a connection whose fetches stay empty.
+	IdleFetchWait time.Duration
+	// Network is where brokers listen; nil: TCP.
+	Network transport.Network
+
+	// Unserved is told of each request that this broker doesn't serve; its connection is closed. Called from any goroutine.
+	Unserved func(client string, key wire.Key, version int16)
+	// User is told of a mistake in the test's own code, such as a panic in a When. Called from any goroutine.
+	User func(text string)
+	// Bug is told of a defect of fakekafka itself, such as a panic in a handler. Called from any goroutine.
+	Bug func(text string)
+
+	// Tests of this package override these.
+	maxDecodingBytes int
+	handlers         *handlerTable
+}
+
+// brokers describes the brokers that are about to start. Their addresses are not known yet.
+func (o *Options) brokers() []*metadata.Broker {
+	all := make([]*metadata.Broker, o.Brokers)
+	for i := range all {
+		all[i] = &metadata.Broker{ID: int32(i + 1), Alive: true}
+		if len(o.Racks) > 0 {
+			all[i].Rack = o.Racks[i]
+		}
+	}
+	return all
+}
+
+// configs validates the broker configs and warns about those that have no effect.
+func (o *Options) configs(brokers []*metadata.Broker, listeners func(int32) (string, string)) (*config.Cluster, error) {
+	perBroker := make(map[int32]map[string]string, len(brokers))
+	for _, b := range brokers {
+		perBroker[b.ID] = nil
+		if len(o.Racks) > 0 {
+			perBroker[b.ID] = map[string]string{"broker.rack": b.Rack}
+		}
+	}
+	configs, err := config.New(config.Start{Static: o.Config, PerBroker: perBroker, Listeners: listeners, Defaults: defaults(o)})
+	if err != nil || o.Logger == nil {
+		return configs, err
+	}
+	for _, name := range sorted.Keys(o.Config) {
+		if noEffect, _ := config.Check(name, o.Config[name]); noEffect { // config.New has reported errors
+			o.Logger.Warn("this setting is Kafka's, but changes nothing here", "config", name, "value", o.Config[name])
+		}
+	}
+	return configs, nil
+}
+
+// complete fills in the defaults, or says what is wrong with the options.
+func (o *Options) complete() error {
+	if o.Brokers == 0 {
+		o.Brokers = 1
+	}
+	if o.Brokers < 1 || o.Brokers > 1000 {
+		return fmt.Errorf("brokers: %d is not from 1 to 1000", o.Brokers)
+	}
+	if len(o.Racks) > 0 && len(o.Racks) != o.Brokers {
+		return fmt.Errorf("racks: %d given for %d brokers; give one for each, the i-th for node i", len(o.Racks), o.Brokers)
+	}
+	if o.Listen == "" {
+		o.Listen = "127.0.0.1:0"
+	}
+	_, port, err := transport.SplitAddr(o.Listen)
+	if err != nil {
+		return fmt.Errorf("listen: %q is not HOST:PORT: %w", o.Listen, err)
+	}
+	if port > 0 && int(port)+o.Brokers-1 > 65535 {
+		return fmt.Errorf("listen: %d brokers from port %d on need ports up to %d", o.Brokers, port, int(port)+o.Brokers-1)
+	}
+	if o.Network == nil {
+		o.Network = transport.TCP{}
+	}
+	if o.Seed == 0 {
+		o.Seed = mathrand.Uint64() | 1
+	}
+	return nil
+}
+
+// defaultsKind is what the defaults depend on; there are few of them.
+type defaultsKind struct {
+	copies, inSync int    // of the internal topics
+	delay          string // group.initial.rebalance.delay.ms; "": Kafka's
+}
+
+// allDefaults are the defaults of each kind, shared by all clusters.
+var allDefaults sync.Map // defaultsKind to *config.Defaults
+
+// defaults are the settings whose default differs from Kafka's, with the reason.
+func defaults(o *Options) *config.Defaults {
+	// Three copies of the internal topics can't be had on fewer brokers.
+	k := defaultsKind{copies: min(o.Brokers, 3), inSync: min(o.Brokers, 2)}
+	if !o.KafkaTimings {
+		// Long enough that members started together share the first generation (a member that joins later makes another one).
+		k.delay = "20"
+		if !o.ManualClock.IsZero() {
+			k.delay = "0" // nothing moves that clock but the test
+		}
+	}
+	if d, ok := allDefaults.Load(k); ok {
+		return d.(*config.Defaults)
+	}
+	d, _ := allDefaults.LoadOrStore(k, k.settings())
+	return d.(*config.Defaults)
+}
+
+func (k defaultsKind) settings() *config.Defaults {
+	copies, inSync := strconv.Itoa(k.copies), strconv.Itoa(k.inSync)
+	settings := map[string]string{
+		"offsets.topic.replication.factor":                 copies,
+		"transaction.state.log.replication.factor":         copies,
+		"transaction.state.log.min.isr":                    inSync,
+		"share.coordinator.state.topic.replication.factor": copies,
+		"share.coordinator.state.topic.min.isr":            inSync,
+	}
+	if k.delay != "" {
+		settings["group.initial.rebalance.delay.ms"] = k.delay
+	}
+	d, err := config.NewDefaults(settings)
+	if err != nil {
+		panic(err) // a name or number above is wrong
+	}
+	return d
+}

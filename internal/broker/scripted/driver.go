@@ -1,0 +1,244 @@
+package scripted
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/broker/coordinator"
+	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/broker/journal"
+	"github.com/fakekafka/fakekafka/internal/broker/metadata"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
+	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/wire"
+)
+
+// Deps lists what a Driver needs from lower layers.
+type Deps struct {
+	eventloop.Env
+	Meta    *metadata.Store
+	Journal *journal.Journal
+	Groups  *coordinator.Groups
+	// Served reports whether an API has a handler.
+	Served func(wire.Key) bool
+}
+
+// Faults is the part of fault injection that scripted members consult on the loop.
+type Faults interface {
+	MayApply(*transport.Request) bool
+	Paused(client string, broker int32, key wire.Key) bool
+}
+
+// NewDriver returns a driver without members. Call Attach before adding one.
+func NewDriver(d Deps) *Driver { return &Driver{Deps: d} }
+
+// Attach sets the faults, and the handler for requests that cannot run on the loop.
+func (dr *Driver) Attach(f Faults, h transport.Handler) { dr.faults, dr.handle = f, h }
+
+// InFlight describes the requests that have no response yet. It runs on the loop.
+func (dr *Driver) InFlight() (busy []string) {
+	for _, group := range sorted.Keys(dr.byGroup) {
+		for _, s := range dr.byGroup[group] {
+			if s.inFlight && s.Alive() {
+				busy = append(busy, fmt.Sprintf("a request of scripted member %q is in flight", s.spec.Client))
+			}
+		}
+	}
+	return busy
+}
+
+// idleTimeout bounds AwaitIdle, because a rule's callback may itself be the caller.
+const idleTimeout = 2 * time.Second
+
+// AwaitIdle waits until the scripted members have done what they can do without any time passing. From off the loop.
+func (dr *Driver) AwaitIdle() {
+	ctx, cancel := context.WithTimeout(context.Background(), idleTimeout)
+	defer cancel()
+	_ = dr.Loop.Await(ctx, func() bool {
+		return len(dr.ready) == 0 && dr.Groups.Flushed() && dr.requests.busy.Load() == 0 // not in the middle of a turn
+	})
+}
+
+// Driver are all scripted members and those that have something to do.
+type Driver struct {
+	Deps
+	faults Faults
+	handle transport.Handler
+
+	byGroup  map[string][]*Member
+	ready    []*Member
+	waiting  []*Member // for a time to come (again)
+	requests requestQueue
+}
+
+// Stopped says of a group's scripted members which have stopped, and why.
+func (dr *Driver) Stopped(group string) (stopped []string) {
+	dr.Loop.Inspect(func() {
+		for _, s := range dr.byGroup[group] {
+			if s.err != nil {
+				stopped = append(stopped, fmt.Sprintf("%s has stopped: %v", s.spec.Client, s.err))
+			}
+		}
+	})
+	return stopped
+}
+
+// Add makes members join a group, all in one step of the loop, in their order.
+func (dr *Driver) Add(group string, specs []Spec) ([]*Member, error) {
+	list := make([]*Member, len(specs))
+	for i, spec := range specs {
+		list[i] = &Member{driver: dr, group: group, spec: spec, keeps: spec.KeepOnLoss, owned: map[string][]int32{}}
+	}
+	var err error
+	ok := dr.Loop.Do(func() {
+		if _, err = dr.Meta.EnsureOffsetsTopic(); err != nil {
+			return
+		}
+		if dr.byGroup == nil {
+			dr.byGroup = map[string][]*Member{}
+		}
+		dr.byGroup[group] = append(dr.byGroup[group], list...)
+		for _, s := range list {
+			dr.wake(s)
+		}
+		dr.Loop.FinishTurn(dr.Clock.Now())
+	})
+	if !ok {
+		return nil, eventloop.ErrClosed
+	}
+	if err != nil {
+		return nil, err
+	}
+	dr.AwaitIdle()
+	return list, nil
+}
+
+// wake puts a script in the queue of those that look for something to do.
+func (dr *Driver) wake(s *Member) {
+	if !s.queued {
+		s.queued = true
+		dr.ready = append(dr.ready, s)
+	}
+}
+
+// GroupEvent tells the scripts of a group what happened in it: what a heartbeat would tell them.
+func (dr *Driver) GroupEvent(ev groups.Event) {
+	list := dr.byGroup[ev.Group]
+	if len(list) == 0 {
+		return
+	}
+	if ev.Kind == groups.EventLoaded { // there is somebody to ask again
+		for _, s := range list {
+			s.again = time.Time{}
+		}
+	}
+	switch ev.Kind {
+	case groups.EventRebalance, groups.EventTarget, groups.EventEpoch, groups.EventRevoked, groups.EventLoaded, groups.EventConverted:
+		for _, s := range list {
+			dr.notify(s)
+		}
+	case groups.EventExpired, groups.EventEvicted, groups.EventLeft:
+		for _, s := range list {
+			if s.spec.Consumer || s.id == ev.Member { // what it had may be free now
+				dr.notify(s)
+			}
+		}
+	}
+}
+
+func (dr *Driver) notify(s *Member) {
+	s.notified = true
+	dr.wake(s)
+}
+
+// TopicsChanged tells the scripts that the snapshot of the topics is another one.
+func (dr *Driver) TopicsChanged() {
+	for _, group := range sorted.Keys(dr.byGroup) {
+		for _, s := range dr.byGroup[group] {
+			if s.spec.Consumer {
+				dr.notify(s)
+			} else {
+				s.checkTopics()
+			}
+		}
+	}
+}
+
+// Resumed lets everybody look who may have been paused.
+func (dr *Driver) Resumed() {
+	for _, group := range sorted.Keys(dr.byGroup) {
+		for _, s := range dr.byGroup[group] {
+			dr.notify(s)
+		}
+	}
+}
+
+// BeforeTimers renews the sessions that would end now of scripted members that are alive: scripts send no heartbeats by the clock.
+func (dr *Driver) BeforeTimers(now time.Time, sh *groups.Shard) {
+	if len(dr.byGroup) == 0 {
+		return
+	}
+	for {
+		t, ok := sh.NextTimer(func(t groups.Timer) bool {
+			if t.Kind != "session" || t.Deadline.After(now) {
+				return false
+			}
+			s, scripted := dr.Groups.ClientOf(t.Group, t.Member).(*Member)
+			return scripted && s.Alive()
+		})
+		if !ok {
+			return
+		}
+		sh.Touch(now, t.Group, t.Member)
+	}
+}
+
+// Deadline is when a script wants to repeat something.
+func (dr *Driver) Deadline() (at time.Time, ok bool) {
+	for _, s := range dr.waiting {
+		if !ok || s.again.Before(at) {
+			at, ok = s.again, true
+		}
+	}
+	return at, ok
+}
+
+// Tick wakes those whose time has come.
+func (dr *Driver) Tick(now time.Time) {
+	kept := dr.waiting[:0]
+	for _, s := range dr.waiting {
+		if s.again.After(now) {
+			kept = append(kept, s)
+			continue
+		}
+		s.again = time.Time{}
+		dr.notify(s)
+	}
+	clear(dr.waiting[len(kept):])
+	dr.waiting = kept
+}
+
+// maxScriptSteps bounds what scripts do without any time passing; nothing well-behaved comes near it.
+const maxScriptSteps = 1 << 20
+
+// Settle lets the scripts act until none has anything to do, and the shards finish what that began.
+func (dr *Driver) Settle(now time.Time) {
+	for n := 0; len(dr.ready) > 0; {
+		for len(dr.ready) > 0 {
+			list := dr.ready
+			dr.ready = nil
+			for _, s := range list {
+				s.queued = false
+				s.act()
+			}
+			if n += len(list); n > maxScriptSteps {
+				dr.Runner.Bug("the scripted members of %q don't come to rest", list[0].group)
+				dr.ready = nil
+				return
+			}
+		}
+		dr.Groups.Flush(now)
+	}
+}
