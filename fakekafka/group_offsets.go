@@ -133,6 +133,8 @@ func (g *Group) RequireCommitted(tb testing.TB, topic string, partition int32, o
 // Lag is how many records the group has still to commit: over every partition that it has committed, or that a member owns or subscribes to by name, the log's
 // end less the committed offset (less the log's start where none is committed). Where nothing but markers of transactions is left, which
 // no consumer is given, there is no lag. A group that doesn't exist, or has read nothing yet, has none either: a check that must notice that is RequireLag.
+//
+// The partitions of members that are gone still count while the group is empty or rebalancing.
 func (g *Group) Lag() int64 {
 	var lag int64
 	g.k.b.Look(func() { lag, _, _ = g.lag() })
@@ -173,6 +175,12 @@ func (g *Group) lag() (n int64, saw string, ok bool) {
 			saw = "a group that has no partition to read, and no committed offset"
 		}
 		return 0, saw, false
+	}
+	lg, _ := g.k.embedded().Groups.Ledger().Group(g.id)
+	for _, p := range lg.Released() {
+		if _, listed := at[tp{p.Topic, p.Partition}]; !listed {
+			at[tp{p.Topic, p.Partition}] = -1
+		}
 	}
 	keys := slices.SortedFunc(maps.Keys(at), func(a, b tp) int {
 		if c := strings.Compare(a.topic, b.topic); c != 0 {

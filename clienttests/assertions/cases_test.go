@@ -233,3 +233,22 @@ func TestKafkaGoAtDefaults(t *testing.T) {
 	f.g.RequireNothingSkipped(t)
 	f.g.RequireSafeCommits(t)
 }
+
+func TestLagCountsPartitionsOfDepartedMembers(t *testing.T) {
+	for _, m := range []fakekafka.Member{{}, {Protocol: fakekafka.Consumer}} {
+		f := start(t, 1, fakekafka.Topic("other", 1))
+		f.fill(3)
+		visit := func(topics ...string) {
+			m.Topics = topics
+			member := f.k.Join("g", m)
+			f.g.AwaitStable(t, 1)
+			require.Zero(t, member.Commit("other", 0, 0))
+			require.Zero(t, member.Leave())
+			f.g.AwaitStable(t, 0)
+		}
+		visit("in", "other")
+		f.g.RequireLag(t, 3)
+		visit("other") // the group no longer reads "in"
+		f.g.RequireLag(t, 0)
+	}
+}

@@ -39,6 +39,7 @@ func (g *Group) applyOffsets(e *groups.Event) {
 				a.committed, a.floor = e.Offset, max(a.floor, min(e.Offset, log.Bounds().To))
 			default: // deleted or expired
 				a.committed = -1
+				delete(g.released, tp)
 			}
 		})
 	}

@@ -26,8 +26,9 @@ type Group struct {
 	accounts map[TopicPartition]*account
 	change   change
 
-	unowned map[TopicPartition]Interruption // in progress
-	ended   []Interruption
+	unowned  map[TopicPartition]Interruption // in progress
+	ended    []Interruption
+	released map[TopicPartition]struct{} // see Released
 
 	doubles findings
 	// skips and commits are the findings of closed accounts.
@@ -48,7 +49,7 @@ func newGroup(l *Ledger, id string) *Group {
 	return &Group{
 		l: l, id: id, members: map[string]*member{}, owners: map[TopicPartition][]*member{},
 		accounts: map[TopicPartition]*account{}, unowned: map[TopicPartition]Interruption{},
-		change: newChange(),
+		change: newChange(), released: map[TopicPartition]struct{}{},
 	}
 }
 
@@ -81,10 +82,10 @@ func (g *Group) apply(e *groups.Event, from Conn) {
 		g.change.assignorRan(!g.consumer)
 	case groups.EventStable: // names the leader of a classic group, whose members must still sync
 		if g.change.stored = e.Member != ""; !g.change.stored {
-			g.change.settle(g.owners)
+			g.settle()
 		}
 	case groups.EventEmpty:
-		g.change.settle(g.owners)
+		g.settle()
 	case groups.EventConverted:
 		g.consumer = !g.consumer
 		g.change.stored = false
@@ -99,8 +100,20 @@ func (g *Group) apply(e *groups.Event, from Conn) {
 		for _, tp := range sortedPartitions(g.accounts) {
 			g.closeAccount(tp)
 		}
+		clear(g.released)
 	}
 }
+
+func (g *Group) settle() {
+	g.change.settle(g.owners)
+	if len(g.change.members) > 0 {
+		clear(g.released)
+	}
+}
+
+// Released returns the partitions that members have given up or lost since the group was last
+// stable with members. The group still has to read them, even if no member subscribes to them now.
+func (g *Group) Released() []TopicPartition { return sortedPartitions(g.released) }
 
 // member returns the event's member, adding it if needed.
 func (g *Group) member(e *groups.Event) *member {
@@ -137,7 +150,7 @@ func (g *Group) assign(e *groups.Event) {
 		g.publishOwner(tp, e.Kind)
 	}
 	if g.change.synced(m, len(m.owned) > len(assigned)) {
-		g.change.settle(g.owners)
+		g.settle()
 	}
 }
 
@@ -207,6 +220,7 @@ func (g *Group) release(m *member, partitions []TopicPartition, e *groups.Event)
 			continue
 		}
 		delete(m.owned, tp)
+		g.released[tp] = struct{}{}
 		g.owners[tp] = slices.DeleteFunc(g.owners[tp], func(o *member) bool { return o == m })
 		if len(g.owners[tp]) == 0 {
 			delete(g.owners, tp)
