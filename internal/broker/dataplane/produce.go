@@ -229,7 +229,7 @@ const adminClientID = "__admin_client"
 // append appends one batch: the checks of the partition in Kafka's order, then those of its log.
 func (p *produceOp) append(e *produceEntry, now int64, o partitionlog.AppendOptions) {
 	r, part := p.r, e.part
-	if e.on.Internal && r.ClientID != adminClientID {
+	if e.on.Internal && r.SentClientID != adminClientID {
 		e.reject(wire.InvalidTopicException, -1)
 		return
 	}

@@ -3,6 +3,7 @@ package fault
 import (
 	"fmt"
 	"strings"
+	"sync/atomic"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -21,7 +22,16 @@ type Call struct {
 	Request kmsg.Request
 	// Response is nil before the request is handled, and for requests that have no response.
 	Response kmsg.Response
+
+	ID      uint64 // the same in every copy of the call
+	Session *transport.Session
+	Peer    transport.Peer
 }
+
+var callIDs atomic.Uint64
+
+// Disconnect closes the call's connection. A request that has not been handled takes no effect.
+func (c *Call) Disconnect() { transport.Sever(c.Peer, "closed by the test (Disconnect)") }
 
 // snapshot returns a deep copy of the call with its response. Changes to the copy reach neither the
 // client nor the logs, which may share memory with a Produce request.
@@ -53,5 +63,8 @@ func (c *Call) String() string {
 
 // call is the request as rules see it, before it is handled.
 func newCall(r *transport.Request) *Call {
-	return &Call{Key: r.Key, Version: r.Version, Client: r.ClientID, Broker: r.NodeID, Request: r.Body}
+	return &Call{
+		Key: r.Key, Version: r.Version, Client: r.ClientID, Broker: r.NodeID, Request: r.Body,
+		ID: callIDs.Add(1), Session: r.Session, Peer: r.Peer,
+	}
 }

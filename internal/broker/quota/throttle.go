@@ -150,7 +150,7 @@ func (qm *Manager) countBytes(r *transport.Request, quota string, n int) time.Du
 	if t == nil {
 		return 0
 	}
-	limit, key, ok := t.limit(r.NodeID, quota, Anonymous, r.ClientID)
+	limit, key, ok := t.limit(r.NodeID, quota, Anonymous, r.SentClientID)
 	if !ok {
 		return 0
 	}
@@ -240,7 +240,7 @@ func (qm *Manager) clampFetch(r *transport.Request) {
 	if !ok || t == nil {
 		return
 	}
-	if limit, _, ok := t.limit(r.NodeID, "consumer_byte_rate", Anonymous, r.ClientID); ok {
+	if limit, _, ok := t.limit(r.NodeID, "consumer_byte_rate", Anonymous, r.SentClientID); ok {
 		v := qm.Meta.Values(r.NodeID)
 		most := limit * float64(v.Int("quota.window.num")-1) * v.Duration("quota.window.size.seconds").Seconds()
 		if math.IsNaN(most) {

@@ -17,8 +17,9 @@ var errUnknownApiVersions = errors.New("unknown version of ApiVersions")
 func (c *Conn) Decode(frame []byte) (*Request, error) {
 	h, ns := &c.header, c.server.set
 	body, err := h.Parse(frame)
-	if c.ClientID() != h.ClientID {
-		id := h.ClientID
+	client := c.clientName(h.ClientID)
+	if c.ClientID() != client {
+		id := client
 		c.lastClient.Store(&id)
 	}
 	if err != nil {
@@ -28,7 +29,7 @@ func (c *Conn) Decode(frame []byte) (*Request, error) {
 		return nil, errUnknownApiVersions
 	}
 	if !ns.hooks.Served(h.Key) {
-		ns.hooks.Unserved(h.ClientID, h.Key, h.Version)
+		ns.hooks.Unserved(client, h.Key, h.Version)
 		return nil, &wire.UnsupportedError{Key: h.Key, Version: h.Version}
 	}
 	cost, text, err := wire.CheckBody(h.Key, h.Version, body)
@@ -48,7 +49,7 @@ func (c *Conn) Decode(frame []byte) (*Request, error) {
 	}
 	c.cost = cost
 	r := &Request{
-		Key: h.Key, Version: h.Version, ClientID: h.ClientID, NodeID: c.server.ID,
+		Key: h.Key, Version: h.Version, ClientID: client, SentClientID: h.ClientID, NodeID: c.server.ID,
 		Body: req, Frame: frame, Peer: c, Session: &c.Session,
 	}
 	if r.noAcks() || r.Key == wire.Fetch {

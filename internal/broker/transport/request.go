@@ -17,11 +17,14 @@ import (
 type Request struct {
 	Key       wire.Key
 	Version   int16
-	ClientID  string // client.id; "" if null
+	ClientID  string // client.id, or the name of Session.Owner; "" if null
 	NodeID    int32  // the broker that received the request
 	Principal string // such as "User:alice"; set by the authentication stage
 	Body      kmsg.Request
 	Frame     []byte // the record bytes of a Produce point into it
+
+	// SentClientID is the client.id in the header. Kafka's own rules, such as quotas, use it.
+	SentClientID string
 
 	Peer    Peer
 	Session *Session

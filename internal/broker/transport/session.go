@@ -14,6 +14,7 @@ type Session struct {
 	ID                    uint64 // 0 for a scripted member
 	Host                  string // in Kafka's notation, "/127.0.0.1"
 	localAddr, RemoteAddr net.Addr
+	Owner                 *Owner // nil unless the client is a supervised process; never changes
 
 	Software, SoftwareVersion string // from ApiVersions; "" if the client sent none
 
@@ -21,6 +22,7 @@ type Session struct {
 	Requests *journal.RequestLog
 	Blocked  *BlockedRequest
 	Active   atomic.Int64 // wall-clock time of the last byte read or written, in Unix nanoseconds
+	severed  atomic.Bool
 
 	slots   []any
 	onClose []func()

@@ -1,0 +1,30 @@
+package transport
+
+import "sync/atomic"
+
+// Owner is the supervised process behind the connections of a listener.
+type Owner struct {
+	Name   string // replaces the client.id of its requests
+	Handle any    // represents the process in fault rules
+	CutOff atomic.Bool
+}
+
+// Sever closes the session's connection. Unlike Conn.Close, it also keeps the request in progress
+// from being handled. It does nothing for a scripted member.
+func Sever(p Peer, why string) {
+	if c, ok := p.(*Conn); ok {
+		c.severed.Store(true)
+		c.Close(why)
+	}
+}
+
+// Severed reports whether the session's requests must no longer take effect.
+func (s *Session) Severed() bool { return s.severed.Load() || s.Owner != nil && s.Owner.CutOff.Load() }
+
+// clientName returns the name by which the test knows a client that sent this client.id.
+func (s *Session) clientName(sent string) string {
+	if s.Owner != nil {
+		return s.Owner.Name
+	}
+	return sent
+}
