@@ -161,7 +161,12 @@ func (j *Journal) Post(e groups.Event) {
 // History is what happened to a group, and to the cluster at large, in order; "" for everything. From off the loop.
 func (j *Journal) History(group string) (events []groups.Event) {
 	j.Loop.Inspect(func() { events = j.historyNow(group) })
-	for i := range events { // stored events share their maps, and the caller may edit the result
+	return detach(events)
+}
+
+// detach gives events their own maps. Stored events share theirs, and callers may edit the result.
+func detach(events []groups.Event) []groups.Event {
+	for i := range events {
 		owned := maps.Clone(events[i].Partitions)
 		for topic, partitions := range owned {
 			owned[topic] = slices.Clone(partitions)

@@ -1,0 +1,86 @@
+package fakekafka
+
+import (
+	"cmp"
+	"slices"
+)
+
+// Groups returns a handle for every group of the cluster or scope, sorted by ID.
+func (k *Cluster) Groups() []*Group {
+	var ids []string
+	b := k.embedded()
+	k.b.Look(func() { ids = b.Groups.IDs() })
+	ids = slices.DeleteFunc(ids, func(id string) bool { return !k.owns(id) })
+	handles := make([]*Group, len(ids))
+	for i, id := range ids {
+		handles[i] = k.Group(id)
+	}
+	return handles
+}
+
+// PausedClients returns the client IDs that [MemberHandle.Pause] has paused, sorted. A client stays
+// paused after its member has been removed from the group.
+func (k *Cluster) PausedClients() []string { return k.embedded().Faults.PausedClients() }
+
+// PartitionLag is a group's progress on one partition.
+type PartitionLag struct {
+	Topic     string
+	Partition int32
+	Committed int64 // -1 if the group has no committed offset
+	EndOffset int64
+	Lag       int64
+}
+
+// LagByPartition returns the terms of [Group.Lag], sorted by topic and partition.
+func (g *Group) LagByPartition() (lags []PartitionLag) {
+	g.k.b.Look(func() {
+		if s, ok := g.k.b.GroupState(g.id); ok {
+			lags = g.partitionLags(s)
+		}
+	})
+	return lags
+}
+
+// partitionLags covers every existing partition that the group subscribes to by name, owns or has
+// committed.
+func (g *Group) partitionLags(s GroupState) (lags []PartitionLag) {
+	type key struct {
+		topic     string
+		partition int32
+	}
+	committed, subscribed := map[key]int64{}, map[string]bool{}
+	for _, m := range s.Members {
+		for _, topic := range m.Subscribed {
+			subscribed[topic] = true
+		}
+		for topic, partitions := range m.Owned {
+			for _, p := range partitions {
+				committed[key{topic, p}] = -1
+			}
+		}
+	}
+	for topic := range subscribed { // during a rebalance they may have no owner
+		n, _ := g.k.b.Partitions(topic)
+		for p := range n {
+			committed[key{topic, p}] = -1
+		}
+	}
+	for _, o := range s.Offsets {
+		committed[key{o.Topic, o.Partition}] = o.Offset
+	}
+	for k, offset := range committed {
+		start, end, ok := g.k.b.LogEnds(k.topic, k.partition)
+		if !ok {
+			continue
+		}
+		l := PartitionLag{Topic: k.topic, Partition: k.partition, Committed: offset, EndOffset: end}
+		if from := max(offset, start); from < end && !g.k.b.OnlyMarkers(k.topic, k.partition, from) {
+			l.Lag = end - from
+		}
+		lags = append(lags, l)
+	}
+	slices.SortFunc(lags, func(a, b PartitionLag) int {
+		return cmp.Or(cmp.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition))
+	})
+	return lags
+}
