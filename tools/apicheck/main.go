@@ -1,0 +1,127 @@
+// Apicheck reports changes to a module's public packages that can break a program that uses them.
+//
+//	apicheck OLD_DIR NEW_DIR
+//
+// It runs apidiff on each public package. By itself, apidiff compares types from other packages by
+// name only. Apicheck treats the internal types that a public package exposes as its own: they may
+// move or be renamed, but they may not lose a field or a method.
+//
+// The exit status is 1 if there are incompatible changes and 2 if the comparison failed.
+package main
+
+import (
+	"fmt"
+	"go/types"
+	"maps"
+	"os"
+	"slices"
+	"strings"
+
+	"golang.org/x/exp/apidiff"
+	"golang.org/x/tools/go/packages"
+)
+
+func main() {
+	if len(os.Args) != 3 {
+		fmt.Fprintln(os.Stderr, "usage: apicheck OLD_DIR NEW_DIR")
+		os.Exit(2)
+	}
+	changes, err := incompatibleChanges(os.Args[1], os.Args[2])
+	if err != nil {
+		fmt.Fprintln(os.Stderr, "apicheck:", err)
+		os.Exit(2)
+	}
+	if len(changes) > 0 {
+		fmt.Println(strings.Join(changes, "\n"))
+		os.Exit(1)
+	}
+}
+
+// incompatibleChanges compares the modules in two directories and returns one line per change.
+func incompatibleChanges(oldDir, newDir string) ([]string, error) {
+	before, err := load(oldDir)
+	if err != nil {
+		return nil, err
+	}
+	after, err := load(newDir)
+	if err != nil {
+		return nil, err
+	}
+	if len(before.public) == 0 {
+		return nil, fmt.Errorf("%s has no public package", oldDir)
+	}
+	var changes []string
+	for _, path := range slices.Sorted(maps.Keys(before.public)) {
+		if after.public[path] == nil {
+			changes = append(changes, path+": package removed")
+			continue
+		}
+		report := apidiff.Changes(before.view(path, before), after.view(path, before))
+		for _, c := range report.Changes {
+			if !c.Compatible {
+				changes = append(changes, path+": "+c.Message)
+			}
+		}
+	}
+	return changes, nil
+}
+
+// module holds the type information of one version of a module.
+type module struct {
+	public   map[string]*types.Package // by import path
+	internal []*types.TypeName
+}
+
+func load(dir string) (*module, error) {
+	pkgs, err := packages.Load(&packages.Config{
+		Mode: packages.NeedName | packages.NeedTypes | packages.NeedImports,
+		Dir:  dir,
+		Env:  append(os.Environ(), "GOWORK=off"),
+	}, "./...")
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", dir, err)
+	}
+	m := &module{public: map[string]*types.Package{}}
+	for _, p := range pkgs {
+		switch {
+		case len(p.Errors) > 0:
+			return nil, fmt.Errorf("%s: %w", dir, p.Errors[0])
+		case strings.Contains(p.PkgPath+"/", "/internal/"):
+			for _, name := range p.Types.Scope().Names() {
+				if t, ok := p.Types.Scope().Lookup(name).(*types.TypeName); ok {
+					m.internal = append(m.internal, t)
+				}
+			}
+		case p.Name != "main":
+			m.public[p.PkgPath] = p.Types
+		}
+	}
+	return m, nil
+}
+
+// view returns a public package after turning all internal types into unexported types of that
+// package. apidiff compares those by structure, and only if an exported name leads to them.
+func (m *module) view(path string, released *module) *types.Package {
+	for _, t := range m.internal {
+		rename(t, m.public[path], "internal."+strings.TrimPrefix(t.Name(), "internal."))
+	}
+	// A released type of another public package keeps its name if it has become an alias.
+	for otherPath, other := range m.public {
+		if otherPath == path || released.public[otherPath] == nil {
+			continue
+		}
+		for _, name := range other.Scope().Names() {
+			was, _ := released.public[otherPath].Scope().Lookup(name).(*types.TypeName)
+			now, _ := types.Unalias(other.Scope().Lookup(name).Type()).(*types.Named)
+			if was != nil && was.Exported() && !was.IsAlias() && now != nil && slices.Contains(m.internal, now.Obj()) {
+				rename(now.Obj(), other, name)
+			}
+		}
+	}
+	return m.public[path]
+}
+
+// rename changes a type's package and name in place, so that every use of the type follows.
+func rename(t *types.TypeName, pkg *types.Package, name string) {
+	*t = *types.NewTypeName(t.Pos(), pkg, name, t.Type())
+}
