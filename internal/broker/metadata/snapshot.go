@@ -1,25 +1,29 @@
 package metadata
 
 import (
-	"maps"
 	"slices"
+	"strings"
 	"sync"
+
+	"github.com/tidwall/btree"
 
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/config"
-	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // Snapshot is an immutable snapshot of the cluster. Handlers read the current one without a lock; only the control loop makes the next.
 type Snapshot struct {
-	topics map[string]*Topic
-	ids    map[[16]byte]*Topic
-	names  *sortedNames // shared by snapshots that have the same names
+	// The trees are copy-on-write, so a change costs O(log n) in the number of topics.
+	byName  btree.Map[string, *Topic]
+	byID    btree.Map[string, *Topic]
+	similar btree.Map[string, string] // names that contain '.' or '_', by collisionPrefix + name
+	names   *sortedNames              // shared by snapshots that have the same names
 
 	Brokers []*Broker // ascending by id, the stopped ones included
 
-	Version     int64 // grows with every change
-	lastCreated int64 // version of the last change that created a topic
+	Version     int64    // grows with every change
+	lastCreated int64    // version of the last change that created a topic
+	deleted     []string // topics that the last change deleted
 }
 
 // Topic is immutable but for its partitions' state: a changed topic (grown, other configs) is a new one that shares the partitions.
@@ -63,23 +67,29 @@ type sortedNames struct {
 
 // NewSnapshot returns a snapshot without topics.
 func NewSnapshot(nodes []*Broker) *Snapshot {
-	return &Snapshot{topics: map[string]*Topic{}, ids: map[[16]byte]*Topic{}, names: new(sortedNames), Brokers: nodes}
+	return &Snapshot{names: new(sortedNames), Brokers: nodes}
 }
 
 // Topic returns the topic with the given name, or nil.
-func (m *Snapshot) Topic(name string) *Topic { return m.topics[name] }
+func (m *Snapshot) Topic(name string) *Topic {
+	t, _ := m.byName.Get(name)
+	return t
+}
 
 // TopicByID returns the topic with the given ID, or nil.
-func (m *Snapshot) TopicByID(id [16]byte) *Topic { return m.ids[id] }
+func (m *Snapshot) TopicByID(id [16]byte) *Topic {
+	t, _ := m.byID.Get(string(id[:]))
+	return t
+}
 
 // TopicNames returns all topic names in ascending order. The caller must not modify the slice.
 func (m *Snapshot) TopicNames() []string {
-	m.names.once.Do(func() { m.names.list = sorted.Keys(m.topics) })
+	m.names.once.Do(func() { m.names.list = m.byName.Keys() })
 	return m.names.list
 }
 
 func (m *Snapshot) Partition(name string, p int32) *Partition {
-	return m.topics[name].Partition(p)
+	return m.Topic(name).Partition(p)
 }
 
 // Partition is nil for a number the topic doesn't have, and for a nil topic.
@@ -117,35 +127,67 @@ func (m *Snapshot) AliveIDs() []int32 {
 // next is a copy to be changed before it is published.
 func (m *Snapshot) next() *Snapshot {
 	n := *m
-	n.topics = maps.Clone(m.topics)
-	n.ids = maps.Clone(m.ids)
+	n.byName, n.byID, n.similar = *m.byName.Copy(), *m.byID.Copy(), *m.similar.Copy()
+	n.deleted = nil
 	n.Version++
 	return &n
 }
 
 func (m *Snapshot) Put(t *Topic) {
-	if old := m.topics[t.Name]; old == nil {
-		m.lastCreated = m.Version
-		m.names = new(sortedNames)
+	m.byID.Set(string(t.ID[:]), t)
+	if _, replaced := m.byName.Set(t.Name, t); replaced {
+		return
 	}
-	m.topics[t.Name] = t
-	m.ids[t.ID] = t
+	m.lastCreated = m.Version
+	m.names = new(sortedNames)
+	if strings.ContainsAny(t.Name, "._") {
+		m.similar.Set(collisionPrefix(t.Name)+t.Name, t.Name)
+	}
 }
 
 func (m *Snapshot) remove(t *Topic) {
-	delete(m.topics, t.Name)
-	delete(m.ids, t.ID)
+	m.byName.Delete(t.Name)
+	m.byID.Delete(string(t.ID[:]))
+	m.similar.Delete(collisionPrefix(t.Name) + t.Name)
 	m.names = new(sortedNames)
+	m.deleted = append(m.deleted, t.Name)
+}
+
+// collisionPrefix is equal for names that differ only in '.' and '_'. Several such topics can
+// exist, because the topics of one request are not checked against each other.
+func collisionPrefix(name string) string { return strings.ReplaceAll(name, ".", "_") + " " }
+
+// collides returns an existing topic whose name differs from name only in '.' and '_'. Kafka's
+// metrics cannot tell such topics apart.
+func (m *Snapshot) collides(name string) (other string, found bool) {
+	prefix := collisionPrefix(name)
+	m.similar.Ascend(prefix, func(key, existing string) bool {
+		if strings.HasPrefix(key, prefix) {
+			other, found = existing, true
+		}
+		return false
+	})
+	return other, found
 }
 
 // groupsView shows the snapshot to the group coordinator.
 type groupsView struct{ *Snapshot }
 
-func (g groupsView) Topic(name string) (groups.Topic, bool)     { return g.describe(g.topics[name]) }
-func (g groupsView) TopicByID(id [16]byte) (groups.Topic, bool) { return g.describe(g.ids[id]) }
-func (g groupsView) TopicNames() []string                       { return g.Snapshot.TopicNames() }
-func (g groupsView) Version() int64                             { return g.Snapshot.Version }
-func (g groupsView) LastCreated() int64                         { return g.lastCreated }
+func (g groupsView) Topic(name string) (groups.Topic, bool) {
+	return g.describe(g.Snapshot.Topic(name))
+}
+func (g groupsView) TopicByID(id [16]byte) (groups.Topic, bool) {
+	return g.describe(g.Snapshot.TopicByID(id))
+}
+func (g groupsView) TopicNames() []string { return g.Snapshot.TopicNames() }
+func (g groupsView) Version() int64       { return g.Snapshot.Version }
+func (g groupsView) LastCreated() int64   { return g.lastCreated }
+
+// DeletedSince returns the topics deleted after the given version, which saves a shard from
+// comparing all topics. known is false unless that version is the previous one.
+func (g groupsView) DeletedSince(version int64) (names []string, known bool) {
+	return g.deleted, version == g.Version()-1
+}
 
 func (g groupsView) describe(t *Topic) (groups.Topic, bool) {
 	if t == nil {

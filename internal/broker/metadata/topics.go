@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
-	"strings"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -33,20 +32,6 @@ type TopicPlan struct {
 	ID          [16]byte
 	Configs     []config.Setting
 	Assignments [][]int32 // replicas by partition
-}
-
-// collides finds an existing topic whose name differs from this one only by '.' and '_', which metrics can't tell apart.
-func (m *Snapshot) collides(name string) (other string, found bool) {
-	if !strings.ContainsAny(name, "._") {
-		return "", false
-	}
-	same := strings.ReplaceAll(name, ".", "_")
-	for _, other := range m.TopicNames() {
-		if strings.ReplaceAll(other, ".", "_") == same {
-			return other, true
-		}
-	}
-	return "", false
 }
 
 // PlanTopic checks a topic in Kafka's order and decides where its partitions go. On the loop (or before it runs).
