@@ -68,14 +68,31 @@ func (s *Shard) MetadataRequested(now time.Time, c Client, topics map[string]boo
 	return s.end()
 }
 
-// FetchingStopped tells the shard that a client closed its last fetch connection, as franz-go does
-// when it drops a topic. A held heartbeat that would keep the client from rejoining is released.
+// FetchingStopped tells the shard that a client closed a fetch connection, as franz-go does when it
+// drops a topic. A held heartbeat that would keep the client from rejoining is released, unless the
+// connection may belong to another member of the group.
 func (s *Shard) FetchingStopped(now time.Time, c Client) Effects {
 	s.begin(now)
-	if watches := s.rejoinWatches[clientKey{c.ID, c.Host}]; len(watches) > 0 {
-		for _, t := range slices.Sorted(maps.Keys(watches)) {
-			s.releaseHeld(s.held[t])
+	key := clientKey{c.ID, c.Host}
+	for _, t := range slices.Sorted(maps.Keys(s.rejoinWatches[key])) {
+		if h := s.held[t]; h != nil && !s.groups[h.timer.group].hasOtherMember(key, h.timer.member) {
+			s.releaseHeld(h)
 		}
 	}
 	return s.end()
+}
+
+// hasOtherMember reports whether a member besides the given one has this client ID and host.
+func (g *group) hasOtherMember(key clientKey, member string) bool {
+	switch t := g.typed().(type) {
+	case *classicGroup:
+		return slices.ContainsFunc(t.order, func(m *classicMember) bool {
+			return m.id != member && key == clientKey{m.clientID, m.clientHost}
+		})
+	case *consumerGroup:
+		return slices.ContainsFunc(t.order, func(id string) bool {
+			return id != member && key == clientKey{t.members[id].clientID, t.members[id].clientHost}
+		})
+	}
+	return false
 }

@@ -29,7 +29,7 @@ func (co *Groups) MetadataRequested(r *transport.Request) {
 	})
 }
 
-// FetchingStopped reports that a client's last fetch connection closed. It may be called from any
+// FetchingStopped reports that a client's fetch connection closed. It may be called from any
 // goroutine.
 func (co *Groups) FetchingStopped(clientID, host string) {
 	client := groups.Client{ID: clientID, Host: host}

@@ -44,17 +44,15 @@ func (ps *FetchTracker) join(k clientKey) *fetchActivity {
 	return p
 }
 
-// leave removes a connection and reports whether it was the last one of its client.
-func (ps *FetchTracker) leave(k clientKey) bool {
+// leave removes a connection.
+func (ps *FetchTracker) leave(k clientKey) {
 	ps.mu.Lock()
 	defer ps.mu.Unlock()
 	if p := ps.of[k]; p != nil {
 		if p.connections--; p.connections == 0 {
 			delete(ps.of, k)
-			return true
 		}
 	}
-	return false
 }
 
 // IdleTime is for how long a client has had no Fetch in flight; from is what counts for one that has never fetched.
@@ -85,10 +83,8 @@ func (c *Conn) fetchActivity(client string) *fetchActivity {
 // endFetchActivity forgets that the connection fetched.
 func (c *Conn) endFetchActivity() {
 	if c.fetches != nil {
-		last := c.server.set.Fetches.leave(clientKey{c.fetchesFor, c.Host})
-		if last {
-			c.server.set.hooks.FetchingStopped(c.fetchesFor, c.Host)
-		}
+		c.server.set.Fetches.leave(clientKey{c.fetchesFor, c.Host})
+		c.server.set.hooks.FetchingStopped(c.fetchesFor, c.Host)
 		c.fetches = nil
 	}
 }
