@@ -30,12 +30,16 @@ func (s *Shard) RemoveExpired(now time.Time) Effects {
 			continue
 		}
 		if now.UnixMilli()-e.updated >= s.cfg.Expiration.Milliseconds() {
-			delete(s.entries, id)
-			s.fx.Records = append(s.fx.Records, Record{Key: recordKey(id)})
-			s.fx.Events = append(s.fx.Events, Event{id, e.producer, e.epoch, e.state, "expired and removed"})
+			s.remove(e)
 		}
 	}
 	return s.end()
+}
+
+func (s *Shard) remove(e *entry) {
+	delete(s.entries, e.id)
+	s.fx.Records = append(s.fx.Records, Record{Key: recordKey(e.id)})
+	s.fx.Events = append(s.fx.Events, Event{e.id, e.producer, e.epoch, e.state, "expired and removed"})
 }
 
 // Description is an id as DescribeTransactions and ListTransactions show it. It is a value.
