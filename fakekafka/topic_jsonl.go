@@ -41,6 +41,10 @@ func (t *TopicHandle) load(input io.Reader) error {
 	if err != nil {
 		return err
 	}
+	partitions, err := t.k.b.Partitions(t.name)
+	if err != nil {
+		return err
+	}
 	records := make([]Record, len(lines))
 	for i, line := range lines {
 		r := Record{Key: line.Key, Value: line.Value, Timestamp: line.Timestamp}
@@ -48,10 +52,15 @@ func (t *TopicHandle) load(input io.Reader) error {
 			r.Headers = append(r.Headers, Header(h))
 		}
 		if line.Partition != nil {
-			if err := t.k.b.CheckPartition(t.name, *line.Partition); err != nil {
-				return fmt.Errorf("line %d: %w", line.Line, err)
-			}
 			r = r.On(*line.Partition)
+		}
+		if r.Partition >= partitions {
+			err = t.k.b.CheckPartition(t.name, r.Partition)
+		} else if !t.k.IsReal() { // Kafka has no dry run for Produce
+			err = t.k.embedded().Meta.CheckRecord(t.name, r.logRecord())
+		}
+		if err != nil {
+			return fmt.Errorf("line %d: %w", line.Line, err)
 		}
 		records[i] = r
 	}

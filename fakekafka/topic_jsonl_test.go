@@ -67,8 +67,10 @@ func TestLoadRejectsBadLineAndLoadsNothing(t *testing.T) {
 	defer k.Close()
 	const good = `{"topic":"o","partition":0,"key":"k","value":"v"}` + "\r\n\r\n"
 	for line, want := range map[string]string{
-		`{"value":`:                            "one complete JSON object",
-		`{"value":1} {"value":2}`:              "one complete JSON object",
+		`{"value":`:                        "one complete JSON object",
+		`{"value":1} {"value":2}`:          "one complete JSON object",
+		`{"value":"no key","partition":1}`: "the topic rejects the record",
+		`{"key":1,"value":"` + strings.Repeat("x", 1000) + `"}`: "the topic rejects the record",
 		`[1]`:                                  "expected a JSON object",
 		`null`:                                 "expected a JSON object",
 		`{"key":"k"}`:                          `"value" is missing`,

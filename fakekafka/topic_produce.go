@@ -25,17 +25,12 @@ func (t *TopicHandle) produce(records []Record) error {
 	byPartition := make(map[int32][]partitionlog.Record)
 	for _, r := range records {
 		p := t.placeOf(r, n)
-		if err := t.k.b.CheckPartition(t.name, p); err != nil {
-			return err
+		if p < 0 || p >= n {
+			if err := t.k.b.CheckPartition(t.name, p); err != nil {
+				return err
+			}
 		}
-		out := partitionlog.Record{Key: r.Key, Value: r.Value}
-		if !r.Timestamp.IsZero() {
-			out.Timestamp = r.Timestamp.UnixMilli()
-		}
-		for _, h := range r.Headers {
-			out.Headers = append(out.Headers, partitionlog.Header(h))
-		}
-		byPartition[p] = append(byPartition[p], out)
+		byPartition[p] = append(byPartition[p], r.logRecord())
 	}
 	for _, p := range slices.Sorted(maps.Keys(byPartition)) {
 		if _, err := t.k.b.ProduceTo(t.name, p, byPartition[p]); err != nil {
@@ -43,6 +38,17 @@ func (t *TopicHandle) produce(records []Record) error {
 		}
 	}
 	return nil
+}
+
+func (r Record) logRecord() partitionlog.Record {
+	out := partitionlog.Record{Key: r.Key, Value: r.Value}
+	if !r.Timestamp.IsZero() {
+		out.Timestamp = r.Timestamp.UnixMilli()
+	}
+	for _, h := range r.Headers {
+		out.Headers = append(out.Headers, partitionlog.Header(h))
+	}
+	return out
 }
 
 func (t *TopicHandle) placeOf(r Record, partitions int32) int32 {

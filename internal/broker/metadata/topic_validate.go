@@ -1,0 +1,33 @@
+package metadata
+
+import (
+	"cmp"
+	"fmt"
+	"math/rand/v2"
+
+	"github.com/fakekafka/fakekafka/partitionlog"
+)
+
+// CheckRecord returns the reason why a topic would reject a record, without appending it.
+func (st *Store) CheckRecord(topic string, r partitionlog.Record) error {
+	p, err := st.findPartition(topic, 0)
+	if err != nil {
+		return err
+	}
+	p.Mu.Lock()
+	cfg := p.Log.Config()
+	p.Mu.Unlock()
+	codecs := st.Codecs.Get().(*partitionlog.Codecs)
+	defer st.Codecs.Put(codecs)
+	r.Timestamp = cmp.Or(r.Timestamp, st.Clock.NowMillis())
+	batch, err := partitionlog.BuildBatch([]partitionlog.Record{r}, partitionlog.BatchOptions{Codecs: codecs})
+	if err != nil {
+		return err
+	}
+	now := st.Clock.RecordTime().UnixMilli()
+	empty := partitionlog.New(cfg, now, rand.New(new(rand.PCG)))
+	if _, rejected := empty.Append(now, batch, partitionlog.AppendOptions{Origin: partitionlog.OriginClient, Codecs: codecs}); rejected != nil {
+		return fmt.Errorf("the topic rejects the record: %s", rejected.Reason)
+	}
+	return nil
+}
