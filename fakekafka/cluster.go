@@ -6,13 +6,17 @@ import (
 	"testing"
 
 	"github.com/fakekafka/fakekafka/internal/backend"
+	"github.com/fakekafka/fakekafka/internal/broker/fault"
 	"github.com/fakekafka/fakekafka/internal/timeline"
 )
 
 // Cluster is a running fakekafka: one or more brokers in this process.
 type Cluster struct {
-	b       backend.Backend // k.embedded() has the operations that a real cluster lacks
-	prefix  string          // of the names in a scope
+	b       backend.Backend          // k.embedded() has the operations that a real cluster lacks
+	prefix  string                   // of the names in a scope
+	scope   *fault.Scope             // nil outside a scope
+	scopes  atomic.Int64             // created so far
+	members pending[*ScriptedMember] // of a scope
 	o       *options
 	tb      testing.TB             // nil under New
 	mark    interface{ Helper() }  // called first in each steering call, so that what fails there is reported at the test's line
@@ -65,6 +69,9 @@ func New(opts ...Option) (*Cluster, error) {
 // Close cuts all client connections and ends everything the cluster started: goroutines, listeners, timers. When it returns
 // nothing of the cluster is left. A second call does nothing. Called from a When, Observe or Reply it ends all but its caller. After [Start] the test's end calls it.
 func (k *Cluster) Close() {
+	if k.prefix != "" {
+		return
+	}
 	if err := k.b.Close(); err != nil && k.IsReal() {
 		k.logger().Error("fakekafka: closing the real cluster", "err", err)
 	}

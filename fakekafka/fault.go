@@ -34,11 +34,11 @@ func callOf(c *fault.Call) *Call {
 }
 
 // FaultRule chooses requests by API, topic, partition, group, client and broker, and says what becomes of them. It begins with [Cluster.On], and counts from the call
-// of its action on (Fail, Delay, Hold, LoseReply, Drop, Reply, Observe) until the cluster closes or Remove is called.
+// of its action on (Fail, Delay, Hold, LoseReply, Drop, Reply, Observe, Before, Handle, Rewrite) until the cluster closes or Remove is called.
 //
 // Several rules on one request act in the order in which they were made. One that ends the request (Drop, Reply, a Fail that leaves nothing of it to be served)
 // ends that walk; what rules before it say of the answer (Observe, LoseReply, HoldReply) is done to the answer that it makes. Under
-// [Start] a rule that never acted fails the test by name.
+// [Start] a rule that never acted fails the test by name, unless it is Optional.
 type FaultRule struct {
 	k      *Cluster
 	rule   *fault.Rule
@@ -54,7 +54,7 @@ type FaultRule struct {
 
 // On begins a rule for requests of one API; [AnyAPI] takes all.
 func (k *Cluster) On(api API) *FaultRule {
-	f := &FaultRule{k: k, name: fmt.Sprintf("On(%s)", api), rule: &fault.Rule{Key: wire.Key(api), Partition: -1}}
+	f := &FaultRule{k: k, name: fmt.Sprintf("On(%s)", api), rule: &fault.Rule{Key: wire.Key(api), Partition: -1, Scope: k.scope}}
 	if _, file, line, ok := runtime.Caller(1); ok { // what is left over is told at the line of Start
 		f.rule.At = fmt.Sprintf("%s:%d", filepath.Base(file), line)
 	}
@@ -283,7 +283,7 @@ func (f *FaultRule) Reply(fn func(*Call) kmsg.Response) *FaultRule {
 }
 
 // Observe calls fn with a copy of each request and its response, before the response is sent. Edits
-// to the copy have no effect; use Reply to send another response. fn runs off the control loop.
+// to the copy have no effect; use Rewrite to change the response. fn runs off the control loop.
 func (f *FaultRule) Observe(fn func(*Call)) *FaultRule {
 	f.k.mark.Helper()
 	f.nothing = f.nothing || fn == nil

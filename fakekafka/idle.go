@@ -11,6 +11,9 @@ import (
 
 // Idle is like [Cluster.AwaitIdle], but returns an error. The context bounds the wait.
 func (k *Cluster) Idle(ctx context.Context) error {
+	if k.scope != nil {
+		return k.scopeIdle(ctx)
+	}
 	// A consumer may write with acks=0 just before the commit that makes the cluster look idle.
 	// So a second round must confirm the result, with no new work in between.
 	const unsettled = -1
@@ -37,7 +40,7 @@ func (k *Cluster) Idle(ctx context.Context) error {
 
 // busyGroups describes the groups that are rebalancing or have lag. On the loop.
 func (k *Cluster) busyGroups() (busy []string) {
-	for _, id := range k.embedded().Groups.IDs() {
+	for _, id := range k.groupIDs() {
 		s, ok := k.b.GroupState(id)
 		if !ok {
 			continue

@@ -104,6 +104,9 @@ func (k *Cluster) JoinAll(group string, members ...Member) []*ScriptedMember {
 	list := make([]*ScriptedMember, len(scripts))
 	for i, s := range scripts {
 		list[i] = &ScriptedMember{k, group, specs[i].Client, s}
+		if k.scope != nil {
+			k.members.add(list[i])
+		}
 	}
 	return list
 }

@@ -98,6 +98,14 @@ func (k *Cluster) end() {
 			k.tb.Log(text)
 		}
 	}
+	k.reportEnd(k.embedded().Faults.Unmatched())
+	k.Close()
+	k.ended.Store(true)
+}
+
+// reportEnd fails the test for unreleased holds and unused rules, and explains any failure.
+func (k *Cluster) reportEnd(unusedRules []string) {
+	k.tb.Helper()
 	for _, h := range k.holds.all() {
 		if h.left != "" {
 			k.errorf("fakekafka: at the end of the test %s still holds: %s. Release it", h.Name(), h.left)
@@ -106,14 +114,12 @@ func (k *Cluster) end() {
 	for _, f := range k.faults.all() {
 		k.errorf("fakekafka: %s has no action; add Fail, Delay, Hold, HoldReply, LoseReply, Drop, Reply or Observe; the rule is at %s", f.name, f.rule.At)
 	}
-	for _, name := range k.embedded().Faults.Unmatched() {
+	for _, name := range unusedRules {
 		k.errorf("fakekafka: %s", name)
 	}
 	if k.tb.Failed() {
 		k.report()
 	}
-	k.Close()
-	k.ended.Store(true)
 }
 
 // untieAtEnd lifts every pause, isolation and hold as soon as the test's function has ended. Cleanups run in the reverse order of their
@@ -176,7 +182,7 @@ func (k *Cluster) untie(how groups.EventKind) {
 		names = append(names, h.Name())
 		h.letGo = true
 	}
-	k.embedded().Faults.NoteEnd(how, names)
+	k.embedded().Faults.NoteEnd(how, names, k.scope)
 	for _, h := range holds {
 		if stands, what := k.standsAt(h); stands {
 			h.left = what
@@ -221,7 +227,7 @@ const mostReported = 8
 func (k *Cluster) report() {
 	k.tb.Helper()
 	var ids []string
-	k.b.Look(func() { ids = k.embedded().Groups.IDs() })
+	k.b.Look(func() { ids = k.groupIDs() })
 	slices.SortStableFunc(ids, func(a, b string) int { return min(k.shown.Of(b), 1) - min(k.shown.Of(a), 1) })
 	printed, more := 0, 0
 	for _, id := range ids {

@@ -2,6 +2,7 @@ package fakekafka
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/fakekafka/fakekafka/internal/diagnose"
 	"github.com/fakekafka/fakekafka/internal/timeline"
@@ -14,8 +15,10 @@ func (g *Group) Timeline() string {
 }
 
 // Timeline returns the history of the cluster and all its groups as a table.
+// A scope omits the groups of other scopes.
 func (k *Cluster) Timeline() string {
-	return timeline.Cluster(k.embedded().Journal.History(""), k.embedded().Journal.StartedAt())
+	events := slices.DeleteFunc(k.embedded().Journal.History(""), func(e Event) bool { return e.Group != "" && !k.owns(e.Group) })
+	return timeline.Cluster(events, k.embedded().Journal.StartedAt())
 }
 
 // recent formats the last of events[from:] for a failure.

@@ -34,6 +34,8 @@ type Backend interface {
 
 	CreateTopicNow(TopicSpec) error
 	DeleteTopicNow(topic string) error
+	// DeleteTopics deletes the topics with a prefix; on a real cluster, only those it created.
+	DeleteTopics(prefix string) error
 	GrowTopic(topic string, n int) error
 	SetTopicConfig(topic, key string, value *string) error
 	Partitions(topic string) (int32, error)

@@ -1,6 +1,9 @@
 package backend
 
 import (
+	"errors"
+	"strings"
+
 	"github.com/fakekafka/fakekafka/internal/broker"
 	"github.com/fakekafka/fakekafka/internal/match"
 )
@@ -10,6 +13,16 @@ type Embedded struct{ *broker.Cluster }
 
 // Err returns nil, because reading memory cannot fail.
 func (Embedded) Err() error { return nil }
+
+// DeleteTopics implements Backend.
+func (e Embedded) DeleteTopics(prefix string) (err error) {
+	for _, topic := range e.Meta.Load().TopicNames() {
+		if strings.HasPrefix(topic, prefix) {
+			err = errors.Join(err, e.DeleteTopicNow(topic))
+		}
+	}
+	return err
+}
 
 // Extent implements match.Source.
 func (e Embedded) Extent(topic string) (match.Extent, error) {

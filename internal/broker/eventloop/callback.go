@@ -14,8 +14,13 @@ import (
 // RunCallback runs fn and then, here, what it returned, if the call came to its end. It returns false where it did not: after a panic or FailNow, which it
 // reports, and when the cluster is closed meanwhile.
 func (rn *Runner) RunCallback(where string, fn func() (take func())) bool {
+	return rn.RunCallbackFor(rn.ReportUser, where, fn)
+}
+
+// RunCallbackFor is RunCallback with another receiver for the report of a panic.
+func (rn *Runner) RunCallbackFor(report func(text string, stack []byte), where string, fn func() (take func())) bool {
 	select {
-	case take, ok := <-rn.StartCallback(where, fn):
+	case take, ok := <-rn.startCallback(report, where, fn):
 		if ok && take != nil {
 			take()
 		}
@@ -27,23 +32,27 @@ func (rn *Runner) RunCallback(where string, fn func() (take func())) bool {
 
 // StartCallback begins fn; the channel has what it returned, or is closed without.
 func (rn *Runner) StartCallback(where string, fn func() (take func())) <-chan func() {
+	return rn.startCallback(rn.ReportUser, where, fn)
+}
+
+func (rn *Runner) startCallback(report func(string, []byte), where string, fn func() func()) <-chan func() {
 	result := make(chan func(), 1)
 	rn.callbacks.Add(1)
 	activeCallbacks.Add(1)
-	go rn.callbackGoroutine(where, fn, result)
+	go rn.callbackGoroutine(report, where, fn, result)
 	return result
 }
 
-func (rn *Runner) callbackGoroutine(where string, fn func() func(), result chan<- func()) {
+func (rn *Runner) callbackGoroutine(report func(string, []byte), where string, fn func() func(), result chan<- func()) {
 	defer rn.callbacks.Done()
 	defer activeCallbacks.Add(-1)
 	defer close(result)
 	ended := false
 	defer func() {
 		if p := recover(); p != nil {
-			rn.ReportUser(fmt.Sprintf("%s panicked: %v", where, p), debug.Stack())
+			report(fmt.Sprintf("%s panicked: %v", where, p), debug.Stack())
 		} else if !ended {
-			rn.ReportUser(where+" ended its goroutine, as t.Fatal and t.FailNow do; use t.Error there", debug.Stack())
+			report(where+" ended its goroutine, as t.Fatal and t.FailNow do; use t.Error there", debug.Stack())
 		}
 	}()
 	take := invoke(fn)

@@ -46,7 +46,7 @@ func (in *Injector) underRules(r *transport.Request, fn transport.Handler) (prot
 	if err != nil {
 		return nil, err
 	}
-	return ans, w.applyAfter(ans)
+	return w.applyAfter(ans)
 }
 
 // ruleRun is a request's way along its rules.
@@ -83,14 +83,19 @@ func (w *ruleRun) applyBefore(rule *Rule) error {
 		if resp := w.in.userReply(rule, w.call); resp != nil {
 			own = resp
 		}
-		w.fn, w.serving, w.left, w.partial = func(*transport.Request) (protocol.Response, error) { return own, nil }, false, nil, nil // it answers for everything
+		w.respond(own)
+	case a.Handle != nil:
+		w.offer(rule)
+	case a.Before != nil:
+		call := w.call.snapshot(nil)
+		w.in.runHook(rule, "Before", func() { a.Before(call) })
 	case a.Delay > 0:
 		w.in.noteRule(rule, r, fmt.Sprintf("delayed by %s", a.Delay))
 		return r.Sleep(a.Delay)
 	case a.Hold != nil:
 		w.in.noteRule(rule, r, "stands here before it is handled")
 		return a.Hold.wait(r, transport.KeepRequest)
-	case a.HoldReply != nil, a.LoseReply, a.Observe != nil:
+	case a.HoldReply != nil, a.LoseReply, a.Observe != nil, a.Rewrite != nil:
 		w.after = append(w.after, rule)
 	}
 	return nil
@@ -115,39 +120,41 @@ func (w *ruleRun) handle() (protocol.Response, error) {
 }
 
 // applyAfter does what the rules say of the response.
-func (w *ruleRun) applyAfter(ans protocol.Response) error {
+func (w *ruleRun) applyAfter(ans protocol.Response) (protocol.Response, error) {
 	for _, rule := range w.after {
 		a := &rule.Action
 		switch {
+		case a.Rewrite != nil:
+			ans = w.rewrite(rule, ans)
 		case a.Observe != nil:
 			w.in.userObserve(rule, w.call.snapshot(ans))
 		case a.HoldReply != nil:
 			w.in.noteRule(rule, w.r, "was handled; its answer stands here")
 			if err := a.HoldReply.wait(w.r, transport.KeepRequest); err != nil {
-				return err
+				return nil, err
 			}
 		case a.LoseReply:
 			w.in.noteRule(rule, w.r, "handled, the answer was lost")
-			return fmt.Errorf("%s: answer lost by the test", rule.Name)
+			return nil, fmt.Errorf("%s: answer lost by the test", rule.Name)
 		}
 	}
-	return nil
+	return ans, nil
 }
 
 func (in *Injector) userReply(rule *Rule, call *Call) (resp kmsg.Response) {
-	in.Runner.RunCallback("Reply of "+rule.Name, func() func() {
+	in.Runner.RunCallbackFor(in.reporter(rule), "Reply of "+rule.Name, func() func() {
 		answer := rule.Action.Reply(call)
 		return func() { resp = answer }
 	})
 	if resp != nil && resp.Key() != int16(call.Key) {
-		in.Runner.ReportUser(fmt.Sprintf("Reply of %s returned a %T; the request is a %s: return its %T, or nil for UNKNOWN_SERVER_ERROR", rule.Name, resp, call.Key, call.Request.ResponseKind()), nil)
+		in.reporter(rule)(fmt.Sprintf("Reply of %s returned a %T; the request is a %s: return its %T, or nil for UNKNOWN_SERVER_ERROR", rule.Name, resp, call.Key, call.Request.ResponseKind()), nil)
 		return nil
 	}
 	return resp
 }
 
 func (in *Injector) userObserve(rule *Rule, call *Call) {
-	in.Runner.RunCallback("Observe of "+rule.Name, func() func() { rule.Action.Observe(call); return nil })
+	in.runHook(rule, "Observe", func() { rule.Action.Observe(call) })
 }
 
 // noteRule writes into the history what a rule did to a request.

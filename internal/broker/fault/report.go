@@ -21,7 +21,7 @@ func (in *Injector) Unmatched() []string {
 	in.rules.mu.Unlock()
 	for _, r := range in.rules.all() {
 		r.mu.Lock()
-		if r.live.Load() && !r.Internal && r.acted == 0 {
+		if r.live.Load() && !r.Internal && !r.Optional && r.Scope == nil && r.acted == 0 {
 			names = append(names, in.idleRule(r))
 		}
 		r.mu.Unlock()
@@ -50,6 +50,12 @@ func (in *Injector) WhyIdle(r *Rule) string {
 
 func (in *Injector) whyIdle(r *Rule) string {
 	text := r.Name + " never acted on a request"
+	if r.matched > r.After {
+		return text + ": its function passed every request on; add Optional() if that is intended"
+	}
+	if r.Scope != nil {
+		text += " that carries a name of its scope"
+	}
 	if r.matched > 0 {
 		text = fmt.Sprintf("%s: %d matched, all of them let pass by After(%d)", text, r.matched, r.After)
 		if slices.ContainsFunc(in.rules.all(), func(o *Rule) bool {
@@ -81,7 +87,7 @@ func (in *Injector) whyIdle(r *Rule) string {
 // RulesThatActed tells of them in their order, for messages. Those that only look, and holds, which tell of themselves, are left out.
 func (in *Injector) RulesThatActed() (told []string) {
 	for _, r := range in.rules.all() {
-		if a := &r.Action; !r.live.Load() || a.Observe != nil || a.Hold != nil || a.HoldReply != nil {
+		if a := &r.Action; !r.live.Load() || a.Observe != nil || a.Before != nil || a.Hold != nil || a.HoldReply != nil {
 			continue
 		}
 		switch n := r.Acted(); {
@@ -96,8 +102,11 @@ func (in *Injector) RulesThatActed() (told []string) {
 
 // NoteEnd notes, for who reads a timeline, that the test ends: these holds are released and all pauses lifted, so that what comes is not what the test saw. Where there are none it
 // notes nothing. From off the loop.
-func (in *Injector) NoteEnd(how groups.EventKind, holds []string) {
-	all := append(in.pauses.names(), holds...)
+func (in *Injector) NoteEnd(how groups.EventKind, holds []string, scope *Scope) {
+	all := holds
+	if scope == nil { // a scope ends only its own pauses
+		all = append(in.pauses.names(), holds...)
+	}
 	if len(all) == 0 {
 		return
 	}

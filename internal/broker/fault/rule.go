@@ -34,6 +34,8 @@ type Rule struct {
 	When func(*Call) bool
 	// Internal rules belong to holds of a group: they aren't reported as never matched.
 	Internal bool
+	Optional bool   // never acting is not a failure
+	Scope    *Scope // nil: the whole cluster
 	Name     string // for messages: "On(Produce).Topic(orders).Fail(NOT_LEADER_OR_FOLLOWER)"
 	At       string // where the test began it, "orders_test.go:12"; "": unknown
 
@@ -58,10 +60,13 @@ type Action struct {
 	Drop      bool  // the connection is cut before it is handled
 	Reply     func(*Call) kmsg.Response
 	Observe   func(*Call)
+	Before    func(*Call)
+	Handle    func(*Call) (resp kmsg.Response, handled bool)
+	Rewrite   func(*Call) kmsg.Response
 }
 
 // ends reports whether the action ends a request, so that later rules don't see it.
-func (a *Action) ends() bool { return a.Drop || a.Reply != nil || a.Fail != nil }
+func (a *Action) ends() bool { return a.Drop || a.Reply != nil || a.Handle != nil || a.Fail != nil }
 
 // rules are replaced as a whole when one is added or removed, so that a request without rules costs one atomic read.
 type rules struct {
@@ -105,8 +110,12 @@ func (in *Injector) RemoveRule(r *Rule) {
 	defer in.rules.mu.Unlock()
 	r.mu.Lock()
 	wasLive := r.live.Swap(false)
-	if wasLive && !r.Internal && r.acted == 0 {
-		in.rules.idle = append(in.rules.idle, in.idleRule(r))
+	if wasLive && !r.Internal && !r.Optional && r.acted == 0 {
+		idle := &in.rules.idle
+		if r.Scope != nil {
+			idle = &r.Scope.idle
+		}
+		*idle = append(*idle, in.idleRule(r))
 	}
 	r.removed = true
 	r.mu.Unlock()
@@ -160,7 +169,10 @@ func (r *Rule) matches(in *Injector, call *Call, left kmsg.Request) bool {
 	if (r.Topic != "" || r.Partition >= 0) && !in.MatchesRequest(about, call, r) {
 		return false
 	}
-	if r.spent() {
+	if p, ok := call.Request.(*kmsg.ProduceRequest); ok && p.Acks == 0 && r.Action.Rewrite != nil {
+		return false
+	}
+	if r.spent() || r.Scope != nil && !in.inScope(r.Scope, call) {
 		return false
 	}
 	if r.When != nil && !in.userBool(r, call) {
@@ -174,6 +186,9 @@ func (r *Rule) matches(in *Injector, call *Call, left kmsg.Request) bool {
 	r.matched++
 	if r.matched <= r.After {
 		return false
+	}
+	if r.Action.Handle != nil {
+		return true // counted only if the hook responds
 	}
 	r.acted++
 	if r.Times == 0 && (r.Action.Fail != nil || r.Action.Drop || r.Action.LoseReply) && r.endless.add(call.Client) {
@@ -214,7 +229,7 @@ func (in *Injector) userBool(r *Rule, call *Call) (yes bool) {
 	if r.Internal { // a hold's own
 		return r.When(call)
 	}
-	in.Runner.RunCallback("When of "+r.Name, func() func() {
+	in.Runner.RunCallbackFor(in.reporter(r), "When of "+r.Name, func() func() {
 		answer := r.When(call)
 		return func() { yes = answer }
 	})

@@ -1,0 +1,98 @@
+package fakekafka
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/fakekafka/fakekafka/internal/broker/fault"
+)
+
+// Scope returns one test's view of a shared cluster, such as one from [New] in TestMain. The scope
+// has its own topic and group names (see [Cluster.Name]), fault rules, pauses and failures, so
+// parallel tests do not affect each other. The end of the test removes its rules, scripted members
+// and topics; Close on a scope does nothing. The clock and the brokers remain shared.
+//
+// The options [Topic] and [WaitLimit] are allowed. See docs/shared-clusters.md.
+func (k *Cluster) Scope(tb testing.TB, opts ...Option) *Cluster {
+	tb.Helper()
+	own, err := collect(opts)
+	if err != nil {
+		tb.Fatal(err)
+	}
+	if own.otherThan("Topics") != "" || own.connect != nil || len(own.ignored) > 0 {
+		tb.Fatal("fakekafka: Scope accepts only the options Topic and WaitLimit; pass the others to New or Start")
+	}
+	if err := k.b.CheckOpen(); err != nil {
+		tb.Fatalf("fakekafka: Scope: %v", err)
+	}
+	o := *k.o
+	o.broker.Topics = nil
+	for _, opt := range opts {
+		_ = opt(&o) // collect has accepted it
+	}
+	number := k.scopes.Add(1)
+	if k.IsReal() {
+		number = rand.Int64N(1e12) // other processes may use the cluster too
+	}
+	s := &Cluster{b: k.b, o: &o, tb: tb, mark: tb, moved: k.moved, prefix: fmt.Sprintf("%sscope%d-", k.prefix, number)}
+	if !k.IsReal() {
+		s.scope = &fault.Scope{Prefix: s.prefix, Report: func(text string, stack []byte) {
+			s.errorf("fakekafka: the test's own code: %s\n%s", text, stack)
+		}}
+		s.untieAtEnd()
+		s.untieBeforeDeadline()
+	}
+	tb.Cleanup(s.endScope)
+	for _, topic := range o.broker.Topics {
+		topic.Name = s.Name(topic.Name)
+		if err := s.b.CreateTopicNow(topic); err != nil {
+			tb.Fatalf("fakekafka: Scope: %v", err)
+		}
+	}
+	return s
+}
+
+func (k *Cluster) endScope() {
+	k.tb.Helper()
+	defer k.ended.Store(true)
+	if !k.IsReal() {
+		k.untied()
+		k.reportEnd(k.embedded().Faults.EndScope(k.scope))
+		for _, m := range k.members.all() {
+			done, cancel := m.answered()
+			_, _ = m.s.Leave(done, false) // it may have left already
+			cancel()
+		}
+	}
+	if k.b.CheckOpen() != nil {
+		return
+	}
+	if err := errors.Join(k.b.Err(), k.b.DeleteTopics(k.prefix)); err != nil {
+		k.errorf("fakekafka: ending the scope: %v", err)
+	}
+}
+
+// groupIDs returns the groups of this scope or cluster. On the loop.
+func (k *Cluster) groupIDs() []string {
+	return slices.DeleteFunc(k.embedded().Groups.IDs(), func(id string) bool { return !k.owns(id) })
+}
+
+// scopeIdle is Idle for a scope, which must not wait for the requests of other tests. The second
+// round covers records written with acks=0 just before the last commit.
+func (k *Cluster) scopeIdle(ctx context.Context) error {
+	for range 2 {
+		err := k.awaitDrained(ctx, "stable groups and a lag of 0", func() (bool, string) {
+			busy := k.busyGroups()
+			return len(busy) == 0, strings.Join(busy, "; ")
+		})
+		if err != nil {
+			return fmt.Errorf("fakekafka: %w%s", err, lines(k.inTheWay()))
+		}
+	}
+	return nil
+}

@@ -1,0 +1,74 @@
+package fault
+
+import (
+	"fmt"
+	"reflect"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
+)
+
+// reporter returns the function that fails the test that made the rule.
+func (in *Injector) reporter(rule *Rule) func(text string, stack []byte) {
+	if rule.Scope != nil {
+		return rule.Scope.Report
+	}
+	return in.Runner.ReportUser
+}
+
+// runHook runs a user's function and reports whether it returned. Only then may the caller read
+// what the function wrote.
+func (in *Injector) runHook(rule *Rule, kind string, fn func()) bool {
+	return in.Runner.RunCallbackFor(in.reporter(rule), kind+" of "+rule.Name, func() func() { fn(); return nil })
+}
+
+// usable reports whether a hook's response fits the request, and gives it the request's version.
+func (w *ruleRun) usable(rule *Rule, resp kmsg.Response) bool {
+	if reflect.TypeOf(resp) != reflect.TypeOf(w.r.Body.ResponseKind()) || reflect.ValueOf(resp).IsNil() {
+		w.in.reporter(rule)(fmt.Sprintf("%s gave a response of type %T; it must be a non-nil %T", rule.Name, resp, w.r.Body.ResponseKind()), nil)
+		return false
+	}
+	resp.SetVersion(w.call.Version)
+	return true
+}
+
+// respond ends the request with a response of the test's own.
+func (w *ruleRun) respond(resp protocol.Response) {
+	w.fn = func(*transport.Request) (protocol.Response, error) { return resp, nil }
+	w.serving, w.left, w.partial = false, nil, nil
+}
+
+// offer lets a Handle hook respond to the request or pass it on.
+func (w *ruleRun) offer(rule *Rule) {
+	var resp kmsg.Response
+	var handled bool
+	call := w.call.snapshot(nil)
+	if w.in.runHook(rule, "Handle", func() { resp, handled = rule.Action.Handle(call) }) && handled && w.usable(rule, resp) && rule.countHandled() {
+		w.in.noteRule(rule, w.r, "handled by the test")
+		w.respond(resp)
+	}
+}
+
+// countHandled returns false if concurrent requests used up the rule while its hook ran.
+func (r *Rule) countHandled() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.Times > 0 && r.acted >= r.Times {
+		return false
+	}
+	r.acted++
+	return true
+}
+
+// rewrite returns the response as a Rewrite hook leaves it, or the original if the hook fails.
+func (w *ruleRun) rewrite(rule *Rule, original protocol.Response) protocol.Response {
+	var resp kmsg.Response
+	call := w.call.snapshot(original)
+	if call.Response == nil || !w.in.runHook(rule, "Rewrite", func() { resp = rule.Action.Rewrite(call) }) || !w.usable(rule, resp) {
+		return original
+	}
+	w.in.noteRule(rule, w.r, "response rewritten by the test")
+	return resp
+}
