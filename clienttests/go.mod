@@ -19,7 +19,10 @@ require (
 require (
 	github.com/golang/snappy v0.0.4 // indirect
 	github.com/tidwall/btree v1.7.0 // indirect
+	github.com/xdg-go/scram v1.4.1 // indirect
+	github.com/xdg-go/stringprep v1.0.5 // indirect
 	golang.org/x/sync v0.23.0 // indirect
+	golang.org/x/text v0.42.0 // indirect
 )
 
 require (

@@ -27,7 +27,7 @@ func InMemoryNetwork() Option {
 // makes no difference with [InMemoryNetwork].
 func (k *Cluster) DialContext(ctx context.Context, network, addr string) (net.Conn, error) {
 	if k.o.memory != nil {
-		nc, err := k.o.memory.DialContext(ctx, addr)
+		nc, err := k.o.memory.DialContext(ctx, k.embedded().Servers.BoundAddr(addr))
 		if err != nil && !slices.Contains(k.Addrs(), addr) {
 			err = fmt.Errorf("%w: on this network in memory there are only the brokers at %q", err, k.Addrs())
 		}

@@ -73,7 +73,7 @@ func TestOptionsOutOfRange(t *testing.T) {
 		"Kafka has no API of this name":               fakekafka.Ignore("Nonsense"),
 		`Ignore("Fetch"): it is served here`:          fakekafka.Ignore("Fetch"),
 		`did you mean cleanup.policy?`:                fakekafka.Topic("t", 1, fakekafka.With("cleanup.polcy", "compact")),
-		`Advertise("host:9092"): give a host name or`: fakekafka.Advertise("host:9092"),
+		`Advertise("host:port"): give a host name or`: fakekafka.Advertise("host:port"),
 	} {
 		_, err := fakekafka.New(opt)
 		require.ErrorContains(t, err, says)

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"net"
 	"strings"
 	"time"
 
@@ -12,6 +11,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/backend"
 	"github.com/fakekafka/fakekafka/internal/broker"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
+	"github.com/fakekafka/fakekafka/internal/listener"
 	"github.com/fakekafka/fakekafka/internal/memnet"
 )
 
@@ -51,7 +51,7 @@ func collect(opts []Option) (*options, error) {
 		if o.broker.Listen != "" {
 			return nil, fmt.Errorf("fakekafka: Listen(%q) and InMemoryNetwork: in memory there is nothing to listen on; leave one of them out", o.broker.Listen)
 		}
-		o.broker.Listen = nowhere
+		o.broker.Listen, o.broker.ListenAll = nowhere, true
 	}
 	o.defaultFetchWait()
 	return o, nil
@@ -127,7 +127,7 @@ func Topic(name string, partitions int, configs ...TopicConfig) Option {
 	}
 }
 
-// Brokers sets the number of brokers. Default 1. Their node ids are 1 to n.
+// Brokers sets the number of brokers. Default 1. Their node IDs are consecutive from node.id (default 1).
 func Brokers(n int) Option {
 	return func(o *options) error {
 		if n < 1 || n > 1000 {
@@ -176,17 +176,15 @@ func Listen(addr string) Option {
 	}
 }
 
-// Advertise sets the host that clients are told to connect to. Default: the one that the brokers listen on; where that is all addresses (Listen("0.0.0.0:9092")), each
-// client is told the address by which it came.
-func Advertise(host string) Option {
+// Advertise sets the HOST or HOST:PORT that clients of the first listener are told to connect to.
+// Further brokers advertise the following ports. Default: the bound address. If that is every
+// address, as with Listen("0.0.0.0:9092"), each client is told the one by which it connected.
+func Advertise(addr string) Option {
 	return func(o *options) error {
-		if host == "" {
-			return errors.New(`Advertise(""): give a host name or an address`)
+		if _, err := listener.ParseAdvertised(addr); err != nil {
+			return fmt.Errorf("Advertise(%q): %w", addr, err)
 		}
-		if strings.ContainsAny(host, " /[]") || strings.Contains(host, ":") && net.ParseIP(host) == nil {
-			return fmt.Errorf("Advertise(%q): give a host name or an address alone; ports are the listeners' own", host)
-		}
-		o.broker.Advertise = host
+		o.broker.Advertise = addr
 		return nil
 	}
 }

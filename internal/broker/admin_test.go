@@ -258,7 +258,7 @@ func TestListenersStandInTheStartUpFile(t *testing.T) {
 			r := kmsg.NewDescribeConfigsRequestResource()
 			r.ResourceType, r.ResourceName, r.ConfigNames = kmsg.ConfigResourceTypeBroker, "2", []string{"listeners", "advertised.listeners"}
 			req.Resources = append(req.Resources, r)
-			_, port, err := net.SplitHostPort(c.Servers.Addrs()[1])
+			_, port, err := net.SplitHostPort(c.Servers.Listeners()[0].BoundAddrs()[1])
 			require.NoError(t, err)
 			cl := dialNode(t, c, 2)
 			configs := cl.ask(req).(*kmsg.DescribeConfigsResponse).Resources[0].Configs
@@ -270,7 +270,7 @@ func TestListenersStandInTheStartUpFile(t *testing.T) {
 			case "advertised":
 				want["advertised.listeners"] = "PLAINTEXT://localhost:" + port
 			case "as configured":
-				want["advertised.listeners"] = "PLAINTEXT://elsewhere:1"
+				want["advertised.listeners"] = "PLAINTEXT://elsewhere:2" // the second broker has the next port
 			}
 			for _, got := range configs {
 				require.Equal(t, want[got.Name], *got.Value, got.Name)

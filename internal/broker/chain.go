@@ -18,6 +18,7 @@ import (
 func (c *Cluster) requestChain() transport.FrameHandler {
 	handle := transport.Chain([]transport.Stage{
 		c.logRequest,
+		c.Servers.CheckRelease,
 		c.Quotas.Enforce,
 		c.Security.Authenticate,
 		c.Faults.Inject,
@@ -25,10 +26,14 @@ func (c *Cluster) requestChain() transport.FrameHandler {
 		c.Security.Authorize,
 	}, c.dispatch)
 	return func(cn *transport.Conn, frame []byte) error {
+		if cn.SASL != nil && cn.SASL.Raw() {
+			return c.Security.AuthenticateRaw(cn, frame)
+		}
 		r, err := cn.Decode(frame)
 		if err != nil {
 			return err
 		}
+		r.Principal = cn.Principal()
 		resp, err := handle(r)
 		return cn.Respond(r, resp, err)
 	}

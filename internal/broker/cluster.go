@@ -73,12 +73,18 @@ func build(o Options) (*Cluster, error) {
 	if err != nil {
 		return nil, err
 	}
+	realm, err := c.newRealm()
+	if err != nil {
+		return nil, err
+	}
+	o.warnUnused(realm)
 	e := eventloop.NewEnv(eventloop.Options{Logger: o.Logger, ManualClock: o.ManualClock, OnUserError: o.User, OnBug: o.Bug})
 	c.Env = e
 	c.Journal = journal.New(e, o.MaxMemory)
 	c.Meta = metadata.NewStore(e, c.Journal, metadata.Options{Config: configs, Brokers: brokers, Seed: o.Seed, MaxMemory: o.MaxMemory})
-	c.Servers = transport.NewServers(e, c.Meta, c.Journal, transport.Options{Network: o.Network, Listen: o.Listen, Advertise: o.Advertise, MaxDecodingBytes: o.maxDecodingBytes})
-	c.Security = security.New(e)
+	c.Meta.ClusterID = cmp.Or(o.ClusterID, c.Meta.ClusterID)
+	c.Servers = transport.NewServers(e, c.Meta, c.Journal, transport.Options{Network: o.Network, Realm: realm, Release: o.Release, MaxDecodingBytes: o.maxDecodingBytes})
+	c.Security = security.New(e, c.Servers)
 	c.Quotas = quota.New(e, c.Meta)
 	c.Groups, c.Txns = coordinator.New(
 		coordinator.Deps{Env: e, Meta: c.Meta, Journal: c.Journal, Fetches: &c.Servers.Fetches},
@@ -90,7 +96,7 @@ func build(o Options) (*Cluster, error) {
 	})
 	c.Admin = admin.New(admin.Deps{
 		Env: e, Meta: c.Meta, Journal: c.Journal, Quotas: c.Quotas,
-		Served: Served, OnMetadata: c.Groups.MetadataRequested,
+		Release: o.Release, Served: Served, OnMetadata: c.Groups.MetadataRequested,
 	})
 	c.Scripts = scripted.NewDriver(scripted.Deps{Env: e, Meta: c.Meta, Journal: c.Journal, Groups: c.Groups, Served: Served})
 	c.Faults = fault.New(fault.Deps{
@@ -106,12 +112,12 @@ func build(o Options) (*Cluster, error) {
 	return c, nil
 }
 
-// listenersOf returns a broker's bound and advertised addresses, or "" if it is not listening.
+// listenersOf returns a broker's listener settings, or "" before its ports are known.
 func (c *Cluster) listenersOf(id int32) (bound, advertised string) {
 	if c.Servers == nil {
 		return "", ""
 	}
-	return c.Servers.Listeners(id)
+	return c.Servers.ListenerConfigs(id)
 }
 
 // Close closes all connections and waits for the cluster's goroutines. It may be called more than

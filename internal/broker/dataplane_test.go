@@ -46,7 +46,7 @@ func dialRaw(tb testing.TB, c *Cluster) *rawClient {
 
 func dialNode(tb testing.TB, c *Cluster, id int32) *rawClient {
 	tb.Helper()
-	nc, err := net.Dial("tcp", c.Servers.Addrs()[id-1])
+	nc, err := net.Dial("tcp", c.Servers.Listeners()[0].BoundAddrs()[id-1])
 	require.NoError(tb, err)
 	tb.Cleanup(func() { nc.Close() })
 	return &rawClient{tb: tb, node: id, nc: nc}

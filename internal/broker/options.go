@@ -9,9 +9,12 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/assignors"
+	"github.com/fakekafka/fakekafka/internal/authn"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/config"
+	"github.com/fakekafka/fakekafka/internal/listener"
+	"github.com/fakekafka/fakekafka/internal/release"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
@@ -24,7 +27,12 @@ type Options struct {
 	Config    map[string]string // broker settings by Kafka's names
 	MaxMemory int64             // bytes of batches that all logs may hold together; 0: no bound
 	Listen    string            // default 127.0.0.1:0; with a port and several brokers they listen on consecutive ports
-	Advertise string            // host told to clients; default: the listener's
+	Advertise string            // HOST or HOST:PORT of the first listener for clients; default: the bound address
+	ListenAll bool              // Listen applies to every listener, not only the first
+	Listeners []listener.Spec
+	Security  authn.Options
+	ClusterID string           // default: drawn from Seed
+	Release   *release.Release // nil: the newest
 	// KafkaTimings takes back what fakekafka does faster than Kafka.
 	KafkaTimings bool
 	Logger       *slog.Logger // default: discards
@@ -46,6 +54,8 @@ type Options struct {
 	// Bug is told of a defect of fakekafka itself, such as a panic in a handler. Called from any goroutine.
 	Bug func(text string)
 
+	firstID int32 // set by complete
+
 	// Tests of this package override these.
 	maxDecodingBytes int
 	handlers         *handlerTable
@@ -55,7 +65,7 @@ type Options struct {
 func (o *Options) brokers() []*metadata.Broker {
 	all := make([]*metadata.Broker, o.Brokers)
 	for i := range all {
-		all[i] = &metadata.Broker{ID: int32(i + 1), Alive: true}
+		all[i] = &metadata.Broker{ID: o.firstID + int32(i), Alive: true}
 		if len(o.Racks) > 0 {
 			all[i].Rack = o.Racks[i]
 		}
@@ -63,25 +73,34 @@ func (o *Options) brokers() []*metadata.Broker {
 	return all
 }
 
-// configs validates the broker configs and warns about those that have no effect.
+// configs validates the broker configs.
 func (o *Options) configs(brokers []*metadata.Broker, listeners func(int32) (string, string)) (*config.Cluster, error) {
 	perBroker := make(map[int32]map[string]string, len(brokers))
 	for _, b := range brokers {
-		perBroker[b.ID] = nil
+		own := map[string]string{}
 		if len(o.Racks) > 0 {
-			perBroker[b.ID] = map[string]string{"broker.rack": b.Rack}
+			own["broker.rack"] = b.Rack
 		}
+		for _, name := range []string{"node.id", "broker.id"} {
+			if _, set := o.Config[name]; set {
+				own[name] = strconv.Itoa(int(b.ID))
+			}
+		}
+		perBroker[b.ID] = own
 	}
-	configs, err := config.New(config.Start{Static: o.Config, PerBroker: perBroker, Listeners: listeners, Defaults: defaults(o)})
-	if err != nil || o.Logger == nil {
-		return configs, err
+	return config.New(config.Start{Static: o.Config, PerBroker: perBroker, Listeners: listeners, Defaults: defaults(o)})
+}
+
+// warnUnused logs the configs that have no effect.
+func (o *Options) warnUnused(realm *authn.Realm) {
+	if o.Logger == nil {
+		return
 	}
 	for _, name := range sorted.Keys(o.Config) {
-		if noEffect, _ := config.Check(name, o.Config[name]); noEffect { // config.New has reported errors
-			o.Logger.Warn("this setting is Kafka's, but changes nothing here", "config", name, "value", o.Config[name])
+		if noEffect, _ := config.Check(name, o.Config[name]); noEffect || realm.Unused(name) { // config.New has reported errors
+			o.Logger.Warn("this setting is Kafka's, but changes nothing here", "config", name, "value", config.Redact(name, o.Config[name]))
 		}
 	}
-	return configs, nil
 }
 
 // complete fills in the defaults, or says what is wrong with the options.
@@ -95,15 +114,9 @@ func (o *Options) complete() error {
 	if len(o.Racks) > 0 && len(o.Racks) != o.Brokers {
 		return fmt.Errorf("racks: %d given for %d brokers; give one for each, the i-th for node i", len(o.Racks), o.Brokers)
 	}
-	if o.Listen == "" {
-		o.Listen = "127.0.0.1:0"
-	}
-	_, port, err := transport.SplitAddr(o.Listen)
-	if err != nil {
-		return fmt.Errorf("listen: %q is not HOST:PORT: %w", o.Listen, err)
-	}
-	if port > 0 && int(port)+o.Brokers-1 > 65535 {
-		return fmt.Errorf("listen: %d brokers from port %d on need ports up to %d", o.Brokers, port, int(port)+o.Brokers-1)
+	var err error
+	if o.firstID, err = o.firstNodeID(); err != nil {
+		return err
 	}
 	if o.Network == nil {
 		o.Network = transport.TCP{}

@@ -65,7 +65,7 @@ func TestMutationQuota(t *testing.T) {
 	t.Parallel()
 	c := startCluster(t, Options{})
 	other := dialRaw(t, c)
-	other.setQuota(quota.EntityUser, quota.Anonymous, "controller_mutation_rate", 1) // 11 tokens to begin with
+	other.setQuota(quota.EntityUser, "ANONYMOUS", "controller_mutation_rate", 1) // 11 tokens to begin with
 	ask := func(version int16, name string, partitions int32) (wire.Code, int32) {
 		req := createRequest(newTopic(name, partitions, 1))
 		req.Version = version

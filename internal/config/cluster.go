@@ -35,9 +35,8 @@ type Start struct {
 	Static map[string]string
 	// PerBroker has settings of one broker, by node id, such as broker.rack. Every broker has an entry.
 	PerBroker map[int32]map[string]string
-	// Listeners tells where a broker listens and where clients are told to connect
-	// to, as HOST:PORT; "" before it listens. They stand in its start-up file
-	// unless the settings above have others. Nil: nothing does.
+	// Listeners returns a broker's settings listeners and advertised.listeners with its actual
+	// ports, or "" before it listens. They replace the static ones. It may be nil.
 	Listeners func(id int32) (listens, advertised string)
 	// Defaults replace Kafka's defaults where nothing is set. They show as
 	// defaults (source 5), not as static settings. Nil: Kafka's own.
@@ -142,8 +141,8 @@ func (c *Cluster) static(id int32) map[string]string {
 		own[name] = strconv.Itoa(int(id))
 	}
 	listeners := c.listeners(id)
-	maps.Copy(own, listeners)
 	maps.Copy(own, c.given.Static)
+	maps.Copy(own, listeners)
 	maps.Copy(own, c.given.PerBroker[id])
 	if listeners == nil && c.given.Listeners != nil {
 		return own // it doesn't listen yet
@@ -165,7 +164,7 @@ func (c *Cluster) listeners(id int32) map[string]string {
 	if listens == "" {
 		return nil
 	}
-	return map[string]string{"listeners": "PLAINTEXT://" + listens, "advertised.listeners": "PLAINTEXT://" + advertised}
+	return map[string]string{"listeners": listens, "advertised.listeners": advertised}
 }
 
 // changed forgets what was derived from the settings.
@@ -184,7 +183,7 @@ func Check(name, val string) (noEffect bool, err error) {
 	if _, err := d.parse(val); err != nil {
 		return false, fmt.Errorf("config %s=%s: %w", name, val, err)
 	}
-	return !HasEffect(name), nil
+	return !HasEffect(name) && !affectsListeners(name), nil
 }
 
 // clientSettings are settings of clients that are easily taken for the broker's, and what the broker has instead; "" for nothing.

@@ -44,7 +44,8 @@ const maxTopics = 3
 func (c Cluster) Obstacles() []string {
 	var open []string
 	c.Broker.Loop.Inspect(func() { open = c.Broker.Txns.OpenTransactions() })
-	return slices.Concat(textfmt.Few(c.Broker.Faults.RulesThatActed(), "faults"), textfmt.Few(open, "transactions"), textfmt.Few(c.Broker.Meta.Misspelled(), "topics"))
+	rejected := textfmt.Few(c.Broker.Servers.Realm.Rejections.List(), "rejected connections")
+	return slices.Concat(rejected, textfmt.Few(c.Broker.Faults.RulesThatActed(), "faults"), textfmt.Few(open, "transactions"), textfmt.Few(c.Broker.Meta.Misspelled(), "topics"))
 }
 
 // UnknownTopics lists the clients that requested topics that do not exist, other than those in skip.

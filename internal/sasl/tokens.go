@@ -18,10 +18,8 @@ type Token struct {
 	Issued, Expires, Last int64 // Last is the latest expiry that a renewal can set
 }
 
-// Involves reports whether a principal owns, requested or may renew the token.
-func (t Token) Involves(principal string) bool {
-	return principal == t.Owner || principal == t.Requester || slices.Contains(t.Renewers, principal)
-}
+// Principals returns the owner, the requester and the renewers.
+func (t Token) Principals() []string { return append([]string{t.Owner, t.Requester}, t.Renewers...) }
 
 type tokenEntry struct {
 	Token

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"sync/atomic"
 )
 
 const (
@@ -23,14 +24,19 @@ const (
 // have shown to be honest.
 type FrameReader struct {
 	r     *bufio.Reader
-	limit int32
+	limit atomic.Int32
 	trust int // bytes allocated for a frame before any of it came
 }
 
 // NewFrameReader reads frames of at most limit bytes (socket.request.max.bytes) from r.
 func NewFrameReader(r io.Reader, limit int32) *FrameReader {
-	return &FrameReader{r: bufio.NewReaderSize(r, readAhead), limit: limit, trust: firstStep}
+	f := &FrameReader{r: bufio.NewReaderSize(r, readAhead), trust: firstStep}
+	f.SetLimit(limit)
+	return f
 }
+
+// SetLimit changes the largest frame size. It may be called while Next waits for a frame.
+func (f *FrameReader) SetLimit(limit int32) { f.limit.Store(limit) }
 
 // Next returns the next frame without its size. The slice is the caller's. At
 // the end between two frames the error is io.EOF, within one io.ErrUnexpectedEOF;
@@ -44,8 +50,8 @@ func (f *FrameReader) Next() ([]byte, error) {
 		return nil, err
 	}
 	announced := int32(binary.BigEndian.Uint32(head))
-	if announced <= 0 || announced > f.limit {
-		return nil, &FrameError{announced, f.limit}
+	if limit := f.limit.Load(); announced <= 0 || announced > limit {
+		return nil, &FrameError{announced, limit}
 	}
 	if _, err := f.r.Discard(4); err != nil {
 		return nil, err

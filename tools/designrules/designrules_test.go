@@ -54,14 +54,14 @@ var exceptions = map[string]string{}
 // what a package may import and doesn't fails the test as well.
 var mayImport = map[string][]string{
 	"cmd":               {"fakekafka"},
-	"fakekafka":         {"assignors", "fetchsession", "groups", "internal/backend", "internal/broker", "internal/diagnose", "internal/display", "internal/jsonl", "internal/ledger", "internal/match", "internal/memnet", "internal/textfmt", "internal/timeline", "internal/wire", "partitionlog"},
+	"fakekafka":         {"assignors", "fetchsession", "groups", "internal/authn", "internal/backend", "internal/broker", "internal/certs", "internal/diagnose", "internal/display", "internal/jsonl", "internal/ledger", "internal/listener", "internal/match", "internal/memnet", "internal/release", "internal/textfmt", "internal/timeline", "internal/wire", "partitionlog"},
 	"internal/backend":  {"groups", "internal/broker", "internal/match", "internal/wire", "partitionlog"},
 	"internal/diagnose": {"groups", "internal/broker", "internal/display", "internal/textfmt", "internal/timeline", "internal/wire"},
 	"internal/timeline": {"groups", "internal/broker", "internal/display", "internal/textfmt"},
 	"internal/textfmt":  {},
 	"internal/jsonl":    {"partitionlog"},
 	"internal/match":    {"internal/textfmt", "partitionlog"},
-	"internal/broker":   {"assignors", "groups", "internal/config", "internal/display", "internal/sorted", "internal/wire"},
+	"internal/broker":   {"assignors", "groups", "internal/authn", "internal/config", "internal/display", "internal/listener", "internal/release", "internal/sasl", "internal/sorted", "internal/wire"},
 	"internal/sorted":   {},
 	"internal/display":  {"groups", "internal/config"},
 	"internal/config":   {"internal/wire", "internal/javatext"}, // an unknown setting has an error code; operations in the order of a map
@@ -86,12 +86,12 @@ var mayImport = map[string][]string{
 	"internal/broker/protocol":    {"groups", "internal/sorted", "internal/wire"},
 	"internal/broker/journal":     {"groups", "internal/broker/eventloop", "internal/broker/protocol", "internal/display", "internal/wire"},
 	"internal/broker/metadata":    {"assignors", "groups", "internal/broker/eventloop", "internal/broker/journal", "internal/broker/protocol", "internal/config", "internal/display", "internal/ledger", "internal/sorted", "internal/wire", "partitionlog"},
-	"internal/broker/transport":   {"internal/broker/eventloop", "internal/broker/journal", "internal/broker/metadata", "internal/broker/protocol", "internal/memnet", "internal/wire"},
-	"internal/broker/security":    {"internal/broker/eventloop", "internal/broker/protocol", "internal/broker/transport", "internal/sorted", "internal/wire"},
+	"internal/broker/transport":   {"internal/authn", "internal/broker/eventloop", "internal/broker/journal", "internal/broker/metadata", "internal/broker/protocol", "internal/listener", "internal/memnet", "internal/release", "internal/sasl", "internal/wire"},
+	"internal/broker/security":    {"internal/authn", "internal/broker/eventloop", "internal/broker/protocol", "internal/broker/transport", "internal/listener", "internal/sasl", "internal/wire"},
 	"internal/broker/quota":       {"internal/broker/eventloop", "internal/broker/metadata", "internal/broker/protocol", "internal/broker/transport", "internal/sorted", "internal/wire"},
 	"internal/broker/coordinator": {"assignors", "groups", "internal/broker/eventloop", "internal/broker/journal", "internal/broker/metadata", "internal/broker/protocol", "internal/broker/transport", "internal/display", "internal/javatext", "internal/ledger", "internal/sorted", "internal/wire", "partitionlog", "transactions"},
 	"internal/broker/dataplane":   {"fetchsession", "groups", "internal/broker/eventloop", "internal/broker/journal", "internal/broker/metadata", "internal/broker/protocol", "internal/broker/transport", "internal/ledger", "internal/wire", "partitionlog", "transactions"},
-	"internal/broker/admin":       {"internal/broker/eventloop", "internal/broker/journal", "internal/broker/metadata", "internal/broker/protocol", "internal/broker/quota", "internal/broker/transport", "internal/config", "internal/wire"},
+	"internal/broker/admin":       {"internal/broker/eventloop", "internal/broker/journal", "internal/broker/metadata", "internal/broker/protocol", "internal/broker/quota", "internal/broker/transport", "internal/config", "internal/release", "internal/wire"},
 	"internal/broker/fault":       {"groups", "internal/broker/eventloop", "internal/broker/journal", "internal/broker/metadata", "internal/broker/protocol", "internal/broker/transport", "internal/display", "internal/wire"},
 	"internal/broker/scripted":    {"assignors", "groups", "internal/broker/coordinator", "internal/broker/eventloop", "internal/broker/journal", "internal/broker/metadata", "internal/broker/protocol", "internal/broker/transport", "internal/sorted", "internal/wire"},
 }

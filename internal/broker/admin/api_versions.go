@@ -38,7 +38,7 @@ func (h *Handler) apiVersions(r *transport.Request) (protocol.Response, error) {
 	}
 	resp.ApiKeys = make([]kmsg.ApiVersionsResponseApiKey, 0, protocol.MaxKey)
 	for k := range wire.Key(protocol.MaxKey) {
-		min, max, ok := wire.Advertised(k)
+		min, max, ok := h.Release.Advertised(k)
 		if !ok || !h.Served(k) {
 			continue
 		}
@@ -58,12 +58,15 @@ func (h *Handler) features(r *transport.Request, resp *kmsg.ApiVersionsResponse)
 	resp.SupportedFeatures = make([]kmsg.ApiVersionsResponseSupportedFeature, 0, len(features))
 	resp.FinalizedFeatures = make([]kmsg.ApiVersionsResponseFinalizedFeature, 0, len(features))
 	for _, f := range features {
+		if f.Max = h.Release.MaxLevel(f); f.Max == 0 {
+			continue
+		}
 		if r.Version >= 4 || f.Min > 0 { // v3 clients choke on a minimum of 0 (KAFKA-17011)
 			s := kmsg.NewApiVersionsResponseSupportedFeature()
 			s.Name, s.MinVersion, s.MaxVersion = f.Name, f.Min, f.Max
 			resp.SupportedFeatures = append(resp.SupportedFeatures, s)
 		}
-		if level := h.Meta.Finalized(f); level > 0 {
+		if level := min(h.Meta.Finalized(f), f.Max); level > 0 {
 			s := kmsg.NewApiVersionsResponseFinalizedFeature()
 			s.Name, s.MinVersionLevel, s.MaxVersionLevel = f.Name, level, level
 			resp.FinalizedFeatures = append(resp.FinalizedFeatures, s)

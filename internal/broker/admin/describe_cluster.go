@@ -29,7 +29,8 @@ func (h *Handler) describeCluster(r *transport.Request) (protocol.Response, erro
 			continue
 		}
 		b := kmsg.NewDescribeClusterResponseBroker()
-		b.NodeID, b.Host, b.Port, b.Rack, b.IsFenced = n.ID, r.BrokerHost(n), n.Port, rackPtr(n.Rack), !n.Alive
+		host, port := r.BrokerAddr(n)
+		b.NodeID, b.Host, b.Port, b.Rack, b.IsFenced = n.ID, host, port, rackPtr(n.Rack), !n.Alive
 		resp.Brokers = append(resp.Brokers, b)
 	}
 	resp.ClusterAuthorizedOperations = protocol.NoOperations

@@ -6,6 +6,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/quota"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
+	"github.com/fakekafka/fakekafka/internal/release"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -15,6 +16,7 @@ type Deps struct {
 	Meta    *metadata.Store
 	Journal *journal.Journal
 	Quotas  *quota.Manager
+	Release *release.Release // nil for the newest
 
 	// Served reports whether ApiVersions should advertise an API.
 	Served func(wire.Key) bool

@@ -118,7 +118,8 @@ func (h *Handler) describeBrokers(r *transport.Request, m *metadata.Snapshot, re
 			continue
 		}
 		b := kmsg.NewMetadataResponseBroker()
-		b.NodeID, b.Host, b.Port, b.Rack = n.ID, r.BrokerHost(n), n.Port, rackPtr(n.Rack)
+		host, port := r.BrokerAddr(n)
+		b.NodeID, b.Host, b.Port, b.Rack = n.ID, host, port, rackPtr(n.Rack)
 		resp.Brokers = append(resp.Brokers, b)
 	}
 	resp.ControllerID = h.Meta.Controller(m)

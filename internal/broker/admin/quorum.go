@@ -43,7 +43,8 @@ func (h *Handler) describeQuorum(r *transport.Request) (protocol.Response, error
 	node := kmsg.NewDescribeQuorumResponseNode()
 	node.NodeID = m.Brokers[0].ID
 	l := kmsg.NewDescribeQuorumResponseNodeListener()
-	l.Name, l.Host, l.Port = ControllerListener, r.BrokerHost(m.Brokers[0]), uint16(m.Brokers[0].Port)
+	host, port := r.BrokerAddr(m.Brokers[0])
+	l.Name, l.Host, l.Port = ControllerListener, host, uint16(port)
 	node.Listeners = append(node.Listeners, l)
 	resp.Nodes = append(resp.Nodes, node)
 	return resp, nil

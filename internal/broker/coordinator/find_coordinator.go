@@ -104,7 +104,8 @@ func (co *Groups) leaderOf(r *transport.Request, topicName, key string) (locatio
 	if n == nil || !n.Alive {
 		return notFound(wire.CoordinatorNotAvailable, "The coordinator is not available."), nil
 	}
-	return location{node: n.ID, host: r.BrokerHost(n), port: n.Port}, nil
+	host, port := r.BrokerAddr(n)
+	return location{node: n.ID, host: host, port: port}, nil
 }
 
 // shareKey reports whether a key has the form group:topicId:partition. The group may have colons of its own.

@@ -468,7 +468,8 @@ func (f *fetchOp) end(session int32) protocol.Response {
 			}
 		}
 		for _, n := range nodes {
-			f.response.NodeEndpoints = append(f.response.NodeEndpoints, wire.FetchNode{NodeID: n.ID, Host: f.r.BrokerHost(n), Port: n.Port, Rack: n.Rack})
+			host, port := f.r.BrokerAddr(n)
+			f.response.NodeEndpoints = append(f.response.NodeEndpoints, wire.FetchNode{NodeID: n.ID, Host: host, Port: port, Rack: n.Rack})
 		}
 	}
 	return &f.response

@@ -319,7 +319,8 @@ func (p *produceOp) response() protocol.Response {
 	}
 	for _, n := range nodes {
 		b := kmsg.NewProduceResponseBroker()
-		b.NodeID, b.Host, b.Port = n.ID, p.r.BrokerHost(n), n.Port
+		host, port := p.r.BrokerAddr(n)
+		b.NodeID, b.Host, b.Port = n.ID, host, port
 		if n.Rack != "" {
 			b.Rack = &n.Rack
 		}

@@ -37,13 +37,11 @@ type Topic struct {
 
 // Broker is what clients may know of a broker.
 type Broker struct {
-	ID   int32
-	Host string
-	// Everywhere: it listens on all addresses and no host was advertised, so that each client is told the one by which it came: see request.BrokerHost.
-	Everywhere bool
-	Port       int32
-	Rack       string // "": none
-	Alive      bool
+	ID    int32
+	Host  string // of the first listener; responses use Request.BrokerAddr
+	Port  int32
+	Rack  string // "": none
+	Alive bool
 }
 
 // PartitionState is who leads a partition and who follows; immutable.

@@ -45,7 +45,7 @@ func (qm *Manager) Mutations(r *transport.Request, strictFrom int16) *Mutations 
 	if t == nil {
 		return &Mutations{}
 	}
-	limit, key, ok := t.limit(0, "controller_mutation_rate", Anonymous, r.SentClientID)
+	limit, key, ok := t.limit(0, "controller_mutation_rate", r.User(), r.SentClientID)
 	if !ok {
 		return &Mutations{}
 	}

@@ -42,9 +42,6 @@ const maxRates = 10_000
 // expires after as long.
 const silentBucket = time.Hour
 
-// Anonymous is the user of every connection without authentication.
-const Anonymous = "ANONYMOUS"
-
 // limit finds the most specific quota that counts for a client, and whom it is counted for.
 func (t quotaTable) limit(node int32, quota, user, client string) (value float64, key rateKey, ok bool) {
 	named := func(kind, name string) quotaPart { return quotaPart{kind, &name} }
@@ -150,7 +147,7 @@ func (qm *Manager) countBytes(r *transport.Request, quota string, n int) time.Du
 	if t == nil {
 		return 0
 	}
-	limit, key, ok := t.limit(r.NodeID, quota, Anonymous, r.SentClientID)
+	limit, key, ok := t.limit(r.NodeID, quota, r.User(), r.SentClientID)
 	if !ok {
 		return 0
 	}
@@ -240,7 +237,7 @@ func (qm *Manager) clampFetch(r *transport.Request) {
 	if !ok || t == nil {
 		return
 	}
-	if limit, _, ok := t.limit(r.NodeID, "consumer_byte_rate", Anonymous, r.SentClientID); ok {
+	if limit, _, ok := t.limit(r.NodeID, "consumer_byte_rate", r.User(), r.SentClientID); ok {
 		v := qm.Meta.Values(r.NodeID)
 		most := limit * float64(v.Int("quota.window.num")-1) * v.Duration("quota.window.size.seconds").Seconds()
 		if math.IsNaN(most) {

@@ -1,6 +1,7 @@
 package security
 
 import (
+	"github.com/fakekafka/fakekafka/internal/authn"
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
@@ -10,17 +11,16 @@ import (
 // Manager holds a cluster's credentials.
 type Manager struct {
 	eventloop.Env
-	scram scramCredentials // owned by the control loop
+	Realm   *authn.Realm // changed only on the control loop
+	scram   scramCredentials
+	servers *transport.Servers
 }
 
-// New returns a manager without credentials.
-func New(e eventloop.Env) *Manager { return &Manager{Env: e, scram: scramCredentials{}} }
-
-// Authenticate is the stage that sets the request's principal. All listeners are plaintext, so
-// every client is anonymous.
-func (sm *Manager) Authenticate(r *transport.Request, next transport.Handler) (protocol.Response, error) {
-	r.Principal = transport.Anonymous
-	return next(r)
+// New returns the manager of the servers' realm.
+func New(e eventloop.Env, servers *transport.Servers) *Manager {
+	sm := &Manager{Env: e, Realm: servers.Realm, scram: scramCredentials{&servers.Realm.Users}, servers: servers}
+	sm.scheduleTokenRemoval()
+	return sm
 }
 
 // Authorize is the stage that checks the principal's access. Without an authorizer, Kafka allows
@@ -36,10 +36,10 @@ var Routes = transport.Routes[*Manager]{
 	wire.CreateACLs:                   (*Manager).withoutAuthorizer,
 	wire.DeleteACLs:                   (*Manager).withoutAuthorizer,
 	wire.SASLAuthenticate:             (*Manager).saslAuthenticate,
-	wire.CreateDelegationToken:        (*Manager).tokenWithoutAuthentication,
-	wire.RenewDelegationToken:         (*Manager).tokenWithoutAuthentication,
-	wire.ExpireDelegationToken:        (*Manager).tokenWithoutAuthentication,
-	wire.DescribeDelegationToken:      (*Manager).tokenWithoutAuthentication,
+	wire.CreateDelegationToken:        (*Manager).createToken,
+	wire.RenewDelegationToken:         (*Manager).renewToken,
+	wire.ExpireDelegationToken:        (*Manager).expireToken,
+	wire.DescribeDelegationToken:      (*Manager).describeTokens,
 	wire.DescribeUserSCRAMCredentials: (*Manager).describeUserScramCredentials,
 	wire.AlterUserSCRAMCredentials:    (*Manager).alterUserScramCredentials,
 }

@@ -1,25 +1,85 @@
 package security
 
 import (
+	"time"
+
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
+	"github.com/fakekafka/fakekafka/internal/listener"
+	"github.com/fakekafka/fakekafka/internal/sasl"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
-// SaslHandshake, key 17, versions 0-1, and SaslAuthenticate, key 36, versions 0-2. Listeners are PLAINTEXT: there both are
-// out of place, and the connection stays usable.
+// SaslHandshake, key 17, versions 0-1, and SaslAuthenticate, key 36, versions 0-2. Sessions follow
+// the wall clock, because clients schedule their re-authentication by it.
 
-func (sm *Manager) saslHandshake(r *transport.Request) (protocol.Response, error) {
-	resp := r.Body.ResponseKind().(*kmsg.SASLHandshakeResponse)
-	resp.ErrorCode = int16(wire.IllegalSASLState)
+var errNoSession = transport.NoResponse("the client has no valid SASL session")
+
+// Authenticate is the stage that rejects the requests of a connection without a valid SASL session.
+func (sm *Manager) Authenticate(r *transport.Request, next transport.Handler) (protocol.Response, error) {
+	if cn := r.Conn(); cn.SASL != nil {
+		if result := cn.SASL.Admit(r.Key, time.Now()); result.Close {
+			return conclude(cn, result, protocol.ErrorResponse(r.Body, wire.IllegalSASLState))
+		}
+	}
+	return next(r)
+}
+
+// AuthenticateRaw serves a frame that holds a bare SASL message, after SaslHandshake v0. That
+// format has no error code, so a failure only closes the connection.
+func (sm *Manager) AuthenticateRaw(cn *transport.Conn, frame []byte) error {
+	result := cn.SASL.Authenticate(frame, time.Now())
+	if _, err := conclude(cn, result, nil); err != nil || result.Close {
+		return errNoSession
+	}
+	return cn.WriteRaw(result.Reply)
+}
+
+// conclude applies a session's result to its connection and returns the handler's result.
+func conclude(cn *transport.Conn, result sasl.Result, resp protocol.Response) (protocol.Response, error) {
+	cn.Diagnose(result.Diagnosis)
+	switch {
+	case result.Close && result.Code == wire.None:
+		return nil, errNoSession
+	case result.Close:
+		eventloop.SleepUnless(cn.Listener.FailureDelay, cn.Done())
+		cn.Reject(errNoSession)
+	case cn.SASL.Principal() != "":
+		cn.Authenticated(cn.SASL.Principal())
+	}
 	return resp, nil
 }
 
+func (sm *Manager) saslHandshake(r *transport.Request) (protocol.Response, error) {
+	req, cn := r.Body.(*kmsg.SASLHandshakeRequest), r.Conn()
+	resp := req.ResponseKind().(*kmsg.SASLHandshakeResponse)
+	if cn == nil || cn.SASL == nil { // the connection stays usable, as in Kafka
+		if cn != nil {
+			cn.Diagnose(listener.UnexpectedSASL)
+		}
+		resp.ErrorCode = int16(wire.IllegalSASLState)
+		return resp, nil
+	}
+	result := cn.SASL.Handshake(r.Version, req.Mechanism, time.Now())
+	if resp.ErrorCode = int16(result.Code); result.Code != wire.IllegalSASLState {
+		resp.SupportedMechanisms = append(resp.SupportedMechanisms, cn.Listener.SASL.Mechanisms...)
+	}
+	return conclude(cn, result, resp)
+}
+
 func (sm *Manager) saslAuthenticate(r *transport.Request) (protocol.Response, error) {
-	resp := r.Body.ResponseKind().(*kmsg.SASLAuthenticateResponse)
-	resp.ErrorCode = int16(wire.IllegalSASLState)
-	resp.ErrorMessage = kmsg.StringPtr("SaslAuthenticate request received after successful authentication")
-	return resp, nil
+	req, cn := r.Body.(*kmsg.SASLAuthenticateRequest), r.Conn()
+	resp := req.ResponseKind().(*kmsg.SASLAuthenticateResponse)
+	if cn == nil || cn.SASL == nil {
+		resp.ErrorCode = int16(wire.IllegalSASLState)
+		resp.ErrorMessage = kmsg.StringPtr("SaslAuthenticate request received after successful authentication")
+		return resp, nil
+	}
+	result := cn.SASL.Authenticate(req.SASLAuthBytes, time.Now())
+	resp.ErrorCode, resp.ErrorMessage = int16(result.Code), &result.Message
+	resp.SASLAuthBytes, resp.SessionLifetimeMillis = result.Reply, result.Lifetime.Milliseconds()
+	return conclude(cn, result, resp)
 }

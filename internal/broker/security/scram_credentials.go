@@ -1,15 +1,12 @@
 package security
 
 import (
-	"maps"
-	"slices"
-
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
-	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/sasl"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -28,7 +25,7 @@ func (sm *Manager) describeUserScramCredentials(r *transport.Request) (protocol.
 			}
 		}
 		if len(req.Users) == 0 {
-			users = sorted.Keys(sm.scram)
+			users = sm.scram.SCRAMUsers()
 		}
 		for _, user := range users {
 			resp.Results = append(resp.Results, sm.scram.describe(user, times[user] > 1))
@@ -44,14 +41,15 @@ func (s scramCredentials) describe(user string, twice bool) kmsg.DescribeUserSCR
 	case twice:
 		out.ErrorCode = int16(wire.DuplicateResource)
 		out.ErrorMessage = kmsg.StringPtr("Cannot describe SCRAM credentials for the same user twice in a single request: " + user)
-	case s[user] == nil:
+	case s.Iterations(user, sasl.SHA256) == 0 && s.Iterations(user, sasl.SHA512) == 0:
 		out.ErrorCode = int16(wire.ResourceNotFound)
 		out.ErrorMessage = kmsg.StringPtr("Attempt to describe a user credential that does not exist: " + user)
 	default:
-		for _, mechanism := range slices.Sorted(maps.Keys(s[user])) {
+		for _, mechanism := range []sasl.Hash{sasl.SHA256, sasl.SHA512} {
 			c := kmsg.NewDescribeUserSCRAMCredentialsResponseResultCredentialInfo()
-			c.Mechanism, c.Iterations = mechanism, s[user][mechanism].iterations
-			out.CredentialInfos = append(out.CredentialInfos, c)
+			if c.Mechanism, c.Iterations = int8(mechanism), s.Iterations(user, mechanism); c.Iterations > 0 {
+				out.CredentialInfos = append(out.CredentialInfos, c)
+			}
 		}
 	}
 	return out
@@ -63,12 +61,12 @@ func (sm *Manager) alterUserScramCredentials(r *transport.Request) (protocol.Res
 		results := sm.scram.check(req)
 		for _, d := range req.Deletions {
 			if results[d.Name] == nil {
-				sm.scram.delete(d.Name, d.Mechanism)
+				sm.scram.Delete(d.Name, sasl.Hash(d.Mechanism))
 			}
 		}
 		for _, u := range req.Upsertions {
 			if results[u.Name] == nil {
-				sm.scram.set(u.Name, u.Mechanism, newScramCredential(u.Mechanism, u.Iterations, u.Salt, u.SaltedPassword))
+				sm.scram.Put(sasl.NewCredential(u.Name, sasl.Hash(u.Mechanism), u.Iterations, u.Salt, u.SaltedPassword))
 			}
 		}
 		resp := req.ResponseKind().(*kmsg.AlterUserSCRAMCredentialsResponse)
@@ -96,7 +94,7 @@ func (s scramCredentials) check(req *kmsg.AlterUserSCRAMCredentialsRequest) map[
 	for _, d := range req.Deletions {
 		note(d.Name, func() *protocol.APIError {
 			err := checkScramUser(d.Name, d.Mechanism)
-			if _, has := s[d.Name][d.Mechanism]; err == nil && !has {
+			if err == nil && s.Iterations(d.Name, sasl.Hash(d.Mechanism)) == 0 {
 				err = protocol.Reject(wire.ResourceNotFound, "Attempt to delete a user credential that does not exist")
 			}
 			return err

@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/sasl"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -17,15 +18,15 @@ func TestScramKeys(t *testing.T) {
 		0xc4, 0xa4, 0x95, 0x10, 0x32, 0x3a, 0xb4, 0xf9, 0x52, 0xca, 0xc1, 0xfa, 0x99, 0x44, 0x19, 0x39,
 		0xe7, 0x8e, 0xa7, 0x4d, 0x6b, 0xe8, 0x1d, 0xdf, 0x70, 0x96, 0xe8, 0x75, 0x13, 0xdc, 0x61, 0x5d,
 	}
-	c := newScramCredential(1, 4096, []byte("salt"), salted)
-	require.Equal(t, "WG5d8oPm3OtcPnkdi4Uo7BkeZkBFzpcXkuLmtbsT4qY=", base64.StdEncoding.EncodeToString(c.storedKey))
-	require.Equal(t, "wfPLwcE6nTWhTAmQ7tl2KeoiWGPlZqQxSrmfPwDl2dU=", base64.StdEncoding.EncodeToString(c.serverKey))
+	c := sasl.NewCredential("user", sasl.SHA256, 4096, []byte("salt"), salted)
+	require.Equal(t, "WG5d8oPm3OtcPnkdi4Uo7BkeZkBFzpcXkuLmtbsT4qY=", base64.StdEncoding.EncodeToString(c.StoredKey))
+	require.Equal(t, "wfPLwcE6nTWhTAmQ7tl2KeoiWGPlZqQxSrmfPwDl2dU=", base64.StdEncoding.EncodeToString(c.ServerKey))
 }
 
 func TestScramChangesOfOneUser(t *testing.T) {
 	t.Parallel()
-	s := scramCredentials{}
-	s.set("has", 1, scramCredential{})
+	s := scramCredentials{new(sasl.Users)}
+	s.Put(sasl.Credential{User: "has", Hash: sasl.SHA256, Iterations: 4096})
 	up := func(mechanism int8, iterations int32) kmsg.AlterUserSCRAMCredentialsRequestUpsertion {
 		u := kmsg.NewAlterUserSCRAMCredentialsRequestUpsertion()
 		u.Name, u.Mechanism, u.Iterations, u.SaltedPassword = "has", mechanism, iterations, []byte("x")

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"net"
 	"os"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -75,13 +76,13 @@ func (l *flushableListener) flush() (done func() bool) {
 // dialed so far, or cannot accept any more.
 func (n *Server) flushBacklog() (done func() bool) {
 	n.mu.Lock()
-	l, ok := n.listener.(*flushableListener)
-	n.mu.Unlock()
-	if !ok {
-		return func() bool { return true }
+	var pending []func() bool
+	for _, socket := range n.sockets {
+		pending = append(pending, socket.(*flushableListener).flush())
 	}
-	flushed := l.flush()
+	n.mu.Unlock()
 	return func() bool {
-		return flushed() || !n.Running() || n.Count() >= n.set.Meta.BrokerConfig(n.ID).MaxConnections
+		pending = slices.DeleteFunc(pending, func(flushed func() bool) bool { return flushed() })
+		return len(pending) == 0 || !n.Running() || n.Count() >= n.set.Meta.BrokerConfig(n.ID).MaxConnections
 	}
 }

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
-	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/sasl"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -19,7 +19,16 @@ import (
 type Conn struct {
 	Session
 	server *Server
-	nc     net.Conn
+	nc     net.Conn  // the raw connection
+	in     io.Reader // input, or tls
+	out    io.Writer // nc, or tls
+
+	Listener  *Listener
+	SASL      *sasl.Session          // nil if the listener does not use SASL
+	tls       *tlsStream             // nil if the listener does not use TLS
+	principal atomic.Pointer[string] // nil before authentication
+	authTimer *time.Timer
+	rejected  error // see Reject
 
 	input  input
 	frames *wire.FrameReader
@@ -57,8 +66,8 @@ type Conn struct {
 	reason             atomic.Pointer[string]
 }
 
-func newConn(n *Server, nc net.Conn, host string) *Conn {
-	c := &Conn{server: n, nc: nc}
+func newConn(n *Server, l *Listener, nc net.Conn, host string) *Conn {
+	c := &Conn{server: n, Listener: l, nc: nc}
 	c.ID, c.Host, c.Blocked = n.set.connIDs.Add(1), host, &BlockedRequest{}
 	c.localAddr, c.RemoteAddr = nc.LocalAddr(), nc.RemoteAddr()
 	c.Requests = n.set.Journal.OpenLog(n.ID, c.ID)
@@ -66,6 +75,8 @@ func newConn(n *Server, nc net.Conn, host string) *Conn {
 	c.done = c.ctx.Done()
 	c.input.init(nc, n.set.Loop.Notify)
 	c.frames = wire.NewFrameReader(c, n.set.Meta.BrokerConfig(n.ID).FrameLimit)
+	c.Owner = l.Owner
+	c.secure()
 	c.touch()
 	return c
 }
@@ -88,7 +99,13 @@ const (
 // errTakenOver ends a goroutine that served a connection: the one that reads ahead goes on.
 var errTakenOver = errors.New("another goroutine serves the connection")
 
-func (c *Conn) serve() { c.end(c.loop(c.next())) }
+func (c *Conn) serve() {
+	err := c.establish()
+	if err == nil {
+		err = c.loop(c.next())
+	}
+	c.end(err)
+}
 
 // end closes the connection because of err. If another goroutine has taken the connection over, it does nothing.
 func (c *Conn) end(err error) {
@@ -127,10 +144,14 @@ func (c *Conn) loop(frame []byte, err error) error {
 		err := c.server.set.hooks.Serve(c, frame)
 		if err == errUnknownApiVersions {
 			c.input.end(true)
-			err = c.write(protocol.ApiVersionsUnsupported())
+			err = c.write(c.server.set.apiVersionsUnsupported())
 		}
 		if err != nil {
 			return err
+		}
+		if c.rejected != nil {
+			c.awaitSent()
+			return c.rejected
 		}
 		c.state.Store(stateIdle)
 		if why := c.closeAfterResponse.Load(); why != nil {
@@ -154,7 +175,7 @@ func (c *Conn) touch() { c.Active.Store(time.Now().UnixNano()) }
 
 // Read reads from the socket, for the reader of frames.
 func (c *Conn) Read(b []byte) (int, error) {
-	n, err := c.input.Read(b)
+	n, err := c.in.Read(b)
 	if n > 0 {
 		c.input.undispatched.Add(int64(n))
 		c.skipped.Store(0)
@@ -171,7 +192,7 @@ func (c *Conn) readFrame() ([]byte, error) {
 	frame, err := c.frames.Next()
 	var bad *wire.FrameError
 	if errors.As(err, &bad) {
-		err = badInput{err}
+		err = c.frameError(bad)
 	}
 	return frame, err
 }

@@ -15,7 +15,7 @@ import (
 // with a fetch that waits, and those whose client doesn't read.
 //
 // It is a timer and not a goroutine, so that an idle broker costs none; it ends when the broker is stopped.
-func (n *Server) closeIdle(idle time.Duration, l net.Listener) {
+func (n *Server) closeIdle(idle time.Duration, run chan struct{}) {
 	now := time.Now()
 	next := now.Add(idle)
 	n.mu.Lock()
@@ -27,7 +27,7 @@ func (n *Server) closeIdle(idle time.Duration, l net.Listener) {
 			next = at
 		}
 	}
-	if n.listener == l && n.idle != nil {
+	if n.stopped == run && n.idle != nil {
 		n.idle.Reset(max(time.Until(next), time.Millisecond))
 	}
 	n.mu.Unlock()
@@ -39,21 +39,21 @@ func (n *Server) closeIdle(idle time.Duration, l net.Listener) {
 // closeIdleNow runs closeIdle ahead of its timer, if there is one.
 func (n *Server) closeIdleNow() {
 	n.mu.Lock()
-	l, watching := n.listener, n.idle != nil
+	run, watching := n.stopped, n.idle != nil
 	n.mu.Unlock()
 	if watching {
-		n.closeIdle(n.set.Meta.BrokerConfig(n.ID).ConnectionsMaxIdle, l)
+		n.closeIdle(n.set.Meta.BrokerConfig(n.ID).ConnectionsMaxIdle, run)
 	}
 }
 
 // watchIdle begins to look for idle connections, if nobody does yet. With n.mu held.
-func (n *Server) watchIdle(l net.Listener) {
+func (n *Server) watchIdle(run chan struct{}) {
 	idle := n.set.Meta.BrokerConfig(n.ID).ConnectionsMaxIdle
 	if n.idle != nil || idle < 0 {
 		return
 	}
 	n.idle = time.AfterFunc(max(idle, time.Millisecond), func() {
-		n.set.Runner.Go(func() { n.closeIdle(idle, l) })
+		n.set.Runner.Go(func() { n.closeIdle(idle, run) })
 	})
 }
 

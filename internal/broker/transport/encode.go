@@ -27,12 +27,15 @@ func (c *Conn) write(a protocol.Response) error {
 		return nil
 	case *wire.FetchResponse:
 		parts := net.Buffers(c.fetch.Encode(c.header.CorrelationID, c.header.Version, a))
+		if c.tls != nil {
+			return c.tls.writeParts(parts)
+		}
 		_, err := parts.WriteTo(c.nc)
 		return err
 	case kmsg.Response:
 		buf := bufferPool.Get().(*[]byte)
 		*buf = wire.AppendResponse((*buf)[:0], c.header.CorrelationID, a)
-		_, err := c.nc.Write(*buf)
+		_, err := c.out.Write(*buf)
 		if cap(*buf) <= maxPooledBytes {
 			bufferPool.Put(buf)
 		}

@@ -112,6 +112,11 @@ func (c *Conn) send(a protocol.Response) error {
 	default:
 		panic(fmt.Sprintf("broker: an answer of type %T", a))
 	}
+	return c.enqueue(b)
+}
+
+// enqueue adds an encoded frame to the send queue.
+func (c *Conn) enqueue(b []byte) error {
 	if c.sendQueue == nil {
 		u := &sendQueue{wake: make(chan struct{}, 1), room: make(chan struct{}, 1)}
 		if !c.server.set.Runner.Go(func() { c.deliver(u) }) {
@@ -173,11 +178,28 @@ func (c *Conn) deliver(u *sendQueue) {
 			if wait > 0 && !eventloop.SleepUnless(wait, c.done) {
 				return
 			}
-			if _, err := c.nc.Write(d.b); err != nil {
+			if _, err := c.out.Write(d.b); err != nil {
 				c.Close(err.Error())
 				return
 			}
 			u.written(d)
 		}
 	}
+}
+
+// awaitSent waits until the send queue is empty or the connection is closed.
+func (c *Conn) awaitSent() {
+	for u := c.sendQueue; u != nil && !u.empty(); {
+		select {
+		case <-u.room:
+		case <-c.done:
+			return
+		}
+	}
+}
+
+func (u *sendQueue) empty() bool {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	return u.bytes == 0
 }

@@ -3,10 +3,8 @@ package transport
 import (
 	"context"
 	"errors"
-	"fmt"
 	"net"
 	"net/netip"
-	"strconv"
 	"syscall"
 )
 
@@ -47,17 +45,4 @@ func hostOf(a net.Addr) string {
 		return "/" + host
 	}
 	return "/" + a.String()
-}
-
-// SplitAddr is host and port of an address such as 127.0.0.1:9092.
-func SplitAddr(addr string) (string, int32, error) {
-	host, port, err := net.SplitHostPort(addr)
-	if err != nil {
-		return "", 0, err
-	}
-	p, err := strconv.ParseUint(port, 10, 16)
-	if err != nil {
-		return "", 0, fmt.Errorf("port %q is not a number from 0 to 65535", port)
-	}
-	return host, int32(p), nil
 }

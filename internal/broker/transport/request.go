@@ -2,13 +2,12 @@ package transport
 
 import (
 	"fmt"
-	"net"
 	"slices"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"github.com/fakekafka/fakekafka/internal/broker/metadata"
+	"github.com/fakekafka/fakekafka/internal/authn"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
@@ -19,7 +18,7 @@ type Request struct {
 	Version   int16
 	ClientID  string // client.id, or the name of Session.Owner; "" if null
 	NodeID    int32  // the broker that received the request
-	Principal string // such as "User:alice"; set by the authentication stage
+	Principal string // such as "User:alice"
 	Body      kmsg.Request
 	Frame     []byte // the record bytes of a Produce point into it
 
@@ -37,7 +36,7 @@ type Request struct {
 }
 
 // Anonymous is the principal of a client that has not authenticated.
-const Anonymous = "User:ANONYMOUS"
+const Anonymous = authn.Anonymous
 
 // Handler returns the response to a request, nil for none (acks=0), or an error that closes the
 // connection.
@@ -107,15 +106,4 @@ func (r *Request) FailedPartition(topic string, id [16]byte, index int32) wire.C
 		return wire.None
 	}
 	return r.ResourceError(&protocol.Resource{OfTopic: true, Topic: topic, ID: id, OfPartition: true, Partition: index})
-}
-
-// BrokerHost is the host by which the client is told to reach a broker. Of one that listens on all addresses that is the address by which the client has reached this
-// broker: another machine is told another one than this one.
-func (r *Request) BrokerHost(n *metadata.Broker) string {
-	if n.Everywhere {
-		if a, ok := r.Session.localAddr.(*net.TCPAddr); ok {
-			return a.IP.String()
-		}
-	}
-	return n.Host
 }

@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"iter"
 	"maps"
 	"net"
 	"slices"
-	"strconv"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -15,70 +15,106 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 )
 
-// Server is one broker of the cluster: a listener and its connections.
+// Server is one broker of the cluster: its sockets and connections.
 type Server struct {
-	set    *Servers
-	ID     int32
-	listen string // as asked for; after the first start with the port it got, which a restart keeps
-	rack   string
+	set  *Servers
+	ID   int32
+	rack string
 
 	link link
 
 	Killed atomic.Bool // it was stopped without warning, and hasn't come back
 
-	mu       sync.Mutex
-	listener net.Listener  // nil while stopped
-	stopped  chan struct{} // closed by stop, new with each start
-	conns    map[*Conn]struct{}
-	idle     *time.Timer // looks for idle connections, from the first one on; nil where connections.max.idle.ms says never
+	mu      sync.Mutex
+	sockets map[*Listener]net.Listener // nil while stopped
+	stopped chan struct{}              // closed by Stop; nil while stopped
+	conns   map[*Conn]struct{}
+	idle    *time.Timer // looks for idle connections, from the first one on; nil where connections.max.idle.ms says never
 
 	freed chan struct{} // capacity 1: a connection has ended
 }
 
-// Start opens the listener and begins to accept.
+// Start opens the sockets and begins to accept.
 func (n *Server) Start() error {
+	n.set.opening.Lock()
+	defer n.set.opening.Unlock()
 	if err := n.open(); err != nil {
 		return err
 	}
 	return n.begin()
 }
 
-// open opens the listener. Who connects waits until begin.
+// open binds all listeners, or none. Clients that connect wait until begin.
 func (n *Server) open() error {
-	l, err := n.set.network.Listen(n.listen)
-	if addressInUse(err) {
-		return fmt.Errorf("broker %d can't listen on %s: %w; another program has this port: port 0 takes a free one", n.ID, n.listen, err)
-	}
-	if err != nil {
-		return fmt.Errorf("broker %d can't listen on %s: %w", n.ID, n.listen, err)
+	sockets := map[*Listener]net.Listener{}
+	for _, l := range slices.Concat(n.set.listeners, n.set.added) {
+		socket, err := n.bind(l)
+		if err != nil {
+			closeAll(maps.Values(sockets))
+			return err
+		}
+		sockets[l] = socket
 	}
 	n.set.hooks.Starting(n.ID)
-	stopped := make(chan struct{})
 	n.mu.Lock()
-	n.listener, n.stopped = l, stopped
-	n.listen = l.Addr().String()
-	n.mu.Unlock()
+	defer n.mu.Unlock()
+	n.sockets, n.stopped = sockets, make(chan struct{})
 	return nil
+}
+
+func closeAll(sockets iter.Seq[net.Listener]) {
+	for socket := range sockets {
+		socket.Close()
+	}
 }
 
 // begin lets clients in.
 func (n *Server) begin() error {
 	n.mu.Lock()
-	l, stopped := n.listener, n.stopped
+	sockets, stopped := maps.Clone(n.sockets), n.stopped
 	n.mu.Unlock()
-	if l == nil {
+	if stopped == nil {
 		return fmt.Errorf("broker %d was stopped while it started", n.ID)
 	}
-	if !n.set.Runner.Go(func() { n.accept(l, stopped) }) {
-		n.Stop("the broker is closing")
-		return eventloop.ErrClosed
+	for l, socket := range sockets {
+		if !n.set.Runner.Go(func() { n.accept(l, socket, stopped) }) {
+			n.Stop("the broker is closing")
+			return eventloop.ErrClosed
+		}
 	}
 	return nil
 }
 
-func (n *Server) accept(l net.Listener, stopped chan struct{}) {
+// attach accepts clients on a further socket, or closes it if the broker is stopped.
+func (n *Server) attach(l *Listener, socket net.Listener) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if stopped := n.stopped; stopped != nil && n.set.Runner.Go(func() { n.accept(l, socket, stopped) }) {
+		n.sockets[l] = socket
+		return
+	}
+	socket.Close()
+}
+
+// detach closes the socket and the connections of one listener.
+func (n *Server) detach(l *Listener, reason string) {
+	n.mu.Lock()
+	socket, conns := n.sockets[l], n.sortedConns()
+	delete(n.sockets, l)
+	n.mu.Unlock()
+	if socket != nil {
+		socket.Close()
+	}
+	for _, c := range conns {
+		if c.Listener == l {
+			c.Close(reason)
+		}
+	}
+}
+
+func (n *Server) accept(l *Listener, socket net.Listener, stopped chan struct{}) {
 	for {
-		nc, err := l.Accept()
+		nc, err := socket.Accept()
 		if errors.Is(err, net.ErrClosed) {
 			return
 		}
@@ -101,12 +137,12 @@ func (n *Server) accept(l net.Listener, stopped chan struct{}) {
 			}
 			continue
 		}
-		c := newConn(n, nc, host)
+		c := newConn(n, l, nc, host)
 		n.mu.Lock()
-		gone := n.listener != l
+		gone := n.sockets[l] != socket
 		if !gone {
 			n.conns[c] = struct{}{}
-			n.watchIdle(l)
+			n.watchIdle(stopped)
 		}
 		n.mu.Unlock()
 		if gone {
@@ -136,10 +172,10 @@ func (n *Server) sortedConns() []*Conn {
 // Stop closes the listener and cuts the connections.
 func (n *Server) Stop(why string) {
 	n.mu.Lock()
-	l := n.listener
-	n.listener = nil
-	if l != nil {
+	sockets := n.sockets
+	if sockets != nil {
 		close(n.stopped)
+		n.sockets, n.stopped = nil, nil
 		if n.idle != nil {
 			n.idle.Stop()
 			n.idle = nil
@@ -147,49 +183,16 @@ func (n *Server) Stop(why string) {
 	}
 	conns := n.sortedConns()
 	n.mu.Unlock()
-	if l != nil {
-		l.Close()
-	}
+	closeAll(maps.Values(sockets))
 	for _, c := range conns {
 		c.Close(why)
 	}
 }
 
-// Addr is where clients reach the node: the advertised host with the listener's port.
+// Addr returns the advertised address of the first listener.
 func (n *Server) Addr() (host string, port int32) {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	host, port, err := SplitAddr(n.listen)
-	if err != nil {
-		panic(err) // the listener's own address
-	}
-	switch {
-	case n.set.advertise != "":
-		host = n.set.advertise
-	case unspecified(host):
-		host = "127.0.0.1"
-	}
-	return host, port
-}
-
-// Listeners tells package config where a broker listens, and where clients are told to connect to; "" while it doesn't listen.
-func (ns *Servers) Listeners(id int32) (listens, advertised string) {
-	n := ns.nodes[id-1]
-	n.mu.Lock()
-	open := n.listener != nil
-	listens = n.listen
-	n.mu.Unlock()
-	if !open {
-		return "", ""
-	}
-	host, port := n.Addr()
-	return listens, net.JoinHostPort(host, strconv.Itoa(int(port)))
-}
-
-// unspecified reports whether a host stands for all addresses of the machine. To a client it is no address: it would connect to itself.
-func unspecified(host string) bool {
-	ip := net.ParseIP(host)
-	return ip != nil && ip.IsUnspecified()
+	e := n.set.listeners[0].Endpoint(n.ID)
+	return e.Host, e.Port
 }
 
 // forget removes a closed connection.
@@ -205,5 +208,5 @@ func (n *Server) forget(c *Conn) {
 func (n *Server) Running() bool {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	return n.listener != nil
+	return n.sockets != nil
 }

@@ -3,23 +3,24 @@ package transport
 import (
 	"cmp"
 	"fmt"
-	"net"
-	"strconv"
+	"sync"
 	"sync/atomic"
 	"time"
 
+	"github.com/fakekafka/fakekafka/internal/authn"
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
+	"github.com/fakekafka/fakekafka/internal/release"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
 // Options sets where the brokers listen.
 type Options struct {
 	Network          Network
-	Listen           string // HOST:PORT; with a nonzero port, the brokers take consecutive ports
-	Advertise        string // the host given to clients; "" for the listener's
-	MaxDecodingBytes int    // the memory for requests that are decoded at once; 0 for the default
+	Realm            *authn.Realm     // has the listeners
+	Release          *release.Release // nil for the newest
+	MaxDecodingBytes int              // the memory for requests that are decoded at once; 0 for the default
 }
 
 // FrameHandler serves one request frame. An error closes the connection.
@@ -47,29 +48,33 @@ type Servers struct {
 	eventloop.Env
 	Meta    *metadata.Store
 	Journal *journal.Journal
+	Realm   *authn.Realm
 	Fetches FetchTracker
 
 	hooks     Hooks
 	nodes     []*Server // in ascending order of ID
 	network   Network
-	advertise string
+	listeners []*Listener // from the configuration
+	release   *release.Release
 	decoding  *budget
 	connIDs   atomic.Uint64
+
+	opening sync.Mutex  // held while a broker starts or added changes
+	added   []*Listener // by AddListener
 }
 
-// NewServers returns a stopped server for each broker of the store. o.Listen must be valid.
+// NewServers returns a stopped server for each broker of the store.
 func NewServers(e eventloop.Env, st *metadata.Store, j *journal.Journal, o Options) *Servers {
 	ns := &Servers{
-		Env: e, Meta: st, Journal: j, advertise: o.Advertise,
+		Env: e, Meta: st, Journal: j, Realm: o.Realm, release: o.Release,
 		network: flushableNetwork{o.Network, e.Loop.Notify}, decoding: newBudget(cmp.Or(o.MaxDecodingBytes, maxDecodingBytes)),
 	}
-	host, port, _ := SplitAddr(o.Listen)
-	for i, b := range st.Load().Brokers {
-		n := &Server{set: ns, ID: b.ID, rack: b.Rack, listen: o.Listen, conns: map[*Conn]struct{}{}, freed: make(chan struct{}, 1)}
-		if port > 0 && i > 0 {
-			n.listen = net.JoinHostPort(host, strconv.Itoa(int(port)+i))
-		}
+	for _, b := range st.Load().Brokers {
+		n := &Server{set: ns, ID: b.ID, rack: b.Rack, conns: map[*Conn]struct{}{}, freed: make(chan struct{}, 1)}
 		ns.nodes = append(ns.nodes, n)
+	}
+	for _, p := range o.Realm.Policies {
+		ns.listeners = append(ns.listeners, ns.newListener(p, p.Listener))
 	}
 	return ns
 }
@@ -110,40 +115,29 @@ func (ns *Servers) Stop(reason string) {
 
 // byID is nil for an id that no broker has.
 func (ns *Servers) byID(id int32) *Server {
-	if id < 1 || int(id) > len(ns.nodes) {
+	first := ns.nodes[0].ID
+	if id < first || int(id-first) >= len(ns.nodes) {
 		return nil
 	}
-	return ns.nodes[id-1]
+	return ns.nodes[id-first]
 }
 
 func (ns *Servers) Find(id int32) (*Server, error) {
 	n := ns.byID(id)
 	if n == nil {
-		return nil, fmt.Errorf("there is no broker %d; node ids are 1 to %d", id, len(ns.nodes))
+		return nil, fmt.Errorf("there is no broker %d; node ids are %d to %d", id, ns.nodes[0].ID, ns.nodes[len(ns.nodes)-1].ID)
 	}
 	return n, nil
 }
 
-// Addrs are the brokers' addresses, by node id.
-func (ns *Servers) Addrs() []string {
-	addrs := make([]string, len(ns.nodes))
-	for i, n := range ns.nodes {
-		host, port := n.Addr()
-		addrs[i] = net.JoinHostPort(host, strconv.Itoa(int(port)))
-	}
-	return addrs
-}
+// Addrs returns the advertised addresses of the first listener, in the order of node IDs.
+func (ns *Servers) Addrs() []string { return ns.listeners[0].Addrs() }
 
 func (ns *Servers) Describe() []*metadata.Broker {
 	infos := make([]*metadata.Broker, len(ns.nodes))
 	for i, n := range ns.nodes {
 		host, port := n.Addr()
-		n.mu.Lock()
-		infos[i] = &metadata.Broker{ID: n.ID, Host: host, Port: port, Rack: n.rack, Alive: n.listener != nil}
-		if listens, _, err := SplitAddr(n.listen); err == nil {
-			infos[i].Everywhere = ns.advertise == "" && unspecified(listens)
-		}
-		n.mu.Unlock()
+		infos[i] = &metadata.Broker{ID: n.ID, Host: host, Port: port, Rack: n.rack, Alive: n.Running()}
 	}
 	return infos
 }

@@ -1,0 +1,75 @@
+package fakekafka
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/fakekafka/fakekafka/internal/authn"
+)
+
+// User requires clients to authenticate with SASL, and adds a user for the mechanisms PLAIN,
+// SCRAM-SHA-256 and SCRAM-SHA-512. Its principal is "User:" followed by the name.
+// Give the option once per user. The test's own calls, and scripted members, need no credentials.
+func User(name, password string) Option {
+	return func(o *options) error {
+		if err := authn.CheckUser(name, password); err != nil {
+			return fmt.Errorf("User(%q): %w", name, err)
+		}
+		if o.broker.Security.Users == nil {
+			o.broker.Security.Users = map[string]string{}
+		}
+		o.broker.Security.Users[name] = password
+		return nil
+	}
+}
+
+// OAuthValidator checks a client's bearer token and SASL extensions. It returns the user name and
+// the wall-clock time at which the session expires, or the zero time for never. An error rejects
+// the client and is logged, without the token. It may be called concurrently.
+type OAuthValidator func(token string, extensions map[string]string) (user string, expires time.Time, err error)
+
+// OAuthBearer requires clients to authenticate with SASL, and enables the mechanism OAUTHBEARER.
+// A nil validator accepts any unsigned JWT with the claims sub and exp, as Kafka does by default.
+func OAuthBearer(validate OAuthValidator) Option {
+	return func(o *options) error {
+		o.broker.Security.OAuth = true
+		o.broker.Security.Validator = (func(string, map[string]string) (string, time.Time, error))(validate)
+		return nil
+	}
+}
+
+// RequiresAuthentication reports whether any listener requires SASL or a client certificate.
+func (k *Cluster) RequiresAuthentication() bool {
+	return k.embedded().Security.Realm.Any(func(p *authn.Policy) bool { return p.SASL != nil || p.RequiresCertificate() })
+}
+
+// UserHandle controls the credentials and SASL sessions of one user.
+type UserHandle struct {
+	k    *Cluster
+	name string
+}
+
+// User returns the handle of a user, by its name without the prefix "User:".
+func (k *Cluster) User(name string) *UserHandle { return &UserHandle{k, name} }
+
+// SetPassword creates the user or replaces its password, for PLAIN and SCRAM. As in Kafka, open
+// sessions continue; see [UserHandle.ExpireSessions].
+func (u *UserHandle) SetPassword(password string) error {
+	u.k.mark.Helper()
+	return u.k.steered(fmt.Sprintf("SetPassword of user %q", u.name), u.k.embedded().Security.SetPassword(u.name, password))
+}
+
+// Revoke removes the user's password, SCRAM credentials and delegation tokens. As in Kafka, open
+// sessions continue; see [UserHandle.ExpireSessions]. OAUTHBEARER is up to the validator.
+func (u *UserHandle) Revoke() error {
+	u.k.mark.Helper()
+	return u.k.steered(fmt.Sprintf("Revoke of user %q", u.name), u.k.embedded().Security.Revoke(u.name))
+}
+
+// ExpireSessions ends the lifetime of the user's open SASL sessions. The broker closes each
+// connection at its next request, unless that request re-authenticates. It is an error if the user
+// has no session.
+func (u *UserHandle) ExpireSessions() error {
+	u.k.mark.Helper()
+	return u.k.steered(fmt.Sprintf("ExpireSessions of user %q", u.name), u.k.embedded().Security.ExpireSessions(u.name))
+}

@@ -1,0 +1,39 @@
+package security
+
+import (
+	"errors"
+
+	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+)
+
+// change runs a change of credentials on the control loop, as the admin APIs do.
+func (sm *Manager) change(fn func() error) (err error) {
+	if !sm.Loop.Do(func() { err = fn() }) {
+		return eventloop.ErrClosed
+	}
+	return err
+}
+
+// SetPassword creates a user or replaces its credentials.
+func (sm *Manager) SetPassword(user, password string) error {
+	return sm.change(func() error { return sm.Realm.SetPassword(user, password) })
+}
+
+// Revoke removes a user's credentials and delegation tokens.
+func (sm *Manager) Revoke(user string) error {
+	return sm.change(func() error { return sm.Realm.Revoke(user) })
+}
+
+// ExpireSessions ends the lifetime of a user's SASL sessions.
+func (sm *Manager) ExpireSessions(user string) error {
+	err := errors.New("the user has no open SASL session")
+	for _, server := range sm.servers.All() {
+		for _, cn := range server.Connections() {
+			if cn.SASL != nil && cn.Principal() == "User:"+user {
+				cn.SASL.Expire()
+				err = nil
+			}
+		}
+	}
+	return err
+}
