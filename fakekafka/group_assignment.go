@@ -43,13 +43,29 @@ func memberNames(s GroupState) map[string]string {
 
 func (want Assignment) members() []string { return slices.Sorted(maps.Keys(want)) }
 
+// membersByName indexes the members by client ID, instance ID and member ID.
+func membersByName(s GroupState) map[string][]MemberState {
+	index := map[string][]MemberState{}
+	for _, m := range s.Members {
+		names := []string{m.ClientID, m.InstanceID, m.ID}
+		slices.Sort(names)
+		for _, name := range slices.Compact(names) {
+			index[name] = append(index[name], m)
+		}
+	}
+	return index
+}
+
 // matches compares what is wanted with the group; saw is a diff, a line a member.
 func (want Assignment) matches(s GroupState) (bool, string) {
 	ok, listed := true, false
 	var lines []string
 	used := map[string]bool{}
+	candidates := membersByName(s)
 	for _, name := range want.members() {
-		if !diagnose.HasMember(s, name) {
+		named := s
+		named.Members = candidates[name]
+		if !diagnose.HasMember(named, name) {
 			ok = false
 			why := "no member is called so"
 			if !listed { // the members: once is enough
@@ -59,7 +75,7 @@ func (want Assignment) matches(s GroupState) (bool, string) {
 			lines = append(lines, fmt.Sprintf("    %s: wanted %s; %s", display.Name(name), partitionsText(want[name]), why))
 			continue
 		}
-		m, err := display.ResolveMember(s, name)
+		m, err := display.ResolveMember(named, name)
 		if err != nil {
 			ok = false
 			lines = append(lines, fmt.Sprintf("    %s: wanted %s; %v", display.Name(name), partitionsText(want[name]), err))

@@ -153,8 +153,13 @@ func (g *Group) lag() (n int64, saw string, ok bool) {
 		p     int32
 	}
 	at, owners := map[tp]int64{}, map[tp]string{}
+	subscribed := map[string]bool{}
 	for _, m := range s.Members {
 		for _, t := range m.Subscribed { // in a rebalance nobody may own them
+			if subscribed[t] {
+				continue
+			}
+			subscribed[t] = true
 			n, _ := g.k.b.Partitions(t)
 			for p := range n {
 				at[tp{t, p}] = -1
