@@ -13,7 +13,7 @@ type BrokerHandle struct {
 	id int
 }
 
-// Broker gives the handle of a broker by its node id, counted from 1.
+// Broker gives the handle of a broker by its node ID; see [Cluster.NodeIDs].
 func (k *Cluster) Broker(id int) *BrokerHandle { return &BrokerHandle{k, id} }
 
 // Stop stops the broker as a controlled shutdown does: leaders and coordinators move to other brokers, who waits in a JoinGroup, SyncGroup or held heartbeat is
@@ -49,12 +49,11 @@ func (b *BrokerHandle) Restart() error {
 // Addr is the broker's address, HOST:PORT. It stays the same over a restart.
 func (b *BrokerHandle) Addr() string {
 	b.k.mark.Helper()
-	addrs := b.k.Addrs()
-	if b.id < 1 || b.id > len(addrs) {
-		_ = b.k.steered(fmt.Sprintf("Addr of broker %d", b.id), noBroker(b.id, len(addrs)))
+	if err := b.k.checkBroker(b.id); err != nil {
+		_ = b.k.steered(fmt.Sprintf("Addr of broker %d", b.id), err)
 		return ""
 	}
-	return addrs[b.id-1]
+	return b.k.Addrs()[b.id-b.k.NodeIDs()[0]]
 }
 
 // Latency makes every answer of the broker arrive d later, in real time. Requests that a client has sent meanwhile are not held up by it. 0 takes
@@ -86,4 +85,12 @@ func (b *BrokerHandle) Isolate(clients ...string) error {
 func (b *BrokerHandle) Heal() error {
 	b.k.mark.Helper()
 	return b.k.steered(fmt.Sprintf("Heal of broker %d", b.id), b.k.embedded().Faults.Heal(int32(b.id)))
+}
+
+// checkBroker returns an error if no broker has the node ID.
+func (k *Cluster) checkBroker(id int) error {
+	if ids := k.NodeIDs(); !slices.Contains(ids, id) {
+		return fmt.Errorf("there is no broker %d; node ids are %d to %d", id, ids[0], ids[len(ids)-1])
+	}
+	return nil
 }

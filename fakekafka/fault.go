@@ -117,8 +117,8 @@ func (f *FaultRule) From(client string) *FaultRule {
 // Broker takes only requests to this broker, by node id.
 func (f *FaultRule) Broker(id int) *FaultRule {
 	f.k.mark.Helper()
-	f.needs(id != 0, "Broker")
-	return f.with(func(r *fault.Rule) { r.Broker = int32(id) }, ".Broker(%d)", id)
+	node := int32(id)
+	return f.with(func(r *fault.Rule) { r.Broker = &node }, ".Broker(%d)", id)
 }
 
 // Times acts on the first n matching requests only, 1 or more. Default: on all. A Fail, Drop or LoseReply without it may keep a client trying for ever: when it
@@ -198,8 +198,6 @@ func (f *FaultRule) senseless(a fault.Action) error {
 		return noAPI(api)
 	case api != AnyAPI && !broker.Served(r.Key):
 		return fmt.Errorf("%s is not served here, so that no rule acts on it: its connection is closed, and the test fails unless fakekafka.Ignore(%[1]q) is given", api)
-	case f.empty == "Broker":
-		return noBroker(0, len(f.k.Addrs()))
 	case f.empty != "":
 		return fmt.Errorf("what is given to %s names nothing: give a name, or leave %[1]s out", f.empty)
 	case (r.Topic != "" || r.Partition >= 0) && !protocol.NamesTopics(r.Key):
@@ -210,8 +208,8 @@ func (f *FaultRule) senseless(a fault.Action) error {
 		return fmt.Errorf("a delay of %s: give 0 or more", a.Delay)
 	case r.Times < 0 || r.After < 0:
 		return errors.New("Times and After count requests: give Times 1 or more, After 0 or more")
-	case r.Broker < 0 || int(r.Broker) > len(f.k.Addrs()):
-		return noBroker(int(r.Broker), len(f.k.Addrs()))
+	case r.Broker != nil && f.k.checkBroker(int(*r.Broker)) != nil:
+		return f.k.checkBroker(int(*r.Broker))
 	case a.Fail != nil && !f.forced:
 		if err := protocol.CheckFail(r.Key, *a.Fail); err != nil {
 			return err

@@ -66,10 +66,11 @@ func (q *RequestQuery) Group(id string) *RequestQuery {
 
 // Broker takes only requests to this broker, by node id.
 func (q *RequestQuery) Broker(id int) *RequestQuery {
-	if n := len(q.k.Addrs()); id < 1 || id > n {
-		q.refuse("", noBroker(id, n))
+	if err := q.k.checkBroker(id); err != nil {
+		q.refuse("", err)
 	}
-	q.q.Broker = int32(id)
+	node := int32(id)
+	q.q.Broker = &node
 	return q
 }
 
@@ -108,7 +109,7 @@ func (q *RequestQuery) Counted(ctx context.Context, n int) error {
 
 // others says who sent such requests beside those that are asked for.
 func (q *RequestQuery) others() string {
-	if q.q.Client == "" && q.q.Group == "" && q.q.Broker == 0 {
+	if q.q.Client == "" && q.q.Group == "" && q.q.Broker == nil {
 		if n := q.count(); n == 0 {
 			return "; no client sent any; " + q.k.embedded().Journal.Senders()
 		}
@@ -140,10 +141,6 @@ func noAPI(api API) error {
 	return fmt.Errorf("there is no API %d: give one of the constants here, such as %s, or AnyAPI", int16(api), Fetch)
 }
 
-func noBroker(id, brokers int) error {
-	return fmt.Errorf("there is no broker %d; node ids are 1 to %d", id, brokers)
-}
-
 // text says what is asked for.
 func (q *RequestQuery) text() string {
 	what := "any API"
@@ -156,8 +153,8 @@ func (q *RequestQuery) text() string {
 	if q.q.Group != "" {
 		what += fmt.Sprintf(" for group %q", q.q.Group)
 	}
-	if q.q.Broker != 0 {
-		what += fmt.Sprintf(" to broker %d", q.q.Broker)
+	if q.q.Broker != nil {
+		what += fmt.Sprintf(" to broker %d", *q.q.Broker)
 	}
 	return what
 }

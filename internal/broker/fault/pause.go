@@ -23,13 +23,14 @@ type memberName struct{ group, name string }
 type pause struct {
 	client    string     // "": every client
 	asked     memberName // the group and the name by which the test called the member; zero for one that was not of a member
-	broker    int32      // 0: at every broker
+	isolation bool       // it applies at one broker only
+	broker    int32      // of an isolation
 	groupOnly bool
 	gate      *Gate
 }
 
 func (p *pause) stops(client string, broker int32, key wire.Key) bool {
-	return (p.client == "" || p.client == client) && (p.broker == 0 || p.broker == broker) && (!p.groupOnly || protocol.IsGroupKey(key))
+	return (p.client == "" || p.client == client) && (!p.isolation || p.broker == broker) && (!p.groupOnly || protocol.IsGroupKey(key))
 }
 
 // pauses are the paused clients, and those that can't reach a broker.
@@ -70,7 +71,7 @@ func (ps *pauses) names() (all []string) {
 func (ps *pauses) add(p *pause) (already *pause) {
 	ps.mu.Lock()
 	defer ps.mu.Unlock()
-	if at := slices.IndexFunc(ps.list, func(o *pause) bool { return o.client == p.client && o.broker == p.broker }); at >= 0 {
+	if at := slices.IndexFunc(ps.list, func(o *pause) bool { return o.client == p.client && o.isolation == p.isolation && o.broker == p.broker }); at >= 0 {
 		return ps.list[at]
 	}
 	ps.list = append(ps.list, p)
@@ -120,7 +121,7 @@ func (in *Injector) stopClient(p *pause, twice string) error {
 // Resume lets a paused client go on, and those that were paused when the test called the group's member the same: others may speak for it now.
 func (in *Injector) Resume(client, group, called string) error {
 	asked := memberName{group, called}
-	if !in.endPauses(func(p *pause) bool { return p.broker == 0 && (p.client == client || p.asked == asked) }) {
+	if !in.endPauses(func(p *pause) bool { return !p.isolation && (p.client == client || p.asked == asked) }) {
 		now := "nobody is"
 		if all := in.Disturbances(); len(all) > 0 {
 			now = strings.Join(all, "; ")
@@ -168,7 +169,7 @@ func (in *Injector) endPauses(which func(*pause) bool) bool {
 
 // warnIfUnused tells of an isolation that was of a client that never came: perhaps its name is a slip of the pen.
 func (in *Injector) warnIfUnused(p *pause) {
-	if p.broker == 0 || p.client == "" || p.gate.Total() > 0 {
+	if !p.isolation || p.client == "" || p.gate.Total() > 0 {
 		return
 	}
 	in.Journal.WarnIfUnknownClient("the "+p.gate.Name, p.client)
@@ -188,7 +189,7 @@ func (in *Injector) Isolate(broker int32, clients ...string) error {
 		if client == "" {
 			who = "all clients"
 		}
-		p := &pause{client: client, broker: broker, gate: in.NewGate(fmt.Sprintf("isolation of broker %d from %s", broker, who))}
+		p := &pause{client: client, isolation: true, broker: broker, gate: in.NewGate(fmt.Sprintf("isolation of broker %d from %s", broker, who))}
 		if err := in.stopClient(p, fmt.Sprintf("broker %d is isolated from %s already", broker, who)); err != nil {
 			return err
 		}
@@ -201,7 +202,7 @@ func (in *Injector) Heal(broker int32) error {
 	if _, err := in.Servers.Find(broker); err != nil {
 		return err
 	}
-	if !in.endPauses(func(p *pause) bool { return p.broker == broker }) {
+	if !in.endPauses(func(p *pause) bool { return p.isolation && p.broker == broker }) {
 		return fmt.Errorf("broker %d is not isolated from anybody", broker)
 	}
 	return nil

@@ -27,7 +27,7 @@ type Rule struct {
 	Partition int32    // -1: any
 	Group     string   // "": any
 	Client    string   // "": any
-	Broker    int32    // 0: any
+	Broker    *int32   // nil: any
 	// Times is how many matching requests the rule acts on; 0: all. After is how many it lets pass first.
 	Times, After int
 	// When is asked last, off the control loop; nil: always.
@@ -80,7 +80,7 @@ type rules struct {
 // mayTake reports whether a rule may apply to a request, by those of its conditions that neither run user code nor count.
 func (rs *rules) mayTake(r *transport.Request) bool {
 	for _, rule := range rs.all() {
-		if (rule.Key == protocol.AnyKey || rule.Key == r.Key) && (rule.Client == "" || rule.Client == r.ClientID) && (rule.Broker == 0 || rule.Broker == r.NodeID) &&
+		if (rule.Key == protocol.AnyKey || rule.Key == r.Key) && (rule.Client == "" || rule.Client == r.ClientID) && (rule.Broker == nil || *rule.Broker == r.NodeID) &&
 			(rule.Group == "" || slices.Contains(protocol.GroupsOf(r.Body), rule.Group)) && !rule.spent() {
 			return true
 		}
@@ -156,7 +156,7 @@ func (r *Rule) spent() bool {
 
 // matches reports whether the rule acts on this request, and counts it. A Fail acts only where the rules before it have left something of what it names.
 func (r *Rule) matches(in *Injector, call *Call, left kmsg.Request) bool {
-	if r.Key != protocol.AnyKey && r.Key != call.Key || r.Client != "" && r.Client != call.Client || r.Broker != 0 && r.Broker != call.Broker {
+	if r.Key != protocol.AnyKey && r.Key != call.Key || r.Client != "" && r.Client != call.Client || r.Broker != nil && *r.Broker != call.Broker {
 		return false
 	}
 	about := call.Request

@@ -151,12 +151,12 @@ type RequestQuery struct {
 	Key    wire.Key // AnyKey: every API
 	Client string
 	Group  string
-	Broker int32
+	Broker *int32
 }
 
 func (q RequestQuery) matches(e *RequestEntry) bool {
 	return (q.Key == protocol.AnyKey || q.Key == e.Key) && (q.Client == "" || q.Client == e.Client) && (q.Group == "" || q.Group == e.Group) &&
-		(q.Broker == 0 || q.Broker == e.Broker)
+		(q.Broker == nil || *q.Broker == e.Broker)
 }
 
 // Requests answers how many requests a query selects, and the recent ones among them in order of arrival.

@@ -64,7 +64,7 @@ func (st *Store) SetLeader(p *Partition, to int32) error {
 	m := st.Load()
 	n := m.Broker(to)
 	if n == nil {
-		return fmt.Errorf("%s-%d can't be led by broker %d: there is no such broker, node ids are 1 to %d; running are %v", p.Topic, p.Index, to, len(st.brokerIDs), m.AliveIDs())
+		return fmt.Errorf("%s-%d can't be led by broker %d: there is no such broker, node ids are %d to %d; running are %v", p.Topic, p.Index, to, st.brokerIDs[0], st.brokerIDs[len(st.brokerIDs)-1], m.AliveIDs())
 	}
 	if !n.Alive {
 		return fmt.Errorf("%s-%d can't be led by broker %d: it doesn't run; running are %v", p.Topic, p.Index, to, m.AliveIDs())
