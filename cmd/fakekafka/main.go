@@ -39,7 +39,8 @@ func main() {
 
 // run is main with its surroundings as arguments; it answers the exit code.
 func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
-	opts, topic, done, err := parse(args, stdout, stderr)
+	var security securityFlags
+	opts, topic, done, err := parse(args, &security, stdout, stderr)
 	switch {
 	case errors.Is(err, flag.ErrHelp):
 		return 0
@@ -55,11 +56,18 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 		return 1
 	}
 	defer k.Close()
+	files, cleanup, err := security.writeFiles(k)
+	defer cleanup()
+	if err != nil {
+		fmt.Fprintln(stderr, err)
+		return 1
+	}
 	fmt.Fprintf(stdout, "fakekafka ready on %s\n", k.Bootstrap())
 	if len(k.Addrs()) > 1 {
 		fmt.Fprintf(stdout, "brokers: %s\n", strings.Join(k.Addrs(), " "))
 	}
-	fmt.Fprint(stdout, nextSteps(k.Bootstrap(), topic))
+	printListeners(stdout, k, files)
+	fmt.Fprint(stdout, nextSteps(k.Bootstrap()+security.kcatArgs(k.Listeners()[0], files), topic))
 	<-ctx.Done()
 	return 0
 }
@@ -92,14 +100,17 @@ func (l *list) String() string     { return strings.Join(*l, ",") }
 func (l *list) Set(s string) error { *l = append(*l, s); return nil }
 
 // parse turns the command line into options, and a topic that a hint can speak of: the first that was given. done is true when there is nothing to run.
-func parse(args []string, stdout, stderr io.Writer) (opts []fakekafka.Option, topic string, done bool, err error) {
+func parse(args []string, security *securityFlags, stdout, stderr io.Writer) (opts []fakekafka.Option, topic string, done bool, err error) {
 	fs := flag.NewFlagSet("fakekafka", flag.ContinueOnError)
 	fs.SetOutput(stderr)
 	var topics, configs list
-	listen := fs.String("listen", "127.0.0.1:9092", "where the first broker listens; port 0 takes a free one, further brokers take the ports after it")
-	advertise := fs.String("advertise", "", "host that clients are told to connect to (default: the one listened on, or by which they came)")
+	var listeners listenerFlags
+	listeners.register(fs)
+	security.register(fs)
+	fs.String("listen", "127.0.0.1:9092", "where the first broker listens; port 0 takes a free one, further brokers take the ports after it")
+	advertise := fs.String("advertise", "", "HOST or HOST:PORT that clients are told to connect to (default: the one listened on, or by which they came)")
 	fs.Var(&topics, "topic", "a topic to create, NAME:PARTITIONS; may be given several times")
-	brokers := fs.Int("brokers", 1, "number of brokers; node ids count from 1")
+	brokers := fs.Int("brokers", 1, "number of brokers; node ids count from node.id, by default 1")
 	racks := fs.String("racks", "", "the brokers' racks, comma-separated, the i-th for node i")
 	fs.Var(&configs, "config", "a broker setting by Kafka's name, KEY=VALUE; may be given several times, of one setting the last counts")
 	memory := fs.String("max-memory", "", "how much the logs may hold together, such as 512MiB or 2GiB; the oldest records are dropped beyond that (default: no bound)")
@@ -125,6 +136,10 @@ func parse(args []string, stdout, stderr io.Writer) (opts []fakekafka.Option, to
 		}
 		return nil, "", false, fmt.Errorf("%w; see -help", err)
 	}
+	secured, err := security.options() // first, because a stray argument may be a password
+	if err != nil {
+		return nil, "", false, err
+	}
 	if fs.NArg() > 0 {
 		return nil, "", false, fmt.Errorf("%q is not a flag; see -help", fs.Arg(0))
 	}
@@ -137,7 +152,7 @@ func parse(args []string, stdout, stderr io.Writer) (opts []fakekafka.Option, to
 		return nil, "", false, fmt.Errorf("-log-level %s: give debug, info, warn or error", *level)
 	}
 	opts = append(opts, fakekafka.Logger(slog.New(slog.NewTextHandler(stderr, &slog.HandlerOptions{Level: l}))),
-		fakekafka.Listen(*listen), fakekafka.Brokers(*brokers))
+		fakekafka.Brokers(*brokers))
 	if *advertise != "" {
 		opts = append(opts, fakekafka.Advertise(*advertise))
 	}
@@ -181,5 +196,6 @@ func parse(args []string, stdout, stderr io.Writer) (opts []fakekafka.Option, to
 	for _, name := range slices.Sorted(maps.Keys(settings)) {
 		opts = append(opts, fakekafka.Config(name, settings[name]))
 	}
-	return opts, topic, false, nil
+	listening, err := listeners.options(fs, settings)
+	return slices.Concat(opts, secured, listening), topic, false, err
 }

@@ -1,0 +1,46 @@
+package main
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"strings"
+)
+
+// readPEM reads a PEM file of at most 4 MiB. It accepts byte order marks, UTF-16, indentation and
+// any line ending.
+func readPEM(path string) ([]byte, error) {
+	const limit, begin = 4 << 20, "-----BEGIN "
+	if strings.Contains(path, begin) { // the error of Open would print the key
+		return nil, errors.New("give the path of a file, not its content")
+	}
+	f, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	data, err := io.ReadAll(io.LimitReader(f, limit+1))
+	if err != nil {
+		return nil, err
+	}
+	if len(data) > limit {
+		return nil, fmt.Errorf("%s is larger than 4 MiB", path)
+	}
+	// PEM is ASCII, so dropping every other byte decodes all of these encodings.
+	data = bytes.Map(func(r rune) rune {
+		if r == 0 || r > '~' {
+			return -1
+		}
+		return r
+	}, data)
+	var text []byte
+	for line := range bytes.FieldsFuncSeq(data, func(r rune) bool { return r == '\r' || r == '\n' }) {
+		text = append(append(text, bytes.TrimSpace(line)...), '\n')
+	}
+	if !bytes.Contains(text, []byte(begin)) {
+		return nil, fmt.Errorf("%s is not a PEM file; convert JKS, PKCS #12 or DER files with keytool or openssl", path)
+	}
+	return text, nil
+}

@@ -1,0 +1,156 @@
+package main
+
+import (
+	"cmp"
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"flag"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/fakekafka/fakekafka/fakekafka"
+)
+
+// securityFlags are the flags for TLS and SASL. Their errors never repeat a secret.
+type securityFlags struct {
+	tls, mutual, oauth  bool
+	cert, key, clientCA string
+	dir, client         string
+	users, tokens       list
+}
+
+func (f *securityFlags) register(fs *flag.FlagSet) {
+	fs.BoolVar(&f.tls, "tls", false, "serve TLS with a generated CA and certificate")
+	fs.BoolVar(&f.mutual, "mtls", false, "serve TLS and require client certificates")
+	fs.StringVar(&f.cert, "tls-cert", "", "serve TLS with the certificate chain in this PEM `file`")
+	fs.StringVar(&f.key, "tls-key", "", "PEM `file` with the key of -tls-cert (default: the same file)")
+	fs.StringVar(&f.clientCA, "tls-client-ca", "", "like -mtls, and also trust the CAs in this PEM `file`")
+	fs.StringVar(&f.dir, "tls-dir", "", "serve TLS and write the PEM files for clients to this `directory` (default: a temporary one)")
+	fs.StringVar(&f.client, "tls-client", "client", "common name or distinguished `name` of the generated client certificate")
+	fs.Var(&f.users, "user", "require SASL and add a user for PLAIN and SCRAM, `NAME:PASSWORD`; repeatable")
+	fs.BoolVar(&f.oauth, "oauth", false, "require SASL and accept any unsigned JWT with OAUTHBEARER")
+	fs.Var(&f.tokens, "oauth-token", "require SASL and accept only the given tokens with OAUTHBEARER, `USER:TOKEN`; repeatable")
+}
+
+func (f *securityFlags) options() ([]fakekafka.Option, error) {
+	opts, err := f.saslOptions()
+	if err != nil {
+		return nil, err
+	}
+	if f.mutual || f.clientCA != "" {
+		opts = append(opts, fakekafka.MutualTLS())
+	}
+	if !f.tls && f.cert+f.key+f.clientCA+f.dir == "" {
+		return opts, nil
+	}
+	config, err := f.tlsConfig()
+	return append(opts, fakekafka.TLS(config)), err
+}
+
+func (f *securityFlags) saslOptions() (opts []fakekafka.Option, err error) {
+	for _, value := range f.users {
+		name, password, _ := strings.Cut(value, ":")
+		if name == "" || password == "" {
+			return nil, errors.New("-user: give NAME:PASSWORD")
+		}
+		opts = append(opts, fakekafka.User(name, password))
+	}
+	users := map[string]string{} // by token
+	for _, value := range f.tokens {
+		user, token, _ := strings.Cut(value, ":")
+		if user == "" || token == "" || users[token] != "" {
+			return nil, errors.New("-oauth-token: give USER:TOKEN, with a different token each time")
+		}
+		users[token] = user
+	}
+	if len(users) > 0 {
+		opts = append(opts, fakekafka.OAuthBearer(func(token string, _ map[string]string) (string, time.Time, error) {
+			if users[token] == "" {
+				return "", time.Time{}, errors.New("no -oauth-token flag has it")
+			}
+			return users[token], time.Time{}, nil
+		}))
+	} else if f.oauth {
+		opts = append(opts, fakekafka.OAuthBearer(nil))
+	}
+	return opts, nil
+}
+
+func (f *securityFlags) tlsConfig() (*tls.Config, error) {
+	config := new(tls.Config)
+	if f.cert == "" && f.key != "" {
+		return nil, errors.New("-tls-key needs -tls-cert")
+	}
+	if f.cert != "" {
+		chain, err := readPEM(f.cert)
+		if err != nil {
+			return nil, fmt.Errorf("-tls-cert: %w", err)
+		}
+		key, err := readPEM(cmp.Or(f.key, f.cert))
+		if err != nil {
+			return nil, fmt.Errorf("-tls-key: %w", err)
+		}
+		cert, err := tls.X509KeyPair(chain, key)
+		if err != nil {
+			return nil, fmt.Errorf("-tls-cert and -tls-key: %w; give a certificate and its unencrypted key", err)
+		}
+		config.Certificates = []tls.Certificate{cert}
+	}
+	if f.clientCA != "" {
+		cas, err := readPEM(f.clientCA)
+		if err != nil {
+			return nil, fmt.Errorf("-tls-client-ca: %w", err)
+		}
+		if config.ClientCAs = x509.NewCertPool(); !config.ClientCAs.AppendCertsFromPEM(cas) {
+			return nil, fmt.Errorf("-tls-client-ca: %s contains no certificate", f.clientCA)
+		}
+	}
+	return config, nil
+}
+
+func usesTLS(l fakekafka.ListenerInfo) bool {
+	return l.Protocol == fakekafka.SSL || l.Protocol == fakekafka.SASLSSL
+}
+
+// writeFiles writes the PEM files for clients if a listener uses TLS. The caller runs cleanup at
+// exit, even after an error.
+func (f *securityFlags) writeFiles(k *fakekafka.Cluster) (files fakekafka.TLSFiles, cleanup func(), err error) {
+	dir, cleanup := f.dir, func() {}
+	if !slices.ContainsFunc(k.Listeners(), usesTLS) {
+		return files, cleanup, nil
+	}
+	if dir == "" {
+		if dir, err = os.MkdirTemp("", "fakekafka-tls-"); err != nil {
+			return files, cleanup, fmt.Errorf("fakekafka: %w; give -tls-dir", err)
+		}
+		cleanup = func() { os.RemoveAll(dir) }
+	}
+	files, err = k.WriteTLSFiles(dir, f.client)
+	return files, cleanup, err
+}
+
+// kcatArgs returns the kcat arguments that a listener needs, with placeholders for credentials.
+func (f *securityFlags) kcatArgs(l fakekafka.ListenerInfo, files fakekafka.TLSFiles) string {
+	if l.Protocol == fakekafka.Plaintext {
+		return ""
+	}
+	quote := func(s string) string { return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'" }
+	args := " -X security.protocol=" + string(l.Protocol)
+	if usesTLS(l) {
+		args += " -X ssl.ca.location=" + quote(files.CA)
+		if f.mutual || f.clientCA != "" {
+			args += " -X ssl.certificate.location=" + quote(files.Cert) + " -X ssl.key.location=" + quote(files.Key)
+		}
+	}
+	switch {
+	case l.Protocol == fakekafka.SSL:
+		return args
+	case f.oauth && len(f.users) == 0:
+		return args + " -X sasl.mechanism=OAUTHBEARER -X enable.sasl.oauthbearer.unsecure.jwt=true -X sasl.oauthbearer.config=principal=NAME"
+	}
+	return args + " -X sasl.mechanism=PLAIN -X sasl.username=NAME -X sasl.password=PASSWORD"
+}
