@@ -97,6 +97,11 @@ func (l *Log) Append(now int64, batch []byte, o AppendOptions) (AppendResult, *A
 			}, nil
 		}
 	}
+	if l.storage != nil {
+		if err := l.writeAhead(b, shift, o.Origin); err != nil {
+			return AppendResult{}, err
+		}
+	}
 	b = l.store(now, shift, b, v.own && len(b) > copyBelow || !v.own && o.Keep || keeps(b, o.FrameSize))
 	if b.hasProducerID() {
 		l.applyData(b)

@@ -17,6 +17,7 @@ type Log struct {
 	segments []*segment // at least one; the last is active
 	size     int64
 	arena    arena
+	storage  Storage // nil for a log that is only in memory
 
 	leaderEpoch int32
 	leaderStart int64        // the log's end when the leader took over

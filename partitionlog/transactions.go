@@ -108,6 +108,11 @@ func (l *Log) AppendMarker(now int64, m Marker) (AppendResult, *AppendError) {
 			return AppendResult{}, err
 		}
 	}
+	if l.storage != nil {
+		if err := l.writeAhead(b, 0, OriginClient); err != nil {
+			return AppendResult{}, err
+		}
+	}
 	b = l.store(now, 0, b, false)
 	if b.hasProducerID() {
 		l.completeTransaction(b, m)
