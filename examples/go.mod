@@ -12,6 +12,7 @@ require (
 )
 
 require (
+	github.com/fakekafka/fakekafka/realkafka v0.0.0
 	github.com/golang/snappy v0.0.4 // indirect
 	github.com/klauspost/compress v1.20.4 // indirect
 	github.com/pierrec/lz4/v4 v4.1.33 // indirect
@@ -23,3 +24,5 @@ require (
 	golang.org/x/sync v0.7.0 // indirect
 	golang.org/x/text v0.3.8 // indirect
 )
+
+replace github.com/fakekafka/fakekafka/realkafka => ../realkafka

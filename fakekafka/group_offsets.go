@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
+	"github.com/fakekafka/fakekafka/internal/ledger"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -181,8 +182,7 @@ func (g *Group) lag() (n int64, saw string, ok bool) {
 		}
 		return 0, saw, false
 	}
-	lg, _ := g.k.embedded().Groups.Ledger().Group(g.id)
-	for _, p := range lg.Released() {
+	for _, p := range g.released(s) {
 		if _, listed := at[tp{p.Topic, p.Partition}]; !listed {
 			at[tp{p.Topic, p.Partition}] = -1
 		}
@@ -214,10 +214,31 @@ func (g *Group) lag() (n int64, saw string, ok bool) {
 			lines = append(lines, fmt.Sprintf("%s-%d: %d (%s, end %d%s%s)", k.topic, k.p, d, committed, end, behind, owners[k]))
 		}
 	}
+	if g.k.IsReal() && len(s.Members) > 0 && s.Protocol == "classic" && s.State != "Stable" {
+		return total, "a rebalance, during which Kafka does not report subscriptions", false
+	}
 	if len(lines) == 0 {
 		return 0, "a lag of 0", true
 	}
 	return total, fmt.Sprintf("a lag of %d: %s", total, strings.Join(lines, ", ")), true
+}
+
+// released returns the partitions of members that are gone. A real cluster does not record them, so
+// there every partition of a topic with a commit counts while the group is not stable.
+func (g *Group) released(s GroupState) (partitions []ledger.TopicPartition) {
+	if !g.k.IsReal() {
+		lg, _ := g.k.embedded().Groups.Ledger().Group(g.id)
+		return lg.Released()
+	}
+	for i, o := range s.Offsets { // sorted by topic
+		if s.State != "Stable" && (i == 0 || s.Offsets[i-1].Topic != o.Topic) {
+			n, _ := g.k.b.Partitions(o.Topic)
+			for p := range n {
+				partitions = append(partitions, ledger.TopicPartition{Topic: o.Topic, Partition: p})
+			}
+		}
+	}
+	return partitions
 }
 
 // LagAtMost waits until the lag is at most n. A group that doesn't exist yet, or has neither members nor committed offsets, lags behind everything.

@@ -22,6 +22,7 @@ import (
 	_ "github.com/twmb/franz-go/pkg/kgo"
 
 	_ "github.com/fakekafka/fakekafka/fakekafka" // so that go test runs this again when it has changed
+	_ "github.com/fakekafka/fakekafka/realkafka"
 )
 
 // What a snippet may take for granted.
@@ -34,8 +35,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/realkafka"
 	"github.com/fakekafka/fakekafka/groups"
 )
 

@@ -10,10 +10,12 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/realkafka"
 )
 
 func TestEveryOrderGetsItsReceipt(t *testing.T) {
-	k := fakekafka.Start(t, fakekafka.Topic("orders", 1), fakekafka.Topic("receipts", 1))
+	// realkafka.FromEnv is optional. It uses the real cluster in FAKEKAFKA_BOOTSTRAP, if that is set.
+	k := fakekafka.Start(t, realkafka.FromEnv(), fakekafka.Topic("orders", 1), fakekafka.Topic("receipts", 1))
 	customer := newCustomer(t, k.Bootstrap())
 
 	stop := startWorker(t, k.Bootstrap())
@@ -29,7 +31,8 @@ func TestEveryOrderGetsItsReceipt(t *testing.T) {
 }
 
 func TestTwoWorkersShareTheOrders(t *testing.T) {
-	k := fakekafka.Start(t, fakekafka.Topic("orders", 6), fakekafka.Topic("receipts", 1))
+	k := fakekafka.Start(t, realkafka.FromEnv(), fakekafka.WaitLimit(time.Minute),
+		fakekafka.Topic("orders", 6), fakekafka.Topic("receipts", 1))
 	customer := newCustomer(t, k.Bootstrap())
 
 	startWorker(t, k.Bootstrap())
@@ -45,7 +48,9 @@ func TestTwoWorkersShareTheOrders(t *testing.T) {
 	require.ElementsMatch(t, want, customer.receipts(t, len(want)))
 	billing.AwaitLag(t, 0) // all is committed
 	billing.RequireBalanced(t)
-	billing.RequireNoDoubleOwner(t)
+	if !k.IsReal() { // only the embedded broker keeps the history
+		billing.RequireNoDoubleOwner(t)
+	}
 }
 
 // startWorker runs a worker until the returned function, or the test, ends it.

@@ -1,0 +1,178 @@
+package realkafka
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"net"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+	"github.com/twmb/franz-go/pkg/kversion"
+)
+
+const (
+	// pollInterval paces waits and retries. Kafka has no way to announce a change.
+	pollInterval = 25 * time.Millisecond
+	// requestTimeout bounds one operation, including its retries.
+	requestTimeout = 30 * time.Second
+)
+
+var (
+	errClosed = errors.New("the cluster is closed")
+	// errPending asks for a retry, because brokers apply a change after the controller confirms it.
+	errPending = errors.New("the change has not reached every broker")
+)
+
+// cluster implements backend.Backend with a Kafka client.
+type cluster struct {
+	client  *kgo.Client
+	admin   *kadm.Client
+	addrs   []string
+	nodes   []int
+	closing sync.Once
+	// consumerGroups is whether the brokers know KIP-848.
+	consumerGroups bool
+
+	mu      sync.Mutex
+	created map[string][16]byte // topic IDs by name
+	failure error
+	closed  bool
+}
+
+func connect(seeds []string, opts []kgo.Opt) (*cluster, error) {
+	client, err := kgo.NewClient(slices.Concat([]kgo.Opt{kgo.ClientID("fakekafka")}, opts, []kgo.Opt{
+		kgo.SeedBrokers(seeds...), kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.MetadataMinAge(pollInterval),
+		kgo.RetryBackoffFn(func(int) time.Duration { return 4 * pollInterval }),
+	})...)
+	if err != nil {
+		return nil, fmt.Errorf("%s=%s: %w", EnvBootstrap, strings.Join(seeds, ","), err)
+	}
+	c := &cluster{client: client, admin: kadm.NewClient(client), created: map[string][16]byte{}}
+	var resp *kmsg.MetadataResponse
+	err = c.retry(func(ctx context.Context) error {
+		versions, err := kmsg.NewPtrApiVersionsRequest().RequestWith(ctx, client)
+		if err != nil {
+			return err
+		}
+		c.consumerGroups = kversion.FromApiVersionsResponse(versions).HasKey(kmsg.ConsumerGroupDescribe.Int16())
+		resp, err = (&kmsg.MetadataRequest{Topics: []kmsg.MetadataRequestTopic{}}).RequestWith(ctx, client)
+		if err == nil && len(resp.Brokers) == 0 {
+			return kerr.BrokerNotAvailable
+		}
+		return err
+	})
+	if err != nil {
+		client.Close()
+		return nil, fmt.Errorf("cannot reach %s=%s: %w", EnvBootstrap, strings.Join(seeds, ","), err)
+	}
+	slices.SortFunc(resp.Brokers, func(a, b kmsg.MetadataResponseBroker) int { return cmp.Compare(a.NodeID, b.NodeID) })
+	for _, b := range resp.Brokers {
+		c.addrs, c.nodes = append(c.addrs, net.JoinHostPort(b.Host, fmt.Sprint(b.Port))), append(c.nodes, int(b.NodeID))
+	}
+	return c, nil
+}
+
+// retry calls try until it returns nil or a permanent error, for at most requestTimeout.
+func (c *cluster) retry(try func(context.Context) error) error {
+	if err := c.CheckOpen(); err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), requestTimeout)
+	defer cancel()
+	for {
+		err := try(ctx)
+		if !kerr.IsRetriable(err) && !errors.Is(err, errPending) || sleep(ctx) != nil {
+			return err
+		}
+	}
+}
+
+func sleep(ctx context.Context) error {
+	select {
+	case <-ctx.Done():
+	case <-time.After(pollInterval):
+	}
+	return ctx.Err()
+}
+
+// found reports whether a read succeeded. It keeps any error but a notFoundError for Err.
+func (c *cluster) found(err error) bool {
+	if err != nil && !errors.As(err, new(notFoundError)) {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		if c.failure == nil {
+			c.failure = fmt.Errorf("reading from the real cluster: %w", err)
+		}
+	}
+	return err == nil
+}
+
+func (c *cluster) Err() error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.failure
+}
+
+func (c *cluster) CheckOpen() error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.closed {
+		return errClosed
+	}
+	return nil
+}
+
+func (c *cluster) DeleteTopics(prefix string) (err error) {
+	c.mu.Lock()
+	topics := slices.Sorted(maps.Keys(c.created))
+	c.mu.Unlock()
+	for _, topic := range topics {
+		if strings.HasPrefix(topic, prefix) {
+			err = errors.Join(err, c.DeleteTopicNow(topic))
+		}
+	}
+	return err
+}
+
+// Close deletes the topics that this connection created.
+func (c *cluster) Close() (err error) {
+	c.closing.Do(func() {
+		err = c.DeleteTopics("")
+		c.client.Close()
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		c.closed = true
+	})
+	return err
+}
+
+func (c *cluster) Await(ctx context.Context, check func() bool) error {
+	for {
+		ok := check()
+		if err := cmp.Or(c.CheckOpen(), c.Err()); ok || err != nil {
+			return err
+		}
+		if err := sleep(ctx); err != nil {
+			return err
+		}
+	}
+}
+
+func (c *cluster) Addrs() []string { return slices.Clone(c.addrs) }
+func (c *cluster) Now() time.Time  { return time.Now() }
+func (c *cluster) Look(fn func())  { fn() }
+
+// AwaitDrain returns at once, because a client cannot see other clients' requests.
+func (c *cluster) AwaitDrain(context.Context) error { return nil }
+
+// Rest returns at once, because there are no scripted members.
+func (c *cluster) Rest() {}

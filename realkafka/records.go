@@ -1,0 +1,157 @@
+package realkafka
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/fakekafka/fakekafka/internal/match"
+	"github.com/fakekafka/fakekafka/partitionlog"
+)
+
+// ProduceTo starts a producer per call, so its metadata and sequence numbers are never stale.
+func (c *cluster) ProduceTo(topic string, partition int32, records []partitionlog.Record) (first int64, err error) {
+	batch := make([]*kgo.Record, len(records))
+	for i, r := range records {
+		batch[i] = &kgo.Record{Topic: topic, Partition: partition, Key: r.Key, Value: r.Value}
+		if r.Timestamp != 0 {
+			batch[i].Timestamp = time.UnixMilli(r.Timestamp)
+		}
+		for _, h := range r.Headers {
+			batch[i].Headers = append(batch[i].Headers, kgo.RecordHeader(h))
+		}
+	}
+	err = c.change(topic, partition, func(ctx context.Context) error {
+		producer, err := kgo.NewClient(c.client.Opts()...)
+		if err != nil {
+			return err
+		}
+		defer producer.Close()
+		// An idempotent producer ignores its context while a request is in flight.
+		defer context.AfterFunc(ctx, producer.Close)()
+		return producer.ProduceSync(ctx, batch...).FirstErr()
+	})
+	if err != nil || len(batch) == 0 {
+		return 0, err
+	}
+	return batch[0].Offset, nil
+}
+
+// span is a range of offsets in one partition.
+type span struct {
+	topic     topicMetadata
+	partition int32
+	from, to  int64
+}
+
+// scan calls visit for each record of the span, except markers, until it returns false.
+func (c *cluster) scan(ctx context.Context, s span, isolation int8, visit func(*kgo.Record) bool) error {
+	level := kgo.ReadUncommitted()
+	if isolation == readCommitted {
+		level = kgo.ReadCommitted()
+	}
+	for s.from < s.to {
+		raw, err := c.fetch(ctx, s, isolation)
+		if err != nil {
+			return err
+		}
+		opts := kgo.ProcessFetchPartitionOpts{Offset: s.from, IsolationLevel: level, Topic: *s.topic.Topic, Partition: s.partition}
+		fetched, next := kgo.ProcessFetchPartition(opts, raw, kgo.DefaultDecompressor(), nil)
+		switch {
+		case fetched.Err != nil:
+			return fetched.Err
+		case next <= s.from:
+			return fmt.Errorf("no data at offset %d: %w", s.from, errPending)
+		}
+		for _, r := range fetched.Records {
+			if r.Offset >= s.to || !visit(r) {
+				return nil
+			}
+		}
+		s.from = next
+	}
+	return nil
+}
+
+func (c *cluster) fetch(ctx context.Context, s span, isolation int8) (*kmsg.FetchResponseTopicPartition, error) {
+	leader := s.topic.Partitions[s.partition].Leader
+	if leader < 0 {
+		return nil, kerr.LeaderNotAvailable
+	}
+	p := kmsg.NewFetchRequestTopicPartition()
+	p.Partition, p.FetchOffset, p.PartitionMaxBytes = s.partition, s.from, 1<<20
+	req := kmsg.NewPtrFetchRequest()
+	req.IsolationLevel = isolation
+	req.Topics = []kmsg.FetchRequestTopic{{Topic: *s.topic.Topic, TopicID: s.topic.TopicID, Partitions: []kmsg.FetchRequestTopicPartition{p}}}
+	resp, err := req.RequestWith(ctx, c.client.Broker(int(leader)))
+	switch {
+	case err != nil:
+		return nil, err
+	case resp.ErrorCode != 0:
+		return nil, kerr.ErrorForCode(resp.ErrorCode)
+	case len(resp.Topics) == 0 || len(resp.Topics[0].Partitions) == 0: // a throttled fetch is empty
+		return nil, kerr.ThrottlingQuotaExceeded
+	}
+	return &resp.Topics[0].Partitions[0], nil
+}
+
+// Read finds aborted records by reading at both isolation levels.
+func (c *cluster) Read(topic string, partition int32, from int64) (records []match.Record, err error) {
+	err = c.withTopic(topic, partition, func(ctx context.Context, t topicMetadata) error {
+		bounds, err := c.bounds(ctx, topic, partition)
+		if err != nil {
+			return err
+		}
+		records = nil
+		from, stable := max(from, bounds[0].Start), bounds[0].Stable
+		decided := map[int64]int{} // by offset, the index of each record of a finished transaction
+		err = c.scan(ctx, span{t, partition, from, bounds[0].End}, readUncommitted, func(r *kgo.Record) bool {
+			record := recordOf(r)
+			switch {
+			case r.Offset >= stable:
+				record.Hidden = "beyond the last stable offset"
+			case r.Attrs.IsTransactional():
+				record.Hidden, decided[r.Offset] = match.Aborted, len(records)
+			}
+			records = append(records, record)
+			return true
+		})
+		if err != nil || len(decided) == 0 {
+			return err
+		}
+		return c.scan(ctx, span{t, partition, from, stable}, readCommitted, func(r *kgo.Record) bool {
+			if i, ok := decided[r.Offset]; ok {
+				records[i].Hidden = ""
+			}
+			return true
+		})
+	})
+	return records, err
+}
+
+func recordOf(r *kgo.Record) match.Record {
+	record := match.Record{Key: r.Key, Value: r.Value, Timestamp: r.Timestamp.UnixMilli(), Partition: r.Partition, Offset: r.Offset}
+	for _, h := range r.Headers {
+		record.Headers = append(record.Headers, match.Header(h))
+	}
+	return record
+}
+
+func (c *cluster) OnlyMarkers(topic string, partition int32, from int64) bool {
+	only := true
+	err := c.withTopic(topic, partition, func(ctx context.Context, t topicMetadata) error {
+		end, err := c.listOffsets(ctx, topic, []int32{partition}, latest, readUncommitted)
+		if err != nil {
+			return err
+		}
+		return c.scan(ctx, span{t, partition, from, end[partition]}, readUncommitted, func(*kgo.Record) bool {
+			only = false
+			return false
+		})
+	})
+	return c.found(err) && only
+}
