@@ -145,7 +145,8 @@ func hostileGroup(d draw) Group {
 			m.Rack = &drawnRacks[d(len(drawnRacks))]
 		}
 		if d.chance(20) {
-			m.InstanceID = new(fmt.Sprint("i", 9-len(g.Members)))
+			id := fmt.Sprint("i", 9-len(g.Members))
+			m.InstanceID = &id
 		}
 		for range d(8) {
 			m.Owned = append(m.Owned, TopicPartition{drawnTopics[d(len(drawnTopics))], int32(d(16)) - 1})

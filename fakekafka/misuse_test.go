@@ -3,6 +3,7 @@ package fakekafka_test
 import (
 	"context"
 	"fmt"
+	"math"
 	"strings"
 	"sync"
 	"testing"
@@ -36,7 +37,7 @@ func TestMisuse(t *testing.T) {
 			req.Version = 99
 			_, _ = member.Ask(req)
 		}, "Heartbeat v99 is not served, versions 0 to 4 are; set the request's Version to one of these"},
-		{func() { _ = k.Topic("t").AddPartitions(1<<32 + 1) }, "give a number from 1 to 1000000"},
+		{func() { _ = k.Topic("t").AddPartitions(min(1<<32+1, math.MaxInt)) }, "give a number from 1 to 1000000"},
 		{func() { _ = k.FastForward(1<<63 - 1) }, "the clock ends at 2200-01-01"},
 		{func() { _ = k.FastForward(-1) }, "time doesn't go back"},
 		{func() { k.On(fakekafka.Fetch).Observe(nil) }, "there is no function: give one"},

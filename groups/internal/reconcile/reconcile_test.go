@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"flag"
 	"fmt"
+	"math"
 	"slices"
 	"testing"
 	"time"
@@ -289,7 +290,7 @@ func TestReconcileSmallWorlds(t *testing.T) {
 	limit := 300_000
 	var deadline time.Time
 	if *deepWorlds > 0 {
-		limit, deadline = 1<<62, time.Now().Add(*deepWorlds)
+		limit, deadline = math.MaxInt, time.Now().Add(*deepWorlds)
 	} else if testing.Short() {
 		limit = 60_000
 	}
