@@ -3,7 +3,6 @@ package fakekafka
 import (
 	"context"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -149,70 +148,42 @@ func (g *Group) lag() (n int64, saw string, ok bool) {
 	if !exists {
 		return 0, g.nothing(), false
 	}
-	type tp struct {
-		topic string
-		p     int32
-	}
-	at, owners := map[tp]int64{}, map[tp]string{}
-	subscribed := map[string]bool{}
-	for _, m := range s.Members {
-		for _, t := range m.Subscribed { // in a rebalance nobody may own them
-			if subscribed[t] {
-				continue
-			}
-			subscribed[t] = true
-			n, _ := g.k.b.Partitions(t)
-			for p := range n {
-				at[tp{t, p}] = -1
-			}
-		}
-		for t, ps := range m.Owned {
-			for _, p := range ps {
-				at[tp{t, p}], owners[tp{t, p}] = -1, ", owned by "+memberLabel(m)
-			}
-		}
-	}
-	for _, o := range s.Offsets {
-		at[tp{o.Topic, o.Partition}] = o.Offset
-	}
-	if len(at) == 0 {
+	lags, ok := g.partitionLags(s)
+	if !ok {
 		saw = "a group without members and committed offsets"
 		if len(s.Members) > 0 {
 			saw = "a group that has no partition to read, and no committed offset"
 		}
 		return 0, saw, false
 	}
-	for _, p := range g.released(s) {
-		if _, listed := at[tp{p.Topic, p.Partition}]; !listed {
-			at[tp{p.Topic, p.Partition}] = -1
+	type tp struct {
+		topic string
+		p     int32
+	}
+	owners := map[tp]string{}
+	for _, m := range s.Members {
+		for t, ps := range m.Owned {
+			for _, p := range ps {
+				owners[tp{t, p}] = ", owned by " + memberLabel(m)
+			}
 		}
 	}
-	keys := slices.SortedFunc(maps.Keys(at), func(a, b tp) int {
-		if c := strings.Compare(a.topic, b.topic); c != 0 {
-			return c
-		}
-		return int(a.p - b.p)
-	})
 	var total int64
 	var lines []string
-	for _, k := range keys {
-		start, end, ok := g.k.b.LogEnds(k.topic, k.p)
-		if !ok {
+	for _, l := range lags {
+		if l.Lag == 0 {
 			continue
 		}
-		from := max(at[k], start)
-		if d := end - from; d > 0 && !g.k.b.OnlyMarkers(k.topic, k.p, from) {
-			total += d
-			committed := "nothing committed"
-			if at[k] >= 0 {
-				committed = fmt.Sprintf("committed %d", at[k])
-			}
-			behind := ""
-			if stable, _ := g.k.b.LastStable(k.topic, k.p); stable < end {
-				behind = fmt.Sprintf(", for read_committed consumers %d", stable)
-			}
-			lines = append(lines, fmt.Sprintf("%s-%d: %d (%s, end %d%s%s)", k.topic, k.p, d, committed, end, behind, owners[k]))
+		total += l.Lag
+		committed := "nothing committed"
+		if l.Committed >= 0 {
+			committed = fmt.Sprintf("committed %d", l.Committed)
 		}
+		behind := ""
+		if stable, _ := g.k.b.LastStable(l.Topic, l.Partition); stable < l.EndOffset {
+			behind = fmt.Sprintf(", for read_committed consumers %d", stable)
+		}
+		lines = append(lines, fmt.Sprintf("%s-%d: %d (%s, end %d%s%s)", l.Topic, l.Partition, l.Lag, committed, l.EndOffset, behind, owners[tp{l.Topic, l.Partition}]))
 	}
 	if g.k.IsReal() && len(s.Members) > 0 && s.Protocol == "classic" && s.State != "Stable" {
 		return total, "a rebalance, during which Kafka does not report subscriptions", false

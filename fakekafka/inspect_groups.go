@@ -35,15 +35,15 @@ type PartitionLag struct {
 func (g *Group) LagByPartition() (lags []PartitionLag) {
 	g.k.b.Look(func() {
 		if s, ok := g.k.b.GroupState(g.id); ok {
-			lags = g.partitionLags(s)
+			lags, _ = g.partitionLags(s)
 		}
 	})
 	return lags
 }
 
 // partitionLags covers every existing partition that the group subscribes to by name, owns or has
-// committed.
-func (g *Group) partitionLags(s GroupState) (lags []PartitionLag) {
+// committed. ok is false if the group names no partition yet. It runs on the control loop.
+func (g *Group) partitionLags(s GroupState) (lags []PartitionLag, ok bool) {
 	type key struct {
 		topic     string
 		partition int32
@@ -65,6 +65,12 @@ func (g *Group) partitionLags(s GroupState) (lags []PartitionLag) {
 			committed[key{topic, p}] = -1
 		}
 	}
+	if len(committed)+len(s.Offsets) == 0 {
+		return nil, false
+	}
+	for _, p := range g.released(s) {
+		committed[key{p.Topic, p.Partition}] = -1
+	}
 	for _, o := range s.Offsets {
 		committed[key{o.Topic, o.Partition}] = o.Offset
 	}
@@ -82,5 +88,5 @@ func (g *Group) partitionLags(s GroupState) (lags []PartitionLag) {
 	slices.SortFunc(lags, func(a, b PartitionLag) int {
 		return cmp.Or(cmp.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition))
 	})
-	return lags
+	return lags, true
 }
