@@ -24,6 +24,7 @@ type Cluster struct {
 	faults  pending[*FaultRule]    // that have no action yet
 	rearm   bool                   // the test's context does not end before its cleanups; see releaseBeforeCleanups
 	pauses  pending[*func() error] // each ends a pause or an isolation
+	apps    apps
 	untying sync.Mutex
 	untied  func() // returns when the holds and pauses that the test left are lifted; nil under New
 	shown   timeline.Shown
@@ -72,6 +73,7 @@ func (k *Cluster) Close() {
 	if k.prefix != "" {
 		return
 	}
+	k.apps.crashAll()
 	if err := k.b.Close(); err != nil && k.IsReal() {
 		k.logger().Error("fakekafka: closing the real cluster", "err", err)
 	}

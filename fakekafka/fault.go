@@ -23,14 +23,33 @@ import (
 type Call struct {
 	API      API
 	Version  int16
-	Client   string // client.id
+	Client   string // client.id, or the name of Process
 	Broker   int    // node id
 	Request  kmsg.Request
 	Response kmsg.Response // nil before the request is handled, and where there is no answer
+
+	// ID identifies the request. All rules see the same ID, before and after it is handled.
+	ID uint64
+	// Process is the supervised process that sent the request, or nil.
+	Process *Process
+
+	call *fault.Call
+}
+
+// Disconnect closes the request's connection. In When or Before, the request then takes no effect.
+// In Observe or Rewrite, its response is lost. It does nothing for a scripted member.
+func (c *Call) Disconnect() {
+	if c.call != nil {
+		c.call.Disconnect()
+	}
 }
 
 func callOf(c *fault.Call) *Call {
-	return &Call{API: API(c.Key), Version: c.Version, Client: c.Client, Broker: int(c.Broker), Request: c.Request, Response: c.Response}
+	call := &Call{API: API(c.Key), Version: c.Version, Client: c.Client, Broker: int(c.Broker), Request: c.Request, Response: c.Response, ID: c.ID, call: c}
+	if owner := c.Session.Owner; owner != nil {
+		call.Process = owner.Handle.(*Process)
+	}
+	return call
 }
 
 // FaultRule chooses requests by API, topic, partition, group, client and broker, and says what becomes of them. It begins with [Cluster.On], and counts from the call

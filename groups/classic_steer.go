@@ -6,6 +6,12 @@ import (
 
 // evictClassic removes a member as by session timeout, even one whose request waits.
 func (s *Shard) evictClassic(g *group, memberID, cause string) error {
+	if c := g.classic; c != nil && c.pending[memberID] != nil {
+		s.forgetPending(c, memberID)
+		s.emit(Event{Group: g.id, Kind: EventEvicted, Member: memberID, Epoch: c.generation, Cause: cause})
+		s.checkJoinAfterExpiry(g)
+		return nil
+	}
 	m, err := s.steered(g, memberID)
 	if err != nil {
 		return err

@@ -23,6 +23,7 @@ func (c *Cluster) requestChain() transport.FrameHandler {
 		c.Security.Authenticate,
 		c.Faults.Inject,
 		c.recoverPanic,
+		c.Processes.Track,
 		c.Security.Authorize,
 	}, c.dispatch)
 	return func(cn *transport.Conn, frame []byte) error {

@@ -12,6 +12,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/fault"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
+	"github.com/fakekafka/fakekafka/internal/broker/process"
 	"github.com/fakekafka/fakekafka/internal/broker/quota"
 	"github.com/fakekafka/fakekafka/internal/broker/scripted"
 	"github.com/fakekafka/fakekafka/internal/broker/security"
@@ -32,6 +33,8 @@ type Cluster struct {
 	Admin    *admin.Handler
 	Faults   *fault.Injector
 	Scripts  *scripted.Driver
+
+	Processes *process.Registry
 
 	options  Options
 	handlers *handlerTable
@@ -102,6 +105,9 @@ func build(o Options) (*Cluster, error) {
 	c.Faults = fault.New(fault.Deps{
 		Env: e, Meta: c.Meta, Journal: c.Journal, Servers: c.Servers,
 		Groups: c.Groups, Data: c.Data, Scripts: c.Scripts,
+	})
+	c.Processes = process.NewRegistry(process.Deps{
+		Env: e, Servers: c.Servers, Groups: c.Groups, Txns: c.Txns, Faults: c.Faults, KafkaTimings: o.KafkaTimings,
 	})
 	c.Groups.Attach(c.Faults, c.Scripts)
 	c.Scripts.Attach(c.Faults, c.scriptedChain())

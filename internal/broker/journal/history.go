@@ -12,6 +12,7 @@ import (
 const (
 	EventFault         groups.EventKind = "fault"   // a rule of the test acted on a request
 	EventRejected      groups.EventKind = "refused" // a member's request was, by the coordinator
+	EventProcess       groups.EventKind = "process" // a supervised process started or ended
 	EventPaused        groups.EventKind = "paused"
 	EventResumed       groups.EventKind = "resumed"
 	EventBrokerStopped groups.EventKind = "broker stopped"
@@ -189,7 +190,7 @@ func (j *Journal) HistoryAround(group string) (events []groups.Event) {
 				case len(events) == 0 || e.Group != "":
 					continue // not yet of interest, or another group's
 				case e.Kind == EventTimeMoved || e.Kind == EventBrokerStopped || e.Kind == EventBrokerStarted || e.Kind == EventTestEnded || e.Kind == EventDeadline:
-				case (e.Kind == EventPaused || e.Kind == EventResumed) && clients[e.ClientID]:
+				case (e.Kind == EventPaused || e.Kind == EventResumed || e.Kind == EventProcess) && clients[e.ClientID]:
 				default:
 					continue
 				}

@@ -1,0 +1,219 @@
+package fakekafka
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os/exec"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+
+	"github.com/fakekafka/fakekafka/internal/broker/journal"
+	"github.com/fakekafka/fakekafka/internal/supervisor"
+)
+
+// App is the handle of an application started by [Cluster.Go] or [Cluster.Exec].
+// Its methods are safe for concurrent use.
+type App struct {
+	k       *Cluster
+	name    string
+	s       *supervisor.Supervisor
+	current atomic.Pointer[Process]
+	errors  atomic.Int64 // how many the application has returned
+}
+
+// Go runs an application on a goroutine, as a supervised process. If run returns an error, it is
+// restarted after a backoff that grows from 10 ms to 1 s. If it returns nil, it is finished.
+// A panic in run fails the test. The application is stopped when the test ends.
+//
+// Each call of run is a new incarnation with its own broker addresses, [Process.Addrs]. The test
+// knows all clients that use them by name, in place of their client.id: in [Group.Member],
+// [FaultRule.From] and timelines. run must return when ctx is canceled.
+//
+// A crash cuts the incarnation off from the brokers, but Go cannot kill a goroutine. A crashed
+// function can still change memory, files and databases until it returns. Pass [Process.Context] to
+// those calls, or use [Cluster.Exec].
+func (k *Cluster) Go(name string, run func(ctx context.Context, p *Process) error) *App {
+	k.mark.Helper()
+	var invalid error
+	if run == nil {
+		invalid = errors.New("the function is nil")
+	}
+	return k.supervise("Go", name, run, invalid)
+}
+
+// Exec is [Cluster.Go] for a child process. command returns a new, unstarted command for each
+// incarnation. Its environment also gets KAFKA_BOOTSTRAP_SERVERS, the incarnation's addresses
+// separated by commas. A child that exits with a nonzero status is restarted, and the end of its
+// output is logged unless the command sets Stdout and Stderr.
+//
+// Stop sends SIGTERM and Crash sends SIGKILL, both to the child's process group. On Windows both
+// kill the child. Exec does not work with [InMemoryNetwork].
+func (k *Cluster) Exec(name string, command func(p *Process) *exec.Cmd) *App {
+	k.mark.Helper()
+	var invalid error
+	switch {
+	case command == nil:
+		invalid = errors.New("the function is nil")
+	case k.InMemory():
+		invalid = errors.New("a child process cannot reach an in-memory network; remove InMemoryNetwork()")
+	}
+	return k.supervise("Exec", name, func(ctx context.Context, p *Process) error {
+		cmd := command(p)
+		if cmd != nil {
+			cmd.Env = append(cmd.Environ(), "KAFKA_BOOTSTRAP_SERVERS="+strings.Join(p.Addrs(), ","))
+		}
+		return p.in.RunCommand(ctx, cmd)
+	}, invalid)
+}
+
+func (k *Cluster) supervise(call, name string, run func(context.Context, *Process) error, invalid error) *App {
+	k.mark.Helper()
+	k.skipIfReal(k.tb)
+	if name == "" {
+		invalid = errors.New("the name is empty")
+	}
+	a := &App{k: k, name: name}
+	a.s = supervisor.New(supervisor.Config{
+		StopLimit: k.o.waitLimit,
+		Note:      a.note,
+		Fail:      a.fail,
+		Open: func(in *supervisor.Incarnation) (supervisor.Program, error) {
+			if invalid != nil {
+				return supervisor.Program{}, invalid
+			}
+			return a.open(in, run)
+		},
+	})
+	if k.steered(fmt.Sprintf("%s(%q)", call, name), a.s.Restart()) == nil && k.tb != nil {
+		k.tb.Cleanup(func() {
+			k.mark.Helper()
+			_ = a.Stop()
+		})
+	}
+	return a
+}
+
+func (a *App) open(in *supervisor.Incarnation, run func(context.Context, *Process) error) (supervisor.Program, error) {
+	if err := a.k.apps.register(a); err != nil {
+		return supervisor.Program{}, err
+	}
+	p := &Process{app: a, in: in}
+	var err error
+	if p.link, err = a.k.embedded().Processes.Open(a.name, p, !a.k.InMemory()); err != nil {
+		return supervisor.Program{}, err
+	}
+	a.current.Store(p)
+	return supervisor.Program{
+		Run:      func(ctx context.Context) error { return run(ctx, p) },
+		Drain:    p.link.Drain,
+		CutOff:   p.link.CutOff,
+		Replaced: p.link.Replaced,
+	}, nil
+}
+
+// maxLoggedErrors keeps an application in a restart loop from flooding the test's log.
+const maxLoggedErrors = 3
+
+func (a *App) note(event string, err error) {
+	if err != nil {
+		first, _, _ := strings.Cut(err.Error(), "\n")
+		event += ": " + first
+		if a.k.tb != nil && a.errors.Add(1) <= maxLoggedErrors {
+			a.k.tb.Logf("fakekafka: process %q failed: %v", a.name, err)
+		}
+	}
+	a.k.embedded().Journal.Post(Event{Kind: journal.EventProcess, ClientID: a.name, Cause: event})
+}
+
+func (a *App) fail(err error) {
+	if a.k.tb != nil {
+		a.k.fail(fmt.Errorf("fakekafka: process %q: %w", a.name, err))
+	}
+}
+
+// Stop cancels the application's ctx and waits until it returns. The application stays connected
+// meanwhile, so it can flush, commit and leave its group. If it is still running after [WaitLimit],
+// Stop crashes it and fails the test. Stop does nothing if the application is not running.
+func (a *App) Stop() error {
+	a.k.mark.Helper()
+	return a.k.steered(fmt.Sprintf("Stop of process %q", a.name), a.s.Stop())
+}
+
+// Crash cuts the current incarnation off for good, before it can flush, commit or leave its group.
+// It then cancels [Process.Context] and ctx and waits up to a second for the function to return.
+// The application stays down until [App.Restart]. Its members and open transactions remain until
+// then, until they time out, or until [Process.Expire].
+func (a *App) Crash() { a.s.Crash() }
+
+// Restart stops the application if it is running, then starts a new incarnation.
+//
+// Every restart, also an automatic one, skips the session and transaction timeouts that the
+// previous incarnation left behind. A static member that can be taken over keeps its place.
+// With [KafkaTimings] nothing is skipped.
+func (a *App) Restart() error {
+	a.k.mark.Helper()
+	return a.k.steered(fmt.Sprintf("Restart of process %q", a.name), a.s.Restart())
+}
+
+// Process returns the latest incarnation, or nil if the application could not be started.
+func (a *App) Process() *Process { return a.current.Load() }
+
+// Err returns the most recent error that the application returned or that kept it from starting.
+// Errors after a crash and [context.Canceled] after Stop are ignored.
+func (a *App) Err() error { return a.s.Err() }
+
+// Exited waits until the application has returned nil or the test has stopped or crashed it.
+func (a *App) Exited(ctx context.Context) error {
+	select {
+	case <-a.s.Done():
+		return nil
+	case <-ctx.Done():
+	}
+	text := fmt.Sprintf("fakekafka: process %q did not exit", a.name)
+	if err := a.Err(); err != nil {
+		text += fmt.Sprintf("; its last error was: %v", err)
+	}
+	return &waitError{text, ctx.Err()}
+}
+
+// AwaitExit is [App.Exited] bounded by [WaitLimit]. Use it for a job that finishes by itself.
+func (a *App) AwaitExit(tb testing.TB) {
+	tb.Helper()
+	a.k.within(tb, a.Exited)
+}
+
+// apps holds the applications of a cluster by name.
+type apps struct {
+	mu     sync.Mutex
+	byName map[string]*App
+}
+
+func (r *apps) register(a *App) error {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if other := r.byName[a.name]; other != nil && other != a {
+		select {
+		case <-other.s.Done():
+		default:
+			return errors.New("a process of this name is already running; give each instance its own name")
+		}
+	}
+	if r.byName == nil {
+		r.byName = map[string]*App{}
+	}
+	r.byName[a.name] = a
+	return nil
+}
+
+func (r *apps) crashAll() {
+	var wg sync.WaitGroup
+	r.mu.Lock()
+	for _, a := range r.byName {
+		wg.Go(a.Crash)
+	}
+	r.mu.Unlock()
+	wg.Wait()
+}

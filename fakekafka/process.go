@@ -1,0 +1,62 @@
+package fakekafka
+
+import (
+	"context"
+	"fmt"
+	"net"
+
+	"github.com/fakekafka/fakekafka/internal/broker/process"
+	"github.com/fakekafka/fakekafka/internal/supervisor"
+)
+
+// Process is one incarnation of an [App]: it lasts from a start to the next exit or crash.
+type Process struct {
+	app  *App
+	in   *supervisor.Incarnation
+	link *process.Link
+}
+
+// Name returns the name given to [Cluster.Go] or [Cluster.Exec].
+func (p *Process) Name() string { return p.app.name }
+
+// Incarnation returns 1 for the application's first start, 2 after its first restart, and so on.
+func (p *Process) Incarnation() int { return p.in.Number }
+
+// Addrs returns the addresses at which this incarnation reaches the brokers. They require the same
+// TLS and SASL settings as [Cluster.Addrs], and stop working when the incarnation ends.
+func (p *Process) Addrs() []string { return p.link.Addrs() }
+
+// Bootstrap returns the first of [Process.Addrs].
+func (p *Process) Bootstrap() string { return p.Addrs()[0] }
+
+// DialContext is [Cluster.DialContext] for this incarnation. Clients need it only with
+// [InMemoryNetwork]. It fails once the incarnation has ended.
+func (p *Process) DialContext(ctx context.Context, network, addr string) (net.Conn, error) {
+	if p.Context().Err() != nil {
+		return nil, fmt.Errorf("fakekafka: incarnation %d of process %q has ended", p.Incarnation(), p.Name())
+	}
+	return p.app.k.DialContext(ctx, network, addr)
+}
+
+// Context is canceled when the incarnation crashes or exits. Unlike the ctx of [Cluster.Go], it
+// stays valid during a graceful stop.
+func (p *Process) Context() context.Context { return p.in.Context() }
+
+// Stopping reports whether [App.Stop] was called, so that no incarnation will follow this one.
+func (p *Process) Stopping() bool { return p.in.Stopping() }
+
+// Crash crashes this incarnation. Unlike [App.Crash] it does not wait, and the application is
+// restarted as after an error. Call it from a fault rule or from the application to crash at an
+// exact point. It does nothing if the incarnation has ended.
+func (p *Process) Crash() { p.in.Crash() }
+
+// Evict removes the incarnation's members from the given groups, or from all groups if none is
+// given, as their session timeouts would. It returns how many it removed.
+func (p *Process) Evict(groups ...string) int { return p.link.Evict(p.app.k.names(groups)) }
+
+// Expire evicts the incarnation's members and aborts its open transactions, as their timeouts
+// would. The clock does not move, so other clients keep their sessions and transactions.
+func (p *Process) Expire() { p.link.Expire() }
+
+// InMemory reports whether the cluster was started with [InMemoryNetwork].
+func (k *Cluster) InMemory() bool { return k.o.memory != nil }

@@ -1,0 +1,70 @@
+package process
+
+import (
+	"slices"
+	"time"
+
+	"github.com/fakekafka/fakekafka/groups"
+)
+
+// Expire ends the incarnation's transactions and sessions as their timeouts would. Transactions
+// come first, so that the next owner of a partition finds no pending offsets.
+func (l *Link) Expire() {
+	l.abortTransactions()
+	l.Evict(nil)
+}
+
+func (l *Link) abortTransactions() {
+	var ids []string
+	l.reg.mu.Lock()
+	for id, owner := range l.reg.transactions {
+		if owner == l.owner {
+			ids = append(ids, id)
+		}
+	}
+	l.reg.mu.Unlock()
+	slices.Sort(ids)
+	for _, id := range ids {
+		_ = l.reg.Txns.Abort(id) // fails if no transaction is open
+	}
+}
+
+// Evict removes the incarnation's members from the groups, or from all if none is given, and
+// returns how many it removed.
+func (l *Link) Evict(ids []string) int {
+	return l.evict(ids, func(groups.MemberState) bool { return false })
+}
+
+func (l *Link) evict(ids []string, keep func(groups.MemberState) bool) (evicted int) {
+	co := l.reg.Groups
+	var found []memberKey
+	l.reg.Loop.Inspect(func() {
+		if len(ids) == 0 {
+			ids = co.IDs()
+		}
+		l.reg.mu.Lock()
+		defer l.reg.mu.Unlock()
+		for _, group := range ids {
+			state, _ := co.State(group)
+			for _, id := range state.PendingMembers {
+				state.Members = append(state.Members, groups.MemberState{ID: id})
+			}
+			for _, m := range state.Members {
+				// The registry lacks a member whose first JoinGroup is still waiting.
+				key := memberKey{group, m.ID}
+				if (l.reg.members[key].owner == l.owner || co.OwnerOf(group, m.ID) == l.owner) && !keep(m) {
+					found = append(found, key)
+				}
+			}
+		}
+	})
+	for _, key := range found {
+		err := co.Control(key.group, func(now time.Time, s *groups.Shard) (groups.Effects, error) {
+			return s.Evict(now, key.group, key.id, "the test skipped its session timeout")
+		})
+		if err == nil { // otherwise it has left meanwhile
+			evicted++
+		}
+	}
+	return evicted
+}

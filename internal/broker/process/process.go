@@ -1,0 +1,116 @@
+// Package process is the brokers' view of a supervised process. It gives each incarnation its own
+// listener, cuts it off, and expires the group members and transactions that it leaves behind.
+package process
+
+import (
+	"context"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/broker/coordinator"
+	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/broker/fault"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
+)
+
+// Deps are the components that a Registry uses.
+type Deps struct {
+	eventloop.Env
+	Servers *transport.Servers
+	Groups  *coordinator.Groups
+	Txns    *coordinator.Transactions
+	Faults  *fault.Injector
+	// KafkaTimings keeps a restart from skipping timeouts.
+	KafkaTimings bool
+}
+
+// Registry records which incarnation is behind each group member and transactional ID.
+type Registry struct {
+	Deps
+	mu           sync.Mutex
+	members      map[memberKey]member
+	transactions map[string]*transport.Owner
+}
+
+type memberKey struct{ group, id string }
+
+type member struct {
+	owner    *transport.Owner
+	clientID string // as sent
+}
+
+// NewRegistry returns an empty registry.
+func NewRegistry(d Deps) *Registry {
+	return &Registry{Deps: d, members: map[memberKey]member{}, transactions: map[string]*transport.Owner{}}
+}
+
+// Link connects one incarnation to the brokers.
+type Link struct {
+	reg      *Registry
+	owner    *transport.Owner
+	listener *transport.Listener
+	tcp      bool
+}
+
+// Open gives a new incarnation its addresses. handle represents it in fault rules.
+func (reg *Registry) Open(name string, handle any, tcp bool) (*Link, error) {
+	if err := reg.Runner.CheckOpen(); err != nil {
+		return nil, err
+	}
+	owner := &transport.Owner{Name: name, Handle: handle}
+	for attempt := 1; ; attempt++ {
+		owner.CutOff.Store(true)
+		l, err := reg.Servers.AddListener(owner)
+		if err != nil {
+			return nil, err
+		}
+		if !tcp || attempt == maxBindAttempts || !retired.containsAny(l.Addrs()) {
+			owner.CutOff.Store(false)
+			return &Link{reg, owner, l, tcp}, nil
+		}
+		reg.Servers.RemoveListener(l, "the address belonged to another process")
+	}
+}
+
+// Addrs returns the incarnation's broker addresses.
+func (l *Link) Addrs() []string { return l.listener.Addrs() }
+
+// CutOff closes the incarnation's listener and connections and discards its unhandled requests.
+func (l *Link) CutOff() {
+	l.owner.CutOff.Store(true)
+	if l.tcp {
+		retired.add(l.Addrs())
+	}
+	l.reg.Servers.RemoveListener(l.listener, "its process has ended")
+}
+
+// drainLimit bounds Drain, since an application may leave a connection open.
+const drainLimit = 250 * time.Millisecond
+
+// Drain waits until the incarnation's connections have ended. After a normal exit, that lets the
+// brokers handle what it wrote last, such as a Produce with acks=0.
+func (l *Link) Drain() {
+	ctx, cancel := context.WithTimeout(context.Background(), drainLimit)
+	defer cancel()
+	_ = l.reg.Loop.Await(ctx, func() bool {
+		return !slices.ContainsFunc(l.reg.Servers.All(), func(s *transport.Server) bool {
+			return slices.ContainsFunc(s.Connections(), func(c *transport.Conn) bool { return c.Owner == l.owner })
+		})
+	})
+}
+
+// Replaced clears the way for the next incarnation, after CutOff.
+func (l *Link) Replaced() {
+	l.Drain()                                      // a request in progress may still create a member
+	_ = l.reg.Faults.Resume(l.owner.Name, "", "-") // usually there is no pause
+	if l.reg.KafkaTimings {
+		return
+	}
+	l.abortTransactions()
+	l.evict(nil, func(m groups.MemberState) bool {
+		// Under KIP-848 a static member can be taken over only after it has left.
+		return m.InstanceID != "" && (m.Protocol == "classic" || m.Epoch < 0)
+	})
+}

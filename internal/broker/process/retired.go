@@ -1,0 +1,33 @@
+package process
+
+import (
+	"slices"
+	"sync"
+)
+
+// retired holds the TCP addresses of the incarnations that ended last, in all clusters. A crashed
+// client keeps dialing them, so a new incarnation must not get one when the system reuses a port.
+var retired addressRing
+
+const maxBindAttempts = 20
+
+type addressRing struct {
+	mu    sync.Mutex
+	addrs [256]string
+	next  int
+}
+
+func (r *addressRing) add(addrs []string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, addr := range addrs {
+		r.addrs[r.next] = addr
+		r.next = (r.next + 1) % len(r.addrs)
+	}
+}
+
+func (r *addressRing) containsAny(addrs []string) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return slices.ContainsFunc(addrs, func(addr string) bool { return slices.Contains(r.addrs[:], addr) })
+}

@@ -1,0 +1,82 @@
+package process
+
+import (
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
+	"github.com/fakekafka/fakekafka/internal/wire"
+)
+
+// Track is the request stage after fault injection. It discards the requests of a crashed process
+// and records what the others create. Produce and Fetch pass without a lock.
+func (reg *Registry) Track(r *transport.Request, next transport.Handler) (protocol.Response, error) {
+	if r.Session.Severed() {
+		return nil, transport.NoResponse("the connection was cut before the request was handled")
+	}
+	resp, err := next(r)
+	switch resp := resp.(type) {
+	case *kmsg.JoinGroupResponse:
+		if code := wire.Code(resp.ErrorCode); code == wire.None || code == wire.MemberIDRequired {
+			reg.joined(r, &resp.MemberID)
+		}
+	case *kmsg.ConsumerGroupHeartbeatResponse:
+		reg.joined(r, resp.MemberID)
+	case *kmsg.ShareGroupHeartbeatResponse:
+		reg.joined(r, resp.MemberID)
+	case *kmsg.StreamsGroupHeartbeatResponse:
+		reg.joined(r, &resp.MemberID)
+	case *kmsg.InitProducerIDResponse:
+		if id := r.Body.(*kmsg.InitProducerIDRequest).TransactionalID; id != nil && resp.ErrorCode == 0 {
+			reg.initialized(*id, r.Session.Owner)
+		}
+	default:
+		reg.restoreClientIDs(resp)
+	}
+	return resp, err
+}
+
+func (reg *Registry) joined(r *transport.Request, id *string) {
+	if r.Session.Owner == nil || id == nil || *id == "" {
+		return
+	}
+	reg.mu.Lock()
+	defer reg.mu.Unlock()
+	reg.members[memberKey{protocol.GroupOf(r.Body), *id}] = member{r.Session.Owner, r.SentClientID}
+}
+
+func (reg *Registry) initialized(id string, owner *transport.Owner) {
+	reg.mu.Lock()
+	defer reg.mu.Unlock()
+	if owner == nil {
+		delete(reg.transactions, id)
+	} else {
+		reg.transactions[id] = owner
+	}
+}
+
+// restoreClientIDs puts the client.id that each member sent into a group's description. The
+// coordinator has the process name instead, which makes assignments repeatable.
+func (reg *Registry) restoreClientIDs(resp protocol.Response) {
+	restore := func(group, id string, clientID *string) {
+		reg.mu.Lock()
+		defer reg.mu.Unlock()
+		if m, ok := reg.members[memberKey{group, id}]; ok {
+			*clientID = m.clientID
+		}
+	}
+	switch resp := resp.(type) {
+	case *kmsg.DescribeGroupsResponse:
+		for _, g := range resp.Groups {
+			for i, m := range g.Members {
+				restore(g.Group, m.MemberID, &g.Members[i].ClientID)
+			}
+		}
+	case *kmsg.ConsumerGroupDescribeResponse:
+		for _, g := range resp.Groups {
+			for i, m := range g.Members {
+				restore(g.Group, m.MemberID, &g.Members[i].ClientID)
+			}
+		}
+	}
+}

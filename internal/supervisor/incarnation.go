@@ -1,0 +1,76 @@
+package supervisor
+
+import (
+	"context"
+	"fmt"
+	"runtime/debug"
+	"sync"
+	"sync/atomic"
+)
+
+// Incarnation is one execution of an application, from its start to its exit or crash.
+type Incarnation struct {
+	Number int // from 1
+
+	program                Program
+	note                   func(string, error)
+	term, running, alive   context.Context
+	cancelRun, cancelAlive context.CancelFunc
+	kill                   atomic.Pointer[func()] // kills the child process, if there is one
+
+	ending  sync.Once
+	crashed bool // valid after end
+
+	returned chan struct{}
+	err      error // valid after returned is closed
+}
+
+func newIncarnation(number int, term context.Context, note func(string, error)) *Incarnation {
+	in := &Incarnation{Number: number, note: note, term: term, returned: make(chan struct{})}
+	in.running, in.cancelRun = context.WithCancel(term)
+	in.alive, in.cancelAlive = context.WithCancel(context.Background())
+	return in
+}
+
+// Context is canceled when the incarnation has crashed or exited.
+func (in *Incarnation) Context() context.Context { return in.alive }
+
+// Stopping reports whether Stop was called, so that no incarnation will follow this one.
+func (in *Incarnation) Stopping() bool { return context.Cause(in.term) == errStopped }
+
+// Crash ends the incarnation at once. The supervisor starts the next one unless it is stopping.
+func (in *Incarnation) Crash() { in.end(true) }
+
+func (in *Incarnation) end(crash bool) {
+	in.ending.Do(func() {
+		in.crashed = crash
+		if kill := in.kill.Load(); kill != nil {
+			(*kill)()
+		}
+		in.program.CutOff()
+		if crash {
+			in.note("crashed", nil)
+		}
+		in.cancelAlive()
+		in.cancelRun()
+	})
+}
+
+func (in *Incarnation) run() {
+	defer close(in.returned)
+	finished := false
+	defer func() {
+		if p := recover(); p != nil {
+			in.err = &panicError{fmt.Sprintf("panic: %v\n%s", p, debug.Stack())}
+		} else if !finished {
+			in.err = &panicError{"the function called runtime.Goexit, as t.Fatal does; return an error or use t.Error"}
+		}
+	}()
+	in.err = in.program.Run(in.running)
+	finished = true
+}
+
+// panicError is the result of a function that did not return.
+type panicError struct{ text string }
+
+func (e *panicError) Error() string { return e.text }

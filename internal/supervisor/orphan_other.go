@@ -1,0 +1,7 @@
+//go:build unix && !linux
+
+package supervisor
+
+import "syscall"
+
+func dieWithParent(*syscall.SysProcAttr) {}

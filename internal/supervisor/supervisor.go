@@ -1,0 +1,239 @@
+// Package supervisor runs an application, restarts it when it fails, and crashes it on request.
+// It knows nothing about Kafka. It never blocks while holding a mutex, so it works in a synctest
+// bubble.
+package supervisor
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+	"time"
+)
+
+const (
+	minBackoff = 10 * time.Millisecond
+	maxBackoff = time.Second
+	// healthyAfter is how long an incarnation must run to reset the backoff.
+	healthyAfter = 10 * time.Second
+	// crashGrace bounds the wait for a crashed function to return. A goroutine cannot be killed.
+	crashGrace = time.Second
+)
+
+// Config describes an application.
+type Config struct {
+	// Open prepares a new incarnation. An error ends supervision.
+	Open func(*Incarnation) (Program, error)
+	// Note receives lifecycle events, such as "crashed", and the error that caused them, if any.
+	Note func(event string, err error)
+	// Fail receives panics and errors that a restart cannot fix.
+	Fail func(error)
+	// StopLimit bounds a graceful stop.
+	StopLimit time.Duration
+}
+
+// Program is the work of one incarnation.
+type Program struct {
+	// Run does the work until ctx is canceled.
+	Run func(ctx context.Context) error
+	// Drain runs before CutOff if Run returned without a crash.
+	Drain func()
+	// CutOff disconnects the incarnation for good. It must not block.
+	CutOff func()
+	// Replaced runs before the next incarnation is opened.
+	Replaced func()
+}
+
+// Supervisor runs at most one incarnation of an application at a time.
+type Supervisor struct {
+	cfg        Config
+	restarting chan struct{} // a semaphore that serializes Restart
+
+	mu       sync.Mutex
+	term     *term
+	current  *Incarnation
+	err      error
+	panicked bool
+}
+
+// A term lasts from Start or Restart until the application is stopped or finishes.
+type term struct {
+	ctx     context.Context
+	cancel  context.CancelCauseFunc
+	done    chan struct{}
+	crashed bool // guarded by Supervisor.mu
+}
+
+// The reasons why a term ends.
+var (
+	errStopped   = errors.New("the process is stopping")
+	errRestarted = errors.New("the process is restarting")
+	errCrashed   = errors.New("the process crashed")
+)
+
+// New returns a supervisor whose application is not running. Restart starts it.
+func New(cfg Config) *Supervisor {
+	s := &Supervisor{cfg: cfg, restarting: make(chan struct{}, 1), term: newTerm()}
+	close(s.term.done)
+	return s
+}
+
+func newTerm() *term {
+	t := &term{done: make(chan struct{})}
+	t.ctx, t.cancel = context.WithCancelCause(context.Background())
+	return t
+}
+
+func (s *Supervisor) state() (*term, *Incarnation) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.term, s.current
+}
+
+// Done is closed when the application has ended and will not be restarted automatically.
+func (s *Supervisor) Done() <-chan struct{} {
+	t, _ := s.state()
+	return t.done
+}
+
+// Err returns the most recent error of the application.
+func (s *Supervisor) Err() error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.err
+}
+
+// Stop cancels the application's context and waits for it. After StopLimit it crashes the
+// application and returns an error.
+func (s *Supervisor) Stop() error { return s.stop(errStopped) }
+
+func (s *Supervisor) stop(cause error) error {
+	t, _ := s.state()
+	t.cancel(cause)
+	if closedWithin(t.done, s.cfg.StopLimit) {
+		return nil
+	}
+	s.Crash()
+	return fmt.Errorf("the process is stuck: it was still running %s after it was told to stop", s.cfg.StopLimit)
+}
+
+// Crash crashes the current incarnation and starts no other.
+func (s *Supervisor) Crash() {
+	s.mu.Lock()
+	t, in := s.term, s.current
+	t.crashed = true
+	s.mu.Unlock()
+	// The cut comes before the cancellation, or the application would shut down gracefully.
+	if in != nil {
+		in.Crash()
+	}
+	t.cancel(errCrashed)
+	<-t.done
+}
+
+// Restart stops the application if it is running and starts a new incarnation.
+func (s *Supervisor) Restart() error {
+	s.restarting <- struct{}{}
+	defer func() { <-s.restarting }()
+	stuck := s.stop(errRestarted)
+	t := newTerm()
+	s.mu.Lock()
+	s.term = t
+	s.mu.Unlock()
+	in, err := s.launch(t)
+	go s.supervise(t, in)
+	return errors.Join(stuck, err)
+}
+
+// launch starts the next incarnation. It returns nil if the term has ended.
+func (s *Supervisor) launch(t *term) (*Incarnation, error) {
+	number := 1
+	if _, previous := s.state(); previous != nil {
+		number = previous.Number + 1
+		previous.program.Replaced()
+	}
+	in := newIncarnation(number, t.ctx, s.cfg.Note)
+	var err error
+	if in.program, err = s.cfg.Open(in); err != nil {
+		in.cancelRun()
+		s.mu.Lock()
+		s.err = err
+		s.mu.Unlock()
+		return nil, err
+	}
+	s.mu.Lock()
+	s.current = in
+	over := t.crashed || t.ctx.Err() != nil
+	s.mu.Unlock()
+	if over {
+		in.end(false)
+		return nil, nil
+	}
+	s.cfg.Note(fmt.Sprintf("started incarnation %d", number), nil)
+	go in.run()
+	return in, nil
+}
+
+func (s *Supervisor) supervise(t *term, in *Incarnation) {
+	defer close(t.done)
+	for backoff := minBackoff; in != nil; backoff = min(2*backoff, maxBackoff) {
+		began := time.Now()
+		if !s.await(in) {
+			return
+		}
+		if time.Since(began) > healthyAfter {
+			backoff = minBackoff
+		}
+		if closedWithin(t.ctx.Done(), backoff) {
+			return
+		}
+		var err error
+		if in, err = s.launch(t); err != nil {
+			s.cfg.Fail(err)
+		}
+	}
+}
+
+// await waits for the end of an incarnation and reports whether it needs a successor.
+func (s *Supervisor) await(in *Incarnation) (restart bool) {
+	select {
+	case <-in.returned:
+		in.program.Drain()
+	case <-in.alive.Done():
+	}
+	stopping := in.term.Err() != nil
+	if in.end(false); in.crashed {
+		// What a function returns after its crash is ignored: a real process would be dead.
+		if !closedWithin(in.returned, crashGrace) {
+			s.cfg.Note(fmt.Sprintf("incarnation %d is still running after its crash", in.Number), nil)
+		}
+		return true
+	}
+	if in.err == nil || stopping && errors.Is(in.err, context.Canceled) {
+		s.cfg.Note("exited", nil)
+		return false
+	}
+	s.cfg.Note("failed", in.err)
+	panicked := errors.As(in.err, new(*panicError))
+	permanent := errors.As(in.err, new(startError))
+	s.mu.Lock()
+	s.err = in.err
+	report := permanent || panicked && !s.panicked
+	s.panicked = s.panicked || panicked
+	s.mu.Unlock()
+	if report {
+		s.cfg.Fail(in.err)
+	}
+	return !permanent
+}
+
+func closedWithin(ch <-chan struct{}, d time.Duration) bool {
+	timer := time.NewTimer(d)
+	defer timer.Stop()
+	select {
+	case <-ch:
+		return true
+	case <-timer.C:
+		return false
+	}
+}
