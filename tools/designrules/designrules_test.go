@@ -53,33 +53,35 @@ var exceptions = map[string]string{}
 // packages below each name count too. It is the diagram of ARCHITECTURE.md, so
 // what a package may import and doesn't fails the test as well.
 var mayImport = map[string][]string{
-	"cmd":               {"fakekafka"},
-	"fakekafka":         {"assignors", "fetchsession", "groups", "internal/authn", "internal/backend", "internal/broker", "internal/certs", "internal/diagnose", "internal/display", "internal/jsonl", "internal/ledger", "internal/listener", "internal/match", "internal/memnet", "internal/release", "internal/textfmt", "internal/timeline", "internal/wire", "partitionlog"},
-	"internal/backend":  {"groups", "internal/broker", "internal/match", "internal/wire", "partitionlog"},
-	"internal/diagnose": {"groups", "internal/broker", "internal/display", "internal/textfmt", "internal/timeline", "internal/wire"},
-	"internal/timeline": {"groups", "internal/broker", "internal/display", "internal/textfmt"},
-	"internal/textfmt":  {},
-	"internal/jsonl":    {"partitionlog"},
-	"internal/match":    {"internal/textfmt", "partitionlog"},
-	"internal/broker":   {"assignors", "groups", "internal/authn", "internal/config", "internal/display", "internal/listener", "internal/release", "internal/sasl", "internal/sorted", "internal/wire"},
-	"internal/sorted":   {},
-	"internal/display":  {"groups", "internal/config"},
-	"internal/config":   {"internal/wire", "internal/javatext"}, // an unknown setting has an error code; operations in the order of a map
-	"internal/wire":     {"internal/javatext"},
-	"internal/javatext": {},
-	"internal/records":  {},
-	"internal/memnet":   {},
-	"internal/authn":    {"internal/certs", "internal/listener", "internal/sasl"},
-	"internal/certs":    {},
-	"internal/listener": {},
-	"internal/sasl":     {"internal/wire"},
-	"internal/release":  {"internal/wire"},
-	"internal/ledger":   {"groups", "partitionlog"},
-	"groups":            {"assignors", "internal/records", "internal/javatext"}, // the names in a member's subscription; the order of maps
-	"transactions":      {},
-	"fetchsession":      {},
-	"partitionlog":      {"internal/javatext"}, // a batch that is written anew
-	"assignors":         {},
+	"cmd":                 {"fakekafka"},
+	"fakekafka":           {"assignors", "fetchsession", "groups", "internal/authn", "internal/backend", "internal/broker", "internal/certs", "internal/diagnose", "internal/display", "internal/jsonl", "internal/ledger", "internal/listener", "internal/match", "internal/memnet", "internal/release", "internal/supervisor", "internal/textfmt", "internal/timeline", "internal/wire", "partitionlog"},
+	"internal/backend":    {"groups", "internal/broker", "internal/match", "internal/wire", "partitionlog"},
+	"internal/diagnose":   {"groups", "internal/broker", "internal/display", "internal/textfmt", "internal/timeline", "internal/wire"},
+	"internal/timeline":   {"groups", "internal/broker", "internal/display", "internal/textfmt"},
+	"explore":             {"fakekafka"},
+	"internal/supervisor": {},
+	"internal/textfmt":    {},
+	"internal/jsonl":      {"partitionlog"},
+	"internal/match":      {"internal/textfmt", "partitionlog"},
+	"internal/broker":     {"assignors", "groups", "internal/authn", "internal/config", "internal/display", "internal/listener", "internal/release", "internal/sasl", "internal/sorted", "internal/wire"},
+	"internal/sorted":     {},
+	"internal/display":    {"groups", "internal/config"},
+	"internal/config":     {"internal/wire", "internal/javatext"}, // an unknown setting has an error code; operations in the order of a map
+	"internal/wire":       {"internal/javatext"},
+	"internal/javatext":   {},
+	"internal/records":    {},
+	"internal/memnet":     {},
+	"internal/authn":      {"internal/certs", "internal/listener", "internal/sasl"},
+	"internal/certs":      {},
+	"internal/listener":   {},
+	"internal/sasl":       {"internal/wire"},
+	"internal/release":    {"internal/wire"},
+	"internal/ledger":     {"groups", "partitionlog"},
+	"groups":              {"assignors", "internal/records", "internal/javatext"}, // the names in a member's subscription; the order of maps
+	"transactions":        {},
+	"fetchsession":        {},
+	"partitionlog":        {"internal/javatext"}, // a batch that is written anew
+	"assignors":           {},
 
 	// The components of a broker. Each imports only those listed before it, and none the root.
 	"internal/broker/eventloop":   {"partitionlog"},
@@ -93,6 +95,7 @@ var mayImport = map[string][]string{
 	"internal/broker/dataplane":   {"fetchsession", "groups", "internal/broker/eventloop", "internal/broker/journal", "internal/broker/metadata", "internal/broker/protocol", "internal/broker/transport", "internal/ledger", "internal/wire", "partitionlog", "transactions"},
 	"internal/broker/admin":       {"internal/broker/eventloop", "internal/broker/journal", "internal/broker/metadata", "internal/broker/protocol", "internal/broker/quota", "internal/broker/transport", "internal/config", "internal/release", "internal/wire"},
 	"internal/broker/fault":       {"groups", "internal/broker/eventloop", "internal/broker/journal", "internal/broker/metadata", "internal/broker/protocol", "internal/broker/transport", "internal/display", "internal/wire"},
+	"internal/broker/process":     {"groups", "internal/broker/coordinator", "internal/broker/eventloop", "internal/broker/fault", "internal/broker/protocol", "internal/broker/transport", "internal/wire"},
 	"internal/broker/scripted":    {"assignors", "groups", "internal/broker/coordinator", "internal/broker/eventloop", "internal/broker/journal", "internal/broker/metadata", "internal/broker/protocol", "internal/broker/transport", "internal/sorted", "internal/wire"},
 }
 

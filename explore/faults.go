@@ -1,0 +1,165 @@
+package explore
+
+import (
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/fakekafka/fakekafka/fakekafka"
+)
+
+// succeeded reports whether a call to the cluster worked, and keeps its error from failing the run.
+func (in *injector) succeeded(err error) bool {
+	if err != nil {
+		in.t.retract(err)
+	}
+	return err == nil
+}
+
+// restored is like succeeded for a call that undoes a fault. If it fails, the run is discarded.
+func (in *injector) restored(err error) bool {
+	if in.succeeded(err) {
+		return true
+	}
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	in.spoiled = true
+	return false
+}
+
+func (in *injector) crash(r *request) bool {
+	p := r.call.Process
+	alive := p.Context().Err() == nil
+	p.Crash()
+	p.Expire()
+	return alive
+}
+
+func (in *injector) disconnect(r *request) bool {
+	r.call.Disconnect()
+	return true
+}
+
+// reject marks the request for the rule that attach installed.
+func (in *injector) reject(r *request) bool {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	r.rejected = true
+	return true
+}
+
+func (in *injector) isRejected(c *fakekafka.Call) bool {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	r := in.requests[c.ID]
+	return r != nil && r.rejected
+}
+
+func (in *injector) rejectFetch(c *fakekafka.Call) {
+	resp, ok := c.Response.(*kmsg.FetchResponse)
+	if !ok || !in.isRejected(c) {
+		return
+	}
+	for _, t := range resp.Topics {
+		for i, p := range t.Partitions {
+			failed := kmsg.NewFetchResponseTopicPartition()
+			failed.Partition, failed.ErrorCode = p.Partition, int16(retriableErrors[fakekafka.Fetch])
+			failed.HighWatermark, failed.RecordBatches = -1, []byte{}
+			t.Partitions[i] = failed
+		}
+	}
+}
+
+func (in *injector) delay(r *request) bool {
+	d := in.Delay
+	if r.API != fakekafka.Produce {
+		d /= 3
+	}
+	in.mu.Lock()
+	r.client.delayed++
+	in.mu.Unlock()
+	in.sleep(r.call, d, nil)
+	in.mu.Lock()
+	r.client.delayed--
+	in.mu.Unlock()
+	return true
+}
+
+func (in *injector) evict(r *request) bool { return r.call.Process.Evict() > 0 }
+
+// zombie resumes the process when another one is about to commit. By then the other has repeated
+// the zombie's work, but the test has not yet seen a lag of zero and stopped both.
+func (in *injector) zombie(r *request) bool {
+	defer in.pause(r.client)()
+	in.mu.Lock()
+	alone := len(in.latest) == 1
+	if in.takeover == nil && !alone {
+		in.takeover = make(chan struct{})
+	}
+	takeover := in.takeover
+	in.mu.Unlock()
+	r.call.Process.Expire()
+	if !alone {
+		in.sleep(r.call, in.maxPause(), takeover)
+	}
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	if in.takeover == takeover {
+		in.takeover = nil
+	}
+	in.trace.add(r.Process, "resumed", false)
+	return true
+}
+
+// resumeZombies ends the pauses if the request commits a partition that has changed hands, and
+// gives the zombies a head start.
+func (in *injector) resumeZombies(c *fakekafka.Call) {
+	in.mu.Lock()
+	cl, takeover := in.clients[c.Process], in.takeover
+	if c.API == fakekafka.OffsetFetch { // a member asks for the offsets of its new partitions
+		cl.tookOver = takeover
+	}
+	resume := takeover != nil && cl.tookOver == takeover && isCommit(c.API)
+	if resume {
+		close(takeover)
+		in.takeover = nil
+	}
+	in.mu.Unlock()
+	if resume {
+		in.sleep(c, in.Delay/3, nil)
+	}
+}
+
+func isCommit(api fakekafka.API) bool {
+	return api == fakekafka.OffsetCommit || api == fakekafka.EndTxn
+}
+
+func (in *injector) rebalance(r *request) bool { return in.succeeded(in.k.Group(r.group).Rebalance()) }
+
+func (in *injector) moveLeader(r *request) bool { return in.moveLeaders(r.topic) }
+
+func (in *injector) moveLeaders(name string) (moved bool) {
+	topic := in.k.Topic(name)
+	for p := range int32(topic.Partitions()) {
+		moved = in.succeeded(topic.MoveLeader(p, topic.Leader(p)%in.brokers+1)) || moved
+	}
+	return moved
+}
+
+func (in *injector) moveCoordinator(r *request) bool {
+	if in.brokers == 1 {
+		return in.succeeded(in.k.Group(r.group).ReloadCoordinator())
+	}
+	groups := r.group != "" && in.moveLeaders("__consumer_offsets")
+	transactions := r.transactional && in.moveLeaders("__transaction_state")
+	return groups || transactions
+}
+
+func (in *injector) restartBroker(r *request) bool {
+	b := in.k.Broker(r.call.Broker)
+	if !in.succeeded(b.Stop()) {
+		return false
+	}
+	r.call.Disconnect()
+	return in.restored(b.Start())
+}
+
+func (in *injector) evictFetchSessions(*request) bool { return in.k.FetchSessions().EvictAll() > 0 }

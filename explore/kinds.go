@@ -1,0 +1,149 @@
+package explore
+
+import (
+	"fmt"
+
+	"github.com/fakekafka/fakekafka/fakekafka"
+)
+
+// Kind is a kind of fault.
+type Kind string
+
+// The faults that an application can meet on a correctly configured Kafka cluster.
+const (
+	// CrashAfter crashes the process after the broker handled the request, before the response.
+	CrashAfter Kind = "crash-after"
+	// CrashBefore crashes the process before the request reaches the broker.
+	CrashBefore Kind = "crash-before"
+	// LoseResponse handles the request and closes the connection instead of responding.
+	LoseResponse Kind = "lose-response"
+	// DropConnection closes the connection before the request is handled.
+	DropConnection Kind = "drop-connection"
+	// RetriableError rejects the request with an error that Kafka marks as retriable.
+	RetriableError Kind = "retriable-error"
+	// Delay holds the request for [Scenario].Delay.
+	Delay Kind = "delay"
+	// Evict removes the process from its groups.
+	Evict Kind = "evict"
+	// Zombie holds all traffic of the process, expires its sessions and transactions, lets other
+	// processes take over, and resumes it.
+	Zombie Kind = "zombie"
+	// Rebalance starts a rebalance of the process's group.
+	Rebalance Kind = "rebalance"
+	// MoveLeader moves the partitions of the request's topic to other brokers.
+	MoveLeader Kind = "move-leader"
+	// MoveCoordinator moves the group or transaction coordinator to another broker. On a single
+	// broker it reloads the group coordinator from its log.
+	MoveCoordinator Kind = "move-coordinator"
+	// RestartBroker restarts the broker that received the request.
+	RestartBroker Kind = "restart-broker"
+	// EvictFetchSession evicts all incremental fetch sessions.
+	EvictFetchSession Kind = "evict-fetch-session"
+)
+
+// DefaultFaults returns the kinds that a search uses by default. None of them destroys data.
+func DefaultFaults() []Kind {
+	var all []Kind
+	for _, spec := range kinds {
+		if !spec.optIn {
+			all = append(all, spec.kind)
+		}
+	}
+	return all
+}
+
+// kindSpec defines a kind of fault.
+type kindSpec struct {
+	kind     Kind
+	sentence string
+	applies  func(visit) bool
+	// inject causes the fault and reports whether it took effect.
+	inject     func(*injector, *request) bool
+	after      bool // inject runs after the broker handled the request
+	retried    bool // the application has to repeat the request
+	optIn      bool
+	minBrokers int
+}
+
+// kinds is in search order: the faults that most often lose data come first.
+var kinds = []kindSpec{
+	{kind: CrashAfter, applies: always, inject: (*injector).crash, after: true, retried: true,
+		sentence: "{process} crashed after its {step}"},
+	{kind: CrashBefore, applies: notFetch, inject: (*injector).crash, retried: true,
+		sentence: "{process} crashed before its {step}"},
+	{kind: LoseResponse, applies: always, inject: (*injector).disconnect, after: true, retried: true,
+		sentence: "{process} lost the response to its {step}"},
+	{kind: DropConnection, applies: notFetch, inject: (*injector).disconnect, retried: true,
+		sentence: "{process} lost its connection before its {step}"},
+	{kind: RetriableError, applies: canFail, inject: (*injector).reject, retried: true,
+		sentence: "{process} received {error} for its {step}"},
+	{kind: Delay, applies: always, inject: (*injector).delay,
+		sentence: "{process}'s {step} was delayed"},
+	{kind: Evict, applies: inGroup, inject: (*injector).evict,
+		sentence: "{process} was evicted from its group at its {step}"},
+	{kind: Zombie, applies: canExpire, inject: (*injector).zombie,
+		sentence: "{process} paused past its timeouts at its {step} and resumed"},
+	{kind: Rebalance, applies: inGroup, inject: (*injector).rebalance,
+		sentence: "the group rebalanced at {process}'s {step}"},
+	{kind: MoveLeader, applies: hasTopic, inject: (*injector).moveLeader, minBrokers: 2,
+		sentence: "the partition leaders moved at {process}'s {step}"},
+	{kind: MoveCoordinator, applies: hasCoordinator, inject: (*injector).moveCoordinator,
+		sentence: "the coordinator moved at {process}'s {step}"},
+	{kind: RestartBroker, applies: always, inject: (*injector).restartBroker, retried: true,
+		sentence: "the broker restarted at {process}'s {step}"},
+	{kind: EvictFetchSession, applies: hasSession, inject: (*injector).evictFetchSessions,
+		sentence: "the fetch sessions were evicted at {process}'s {step}"},
+}
+
+func always(visit) bool       { return true }
+func inGroup(v visit) bool    { return v.group != "" }
+func hasTopic(v visit) bool   { return v.topic != "" }
+func hasSession(v visit) bool { return v.fetchSession }
+func canFail(v visit) bool    { return retriableErrors[v.API] != 0 }
+func canExpire(v visit) bool  { return inGroup(v) || v.transactional }
+
+// A single broker can reload only a group coordinator.
+func hasCoordinator(v visit) bool { return inGroup(v) || v.transactional && v.severalBrokers }
+
+// A fetch becomes a step only when its response has records, so nothing can happen before it.
+func notFetch(v visit) bool { return !isFetch(v.API) }
+
+var retriableErrors = map[fakekafka.API]fakekafka.ErrorCode{
+	fakekafka.Produce:                fakekafka.NotLeaderOrFollower,
+	fakekafka.Fetch:                  fakekafka.NotLeaderOrFollower,
+	fakekafka.ListOffsets:            fakekafka.NotLeaderOrFollower,
+	fakekafka.OffsetForLeaderEpoch:   fakekafka.NotLeaderOrFollower,
+	fakekafka.FindCoordinator:        fakekafka.CoordinatorNotAvailable,
+	fakekafka.JoinGroup:              fakekafka.NotCoordinator,
+	fakekafka.SyncGroup:              fakekafka.NotCoordinator,
+	fakekafka.ConsumerGroupHeartbeat: fakekafka.NotCoordinator,
+	fakekafka.LeaveGroup:             fakekafka.NotCoordinator,
+	fakekafka.OffsetFetch:            fakekafka.CoordinatorLoadInProgress,
+	fakekafka.OffsetCommit:           fakekafka.CoordinatorLoadInProgress,
+	fakekafka.InitProducerID:         fakekafka.CoordinatorLoadInProgress,
+	fakekafka.AddPartitionsToTxn:     fakekafka.CoordinatorLoadInProgress,
+	fakekafka.AddOffsetsToTxn:        fakekafka.CoordinatorLoadInProgress,
+	fakekafka.TxnOffsetCommit:        fakekafka.CoordinatorLoadInProgress,
+	fakekafka.EndTxn:                 fakekafka.CoordinatorLoadInProgress,
+}
+
+// spec returns nil for an unknown kind.
+func (k Kind) spec() *kindSpec {
+	for i := range kinds {
+		if kinds[i].kind == k {
+			return &kinds[i]
+		}
+	}
+	return nil
+}
+
+func (k Kind) validate() error {
+	if k.spec() != nil {
+		return nil
+	}
+	var known []Kind
+	for _, spec := range kinds {
+		known = append(known, spec.kind)
+	}
+	return fmt.Errorf("unknown kind of fault %.50q; the kinds are %v", string(k), known)
+}

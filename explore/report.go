@@ -1,0 +1,178 @@
+package explore
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+	"time"
+)
+
+// Report is the result of a search. Each schedule counts in one of Passed, Failed, NotFired and Cut.
+type Report struct {
+	// Runs counts all calls of the test, including the clean run, shrinking and replays.
+	Runs int
+	// Steps are the steps of the clean run.
+	Steps []Step
+	// Failures has one entry per cause: per assertion that failed, panic or hang.
+	Failures []Failure
+
+	// Passed counts the schedules whose faults all fired and whose test passed.
+	Passed int
+	// Failed counts the schedules whose test failed.
+	Failed int
+	// NotFired lists the schedules with a fault that never fired, because its step did not occur or
+	// it had no effect there, and those whose test skipped. They are not passes.
+	NotFired []Schedule
+	// Cut counts the planned schedules that did not run to their end. They are not passes.
+	Cut int
+	// Stopped names the limit that ended the search early, if any.
+	Stopped string
+	// Inapplicable lists the selected kinds that apply to no step, such as MoveLeader on one broker.
+	Inapplicable []Kind
+	// Truncated reports that the clean run had more than 10,000 steps. Later ones were not searched.
+	Truncated bool
+
+	// RealTime counts the runs that had no bubble despite InMemoryNetwork, because the application
+	// waits for a mutex in a way that stops a bubble's time.
+	RealTime int
+	// Leaked counts the runs that left goroutines in their bubble. Their memory is never freed.
+	Leaked  int
+	Elapsed time.Duration
+}
+
+// Failure is one way in which the test fails.
+type Failure struct {
+	// Schedule is the smallest schedule found. It is empty if the test also fails without a fault.
+	Schedule Schedule
+	// Confirmed reports that three replays in a row failed in the same way.
+	Confirmed bool
+	// Site is the file and line of the failed assertion, if it is known.
+	Site string
+	// Message is the run's first failure.
+	Message string
+	// Timeline shows the steps around the faults.
+	Timeline string
+	// Log holds the last lines that the run logged before it failed.
+	Log []string
+	// Similar lists other schedules that fail in the same way. They are not shrunk or confirmed.
+	Similar []Schedule
+
+	cause, test         string
+	replays, reproduced int
+}
+
+// String returns the summary, what was not covered, and each failure.
+func (r *Report) String() string {
+	var b strings.Builder
+	fmt.Fprintf(&b, "explore: %s in %s over %s (%s): %s passed, %d failed", plural(len(r.Failures), "failure"),
+		plural(r.Runs, "run"), plural(len(r.Steps), "step"), r.Elapsed.Round(time.Millisecond), plural(r.Passed, "schedule"), r.Failed)
+	if len(r.NotFired) > 0 {
+		fmt.Fprintf(&b, "\nnot covered: %s with a fault that never fired, such as %s", plural(len(r.NotFired), "schedule"), r.NotFired[0])
+	}
+	if r.Cut > 0 {
+		fmt.Fprintf(&b, "\nnot covered: %s cut by %s", plural(r.Cut, "schedule"), r.Stopped)
+	}
+	for _, k := range r.Inapplicable {
+		fmt.Fprintf(&b, "\nnot covered: %s applies to no step", k)
+		if spec := k.spec(); spec != nil && spec.minBrokers > 0 {
+			fmt.Fprintf(&b, " (it needs %d brokers)", spec.minBrokers)
+		}
+	}
+	if r.Truncated {
+		fmt.Fprintf(&b, "\nnot covered: the steps after the first %d", maxSteps)
+	}
+	if r.RealTime > 0 {
+		fmt.Fprintf(&b, "\nnote: %s used real time, because a wait for a mutex froze a bubble", plural(r.RealTime, "run"))
+	}
+	if r.Leaked > 0 {
+		fmt.Fprintf(&b, "\nwarning: %s left goroutines behind; close every client before the application returns", plural(r.Leaked, "run"))
+	}
+	for _, f := range r.Failures {
+		b.WriteString("\n\n" + f.String())
+	}
+	return b.String()
+}
+
+// String returns the faults in a sentence, the failed assertion, the timeline and how to replay it.
+func (f Failure) String() string {
+	const messageLines, logLines = 20, 5
+	message := indent(firstLines(located(f.Site, f.Message), messageLines))
+	if len(f.Schedule) == 0 {
+		return "FAILURE: the test failed without a fault, so it is flaky or keeps state between runs\n" + message
+	}
+	var b strings.Builder
+	fmt.Fprintf(&b, "FAILURE: %s\n%s\n", f.Schedule.Describe(), message)
+	if f.Timeline != "" {
+		fmt.Fprintf(&b, "  timeline:\n%s\n", indent(f.Timeline))
+	}
+	if len(f.Log) > 0 {
+		fmt.Fprintf(&b, "  log:\n%s\n", indent(firstLines(strings.Join(f.Log[max(0, len(f.Log)-logLines):], "\n"), messageLines)))
+	}
+	if len(f.Similar) > 0 {
+		fmt.Fprintf(&b, "  also fails with: %s\n", summarize(f.Similar))
+	}
+	switch {
+	case f.Confirmed:
+	case f.replays == 0:
+		b.WriteString("  not confirmed: the search ended before a replay\n")
+	default:
+		fmt.Fprintf(&b, "  not confirmed: it failed again in %d of %d replays\n", f.reproduced, f.replays)
+	}
+	fmt.Fprintf(&b, "  replay: %s=%s go test -run %s\n", replayEnv, shellQuote(f.Schedule.String()), shellQuote(runPattern(f.test)))
+	fmt.Fprintf(&b, "  pin:    explore.Replay(t, scenario, %q)", f.Schedule)
+	return b.String()
+}
+
+// summarize counts schedules by their kinds and APIs.
+func summarize(schedules []Schedule) string {
+	var shapes []string
+	counts := map[string]int{}
+	for _, s := range schedules {
+		shape := s.join(func(f Fault) string { return fmt.Sprintf("%s at %s", f.Kind, f.Step.API) }, " + ")
+		if counts[shape]++; counts[shape] == 1 {
+			shapes = append(shapes, shape)
+		}
+	}
+	for i, shape := range shapes {
+		shapes[i] = fmt.Sprintf("%s (%d)", shape, counts[shape])
+	}
+	return firstFew(shapes, 6)
+}
+
+// runPattern returns the -run pattern that selects exactly one test.
+func runPattern(name string) string {
+	return "^" + strings.ReplaceAll(regexp.QuoteMeta(name), "/", "$/^") + "$"
+}
+
+func shellQuote(text string) string { return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'" }
+
+func located(site, text string) string {
+	if site == "" {
+		return text
+	}
+	return site + ": " + text
+}
+
+func indent(text string) string { return "    " + strings.ReplaceAll(text, "\n", "\n    ") }
+
+func firstLines(text string, n int) string {
+	lines := strings.Split(text, "\n")
+	if len(lines) <= n {
+		return text
+	}
+	return strings.Join(lines[:n], "\n") + "\n… " + plural(len(lines)-n, "more line")
+}
+
+func firstFew(parts []string, n int) string {
+	if len(parts) <= n {
+		return strings.Join(parts, ", ")
+	}
+	return fmt.Sprintf("%s and %d more", strings.Join(parts[:n], ", "), len(parts)-n)
+}
+
+func plural(n int, noun string) string {
+	if n == 1 {
+		return "1 " + noun
+	}
+	return fmt.Sprintf("%d %ss", n, noun)
+}

@@ -1,0 +1,129 @@
+package explore
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/fakekafka/fakekafka/fakekafka"
+)
+
+// Scenario is a test and the limits of its search. Only Test is required.
+type Scenario struct {
+	// Options configure the cluster of each run. [fakekafka.WaitLimit] defaults to 3 minutes of
+	// virtual time in a bubble and to 30 seconds over TCP, because clients back off after a fault.
+	Options []fakekafka.Option
+	// Test is called once per run. It must report failures to its own t and create or reset all
+	// state that it uses.
+	Test func(t testing.TB, k *fakekafka.Cluster)
+
+	// Faults selects the kinds of fault. The default is [DefaultFaults].
+	Faults []Kind
+	// Filter, if set, limits the search to the faults for which it returns true.
+	Filter func(Fault) bool
+	// MaxFaults is the largest number of faults in one schedule, at most 16. The default is 3.
+	MaxFaults int
+	// Combinations is how many random combinations are drawn after the systematic schedules.
+	// The default is 100. A negative number means none.
+	Combinations int
+	// Seed selects the combinations and seeds each cluster. The default is 1.
+	Seed uint64
+	// Delay is the duration of the [Delay] fault for Produce. Other requests have shorter client
+	// timeouts and are delayed by a third of it. The default is 6 seconds in a bubble, which exceeds
+	// the usual auto-commit interval, and 150 milliseconds over TCP.
+	Delay time.Duration
+
+	// MaxRuns stops the search after this many runs. The default is no limit. Runs that shrink and
+	// confirm a failure may exceed it.
+	MaxRuns int
+	// MaxTime stops the search from starting new schedules after this much real time. The default
+	// is 2 minutes. The search also ends before the deadline of go test.
+	MaxTime time.Duration
+	// MaxFailures stops the search after this many confirmed causes. The default is no limit.
+	MaxFailures int
+	// RunTimeout is the real time after which a run is reported as stuck. The default is 30 seconds
+	// in a bubble and 2 minutes over TCP.
+	RunTimeout time.Duration
+	// Parallel is how many runs execute at once, at most 1024. The default is 1, because runs may
+	// share a database.
+	Parallel int
+}
+
+// config is a valid scenario with its defaults filled in.
+type config struct {
+	Scenario
+	bubble   bool
+	brokers  int
+	realTime *config // for runs that would freeze a bubble
+}
+
+func configure(s Scenario) (*config, error) {
+	if err := s.validate(); err != nil {
+		return nil, err
+	}
+	probe, err := fakekafka.New(s.Options...)
+	if err != nil {
+		return nil, err
+	}
+	defer probe.Close()
+	return s.withDefaults(probe.InMemory(), len(probe.Addrs())), nil
+}
+
+func (s Scenario) withDefaults(bubble bool, brokers int) *config {
+	c := &config{Scenario: s, bubble: bubble, brokers: brokers}
+	wait, delay, timeout := 30*time.Second, 150*time.Millisecond, 2*time.Minute
+	if c.bubble {
+		wait, delay, timeout = 3*time.Minute, 6*time.Second, 30*time.Second
+		c.realTime = s.withDefaults(false, brokers)
+	}
+	if len(c.Faults) == 0 {
+		c.Faults = DefaultFaults()
+	}
+	c.MaxFaults = cmp.Or(c.MaxFaults, 3)
+	c.Combinations = cmp.Or(c.Combinations, 100)
+	c.Seed = cmp.Or(c.Seed, 1)
+	c.Delay = cmp.Or(c.Delay, delay)
+	c.MaxTime = cmp.Or(c.MaxTime, 2*time.Minute)
+	c.RunTimeout = cmp.Or(c.RunTimeout, timeout)
+	c.Parallel = cmp.Or(c.Parallel, 1)
+	c.Options = slices.Concat([]fakekafka.Option{fakekafka.WaitLimit(wait), fakekafka.Seed(c.Seed)}, s.Options)
+	return c
+}
+
+func (s Scenario) validate() error {
+	switch {
+	case s.Test == nil:
+		return errors.New("Scenario.Test is nil")
+	case s.MaxFaults < 0 || s.MaxFaults > maxScheduleLen:
+		return fmt.Errorf("Scenario.MaxFaults is %d; it must be from 1 to %d", s.MaxFaults, maxScheduleLen)
+	case s.Parallel < 0 || s.Parallel > 1024:
+		return fmt.Errorf("Scenario.Parallel is %d; it must be from 1 to 1024", s.Parallel)
+	case s.MaxRuns < 0 || s.MaxFailures < 0 || s.MaxTime < 0 || s.RunTimeout < 0 || s.Delay < 0:
+		return errors.New("MaxRuns, MaxFailures, MaxTime, RunTimeout and Delay must not be negative")
+	}
+	for _, k := range s.Faults {
+		if err := k.validate(); err != nil {
+			return fmt.Errorf("Scenario.Faults: %w", err)
+		}
+	}
+	return nil
+}
+
+// allows reports whether the search may inject a kind of fault at a visited step.
+func (c *config) allows(k Kind, v visit) bool {
+	spec := k.spec()
+	return slices.Contains(c.Faults, k) && c.brokers >= spec.minBrokers && spec.applies(v) &&
+		(c.Filter == nil || c.Filter(Fault{k, v.Step}))
+}
+
+// maxPause bounds how long a zombie waits for another process to take over. In a bubble it exceeds
+// the default fetch wait of franz-go and stays below its request timeout.
+func (c *config) maxPause() time.Duration {
+	if c.bubble {
+		return c.Delay * 3 / 2
+	}
+	return c.Delay * 5
+}

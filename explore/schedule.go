@@ -1,0 +1,155 @@
+package explore
+
+import (
+	"errors"
+	"fmt"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/fakekafka/fakekafka/fakekafka"
+)
+
+// Step names a request independently of how it interleaves with other requests.
+type Step struct {
+	Process string
+	API     fakekafka.API
+	// Resource is the topic or group of the request. It is empty for other requests.
+	Resource string
+	// Occurrence counts the steps with the same process, API and resource, from 1 and across
+	// restarts. Heartbeats and fetches that return no records are not steps.
+	Occurrence int
+}
+
+// String returns the step as PROCESS/API/RESOURCE#OCCURRENCE, with URL-escaped names.
+func (s Step) String() string {
+	text := url.QueryEscape(s.Process) + "/" + s.API.String()
+	if s.Resource != "" {
+		text += "/" + url.QueryEscape(s.Resource)
+	}
+	return text + "#" + strconv.Itoa(s.Occurrence)
+}
+
+// phrase returns the step as in "2nd OffsetCommit (billing)".
+func (s Step) phrase() string {
+	suffix := "th"
+	if n := s.Occurrence; n%10 >= 1 && n%10 <= 3 && n%100/10 != 1 {
+		suffix = [...]string{"st", "nd", "rd"}[n%10-1]
+	}
+	text := fmt.Sprintf("%d%s %s", s.Occurrence, suffix, s.API)
+	if s.Resource != "" {
+		text += " (" + printable(s.Resource) + ")"
+	}
+	return text
+}
+
+// printable quotes a name if it could disturb the layout of a report.
+func printable(name string) string {
+	if quoted := strconv.Quote(name); quoted[1:len(quoted)-1] != name {
+		return quoted
+	}
+	return name
+}
+
+// Fault is one kind of fault at one step.
+type Fault struct {
+	Kind Kind
+	Step Step
+}
+
+// String returns the fault as KIND:STEP.
+func (f Fault) String() string { return string(f.Kind) + ":" + f.Step.String() }
+
+// Describe returns a sentence such as "worker crashed after its 2nd OffsetCommit (billing)".
+func (f Fault) Describe() string {
+	spec := f.Kind.spec()
+	if spec == nil {
+		return f.String()
+	}
+	return strings.NewReplacer(
+		"{process}", printable(f.Step.Process),
+		"{step}", f.Step.phrase(),
+		"{error}", retriableErrors[f.Step.API].String(),
+	).Replace(spec.sentence)
+}
+
+// Schedule is the faults of one run. Each fires when its step occurs.
+type Schedule []Fault
+
+const maxScheduleLen = 16
+
+// String returns the form that [Replay] and [ParseSchedule] accept.
+func (s Schedule) String() string { return s.join(Fault.String, ",") }
+
+// Describe returns the faults as a sentence.
+func (s Schedule) Describe() string { return s.join(Fault.Describe, ", and ") }
+
+func (s Schedule) join(text func(Fault) string, separator string) string {
+	parts := make([]string, len(s))
+	for i, f := range s {
+		parts[i] = text(f)
+	}
+	return strings.Join(parts, separator)
+}
+
+// key is equal for schedules with the same faults in any order.
+func (s Schedule) key() string {
+	return strings.Join(slices.Sorted(strings.SplitSeq(s.String(), ",")), ",")
+}
+
+func (s Schedule) hasStep(step Step) bool {
+	return slices.ContainsFunc(s, func(f Fault) bool { return f.Step == step })
+}
+
+// holdsRequests reports whether a fault makes requests wait for time to pass.
+func (s Schedule) holdsRequests() bool {
+	return slices.ContainsFunc(s, func(f Fault) bool { return f.Kind == Delay || f.Kind == Zombie })
+}
+
+// ParseSchedule parses up to 16 faults separated by commas, such as
+// "crash-after:worker/OffsetCommit/billing#2".
+func ParseSchedule(text string) (Schedule, error) {
+	var s Schedule
+	for part := range strings.SplitSeq(text, ",") {
+		f, err := parseFault(strings.TrimSpace(part))
+		switch {
+		case err != nil:
+			return nil, fmt.Errorf("explore: invalid fault %.200q: %w", part, err)
+		case s.hasStep(f.Step):
+			return nil, fmt.Errorf("explore: the schedule has two faults at step %.200s", f.Step)
+		case len(s) == maxScheduleLen:
+			return nil, fmt.Errorf("explore: the schedule has more than %d faults", maxScheduleLen)
+		}
+		s = append(s, f)
+	}
+	return s, nil
+}
+
+func parseFault(text string) (f Fault, err error) {
+	kind, rest, _ := strings.Cut(text, ":")
+	rest, occurrence, _ := strings.Cut(rest, "#")
+	process, rest, _ := strings.Cut(rest, "/")
+	api, resource, _ := strings.Cut(rest, "/")
+	f.Step.Occurrence, err = strconv.Atoi(occurrence)
+	if err != nil || f.Step.Occurrence < 1 || process == "" {
+		return f, errors.New("want KIND:PROCESS/API/RESOURCE#N, such as crash-after:worker/OffsetCommit/billing#2")
+	}
+	f.Kind = Kind(kind)
+	if err = f.Kind.validate(); err != nil {
+		return f, err
+	}
+	if f.Step.Process, err = url.QueryUnescape(process); err != nil {
+		return f, err
+	}
+	if f.Step.Resource, err = url.QueryUnescape(resource); err != nil {
+		return f, err
+	}
+	for key := range fakekafka.API(256) {
+		if key.String() == api {
+			f.Step.API = key
+			return f, nil
+		}
+	}
+	return f, fmt.Errorf("unknown API %.50q", api)
+}

@@ -1,0 +1,198 @@
+package explore
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/fakekafka/fakekafka/fakekafka"
+)
+
+// visit is a step of a run, with the state that decides which faults apply to it.
+type visit struct {
+	Step
+	topic          string // the request's topic, if it has one
+	group          string // the group that the process had joined
+	transactional  bool
+	fetchSession   bool
+	severalBrokers bool
+	recovering     bool // a fault had fired
+	overtaking     bool // a delayed request of the same process was waiting
+}
+
+// stable reports whether other runs are likely to have this step. Clients repeat lookups on
+// timers, so only the first of each is stable.
+func (v visit) stable() bool {
+	return v.Occurrence == 1 || v.API != fakekafka.Metadata && v.API != fakekafka.FindCoordinator
+}
+
+func isFetch(api fakekafka.API) bool { return api == fakekafka.Fetch || api == fakekafka.ShareFetch }
+
+// client is what the traffic of one incarnation has revealed about it.
+type client struct {
+	group         string
+	transactional bool
+	fetchSession  bool
+	owned         map[string]string // by member ID: the partitions last acknowledged under KIP-848
+	joins         map[string]int    // by group: how often it joined as a new member
+	evictions     map[string]int    // by group: how often its abandoned members were evicted
+	delayed       int               // requests that a Delay fault holds
+	resumed       chan struct{}     // closed at the end of its latest pause
+	tookOver      chan struct{}     // the takeover during which it was last assigned partitions
+}
+
+// namer turns requests into steps.
+type namer struct {
+	topics map[[16]byte]string // by topic ID
+	counts map[Step]int        // by step without its occurrence
+}
+
+// name counts a request and returns its steps, one per resource, or none if it is not a step.
+// Counting per resource keeps names stable when a client batches topics differently.
+func (n *namer) name(c *fakekafka.Call, cl *client) (steps []Step, topics bool) {
+	resources, topics := n.topicsOf(c)
+	if !topics {
+		if !isStep(c.Request, cl) {
+			return nil, false
+		}
+		resources = []string{groupOf(c.Request)}
+	}
+	slices.Sort(resources)
+	for _, resource := range slices.Compact(resources) {
+		step := Step{Process: c.Process.Name(), API: c.API, Resource: resource}
+		n.counts[step]++
+		step.Occurrence = n.counts[step]
+		steps = append(steps, step)
+	}
+	return steps, topics
+}
+
+// topicsOf returns the topics of a request to a partition leader; ok is false for other requests.
+// For a fetch these are the topics that returned records.
+func (n *namer) topicsOf(c *fakekafka.Call) (topics []string, ok bool) {
+	add := func(name string, id [16]byte) {
+		if name == "" {
+			name = n.topics[id]
+		}
+		topics = append(topics, name)
+	}
+	switch resp := c.Response.(type) {
+	case *kmsg.FetchResponse:
+		for _, t := range resp.Topics {
+			if slices.ContainsFunc(t.Partitions, func(p kmsg.FetchResponseTopicPartition) bool { return len(p.RecordBatches) > 0 }) {
+				add(t.Topic, t.TopicID)
+			}
+		}
+	case *kmsg.ShareFetchResponse:
+		for _, t := range resp.Topics {
+			if slices.ContainsFunc(t.Partitions, func(p kmsg.ShareFetchResponseTopicPartition) bool { return len(p.AcquiredRecords) > 0 }) {
+				add("", t.TopicID)
+			}
+		}
+	}
+	switch req := c.Request.(type) {
+	case *kmsg.ProduceRequest:
+		for _, t := range req.Topics {
+			add(t.Topic, t.TopicID)
+		}
+	case *kmsg.ListOffsetsRequest:
+		for _, t := range req.Topics {
+			topics = append(topics, t.Topic)
+		}
+	case *kmsg.OffsetForLeaderEpochRequest:
+		for _, t := range req.Topics {
+			topics = append(topics, t.Topic)
+		}
+	default:
+		return topics, isFetch(c.API)
+	}
+	return topics, true
+}
+
+// isStep excludes the requests that a client sends per connection or on a timer.
+func isStep(req kmsg.Request, cl *client) bool {
+	switch req := req.(type) {
+	case *kmsg.ApiVersionsRequest, *kmsg.SASLHandshakeRequest, *kmsg.SASLAuthenticateRequest,
+		*kmsg.GetTelemetrySubscriptionsRequest, *kmsg.PushTelemetryRequest, *kmsg.HeartbeatRequest:
+		return false
+	case *kmsg.ShareGroupHeartbeatRequest:
+		return req.MemberEpoch <= 0
+	case *kmsg.StreamsGroupHeartbeatRequest:
+		return req.MemberEpoch <= 0
+	case *kmsg.ConsumerGroupHeartbeatRequest:
+		// This heartbeat also joins, leaves and acknowledges assignments.
+		before := cl.owned[req.MemberID]
+		if req.Topics != nil {
+			var owned []string
+			for _, t := range req.Topics {
+				owned = append(owned, fmt.Sprint(t.TopicID, slices.Sorted(slices.Values(t.Partitions))))
+			}
+			slices.Sort(owned)
+			cl.owned[req.MemberID] = fmt.Sprint(owned)
+		}
+		return req.MemberEpoch <= 0 || cl.owned[req.MemberID] != before
+	}
+	return true
+}
+
+// groupOf returns the group of a request to a group coordinator. Transactional IDs are not used
+// as resources, because applications often generate them.
+func groupOf(req kmsg.Request) string {
+	switch req := req.(type) {
+	case *kmsg.JoinGroupRequest:
+		return req.Group
+	case *kmsg.SyncGroupRequest:
+		return req.Group
+	case *kmsg.LeaveGroupRequest:
+		return req.Group
+	case *kmsg.ConsumerGroupHeartbeatRequest:
+		return req.Group
+	case *kmsg.OffsetCommitRequest:
+		return req.Group
+	case *kmsg.TxnOffsetCommitRequest:
+		return req.Group
+	case *kmsg.OffsetFetchRequest:
+		if len(req.Groups) > 0 {
+			return req.Groups[0].Group
+		}
+		return req.Group
+	}
+	return ""
+}
+
+// joinsAsNew reports whether a request creates a new dynamic member. Call it before name.
+func joinsAsNew(req kmsg.Request, cl *client) bool {
+	switch req := req.(type) {
+	case *kmsg.JoinGroupRequest:
+		return req.MemberID == "" && req.InstanceID == nil
+	case *kmsg.ConsumerGroupHeartbeatRequest:
+		_, known := cl.owned[req.MemberID]
+		return req.MemberEpoch == 0 && req.InstanceID == nil && (req.MemberID == "" || !known)
+	}
+	return false
+}
+
+// learn records what a response reveals about topics and the client.
+func (n *namer) learn(c *fakekafka.Call, cl *client) {
+	switch resp := c.Response.(type) {
+	case *kmsg.MetadataResponse:
+		for _, t := range resp.Topics {
+			if t.Topic != nil {
+				n.topics[t.TopicID] = *t.Topic
+			}
+		}
+	case *kmsg.FetchResponse:
+		cl.fetchSession = cl.fetchSession || resp.SessionID != 0
+	case *kmsg.JoinGroupResponse:
+		if resp.ErrorCode == 0 {
+			cl.group = groupOf(c.Request)
+		}
+	case *kmsg.ConsumerGroupHeartbeatResponse:
+		if resp.ErrorCode == 0 {
+			cl.group = groupOf(c.Request)
+		}
+	case *kmsg.InitProducerIDResponse:
+		cl.transactional = cl.transactional || c.Request.(*kmsg.InitProducerIDRequest).TransactionalID != nil
+	}
+}
