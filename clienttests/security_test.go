@@ -39,7 +39,8 @@ func TestReauthenticationOverTLSInBubble(t *testing.T) {
 
 func TestCredentialsFromAdminAPI(t *testing.T) {
 	t.Parallel()
-	k, admin := newLogin(t, fakekafka.User("admin", "secret"), fakekafka.Config("delegation.token.secret.key", "key"))
+	k, admin := newLogin(t, fakekafka.User("admin", "secret"), fakekafka.Config("delegation.token.secret.key", "key"),
+		fakekafka.Config("delegation.token.expiry.check.interval.ms", "360000000"))
 	admin.mechanism, admin.user, admin.password = "PLAIN", "admin", "secret"
 	bob := login{addr: admin.addr, mechanism: "SCRAM-SHA-512", user: "bob", password: "pw"}
 	ping := func(l login) error { return l.client(t).Ping(t.Context()) }
