@@ -328,7 +328,8 @@ func (s *Shard) consumerMetadataChanged(old Metadata) {
 		if s.metadataHash(g) != g.metadataHash {
 			s.markChanged(g)
 		}
-		if s.cfg.Prompt {
+		// A reloaded group has no principal until its next heartbeat.
+		if s.cfg.Prompt && (s.deps.MayDescribe == nil || g.principal != "") {
 			s.maybeResolve(g, g.resolutions(), g.principal, false)
 		}
 	}

@@ -41,6 +41,12 @@ func (h *Handler) describeTopicPartitions(r *transport.Request) (protocol.Respon
 	} else if !all && names[0] == "" {
 		return protocol.ErrorResponse(req, wire.UnknownServerError), nil // Kafka takes the empty name for that of a cursor, which isn't there
 	}
+	if r.Access != nil {
+		names = slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !r.Access.AllowsTopic(name) })
+		if from > 0 && !slices.Contains(names, req.Cursor.Topic) {
+			from = 0
+		}
+	}
 	resp := req.ResponseKind().(*kmsg.DescribeTopicPartitionsResponse)
 	left := max(1, min(int(req.ResponsePartitionLimit), h.Meta.Values(r.NodeID).Int("max.request.partition.size.limit")))
 	for _, name := range names {

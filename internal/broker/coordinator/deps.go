@@ -18,6 +18,9 @@ type Deps struct {
 	Meta    *metadata.Store
 	Journal *journal.Journal
 	Fetches *transport.FetchTracker
+
+	// MayDescribe limits regex subscriptions by transport.Request.Subject. Nil allows all topics.
+	MayDescribe func(subject, topic string) bool
 }
 
 // Options configures the group coordinator.

@@ -16,7 +16,7 @@ import (
 
 // groupClient is who sent the request, as the coordinator sees it.
 func groupClient(r *transport.Request) groups.Client {
-	return groups.Client{ID: r.ClientID, Host: r.Session.Host, Software: r.Session.Software, Principal: r.Principal, Connection: r.Session.ID}
+	return groups.Client{ID: r.ClientID, Host: r.Session.Host, Software: r.Session.Software, Principal: r.Subject(), Connection: r.Session.ID}
 }
 
 // toGroup is the handler of requests for one group: it waits for the coordinator's response, however long that takes.

@@ -177,6 +177,7 @@ func (co *Groups) load(now time.Time, p *metadata.Partition, node int32) {
 		Rand:      &sh.random,
 		Metadata:  co.Meta.Load().ForGroups(),
 
+		MayDescribe:   co.MayDescribe,
 		MaxBatchBytes: p.MaxBatchBytes,
 		ClientTime:    time.Now,
 	})

@@ -334,7 +334,7 @@ func (f *fetchOp) incrementalResponse(req *kmsg.FetchRequest, epoch int32) (prot
 		}
 	}
 	o.s.StartReading(f.reading)
-	if f.maxBytes < 0 || f.r.ResourceError != nil {
+	if f.maxBytes < 0 || f.r.ResourceError != nil || f.r.Access != nil && f.r.Access.Changed {
 		o.s.TouchAll() // the limit fails the first member of all, due or not
 	}
 	f.takeDue()

@@ -75,6 +75,9 @@ func (f *fetchOp) start(t *target) {
 	if p := t.p; p == nil || p.Deleted.Load() {
 		t.early = f.resolve(t)
 	}
+	if t.early != wire.UnknownTopicID && !f.r.Access.AllowsTopic(t.part.Topic) {
+		t.early = wire.TopicAuthorizationFailed
+	}
 }
 
 // readAll reads f.targets in order into f.results and f.parts.

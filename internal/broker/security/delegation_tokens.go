@@ -46,6 +46,10 @@ func (sm *Manager) createToken(r *transport.Request) (protocol.Response, error) 
 		return resp, nil
 	}
 	t := sasl.Token{ID: rand.Text()[:tokenIDLength], Owner: resp.PrincipalType + ":" + resp.PrincipalName, Requester: r.Principal}
+	if t.Owner != t.Requester && r.Access != nil && !r.Access.TokenOwner(t.Owner) {
+		resp.ErrorCode = int16(wire.DelegationTokenAuthorizationFailed)
+		return resp, nil
+	}
 	for _, renewer := range req.Renewers {
 		if renewer.PrincipalType != "User" {
 			resp.ErrorCode = int16(wire.InvalidPrincipalType)

@@ -31,6 +31,8 @@ type Request struct {
 	// ResourceError returns the error that an earlier stage has chosen for one resource, or is nil. Only
 	// Fetch, Metadata and DescribeTopicPartitions read it. Other requests are split instead.
 	ResourceError protocol.ResourceError
+	// Access is set by the authorization stage for the handlers that need it.
+	Access *Access
 	// Throttle is how long the connection is muted after the response, because of a quota.
 	Throttle time.Duration
 }
