@@ -4,6 +4,7 @@ go 1.25.0
 
 require (
 	github.com/cockroachdb/datadriven v1.0.2
+	github.com/gofrs/flock v0.12.1
 	github.com/klauspost/compress v1.17.11
 	github.com/pierrec/lz4/v4 v4.1.22
 	github.com/stretchr/testify v1.9.0
@@ -14,6 +15,9 @@ require (
 
 require (
 	github.com/davecgh/go-spew v1.1.1 // indirect
+	github.com/kr/text v0.2.0 // indirect
+	github.com/rogpeppe/go-internal v1.9.0 // indirect
+	golang.org/x/sys v0.22.0 // indirect
 	gopkg.in/yaml.v3 v3.0.1 // indirect
 )
 

@@ -12,6 +12,11 @@ require (
 )
 
 require (
+	github.com/gofrs/flock v0.12.1 // indirect
+	golang.org/x/sys v0.22.0 // indirect
+)
+
+require (
 	github.com/fakekafka/fakekafka/realkafka v0.0.0
 	github.com/golang/snappy v0.0.4 // indirect
 	github.com/klauspost/compress v1.20.4 // indirect

@@ -12,6 +12,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/fault"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
+	"github.com/fakekafka/fakekafka/internal/broker/persist"
 	"github.com/fakekafka/fakekafka/internal/broker/process"
 	"github.com/fakekafka/fakekafka/internal/broker/quota"
 	"github.com/fakekafka/fakekafka/internal/broker/scripted"
@@ -38,6 +39,7 @@ type Cluster struct {
 
 	options  Options
 	handlers *handlerTable
+	storage  *persist.Manager // nil without a data directory
 }
 
 // New starts a cluster. When it returns, the topics exist and the listeners accept connections.
@@ -55,7 +57,7 @@ func New(o Options) (*Cluster, error) {
 		FetchingStopped: c.Groups.FetchingStopped,
 	})
 	if err != nil {
-		return nil, err
+		return nil, errors.Join(err, c.storage.Close())
 	}
 	c.Meta.Open(c.Servers.Describe()) // the ports are known only now
 	c.Runner.Go(c.Loop.Run)
@@ -66,7 +68,7 @@ func New(o Options) (*Cluster, error) {
 }
 
 // build creates the components, from the bottom up, and the initial topics. It starts nothing.
-func build(o Options) (*Cluster, error) {
+func build(o Options) (_ *Cluster, err error) {
 	if err := o.complete(); err != nil {
 		return nil, err
 	}
@@ -83,6 +85,14 @@ func build(o Options) (*Cluster, error) {
 	o.warnUnused(realm)
 	e := eventloop.NewEnv(eventloop.Options{Logger: o.Logger, ManualClock: o.ManualClock, OnUserError: o.User, OnBug: o.Bug})
 	c.Env = e
+	if err := c.openStorage(); err != nil {
+		return nil, err
+	}
+	defer func() {
+		if err != nil {
+			_ = c.storage.Close() // releases the lock
+		}
+	}()
 	c.Journal = journal.New(e, o.MaxMemory)
 	c.Meta = metadata.NewStore(e, c.Journal, metadata.Options{Config: configs, Brokers: brokers, Seed: o.Seed, MaxMemory: o.MaxMemory})
 	c.Meta.ClusterID = cmp.Or(o.ClusterID, c.Meta.ClusterID)
@@ -112,7 +122,7 @@ func build(o Options) (*Cluster, error) {
 	c.Groups.Attach(c.Faults, c.Scripts)
 	c.Scripts.Attach(c.Faults, c.scriptedChain())
 	c.Loop.SetHooks(c.endTurn, c.deadline, c.tick)
-	if err := c.Meta.CreateFromSpecs(o.Topics); err != nil {
+	if err := c.populate(); err != nil {
 		return nil, err
 	}
 	return c, nil
@@ -133,12 +143,15 @@ func (c *Cluster) Close() error {
 		c.Servers.Stop("the broker is closing")
 		c.Loop.Close()
 	}
-	return c.Runner.Wait()
+	return errors.Join(c.Runner.Wait(), c.storage.Close())
 }
 
 func (c *Cluster) endTurn(now time.Time) {
 	c.Groups.Flush(now)
 	c.Scripts.Settle(now)
+	if c.storage != nil {
+		c.storage.SaveClock()
+	}
 }
 
 // deadline returns when the next timer of any component is due.

@@ -11,6 +11,7 @@ import (
 	"github.com/fakekafka/fakekafka/assignors"
 	"github.com/fakekafka/fakekafka/internal/authn"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
+	"github.com/fakekafka/fakekafka/internal/broker/persist"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/config"
 	"github.com/fakekafka/fakekafka/internal/listener"
@@ -46,6 +47,8 @@ type Options struct {
 	IdleFetchWait time.Duration
 	// Network is where brokers listen; nil: TCP.
 	Network transport.Network
+	// Storage selects a data directory; zero: memory only.
+	Storage persist.Options
 
 	// Unserved is told of each request that this broker doesn't serve; its connection is closed. Called from any goroutine.
 	Unserved func(client string, key wire.Key, version int16)

@@ -29,6 +29,9 @@ type account struct {
 	committed int64 // -1 if there is no committed offset
 	floor     int64 // records below it were committed once; only an admin reset lowers it
 
+	restoredEnd int64  // the group may have been sent records below it before a restart
+	resuming    string // the owner at the restart, until it fetches
+
 	skips       []*skip
 	skipNotes   findings // final findings for Skipped
 	overflowed  bool     // a set has exceeded maxSpans
@@ -79,6 +82,9 @@ func (g *Group) publishOwner(tp TopicPartition, cause groups.EventKind) {
 func (g *Group) openAccount(tp TopicPartition, p *Partition, cause groups.EventKind) *account {
 	a := &account{p: p, group: g.id, tp: tp, committed: -1}
 	g.accounts[tp] = a
+	if g.restored {
+		a.restoredEnd = p.restoredEnd
+	}
 	// During a commit the coordinator already has the new offset, which has yet to be checked.
 	if offset, ok := g.l.env.Committed(g.id, tp); ok && cause != groups.EventCommitted {
 		a.committed, a.floor = offset, offset

@@ -70,6 +70,7 @@ func (g *Group) checkCommit(a *account, e *groups.Event, log Log) *commit {
 		return nil
 	}
 
+	a.resume(e.Member, e.Offset)
 	reach := max(a.reach, a.floor, a.committed, bounds.From)
 	for _, r := range a.readers {
 		if r.reach > reach && r.attribution() == own {
@@ -94,6 +95,8 @@ func (g *Group) checkCommit(a *account, e *groups.Event, log Log) *commit {
 		c.doubt = a.sharedIDText(a.last.client)
 	} else if a.onlyStrays() && covers(a.p.stray.reach) {
 		c.doubt = a.strayText(a.last.client)
+	} else if covers(a.restoredEnd) {
+		c.doubt = restartDoubt
 	}
 	return c
 }

@@ -18,6 +18,7 @@ type Group struct {
 	l         *Ledger
 	id        string
 	consumer  bool // the group uses the KIP-848 protocol
+	restored  bool // loaded from a data directory
 	deleted   bool
 	deletions int // entries in Ledger.deleted
 
@@ -100,6 +101,7 @@ func (g *Group) apply(e *groups.Event, from Conn) {
 		for _, tp := range sortedPartitions(g.accounts) {
 			g.closeAccount(tp)
 		}
+		g.restored = false
 		clear(g.released)
 	}
 }

@@ -19,6 +19,8 @@ type skip struct {
 
 // checkPosition looks for skipped records below the offset at which a reader starts or jumps to.
 func (a *account) checkPosition(r *reader, offset int64, log Log, out *Outcome) {
+	a.resume(r.period.member, offset)
+	a.resuming = ""
 	// The deliveries to open readers are not subtracted here: their attribution may still change.
 	gaps := spans{{max(a.floor, a.committed, log.Bounds().From), offset}}.minus(a.sent).minus(r.sent)
 	for _, old := range a.skips {
@@ -77,7 +79,10 @@ func (a *account) evaluateSkip(s *skip) (f Finding, ok bool) {
 		f.Text = fmt.Sprintf("%s may be skipped; cannot attribute the fetches of %s: the records went "+
 			"to a removed member or to a consumer with the same client ID; commit an offset first, "+
 			"and give each consumer its own client.id", missing, a.label())
+	case certain[len(certain)-1].To <= a.restoredEnd:
+		f.Text = fmt.Sprintf("%s of %s may be skipped; %s", missing, a.label(), restartDoubt)
 	default:
+		certain = certain.minus(spans{{0, a.restoredEnd}})
 		count, committed := fmt.Sprintf("%d records are", certain.size()), "nothing was committed"
 		if s.inexact {
 			count = "up to " + count

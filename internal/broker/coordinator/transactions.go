@@ -178,6 +178,9 @@ func (tc *Transactions) writeMarkers(now time.Time, sh *txnShard, m transactions
 			_, code := tc.appendMarker(now, p, partitionlog.Marker{
 				ProducerID: m.ProducerID, ProducerEpoch: m.ProducerEpoch, Commit: m.Commit, CoordinatorEpoch: sh.epoch, TransactionVersion: m.TransactionVersion,
 			})
+			if code == wire.KafkaStorageError { // retried when the disk recovers
+				continue
+			}
 			if code != wire.None {
 				refused = true
 				continue

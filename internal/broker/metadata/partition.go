@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/fakekafka/fakekafka/internal/datadir"
 	"github.com/fakekafka/fakekafka/internal/ledger"
 	"github.com/fakekafka/fakekafka/internal/wire"
 	"github.com/fakekafka/fakekafka/partitionlog"
@@ -28,8 +29,9 @@ type Partition struct {
 
 	Mu       sync.Mutex
 	Log      *partitionlog.Log
-	minISR   int32     // min.insync.replicas; changed on the control loop only
-	watchers []Watcher // told once, at the next change
+	files    *datadir.Log // nil without a data directory
+	minISR   int32        // min.insync.replicas; changed on the control loop only
+	watchers []Watcher    // told once, at the next change
 
 	Deliveries ledger.Partition // what each group was sent; its own lock is taken after mu
 
@@ -148,6 +150,7 @@ func (p *Partition) setState(s *PartitionState) {
 		p.Log.NewLeaderEpoch(s.Epoch, s.Leader)
 	}
 	p.State.Store(s)
+	p.store.touch(p.Topic)
 	p.holdHighWatermark()
 	p.changed()
 }

@@ -44,6 +44,7 @@ type Store struct {
 	// The remaining fields belong to the control loop.
 	Configs        *config.Cluster
 	Rand           *rand.Rand
+	storage        *storage // nil without a data directory
 	scratch        *partitionlog.Codecs
 	public         bool // other goroutines may hold the current snapshot
 	onChange       []func(now time.Time)
@@ -91,6 +92,7 @@ func (st *Store) Change(edit func(*Snapshot)) {
 		m.Version++
 	}
 	edit(m)
+	st.saveTopics(m)
 	st.current.Store(m)
 	for _, fn := range st.onChange {
 		fn(st.Clock.Now())

@@ -239,7 +239,7 @@ func (st *Store) CreateTopicNow(s TopicSpec) error {
 
 // onTopics changes topics on the loop.
 func (st *Store) onTopics(change func(m *Snapshot) error) (err error) {
-	if !st.Loop.Do(func() { err = change(st.Load()) }) {
+	if !st.Loop.Do(func() { err = cmp.Or(change(st.Load()), st.flush()) }) {
 		return eventloop.ErrClosed
 	}
 	return err

@@ -73,6 +73,7 @@ func (st *Store) CreateTopics(plans []*TopicPlan) {
 // addTo makes further partitions of a topic that isn't published yet.
 func (st *Store) addTo(m *Snapshot, t *Topic, assignments [][]int32) {
 	cfg, now := logConfig(t.Configs, st.ClusterConfig()), st.Clock.NowMillis()
+	st.touch(t.Name)
 	t.Partitions = slices.Grow(t.Partitions, len(assignments))
 	made := make([]Partition, len(assignments))
 	for i, replicas := range assignments {
@@ -134,6 +135,7 @@ func (st *Store) TopicConfigsChanged(names []string) {
 			if t == nil {
 				continue
 			}
+			st.touch(name)
 			changed := *t
 			changed.Configs = st.Configs.Topic(name)
 			for _, p := range t.Partitions {

@@ -41,6 +41,9 @@ func (p *Partition) Unwatch(t Watcher) {
 
 // changed tells those who watch. Each is told once; who wants to hear more watches again. With p.mu held.
 func (p *Partition) changed() {
+	if p.files != nil {
+		p.files.Changed()
+	}
 	for i, t := range p.watchers {
 		p.watchers[i] = nil
 		t.slot().place = 0

@@ -14,6 +14,9 @@ type Manager struct {
 	Realm   *authn.Realm // changed only on the control loop
 	scram   scramCredentials
 	servers *transport.Servers
+
+	// OnChange, if set, stores a change that did not come from a request. It runs on the loop.
+	OnChange func() error
 }
 
 // New returns the manager of the servers' realm.

@@ -8,7 +8,12 @@ import (
 
 // change runs a change of credentials on the control loop, as the admin APIs do.
 func (sm *Manager) change(fn func() error) (err error) {
-	if !sm.Loop.Do(func() { err = fn() }) {
+	ok := sm.Loop.Do(func() {
+		if err = fn(); err == nil && sm.OnChange != nil {
+			err = sm.OnChange()
+		}
+	})
+	if !ok {
 		return eventloop.ErrClosed
 	}
 	return err

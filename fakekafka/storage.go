@@ -1,0 +1,29 @@
+package fakekafka
+
+import "errors"
+
+// DataDir keeps the cluster's state in a directory, which is created if needed. A later cluster
+// with the same directory continues with its topics, records, configs, groups, transactions, SCRAM
+// users and ACLs. Every change is written before it is acknowledged, so killing the process loses
+// nothing. Memory still holds all records and serves all reads.
+//
+// A [Topic] that the directory already has keeps its stored partitions and configs. The start fails
+// if the directory is in use, damaged, or written in a newer format.
+func DataDir(path string) Option {
+	return func(o *options) error {
+		if path == "" {
+			return errors.New(`DataDir(""): the path is empty`)
+		}
+		o.broker.Storage.Path = path
+		return nil
+	}
+}
+
+// Fsync flushes every write to the [DataDir] to the device before it is acknowledged. The data then
+// also survives a power failure, but writes are much slower.
+func Fsync() Option {
+	return func(o *options) error {
+		o.broker.Storage.Fsync = true
+		return nil
+	}
+}

@@ -1,0 +1,178 @@
+package metadata
+
+import (
+	"cmp"
+	"encoding/hex"
+	"fmt"
+	"slices"
+
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/config"
+	"github.com/fakekafka/fakekafka/internal/datadir"
+	"github.com/fakekafka/fakekafka/internal/sorted"
+)
+
+// storage connects a store to a data directory. It belongs to the control loop.
+type storage struct {
+	dir     *datadir.Dir
+	topics  map[string]*Topic   // as last saved
+	touched map[string]struct{} // topics that the current change affects
+}
+
+// touch marks a topic to be saved with the current change.
+func (st *Store) touch(topic string) {
+	if st.storage != nil {
+		st.storage.touched[topic] = struct{}{}
+	}
+}
+
+// saveTopics stores a change before it is published. A failure shows in the directory's Err.
+func (st *Store) saveTopics(m *Snapshot) {
+	s := st.storage
+	if s == nil {
+		return
+	}
+	for _, name := range m.deleted {
+		if t := s.topics[name]; t != nil {
+			s.dir.DeleteTopic(hex.EncodeToString(t.ID[:]), t.closeFiles())
+			delete(s.topics, name)
+		}
+	}
+	for name := range s.touched {
+		if t := m.Topic(name); t != nil {
+			st.saveTopic(t)
+		}
+	}
+	s.touched = map[string]struct{}{}
+	_ = s.dir.Flush()
+}
+
+// flush returns an error if the latest changes to topics cannot be stored.
+func (st *Store) flush() error {
+	if st.storage == nil {
+		return nil
+	}
+	return st.storage.dir.Flush()
+}
+
+func (st *Store) saveTopic(t *Topic) {
+	stored := datadir.Topic{Name: t.Name, Configs: st.Configs.ExportTopic(t.Name)}
+	for _, p := range t.Partitions {
+		if p.files == nil {
+			st.attach(p)
+		}
+		s := p.State.Load()
+		stored.Partitions = append(stored.Partitions,
+			datadir.Partition{Leader: s.Leader, Epoch: s.Epoch, Replicas: s.Replicas, Adding: s.Adding, Removing: s.Removing})
+	}
+	datadir.Topics.Put(st.storage.dir, hex.EncodeToString(t.ID[:]), stored)
+	st.storage.topics[t.Name] = t
+}
+
+// attach connects an unpublished partition to its files and returns their highest leader epoch.
+func (st *Store) attach(p *Partition) (epoch int32) {
+	p.files, epoch = st.storage.dir.Attach(p.Log, hex.EncodeToString(p.TopicID[:]), p.Topic, p.Index, st.Clock.NowMillis())
+	return epoch
+}
+
+func (t *Topic) closeFiles() (logs []*datadir.Log) {
+	for _, p := range t.Partitions {
+		p.Mu.Lock()
+		p.files.Close()
+		p.Mu.Unlock()
+		logs = append(logs, p.files)
+	}
+	return logs
+}
+
+// RestoreTopics connects an empty store to a directory and returns the stored topics. It writes
+// nothing. The caller starts the directory and then publishes the topics.
+func (st *Store) RestoreTopics(dir *datadir.Dir) ([]*Topic, error) {
+	st.storage = &storage{dir: dir, topics: map[string]*Topic{}, touched: map[string]struct{}{}}
+	all, err := datadir.Topics.Read(dir)
+	if err != nil {
+		return nil, err
+	}
+	var topics []*Topic
+	for _, id := range sorted.Keys(all) {
+		t, err := st.restoreTopic(id, all[id])
+		if err != nil {
+			return nil, err
+		}
+		topics = append(topics, t)
+	}
+	return topics, nil
+}
+
+func (st *Store) restoreTopic(key string, stored datadir.Topic) (*Topic, error) {
+	id, _ := hex.DecodeString(key)
+	if len(id) != 16 || len(stored.Partitions) == 0 || protocol.ValidateTopicName(stored.Name) != nil {
+		return nil, datadir.Topics.Invalid(key, "it needs a topic ID, a name and partitions")
+	}
+	m := st.Load()
+	var assignments [][]int32
+	for i, p := range stored.Partitions {
+		replicas := Without(p.Replicas, p.Removing) // all brokers run, so a reassignment completes
+		if len(replicas) == 0 {
+			replicas = p.Replicas
+		}
+		if missing := Without(replicas, m.AliveIDs()); len(missing) > 0 || len(replicas) == 0 {
+			return nil, fmt.Errorf("%s-%d has replicas on brokers %v, but this cluster has brokers %v; "+
+				"start it with as many brokers as it last had, and with the same node.id", stored.Name, i, replicas, m.AliveIDs())
+		}
+		assignments = append(assignments, replicas)
+	}
+	var settings []config.Setting
+	for name, value := range stored.Configs {
+		settings = append(settings, config.Setting{Name: name, Value: &value})
+	}
+	st.Configs.CreateTopic(stored.Name, settings)
+	t := &Topic{Name: stored.Name, ID: [16]byte(id), Internal: protocol.IsInternal(stored.Name), Configs: st.Configs.Topic(stored.Name)}
+	st.addTo(m, t, assignments)
+	for i, p := range t.Partitions {
+		s, was := *p.State.Load(), stored.Partitions[i]
+		if slices.Contains(s.Replicas, was.Leader) {
+			s.Leader = was.Leader
+		}
+		s.Epoch = max(was.Epoch, st.attach(p)) + 1 // lets clients detect records lost in a power failure
+		p.setState(&s)
+		p.Deliveries.Restore(p.Log.End())
+		st.boundMemory(int(p.Log.Size()))
+		if t.Internal { // otherwise many short runs would never trigger a compaction
+			st.boundCoordinatorLogs(int(p.Log.Size()))
+		}
+	}
+	return t, nil
+}
+
+// SaveLogs writes what earlier failures have left unsaved. It runs on the loop.
+func (st *Store) SaveLogs() error {
+	save := func(t *Topic) (err error) {
+		for i := 0; t != nil && i < len(t.Partitions); i++ {
+			p := t.Partitions[i]
+			p.Mu.Lock()
+			err = cmp.Or(err, p.files.Save())
+			p.Mu.Unlock()
+		}
+		return err
+	}
+	// Pending offsets must not be stored before their transaction, or a crash would leave them
+	// pending forever. Other topics are saved regardless, because that may free space.
+	txnErr := save(st.storage.topics[protocol.TransactionsTopic])
+	err := txnErr
+	for _, t := range st.storage.topics {
+		if txnErr == nil || !t.Internal {
+			err = cmp.Or(err, save(t))
+		}
+	}
+	return err
+}
+
+// CloseLogs saves and closes the files of all logs. It runs after the loop has ended.
+func (st *Store) CloseLogs() error {
+	err := st.SaveLogs()
+	for _, t := range st.storage.topics {
+		t.closeFiles()
+	}
+	return err
+}

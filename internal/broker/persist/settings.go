@@ -1,0 +1,119 @@
+package persist
+
+import (
+	"cmp"
+	"fmt"
+	"strconv"
+
+	"github.com/fakekafka/fakekafka/internal/broker/quota"
+	"github.com/fakekafka/fakekafka/internal/datadir"
+	"github.com/fakekafka/fakekafka/internal/sasl"
+)
+
+// saveSettings stores the changes to everything that belongs to no topic. It runs on the loop.
+func (m *Manager) saveSettings() error {
+	m.stageConfigs()
+	m.stageQuotas()
+	m.stageCredentials()
+	m.stageTokens()
+	return m.dir.Flush()
+}
+
+func (m *Manager) restoreSettings() error {
+	return cmp.Or(m.restoreConfigs(), m.restoreQuotas(), m.restoreCredentials(), m.restoreTokens())
+}
+
+func (m *Manager) stageConfigs() {
+	datadir.Configs.Replace(m.dir, m.Meta.Configs.Export())
+	if levels := m.Meta.Features.Load(); levels != nil {
+		datadir.Features.Replace(m.dir, *levels)
+	}
+}
+
+func (m *Manager) restoreConfigs() error {
+	configs, err1 := datadir.Configs.Read(m.dir)
+	levels, err2 := datadir.Features.Read(m.dir)
+	if len(levels) > 0 {
+		m.Meta.Features.Store(&levels)
+	}
+	m.Meta.Configs.Restore(configs)
+	m.Meta.RefreshConfigs()
+	return cmp.Or(err1, err2)
+}
+
+func (m *Manager) stageQuotas() {
+	all := map[string]datadir.Quota{}
+	for key, e := range m.Quotas.Export() {
+		all[key] = datadir.Quota{Entity: e.Entity, Values: map[string]string{}}
+		for name, value := range e.Values {
+			all[key].Values[name] = strconv.FormatFloat(value, 'g', -1, 64)
+		}
+	}
+	datadir.Quotas.Replace(m.dir, all)
+}
+
+func (m *Manager) restoreQuotas() error {
+	all, err := datadir.Quotas.Read(m.dir)
+	var entries []quota.Entry
+	for key, q := range all {
+		e := quota.Entry{Entity: q.Entity, Values: map[string]float64{}}
+		for name, text := range q.Values {
+			if e.Values[name], err = strconv.ParseFloat(text, 64); err != nil {
+				return datadir.Quotas.Invalid(key, err)
+			}
+		}
+		entries = append(entries, e)
+	}
+	m.Quotas.Restore(entries)
+	return err
+}
+
+func (m *Manager) stageCredentials() {
+	all := map[string]datadir.Credential{}
+	for _, c := range m.Security.Realm.Users.Export() {
+		all[fmt.Sprintf("%d/%s", c.Hash, c.User)] = datadir.Credential{
+			User: c.User, Mechanism: int8(c.Hash), Iterations: c.Iterations,
+			Salt: c.Salt, StoredKey: c.StoredKey, ServerKey: c.ServerKey,
+		}
+	}
+	datadir.Credentials.Replace(m.dir, all)
+}
+
+func (m *Manager) restoreCredentials() error {
+	all, err := datadir.Credentials.Read(m.dir)
+	for _, c := range all {
+		m.Security.Realm.Users.Put(sasl.Credential{
+			User: c.User, Hash: sasl.Hash(c.Mechanism), Iterations: c.Iterations,
+			Salt: c.Salt, StoredKey: c.StoredKey, ServerKey: c.ServerKey,
+		})
+	}
+	return err
+}
+
+func (m *Manager) stageTokens() {
+	if m.Security.Realm.Tokens == nil {
+		return // stored tokens stay for a start that enables them again
+	}
+	all := map[string]datadir.Token{}
+	for _, t := range m.Security.Realm.Tokens.Export() {
+		all[t.ID] = datadir.Token{
+			Owner: t.Owner, Requester: t.Requester, Renewers: t.Renewers,
+			Issued: t.Issued, Expires: t.Expires, Max: t.Last,
+		}
+	}
+	datadir.Tokens.Replace(m.dir, all)
+}
+
+func (m *Manager) restoreTokens() error {
+	if m.Security.Realm.Tokens == nil {
+		return nil
+	}
+	all, err := datadir.Tokens.Read(m.dir)
+	for id, t := range all {
+		m.Security.Realm.Tokens.Put(sasl.Token{
+			ID: id, Owner: t.Owner, Requester: t.Requester, Renewers: t.Renewers,
+			Issued: t.Issued, Expires: t.Expires, Last: t.Max,
+		})
+	}
+	return err
+}

@@ -1,0 +1,39 @@
+package broker
+
+import (
+	"errors"
+
+	"github.com/fakekafka/fakekafka/internal/broker/persist"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
+)
+
+// openStorage opens the data directory, if there is one.
+func (c *Cluster) openStorage() (err error) {
+	if o := c.options.Storage; o.Path != "" {
+		c.storage, err = persist.Open(c.Env, o)
+	} else if o.Fsync {
+		err = errors.New("fsync needs a data directory")
+	}
+	return err
+}
+
+// populate restores the stored state and creates the initial topics that are missing.
+func (c *Cluster) populate() error {
+	specs := c.options.Topics
+	if c.storage != nil {
+		deps := persist.Deps{Meta: c.Meta, Security: c.Security, Quotas: c.Quotas, Groups: c.Groups, Txns: c.Txns}
+		if err := c.storage.Restore(deps, c.options.ClusterID); err != nil {
+			return err
+		}
+		specs = c.storage.MissingTopics(specs)
+	}
+	return c.Meta.CreateFromSpecs(specs)
+}
+
+// durable adds the storage stage to a handler. Without a data directory it adds nothing.
+func (c *Cluster) durable(h transport.Handler) transport.Handler {
+	if c.storage == nil {
+		return h
+	}
+	return transport.Chain([]transport.Stage{c.storage.Acknowledge}, h)
+}

@@ -1,0 +1,223 @@
+package datadir
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"hash/crc32"
+	"io/fs"
+	"maps"
+	"os"
+	"slices"
+)
+
+var castagnoli = crc32.MakeTable(crc32.Castagnoli)
+
+// tables maps a table name and a key to an entry. In a change, null deletes the entry.
+type tables map[string]map[string]json.RawMessage
+
+func (t tables) set(table, key string, value json.RawMessage) {
+	if t[table] == nil {
+		t[table] = map[string]json.RawMessage{}
+	}
+	t[table][key] = value
+}
+
+// catalog is a key-value store in one file. Each line is an atomic change with a checksum.
+type catalog struct {
+	entries tables // includes the staged entries
+	staged  tables // not written yet
+	live    int64  // approximate size of entries
+
+	file *os.File // nil if the file must be rewritten
+	size int64
+}
+
+// catalogSlack is how far the file may exceed twice its live entries before it is rewritten.
+const catalogSlack = 1 << 20
+
+func (c *catalog) apply(table, key string, value json.RawMessage) {
+	if old, ok := c.entries[table][key]; ok {
+		c.live -= int64(len(key) + len(old))
+		delete(c.entries[table], key)
+	}
+	if value != nil && string(value) != "null" {
+		c.live += int64(len(key) + len(value))
+		c.entries.set(table, key, value)
+	}
+}
+
+// stage sets an entry, or deletes it if value is nil. An unchanged entry is not written again.
+func (c *catalog) stage(table, key string, value any) {
+	var encoded json.RawMessage
+	if value != nil {
+		encoded = marshal(value)
+	}
+	if !bytes.Equal(c.entries[table][key], encoded) {
+		c.apply(table, key, encoded)
+		c.staged.set(table, key, encoded)
+	}
+}
+
+func (c *catalog) closeFile() error {
+	f := c.file
+	if c.file = nil; f == nil {
+		return nil
+	}
+	return f.Close()
+}
+
+func marshal(v any) []byte {
+	data, err := json.Marshal(v)
+	if err != nil {
+		panic(err) // entries consist of integers and strings
+	}
+	return data
+}
+
+func encodeLine(change tables) []byte {
+	body := marshal(change)
+	return fmt.Appendf(nil, "%08x %s\n", crc32.Checksum(body, castagnoli), body)
+}
+
+func decodeLine(line []byte) (change tables, ok bool) {
+	sum, body, _ := bytes.Cut(bytes.TrimSuffix(line, []byte("\r")), []byte(" "))
+	ok = string(sum) == fmt.Sprintf("%08x", crc32.Checksum(body, castagnoli)) && json.Unmarshal(body, &change) == nil
+	return change, ok
+}
+
+func (d *Dir) loadCatalog() error {
+	data, err := os.ReadFile(d.path(catalogFile))
+	if errors.Is(err, fs.ErrNotExist) {
+		return damaged(catalogFile, "the file is missing")
+	} else if err != nil {
+		return err
+	}
+	c := &d.catalog
+	c.entries, c.staged = tables{}, tables{}
+	number := 0
+	for line := range bytes.Lines(data) {
+		number++
+		change, ok := decodeLine(line[:len(line)-1])
+		if last := line[len(line)-1]; last != '\n' && (!ok || last == 0) && !bytes.Contains(line, []byte("\r")) {
+			d.repairs = append(d.repairs, repair{catalogFile, c.size, int64(len(data))})
+			break
+		} else if last != '\n' || !ok {
+			return damaged(catalogFile, "line %d does not match its checksum", number)
+		}
+		for table, entries := range change {
+			for key, value := range entries {
+				c.apply(table, key, value)
+			}
+		}
+		c.size += int64(len(line))
+	}
+	return nil
+}
+
+// Flush writes the staged entries as one atomic change. After an error they stay staged. Before
+// Start it does nothing.
+func (d *Dir) Flush() error {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.flush()
+}
+
+func (d *Dir) flush() error {
+	c := &d.catalog
+	if d.closed {
+		return fs.ErrClosed
+	}
+	if !d.started || len(c.staged) == 0 {
+		return nil
+	}
+	err := d.fail(d.writeStaged())
+	if err != nil && os.Remove(d.path(reserveFile)) == nil {
+		err = d.writeStaged()
+	}
+	if err != nil {
+		return err
+	}
+	clear(c.staged)
+	d.collectGarbage()
+	if c.size > 2*c.live+catalogSlack && d.Err() == nil {
+		_ = d.rewriteCatalog() // the change is stored either way, and the next flush tries again
+	}
+	return nil
+}
+
+func (d *Dir) writeStaged() error {
+	c := &d.catalog
+	if c.file == nil {
+		return d.rewriteCatalog()
+	}
+	line := encodeLine(c.staged)
+	// A power failure must not leave a catalog that names deleted files.
+	err := d.extend(c.file, c.size, [][]byte{line}, d.options.Fsync || len(d.garbage) > 0)
+	if err == nil {
+		c.size += int64(len(line))
+	} else if errors.Is(err, errPartialWrite) {
+		_ = c.closeFile()
+	}
+	return err
+}
+
+// rewriteCatalog replaces the file with one that holds only the current entries.
+func (d *Dir) rewriteCatalog() error {
+	c := &d.catalog
+	line, usable := encodeLine(c.entries), c.file != nil
+	_ = c.closeFile() // Windows cannot replace an open file
+	err := d.replaceFile(catalogFile, line)
+	if err == nil {
+		c.size, usable = int64(len(line)), true
+	}
+	if usable {
+		c.file, _ = os.OpenFile(d.path(catalogFile), os.O_WRONLY, 0) // nil causes another rewrite
+	}
+	return err
+}
+
+// Table names a table of the catalog whose entries have type T.
+type Table[T any] string
+
+// Read returns the table's entries by key.
+func (t Table[T]) Read(d *Dir) (map[string]T, error) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	all := map[string]T{}
+	for key, encoded := range d.catalog.entries[string(t)] {
+		var value T
+		if err := json.Unmarshal(encoded, &value); err != nil {
+			return nil, t.Invalid(key, err)
+		}
+		all[key] = value
+	}
+	return all, nil
+}
+
+// Invalid returns the error for an entry that cannot be used.
+func (t Table[T]) Invalid(key string, reason any) error {
+	return damaged(catalogFile, "entry %q of table %q is invalid: %v", key, string(t), reason)
+}
+
+// Put stages an entry.
+func (t Table[T]) Put(d *Dir, key string, value T) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.catalog.stage(string(t), key, value)
+}
+
+// Replace stages the changes that make the table equal to all.
+func (t Table[T]) Replace(d *Dir, all map[string]T) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	for _, key := range slices.Collect(maps.Keys(d.catalog.entries[string(t)])) {
+		if _, ok := all[key]; !ok {
+			d.catalog.stage(string(t), key, nil)
+		}
+	}
+	for key, value := range all {
+		d.catalog.stage(string(t), key, value)
+	}
+}

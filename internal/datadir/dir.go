@@ -1,0 +1,192 @@
+// Package datadir reads and writes a data directory: a catalog of small entries, and the segment
+// files of partition logs. docs/data-format.md specifies the format. Every later release must open
+// what this package writes.
+//
+// [Open] reads and verifies a directory without changing its data. Writing begins with [Dir.Start].
+package datadir
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"sync"
+	"sync/atomic"
+
+	"github.com/gofrs/flock"
+)
+
+// Version is the format version that this release writes, and the newest that it reads.
+const Version = 1
+
+const (
+	formatFile   = "format"
+	formatPrefix = "fakekafka data directory, version "
+	lockFile     = "lock"
+	catalogFile  = "catalog"
+	reserveFile  = "reserve"
+	logsDir      = "logs"
+	tempSuffix   = ".tmp"
+)
+
+// Options configures a Dir.
+type Options struct {
+	Fsync bool // flush every write to the device
+	// WriteAt replaces (*os.File).WriteAt. Tests use it to simulate a full disk.
+	WriteAt func(f *os.File, b []byte, at int64) (int, error)
+}
+
+// Dir is a locked data directory. It is safe for concurrent use.
+type Dir struct {
+	root    string
+	options Options
+	lock    *flock.Flock
+
+	// Open fills these, and Start releases them.
+	loaded  map[string]*loadedLog
+	repairs []repair
+
+	failure   atomic.Pointer[error]
+	onFailure func(error)
+	openFiles atomic.Int32
+
+	mu       sync.Mutex
+	catalog  catalog
+	lastFile int64    // the highest segment file number in use
+	garbage  []string // files to delete once the staged entries are written
+	started  bool
+	closed   bool
+}
+
+// repair is a torn tail that Start trims.
+type repair struct {
+	name        string
+	keep, total int64
+}
+
+// Open locks a data directory and loads it. It initializes a missing or empty directory.
+func Open(path string, o Options) (_ *Dir, err error) {
+	if o.WriteAt == nil {
+		o.WriteAt = (*os.File).WriteAt
+	}
+	d := &Dir{options: o}
+	if d.root, err = filepath.Abs(path); err != nil {
+		return nil, err
+	}
+	if err := os.MkdirAll(d.root, 0o700); err != nil {
+		return nil, err
+	}
+	if _, err := d.checkFormat(); err != nil { // before the lock file is created
+		return nil, err
+	}
+	d.lock = flock.New(d.path(lockFile), flock.SetPermissions(0o600))
+	if locked, err := d.lock.TryLock(); err != nil {
+		return nil, fmt.Errorf("cannot lock it: %w", err)
+	} else if !locked {
+		return nil, errors.New("another fakekafka cluster is using it; stop that cluster or use another directory")
+	}
+	empty, err := d.checkFormat()
+	if empty {
+		err = d.initialize()
+	}
+	if err == nil {
+		err = d.loadCatalog()
+	}
+	if err == nil {
+		err = d.loadLogs()
+	}
+	if err != nil {
+		return nil, errors.Join(err, d.lock.Close())
+	}
+	return d, nil
+}
+
+// checkFormat returns an error unless the directory is empty or has a supported version.
+func (d *Dir) checkFormat() (empty bool, err error) {
+	text, err := os.ReadFile(d.path(formatFile))
+	if errors.Is(err, fs.ErrNotExist) {
+		err = d.checkEmpty()
+		return err == nil, err
+	} else if err != nil {
+		return false, err
+	}
+	line, _, _ := strings.Cut(string(text), "\n")
+	number, ok := strings.CutPrefix(strings.TrimSpace(line), formatPrefix)
+	version, err := strconv.Atoi(number)
+	switch {
+	case !ok || err != nil || version < 1:
+		return false, damaged(formatFile, "it names no format version")
+	case version > Version:
+		return false, fmt.Errorf("it has format version %d, but this release reads only up to version %d; upgrade fakekafka", version, Version)
+	}
+	return false, nil
+}
+
+// checkEmpty allows what a mounted volume or an interrupted initialization leaves behind.
+func (d *Dir) checkEmpty() error {
+	entries, err := os.ReadDir(d.root)
+	for _, e := range entries {
+		name := e.Name()
+		if strings.HasPrefix(name, ".") || name == "lost+found" || name == formatFile+tempSuffix {
+			continue
+		}
+		if info, err := e.Info(); err == nil && info.Size() == 0 && (name == lockFile || name == catalogFile) {
+			continue
+		}
+		return fmt.Errorf("it contains %q but no %q file, so it is not a fakekafka data directory; use an empty directory", name, formatFile)
+	}
+	return err
+}
+
+func (d *Dir) initialize() error {
+	_ = os.Chmod(d.root, 0o700) // a mounted volume may have another owner; the files are private anyway
+	if err := d.createFile(catalogFile, nil, d.options.Fsync); err != nil {
+		return err
+	}
+	return d.replaceFile(formatFile, fmt.Appendf(nil, "%s%d\n", formatPrefix, Version))
+}
+
+// damaged describes damage that cannot be repaired without losing acknowledged data.
+func damaged(name, format string, args ...any) error {
+	return fmt.Errorf("%s is damaged: %s; no file was changed; restore the directory from a copy, or remove it to start empty",
+		name, fmt.Sprintf(format, args...))
+}
+
+// Start trims torn tails, deletes leftover files and writes the staged entries. From then on, a
+// failed write calls onFailure, which must not block and should arrange a call of [Dir.Recover].
+func (d *Dir) Start(log *slog.Logger, onFailure func(error)) error {
+	for _, r := range d.repairs {
+		if err := os.Truncate(d.path(r.name), r.keep); err != nil {
+			return err
+		}
+		log.Warn("trimmed an incomplete write from the end of a file", "file", d.path(r.name), "bytes", r.total-r.keep)
+	}
+	f, err := os.OpenFile(d.path(catalogFile), os.O_WRONLY, 0)
+	if err != nil {
+		return err
+	}
+	d.mu.Lock()
+	d.loaded, d.repairs, d.onFailure, d.catalog.file, d.started = nil, nil, onFailure, f, true
+	d.collectGarbage()
+	d.mu.Unlock()
+	if d.Flush() == nil { // a full disk must not prevent the start: clients can still read and delete
+		d.fail(d.fillReserve())
+	}
+	return nil
+}
+
+// Close writes the staged entries and releases the lock. Close the logs first.
+func (d *Dir) Close() error {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if d.closed {
+		return nil
+	}
+	err := d.flush()
+	d.closed = true
+	return errors.Join(err, d.catalog.closeFile(), d.lock.Close())
+}

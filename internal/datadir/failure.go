@@ -1,0 +1,57 @@
+package datadir
+
+import "os"
+
+// reserveBytes is the space that is set aside for the catalog. Deleting a topic or a segment takes
+// a catalog write, which must succeed on a full disk.
+const reserveBytes = 256 << 10
+
+// Err returns the error of the last failed write, or nil once Recover has succeeded. While it is
+// not nil, logs reject clients' batches and transaction markers.
+func (d *Dir) Err() error {
+	if err := d.failure.Load(); err != nil {
+		return *err
+	}
+	return nil
+}
+
+// fail records a write error and returns it. It ignores nil.
+func (d *Dir) fail(err error) error {
+	if err == nil {
+		return nil
+	}
+	failure := err
+	d.failure.Store(&failure)
+	if d.onFailure != nil {
+		d.onFailure(err)
+	}
+	return err
+}
+
+// Recover retries after a failed write. saveLogs must call [Log.Save] on every log. Recover returns
+// nil if all changes are now stored. Err stays set until the reserve fits as well.
+func (d *Dir) Recover(saveLogs func() error) error {
+	failure := d.failure.Load()
+	if failure == nil {
+		return nil
+	}
+	if err := d.Flush(); err != nil {
+		return err
+	}
+	if err := saveLogs(); err != nil {
+		return err
+	}
+	if d.fail(d.fillReserve()) == nil {
+		d.failure.CompareAndSwap(failure, nil) // unless another write has failed meanwhile
+	}
+	return nil
+}
+
+func (d *Dir) fillReserve() error {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if info, err := os.Stat(d.path(reserveFile)); err == nil && info.Size() == reserveBytes {
+		return nil
+	}
+	return d.createFile(reserveFile, [][]byte{make([]byte, reserveBytes)}, false)
+}

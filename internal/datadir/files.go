@@ -1,0 +1,75 @@
+package datadir
+
+import (
+	"errors"
+	"os"
+	"path"
+	"path/filepath"
+)
+
+// path converts a slash-separated name inside the directory to a path of the operating system.
+func (d *Dir) path(name string) string { return filepath.Join(d.root, filepath.FromSlash(name)) }
+
+// errPartialWrite means that a file ends with the remains of a failed write and must be replaced.
+var errPartialWrite = errors.New("the partial write could not be removed")
+
+// extend writes chunks at the end of a file of the given size. A failed write is undone.
+func (d *Dir) extend(f *os.File, size int64, chunks [][]byte, fsync bool) (err error) {
+	for i, at := 0, size; i < len(chunks) && err == nil; i++ {
+		_, err = d.options.WriteAt(f, chunks[i], at)
+		at += int64(len(chunks[i]))
+	}
+	if err == nil && fsync {
+		err = f.Sync()
+	}
+	if err != nil && f.Truncate(size) != nil {
+		return errors.Join(err, errPartialWrite)
+	}
+	return err
+}
+
+// createFile writes a whole file, or leaves none.
+func (d *Dir) createFile(name string, chunks [][]byte, fsync bool) error {
+	f, err := os.OpenFile(d.path(name), os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
+	if err != nil {
+		return err
+	}
+	if err := errors.Join(d.extend(f, 0, chunks, fsync), f.Close()); err != nil {
+		return errors.Join(err, os.Remove(d.path(name)))
+	}
+	if fsync {
+		d.syncParents(name)
+	}
+	return nil
+}
+
+// replaceFile replaces a file atomically.
+func (d *Dir) replaceFile(name string, data []byte) error {
+	if err := d.createFile(name+tempSuffix, [][]byte{data}, true); err != nil {
+		return err
+	}
+	defer d.syncParents(name)
+	return os.Rename(d.path(name+tempSuffix), d.path(name))
+}
+
+// syncParents flushes the directory entries that lead to a file. It ignores errors, because Windows
+// and some shared file systems cannot flush a directory.
+func (d *Dir) syncParents(name string) {
+	for d.options.Fsync && name != "." {
+		name = path.Dir(name)
+		if f, err := os.Open(d.path(name)); err == nil {
+			_ = f.Sync()
+			f.Close()
+		}
+	}
+}
+
+// collectGarbage deletes the files that the catalog no longer names, and their directories if they
+// are empty. The next start retries a deletion that fails. The caller holds d.mu.
+func (d *Dir) collectGarbage() {
+	for _, name := range d.garbage {
+		_ = os.Remove(d.path(name))
+		_ = os.Remove(d.path(path.Dir(name)))
+	}
+	d.garbage = nil
+}

@@ -1,0 +1,158 @@
+package datadir
+
+import (
+	"cmp"
+	"errors"
+	"io/fs"
+	"maps"
+	"os"
+	"path"
+	"path/filepath"
+	"regexp"
+	"runtime"
+	"slices"
+	"strconv"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/fakekafka/fakekafka/partitionlog"
+)
+
+// loadedLog is a verified log that waits for Attach.
+type loadedLog struct {
+	checkpoint checkpoint
+	files      []*segmentFile
+	segments   []partitionlog.StoredSegment
+	shifts     []shift
+	torn       *repair
+}
+
+// segmentPath matches the name of a segment file and captures its number.
+var segmentPath = regexp.MustCompile(`^logs/[\w.-]+-\d+/\d{20}\.(\d+)\.log$`)
+
+// loadLogs reads and verifies all segment files.
+func (d *Dir) loadLogs() error {
+	if err := d.listLogs(); err != nil {
+		return err
+	}
+	if err := d.findLeftovers(); err != nil {
+		return err
+	}
+	var readers errgroup.Group
+	readers.SetLimit(runtime.GOMAXPROCS(0))
+	for _, l := range d.loaded {
+		l.segments = make([]partitionlog.StoredSegment, len(l.files))
+		for i := range l.files {
+			readers.Go(func() error { return d.loadSegment(l, i) })
+		}
+	}
+	err := readers.Wait()
+	for _, key := range slices.Sorted(maps.Keys(d.loaded)) {
+		if torn := d.loaded[key].torn; torn != nil {
+			d.repairs = append(d.repairs, *torn)
+		}
+	}
+	return err
+}
+
+// listLogs groups the catalog's entries by log.
+func (d *Dir) listLogs() error {
+	states, err1 := checkpoints.Read(d)
+	entries, err2 := segments.Read(d)
+	allShifts, err3 := shifts.Read(d)
+	counts, err4 := counters.Read(d)
+	if err := cmp.Or(err1, err2, err3, err4); err != nil {
+		return err
+	}
+	d.lastFile, d.loaded = counts[lastFileKey], map[string]*loadedLog{}
+	for key, state := range states {
+		d.loaded[key] = &loadedLog{checkpoint: state}
+	}
+	for key, e := range entries {
+		l, number := d.parseSubkey(key)
+		if l == nil || !segmentPath.MatchString(e.File) || !filepath.IsLocal(e.File) {
+			return segments.Invalid(key, "it names no log or no segment file")
+		}
+		l.files = append(l.files, &segmentFile{segmentEntry: e, staged: e, number: number})
+	}
+	for key, ms := range allShifts {
+		l, offset := d.parseSubkey(key)
+		if l == nil {
+			return shifts.Invalid(key, "it names no log")
+		}
+		l.shifts = append(l.shifts, shift{offset, ms})
+	}
+	for key, l := range d.loaded {
+		if len(l.files) == 0 {
+			return checkpoints.Invalid(key, "the log has no segment")
+		}
+		slices.SortFunc(l.files, func(a, b *segmentFile) int {
+			return cmp.Or(cmp.Compare(a.Base, b.Base), cmp.Compare(a.number, b.number))
+		})
+		slices.SortFunc(l.shifts, func(a, b shift) int { return cmp.Compare(a.offset, b.offset) })
+	}
+	return nil
+}
+
+func (d *Dir) parseSubkey(key string) (*loadedLog, int64) {
+	n, err := strconv.ParseInt(path.Base(key), 10, 64)
+	if err != nil {
+		return nil, 0
+	}
+	return d.loaded[path.Dir(key)], n
+}
+
+// findLeftovers lists the segment files that an interrupted change has left behind.
+func (d *Dir) findLeftovers() error {
+	// File names are unique. Directories are not compared, because "a-0" and "A-0" may be one.
+	used := map[string]bool{}
+	for _, l := range d.loaded {
+		for _, f := range l.files {
+			used[path.Base(f.File)] = true
+		}
+	}
+	names, err := fs.Glob(os.DirFS(d.root), logsDir+"/*/*.log")
+	for _, name := range names {
+		match := segmentPath.FindStringSubmatch(name)
+		if match == nil || used[path.Base(name)] {
+			continue
+		}
+		info, err := os.Stat(d.path(name))
+		if err != nil {
+			return err
+		}
+		if number, _ := strconv.ParseInt(match[1], 10, 64); number > d.lastFile && info.Size() > 0 {
+			return damaged(catalogFile, "it ends before the entry for %s", name)
+		}
+		d.garbage = append(d.garbage, name)
+	}
+	return err
+}
+
+func (d *Dir) loadSegment(l *loadedLog, i int) error {
+	f := l.files[i]
+	data, err := os.ReadFile(d.path(f.File))
+	if errors.Is(err, fs.ErrNotExist) {
+		return damaged(f.File, "the file is missing")
+	} else if err != nil {
+		return err
+	}
+	size := int64(len(data))
+	if size < f.Size || size > f.Size && i < len(l.files)-1 || f.Size < 0 {
+		return damaged(f.File, "it has %d bytes instead of %d", size, f.Size)
+	}
+	if err := f.verify(data[:f.Size]); err != nil {
+		return err
+	}
+	if err := f.adoptTail(data[f.Size:], l.checkpoint.End); err != nil {
+		return err
+	}
+	if f.Size < size {
+		l.torn = &repair{f.File, f.Size, size}
+	}
+	l.segments[i] = partitionlog.StoredSegment{
+		SegmentInfo: partitionlog.SegmentInfo{Base: f.Base, Created: f.Created, Modified: f.Modified, Jitter: f.Jitter},
+		Data:        data[f.Skip:f.Size],
+	}
+	return nil
+}

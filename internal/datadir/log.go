@@ -1,0 +1,216 @@
+package datadir
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"sort"
+
+	"github.com/fakekafka/fakekafka/partitionlog"
+)
+
+const (
+	// maxOpenFiles limits the active segments that stay open. Others are opened for each write.
+	maxOpenFiles = 1024
+	// maxTopicInPath keeps a directory's name within the usual limit of 255 bytes.
+	maxTopicInPath = 200
+	// shiftToleranceMs is how inexact a stored shift may be. Under a manual clock the exact value
+	// changes every millisecond.
+	shiftToleranceMs = 1000
+)
+
+// Log mirrors one partition's log to files. The partition's lock guards it.
+type Log struct {
+	dir    *Dir
+	log    *partitionlog.Log
+	key    string
+	folder string
+
+	files  []*segmentFile // one for each segment; none before the first write
+	shifts []shift
+	active *os.File // the last file, if it is open
+
+	stored   partitionlog.Revision // what the files hold
+	behind   bool                  // the log has batches that the files lack
+	appended bool                  // the last file has grown since the checkpoint
+	closed   bool
+}
+
+// segmentFile is the file of one segment.
+type segmentFile struct {
+	segmentEntry // with the current size
+	staged       segmentEntry
+	number       int64
+	segment      partitionlog.Segment
+	end          int  // the segment's position that corresponds to the end of the file
+	obsolete     bool // the file has bytes that the segment does not have
+}
+
+// shift is the clock shift of the data batches from an offset on.
+type shift struct{ offset, ms int64 }
+
+// Attach makes the directory the storage of a new log. If the partition has stored records, Attach
+// restores them and returns their highest leader epoch.
+func (d *Dir) Attach(log *partitionlog.Log, topicID, topic string, partition int32, now int64) (l *Log, leaderEpoch int32) {
+	l = &Log{
+		dir: d, log: log, key: subkey(topicID, int64(partition)),
+		folder: fmt.Sprintf("%s/%.*s-%d", logsDir, maxTopicInPath, topic, partition),
+	}
+	if loaded := d.loaded[l.key]; loaded != nil {
+		l.files, l.shifts = loaded.files, loaded.shifts
+		leaderEpoch = log.Restore(now, loaded.checkpoint.decode(), loaded.segments, l.shiftAt)
+		for i, s := range log.Segments() {
+			l.files[i].segment = s
+			_, l.files[i].end = s.Extent()
+		}
+		l.appended = log.End() != loaded.checkpoint.End
+	}
+	l.stored = log.Revision()
+	log.SetStorage(l)
+	return l, leaderEpoch
+}
+
+func (l *Log) shiftAt(offset int64) int64 {
+	if i := sort.Search(len(l.shifts), func(i int) bool { return l.shifts[i].offset > offset }); i > 0 {
+		return l.shifts[i-1].ms
+	}
+	return 0
+}
+
+// Append implements partitionlog.Storage. A coordinator has already changed its state when it
+// appends, so its batch is accepted even if it cannot be written. The batch then waits in memory
+// for Save, and the caller must not acknowledge it while [Dir.Err] is set.
+func (l *Log) Append(b partitionlog.Batch, shiftMs int64, origin partitionlog.Origin) error {
+	if l.closed {
+		return fs.ErrClosed
+	}
+	err := l.dir.Err()
+	if err == nil {
+		err = l.dir.fail(l.append(b, shiftMs))
+	}
+	if err != nil && origin == partitionlog.OriginCoordinator {
+		l.behind = true
+		l.dir.fail(err) // a concurrent Recover may have passed this log already
+		return nil
+	}
+	return err
+}
+
+func (l *Log) append(b partitionlog.Batch, shiftMs int64) error {
+	if len(l.files) == 0 || l.unsaved() {
+		if err := l.save(); err != nil {
+			return err
+		}
+	}
+	if diff := shiftMs - l.shiftAt(b.BaseOffset()); !b.Control() && max(diff, -diff) > shiftToleranceMs {
+		if n := len(l.shifts); n > 0 && l.shifts[n-1].offset == b.BaseOffset() { // of a failed append
+			l.shifts = l.shifts[:n-1]
+		}
+		l.shifts = append(l.shifts, shift{b.BaseOffset(), shiftMs})
+		shifts.Put(l.dir, subkey(l.key, b.BaseOffset()), shiftMs)
+		if err := l.dir.Flush(); err != nil {
+			return err
+		}
+	}
+	if err := l.extendLast([][]byte{b}); err != nil {
+		return err
+	}
+	l.stored = l.stored.After(b)
+	return nil
+}
+
+// extendLast appends batches to the last file.
+func (l *Log) extendLast(chunks [][]byte) (err error) {
+	d, f := l.dir, l.files[len(l.files)-1]
+	if l.active == nil {
+		if l.active, err = os.OpenFile(d.path(f.File), os.O_WRONLY, 0); err != nil {
+			return err
+		}
+		if d.openFiles.Add(1) > maxOpenFiles {
+			defer l.closeActive()
+		}
+	}
+	if err := d.extend(l.active, f.Size, chunks, d.options.Fsync); err != nil {
+		if errors.Is(err, errPartialWrite) {
+			f.obsolete, l.behind = true, true
+		}
+		return err
+	}
+	f.add(chunks)
+	l.appended = true
+	return nil
+}
+
+// add accounts for batches that were written to the file.
+func (f *segmentFile) add(chunks [][]byte) {
+	for _, chunk := range chunks {
+		f.Size += int64(len(chunk))
+		f.end += len(chunk)
+		for ; len(chunk) > 0; chunk = chunk[batchSize(chunk):] {
+			f.HeaderCRC = addHeader(f.HeaderCRC, chunk)
+		}
+	}
+}
+
+func (l *Log) closeActive() {
+	if l.active != nil {
+		l.dir.fail(l.active.Close())
+		l.active = nil
+		l.dir.openFiles.Add(-1)
+	}
+}
+
+func (l *Log) unsaved() bool { return !l.closed && (l.behind || l.stored != l.log.Revision()) }
+
+// Changed stores what retention, compaction or truncation did to the log. It must be called after
+// each such change, and takes constant time if there was none. A failure shows in [Dir.Err].
+func (l *Log) Changed() {
+	if !l.unsaved() {
+		return
+	}
+	for _, f := range l.files {
+		if _, to := f.segment.Extent(); to < f.end {
+			f.obsolete = true
+		}
+	}
+	if !l.behind { // otherwise Recover saves the logs, in a safe order
+		_ = l.Save()
+	}
+}
+
+// Save brings the files up to date after a failure.
+func (l *Log) Save() error {
+	if !l.unsaved() {
+		return nil
+	}
+	return l.dir.fail(l.save())
+}
+
+// Close ends all writing and stages a checkpoint. With it, the next start recognizes a shortened
+// file as damage rather than as a torn tail.
+func (l *Log) Close() {
+	if !l.closed && l.appended && !l.unsaved() {
+		l.stage(l.files)
+	}
+	l.closed = true
+	l.closeActive()
+}
+
+// DeleteTopic stages the removal of a topic and its logs, which must be closed. The next Flush
+// deletes their files.
+func (d *Dir) DeleteTopic(id string, logs []*Log) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.catalog.stage(string(Topics), id, nil)
+	for _, l := range logs {
+		d.catalog.stage(string(checkpoints), l.key, nil)
+		for _, f := range l.files {
+			l.discard(f)
+		}
+		for _, s := range l.shifts {
+			d.catalog.stage(string(shifts), subkey(l.key, s.offset), nil)
+		}
+		l.log, l.files, l.stored = nil, nil, partitionlog.Revision{} // release the records' memory
+	}
+}

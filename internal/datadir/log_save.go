@@ -1,0 +1,125 @@
+package datadir
+
+import (
+	"fmt"
+	"os"
+
+	"github.com/fakekafka/fakekafka/partitionlog"
+)
+
+// save makes the files equal to the log. It never overwrites stored bytes: a changed segment gets a
+// new file, and one catalog change switches to it. A crash therefore leaves the old log or the new.
+func (l *Log) save() (err error) {
+	if err := l.dir.Flush(); err != nil { // an earlier save may still be staged
+		return err
+	}
+	existing := make(map[partitionlog.Segment]*segmentFile, len(l.files))
+	for _, f := range l.files {
+		existing[f.segment] = f
+	}
+	var files, created []*segmentFile
+	for _, s := range l.log.Segments() {
+		f := existing[s]
+		from, to := s.Extent()
+		switch {
+		case f == nil, f.obsolete, to < f.end, from > f.end,
+			f.Size > 2*int64(to-from), // DropOldest has removed most of the file
+			to > f.end && f != l.files[len(l.files)-1]:
+			if f, err = l.writeSegment(s); err == nil {
+				created = append(created, f)
+			}
+		case to > f.end:
+			err = l.extendLast(s.Bytes(f.end))
+		}
+		if err != nil {
+			for _, f := range created {
+				_ = os.Remove(l.dir.path(f.File)) // otherwise the next start removes it
+			}
+			return err
+		}
+		files = append(files, f)
+	}
+	l.closeActive()
+	l.stage(files)
+	return l.dir.Flush()
+}
+
+// writeSegment writes a segment to a new file.
+func (l *Log) writeSegment(s partitionlog.Segment) (*segmentFile, error) {
+	d := l.dir
+	from, to := s.Extent()
+	f := &segmentFile{segment: s, end: from}
+	if err := l.allocate(f, to > from); err != nil {
+		return nil, err
+	}
+	if to == from {
+		return f, nil
+	}
+	// The file replaces records that may be old, so it is flushed even without Options.Fsync.
+	chunks := s.Bytes(from)
+	f.add(chunks)
+	return f, d.createFile(f.File, chunks, true)
+}
+
+// allocate names a file and creates it empty. A file gets content only after the catalog has stored
+// its number. That lets Open tell a leftover file from one that a damaged catalog has lost.
+func (l *Log) allocate(f *segmentFile, flush bool) error {
+	d := l.dir
+	d.mu.Lock() // also keeps collectGarbage from removing the directory
+	defer d.mu.Unlock()
+	d.lastFile++
+	d.catalog.stage(string(counters), lastFileKey, d.lastFile)
+	f.number = d.lastFile
+	f.File = fmt.Sprintf("%s/%020d.%d.log", l.folder, f.segment.Info().Base, f.number)
+	if flush {
+		if err := d.flush(); err != nil {
+			return err
+		}
+	}
+	if err := os.MkdirAll(d.path(l.folder), 0o700); err != nil {
+		return err
+	}
+	return d.createFile(f.File, nil, d.options.Fsync)
+}
+
+// stage makes files the log's files, and stages them together with a checkpoint.
+func (l *Log) stage(files []*segmentFile) {
+	state := encodeCheckpoint(l.log.Checkpoint())
+	l.dir.mu.Lock()
+	defer l.dir.mu.Unlock()
+	c := &l.dir.catalog
+	c.stage(string(checkpoints), l.key, state)
+	kept := make(map[*segmentFile]bool, len(files))
+	for _, f := range files {
+		kept[f] = true
+		info := f.segment.Info()
+		from, to := f.segment.Extent()
+		f.Base, f.Created, f.Modified, f.Jitter = info.Base, info.Created, info.Modified, info.Jitter
+		f.Skip = f.Size - int64(to-from)
+		if f.staged != f.segmentEntry {
+			f.staged = f.segmentEntry
+			c.stage(string(segments), subkey(l.key, f.number), f.staged)
+		}
+	}
+	for _, f := range l.files {
+		if !kept[f] {
+			l.discard(f)
+		}
+	}
+	var needed []shift
+	for i, s := range l.shifts {
+		if s.offset >= state.End || i+1 < len(l.shifts) && l.shifts[i+1].offset <= files[0].Base {
+			c.stage(string(shifts), subkey(l.key, s.offset), nil)
+		} else {
+			needed = append(needed, s)
+		}
+	}
+	l.files, l.shifts = files, needed
+	l.stored, l.behind, l.appended = l.log.Revision(), false, false
+}
+
+// discard stages the removal of a file. The caller holds the directory's lock.
+func (l *Log) discard(f *segmentFile) {
+	l.dir.catalog.stage(string(segments), subkey(l.key, f.number), nil)
+	l.dir.garbage = append(l.dir.garbage, f.File)
+}

@@ -1,0 +1,103 @@
+package datadir
+
+import (
+	"bytes"
+	"encoding/binary"
+	"hash/crc32"
+
+	"github.com/fakekafka/fakekafka/partitionlog"
+)
+
+// Positions in a record batch.
+const (
+	lengthAt   = 8
+	lengthEnd  = 12
+	crcAt      = 17
+	crcEnd     = 21 // the batch's own checksum covers the bytes from here on
+	headerSize = 61
+)
+
+// sectorSize is the smallest unit in which a power failure loses data.
+const sectorSize = 512
+
+func batchSize(data []byte) int64 { return lengthEnd + int64(binary.BigEndian.Uint32(data[lengthAt:])) }
+
+// addHeader extends a checksum with the bytes that the batch's own checksum does not cover.
+func addHeader(sum uint32, batch []byte) uint32 { return crc32.Update(sum, castagnoli, batch[:crcEnd]) }
+
+// firstBatch returns the batch at the start of data, or nil unless it is complete and intact.
+func firstBatch(data []byte) partitionlog.Batch {
+	if len(data) < headerSize || batchSize(data) < headerSize || batchSize(data) > int64(len(data)) {
+		return nil
+	}
+	if b := partitionlog.Batch(data[:batchSize(data)]); b.Intact() {
+		return b
+	}
+	return nil
+}
+
+// verify checks the part of a file that the catalog describes.
+func (f *segmentFile) verify(data []byte) error {
+	var sum uint32
+	aligned := f.Skip == 0
+	for at := 0; at < len(data); {
+		b := firstBatch(data[at:])
+		if b == nil {
+			return damaged(f.File, "the batch at byte %d is corrupt", at)
+		}
+		sum, at = addHeader(sum, b), at+len(b)
+		aligned = aligned || int64(at) == f.Skip
+	}
+	if sum != f.HeaderCRC || !aligned {
+		return damaged(f.File, "its batch headers do not match the catalog")
+	}
+	return nil
+}
+
+// adoptTail adds the batches that were appended after the checkpoint, up to a torn tail.
+func (f *segmentFile) adoptTail(data []byte, offset int64) error {
+	for len(data) > 0 {
+		b := firstBatch(data)
+		if b == nil && isTorn(data, f.Size, offset) {
+			break
+		}
+		if b == nil || b.BaseOffset() != offset {
+			return damaged(f.File, "the batch at byte %d is corrupt", f.Size)
+		}
+		f.add([][]byte{b})
+		data, offset = data[len(b):], b.LastOffset()+1
+	}
+	return nil
+}
+
+// isTorn reports whether tail, which starts at the given file position, is an incomplete write of
+// the batch with the given offset. After a power failure the missing sectors can read as zeros.
+func isTorn(tail []byte, position, offset int64) bool {
+	written := int64(len(bytes.TrimRight(tail, "\x00")))
+	if written < crcEnd {
+		return true
+	}
+	written = min((position+written+sectorSize-1)/sectorSize*sectorSize-position, int64(len(tail)))
+	if partitionlog.Batch(tail).BaseOffset() != offset || written >= batchSize(tail) {
+		return false
+	}
+	return len(tail) < headerSize || !hasWrongLength(tail)
+}
+
+// hasWrongLength reports whether a batch only looks incomplete because its length is damaged. Its
+// checksum then matches where the next batch starts or where the file ends.
+func hasWrongLength(tail []byte) bool {
+	next := binary.BigEndian.AppendUint64(nil, uint64(partitionlog.Batch(tail).LastOffset()+1))
+	var sum uint32
+	for from := crcEnd; from < len(tail); {
+		to := len(tail)
+		if i := bytes.Index(tail[from+1:], next); i >= 0 {
+			to = from + 1 + i
+		}
+		if sum = crc32.Update(sum, castagnoli, tail[from:to]); sum == binary.BigEndian.Uint32(tail[crcAt:]) {
+			return true
+		}
+		from = to
+	}
+	return false
+}
