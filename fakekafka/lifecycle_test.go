@@ -275,7 +275,7 @@ func TestBadOptions(t *testing.T) {
 		{[]fakekafka.Option{fakekafka.Config("no.such.setting", "1")}, []string{"no.such.setting"}},
 		{[]fakekafka.Option{fakekafka.Config("num.partitions", "many")}, []string{"num.partitions", "many"}},
 		{[]fakekafka.Option{fakekafka.Config("num.partitions", "1"), fakekafka.Config("num.partitions", "1")}, []string{"num.partitions", "twice"}},
-		{[]fakekafka.Option{fakekafka.Config("authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer")}, []string{"authorizer.class.name"}},
+		{[]fakekafka.Option{fakekafka.Config("authorizer.class.name", "com.example.Authorizer")}, []string{"authorizer.class.name"}},
 		{[]fakekafka.Option{fakekafka.Listen("")}, []string{"Listen"}},
 		{[]fakekafka.Option{fakekafka.Listen("localhost")}, []string{"listen", `"localhost"`, "HOST:PORT"}},
 		{[]fakekafka.Option{fakekafka.Listen("127.0.0.1:70000")}, []string{"listen", "70000"}},

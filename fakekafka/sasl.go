@@ -38,8 +38,12 @@ func OAuthBearer(validate OAuthValidator) Option {
 	}
 }
 
-// RequiresAuthentication reports whether any listener requires SASL or a client certificate.
+// RequiresAuthentication reports whether any listener requires SASL or a client certificate, or
+// ACLs restrict what clients may do.
 func (k *Cluster) RequiresAuthentication() bool {
+	if k.embedded().Authorizer != nil {
+		return true
+	}
 	return k.embedded().Security.Realm.Any(func(p *authn.Policy) bool { return p.SASL != nil || p.RequiresCertificate() })
 }
 

@@ -4,6 +4,7 @@ import (
 	"sync"
 
 	"github.com/fakekafka/fakekafka/internal/broker/admin"
+	"github.com/fakekafka/fakekafka/internal/broker/authz"
 	"github.com/fakekafka/fakekafka/internal/broker/coordinator"
 	"github.com/fakekafka/fakekafka/internal/broker/dataplane"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
@@ -24,8 +25,7 @@ func (c *Cluster) requestChain() transport.FrameHandler {
 		c.Faults.Inject,
 		c.recoverPanic,
 		c.Processes.Track,
-		c.Security.Authorize,
-	}, c.durable(c.dispatch))
+	}, c.Authorizer.Protect(c.durable(c.dispatch)))
 	return func(cn *transport.Conn, frame []byte) error {
 		if cn.SASL != nil && cn.SASL.Raw() {
 			return c.Security.AuthenticateRaw(cn, frame)
@@ -71,6 +71,7 @@ var handlers = sync.OnceValue(func() *handlerTable {
 	mount(t, coordinator.TransactionRoutes, func(c *Cluster) *coordinator.Transactions { return c.Txns })
 	mount(t, admin.Routes, func(c *Cluster) *admin.Handler { return c.Admin })
 	mount(t, security.Routes, func(c *Cluster) *security.Manager { return c.Security })
+	mount(t, authz.Routes, func(c *Cluster) *authz.Authorizer { return c.Authorizer })
 	mount(t, quota.Routes, func(c *Cluster) *quota.Manager { return c.Quotas })
 	return t
 })

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/broker/admin"
+	"github.com/fakekafka/fakekafka/internal/broker/authz"
 	"github.com/fakekafka/fakekafka/internal/broker/coordinator"
 	"github.com/fakekafka/fakekafka/internal/broker/dataplane"
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
@@ -36,6 +37,8 @@ type Cluster struct {
 	Scripts  *scripted.Driver
 
 	Processes *process.Registry
+
+	Authorizer *authz.Authorizer // nil if every request is allowed
 
 	options  Options
 	handlers *handlerTable
@@ -98,9 +101,12 @@ func build(o Options) (_ *Cluster, err error) {
 	c.Meta.ClusterID = cmp.Or(o.ClusterID, c.Meta.ClusterID)
 	c.Servers = transport.NewServers(e, c.Meta, c.Journal, transport.Options{Network: o.Network, Realm: realm, Release: o.Release, MaxDecodingBytes: o.maxDecodingBytes})
 	c.Security = security.New(e, c.Servers)
+	if c.Authorizer, err = authz.New(e, c.Meta, c.Journal, o.Config, o.ACLs); err != nil {
+		return nil, err
+	}
 	c.Quotas = quota.New(e, c.Meta)
 	c.Groups, c.Txns = coordinator.New(
-		coordinator.Deps{Env: e, Meta: c.Meta, Journal: c.Journal, Fetches: &c.Servers.Fetches},
+		coordinator.Deps{Env: e, Meta: c.Meta, Journal: c.Journal, Fetches: &c.Servers.Fetches, MayDescribe: c.Authorizer.TopicFilter()},
 		coordinator.Options{KafkaTimings: o.KafkaTimings, Config: o.Config, Assignors: o.Assignors},
 	)
 	c.Data = dataplane.New(dataplane.Deps{

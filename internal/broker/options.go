@@ -10,6 +10,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/assignors"
 	"github.com/fakekafka/fakekafka/internal/authn"
+	"github.com/fakekafka/fakekafka/internal/broker/authz"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/persist"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
@@ -49,6 +50,8 @@ type Options struct {
 	Network transport.Network
 	// Storage selects a data directory; zero: memory only.
 	Storage persist.Options
+	// ACLs, if set, enables the authorizer.
+	ACLs *authz.Options
 
 	// Unserved is told of each request that this broker doesn't serve; its connection is closed. Called from any goroutine.
 	Unserved func(client string, key wire.Key, version int16)
@@ -88,6 +91,9 @@ func (o *Options) configs(brokers []*metadata.Broker, listeners func(int32) (str
 			if _, set := o.Config[name]; set {
 				own[name] = strconv.Itoa(int(b.ID))
 			}
+		}
+		if o.ACLs != nil {
+			own[authz.ClassConfig] = authz.StandardClass
 		}
 		perBroker[b.ID] = own
 	}

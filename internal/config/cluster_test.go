@@ -50,7 +50,7 @@ func TestBadStartSettingsNameThemselves(t *testing.T) {
 		{"group.share.assignors", "simple,org.apache.kafka.coordinator.group.assignor.SimpleAssignor", "must contain exactly one assignor, but found 2"},
 		{"group.streams.num.standby.replicas", "5", "must be less than or equal to group.streams.max.standby.replicas"},
 		{"log.retention.ms", "0", "log.retention.ms must be unlimited (-1)"},
-		{"authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer", "its effect isn't built yet"},
+		{"authorizer.class.name", "com.example.Authorizer", "choose from org.apache.kafka.metadata.authorizer.StandardAuthorizer"},
 		{"replica.selector.class", "com.example.Mine", "choose from org.apache.kafka.common.replica.RackAwareReplicaSelector"},
 		{"sasl.login.class", "com.example.Mine", "can't load the class com.example.Mine; leave it out"},
 		{"group.consumer.assignors", "uniform,com.example.Mine", "can't load the class com.example.Mine"},

@@ -151,7 +151,7 @@ func brokerDef(name string) *def {
 	if base, ok := listenerSetting(name); ok {
 		return brokerDefs().byName[base]
 	}
-	return nil
+	return authorizerDefs[name]
 }
 
 // throttleDefs are broker settings that can be set at run time only: how fast brokers copy from each other, which nothing here does.

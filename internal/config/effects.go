@@ -12,6 +12,7 @@ import (
 var effective = []string{
 	"add.partitions.to.txn.retry.backoff.ms",
 	"add.partitions.to.txn.retry.backoff.max.ms",
+	"authorizer.class.name",
 	"auto.create.topics.enable",
 	"broker.rack",
 	"connections.max.idle.ms",
@@ -73,6 +74,9 @@ var effective = []string{
 
 var effects = sync.OnceValue(func() map[string]bool {
 	all := map[string]bool{}
+	for name := range authorizerDefs {
+		all[name] = true
+	}
 	for _, name := range effective {
 		all[name] = true
 	}
@@ -103,6 +107,7 @@ func HasEffect(name string) bool { return effects()[name] }
 
 // kafkasClasses are classes that come with Kafka and whose behaviour is built here.
 var kafkasClasses = map[string][]string{
+	"authorizer.class.name":    {"org.apache.kafka.metadata.authorizer.StandardAuthorizer"},
 	"replica.selector.class":   {"org.apache.kafka.common.replica.RackAwareReplicaSelector"},
 	"group.consumer.assignors": {"uniform", "range", "org.apache.kafka.coordinator.group.assignor.UniformAssignor", "org.apache.kafka.coordinator.group.assignor.RangeAssignor"},
 	"group.share.assignors":    {"simple", "org.apache.kafka.coordinator.group.assignor.SimpleAssignor"},
@@ -110,7 +115,6 @@ var kafkasClasses = map[string][]string{
 
 // notBuilt are settings whose effect a test might rely on without noticing that it is missing.
 var notBuilt = map[string]string{
-	"authorizer.class.name":          "without it every request would be allowed",
 	"create.topic.policy.class.name": "without it every topic would be allowed",
 	"alter.config.policy.class.name": "without it every change would be allowed",
 	"client.quota.callback.class":    "without it no quota would be kept",

@@ -54,7 +54,7 @@ var exceptions = map[string]string{}
 // what a package may import and doesn't fails the test as well.
 var mayImport = map[string][]string{
 	"cmd":                 {"fakekafka"},
-	"fakekafka":           {"assignors", "fetchsession", "groups", "internal/authn", "internal/backend", "internal/broker", "internal/certs", "internal/diagnose", "internal/display", "internal/jsonl", "internal/ledger", "internal/listener", "internal/match", "internal/memnet", "internal/release", "internal/supervisor", "internal/textfmt", "internal/timeline", "internal/wire", "partitionlog"},
+	"fakekafka":           {"assignors", "fetchsession", "groups", "internal/acl", "internal/authn", "internal/backend", "internal/broker", "internal/certs", "internal/diagnose", "internal/display", "internal/jsonl", "internal/ledger", "internal/listener", "internal/match", "internal/memnet", "internal/release", "internal/supervisor", "internal/textfmt", "internal/timeline", "internal/wire", "partitionlog"},
 	"internal/backend":    {"groups", "internal/broker", "internal/match", "internal/wire", "partitionlog"},
 	"internal/diagnose":   {"groups", "internal/broker", "internal/display", "internal/textfmt", "internal/timeline", "internal/wire"},
 	"internal/timeline":   {"groups", "internal/broker", "internal/display", "internal/textfmt"},
@@ -72,6 +72,7 @@ var mayImport = map[string][]string{
 	"internal/records":    {},
 	"internal/memnet":     {},
 	"internal/authn":      {"internal/certs", "internal/listener", "internal/sasl"},
+	"internal/acl":        {},
 	"internal/certs":      {},
 	"internal/listener":   {},
 	"internal/sasl":       {"internal/wire"},
@@ -91,6 +92,7 @@ var mayImport = map[string][]string{
 	"internal/broker/metadata":    {"assignors", "groups", "internal/broker/eventloop", "internal/broker/journal", "internal/broker/protocol", "internal/config", "internal/datadir", "internal/display", "internal/ledger", "internal/sorted", "internal/wire", "partitionlog"},
 	"internal/broker/transport":   {"internal/authn", "internal/broker/eventloop", "internal/broker/journal", "internal/broker/metadata", "internal/broker/protocol", "internal/listener", "internal/memnet", "internal/release", "internal/sasl", "internal/wire"},
 	"internal/broker/security":    {"internal/authn", "internal/broker/eventloop", "internal/broker/protocol", "internal/broker/transport", "internal/listener", "internal/sasl", "internal/wire"},
+	"internal/broker/authz":       {"groups", "internal/acl", "internal/broker/eventloop", "internal/broker/journal", "internal/broker/metadata", "internal/broker/protocol", "internal/broker/transport", "internal/display", "internal/wire", "partitionlog"},
 	"internal/broker/quota":       {"internal/broker/eventloop", "internal/broker/metadata", "internal/broker/protocol", "internal/broker/transport", "internal/sorted", "internal/wire"},
 	"internal/broker/coordinator": {"assignors", "groups", "internal/broker/eventloop", "internal/broker/journal", "internal/broker/metadata", "internal/broker/protocol", "internal/broker/transport", "internal/display", "internal/javatext", "internal/ledger", "internal/sorted", "internal/wire", "partitionlog", "transactions"},
 	"internal/broker/dataplane":   {"fetchsession", "groups", "internal/broker/eventloop", "internal/broker/journal", "internal/broker/metadata", "internal/broker/protocol", "internal/broker/transport", "internal/ledger", "internal/wire", "partitionlog", "transactions"},

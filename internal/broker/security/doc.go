@@ -1,3 +1,2 @@
-// Package security authenticates clients, authorizes their requests and serves the APIs for
-// credentials and ACLs.
+// Package security authenticates clients and serves the APIs for credentials.
 package security

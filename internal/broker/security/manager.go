@@ -3,7 +3,6 @@ package security
 import (
 	"github.com/fakekafka/fakekafka/internal/authn"
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
-	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
@@ -26,18 +25,9 @@ func New(e eventloop.Env, servers *transport.Servers) *Manager {
 	return sm
 }
 
-// Authorize is the stage that checks the principal's access. Without an authorizer, Kafka allows
-// every request.
-func (sm *Manager) Authorize(r *transport.Request, next transport.Handler) (protocol.Response, error) {
-	return next(r)
-}
-
 // Routes lists the APIs that this package serves.
 var Routes = transport.Routes[*Manager]{
 	wire.SASLHandshake:                (*Manager).saslHandshake,
-	wire.DescribeACLs:                 (*Manager).withoutAuthorizer,
-	wire.CreateACLs:                   (*Manager).withoutAuthorizer,
-	wire.DeleteACLs:                   (*Manager).withoutAuthorizer,
 	wire.SASLAuthenticate:             (*Manager).saslAuthenticate,
 	wire.CreateDelegationToken:        (*Manager).createToken,
 	wire.RenewDelegationToken:         (*Manager).renewToken,

@@ -1,0 +1,180 @@
+package fakekafka
+
+import (
+	"fmt"
+
+	"github.com/fakekafka/fakekafka/internal/acl"
+	"github.com/fakekafka/fakekafka/internal/broker/authz"
+	"github.com/fakekafka/fakekafka/internal/broker/journal"
+)
+
+type (
+	// ACL allows or denies one operation on a resource to a principal. [Allow] and [Deny] return one
+	// for clients on any host; its From method limits it to one IP address. Its fields are Principal,
+	// Host, Operation, Resource and Deny. See docs/acls.md.
+	ACL = acl.ACL
+
+	// ACLList is a []ACL. Its String method returns one ACL per line. Its method
+	// Commands(bootstrap string, args ...string) returns kafka-acls.sh commands that create the ACLs,
+	// quoted for the shell.
+	ACLList = acl.List
+
+	// ACLResource selects the resources of an [ACL] by name; "*" selects all of a type. Its Prefix
+	// method selects every name that starts with the given one. Its fields are Type, Name and Prefixed.
+	ACLResource = acl.Resource
+
+	// ACLOperation is the operation that an [ACL] allows or denies.
+	ACLOperation = acl.Operation
+)
+
+// Kafka's ACL operations. Allowing Read, Write, Delete or Alter also allows Describe, and allowing
+// AlterConfigs also allows DescribeConfigs.
+const (
+	OpAll             = acl.All
+	OpRead            = acl.Read
+	OpWrite           = acl.Write
+	OpCreate          = acl.Create
+	OpDelete          = acl.Delete
+	OpAlter           = acl.Alter
+	OpDescribe        = acl.Describe
+	OpClusterAction   = acl.ClusterAction
+	OpDescribeConfigs = acl.DescribeConfigs
+	OpAlterConfigs    = acl.AlterConfigs
+	OpIdempotentWrite = acl.IdempotentWrite
+	OpCreateTokens    = acl.CreateTokens
+	OpDescribeTokens  = acl.DescribeTokens
+	OpTwoPhaseCommit  = acl.TwoPhaseCommit
+)
+
+// Kinds of [Event] that the authorizer records.
+const (
+	EventDenied     = journal.EventDenied // the cause names the ACL that the request needs
+	EventACLCreated = journal.EventACLCreated
+	EventACLDeleted = journal.EventACLDeleted
+)
+
+// OnTopic selects a topic for an [ACL].
+func OnTopic(name string) ACLResource { return ACLResource{Type: acl.Topic, Name: name} }
+
+// OnGroup selects a group for an [ACL].
+func OnGroup(id string) ACLResource { return ACLResource{Type: acl.Group, Name: id} }
+
+// OnTransactionalID selects a transactional ID for an [ACL].
+func OnTransactionalID(id string) ACLResource {
+	return ACLResource{Type: acl.TransactionalID, Name: id}
+}
+
+// OnCluster selects the cluster for an [ACL].
+func OnCluster() ACLResource { return ACLResource{Type: acl.Cluster, Name: acl.ClusterName} }
+
+// OnDelegationToken selects a delegation token for an [ACL].
+func OnDelegationToken(id string) ACLResource {
+	return ACLResource{Type: acl.DelegationToken, Name: id}
+}
+
+// OnUser selects the owner of delegation tokens for an [ACL].
+func OnUser(principal string) ACLResource {
+	if principal != acl.Wildcard {
+		principal = acl.Principal(principal)
+	}
+	return ACLResource{Type: acl.User, Name: principal}
+}
+
+// Allow returns an ACL that allows an operation. A principal without a type, such as "alice", means
+// "User:alice". "*" matches everyone, and a client that has not authenticated is "ANONYMOUS".
+func Allow(principal string, op ACLOperation, on ACLResource) ACL {
+	return ACL{Principal: acl.Principal(principal), Host: acl.Wildcard, Operation: op, Resource: on}
+}
+
+// Deny returns an ACL that denies an operation. It takes precedence over every [Allow].
+func Deny(principal string, op ACLOperation, on ACLResource) ACL {
+	a := Allow(principal, op, on)
+	a.Deny = true
+	return a
+}
+
+// ParseACL reads the syntax of the -acl flag and of the timeline, such as
+// "allow alice read,write topic orders". It returns one ACL for each operation.
+func ParseACL(text string) (ACLList, error) { return acl.Parse(text) }
+
+// ACLs enables Kafka's standard authorizer and creates the ACLs. Clients may then do only what an ACL
+// allows. The test's own calls, such as [TopicHandle.Produce], are always allowed. The option may be
+// repeated.
+func ACLs(acls ...ACL) Option {
+	return func(o *options) error {
+		normalized, err := normalizeACLs(acls)
+		if err != nil {
+			return fmt.Errorf("ACLs: %w", err)
+		}
+		a := o.authorizer()
+		a.ACLs = append(a.ACLs, normalized...)
+		return nil
+	}
+}
+
+// SuperUsers enables the authorizer as [ACLs] does, and allows these principals everything. The option
+// may be repeated, and adds to the config super.users.
+func SuperUsers(principals ...string) Option {
+	return func(o *options) error {
+		a := o.authorizer()
+		for _, p := range principals {
+			if p == "" || acl.Principal(p) == acl.Principal(acl.Wildcard) {
+				return fmt.Errorf(`SuperUsers(%q): name one principal, such as "admin" or "ANONYMOUS"`, p)
+			}
+			a.SuperUsers = append(a.SuperUsers, acl.Principal(p))
+		}
+		return nil
+	}
+}
+
+func (o *options) authorizer() *authz.Options {
+	if o.broker.ACLs == nil {
+		o.broker.ACLs = &authz.Options{}
+	}
+	return o.broker.ACLs
+}
+
+func normalizeACLs(acls []ACL) (_ []ACL, err error) {
+	normalized := make([]ACL, len(acls))
+	for i, a := range acls {
+		if normalized[i], err = acl.Normalize(a); err != nil {
+			return nil, fmt.Errorf("%.200q: %w", a, err)
+		}
+	}
+	return normalized, nil
+}
+
+// ACLs returns the cluster's ACLs, sorted by resource.
+func (k *Cluster) ACLs() ACLList { return k.embedded().Authorizer.List() }
+
+// CreateACLs adds ACLs. They apply to the next request, also on open connections. If one is invalid
+// or the cluster has no authorizer, nothing changes and the test fails.
+func (k *Cluster) CreateACLs(acls ...ACL) error {
+	k.mark.Helper()
+	normalized, err := normalizeACLs(acls)
+	if err == nil {
+		err = k.embedded().Authorizer.Create(normalized)
+	}
+	return k.steered("CreateACLs", err)
+}
+
+// DeleteACLs removes ACLs. If one does not exist, nothing changes and the test fails.
+func (k *Cluster) DeleteACLs(acls ...ACL) error {
+	k.mark.Helper()
+	return k.steered("DeleteACLs", k.embedded().Authorizer.Delete(acls))
+}
+
+// RequiredACLs returns the minimal ACLs that allow every request that a principal has sent so far,
+// including denied ones. Listings need no ACL, because Kafka filters them instead of rejecting them.
+//
+// Only an authorizer records access, so start the cluster with [SuperUsers] for this principal or with
+// [ACLs]. Otherwise RequiredACLs fails the test; under [New] it logs an error and returns nil.
+func (k *Cluster) RequiredACLs(principal string) ACLList {
+	k.mark.Helper()
+	b := k.embedded()
+	required, err := b.Authorizer.Required(acl.Principal(principal))
+	if err != nil && k.steered("RequiredACLs", err) != nil && k.tb == nil {
+		b.Log.Error("RequiredACLs failed", "err", err)
+	}
+	return required
+}

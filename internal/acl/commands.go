@@ -1,0 +1,82 @@
+package acl
+
+import (
+	"cmp"
+	"fmt"
+	"strconv"
+	"strings"
+	"unicode/utf8"
+)
+
+// List is a list of ACLs.
+type List []ACL
+
+// String returns one ACL per line.
+func (l List) String() string {
+	lines := make([]string, len(l))
+	for i, a := range l {
+		lines[i] = a.String()
+	}
+	return strings.Join(lines, "\n")
+}
+
+// Commands returns one kafka-acls.sh command per line, which together create the ACLs on the cluster
+// at bootstrap. Each command includes args, such as "--command-config", "admin.properties". All
+// arguments are quoted for the shell.
+func (l List) Commands(bootstrap string, args ...string) string {
+	var b strings.Builder
+	flag := func(name, value string) {
+		separator := " "
+		if strings.HasPrefix(value, "-") { // a separate argument would be read as a flag
+			separator = "="
+		}
+		b.WriteString(" --" + name + separator + shellQuote(value))
+	}
+	for _, a := range l {
+		b.WriteString("kafka-acls.sh")
+		flag("bootstrap-server", bootstrap)
+		for _, arg := range args {
+			b.WriteString(" " + shellQuote(arg))
+		}
+		b.WriteString(" --add")
+		flag(a.permission()+"-principal", Principal(a.Principal))
+		if cmp.Or(a.Host, Wildcard) != Wildcard {
+			flag(a.permission()+"-host", Host(a.Host))
+		}
+		flag("operation", a.Operation.String())
+		if a.Resource.Type == Cluster {
+			b.WriteString(" --cluster")
+		} else {
+			flag(a.Resource.Type.String(), a.Resource.Name)
+		}
+		if a.Resource.Prefixed {
+			flag("resource-pattern-type", "prefixed")
+		}
+		b.WriteByte('\n')
+	}
+	return b.String()
+}
+
+// shellQuote returns s as one shell word on one line.
+func shellQuote(s string) string {
+	special := func(r rune) bool {
+		return !('a' <= r && r <= 'z' || 'A' <= r && r <= 'Z' || '0' <= r && r <= '9' || strings.ContainsRune("._-:/", r))
+	}
+	switch {
+	case s != "" && !strings.ContainsFunc(s, special):
+		return s
+	case utf8.ValidString(s) && !strings.ContainsFunc(s, func(r rune) bool { return !strconv.IsPrint(r) }):
+		return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
+	}
+	// Control characters must not reach a terminal. Quotes are escaped as numbers too, so that a shell
+	// without $'...' still reads one inert word.
+	var b strings.Builder
+	for _, c := range []byte(s) {
+		if special(rune(c)) {
+			fmt.Fprintf(&b, `\%03o`, c)
+		} else {
+			b.WriteByte(c)
+		}
+	}
+	return "$'" + b.String() + "'"
+}

@@ -1,0 +1,18 @@
+package broker
+
+import (
+	"testing"
+
+	"github.com/fakekafka/fakekafka/internal/broker/authz"
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/wire"
+)
+
+func TestEveryServedAPIHasAuthorizationRule(t *testing.T) {
+	t.Parallel()
+	for key := range wire.Key(protocol.MaxKey) {
+		if Served(key) && !authz.HasRule(key) {
+			t.Errorf("%s is served but has no rule in authz/rules.go", key)
+		}
+	}
+}

@@ -1,0 +1,63 @@
+package authz
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/acl"
+	"github.com/fakekafka/fakekafka/internal/broker/journal"
+	"github.com/fakekafka/fakekafka/internal/display"
+)
+
+// maxReported is how many denials or ACL changes of one request appear in the timeline.
+const maxReported = 10
+
+// reportDenial adds a denial and its remedy to the timeline and the log. A client's retries appear
+// once.
+func (c *call) reportDenial(action acl.Action, deniedBy *acl.ACL) {
+	if len(c.reported) == maxReported || slices.Contains(c.reported, action) {
+		return
+	}
+	c.reported = append(c.reported, action)
+	grant := bounded(action.Grant(c.Principal))
+	cause := fmt.Sprintf("%s needs the ACL: %s", c.Key, grant)
+	switch {
+	case deniedBy != nil:
+		cause += fmt.Sprintf("; it is blocked by: %s", bounded(*deniedBy))
+	case action.Operation == acl.IdempotentWrite:
+		cause += ", or Write on any topic"
+	}
+	a, e := c.a, groups.Event{Kind: journal.EventDenied, ClientID: c.ClientID, Cause: cause}
+	if action.Type == acl.Group {
+		e.Group = strings.Clone(action.Name)
+	}
+	a.Loop.Post(func() {
+		if !a.journal.Repeats(e) {
+			e.At = a.Clock.Now()
+			a.journal.Add(e)
+			a.Log.Warn("request denied", "client", display.Bounded(e.ClientID), "reason", cause)
+		}
+	})
+}
+
+// reportChange adds changed ACLs to the timeline. It runs on the loop.
+func (a *Authorizer) reportChange(added, removed []acl.ACL) {
+	report := func(kind groups.EventKind, acls []acl.ACL) {
+		for _, one := range acls[:min(len(acls), maxReported)] {
+			a.journal.Record(kind, "", bounded(one).String())
+		}
+		if more := len(acls) - maxReported; more > 0 {
+			a.journal.Record(kind, "", fmt.Sprintf("%d more", more))
+		}
+	}
+	report(journal.EventACLCreated, added)
+	report(journal.EventACLDeleted, removed)
+}
+
+// bounded shortens the names that a client has chosen.
+func bounded(a acl.ACL) acl.ACL {
+	a.Principal, a.Host, a.Resource.Name = display.Bounded(a.Principal), display.Bounded(a.Host), display.Bounded(a.Resource.Name)
+	return a
+}
