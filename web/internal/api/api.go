@@ -1,0 +1,89 @@
+// Package api implements the HTTP API that openapi.yaml specifies. It uses only the public API of
+// package fakekafka. Access control is the job of package guard.
+package api
+
+import (
+	_ "embed"
+	"net/http"
+	"strings"
+
+	"github.com/fakekafka/fakekafka/fakekafka"
+)
+
+//go:embed openapi.yaml
+var specification []byte
+
+// OpenAPI serves the specification.
+func OpenAPI(w http.ResponseWriter, _ *http.Request) {
+	respond(w, http.StatusOK, document{"application/yaml", specification})
+}
+
+// Health reports that the process is up.
+func Health(w http.ResponseWriter, _ *http.Request) {
+	respond(w, http.StatusOK, object{"status": "ok"})
+}
+
+type server struct {
+	k         *fakekafka.Cluster
+	faults    faultList
+	recorders recorderCache
+}
+
+func (s *server) routes() map[string]endpoint {
+	return map[string]endpoint{
+		"GET /metrics":                    s.metrics,
+		"GET /api/v1/cluster":             s.cluster,
+		"POST /api/v1/clock/fast-forward": s.fastForward,
+		"GET /api/v1/timeline":            s.timeline,
+		"GET /api/v1/timeline.txt":        s.timelineText,
+		"GET /api/v1/chart.html":          s.chartDocument,
+
+		"GET /api/v1/topics":                  s.listTopics,
+		"POST /api/v1/topics":                 s.createTopic,
+		"GET /api/v1/topics/{topic}":          s.getTopic,
+		"DELETE /api/v1/topics/{topic}":       s.deleteTopic,
+		"GET /api/v1/topics/{topic}/records":  s.readRecords,
+		"POST /api/v1/topics/{topic}/records": s.produce,
+
+		"GET /api/v1/groups":                                  s.listGroups,
+		"GET /api/v1/groups/{group}":                          s.getGroup,
+		"GET /api/v1/groups/{group}/chart":                    s.chart,
+		"GET /api/v1/groups/{group}/wait/stable":              s.waitStable,
+		"GET /api/v1/groups/{group}/wait/lag":                 s.waitLag,
+		"POST /api/v1/groups/{group}/rebalance":               s.rebalance,
+		"POST /api/v1/groups/{group}/offsets":                 s.resetOffsets,
+		"POST /api/v1/groups/{group}/members/{member}/pause":  s.pause,
+		"POST /api/v1/groups/{group}/members/{member}/resume": s.resume,
+		"POST /api/v1/groups/{group}/members/{member}/evict":  s.evict,
+
+		"GET /api/v1/sessions":         s.listSessions,
+		"DELETE /api/v1/sessions/{id}": s.evictSession,
+
+		"GET /api/v1/faults":         s.listFaults,
+		"POST /api/v1/faults":        s.addFault,
+		"DELETE /api/v1/faults/{id}": s.removeFault,
+	}
+}
+
+// New returns the handler of all endpoints that read or change the cluster.
+func New(k *fakekafka.Cluster) http.Handler {
+	mux := http.NewServeMux()
+	methods := map[string][]string{}
+	for pattern, handler := range (&server{k: k}).routes() {
+		mux.Handle(pattern, handler)
+		method, path, _ := strings.Cut(pattern, " ")
+		methods[path] = append(methods[path], method)
+	}
+	// The mux would report these two errors as plain text.
+	for path, list := range methods {
+		allowed := strings.Join(list, ", ")
+		mux.HandleFunc(path, func(w http.ResponseWriter, _ *http.Request) {
+			w.Header().Set("Allow", allowed)
+			respond(w, http.StatusMethodNotAllowed, object{"error": "this endpoint allows only " + allowed})
+		})
+	}
+	mux.HandleFunc("/", func(w http.ResponseWriter, _ *http.Request) {
+		respond(w, http.StatusNotFound, object{"error": "no such endpoint; /openapi.yaml lists them"})
+	})
+	return mux
+}

@@ -1,0 +1,30 @@
+package api
+
+import "net/http"
+
+func (s *server) cluster(*http.Request) (any, error) {
+	return object{
+		"brokers":        s.k.Addrs(),
+		"started_at":     s.k.StartedAt(),
+		"now":            s.k.Now(),
+		"paused_clients": append([]string{}, s.k.PausedClients()...),
+		"event_count":    s.k.Events(0, 0).Total,
+	}, nil
+}
+
+func (s *server) fastForward(r *http.Request) (any, error) {
+	var body struct {
+		Duration string `json:"duration"`
+	}
+	if err := decode(r, &body); err != nil {
+		return nil, err
+	}
+	d, err := parseDuration("duration", body.Duration)
+	if err != nil {
+		return nil, err
+	}
+	if err := s.k.FastForward(d); err != nil {
+		return nil, conflict(err)
+	}
+	return object{"now": s.k.Now()}, nil
+}

@@ -1,0 +1,123 @@
+package api
+
+import (
+	"cmp"
+	"fmt"
+	"net/http"
+	"slices"
+
+	"github.com/fakekafka/fakekafka/fakekafka"
+)
+
+type groupSummary struct {
+	ID          string `json:"id"`
+	Protocol    string `json:"protocol"`
+	State       string `json:"state"`
+	Epoch       int32  `json:"epoch"`
+	MemberCount int    `json:"member_count"`
+	Lag         int64  `json:"lag"`
+}
+
+type group struct {
+	groupSummary
+	Assignor string        `json:"assignor"`
+	Members  []member      `json:"members"`
+	Offsets  []groupOffset `json:"offsets"`
+}
+
+type member struct {
+	ID         string       `json:"id"`
+	ClientID   string       `json:"client_id"`
+	InstanceID string       `json:"instance_id"`
+	Host       string       `json:"host"`
+	State      string       `json:"state"`
+	Epoch      int32        `json:"epoch"`
+	Paused     bool         `json:"paused"`
+	Subscribed []string     `json:"subscribed"`
+	Owned      partitionMap `json:"owned"`
+	Revoking   partitionMap `json:"revoking"`
+}
+
+type topicPartition struct {
+	Topic     string `json:"topic"`
+	Partition int32  `json:"partition"`
+}
+
+type groupOffset struct {
+	topicPartition
+	Committed *int64   `json:"committed"`
+	EndOffset int64    `json:"end_offset"`
+	Lag       int64    `json:"lag"`
+	Owners    []string `json:"owners"`
+}
+
+func summarize(s fakekafka.GroupState, lags []fakekafka.PartitionLag) groupSummary {
+	summary := groupSummary{ID: s.ID, Protocol: s.Protocol, State: s.State, Epoch: s.Epoch, MemberCount: len(s.Members)}
+	for _, l := range lags {
+		summary.Lag += l.Lag
+	}
+	return summary
+}
+
+func (s *server) describeGroup(g *fakekafka.Group) group {
+	state, lags, paused := g.State(), g.LagByPartition(), s.k.PausedClients()
+	owners := map[topicPartition][]string{}
+	for _, m := range state.Members {
+		for topic, partitions := range m.Owned {
+			for _, p := range partitions {
+				tp := topicPartition{topic, p}
+				owners[tp] = append(owners[tp], cmp.Or(m.ClientID, m.ID))
+			}
+		}
+	}
+	return group{
+		groupSummary: summarize(state, lags),
+		Assignor:     state.Assignor,
+		Members: convert(state.Members, func(m fakekafka.MemberState) member {
+			return member{
+				ID: m.ID, ClientID: m.ClientID, InstanceID: m.InstanceID, Host: m.Host, State: m.State, Epoch: m.Epoch,
+				Paused: slices.Contains(paused, m.ClientID), Subscribed: append([]string{}, m.Subscribed...),
+				Owned: nonEmpty(m.Owned), Revoking: nonEmpty(m.Revoking),
+			}
+		}),
+		Offsets: convert(lags, func(l fakekafka.PartitionLag) groupOffset {
+			tp := topicPartition{l.Topic, l.Partition}
+			o := groupOffset{topicPartition: tp, EndOffset: l.EndOffset, Lag: l.Lag, Owners: append([]string{}, owners[tp]...)}
+			if l.Committed >= 0 {
+				o.Committed = &l.Committed
+			}
+			return o
+		}),
+	}
+}
+
+// group returns the group in the request's path, which must exist.
+func (s *server) group(r *http.Request) (*fakekafka.Group, error) {
+	g := s.k.Group(r.PathValue("group"))
+	if g.State().State == "" {
+		return nil, notFound(fmt.Errorf("there is no group %.255q", g.ID()))
+	}
+	return g, nil
+}
+
+func (s *server) listGroups(*http.Request) (any, error) {
+	return object{"groups": convert(s.k.Groups(), func(g *fakekafka.Group) groupSummary {
+		return summarize(g.State(), g.LagByPartition())
+	})}, nil
+}
+
+func (s *server) getGroup(r *http.Request) (any, error) {
+	g, err := s.group(r)
+	if err != nil {
+		return nil, err
+	}
+	return s.describeGroup(g), nil
+}
+
+func (s *server) rebalance(r *http.Request) (any, error) {
+	g, err := s.group(r)
+	if err := cmp.Or(err, noBody(r)); err != nil {
+		return nil, err
+	}
+	return nil, conflict(g.Rebalance())
+}

@@ -1,0 +1,95 @@
+package api
+
+import (
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/fakekafka/fakekafka/fakekafka"
+)
+
+type offsetReset struct {
+	To        string     `json:"to"`
+	Topic     string     `json:"topic"`
+	Partition *int32     `json:"partition"`
+	Offset    *int64     `json:"offset"`
+	Time      *time.Time `json:"time"`
+}
+
+func (o *offsetReset) validate() error {
+	switch {
+	case !slices.Contains([]string{"earliest", "latest", "offset", "time"}, o.To):
+		return errors.New(`"to" must be earliest, latest, offset or time`)
+	case (o.To == "offset") != (o.Offset != nil), (o.To == "time") != (o.Time != nil):
+		return errors.New(`"offset" goes with "to": "offset", and "time" goes with "to": "time"`)
+	case o.Offset != nil && *o.Offset < 0:
+		return errors.New("the offset must not be negative")
+	case o.Partition != nil && o.Topic == "":
+		return errors.New("a partition needs a topic")
+	}
+	return nil
+}
+
+// offsets returns the new offsets in one topic. Like kafka-consumer-groups.sh, it moves an offset
+// outside the log to the nearest end.
+func (o *offsetReset) offsets(t *fakekafka.TopicHandle) (map[int32]int64, error) {
+	info, err := t.Describe()
+	if err != nil {
+		return nil, notFound(err)
+	}
+	offsets := map[int32]int64{}
+	for _, p := range info.Partitions {
+		if o.Partition != nil && *o.Partition != p.Partition {
+			continue
+		}
+		offset := p.LogStart
+		switch {
+		case o.To == "latest":
+			offset = p.EndOffset
+		case o.To == "offset":
+			offset = *o.Offset
+		case o.To == "time" && o.Time.UnixMilli() > 0:
+			if offset, err = t.OffsetAt(p.Partition, *o.Time); err != nil {
+				return nil, conflict(err)
+			}
+		}
+		offsets[p.Partition] = min(max(offset, p.LogStart), p.EndOffset)
+	}
+	if len(offsets) == 0 {
+		return nil, notFound(fmt.Errorf("topic %q has no partition %d", info.Name, *o.Partition))
+	}
+	return offsets, nil
+}
+
+func (s *server) resetOffsets(r *http.Request) (any, error) {
+	var reset offsetReset
+	if err := decode(r, &reset); err != nil {
+		return nil, err
+	}
+	if err := reset.validate(); err != nil {
+		return nil, err
+	}
+	g := s.k.Group(r.PathValue("group"))
+	if len(g.State().Members) > 0 {
+		return nil, conflict(errors.New("the group has members, which would overwrite the offsets; stop the consumers first"))
+	}
+	topics := []string{reset.Topic}
+	if reset.Topic == "" {
+		topics = slices.Compact(convert(g.LagByPartition(), func(l fakekafka.PartitionLag) string { return l.Topic }))
+	}
+	if len(topics) == 0 {
+		return nil, errors.New("the group has no committed offsets; name a topic")
+	}
+	for _, topic := range topics {
+		offsets, err := reset.offsets(s.k.Topic(topic))
+		if err != nil {
+			return nil, err
+		}
+		if err := g.SetCommitted(topic, offsets); err != nil {
+			return nil, conflict(err)
+		}
+	}
+	return s.describeGroup(g), nil
+}

@@ -1,0 +1,693 @@
+openapi: 3.0.3
+info:
+  title: fakekafka HTTP API
+  version: "1"
+  license: {name: Apache-2.0}
+  description: |
+    Inspects and controls a fakekafka cluster.
+
+    Every request other than GET needs `Content-Type: application/json`, even without a body.
+    A body has at most 8 MiB. A token is required if one is configured, if the server listens
+    beyond loopback, or if the broker requires authentication. Later releases may add fields
+    to responses.
+security:
+  - {}
+  - token: []
+
+paths:
+  /healthz:
+    get:
+      operationId: getHealth
+      summary: Check that fakekafka is running
+      security: []
+      responses:
+        "200":
+          description: The cluster has started.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [status]
+                properties:
+                  status: {type: string, enum: [ok]}
+        4XX: {$ref: "#/components/responses/Error"}
+  /metrics:
+    get:
+      operationId: getMetrics
+      summary: Get lag, offsets and fetch session counts for Prometheus
+      responses:
+        "200": {$ref: "#/components/responses/Text"}
+        4XX: {$ref: "#/components/responses/Error"}
+  /api/v1/cluster:
+    get:
+      operationId: getCluster
+      summary: Describe the cluster
+      responses:
+        "200":
+          description: The cluster.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Cluster"}
+        4XX: {$ref: "#/components/responses/Error"}
+  /api/v1/clock/fast-forward:
+    post:
+      operationId: fastForward
+      summary: Move the brokers' clock forward
+      description: Timers fire in order. Members that are connected and not paused do not expire.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [duration]
+              properties:
+                duration: {$ref: "#/components/schemas/Duration"}
+      responses:
+        "200":
+          description: The brokers' new time.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [now]
+                properties:
+                  now: {type: string, format: date-time}
+        4XX: {$ref: "#/components/responses/Error"}
+  /api/v1/timeline:
+    get:
+      operationId: listEvents
+      summary: List events in the order they happened
+      parameters:
+        - {$ref: "#/components/parameters/OnlyGroup"}
+        - {name: from, in: query, description: The first sequence number., schema: {type: integer, format: int64, minimum: 0, default: 0}}
+        - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 10000, default: 1000}}
+      responses:
+        "200":
+          description: A page of events.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [events, next, more, dropped]
+                properties:
+                  events: {type: array, items: {$ref: "#/components/schemas/Event"}}
+                  next: {type: integer, format: int64, description: The value of `from` for the next request.}
+                  more: {type: boolean}
+                  dropped: {type: integer, format: int64, description: Requested events that the history no longer holds.}
+        4XX: {$ref: "#/components/responses/Error"}
+  /api/v1/timeline.txt:
+    get:
+      operationId: getTimelineText
+      summary: Get the timeline as a table for people to read
+      parameters: [{$ref: "#/components/parameters/OnlyGroup"}]
+      responses:
+        "200": {$ref: "#/components/responses/Text"}
+        4XX: {$ref: "#/components/responses/Error"}
+  /api/v1/chart.html:
+    get:
+      operationId: getChartDocument
+      summary: Download the rebalance charts as one self-contained file
+      parameters: [{$ref: "#/components/parameters/OnlyGroup"}]
+      responses:
+        "200":
+          description: An HTML document.
+          content:
+            text/html: {}
+        4XX: {$ref: "#/components/responses/Error"}
+
+  /api/v1/topics:
+    get:
+      operationId: listTopics
+      summary: List topics, without their partitions
+      responses:
+        "200":
+          description: The topics, sorted by name.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [topics]
+                properties:
+                  topics: {type: array, items: {$ref: "#/components/schemas/Topic"}}
+        4XX: {$ref: "#/components/responses/Error"}
+    post:
+      operationId: createTopic
+      summary: Create a topic
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [name]
+              properties:
+                name: {type: string}
+                partitions: {type: integer, minimum: 1, maximum: 10000, default: 1}
+                configs: {type: object, additionalProperties: {type: string}}
+      responses:
+        "200": {$ref: "#/components/responses/Topic"}
+        4XX: {$ref: "#/components/responses/Error"}
+  /api/v1/topics/{topic}:
+    parameters: [{$ref: "#/components/parameters/Topic"}]
+    get:
+      operationId: getTopic
+      summary: Describe a topic and its partitions
+      responses:
+        "200": {$ref: "#/components/responses/Topic"}
+        4XX: {$ref: "#/components/responses/Error"}
+    delete:
+      operationId: deleteTopic
+      summary: Delete a topic
+      responses:
+        "204": {description: The topic is deleted.}
+        4XX: {$ref: "#/components/responses/Error"}
+  /api/v1/topics/{topic}/records:
+    parameters: [{$ref: "#/components/parameters/Topic"}]
+    get:
+      operationId: listRecords
+      summary: Read or search records
+      description: |
+        Partitions are merged by timestamp, and each stays in offset order. The work of a request is
+        bounded, so a page can be short or empty. Continue until `next` is absent.
+      parameters:
+        - {name: partition, in: query, description: All by default., schema: {type: integer, minimum: 0}}
+        - {name: offset, in: query, description: The offset to start at., schema: {type: integer, format: int64, minimum: 0}}
+        - {name: order, in: query, schema: {type: string, enum: [oldest, newest], default: oldest}}
+        - {name: search, in: query, description: "Text in the key, the value or a header, in any case.", schema: {type: string}}
+        - {name: isolation, in: query, schema: {type: string, enum: [read_uncommitted, read_committed], default: read_uncommitted}}
+        - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}
+        - {name: truncate, in: query, description: Shortens keys and values to this many bytes., schema: {type: integer, minimum: 1}}
+        - {name: cursor, in: query, description: The `next` of the previous page. Repeat the other parameters., schema: {type: string}}
+      responses:
+        "200":
+          description: A page of records.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [records]
+                properties:
+                  records: {type: array, items: {$ref: "#/components/schemas/Record"}}
+                  next: {type: string}
+        4XX: {$ref: "#/components/responses/Error"}
+    post:
+      operationId: produce
+      summary: Produce records
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [records]
+              properties:
+                records: {type: array, minItems: 1, maxItems: 100000, items: {$ref: "#/components/schemas/NewRecord"}}
+      responses:
+        "200":
+          description: The records can be fetched.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [produced]
+                properties:
+                  produced: {type: integer}
+        4XX: {$ref: "#/components/responses/Error"}
+
+  /api/v1/groups:
+    get:
+      operationId: listGroups
+      summary: List groups, without their assignor, members and offsets
+      responses:
+        "200":
+          description: The groups, sorted by ID.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [groups]
+                properties:
+                  groups: {type: array, items: {$ref: "#/components/schemas/Group"}}
+        4XX: {$ref: "#/components/responses/Error"}
+  /api/v1/groups/{group}:
+    parameters: [{$ref: "#/components/parameters/Group"}]
+    get:
+      operationId: getGroup
+      summary: Describe a group, its members and its offsets
+      responses:
+        "200": {$ref: "#/components/responses/Group"}
+        4XX: {$ref: "#/components/responses/Error"}
+  /api/v1/groups/{group}/chart:
+    parameters: [{$ref: "#/components/parameters/Group"}]
+    get:
+      operationId: getChart
+      summary: Get the data of the rebalance chart
+      responses:
+        "200":
+          description: The chart.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Chart"}
+        4XX: {$ref: "#/components/responses/Error"}
+  /api/v1/groups/{group}/wait/stable:
+    parameters: [{$ref: "#/components/parameters/Group"}, {$ref: "#/components/parameters/Timeout"}]
+    get:
+      operationId: waitStable
+      summary: Wait until the group is stable with a number of members
+      parameters:
+        - {name: members, in: query, required: true, schema: {type: integer, minimum: 0}}
+      responses:
+        "200": {$ref: "#/components/responses/Group"}
+        4XX: {$ref: "#/components/responses/Error"}
+  /api/v1/groups/{group}/wait/lag:
+    parameters: [{$ref: "#/components/parameters/Group"}, {$ref: "#/components/parameters/Timeout"}]
+    get:
+      operationId: waitLag
+      summary: Wait until the group's lag is at most a number
+      parameters:
+        - {name: max, in: query, schema: {type: integer, format: int64, minimum: 0, default: 0}}
+      responses:
+        "200": {$ref: "#/components/responses/Group"}
+        4XX: {$ref: "#/components/responses/Error"}
+  /api/v1/groups/{group}/rebalance:
+    parameters: [{$ref: "#/components/parameters/Group"}]
+    post:
+      operationId: rebalance
+      summary: Start a rebalance
+      requestBody: {$ref: "#/components/requestBodies/Empty"}
+      responses:
+        "204": {description: The rebalance has started.}
+        4XX: {$ref: "#/components/responses/Error"}
+  /api/v1/groups/{group}/offsets:
+    parameters: [{$ref: "#/components/parameters/Group"}]
+    post:
+      operationId: resetOffsets
+      summary: Reset the committed offsets of a group without members
+      description: Creates the group if it does not exist.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [to]
+              properties:
+                to: {type: string, enum: [earliest, latest, offset, time]}
+                topic: {type: string, description: By default every topic in which the group has an offset.}
+                partition: {type: integer, minimum: 0, description: All by default.}
+                offset: {type: integer, format: int64, minimum: 0, description: An offset outside the log moves to its nearest end.}
+                time: {type: string, format: date-time}
+      responses:
+        "200": {$ref: "#/components/responses/Group"}
+        4XX: {$ref: "#/components/responses/Error"}
+  /api/v1/groups/{group}/members/{member}/pause:
+    parameters: [{$ref: "#/components/parameters/Group"}, {$ref: "#/components/parameters/Member"}]
+    post:
+      operationId: pauseMember
+      summary: Stop responding to a member's client, as if its process hung
+      description: Clients that share a client ID pause together.
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                scope: {type: string, enum: [everything, group], default: everything, description: With `group` the client still fetches and produces.}
+      responses:
+        "204": {description: The client is paused.}
+        4XX: {$ref: "#/components/responses/Error"}
+  /api/v1/groups/{group}/members/{member}/resume:
+    parameters: [{$ref: "#/components/parameters/Group"}, {$ref: "#/components/parameters/Member"}]
+    post:
+      operationId: resumeMember
+      summary: End a pause, even if the member has expired
+      requestBody: {$ref: "#/components/requestBodies/Empty"}
+      responses:
+        "204": {description: The client continues.}
+        4XX: {$ref: "#/components/responses/Error"}
+  /api/v1/groups/{group}/members/{member}/evict:
+    parameters: [{$ref: "#/components/parameters/Group"}, {$ref: "#/components/parameters/Member"}]
+    post:
+      operationId: evictMember
+      summary: Remove a member, as its session timeout would
+      description: A running client joins again. Pause it first to keep it out.
+      requestBody: {$ref: "#/components/requestBodies/Empty"}
+      responses:
+        "204": {description: The member is removed.}
+        4XX: {$ref: "#/components/responses/Error"}
+
+  /api/v1/sessions:
+    get:
+      operationId: listSessions
+      summary: List incremental fetch sessions
+      responses:
+        "200":
+          description: The sessions of all brokers.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Sessions"}
+        4XX: {$ref: "#/components/responses/Error"}
+  /api/v1/sessions/{id}:
+    parameters: [{$ref: "#/components/parameters/ID"}]
+    delete:
+      operationId: evictSession
+      summary: Evict a fetch session, as a full cache would
+      responses:
+        "204": {description: The session is evicted.}
+        4XX: {$ref: "#/components/responses/Error"}
+
+  /api/v1/faults:
+    get:
+      operationId: listFaults
+      summary: List the faults that were added over HTTP
+      responses:
+        "200":
+          description: The faults, in the order in which they apply.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [faults]
+                properties:
+                  faults: {type: array, items: {$ref: "#/components/schemas/Fault"}}
+        4XX: {$ref: "#/components/responses/Error"}
+    post:
+      operationId: addFault
+      summary: Add a fault, up to 1,000 at a time
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/FaultRule"}
+      responses:
+        "200":
+          description: The fault applies.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Fault"}
+        4XX: {$ref: "#/components/responses/Error"}
+  /api/v1/faults/{id}:
+    parameters: [{$ref: "#/components/parameters/ID"}]
+    delete:
+      operationId: removeFault
+      summary: Remove a fault
+      responses:
+        "204": {description: The fault is removed.}
+        4XX: {$ref: "#/components/responses/Error"}
+
+components:
+  securitySchemes:
+    token: {type: http, scheme: bearer}
+
+  parameters:
+    ID: {name: id, in: path, required: true, schema: {type: integer}}
+    Topic: {name: topic, in: path, required: true, schema: {type: string}}
+    Group: {name: group, in: path, required: true, schema: {type: string}}
+    Member: {name: member, in: path, required: true, description: "A client ID, instance ID or member ID.", schema: {type: string}}
+    OnlyGroup: {name: group, in: query, description: All groups by default., schema: {type: string}}
+    Timeout:
+      name: timeout
+      in: query
+      description: 10s by default and at most 10m. On timeout the status is 409, and the error includes the group's timeline.
+      schema: {$ref: "#/components/schemas/Duration"}
+
+  requestBodies:
+    Empty:
+      content:
+        application/json:
+          schema: {type: object, maxProperties: 0}
+
+  responses:
+    Error:
+      description: |
+        400: invalid request. 401: missing or wrong token. 403: wrong Host or Origin. 404: not found.
+        405: wrong method. 409: the cluster's state prevents the operation, or a wait timed out.
+        413: body too large. 415: not JSON.
+      content:
+        application/json:
+          schema:
+            type: object
+            required: [error]
+            properties:
+              error: {type: string}
+    Text:
+      description: Plain text.
+      content:
+        text/plain:
+          schema: {type: string}
+    Topic:
+      description: The topic.
+      content:
+        application/json:
+          schema: {$ref: "#/components/schemas/Topic"}
+    Group:
+      description: The group.
+      content:
+        application/json:
+          schema: {$ref: "#/components/schemas/Group"}
+
+  schemas:
+    Duration: {type: string, description: "A number with a unit of ms, s, m or h.", example: 46s}
+    PartitionsByTopic:
+      type: object
+      additionalProperties: {type: array, items: {type: integer}}
+    Cluster:
+      type: object
+      required: [brokers, started_at, now, paused_clients, event_count]
+      properties:
+        brokers: {type: array, items: {type: string}}
+        started_at: {type: string, format: date-time}
+        now: {type: string, format: date-time, description: "The brokers' time."}
+        paused_clients: {type: array, items: {type: string}}
+        event_count: {type: integer, format: int64}
+    Diagnosis:
+      type: object
+      required: [kind, message]
+      properties:
+        kind: {type: string}
+        message: {type: string}
+    Event:
+      type: object
+      required: [sequence, at, kind, group, member_id, client_id, epoch, cause, partitions]
+      properties:
+        sequence: {type: integer, format: int64}
+        at: {type: string, format: date-time}
+        kind: {type: string, description: "For example joined, assigned, committed, evicted or fault."}
+        group: {type: string, description: "Empty for an event of the cluster."}
+        member_id: {type: string}
+        client_id: {type: string}
+        epoch: {type: integer}
+        cause: {type: string}
+        partitions: {$ref: "#/components/schemas/PartitionsByTopic"}
+        offset: {type: integer, format: int64, description: "Of a commit."}
+    Topic:
+      type: object
+      required: [name, internal, partition_count, records, bytes]
+      properties:
+        name: {type: string}
+        internal: {type: boolean}
+        partition_count: {type: integer}
+        records: {type: integer, format: int64, description: "End minus start offsets. Includes transaction markers and compacted records."}
+        bytes: {type: integer, format: int64}
+        partitions: {type: array, items: {$ref: "#/components/schemas/Partition"}}
+    Partition:
+      type: object
+      required: [partition, leader, start_offset, stable_offset, end_offset, bytes]
+      properties:
+        partition: {type: integer}
+        leader: {type: integer, description: "-1 if there is none."}
+        start_offset: {type: integer, format: int64}
+        stable_offset: {type: integer, format: int64}
+        end_offset: {type: integer, format: int64}
+        bytes: {type: integer, format: int64}
+    Record:
+      type: object
+      description: A key or value that is not UTF-8 is in the base64 field instead.
+      required: [partition, offset, timestamp, headers]
+      properties:
+        partition: {type: integer}
+        offset: {type: integer, format: int64}
+        timestamp: {type: integer, format: int64, description: "Unix milliseconds."}
+        key: {type: string, nullable: true}
+        key_base64: {type: string, format: byte}
+        value: {type: string, nullable: true}
+        value_base64: {type: string, format: byte}
+        headers: {type: array, items: {$ref: "#/components/schemas/Header"}}
+        uncommitted: {type: string, description: "Why a read_committed consumer does not receive the record."}
+        truncated: {type: boolean}
+    Header:
+      type: object
+      required: [key]
+      properties:
+        key: {type: string}
+        value: {type: string, nullable: true}
+        value_base64: {type: string, format: byte}
+    NewRecord:
+      type: object
+      description: Needs value or value_base64.
+      properties:
+        key: {nullable: true, description: "As value."}
+        key_base64: {type: string, format: byte}
+        value: {nullable: true, description: "A string is stored as its text, null as a tombstone, and anything else as JSON."}
+        value_base64: {type: string, format: byte}
+        headers: {nullable: true, description: "An object of names and values, or an array of Header."}
+        partition: {type: integer, description: "By default chosen by the key, as in the Java client."}
+        timestamp: {nullable: true, description: "Unix milliseconds or RFC 3339. Now by default."}
+    Group:
+      type: object
+      required: [id, protocol, state, epoch, member_count, lag]
+      properties:
+        id: {type: string}
+        protocol: {type: string}
+        state: {type: string, description: "Kafka's name of the state."}
+        epoch: {type: integer}
+        member_count: {type: integer}
+        lag: {type: integer, format: int64}
+        assignor: {type: string}
+        members: {type: array, items: {$ref: "#/components/schemas/Member"}}
+        offsets: {type: array, items: {$ref: "#/components/schemas/GroupOffset"}}
+    Member:
+      type: object
+      required: [id, client_id, instance_id, host, state, epoch, paused, subscribed, owned, revoking]
+      properties:
+        id: {type: string}
+        client_id: {type: string}
+        instance_id: {type: string}
+        host: {type: string}
+        state: {type: string}
+        epoch: {type: integer}
+        paused: {type: boolean}
+        subscribed: {type: array, items: {type: string}}
+        owned: {$ref: "#/components/schemas/PartitionsByTopic"}
+        revoking: {$ref: "#/components/schemas/PartitionsByTopic"}
+    GroupOffset:
+      type: object
+      required: [topic, partition, committed, end_offset, lag, owners]
+      properties:
+        topic: {type: string}
+        partition: {type: integer}
+        committed: {type: integer, format: int64, nullable: true}
+        end_offset: {type: integer, format: int64}
+        lag: {type: integer, format: int64}
+        owners: {type: array, items: {type: string}, description: "Client IDs."}
+    Sessions:
+      type: object
+      required: [sessions, clients, cached_partitions, evictions, forced_evictions]
+      properties:
+        sessions: {type: array, items: {$ref: "#/components/schemas/Session"}}
+        clients: {type: array, items: {$ref: "#/components/schemas/ClientFetches"}}
+        cached_partitions: {type: integer, format: int64}
+        evictions: {type: integer, format: int64, description: "By a full cache."}
+        forced_evictions: {type: integer, format: int64, description: "On request."}
+    Session:
+      type: object
+      required: [id, broker, client_id, epoch, created, last_used, partitions]
+      properties:
+        id: {type: integer}
+        broker: {type: integer}
+        client_id: {type: string}
+        epoch: {type: integer}
+        created: {type: string, format: date-time}
+        last_used: {type: string, format: date-time}
+        partitions: {$ref: "#/components/schemas/PartitionsByTopic"}
+    ClientFetches:
+      type: object
+      required: [client_id, full, incremental, not_found, invalid_epoch]
+      properties:
+        client_id: {type: string}
+        full: {type: integer, format: int64}
+        incremental: {type: integer, format: int64}
+        not_found: {type: integer, format: int64}
+        invalid_epoch: {type: integer, format: int64}
+    Fault:
+      type: object
+      required: [id, rule, count]
+      properties:
+        id: {type: integer}
+        rule: {$ref: "#/components/schemas/FaultRule"}
+        count: {type: integer, description: "Requests that the rule has acted on."}
+    FaultRule:
+      type: object
+      required: [api, action]
+      properties:
+        api: {type: string, description: "Kafka's name of the request, such as Produce, or AnyAPI."}
+        action: {type: string, enum: [fail, delay, drop, lose_reply], description: "drop closes the connection before the request takes effect, and lose_reply after."}
+        error: {type: string, description: "For fail. Kafka's name, such as NOT_LEADER_OR_FOLLOWER."}
+        delay: {$ref: "#/components/schemas/Duration"}
+        topic: {type: string}
+        partition: {type: integer}
+        group: {type: string}
+        client: {type: string, description: "A client ID."}
+        broker: {type: integer}
+        times: {type: integer, description: "How many requests to act on. All by default."}
+        after: {type: integer, description: "How many matching requests to let pass first."}
+        forced: {type: boolean, description: "Allows an error that Kafka never returns for this API."}
+    Chart:
+      type: object
+      description: Times are milliseconds since the cluster started. Each from, to and step is an index in steps, and a to of -1 means now.
+      required: [group, protocol, now, steps, members, lanes, pauses, rebalances, marks, truncated, omitted_lanes]
+      properties:
+        group: {type: string}
+        protocol: {type: string}
+        now: {type: number}
+        steps: {type: array, items: {$ref: "#/components/schemas/Step"}}
+        members: {type: array, items: {type: string}}
+        lanes: {type: array, items: {$ref: "#/components/schemas/Lane"}}
+        pauses: {type: array, items: {$ref: "#/components/schemas/Period"}}
+        rebalances: {type: array, items: {$ref: "#/components/schemas/Rebalance"}}
+        marks: {type: array, items: {$ref: "#/components/schemas/Mark"}}
+        truncated: {type: boolean, description: "Earlier history was dropped."}
+        omitted_lanes: {type: integer}
+    Step:
+      type: object
+      required: [at, text]
+      properties:
+        at: {type: number}
+        text: {type: string}
+    Lane:
+      type: object
+      required: [topic, partition, periods, gaps, commits]
+      properties:
+        topic: {type: string}
+        partition: {type: integer}
+        periods: {type: array, items: {$ref: "#/components/schemas/Period"}}
+        gaps: {type: array, items: {$ref: "#/components/schemas/Span"}, description: "Spans without an owner."}
+        commits: {type: array, items: {$ref: "#/components/schemas/Commit"}, description: "A sample, if there are many."}
+    Span:
+      type: object
+      required: [from, to]
+      properties:
+        from: {type: integer}
+        to: {type: integer}
+    Period:
+      type: object
+      required: [from, to, member]
+      properties:
+        from: {type: integer}
+        to: {type: integer}
+        member: {type: integer, description: "An index in members."}
+    Commit:
+      type: object
+      required: [step, at, offset]
+      properties:
+        step: {type: integer}
+        at: {type: number}
+        offset: {type: integer, format: int64}
+    Rebalance:
+      type: object
+      required: [from, to, number, cause, moved]
+      properties:
+        from: {type: integer}
+        to: {type: integer}
+        number: {type: integer}
+        cause: {type: string}
+        moved: {type: integer, description: "Partitions that went from one member to another."}
+    Mark:
+      type: object
+      required: [step, label, fault, count]
+      properties:
+        step: {type: integer}
+        label: {type: string}
+        fault: {type: boolean}
+        count: {type: integer}

@@ -1,0 +1,90 @@
+package api
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// decode reads a JSON body. An empty body counts as {}, and an unknown field is an error.
+func decode(r *http.Request, into any) error {
+	body, err := io.ReadAll(r.Body)
+	if tooLarge := new(http.MaxBytesError); errors.As(err, &tooLarge) {
+		return withStatus(http.StatusRequestEntityTooLarge, fmt.Errorf("the request body exceeds %d MiB", tooLarge.Limit>>20))
+	}
+	if body = bytes.TrimSpace(bytes.TrimPrefix(body, []byte("\ufeff"))); err != nil || len(body) == 0 {
+		return err
+	}
+	if bytes.IndexByte(body, 0) >= 0 {
+		return errors.New("invalid request body: JSON must be encoded as UTF-8")
+	}
+	d := json.NewDecoder(bytes.NewReader(body))
+	d.DisallowUnknownFields()
+	var wrongType *json.UnmarshalTypeError
+	switch err := d.Decode(into); {
+	case errors.As(err, &wrongType):
+		return fmt.Errorf("invalid request body: unexpected %.80s for %s; see /openapi.yaml", wrongType.Value, cmp.Or(wrongType.Field, "the body"))
+	case err != nil:
+		return fmt.Errorf("invalid request body: %.300s", strings.TrimPrefix(err.Error(), "json: "))
+	case d.InputOffset() < int64(len(body)):
+		return errors.New("invalid request body: more data follows the JSON value")
+	}
+	return nil
+}
+
+// noBody checks that the body of a request without parameters is empty.
+func noBody(r *http.Request) error { return decode(r, &struct{}{}) }
+
+// query reads URL parameters and keeps the first error. An empty parameter counts as absent.
+type query struct {
+	url.Values
+	err error
+}
+
+// parseQuery rejects unknown parameters, because a misspelled filter would silently match everything.
+func parseQuery(r *http.Request, known ...string) *query {
+	values, err := url.ParseQuery(r.URL.RawQuery)
+	for name := range values {
+		if !slices.Contains(known, name) {
+			err = fmt.Errorf("unknown parameter %.80q; the parameters are %s", name, strings.Join(known, ", "))
+		}
+	}
+	return &query{values, err}
+}
+
+func (q *query) integer(name string, fallback, low, high int64) int64 {
+	if q.Get(name) == "" {
+		return fallback
+	}
+	n, err := strconv.ParseInt(q.Get(name), 10, 64)
+	if err != nil || n < low || n > high {
+		q.err = cmp.Or(q.err, fmt.Errorf("%s must be an integer from %d to %d", name, low, high))
+	}
+	return n
+}
+
+// choice returns one of the options. The first is the default.
+func (q *query) choice(name string, options ...string) string {
+	value := cmp.Or(q.Get(name), options[0])
+	if !slices.Contains(options, value) {
+		q.err = cmp.Or(q.err, fmt.Errorf("%s must be %s", name, strings.Join(options, " or ")))
+	}
+	return value
+}
+
+func parseDuration(name, text string) (time.Duration, error) {
+	d, err := time.ParseDuration(strings.ReplaceAll(text, " ", ""))
+	if err != nil || d < 0 {
+		return 0, fmt.Errorf("%s must be a duration such as 500ms, 46s or 24h, not %.80q", name, text)
+	}
+	return d, nil
+}

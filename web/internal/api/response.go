@@ -1,0 +1,90 @@
+package api
+
+import (
+	"encoding/json"
+	"errors"
+	"net/http"
+	"strings"
+)
+
+// endpoint returns a value to send as JSON, a document, or nil for no content. An error has status
+// 400 unless it comes from withStatus.
+type endpoint func(*http.Request) (any, error)
+
+type object = map[string]any
+
+// document is a response that is not JSON.
+type document struct {
+	contentType string
+	content     []byte
+}
+
+type statusError struct {
+	error
+	status int
+}
+
+// withStatus gives an error an HTTP status. It returns nil for nil.
+func withStatus(status int, err error) error {
+	if err == nil {
+		return nil
+	}
+	return statusError{err, status}
+}
+
+func notFound(err error) error { return withStatus(http.StatusNotFound, err) }
+func conflict(err error) error { return withStatus(http.StatusConflict, err) }
+
+func (e endpoint) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	switch result, err := e(r); {
+	case err != nil:
+		failure := statusError{status: http.StatusBadRequest}
+		errors.As(err, &failure)
+		respond(w, failure.status, object{"error": strings.TrimPrefix(err.Error(), "fakekafka: ")})
+	case result == nil:
+		w.WriteHeader(http.StatusNoContent)
+	default:
+		respond(w, http.StatusOK, result)
+	}
+}
+
+func respond(w http.ResponseWriter, status int, result any) {
+	d, ok := result.(document)
+	if !ok {
+		content, err := json.Marshal(result)
+		if err != nil {
+			respond(w, http.StatusInternalServerError, object{"error": err.Error()})
+			return
+		}
+		d = document{"application/json", append(content, '\n')}
+	}
+	w.Header().Set("Content-Type", d.contentType)
+	if strings.HasPrefix(d.contentType, "text/html") {
+		w.Header().Set("Content-Disposition", "attachment") // its inline script may not run on this origin
+	}
+	w.WriteHeader(status)
+	_, _ = w.Write(d.content)
+}
+
+// convert maps a slice. The result is not nil, so that it is a JSON array.
+func convert[T, U any](in []T, f func(T) U) []U {
+	out := make([]U, len(in))
+	for i, v := range in {
+		out[i] = f(v)
+	}
+	return out
+}
+
+// partitionMap lists partitions by topic.
+type partitionMap = map[string][]int32
+
+// nonEmpty returns the topics that have partitions. The result is not nil.
+func nonEmpty(in partitionMap) partitionMap {
+	out := partitionMap{}
+	for topic, partitions := range in {
+		if len(partitions) > 0 {
+			out[topic] = partitions
+		}
+	}
+	return out
+}

@@ -1,0 +1,67 @@
+package api
+
+import (
+	"math"
+	"net/http"
+	"time"
+
+	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/groups"
+)
+
+const maxEvents = 10_000
+
+type event struct {
+	Sequence   int64        `json:"sequence"`
+	At         time.Time    `json:"at"`
+	Kind       string       `json:"kind"`
+	Group      string       `json:"group"`
+	MemberID   string       `json:"member_id"`
+	ClientID   string       `json:"client_id"`
+	Epoch      int32        `json:"epoch"`
+	Cause      string       `json:"cause"`
+	Partitions partitionMap `json:"partitions"`
+	Offset     *int64       `json:"offset,omitempty"`
+}
+
+func eventOf(sequence int64, e fakekafka.Event) event {
+	out := event{
+		Sequence: sequence, At: e.At, Kind: string(e.Kind), Group: e.Group, MemberID: e.Member,
+		ClientID: e.ClientID, Epoch: e.Epoch, Cause: e.Cause, Partitions: nonEmpty(e.Partitions),
+	}
+	if e.Kind == groups.EventCommitted || e.Kind == groups.EventOffsetsPending {
+		out.Offset = &e.Offset
+	}
+	return out
+}
+
+func (s *server) timeline(r *http.Request) (any, error) {
+	q := parseQuery(r, "from", "limit", "group")
+	next, limit, group := q.integer("from", 0, 0, math.MaxInt64), int(q.integer("limit", 1000, 1, maxEvents)), q.Get("group")
+	if q.err != nil {
+		return nil, q.err
+	}
+	events, dropped, total := []event{}, int64(0), s.k.Events(0, 0).Total
+	for next = min(next, total); next < total && len(events) < limit; {
+		page := s.k.Events(next, 1024)
+		dropped += page.First - next
+		for next = page.First; next < page.Next && len(events) < limit; next++ {
+			if e := page.Events[next-page.First]; group == "" || e.Group == group {
+				events = append(events, eventOf(next, e))
+			}
+		}
+	}
+	return object{"events": events, "next": next, "more": next < total, "dropped": dropped}, nil
+}
+
+func (s *server) timelineText(r *http.Request) (any, error) {
+	q := parseQuery(r, "group")
+	if q.err != nil {
+		return nil, q.err
+	}
+	timeline := s.k.Timeline
+	if id := q.Get("group"); id != "" {
+		timeline = s.k.Group(id).Timeline
+	}
+	return document{"text/plain; charset=utf-8", []byte(timeline())}, nil
+}

@@ -1,0 +1,105 @@
+package api
+
+import (
+	"fmt"
+	"net/http"
+
+	"github.com/fakekafka/fakekafka/fakekafka"
+)
+
+// maxPartitions is Kafka's limit for one CreateTopics request.
+const maxPartitions = 10_000
+
+type topic struct {
+	Name           string      `json:"name"`
+	Internal       bool        `json:"internal"`
+	PartitionCount int         `json:"partition_count"`
+	Records        int64       `json:"records"`
+	Bytes          int64       `json:"bytes"`
+	Partitions     []partition `json:"partitions,omitempty"`
+}
+
+type partition struct {
+	Partition    int32 `json:"partition"`
+	Leader       int   `json:"leader"`
+	StartOffset  int64 `json:"start_offset"`
+	StableOffset int64 `json:"stable_offset"`
+	EndOffset    int64 `json:"end_offset"`
+	Bytes        int64 `json:"bytes"`
+}
+
+func topicSummary(info fakekafka.TopicInfo) topic {
+	t := topic{Name: info.Name, Internal: info.Internal, PartitionCount: len(info.Partitions)}
+	for _, p := range info.Partitions {
+		t.Records += p.EndOffset - p.LogStart
+		t.Bytes += p.Bytes
+	}
+	return t
+}
+
+func topicDetails(info fakekafka.TopicInfo) topic {
+	t := topicSummary(info)
+	t.Partitions = convert(info.Partitions, func(p fakekafka.PartitionInfo) partition {
+		return partition{p.Partition, p.Leader, p.LogStart, p.LastStable, p.EndOffset, p.Bytes}
+	})
+	return t
+}
+
+// topic returns the topic in the request's path.
+func (s *server) topic(r *http.Request) (fakekafka.TopicInfo, error) {
+	info, err := s.k.Topic(r.PathValue("topic")).Describe()
+	return info, notFound(err)
+}
+
+// writableTopic is like topic, but rejects the topics that hold the coordinators' state.
+func (s *server) writableTopic(r *http.Request) (*fakekafka.TopicHandle, error) {
+	info, err := s.topic(r)
+	if info.Internal {
+		err = fmt.Errorf("topic %q is internal and cannot be changed", info.Name)
+	}
+	return s.k.Topic(info.Name), err
+}
+
+func (s *server) listTopics(*http.Request) (any, error) {
+	return object{"topics": convert(s.k.Topics(), topicSummary)}, nil
+}
+
+func (s *server) getTopic(r *http.Request) (any, error) {
+	info, err := s.topic(r)
+	return topicDetails(info), err
+}
+
+func (s *server) createTopic(r *http.Request) (any, error) {
+	body := struct {
+		Name       string            `json:"name"`
+		Partitions int               `json:"partitions"`
+		Configs    map[string]string `json:"configs"`
+	}{Partitions: 1}
+	if err := decode(r, &body); err != nil {
+		return nil, err
+	}
+	if body.Partitions < 1 || body.Partitions > maxPartitions {
+		return nil, fmt.Errorf("partitions must be from 1 to %d", maxPartitions)
+	}
+	t := s.k.Topic(body.Name)
+	if t.Partitions() > 0 {
+		return nil, conflict(fmt.Errorf("topic %q already exists", body.Name))
+	}
+	var configs []fakekafka.TopicConfig
+	for name, value := range body.Configs {
+		configs = append(configs, fakekafka.With(name, value))
+	}
+	if err := t.Create(body.Partitions, configs...); err != nil {
+		return nil, err
+	}
+	info, err := t.Describe()
+	return topicDetails(info), conflict(err)
+}
+
+func (s *server) deleteTopic(r *http.Request) (any, error) {
+	t, err := s.writableTopic(r)
+	if err != nil {
+		return nil, err
+	}
+	return nil, conflict(t.Delete())
+}

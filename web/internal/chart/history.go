@@ -1,0 +1,184 @@
+package chart
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/groups"
+)
+
+const (
+	maxText       = 300  // bytes of a name or a cause
+	markMergeTime = 5000 // milliseconds in which equal marks count as one
+)
+
+// history accumulates a group's events. Its spans count steps from the group's first event.
+type history struct {
+	group     string
+	started   time.Time
+	protocol  string
+	eager     bool // members give up all partitions when they rejoin
+	truncated bool
+
+	steps   []Step
+	base    int              // the number of steps[0]
+	stepped *fakekafka.Event // the event of the last step
+
+	members     map[string]*member // by member ID
+	names       map[string]bool    // of members
+	lanes       map[partition]*lane
+	ended       int // the number of closed periods in lanes
+	pauses      []*period
+	paused      map[string][]*period // the open pauses, by client ID
+	rebalances  []Rebalance
+	secondRound bool // the last event was a cooperative member rejoining after it revoked
+	numbered    int
+	marks       []Mark
+}
+
+func newHistory(group string, started time.Time) *history {
+	return &history{
+		group: group, started: started,
+		members: map[string]*member{}, names: map[string]bool{}, lanes: map[partition]*lane{}, paused: map[string][]*period{},
+	}
+}
+
+func (h *history) apply(e *fakekafka.Event) {
+	switch {
+	case e.Group == h.group:
+		if len(h.steps) == 0 {
+			h.step(e)
+		}
+		h.applyMarks(e)
+		h.applyOwnership(e)
+		h.applyRebalances(e)
+	case e.Group == "" && len(h.steps) > 0 && (e.ClientID == "" || h.hasClient(e.ClientID)):
+		h.applyMarks(e)
+	}
+	h.trim()
+}
+
+// step returns the event's step, and adds it on the first call.
+func (h *history) step(e *fakekafka.Event) int {
+	if h.stepped != e {
+		text := h.subject(e) + string(e.Kind)
+		if e.Cause != "" {
+			text += ": " + e.Cause
+		}
+		h.stepped, h.steps = e, append(h.steps, Step{At: h.millis(e.At), Text: shorten(text)})
+	}
+	return h.lastStep()
+}
+
+func (h *history) lastStep() int { return h.base + len(h.steps) - 1 }
+
+// millis converts a time. The result is never before the last step.
+func (h *history) millis(t time.Time) float64 {
+	ms := float64(t.Sub(h.started).Microseconds()) / 1000
+	if len(h.steps) > 0 {
+		return max(ms, h.steps[len(h.steps)-1].At)
+	}
+	return ms
+}
+
+// subject returns the name of the event's member or client and a space, or "".
+func (h *history) subject(e *fakekafka.Event) string {
+	if m := h.members[e.Member]; m != nil {
+		return m.name + " "
+	}
+	return strings.TrimLeft(shorten(cmp.Or(e.InstanceID, e.ClientID))+" ", " ")
+}
+
+func shorten(text string) string {
+	if len(text) <= maxText {
+		return text
+	}
+	return strings.ToValidUTF8(text[:maxText], "") + "…"
+}
+
+func (h *history) applyRebalances(e *fakekafka.Event) {
+	last := &Rebalance{}
+	if n := len(h.rebalances); n > 0 {
+		last = &h.rebalances[n-1]
+	}
+	continues := h.secondRound
+	h.secondRound = false
+	switch e.Kind {
+	case groups.EventRejoined:
+		m := h.members[e.Member]
+		h.secondRound = m != nil && m.revoking && h.protocol == "classic"
+	case groups.EventRebalance, groups.EventEpoch:
+		if continues {
+			last.To = Open
+			return
+		}
+		cause := shorten(e.Cause)
+		if previous := h.steps[len(h.steps)-1].Text; strings.HasPrefix(previous, cause+": ") {
+			cause = previous // "a expired" becomes "a expired: session timeout of 45s passed"
+		}
+		if last.To == Open {
+			last.To = h.step(e)
+		}
+		h.numbered++
+		h.rebalances = append(h.rebalances, Rebalance{Span: Span{h.step(e), Open}, Number: h.numbered, Cause: cause})
+	case groups.EventStable, groups.EventEmpty, groups.EventGroupDeleted:
+		if last.To == Open {
+			last.To = h.step(e)
+		}
+	case groups.EventAssigned: // a classic group is stable before its members have synced
+		if h.stepped == e && last.To == h.lastStep()-1 {
+			last.To = h.step(e)
+		}
+	}
+}
+
+func (h *history) applyMarks(e *fakekafka.Event) {
+	switch e.Kind {
+	case fakekafka.EventPaused:
+		h.mark(e, true)
+		for _, m := range h.members {
+			if m.client == e.ClientID {
+				p := &period{Span{h.step(e), Open}, m.name}
+				h.pauses, h.paused[m.client] = append(h.pauses, p), append(h.paused[m.client], p)
+			}
+		}
+	case fakekafka.EventResumed:
+		h.mark(e, false)
+		for _, p := range h.paused[e.ClientID] {
+			p.To = h.step(e)
+		}
+		delete(h.paused, e.ClientID)
+	case fakekafka.EventFault, fakekafka.EventBrokerStopped, fakekafka.EventSkipped,
+		groups.EventEvicted, groups.EventExpired, groups.EventFenced, groups.EventRefused:
+		h.mark(e, true)
+	case fakekafka.EventTimeMoved, fakekafka.EventBrokerStarted, fakekafka.EventLeaderMoved,
+		groups.EventReplaced, groups.EventHeld, groups.EventReleased:
+		h.mark(e, false)
+	}
+}
+
+// mark adds a mark. A client that retries against a fault counts up a recent mark instead.
+func (h *history) mark(e *fakekafka.Event, fault bool) {
+	label := h.subject(e) + string(e.Kind)
+	switch e.Kind {
+	case fakekafka.EventTimeMoved:
+		label = e.Cause
+	case fakekafka.EventFault:
+		label = shorten(e.Cause)
+		fallthrough
+	case groups.EventFenced, groups.EventRefused, fakekafka.EventSkipped, fakekafka.EventLeaderMoved:
+		for i, m := range slices.Backward(h.marks) {
+			if h.millis(e.At)-h.steps[m.Step-h.base].At > markMergeTime || h.lastStep()-m.Step >= len(h.marks)-i {
+				break // too old, or the group has changed since
+			}
+			if m.Label == label {
+				h.marks[i].Count++
+				return
+			}
+		}
+	}
+	h.marks = append(h.marks, Mark{Step: h.step(e), Label: label, Fault: fault, Count: 1})
+}

@@ -1,0 +1,181 @@
+package chart
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"strings"
+	"time"
+
+	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/groups"
+)
+
+type partition struct {
+	topic string
+	index int32
+}
+
+type period struct {
+	Span
+	member string // name
+}
+
+type lane struct {
+	periods []*period // by start
+	commits []Commit
+}
+
+type member struct {
+	name     string // unique among current members; a restarted client gets its name back
+	client   string
+	revoking bool // its last assignment lacks partitions that it owned
+	owned    map[partition]*period
+}
+
+// applyOwnership follows the rule of Group.Interruptions: a member owns a partition from the
+// response that assigns it until the member gives it up or is removed.
+func (h *history) applyOwnership(e *fakekafka.Event) {
+	switch e.Kind {
+	case groups.EventRebalance:
+		h.protocol = "classic"
+	case groups.EventGeneration: // the cause ends with the assignor
+		assignor := e.Cause[strings.LastIndexByte(e.Cause, ' ')+1:]
+		h.eager = assignor == "range" || assignor == "roundrobin" || assignor == "sticky"
+	case groups.EventEpoch, groups.EventTarget:
+		h.protocol = "consumer"
+	case groups.EventJoined:
+		h.member(e)
+	case groups.EventAssigned:
+		h.assign(e)
+	case groups.EventRevoked:
+		revoked := partitionSet(e.Partitions)
+		h.release(e, e.Member, func(p partition) bool { return revoked[p] })
+	case groups.EventRejoined: // a cooperative classic member lists what it still owns
+		if kept := partitionSet(e.Partitions); h.protocol == "classic" {
+			h.release(e, e.Member, func(p partition) bool { return h.eager || !kept[p] })
+		}
+	case groups.EventLeft, groups.EventExpired, groups.EventEvicted:
+		h.remove(e, e.Member)
+	case groups.EventFenced: // removes a dynamic classic member without another event
+		if h.protocol == "classic" && e.InstanceID == "" {
+			h.remove(e, e.Member)
+		}
+	case groups.EventEmpty, groups.EventGroupDeleted:
+		for id := range h.members {
+			h.remove(e, id)
+		}
+	case groups.EventReplaced:
+		if m := h.members[e.Replaces]; m != nil {
+			delete(h.members, e.Replaces)
+			h.members[e.Member], m.client = m, e.ClientID
+		}
+	case groups.EventCommitted:
+		for topic, indexes := range e.Partitions {
+			for _, index := range indexes {
+				h.commit(h.lane(partition{topic, index}), e)
+			}
+		}
+	}
+}
+
+func partitionSet(byTopic map[string][]int32) map[partition]bool {
+	set := map[partition]bool{}
+	for topic, indexes := range byTopic {
+		for _, index := range indexes {
+			set[partition{topic, index}] = true
+		}
+	}
+	return set
+}
+
+func (h *history) lane(p partition) *lane {
+	if h.lanes[p] == nil {
+		h.lanes[p] = &lane{}
+	}
+	return h.lanes[p]
+}
+
+// member returns the event's member, and adds it if it is new.
+func (h *history) member(e *fakekafka.Event) *member {
+	if m := h.members[e.Member]; m != nil {
+		return m
+	}
+	name := shorten(cmp.Or(e.InstanceID, e.ClientID, e.Member))
+	m := &member{name: name, client: e.ClientID, owned: map[partition]*period{}}
+	for n := 2; h.names[m.name]; n++ { // clients at default settings share a client ID
+		m.name = fmt.Sprintf("%s (%d)", name, n)
+	}
+	h.members[e.Member], h.names[m.name] = m, true
+	return m
+}
+
+func (h *history) hasClient(client string) bool {
+	for _, m := range h.members {
+		if m.client == client {
+			return true
+		}
+	}
+	return h.paused[client] != nil
+}
+
+func (h *history) assign(e *fakekafka.Event) {
+	m, assigned := h.member(e), partitionSet(e.Partitions)
+	for p := range assigned {
+		if m.owned[p] != nil {
+			continue
+		}
+		l := h.lane(p)
+		if n := len(l.periods); n > 0 && l.periods[n-1].member != m.name && len(h.rebalances) > 0 {
+			h.rebalances[len(h.rebalances)-1].Moved++
+		}
+		m.owned[p] = &period{Span{h.step(e), Open}, m.name}
+		l.periods = append(l.periods, m.owned[p])
+	}
+	m.revoking = len(m.owned) > len(assigned)
+}
+
+func (h *history) release(e *fakekafka.Event, id string, which func(partition) bool) {
+	m := h.members[id]
+	if m == nil {
+		return
+	}
+	maps.DeleteFunc(m.owned, func(p partition, owned *period) bool {
+		if which(p) {
+			owned.To = h.step(e)
+			h.ended++
+		}
+		return owned.To != Open
+	})
+}
+
+func (h *history) remove(e *fakekafka.Event, id string) {
+	if m := h.members[id]; m != nil {
+		h.release(e, id, func(partition) bool { return true })
+		delete(h.names, m.name)
+		delete(h.members, id)
+	}
+}
+
+func (h *history) commit(l *lane, e *fakekafka.Event) {
+	if n := len(l.commits); n > 0 && l.commits[n-1].Offset == e.Offset {
+		return // idle consumers repeat their commits
+	}
+	l.commits = thin(append(l.commits, Commit{Step: h.lastStep(), At: h.millis(e.At), Offset: e.Offset}), h.commitsPerLane())
+}
+
+// adopt adds the owners whose assignments the cluster has dropped from its history.
+func (h *history) adopt(state fakekafka.GroupState, now time.Time) {
+	if len(h.steps) == 0 {
+		h.steps = []Step{{At: h.millis(now)}}
+	}
+	for _, s := range state.Members {
+		m := h.member(&fakekafka.Event{Member: s.ID, ClientID: s.ClientID, InstanceID: s.InstanceID})
+		for p := range partitionSet(s.Owned) {
+			if l := h.lane(p); len(l.periods) == 0 {
+				m.owned[p] = &period{Span{h.base, Open}, m.name}
+				l.periods = append(l.periods, m.owned[p])
+			}
+		}
+	}
+}

@@ -1,0 +1,82 @@
+package chart
+
+import (
+	"sync"
+
+	"github.com/fakekafka/fakekafka/fakekafka"
+)
+
+// eventsPerRead bounds how long one read occupies the broker's control loop.
+const eventsPerRead = 4096
+
+// Recorder keeps one group's chart up to date. It reads each event once, and only when it is asked
+// for the chart. It is safe for concurrent use.
+type Recorder struct {
+	cluster *fakekafka.Cluster
+
+	mu      sync.Mutex
+	next    int64 // the first event not read yet
+	missed  bool  // the cluster dropped events before they were read
+	history *history
+}
+
+// NewRecorder returns a recorder for a group, which need not exist.
+func NewRecorder(k *fakekafka.Cluster, group string) *Recorder {
+	return &Recorder{cluster: k, history: newHistory(k.Group(group).ID(), k.StartedAt())}
+}
+
+// Chart returns the chart up to now.
+func (r *Recorder) Chart() Chart {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	catchUp(r.cluster, r.next, r)
+	state, now := r.cluster.Group(r.history.group).State(), r.cluster.Now()
+	if r.missed {
+		r.missed = false
+		r.history.adopt(state, now)
+	}
+	c := r.history.snapshot(now)
+	c.Protocol = state.Protocol
+	return c
+}
+
+// Of returns the charts of the given groups, or of all groups if none is given.
+func Of(k *fakekafka.Cluster, groups ...string) []Chart {
+	if len(groups) == 0 {
+		for _, g := range k.Groups() {
+			groups = append(groups, g.ID())
+		}
+	}
+	recorders, charts := make([]*Recorder, len(groups)), make([]Chart, len(groups))
+	for i, id := range groups {
+		recorders[i] = NewRecorder(k, id)
+	}
+	catchUp(k, 0, recorders...)
+	for i, r := range recorders {
+		charts[i] = r.Chart()
+	}
+	return charts
+}
+
+// catchUp passes the events from number next on to recorders that have read up to there.
+func catchUp(k *fakekafka.Cluster, next int64, recorders ...*Recorder) {
+	for total := k.Events(0, 0).Total; next < total; {
+		page := k.Events(next, eventsPerRead)
+		for _, r := range recorders {
+			r.read(page)
+		}
+		next = page.Next
+	}
+}
+
+func (r *Recorder) read(page fakekafka.EventPage) {
+	if page.First > r.next {
+		r.missed, r.history = true, newHistory(r.history.group, r.history.started)
+		r.history.truncated = true
+		r.history.protocol = r.cluster.Group(r.history.group).State().Protocol
+	}
+	for i := range page.Events {
+		r.history.apply(&page.Events[i])
+	}
+	r.next = page.Next
+}

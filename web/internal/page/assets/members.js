@@ -1,0 +1,42 @@
+// The member list of a group, with the buttons that pause, resume and evict.
+
+import { action } from "./actions.js";
+import { path, post } from "./api.js";
+import { badge, card, el, empty, render, stateBadge, table } from "./dom.js";
+import { partitions } from "./format.js";
+
+/** @param {Group} group */
+export function groupBadges(group) {
+  return [stateBadge(group.state), badge(`${group.protocol} protocol`), !!group.assignor && badge(group.assignor)];
+}
+
+/** @param {() => string} groupId */
+export function membersCard(groupId) {
+  /** @param {string} label @param {string} member */
+  const button = (label, member) => action(label, member, () => post(path`groups/${groupId()}/members/${member}/${label.toLowerCase()}`));
+
+  const members = table(["Client", "Member ID", "State", ">Epoch", "Partitions", ""], (/** @type {Member} */ m) => {
+    const revoking = partitions(m.revoking);
+    return [
+      el("span", {}, m.client_id, !!m.instance_id && el("span", "muted", ` (instance ${m.instance_id})`)),
+      el("code", { className: "clip short muted", title: m.id }, m.id),
+      m.paused ? badge("Paused", "bad") : stateBadge(m.state),
+      String(m.epoch),
+      el("span", {}, partitions(m.owned) || el("span", "muted", "none"), !!revoking && el("span", "warn", ` (revoking ${revoking})`)),
+      el("div", "row", button(m.paused ? "Resume" : "Pause", m.id), button("Evict", m.id)),
+    ];
+  }, empty("No members", "Consumers appear here when they join the group."), 20);
+  const others = el("div");
+
+  return {
+    node: card("Members", [], members.node, others),
+    /** @param {Group} group @param {Cluster} cluster */
+    update(group, cluster) {
+      members.update(group.members.toSorted((a, b) => a.client_id.localeCompare(b.client_id, "en", { numeric: true })));
+      // A paused client stays paused after its session has expired.
+      const outside = cluster.paused_clients.filter((client) => !group.members.some((m) => m.client_id === client));
+      render(others, ...outside.map((client) => el("div", "row footer", `${client} is paused and is not a member of this group.`,
+        el("span", "push", button("Resume", client)))));
+    },
+  };
+}

@@ -1,0 +1,64 @@
+// Fault rules and the clock.
+
+import { action, field, form, toast } from "./actions.js";
+import { get, path, post, request } from "./api.js";
+import { card, el, empty, render, select, table } from "./dom.js";
+import { dateTime, number } from "./format.js";
+
+/** @type {Record<string, string>} */
+const actions = { fail: "Fail", delay: "Delay", drop: "Drop the request", lose_reply: "Lose the response" };
+
+function faultForm() {
+  const api = el("input", { name: "api", value: "Produce", required: true, size: 16 });
+  const kind = select("Action", actions);
+  const error = el("input", { value: "NOT_LEADER_OR_FOLLOWER", size: 26 });
+  const delay = el("input", { value: "500ms", size: 8 });
+  const [topic, group, client] = ["topic", "group", "client"].map((name) => el("input", { name, placeholder: "any", size: 8 }));
+  const times = el("input", { type: "number", min: "1", value: "1", placeholder: "always" });
+  const errorField = field("Error", error);
+  const delayField = field("Delay", delay);
+  const showFields = () => {
+    errorField.hidden = kind.value !== "fail";
+    delayField.hidden = kind.value !== "delay";
+  };
+  kind.onchange = showFields;
+  showFields();
+  const fields = [field("Request", api), field("Action", kind), errorField, delayField,
+    field("Topic", topic), field("Group", group), field("Client", client), field("Times", times)];
+  return form("Add", fields, () => post("faults", {
+    api: api.value, action: kind.value, topic: topic.value, group: group.value, client: client.value,
+    error: errorField.hidden ? undefined : error.value,
+    delay: delayField.hidden ? undefined : delay.value,
+    times: times.value ? times.valueAsNumber : undefined,
+  }));
+}
+
+/** @param {FaultRule} rule */
+function scope({ topic, partition, group, client, broker }) {
+  return Object.entries({ topic, partition, group, client, broker }).filter(([, value]) => value !== undefined)
+    .map((pair) => pair.join(" ")).join(", ") || "all requests";
+}
+
+/** @returns {View} */
+export function faultsView() {
+  const list = table(["Request", "Action", "Applies to", ">Triggered", ""], (/** @type {Fault} */ { id, rule, count }) => [
+    rule.api, el("span", {}, actions[rule.action], " ", el("code", {}, rule.error ?? rule.delay ?? "")), scope(rule),
+    number(count) + (rule.times ? ` of ${number(rule.times)}` : ""),
+    el("div", "row", action("Remove", `fault ${id}`, () => request("DELETE", path`faults/${id}`))),
+  ], empty("No faults", "Add a fault to see how your application handles errors, delays and lost connections."));
+  const now = el("span", "muted");
+  const duration = el("input", { value: "1m", required: true });
+  const clock = form("Fast-forward", [field("Duration, such as 46s or 24h", duration)], async () => {
+    await post("clock/fast-forward", { duration: duration.value });
+    toast(`Moved the clock by ${duration.value}`);
+  });
+  return {
+    node: el("div", "stack", el("h1", {}, "Faults"), el("div", "card", list.node), card("Add a fault", [], faultForm()), card("Broker clock", [now], clock)),
+    async update(cluster) {
+      /** @type {{faults: Fault[]}} */
+      const { faults } = await get("faults");
+      list.update(faults);
+      render(now, dateTime(cluster.now).slice(0, -4));
+    },
+  };
+}

@@ -1,0 +1,83 @@
+// The list of groups, and one group's members and offsets.
+
+import { dialog, field, form, toast } from "./actions.js";
+import { get, path, post } from "./api.js";
+import { card, el, empty, render, select, stateBadge, stats, table } from "./dom.js";
+import { number } from "./format.js";
+import { groupBadges, membersCard } from "./members.js";
+
+/** @param {number} lag */
+function lagCell(lag) {
+  return el("span", lag ? "warn" : "muted", number(lag));
+}
+
+/** @returns {View} */
+export function groupsView() {
+  const list = table(["Group", "State", "Protocol", ">Members", ">Epoch", ">Lag", ">"], (/** @type {GroupSummary} */ g) => [
+    el("a", { href: path`#/groups?name=${g.id}` }, g.id), stateBadge(g.state), g.protocol, number(g.member_count), String(g.epoch),
+    lagCell(g.lag), el("a", { href: path`#/rebalances?name=${g.id}` }, "Chart"),
+  ], empty("No groups yet", "A group appears when a consumer joins it or commits an offset."));
+  return {
+    node: el("div", "stack", el("h1", {}, "Groups"), el("div", "card", list.node)),
+    async update() {
+      /** @type {{groups: GroupSummary[]}} */
+      const { groups } = await get("groups");
+      list.update(groups);
+    },
+  };
+}
+
+/** @param {Group} group */
+function resetDialog(group) {
+  const topic = select("Topic", Object.fromEntries([["", "All topics"], ...group.offsets.map((o) => [o.topic, o.topic])]));
+  topic.value = "";
+  const partition = el("input", { type: "number", min: "0", placeholder: "all" });
+  const to = select("Reset to", { earliest: "Earliest", latest: "Latest", offset: "An offset", time: "A time" });
+  const offset = el("input", { type: "number", min: "0" });
+  const time = el("input", { type: "datetime-local", step: "1" });
+  const offsetField = field("Offset", offset);
+  const timeField = field("Time", time);
+  const showFields = () => {
+    offset.required = to.value === "offset";
+    time.required = to.value === "time";
+    offsetField.hidden = !offset.required;
+    timeField.hidden = !time.required;
+  };
+  to.onchange = showFields;
+  showFields();
+  const fields = [field("Topic", topic), field("Partition", partition), field("Reset to", to), offsetField, timeField];
+  dialog(`Reset the offsets of ${group.id}`, form("Reset", fields, async () => {
+    await post(path`groups/${group.id}/offsets`, {
+      to: to.value,
+      topic: topic.value,
+      partition: partition.value ? partition.valueAsNumber : undefined,
+      offset: offset.required ? offset.valueAsNumber : undefined,
+      time: time.required ? new Date(time.value) : undefined,
+    });
+    toast("Offsets reset");
+  }));
+}
+
+/** @param {string} id @returns {View} */
+export function groupView(id) {
+  const title = el("div", "row", el("h1", {}, id));
+  const summary = el("div");
+  const members = membersCard(() => id);
+  const reset = el("button", { title: "Reset offsets" }, "Reset offsets…");
+  const offsets = table(["Topic", ">Partition", "Owner", ">Committed", ">End", ">Lag"], (/** @type {GroupOffset} */ o) => [
+    el("a", { href: path`#/topics?name=${o.topic}` }, o.topic), String(o.partition), o.owners.join(", ") || el("span", "muted", "none"),
+    o.committed === null ? el("span", "muted", "none") : number(o.committed), number(o.end_offset), lagCell(o.lag),
+  ], empty("No offsets", "The group has no partitions and no committed offsets."));
+  return {
+    node: el("div", "stack", title, summary, members.node, card("Offsets", [reset], offsets.node)),
+    async update(cluster) {
+      /** @type {Group} */
+      const group = await get(path`groups/${id}`);
+      render(title, el("h1", {}, id), ...groupBadges(group), el("a", { className: "push", href: path`#/rebalances?name=${id}` }, "Rebalance chart"));
+      render(summary, stats({ Lag: number(group.lag), Members: number(group.member_count), Partitions: number(group.offsets.length), Epoch: String(group.epoch) }));
+      members.update(group, cluster);
+      offsets.update(group.offsets);
+      reset.onclick = () => resetDialog(group);
+    },
+  };
+}

@@ -1,0 +1,43 @@
+// The most recent events of all groups and of the cluster.
+
+import { refresh } from "./actions.js";
+import { get, path } from "./api.js";
+import { badge, el, empty, table } from "./dom.js";
+import { elapsed, partitions } from "./format.js";
+
+const maxEvents = 5000;
+
+/** @type {Record<string, "good" | "warn" | "bad">} */
+const tones = {
+  joined: "good", assigned: "good", stable: "good", rebalance: "warn", epoch: "warn", left: "warn",
+  fault: "bad", paused: "bad", evicted: "bad", expired: "bad", fenced: "bad", refused: "bad",
+};
+
+/** @param {TimelineEvent} e */
+function details(e) {
+  return [partitions(e.partitions), e.offset !== undefined && `offset ${e.offset}`, e.cause].filter(Boolean).join(" · ");
+}
+
+/** @returns {View} */
+export function timelineView() {
+  /** @type {TimelineEvent[]} */
+  let events = [];
+  let next = 0;
+  let startedAt = "";
+  const filter = el("input", { type: "search", className: "push", placeholder: "Filter events", ariaLabel: "Filter events", oninput: refresh });
+  const list = table([">Time", "Group", "Client", "Event", "Details"], (/** @type {TimelineEvent} */ e) => [
+    el("span", "muted", elapsed(Date.parse(e.at) - Date.parse(startedAt))), e.group, e.client_id, badge(e.kind, tones[e.kind]), details(e),
+  ], empty("No events", "Joins, assignments, commits and faults appear here as they happen."));
+  return {
+    node: el("div", "stack", el("div", "row", el("h1", {}, "Timeline"), filter), el("div", "card", list.node)),
+    async update(cluster) {
+      if (cluster.started_at !== startedAt) [events, next, startedAt] = [[], 0, cluster.started_at];
+      /** @type {{events: TimelineEvent[], next: number}} */
+      const page = await get(path`timeline?from=${Math.max(next, cluster.event_count - maxEvents)}&limit=${maxEvents}`);
+      next = page.next;
+      events = [...page.events.reverse(), ...events].slice(0, maxEvents);
+      const text = filter.value.trim().toLowerCase();
+      list.update(text ? events.filter((e) => `${e.group} ${e.client_id} ${e.kind} ${details(e)}`.toLowerCase().includes(text)) : events);
+    },
+  };
+}

@@ -1,0 +1,33 @@
+// The list of topics.
+
+import { dialog, field, form, refresh } from "./actions.js";
+import { get, path, post } from "./api.js";
+import { badge, el, empty, table } from "./dom.js";
+import { bytes, number } from "./format.js";
+
+function createDialog() {
+  const name = el("input", { name: "name", required: true, size: 40 });
+  const partitions = el("input", { type: "number", min: "1", value: "1", required: true });
+  dialog("New topic", form("Create", [field("Name", name), field("Partitions", partitions)],
+    () => post("topics", { name: name.value.trim(), partitions: partitions.valueAsNumber })));
+}
+
+/** @returns {View} */
+export function topicsView() {
+  const filter = el("input", { type: "search", placeholder: "Filter topics", ariaLabel: "Filter topics", oninput: refresh });
+  const list = table(["Topic", ">Partitions", ">Records", ">Size"], (/** @type {TopicSummary} */ t) => [
+    el("span", {}, el("a", { href: path`#/topics?name=${t.name}` }, t.name), " ", t.internal && badge("internal")),
+    number(t.partition_count), number(t.records), bytes(t.bytes),
+  ], empty("No topics", "Create one here, with the -topic flag, or by producing to it."));
+  return {
+    node: el("div", "stack",
+      el("div", "row", el("h1", {}, "Topics"),
+        el("div", "row push", filter, el("button", { className: "primary", title: "New topic", onclick: createDialog }, "New topic"))),
+      el("div", "card", list.node)),
+    async update() {
+      /** @type {{topics: TopicSummary[]}} */
+      const { topics } = await get("topics");
+      list.update(topics.filter((t) => t.name.includes(filter.value.trim())).sort((a, b) => Number(a.internal) - Number(b.internal)));
+    },
+  };
+}

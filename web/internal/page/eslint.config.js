@@ -1,0 +1,17 @@
+import js from "@eslint/js";
+import globals from "globals";
+
+export default [
+  js.configs.recommended,
+  {
+    languageOptions: { globals: globals.browser },
+    rules: {
+      "eqeqeq": "error",
+      "prefer-const": "error",
+      "no-restricted-syntax": ["error", {
+        selector: "Identifier[name=/^(innerHTML|outerHTML|insertAdjacentHTML)$/]",
+        message: "Names and records must stay text. Build nodes with el.",
+      }],
+    },
+  },
+];

@@ -1,0 +1,45 @@
+// Types for checking the scripts in assets. The responses are specified in ../api/openapi.yaml.
+
+interface View { node: HTMLElement; update(cluster: Cluster): Promise<void> }
+
+type Partitions = Record<string, number[]>;
+
+interface Cluster { brokers: string[]; started_at: string; now: string; paused_clients: string[]; event_count: number; diagnosis_count: number }
+interface Diagnosis { kind: string; message: string }
+interface TimelineEvent { at: string; kind: string; group: string; client_id: string; cause: string; partitions: Partitions; offset?: number }
+
+interface TopicSummary { name: string; internal: boolean; partition_count: number; records: number; bytes: number }
+interface Topic extends TopicSummary { partitions: Partition[] }
+interface Partition { partition: number; leader: number; start_offset: number; end_offset: number; bytes: number }
+interface RecordPage { records: KafkaRecord[]; next?: string }
+interface RecordHeader { key: string; value?: string | null; value_base64?: string }
+interface KafkaRecord {
+  partition: number; offset: number; timestamp: number; headers: RecordHeader[]; uncommitted?: string;
+  key?: string | null; key_base64?: string; value?: string | null; value_base64?: string;
+}
+
+interface GroupSummary { id: string; protocol: string; state: string; epoch: number; member_count: number; lag: number }
+interface Group extends GroupSummary { assignor: string; members: Member[]; offsets: GroupOffset[] }
+interface Member { id: string; client_id: string; instance_id: string; state: string; epoch: number; paused: boolean; owned: Partitions; revoking: Partitions }
+interface GroupOffset { topic: string; partition: number; committed: number | null; end_offset: number; lag: number; owners: string[] }
+
+interface Sessions { sessions: Session[]; clients: ClientFetches[]; cached_partitions: number; evictions: number; forced_evictions: number }
+interface Session { id: number; broker: number; client_id: string; epoch: number; last_used: string; partitions: Partitions }
+interface ClientFetches { client_id: string; full: number; incremental: number; not_found: number; invalid_epoch: number }
+
+interface Fault { id: number; count: number; rule: FaultRule }
+interface FaultRule {
+  api: string; action: string; error?: string; delay?: string; times?: number;
+  topic?: string; partition?: number; group?: string; client?: string; broker?: number;
+}
+
+interface Chart {
+  group: string; protocol: string; now: number; truncated: boolean; omitted_lanes: number; members: string[];
+  steps: { at: number; text: string }[]; lanes: Lane[]; pauses: Period[]; rebalances: Rebalance[]; marks: Mark[];
+}
+interface Span { from: number; to: number }
+interface Period extends Span { member: number }
+interface Rebalance extends Span { number: number; cause: string; moved: number }
+interface Lane { topic: string; partition: number; periods: Period[]; gaps: Span[]; commits: Commit[] }
+interface Commit { step: number; at: number; offset: number }
+interface Mark { step: number; label: string; fault: boolean; count: number }

@@ -1,0 +1,75 @@
+package web_test
+
+import (
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"os/exec"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/web"
+)
+
+func get(h http.Handler, path, remoteAddr, token string) *httptest.ResponseRecorder {
+	r, w := httptest.NewRequest("GET", "http://localhost"+path, nil), httptest.NewRecorder()
+	r.RemoteAddr = remoteAddr
+	r.Header.Set("Authorization", "Bearer "+token)
+	h.ServeHTTP(w, r)
+	return w
+}
+
+func TestHandlerNeedsATokenForOtherMachines(t *testing.T) {
+	t.Parallel()
+	k := fakekafka.Start(t)
+	h, err := web.NewHandler(k)
+	require.NoError(t, err)
+	require.Equal(t, 200, get(h, "/metrics", "[::1]:1", "").Code)
+	require.Equal(t, 403, get(h, "/metrics", "192.0.2.1:1", "").Code)
+
+	h, err = web.NewHandler(k, web.Token("secret"))
+	require.NoError(t, err)
+	require.Equal(t, 200, get(h, "/metrics", "192.0.2.1:1", "secret").Code)
+	require.Equal(t, 401, get(h, "/metrics", "[::1]:1", "").Code)
+
+	_, err = web.NewHandler(k, web.Token("two words"))
+	require.ErrorContains(t, err, "without spaces")
+	_, err = web.NewHandler(fakekafka.Start(t, fakekafka.User("alice", "secret")))
+	require.ErrorContains(t, err, "requires authentication")
+}
+
+func TestLibraryDoesNotLinkTheServer(t *testing.T) {
+	t.Parallel()
+	deps, err := exec.Command("go", "list", "-deps", "../fakekafka").Output()
+	require.NoError(t, err)
+	require.Contains(t, string(deps), "fakekafka/groups\n")
+	require.NotContains(t, string(deps), "fakekafka/web")
+}
+
+// BenchmarkLargeCluster measures the page's requests with a million records in 1,000 partitions.
+func BenchmarkLargeCluster(b *testing.B) {
+	k := fakekafka.Start(b, fakekafka.Topic("t", 1000))
+	for round := range 10 {
+		records := make([]fakekafka.Record, 100_000)
+		for i := range records {
+			records[i] = fakekafka.V(fmt.Sprintf("%0100d", i))
+		}
+		k.Topic("t").Produce(records...)
+		k.Join("g", fakekafka.Member{Topics: []string{"t"}})
+		k.Group("g").AwaitStable(b, round+1)
+	}
+	h, err := web.NewHandler(k)
+	require.NoError(b, err)
+	for _, request := range [][2]string{
+		{"newest", "topics/t/records?order=newest&limit=25"}, {"search", "topics/t/records?search=absent"},
+		{"group", "groups/g"}, {"chart", "groups/g/chart"},
+	} {
+		b.Run(request[0], func(b *testing.B) {
+			for b.Loop() {
+				require.Equal(b, 200, get(h, "/api/v1/"+request[1], "127.0.0.1:1", "").Code)
+			}
+		})
+	}
+}

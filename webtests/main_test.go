@@ -1,0 +1,102 @@
+package webtests
+
+import (
+	"bufio"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kgo"
+)
+
+var binary string
+
+func TestMain(m *testing.M) {
+	code, err := run(m)
+	if err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		code = 1
+	}
+	os.Exit(code)
+}
+
+func run(m *testing.M) (int, error) {
+	dir, err := os.MkdirTemp("", "webtests")
+	if err != nil {
+		return 0, err
+	}
+	defer os.RemoveAll(dir)
+	binary = filepath.Join(dir, "fakekafka.exe")
+	build := exec.Command("go", "build", "-o", binary, "./cmd/fakekafka")
+	build.Dir, build.Stderr = "..", os.Stderr
+	if err := build.Run(); err != nil {
+		return 0, err
+	}
+	if err := loadSpecification(); err != nil {
+		return 0, err
+	}
+	defer func() { closeBrowser() }()
+	return m.Run(), nil
+}
+
+// broker is a running fakekafka binary.
+type broker struct {
+	t                              *testing.T
+	bootstrap, pageURL, url, token string
+	stop                           func()
+}
+
+func start(t *testing.T, args ...string) *broker {
+	t.Helper()
+	return launch(t, append(args, "-http", "127.0.0.1:0")...)
+}
+
+// launch runs the binary and reads its output up to the first blank line.
+func launch(t *testing.T, args ...string) *broker {
+	t.Helper()
+	cmd := exec.Command(binary, append(args, "-listen", "127.0.0.1:0")...)
+	cmd.Env = append(os.Environ(), "TMPDIR="+t.TempDir()) // a killed broker cannot clean up
+	cmd.Stderr = t.Output()
+	stdout, err := cmd.StdoutPipe()
+	require.NoError(t, err)
+	require.NoError(t, cmd.Start())
+	b := &broker{t: t, stop: sync.OnceFunc(func() { _, _ = cmd.Process.Kill(), cmd.Wait() })}
+	t.Cleanup(b.stop)
+	for lines := bufio.NewScanner(stdout); lines.Scan() && lines.Text() != ""; {
+		if addr, ok := strings.CutPrefix(lines.Text(), "fakekafka ready on "); ok {
+			b.bootstrap = addr
+		}
+		if url, ok := strings.CutPrefix(lines.Text(), "web page and HTTP API: "); ok {
+			b.pageURL = url
+			b.url, b.token, _ = strings.Cut(url, "/#token=")
+		}
+	}
+	require.NotEmpty(t, b.bootstrap)
+	return b
+}
+
+func (b *broker) client(opts ...kgo.Opt) *kgo.Client {
+	client, err := kgo.NewClient(append(opts, kgo.SeedBrokers(b.bootstrap))...)
+	require.NoError(b.t, err)
+	b.t.Cleanup(client.Close)
+	return client
+}
+
+// consume starts a consumer of the topic orders that commits what it reads.
+func (b *broker) consume(group, name string, opts ...kgo.Opt) *kgo.Client {
+	client := b.client(append([]kgo.Opt{
+		kgo.ClientID(name), kgo.ConsumerGroup(group), kgo.ConsumeTopics("orders"), kgo.WithContext(b.t.Context()),
+		kgo.HeartbeatInterval(100 * time.Millisecond), kgo.FetchMaxWait(100 * time.Millisecond), kgo.AutoCommitInterval(100 * time.Millisecond),
+	}, opts...)...)
+	go func() {
+		for ctx := b.t.Context(); ctx.Err() == nil && !client.PollFetches(ctx).IsClientClosed(); {
+		}
+	}()
+	return client
+}
