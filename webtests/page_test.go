@@ -96,7 +96,7 @@ func TestPageFollowsRebalances(t *testing.T) {
 	b.post("groups/audit/offsets", `{"to":"earliest","topic":"orders"}`)
 	for _, view := range [][3]string{
 		{"groups", "groups", "audit"}, {"group", "groups?name=billing", "worker-3"}, {"topics", "topics", "receipts"},
-		{"timeline", "timeline", "committed"}, {"sessions", "sessions", "worker-1"},
+		{"timeline", "timeline", "assigned"}, {"sessions", "sessions", "worker-1"},
 	} {
 		p.visit(view[1], view[2])
 		p.screenshot(view[0])

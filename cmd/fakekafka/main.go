@@ -40,7 +40,8 @@ func main() {
 // run is main with its surroundings as arguments; it answers the exit code.
 func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	var security securityFlags
-	opts, topic, done, err := parse(args, &security, stdout, stderr)
+	var page httpFlags
+	opts, topic, done, err := parse(args, &security, &page, stdout, stderr)
 	switch {
 	case errors.Is(err, flag.ErrHelp):
 		return 0
@@ -62,11 +63,20 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 		fmt.Fprintln(stderr, err)
 		return 1
 	}
+	server, err := page.start(k, stderr)
+	if err != nil {
+		fmt.Fprintln(stderr, "fakekafka:", err)
+		return 1
+	}
 	fmt.Fprintf(stdout, "fakekafka ready on %s\n", k.Bootstrap())
 	if len(k.Addrs()) > 1 {
 		fmt.Fprintf(stdout, "brokers: %s\n", strings.Join(k.Addrs(), " "))
 	}
 	printListeners(stdout, k, files)
+	if server != nil {
+		defer server.Close()
+		page.announce(stdout, server)
+	}
 	fmt.Fprint(stdout, nextSteps(k.Bootstrap()+security.kcatArgs(k.Listeners()[0], files), topic))
 	<-ctx.Done()
 	return 0
@@ -100,13 +110,14 @@ func (l *list) String() string     { return strings.Join(*l, ",") }
 func (l *list) Set(s string) error { *l = append(*l, s); return nil }
 
 // parse turns the command line into options, and a topic that a hint can speak of: the first that was given. done is true when there is nothing to run.
-func parse(args []string, security *securityFlags, stdout, stderr io.Writer) (opts []fakekafka.Option, topic string, done bool, err error) {
+func parse(args []string, security *securityFlags, page *httpFlags, stdout, stderr io.Writer) (opts []fakekafka.Option, topic string, done bool, err error) {
 	fs := flag.NewFlagSet("fakekafka", flag.ContinueOnError)
 	fs.SetOutput(stderr)
 	var topics, configs list
 	var listeners listenerFlags
 	listeners.register(fs)
 	security.register(fs)
+	page.register(fs)
 	fs.String("listen", "127.0.0.1:9092", "where the first broker listens; port 0 takes a free one, further brokers take the ports after it")
 	advertise := fs.String("advertise", "", "HOST or HOST:PORT that clients are told to connect to (default: the one listened on, or by which they came)")
 	fs.Var(&topics, "topic", "a topic to create, NAME:PARTITIONS; may be given several times")

@@ -99,6 +99,7 @@ export class ChartView {
     render(this.footer, legend(chart),
       chart.truncated && el("div", "footer", "Earlier history has been dropped."),
       chart.omitted_lanes > 0 && el("div", "footer", `${number(chart.omitted_lanes)} more partitions are not shown.`));
+    if (!canvas.clientWidth) return; // not laid out; a canvas without an area cannot be drawn on
     const recent = !this.range.hidden && this.range.value === "recent";
     const from = recent ? chart.rebalances[chart.rebalances.length - recentRebalances].from : 0;
     this.plot = new Plot(canvas, chart, lanes, this.zoom ?? { from, to: -1 }, this.scale.value === "linear");

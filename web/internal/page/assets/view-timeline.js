@@ -2,7 +2,7 @@
 
 import { refresh } from "./actions.js";
 import { get, path } from "./api.js";
-import { badge, el, empty, table } from "./dom.js";
+import { badge, el, empty, select, table } from "./dom.js";
 import { elapsed, partitions } from "./format.js";
 
 const maxEvents = 5000;
@@ -25,11 +25,13 @@ export function timelineView() {
   let next = 0;
   let startedAt = "";
   const filter = el("input", { type: "search", className: "push", placeholder: "Filter events", ariaLabel: "Filter events", oninput: refresh });
+  const kinds = select("Commits", { changes: "Without commits", all: "With commits" });
+  kinds.onchange = refresh;
   const list = table([">Time", "Group", "Client", "Event", "Details"], (/** @type {TimelineEvent} */ e) => [
     el("span", "muted", elapsed(Date.parse(e.at) - Date.parse(startedAt))), e.group, e.client_id, badge(e.kind, tones[e.kind]), details(e),
   ], empty("No events", "Joins, assignments, commits and faults appear here as they happen."));
   return {
-    node: el("div", "stack", el("div", "row", el("h1", {}, "Timeline"), filter), el("div", "card", list.node)),
+    node: el("div", "stack", el("div", "row", el("h1", {}, "Timeline"), filter, kinds), el("div", "card", list.node)),
     async update(cluster) {
       if (cluster.started_at !== startedAt) [events, next, startedAt] = [[], 0, cluster.started_at];
       /** @type {{events: TimelineEvent[], next: number}} */
@@ -37,7 +39,8 @@ export function timelineView() {
       next = page.next;
       events = [...page.events.reverse(), ...events].slice(0, maxEvents);
       const text = filter.value.trim().toLowerCase();
-      list.update(text ? events.filter((e) => `${e.group} ${e.client_id} ${e.kind} ${details(e)}`.toLowerCase().includes(text)) : events);
+      const shown = events.filter((e) => kinds.value === "all" || e.kind !== "committed");
+      list.update(text ? shown.filter((e) => `${e.group} ${e.client_id} ${e.kind} ${details(e)}`.toLowerCase().includes(text)) : shown);
     },
   };
 }
