@@ -26,11 +26,15 @@ func BenchmarkMemory(b *testing.B) {
 			defer k.Close()
 			spec := fk.Member{Topics: []string{"t"}, Protocol: c.protocol}
 			m := k.Join("g", spec)
+			if !c.commits {
+				k.Join("g", spec) // stays while m leaves and returns
+			}
 			for i := int64(0); b.Loop(); i++ {
 				if c.commits {
 					require.Zero(b, m.Commit("t", int32(i%12), i))
 				} else {
-					require.Zero(b, k.Join("g", spec).Leave())
+					require.Zero(b, m.Leave())
+					require.NoError(b, m.ComeBack())
 				}
 			}
 			var stats runtime.MemStats
