@@ -1,0 +1,118 @@
+package authz_test
+
+import (
+	"fmt"
+	"io"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/wire"
+)
+
+var readOrders = fakekafka.Allow("alice", fakekafka.OpRead, fakekafka.OnTopic("orders"))
+
+func TestIdleFetchSessionFollowsACLChanges(t *testing.T) {
+	t.Parallel()
+	k := start(t, fakekafka.Topic("orders", 1), fakekafka.ACLs(readOrders))
+	c := login(t, k.Bootstrap(), "alice")
+	session := c.send(wire.Fetch, 12, `SessionEpoch:0,Topics:[{Topic:"orders",Partitions:[{PartitionMaxBytes:1000}]}]`).(*kmsg.FetchResponse).SessionID
+	epoch := 0
+	fetch := func(c *conn) string {
+		epoch++
+		return outcome(c.send(wire.Fetch, 12, fmt.Sprintf(`SessionID:%d,SessionEpoch:%d`, session, epoch)))
+	}
+	const denied = "(orders (TOPIC_AUTHORIZATION_FAILED))"
+	require.Equal(t, "ok", fetch(c))
+	k.DeleteACLs(readOrders)
+	require.Equal(t, denied, fetch(c))
+	require.Equal(t, denied, fetch(c))
+	k.CreateACLs(readOrders)
+	require.Equal(t, "(orders)", fetch(c))
+	require.Equal(t, "ok", fetch(c))
+	require.Equal(t, denied, fetch(login(t, k.Bootstrap(), "admin")), "the session does not carry alice's access")
+}
+
+func TestDeniedProduceWithoutAcksClosesConnection(t *testing.T) {
+	t.Parallel()
+	k := start(t, fakekafka.Topic("ok-t", 1), fakekafka.Topic("no-t", 1),
+		fakekafka.ACLs(fakekafka.Allow("alice", fakekafka.OpWrite, fakekafka.OnTopic("ok-t"))))
+	c := login(t, k.Bootstrap(), "alice")
+	c.write(c.request(wire.Produce, 9, `Acks:0,`+partitions))
+	_, err := c.net.Read(make([]byte, 1))
+	require.ErrorIs(t, err, io.EOF)
+	require.Len(t, k.Topic("ok-t").Records(), 1)
+	require.Empty(t, k.Topic("no-t").Records())
+}
+
+func TestRegexSubscriptionHidesTopics(t *testing.T) {
+	t.Parallel()
+	k := start(t, fakekafka.Topic("orders", 1), fakekafka.Topic("orders-secret", 1), fakekafka.SuperUsers("admin"),
+		fakekafka.ACLs(readOrders.From("127.0.0.1"), fakekafka.Allow("alice", fakekafka.OpRead, fakekafka.OnGroup("*"))))
+	for user, want := range map[string]int{"alice": 1, "admin": 2} {
+		r := reference{conn: login(t, k.Bootstrap(), user)}
+		r.until(noError, wire.FindCoordinator, 3, `CoordinatorKey:"g"`)
+		resp := r.until("id", wire.ConsumerGroupHeartbeat, 1, `Group:"`+user+`",MemberID:"m",RebalanceTimeoutMillis:1000,SubscribedTopicRegex:"orders.*",Topics:[]`)
+		require.Len(t, resp.(*kmsg.ConsumerGroupHeartbeatResponse).Assignment.Topics, want, user)
+	}
+}
+
+func TestAllowEveryoneAppliesOnlyWithoutACL(t *testing.T) {
+	t.Parallel()
+	k := start(t, fakekafka.Topic("orders", 1), fakekafka.Topic("open", 1), fakekafka.ACLs(readOrders),
+		fakekafka.Config("allow.everyone.if.no.acl.found", "true"))
+	require.Equal(t, "(open)", outcome(login(t, k.Bootstrap(), "admin").send(wire.Metadata, 1, "")))
+	require.Equal(t, "(open) (orders)", outcome(login(t, k.Bootstrap(), "alice").send(wire.Metadata, 1, "")))
+}
+
+func TestTimelineNamesMissingACLOnce(t *testing.T) {
+	t.Parallel()
+	k := start(t, fakekafka.Topic("unlisted", 1), fakekafka.ACLs(fakekafka.Deny("*", fakekafka.OpAll, fakekafka.OnGroup("b").Prefix())))
+	c := login(t, k.Bootstrap(), "alice")
+	for range 3 {
+		c.send(wire.Metadata, 1, "")
+		c.send(wire.Fetch, 12, `Topics:[{Topic:"orders",Partitions:[{}]}]`)
+		c.send(wire.Heartbeat, 0, `Group:"billing"`)
+	}
+	timeline := fmt.Sprint(k.Timeline())
+	require.Equal(t, 2, strings.Count(timeline, "needs the ACL"), timeline)
+	require.Contains(t, timeline, "Fetch needs the ACL: allow User:alice Read topic orders")
+	require.Contains(t, timeline, "allow User:alice Read group billing; it is blocked by: deny User:* All group-prefix b")
+	require.Equal(t, "allow User:alice Read topic orders\nallow User:alice Read group billing", k.RequiredACLs("alice").String())
+}
+
+// errorRecorder collects the errors that a cluster reports to its test.
+type errorRecorder struct {
+	testing.TB
+	text string
+}
+
+func (r *errorRecorder) Error(args ...any) { r.text += fmt.Sprintln(args...) }
+
+func TestMisuseIsReported(t *testing.T) {
+	t.Parallel()
+	for want, opt := range map[string]fakekafka.Option{
+		"resource name is empty": fakekafka.ACLs(fakekafka.Allow("a", fakekafka.OpRead, fakekafka.OnTopic(""))),
+		"name one principal":     fakekafka.SuperUsers("*"),
+		"is not a principal":     fakekafka.Config("super.users", "admin"),
+		"need an authorizer":     fakekafka.Config("authorizer.class.name", ""),
+		"found=maybe":            fakekafka.Config("allow.everyone.if.no.acl.found", "maybe"),
+	} {
+		_, err := fakekafka.New(fakekafka.ACLs(), opt)
+		require.ErrorContains(t, err, want)
+	}
+
+	r := &errorRecorder{TB: t}
+	k := start(r)
+	require.ErrorContains(t, k.CreateACLs(readOrders), "no authorizer")
+	require.Nil(t, k.RequiredACLs("alice"))
+	require.Contains(t, r.text, `SuperUsers("User:alice")`)
+
+	k = start(r, fakekafka.ACLs(readOrders))
+	require.ErrorContains(t, k.DeleteACLs(readOrders, readOrders.From("10.0.0.1")), "does not exist")
+	require.ErrorContains(t, k.CreateACLs(readOrders.From("10.0.0.1"), readOrders.From("host")), "IP address")
+	require.Equal(t, fakekafka.ACLList{readOrders}, k.ACLs())
+}
