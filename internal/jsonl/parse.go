@@ -129,8 +129,9 @@ func unquote(text []byte) ([]byte, error) {
 
 func parseTimestamp(raw json.RawMessage) (t time.Time, err error) {
 	var millis int64
+	text := bytes.Replace(raw, []byte(" "), []byte("T"), 1) // RFC 3339 also allows a space
 	switch {
-	case json.Unmarshal(raw, &t) == nil:
+	case json.Unmarshal(text, &t) == nil:
 		return t, nil
 	case json.Unmarshal(raw, &millis) == nil:
 		return time.UnixMilli(millis), nil
