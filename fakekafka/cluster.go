@@ -74,8 +74,8 @@ func (k *Cluster) Close() {
 		return
 	}
 	k.apps.crashAll()
-	if err := k.b.Close(); err != nil && k.IsReal() {
-		k.logger().Error("fakekafka: closing the real cluster", "err", err)
+	if err := k.b.Close(); err != nil {
+		k.logger().Error("fakekafka: closing the cluster", "err", err)
 	}
 }
 

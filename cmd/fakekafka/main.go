@@ -88,7 +88,7 @@ func nextSteps(addr, topic string) string {
 Try it, in another terminal (kcat, or the scripts of Apache Kafka):
   produce:  echo 'hello' | kcat -b %[1]s -t %[2]s -P
   consume:  kcat -b %[1]s -t %[2]s -C -e
-Ctrl-C ends it; nothing is kept.
+Ctrl-C ends it; nothing is kept without -data-dir.
 `, addr, topic)
 }
 
@@ -114,6 +114,8 @@ func parse(args []string, security *securityFlags, page *httpFlags, stdout, stde
 	fs := flag.NewFlagSet("fakekafka", flag.ContinueOnError)
 	fs.SetOutput(stderr)
 	var topics, configs list
+	var storage storageFlags
+	storage.register(fs)
 	var listeners listenerFlags
 	listeners.register(fs)
 	security.register(fs)

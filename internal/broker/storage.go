@@ -22,6 +22,9 @@ func (c *Cluster) populate() error {
 	specs := c.options.Topics
 	if c.storage != nil {
 		deps := persist.Deps{Meta: c.Meta, Security: c.Security, Quotas: c.Quotas, Groups: c.Groups, Txns: c.Txns}
+		if c.Authorizer != nil {
+			deps.ACLs = &c.Authorizer.Policy.Store
+		}
 		if err := c.storage.Restore(deps, c.options.ClusterID); err != nil {
 			return err
 		}

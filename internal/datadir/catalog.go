@@ -208,6 +208,13 @@ func (t Table[T]) Put(d *Dir, key string, value T) {
 	d.catalog.stage(string(t), key, value)
 }
 
+// Delete stages the removal of an entry, if it exists.
+func (t Table[T]) Delete(d *Dir, key string) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.catalog.stage(string(t), key, nil)
+}
+
 // Replace stages the changes that make the table equal to all.
 func (t Table[T]) Replace(d *Dir, all map[string]T) {
 	d.mu.Lock()

@@ -29,9 +29,10 @@ func writeOf(r *transport.Request) (w write, ok bool) {
 		wire.InitProducerID, wire.AddPartitionsToTxn, wire.AddOffsetsToTxn, wire.EndTxn:
 		// Clients treat KAFKA_STORAGE_ERROR from a coordinator as fatal.
 		return write{wire.CoordinatorNotAvailable, (*Manager).commitLogs, false}, true
-	case wire.CreateTopics, wire.CreatePartitions, wire.AlterPartitionReassignments, wire.ElectLeaders:
+	case wire.CreateTopics, wire.CreatePartitions, wire.AlterPartitionReassignments, wire.ElectLeaders,
+		wire.CreateACLs, wire.DeleteACLs:
 		return write{wire.KafkaStorageError, (*Manager).commitCatalog, false}, true
-	case wire.AlterClientQuotas, wire.AlterUserSCRAMCredentials, wire.CreateACLs, wire.DeleteACLs, wire.UpdateFeatures,
+	case wire.AlterClientQuotas, wire.AlterUserSCRAMCredentials, wire.UpdateFeatures,
 		wire.CreateDelegationToken, wire.RenewDelegationToken, wire.ExpireDelegationToken:
 		return write{wire.KafkaStorageError, (*Manager).commitSettings, false}, true
 

@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/fakekafka/fakekafka/internal/acl"
 	"github.com/fakekafka/fakekafka/internal/broker/coordinator"
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
@@ -29,6 +30,7 @@ type Options struct {
 type Deps struct {
 	Meta     *metadata.Store
 	Security *security.Manager
+	ACLs     *acl.Store // nil without an authorizer
 	Quotas   *quota.Manager
 	Groups   *coordinator.Groups
 	Txns     *coordinator.Transactions

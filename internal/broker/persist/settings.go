@@ -20,7 +20,7 @@ func (m *Manager) saveSettings() error {
 }
 
 func (m *Manager) restoreSettings() error {
-	return cmp.Or(m.restoreConfigs(), m.restoreQuotas(), m.restoreCredentials(), m.restoreTokens())
+	return cmp.Or(m.restoreConfigs(), m.restoreQuotas(), m.restoreCredentials(), m.restoreTokens(), m.restoreACLs())
 }
 
 func (m *Manager) stageConfigs() {

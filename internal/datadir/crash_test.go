@@ -1,0 +1,112 @@
+package datadir
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"slices"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/fakekafka/fakekafka/partitionlog"
+)
+
+func (f *fixture) state() string {
+	return fmt.Sprintf("%+v %v %d %x", f.Checkpoint(), f.Producers(), f.LastStable(), slices.Collect(f.Batches(f.LogStart())))
+}
+
+// randomChange applies one change to the log. The log may reject it.
+func (f *fixture) randomChange(rng *rand.Rand) {
+	id := rng.Int64N(3)
+	switch rng.IntN(14) {
+	case 0:
+		f.Roll(testTime)
+	case 1:
+		_, err := f.Compact(testTime, nil)
+		require.NoError(f.t, err)
+	case 2:
+		f.DeleteRecords(f.LogStart() + rng.Int64N(4))
+		f.ApplyRetention(testTime)
+	case 3:
+		f.DropOldest(testTime, 100)
+	case 4, 5:
+		f.AppendMarker(testTime, partitionlog.Marker{ProducerID: id, Commit: rng.IntN(2) == 0})
+	case 6:
+		f.NewLeaderEpoch(int32(f.End()), 1)
+	default:
+		o := partitionlog.BatchOptions{Idempotent: true, Transactional: id > 0, ProducerID: id}
+		for _, p := range f.Producers() {
+			if p.ProducerID == id {
+				o.BaseSequence = p.LastSequence + 1
+			}
+		}
+		how := partitionlog.AppendOptions{Origin: partitionlog.OriginCoordinator}
+		if rng.IntN(3) > 0 {
+			how = partitionlog.AppendOptions{Clocks: partitionlog.Clocks{Producer: testTime, Log: testTime + 5000*rng.Int64N(2)}}
+		}
+		f.Append(testTime, batch(f.t, fmt.Sprint(rng.IntN(4)), rng.IntN(50), o), how)
+	}
+	f.files.Changed()
+}
+
+func stateOf(t *testing.T, files map[string]string) string {
+	root := write(t, t.TempDir(), files)
+	defer os.RemoveAll(root)
+	f := open(t, root, Options{})
+	defer f.close()
+	require.Len(t, contents(t, root), 2+len(f.files.files), "leftover files")
+	return f.state()
+}
+
+func TestCrashInAnyWriteLeavesOldOrNewLog(t *testing.T) {
+	for seed := range uint64(3) {
+		root, rng := t.TempDir(), rand.New(rand.NewPCG(seed, 0))
+		var crashes []map[string]string
+		o := Options{WriteAt: func(file *os.File, b []byte, at int64) (n int, err error) {
+			for _, part := range [][]byte{b[:rng.IntN(len(b))], b} {
+				n, err = file.WriteAt(part, at)
+				crashes = append(crashes, contents(t, root))
+			}
+			return n, err
+		}}
+		f := open(t, root, o)
+		for step := range 100 {
+			before := f.state()
+			f.randomChange(rng)
+			for _, files := range crashes {
+				require.Contains(t, []string{before, f.state()}, stateOf(t, files), "seed %d, step %d", seed, step)
+			}
+			crashes = nil
+			require.Equal(t, f.state(), stateOf(t, contents(t, root)), "seed %d, step %d", seed, step)
+			if rng.IntN(15) == 0 {
+				f.kill()
+				f = open(t, root, o)
+			}
+		}
+	}
+}
+
+func TestFailedWritesLoseNothing(t *testing.T) {
+	for seed := range uint64(4) {
+		root, rng, flaky := t.TempDir(), rand.New(rand.NewPCG(seed, 1)), false
+		f := open(t, root, Options{WriteAt: func(file *os.File, b []byte, at int64) (int, error) {
+			if flaky && rng.IntN(4) == 0 {
+				n, _ := file.WriteAt(b[:len(b)/2], at)
+				return n, errFull
+			}
+			return file.WriteAt(b, at)
+		}})
+		flaky = true
+		for step := range 150 {
+			f.randomChange(rng)
+			saved := f.dir.Err() == nil || rng.IntN(2) == 0 && f.dir.Recover(f.files.Save) == nil
+			if stored := stateOf(t, contents(t, root)); saved {
+				require.Equal(t, f.state(), stored, "seed %d, step %d", seed, step)
+			}
+		}
+		flaky = false
+		require.NoError(t, f.dir.Recover(f.files.Save))
+		require.NoError(t, f.dir.Err())
+	}
+}
