@@ -48,6 +48,7 @@ func (s *Member) Do(change func(*Member)) error {
 	}
 	ok := s.driver.Loop.Do(func() {
 		change(s)
+		s.driver.track(s)
 		s.driver.wake(s)
 		s.driver.Loop.FinishTurn(s.driver.Clock.Now())
 	})

@@ -1,8 +1,10 @@
 package scripted
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/fakekafka/fakekafka/groups"
@@ -32,7 +34,7 @@ type Faults interface {
 }
 
 // NewDriver returns a driver without members. Call Attach before adding one.
-func NewDriver(d Deps) *Driver { return &Driver{Deps: d} }
+func NewDriver(d Deps) *Driver { return &Driver{Deps: d, byGroup: map[string][]*Member{}} }
 
 // Attach sets the faults, and the handler for requests that cannot run on the loop.
 func (dr *Driver) Attach(f Faults, h transport.Handler) { dr.faults, dr.handle = f, h }
@@ -61,13 +63,14 @@ func (dr *Driver) AwaitIdle() {
 	})
 }
 
-// Driver are all scripted members and those that have something to do.
+// Driver runs the scripted members of a cluster on the control loop.
 type Driver struct {
 	Deps
 	faults Faults
 	handle transport.Handler
 
-	byGroup  map[string][]*Member
+	added    int
+	byGroup  map[string][]*Member // those that have not left, in the order they were added
 	ready    []*Member
 	waiting  []*Member // for a time to come (again)
 	requests requestQueue
@@ -96,11 +99,10 @@ func (dr *Driver) Add(group string, specs []Spec) ([]*Member, error) {
 		if _, err = dr.Meta.EnsureOffsetsTopic(); err != nil {
 			return
 		}
-		if dr.byGroup == nil {
-			dr.byGroup = map[string][]*Member{}
-		}
-		dr.byGroup[group] = append(dr.byGroup[group], list...)
 		for _, s := range list {
+			dr.added++
+			s.order = dr.added
+			dr.track(s)
 			dr.wake(s)
 		}
 		dr.Loop.FinishTurn(dr.Clock.Now())
@@ -113,6 +115,20 @@ func (dr *Driver) Add(group string, specs []Spec) ([]*Member, error) {
 	}
 	dr.AwaitIdle()
 	return list, nil
+}
+
+// track adds a member to its group's list, or removes it if it has left.
+func (dr *Driver) track(s *Member) {
+	list := dr.byGroup[s.group]
+	i, listed := slices.BinarySearchFunc(list, s, func(a, b *Member) int { return cmp.Compare(a.order, b.order) })
+	switch left := s.phase == phaseLeft; {
+	case !left && !listed:
+		dr.byGroup[s.group] = slices.Insert(list, i, s)
+	case left && listed && len(list) == 1:
+		delete(dr.byGroup, s.group)
+	case left && listed:
+		dr.byGroup[s.group] = slices.Delete(list, i, i+1)
+	}
 }
 
 // wake puts a script in the queue of those that look for something to do.

@@ -46,6 +46,7 @@ const (
 // Member is one scripted member. Everything in it is owned by the control loop.
 type Member struct {
 	driver *Driver
+	order  int // the position among all members that were added
 	group  string
 	spec   Spec
 
