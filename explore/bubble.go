@@ -3,6 +3,7 @@ package explore
 import (
 	"regexp"
 	"runtime"
+	"slices"
 	"strings"
 )
 
@@ -24,7 +25,7 @@ func activeGoroutines(bubble string) (stacks string, frozen bool) {
 	if bubble == "" {
 		return "", false
 	}
-	buf := make([]byte, 16<<20)
+	buf := make([]byte, min(runtime.NumGoroutine()*(4<<10), 64<<20))
 	n := runtime.Stack(buf, true)
 	frozen = n < len(buf)
 	var active []string
@@ -36,4 +37,25 @@ func activeGoroutines(bubble string) (stacks string, frozen bool) {
 		}
 	}
 	return strings.Clone(strings.Join(active, "\n")), frozen && len(active) > 0
+}
+
+// freezes remembers what froze a bubble, so that similar schedules go straight to real time.
+type freezes struct {
+	always bool
+	faults []Fault
+}
+
+// add blames the last fault that fired before a freeze.
+func (z *freezes) add(fired Schedule) {
+	if len(fired) == 0 {
+		z.always = true
+	} else {
+		z.faults = append(z.faults, fired[len(fired)-1])
+	}
+}
+
+func (z *freezes) expected(s Schedule) bool {
+	return z.always || slices.ContainsFunc(s, func(f Fault) bool {
+		return slices.ContainsFunc(z.faults, func(known Fault) bool { return known.Kind == f.Kind && known.Step.API == f.Step.API })
+	})
 }

@@ -102,11 +102,6 @@ func (s Schedule) hasStep(step Step) bool {
 	return slices.ContainsFunc(s, func(f Fault) bool { return f.Step == step })
 }
 
-// holdsRequests reports whether a fault makes requests wait for time to pass.
-func (s Schedule) holdsRequests() bool {
-	return slices.ContainsFunc(s, func(f Fault) bool { return f.Kind == Delay || f.Kind == Zombie })
-}
-
 // ParseSchedule parses up to 16 faults separated by commas, such as
 // "crash-after:worker/OffsetCommit/billing#2".
 func ParseSchedule(text string) (Schedule, error) {

@@ -36,8 +36,7 @@ type search struct {
 	confirmed int
 	halted    string // why no run at all may start
 	logged    time.Time
-	// Which runs would freeze a bubble: those that hold requests, or all.
-	holdsFreeze, alwaysFreezes bool
+	freezes   freezes
 }
 
 func newSearch(t testing.TB, scenario Scenario) *search {
@@ -219,13 +218,13 @@ func (r result) completes(schedule Schedule) bool {
 
 // run repeats a run in real time if its bubble freezes.
 func (s *search) run(schedule Schedule) result {
-	if res := s.runOnce(schedule); !res.frozen {
+	if res := s.runOnce(schedule, false); !res.frozen {
 		return res
 	}
-	return s.runOnce(schedule)
+	return s.runOnce(schedule, true)
 }
 
-func (s *search) runOnce(schedule Schedule) result {
+func (s *search) runOnce(schedule Schedule, realTime bool) result {
 	const atDeadline = "the test's deadline"
 	s.mu.Lock()
 	if s.halted == "" && !s.deadline.IsZero() && time.Now().After(s.deadline) {
@@ -237,7 +236,7 @@ func (s *search) runOnce(schedule Schedule) result {
 	}
 	s.report.Runs++
 	c := s.config
-	if s.alwaysFreezes || s.holdsFreeze && schedule.holdsRequests() {
+	if c.bubble && (realTime || s.freezes.expected(schedule)) {
 		c = c.realTime
 		s.report.RealTime++
 	}
@@ -252,10 +251,8 @@ func (s *search) runOnce(schedule Schedule) result {
 		s.halted = atDeadline
 	case res.stuck: // its goroutines cannot be ended and would disturb later runs
 		s.halted = "a stuck run"
-	case res.frozen && res.fired.holdsRequests():
-		s.holdsFreeze = true
 	case res.frozen:
-		s.alwaysFreezes = true
+		s.freezes.add(res.fired)
 	case res.leaked:
 		s.report.Leaked++
 	}
