@@ -93,10 +93,13 @@ func (r *Report) String() string {
 	return b.String()
 }
 
+// groupTimeline matches the end of a failed group assertion. A report has its own timeline.
+var groupTimeline = regexp.MustCompile(`\ngroup .* · (?s:.*)`)
+
 // String returns the faults in a sentence, the failed assertion, the timeline and how to replay it.
 func (f Failure) String() string {
 	const messageLines, logLines = 20, 5
-	message := indent(firstLines(located(f.Site, f.Message), messageLines))
+	message := indent(firstLines(located(f.Site, groupTimeline.ReplaceAllString(f.Message, "")), messageLines))
 	if len(f.Schedule) == 0 {
 		return "FAILURE: the test failed without a fault, so it is flaky or keeps state between runs\n" + message
 	}

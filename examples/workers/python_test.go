@@ -1,0 +1,32 @@
+//go:build unix
+
+package workers_test
+
+import (
+	"os/exec"
+	"testing"
+
+	"github.com/fakekafka/fakekafka/examples/workers"
+	"github.com/fakekafka/fakekafka/explore"
+	"github.com/fakekafka/fakekafka/fakekafka"
+)
+
+func TestPythonWorker(t *testing.T) {
+	t.Parallel()
+	lib := t.TempDir()
+	install := exec.CommandContext(t.Context(), "python3", "-m", "pip", "install", "-q", "--target", lib, "-r", "python/requirements.txt")
+	if out, err := install.CombinedOutput(); err != nil {
+		t.Skipf("this test needs python3, pip and kafka-python: %v\n%s", err, out)
+	}
+	python := func(args ...string) explore.Scenario {
+		return scenario(overTCP, 1, func(k *fakekafka.Cluster, name string, _ *workers.Table) *fakekafka.App {
+			return k.Exec(name, func(*fakekafka.Process) *exec.Cmd {
+				cmd := exec.Command("python3", args...)
+				cmd.Env = append(cmd.Environ(), "PYTHONPATH="+lib)
+				return cmd
+			})
+		}, atLeastOnce)
+	}
+	t.Run("CommitWithoutFlush", func(t *testing.T) { requireFound(t, python("python/worker.py"), explore.CrashAfter) })
+	t.Run("FlushThenCommit", func(t *testing.T) { requireCorrect(t, python("python/worker.py", "--flush"), 3) })
+}

@@ -1,0 +1,120 @@
+package workers
+
+import (
+	"context"
+	"time"
+
+	"github.com/IBM/sarama"
+)
+
+func saramaConfig() *sarama.Config {
+	c := sarama.NewConfig()
+	c.Consumer.Offsets.Initial = sarama.OffsetOldest
+	c.Producer.RequiredAcks = sarama.WaitForAll
+	c.Producer.Return.Successes = true
+	// Over TCP, intervals and backoffs take real time in every run.
+	const short = 10 * time.Millisecond
+	c.Consumer.MaxWaitTime = short
+	c.Consumer.Offsets.AutoCommit.Interval = 5 * short
+	c.Consumer.Group.Heartbeat.Interval = 5 * short
+	c.Consumer.Group.Rebalance.Retry.Backoff = short
+	c.Consumer.Retry.Backoff = short
+	c.Metadata.Retry.Backoff = short
+	c.Producer.Retry.Backoff = short
+	return c
+}
+
+// saramaStep handles one message. send forwards it and commit commits it.
+type saramaStep func(send func() error, commit func()) error
+
+type saramaHandler struct {
+	producer sarama.SyncProducer
+	step     saramaStep
+	fail     context.CancelCauseFunc
+}
+
+func (saramaHandler) Setup(sarama.ConsumerGroupSession) error   { return nil }
+func (saramaHandler) Cleanup(sarama.ConsumerGroupSession) error { return nil }
+
+func (h saramaHandler) ConsumeClaim(session sarama.ConsumerGroupSession, claim sarama.ConsumerGroupClaim) error {
+	for m := range claim.Messages() {
+		send := func() error {
+			_, _, err := h.producer.SendMessage(&sarama.ProducerMessage{Topic: output, Key: sarama.ByteEncoder(m.Key), Value: sarama.ByteEncoder(m.Value)})
+			return err
+		}
+		commit := func() {
+			session.MarkMessage(m, "")
+			session.Commit()
+		}
+		if err := h.step(send, commit); err != nil {
+			h.fail(err)
+			return err
+		}
+	}
+	return nil
+}
+
+// runSarama consumes until ctx ends or an error occurs. Consume returns at every rebalance, and
+// rejoin says whether it is called again.
+func runSarama(ctx context.Context, brokers []string, c *sarama.Config, rejoin bool, step saramaStep) error {
+	producer, err := sarama.NewSyncProducer(brokers, c)
+	if err != nil {
+		return err
+	}
+	defer producer.Close()
+	consumer, err := sarama.NewConsumerGroup(brokers, group, c)
+	if err != nil {
+		return err
+	}
+	defer consumer.Close()
+	ctx, fail := context.WithCancelCause(ctx)
+	defer fail(nil)
+	for again := true; again && ctx.Err() == nil; again = rejoin {
+		if err := consumer.Consume(ctx, []string{input}, saramaHandler{producer, step, fail}); err != nil {
+			return err
+		}
+	}
+	return context.Cause(ctx)
+}
+
+func sendThenCommit(send func() error, commit func()) error {
+	if err := send(); err != nil {
+		return err
+	}
+	commit()
+	return nil
+}
+
+// SaramaSendThenMark forwards every message at least once.
+func SaramaSendThenMark(ctx context.Context, brokers []string) error {
+	return runSarama(ctx, brokers, saramaConfig(), true, sendThenCommit)
+}
+
+// SaramaMarkFirst forwards messages.
+//
+// Bug: it marks a message before it has handled it.
+func SaramaMarkFirst(ctx context.Context, brokers []string) error {
+	return runSarama(ctx, brokers, saramaConfig(), true, func(send func() error, commit func()) error {
+		commit()
+		return send()
+	})
+}
+
+// SaramaDeferredMark forwards messages and leaves retries to redelivery.
+//
+// Bug: the deferred mark also runs when the send fails.
+func SaramaDeferredMark(ctx context.Context, brokers []string) error {
+	c := saramaConfig()
+	c.Producer.Retry.Max = 0
+	return runSarama(ctx, brokers, c, true, func(send func() error, commit func()) error {
+		defer commit()
+		return send()
+	})
+}
+
+// SaramaConsumeOnce forwards messages.
+//
+// Bug: it does not call Consume in a loop, so it exits at the first rebalance.
+func SaramaConsumeOnce(ctx context.Context, brokers []string) error {
+	return runSarama(ctx, brokers, saramaConfig(), false, sendThenCommit)
+}
