@@ -9,6 +9,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/supervisor"
@@ -25,7 +26,7 @@ type App struct {
 }
 
 // Go runs an application on a goroutine, as a supervised process. If run returns an error, it is
-// restarted after a backoff that grows from 10 ms to 1 s. If it returns nil, it is finished.
+// restarted after a backoff that grows from 1 ms to 1 s. If it returns nil, it is finished.
 // A panic in run fails the test. The application is stopped when the test ends.
 //
 // Each call of run is a new incarnation with its own broker addresses, [Process.Addrs]. The test
@@ -91,6 +92,9 @@ func (k *Cluster) supervise(call, name string, run func(context.Context, *Proces
 		k.tb.Cleanup(func() {
 			k.mark.Helper()
 			_ = a.Stop()
+			if onBubbleClock() { // a bubble panics if it ends before its goroutines
+				a.s.AwaitCrashed(2 * time.Minute)
+			}
 		})
 	}
 	return a

@@ -108,3 +108,15 @@ func TestInvalidApps(t *testing.T) {
 		require.ErrorContains(t, first.Restart(), "closed")
 	})
 }
+
+func TestBubbleOutlastsASlowCrashedFunction(t *testing.T) {
+	returned := false
+	synctest.Test(t, func(t *testing.T) {
+		fakekafka.Start(t, fakekafka.InMemoryNetwork()).Go("worker", func(context.Context, *fakekafka.Process) error {
+			time.Sleep(time.Minute)
+			returned = true
+			return nil
+		}).Crash()
+	})
+	require.True(t, returned)
+}

@@ -22,7 +22,8 @@ var (
 )
 
 func BenchmarkSearchOverTCP(b *testing.B) {
-	s, total := scenario(overTCP, 1, franz(workers.ProduceThenCommit), atLeastOnce), 0
+	opts := with(overTCP, fakekafka.Config("group.initial.rebalance.delay.ms", "0"))
+	s, total := scenario(opts, 1, franz(workers.ProduceThenCommit), atLeastOnce), 0
 	for b.Loop() {
 		report := explore.Search(b, s)
 		require.Empty(b, report.Failures)

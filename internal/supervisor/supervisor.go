@@ -12,7 +12,7 @@ import (
 )
 
 const (
-	minBackoff = 10 * time.Millisecond
+	minBackoff = time.Millisecond
 	maxBackoff = time.Second
 	// healthyAfter is how long an incarnation must run to reset the backoff.
 	healthyAfter = 10 * time.Second
@@ -49,11 +49,12 @@ type Supervisor struct {
 	cfg        Config
 	restarting chan struct{} // a semaphore that serializes Restart
 
-	mu       sync.Mutex
-	term     *term
-	current  *Incarnation
-	err      error
-	panicked bool
+	mu        sync.Mutex
+	term      *term
+	current   *Incarnation
+	err       error
+	panicked  bool
+	lingering []chan struct{} // closed when crashed functions return
 }
 
 // A term lasts from Start or Restart until the application is stopped or finishes.
@@ -63,6 +64,8 @@ type term struct {
 	done    chan struct{}
 	crashed bool // guarded by Supervisor.mu
 }
+
+func (t *term) over() bool { return t.crashed || t.ctx.Err() != nil }
 
 // The reasons why a term ends.
 var (
@@ -145,10 +148,27 @@ func (s *Supervisor) Restart() error {
 	return errors.Join(stuck, err)
 }
 
+// AwaitCrashed waits up to limit for the functions that kept running after their crash.
+func (s *Supervisor) AwaitCrashed(limit time.Duration) {
+	s.mu.Lock()
+	lingering := s.lingering
+	s.mu.Unlock()
+	end := time.Now().Add(limit)
+	for _, returned := range lingering {
+		closedWithin(returned, time.Until(end))
+	}
+}
+
 // launch starts the next incarnation. It returns nil if the term has ended.
 func (s *Supervisor) launch(t *term) (*Incarnation, error) {
+	s.mu.Lock()
+	previous, over := s.current, t.over()
+	s.mu.Unlock()
+	if over {
+		return nil, nil
+	}
 	number := 1
-	if _, previous := s.state(); previous != nil {
+	if previous != nil {
 		number = previous.Number + 1
 		previous.program.Replaced()
 	}
@@ -163,7 +183,7 @@ func (s *Supervisor) launch(t *term) (*Incarnation, error) {
 	}
 	s.mu.Lock()
 	s.current = in
-	over := t.crashed || t.ctx.Err() != nil
+	over = t.over()
 	s.mu.Unlock()
 	if over {
 		in.end(false)
@@ -176,7 +196,7 @@ func (s *Supervisor) launch(t *term) (*Incarnation, error) {
 
 func (s *Supervisor) supervise(t *term, in *Incarnation) {
 	defer close(t.done)
-	for backoff := minBackoff; in != nil; backoff = min(2*backoff, maxBackoff) {
+	for backoff := minBackoff; in != nil; backoff = min(4*backoff, maxBackoff) {
 		began := time.Now()
 		if !s.await(in) {
 			return
@@ -205,6 +225,9 @@ func (s *Supervisor) await(in *Incarnation) (restart bool) {
 	if in.end(false); in.crashed {
 		// What a function returns after its crash is ignored: a real process would be dead.
 		if !closedWithin(in.returned, crashGrace) {
+			s.mu.Lock()
+			s.lingering = append(s.lingering, in.returned)
+			s.mu.Unlock()
 			s.cfg.Note(fmt.Sprintf("incarnation %d is still running after its crash", in.Number), nil)
 		}
 		return true
