@@ -2,6 +2,7 @@ package fakekafka
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/fakekafka/fakekafka/internal/acl"
 	"github.com/fakekafka/fakekafka/internal/broker/authz"
@@ -144,6 +145,21 @@ func normalizeACLs(acls []ACL) (_ []ACL, err error) {
 	return normalized, nil
 }
 
+// nameACLs limits ACLs for topics, groups and transactional IDs to the names of a scope.
+func (k *Cluster) nameACLs(acls []ACL) []ACL {
+	acls = slices.Clone(acls)
+	for i := range acls {
+		switch r := &acls[i].Resource; {
+		case k.prefix == "", r.Type != acl.Topic && r.Type != acl.Group && r.Type != acl.TransactionalID:
+		case r.Name == acl.Wildcard && !r.Prefixed:
+			r.Name, r.Prefixed = k.prefix, true
+		default:
+			r.Name = k.Name(r.Name)
+		}
+	}
+	return acls
+}
+
 // ACLs returns the cluster's ACLs, sorted by resource.
 func (k *Cluster) ACLs() ACLList { return k.embedded().Authorizer.List() }
 
@@ -151,7 +167,7 @@ func (k *Cluster) ACLs() ACLList { return k.embedded().Authorizer.List() }
 // or the cluster has no authorizer, nothing changes and the test fails.
 func (k *Cluster) CreateACLs(acls ...ACL) error {
 	k.mark.Helper()
-	normalized, err := normalizeACLs(acls)
+	normalized, err := normalizeACLs(k.nameACLs(acls))
 	if err == nil {
 		err = k.embedded().Authorizer.Create(normalized)
 	}
@@ -161,7 +177,7 @@ func (k *Cluster) CreateACLs(acls ...ACL) error {
 // DeleteACLs removes ACLs. If one does not exist, nothing changes and the test fails.
 func (k *Cluster) DeleteACLs(acls ...ACL) error {
 	k.mark.Helper()
-	return k.steered("DeleteACLs", k.embedded().Authorizer.Delete(acls))
+	return k.steered("DeleteACLs", k.embedded().Authorizer.Delete(k.nameACLs(acls)))
 }
 
 // RequiredACLs returns the minimal ACLs that allow every request that a principal has sent so far,

@@ -79,6 +79,7 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	}
 	fmt.Fprint(stdout, nextSteps(k.Bootstrap()+security.kcatArgs(k.Listeners()[0], files), topic))
 	<-ctx.Done()
+	security.acls.printRequired(stdout, k)
 	return 0
 }
 

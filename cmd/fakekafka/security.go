@@ -15,15 +15,17 @@ import (
 	"github.com/fakekafka/fakekafka/fakekafka"
 )
 
-// securityFlags are the flags for TLS and SASL. Their errors never repeat a secret.
+// securityFlags are the flags for TLS, SASL and ACLs. Their errors never repeat a secret.
 type securityFlags struct {
 	tls, mutual, oauth  bool
 	cert, key, clientCA string
 	dir, client         string
 	users, tokens       list
+	acls                aclFlags
 }
 
 func (f *securityFlags) register(fs *flag.FlagSet) {
+	f.acls.register(fs)
 	fs.BoolVar(&f.tls, "tls", false, "serve TLS with a generated CA and certificate")
 	fs.BoolVar(&f.mutual, "mtls", false, "serve TLS and require client certificates")
 	fs.StringVar(&f.cert, "tls-cert", "", "serve TLS with the certificate chain in this PEM `file`")
@@ -41,6 +43,11 @@ func (f *securityFlags) options() ([]fakekafka.Option, error) {
 	if err != nil {
 		return nil, err
 	}
+	acls, err := f.acls.options()
+	if err != nil {
+		return nil, err
+	}
+	opts = append(opts, acls...)
 	if f.mutual || f.clientCA != "" {
 		opts = append(opts, fakekafka.MutualTLS())
 	}

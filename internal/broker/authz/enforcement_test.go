@@ -3,8 +3,11 @@ package authz_test
 import (
 	"fmt"
 	"io"
+	"runtime"
 	"strings"
+	"sync"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -84,6 +87,29 @@ func TestTimelineNamesMissingACLOnce(t *testing.T) {
 	require.Equal(t, "allow User:alice Read topic orders\nallow User:alice Read group billing", k.RequiredACLs("alice").String())
 }
 
+func TestScopeLimitsACLsToItsNames(t *testing.T) {
+	t.Parallel()
+	k := start(t, fakekafka.Topic("orders", 1), fakekafka.ACLs())
+	s, c := k.Scope(t, fakekafka.Topic("orders", 1)), login(t, k.Bootstrap(), "alice")
+	for _, a := range []fakekafka.ACL{readOrders, fakekafka.Allow("alice", fakekafka.OpAll, fakekafka.OnTopic("*"))} {
+		s.CreateACLs(a)
+		require.Equal(t, "("+s.Name("orders")+")", outcome(c.send(wire.Metadata, 1, "")))
+		s.DeleteACLs(a)
+		require.Empty(t, k.ACLs())
+	}
+}
+
+func TestFailedWaitNamesMissingACL(t *testing.T) {
+	t.Parallel()
+	k := start(t, fakekafka.Topic("orders", 1), fakekafka.ACLs(), fakekafka.WaitLimit(time.Millisecond))
+	login(t, k.Bootstrap(), "alice").send(wire.Produce, 9, `Acks:1,Topics:[{Topic:"orders",Partitions:[{}]}]`)
+	r := &errorRecorder{TB: t}
+	var wait sync.WaitGroup
+	wait.Go(func() { k.Topic("orders").AwaitRecords(r, fakekafka.InOrder(fakekafka.V("order"))) })
+	wait.Wait()
+	require.Contains(t, r.text, `client "probe" was denied: Produce needs the ACL: allow User:alice Write topic orders`)
+}
+
 // errorRecorder collects the errors that a cluster reports to its test.
 type errorRecorder struct {
 	testing.TB
@@ -91,6 +117,10 @@ type errorRecorder struct {
 }
 
 func (r *errorRecorder) Error(args ...any) { r.text += fmt.Sprintln(args...) }
+
+func (r *errorRecorder) Fatal(args ...any) { r.Error(args...); runtime.Goexit() }
+
+func (r *errorRecorder) Fatalf(format string, args ...any) { r.Fatal(fmt.Sprintf(format, args...)) }
 
 func TestMisuseIsReported(t *testing.T) {
 	t.Parallel()
