@@ -21,6 +21,7 @@ import (
 	"github.com/stretchr/testify/require"
 	_ "github.com/twmb/franz-go/pkg/kgo"
 
+	_ "github.com/fakekafka/fakekafka/explore"
 	_ "github.com/fakekafka/fakekafka/fakekafka" // so that go test runs this again when it has changed
 	_ "github.com/fakekafka/fakekafka/realkafka"
 )
@@ -29,7 +30,9 @@ import (
 const around = `package p
 
 import (
+	"context"
 	"errors"
+	"os/exec"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -42,10 +45,12 @@ import (
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/realkafka"
 	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/explore"
 	"github.com/fakekafka/fakekafka/web"
 )
 
 func startWorker(*testing.T, ...string)
+func runWorker(context.Context, ...kgo.Opt) error
 
 `
 
