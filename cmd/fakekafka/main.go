@@ -210,6 +210,10 @@ func parse(args []string, security *securityFlags, page *httpFlags, stdout, stde
 	for _, name := range slices.Sorted(maps.Keys(settings)) {
 		opts = append(opts, fakekafka.Config(name, settings[name]))
 	}
+	stored, err := storage.options()
+	if err != nil {
+		return nil, "", false, err
+	}
 	listening, err := listeners.options(fs, settings)
-	return slices.Concat(opts, secured, listening), topic, false, err
+	return slices.Concat(opts, stored, secured, listening), topic, false, err
 }
