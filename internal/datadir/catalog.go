@@ -30,8 +30,9 @@ type catalog struct {
 	staged  tables // not written yet
 	live    int64  // approximate size of entries
 
-	file *os.File // nil if the file must be rewritten
-	size int64
+	file         *os.File // nil if the file must be rewritten
+	size         int64
+	unterminated bool // the last line is valid but has no newline
 }
 
 // catalogSlack is how far the file may exceed twice its live entries before it is rewritten.
@@ -82,15 +83,26 @@ func encodeLine(change tables) []byte {
 }
 
 func decodeLine(line []byte) (change tables, ok bool) {
-	sum, body, _ := bytes.Cut(bytes.TrimSuffix(line, []byte("\r")), []byte(" "))
+	if line = bytes.TrimSpace(line); len(line) == 0 {
+		return nil, true
+	}
+	sum, body, _ := bytes.Cut(line, []byte(" "))
 	ok = string(sum) == fmt.Sprintf("%08x", crc32.Checksum(body, castagnoli)) && json.Unmarshal(body, &change) == nil
 	return change, ok
 }
 
+// isTornLine reports whether an invalid line is an incomplete write, and not a complete line or one
+// whose newline is damaged.
+func isTornLine(line []byte) bool {
+	last := len(line) - 1
+	change, _ := decodeLine(line[:last])
+	return line[last] == 0 || line[last] != '\n' && change == nil
+}
+
 func (d *Dir) loadCatalog() error {
 	data, err := os.ReadFile(d.path(catalogFile))
-	if errors.Is(err, fs.ErrNotExist) {
-		return damaged(catalogFile, "the file is missing")
+	if errors.Is(err, fs.ErrNotExist) || err == nil && len(data) == 0 {
+		return damaged(catalogFile, "the file is missing or empty")
 	} else if err != nil {
 		return err
 	}
@@ -99,13 +111,14 @@ func (d *Dir) loadCatalog() error {
 	number := 0
 	for line := range bytes.Lines(data) {
 		number++
-		change, ok := decodeLine(line[:len(line)-1])
-		if last := line[len(line)-1]; last != '\n' && (!ok || last == 0) && !bytes.Contains(line, []byte("\r")) {
+		change, ok := decodeLine(line)
+		if !ok && isTornLine(line) && number > 1 { // the first line is never appended
 			d.repairs = append(d.repairs, repair{catalogFile, c.size, int64(len(data))})
 			break
-		} else if last != '\n' || !ok {
+		} else if !ok {
 			return damaged(catalogFile, "line %d does not match its checksum", number)
 		}
+		c.unterminated = line[len(line)-1] != '\n'
 		for table, entries := range change {
 			for key, value := range entries {
 				c.apply(table, key, value)
@@ -149,7 +162,7 @@ func (d *Dir) flush() error {
 
 func (d *Dir) writeStaged() error {
 	c := &d.catalog
-	if c.file == nil {
+	if c.file == nil || c.unterminated {
 		return d.rewriteCatalog()
 	}
 	line := encodeLine(c.staged)
@@ -170,7 +183,7 @@ func (d *Dir) rewriteCatalog() error {
 	_ = c.closeFile() // Windows cannot replace an open file
 	err := d.replaceFile(catalogFile, line)
 	if err == nil {
-		c.size, usable = int64(len(line)), true
+		c.size, c.unterminated, usable = int64(len(line)), false, true
 	}
 	if usable {
 		c.file, _ = os.OpenFile(d.path(catalogFile), os.O_WRONLY, 0) // nil causes another rewrite

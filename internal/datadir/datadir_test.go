@@ -157,7 +157,8 @@ func TestUnusableDirectoryIsLeftUntouched(t *testing.T) {
 		"format version 2":                  func(m map[string]string) { m[formatFile] = formatPrefix + "2\n" },
 		"not a fakekafka data directory":    func(m map[string]string) { delete(m, formatFile) },
 		"catalog is damaged: the file is m": func(m map[string]string) { delete(m, catalogFile) },
-		"it ends before the entry":          func(m map[string]string) { m[catalogFile] = "" },
+		"it ends before the entry":          func(m map[string]string) { m[catalogFile] = string(encodeLine(tables{})) },
+		"missing or empty":                  func(m map[string]string) { m[catalogFile] = "" },
 		".log is damaged: the file is miss": func(m map[string]string) { delete(m, firstFile) },
 		"it has 100 bytes instead of":       func(m map[string]string) { m[firstFile] = m[firstFile][:100] },
 		"no segment file": func(m map[string]string) {
@@ -167,6 +168,22 @@ func TestUnusableDirectoryIsLeftUntouched(t *testing.T) {
 		files := contents(t, root)
 		change(files)
 		requireRejected(t, write(t, t.TempDir(), files), message)
+	}
+}
+
+func TestCatalogSavedByAnEditorLosesNothing(t *testing.T) {
+	root := t.TempDir()
+	f := open(t, root, Options{})
+	f.produce(2, 10)
+	f.kill()
+	files := contents(t, root)
+	text := files[catalogFile]
+	for _, files[catalogFile] = range []string{strings.TrimSpace(text), text + "\n \n", strings.ReplaceAll(text, "\n", " \r\n")} {
+		f = open(t, write(t, root, files), Options{})
+		f.produce(1, 10)
+		f.close()
+		require.Equal(t, f.state(), stateOf(t, contents(t, root)))
+		require.EqualValues(t, 3, f.End())
 	}
 }
 

@@ -134,7 +134,7 @@ func (d *Dir) checkEmpty() error {
 		if strings.HasPrefix(name, ".") || name == "lost+found" || name == formatFile+tempSuffix {
 			continue
 		}
-		if info, err := e.Info(); err == nil && info.Size() == 0 && (name == lockFile || name == catalogFile) {
+		if info, err := e.Info(); err == nil && info.Size() <= int64(len(encodeLine(tables{}))) && (name == lockFile || name == catalogFile) {
 			continue
 		}
 		return fmt.Errorf("it contains %q but no %q file, so it is not a fakekafka data directory; use an empty directory", name, formatFile)
@@ -144,7 +144,7 @@ func (d *Dir) checkEmpty() error {
 
 func (d *Dir) initialize() error {
 	_ = os.Chmod(d.root, 0o700) // a mounted volume may have another owner; the files are private anyway
-	if err := d.createFile(catalogFile, nil, d.options.Fsync); err != nil {
+	if err := d.createFile(catalogFile, [][]byte{encodeLine(tables{})}, true); err != nil {
 		return err
 	}
 	return d.replaceFile(formatFile, fmt.Appendf(nil, "%s%d\n", formatPrefix, Version))
