@@ -2,7 +2,7 @@
 //
 //	go run github.com/fakekafka/fakekafka/cmd/fakekafka -topic orders:6
 //
-// Everything is in memory and gone when it ends.
+// Its data is in memory, unless -data-dir names a directory.
 package main
 
 import (
