@@ -7,6 +7,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/backend"
 	"github.com/fakekafka/fakekafka/internal/broker/fault"
+	"github.com/fakekafka/fakekafka/internal/diagnose"
 	"github.com/fakekafka/fakekafka/internal/timeline"
 )
 
@@ -28,6 +29,7 @@ type Cluster struct {
 	untying sync.Mutex
 	untied  func() // returns when the holds and pauses that the test left are lifted; nil under New
 	shown   timeline.Shown
+	monitor diagnose.Monitor
 	topics  topicMemory
 	moved   *forwards    // by FastForward
 	joined  atomic.Int64 // scripted members so far

@@ -49,7 +49,11 @@ func (c *Cluster) scriptedChain() transport.Handler {
 func (c *Cluster) logRequest(r *transport.Request, next transport.Handler) (protocol.Response, error) {
 	r.Record()
 	c.Loop.Notify()
-	return next(r)
+	resp, err := next(r)
+	if err == nil {
+		c.Journal.LogRejections(r.ClientID, r.Key, resp)
+	}
+	return resp, err
 }
 
 func (c *Cluster) recoverPanic(r *transport.Request, next transport.Handler) (protocol.Response, error) {

@@ -99,6 +99,9 @@ func build(o Options) (_ *Cluster, err error) {
 	c.Journal = journal.New(e, o.MaxMemory)
 	c.Meta = metadata.NewStore(e, c.Journal, metadata.Options{Config: configs, Brokers: brokers, Seed: o.Seed, MaxMemory: o.MaxMemory})
 	c.Meta.ClusterID = cmp.Or(o.ClusterID, c.Meta.ClusterID)
+	if o.StableIDs {
+		c.Meta.UseStableIDs()
+	}
 	c.Servers = transport.NewServers(e, c.Meta, c.Journal, transport.Options{Network: o.Network, Realm: realm, Release: o.Release, MaxDecodingBytes: o.maxDecodingBytes})
 	c.Security = security.New(e, c.Servers)
 	if c.Authorizer, err = authz.New(e, c.Meta, c.Journal, o.Config, o.ACLs); err != nil {
@@ -109,6 +112,10 @@ func build(o Options) (_ *Cluster, err error) {
 		coordinator.Deps{Env: e, Meta: c.Meta, Journal: c.Journal, Fetches: &c.Servers.Fetches, MayDescribe: c.Authorizer.TopicFilter()},
 		coordinator.Options{KafkaTimings: o.KafkaTimings, Config: o.Config, Assignors: o.Assignors},
 	)
+	if o.StableIDs {
+		// Producers outlive a restart. If two shared an ID, a batch could be dropped as a duplicate.
+		c.Txns.StartProducerIDsAt(time.Now().UnixMicro())
+	}
 	c.Data = dataplane.New(dataplane.Deps{
 		Env: e, Meta: c.Meta, Journal: c.Journal, Ledger: c.Groups.Ledger(), Txns: c.Txns,
 		Seed: o.Seed, MaxFetchWait: o.MaxFetchWait, IdleFetchWait: o.IdleFetchWait,

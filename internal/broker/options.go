@@ -48,6 +48,10 @@ type Options struct {
 	IdleFetchWait time.Duration
 	// Network is where brokers listen; nil: TCP.
 	Network transport.Network
+	// DualStack adds a socket on ::1 to each TCP listener on 127.0.0.1.
+	DualStack bool
+	// StableIDs gives every start without storage the same cluster and topic IDs.
+	StableIDs bool
 	// Storage selects a data directory; zero: memory only.
 	Storage persist.Options
 	// ACLs, if set, enables the authorizer.
@@ -112,6 +116,9 @@ func (o *Options) warnUnused(realm *authn.Realm) {
 	}
 }
 
+// stableClusterID is 16 bytes in base64, like the IDs that Kafka generates.
+const stableClusterID = "fakekafka-local-dev-0A"
+
 // complete fills in the defaults, or says what is wrong with the options.
 func (o *Options) complete() error {
 	if o.Brokers == 0 {
@@ -129,6 +136,13 @@ func (o *Options) complete() error {
 	}
 	if o.Network == nil {
 		o.Network = transport.TCP{}
+		if o.DualStack {
+			o.Network = transport.DualStack{Log: o.Logger}
+		}
+	}
+	o.StableIDs = o.StableIDs && o.Storage.Path == ""
+	if o.StableIDs && o.Seed == 0 && o.ClusterID == "" {
+		o.ClusterID = stableClusterID
 	}
 	if o.Seed == 0 {
 		o.Seed = mathrand.Uint64() | 1

@@ -309,7 +309,7 @@ func (p *produceOp) response() protocol.Response {
 			}
 		}
 		if e.resp.ErrorCode != 0 && e.part != nil && !e.part.Deleted.Load() {
-			p.h.Journal.Rejected.Add(e.part.Topic, p.r.ClientID, wire.Code(e.resp.ErrorCode))
+			p.h.Journal.Rejected.Add(e.part.Topic, p.r.ClientID, wire.Code(e.resp.ErrorCode), e.resp.ErrorMessage)
 		}
 		t := &resp.Topics[at]
 		t.Partitions = append(t.Partitions, e.resp)

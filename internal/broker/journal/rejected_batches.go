@@ -13,6 +13,7 @@ type RejectedBatches struct {
 	N      int       // how many batches
 	Code   wire.Code // of the last one
 	Client string    // whose it was, as Bounded has it
+	Reason string    // the error message of the response, if any
 }
 
 // BatchRejections are those of each topic that there is, by name.
@@ -21,13 +22,13 @@ type BatchRejections struct {
 	of map[string]RejectedBatches
 }
 
-func (r *BatchRejections) Add(topic, client string, code wire.Code) {
+func (r *BatchRejections) Add(topic, client string, code wire.Code, reason *string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.of == nil {
 		r.of = map[string]RejectedBatches{}
 	}
-	r.of[topic] = RejectedBatches{N: r.of[topic].N + 1, Code: code, Client: display.Bounded(client)}
+	r.of[topic] = RejectedBatches{N: r.of[topic].N + 1, Code: code, Client: display.Bounded(client), Reason: display.Bounded(orEmpty(reason))}
 }
 
 // Forget drops those of a topic that is deleted: names of topics are the clients' own.

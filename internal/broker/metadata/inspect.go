@@ -20,6 +20,12 @@ func (st *Store) TopicsText() string {
 	return fmt.Sprintf("there are %q%s", names, more)
 }
 
+// SimilarTopic returns a topic whose name may have been misspelled as name, or "".
+func (st *Store) SimilarTopic(name string) string {
+	others := slices.DeleteFunc(slices.Clone(st.Load().TopicNames()), func(other string) bool { return display.SameSeries(other, name) })
+	return display.NearName(name, others)
+}
+
 // Misspelled says of topics that were made because a client asked for them, and whose name is nearly that of another topic, who did, for messages: a line each.
 func (st *Store) Misspelled() (told []string) {
 	m := st.Load()
@@ -27,8 +33,7 @@ func (st *Store) Misspelled() (told []string) {
 		if m.Topic(s.Topic) == nil {
 			continue
 		}
-		others := slices.DeleteFunc(slices.Clone(m.TopicNames()), func(name string) bool { return display.SameSeries(name, s.Topic) })
-		if near := display.NearName(s.Topic, others); near != "" {
+		if near := st.SimilarTopic(s.Topic); near != "" {
 			told = append(told, fmt.Sprintf("topic %q was created because client %q asked for it; did you mean %q?", s.Topic, s.Client, near))
 		}
 	}

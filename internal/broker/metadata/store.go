@@ -44,7 +44,8 @@ type Store struct {
 	// The remaining fields belong to the control loop.
 	Configs        *config.Cluster
 	Rand           *rand.Rand
-	storage        *storage // nil without a data directory
+	storage        *storage       // nil without a data directory
+	deletions      map[string]int // by topic name; nil unless IDs are stable
 	scratch        *partitionlog.Codecs
 	public         bool // other goroutines may hold the current snapshot
 	onChange       []func(now time.Time)
@@ -140,6 +141,10 @@ func (st *Store) LoopCodecs() *partitionlog.Codecs {
 func (st *Store) NewUUID() (id [16]byte) {
 	binary.BigEndian.PutUint64(id[:8], st.Rand.Uint64())
 	binary.BigEndian.PutUint64(id[8:], st.Rand.Uint64())
+	return asUUID(id)
+}
+
+func asUUID(id [16]byte) [16]byte {
 	id[6] = id[6]&0x0f | 0x40 // a version 4 UUID, as Kafka's random ids
 	id[8] = id[8]&0x3f | 0x80
 	if id[0]>>2 == 62 { // the first six bits are "-" in URL-safe base64

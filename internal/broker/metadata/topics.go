@@ -55,7 +55,7 @@ func (st *Store) PlanTopic(m *Snapshot, w TopicRequest) (*TopicPlan, *protocol.A
 	if err != nil {
 		return nil, err
 	}
-	return &TopicPlan{Name: w.Name, ID: st.NewUUID(), Configs: w.Configs, Assignments: assignments}, nil
+	return &TopicPlan{Name: w.Name, ID: st.newTopicID(w.Name), Configs: w.Configs, Assignments: assignments}, nil
 }
 
 // CreateTopics makes planned topics, in one change of the metadata. On the loop (or before it runs).
@@ -66,6 +66,9 @@ func (st *Store) CreateTopics(plans []*TopicPlan) {
 			t := &Topic{Name: p.Name, ID: p.ID, Internal: protocol.IsInternal(p.Name), Configs: st.Configs.Topic(p.Name)}
 			st.addTo(m, t, p.Assignments)
 			m.Put(t)
+			if st.public && !t.Internal {
+				st.Log.Info("topic created", "topic", t.Name, "partitions", len(t.Partitions))
+			}
 		}
 	})
 }
@@ -124,6 +127,8 @@ func (st *Store) DeleteTopics(ts []*Topic) {
 			p.Delete()
 		}
 		st.Journal.Rejected.Forget(t.Name)
+		st.retireTopicID(t.Name)
+		st.Log.Info("topic deleted", "topic", t.Name)
 	}
 }
 

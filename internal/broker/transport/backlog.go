@@ -22,7 +22,13 @@ func (n flushableNetwork) Listen(addr string) (net.Listener, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &flushableListener{Listener: l, changed: n.changed}, nil
+	socket := &flushableListener{Listener: l, changed: n.changed}
+	if dual, ok := n.Network.(DualStack); ok {
+		if second := dual.listenIPv6(l.Addr()); second != nil {
+			socket.ipv6 = &flushableListener{Listener: second, changed: n.changed}
+		}
+	}
+	return socket, nil
 }
 
 // flushableListener reports when the connections dialed so far have been accepted: a client can
@@ -33,6 +39,15 @@ type flushableListener struct {
 	changed            func() // called when a flush may have finished
 	requested, flushed atomic.Int64
 	failing            atomic.Bool // closed, or out of file descriptors
+
+	ipv6 *flushableListener // the second socket under DualStack, which needs its own Accept loop
+}
+
+func (l *flushableListener) Close() error {
+	if l.ipv6 != nil {
+		l.ipv6.Close()
+	}
+	return l.Listener.Close()
 }
 
 func (l *flushableListener) Accept() (net.Conn, error) {
@@ -60,6 +75,14 @@ func (l *flushableListener) Accept() (net.Conn, error) {
 // flush interrupts Accept and returns a function that reports whether the backlog has been empty
 // since.
 func (l *flushableListener) flush() (done func() bool) {
+	if l.ipv6 == nil {
+		return l.flushSocket()
+	}
+	first, second := l.flushSocket(), l.ipv6.flushSocket()
+	return func() bool { return first() && second() }
+}
+
+func (l *flushableListener) flushSocket() (done func() bool) {
 	want := l.requested.Add(1)
 	switch inner := l.Listener.(type) {
 	case *net.TCPListener:

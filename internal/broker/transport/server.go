@@ -113,6 +113,9 @@ func (n *Server) detach(l *Listener, reason string) {
 }
 
 func (n *Server) accept(l *Listener, socket net.Listener, stopped chan struct{}) {
+	if dual, ok := socket.(*flushableListener); ok && dual.ipv6 != nil {
+		n.set.Runner.Go(func() { n.accept(l, dual.ipv6, stopped) })
+	}
 	for {
 		nc, err := socket.Accept()
 		if errors.Is(err, net.ErrClosed) {
