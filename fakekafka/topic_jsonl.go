@@ -60,7 +60,7 @@ func (t *TopicHandle) load(input io.Reader) error {
 			err = t.k.embedded().Meta.CheckRecord(t.name, r.logRecord())
 		}
 		if err != nil {
-			return fmt.Errorf("line %d: %w", line.Line, err)
+			return &jsonl.LineError{Line: line.Line, Err: err}
 		}
 		records[i] = r
 	}

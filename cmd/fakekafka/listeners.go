@@ -1,33 +1,69 @@
 package main
 
 import (
+	"cmp"
+	"errors"
 	"flag"
 	"fmt"
 	"io"
+	"net"
 	"path/filepath"
 	"strings"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 )
 
-// listenerFlags are the flags that decide where and as what the cluster appears to clients.
+const (
+	defaultListen = "127.0.0.1:9092"
+	freePort      = "127.0.0.1:0"
+)
+
+// listenerFlags decide where clients reach the cluster.
 type listenerFlags struct {
-	named              list
-	clusterID, version string
+	named                   list
+	listen, port, advertise string
 }
 
 func (f *listenerFlags) register(fs *flag.FlagSet) {
-	fs.Var(&f.named, "listener", "a named listener, `NAME://HOST:PORT`[,protocol=SASL_SSL][,advertise=HOST:PORT]; repeatable; replaces the default listener")
-	fs.StringVar(&f.clusterID, "cluster-id", "", "the cluster `ID` that clients see (default: random)")
-	fs.StringVar(&f.version, "kafka-version", "", "serve the API versions of this Apache Kafka `release`, from 2.8 to 4.3 (default 4.3)")
+	fs.StringVar(&f.listen, "listen", "", "`address` of the first broker, HOST:PORT or PORT (default localhost:9092, or a free port with run)")
+	fs.StringVar(&f.port, "port", "", "listen on this `port` of localhost; 0 picks a free port")
+	fs.StringVar(&f.advertise, "advertise", "", "`address` that clients are told to connect to, HOST or HOST:PORT (default: the one that the broker listens on)")
+	fs.Var(&f.named, "listener", "add a named `listener`, NAME://HOST:PORT, optionally followed by ,protocol=SASL_SSL and ,advertise=HOST:PORT; replaces the default listener; repeatable")
 }
 
-// options also applies -listen, whose default yields to named listeners.
-func (f *listenerFlags) options(fs *flag.FlagSet, settings map[string]string) (opts []fakekafka.Option, err error) {
-	useListen := len(f.named) == 0 && settings["listeners"] == ""
-	fs.Visit(func(given *flag.Flag) { useListen = useListen || given.Name == "listen" })
-	if useListen {
-		opts = append(opts, fakekafka.Listen(fs.Lookup("listen").Value.String()))
+// address combines -listen and -port. It returns "" if neither is given.
+func (f *listenerFlags) address() (string, error) {
+	isNumber := func(s string) bool { return s != "" && strings.Trim(s, "0123456789") == "" }
+	listen, port := strings.TrimSpace(f.listen), strings.TrimSpace(f.port)
+	if isNumber(listen) {
+		listen = "127.0.0.1:" + listen
+	}
+	switch _, _, err := net.SplitHostPort(listen); {
+	case strings.Contains(listen, "://"):
+		return "", fmt.Errorf("-listen %s: give HOST:PORT, or use -listener for a named listener", listen)
+	case port == "":
+		return listen, nil
+	case !isNumber(port):
+		return "", fmt.Errorf("-port %s: give a number, or use -listen for HOST:PORT", port)
+	case err == nil:
+		return "", errors.New("-listen and -port both set the port; give one of them")
+	}
+	return net.JoinHostPort(cmp.Or(strings.Trim(listen, "[]"), "127.0.0.1"), port), nil
+}
+
+// options applies the default address only if there are no named listeners.
+func (f *listenerFlags) options(settings map[string]string, useFreePort bool) ([]fakekafka.Option, error) {
+	opts := []fakekafka.Option{fakekafka.DualStack()}
+	switch addr, err := f.address(); {
+	case err != nil:
+		return nil, err
+	case addr != "":
+		opts = append(opts, fakekafka.Listen(addr))
+	case len(f.named) == 0 && settings["listeners"] == "" && !useFreePort:
+		opts = append(opts, fakekafka.Listen(defaultListen))
+	}
+	if f.advertise != "" {
+		opts = append(opts, fakekafka.Advertise(f.advertise))
 	}
 	for _, value := range f.named {
 		opt, ok := parseListener(value)
@@ -35,12 +71,6 @@ func (f *listenerFlags) options(fs *flag.FlagSet, settings map[string]string) (o
 			return nil, fmt.Errorf("-listener %q: give NAME://HOST:PORT[,protocol=PROTOCOL][,advertise=HOST:PORT], with one flag per listener", value)
 		}
 		opts = append(opts, opt)
-	}
-	if f.clusterID != "" {
-		opts = append(opts, fakekafka.ClusterID(f.clusterID))
-	}
-	if f.version != "" {
-		opts = append(opts, fakekafka.Version(f.version))
 	}
 	return opts, nil
 }

@@ -16,7 +16,12 @@ const maxLine = 128 << 20
 
 // Read parses the records of one topic. It accepts byte order marks, UTF-16, any line ending and
 // blank lines. On error it returns no records, and the error names the line.
-func Read(input io.Reader) ([]Record, error) {
+func Read(input io.Reader) ([]Record, error) { return read(input, true) }
+
+// ReadTopics is like Read, but the lines may name different topics.
+func ReadTopics(input io.Reader) ([]Record, error) { return read(input, false) }
+
+func read(input io.Reader, oneTopic bool) ([]Record, error) {
 	input, err := asUTF8(bufio.NewReader(input))
 	if err != nil {
 		return nil, err
@@ -41,7 +46,7 @@ func Read(input io.Reader) ([]Record, error) {
 				return nil, fmt.Errorf("line %d: %w", number, err)
 			case topic == "":
 				topic = r.Topic
-			case r.Topic != "" && r.Topic != topic:
+			case oneTopic && r.Topic != "" && r.Topic != topic:
 				return nil, fmt.Errorf("line %d: topic %.250q follows topic %.250q; use one file per topic", number, r.Topic, topic)
 			}
 			r.Line = number

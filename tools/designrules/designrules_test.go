@@ -53,7 +53,9 @@ var exceptions = map[string]string{}
 // packages below each name count too. It is the diagram of ARCHITECTURE.md, so
 // what a package may import and doesn't fails the test as well.
 var mayImport = map[string][]string{
-	"cmd":                 {"fakekafka", "web"},
+	"cmd":                 {"fakekafka", "internal/console", "internal/display", "internal/jsonl", "internal/settings", "web"},
+	"internal/console":    {"fakekafka", "groups", "internal/display", "internal/timeline"},
+	"internal/settings":   {"internal/config", "internal/listener"},
 	"web":                 {"fakekafka", "groups"}, // only public packages
 	"fakekafka":           {"assignors", "fetchsession", "groups", "internal/acl", "internal/authn", "internal/backend", "internal/broker", "internal/certs", "internal/diagnose", "internal/display", "internal/jsonl", "internal/ledger", "internal/listener", "internal/match", "internal/memnet", "internal/release", "internal/supervisor", "internal/textfmt", "internal/timeline", "internal/wire", "partitionlog"},
 	"internal/backend":    {"groups", "internal/broker", "internal/match", "internal/wire", "partitionlog"},

@@ -1,0 +1,99 @@
+package main
+
+import (
+	"errors"
+	"flag"
+	"fmt"
+	"log/slog"
+	"regexp"
+	"runtime/debug"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/fakekafka/fakekafka/fakekafka"
+)
+
+// clusterFlags set the cluster's size, identity, timing and memory.
+type clusterFlags struct {
+	brokers                    int
+	racks, memory, id, version string
+	timings                    bool
+	parsed                     []fakekafka.Option
+}
+
+func (f *clusterFlags) register(fs *flag.FlagSet) {
+	fs.IntVar(&f.brokers, "brokers", 1, "`number` of brokers, on consecutive ports")
+	fs.StringVar(&f.racks, "racks", "", "comma-separated `list` with one rack per broker")
+	fs.StringVar(&f.id, "cluster-id", "", "cluster `ID` that clients see (default: the same on every start)")
+	fs.StringVar(&f.version, "kafka-version", "", "serve the API versions of this Apache Kafka `release`, from 2.8 to 4.3 (default 4.3)")
+	fs.StringVar(&f.memory, "max-memory", "", "drop the oldest records when all topics together exceed this `size`, such as 512m or 2g (default: no limit)")
+	fs.BoolVar(&f.timings, "kafka-timings", false, "use Kafka's delays, so that rebalances take seconds instead of milliseconds")
+	fs.Func("max-fetch-wait", "longest `duration` that an empty fetch waits; 0 waits as long as the client asks (default 50ms, or 0 with -kafka-timings)", func(s string) error {
+		d, err := time.ParseDuration(s)
+		if err != nil || d != 0 && d < time.Millisecond {
+			return errors.New("give a duration of at least 1ms, or 0 for no cap")
+		}
+		f.parsed = append(f.parsed, fakekafka.MaxFetchWait(d))
+		return nil
+	})
+	fs.Func("seed", "derive cluster, topic and member IDs and replica placement from this `number`; to add records, use -load", func(s string) error {
+		n, err := strconv.ParseUint(strings.TrimSpace(s), 10, 64)
+		if err != nil || n == 0 {
+			return errors.New("give a positive number; to add records from a file, use -load")
+		}
+		f.parsed = append(f.parsed, fakekafka.Seed(n))
+		return nil
+	})
+}
+
+func (f *clusterFlags) options() ([]fakekafka.Option, error) {
+	opts := append(f.parsed, fakekafka.Brokers(f.brokers), fakekafka.StableIDs())
+	if f.racks != "" {
+		opts = append(opts, fakekafka.Racks(splitTrimmed(f.racks, ",")...))
+	}
+	if f.id != "" {
+		opts = append(opts, fakekafka.ClusterID(f.id))
+	}
+	if f.version != "" {
+		opts = append(opts, fakekafka.Version(f.version))
+	}
+	if f.timings {
+		opts = append(opts, fakekafka.KafkaTimings())
+	}
+	if f.memory != "" {
+		n, err := parseSize(f.memory)
+		if err != nil {
+			return nil, fmt.Errorf("-max-memory %s: %w", f.memory, err)
+		}
+		opts = append(opts, fakekafka.MaxMemory(n))
+		// Without this the garbage collector would let the process grow to twice what it holds.
+		if n >= 1<<20 {
+			debug.SetMemoryLimit(n + n/2 + 64<<20)
+		}
+	}
+	return opts, nil
+}
+
+// checkReplication warns about settings that were copied from a larger cluster.
+func (f *clusterFlags) checkReplication(settings map[string]string, log *slog.Logger) {
+	for _, name := range []string{"default.replication.factor", "offsets.topic.replication.factor", "transaction.state.log.replication.factor"} {
+		if n, err := strconv.Atoi(settings[name]); err == nil && n > f.brokers {
+			log.Warn(fmt.Sprintf("%s=%d exceeds the number of brokers, so topics that use it cannot be created; use -brokers %[2]d", name, n))
+		}
+	}
+}
+
+var sizePattern = regexp.MustCompile(`^(\d+(?:\.\d+)?) ?(?:([kmg])i?)?b?$`)
+
+// parseSize parses sizes such as 1048576, 512m, 1.5g, 1Gi and 2GiB. All units are powers of 1024.
+func parseSize(s string) (int64, error) {
+	if m := sizePattern.FindStringSubmatch(strings.ToLower(strings.TrimSpace(s))); m != nil {
+		n, err := strconv.ParseFloat(m[1], 64)
+		n *= map[string]float64{"": 1, "k": 1 << 10, "m": 1 << 20, "g": 1 << 30}[m[2]]
+		if err == nil && n < 1<<62 {
+			return int64(n), nil
+		}
+	}
+	return 0, errors.New("give a size such as 512MiB, 2g or a number of bytes")
+}

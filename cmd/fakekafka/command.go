@@ -1,0 +1,105 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"os/exec"
+	"os/signal"
+	"path/filepath"
+	"strings"
+	"syscall"
+
+	"github.com/fakekafka/fakekafka/fakekafka"
+)
+
+// Exit codes of "fakekafka run", as in a shell.
+const (
+	exitCannotRun = 126
+	exitNotFound  = 127
+	exitSignaled  = 128 // plus the signal's number
+)
+
+const maxTimelineLines = 200
+
+// runCommand runs the command of "fakekafka run" and returns its exit code. The broker keeps
+// running after a signal, so that the command can commit and leave its groups.
+func (s *server) runCommand(signals chan os.Signal, stdout, stderr io.Writer) (int, error) {
+	signal.Notify(signals, forwardedSignals()...)
+	if len(signals) > 0 { // interrupted during startup
+		return exitSignaled + int((<-signals).(syscall.Signal)), nil
+	}
+	cmd := exec.Command(s.flags.command[0], s.flags.command[1:]...)
+	cmd.Stdin, cmd.Stdout, cmd.Stderr = os.Stdin, stdout, stderr
+	cmd.Env = append(os.Environ(), s.commandEnv()...)
+	if err := cmd.Start(); errors.Is(err, exec.ErrNotFound) || errors.Is(err, fs.ErrNotExist) {
+		return exitNotFound, err
+	} else if err != nil {
+		return exitCannotRun, err
+	}
+	if err := waitForwarding(cmd, signals); cmd.ProcessState == nil {
+		return exitFailure, err
+	}
+	code := cmd.ProcessState.ExitCode()
+	if status, ok := cmd.ProcessState.Sys().(syscall.WaitStatus); ok && status.Signaled() {
+		code = exitSignaled + int(status.Signal())
+	}
+	s.stopFollowing()
+	if code != 0 {
+		s.reportFailure(stderr, code)
+	}
+	s.flags.security.acls.printRequired(stdout, s.cluster)
+	return code, nil
+}
+
+func (s *server) commandEnv() []string {
+	env := []string{"KAFKA_BOOTSTRAP_SERVERS=" + strings.Join(s.cluster.Addrs(), ",")}
+	if s.page != nil {
+		env = append(env, "FAKEKAFKA_HTTP_URL="+s.page.URL(), httpTokenEnv+"="+s.page.Token())
+	}
+	if s.tlsFiles.CA != "" {
+		env = append(env, "FAKEKAFKA_TLS_DIR="+filepath.Dir(s.tlsFiles.CA))
+	}
+	return env
+}
+
+func waitForwarding(cmd *exec.Cmd, signals <-chan os.Signal) error {
+	done := make(chan error, 1)
+	go func() { done <- cmd.Wait() }()
+	for {
+		select {
+		case err := <-done:
+			return err
+		case sig := <-signals:
+			if !sentByTerminal(sig) {
+				_ = cmd.Process.Signal(sig) // it may just have exited
+			}
+		}
+	}
+}
+
+// reportFailure prints the end of the timeline, and the diagnoses.
+func (s *server) reportFailure(w io.Writer, code int) {
+	lines := strings.Split(strings.TrimRight(s.cluster.Timeline(), "\n"), "\n")
+	if extra := len(lines) - maxTimelineLines; extra > 0 {
+		lines = append([]string{fmt.Sprintf("timeline (%d earlier lines omitted)", extra)}, lines[extra:]...)
+	}
+	var hints []string
+	for _, d := range s.cluster.Diagnoses() {
+		hints = append(hints, d.Message)
+	}
+	if s.cluster.Requests(fakekafka.AnyAPI).Count() == 0 {
+		hints = append(hints, "no client sent a request; does the command read KAFKA_BOOTSTRAP_SERVERS?")
+	}
+	if s.flags.log.json {
+		s.log.Error("the command failed", "exit_code", code, "timeline", lines, "diagnoses", hints)
+		return
+	}
+	s.log.Flush()
+	fmt.Fprintf(w, "\nfakekafka: the command exited with code %d\n%s\n", code, strings.Join(lines, "\n"))
+	for _, hint := range hints {
+		fmt.Fprintln(w, "diagnosis:", hint)
+	}
+}

@@ -1,0 +1,137 @@
+package main
+
+import (
+	"cmp"
+	"errors"
+	"flag"
+	"fmt"
+	"io"
+	"log/slog"
+	"slices"
+	"strings"
+
+	"github.com/fakekafka/fakekafka/fakekafka"
+)
+
+// flags is the parsed command line.
+type flags struct {
+	topics    topicFlags
+	load      loadFlags
+	storage   storageFlags
+	listeners listenerFlags
+	settings  settingFlags
+	cluster   clusterFlags
+	security  securityFlags
+	page      httpFlags
+	log       logFlags
+	version   bool
+
+	command  []string // of "fakekafka run"; otherwise nil
+	repeated []string // single-valued flags that were given more than once
+}
+
+// section is a group of flags in the help.
+type section struct {
+	title string
+	*flag.FlagSet
+}
+
+func (f *flags) sections() []section {
+	group := func(title string, registers ...func(*flag.FlagSet)) section {
+		fs := flag.NewFlagSet(title, flag.ContinueOnError)
+		for _, register := range registers {
+			register(fs)
+		}
+		return section{title, fs}
+	}
+	return []section{
+		group("Topics and data", f.topics.register, f.load.register, f.storage.register),
+		group("Addresses", f.listeners.register, f.page.register),
+		group("Kafka settings", f.settings.register),
+		group("Cluster", f.cluster.register),
+		group("Security", f.security.register),
+		group("Output", f.log.register, func(fs *flag.FlagSet) {
+			fs.BoolVar(&f.version, "version", false, "print the version and exit")
+		}),
+	}
+}
+
+// parseFlags returns flags even with an error, so that it is reported in the requested format.
+func parseFlags(args []string) (*flags, error) {
+	f := new(flags)
+	fs := flag.NewFlagSet("fakekafka", flag.ContinueOnError)
+	fs.SetOutput(io.Discard)
+	fs.Usage = func() {}
+	for _, s := range f.sections() {
+		s.VisitAll(func(fl *flag.Flag) { f.add(fs, fl) })
+	}
+	if err := fs.Parse(args); err != nil {
+		return f, fmt.Errorf("%w; see -help", err)
+	}
+	switch {
+	case fs.NArg() == 0:
+		return f, f.log.resolve("info")
+	case fs.Arg(0) == "help":
+		return f, flag.ErrHelp
+	case fs.Arg(0) != "run":
+		_, err := f.security.options() // first, because a stray argument may be a password
+		return f, cmp.Or(err, fmt.Errorf("%q is not a flag; see -help", fs.Arg(0)))
+	}
+	if err := fs.Parse(fs.Args()[1:]); err != nil {
+		return f, fmt.Errorf("%w; see -help", err)
+	}
+	if f.command = fs.Args(); len(f.command) == 0 {
+		return f, errors.New("run needs a command, as in: fakekafka run -- pytest")
+	}
+	f.page.addr = cmp.Or(f.page.addr, freePort)
+	return f, f.log.resolve("warn")
+}
+
+// add defines a flag in fs, and notes if a second value replaces its first.
+func (f *flags) add(fs *flag.FlagSet, fl *flag.Flag) {
+	switch fl.Value.(type) {
+	case *list, interface{ IsBoolFlag() bool }:
+		fs.Var(fl.Value, fl.Name, "")
+		return
+	}
+	times := 0
+	fs.Func(fl.Name, "", func(value string) error {
+		if times++; times == 2 {
+			f.repeated = append(f.repeated, fl.Name)
+		}
+		return fl.Value.Set(value)
+	})
+}
+
+// options reads the files that the flags name and returns the cluster's options.
+func (f *flags) options(log *slog.Logger) ([]fakekafka.Option, error) {
+	for _, name := range f.repeated {
+		text := "-" + name + " is given more than once, and only the last value is used"
+		if name == "listen" || name == "port" || name == "advertise" {
+			text += "; use -listener for several addresses"
+		}
+		log.Warn(text)
+	}
+	isRun := f.command != nil
+	values, image, err := f.settings.read(isRun, log)
+	if err != nil {
+		return nil, err
+	}
+	f.cluster.checkReplication(values, log)
+	topics, topicsErr := f.topics.options(image.Topics, defaultPartitions(values))
+	cluster, clusterErr := f.cluster.options()
+	storage, storageErr := f.storage.options()
+	security, securityErr := f.security.options()
+	listeners, listenersErr := f.listeners.options(values, isRun)
+	if err := cmp.Or(topicsErr, clusterErr, storageErr, securityErr, listenersErr); err != nil {
+		return nil, err
+	}
+	opts := slices.Concat(settingOptions(values, image, log), topics, cluster, storage, security, listeners)
+	return append(opts, fakekafka.Logger(log)), f.load.read(defaultPartitions(values))
+}
+
+// list is a flag that may be given several times.
+type list []string
+
+func (l *list) String() string     { return strings.Join(*l, ",") }
+func (l *list) Set(s string) error { *l = append(*l, s); return nil }

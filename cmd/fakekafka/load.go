@@ -1,0 +1,124 @@
+package main
+
+import (
+	"bytes"
+	"cmp"
+	"errors"
+	"flag"
+	"fmt"
+	"log/slog"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/jsonl"
+)
+
+// maxImpliedPartitions limits the size of a topic that a "partition" field can create.
+const maxImpliedPartitions = 10_000
+
+// loadFlags are the files of records to produce at startup.
+type loadFlags struct {
+	values list
+	topics map[string]*topicLoad // set by read
+}
+
+// topicLoad holds one topic's records from all files. They are loaded in one call, so that a
+// rejected record leaves the topic empty and the next start loads it again.
+type topicLoad struct {
+	lines      bytes.Buffer
+	origins    []origin // of each line
+	partitions int      // if the topic has to be created
+}
+
+type origin struct {
+	path string
+	line int
+}
+
+func (f *loadFlags) register(fs *flag.FlagSet) {
+	fs.Var(&f.values, "load", "produce the records in a JSON Lines `file`; TOPIC=FILE sets the topic (default: each line's \"topic\", or else the file's name); repeatable")
+}
+
+// read parses all files before the broker starts.
+func (f *loadFlags) read(partitions int) error {
+	f.topics = map[string]*topicLoad{}
+	for _, value := range f.values {
+		topic, path, named := strings.Cut(value, "=")
+		if _, err := os.Stat(value); err == nil || !named {
+			topic, path = "", value
+		}
+		if err := f.readFile(path, topic, partitions); err != nil {
+			return fmt.Errorf("-load %s: %w", path, err)
+		}
+	}
+	return nil
+}
+
+func (f *loadFlags) readFile(path, topic string, partitions int) error {
+	file, err := os.Open(path)
+	if err != nil {
+		return err
+	}
+	defer file.Close()
+	records, err := jsonl.ReadTopics(file)
+	if err != nil {
+		return err
+	}
+	stem := strings.TrimSuffix(filepath.Base(path), filepath.Ext(path))
+	if len(records) == 0 {
+		f.topic(cmp.Or(topic, stem), partitions)
+	}
+	for _, r := range records {
+		if topic == "" && (r.Topic == "") != (records[0].Topic == "") {
+			return fmt.Errorf(`line %d: only some lines have a "topic"; add it to all, or use -load TOPIC=FILE`, r.Line)
+		}
+		line, err := r.MarshalJSON()
+		if err != nil {
+			return &jsonl.LineError{Line: r.Line, Err: err}
+		}
+		t := f.topic(cmp.Or(topic, r.Topic, stem), partitions)
+		t.lines.Write(append(line, '\n'))
+		t.origins = append(t.origins, origin{path, r.Line})
+		if r.Partition != nil && *r.Partition < maxImpliedPartitions {
+			t.partitions = max(t.partitions, int(*r.Partition)+1)
+		}
+	}
+	return nil
+}
+
+func (f *loadFlags) topic(name string, partitions int) *topicLoad {
+	if f.topics[name] == nil {
+		f.topics[name] = &topicLoad{partitions: partitions}
+	}
+	return f.topics[name]
+}
+
+// apply produces the records. With a data directory it skips topics that have ever had records.
+func (f *loadFlags) apply(k *fakekafka.Cluster, stored bool, log *slog.Logger) error {
+	defer clear(f.topics)
+	for _, name := range slices.Sorted(maps.Keys(f.topics)) {
+		t, topic := f.topics[name], k.Topic(name)
+		createErr := topic.Create(t.partitions) // fails if the topic exists
+		info, err := topic.Describe()
+		if err != nil {
+			return fmt.Errorf("-load: cannot create topic %q (TOPIC=FILE sets another name): %w", name, errors.Unwrap(cmp.Or(createErr, err)))
+		}
+		if stored && slices.ContainsFunc(info.Partitions, func(p fakekafka.PartitionInfo) bool { return p.EndOffset > 0 }) {
+			log.Info("-load skipped a topic that already has records in the data directory", "topic", name)
+			continue
+		}
+		var rejected *jsonl.LineError
+		if err := topic.Load(&t.lines); errors.As(err, &rejected) {
+			at := t.origins[rejected.Line-1]
+			return fmt.Errorf("-load %s: line %d: %w", at.path, at.line, rejected.Err)
+		} else if err != nil {
+			return err
+		}
+		log.Info("records loaded", "topic", name, "records", len(t.origins))
+	}
+	return nil
+}

@@ -1,0 +1,138 @@
+package main
+
+import (
+	"cmp"
+	"errors"
+	"flag"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/fakekafka/fakekafka/fakekafka"
+)
+
+// topicFlags are the topics that exist from the start.
+type topicFlags struct {
+	values list
+	specs  []topicSpec // set by options
+}
+
+type topicSpec struct {
+	name    string
+	counts  []int    // partitions, then replicas, as far as given
+	configs []string // KEY=VALUE
+}
+
+func (f *topicFlags) register(fs *flag.FlagSet) {
+	fs.Var(&f.values, "topic", "create a `topic`, given as NAME[:PARTITIONS[:REPLICAS]][:KEY=VALUE...], such as orders:6 or users:1:cleanup.policy=compact; repeatable or comma-separated")
+}
+
+// options returns the topics of the flags, and those of the environment that no flag overrides.
+func (f *topicFlags) options(fromEnv string, partitions int) (opts []fakekafka.Option, _ error) {
+	for _, value := range f.values {
+		specs, err := parseTopics(value)
+		if err != nil || len(specs) == 0 {
+			return nil, fmt.Errorf("-topic %s: %w", value, cmp.Or(err, errTopicSyntax))
+		}
+		f.specs = append(f.specs, specs...)
+	}
+	specs, err := parseTopics(fromEnv)
+	if err != nil {
+		return nil, fmt.Errorf("KAFKA_CREATE_TOPICS: %w", err)
+	}
+	for _, s := range specs {
+		if !slices.ContainsFunc(f.specs, func(given topicSpec) bool { return given.name == s.name }) {
+			f.specs = append(f.specs, s)
+		}
+	}
+	for _, s := range f.specs {
+		opts = append(opts, s.option(partitions))
+	}
+	return opts, nil
+}
+
+// example returns a topic for the commands that are printed at startup.
+func (f *topicFlags) example() string {
+	if len(f.specs) == 0 {
+		return "greetings" // the producer creates it
+	}
+	return f.specs[0].name
+}
+
+var errTopicSyntax = errors.New("give NAME, NAME:PARTITIONS or NAME:PARTITIONS:REPLICAS, optionally followed by :KEY=VALUE")
+
+func parseTopics(value string) (specs []topicSpec, _ error) {
+	for _, item := range splitTrimmed(value, ",") {
+		if item == "" {
+			continue
+		}
+		fields := splitTrimmed(item, ":")
+		switch first := fields[0]; {
+		case len(specs) > 0 && specs[len(specs)-1].continuesWith(first):
+		case first == "" || strings.Contains(first, "="):
+			return nil, errTopicSyntax
+		default:
+			specs, fields = append(specs, topicSpec{name: first}), fields[1:]
+		}
+		for _, field := range fields {
+			if !specs[len(specs)-1].add(field) {
+				return nil, errTopicSyntax
+			}
+		}
+	}
+	return specs, nil
+}
+
+const policyPrefix = "cleanup.policy="
+
+func isPolicy(field string) bool { return field == "compact" || field == "delete" }
+
+func (s *topicSpec) endsWithPolicy() bool {
+	return len(s.configs) > 0 && strings.HasPrefix(s.configs[len(s.configs)-1], policyPrefix)
+}
+
+// continuesWith reports whether the field after a comma still belongs to this topic.
+func (s *topicSpec) continuesWith(field string) bool {
+	return strings.Contains(field, "=") || isPolicy(field) && s.endsWithPolicy()
+}
+
+// add adds a count or a config, and reports whether the field is valid at this position.
+func (s *topicSpec) add(field string) bool {
+	switch n, err := strconv.Atoi(field); {
+	case err == nil && len(s.counts) < 2 && len(s.configs) == 0:
+		s.counts = append(s.counts, n)
+	case strings.Contains(field, "="):
+		s.configs = append(s.configs, strings.Join(splitTrimmed(field, "="), "="))
+	case isPolicy(field) && s.endsWithPolicy():
+		s.configs[len(s.configs)-1] += "," + field
+	case isPolicy(field):
+		s.configs = append(s.configs, policyPrefix+field)
+	default:
+		return false
+	}
+	return true
+}
+
+func (s *topicSpec) option(partitions int) fakekafka.Option {
+	var configs []fakekafka.TopicConfig
+	if len(s.counts) > 0 {
+		partitions = s.counts[0]
+	}
+	if len(s.counts) > 1 {
+		configs = append(configs, fakekafka.Replicas(s.counts[1]))
+	}
+	for _, pair := range s.configs {
+		name, value, _ := strings.Cut(pair, "=")
+		configs = append(configs, fakekafka.With(name, value))
+	}
+	return fakekafka.Topic(s.name, partitions, configs...)
+}
+
+func splitTrimmed(s, separator string) []string {
+	parts := strings.Split(s, separator)
+	for i := range parts {
+		parts[i] = strings.TrimSpace(parts[i])
+	}
+	return parts
+}

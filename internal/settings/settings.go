@@ -1,0 +1,71 @@
+// Package settings reads broker settings that were written for Apache Kafka, from properties files
+// and from the variables of its container images, and reports those that have no effect here.
+package settings
+
+import (
+	"fmt"
+	"log/slog"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/fakekafka/fakekafka/internal/config"
+)
+
+// Set collects settings from several sources. A later value replaces an earlier one.
+type Set map[string]entry
+
+type entry struct {
+	value  string
+	label  string // the name as the user wrote it
+	source string // a path or a variable; "" for a flag
+}
+
+// AddFlag adds KEY=VALUE. Such a setting was written for fakekafka, so Resolve passes an unknown
+// name on, and the broker rejects it.
+func (s Set) AddFlag(text string) error {
+	name, value, ok := strings.Cut(text, "=")
+	if !ok {
+		return fmt.Errorf("%s: give KEY=VALUE", text)
+	}
+	name = strings.TrimSpace(name)
+	s[name] = entry{value: value, label: name}
+	return nil
+}
+
+// Resolve returns the settings for the broker. It logs the names of the others, but never their
+// values, which may be secret.
+func (s Set) Resolve(log *slog.Logger) (map[string]string, error) {
+	values := map[string]string{}
+	var ignored []string
+	for _, name := range slices.Sorted(maps.Keys(s)) {
+		e := s[name]
+		if name == "authorizer.class.name" && e.value == "kafka.security.authorizer.AclAuthorizer" {
+			e.value = "org.apache.kafka.metadata.authorizer.StandardAuthorizer" // its successor
+		}
+		noEffect, err := config.Check(name, e.value)
+		switch known, advice := config.IsBrokerSetting(name), adviceFor(name, e.value); {
+		case advice != "":
+			log.Warn(e.label + " " + advice)
+			if known && err == nil && !noEffect { // DescribeLogDirs reports log.dirs
+				values[name] = e.value
+			}
+		case !known && isInfrastructure(name):
+			ignored = append(ignored, e.label)
+		case e.source == "":
+			values[name] = e.value
+		case !known: // Kafka also starts in this case
+			log.Warn("ignored "+err.Error(), "source", e.source)
+		case noEffect:
+			ignored = append(ignored, e.label)
+		case err != nil:
+			return nil, fmt.Errorf("%s: %w", e.source, err)
+		default:
+			values[name] = e.value
+		}
+	}
+	if len(ignored) > 0 {
+		log.Warn("ignored settings that have no effect in fakekafka: " + strings.Join(ignored, ", "))
+	}
+	return values, nil
+}
