@@ -4,6 +4,7 @@ import (
 	"flag"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -15,7 +16,7 @@ import (
 func TestAPI(t *testing.T) {
 	for name, test := range map[string]func(*testing.T, *broker){
 		"topics": testTopics, "records": testRecords, "transactions": testTransactions, "members": testMembers, "offsets": testOffsets,
-		"sessions": testSessions, "faults": testFaults, "timeline": testTimeline, "invalid": testInvalidRequests,
+		"sessions": testSessions, "faults": testFaults, "timeline": testTimeline, "diagnoses": testDiagnoses, "invalid": testInvalidRequests,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -155,6 +156,31 @@ func testTimeline(t *testing.T, b *broker) {
 	require.Equal(t, "[[1,2],3,true]", b.get("timeline?from=1&limit=2", "[events.#.sequence,next,more]"))
 	require.Equal(t, "[[],false]", b.get("timeline?from="+b.get("cluster", "event_count"), "[events,more]"))
 	require.Contains(t, b.send(200, "GET", "timeline.txt?group=a", ""), "committed")
+}
+
+func testDiagnoses(t *testing.T, b *broker) {
+	require.Equal(t, "[]", b.get("diagnoses", "diagnoses"))
+	b.produceOversized("p")
+	require.Equal(t, `["small"]`, b.get("diagnoses", "diagnoses.#.topic"))
+	require.Contains(t, b.get("diagnoses", "diagnoses.0.message"), "max.message.bytes")
+}
+
+func (b *broker) produceOversized(client string) {
+	b.post("topics", `{"name":"small","configs":{"max.message.bytes":"10"}}`)
+	result := b.client(kgo.ClientID(client)).ProduceSync(b.t.Context(), &kgo.Record{Topic: "small"})
+	require.ErrorIs(b.t, result.FirstErr(), kerr.MessageTooLarge)
+}
+
+func TestChartShowsOwnersAfterARestart(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	b := start(t, "-data-dir", dir, "-topic", "orders:2")
+	consumer := b.consume("g", "a", kgo.InstanceID("a"), kgo.SessionTimeout(10*time.Minute))
+	b.awaitStable("g", 1)
+	consumer.Close() // a static member stays in the group
+	b.stop()
+	b = start(t, "-data-dir", dir)
+	require.Equal(t, `[["a"],[[-1],[-1]]]`, b.get("groups/g/chart", "[members,lanes.#.periods.#.to]"))
 }
 
 func testInvalidRequests(t *testing.T, b *broker) {

@@ -26,7 +26,7 @@ func TestPageEmptyViews(t *testing.T) {
 	p := open(t, b.pageURL)
 	for view, text := range map[string]string{
 		"rebalances": "No consumer groups", "groups": "No groups", "topics": "No topics", "sessions": "No fetch sessions",
-		"faults": "No faults", "timeline": "No events",
+		"faults": "No faults", "timeline": "No events", "diagnoses": "No problems",
 	} {
 		p.visit(view, text, b.bootstrap)
 		p.screenshot("empty-" + view)
@@ -164,6 +164,16 @@ func TestPageShowsMarkupAsText(t *testing.T) {
 	p.click("View")
 	p.awaitText("Header " + markup)
 	require.False(t, eval[bool](p, `!!document.querySelector("u")`))
+}
+
+func TestPageShowsDiagnoses(t *testing.T) {
+	b := start(t, "-topic", "orders:1")
+	p := open(t, b.pageURL+"/#/diagnoses")
+	b.produceOversized("<u>")
+	b.consume("billing", "worker-1")
+	b.consume("billing", "worker-2")
+	p.awaitText("max.message.bytes", "<u>", "no partitions", "Diagnoses 2")
+	p.screenshot("diagnoses")
 }
 
 func TestPageUsesToken(t *testing.T) {

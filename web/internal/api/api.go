@@ -33,6 +33,7 @@ func (s *server) routes() map[string]endpoint {
 	return map[string]endpoint{
 		"GET /metrics":                    s.metrics,
 		"GET /api/v1/cluster":             s.cluster,
+		"GET /api/v1/diagnoses":           s.diagnoses,
 		"POST /api/v1/clock/fast-forward": s.fastForward,
 		"GET /api/v1/timeline":            s.timeline,
 		"GET /api/v1/timeline.txt":        s.timelineText,

@@ -4,12 +4,21 @@ import "net/http"
 
 func (s *server) cluster(*http.Request) (any, error) {
 	return object{
-		"brokers":        s.k.Addrs(),
-		"started_at":     s.k.StartedAt(),
-		"now":            s.k.Now(),
-		"paused_clients": append([]string{}, s.k.PausedClients()...),
-		"event_count":    s.k.Events(0, 0).Total,
+		"brokers":         s.k.Addrs(),
+		"started_at":      s.k.StartedAt(),
+		"now":             s.k.Now(),
+		"paused_clients":  append([]string{}, s.k.PausedClients()...),
+		"event_count":     s.k.Events(0, 0).Total,
+		"diagnosis_count": len(s.k.Diagnoses()),
 	}, nil
+}
+
+func (s *server) diagnoses(*http.Request) (any, error) {
+	list := []object{}
+	for _, d := range s.k.Diagnoses() {
+		list = append(list, object{"kind": d.Kind, "message": d.Message, "group": d.Group, "topic": d.Topic, "client_id": d.ClientID})
+	}
+	return object{"diagnoses": list}, nil
 }
 
 func (s *server) fastForward(r *http.Request) (any, error) {

@@ -49,6 +49,21 @@ paths:
             application/json:
               schema: {$ref: "#/components/schemas/Cluster"}
         4XX: {$ref: "#/components/responses/Error"}
+  /api/v1/diagnoses:
+    get:
+      operationId: listDiagnoses
+      summary: List likely mistakes of clients
+      responses:
+        "200":
+          description: The diagnoses.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [diagnoses]
+                properties:
+                  diagnoses: {type: array, items: {$ref: "#/components/schemas/Diagnosis"}}
+        4XX: {$ref: "#/components/responses/Error"}
   /api/v1/clock/fast-forward:
     post:
       operationId: fastForward
@@ -454,19 +469,23 @@ components:
       additionalProperties: {type: array, items: {type: integer}}
     Cluster:
       type: object
-      required: [brokers, started_at, now, paused_clients, event_count]
+      required: [brokers, started_at, now, paused_clients, event_count, diagnosis_count]
       properties:
         brokers: {type: array, items: {type: string}}
         started_at: {type: string, format: date-time}
         now: {type: string, format: date-time, description: "The brokers' time."}
         paused_clients: {type: array, items: {type: string}}
         event_count: {type: integer, format: int64}
+        diagnosis_count: {type: integer}
     Diagnosis:
       type: object
-      required: [kind, message]
+      required: [kind, message, group, topic, client_id]
       properties:
         kind: {type: string}
         message: {type: string}
+        group: {type: string}
+        topic: {type: string}
+        client_id: {type: string}
     Event:
       type: object
       required: [sequence, at, kind, group, member_id, client_id, epoch, cause, partitions]

@@ -40,8 +40,7 @@ func (h *history) applyOwnership(e *fakekafka.Event) {
 	case groups.EventRebalance:
 		h.protocol = "classic"
 	case groups.EventGeneration: // the cause ends with the assignor
-		assignor := e.Cause[strings.LastIndexByte(e.Cause, ' ')+1:]
-		h.eager = assignor == "range" || assignor == "roundrobin" || assignor == "sticky"
+		h.eager = isEager(e.Cause[strings.LastIndexByte(e.Cause, ' ')+1:])
 	case groups.EventEpoch, groups.EventTarget:
 		h.protocol = "consumer"
 	case groups.EventJoined:
@@ -77,6 +76,10 @@ func (h *history) applyOwnership(e *fakekafka.Event) {
 			}
 		}
 	}
+}
+
+func isEager(assignor string) bool {
+	return assignor == "range" || assignor == "roundrobin" || assignor == "sticky"
 }
 
 func partitionSet(byTopic map[string][]int32) map[partition]bool {
@@ -164,8 +167,9 @@ func (h *history) commit(l *lane, e *fakekafka.Event) {
 	l.commits = thin(append(l.commits, Commit{Step: h.lastStep(), At: h.millis(e.At), Offset: e.Offset}), h.commitsPerLane())
 }
 
-// adopt adds the owners whose assignments the cluster has dropped from its history.
+// adopt adds the owners whose assignments are not in the cluster's history.
 func (h *history) adopt(state fakekafka.GroupState, now time.Time) {
+	h.protocol, h.eager = state.Protocol, isEager(state.Assignor)
 	if len(h.steps) == 0 {
 		h.steps = []Step{{At: h.millis(now)}}
 	}

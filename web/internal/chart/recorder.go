@@ -4,6 +4,7 @@ import (
 	"sync"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/groups"
 )
 
 // eventsPerRead bounds how long one read occupies the broker's control loop.
@@ -16,7 +17,7 @@ type Recorder struct {
 
 	mu      sync.Mutex
 	next    int64 // the first event not read yet
-	missed  bool  // the cluster dropped events before they were read
+	missed  bool  // some events were dropped unread, or happened before a restart
 	history *history
 }
 
@@ -41,14 +42,14 @@ func (r *Recorder) Chart() Chart {
 }
 
 // Of returns the charts of the given groups, or of all groups if none is given.
-func Of(k *fakekafka.Cluster, groups ...string) []Chart {
-	if len(groups) == 0 {
+func Of(k *fakekafka.Cluster, ids ...string) []Chart {
+	if len(ids) == 0 {
 		for _, g := range k.Groups() {
-			groups = append(groups, g.ID())
+			ids = append(ids, g.ID())
 		}
 	}
-	recorders, charts := make([]*Recorder, len(groups)), make([]Chart, len(groups))
-	for i, id := range groups {
+	recorders, charts := make([]*Recorder, len(ids)), make([]Chart, len(ids))
+	for i, id := range ids {
 		recorders[i] = NewRecorder(k, id)
 	}
 	catchUp(k, 0, recorders...)
@@ -76,7 +77,9 @@ func (r *Recorder) read(page fakekafka.EventPage) {
 		r.history.protocol = r.cluster.Group(r.history.group).State().Protocol
 	}
 	for i := range page.Events {
-		r.history.apply(&page.Events[i])
+		e := &page.Events[i]
+		r.missed = r.missed || e.Kind == groups.EventLoaded && e.Group == r.history.group
+		r.history.apply(e)
 	}
 	r.next = page.Next
 }

@@ -5,7 +5,7 @@ interface View { node: HTMLElement; update(cluster: Cluster): Promise<void> }
 type Partitions = Record<string, number[]>;
 
 interface Cluster { brokers: string[]; started_at: string; now: string; paused_clients: string[]; event_count: number; diagnosis_count: number }
-interface Diagnosis { kind: string; message: string }
+interface Diagnosis { kind: string; message: string; group: string }
 interface TimelineEvent { at: string; kind: string; group: string; client_id: string; cause: string; partitions: Partitions; offset?: number }
 
 interface TopicSummary { name: string; internal: boolean; partition_count: number; records: number; bytes: number }

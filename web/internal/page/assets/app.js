@@ -3,6 +3,7 @@
 import { field, form, message } from "./actions.js";
 import { ApiError, get, setToken } from "./api.js";
 import { byId, card, el, render } from "./dom.js";
+import { diagnosesView } from "./view-diagnoses.js";
 import { faultsView } from "./view-faults.js";
 import { groupView, groupsView } from "./view-groups.js";
 import { rebalancesView } from "./view-rebalances.js";
@@ -21,6 +22,7 @@ const views = {
   sessions: sessionsView,
   faults: faultsView,
   timeline: timelineView,
+  diagnoses: diagnosesView,
 };
 
 let current = new AbortController();
@@ -69,6 +71,8 @@ async function load(view) {
   /** @type {Cluster} */
   const cluster = await get("cluster");
   render(byId("status"), cluster.brokers[0] + (cluster.brokers.length > 1 ? ` +${cluster.brokers.length - 1}` : ""));
+  render(byId("diagnosis-count"), String(cluster.diagnosis_count));
+  byId("diagnosis-count").hidden = !cluster.diagnosis_count;
   await view.update(cluster);
 }
 
