@@ -9,7 +9,8 @@ import (
 // isInfrastructure reports whether a name that Kafka 4 does not know configures ZooKeeper, the
 // controllers, the JVM, a vendor's extension or an image's scripts.
 func isInfrastructure(name string) bool {
-	return matches(name, "zookeeper.*", "controller.*", "kraft.*", "enable.kraft", "initial.controllers", "inter.broker.*",
+	return matches(name, "zookeeper.*", "controller.*", "kraft.*", "enable.kraft", "initial.controllers", "client.listener.name",
+		"inter.broker.*",
 		"broker.id.generation.enable", "reserved.broker.max.id", "log.message.format.version",
 		"opts", "*.opts", "jmx.*", "log4j.*", "tools.log4j.*", "debug", "home", "version", "confluent.*")
 }

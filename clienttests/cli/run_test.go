@@ -1,0 +1,72 @@
+package cli
+
+import (
+	"bufio"
+	"fmt"
+	"net/http"
+	"os"
+	"os/signal"
+	"strings"
+	"syscall"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+// child is the command of "fakekafka run". It prints its variables and each signal, and exits with
+// the code that it reads.
+func child() (code int) {
+	signals := make(chan os.Signal, 1)
+	signal.Notify(signals, os.Interrupt, syscall.SIGTERM)
+	go func() {
+		for sig := range signals {
+			fmt.Fprintln(os.Stderr, "child received", sig)
+		}
+	}()
+	fmt.Printf("fakekafka ready on %s\n%s\n", os.Getenv("KAFKA_BOOTSTRAP_SERVERS"), os.Getenv("FAKEKAFKA_HTTP_URL"))
+	_, _ = fmt.Fscan(bufio.NewReader(os.Stdin), &code)
+	return code
+}
+
+func startChild(t *testing.T, env []string, flags ...string) *process {
+	t.Helper()
+	return launch(t, command(t, env, append(append([]string{"run"}, flags...), "--", os.Args[0], "child")...))
+}
+
+func (p *process) exitChild(code int) int {
+	fmt.Fprintln(p.stdin, code)
+	return p.wait()
+}
+
+func TestRunIsSilentOnSuccess(t *testing.T) {
+	t.Parallel()
+	p := startChild(t, []string{"KAFKA_BOOTSTRAP_SERVERS=replaced"}, "-topic", "orders")
+	require.True(t, strings.HasPrefix(p.addr, "127.0.0.1:"), p.addr)
+	require.NoError(t, produce(t, p.client(), "orders", "one"))
+	url, err := p.stdout.ReadString('\n')
+	require.NoError(t, err)
+	resp, err := http.Get(strings.TrimRight(url, "/\n") + "/healthz")
+	require.NoError(t, err)
+	resp.Body.Close()
+	require.Equal(t, http.StatusOK, resp.StatusCode)
+	require.Zero(t, p.exitChild(0))
+	require.Empty(t, p.log())
+}
+
+func TestRunPrintsTimelineOnFailure(t *testing.T) {
+	t.Parallel()
+	p := startChild(t, nil, "-topic", "orders")
+	require.NoError(t, produce(t, p.client(), "orders", "one"))
+	consumeUntil(t, p.client(member("worker\x1b", "billing\x1b", "orders")...), "one")
+	require.Equal(t, 7, p.exitChild(7))
+	p.await("exited with code 7")
+	p.await("worker", "assigned orders 0")
+	require.NotContains(t, p.log(), "\x1b")
+	require.NotContains(t, p.log(), "no client sent")
+}
+
+func TestRunErrors(t *testing.T) {
+	t.Parallel()
+	fails(t, 2, "needs a command", "run", "--")
+	fails(t, 127, "no-such-command", "run", "--", "no-such-command")
+}

@@ -1,0 +1,45 @@
+package settings
+
+import (
+	"log/slog"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+	"golang.org/x/text/encoding/unicode"
+)
+
+func TestFileEncodings(t *testing.T) {
+	const clean = "broker.rack=zürich-${HOME}\n# comment\nlog.cleanup.policy=compact,\\\n  delete\n"
+	utf16, err := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(clean)
+	require.NoError(t, err)
+	for _, content := range []string{
+		clean, "\ufeff" + clean, utf16, strings.TrimSpace(clean), strings.ReplaceAll(clean, "ü", "\xfc"),
+		strings.ReplaceAll(clean, "\n", " \t\r\n "), strings.ReplaceAll(clean, "\n", "\r"), strings.ReplaceAll(clean, "=", " : "),
+	} {
+		path := filepath.Join(t.TempDir(), "server.properties")
+		require.NoError(t, os.WriteFile(path, []byte(content), 0o600))
+		s := Set{}
+		require.NoError(t, s.AddFile(path))
+		values, err := s.Resolve(slog.New(slog.DiscardHandler))
+		require.NoError(t, err)
+		require.Equal(t, map[string]string{"broker.rack": "zürich-${HOME}", "log.cleanup.policy": "compact,delete"}, values, "%q", content)
+	}
+}
+
+func TestListenersOfImages(t *testing.T) {
+	for environ, want := range map[string]string{
+		"KAFKA_ADVERTISED_LISTENERS=A://kafka:29092,B://localhost:9092": "A://:29092,B://:9092",
+		"KAFKA_CFG_ADVERTISED_LISTENERS=PLAINTEXT://localhost:29092":    "PLAINTEXT://:9092",
+		"KAFKA_ADVERTISED_LISTENERS=A://kafka:1 KAFKA_LISTENERS=A://:2": "A://:2",
+		"KAFKA_CFG_LISTENERS=A://:1 KAFKA_LISTENERS=A://:2":             "A://:1",
+		"KAFKA_ADVERTISED_LISTENERS=":                                   "",
+	} {
+		s := Set{}
+		_, err := s.AddEnv(strings.Fields(environ))
+		require.NoError(t, err)
+		require.Equal(t, want, s["listeners"].value, environ)
+	}
+}
