@@ -12,6 +12,9 @@ type ReadOptions struct {
 	Follower      bool  // replica id >= 0: reads to the log's end whatever the isolation
 	FromFollower  bool  // the broker that is asked is not the leader; it does not know of epochs without records
 	Broker        int32 // the broker that is asked, when it is not the leader: it knows of such an epoch if it led it
+	// Behind is set if the broker that is asked has the log only up to ReplicaEnd.
+	Behind     bool
+	ReplicaEnd int64
 	// CurrentLeaderEpoch and LastFetchedEpoch are the request's; -1 when absent.
 	CurrentLeaderEpoch int32
 	LastFetchedEpoch   int32
@@ -50,6 +53,9 @@ func (l *Log) Read(o ReadOptions) ReadResult {
 		return failedRead(code, o)
 	}
 	out := ReadResult{HighWatermark: l.HighWatermark(), LastStable: l.LastStable(), LogStart: l.logStart, Records: o.Into, Start: Position{Offset: o.Offset, Segment: -1}}
+	if o.Behind {
+		out.HighWatermark, out.LastStable = min(out.HighWatermark, o.ReplicaEnd), min(out.LastStable, o.ReplicaEnd)
+	}
 	if o.LastFetchedEpoch >= 0 {
 		e := l.epochEndFor(o)
 		if e.EndOffset < 0 || e.Epoch == undefinedEpoch || o.Offset < l.logStart {
@@ -60,7 +66,7 @@ func (l *Log) Read(o ReadOptions) ReadResult {
 			return out
 		}
 	}
-	if o.Offset < l.logStart || o.Offset > l.end {
+	if o.Offset < l.logStart || o.Offset > l.end || o.Behind && o.Offset > o.ReplicaEnd {
 		return failedRead(CodeOffsetOutOfRange, o)
 	}
 	if o.ReadCommitted && !o.Follower {
@@ -119,13 +125,17 @@ func diverges(e EpochEnd, o ReadOptions) bool {
 
 // readableEnd is where a fetch stops: a consumer at the high watermark or the last stable offset, a follower at the log's end.
 func (l *Log) readableEnd(o ReadOptions, stable int64) Position {
+	end := l.HighWatermark()
 	switch {
 	case o.Follower:
-		return l.position(l.end)
+		end = l.end
 	case o.ReadCommitted:
-		return l.position(stable)
+		end = stable
 	}
-	return l.position(l.HighWatermark())
+	if o.Behind {
+		end = min(end, o.ReplicaEnd)
+	}
+	return l.position(end)
 }
 
 // position is where the first batch that holds an offset or lies behind it begins, or the log's end.
@@ -166,7 +176,7 @@ type Available struct {
 }
 
 // Available tells whether a waiting Fetch may be completed. start is what its first read returned; of o only Offset,
-// ReadCommitted, Follower, FromFollower, Broker and LastFetchedEpoch are used.
+// ReadCommitted, Follower, FromFollower, Broker, Behind, ReplicaEnd and LastFetchedEpoch are used.
 func (l *Log) Available(start Position, o ReadOptions) Available {
 	if o.LastFetchedEpoch >= 0 {
 		if e := l.epochEndFor(o); e.EndOffset < 0 || e.Epoch == undefinedEpoch || diverges(e, o) {

@@ -19,7 +19,7 @@ func (f *fixture) state() string {
 // randomChange applies one change to the log. The log may reject it.
 func (f *fixture) randomChange(rng *rand.Rand) {
 	id := rng.Int64N(3)
-	switch rng.IntN(14) {
+	switch rng.IntN(15) {
 	case 0:
 		f.Roll(testTime)
 	case 1:
@@ -34,6 +34,8 @@ func (f *fixture) randomChange(rng *rand.Rand) {
 		f.AppendMarker(testTime, partitionlog.Marker{ProducerID: id, Commit: rng.IntN(2) == 0})
 	case 6:
 		f.NewLeaderEpoch(int32(f.End()), 1)
+	case 7:
+		f.Truncate(testTime, f.End()-rng.Int64N(8))
 	default:
 		o := partitionlog.BatchOptions{Idempotent: true, Transactional: id > 0, ProducerID: id}
 		for _, p := range f.Producers() {
