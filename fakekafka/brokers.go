@@ -3,8 +3,11 @@ package fakekafka
 import (
 	"errors"
 	"fmt"
+	"net"
 	"slices"
 	"time"
+
+	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 )
 
 // BrokerHandle steers one broker.
@@ -17,7 +20,7 @@ type BrokerHandle struct {
 func (k *Cluster) Broker(id int) *BrokerHandle { return &BrokerHandle{k, id} }
 
 // Stop stops the broker as a controlled shutdown does: leaders and coordinators move to other brokers, who waits in a JoinGroup, SyncGroup or held heartbeat is
-// answered NOT_COORDINATOR, then its connections are cut. Nothing in a log is lost: replicas share it. With a single broker its partitions have no leader until Start.
+// answered NOT_COORDINATOR, then its connections are cut. Records are lost only if a stalled replica takes over or the election is unclean. With a single broker its partitions have no leader until Start.
 func (b *BrokerHandle) Stop() error {
 	b.k.mark.Helper()
 	return b.k.steered(fmt.Sprintf("Stop of broker %d", b.id), b.k.embedded().StopBroker(int32(b.id), true))
@@ -46,14 +49,16 @@ func (b *BrokerHandle) Restart() error {
 	return b.Start()
 }
 
-// Addr is the broker's address, HOST:PORT. It stays the same over a restart.
+// Addr is the broker's address, HOST:PORT. Only [BrokerHandle.RestartAtNewAddress] changes it.
 func (b *BrokerHandle) Addr() string {
 	b.k.mark.Helper()
-	if err := b.k.checkBroker(b.id); err != nil {
+	server, err := b.k.embedded().Servers.Find(int32(b.id))
+	if err != nil {
 		_ = b.k.steered(fmt.Sprintf("Addr of broker %d", b.id), err)
 		return ""
 	}
-	return b.k.Addrs()[b.id-b.k.NodeIDs()[0]]
+	host, port := server.Addr()
+	return net.JoinHostPort(host, fmt.Sprint(port))
 }
 
 // Latency makes every answer of the broker arrive d later, in real time. Requests that a client has sent meanwhile are not held up by it. 0 takes
@@ -90,7 +95,7 @@ func (b *BrokerHandle) Heal() error {
 // checkBroker returns an error if no broker has the node ID.
 func (k *Cluster) checkBroker(id int) error {
 	if ids := k.NodeIDs(); !slices.Contains(ids, id) {
-		return fmt.Errorf("there is no broker %d; node ids are %d to %d", id, ids[0], ids[len(ids)-1])
+		return fmt.Errorf("there is no broker %d; node ids are %s", id, metadata.FormatIDs(ids))
 	}
 	return nil
 }

@@ -100,7 +100,7 @@ func ClusterID(id string) Option {
 // ClusterID returns the cluster ID that clients see.
 func (k *Cluster) ClusterID() string { return k.embedded().Meta.ClusterID }
 
-// NodeIDs returns the node IDs of the brokers. They are consecutive and start at the setting
+// NodeIDs returns the node IDs of the current brokers in ascending order. IDs start at the setting
 // node.id, by default 1.
 func (k *Cluster) NodeIDs() []int {
 	var ids []int

@@ -27,8 +27,11 @@ func (e Embedded) DeleteTopics(prefix string) (err error) {
 // Extent implements match.Source.
 func (e Embedded) Extent(topic string) (match.Extent, error) {
 	id, n, err := e.Meta.TopicID(topic)
-	extent := match.Extent{ID: id, Partitions: make([]match.Offsets, n)}
+	extent := match.Extent{ID: id, Partitions: make([]match.Offsets, n), Truncations: map[int32][]int64{}}
 	for p := range n {
+		if ends := e.Meta.Truncations(topic, p); len(ends) > 0 {
+			extent.Truncations[p] = ends
+		}
 		o := &extent.Partitions[p]
 		o.Start, o.End, _ = e.LogEnds(topic, p)
 		o.Stable, _ = e.LastStable(topic, p)

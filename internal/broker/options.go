@@ -87,21 +87,26 @@ func (o *Options) brokers() []*metadata.Broker {
 func (o *Options) configs(brokers []*metadata.Broker, listeners func(int32) (string, string)) (*config.Cluster, error) {
 	perBroker := make(map[int32]map[string]string, len(brokers))
 	for _, b := range brokers {
-		own := map[string]string{}
-		if len(o.Racks) > 0 {
-			own["broker.rack"] = b.Rack
-		}
-		for _, name := range []string{"node.id", "broker.id"} {
-			if _, set := o.Config[name]; set {
-				own[name] = strconv.Itoa(int(b.ID))
-			}
-		}
-		if o.ACLs != nil {
-			own[authz.ClassConfig] = authz.StandardClass
-		}
-		perBroker[b.ID] = own
+		perBroker[b.ID] = o.ownConfigs(b)
 	}
 	return config.New(config.Start{Static: o.Config, PerBroker: perBroker, Listeners: listeners, Defaults: defaults(o)})
+}
+
+// ownConfigs returns the static configs that are set for each broker separately.
+func (o *Options) ownConfigs(b *metadata.Broker) map[string]string {
+	own := map[string]string{}
+	if b.Rack != "" {
+		own["broker.rack"] = b.Rack
+	}
+	for _, name := range []string{"node.id", "broker.id"} {
+		if _, set := o.Config[name]; set {
+			own[name] = strconv.Itoa(int(b.ID))
+		}
+	}
+	if o.ACLs != nil {
+		own[authz.ClassConfig] = authz.StandardClass
+	}
+	return own
 }
 
 // warnUnused logs the configs that have no effect.

@@ -54,6 +54,7 @@ var effective = []string{
 	"producer.id.expiration.ms",
 	"quota.window.num",
 	"quota.window.size.seconds",
+	"replica.lag.time.max.ms",
 	"replica.selector.class",
 	"share.coordinator.state.topic.min.isr",
 	"share.coordinator.state.topic.num.partitions",

@@ -29,6 +29,9 @@ type account struct {
 	committed int64 // -1 if there is no committed offset
 	floor     int64 // records below it were committed once; only an admin reset lowers it
 
+	lost        spans // offsets that the group had reached when a truncation removed them
+	staleCommit int64 // the coordinator's offset if it refers to lost records, otherwise 0
+
 	restoredEnd int64  // the group may have been sent records below it before a restart
 	resuming    string // the owner at the restart, until it fetches
 
@@ -82,6 +85,10 @@ func (g *Group) publishOwner(tp TopicPartition, cause groups.EventKind) {
 func (g *Group) openAccount(tp TopicPartition, p *Partition, cause groups.EventKind) *account {
 	a := &account{p: p, group: g.id, tp: tp, committed: -1}
 	g.accounts[tp] = a
+	if p.accounts == nil {
+		p.accounts = map[*account]struct{}{}
+	}
+	p.accounts[a] = struct{}{}
 	if g.restored {
 		a.restoredEnd = p.restoredEnd
 	}
@@ -112,6 +119,7 @@ func (g *Group) closeAccount(tp TopicPartition) {
 	for _, client := range a.former {
 		a.forgetFormer(client)
 	}
+	delete(a.p.accounts, a)
 	a.closed = true
 }
 

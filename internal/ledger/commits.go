@@ -34,11 +34,15 @@ func (g *Group) applyOffsets(e *groups.Event) {
 				} else if e.ClientID == "" { // the end of a transaction
 					a.addCommit(a.takePending(e.Offset))
 				} else { // an admin reset
-					a.floor = 0
+					a.floor, a.lost = 0, nil
+				}
+				if a.staleCommit = 0; a.isStale(e.Offset) {
+					a.staleCommit = e.Offset
+					return
 				}
 				a.committed, a.floor = e.Offset, max(a.floor, min(e.Offset, log.Bounds().To))
 			default: // deleted or expired
-				a.committed = -1
+				a.committed, a.staleCommit = -1, 0
 				delete(g.released, tp)
 			}
 		})
@@ -48,7 +52,7 @@ func (g *Group) applyOffsets(e *groups.Event) {
 // checkCommit returns nil if the commit is safe.
 func (g *Group) checkCommit(a *account, e *groups.Event, log Log) *commit {
 	a.takePending(e.Offset) // an earlier attempt no longer counts
-	if e.Offset == a.committed {
+	if e.Offset == a.committed || a.isStale(e.Offset) {
 		return nil
 	}
 	unsafe := func(format string, args ...any) *commit {

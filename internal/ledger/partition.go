@@ -15,7 +15,8 @@ type Partition struct {
 	sources map[sourceKey]*source
 	sweepAt int // the number of sources at which closed ones are dropped
 
-	restoredEnd int64 // records below it came from a data directory
+	accounts    map[*account]struct{} // all that are open
+	restoredEnd int64                 // records below it came from a data directory
 
 	// outsiders are connections that fetched while their client ID owned nothing here.
 	outsiders []outsider

@@ -13,6 +13,7 @@ type skip struct {
 	reader    *reader
 	offset    int64
 	committed int64
+	stale     int64 // the account's staleCommit
 	records   spans
 	inexact   bool // records exceeded maxSpans; its last range includes offsets without a record
 }
@@ -28,7 +29,7 @@ func (a *account) checkPosition(r *reader, offset int64, log Log, out *Outcome) 
 			gaps = gaps.minus(old.records)
 		}
 	}
-	s := &skip{at: log.Now(), reader: r, offset: offset, committed: a.committed}
+	s := &skip{at: log.Now(), reader: r, offset: offset, committed: a.committed, stale: a.staleCommit}
 	for _, gap := range gaps {
 		found := false
 		for records := range log.Records(gap) {
@@ -89,7 +90,9 @@ func (a *account) evaluateSkip(s *skip) (f Finding, ok bool) {
 		} else if certain.size() == 1 {
 			count = "1 record is"
 		}
-		if s.committed >= 0 {
+		if s.stale > 0 {
+			committed = fmt.Sprintf("the committed offset %d refers to records that a truncation removed", s.stale)
+		} else if s.committed >= 0 {
 			committed = fmt.Sprintf("the committed offset was %d", s.committed)
 		}
 		f.Uncertain = false

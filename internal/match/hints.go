@@ -17,7 +17,7 @@ func (t Topic) log() (all []*Record, matched map[*Record]bool, state *topicState
 		return nil, nil, nil
 	}
 	all, _ = t.Records()
-	state, _ = t.Tracker.state(t.Name, extent.ID)
+	state, _ = t.Tracker.state(t.Name, extent)
 	t.Tracker.mu.Lock()
 	defer t.Tracker.mu.Unlock()
 	matched = map[*Record]bool{}

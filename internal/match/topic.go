@@ -20,6 +20,8 @@ type Source interface {
 type Extent struct {
 	ID         [16]byte
 	Partitions []Offsets
+	// Truncations lists, by partition, the end offset after each truncation, oldest first.
+	Truncations map[int32][]int64
 }
 
 // Offsets are a partition's log start, last stable and end offsets.
@@ -120,7 +122,7 @@ func (s *Search) Changed() bool {
 	if err != nil {
 		return false
 	}
-	_, version := s.topic.Tracker.state(s.topic.Name, extent.ID)
+	_, version := s.topic.Tracker.state(s.topic.Name, extent)
 	return version != s.version || extent.ID != s.extent.ID || !slices.Equal(extent.Partitions, s.extent.Partitions)
 }
 
@@ -131,7 +133,7 @@ func (s *Search) read() error {
 	}
 	before := s.extent.Partitions
 	s.extent = extent
-	if state, version := s.topic.Tracker.state(s.topic.Name, extent.ID); state != s.state || version != s.version || s.err != nil {
+	if state, version := s.topic.Tracker.state(s.topic.Name, extent); state != s.state || version != s.version || s.err != nil {
 		s.state, s.version, s.next, s.eval, before = state, version, map[int32]int64{}, newEvaluation(s.expectation), nil
 	}
 	for p, offsets := range extent.Partitions {

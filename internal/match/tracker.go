@@ -15,7 +15,7 @@ type Tracker struct {
 // topicState is guarded by Tracker.mu.
 type topicState struct {
 	id         [16]byte // a topic that is created again starts with no matches
-	version    int      // changes whenever records are marked
+	version    int      // changes whenever records are marked or truncated
 	partitions map[int32]*offsetSet
 	standing   []standing
 
@@ -34,6 +34,15 @@ type standing struct {
 type offsetSet struct {
 	from int64
 	more map[int64]bool
+
+	truncations int // applied so far
+}
+
+// truncate removes the offsets from end on, because other records will reuse them.
+func (s *offsetSet) truncate(end int64) {
+	s.truncations++
+	s.from = min(s.from, end)
+	maps.DeleteFunc(s.more, func(offset int64, _ bool) bool { return offset >= end })
 }
 
 func (s *offsetSet) has(offset int64) bool { return offset < s.from || s.more[offset] }
@@ -77,15 +86,20 @@ func (s *topicState) mark(records []*Record) {
 	}
 }
 
-func (t *Tracker) state(name string, id [16]byte) (s *topicState, version int) {
+func (t *Tracker) state(name string, extent Extent) (s *topicState, version int) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if s = t.topics[name]; s == nil || s.id != id {
+	if s = t.topics[name]; s == nil || s.id != extent.ID {
 		if t.topics == nil {
 			t.topics = map[string]*topicState{}
 		}
-		s = &topicState{id: id, partitions: map[int32]*offsetSet{}}
+		s = &topicState{id: extent.ID, partitions: map[int32]*offsetSet{}}
 		t.topics[name] = s
+	}
+	for p, ends := range extent.Truncations {
+		for set := s.matched(p); set.truncations < len(ends); s.version++ {
+			set.truncate(ends[set.truncations])
+		}
 	}
 	return s, s.version
 }

@@ -180,7 +180,7 @@ func (f *fetchOp) read(t *target, out *wire.FetchPartition, res *result, limit i
 		return
 	}
 	before := len(f.records)
-	o := f.options(part, leads)
+	o := f.options(t, leads)
 	o.MaxBytes, o.First, o.Into = limit, first, f.records
 	got := p.Log.Read(o)
 	t.begin = got.Start
@@ -205,6 +205,7 @@ func (f *fetchOp) read(t *target, out *wire.FetchPartition, res *result, limit i
 	if len(got.Records) > before {
 		out.Records = got.Records[before:len(got.Records):len(got.Records)]
 		f.records = got.Records
+		p.ApplyCorruption(f.r.NodeID, out.Records)
 	}
 	res.bytes = got.Bytes
 	end := got.HighWatermark
@@ -222,11 +223,14 @@ func (f *fetchOp) read(t *target, out *wire.FetchPartition, res *result, limit i
 }
 
 // options are what the log must know to read, without limits.
-func (f *fetchOp) options(part *fetchsession.Partition, leads bool) partitionlog.ReadOptions {
+func (f *fetchOp) options(t *target, leads bool) partitionlog.ReadOptions {
+	part := t.part
+	end, behind := t.p.ReplicaEnd(f.r.NodeID)
 	return partitionlog.ReadOptions{
 		Offset: part.FetchOffset, ReadCommitted: f.committed, Follower: f.follower, FromFollower: !leads, Broker: f.r.NodeID,
 		CurrentLeaderEpoch: -1, // checked before, since a follower of the partition must answer it too
 		LastFetchedEpoch:   part.LastFetchedEpoch,
+		Behind:             behind, ReplicaEnd: end,
 	}
 }
 

@@ -58,6 +58,9 @@ func (h *Handler) EvictAllFetchSessions() int {
 	return total
 }
 
+// EvictBrokerSessions ends the sessions of one broker.
+func (h *Handler) EvictBrokerSessions(broker int32, why string) { h.cache(broker).evictAll(why) }
+
 // SessionHas reports whether a fetch session of a broker is about a topic and partition.
 func (h *Handler) SessionHas(broker, session int32, topic string, partition int32) bool {
 	n := h.cache(broker)

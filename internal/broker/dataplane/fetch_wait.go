@@ -172,7 +172,7 @@ func (f *fetchOp) count(box *inbox, t *target) (enough bool) {
 	if fenced || !s.Hosted(f.r.NodeID) || f.onlyLeader && s.Leader != f.r.NodeID {
 		return true
 	}
-	have := p.Log.Available(t.begin, f.options(t.part, s.Leader == f.r.NodeID))
+	have := p.Log.Available(t.begin, f.options(t, s.Leader == f.r.NodeID))
 	if have.Ready {
 		return true
 	}

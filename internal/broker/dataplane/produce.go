@@ -21,6 +21,7 @@ type produceOp struct {
 	r       *transport.Request
 	req     *kmsg.ProduceRequest
 	entries []produceEntry
+	unacked []*produceEntry // those that wait for a stalled follower
 }
 
 // produceEntry is one partition of the request and its response.
@@ -34,6 +35,7 @@ type produceEntry struct {
 	on      *metadata.Topic
 	part    *metadata.Partition
 	resp    kmsg.ProduceResponseTopicPartition
+	ack     *metadata.Ack
 	leader  int32 // of the hint, -1 without one
 
 	verification partitionlog.Verification // the coordinator's word on a transactional batch
@@ -220,7 +222,7 @@ func (p *produceOp) appendAll() error {
 			e.rejectBadRecords()
 		}
 	}
-	return nil
+	return p.awaitFollowers()
 }
 
 // adminClientID is the client id that Kafka lets write to internal topics.
@@ -264,7 +266,11 @@ func (p *produceOp) append(e *produceEntry, now int64, o partitionlog.AppendOpti
 			"code", wire.Code(err.Code).String(), "reason", err.Reason)
 		return
 	}
-	// All replicas share the one log, so the batch is on all of the ISR now, and acks=-1 need not wait.
+	// Followers that are not stalled share the leader's log, so acks=-1 usually need not wait.
+	if after := part.State.Load(); p.req.Acks == -1 && len(s.Stalled)+len(after.Stalled) > 0 {
+		e.ack = part.AwaitAck(r.NodeID, res.LastOffset)
+		p.unacked = append(p.unacked, e)
+	}
 	e.resp.BaseOffset, e.resp.LogAppendTime, e.resp.LogStartOffset = res.BaseOffset, res.LogAppendTime, res.LogStart
 }
 

@@ -42,7 +42,7 @@ func (st *Store) CreateInternal(name string) {
 	default:
 		return
 	}
-	w := TopicRequest{Name: name, Partitions: partitions, Replicas: int16(min(copies, len(st.brokerIDs)))}
+	w := TopicRequest{Name: name, Partitions: partitions, Replicas: int16(min(copies, len(st.Load().Brokers)))}
 	for _, k := range sorted.Keys(configs) {
 		value := configs[k]
 		w.Configs = append(w.Configs, config.Setting{Name: k, Value: &value})

@@ -64,7 +64,11 @@ func (st *Store) SetLeader(p *Partition, to int32) error {
 	m := st.Load()
 	n := m.Broker(to)
 	if n == nil {
-		return fmt.Errorf("%s-%d can't be led by broker %d: there is no such broker, node ids are %d to %d; running are %v", p.Topic, p.Index, to, st.brokerIDs[0], st.brokerIDs[len(st.brokerIDs)-1], m.AliveIDs())
+		var ids []int32
+		for _, b := range m.Brokers {
+			ids = append(ids, b.ID)
+		}
+		return fmt.Errorf("%s-%d can't be led by broker %d: there is no such broker, node ids are %s; running are %v", p.Topic, p.Index, to, FormatIDs(ids), m.AliveIDs())
 	}
 	if !n.Alive {
 		return fmt.Errorf("%s-%d can't be led by broker %d: it doesn't run; running are %v", p.Topic, p.Index, to, m.AliveIDs())
@@ -72,6 +76,12 @@ func (st *Store) SetLeader(p *Partition, to int32) error {
 	s := *p.State.Load()
 	if s.Leader == to {
 		return nil
+	}
+	if slices.Contains(s.Stalled, to) {
+		return fmt.Errorf("%s-%d can't be led by broker %d: its replica is stalled; call Resume or ElectUnclean", p.Topic, p.Index, to)
+	}
+	if s.Hosted(to) && !slices.Contains(s.ISR, to) { // the partition has no leader
+		s.ISR = append(slices.Clone(s.ISR), to)
 	}
 	if !slices.Contains(s.Replicas, to) {
 		// Replicas share one log: a broker becomes one by being named.

@@ -15,7 +15,8 @@ import (
 )
 
 // Partition is one partition of a topic: its log, behind a lock of its own, and who leads it. All replicas share the
-// one log, so the high watermark is the log's end, while as many are in sync as min.insync.replicas asks for.
+// one log, so the high watermark is the log's end, while as many are in sync as min.insync.replicas asks for
+// and none of them is stalled.
 //
 // Locks are taken in this order: a shard of fetch sessions, a fetch session, a partition, an inbox.
 type Partition struct {
@@ -30,6 +31,7 @@ type Partition struct {
 	Mu       sync.Mutex
 	Log      *partitionlog.Log
 	files    *datadir.Log // nil without a data directory
+	replicas *replication // nil until a replica differs from the log
 	minISR   int32        // min.insync.replicas; changed on the control loop only
 	watchers []Watcher    // told once, at the next change
 
@@ -119,6 +121,7 @@ func (p *Partition) Delete() {
 	defer p.Mu.Unlock()
 	p.Deleted.Store(true)
 	p.Log = partitionlog.New(p.Log.Config(), p.store.Clock.NowMillis(), &p.random)
+	p.completeAcks()
 	p.changed()
 }
 
@@ -139,16 +142,23 @@ func (p *Partition) UnderMinISR() bool {
 // holdHighWatermark holds the high watermark while too few replicas are in sync. A leader looks at that when the ISR changes and when something is
 // appended; another min.insync.replicas alone moves nothing. With p.mu held.
 func (p *Partition) holdHighWatermark() {
-	p.Log.HoldHighWatermark(p.UnderMinISR())
+	if under := p.UnderMinISR(); !under && p.State.Load().awaitsFollower() {
+		p.Log.AdvanceHighWatermark(p.replicatedEnd())
+	} else {
+		p.Log.HoldHighWatermark(under)
+	}
+	p.completeAcks()
 }
 
 // setState makes another leader or ISR known to the log and to who watches it. On the loop.
 func (p *Partition) setState(s *PartitionState) {
 	p.Mu.Lock()
 	defer p.Mu.Unlock()
-	if old := p.State.Load(); s.Epoch != old.Epoch && s.Leader >= 0 {
-		p.Log.NewLeaderEpoch(s.Epoch, s.Leader)
+	old := p.State.Load()
+	if end := p.trackReplicas(old, s); s.Epoch != old.Epoch && s.Leader >= 0 {
+		p.startEpoch(s, end)
 	}
+	s.uncleanlyElected = false
 	p.State.Store(s)
 	p.store.touch(p.Topic)
 	p.holdHighWatermark()

@@ -5,7 +5,7 @@ import (
 )
 
 // How the controller changes a partition: who is in sync, who is eligible, who leads, at which epoch (KIP-455, KIP-966). What is Kafka's
-// is the order of steps and what each makes of the sets; that a follower which runs is in sync at once is ours, since all replicas share one log.
+// is the order of steps and what each makes of the sets; that a follower which runs and is not stalled is in sync at once is ours, since all replicas share one log.
 
 // newPartitionState is that of a new partition: the replicas that run are in sync, and the first of them leads.
 func newPartitionState(replicas []int32, m *Snapshot) *PartitionState {
@@ -83,7 +83,7 @@ func (c *partitionChange) build() {
 func (c *partitionChange) expandISR() bool {
 	joined := slices.Clone(c.ISR)
 	for _, id := range c.Replicas {
-		if c.m.IsAlive(id) && !slices.Contains(joined, id) {
+		if c.m.IsAlive(id) && !slices.Contains(joined, id) && !slices.Contains(c.Stalled, id) {
 			joined = append(joined, id)
 		}
 	}
@@ -139,7 +139,7 @@ func (c *partitionChange) elect() {
 		return
 	}
 	if i := slices.IndexFunc(c.Replicas, c.m.IsAlive); i >= 0 && c.unclean {
-		c.ELR = nil
+		c.ELR, c.uncleanlyElected = nil, true
 		c.lead(c.Replicas[i])
 	}
 }

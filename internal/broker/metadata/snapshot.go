@@ -55,6 +55,10 @@ type PartitionState struct {
 	Offline           []int32
 	// A reassignment that goes on: replicas has both kinds.
 	Adding, Removing []int32
+	// Stalled are the followers that do not replicate. They may still be in the ISR.
+	Stalled []int32
+
+	uncleanlyElected bool // by the change that leads to this state; setState clears it
 }
 
 // sortedNames caches the list of topic names. It is built on first use.

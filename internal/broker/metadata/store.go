@@ -4,7 +4,6 @@ import (
 	"encoding/base64"
 	"encoding/binary"
 	"math/rand/v2"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -37,11 +36,12 @@ type Store struct {
 	Features atomic.Pointer[map[string]int16]
 
 	current      atomic.Pointer[Snapshot]
-	brokerIDs    []int32
+	firstID      int32
 	brokerValues atomic.Pointer[[]*config.Values] // in the order of brokerIDs
 	memory       memoryLimit
 
 	// The remaining fields belong to the control loop.
+	brokerIDs      []int32 // consecutive, including removed brokers
 	Configs        *config.Cluster
 	Rand           *rand.Rand
 	storage        *storage       // nil without a data directory
@@ -62,6 +62,7 @@ func NewStore(e eventloop.Env, j *journal.Journal, o Options) *Store {
 	for _, b := range o.Brokers {
 		st.brokerIDs = append(st.brokerIDs, b.ID)
 	}
+	st.firstID = st.brokerIDs[0]
 	st.RefreshConfigs()
 	st.current.Store(NewSnapshot(o.Brokers))
 	st.scheduleLogs()
@@ -102,8 +103,7 @@ func (st *Store) Change(edit func(*Snapshot)) {
 
 // Values returns the config values of a broker. Any goroutine may call it.
 func (st *Store) Values(broker int32) *config.Values {
-	i, _ := slices.BinarySearch(st.brokerIDs, broker)
-	return (*st.brokerValues.Load())[i]
+	return (*st.brokerValues.Load())[max(broker, st.firstID)-st.firstID]
 }
 
 // ClusterValues returns the values for cluster-wide decisions, which are the first broker's.

@@ -183,7 +183,7 @@ func (st *Store) CreateFromSpecs(specs []TopicSpec) error {
 	for _, s := range specs {
 		w := TopicRequest{Name: s.Name, Partitions: s.Partitions, Replicas: s.ReplicationFactor}
 		if w.Replicas == 0 {
-			w.Replicas = int16(min(st.ClusterValues().Int("default.replication.factor"), len(st.brokerIDs)))
+			w.Replicas = int16(min(st.ClusterValues().Int("default.replication.factor"), len(st.Load().Brokers)))
 		}
 		for _, k := range sorted.Keys(s.Configs) {
 			if err := config.CheckTopicSettingName(k); err != nil {

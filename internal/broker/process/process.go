@@ -60,18 +60,14 @@ func (reg *Registry) Open(name string, handle any, tcp bool) (*Link, error) {
 		return nil, err
 	}
 	owner := &transport.Owner{Name: name, Handle: handle}
-	for attempt := 1; ; attempt++ {
-		owner.CutOff.Store(true)
-		l, err := reg.Servers.AddListener(owner)
-		if err != nil {
-			return nil, err
-		}
-		if !tcp || attempt == maxBindAttempts || !retired.containsAny(l.Addrs()) {
-			owner.CutOff.Store(false)
-			return &Link{reg, owner, l, tcp}, nil
-		}
-		reg.Servers.RemoveListener(l, "the address belonged to another process")
+	if tcp {
+		owner.Retire, owner.Retired = retired.add, retired.containsAny
 	}
+	l, err := reg.Servers.AddListener(owner)
+	if err != nil {
+		return nil, err
+	}
+	return &Link{reg, owner, l, tcp}, nil
 }
 
 // Addrs returns the incarnation's broker addresses.

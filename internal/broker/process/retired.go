@@ -9,8 +9,6 @@ import (
 // client keeps dialing them, so a new incarnation must not get one when the system reuses a port.
 var retired addressRing
 
-const maxBindAttempts = 20
-
 type addressRing struct {
 	mu    sync.Mutex
 	addrs [256]string

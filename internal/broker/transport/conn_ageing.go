@@ -26,7 +26,7 @@ func (ns *Servers) IdleConns(members []*Conn) map[*Conn]int64 {
 		active[client{cn.ClientID(), cn.Host}] = true
 	}
 	idle := map[*Conn]int64{}
-	for _, n := range ns.nodes {
+	for _, n := range ns.All() {
 		for _, cn := range n.Connections() {
 			if cn.abandoned() {
 				continue
@@ -53,7 +53,7 @@ func (ns *Servers) AgeConns(idle map[*Conn]int64, skipped time.Duration) {
 			cn.skipped.Add(int64(skipped))
 		}
 	}
-	for _, n := range ns.nodes {
+	for _, n := range ns.All() {
 		n.closeIdleNow()
 	}
 }

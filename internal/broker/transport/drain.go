@@ -39,7 +39,7 @@ func (ns *Servers) StartDrain() *Drain {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), maxFlushWait)
 	defer cancel()
-	for _, n := range ns.nodes {
+	for _, n := range ns.All() {
 		_ = ns.Loop.Await(ctx, n.flushBacklog()) // the caller's own wait reports a closed cluster
 		for _, cn := range n.Connections() {
 			d.conns = append(d.conns, drainingConn{cn, cn.input.bytes.Load(), cn.input.responses.Load()})

@@ -13,7 +13,7 @@ import (
 // patience to be noticed, and is not named.
 func (ns *Servers) StillConnected(patience time.Duration) []string {
 	var conns []*Conn
-	for _, n := range ns.nodes {
+	for _, n := range ns.All() {
 		conns = append(conns, n.Connections()...)
 	}
 	if len(conns) == 0 {

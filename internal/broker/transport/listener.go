@@ -5,64 +5,94 @@ import (
 	"net"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/fakekafka/fakekafka/internal/authn"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/listener"
 )
 
-// Listener is one listener on all brokers. Its addresses are fixed before any client is accepted,
-// and a restarted broker binds them again.
+// Listener is one listener on all brokers. A restarted broker binds the same address again,
+// unless it has released its ports.
 type Listener struct {
 	*authn.Policy
 	Owner *Owner // of its connections; nil for a configured listener
 
-	firstID   int32
-	brokers   []listener.Listener // in the order of node IDs
-	endpoints []listener.Endpoint // zero until the broker's socket has been bound
+	set      *Servers
+	template listener.Listener // the first broker's addresses, as configured
+	// bindings maps a node ID to its binding. Removed brokers stay, because requests in progress
+	// may still name them.
+	bindings sync.Map
+}
+
+// binding is a listener's address on one broker.
+type binding struct {
+	listener.Listener
+	endpoint listener.Endpoint // zero until the first socket has been bound
+	fixed    bool              // the next socket gets the same address
 }
 
 func (ns *Servers) newListener(p *authn.Policy, addrs listener.Listener) *Listener {
-	l := &Listener{Policy: p, firstID: ns.nodes[0].ID, endpoints: make([]listener.Endpoint, len(ns.nodes))}
-	for i := range ns.nodes {
-		l.brokers = append(l.brokers, addrs.ForBroker(i))
+	return &Listener{Policy: p, set: ns, template: addrs}
+}
+
+func (l *Listener) binding(broker int32) binding {
+	if b, ok := l.bindings.Load(broker); ok {
+		return b.(binding)
 	}
-	return l
+	return binding{Listener: l.template.ForBroker(int(broker - l.set.firstID))}
 }
 
 // Endpoint returns the advertised address of a broker.
-func (l *Listener) Endpoint(broker int32) listener.Endpoint { return l.endpoints[broker-l.firstID] }
+func (l *Listener) Endpoint(broker int32) listener.Endpoint { return l.binding(broker).endpoint }
 
 // Addrs returns the advertised addresses in the order of node IDs.
-func (l *Listener) Addrs() []string {
-	addrs := make([]string, len(l.endpoints))
-	for i, e := range l.endpoints {
-		addrs[i] = e.String()
+func (l *Listener) Addrs() (addrs []string) {
+	for _, n := range l.set.All() {
+		addrs = append(addrs, l.Endpoint(n.ID).String())
 	}
 	return addrs
 }
 
 // BoundAddrs returns the addresses of the sockets in the order of node IDs.
-func (l *Listener) BoundAddrs() []string {
-	addrs := make([]string, len(l.brokers))
-	for i, b := range l.brokers {
-		addrs[i] = b.Bind.String()
+func (l *Listener) BoundAddrs() (addrs []string) {
+	for _, n := range l.set.All() {
+		addrs = append(addrs, l.binding(n.ID).Bind.String())
 	}
 	return addrs
 }
 
+// listen opens a socket. If it may choose the port, it avoids those that clients may still dial.
+func (l *Listener) listen(b binding) (net.Listener, error) {
+	const maxAttempts = 20
+	for attempt := 1; ; attempt++ {
+		socket, err := l.set.network.Listen(b.Bind.String())
+		if err != nil || b.Bind.Port != 0 || attempt == maxAttempts {
+			return socket, err
+		}
+		addr, _ := listener.ParseAddr(socket.Addr().String())
+		retired := l.Owner != nil && l.Owner.Retired != nil && l.Owner.Retired([]string{addr.String()})
+		if addr.Port != b.endpoint.Port && !retired {
+			return socket, nil
+		}
+		socket.Close()
+	}
+}
+
 // bind opens the broker's socket for a listener. The first call fixes its address.
 func (n *Server) bind(l *Listener) (net.Listener, error) {
-	i := n.ID - l.firstID
-	b := &l.brokers[i]
-	socket, err := n.set.network.Listen(b.Bind.String())
+	b := l.binding(n.ID)
+	if b.Advertise.Port > 65535 {
+		return nil, fmt.Errorf("broker %d can't advertise %s: the port is too high", n.ID, b.Advertise)
+	}
+	socket, err := l.listen(b)
 	if addressInUse(err) {
 		return nil, fmt.Errorf("broker %d can't listen on %s: %w; another program has this port: port 0 takes a free one", n.ID, b.Bind, err)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("broker %d can't listen on %s: %w", n.ID, b.Bind, err)
 	}
-	if l.endpoints[i].Port != 0 {
+	if b.fixed {
 		return socket, nil
 	}
 	if l.Protocol.TLS() && b.Advertise.Host == "" && !b.Bind.Wildcard() {
@@ -72,8 +102,9 @@ func (n *Server) bind(l *Listener) (net.Listener, error) {
 		socket.Close()
 		return nil, err
 	}
-	l.endpoints[i] = b.Endpoint()
-	if tcp, ok := socket.Addr().(*net.TCPAddr); ok && i == 0 && !tcp.IP.IsLoopback() {
+	b.endpoint, b.fixed = b.Endpoint(), true
+	l.bindings.Store(n.ID, b)
+	if tcp, ok := socket.Addr().(*net.TCPAddr); ok && n.ID == n.set.firstID && !tcp.IP.IsLoopback() {
 		n.set.Log.Warn("listening beyond loopback: other machines may connect, and fakekafka is not meant for untrusted networks",
 			"listener", l.Name, "address", b.Bind.String())
 	}
@@ -91,7 +122,7 @@ func (ns *Servers) ListenerConfigs(broker int32) (listeners, advertised string) 
 		if l.Endpoint(broker).Port == 0 {
 			return "", ""
 		}
-		bound = append(bound, l.Name+"://"+l.brokers[broker-l.firstID].Bind.String())
+		bound = append(bound, l.Name+"://"+l.binding(broker).Bind.String())
 		endpoints = append(endpoints, l.Name+"://"+l.Endpoint(broker).String())
 	}
 	return strings.Join(bound, ","), strings.Join(endpoints, ",")
@@ -101,8 +132,10 @@ func (ns *Servers) ListenerConfigs(broker int32) (listeners, advertised string) 
 func (ns *Servers) BoundAddr(addr string) string {
 	a, _ := listener.ParseAddr(addr)
 	for _, l := range ns.listeners {
-		if i := slices.IndexFunc(l.endpoints, func(e listener.Endpoint) bool { return e.Addr == a }); i >= 0 {
-			return l.brokers[i].Bind.String()
+		for _, n := range ns.All() {
+			if b := l.binding(n.ID); b.endpoint.Addr == a {
+				return b.Bind.String()
+			}
 		}
 	}
 	return addr
@@ -121,7 +154,8 @@ func (ns *Servers) AddListener(owner *Owner) (*Listener, error) {
 	ns.opening.Lock()
 	defer ns.opening.Unlock()
 	var sockets []net.Listener
-	for _, n := range ns.nodes {
+	nodes := ns.All()
+	for _, n := range nodes {
 		socket, err := n.bind(l)
 		if err != nil {
 			closeAll(slices.Values(sockets))
@@ -130,7 +164,7 @@ func (ns *Servers) AddListener(owner *Owner) (*Listener, error) {
 		sockets = append(sockets, socket)
 	}
 	ns.added = append(ns.added, l)
-	for i, n := range ns.nodes {
+	for i, n := range nodes {
 		n.attach(l, sockets[i])
 	}
 	return l, ns.Runner.CheckOpen()
@@ -141,7 +175,7 @@ func (ns *Servers) RemoveListener(l *Listener, reason string) {
 	ns.opening.Lock()
 	defer ns.opening.Unlock()
 	ns.added = slices.DeleteFunc(ns.added, func(other *Listener) bool { return other == l })
-	for _, n := range ns.nodes {
+	for _, n := range ns.All() {
 		n.detach(l, reason)
 	}
 }

@@ -7,6 +7,11 @@ type Owner struct {
 	Name   string // replaces the client.id of its requests
 	Handle any    // represents the process in fault rules
 	CutOff atomic.Bool
+
+	// Retire receives addresses that the process loses while it runs. Retired reports whether some
+	// process may still dial one of the addresses. Both may be nil.
+	Retire  func(addrs []string)
+	Retired func(addrs []string) bool
 }
 
 // Sever closes the session's connection. Unlike Conn.Close, it also keeps the request in progress

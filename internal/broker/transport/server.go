@@ -38,6 +38,9 @@ type Server struct {
 func (n *Server) Start() error {
 	n.set.opening.Lock()
 	defer n.set.opening.Unlock()
+	if _, err := n.set.Find(n.ID); err != nil { // it was removed meanwhile
+		return err
+	}
 	if err := n.open(); err != nil {
 		return err
 	}

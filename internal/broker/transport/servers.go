@@ -52,12 +52,15 @@ type Servers struct {
 	Fetches FetchTracker
 
 	hooks     Hooks
-	nodes     []*Server // in ascending order of ID
+	nodes     atomic.Pointer[[]*Server] // in ascending order of ID; the slice is immutable
 	network   Network
 	listeners []*Listener // from the configuration
 	release   *release.Release
 	decoding  *budget
 	connIDs   atomic.Uint64
+
+	membership      chan struct{} // see LockMembership
+	firstID, lastID int32         // including removed brokers
 
 	opening sync.Mutex  // held while a broker starts or added changes
 	added   []*Listener // by AddListener
@@ -66,13 +69,15 @@ type Servers struct {
 // NewServers returns a stopped server for each broker of the store.
 func NewServers(e eventloop.Env, st *metadata.Store, j *journal.Journal, o Options) *Servers {
 	ns := &Servers{
-		Env: e, Meta: st, Journal: j, Realm: o.Realm, release: o.Release,
+		Env: e, Meta: st, Journal: j, Realm: o.Realm, release: o.Release, membership: make(chan struct{}, 1),
 		network: flushableNetwork{o.Network, e.Loop.Notify}, decoding: newBudget(cmp.Or(o.MaxDecodingBytes, maxDecodingBytes)),
 	}
+	var nodes []*Server
 	for _, b := range st.Load().Brokers {
-		n := &Server{set: ns, ID: b.ID, rack: b.Rack, conns: map[*Conn]struct{}{}, freed: make(chan struct{}, 1)}
-		ns.nodes = append(ns.nodes, n)
+		nodes = append(nodes, ns.newServer(b.ID, b.Rack))
 	}
+	ns.nodes.Store(&nodes)
+	ns.firstID, ns.lastID = nodes[0].ID, nodes[len(nodes)-1].ID
 	for _, p := range o.Realm.Policies {
 		ns.listeners = append(ns.listeners, ns.newListener(p, p.Listener))
 	}
@@ -80,12 +85,12 @@ func NewServers(e eventloop.Env, st *metadata.Store, j *journal.Journal, o Optio
 }
 
 // All returns the servers in ascending order of ID. The caller must not modify the slice.
-func (ns *Servers) All() []*Server { return ns.nodes }
+func (ns *Servers) All() []*Server { return *ns.nodes.Load() }
 
 // Listen opens all listeners, or none. Clients that connect wait until Accept is called.
 func (ns *Servers) Listen(h Hooks) error {
 	ns.hooks = h
-	for _, n := range ns.nodes {
+	for _, n := range ns.All() {
 		if err := n.open(); err != nil {
 			ns.Stop("the broker did not start")
 			return err
@@ -96,7 +101,7 @@ func (ns *Servers) Listen(h Hooks) error {
 
 // Accept starts to serve clients.
 func (ns *Servers) Accept() error {
-	for _, n := range ns.nodes {
+	for _, n := range ns.All() {
 		if err := n.begin(); err != nil {
 			return err
 		}
@@ -106,36 +111,30 @@ func (ns *Servers) Accept() error {
 
 // Stop closes all listeners and connections.
 func (ns *Servers) Stop(reason string) {
-	for _, n := range ns.nodes {
+	for _, n := range ns.All() {
 		n.Stop(reason)
 	}
 }
 
-// Stopping and starting brokers, and moving leaders. Replicas share one log, so nothing is lost whoever leads.
-
-// byID is nil for an id that no broker has.
-func (ns *Servers) byID(id int32) *Server {
-	first := ns.nodes[0].ID
-	if id < first || int(id-first) >= len(ns.nodes) {
-		return nil
-	}
-	return ns.nodes[id-first]
-}
-
+// Find returns the server of a broker.
 func (ns *Servers) Find(id int32) (*Server, error) {
-	n := ns.byID(id)
-	if n == nil {
-		return nil, fmt.Errorf("there is no broker %d; node ids are %d to %d", id, ns.nodes[0].ID, ns.nodes[len(ns.nodes)-1].ID)
+	var ids []int32
+	for _, n := range ns.All() {
+		if n.ID == id {
+			return n, nil
+		}
+		ids = append(ids, n.ID)
 	}
-	return n, nil
+	return nil, fmt.Errorf("there is no broker %d; node ids are %s", id, metadata.FormatIDs(ids))
 }
 
 // Addrs returns the advertised addresses of the first listener, in the order of node IDs.
 func (ns *Servers) Addrs() []string { return ns.listeners[0].Addrs() }
 
 func (ns *Servers) Describe() []*metadata.Broker {
-	infos := make([]*metadata.Broker, len(ns.nodes))
-	for i, n := range ns.nodes {
+	nodes := ns.All()
+	infos := make([]*metadata.Broker, len(nodes))
+	for i, n := range nodes {
 		host, port := n.Addr()
 		infos[i] = &metadata.Broker{ID: n.ID, Host: host, Port: port, Rack: n.rack, Alive: n.Running()}
 	}
@@ -145,7 +144,7 @@ func (ns *Servers) Describe() []*metadata.Broker {
 // DropConnections cuts all connections of a client id and returns how many there were.
 func (ns *Servers) DropConnections(client string) int {
 	n := 0
-	for _, node := range ns.nodes {
+	for _, node := range ns.All() {
 		for _, cn := range node.Connections() {
 			if cn.ClientID() == client {
 				cn.Close("cut by the test (DropConnections)")

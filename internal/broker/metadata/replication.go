@@ -1,0 +1,132 @@
+package metadata
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/fakekafka/fakekafka/internal/broker/journal"
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+)
+
+// replication records how a partition's replicas differ from its one log. A replica that is behind
+// is a prefix of that log. The partition's lock guards it.
+type replication struct {
+	ends        map[int32]int64   // log end offsets of the replicas that are stalled or have left the ISR
+	timers      map[int32]func()  // cancels the removal of a stalled replica from the ISR
+	corrupt     map[int32][]int64 // sorted base offsets of corrupt batches, by broker
+	truncations []int64           // the end offset after each truncation; append-only
+	acks        []*Ack
+}
+
+// replication allocates on first use, since most partitions never need it.
+func (p *Partition) replication() *replication {
+	if p.replicas == nil {
+		p.replicas = &replication{ends: map[int32]int64{}, timers: map[int32]func(){}, corrupt: map[int32][]int64{}}
+	}
+	return p.replicas
+}
+
+// awaitsFollower reports whether the ISR contains a stalled replica.
+func (s *PartitionState) awaitsFollower() bool {
+	return slices.ContainsFunc(s.Stalled, func(id int32) bool { return slices.Contains(s.ISR, id) })
+}
+
+// ReplicaEnd returns the log end offset of a replica that is behind. The caller holds the lock.
+func (p *Partition) ReplicaEnd(broker int32) (end int64, behind bool) {
+	if p.replicas != nil {
+		end, behind = p.replicas.ends[broker]
+	}
+	return end, behind
+}
+
+// trackReplicas applies a state change to the replicas' logs. It completes s, which is not yet
+// published, and returns the offset at which the new leader's log ends.
+func (p *Partition) trackReplicas(old, s *PartitionState) (leaderEnd int64) {
+	leaderEnd = p.Log.End()
+	if protocol.IsInternal(p.Topic) { // coordinators do not wait for replication
+		return leaderEnd
+	}
+	if s.uncleanlyElected || slices.Contains(old.Stalled, s.Leader) {
+		leaderEnd, _ = p.ReplicaEnd(s.Leader) // 0 for a replica that was never in sync
+	}
+	s.Stalled = slices.DeleteFunc(slices.Clone(s.Stalled), func(id int32) bool { return id == s.Leader || !s.Hosted(id) })
+	following := Without(s.ISR, s.Stalled)
+	for _, id := range Without(Without(old.ISR, old.Stalled), following) {
+		p.replication().ends[id] = p.Log.End()
+	}
+	r := p.replicas
+	if r == nil {
+		return leaderEnd
+	}
+	for _, id := range following {
+		delete(r.ends, id)
+	}
+	for _, id := range Without(old.Replicas, s.Replicas) {
+		delete(r.ends, id)
+		delete(r.corrupt, id)
+	}
+	for id, cancel := range r.timers {
+		if !slices.Contains(s.Stalled, id) || !slices.Contains(s.ISR, id) {
+			cancel()
+			delete(r.timers, id)
+		}
+	}
+	return leaderEnd
+}
+
+// startEpoch gives the log to a new leader whose replica ends at offset end.
+func (p *Partition) startEpoch(s *PartitionState, end int64) {
+	before, now := p.Log.End(), p.store.Clock.RecordTime().UnixMilli()
+	reopened := p.Log.Truncate(now, end)
+	p.Log.NewLeaderEpoch(s.Epoch, s.Leader)
+	if end = p.Log.End(); end == before {
+		return
+	}
+	r := p.replication()
+	r.truncations = append(r.truncations, end)
+	for id := range r.ends {
+		r.ends[id] = min(r.ends[id], end)
+	}
+	for id := range r.corrupt {
+		r.corrupt[id] = slices.DeleteFunc(r.corrupt[id], func(base int64) bool { return base >= end })
+	}
+	p.Deliveries.Truncate(end)
+	p.changed() // the data directory must see the truncation before the next append
+	p.store.Journal.Record(journal.EventTruncated, "", fmt.Sprintf("%s-%d lost offsets %d to %d: broker %d became the leader at epoch %d without them",
+		p.Topic, p.Index, end, before-1, s.Leader, s.Epoch))
+	if s.uncleanlyElected {
+		return
+	}
+	// Kafka's coordinator repeats a marker until the whole ISR has it, so a clean election loses none.
+	for _, m := range reopened {
+		if _, err := p.Log.AppendMarker(now, m); err != nil {
+			p.store.Log.Error("cannot rewrite a transaction marker", "topic", p.Topic, "partition", p.Index, "error", err)
+		}
+	}
+}
+
+// replicatedEnd returns the offset up to which the whole ISR has the log.
+func (p *Partition) replicatedEnd() int64 {
+	lowest := p.Log.End()
+	for _, id := range p.State.Load().ISR {
+		if end, behind := p.ReplicaEnd(id); behind {
+			lowest = min(lowest, end)
+		}
+	}
+	return lowest
+}
+
+// Truncations returns the log end offset after each truncation of a partition, oldest first. The
+// caller must not modify the slice.
+func (st *Store) Truncations(topic string, index int32) []int64 {
+	p := st.Load().Partition(topic, index)
+	if p == nil {
+		return nil
+	}
+	p.Mu.Lock()
+	defer p.Mu.Unlock()
+	if p.replicas == nil {
+		return nil
+	}
+	return p.replicas.truncations
+}

@@ -1,0 +1,84 @@
+package transport
+
+import (
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+)
+
+// maxServers bounds the brokers that a cluster has at one time.
+const maxServers = 1000
+
+func (ns *Servers) newServer(id int32, rack string) *Server {
+	return &Server{set: ns, ID: id, rack: rack, conns: map[*Conn]struct{}{}, freed: make(chan struct{}, 1)}
+}
+
+// LockMembership must be held for NextID, Add and Unlist. It uses a channel, because waiting for a
+// mutex stops the time of a synctest bubble.
+func (ns *Servers) LockMembership() (unlock func()) {
+	ns.membership <- struct{}{}
+	return func() { <-ns.membership }
+}
+
+// NextID returns the ID for Add. IDs are not reused.
+func (ns *Servers) NextID() (int32, error) {
+	if len(ns.All()) >= maxServers {
+		return -1, fmt.Errorf("a cluster has at most %d brokers", maxServers)
+	}
+	if ns.lastID == math.MaxInt32 {
+		return -1, errors.New("the highest node ID is taken")
+	}
+	return ns.lastID + 1, nil
+}
+
+// Add starts a new server on all listeners.
+func (ns *Servers) Add(id int32, rack string) error {
+	ns.opening.Lock()
+	defer ns.opening.Unlock()
+	n := ns.newServer(id, rack)
+	if err := n.open(); err != nil {
+		return err
+	}
+	all := append(slices.Clone(ns.All()), n)
+	ns.nodes.Store(&all)
+	ns.lastID = id
+	return n.begin()
+}
+
+// Unlist takes the server out of the set. The caller must then call Retire.
+func (n *Server) Unlist() {
+	all := slices.DeleteFunc(slices.Clone(n.set.All()), func(other *Server) bool { return other == n })
+	n.set.nodes.Store(&all)
+}
+
+// Retire stops an unlisted server.
+func (n *Server) Retire(why string) {
+	n.ReleasePorts() // also waits for a concurrent Start
+	n.Stop(why)
+}
+
+// CheckRelocatable returns an error if clients could not follow a broker to other ports.
+func (ns *Servers) CheckRelocatable() error {
+	for _, l := range ns.listeners {
+		if l.template.Advertise.Port != 0 {
+			return fmt.Errorf("listener %s advertises a fixed port (%s), so clients could not reach a new one; advertise only a host",
+				l.Name, l.template.Advertise)
+		}
+	}
+	return nil
+}
+
+// ReleasePorts makes the server's next start bind other ports.
+func (n *Server) ReleasePorts() {
+	n.set.opening.Lock()
+	defer n.set.opening.Unlock()
+	for _, l := range slices.Concat(n.set.listeners, n.set.added) {
+		b := l.binding(n.ID)
+		b.fixed, b.Bind.Port = false, 0
+		l.bindings.Store(n.ID, b)
+		if l.Owner != nil && l.Owner.Retire != nil {
+			l.Owner.Retire([]string{b.endpoint.String()})
+		}
+	}
+}

@@ -1,0 +1,55 @@
+package ledger
+
+import (
+	"math"
+	"slices"
+)
+
+// Truncate records that the log lost its records from offset end on. Other records will reuse
+// these offsets, so earlier deliveries and commits do not count for them.
+func (p *Partition) Truncate(end int64) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.restoredEnd, p.stray.reach = min(p.restoredEnd, end), min(p.stray.reach, end)
+	for a := range p.accounts {
+		a.truncate(end)
+	}
+}
+
+func (a *account) truncate(end int64) {
+	a.lost.add(Span{end, max(a.furthest(), a.committed)})
+	if a.committed > end {
+		a.staleCommit = max(a.staleCommit, a.committed)
+	}
+	for _, offset := range []*int64{&a.reach, &a.maybeReach, &a.committed, &a.floor, &a.restoredEnd} {
+		*offset = min(*offset, end)
+	}
+	// A skip that a lost delivery had made up for must not become a finding again.
+	gone := spans{{end, math.MaxInt64}}
+	a.skips = slices.DeleteFunc(a.skips, func(s *skip) bool {
+		s.records = s.records.minus(gone)
+		return len(s.records) == 0
+	})
+	a.sent, a.maybe = a.sent.minus(gone), a.maybe.minus(gone)
+	for _, r := range a.readers {
+		r.sent = r.sent.minus(gone)
+		r.next, r.reach, r.unconfirmed.To = min(r.next, end), min(r.reach, end), min(r.unconfirmed.To, end)
+	}
+}
+
+// furthest returns the highest offset that the group may have reached in the current log.
+func (a *account) furthest() int64 {
+	reach := max(a.reach, a.maybeReach, a.floor)
+	for _, r := range a.readers {
+		if r.attribution() != foreign {
+			reach = max(reach, r.reach)
+		}
+	}
+	return reach
+}
+
+// isStale reports whether a commit refers to records that the group was sent and the log then
+// lost. The consumer cannot know that yet, so the commit is not its mistake.
+func (a *account) isStale(offset int64) bool {
+	return slices.ContainsFunc(a.lost, func(s Span) bool { return s.From < offset && offset <= s.To }) && offset > a.furthest()
+}
