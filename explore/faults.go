@@ -139,7 +139,7 @@ func (in *injector) moveLeader(r *request) bool { return in.moveLeaders(r.topic)
 func (in *injector) moveLeaders(name string) (moved bool) {
 	topic := in.k.Topic(name)
 	for p := range int32(topic.Partitions()) {
-		moved = in.succeeded(topic.MoveLeader(p, topic.Leader(p)%in.brokers+1)) || moved
+		moved = in.succeeded(topic.MoveLeader(p, in.nextBroker(topic.Leader(p)))) || moved
 	}
 	return moved
 }

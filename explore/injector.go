@@ -28,6 +28,7 @@ type injector struct {
 	truncated bool
 	trace     trace
 	fired     Schedule
+	undos     []func()      // of temporary faults
 	spoiled   bool          // a fault failed halfway, so the outcome of the run means nothing
 	takeover  chan struct{} // non-nil while a zombie waits for another process to commit
 }
@@ -40,6 +41,8 @@ type request struct {
 	fault    Fault // zero if none is scheduled
 	line     int   // in the trace
 	rejected bool
+
+	responded func() // if set, it is called before the response is sent
 }
 
 func newInjector(p *plan, t *recorder) *injector {
@@ -111,6 +114,9 @@ func (in *injector) after(c *fakekafka.Call) {
 		}
 	}
 	in.mu.Unlock()
+	if r != nil && r.responded != nil {
+		r.responded()
+	}
 	if r != nil && r.fault.Kind != "" && (r.fault.Kind.spec().after || isFetch(c.API)) {
 		in.fire(r)
 	}
@@ -163,7 +169,7 @@ func (in *injector) step(c *fakekafka.Call, cl *client) *request {
 		r.fault, r.Step = in.schedule[i], in.schedule[i].Step
 	}
 	if topics {
-		r.topic = r.Resource
+		r.topic, r.replicated = r.Resource, in.isReplicated(r.Resource)
 	}
 	if len(in.visits) < maxSteps {
 		in.visits = append(in.visits, r.visit)
@@ -188,6 +194,7 @@ func (in *injector) fire(r *request) {
 	in.fired = append(in.fired, r.fault)
 	line := in.trace.add("", r.fault.Describe(), true)
 	in.mu.Unlock()
+	in.endTemporaryFaults()
 	if !spec.inject(in, r) {
 		in.mu.Lock()
 		defer in.mu.Unlock()

@@ -39,6 +39,23 @@ const (
 	RestartBroker Kind = "restart-broker"
 	// EvictFetchSession evicts all incremental fetch sessions.
 	EvictFetchSession Kind = "evict-fetch-session"
+	// LagFollower stalls a follower during a Produce, for at most twice [Scenario].Delay. The
+	// follower then leaves the ISR and catches up.
+	LagFollower Kind = "lag-follower"
+	// ChangeAddress restarts a broker other than the first at a new address.
+	ChangeAddress Kind = "change-address"
+	// AddBroker moves the partitions of the request's topic to a new broker.
+	AddBroker Kind = "add-broker"
+	// RemoveBroker replaces a broker other than the first with a new one.
+	RemoveBroker Kind = "remove-broker"
+)
+
+// The faults that destroy data. A search uses them only if [Scenario].Faults lists them.
+const (
+	// UncleanElection elects a follower that lacks the records that the request wrote or read.
+	UncleanElection Kind = "unclean-election"
+	// CorruptBatch serves the first batch of each fetched partition once with a flipped bit.
+	CorruptBatch Kind = "corrupt-batch"
 )
 
 // DefaultFaults returns the kinds that a search uses by default. None of them destroys data.
@@ -63,6 +80,7 @@ type kindSpec struct {
 	retried    bool // the application has to repeat the request
 	optIn      bool
 	minBrokers int
+	replicated bool // the request's topic must have followers
 }
 
 // kinds is in search order: the faults that most often lose data come first.
@@ -93,6 +111,18 @@ var kinds = []kindSpec{
 		sentence: "the broker restarted at {process}'s {step}"},
 	{kind: EvictFetchSession, applies: hasSession, inject: (*injector).evictFetchSessions,
 		sentence: "the fetch sessions were evicted at {process}'s {step}"},
+	{kind: LagFollower, applies: canLag, inject: (*injector).lagFollower, replicated: true,
+		sentence: "a follower lagged and left the ISR at {process}'s {step}"},
+	{kind: ChangeAddress, applies: always, inject: (*injector).changeAddress, minBrokers: 2,
+		sentence: "a broker returned at a new address at {process}'s {step}"},
+	{kind: AddBroker, applies: hasTopic, inject: (*injector).addBroker, minBrokers: 2,
+		sentence: "a new broker took over the partitions at {process}'s {step}"},
+	{kind: RemoveBroker, applies: always, inject: (*injector).removeBroker, minBrokers: 2,
+		sentence: "a broker was removed at {process}'s {step}"},
+	{kind: UncleanElection, applies: canTruncate, inject: (*injector).electUnclean, after: true, optIn: true, replicated: true,
+		sentence: "an unclean election lost the records of {process}'s {step}"},
+	{kind: CorruptBatch, applies: canCorrupt, inject: (*injector).corruptBatch, optIn: true,
+		sentence: "a batch was corrupt at {process}'s {step}"},
 }
 
 func always(visit) bool       { return true }
@@ -101,6 +131,10 @@ func hasTopic(v visit) bool   { return v.topic != "" }
 func hasSession(v visit) bool { return v.fetchSession }
 func canFail(v visit) bool    { return retriableErrors[v.API] != 0 }
 func canExpire(v visit) bool  { return inGroup(v) || v.transactional }
+
+func canLag(v visit) bool      { return v.replicated && v.API == fakekafka.Produce }
+func canTruncate(v visit) bool { return canLag(v) || v.replicated && v.API == fakekafka.Fetch }
+func canCorrupt(v visit) bool  { return v.API == fakekafka.Fetch }
 
 // A single broker can reload only a group coordinator.
 func hasCoordinator(v visit) bool { return inGroup(v) || v.transactional && v.severalBrokers }

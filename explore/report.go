@@ -72,11 +72,8 @@ func (r *Report) String() string {
 	if r.Cut > 0 {
 		fmt.Fprintf(&b, "\nnot covered: %s cut by %s", plural(r.Cut, "schedule"), r.Stopped)
 	}
-	for _, k := range r.Inapplicable {
-		fmt.Fprintf(&b, "\nnot covered: %s applies to no step", k)
-		if spec := k.spec(); spec != nil && spec.minBrokers > 0 {
-			fmt.Fprintf(&b, " (it needs %d brokers)", spec.minBrokers)
-		}
+	if len(r.Inapplicable) > 0 {
+		b.WriteString(inapplicableText(r.Inapplicable))
 	}
 	if r.Truncated {
 		fmt.Fprintf(&b, "\nnot covered: the steps after the first %d", maxSteps)
@@ -178,4 +175,28 @@ func plural(n int, noun string) string {
 		return "1 " + noun
 	}
 	return fmt.Sprintf("%d %ss", n, noun)
+}
+
+// inapplicableText has one line for all kinds that lack the same thing.
+func inapplicableText(all []Kind) (text string) {
+	var needs []string
+	names := map[string][]string{}
+	for _, k := range all {
+		need := ""
+		if spec := k.spec(); spec != nil && spec.replicated {
+			need = " (it needs a topic with 2 replicas)"
+		} else if spec != nil && spec.minBrokers > 0 {
+			need = fmt.Sprintf(" (it needs %d brokers)", spec.minBrokers)
+		}
+		if names[need] = append(names[need], string(k)); len(names[need]) == 1 {
+			needs = append(needs, need)
+		}
+	}
+	for _, need := range needs {
+		text += fmt.Sprintf("\nnot covered: %s applies to no step%s", names[need][0], need)
+		if others := names[need][1:]; len(others) > 0 {
+			text += "; likewise " + strings.Join(others, ", ")
+		}
+	}
+	return text
 }

@@ -17,6 +17,7 @@ type visit struct {
 	transactional  bool
 	fetchSession   bool
 	severalBrokers bool
+	replicated     bool // the topic has followers
 	recovering     bool // a fault had fired
 	overtaking     bool // a delayed request of the same process was waiting
 }
