@@ -1,6 +1,7 @@
 package explore
 
 import (
+	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -128,25 +129,39 @@ func (in *injector) clientOf(p *fakekafka.Process) *client {
 	if p == nil {
 		return nil
 	}
-	var previous *fakekafka.Process
 	in.mu.Lock()
-	cl := in.clients[p]
-	if cl == nil {
+	cl, known := in.clients[p]
+	if !known {
 		cl = &client{owned: map[string]string{}, joins: map[string]int{}, evictions: map[string]int{}}
 		in.clients[p] = cl
 		if in.latest[p.Name()] != nil {
 			in.trace.add(p.Name(), "restarted", false)
 		}
-		if len(in.fired) > 0 {
-			previous = in.latest[p.Name()]
-		}
 		in.latest[p.Name()] = p
 	}
 	in.mu.Unlock()
-	if previous != nil && previous.Context().Err() != nil {
-		previous.Expire() // the supervisor keeps static members, and everything under KafkaTimings
+	if !known {
+		p.Cleanup(func() { in.skipTimeouts(p) })
 	}
 	return cl
+}
+
+// skipTimeouts expires what ended incarnations have left behind, once a fault has fired.
+func (in *injector) skipTimeouts(processes ...*fakekafka.Process) {
+	in.mu.Lock()
+	clean := len(in.fired) == 0
+	in.mu.Unlock()
+	for _, p := range processes {
+		if !clean && p.Context().Err() != nil {
+			p.Expire()
+		}
+	}
+}
+
+func (in *injector) processes() []*fakekafka.Process {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	return slices.Collect(maps.Keys(in.clients))
 }
 
 // step records a request and finds its fault. It returns nil if the request is not a step.
@@ -195,7 +210,10 @@ func (in *injector) fire(r *request) {
 	line := in.trace.add("", r.fault.Describe(), true)
 	in.mu.Unlock()
 	in.endTemporaryFaults()
-	if !spec.inject(in, r) {
+	effective := spec.inject(in, r)
+	// A coordinator that loads its log brings back the members evicted since the last rebalance.
+	in.skipTimeouts(in.processes()...)
+	if !effective {
 		in.mu.Lock()
 		defer in.mu.Unlock()
 		in.fired = slices.DeleteFunc(in.fired, func(f Fault) bool { return f == r.fault })

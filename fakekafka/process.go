@@ -50,6 +50,11 @@ func (p *Process) Stopping() bool { return p.in.Stopping() }
 // exact point. It does nothing if the incarnation has ended.
 func (p *Process) Crash() { p.in.Crash() }
 
+// Cleanup registers fn to run when this incarnation has exited or crashed, before the next one
+// starts and before [App.Stop] returns. Use it for what the death of a real process causes, such as
+// releasing a database lock. Functions run in reverse order and must not call methods of the App.
+func (p *Process) Cleanup(fn func()) { p.in.Cleanup(fn) }
+
 // Evict removes the incarnation's members from the given groups, or from all groups if none is
 // given, as their session timeouts would. It returns how many it removed.
 func (p *Process) Evict(groups ...string) int { return p.link.Evict(p.app.k.names(groups)) }

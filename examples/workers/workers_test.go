@@ -87,3 +87,16 @@ func requireCorrect(t *testing.T, s explore.Scenario, quickRuns int) {
 	}
 	explore.Run(t, s)
 }
+
+// These schedules leave a timeout behind that the search has to skip.
+func TestLeftoversDoNotFailCorrectWorkers(t *testing.T) {
+	opts := with(inBubble, fakekafka.WaitLimit(30*time.Second))
+	t.Run("TransactionOpenAtStop", func(t *testing.T) {
+		explore.Replay(t, scenario(with(opts, fakekafka.Brokers(3)), 2, transactional, exactlyOnce),
+			"evict:worker-1/Fetch/in#1,delay:worker-1/TxnOffsetCommit/g#1")
+	})
+	t.Run("MemberReloadedFromTheLog", func(t *testing.T) {
+		explore.Replay(t, scenario(opts, 2, franz(workers.ProduceThenCommit), atLeastOnce),
+			"crash-after:worker-1/Fetch/in#1,move-coordinator:worker-2/SyncGroup/g#2")
+	})
+}

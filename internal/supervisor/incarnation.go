@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"runtime/debug"
+	"slices"
 	"sync"
 	"sync/atomic"
 )
@@ -20,6 +21,10 @@ type Incarnation struct {
 
 	ending  sync.Once
 	crashed bool // valid after end
+
+	mu       sync.Mutex
+	cleanups []func()
+	cleaned  bool
 
 	returned chan struct{}
 	err      error // valid after returned is closed
@@ -54,6 +59,28 @@ func (in *Incarnation) end(crash bool) {
 		in.cancelAlive()
 		in.cancelRun()
 	})
+}
+
+// Cleanup registers fn to run after the incarnation has ended, or calls it if that has happened.
+func (in *Incarnation) Cleanup(fn func()) {
+	in.mu.Lock()
+	late := in.cleaned
+	if !late {
+		in.cleanups = append(in.cleanups, fn)
+	}
+	in.mu.Unlock()
+	if late {
+		fn()
+	}
+}
+
+func (in *Incarnation) cleanUp() {
+	in.mu.Lock()
+	in.cleaned = true
+	in.mu.Unlock()
+	for _, fn := range slices.Backward(in.cleanups) {
+		fn()
+	}
 }
 
 func (in *Incarnation) run() {

@@ -187,6 +187,7 @@ func (s *Supervisor) launch(t *term) (*Incarnation, error) {
 	s.mu.Unlock()
 	if over {
 		in.end(false)
+		in.cleanUp()
 		return nil, nil
 	}
 	s.cfg.Note(fmt.Sprintf("started incarnation %d", number), nil)
@@ -216,6 +217,7 @@ func (s *Supervisor) supervise(t *term, in *Incarnation) {
 
 // await waits for the end of an incarnation and reports whether it needs a successor.
 func (s *Supervisor) await(in *Incarnation) (restart bool) {
+	defer in.cleanUp()
 	select {
 	case <-in.returned:
 		in.program.Drain()
