@@ -14,7 +14,7 @@ import (
 // Scenario is a test and the limits of its search. Only Test is required.
 type Scenario struct {
 	// Options configure the cluster of each run. [fakekafka.WaitLimit] defaults to 3 minutes of
-	// virtual time in a bubble and to 30 seconds over TCP, because clients back off after a fault.
+	// virtual time in a bubble and to 50 seconds over TCP, because a client may retry for 30.
 	Options []fakekafka.Option
 	// Test is called once per run. It must report failures to its own t and create or reset all
 	// state that it uses.
@@ -74,7 +74,7 @@ func configure(s Scenario) (*config, error) {
 
 func (s Scenario) withDefaults(bubble bool, brokers int) *config {
 	c := &config{Scenario: s, bubble: bubble, brokers: brokers}
-	wait, delay, timeout := 30*time.Second, 150*time.Millisecond, 2*time.Minute
+	wait, delay, timeout := 50*time.Second, 150*time.Millisecond, 2*time.Minute
 	if c.bubble {
 		wait, delay, timeout = 3*time.Minute, 6*time.Second, 30*time.Second
 		c.realTime = s.withDefaults(false, brokers)
