@@ -197,16 +197,22 @@ func (g *Group) lag() (n int64, saw string, ok bool) {
 // released returns the partitions of members that are gone. A real cluster does not record them, so
 // there every partition of a topic with a commit counts while the group is not stable.
 func (g *Group) released(s GroupState) (partitions []ledger.TopicPartition) {
+	topics := map[string]bool{}
 	if !g.k.IsReal() {
 		lg, _ := g.k.embedded().Groups.Ledger().Group(g.id)
-		return lg.Released()
+		for _, p := range lg.Released() {
+			topics[p.Topic] = true
+		}
+	} else if s.State != "Stable" {
+		for _, o := range s.Offsets {
+			topics[o.Topic] = true
+		}
 	}
-	for i, o := range s.Offsets { // sorted by topic
-		if s.State != "Stable" && (i == 0 || s.Offsets[i-1].Topic != o.Topic) {
-			n, _ := g.k.b.Partitions(o.Topic)
-			for p := range n {
-				partitions = append(partitions, ledger.TopicPartition{Topic: o.Topic, Partition: p})
-			}
+	// Whole topics count, because a member may have crashed before it received its assignment.
+	for topic := range topics {
+		n, _ := g.k.b.Partitions(topic)
+		for p := range n {
+			partitions = append(partitions, ledger.TopicPartition{Topic: topic, Partition: p})
 		}
 	}
 	return partitions

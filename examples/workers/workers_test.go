@@ -100,3 +100,8 @@ func TestLeftoversDoNotFailCorrectWorkers(t *testing.T) {
 			"crash-after:worker-1/Fetch/in#1,move-coordinator:worker-2/SyncGroup/g#2")
 	})
 }
+
+func TestLagOutlastsAnEmptyGroup(t *testing.T) {
+	explore.Replay(t, scenario(inBubble, 2, franz(workers.ProduceThenCommit), atLeastOnce),
+		"crash-after:worker-1/InitProducerId#1,restart-broker:worker-1/SyncGroup/g#2")
+}

@@ -85,8 +85,8 @@ func (g *Group) apply(e *groups.Event, from Conn) {
 		if g.change.stored = e.Member != ""; !g.change.stored {
 			g.settle()
 		}
-	case groups.EventEmpty:
-		g.settle()
+	case groups.EventEmpty: // keeps released, also if a coordinator reload dropped members silently
+		g.change.settle(g.owners)
 	case groups.EventConverted:
 		g.consumer = !g.consumer
 		g.change.stored = false
