@@ -43,6 +43,12 @@ type flushableListener struct {
 	ipv6 *flushableListener // the second socket under DualStack, which needs its own Accept loop
 }
 
+// includesSocket reports whether socket is the open listener or its IPv6 socket.
+func includesSocket(open, socket net.Listener) bool {
+	dual, ok := open.(*flushableListener)
+	return open == socket || ok && socket == dual.ipv6
+}
+
 func (l *flushableListener) Close() error {
 	if l.ipv6 != nil {
 		l.ipv6.Close()

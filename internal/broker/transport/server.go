@@ -145,7 +145,7 @@ func (n *Server) accept(l *Listener, socket net.Listener, stopped chan struct{})
 		}
 		c := newConn(n, l, nc, host)
 		n.mu.Lock()
-		gone := n.sockets[l] != socket
+		gone := !includesSocket(n.sockets[l], socket)
 		if !gone {
 			n.conns[c] = struct{}{}
 			n.watchIdle(stopped)

@@ -1,0 +1,76 @@
+package cli
+
+import (
+	"net"
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kgo"
+)
+
+func TestTopicForms(t *testing.T) {
+	t.Parallel()
+	p := start(t, "-brokers", "2", "-config", "num.partitions=4", "-max-memory", "1Gi", "-topic", "plain", "-topic", "full:3:2",
+		"-topic", " a:1, b : 2,", "-topic", "users:1:cleanup.policy=compact,delete,retention.ms=5000,c:5")
+	shapes := map[string][2]int{}
+	for name, topic := range p.metadata().Topics {
+		shapes[name] = [2]int{len(topic.Partitions), topic.Partitions.NumReplicas()}
+	}
+	require.Equal(t, map[string][2]int{"plain": {4, 1}, "full": {3, 2}, "a": {1, 1}, "b": {2, 1}, "users": {1, 1}, "c": {5, 1}}, shapes)
+	require.Subset(t, p.topicConfigs("users"), []string{"cleanup.policy=compact,delete", "retention.ms=5000"})
+	for _, bad := range []string{"", "orders=3", "a:1:1:1", ":3"} {
+		fails(t, 2, "NAME:PARTITIONS", "-topic", bad)
+	}
+}
+
+func (p *process) topicConfigs(topic string) (pairs []string) {
+	described, err := p.admin().DescribeTopicConfigs(p.t.Context(), topic)
+	require.NoError(p.t, err)
+	for _, c := range described[0].Configs {
+		pairs = append(pairs, c.Key+"="+c.MaybeValue())
+	}
+	return pairs
+}
+
+func TestLocalhostOnIPv4AndIPv6(t *testing.T) {
+	t.Parallel()
+	hosts := []string{"127.0.0.1"}
+	if l, err := net.Listen("tcp", "[::1]:0"); err == nil {
+		l.Close()
+		hosts = append(hosts, "::1")
+	}
+	for _, args := range []string{"-port 0", "-listen 0", "-listen localhost:0", "-listen localhost -port 0"} {
+		p := startChild(t, nil, strings.Fields(args)...)
+		_, port, _ := net.SplitHostPort(p.addr)
+		for _, host := range hosts {
+			require.Len(t, p.metadata(kgo.SeedBrokers(net.JoinHostPort(host, port))).Brokers, 1)
+		}
+		require.Zero(t, p.exitChild(0))
+	}
+}
+
+func TestConflictingAddressesAreReported(t *testing.T) {
+	t.Parallel()
+	startChild(t, nil, "-listen", "0", "-listen", "localhost:0").await("-listen is given more than once", "-listener")
+	fails(t, 2, "both set the port", "-listen", "0")
+	fails(t, 2, "use -listener", "-listen", "PLAINTEXT://localhost:0")
+}
+
+func TestReferenceListsEveryFlag(t *testing.T) {
+	t.Parallel()
+	help, err := command(t, nil, "-help").CombinedOutput()
+	require.NoError(t, err)
+	page, err := os.ReadFile("../../docs/cli.md")
+	require.NoError(t, err)
+	names := func(prefix string, text []byte) (all []string) {
+		for _, m := range regexp.MustCompile("(?m)^"+prefix+"(-[a-z-]+)").FindAllSubmatch(text, -1) {
+			all = append(all, string(m[1]))
+		}
+		return all
+	}
+	require.Contains(t, names("  ", help), "-topic")
+	require.ElementsMatch(t, names("  ", help), names("\\| `", page))
+}
