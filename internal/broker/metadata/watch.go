@@ -4,7 +4,7 @@ package metadata
 type Watcher interface {
 	// Changed is called with the partition's lock held.
 	Changed()
-	slot() *WatchSlot
+	Slot() *WatchSlot
 }
 
 // WatchSlot lets a partition remove a watcher in constant time. The partition's lock guards it.
@@ -12,31 +12,32 @@ type WatchSlot struct {
 	place int // 1 + the index among the partition's watchers, or 0
 }
 
-func (s *WatchSlot) slot() *WatchSlot { return s }
+// Slot implements Watcher.
+func (s *WatchSlot) Slot() *WatchSlot { return s }
 
 // Watchers returns the number of watchers. The caller holds the partition's lock.
 func (p *Partition) Watchers() int { return len(p.watchers) }
 
 // Watch subscribes t to the next change. With p.mu held.
 func (p *Partition) Watch(t Watcher) {
-	if t.slot().place == 0 {
+	if t.Slot().place == 0 {
 		p.watchers = append(p.watchers, t)
-		t.slot().place = len(p.watchers)
+		t.Slot().place = len(p.watchers)
 	}
 }
 
 // Unwatch takes t back. With p.mu held.
 func (p *Partition) Unwatch(t Watcher) {
-	if t.slot().place == 0 {
+	if t.Slot().place == 0 {
 		return
 	}
 	last := len(p.watchers) - 1
 	moved := p.watchers[last]
-	p.watchers[t.slot().place-1] = moved
-	moved.slot().place = t.slot().place
+	p.watchers[t.Slot().place-1] = moved
+	moved.Slot().place = t.Slot().place
 	p.watchers[last] = nil
 	p.watchers = p.watchers[:last]
-	t.slot().place = 0
+	t.Slot().place = 0
 }
 
 // changed tells those who watch. Each is told once; who wants to hear more watches again. With p.mu held.
@@ -46,7 +47,7 @@ func (p *Partition) changed() {
 	}
 	for i, t := range p.watchers {
 		p.watchers[i] = nil
-		t.slot().place = 0
+		t.Slot().place = 0
 		t.Changed()
 	}
 	p.watchers = p.watchers[:0]
