@@ -97,9 +97,20 @@ func (f *loadFlags) topic(name string, partitions int) *topicLoad {
 	return f.topics[name]
 }
 
-// apply produces the records. With a data directory it skips topics that have ever had records.
-func (f *loadFlags) apply(k *fakekafka.Cluster, stored bool, log *slog.Logger) error {
+// apply produces the records. With a data directory it skips topics that have ever had records,
+// unless their load was interrupted.
+func (f *loadFlags) apply(k *fakekafka.Cluster, dataDir string, log *slog.Logger) error {
 	defer clear(f.topics)
+	markers := loadMarkers{dataDir}
+	interrupted, err := markers.interrupted(k)
+	if err != nil {
+		return fmt.Errorf("cannot check for an interrupted -load: %w", err)
+	}
+	for _, name := range interrupted {
+		if f.topics[name] == nil {
+			log.Warn("a topic is partly loaded; repeat its -load to complete it", "topic", name)
+		}
+	}
 	for _, name := range slices.Sorted(maps.Keys(f.topics)) {
 		t, topic := f.topics[name], k.Topic(name)
 		createErr := topic.Create(t.partitions) // fails if the topic exists
@@ -107,12 +118,16 @@ func (f *loadFlags) apply(k *fakekafka.Cluster, stored bool, log *slog.Logger) e
 		if err != nil {
 			return fmt.Errorf("-load: cannot create topic %q (TOPIC=FILE sets another name): %w", name, errors.Unwrap(cmp.Or(createErr, err)))
 		}
-		if stored && slices.ContainsFunc(info.Partitions, func(p fakekafka.PartitionInfo) bool { return p.EndOffset > 0 }) {
+		if slices.Contains(interrupted, name) {
+			if err := t.resume(topic, info, log); err != nil {
+				return err
+			}
+		} else if dataDir != "" && offsetsUsed(info) > 0 {
 			log.Info("-load skipped a topic that already has records in the data directory", "topic", name)
 			continue
 		}
 		var rejected *jsonl.LineError
-		if err := topic.Load(&t.lines); errors.As(err, &rejected) {
+		if err := markers.during(name, func() error { return topic.Load(&t.lines) }); errors.As(err, &rejected) {
 			at := t.origins[rejected.Line-1]
 			return fmt.Errorf("-load %s: line %d: %w", at.path, at.line, rejected.Err)
 		} else if err != nil {

@@ -36,7 +36,7 @@ func (s *server) start(opts []fakekafka.Option) (err error) {
 	if err != nil {
 		return err
 	}
-	if err := f.load.apply(s.cluster, f.storage.dir != "", s.log.Logger); err != nil {
+	if err := f.load.apply(s.cluster, f.storage.dir, s.log.Logger); err != nil {
 		return err
 	}
 	if s.page, err = f.page.start(s.cluster, slog.NewLogLogger(s.log.Handler(), slog.LevelWarn).Writer()); err != nil {
