@@ -135,6 +135,7 @@ func (g *Group) RequireCommitted(tb testing.TB, topic string, partition int32, o
 // no consumer is given, there is no lag. A group that doesn't exist, or has read nothing yet, has none either: a check that must notice that is RequireLag.
 //
 // The partitions of members that are gone still count while the group is empty or rebalancing.
+// After a truncation, a commit of lost records does not cover the records that reuse their offsets.
 func (g *Group) Lag() int64 {
 	var lag int64
 	g.k.b.Look(func() { lag, _, _ = g.lag() })
@@ -178,6 +179,9 @@ func (g *Group) lag() (n int64, saw string, ok bool) {
 		committed := "nothing committed"
 		if l.Committed >= 0 {
 			committed = fmt.Sprintf("committed %d", l.Committed)
+		}
+		if kept := g.surviving(l.Topic, l.Partition, l.Committed); kept < l.Committed {
+			committed += fmt.Sprintf(" but the log was truncated to %d", kept)
 		}
 		behind := ""
 		if stable, _ := g.k.b.LastStable(l.Topic, l.Partition); stable < l.EndOffset {

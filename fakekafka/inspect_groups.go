@@ -3,6 +3,8 @@ package fakekafka
 import (
 	"cmp"
 	"slices"
+
+	"github.com/fakekafka/fakekafka/internal/ledger"
 )
 
 // Groups returns a handle for every group of the cluster or scope, sorted by ID.
@@ -80,7 +82,7 @@ func (g *Group) partitionLags(s GroupState) (lags []PartitionLag, ok bool) {
 			continue
 		}
 		l := PartitionLag{Topic: k.topic, Partition: k.partition, Committed: offset, EndOffset: end}
-		if from := max(offset, start); from < end && !g.k.b.OnlyMarkers(k.topic, k.partition, from) {
+		if from := max(g.surviving(k.topic, k.partition, offset), start); from < end && !g.k.b.OnlyMarkers(k.topic, k.partition, from) {
 			l.Lag = end - from
 		}
 		lags = append(lags, l)
@@ -89,4 +91,13 @@ func (g *Group) partitionLags(s GroupState) (lags []PartitionLag, ok bool) {
 		return cmp.Or(cmp.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition))
 	})
 	return lags, true
+}
+
+// surviving lowers a committed offset to the point at which a truncation has since cut the log.
+func (g *Group) surviving(topic string, partition int32, committed int64) int64 {
+	if g.k.IsReal() {
+		return committed
+	}
+	lg, _ := g.k.embedded().Groups.Ledger().Group(g.id)
+	return lg.Surviving(ledger.TopicPartition{Topic: topic, Partition: partition}, committed)
 }

@@ -53,3 +53,22 @@ func (a *account) furthest() int64 {
 func (a *account) isStale(offset int64) bool {
 	return slices.ContainsFunc(a.lost, func(s Span) bool { return s.From < offset && offset <= s.To }) && offset > a.furthest()
 }
+
+// Surviving returns how much of a committed offset still holds. That is the offset itself, unless
+// it refers to records that a truncation removed.
+func (g *Group) Surviving(tp TopicPartition, committed int64) int64 {
+	a := g.accounts[tp]
+	if a == nil {
+		return committed
+	}
+	a.p.mu.Lock()
+	defer a.p.mu.Unlock()
+	if a.staleCommit == committed {
+		for _, s := range a.lost {
+			if s.From < committed && committed <= s.To {
+				return max(s.From, a.committed)
+			}
+		}
+	}
+	return committed
+}
