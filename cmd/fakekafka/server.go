@@ -28,7 +28,7 @@ type server struct {
 func (s *server) start(opts []fakekafka.Option) (err error) {
 	f := s.flags
 	if s.cluster, err = fakekafka.New(opts...); err != nil {
-		return err
+		return inFlagTerms(err)
 	}
 	var removeFiles func()
 	s.tlsFiles, removeFiles, err = f.security.writeFiles(s.cluster)
