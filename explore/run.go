@@ -19,6 +19,8 @@ const (
 	drainTime = 2 * time.Minute
 	// freezeCheck is how often a slow run is checked for a frozen bubble.
 	freezeCheck = time.Second
+	// stopGrace is the real time that the processes of a failed run get to stop before they crash.
+	stopGrace = 2 * time.Second
 )
 
 // plan is the input of one run.
@@ -40,6 +42,7 @@ type result struct {
 	failure  *message // the first one
 	timeline string
 	logs     []string
+	took     time.Duration // in real time
 
 	skipped bool
 	spoiled bool
@@ -101,9 +104,20 @@ func (p *plan) execute(t testing.TB, deadline time.Time) result {
 func (p *plan) run(t *recorder, current *atomic.Pointer[injector]) {
 	in := newInjector(p, t)
 	current.Store(in)
+	ended := make(chan struct{})
+	defer close(ended)
 	t.run(func() {
 		k := fakekafka.Start(t, p.Options...)
 		in.attach(k)
+		defer func() {
+			if !p.bubble && t.Failed() {
+				go func() {
+					if !closedWithin(ended, stopGrace) {
+						k.Close()
+					}
+				}()
+			}
+		}()
 		p.Test(t, k)
 	})
 }

@@ -72,6 +72,9 @@ func (s *search) cleanRun() []visit {
 	switch {
 	case res.failure != nil:
 		lines := append(res.logs, located(res.failure.site, res.failure.text))
+		if res.timeline != "" {
+			lines = append(lines, "timeline:", indent(res.timeline))
+		}
 		s.t.Fatalf("explore: the test fails without any fault:\n%s", strings.Join(lines, "\n"))
 	case res.cut:
 		s.t.Fatal("explore: the run without faults did not end before the test's deadline")
@@ -221,6 +224,7 @@ func (s *search) run(schedule Schedule) result {
 	if res := s.runOnce(schedule, false); !res.frozen {
 		return res
 	}
+	s.t.Logf("explore: a goroutine waits for a mutex, which stops virtual time; repeating %q in real time", schedule)
 	return s.runOnce(schedule, true)
 }
 
@@ -242,7 +246,9 @@ func (s *search) runOnce(schedule Schedule, realTime bool) result {
 	}
 	s.mu.Unlock()
 
+	began := time.Now()
 	res := (&plan{c, schedule, s.members}).execute(s.t, s.deadline)
+	res.took = time.Since(began)
 
 	s.mu.Lock()
 	defer s.mu.Unlock()

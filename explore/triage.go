@@ -4,6 +4,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 )
 
 // confirmations is how many replays in a row must fail to confirm a failure.
@@ -43,7 +44,7 @@ func (s *search) investigate(res result) {
 // shrink removes faults until each remaining one is needed. It also tries the empty schedule,
 // which exposes a test that is flaky or keeps state between runs.
 func (s *search) shrink(res result) result {
-	for i := 0; i < len(res.fired); i++ {
+	for i := 0; i < len(res.fired) && s.canRepeat(res); i++ {
 		if smaller := s.run(slices.Delete(slices.Clone(res.fired), i, i+1)); smaller.cause() == res.cause() {
 			res, i = smaller, -1
 		}
@@ -57,6 +58,9 @@ func (s *search) confirm(res result) Failure {
 		cause: res.cause(), test: s.t.Name(),
 	}
 	for range confirmations {
+		if !s.canRepeat(res) {
+			break
+		}
 		if again := s.run(f.Schedule); !again.cut {
 			f.replays++
 			if again.cause() == f.cause {
@@ -66,6 +70,11 @@ func (s *search) confirm(res result) Failure {
 	}
 	f.Confirmed = f.reproduced == confirmations
 	return f
+}
+
+// canRepeat reports whether MaxTime allows another run like this one. Quick runs are always allowed.
+func (s *search) canRepeat(res result) bool {
+	return res.took < max(time.Second, s.MaxTime/10) || time.Since(s.began)+res.took < s.MaxTime
 }
 
 var variablePart = regexp.MustCompile(`"(\\.|[^"\\])*"|0x[0-9a-f]+|[0-9]+`)

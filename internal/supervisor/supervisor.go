@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"sync"
 	"time"
 )
@@ -238,7 +239,6 @@ func (s *Supervisor) await(in *Incarnation) (restart bool) {
 		s.cfg.Note("exited", nil)
 		return false
 	}
-	s.cfg.Note("failed", in.err)
 	panicked := errors.As(in.err, new(*panicError))
 	permanent := errors.As(in.err, new(startError))
 	s.mu.Lock()
@@ -246,6 +246,12 @@ func (s *Supervisor) await(in *Incarnation) (restart bool) {
 	report := permanent || panicked && !s.panicked
 	s.panicked = s.panicked || panicked
 	s.mu.Unlock()
+	noted := in.err
+	if report { // Fail prints the stack
+		first, _, _ := strings.Cut(in.err.Error(), "\n")
+		noted = errors.New(first)
+	}
+	s.cfg.Note("failed", noted)
 	if report {
 		s.cfg.Fail(in.err)
 	}

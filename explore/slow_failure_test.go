@@ -1,0 +1,44 @@
+package explore_test
+
+import (
+	"context"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/fakekafka/fakekafka/explore"
+	"github.com/fakekafka/fakekafka/fakekafka"
+)
+
+func TestStuckProcessDelaysTheSearchOnlyOnce(t *testing.T) {
+	t.Parallel()
+	s := overTCP(job(nil, nil))
+	s.Options, s.MaxTime = []fakekafka.Option{fakekafka.WaitLimit(time.Hour)}, 2*time.Second
+	s.RunTimeout = time.Minute
+	work, runs := s.Test, 0
+	s.Test = func(run testing.TB, k *fakekafka.Cluster) {
+		work(run, k)
+		if runs++; runs > 1 {
+			k.Go("stuck", func(context.Context, *fakekafka.Process) error { <-t.Context().Done(); return nil })
+			run.Fatal("no progress")
+		}
+	}
+	text := failureOf(t, func(t testing.TB) { explore.Replay(t, s, "crash-after:job/ListGroups#1") })
+	require.Contains(t, text, "no progress")
+	require.Contains(t, text, "not confirmed")
+	require.NotContains(t, text, "a stuck run", "the cleanup must not wait for WaitLimit")
+	require.Equal(t, 2, runs, "replays must not exceed MaxTime")
+}
+
+func TestFailedCleanRunShowsItsTimelineAndOneStack(t *testing.T) {
+	s := overTCP(job(func(_ context.Context, p *fakekafka.Process) {
+		if p.Incarnation() == 1 {
+			panic("broken")
+		}
+	}, nil))
+	text := failureOf(t, func(t testing.TB) { explore.Search(t, s) })
+	require.Contains(t, text, "2nd DescribeGroups")
+	require.Equal(t, 1, strings.Count(text, "debug.Stack()"))
+}
