@@ -183,10 +183,10 @@ func TestBadFlags(t *testing.T) {
 		{[]string{"-config", "num.partitions=x"}, 1, []string{"num.partitions", `x`}},
 		{[]string{"-config", "num.partitions=1", "-config", "num.partitions=x"}, 1, []string{"num.partitions", `x`}},
 		{[]string{"-brokers", "2", "-racks", "a"}, 1, []string{"racks", "1 given for 2 brokers"}},
-		{[]string{"-brokers", "0"}, 1, []string{"Brokers(0)"}},
+		{[]string{"-brokers", "0"}, 1, []string{"-brokers 0"}},
 		{[]string{"-max-memory", "much"}, 2, []string{"-max-memory much", "512MiB"}},
 		{[]string{"-max-memory", "-5"}, 2, []string{"-max-memory -5"}},
-		{[]string{"-max-memory", "12KiB"}, 1, []string{"MaxMemory(12288)", "1048576"}},
+		{[]string{"-max-memory", "12KiB"}, 1, []string{"-max-memory 12288", "1048576"}},
 		{[]string{"-log-level", "loud"}, 2, []string{"-log-level loud", "debug, info, warn or error"}},
 		{[]string{"-listen", "nowhere"}, 1, []string{`"nowhere"`, "HOST:PORT"}},
 	} {
