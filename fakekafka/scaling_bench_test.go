@@ -3,6 +3,7 @@
 package fakekafka_test
 
 import (
+	"bytes"
 	"fmt"
 	"maps"
 	"runtime/debug"
@@ -39,6 +40,12 @@ func BenchmarkScaling(b *testing.B) {
 		{"history", 500, scaleHistory},
 		{"rules", 200, scaleRules},
 		{"connections", 50, scaleConnections},
+		{"matchers", 1000, scaleMatchers},
+		{"acls", 300, scaleACLs},
+		{"scopes", 200, scaleScopes},
+		{"inspection", 200, scaleInspection},
+		{"replicas", 200, scaleReplicas},
+		{"transactions", 200, scaleTransactions},
 	} {
 		b.Run(w.name, func(b *testing.B) {
 			small := &scaling{B: b, n: w.n, best: map[string]time.Duration{}}
@@ -305,4 +312,112 @@ func scaleConnections(s *scaling) {
 	s.once("Latency+Bandwidth", func() { s.ok(broker.Latency(time.Millisecond)); s.ok(broker.Bandwidth(1 << 30)) })
 	s.once("Isolate+Heal", func() { s.ok(broker.Isolate("other")); s.ok(broker.Heal()) })
 	s.once("DropConnections", func() { k.DropConnections("c") })
+}
+
+func scaleMatchers(s *scaling) {
+	k := s.start(fk.Topic("t", 1))
+	defer k.Close()
+	t := k.Topic("t")
+	var records, equal, subsets, headers []fk.Record
+	for i := range s.n {
+		value := fmt.Sprintf(`{"kind": "order", "id": %d, "paid": true}`, i)
+		records = append(records, fk.V(value).With("id", fmt.Sprint(i)))
+		equal = append(equal, fk.JSON(value))
+		subsets = append(subsets, fk.JSONSubset(fmt.Sprintf(`{"kind": "order", "id": %d}`, i)))
+		headers = append(headers, fk.AnyRecord().HasHeader("id", fmt.Sprint(i)))
+	}
+	slices.Reverse(records)
+	s.ok(t.Produce(records...))
+	var file bytes.Buffer
+	s.once("Dump", func() { s.ok(t.Dump(&file)) })
+	s.once("Scan+ScanBackward", func() {
+		for _, err := range t.Scan(0, 0) {
+			s.ok(err)
+		}
+		for _, err := range t.ScanBackward(0, int64(s.n-1)) {
+			s.ok(err)
+		}
+	})
+	s.once("AtMostOnce(JSON)", func() { t.RequireRecords(s, fk.AtMostOnce(equal...)) })
+	s.once("Load", func() { s.ok(t.Load(&file)) })
+	s.once("AwaitMatches(HasHeader)", func() { t.AwaitMatches(s, fk.AnyOrder(headers...)) })
+	s.ok(t.Produce(records...))
+	s.once("AwaitCount", func() { t.AwaitCount(s, s.n) })
+	s.each("Produce+AwaitCount", func(i int) { s.ok(t.Produce(records[i])); t.AwaitCount(s, 1) })
+	s.ok(t.Produce(records...))
+	s.once("AtLeastOnce(JSONSubset)", func() { t.RequireRecords(s, fk.AtLeastOnce(subsets...)) })
+	s.ok(t.Produce(records...))
+	s.once("RequireNoMore(duplicates)", func() { t.RequireNoMore(s) })
+}
+
+func scaleACLs(s *scaling) {
+	k := s.start(fk.ACLs())
+	defer k.Close()
+	acl := func(i int) fk.ACL { return fk.Allow("ANONYMOUS", fk.OpRead, fk.OnGroup(fmt.Sprint(i))) }
+	s.each("CreateACLs", func(i int) { s.ok(k.CreateACLs(acl(i))) })
+	c := dialRaw(s, k, "c")
+	s.each("authorized request", func(i int) { c.ask(&kmsg.HeartbeatRequest{Group: fmt.Sprint(i)}) })
+	s.once("ACLs", func() { k.ACLs() })
+	s.once("RequiredACLs+Commands", func() { k.RequiredACLs("ANONYMOUS").Commands("kafka:9092") })
+	s.each("DeleteACLs", func(i int) { s.ok(k.DeleteACLs(acl(i))) })
+}
+
+// shortTest stands for a test that ends before the benchmark does.
+type shortTest struct {
+	testing.TB
+	cleanups []func()
+}
+
+func (t *shortTest) Cleanup(fn func()) { t.cleanups = append(t.cleanups, fn) }
+
+func scaleScopes(s *scaling) {
+	k := s.start()
+	defer k.Close()
+	s.each("Scope+Join+AwaitIdle+cleanup", func(int) {
+		t := &shortTest{TB: s}
+		scope := k.Scope(t, fk.Topic("t", 1))
+		scope.Join("g", fk.Member{Topics: []string{"t"}})
+		scope.AwaitIdle(t)
+		for _, fn := range slices.Backward(t.cleanups) {
+			fn()
+		}
+	})
+}
+
+func scaleInspection(s *scaling) {
+	k := s.start()
+	defer k.Close()
+	for i := range s.n {
+		s.ok(k.Topic(fmt.Sprint(i)).Create(1))
+	}
+	group := func(i int) *fk.Group { return k.Group(fmt.Sprint(i)) }
+	s.each("SetCommitted", func(i int) { s.ok(group(i).SetCommitted(fmt.Sprint(i), map[int32]int64{0: 0})) })
+	s.each("LagByPartition", func(i int) { group(i).LagByPartition() })
+	s.each("Describe", func(i int) { _, err := k.Topic(fmt.Sprint(i)).Describe(); s.ok(err) })
+	s.once("Topics+Groups", func() { k.Topics(); k.Groups() })
+	s.once("Events", func() { k.Events(0, s.n) })
+}
+
+func scaleReplicas(s *scaling) {
+	k := s.start(fk.Brokers(2), fk.Topic("t", s.n, fk.Replicas(2)))
+	defer k.Close()
+	t := k.Topic("t")
+	follower := func(i int) *fk.ReplicaHandle { return t.Replica(int32(i), t.Followers(int32(i))[0]) }
+	s.each("Stall", func(i int) { s.ok(follower(i).Stall()) })
+	s.each("Resume+ISR", func(i int) { s.ok(follower(i).Resume()); t.ISR(int32(i)) })
+	s.each("DropFromISR", func(i int) { s.ok(follower(i).DropFromISR()) })
+	s.each("ElectUnclean", func(i int) { s.ok(follower(i).ElectUnclean()) })
+	s.once("AddBroker+Remove", func() { b, err := k.AddBroker(); s.ok(err); s.ok(b.Remove()) })
+}
+
+func scaleTransactions(s *scaling) {
+	k := s.start()
+	defer k.Close()
+	c := dialRaw(s, k, "c")
+	for i := range s.n {
+		c.transaction(fmt.Sprint(i))
+	}
+	s.each("AwaitState", func(i int) { k.Transaction(fmt.Sprint(i)).AwaitState(s, "Empty") })
+	s.each("Fence", func(i int) { s.ok(k.Transaction(fmt.Sprint(i)).Fence()) })
+	s.each("Expire", func(i int) { s.ok(k.Transaction(fmt.Sprint(i)).Expire()) })
 }
