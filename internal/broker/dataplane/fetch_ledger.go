@@ -14,6 +14,9 @@ func (f *fetchOp) recordRead(t *target, next int64) (again bool) {
 		return false
 	}
 	r, p := f.r, t.p
+	if r.ResponseLost {
+		next = t.part.FetchOffset // the request shows a position, but no record reaches the client
+	}
 	out := p.Deliveries.Fetch(ledger.Fetch{
 		Conn: ledger.Conn{Broker: r.NodeID, Done: r.Peer.Done()}, Client: r.ClientID,
 		Arrived: t.arrived, First: t.unread, Offset: t.part.FetchOffset, Next: next,

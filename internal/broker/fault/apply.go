@@ -97,6 +97,7 @@ func (w *ruleRun) applyBefore(rule *Rule) error {
 		return a.Hold.wait(r, transport.KeepRequest)
 	case a.HoldReply != nil, a.LoseReply, a.Observe != nil, a.Rewrite != nil:
 		w.after = append(w.after, rule)
+		r.ResponseLost = r.ResponseLost || a.LoseReply
 	}
 	return nil
 }

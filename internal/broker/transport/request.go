@@ -35,6 +35,8 @@ type Request struct {
 	Access *Access
 	// Throttle is how long the connection is muted after the response, because of a quota.
 	Throttle time.Duration
+	// ResponseLost means that a fault rule will discard the response.
+	ResponseLost bool
 }
 
 // Anonymous is the principal of a client that has not authenticated.

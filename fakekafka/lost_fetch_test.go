@@ -1,0 +1,29 @@
+package fakekafka_test
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	fk "github.com/fakekafka/fakekafka/fakekafka"
+)
+
+func TestRecordsInALostResponseWereNotSent(t *testing.T) {
+	t.Parallel()
+	k := fk.Start(t, fk.Topic("t", 1), fk.ManualClock(start))
+	g, m := k.Group("g"), k.Join("g", fk.Member{ClientID: "c", Topics: []string{"t"}})
+	g.AwaitStable(t, 1)
+	k.Topic("t").Produce(fk.V("a"), fk.V("b"))
+	k.On(fk.Fetch).Times(1).LoseReply()
+	dialRaw(t, k, "c").cut(fetchFrom(0, 0, -1, "t", 0))
+
+	c, fromEnd := dialRaw(t, k, "c"), fetchFrom(0, 0, -1, "t", 0)
+	fromEnd.Topics[0].Partitions[0].FetchOffset = 2
+	c.ask(fromEnd)
+	require.Contains(t, failure(t, g.RequireNothingSkipped), "never sent offsets 0-1")
+
+	c.ask(fetchFrom(0, 0, -1, "t", 0))
+	require.Zero(t, m.Commit("t", 0, 2))
+	g.RequireNothingSkipped(t)
+	g.RequireSafeCommits(t)
+}
