@@ -29,7 +29,7 @@ func (k *Cluster) diagnose() diagnose.Cluster {
 		Env: c.Env, Journal: c.Journal, Meta: c.Meta, Servers: c.Servers,
 		Groups: c.Groups, Txns: c.Txns, Faults: c.Faults, ClientTraces: c.ClientTraces,
 	}
-	return diagnose.Cluster{Broker: b, InMemory: k.o.memory != nil}
+	return diagnose.Cluster{Broker: b, InMemory: k.o.memory != nil, Unrelated: k.namesOtherScope}
 }
 
 // inTheWay lists what may be blocking progress, starting with the test's own pauses and holds.

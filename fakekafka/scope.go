@@ -5,17 +5,20 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
+	"github.com/fakekafka/fakekafka/internal/backend"
 	"github.com/fakekafka/fakekafka/internal/broker/fault"
 )
 
 // Scope returns one test's view of a shared cluster, such as one from [New] in TestMain. The scope
 // has its own topic and group names (see [Cluster.Name]), fault rules, pauses and failures, so
-// parallel tests do not affect each other. The end of the test removes its rules, scripted members
-// and topics; Close on a scope does nothing. The clock and the brokers remain shared.
+// parallel tests do not affect each other. The end of the test removes its rules, scripted members,
+// topics, empty groups and the ACLs on its names; Close on a scope does nothing. The clock and the
+// brokers remain shared.
 //
 // The options [Topic] and [WaitLimit] are allowed. See docs/shared-clusters.md.
 func (k *Cluster) Scope(tb testing.TB, opts ...Option) *Cluster {
@@ -72,9 +75,33 @@ func (k *Cluster) endScope() {
 	if k.b.CheckOpen() != nil {
 		return
 	}
-	if err := errors.Join(k.b.Err(), k.b.DeleteTopics(k.prefix)); err != nil {
+	if err := errors.Join(k.b.Err(), k.b.DeleteTopics(k.prefix), k.deleteGroupsAndACLs()); err != nil {
 		k.errorf("fakekafka: ending the scope: %v", err)
 	}
+}
+
+// deleteGroupsAndACLs keeps a shared cluster from growing, and slowing down, with every scope.
+func (k *Cluster) deleteGroupsAndACLs() error {
+	b, embedded := k.b.(backend.Embedded)
+	if !embedded {
+		return nil
+	}
+	for _, g := range k.Groups() {
+		b.DeleteEmptyGroup(g.ID())
+	}
+	own := slices.DeleteFunc(k.ACLs(), func(a ACL) bool { return !k.owns(a.Resource.Name) })
+	if len(own) == 0 {
+		return nil
+	}
+	return b.Authorizer.Delete(own)
+}
+
+var scopePrefix = regexp.MustCompile(`\b(scope\d+-)+`)
+
+// namesOtherScope reports whether the first scoped name in a message belongs to another scope.
+func (k *Cluster) namesOtherScope(message string) bool {
+	prefix := scopePrefix.FindString(message)
+	return !k.owns(prefix) && !strings.HasPrefix(k.prefix, prefix)
 }
 
 // groupIDs returns the groups of this scope or cluster. On the loop.

@@ -35,6 +35,9 @@ type Broker struct {
 type Cluster struct {
 	Broker   Broker
 	InMemory bool // clients need the cluster's dialer
+
+	// Unrelated, if set, reports whether a denial concerns another test.
+	Unrelated func(cause string) bool
 }
 
 // maxTopics is how many topics one hint names.

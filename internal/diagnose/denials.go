@@ -13,7 +13,7 @@ import (
 func (c Cluster) denials() (hints []string) {
 	seen := map[string]bool{}
 	for _, e := range slices.Backward(c.Broker.Journal.History("")) {
-		if e.Kind == journal.EventDenied && !seen[e.Cause] {
+		if e.Kind == journal.EventDenied && !seen[e.Cause] && (c.Unrelated == nil || !c.Unrelated(e.Cause)) {
 			seen[e.Cause] = true
 			hints = append(hints, fmt.Sprintf("client %q was denied: %s", display.Bounded(e.ClientID), e.Cause))
 		}
