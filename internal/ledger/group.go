@@ -76,6 +76,12 @@ func (g *Group) apply(e *groups.Event, from Conn) {
 		if !g.l.env.HasMember(g.id, e.Member) {
 			g.remove(g.members[e.Member], e)
 		}
+	case groups.EventLoaded: // drops members that the old coordinator had not stored yet
+		for _, id := range slices.Sorted(maps.Keys(g.members)) {
+			if !g.l.env.HasMember(g.id, id) {
+				g.remove(g.members[id], e)
+			}
+		}
 	case groups.EventEpoch:
 		g.consumer = true
 	case groups.EventTarget, groups.EventGeneration:
