@@ -2,7 +2,7 @@ package fakekafka
 
 import "github.com/fakekafka/fakekafka/internal/wire"
 
-// API is a kind of request, by its key in Kafka's protocol. Its String is Kafka's own name, such as ConsumerGroupHeartbeat.
+// API is a Kafka API key. String returns Kafka's name, such as ConsumerGroupHeartbeat.
 type API int16
 
 func (a API) String() string {
@@ -12,7 +12,7 @@ func (a API) String() string {
 	return wire.Key(a).String()
 }
 
-// AnyAPI stands for every kind of request in [Cluster.On] and [Cluster.Requests].
+// AnyAPI matches every API in [Cluster.On] and [Cluster.Requests].
 const AnyAPI API = -1
 
 // The APIs of Apache Kafka 4.3.1.

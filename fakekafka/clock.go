@@ -27,7 +27,7 @@ func ManualClock(start time.Time) Option {
 	}
 }
 
-// Now is the brokers' time.
+// Now returns the brokers' time.
 func (k *Cluster) Now() time.Time { return k.b.Now() }
 
 // FastForward moves the brokers' clock ahead by d without waiting. Timers fire one at a time in

@@ -36,7 +36,8 @@ type Cluster struct {
 	ended   atomic.Bool  // the test has, and the cluster with it
 }
 
-// Start starts a cluster for a test and closes it with the test. It fails the test at once if an option is bad, and in a synctest bubble without [InMemoryNetwork].
+// Start starts a cluster and closes it when the test ends. It fails the test at once if an option
+// is invalid, or if the test is in a synctest bubble without [InMemoryNetwork].
 func Start(tb testing.TB, opts ...Option) *Cluster {
 	tb.Helper()
 	o, err := collect(opts)
@@ -69,8 +70,9 @@ func New(opts ...Option) (*Cluster, error) {
 	return start(o, nil)
 }
 
-// Close cuts all client connections and ends everything the cluster started: goroutines, listeners, timers. When it returns
-// nothing of the cluster is left. A second call does nothing. Called from a When, Observe or Reply it ends all but its caller. After [Start] the test's end calls it.
+// Close closes all connections and listeners and waits for the cluster's goroutines. It may be
+// called more than once. If a hook calls it, it does not wait for that hook. [Start] registers it
+// as a cleanup.
 func (k *Cluster) Close() {
 	if k.prefix != "" {
 		return
@@ -81,8 +83,8 @@ func (k *Cluster) Close() {
 	}
 }
 
-// Bootstrap is the address of the first broker, HOST:PORT, for a client's bootstrap setting.
+// Bootstrap returns the first broker's address as HOST:PORT.
 func (k *Cluster) Bootstrap() string { return k.b.Addrs()[0] }
 
-// Addrs are the addresses of all brokers, by node id.
+// Addrs returns the addresses of all brokers in order of node ID.
 func (k *Cluster) Addrs() []string { return k.b.Addrs() }

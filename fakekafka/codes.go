@@ -2,15 +2,15 @@ package fakekafka
 
 import "github.com/fakekafka/fakekafka/internal/wire"
 
-// ErrorCode is a Kafka error code as it stands in an answer. Its String is Kafka's own name, such as NOT_LEADER_OR_FOLLOWER.
+// ErrorCode is a Kafka error code. String returns Kafka's name, such as NOT_LEADER_OR_FOLLOWER.
 type ErrorCode int16
 
 func (c ErrorCode) String() string { return wire.Code(c).String() }
 
-// Retriable tells whether Kafka's clients may repeat a request that got this code.
+// Retriable reports whether Kafka's clients may retry after this error.
 func (c ErrorCode) Retriable() bool { return wire.Code(c).Retriable() }
 
-// The error codes of Apache Kafka 4.3.1, under Kafka's names in Go's spelling.
+// The error codes of Apache Kafka 4.3.1.
 const (
 	UnknownServerError                 ErrorCode = -1
 	NoError                            ErrorCode = 0

@@ -19,14 +19,14 @@ import (
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
-// Call is one request as the functions of a fault see it: what was asked, by whom, and, in Observe, the answer.
+// Call describes a request, its sender and, once it is handled, its response. Hooks receive it.
 type Call struct {
 	API      API
 	Version  int16
 	Client   string // client.id, or the name of Process
 	Broker   int    // node id
 	Request  kmsg.Request
-	Response kmsg.Response // nil before the request is handled, and where there is no answer
+	Response kmsg.Response // nil before the request is handled, or if it has no response
 
 	// ID identifies the request. All rules see the same ID, before and after it is handled.
 	ID uint64
@@ -52,12 +52,15 @@ func callOf(c *fault.Call) *Call {
 	return call
 }
 
-// FaultRule chooses requests by API, topic, partition, group, client and broker, and says what becomes of them. It begins with [Cluster.On], and counts from the call
-// of its action on (Fail, Delay, Hold, LoseReply, Drop, Reply, Observe, Before, Handle, Rewrite) until the cluster closes or Remove is called.
+// FaultRule selects requests by API, topic, partition, group, client and broker, and applies an
+// action to them. [Cluster.On] creates it. It is active from the call of its action (Fail, Delay,
+// Hold, HoldReply, LoseReply, Drop, Reply, Observe, Before, Handle or Rewrite) until Remove is
+// called or the cluster closes.
 //
-// Several rules on one request act in the order in which they were made. One that ends the request (Drop, Reply, a Fail that leaves nothing of it to be served)
-// ends that walk; what rules before it say of the answer (Observe, LoseReply, HoldReply) is done to the answer that it makes. Under
-// [Start] a rule that never acted fails the test by name, unless it is Optional.
+// Rules apply in the order of their creation. Drop, Reply and a Fail of the whole request hide
+// the request from later rules. Earlier rules that act on the response (Observe, LoseReply,
+// HoldReply) still apply. Under [Start], a rule that never acts fails the test, unless it is
+// Optional.
 type FaultRule struct {
 	k      *Cluster
 	rule   *fault.Rule
@@ -71,7 +74,7 @@ type FaultRule struct {
 	err   error // the first rejection
 }
 
-// On begins a rule for requests of one API; [AnyAPI] takes all.
+// On creates a rule for requests of one API, or of all with [AnyAPI].
 func (k *Cluster) On(api API) *FaultRule {
 	f := &FaultRule{k: k, name: fmt.Sprintf("On(%s)", api), rule: &fault.Rule{Key: wire.Key(api), Partition: -1, Scope: k.scope}}
 	if _, file, line, ok := runtime.Caller(1); ok { // what is left over is told at the line of Start
@@ -101,47 +104,49 @@ func (f *FaultRule) needs(named bool, call string) {
 	}
 }
 
-// Topic takes only requests that name this topic, by name or by id, or its configs. A request for all topics names none. Of a request that names other topics, too, a Fail
-// fails only what is about this one; the other actions are done to the whole request.
+// Topic selects requests that name this topic, by name or ID, or its configs. It does not select
+// a request for all topics. Fail affects only this topic; other actions affect the whole request.
 func (f *FaultRule) Topic(name string) *FaultRule {
 	f.k.mark.Helper()
 	f.needs(name != "", "Topic")
 	return f.with(func(r *fault.Rule) { r.Topic = f.k.Name(name) }, ".Topic(%q)", name)
 }
 
-// Partition takes only requests that name this partition (of Topic, if that is given), and those of APIs that name topics without their partitions, such as Metadata.
-// As with Topic, a Fail fails only what is named; in a Metadata that is the partition for LEADER_NOT_AVAILABLE, LISTENER_NOT_FOUND and REPLICA_NOT_AVAILABLE, and the
-// topic for errors that Kafka has only there.
+// Partition selects requests that name this partition, of Topic if that is set. It also selects
+// requests that name topics without partitions, such as Metadata. Fail affects only this
+// partition. In Metadata that holds for LEADER_NOT_AVAILABLE, LISTENER_NOT_FOUND and
+// REPLICA_NOT_AVAILABLE; other errors affect the topic.
 func (f *FaultRule) Partition(p int32) *FaultRule {
 	f.k.mark.Helper()
 	f.needs(p >= 0, "Partition")
 	return f.with(func(r *fault.Rule) { r.Partition = p }, ".Partition(%d)", p)
 }
 
-// Group takes only requests for this group. Of a request for several (DescribeGroups, DeleteGroups, ConsumerGroupDescribe, and with newer clients OffsetFetch and
-// FindCoordinator) a Fail fails this one only.
+// Group selects requests for this group. If a request names several groups, Fail affects only
+// this one.
 func (f *FaultRule) Group(id string) *FaultRule {
 	f.k.mark.Helper()
 	f.needs(id != "", "Group")
 	return f.with(func(r *fault.Rule) { r.Group = f.k.Name(id) }, ".Group(%q)", id)
 }
 
-// From takes only requests of this client, by client.id.
+// From selects requests with this client ID.
 func (f *FaultRule) From(client string) *FaultRule {
 	f.k.mark.Helper()
 	f.needs(client != "", "From")
 	return f.with(func(r *fault.Rule) { r.Client = client }, ".From(%q)", client)
 }
 
-// Broker takes only requests to this broker, by node id.
+// Broker selects requests to this node ID.
 func (f *FaultRule) Broker(id int) *FaultRule {
 	f.k.mark.Helper()
 	node := int32(id)
 	return f.with(func(r *fault.Rule) { r.Broker = &node }, ".Broker(%d)", id)
 }
 
-// Times acts on the first n matching requests only, 1 or more. Default: on all. A Fail, Drop or LoseReply without it may keep a client trying for ever: when it
-// has acted 1000 times on one client, a line in the test's log says so.
+// Times limits the rule to the first n matching requests; n must be at least 1. Without a limit,
+// Fail, Drop and LoseReply can make a client retry forever, so they log a warning after acting
+// 1000 times on one client.
 func (f *FaultRule) Times(n int) *FaultRule {
 	f.k.mark.Helper()
 	if n == 0 { // to the broker that is a rule without a bound; add refuses this one
@@ -150,21 +155,22 @@ func (f *FaultRule) Times(n int) *FaultRule {
 	return f.with(func(r *fault.Rule) { r.Times = n }, ".Times(%d)", n)
 }
 
-// After lets the first n matching requests pass. A request that a rule before this one has ended doesn't count: it never came here. So errors one after the other need no
-// After: rules of Times(1) take their turns.
+// After skips the first n matching requests. Requests that an earlier rule has ended do not
+// count, so a sequence of errors needs only rules with Times(1).
 func (f *FaultRule) After(n int) *FaultRule {
 	f.k.mark.Helper()
 	return f.with(func(r *fault.Rule) { r.After = n }, ".After(%d)", n)
 }
 
-// When takes only requests for which fn answers true. It runs off the control loop and may call the API; a panic in it fails the test.
+// When selects requests for which fn returns true. fn may call the cluster. A panic in fn fails
+// the test.
 func (f *FaultRule) When(fn func(*Call) bool) *FaultRule {
 	f.k.mark.Helper()
 	f.nothing = f.nothing || fn == nil
 	return f.with(func(r *fault.Rule) { r.When = func(c *fault.Call) bool { return fn(callOf(c)) } }, ".When(…)")
 }
 
-// Forced allows Fail with a code that Apache Kafka never answers for this API.
+// Forced allows Fail with a code that Apache Kafka never returns for this API.
 func (f *FaultRule) Forced() *FaultRule {
 	f.k.mark.Helper()
 	return f.with(func(*fault.Rule) { f.forced = true }, ".Forced()")
@@ -237,26 +243,29 @@ func (f *FaultRule) senseless(a fault.Action) error {
 	return nil
 }
 
-// Fail answers the error, where the API and its version have a place for it: at the top, or at every topic, partition, group or member that the
-// request names. With Topic, Partition or Group only what these name fails, and takes no effect; the rest of the request is served, in one answer. What Kafka can't
-// tell apart fails together, too: an error that is one of the request as a whole (such as NOT_CONTROLLER for an ElectLeaders), or of a group or a transaction
-// (NOT_COORDINATOR for an OffsetFetch), fails all of that; and as a transaction gets all partitions of an AddPartitionsToTxn or none, those beside the
-// one that is named are OPERATION_NOT_ATTEMPTED.
+// Fail responds with the error, in the field that the API version has for it: at the top level,
+// or for each topic, partition, group or member. With Topic, Partition or Group, only the
+// selected part fails, and the rest of the request is served.
 //
-// A code that Kafka never answers for the API is refused, unless Forced.
+// Errors keep the scope that they have in Kafka. NOT_CONTROLLER fails a whole ElectLeaders
+// request, and NOT_COORDINATOR fails a whole group in OffsetFetch. If one partition of
+// AddPartitionsToTxn fails, the others get OPERATION_NOT_ATTEMPTED.
+//
+// Fail rejects a code that Kafka never returns for the API, unless the rule is Forced.
 func (f *FaultRule) Fail(code ErrorCode) *FaultRule {
 	f.k.mark.Helper()
 	c := wire.Code(code)
 	return f.add(fmt.Sprintf(".Fail(%s)", code), fault.Action{Fail: &c})
 }
 
-// Delay handles the request after d of real time. Like everything of a connection, what the client sends after it on the same connection waits too.
+// Delay handles the request after d of real time. Later requests on the same connection also
+// wait.
 func (f *FaultRule) Delay(d time.Duration) *FaultRule {
 	f.k.mark.Helper()
 	return f.add(fmt.Sprintf(".Delay(%s)", d), fault.Action{Delay: d})
 }
 
-// Hold stops the requests before they are handled, until the hold is released.
+// Hold blocks requests before they are handled, until the hold is released.
 func (f *FaultRule) Hold() *Hold {
 	f.k.mark.Helper()
 	h := &Hold{k: f.k, gate: f.k.embedded().Faults.NewGate(f.name + ".Hold()"), rule: f.rule}
@@ -265,7 +274,7 @@ func (f *FaultRule) Hold() *Hold {
 	return h
 }
 
-// HoldReply handles the requests, so that they take effect, and stops the answers until the hold is released.
+// HoldReply handles requests but blocks their responses until the hold is released.
 func (f *FaultRule) HoldReply() *Hold {
 	f.k.mark.Helper()
 	h := &Hold{k: f.k, gate: f.k.embedded().Faults.NewGate(f.name + ".HoldReply()"), rule: f.rule}
@@ -274,19 +283,20 @@ func (f *FaultRule) HoldReply() *Hold {
 	return h
 }
 
-// LoseReply handles the request, so that it took effect, and cuts the connection instead of answering.
+// LoseReply handles the request and then closes the connection without a response.
 func (f *FaultRule) LoseReply() *FaultRule {
 	f.k.mark.Helper()
 	return f.add(".LoseReply()", fault.Action{LoseReply: true})
 }
 
-// Drop cuts the connection before the request is handled: it took no effect.
+// Drop closes the connection before the request is handled.
 func (f *FaultRule) Drop() *FaultRule {
 	f.k.mark.Helper()
 	return f.add(".Drop()", fault.Action{Drop: true})
 }
 
-// Reply answers what fn returns instead of handling the request. The response's version is set to the request's. fn runs off the control loop.
+// Reply sends the response that fn returns instead of handling the request. It sets the
+// response's version to the request's. fn may call the cluster.
 func (f *FaultRule) Reply(fn func(*Call) kmsg.Response) *FaultRule {
 	f.k.mark.Helper()
 	f.nothing = f.nothing || fn == nil
@@ -307,13 +317,13 @@ func (f *FaultRule) Observe(fn func(*Call)) *FaultRule {
 	return f.add(".Observe(…)", fault.Action{Observe: func(c *fault.Call) { fn(callOf(c)) }})
 }
 
-// Count is on how many requests the rule has acted.
+// Count returns the number of requests that the rule has acted on.
 func (f *FaultRule) Count() int { return f.rule.Acted() }
 
-// Remove ends the rule.
+// Remove deactivates the rule.
 func (f *FaultRule) Remove() { f.k.embedded().Faults.RemoveRule(f.rule) }
 
-// Hold is a place where requests, or a group, stand until the test releases them.
+// Hold blocks requests, or a step of a group, until the test releases it.
 type Hold struct {
 	k        *Cluster
 	gate     *fault.Gate // of requests; nil for a step inside the coordinator
@@ -330,7 +340,7 @@ type Hold struct {
 // Err returns the [FaultRule.Err] of the rule that created the hold. It is nil for a group's hold.
 func (h *Hold) Err() error { return h.err }
 
-// Name says what is held, for messages.
+// Name describes the hold for messages.
 func (h *Hold) Name() string {
 	if h.gate != nil {
 		return h.gate.Name
@@ -353,7 +363,7 @@ func (h *Hold) standing() (bool, string) {
 	return true, w[0].String()
 }
 
-// Reached waits until something stands at the hold. After Release it is an error at once: nothing can.
+// Reached waits until the hold blocks something. After Release it returns an error at once.
 func (h *Hold) Reached(ctx context.Context) error {
 	if h.err != nil {
 		return h.err
@@ -375,13 +385,13 @@ func (h *Hold) Reached(ctx context.Context) error {
 	return nil
 }
 
-// Await waits until something stands at the hold.
+// Await waits until the hold blocks something.
 func (h *Hold) Await(tb testing.TB) {
 	tb.Helper()
 	h.k.within(tb, func(ctx context.Context) error { return h.Reached(ctx) })
 }
 
-// Release lets go what stands here, and ends the hold.
+// Release unblocks everything and ends the hold.
 func (h *Hold) Release() {
 	h.released.Store(true)
 	h.k.holds.remove(h)

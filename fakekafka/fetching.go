@@ -48,7 +48,7 @@ func (g *Group) fetching() (bool, string) {
 	return len(idle) == 0, strings.Join(idle, "; ") + lines(few(hints, "partitions"))
 }
 
-// Fetching waits until the group is stable and every partition that a member owns is being fetched by it.
+// Fetching waits until the group is stable and each member fetches all of its partitions.
 func (g *Group) Fetching(ctx context.Context) error {
 	g.k.skipIfReal(g.k.tb)
 	if err := g.nameless(); err != nil {

@@ -13,13 +13,13 @@ import (
 	"github.com/fakekafka/fakekafka/internal/display"
 )
 
-// GroupState is a group as it stands at one moment, of either protocol; see the groups package for its fields.
+// GroupState is a snapshot of a group of either protocol. Package groups documents its fields.
 type GroupState = groups.State
 
 // MemberState is one member of a [GroupState].
 type MemberState = groups.MemberState
 
-// Event is one thing that happened to a group or to the cluster; see the groups package for its kinds.
+// Event is an entry in the history of a group or the cluster. Package groups lists its kinds.
 type Event = groups.Event
 
 // Group is the handle of a consumer group. The group need not exist yet.
@@ -28,10 +28,10 @@ type Group struct {
 	id string
 }
 
-// Group gives the handle of a group.
+// Group returns the handle of a group.
 func (k *Cluster) Group(id string) *Group { return &Group{k, k.Name(id)} }
 
-// ID is the group's id.
+// ID returns the group ID.
 func (g *Group) ID() string { return g.id }
 
 // nameless refuses to steer, or to wait for, the group of no name, which no member can join.
@@ -42,7 +42,8 @@ func (g *Group) nameless() error {
 	return nil
 }
 
-// State is the group as it stands between two steps of the coordinator. For a group that doesn't exist it has no Protocol and no State.
+// State returns a consistent snapshot of the group. If the group does not exist, Protocol and
+// State are empty.
 func (g *Group) State() GroupState {
 	s := GroupState{ID: g.id}
 	g.k.b.Look(func() {
@@ -53,7 +54,7 @@ func (g *Group) State() GroupState {
 	return s
 }
 
-// History is what happened to the group so far, in order.
+// History returns the group's events in order.
 func (g *Group) History() []Event { return g.k.embedded().Journal.History(g.id) }
 
 // failed gives an error the group's name, what is in the way, and the timeline.
@@ -130,16 +131,18 @@ func (g *Group) Stable(ctx context.Context, n int) error {
 	return g.unmet(g.k.await(ctx, "a stable group of "+count(n, "member"), func() (bool, string) { return g.stable(n) }), n)
 }
 
-// AwaitStable waits until the group is stable with n members: every one of them has what it shall have, and knows it. It says nothing about
-// whether they fetch already: see AwaitFetching. With n = 0 it waits until the group has no members, and one that doesn't exist has none.
+// AwaitStable waits until the group is stable and each of its n members has received its final
+// assignment. The members may not be fetching yet; see [Group.AwaitFetching]. With n = 0 it waits
+// until the group is empty or does not exist.
 func (g *Group) AwaitStable(tb testing.TB, n int) {
 	tb.Helper()
 	g.k.within(tb, func(ctx context.Context) error { return g.Stable(ctx, n) })
 }
 
-// ExpectMembers makes the group's next assignment, which is the first one if it is called before the workers start, wait until the group has n members, so that
-// N workers that race make one generation (or one target, in the consumer protocol). After WaitLimit it goes on with those that came; the timeline says so, and the
-// first line of what then fails for want of members.
+// ExpectMembers delays the group's next assignment until the group has n members. Call it before
+// the workers start, so that they share the first generation or target assignment. After
+// [WaitLimit] the group continues with the members that it has; the timeline and later failures
+// report this.
 func (g *Group) ExpectMembers(n int) error {
 	g.k.mark.Helper()
 	if err := g.nameless(); err != nil {
@@ -151,7 +154,8 @@ func (g *Group) ExpectMembers(n int) error {
 	return g.k.steered("ExpectMembers", g.k.embedded().Groups.ExpectMembers(g.id, n, g.k.o.waitLimit))
 }
 
-// Rebalance starts a rebalance: a classic group enters PreparingRebalance, a consumer group's epoch is raised.
+// Rebalance starts a rebalance. A classic group enters PreparingRebalance, and a KIP-848 group
+// increments its epoch.
 func (g *Group) Rebalance() error {
 	g.k.mark.Helper()
 	return g.k.steered("Rebalance of group "+g.id, g.k.embedded().Groups.Control(g.id, func(now time.Time, s *groups.Shard) (groups.Effects, error) {
@@ -162,15 +166,16 @@ func (g *Group) Rebalance() error {
 	}))
 }
 
-// MoveCoordinator makes another broker the group's coordinator. Its members are told NOT_COORDINATOR, find the new one and go on at
-// the same generation or epoch. If the broker is the coordinator already, nothing happens: a test can so make sure where it is. ReloadCoordinator is the same on one broker.
+// MoveCoordinator makes a broker the group's coordinator. Members get NOT_COORDINATOR, find the
+// new coordinator and keep their generation or epoch. It does nothing if the broker is already
+// the coordinator. With one broker, use [Group.ReloadCoordinator].
 func (g *Group) MoveCoordinator(broker int) error {
 	g.k.mark.Helper()
 	return g.k.steered("MoveCoordinator of group "+g.id, g.k.embedded().Groups.MoveCoordinator(g.id, int32(broker)))
 }
 
-// ReloadCoordinator makes the group's coordinator forget what it has in memory and load it again from __consumer_offsets, as a restarted
-// broker does: what was waiting is answered NOT_COORDINATOR, members go on at the same generation or epoch.
+// ReloadCoordinator makes the group's coordinator reload its state from __consumer_offsets, as
+// after a restart. Waiting requests get NOT_COORDINATOR. Members keep their generation or epoch.
 func (g *Group) ReloadCoordinator() error {
 	g.k.mark.Helper()
 	return g.k.steered("ReloadCoordinator of group "+g.id, g.k.embedded().Groups.ReloadCoordinator(g.id))

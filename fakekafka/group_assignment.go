@@ -13,12 +13,13 @@ import (
 	"github.com/fakekafka/fakekafka/internal/display"
 )
 
-// Assignment says who owns what: member, topic, partitions. Members are named as in [Group.Member]: by client id, or by group.instance.id or member id where that is
-// what the test gives.
+// Assignment maps members to topics to partitions. A member is named by client ID,
+// group.instance.id or member ID, as in [Group.Member].
 type Assignment map[string]map[string][]int32
 
-// Assignment is who owns what now, members named by client id (by member id where that name fits two). Of a group whose protocol type isn't "consumer", such as that of Kafka Connect's
-// workers, no partitions are known: [GroupState] has each member's assignment as it is, in bytes.
+// Assignment returns the current assignment. It names members by client ID, or by member ID if
+// the client ID is ambiguous. If the protocol type is not "consumer", as in Kafka Connect, it has
+// no partitions; [GroupState] has the raw assignments.
 func (g *Group) Assignment() Assignment { return assignmentOf(g.State()) }
 
 func assignmentOf(s GroupState) Assignment {
@@ -123,7 +124,7 @@ func (g *Group) hasAssignment(want Assignment) func() (bool, string) {
 	}
 }
 
-// Assigned waits until the group is stable with just this assignment.
+// Assigned waits until the group is stable with exactly this assignment.
 func (g *Group) Assigned(ctx context.Context, want Assignment) error {
 	want = g.k.nameAssignment(want)
 	if err := g.nameless(); err != nil {
@@ -132,20 +133,22 @@ func (g *Group) Assigned(ctx context.Context, want Assignment) error {
 	return g.unmet(g.k.await(ctx, "this assignment", g.hasAssignment(want)), len(want), want.members()...)
 }
 
-// AwaitAssignment waits until the group is stable with just this assignment; members not named must not be there.
+// AwaitAssignment waits until the group is stable with exactly these members and partitions.
 func (g *Group) AwaitAssignment(tb testing.TB, want Assignment) {
 	tb.Helper()
 	g.k.within(tb, func(ctx context.Context) error { return g.Assigned(ctx, want) })
 }
 
-// RequireAssignment fails the test, with a diff and the group's timeline, unless the group is stable with just this assignment now.
+// RequireAssignment fails the test unless the group is now stable with exactly this assignment.
+// The failure shows a diff and the timeline.
 func (g *Group) RequireAssignment(tb testing.TB, want Assignment) {
 	tb.Helper()
 	want = g.k.nameAssignment(want)
 	check(tb, g.unmet(g.k.now("this assignment", g.hasAssignment(want)), len(want), want.members()...))
 }
 
-// Owner names the member that owns a partition now, by client id (by member id where that name fits two); ok is false where nobody does.
+// Owner returns the client ID of a partition's owner, or its member ID if the client ID is
+// ambiguous. ok is false if there is no owner.
 func (g *Group) Owner(topic string, partition int32) (member string, ok bool) {
 	topic = g.k.Name(topic)
 	s := g.State()
@@ -248,8 +251,9 @@ func (g *Group) Owned(ctx context.Context, topic string, partition int32, member
 	return g.unmetOwner(g.k.await(ctx, fmt.Sprintf("%s-%d owned by %s", topic, partition, member), g.hasOwner(topic, partition, member)), member)
 }
 
-// AwaitOwner waits until a member, named by client id, instance id or member id, owns a partition. A name that fits two members names neither: the wait goes on, for
-// one of them may be about to leave.
+// AwaitOwner waits until a member, named by client ID, instance ID or member ID, owns a
+// partition. While the name matches two members it keeps waiting, because one may be about to
+// leave.
 func (g *Group) AwaitOwner(tb testing.TB, topic string, partition int32, member string) {
 	tb.Helper()
 	g.k.within(tb, func(ctx context.Context) error { return g.Owned(ctx, topic, partition, member) })
@@ -262,7 +266,8 @@ func (g *Group) RequireOwner(tb testing.TB, topic string, partition int32, membe
 	check(tb, g.unmetOwner(g.k.now(fmt.Sprintf("%s-%d owned by %s", topic, partition, member), g.hasOwner(topic, partition, member)), member))
 }
 
-// RequireBalanced fails the test unless the members' numbers of partitions differ by at most one; and where nobody owns any.
+// RequireBalanced fails the test if the members' partition counts differ by more than one, or if
+// no member owns a partition.
 func (g *Group) RequireBalanced(tb testing.TB) {
 	tb.Helper()
 	check(tb, g.unmet(g.k.now("partitions spread evenly", func() (bool, string) {

@@ -12,7 +12,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
-// Committed is the group's committed offset of a partition; ok is false where there is none.
+// Committed returns the group's committed offset for a partition. ok is false if there is none.
 func (g *Group) Committed(topic string, partition int32) (offset int64, ok bool) {
 	topic = g.k.Name(topic)
 	return committedIn(g.State(), topic, partition)
@@ -110,7 +110,8 @@ func (g *Group) unmetCommit(err error) error {
 	return g.unmet(err, 1)
 }
 
-// AwaitCommitted waits until the group's committed offset of a partition is at least offset: the next record to be read, as Kafka counts it.
+// AwaitCommitted waits until the committed offset of a partition is at least offset. A committed
+// offset is the offset of the next record to read.
 func (g *Group) AwaitCommitted(tb testing.TB, topic string, partition int32, offset int64) {
 	tb.Helper()
 	g.k.within(tb, func(ctx context.Context) error { return g.CommittedAt(ctx, topic, partition, offset) })
@@ -130,12 +131,14 @@ func (g *Group) RequireCommitted(tb testing.TB, topic string, partition int32, o
 	})))
 }
 
-// Lag is how many records the group has still to commit: over every partition that it has committed, or that a member owns or subscribes to by name, the log's
-// end less the committed offset (less the log's start where none is committed). Where nothing but markers of transactions is left, which
-// no consumer is given, there is no lag. A group that doesn't exist, or has read nothing yet, has none either: a check that must notice that is RequireLag.
+// Lag returns the number of records that the group has not committed. It covers each partition
+// that has a commit, has an owner, or is subscribed to by name. A partition's lag is its end
+// offset minus the committed offset, or minus the log start if there is no commit. It is 0 if
+// only transaction markers remain. Lag also returns 0 for a group that has not started;
+// [Group.RequireLag] detects that case.
 //
-// The partitions of members that are gone still count while the group is empty or rebalancing.
-// After a truncation, a commit of lost records does not cover the records that reuse their offsets.
+// Partitions of departed members count while the group is empty or rebalancing. After a
+// truncation, a commit of lost records does not cover the records that reuse their offsets.
 func (g *Group) Lag() int64 {
 	var lag int64
 	g.k.b.Look(func() { lag, _, _ = g.lag() })
@@ -222,7 +225,8 @@ func (g *Group) released(s GroupState) (partitions []ledger.TopicPartition) {
 	return partitions
 }
 
-// LagAtMost waits until the lag is at most n. A group that doesn't exist yet, or has neither members nor committed offsets, lags behind everything.
+// LagAtMost waits until the lag is at most n. It keeps waiting while the group has neither
+// members nor committed offsets.
 func (g *Group) LagAtMost(ctx context.Context, n int64) error {
 	if n < 0 {
 		return g.failed(fmt.Errorf("wanted a lag of at most %d: give a number from 0 on", n))
@@ -233,15 +237,15 @@ func (g *Group) LagAtMost(ctx context.Context, n int64) error {
 	}))
 }
 
-// AwaitLag waits until the group's lag is at most n; 0 is "everything is committed". A group that doesn't exist yet, or has neither members nor committed offsets,
-// lags behind everything.
+// AwaitLag waits until the lag is at most n; 0 means that everything is committed. It keeps
+// waiting while the group has neither members nor committed offsets.
 func (g *Group) AwaitLag(tb testing.TB, n int64) {
 	tb.Helper()
 	g.k.within(tb, func(ctx context.Context) error { return g.LagAtMost(ctx, n) })
 }
 
-// RequireLag fails the test unless the group's lag is exactly n now. A group that doesn't exist, or has neither members nor committed offsets, lags behind
-// everything.
+// RequireLag fails the test unless the lag is exactly n. It also fails if the group has neither
+// members nor committed offsets.
 func (g *Group) RequireLag(tb testing.TB, n int64) {
 	tb.Helper()
 	g.k.drain(tb)

@@ -9,12 +9,13 @@ import (
 	"github.com/fakekafka/fakekafka/internal/display"
 )
 
-// Member is the handle of one member of a group, named by client id, group.instance.id or member id. It is looked up at each call. The client id is that of the
-// process that speaks for the member now: where another has taken a static member's place, its name is the new one's, though Kafka goes on to show
-// the first one's in a classic group ([MemberState].DescribedClientID).
+// Member returns the handle of a member, named by client ID, group.instance.id or member ID. Each
+// call on the handle looks the name up again. The client ID is that of the member's current
+// process. After a static member is replaced, Kafka still describes a classic member by its first
+// client ID, which is in [MemberState].DescribedClientID.
 func (g *Group) Member(name string) *MemberHandle { return &MemberHandle{g, name} }
 
-// MemberHandle steers and shows one member of a group.
+// MemberHandle inspects and controls one member of a group.
 type MemberHandle struct {
 	g    *Group
 	name string
@@ -33,23 +34,26 @@ func (m *MemberHandle) find() (found MemberState, err error) {
 	return found, err
 }
 
-// State is the member as it stands now.
+// State returns a snapshot of the member.
 func (m *MemberHandle) State() (MemberState, error) { return m.find() }
 
-// PauseScope says how much of a client a pause stops.
+// PauseScope selects the requests that a pause blocks.
 type PauseScope int
 
 const (
-	// Everything the client sends waits: as if its process hung.
+	// Everything blocks all requests, as if the process hung.
 	Everything PauseScope = iota
-	// GroupTraffic alone waits: heartbeats, joins, commits. The client still fetches and produces: a zombie.
+	// GroupTraffic blocks only heartbeats, joins and commits. The client still fetches and produces,
+	// like a zombie.
 	GroupTraffic
 )
 
-// Pause stops the member's client: its requests get no answer until Resume. Default scope: Everything. Its session ages meanwhile, so that
-// FastForward past the session timeout removes it. The pause is of the client id: clients that share it pause together. It stays with
-// that client where another one takes the member's place meanwhile. It ends with the test's function, before its cleanups:
-// a client that is closed in a defer is paused still, and may wait for ever for the answer to its LeaveGroup.
+// Pause blocks the requests of the member's client until Resume. The default scope is Everything.
+// The session keeps ageing, so FastForward past the session timeout removes the member.
+//
+// A pause applies to all clients with the same client ID, and does not pass to a process that
+// replaces the member. It ends after the test function returns and before cleanups run. A client
+// that is closed in a defer is still paused and may block forever in LeaveGroup.
 func (m *MemberHandle) Pause(scope ...PauseScope) error {
 	m.g.k.mark.Helper()
 	s, err := m.find()
@@ -68,8 +72,8 @@ func (m *MemberHandle) Pause(scope ...PauseScope) error {
 	return m.g.k.steered(fmt.Sprintf("Pause of member %s", m.name), err)
 }
 
-// Resume lets a paused member's client go on, and with it whatever client was paused by a handle of this name: one that has lost the member's place meanwhile, or the
-// member with it, goes on as a zombie.
+// Resume unblocks the member's client and any client that was paused under this name. A client
+// that has lost its membership continues as a zombie.
 func (m *MemberHandle) Resume() error {
 	m.g.k.mark.Helper()
 	client := m.name
@@ -79,13 +83,13 @@ func (m *MemberHandle) Resume() error {
 	return m.g.k.steered(fmt.Sprintf("Resume of member %s", m.name), m.g.k.embedded().Faults.Resume(client, m.g.id, m.name))
 }
 
-// Evict removes the member as its session timeout would, with no clock involved.
+// Evict removes the member as a session timeout would, without moving the clock.
 func (m *MemberHandle) Evict() error {
 	m.g.k.mark.Helper()
 	return m.steer("Evict", (*groups.Shard).Evict)
 }
 
-// Fence makes the member's next request fail as that of a member whose place was taken.
+// Fence makes the member's next request fail as if another process had replaced it.
 func (m *MemberHandle) Fence() error {
 	m.g.k.mark.Helper()
 	return m.steer("Fence", func(s *groups.Shard, now time.Time, group, member, _ string) (groups.Effects, error) {

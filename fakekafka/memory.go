@@ -12,9 +12,10 @@ import (
 // nowhere is the address of brokers that listen on no socket. A client without the dialer must not find somebody else's broker: this name is reserved never to resolve.
 const nowhere = "fakekafka.invalid:0"
 
-// InMemoryNetwork runs the brokers without sockets: clients connect through [Cluster.DialContext] alone. So everything of a test can live in a
-// testing/synctest bubble, where time passes as soon as all wait for it: start the cluster, and close it, inside the bubble. franz-go
-// (kgo.Dialer) and segmentio/kafka-go (Dialer.DialFunc, Transport.Dial) run there; sarama does not, as it waits on locks and on a ticker that is made outside.
+// InMemoryNetwork runs the brokers without sockets, so that a test can run in a testing/synctest
+// bubble. Start and close the cluster inside the bubble. Clients must connect through
+// [Cluster.DialContext]. franz-go (kgo.Dialer) and kafka-go (Dialer.DialFunc, Transport.Dial)
+// work in a bubble. sarama does not, because it waits on locks and on a ticker created outside.
 func InMemoryNetwork() Option {
 	return func(o *options) error {
 		o.memory = memnet.New()
@@ -23,8 +24,8 @@ func InMemoryNetwork() Option {
 	}
 }
 
-// DialContext connects to a broker by its address, over the network that the cluster is on: for a client's dialer option. network is "tcp" or ""; it
-// makes no difference with [InMemoryNetwork].
+// DialContext connects to a broker over the cluster's network. Pass it to a client's dialer
+// option. network is "tcp" or "", and is ignored with [InMemoryNetwork].
 func (k *Cluster) DialContext(ctx context.Context, network, addr string) (net.Conn, error) {
 	if k.o.memory != nil {
 		nc, err := k.o.memory.DialContext(ctx, k.embedded().Servers.BoundAddr(addr))

@@ -15,8 +15,9 @@ import (
 	"github.com/fakekafka/fakekafka/internal/memnet"
 )
 
-// Option is a setting of [Start] and [New]. A bad one makes them fail at once, naming itself. Of one that is given twice the last counts, so that a helper's can be
-// overridden; a topic, a Config or an Assignor that is given twice is an error.
+// Option configures [Start] and [New]. An invalid option makes them fail with its name. If an
+// option is repeated, the last one applies, but a duplicate topic, Config or Assignor is an
+// error.
 type Option func(*options) error
 
 // options is what the options add up to.
@@ -138,7 +139,8 @@ func Brokers(n int) Option {
 	}
 }
 
-// Racks sets the brokers' racks, the i-th for node i. Default: none. Another number than there are brokers is an error.
+// Racks sets the rack of each broker, in order. It needs exactly one per broker. By default
+// brokers have no rack.
 func Racks(racks ...string) Option {
 	return func(o *options) error {
 		o.broker.Racks = racks
@@ -146,8 +148,9 @@ func Racks(racks ...string) Option {
 	}
 }
 
-// Config sets a broker setting by Kafka's own name, such as Config("group.consumer.session.timeout.ms", "45000"). An unknown name
-// or a bad value is an error. A name that Kafka knows but that has no meaning here is accepted and logged once.
+// Config sets a broker config by its Kafka name, such as
+// Config("group.consumer.session.timeout.ms", "45000"). An unknown name or invalid value is an
+// error. A Kafka config that has no effect in fakekafka is accepted and logged once.
 func Config(name, value string) Option {
 	return func(o *options) error {
 		if _, twice := o.broker.Config[name]; twice {
@@ -158,14 +161,13 @@ func Config(name, value string) Option {
 	}
 }
 
-// AutoCreateTopics says whether a client that asks for an unknown topic gets it created (auto.create.topics.enable).
-// Default true, as in Kafka.
+// AutoCreateTopics sets auto.create.topics.enable. The default is true, as in Kafka.
 func AutoCreateTopics(on bool) Option {
 	return Config("auto.create.topics.enable", fmt.Sprint(on))
 }
 
-// Listen sets where the first broker listens. Default "127.0.0.1:0", a free port; with a port given further brokers take
-// the ports after it. With [InMemoryNetwork] it is an error.
+// Listen sets the first broker's address. Further brokers use the following ports. The default,
+// "127.0.0.1:0", selects free ports. It cannot be combined with [InMemoryNetwork].
 func Listen(addr string) Option {
 	return func(o *options) error {
 		if addr == "" {
@@ -189,9 +191,9 @@ func Advertise(addr string) Option {
 	}
 }
 
-// KafkaTimings takes back what fakekafka does sooner than Apache Kafka: the initial rebalance delay is 3 s, heartbeats are
-// answered at once, the server-side assignor runs at Kafka's interval, internal topics appear a moment after the first client asked.
-// An empty fetch waits as long as the client asks, unless [MaxFetchWait] is given.
+// KafkaTimings restores Kafka's delays. The initial rebalance delay is 3 s, heartbeats are not
+// held, the server-side assignor runs at Kafka's interval, and internal topics are created
+// asynchronously. An empty fetch waits as long as the client asks, unless [MaxFetchWait] is set.
 func KafkaTimings() Option {
 	return func(o *options) error {
 		o.broker.KafkaTimings = true
@@ -199,8 +201,9 @@ func KafkaTimings() Option {
 	}
 }
 
-// Logger sets where the brokers log. Default: under [Start] warnings go to the test's log; under [New] nothing is logged.
-// Its handler is called for one line after the other, on a goroutine of its own: it may call the cluster, which doesn't wait for it.
+// Logger sets the brokers' logger. By default, [Start] writes warnings to the test log and [New]
+// logs nothing. The handler runs on its own goroutine, one record at a time, and may call the
+// cluster.
 func Logger(l *slog.Logger) Option {
 	return func(o *options) error {
 		if l == nil {
@@ -211,7 +214,8 @@ func Logger(l *slog.Logger) Option {
 	}
 }
 
-// Seed sets what ids and choices are drawn from, so that a run can be repeated. Default: drawn at random and told when a test fails.
+// Seed sets the seed for IDs and random choices. By default it is random, and a failed test logs
+// it.
 func Seed(n uint64) Option {
 	return func(o *options) error {
 		if n == 0 {
@@ -222,11 +226,13 @@ func Seed(n uint64) Option {
 	}
 }
 
-// MaxMemory bounds what all logs hold together, in bytes of record batches as they are stored, compressed or not. When it is reached the oldest records
-// go, more of them from larger topics, and the log start offsets move up; a line in the log says how many. The topics of the coordinators
-// (groups, offsets, transactions) count, but lose nothing: they are compacted. The history remembers as many events as a tenth of it holds, from 2,048 to 131,072.
-// It is for a broker that runs for days; retention settings work as well. At least 1 MiB. Default: no bound; the
-// history then keeps the last 131,072 events, or fewer if they are large.
+// MaxMemory limits the stored size of all logs together, for a long-running broker. At the limit
+// the broker deletes the oldest records, more from larger topics, and logs a warning. Internal
+// topics count toward the limit but are only compacted. The minimum is 1 MiB. By default there is
+// no limit.
+//
+// The history keeps as many events as fit in a tenth of the limit, from 2,048 to 131,072. Without
+// a limit it keeps 131,072 events, or fewer if they are large.
 func MaxMemory(bytes int64) Option {
 	return func(o *options) error {
 		if bytes < 1<<20 {
@@ -237,7 +243,7 @@ func MaxMemory(bytes int64) Option {
 	}
 }
 
-// NoLeaks makes the test fail, by name, when a client is still connected at its end.
+// NoLeaks fails the test if a client is still connected when it ends.
 func NoLeaks() Option {
 	return func(o *options) error {
 		o.noLeaks = true
@@ -245,7 +251,8 @@ func NoLeaks() Option {
 	}
 }
 
-// WaitLimit bounds every Await call. Default 10 s, or what is left of the test's own deadline if that is less.
+// WaitLimit sets the timeout of every Await call. The default is 10 s. The test's deadline
+// applies if it is earlier.
 func WaitLimit(d time.Duration) Option {
 	return func(o *options) error {
 		if d <= 0 {
@@ -256,9 +263,10 @@ func WaitLimit(d time.Duration) Option {
 	}
 }
 
-// Assignor registers a server-side assignor (KIP-848) under a name that members can ask for, after Kafka's own. One that panics or
-// answers nonsense or an error fails the test by its name; the broker answers the member UNKNOWN_SERVER_ERROR, takes back what its request did, as a join, and goes on.
-// It runs in the middle of a step of its group: it may look at the cluster, but neither steer it nor wait for it.
+// Assignor registers a server-side assignor (KIP-848) after the built-in ones. If it panics or
+// returns an error or an invalid assignment, the test fails; the member's request gets
+// UNKNOWN_SERVER_ERROR and has no effect. The assignor may inspect the cluster, but must not
+// change it or wait for it.
 func Assignor(name string, a assignors.ServerAssignor) Option {
 	return func(o *options) error {
 		if a == nil || name == "" {

@@ -15,14 +15,17 @@ type Header struct {
 	Value []byte
 }
 
-// Record is one record: one to produce, one that is wanted, or one that was read. Nil keys and values are null.
+// Record is a record to produce, an expected record, or a record that was read. Nil keys and
+// values are null.
 type Record struct {
 	Key, Value []byte
 	Headers    []Header
-	// Timestamp is now where it is zero when producing, and not compared where it is zero in a wanted record.
+	// Timestamp defaults to the current time when producing. A zero value in an expected record is
+	// not compared.
 	Timestamp time.Time
 
-	// Partition and Offset are filled in when a record is read. To produce to a chosen partition, or to want a record there, use On.
+	// Partition and Offset are set when a record is read. To produce to a partition or expect a
+	// record there, use On.
 	Partition int32
 	Offset    int64
 
@@ -30,17 +33,17 @@ type Record struct {
 	rules  *match.Rules // nil: compared exactly
 }
 
-// KV is a record with this key and value.
+// KV returns a record with this key and value.
 func KV(key, value string) Record { return Record{Key: []byte(key), Value: []byte(value)} }
 
-// V is a record with this value and no key.
+// V returns a record with this value and a null key.
 func V(value string) Record { return Record{Value: []byte(value)} }
 
-// Tombstone is a record with this key and a null value.
+// Tombstone returns a record with this key and a null value.
 func Tombstone(key string) Record { return Record{Key: []byte(key)} }
 
-// On is the same record on this partition. Without it a record goes to the partition that Kafka's default partitioner chooses by its key (those
-// without a key go round all partitions), and is wanted on any.
+// On returns a copy of the record for this partition. Without it, Produce uses Kafka's default
+// partitioner, or round robin for a null key, and an expected record matches on any partition.
 func (r Record) On(partition int32) Record {
 	r.Partition, r.placed = partition, true
 	return r
@@ -53,7 +56,7 @@ func (r Record) With(key, value string) Record {
 	return r
 }
 
-// At is the same record with this timestamp.
+// At returns a copy of the record with this timestamp.
 func (r Record) At(t time.Time) Record {
 	r.Timestamp = t
 	return r

@@ -12,16 +12,15 @@ import (
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
-// RequestQuery asks the log of requests: what clients have sent since the cluster started.
-//
-// What can't be asked for (an API that there isn't, a broker that there isn't, no name) fails the test when the answer is asked for.
+// RequestQuery selects from the requests that clients have sent since the cluster started. An
+// unknown API or broker, or an empty name, fails the test when the query runs.
 type RequestQuery struct {
 	k     *Cluster
 	q     journal.RequestQuery
 	wrong error // what can't be asked for
 }
 
-// Requests begins a query for requests of one API; [AnyAPI] takes all.
+// Requests creates a query for requests of one API, or of all with [AnyAPI].
 func (k *Cluster) Requests(api API) *RequestQuery {
 	q := &RequestQuery{k: k, q: journal.RequestQuery{Key: wire.Key(api)}}
 	if api != AnyAPI && !knownAPI(api.String()) {
@@ -46,7 +45,7 @@ func (q *RequestQuery) checked() error {
 	return q.k.steered("Requests("+q.text()+")", q.wrong)
 }
 
-// From takes only requests of this client, by client.id.
+// From selects requests with this client ID.
 func (q *RequestQuery) From(client string) *RequestQuery {
 	if client == "" {
 		q.refuse("From: ", errNamesNothing)
@@ -55,7 +54,7 @@ func (q *RequestQuery) From(client string) *RequestQuery {
 	return q
 }
 
-// Group takes only requests of members of this group, and those that look for its coordinator.
+// Group selects the requests of this group's members, including FindCoordinator.
 func (q *RequestQuery) Group(id string) *RequestQuery {
 	if id == "" {
 		q.refuse("Group: ", errNamesNothing)
@@ -64,7 +63,7 @@ func (q *RequestQuery) Group(id string) *RequestQuery {
 	return q
 }
 
-// Broker takes only requests to this broker, by node id.
+// Broker selects requests to this node ID.
 func (q *RequestQuery) Broker(id int) *RequestQuery {
 	if err := q.k.checkBroker(id); err != nil {
 		q.refuse("", err)
@@ -74,7 +73,7 @@ func (q *RequestQuery) Broker(id int) *RequestQuery {
 	return q
 }
 
-// Count is how many there were.
+// Count returns the number of matching requests.
 func (q *RequestQuery) Count() int {
 	q.k.mark.Helper()
 	if q.checked() != nil {
@@ -88,7 +87,7 @@ func (q *RequestQuery) count() int {
 	return n
 }
 
-// Counted waits until there were at least n; the context bounds the wait.
+// Counted waits until at least n matching requests have arrived or ctx ends.
 func (q *RequestQuery) Counted(ctx context.Context, n int) error {
 	what := fmt.Sprintf("%s (%s)", count(n, "request"), q.text())
 	switch {
@@ -127,7 +126,8 @@ func (q *RequestQuery) others() string {
 	return fmt.Sprintf("; with those of others %d came, from %s", n, journal.ClientsOf(recent))
 }
 
-// AwaitCount waits until there were at least n: that a client has asked, not that it was answered.
+// AwaitCount waits until at least n matching requests have arrived. They may not have a response
+// yet.
 func (q *RequestQuery) AwaitCount(tb testing.TB, n int) {
 	tb.Helper()
 	ctx, cancel := q.k.limited(tb)
@@ -159,18 +159,19 @@ func (q *RequestQuery) text() string {
 	return what
 }
 
-// RequestEntry is one request of the log. Of a name of more than 255 bytes it has the beginning, the length and a hash; [RequestQuery.From] and [RequestQuery.Group]
-// take the whole name.
+// RequestEntry is an entry in the request log. A name longer than 255 bytes is shortened to a
+// prefix, its length and a hash. [RequestQuery.From] and [RequestQuery.Group] take the full name.
 type RequestEntry struct {
-	At      time.Time // when it was read, by the machine's clock
+	At      time.Time // wall-clock time of arrival
 	API     API
 	Version int16
 	Client  string
 	Broker  int
-	Group   string // of a member's requests
+	Group   string // set for a group member's requests
 }
 
-// List gives them in order of arrival. Of a connection that sent more than 4096 the older ones are only counted.
+// List returns the matching requests in order of arrival. It has at most the last 4096 of each
+// connection; Count includes the older ones.
 func (q *RequestQuery) List() []RequestEntry {
 	q.k.mark.Helper()
 	if q.checked() != nil {
@@ -184,8 +185,8 @@ func (q *RequestQuery) List() []RequestEntry {
 	return list
 }
 
-// DropConnections cuts all connections of a client, by client.id, and answers how many there were.
-// Of a client that never sent a request a line in the log says so: perhaps its name is a slip of the pen.
+// DropConnections closes all connections with this client ID and returns their number. It logs a
+// warning if no such client has ever sent a request.
 func (k *Cluster) DropConnections(client string) int {
 	n := k.embedded().Servers.DropConnections(client)
 	if n == 0 {

@@ -14,7 +14,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
-// Protocol is how a scripted member takes part in its group.
+// Protocol is the group protocol of a scripted member.
 type Protocol int
 
 const (
@@ -26,36 +26,40 @@ const (
 
 // Member describes a scripted member: see [Cluster.Join].
 type Member struct {
-	// ClientID names it. Default "member-1", "member-2", ... by the order of joining.
+	// ClientID defaults to "member-1", "member-2" and so on, in order of joining.
 	ClientID string
 	// InstanceID is group.instance.id and makes it a static member. Default: none.
 	InstanceID string
-	// Topics are what it subscribes to.
+	// Topics is the subscription.
 	Topics []string
 	// Regex subscribes to the topics that match instead (Consumer only), in the syntax of RE2/J.
 	Regex string
 	// Protocol is Classic by default.
 	Protocol Protocol
-	// Assignors are those it offers, in order of preference: range (the default), roundrobin, sticky, cooperative-sticky; under Consumer the one
-	// server-side assignor that it asks for, none by default.
+	// Assignors lists range (the default), roundrobin, sticky or cooperative-sticky in order of
+	// preference. With Consumer it names at most one server-side assignor.
 	Assignors []string
-	// SessionTimeout is 45 s by default, as in the Java client. Classic only: under Consumer the broker says.
+	// SessionTimeout defaults to 45 s, as in the Java client. With Consumer the broker sets it
+	// instead.
 	SessionTimeout time.Duration
-	// RebalanceTimeout is how long it may take to join or to give partitions up. Default 5 min, max.poll.interval.ms of the Java client.
+	// RebalanceTimeout limits the time to rejoin or revoke. It defaults to 5 minutes, the Java
+	// client's max.poll.interval.ms.
 	RebalanceTimeout time.Duration
 	// Rack is client.rack.
 	Rack string
-	// ByHand makes it do nothing by itself: the test sends every request, by Ask and the other calls. Without it, it behaves as a good client
-	// does: it joins, assigns if it leads, syncs, gives up what it is told to, and rejoins.
+	// ByHand makes the test send every request, with Ask and the other methods. Otherwise the member
+	// joins, assigns, syncs, revokes and rejoins by itself.
 	ByHand bool
-	// RefuseRevoke makes it keep what it is told to give up, until RefuseRevoke(false).
+	// RefuseRevoke makes the member keep revoked partitions until RefuseRevoke(false) is called.
 	RefuseRevoke bool
 }
 
-// ScriptedMember is a member of a group without a client: it does what the test says, and behaves well where the test says nothing. It has no goroutine
-// and no connection. It is a member like any other: rules, holds and pauses apply to what it sends, and [Group.Member] names it by its client id.
+// ScriptedMember is a group member without a client, goroutine or connection. It follows the
+// protocol unless the test directs otherwise. Rules, holds and pauses apply to its requests, and
+// [Group.Member] finds it by client ID.
 //
-// It sends no heartbeats by the clock: it counts as heartbeating while it isn't silent or paused, and hears at once what a heartbeat would tell it.
+// It sends no periodic heartbeats. Unless it is silent or paused, its session stays alive and it
+// learns of changes at once.
 type ScriptedMember struct {
 	k     *Cluster
 	group string
@@ -63,9 +67,10 @@ type ScriptedMember struct {
 	s     *scripted.Member
 }
 
-// Join makes a scripted member join a group, which need not exist yet. When it returns the member has sent what it could: it is
-// in the group as soon as the others, or the initial rebalance delay, let it. A bad description fails the test; what the coordinator refuses (a session timeout
-// out of bounds, a server-side assignor that there isn't) doesn't, and stands in the member's Err.
+// Join adds a scripted member to a group, which need not exist. It returns when the member has
+// sent all that it can; the join may still wait for other members or the initial rebalance delay.
+// An invalid Member fails the test. A rejection by the coordinator does not, and is returned by
+// [ScriptedMember.Err].
 func (k *Cluster) Join(group string, m Member) *ScriptedMember {
 	k.mark.Helper()
 	list := k.JoinAll(group, m)
@@ -154,19 +159,20 @@ func (m Member) spec(n int) (scripted.Spec, error) {
 	return s, nil
 }
 
-// ID is its member id, "" while it has none.
+// ID returns the member ID, or "" if there is none yet.
 func (m *ScriptedMember) ID() string { return m.s.State().ID }
 
-// Epoch is its generation or member epoch.
+// Epoch returns the generation or member epoch.
 func (m *ScriptedMember) Epoch() int32 { return m.s.State().Epoch }
 
-// Owned is what it believes to own, by topic. After it was thrown out behind its back that is more than the group's State says.
+// Owned returns the member's own view of its partitions. After an eviction that it has not
+// noticed, this differs from the group's State.
 func (m *ScriptedMember) Owned() map[string][]int32 { return m.s.State().Owned }
 
-// Err says why it does nothing any more: an answer for which a client has no next step, such as FENCED_INSTANCE_ID. Nil: it goes on.
+// Err returns the fatal error that stopped the member, such as FENCED_INSTANCE_ID, or nil.
 func (m *ScriptedMember) Err() error { return m.s.State().Err }
 
-// Has waits until the member owns just these partitions, as it believes itself; the context bounds the wait.
+// Has waits until Owned returns exactly these partitions or ctx ends.
 func (m *ScriptedMember) Has(ctx context.Context, owned map[string][]int32) error {
 	owned = m.k.namePartitions(owned)
 	want := partitionsText(owned)
@@ -185,7 +191,7 @@ func (m *ScriptedMember) Has(ctx context.Context, owned map[string][]int32) erro
 	return g.unmet(err, 0, m.name)
 }
 
-// AwaitOwned waits until the member owns just these partitions, as it believes itself.
+// AwaitOwned waits until Owned returns exactly these partitions.
 func (m *ScriptedMember) AwaitOwned(tb testing.TB, owned map[string][]int32) {
 	tb.Helper()
 	ctx, cancel := m.k.limited(tb)
@@ -198,25 +204,27 @@ func (m *ScriptedMember) do(what string, change func(*scripted.Member)) error {
 	return m.k.steered(fmt.Sprintf("%s of scripted member %s", what, m.name), m.s.Do(change))
 }
 
-// FallSilent makes it send nothing more and hear nothing, as a process that hangs: FastForward past the session timeout removes it.
+// FallSilent stops the member from sending and receiving, like a hung process. FastForward past
+// the session timeout then removes it.
 func (m *ScriptedMember) FallSilent() error {
 	m.k.mark.Helper()
 	return m.do("FallSilent", (*scripted.Member).Silence)
 }
 
-// Speak ends FallSilent: it goes on from where it believes to be, as a zombie does.
+// Speak ends FallSilent. The member continues from its old state, like a zombie.
 func (m *ScriptedMember) Speak() error {
 	m.k.mark.Helper()
 	return m.do("Speak", (*scripted.Member).Unsilence)
 }
 
-// RefuseRevoke says whether it keeps what it is told to give up.
+// RefuseRevoke sets whether the member keeps partitions that it should revoke.
 func (m *ScriptedMember) RefuseRevoke(on bool) error {
 	m.k.mark.Helper()
 	return m.do("RefuseRevoke", func(s *scripted.Member) { s.KeepRevoked(on) })
 }
 
-// ComeBack makes it join again as a new process would: without its member id, under the same instance id. What it was before is not told goodbye.
+// ComeBack joins again like a restarted process, with the same instance ID and no member ID. It
+// does not leave first.
 func (m *ScriptedMember) ComeBack() error {
 	m.k.mark.Helper()
 	return m.do("ComeBack", (*scripted.Member).Return)
@@ -240,33 +248,35 @@ func (m *ScriptedMember) coded(what string, send func(done <-chan struct{}) (wir
 	return ErrorCode(code)
 }
 
-// Leave leaves the group and answers what the coordinator said: NoError normally. It stays away until ComeBack.
+// Leave leaves the group until ComeBack, and returns the response's error code.
 func (m *ScriptedMember) Leave() ErrorCode {
 	m.k.mark.Helper()
 	return m.coded("Leave", func(done <-chan struct{}) (wire.Code, error) { return m.s.Leave(done, false) })
 }
 
-// LeaveForAWhile is how a static member of Protocol Consumer goes away for a restart (epoch -2): its partitions wait for ComeBack.
+// LeaveForAWhile sends epoch -2, which a static KIP-848 member uses before a restart. Its
+// partitions stay reserved for ComeBack.
 func (m *ScriptedMember) LeaveForAWhile() ErrorCode {
 	m.k.mark.Helper()
 	return m.coded("LeaveForAWhile", func(done <-chan struct{}) (wire.Code, error) { return m.s.Leave(done, true) })
 }
 
-// Heartbeat sends one and answers what the coordinator said. A member ByHand of Protocol Consumer joins by its first one, and acknowledges what it was told to
-// give up by the next after that.
+// Heartbeat sends a heartbeat and returns the response's error code. A KIP-848 member with ByHand
+// joins with its first heartbeat, and acknowledges a revocation in the one after it learns of it.
 func (m *ScriptedMember) Heartbeat() ErrorCode {
 	m.k.mark.Helper()
 	return m.coded("Heartbeat", m.s.Heartbeat)
 }
 
-// JoinGroup sends one, for a classic member ByHand, and answers what the coordinator said: MemberIDRequired to the first, and after the next the member
-// has its generation. It is answered when the join phase ends.
+// JoinGroup sends JoinGroup for a classic member with ByHand, and returns the response's error
+// code. The first call returns MemberIDRequired. The next returns when the join phase ends.
 func (m *ScriptedMember) JoinGroup() ErrorCode {
 	m.k.mark.Helper()
 	return m.byHand("JoinGroup", m.s.JoinGroup)
 }
 
-// SyncGroup sends one, for a classic member ByHand, with the assignment if it leads, and answers what the coordinator said.
+// SyncGroup sends SyncGroup for a classic member with ByHand, and returns the response's error
+// code. A leader includes the assignment.
 func (m *ScriptedMember) SyncGroup() ErrorCode {
 	m.k.mark.Helper()
 	return m.byHand("SyncGroup", m.s.SyncGroup)
@@ -281,17 +291,19 @@ func (m *ScriptedMember) byHand(what string, send func(done <-chan struct{}) (wi
 	return m.coded(what, send)
 }
 
-// Commit commits the offset of one partition, whether or not the member owns it, and answers what the coordinator said. It is answered within
-// WaitLimit, or fails the test: call it from a goroutine of its own where a Hold stops it.
+// Commit commits an offset, even for a partition that the member does not own, and returns the
+// response's error code. It fails the test after [WaitLimit]. If a hold will block it, call it on
+// another goroutine.
 func (m *ScriptedMember) Commit(topic string, partition int32, offset int64) ErrorCode {
 	m.k.mark.Helper()
 	topic = m.k.Name(topic)
 	return m.coded("Commit", func(done <-chan struct{}) (wire.Code, error) { return m.s.Commit(done, topic, partition, offset) })
 }
 
-// Ask sends a request of the test's making as this member, and answers the response. Set its Version; group, member id, instance id and generation are filled in
-// where they are empty (in ConsumerGroupHeartbeat the epoch is not: 0 joins). A member ByHand follows the answer: it takes over member id, epoch and
-// assignment.
+// Ask sends a request as this member and returns the response. The caller sets Version. Ask fills
+// in an empty group, member ID, instance ID and generation, but not the epoch of
+// ConsumerGroupHeartbeat, where 0 means join. A member with ByHand adopts the response's member
+// ID, epoch and assignment.
 func (m *ScriptedMember) Ask(req kmsg.Request) (kmsg.Response, error) {
 	m.k.mark.Helper()
 	done, cancel := m.answered()

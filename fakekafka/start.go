@@ -55,8 +55,8 @@ func (k *Cluster) unserved(client string, key wire.Key, version int16) {
 	k.errorf("fakekafka: client %q sent %s v%d, which is not served here; its connection was closed. fakekafka.Ignore(%q) allows it", client, key, version, key)
 }
 
-// Ignore allows clients to send requests of these APIs, named as in Kafka's protocol ("ShareFetch"), though they are not served here: their
-// connection is closed, but the test doesn't fail for it. One that is served is an error.
+// Ignore keeps requests of these unsupported APIs, such as "ShareFetch", from failing the test.
+// The broker still closes their connection. Naming a supported API is an error.
 func Ignore(apis ...string) Option {
 	return func(o *options) error {
 		for _, a := range apis {

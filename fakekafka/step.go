@@ -11,11 +11,12 @@ import (
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
-// Step is a place in a group's protocol at which it can be held: see [Group.Hold].
+// Step is a point in a group's protocol that [Group.Hold] can block.
 type Step string
 
 const (
-	// JoinBarrier is the end of a classic join phase: everybody has joined, nobody has been answered.
+	// JoinBarrier is the end of a classic join phase, after all members have joined and before any
+	// gets a response.
 	JoinBarrier Step = "JoinBarrier"
 	// Join is a JoinGroup request before it is handled.
 	Join Step = "Join"
@@ -23,13 +24,14 @@ const (
 	Sync Step = "Sync"
 	// Assign is the run of the server-side assignor of a consumer group (KIP-848).
 	Assign Step = "Assign"
-	// RevokeAck is the request by which a member confirms that it has given partitions up: in a consumer group a heartbeat that lists what it
-	// still owns; in a cooperative classic group the JoinGroup of the second round is a Join.
+	// RevokeAck is the KIP-848 heartbeat that acknowledges a revocation. In a cooperative classic
+	// group, hold Join instead.
 	RevokeAck Step = "RevokeAck"
 	// Commit is an OffsetCommit, or a TxnOffsetCommit, before it is handled.
 	Commit Step = "Commit"
-	// Beat is a heartbeat, of either protocol, before it is handled: the next of each member, an interval after the one before was answered. Those that wait at
-	// the coordinator for news have come before the hold; they are answered when it begins.
+	// Beat is a heartbeat of either protocol, before it is handled. Heartbeats that are already
+	// waiting at the coordinator get their response when the hold begins, so each member's next one
+	// arrives an interval later.
 	Beat Step = "Beat"
 	// Leave is a LeaveGroup, or a heartbeat that leaves, before it is handled.
 	Leave Step = "Leave"
@@ -37,8 +39,8 @@ const (
 
 var steps = []Step{JoinBarrier, Join, Sync, Assign, RevokeAck, Commit, Beat, Leave}
 
-// Hold stops the group at a step from now on: what comes there stands until the hold is released. Other groups go on. Two holds and an order of release
-// replay any race on purpose.
+// Hold blocks the group at a step until the hold is released. Other groups continue. Release two
+// holds in a chosen order to reproduce a race.
 func (g *Group) Hold(step Step) *Hold {
 	g.k.mark.Helper()
 	if err := g.nameless(); err != nil {

@@ -10,11 +10,12 @@ import (
 	"github.com/fakekafka/fakekafka/internal/match"
 )
 
-// TopicHandle reads, writes and steers a topic without a client.
+// TopicHandle reads, writes and controls a topic without a client.
 //
-// Await and Require calls on records have a memory: a record that one of them has matched is seen, later calls look at the others, and
-// RequireNoMore means that all have been seen. The memory is the cluster's: handles of the same topic share it. Without [TopicHandle.ReadCommitted] a record of an aborted
-// or open transaction is matched as any other; the first aborted one is logged, and what fails later says how many there were.
+// A record assertion that passes marks its records as matched. Later assertions see only the
+// others, and RequireNoMore checks that none remain. All handles of a topic share these marks.
+// Without [TopicHandle.ReadCommitted], records of aborted and open transactions also match. The
+// first aborted match is logged, and later failures count them.
 type TopicHandle struct {
 	k         *Cluster
 	name      string
@@ -22,11 +23,11 @@ type TopicHandle struct {
 	decode    *match.Decoder // by Decode; a pointer keeps handles comparable
 }
 
-// Topic gives the handle of a topic.
+// Topic returns the handle of a topic.
 func (k *Cluster) Topic(name string) *TopicHandle { return &TopicHandle{k: k, name: k.Name(name)} }
 
-// ReadCommitted is the topic as consumers with isolation.level=read_committed see it: what it reads and judges leaves out the records of aborted transactions,
-// and from the first open transaction on all. Without it [TopicHandle] looks at the log.
+// ReadCommitted returns a handle that reads as a read_committed consumer does. It skips aborted
+// records and stops at the first open transaction.
 func (t *TopicHandle) ReadCommitted() *TopicHandle {
 	committed := *t
 	committed.committed = true
@@ -36,7 +37,7 @@ func (t *TopicHandle) ReadCommitted() *TopicHandle {
 // Name returns the name that clients use for the topic.
 func (t *TopicHandle) Name() string { return t.name }
 
-// Create creates the topic while the cluster runs. Before that, the option Topic does.
+// Create creates the topic in a running cluster. The [Topic] option creates one at startup.
 func (t *TopicHandle) Create(partitions int, configs ...TopicConfig) error {
 	t.k.mark.Helper()
 	o := options{}
@@ -47,13 +48,13 @@ func (t *TopicHandle) Create(partitions int, configs ...TopicConfig) error {
 	return t.k.steered("Create of topic "+t.name, err)
 }
 
-// Delete deletes the topic; a fetch that waits on it is answered.
+// Delete deletes the topic and completes the fetches that wait on it.
 func (t *TopicHandle) Delete() error {
 	t.k.mark.Helper()
 	return t.k.steered("Delete of topic "+t.name, t.k.b.DeleteTopicNow(t.name))
 }
 
-// Partitions is how many partitions the topic has; 0 where it doesn't exist.
+// Partitions returns the number of partitions, or 0 if the topic does not exist.
 func (t *TopicHandle) Partitions() int {
 	n, _ := t.k.b.Partitions(t.name)
 	return int(n)
@@ -68,14 +69,14 @@ func (t *TopicHandle) RequireNoMore(tb testing.TB) {
 	t.requireAllMatched(tb)
 }
 
-// EndOffset is the offset that the next record of a partition gets.
+// EndOffset returns the offset of a partition's next record.
 func (t *TopicHandle) EndOffset(partition int32) int64 {
 	t.k.mark.Helper()
 	_, end := t.ends("EndOffset", partition)
 	return end
 }
 
-// LogStart is the first offset of a partition that can be fetched.
+// LogStart returns the first offset of a partition that can be fetched.
 func (t *TopicHandle) LogStart(partition int32) int64 {
 	t.k.mark.Helper()
 	start, _ := t.ends("LogStart", partition)
@@ -95,7 +96,8 @@ func (t *TopicHandle) ends(what string, partition int32) (start, end int64) {
 	return start, end
 }
 
-// OffsetAt is the first offset of a partition whose record has this timestamp or a later one; the end where there is none.
+// OffsetAt returns the first offset with this timestamp or a later one, or the end offset if
+// there is none.
 func (t *TopicHandle) OffsetAt(partition int32, at time.Time) (int64, error) {
 	t.k.mark.Helper()
 	offset, err := t.k.b.OffsetAt(t.name, partition, at)
@@ -114,8 +116,8 @@ func (t *TopicHandle) Compact() error {
 	return t.k.steered("Compact of topic "+t.name, t.k.embedded().Meta.CompactTopic(t.name))
 }
 
-// ApplyRetention removes the segments that are past retention.ms or retention.bytes, as the brokers do every log.retention.check.interval.ms. Only whole
-// segments go, as in Kafka.
+// ApplyRetention removes the segments that exceed retention.ms or retention.bytes, as the
+// periodic check does. As in Kafka, it removes only whole segments.
 func (t *TopicHandle) ApplyRetention() error {
 	t.k.mark.Helper()
 	_, err := t.k.embedded().Meta.ApplyTopicRetention(t.name)
@@ -128,7 +130,7 @@ func (t *TopicHandle) MoveLeader(partition int32, broker int) error {
 	return t.k.steered("MoveLeader of topic "+t.name, t.k.embedded().Meta.MoveLeader(t.name, partition, int32(broker)))
 }
 
-// Leader is the node id of the broker that leads a partition; -1 where none does.
+// Leader returns the node ID of a partition's leader, or -1.
 func (t *TopicHandle) Leader(partition int32) int {
 	t.k.mark.Helper()
 	id, err := t.k.b.Leader(t.name, partition)
@@ -138,7 +140,8 @@ func (t *TopicHandle) Leader(partition int32) int {
 	return int(id)
 }
 
-// AddPartitions adds n partitions to those that there are. (Kafka's CreatePartitions request is told the sum.)
+// AddPartitions adds n partitions. Unlike the count in Kafka's CreatePartitions, n is not the new
+// total.
 func (t *TopicHandle) AddPartitions(n int) error {
 	t.k.mark.Helper()
 	return t.k.steered("AddPartitions of topic "+t.name, t.k.b.GrowTopic(t.name, n))

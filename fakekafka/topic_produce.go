@@ -7,7 +7,8 @@ import (
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
 
-// Produce appends records, in the order given, without a client; they are checked as a producer's are. It returns when they can be fetched.
+// Produce validates and appends records in order, without a client. They can be fetched when it
+// returns.
 func (t *TopicHandle) Produce(records ...Record) error {
 	t.k.mark.Helper()
 	t.k.hint(ignoredPartitionHint(records))
