@@ -71,7 +71,7 @@ func takeOverOfClosed(l *life) {
 		ctx, cancel := context.WithTimeout(l.ctx, 10*time.Millisecond)
 		defer cancel()
 		err = l.g.Owned(ctx, "orders-eu", 0, "one")
-		require.ErrorContains(l, err, "there was: two (instance pod-1) owns it")
+		require.ErrorContains(l, err, "got: two (instance pod-1) owns it")
 		require.Regexp(l, `\n    client "one" has been out of the group since .*; client "two" has replaced it: use the name "two"\n`, err.Error())
 
 		require.NoError(l, l.g.Member("pod-1").Pause())

@@ -45,7 +45,7 @@ func TestAwaitStableSaysWhatItSaw(t *testing.T) {
 	g.AwaitStable(t, 0)
 	said := failure(t, func(tb testing.TB) { g.AwaitStable(tb, 1) })
 	require.Contains(t, said, "group billing: wanted a stable group of 1 member; after")
-	require.Contains(t, said, "there was: no such group")
+	require.Contains(t, said, "got: no such group")
 
 	k.JoinAll("billing", members(2, inRange)...)
 	said = failure(t, func(tb testing.TB) { g.AwaitStable(tb, 3) })
@@ -89,7 +89,7 @@ func TestRequireAssignment(t *testing.T) {
 	said := failure(t, func(tb testing.TB) {
 		g.RequireAssignment(tb, fakekafka.Assignment{"worker-1": {"orders": {0, 1, 2}}, "worker-3": {"orders": {3, 4, 5}}})
 	})
-	require.Contains(t, said, "group billing: wanted this assignment; there was: Stable, epoch 1\n")
+	require.Contains(t, said, "group billing: wanted this assignment; got: Stable, epoch 1\n")
 	require.Contains(t, said, "    worker-1: orders 0-2, as wanted\n")
 	require.Contains(t, said, "    worker-3: wanted orders 3-5; ")
 	require.Contains(t, said, "    worker-2: not wanted in the group; owns orders 3-5\n")
@@ -137,8 +137,8 @@ func TestOwners(t *testing.T) {
 	_, ok = g.Owner("refunds", 0)
 	require.False(t, ok)
 	require.Contains(t, failure(t, func(tb testing.TB) { g.RequireOwner(tb, "orders", 4, "worker-1") }),
-		"wanted orders-4 owned by worker-1; there was: worker-2 owns it: Stable")
-	require.Contains(t, failure(t, func(tb testing.TB) { g.RequireOwner(tb, "refunds", 0, "worker-1") }), "nobody owns it")
+		"wanted orders-4 owned by worker-1; got: worker-2 owns it: Stable")
+	require.Contains(t, failure(t, func(tb testing.TB) { g.RequireOwner(tb, "refunds", 0, "worker-1") }), "it has no owner")
 }
 
 // What Owner answers names the member in every other call.
@@ -165,9 +165,9 @@ func TestCommittedAndLag(t *testing.T) {
 	require.Equal(t, fakekafka.NoError, list[0].Commit("orders", 0, 1))
 	g.RequireCommitted(t, "orders", 0, 1)
 	said := failure(t, func(tb testing.TB) { g.RequireLag(tb, 0) })
-	require.Contains(t, said, "wanted a lag of 0; there was: a lag of 2: orders-0: 1 (committed 1")
+	require.Contains(t, said, "wanted a lag of 0; got: a lag of 2: orders-0: 1 (committed 1")
 	require.Contains(t, failure(t, func(tb testing.TB) { g.RequireCommitted(tb, "orders", 4, 1) }), "no committed offset")
-	require.Contains(t, failure(t, func(tb testing.TB) { g.RequireCommitted(tb, "orders", 0, 2) }), "there was: offset 1")
+	require.Contains(t, failure(t, func(tb testing.TB) { g.RequireCommitted(tb, "orders", 0, 2) }), "got: offset 1")
 
 	done := make(chan struct{})
 	go func() {
@@ -191,7 +191,7 @@ func TestAwaitFetchingSaysWhatIsNotFetched(t *testing.T) {
 	require.Contains(t, failure(t, func(tb testing.TB) { g.AwaitFetching(tb) }),
 		"wanted every owned partition to be fetched; after")
 	require.Contains(t, failure(t, func(tb testing.TB) { g.AwaitFetching(tb) }),
-		"worker-1 doesn't fetch orders 0-2; worker-2 doesn't fetch orders 3-5")
+		"worker-1 is not fetching orders 0-2; worker-2 is not fetching orders 3-5")
 }
 
 // What a process fetched that is gone, or hangs, is not being fetched: a record that comes now reaches nobody. A static member keeps its partitions meanwhile.
@@ -201,7 +201,7 @@ func TestAwaitFetchingWantsALivingClient(t *testing.T) {
 	g := k.Group("billing")
 	latest(t, k, 0)
 	g.AwaitFetching(t)
-	const unheard = "there was: worker-1 is not heard: its client isn't connected, or is paused"
+	const unheard = "got: worker-1 is unreachable: its client is disconnected or paused"
 	require.NoError(t, g.Member("worker-1").Pause())
 	require.Contains(t, unmet(t, g.Fetching), unheard)
 	require.NoError(t, g.Member("worker-1").Resume())
@@ -267,13 +267,13 @@ func TestInterruptionThatGoesOn(t *testing.T) {
 	stopped := g.Interruptions()
 	require.Len(t, stopped, 3)
 	require.Zero(t, stopped[0].Duration())
-	require.Equal(t, fmt.Sprintf("orders-%d: nobody since worker-2 lost it (worker-2 left: left)", first), stopped[0].String())
+	require.Equal(t, fmt.Sprintf("orders-%d: no owner since worker-2 lost it (worker-2 left: left)", first), stopped[0].String())
 	require.NoError(t, k.FastForward(time.Second))
 	require.NoError(t, list[0].Speak())
 	g.AwaitStable(t, 1)
 	stopped = g.Interruptions()
 	require.Len(t, stopped, 3)
-	require.Equal(t, fmt.Sprintf("orders-%d: nobody for 1s, from worker-2 to worker-1 (worker-2 left: left)", first), stopped[0].String())
+	require.Equal(t, fmt.Sprintf("orders-%d: no owner for 1s, from worker-2 to worker-1 (worker-2 left: left)", first), stopped[0].String())
 }
 
 // TestInterruptionTellsWhatFastForwardMoved: of the time without an owner, that which nobody lived through.
@@ -364,15 +364,15 @@ func TestASlipOfThePenIsNamed(t *testing.T) {
 		do   func(tb testing.TB)
 	}{
 		{`the groups are ["billing"]`, func(tb testing.TB) { biling.AwaitStable(tb, 2) }},
-		{"there was: no such group", func(tb testing.TB) { biling.RequireLag(tb, 0) }},
-		{"there was: no such group", biling.RequireNoDoubleOwner},
-		{"there was: no such group", biling.RequireNothingSkipped},
-		{"there was: no such group", biling.RequireSticky},
-		{"give a number from 0 on", func(tb testing.TB) { g.AwaitStable(tb, -1) }},
-		{`nobody owns it; there is no topic "ordres"; there are ["__consumer_offsets" "orders"]; did you mean "orders"?`, func(tb testing.TB) { g.RequireOwner(tb, "ordres", 0, "worker-1") }},
+		{"got: no such group", func(tb testing.TB) { biling.RequireLag(tb, 0) }},
+		{"got: no such group", biling.RequireNoDoubleOwner},
+		{"got: no such group", biling.RequireNothingSkipped},
+		{"got: no such group", biling.RequireSticky},
+		{"must be at least 0", func(tb testing.TB) { g.AwaitStable(tb, -1) }},
+		{`it has no owner; there is no topic "ordres"; there are ["__consumer_offsets" "orders"]; did you mean "orders"?`, func(tb testing.TB) { g.RequireOwner(tb, "ordres", 0, "worker-1") }},
 		{`topic "orders" has no partition 6; it has 6, counted from 0`, func(tb testing.TB) { g.AwaitOwner(tb, "orders", 6, "worker-1") }},
 		{"worker-1 owns it: Stable, ", func(tb testing.TB) { g.RequireOwner(tb, "orders", 0, "wroker-1") }},
-		{"owns orders 3-5\n    no member is called \"wroker-1\"\n    no other client", func(tb testing.TB) { g.RequireOwner(tb, "orders", 0, "wroker-1") }},
+		{"owns orders 3-5\n    no member is named \"wroker-1\"\n    no other client", func(tb testing.TB) { g.RequireOwner(tb, "orders", 0, "wroker-1") }},
 		{`no committed offset; there is no topic "ordres"`, func(tb testing.TB) { g.RequireCommitted(tb, "ordres", 0, 1) }},
 		{`fakekafka: wanted no more records in topic ordres: there is no topic`, func(tb testing.TB) { k.Topic("ordres").RequireNoMore(tb) }},
 		{"it was released", released.Await},
@@ -380,7 +380,7 @@ func TestASlipOfThePenIsNamed(t *testing.T) {
 			k.Join("slips", fakekafka.Member{ClientID: "worker-9", Topics: []string{"ordres"}})
 			k.Group("slips").AwaitOwner(tb, "orders", 0, "worker-9")
 		}},
-		{"scripted member worker-8 has stopped: JoinGroup was answered INVALID_SESSION_TIMEOUT", func(tb testing.TB) {
+		{"scripted member worker-8 has stopped: JoinGroup failed with INVALID_SESSION_TIMEOUT", func(tb testing.TB) {
 			k.Join("refused", fakekafka.Member{ClientID: "worker-8", Topics: []string{"orders"}, SessionTimeout: time.Millisecond})
 			k.Group("refused").AwaitStable(tb, 1)
 		}},

@@ -80,9 +80,9 @@ func (k *Cluster) waitFailed(err error, began time.Time, wanted, saw string) err
 	wanted = display.OneLine(wanted)
 	switch {
 	case errors.Is(err, context.DeadlineExceeded):
-		return &waitError{fmt.Sprintf("wanted %s; after %s there was:%s", wanted, time.Since(began).Round(time.Millisecond), after(saw)), err}
+		return &waitError{fmt.Sprintf("wanted %s; after %s got:%s", wanted, time.Since(began).Round(time.Millisecond), after(saw)), err}
 	case errors.Is(err, context.Canceled):
-		return &waitError{fmt.Sprintf("wanted %s; there was, when the wait was canceled:%s", wanted, after(saw)), err}
+		return &waitError{fmt.Sprintf("wanted %s; when the wait was canceled, got:%s", wanted, after(saw)), err}
 	}
 	if k.ended.Load() {
 		err = k.late()
@@ -116,7 +116,7 @@ func (k *Cluster) now(wanted string, check func() (ok bool, saw string)) error {
 		return fmt.Errorf("wanted %s: %w", display.OneLine(wanted), err)
 	}
 	if !ok {
-		return fmt.Errorf("wanted %s; there was: %s", display.OneLine(wanted), saw)
+		return fmt.Errorf("wanted %s; got: %s", display.OneLine(wanted), saw)
 	}
 	return nil
 }

@@ -85,7 +85,7 @@ func (b *BrokerHandle) Bandwidth(bytesPerSecond int64) error {
 func (b *BrokerHandle) Isolate(clients ...string) error {
 	b.k.mark.Helper()
 	if slices.Contains(clients, "") {
-		return b.k.steered(fmt.Sprintf("Isolate of broker %d", b.id), errors.New("a client without a name: give its client.id, or nothing for all clients"))
+		return b.k.steered(fmt.Sprintf("Isolate of broker %d", b.id), errors.New("empty client ID: pass a client.id, or no argument for all clients"))
 	}
 	heal := func() error { return b.k.embedded().Faults.Heal(int32(b.id)) }
 	return b.k.steered(fmt.Sprintf("Isolate of broker %d", b.id), b.k.notePause(b.k.embedded().Faults.Isolate(int32(b.id), clients...), heal))

@@ -17,10 +17,10 @@ import (
 func ManualClock(start time.Time) Option {
 	return func(o *options) error {
 		if start.IsZero() {
-			return errors.New("ManualClock: give the instant to begin at, such as time.Now()")
+			return errors.New("ManualClock: pass the start time, such as time.Now()")
 		}
 		if start.Before(time.Unix(0, 0)) || start.After(eventloop.EndOfTime) {
-			return fmt.Errorf("ManualClock(%s): give an instant from 1970 to %s", start.Format(time.RFC3339), eventloop.EndOfTime.Format(time.DateOnly))
+			return fmt.Errorf("ManualClock(%s): the time must be from 1970 to %s", start.Format(time.RFC3339), eventloop.EndOfTime.Format(time.DateOnly))
 		}
 		o.broker.ManualClock = start
 		return nil

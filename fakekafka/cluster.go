@@ -45,7 +45,7 @@ func Start(tb testing.TB, opts ...Option) *Cluster {
 		tb.Fatal(err)
 	}
 	if o.memory == nil && inBubble(tb) {
-		tb.Fatal("fakekafka: the test is in a synctest bubble, where time stands still while anybody waits for a socket: give Start the option InMemoryNetwork(), and the clients k.DialContext")
+		tb.Fatal("fakekafka: the test is in a synctest bubble, where sockets stop the clock: pass InMemoryNetwork() to Start and k.DialContext to the clients")
 	}
 	k, err := start(o, tb)
 	if err != nil {

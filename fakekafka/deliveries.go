@@ -63,7 +63,7 @@ func (g *Group) requireKnown(tb testing.TB) {
 	known := false
 	g.k.b.Look(func() { _, known = g.k.embedded().Groups.Ledger().Group(g.id) })
 	if !known {
-		check(tb, g.unmet(errors.New("wanted a group to check; there was: no such group"), 1))
+		check(tb, g.unmet(errors.New("wanted a group to check; got: no such group"), 1))
 	}
 }
 

@@ -74,7 +74,7 @@ func TestTheTimelineSaysWhereTheTestEnded(t *testing.T) {
 	tb.end()
 	require.Regexp(t, `after the failure above, group billing · classic protocol · range assignor
      t +epoch +member +what
-   \+0.000s +the test's function ended: let go are the pause of b, Group\("billing"\).Hold\(Commit\)
+   \+0.000s +the test's function ended: released the pause of b, Group\("billing"\).Hold\(Commit\)
    \+0.000s +b +resumed: end of the pause of b
    \+0.000s +2 +b \([0-9a-f]{8}…\) +left
 `, strings.Join(tb.logs, "\n"))
@@ -121,8 +121,8 @@ func TestBeforeTheDeadline(t *testing.T) {
 		tb.end() // the machine is so busy that there was nothing to tell then
 	}
 	within(t, "a client that waits as one does that is closed in a defer", func() { dialRaw(t, k, "a").ask(metadataRequest()) })
-	require.Contains(t, tb.errors(), "It may wait for what it has stopped itself: the isolation of broker 1 from client a goes on.")
-	require.Contains(t, k.Timeline(), "  go test is about to end the test: let go are the isolation of broker 1 from client a\n")
+	require.Contains(t, tb.errors(), "It may be blocked by its own pauses or holds: the isolation of broker 1 from client a is in effect.")
+	require.Contains(t, k.Timeline(), "  go test is about to end the test: released the isolation of broker 1 from client a\n")
 	tb.end()
 	require.NotContains(t, k.Timeline(), "function ended", "by then nothing was held")
 

@@ -53,7 +53,7 @@ func ExampleTopicHandle_Has() {
 	defer cancel()
 	fmt.Println(receipts.Has(ctx, fakekafka.InOrder(fakekafka.KV("ada", "1"), fakekafka.KV("ada", "2"))))
 	// Output:
-	// fakekafka: wanted topic receipts to hold, in order, 2 records; there was:
+	// fakekafka: wanted topic receipts to hold, in order, 2 records; got:
 	//     "ada"="1"   (partition 0 offset 0)
 	//   - "ada"="2"
 	//   + "ada"="3"   (partition 0 offset 1)

@@ -57,7 +57,7 @@ func TestDiffOfManyRecords(t *testing.T) {
 	}
 	want = append(want, fakekafka.V("last"))
 	require.NoError(t, orders.Produce(there...))
-	require.Equal(t, `fakekafka: wanted topic orders to hold, in order, 300 records; there was:
+	require.Equal(t, `fakekafka: wanted topic orders to hold, in order, 300 records; got:
     … 7 matched
     null="7"   (partition 0 offset 7)
     null="8"   (partition 0 offset 8)

@@ -89,7 +89,7 @@ func (f *FaultRule) with(narrow func(*fault.Rule), format string, args ...any) *
 	f.k.mark.Helper()
 	how := fmt.Sprintf(format, args...)
 	if f.added {
-		f.reject(f.name, fmt.Errorf("%s comes too late, the rule counts from its action on: put it before", how))
+		f.reject(f.name, fmt.Errorf("%s comes too late: call it before the rule's action", how))
 		return f
 	}
 	narrow(f.rule)
@@ -216,21 +216,21 @@ func (f *FaultRule) senseless(a fault.Action) error {
 	}
 	switch {
 	case f.added:
-		return errors.New("the rule has its action already; begin another one with On")
+		return errors.New("the rule already has an action; create another rule with On")
 	case f.nothing:
-		return errors.New("there is no function: give one")
+		return errors.New("the function is nil")
 	case api != AnyAPI && !knownAPI(api.String()):
 		return noAPI(api)
 	case api != AnyAPI && !broker.Served(r.Key):
-		return fmt.Errorf("%s is not served here, so that no rule acts on it: its connection is closed, and the test fails unless fakekafka.Ignore(%[1]q) is given", api)
+		return fmt.Errorf("%s is not served here, so no rule can act on it: its connection is closed, and the test fails unless fakekafka.Ignore(%[1]q) is given", api)
 	case f.empty != "":
-		return fmt.Errorf("what is given to %s names nothing: give a name, or leave %[1]s out", f.empty)
+		return fmt.Errorf("the argument of %s is empty: pass a name, or leave %[1]s out", f.empty)
 	case (r.Topic != "" || r.Partition >= 0) && !protocol.NamesTopics(r.Key):
 		return fmt.Errorf("%s requests name no topic; leave Topic and Partition out", api)
 	case r.Group != "" && !protocol.NamesGroups(r.Key):
 		return fmt.Errorf("%s requests name no group; leave Group out", api)
 	case a.Delay < 0:
-		return fmt.Errorf("a delay of %s: give 0 or more", a.Delay)
+		return fmt.Errorf("a delay of %s: must be at least 0", a.Delay)
 	case r.Times < 0 || r.After < 0:
 		return errors.New("Times and After count requests: give Times 1 or more, After 0 or more")
 	case r.Broker != nil && f.k.checkBroker(int(*r.Broker)) != nil:
@@ -354,11 +354,11 @@ func (h *Hold) standing() (bool, string) {
 		if h.k.embedded().Groups.HeldAt(h.group.id, groupsStep(h.step)) {
 			return true, "group " + h.group.id
 		}
-		return false, "nothing stands there"
+		return false, "nothing is blocked"
 	}
 	w := h.gate.Waiting()
 	if len(w) == 0 {
-		return false, fmt.Sprintf("nothing stands there (%s did)", count(h.gate.Total(), "request"))
+		return false, fmt.Sprintf("nothing is blocked (%s before)", count(h.gate.Total(), "request"))
 	}
 	return true, w[0].String()
 }
@@ -369,9 +369,9 @@ func (h *Hold) Reached(ctx context.Context) error {
 		return h.err
 	}
 	if h.released.Load() {
-		return fmt.Errorf("fakekafka: wanted something that stands at %s; it was released, and nothing stops there any more: call Await before Release", h.Name())
+		return fmt.Errorf("fakekafka: wanted something blocked at %s; it was released and no longer blocks: call Await before Release", h.Name())
 	}
-	err := h.k.await(ctx, "something that stands at "+h.Name(), h.standing)
+	err := h.k.await(ctx, "something blocked at "+h.Name(), h.standing)
 	if err != nil && h.group != nil {
 		return h.group.unmet(fmt.Errorf("%w%s", err, lines(h.unreached())), 1)
 	}

@@ -191,7 +191,7 @@ func TestWhatIsLeftOverFailsTheTest(t *testing.T) {
 		`topic "orders" has no partition 7; it has 1: no client sent Produce; the rule is at fault_test.go:`: func(_ testing.TB, k *fakekafka.Cluster) {
 			k.On(fakekafka.Produce).Topic("orders").Partition(7).Drop()
 		},
-		`1 matched, all of them let pass by After(3)`: func(tb testing.TB, k *fakekafka.Cluster) {
+		`1 matched, all skipped by After(3)`: func(tb testing.TB, k *fakekafka.Cluster) {
 			k.On(fakekafka.Produce).After(3).Drop()
 			dialRaw(t, k, "a").ask(produceTo(t, "orders", 0))
 		},
@@ -201,28 +201,28 @@ func TestWhatIsLeftOverFailsTheTest(t *testing.T) {
 			dialRaw(t, k, "a").send(produceTo(t, "orders", 0))
 			h.Await(tb)
 		},
-		`NOT_COORDINATOR is never answered to Produce by Apache Kafka`: func(_ testing.TB, k *fakekafka.Cluster) {
+		`NOT_COORDINATOR is never returned for Produce by Apache Kafka`: func(_ testing.TB, k *fakekafka.Cluster) {
 			k.On(fakekafka.Produce).Fail(fakekafka.NotCoordinator)
 		},
-		`COORDINATOR_LOAD_IN_PROGRESS is never answered to Heartbeat`: func(_ testing.TB, k *fakekafka.Cluster) {
+		`COORDINATOR_LOAD_IN_PROGRESS is never returned for Heartbeat`: func(_ testing.TB, k *fakekafka.Cluster) {
 			k.On(fakekafka.Heartbeat).Fail(fakekafka.CoordinatorLoadInProgress)
 		},
-		`NOT_CONTROLLER is never answered to ListConfigResources by Apache Kafka, which answers [UNKNOWN_SERVER_ERROR CLUSTER_AUTHORIZATION_FAILED UNSUPPORTED_VERSION]; Forced() sends it all the same`: func(_ testing.TB, k *fakekafka.Cluster) {
+		`NOT_CONTROLLER is never returned for ListConfigResources by Apache Kafka, which returns [UNKNOWN_SERVER_ERROR CLUSTER_AUTHORIZATION_FAILED UNSUPPORTED_VERSION]; Forced() sends it anyway`: func(_ testing.TB, k *fakekafka.Cluster) {
 			k.On(fakekafka.ListConfigResources).Fail(fakekafka.NotController)
 		},
-		`NOT_COORDINATOR is never answered to every API`: func(_ testing.TB, k *fakekafka.Cluster) {
+		`NOT_COORDINATOR is never returned for every API`: func(_ testing.TB, k *fakekafka.Cluster) {
 			k.On(fakekafka.AnyAPI).Fail(fakekafka.NotCoordinator)
 		},
-		`Heartbeat requests name no topic`:         func(_ testing.TB, k *fakekafka.Cluster) { k.On(fakekafka.Heartbeat).Topic("orders").Drop() },
-		`Produce requests name no group`:           func(_ testing.TB, k *fakekafka.Cluster) { k.On(fakekafka.Produce).Group("g").Drop() },
-		`there is no broker 4`:                     func(_ testing.TB, k *fakekafka.Cluster) { k.On(fakekafka.Produce).Broker(4).Drop() },
-		`Times and After count`:                    func(_ testing.TB, k *fakekafka.Cluster) { k.On(fakekafka.Produce).Times(-1).Drop() },
-		`what is given to Topic names nothing`:     func(_ testing.TB, k *fakekafka.Cluster) { k.On(fakekafka.Produce).Topic("").Drop() },
-		`what is given to Partition names nothing`: func(_ testing.TB, k *fakekafka.Cluster) { k.On(fakekafka.Produce).Partition(-1).Drop() },
-		`what is given to From names nothing`:      func(_ testing.TB, k *fakekafka.Cluster) { k.On(fakekafka.Produce).From("").Drop() },
-		`there is no broker 0`:                     func(_ testing.TB, k *fakekafka.Cluster) { k.On(fakekafka.Produce).Broker(0).Drop() },
-		`give Times 1 or more`:                     func(_ testing.TB, k *fakekafka.Cluster) { k.On(fakekafka.Produce).Times(0).Drop() },
-		`has its action already`: func(_ testing.TB, k *fakekafka.Cluster) {
+		`Heartbeat requests name no topic`:   func(_ testing.TB, k *fakekafka.Cluster) { k.On(fakekafka.Heartbeat).Topic("orders").Drop() },
+		`Produce requests name no group`:     func(_ testing.TB, k *fakekafka.Cluster) { k.On(fakekafka.Produce).Group("g").Drop() },
+		`there is no broker 4`:               func(_ testing.TB, k *fakekafka.Cluster) { k.On(fakekafka.Produce).Broker(4).Drop() },
+		`Times and After count`:              func(_ testing.TB, k *fakekafka.Cluster) { k.On(fakekafka.Produce).Times(-1).Drop() },
+		`the argument of Topic is empty`:     func(_ testing.TB, k *fakekafka.Cluster) { k.On(fakekafka.Produce).Topic("").Drop() },
+		`the argument of Partition is empty`: func(_ testing.TB, k *fakekafka.Cluster) { k.On(fakekafka.Produce).Partition(-1).Drop() },
+		`the argument of From is empty`:      func(_ testing.TB, k *fakekafka.Cluster) { k.On(fakekafka.Produce).From("").Drop() },
+		`there is no broker 0`:               func(_ testing.TB, k *fakekafka.Cluster) { k.On(fakekafka.Produce).Broker(0).Drop() },
+		`give Times 1 or more`:               func(_ testing.TB, k *fakekafka.Cluster) { k.On(fakekafka.Produce).Times(0).Drop() },
+		`already has an action`: func(_ testing.TB, k *fakekafka.Cluster) {
 			k.On(fakekafka.Produce).Drop().LoseReply()
 		},
 		`When of On(Produce).When(…).Drop() panicked: oh no`: func(_ testing.TB, k *fakekafka.Cluster) {

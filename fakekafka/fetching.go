@@ -23,7 +23,7 @@ func (g *Group) fetching() (bool, string) {
 	var idle, hints []string
 	for _, m := range s.Members {
 		if !samePartitions(m.Owned, nil) && g.k.embedded().Groups.Silent(g.id, m.ID) { // a static member keeps its partitions when its process is gone
-			idle = append(idle, memberLabel(m)+" is not heard: its client isn't connected, or is paused")
+			idle = append(idle, memberLabel(m)+" is unreachable: its client is disconnected or paused")
 			continue
 		}
 		var missing []int32
@@ -38,7 +38,7 @@ func (g *Group) fetching() (bool, string) {
 				}
 			}
 			if len(missing) > 0 {
-				idle = append(idle, fmt.Sprintf("%s doesn't fetch %s %s", memberLabel(m), topic, ranges(missing)))
+				idle = append(idle, fmt.Sprintf("%s is not fetching %s %s", memberLabel(m), topic, ranges(missing)))
 				missing = nil
 			}
 		}

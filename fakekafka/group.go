@@ -37,7 +37,7 @@ func (g *Group) ID() string { return g.id }
 // nameless refuses to steer, or to wait for, the group of no name, which no member can join.
 func (g *Group) nameless() error {
 	if g.id == "" {
-		return errors.New("the group has no name: give its group.id to Group or Join")
+		return errors.New("the group has no name: pass its group.id to Group or Join")
 	}
 	return nil
 }
@@ -103,7 +103,7 @@ func check(tb testing.TB, err error) {
 // nothing says why there is no state of the group. On the loop.
 func (g *Group) nothing() string {
 	if g.k.b.Unled(g.id) {
-		return "nothing, as the group's coordinator doesn't run: it is loaded again when a broker that can lead its partition of __consumer_offsets starts"
+		return "nothing, as the group's coordinator is not running: it is loaded again when a broker that can lead its partition of __consumer_offsets starts"
 	}
 	return "no such group"
 }
@@ -123,7 +123,7 @@ func (g *Group) stable(n int) (bool, string) {
 // Stable waits until the group is stable with n members; the context bounds the wait.
 func (g *Group) Stable(ctx context.Context, n int) error {
 	if n < 0 {
-		return g.failed(fmt.Errorf("wanted a stable group of %d members: give a number from 0 on", n))
+		return g.failed(fmt.Errorf("wanted a stable group of %d members: must be at least 0", n))
 	}
 	if err := g.nameless(); err != nil {
 		return g.failed(fmt.Errorf("wanted a stable group: %w", err))
@@ -149,7 +149,7 @@ func (g *Group) ExpectMembers(n int) error {
 		return g.k.steered("ExpectMembers", err)
 	}
 	if n < 1 {
-		return g.k.steered("ExpectMembers", fmt.Errorf("%d members: give a number from 1 on", n))
+		return g.k.steered("ExpectMembers", fmt.Errorf("%d members: must be at least 1", n))
 	}
 	return g.k.steered("ExpectMembers", g.k.embedded().Groups.ExpectMembers(g.id, n, g.k.o.waitLimit))
 }
@@ -162,7 +162,7 @@ func (g *Group) Rebalance() error {
 		if _, ok := s.State(g.id); !ok {
 			return groups.Effects{}, fmt.Errorf("there is no such group; %s", diagnose.ExistingGroups(g.k.embedded().Groups.IDs()))
 		}
-		return s.Rebalance(now, g.id, "asked for by the test")
+		return s.Rebalance(now, g.id, "requested by the test")
 	}))
 }
 

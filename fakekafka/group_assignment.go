@@ -68,7 +68,7 @@ func (want Assignment) matches(s GroupState) (bool, string) {
 		named.Members = candidates[name]
 		if !diagnose.HasMember(named, name) {
 			ok = false
-			why := "no member is called so"
+			why := "no such member"
 			if !listed { // the members: once is enough
 				why = display.NoMember(s, name).Error()
 			}
@@ -86,7 +86,7 @@ func (want Assignment) matches(s GroupState) (bool, string) {
 		if samePartitions(want[name], m.Owned) {
 			line := fmt.Sprintf("    %s: %s, as wanted", display.Name(name), partitionsText(m.Owned))
 			if unsettled(m) {
-				line += fmt.Sprintf(", but it is not settled: %s (AwaitAssignment waits for it)", cmp.Or(m.State, "it has a step to go"))
+				line += fmt.Sprintf(", but it is not settled: %s (AwaitAssignment waits for it)", cmp.Or(m.State, "it is still rebalancing"))
 			}
 			lines = append(lines, line)
 			continue
@@ -169,7 +169,7 @@ func ownerIn(s GroupState, topic string, partition int32) (MemberState, bool) {
 }
 
 func negativePartition(topic string, partition int32) error {
-	return fmt.Errorf("wanted partition %d of %s: give a number from 0 on", partition, topic)
+	return fmt.Errorf("wanted partition %d of %s: must be at least 0", partition, topic)
 }
 
 // misnamed says that a partition isn't there, for messages; "" where it is.
@@ -210,7 +210,7 @@ func (g *Group) hasOwner(topic string, partition int32, member string) func() (b
 		if owned && len(called) == 1 && called[0].ID == owner.ID {
 			return true, ""
 		}
-		saw := "nobody owns it"
+		saw := "it has no owner"
 		switch {
 		case owned && len(called) > 1:
 			saw = display.Name(owner.ID) + " owns it"
@@ -232,7 +232,7 @@ func (g *Group) unmetOwner(err error, member string) error {
 		return nil
 	}
 	if !g.k.IsReal() && g.k.diagnose().Group(g.id).UnknownMember(member) {
-		err = fmt.Errorf("%w\n    no member is called %q", err, display.Bounded(member))
+		err = fmt.Errorf("%w\n    no member is named %q", err, display.Bounded(member))
 	}
 	return g.unmet(err, 0, member)
 }
@@ -246,7 +246,7 @@ func (g *Group) Owned(ctx context.Context, topic string, partition int32, member
 	case partition < 0:
 		return g.failed(negativePartition(topic, partition))
 	case member == "":
-		return g.failed(fmt.Errorf("wanted %s-%d owned by a member without a name: give its client id, instance id or member id", topic, partition))
+		return g.failed(fmt.Errorf("wanted %s-%d owned by a member without a name: pass its client id, instance id or member id", topic, partition))
 	}
 	return g.unmetOwner(g.k.await(ctx, fmt.Sprintf("%s-%d owned by %s", topic, partition, member), g.hasOwner(topic, partition, member)), member)
 }
@@ -287,7 +287,7 @@ func (g *Group) RequireBalanced(tb testing.TB) {
 			most = max(most, n)
 		}
 		if most == 0 {
-			return false, "nobody owns a partition: " + summary(s)
+			return false, "no member owns a partition: " + summary(s)
 		}
 		return most-least <= 1, summary(s)
 	}), 1))

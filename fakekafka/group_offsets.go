@@ -55,7 +55,7 @@ func unownedText(s GroupState, topic string, partition int32) string {
 		}
 		owned = append(owned, fmt.Sprintf("%s owns %s", memberLabel(m), partitionsText(m.Owned)))
 	}
-	return "; nobody owns it: " + strings.Join(few(owned, "members"), ", ")
+	return "; it has no owner: " + strings.Join(few(owned, "members"), ", ")
 }
 
 func (g *Group) hasCommitted(topic string, partition int32, offset int64) func() (bool, string) {
@@ -79,7 +79,7 @@ func (g *Group) CommittedAt(ctx context.Context, topic string, partition int32, 
 	case partition < 0:
 		return g.failed(negativePartition(topic, partition))
 	case offset < 0:
-		return g.failed(fmt.Errorf("wanted %s-%d committed up to offset %d: give a number from 0 on", topic, partition, offset))
+		return g.failed(fmt.Errorf("wanted %s-%d committed up to offset %d: must be at least 0", topic, partition, offset))
 	}
 	err := g.k.await(ctx, fmt.Sprintf("%s-%d committed up to offset %d", topic, partition, offset), g.hasCommitted(topic, partition, offset))
 	return g.unmetCommit(err)
@@ -229,7 +229,7 @@ func (g *Group) released(s GroupState) (partitions []ledger.TopicPartition) {
 // members nor committed offsets.
 func (g *Group) LagAtMost(ctx context.Context, n int64) error {
 	if n < 0 {
-		return g.failed(fmt.Errorf("wanted a lag of at most %d: give a number from 0 on", n))
+		return g.failed(fmt.Errorf("wanted a lag of at most %d: must be at least 0", n))
 	}
 	return g.unmetCommit(g.k.awaitDrained(ctx, fmt.Sprintf("a lag of at most %d", n), func() (bool, string) {
 		lag, saw, ok := g.lag()

@@ -46,7 +46,7 @@ func (k *Cluster) busyGroups() (busy []string) {
 			continue
 		}
 		if len(s.PendingMembers) > 0 {
-			busy = append(busy, fmt.Sprintf("group %s waits for %s: a member id was given, and nobody has joined with it yet", display.Name(id), pendingText(s.PendingMembers)))
+			busy = append(busy, fmt.Sprintf("group %s waits for %s: it has a member ID but has not joined yet", display.Name(id), pendingText(s.PendingMembers)))
 		}
 		if len(s.Members) == 0 {
 			continue // nobody is there to do anything

@@ -44,7 +44,7 @@ func TestWhoIsAboutToJoinIsNotIdle(t *testing.T) {
 	m.ask(findGroup("billing"))
 	idle := func(ctx context.Context) error { return k.Idle(ctx) }
 	m.id = m.ask(m.join()).(*kmsg.JoinGroupResponse).MemberID
-	const waits = `there was: group billing waits for worker-1 \([0-9a-f]{8}…\): a member id was given, and nobody has joined with it yet`
+	const waits = `got: group billing waits for worker-1 \([0-9a-f]{8}…\): it has a member ID but has not joined yet`
 	require.Regexp(t, waits+`$`, unmet(t, idle))
 	m.generation = m.ask(m.join()).(*kmsg.JoinGroupResponse).Generation
 	m.ask(m.sync())

@@ -45,7 +45,7 @@ func TestAGroupThatNobodyHasJoinedYetLags(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	for _, n := range []int64{0, 5} {
-		require.ErrorContains(t, g.LagAtMost(ctx, n), "there was, when the wait was canceled: a group without members and committed offsets")
+		require.ErrorContains(t, g.LagAtMost(ctx, n), "when the wait was canceled, got: a group without members and committed offsets")
 	}
 	require.Zero(t, g.Lag())
 

@@ -60,9 +60,9 @@ func (m *MemberHandle) Pause(scope ...PauseScope) error {
 	switch {
 	case err != nil:
 	case len(scope) > 1 || len(scope) == 1 && scope[0] != Everything && scope[0] != GroupTraffic:
-		err = fmt.Errorf("the scope %v: give one of Everything and GroupTraffic, or none", scope)
+		err = fmt.Errorf("the scope %v: pass Everything, GroupTraffic or no scope", scope)
 	case s.ClientID == "":
-		err = fmt.Errorf("the client of %s has no client.id, by which a pause goes: give it one", s.ID)
+		err = fmt.Errorf("the client of %s has no client.id, which a pause requires: set one", s.ID)
 	case !m.g.k.owns(s.ClientID):
 		err = fmt.Errorf("a pause stops every client with the ID %q, in all scopes; give the client an ID from the scope's Name method", s.ClientID)
 	default:

@@ -30,7 +30,7 @@ func (k *Cluster) DialContext(ctx context.Context, network, addr string) (net.Co
 	if k.o.memory != nil {
 		nc, err := k.o.memory.DialContext(ctx, k.embedded().Servers.BoundAddr(addr))
 		if err != nil && !slices.Contains(k.Addrs(), addr) {
-			err = fmt.Errorf("%w: on this network in memory there are only the brokers at %q", err, k.Addrs())
+			err = fmt.Errorf("%w: the in-memory network has only the brokers at %q", err, k.Addrs())
 		}
 		return nc, err
 	}

@@ -31,21 +31,21 @@ func TestMisuse(t *testing.T) {
 		{func() { k.Broker(3).Addr() }, "there is no broker 3"},
 		{func() { k.Group("g").Hold("Nap").Release() }, `there is no step "Nap"`},
 		{func() { k.Join("g", fakekafka.Member{Protocol: 9}).Leave() }, "there is no protocol 9"},
-		{func() { _, _ = member.Ask(nil) }, "there is no request: give one"},
+		{func() { _, _ = member.Ask(nil) }, "the request is nil"},
 		{func() {
 			req := kmsg.NewPtrHeartbeatRequest()
 			req.Version = 99
 			_, _ = member.Ask(req)
 		}, "Heartbeat v99 is not served, versions 0 to 4 are; set the request's Version to one of these"},
-		{func() { _ = k.Topic("t").AddPartitions(min(1<<32+1, math.MaxInt)) }, "give a number from 1 to 1000000"},
+		{func() { _ = k.Topic("t").AddPartitions(min(1<<32+1, math.MaxInt)) }, "must be from 1 to 1000000"},
 		{func() { _ = k.FastForward(1<<63 - 1) }, "the clock ends at 2200-01-01"},
-		{func() { _ = k.FastForward(-1) }, "time doesn't go back"},
-		{func() { k.On(fakekafka.Fetch).Observe(nil) }, "there is no function: give one"},
-		{func() { k.On(fakekafka.Fetch).When(nil).Drop() }, "there is no function: give one"},
-		{func() { k.On(fakekafka.API(999)).Drop() }, "there is no API 999: give one of the constants here, such as Fetch, or AnyAPI"},
+		{func() { _ = k.FastForward(-1) }, "time cannot move backwards"},
+		{func() { k.On(fakekafka.Fetch).Observe(nil) }, "the function is nil"},
+		{func() { k.On(fakekafka.Fetch).When(nil).Drop() }, "the function is nil"},
+		{func() { k.On(fakekafka.API(999)).Drop() }, "there is no API 999: use one of this package's constants, such as Fetch, or AnyAPI"},
 		{func() { k.On(fakekafka.API(-2)).Drop() }, "there is no API -2"},
-		{func() { k.On(fakekafka.ShareFetch).Drop() }, "ShareFetch is not served here, so that no rule acts on it"},
-		{func() { _ = k.Group("").ExpectMembers(2) }, "ExpectMembers: the group has no name: give its group.id"},
+		{func() { k.On(fakekafka.ShareFetch).Drop() }, "ShareFetch is not served here, so no rule can act on it"},
+		{func() { _ = k.Group("").ExpectMembers(2) }, "ExpectMembers: the group has no name: pass its group.id"},
 		{func() { k.Join("", fakekafka.Member{Topics: []string{"t"}}) }, "Join: the group has no name"},
 		{func() { k.Group("").Hold(fakekafka.Join).Release() }, `Group("").Hold(Join): the group has no name`},
 		{func() { k.Group("").Hold(fakekafka.JoinBarrier).Release() }, `Group("").Hold(JoinBarrier): the group has no name`},
@@ -53,11 +53,11 @@ func TestMisuse(t *testing.T) {
 		{func() { _ = k.Topic("t").SetConfig("cleanup.polcy", "compact") }, "did you mean cleanup.policy?"},
 		{func() { k.Requests(fakekafka.API(999)).Count() }, "Requests(key 999): there is no API 999"},
 		{func() { k.Requests(fakekafka.Produce).Broker(3).List() }, "Requests(Produce to broker 3): there is no broker 3; node ids are 1 to 2"},
-		{func() { k.Requests(fakekafka.Produce).From("").Count() }, "Requests(Produce): From: what is given names nothing"},
-		{func() { k.Requests(fakekafka.Heartbeat).Group("").Count() }, "Requests(Heartbeat): Group: what is given names nothing"},
+		{func() { k.Requests(fakekafka.Produce).From("").Count() }, "Requests(Produce): From: the argument is empty"},
+		{func() { k.Requests(fakekafka.Heartbeat).Group("").Count() }, "Requests(Heartbeat): Group: the argument is empty"},
 		{func() { _ = k.Broker(1).Isolate("") }, "Isolate of broker 1: a client without a name: give its client.id, or nothing for all"},
 		{func() { _ = k.Group("g").Member("member-1").Pause(fakekafka.PauseScope(7)) }, "the scope [7]: give one of Everything and GroupTraffic"},
-		{func() { observed.Times(2) }, ".Times(2) comes too late, the rule counts from its action on: put it before"},
+		{func() { observed.Times(2) }, ".Times(2) comes too late: call it before the rule's action"},
 	} {
 		before := len(rec.errors())
 		within(t, c.says, c.call)
@@ -69,8 +69,8 @@ func TestMisuse(t *testing.T) {
 func TestOptionsOutOfRange(t *testing.T) {
 	t.Parallel()
 	for says, opt := range map[string]fakekafka.Option{
-		"give an instant from 1970":                   fakekafka.ManualClock(time.Date(3000, 1, 1, 0, 0, 0, 0, time.UTC)),
-		"give an instant from 1970 to 2200":           fakekafka.ManualClock(time.Date(1960, 1, 1, 0, 0, 0, 0, time.UTC)),
+		"the time must be from 1970":                  fakekafka.ManualClock(time.Date(3000, 1, 1, 0, 0, 0, 0, time.UTC)),
+		"the time must be from 1970 to 2200":          fakekafka.ManualClock(time.Date(1960, 1, 1, 0, 0, 0, 0, time.UTC)),
 		"Kafka has no API of this name":               fakekafka.Ignore("Nonsense"),
 		`Ignore("Fetch"): it is served here`:          fakekafka.Ignore("Fetch"),
 		`did you mean cleanup.policy?`:                fakekafka.Topic("t", 1, fakekafka.With("cleanup.polcy", "compact")),
@@ -86,7 +86,7 @@ func TestListenInMemory(t *testing.T) {
 	listen, memory := fakekafka.Listen("127.0.0.1:0"), fakekafka.InMemoryNetwork()
 	for _, opts := range [][]fakekafka.Option{{listen, memory}, {memory, listen}} {
 		_, err := fakekafka.New(opts...)
-		require.EqualError(t, err, `fakekafka: Listen("127.0.0.1:0") and InMemoryNetwork: in memory there is nothing to listen on; leave one of them out`)
+		require.EqualError(t, err, `fakekafka: Listen("127.0.0.1:0") and InMemoryNetwork: these options cannot be combined`)
 	}
 }
 
@@ -247,16 +247,16 @@ func TestWaitsThatCannotEnd(t *testing.T) {
 	g := k.Group("g")
 	k.Join("g", fakekafka.Member{ClientID: "a", Topics: []string{"t"}}).AwaitOwned(t, map[string][]int32{"t": {0}})
 	ctx := t.Context() // without a limit
-	require.ErrorContains(t, g.Owned(ctx, "t", -1, "a"), "wanted partition -1 of t: give a number from 0 on")
-	require.ErrorContains(t, g.Owned(ctx, "t", 0, ""), "a member without a name: give its client id")
+	require.ErrorContains(t, g.Owned(ctx, "t", -1, "a"), "wanted partition -1 of t: must be at least 0")
+	require.ErrorContains(t, g.Owned(ctx, "t", 0, ""), "a member without a name: pass its client id")
 	require.ErrorContains(t, g.CommittedAt(ctx, "t", -1, 0), "wanted partition -1 of t")
-	require.ErrorContains(t, g.CommittedAt(ctx, "t", 0, -1), "committed up to offset -1: give a number from 0 on")
+	require.ErrorContains(t, g.CommittedAt(ctx, "t", 0, -1), "committed up to offset -1: must be at least 0")
 	for _, err := range []error{
 		k.Group("").Stable(ctx, 1), k.Group("").Fetching(ctx), k.Group("").Owned(ctx, "t", 0, "a"), k.Group("").Assigned(ctx, fakekafka.Assignment{"a": {"t": {0}}}),
 	} {
-		require.ErrorContains(t, err, "the group has no name: give its group.id")
+		require.ErrorContains(t, err, "the group has no name: pass its group.id")
 	}
-	require.ErrorContains(t, g.LagAtMost(ctx, -1), "a lag of at most -1: give a number from 0 on")
+	require.ErrorContains(t, g.LagAtMost(ctx, -1), "a lag of at most -1: must be at least 0")
 }
 
 // TestFailureNamesWhatIsInTheWay: a broker that doesn't run, a client that is paused, the end of the log.
@@ -272,7 +272,7 @@ func TestFailureNamesWhatIsInTheWay(t *testing.T) {
 	require.NoError(t, g.Member("a").Pause())
 	ctx, cancel := context.WithTimeout(t.Context(), time.Millisecond)
 	defer cancel()
-	require.ErrorContains(t, g.CommittedAt(ctx, "t", 0, 2), "there was: offset 1, of a log that ends at 1\n    broker 2 doesn't run\n    the pause of a goes on\n")
+	require.ErrorContains(t, g.CommittedAt(ctx, "t", 0, 2), "got: offset 1, of a log that ends at 1\n    broker 2 is not running\n    the pause of a is in effect\n")
 	require.ErrorContains(t, m.Has(ctx, map[string][]int32{"t": {0, 1}, "tt": {0}}), "\n    topic \"t\" has no partition 1; it has 1, counted from 0\n    there is no topic \"tt\"")
 }
 
@@ -306,8 +306,8 @@ func TestRequestsThatCannotBeAskedFor(t *testing.T) {
 	t.Parallel()
 	k := fakekafka.Start(t, fakekafka.WaitLimit(time.Hour))
 	require.EqualError(t, k.Requests(fakekafka.API(999)).Counted(t.Context(), 1),
-		"fakekafka: wanted 1 request (key 999): there is no API 999: give one of the constants here, such as Fetch, or AnyAPI")
-	require.EqualError(t, k.Requests(fakekafka.Fetch).Counted(t.Context(), -1), "fakekafka: wanted -1 requests (Fetch): give a number from 0 on")
+		"fakekafka: wanted 1 request (key 999): there is no API 999: use one of this package's constants, such as Fetch, or AnyAPI")
+	require.EqualError(t, k.Requests(fakekafka.Fetch).Counted(t.Context(), -1), "fakekafka: wanted -1 requests (Fetch): must be at least 0")
 }
 
 // TestSteeringGroupsWithoutAnyBroker: before anybody has asked for a coordinator there is none, and with no broker there will be none.
@@ -327,7 +327,7 @@ func TestSteeringGroupsWithoutAnyBroker(t *testing.T) {
 	} {
 		before := len(rec.errors())
 		within(t, what, call)
-		require.Contains(t, rec.errors()[before:], what+": no group has a coordinator yet, and __consumer_offsets can't be created: running are the brokers []; Start one")
+		require.Contains(t, rec.errors()[before:], what+": no group has a coordinator yet, and __consumer_offsets can't be created: the running brokers are []; Start one")
 	}
 	require.NoError(t, k.Broker(1).Start())
 	k.Join("billing", fakekafka.Member{Topics: []string{"t"}})

@@ -50,7 +50,7 @@ func collect(opts []Option) (*options, error) {
 	}
 	if o.memory != nil {
 		if o.broker.Listen != "" {
-			return nil, fmt.Errorf("fakekafka: Listen(%q) and InMemoryNetwork: in memory there is nothing to listen on; leave one of them out", o.broker.Listen)
+			return nil, fmt.Errorf("fakekafka: Listen(%q) and InMemoryNetwork: these options cannot be combined", o.broker.Listen)
 		}
 		o.broker.Listen, o.broker.ListenAll = nowhere, true
 	}
@@ -66,7 +66,7 @@ func (o *options) shadowed() error {
 	}
 	taken := map[string]string{}
 	for name := range strings.SplitSeq(kafkas, ",") {
-		taken[strings.TrimSpace(name)] = "Kafka's own has this name, and members would get that one: give yours another"
+		taken[strings.TrimSpace(name)] = "a built-in assignor has this name; choose another"
 	}
 	for _, a := range o.broker.Assignors {
 		if why := taken[a.Name()]; why != "" {
@@ -86,7 +86,7 @@ func (o *options) tooFewBrokers() string {
 	if most <= max(o.broker.Brokers, 1) {
 		return ""
 	}
-	return fmt.Sprintf("give Brokers(%d), or fewer Replicas", most)
+	return fmt.Sprintf("use Brokers(%d), or fewer Replicas", most)
 }
 
 // TopicConfig sets one of Kafka's topic configs on a topic: see [With].
@@ -171,7 +171,7 @@ func AutoCreateTopics(on bool) Option {
 func Listen(addr string) Option {
 	return func(o *options) error {
 		if addr == "" {
-			return errors.New(`Listen(""): give HOST:PORT, such as 127.0.0.1:9092; port 0 takes a free one`)
+			return errors.New(`Listen(""): use HOST:PORT, such as 127.0.0.1:9092; port 0 takes a free one`)
 		}
 		o.broker.Listen = addr
 		return nil
@@ -207,7 +207,7 @@ func KafkaTimings() Option {
 func Logger(l *slog.Logger) Option {
 	return func(o *options) error {
 		if l == nil {
-			return errors.New("Logger(nil): give a logger, or leave the option out")
+			return errors.New("Logger(nil): pass a logger or omit the option")
 		}
 		o.broker.Logger = l
 		return nil
@@ -219,7 +219,7 @@ func Logger(l *slog.Logger) Option {
 func Seed(n uint64) Option {
 	return func(o *options) error {
 		if n == 0 {
-			return errors.New("Seed(0): give a number from 1 on; 0 stands for a random seed")
+			return errors.New("Seed(0): must be at least 1; omit Seed for a random one")
 		}
 		o.broker.Seed = n
 		return nil
@@ -236,7 +236,7 @@ func Seed(n uint64) Option {
 func MaxMemory(bytes int64) Option {
 	return func(o *options) error {
 		if bytes < 1<<20 {
-			return fmt.Errorf("MaxMemory(%d): give bytes, at least 1048576", bytes)
+			return fmt.Errorf("MaxMemory(%d): must be at least 1048576 bytes", bytes)
 		}
 		o.broker.MaxMemory = bytes
 		return nil
@@ -270,10 +270,10 @@ func WaitLimit(d time.Duration) Option {
 func Assignor(name string, a assignors.ServerAssignor) Option {
 	return func(o *options) error {
 		if a == nil || name == "" {
-			return fmt.Errorf("Assignor(%q): give a name and an assignor", name)
+			return fmt.Errorf("Assignor(%q): pass a name and an assignor", name)
 		}
 		if name != a.Name() {
-			return fmt.Errorf("Assignor(%q): the assignor calls itself %q; the names must be equal", name, a.Name())
+			return fmt.Errorf("Assignor(%q): the assignor's name is %q; the names must be equal", name, a.Name())
 		}
 		o.broker.Assignors = append(o.broker.Assignors, a)
 		return nil

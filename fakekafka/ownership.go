@@ -34,13 +34,13 @@ func (i Interruption) Duration() time.Duration {
 // String describes the interruption in one line.
 func (i Interruption) String() string {
 	if i.Regained.IsZero() {
-		return fmt.Sprintf("%s-%d: nobody since %s lost it (%s)", display.Name(i.Topic), i.Partition, display.Name(i.From), display.OneLine(i.Cause))
+		return fmt.Sprintf("%s-%d: no owner since %s lost it (%s)", display.Name(i.Topic), i.Partition, display.Name(i.From), display.OneLine(i.Cause))
 	}
 	moved := ""
 	if i.FastForwarded > 0 && i.FastForwarded < i.Duration() { // under ManualClock the two are always equal
 		moved = fmt.Sprintf(", of which FastForward moved %s", i.FastForwarded)
 	}
-	return fmt.Sprintf("%s-%d: nobody for %s%s, from %s to %s (%s)", display.Name(i.Topic), i.Partition, i.Duration(), moved, display.Name(i.From), display.Name(i.To), display.OneLine(i.Cause))
+	return fmt.Sprintf("%s-%d: no owner for %s%s, from %s to %s (%s)", display.Name(i.Topic), i.Partition, i.Duration(), moved, display.Name(i.From), display.Name(i.To), display.OneLine(i.Cause))
 }
 
 // Interruptions returns the periods in which a partition had no owner, ordered by their start. It
@@ -79,5 +79,5 @@ func (g *Group) DoubleOwners() []string {
 func (g *Group) RequireNoDoubleOwner(tb testing.TB) {
 	tb.Helper()
 	g.k.skipIfReal(tb)
-	g.requireNoFindings(tb, "wanted never two owners of a partition", "there was", (*ledger.Group).DoubleOwners)
+	g.requireNoFindings(tb, "wanted never two owners of a partition", "got", (*ledger.Group).DoubleOwners)
 }

@@ -47,7 +47,7 @@ func TestReadCommitted(t *testing.T) {
 	log.RequireRecords(t, fakekafka.InOrder(fakekafka.V("lost"))) // what one handle has seen, the other has: this it couldn't
 	log.RequireNoMore(t)
 	require.Contains(t, said(t, func(tb testing.TB) { committed.RequireRecords(tb, fakekafka.InOrder(fakekafka.V("lost"))) }),
-		"wanted topic receipts, read committed, to hold, in order, 1 record; there was:\n  - null=\"lost\"   (missing)")
+		"wanted topic receipts, read committed, to hold, in order, 1 record; got:\n  - null=\"lost\"   (missing)")
 }
 
 // TestProducedAtTheManualClock: what a test produces is of the brokers' time, so that retention goes by it.

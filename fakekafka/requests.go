@@ -94,7 +94,7 @@ func (q *RequestQuery) Counted(ctx context.Context, n int) error {
 	case q.wrong != nil:
 		return fmt.Errorf("fakekafka: wanted %s: %w", what, q.wrong)
 	case n < 0:
-		return fmt.Errorf("fakekafka: wanted %s: give a number from 0 on", what)
+		return fmt.Errorf("fakekafka: wanted %s: must be at least 0", what)
 	}
 	err := q.k.await(ctx, what, func() (bool, string) {
 		have := q.count()
@@ -123,7 +123,7 @@ func (q *RequestQuery) others() string {
 	if n == 0 {
 		return "; no client sent any"
 	}
-	return fmt.Sprintf("; with those of others %d came, from %s", n, journal.ClientsOf(recent))
+	return fmt.Sprintf("; in total %d came, from %s", n, journal.ClientsOf(recent))
 }
 
 // AwaitCount waits until at least n matching requests have arrived. They may not have a response
@@ -135,10 +135,10 @@ func (q *RequestQuery) AwaitCount(tb testing.TB, n int) {
 	check(tb, q.Counted(ctx, n))
 }
 
-var errNamesNothing = errors.New("what is given names nothing: give a name, or leave it out")
+var errNamesNothing = errors.New("the argument is empty: pass a name, or leave it out")
 
 func noAPI(api API) error {
-	return fmt.Errorf("there is no API %d: give one of the constants here, such as %s, or AnyAPI", int16(api), Fetch)
+	return fmt.Errorf("there is no API %d: use one of this package's constants, such as %s, or AnyAPI", int16(api), Fetch)
 }
 
 // text says what is asked for.

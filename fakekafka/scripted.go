@@ -137,11 +137,11 @@ func (m Member) spec(n int) (scripted.Spec, error) {
 	if s.Consumer {
 		switch {
 		case len(s.Assignors) > 1:
-			return s, errors.New("under Consumer give at most one of Assignors: the server-side assignor to ask for")
+			return s, errors.New("with Consumer, Assignors may name at most one server-side assignor")
 		case m.SessionTimeout != 0:
-			return s, errors.New("a SessionTimeout is of the classic protocol; under Consumer set group.consumer.session.timeout.ms")
+			return s, errors.New("SessionTimeout applies only to Classic; with Consumer set group.consumer.session.timeout.ms")
 		case len(s.Topics) > 0 && s.Regex != "":
-			return s, errors.New("give Topics or Regex, not both")
+			return s, errors.New("set Topics or Regex, not both")
 		}
 		return s, nil
 	}
@@ -285,7 +285,7 @@ func (m *ScriptedMember) SyncGroup() ErrorCode {
 func (m *ScriptedMember) byHand(what string, send func(done <-chan struct{}) (wire.Code, error)) ErrorCode {
 	m.k.mark.Helper()
 	if !m.s.ByHand() {
-		_ = m.k.steered(what+" of scripted member "+m.name, errors.New("it joins and syncs by itself; describe it with ByHand: true, and Protocol: Classic"))
+		_ = m.k.steered(what+" of scripted member "+m.name, errors.New("it joins and syncs by itself; set ByHand: true and Protocol: Classic"))
 		return UnknownServerError
 	}
 	return m.coded(what, send)
@@ -309,7 +309,7 @@ func (m *ScriptedMember) Ask(req kmsg.Request) (kmsg.Response, error) {
 	done, cancel := m.answered()
 	defer cancel()
 	if req == nil {
-		return nil, m.k.steered(fmt.Sprintf("Ask of scripted member %s", m.name), errors.New("there is no request: give one"))
+		return nil, m.k.steered(fmt.Sprintf("Ask of scripted member %s", m.name), errors.New("the request is nil"))
 	}
 	resp, err := m.s.Ask(done, req)
 	return resp, m.k.steered(fmt.Sprintf("Ask of scripted member %s", m.name), err)

@@ -29,7 +29,7 @@ func start(o *options, tb testing.TB) (*Cluster, error) {
 		}
 		o.broker.Unserved = k.unserved
 		o.broker.User = func(text string) { k.errorf("fakekafka: the test's own code: %s", text) }
-		o.broker.Bug = func(text string) { k.errorf("fakekafka: a defect of fakekafka itself: %s", text) }
+		o.broker.Bug = func(text string) { k.errorf("fakekafka: a bug in fakekafka: %s", text) }
 	}
 	b, err := broker.New(o.broker)
 	if err != nil {
@@ -61,10 +61,10 @@ func Ignore(apis ...string) Option {
 	return func(o *options) error {
 		for _, a := range apis {
 			if !knownAPI(a) {
-				return fmt.Errorf("Ignore(%q): Kafka has no API of this name; they are named as the constants here, such as %q", a, ShareFetch)
+				return fmt.Errorf("Ignore(%q): Kafka has no API of this name; use the name of a constant, such as %q", a, ShareFetch)
 			}
 			if served(a) {
-				return fmt.Errorf("Ignore(%q): it is served here, so that there is nothing to ignore: leave it out", a)
+				return fmt.Errorf("Ignore(%q): it is served here, so there is nothing to ignore", a)
 			}
 			o.ignored[a] = true
 		}
@@ -159,8 +159,8 @@ func (k *Cluster) untieBeforeDeadline() {
 		if len(stopped) == 0 {
 			return
 		}
-		k.errorf("fakekafka: go test ends this test in %s. It may wait for what it has stopped itself: %s. That is let go now. A client is to be closed in t.Cleanup, "+
-			"which comes after the end of pauses and holds, and not in a defer; or Resume and Release before", lastWords, strings.Join(stopped, "; "))
+		k.errorf("fakekafka: go test ends this test in %s. It may be blocked by its own pauses or holds: %s. Releasing them. Close clients in t.Cleanup, "+
+			"not in a defer, or call Resume and Release first", lastWords, strings.Join(stopped, "; "))
 		k.untie(journal.EventDeadline)
 	})
 	untied := k.untied

@@ -247,7 +247,7 @@ func TestFastForwardNamesWhoDoesNotAnswer(t *testing.T) {
 	joinRaw(t, k, "billing", "lazy")
 	require.NoError(t, k.Group("billing").Rebalance())
 	err := k.FastForward(10 * time.Minute)
-	require.Regexp(t, `the join timer of group "billing" waits for lazy \([0-9a-f]{8}…\), which did not answer within`, err.Error())
+	require.Regexp(t, `the join timer of group "billing" waits for lazy \([0-9a-f]{8}…\), which did not respond within`, err.Error())
 	require.ErrorContains(t, err, "did not answer within 50ms of real time")
 	require.Contains(t, tb.errors(), "FastForward(10m0s)")
 	// A paused one isn't waited for.
@@ -392,7 +392,7 @@ func TestHoldThatNothingReachesSaysWhatItSaw(t *testing.T) {
 	hold := k.Group("billing").Hold(fakekafka.Sync)
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Millisecond)
 	defer cancel()
-	require.ErrorContains(t, hold.Reached(ctx), `wanted something that stands at Group("billing").Hold(Sync)`)
+	require.ErrorContains(t, hold.Reached(ctx), `wanted something blocked at Group("billing").Hold(Sync)`)
 	hold.Release()
 }
 

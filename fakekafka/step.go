@@ -131,13 +131,13 @@ var unreachedSteps = map[Step]struct {
 	Join:        {why: gotThrough},
 	Sync:        {"classic", "Assign holds the assignment there", gotThrough},
 	Assign:      {"consumer", "Sync holds the leader's assignment there", gotThrough},
-	RevokeAck: {"consumer", "the second JoinGroup of a cooperative member, which confirms, is a Join there",
-		"no member has confirmed that it gave partitions up since the hold: for that a member must have some to give up, as when another one joins"},
-	Beat:  {why: "no heartbeat has come since the hold: clients send one an interval after the last was answered, 3 s by default; scripted members send none while there is no news"},
-	Leave: {why: "no member has left since the hold. Static members, and clients that crash, don't say that they go"},
+	RevokeAck: {"consumer", "a cooperative member acknowledges with its second JoinGroup, so hold Join",
+		"no member has acknowledged a revocation since the hold: a member must lose partitions first, as when another joins"},
+	Beat:  {why: "no heartbeat has arrived since the hold: clients send one an interval after the last response, 3 s by default; scripted members send none while nothing changes"},
+	Leave: {why: "no member has left since the hold. Static members and crashed clients send no leave request"},
 }
 
-const gotThrough = "its members got through it before the hold: call Hold before the clients start, or make another rebalance, by Rebalance or a client that comes or goes"
+const gotThrough = "its members passed this step before the hold: call Hold before the clients start, or start another rebalance"
 
 // unreached says why nothing may have come to a hold of a group that has members; of others it is told who should be there.
 func (h *Hold) unreached() []string {

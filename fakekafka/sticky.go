@@ -46,5 +46,5 @@ func (g *Group) RequireSticky(tb testing.TB) {
 	for _, m := range moved {
 		lines = append(lines, fmt.Sprintf("    %s-%d: from %s to %s", display.Name(m.Topic), m.Partition, display.Name(m.From), display.Name(cmp.Or(m.To, "nobody"))))
 	}
-	check(tb, g.failed(fmt.Errorf("wanted at most %s to leave a member that stayed; there was %d:\n%s", count(needed, "partition"), len(moved), strings.Join(lines, "\n"))))
+	check(tb, g.failed(fmt.Errorf("wanted at most %s to leave a member that stayed; got %d:\n%s", count(needed, "partition"), len(moved), strings.Join(lines, "\n"))))
 }

@@ -68,11 +68,11 @@ func TestAMemberIsCalledAsWhoSpeaksForIt(t *testing.T) {
 					g.RequireOwner(t, "orders", p, "two")
 					g.RequireOwner(t, "orders", p, "pod-1")
 					said := failure(t, func(tb testing.TB) { g.RequireOwner(tb, "orders", p, "one") })
-					require.Contains(t, said, "there was: two (instance pod-1) owns it")
+					require.Contains(t, said, "got: two (instance pod-1) owns it")
 					headline, below, _ := strings.Cut(said, "\n")
 					require.NotContains(t, headline, "replaced")
 					require.Contains(t, headline, "two (instance pod-1) owns it: Stable, ")
-					require.NotContains(t, said, "no member is called")
+					require.NotContains(t, said, "no member is named")
 					require.Regexp(t, `\n    client "one" has been out of the group since .*; client "two" has replaced it: use the name "two"\n`, below)
 					require.Equal(t, 1, strings.Count(said, "use the name"), said)
 				}
@@ -168,7 +168,7 @@ func TestNamesOfMembersThatFitNoneOrTwo(t *testing.T) {
 	k.Join("billing", fakekafka.Member{ClientID: "pod-1", Topics: inRange.Topics})
 	g.AwaitStable(t, 4)
 	_, err = g.Member("pod-1").State()
-	require.ErrorContains(t, err, `has 2 members "pod-1": give each client a client.id of its own, or name the one you mean by another of its names: `)
+	require.ErrorContains(t, err, `has 2 members "pod-1": give each client a client.id of its own, or use an instance ID or member ID: `)
 	two, _ := g.Member("two").State()
 	require.ErrorContains(t, err, two.ID+` (client "two", instance "pod-1")`, "another member has its name")
 	for p := range int32(2) {

@@ -30,8 +30,8 @@ func TestTimelineTellsOfRefusals(t *testing.T) {
 		require.Equal(t, fakekafka.UnknownMemberID, a.Commit("orders", 1, 5))
 	}
 	text := words(g.Timeline())
-	require.Contains(t, text, "b refused: JoinGroup was answered INCONSISTENT_GROUP_PROTOCOL: it offers [\"cooperative-sticky\"] for a group of type \"consumer\" +")
-	require.Equal(t, 1, strings.Count(text, "a refused orders 1: OffsetCommit was answered UNKNOWN_MEMBER_ID "), text)
+	require.Contains(t, text, "b refused: JoinGroup failed with INCONSISTENT_GROUP_PROTOCOL: it offers [\"cooperative-sticky\"] for a group of type \"consumer\" +")
+	require.Equal(t, 1, strings.Count(text, "a refused orders 1: OffsetCommit failed with UNKNOWN_MEMBER_ID "), text)
 	require.NotContains(t, text, "MEMBER_ID_REQUIRED") // a step of the protocol
 }
 
@@ -69,7 +69,7 @@ func TestARowForAMemberThatHearsOfARebalanceWithEachHeartbeat(t *testing.T) {
 		require.Equal(t, fakekafka.RebalanceInProgress, beatCode(t, busy.ask(busy.beat()), nil))
 	}
 	text := k.Group("billing").Timeline()
-	require.Equal(t, 1, strings.Count(text, "told to rebalance: in the answer of its heartbeat (repeated until +"), text)
+	require.Equal(t, 1, strings.Count(text, "told to rebalance: in the response to its heartbeat (repeated until +"), text)
 	require.Equal(t, 1, strings.Count(text, "told to rebalance"), text)
 }
 
@@ -90,7 +90,7 @@ func TestARowForWhatAClientIsToldAgainAndAgain(t *testing.T) {
 	require.ErrorContains(t, err, "  joined\n")
 	require.NotContains(t, err.Error(), "earlier events")
 	require.Regexp(t, ` one \(instance pod-1\) +fenced: instance id is held by pod-1-\S+ \(repeated until \+\d+\.\d{3}s\)\n`, err.Error())
-	require.Equal(t, 1, strings.Count(err.Error(), "refused orders 0: OffsetCommit was answered FENCED_INSTANCE_ID"), err.Error())
+	require.Equal(t, 1, strings.Count(err.Error(), "refused orders 0: OffsetCommit failed with FENCED_INSTANCE_ID"), err.Error())
 	require.Equal(t, 1, strings.Count(g.Timeline(), "fenced: "))
 	require.Regexp(t, `client "one" has been out of the group since \S+ replaced: `, err.Error()) // which led to what it was refused later
 	for _, e := range g.History() {
@@ -99,7 +99,7 @@ func TestARowForWhatAClientIsToldAgainAndAgain(t *testing.T) {
 		}
 	}
 	require.Equal(t, fakekafka.FencedInstanceID, zombie.Heartbeat())
-	require.Contains(t, g.Timeline(), "refused: Heartbeat was answered FENCED_INSTANCE_ID\n") // what is new has its own
+	require.Contains(t, g.Timeline(), "refused: Heartbeat failed with FENCED_INSTANCE_ID\n") // what is new has its own
 }
 
 func TestClusterTimelineNamesEachRowsGroup(t *testing.T) {

@@ -102,7 +102,7 @@ func (t *TopicHandle) RequireRecords(tb testing.TB, e Expectation) {
 	want := e.internal()
 	search := t.view().Search(want)
 	if _, ok := search.Step(); !ok {
-		tb.Fatalf("fakekafka: wanted %s; there was:\n%s", t.wanted(want), t.mismatch(search))
+		tb.Fatalf("fakekafka: wanted %s; got:\n%s", t.wanted(want), t.mismatch(search))
 	}
 	logHint(tb, t.view().AbortedWarning())
 }
@@ -132,7 +132,7 @@ func (t *TopicHandle) wait(ctx context.Context, e match.Expectation) ([]*match.R
 		case ok:
 			return records, nil
 		case search.Final():
-			return nil, fmt.Errorf("fakekafka: wanted %s; there was:\n%s", t.wanted(e), t.mismatch(search))
+			return nil, fmt.Errorf("fakekafka: wanted %s; got:\n%s", t.wanted(e), t.mismatch(search))
 		case err != nil:
 			return nil, fmt.Errorf("fakekafka: %w\n%s", t.k.waitFailed(err, began, t.wanted(e), ""), t.mismatch(search))
 		}

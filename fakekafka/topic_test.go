@@ -106,7 +106,7 @@ func TestTopicMistakesSayWhatIsThere(t *testing.T) {
 		{"unknown partition", k.Topic("orders").Produce(fakekafka.V("x").On(2)), "it has 2"},
 		{"compact", k.Topic("orders").Compact(), "not compacted"},
 		{"delete beyond the end", k.Topic("orders").DeleteRecords(0, 7), "it ends at 0"},
-		{"leader", k.Topic("orders").MoveLeader(0, 9), "running are [1]"},
+		{"leader", k.Topic("orders").MoveLeader(0, 9), "the running brokers are [1]"},
 		{"config", k.Topic("orders").SetConfig("no.such", "1"), "no.such"},
 		{"existing", k.Topic("orders").Create(1), "exists"},
 	} {

@@ -23,7 +23,7 @@ func TestAnOpenTransactionIsInTheWay(t *testing.T) {
 	tx := dialRaw(t, k, "relay").transaction("relay-1")
 	tx.add("outbox", 1)
 	tx.produce("outbox", 1, "row")
-	const open = `transactional.id "relay-1" of client "relay" has been Ongoing for [0-9.]+[mµ]?s: read_committed consumers are given nothing from it on in outbox-1 until it ends`
+	const open = `transactional.id "relay-1" of client "relay" has been Ongoing for [0-9.]+[mµ]?s: read_committed consumers are blocked in outbox-1 until it ends`
 	waits := map[string]func(context.Context) error{
 		"lag": func(ctx context.Context) error { return k.Group("projector").LagAtMost(ctx, 0) },
 		"records": func(ctx context.Context) error {
@@ -79,10 +79,10 @@ func TestACommitThatNobodyCanSend(t *testing.T) {
 	committed := func() string {
 		return unmet(t, func(ctx context.Context) error { return g.CommittedAt(ctx, "mails", 1, 1) })
 	}
-	require.NotContains(t, committed(), "nobody owns it")
+	require.NotContains(t, committed(), "it has no owner")
 	k.Join("mailer", fakekafka.Member{ClientID: "a", Topics: []string{"mail"}})
 	g.AwaitStable(t, 1)
-	require.Contains(t, committed(), "no committed offset, of a log that ends at 0; nobody owns it: a owns mail 0\n")
+	require.Contains(t, committed(), "no committed offset, of a log that ends at 0; it has no owner: a owns mail 0\n")
 	k.Join("mailer", fakekafka.Member{ClientID: "b", Topics: []string{"mails"}})
 	g.AwaitStable(t, 2)
 	require.Contains(t, committed(), "no committed offset, of a log that ends at 0\n")
@@ -116,7 +116,7 @@ func TestOneOfManySubtestsIsAtFault(t *testing.T) {
 		call()
 	}
 	fails(func() { k.Group("billing-30").AwaitStable(r, 1) })
-	require.Regexp(t, `there was: no such group
+	require.Regexp(t, `got: no such group
     client "worker-30" has joined another group: "biling-30" \(here it is "billing-30": is one of them misspelled\?\)
     client "worker-00" has joined another group: "billing-00"
 `, r.errors())
@@ -126,7 +126,7 @@ func TestOneOfManySubtestsIsAtFault(t *testing.T) {
 	require.NoError(t, k.Group("biling-30").Stable(t.Context(), 2))
 	require.NoError(t, k.Group("billing-03").Member("worker-03").Pause())
 	require.ErrorContains(t, k.Group("biling-30").Member("worker-03").Pause(),
-		`client "worker-03" is paused already, as a member of group "billing-03": a pause stops all clients of a client.id, whatever their group`)
+		`client "worker-03" is already paused, as a member of group "billing-03": a pause stops all clients of a client.id, whatever their group`)
 	require.NoError(t, k.Group("billing-11").Rebalance())
 	k.Group("billing-11").Member("worker-11").Evict()
 	r.end()

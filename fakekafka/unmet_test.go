@@ -49,7 +49,7 @@ func TestAbsentMembers(t *testing.T) {
 	k := fakekafka.Start(t, fakekafka.Topic("orders", 2))
 	g := k.Group("billing")
 	said := unmet(t, stableWith(g, 1))
-	require.Contains(t, said, "there was: no such group\n    no client has connected: was one started, with the address of this cluster, "+k.Bootstrap()+`, and with group.id "billing"?`)
+	require.Contains(t, said, "got: no such group\n    no client has connected: was one started, with the address of this cluster, "+k.Bootstrap()+`, and with group.id "billing"?`)
 
 	dialRaw(t, k, "producer").ask(produceTo(t, "orders", 0))
 	strayed := dialRaw(t, k, "strayed")
@@ -94,7 +94,7 @@ func TestRefusedMembersAreTold(t *testing.T) {
 	k.Join("billing", fakekafka.Member{ClientID: "a", Topics: []string{"orders"}})
 	g.AwaitStable(t, 1)
 	k.Join("billing", fakekafka.Member{ClientID: "b", Topics: []string{"orders"}, SessionTimeout: time.Millisecond})
-	require.Regexp(t, `client "b" has been out of the group since \+[0-9.]+s: refused: JoinGroup was answered INVALID_SESSION_TIMEOUT`, unmet(t, stableWith(g, 2)))
+	require.Regexp(t, `client "b" has been out of the group since \+[0-9.]+s: refused: JoinGroup failed with INVALID_SESSION_TIMEOUT`, unmet(t, stableWith(g, 2)))
 }
 
 // TestSubscriptionsToNothing: a member whose topic there isn't has nothing for that reason.
@@ -128,7 +128,7 @@ func TestExpectMembersMissedIsInTheHeadline(t *testing.T) {
 			"a stable group of 3 members": stableWith(g, 3),
 			"this assignment":             func(ctx context.Context) error { return g.Assigned(ctx, nil) },
 			"orders-0 owned by c":         func(ctx context.Context) error { return g.Owned(ctx, "orders", 0, "c") },
-			"something that stands at Group(\"billing\").Hold(Leave)": func(ctx context.Context) error {
+			"something blocked at Group(\"billing\").Hold(Leave)": func(ctx context.Context) error {
 				h := g.Hold(fakekafka.Leave)
 				defer h.Release()
 				return h.Reached(ctx)
@@ -162,28 +162,28 @@ func TestHoldsThatNothingReaches(t *testing.T) {
 		says  string
 	}{
 		{"none", fakekafka.Join, `client "a" has joined another group: "classic"`},
-		{"classic", fakekafka.Join, "its members got through it before the hold: call Hold before the clients start, or make another rebalance"},
-		{"classic", fakekafka.JoinBarrier, "its members got through it before the hold"},
-		{"classic", fakekafka.Sync, "its members got through it before the hold"},
+		{"classic", fakekafka.Join, "its members passed this step before the hold: call Hold before the clients start, or make another rebalance"},
+		{"classic", fakekafka.JoinBarrier, "its members passed this step before the hold"},
+		{"classic", fakekafka.Sync, "its members passed this step before the hold"},
 		{"classic", fakekafka.Commit, "its clients have sent no commit yet: is there a record to read"},
 		{"classic", fakekafka.Leave, "no member has left since the hold"},
-		{"classic", fakekafka.Beat, "no heartbeat has come since the hold"},
+		{"classic", fakekafka.Beat, "no heartbeat has arrived since the hold"},
 		{"classic", fakekafka.Assign, "Assign is a step of groups of the consumer protocol, this one's is classic: Sync holds the leader's assignment there"},
 		{"classic", fakekafka.RevokeAck, "RevokeAck is a step of groups of the consumer protocol, this one's is classic: the second JoinGroup of a cooperative member"},
 		{"consumer", fakekafka.Sync, "Sync is a step of groups of the classic protocol, this one's is consumer: Assign holds the assignment there"},
 		{"consumer", fakekafka.JoinBarrier, "JoinBarrier is a step of groups of the classic protocol"},
-		{"consumer", fakekafka.Assign, "its members got through it before the hold"},
-		{"consumer", fakekafka.RevokeAck, "no member has confirmed that it gave partitions up since the hold"},
+		{"consumer", fakekafka.Assign, "its members passed this step before the hold"},
+		{"consumer", fakekafka.RevokeAck, "no member has acknowledged a revocation since the hold"},
 	} {
 		h := k.Group(c.group).Hold(c.step)
-		require.Contains(t, unmet(t, h.Reached), "nothing stands there", c.step)
+		require.Contains(t, unmet(t, h.Reached), "nothing is blocked", c.step)
 		require.Contains(t, unmet(t, h.Reached), "\n    "+c.says, c.step)
 		h.Release()
 	}
 	rec := &recorder{TB: t} // whose test fails for the rule in the end, too
 	h := fakekafka.Start(rec, fakekafka.Topic("orders", 2)).On(fakekafka.Fetch).Topic("oders").HoldReply()
 	said := unmet(t, h.Reached)
-	require.Contains(t, said, `fakekafka: wanted something that stands at On(Fetch).Topic("oders").HoldReply(); after`)
+	require.Contains(t, said, `fakekafka: wanted something blocked at On(Fetch).Topic("oders").HoldReply(); after`)
 	require.Contains(t, said, "\n    On(Fetch).Topic(\"oders\").HoldReply() never acted on a request; there is no topic \"oders\": no client sent Fetch")
 	h.Release()
 	require.Contains(t, rec.end(), "never acted")
@@ -197,7 +197,7 @@ func TestIdleNamesWhatIsInTheWay(t *testing.T) {
 	k.Group("billing").AwaitStable(t, 1)
 	require.NoError(t, k.Topic("orders").Produce(fakekafka.V("x")))
 	require.NoError(t, k.Group("billing").Member("a").Pause())
-	require.Contains(t, unmet(t, k.Idle), "group billing has a lag of 1: orders-0: 1 (nothing committed, end 1, owned by a)\n    the pause of a goes on")
+	require.Contains(t, unmet(t, k.Idle), "group billing has a lag of 1: orders-0: 1 (nothing committed, end 1, owned by a)\n    the pause of a is in effect")
 }
 
 // TestFailureNamesWhatTheTestDid: faults that have acted, requests that stand at a hold, and who is silent.
@@ -244,7 +244,7 @@ func TestAbsentMembersOfANetworkInMemory(t *testing.T) {
 	k := fakekafka.Start(t, fakekafka.InMemoryNetwork())
 	require.Contains(t, unmet(t, stableWith(k.Group("billing"), 1)), "no client has connected: was one started, with the address of this cluster, fakekafka.invalid:9092, the cluster's DialContext as its dialer, and with group.id")
 	_, err := k.DialContext(t.Context(), "tcp", "localhost:9092")
-	require.EqualError(t, err, `dial memory localhost:9092: connection refused: on this network in memory there are only the brokers at ["fakekafka.invalid:9092"]`)
+	require.EqualError(t, err, `dial memory localhost:9092: connection refused: the in-memory network has only the brokers at ["fakekafka.invalid:9092"]`)
 	require.ErrorIs(t, err, syscall.ECONNREFUSED)
 }
 
@@ -265,7 +265,7 @@ func TestNobodyCommits(t *testing.T) {
 	m := k.Join("billing", fakekafka.Member{ClientID: "a", Topics: []string{"orders"}})
 	g := k.Group("billing")
 	g.AwaitStable(t, 1)
-	const nothing = "there was: no committed offset, of a log that ends at 2\n"
+	const nothing = "got: no committed offset, of a log that ends at 2\n"
 	require.Contains(t, unmet(t, func(ctx context.Context) error { return g.CommittedAt(ctx, "orders", 0, 3) }), nothing)
 	require.Contains(t, failure(t, func(tb testing.TB) { g.RequireCommitted(tb, "orders", 0, 3) }), nothing)
 	for range 2 {
@@ -310,11 +310,11 @@ func TestRequestsOfAClientThatNeverCame(t *testing.T) {
 	said := func() string {
 		return unmet(t, func(ctx context.Context) error { return k.Requests(fakekafka.Produce).From("worker").Counted(ctx, 1) })
 	}
-	require.Contains(t, said(), `there was: 0; client "worker" has sent nothing; no client has sent anything`)
+	require.Contains(t, said(), `got: 0; client "worker" has sent nothing; no client has sent anything`)
 	dialRaw(t, k, "worker-1").ask(metadataOf("orders"))
 	require.NoError(t, k.Broker(1).Stop())
-	require.Contains(t, said(), "there was: 0; client \"worker\" has sent nothing; requests came from \"worker-1\"\n    broker 1 doesn't run")
-	require.Contains(t, unmet(t, func(ctx context.Context) error { return k.Requests(fakekafka.Produce).Counted(ctx, 1) }), `there was: 0; no client sent any; requests came from "worker-1"`)
+	require.Contains(t, said(), "got: 0; client \"worker\" has sent nothing; requests came from \"worker-1\"\n    broker 1 is not running")
+	require.Contains(t, unmet(t, func(ctx context.Context) error { return k.Requests(fakekafka.Produce).Counted(ctx, 1) }), `got: 0; no client sent any; requests came from "worker-1"`)
 }
 
 // TestRecordsThatDoNotCount: a record that is as wanted and doesn't count is told of, and why.
@@ -353,7 +353,7 @@ func TestOrderIsTold(t *testing.T) {
 	require.Contains(t, failure(t, func(tb testing.TB) { k.Topic("three").RequireRecords(tb, fakekafka.InOrder(fakekafka.V("c"))) }),
 		"\n    (InOrder reads one partition after another, and Kafka has no order across partitions: consider PerKey or AnyOrder)")
 	require.Contains(t, failure(t, func(tb testing.TB) { k.Topic("one").RequireRecords(tb, fakekafka.Expectation{}) }),
-		"to hold, in an unspecified order, 0 records; there was:\n    the Expectation is the zero value: create it with InOrder")
+		"to hold, in an unspecified order, 0 records; got:\n    the Expectation is the zero value: create it with InOrder")
 }
 
 // TestNothingIsNotBalanced: where nobody owns anything nothing is proved.
@@ -365,7 +365,7 @@ func TestNothingIsNotBalanced(t *testing.T) {
 	k.Group("billing").RequireBalanced(t)
 	require.Equal(t, fakekafka.NoError, m.Leave())
 	require.Contains(t, failure(t, func(tb testing.TB) { k.Group("billing").RequireBalanced(tb) }),
-		"wanted partitions spread evenly; there was: nobody owns a partition: Empty")
+		"wanted partitions spread evenly; got: no member owns a partition: Empty")
 }
 
 // TestWhoIsNamedWrongIsTold: connections of a client that never came are cut with a line in the log; a rule for a group says which groups came.
@@ -380,7 +380,7 @@ func TestWhoIsNamedWrongIsTold(t *testing.T) {
 	require.Zero(t, k.DropConnections("worker"))
 	require.Equal(t, 1, k.DropConnections("worker-1"))
 	said := rec.end()
-	require.Contains(t, said, `On(FindCoordinator).Group("biling").Drop() never acted on a request: 1 FindCoordinator came, from "worker-1", for groups ["billing"], and none fitted`)
+	require.Contains(t, said, `On(FindCoordinator).Group("biling").Drop() never acted on a request: 1 FindCoordinator came, from "worker-1", for groups ["billing"], and none matched`)
 	require.Contains(t, said, `On(AnyAPI).From("nobody").Drop() never acted`)
 	told := strings.Join(rec.logs, "\n")
 	require.Equal(t, 1, strings.Count(told, "did nothing"), told)
@@ -440,14 +440,14 @@ func TestAMissingMemberOfASharedName(t *testing.T) {
 
 	k.Join("billing", kgo)
 	g.AwaitStable(t, 2)
-	const advice = `2 members "kgo": give each client a client.id of its own, or name the one you mean by another of its names: kgo-`
+	const advice = `2 members "kgo": give each client a client.id of its own, or use an instance ID or member ID: kgo-`
 	require.Contains(t, unmet(t, func(ctx context.Context) error { return g.Owned(ctx, "orders", 0, "kgo") }), advice)
 	require.Contains(t, unmet(t, func(ctx context.Context) error {
 		return g.Assigned(ctx, fakekafka.Assignment{"kgo": {"orders": {0, 1}}})
 	}), advice)
 	require.Contains(t, failure(t, func(tb testing.TB) { g.RequireOwner(tb, "orders", 0, "kgo") }), advice)
 	owner, _ := g.Owner("orders", 0)
-	require.Contains(t, failure(t, func(tb testing.TB) { g.RequireOwner(tb, "orders", 0, "kgo") }), "there was: "+owner+" owns it; group")
+	require.Contains(t, failure(t, func(tb testing.TB) { g.RequireOwner(tb, "orders", 0, "kgo") }), "got: "+owner+" owns it; group")
 	g.RequireOwner(t, "orders", 0, owner)
 	require.Regexp(t, `kgo +assigned orders \d\n.* kgo \(\w+…\) +synced\n`, g.Timeline(), "the other one begins")
 }
@@ -463,8 +463,8 @@ func TestUnmetOfAGroupWithoutCoordinator(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	for _, err := range []error{g.LagAtMost(ctx, 0), g.Stable(ctx, 1), g.Stable(ctx, 0), g.Fetching(ctx), g.Owned(ctx, "orders", 0, "worker-1")} {
-		require.ErrorContains(t, err, "there was, when the wait was canceled: nothing, as the group's coordinator doesn't run")
-		require.ErrorContains(t, err, "\n    broker 1 doesn't run\ngroup billing")
+		require.ErrorContains(t, err, "when the wait was canceled, got: nothing, as the group's coordinator is not running")
+		require.ErrorContains(t, err, "\n    broker 1 is not running\ngroup billing")
 		require.NotContains(t, err.Error(), "no member")
 	}
 	require.NoError(t, k.Broker(1).Start())
@@ -483,7 +483,7 @@ func TestUnmetTellsWhyBatchesWereRefused(t *testing.T) {
 	require.NotContains(t, said("orders"), "rejected")
 	p := dialRaw(t, k, "producer")
 	require.Equal(t, codes{0: fakekafka.NotEnoughReplicas}, producedCodes(p.ask(produceTo(t, "orders", 0))))
-	require.Contains(t, said("orders"), "\n    rejected batches for topic orders: 1, the last one from \"producer\" with NOT_ENOUGH_REPLICAS\n    broker 2 doesn't run")
+	require.Contains(t, said("orders"), "\n    rejected batches for topic orders: 1, the last one from \"producer\" with NOT_ENOUGH_REPLICAS\n    broker 2 is not running")
 	p.ask(produceTo(t, "orders", 0))
 	require.Contains(t, said("orders"), "rejected batches for topic orders: 2")
 	require.NotContains(t, said("refunds"), "rejected")

@@ -48,12 +48,12 @@ func TestALagNamesWhatIsInItsWay(t *testing.T) {
 	require.NoError(t, k.FastForward(3*time.Second))
 	require.Equal(t, fakekafka.NoError, worker.Commit("orders", 0, 2))
 	const open = `
-    transactional.id "relay-1" of client "relay" has been Ongoing for 3s: read_committed consumers are given nothing from it on in orders-0 until it ends`
+    transactional.id "relay-1" of client "relay" has been Ongoing for 3s: read_committed consumers are blocked in orders-0 until it ends`
 	const lag = "a lag of 1: orders-0: 1 (committed 2, end 3, for read_committed consumers 2, owned by worker-1)"
 	wait := func(ctx context.Context) error { return g.LagAtMost(ctx, 0) }
-	require.Equal(t, "fakekafka: group billing: wanted a lag of at most 0; there was, when the wait was canceled: "+lag+`
+	require.Equal(t, "fakekafka: group billing: wanted a lag of at most 0; when the wait was canceled, got: "+lag+`
     nothing was produced to the topic "receipts"`+open, canceled(t, wait))
-	require.Contains(t, failure(t, func(tb testing.TB) { g.RequireLag(tb, 0) }), "wanted a lag of 0; there was: "+lag+"\n    nothing was produced to the topic \"receipts\""+open)
+	require.Contains(t, failure(t, func(tb testing.TB) { g.RequireLag(tb, 0) }), "wanted a lag of 0; got: "+lag+"\n    nothing was produced to the topic \"receipts\""+open)
 	require.Regexp(t, regexp.QuoteMeta("group billing has "+lag+open)+"$", canceled(t, k.Idle)) // before it a request may be said to be in flight: its answer comes before its end
 	require.NoError(t, k.FastForward(70*time.Second))                                           // past its timeout
 	require.NotContains(t, canceled(t, k.Idle), "relay-1")
@@ -64,7 +64,7 @@ func TestALagNamesWhatIsInItsWay(t *testing.T) {
 	worker1.ask(metadataOf("orders")) // which it reads: were it not there, its subscription says so
 	require.NoError(t, k.Topic("orders").SetConfig("max.message.bytes", "1"))
 	worker1.ask(produceTo(t, "orders", 0))
-	require.Equal(t, `fakekafka: group billing: wanted a lag of at most 0; there was, when the wait was canceled: a lag of 2: orders-0: 2 (committed 2, end 4, owned by worker-1)
+	require.Equal(t, `fakekafka: group billing: wanted a lag of at most 0; when the wait was canceled, got: a lag of 2: orders-0: 2 (committed 2, end 4, owned by worker-1)
     client "worker-1" asked for topic "reciepts": there is no topic "reciepts"; there are ["__consumer_offsets" "__transaction_state" "orders" "receipts" "receipts.v2"]; did you mean "receipts"?
     rejected batches for topic orders: 1, the last one from "worker-1" with MESSAGE_TOO_LARGE
     nothing was produced to the topics ["receipts" "receipts.v2"]`, canceled(t, wait))
@@ -84,7 +84,7 @@ func TestATopicThatASlipOfThePenHasMade(t *testing.T) {
 	created(t, k, "worker-1", "receipts")
 	const slip = `
     topic "oders" was created because client "worker-1" asked for it; did you mean "orders"?`
-	require.Equal(t, `fakekafka: wanted topic orders to hold, in order, 1 record; there was, when the wait was canceled:
+	require.Equal(t, `fakekafka: wanted topic orders to hold, in order, 1 record; when the wait was canceled, got:
   - null="a"   (missing)
     no client has sent a Produce; requests came from "worker-1", "worker-2"`+slip, canceled(t, func(ctx context.Context) error {
 		return k.Topic("orders").Has(ctx, fakekafka.InOrder(fakekafka.V("a")))

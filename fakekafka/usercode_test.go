@@ -145,7 +145,7 @@ func TestAssignorsOfOneName(t *testing.T) {
 	require.EqualError(t, err, `fakekafka: Assignor("mine"): it is given twice`)
 	own := assignorOfName("range")
 	_, err = fakekafka.New(fakekafka.Assignor("range", own))
-	require.EqualError(t, err, `fakekafka: Assignor("range"): Kafka's own has this name, and members would get that one: give yours another`)
+	require.EqualError(t, err, `fakekafka: Assignor("range"): a built-in assignor has this name; choose another`)
 	k, err := fakekafka.New(fakekafka.Assignor("range", own), fakekafka.Config("group.consumer.assignors", "uniform"))
 	require.NoError(t, err)
 	k.Close()

@@ -34,7 +34,7 @@ func (s *Shard) heartbeatAgain(c Command, req *kmsg.HeartbeatRequest) {
 // answerHeartbeat tells the timeline too, but for a member that has heard of the rebalance before.
 func (s *Shard) answerHeartbeat(c Command, req *kmsg.HeartbeatRequest, m *classicMember, code int16) {
 	if code == errRebalanceInProgress && m.join == nil {
-		s.emit(m.event(s.groups[req.Group], EventToldToRebalance).because("in the answer of its heartbeat"))
+		s.emit(m.event(s.groups[req.Group], EventToldToRebalance).because("in the response to its heartbeat"))
 	}
 	if m != nil {
 		m.pace.Responded(s.clientTime())

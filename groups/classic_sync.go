@@ -133,7 +133,7 @@ func (s *Shard) answerSyncs(g *group, code int16) {
 			s.answerAssignment(g, m, p.ticket, p.req)
 		} else {
 			if code == errRebalanceInProgress {
-				s.emit(m.event(g, EventToldToRebalance).because("in the answer of its SyncGroup"))
+				s.emit(m.event(g, EventToldToRebalance).because("in the response to its SyncGroup"))
 			}
 			s.refuseSync(m, code)
 		}

@@ -99,7 +99,7 @@ func (s *Shard) tellChange(g *consumerGroup, m *consumerMember, before reconcile
 	if before.Epoch == 0 || len(m.Assigned.Without(before.Assigned)) > 0 {
 		e := Event{Kind: EventAssigned, Partitions: s.named(m.Assigned), Cause: fmt.Sprintf("its target of epoch %d", g.assignmentEpoch)}
 		if m.State == reconcile.Unreleased {
-			e.Cause += "; others have not given up the rest"
+			e.Cause += "; others have not revoked the rest"
 		}
 		s.emitMember(g, m, e)
 	}

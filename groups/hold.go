@@ -154,7 +154,7 @@ func (s *Shard) stopAt(group string, step Step, resume func()) bool {
 		return false
 	}
 	if h.resume == nil {
-		s.emit(Event{Group: group, Kind: EventHeld, Cause: fmt.Sprintf("stands at step %s", step)})
+		s.emit(Event{Group: group, Kind: EventHeld, Cause: fmt.Sprintf("blocked at step %s", step)})
 	}
 	h.resume = resume
 	return true

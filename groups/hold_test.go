@@ -19,7 +19,7 @@ func TestHeld(t *testing.T) {
 	require.False(t, s.Held("g", StepJoinBarrier))
 	s.Hold("g", StepJoinBarrier)
 	s.Hold("g", StepAssign)
-	require.False(t, s.Held("g", StepJoinBarrier), "nothing stands there")
+	require.False(t, s.Held("g", StepJoinBarrier), "nothing is blocked")
 	req := benchJoin("", nil)
 	req.Version = 3
 	s.Handle(now, Command{Ticket: 1, Client: Client{ID: "c"}, Request: req})

@@ -149,7 +149,7 @@ func (s *Shard) expire() {
 					continue
 				}
 				gone.add(offsetTombstone(id, tp))
-				gone.tell(Event{Group: id, Kind: EventOffsetsExpired, Partitions: tp.AsMap(), Cause: "their retention is over"})
+				gone.tell(Event{Group: id, Kind: EventOffsetsExpired, Partitions: tp.AsMap(), Cause: "their retention expired"})
 			}
 			if !left && g.isEmpty() {
 				gone.add(s.tombstones(g)...)

@@ -40,7 +40,7 @@ func (f *listenerFlags) address() (string, error) {
 	}
 	switch _, _, err := net.SplitHostPort(listen); {
 	case strings.Contains(listen, "://"):
-		return "", fmt.Errorf("-listen %s: give HOST:PORT, or use -listener for a named listener", listen)
+		return "", fmt.Errorf("-listen %s: use HOST:PORT, or use -listener for a named listener", listen)
 	case port == "":
 		return listen, nil
 	case !isNumber(port):

@@ -18,7 +18,7 @@ func (c *Cluster) StopBroker(id int32, clean bool) error {
 		return err
 	}
 	if !n.Running() {
-		return fmt.Errorf("broker %d is stopped already; Start starts it again", id)
+		return fmt.Errorf("broker %d is already stopped; Start starts it again", id)
 	}
 	handOver := func() { c.Meta.BrokersChanged(c.Servers.Describe(), map[int32]bool{id: false}) }
 	if clean {
@@ -49,7 +49,7 @@ func (c *Cluster) StartBroker(id int32) error {
 		return err
 	}
 	if n.Running() {
-		return fmt.Errorf("broker %d runs already; Restart stops and starts it", id)
+		return fmt.Errorf("broker %d is already running; Restart stops and starts it", id)
 	}
 	if err := n.Start(); err != nil {
 		return err

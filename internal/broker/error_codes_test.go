@@ -41,7 +41,7 @@ func TestEveryAPIHasATableOfErrors(t *testing.T) {
 				require.NoError(t, err, "%s %s", key, code)
 				continue
 			}
-			require.ErrorContains(t, err, code.String()+" is never answered to "+key.String(), "%s", code)
+			require.ErrorContains(t, err, code.String()+" is never returned for "+key.String(), "%s", code)
 			for _, known := range codes {
 				require.ErrorContains(t, err, known.String())
 			}

@@ -17,7 +17,7 @@ import (
 // before and after each step until everybody has done what they can do without any time passing.
 func (c *Cluster) FastForward(d, limit time.Duration, rest func()) error {
 	if d < 0 {
-		return errors.New("time doesn't go back: give 0 or more")
+		return errors.New("time cannot move backwards: must be at least 0")
 	}
 	if rest != nil {
 		rest()

@@ -116,7 +116,7 @@ func (o *Options) warnUnused(realm *authn.Realm) {
 	}
 	for _, name := range sorted.Keys(o.Config) {
 		if noEffect, _ := config.Check(name, o.Config[name]); noEffect || realm.Unused(name) { // config.New has reported errors
-			o.Logger.Warn("this setting is Kafka's, but changes nothing here", "config", name, "value", config.Redact(name, o.Config[name]))
+			o.Logger.Warn("this Kafka config has no effect in fakekafka", "config", name, "value", config.Redact(name, o.Config[name]))
 		}
 	}
 }
@@ -133,7 +133,7 @@ func (o *Options) complete() error {
 		return fmt.Errorf("brokers: %d is not from 1 to 1000", o.Brokers)
 	}
 	if len(o.Racks) > 0 && len(o.Racks) != o.Brokers {
-		return fmt.Errorf("racks: %d given for %d brokers; give one for each, the i-th for node i", len(o.Racks), o.Brokers)
+		return fmt.Errorf("racks: %d given for %d brokers; pass one per broker, in order", len(o.Racks), o.Brokers)
 	}
 	var err error
 	if o.firstID, err = o.firstNodeID(); err != nil {

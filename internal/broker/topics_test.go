@@ -179,10 +179,10 @@ func TestReassignments(t *testing.T) {
 
 	require.NoError(t, c.StopBroker(3, true))
 	require.Equal(t, wire.None, cl.reassign("t", 0, 1, 3))
-	require.Equal(t, "leader 1 epoch 2 replicas [1 3] isr [1] adding [] removing []", state(), "broker 3 doesn't run, but was one before")
+	require.Equal(t, "leader 1 epoch 2 replicas [1 3] isr [1] adding [] removing []", state(), "broker 3 is not running, but was one before")
 	require.Equal(t, wire.None, cl.reassign("t", 0, 1, 2))
 	require.Equal(t, wire.None, cl.reassign("t", 0, 2, 3))
-	require.Equal(t, "leader 1 epoch 3 replicas [2 3 1] isr [1 2] adding [3] removing [1]", state(), "broker 3 doesn't run")
+	require.Equal(t, "leader 1 epoch 3 replicas [2 3 1] isr [1 2] adding [3] removing [1]", state(), "broker 3 is not running")
 	require.Equal(t, 1, list())
 	require.Equal(t, wire.None, cl.reassign("t", 0))
 	require.Equal(t, "leader 1 epoch 4 replicas [2 1] isr [1 2] adding [] removing []", state(), "cancelled: broker 3 is no replica any more")

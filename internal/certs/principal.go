@@ -21,7 +21,7 @@ var attributes = map[string]asn1.ObjectIdentifier{
 // encodeSubject encodes a common name ("alice") or a distinguished name ("CN=alice,O=Acme\, Inc").
 func encodeSubject(subject string) ([]byte, error) {
 	if subject == "" {
-		return nil, errors.New(`give a name such as "alice" or "CN=alice,OU=billing"`)
+		return nil, errors.New(`pass a name such as "alice" or "CN=alice,OU=billing"`)
 	}
 	parts := []string{"CN=" + subject}
 	if strings.Contains(subject, "=") {

@@ -205,7 +205,7 @@ var clientSettings = map[string]string{
 func unknownSetting(name string) error {
 	hint := ""
 	if instead, is := clientSettings[name]; is {
-		hint = "; it is a client's setting: give it to the client" + instead
+		hint = "; it is a client's setting: set it in the client" + instead
 	} else if near := nearest(brokerDefs(), name); near != "" {
 		hint = fmt.Sprintf("; did you mean %s?", near)
 	} else if topicDefs().byName[name] != nil {

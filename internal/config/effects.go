@@ -128,7 +128,7 @@ func refuseForeignCode(d *def, name, val string) error {
 		return nil
 	}
 	if why, ok := notBuilt[d.name]; ok {
-		return fmt.Errorf("config %s=%s: its effect isn't built yet, and %s; leave it out", name, val, why)
+		return fmt.Errorf("config %s=%s: it is not implemented, and %s; leave it out", name, val, why)
 	}
 	known, ok := kafkasClasses[d.name]
 	if !ok && d.typ != Class {

@@ -143,7 +143,7 @@ func (g Group) departures() map[string]groups.Event {
 			out[e.ClientID] = e
 		case journal.EventRejected:
 			before := out[e.ClientID]
-			fenced := before.Kind == groups.EventReplaced && strings.Contains(e.Cause, " was answered "+wire.FencedInstanceID.String())
+			fenced := before.Kind == groups.EventReplaced && strings.Contains(e.Cause, " failed with "+wire.FencedInstanceID.String())
 			if e.At.After(before.At) && !fenced {
 				out[e.ClientID] = e
 			}

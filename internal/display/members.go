@@ -49,7 +49,7 @@ func ResolveMember(s groups.State, name string) (groups.MemberState, error) {
 		}
 		return groups.MemberState{}, err
 	}
-	return groups.MemberState{}, fmt.Errorf("group %q has %d members %q: give each client a client.id of its own, or name the one you mean by another of its names: %s", s.ID, len(called), name, memberList(called, fullLabel))
+	return groups.MemberState{}, fmt.Errorf("group %q has %d members %q: give each client a client.id of its own, or use an instance ID or member ID: %s", s.ID, len(called), name, memberList(called, fullLabel))
 }
 
 // NoMember is the error of a name that fits none; it lists the members.

@@ -34,9 +34,9 @@ func replay(events []groups.Event) *Group {
 
 func describe(i Interruption) string {
 	if i.Regained.IsZero() {
-		return fmt.Sprintf("%s-%d: nobody since %s lost it (%s)", i.Topic, i.Partition, i.From, i.Cause)
+		return fmt.Sprintf("%s-%d: no owner since %s lost it (%s)", i.Topic, i.Partition, i.From, i.Cause)
 	}
-	return fmt.Sprintf("%s-%d: nobody for %s, from %s to %s (%s)", i.Topic, i.Partition, i.Regained.Sub(i.Lost), i.From, i.To, i.Cause)
+	return fmt.Sprintf("%s-%d: no owner for %s, from %s to %s (%s)", i.Topic, i.Partition, i.Regained.Sub(i.Lost), i.From, i.To, i.Cause)
 }
 
 func orders(ps ...int32) map[string][]int32 { return map[string][]int32{"orders": ps} }
@@ -58,8 +58,8 @@ func TestOwnershipOfAnEagerRebalance(t *testing.T) {
 	assert.Empty(t, o.DoubleOwners())
 	in := o.Interruptions()
 	if assert.Len(t, in, 2, "an eager member gives everything up") {
-		assert.Equal(t, "orders-0: nobody for 3s, from client-a to client-a (client-a rejoined)", describe(in[0]))
-		assert.Equal(t, "orders-1: nobody for 4s, from client-a to client-b (client-a rejoined)", describe(in[1]))
+		assert.Equal(t, "orders-0: no owner for 3s, from client-a to client-a (client-a rejoined)", describe(in[0]))
+		assert.Equal(t, "orders-1: no owner for 4s, from client-a to client-b (client-a rejoined)", describe(in[1]))
 	}
 	assert.Equal(t, []Move{{TopicPartition{"orders", 1}, "client-a", "client-b"}}, o.Moved())
 	assert.Equal(t, 1, o.MinMoves())
@@ -109,8 +109,8 @@ func TestConsumerGroupRevokesOneByOne(t *testing.T) {
 	assert.Empty(t, o.DoubleOwners())
 	in := o.Interruptions()
 	if assert.Len(t, in, 2) {
-		assert.Equal(t, "orders-2: nobody for 1s, from client-a to client-b (client-a revoked: acknowledged the revocation)", describe(in[0]))
-		assert.Equal(t, "orders-2: nobody since client-b lost it (client-b expired: session timeout of 45s passed)", describe(in[1]))
+		assert.Equal(t, "orders-2: no owner for 1s, from client-a to client-b (client-a revoked: acknowledged the revocation)", describe(in[0]))
+		assert.Equal(t, "orders-2: no owner since client-b lost it (client-b expired: session timeout of 45s passed)", describe(in[1]))
 	}
 }
 

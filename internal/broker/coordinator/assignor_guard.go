@@ -39,7 +39,7 @@ func (g guardedAssignor) Assign(in assignors.ServerInput) (out map[string]assign
 	case take != nil:
 		take()
 	case ok:
-		err = fmt.Errorf("it did not return within %s; it can look at the cluster, but not steer it or wait for it, since its group stands still until it returns", assignorTimeout)
+		err = fmt.Errorf("it did not return within %s; it may inspect the cluster, but must not change it or wait for it", assignorTimeout)
 	default:
 		return nil, errors.New("it panicked, or ended its goroutine")
 	}

@@ -112,6 +112,6 @@ func (co *Groups) AwaitClients(t groups.Timer, limit time.Duration) error {
 			}
 		}
 	})
-	return fmt.Errorf("the %s timer of group %q waits for %s, which did not answer within %s of real time; pause or evict who is not to answer",
+	return fmt.Errorf("the %s timer of group %q waits for %s, which did not respond within %s of real time; pause or evict members that should not respond",
 		t.Kind, t.Group, strings.Join(names, ", "), limit)
 }

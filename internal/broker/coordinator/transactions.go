@@ -271,7 +271,7 @@ func (tc *Transactions) OpenTransactions() (told []string) {
 			}
 			held := "a group's offsets are pending"
 			if len(in) > 0 {
-				held = "read_committed consumers are given nothing from it on in " + strings.Join(in, ", ")
+				held = "read_committed consumers are blocked in " + strings.Join(in, ", ")
 				if offsets {
 					held += ", and a group's offsets are pending"
 				}

@@ -46,7 +46,7 @@ func (h *Handler) EvictFetchSession(id int32) error {
 	for _, s := range h.FetchSessions() {
 		open = append(open, s.ID)
 	}
-	return fmt.Errorf("there is no fetch session %d; open are %v", id, open)
+	return fmt.Errorf("there is no fetch session %d; the open sessions are %v", id, open)
 }
 
 // EvictAllFetchSessions ends all sessions behind their clients' backs and says how many there were.

@@ -67,8 +67,8 @@ func (w *ruleRun) applyBefore(rule *Rule) error {
 	r, a := w.r, &rule.Action
 	switch {
 	case a.Drop:
-		w.in.noteRule(rule, r, "connection cut before the request was handled")
-		return fmt.Errorf("%s: cut by the test before it was handled", rule.Name)
+		w.in.noteRule(rule, r, "connection closed before the request was handled")
+		return fmt.Errorf("%s: closed by the test before it was handled", rule.Name)
 	case a.Fail != nil:
 		w.in.noteRule(rule, r, "failed with "+a.Fail.String())
 		if failsPart(rule, r) {
@@ -78,7 +78,7 @@ func (w *ruleRun) applyBefore(rule *Rule) error {
 		}
 		w.fn, w.serving, w.left = func(r *transport.Request) (protocol.Response, error) { return w.in.ErrorResponse(r, *a.Fail), nil }, false, nil
 	case a.Reply != nil:
-		w.in.noteRule(rule, r, "answered by the test")
+		w.in.noteRule(rule, r, "response supplied by the test")
 		own := w.in.ErrorResponse(r, wire.UnknownServerError)
 		if resp := w.in.userReply(rule, w.call); resp != nil {
 			own = resp
@@ -93,7 +93,7 @@ func (w *ruleRun) applyBefore(rule *Rule) error {
 		w.in.noteRule(rule, r, fmt.Sprintf("delayed by %s", a.Delay))
 		return r.Sleep(a.Delay)
 	case a.Hold != nil:
-		w.in.noteRule(rule, r, "stands here before it is handled")
+		w.in.noteRule(rule, r, "held before it is handled")
 		return a.Hold.wait(r, transport.KeepRequest)
 	case a.HoldReply != nil, a.LoseReply, a.Observe != nil, a.Rewrite != nil:
 		w.after = append(w.after, rule)
@@ -130,13 +130,13 @@ func (w *ruleRun) applyAfter(ans protocol.Response) (protocol.Response, error) {
 		case a.Observe != nil:
 			w.in.userObserve(rule, w.call.snapshot(ans))
 		case a.HoldReply != nil:
-			w.in.noteRule(rule, w.r, "was handled; its answer stands here")
+			w.in.noteRule(rule, w.r, "was handled; its response is held")
 			if err := a.HoldReply.wait(w.r, transport.KeepRequest); err != nil {
 				return nil, err
 			}
 		case a.LoseReply:
-			w.in.noteRule(rule, w.r, "handled, the answer was lost")
-			return nil, fmt.Errorf("%s: answer lost by the test", rule.Name)
+			w.in.noteRule(rule, w.r, "handled, the response was lost")
+			return nil, fmt.Errorf("%s: response dropped by the test", rule.Name)
 		}
 	}
 	return ans, nil

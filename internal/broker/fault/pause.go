@@ -98,7 +98,7 @@ func (ps *pauses) remove(fn func(*pause) bool) (removed []*pause) {
 // A heartbeat that the coordinator holds is released, into the pause. It is of who speaks for the member that the test calls so in the group.
 func (in *Injector) Pause(client, group, called string, groupOnly bool) error {
 	return in.stopClient(&pause{client: client, asked: memberName{group, called}, groupOnly: groupOnly, gate: in.NewGate("pause of " + display.Name(client))},
-		fmt.Sprintf("client %q is paused already", client))
+		fmt.Sprintf("client %q is already paused", client))
 }
 
 func (in *Injector) stopClient(p *pause, twice string) error {
@@ -138,11 +138,11 @@ func (in *Injector) Disturbances() (all []string) {
 	}
 	for _, n := range in.Servers.All() {
 		if !n.Running() {
-			all = append(all, fmt.Sprintf("broker %d doesn't run", n.ID))
+			all = append(all, fmt.Sprintf("broker %d is not running", n.ID))
 		}
 	}
 	for _, name := range in.pauses.names() {
-		all = append(all, name+" goes on")
+		all = append(all, name+" is in effect")
 	}
 	return all
 }
@@ -203,7 +203,7 @@ func (in *Injector) Heal(broker int32) error {
 		return err
 	}
 	if !in.endPauses(func(p *pause) bool { return p.isolation && p.broker == broker }) {
-		return fmt.Errorf("broker %d is not isolated from anybody", broker)
+		return fmt.Errorf("broker %d is not isolated", broker)
 	}
 	return nil
 }

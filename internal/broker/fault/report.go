@@ -57,11 +57,11 @@ func (in *Injector) whyIdle(r *Rule) string {
 		text += " that carries a name of its scope"
 	}
 	if r.matched > 0 {
-		text = fmt.Sprintf("%s: %d matched, all of them let pass by After(%d)", text, r.matched, r.After)
+		text = fmt.Sprintf("%s: %d matched, all skipped by After(%d)", text, r.matched, r.After)
 		if slices.ContainsFunc(in.rules.all(), func(o *Rule) bool {
 			return o != r && o.live.Load() && (o.Key == r.Key || o.Key == protocol.AnyKey) && o.Action.ends()
 		}) {
-			text += "; a request that a rule before this one ends doesn't count, for it never comes here"
+			text += "; requests that an earlier rule ends do not count"
 		}
 		return text
 	}
@@ -81,7 +81,7 @@ func (in *Injector) whyIdle(r *Rule) string {
 	if r.Group != "" {
 		of = fmt.Sprintf(", for groups %q", journal.FewOf(recent, func(e *journal.RequestEntry) string { return e.Group }))
 	}
-	return fmt.Sprintf("%s: %d %s came, from %s%s, and none fitted", text, count, r.Key, journal.ClientsOf(recent), of)
+	return fmt.Sprintf("%s: %d %s came, from %s%s, and none matched", text, count, r.Key, journal.ClientsOf(recent), of)
 }
 
 // RulesThatActed tells of them in their order, for messages. Those that only look, and holds, which tell of themselves, are left out.
@@ -111,5 +111,5 @@ func (in *Injector) NoteEnd(how groups.EventKind, holds []string, scope *Scope) 
 		return
 	}
 	all, more := display.First(all)
-	in.Loop.Do(func() { in.Journal.Record(how, "", "let go are "+strings.Join(all, ", ")+more) })
+	in.Loop.Do(func() { in.Journal.Record(how, "", "released "+strings.Join(all, ", ")+more) })
 }

@@ -192,7 +192,7 @@ func (r *Rule) matches(in *Injector, call *Call, left kmsg.Request) bool {
 	}
 	r.acted++
 	if r.Times == 0 && (r.Action.Fail != nil || r.Action.Drop || r.Action.LoseReply) && r.endless.add(call.Client) {
-		in.Log.Warn(fmt.Sprintf("a rule without a bound has acted %d times on one client, which seems to try for ever; Times(n) bounds it", endlessTries),
+		in.Log.Warn(fmt.Sprintf("a rule without a bound has acted %d times on one client, which may retry forever; Times(n) bounds it", endlessTries),
 			"rule", r.Name, "at", r.At, "client", call.Client)
 	}
 	return true

@@ -58,7 +58,7 @@ func Rejection(body kmsg.Request, answer kmsg.Response) (groups.Event, bool) {
 			return groups.Event{}, false
 		}
 	}
-	cause := wire.Key(body.Key()).String() + " was answered " + wire.Code(code).String()
+	cause := wire.Key(body.Key()).String() + " failed with " + wire.Code(code).String()
 	if req, ok := body.(*kmsg.JoinGroupRequest); ok && wire.Code(code) == wire.InconsistentGroupProtocol {
 		var names []string
 		for _, p := range req.Protocols[:min(len(req.Protocols), maxProtocols)] {
@@ -70,7 +70,7 @@ func Rejection(body kmsg.Request, answer kmsg.Response) (groups.Event, bool) {
 		cause += ": " + strings.ToValidUTF8((*said)[:min(len(*said), maxMessageBytes)], "")
 	}
 	if refused.n > maxPartitions {
-		cause += fmt.Sprintf(" for %d partitions; the first ones are told", refused.n)
+		cause += fmt.Sprintf(" for %d partitions; the first ones are listed", refused.n)
 	}
 	return groups.Event{Group: group, Kind: EventRejected, Partitions: refused.partitions, Cause: cause}, true
 }

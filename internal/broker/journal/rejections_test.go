@@ -46,7 +46,7 @@ func TestRefusalSaysWhatTheAnswerSays(t *testing.T) {
 	answer.ErrorCode, answer.ErrorMessage = int16(wire.InvalidRequest), kmsg.StringPtr("InstanceId can't be null.")
 	ev, ok := Rejection(beat, answer)
 	require.True(t, ok)
-	require.Equal(t, "ConsumerGroupHeartbeat was answered INVALID_REQUEST: InstanceId can't be null.", ev.Cause)
+	require.Equal(t, "ConsumerGroupHeartbeat failed with INVALID_REQUEST: InstanceId can't be null.", ev.Cause)
 
 	answer.ErrorMessage = kmsg.StringPtr(strings.Repeat("é", 30_000))
 	ev, _ = Rejection(beat, answer)

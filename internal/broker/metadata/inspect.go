@@ -15,7 +15,7 @@ func (st *Store) HasTopic(name string) bool { return st.Load().Topic(name) != ni
 func (st *Store) TopicsText() string {
 	names, more := display.First(st.Load().TopicNames())
 	if len(names) == 0 {
-		return "there is none at all"
+		return "there are no topics"
 	}
 	return fmt.Sprintf("there are %q%s", names, more)
 }

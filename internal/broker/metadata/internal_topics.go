@@ -62,5 +62,5 @@ func (st *Store) EnsureOffsetsTopic() (*Topic, error) {
 	if t := m.Topic(protocol.OffsetsTopic); t != nil {
 		return t, nil
 	}
-	return nil, fmt.Errorf("no group has a coordinator yet, and %s can't be created: running are the brokers %v; Start one", protocol.OffsetsTopic, m.AliveIDs())
+	return nil, fmt.Errorf("no group has a coordinator yet, and %s can't be created: the running brokers are %v; Start one", protocol.OffsetsTopic, m.AliveIDs())
 }

@@ -68,10 +68,10 @@ func (st *Store) SetLeader(p *Partition, to int32) error {
 		for _, b := range m.Brokers {
 			ids = append(ids, b.ID)
 		}
-		return fmt.Errorf("%s-%d can't be led by broker %d: there is no such broker, node ids are %s; running are %v", p.Topic, p.Index, to, FormatIDs(ids), m.AliveIDs())
+		return fmt.Errorf("%s-%d can't be led by broker %d: there is no such broker, node ids are %s; the running brokers are %v", p.Topic, p.Index, to, FormatIDs(ids), m.AliveIDs())
 	}
 	if !n.Alive {
-		return fmt.Errorf("%s-%d can't be led by broker %d: it doesn't run; running are %v", p.Topic, p.Index, to, m.AliveIDs())
+		return fmt.Errorf("%s-%d can't be led by broker %d: it is not running; the running brokers are %v", p.Topic, p.Index, to, m.AliveIDs())
 	}
 	s := *p.State.Load()
 	if s.Leader == to {

@@ -61,7 +61,7 @@ func TestPlacementUsesEveryBrokerOnce(t *testing.T) {
 			for _, ids := range all {
 				require.Len(t, ids, replicas)
 				require.Len(t, slices.Compact(slices.Sorted(slices.Values(ids))), replicas, "%v twice in %v", ids, racks)
-				require.True(t, m.IsAlive(ids[0]), "%v: broker %d leads and doesn't run", racks, ids[0])
+				require.True(t, m.IsAlive(ids[0]), "%v: broker %d leads and is not running", racks, ids[0])
 			}
 		}
 	}

@@ -25,7 +25,7 @@ func (st *Store) findTopic(name string) (*Topic, error) {
 		return t, nil
 	}
 	if len(m.TopicNames()) == 0 {
-		return nil, fmt.Errorf("there is no topic %q; there is none at all", display.Bounded(name))
+		return nil, fmt.Errorf("there is no topic %q; there are no topics", display.Bounded(name))
 	}
 	names, more := display.First(m.TopicNames())
 	if near := display.NearName(name, m.TopicNames()); near != "" {
@@ -216,7 +216,7 @@ const maxPartitionsAtOnce = 1_000_000
 // GrowTopic adds n partitions.
 func (st *Store) GrowTopic(name string, n int) error {
 	if n < 1 || n > maxPartitionsAtOnce {
-		return fmt.Errorf("%d partitions to add: give a number from 1 to %d", n, maxPartitionsAtOnce)
+		return fmt.Errorf("%d partitions to add: must be from 1 to %d", n, maxPartitionsAtOnce)
 	}
 	return st.onTopics(func(m *Snapshot) error {
 		t, err := st.findTopic(name)

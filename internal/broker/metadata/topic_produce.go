@@ -35,7 +35,7 @@ func (st *Store) ProduceTo(name string, index int32, recs []partitionlog.Record)
 	defer st.Codecs.Put(scratch)
 	options := partitionlog.AppendOptions{Origin: partitionlog.OriginClient, Codecs: scratch}
 	rejected := func(e *partitionlog.AppendError) error {
-		return fmt.Errorf("%s-%d refused the records: %s", name, index, e.Reason)
+		return fmt.Errorf("%s-%d rejected the records: %s", name, index, e.Reason)
 	}
 	// An append cannot be undone, so later batches are validated against an empty log first.
 	for _, batch := range batches[1:] {

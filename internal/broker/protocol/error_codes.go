@@ -85,5 +85,5 @@ func CheckFail(key wire.Key, code wire.Code) error {
 	if key == AnyKey {
 		api = "every API"
 	}
-	return fmt.Errorf("%s is never answered to %s by Apache Kafka, which answers %v; Forced() sends it all the same", code, api, known)
+	return fmt.Errorf("%s is never returned for %s by Apache Kafka, which returns %v; Forced() sends it anyway", code, api, known)
 }

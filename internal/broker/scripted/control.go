@@ -129,7 +129,7 @@ func (s *Member) Ask(done <-chan struct{}, req kmsg.Request) (kmsg.Response, err
 		}
 		resp, ok := res.ans.(kmsg.Response)
 		if !ok {
-			return nil, fmt.Errorf("%s has an answer that a scripted member can't read", r.Key)
+			return nil, fmt.Errorf("%s has a response that a scripted member can't read", r.Key)
 		}
 		if s.spec.ByHand {
 			return resp, s.Do(func(s *Member) { s.take(resp) })
@@ -137,7 +137,7 @@ func (s *Member) Ask(done <-chan struct{}, req kmsg.Request) (kmsg.Response, err
 		s.driver.AwaitIdle() // others may have something to do now
 		return resp, nil
 	case <-done:
-		return nil, fmt.Errorf("%s of %q for group %q was not answered in time: is it paused, or does it stand at a hold?", r.Key, s.spec.Client, s.group)
+		return nil, fmt.Errorf("%s of %q for group %q got no response in time: is it paused, or blocked by a hold?", r.Key, s.spec.Client, s.group)
 	}
 }
 
@@ -267,7 +267,7 @@ func (s *Member) step(done <-chan struct{}, build func() kmsg.Request) (wire.Cod
 	case *kmsg.ConsumerGroupHeartbeatResponse:
 		return wire.Code(resp.ErrorCode), nil
 	}
-	return 0, fmt.Errorf("%s was answered by a %T", wire.Key(req.Key()), resp)
+	return 0, fmt.Errorf("%s got a response of type %T", wire.Key(req.Key()), resp)
 }
 
 // ByHand reports whether it is a classic member whose every step the test takes.
@@ -289,7 +289,7 @@ func (s *Member) Commit(done <-chan struct{}, topicName string, partition int32,
 	}
 	c, ok := resp.(*kmsg.OffsetCommitResponse)
 	if !ok || len(c.Topics) == 0 || len(c.Topics[0].Partitions) == 0 {
-		return 0, fmt.Errorf("the answer of OffsetCommit has no partition")
+		return 0, fmt.Errorf("the response to OffsetCommit has no partition")
 	}
 	return wire.Code(c.Topics[0].Partitions[0].ErrorCode), nil
 }

@@ -250,7 +250,7 @@ func (dr *Driver) Settle(now time.Time) {
 				s.act()
 			}
 			if n += len(list); n > maxScriptSteps {
-				dr.Runner.Bug("the scripted members of %q don't come to rest", list[0].group)
+				dr.Runner.Bug("the scripted members of %q never become idle", list[0].group)
 				dr.ready = nil
 				return
 			}

@@ -195,9 +195,9 @@ func (s *Member) later() {
 // stop ends the autopilot: there is nothing that a client would do about this answer.
 func (s *Member) stop(api wire.Key, code wire.Code, text *string) {
 	s.phase = phaseStopped
-	s.err = fmt.Errorf("%s was answered %s", api, code)
+	s.err = fmt.Errorf("%s failed with %s", api, code)
 	if text != nil && *text != "" {
-		s.err = fmt.Errorf("%s was answered %s: %s", api, code, *text)
+		s.err = fmt.Errorf("%s failed with %s: %s", api, code, *text)
 	}
 }
 

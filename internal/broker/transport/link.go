@@ -46,7 +46,7 @@ func (ns *Servers) SetLatency(broker int32, d time.Duration) error {
 		return err
 	}
 	if d < 0 {
-		return fmt.Errorf("a latency of %s: give 0 or more", d)
+		return fmt.Errorf("a latency of %s: must be at least 0", d)
 	}
 	n.link.latency.Store(int64(d))
 	return nil
@@ -59,7 +59,7 @@ func (ns *Servers) SetBandwidth(broker int32, perSecond int64) error {
 		return err
 	}
 	if perSecond < 0 {
-		return fmt.Errorf("a bandwidth of %d bytes a second: give 0 (no limit) or more", perSecond)
+		return fmt.Errorf("a bandwidth of %d bytes a second: must be 0 (no limit) or more", perSecond)
 	}
 	n.link.bandwidth.Store(perSecond)
 	return nil

@@ -147,7 +147,7 @@ func (ns *Servers) DropConnections(client string) int {
 	for _, node := range ns.All() {
 		for _, cn := range node.Connections() {
 			if cn.ClientID() == client {
-				cn.Close("cut by the test (DropConnections)")
+				cn.Close("closed by the test (DropConnections)")
 				n++
 			}
 		}
