@@ -7,24 +7,24 @@ import (
 	"slices"
 )
 
-// AssignorError is what an assignor did wrong.
+// AssignorError describes an assignor's failure.
 type AssignorError struct {
 	Assignor string
 	Reason   string
 	Stack    []byte // of a panic; nil otherwise
-	Err      error  // what the assignor itself answered, if it did
+	Err      error  // the error that the assignor returned, if any
 }
 
 func (e *AssignorError) Error() string { return fmt.Sprintf("assignor %q %s", e.Assignor, e.Reason) }
 
 func (e *AssignorError) Unwrap() error { return e.Err }
 
-// Checked guards against an assignor of somebody else's. A panic and a result that makes no sense (a member the group does not
-// have, a partition with two owners or none such, a topic the member does not subscribe to) come back as an *AssignorError. The
-// assignor works on a copy of the input and its result is copied, so nothing it keeps or changes can hurt the caller.
+// Checked wraps a custom assignor. It returns an *AssignorError for a panic, an unknown member or
+// partition, a partition with two owners, or a topic that a member does not subscribe to. It
+// copies the input and the result.
 //
-// Leaving partitions to nobody is allowed, and a member missing from the result gets nothing, both as in Kafka. A member whose
-// target does not change is answered with the very map it came with.
+// As in Kafka, partitions may stay unassigned, and a member that is missing from the result gets
+// nothing. An unchanged target is returned as the same map.
 func Checked(a ServerAssignor) ServerAssignor { return checked{a} }
 
 type checked struct{ a ServerAssignor }

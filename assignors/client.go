@@ -8,17 +8,16 @@ import (
 	"sort"
 )
 
-// Topic is what an assignor may know of a topic.
+// Topic describes a topic to an assignor.
 type Topic struct {
 	Partitions int32
 	// Racks are the racks of the replicas, by partition; nil when no broker has a rack.
 	Racks [][]string
-	// ID matters to server-side assignors only, which go by the order of topic ids. If no topic has one, they are made up
-	// in the order of the names.
+	// ID orders topics for server-side assignors. If no topic has an ID, they are ordered by name.
 	ID TopicID
 }
 
-// Member is one member of a Group: what it subscribes to and what it brings along.
+// Member is a member of a Group, with its subscription.
 type Member struct {
 	ID string
 	// InstanceID is group.instance.id of a static member; nil is none.
@@ -28,24 +27,23 @@ type Member struct {
 
 // Group is what the leader of a classic group sees when it computes an assignment.
 type Group struct {
-	// Topics are the topics of the cluster by name. One that is missing here does not exist: who subscribes to it gets
-	// nothing of it.
+	// Topics holds the cluster's topics by name. Subscriptions to other topics are ignored.
 	Topics map[string]Topic
 	// Members in any order.
 	Members []Member
-	// Left are members that have left since the last round. No assignor looks at them; Explain tells what they had.
+	// Left lists the members that left since the last round. Only Explain uses it.
 	Left []Member
-	// LedGeneration is the highest generation the same leader saw in earlier rounds; 0 is none. Only the sticky assignors look
-	// at it: the Java classes never forget it, and older claims than that count for less.
+	// LedGeneration is the highest generation that this leader has seen, or 0. As in Java, the sticky
+	// assignors give older claims lower priority.
 	LedGeneration int32
 }
 
-// Assignor is a client-side assignor. It holds no state: equal groups get equal answers, in whatever order the members and
-// their claims are listed.
+// Assignor is a stateless client-side assignor. Its result does not depend on the order of
+// members or claims.
 type Assignor interface {
 	// Name is what members list as a protocol in JoinGroup (partition.assignment.strategy).
 	Name() string
-	// Assign answers what every member of the group gets, sorted by topic and partition. Nothing is nil.
+	// Assign returns a non-nil list for every member, sorted by topic and partition.
 	Assign(Group) (map[string][]TopicPartition, error)
 }
 

@@ -7,18 +7,18 @@ import (
 	"slices"
 )
 
-// Placement is where one partition is, where it was, and why.
+// Placement describes a partition's current and previous owner.
 type Placement struct {
 	Partition TopicPartition
-	// Owner has it after the round; "" is nobody.
+	// Owner is the owner after the round, or "".
 	Owner string
-	// Before had it before the round, if that is undisputed; "" is nobody. It may have left the group.
+	// Before is the undisputed owner before the round, or "". It may have left the group.
 	Before string
 	// Why is a sentence for people, which may change from release to release.
 	Why string
 }
 
-// Moved tells whether somebody had the partition who does not have it now.
+// Moved reports whether the partition left its previous owner.
 func (p Placement) Moved() bool { return p.Before != "" && p.Owner != p.Before }
 
 func (p Placement) String() string {
@@ -31,7 +31,7 @@ func (p Placement) String() string {
 	return fmt.Sprintf("%v: %s: %s", p.Partition, p.Owner, p.Why)
 }
 
-// Explain computes one round, as Predict does, and tells for each partition why it is where it is and what moved.
+// Explain computes one round and returns the reason for each partition's placement.
 func Explain(a Assignor, g Group) ([]Placement, error) {
 	r, err := predictRound(a, g)
 	if err != nil {
@@ -40,7 +40,7 @@ func Explain(a Assignor, g Group) ([]Placement, error) {
 	return r.Explain(), nil
 }
 
-// Explain tells for each partition of the group's topics, by name and number, why it is where it is and what moved.
+// Explain returns the reason for each partition's placement, sorted by topic and partition.
 func (r Round) Explain() []Placement {
 	e := newExplainer(r)
 	var out []Placement

@@ -8,8 +8,9 @@ import (
 	"strings"
 )
 
-// Named answers a built-in assignor: "range", "roundrobin", "sticky" and "cooperative-sticky" are the client-side ones, "uniform"
-// and "server-range" those of the consumer protocol (on the wire the latter is called "range", too).
+// Named returns a built-in assignor. The client-side names are "range", "roundrobin", "sticky"
+// and "cooperative-sticky". The server-side names are "uniform" and "server-range" ("range" on
+// the wire).
 func Named(name string) (Assignor, error) {
 	switch name {
 	case "range":
@@ -28,7 +29,8 @@ func Named(name string) (Assignor, error) {
 	return nil, fmt.Errorf("assignors: no assignor %q; there are range, roundrobin, sticky, cooperative-sticky, uniform and server-range", name)
 }
 
-// NewGroup is a group of new members that all subscribe to all of the topics, which are given with their partition counts.
+// NewGroup returns a group of new members that subscribe to all of the topics, given with their
+// partition counts.
 func NewGroup(partitions map[string]int32, members ...string) Group {
 	g := Group{Topics: make(map[string]Topic, len(partitions))}
 	for topic, n := range partitions {
@@ -45,7 +47,8 @@ func newMember(id string, topics []string) Member {
 	return Member{ID: id, Subscription: Subscription{Topics: topics, Generation: -1}}
 }
 
-// Join is the group with a new member, which subscribes to the given topics; to all of the group's if none is given.
+// Join returns the group with a new member that subscribes to the given topics, or to all if none
+// is given.
 func (g Group) Join(id string, topics ...string) Group {
 	if len(topics) == 0 {
 		topics = slices.SortedFunc(maps.Keys(g.Topics), compareJava)
@@ -54,7 +57,7 @@ func (g Group) Join(id string, topics ...string) Group {
 	return g
 }
 
-// Leave is the group without the given members.
+// Leave returns the group without the given members.
 func (g Group) Leave(ids ...string) Group {
 	members := g.Members
 	g.Members, g.Left = nil, slices.Clone(g.Left)
@@ -71,12 +74,12 @@ func (g Group) Leave(ids ...string) Group {
 // maxRounds is where Predict gives up on a group that does not settle.
 const maxRounds = 10
 
-// Predict answers what a group will get, from plain values: what a member holds stands in its Owned, whatever the assignor (it
-// becomes user data or a previous target where the assignor looks there). Members and partitions in any order.
+// Predict returns the assignment that a group will get. With every assignor, a member's current
+// partitions go in Owned. Input order does not matter.
 //
-// With cooperative-sticky it goes on for as many rounds as the group needs: what one member has to give up to another is withheld
-// from both in one round and handed over in the next. With racks and different subscriptions there are groups that never settle, as
-// what is on the wrong rack is dealt anew each time; Kafka's would go on rebalancing, Predict stops after ten rounds.
+// With cooperative-sticky, a moving partition is unassigned for one round, so Predict runs
+// several. Some groups with racks and mixed subscriptions never settle, in Kafka too. Predict
+// stops after ten rounds.
 func Predict(a Assignor, g Group) (Prediction, error) {
 	p := Prediction{}
 	for {
@@ -92,19 +95,19 @@ func Predict(a Assignor, g Group) (Prediction, error) {
 	}
 }
 
-// Prediction is the answer of Predict.
+// Prediction is the result of Predict.
 type Prediction struct {
 	// Rounds are the rebalances the group goes through: one, or with cooperative-sticky as many as it takes.
 	Rounds []Round
 }
 
-// Final is what every member has in the end.
+// Final returns the assignment after the last round.
 func (p Prediction) Final() map[string][]TopicPartition { return p.last().Assignment }
 
-// Settled tells whether the group is at rest after the last round: nothing is withheld any more.
+// Settled reports whether the last round withheld no partition.
 func (p Prediction) Settled() bool { return len(p.last().Withheld) == 0 }
 
-// After is the group afterwards: everyone holds what it got. Let someone join or leave and predict again.
+// After returns the group with its final assignment, for a further prediction.
 func (p Prediction) After() Group { return p.last().After() }
 
 func (p Prediction) last() Round {
@@ -114,7 +117,7 @@ func (p Prediction) last() Round {
 	return p.Rounds[len(p.Rounds)-1]
 }
 
-// String writes one line a member; with several rounds, each under a heading.
+// String returns one line per member, with a heading per round if there are several.
 func (p Prediction) String() string {
 	if len(p.Rounds) == 1 {
 		return p.Rounds[0].String()
@@ -129,12 +132,11 @@ func (p Prediction) String() string {
 // Round is one rebalance.
 type Round struct {
 	Assignor string
-	// Before is the group as it came: what everyone held.
+	// Before is the group at the start of the round.
 	Before Group
 	// Assignment is what every member gets, sorted by topic and partition.
 	Assignment map[string][]TopicPartition
-	// Withheld are the partitions that go to nobody in this round because their owner has to give them up first
-	// (cooperative-sticky).
+	// Withheld lists the partitions that stay unassigned until their owner revokes them.
 	Withheld []TopicPartition
 
 	inside *round // of a built-in client-side assignor: which step gave each partition to its owner
@@ -155,7 +157,7 @@ func (r Round) After() Group {
 	return g
 }
 
-// String writes one line a member.
+// String returns one line per member.
 func (r Round) String() string {
 	var b strings.Builder
 	for _, m := range slices.SortedFunc(maps.Keys(r.Assignment), compareJava) {
@@ -230,8 +232,8 @@ func predictRound(a Assignor, g Group) (r Round, err error) {
 	return r, nil
 }
 
-// ServerSide lets a server-side assignor be asked with plain values, as a client-side one is: what members hold (Owned) is their
-// previous target, and topics go by the order of their ids.
+// ServerSide adapts a server-side assignor to [Assignor]. Owned becomes the previous target, and
+// topics are ordered by ID.
 func ServerSide(a ServerAssignor) Assignor { return serverSide{a} }
 
 type serverSide struct{ a ServerAssignor }

@@ -20,7 +20,7 @@ type TopicPartition struct {
 
 func (tp TopicPartition) String() string { return fmt.Sprintf("%s-%d", tp.Topic, tp.Partition) }
 
-// Subscription is what a member of a classic group tells the leader: the metadata in its JoinGroup request.
+// Subscription is the metadata in a classic member's JoinGroup request.
 type Subscription struct {
 	Topics []string
 	// UserData belongs to the assignor; nil is none.
@@ -29,19 +29,19 @@ type Subscription struct {
 	Owned []TopicPartition
 	// Generation is the last one the member took part in; -1 is none. Version 2 and later.
 	Generation int32
-	// Rack is client.rack; nil is none, and so an empty one is read. Version 3.
+	// Rack is client.rack, or nil. An empty rack decodes as nil. Version 3.
 	Rack *string
 }
 
-// Assignment is what the leader tells a member: the assignment in its SyncGroup answer.
+// Assignment is the payload of a SyncGroup response.
 type Assignment struct {
 	Partitions []TopicPartition
 	// UserData belongs to the assignor; nil is none.
 	UserData []byte
 }
 
-// ErrSchema is in the error of [DecodeSubscription] and [DecodeAssignment] where the version is negative, or the bytes end before or inside a number.
-// It stands apart because Kafka's coordinator answers it otherwise than a length that is negative or more than what is left.
+// ErrSchema is wrapped by [DecodeSubscription] and [DecodeAssignment] for a negative version or a
+// truncated number. Kafka's coordinator treats these differently from an invalid length.
 var ErrSchema = errors.New("not of the consumer protocol")
 
 // DecodeSubscription reads a Subscription of any version. A version above 3 is read as 3, and what follows the known fields is

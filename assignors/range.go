@@ -2,9 +2,10 @@ package assignors
 
 import "slices"
 
-// NewRange is the client-side range assignor: each topic by itself is cut into runs of consecutive partitions, static members
-// first; the first P mod n subscribers get one more, once per topic. Topics with equal partition counts and subscribers stay
-// co-partitioned. Where members and replicas have racks, partitions go to members of their rack first. It has no memory.
+// NewRange returns the client-side range assignor. It splits each topic into consecutive ranges,
+// static members first, and the first P mod n subscribers get an extra partition. Topics with
+// equal partition counts and subscribers stay co-partitioned. It prefers members in a replica's
+// rack, and ignores previous assignments.
 func NewRange() Assignor { return clientRange{} }
 
 type clientRange struct{}

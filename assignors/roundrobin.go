@@ -2,8 +2,8 @@ package assignors
 
 import "slices"
 
-// NewRoundRobin is the client-side roundrobin assignor: all partitions, by topic and number, are dealt round the ring of
-// members, static members first; who does not subscribe to a topic is passed over. It has no memory.
+// NewRoundRobin returns the client-side roundrobin assignor. It assigns the sorted partitions to
+// their subscribers in turn, static members first. It ignores previous assignments.
 func NewRoundRobin() Assignor { return roundRobin{} }
 
 type roundRobin struct{}

@@ -5,35 +5,33 @@ import "slices"
 // TopicID is a topic's 16-byte id, in the byte order of the wire.
 type TopicID = [16]byte
 
-// ServerAssignor decides who owns what in a group of the consumer protocol (KIP-848).
-// The group coordinator calls it; a user may register one of their own by name.
+// ServerAssignor computes the target assignment of a KIP-848 group. Users can register their own.
 type ServerAssignor interface {
 	// Name is what clients name in ServerAssignor and operators in group.consumer.assignors.
 	Name() string
-	// Assign answers the target of every member of in.Members. It must not change its input;
-	// a member whose target does not change may be answered with the very map it came with. The lists in the built-in assignors'
-	// answers share memory with each other and with the input: copy one before you change it.
+	// Assign returns the target of every member. It must not modify its input, but may return a
+	// member's input map if it is unchanged. The built-in assignors' results share memory, so copy a
+	// list before you modify it.
 	Assign(in ServerInput) (map[string]Partitions, error)
 }
 
-// OrderedServerAssignor is how the group coordinator asks the built-in assignors: with members and lists in an order that matters, and without a
-// map for every member in the answer, which would cost more than all the rest.
+// OrderedServerAssignor is the interface that the coordinator uses for the built-in assignors. It
+// respects input order and avoids a map per member.
 type OrderedServerAssignor interface {
 	ServerAssignor
-	// AssignOrdered is Assign where the members, and the lists of their previous targets, stand in the order to be walked. Kafka keeps both in hash
-	// tables, whose order is not that of ids and numbers: it decides who has one more than others, and which partitions a member with too
-	// many keeps. Each member's id stands there once.
+	// AssignOrdered is like Assign, but visits members and their previous targets in the given order.
+	// That order decides which members get an extra partition and which partitions they keep. Member
+	// IDs must be unique.
 	//
-	// It answers the shares of each of in.Members, in their order: by topic id as Java orders them, no topic without partitions. Partitions
-	// stand in the order in which Kafka fills its sets: what a member keeps, in the order it came, then what it gains. Nil, as opposed to
-	// an empty list, says that the member's target does not change.
+	// It returns each member's nonempty shares, in Java's order of topic IDs. Retained partitions
+	// come before new ones. A nil list means that the target is unchanged.
 	AssignOrdered(in ServerInput) ([][]Share, error)
 }
 
 // Partitions are partition numbers, ascending, by topic id.
 type Partitions map[TopicID][]int32
 
-// Share is what a target has of one topic.
+// Share is one topic's part of a target.
 type Share struct {
 	Topic      TopicID
 	Partitions []int32
@@ -69,7 +67,7 @@ type ServerMember struct {
 	Target     Partitions // the previous target, nil for a new member
 }
 
-// ServerTopic is what an assignor may know of a topic.
+// ServerTopic describes a topic to a ServerAssignor.
 type ServerTopic struct {
 	Name       string
 	Partitions int32

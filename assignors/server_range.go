@@ -5,8 +5,9 @@ import (
 	"slices"
 )
 
-// NewServerRange is the server-side range assignor: each topic by itself is cut into one run of consecutive partitions per
-// subscriber, static members first; the first P mod n subscribers get one more. Nothing of the past is used, nor any rack.
+// NewServerRange returns the server-side range assignor. It splits each topic into consecutive
+// ranges, static members first, and the first P mod n subscribers get an extra partition. It
+// ignores racks and previous assignments.
 func NewServerRange() ServerAssignor { return serverRange{} }
 
 type serverRange struct{}

@@ -7,12 +7,13 @@ import (
 	"slices"
 )
 
-// NewUniform is the server-side uniform assignor, the default of the consumer protocol: everyone keeps what the previous target
-// gave it up to its fair share, and what is free fills up those below theirs. With equal subscriptions the spread is at most 1
-// and the number of moves is the least that this balance permits. It does not look at racks. It fails, as Kafka's does, where a
-// previous target has a partition that a topic does not have or, with equal subscriptions, that another has too.
+// NewUniform returns the default KIP-848 assignor. Members keep their partitions up to a fair
+// share, and free partitions go to members below it. With equal subscriptions, counts differ by
+// at most 1 and moves are minimal. It ignores racks. An unchanged target is returned as the same
+// map.
 //
-// A member whose target does not change is answered with the very map it came with.
+// As in Kafka, it fails if a previous target has a nonexistent partition or, with equal
+// subscriptions, shares one with another target.
 func NewUniform() ServerAssignor { return uniform{} }
 
 type uniform struct{}

@@ -5,12 +5,12 @@ import (
 	"fmt"
 )
 
-// NewSticky is the client-side sticky assignor (eager): as balanced as subscriptions allow, and within that everyone keeps what
-// it had. What a member had stands in its user data, which EncodeStickyUserData writes.
+// NewSticky returns the eager sticky assignor. It balances first, then preserves previous
+// assignments, which it reads from the user data that EncodeStickyUserData writes.
 func NewSticky() Assignor { return sticky{} }
 
-// NewCooperativeSticky is the client-side cooperative-sticky assignor: the sticky assignment, but what would pass from one
-// member to another is withheld for a round, so that its owner can give it up first. What a member has stands in
+// NewCooperativeSticky returns the cooperative sticky assignor. It withholds a moving partition
+// for one round so that its owner can revoke it. It reads previous assignments from
 // Subscription.Owned.
 func NewCooperativeSticky() Assignor { return sticky{cooperative: true} }
 
@@ -223,8 +223,8 @@ func (r *round) withhold(p int32) {
 	r.owner[p] = -1
 }
 
-// EncodeStickyUserData writes what a sticky member sends along: its partitions and the generation they are from. A member that
-// never had an assignment sends nil instead. It fails on a topic name of more than 32,767 bytes.
+// EncodeStickyUserData encodes a sticky member's partitions and their generation. A new member
+// sends nil instead. It fails on a topic name longer than 32,767 bytes.
 func EncodeStickyUserData(owned []TopicPartition, generation int32) ([]byte, error) {
 	w := &writer{}
 	w.partitions(owned)
@@ -235,8 +235,8 @@ func EncodeStickyUserData(owned []TopicPartition, generation int32) ([]byte, err
 	return w.b, nil
 }
 
-// DecodeStickyUserData reads what a sticky member sends along. The generation is -1 where there is none: in the oldest format and
-// in empty user data, which is that of a new member.
+// DecodeStickyUserData decodes a sticky member's user data. The generation is -1 for empty data
+// and for the oldest format.
 func DecodeStickyUserData(b []byte) (owned []TopicPartition, generation int32, err error) {
 	if len(b) == 0 {
 		return nil, -1, nil
@@ -252,8 +252,8 @@ func DecodeStickyUserData(b []byte) (owned []TopicPartition, generation int32, e
 	return owned, max(r.int32(), -1), nil
 }
 
-// EncodeCooperativeUserData writes what a cooperative-sticky member sends along: the generation of its assignment, -1 before the
-// first one.
+// EncodeCooperativeUserData encodes the generation of a member's assignment, which is -1 before
+// the first.
 func EncodeCooperativeUserData(generation int32) []byte {
 	return binary.BigEndian.AppendUint32(nil, uint32(generation))
 }

@@ -1,31 +1,27 @@
-// Package fetchsession is KIP-227, incremental fetch sessions, as Apache Kafka 4.3.1 has them: a broker's memory of a
-// client's partition list, so that requests and answers need to name only what changed.
+// Package fetchsession implements incremental fetch sessions (KIP-227) as in Apache Kafka 4.3.1.
+// The broker caches a client's partition list, so that requests and responses contain only
+// changes.
 //
-// A [Session] holds the members (partitions) of one client in the order in which they are answered. A [Shard] is one
-// eighth of the broker's cache of sessions: it finds sessions by id, opens them, and evicts one for another by Kafka's
-// rule. Eight shards, a counter that gives each full request the next shard ([ShardForTurn]), and [ShardOf], which finds
-// the shard an id belongs to, make the cache.
+// A [Session] holds one client's partitions, called members, in response order. A cache consists
+// of eight [Shard] values. [ShardForTurn] selects the shard for a new session, and [ShardOf]
+// finds the shard of an ID.
 //
-// The package is a rule and nothing else: it has no locks, goroutines or clock. Who uses it keeps a lock for each shard
-// and one for each session, takes them in that order, and passes the time in. Every method says whose lock it needs.
+// The package has no lock, goroutine or clock. The caller keeps a lock per shard and per session,
+// and takes them in that order.
 //
-// # One request
+// # Handling a request
 //
-// What (session id, session epoch) of a request mean is decided by [KindOf].
+// [KindOf] classifies a request. For Sessionless and Full, close the named session with
+// [Shard.Close] and read all partitions. For Full, then call [Shard.Open]; if it returns nil,
+// respond with session ID 0.
 //
-//   - Sessionless (epoch -1) and Full (epoch 0): the session of that id is closed ([Shard.Close] of its shard). All
-//     partitions of the request are read and answered. After a Full one a session is opened with [Shard.Open] of the
-//     shard whose turn it is; no session (nil) means that there was no room, and the answer carries id 0.
-//   - Incremental (any other epoch): [Shard.Use] checks the id, the epoch and the way topics are named, and applies the
-//     request. Then the partitions of [Session.Due] are read in that order, and each goes through [Session.Answer],
-//     which says whether the answer names it.
+// For Incremental, call [Shard.Use], read the members of [Session.Due] in order, and pass each
+// result to [Session.Answer].
 //
-// # Only what changed
+// # Reading only changes
 //
-// Kafka reads every member at every incremental fetch. Here only those are read that may have something to say: a
-// member is due when it was named by a request, when whoever watches its log called [Session.Touch], or when its last
-// answer left something open (records the client has not acknowledged by moving its offset, an error, a preferred
-// replica). All others would be read and left out. The order among the due members is the order Kafka's list would
-// have, by an order key that each member carries; so is the rotation of members that delivered records. An empty fetch
-// therefore costs the same at one member and at a hundred thousand.
+// Kafka reads every member in every fetch. This package reads a member only if a request names
+// it, [Session.Touch] was called, or its last response had unacknowledged records, an error or a
+// preferred replica. Responses have the same order as Kafka's, and the cost of an empty fetch
+// does not depend on the number of members.
 package fetchsession

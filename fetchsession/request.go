@@ -2,13 +2,13 @@ package fetchsession
 
 import "math"
 
-// Session ids and epochs with a meaning of their own.
+// Session IDs and epochs with a special meaning.
 const (
-	// NoSession is the id of requests and answers without a session.
+	// NoSession is the ID in requests and responses without a session.
 	NoSession int32 = 0
-	// InitialEpoch asks for a full answer and a new session.
+	// InitialEpoch requests a full response and a new session.
 	InitialEpoch int32 = 0
-	// FinalEpoch closes a session, or asks for a full answer without one.
+	// FinalEpoch closes a session, or requests a full response without one.
 	FinalEpoch int32 = -1
 )
 
@@ -16,9 +16,9 @@ const (
 type Kind uint8
 
 const (
-	// Sessionless answers the request's partitions without a session, and closes the one it names.
+	// Sessionless reads all requested partitions and closes the named session.
 	Sessionless Kind = iota
-	// Full answers the request's partitions, closes the session it names and tries to open a new one.
+	// Full is like Sessionless, but also tries to open a new session.
 	Full
 	// Incremental changes and reads the session it names.
 	Incremental
@@ -92,8 +92,8 @@ func (p *Partition) sameTopic(o *Partition, byID bool) bool {
 	return p.Topic == o.Topic
 }
 
-// Merge drops repeated partitions from a request's list, in place: the last entry's fields stand at the first one's
-// place. byID says how topics are named (version 13 and up: by id).
+// Merge removes duplicate partitions in place, keeping the first position and the last values.
+// byID is true from version 13.
 func Merge(list []Partition, byID bool) []Partition {
 	if len(list) < 2 {
 		return list

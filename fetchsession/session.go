@@ -8,8 +8,8 @@ import (
 
 // Session is one client's list of partitions. Its methods need the session's lock.
 type Session struct {
-	// Holder is for the user of this package: what it keeps beside the session, such as the session's lock. It is set by the
-	// function given to [Shard.Open], before anyone else can find the session.
+	// Holder is the caller's data, such as the session's lock. The setup function of [Shard.Open]
+	// sets it.
 	Holder any
 
 	id         int32
@@ -42,8 +42,7 @@ type Member struct {
 	// topic is deleted and made again with another id.
 	Partition
 
-	// Watch is for the user of this package: what it keeps beside the member, such as its place among the watchers of
-	// the partition's log.
+	// Watch is the caller's data for this member.
 	Watch any
 
 	highWatermark int64 // as last answered; -1: never, or with an error
@@ -57,8 +56,8 @@ type Member struct {
 // Gone reports whether the client has forgotten the member.
 func (m *Member) Gone() bool { return m.gone }
 
-// Reading is what a request says about reading that is not kept in the session but decides which members have something
-// to say. A client practically never changes it.
+// Reading holds the request parameters that affect which members have data. Clients rarely change
+// them.
 type Reading struct {
 	Version   int16
 	Isolation int8
@@ -81,12 +80,12 @@ func (s *Session) Epoch() int32 { return s.epoch }
 // Len is the number of members.
 func (s *Session) Len() int { return s.count }
 
-// Overtaken reports whether another request was accepted since the one with this epoch. Its answer then is
-// INVALID_FETCH_SESSION_EPOCH with the session's own id.
+// Overtaken reports whether a later request has been accepted. The earlier one then gets
+// INVALID_FETCH_SESSION_EPOCH with the session's ID.
 func (s *Session) Overtaken(epoch int32) bool { return s.epoch != NextEpoch(epoch) }
 
-// StartReading notes how the request at hand reads. When it differs from the last one, every member is due: one that had
-// nothing to say to a reader of committed records may have something for a reader of all.
+// StartReading records the current request's parameters. If they have changed, all members become
+// due.
 func (s *Session) StartReading(r Reading) {
 	if r != s.reading {
 		s.reading = r
@@ -117,8 +116,8 @@ func (s *Session) TouchAll() {
 	}
 }
 
-// Due is the members to be read by the request at hand, in the session's order. The slice is valid until the next call of
-// a method other than [Session.Answer].
+// Due returns the members to read, in session order. The slice is valid until the next call of a
+// method other than [Session.Answer].
 func (s *Session) Due() []*Member {
 	s.due = slices.DeleteFunc(s.due, func(m *Member) bool {
 		if !m.due {
@@ -133,7 +132,7 @@ func (s *Session) Due() []*Member {
 	return s.due
 }
 
-// Members is all members in the session's order, in a slice of the caller's own.
+// Members returns a new slice of all members in session order.
 func (s *Session) Members() []*Member {
 	all := make([]*Member, 0, s.count)
 	for _, topic := range s.members.topics {
@@ -145,7 +144,7 @@ func (s *Session) Members() []*Member {
 
 func byOrder(a, b *Member) int { return cmp.Compare(a.order, b.order) }
 
-// Result is what reading a member came to.
+// Result is the outcome of reading a member.
 type Result struct {
 	HighWatermark int64 // -1 with an error
 	LogStart      int64 // -1 with an error
@@ -163,10 +162,10 @@ type Result struct {
 // past, or something that nobody tells of, such as a topic that appears.
 func (r *Result) open() bool { return r.Bytes > 0 || r.Readable || r.Error || r.Hint }
 
-// Answer takes the result of one due member into the session and says whether the answer names the member: only if it
-// has records, an error or a hint, or its high watermark or log start differ from what was last answered. Results are
-// given in the order of [Session.Due]: a member that delivers records goes to the end of the session's order, which is
-// what keeps a small max_bytes from starving the others.
+// Answer records a member's result and reports whether the response includes it. It does if there
+// are records, an error, a hint, or a new high watermark or log start. Call it in the order of
+// [Session.Due]. A member with records moves to the end of the session, so that a small max_bytes
+// does not starve the others.
 func (s *Session) Answer(m *Member, r Result) (named bool) {
 	named = r.Bytes > 0 || r.HighWatermark != m.highWatermark || r.LogStart != m.logStart || r.Error || r.Hint
 	m.highWatermark, m.logStart = r.HighWatermark, r.LogStart
@@ -219,7 +218,7 @@ func (s *Session) add(m *Member) {
 	s.members.put(&m.Partition, s.byID, m)
 }
 
-// Info is a session as a value, for lists and comparisons.
+// Info is a snapshot of a session.
 type Info struct {
 	ID         int32
 	ClientID   string
@@ -231,10 +230,10 @@ type Info struct {
 	Partitions []MemberInfo // in the session's order
 }
 
-// MemberInfo is a member as a value.
+// MemberInfo is a snapshot of a member.
 type MemberInfo struct {
 	Partition
-	HighWatermark int64 // as last answered; -1: not yet, or with an error
+	HighWatermark int64 // in the last response; -1 if there was none or it had an error
 	LastLogStart  int64 // as last answered
 }
 

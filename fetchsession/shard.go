@@ -19,9 +19,8 @@ const (
 	idRange  = math.MaxInt32 / NumShards
 )
 
-// ShardOf finds the shard a session id belongs to. For a handful of ids at both ends there is none; Kafka fails the whole
-// request with UNKNOWN_SERVER_ERROR then, whatever its epoch, and false says to do the same. Negative ids lead to
-// shard 0, where they find nothing.
+// ShardOf returns the shard of a session ID. It returns false for a few extreme IDs, for which
+// Kafka fails the request with UNKNOWN_SERVER_ERROR. Other negative IDs map to shard 0.
 func ShardOf(id int32) (int, bool) {
 	i := int(id) / idRange // truncates towards 0
 	return i, 0 <= i && i < NumShards
@@ -60,7 +59,7 @@ func NewShard(index, slots int, random *rand.Rand) *Shard {
 // Session finds a session by id, nil if there is none.
 func (c *Shard) Session(id int32) *Session { return c.sessions[id] }
 
-// Code is the part of Kafka's error codes that session checks answer.
+// Code is a Kafka error code from a session check.
 type Code int16
 
 // Error codes of a session, by their names in Kafka.
@@ -71,17 +70,13 @@ const (
 	FetchSessionTopicIDError Code = 106
 )
 
-// Use applies an incremental request to the session of its id, which is s as found by [Shard.Session], or nil. It needs
-// the session's lock as well. In order:
+// Use applies an incremental request to s, the result of [Shard.Session]. It also needs the
+// session's lock. It checks, in order, that the session exists, that the epoch is the next one,
+// and that topics are named in the same way. A failed check leaves the session unchanged.
 //
-//   - no such session: FetchSessionIDNotFound;
-//   - another epoch than the next one: InvalidFetchSessionEpoch;
-//   - topics named by id here and by name there: FetchSessionTopicIDError. All three leave the session as it was.
-//   - Then named and forgotten partitions are applied. If nothing is left the session is closed: empty is true, and the
-//     request is answered as if it had come without one.
-//   - Otherwise the session is in use now, and its epoch moves on.
-//
-// left are the members that the request forgot.
+// It then adds and forgets partitions, and advances the epoch. left lists the forgotten members.
+// If none remains, the session closes, empty is true, and the caller treats the request as
+// sessionless.
 func (c *Shard) Use(s *Session, now time.Time, clientID string, epoch int32, byID bool, named, forgotten []Partition) (left []*Member, empty bool, code Code) {
 	stats := c.client(clientID)
 	switch {
@@ -106,16 +101,16 @@ func (c *Shard) Use(s *Session, now time.Time, clientID string, epoch int32, byI
 	return left, false, OK
 }
 
-// CountFull counts a request answered in full, with or without a session.
+// CountFull counts a full response, with or without a session.
 func (c *Shard) CountFull(clientID string) { c.client(clientID).Full++ }
 
-// CountOvertaken counts the answer INVALID_FETCH_SESSION_EPOCH to a request that another one overtook while it waited.
+// CountOvertaken counts an INVALID_FETCH_SESSION_EPOCH response to an overtaken request.
 func (c *Shard) CountOvertaken(clientID string) { c.client(clientID).InvalidEpoch++ }
 
-// Open opens a session for a full answer of n partitions. setup may set the session's Holder and say how it is
-// read ([Session.StartReading]); fill is called for each member in
-// the order of the answer, to set its Partition and Watch and to say what it was answered. Nobody else can find the session
-// before they are done. Open returns nil if there is no room, and the session that was evicted to make room, if one was.
+// Open opens a session for a full response with n partitions. setup may set Holder and call
+// [Session.StartReading]. fill is called in response order to set each member's Partition and
+// Watch and return its result. The session becomes visible after both. Open returns nil if there
+// is no room. It also returns the session that it evicted, if any.
 func (c *Shard) Open(now time.Time, clientID string, follower, byID bool, n int, setup func(*Session), fill func(i int, m *Member) Result) (opened, evicted *Session) {
 	if len(c.sessions) >= c.slots {
 		if evicted = c.toEvict(follower, n, now); evicted == nil {

@@ -1,6 +1,6 @@
 package fetchsession
 
-// Stats is what happened in a cache, and what stands in it, as a value. The first three carry the names of Kafka's metrics
+// Stats is a snapshot of a cache's counters. The first three are named after Kafka's metrics
 // (kafka.server:type=FetchSessionCache).
 type Stats struct {
 	NumIncrementalFetchSessions         int64 // sessions open now
@@ -16,11 +16,11 @@ type Stats struct {
 
 // ClientStats counts the fetches of one client.id.
 type ClientStats struct {
-	Full            int64 // answered in full: requests with epoch 0 or -1, all below version 7
+	Full            int64 // requests with epoch 0 or -1, and all below version 7
 	Incremental     int64 // accepted by a session
-	NotFound        int64 // answered FETCH_SESSION_ID_NOT_FOUND (70)
-	InvalidEpoch    int64 // answered INVALID_FETCH_SESSION_EPOCH (71)
-	TopicIDMismatch int64 // answered FETCH_SESSION_TOPIC_ID_ERROR (106)
+	NotFound        int64 // FETCH_SESSION_ID_NOT_FOUND responses
+	InvalidEpoch    int64 // INVALID_FETCH_SESSION_EPOCH responses
+	TopicIDMismatch int64 // FETCH_SESSION_TOPIC_ID_ERROR responses
 }
 
 const (

@@ -1,34 +1,27 @@
-// Package groups is Kafka's group coordinator as a replayable state machine: classic groups,
-// consumer groups (KIP-848) and committed offsets.
+// Package groups implements Kafka's group coordinator as a replayable state machine. It covers
+// classic groups, KIP-848 consumer groups and committed offsets.
 //
-// A [Shard] is one partition of __consumer_offsets and holds the groups that hash to it. A request is a
-// command; handling it answers records, replies, events and a deadline:
+// A [Shard] holds the groups of one partition of __consumer_offsets:
 //
 //	(state, command, now) -> (records, replies, events), deadline
 //
-// Durable state changes only by applying records, so a restart that replays the log stands where the
-// live shard stood. The package has no goroutine, lock, socket or clock of its own; package
-// internal/broker drives it from its control loop.
+// Durable state changes only by applying records, so replaying the log restores it. The package
+// has no goroutine, lock, socket or clock.
 //
 // # Driving a shard
 //
-// A new shard is fed its log ([Shard.Replay], [Shard.ReplayMarker]), then [Shard.Loaded] starts the timers. From then on
-// every request goes to [Shard.Handle], [Shard.Flush] ends a turn in which requests were handled, and [Shard.Tick] is due at
-// [Shard.Deadline]. Each call answers [Effects]: write the batches, send the replies, publish the events, in this order; then
-// [Shard.Recycle] may have their memory again. A
-// request without a reply waits, for other members or for news; its reply comes with the effects of a later call.
-// [Shard.Unload] ends the shard's life when the coordinator moves away.
+// Load a new shard with [Shard.Replay] and [Shard.ReplayMarker], then call [Shard.Loaded]. Pass
+// each request to [Shard.Handle], call [Shard.Flush] after each turn of requests, and call
+// [Shard.Tick] at [Shard.Deadline]. Each call returns [Effects]. A request without a reply is
+// waiting, and a later call returns its reply. Call [Shard.Unload] when the coordinator moves.
 //
 // # Layout
 //
-//   - shard.go, log.go, timers.go: a shard's lifecycle, records and deadlines.
-//   - group.go, group_type.go: the state under one group ID, and the interface of group types.
-//   - classic_*.go, consumer_*.go, conversion.go: the two protocols and migration between them.
-//   - offsets_*.go, groups_admin.go: requests for groups of any type.
-//   - state.go, steer.go, hold.go, expect.go: inspection and controls for tests.
-//   - prompt.go, consumer_turn.go, rejoin_signs.go: held heartbeats, which speed up rebalances.
-//
-// The packages in internal/ do not depend on a Shard: reconcile (one KIP-848 member's next step),
-// subscription (decoding and regular expressions), offsetstore, timerheap, clientprofile
-// (per-library hold limits) and javaorder (Java's iteration orders, where clients can see them).
+//	shard.go, log.go, timers.go                lifecycle, records and deadlines
+//	group.go, group_type.go                    one group ID, and the interface of group types
+//	classic_*.go, consumer_*.go, conversion.go the two protocols and migration between them
+//	offsets_*.go, groups_admin.go              requests for groups of any type
+//	state.go, steer.go, hold.go, expect.go     inspection and controls for tests
+//	prompt.go, consumer_turn.go                held heartbeats, which speed up rebalances
+//	internal/                                  parts that do not depend on a Shard
 package groups

@@ -8,22 +8,22 @@ import (
 // Kinds of events, of both protocols.
 const (
 	EventJoined           EventKind = "joined"             // a new member is in the group
-	EventRejoined         EventKind = "rejoined"           // a known member asked again
-	EventMemberIDGiven    EventKind = "member id given"    // answered MEMBER_ID_REQUIRED: the id is pending
+	EventRejoined         EventKind = "rejoined"           // a known member joined again
+	EventMemberIDGiven    EventKind = "member id given"    // the response was MEMBER_ID_REQUIRED; the ID is pending
 	EventLeft             EventKind = "left"               // by LeaveGroup or a leaving heartbeat
 	EventExpired          EventKind = "expired"            // session, rebalance or sync timeout
 	EventEvicted          EventKind = "evicted"            // by the test
 	EventReplaced         EventKind = "replaced"           // a static member came back under a new member id
-	EventFenced           EventKind = "fenced"             // answered FENCED_INSTANCE_ID or FENCED_MEMBER_EPOCH
-	EventRefused          EventKind = "refused"            // answered with an error whose reason the client is not told
+	EventFenced           EventKind = "fenced"             // the response was FENCED_INSTANCE_ID or FENCED_MEMBER_EPOCH
+	EventRefused          EventKind = "refused"            // rejected for a reason that the response does not include
 	EventRebalance        EventKind = "rebalance"          // a classic rebalance began
 	EventGeneration       EventKind = "generation"         // a classic generation was made
-	EventToldToRebalance  EventKind = "told to rebalance"  // answered REBALANCE_IN_PROGRESS
+	EventToldToRebalance  EventKind = "told to rebalance"  // the response was REBALANCE_IN_PROGRESS
 	EventSynced           EventKind = "synced"             // the member asked for its assignment
-	EventAssigned         EventKind = "assigned"           // the member was told what it owns
-	EventToldToRevoke     EventKind = "told to revoke"     // the member was told to give partitions up
+	EventAssigned         EventKind = "assigned"           // the member received its assignment
+	EventToldToRevoke     EventKind = "told to revoke"     // the member was asked to revoke partitions
 	EventRevoked          EventKind = "revoked"            // it did
-	EventStable           EventKind = "stable"             // every member has what it shall have
+	EventStable           EventKind = "stable"             // every member has its target assignment
 	EventEmpty            EventKind = "empty"              // the last member is gone
 	EventEpoch            EventKind = "epoch"              // a consumer group's epoch was bumped
 	EventTarget           EventKind = "target"             // the server-side assignor has run
@@ -37,10 +37,10 @@ const (
 	EventConverted        EventKind = "converted"          // from one protocol to the other
 	EventLoaded           EventKind = "loaded"             // by a coordinator that took over
 	EventUnloaded         EventKind = "unloaded"           // the coordinator moved away
-	EventHeld             EventKind = "held"               // something stands at a held step
+	EventHeld             EventKind = "held"               // the group is blocked at a held step
 	EventReleased         EventKind = "released"           // a step was released
-	EventExpectationMet   EventKind = "expectation met"    // all members that ExpectMembers waits for are there
-	EventExpectationLimit EventKind = "expectation missed" // the limit of ExpectMembers passed before that
+	EventExpectationMet   EventKind = "expectation met"    // all expected members have joined
+	EventExpectationLimit EventKind = "expectation missed" // ExpectMembers timed out
 	EventUnknownClient    EventKind = "unknown client"     // its heartbeats are not held, so rebalances are slower
 )
 

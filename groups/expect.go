@@ -15,8 +15,8 @@ type expectation struct {
 	timer timer
 }
 
-// ExpectMembers lets the next assignment of a group, which need not exist yet, wait until it has n members; at most limit from
-// when the first of them is there. An n of 0 takes it back.
+// ExpectMembers delays a group's next assignment until it has n members, for at most limit after
+// the first joins. The group need not exist. An n of 0 cancels the expectation.
 func (s *Shard) ExpectMembers(now time.Time, id string, n int, limit time.Duration) Effects {
 	s.begin(now)
 	if e := s.expected[id]; e != nil {
@@ -75,13 +75,14 @@ func (s *Shard) checkExpected(g *group) {
 	}
 }
 
-// Expecting tells whether an ExpectMembers of the group has not been met, and whether its limit runs.
+// Expecting reports whether the group has an unmet ExpectMembers, and whether its timeout has
+// started.
 func (s *Shard) Expecting(group string) (expecting, limited bool) {
 	e := s.expected[group]
 	return e != nil, e != nil && e.timer.Running()
 }
 
-// EndExpectation is the limit of ExpectMembers.
+// EndExpectation ends an ExpectMembers as if it had timed out.
 func (s *Shard) EndExpectation(now time.Time, group string) Effects {
 	s.begin(now)
 	if e := s.expected[group]; e != nil {

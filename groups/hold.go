@@ -40,16 +40,17 @@ func (s *Shard) releaseHeld(h *heldReply) {
 	h.answer()
 }
 
-// Unpark asks for the answer of a held heartbeat at once, because another frame of its connection arrived. Joins and syncs, which wait for others, are not
-// its business.
+// Unpark responds to a held heartbeat at once, because its connection has sent another request.
+// It ignores joins and syncs.
 func (s *Shard) Unpark(now time.Time, t Ticket) Effects {
 	s.begin(now)
 	s.releaseHeld(s.held[t])
 	return s.end()
 }
 
-// GaveUp is Unpark for a connection that is gone. Its client closed it after the heartbeat had been held for that time: it was gone itself, or did not
-// want to wait any longer. 0: it was not the client. Nobody hears an answer, and the end of a connection is no sign of life: the session goes on from when the heartbeat came.
+// GaveUp is Unpark for a closed connection. The duration is how long the client waited before it
+// closed the connection, or 0 if the broker closed it. The session still counts from the
+// heartbeat's arrival.
 func (s *Shard) GaveUp(now time.Time, t Ticket, held time.Duration) Effects {
 	s.begin(now)
 	if h := s.held[t]; h != nil {
@@ -122,13 +123,13 @@ func (s *Shard) Hold(group string, step Step) {
 	}
 }
 
-// Held says whether something stands at a held step.
+// Held reports whether the group is blocked at a held step.
 func (s *Shard) Held(group string, step Step) bool {
 	h := s.steps[group][step]
 	return h != nil && h.resume != nil
 }
 
-// Release lifts a Hold; what stands there goes on.
+// Release ends a Hold and lets the group continue.
 func (s *Shard) Release(now time.Time, group string, step Step) Effects {
 	s.begin(now)
 	h := s.steps[group][step]
@@ -160,13 +161,13 @@ func (s *Shard) stopAt(group string, step Step, resume func()) bool {
 	return true
 }
 
-// Steering is what a test has asked of a shard's groups that is in no log: held steps, and ExpectMembers that were not met yet.
+// Steering holds a test's controls that are not in the log: held steps and unmet expectations.
 type Steering struct {
 	holds    map[string][]Step
 	expected map[string]expectation
 }
 
-// Steering answers what stands, to be given to the shard that follows when the coordinator moves.
+// Steering returns the active controls, for the next shard when the coordinator moves.
 func (s *Shard) Steering() Steering {
 	out := Steering{holds: make(map[string][]Step), expected: make(map[string]expectation)}
 	for group, steps := range s.steps {
@@ -181,7 +182,7 @@ func (s *Shard) Steering() Steering {
 	return out
 }
 
-// Resteer takes over what was asked of the shard before this one; call it before Loaded.
+// Resteer restores the controls of the previous shard. Call it before Loaded.
 func (s *Shard) Resteer(from Steering) {
 	for group, steps := range from.holds {
 		for _, step := range steps {

@@ -128,8 +128,8 @@ func (s *Shard) endTransaction(producerID int64, commit bool) {
 	delete(s.open, producerID)
 }
 
-// CompleteTransaction brings the outcome of a producer's transaction for its pending offsets. The driver writes the marker;
-// offset is where it stands in the log.
+// CompleteTransaction commits or aborts a producer's pending offsets. offset is the position of
+// the marker, which the driver writes.
 func (s *Shard) CompleteTransaction(now time.Time, producerID int64, commit bool, offset int64) Effects {
 	s.begin(now)
 	s.endTransaction(producerID, commit)

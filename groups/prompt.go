@@ -24,9 +24,9 @@ func classicHold(c Client, version int16, m *classicMember) time.Duration {
 	return c.library().ClassicHold(m.sessionTimeout, &m.pace)
 }
 
-// ClosesUnheard tells whether a member's client sends nothing when it is closed, and waits for the answer of its heartbeat then. That is the Java consumer
-// where it doesn't leave the group: as a static member (KIP-345), and in Kafka Streams. And it is kafka-go, which leaves only after that; one that has no
-// partitions can't be told from one that is being closed.
+// ClosesUnheard reports whether a member's client waits for its heartbeat response on close
+// without sending anything first. Static Java consumers and Kafka Streams do so. So does
+// kafka-go, unless it has no partitions, in which case closing cannot be detected.
 func (s *Shard) ClosesUnheard(group, member string, c Client) bool {
 	g := s.groups[group]
 	if g != nil && g.classic != nil && c.Software == "" {
@@ -193,7 +193,8 @@ func (s *Shard) extendDelay(c *classicGroup, until time.Time) {
 	}
 }
 
-// LookedUp tells that a client asked for the coordinator of a group, as one does that is about to join.
+// LookedUp records a FindCoordinator request for the group, which suggests that a client will
+// join.
 func (s *Shard) LookedUp(now time.Time, id string) Effects {
 	s.begin(now)
 	if g := s.groups[id]; g != nil && g.classic != nil && s.phase == phaseActive {

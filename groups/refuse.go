@@ -2,8 +2,8 @@ package groups
 
 import "github.com/twmb/franz-go/pkg/kmsg"
 
-// Refuse answers a group request with one error for everything it asks, in the form its API has for that: at the top,
-// per group, per member or per partition. What reaches no shard is checked before that (Unreached).
+// Refuse returns a response that rejects a whole group request with one error, in the fields that
+// its API has for errors. See also [Unreached].
 func Refuse(request kmsg.Request, code int16) kmsg.Response {
 	switch req := request.(type) {
 	case *kmsg.JoinGroupRequest:

@@ -12,11 +12,11 @@ import (
 	"github.com/fakekafka/fakekafka/groups/internal/timerheap"
 )
 
-// Shard is one partition of __consumer_offsets: the groups that hash to it, their members and their offsets.
+// Shard holds the groups, members and offsets of one partition of __consumer_offsets. It is not
+// safe for concurrent use.
 //
-// It starts out loading: Replay and ReplayMarker feed it the log, Loaded ends that. Until then every request is
-// answered COORDINATOR_LOAD_IN_PROGRESS, after Unload NOT_COORDINATOR.
-// A Shard is not safe for concurrent use.
+// Requests get COORDINATOR_LOAD_IN_PROGRESS until Loaded is called, and NOT_COORDINATOR after
+// Unload.
 type Shard struct {
 	cfg  Config
 	deps Deps
@@ -65,7 +65,8 @@ const (
 	phaseUnloaded
 )
 
-// DefaultConfig has Apache Kafka's defaults, without prompt heartbeats and without server-side assignors.
+// DefaultConfig returns Apache Kafka's defaults, without held heartbeats or server-side
+// assignors.
 func DefaultConfig() Config {
 	const unlimited = 1<<31 - 1
 	return Config{
@@ -92,7 +93,7 @@ func DefaultConfig() Config {
 	}
 }
 
-// NewShard makes a shard that is loading.
+// NewShard returns a shard in the loading state.
 func NewShard(cfg Config, d Deps) *Shard {
 	meta := d.Metadata
 	if meta == nil {
@@ -114,12 +115,13 @@ func NewShard(cfg Config, d Deps) *Shard {
 // SetConfig changes the settings; running timers keep their deadlines, as in Kafka.
 func (s *Shard) SetConfig(cfg Config) { s.cfg = cfg }
 
-// SetReadOnly says whether the log takes no records, as while fewer replicas are in sync than min.insync.replicas asks for. What a client asks for that would be written
-// is then COORDINATOR_NOT_AVAILABLE, after the other checks, and changes nothing but for the leave of a classic group. What the coordinator does on its own account goes on.
+// SetReadOnly sets whether the log rejects writes, as it does below min.insync.replicas. A valid
+// request that needs a write then gets COORDINATOR_NOT_AVAILABLE and has no effect, except that a
+// member still leaves a classic group. The coordinator's own actions continue.
 func (s *Shard) SetReadOnly(readOnly bool) { s.readOnly = readOnly }
 
-// Handle takes one request. Effects without a reply for its ticket mean that it waits: a join at the barrier, a sync
-// for the leader's, a heartbeat for news.
+// Handle processes one request. If the effects have no reply for its ticket, the request is
+// waiting: a join for other members, a sync for the leader, or a heartbeat for a change.
 func (s *Shard) Handle(now time.Time, c Command) Effects {
 	s.begin(now)
 	switch s.phase {
@@ -167,8 +169,7 @@ func (s *Shard) dispatch(c Command) {
 	}
 }
 
-// Flush is called once after all queued commands of a turn of the driver's loop: what one computation can do for many
-// requests happens here.
+// Flush does the work that several requests can share. Call it once after each turn of requests.
 func (s *Shard) Flush(now time.Time) Effects {
 	s.begin(now)
 	if s.phase == phaseActive {
@@ -199,8 +200,8 @@ func (s *Shard) Loaded(now time.Time) Effects {
 	return s.end()
 }
 
-// Unload is called when the coordinator moves away: parked joins and syncs are answered NOT_COORDINATOR, timers stop.
-// The shard is of no use afterwards but for looking.
+// Unload stops the timers and responds to waiting joins and syncs with NOT_COORDINATOR.
+// Afterwards the shard may only be inspected.
 func (s *Shard) Unload(now time.Time) Effects {
 	s.begin(now)
 	for _, id := range s.GroupIDs() {
@@ -219,7 +220,8 @@ func (s *Shard) Unload(now time.Time) Effects {
 	return s.end()
 }
 
-// MetadataChanged brings the new picture of the topics. Offsets of deleted topics go.
+// MetadataChanged installs a new snapshot of the topics and deletes the offsets of deleted
+// topics.
 func (s *Shard) MetadataChanged(now time.Time, m Metadata) Effects {
 	s.begin(now)
 	old := s.meta
@@ -231,7 +233,7 @@ func (s *Shard) MetadataChanged(now time.Time, m Metadata) Effects {
 	return s.end()
 }
 
-// GroupIDs are the groups of the shard, ascending.
+// GroupIDs returns the shard's group IDs in ascending order.
 func (s *Shard) GroupIDs() []string {
 	return sortedNames(s.groups)
 }
@@ -255,8 +257,8 @@ func (s *Shard) end() Effects {
 	return fx
 }
 
-// Recycle takes back what a step returned when its driver is done with it, so that the next step need not allocate: the lists of replies and events are
-// cleared, what stands in them stays the driver's. A driver need not call it.
+// Recycle lets the shard reuse the reply and event slices of processed effects. Their elements
+// still belong to the driver. Calling it is optional.
 func (s *Shard) Recycle(fx Effects) {
 	if cap(fx.Events) > maxRecycled || cap(fx.Replies) > maxRecycled {
 		return

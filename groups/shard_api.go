@@ -9,37 +9,37 @@ import (
 	"github.com/fakekafka/fakekafka/assignors"
 )
 
-// Ticket names a request that is being handled; its Reply carries it back. The driver makes them, unique
-// within a shard's life. Zero is never a request's.
+// Ticket matches a Reply to its request. The driver chooses nonzero tickets that are unique
+// within a shard.
 type Ticket uint64
 
-// Client is who sent a command.
+// Client identifies the sender of a command.
 type Client struct {
 	ID       string // client.id of the request header
 	Host     string // "/127.0.0.1", as Kafka shows it
 	Software string // ClientSoftwareName of ApiVersions, "" if it sent none
 	// Principal is "User:ANONYMOUS" without authentication.
 	Principal string
-	// Connection tells the connections of clients apart; 0: not known.
+	// Connection identifies the client's connection, or is 0 if unknown.
 	Connection uint64
 }
 
-// Command is one request. Request is one of kmsg's group requests, its Version set:
-// JoinGroup, SyncGroup, Heartbeat, LeaveGroup, DescribeGroups, ListGroups, DeleteGroups, OffsetCommit, OffsetFetch,
-// OffsetDelete, TxnOffsetCommit, ConsumerGroupHeartbeat, ConsumerGroupDescribe.
-// Where a request names several groups (DescribeGroups, DeleteGroups, OffsetFetch v8+, ConsumerGroupDescribe)
-// the driver splits it by shard. It joins the answers to OffsetFetch in the order asked, the others by partition of __consumer_offsets, in the
-// order of Kafka's hash map of those.
+// Command is one request with its Version set: JoinGroup, SyncGroup, Heartbeat, LeaveGroup,
+// DescribeGroups, ListGroups, DeleteGroups, OffsetCommit, OffsetFetch, OffsetDelete,
+// TxnOffsetCommit, ConsumerGroupHeartbeat or ConsumerGroupDescribe.
+//
+// The driver splits a request for several groups by shard. It merges OffsetFetch responses in
+// request order, and the others in the order of Kafka's hash map of partitions.
 type Command struct {
 	Ticket  Ticket
 	Client  Client
 	Request kmsg.Request
-	// Verify asks the transaction coordinator about a TxnOffsetCommit, once there is something to be written: its error is the answer for every
-	// partition. Nil: it has agreed.
+	// Verify checks a TxnOffsetCommit with the transaction coordinator before a write. Its error
+	// applies to every partition. Nil accepts the commit.
 	Verify func() int16
 }
 
-// Reply answers the command of its ticket.
+// Reply is the response to the command with the same ticket.
 type Reply struct {
 	Ticket   Ticket
 	Response kmsg.Response
@@ -50,24 +50,24 @@ type Record struct {
 	Key, Value []byte
 }
 
-// Batch is what must stand in the log in one batch: all of it or nothing.
-// A batch of pending offsets (TxnOffsetCommit) carries the producer.
+// Batch holds records that must be written atomically. A batch of pending offsets names its
+// producer.
 type Batch struct {
 	Records       []Record
 	ProducerID    int64 // -1: not transactional
 	ProducerEpoch int16
 }
 
-// Effects is what a step of the shard asks of its driver, in this order: write the batches, then send the
-// replies, then publish the events. The shard's state is already that after the batches.
+// Effects lists what the driver must do after a step, in order: write the batches, send the
+// replies and publish the events. The shard has already applied the batches.
 type Effects struct {
 	Batches []Batch
 	Replies []Reply
 	Events  []Event
 }
 
-// Config is the broker's settings that the coordinator reads; DefaultConfig has Kafka's defaults. Kafka's documentation
-// describes each under the name in the comment.
+// Config holds the broker configs that the coordinator reads. The comments give their Kafka
+// names.
 type Config struct {
 	InitialRebalanceDelay   time.Duration // group.initial.rebalance.delay.ms
 	MinSessionTimeout       time.Duration // group.min.session.timeout.ms
@@ -93,21 +93,24 @@ type Config struct {
 	// Assignors are the server-side ones, the first being the default: group.consumer.assignors.
 	Assignors []assignors.ServerAssignor
 
-	// GroupConfig answers a group's own setting (IncrementalAlterConfigs on resource type GROUP), such as
-	// "consumer.session.timeout.ms"; ok is false where the group has none. Nil: no group has any.
+	// GroupConfig returns a group's own config, such as "consumer.session.timeout.ms". ok is false if
+	// it is not set. The function may be nil.
 	GroupConfig func(group, name string) (value string, ok bool)
 
 	// Prompt turns on prompt heartbeats, repeatable assignments and, of Kafka's own assignors, one run per Flush; off under KafkaTimings.
 	Prompt bool
-	// InitialRebalanceDelaySet says that the operator set group.initial.rebalance.delay.ms, so that it extends as Kafka's does with Prompt too.
+	// InitialRebalanceDelaySet means that the user set group.initial.rebalance.delay.ms. The delay
+	// then extends as in Kafka, even with Prompt.
 	InitialRebalanceDelaySet bool
-	// ConsumerHeartbeatSet says that the operator set group.consumer.heartbeat.interval.ms, so that Prompt leaves it alone.
+	// ConsumerHeartbeatSet means that the user set group.consumer.heartbeat.interval.ms, so Prompt
+	// does not override it.
 	ConsumerHeartbeatSet bool
-	// ConsumerAssignmentSet says the same of group.consumer.assignment.interval.ms: Prompt has no interval otherwise.
+	// ConsumerAssignmentSet means that the user set group.consumer.assignment.interval.ms. Otherwise
+	// Prompt disables that interval.
 	ConsumerAssignmentSet bool
 }
 
-// Topic is what the coordinator may know of a topic.
+// Topic describes a topic to the coordinator.
 type Topic struct {
 	Name       string
 	ID         assignors.TopicID
@@ -115,11 +118,11 @@ type Topic struct {
 	Racks      [][]string // racks of the replicas, by partition; nil when no broker has a rack
 }
 
-// Metadata is an immutable picture of the cluster's topics.
+// Metadata is an immutable snapshot of the cluster's topics.
 type Metadata interface {
 	Topic(name string) (Topic, bool)
 	TopicByID(id assignors.TopicID) (Topic, bool)
-	// TopicNames are all of them, ascending, internal ones included.
+	// TopicNames returns all names in ascending order, including internal topics.
 	TopicNames() []string
 	// Version grows with every change of the topics.
 	Version() int64
@@ -127,14 +130,15 @@ type Metadata interface {
 	LastCreated() int64
 }
 
-// Deps is what a shard needs from outside.
+// Deps holds a shard's dependencies.
 type Deps struct {
 	Partition int32      // of __consumer_offsets
 	Rand      *rand.Rand // member ids; seeded by the driver
-	Metadata  Metadata   // the first picture; later ones come by Shard.MetadataChanged
-	// MaxBatchBytes is the size of the largest batch that the log takes now, its header included; nil: no batch is too large.
+	Metadata  Metadata   // the first snapshot; see Shard.MetadataChanged
+	// MaxBatchBytes returns the largest batch that the log accepts, including its header. Nil means
+	// no limit.
 	MaxBatchBytes func() int
-	// MayDescribe says whether a principal may DESCRIBE a topic; nil: everybody may.
+	// MayDescribe reports whether a principal may DESCRIBE a topic. Nil allows all.
 	MayDescribe func(principal, topic string) bool
 	// ClientTime returns the time on the clients' clock, by which heartbeat intervals are measured.
 	// A driver that skips or stops time must set it. If it is nil, the time of each step is used.
@@ -145,13 +149,14 @@ type Deps struct {
 type Step string
 
 const (
-	// StepJoinBarrier is the end of a classic join phase: members wait for their JoinGroup answers.
+	// StepJoinBarrier is the end of a classic join phase, when members wait for their JoinGroup
+	// responses.
 	StepJoinBarrier Step = "JoinBarrier"
 	// StepAssign is the run of the server-side assignor of a consumer group.
 	StepAssign Step = "Assign"
 )
 
-// EventKind says what happened.
+// EventKind is the type of an Event.
 type EventKind string
 
 // Event is one line of a group's history. Fields that don't apply are zero.
@@ -160,15 +165,15 @@ type Event struct {
 	Group      string
 	Kind       EventKind
 	Member     string // member id
-	ClientID   string // of who speaks for the member (see MemberState), or who asked
+	ClientID   string // the member's current client, or the sender of the request
 	InstanceID string
-	// Replaces is the member id whose place was taken, of a static member that came back.
+	// Replaces is the previous member ID of a static member that returned.
 	Replaces string
 	Epoch    int32 // generation of a classic group, group or member epoch of a consumer group
-	// Cause says why, in words with numbers: "session timeout of 45s passed", "worker-2 joined".
+	// Cause is a readable reason, such as "session timeout of 45s passed".
 	Cause string
-	// Partitions by topic name, where the event is about partitions: assigned (all that the member owns now), told to revoke, revoked,
-	// committed; of a classic member's rejoined what it says it still owns.
+	// Partitions lists the affected partitions by topic. For an assignment it lists all that the
+	// member owns. For a classic rejoin it lists those that the member claims.
 	Partitions map[string][]int32
 	// Offset of a commit of the single partition in Partitions.
 	Offset int64

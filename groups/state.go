@@ -9,7 +9,7 @@ import (
 	"github.com/fakekafka/fakekafka/groups/internal/subscription"
 )
 
-// State is a group at one moment, of either protocol. It is a value: nothing in it changes later.
+// State is an immutable snapshot of a group of either protocol.
 type State struct {
 	ID       string
 	Protocol string // "classic" or "consumer"
@@ -28,40 +28,42 @@ type State struct {
 	Offsets []CommittedOffset
 	// PendingOffsets are those of open transactions.
 	PendingOffsets []CommittedOffset
-	// HeldAt are the held steps at which the group stands.
+	// HeldAt lists the held steps that block the group.
 	HeldAt []Step
 }
 
 // MemberState is one member of a State.
 type MemberState struct {
 	ID string
-	// ClientID is the client id of who speaks for the member. A Shard doesn't know who does: from it this is DescribedClientID, and the broker, which knows,
-	// puts the right one here.
+	// ClientID is the ID of the member's current client. A Shard sets it to DescribedClientID, and
+	// the broker corrects it.
 	ClientID string
-	// DescribedClientID is the client id that Kafka keeps, and shows in DescribeGroups. It is another one than ClientID where a process has taken a static
-	// classic member's place: Kafka keeps that of the member's first.
+	// DescribedClientID is the client ID that DescribeGroups returns. For a static classic member,
+	// Kafka keeps the ID of its first process.
 	DescribedClientID string
 	InstanceID        string // "" for a dynamic member
 	Host              string // as Kafka shows it, "/127.0.0.1"
-	// State is a consumer group's member's reconciliation state (Stable, UnrevokedPartitions, UnreleasedPartitions), or "Joined" or "Joining" in a classic
-	// group. In both a member of the classic protocol is "Syncing" from the answer of its JoinGroup until it has been told its assignment.
+	// State is Stable, UnrevokedPartitions or UnreleasedPartitions in a consumer group, and Joined or
+	// Joining in a classic group. In both, a classic member is Syncing between its JoinGroup response
+	// and its assignment.
 	State string
 	// Protocol is the protocol the member speaks: "classic" or "consumer".
 	Protocol string
-	// Epoch is the generation in the classic protocol. In the consumer protocol it is the member's own epoch, which stays behind the group's until the
-	// member has given up what it must.
+	// Epoch is the classic generation or the KIP-848 member epoch. A member epoch lags the group's
+	// until the member has revoked its partitions.
 	Epoch int32
-	// Subscribed are the topics it asks for, by name; nil where they cannot be read.
+	// Subscribed lists the subscribed topic names. It is nil if they cannot be decoded.
 	Subscribed      []string
 	SubscribedRegex string
-	// Target is what it shall own, Owned what it was told it owns, Revoking what it was told to give up and has not confirmed yet: by topic
-	// name. A classic member's Target is its Owned. Nil where the assignment is not of the consumer protocol.
+	// Target is the final assignment, Owned is the assignment sent to the member, and Revoking awaits
+	// acknowledgement. For a classic member, Target equals Owned. They are nil for other protocol
+	// types than "consumer".
 	Target, Owned, Revoking map[string][]int32
 	// Assignment is a classic member's assignment as its leader wrote it.
 	Assignment      []byte
 	LastHeartbeat   time.Time // the last request that renewed the session, or when the coordinator took the member over
 	SessionDeadline time.Time // zero while no session timer runs
-	// ParkedIn says which request waits for its answer: "join", "sync", "heartbeat" or "".
+	// ParkedIn names the waiting request: "join", "sync", "heartbeat" or "".
 	ParkedIn string
 }
 
@@ -76,7 +78,7 @@ type CommittedOffset struct {
 	ProducerID  int64 // of the open transaction, for pending offsets; else -1
 }
 
-// HasMember tells whether a group has a member of this id now.
+// HasMember reports whether a group has a member with this ID.
 func (s *Shard) HasMember(id, member string) bool {
 	t := s.groups[id].typed()
 	return t != nil && t.hasMember(member)
@@ -100,7 +102,7 @@ func (s *Shard) Committed(id, topic string, partition int32) (offset int64, ok b
 	return 0, false
 }
 
-// State answers how a group stands now; ok is false when there is no such group.
+// State returns a snapshot of a group. ok is false if it does not exist.
 func (s *Shard) State(id string) (state State, ok bool) {
 	g := s.groups[id]
 	if g == nil {

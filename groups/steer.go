@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// Evict removes a member as its session timeout would, whatever it waits for.
+// Evict removes a member as a session timeout would, even if it has a waiting request.
 func (s *Shard) Evict(now time.Time, id, memberID, cause string) (Effects, error) {
 	return s.steer(now, id, func(g *group) error {
 		if g.typed() == nil {
@@ -17,7 +17,7 @@ func (s *Shard) Evict(now time.Time, id, memberID, cause string) (Effects, error
 	})
 }
 
-// Fence makes the member's next request fail as that of a member whose place was taken.
+// Fence makes the member's next request fail as if it had been replaced.
 func (s *Shard) Fence(now time.Time, id, memberID string) (Effects, error) {
 	return s.steer(now, id, func(g *group) error {
 		if g.typed() == nil {
@@ -27,7 +27,7 @@ func (s *Shard) Fence(now time.Time, id, memberID string) (Effects, error) {
 	})
 }
 
-// Rebalance begins one: a classic group goes to PreparingRebalance, a consumer group bumps its epoch.
+// Rebalance moves a classic group to PreparingRebalance, or increments a consumer group's epoch.
 func (s *Shard) Rebalance(now time.Time, id, cause string) (Effects, error) {
 	return s.steer(now, id, func(g *group) error {
 		if g.typed() == nil {

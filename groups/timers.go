@@ -60,20 +60,20 @@ func (s *Shard) Tick(now time.Time) Effects {
 	return s.end()
 }
 
-// Timer is a running timer, as FastForward wants to know it.
+// Timer describes a running timer.
 type Timer struct {
 	Kind     string // "session", "join", "initial-delay", "sync", "revocation", "hold", ...
 	Group    string
 	Member   string // "" where the timer is the group's
 	Deadline time.Time
-	// WaitsForClients: the timer limits how long living clients may take (join, sync, revocation): time should not
-	// be advanced past it before they answered.
+	// WaitsForClients marks a join, sync or revocation timeout. Time should not skip past it before
+	// live clients respond.
 	WaitsForClients bool
-	// IO: the timer only delays an answer (a held heartbeat).
+	// IO marks a timer that only delays a response, such as a held heartbeat.
 	IO bool
 }
 
-// NextTimer is the running timer with the earliest deadline among those that want says yes to.
+// NextTimer returns the earliest timer for which want returns true.
 func (s *Shard) NextTimer(want func(Timer) bool) (next Timer, ok bool) {
 	best, ok := s.timers.First(func(t *timer) bool { return want(t.shown()) })
 	if !ok {
@@ -95,10 +95,11 @@ func (t *timer) shown() Timer {
 	}
 }
 
-// Idle says that a timer finds nothing to do, if nothing else happens before it fires: the clean-up of a shard without groups.
+// Idle reports whether a timer would do nothing in the current state, such as the cleanup of an
+// empty shard.
 func (s *Shard) Idle(t Timer) bool { return t.Kind == timerExpiration.String() && len(s.groups) == 0 }
 
-// AwaitedBy are the members whose doing ends a timer that WaitsForClients.
+// AwaitedBy returns the members that a timer with WaitsForClients is waiting for.
 func (s *Shard) AwaitedBy(t Timer) []string {
 	if t.Member != "" {
 		return []string{t.Member}
@@ -117,7 +118,7 @@ func (s *Shard) AwaitedBy(t Timer) []string {
 	return ids
 }
 
-// TouchAll counts as a heartbeat of every member with a session timer to which want says yes.
+// TouchAll renews the session of every member for which want returns true.
 func (s *Shard) TouchAll(now time.Time, want func(group, member string) bool) {
 	var living []*timer
 	for t := range s.timers.All() {
@@ -132,13 +133,12 @@ func (s *Shard) TouchAll(now time.Time, want func(group, member string) bool) {
 	}
 }
 
-// ShiftWaits moves the timers that only delay an answer by d: time has leapt, but not for the clients that wait.
+// ShiftWaits postpones the IO timers by d, because skipped time does not pass for clients.
 func (s *Shard) ShiftWaits(d time.Duration) {
 	s.timers.Shift(d, func(t *timer) bool { return t.kind.isWait() })
 }
 
-// WaitLeft is how much longer the request of a ticket, of a member of the group, may wait for its answer by the timers that delay
-// answers; ok is false where none of them concerns it.
+// WaitLeft returns how much longer an IO timer may delay a request. ok is false if none applies.
 func (s *Shard) WaitLeft(now time.Time, group string, ticket Ticket) (left time.Duration, ok bool) {
 	if t := s.waitTimer(group, ticket); t != nil {
 		return t.At().Sub(now), true

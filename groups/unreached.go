@@ -2,8 +2,9 @@ package groups
 
 import "github.com/twmb/franz-go/pkg/kmsg"
 
-// Unreached answers a request of a group that no shard of this broker holds: with what Kafka finds wrong before it looks for the group's
-// coordinator, else with the code, NOT_COORDINATOR. The checks are those that a shard begins with.
+// Unreached returns the response for a group that this broker does not coordinate. It first runs
+// the checks that Kafka makes before it looks up the coordinator, and otherwise uses the given
+// code.
 func Unreached(cfg Config, meta Metadata, c Command, code int16) kmsg.Response {
 	own := errNone
 	switch req := c.Request.(type) {

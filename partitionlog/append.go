@@ -1,6 +1,6 @@
 package partitionlog
 
-// Origin says who appends.
+// Origin is the source of an append.
 type Origin int8
 
 const (
@@ -12,36 +12,36 @@ const (
 	OriginCoordinator
 )
 
-// AppendOptions say how to append one batch.
+// AppendOptions configures one append.
 type AppendOptions struct {
 	Origin Origin
 	// Verification is what BeginVerification returned, once the transaction coordinator has agreed. Ignored for batches that
 	// need none.
 	Verification Verification
-	// Codecs is the scratch memory for looking into compressed batches. Nil is allowed and allocates when needed.
+	// Codecs is scratch memory for decompression. If it is nil, Append allocates as needed.
 	Codecs *Codecs
-	// FrameSize is the memory that stays alive when the batch is kept as it is: the capacity of the frame it lies in. A batch
-	// that is small, or small beside FrameSize, is copied; otherwise the log keeps the slice and the caller must not touch it
-	// again. 0 means that the batch has its memory for itself.
+	// FrameSize is the capacity of the buffer that contains the batch, or 0 if the batch has its own.
+	// A batch that is small, or small relative to FrameSize, is copied. Otherwise the log retains the
+	// slice, and the caller must not modify it.
 	FrameSize int
-	// Keep makes the log keep the slice in any case: for the batches of a frame of which KeepFrame says so.
+	// Keep makes the log always retain the slice. See KeepFrame.
 	Keep bool
 	// Clocks relates the producer's clock to the log's, if they differ.
 	Clocks Clocks
 }
 
-// KeepFrame decides for a frame that carries several batches, since one that is kept keeps the whole frame alive: they
-// are all kept when they are most of it and not too small, and otherwise all are copied. batches are their number, size their
-// bytes together.
+// KeepFrame reports whether all batches of a frame should be retained instead of copied.
+// Retaining one keeps the whole frame alive, so they must fill most of it and not be too small.
+// size is their total size.
 func KeepFrame(frame, batches, size int) bool {
 	return size > copyBelow && size >= batches*keepFrom && frame-size <= size/16
 }
 
-// AppendResult tells what became of a batch.
+// AppendResult describes a successful append.
 type AppendResult struct {
 	BaseOffset    int64 // first offset assigned; for a duplicate that of the first copy
 	LastOffset    int64
-	LogAppendTime int64 // for the answer: now on LogAppendTime topics, the first copy's max timestamp for a duplicate, else -1
+	LogAppendTime int64 // now on LogAppendTime topics, the original's max timestamp for a duplicate, otherwise -1
 	LogStart      int64
 	Duplicate     bool // nothing was appended: one of the producer's last five batches was sent again
 	Rolled        bool // a new segment was started
@@ -49,20 +49,21 @@ type AppendResult struct {
 	Bytes         int  // bytes appended; 0 for a duplicate
 }
 
-// AppendError is a refused batch. Nothing was appended (though a new segment may have been started).
+// AppendError describes a rejected batch. Nothing was appended, but a segment may have been
+// rolled.
 type AppendError struct {
 	Code int16
-	// Message is the error_message of the answer; "" stands for null there.
+	// Message is the response's error_message; "" means null.
 	Message string
-	// Reason says in one line what was wanted and what was there; it is always set, for logs and histories.
+	// Reason is a one-line explanation for logs. It is always set.
 	Reason string
 	// Records lists the bad records (Produce v8+).
 	Records []RecordError
-	// LogStart is the log start offset of the answer: the real one or -1, as Kafka has it for this error.
+	// LogStart is the log start offset for the response. For some errors Kafka sends -1.
 	LogStart int64
 }
 
-// RecordError is one bad record of a refused batch.
+// RecordError describes an invalid record in a rejected batch.
 type RecordError struct {
 	Index   int32
 	Message string
@@ -70,9 +71,9 @@ type RecordError struct {
 
 func (e *AppendError) Error() string { return e.Reason }
 
-// Append validates one batch, as SplitProduce returns it, and appends it. The checks come in Kafka's order, which decides the error of a
-// batch with several faults: size and checksum, header, records (validate.go), segment.bytes, and at last the producer's epoch and
-// sequence (producers.go). The batch's header is written in place, also when the batch is refused in the end.
+// Append validates and appends a batch from SplitProduce. It checks in Kafka's order: size and
+// checksum, header, records, segment.bytes, then producer epoch and sequence. It modifies the
+// header in place, even if it rejects the batch.
 func (l *Log) Append(now int64, batch []byte, o AppendOptions) (AppendResult, *AppendError) {
 	v, refused := l.validate(l.validationTime(now, batch, o.Clocks), batch, o)
 	if refused != nil {

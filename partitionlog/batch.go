@@ -68,7 +68,7 @@ func (b Batch) LeaderEpoch() int32 { return b.int32At(posLeaderEpoch) }
 // Codec is the compression: CodecNone, CodecGzip, ...; 5 to 7 mean nothing.
 func (b Batch) Codec() int { return int(b.attributes() & attrCodecMask) }
 
-// TimestampType says whose clock the batch's timestamps are from.
+// TimestampType returns CreateTime or LogAppendTime.
 func (b Batch) TimestampType() TimestampType {
 	if b.attributes()&attrLogAppendTime != 0 {
 		return LogAppendTime
@@ -177,9 +177,9 @@ func nextBatch(data []byte) (size int, kind frame, reason string) {
 	return logOverhead + int(length), frameComplete, ""
 }
 
-// BrokenFirstHeader tells whether the first batch header of a partition's record data makes Kafka refuse the whole request, and
-// says what is wrong: CORRUPT_MESSAGE (2) for a size field below 14 or a magic outside 0 to 2; UNKNOWN_SERVER_ERROR (-1) for a size field so
-// large that it overflows with the bytes before it. The code is 0 when the request may go on.
+// BrokenFirstHeader checks the first batch header for errors that fail a whole request. It
+// returns CORRUPT_MESSAGE for a size below 14 or a magic outside 0 to 2, UNKNOWN_SERVER_ERROR for
+// a size that overflows, and otherwise 0.
 func BrokenFirstHeader(records []byte) (code int16, reason string) {
 	switch _, kind, reason := nextBatch(records); kind {
 	case frameBroken:
@@ -197,9 +197,9 @@ func FirstBatchTransactional(records []byte) bool {
 	return kind == frameComplete && records[posMagic] == 2 && Batch(records).Transactional()
 }
 
-// EndsBeforeProducer tells whether a batch, as SplitProduce returns it, ends before what a broker must know of its producer to look
-// for transactions: the id, and of a transactional batch the epoch and the sequence, too. Kafka reads on and fails
-// the whole request with UNKNOWN_SERVER_ERROR (-1).
+// EndsBeforeProducer reports whether a batch from SplitProduce ends before its producer ID or, if
+// it is transactional, before its epoch and sequence. Kafka then fails the whole request with
+// UNKNOWN_SERVER_ERROR.
 func EndsBeforeProducer(batch []byte) bool {
 	if len(batch) < posProducerEpoch {
 		return true
@@ -207,19 +207,21 @@ func EndsBeforeProducer(batch []byte) bool {
 	return Batch(batch).Transactional() && Batch(batch).hasProducerID() && len(batch) < posRecordCount
 }
 
-// OfTransaction tells whether a batch, as SplitProduce returns it, belongs to a producer's transaction. One that says so but has no producer is nobody's,
-// and none of the coordinator's business; nor is one that ends before it says whose it is.
+// OfTransaction reports whether a batch from SplitProduce is transactional and names a producer.
 func OfTransaction(batch []byte) bool {
 	return !EndsBeforeProducer(batch) && Batch(batch).Transactional() && Batch(batch).hasProducerID()
 }
 
-// SplitProduce takes the record data of one partition of a Produce request and returns its one batch: what Kafka looks at
-// before it touches any log. A code other than 0 is the partition's answer (with base offset, append time and log start -1 and
-// no message): 87 without a complete batch, with a first batch that is not format 2, or with a second complete batch; 76 for
-// zstd below v7; -1, which fails the whole request, below v7 for a codec that doesn't exist and for a size that overflows; 2 for a broken header, at the start or behind the first batch. Stray bytes behind the batch are dropped.
+// SplitProduce returns the single batch in one partition's record data, and drops trailing bytes.
+// A nonzero code is the partition's error:
 //
-// The batch may still be shorter than a header, so Batch methods must not be used on it before Append has accepted it, but for those about
-// its producer once EndsBeforeProducer has said no.
+//	87  no complete batch, a first batch not in format 2, or a second complete batch
+//	76  zstd below v7
+//	2   a corrupt header, at the start or after the first batch
+//	-1  a size overflow, or an unknown codec below v7; this fails the whole request
+//
+// The batch may be shorter than a header. Do not call Batch methods until Append accepts it. The
+// producer methods are safe once EndsBeforeProducer returns false.
 func SplitProduce(records []byte, version int16) (batch []byte, code int16) {
 	size, kind, _ := nextBatch(records)
 	switch {

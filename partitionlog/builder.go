@@ -243,7 +243,8 @@ func buildMarker(now int64, m Marker) Batch {
 	return b
 }
 
-// ParseMarker reads the record of a control batch. ok is false when it is no transaction marker.
+// ParseMarker decodes the record of a control batch. ok is false if it is not a transaction
+// marker.
 func ParseMarker(r Record) (m Marker, ok bool) {
 	if !r.Control || len(r.Key) < 4 || len(r.Value) < 6 {
 		return Marker{}, false

@@ -1,6 +1,6 @@
 package partitionlog
 
-// Kafka's error codes that a log answers.
+// Kafka's error codes that a log returns.
 const (
 	CodeUnknownServerError     int16 = -1
 	CodeNone                   int16 = 0

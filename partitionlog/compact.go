@@ -7,7 +7,7 @@ import (
 	"slices"
 )
 
-// Cleanable says how much a compaction would have to do.
+// Cleanable describes the work that a compaction would do.
 type Cleanable struct {
 	DirtyRatio float64 // dirty bytes to all cleanable bytes
 	// Due: the ratio is above min.cleanable.dirty.ratio, or max.compaction.lag.ms has passed. The cleaner takes the log with the
@@ -28,7 +28,7 @@ func (l *Log) dirtySegments(now int64) (from, to int) {
 	return from, to
 }
 
-// Cleanable looks at a log whose policy contains compact; others are never due.
+// Cleanable returns the log's compaction status. A log without the compact policy is never due.
 func (l *Log) Cleanable(now int64) Cleanable {
 	if !l.cfg.CleanupCompact || l.uncleanable {
 		return Cleanable{}
@@ -59,9 +59,10 @@ type CompactResult struct {
 	BytesAfter     int64
 }
 
-// Compact runs one pass of the cleaner, due or not. The active segment is never touched: Roll first to include it. Offsets and
-// the log start stay. It fails on a log whose policy does not contain compact, and on one with records that can't be read, or written again as
-// they are: that log is not Cleanable any more.
+// Compact runs the cleaner once, even if it is not due. It skips the active segment; call Roll
+// first to include it. Offsets and the log start do not change. It fails without the compact
+// policy. It also fails if records cannot be decoded or rewritten, and the log is then never due
+// again.
 func (l *Log) Compact(now int64, c *Codecs) (result CompactResult, err error) {
 	if !l.cfg.CleanupCompact {
 		return CompactResult{}, errors.New("partitionlog: cleanup.policy does not contain compact")

@@ -2,7 +2,7 @@ package partitionlog
 
 import "math"
 
-// TimestampType says whose clock a topic's records carry (message.timestamp.type).
+// TimestampType is a topic's message.timestamp.type.
 type TimestampType int8
 
 // The two timestamp types, numbered like the bit in a batch's attributes.
@@ -44,7 +44,7 @@ type Config struct {
 	TransactionVerification bool  // transaction.partition.verification.enable (broker)
 }
 
-// DefaultConfig is what a topic has in Apache Kafka when nothing is configured.
+// DefaultConfig returns Apache Kafka's topic defaults.
 func DefaultConfig() Config {
 	return Config{
 		CleanupDelete:           true,

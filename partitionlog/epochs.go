@@ -120,8 +120,9 @@ func (l *Log) CheckLeaderEpoch(current int32) int16 {
 	return CodeUnknownLeaderEpoch
 }
 
-// OffsetForLeaderEpoch returns the end offset of an epoch: the log's end for the newest one; else the start of the next higher
-// one, with the largest known epoch up to the one asked for, or that itself when none is known.
+// OffsetForLeaderEpoch returns the end offset of an epoch. For the newest epoch that is the log
+// end. Otherwise it is the start of the next higher epoch, together with the largest known epoch
+// that does not exceed the requested one, or the requested one if there is none.
 func (l *Log) OffsetForLeaderEpoch(epoch int32) EpochEnd { return l.epochEnd(l.knownEpochs(), epoch) }
 
 // epochEndFor is OffsetForLeaderEpoch for a Fetch, which a broker that follows may answer too.

@@ -10,8 +10,8 @@ const (
 	TimestampEarliestPendingUpload int64 = -6
 )
 
-// ListOffsetsAllows reports whether a timestamp may be asked for in a version of ListOffsets; if not the answer is
-// UNSUPPORTED_VERSION (35), before anything is looked up.
+// ListOffsetsAllows reports whether a version of ListOffsets supports a timestamp. If not, the
+// response is UNSUPPORTED_VERSION.
 func ListOffsetsAllows(timestamp int64, version int16) bool {
 	switch timestamp {
 	case TimestampMax:
@@ -26,15 +26,16 @@ func ListOffsetsAllows(timestamp int64, version int16) bool {
 	return timestamp >= TimestampEarliest
 }
 
-// ListOptions are the circumstances of a ListOffsets request.
+// ListOptions holds the parameters of a ListOffsets request.
 type ListOptions struct {
 	ReadCommitted      bool
-	Follower           bool    // replica id other than -1: answers up to the log's end
+	Follower           bool    // replica ID other than -1: searches up to the log end
 	CurrentLeaderEpoch int32   // -1 when absent
 	Codecs             *Codecs // scratch memory for compressed batches; may be nil
 }
 
-// OffsetResult answers ListOffsets; timestamp, offset and epoch are -1 on errors and when nothing was found.
+// OffsetResult is the result of ListOffsets. Timestamp, offset and epoch are -1 on an error or if
+// nothing matches.
 type OffsetResult struct {
 	Code        int16
 	Timestamp   int64

@@ -64,8 +64,8 @@ func (l *Log) HighWatermark() int64 {
 	return l.end
 }
 
-// HoldHighWatermark makes the high watermark stay where it is while fewer replicas are in sync than min.insync.replicas asks for, and lets it go
-// to the log's end when there are enough again (KIP-966).
+// HoldHighWatermark freezes the high watermark, as Kafka does below min.insync.replicas
+// (KIP-966), or releases it.
 func (l *Log) HoldHighWatermark(hold bool) {
 	switch {
 	case !hold:

@@ -165,7 +165,7 @@ func (l *Log) producer(id int64) *producer {
 	return p
 }
 
-// ProducerState is what the log knows of a producer (DescribeProducers).
+// ProducerState describes a producer, as in DescribeProducers.
 type ProducerState struct {
 	ProducerID       int64
 	Epoch            int16
@@ -185,8 +185,8 @@ func (l *Log) Producers() []ProducerState {
 	return out
 }
 
-// ExpireProducers forgets producers without an open transaction whose last record timestamp is producer.id.expiration.ms old,
-// and returns how many went.
+// ExpireProducers removes producers that have no open transaction and whose last record is older
+// than producer.id.expiration.ms. It returns their number.
 func (l *Log) ExpireProducers(now int64) int {
 	n := 0
 	for id, p := range l.producers {

@@ -2,7 +2,7 @@ package partitionlog
 
 import "sort"
 
-// ReadOptions say what a Fetch wants of this partition.
+// ReadOptions holds the parameters of a Fetch for one partition.
 type ReadOptions struct {
 	Offset   int64
 	MaxBytes int // limit: the partition's, or what is left of the request's if that is less
@@ -22,7 +22,8 @@ type ReadOptions struct {
 	Into [][]byte
 }
 
-// ReadResult is the answer for one partition. On an error HighWatermark, LastStable and LogStart are -1.
+// ReadResult is the result for one partition. On an error, HighWatermark, LastStable and LogStart
+// are -1.
 type ReadResult struct {
 	Code          int16
 	HighWatermark int64
@@ -31,7 +32,7 @@ type ReadResult struct {
 	// Records are slices of the kept bytes, in order; the last batch may be cut. Neither the log nor the caller changes them.
 	Records [][]byte
 	Bytes   int // sum of the lengths of Records
-	// Aborted is nil where the answer's list is null, and else a list that may be empty.
+	// Aborted is nil if the response's list is null. It may also be empty.
 	Aborted []AbortedTxn
 	// Diverging is set when the log does not agree with LastFetchedEpoch.
 	HasDiverging bool
@@ -40,7 +41,8 @@ type ReadResult struct {
 	Start Position
 }
 
-// Position is a place in the log: an offset and where it lies. A fetch that waits keeps the one its first read gave.
+// Position is an offset and its location in a segment. A waiting fetch keeps the position of its
+// first read.
 type Position struct {
 	Offset  int64
 	Segment int64 // base offset of the segment
@@ -166,17 +168,18 @@ func (l *Log) abortedUpperBound(at, position int) int64 {
 	return l.end
 }
 
-// Available is what a waiting Fetch needs to know of a partition.
+// Available describes the data that is ready for a waiting Fetch.
 type Available struct {
-	// Ready: the fetch is to be answered now, whatever the bytes: its offset is beyond the readable end, it is on
-	// an older segment than the readable end, or the epochs diverge.
+	// Ready means that the fetch must complete regardless of size: its offset is beyond the readable
+	// end or in an older segment, or the epochs diverge.
 	Ready bool
 	// Bytes between the start position and the readable end; the caller caps them by the partition's limit.
 	Bytes int
 }
 
-// Available tells whether a waiting Fetch may be completed. start is what its first read returned; of o only Offset,
-// ReadCommitted, Follower, FromFollower, Broker, Behind, ReplicaEnd and LastFetchedEpoch are used.
+// Available reports whether a waiting Fetch may complete. start comes from its first read. It
+// uses only Offset, ReadCommitted, Follower, FromFollower, Broker, Behind, ReplicaEnd and
+// LastFetchedEpoch of o.
 func (l *Log) Available(start Position, o ReadOptions) Available {
 	if o.LastFetchedEpoch >= 0 {
 		if e := l.epochEndFor(o); e.EndOffset < 0 || e.Epoch == undefinedEpoch || diverges(e, o) {

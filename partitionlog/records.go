@@ -408,8 +408,8 @@ func (l *Log) Batches(from int64) iter.Seq[Batch] {
 	}
 }
 
-// DecodeBatch appends the records of one batch to dst. Keys, values and headers of an uncompressed batch point into it. Memory
-// is bounded: a batch that unpacks to more than 256 MiB is an error. c may be nil.
+// DecodeBatch appends a batch's records to dst. Records of an uncompressed batch point into it. A
+// batch that decompresses to more than 256 MiB is an error. c may be nil.
 func DecodeBatch(dst []Record, batch []byte, c *Codecs) ([]Record, error) {
 	if len(batch) < headerSize {
 		return dst, fmt.Errorf("partitionlog: a batch of %d bytes; its header has %d", len(batch), headerSize)

@@ -29,10 +29,10 @@ func (l *Log) advanceLogStart(offset int64) {
 	l.truncateEpochsFromStart(offset)
 }
 
-// Removed counts what went.
+// Removed counts deleted data.
 type Removed struct {
 	Segments int
-	Batches  int // only those that went without their segment
+	Batches  int // only those deleted from a segment that remains
 	Bytes    int64
 }
 
@@ -114,9 +114,9 @@ func (l *Log) removeSegments(now int64, n int) Removed {
 	return removed
 }
 
-// DropOldest frees at least n bytes if the log has them: whole segments from the oldest on, and then the oldest batches of the
-// active segment but for the last one. The log start moves up. It is no rule of Kafka's but the memory bound of an in-memory
-// broker; n should be a fair share of it, so that not every append is followed by a call.
+// DropOldest frees at least n bytes if possible, and advances the log start. It removes the
+// oldest segments, then batches of the active segment except the last. It implements a memory
+// limit, which Kafka does not have. Choose n large enough that calls are rare.
 func (l *Log) DropOldest(now int64, n int64) Removed {
 	segments := 0
 	for freed := int64(0); segments < len(l.segments)-1 && freed < n; segments++ {

@@ -5,7 +5,8 @@ import (
 	"sort"
 )
 
-// Verification stands for a question to the transaction coordinator under way. The zero value is no verification.
+// Verification is a token for a pending check with the transaction coordinator. The zero value
+// means none.
 type Verification uint64
 
 // verification is a producer's first batch of a transaction that waits for the coordinator's word.
@@ -17,11 +18,11 @@ type verification struct {
 	begun          int64
 }
 
-// BeginVerification is to be called for each transactional batch before it is appended. needed is false when the producer's
-// transaction is already open here at this epoch. Otherwise the caller asks the coordinator (Produce up to v11: verify, from
-// v12: add) and then appends with the returned token. A marker that arrives in between makes the token worthless, so a late
-// batch cannot reopen an ended transaction. With transaction.partition.verification.enable off the caller need not ask up to
-// v11, and no token is needed.
+// BeginVerification must precede the append of each transactional batch. needed is false if the
+// transaction is already open here at this epoch. Otherwise the caller asks the coordinator to
+// verify (up to Produce v11) or add (from v12) the partition, and appends with the token. A
+// marker invalidates the token, so a late batch cannot reopen a transaction. Up to v11, no token
+// is needed if transaction.partition.verification.enable is false.
 func (l *Log) BeginVerification(now int64, batch []byte, version int16) (v Verification, needed bool) {
 	if !OfTransaction(batch) {
 		return 0, false
@@ -48,8 +49,8 @@ func (l *Log) BeginVerification(now int64, batch []byte, version int16) (v Verif
 	return k.token, true
 }
 
-// StaleEpoch reports whether the batch's producer is known here with a larger epoch. A transactional batch of such a producer is
-// refused (47) before the coordinator is asked.
+// StaleEpoch reports whether the log knows a newer epoch of the batch's producer. Such a
+// transactional batch gets INVALID_PRODUCER_EPOCH before verification.
 func (l *Log) StaleEpoch(batch []byte) bool {
 	if len(batch) < posRecordCount {
 		return false // Append refuses it
@@ -58,8 +59,8 @@ func (l *Log) StaleEpoch(batch []byte) bool {
 	return stale
 }
 
-// ProducerState tells of a producer, also of one whose batch is yet to be made, whether a larger epoch is known here, and whether its transaction is
-// open at this one, so that nobody need be asked.
+// ProducerState reports whether the log knows a newer epoch of a producer, and whether its
+// transaction is open at this epoch.
 func (l *Log) ProducerState(id int64, epoch int16) (stale, open bool) {
 	p := l.producers[id]
 	return p != nil && p.epoch > epoch, p.transactionOpen(epoch)
@@ -90,8 +91,9 @@ type Marker struct {
 	ProducerEpoch    int16
 	Commit           bool
 	CoordinatorEpoch int32
-	// TransactionVersion is 2 when every end raises the epoch; then an epoch equal to the known one is refused unless nothing
-	// is open, or there is no higher one. -1 is that of markers that a follower copies, which nobody may send.
+	// TransactionVersion is 2 if every transaction increments the epoch. An unchanged epoch is then
+	// rejected, unless no transaction is open or the epoch is the maximum. The value -1 is reserved
+	// for replication.
 	TransactionVersion int16
 }
 
@@ -209,7 +211,7 @@ type AbortedTxn struct {
 	LastStable  int64 // last stable offset after the abort
 }
 
-// OpenTransaction is one that has no marker yet.
+// OpenTransaction is a transaction without a marker.
 type OpenTransaction struct {
 	ProducerID    int64
 	ProducerEpoch int16 // of its first batch

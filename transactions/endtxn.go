@@ -2,7 +2,9 @@ package transactions
 
 import "time"
 
-// EndTxn commits or aborts. version is the request's: from v5 on the end raises the epoch, and the answer is the producer to go on with (KIP-890); before, it is -1 and -1.
+// EndTxn commits or aborts a transaction. From request version 5 it increments the epoch and
+// returns the producer's new identity (KIP-890). Earlier versions return -1 for both ID and
+// epoch.
 func (s *Shard) EndTxn(now time.Time, id string, p Producer, commit bool, version int16) (Producer, int16, Effects) {
 	e := s.entries[id]
 	switch {

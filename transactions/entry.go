@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// State is where a transactional id stands.
+// State is the state of a transactional ID.
 type State int8
 
 // The states, in the numbers of __transaction_state.
@@ -24,7 +24,7 @@ var stateNames = [...]string{"Empty", "Ongoing", "PrepareCommit", "PrepareAbort"
 // String is Kafka's name of the state.
 func (s State) String() string { return stateNames[s] }
 
-// KnownState tells whether a name is that of a state.
+// KnownState reports whether a name is a valid state.
 func KnownState(name string) bool { return slices.Contains(stateNames[:], name) }
 
 // TopicPartition is one partition of one topic.

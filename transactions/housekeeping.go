@@ -19,7 +19,7 @@ func (s *Shard) AbortTimedOut(now time.Time) Effects {
 	return s.end()
 }
 
-// RemoveExpired forgets the ids that nobody has used for the expiration time.
+// RemoveExpired removes the IDs that have been unused for the expiration time.
 func (s *Shard) RemoveExpired(now time.Time) Effects {
 	if s.readOnly {
 		return s.end()

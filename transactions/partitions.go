@@ -52,7 +52,7 @@ func list(ps []TopicPartition) string {
 	return text.String()
 }
 
-// VerifyPartition tells whether a partition is in a transaction; it changes nothing.
+// VerifyPartition checks that a partition is in a transaction. It changes nothing.
 func (s *Shard) VerifyPartition(id string, p Producer, partition TopicPartition) int16 {
 	e, code := s.checkProducer(id, p, true)
 	if code != codeNone {

@@ -9,11 +9,11 @@ import (
 
 // Config is the broker's settings that the coordinator reads.
 type Config struct {
-	MaxTimeout time.Duration // transaction.max.timeout.ms; the clients' own may not be longer
-	Expiration time.Duration // transactional.id.expiration.ms: ids that nobody used for so long are forgotten
+	MaxTimeout time.Duration // transaction.max.timeout.ms
+	Expiration time.Duration // transactional.id.expiration.ms
 }
 
-// DefaultConfig has Apache Kafka's defaults.
+// DefaultConfig returns Apache Kafka's defaults.
 func DefaultConfig() Config {
 	return Config{MaxTimeout: 15 * time.Minute, Expiration: 7 * 24 * time.Hour}
 }
@@ -38,8 +38,8 @@ type Event struct {
 	Cause           string
 }
 
-// Effects is what a step asks of the driver: write the records, then the markers, and tell the events. The shard's state is already that after
-// the records.
+// Effects lists what the driver must do after a step, in order: write the records, write the
+// markers and publish the events. The shard has already applied the records.
 type Effects struct {
 	Records []Record
 	Markers []Markers
@@ -56,13 +56,14 @@ type Shard struct {
 	readOnly bool
 }
 
-// NewShard makes an empty shard; newID gives producer ids that nobody has.
+// NewShard returns an empty shard. newID allocates unused producer IDs.
 func NewShard(cfg Config, newID func() int64) *Shard {
 	return &Shard{cfg: cfg, newID: newID, entries: map[string]*entry{}}
 }
 
-// SetReadOnly says whether the log takes no records, as while fewer replicas are in sync than min.insync.replicas asks for. A request that would write is then
-// refused with COORDINATOR_NOT_AVAILABLE and changes nothing, and what the coordinator writes on its own account waits.
+// SetReadOnly sets whether the log rejects writes, as it does below min.insync.replicas. A
+// request that needs a write then gets COORDINATOR_NOT_AVAILABLE and has no effect. The
+// coordinator's own writes wait.
 func (s *Shard) SetReadOnly(readOnly bool) { s.readOnly = readOnly }
 
 // Replay applies one record of the log while the shard is loaded.
@@ -89,10 +90,10 @@ func (s *Shard) Loaded() Effects {
 	return s.end()
 }
 
-// Has tells whether there is a transactional id.
+// Has reports whether a transactional ID exists.
 func (s *Shard) Has(id string) bool { return s.entries[id] != nil }
 
-// IDs are the transactional ids, ascending.
+// IDs returns the transactional IDs in ascending order.
 func (s *Shard) IDs() []string { return slices.Sorted(maps.Keys(s.entries)) }
 
 func (s *Shard) end() Effects {
@@ -126,8 +127,8 @@ func (s *Shard) sendMarkers(e *entry, version int16) {
 	})
 }
 
-// MarkersWritten says that partitions have their markers, or need none any more because they are gone. After the last one the transaction is complete.
-// With none given it looks whether that is so already: a transaction may end without partitions.
+// MarkersWritten records that partitions have their markers or were deleted. The transaction
+// completes when none remains, so call it even for a transaction without partitions.
 func (s *Shard) MarkersWritten(now time.Time, id string, written ...TopicPartition) Effects {
 	e := s.entries[id]
 	if e == nil || !e.ending || e.givenUp {
@@ -155,8 +156,9 @@ func (s *Shard) MarkersWritten(now time.Time, id string, written ...TopicPartiti
 	return s.end()
 }
 
-// MarkersRefused says that a partition refused its marker for good: it knows a newer epoch of the producer or of the coordinator. Kafka then leaves the transaction as
-// it is, in its Prepare state and pending, until another coordinator takes over and sends the markers again.
+// MarkersRefused records that a partition rejected its marker because of a newer producer or
+// coordinator epoch. As in Kafka, the transaction stays in its Prepare state until another
+// coordinator resends the markers.
 func (s *Shard) MarkersRefused(id string) Effects {
 	if e := s.entries[id]; e != nil && e.ending && !e.givenUp {
 		e.givenUp = true
@@ -165,7 +167,7 @@ func (s *Shard) MarkersRefused(id string) Effects {
 	return s.end()
 }
 
-// Outstanding are the transactions whose markers are not all written, and the partitions that lack one.
+// Outstanding returns the markers that have not been written yet.
 func (s *Shard) Outstanding() []Markers {
 	var all []Markers
 	for _, id := range s.IDs() {
