@@ -182,7 +182,7 @@ func TestDeadlineCutsARunWithoutAFinding(t *testing.T) {
 	t.Parallel()
 	r := explore.Search(&spy{TB: t, deadline: time.Now().Add(6 * time.Second)}, overTCP(hanging(t)))
 	require.Empty(t, r.Failures)
-	require.Contains(t, r.String(), "2 schedules closed by the test's deadline")
+	require.Contains(t, r.String(), "2 schedules cut by the test's deadline")
 }
 
 func TestStuckRunEndsTheSearch(t *testing.T) {

@@ -311,7 +311,7 @@ func TestRequireBalancedAndSticky(t *testing.T) {
 	k.Join("billing", first)
 	g.AwaitStable(t, 3)
 	said := failure(t, func(tb testing.TB) { g.RequireSticky(tb) })
-	require.Contains(t, said, "wanted at most 4 partitions to leave a member that stayed; there was")
+	require.Contains(t, said, "wanted at most 4 partitions to leave a member that stayed; got")
 	require.Contains(t, said, "from worker-1 to")
 }
 

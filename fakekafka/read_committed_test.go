@@ -94,7 +94,7 @@ func TestMatchedThoughAborted(t *testing.T) {
 	require.Empty(t, rec.logs, "a failure has said it")
 	const both = "2 of the records matched before belong to aborted transactions (the first is null=\"1\" at partition 0 offset 0); did you mean ReadCommitted()?"
 	text := said(t, func(tb testing.TB) { log.RequireNoMore(tb) })
-	require.Contains(t, text, "there was 1 record:\n")
+	require.Contains(t, text, "got 1 record:\n")
 	require.Contains(t, text, "\n    "+both)
 	require.Contains(t, unmet(t, func(ctx context.Context) error {
 		return log.Has(ctx, fakekafka.InOrder(fakekafka.V("2"), fakekafka.V("3")))

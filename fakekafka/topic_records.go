@@ -160,7 +160,7 @@ func (t *TopicHandle) requireAllMatched(tb testing.TB) {
 	case err != nil:
 		tb.Fatalf("fakekafka: wanted no more records in %s: %v", topic, err)
 	case unmatched != "":
-		tb.Fatalf("fakekafka: wanted no more records in %s; there was %s", topic, unmatched)
+		tb.Fatalf("fakekafka: wanted no more records in %s; got %s", topic, unmatched)
 	}
 }
 
