@@ -57,10 +57,12 @@ func (p *plan) execute(t testing.TB, deadline time.Time) result {
 	var current atomic.Pointer[injector]
 	done := make(chan struct{})
 	leaked := false
+	var abandoned atomic.Bool
+	defer abandoned.Store(true)
 	go func() {
 		defer close(done)
 		if p.bubble {
-			leaked = p.runInBubble(t.(*testing.T), &current)
+			leaked = p.runInBubble(t.(*testing.T), &current, &abandoned)
 		} else {
 			p.run(newRecorder(t, p.Parallel > 1), &current)
 		}
@@ -122,7 +124,7 @@ func (p *plan) run(t *recorder, current *atomic.Pointer[injector]) {
 	})
 }
 
-func (p *plan) runInBubble(t *testing.T, current *atomic.Pointer[injector]) (leaked bool) {
+func (p *plan) runInBubble(t *testing.T, current *atomic.Pointer[injector], abandoned *atomic.Bool) (leaked bool) {
 	defer func() {
 		if r := recover(); r != nil {
 			if leaked = strings.HasPrefix(fmt.Sprint(r), "deadlock:"); !leaked {
@@ -137,6 +139,10 @@ func (p *plan) runInBubble(t *testing.T, current *atomic.Pointer[injector]) (lea
 			closedWithin(start(rec.cleanUp), virtualLimit)
 		}
 		time.Sleep(drainTime)
+		if abandoned.Load() {
+			// Returning would report to a test that may have ended. The deadlock is recovered above.
+			select {}
+		}
 	})
 	return false
 }
