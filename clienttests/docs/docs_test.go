@@ -20,6 +20,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 	_ "github.com/twmb/franz-go/pkg/kgo"
+	_ "github.com/twmb/franz-go/pkg/sr/srfake"
 
 	_ "github.com/fakekafka/fakekafka/explore"
 	_ "github.com/fakekafka/fakekafka/fakekafka" // so that go test runs this again when it has changed
@@ -41,7 +42,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"github.com/twmb/franz-go/pkg/sasl/scram"
+	"github.com/twmb/franz-go/pkg/sr"
+	"github.com/twmb/franz-go/pkg/sr/srfake"
 
+	"github.com/fakekafka/fakekafka/assignors"
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/realkafka"
 	"github.com/fakekafka/fakekafka/groups"
@@ -83,6 +87,8 @@ func TestGoInTheDocuments(t *testing.T) {
 			code := ellipses.ReplaceAllString(s[1], "")
 			form := statement
 			switch {
+			case strings.HasPrefix(code, "package "):
+				form = "%s"
 			case strings.HasPrefix(code, "func "):
 				form = declared
 			case strings.HasSuffix(strings.TrimSpace(code), ","):
@@ -155,7 +161,7 @@ func (c *checker) check(source string) (*ast.File, error) {
 	var wrong []error
 	conf := types.Config{Importer: c.importer, Error: func(err error) {
 		var e types.Error
-		if !errors.As(err, &e) || !e.Soft { // soft: what isn't used
+		if !errors.As(err, &e) || !e.Soft || !strings.HasPrefix(source, around) { // only a fragment may leave names unused
 			wrong = append(wrong, err)
 		}
 	}}
