@@ -144,7 +144,7 @@ func TestSocketsInABubble(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tb := bubbled{&recorder{TB: t}, t}
 		require.Panics(t, func() { fakekafka.Start(tb, fakekafka.Topic("orders", 2)) })
-		require.Contains(t, tb.errors(), "give Start the option InMemoryNetwork()")
+		require.Contains(t, tb.errors(), "pass InMemoryNetwork() to Start")
 	})
 }
 

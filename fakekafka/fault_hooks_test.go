@@ -74,7 +74,7 @@ func TestFaultyHookFailsTheTestAndTheRequestSucceeds(t *testing.T) {
 			f.Handle(func(*fk.Call) (kmsg.Response, bool) { return &kmsg.FetchResponse{}, true })
 		},
 		"passed every request on": func(f *fk.FaultRule) { f.Handle(func(*fk.Call) (kmsg.Response, bool) { return nil, false }) },
-		"no function":             func(f *fk.FaultRule) { f.Rewrite(nil) },
+		"the function is nil":     func(f *fk.FaultRule) { f.Rewrite(nil) },
 	} {
 		rec := &recorder{TB: t}
 		k := fk.Start(rec, fk.Topic("o", 1))

@@ -55,8 +55,8 @@ func TestMisuse(t *testing.T) {
 		{func() { k.Requests(fakekafka.Produce).Broker(3).List() }, "Requests(Produce to broker 3): there is no broker 3; node ids are 1 to 2"},
 		{func() { k.Requests(fakekafka.Produce).From("").Count() }, "Requests(Produce): From: the argument is empty"},
 		{func() { k.Requests(fakekafka.Heartbeat).Group("").Count() }, "Requests(Heartbeat): Group: the argument is empty"},
-		{func() { _ = k.Broker(1).Isolate("") }, "Isolate of broker 1: a client without a name: give its client.id, or nothing for all"},
-		{func() { _ = k.Group("g").Member("member-1").Pause(fakekafka.PauseScope(7)) }, "the scope [7]: give one of Everything and GroupTraffic"},
+		{func() { _ = k.Broker(1).Isolate("") }, "Isolate of broker 1: empty client ID: pass a client.id, or no argument for all"},
+		{func() { _ = k.Group("g").Member("member-1").Pause(fakekafka.PauseScope(7)) }, "the scope [7]: pass Everything, GroupTraffic or no scope"},
 		{func() { observed.Times(2) }, ".Times(2) comes too late: call it before the rule's action"},
 	} {
 		before := len(rec.errors())

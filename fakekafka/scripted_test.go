@@ -252,7 +252,7 @@ func TestBadMembersAreNamed(t *testing.T) {
 		"at most one":        {Protocol: fakekafka.Consumer, Assignors: []string{"uniform", "range"}},
 		"not both":           {Protocol: fakekafka.Consumer, Topics: []string{"a"}, Regex: "b"},
 		"look the topics up": {Regex: "b"},
-		"the classic":        {Protocol: fakekafka.Consumer, SessionTimeout: time.Second},
+		"only to Classic":    {Protocol: fakekafka.Consumer, SessionTimeout: time.Second},
 	} {
 		tb := &recorder{TB: t}
 		k := fakekafka.Start(tb)

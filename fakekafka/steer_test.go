@@ -248,7 +248,7 @@ func TestFastForwardNamesWhoDoesNotAnswer(t *testing.T) {
 	require.NoError(t, k.Group("billing").Rebalance())
 	err := k.FastForward(10 * time.Minute)
 	require.Regexp(t, `the join timer of group "billing" waits for lazy \([0-9a-f]{8}…\), which did not respond within`, err.Error())
-	require.ErrorContains(t, err, "did not answer within 50ms of real time")
+	require.ErrorContains(t, err, "did not respond within 50ms of real time")
 	require.Contains(t, tb.errors(), "FastForward(10m0s)")
 	// A paused one isn't waited for.
 	require.NoError(t, k.Group("billing").Member("lazy").Pause())

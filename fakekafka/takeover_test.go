@@ -177,7 +177,7 @@ func TestNamesOfMembersThatFitNoneOrTwo(t *testing.T) {
 		}
 	}
 	g.RequireAssignment(t, g.Assignment())
-	require.Contains(t, failure(t, func(tb testing.TB) { g.RequireOwner(tb, "orders", 0, "pod-1") }), `group "billing" has 2 members "pod-1": give each client a client.id of its own, or name the one`)
+	require.Contains(t, failure(t, func(tb testing.TB) { g.RequireOwner(tb, "orders", 0, "pod-1") }), `group "billing" has 2 members "pod-1": give each client a client.id of its own, or use an instance ID`)
 }
 
 // A static member of the classic protocol in a group of both is described as its last process, as every member of a consumer group.

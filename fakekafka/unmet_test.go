@@ -162,14 +162,14 @@ func TestHoldsThatNothingReaches(t *testing.T) {
 		says  string
 	}{
 		{"none", fakekafka.Join, `client "a" has joined another group: "classic"`},
-		{"classic", fakekafka.Join, "its members passed this step before the hold: call Hold before the clients start, or make another rebalance"},
+		{"classic", fakekafka.Join, "its members passed this step before the hold: call Hold before the clients start, or start another rebalance"},
 		{"classic", fakekafka.JoinBarrier, "its members passed this step before the hold"},
 		{"classic", fakekafka.Sync, "its members passed this step before the hold"},
 		{"classic", fakekafka.Commit, "its clients have sent no commit yet: is there a record to read"},
 		{"classic", fakekafka.Leave, "no member has left since the hold"},
 		{"classic", fakekafka.Beat, "no heartbeat has arrived since the hold"},
 		{"classic", fakekafka.Assign, "Assign is a step of groups of the consumer protocol, this one's is classic: Sync holds the leader's assignment there"},
-		{"classic", fakekafka.RevokeAck, "RevokeAck is a step of groups of the consumer protocol, this one's is classic: the second JoinGroup of a cooperative member"},
+		{"classic", fakekafka.RevokeAck, "RevokeAck is a step of groups of the consumer protocol, this one's is classic: a cooperative member acknowledges with its second JoinGroup"},
 		{"consumer", fakekafka.Sync, "Sync is a step of groups of the classic protocol, this one's is consumer: Assign holds the assignment there"},
 		{"consumer", fakekafka.JoinBarrier, "JoinBarrier is a step of groups of the classic protocol"},
 		{"consumer", fakekafka.Assign, "its members passed this step before the hold"},
