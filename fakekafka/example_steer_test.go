@@ -8,7 +8,7 @@ import (
 	"github.com/fakekafka/fakekafka/fakekafka"
 )
 
-// must ends an example at a mistake. Under Start the test fails by itself.
+// must panics on an error. Under Start, the test fails without such a check.
 func must(err error) {
 	if err != nil {
 		panic(err)
@@ -39,7 +39,7 @@ func ExampleCluster_On() {
 	// 2 commits failed
 }
 
-// What a client did is in the request log.
+// The request log shows what a client sent.
 func ExampleCluster_Requests() {
 	k := newCluster()
 	defer k.Close()
@@ -52,7 +52,7 @@ func ExampleCluster_Requests() {
 	// 1
 }
 
-// A member is thrown out without any time passing, and comes back as another one.
+// An evicted member rejoins with a new ID.
 func ExampleMemberHandle_Evict() {
 	k := newCluster()
 	defer k.Close()
@@ -64,7 +64,7 @@ func ExampleMemberHandle_Evict() {
 	// Output: generation 3 another id: true
 }
 
-// A paused client's session ages; it learns what happened when it goes on.
+// A paused member expires, and learns of it when it resumes.
 func ExampleMemberHandle_Pause() {
 	k := newCluster()
 	defer k.Close()
@@ -84,7 +84,7 @@ func ExampleMemberHandle_Pause() {
 	// then map[worker-1:map[orders:[0 1]] worker-2:map[orders:[2 3]]]
 }
 
-// A group stands between two steps of its protocol for as long as the test likes.
+// A hold blocks a group between two steps of its protocol.
 func ExampleGroup_Hold() {
 	k := newCluster()
 	defer k.Close()
@@ -107,7 +107,7 @@ func ExampleGroup_Hold() {
 	// Stable
 }
 
-// Ten minutes in which the living stay alive.
+// Members that keep heartbeating survive ten skipped minutes.
 func ExampleCluster_FastForward() {
 	k := newCluster()
 	defer k.Close()
@@ -123,7 +123,7 @@ func ExampleCluster_FastForward() {
 	// map[worker-1:map[orders:[0 1 2 3]]]
 }
 
-// A member that does what the test says: here it doesn't give up what it has to.
+// A scripted member keeps partitions that it should revoke.
 func ExampleCluster_Join() {
 	k := newCluster()
 	defer k.Close()
@@ -140,7 +140,7 @@ func ExampleCluster_Join() {
 	// Stable map[orders:[0 1]] map[orders:[2 3]]
 }
 
-// The broker that coordinates a group stops; another one goes on at the same generation.
+// The coordinator stops, and another broker continues with the same generation.
 func ExampleBrokerHandle_Stop() {
 	k := newCluster(fakekafka.Brokers(3))
 	defer k.Close()

@@ -12,7 +12,7 @@ import (
 type Worker struct {
 	client  *kgo.Client
 	process func(*kgo.Record)
-	// failed is told of each commit that was refused.
+	// failed is called for each rejected commit.
 	failed func(error)
 }
 
