@@ -45,6 +45,16 @@ func (a TopicPartition) compare(b TopicPartition) int {
 type Conn struct {
 	Broker int32
 	Done   <-chan struct{} // closed when the connection ends
+	Socket Socket          // may be nil
+}
+
+// Socket detects that a client has closed a connection before the broker reads from it again.
+type Socket interface{ Abandoned() bool }
+
+// inUse is a more exact and more expensive form of open.
+func (c Conn) inUse() bool {
+	// The probe fails on a socket that the broker has just closed, so check open again after it.
+	return c.open() && (c.Socket == nil || !c.Socket.Abandoned() && c.open())
 }
 
 func (c Conn) open() bool {

@@ -52,7 +52,7 @@ type testMember struct {
 }
 
 func (w *world) join(group, member, client string) *testMember {
-	m := &testMember{w: w, member: member, client: client, conn: Conn{1, make(chan struct{})}}
+	m := &testMember{w: w, member: member, client: client, conn: Conn{Broker: 1, Done: make(chan struct{})}}
 	w.l.Apply(&groups.Event{Group: group, Kind: groups.EventJoined, Member: member, ClientID: client}, m.conn)
 	m.Group, _ = w.l.Group(group)
 	m.emit(groups.EventAssigned, 0)
@@ -87,7 +87,7 @@ type testConn struct {
 
 func (w *world) dial(client string) *testConn {
 	done := make(chan struct{})
-	return &testConn{w, done, Fetch{Conn: Conn{1, done}, Client: client}}
+	return &testConn{w, done, Fetch{Conn: Conn{Broker: 1, Done: done}, Client: client}}
 }
 
 func (c *testConn) fetch(offset, next int64) *testConn {
@@ -357,4 +357,23 @@ func BenchmarkFetch(b *testing.B) {
 			}
 		})
 	}
+}
+
+type testSocket struct{ abandoned bool }
+
+func (s *testSocket) Abandoned() bool { return s.abandoned }
+
+func TestReconnectBeforeTheBrokerReadsTheClose(t *testing.T) {
+	w, socket := newWorld(), &testSocket{}
+	m := w.join("g", "m", "c")
+	old := w.dial("c")
+	old.last.Conn.Socket = socket
+	old.fetch(0, 5)
+	w.dial("c").fetch(5, 10)
+	m.commit(10)
+	requireUncertain(t, m.Skipped(), "its own client.id")
+
+	socket.abandoned = true
+	require.Empty(t, m.Skipped())
+	require.Empty(t, m.UnsafeCommits())
 }

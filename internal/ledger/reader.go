@@ -38,7 +38,7 @@ type overlap struct {
 const proofRequests = 2
 
 // holds reports whether the two connections belong to different consumers.
-func (o *overlap) holds() bool { return o != nil && (o.requests >= proofRequests || o.older.open()) }
+func (o *overlap) holds() bool { return o != nil && (o.requests >= proofRequests || o.older.inUse()) }
 
 // attribution says whether a reader's connection belongs to its account's group.
 type attribution int

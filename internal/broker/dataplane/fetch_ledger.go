@@ -3,6 +3,7 @@ package dataplane
 import (
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/ledger"
 )
 
@@ -18,7 +19,7 @@ func (f *fetchOp) recordRead(t *target, next int64) (again bool) {
 		next = t.part.FetchOffset // the request shows a position, but no record reaches the client
 	}
 	out := p.Deliveries.Fetch(ledger.Fetch{
-		Conn: ledger.Conn{Broker: r.NodeID, Done: r.Peer.Done()}, Client: r.ClientID,
+		Conn: ledgerConn(r), Client: r.ClientID,
 		Arrived: t.arrived, First: t.unread, Offset: t.part.FetchOffset, Next: next,
 	}, p.LedgerView())
 	t.unread = false
@@ -44,4 +45,13 @@ func (f *fetchOp) recordWithheld() {
 			t.p.Mu.Unlock()
 		}
 	}
+}
+
+// ledgerConn identifies a request's connection to the ledger.
+func ledgerConn(r *transport.Request) ledger.Conn {
+	c := ledger.Conn{Broker: r.NodeID, Done: r.Peer.Done()}
+	if socket, ok := r.Peer.(*transport.Conn); ok {
+		c.Socket = socket
+	}
+	return c
 }

@@ -28,7 +28,7 @@ func (ns *Servers) IdleConns(members []*Conn) map[*Conn]int64 {
 	idle := map[*Conn]int64{}
 	for _, n := range ns.All() {
 		for _, cn := range n.Connections() {
-			if cn.abandoned() {
+			if cn.Abandoned() {
 				continue
 			}
 			idle[cn] = cn.input.bytes.Load()

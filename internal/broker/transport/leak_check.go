@@ -24,13 +24,13 @@ func (ns *Servers) StillConnected(patience time.Duration) []string {
 	defer timer.Stop()
 	var left []string
 	for _, cn := range conns {
-		if cn.abandoned() {
+		if cn.Abandoned() {
 			continue
 		}
 		select {
 		case <-cn.done:
 		case <-limit:
-			if cn.IsOpen() && !cn.abandoned() {
+			if cn.IsOpen() && !cn.Abandoned() {
 				left = append(left, fmt.Sprintf("%q (%s)", cn.ClientID(), cn.nc.RemoteAddr()))
 			}
 		}
@@ -39,9 +39,9 @@ func (ns *Servers) StillConnected(patience time.Duration) []string {
 	return left
 }
 
-// abandoned reports whether the client has closed the connection, even where its reader can't know: it stands behind a fetch that waits, for fetch.max.wait.ms,
+// Abandoned reports whether the client has closed the connection, even where its reader can't know: it stands behind a fetch that waits, for fetch.max.wait.ms,
 // and requests that the client sent before it closed may wait behind that one.
-func (c *Conn) abandoned() bool {
+func (c *Conn) Abandoned() bool {
 	if mem, ok := c.nc.(*memnet.Conn); ok {
 		return mem.PeerClosed()
 	}
