@@ -42,6 +42,10 @@ func evictions(t *testing.T, c client, clientID string) fetchsession.ClientStats
 	})
 	g := k.Group("workers")
 	g.AwaitStable(t, 1)
+	// Let one session be used first. On a busy machine, every later one can be evicted unused.
+	g.AwaitFetching(t)
+	fetches := k.Requests(fakekafka.Fetch)
+	fetches.AwaitCount(t, fetches.Count()+3)
 
 	sent := makeRecords(0, rounds*each)
 	for i := range rounds {
