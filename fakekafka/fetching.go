@@ -67,5 +67,17 @@ func (g *Group) Fetching(ctx context.Context) error {
 func (g *Group) AwaitFetching(tb testing.TB) {
 	tb.Helper()
 	g.k.skipIfReal(tb)
-	g.k.within(tb, func(ctx context.Context) error { return g.Fetching(ctx) })
+	g.k.within(tb, func(ctx context.Context) error {
+		for {
+			if err := g.Fetching(ctx); err != nil || !onBubbleClock() {
+				return err
+			}
+			// In a bubble, a fetch that the client canceled before it rejoined can have the same
+			// timestamp as its new assignment. Let the client close that connection, and check again.
+			restInBubble()
+			if g.k.now("", g.fetching) == nil {
+				return nil
+			}
+		}
+	})
 }

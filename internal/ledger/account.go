@@ -210,6 +210,7 @@ func (g *Group) Fetching(memberID string, tp TopicPartition) (ok bool, hint stri
 		}
 		for _, r := range a.readers {
 			switch {
+			case r.current() && !r.src.conn.inUse(): // the client has canceled this fetch
 			case r.current() && r.provesFetching():
 				ok, hint = true, ""
 				return

@@ -377,3 +377,15 @@ func TestReconnectBeforeTheBrokerReadsTheClose(t *testing.T) {
 	require.Empty(t, m.Skipped())
 	require.Empty(t, m.UnsafeCommits())
 }
+
+// A fetch that the client canceled before it rejoined can be read after the next assignment.
+func TestCanceledFetchDoesNotProveFetching(t *testing.T) {
+	w, socket := newWorld(), &testSocket{}
+	m := w.join("g", "m", "c")
+	conn := w.dial("c")
+	conn.last.Conn.Socket = socket
+	conn.fetch(0, 0)
+	require.True(t, m.fetching())
+	socket.abandoned = true
+	require.False(t, m.fetching())
+}
