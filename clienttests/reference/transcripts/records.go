@@ -516,8 +516,20 @@ func rbDecodeRecord(rec []byte, pos int64, control bool) any {
 	return o
 }
 
+// batchRanges lists the offsets of the complete batches in raw, as "FIRST-LAST".
+func batchRanges(raw []byte) []any {
+	ranges := []any{}
+	for b := new(kmsg.RecordBatch); b.ReadFrom(raw) == nil; raw = raw[12+b.Length:] {
+		ranges = append(ranges, fmt.Sprintf("%d-%d", b.FirstOffset, b.FirstOffset+int64(b.LastOffsetDelta)))
+	}
+	return ranges
+}
+
 // rbFieldHook gives the JSON form of the fields that need their own.
 func rbFieldHook(owner reflect.Type, name string, v reflect.Value) (any, bool) {
+	if owner.Name() == "ShareFetchResponseTopicPartition" && name == "Records" {
+		return batchRanges(v.Bytes()), true
+	}
 	if owner.Name() != "FetchResponseTopicPartition" {
 		return nil, false
 	}
