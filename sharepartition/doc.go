@@ -1,0 +1,17 @@
+// Package sharepartition implements record acquisition for share groups (KIP-932).
+//
+// A [Partition] is the state of one share group on one topic partition. It keeps a window of
+// offsets that begins at the start offset. Each offset in the window moves through these states:
+//
+//	             Acquire               accept
+//	Available ────────────► Acquired ────────────► Acknowledged
+//	    ▲                    │    │
+//	    └────────────────────┘    └──────────────► Archived
+//	     release, lock expiry       reject, delivery limit
+//
+// The start offset advances over acknowledged and archived offsets. Unlike Kafka, a Partition also
+// remembers their outcomes, so that a test can assert them.
+//
+// The package has no goroutine, lock, socket or clock. The caller stores each [Update], and calls
+// [Partition.Expire] at [Partition.Deadline].
+package sharepartition
