@@ -21,8 +21,11 @@ func (s *Shard) joinGroup(c Command, req *kmsg.JoinGroupRequest) {
 	}
 	g := s.groups[req.Group]
 	if g != nil && g.other != nil {
-		refuse(req.MemberID, errInconsistentGroupProtocol)
-		return
+		if code := s.yieldToClassic(req.Group, req.MemberID); code != errNone {
+			refuse("", code)
+			return
+		}
+		g = s.groups[req.Group]
 	}
 	tx := s.beginTx(req.Group)
 	if g != nil && g.consumer != nil {

@@ -1,5 +1,6 @@
 // Package groups implements Kafka's group coordinator as a replayable state machine. It covers
-// classic groups, KIP-848 consumer groups and committed offsets.
+// classic groups, consumer groups (KIP-848), share groups (KIP-932), streams groups (KIP-1071)
+// and committed offsets.
 //
 // A [Shard] holds the groups of one partition of __consumer_offsets:
 //
@@ -20,6 +21,7 @@
 //	shard.go, log.go, timers.go                lifecycle, records and deadlines
 //	group.go, group_type.go                    one group ID, and the interface of group types
 //	classic_*.go, consumer_*.go, conversion.go the two protocols and migration between them
+//	share_*.go, streams_*.go, roster*.go       two more protocols and their common membership
 //	offsets_*.go, groups_admin.go              requests for groups of any type
 //	state.go, steer.go, hold.go, expect.go     inspection and controls for tests
 //	prompt.go, consumer_turn.go                held heartbeats, which speed up rebalances

@@ -35,6 +35,7 @@ const (
 	errUnsupportedAssignor       int16 = 112
 	errStaleMemberEpoch          int16 = 113
 	errInvalidRegularExpression  int16 = 128
+	errStreamsInvalidTopology    int16 = 130
 )
 
 // apiError is an error code for the client, with a message where Kafka sends one.
@@ -52,4 +53,12 @@ func reject(code int16, format string, args ...any) *apiError {
 // broken is UNKNOWN_SERVER_ERROR, of which Kafka tells the client no reason.
 func broken(format string, args ...any) *apiError {
 	return &apiError{code: errUnknownServerError, reason: fmt.Sprintf(format, args...)}
+}
+
+// wire returns the ErrorCode and ErrorMessage fields of a response.
+func (e *apiError) wire() (int16, *string) {
+	if e.message == "" {
+		return e.code, nil
+	}
+	return e.code, &e.message
 }

@@ -155,11 +155,15 @@ func (s *Shard) apply(offset int64, r Record) {
 	if err != nil {
 		return
 	}
-	switch kind {
-	case records.TypeOffsetCommitLegacy, records.TypeOffsetCommit:
+	switch {
+	case kind == records.TypeOffsetCommitLegacy, kind == records.TypeOffsetCommit:
 		s.applyOffset(offset, r)
-	case records.TypeGroupMetadata:
+	case kind == records.TypeGroupMetadata:
 		s.applyClassicGroup(r)
+	case shareSchema.has(kind):
+		applyRosterRecord(s, shareSchema, kind, r, newShareGroup)
+	case streamsSchema.has(kind):
+		applyRosterRecord(s, streamsSchema, kind, r, newStreamsGroup)
 	default:
 		s.applyConsumerRecord(kind, r)
 	}

@@ -64,6 +64,38 @@ func Refuse(request kmsg.Request, code int16) kmsg.Response {
 			resp.Groups = append(resp.Groups, g)
 		}
 		return resp
+	case *kmsg.ShareGroupHeartbeatRequest:
+		resp := req.ResponseKind().(*kmsg.ShareGroupHeartbeatResponse)
+		resp.ErrorCode = code
+		return resp
+	case *kmsg.AlterShareGroupOffsetsRequest:
+		resp := req.ResponseKind().(*kmsg.AlterShareGroupOffsetsResponse)
+		resp.ErrorCode = code
+		return resp
+	case *kmsg.DeleteShareGroupOffsetsRequest:
+		resp := req.ResponseKind().(*kmsg.DeleteShareGroupOffsetsResponse)
+		resp.ErrorCode = code
+		return resp
+	case *kmsg.StreamsGroupHeartbeatRequest:
+		resp := req.ResponseKind().(*kmsg.StreamsGroupHeartbeatResponse)
+		resp.ErrorCode = code
+		return resp
+	case *kmsg.ShareGroupDescribeRequest:
+		resp := req.ResponseKind().(*kmsg.ShareGroupDescribeResponse)
+		for _, id := range req.GroupIDs {
+			g := kmsg.NewShareGroupDescribeResponseGroup()
+			g.GroupID, g.ErrorCode = id, code
+			resp.Groups = append(resp.Groups, g)
+		}
+		return resp
+	case *kmsg.StreamsGroupDescribeRequest:
+		resp := req.ResponseKind().(*kmsg.StreamsGroupDescribeResponse)
+		for _, id := range req.Groups {
+			g := kmsg.NewStreamsGroupDescribeResponseGroup()
+			g.Group, g.ErrorCode = id, code
+			resp.Groups = append(resp.Groups, g)
+		}
+		return resp
 	}
 	return request.ResponseKind()
 }

@@ -90,6 +90,8 @@ func DefaultConfig() Config {
 		ConsumerRegexRefresh:    10 * time.Minute,
 		ConsumerMigrationPolicy: "bidirectional",
 		ConsumerProtocol:        true,
+		Share:                   defaultProtocolConfig(200, 0),
+		Streams:                 defaultProtocolConfig(unlimited, 3*time.Second),
 	}
 }
 
@@ -164,6 +166,18 @@ func (s *Shard) dispatch(c Command) {
 		s.consumerGroupHeartbeat(c, req)
 	case *kmsg.ConsumerGroupDescribeRequest:
 		s.consumerGroupDescribe(c, req)
+	case *kmsg.ShareGroupHeartbeatRequest:
+		s.shareGroupHeartbeat(c, req)
+	case *kmsg.ShareGroupDescribeRequest:
+		s.shareGroupDescribe(c, req)
+	case *kmsg.AlterShareGroupOffsetsRequest:
+		s.alterShareGroupOffsets(c, req)
+	case *kmsg.DeleteShareGroupOffsetsRequest:
+		s.deleteShareGroupOffsets(c, req)
+	case *kmsg.StreamsGroupHeartbeatRequest:
+		s.streamsGroupHeartbeat(c, req)
+	case *kmsg.StreamsGroupDescribeRequest:
+		s.streamsGroupDescribe(c, req)
 	default:
 		s.reply(c.Ticket, Refuse(c.Request, errUnsupportedVersion))
 	}

@@ -26,7 +26,8 @@ type Client struct {
 
 // Command is one request with its Version set: JoinGroup, SyncGroup, Heartbeat, LeaveGroup,
 // DescribeGroups, ListGroups, DeleteGroups, OffsetCommit, OffsetFetch, OffsetDelete,
-// TxnOffsetCommit, ConsumerGroupHeartbeat or ConsumerGroupDescribe.
+// TxnOffsetCommit, AlterShareGroupOffsets, DeleteShareGroupOffsets, or the heartbeat or describe
+// request of a consumer, share or streams group.
 //
 // The driver splits a request for several groups by shard. It merges OffsetFetch responses in
 // request order, and the others in the order of Kafka's hash map of partitions.
@@ -108,6 +109,8 @@ type Config struct {
 	// ConsumerAssignmentSet means that the user set group.consumer.assignment.interval.ms. Otherwise
 	// Prompt disables that interval.
 	ConsumerAssignmentSet bool
+
+	Share, Streams ProtocolConfig
 }
 
 // Topic describes a topic to the coordinator.

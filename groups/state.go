@@ -9,13 +9,13 @@ import (
 	"github.com/fakekafka/fakekafka/groups/internal/subscription"
 )
 
-// State is an immutable snapshot of a group of either protocol.
+// State is an immutable snapshot of a group of any protocol.
 type State struct {
 	ID       string
-	Protocol string // "classic" or "consumer"
-	// Type is the classic protocol type ("consumer", "connect", ...; "" of a simple group), "consumer" for a consumer group.
+	Protocol string // "classic", "consumer", "share" or "streams"
+	// Type is the classic protocol type ("consumer", "connect", ...; "" of a simple group). Otherwise it equals Protocol.
 	Type  string
-	State string // as Kafka names it: Empty, PreparingRebalance, CompletingRebalance, Stable, Assigning, Reconciling
+	State string // as Kafka names it: Empty, PreparingRebalance, CompletingRebalance, Stable, Assigning, Reconciling, NotReady
 	// Epoch is the generation of a classic group, the group epoch of a consumer group.
 	Epoch           int32
 	AssignmentEpoch int32  // of a consumer group
@@ -45,9 +45,11 @@ type MemberState struct {
 	Host              string // as Kafka shows it, "/127.0.0.1"
 	// State is Stable, UnrevokedPartitions or UnreleasedPartitions in a consumer group, and Joined or
 	// Joining in a classic group. In both, a classic member is Syncing between its JoinGroup response
-	// and its assignment.
+	// and its assignment. A member of a share or streams group is Stable, or Syncing until it learns
+	// of a change. A streams member can also be in UnrevokedTasks or UnreleasedTasks.
 	State string
-	// Protocol is the protocol the member speaks: "classic" or "consumer".
+	// Protocol is the protocol the member uses. It differs from the group's only for a classic member
+	// of a consumer group.
 	Protocol string
 	// Epoch is the classic generation or the KIP-848 member epoch. A member epoch lags the group's
 	// until the member has revoked its partitions.
@@ -56,8 +58,8 @@ type MemberState struct {
 	Subscribed      []string
 	SubscribedRegex string
 	// Target is the final assignment, Owned is the assignment sent to the member, and Revoking awaits
-	// acknowledgement. For a classic member, Target equals Owned. They are nil for other protocol
-	// types than "consumer".
+	// acknowledgement. For a classic member, Target equals Owned. They are nil in a classic group
+	// whose protocol type is not "consumer". In a streams group they are the inputs of active tasks.
 	Target, Owned, Revoking map[string][]int32
 	// Assignment is a classic member's assignment as its leader wrote it.
 	Assignment      []byte
@@ -65,6 +67,11 @@ type MemberState struct {
 	SessionDeadline time.Time // zero while no session timer runs
 	// ParkedIn names the waiting request: "join", "sync", "heartbeat" or "".
 	ParkedIn string
+
+	// ProcessID identifies the application instance of a streams member.
+	ProcessID string
+	// ActiveTasks and StandbyTasks are a streams member's tasks, such as "0_1".
+	ActiveTasks, StandbyTasks []string
 }
 
 // CommittedOffset is one committed offset.
