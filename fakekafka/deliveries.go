@@ -17,13 +17,24 @@ import (
 //
 // Fetches are attributed to members by client ID. If the result depends on a fetch that could be
 // another consumer's, the entry says "cannot attribute" and how to fix that.
-func (g *Group) Skipped() []string { return g.findingTexts(readLedger(g, (*ledger.Group).Skipped)) }
+//
+// For a share group it describes the records that share.auto.offset.reset passed over, and those
+// that reuse finished offsets after a truncation.
+func (g *Group) Skipped() []string {
+	texts := g.findingTexts(readLedger(g, (*ledger.Group).Skipped))
+	g.k.b.Look(func() { texts = append(texts, g.k.embedded().Shares.Skipped(g.id)...) })
+	return texts
+}
 
 // RequireNothingSkipped fails the test if [Group.Skipped] is not empty or the group never existed.
 // Records that are lost through a wrong commit are reported by [Group.RequireSafeCommits].
 func (g *Group) RequireNothingSkipped(tb testing.TB) {
 	tb.Helper()
 	g.k.skipIfReal(tb)
+	if g.State().Protocol == "share" {
+		g.requireNoRecords(tb, "every record to be offered to a member", g.k.embedded().Shares.Skipped)
+		return
+	}
 	g.requireNoFindings(tb, "wanted every record to be offered to an owner", "skipped were", (*ledger.Group).Skipped)
 }
 
@@ -60,8 +71,14 @@ func readLedger[T any](g *Group, read func(*ledger.Group) T) (result T) {
 // requireKnown fails the test for a group that never existed, so that a misspelled name cannot pass.
 func (g *Group) requireKnown(tb testing.TB) {
 	tb.Helper()
-	known := false
-	g.k.b.Look(func() { _, known = g.k.embedded().Groups.Ledger().Group(g.id) })
+	var known, share bool
+	g.k.b.Look(func() {
+		_, known = g.k.embedded().Groups.Ledger().Group(g.id)
+		share = g.checkShare() == nil
+	})
+	if share {
+		check(tb, g.failed(errors.New("this assertion does not apply to a share group, whose members share partitions and commit no offsets")))
+	}
 	if !known {
 		check(tb, g.unmet(errors.New("wanted a group to check; got: no such group"), 1))
 	}

@@ -20,6 +20,12 @@ func (g *Group) fetching() (bool, string) {
 		return false, summary(s)
 	}
 	lg, _ := g.k.embedded().Groups.Ledger().Group(g.id)
+	isFetching := lg.Fetching
+	if s.Protocol == "share" {
+		isFetching = func(member string, tp ledger.TopicPartition) (bool, string) {
+			return g.k.embedded().Shares.Fetching(g.id, member, tp.Topic, tp.Partition), ""
+		}
+	}
 	var idle, hints []string
 	for _, m := range s.Members {
 		if !samePartitions(m.Owned, nil) && g.k.embedded().Groups.Silent(g.id, m.ID) { // a static member keeps its partitions when its process is gone
@@ -29,7 +35,7 @@ func (g *Group) fetching() (bool, string) {
 		var missing []int32
 		for topic, ps := range m.Owned {
 			for _, p := range ps {
-				ok, hint := lg.Fetching(m.ID, ledger.TopicPartition{Topic: topic, Partition: p})
+				ok, hint := isFetching(m.ID, ledger.TopicPartition{Topic: topic, Partition: p})
 				if !ok {
 					missing = append(missing, p)
 				}

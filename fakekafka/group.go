@@ -13,7 +13,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/display"
 )
 
-// GroupState is a snapshot of a group of either protocol. Package groups documents its fields.
+// GroupState is a snapshot of a group of any protocol. Package groups documents its fields.
 type GroupState = groups.State
 
 // MemberState is one member of a [GroupState].
@@ -22,7 +22,7 @@ type MemberState = groups.MemberState
 // Event is an entry in the history of a group or the cluster. Package groups lists its kinds.
 type Event = groups.Event
 
-// Group is the handle of a consumer group. The group need not exist yet.
+// Group is the handle of a consumer group, share group or streams group. The group need not exist yet.
 type Group struct {
 	k  *Cluster
 	id string
@@ -154,7 +154,7 @@ func (g *Group) ExpectMembers(n int) error {
 	return g.k.steered("ExpectMembers", g.k.embedded().Groups.ExpectMembers(g.id, n, g.k.o.waitLimit))
 }
 
-// Rebalance starts a rebalance. A classic group enters PreparingRebalance, and a KIP-848 group
+// Rebalance starts a rebalance. A classic group enters PreparingRebalance, and any other group
 // increments its epoch.
 func (g *Group) Rebalance() error {
 	g.k.mark.Helper()

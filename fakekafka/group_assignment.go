@@ -18,8 +18,8 @@ import (
 type Assignment map[string]map[string][]int32
 
 // Assignment returns the current assignment. It names members by client ID, or by member ID if
-// the client ID is ambiguous. If the protocol type is not "consumer", as in Kafka Connect, it has
-// no partitions; [GroupState] has the raw assignments.
+// the client ID is ambiguous. A classic group of another type than "consumer", as in Kafka Connect,
+// has no partitions; [GroupState] has the raw assignments.
 func (g *Group) Assignment() Assignment { return assignmentOf(g.State()) }
 
 func assignmentOf(s GroupState) Assignment {
@@ -148,7 +148,7 @@ func (g *Group) RequireAssignment(tb testing.TB, want Assignment) {
 }
 
 // Owner returns the client ID of a partition's owner, or its member ID if the client ID is
-// ambiguous. ok is false if there is no owner.
+// ambiguous. ok is false if there is no owner. Of several members of a share group it returns the first.
 func (g *Group) Owner(topic string, partition int32) (member string, ok bool) {
 	topic = g.k.Name(topic)
 	s := g.State()
@@ -207,7 +207,7 @@ func (g *Group) hasOwner(topic string, partition int32, member string) func() (b
 		}
 		owner, owned := ownerIn(s, topic, partition)
 		called := display.MembersNamed(s, member)
-		if owned && len(called) == 1 && called[0].ID == owner.ID {
+		if owned && len(called) == 1 && (called[0].ID == owner.ID || s.Protocol == "share" && slices.Contains(called[0].Owned[topic], partition)) {
 			return true, ""
 		}
 		saw := "it has no owner"
@@ -267,7 +267,7 @@ func (g *Group) RequireOwner(tb testing.TB, topic string, partition int32, membe
 }
 
 // RequireBalanced fails the test if the members' partition counts differ by more than one, or if
-// no member owns a partition.
+// no member owns a partition. In a streams group it counts active tasks.
 func (g *Group) RequireBalanced(tb testing.TB) {
 	tb.Helper()
 	check(tb, g.unmet(g.k.now("partitions spread evenly", func() (bool, string) {
@@ -280,6 +280,9 @@ func (g *Group) RequireBalanced(tb testing.TB) {
 			n := 0
 			for _, ps := range m.Owned {
 				n += len(ps)
+			}
+			if s.Protocol == "streams" {
+				n = len(m.ActiveTasks)
 			}
 			if least < 0 || n < least {
 				least = n

@@ -37,6 +37,9 @@ func (g *Group) offsetText(topic string, partition int32, offset int64) string {
 
 // uncommittedText says that there is no committed offset, and whether there can be one.
 func (g *Group) uncommittedText(s GroupState, topic string, partition int32) string {
+	if s.Protocol == "share" {
+		return "a share group, which commits no offsets; use AwaitAcknowledged or AwaitLag"
+	}
 	if _, end, ok := g.k.b.LogEnds(topic, partition); ok {
 		return fmt.Sprintf("no committed offset, of a log that ends at %d%s", end, unownedText(s, topic, partition))
 	}
@@ -87,7 +90,7 @@ func (g *Group) CommittedAt(ctx context.Context, topic string, partition int32, 
 
 // uncommitted says that nobody has committed anything, in a group that has members.
 func (g *Group) uncommitted() []string {
-	if g.commits() > 0 || len(g.State().Members) == 0 {
+	if s := g.State(); g.commits() > 0 || len(s.Members) == 0 || s.Protocol == "share" {
 		return nil
 	}
 	return []string{"its clients have sent no commit yet: is there a record to read, and do they commit what they have read? Auto-commit does after its interval, 5 s by default"}
@@ -139,6 +142,8 @@ func (g *Group) RequireCommitted(tb testing.TB, topic string, partition int32, o
 //
 // Partitions of departed members count while the group is empty or rebalancing. After a
 // truncation, a commit of lost records does not cover the records that reuse their offsets.
+//
+// In a share group, the lag is the number of records that are neither acknowledged nor archived.
 func (g *Group) Lag() int64 {
 	var lag int64
 	g.k.b.Look(func() { lag, _, _ = g.lag() })
@@ -182,6 +187,11 @@ func (g *Group) lag() (n int64, saw string, ok bool) {
 		committed := "nothing committed"
 		if l.Committed >= 0 {
 			committed = fmt.Sprintf("committed %d", l.Committed)
+		}
+		if s.Protocol == "share" {
+			if committed = "nothing acknowledged"; l.Committed >= 0 {
+				committed = fmt.Sprintf("start offset %d", l.Committed)
+			}
 		}
 		if kept := g.surviving(l.Topic, l.Partition, l.Committed); kept < l.Committed {
 			committed += fmt.Sprintf(" but the log was truncated to %d", kept)

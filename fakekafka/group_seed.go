@@ -8,7 +8,8 @@ import (
 
 // SetCommitted sets the group's committed offsets for partitions of a topic, without a client. An
 // offset is that of the next record to read, and may lie outside the log. The group is created if
-// necessary. As in Kafka, it must have no members.
+// necessary. As in Kafka, it must have no members. For an existing share group it sets the start
+// offsets, which discards the state of its records.
 func (g *Group) SetCommitted(topic string, offsets map[int32]int64) error {
 	g.k.mark.Helper()
 	return g.k.steered("SetCommitted of group "+g.id, g.setCommitted(g.k.Name(topic), offsets))

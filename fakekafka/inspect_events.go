@@ -16,6 +16,10 @@ const (
 	EventLeaderMoved   = journal.EventLeaderMoved   // a partition has a new leader
 	EventTimeMoved     = journal.EventTimeMoved     // by FastForward
 	EventSkipped       = journal.EventSkipped       // a member skipped records
+
+	EventRecordsReleased = journal.EventRecordsReleased // a share group will deliver records again
+	EventRecordsArchived = journal.EventRecordsArchived // a share group gave up on records
+	EventStartOffsetSet  = journal.EventStartOffsetSet  // by AlterShareGroupOffsets
 )
 
 // EventPage is a run of consecutive events. Events are numbered from 0 in the order they happened.

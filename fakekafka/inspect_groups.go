@@ -28,7 +28,7 @@ func (k *Cluster) PausedClients() []string { return k.embedded().Faults.PausedCl
 type PartitionLag struct {
 	Topic     string
 	Partition int32
-	Committed int64 // -1 if the group has no committed offset
+	Committed int64 // the committed offset, or the start offset of a share group; -1 for none
 	EndOffset int64
 	Lag       int64
 }
@@ -67,6 +67,13 @@ func (g *Group) partitionLags(s GroupState) (lags []PartitionLag, ok bool) {
 			committed[key{topic, p}] = -1
 		}
 	}
+	if s.Protocol == "share" {
+		for topic, partitions := range g.k.embedded().Groups.ShardOf(g.id).SharePartitions(g.id) {
+			for _, p := range partitions {
+				committed[key{topic, p}] = -1
+			}
+		}
+	}
 	if len(committed)+len(s.Offsets) == 0 {
 		return nil, false
 	}
@@ -82,8 +89,14 @@ func (g *Group) partitionLags(s GroupState) (lags []PartitionLag, ok bool) {
 			continue
 		}
 		l := PartitionLag{Topic: k.topic, Partition: k.partition, Committed: offset, EndOffset: end}
-		if from := max(g.surviving(k.topic, k.partition, offset), start); from < end && !g.k.b.OnlyMarkers(k.topic, k.partition, from) {
-			l.Lag = end - from
+		from := g.surviving(k.topic, k.partition, offset)
+		if s.Protocol == "share" {
+			if first, unfinished, next, ok := g.k.embedded().Shares.Progress(g.id, k.topic, k.partition); ok {
+				l.Committed, l.Lag, from = first, unfinished, next
+			}
+		}
+		if from = max(from, start); from < end && !g.k.b.OnlyMarkers(k.topic, k.partition, from) {
+			l.Lag += end - from
 		}
 		lags = append(lags, l)
 	}

@@ -55,15 +55,16 @@ func (k *Cluster) unserved(client string, key wire.Key, version int16) {
 	k.errorf("fakekafka: client %q sent %s v%d, which is not served here; its connection was closed. fakekafka.Ignore(%q) allows it", client, key, version, key)
 }
 
-// Ignore keeps requests of these unsupported APIs, such as "ShareFetch", from failing the test.
-// The broker still closes their connection. Naming a supported API is an error.
+// Ignore keeps requests of these unsupported APIs, such as "ReadShareGroupState", from failing the
+// test. The broker still closes their connection. Naming a supported API is an error, except for
+// those of share and streams groups: earlier releases lacked them, so naming them has no effect.
 func Ignore(apis ...string) Option {
 	return func(o *options) error {
 		for _, a := range apis {
 			if !knownAPI(a) {
-				return fmt.Errorf("Ignore(%q): Kafka has no API of this name; use the name of a constant, such as %q", a, ShareFetch)
+				return fmt.Errorf("Ignore(%q): Kafka has no API of this name; use the name of a constant, such as %q", a, ReadShareGroupState)
 			}
-			if served(a) {
+			if served(a) && !strings.Contains(a, "Share") && !strings.Contains(a, "Streams") {
 				return fmt.Errorf("Ignore(%q): it is served here, so there is nothing to ignore", a)
 			}
 			o.ignored[a] = true

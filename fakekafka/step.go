@@ -22,14 +22,15 @@ const (
 	Join Step = "Join"
 	// Sync is the leader's SyncGroup request, with the assignment, before it is handled.
 	Sync Step = "Sync"
-	// Assign is the run of the server-side assignor of a consumer group (KIP-848).
+	// Assign is the run of the server-side assignor of a consumer, share or streams group.
 	Assign Step = "Assign"
 	// RevokeAck is the KIP-848 heartbeat that acknowledges a revocation. In a cooperative classic
 	// group, hold Join instead.
 	RevokeAck Step = "RevokeAck"
-	// Commit is an OffsetCommit, or a TxnOffsetCommit, before it is handled.
+	// Commit is an OffsetCommit, a TxnOffsetCommit or a share consumer's acknowledgement, before it
+	// is handled.
 	Commit Step = "Commit"
-	// Beat is a heartbeat of either protocol, before it is handled. Heartbeats that are already
+	// Beat is a heartbeat of any protocol, before it is handled. Heartbeats that are already
 	// waiting at the coordinator get their response when the hold begins, so each member's next one
 	// arrives an interval later.
 	Beat Step = "Beat"
@@ -90,16 +91,23 @@ func groupsStep(s Step) groups.Step {
 
 // stepRequests tells which requests are at a step.
 func stepRequests(s Step) (when func(*fault.Call) bool, key wire.Key) {
-	heartbeat := func(epoch func(*kmsg.ConsumerGroupHeartbeatRequest) bool) func(*fault.Call) bool {
+	heartbeat := func(is func(epoch int32, listsOwned bool) bool) func(*fault.Call) bool {
 		return func(c *fault.Call) bool {
-			req, ok := c.Request.(*kmsg.ConsumerGroupHeartbeatRequest)
-			return ok && epoch(req)
+			switch req := c.Request.(type) {
+			case *kmsg.ConsumerGroupHeartbeatRequest:
+				return is(req.MemberEpoch, req.Topics != nil)
+			case *kmsg.StreamsGroupHeartbeatRequest:
+				return is(req.MemberEpoch, req.ActiveTasks != nil)
+			case *kmsg.ShareGroupHeartbeatRequest:
+				return is(req.MemberEpoch, false)
+			}
+			return false
 		}
 	}
 	switch s {
 	case Join:
 		return func(c *fault.Call) bool {
-			return c.Key == wire.JoinGroup || heartbeat(func(r *kmsg.ConsumerGroupHeartbeatRequest) bool { return r.MemberEpoch == 0 })(c)
+			return c.Key == wire.JoinGroup || heartbeat(func(epoch int32, _ bool) bool { return epoch == 0 })(c)
 		}, protocol.AnyKey
 	case Sync:
 		return func(c *fault.Call) bool {
@@ -107,16 +115,18 @@ func stepRequests(s Step) (when func(*fault.Call) bool, key wire.Key) {
 			return ok && len(req.GroupAssignment) > 0
 		}, wire.SyncGroup
 	case RevokeAck:
-		return heartbeat(func(r *kmsg.ConsumerGroupHeartbeatRequest) bool { return r.MemberEpoch > 0 && r.Topics != nil }), wire.ConsumerGroupHeartbeat
+		return heartbeat(func(epoch int32, listsOwned bool) bool { return epoch > 0 && listsOwned }), protocol.AnyKey
 	case Commit:
-		return func(c *fault.Call) bool { return c.Key == wire.OffsetCommit || c.Key == wire.TxnOffsetCommit }, protocol.AnyKey
+		return func(c *fault.Call) bool {
+			return c.Key == wire.OffsetCommit || c.Key == wire.TxnOffsetCommit || protocol.Acknowledges(c.Request)
+		}, protocol.AnyKey
 	case Beat:
 		return func(c *fault.Call) bool {
-			return c.Key == wire.Heartbeat || heartbeat(func(r *kmsg.ConsumerGroupHeartbeatRequest) bool { return r.MemberEpoch > 0 })(c)
+			return c.Key == wire.Heartbeat || heartbeat(func(epoch int32, _ bool) bool { return epoch > 0 })(c)
 		}, protocol.AnyKey
 	case Leave:
 		return func(c *fault.Call) bool {
-			return c.Key == wire.LeaveGroup || heartbeat(func(r *kmsg.ConsumerGroupHeartbeatRequest) bool { return r.MemberEpoch < 0 })(c)
+			return c.Key == wire.LeaveGroup || heartbeat(func(epoch int32, _ bool) bool { return epoch < 0 })(c)
 		}, protocol.AnyKey
 	}
 	return nil, protocol.AnyKey

@@ -2,6 +2,7 @@ package fakekafka
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -34,6 +35,9 @@ func (g *Group) RequireSticky(tb testing.TB) {
 	tb.Helper()
 	g.k.skipIfReal(tb)
 	g.requireKnown(tb)
+	if g.State().Protocol == "streams" {
+		check(tb, g.failed(errors.New("RequireSticky does not apply to a streams group, which balances tasks; compare the members' ActiveTasks")))
+	}
 	var needed int
 	moved := readLedger(g, func(lg *ledger.Group) []ledger.Move {
 		needed = lg.MinMoves()

@@ -158,7 +158,7 @@ func onPurpose(q kmsg.Request, kafka, ours answer, where string) string {
 		}
 	case *kmsg.ApiVersionsRequest:
 		if kafka.what == ours.what && (where == "answer.ApiKeys" || field == ".ApiKey") {
-			return "share groups and streams groups are not served"
+			return "the broker-to-broker APIs of share groups are not served"
 		}
 	}
 	return ""

@@ -32,6 +32,14 @@ func CommitRequest(group, topic string, offsets map[int32]int64) *kmsg.OffsetCom
 
 // SetCommitted implements Backend. The commit bypasses fault rules and the request log.
 func (e Embedded) SetCommitted(group, topic string, offsets map[int32]int64) error {
+	switch code, isShare := e.Shares.SetStartOffsets(group, topic, offsets); {
+	case code == wire.NonEmptyGroup:
+		return ErrGroupNotEmpty
+	case code != wire.None:
+		return fmt.Errorf("the coordinator rejected the offsets with %s", code)
+	case isShare:
+		return nil
+	}
 	const ticket = groups.Ticket(math.MaxUint64) // the coordinator counts up from 1
 	cmd := groups.Command{Ticket: ticket, Request: CommitRequest(group, topic, offsets)}
 	return e.Groups.Control(group, func(now time.Time, shard *groups.Shard) (groups.Effects, error) {

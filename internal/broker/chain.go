@@ -10,6 +10,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/broker/quota"
 	"github.com/fakekafka/fakekafka/internal/broker/security"
+	"github.com/fakekafka/fakekafka/internal/broker/share"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
@@ -73,6 +74,7 @@ var handlers = sync.OnceValue(func() *handlerTable {
 	mount(t, dataplane.Routes, func(c *Cluster) *dataplane.Handler { return c.Data })
 	mount(t, coordinator.GroupRoutes, func(c *Cluster) *coordinator.Groups { return c.Groups })
 	mount(t, coordinator.TransactionRoutes, func(c *Cluster) *coordinator.Transactions { return c.Txns })
+	mount(t, share.Routes, func(c *Cluster) *share.Manager { return c.Shares })
 	mount(t, admin.Routes, func(c *Cluster) *admin.Handler { return c.Admin })
 	mount(t, security.Routes, func(c *Cluster) *security.Manager { return c.Security })
 	mount(t, authz.Routes, func(c *Cluster) *authz.Authorizer { return c.Authorizer })

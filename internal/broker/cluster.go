@@ -18,6 +18,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/quota"
 	"github.com/fakekafka/fakekafka/internal/broker/scripted"
 	"github.com/fakekafka/fakekafka/internal/broker/security"
+	"github.com/fakekafka/fakekafka/internal/broker/share"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
 )
 
@@ -32,6 +33,7 @@ type Cluster struct {
 	Groups   *coordinator.Groups
 	Txns     *coordinator.Transactions
 	Data     *dataplane.Handler
+	Shares   *share.Manager
 	Admin    *admin.Handler
 	Faults   *fault.Injector
 	Scripts  *scripted.Driver
@@ -120,6 +122,10 @@ func build(o Options) (_ *Cluster, err error) {
 		Env: e, Meta: c.Meta, Journal: c.Journal, Ledger: c.Groups.Ledger(), Txns: c.Txns,
 		Seed: o.Seed, MaxFetchWait: o.MaxFetchWait, IdleFetchWait: o.IdleFetchWait,
 	})
+	c.Shares = share.New(share.Deps{
+		Env: e, Meta: c.Meta, Journal: c.Journal, Groups: c.Groups,
+		MaxFetchWait: o.MaxFetchWait, IdleFetchWait: o.IdleFetchWait,
+	})
 	c.Admin = admin.New(admin.Deps{
 		Env: e, Meta: c.Meta, Journal: c.Journal, Quotas: c.Quotas,
 		Release: o.Release, Served: Served, OnMetadata: c.Groups.MetadataRequested,
@@ -127,10 +133,11 @@ func build(o Options) (_ *Cluster, err error) {
 	c.Scripts = scripted.NewDriver(scripted.Deps{Env: e, Meta: c.Meta, Journal: c.Journal, Groups: c.Groups, Served: Served})
 	c.Faults = fault.New(fault.Deps{
 		Env: e, Meta: c.Meta, Journal: c.Journal, Servers: c.Servers,
-		Groups: c.Groups, Data: c.Data, Scripts: c.Scripts,
+		Groups: c.Groups, Data: c.Data, Shares: c.Shares, Scripts: c.Scripts,
 	})
 	c.Processes = process.NewRegistry(process.Deps{
-		Env: e, Servers: c.Servers, Groups: c.Groups, Txns: c.Txns, Faults: c.Faults, KafkaTimings: o.KafkaTimings,
+		Env: e, Servers: c.Servers, Groups: c.Groups, Txns: c.Txns, Shares: c.Shares, Faults: c.Faults,
+		KafkaTimings: o.KafkaTimings,
 	})
 	c.Groups.Attach(c.Faults, c.Scripts)
 	c.Scripts.Attach(c.Faults, c.scriptedChain())
@@ -173,6 +180,9 @@ func (c *Cluster) deadline() (time.Time, bool) {
 	if t := c.Tasks.NextTask(); t != nil && (!ok || t.At.Before(at)) {
 		at, ok = t.At, true
 	}
+	if t, has := c.Shares.Deadline(); has && (!ok || t.Before(at)) {
+		at, ok = t, true
+	}
 	if t, has := c.Scripts.Deadline(); has && (!ok || t.Before(at)) {
 		at, ok = t, true
 	}
@@ -183,6 +193,7 @@ func (c *Cluster) tick(now time.Time) {
 	c.Tasks.RunTasks(now)
 	c.Scripts.Tick(now)
 	c.Groups.Tick(now)
+	c.Shares.Tick(now)
 }
 
 // Seed is what ids and choices are drawn from.

@@ -92,7 +92,7 @@ func TestDifferenceAnErrorTooLongIsAnswered(t *testing.T) {
 	}
 }
 
-func TestDifferenceNoShareAndStreamsGroups(t *testing.T) {
+func TestDifferenceNoBrokerToBrokerAPIs(t *testing.T) {
 	t.Parallel()
 	req := kmsg.NewPtrApiVersionsRequest()
 	req.Version, req.ClientSoftwareName, req.ClientSoftwareVersion = 4, "test", "1"
@@ -107,10 +107,7 @@ func TestDifferenceNoShareAndStreamsGroups(t *testing.T) {
 		}
 	}
 	require.Equal(t, []wire.Key{
-		wire.ShareGroupHeartbeat, wire.ShareGroupDescribe, wire.ShareFetch, wire.ShareAcknowledge,
 		wire.InitializeShareGroupState, wire.ReadShareGroupState, wire.WriteShareGroupState, wire.DeleteShareGroupState, wire.ReadShareGroupStateSummary,
-		wire.StreamsGroupHeartbeat, wire.StreamsGroupDescribe,
-		wire.DescribeShareGroupOffsets, wire.AlterShareGroupOffsets, wire.DeleteShareGroupOffsets,
 	}, missing)
 }
 

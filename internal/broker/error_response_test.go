@@ -168,7 +168,8 @@ func TestErrorsStandAtTheirLevel(t *testing.T) {
 func TestFailActsOnEveryServedAPI(t *testing.T) {
 	t.Parallel()
 	c := startCluster(t, Options{Topics: []metadata.TopicSpec{{Name: "orders", Partitions: 1}}})
-	raw := dialRaw(t, c)
+	raw, epoch := dialRaw(t, c), int32(1)
+	raw.ask(&kmsg.ShareFetchRequest{Version: 2, GroupID: kmsg.StringPtr("g"), MemberID: kmsg.StringPtr("m")})
 	for key, handle := range handlers() {
 		if handle == nil {
 			continue
@@ -185,9 +186,28 @@ func TestFailActsOnEveryServedAPI(t *testing.T) {
 			if f, ok := req.(*kmsg.FetchRequest); ok { // fails the partitions that there are
 				f.Topics[0].TopicID = c.Meta.Load().Topic("orders").ID
 			}
+			if key == wire.ShareFetch || key == wire.ShareAcknowledge {
+				req = inShareSession(key, epoch, c.Meta.Load().Topic("orders").ID)
+				if !protocol.FailsRequest(req, code) {
+					epoch++
+				}
+			}
 			require.Contains(t, codesIn(raw.ask(req)), code, "%s v%d", key, version)
 			require.Equal(t, 1, rule.Acted())
 			c.Faults.RemoveRule(rule)
 		}
 	}
+}
+
+// inShareSession returns a request of member m that acknowledges a record of the topic.
+func inShareSession(key wire.Key, epoch int32, topic [16]byte) kmsg.Request {
+	req, group, member := filled(key, 2), "g", "m"
+	switch req := req.(type) {
+	case *kmsg.ShareFetchRequest:
+		req.GroupID, req.MemberID, req.ShareSessionEpoch, req.Topics[0].TopicID = &group, &member, epoch, topic
+		req.MaxRecords = 1
+	case *kmsg.ShareAcknowledgeRequest:
+		req.GroupID, req.MemberID, req.ShareSessionEpoch, req.Topics[0].TopicID = &group, &member, epoch, topic
+	}
+	return req
 }

@@ -72,6 +72,9 @@ func (c *Cluster) forwardOnce(target time.Time, limit time.Duration) (done bool,
 	if t := c.Tasks.NextTaskWithWork(at); t != nil && t.At.Before(at) {
 		at = t.At
 	}
+	if t, has := c.Shares.Deadline(); has && t.Before(at) {
+		at = t
+	}
 	if t, has := c.Scripts.Deadline(); has && t.Before(at) {
 		at = t
 	}

@@ -40,7 +40,7 @@ func (c *Cluster) ClientTraces() []*ClientTrace {
 		if !slices.Contains(t.Sent, e.Key) {
 			t.Sent = append(t.Sent, e.Key)
 		}
-		n := noted{e.Client, e.Group, e.Key == wire.JoinGroup || e.Key == wire.ConsumerGroupHeartbeat}
+		n := noted{e.Client, e.Group, e.Key == wire.JoinGroup || protocol.IsGroupHeartbeat(e.Key)}
 		switch {
 		case n.group == "" || seen[n]:
 			continue

@@ -48,6 +48,9 @@ type partNames struct {
 func TestFailFailsOnlyWhatItNames(t *testing.T) {
 	t.Parallel()
 	tried := map[wire.Key]bool{wire.ListPartitionReassignments: true, wire.DescribeLogDirs: true, wire.DescribeQuorum: true} // see the next test
+	for _, key := range []wire.Key{wire.ShareFetch, wire.ShareAcknowledge, wire.DescribeShareGroupOffsets, wire.AlterShareGroupOffsets, wire.DeleteShareGroupOffsets} {
+		tried[key] = true // by TestFaultsOnOnePartition and TestFaultsOnOneTopic in package share
+	}
 	for _, p := range partTests() {
 		tried[p.key] = true
 		t.Run(strings.ReplaceAll(strings.TrimSpace(p.key.String()+" "+p.what), " ", "_"), func(t *testing.T) {

@@ -1,8 +1,10 @@
 package broker
 
 import (
+	"cmp"
 	"errors"
 
+	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/persist"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
 )
@@ -28,6 +30,10 @@ func (c *Cluster) populate() error {
 		if err := c.storage.Restore(deps, c.options.ClusterID); err != nil {
 			return err
 		}
+		c.Shares.StorageErr = c.storage.Err
+		if err := c.Shares.Restore(); err != nil {
+			return err
+		}
 		specs = c.storage.MissingTopics(specs)
 	}
 	return c.Meta.CreateFromSpecs(specs)
@@ -39,4 +45,13 @@ func (c *Cluster) durable(h transport.Handler) transport.Handler {
 		return h
 	}
 	return transport.Chain([]transport.Stage{c.storage.Acknowledge}, h)
+}
+
+// SetGroupConfig sets a group config and stores it in the data directory, if there is one.
+func (c *Cluster) SetGroupConfig(group, name, value string) error {
+	err := cmp.Or(eventloop.Call(c.Loop, func() error { return c.Meta.SetGroupConfig(group, name, value) }))
+	if err != nil || c.storage == nil {
+		return err
+	}
+	return c.storage.CommitSettings()
 }

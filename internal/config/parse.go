@@ -272,6 +272,18 @@ func validateReplicas(name string, v value, _ string) error {
 // isoDuration is the part of ISO 8601 that Java's Duration reads, without negative amounts.
 var isoDuration = regexp.MustCompile(`^(?i:P(\d+D)?(T(\d+H)?(\d+M)?(\d+(\.\d{0,9})?S)?)?)$`)
 
+// PeriodMillis returns the length of an ISO 8601 duration such as "PT1H", or 0 if it is invalid.
+func PeriodMillis(period string) (millis float64) {
+	units := []float64{1: 86_400_000, 3: 3_600_000, 4: 60_000, 5: 1000, 6: 0} // by submatch
+	for i, part := range isoDuration.FindStringSubmatch(period) {
+		if part != "" && units[i] > 0 {
+			n, _ := strconv.ParseFloat(part[:len(part)-1], 64)
+			millis += n * units[i]
+		}
+	}
+	return millis
+}
+
 func validateOffsetReset(name string, v value, shown string) error {
 	if v.text == "latest" || v.text == "earliest" {
 		return nil

@@ -75,7 +75,8 @@ func levelOf(e fakekafka.Event) slog.Level {
 	case groups.EventJoined, groups.EventLeft, groups.EventExpired, groups.EventEvicted, groups.EventReplaced,
 		groups.EventFenced, groups.EventRefused, groups.EventRebalance, groups.EventAssigned, groups.EventToldToRevoke,
 		groups.EventGroupDeleted, fakekafka.EventFault, fakekafka.EventPaused, fakekafka.EventResumed,
-		fakekafka.EventBrokerStopped, fakekafka.EventBrokerStarted, fakekafka.EventTimeMoved:
+		fakekafka.EventBrokerStopped, fakekafka.EventBrokerStarted, fakekafka.EventTimeMoved,
+		fakekafka.EventRecordsReleased, fakekafka.EventRecordsArchived, fakekafka.EventStartOffsetSet:
 		return slog.LevelInfo
 	}
 	return slog.LevelDebug

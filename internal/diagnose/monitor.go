@@ -87,6 +87,7 @@ func (m *Monitor) readEvents(c Cluster) {
 var setupErrors = []wire.Code{
 	wire.InconsistentGroupProtocol, wire.InvalidGroupID, wire.GroupMaxSizeReached, wire.FencedInstanceID,
 	wire.UnreleasedInstanceID, wire.UnsupportedAssignor, wire.InvalidRegularExpression, wire.OffsetMetadataTooLarge,
+	wire.StreamsInvalidTopology,
 }
 
 // eventFinding returns a finding without a kind if the event is no sign of a mistake.

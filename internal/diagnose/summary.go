@@ -36,7 +36,7 @@ func Summary(s groups.State) string {
 		if len(m.Revoking) > 0 {
 			fmt.Fprintf(&b, ", must revoke %s", timeline.Partitions(m.Revoking))
 		}
-		if m.Protocol == "consumer" && !SamePartitions(m.Owned, m.Target) {
+		if m.Protocol != "classic" && !SamePartitions(m.Owned, m.Target) {
 			fmt.Fprintf(&b, ", target %s", timeline.Partitions(m.Target))
 		}
 		b.WriteString(Waiting(s, m))

@@ -16,7 +16,7 @@ func (p *Partition) Restore(end int64) { p.restoredEnd = end }
 func (l *Ledger) Restore(s groups.State, now time.Time) {
 	g, _ := l.Group(s.ID)
 	l.groups[s.ID] = g
-	g.restored, g.consumer = true, s.Protocol == "consumer"
+	g.restored, g.consumer = true, s.Protocol != "classic"
 	for _, m := range s.Members {
 		e := &groups.Event{At: now, Kind: groups.EventAssigned, Member: m.ID, ClientID: m.ClientID, InstanceID: m.InstanceID}
 		if m.Protocol == "consumer" && m.Epoch < 0 { // a static member that has left temporarily

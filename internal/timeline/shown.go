@@ -46,5 +46,5 @@ func ShutdownStart(events []groups.Event, from int) int {
 var shutdownKinds = []groups.EventKind{
 	groups.EventLeft, journal.EventTestEnded, journal.EventResumed, groups.EventCommitted, journal.EventSessionGone, groups.EventRebalance, groups.EventToldToRebalance, groups.EventRejoined,
 	groups.EventGeneration, groups.EventSynced, groups.EventStable, groups.EventAssigned, groups.EventEmpty,
-	groups.EventEpoch, groups.EventTarget, groups.EventToldToRevoke, groups.EventRevoked,
+	groups.EventEpoch, groups.EventTarget, groups.EventToldToRevoke, groups.EventRevoked, journal.EventRecordsReleased,
 }

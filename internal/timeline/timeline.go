@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/display"
 	"github.com/fakekafka/fakekafka/internal/textfmt"
 )
@@ -130,7 +131,7 @@ func table(events []groups.Event, shown []row, start time.Time, note string, wit
 }
 
 func epochText(e groups.Event) string {
-	if e.Epoch == 0 && e.Member == "" {
+	if e.Epoch == 0 && e.Member == "" || e.Kind == journal.EventRecordsReleased || e.Kind == journal.EventRecordsArchived {
 		return ""
 	}
 	return fmt.Sprint(e.Epoch)

@@ -36,6 +36,10 @@ const (
 		{ResourceType:"TOPIC",ResourceName:"ok-missing"},{ResourceType:"GROUP_CONFIG",ResourceName:"ok-g"},
 		{ResourceType:"BROKER",ResourceName:"1"},{ResourceType:"CLIENT_METRICS",ResourceName:"m"}]`
 	anyACL = `ResourceType:"ANY",ResourcePatternType:"ANY",Operation:"ANY",PermissionType:"ANY"`
+
+	missingPartitions = `Topics:[{TopicID:#ok-t,Partitions:[{Partition:9}]},{TopicID:#no-t,Partitions:[{Partition:9}]}]`
+	streamsJoin       = `Group:"ok-app",MemberID:"m",ProcessID:"p",RebalanceTimeoutMillis:60000,ActiveTasks:[],StandbyTasks:[],WarmupTasks:[],
+		Topology:{Subtopologies:[{SubtopologyID:"0",SourceTopics:["ok-t"]}]}`
 )
 
 var probes = []probe{
@@ -87,6 +91,17 @@ var probes = []probe{
 	{key: wire.ConsumerGroupDescribe, fields: `IncludeAuthorizedOperations:true,Groups:["ok-c","no-g"]`},
 	{key: wire.DeleteGroups, fields: `Groups:["ok-c","no-missing"]`},
 	{key: wire.ListGroups},
+
+	{key: wire.ShareGroupHeartbeat, fields: `GroupID:"ok-s",MemberID:"x",MemberEpoch:1,SubscribedTopicNames:["ok-t"]`},
+	{key: wire.ShareGroupDescribe, fields: `IncludeAuthorizedOperations:true,GroupIDs:["ok-s","no-g"]`},
+	{key: wire.ShareFetch, fields: `GroupID:"ok-s",MemberID:"x",MaxRecords:1,` + missingPartitions},
+	{key: wire.ShareAcknowledge, from: 2, fields: `GroupID:"ok-s",MemberID:"x",ShareSessionEpoch:-1,` + missingPartitions},
+	{key: wire.DescribeShareGroupOffsets, fields: `Groups:[{GroupID:"ok-s",` + indexes + `},{GroupID:"no-g"}]`},
+	{key: wire.DescribeShareGroupOffsets, name: "all", fields: `Groups:[{GroupID:"ok-s"}]`},
+	{key: wire.AlterShareGroupOffsets, fields: `GroupID:"ok-e",` + partitions},
+	{key: wire.DeleteShareGroupOffsets, fields: `GroupID:"ok-e",Topics:[{Topic:"ok-missing"},{Topic:"no-t"}]`},
+	{key: wire.StreamsGroupHeartbeat, fields: streamsJoin},
+	{key: wire.StreamsGroupDescribe, fields: `IncludeAuthorizedOperations:true,Groups:["ok-app","no-g"]`},
 
 	{key: wire.InitProducerID, name: "idempotent"},
 	{key: wire.InitProducerID, fields: `TransactionalID:"ok-x"`},

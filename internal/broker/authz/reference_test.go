@@ -102,6 +102,9 @@ func (r *reference) populate() {
 
 // joinGroups adds members with assignments, or renews their sessions.
 func (r *reference) joinGroups() {
+	r.until(`\(id\)`, wire.ShareGroupHeartbeat, 1, `GroupID:"ok-s",MemberID:"m",SubscribedTopicNames:["ok-t"]`)
+	r.until(noError, wire.AlterShareGroupOffsets, 0, `GroupID:"ok-e",Topics:[{Topic:"ok-t",Partitions:[{}]}]`)
+	r.until(noError, wire.StreamsGroupHeartbeat, 0, streamsJoin)
 	r.until(`\(id\)`, wire.ConsumerGroupHeartbeat, 1, `Group:"ok-c",MemberID:"m",RebalanceTimeoutMillis:60000,SubscribedTopicNames:["ok-t"],Topics:[]`)
 }
 

@@ -2,6 +2,7 @@ package authz
 
 import (
 	"github.com/fakekafka/fakekafka/internal/acl"
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -47,6 +48,17 @@ var rules = map[wire.Key][]step{
 	wire.ConsumerGroupDescribe:  {eachGroup(acl.Describe), after(limitConsumerGroups)},
 	wire.DeleteGroups:           {eachGroup(acl.Delete)},
 	wire.ListGroups:             {after(hideGroups)},
+
+	// Share groups and streams groups.
+	wire.ShareGroupHeartbeat:       {onGroup(acl.Read), allTopics(acl.Describe, shareTopics)},
+	wire.ShareGroupDescribe:        {eachGroup(acl.Describe), after(limitShareGroups)},
+	wire.ShareFetch:                {onGroup(acl.Read), shareSession},
+	wire.ShareAcknowledge:          {onGroup(acl.Read), shareSession},
+	wire.DescribeShareGroupOffsets: {eachGroup(acl.Describe), eachTopic(acl.Describe), after(hideShareOffsets)},
+	wire.AlterShareGroupOffsets:    {onGroup(acl.Read), after(identifyDeniedTopics), eachTopic(acl.Read)},
+	wire.DeleteShareGroupOffsets:   {onGroup(acl.Delete), eachTopic(acl.Read)},
+	wire.StreamsGroupHeartbeat:     {onGroup(acl.Read), allTopics(acl.Describe, protocol.TopologyTopics), createInternalTopics},
+	wire.StreamsGroupDescribe:      {eachGroup(acl.Describe), after(limitStreamsGroups)},
 
 	// Transactions.
 	wire.InitProducerID:       {initProducerID},

@@ -83,6 +83,10 @@ var GroupRoutes = transport.Routes[*Groups]{
 	wire.OffsetDelete:           (*Groups).offsetDelete,
 	wire.ConsumerGroupHeartbeat: withConsumerProtocol((*Groups).consumerGroupHeartbeat),
 	wire.ConsumerGroupDescribe:  withConsumerProtocol((*Groups).consumerGroupDescribe),
+	wire.ShareGroupHeartbeat:    onlyIf((*Groups).ShareEnabled, (*Groups).shareGroupHeartbeat),
+	wire.ShareGroupDescribe:     onlyIf((*Groups).ShareEnabled, (*Groups).shareGroupDescribe),
+	wire.StreamsGroupHeartbeat:  onlyIf((*Groups).streamsEnabled, (*Groups).streamsGroupHeartbeat),
+	wire.StreamsGroupDescribe:   onlyIf((*Groups).streamsEnabled, (*Groups).streamsGroupDescribe),
 }
 
 // TransactionRoutes lists the APIs of the transaction coordinator.

@@ -21,11 +21,12 @@ import (
 // Everything here runs on the control loop.
 type Groups struct {
 	Deps
-	options  Options
-	txns     *Transactions
-	pauser   Pauser
-	observer Observer
-	tickets  atomic.Uint64
+	options   Options
+	txns      *Transactions
+	pauser    Pauser
+	observer  Observer
+	onDeleted func(group string) // may be nil
+	tickets   atomic.Uint64
 
 	shards map[int32]*shard
 	order  []int32 // the shards' partitions, ascending
@@ -75,6 +76,11 @@ func (co *Groups) readConfig() groups.Config {
 	_, cfg.InitialRebalanceDelaySet = o.Config["group.initial.rebalance.delay.ms"]
 	_, cfg.ConsumerHeartbeatSet = o.Config["group.consumer.heartbeat.interval.ms"]
 	_, cfg.ConsumerAssignmentSet = o.Config["group.consumer.assignment.interval.ms"]
+	_, cfg.Share.HeartbeatIntervalSet = o.Config["group.share.heartbeat.interval.ms"]
+	_, cfg.Share.AssignmentIntervalSet = o.Config["group.share.assignment.interval.ms"]
+	_, cfg.Streams.HeartbeatIntervalSet = o.Config["group.streams.heartbeat.interval.ms"]
+	_, cfg.Streams.AssignmentIntervalSet = o.Config["group.streams.assignment.interval.ms"]
+	_, cfg.Streams.InitialDelaySet = o.Config["group.streams.initial.rebalance.delay.ms"]
 	cfg.GroupConfig = co.Meta.Configs.GroupSetting
 	for _, a := range o.Assignors {
 		cfg.Assignors = append(cfg.Assignors, guardAssignor(co.Env, a))
@@ -221,7 +227,9 @@ func (co *Groups) apply(now time.Time, sh *shard, e groups.Effects) {
 	for i := range e.Events { // before the responses: a client fetches what it is told to own at once
 		ev := &e.Events[i]
 		co.trackClient(ev)
-		co.recordEvent(ev)
+		if !sh.IsShareGroup(ev.Group) { // its members share partitions and commit nothing
+			co.recordEvent(ev)
+		}
 	}
 	var refused []groups.Event
 	for _, r := range e.Replies {
@@ -242,6 +250,10 @@ func (co *Groups) apply(now time.Time, sh *shard, e groups.Effects) {
 			expected := co.expected[ev.Group]
 			expected.Missed = ev.Cause
 			co.expected[ev.Group] = expected
+		case groups.EventGroupDeleted:
+			if co.onDeleted != nil {
+				co.onDeleted(ev.Group)
+			}
 		case groups.EventExpectationMet:
 			delete(co.expected, ev.Group)
 		}

@@ -39,6 +39,10 @@ func memberOf(body kmsg.Request) (k memberKey, ok bool) {
 		k = memberKey{req.Group, req.MemberID}
 	case *kmsg.ConsumerGroupHeartbeatRequest:
 		k = memberKey{req.Group, req.MemberID}
+	case *kmsg.ShareGroupHeartbeatRequest:
+		k = memberKey{req.GroupID, req.MemberID}
+	case *kmsg.StreamsGroupHeartbeatRequest:
+		k = memberKey{req.Group, req.MemberID}
 	}
 	return k, k.member != ""
 }

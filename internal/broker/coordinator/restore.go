@@ -7,7 +7,7 @@ func (tc *Transactions) StartProducerIDsAt(id int64) { tc.nextProducerID.Store(i
 // before the loop starts.
 func (co *Groups) RestoreLedger() {
 	for _, id := range co.IDs() {
-		if state, ok := co.State(id); ok {
+		if state, ok := co.State(id); ok && state.Protocol != "share" {
 			co.ledger.Restore(state, co.Clock.Now())
 		}
 	}

@@ -1,6 +1,8 @@
 package fault
 
 import (
+	"github.com/twmb/franz-go/pkg/kmsg"
+
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
@@ -17,6 +19,7 @@ type Deps struct {
 	Servers *transport.Servers
 	Groups  HeartbeatReleaser
 	Data    SessionIndex
+	Shares  ShareSessionIndex
 	Scripts MemberDriver
 }
 
@@ -28,6 +31,11 @@ type HeartbeatReleaser interface {
 // SessionIndex finds the partitions of a fetch session, which an incremental Fetch does not list.
 type SessionIndex interface {
 	SessionHas(broker, session int32, topic string, partition int32) bool
+}
+
+// ShareSessionIndex is SessionIndex for share sessions.
+type ShareSessionIndex interface {
+	SessionHas(broker int32, req *kmsg.ShareFetchRequest, topic string, partition int32) bool
 }
 
 // MemberDriver runs the group members that have no connection.

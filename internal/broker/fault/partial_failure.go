@@ -17,7 +17,7 @@ func failsPart(rule *Rule, r *transport.Request) bool {
 	switch {
 	case protocol.FailsRequest(r.Body, *rule.Action.Fail):
 		return false
-	case r.Key == wire.Fetch, rule.Topic != "", rule.Partition >= 0:
+	case hasSession(r.Key), rule.Topic != "", rule.Partition >= 0:
 		return true
 	}
 	return rule.Group != "" && groupsApart(r)
@@ -45,7 +45,8 @@ func failedInside(before []*Rule, rule *Rule, req kmsg.Request) bool {
 // groupsApart reports whether a request has an entry for each of several groups.
 func groupsApart(r *transport.Request) bool {
 	switch r.Key {
-	case wire.DescribeGroups, wire.DeleteGroups, wire.ConsumerGroupDescribe:
+	case wire.DescribeGroups, wire.DeleteGroups, wire.ConsumerGroupDescribe,
+		wire.ShareGroupDescribe, wire.StreamsGroupDescribe, wire.DescribeShareGroupOffsets:
 		return true
 	case wire.OffsetFetch:
 		return r.Version >= 8
@@ -83,7 +84,7 @@ func (in *Injector) codesOf(req kmsg.Request, rules []*Rule) protocol.ResourceEr
 // leftBy is what rules that fail parts leave of a request, nil for nothing. An incremental Fetch stays whole, since it is also about partitions of its
 // session that it doesn't name.
 func (in *Injector) leftBy(r *transport.Request, failing []*Rule) kmsg.Request {
-	if f, ok := r.Body.(*kmsg.FetchRequest); ok && f.SessionEpoch > 0 {
+	if incremental(r.Body) {
 		if last := failing[len(failing)-1]; last.Topic == "" && last.Partition < 0 {
 			return nil
 		}
@@ -99,7 +100,7 @@ func (in *Injector) leftBy(r *transport.Request, failing []*Rule) kmsg.Request {
 // FailsItself reports whether an API's handler puts errors of a part into its response by itself, since that depends on more than the request names: on what a session
 // has, on what is told of the cluster beside the topics, on where a page ends.
 func FailsItself(key wire.Key) bool {
-	return key == wire.Fetch || key == wire.Metadata || key == wire.DescribeTopicPartitions
+	return hasSession(key) || key == wire.Metadata || key == wire.DescribeTopicPartitions
 }
 
 // handlePartly handles a request of which rules fail a part: what they name is taken out, the rest is handled as if it were all, and then the
@@ -109,7 +110,7 @@ func (in *Injector) handlePartly(r *transport.Request, fn transport.Handler, ser
 	case serving && FailsItself(r.Key):
 		r.ResourceError = in.codesOf(r.Body, failing)
 		return r.Guard(in.Runner, fn)
-	case r.Key == wire.Fetch: // a rule after these answers for the whole of it
+	case hasSession(r.Key): // a rule after these answers for the whole of it
 		return r.Guard(in.Runner, fn)
 	}
 	codeOf := in.codesOf(r.Body, failing)
@@ -148,4 +149,20 @@ func (in *Injector) handlePartly(r *transport.Request, fn transport.Handler, ser
 		protocol.Merge(resp, in.ErrorResponse(&failed, code).(kmsg.Response), in.ErrorResponse(r, code).(kmsg.Response))
 	}
 	return resp, nil
+}
+
+// hasSession reports whether an API's requests advance a session, even if all partitions fail.
+func hasSession(key wire.Key) bool {
+	return key == wire.Fetch || key == wire.ShareFetch || key == wire.ShareAcknowledge
+}
+
+// incremental reports whether a request also reads partitions that it does not list.
+func incremental(req kmsg.Request) bool {
+	switch req := req.(type) {
+	case *kmsg.FetchRequest:
+		return req.SessionEpoch > 0
+	case *kmsg.ShareFetchRequest:
+		return req.ShareSessionEpoch > 0
+	}
+	return false
 }

@@ -31,6 +31,12 @@ func Rejection(body kmsg.Request, answer kmsg.Response) (groups.Event, bool) {
 	case *kmsg.ConsumerGroupHeartbeatRequest:
 		resp := answer.(*kmsg.ConsumerGroupHeartbeatResponse)
 		group, code, said = req.Group, resp.ErrorCode, resp.ErrorMessage
+	case *kmsg.ShareGroupHeartbeatRequest:
+		resp := answer.(*kmsg.ShareGroupHeartbeatResponse)
+		group, code, said = req.GroupID, resp.ErrorCode, resp.ErrorMessage
+	case *kmsg.StreamsGroupHeartbeatRequest:
+		resp := answer.(*kmsg.StreamsGroupHeartbeatResponse)
+		group, code, said = req.Group, resp.ErrorCode, resp.ErrorMessage
 	case *kmsg.OffsetCommitRequest:
 		group = req.Group
 		for _, t := range answer.(*kmsg.OffsetCommitResponse).Topics {

@@ -79,6 +79,12 @@ func groupConfig(v *config.Values) groups.Config {
 	cfg.ConsumerRegexRefresh = v.Duration("group.consumer.regex.refresh.interval.ms")
 	cfg.ConsumerMigrationPolicy = strings.ToLower(v.String("group.consumer.migration.policy"))
 	cfg.ConsumerProtocol = slices.Contains(v.List("group.coordinator.rebalance.protocols"), "consumer")
+	for prefix, c := range map[string]*groups.ProtocolConfig{"group.share.": &cfg.Share, "group.streams.": &cfg.Streams} {
+		c.SessionTimeout, c.HeartbeatInterval = v.Duration(prefix+"session.timeout.ms"), v.Duration(prefix+"heartbeat.interval.ms")
+		c.AssignmentInterval, c.MaxSize = v.Duration(prefix+"assignment.interval.ms"), v.Int(prefix+"max.size")
+	}
+	cfg.Streams.InitialDelay = v.Duration("group.streams.initial.rebalance.delay.ms")
+	cfg.Streams.Standbys = v.Int("group.streams.num.standby.replicas")
 	for _, name := range v.List("group.consumer.assignors") {
 		if a := serverAssignor(name); a != nil {
 			cfg.Assignors = append(cfg.Assignors, a)

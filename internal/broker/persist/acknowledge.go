@@ -20,12 +20,14 @@ type write struct {
 
 // writeOf classifies a request. Produce is not listed, because its log rejects it. Group membership
 // is not listed, so that consumers can read from a full disk; members rejoin if a change is lost.
+// Acknowledgements of share consumers fail by partition, so their handler checks Err.
 func writeOf(r *transport.Request) (w write, ok bool) {
 	if req, ok := r.Body.(*kmsg.InitProducerIDRequest); ok && req.TransactionalID == nil {
 		return write{wire.CoordinatorNotAvailable, (*Manager).commitCatalog, true}, true
 	}
 	switch r.Key {
 	case wire.OffsetCommit, wire.OffsetDelete, wire.DeleteGroups, wire.TxnOffsetCommit,
+		wire.AlterShareGroupOffsets, wire.DeleteShareGroupOffsets,
 		wire.InitProducerID, wire.AddPartitionsToTxn, wire.AddOffsetsToTxn, wire.EndTxn:
 		// Clients treat KAFKA_STORAGE_ERROR from a coordinator as fatal.
 		return write{wire.CoordinatorNotAvailable, (*Manager).commitLogs, false}, true
@@ -34,7 +36,7 @@ func writeOf(r *transport.Request) (w write, ok bool) {
 		return write{wire.KafkaStorageError, (*Manager).commitCatalog, false}, true
 	case wire.AlterClientQuotas, wire.AlterUserSCRAMCredentials, wire.UpdateFeatures,
 		wire.CreateDelegationToken, wire.RenewDelegationToken, wire.ExpireDelegationToken:
-		return write{wire.KafkaStorageError, (*Manager).commitSettings, false}, true
+		return write{wire.KafkaStorageError, (*Manager).CommitSettings, false}, true
 
 	// These can free space.
 	case wire.DeleteTopics:
@@ -42,7 +44,7 @@ func writeOf(r *transport.Request) (w write, ok bool) {
 	case wire.DeleteRecords:
 		return write{wire.KafkaStorageError, (*Manager).commitLogs, true}, true
 	case wire.AlterConfigs, wire.IncrementalAlterConfigs:
-		return write{wire.KafkaStorageError, (*Manager).commitSettings, true}, true
+		return write{wire.KafkaStorageError, (*Manager).CommitSettings, true}, true
 	}
 	return w, false
 }
@@ -67,9 +69,13 @@ func (m *Manager) Acknowledge(r *transport.Request, next transport.Handler) (pro
 	return protocol.ErrorWithText(r.Body, w.code, "Cannot write to the data directory: "+failure.Error()), nil
 }
 
+// Err returns an error while writes to the data directory fail.
+func (m *Manager) Err() error { return m.dir.Err() }
+
 func (m *Manager) commitCatalog() error { return m.dir.Flush() }
 
-func (m *Manager) commitSettings() error { return cmp.Or(eventloop.Call(m.Loop, m.saveSettings)) }
+// CommitSettings stores the changes to configs, quotas and credentials.
+func (m *Manager) CommitSettings() error { return cmp.Or(eventloop.Call(m.Loop, m.saveSettings)) }
 
 func (m *Manager) commitLogs() error {
 	if m.dir.Err() == nil {

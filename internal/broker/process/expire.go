@@ -7,11 +7,12 @@ import (
 	"github.com/fakekafka/fakekafka/groups"
 )
 
-// Expire ends the incarnation's transactions and sessions as their timeouts would. Transactions
-// come first, so that the next owner of a partition finds no pending offsets.
+// Expire ends the incarnation's transactions, sessions and record locks as their timeouts would.
+// Transactions come first, so that the next owner of a partition finds no pending offsets.
 func (l *Link) Expire() {
 	l.abortTransactions()
 	l.Evict(nil)
+	l.reg.Shares.ExpireLocks(l.owner)
 }
 
 func (l *Link) abortTransactions() {

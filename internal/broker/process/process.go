@@ -12,6 +12,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/coordinator"
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/fault"
+	"github.com/fakekafka/fakekafka/internal/broker/share"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
 )
 
@@ -21,6 +22,7 @@ type Deps struct {
 	Servers *transport.Servers
 	Groups  *coordinator.Groups
 	Txns    *coordinator.Transactions
+	Shares  *share.Manager
 	Faults  *fault.Injector
 	// KafkaTimings keeps a restart from skipping timeouts.
 	KafkaTimings bool

@@ -72,6 +72,18 @@ func (reg *Registry) restoreClientIDs(resp protocol.Response) {
 				restore(g.Group, m.MemberID, &g.Members[i].ClientID)
 			}
 		}
+	case *kmsg.ShareGroupDescribeResponse:
+		for _, g := range resp.Groups {
+			for i, m := range g.Members {
+				restore(g.GroupID, m.MemberID, &g.Members[i].ClientID)
+			}
+		}
+	case *kmsg.StreamsGroupDescribeResponse:
+		for _, g := range resp.Groups {
+			for i, m := range g.Members {
+				restore(g.Group, m.MemberID, &g.Members[i].ClientID)
+			}
+		}
 	case *kmsg.ConsumerGroupDescribeResponse:
 		for _, g := range resp.Groups {
 			for i, m := range g.Members {

@@ -32,7 +32,8 @@ const (
 	CoordinatorShare       = 2
 )
 
-// Response is what a handler returns: a kmsg.Response, a *wire.FetchResponse, or nil for no response at all (acks 0).
+// Response is what a handler returns: a kmsg.Response, a *wire.FetchResponse, a
+// *wire.ShareFetchResponse, or nil for no response (acks=0).
 type Response any
 
 // MaxKey is greater than every API key of Kafka 4.3.1.
@@ -46,6 +47,8 @@ func MessageOf(a Response, version int16) kmsg.Response {
 	switch a := a.(type) {
 	case *wire.FetchResponse:
 		return a.Message(version)
+	case *wire.ShareFetchResponse:
+		return a.Message()
 	case kmsg.Response:
 		return a
 	}

@@ -4,7 +4,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
-// groupErrorCodes: both protocols of groups, and offsets.
+// groupErrorCodes: all protocols of groups, and offsets.
 func groupErrorCodes(key wire.Key) []wire.Code {
 	switch key {
 	case wire.FindCoordinator: // by type of the key: group, transactional id, share partition
@@ -34,7 +34,19 @@ func groupErrorCodes(key wire.Key) []wire.Code {
 	case wire.ConsumerGroupHeartbeat:
 		return with(consumerGroupErrors(), wire.UnknownMemberID, wire.GroupIDNotFound, wire.GroupMaxSizeReached, wire.FencedInstanceID, wire.FencedMemberEpoch,
 			wire.UnreleasedInstanceID, wire.UnsupportedAssignor, wire.InvalidRegularExpression)
-	case wire.ConsumerGroupDescribe:
+	case wire.ShareGroupHeartbeat:
+		return with(consumerGroupErrors(), wire.UnknownMemberID, wire.GroupIDNotFound, wire.GroupMaxSizeReached, wire.FencedMemberEpoch)
+	case wire.StreamsGroupHeartbeat:
+		return with(groupErrorCodes(wire.ShareGroupHeartbeat), wire.StreamsInvalidTopology)
+	case wire.ShareAcknowledge:
+		return with(partitionErrors(), wire.GroupAuthorizationFailed, wire.InvalidRequest, wire.UnsupportedVersion, wire.UnknownTopicID,
+			wire.ShareSessionNotFound, wire.InvalidShareSessionEpoch, wire.InvalidRecordState)
+	case wire.ShareFetch:
+		return with(groupErrorCodes(wire.ShareAcknowledge), wire.ShareSessionLimitReached, wire.FencedLeaderEpoch, wire.CorruptMessage,
+			wire.OffsetNotAvailable)
+	case wire.AlterShareGroupOffsets, wire.DeleteShareGroupOffsets:
+		return with(consumerGroupErrors(), wire.InvalidGroupID, wire.GroupIDNotFound, wire.NonEmptyGroup, wire.UnknownTopicOrPartition)
+	case wire.ConsumerGroupDescribe, wire.ShareGroupDescribe, wire.StreamsGroupDescribe, wire.DescribeShareGroupOffsets:
 		return with(consumerGroupErrors(), wire.InvalidGroupID, wire.GroupIDNotFound)
 	case wire.OffsetDelete:
 		return with(groupErrors(), wire.NonEmptyGroup, wire.GroupIDNotFound, wire.GroupSubscribedToTopic, wire.UnknownTopicOrPartition, wire.TopicAuthorizationFailed)

@@ -34,6 +34,9 @@ func ErrorWithText(body kmsg.Request, code wire.Code, text string) Response {
 	if resp := dataErrorResponse(body, code); resp != nil {
 		return resp
 	}
+	if resp := shareErrorResponse(body, code, text); resp != nil {
+		return resp
+	}
 	if resp := adminErrorResponse(body, code, text); resp != nil {
 		return resp
 	}

@@ -24,6 +24,8 @@ func FailsRequest(req kmsg.Request, code wire.Code) bool {
 		case wire.FetchSessionIDNotFound, wire.InvalidFetchSessionEpoch, wire.FetchSessionTopicIDError, wire.UnknownServerError:
 			return true
 		}
+	case *kmsg.ShareFetchRequest, *kmsg.ShareAcknowledgeRequest, *kmsg.AlterShareGroupOffsetsRequest, *kmsg.DeleteShareGroupOffsetsRequest:
+		return !aboutSharePartition(code)
 	case *kmsg.ElectLeadersRequest, *kmsg.AlterPartitionAssignmentsRequest:
 		return !aboutPartition(code)
 	case *kmsg.ListPartitionReassignmentsRequest, *kmsg.DescribeLogDirsRequest, *kmsg.DescribeQuorumRequest:
@@ -46,6 +48,10 @@ func SiblingError(req kmsg.Request, e *Resource, code wire.Code) wire.Code {
 	switch req := req.(type) {
 	case *kmsg.OffsetFetchRequest:
 		if !AboutOffset(code) {
+			return code
+		}
+	case *kmsg.DescribeShareGroupOffsetsRequest:
+		if !aboutSharePartition(code) {
 			return code
 		}
 	case *kmsg.AddPartitionsToTxnRequest: // all of a transaction's partitions are added, or none

@@ -90,7 +90,7 @@ func namesIn(list reflect.Value) []entryKey {
 			all[i].byID = nth(entryID{id: id.Interface().([16]byte)})
 		}
 		var n entryID
-		for _, field := range []string{"Topic", "Group", "Key", "TransactionalID", "ResourceName"} {
+		for _, field := range []string{"Topic", "Group", "GroupID", "Key", "TransactionalID", "ResourceName"} {
 			n.text += textIn(o, field)
 		}
 		for _, field := range []string{"Partition", "ProducerID", "ResourceType"} {

@@ -1,6 +1,8 @@
 package protocol
 
 import (
+	"slices"
+
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/internal/wire"
@@ -29,6 +31,28 @@ func GroupsOf(req kmsg.Request) []string {
 		return []string{req.Group}
 	case *kmsg.ConsumerGroupDescribeRequest:
 		return req.Groups
+	case *kmsg.ShareGroupHeartbeatRequest:
+		return []string{req.GroupID}
+	case *kmsg.ShareGroupDescribeRequest:
+		return req.GroupIDs
+	case *kmsg.ShareFetchRequest:
+		return optionalGroup(req.GroupID)
+	case *kmsg.ShareAcknowledgeRequest:
+		return optionalGroup(req.GroupID)
+	case *kmsg.AlterShareGroupOffsetsRequest:
+		return []string{req.GroupID}
+	case *kmsg.DeleteShareGroupOffsetsRequest:
+		return []string{req.GroupID}
+	case *kmsg.StreamsGroupHeartbeatRequest:
+		return []string{req.Group}
+	case *kmsg.StreamsGroupDescribeRequest:
+		return req.Groups
+	case *kmsg.DescribeShareGroupOffsetsRequest:
+		ids := make([]string, len(req.Groups))
+		for i, g := range req.Groups {
+			ids[i] = g.GroupID
+		}
+		return ids
 	case *kmsg.DescribeGroupsRequest:
 		return req.Groups
 	case *kmsg.DeleteGroupsRequest:
@@ -54,11 +78,52 @@ func GroupsOf(req kmsg.Request) []string {
 	return nil
 }
 
+func optionalGroup(id *string) []string {
+	if id == nil {
+		return nil
+	}
+	return []string{*id}
+}
+
+// TopologyTopics returns the topics of a heartbeat's topology, if it has one.
+func TopologyTopics(req *kmsg.StreamsGroupHeartbeatRequest) (names []string) {
+	if req.Topology == nil {
+		return nil
+	}
+	for _, s := range req.Topology.Subtopologies {
+		names = append(append(names, s.SourceTopics...), s.RepartitionSinkTopics...)
+		for _, t := range slices.Concat(s.RepartitionSourceTopics, s.StateChangelogTopics) {
+			names = append(names, t.Topic)
+		}
+	}
+	return names
+}
+
+// Acknowledges reports whether a request acknowledges records of a share group.
+func Acknowledges(req kmsg.Request) bool {
+	switch req := req.(type) {
+	case *kmsg.ShareAcknowledgeRequest:
+		return len(req.Topics) > 0
+	case *kmsg.ShareFetchRequest:
+		for _, t := range req.Topics {
+			if slices.ContainsFunc(t.Partitions, func(p kmsg.ShareFetchRequestTopicPartition) bool { return len(p.AcknowledgementBatches) > 0 }) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// IsGroupHeartbeat reports whether members join, stay and leave through this one API.
+func IsGroupHeartbeat(k wire.Key) bool {
+	return k == wire.ConsumerGroupHeartbeat || k == wire.ShareGroupHeartbeat || k == wire.StreamsGroupHeartbeat
+}
+
 // IsGroupKey reports whether an API is group traffic: what a member of a group sends to its coordinator.
 func IsGroupKey(k wire.Key) bool {
 	switch k {
 	case wire.JoinGroup, wire.SyncGroup, wire.Heartbeat, wire.LeaveGroup, wire.OffsetCommit, wire.OffsetFetch, wire.ConsumerGroupHeartbeat,
-		wire.TxnOffsetCommit:
+		wire.TxnOffsetCommit, wire.ShareGroupHeartbeat, wire.StreamsGroupHeartbeat:
 		return true
 	}
 	return false
@@ -71,6 +136,7 @@ func NamesTopics(key wire.Key) bool {
 		wire.OffsetFetch, wire.Metadata, wire.CreateTopics, wire.CreatePartitions, wire.DeleteTopics, wire.AddPartitionsToTxn, wire.OffsetDelete,
 		wire.WriteTxnMarkers, wire.DescribeProducers, wire.DescribeTopicPartitions, wire.ElectLeaders, wire.AlterPartitionReassignments,
 		wire.ListPartitionReassignments, wire.AlterReplicaLogDirs, wire.DescribeLogDirs, wire.DescribeQuorum,
+		wire.ShareFetch, wire.ShareAcknowledge, wire.DescribeShareGroupOffsets, wire.AlterShareGroupOffsets, wire.DeleteShareGroupOffsets,
 		wire.DescribeConfigs, wire.AlterConfigs, wire.IncrementalAlterConfigs:
 		return true
 	}
@@ -81,6 +147,8 @@ func NamesTopics(key wire.Key) bool {
 func NamesGroups(key wire.Key) bool {
 	switch key {
 	case AnyKey, wire.JoinGroup, wire.SyncGroup, wire.Heartbeat, wire.LeaveGroup, wire.OffsetCommit, wire.TxnOffsetCommit, wire.AddOffsetsToTxn, wire.OffsetDelete,
+		wire.ShareFetch, wire.ShareAcknowledge, wire.DescribeShareGroupOffsets, wire.AlterShareGroupOffsets, wire.DeleteShareGroupOffsets,
+		wire.ShareGroupHeartbeat, wire.ShareGroupDescribe, wire.StreamsGroupHeartbeat, wire.StreamsGroupDescribe,
 		wire.ConsumerGroupHeartbeat, wire.ConsumerGroupDescribe, wire.DescribeGroups, wire.DeleteGroups, wire.FindCoordinator, wire.OffsetFetch:
 		return true
 	}

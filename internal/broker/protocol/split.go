@@ -25,7 +25,7 @@ type Resource struct {
 }
 
 // RequestLists are the fields of requests, and of what is in their lists, that hold entries or lists of them.
-var RequestLists = []string{"Groups", "CoordinatorKeys", "Transactions", "Markers", "Dirs", "Topics", "TopicNames", "Partitions", "Resources"}
+var RequestLists = []string{"Groups", "GroupIDs", "CoordinatorKeys", "Transactions", "Markers", "Dirs", "Topics", "TopicNames", "Partitions", "Resources"}
 
 // listsIn are the RequestLists that a type of struct has, found once for each.
 var listsIn sync.Map
@@ -93,13 +93,13 @@ func keepIn(v reflect.Value, around Resource, bare bool, keep func(*Resource) bo
 // enter describes what stands at i in a list. It reports whether the entries are inside of it.
 func (e *Resource) enter(list string, i int, o reflect.Value) (inner bool) {
 	switch list {
-	case "Groups", "CoordinatorKeys":
+	case "Groups", "GroupIDs", "CoordinatorKeys":
 		e.Parent, e.Grouped = i, true
 		if o.Kind() == reflect.String {
 			e.Group = o.String()
 			return false
 		}
-		e.Group = o.FieldByName("Group").String()
+		e.Group = textIn(o, "Group") + textIn(o, "GroupID")
 		return true
 	case "Transactions":
 		e.Parent = i

@@ -264,6 +264,9 @@ func (qm *Manager) throttled(r *transport.Request, a protocol.Response) (protoco
 			resp.ThrottleMillis = max(resp.ThrottleMillis, int32(wait.Milliseconds()))
 			qm.uncountBytes(r, "consumer_byte_rate", size)
 		}
+	case *wire.ShareFetchResponse: // its records are acquired, so they are sent
+		wait = qm.countBytes(r, "consumer_byte_rate", resp.RecordBytes())
+		resp.Head.ThrottleMillis = max(resp.Head.ThrottleMillis, int32(wait.Milliseconds()))
 	case nil:
 		if r.Key == wire.Produce {
 			wait = qm.countBytes(r, "producer_byte_rate", len(r.Frame))

@@ -84,6 +84,9 @@ func newConn(n *Server, l *Listener, nc net.Conn, host string) *Conn {
 // NodeID returns the ID of the broker that accepted the connection.
 func (c *Conn) NodeID() int32 { return c.server.ID }
 
+// BrokerRunning reports whether the broker that accepted the connection is running.
+func (c *Conn) BrokerRunning() bool { return c.server.Running() }
+
 type Frame struct {
 	bytes []byte
 	Err   error

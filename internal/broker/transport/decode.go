@@ -52,7 +52,7 @@ func (c *Conn) Decode(frame []byte) (*Request, error) {
 		Key: h.Key, Version: h.Version, ClientID: client, SentClientID: h.ClientID, NodeID: c.server.ID,
 		Body: req, Frame: frame, Peer: c, Session: &c.Session,
 	}
-	if r.noAcks() || r.Key == wire.Fetch {
+	if r.noAcks() || r.Key == wire.Fetch || r.Key == wire.ShareFetch {
 		c.survivesSkips.Store(true)
 	}
 	c.input.begin(r.Key, !r.noAcks())
@@ -85,7 +85,7 @@ func remedy(err error) string {
 // MayWait reports whether requests of an API may be parked for long.
 func MayWait(k wire.Key) bool {
 	switch k {
-	case wire.Produce, wire.Fetch, wire.JoinGroup, wire.SyncGroup, wire.Heartbeat, wire.ConsumerGroupHeartbeat:
+	case wire.Produce, wire.Fetch, wire.ShareFetch, wire.JoinGroup, wire.SyncGroup, wire.Heartbeat, wire.ConsumerGroupHeartbeat:
 		return true
 	}
 	return false

@@ -26,12 +26,9 @@ func (c *Conn) write(a protocol.Response) error {
 	case nil:
 		return nil
 	case *wire.FetchResponse:
-		parts := net.Buffers(c.fetch.Encode(c.header.CorrelationID, c.header.Version, a))
-		if c.tls != nil {
-			return c.tls.writeParts(parts)
-		}
-		_, err := parts.WriteTo(c.nc)
-		return err
+		return c.writeParts(c.fetch.Encode(c.header.CorrelationID, c.header.Version, a))
+	case *wire.ShareFetchResponse:
+		return c.writeParts(a.Encode(c.header.CorrelationID))
 	case kmsg.Response:
 		buf := bufferPool.Get().(*[]byte)
 		*buf = wire.AppendResponse((*buf)[:0], c.header.CorrelationID, a)
@@ -43,6 +40,14 @@ func (c *Conn) write(a protocol.Response) error {
 	default:
 		panic(fmt.Sprintf("broker: an answer of type %T", a))
 	}
+}
+
+func (c *Conn) writeParts(parts net.Buffers) error {
+	if c.tls != nil {
+		return c.tls.writeParts(parts)
+	}
+	_, err := parts.WriteTo(c.nc)
+	return err
 }
 
 // Respond finishes a request with its handler's result. It encodes and writes the response, or

@@ -3,6 +3,7 @@ package transport
 import (
 	"fmt"
 	"net"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -107,6 +108,8 @@ func (c *Conn) send(a protocol.Response) error {
 		for _, part := range c.fetch.Encode(c.header.CorrelationID, c.header.Version, a) {
 			b = append(b, part...)
 		}
+	case *wire.ShareFetchResponse:
+		b = slices.Concat(a.Encode(c.header.CorrelationID)...)
 	case kmsg.Response:
 		b = wire.AppendResponse(nil, c.header.CorrelationID, a)
 	default:

@@ -5,6 +5,7 @@ import (
 	"sync/atomic"
 
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -49,5 +50,5 @@ type BlockedRequest struct{ atomic.Int32 }
 
 func (s *BlockedRequest) Heartbeat() bool {
 	k := wire.Key(s.Load() - 1)
-	return k == wire.Heartbeat || k == wire.ConsumerGroupHeartbeat
+	return k == wire.Heartbeat || protocol.IsGroupHeartbeat(k)
 }

@@ -1,0 +1,137 @@
+package assertions
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"github.com/fakekafka/fakekafka/fakekafka"
+)
+
+// shareConsumer returns a member of the share group "g".
+func (f fixture) shareConsumer(id string) *kgo.Client {
+	return f.client(id, kgo.ShareGroup("g"), kgo.ConsumeTopics("in"))
+}
+
+func TestShareAssertions(t *testing.T) {
+	inBubble(t, func(t *testing.T, f fixture) {
+		g, cl := f.g, f.shareConsumer("w")
+		g.AwaitFetching(t)
+		f.k.Topic("in").Produce(fakekafka.V("accept"), fakekafka.V("reject"), fakekafka.V("keep"))
+		records := cl.PollFetches(t.Context()).Records()
+		g.RequireNothingArchived(t)
+		records[0].Ack(kgo.AckAccept)
+		records[1].Ack(kgo.AckReject)
+
+		g.AwaitAcknowledged(t, "in", 0, 0)
+		g.AwaitArchived(t, "in", 0, 1)
+		g.AwaitAcquired(t, "in", 0, 2)
+		g.AwaitDeliveryCount(t, "in", 0, 2, 1)
+		g.RequireAcknowledged(t, "in", 0, 0)
+		g.RequireArchived(t, "in", 0, 1)
+		g.RequireDeliveryCount(t, "in", 0, 0, 1)
+		g.RequireLag(t, 1)
+		g.RequireNothingSkipped(t)
+		d, err := g.Delivery("in", 0, 2)
+		require.NoError(t, err)
+		require.Equal(t, fakekafka.Delivery{State: fakekafka.Acquired, Count: 1, Member: g.State().Members[0].ID}, d)
+
+		f.k.Group("classic").SetCommitted("in", map[int32]int64{0: 3})
+		for want, assertion := range map[string]func(testing.TB){
+			"acknowledged; got: offset 1 is archived (rejected)": func(t testing.TB) { g.AwaitAcknowledged(t, "in", 0, 0, 1) },
+			"archived; after 3s got: offset 2 is acquired by w":  func(t testing.TB) { g.AwaitArchived(t, "in", 0, 2) },
+			"acquired; got: offset 0 is acknowledged":            func(t testing.TB) { g.AwaitAcquired(t, "in", 0, 0) },
+			"at least 2; got: offset 0":                          func(t testing.TB) { g.AwaitDeliveryCount(t, "in", 0, 0, 2) },
+			"acknowledged; got: offset 2 is acquired":            func(t testing.TB) { g.RequireAcknowledged(t, "in", 0, 0, 2) },
+			"archived; got: offset 0 is acknowledged":            func(t testing.TB) { g.RequireArchived(t, "in", 0, 0) },
+			"count of 0; got: offset 1":                          func(t testing.TB) { g.RequireDeliveryCount(t, "in", 0, 1, 0) },
+			"no record at offset 3":                              func(t testing.TB) { g.RequireDeliveryCount(t, "in", 0, 3, 0) },
+			"at least one offset":                                func(t testing.TB) { g.RequireAcknowledged(t, "in", 0) },
+			"no offsets to check":                                func(t testing.TB) { g.AwaitAcknowledged(t, "in", 0) },
+			"in-0: 1 (start offset 2":                            func(t testing.TB) { g.AwaitLag(t, 0) },
+			"commits no offsets":                                 func(t testing.TB) { g.RequireCommitted(t, "in", 0, 2) },
+			"in-0 offset 1 (delivery 1): rejected":               g.RequireNothingArchived,
+			"does not apply to a share group":                    g.RequireSafeCommits,
+			"no such group":                                      f.k.Group("typo").RequireNothingArchived,
+			"a classic group, not a share group":                 f.k.Group("classic").RequireNothingArchived,
+		} {
+			require.Contains(t, failure(t, assertion), want)
+		}
+	}, fakekafka.WaitLimit(3*time.Second))
+}
+
+func TestShareGroupThatStartsAtTheEnd(t *testing.T) {
+	inBubble(t, func(t *testing.T, f fixture) {
+		f.fill(2)
+		require.Empty(t, poll(f.shareConsumer("w")))
+		for _, assertion := range []func(testing.TB){
+			f.g.RequireNothingSkipped,
+			func(t testing.TB) { f.g.AwaitLag(t, 0) },
+			func(t testing.TB) { f.g.AwaitAcknowledged(t, "in", 0, 0) },
+		} {
+			require.Contains(t, failure(t, assertion), "share.auto.offset.reset=earliest")
+		}
+	})
+}
+
+func TestShareGroupIgnoresMarkersAndAbortedRecords(t *testing.T) {
+	inBubble(t, func(t *testing.T, f fixture) {
+		f.g.SetConfig("share.isolation.level", "read_committed")
+		cl, producer := f.shareConsumer("w"), f.client("p", kgo.TransactionalID("x"))
+		f.g.AwaitFetching(t)
+		for _, end := range []kgo.TransactionEndTry{kgo.TryAbort, kgo.TryCommit, kgo.TryAbort} {
+			require.NoError(t, producer.BeginTransaction())
+			require.NoError(t, producer.ProduceSync(t.Context(), &kgo.Record{Topic: "in"}).FirstErr())
+			require.NoError(t, producer.EndTransaction(t.Context(), end))
+		}
+		require.Len(t, poll(cl), 1)
+		f.g.AwaitLag(t, 0)
+		f.g.RequireAcknowledged(t, "in", 0, 2)
+		f.g.RequireNothingArchived(t)
+	})
+}
+
+func TestShareGroupControls(t *testing.T) {
+	inBubble(t, func(t *testing.T, f fixture) {
+		g, fetches := f.g, f.k.On(fakekafka.ShareFetch).Hold()
+		a := f.shareConsumer("a")
+		g.AwaitStable(t, 1)
+		require.Contains(t, failure(t, g.AwaitFetching), "a is not fetching in 0")
+		fetches.Release()
+		g.AwaitFetching(t)
+		f.fill(1)
+		require.Equal(t, 1, a.PollFetches(t.Context()).NumRecords())
+		b := f.shareConsumer("b")
+		g.AwaitAssignment(t, fakekafka.Assignment{"a": {"in": {0}}, "b": {"in": {0}}})
+		g.RequireOwner(t, "in", 0, "b")
+
+		g.Member("a").Pause()
+		settle() // a's last fetch returns
+		f.k.FastForward(46 * time.Second)
+		g.AwaitAssignment(t, fakekafka.Assignment{"b": {"in": {0}}})
+		acks := g.Hold(fakekafka.Commit)
+		require.EqualValues(t, 2, poll(b)[0].DeliveryCount())
+		g.RequireLag(t, 1)
+		acks.Release()
+		g.AwaitLag(t, 0)
+
+		g.Member("a").Resume()
+		for _, control := range []func() error{g.Member("b").Evict, g.Rebalance} {
+			g.AwaitStable(t, 2)
+			before := g.State().Epoch
+			require.NoError(t, control())
+			g.AwaitStable(t, 2)
+			require.Greater(t, g.State().Members[1].Epoch, before)
+		}
+	})
+}
+
+func TestGroupSetConfigRejectsBadInput(t *testing.T) {
+	k, err := fakekafka.New()
+	require.NoError(t, err)
+	defer k.Close()
+	require.ErrorContains(t, k.Group("g").SetConfig("auto.offset.reset", "earliest"), "Unknown")
+	require.ErrorContains(t, k.Group("g").SetConfig("share.record.lock.duration.ms", "1000"), "group.share.min.record.lock.duration.ms")
+}

@@ -1,0 +1,15 @@
+package fakekafka
+
+import "fmt"
+
+// SetConfig sets a group config by its Kafka name, such as "share.auto.offset.reset" or
+// "streams.num.standby.replicas". The group need not exist yet. An unknown name, or a value outside
+// the broker's bounds, is an error.
+func (g *Group) SetConfig(name, value string) error {
+	g.k.mark.Helper()
+	err := g.nameless()
+	if err == nil {
+		err = g.k.embedded().SetGroupConfig(g.id, name, value)
+	}
+	return g.k.steered(fmt.Sprintf("SetConfig(%q) of group %s", name, g.id), err)
+}

@@ -1,0 +1,114 @@
+package fakekafka
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/fakekafka/fakekafka/internal/display"
+	"github.com/fakekafka/fakekafka/sharepartition"
+)
+
+// delivery is Delivery on the loop.
+func (g *Group) delivery(topic string, partition int32, offset int64) (Delivery, error) {
+	if err := g.k.b.CheckPartition(topic, partition); err != nil {
+		return Delivery{}, err
+	}
+	if _, end, _ := g.k.b.LogEnds(topic, partition); offset < 0 || offset >= end {
+		return Delivery{}, fmt.Errorf("no record at offset %d of a log that ends at %d", offset, end)
+	}
+	if err := g.checkShare(); err != nil {
+		return Delivery{}, err
+	}
+	return g.k.embedded().Shares.Delivery(g.id, topic, partition, offset), nil
+}
+
+// deliveryCheck is a condition on records of one partition in a share group.
+type deliveryCheck struct {
+	g         *Group
+	topic     string
+	partition int32
+	offsets   []int64
+	condition string
+	holds     func(Delivery) bool
+}
+
+func (g *Group) inState(state DeliveryState, topic string, partition int32, offsets []int64) deliveryCheck {
+	return deliveryCheck{g, g.k.Name(topic), partition, offsets, string(state), func(d Delivery) bool { return d.State == state }}
+}
+
+func (c deliveryCheck) wanted() string {
+	which := count(len(c.offsets), "record")
+	if len(c.offsets) == 1 {
+		which = fmt.Sprint("offset ", c.offsets[0])
+	}
+	return fmt.Sprintf("%s of %s-%d %s", which, display.Name(c.topic), c.partition, c.condition)
+}
+
+// evaluate describes the first records that do not meet the condition, or returns "". final means
+// that one of them never will. It runs on the loop.
+func (c *deliveryCheck) evaluate() (unmet string, final bool) {
+	var texts []string
+	for _, offset := range c.offsets {
+		d, err := c.g.delivery(c.topic, c.partition, offset)
+		switch {
+		case err != nil:
+			return strings.Join(append(texts, err.Error()), "; "), final || offset < 0
+		case len(texts) == mostTold:
+			return strings.Join(texts, "; ") + "; …", final
+		case !c.holds(d):
+			texts = append(texts, fmt.Sprintf("offset %d is %s", offset, c.g.describeDelivery(d)))
+			final = final || d.State.Finished()
+		case d.State.Finished() && offset == c.offsets[0]: // later evaluations need not check it again
+			c.offsets = c.offsets[1:]
+		}
+	}
+	return strings.Join(texts, "; "), final
+}
+
+func (g *Group) describeDelivery(d Delivery) string {
+	text := string(d.State)
+	switch {
+	case d.State == sharepartition.Unknown:
+		return "finished, but its outcome predates a restart or the kept history"
+	case d.Cause != "":
+		text += " (" + string(d.Cause) + ")"
+	case d.State == Acquired:
+		if client := g.k.embedded().Groups.ClientOf(g.id, d.Member); client != nil {
+			d.Member = client.ClientID()
+		}
+		text += " by " + display.Name(d.Member)
+	}
+	return fmt.Sprintf("%s, delivery count %d", text, d.Count)
+}
+
+var errNoOffsets = errors.New("no offsets to check: pass a partition and at least one offset")
+
+func (c deliveryCheck) await(ctx context.Context) error {
+	if len(c.offsets) == 0 {
+		return c.g.failed(errNoOffsets)
+	}
+	wanted, unmet, final := c.wanted(), "", false
+	err := c.g.k.await(ctx, wanted, func() (bool, string) {
+		unmet, final = c.evaluate()
+		return unmet == "" || final, unmet
+	})
+	if err == nil && final {
+		return c.g.failed(fmt.Errorf("wanted %s; got: %s", wanted, unmet))
+	}
+	return c.g.unmet(err, 1)
+}
+
+func (c deliveryCheck) require(tb testing.TB) {
+	tb.Helper()
+	c.g.k.skipIfReal(tb)
+	if len(c.offsets) == 0 {
+		check(tb, c.g.failed(errNoOffsets))
+	}
+	check(tb, c.g.failed(c.g.k.now(c.wanted(), func() (bool, string) {
+		unmet, _ := c.evaluate()
+		return unmet == "", unmet
+	})))
+}

@@ -1,0 +1,60 @@
+package coordinator
+
+import (
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/broker/metadata"
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
+	"github.com/fakekafka/fakekafka/internal/wire"
+)
+
+var shareFeature, _ = metadata.FeatureNamed("share.version")
+
+// ShareEnabled reports whether the cluster serves share groups.
+func (co *Groups) ShareEnabled() bool { return co.Meta.Finalized(shareFeature) > 0 }
+
+type groupHandler = func(*Groups, *transport.Request) (protocol.Response, error)
+
+func onlyIf(enabled func(*Groups) bool, fn groupHandler) groupHandler {
+	return func(co *Groups, r *transport.Request) (protocol.Response, error) {
+		if !enabled(co) {
+			return protocol.ErrorResponse(r.Body, wire.UnsupportedVersion), nil
+		}
+		return fn(co, r)
+	}
+}
+
+func (co *Groups) shareGroupHeartbeat(r *transport.Request) (protocol.Response, error) {
+	return co.toGroup(r, r.Body.(*kmsg.ShareGroupHeartbeatRequest).GroupID)
+}
+
+func (co *Groups) shareGroupDescribe(r *transport.Request) (protocol.Response, error) {
+	req := r.Body.(*kmsg.ShareGroupDescribeRequest)
+	return eventloop.Call(co.Loop, func() protocol.Response {
+		resp, one := req.ResponseKind().(*kmsg.ShareGroupDescribeResponse), *req
+		for _, id := range req.GroupIDs {
+			one.GroupIDs = []string{id}
+			resp.Groups = append(resp.Groups, co.ask(r, id, &one).(*kmsg.ShareGroupDescribeResponse).Groups...)
+		}
+		return resp
+	})
+}
+
+// Ask passes a request that never waits to its group's shard. It runs on the loop.
+func (co *Groups) Ask(r *transport.Request, group string) kmsg.Response {
+	return co.ask(r, group, r.Body)
+}
+
+// ShardOf returns a group's shard for inspection, or nil if it is not loaded. It runs on the loop.
+func (co *Groups) ShardOf(group string) *groups.Shard {
+	if sh := co.shardNow(group); sh != nil {
+		return sh.Shard
+	}
+	return nil
+}
+
+// OnGroupDeleted sets the function that runs on the loop after a group has been deleted.
+func (co *Groups) OnGroupDeleted(fn func(group string)) { co.onDeleted = fn }

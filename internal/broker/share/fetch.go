@@ -1,0 +1,163 @@
+package share
+
+import (
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
+	"github.com/fakekafka/fakekafka/internal/wire"
+	"github.com/fakekafka/fakekafka/sharepartition"
+)
+
+// acquireModeStrict is share.acquire.mode=record_limit.
+const acquireModeStrict = 1
+
+// fetch is one ShareFetch request. Its methods require the session's lock.
+type fetch struct {
+	s       *session
+	r       *transport.Request
+	req     *kmsg.ShareFetchRequest
+	results results
+
+	budget   sharepartition.Request // what is left for the next partition
+	failed   map[*target]bool       // these are not read again by this request
+	served   []*target              // these have records in the response
+	newError bool
+	topError wire.Code
+}
+
+// shareFetch handles ShareFetch (key 78).
+func (m *Manager) shareFetch(r *transport.Request) (protocol.Response, error) {
+	req := r.Body.(*kmsg.ShareFetchRequest)
+	s, code := m.fetchSession(r, req)
+	if code == wire.ShareSessionLimitReached { // the delay keeps clients from retrying in a tight loop
+		defer r.Peer.LongPoll()()
+		return protocol.ErrorResponse(req, code), r.Sleep(min(time.Duration(req.MaxWaitMillis)*time.Millisecond, maxLimitDelay))
+	}
+	if s == nil {
+		return protocol.ErrorResponse(req, code), nil
+	}
+	defer s.mu.Unlock()
+	f := fetch{s: s, r: r, req: req, results: results{}, budget: sharepartition.Request{
+		Member: s.member, MaxRecords: int(req.MaxRecords), Strict: req.ShareAcquireMode == acquireModeStrict, BatchSize: int(req.BatchSize),
+		MaxBytes: int(min(req.MaxBytes, m.Meta.Values(r.NodeID).Int32("fetch.max.bytes"))), First: true,
+	}}
+	f.acknowledge()
+	if req.ShareSessionEpoch == epochClose {
+		s.close(closedByMember)
+	} else if f.topError = s.update(req); f.topError == wire.None && f.hasRoom() {
+		if err := f.poll(); err != nil {
+			return nil, err
+		}
+	}
+	if f.topError != wire.None {
+		return protocol.ErrorResponse(req, f.topError), nil
+	}
+	return f.results.response(s, r), nil
+}
+
+const maxLimitDelay = 5 * time.Second
+
+func (m *Manager) fetchSession(r *transport.Request, req *kmsg.ShareFetchRequest) (*session, wire.Code) {
+	key, valid := keyOf(r.NodeID, req.GroupID, req.MemberID)
+	switch {
+	case !valid, req.IsRenewAck && req.MinBytes|req.MaxBytes|req.MaxRecords|req.MaxWaitMillis != 0:
+		return nil, wire.InvalidRequest
+	case req.ShareSessionEpoch != epochOpen:
+		return m.resume(key, req.ShareSessionEpoch)
+	case protocol.Acknowledges(req):
+		return nil, wire.InvalidRequest
+	}
+	return m.openSession(r, key)
+}
+
+func (f *fetch) acknowledge() {
+	for _, topic := range f.req.Topics {
+		for _, p := range topic.Partitions {
+			if len(p.AcknowledgementBatches) > 0 {
+				key := partitionKey{topic.TopicID, p.Partition}
+				code, message := f.s.acknowledge(f.r, key, acksOf(p.AcknowledgementBatches), f.req.IsRenewAck)
+				out := f.results.of(key)
+				out.AcknowledgeErrorCode, out.AcknowledgeErrorMessage = int16(code), message
+			}
+		}
+	}
+}
+
+func (f *fetch) hasRoom() bool  { return f.budget.MaxRecords > 0 && f.budget.MaxBytes > 0 }
+func (f *fetch) acquired() bool { return !f.budget.First }
+
+// mustRespond reports whether the request has an error that ends its wait. An error that repeats
+// does so only if no other partition could have records.
+func (f *fetch) mustRespond() bool {
+	return f.topError != wire.None || f.newError || len(f.failed) >= len(f.s.targets)
+}
+
+// visitQueued calls fn for each queued target that can be read, with its partitions locked.
+func (f *fetch) visitQueued(fn func(*target)) {
+	for n := f.s.queue.len(); n > 0 && (f.hasRoom() || f.s.unvisited); n-- {
+		t := f.s.queue.pop()
+		if f.s.targets[t.partitionKey] != t || f.failed[t] {
+			continue
+		}
+		code := f.visit(t, fn)
+		if code != wire.None || t.failure != wire.None || t.announce {
+			f.results.of(t.partitionKey).ErrorCode = int16(code)
+		}
+		if code == wire.UnknownTopicID && f.s.m.Meta.Load().TopicByID(t.topicID) == nil {
+			f.topError = wire.UnknownServerError // Kafka fails the whole request
+		}
+		if code != wire.None {
+			if f.failed == nil {
+				f.failed = map[*target]bool{}
+			}
+			f.failed[t], f.newError = true, f.newError || code != t.failure
+		}
+		t.failure, t.announce = code, false
+	}
+	f.s.unvisited = false
+}
+
+func (f *fetch) visit(t *target, fn func(*target)) wire.Code {
+	source, code := f.s.source(f.r, t.partitionKey)
+	if code != wire.None && code != wire.InvalidRecordState { // a fault rule may fail only the acknowledgements
+		return code
+	}
+	p, code := f.s.lock(source)
+	if p == nil {
+		return code
+	}
+	defer p.mu.Unlock()
+	source.Mu.Lock()
+	defer source.Mu.Unlock()
+	if p.state == nil {
+		if code := p.start(p.m.Clock.Now(), f.s); code != wire.None {
+			return code
+		}
+	}
+	t.p, p.readers[t] = p, struct{}{}
+	source.Watch(t)
+	fn(t)
+	p.m.Loop.Notify()
+	return wire.None
+}
+
+func (f *fetch) acquire(t *target) {
+	p := t.p
+	got := p.state.Acquire(p.m.Clock.Now(), p.source.Log, f.budget)
+	if got.Records == 0 {
+		if f.acquired() && p.state.Readable(p.source.Log, 1) > 0 { // it did not fit into this response
+			t.Changed()
+		}
+		return
+	}
+	p.armTimer()
+	p.source.ApplyCorruption(f.s.node, got.Batches)
+	f.results.of(t.partitionKey).add(got)
+	f.budget.MaxRecords -= int(min(got.Records, int64(f.budget.MaxRecords)))
+	f.budget.MaxBytes -= got.Bytes
+	f.budget.First = false
+	f.served = append(f.served, t)
+}

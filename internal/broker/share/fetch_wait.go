@@ -1,0 +1,125 @@
+package share
+
+import (
+	"time"
+
+	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
+	"github.com/fakekafka/fakekafka/internal/wire"
+)
+
+// idleAfter is the number of consecutive empty responses after which IdleFetchWait applies.
+const idleAfter = 40
+
+func (f *fetch) maxWait() time.Duration {
+	wait, limit := time.Duration(f.req.MaxWaitMillis)*time.Millisecond, f.s.m.MaxFetchWait
+	if f.s.empties >= idleAfter {
+		limit = max(limit, f.s.m.IdleFetchWait)
+	}
+	if limit > 0 && f.req.MinBytes <= 1 {
+		return min(wait, limit)
+	}
+	return wait
+}
+
+// poll acquires records, and waits for them if there are too few.
+func (f *fetch) poll() error {
+	s, deadline := f.s, time.Now().Add(f.maxWait())
+	if f.r.ResourceError != nil || f.r.Access != nil && f.r.Access.Changed {
+		for _, t := range s.sortedTargets() {
+			t.Changed()
+		}
+		s.unvisited = true
+	}
+	defer f.requeue()
+	if f.req.MinBytes > 1 {
+		if err := f.awaitMinBytes(deadline); err != nil || f.topError != wire.None {
+			return err
+		}
+	}
+	err := f.repeat(deadline, f.acquire, func() bool { return f.acquired() || f.req.MinBytes < 1 })
+	if s.empties++; f.acquired() {
+		s.empties = 0
+	}
+	return err
+}
+
+// requeue gives the partitions of this response their next turn after all others.
+func (f *fetch) requeue() {
+	for t := range f.failed {
+		t.Changed()
+	}
+	for _, t := range f.served {
+		t.Changed()
+	}
+}
+
+// awaitMinBytes waits without acquiring, so that other members can take the records meanwhile.
+func (f *fetch) awaitMinBytes(deadline time.Time) error {
+	want, total, sizes := min(int(f.req.MinBytes), f.budget.MaxBytes), 0, map[*target]int{}
+	var order []*target
+	err := f.repeat(deadline, func(t *target) {
+		before, seen := sizes[t]
+		if !seen {
+			order = append(order, t)
+		}
+		sizes[t] = t.p.state.Readable(t.p.source.Log, want)
+		total += sizes[t] - before
+	}, func() bool { return total >= want })
+	for _, t := range order {
+		t.Changed()
+	}
+	return err
+}
+
+// repeat visits changed targets until done returns true, an error is due or the deadline passes.
+func (f *fetch) repeat(deadline time.Time, visit func(*target), done func() bool) error {
+	s := f.s
+	for epoch := s.epoch; ; {
+		select {
+		case <-s.queue.wake: // the visit covers it
+		default:
+		}
+		f.visitQueued(visit)
+		if done() || f.mustRespond() || !time.Now().Before(deadline) {
+			return nil
+		}
+		if err := f.wait(deadline); err != nil {
+			return err
+		}
+		if s.closed || s.epoch != epoch {
+			f.topError = wire.InvalidShareSessionEpoch
+			s.queue.signal() // the signal may have been for the newer request
+			return nil
+		}
+	}
+}
+
+// wait blocks, without the session's lock, until a target changes or the deadline passes. It returns
+// an error as soon as the connection ends, because that releases the member's records.
+func (f *fetch) wait(deadline time.Time) error {
+	f.s.mu.Unlock()
+	defer f.s.mu.Lock()
+	peer := f.r.Peer
+	defer peer.LongPoll()()
+	timer := time.NewTimer(time.Until(deadline))
+	defer timer.Stop()
+	for ahead := peer.ReadAhead(); ; ahead = nil {
+		select {
+		case frame := <-ahead:
+			if ahead <- frame; frame.Err != nil {
+				return frame.Err
+			}
+			continue
+		case <-peer.Done():
+			return eventloop.ErrClosed
+		case <-timer.C:
+		case <-f.s.queue.wake:
+		}
+		// Records must not use up a delivery on a connection that has just ended.
+		if conn, ok := peer.(*transport.Conn); ok && f.s.queue.len() > 0 && (!conn.IsOpen() || conn.Abandoned()) {
+			return transport.NoResponse("the client closed it")
+		}
+		return nil
+	}
+}

@@ -1,0 +1,187 @@
+// Package share serves the records of share groups: share sessions, acquisition and
+// acknowledgement, start offsets, and their state in __share_group_state.
+//
+// Requests run on their connections' goroutines. Locks are taken in this order: a session, a
+// share-partition, a topic partition, a session's queue. The control loop owns the tables of groups
+// and timers, and never locks a session.
+package share
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/fakekafka/fakekafka/internal/broker/coordinator"
+	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/broker/journal"
+	"github.com/fakekafka/fakekafka/internal/broker/metadata"
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
+	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/wire"
+)
+
+// Deps lists what a Manager needs.
+type Deps struct {
+	eventloop.Env
+	Meta    *metadata.Store
+	Journal *journal.Journal
+	Groups  *coordinator.Groups
+
+	// StorageErr returns an error while the data directory fails. It is nil without one.
+	StorageErr func() error
+
+	MaxFetchWait, IdleFetchWait time.Duration // as in package dataplane
+}
+
+// Manager holds the share sessions and share-partitions of all brokers.
+type Manager struct {
+	Deps
+	sessions sync.Map     // sessionKey to *session; changed on the loop
+	written  atomic.Int64 // bytes of state that count towards the next checkpoint
+
+	// The remaining fields belong to the control loop.
+	groups   map[string]*group
+	perNode  map[int32]int // the number of sessions
+	timers   timerHeap
+	sequence int // of the latest share-partition
+}
+
+// group exists while a share group has a session or a share-partition.
+type group struct {
+	id     string
+	config atomic.Pointer[groupConfig]
+
+	partitions map[partitionKey]*partition // owned by the loop
+	sessions   map[int32]int               // by broker; owned by the loop
+}
+
+type partitionKey struct {
+	topicID [16]byte
+	index   int32
+}
+
+// New returns a manager that follows the cluster's metadata, configs and groups.
+func New(d Deps) *Manager {
+	m := &Manager{Deps: d, groups: map[string]*group{}, perNode: map[int32]int{}}
+	d.Meta.Subscribe(m.metadataChanged)
+	d.Meta.SubscribeConfigs(m.configChanged)
+	d.Groups.OnGroupDeleted(m.dropUninitialized)
+	return m
+}
+
+// Routes lists the APIs that this package serves.
+var Routes = transport.Routes[*Manager]{
+	wire.ShareFetch:                ifEnabled((*Manager).shareFetch),
+	wire.ShareAcknowledge:          ifEnabled((*Manager).shareAcknowledge),
+	wire.DescribeShareGroupOffsets: ifEnabled((*Manager).describeOffsets),
+	wire.AlterShareGroupOffsets:    ifEnabled((*Manager).alterOffsets),
+	wire.DeleteShareGroupOffsets:   ifEnabled((*Manager).deleteOffsets),
+}
+
+type handler = func(*Manager, *transport.Request) (protocol.Response, error)
+
+func ifEnabled(fn handler) handler {
+	return func(m *Manager, r *transport.Request) (protocol.Response, error) {
+		if !m.Groups.ShareEnabled() {
+			return protocol.ErrorResponse(r.Body, wire.UnsupportedVersion), nil
+		}
+		return fn(m, r)
+	}
+}
+
+// The methods below run on the loop.
+
+func (m *Manager) ensureGroup(id string) *group {
+	g := m.groups[id]
+	if g == nil {
+		g = &group{id: id, partitions: map[partitionKey]*partition{}, sessions: map[int32]int{}}
+		g.config.Store(m.readConfig(id))
+		m.groups[id] = g
+	}
+	return g
+}
+
+func (m *Manager) dropIfUnused(g *group) {
+	if len(g.partitions)+len(g.sessions) == 0 && m.groups[g.id] == g {
+		delete(m.groups, g.id)
+	}
+}
+
+// find returns a share-partition, or nil.
+func (m *Manager) find(group string, source *metadata.Partition) *partition {
+	if g := m.groups[group]; g != nil && source != nil {
+		return g.partitions[partitionKey{source.TopicID, source.Index}]
+	}
+	return nil
+}
+
+func (m *Manager) ensurePartition(id string, source *metadata.Partition) *partition {
+	p := m.find(id, source)
+	if p == nil {
+		m.Meta.CreateInternal(protocol.ShareStateTopic)
+		p = m.newPartition(m.ensureGroup(id), source)
+		p.group.partitions[p.key()] = p
+	}
+	return p
+}
+
+// open returns a share-partition if its group has initialized it.
+func (m *Manager) open(id string, source *metadata.Partition) (*partition, wire.Code) {
+	switch shard := m.Groups.ShardOf(id); {
+	case m.find(id, source) != nil:
+	case m.Groups.Leaderless(id):
+		return nil, wire.CoordinatorNotAvailable
+	case shard == nil || !shard.HasSharePartition(id, source.TopicID, source.Index):
+		return nil, wire.UnknownServerError
+	}
+	return m.ensurePartition(id, source), wire.None
+}
+
+// sorted returns the group's share-partitions by topic and index. g may be nil.
+func (g *group) sorted() []*partition {
+	if g == nil {
+		return nil
+	}
+	return slices.SortedFunc(maps.Values(g.partitions), func(a, b *partition) int {
+		return cmp.Or(cmp.Compare(a.source.Topic, b.source.Topic), cmp.Compare(a.source.Index, b.source.Index))
+	})
+}
+
+func (m *Manager) all() (list []*partition) {
+	for _, id := range sorted.Keys(m.groups) {
+		list = append(list, m.groups[id].sorted()...)
+	}
+	return list
+}
+
+func (m *Manager) drop(p *partition) {
+	p.delete()
+	delete(p.group.partitions, p.key())
+	m.dropIfUnused(p.group)
+}
+
+// dropUninitialized deletes the share-partitions that a group no longer lists.
+func (m *Manager) dropUninitialized(id string) {
+	for _, p := range m.groups[id].sorted() {
+		if shard := m.Groups.ShardOf(id); shard != nil && !shard.HasSharePartition(id, p.source.TopicID, p.source.Index) {
+			m.drop(p)
+		}
+	}
+}
+
+func (m *Manager) metadataChanged(time.Time) {
+	snapshot := m.Meta.Load()
+	for _, p := range m.all() {
+		if snapshot.TopicByID(p.source.TopicID) == nil {
+			m.drop(p)
+		} else {
+			p.mu.Lock()
+			p.followLeader()
+			p.mu.Unlock()
+		}
+	}
+}

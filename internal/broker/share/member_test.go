@@ -1,0 +1,143 @@
+package share_test
+
+import (
+	"encoding/binary"
+	"fmt"
+	"io"
+	"net"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/fakekafka/fakekafka/fakekafka"
+)
+
+const accept, release, reject = 1, 2, 3
+
+// world is a cluster with the topic "in" and the share group "g", which starts at offset 0.
+type world struct {
+	t  *testing.T
+	k  *fakekafka.Cluster
+	g  *fakekafka.Group
+	in *fakekafka.TopicHandle
+}
+
+func open(t *testing.T, opts ...fakekafka.Option) world {
+	k := fakekafka.Start(t, append(opts, fakekafka.Topic("in", 2), fakekafka.Config("offsets.topic.num.partitions", "1"),
+		fakekafka.Config("share.coordinator.state.topic.num.partitions", "1"))...)
+	return world{t, k, k.Group("g"), k.Topic("in")}
+}
+
+// start is open, with three records in partition 0 and a member.
+func start(t *testing.T, opts ...fakekafka.Option) world {
+	w := open(t, opts...)
+	w.g.SetConfig("share.auto.offset.reset", "earliest")
+	w.g.MoveCoordinator(1)
+	w.in.MoveLeader(0, 1)
+	w.produce(0, 3)
+	require.Zero(t, w.member("a", 1).heartbeat(0))
+	return w
+}
+
+func (w world) produce(partition int32, n int) {
+	for range n {
+		w.in.Produce(fakekafka.V("v").On(partition))
+	}
+}
+
+// member sends requests on one connection.
+type member struct {
+	t     *testing.T
+	conn  net.Conn
+	id    string
+	topic [16]byte
+	epoch int32
+}
+
+func (w world) member(id string, broker int) *member {
+	conn, err := w.k.DialContext(w.t.Context(), "tcp", w.k.Broker(broker).Addr())
+	require.NoError(w.t, err)
+	w.t.Cleanup(func() { conn.Close() })
+	m := &member{t: w.t, conn: conn, id: id}
+	req := &kmsg.MetadataRequest{Version: 12, Topics: []kmsg.MetadataRequestTopic{{Topic: kmsg.StringPtr("in")}}}
+	m.topic = m.send(req).(*kmsg.MetadataResponse).Topics[0].TopicID
+	return m
+}
+
+func (m *member) send(req kmsg.Request) kmsg.Response {
+	require.NoError(m.t, m.conn.SetDeadline(time.Now().Add(time.Minute)))
+	_, err := m.conn.Write(kmsg.NewRequestFormatter(kmsg.FormatterClientID(m.id)).AppendRequest(nil, req, 1))
+	require.NoError(m.t, err)
+	var size int32
+	require.NoError(m.t, binary.Read(m.conn, binary.BigEndian, &size))
+	frame, resp := make([]byte, size), req.ResponseKind()
+	_, err = io.ReadFull(m.conn, frame)
+	require.NoError(m.t, err)
+	require.NoError(m.t, resp.ReadFrom(frame[5:]))
+	return resp
+}
+
+func (m *member) heartbeat(epoch int32) fakekafka.ErrorCode {
+	req := &kmsg.ShareGroupHeartbeatRequest{Version: 1, GroupID: "g", MemberID: m.id, MemberEpoch: epoch, SubscribedTopicNames: []string{"in"}}
+	return fakekafka.ErrorCode(m.send(req).(*kmsg.ShareGroupHeartbeatResponse).ErrorCode)
+}
+
+// fetch adds partitions to the session and returns errors and ranges, as "PARTITION:FIRST-LAST/COUNT".
+func (m *member) fetch(partitions ...int32) string { return m.fetchAtMost(500, partitions...) }
+
+func (m *member) fetchAtMost(limit int32, partitions ...int32) string {
+	req := &kmsg.ShareFetchRequest{
+		Version: 2, GroupID: kmsg.StringPtr("g"), MemberID: &m.id, ShareSessionEpoch: m.epoch, MaxBytes: 1 << 20, MaxRecords: limit, BatchSize: limit,
+	}
+	for _, p := range partitions {
+		req.Topics = append(req.Topics, kmsg.ShareFetchRequestTopic{TopicID: m.topic, Partitions: []kmsg.ShareFetchRequestTopicPartition{{Partition: p}}})
+	}
+	resp := m.send(req).(*kmsg.ShareFetchResponse)
+	if resp.ErrorCode != 0 {
+		return fakekafka.ErrorCode(resp.ErrorCode).String()
+	}
+	m.epoch++
+	var texts []string
+	for _, topic := range resp.Topics {
+		for _, p := range topic.Partitions {
+			if p.ErrorCode != 0 {
+				texts = append(texts, fmt.Sprintf("%d:%s", p.Partition, fakekafka.ErrorCode(p.ErrorCode)))
+			}
+			for _, r := range p.AcquiredRecords {
+				texts = append(texts, fmt.Sprintf("%d:%d-%d/%d", p.Partition, r.FirstOffset, r.LastOffset, r.DeliveryCount))
+			}
+		}
+	}
+	for _, n := range resp.NodeEndpoints {
+		texts = append(texts, fmt.Sprint("leader=", n.NodeID))
+	}
+	return strings.Join(texts, " ")
+}
+
+// ack acknowledges consecutive offsets of partition 0.
+func (m *member) ack(first int64, types ...int8) fakekafka.ErrorCode {
+	return m.ackEach([]int32{0}, first, types...)[0]
+}
+
+func (m *member) ackEach(partitions []int32, first int64, types ...int8) (codes []fakekafka.ErrorCode) {
+	topic := kmsg.ShareAcknowledgeRequestTopic{TopicID: m.topic}
+	for _, p := range partitions {
+		topic.Partitions = append(topic.Partitions, kmsg.ShareAcknowledgeRequestTopicPartition{
+			Partition: p, AcknowledgementBatches: []kmsg.ShareAcknowledgeRequestTopicPartitionAcknowledgementBatch{
+				{FirstOffset: first, LastOffset: first + int64(len(types)-1), AcknowledgeTypes: types},
+			},
+		})
+	}
+	resp := m.send(&kmsg.ShareAcknowledgeRequest{
+		Version: 2, GroupID: kmsg.StringPtr("g"), MemberID: &m.id, ShareSessionEpoch: m.epoch, Topics: []kmsg.ShareAcknowledgeRequestTopic{topic},
+	}).(*kmsg.ShareAcknowledgeResponse)
+	require.Zero(m.t, resp.ErrorCode)
+	m.epoch++
+	for _, p := range resp.Topics[0].Partitions {
+		codes = append(codes, fakekafka.ErrorCode(p.ErrorCode))
+	}
+	return codes
+}

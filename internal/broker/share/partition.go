@@ -1,0 +1,144 @@
+package share
+
+import (
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/fakekafka/fakekafka/internal/broker/journal"
+	"github.com/fakekafka/fakekafka/internal/broker/metadata"
+	"github.com/fakekafka/fakekafka/internal/ledger"
+	"github.com/fakekafka/fakekafka/internal/wire"
+	"github.com/fakekafka/fakekafka/partitionlog"
+	"github.com/fakekafka/fakekafka/sharepartition"
+)
+
+// partition drives the state machine of one share-partition.
+type partition struct {
+	m        *Manager
+	group    *group
+	source   *metadata.Partition
+	sequence int // orders timers with equal deadlines
+
+	mu          sync.Mutex
+	state       *sharepartition.Partition // nil until a fetch or an administrator sets the start offset
+	stored      storedState
+	readers     map[*target]struct{}
+	seen        *metadata.PartitionState // the leadership that state reflects
+	truncations int                      // the number of log truncations that state reflects
+	timerAt     time.Time                // the earliest timer on the loop, or zero
+	skipped     ledger.Span              // records that share.auto.offset.reset passed over
+	deleted     bool
+}
+
+func (m *Manager) newPartition(g *group, source *metadata.Partition) *partition {
+	m.sequence++
+	return &partition{
+		m: m, group: g, source: source, sequence: m.sequence, readers: map[*target]struct{}{},
+		seen: source.State.Load(), truncations: len(m.Meta.Truncations(source.Topic, source.Index)),
+	}
+}
+
+func (p *partition) key() partitionKey { return partitionKey{p.source.TopicID, p.source.Index} }
+
+// reset sets the start offset and forgets all deliveries. A negative offset leaves the choice to
+// share.auto.offset.reset.
+func (p *partition) reset(start int64) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.state, p.skipped = nil, ledger.Span{}
+	if start < 0 {
+		p.storeTombstone()
+	} else {
+		p.state = sharepartition.New(p.group.config.Load().Config, min(start, maxOffset), sharepartition.AdminReset)
+		p.storeSnapshot()
+	}
+	p.wakeReaders()
+}
+
+// maxOffset keeps offset arithmetic from overflowing.
+const maxOffset = 1 << 62
+
+func (p *partition) delete() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.state, p.deleted = nil, true
+	p.storeTombstone()
+	p.wakeReaders()
+}
+
+// The methods below require p.mu.
+
+func (p *partition) wakeReaders() {
+	for t := range p.readers {
+		t.Changed()
+	}
+}
+
+// followLeader applies changes of the source partition's leadership and returns its leader.
+func (p *partition) followLeader() int32 {
+	was, is := p.seen, p.source.State.Load()
+	if is == was {
+		return is.Leader
+	}
+	if p.seen = is; is.Leader != was.Leader {
+		p.unload()
+	}
+	for all := p.m.Meta.Truncations(p.source.Topic, p.source.Index); p.truncations < len(all); p.truncations++ {
+		if p.state != nil {
+			p.state.Truncate(all[p.truncations])
+		}
+	}
+	return is.Leader
+}
+
+// unload forgets what only the leader knows: its locks, and a start offset that was never stored.
+func (p *partition) unload() {
+	if !p.stored.exists {
+		p.state = nil
+	} else {
+		p.state.DropLocks()
+	}
+	p.wakeReaders()
+	clear(p.readers)
+}
+
+// start applies share.auto.offset.reset. The caller also holds the source's lock.
+func (p *partition) start(now time.Time, s *session) wire.Code {
+	cfg, log := p.group.config.Load(), p.source.Log
+	found := log.ListOffsets(cfg.resetTimestamp(now), partitionlog.ListOptions{CurrentLeaderEpoch: -1})
+	if found.Offset < 0 {
+		return wire.OffsetNotAvailable
+	}
+	p.state, p.skipped = sharepartition.New(cfg.Config, found.Offset, sharepartition.AutoReset), ledger.Span{}
+	for first := range ledger.RecordsIn(log, ledger.Span{To: found.Offset}) {
+		p.skipped = ledger.Span{From: first.From, To: found.Offset}
+		p.post(s, journal.EventSkipped, p.skipText())
+		break
+	}
+	return wire.None
+}
+
+func (p *partition) skipText() string {
+	return fmt.Sprintf("%s-%d starts at offset %d, so the group is never sent %s; to read from the beginning, "+
+		"set the group config share.auto.offset.reset=earliest", p.source.Topic, p.source.Index, p.skipped.To,
+		offsetsText(sharepartition.Range{First: p.skipped.From, Last: p.skipped.To - 1}))
+}
+
+// change runs an operation on the state, stores its update, and tells everyone who waits for it.
+// s is the session that caused it, or nil. how describes the release of records.
+func (p *partition) change(s *session, how string, operation func() sharepartition.Update) {
+	start, end := p.state.Window()
+	u := operation()
+	if len(u.Ranges) == 0 {
+		return
+	}
+	p.storeUpdate(u)
+	p.report(s, how, u.Ranges)
+	released := slices.ContainsFunc(u.Ranges, func(r sharepartition.Range) bool { return r.State == sharepartition.Available })
+	if wasFull := end-start >= int64(p.group.config.Load().MaxLocks); released || wasFull {
+		p.wakeReaders()
+	}
+	p.m.Loop.Notify()
+}

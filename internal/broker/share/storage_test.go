@@ -1,0 +1,90 @@
+package share_test
+
+import (
+	"flag"
+	"fmt"
+	"os"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/records"
+)
+
+var newFixture = flag.String("fixture", "", "copy the directory of TestRestart to this new path")
+
+func stored(dir string) []fakekafka.Option {
+	return []fakekafka.Option{fakekafka.DataDir(dir), fakekafka.ManualClock(time.Date(2025, 1, 1, 0, 0, 0, 0, time.UTC))}
+}
+
+// reopen starts a cluster on a copy of a directory, which is what a killed broker leaves.
+func reopen(t *testing.T, dir string) world {
+	copied := t.TempDir()
+	require.NoError(t, os.CopyFS(copied, os.DirFS(dir)))
+	return open(t, stored(copied)...)
+}
+
+func TestRestart(t *testing.T) {
+	dir := t.TempDir()
+	w := start(t, stored(dir)...)
+	w.halfDone().send(&kmsg.StreamsGroupHeartbeatRequest{
+		Group: "app", MemberID: "s", ActiveTasks: []kmsg.TaskIDs{}, StandbyTasks: []kmsg.TaskIDs{}, WarmupTasks: []kmsg.TaskIDs{},
+		Topology: &records.Topology{Subtopologies: []records.Subtopology{{SubtopologyID: "0", SourceTopics: []string{"in"}}}},
+	})
+	if *newFixture != "" {
+		require.NoError(t, os.CopyFS(*newFixture, os.DirFS(dir)))
+	}
+	checkRestored(reopen(t, dir))
+	w.k.Close()
+	checkRestored(reopen(t, dir))
+}
+
+// Every release must open this directory. If the test fails, fix the product, not the fixture.
+func TestVersion1Fixture(t *testing.T) { checkRestored(reopen(t, "testdata/v1")) }
+
+func checkRestored(w world) {
+	a := w.member("a", 1)
+	require.Zero(w.t, a.heartbeat(2))
+	w.produce(1, 1)
+	require.Equal(w.t, afterFailover+" 1:0-0/1", a.fetch(0, 1))
+	w.g.RequireAcknowledged(w.t, "in", 0, 1)
+	require.Equal(w.t, []string{"0_0", "0_1"}, w.k.Group("app").State().Members[0].ActiveTasks)
+}
+
+func TestDeletedGroupStaysDeleted(t *testing.T) {
+	dir := t.TempDir()
+	a := start(t, stored(dir)...).halfDone()
+	a.heartbeat(-1)
+	a.send(&kmsg.DeleteGroupsRequest{Version: 2, Groups: []string{"g"}})
+	a.heartbeat(0)
+	require.Equal(t, "0:0-2/1", reopen(t, dir).member("a", 1).fetch(0))
+}
+
+func TestCheckpointsBoundTheStateTopic(t *testing.T) {
+	const size, rounds = 60_000, 4 // each round writes 1.2 MB of state
+	dir := t.TempDir()
+	w := start(t, stored(dir)...)
+	a := w.halfDone()
+	for round := range int64(rounds) {
+		w.in.Produce(slices.Repeat([]fakekafka.Record{fakekafka.V("").On(1)}, size)...)
+		for next := round * size; next < (round+1)*size; {
+			var last int64
+			_, err := fmt.Sscanf(a.fetchAtMost(1, 1), "1:%d-%d/1", &next, &last)
+			require.NoError(t, err)
+			n := int(last - next + 1)
+			require.Zero(t, a.ackEach([]int32{1}, next, slices.Repeat([]int8{accept, reject}, n)[:n]...)[0])
+			next = last + 1
+		}
+	}
+	w.g.RequireLag(t, 2)
+	info, err := w.k.Topic("__share_group_state").Describe()
+	require.NoError(t, err)
+	require.Less(t, info.Partitions[0].Bytes, int64(1<<20))
+	w = reopen(t, dir)
+	require.Equal(t, afterFailover, w.member("a", 1).fetch(0, 1))
+	require.Contains(t, w.g.ArchivedRecords()[0], "the outcome is unknown")
+}
