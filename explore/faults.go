@@ -114,7 +114,8 @@ func (in *injector) zombie(r *request) bool {
 func (in *injector) resumeZombies(c *fakekafka.Call) {
 	in.mu.Lock()
 	cl, takeover := in.clients[c.Process], in.takeover
-	if c.API == fakekafka.OffsetFetch { // a member asks for the offsets of its new partitions
+	// A consumer asks for the offsets of its new partitions. A share consumer needs none.
+	if c.API == fakekafka.OffsetFetch || c.API == fakekafka.ShareAcknowledge {
 		cl.tookOver = takeover
 	}
 	resume := takeover != nil && cl.tookOver == takeover && isCommit(c.API)
@@ -129,7 +130,7 @@ func (in *injector) resumeZombies(c *fakekafka.Call) {
 }
 
 func isCommit(api fakekafka.API) bool {
-	return api == fakekafka.OffsetCommit || api == fakekafka.EndTxn
+	return api == fakekafka.OffsetCommit || api == fakekafka.EndTxn || api == fakekafka.ShareAcknowledge
 }
 
 func (in *injector) rebalance(r *request) bool { return in.succeeded(in.k.Group(r.group).Rebalance()) }

@@ -27,7 +27,7 @@ func (c *config) singles(visits []visit) []Schedule {
 }
 
 func movesData(api fakekafka.API) bool {
-	return isFetch(api) || isCommit(api) || api == fakekafka.Produce || api == fakekafka.TxnOffsetCommit || api == fakekafka.ShareAcknowledge
+	return isFetch(api) || isCommit(api) || api == fakekafka.Produce || api == fakekafka.TxnOffsetCommit
 }
 
 // maxOvertaking bounds the crashes that are tried while one request is delayed.

@@ -151,6 +151,8 @@ var retriableErrors = map[fakekafka.API]fakekafka.ErrorCode{
 	fakekafka.JoinGroup:              fakekafka.NotCoordinator,
 	fakekafka.SyncGroup:              fakekafka.NotCoordinator,
 	fakekafka.ConsumerGroupHeartbeat: fakekafka.NotCoordinator,
+	fakekafka.ShareGroupHeartbeat:    fakekafka.NotCoordinator,
+	fakekafka.StreamsGroupHeartbeat:  fakekafka.NotCoordinator,
 	fakekafka.LeaveGroup:             fakekafka.NotCoordinator,
 	fakekafka.OffsetFetch:            fakekafka.CoordinatorLoadInProgress,
 	fakekafka.OffsetCommit:           fakekafka.CoordinatorLoadInProgress,

@@ -97,6 +97,10 @@ func (n *namer) topicsOf(c *fakekafka.Call) (topics []string, ok bool) {
 		for _, t := range req.Topics {
 			add(t.Topic, t.TopicID)
 		}
+	case *kmsg.ShareAcknowledgeRequest:
+		for _, t := range req.Topics {
+			add("", t.TopicID)
+		}
 	case *kmsg.ListOffsetsRequest:
 		for _, t := range req.Topics {
 			topics = append(topics, t.Topic)
@@ -120,7 +124,7 @@ func isStep(req kmsg.Request, cl *client) bool {
 	case *kmsg.ShareGroupHeartbeatRequest:
 		return req.MemberEpoch <= 0
 	case *kmsg.StreamsGroupHeartbeatRequest:
-		return req.MemberEpoch <= 0
+		return req.MemberEpoch <= 0 || req.ActiveTasks != nil
 	case *kmsg.ConsumerGroupHeartbeatRequest:
 		// This heartbeat also joins, leaves and acknowledges assignments.
 		before := cl.owned[req.MemberID]
@@ -148,6 +152,10 @@ func groupOf(req kmsg.Request) string {
 	case *kmsg.LeaveGroupRequest:
 		return req.Group
 	case *kmsg.ConsumerGroupHeartbeatRequest:
+		return req.Group
+	case *kmsg.ShareGroupHeartbeatRequest:
+		return req.GroupID
+	case *kmsg.StreamsGroupHeartbeatRequest:
 		return req.Group
 	case *kmsg.OffsetCommitRequest:
 		return req.Group
@@ -190,6 +198,14 @@ func (n *namer) learn(c *fakekafka.Call, cl *client) {
 			cl.group = groupOf(c.Request)
 		}
 	case *kmsg.ConsumerGroupHeartbeatResponse:
+		if resp.ErrorCode == 0 {
+			cl.group = groupOf(c.Request)
+		}
+	case *kmsg.ShareGroupHeartbeatResponse:
+		if resp.ErrorCode == 0 {
+			cl.group = groupOf(c.Request)
+		}
+	case *kmsg.StreamsGroupHeartbeatResponse:
 		if resp.ErrorCode == 0 {
 			cl.group = groupOf(c.Request)
 		}

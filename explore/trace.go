@@ -115,6 +115,14 @@ func requestDetail(req kmsg.Request, topics map[[16]byte]string) string {
 				d.add(t.Topic, [16]byte{}, p.Partition, "to offset %d", p.Offset)
 			}
 		}
+	case *kmsg.ShareAcknowledgeRequest:
+		for _, t := range req.Topics {
+			for _, p := range t.Partitions {
+				for _, b := range p.AcknowledgementBatches {
+					d.add("", t.TopicID, p.Partition, "offsets %d-%d", b.FirstOffset, b.LastOffset)
+				}
+			}
+		}
 	case *kmsg.EndTxnRequest:
 		if req.Commit {
 			return ": commit"
@@ -133,6 +141,21 @@ func responseDetail(resp kmsg.Response, topics map[[16]byte]string) string {
 				if len(p.RecordBatches) > 0 {
 					d.add(t.Topic, t.TopicID, p.Partition, "(ends at %d)", p.HighWatermark)
 				}
+			}
+		}
+	case *kmsg.ShareFetchResponse:
+		for _, t := range resp.Topics {
+			for _, p := range t.Partitions {
+				for _, r := range p.AcquiredRecords {
+					d.add("", t.TopicID, p.Partition, "offsets %d-%d (delivery %d)", r.FirstOffset, r.LastOffset, r.DeliveryCount)
+				}
+			}
+		}
+	case *kmsg.ShareAcknowledgeResponse:
+		d.addError(resp.ErrorCode)
+		for _, t := range resp.Topics {
+			for _, p := range t.Partitions {
+				d.addError(p.ErrorCode)
 			}
 		}
 	case *kmsg.ProduceResponse:
