@@ -23,6 +23,7 @@ type group struct {
 	Assignor string        `json:"assignor"`
 	Members  []member      `json:"members"`
 	Offsets  []groupOffset `json:"offsets"`
+	Archived []string      `json:"archived,omitempty"`
 }
 
 type member struct {
@@ -36,6 +37,9 @@ type member struct {
 	Subscribed []string     `json:"subscribed"`
 	Owned      partitionMap `json:"owned"`
 	Revoking   partitionMap `json:"revoking"`
+
+	ActiveTasks  []string `json:"active_tasks,omitempty"`
+	StandbyTasks []string `json:"standby_tasks,omitempty"`
 }
 
 type topicPartition struct {
@@ -70,14 +74,17 @@ func (s *server) describeGroup(g *fakekafka.Group) group {
 			}
 		}
 	}
+	const maxArchived = 100
+	archived := g.ArchivedRecords()
 	return group{
+		Archived:     archived[:min(len(archived), maxArchived)],
 		groupSummary: summarize(state, lags),
 		Assignor:     state.Assignor,
 		Members: convert(state.Members, func(m fakekafka.MemberState) member {
 			return member{
 				ID: m.ID, ClientID: m.ClientID, InstanceID: m.InstanceID, Host: m.Host, State: m.State, Epoch: m.Epoch,
 				Paused: slices.Contains(paused, m.ClientID), Subscribed: append([]string{}, m.Subscribed...),
-				Owned: nonEmpty(m.Owned), Revoking: nonEmpty(m.Revoking),
+				Owned: nonEmpty(m.Owned), Revoking: nonEmpty(m.Revoking), ActiveTasks: m.ActiveTasks, StandbyTasks: m.StandbyTasks,
 			}
 		}),
 		Offsets: convert(lags, func(l fakekafka.PartitionLag) groupOffset {

@@ -566,6 +566,7 @@ components:
         assignor: {type: string}
         members: {type: array, items: {$ref: "#/components/schemas/Member"}}
         offsets: {type: array, items: {$ref: "#/components/schemas/GroupOffset"}}
+        archived: {type: array, items: {type: string}, description: "The first 100 ranges of records that a share group gave up on."}
     Member:
       type: object
       required: [id, client_id, instance_id, host, state, epoch, paused, subscribed, owned, revoking]
@@ -580,6 +581,8 @@ components:
         subscribed: {type: array, items: {type: string}}
         owned: {$ref: "#/components/schemas/PartitionsByTopic"}
         revoking: {$ref: "#/components/schemas/PartitionsByTopic"}
+        active_tasks: {type: array, items: {type: string}, description: "In a streams group."}
+        standby_tasks: {type: array, items: {type: string}, description: "In a streams group."}
     GroupOffset:
       type: object
       required: [topic, partition, committed, end_offset, lag, owners]

@@ -151,11 +151,11 @@ func (h *history) applyMarks(e *fakekafka.Event) {
 			p.To = h.step(e)
 		}
 		delete(h.paused, e.ClientID)
-	case fakekafka.EventFault, fakekafka.EventBrokerStopped, fakekafka.EventSkipped,
+	case fakekafka.EventFault, fakekafka.EventBrokerStopped, fakekafka.EventSkipped, fakekafka.EventRecordsArchived,
 		groups.EventEvicted, groups.EventExpired, groups.EventFenced, groups.EventRefused:
 		h.mark(e, true)
 	case fakekafka.EventTimeMoved, fakekafka.EventBrokerStarted, fakekafka.EventLeaderMoved,
-		groups.EventReplaced, groups.EventHeld, groups.EventReleased:
+		groups.EventReplaced, groups.EventHeld, groups.EventReleased, fakekafka.EventRecordsReleased:
 		h.mark(e, false)
 	}
 }
@@ -169,7 +169,8 @@ func (h *history) mark(e *fakekafka.Event, fault bool) {
 	case fakekafka.EventFault:
 		label = shorten(e.Cause)
 		fallthrough
-	case groups.EventFenced, groups.EventRefused, fakekafka.EventSkipped, fakekafka.EventLeaderMoved:
+	case groups.EventFenced, groups.EventRefused, fakekafka.EventSkipped, fakekafka.EventLeaderMoved,
+		fakekafka.EventRecordsReleased, fakekafka.EventRecordsArchived:
 		for i, m := range slices.Backward(h.marks) {
 			if h.millis(e.At)-h.steps[m.Step-h.base].At > markMergeTime || h.lastStep()-m.Step >= len(h.marks)-i {
 				break // too old, or the group has changed since

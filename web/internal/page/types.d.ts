@@ -19,8 +19,11 @@ interface KafkaRecord {
 }
 
 interface GroupSummary { id: string; protocol: string; state: string; epoch: number; member_count: number; lag: number }
-interface Group extends GroupSummary { assignor: string; members: Member[]; offsets: GroupOffset[] }
-interface Member { id: string; client_id: string; instance_id: string; state: string; epoch: number; paused: boolean; owned: Partitions; revoking: Partitions }
+interface Group extends GroupSummary { assignor: string; members: Member[]; offsets: GroupOffset[]; archived?: string[] }
+interface Member {
+  id: string; client_id: string; instance_id: string; state: string; epoch: number; paused: boolean; owned: Partitions; revoking: Partitions;
+  active_tasks?: string[]; standby_tasks?: string[];
+}
 interface GroupOffset { topic: string; partition: number; committed: number | null; end_offset: number; lag: number; owners: string[] }
 
 interface Sessions { sessions: Session[]; clients: ClientFetches[]; cached_partitions: number; evictions: number; forced_evictions: number }

@@ -22,7 +22,9 @@ export function membersCard(groupId) {
       el("code", { className: "clip short muted", title: m.id }, m.id),
       m.paused ? badge("Paused", "bad") : stateBadge(m.state),
       String(m.epoch),
-      el("span", {}, partitions(m.owned) || el("span", "muted", "none"), !!revoking && el("span", "warn", ` (revoking ${revoking})`)),
+      el("span", {}, partitions(m.owned) || el("span", "muted", "none"), !!revoking && el("span", "warn", ` (revoking ${revoking})`),
+        !!m.active_tasks && el("div", "muted", `Active tasks: ${m.active_tasks.join(", ")}`),
+        !!m.standby_tasks && el("div", "muted", `Standby tasks: ${m.standby_tasks.join(", ")}`)),
       el("div", "row", button(m.paused ? "Resume" : "Pause", m.id), button("Evict", m.id)),
     ];
   }, empty("No members", "Consumers appear here when they join the group."), 20);

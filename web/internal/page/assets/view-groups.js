@@ -58,25 +58,38 @@ function resetDialog(group) {
   }));
 }
 
+/** @param {string} position the title of the column with the group's offset */
+function offsetsTable(position) {
+  return table(["Topic", ">Partition", "Owner", `>${position}`, ">End", ">Lag"], (/** @type {GroupOffset} */ o) => [
+    el("a", { href: path`#/topics?name=${o.topic}` }, o.topic), String(o.partition), o.owners.join(", ") || el("span", "muted", "none"),
+    o.committed === null ? el("span", "muted", "none") : number(o.committed), number(o.end_offset), lagCell(o.lag),
+  ], empty("No offsets", "The group has no partitions and no committed offsets."));
+}
+
 /** @param {string} id @returns {View} */
 export function groupView(id) {
   const title = el("div", "row", el("h1", {}, id));
   const summary = el("div");
   const members = membersCard(() => id);
   const reset = el("button", { title: "Reset offsets" }, "Reset offsets…");
-  const offsets = table(["Topic", ">Partition", "Owner", ">Committed", ">End", ">Lag"], (/** @type {GroupOffset} */ o) => [
-    el("a", { href: path`#/topics?name=${o.topic}` }, o.topic), String(o.partition), o.owners.join(", ") || el("span", "muted", "none"),
-    o.committed === null ? el("span", "muted", "none") : number(o.committed), number(o.end_offset), lagCell(o.lag),
-  ], empty("No offsets", "The group has no partitions and no committed offsets."));
+  const committed = offsetsTable("Committed");
+  const started = offsetsTable("Start offset");
+  const archived = table(["Records"], (/** @type {string} */ text) => [text], empty("None", "Rejected records and those that reach the delivery limit appear here."));
+  const offsetsCard = card("Offsets", [reset], committed.node, started.node);
+  const archivedCard = el("div", { hidden: true }, card("Archived records", [], archived.node));
   return {
-    node: el("div", "stack", title, summary, members.node, card("Offsets", [reset], offsets.node)),
+    node: el("div", "stack", title, summary, members.node, offsetsCard, archivedCard),
     async update(cluster) {
       /** @type {Group} */
       const group = await get(path`groups/${id}`);
       render(title, el("h1", {}, id), ...groupBadges(group), el("a", { className: "push", href: path`#/rebalances?name=${id}` }, "Rebalance chart"));
       render(summary, stats({ Lag: number(group.lag), Members: number(group.member_count), Partitions: number(group.offsets.length), Epoch: String(group.epoch) }));
       members.update(group, cluster);
-      offsets.update(group.offsets);
+      const share = group.protocol === "share";
+      committed.node.hidden = share;
+      started.node.hidden = archivedCard.hidden = !share;
+      (share ? started : committed).update(group.offsets);
+      archived.update(group.archived ?? []);
       reset.onclick = () => resetDialog(group);
     },
   };
