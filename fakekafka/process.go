@@ -59,8 +59,8 @@ func (p *Process) Cleanup(fn func()) { p.in.Cleanup(fn) }
 // given, as their session timeouts would. It returns how many it removed.
 func (p *Process) Evict(groups ...string) int { return p.link.Evict(p.app.k.names(groups)) }
 
-// Expire evicts the incarnation's members and aborts its open transactions, as their timeouts
-// would. The clock does not move, so other clients keep their sessions and transactions.
+// Expire evicts the incarnation's members, aborts its open transactions and releases the records
+// that it has acquired, as their timeouts would. The clock does not move, so other clients keep theirs.
 func (p *Process) Expire() { p.link.Expire() }
 
 // InMemory reports whether the cluster was started with [InMemoryNetwork].

@@ -162,3 +162,13 @@ func TestIgnoreStillAcceptsTheirNames(t *testing.T) {
 	w := start(t, fakekafka.Ignore("ShareFetch", "StreamsGroupHeartbeat", "AlterShareGroupOffsets"))
 	require.Equal(t, "0:0-2/1", w.member("a", 1).fetch(0))
 }
+
+func TestStateTopicOutageDoesNotStopDeliveries(t *testing.T) {
+	w := start(t, fakekafka.Brokers(2), fakekafka.Config("share.coordinator.state.topic.replication.factor", "1"))
+	a := w.halfDone()
+	state := w.k.Topic("__share_group_state")
+	state.MoveLeader(0, 2)
+	w.k.Broker(2).Stop()
+	require.Equal(t, -1, state.Leader(0))
+	require.Zero(t, a.ack(0, accept))
+}
