@@ -49,7 +49,7 @@ func (g *Group) AwaitAcquired(tb testing.TB, topic string, partition int32, offs
 }
 
 // AwaitAcknowledged waits until a share group has accepted the records at these offsets. It fails
-// at once if one of them is archived or skipped.
+// early if one of them is archived or skipped.
 func (g *Group) AwaitAcknowledged(tb testing.TB, topic string, partition int32, offsets ...int64) {
 	tb.Helper()
 	g.k.skipIfReal(tb)
@@ -63,7 +63,7 @@ func (g *Group) RequireAcknowledged(tb testing.TB, topic string, partition int32
 }
 
 // AwaitArchived waits until a share group has archived the records at these offsets, usually after
-// a rejection or at the delivery limit. It fails at once if one of them is accepted or skipped.
+// a rejection or at the delivery limit. It fails early if one of them is accepted or skipped.
 func (g *Group) AwaitArchived(tb testing.TB, topic string, partition int32, offsets ...int64) {
 	tb.Helper()
 	g.k.skipIfReal(tb)
@@ -101,7 +101,7 @@ func (g *Group) RequireDeliveryCount(tb testing.TB, topic string, partition int3
 
 // ArchivedRecords describes the records that a share group has given up on: those that were
 // rejected, reached the delivery limit, or were deleted from the log first. It also lists offsets
-// whose outcome is no longer known. Transaction markers and aborted records do not count.
+// whose outcome is no longer known. Transaction markers and aborted or compacted records do not count.
 func (g *Group) ArchivedRecords() (texts []string) {
 	shares := g.k.embedded().Shares
 	g.k.b.Look(func() { texts = shares.Archived(g.id) })

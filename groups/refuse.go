@@ -78,7 +78,7 @@ func Refuse(request kmsg.Request, code int16) kmsg.Response {
 		return resp
 	case *kmsg.StreamsGroupHeartbeatRequest:
 		resp := req.ResponseKind().(*kmsg.StreamsGroupHeartbeatResponse)
-		resp.ErrorCode = code
+		resp.ErrorCode, resp.Status = code, []kmsg.StreamsGroupHeartbeatResponseStatus{}
 		return resp
 	case *kmsg.ShareGroupDescribeRequest:
 		resp := req.ResponseKind().(*kmsg.ShareGroupDescribeResponse)

@@ -33,7 +33,7 @@ type Acquisition struct {
 // Acquire locks available records for a member, lowest offsets first.
 func (p *Partition) Acquire(now time.Time, log *partitionlog.Log, req Request) Acquisition {
 	for req.MaxRecords > 0 {
-		p.followLogStart(log.LogStart())
+		p.FollowLogStart(log.LogStart())
 		from := p.nextOffset()
 		a := acquirer{p: p, log: log, req: req, deadline: now.Add(p.cfg.LockDuration).UnixNano()}
 		a.run(from)

@@ -35,12 +35,21 @@ const (
 	Truncated  Cause = "offset reused after the log was truncated"
 )
 
+// NoFailure is the cause of Unknown if the record is known not to have failed.
+const NoFailure Cause = "not a failure"
+
 // Delivery is the state of one record.
 type Delivery struct {
 	State  State
 	Cause  Cause
 	Count  int    // the number of delivery attempts, as consumers see it
 	Member string // the member ID while the record is acquired
+}
+
+// MayHaveFailed reports whether the group has, or may have, given up on a record that it should
+// have processed.
+func (d Delivery) MayHaveFailed() bool {
+	return (d.State == Archived || d.State == Unknown) && d.Cause != Gap && d.Cause != Aborted && d.Cause != NoFailure
 }
 
 // Range is a run of offsets, including Last, that have the same state.

@@ -11,6 +11,9 @@ const MaxHistory = 1 << 14
 
 func (p *Partition) remember(r Range) {
 	if p.history = appendRange(p.history, r); len(p.history) > MaxHistory {
+		if r := p.history[0]; r.MayHaveFailed() || r.Cause == Truncated {
+			p.forgotten = ""
+		}
 		p.history = p.history[1:]
 	}
 }
@@ -23,7 +26,7 @@ func (p *Partition) At(offset int64) Delivery {
 	case offset >= p.start:
 		return p.window[p.index(offset)].Delivery
 	case offset < p.remembered():
-		return Delivery{State: Unknown}
+		return Delivery{State: Unknown, Cause: p.forgotten}
 	}
 	return p.history[sort.Search(len(p.history), func(i int) bool { return p.history[i].Last >= offset })].Delivery
 }
@@ -39,7 +42,7 @@ func (p *Partition) remembered() int64 {
 // Ranges yields the state of all offsets from 0 to the end of the window, in order.
 func (p *Partition) Ranges() iter.Seq[Range] {
 	return func(yield func(Range) bool) {
-		if first := p.remembered(); first > 0 && !yield(Range{0, first - 1, Delivery{State: Unknown}}) {
+		if first := p.remembered(); first > 0 && !yield(Range{0, first - 1, Delivery{State: Unknown, Cause: p.forgotten}}) {
 			return
 		}
 		for _, r := range p.history {
@@ -55,11 +58,11 @@ func (p *Partition) Ranges() iter.Seq[Range] {
 	}
 }
 
-// Unfinished returns the number of offsets in the window that are available or acquired.
-func (p *Partition) Unfinished() (n int64) {
+// Unfinished returns the number of offsets in the window, below end, that are available or acquired.
+func (p *Partition) Unfinished(end int64) (n int64) {
 	for _, r := range p.window {
 		if !r.State.Finished() {
-			n += r.Len()
+			n += max(0, min(r.Last+1, end)-r.First)
 		}
 	}
 	return n

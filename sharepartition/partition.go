@@ -26,6 +26,7 @@ type Partition struct {
 	start, end int64   // the window; no offset from end on has been acquired
 	window     []run   // covers the window without gaps
 	history    []Range // outcomes below start, without gaps
+	forgotten  Cause   // of the offsets below the history
 	stored     int64   // the Start of the next Update
 }
 
@@ -43,6 +44,9 @@ type unit struct{ first, size int64 }
 // given cause, or Unknown if it is empty.
 func New(cfg Config, start int64, cause Cause) *Partition {
 	p := &Partition{cfg: cfg, start: start, end: start, stored: start}
+	if start == 0 || cause != "" {
+		p.forgotten = NoFailure
+	}
 	if start > 0 && cause != "" {
 		p.remember(Range{0, start - 1, Delivery{State: Skipped, Cause: cause}})
 	}

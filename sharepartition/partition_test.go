@@ -133,6 +133,14 @@ func TestHistoryIsBounded(t *testing.T) {
 	require.Equal(t, Acknowledged, w.At(2).State)
 }
 
+func TestForgottenGapsAreNotFailures(t *testing.T) {
+	w := newWorld(t, MaxHistory+2)
+	w.fetch("a", 1)
+	w.ack("a", 0, MaxHistory+1, slices.Repeat([]int8{AckAccept, AckGap}, MaxHistory/2+1)...)
+	require.Equal(t, Unknown, w.At(0).State)
+	require.False(t, slices.ContainsFunc(slices.Collect(w.Ranges()), Range.MayHaveFailed))
+}
+
 // BenchmarkAlternatingAcknowledgements fragments one batch as much as a client can.
 func BenchmarkAlternatingAcknowledgements(b *testing.B) {
 	for _, n := range []int{5_000, 50_000} {

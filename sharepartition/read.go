@@ -20,9 +20,9 @@ func (p *Partition) nextOffset() int64 {
 // room returns how many offsets may still enter the window.
 func (p *Partition) room() int64 { return max(0, int64(p.cfg.MaxLocks)-(p.end-p.start)) }
 
-// followLogStart archives the unfinished records that the log no longer has. Acquired ones keep
-// their locks.
-func (p *Partition) followLogStart(logStart int64) {
+// FollowLogStart archives the unfinished records that the log no longer has. Acquired ones keep
+// their locks. Acquire calls it.
+func (p *Partition) FollowLogStart(logStart int64) {
 	if logStart > p.start {
 		p.archiveAvailable(p.start, logStart-1, Deleted)
 		p.extend(logStart-1, Delivery{State: Archived, Cause: Deleted})

@@ -12,7 +12,7 @@ type Update struct {
 
 // commit ends an operation that changed the given ranges.
 func (p *Partition) commit(changed []Range) Update {
-	u := Update{p.stored, p.end - p.stored - p.Unfinished(), changed}
+	u := Update{p.stored, p.end - p.stored - p.Unfinished(p.end), changed}
 	p.settle()
 	p.stored = p.start
 	return u

@@ -135,3 +135,18 @@ func TestGroupSetConfigRejectsBadInput(t *testing.T) {
 	require.ErrorContains(t, k.Group("g").SetConfig("auto.offset.reset", "earliest"), "Unknown")
 	require.ErrorContains(t, k.Group("g").SetConfig("share.record.lock.duration.ms", "1000"), "group.share.min.record.lock.duration.ms")
 }
+
+func TestRestoredMarkersAreNotArchivedRecords(t *testing.T) {
+	dir := fakekafka.DataDir(t.TempDir())
+	t.Run("before", func(t *testing.T) {
+		f := start(t, 1, dir)
+		f.g.SetConfig("share.auto.offset.reset", "earliest")
+		producer := f.client("p", kgo.TransactionalID("x"))
+		require.NoError(t, producer.BeginTransaction())
+		require.NoError(t, producer.ProduceSync(t.Context(), &kgo.Record{Topic: "in"}).FirstErr())
+		require.NoError(t, producer.EndTransaction(t.Context(), kgo.TryCommit))
+		f.shareConsumer("w").PollFetches(t.Context()).Records()[0].Ack(kgo.AckReject)
+		f.g.AwaitArchived(t, "in", 0, 0, 1)
+	})
+	require.Equal(t, []string{"in-0 offset 0 (delivery 1): archived before a restart"}, start(t, 1, dir).g.ArchivedRecords())
+}

@@ -20,7 +20,11 @@ func aboutSharePartition(code wire.Code) bool {
 // shareErrorResponse returns the error response of a share or streams API, or nil for other APIs.
 func shareErrorResponse(body kmsg.Request, code wire.Code, text string) kmsg.Response {
 	switch req := body.(type) {
-	case *kmsg.ShareGroupHeartbeatRequest, *kmsg.StreamsGroupHeartbeatRequest:
+	case *kmsg.StreamsGroupHeartbeatRequest:
+		resp := topError(req, code, text).(*kmsg.StreamsGroupHeartbeatResponse)
+		resp.Status = []kmsg.StreamsGroupHeartbeatResponseStatus{}
+		return resp
+	case *kmsg.ShareGroupHeartbeatRequest:
 		return topError(req, code, text)
 	case *kmsg.DescribeShareGroupOffsetsRequest:
 		return describeShareOffsetsError(req, code, text)

@@ -5,6 +5,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/wire"
@@ -21,11 +22,12 @@ type fetch struct {
 	req     *kmsg.ShareFetchRequest
 	results results
 
-	budget   sharepartition.Request // what is left for the next partition
-	failed   map[*target]bool       // these are not read again by this request
-	served   []*target              // these have records in the response
-	newError bool
-	topError wire.Code
+	budget       sharepartition.Request // what is left for the next partition
+	failed       map[*target]bool       // these are not read again by this request
+	served       []*target              // these have records in the response
+	newError     bool
+	unknownTopic bool
+	topError     wire.Code
 }
 
 // shareFetch handles ShareFetch (key 78).
@@ -51,6 +53,10 @@ func (m *Manager) shareFetch(r *transport.Request) (protocol.Response, error) {
 		if err := f.poll(); err != nil {
 			return nil, err
 		}
+	}
+	// Kafka fails the whole request for a deleted topic. Acquired records must still reach the client.
+	if f.unknownTopic && !f.acquired() {
+		f.topError = wire.UnknownServerError
 	}
 	if f.topError != wire.None {
 		return protocol.ErrorResponse(req, f.topError), nil
@@ -107,7 +113,7 @@ func (f *fetch) visitQueued(fn func(*target)) {
 			f.results.of(t.partitionKey).ErrorCode = int16(code)
 		}
 		if code == wire.UnknownTopicID && f.s.m.Meta.Load().TopicByID(t.topicID) == nil {
-			f.topError = wire.UnknownServerError // Kafka fails the whole request
+			f.unknownTopic, f.newError = true, true
 		}
 		if code != wire.None {
 			if f.failed == nil {
@@ -134,6 +140,9 @@ func (f *fetch) visit(t *target, fn func(*target)) wire.Code {
 	defer source.Mu.Unlock()
 	if p.state == nil {
 		if code := p.start(p.m.Clock.Now(), f.s); code != wire.None {
+			if code != t.failure {
+				p.post(f.s, journal.EventRejected, "share.auto.offset.reset="+p.group.config.Load().reset+" finds no offset to start at yet")
+			}
 			return code
 		}
 	}

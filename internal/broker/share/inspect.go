@@ -9,16 +9,26 @@ import (
 
 // The functions in this file run on the loop.
 
-// inspect calls fn with a share-partition and its log locked, if it has a start offset.
+// locked calls fn with the share-partition and its log locked, after applying deletions from the log.
+func (p *partition) locked(fn func()) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.source.Mu.Lock()
+	defer p.source.Mu.Unlock()
+	if p.noteLost(); p.state != nil {
+		p.state.FollowLogStart(p.source.Log.LogStart())
+	}
+	fn()
+}
+
+// inspect calls fn with a share-partition locked, if it has a start offset.
 func (m *Manager) inspect(group, topic string, index int32, fn func(*partition)) {
 	if p := m.find(group, m.Meta.Load().Partition(topic, index)); p != nil {
-		p.mu.Lock()
-		defer p.mu.Unlock()
-		p.source.Mu.Lock()
-		defer p.source.Mu.Unlock()
-		if p.state != nil {
-			fn(p)
-		}
+		p.locked(func() {
+			if p.state != nil {
+				fn(p)
+			}
+		})
 	}
 }
 
@@ -44,56 +54,65 @@ func (m *Manager) Fetching(group, member, topic string, index int32) (ok bool) {
 func (m *Manager) Progress(group, topic string, index int32) (start, unfinished, end int64, ok bool) {
 	m.inspect(group, topic, index, func(p *partition) {
 		start, end = p.state.Window()
-		unfinished, ok = p.state.Unfinished(), p.stored.exists || p.skipped == ledger.Span{}
+		unfinished, ok = p.state.Unfinished(p.source.Log.End()), p.stored.exists || p.skipped == ledger.Span{}
 	})
 	return start, unfinished, end, ok
 }
 
-// describe returns the nonempty texts that fn gives for the ranges of all share-partitions.
-func (m *Manager) describe(group string, fn func(*partition, sharepartition.Range) string) (texts []string) {
+// Archived describes the records that the group has given up on, or may have.
+func (m *Manager) Archived(group string) []string {
+	return m.collect(group, (*partition).archivedTexts)
+}
+
+// Skipped describes the records that the group has passed over without a delivery.
+func (m *Manager) Skipped(group string) []string { return m.collect(group, (*partition).skippedTexts) }
+
+func (m *Manager) collect(group string, of func(*partition) []string) (texts []string) {
 	for _, p := range m.groups[group].sorted() {
-		m.inspect(group, p.source.Topic, p.source.Index, func(p *partition) {
-			for r := range p.state.Ranges() {
-				if text := fn(p, r); text != "" {
-					texts = append(texts, fmt.Sprintf("%s-%d %s: %s", p.source.Topic, p.source.Index, offsetsText(r), text))
-				}
-			}
-		})
+		p.locked(func() { texts = append(texts, of(p)...) })
 	}
 	return texts
 }
 
-const forgotten = "the outcome is unknown, because it predates a restart or the kept history"
-
-// Archived describes the records that the group has given up on, or may have.
-func (m *Manager) Archived(group string) []string {
-	return m.describe(group, func(_ *partition, r sharepartition.Range) string {
-		switch {
-		case r.State == sharepartition.Unknown:
-			return forgotten
-		case r.State != sharepartition.Archived || r.Cause == sharepartition.Gap || r.Cause == sharepartition.Aborted:
-			return ""
-		case r.Cause == "":
-			return "archived before a restart"
-		}
-		return string(r.Cause)
-	})
+func (p *partition) describe(r sharepartition.Range, why sharepartition.Cause) string {
+	return fmt.Sprintf("%s-%d %s: %s", p.source.Topic, p.source.Index, offsetsText(r), why)
 }
 
-// Skipped describes the records that the group has passed over without a delivery.
-func (m *Manager) Skipped(group string) []string {
-	texts := m.describe(group, func(p *partition, r sharepartition.Range) string {
+func (p *partition) archivedTexts() (texts []string) {
+	if s := p.lost; s != nil && s.From < s.To {
+		texts = append(texts, p.describe(sharepartition.Range{First: s.From, Last: s.To - 1}, sharepartition.Deleted))
+	}
+	if p.state == nil {
+		return texts
+	}
+	for r := range p.state.Ranges() {
+		switch log := p.source.Log; {
+		case !r.MayHaveFailed():
+		case r.Cause != "":
+			texts = append(texts, p.describe(r, r.Cause))
+		case r.State == sharepartition.Unknown || r.First < log.LogStart():
+			texts = append(texts, p.describe(r, "the outcome is unknown, because it predates a restart or the kept history"))
+		default: // the stored state does not tell records from markers
+			for s := range ledger.RecordsIn(log, ledger.Span{From: r.First, To: r.Last + 1}) {
+				r.First, r.Last = s.From, s.To-1
+				texts = append(texts, p.describe(r, "archived before a restart"))
+			}
+		}
+	}
+	return texts
+}
+
+func (p *partition) skippedTexts() (texts []string) {
+	if p.skipped != (ledger.Span{}) {
+		texts = append(texts, p.skipText())
+	}
+	if p.state == nil {
+		return texts
+	}
+	for r := range p.state.Ranges() {
 		if r.Cause == sharepartition.Truncated && r.First < p.source.Log.End() {
-			return string(r.Cause)
+			texts = append(texts, p.describe(r, r.Cause))
 		}
-		return ""
-	})
-	for _, p := range m.groups[group].sorted() {
-		p.mu.Lock()
-		if p.skipped != (ledger.Span{}) {
-			texts = append(texts, p.skipText())
-		}
-		p.mu.Unlock()
 	}
 	return texts
 }

@@ -29,6 +29,7 @@ type partition struct {
 	truncations int                      // the number of log truncations that state reflects
 	timerAt     time.Time                // the earliest timer on the loop, or zero
 	skipped     ledger.Span              // records that share.auto.offset.reset passed over
+	lost        *ledger.Span             // from the first start offset to the log start at the last time without one
 	deleted     bool
 }
 
@@ -47,7 +48,7 @@ func (p *partition) key() partitionKey { return partitionKey{p.source.TopicID, p
 func (p *partition) reset(start int64) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.state, p.skipped = nil, ledger.Span{}
+	p.state, p.skipped, p.lost = nil, ledger.Span{}, nil
 	if start < 0 {
 		p.storeTombstone()
 	} else {
@@ -111,13 +112,26 @@ func (p *partition) start(now time.Time, s *session) wire.Code {
 	if found.Offset < 0 {
 		return wire.OffsetNotAvailable
 	}
-	p.state, p.skipped = sharepartition.New(cfg.Config, found.Offset, sharepartition.AutoReset), ledger.Span{}
+	if p.noteLost(); p.lost == nil {
+		p.lost = &ledger.Span{From: found.Offset}
+	}
+	if p.state = sharepartition.New(cfg.Config, found.Offset, sharepartition.AutoReset); found.Offset <= p.skipped.From {
+		p.skipped = ledger.Span{} // the config has changed, and the records are read after all
+	}
 	for first := range ledger.RecordsIn(log, ledger.Span{To: found.Offset}) {
 		p.skipped = ledger.Span{From: first.From, To: found.Offset}
 		p.post(s, journal.EventSkipped, p.skipText())
 		break
 	}
 	return wire.None
+}
+
+// noteLost records deletions that the state cannot show, because it was unloaded before it was
+// stored. The caller also holds the source's lock.
+func (p *partition) noteLost() {
+	if p.state == nil && p.lost != nil {
+		p.lost.To = p.source.Log.LogStart()
+	}
 }
 
 func (p *partition) skipText() string {

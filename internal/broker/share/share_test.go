@@ -172,3 +172,42 @@ func TestStateTopicOutageDoesNotStopDeliveries(t *testing.T) {
 	require.Equal(t, -1, state.Leader(0))
 	require.Zero(t, a.ack(0, accept))
 }
+
+func TestDeletedTopicDoesNotHideOtherRecords(t *testing.T) {
+	a := start(t).member("a", 1)
+	require.Equal(t, "0:0-0/1", a.fetchAtMost(1, 0))
+	a.topic = [16]byte{1}
+	require.Contains(t, a.fetch(0), "0:1-2/1")
+	require.Equal(t, "UNKNOWN_SERVER_ERROR", a.fetch())
+}
+
+func TestRecordsDeletedWhileNobodyFetches(t *testing.T) {
+	w := start(t)
+	w.halfDone().ack(0, release)
+	w.in.DeleteRecords(0, 2)
+	require.Equal(t, []string{"in-0 offset 0 (delivery 2): deleted from the log"}, w.g.ArchivedRecords())
+}
+
+func TestRecordsDeletedBeforeTheStartOffsetIsStored(t *testing.T) {
+	w, want := start(t), []string{"in-0 offsets 0-1: deleted from the log"}
+	w.member("a", 1).fetch(0)
+	w.in.DeleteRecords(0, 2)
+	w.k.Broker(1).Restart()
+	require.Equal(t, want, w.g.ArchivedRecords())
+	require.Equal(t, "0:2-2/1", w.member("a", 1).fetch(0))
+	require.Equal(t, want, w.g.ArchivedRecords())
+}
+
+func TestTruncatedOffsetsAreNoLag(t *testing.T) {
+	w := start(t, fakekafka.Brokers(2), fakekafka.Config("default.replication.factor", "2"))
+	w.halfDone()
+	w.in.Replica(0, 2).ElectUncleanAt(1)
+	w.g.RequireLag(t, 1)
+}
+
+func TestByDurationWithoutRecordsIsExplained(t *testing.T) {
+	w := start(t)
+	w.g.SetConfig("share.auto.offset.reset", "by_duration:PT1H")
+	require.Equal(t, "1:OFFSET_NOT_AVAILABLE", w.member("a", 1).fetch(1))
+	require.Contains(t, w.g.Timeline(), "by_duration:PT1H finds no offset")
+}
