@@ -56,6 +56,7 @@ func (s *Shard) shareBeat(c Client, req *kmsg.ShareGroupHeartbeatRequest, resp *
 	if err := g.admit(s, req.MemberID, req.MemberEpoch, func(*shareMember) bool { return true }); err != nil {
 		return err
 	}
+	groupEpoch := g.groupEpoch
 	if err := g.update(s, c, req); err != nil {
 		return err
 	}
@@ -70,7 +71,7 @@ func (s *Shard) shareBeat(c Client, req *kmsg.ShareGroupHeartbeatRequest, resp *
 		return err
 	}
 	before := m.assigned
-	if m.epoch != g.assignmentEpoch || req.SubscribedTopicNames != nil {
+	if m.epoch != g.assignmentEpoch || groupEpoch != g.groupEpoch || req.SubscribedTopicNames != nil {
 		if err := g.reconcile(s, m); err != nil {
 			return err
 		}

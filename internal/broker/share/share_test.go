@@ -211,3 +211,18 @@ func TestByDurationWithoutRecordsIsExplained(t *testing.T) {
 	require.Equal(t, "1:OFFSET_NOT_AVAILABLE", w.member("a", 1).fetch(1))
 	require.Contains(t, w.g.Timeline(), "by_duration:PT1H finds no offset")
 }
+
+func TestDeletedTopicLeavesTheAssignmentBeforeTheNextTarget(t *testing.T) {
+	w := open(t, fakekafka.Config("group.share.assignment.interval.ms", "15000"))
+	w.g.MoveCoordinator(1)
+	a := w.member("a", 1)
+	req := &kmsg.ShareGroupHeartbeatRequest{Version: 1, GroupID: "g", MemberID: "a", SubscribedTopicNames: []string{"in"}}
+	joined := a.send(req).(*kmsg.ShareGroupHeartbeatResponse)
+	require.Len(t, joined.Assignment.TopicPartitions, 1)
+	w.in.Delete()
+	req.MemberEpoch, req.SubscribedTopicNames = joined.MemberEpoch, nil
+	next := a.send(req).(*kmsg.ShareGroupHeartbeatResponse)
+	require.Equal(t, joined.MemberEpoch, next.MemberEpoch)
+	require.NotNil(t, next.Assignment)
+	require.Empty(t, next.Assignment.TopicPartitions)
+}
