@@ -8,6 +8,9 @@ import (
 type scheduler struct {
 	Clock *clock
 	tasks []*task
+
+	once      onceHeap
+	onceCount int
 }
 
 // task is something the brokers do from time to time, such as looking for segments that are past their retention.
@@ -48,7 +51,7 @@ func (s *scheduler) NextTaskWithWork(until time.Time) *task {
 			next = t
 		}
 	}
-	if next != nil && next.At.Before(until) {
+	if next = s.once.earlier(next); next != nil && next.At.Before(until) {
 		until = next.At
 	}
 	for _, t := range idle {
@@ -67,7 +70,7 @@ func (s *scheduler) NextTask() *task {
 			next = t
 		}
 	}
-	return next
+	return s.once.earlier(next)
 }
 
 // RunTasks runs what is due.
