@@ -98,6 +98,11 @@ func (st *Store) ReadLog(name string, index int32, from int64) (recs []partition
 	p.Mu.Unlock() // batches don't change once they are kept
 	scratch := st.Codecs.Get().(*partitionlog.Codecs)
 	defer st.Codecs.Put(scratch)
+	count := 0
+	for _, b := range batches {
+		count += max(0, min(b.RecordCount(), len(b))) // the size bounds a damaged count
+	}
+	recs = slices.Grow(recs, count)
 	for _, b := range batches {
 		n := len(recs)
 		if recs, err = partitionlog.DecodeBatch(recs, b, scratch); err != nil {
