@@ -81,12 +81,12 @@ var GroupRoutes = transport.Routes[*Groups]{
 	wire.TxnOffsetCommit:        (*Groups).txnOffsetCommit,
 	wire.DeleteGroups:           (*Groups).deleteGroups,
 	wire.OffsetDelete:           (*Groups).offsetDelete,
-	wire.ConsumerGroupHeartbeat: withConsumerProtocol((*Groups).consumerGroupHeartbeat),
-	wire.ConsumerGroupDescribe:  withConsumerProtocol((*Groups).consumerGroupDescribe),
-	wire.ShareGroupHeartbeat:    onlyIf((*Groups).ShareEnabled, (*Groups).shareGroupHeartbeat),
-	wire.ShareGroupDescribe:     onlyIf((*Groups).ShareEnabled, (*Groups).shareGroupDescribe),
-	wire.StreamsGroupHeartbeat:  onlyIf((*Groups).streamsEnabled, (*Groups).streamsGroupHeartbeat),
-	wire.StreamsGroupDescribe:   onlyIf((*Groups).streamsEnabled, (*Groups).streamsGroupDescribe),
+	wire.ConsumerGroupHeartbeat: transport.OnlyIf((*Groups).consumerEnabled, (*Groups).consumerGroupHeartbeat),
+	wire.ConsumerGroupDescribe:  transport.OnlyIf((*Groups).consumerEnabled, (*Groups).consumerGroupDescribe),
+	wire.ShareGroupHeartbeat:    transport.OnlyIf((*Groups).ShareEnabled, (*Groups).shareGroupHeartbeat),
+	wire.ShareGroupDescribe:     transport.OnlyIf((*Groups).ShareEnabled, (*Groups).shareGroupDescribe),
+	wire.StreamsGroupHeartbeat:  transport.OnlyIf((*Groups).streamsEnabled, (*Groups).streamsGroupHeartbeat),
+	wire.StreamsGroupDescribe:   transport.OnlyIf((*Groups).streamsEnabled, (*Groups).streamsGroupDescribe),
 }
 
 // TransactionRoutes lists the APIs of the transaction coordinator.

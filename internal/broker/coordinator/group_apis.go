@@ -156,14 +156,10 @@ func (co *Groups) txnOffsetCommit(r *transport.Request) (protocol.Response, erro
 	return co.toGroup(r, r.Body.(*kmsg.TxnOffsetCommitRequest).Group)
 }
 
-// withConsumerProtocol serves a KIP-848 API only if group.version and
-// group.coordinator.rebalance.protocols enable it. Kafka checks this before it finds the group.
-func withConsumerProtocol(fn func(*Groups, *transport.Request) (protocol.Response, error)) func(*Groups, *transport.Request) (protocol.Response, error) {
-	feature, _ := metadata.FeatureNamed("group.version")
-	return func(co *Groups, r *transport.Request) (protocol.Response, error) {
-		if co.Meta.Finalized(feature) == 0 || !co.consumerProtocol {
-			return protocol.ErrorResponse(r.Body, wire.UnsupportedVersion), nil
-		}
-		return fn(co, r)
-	}
+var consumerFeature, _ = metadata.FeatureNamed("group.version")
+
+// consumerEnabled reports whether group.version and group.coordinator.rebalance.protocols enable
+// the KIP-848 APIs. Kafka checks this before it finds the group.
+func (co *Groups) consumerEnabled() bool {
+	return co.Meta.Finalized(consumerFeature) != 0 && co.consumerProtocol
 }

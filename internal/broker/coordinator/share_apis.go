@@ -8,24 +8,12 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
-	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
 var shareFeature, _ = metadata.FeatureNamed("share.version")
 
 // ShareEnabled reports whether the cluster serves share groups.
 func (co *Groups) ShareEnabled() bool { return co.Meta.Finalized(shareFeature) > 0 }
-
-type groupHandler = func(*Groups, *transport.Request) (protocol.Response, error)
-
-func onlyIf(enabled func(*Groups) bool, fn groupHandler) groupHandler {
-	return func(co *Groups, r *transport.Request) (protocol.Response, error) {
-		if !enabled(co) {
-			return protocol.ErrorResponse(r.Body, wire.UnsupportedVersion), nil
-		}
-		return fn(co, r)
-	}
-}
 
 func (co *Groups) shareGroupHeartbeat(r *transport.Request) (protocol.Response, error) {
 	return co.toGroup(r, r.Body.(*kmsg.ShareGroupHeartbeatRequest).GroupID)

@@ -75,23 +75,14 @@ func New(d Deps) *Manager {
 
 // Routes lists the APIs that this package serves.
 var Routes = transport.Routes[*Manager]{
-	wire.ShareFetch:                ifEnabled((*Manager).shareFetch),
-	wire.ShareAcknowledge:          ifEnabled((*Manager).shareAcknowledge),
-	wire.DescribeShareGroupOffsets: ifEnabled((*Manager).describeOffsets),
-	wire.AlterShareGroupOffsets:    ifEnabled((*Manager).alterOffsets),
-	wire.DeleteShareGroupOffsets:   ifEnabled((*Manager).deleteOffsets),
+	wire.ShareFetch:                transport.OnlyIf((*Manager).enabled, (*Manager).shareFetch),
+	wire.ShareAcknowledge:          transport.OnlyIf((*Manager).enabled, (*Manager).shareAcknowledge),
+	wire.DescribeShareGroupOffsets: transport.OnlyIf((*Manager).enabled, (*Manager).describeOffsets),
+	wire.AlterShareGroupOffsets:    transport.OnlyIf((*Manager).enabled, (*Manager).alterOffsets),
+	wire.DeleteShareGroupOffsets:   transport.OnlyIf((*Manager).enabled, (*Manager).deleteOffsets),
 }
 
-type handler = func(*Manager, *transport.Request) (protocol.Response, error)
-
-func ifEnabled(fn handler) handler {
-	return func(m *Manager, r *transport.Request) (protocol.Response, error) {
-		if !m.Groups.ShareEnabled() {
-			return protocol.ErrorResponse(r.Body, wire.UnsupportedVersion), nil
-		}
-		return fn(m, r)
-	}
-}
+func (m *Manager) enabled() bool { return m.Groups.ShareEnabled() }
 
 // The methods below run on the loop.
 

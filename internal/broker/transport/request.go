@@ -61,6 +61,16 @@ func Chain(stages []Stage, h Handler) Handler {
 // Routes lists the APIs that a component of type T serves.
 type Routes[T any] map[wire.Key]func(T, *Request) (protocol.Response, error)
 
+// OnlyIf returns a route that responds with UNSUPPORTED_VERSION while its feature is disabled.
+func OnlyIf[T any](enabled func(T) bool, route func(T, *Request) (protocol.Response, error)) func(T, *Request) (protocol.Response, error) {
+	return func(component T, r *Request) (protocol.Response, error) {
+		if !enabled(component) {
+			return protocol.ErrorResponse(r.Body, wire.UnsupportedVersion), nil
+		}
+		return route(component, r)
+	}
+}
+
 // Peer is the sender of a request: a connection or a scripted member. Code that blocks a request
 // uses it to notice a disconnect and to report that the request is waiting.
 type Peer interface {
