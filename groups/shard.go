@@ -9,7 +9,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/assignors"
 	"github.com/fakekafka/fakekafka/groups/internal/javaorder"
-	"github.com/fakekafka/fakekafka/groups/internal/timerheap"
+	"github.com/fakekafka/fakekafka/internal/timerheap"
 )
 
 // Shard holds the groups, members and offsets of one partition of __consumer_offsets. It is not

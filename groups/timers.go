@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/fakekafka/fakekafka/groups/internal/timerheap"
+	"github.com/fakekafka/fakekafka/internal/timerheap"
 )
 
 // timerKind says what a timer waits for.

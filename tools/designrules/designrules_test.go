@@ -21,7 +21,7 @@ const module = "github.com/fakekafka/fakekafka"
 
 // rulePackages decide by their arguments alone: the time, the randomness and
 // the topics are handed in. That makes a replay equal to the live run.
-var rulePackages = []string{"partitionlog", "fetchsession", "groups", "assignors", "transactions", "sharepartition"}
+var rulePackages = []string{"partitionlog", "fetchsession", "groups", "assignors", "transactions", "sharepartition", "internal/timerheap"}
 
 // bannedImports have no place in a rule package.
 var bannedImports = map[string]string{
@@ -68,6 +68,7 @@ var mayImport = map[string][]string{
 	"internal/match":      {"internal/textfmt", "partitionlog"},
 	"internal/broker":     {"assignors", "groups", "internal/authn", "internal/config", "internal/display", "internal/listener", "internal/release", "internal/sasl", "internal/sorted", "internal/wire"},
 	"internal/sorted":     {},
+	"internal/timerheap":  {},
 	"internal/display":    {"groups", "internal/config"},
 	"internal/config":     {"internal/wire", "internal/javatext"}, // an unknown setting has an error code; operations in the order of a map
 	"internal/wire":       {"internal/javatext"},
@@ -82,7 +83,7 @@ var mayImport = map[string][]string{
 	"internal/release":    {"internal/wire"},
 	"internal/datadir":    {"partitionlog"},
 	"internal/ledger":     {"groups", "partitionlog"},
-	"groups":              {"assignors", "internal/records", "internal/javatext"}, // the names in a member's subscription; the order of maps
+	"groups":              {"assignors", "internal/records", "internal/javatext", "internal/timerheap"}, // the names in a member's subscription; the order of maps
 	"transactions":        {},
 	"sharepartition":      {"partitionlog"},
 	"fetchsession":        {},
@@ -90,7 +91,7 @@ var mayImport = map[string][]string{
 	"assignors":           {},
 
 	// The components of a broker. Each imports only those listed before it, and none the root.
-	"internal/broker/eventloop":   {"partitionlog"},
+	"internal/broker/eventloop":   {"internal/timerheap", "partitionlog"},
 	"internal/broker/protocol":    {"groups", "internal/sorted", "internal/wire"},
 	"internal/broker/journal":     {"groups", "internal/broker/eventloop", "internal/broker/protocol", "internal/display", "internal/wire"},
 	"internal/broker/metadata":    {"assignors", "groups", "internal/broker/eventloop", "internal/broker/journal", "internal/broker/protocol", "internal/config", "internal/datadir", "internal/display", "internal/ledger", "internal/sorted", "internal/wire", "partitionlog"},

@@ -2,15 +2,15 @@ package eventloop
 
 import (
 	"time"
+
+	"github.com/fakekafka/fakekafka/internal/timerheap"
 )
 
 // scheduler runs periodic tasks on the control loop, by the broker's clock.
 type scheduler struct {
 	Clock *clock
 	tasks []*task
-
-	once      onceHeap
-	onceCount int
+	once  timerheap.Heap[*onceTask]
 }
 
 // task is something the brokers do from time to time, such as looking for segments that are past their retention.
@@ -51,7 +51,7 @@ func (s *scheduler) NextTaskWithWork(until time.Time) *task {
 			next = t
 		}
 	}
-	if next = s.once.earlier(next); next != nil && next.At.Before(until) {
+	if next = s.orEarlierOnce(next); next != nil && next.At.Before(until) {
 		until = next.At
 	}
 	for _, t := range idle {
@@ -70,7 +70,7 @@ func (s *scheduler) NextTask() *task {
 			next = t
 		}
 	}
-	return s.once.earlier(next)
+	return s.orEarlierOnce(next)
 }
 
 // RunTasks runs what is due.
