@@ -7,9 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/ledger"
-	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
 // Committed returns the group's committed offset for a partition. ok is false if there is none.
@@ -86,31 +84,6 @@ func (g *Group) CommittedAt(ctx context.Context, topic string, partition int32, 
 	}
 	err := g.k.await(ctx, fmt.Sprintf("%s-%d committed up to offset %d", topic, partition, offset), g.hasCommitted(topic, partition, offset))
 	return g.unmetCommit(err)
-}
-
-// uncommitted says that nobody has committed anything, in a group that has members.
-func (g *Group) uncommitted() []string {
-	if s := g.State(); g.commits() > 0 || len(s.Members) == 0 || s.Protocol == "share" {
-		return nil
-	}
-	return []string{"its clients have sent no commit yet: is there a record to read, and do they commit what they have read? Auto-commit does after its interval, 5 s by default"}
-}
-
-// commits is how many commits clients have sent for the group.
-func (g *Group) commits() (sent int) {
-	for _, key := range []wire.Key{wire.OffsetCommit, wire.TxnOffsetCommit} {
-		n, _ := g.k.embedded().Journal.Requests(journal.RequestQuery{Key: key, Group: g.id})
-		sent += n
-	}
-	return sent
-}
-
-// unmetCommit is unmet of what commits would have met.
-func (g *Group) unmetCommit(err error) error {
-	if err != nil && !g.k.IsReal() {
-		err = fmt.Errorf("%w%s", err, lines(append(g.uncommitted(), g.unwritten()...)))
-	}
-	return g.unmet(err, 1)
 }
 
 // AwaitCommitted waits until the committed offset of a partition is at least offset. A committed
