@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/fakekafka/fakekafka/internal/backend"
+	"github.com/fakekafka/fakekafka/internal/broker/dataplane"
 	"github.com/fakekafka/fakekafka/internal/broker/fault"
 	"github.com/fakekafka/fakekafka/internal/diagnose"
 	"github.com/fakekafka/fakekafka/internal/timeline"
@@ -34,6 +35,8 @@ type Cluster struct {
 	moved   *forwards    // by FastForward
 	joined  atomic.Int64 // scripted members so far
 	ended   atomic.Bool  // the test has, and the cluster with it
+
+	evictions dataplane.Evictions // of fetch sessions
 }
 
 // Start starts a cluster and closes it when the test ends. It fails the test at once if an option

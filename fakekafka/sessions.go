@@ -1,6 +1,13 @@
 package fakekafka
 
 import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
 	"github.com/fakekafka/fakekafka/fetchsession"
 	"github.com/fakekafka/fakekafka/internal/broker/dataplane"
 )
@@ -12,26 +19,76 @@ type FetchSession = dataplane.FetchSession
 // results.
 type FetchSessionStats = fetchsession.Stats
 
-// FetchSessions inspects and evicts the fetch sessions of all brokers.
+// FetchSessions inspects and evicts the fetch sessions of all brokers. In a scope, it covers the
+// sessions that read one of the scope's topics or whose client ID comes from [Cluster.Name].
 type FetchSessions struct{ k *Cluster }
 
 // FetchSessions returns the handle of the fetch sessions.
 func (k *Cluster) FetchSessions() *FetchSessions { return &FetchSessions{k} }
 
+func (s *FetchSessions) covers(session FetchSession) bool {
+	return s.k.owns(session.ClientID) ||
+		slices.ContainsFunc(session.Partitions, func(p fetchsession.MemberInfo) bool { return s.k.owns(p.Topic) })
+}
+
 // List returns the open sessions, ordered by broker and ID. A session opens with the response to
 // a client's first fetch, which may wait for records.
-func (s *FetchSessions) List() []FetchSession { return s.k.embedded().Data.FetchSessions() }
+func (s *FetchSessions) List() []FetchSession {
+	return slices.DeleteFunc(s.k.embedded().Data.FetchSessions(), func(o FetchSession) bool { return !s.covers(o) })
+}
 
-// Stats returns the totals of all brokers. A client's NotFound and InvalidEpoch count
-// FETCH_SESSION_ID_NOT_FOUND and INVALID_FETCH_SESSION_EPOCH responses.
+// Stats returns the totals of all brokers, even in a scope. A client's NotFound and InvalidEpoch
+// count FETCH_SESSION_ID_NOT_FOUND and INVALID_FETCH_SESSION_EPOCH responses.
 func (s *FetchSessions) Stats() FetchSessionStats { return s.k.embedded().Data.FetchSessionStats() }
 
 // Evict removes a session, as a full cache does. The client's next fetch gets
-// FETCH_SESSION_ID_NOT_FOUND, and the client opens a new session.
+// FETCH_SESSION_ID_NOT_FOUND, and the client opens a new session. A fetch that is already waiting
+// still gets its records, so call [FetchSessions.AwaitReopened] before producing more.
 func (s *FetchSessions) Evict(id int32) error {
 	s.k.mark.Helper()
-	return s.k.steered("Evict of a fetch session", s.k.embedded().Data.EvictFetchSession(id))
+	var err error
+	if s.k.evictions.Evict(s.k.embedded().Data, func(o FetchSession) bool { return o.ID == id && s.covers(o) }) == 0 {
+		var open []int32
+		for _, o := range s.List() {
+			open = append(open, o.ID)
+		}
+		err = fmt.Errorf("there is no fetch session %d; the open sessions are %v", id, open)
+	}
+	return s.k.steered("Evict of a fetch session", err)
 }
 
 // EvictAll removes all sessions and returns their number.
-func (s *FetchSessions) EvictAll() int { return s.k.embedded().Data.EvictAllFetchSessions() }
+func (s *FetchSessions) EvictAll() int { return s.k.evictions.Evict(s.k.embedded().Data, s.covers) }
+
+// Reopened is like [FetchSessions.AwaitReopened], but returns an error. The context bounds the wait.
+func (s *FetchSessions) Reopened(ctx context.Context) error {
+	const wanted = "every evicted fetch session reopened"
+	data := s.k.embedded().Data
+	if !s.k.evictions.Any() {
+		return errors.New("fakekafka: wanted " + wanted + ", but no session was evicted: call Evict or EvictAll " +
+			"after the client's first fetch has returned; librdkafka, sarama and kafka-go use no sessions")
+	}
+	err := s.k.await(ctx, wanted, func() (bool, string) {
+		var missing []string
+		for _, o := range s.k.evictions.Unreplaced(data) {
+			missing = append(missing, fmt.Sprintf("client %q has not replaced session %d of broker %d", o.ClientID, o.ID, o.Broker))
+		}
+		return len(missing) == 0, strings.Join(few(missing, "sessions"), "; ")
+	})
+	if err != nil {
+		return fmt.Errorf("fakekafka: %w%s", err, lines(s.k.inTheWay()))
+	}
+	return nil
+}
+
+// AwaitReopened waits until the client of each session that Evict or EvictAll has removed has
+// opened a new one, for at least one of the same partitions. Records that are produced afterwards
+// are fetched in the new session. The leftover session of a disconnected client is ignored if other
+// sessions were evicted with it.
+//
+// It fails at once if no session was evicted, as with clients that use none.
+func (s *FetchSessions) AwaitReopened(tb testing.TB) {
+	tb.Helper()
+	s.k.skipIfReal(tb)
+	s.k.within(tb, s.Reopened)
+}

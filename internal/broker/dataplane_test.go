@@ -14,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/broker/dataplane"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
@@ -192,7 +193,7 @@ func TestSessionWaits(t *testing.T) {
 	list := c.Data.FetchSessions()
 	require.Len(t, list, 1)
 	require.Equal(t, int32(20), list[0].Epoch)
-	require.NoError(t, c.Data.EvictFetchSession(id))
+	require.Equal(t, 1, new(dataplane.Evictions).Evict(c.Data, func(s dataplane.FetchSession) bool { return s.ID == id }))
 	again := fetchRequest("orders", 0)
 	again.SessionID, again.SessionEpoch = id, 20
 	require.Equal(t, int16(70), b.ask(again).(*kmsg.FetchResponse).ErrorCode)

@@ -174,7 +174,7 @@ func validIsolation(level int8) bool { return level == 0 || level == 1 }
 // full responses all partitions of the request, and may open a session.
 func (f *fetchOp) full(req *kmsg.FetchRequest, kind fetchsession.Kind) (protocol.Response, error) {
 	list := fetchsession.Merge(f.partitions(req), f.byID)
-	opening := &openSession{}
+	opening := &openSession{disconnected: f.r.Peer.Done()}
 	f.box = &opening.inbox
 	targets := f.memory
 	if f.watches = kind == fetchsession.Full; f.watches || cap(targets) < len(list) {
@@ -307,6 +307,7 @@ func (f *fetchOp) incremental(req *kmsg.FetchRequest, id, epoch int32) (protocol
 		return f.full(req, fetchsession.Sessionless)
 	}
 	f.session, f.box, f.watches = o, &o.inbox, true
+	o.disconnected = f.r.Peer.Done()
 	a, err := f.incrementalResponse(req, epoch)
 	if o.closed && o.waiter == nil {
 		o.release()

@@ -37,6 +37,8 @@ type openSession struct {
 	waiter *fetchOp  // the request that waits
 	waits  uint32    // how many have
 	closed bool      // nobody finds it any more; its members stop watching when the waiting request is done
+
+	disconnected <-chan struct{} // closed with the connection that used the session last
 }
 
 // shard is a shard by its number.

@@ -1,7 +1,6 @@
 package dataplane
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/fakekafka/fakekafka/fetchsession"
@@ -32,21 +31,6 @@ func (h *Handler) FetchSessionStats() (sum fetchsession.Stats) {
 		n.addTo(&sum)
 	}
 	return sum
-}
-
-// EvictFetchSession ends a session behind its client's back, as a full cache does: the client's next request is answered
-// FETCH_SESSION_ID_NOT_FOUND.
-func (h *Handler) EvictFetchSession(id int32) error {
-	for _, n := range h.allCaches() {
-		if n.evict(id, "evicted by the test") {
-			return nil
-		}
-	}
-	var open []int32
-	for _, s := range h.FetchSessions() {
-		open = append(open, s.ID)
-	}
-	return fmt.Errorf("there is no fetch session %d; the open sessions are %v", id, open)
 }
 
 // EvictAllFetchSessions ends all sessions behind their clients' backs and says how many there were.
