@@ -1,0 +1,222 @@
+package docs
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/sr"
+
+	"github.com/fakekafka/fakekafka/fakekafka"
+)
+
+// An example says how to run one documented test, and how to break it.
+type example struct {
+	page     string
+	contains string // text that only this test of the page contains
+	repeat   int    // how often it must pass as written; once by default
+
+	before        func(f *fixture) // sets up what the page describes in prose
+	onStartWorker func(f *fixture, args []string)
+	onRunWorker   func(f *fixture, ctx context.Context, opts []kgo.Opt) error
+	options       []kgo.Opt                                   // of every worker
+	process       func(f *fixture, r *kgo.Record) *kgo.Record // what a worker writes for a record
+
+	broken []breakage
+}
+
+// A breakage breaks the subject of a test with a bug in the application, with a fault in the
+// cluster, or, if the block has no application, with an edit.
+type breakage struct {
+	name          string
+	bug           bug
+	fault         func(k *fakekafka.Cluster)
+	replace, with string
+	want          string // a regular expression for the failure
+}
+
+var examples = []example{
+	{
+		page: "README.md", contains: "TestTakeover",
+		broken: []breakage{{name: "no FastForward", replace: "k.FastForward(", with: "_ = (",
+			want: `wanted orders-0 owned by standby; .* got: active owns it`}},
+	},
+	{
+		page: "asserting.md", contains: "RequireSafeCommits",
+		before: func(f *fixture) { f.billing(4, "worker-1", "worker-2") },
+		broken: []breakage{
+			{name: "no commit", bug: noCommit, want: `wanted a lag of at most 0; .* got: a lag of 1`},
+			{name: "commits too far", bug: commitsTooFar, want: `wanted only safe commits; .* beyond the log end`},
+		},
+	},
+	{
+		page: "assignors.md", contains: "assignors.Predict",
+		broken: []breakage{{name: "an assignor that is not sticky",
+			replace: "NewCooperativeSticky(), before", with: "NewRoundRobin(), before", want: `does not contain`}},
+	},
+	{
+		page: "explore.md", contains: "explore.Run",
+		onRunWorker: func(f *fixture, ctx context.Context, opts []kgo.Opt) error {
+			// A bubble skips waits, so it is fastest with franz-go's own intervals.
+			return f.consume(ctx, append(opts, kgo.ConsumerGroup("g"), kgo.ConsumeTopics("in"), kgo.HeartbeatInterval(3*time.Second)))
+		},
+		process: func(_ *fixture, r *kgo.Record) *kgo.Record {
+			return &kgo.Record{Topic: "out", Key: r.Key, Value: r.Value}
+		},
+		broken: []breakage{{name: "commits first", bug: commitsFirst,
+			want: `FAILURE: worker crashed after its 1st OffsetCommit \(g\)`}},
+	},
+	{
+		page: "fetch-sessions.md", contains: "EvictAll",
+		before: func(f *fixture) { f.billing(1, "worker-1") },
+		broken: []breakage{{name: "later fetches are dropped", fault: dropFetchesAfterEviction, want: `wanted every evicted fetch session reopened; .* has not replaced`}},
+	},
+	{
+		page: "hooks.md", contains: "txn.Fence",
+		before: func(f *fixture) {
+			f.billing(1)
+			cl := f.client(kgo.TransactionalID("billing-1"))
+			require.NoError(f.t, cl.BeginTransaction())
+			write := func(cl *kgo.Client) {
+				require.NoError(f.t, cl.ProduceSync(f.t.Context(), &kgo.Record{Topic: "receipts"}).FirstErr())
+			}
+			write(cl)
+			if f.bug == noTransaction {
+				write(f.client())
+			}
+		},
+		broken: []breakage{{name: "writes outside the transaction", bug: noTransaction, want: `wanted no more records in topic receipts, read committed; got 1`}},
+	},
+	{
+		page: "incidents.md", contains: "follower.Stall",
+		broken: []breakage{{name: "the follower keeps up", replace: "follower.Stall()",
+			want: `should have 2 item\(s\), but has 3`}},
+	},
+	{
+		page: "processes.md", contains: "app.Restart",
+		before: func(f *fixture) {
+			f.billing(1)
+			f.k.Topic("orders").Produce(slices.Repeat([]fakekafka.Record{fakekafka.V("order")}, 10)...)
+		},
+		onRunWorker: func(f *fixture, ctx context.Context, opts []kgo.Opt) error {
+			if _, restarted := f.g.Committed("orders", 0); restarted && f.bug == noRestart {
+				return errors.New("a lock file is left from the crash")
+			}
+			return f.consume(ctx, opts)
+		},
+		broken: []breakage{{name: "cannot restart", bug: noRestart, want: `wanted a lag of at most 0; .* got: a lag of 1`}},
+	},
+	{
+		page: "records.md", contains: "RequireNoMore",
+		before: func(f *fixture) {
+			f.billing(1, "worker-1")
+			f.k.Topic("orders").Produce(fakekafka.KV("ada", "o-1"), fakekafka.KV("bob", "o-2"))
+		},
+		process: receipt,
+		broken: []breakage{
+			{name: "wrong status", bug: wrongStatus, want: `wanted topic receipts to hold, in any order`},
+			{name: "duplicates", bug: producesTwice, want: `wanted no more records in topic receipts; got 2`},
+		},
+	},
+	{
+		page: "records.md", contains: ".Decode(",
+		before: func(f *fixture) {
+			f.billing(1, "worker-1")
+			f.k.Topic("orders").Produce(fakekafka.V("o-1"))
+		},
+		process: func(f *fixture, r *kgo.Record) *kgo.Record { return f.withSchemaID(1, receipt(f, r)) },
+		broken:  []breakage{{name: "wrong status", bug: wrongStatus, want: `wanted topic receipts to hold, in order`}},
+	},
+	{
+		page: "schema-registry.md", contains: "srfake.New",
+		onStartWorker: func(f *fixture, args []string) {
+			registry, err := sr.NewClient(sr.URLs(args[1]))
+			require.NoError(f.t, err)
+			schema, err := registry.SchemaByVersion(f.t.Context(), "receipts-value", -1)
+			require.NoError(f.t, err)
+			r := f.withSchemaID(schema.ID, receipt(f, kgo.StringRecord("o-1")))
+			require.NoError(f.t, f.client().ProduceSync(f.t.Context(), r).FirstErr())
+		},
+		broken: []breakage{{name: "no schema ID", bug: noSchemaID, want: `wanted topic receipts to hold, in any order`}},
+	},
+	{
+		page: "share-groups.md", contains: "AwaitArchived",
+		onStartWorker: func(f *fixture, args []string) {
+			f.background(func(ctx context.Context) error { return f.consumeJobs(ctx, args[0]) })
+		},
+		broken: []breakage{{name: "accepts poison", bug: acceptsPoison, want: `archived; got: offset 1 is acknowledged`}},
+	},
+	{
+		page: "shared-clusters.md", contains: "k.Scope",
+		before: func(f *fixture) { f.start(f.t) },
+		onStartWorker: func(f *fixture, args []string) {
+			f.worker("worker-1", kgo.ConsumeTopics(args[1]), kgo.ConsumerGroup(args[2]))
+		},
+		broken: []breakage{{name: "no commit", bug: noCommit, want: `committed up to offset 1; .* got: no committed offset`}},
+	},
+	{
+		page: "steering.md", contains: `g.Member("worker-2").Pause`,
+		before: func(f *fixture) { f.billing(4, "worker-1", "worker-2") },
+		broken: []breakage{{name: "the survivor does not rejoin", fault: dropJoinsAfterPause, want: `wanted a stable group of 1 member; .* got: PreparingRebalance`}},
+	},
+	{
+		page: "steering.md", contains: `"pod-1"`,
+		before: func(f *fixture) {
+			f.billing(1)
+			f.worker("one", kgo.InstanceID("pod-1"))
+			f.g.AwaitOwner(f.t, "orders", 0, "one")
+		},
+		onStartWorker: func(f *fixture, args []string) {
+			if f.bug == noInstanceID {
+				f.worker(args[0])
+			} else {
+				f.worker(args[0], kgo.InstanceID(args[1]))
+			}
+		},
+		broken: []breakage{{name: "no instance ID", bug: noInstanceID, want: `wanted orders-0 owned by two`}},
+	},
+	{
+		page: "steering.md", contains: "g.Hold(fakekafka.Commit)",
+		before: func(f *fixture) { f.billing(1, "worker-1") },
+		broken: []breakage{{name: "no commit", bug: noCommit, want: `Hold\(Commit\); .* got: nothing is blocked`}},
+	},
+	{
+		page: "steering.md", contains: "RefuseRevoke",
+		before: func(f *fixture) { f.billing(4) },
+		broken: []breakage{{name: "never revokes", replace: "RefuseRevoke(false)", with: "RefuseRevoke(true)", want: `with orders 2 3; .* got: nothing`}},
+	},
+	{
+		page: "storage.md", contains: "first.Close",
+		broken: []breakage{{name: "the data is lost", replace: "first.Close()",
+			with: `first.Topic("orders").DeleteRecords(0, 1); first.Close()`, want: `wanted topic orders to hold`}},
+	},
+	{
+		page: "streams-groups.md", contains: "first.Crash",
+		broken: []breakage{{name: "no commit", bug: noCommit, want: `wanted a lag of at most 0; .* got: a lag of 4`}},
+	},
+	{
+		page: "time.md", contains: "synctest.Test",
+		broken: []breakage{{name: "the member loses its session", want: `expected: int\(1\)`,
+			fault: func(k *fakekafka.Cluster) { k.On(fakekafka.Heartbeat).Times(1).Fail(fakekafka.UnknownMemberID) }}},
+	},
+	{
+		page: "web-page.md", contains: "web.Listen",
+		before: func(f *fixture) { f.billing(1) },
+		broken: []breakage{{name: "the port is taken", replace: `"127.0.0.1:0"`, with: "k.Bootstrap()", want: `bind: `}},
+	},
+}
+
+// dropFetchesAfterEviction drops every fetch that arrives once a session has been evicted.
+func dropFetchesAfterEviction(k *fakekafka.Cluster) {
+	k.On(fakekafka.Fetch).Optional().When(func(*fakekafka.Call) bool {
+		return k.FetchSessions().Stats().ForcedEvictions > 0
+	}).Drop()
+}
+
+// dropJoinsAfterPause drops every JoinGroup request that arrives while a client is paused.
+func dropJoinsAfterPause(k *fakekafka.Cluster) {
+	k.On(fakekafka.JoinGroup).When(func(*fakekafka.Call) bool { return len(k.PausedClients()) > 0 }).Drop()
+}

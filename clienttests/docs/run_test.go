@@ -1,0 +1,93 @@
+package docs
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"regexp"
+	"strconv"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+)
+
+const (
+	runVariable   = "FAKEKAFKA_DOCS_RUN"        // the index of the run that a child process executes
+	limitVariable = "FAKEKAFKA_DOCS_WAIT_LIMIT" // replaces its WaitLimit
+
+	concurrentRuns = 16 // runs mostly wait, so -parallel would be too low
+)
+
+// compiled holds the code of each run. It is empty except in the binary that build returns.
+var compiled []func(*testing.T, *fixture)
+
+// TestDocumentedTests runs every test in README.md and docs/*.md. It must pass as written, and fail
+// for the expected reason with each breakage that examples lists. Each run is a child process.
+func TestDocumentedTests(t *testing.T) {
+	runs, err := plan(readBlocks(t), examples)
+	require.NoError(t, err)
+	if compiled != nil {
+		runInChild(t, runs)
+		return
+	}
+	t.Parallel()
+	binary := build(t, runs)
+	slots := make(chan struct{}, concurrentRuns)
+	var wg sync.WaitGroup
+	for i, r := range runs {
+		slots <- struct{}{}
+		wg.Go(func() {
+			defer func() { <-slots }()
+			if r.want == "" {
+				t.Run(r.page+"/"+r.contains+"/as written", func(t *testing.T) { requirePasses(t, binary, i, r) })
+			} else {
+				t.Run(r.page+"/"+r.contains+"/"+r.name, func(t *testing.T) { requireFails(t, binary, i, r) })
+			}
+		})
+	}
+	wg.Wait()
+}
+
+func requirePasses(t *testing.T, binary string, i int, r run) {
+	out, err := execute(t, binary, i, max(r.repeat, 1), 0)
+	require.NoError(t, err, "%s does not pass:\n%s", r.block, out)
+	require.NotContains(t, out, "--- SKIP", r.block)
+}
+
+func requireFails(t *testing.T, binary string, i int, r run) {
+	// The failure must come from a line of the page, and not from the fixture.
+	want := regexp.MustCompile(`(?s)` + regexp.QuoteMeta(r.page) + `:\d+.*?(?-s:` + r.want + `)`)
+	// On a busy machine, the short limit can end an earlier wait. The default limit then decides.
+	for _, limit := range []time.Duration{2 * time.Second, 10 * time.Second} {
+		out, err := execute(t, binary, i, 1, limit)
+		require.Error(t, err, "%s still passes:\n%s", r.block, out)
+		t.Logf("with WaitLimit(%s):\n%s", limit, out)
+		if want.MatchString(out) {
+			return
+		}
+	}
+	t.Errorf("%s fails, but not with %q", r.block, r.want)
+}
+
+// execute runs runs[i] count times and returns the output. A zero limit keeps the test's WaitLimit.
+func execute(t *testing.T, binary string, i, count int, limit time.Duration) (string, error) {
+	cmd := exec.CommandContext(t.Context(), binary, "-test.run=^TestDocumentedTests$", "-test.v",
+		"-test.timeout=5m", fmt.Sprint("-test.count=", count))
+	cmd.Env = append(os.Environ(), fmt.Sprint(runVariable, "=", i), fmt.Sprint(limitVariable, "=", limit))
+	out, err := cmd.CombinedOutput()
+	return string(out), err
+}
+
+func runInChild(t *testing.T, runs []run) {
+	i, err := strconv.Atoi(os.Getenv(runVariable))
+	require.NoError(t, err)
+	limit, err := time.ParseDuration(os.Getenv(limitVariable))
+	require.NoError(t, err)
+	f := &fixture{t: t, run: runs[i], waitLimit: limit}
+	if f.before != nil {
+		f.before(f)
+	}
+	compiled[i](t, f)
+}
