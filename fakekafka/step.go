@@ -18,14 +18,14 @@ const (
 	// JoinBarrier is the end of a classic join phase, after all members have joined and before any
 	// gets a response.
 	JoinBarrier Step = "JoinBarrier"
-	// Join is a JoinGroup request before it is handled.
+	// Join is a JoinGroup, or a heartbeat that joins, before it is handled.
 	Join Step = "Join"
 	// Sync is the leader's SyncGroup request, with the assignment, before it is handled.
 	Sync Step = "Sync"
 	// Assign is the run of the server-side assignor of a consumer, share or streams group.
 	Assign Step = "Assign"
-	// RevokeAck is the KIP-848 heartbeat that acknowledges a revocation. In a cooperative classic
-	// group, hold Join instead.
+	// RevokeAck is the KIP-848 or streams heartbeat in which a member first reports that it has
+	// given up all that it was told to revoke. For a cooperative classic member, hold Join instead.
 	RevokeAck Step = "RevokeAck"
 	// Commit is an OffsetCommit, a TxnOffsetCommit or a share consumer's acknowledgement, before it
 	// is handled.
@@ -42,6 +42,10 @@ var steps = []Step{JoinBarrier, Join, Sync, Assign, RevokeAck, Commit, Beat, Lea
 
 // Hold blocks the group at a step until the hold is released. Other groups continue. Release two
 // holds in a chosen order to reproduce a race.
+//
+// A blocked request also blocks all later requests on its connection, as in Kafka. Most clients
+// send heartbeats and commits on one connection, so a hold of Beat or RevokeAck stops that member's
+// commits, and a hold of Commit stops its heartbeats.
 func (g *Group) Hold(step Step) *Hold {
 	g.k.mark.Helper()
 	if err := g.nameless(); err != nil {
@@ -60,7 +64,7 @@ func (g *Group) Hold(step Step) *Hold {
 	}
 	h := &Hold{k: g.k, group: g, step: step}
 	h.gate = g.k.embedded().Faults.NewGate(fmt.Sprintf("Group(%q).Hold(%s)", g.id, step))
-	when, key := stepRequests(step)
+	when, key := g.stepRequests(step)
 	if when == nil {
 		_ = g.k.steered(h.gate.Name, fmt.Errorf("there is no step %q; there are %q", step, steps))
 		return h
@@ -90,16 +94,16 @@ func groupsStep(s Step) groups.Step {
 }
 
 // stepRequests tells which requests are at a step.
-func stepRequests(s Step) (when func(*fault.Call) bool, key wire.Key) {
-	heartbeat := func(is func(epoch int32, listsOwned bool) bool) func(*fault.Call) bool {
+func (g *Group) stepRequests(s Step) (when func(*fault.Call) bool, key wire.Key) {
+	heartbeat := func(is func(epoch int32) bool) func(*fault.Call) bool {
 		return func(c *fault.Call) bool {
 			switch req := c.Request.(type) {
 			case *kmsg.ConsumerGroupHeartbeatRequest:
-				return is(req.MemberEpoch, req.Topics != nil)
+				return is(req.MemberEpoch)
 			case *kmsg.StreamsGroupHeartbeatRequest:
-				return is(req.MemberEpoch, req.ActiveTasks != nil)
+				return is(req.MemberEpoch)
 			case *kmsg.ShareGroupHeartbeatRequest:
-				return is(req.MemberEpoch, false)
+				return is(req.MemberEpoch)
 			}
 			return false
 		}
@@ -107,7 +111,7 @@ func stepRequests(s Step) (when func(*fault.Call) bool, key wire.Key) {
 	switch s {
 	case Join:
 		return func(c *fault.Call) bool {
-			return c.Key == wire.JoinGroup || heartbeat(func(epoch int32, _ bool) bool { return epoch == 0 })(c)
+			return c.Key == wire.JoinGroup || heartbeat(func(epoch int32) bool { return epoch == 0 })(c)
 		}, protocol.AnyKey
 	case Sync:
 		return func(c *fault.Call) bool {
@@ -115,18 +119,18 @@ func stepRequests(s Step) (when func(*fault.Call) bool, key wire.Key) {
 			return ok && len(req.GroupAssignment) > 0
 		}, wire.SyncGroup
 	case RevokeAck:
-		return heartbeat(func(epoch int32, listsOwned bool) bool { return epoch > 0 && listsOwned }), protocol.AnyKey
+		return g.acknowledgesRevocation, protocol.AnyKey
 	case Commit:
 		return func(c *fault.Call) bool {
 			return c.Key == wire.OffsetCommit || c.Key == wire.TxnOffsetCommit || protocol.Acknowledges(c.Request)
 		}, protocol.AnyKey
 	case Beat:
 		return func(c *fault.Call) bool {
-			return c.Key == wire.Heartbeat || heartbeat(func(epoch int32, _ bool) bool { return epoch > 0 })(c)
+			return c.Key == wire.Heartbeat || heartbeat(func(epoch int32) bool { return epoch > 0 })(c)
 		}, protocol.AnyKey
 	case Leave:
 		return func(c *fault.Call) bool {
-			return c.Key == wire.LeaveGroup || heartbeat(func(epoch int32, _ bool) bool { return epoch < 0 })(c)
+			return c.Key == wire.LeaveGroup || heartbeat(func(epoch int32) bool { return epoch < 0 })(c)
 		}, protocol.AnyKey
 	}
 	return nil, protocol.AnyKey
@@ -134,7 +138,7 @@ func stepRequests(s Step) (when func(*fault.Call) bool, key wire.Key) {
 
 // unreachedSteps says of each step why nothing may come there though the group has members. Of a Commit it depends on what came before: see [Group.uncommitted].
 var unreachedSteps = map[Step]struct {
-	only, instead string // the one protocol that has the step, and what to hold in groups of the other
+	only, instead string // "classic", or "consumer" for all other protocols; and what to hold elsewhere
 	why           string
 }{
 	JoinBarrier: {"classic", "Assign holds the assignment there", gotThrough},
@@ -144,7 +148,7 @@ var unreachedSteps = map[Step]struct {
 	RevokeAck: {"consumer", "a cooperative member acknowledges with its second JoinGroup, so hold Join",
 		"no member has acknowledged a revocation since the hold: a member must lose partitions first, as when another joins"},
 	Beat:  {why: "no heartbeat has arrived since the hold: clients send one an interval after the last response, 3 s by default; scripted members send none while nothing changes"},
-	Leave: {why: "no member has left since the hold. Static members and crashed clients send no leave request"},
+	Leave: {why: "no member has left since the hold. Static classic members and crashed clients send no leave request"},
 }
 
 const gotThrough = "its members passed this step before the hold: call Hold before the clients start, or start another rebalance"
@@ -155,7 +159,9 @@ func (h *Hold) unreached() []string {
 	switch {
 	case len(s.Members) == 0:
 		return nil
-	case step.only != "" && step.only != s.Protocol:
+	case h.step == RevokeAck && s.Protocol == "share":
+		return []string{"a share group does not acknowledge revocations: Assign holds the assignment there"}
+	case step.only != "" && (step.only == "classic") != (s.Protocol == "classic"):
 		return []string{fmt.Sprintf("%s is a step of groups of the %s protocol, this one's is %s: %s", h.step, step.only, s.Protocol, step.instead)}
 	case step.why != "":
 		return []string{step.why}

@@ -50,9 +50,15 @@ func (co *Groups) HoldGroup(group string, step groups.Step) error {
 // ReleaseGroup lifts a hold inside the coordinator.
 func (co *Groups) ReleaseGroup(group string, step groups.Step) error {
 	return co.Control(group, func(now time.Time, s *groups.Shard) (groups.Effects, error) {
-		rest := slices.DeleteFunc(co.holds[group], func(o groups.Step) bool { return o == step })
+		rest := co.holds[group]
+		if i := slices.Index(rest, step); i >= 0 {
+			rest = slices.Delete(rest, i, i+1)
+		}
 		if co.holds[group] = rest; len(rest) == 0 {
 			delete(co.holds, group)
+		}
+		if slices.Contains(rest, step) { // another hold of the step remains
+			return groups.Effects{}, nil
 		}
 		return s.Release(now, group, step), nil
 	})
