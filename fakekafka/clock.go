@@ -34,9 +34,12 @@ func (k *Cluster) Now() time.Time { return k.b.Now() }
 // deadline order, and the effects of each are complete before the next fires.
 //
 // A member whose client is connected and not paused counts as heartbeating, so only silent members
-// expire. A timer that waits for a live client (a rebalance, a revocation) is not passed until that
-// client responds; after WaitLimit the error names the client. In a synctest bubble, all goroutines
-// run until they block before each step.
+// expire. If its heartbeat is overdue, FastForward first waits for it in wall-clock time, up to the
+// session timeout or WaitLimit. If none arrives, the member is silent too.
+//
+// A timer that waits for a live client (a rebalance, a revocation) is not passed until that client
+// responds; after WaitLimit the error names the client. In a synctest bubble, all goroutines run
+// until they block before each step.
 //
 // Records that clients write afterwards do not age by the skipped time. Idle connections do age, and
 // are closed after connections.max.idle.ms. Group members, consumers, acks=0 producers and clients

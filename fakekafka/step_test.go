@@ -26,13 +26,16 @@ func joinByHand(t *testing.T, k *fk.Cluster, protocol, id string) *handMember {
 		m.beat(nil)
 		return m
 	}
-	subscription := kmsg.ConsumerMemberMetadata{Topics: []string{"o"}}
-	joined := m.ask(&kmsg.JoinGroupRequest{Version: 3, Group: "g", SessionTimeoutMillis: 45000, RebalanceTimeoutMillis: 60000,
-		ProtocolType: "consumer", Protocols: []kmsg.JoinGroupRequestProtocol{{Name: "range", Metadata: subscription.AppendTo(nil)}},
-	}).(*kmsg.JoinGroupResponse)
+	joined := m.ask(m.join("")).(*kmsg.JoinGroupResponse)
 	m.id, m.epoch = joined.MemberID, joined.Generation
 	require.Zero(t, m.ask(&kmsg.SyncGroupRequest{Group: "g", MemberID: m.id, Generation: m.epoch}).(*kmsg.SyncGroupResponse).ErrorCode)
 	return m
+}
+
+func (m *handMember) join(id string) kmsg.Request {
+	subscription := kmsg.ConsumerMemberMetadata{Topics: []string{"o"}}
+	return &kmsg.JoinGroupRequest{Version: 3, Group: "g", MemberID: id, SessionTimeoutMillis: 45000, RebalanceTimeoutMillis: 60000,
+		ProtocolType: "consumer", Protocols: []kmsg.JoinGroupRequestProtocol{{Name: "range", Metadata: subscription.AppendTo(nil)}}}
 }
 
 // heartbeat returns a heartbeat that lists the owned partitions, unless owned is nil.

@@ -11,10 +11,13 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
 )
 
-// FastForward moves the broker's time ahead by d. Timers fire one at a time in order of deadline, and what a timer sets off on the loop is
-// finished before the next. A member whose client is connected and not paused counts as heartbeating all the while. A timer that waits
-// for such a client (rebalance, revocation) is not passed before the client answered; limit bounds that wait, in real time. rest, if there is one, waits
-// before and after each step until everybody has done what they can do without any time passing.
+// FastForward moves the broker's time ahead by d. Timers fire one at a time in order of deadline,
+// and the effects of each on the loop are complete before the next fires.
+//
+// A member whose client is connected and not paused counts as heartbeating, unless its heartbeat is
+// overdue and does not arrive. A timer that waits for such a client (rebalance, revocation) is not
+// passed until the client responds. limit bounds both waits, in wall-clock time. If rest is not
+// nil, it is called before and after each step to wait until all goroutines are blocked.
 func (c *Cluster) FastForward(d, limit time.Duration, rest func()) error {
 	if d < 0 {
 		return errors.New("time cannot move backwards: must be at least 0")
@@ -23,6 +26,9 @@ func (c *Cluster) FastForward(d, limit time.Duration, rest func()) error {
 		rest()
 	}
 	c.Servers.DrainBeforeSkip()
+	if c.Groups.AwaitOverdue(limit, c.Servers.DrainBeforeSkip) && rest != nil {
+		rest()
+	}
 	var target time.Time
 	var idle map[*transport.Conn]int64
 	ok := c.Loop.Do(func() {

@@ -75,6 +75,7 @@ func (co *Groups) handle(w *waitingRequest, node int32, group string) {
 	co.dirty[sh.partition] = struct{}{}
 	co.handling = w
 	co.bindClient(sh, w)
+	co.paceArrival(w)
 	co.recordJoin(w.body)
 	cmd := groups.Command{Ticket: w.ticket, Client: w.client, Request: w.body}
 	if req, ok := w.body.(*kmsg.TxnOffsetCommitRequest); ok {

@@ -33,8 +33,9 @@ type Groups struct {
 	config groups.Config
 	// consumerProtocol: group.coordinator.rebalance.protocols has KIP-848. It never changes, and is read off the loop.
 	consumerProtocol bool
-	dirty            map[int32]struct{}         // shards that handled something in this turn
-	clients          map[memberKey]MemberClient // who speaks for a member
+	dirty            map[int32]struct{}           // shards that handled something in this turn
+	clients          map[memberKey]MemberClient   // who speaks for a member
+	paces            map[memberKey]*heartbeatPace // of the members in clients that have a connection
 	// handling is the request in a shard's Handle, whose events tell for whom it speaks; nil between two of them.
 	handling *waitingRequest
 	ledger   *ledger.Ledger
@@ -60,6 +61,7 @@ func newCoordinator(d Deps, o Options) *Groups {
 	co := &Groups{
 		Deps: d, options: o,
 		shards: map[int32]*shard{}, dirty: map[int32]struct{}{}, clients: map[memberKey]MemberClient{},
+		paces: map[memberKey]*heartbeatPace{},
 		holds: map[string][]groups.Step{}, expected: map[string]Expectation{}, steering: map[int32]groups.Steering{},
 	}
 	co.ledger = ledger.New(ledgerEnv{co})
@@ -240,6 +242,7 @@ func (co *Groups) apply(now time.Time, sh *shard, e groups.Effects) {
 				ev.At, ev.ClientID = now, w.client.ID
 				refused = append(refused, ev)
 			}
+			co.paceResponse(w, r.Response)
 			w.respond(r.Response)
 		}
 	}

@@ -98,6 +98,7 @@ func (co *Groups) trackClient(ev *groups.Event) {
 	switch ev.Kind {
 	case groups.EventJoined, groups.EventReplaced:
 		delete(co.clients, memberKey{ev.Group, ev.Replaces})
+		delete(co.paces, memberKey{ev.Group, ev.Replaces})
 		if w := co.handling; w != nil && w.sender != nil {
 			co.clients[k] = w.sender
 		}
@@ -113,6 +114,7 @@ func (co *Groups) trackClient(ev *groups.Event) {
 	switch ev.Kind {
 	case groups.EventLeft, groups.EventExpired, groups.EventEvicted:
 		delete(co.clients, k)
+		delete(co.paces, k)
 	}
 }
 
@@ -126,10 +128,12 @@ func (co *Groups) setClientIDs(s *groups.State) {
 	}
 }
 
-// living reports whether a member can be heard: its client is connected and not paused, its script not silent. On the loop.
+// living reports whether a member counts as heartbeating: its client is connected, not paused and
+// not known to have stopped, or its script is not silent. It runs on the loop.
 func (co *Groups) living(group, member string) bool {
-	v := co.clients[memberKey{group, member}]
-	return v != nil && v.Alive()
+	k := memberKey{group, member}
+	v, p := co.clients[k], co.paces[k]
+	return v != nil && v.Alive() && (p == nil || !p.stopped)
 }
 
 // Silent reports whether a member can't be heard: its client isn't connected, or is paused, or its script is silent. On the loop.

@@ -81,7 +81,7 @@ func (co *Groups) awaited(t groups.Timer) []string {
 	}
 	var ids []string
 	for _, id := range sh.AwaitedBy(t) {
-		if v := co.clients[memberKey{t.Group, id}]; v != nil && v.Acts() {
+		if v := co.clients[memberKey{t.Group, id}]; v != nil && v.Acts() && co.living(t.Group, id) {
 			ids = append(ids, id)
 		}
 	}

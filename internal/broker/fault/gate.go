@@ -76,7 +76,7 @@ func (g *Gate) wait(r *transport.Request, o transport.OnDisconnect) error {
 	r.Session.Blocked.Store(int32(r.Key) + 1) // before the gate tells that somebody came, or a wait that looks then finds the client still busy
 	open, leave := g.enter(newCall(r), r.Peer)
 	defer leave()
-	defer r.Session.Blocked.Store(0)
+	defer r.Session.Blocked.End()
 	defer r.Peer.Park()()
 	return r.WaitFor(open, o)
 }

@@ -3,6 +3,7 @@ package transport
 import (
 	"net"
 	"sync/atomic"
+	"time"
 
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
@@ -46,7 +47,25 @@ func Slot[T any](s *Session) *T {
 }
 
 // BlockedRequest is the request that is blocked at a gate: its API's key + 1, 0 for none.
-type BlockedRequest struct{ atomic.Int32 }
+type BlockedRequest struct {
+	atomic.Int32
+	ended atomic.Pointer[time.Time]
+}
+
+// End records that the request has passed its gate.
+func (s *BlockedRequest) End() {
+	now := time.Now()
+	s.ended.Store(&now)
+	s.Store(0)
+}
+
+// Ended returns the wall-clock time of the last End, or the zero time.
+func (s *BlockedRequest) Ended() time.Time {
+	if at := s.ended.Load(); at != nil {
+		return *at
+	}
+	return time.Time{}
+}
 
 func (s *BlockedRequest) Heartbeat() bool {
 	k := wire.Key(s.Load() - 1)

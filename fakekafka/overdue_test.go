@@ -1,0 +1,135 @@
+package fakekafka_test
+
+import (
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	fk "github.com/fakekafka/fakekafka/fakekafka"
+)
+
+// These tests run in a bubble, where sleeping costs nothing and waits can be measured exactly.
+
+const beatEvery = 5 * time.Second // Kafka's default for the protocols in which the broker sets it
+
+func inEveryProtocol(t *testing.T, test func(*testing.T, *fk.Cluster, *handMember), opts ...fk.Option) {
+	t.Parallel()
+	variants := map[string][]fk.Option{"default": nil, "ManualClock": {fk.ManualClock(start)}, "KafkaTimings": {fk.KafkaTimings()}}
+	for _, protocol := range []string{"classic", "consumer", "share", "streams"} {
+		for name, variant := range variants {
+			t.Run(protocol+"/"+name, func(t *testing.T) {
+				synctest.Test(t, func(t *testing.T) {
+					all := append([]fk.Option{fk.Topic("o", 1), fk.InMemoryNetwork()}, variant...)
+					if protocol != "classic" {
+						all = append(all, fk.Config("group."+protocol+".heartbeat.interval.ms", "5000"))
+					}
+					k := fk.Start(t, append(all, opts...)...)
+					m := joinByHand(t, k, protocol, "m")
+					for range 3 {
+						time.Sleep(beatEvery)
+						m.beat(nil)
+					}
+					test(t, k, m)
+				})
+			})
+		}
+	}
+}
+
+// skip returns how long FastForward took, and how many members it left.
+func skip(k *fk.Cluster, d time.Duration) (took time.Duration, members int) {
+	began := time.Now()
+	k.FastForward(d)
+	return time.Since(began), len(k.Group("g").State().Members)
+}
+
+func requireSkip(t *testing.T, k *fk.Cluster, d, wantTook time.Duration, wantMembers int) {
+	t.Helper()
+	took, members := skip(k, d)
+	require.Equal(t, wantMembers, members)
+	require.Equal(t, wantTook, took)
+}
+
+func TestFastForwardDoesNotWaitForPunctualMembers(t *testing.T) {
+	inEveryProtocol(t, func(t *testing.T, k *fk.Cluster, m *handMember) {
+		for range 3 {
+			time.Sleep(beatEvery)
+			requireSkip(t, k, time.Hour, 0, 1)
+			m.beat(nil)
+		}
+	})
+}
+
+func TestFastForwardExpiresMembersThatStoppedHeartbeating(t *testing.T) {
+	inEveryProtocol(t, func(t *testing.T, k *fk.Cluster, m *handMember) {
+		time.Sleep(2 * beatEvery)
+		requireSkip(t, k, time.Second, 10*time.Second, 1) // the default WaitLimit
+		requireSkip(t, k, time.Minute, 0, 0)
+	})
+}
+
+func TestFastForwardWaitsAtMostOneSessionTimeout(t *testing.T) {
+	inEveryProtocol(t, func(t *testing.T, k *fk.Cluster, m *handMember) {
+		time.Sleep(2 * beatEvery)
+		took, members := skip(k, time.Minute)
+		require.Zero(t, members)
+		require.GreaterOrEqual(t, took, 35*time.Second)
+		require.LessOrEqual(t, took, 45*time.Second)
+	}, fk.WaitLimit(time.Hour))
+}
+
+func TestFastForwardKeepsMembersThatAreLate(t *testing.T) {
+	inEveryProtocol(t, func(t *testing.T, k *fk.Cluster, m *handMember) {
+		time.Sleep(2 * beatEvery)
+		time.AfterFunc(3*time.Second, func() { m.send(m.heartbeat(nil)) })
+		requireSkip(t, k, time.Hour, 3*time.Second, 1)
+	})
+}
+
+func TestFastForwardKeepsMembersThatHeartbeatAgain(t *testing.T) {
+	inEveryProtocol(t, func(t *testing.T, k *fk.Cluster, m *handMember) {
+		time.Sleep(2 * beatEvery)
+		requireSkip(t, k, time.Second, 10*time.Second, 1)
+		m.beat(nil)
+		requireSkip(t, k, time.Hour, 0, 1)
+	})
+}
+
+func TestShortWaitLimitDoesNotExpireLateMembers(t *testing.T) {
+	inEveryProtocol(t, func(t *testing.T, k *fk.Cluster, m *handMember) {
+		time.Sleep(2 * beatEvery)
+		requireSkip(t, k, time.Hour, time.Millisecond, 1)
+	}, fk.WaitLimit(time.Millisecond))
+}
+
+func TestHeartbeatsAreNotOverdueBehindAHold(t *testing.T) {
+	inEveryProtocol(t, func(t *testing.T, k *fk.Cluster, m *handMember) {
+		hold := k.On(fk.ListGroups).Hold()
+		m.send(&kmsg.ListGroupsRequest{})
+		time.Sleep(4 * beatEvery)
+		requireSkip(t, k, time.Hour, 0, 1)
+		hold.Release()
+		requireSkip(t, k, time.Hour, 0, 1)
+	})
+}
+
+func TestFastForwardDoesNotWaitForAFirstHeartbeatOrAJoin(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		k := fk.Start(t, fk.Topic("o", 1), fk.InMemoryNetwork())
+		k.Join("scripted", fk.Member{Topics: []string{"o"}})
+		m := joinByHand(t, k, "classic", "m")
+		time.Sleep(15 * time.Second) // a third of its session, the longest interval that Kafka recommends
+		requireSkip(t, k, time.Hour, 0, 1)
+
+		barrier := k.Group("g").Hold(fk.JoinBarrier)
+		m.send(m.join(m.id))
+		time.Sleep(40 * time.Second)
+		requireSkip(t, k, 10*time.Second, 0, 1)
+		barrier.Release()
+		require.Len(t, k.Group("scripted").State().Members, 1)
+	})
+}

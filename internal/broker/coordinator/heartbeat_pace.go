@@ -1,0 +1,111 @@
+package coordinator
+
+import (
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+)
+
+const (
+	// minHeartbeatGap separates periodic heartbeats from retries.
+	minHeartbeatGap = 10 * time.Millisecond
+	// heartbeatSlack is how late a heartbeat may be, beyond half an interval, before it is overdue.
+	heartbeatSlack = 250 * time.Millisecond
+	// stallAllowance is how long a busy machine may keep a healthy client from running. librdkafka
+	// also checks its interval only once a second.
+	stallAllowance = time.Second
+)
+
+// heartbeatPace tracks, in wall-clock time, when a connected member's next heartbeat is due.
+type heartbeatPace struct {
+	responded time.Time     // to its last request that renews the session
+	arrived   time.Time     // its last heartbeat; zero if the next one may be out of turn
+	outOfTurn bool          // the next heartbeat does not follow the interval
+	gaps      int           // how many were measured
+	longest   time.Duration // of the gaps between two heartbeats
+	dictated  time.Duration // the interval in the last response; 0 in the classic protocol
+	// stopped means that FastForward waited for a heartbeat in vain. The next one clears it.
+	stopped bool
+}
+
+// heartbeat records an arrival. A gap does not count if the test blocked the connection during it.
+func (p *heartbeatPace) heartbeat(now, unblocked time.Time) {
+	if p.outOfTurn {
+		p.outOfTurn, p.arrived = false, time.Time{}
+		return
+	}
+	if gap := now.Sub(p.arrived); p.arrived.After(unblocked) && gap >= minHeartbeatGap {
+		p.gaps, p.longest = p.gaps+1, max(p.longest, gap)
+	}
+	p.arrived = now
+}
+
+// interval returns the member's heartbeat interval. A classic member does not state it, so until
+// it is measured, Kafka's recommended maximum stands in.
+func (p *heartbeatPace) interval(session time.Duration) time.Duration {
+	switch {
+	case p.dictated > 0:
+		return p.dictated
+	case p.gaps < 2:
+		return max(p.longest, session/3)
+	}
+	return p.longest
+}
+
+// paceArrival records a member's request. It runs on the loop.
+func (co *Groups) paceArrival(w *waitingRequest) {
+	if req, ok := w.body.(*kmsg.TxnOffsetCommitRequest); ok {
+		// franz-go follows it with an extra heartbeat.
+		if p := co.paces[memberKey{req.Group, req.MemberID}]; p != nil {
+			p.outOfTurn = true
+		}
+		return
+	}
+	k, _ := memberOf(w.body)
+	client, connected := w.sender.(*connClient)
+	p := co.paces[k]
+	if p == nil || !connected {
+		return
+	}
+	switch w.body.(type) {
+	case *kmsg.HeartbeatRequest:
+		p.heartbeat(time.Now(), client.conn.Blocked.Ended())
+	case *kmsg.JoinGroupRequest, *kmsg.SyncGroupRequest:
+		p.arrived = time.Time{}
+	case *kmsg.OffsetCommitRequest:
+		return
+	}
+	p.stopped = false
+}
+
+// paceResponse records the response to a member's request. It runs on the loop.
+func (co *Groups) paceResponse(w *waitingRequest, resp kmsg.Response) {
+	k, _ := memberOf(w.body)
+	if _, connected := w.sender.(*connClient); !connected || co.clients[k] != w.sender {
+		return
+	}
+	p := co.paces[k]
+	if p == nil {
+		p = &heartbeatPace{}
+	}
+	var millis int32
+	switch resp := resp.(type) {
+	case *kmsg.ConsumerGroupHeartbeatResponse:
+		millis = resp.HeartbeatIntervalMillis
+	case *kmsg.ShareGroupHeartbeatResponse:
+		millis = resp.HeartbeatIntervalMillis
+	case *kmsg.StreamsGroupHeartbeatResponse:
+		millis = resp.HeartbeatIntervalMillis
+	case *kmsg.OffsetCommitResponse:
+		if p.dictated > 0 { // a commit renews only a classic session
+			return
+		}
+	default:
+		p.dictated = 0
+	}
+	if millis > 0 {
+		p.dictated = time.Duration(millis) * time.Millisecond
+	}
+	p.responded, p.stopped = time.Now(), false
+	co.paces[k] = p
+}
