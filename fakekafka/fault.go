@@ -265,7 +265,8 @@ func (f *FaultRule) Delay(d time.Duration) *FaultRule {
 	return f.add(fmt.Sprintf(".Delay(%s)", d), fault.Action{Delay: d})
 }
 
-// Hold blocks requests before they are handled, until the hold is released.
+// Hold blocks requests before they are handled, until the hold is released. Later requests on the
+// same connection also wait.
 func (f *FaultRule) Hold() *Hold {
 	f.k.mark.Helper()
 	h := &Hold{k: f.k, gate: f.k.embedded().Faults.NewGate(f.name + ".Hold()"), rule: f.rule}
@@ -274,7 +275,8 @@ func (f *FaultRule) Hold() *Hold {
 	return h
 }
 
-// HoldReply handles requests but blocks their responses until the hold is released.
+// HoldReply handles requests but blocks their responses until the hold is released. Later requests
+// on the same connection also wait.
 func (f *FaultRule) HoldReply() *Hold {
 	f.k.mark.Helper()
 	h := &Hold{k: f.k, gate: f.k.embedded().Faults.NewGate(f.name + ".HoldReply()"), rule: f.rule}
@@ -380,6 +382,7 @@ func (h *Hold) Reached(ctx context.Context) error {
 		if why := h.k.embedded().Faults.WhyIdle(h.rule); why != "" {
 			hints = append(hints, why)
 		}
+		hints = append(hints, h.k.embedded().Faults.Backlog(h.rule.Senders())...)
 		return fmt.Errorf("fakekafka: %w%s", err, lines(append(hints, h.k.inTheWay()...)))
 	}
 	return nil

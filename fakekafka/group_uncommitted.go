@@ -7,12 +7,21 @@ import (
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
-// uncommitted says that nobody has committed anything, in a group that has members.
+// uncommitted explains why a commit may be missing: it may wait behind a blocked request, or no
+// member has sent one.
 func (g *Group) uncommitted() []string {
+	if blocked := g.backlog(); len(blocked) > 0 {
+		return blocked
+	}
 	if s := g.State(); g.commits() > 0 || len(s.Members) == 0 || s.Protocol == "share" {
 		return nil
 	}
 	return []string{"its clients have sent no commit yet: is there a record to read, and do they commit what they have read? Auto-commit does after its interval, 5 s by default"}
+}
+
+// backlog describes the group's connections that a hold or pause blocks.
+func (g *Group) backlog() []string {
+	return g.k.embedded().Faults.Backlog(journal.RequestQuery{Group: g.id})
 }
 
 // commits is how many commits clients have sent for the group.

@@ -44,7 +44,7 @@ const (
 	// Everything blocks all requests, as if the process hung.
 	Everything PauseScope = iota
 	// GroupTraffic blocks only heartbeats, joins and commits. The client still fetches and produces,
-	// like a zombie.
+	// like a zombie, except on a connection on which a group request is blocked.
 	GroupTraffic
 )
 

@@ -106,8 +106,11 @@ func (q *RequestQuery) Counted(ctx context.Context, n int) error {
 	return nil
 }
 
-// others says who sent such requests beside those that are asked for.
+// others explains missing requests: they may be blocked, or have come from other clients.
 func (q *RequestQuery) others() string {
+	if blocked := q.k.embedded().Faults.Backlog(q.q); len(blocked) > 0 {
+		return lines(blocked)
+	}
 	if q.q.Client == "" && q.q.Group == "" && q.q.Broker == nil {
 		if n := q.count(); n == 0 {
 			return "; no client sent any; " + q.k.embedded().Journal.Senders()

@@ -155,7 +155,7 @@ const gotThrough = "its members passed this step before the hold: call Hold befo
 
 // unreached says why nothing may have come to a hold of a group that has members; of others it is told who should be there.
 func (h *Hold) unreached() []string {
-	s, step := h.group.State(), unreachedSteps[h.step]
+	s, step, blocked := h.group.State(), unreachedSteps[h.step], h.group.backlog()
 	switch {
 	case len(s.Members) == 0:
 		return nil
@@ -163,6 +163,8 @@ func (h *Hold) unreached() []string {
 		return []string{"a share group does not acknowledge revocations: Assign holds the assignment there"}
 	case step.only != "" && (step.only == "classic") != (s.Protocol == "classic"):
 		return []string{fmt.Sprintf("%s is a step of groups of the %s protocol, this one's is %s: %s", h.step, step.only, s.Protocol, step.instead)}
+	case len(blocked) > 0:
+		return blocked
 	case step.why != "":
 		return []string{step.why}
 	case h.step != Commit:

@@ -74,6 +74,9 @@ func (in *Injector) whyIdle(r *Rule) string {
 		return text
 	}
 	count, recent := in.Journal.Requests(journal.RequestQuery{Key: r.Key})
+	if count == 0 && len(in.Backlog(r.Senders())) > 0 {
+		return fmt.Sprintf("%s: no %s has arrived", text, r.Key)
+	}
 	if count == 0 {
 		return fmt.Sprintf("%s: no client sent %s", text, r.Key)
 	}

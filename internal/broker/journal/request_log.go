@@ -159,6 +159,17 @@ func (q RequestQuery) matches(e *RequestEntry) bool {
 		(q.Broker == nil || *q.Broker == e.Broker)
 }
 
+// Has reports whether q selects one of the log's recent requests.
+func (l *RequestLog) Has(q RequestQuery) bool {
+	q.Client, q.Group = display.Bounded(q.Client), display.Bounded(q.Group)
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return slices.ContainsFunc(l.recent, func(logged logEntry) bool {
+		e := logged.entry()
+		return q.matches(&e)
+	})
+}
+
 // Requests answers how many requests a query selects, and the recent ones among them in order of arrival.
 func (j *Journal) Requests(q RequestQuery) (count int, recent []RequestEntry) {
 	q.Client, q.Group = display.Bounded(q.Client), display.Bounded(q.Group)

@@ -1,0 +1,51 @@
+package fakekafka_test
+
+import (
+	"context"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	fk "github.com/fakekafka/fakekafka/fakekafka"
+)
+
+func TestFailuresNameTheRequestThatBlocksACommit(t *testing.T) {
+	t.Parallel()
+	for name, block := range map[string]func(*fk.Group){
+		"hold":  func(g *fk.Group) { g.Hold(fk.Beat) },
+		"pause": func(g *fk.Group) { g.Member("m").Pause(fk.GroupTraffic) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			k := fk.Start(t, fk.Topic("o", 1), fk.ManualClock(start))
+			k.Topic("o").Produce(fk.V("a"))
+			k.Join("other", fk.Member{Topics: []string{"o"}})
+			g, m := k.Group("g"), joinByHand(t, k, "classic", "m")
+			committed := func(g *fk.Group) func(context.Context) error {
+				return func(ctx context.Context) error { return g.CommittedAt(ctx, "o", 0, 1) }
+			}
+			require.ErrorContains(t, atOnce(committed(g)), "sent no commit")
+
+			block(g)
+			m.send(m.heartbeat(nil))
+			m.send(&kmsg.OffsetCommitRequest{Version: 2, Group: "g", MemberID: m.id, Generation: m.epoch, RetentionTimeMillis: -1,
+				Topics: []kmsg.OffsetCommitRequestTopic{{Topic: "o", Partitions: []kmsg.OffsetCommitRequestTopicPartition{{Offset: 1}}}}})
+			failure(t, func(tb testing.TB) { g.RequireLag(tb, 0) }) // returns when the heartbeat is blocked
+			for _, wait := range []func(context.Context) error{
+				committed(g),
+				func(ctx context.Context) error { return g.LagAtMost(ctx, 0) },
+				func(ctx context.Context) error { return k.Requests(fk.OffsetCommit).Counted(ctx, 1) },
+				g.Hold(fk.Commit).Reached,
+				g.Hold(fk.Leave).Reached,
+				k.On(fk.OffsetCommit).Optional().Hold().Reached,
+			} {
+				err := atOnce(wait)
+				require.ErrorContains(t, err, `blocks the Heartbeat of client "m", and with it all later requests on that connection`)
+				require.NotRegexp(t, "sent no commit|no client sent|no member has left", err.Error())
+			}
+			require.ErrorContains(t, atOnce(committed(k.Group("other"))), "sent no commit")
+			k.ReleaseAll()
+			g.AwaitCommitted(t, "o", 0, 1)
+		})
+	}
+}

@@ -1,0 +1,33 @@
+package fault
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/fakekafka/fakekafka/internal/broker/journal"
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/textfmt"
+	"github.com/fakekafka/fakekafka/internal/wire"
+)
+
+// Backlog describes the connections on which a request that q selects could be waiting, unread,
+// behind one that a hold or pause blocks. It considers the connections that have sent any request
+// with q's client, group and broker.
+func (in *Injector) Backlog(q journal.RequestQuery) (blocked []string) {
+	q.Key = protocol.AnyKey
+	for _, server := range in.Servers.All() {
+		for _, c := range server.Connections() {
+			if key := c.Blocked.Load(); key != 0 && c.Requests.Has(q) {
+				blocked = append(blocked, fmt.Sprintf("a hold or pause blocks the %s of client %q, and with it all later requests on that connection",
+					wire.Key(key-1), c.ClientID()))
+			}
+		}
+	}
+	slices.Sort(blocked)
+	return textfmt.Few(slices.Compact(blocked), "connections")
+}
+
+// Senders returns a query for the requests of the clients that a rule selects.
+func (r *Rule) Senders() journal.RequestQuery {
+	return journal.RequestQuery{Key: protocol.AnyKey, Client: r.Client, Group: r.Group, Broker: r.Broker}
+}
