@@ -20,13 +20,14 @@ func PerKey(records ...Record) Expectation { return Expectation{match.PerKey, re
 func AnyOrder(records ...Record) Expectation { return Expectation{match.AnyOrder, records} }
 
 // AtLeastOnce expects each of these records one or more times, in any order. RequireNoMore accepts
-// all duplicates, including those that arrive after the assertion has passed.
+// all duplicates, including those that arrive after the assertion has passed, unless an
+// [AtMostOnce] forbids them.
 func AtLeastOnce(records ...Record) Expectation { return Expectation{match.AtLeastOnce, records} }
 
 // AtMostOnce expects that none of these records appears more often than it is listed. It counts
 // the whole topic, including records that earlier assertions have matched. An empty topic
 // satisfies it, so wait first, for example with [Cluster.AwaitIdle]. RequireNoMore accepts a first
-// copy that arrives later, but not a second.
+// copy that arrives later, but not a second, even if another assertion has matched it.
 func AtMostOnce(records ...Record) Expectation { return Expectation{match.AtMostOnce, records} }
 
 func (e Expectation) internal() match.Expectation {

@@ -192,7 +192,8 @@ func (s *Search) Diff() string {
 	return s.eval.diff() + textfmt.Lines(append(s.topic.notCounted(s.expectation), s.topic.Uncommitted()...))
 }
 
-// Unmatched describes the records that no assertion has accepted. It returns "" if there are none.
+// Unmatched describes the records that no assertion has accepted, and the duplicates that an
+// earlier AtMostOnce forbids. It returns "" if there are none.
 func (t Topic) Unmatched() (string, error) {
 	s := t.Search(Expectation{Kind: Count})
 	if err := s.read(); err != nil {
@@ -201,21 +202,26 @@ func (t Topic) Unmatched() (string, error) {
 	t.Tracker.mu.Lock()
 	standing := slices.Clone(s.state.standing)
 	t.Tracker.mu.Unlock()
-	left := s.eval.records
-	var hints []string
+	// Every AtMostOnce is checked against the whole topic, whichever assertions accepted the copies.
+	var broken []string
+	holding := standing[:0]
 	for _, e := range standing {
-		if len(left) == 0 {
-			break
-		}
 		if e.Kind == AtMostOnce {
 			again := &Search{topic: e.topic, expectation: e.Expectation}
 			if err := again.read(); err != nil {
 				return "", err
 			}
 			if again.Final() {
-				hints = append(hints, "an earlier AtMostOnce no longer holds: "+strings.TrimSpace(again.eval.diff()))
+				broken = append(broken, "an earlier AtMostOnce no longer holds: "+strings.TrimSpace(again.eval.diff()))
 				continue
 			}
+		}
+		holding = append(holding, e)
+	}
+	left := s.eval.records
+	for _, e := range holding {
+		if len(left) == 0 {
+			break
 		}
 		x := newIndex(e.Patterns)
 		left = slices.DeleteFunc(left, func(r *Record) bool {
@@ -224,8 +230,11 @@ func (t Topic) Unmatched() (string, error) {
 			return e.topic.visible(r) && len(x.lookup(&seen)) > 0
 		})
 	}
-	if len(left) == 0 {
+	switch {
+	case len(left) == 0 && len(broken) == 0:
 		return "", nil
+	case len(left) == 0:
+		return "a duplicate:" + textfmt.Lines(append(broken, t.Uncommitted()...)), nil
 	}
-	return textfmt.Count(len(left), "record") + ":" + textfmt.Lines(slices.Concat(list(left, "", s.eval.actual), hints, t.Uncommitted())), nil
+	return textfmt.Count(len(left), "record") + ":" + textfmt.Lines(slices.Concat(list(left, "", s.eval.actual), broken, t.Uncommitted())), nil
 }
