@@ -132,10 +132,13 @@ public final class Members {
 
         /** A wakeup that was meant for poll may end another call. */
         private static void patiently(Runnable call) {
-            try {
-                call.run();
-            } catch (WakeupException e) {
-                call.run();
+            while (true) {
+                try {
+                    call.run();
+                    return;
+                } catch (WakeupException e) {
+                    // each command causes one wakeup, so the retries end
+                }
             }
         }
 
