@@ -178,6 +178,7 @@ func quick(k *fakekafka.Cluster) []kgo.Opt {
 	return []kgo.Opt{
 		kgo.SeedBrokers(k.Addrs()...), kgo.MetadataMinAge(10 * time.Millisecond),
 		kgo.RetryBackoffFn(func(int) time.Duration { return 10 * time.Millisecond }),
+		kgo.AlwaysRetryEOF(), // a restart can close the client's first connection to a broker
 	}
 }
 
