@@ -12,6 +12,7 @@ import (
 	"runtime"
 	"strconv"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -53,28 +54,36 @@ func TestNode(t *testing.T) {
 	stories(t, program{dir: dir, argv: []string{node, "story.js"}, env: []string{"KAFKAJS_NO_PARTITIONER_WARNING=1"}}, "gzip")
 }
 
-// need skips the test unless the command runs, and returns its path.
+// need returns the path of a command from another language's toolchain. It skips the test unless
+// FAKEKAFKA_ALL_CLIENTS is set, so that a default run does not depend on what is installed.
 func need(t testing.TB, name string, args ...string) string {
 	t.Helper()
+	if !allClients() {
+		t.Skipf("needs %s; set FAKEKAFKA_ALL_CLIENTS=1 to run it", name)
+	}
 	path, err := exec.LookPath(name)
 	if err == nil {
 		err = exec.Command(path, args...).Run()
 	}
 	if err != nil {
-		t.Skipf("%s needs %q to run here: %v", t.Name(), strings.Join(append([]string{name}, args...), " "), err)
+		t.Fatalf("%s needs %q to run here: %v", t.Name(), strings.Join(append([]string{name}, args...), " "), err)
 	}
 	return path
 }
 
+// preparing keeps parallel tests from fetching the same packages at once.
+var preparing sync.Mutex
+
 // prepared returns a folder outside the checkout with a copy of the program's
 // sources and what the command fetched there. A later run with the
-// same sources finds it ready. Where the package registry is out of reach the
-// test skips.
+// same sources finds it ready.
 func prepared(t testing.TB, name string, command ...string) string {
 	t.Helper()
+	preparing.Lock()
+	defer preparing.Unlock()
 	cache, err := os.UserCacheDir()
 	if err != nil {
-		t.Skipf("%s needs a cache folder for the %s packages: %v", t.Name(), name, err)
+		t.Fatalf("%s needs a cache folder for the %s packages: %v", t.Name(), name, err)
 	}
 	src := os.DirFS(name)
 	sum := sha256.New()
@@ -105,7 +114,7 @@ func prepared(t testing.TB, name string, command ...string) string {
 	cmd := exec.CommandContext(ctx, command[0], command[1:]...)
 	cmd.Dir = dir
 	if out, err := cmd.CombinedOutput(); err != nil {
-		t.Skipf("%s needs packages that %q could not bring: %v\n%s", t.Name(), strings.Join(command, " "), err, out)
+		t.Fatalf("%s needs packages that %q could not bring: %v\n%s", t.Name(), strings.Join(command, " "), err, out)
 	}
 	if err := os.Rename(dir, ready); err != nil { // a run beside this one may have been first
 		_, there := os.Stat(ready)

@@ -17,12 +17,18 @@ import (
 // they are not. The same records are sent to both at the same pace and time, so that a busy machine is no difference. A client that waits for its heartbeat's
 // answer would get next to nothing.
 func TestSteadyConsumption(t *testing.T) {
+	steadyConsumption(t, reportKinds)
+}
+
+func TestJavaSteadyConsumption(t *testing.T) {
+	steadyConsumption(t, func() []reportKind { return javaReportKinds(startJVM(t)) })
+}
+
+func steadyConsumption(t *testing.T, kinds func() []reportKind) {
 	if os.Getenv("FAKEKAFKA_BOOTSTRAP") != "" {
 		t.Skip("a real broker can't hold heartbeats")
 	}
-	t.Parallel()
-	kinds := append(reportKinds(), javaReportKinds(startJVM(t))...)
-	for _, kind := range kinds {
+	for _, kind := range kinds() {
 		if slices.Contains([]string{"franz-go range", "franz-go KIP-848", "kafka-go range", "librdkafka range", "librdkafka KIP-848", "Java range", "Java KIP-848"}, kind.name) {
 			t.Run(kind.name, func(t *testing.T) {
 				t.Parallel()

@@ -3,6 +3,7 @@
 package workers_test
 
 import (
+	"os"
 	"os/exec"
 	"testing"
 
@@ -12,11 +13,14 @@ import (
 )
 
 func TestPythonWorker(t *testing.T) {
+	if os.Getenv("FAKEKAFKA_ALL_CLIENTS") == "" {
+		t.Skip("needs python3; set FAKEKAFKA_ALL_CLIENTS=1 to run it")
+	}
 	t.Parallel()
 	lib := t.TempDir()
 	install := exec.CommandContext(t.Context(), "python3", "-m", "pip", "install", "-q", "--target", lib, "-r", "python/requirements.txt")
 	if out, err := install.CombinedOutput(); err != nil {
-		t.Skipf("this test needs python3, pip and kafka-python: %v\n%s", err, out)
+		t.Fatalf("this test needs python3, pip and kafka-python: %v\n%s", err, out)
 	}
 	python := func(args ...string) explore.Scenario {
 		return scenario(overTCP, 1, func(k *fakekafka.Cluster, name string, _ *workers.Table) *fakekafka.App {

@@ -1,0 +1,24 @@
+package clienttests
+
+import (
+	"flag"
+	"os"
+	"testing"
+)
+
+// allClients reports whether the tests that need Java, Python or Node were requested.
+func allClients() bool { return os.Getenv("FAKEKAFKA_ALL_CLIENTS") != "" }
+
+// TestMain replaces the default of -parallel, which is the number of cores, because these tests
+// mostly wait for the timers of their clients. A test that has to act within a heartbeat interval
+// calls t.Parallel only in its subtests, so that it never runs beside tests that keep the cores busy.
+func TestMain(m *testing.M) {
+	parallel := "12"
+	if allClients() {
+		parallel = "4" // a starting JVM does not wait; it keeps a core busy
+	}
+	if err := flag.Set("test.parallel", parallel); err != nil {
+		panic(err)
+	}
+	m.Run()
+}
