@@ -143,8 +143,10 @@ func (l *life) during(story func()) {
 }
 
 func TestGroupLife(t *testing.T) {
+	t.Parallel()
 	for _, kind := range lifeKinds() {
 		t.Run(kind.name, func(t *testing.T) {
+			t.Parallel()
 			t.Run("scale", func(t *testing.T) { scale(newLife(t, kind, "orders-eu")) })
 			t.Run("crash", func(t *testing.T) { crash(newLife(t, kind, "orders-eu")) })
 			t.Run("rolling restart", func(t *testing.T) { rollingRestart(newLife(t, kind, "orders-eu")) })

@@ -21,6 +21,7 @@ type startMemberFunc func(t *testing.T, k *fakekafka.Cluster, clientID string)
 
 // Three members start together and a fourth joins. No run sets a Seed.
 func TestAssignmentsAreRepeatable(t *testing.T) {
+	t.Parallel()
 	franz := func(opts ...kgo.Opt) startMemberFunc {
 		return func(t *testing.T, k *fakekafka.Cluster, id string) {
 			pollingFranzMember(t, k, append([]kgo.Opt{kgo.ClientID(id)}, opts...)...)

@@ -20,8 +20,10 @@ import (
 // new one's; what the test calls and waits for is of the process that speaks for the member now.
 
 func TestTakeOverByAnotherClient(t *testing.T) {
+	t.Parallel()
 	for _, kind := range lifeKinds() {
 		t.Run(kind.name, func(t *testing.T) {
+			t.Parallel()
 			t.Run("the first was closed", func(t *testing.T) { takeOverOfClosed(newLife(t, kind, "orders-eu")) })
 			// A consumer group refuses the second while the first has not gone. And librdkafka's Close may never return once the broker has fenced it.
 			if kind.name == "franz-go cooperative-sticky" {

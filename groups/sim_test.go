@@ -1,6 +1,7 @@
 package groups
 
 import (
+	"cmp"
 	"container/heap"
 	"flag"
 	"fmt"
@@ -27,15 +28,13 @@ import (
 // In the end the faults stop, and the group must become Stable with every partition owned by a living member.
 // A failing seed is shrunk to the fewest actions that still fail, and its trace is printed.
 var (
-	simSeeds = flag.Int("sim.seeds", simDefault(), "how many seeds TestSimulator runs (also by FAKEKAFKA_SIM_SEEDS)")
+	simSeeds = flag.Int("sim.seeds", simDefault(), "how many seeds the simulators run (also by FAKEKAFKA_SIM_SEEDS); 0: a quick run")
 	simSeed  = flag.Int64("sim.seed", -1, "the one seed that TestSimulator runs, with its trace")
 )
 
 func simDefault() int {
-	if n, err := strconv.Atoi(os.Getenv("FAKEKAFKA_SIM_SEEDS")); err == nil {
-		return n
-	}
-	return 2000
+	n, _ := strconv.Atoi(os.Getenv("FAKEKAFKA_SIM_SEEDS"))
+	return n
 }
 
 func TestSimulator(t *testing.T) {
@@ -57,12 +56,10 @@ func TestSimulator(t *testing.T) {
 	})
 }
 
-// eachSeed plays all seeds on two workers until one fails; in a short run, so many at most.
-func eachSeed(t *testing.T, short int, play func(*testing.T, uint64)) {
-	seeds := *simSeeds
-	if testing.Short() {
-		seeds = min(seeds, short)
-	}
+// eachSeed plays seeds on two workers until one fails. Without -sim.seeds it plays quick seeds;
+// .ci/soak asks for thousands.
+func eachSeed(t *testing.T, quick int, play func(*testing.T, uint64)) {
+	seeds := cmp.Or(*simSeeds, quick)
 	var next atomic.Int64
 	for worker := range 2 {
 		t.Run(fmt.Sprint("worker-", worker), func(t *testing.T) {

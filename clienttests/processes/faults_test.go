@@ -73,6 +73,7 @@ func TestFailedFetchIsRepeated(t *testing.T) {
 }
 
 func TestNoFaultLeavesASessionTimeout(t *testing.T) {
+	t.Parallel()
 	for name, opts := range map[string][]kgo.Opt{
 		"classic": nil, "static": {kgo.InstanceID("one")}, "consumer": {kgo.ServerSideBalancer()},
 	} {

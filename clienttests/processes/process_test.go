@@ -117,6 +117,7 @@ func TestKafkaTimingsKeepTheCrashedMember(t *testing.T) {
 }
 
 func TestCrashedClientCannotWriteOverTCP(t *testing.T) {
+	t.Parallel()
 	k := fakekafka.Start(t, fakekafka.Topic("out", 3), fakekafka.Brokers(3))
 	late := make(chan error, 1)
 	app := k.Go("worker", func(ctx context.Context, p *fakekafka.Process) error {

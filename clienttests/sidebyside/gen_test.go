@@ -3,6 +3,7 @@ package main
 import (
 	"bytes"
 	"math/rand/v2"
+	"sync"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -10,7 +11,7 @@ import (
 )
 
 // all serves every version that kmsg knows.
-func all() versions {
+var all = sync.OnceValue(func() versions {
 	served := versions{}
 	for key := int16(0); key <= kmsg.MaxKey; key++ {
 		if q := kmsg.RequestForKey(key); q != nil {
@@ -18,7 +19,7 @@ func all() versions {
 		}
 	}
 	return served
-}
+})
 
 // known is a world in which everything has an id, drawn from a seed.
 func known(seed uint64) *world {

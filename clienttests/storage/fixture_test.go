@@ -35,6 +35,7 @@ var (
 func TestVersion1Fixture(t *testing.T) { checkEverything(t, snapshot(t, "testdata/v1")) }
 
 func TestEverythingSurvives(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	k := startSecured(t, dir, fakekafka.ClusterID(fixtureClusterID))
 	writeRecords(t, k)

@@ -30,6 +30,7 @@ import (
 type binary string
 
 func TestBinary(t *testing.T) {
+	t.Parallel()
 	path := filepath.Join(t.TempDir(), "fakekafka.exe")
 	build := exec.Command("go", "build", "-o", path, "./cmd/fakekafka")
 	build.Dir = "../.."

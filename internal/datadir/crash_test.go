@@ -62,6 +62,7 @@ func stateOf(t *testing.T, files map[string]string) string {
 }
 
 func TestCrashInAnyWriteLeavesOldOrNewLog(t *testing.T) {
+	t.Parallel()
 	for seed := range uint64(3) {
 		root, rng := t.TempDir(), rand.New(rand.NewPCG(seed, 0))
 		var crashes []map[string]string
@@ -90,6 +91,7 @@ func TestCrashInAnyWriteLeavesOldOrNewLog(t *testing.T) {
 }
 
 func TestFailedWritesLoseNothing(t *testing.T) {
+	t.Parallel()
 	for seed := range uint64(4) {
 		root, rng, flaky := t.TempDir(), rand.New(rand.NewPCG(seed, 1)), false
 		f := open(t, root, Options{WriteAt: func(file *os.File, b []byte, at int64) (int, error) {

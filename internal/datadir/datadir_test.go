@@ -124,6 +124,7 @@ func TestTornTailIsTrimmedAndLogged(t *testing.T) {
 }
 
 func TestEveryDamagedByteIsDetected(t *testing.T) {
+	t.Parallel()
 	for _, killed := range []bool{false, true} {
 		root := t.TempDir()
 		f := open(t, root, Options{})

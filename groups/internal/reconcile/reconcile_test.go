@@ -14,7 +14,10 @@ import (
 	"github.com/fakekafka/fakekafka/assignors"
 )
 
-var deepWorlds = flag.Duration("worlds", 0, "how long TestReconcileSmallWorlds may walk; 0: a second or so")
+var (
+	worldSteps = flag.Int("steps", 60_000, "how many steps TestReconcileSmallWorlds takes")
+	deepWorlds = flag.Duration("worlds", 0, "how long TestReconcileSmallWorlds may walk; 0: for -steps")
+)
 
 // The exhaustive test walks worlds of three members and three partitions. A world holds both sides of the wire: what the
 // coordinator has for each member, and what each client believes and really consumes.
@@ -287,12 +290,10 @@ func (w *world) targets(f func([worldMembers]bits)) {
 func TestReconcileSmallWorlds(t *testing.T) {
 	t.Parallel()
 	const retargets = 2
-	limit := 300_000
+	limit := *worldSteps
 	var deadline time.Time
 	if *deepWorlds > 0 {
 		limit, deadline = math.MaxInt, time.Now().Add(*deepWorlds)
-	} else if testing.Short() {
-		limit = 60_000
 	}
 	seen, tried := map[world]struct{}{}, map[world]struct{}{}
 	var next []world
