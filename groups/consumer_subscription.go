@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/fakekafka/fakekafka/groups/internal/subscription"
+	"github.com/fakekafka/fakekafka/internal/topicregex"
 )
 
 // hashCache keeps the last metadata hash with what it was computed from.
@@ -84,7 +84,7 @@ func regexChange(g *consumerGroup, was, is string) (regexEffect, *apiError) {
 	}
 	e := regexEffect{changed: true}
 	if is != "" && (g == nil || g.regexUsers[is] == 0) {
-		if err := subscription.CheckRegex(is); err != nil {
+		if err := topicregex.Check(is); err != nil {
 			return e, reject(errInvalidRegularExpression, "SubscribedTopicRegex `%s` is not a valid regular expression: %s.", is, err)
 		}
 		e.needsResolution = true
@@ -160,7 +160,7 @@ func (s *Shard) resolveRegexes(g *consumerGroup) {
 	tx := s.beginTx(g.id)
 	var changed []string
 	for _, expression := range sortedNames(g.regexUsers) {
-		re, err := subscription.CompileRegex(expression)
+		re, err := topicregex.Compile(expression)
 		if err != nil {
 			continue // it was checked when it came, so only a log of some other broker can hold it
 		}

@@ -21,7 +21,7 @@ const module = "github.com/fakekafka/fakekafka"
 
 // rulePackages decide by their arguments alone: the time, the randomness and
 // the topics are handed in. That makes a replay equal to the live run.
-var rulePackages = []string{"partitionlog", "fetchsession", "groups", "assignors", "transactions", "sharepartition", "internal/timerheap"}
+var rulePackages = []string{"partitionlog", "fetchsession", "groups", "assignors", "transactions", "sharepartition", "internal/timerheap", "internal/topicregex"}
 
 // bannedImports have no place in a rule package.
 var bannedImports = map[string]string{
@@ -69,6 +69,7 @@ var mayImport = map[string][]string{
 	"internal/broker":     {"assignors", "groups", "internal/authn", "internal/config", "internal/display", "internal/listener", "internal/release", "internal/sasl", "internal/sorted", "internal/wire"},
 	"internal/sorted":     {},
 	"internal/timerheap":  {},
+	"internal/topicregex": {},
 	"internal/display":    {"groups", "internal/config"},
 	"internal/config":     {"internal/wire", "internal/javatext"}, // an unknown setting has an error code; operations in the order of a map
 	"internal/wire":       {"internal/javatext"},
@@ -83,7 +84,7 @@ var mayImport = map[string][]string{
 	"internal/release":    {"internal/wire"},
 	"internal/datadir":    {"partitionlog"},
 	"internal/ledger":     {"groups", "partitionlog"},
-	"groups":              {"assignors", "internal/records", "internal/javatext", "internal/timerheap"}, // the names in a member's subscription; the order of maps
+	"groups":              {"assignors", "internal/records", "internal/javatext", "internal/timerheap", "internal/topicregex"}, // the names in a member's subscription; the order of maps
 	"transactions":        {},
 	"sharepartition":      {"partitionlog"},
 	"fetchsession":        {},

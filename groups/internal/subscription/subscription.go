@@ -1,5 +1,4 @@
-// Package subscription decodes what members subscribe to: the embedded messages of the classic
-// "consumer" protocol type, and the regular expressions of KIP-848.
+// Package subscription decodes the embedded messages of the classic "consumer" protocol type.
 package subscription
 
 import (

@@ -1,4 +1,5 @@
-package subscription
+// Package topicregex compiles the regular expressions of KIP-848 subscriptions as Kafka does.
+package topicregex
 
 import (
 	"errors"
@@ -10,12 +11,12 @@ import (
 	"unicode/utf8"
 )
 
-// CheckRegex returns the reason why Kafka rejects the expression, or nil. Kafka uses RE2J, which
+// Check returns the reason why Kafka rejects the expression, or nil. Kafka uses RE2J, which
 // differs slightly from Go's regexp.
-func CheckRegex(expression string) error {
+func Check(expression string) error {
 	parsed, err := parseRegex(expression)
 	if err == nil {
-		_, err = CompileRegex(expression)
+		_, err = Compile(expression)
 	}
 	var why string
 	var se *syntax.Error
@@ -47,9 +48,9 @@ func repeatsCaptureName(r *syntax.Regexp) bool {
 	return false
 }
 
-// CompileRegex compiles an expression that must match a whole topic name. It normalizes the
+// Compile compiles an expression that must match a whole topic name. It normalizes the
 // expression first, because an unterminated \Q would quote the closing anchor.
-func CompileRegex(expression string) (*regexp.Regexp, error) {
+func Compile(expression string) (*regexp.Regexp, error) {
 	parsed, err := parseRegex(expression)
 	if err != nil {
 		return nil, err

@@ -1,4 +1,4 @@
-package subscription
+package topicregex
 
 import (
 	"testing"
@@ -25,8 +25,8 @@ func TestRegexAsRE2J(t *testing.T) {
 		`[\\p{Letter}]|foo`:      true,
 		`foo|\Q\p{Letter}`:       true,
 	} {
-		require.Nil(t, CheckRegex(expression), expression)
-		re, err := CompileRegex(expression)
+		require.Nil(t, Check(expression), expression)
+		re, err := Compile(expression)
 		require.NoError(t, err, expression)
 		require.Equal(t, matches, re.MatchString("foo"), expression)
 	}
@@ -51,6 +51,6 @@ func TestRegexAsRE2J(t *testing.T) {
 		`(?P<n>a)|(?P<n>b)`:  "duplicate capture group name",
 		`a)`:                 "regexp/syntax: internal error",
 	} {
-		require.EqualError(t, CheckRegex(expression), why, expression)
+		require.EqualError(t, Check(expression), why, expression)
 	}
 }
