@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
+	"github.com/fakekafka/fakekafka/internal/broker/process"
 	"github.com/fakekafka/fakekafka/internal/supervisor"
 )
 
@@ -81,6 +82,11 @@ func (k *Cluster) supervise(call, name string, run func(context.Context, *Proces
 		StopLimit: k.o.waitLimit,
 		Note:      a.note,
 		Fail:      a.fail,
+		Ended: func() {
+			if p := a.Process(); p != nil {
+				p.link.Ended()
+			}
+		},
 		Open: func(in *supervisor.Incarnation) (supervisor.Program, error) {
 			if invalid != nil {
 				return supervisor.Program{}, invalid
@@ -109,6 +115,11 @@ func (a *App) open(in *supervisor.Incarnation, run func(context.Context, *Proces
 	if p.link, err = a.k.embedded().Processes.Open(a.name, p, !a.k.InMemory()); err != nil {
 		return supervisor.Program{}, err
 	}
+	var previous *process.Link
+	if last := a.Process(); last != nil {
+		previous = last.link
+	}
+	p.link.Supervise(previous, process.Supervision{Scope: a.k.prefix, Running: a.s.Running, StartLimit: a.k.o.waitLimit / 2})
 	a.current.Store(p)
 	return supervisor.Program{
 		Run:      func(ctx context.Context) error { return run(ctx, p) },

@@ -5,23 +5,38 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 )
 
 // awaitDrained is like await, but check counts only once the brokers have processed what clients
 // wrote before the call. A producer with acks=0 returns while its request is still in the socket.
-func (k *Cluster) awaitDrained(ctx context.Context, wanted string, check func() (ok bool, saw string)) error {
-	if k.IsReal() { // its sockets are out of sight
-		return k.await(ctx, wanted, check)
+//
+// check may leave out a description that is expensive, unless explain is set.
+func (k *Cluster) awaitDrained(ctx context.Context, wanted string, check func(explain bool) (ok bool, saw string)) error {
+	unprocessed := func() []string { return nil } // the sockets of a real cluster are out of sight
+	if !k.IsReal() {
+		unprocessed = k.embedded().Servers.StartDrain().Pending
 	}
-	drain := k.embedded().Servers.StartDrain()
-	return k.await(ctx, wanted, func() (bool, string) {
-		pending := drain.Pending() // first, so that check sees the effects of what has drained
-		ok, saw := check()
-		if ok && len(pending) > 0 {
-			return false, strings.Join(pending, "; ")
+	var ok bool
+	var saw string
+	evaluate := func(explain bool) bool {
+		pending := unprocessed() // first, so that check sees the effects of what has drained
+		if ok, saw = check(explain); ok && len(pending) > 0 {
+			ok, saw = false, strings.Join(pending, "; ")
 		}
-		return ok, saw
-	})
+		return ok
+	}
+	began := time.Now()
+	err := k.b.Await(ctx, func() bool { return evaluate(false) })
+	if err == nil {
+		return nil
+	}
+	if ctx.Err() != nil && k.b.CheckOpen() == nil {
+		if k.b.Look(func() { evaluate(true) }); ok && k.b.Err() == nil { // met at the last moment
+			return nil
+		}
+	}
+	return k.waitFailed(err, began, wanted, saw)
 }
 
 // drain waits until the brokers have processed what clients have written, except for requests that

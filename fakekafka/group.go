@@ -4,13 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"testing"
 	"time"
 
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/diagnose"
 	"github.com/fakekafka/fakekafka/internal/display"
+	"github.com/fakekafka/fakekafka/internal/progress"
 )
 
 // GroupState is a snapshot of a group of any protocol. Package groups documents its fields.
@@ -100,25 +100,11 @@ func check(tb testing.TB, err error) {
 	tb.Fatal(err)
 }
 
-// nothing says why there is no state of the group. On the loop.
-func (g *Group) nothing() string {
-	if g.k.b.Unled(g.id) {
-		return "nothing, as the group's coordinator is not running: it is loaded again when a broker that can lead its partition of __consumer_offsets starts"
-	}
-	return "no such group"
-}
+// nothing says why the group has no state. It runs on the control loop.
+func (g *Group) nothing() string { return progress.Absence(g.k.b, g.id) }
 
-// stable tells whether the group has settled with n members: all of them have what they shall have and know it.
-func (g *Group) stable(n int) (bool, string) {
-	s, ok := g.k.b.GroupState(g.id)
-	if !ok {
-		return n == 0 && !g.k.b.Unled(g.id), g.nothing()
-	}
-	if n == 0 {
-		return len(s.Members) == 0, summary(s)
-	}
-	return s.State == "Stable" && len(s.Members) == n && !slices.ContainsFunc(s.Members, unsettled), summary(s)
-}
+// progress returns the checker for a wait that begins now.
+func (k *Cluster) progress() *progress.Checker { return progress.NewChecker(k.b, k.prefix) }
 
 // Stable waits until the group is stable with n members; the context bounds the wait.
 func (g *Group) Stable(ctx context.Context, n int) error {
@@ -128,12 +114,14 @@ func (g *Group) Stable(ctx context.Context, n int) error {
 	if err := g.nameless(); err != nil {
 		return g.failed(fmt.Errorf("wanted a stable group: %w", err))
 	}
-	return g.unmet(g.k.await(ctx, "a stable group of "+count(n, "member"), func() (bool, string) { return g.stable(n) }), n)
+	c := g.k.progress()
+	return g.unmet(g.k.await(ctx, "a stable group of "+count(n, "member"), func() (bool, string) { return c.Stable(g.id, n) }), n)
 }
 
 // AwaitStable waits until the group is stable and each of its n members has received its final
-// assignment. The members may not be fetching yet; see [Group.AwaitFetching]. With n = 0 it waits
-// until the group is empty or does not exist.
+// assignment. That includes partitions that have been added to a subscribed topic. The members may
+// not be fetching yet; see [Group.AwaitFetching]. With n = 0 it waits until the group is empty or
+// does not exist.
 func (g *Group) AwaitStable(tb testing.TB, n int) {
 	tb.Helper()
 	g.k.within(tb, func(ctx context.Context) error { return g.Stable(ctx, n) })

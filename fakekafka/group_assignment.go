@@ -11,16 +11,18 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/diagnose"
 	"github.com/fakekafka/fakekafka/internal/display"
+	"github.com/fakekafka/fakekafka/internal/progress"
 )
 
 // Assignment maps members to topics to partitions. A member is named by client ID,
 // group.instance.id or member ID, as in [Group.Member].
 type Assignment map[string]map[string][]int32
 
-// Assignment returns the current assignment. It names members by client ID, or by member ID if
-// the client ID is ambiguous. A classic group of another type than "consumer", as in Kafka Connect,
-// has no partitions; [GroupState] has the raw assignments.
-func (g *Group) Assignment() Assignment { return assignmentOf(g.State()) }
+// Assignment returns what each member owns now, without partitions that it must revoke. It names
+// members by client ID, or by member ID if the client ID is ambiguous. A classic group of another
+// type than "consumer", as in Kafka Connect, has no partitions; [GroupState] has the raw
+// assignments.
+func (g *Group) Assignment() Assignment { return assignmentOf(g.ownedState()) }
 
 func assignmentOf(s GroupState) Assignment {
 	a, names := Assignment{}, memberNames(s)
@@ -116,11 +118,11 @@ func (g *Group) hasAssignment(want Assignment) func() (bool, string) {
 		if !ok {
 			return false, g.nothing()
 		}
-		same, saw := want.matches(s)
+		same, saw := want.matches(g.keepOwned(s))
 		if !same {
 			saw += g.misnamedIn(want)
 		}
-		return same && s.State == "Stable" && !slices.ContainsFunc(s.Members, unsettled), saw
+		return same && progress.Settled(s), saw
 	}
 }
 
@@ -151,7 +153,7 @@ func (g *Group) RequireAssignment(tb testing.TB, want Assignment) {
 // ambiguous. ok is false if there is no owner. Of several members of a share group it returns the first.
 func (g *Group) Owner(topic string, partition int32) (member string, ok bool) {
 	topic = g.k.Name(topic)
-	s := g.State()
+	s := g.ownedState()
 	m, ok := ownerIn(s, topic, partition)
 	if !ok {
 		return "", false
@@ -205,7 +207,7 @@ func (g *Group) hasOwner(topic string, partition int32, member string) func() (b
 		if !ok {
 			return false, g.nothing()
 		}
-		owner, owned := ownerIn(s, topic, partition)
+		owner, owned := ownerIn(g.keepOwned(s), topic, partition)
 		called := display.MembersNamed(s, member)
 		if owned && len(called) == 1 && (called[0].ID == owner.ID || s.Protocol == "share" && slices.Contains(called[0].Owned[topic], partition)) {
 			return true, ""
@@ -264,34 +266,4 @@ func (g *Group) RequireOwner(tb testing.TB, topic string, partition int32, membe
 	tb.Helper()
 	topic = g.k.Name(topic)
 	check(tb, g.unmetOwner(g.k.now(fmt.Sprintf("%s-%d owned by %s", topic, partition, member), g.hasOwner(topic, partition, member)), member))
-}
-
-// RequireBalanced fails the test if the members' partition counts differ by more than one, or if
-// no member owns a partition. In a streams group it counts active tasks.
-func (g *Group) RequireBalanced(tb testing.TB) {
-	tb.Helper()
-	check(tb, g.unmet(g.k.now("partitions spread evenly", func() (bool, string) {
-		s, ok := g.k.b.GroupState(g.id)
-		if !ok {
-			return false, g.nothing()
-		}
-		least, most := -1, 0
-		for _, m := range s.Members {
-			n := 0
-			for _, ps := range m.Owned {
-				n += len(ps)
-			}
-			if s.Protocol == "streams" {
-				n = len(m.ActiveTasks)
-			}
-			if least < 0 || n < least {
-				least = n
-			}
-			most = max(most, n)
-		}
-		if most == 0 {
-			return false, "no member owns a partition: " + summary(s)
-		}
-		return most-least <= 1, summary(s)
-	}), 1))
 }

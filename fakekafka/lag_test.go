@@ -26,7 +26,7 @@ func TestMarkersAreNoLag(t *testing.T) {
 		p.ask(versioned(kmsg.NewPtrApiVersionsRequest(), 0)) // the marker is written after the answer
 	}
 
-	g.RequireLag(t, 2) // as Kafka's tools count
+	g.RequireLag(t, 1)
 	require.Equal(t, fakekafka.NoError, m.Commit("orders", 0, 1))
 	g.RequireLag(t, 0)
 	k.AwaitIdle(t)

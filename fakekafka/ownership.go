@@ -2,11 +2,13 @@ package fakekafka
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/display"
 	"github.com/fakekafka/fakekafka/internal/ledger"
+	"github.com/fakekafka/fakekafka/internal/ownership"
 )
 
 // Interruption is a period in which a partition that once had an owner had none.
@@ -47,11 +49,12 @@ func (i Interruption) String() string {
 // keeps the latest 4,096 that have ended, or four per partition if that is more.
 //
 // An eager rebalance interrupts every partition. A partition that stays with its owner, or moves in
-// one step of the coordinator, is not interrupted. Periods of zero length by the brokers' clock are
+// one step of the coordinator, is not interrupted. Neither is one that returns to a static member
+// after its restart, or whose topic is deleted. Periods of zero length by the brokers' clock are
 // omitted: in a synctest bubble or under ManualClock, use [BrokerHandle.Latency] to see them.
 func (g *Group) Interruptions() []Interruption {
 	var all []Interruption
-	for _, in := range readLedger(g, (*ledger.Group).Interruptions) {
+	for _, in := range readLedger(g, func(lg *ledger.Group) []ownership.Interruption { return lg.Ownership.Interruptions() }) {
 		out := Interruption{
 			Topic: in.Topic, Partition: in.Partition, From: in.From, To: in.To,
 			Lost: in.Lost, Regained: in.Regained, Cause: in.Cause,
@@ -80,4 +83,45 @@ func (g *Group) RequireNoDoubleOwner(tb testing.TB) {
 	tb.Helper()
 	g.k.skipIfReal(tb)
 	g.requireNoFindings(tb, "wanted never two owners of a partition", "got", (*ledger.Group).DoubleOwners)
+}
+
+// ownedState is State after keepOwned.
+func (g *Group) ownedState() GroupState {
+	s := GroupState{ID: g.id}
+	g.k.b.Look(func() {
+		if have, ok := g.k.b.GroupState(g.id); ok {
+			s = g.keepOwned(have)
+		}
+	})
+	return s
+}
+
+// keepOwned removes from a classic member's assignment what its client has given up or has not
+// received yet. The coordinator does not track that. It runs on the control loop.
+func (g *Group) keepOwned(s GroupState) GroupState {
+	if g.k.IsReal() {
+		return s
+	}
+	model := g.k.embedded().Groups.Ledger().Ownership(g.id)
+	if model == nil {
+		return s
+	}
+	s.Members = slices.Clone(s.Members)
+	for i, m := range s.Members {
+		if m.Protocol != "classic" || m.Owned == nil {
+			continue
+		}
+		owned, revoking := map[string][]int32{}, map[string][]int32{}
+		for topic, partitions := range model.Owned(m.ID) {
+			for _, p := range partitions {
+				if _, assigned := slices.BinarySearch(m.Owned[topic], p); assigned {
+					owned[topic] = append(owned[topic], p)
+				} else {
+					revoking[topic] = append(revoking[topic], p)
+				}
+			}
+		}
+		s.Members[i].Owned, s.Members[i].Revoking = owned, revoking
+	}
+	return s
 }

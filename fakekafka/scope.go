@@ -1,7 +1,6 @@
 package fakekafka
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"math/rand/v2"
@@ -107,19 +106,4 @@ func (k *Cluster) namesOtherScope(message string) bool {
 // groupIDs returns the groups of this scope or cluster. On the loop.
 func (k *Cluster) groupIDs() []string {
 	return slices.DeleteFunc(k.embedded().Groups.IDs(), func(id string) bool { return !k.owns(id) })
-}
-
-// scopeIdle is Idle for a scope, which must not wait for the requests of other tests. The second
-// round covers records written with acks=0 just before the last commit.
-func (k *Cluster) scopeIdle(ctx context.Context) error {
-	for range 2 {
-		err := k.awaitDrained(ctx, "stable groups and a lag of 0", func() (bool, string) {
-			busy := k.busyGroups()
-			return len(busy) == 0, strings.Join(busy, "; ")
-		})
-		if err != nil {
-			return fmt.Errorf("fakekafka: %w%s", err, lines(k.inTheWay()))
-		}
-	}
-	return nil
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/display"
 	"github.com/fakekafka/fakekafka/internal/ledger"
+	"github.com/fakekafka/fakekafka/internal/ownership"
 )
 
 // Moved is a partition whose owner changed.
@@ -18,19 +19,20 @@ type Moved struct {
 	From, To  string // client ID or group.instance.id; To is "" if there is no owner
 }
 
-// Moved returns the partitions that the latest membership change took from members that are still
-// in the group. Members that join or leave while the group is rebalancing count as one change.
+// Moved returns the partitions that the latest rebalance took from members that are still in the
+// group. A rebalance lasts until the group has settled. It includes the second round of the
+// cooperative protocol and any change that happens meanwhile. A static restart is no rebalance.
 func (g *Group) Moved() []Moved {
 	var all []Moved
-	for _, m := range readLedger(g, (*ledger.Group).Moved) {
+	for _, m := range readLedger(g, func(lg *ledger.Group) []ownership.Move { return lg.Ownership.Moved() }) {
 		all = append(all, Moved{m.Topic, m.Partition, m.From, m.To})
 	}
 	return all
 }
 
-// RequireSticky fails the test if [Group.Moved] lists more partitions than had to move to balance
-// the group, or if the group never existed. If the assignor ran several times during the change, the
-// moves that each run needed are added up. It assumes that all members subscribe to the same topics.
+// RequireSticky fails the test if [Group.Moved] lists more partitions than had to move to spread
+// them as evenly as the members' subscriptions allow, or if the group never existed. If the group
+// changed again before it had settled, the moves that each change needed are added up.
 func (g *Group) RequireSticky(tb testing.TB) {
 	tb.Helper()
 	g.k.skipIfReal(tb)
@@ -38,11 +40,20 @@ func (g *Group) RequireSticky(tb testing.TB) {
 	if g.State().Protocol == "streams" {
 		check(tb, g.failed(errors.New("RequireSticky does not apply to a streams group, which balances tasks; compare the members' ActiveTasks")))
 	}
-	var needed int
-	moved := readLedger(g, func(lg *ledger.Group) []ledger.Move {
-		needed = lg.MinMoves()
-		return lg.Moved()
+	var problem ownership.Problem
+	moved := readLedger(g, func(lg *ledger.Group) []ownership.Move {
+		s, _ := g.k.b.GroupState(g.id)
+		members, c := map[string]MemberState{}, g.k.progress()
+		for _, m := range s.Members {
+			members[m.ID] = m
+		}
+		problem = lg.Ownership.Problem(func(id, topic string) bool { return c.Subscribes(g.id, members[id], topic) })
+		return lg.Ownership.Moved()
 	})
+	if len(moved) == 0 {
+		return
+	}
+	needed := problem.MinMoves()
 	if len(moved) <= needed {
 		return
 	}

@@ -64,7 +64,7 @@ func TestALagNamesWhatIsInItsWay(t *testing.T) {
 	worker1.ask(metadataOf("orders")) // which it reads: were it not there, its subscription says so
 	require.NoError(t, k.Topic("orders").SetConfig("max.message.bytes", "1"))
 	worker1.ask(produceTo(t, "orders", 0))
-	require.Equal(t, `fakekafka: group billing: wanted a lag of at most 0; when the wait was canceled, got: a lag of 2: orders-0: 2 (committed 2, end 4, owned by worker-1)
+	require.Equal(t, `fakekafka: group billing: wanted a lag of at most 0; when the wait was canceled, got: a lag of 1: orders-0: 1 (committed 2, end 4, owned by worker-1)
     client "worker-1" asked for topic "reciepts": there is no topic "reciepts"; there are ["__consumer_offsets" "__transaction_state" "orders" "receipts" "receipts.v2"]; did you mean "receipts"?
     rejected batches for topic orders: 1, the last one from "worker-1" with MESSAGE_TOO_LARGE
     nothing was produced to the topics ["receipts" "receipts.v2"]`, canceled(t, wait))

@@ -22,7 +22,7 @@ const (
 	EventSynced           EventKind = "synced"             // the member asked for its assignment
 	EventAssigned         EventKind = "assigned"           // the member received its assignment
 	EventToldToRevoke     EventKind = "told to revoke"     // the member was asked to revoke partitions
-	EventRevoked          EventKind = "revoked"            // it did
+	EventRevoked          EventKind = "revoked"            // the member gave up partitions and stays in the group
 	EventStable           EventKind = "stable"             // every member has its target assignment
 	EventEmpty            EventKind = "empty"              // the last member is gone
 	EventEpoch            EventKind = "epoch"              // a consumer group's epoch was bumped

@@ -176,7 +176,8 @@ type Event struct {
 	// Cause is a readable reason, such as "session timeout of 45s passed".
 	Cause string
 	// Partitions lists the affected partitions by topic. For an assignment it lists all that the
-	// member owns. For a classic rejoin it lists those that the member claims.
+	// member owns. For a classic rejoin it lists those that the member claims. In a cluster's
+	// history, the event that removes a member lists those that it lost.
 	Partitions map[string][]int32
 	// Offset of a commit of the single partition in Partitions.
 	Offset int64

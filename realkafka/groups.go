@@ -61,7 +61,7 @@ func (c *cluster) classicGroup(ctx context.Context, id string) (groups.State, er
 			ID: m.MemberID, ClientID: m.ClientID, DescribedClientID: m.ClientID, InstanceID: orEmpty(m.InstanceID), Host: m.ClientHost, Protocol: "classic",
 		}
 		if join, ok := m.Join.AsConsumer(); ok {
-			member.Subscribed = join.Topics
+			member.Subscribed = slices.Sorted(slices.Values(join.Topics))
 		}
 		if assigned, ok := m.Assigned.AsConsumer(); ok {
 			member.Owned = map[string][]int32{}
@@ -107,8 +107,9 @@ func (c *cluster) consumerGroup(ctx context.Context, id string) (groups.State, e
 	for _, m := range g.Members {
 		s.Members = append(s.Members, groups.MemberState{
 			ID: m.MemberID, ClientID: m.ClientID, DescribedClientID: m.ClientID, InstanceID: orEmpty(m.InstanceID), Host: m.ClientHost,
-			Protocol: "consumer", Epoch: m.MemberEpoch, Subscribed: m.SubscribedTopics, SubscribedRegex: orEmpty(m.SubscribedTopicRegex),
-			Owned: partitionLists(m.Assignment), Target: partitionLists(m.TargetAssignment),
+			Protocol: "consumer", Epoch: m.MemberEpoch, Subscribed: slices.Sorted(slices.Values(m.SubscribedTopics)),
+			SubscribedRegex: orEmpty(m.SubscribedTopicRegex),
+			Owned:           partitionLists(m.Assignment), Target: partitionLists(m.TargetAssignment),
 		})
 	}
 	return s, cmp.Or(err, g.Err)

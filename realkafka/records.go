@@ -141,17 +141,21 @@ func recordOf(r *kgo.Record) match.Record {
 	return record
 }
 
-func (c *cluster) OnlyMarkers(topic string, partition int32, from int64) bool {
-	only := true
-	err := c.withTopic(topic, partition, func(ctx context.Context, t topicMetadata) error {
-		end, err := c.listOffsets(ctx, topic, []int32{partition}, latest, readUncommitted)
+func (c *cluster) CountRecords(topic string, partition int32, from int64, committedOnly bool, limit int64) (n int64) {
+	isolation := int8(readUncommitted)
+	if committedOnly {
+		isolation = readCommitted
+	}
+	c.found(c.withTopic(topic, partition, func(ctx context.Context, t topicMetadata) error {
+		end, err := c.listOffsets(ctx, topic, []int32{partition}, latest, isolation)
 		if err != nil {
 			return err
 		}
-		return c.scan(ctx, span{t, partition, from, end[partition]}, readUncommitted, func(*kgo.Record) bool {
-			only = false
-			return false
+		n = 0 // an earlier attempt may have counted some
+		return c.scan(ctx, span{t, partition, from, end[partition]}, isolation, func(*kgo.Record) bool {
+			n++
+			return n <= limit
 		})
-	})
-	return c.found(err) && only
+	}))
+	return n
 }

@@ -48,7 +48,9 @@ type Backend interface {
 	LogEnds(topic string, partition int32) (start, end int64, ok bool)
 	LastStable(topic string, partition int32) (offset int64, ok bool)
 	OffsetAt(topic string, partition int32, at time.Time) (int64, error)
-	OnlyMarkers(topic string, partition int32, from int64) bool
+	// CountRecords returns how many records a consumer receives from an offset on. It may stop
+	// counting once it has found more than limit.
+	CountRecords(topic string, partition int32, from int64, readCommitted bool, limit int64) int64
 
 	GroupState(group string) (groups.State, bool)
 	Unled(group string) bool

@@ -64,8 +64,8 @@ func (e Embedded) OffsetAt(topic string, partition int32, at time.Time) (int64, 
 	return e.Meta.OffsetAt(topic, partition, at)
 }
 
-func (e Embedded) OnlyMarkers(topic string, partition int32, from int64) bool {
-	return e.Meta.OnlyMarkers(topic, partition, from)
+func (e Embedded) CountRecords(topic string, partition int32, from int64, readCommitted bool, limit int64) int64 {
+	return e.Meta.CountRecords(topic, partition, from, readCommitted, limit)
 }
 
 func (e Embedded) GroupState(group string) (groups.State, bool) { return e.Groups.State(group) }

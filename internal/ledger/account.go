@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/ownership"
 )
 
 // account is the state of one group on one partition. The partition's lock guards it.
@@ -17,7 +18,7 @@ type account struct {
 
 	owner  *period  // nil while no member owns the partition
 	last   *period  // the current or the latest period
-	former []string // client IDs that this account has put in Partition.former
+	former []Client // the clients that this account has put in Partition.former
 
 	readers []*reader
 	sweepAt int   // the number of readers at which closed ones are retired
@@ -26,7 +27,10 @@ type account struct {
 	// reach and maybeReach are the highest reach of retired own and ambiguous readers.
 	reach, maybeReach int64
 
+	isolation isolation // of the latest owner that fetched
+
 	committed int64 // -1 if there is no committed offset
+	withinLog int64 // the latest committed offset that was not beyond the log end
 	floor     int64 // records below it were committed once; only an admin reset lowers it
 
 	lost        spans // offsets that the group had reached when a truncation removed them
@@ -45,12 +49,15 @@ type account struct {
 
 // period is a time in which one member owns the partition and its client keeps its position.
 type period struct {
-	member, client string
-	conn           Conn // the connection that the member joined on
-	since          Stamp
-	at             time.Time
-	fetched        bool // this client ID has fetched, in this period or in those just before it
-	removed        bool // the coordinator ended the period; the client may not know yet
+	origin  *Origin
+	holding *ownership.Holding
+	member  string
+	client  Client
+	conn    Conn // the connection that the member joined on
+	since   Stamp
+	at      time.Time
+	fetched bool // this client ID has fetched, in this period or in those just before it
+	removed bool // the coordinator ended the period; the client may not know yet
 }
 
 func (a *account) label() string { return fmt.Sprintf("%s-%d", a.tp.Topic, a.tp.Partition) }
@@ -68,9 +75,9 @@ func (g *Group) withAccount(tp TopicPartition, cause groups.EventKind, fn func(*
 		defer p.mu.Unlock()
 		a := g.accounts[tp]
 		if a == nil {
-			a = g.openAccount(tp, p, cause)
+			a = g.openAccount(tp, p, cause, log)
 		}
-		a.setOwner(g.owner(tp), cause, log)
+		a.setOwner(g.Ownership.Owner(tp), cause, log)
 		fn(a, log)
 	})
 	if !exists {
@@ -78,11 +85,7 @@ func (g *Group) withAccount(tp TopicPartition, cause groups.EventKind, fn func(*
 	}
 }
 
-func (g *Group) publishOwner(tp TopicPartition, cause groups.EventKind) {
-	g.withAccount(tp, cause, func(*account, Log) {})
-}
-
-func (g *Group) openAccount(tp TopicPartition, p *Partition, cause groups.EventKind) *account {
+func (g *Group) openAccount(tp TopicPartition, p *Partition, cause groups.EventKind, log Log) *account {
 	a := &account{p: p, group: g.id, tp: tp, committed: -1}
 	g.accounts[tp] = a
 	if p.accounts == nil {
@@ -95,8 +98,11 @@ func (g *Group) openAccount(tp TopicPartition, p *Partition, cause groups.EventK
 	// During a commit the coordinator already has the new offset, which has yet to be checked.
 	if offset, ok := g.l.env.Committed(g.id, tp); ok && cause != groups.EventCommitted {
 		a.committed, a.floor = offset, offset
+		if offset <= log.Bounds().To {
+			a.withinLog = offset
+		}
 	}
-	if cause != groups.EventAssigned && g.owner(tp) != nil {
+	if cause != groups.EventAssigned && g.Ownership.Owner(tp) != nil {
 		// The member owned the partition before it was created, so its fetches counted as stray.
 		a.maybe.add(Span{0, p.stray.reach})
 		a.maybeReach = p.stray.reach
@@ -123,22 +129,29 @@ func (g *Group) closeAccount(tp TopicPartition) {
 	a.closed = true
 }
 
-// setOwner makes m, which may be nil, the owner. It does nothing if m's period is the current one.
-func (a *account) setOwner(m *member, cause groups.EventKind, log Log) {
-	if m != nil && a.owner != nil && a.owner.since == m.owned[a.tp] {
+// setOwner starts a period for h, which may be nil, unless the current period is for h.
+func (a *account) setOwner(h *ownership.Holding, cause groups.EventKind, log Log) {
+	if a.owner != nil && a.owner.holding == h {
 		return
 	}
 	a.endPeriod(cause)
-	if m == nil {
+	if h == nil {
 		return
 	}
-	a.owner = &period{member: m.id, client: m.client, conn: m.conn, since: m.owned[a.tp], at: log.Now()}
-	a.owner.fetched = a.last != nil && a.last.client == m.client && a.last.fetched
+	origin, ok := h.Origin.(*Origin)
+	if !ok {
+		origin = &Origin{}
+	}
+	client := Client{h.ClientID, origin.Within}
+	a.owner = &period{holding: h, origin: origin, member: h.Member, client: client, conn: origin.Conn, since: h.Since, at: log.Now()}
+	if last := a.last; last != nil && last.client == client {
+		a.owner.fetched = last.fetched
+	}
 	a.last = a.owner
 	if a.p.owned == nil {
-		a.p.owned = map[string][]*account{}
+		a.p.owned = map[Client][]*account{}
 	}
-	a.p.owned[m.client] = append(a.p.owned[m.client], a)
+	a.p.owned[client] = append(a.p.owned[client], a)
 	log.Wake()
 }
 
@@ -168,12 +181,12 @@ func (a *account) endPeriod(cause groups.EventKind) {
 		a.former = appendRecent(a.former, o.client)
 	}
 	if p.former == nil {
-		p.former = map[string]formerOwner{}
+		p.former = map[Client]formerOwner{}
 	}
 	p.former[o.client] = formerOwner{a, o}
 }
 
-func (a *account) forgetFormer(client string) {
+func (a *account) forgetFormer(client Client) {
 	if a.p.former[client].account == a {
 		delete(a.p.former, client)
 	}
@@ -192,32 +205,5 @@ func (a *account) record(set *spans, s Span) {
 // connection that belongs to no group has.
 func (a *account) onlyStrays() bool {
 	o := a.last
-	return o != nil && !o.fetched && o.conn != Conn{} && !a.p.stray.at.before(o.since)
-}
-
-// Fetching reports whether the member has fetched the partition since it last had to find its
-// position. If not, hint explains any fetch that could not be attributed to the member.
-func (g *Group) Fetching(memberID string, tp TopicPartition) (ok bool, hint string) {
-	g.withAccount(tp, "", func(a *account, _ Log) {
-		if a.owner == nil || a.owner.member != memberID {
-			if len(g.owners[tp]) > 1 {
-				hint = a.label() + " has more than one owner; only the fetches of the latest are tracked"
-			}
-			return
-		}
-		if a.onlyStrays() {
-			hint = a.strayText(a.owner.client)
-		}
-		for _, r := range a.readers {
-			switch {
-			case r.current() && !r.src.conn.inUse(): // the client has canceled this fetch
-			case r.current() && r.provesFetching():
-				ok, hint = true, ""
-				return
-			case r.current(), r.src.client == a.owner.client && r.src.conn.open() && r.otherProcess():
-				hint = a.sharedIDText(a.owner.client)
-			}
-		}
-	})
-	return ok, hint
+	return o != nil && !o.fetched && o.conn != Conn{} && !a.p.stray.at.Before(o.since)
 }

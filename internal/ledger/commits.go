@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/ownership"
 )
 
 // commit is a commit that is unsafe, unless one of its witnesses turns out to be the group's.
@@ -16,7 +17,7 @@ type commit struct {
 }
 
 func (g *Group) applyOffsets(e *groups.Event) {
-	for _, tp := range partitionsOf(e) {
+	for _, tp := range partitionsOf(e.Partitions) {
 		g.withAccount(tp, e.Kind, func(a *account, log Log) {
 			switch e.Kind {
 			case groups.EventOffsetsPending:
@@ -34,16 +35,20 @@ func (g *Group) applyOffsets(e *groups.Event) {
 				} else if e.ClientID == "" { // the end of a transaction
 					a.addCommit(a.takePending(e.Offset))
 				} else { // an admin reset
-					a.floor, a.lost = 0, nil
+					a.floor, a.lost, a.withinLog = 0, nil, 0
+					g.Ownership.OffsetsSet(tp.Topic)
 				}
 				if a.staleCommit = 0; a.isStale(e.Offset) {
 					a.staleCommit = e.Offset
 					return
 				}
 				a.committed, a.floor = e.Offset, max(a.floor, min(e.Offset, log.Bounds().To))
+				if e.Offset <= log.Bounds().To {
+					a.withinLog = e.Offset
+				}
 			default: // deleted or expired
-				a.committed, a.staleCommit = -1, 0
-				delete(g.released, tp)
+				a.committed, a.staleCommit, a.withinLog = -1, 0, 0
+				g.Ownership.OffsetsDeleted(tp.Topic)
 			}
 		})
 	}
@@ -59,13 +64,13 @@ func (g *Group) checkCommit(a *account, e *groups.Event, log Log) *commit {
 		text := fmt.Sprintf("committed %s at offset %d", a.label(), e.Offset) + fmt.Sprintf(format, args...)
 		return &commit{Finding: Finding{At: e.At, Client: e.ClientID, Text: text}, offset: e.Offset}
 	}
-	bounds, owner := log.Bounds(), g.owner(a.tp)
-	isCommitter := func(m *member) bool { return m.id == e.Member }
+	bounds, owner := log.Bounds(), g.Ownership.Owner(a.tp)
+	isCommitter := func(h *ownership.Holding) bool { return h.Member == e.Member }
 	switch {
 	case e.Offset > bounds.To:
 		return unsafe(", beyond the log end offset %d", bounds.To)
-	case e.Member != "" && owner != nil && !slices.ContainsFunc(g.owners[a.tp], isCommitter):
-		return unsafe(" while %s (%s) owned it", g.l.env.Show(owner.name()), g.l.env.Show(owner.id))
+	case e.Member != "" && owner != nil && !slices.ContainsFunc(g.Ownership.Holdings(a.tp), isCommitter):
+		return unsafe(" while %s (%s) owned it", g.l.env.Show(owner.Name()), g.l.env.Show(owner.Member))
 	case e.Offset < a.committed:
 		// Moving back over markers only repeats nothing.
 		if _, ok := firstRecord(log, Span{e.Offset, a.committed}); ok || e.Offset < bounds.From {

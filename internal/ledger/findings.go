@@ -66,17 +66,17 @@ func (g *Group) collect(closed *findings, of func(*account) []Finding) []Finding
 	return all
 }
 
-func (a *account) sharedIDText(client string) string {
+func (a *account) sharedIDText(client Client) string {
 	return fmt.Sprintf("cannot attribute the fetches of %s: several consumers use the client ID %.100q; "+
-		"give each consumer its own client.id", a.label(), client)
+		"give each consumer its own client.id", a.label(), client.id())
 }
 
 // strayText explains why the partition's latest stray fetch does not count for the given client.
-func (a *account) strayText(client string) string {
+func (a *account) strayText(client Client) string {
 	if a.p.stray.client == client {
 		return a.sharedIDText(client)
 	}
 	return fmt.Sprintf("cannot attribute the fetches of %s: client %.100q owns it, but client %.100q "+
 		"fetches it; if they are one consumer, use the same client.id to join and to fetch",
-		a.label(), client, a.p.stray.client)
+		a.label(), client.id(), a.p.stray.client.id())
 }

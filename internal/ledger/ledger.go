@@ -1,5 +1,5 @@
-// Package ledger records what each consumer group owned, was sent and committed, and derives the
-// findings that the group assertions report.
+// Package ledger records what each consumer group was sent and committed, and derives the findings
+// that the group assertions report. Package ownership says who owns each partition.
 //
 // A [Ledger] receives coordinator events and is used by one goroutine at a time. Each [Partition]
 // receives fetches from any goroutine and has its own lock, so fetches never wait for the Ledger.
@@ -15,30 +15,42 @@ package ledger
 import (
 	"cmp"
 	"iter"
-	"strings"
+	"maps"
+	"slices"
 	"sync/atomic"
 	"time"
 
 	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/ownership"
 )
 
 const (
-	maxFindings      = 100     // of one kind, per account (double owners: per group)
-	maxSpans         = 1024    // disjoint offset ranges in one set
-	maxInterruptions = 4096    // per group, or four per partition if that is more
-	maxRuns          = 1 << 16 // assignor runs while a group never settles
-	maxDeletedGroups = 1024    // deleted groups whose findings are kept
-	maxRecent        = 16      // entries in the short lists of clients, connections and transactions
+	maxFindings      = 100  // of one kind, per account (double owners: per group)
+	maxSpans         = 1024 // disjoint offset ranges in one set
+	maxDeletedGroups = 1024 // deleted groups whose findings are kept
+	maxRecent        = 16   // entries in the short lists of clients, connections and transactions
 )
 
 // TopicPartition identifies a partition.
-type TopicPartition struct {
-	Topic     string
-	Partition int32
+type TopicPartition = ownership.TopicPartition
+
+// Client identifies a consumer, as far as its requests do.
+type Client struct {
+	// Name is the name of the supervised process, or else the client.id.
+	Name string
+	// Within is the client.id of a supervised process's client. It is empty for other clients.
+	Within string
 }
 
-func (a TopicPartition) compare(b TopicPartition) int {
-	return cmp.Or(strings.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition))
+// id returns the client.id.
+func (c Client) id() string { return cmp.Or(c.Within, c.Name) }
+
+// Origin describes a member's client. A pointer to it is the Origin of an [ownership.Sender].
+type Origin struct {
+	Conn   Conn
+	Within string // as in Client
+
+	isolation atomic.Uint32 // the levels that it has fetched with
 }
 
 // Conn identifies a client connection. The zero value stands for a scripted member.
@@ -66,14 +78,8 @@ func (c Conn) open() bool {
 	}
 }
 
-// Stamp orders fetches relative to assignments. Neither field is enough alone: time stands still
-// in a synctest bubble, and a delayed request reads the sequence number late.
-type Stamp struct {
-	Seq  uint64 // from [Ledger.Seq]
-	Wall int64  // wall-clock time in Unix nanoseconds
-}
-
-func (s Stamp) before(o Stamp) bool { return s.Seq < o.Seq || s.Wall < o.Wall }
+// Stamp orders fetches relative to assignments. Its Seq comes from [Ledger.Seq].
+type Stamp = ownership.Stamp
 
 // Log is a partition's log. It must not change during the call that receives it.
 type Log interface {
@@ -90,16 +96,13 @@ type Log interface {
 
 // Env gives a Ledger access to the cluster.
 type Env interface {
+	ownership.Env
 	// WithPartition calls fn with the partition's log locked, unless there is no such partition.
 	WithPartition(tp TopicPartition, fn func(*Partition, Log))
 	// Committed returns a group's committed offset.
 	Committed(group string, tp TopicPartition) (offset int64, ok bool)
-	// HasMember reports whether the coordinator knows a member.
-	HasMember(group, member string) bool
 	// Wall returns the wall-clock time in Unix nanoseconds.
 	Wall() int64
-	// Show makes a name that a client chose safe to print.
-	Show(name string) string
 }
 
 // Ledger holds the state of all groups.
@@ -116,7 +119,8 @@ func New(env Env) *Ledger { return &Ledger{env: env, groups: map[string]*Group{}
 // Seq returns the sequence number for a request that starts now. Any goroutine may call it.
 func (l *Ledger) Seq() uint64 { return l.seq.Load() }
 
-func (l *Ledger) stamp() Stamp { return Stamp{l.seq.Add(1), l.env.Wall()} }
+// Stamp returns a stamp that is later than all requests so far.
+func (l *Ledger) Stamp() Stamp { return Stamp{Seq: l.seq.Add(1), Wall: l.env.Wall()} }
 
 // Group returns a group's state. For an unknown group it returns an empty state and false.
 func (l *Ledger) Group(id string) (g *Group, ok bool) {
@@ -126,9 +130,9 @@ func (l *Ledger) Group(id string) (g *Group, ok bool) {
 	return g, ok
 }
 
-// Apply records a coordinator event. It must be called before the client receives the response
-// that goes with the event. from is the connection whose request caused the event, if any.
-func (l *Ledger) Apply(e *groups.Event, from Conn) {
+// Apply records a coordinator event, in the history too. It must be called before the client
+// receives the response that goes with the event. from is nil if no request caused the event.
+func (l *Ledger) Apply(e *groups.Event, from *ownership.Sender) {
 	g := l.groups[e.Group]
 	switch e.Kind {
 	case groups.EventGroupCreated, groups.EventLoaded, groups.EventJoined, groups.EventAssigned,
@@ -140,6 +144,7 @@ func (l *Ledger) Apply(e *groups.Event, from Conn) {
 		g.deleted = false
 	}
 	if g == nil {
+		l.env.Record(e)
 		return
 	}
 	g.apply(e, from)
@@ -162,13 +167,25 @@ func (l *Ledger) retainDeleted(g *Group) {
 	}
 }
 
-// EagerJoin records that a member sent JoinGroup under the eager protocol. Its client has dropped
-// its positions, whichever partitions the request lists and whether or not a rebalance follows.
-func (l *Ledger) EagerJoin(group, memberID string) {
+// Ownership returns the ownership within a group, or nil for an unknown group.
+func (l *Ledger) Ownership(group string) *ownership.Group {
 	if g := l.groups[group]; g != nil {
-		if m := g.members[memberID]; m != nil {
-			m.eager = true
-			g.restart(m)
+		return g.Ownership
+	}
+	return nil
+}
+
+// Groups yields the IDs of the known groups in no particular order.
+func (l *Ledger) Groups() iter.Seq[string] { return maps.Keys(l.groups) }
+
+// TopicsChanged must be called when topics have been created or deleted.
+func (l *Ledger) TopicsChanged(names []string, now time.Time) {
+	if len(names) == 0 {
+		return
+	}
+	for _, id := range slices.Sorted(l.Groups()) { // in order, because it adds to the history
+		for _, name := range names {
+			l.groups[id].Ownership.TopicChanged(name, now)
 		}
 	}
 }

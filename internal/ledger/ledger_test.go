@@ -9,8 +9,10 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/ownership"
 )
 
 // world is a cluster with the one partition orders-0, which has a record at every offset below end.
@@ -20,7 +22,9 @@ type world struct {
 	end int64
 }
 
-var orders0 = TopicPartition{"orders", 0}
+var orders0 = TopicPartition{Topic: "orders"}
+
+func orders(ps ...int32) map[string][]int32 { return map[string][]int32{"orders": ps} }
 
 func newWorld() *world {
 	w := &world{p: &Partition{}, end: 10}
@@ -36,6 +40,10 @@ func (w *world) WithPartition(tp TopicPartition, fn func(*Partition, Log)) {
 
 func (*world) Committed(string, TopicPartition) (int64, bool) { return 0, false }
 func (*world) HasMember(string, string) bool                  { return false }
+func (*world) Topic(string) (ownership.TopicID, int32)        { return ownership.TopicID{1}, 1 }
+func (*world) MetadataVersion() int64                         { return 0 }
+func (*world) AwaitsRevocation(string) bool                   { return false }
+func (*world) Record(*groups.Event)                           {}
 func (*world) Wall() int64                                    { return 0 }
 func (*world) Show(name string) string                        { return name }
 func (w *world) Bounds() Span                                 { return Span{0, w.end} }
@@ -48,12 +56,14 @@ type testMember struct {
 	w *world
 	*Group
 	member, client string
-	conn           Conn
+	from           *ownership.Sender
 }
 
 func (w *world) join(group, member, client string) *testMember {
-	m := &testMember{w: w, member: member, client: client, conn: Conn{Broker: 1, Done: make(chan struct{})}}
-	w.l.Apply(&groups.Event{Group: group, Kind: groups.EventJoined, Member: member, ClientID: client}, m.conn)
+	m := &testMember{w: w, member: member, client: client, from: &ownership.Sender{
+		Classic: true, Origin: &Origin{Conn: Conn{Broker: 1, Done: make(chan struct{})}},
+	}}
+	w.l.Apply(&groups.Event{Group: group, Kind: groups.EventJoined, Member: member, ClientID: client}, m.from)
 	m.Group, _ = w.l.Group(group)
 	m.emit(groups.EventAssigned, 0)
 	return m
@@ -63,19 +73,19 @@ func (m *testMember) emit(kind groups.EventKind, offset int64) {
 	m.w.l.Apply(&groups.Event{
 		At: time.Unix(int64(m.w.l.Seq()), 0), Group: m.id, Kind: kind, Member: m.member,
 		ClientID: m.client, Partitions: orders(0), Offset: offset,
-	}, m.conn)
+	}, m.from)
 }
 
 func (m *testMember) commit(offset int64) { m.emit(groups.EventCommitted, offset) }
 
 func (m *testMember) rebalanceEagerly() {
-	m.w.l.EagerJoin(m.id, m.member)
+	m.Ownership.JoinRequested(&kmsg.JoinGroupRequest{MemberID: m.member, Protocols: []kmsg.JoinGroupRequestProtocol{{Name: "range"}}}, time.Time{})
 	m.emit(groups.EventRejoined, 0)
 	m.emit(groups.EventAssigned, 0)
 }
 
 func (m *testMember) fetching() bool {
-	ok, _ := m.Fetching(m.member, orders0)
+	ok, _ := m.Fetching(m.member, orders0, Stamp{})
 	return ok
 }
 
@@ -87,7 +97,7 @@ type testConn struct {
 
 func (w *world) dial(client string) *testConn {
 	done := make(chan struct{})
-	return &testConn{w, done, Fetch{Conn: Conn{Broker: 1, Done: done}, Client: client}}
+	return &testConn{w, done, Fetch{Conn: Conn{Broker: 1, Done: done}, Client: Client{Name: client}, Activity: new(Activity)}}
 }
 
 func (c *testConn) fetch(offset, next int64) *testConn {
@@ -146,7 +156,7 @@ func TestResponseAcrossAnEagerRebalance(t *testing.T) {
 		require.True(t, c.complete(10).Again)
 		require.False(t, m.fetching(), "the request is older than the assignment")
 		if reset {
-			w.p.ListedEnd("c")
+			w.p.ListedEnd(Client{Name: "c"})
 		}
 		c.fetch(10, 10)
 		require.True(t, m.fetching())
@@ -180,7 +190,7 @@ func TestConsumerFromBeforeTheAssignmentIsNotTheMember(t *testing.T) {
 	outside := w.dial("c").fetch(0, 0)
 	m := w.join("g", "m", "c")
 	outside.fetch(0, 10)
-	ok, hint := m.Fetching("m", orders0)
+	ok, hint := m.Fetching("m", orders0, Stamp{})
 	require.False(t, ok)
 	require.Contains(t, hint, "its own client.id")
 	w.dial("c").fetch(10, 10)
@@ -260,7 +270,7 @@ func TestTransactionalCommitCountsWhenItsTransactionCommits(t *testing.T) {
 		m := w.join("g", "m", "c")
 		m.emit(groups.EventOffsetsPending, 5)
 		require.Empty(t, m.UnsafeCommits())
-		w.l.Apply(&groups.Event{Group: "g", Kind: end, Partitions: orders(0), Offset: 5}, Conn{})
+		w.l.Apply(&groups.Event{Group: "g", Kind: end, Partitions: orders(0), Offset: 5}, nil)
 		require.Len(t, m.UnsafeCommits(), want)
 	}
 }
@@ -298,17 +308,18 @@ func TestGroupsOfOneUseAreForgotten(t *testing.T) {
 func TestMemoryIsBoundedUnderEndlessMistakes(t *testing.T) {
 	w := newWorld()
 	w.end = 1 << 40
+	const maxInterruptions = 4096
 	var m *testMember
 	for i := range int64(maxInterruptions + 100) {
 		m = w.join("g", fmt.Sprint("m", i), fmt.Sprint("c", i))
 		w.dial(m.client).fetch(4*i+1, 4*i+2).close()
 		m.commit(4*i + 4)
 		m.emit(groups.EventExpired, 0)
-		w.l.stamp() // time passes
+		w.l.Stamp() // time passes
 	}
 	a := m.accounts[orders0]
-	require.Empty(t, m.members)
-	require.Len(t, m.ended, maxInterruptions)
+	require.Zero(t, m.Ownership.Members())
+	require.Len(t, m.Ownership.Interruptions(), maxInterruptions+1, "those that ended, and the current one")
 	require.Len(t, a.readers, 1)
 	require.Len(t, w.p.former, maxRecent)
 	require.LessOrEqual(t, len(a.sent), maxSpans)

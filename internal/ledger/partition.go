@@ -10,8 +10,8 @@ import (
 // is ready for use. A fetch on a known connection costs one map lookup, however many groups exist.
 type Partition struct {
 	mu      sync.Mutex
-	owned   map[string][]*account  // by the owner's client ID
-	former  map[string]formerOwner // by client ID
+	owned   map[Client][]*account // by owner
+	former  map[Client]formerOwner
 	sources map[sourceKey]*source
 	sweepAt int // the number of sources at which closed ones are dropped
 
@@ -22,7 +22,7 @@ type Partition struct {
 	outsiders []outsider
 	// stray describes the fetches that were attributed to no group.
 	stray struct {
-		client string
+		client Client
 		at     Stamp
 		reach  int64
 	}
@@ -36,13 +36,18 @@ type formerOwner struct {
 
 type sourceKey struct {
 	conn   Conn
-	client string
+	client Client
 }
 
 // source is a connection that fetches the partition. It has a reader in each candidate group.
 type source struct {
 	sourceKey
 	readers []*reader
+
+	activity  *Activity
+	request   uint64 // the latest request that read the partition
+	delivered bool   // that read returned records
+	forgotten bool   // the client has since removed the partition from its session
 }
 
 type outsider struct {
@@ -52,12 +57,14 @@ type outsider struct {
 
 // Fetch is one successful read of a partition for a consumer.
 type Fetch struct {
-	Conn    Conn
-	Client  string
-	Arrived Stamp // no later than the arrival of the request
-	First   bool  // this is the request's first read; a request that waits reads again
-	Offset  int64 // the fetch offset
-	Next    int64 // the offset after the last complete batch that was read, or Offset
+	Conn          Conn
+	Client        Client
+	Activity      *Activity // of the connection
+	ReadCommitted bool
+	Arrived       Stamp // no later than the arrival of the request
+	First         bool  // this is the request's first read; a request that waits reads again
+	Offset        int64 // the fetch offset
+	Next          int64 // the offset after the last complete batch that was read, or Offset
 }
 
 // Outcome tells the broker what to do after a fetch.
@@ -83,6 +90,7 @@ func (p *Partition) Fetch(f Fetch, log Log) (out Outcome) {
 		p.stray.client, p.stray.at, p.stray.reach = f.Client, f.Arrived, max(p.stray.reach, f.Next)
 		return out
 	}
+	src.activity, src.request, src.delivered, src.forgotten = f.Activity, f.Activity.request.Load(), f.Next > f.Offset, false
 	for _, r := range src.readers {
 		if !r.a.closed {
 			r.fetch(f, log, &out)
@@ -93,7 +101,7 @@ func (p *Partition) Fetch(f Fetch, log Log) (out Outcome) {
 
 // ListedEnd records that a client asked for the log end offset, as it does to reset its position.
 // If its next fetch starts there, that no longer proves that it used an earlier response.
-func (p *Partition) ListedEnd(client string) {
+func (p *Partition) ListedEnd(client Client) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for _, a := range p.owned[client] {
@@ -143,7 +151,7 @@ func (p *Partition) attribute(key sourceKey, arrived Stamp, log Log) *source {
 		}
 		return nil
 	}
-	src := &source{key, readers}
+	src := &source{sourceKey: key, readers: readers}
 	for _, r := range readers {
 		r.src = src
 	}

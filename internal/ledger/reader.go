@@ -72,7 +72,7 @@ func (r *reader) otherProcess() bool {
 
 // provesFetching reports whether a current reader shows that the owner is fetching. If owners in n
 // groups share its client ID, it takes n connections to show that.
-func (r *reader) provesFetching() bool {
+func (r *reader) provesFetching(since Stamp) bool {
 	if who := r.attribution(); who != ambiguous {
 		return who == own
 	}
@@ -83,7 +83,7 @@ func (r *reader) provesFetching() bool {
 		}
 		owners++
 		for _, other := range candidate.a.readers {
-			if other.current() && other.src.conn.Broker == r.src.conn.Broker {
+			if other.current() && other.src.active(since) && other.src.conn.Broker == r.src.conn.Broker {
 				fetching[other.src] = true
 			}
 		}
@@ -164,7 +164,7 @@ func (r *reader) fetch(f Fetch, log Log, out *Outcome) {
 	r.reach = max(r.reach, f.Next)
 
 	owns := a.owner != nil && a.owner.client == f.Client && !r.otherProcess()
-	if !owns || f.Arrived.before(a.owner.since) {
+	if !owns || f.Arrived.Before(a.owner.since) {
 		// A request from before the assignment says nothing about the owner's position.
 		out.Again = out.Again || a.owner != nil && a.owner.client == f.Client
 		if r.started || owns {
@@ -175,6 +175,7 @@ func (r *reader) fetch(f Fetch, log Log, out *Outcome) {
 		}
 		return
 	}
+	a.isolation = a.owner.origin.addIsolation(f.ReadCommitted)
 	first := !r.started || r.period != a.owner
 	if first {
 		if !r.started {

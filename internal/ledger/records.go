@@ -28,13 +28,16 @@ func NextOffset(chunks [][]byte, offset int64) int64 {
 	return offset
 }
 
-// RecordsIn implements [Log.Records] for a partition log.
-func RecordsIn(log *partitionlog.Log, s Span) iter.Seq[Span] {
+// RecordsIn yields, in order, the offsets in s that hold records. It omits transaction markers and
+// offsets that compaction removed. With readCommitted it also omits aborted records.
+func RecordsIn(log *partitionlog.Log, s Span, readCommitted bool) iter.Seq[Span] {
 	return func(yield func(Span) bool) {
 		from := max(s.From, log.LogStart())
 		aborted := map[int64][]partitionlog.AbortedTxn{} // by producer, in offset order
-		for _, t := range log.AbortedTransactions(from, s.To) {
-			aborted[t.ProducerID] = append(aborted[t.ProducerID], t)
+		if readCommitted {
+			for _, t := range log.AbortedTransactions(from, s.To) {
+				aborted[t.ProducerID] = append(aborted[t.ProducerID], t)
+			}
 		}
 		for b := range log.Batches(from) {
 			if b.BaseOffset() >= s.To {

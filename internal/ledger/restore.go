@@ -16,22 +16,17 @@ func (p *Partition) Restore(end int64) { p.restoredEnd = end }
 func (l *Ledger) Restore(s groups.State, now time.Time) {
 	g, _ := l.Group(s.ID)
 	l.groups[s.ID] = g
-	g.restored, g.consumer = true, s.Protocol != "classic"
+	g.restored = true
+	g.Ownership.Restore(s, now)
 	for _, m := range s.Members {
-		e := &groups.Event{At: now, Kind: groups.EventAssigned, Member: m.ID, ClientID: m.ClientID, InstanceID: m.InstanceID}
-		if m.Protocol == "consumer" && m.Epoch < 0 { // a static member that has left temporarily
-			g.member(e)
-			continue
-		}
-		g.change.add(g.member(e))
-		for _, e.Partitions = range []map[string][]int32{m.Owned, m.Revoking} {
-			g.assign(e)
-			for _, tp := range partitionsOf(e) {
-				g.withAccount(tp, e.Kind, func(a *account, _ Log) { a.resuming = m.ID })
-			}
+		for _, tp := range append(partitionsOf(m.Owned), partitionsOf(m.Revoking)...) {
+			g.withAccount(tp, groups.EventAssigned, func(a *account, _ Log) {
+				if a.owner != nil {
+					a.resuming = m.ID
+				}
+			})
 		}
 	}
-	g.settle()
 }
 
 // resume treats the records below a restored owner's offset as sent, if they predate the restart.

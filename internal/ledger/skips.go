@@ -70,12 +70,12 @@ func (a *account) evaluateSkip(s *skip) (f Finding, ok bool) {
 	if who == foreign || len(missing) == 0 {
 		return f, false
 	}
-	f = Finding{At: s.at, Client: s.reader.src.client, Uncertain: true}
+	f = Finding{At: s.at, Client: s.reader.src.client.Name, Uncertain: true}
 	unshared := a.withoutSent(missing, ambiguous)
 	certain := unshared.minus(a.maybe)
 	switch {
 	case who == ambiguous || len(unshared) == 0:
-		f.Text = fmt.Sprintf("%s may be skipped; %s", missing, a.sharedIDText(f.Client))
+		f.Text = fmt.Sprintf("%s may be skipped; %s", missing, a.sharedIDText(s.reader.src.client))
 	case len(certain) == 0:
 		f.Text = fmt.Sprintf("%s may be skipped; cannot attribute the fetches of %s: the records went "+
 			"to a removed member or to a consumer with the same client ID; commit an offset first, "+
@@ -120,7 +120,7 @@ func (a *account) skipFindings() []Finding {
 		}
 	}
 	uncertain := func(text string) {
-		all = append(all, Finding{At: a.last.at, Client: a.last.client, Text: text, Uncertain: true})
+		all = append(all, Finding{At: a.last.at, Client: a.last.client.Name, Text: text, Uncertain: true})
 	}
 	if len(a.readers) == 0 && a.onlyStrays() && a.p.stray.reach > 0 {
 		uncertain(a.strayText(a.last.client))

@@ -46,6 +46,14 @@ func (set spans) minus(other spans) spans {
 	return rest
 }
 
+// end returns the offset after the last one in the set, or 0 if it is empty.
+func (set spans) end() int64 {
+	if len(set) == 0 {
+		return 0
+	}
+	return set[len(set)-1].To
+}
+
 func (set spans) size() (n int64) {
 	for _, s := range set {
 		n += s.To - s.From

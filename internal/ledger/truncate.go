@@ -21,7 +21,7 @@ func (a *account) truncate(end int64) {
 	if a.committed > end {
 		a.staleCommit = max(a.staleCommit, a.committed)
 	}
-	for _, offset := range []*int64{&a.reach, &a.maybeReach, &a.committed, &a.floor, &a.restoredEnd} {
+	for _, offset := range []*int64{&a.reach, &a.maybeReach, &a.committed, &a.withinLog, &a.floor, &a.restoredEnd} {
 		*offset = min(*offset, end)
 	}
 	// A skip that a lost delivery had made up for must not become a finding again.
@@ -52,23 +52,4 @@ func (a *account) furthest() int64 {
 // lost. The consumer cannot know that yet, so the commit is not its mistake.
 func (a *account) isStale(offset int64) bool {
 	return slices.ContainsFunc(a.lost, func(s Span) bool { return s.From < offset && offset <= s.To }) && offset > a.furthest()
-}
-
-// Surviving returns how much of a committed offset still holds. That is the offset itself, unless
-// it refers to records that a truncation removed.
-func (g *Group) Surviving(tp TopicPartition, committed int64) int64 {
-	a := g.accounts[tp]
-	if a == nil {
-		return committed
-	}
-	a.p.mu.Lock()
-	defer a.p.mu.Unlock()
-	if a.staleCommit == committed {
-		for _, s := range a.lost {
-			if s.From < committed && committed <= s.To {
-				return max(s.From, a.committed)
-			}
-		}
-	}
-	return committed
 }

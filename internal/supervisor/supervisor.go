@@ -29,6 +29,8 @@ type Config struct {
 	Note func(event string, err error)
 	// Fail receives panics and errors that a restart cannot fix.
 	Fail func(error)
+	// Ended is called when the result of Supervisor.Running may have changed to false.
+	Ended func()
 	// StopLimit bounds a graceful stop.
 	StopLimit time.Duration
 }
@@ -100,6 +102,19 @@ func (s *Supervisor) Done() <-chan struct{} {
 	return t.done
 }
 
+// Running reports whether the application runs or is about to be restarted.
+func (s *Supervisor) Running() bool {
+	if len(s.restarting) > 0 {
+		return true
+	}
+	select {
+	case <-s.Done():
+		return false
+	default:
+		return true
+	}
+}
+
 // Err returns the most recent error of the application.
 func (s *Supervisor) Err() error {
 	s.mu.Lock()
@@ -138,6 +153,7 @@ func (s *Supervisor) Crash() {
 // Restart stops the application if it is running and starts a new incarnation.
 func (s *Supervisor) Restart() error {
 	s.restarting <- struct{}{}
+	defer s.cfg.Ended()
 	defer func() { <-s.restarting }()
 	stuck := s.stop(errRestarted)
 	t := newTerm()
@@ -197,6 +213,7 @@ func (s *Supervisor) launch(t *term) (*Incarnation, error) {
 }
 
 func (s *Supervisor) supervise(t *term, in *Incarnation) {
+	defer s.cfg.Ended()
 	defer close(t.done)
 	for backoff := minBackoff; in != nil; backoff = min(4*backoff, maxBackoff) {
 		began := time.Now()

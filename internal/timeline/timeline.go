@@ -163,7 +163,8 @@ func memberText(e groups.Event, lastID map[string]string) string {
 // Describe says what happened in an event, and why.
 func Describe(e groups.Event) string {
 	what := string(e.Kind)
-	if len(e.Partitions) > 0 {
+	removal := e.Kind == groups.EventLeft || e.Kind == groups.EventExpired || e.Kind == groups.EventEvicted || e.Kind == groups.EventFenced
+	if len(e.Partitions) > 0 && !removal { // a member that is removed loses all that it had
 		what += " " + Partitions(e.Partitions)
 	}
 	if e.Kind == "committed" || e.Kind == "offsets pending" {

@@ -21,7 +21,7 @@ const module = "github.com/fakekafka/fakekafka"
 
 // rulePackages decide by their arguments alone: the time, the randomness and
 // the topics are handed in. That makes a replay equal to the live run.
-var rulePackages = []string{"partitionlog", "fetchsession", "groups", "assignors", "transactions", "sharepartition", "internal/timerheap", "internal/topicregex"}
+var rulePackages = []string{"partitionlog", "fetchsession", "groups", "assignors", "transactions", "sharepartition", "internal/ownership", "internal/timerheap", "internal/topicregex"}
 
 // bannedImports have no place in a rule package.
 var bannedImports = map[string]string{
@@ -57,7 +57,7 @@ var mayImport = map[string][]string{
 	"internal/console":    {"fakekafka", "groups", "internal/display", "internal/timeline"},
 	"internal/settings":   {"internal/config", "internal/listener"},
 	"web":                 {"fakekafka", "groups"}, // only public packages
-	"fakekafka":           {"assignors", "fetchsession", "groups", "internal/acl", "internal/authn", "internal/backend", "internal/broker", "internal/certs", "internal/diagnose", "internal/display", "internal/jsonl", "internal/ledger", "internal/listener", "internal/match", "internal/memnet", "internal/release", "internal/supervisor", "internal/textfmt", "internal/timeline", "internal/wire", "partitionlog", "sharepartition"},
+	"fakekafka":           {"assignors", "fetchsession", "groups", "internal/acl", "internal/authn", "internal/backend", "internal/broker", "internal/certs", "internal/diagnose", "internal/display", "internal/jsonl", "internal/ledger", "internal/listener", "internal/match", "internal/memnet", "internal/ownership", "internal/progress", "internal/release", "internal/supervisor", "internal/textfmt", "internal/timeline", "internal/wire", "partitionlog", "sharepartition"},
 	"internal/backend":    {"groups", "internal/broker", "internal/match", "internal/wire", "partitionlog"},
 	"internal/diagnose":   {"groups", "internal/broker", "internal/display", "internal/textfmt", "internal/timeline", "internal/wire"},
 	"internal/timeline":   {"groups", "internal/broker", "internal/display", "internal/textfmt"},
@@ -83,7 +83,9 @@ var mayImport = map[string][]string{
 	"internal/sasl":       {"internal/wire"},
 	"internal/release":    {"internal/wire"},
 	"internal/datadir":    {"partitionlog"},
-	"internal/ledger":     {"groups", "partitionlog"},
+	"internal/ledger":     {"groups", "internal/ownership", "partitionlog"},
+	"internal/ownership":  {"assignors", "groups"},
+	"internal/progress":   {"groups", "internal/backend", "internal/broker", "internal/diagnose", "internal/display", "internal/ledger", "internal/ownership", "internal/textfmt", "internal/topicregex", "transactions"},
 	"groups":              {"assignors", "internal/records", "internal/javatext", "internal/timerheap", "internal/topicregex"}, // the names in a member's subscription; the order of maps
 	"transactions":        {},
 	"sharepartition":      {"partitionlog"},
@@ -100,13 +102,13 @@ var mayImport = map[string][]string{
 	"internal/broker/security":    {"internal/authn", "internal/broker/eventloop", "internal/broker/protocol", "internal/broker/transport", "internal/listener", "internal/sasl", "internal/wire"},
 	"internal/broker/authz":       {"groups", "internal/acl", "internal/broker/eventloop", "internal/broker/journal", "internal/broker/metadata", "internal/broker/protocol", "internal/broker/transport", "internal/display", "internal/wire", "partitionlog"},
 	"internal/broker/quota":       {"internal/broker/eventloop", "internal/broker/metadata", "internal/broker/protocol", "internal/broker/transport", "internal/sorted", "internal/wire"},
-	"internal/broker/coordinator": {"assignors", "groups", "internal/broker/eventloop", "internal/broker/journal", "internal/broker/metadata", "internal/broker/protocol", "internal/broker/transport", "internal/config", "internal/display", "internal/javatext", "internal/ledger", "internal/sorted", "internal/wire", "partitionlog", "transactions"},
+	"internal/broker/coordinator": {"assignors", "groups", "internal/broker/eventloop", "internal/broker/journal", "internal/broker/metadata", "internal/broker/protocol", "internal/broker/transport", "internal/config", "internal/display", "internal/javatext", "internal/ledger", "internal/ownership", "internal/sorted", "internal/wire", "partitionlog", "transactions"},
 	"internal/broker/dataplane":   {"fetchsession", "groups", "internal/broker/eventloop", "internal/broker/journal", "internal/broker/metadata", "internal/broker/protocol", "internal/broker/transport", "internal/ledger", "internal/wire", "partitionlog", "transactions"},
 	"internal/broker/share":       {"groups", "internal/broker/coordinator", "internal/broker/eventloop", "internal/broker/journal", "internal/broker/metadata", "internal/broker/protocol", "internal/broker/transport", "internal/config", "internal/ledger", "internal/records", "internal/sorted", "internal/textfmt", "internal/wire", "partitionlog", "sharepartition"},
 	"internal/broker/admin":       {"internal/broker/eventloop", "internal/broker/journal", "internal/broker/metadata", "internal/broker/protocol", "internal/broker/quota", "internal/broker/transport", "internal/config", "internal/release", "internal/wire"},
 	"internal/broker/persist":     {"internal/acl", "internal/broker/coordinator", "internal/broker/eventloop", "internal/broker/metadata", "internal/broker/protocol", "internal/broker/quota", "internal/broker/security", "internal/broker/transport", "internal/datadir", "internal/sasl", "internal/wire"},
 	"internal/broker/fault":       {"groups", "internal/broker/eventloop", "internal/broker/journal", "internal/broker/metadata", "internal/broker/protocol", "internal/broker/transport", "internal/display", "internal/wire"},
-	"internal/broker/process":     {"groups", "internal/broker/coordinator", "internal/broker/eventloop", "internal/broker/fault", "internal/broker/protocol", "internal/broker/share", "internal/broker/transport", "internal/wire"},
+	"internal/broker/process":     {"groups", "internal/broker/coordinator", "internal/broker/eventloop", "internal/broker/fault", "internal/broker/protocol", "internal/broker/share", "internal/broker/transport", "internal/wire", "transactions"},
 	"internal/broker/scripted":    {"assignors", "groups", "internal/broker/coordinator", "internal/broker/eventloop", "internal/broker/journal", "internal/broker/metadata", "internal/broker/protocol", "internal/broker/transport", "internal/sorted", "internal/wire"},
 }
 

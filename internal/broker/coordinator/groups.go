@@ -130,6 +130,7 @@ func (co *Groups) shardOf(node int32, group string) (*shard, wire.Code) {
 // metadataChanged follows the leaders of __consumer_offsets and shows the shards the new snapshot.
 func (co *Groups) metadataChanged(now time.Time) {
 	m := co.Meta.Load()
+	co.ledger.TopicsChanged(m.CreatedOrDeleted(), now)
 	t := m.Topic(protocol.OffsetsTopic)
 	for _, index := range co.order {
 		if sh := co.shards[index]; t.Partition(index) != sh.log { // the topic was deleted, and perhaps made again
@@ -229,7 +230,9 @@ func (co *Groups) apply(now time.Time, sh *shard, e groups.Effects) {
 	for i := range e.Events { // before the responses: a client fetches what it is told to own at once
 		ev := &e.Events[i]
 		co.trackClient(ev)
-		if !sh.IsShareGroup(ev.Group) { // its members share partitions and commit nothing
+		if sh.IsShareGroup(ev.Group) { // its members share partitions and commit nothing
+			co.Journal.Add(*ev)
+		} else {
 			co.recordEvent(ev)
 		}
 	}
@@ -243,11 +246,11 @@ func (co *Groups) apply(now time.Time, sh *shard, e groups.Effects) {
 				refused = append(refused, ev)
 			}
 			co.paceResponse(w, r.Response)
+			co.recordResponse(w.body, r.Response, now)
 			w.respond(r.Response)
 		}
 	}
 	for _, ev := range e.Events {
-		co.Journal.Add(ev)
 		switch ev.Kind {
 		case groups.EventExpectationLimit:
 			expected := co.expected[ev.Group]

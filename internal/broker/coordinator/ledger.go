@@ -6,33 +6,63 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/assignors"
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/display"
 	"github.com/fakekafka/fakekafka/internal/ledger"
+	"github.com/fakekafka/fakekafka/internal/ownership"
 )
 
 // Ledger returns the delivery ledger. It may be used only on the control loop.
 func (co *Groups) Ledger() *ledger.Ledger { return co.ledger }
 
-// recordEvent passes a coordinator event to the ledger.
+// recordEvent passes a coordinator event to the ledger, which adds it to the history.
 func (co *Groups) recordEvent(e *groups.Event) {
-	var from ledger.Conn
-	if w := co.handling; w != nil {
-		if s, ok := w.sender.(*connClient); ok {
-			from = ledger.Conn{Broker: s.conn.NodeID(), Done: s.conn.Done()}
-		}
+	w := co.handling
+	if w == nil || e.Kind != groups.EventJoined && e.Kind != groups.EventRejoined && e.Kind != groups.EventReplaced {
+		co.ledger.Apply(e, nil)
+		return
+	}
+	from := &ownership.Sender{}
+	_, from.Classic = w.body.(*kmsg.JoinGroupRequest)
+	if s, ok := w.sender.(*connClient); ok {
+		from.Origin = &ledger.Origin{Conn: ledger.Conn{Broker: s.conn.NodeID(), Done: s.conn.Done()}, Within: s.within}
 	}
 	co.ledger.Apply(e, from)
+	if g := co.ledger.Ownership(e.Group); g != nil && e.Kind != groups.EventRejoined {
+		recordSubscription(g, e.Member, w.body)
+	}
 }
 
-// recordJoin notifies the ledger of a JoinGroup request that offers one of Kafka's eager assignors.
-// A client rebalances cooperatively only if all of its assignors can.
-func (co *Groups) recordJoin(body kmsg.Request) {
-	eager := func(p kmsg.JoinGroupRequestProtocol) bool {
-		return p.Name == "range" || p.Name == "roundrobin" || p.Name == "sticky"
+// recordRequest passes to the ledger what a member's request says about its client.
+func (co *Groups) recordRequest(body kmsg.Request, now time.Time) {
+	k, ok := memberOf(body)
+	if g := co.ledger.Ownership(k.group); ok && g != nil {
+		recordSubscription(g, k.member, body)
+		if req, ok := body.(*kmsg.JoinGroupRequest); ok {
+			g.JoinRequested(req, now)
+		}
 	}
-	if req, ok := body.(*kmsg.JoinGroupRequest); ok && slices.ContainsFunc(req.Protocols, eager) {
-		co.ledger.EagerJoin(req.Group, req.MemberID)
+}
+
+func recordSubscription(g *ownership.Group, member string, body kmsg.Request) {
+	switch req := body.(type) {
+	case *kmsg.ConsumerGroupHeartbeatRequest:
+		g.Subscribe(member, req.SubscribedTopicNames, req.SubscribedTopicRegex)
+	case *kmsg.JoinGroupRequest:
+		if len(req.Protocols) > 0 {
+			sub, _ := assignors.DecodeSubscription(req.Protocols[0].Metadata) // only consumers have one
+			g.Subscribe(member, sub.Topics, nil)
+		}
+	}
+}
+
+// recordResponse passes to the ledger which assignor a classic member has been told to use.
+func (co *Groups) recordResponse(body kmsg.Request, response kmsg.Response, now time.Time) {
+	if resp, ok := response.(*kmsg.JoinGroupResponse); ok && resp.ErrorCode == 0 && resp.Protocol != nil {
+		if g := co.ledger.Ownership(body.(*kmsg.JoinGroupRequest).Group); g != nil {
+			g.JoinAccepted(resp.MemberID, *resp.Protocol, now)
+		}
 	}
 }
 
@@ -59,5 +89,19 @@ func (e ledgerEnv) HasMember(group, member string) bool {
 	return sh != nil && sh.HasMember(group, member)
 }
 
-func (ledgerEnv) Wall() int64             { return time.Now().UnixNano() }
-func (ledgerEnv) Show(name string) string { return display.Name(name) }
+func (e ledgerEnv) Topic(name string) (id ownership.TopicID, partitions int32) {
+	if t := e.co.Meta.Load().Topic(name); t != nil {
+		return t.ID, int32(len(t.Partitions))
+	}
+	return id, 0
+}
+
+func (e ledgerEnv) AwaitsRevocation(group string) bool {
+	s, _ := e.co.State(group)
+	return slices.ContainsFunc(s.Members, func(m groups.MemberState) bool { return len(m.Revoking) > 0 })
+}
+
+func (e ledgerEnv) MetadataVersion() int64  { return e.co.Meta.Load().Version }
+func (e ledgerEnv) Record(ev *groups.Event) { e.co.Journal.Add(*ev) }
+func (ledgerEnv) Wall() int64               { return time.Now().UnixNano() }
+func (ledgerEnv) Show(name string) string   { return display.Name(name) }

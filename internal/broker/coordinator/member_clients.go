@@ -53,8 +53,11 @@ func (co *Groups) senderOf(r *transport.Request) MemberClient {
 		return p.Member()
 	}
 	last := transport.Slot[*connClient](r.Session)
-	if *last == nil || (*last).client != r.ClientID {
-		*last = &connClient{conn: r.Peer.(*transport.Conn), client: r.ClientID, pauser: co.pauser}
+	if *last == nil || (*last).client != r.ClientID || (*last).within != r.ClientInProcess() {
+		*last = &connClient{
+			conn: r.Peer.(*transport.Conn), client: r.ClientID, pauser: co.pauser,
+			within: r.ClientInProcess(), subject: r.Subject(),
+		}
 	}
 	return *last
 }
@@ -64,6 +67,9 @@ type connClient struct {
 	conn   *transport.Conn
 	client string
 	pauser Pauser
+
+	within  string // see transport.Request.ClientInProcess
+	subject string // see transport.Request.Subject
 }
 
 func (s *connClient) ClientID() string { return s.client }

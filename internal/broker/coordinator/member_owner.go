@@ -9,3 +9,10 @@ func (co *Groups) OwnerOf(group, member string) *transport.Owner {
 	}
 	return nil
 }
+
+// MaySee reports whether a member's client may describe a topic, as a regex subscription requires.
+// It runs on the loop.
+func (co *Groups) MaySee(group, member, topic string) bool {
+	c, ok := co.clients[memberKey{group, member}].(*connClient)
+	return !ok || co.MayDescribe == nil || co.MayDescribe(c.subject, topic)
+}

@@ -11,6 +11,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
+	"github.com/fakekafka/fakekafka/internal/ledger"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -48,7 +49,8 @@ type fetchOp struct {
 	tried    int   // targets without an early error
 	settled  bool  // something other than bytes asks for a response
 
-	empties int // consecutive responses without records on this connection
+	activity *ledger.Activity // separate, because the ledger keeps it longer than the connection
+	empties  int              // consecutive responses without records on this connection
 
 	// while it waits
 	wake      chan struct{}
@@ -73,6 +75,7 @@ type fetchOp struct {
 func (h *Handler) fetch(r *transport.Request) (protocol.Response, error) {
 	req := r.Body.(*kmsg.FetchRequest)
 	f := h.newFetchOp(r, req)
+	f.activity.Begin()
 	defer f.forget()
 	id, epoch := req.SessionID, req.SessionEpoch
 	if r.Version < 7 {
@@ -92,13 +95,16 @@ func (h *Handler) fetch(r *transport.Request) (protocol.Response, error) {
 func (h *Handler) newFetchOp(r *transport.Request, req *kmsg.FetchRequest) *fetchOp {
 	f := transport.Slot[fetchOp](r.Session)
 	f.h = h
+	if f.activity == nil {
+		f.activity = new(ledger.Activity)
+	}
 	replica := req.ReplicaID
 	if r.Version >= 15 {
 		replica = req.ReplicaState.ID
 	}
 	settings := h.Meta.Values(r.NodeID)
 	clear(f.parts) // of the last request
-	f.r, f.session, f.overtaken, f.emptied, f.own = r, nil, false, false, nil
+	f.r, f.session, f.overtaken, f.emptied, f.own, f.bytes = r, nil, false, false, nil, 0
 	f.byID = r.Version >= 13
 	f.follower, f.replica = replica >= 0, replica
 	f.committed = req.IsolationLevel == 1 && !f.follower
@@ -117,6 +123,7 @@ func (h *Handler) newFetchOp(r *transport.Request, req *kmsg.FetchRequest) *fetc
 
 // forget lets go of what the request held, but for memory to be used again.
 func (f *fetchOp) forget() {
+	f.activity.End(f.h.Ledger.Seq(), f.bytes > 0 || f.maxWait <= 0)
 	f.r, f.sessions, f.session, f.own, f.box, f.named = nil, nil, nil, nil, nil, nil
 	if len(f.targets) > 1024 { // a full request of a large consumer, not to be kept for the life of the connection
 		f.list, f.memory, f.targets, f.parts, f.results, f.order, f.spare = nil, nil, nil, nil, nil, nil, nil
@@ -193,6 +200,7 @@ func (f *fetchOp) full(req *kmsg.FetchRequest, kind fetchsession.Kind) (protocol
 		return protocol.ErrorResponse(f.r.Body, wire.UnknownServerError), nil
 	}
 	f.readAll()
+	f.activity.ListedAll()
 	if !f.ready() {
 		if err := f.wait(); err != nil {
 			f.release()
@@ -296,6 +304,7 @@ func (f *fetchOp) incremental(req *kmsg.FetchRequest, id, epoch int32) (protocol
 		return f.sessionError(wire.Code(code), fetchsession.NoSession), nil
 	}
 	for _, m := range gone {
+		f.recordForgotten(m)
 		release(m)
 	}
 	if empty {

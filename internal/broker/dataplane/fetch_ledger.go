@@ -1,6 +1,7 @@
 package dataplane
 
 import (
+	"github.com/fakekafka/fakekafka/fetchsession"
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
@@ -19,7 +20,7 @@ func (f *fetchOp) recordRead(t *target, next int64) (again bool) {
 		next = t.part.FetchOffset // the request shows a position, but no record reaches the client
 	}
 	out := p.Deliveries.Fetch(ledger.Fetch{
-		Conn: ledgerConn(r), Client: r.ClientID,
+		Conn: ledgerConn(r), Client: ledgerClient(r), Activity: f.activity, ReadCommitted: f.committed,
 		Arrived: t.arrived, First: t.unread, Offset: t.part.FetchOffset, Next: next,
 	}, p.LedgerView())
 	t.unread = false
@@ -54,4 +55,16 @@ func ledgerConn(r *transport.Request) ledger.Conn {
 		c.Socket = socket
 	}
 	return c
+}
+
+// ledgerClient identifies a request's client to the ledger.
+func ledgerClient(r *transport.Request) ledger.Client {
+	return ledger.Client{Name: r.ClientID, Within: r.ClientInProcess()}
+}
+
+// recordForgotten tells the ledger that the client has removed a partition from its session.
+func (f *fetchOp) recordForgotten(m *fetchsession.Member) {
+	if t, ok := m.Watch.(*target); ok && t.p != nil {
+		t.p.Deliveries.Forget(ledgerConn(f.r), ledgerClient(f.r))
+	}
 }

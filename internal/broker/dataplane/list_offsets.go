@@ -67,7 +67,7 @@ func (h *Handler) listOffset(r *transport.Request, req *kmsg.ListOffsetsRequest,
 	if code == wire.None {
 		code = part.Inspect(func(l *partitionlog.Log) wire.Code {
 			if p.Timestamp == -1 { // latest
-				part.Deliveries.ListedEnd(r.ClientID)
+				part.Deliveries.ListedEnd(ledgerClient(r))
 			}
 			found = l.ListOffsets(p.Timestamp, partitionlog.ListOptions{
 				ReadCommitted: req.IsolationLevel == 1, Follower: req.ReplicaID != -1, CurrentLeaderEpoch: -1, Codecs: scratch,

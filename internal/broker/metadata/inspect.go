@@ -6,6 +6,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/display"
+	"github.com/fakekafka/fakekafka/internal/ledger"
 )
 
 // HasTopic reports whether there is a topic.
@@ -64,20 +65,25 @@ func (st *Store) LastStable(topicName string, index int32) (offset int64, ok boo
 	return p.Log.LastStable(), true
 }
 
-// OnlyMarkers reports whether there is nothing from an offset on but markers of transactions, which no consumer is given.
-func (st *Store) OnlyMarkers(topicName string, index int32, from int64) bool {
+// CountRecords returns how many records a consumer receives from an offset on. It may stop counting
+// once it has found more than limit.
+func (st *Store) CountRecords(topicName string, index int32, from int64, readCommitted bool, limit int64) (n int64) {
 	p := st.Load().Partition(topicName, index)
 	if p == nil {
-		return false
+		return 0
 	}
 	p.Mu.Lock()
 	defer p.Mu.Unlock()
-	for b := range p.Log.Batches(from) {
-		if !b.Control() {
-			return false
+	readable := ledger.Span{From: from, To: p.Log.HighWatermark()}
+	if readCommitted {
+		readable.To = p.Log.LastStable()
+	}
+	for s := range ledger.RecordsIn(p.Log, readable, readCommitted) {
+		if n += s.To - s.From; n > limit {
+			break
 		}
 	}
-	return true
+	return n
 }
 
 // WrittenInstead says of a topic without a record which others have one; "" where it has one itself, or none has.

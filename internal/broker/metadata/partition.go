@@ -24,6 +24,7 @@ type Partition struct {
 	Topic   string
 	TopicID [16]byte // the topic's
 	Index   int32
+	Created int64                          // the version of the first snapshot that had it
 	State   atomic.Pointer[PartitionState] // changed on the control loop only
 	seed    rand.PCG                       // of random
 	random  rand.Rand                      // the log's
@@ -188,7 +189,7 @@ func (l ledgerLog) Bounds() ledger.Span {
 }
 
 func (l ledgerLog) Records(s ledger.Span) iter.Seq[ledger.Span] {
-	return ledger.RecordsIn(l.partition.Log, s)
+	return ledger.RecordsIn(l.partition.Log, s, true)
 }
 func (l ledgerLog) Wake()          { l.partition.changed() }
 func (l ledgerLog) Now() time.Time { return l.partition.store.Clock.Now() }

@@ -24,6 +24,7 @@ type Snapshot struct {
 	Version     int64    // grows with every change
 	lastCreated int64    // version of the last change that created a topic
 	deleted     []string // topics that the last change deleted
+	created     []string // topics that it created
 }
 
 // Topic is immutable but for its partitions' state: a changed topic (grown, other configs) is a new one that shares the partitions.
@@ -130,17 +131,24 @@ func (m *Snapshot) AliveIDs() []int32 {
 func (m *Snapshot) next() *Snapshot {
 	n := *m
 	n.byName, n.byID, n.similar = *m.byName.Copy(), *m.byID.Copy(), *m.similar.Copy()
-	n.deleted = nil
+	n.deleted, n.created = nil, nil
 	n.Version++
 	return &n
 }
 
+// CreatedOrDeleted returns the names of the topics that the last change created or deleted.
+func (m *Snapshot) CreatedOrDeleted() []string { return slices.Concat(m.deleted, m.created) }
+
+// Put adds or replaces a topic.
 func (m *Snapshot) Put(t *Topic) {
+	for i := len(t.Partitions) - 1; i >= 0 && t.Partitions[i].Created == 0; i-- {
+		t.Partitions[i].Created = m.Version
+	}
 	m.byID.Set(string(t.ID[:]), t)
 	if _, replaced := m.byName.Set(t.Name, t); replaced {
 		return
 	}
-	m.lastCreated = m.Version
+	m.lastCreated, m.created = m.Version, append(m.created, t.Name)
 	m.names = new(sortedNames)
 	if strings.ContainsAny(t.Name, "._") {
 		m.similar.Set(collisionPrefix(t.Name)+t.Name, t.Name)

@@ -92,6 +92,7 @@ func (st *Store) Change(edit func(*Snapshot)) {
 		m = m.next()
 	} else {
 		m.Version++
+		m.created = nil
 	}
 	edit(m)
 	st.saveTopics(m)

@@ -34,6 +34,7 @@ type Registry struct {
 	mu           sync.Mutex
 	members      map[memberKey]member
 	transactions map[string]*transport.Owner
+	latest       map[*transport.Owner]*Link // of each running application
 }
 
 type memberKey struct{ group, id string }
@@ -45,7 +46,10 @@ type member struct {
 
 // NewRegistry returns an empty registry.
 func NewRegistry(d Deps) *Registry {
-	return &Registry{Deps: d, members: map[memberKey]member{}, transactions: map[string]*transport.Owner{}}
+	return &Registry{
+		Deps: d, members: map[memberKey]member{}, transactions: map[string]*transport.Owner{},
+		latest: map[*transport.Owner]*Link{},
+	}
 }
 
 // Link connects one incarnation to the brokers.
@@ -54,9 +58,11 @@ type Link struct {
 	owner    *transport.Owner
 	listener *transport.Listener
 	tcp      bool
+	startup
 }
 
-// Open gives a new incarnation its addresses. handle represents it in fault rules.
+// Open gives a new incarnation its addresses. handle represents it in fault rules. The caller must
+// then call Link.Supervise.
 func (reg *Registry) Open(name string, handle any, tcp bool) (*Link, error) {
 	if err := reg.Runner.CheckOpen(); err != nil {
 		return nil, err
@@ -69,7 +75,7 @@ func (reg *Registry) Open(name string, handle any, tcp bool) (*Link, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Link{reg, owner, l, tcp}, nil
+	return &Link{reg: reg, owner: owner, listener: l, tcp: tcp}, nil
 }
 
 // Addrs returns the incarnation's broker addresses.
@@ -78,6 +84,7 @@ func (l *Link) Addrs() []string { return l.listener.Addrs() }
 // CutOff closes the incarnation's listener and connections and discards its unhandled requests.
 func (l *Link) CutOff() {
 	l.owner.CutOff.Store(true)
+	l.limit.Stop()
 	if l.tcp {
 		retired.add(l.Addrs())
 	}

@@ -14,18 +14,19 @@ func (reg *Registry) Track(r *transport.Request, next transport.Handler) (protoc
 	if r.Session.Severed() {
 		return nil, transport.NoResponse("the connection was cut before the request was handled")
 	}
+	noteWork(r)
 	resp, err := next(r)
 	switch resp := resp.(type) {
 	case *kmsg.JoinGroupResponse:
 		if code := wire.Code(resp.ErrorCode); code == wire.None || code == wire.MemberIDRequired {
-			reg.joined(r, &resp.MemberID)
+			reg.joined(r, &resp.MemberID, resp.ErrorCode)
 		}
 	case *kmsg.ConsumerGroupHeartbeatResponse:
-		reg.joined(r, resp.MemberID)
+		reg.joined(r, resp.MemberID, resp.ErrorCode)
 	case *kmsg.ShareGroupHeartbeatResponse:
-		reg.joined(r, resp.MemberID)
+		reg.joined(r, resp.MemberID, resp.ErrorCode)
 	case *kmsg.StreamsGroupHeartbeatResponse:
-		reg.joined(r, &resp.MemberID)
+		reg.joined(r, &resp.MemberID, resp.ErrorCode)
 	case *kmsg.InitProducerIDResponse:
 		if id := r.Body.(*kmsg.InitProducerIDRequest).TransactionalID; id != nil && resp.ErrorCode == 0 {
 			reg.initialized(*id, r.Session.Owner)
@@ -36,13 +37,17 @@ func (reg *Registry) Track(r *transport.Request, next transport.Handler) (protoc
 	return resp, err
 }
 
-func (reg *Registry) joined(r *transport.Request, id *string) {
+func (reg *Registry) joined(r *transport.Request, id *string, code int16) {
 	if r.Session.Owner == nil || id == nil || *id == "" {
 		return
 	}
 	reg.mu.Lock()
 	defer reg.mu.Unlock()
-	reg.members[memberKey{protocol.GroupOf(r.Body), *id}] = member{r.Session.Owner, r.SentClientID}
+	group := protocol.GroupOf(r.Body)
+	reg.members[memberKey{group, *id}] = member{r.Session.Owner, r.SentClientID}
+	if l := reg.latest[r.Session.Owner]; l != nil && code == 0 {
+		l.joined[group] = true
+	}
 }
 
 func (reg *Registry) initialized(id string, owner *transport.Owner) {

@@ -34,7 +34,7 @@ func (m *Manager) readConfig(id string) *groupConfig {
 		LockDuration:  time.Duration(number("share.record.lock.duration.ms")) * time.Millisecond,
 		DeliveryLimit: number("share.delivery.count.limit"),
 		MaxLocks:      number("share.partition.max.record.locks"),
-		ReadCommitted: text("share.isolation.level", "") == "read_committed",
+		ReadCommitted: m.ReadsCommitted(id),
 		Renew:         strings.EqualFold(text("share.renew.acknowledge.enable", "true"), "true"),
 	}}
 }

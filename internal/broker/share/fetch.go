@@ -50,7 +50,10 @@ func (m *Manager) shareFetch(r *transport.Request) (protocol.Response, error) {
 	if req.ShareSessionEpoch == epochClose {
 		s.close(closedByMember)
 	} else if f.topError = s.update(req); f.topError == wire.None && f.hasRoom() {
-		if err := f.poll(); err != nil {
+		s.activity.Begin()
+		err := f.poll()
+		s.activity.End(m.Groups.Ledger().Seq(), f.acquired() || req.MaxWaitMillis <= 0)
+		if err != nil {
 			return nil, err
 		}
 	}

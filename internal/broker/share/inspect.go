@@ -39,14 +39,20 @@ func (m *Manager) Delivery(group, topic string, index int32, offset int64) share
 	return d
 }
 
-// Fetching reports whether a member's share session reads a partition.
-func (m *Manager) Fetching(group, member, topic string, index int32) (ok bool) {
+// Fetching reports whether a member's share session reads a partition and is still in use.
+func (m *Manager) Fetching(group, member, topic string, index int32, since ledger.Stamp) (ok bool) {
 	m.inspect(group, topic, index, func(p *partition) {
 		for t := range p.readers {
-			ok = ok || t.s.member == member
+			ok = ok || t.s.member == member && t.s.activity.Since(since)
 		}
 	})
 	return ok
+}
+
+// ReadsCommitted reports whether a group's share.isolation.level is read_committed.
+func (m *Manager) ReadsCommitted(group string) bool {
+	level, _ := m.Meta.Configs.GroupSetting(group, "share.isolation.level")
+	return level == "read_committed"
 }
 
 // Progress returns the start offset, the number of unfinished offsets in the window, and the end of
@@ -93,7 +99,7 @@ func (p *partition) archivedTexts() (texts []string) {
 		case r.State == sharepartition.Unknown || r.First < log.LogStart():
 			texts = append(texts, p.describe(r, "the outcome is unknown, because it predates a restart or the kept history"))
 		default: // the stored state does not tell records from markers
-			for s := range ledger.RecordsIn(log, ledger.Span{From: r.First, To: r.Last + 1}) {
+			for s := range ledger.RecordsIn(log, ledger.Span{From: r.First, To: r.Last + 1}, true) {
 				r.First, r.Last = s.From, s.To-1
 				texts = append(texts, p.describe(r, "archived before a restart"))
 			}

@@ -118,7 +118,7 @@ func (p *partition) start(now time.Time, s *session) wire.Code {
 	if p.state = sharepartition.New(cfg.Config, found.Offset, sharepartition.AutoReset); found.Offset <= p.skipped.From {
 		p.skipped = ledger.Span{} // the config has changed, and the records are read after all
 	}
-	for first := range ledger.RecordsIn(log, ledger.Span{To: found.Offset}) {
+	for first := range ledger.RecordsIn(log, ledger.Span{To: found.Offset}, true) {
 		p.skipped = ledger.Span{From: first.From, To: found.Offset}
 		p.post(s, journal.EventSkipped, p.skipText())
 		break

@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
+	"github.com/fakekafka/fakekafka/internal/ledger"
 	"github.com/fakekafka/fakekafka/internal/wire"
 	"github.com/fakekafka/fakekafka/sharepartition"
 )
@@ -33,6 +34,8 @@ type session struct {
 	client string
 	conn   *transport.Conn // that opened it
 	queue  queue
+
+	activity ledger.Activity
 
 	mu      sync.Mutex
 	epoch   int32 // of the next request

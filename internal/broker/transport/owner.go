@@ -7,6 +7,8 @@ type Owner struct {
 	Name   string // replaces the client.id of its requests
 	Handle any    // represents the process in fault rules
 	CutOff atomic.Bool
+	// Working is set once the process has produced or fetched.
+	Working atomic.Bool
 
 	// Retire receives addresses that the process loses while it runs. Retired reports whether some
 	// process may still dial one of the addresses. Both may be nil.

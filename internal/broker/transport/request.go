@@ -121,3 +121,12 @@ func (r *Request) FailedPartition(topic string, id [16]byte, index int32) wire.C
 	}
 	return r.ResourceError(&protocol.Resource{OfTopic: true, Topic: topic, ID: id, OfPartition: true, Partition: index})
 }
+
+// ClientInProcess returns the client.id of a supervised process's request. It tells the clients of
+// one process apart. It returns "" for other requests, whose ClientID does that.
+func (r *Request) ClientInProcess() string {
+	if r.Session.Owner == nil {
+		return ""
+	}
+	return r.SentClientID
+}

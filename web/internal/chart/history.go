@@ -20,7 +20,6 @@ type history struct {
 	group     string
 	started   time.Time
 	protocol  string
-	eager     bool // members give up all partitions when they rejoin
 	truncated bool
 
 	steps   []Step

@@ -3,8 +3,6 @@ package chart
 import (
 	"cmp"
 	"fmt"
-	"maps"
-	"strings"
 	"time"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
@@ -33,14 +31,11 @@ type member struct {
 	owned    map[partition]*period
 }
 
-// applyOwnership follows the rule of Group.Interruptions: a member owns a partition from the
-// response that assigns it until the member gives it up or is removed.
+// applyOwnership draws the broker's ownership model, which lists each of its changes in an event.
 func (h *history) applyOwnership(e *fakekafka.Event) {
 	switch e.Kind {
 	case groups.EventRebalance:
 		h.protocol = "classic"
-	case groups.EventGeneration: // the cause ends with the assignor
-		h.eager = isEager(e.Cause[strings.LastIndexByte(e.Cause, ' ')+1:])
 	case groups.EventEpoch, groups.EventTarget:
 		h.protocol = "consumer"
 	case groups.EventJoined:
@@ -48,21 +43,13 @@ func (h *history) applyOwnership(e *fakekafka.Event) {
 	case groups.EventAssigned:
 		h.assign(e)
 	case groups.EventRevoked:
-		revoked := partitionSet(e.Partitions)
-		h.release(e, e.Member, func(p partition) bool { return revoked[p] })
-	case groups.EventRejoined: // a cooperative classic member lists what it still owns
-		if kept := partitionSet(e.Partitions); h.protocol == "classic" {
-			h.release(e, e.Member, func(p partition) bool { return h.eager || !kept[p] })
-		}
-	case groups.EventLeft, groups.EventExpired, groups.EventEvicted:
-		h.remove(e, e.Member)
-	case groups.EventFenced: // removes a dynamic classic member without another event
-		if h.protocol == "classic" && e.InstanceID == "" {
-			h.remove(e, e.Member)
-		}
+		h.release(e)
+	case groups.EventLeft, groups.EventExpired, groups.EventEvicted, groups.EventFenced:
+		h.release(e)
+		h.forgetIfIdle(e.Member)
 	case groups.EventEmpty, groups.EventGroupDeleted:
 		for id := range h.members {
-			h.remove(e, id)
+			h.forgetIfIdle(id)
 		}
 	case groups.EventReplaced:
 		if m := h.members[e.Replaces]; m != nil {
@@ -76,10 +63,6 @@ func (h *history) applyOwnership(e *fakekafka.Event) {
 			}
 		}
 	}
-}
-
-func isEager(assignor string) bool {
-	return assignor == "range" || assignor == "roundrobin" || assignor == "sticky"
 }
 
 func partitionSet(byTopic map[string][]int32) map[partition]bool {
@@ -138,23 +121,24 @@ func (h *history) assign(e *fakekafka.Event) {
 	m.revoking = len(m.owned) > len(assigned)
 }
 
-func (h *history) release(e *fakekafka.Event, id string, which func(partition) bool) {
-	m := h.members[id]
+// release ends the periods of the event's partitions.
+func (h *history) release(e *fakekafka.Event) {
+	m := h.members[e.Member]
 	if m == nil {
 		return
 	}
-	maps.DeleteFunc(m.owned, func(p partition, owned *period) bool {
-		if which(p) {
+	for p := range partitionSet(e.Partitions) {
+		if owned := m.owned[p]; owned != nil {
 			owned.To = h.step(e)
 			h.ended++
+			delete(m.owned, p)
 		}
-		return owned.To != Open
-	})
+	}
 }
 
-func (h *history) remove(e *fakekafka.Event, id string) {
-	if m := h.members[id]; m != nil {
-		h.release(e, id, func(partition) bool { return true })
+// forgetIfIdle frees the name of a member that owns nothing. Its next assignment adds it again.
+func (h *history) forgetIfIdle(id string) {
+	if m := h.members[id]; m != nil && len(m.owned) == 0 {
 		delete(h.names, m.name)
 		delete(h.members, id)
 	}
@@ -169,7 +153,7 @@ func (h *history) commit(l *lane, e *fakekafka.Event) {
 
 // adopt adds the owners whose assignments are not in the cluster's history.
 func (h *history) adopt(state fakekafka.GroupState, now time.Time) {
-	h.protocol, h.eager = state.Protocol, isEager(state.Assignor)
+	h.protocol = state.Protocol
 	if len(h.steps) == 0 {
 		h.steps = []Step{{At: h.millis(now)}}
 	}

@@ -1,4 +1,4 @@
-package ledger
+package ownership
 
 import (
 	"fmt"
@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/groups"
 )
@@ -21,15 +22,6 @@ func story(events ...groups.Event) []groups.Event {
 		}
 	}
 	return events
-}
-
-func replay(events []groups.Event) *Group {
-	l := newWorld().l
-	for i := range events {
-		l.Apply(&events[i], Conn{})
-	}
-	g, _ := l.Group("")
-	return g
 }
 
 func describe(i Interruption) string {
@@ -55,14 +47,14 @@ func TestOwnershipOfAnEagerRebalance(t *testing.T) {
 		groups.Event{Kind: groups.EventAssigned, Member: "a", Partitions: orders(0)},
 		groups.Event{Kind: groups.EventAssigned, Member: "b", Partitions: orders(1)},
 	))
-	assert.Empty(t, o.DoubleOwners())
+	assert.Empty(t, o.doubles)
 	in := o.Interruptions()
 	if assert.Len(t, in, 2, "an eager member gives everything up") {
 		assert.Equal(t, "orders-0: no owner for 3s, from client-a to client-a (client-a rejoined)", describe(in[0]))
 		assert.Equal(t, "orders-1: no owner for 4s, from client-a to client-b (client-a rejoined)", describe(in[1]))
 	}
 	assert.Equal(t, []Move{{TopicPartition{"orders", 1}, "client-a", "client-b"}}, o.Moved())
-	assert.Equal(t, 1, o.MinMoves())
+	assert.Equal(t, 1, o.minMoves())
 }
 
 func TestOwnershipOfACooperativeRebalance(t *testing.T) {
@@ -79,7 +71,7 @@ func TestOwnershipOfACooperativeRebalance(t *testing.T) {
 		groups.Event{Kind: groups.EventAssigned, Member: "a", Partitions: orders(0)},
 		groups.Event{Kind: groups.EventAssigned, Member: "b", Partitions: orders(1)},
 	))
-	assert.Empty(t, o.DoubleOwners())
+	assert.Empty(t, o.doubles)
 	in := o.Interruptions()
 	if assert.Len(t, in, 1, "only the moved one stops") {
 		assert.EqualValues(t, 1, in[0].Partition)
@@ -92,7 +84,7 @@ func TestDoubleOwnerIsSeen(t *testing.T) {
 		groups.Event{Kind: groups.EventAssigned, Member: "a", Partitions: orders(0)},
 		groups.Event{Kind: groups.EventAssigned, Member: "b", Partitions: orders(0)},
 	))
-	assert.Equal(t, []string{"orders-0 was given to client-b (b) while client-a (a) still owned it"}, texts(o.DoubleOwners()))
+	assert.Equal(t, []string{"orders-0 was given to client-b (b) while client-a (a) still owned it"}, o.doubles)
 }
 
 func TestConsumerGroupRevokesOneByOne(t *testing.T) {
@@ -106,7 +98,7 @@ func TestConsumerGroupRevokesOneByOne(t *testing.T) {
 		groups.Event{Kind: groups.EventAssigned, Member: "b", Partitions: orders(2)},
 		groups.Event{Kind: groups.EventExpired, Member: "b", Cause: "session timeout of 45s passed"},
 	))
-	assert.Empty(t, o.DoubleOwners())
+	assert.Empty(t, o.doubles)
 	in := o.Interruptions()
 	if assert.Len(t, in, 2) {
 		assert.Equal(t, "orders-2: no owner for 1s, from client-a to client-b (client-a revoked: acknowledged the revocation)", describe(in[0]))
@@ -121,7 +113,7 @@ func TestStaticMemberKeepsItsPartitions(t *testing.T) {
 		groups.Event{Kind: groups.EventReplaced, Member: "a2", InstanceID: "a", Replaces: "a1"},
 		groups.Event{Kind: groups.EventAssigned, Member: "a2", InstanceID: "a", Partitions: orders(0)},
 	))
-	assert.Empty(t, o.DoubleOwners())
+	assert.Empty(t, o.doubles)
 	assert.Empty(t, o.Interruptions())
 }
 
@@ -152,18 +144,88 @@ func TestMovesOfOverlappingChanges(t *testing.T) {
 	o := replay(story(append(began, ended...)...))
 	assert.Equal(t, []Move{{TopicPartition{"orders", 1}, "client-a", "client-d"}, {TopicPartition{"orders", 2}, "client-a", "client-c"}, {TopicPartition{"orders", 5}, "client-b", "client-c"}},
 		o.Moved())
-	assert.Equal(t, 2+1, o.MinMoves())
+	assert.Equal(t, 2+1, o.minMoves())
 
 	// At once.
 	at := slices.Delete(slices.Clone(began), 7, 9)
-	assert.Equal(t, 2, replay(story(append(at, ended...)...)).MinMoves())
+	assert.Equal(t, 2, replay(story(append(at, ended...)...)).minMoves())
 
 	// One after the other.
 	settled := slices.Insert(slices.Clone(began), 9, groups.Event{Kind: groups.EventStable})
-	assert.Equal(t, 2, replay(story(append(settled, ended...)...)).MinMoves())
+	assert.Equal(t, 2, replay(story(append(settled, ended...)...)).minMoves())
 
 	// A member that goes meanwhile makes room.
 	gone := slices.Clone(began)
 	gone[9] = groups.Event{Kind: groups.EventLeft, Member: "c"}
-	assert.Equal(t, 2, replay(story(append(gone, groups.Event{Kind: groups.EventStable})...)).MinMoves())
+	assert.Equal(t, 2, replay(story(append(gone, groups.Event{Kind: groups.EventStable})...)).minMoves())
+}
+
+func TestReloadKeepsOnlyStoredMembers(t *testing.T) {
+	t.Parallel()
+	for stored, owners := range map[string]int{"a": 1, "other": 0} {
+		w := newWorld()
+		w.known = map[string]bool{stored: true}
+		w.play(story(
+			groups.Event{Kind: groups.EventAssigned, Member: "a", Partitions: orders(0)},
+			groups.Event{Kind: groups.EventLoaded},
+		))
+		assert.Len(t, w.Holdings(TopicPartition{"orders", 0}), owners, "stored member: %s", stored)
+	}
+}
+
+func TestAssignorInUseDecidesWhatARejoinReleases(t *testing.T) {
+	t.Parallel()
+	for inUse, kept := range map[string]map[string][]int32{"cooperative-sticky": orders(0), "range": nil} {
+		for _, reversed := range []bool{false, true} {
+			w := replay(story(groups.Event{Kind: groups.EventJoined, Member: "a"}))
+			w.JoinAccepted("a", inUse, time.Time{})
+			w.play(story(groups.Event{Kind: groups.EventAssigned, Member: "a", Partitions: orders(0, 1)}))
+			offers := []kmsg.JoinGroupRequestProtocol{offer("cooperative-sticky", orders(0)), offer("range", nil)}
+			if reversed {
+				slices.Reverse(offers)
+			}
+			w.JoinRequested(joinRequest("a", offers...), time.Time{})
+			assert.Equal(t, kept, w.Owned("a"), inUse)
+		}
+	}
+}
+
+func TestChangeToAnEagerAssignorReleasesEverything(t *testing.T) {
+	t.Parallel()
+	w := replay(story(groups.Event{Kind: groups.EventAssigned, Member: "a", Partitions: orders(0, 1)}))
+	w.JoinAccepted("a", "range", time.Time{})
+	assert.Empty(t, w.Owned("a"))
+	assert.Equal(t, orders(0, 1), w.history[len(w.history)-1].Partitions)
+}
+
+func TestReservedPartitionThatGoesElsewhereIsInterruptedSinceTheRestart(t *testing.T) {
+	t.Parallel()
+	w := replay(story(
+		groups.Event{Kind: groups.EventAssigned, Member: "a1", InstanceID: "a", Partitions: orders(0, 1, 2)},
+		groups.Event{Kind: groups.EventReplaced, Member: "a2", InstanceID: "a", Replaces: "a1"},
+		groups.Event{Kind: groups.EventAssigned, Member: "b", Partitions: orders(1)},
+		groups.Event{Kind: groups.EventAssigned, Member: "a2", InstanceID: "a", Partitions: orders(0)},
+	))
+	assert.Empty(t, w.doubles)
+	if in := w.Interruptions(); assert.Len(t, in, 2) {
+		assert.Equal(t, "orders-1: no owner for 1s, from a to client-b (a replaced)", describe(in[0]))
+		assert.Equal(t, "orders-2: no owner since a lost it (a replaced)", describe(in[1]))
+	}
+}
+
+func TestRecreatedTopicBelongsOnlyToClassicHolders(t *testing.T) {
+	t.Parallel()
+	for run, want := range map[groups.EventKind]map[string][]int32{groups.EventGeneration: orders(0), groups.EventTarget: nil} {
+		w := replay(story(
+			groups.Event{Kind: groups.EventJoined, Member: "a"},
+			groups.Event{Kind: run},
+			groups.Event{Kind: groups.EventAssigned, Member: "a", Partitions: orders(0)},
+		))
+		delete(w.topics, "orders")
+		w.TopicChanged("orders", time.Time{})
+		w.topics["orders"] = TopicID{2}
+		w.TopicChanged("orders", time.Time{})
+		assert.Equal(t, want, w.Owned("a"), run)
+		assert.Empty(t, w.Interruptions(), run)
+	}
 }

@@ -1,0 +1,55 @@
+package fakekafka
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"testing"
+
+	"github.com/fakekafka/fakekafka/internal/display"
+)
+
+// RequireBalanced fails the test if a partition could move to a subscriber of its topic that owns
+// at least two partitions fewer than its owner, or if no member owns a partition. In a streams group
+// it counts active tasks.
+func (g *Group) RequireBalanced(tb testing.TB) {
+	tb.Helper()
+	check(tb, g.unmet(g.k.now("partitions spread evenly", g.balanced), 1))
+}
+
+// balanced runs on the control loop.
+func (g *Group) balanced() (ok bool, saw string) {
+	s, ok := g.k.b.GroupState(g.id)
+	if !ok {
+		return false, g.nothing()
+	}
+	load := make([]int, len(s.Members))
+	busiest := map[string]int{} // by topic, the index of the owner with the highest load
+	for i, m := range s.Members {
+		for _, partitions := range m.Owned {
+			load[i] += len(partitions)
+		}
+		if s.Protocol == "streams" {
+			load[i] = len(m.ActiveTasks)
+		}
+		for topic, partitions := range m.Owned {
+			if other, ok := busiest[topic]; len(partitions) > 0 && (!ok || load[i] > load[other]) {
+				busiest[topic] = i
+			}
+		}
+	}
+	if len(busiest) == 0 {
+		return false, "no member owns a partition: " + summary(s)
+	}
+	c := g.k.progress()
+	for _, topic := range slices.Sorted(maps.Keys(busiest)) {
+		from := busiest[topic]
+		for to, m := range s.Members {
+			if load[to]+2 <= load[from] && c.Subscribes(g.id, m, topic) {
+				return false, fmt.Sprintf("%s\n    a partition of %s could move from %s, which has %d, to %s, which has %d",
+					summary(s), display.Name(topic), memberLabel(s.Members[from]), load[from], memberLabel(m), load[to])
+			}
+		}
+	}
+	return true, ""
+}

@@ -1,0 +1,76 @@
+package fakekafka
+
+import (
+	"context"
+	"fmt"
+	"testing"
+
+	"github.com/fakekafka/fakekafka/internal/progress"
+)
+
+// Lag returns the number of records that the group can receive and has not committed. It covers
+// every partition of every topic that the group reads, with or without a commit or an owner.
+// Transaction markers and compacted records do not count. For a read_committed consumer, neither do
+// aborted records and those that an open transaction withholds. Lag also returns 0 for a group that
+// has not started; [Group.RequireLag] detects that case.
+//
+// A commit beyond the log end covers only the records that the group was sent. After a truncation,
+// a commit of lost records does not cover the records that reuse their offsets.
+//
+// In a share group, the lag is the number of records that are neither acknowledged nor archived.
+func (g *Group) Lag() int64 { return g.lag().Total }
+
+// PartitionLag is a group's progress on one partition.
+type PartitionLag struct {
+	Topic     string
+	Partition int32
+	Committed int64 // the committed offset, or the start offset of a share group; -1 for none
+	EndOffset int64
+	Lag       int64
+}
+
+// LagByPartition returns the terms of [Group.Lag], sorted by topic and partition.
+func (g *Group) LagByPartition() (lags []PartitionLag) {
+	for _, p := range g.lag().Partitions {
+		lags = append(lags, PartitionLag{p.Topic, p.Partition, p.Committed, p.End, p.Lag})
+	}
+	return lags
+}
+
+func (g *Group) lag() (lag progress.Lag) {
+	g.k.b.Look(func() { lag = g.k.progress().Lag(g.id, progress.Exact) })
+	return lag
+}
+
+// LagAtMost is like [Group.AwaitLag], but returns an error. The context bounds the wait.
+func (g *Group) LagAtMost(ctx context.Context, n int64) error {
+	if n < 0 {
+		return g.failed(fmt.Errorf("wanted a lag of at most %d: must be at least 0", n))
+	}
+	c := g.k.progress()
+	return g.unmetCommit(g.k.awaitDrained(ctx, fmt.Sprintf("a lag of at most %d", n), func(explain bool) (bool, string) {
+		return c.LagAtMost(g.id, n, explain)
+	}))
+}
+
+// AwaitLag waits until [Group.Lag] is at most n; 0 means that the group is caught up. It keeps
+// waiting while
+//   - the group has neither members nor committed offsets,
+//   - a supervised process is starting and may join the group, or
+//   - a supervised process that is neither paused nor held has a transaction open that withholds
+//     records from the group.
+func (g *Group) AwaitLag(tb testing.TB, n int64) {
+	tb.Helper()
+	g.k.within(tb, func(ctx context.Context) error { return g.LagAtMost(ctx, n) })
+}
+
+// RequireLag fails the test unless the lag is exactly n. It also fails if the group has neither
+// members nor committed offsets.
+func (g *Group) RequireLag(tb testing.TB, n int64) {
+	tb.Helper()
+	g.k.drain(tb)
+	check(tb, g.unmetCommit(g.k.now(fmt.Sprintf("a lag of %d", n), func() (bool, string) {
+		lag := g.k.progress().Lag(g.id, progress.Exact)
+		return lag.Unknown == "" && lag.Total == n, lag.String()
+	})))
+}

@@ -1,0 +1,157 @@
+package process
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
+	"github.com/fakekafka/fakekafka/internal/wire"
+	"github.com/fakekafka/fakekafka/transactions"
+)
+
+// Supervision describes the application that an incarnation belongs to.
+type Supervision struct {
+	Scope string // the prefix of its scope's names
+	// Running reports whether the application runs or will be restarted.
+	Running func() bool
+	// StartLimit is how long an incarnation that is not known to be a consumer counts as starting.
+	// Some applications never use Kafka, or only on demand.
+	StartLimit time.Duration
+}
+
+// startup tracks whether an incarnation has begun its work. Registry.mu guards it.
+type startup struct {
+	Supervision
+	expected map[string]bool // the groups that the application was in before
+	joined   map[string]bool
+	limit    *time.Timer
+	overdue  bool // StartLimit has passed
+}
+
+// Supervise makes the waits follow the incarnation in place of previous, which may be nil.
+func (l *Link) Supervise(previous *Link, s Supervision) {
+	reg := l.reg
+	reg.mu.Lock()
+	defer reg.mu.Unlock()
+	l.startup = startup{Supervision: s, joined: map[string]bool{}}
+	if previous != nil {
+		l.expected = previous.groups()
+		delete(reg.latest, previous.owner)
+	}
+	reg.latest[l.owner] = l
+	l.limit = time.AfterFunc(s.StartLimit, func() {
+		reg.mu.Lock()
+		l.overdue = true
+		reg.mu.Unlock()
+		reg.Loop.Notify()
+	})
+}
+
+// Ended must be called when the application has stopped running.
+func (l *Link) Ended() {
+	l.reg.mu.Lock()
+	if !l.Running() {
+		delete(l.reg.latest, l.owner)
+	}
+	l.reg.mu.Unlock()
+	l.reg.Loop.Notify()
+}
+
+// groups returns the groups that the next incarnation is expected to join.
+func (l *Link) groups() map[string]bool {
+	if len(l.joined) < len(l.expected) {
+		return l.expected
+	}
+	return maps.Clone(l.joined)
+}
+
+// noteWork records a request that shows that its process has started.
+func noteWork(r *transport.Request) {
+	if o := r.Session.Owner; o != nil && (r.Key == wire.Produce || r.Key == wire.Fetch) && !o.Working.Load() {
+		o.Working.Store(true)
+	}
+}
+
+// Starting is an application that is starting or restarting.
+type Starting struct {
+	Name, Scope string
+	// Groups are those that it was in before and has yet to join again.
+	Groups []string
+}
+
+// String describes the application for a failure message.
+func (s Starting) String() string {
+	if len(s.Groups) == 0 {
+		return fmt.Sprintf("process %q is starting: it has not joined a group, fetched or produced yet", s.Name)
+	}
+	return fmt.Sprintf("process %q is restarting: it has not rejoined %q yet", s.Name, s.Groups)
+}
+
+// Starting returns the applications that are starting or restarting, sorted by name.
+//
+// An application that was in groups is restarting until it is in as many again. It need not be the
+// same groups, because some applications choose a new group ID at each start.
+func (reg *Registry) Starting() (all []Starting) {
+	reg.mu.Lock()
+	defer reg.mu.Unlock()
+	for owner, l := range reg.latest {
+		s := Starting{Name: owner.Name, Scope: l.Scope}
+		switch {
+		case !l.Running():
+			continue
+		case owner.CutOff.Load():
+			s.Groups = slices.Sorted(maps.Keys(l.groups()))
+		case len(l.joined) < len(l.expected):
+			s.Groups = slices.DeleteFunc(slices.Sorted(maps.Keys(l.expected)), func(g string) bool { return l.joined[g] })
+		case len(l.joined) > 0 || owner.Working.Load() || l.overdue:
+			continue
+		}
+		all = append(all, s)
+	}
+	slices.SortFunc(all, func(a, b Starting) int { return strings.Compare(a.Name, b.Name) })
+	return all
+}
+
+// Transaction is a transaction that a supervised process has open.
+type Transaction struct {
+	ID, Process, Scope string
+	Partitions         []transactions.TopicPartition
+}
+
+// String describes the transaction for a failure message.
+func (t Transaction) String() string {
+	return fmt.Sprintf("process %q has the transaction %.100q open", t.Process, t.ID)
+}
+
+// ActiveTransactions returns the open transactions that can be expected to end: those of running
+// processes that are neither paused nor held. It runs on the loop.
+func (reg *Registry) ActiveTransactions() (all []Transaction) {
+	reg.mu.Lock()
+	defer reg.mu.Unlock()
+	for id, owner := range reg.transactions {
+		l := reg.latest[owner]
+		if l == nil || owner.CutOff.Load() {
+			continue
+		}
+		if d, _ := reg.Txns.Describe(id); d.State == transactions.Ongoing && !reg.blocked(owner) {
+			all = append(all, Transaction{ID: id, Process: owner.Name, Scope: l.Scope, Partitions: d.Partitions})
+		}
+	}
+	slices.SortFunc(all, func(a, b Transaction) int { return strings.Compare(a.ID, b.ID) })
+	return all
+}
+
+// blocked reports whether the test has paused a process or holds one of its requests.
+func (reg *Registry) blocked(owner *transport.Owner) bool {
+	for _, s := range reg.Servers.All() {
+		for _, c := range s.Connections() {
+			if c.Owner == owner && (c.Blocked.Load() != 0 || reg.Faults.Paused(owner.Name, s.ID, wire.EndTxn)) {
+				return true
+			}
+		}
+	}
+	return false
+}

@@ -1,0 +1,84 @@
+package ledger
+
+import "sync/atomic"
+
+// Activity follows the Fetch requests of one connection. An idle fetch session does not read its
+// partitions, so their readers cannot tell by themselves whether the client still fetches.
+//
+// It is safe for concurrent use, and the zero value is ready for use.
+type Activity struct {
+	request  atomic.Uint64 // the number of the latest request
+	listed   atomic.Uint64 // the latest request that listed all of the client's partitions
+	inFlight atomic.Bool
+	mayRest  atomic.Bool   // see End
+	ended    atomic.Uint64 // Ledger.Seq at the latest response
+}
+
+// Begin records the arrival of a request.
+func (a *Activity) Begin() {
+	a.request.Add(1)
+	a.inFlight.Store(true)
+}
+
+// ListedAll records that the current request has read all partitions that the client fetches.
+func (a *Activity) ListedAll() { a.listed.Store(a.request.Load()) }
+
+// End records the end of the current request. seq is the result of [Ledger.Seq].
+//
+// mayRest means that the client has not stopped even if no request follows soon. A client that was
+// sent records fetches again once the application has taken them. A client that does not ask the
+// broker to wait polls at a pace of its own.
+func (a *Activity) End(seq uint64, mayRest bool) {
+	a.ended.Store(seq)
+	a.mayRest.Store(mayRest)
+	a.inFlight.Store(false)
+}
+
+// Since reports whether the client is fetching now, may rest, or has fetched since t.
+func (a *Activity) Since(t Stamp) bool {
+	return a.inFlight.Load() || a.mayRest.Load() || a.ended.Load() >= t.Seq
+}
+
+// Forget records that a client has removed the partition from its fetch session.
+func (p *Partition) Forget(conn Conn, client Client) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if src := p.sources[sourceKey{conn, client}]; src != nil {
+		src.forgotten = true
+	}
+}
+
+// active is [Activity.Since] for one partition. A client may leave out a partition whose records
+// it has buffered.
+func (s *source) active(since Stamp) bool {
+	return s.delivered || !s.forgotten && s.request >= s.activity.listed.Load() && s.activity.Since(since)
+}
+
+// Fetching reports whether the member has found its position in the partition and still fetches
+// it. since is when the caller began to wait. If the result is false, hint may explain why.
+func (g *Group) Fetching(memberID string, tp TopicPartition, since Stamp) (ok bool, hint string) {
+	g.withAccount(tp, "", func(a *account, _ Log) {
+		if a.owner == nil || a.owner.member != memberID {
+			if len(g.Ownership.Holdings(tp)) > 1 {
+				hint = a.label() + " has more than one owner; only the fetches of the latest are tracked"
+			}
+			return
+		}
+		if a.onlyStrays() {
+			hint = a.strayText(a.owner.client)
+		}
+		for _, r := range a.readers {
+			switch {
+			case r.current() && !r.src.conn.inUse(): // the client has canceled this fetch
+			case r.current() && !r.src.active(since):
+				hint = a.label() + " was fetched earlier; has the consumer paused it or stopped polling?"
+			case r.current() && r.provesFetching(since):
+				ok, hint = true, ""
+				return
+			case r.current(), r.src.client == a.owner.client && r.src.conn.open() && r.otherProcess():
+				hint = a.sharedIDText(a.owner.client)
+			}
+		}
+	})
+	return ok, hint
+}

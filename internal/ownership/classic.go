@@ -1,0 +1,68 @@
+package ownership
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/fakekafka/fakekafka/assignors"
+	"github.com/fakekafka/fakekafka/groups"
+)
+
+// The classic protocol has no message for a revocation. A client gives up partitions before it
+// sends JoinGroup: all of them if it is eager, and otherwise those that the request does not list.
+
+// isEager reports whether an assignor supports only the eager protocol. A client that uses one may
+// still list its former partitions, as a hint for the next assignment.
+func isEager(assignor string) bool {
+	return assignor == "range" || assignor == "roundrobin" || assignor == "sticky"
+}
+
+// JoinRequested releases what a member's client has given up before its JoinGroup request. That
+// holds whether or not the coordinator accepts the request or starts a rebalance.
+func (g *Group) JoinRequested(req *kmsg.JoinGroupRequest, now time.Time) {
+	m := g.members[req.MemberID]
+	if m == nil || !m.classic || len(req.Protocols) == 0 {
+		return
+	}
+	g.expectAssignment(m)
+	// The assignor in use decides. The others that the client offers say nothing about its state.
+	inUse := req.Protocols[max(0, slices.IndexFunc(req.Protocols, func(p kmsg.JoinGroupRequestProtocol) bool {
+		return p.Name == m.protocol
+	}))]
+	dropped := maps.Clone(m.held)
+	if len(dropped) > 0 && !isEager(inUse.Name) {
+		sub, _ := assignors.DecodeSubscription(inUse.Metadata) // an invalid one claims nothing
+		for _, tp := range sub.Owned {
+			delete(dropped, g.find(TopicPartition{tp.Topic, tp.Partition}))
+		}
+	}
+	reason := ""
+	if req.Reason != nil {
+		reason = *req.Reason
+	}
+	g.giveUp(m, dropped, g.loss(m, now, groups.EventRejoined, reason), "before it rejoined")
+}
+
+// JoinAccepted records the assignor that a JoinGroup response names. A cooperative client that is
+// told to use an eager assignor gives up all its partitions.
+func (g *Group) JoinAccepted(memberID, assignor string, now time.Time) {
+	m := g.members[memberID]
+	if m == nil {
+		return
+	}
+	if m.protocol = assignor; isEager(assignor) {
+		cause := "the group changed to the eager assignor " + assignor
+		g.giveUp(m, m.held, g.loss(m, now, groups.EventRevoked, cause), cause)
+	}
+}
+
+func (g *Group) giveUp(m *member, held map[*partition]*Holding, why loss, cause string) {
+	partitions := inOrder(maps.Keys(held))
+	for _, p := range partitions {
+		g.release(m, p, why)
+	}
+	g.recordRevocation(m, partitions, why.at, cause)
+}

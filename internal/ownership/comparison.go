@@ -1,0 +1,164 @@
+package ownership
+
+import (
+	"hash/fnv"
+	"maps"
+	"slices"
+)
+
+// maxRuns is how many assignor runs a comparison keeps while the group does not settle.
+const maxRuns = 1 << 16
+
+// comparison sets the owners before the latest rebalance against the owners now. It lasts until
+// the group settles, so it includes the second round of a cooperative rebalance and any change
+// that happens meanwhile.
+type comparison struct {
+	settled bool                 // the group has settled since the comparison began
+	stable  bool                 // the coordinator has finished its part
+	waiting map[*member]struct{} // classic members that have yet to sync or to revoke partitions
+	changed map[*member]struct{} // members that joined or resubscribed since the last assignor run
+
+	first        []*member // the members of the first run
+	runs         []run     // omits runs that had the same members and subscriptions as the last
+	repeated     bool      // the assignor ran more than once
+	resubscribed bool      // a member changed its subscription
+
+	// Metadata versions: when the first of the current members joined, and of the last run.
+	activeSince, ranAt int64
+}
+
+// run is one assignor run: its number of members, and how many were unchanged since the last run.
+type run struct{ members, stayed int }
+
+func newComparison() comparison {
+	return comparison{settled: true, waiting: map[*member]struct{}{}, changed: map[*member]struct{}{}}
+}
+
+// beginComparison starts a comparison unless one is in progress.
+func (g *Group) beginComparison() {
+	c := &g.comparison
+	if c.stable = false; !c.settled {
+		return
+	}
+	c.settled, c.first, c.runs, c.repeated = false, nil, nil, false
+	for p := range g.all {
+		p.before = p.settled
+	}
+}
+
+func (g *Group) assignorRan() {
+	c := &g.comparison
+	r := run{len(g.members), len(g.members) - len(c.changed)}
+	clear(c.changed)
+	c.ranAt, c.repeated = g.env.MetadataVersion(), len(c.runs) > 0
+	switch n := len(c.runs); {
+	case n == 0:
+		c.first, c.runs, c.resubscribed = slices.Collect(maps.Values(g.members)), []run{r}, false
+	case r.stayed == r.members && r.members == c.runs[n-1].members: // nothing has to move
+	case n < maxRuns:
+		c.runs = append(c.runs, r)
+	}
+	if !g.consumer {
+		for _, m := range g.members {
+			g.expectAssignment(m)
+		}
+	}
+}
+
+// expectAssignment keeps the group from settling until a classic member has synced.
+func (g *Group) expectAssignment(m *member) {
+	if m.classic {
+		g.comparison.waiting[m] = struct{}{}
+	} else {
+		delete(g.comparison.waiting, m)
+	}
+}
+
+func (g *Group) settleIfDone() {
+	c := &g.comparison
+	if c.settled || !c.stable || len(c.waiting) > 0 {
+		return
+	}
+	// A client that was removed and has rejoined may claim partitions that it does not own. A
+	// cooperative leader withholds them until the next round.
+	for p := range g.all {
+		if p.owner() == nil && p.topic.usage == InUse && !g.consumer {
+			if g.env.AwaitsRevocation(g.id) {
+				return
+			}
+			break
+		}
+	}
+	g.settle()
+}
+
+func (g *Group) settle() {
+	g.comparison.settled, g.comparison.stable = true, true
+	for _, t := range g.topics {
+		if len(g.members) > 0 {
+			t.updateUsage()
+		}
+		for _, p := range t.partitions {
+			p.settled = p.owner()
+		}
+	}
+}
+
+// MetadataVersions returns the metadata version at which the group last went from empty to having
+// members, and the one at its latest assignor run.
+func (g *Group) MetadataVersions() (activeSince, ranAt int64) {
+	return g.comparison.activeSince, g.comparison.ranAt
+}
+
+// subscription is a fingerprint of what a member subscribes to.
+type subscription struct {
+	names uint64
+	regex string
+}
+
+// Subscribe records a member's subscription. A nil argument means that the part is unchanged.
+func (g *Group) Subscribe(memberID string, topics []string, regex *string) {
+	m := g.members[memberID]
+	if m == nil {
+		return
+	}
+	next := m.subscription
+	if topics != nil {
+		next.names = 0
+		for _, name := range topics { // the sum does not depend on their order
+			h := fnv.New64()
+			h.Write([]byte(name + "\x00"))
+			next.names += h.Sum64()
+		}
+	}
+	if regex != nil {
+		next.regex = *regex
+	}
+	if _, isNew := g.comparison.changed[m]; next != m.subscription && !isNew {
+		g.comparison.changed[m], g.comparison.resubscribed = struct{}{}, true
+	}
+	m.subscription = next
+}
+
+// Move is a partition that left a member that is still in the group.
+type Move struct {
+	TopicPartition
+	From, To string // member names; To is empty if there is no owner
+}
+
+// Moved returns the moves of the latest comparison.
+func (g *Group) Moved() (moves []Move) {
+	for p := range g.all {
+		from, to := p.before, p.owner()
+		if from == nil || from == to || from.gone || !g.exists(p) {
+			continue
+		}
+		move := Move{TopicPartition: p.key(), From: from.name()}
+		if to != nil {
+			move.To = to.name()
+		}
+		moves = append(moves, move)
+	}
+	slices.SortFunc(moves, func(a, b Move) int { return a.Compare(b.TopicPartition) })
+	return moves
+}

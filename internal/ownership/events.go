@@ -1,0 +1,247 @@
+package ownership
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/fakekafka/fakekafka/groups"
+)
+
+// Apply updates the model with a coordinator event, and records the event in the history. from is
+// nil if no request caused it.
+//
+// In the history, EventAssigned lists what a client has been told to own. Every other change of a
+// member's partitions is listed by an EventRevoked, or by the event that removes the member.
+func (g *Group) Apply(e *groups.Event, from *Sender) {
+	m := g.members[e.Member]
+	switch e.Kind {
+	case groups.EventJoined:
+		g.join(e, from)
+	case groups.EventReplaced:
+		g.replace(e, from)
+	case groups.EventRejoined:
+		if m != nil && from != nil {
+			m.classic = from.Classic
+		}
+		if m != nil && !m.classic { // the client starts over, and gets its assignment again
+			g.renew(m, e.Kind)
+		}
+	case groups.EventAssigned:
+		if m != nil && m.classic && g.consumer {
+			return // it receives the assignment when it syncs
+		}
+		g.assign(e)
+	case groups.EventSynced:
+		if m != nil && m.classic && g.consumer {
+			synced, assigned := *e, *e
+			synced.Partitions, assigned.Kind = nil, groups.EventAssigned
+			g.env.Record(&synced)
+			e = &assigned
+			g.assign(e)
+		}
+	case groups.EventRevoked:
+		if m == nil || m.classic || !g.revoke(m, e) { // a classic client revokes in its JoinGroup
+			return
+		}
+	case groups.EventLeft, groups.EventExpired, groups.EventEvicted, groups.EventFenced:
+		e = g.depart(m, e)
+	case groups.EventLoaded, groups.EventEmpty, groups.EventGroupDeleted:
+		g.dropUnknownMembers(e)
+	}
+	g.follow(e)
+	g.env.Record(e)
+}
+
+// follow tracks the group's protocol and its rebalances.
+func (g *Group) follow(e *groups.Event) {
+	switch e.Kind {
+	case groups.EventRebalance, groups.EventEpoch:
+		g.consumer = e.Kind == groups.EventEpoch
+		g.beginComparison()
+	case groups.EventGeneration, groups.EventTarget:
+		g.consumer = e.Kind == groups.EventTarget
+		g.assignorRan()
+	case groups.EventStable, groups.EventEmpty:
+		g.comparison.stable = true
+		g.settleIfDone()
+	case groups.EventConverted:
+		g.consumer = !g.consumer
+		clear(g.comparison.waiting)
+	case groups.EventGroupDeleted:
+		g.consumer = false
+		for _, t := range g.topics {
+			t.usage = Unused
+		}
+	}
+}
+
+// join returns the event's member, and adds it if it is new.
+func (g *Group) join(e *groups.Event, from *Sender) *member {
+	m := g.members[e.Member]
+	if m == nil {
+		m = &member{classic: !g.consumer, held: map[*partition]*Holding{}, reserved: map[*partition]struct{}{}}
+		if len(g.members) == 0 {
+			g.comparison.activeSince = g.env.MetadataVersion()
+		}
+		g.comparison.changed[m] = struct{}{}
+	}
+	g.setClient(m, e, from)
+	return m
+}
+
+func (g *Group) setClient(m *member, e *groups.Event, from *Sender) {
+	m.client = &Client{Member: e.Member, ClientID: e.ClientID}
+	m.instance, m.epoch = cmp.Or(e.InstanceID, m.instance), e.Epoch
+	g.members[e.Member] = m
+	if from != nil {
+		m.classic, m.client.Origin = from.Classic, from.Origin
+		g.expectAssignment(m)
+	}
+}
+
+// replace gives a static member's place to its new client.
+func (g *Group) replace(e *groups.Event, from *Sender) {
+	m := g.members[e.Replaces]
+	if other := g.members[e.Member]; other != nil && other != m { // the client had another place
+		g.recordRevocation(other, g.remove(other, g.lossOf(other, e)), e.At, "it took another member's place")
+	}
+	if m == nil {
+		g.join(e, from)
+		return
+	}
+	g.reserve(m, g.lossOf(m, e))
+	delete(g.members, e.Replaces)
+	m.protocol = ""
+	g.setClient(m, e, from)
+}
+
+// renew records that the member's client must find its position on each partition again.
+func (g *Group) renew(m *member, cause groups.EventKind) {
+	since := g.observer.Stamp()
+	for p, old := range m.held {
+		h := &Holding{Client: m.client, Since: since, member: m}
+		m.held[p], p.holdings[slices.Index(p.holdings, old)] = h, h
+		g.observer.OwnerChanged(p.key(), cause)
+	}
+}
+
+// assign records an assignment, which lists all that the client owns except what it must revoke.
+func (g *Group) assign(e *groups.Event) {
+	m := g.members[e.Member]
+	if m == nil {
+		m = g.join(e, nil)
+	} else if m.client.ClientID != e.ClientID { // another client has continued with the member ID
+		m.client = &Client{Member: e.Member, ClientID: e.ClientID, Origin: m.client.Origin}
+		g.renew(m, groups.EventRejoined)
+	}
+	m.epoch = e.Epoch
+	assigned, since := g.resolve(e.Partitions, m.classic), g.observer.Stamp()
+	for _, p := range assigned {
+		if m.held[p] == nil {
+			g.acquire(m, p, since, e.At)
+			p.topic.usage = InUse
+			g.observer.OwnerChanged(p.key(), e.Kind)
+		}
+	}
+	g.cancelReservations(m, inOrder(maps.Keys(m.reserved)), e.At)
+	if mustRevoke := len(m.held) > len(assigned); !mustRevoke {
+		delete(g.comparison.waiting, m)
+		g.settleIfDone()
+	}
+}
+
+// revoke releases the partitions whose revocation a client has acknowledged. It reports whether
+// the event says anything new.
+func (g *Group) revoke(m *member, e *groups.Event) bool {
+	why, released := g.lossOf(m, e), false
+	for _, name := range slices.Sorted(maps.Keys(e.Partitions)) {
+		for _, index := range e.Partitions[name] {
+			if p := g.find(TopicPartition{name, index}); m.held[p] != nil {
+				g.release(m, p, why)
+				released = true
+			}
+		}
+	}
+	return released || len(e.Partitions) == 0 // a streams task may have no partitions
+}
+
+// depart handles an event that may remove a member, and returns it with the released partitions.
+func (g *Group) depart(m *member, e *groups.Event) *groups.Event {
+	if m == nil {
+		return e
+	}
+	// Another event of the same step can bring the ID back, so HasMember alone does not decide.
+	if mayStay := e.Kind == groups.EventFenced || e.Kind == groups.EventLeft && m.instance != ""; mayStay && g.env.HasMember(g.id, e.Member) {
+		if e.Kind == groups.EventLeft {
+			g.reserve(m, g.lossOf(m, e))
+		}
+		return e
+	}
+	with := *e
+	with.Partitions = byTopic(g.remove(m, g.lossOf(m, e)))
+	return &with
+}
+
+// dropUnknownMembers removes the members that the coordinator lost without an event. That happens
+// to members that its predecessor had not stored.
+func (g *Group) dropUnknownMembers(e *groups.Event) {
+	for _, id := range slices.Sorted(maps.Keys(g.members)) {
+		m := g.members[id]
+		if e.Kind == groups.EventLoaded && g.env.HasMember(g.id, id) {
+			continue
+		}
+		expired := g.event(m, groups.EventExpired, e.At, "the coordinator no longer knows it")
+		if expired.Partitions = byTopic(g.remove(m, g.lossOf(m, expired))); expired.Partitions != nil {
+			g.env.Record(expired)
+		}
+	}
+}
+
+// remove takes a member out of the group and returns the partitions that it had.
+func (g *Group) remove(m *member, why loss) []*partition {
+	held, reserved := inOrder(maps.Keys(m.held)), inOrder(maps.Keys(m.reserved))
+	for _, p := range held {
+		g.release(m, p, why)
+	}
+	g.unreserve(m, reserved)
+	m.gone = true
+	delete(g.members, m.client.Member)
+	delete(g.comparison.changed, m)
+	delete(g.comparison.waiting, m)
+	return inOrder(slices.Values(append(held, reserved...)))
+}
+
+func (g *Group) lossOf(m *member, e *groups.Event) loss { return g.loss(m, e.At, e.Kind, e.Cause) }
+
+func (g *Group) loss(m *member, at time.Time, kind groups.EventKind, detail string) loss {
+	cause := g.env.Show(m.name()) + " " + string(kind)
+	if detail != "" {
+		cause += ": " + g.env.Show(detail)
+	}
+	return loss{at, kind, cause}
+}
+
+// Restore adds the members and owners of a group that was loaded from a data directory.
+func (g *Group) Restore(s groups.State, now time.Time) {
+	g.consumer = s.Protocol != "classic"
+	for _, state := range s.Members {
+		e := &groups.Event{
+			At: now, Kind: groups.EventAssigned, Member: state.ID, ClientID: state.ClientID,
+			InstanceID: state.InstanceID, Epoch: state.Epoch,
+		}
+		m := g.join(e, nil)
+		if m.classic = state.Protocol == "classic"; !g.consumer {
+			m.protocol = s.Assignor
+		}
+		for _, e.Partitions = range []map[string][]int32{state.Owned, state.Revoking} {
+			g.assign(e)
+		}
+		if state.Protocol == "consumer" && state.Epoch < 0 { // a static member that intends to return
+			g.reserve(m, g.loss(m, now, groups.EventLeft, ""))
+		}
+	}
+	g.assignorRan()
+	g.settle()
+}

@@ -1,0 +1,225 @@
+package ownership
+
+import (
+	"cmp"
+	"fmt"
+	"iter"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/fakekafka/fakekafka/groups"
+)
+
+// Group is the ownership within one group.
+type Group struct {
+	id       string
+	env      Env
+	observer Observer
+	consumer bool // the coordinator computes the assignment
+
+	members    map[string]*member // by the member ID of the current client
+	topics     map[string]*topic
+	deleted    map[string]bool // by topic name
+	comparison comparison
+	ended      []Interruption
+	partitions int // the total in topics
+}
+
+// member is a place in the group.
+type member struct {
+	client   *Client
+	instance string
+	epoch    int32
+	classic  bool
+	protocol string // the assignor of a classic client's latest JoinGroup response
+	gone     bool
+
+	subscription subscription
+	held         map[*partition]*Holding
+	reserved     map[*partition]struct{}
+	restart      loss // when and why the reserved partitions were released
+}
+
+func (m *member) name() string { return cmp.Or(m.instance, m.client.ClientID, m.client.Member) }
+
+// topic holds the partitions of one topic ID that have had an owner.
+type topic struct {
+	name       string
+	id         TopicID
+	partitions map[int32]*partition
+	usage      Usage
+}
+
+type partition struct {
+	topic    *topic
+	index    int32
+	holdings []*Holding // oldest first; more than one is a double owner
+	reserved *member
+	gap      *Interruption // in progress
+
+	// The owners when the group last settled, and when the current comparison began.
+	settled, before *member
+}
+
+func (p *partition) key() TopicPartition { return TopicPartition{p.topic.name, p.index} }
+
+// owner returns the member that acquired the partition last or has reserved it, or nil.
+func (p *partition) owner() *member {
+	if n := len(p.holdings); n > 0 {
+		return p.holdings[n-1].member
+	}
+	return p.reserved
+}
+
+// loss says when and why partitions were released.
+type loss struct {
+	at    time.Time
+	kind  groups.EventKind
+	cause string
+}
+
+// NewGroup returns a group without members.
+func NewGroup(id string, env Env, observer Observer) *Group {
+	return &Group{
+		id: id, env: env, observer: observer,
+		members: map[string]*member{}, topics: map[string]*topic{}, deleted: map[string]bool{},
+		comparison: newComparison(),
+	}
+}
+
+// acquire makes the member's client an owner of the partition.
+func (g *Group) acquire(m *member, p *partition, since Stamp, at time.Time) {
+	if other := p.reserved; other != nil && other != m {
+		g.cancelReservations(other, []*partition{p}, at)
+	}
+	p.reserved = nil
+	delete(m.reserved, p)
+	if show := g.env.Show; len(p.holdings) > 0 && g.exists(p) {
+		for _, other := range p.holdings {
+			g.observer.DoubleOwner(at, m.client.ClientID, fmt.Sprintf(
+				"%s-%d was given to %s (%s) while %s (%s) still owned it", show(p.topic.name), p.index,
+				show(m.name()), show(m.client.Member), show(other.Name()), show(other.Member)))
+		}
+	}
+	h := &Holding{Client: m.client, Since: since, member: m}
+	m.held[p], p.holdings = h, append(p.holdings, h)
+	g.endInterruption(p, m, at)
+}
+
+// release ends the ownership of the member's client. It leaves the partition without an owner,
+// unless it is reserved or has another holder.
+func (g *Group) release(m *member, p *partition, why loss) {
+	h := m.held[p]
+	delete(m.held, p)
+	p.holdings = slices.DeleteFunc(p.holdings, func(o *Holding) bool { return o == h })
+	g.beginInterruption(p, m, why)
+	g.observer.OwnerChanged(p.key(), why.kind)
+}
+
+// reserve releases the partitions of a static member's client and keeps them for its next one.
+func (g *Group) reserve(m *member, why loss) {
+	if len(m.reserved) == 0 {
+		m.restart = why
+	}
+	for _, p := range inOrder(maps.Keys(m.held)) {
+		if len(p.holdings) == 1 {
+			p.reserved, m.reserved[p] = m, struct{}{}
+		}
+		g.release(m, p, why)
+	}
+}
+
+// unreserve gives up reserved partitions. They have had no owner since the restart.
+func (g *Group) unreserve(m *member, partitions []*partition) {
+	for _, p := range partitions {
+		p.reserved = nil
+		delete(m.reserved, p)
+		g.beginInterruption(p, m, m.restart)
+	}
+}
+
+// cancelReservations is unreserve for a member that stays in the group.
+func (g *Group) cancelReservations(m *member, partitions []*partition, at time.Time) {
+	g.unreserve(m, partitions)
+	g.recordRevocation(m, partitions, at, "they do not return to the member after its restart")
+}
+
+// recordRevocation adds an EventRevoked to the history, unless there are no partitions.
+func (g *Group) recordRevocation(m *member, partitions []*partition, at time.Time, cause string) {
+	if len(partitions) > 0 {
+		e := g.event(m, groups.EventRevoked, at, cause)
+		e.Partitions = byTopic(partitions)
+		g.env.Record(e)
+	}
+}
+
+func (g *Group) event(m *member, kind groups.EventKind, at time.Time, cause string) *groups.Event {
+	return &groups.Event{
+		At: at, Group: g.id, Kind: kind, Member: m.client.Member, ClientID: m.client.ClientID,
+		InstanceID: m.instance, Epoch: m.epoch, Cause: cause,
+	}
+}
+
+// Holdings returns the current holdings of a partition, oldest first. The caller must not change
+// the slice.
+func (g *Group) Holdings(tp TopicPartition) []*Holding {
+	if p := g.find(tp); p != nil {
+		return p.holdings
+	}
+	return nil
+}
+
+// Owner returns the latest holding of a partition, or nil.
+func (g *Group) Owner(tp TopicPartition) *Holding {
+	if all := g.Holdings(tp); len(all) > 0 {
+		return all[len(all)-1]
+	}
+	return nil
+}
+
+// Owned returns the partitions that a member's client holds or that the member has reserved.
+func (g *Group) Owned(memberID string) map[string][]int32 {
+	m := g.members[memberID]
+	if m == nil {
+		return nil
+	}
+	return byTopic(inOrder(slices.Values(slices.AppendSeq(slices.Collect(maps.Keys(m.held)), maps.Keys(m.reserved)))))
+}
+
+// Members returns the number of members.
+func (g *Group) Members() int { return len(g.members) }
+
+func (g *Group) find(tp TopicPartition) *partition {
+	if t := g.topics[tp.Topic]; t != nil {
+		return t.partitions[tp.Partition]
+	}
+	return nil
+}
+
+// all yields the partitions in no particular order.
+func (g *Group) all(yield func(*partition) bool) {
+	for _, t := range g.topics {
+		for _, p := range t.partitions {
+			if !yield(p) {
+				return
+			}
+		}
+	}
+}
+
+func inOrder(partitions iter.Seq[*partition]) []*partition {
+	return slices.SortedFunc(partitions, func(a, b *partition) int { return a.key().Compare(b.key()) })
+}
+
+// byTopic converts sorted partitions to the form that events use. It returns nil for none.
+func byTopic(partitions []*partition) map[string][]int32 {
+	if len(partitions) == 0 {
+		return nil
+	}
+	out := map[string][]int32{}
+	for _, p := range partitions {
+		out[p.topic.name] = append(out[p.topic.name], p.index)
+	}
+	return out
+}

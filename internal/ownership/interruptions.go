@@ -1,0 +1,52 @@
+package ownership
+
+import (
+	"cmp"
+	"slices"
+	"time"
+)
+
+// maxInterruptions is how many ended interruptions a group keeps, or four per partition if that is
+// more.
+const maxInterruptions = 4096
+
+// Interruption is a period in which a partition that once had an owner had none.
+type Interruption struct {
+	TopicPartition
+	From, To       string // member names; To is empty while there is no owner
+	Lost, Regained time.Time
+	Cause          string
+}
+
+// beginInterruption does nothing if the partition still has an owner.
+func (g *Group) beginInterruption(p *partition, from *member, why loss) {
+	if p.owner() == nil && g.exists(p) {
+		p.gap = &Interruption{TopicPartition: p.key(), From: from.name(), Lost: why.at, Cause: why.cause}
+	}
+}
+
+func (g *Group) endInterruption(p *partition, to *member, at time.Time) {
+	gap := p.gap
+	if p.gap = nil; gap == nil || !at.After(gap.Lost) {
+		return
+	}
+	gap.To, gap.Regained = to.name(), at
+	if len(g.ended) >= max(maxInterruptions, 4*g.partitions) {
+		g.ended = g.ended[1:]
+	}
+	g.ended = append(g.ended, *gap)
+}
+
+// Interruptions returns the current and the most recent interruptions, ordered by their start.
+func (g *Group) Interruptions() []Interruption {
+	all := slices.Clone(g.ended)
+	for p := range g.all {
+		if p.gap != nil {
+			all = append(all, *p.gap)
+		}
+	}
+	slices.SortStableFunc(all, func(a, b Interruption) int {
+		return cmp.Or(a.Lost.Compare(b.Lost), a.Compare(b.TopicPartition))
+	})
+	return all
+}

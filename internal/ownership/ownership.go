@@ -1,0 +1,100 @@
+// Package ownership is the model of which client owns which partition of a consumer group. Double
+// owners, moves, interruptions and the revocations in a group's history all derive from it.
+//
+// The model has two operations. A [Client] acquires a partition with the response that assigns it.
+// It releases the partition when one of these happens:
+//
+//   - it acknowledges a revocation (KIP-848), or sends a JoinGroup request without it (classic);
+//   - its member leaves or is removed;
+//   - its process is replaced, or leaves as a static member that intends to return;
+//   - the topic is deleted.
+//
+// Partitions belong to a topic ID, so a recreated topic has no history. A classic client knows only
+// names. It therefore acquires the partitions of a new topic whose name it still holds.
+//
+// A static member outlives its clients. The partitions of a client that restarts are reserved for
+// the member. If its next client acquires them, they were neither moved nor interrupted.
+//
+// The package has no goroutine, lock or clock.
+package ownership
+
+import (
+	"cmp"
+	"strings"
+	"time"
+
+	"github.com/fakekafka/fakekafka/groups"
+)
+
+// TopicPartition identifies a partition of the topic that has the name now.
+type TopicPartition struct {
+	Topic     string
+	Partition int32
+}
+
+// Compare orders partitions by topic and index.
+func (a TopicPartition) Compare(b TopicPartition) int {
+	return cmp.Or(strings.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition))
+}
+
+// TopicID identifies a topic. The zero value stands for a name that no topic has.
+type TopicID [16]byte
+
+// Stamp orders fetches relative to acquisitions. Neither field is enough alone: time stands still
+// in a synctest bubble, and a delayed request reads the sequence number late.
+type Stamp struct {
+	Seq  uint64
+	Wall int64 // wall-clock time in Unix nanoseconds
+}
+
+// Before reports whether s is certainly earlier than o.
+func (s Stamp) Before(o Stamp) bool { return s.Seq < o.Seq || s.Wall < o.Wall }
+
+// Sender describes the client whose request caused an event.
+type Sender struct {
+	Classic bool // it uses JoinGroup and SyncGroup
+	Origin  any  // for the caller; see Client.Origin
+}
+
+// Client is one incarnation of a member. It does not change.
+type Client struct {
+	Member   string // the member ID
+	ClientID string
+	Origin   any // from the Sender of its join, or nil
+}
+
+// Holding is one client's ownership of one partition, from one acquisition on.
+type Holding struct {
+	*Client
+	Since  Stamp
+	member *member
+}
+
+// Name returns the instance ID, client ID or member ID of the holder.
+func (h *Holding) Name() string { return h.member.name() }
+
+// Env connects a Group to the cluster.
+type Env interface {
+	// Topic returns the ID and the number of partitions of the topic that has the name now.
+	Topic(name string) (id TopicID, partitions int32)
+	// MetadataVersion grows with every change of a topic.
+	MetadataVersion() int64
+	// HasMember reports whether the coordinator knows a member.
+	HasMember(group, member string) bool
+	// AwaitsRevocation reports whether a classic member claims partitions that it must give up.
+	AwaitsRevocation(group string) bool
+	// Record adds an event to the group's history.
+	Record(e *groups.Event)
+	// Show makes a name that a client chose safe to print.
+	Show(name string) string
+}
+
+// Observer follows a Group.
+type Observer interface {
+	// Stamp returns a stamp that is later than all earlier ones.
+	Stamp() Stamp
+	// OwnerChanged reports that [Group.Owner] may have changed because of an event of this kind.
+	OwnerChanged(tp TopicPartition, cause groups.EventKind)
+	// DoubleOwner reports that a client acquired a partition that another one held.
+	DoubleOwner(at time.Time, clientID, text string)
+}

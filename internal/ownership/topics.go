@@ -1,0 +1,155 @@
+package ownership
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/fakekafka/fakekafka/groups"
+)
+
+// Usage says what a group's history shows about its interest in a topic.
+type Usage int
+
+const (
+	// Unused means that the group has not owned the topic, or has settled without its last owners.
+	Unused Usage = iota
+	// InUse means that a member has owned part of it since the group last settled with members.
+	InUse
+	// Unsubscribed means that a member gave the topic up and stayed, and nobody took it over.
+	Unsubscribed
+)
+
+// Usage returns the usage of each topic that the group has owned.
+func (g *Group) Usage() map[string]Usage {
+	usage := make(map[string]Usage, len(g.topics))
+	for name, t := range g.topics {
+		usage[name] = t.usage
+	}
+	return usage
+}
+
+// OffsetsDeleted records that the group no longer has to read a topic that it has stopped owning.
+func (g *Group) OffsetsDeleted(name string) {
+	if t := g.topics[name]; t != nil && t.usage == InUse && len(g.members) == 0 {
+		t.usage = Unused
+	}
+}
+
+// OffsetsSet records that an admin client has set the group's offsets for a topic.
+func (g *Group) OffsetsSet(name string) {
+	if t := g.topics[name]; t != nil && t.usage == Unsubscribed {
+		t.usage = Unused
+	}
+}
+
+// SawDeletion reports whether a topic of this name was deleted after the group had owned it.
+func (g *Group) SawDeletion(name string) bool { return g.deleted[name] }
+
+// updateUsage runs when the group has settled with members.
+func (t *topic) updateUsage() {
+	if t.usage != InUse {
+		return
+	}
+	usage := Unused
+	for _, p := range t.partitions {
+		if p.owner() != nil {
+			return
+		}
+		if p.settled != nil && !p.settled.gone {
+			usage = Unsubscribed
+		}
+	}
+	t.usage = usage
+}
+
+// resolve returns the listed partitions, sorted. It includes those of missing topics only if
+// byName is set.
+func (g *Group) resolve(listed map[string][]int32, byName bool) (partitions []*partition) {
+	for _, name := range slices.Sorted(maps.Keys(listed)) {
+		if id, _ := g.env.Topic(name); id == (TopicID{}) && !byName {
+			continue
+		}
+		for _, index := range slices.Compact(slices.Sorted(slices.Values(listed[name]))) {
+			partitions = append(partitions, g.partition(name, index))
+		}
+	}
+	return partitions
+}
+
+// partition returns a partition of the topic that has the name now, and adds it if it is new.
+func (g *Group) partition(name string, index int32) *partition {
+	t := g.topics[name]
+	if t == nil {
+		t = &topic{name: name, partitions: map[int32]*partition{}}
+		t.id, _ = g.env.Topic(name)
+		g.topics[name] = t
+	}
+	p := t.partitions[index]
+	if p == nil {
+		p = &partition{topic: t, index: index}
+		t.partitions[index] = p
+		g.partitions++
+	}
+	return p
+}
+
+// exists reports false for a partition that was deleted with its topic, but that a classic leader
+// with stale metadata still assigns. A name that was never a topic is taken at face value.
+func (g *Group) exists(p *partition) bool {
+	_, n := g.env.Topic(p.topic.name)
+	return p.index < n || !g.deleted[p.topic.name]
+}
+
+// TopicChanged must be called when a topic has been created or deleted.
+func (g *Group) TopicChanged(name string, now time.Time) {
+	old := g.topics[name]
+	if old == nil {
+		return
+	}
+	if id, _ := g.env.Topic(name); id == old.id {
+		return
+	}
+	delete(g.topics, name)
+	if old.id != (TopicID{}) {
+		g.deleted[name] = true
+	}
+	g.partitions -= len(old.partitions)
+	var losers []*member
+	lost := map[*member][]*partition{}
+	lose := func(m *member, p *partition) {
+		if lost[m] == nil {
+			losers = append(losers, m)
+		}
+		lost[m] = append(lost[m], p)
+	}
+	for _, p := range inOrder(maps.Values(old.partitions)) {
+		if m := p.reserved; m != nil {
+			delete(m.reserved, p)
+			lose(m, p)
+		}
+		for _, h := range p.holdings {
+			delete(h.member.held, p)
+			if h.member.classic {
+				g.carryOver(h, p)
+			} else {
+				lose(h.member, p)
+			}
+		}
+		g.observer.OwnerChanged(p.key(), groups.EventRevoked)
+	}
+	for _, m := range losers {
+		g.recordRevocation(m, lost[m], now, "the topic was deleted")
+	}
+}
+
+// carryOver passes a holding to the partition that now has the same name. The client notices
+// nothing, so it keeps its position.
+func (g *Group) carryOver(h *Holding, old *partition) {
+	p := g.partition(old.topic.name, old.index)
+	next := *h
+	h.member.held[p], p.holdings = &next, append(p.holdings, &next)
+	if p.topic.usage = InUse; g.comparison.settled {
+		p.settled = h.member
+	}
+}

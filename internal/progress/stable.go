@@ -1,0 +1,107 @@
+package progress
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/diagnose"
+	"github.com/fakekafka/fakekafka/internal/display"
+	"github.com/fakekafka/fakekafka/internal/textfmt"
+)
+
+// Settled reports whether the coordinator and all members agree on an assignment.
+func Settled(s groups.State) bool {
+	return s.State == "Stable" && !slices.ContainsFunc(s.Members, diagnose.Unsettled)
+}
+
+// Stable reports whether a group has n members that have their final assignment. If not, saw
+// describes the group.
+func (c *Checker) Stable(id string, n int) (ok bool, saw string) {
+	g, ok := c.group(id)
+	if !ok {
+		return n == 0 && !c.b.Unled(id), Absence(c.b, id)
+	}
+	if len(g.Members) != n {
+		return false, diagnose.Summary(g.State)
+	}
+	if n == 0 {
+		return true, ""
+	}
+	return g.stable()
+}
+
+func (g group) stable() (ok bool, saw string) {
+	if !Settled(g.State) || len(g.Members) == 0 {
+		return false, diagnose.Summary(g.State)
+	}
+	if g.broker == nil {
+		return true, ""
+	}
+	if pending := slices.Concat(g.pendingMetadata(), g.misspelled(), g.replacedMembers()); len(pending) > 0 {
+		return false, diagnose.Summary(g.State) + textfmt.Lines(textfmt.Few(pending, "reasons"))
+	}
+	return true, ""
+}
+
+// pendingMetadata describes the changes to topics that the group has yet to act on.
+func (g group) pendingMetadata() (pending []string) {
+	meta, owned := g.broker.Meta.Load(), map[string]map[int32]bool{}
+	for _, m := range g.Members {
+		for topic, partitions := range m.Owned {
+			if owned[topic] == nil {
+				owned[topic] = map[int32]bool{}
+			}
+			for _, p := range partitions {
+				owned[topic][p] = true
+			}
+		}
+	}
+	hint := ""
+	if g.Protocol == "classic" {
+		hint = "; the group's leader assigns new partitions after its next metadata refresh, " +
+			"by default within 5 to 10 minutes (kafka-go: only with WatchPartitionChanges)"
+	}
+	known := g.knownVersion()
+	for _, name := range slices.Sorted(maps.Keys(g.subscribed())) {
+		t := meta.Topic(name)
+		if t == nil {
+			continue
+		}
+		var unowned []int32
+		for _, p := range t.Partitions {
+			if p.Created > known && !owned[name][p.Index] {
+				unowned = append(unowned, p.Index)
+			}
+		}
+		if len(unowned) > 0 {
+			pending = append(pending, fmt.Sprintf("no member owns %s %s yet%s", display.Name(name), textfmt.Ranges(unowned), hint))
+		}
+	}
+	// A classic client may keep a deleted topic for good. The coordinator takes it from the others.
+	if g.Protocol == "consumer" {
+		for _, name := range slices.Sorted(maps.Keys(owned)) {
+			if meta.Topic(name) == nil {
+				pending = append(pending, "the assignment still has "+display.Name(name))
+			}
+		}
+	}
+	return pending
+}
+
+// knownVersion returns a metadata version whose partitions the assignor has certainly seen. If
+// such a partition has no owner, the assignor has left it out on purpose.
+func (g group) knownVersion() int64 {
+	activeSince, ranAt := g.ledger.Ownership.MetadataVersions()
+	switch g.Assignor {
+	case "range", "roundrobin", "sticky", "cooperative-sticky", "rack-affinity", "uniform", "simple":
+		if g.Protocol == "classic" { // the leader may have used cached metadata
+			return activeSince
+		}
+		if g.Protocol != "streams" {
+			return -1
+		}
+	}
+	return ranAt
+}
