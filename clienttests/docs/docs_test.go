@@ -1,4 +1,6 @@
-// Package docs checks the Go code in the documents.
+// Package docs checks README.md and docs/*.md: their links resolve, their Go code compiles, and each
+// of their tests passes as written and fails when its subject is broken. A new block that waits or
+// asserts needs an entry in examples_test.go.
 package docs
 
 import (
@@ -25,6 +27,7 @@ import (
 	_ "github.com/fakekafka/fakekafka/explore"
 	_ "github.com/fakekafka/fakekafka/fakekafka" // so that go test runs this again when it has changed
 	_ "github.com/fakekafka/fakekafka/realkafka"
+	_ "github.com/fakekafka/fakekafka/web"
 )
 
 // What a snippet may take for granted.

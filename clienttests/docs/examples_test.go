@@ -58,6 +58,12 @@ var examples = []example{
 			replace: "NewCooperativeSticky(), before", with: "NewRoundRobin(), before", want: `does not contain`}},
 	},
 	{
+		page: "clients.md", contains: "ServerSideBalancer",
+		before: func(f *fixture) { f.billing(1) },
+		broken: []breakage{{name: "round robin", replace: "kgo.ServerSideBalancer()",
+			with: "kgo.ServerSideBalancer(), kgo.Balancers(kgo.RoundRobinBalancer())", want: `actual *: "classic"`}},
+	},
+	{
 		page: "explore.md", contains: "explore.Run",
 		onRunWorker: func(f *fixture, ctx context.Context, opts []kgo.Opt) error {
 			// A bubble skips waits, so it is fastest with franz-go's own intervals.
@@ -109,6 +115,8 @@ var examples = []example{
 		},
 		broken: []breakage{{name: "cannot restart", bug: noRestart, want: `wanted a lag of at most 0; .* got: a lag of 1`}},
 	},
+	zombie(),
+	zombie(kgo.ServerSideBalancer()),
 	{
 		page: "records.md", contains: "RequireNoMore",
 		before: func(f *fixture) {
@@ -207,6 +215,15 @@ var examples = []example{
 		before: func(f *fixture) { f.billing(1) },
 		broken: []breakage{{name: "the port is taken", replace: `"127.0.0.1:0"`, with: "k.Bootstrap()", want: `bind: `}},
 	},
+}
+
+// zombie is repeated, because its page promises a rejection in every run.
+func zombie(options ...kgo.Opt) example {
+	return example{
+		page: "rebalances.md", contains: "UnknownMemberID", repeat: 30, options: options,
+		before: func(f *fixture) { f.billing(1, "worker-1") },
+		broken: []breakage{{name: "no eviction", replace: `g.Member("worker-1").Evict()`, want: `actual *: 0\b`}},
+	}
 }
 
 // dropFetchesAfterEviction drops every fetch that arrives once a session has been evicted.
