@@ -31,6 +31,9 @@ func init() {
 }
 `
 
+// Only generated code calls these methods.
+var _ = []any{(*fixture).startWorker, (*fixture).runWorker, (*fixture).command}
+
 var (
 	// intercepted routes two calls through the fixture, so that a breakage can reach their results.
 	intercepted = strings.NewReplacer("fakekafka.Start(", "f.start(", "exec.Command(", "f.command(")
