@@ -13,12 +13,10 @@ func allClients() bool { return os.Getenv("FAKEKAFKA_ALL_CLIENTS") != "" }
 // mostly wait for the timers of their clients. A test that has to act within a heartbeat interval
 // calls t.Parallel only in its subtests, so that it never runs beside tests that keep the cores busy.
 func TestMain(m *testing.M) {
-	parallel := "12"
-	if allClients() {
-		parallel = "4" // a starting JVM does not wait; it keeps a core busy
-	}
-	if err := flag.Set("test.parallel", parallel); err != nil {
-		panic(err)
+	if !allClients() { // a starting JVM does not wait; it keeps a core busy
+		if err := flag.Set("test.parallel", "12"); err != nil {
+			panic(err)
+		}
 	}
 	m.Run()
 }

@@ -12,7 +12,6 @@ import (
 	"runtime"
 	"strconv"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
@@ -71,16 +70,11 @@ func need(t testing.TB, name string, args ...string) string {
 	return path
 }
 
-// preparing keeps parallel tests from fetching the same packages at once.
-var preparing sync.Mutex
-
 // prepared returns a folder outside the checkout with a copy of the program's
 // sources and what the command fetched there. A later run with the
 // same sources finds it ready.
 func prepared(t testing.TB, name string, command ...string) string {
 	t.Helper()
-	preparing.Lock()
-	defer preparing.Unlock()
 	cache, err := os.UserCacheDir()
 	if err != nil {
 		t.Fatalf("%s needs a cache folder for the %s packages: %v", t.Name(), name, err)
