@@ -112,7 +112,7 @@ func (a *App) open(in *supervisor.Incarnation, run func(context.Context, *Proces
 	}
 	p := &Process{app: a, in: in}
 	var err error
-	if p.link, err = a.k.embedded().Processes.Open(a.name, p, !a.k.InMemory()); err != nil {
+	if p.link, err = a.k.embedded().Processes.Open(a.name, a.k.Name(a.name), p, !a.k.InMemory()); err != nil {
 		return supervisor.Program{}, err
 	}
 	var previous *process.Link
@@ -140,7 +140,7 @@ func (a *App) note(event string, err error) {
 			a.k.tb.Logf("fakekafka: process %q failed: %v", a.name, err)
 		}
 	}
-	a.k.embedded().Journal.Post(Event{Kind: journal.EventProcess, ClientID: a.name, Cause: event})
+	a.k.embedded().Journal.Post(Event{Kind: journal.EventProcess, ClientID: a.k.Name(a.name), Cause: event})
 }
 
 func (a *App) fail(err error) {
@@ -221,6 +221,12 @@ func (r *apps) register(a *App) error {
 	}
 	r.byName[a.name] = a
 	return nil
+}
+
+func (r *apps) has(name string) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.byName[name] != nil
 }
 
 func (r *apps) crashAll() {

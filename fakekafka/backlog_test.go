@@ -2,13 +2,22 @@ package fakekafka_test
 
 import (
 	"context"
+	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	fk "github.com/fakekafka/fakekafka/fakekafka"
 )
+
+// awaitBacklog waits until a hold or pause blocks a request of the API.
+func awaitBacklog(t *testing.T, k *fk.Cluster, api string) {
+	t.Helper()
+	never := func(ctx context.Context) error { return k.Requests(fk.DeleteTopics).Counted(ctx, 1) }
+	require.Eventually(t, func() bool { return strings.Contains(atOnce(never).Error(), "blocks the "+api) }, time.Minute, time.Millisecond)
+}
 
 func TestFailuresNameTheRequestThatBlocksACommit(t *testing.T) {
 	t.Parallel()
@@ -30,7 +39,7 @@ func TestFailuresNameTheRequestThatBlocksACommit(t *testing.T) {
 			m.send(m.heartbeat(nil))
 			m.send(&kmsg.OffsetCommitRequest{Version: 2, Group: "g", MemberID: m.id, Generation: m.epoch, RetentionTimeMillis: -1,
 				Topics: []kmsg.OffsetCommitRequestTopic{{Topic: "o", Partitions: []kmsg.OffsetCommitRequestTopicPartition{{Offset: 1}}}}})
-			failure(t, func(tb testing.TB) { g.RequireLag(tb, 0) }) // returns when the heartbeat is blocked
+			awaitBacklog(t, k, "Heartbeat")
 			for _, wait := range []func(context.Context) error{
 				committed(g),
 				func(ctx context.Context) error { return g.LagAtMost(ctx, 0) },

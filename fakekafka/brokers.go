@@ -82,19 +82,31 @@ func (b *BrokerHandle) Bandwidth(bytesPerSecond int64) error {
 // clients if there are none. Connections stay open, but requests have no effect and get no
 // response. Other brokers and clients are unaffected. A client need not be connected yet; if it
 // never connects, the end of the isolation logs a warning.
+//
+// In a scope, each client must be one of its processes or have an ID from [Cluster.Name]. Without
+// clients, Isolate affects all scopes.
 func (b *BrokerHandle) Isolate(clients ...string) error {
 	b.k.mark.Helper()
 	if slices.Contains(clients, "") {
 		return b.k.steered(fmt.Sprintf("Isolate of broker %d", b.id), errors.New("empty client ID: pass a client.id, or no argument for all clients"))
 	}
-	heal := func() error { return b.k.embedded().Faults.Heal(int32(b.id)) }
-	return b.k.steered(fmt.Sprintf("Isolate of broker %d", b.id), b.k.notePause(b.k.embedded().Faults.Isolate(int32(b.id), clients...), heal))
+	full := b.k.names(clients)
+	for i, client := range clients {
+		if full[i] != client && !b.k.apps.has(client) {
+			return b.k.steered(fmt.Sprintf("Isolate of broker %d", b.id), fmt.Errorf("%q is not a process of this scope, and its isolation would "+
+				"stop every client with that ID, in all scopes; give the client an ID from the scope's Name method", client))
+		}
+	}
+	faults := b.k.embedded().Faults
+	heal := func() error { return faults.Heal(b.k.prefix, int32(b.id)) }
+	return b.k.steered(fmt.Sprintf("Isolate of broker %d", b.id), b.k.notePause(faults.Isolate(b.k.prefix, int32(b.id), full...), heal))
 }
 
-// Heal ends Isolate. Requests that clients are still waiting for then arrive.
+// Heal ends Isolate. Requests that clients are still waiting for then arrive. In a scope, it ends
+// only the isolations of that scope.
 func (b *BrokerHandle) Heal() error {
 	b.k.mark.Helper()
-	return b.k.steered(fmt.Sprintf("Heal of broker %d", b.id), b.k.embedded().Faults.Heal(int32(b.id)))
+	return b.k.steered(fmt.Sprintf("Heal of broker %d", b.id), b.k.embedded().Faults.Heal(b.k.prefix, int32(b.id)))
 }
 
 // checkBroker returns an error if no broker has the node ID.

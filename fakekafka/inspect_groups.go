@@ -17,4 +17,4 @@ func (k *Cluster) Groups() []*Group {
 
 // PausedClients returns the client IDs that [MemberHandle.Pause] has paused, sorted. A client stays
 // paused after its member has been removed from the group.
-func (k *Cluster) PausedClients() []string { return k.embedded().Faults.PausedClients() }
+func (k *Cluster) PausedClients() []string { return k.embedded().Faults.PausedClients(k.prefix) }

@@ -34,6 +34,18 @@ func (m *MemberHandle) find() (found MemberState, err error) {
 	return found, err
 }
 
+// fullName returns the member's client ID, or for a supervised process, its name with the prefix of
+// its scope.
+func (m *MemberHandle) fullName(s MemberState) string {
+	name, b := s.ClientID, m.g.k.embedded()
+	m.g.k.b.Look(func() {
+		if owner := b.Groups.OwnerOf(m.g.id, s.ID); owner != nil {
+			name = owner.FullName
+		}
+	})
+	return name
+}
+
 // State returns a snapshot of the member.
 func (m *MemberHandle) State() (MemberState, error) { return m.find() }
 
@@ -57,17 +69,18 @@ const (
 func (m *MemberHandle) Pause(scope ...PauseScope) error {
 	m.g.k.mark.Helper()
 	s, err := m.find()
+	client := m.fullName(s)
 	switch {
 	case err != nil:
 	case len(scope) > 1 || len(scope) == 1 && scope[0] != Everything && scope[0] != GroupTraffic:
 		err = fmt.Errorf("the scope %v: pass Everything, GroupTraffic or no scope", scope)
 	case s.ClientID == "":
 		err = fmt.Errorf("the client of %s has no client.id, which a pause requires: set one", s.ID)
-	case !m.g.k.owns(s.ClientID):
+	case !m.g.k.owns(client):
 		err = fmt.Errorf("a pause stops every client with the ID %q, in all scopes; give the client an ID from the scope's Name method", s.ClientID)
 	default:
-		err = m.g.k.embedded().Faults.Pause(s.ClientID, m.g.id, m.name, len(scope) > 0 && scope[0] == GroupTraffic)
-		err = m.g.k.notePause(err, func() error { return m.g.k.embedded().Faults.Resume(s.ClientID, m.g.id, m.name) })
+		err = m.g.k.embedded().Faults.Pause(client, s.ClientID, m.g.id, m.name, len(scope) > 0 && scope[0] == GroupTraffic)
+		err = m.g.k.notePause(err, func() error { return m.g.k.embedded().Faults.Resume(client, m.g.id, m.name) })
 	}
 	return m.g.k.steered(fmt.Sprintf("Pause of member %s", m.name), err)
 }
@@ -78,9 +91,9 @@ func (m *MemberHandle) Resume() error {
 	m.g.k.mark.Helper()
 	client := m.name
 	if s, err := m.find(); err == nil {
-		client = s.ClientID
+		client = m.fullName(s)
 	}
-	return m.g.k.steered(fmt.Sprintf("Resume of member %s", m.name), m.g.k.embedded().Faults.Resume(client, m.g.id, m.name))
+	return m.g.k.steered(fmt.Sprintf("Resume of member %s", m.name), m.g.k.embedded().Faults.Resume(m.g.k.Name(client), m.g.id, m.name))
 }
 
 // Evict removes the member as a session timeout would, without moving the clock.

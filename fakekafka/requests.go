@@ -20,9 +20,10 @@ type RequestQuery struct {
 	wrong error // what can't be asked for
 }
 
-// Requests creates a query for requests of one API, or of all with [AnyAPI].
+// Requests creates a query for requests of one API, or of all with [AnyAPI]. In a scope, it
+// covers the connections that use the scope's names or belong to its processes.
 func (k *Cluster) Requests(api API) *RequestQuery {
-	q := &RequestQuery{k: k, q: journal.RequestQuery{Key: wire.Key(api)}}
+	q := &RequestQuery{k: k, q: journal.RequestQuery{Key: wire.Key(api), Scope: k.prefix}}
 	if api != AnyAPI && !knownAPI(api.String()) {
 		q.refuse("", noAPI(api))
 	}
@@ -122,7 +123,7 @@ func (q *RequestQuery) others() string {
 			return fmt.Sprintf("; client %q has sent nothing; %s", client, q.k.embedded().Journal.Senders())
 		}
 	}
-	n, recent := q.k.embedded().Journal.Requests(journal.RequestQuery{Key: q.q.Key})
+	n, recent := q.k.embedded().Journal.Requests(journal.RequestQuery{Key: q.q.Key, Scope: q.q.Scope})
 	if n == 0 {
 		return "; no client sent any"
 	}
@@ -189,9 +190,10 @@ func (q *RequestQuery) List() []RequestEntry {
 }
 
 // DropConnections closes all connections with this client ID and returns their number. It logs a
-// warning if no such client has ever sent a request.
+// warning if no such client has ever sent a request. In a scope, it closes only the connections
+// that have used the scope's names or belong to its processes.
 func (k *Cluster) DropConnections(client string) int {
-	n := k.embedded().Servers.DropConnections(client)
+	n := k.embedded().Servers.DropConnections(client, k.prefix)
 	if n == 0 {
 		k.embedded().Journal.WarnIfUnknownClient(fmt.Sprintf("DropConnections(%q)", client), client)
 	}

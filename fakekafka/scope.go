@@ -14,10 +14,10 @@ import (
 )
 
 // Scope returns one test's view of a shared cluster, such as one from [New] in TestMain. The scope
-// has its own topic and group names (see [Cluster.Name]), fault rules, pauses and failures, so
-// parallel tests do not affect each other. The end of the test removes its rules, scripted members,
-// topics, empty groups and the ACLs on its names; Close on a scope does nothing. The clock and the
-// brokers remain shared.
+// has its own topic and group names (see [Cluster.Name]), processes, fault rules, pauses, request
+// log, fetch sessions and failures, so parallel tests do not affect each other. The end of the test
+// removes its rules, scripted members, topics, empty groups and the ACLs on its names; Close on a
+// scope does nothing. The clock, the brokers, users and certificates remain shared.
 //
 // The options [Topic] and [WaitLimit] are allowed. See docs/shared-clusters.md.
 func (k *Cluster) Scope(tb testing.TB, opts ...Option) *Cluster {
@@ -46,6 +46,7 @@ func (k *Cluster) Scope(tb testing.TB, opts ...Option) *Cluster {
 		s.scope = &fault.Scope{Prefix: s.prefix, Report: func(text string, stack []byte) {
 			s.errorf("fakekafka: the test's own code: %s\n%s", text, stack)
 		}}
+		k.embedded().Faults.BeginScope()
 		s.untieAtEnd()
 		s.untieBeforeDeadline()
 	}

@@ -26,6 +26,14 @@ func (k *Cluster) names(names []string) []string {
 	return full
 }
 
+// nameRegex confines a subscription's expression to the scope, unless it has the prefix already.
+func (k *Cluster) nameRegex(regex string) string {
+	if regex == "" || strings.Contains(regex, k.prefix) {
+		return regex
+	}
+	return k.prefix + "(?:" + strings.TrimPrefix(regex, "^") + ")"
+}
+
 func (k *Cluster) namePartitions(byTopic map[string][]int32) map[string][]int32 {
 	full := make(map[string][]int32, len(byTopic))
 	for topic, partitions := range byTopic {

@@ -33,6 +33,7 @@ type Member struct {
 	// Topics is the subscription.
 	Topics []string
 	// Regex subscribes to the topics that match instead (Consumer only), in the syntax of RE2/J.
+	// In a scope it is matched against the short names of the scope's topics.
 	Regex string
 	// Protocol is Classic by default.
 	Protocol Protocol
@@ -95,7 +96,7 @@ func (k *Cluster) JoinAll(group string, members ...Member) []*ScriptedMember {
 			_ = k.steered(fmt.Sprintf("Join of group %s", group), err)
 			return nil
 		}
-		s.Topics = k.names(s.Topics)
+		s.Topics, s.Regex = k.names(s.Topics), k.nameRegex(s.Regex)
 		if m.ClientID == "" {
 			s.Client = k.Name(s.Client)
 		}

@@ -205,7 +205,7 @@ func testContext(tb testing.TB) (ctx context.Context) {
 
 // stops is what the test has stopped: brokers that don't run, pauses, isolations, holds at which something stands.
 func (k *Cluster) stops() []string {
-	stopped := k.embedded().Faults.Disturbances()
+	stopped := slices.DeleteFunc(k.embedded().Faults.Disturbances(), k.namesOtherScope)
 	for _, h := range k.holds.all() {
 		if stands, what := k.standsAt(h); stands {
 			stopped = append(stopped, h.Name()+" holds "+what)

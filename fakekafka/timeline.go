@@ -15,9 +15,14 @@ func (g *Group) Timeline() string {
 }
 
 // Timeline returns the history of the cluster and all its groups as a table.
-// A scope omits the groups of other scopes.
+// A scope omits the groups, topics and processes of other scopes.
 func (k *Cluster) Timeline() string {
-	events := slices.DeleteFunc(k.embedded().Journal.History(""), func(e Event) bool { return e.Group != "" && !k.owns(e.Group) })
+	events := slices.DeleteFunc(k.embedded().Journal.History(""), func(e Event) bool {
+		if e.Group != "" {
+			return !k.owns(e.Group)
+		}
+		return k.namesOtherScope(e.ClientID + " " + e.Cause)
+	})
 	return timeline.Cluster(events, k.embedded().Journal.StartedAt())
 }
 

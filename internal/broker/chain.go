@@ -48,6 +48,7 @@ func (c *Cluster) scriptedChain() transport.Handler {
 }
 
 func (c *Cluster) logRequest(r *transport.Request, next transport.Handler) (protocol.Response, error) {
+	c.Faults.NoteScope(r)
 	r.Record()
 	c.Loop.Notify()
 	resp, err := next(r)

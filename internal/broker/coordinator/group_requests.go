@@ -256,5 +256,10 @@ func (co *Groups) Submit(r *transport.Request, group string, deliver func(kmsg.R
 
 // ReleaseClients responds to the held heartbeats of the matching clients. It runs on the loop.
 func (co *Groups) ReleaseClients(match func(client string, broker int32) bool) {
-	co.releaseWhere(func(sh *shard, w *waitingRequest) bool { return w.sender != nil && match(w.client.ID, sh.node) })
+	co.releaseWhere(func(sh *shard, w *waitingRequest) bool {
+		if c, ok := w.sender.(*connClient); ok {
+			return match(c.conn.FullName(c.client), sh.node)
+		}
+		return w.sender != nil && match(w.client.ID, sh.node)
+	})
 }

@@ -77,7 +77,7 @@ func (s *connClient) ClientID() string { return s.client }
 // Alive reports whether the client is connected and its heartbeats come through.
 func (s *connClient) Alive() bool {
 	c := s.conn
-	return c.IsOpen() && !c.Blocked.Heartbeat() && !s.pauser.Paused(s.client, c.NodeID(), wire.Heartbeat)
+	return c.IsOpen() && !c.Blocked.Heartbeat() && !s.pauser.Paused(c.FullName(s.client), c.NodeID(), wire.Heartbeat)
 }
 
 func (s *connClient) Acts() bool { return s.Alive() && s.conn.Blocked.Load() == 0 }

@@ -29,5 +29,9 @@ func (in *Injector) Backlog(q journal.RequestQuery) (blocked []string) {
 
 // Senders returns a query for the requests of the clients that a rule selects.
 func (r *Rule) Senders() journal.RequestQuery {
-	return journal.RequestQuery{Key: protocol.AnyKey, Client: r.Client, Group: r.Group, Broker: r.Broker}
+	q := journal.RequestQuery{Key: protocol.AnyKey, Client: r.Client, Group: r.Group, Broker: r.Broker}
+	if r.Scope != nil {
+		q.Scope = r.Scope.Prefix
+	}
+	return q
 }

@@ -1,6 +1,8 @@
 package fault
 
 import (
+	"sync/atomic"
+
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
@@ -51,6 +53,7 @@ type Injector struct {
 	Deps
 	rules  rules
 	pauses pauses
+	scoped atomic.Bool // the cluster has had a scope
 }
 
 // New returns an injector without rules or pauses.
@@ -71,7 +74,8 @@ func (in *Injector) Inject(r *transport.Request, next transport.Handler) (protoc
 // MayApply reports whether a rule might act on a request. It runs no user code.
 func (in *Injector) MayApply(r *transport.Request) bool { return in.rules.mayTake(r) }
 
-// Paused reports whether a client's requests of one API are blocked at a broker.
+// Paused reports whether a client's requests of one API are blocked at a broker. For a supervised
+// process, pass its FullName.
 func (in *Injector) Paused(client string, broker int32, key wire.Key) bool {
 	return in.pauses.at(client, broker, key) != nil
 }

@@ -21,7 +21,9 @@ type memberName struct{ group, name string }
 
 // pause is a client whose requests wait: nothing it sends is handled, nothing it waits for is answered.
 type pause struct {
-	client    string     // "": every client
+	client    string     // its full name; "": every client
+	shown     string     // of a member: its client ID, which for a process lacks the prefix of its scope
+	scope     string     // of an isolation: the prefix of the scope that made it
 	asked     memberName // the group and the name by which the test called the member; zero for one that was not of a member
 	isolation bool       // it applies at one broker only
 	broker    int32      // of an isolation
@@ -41,7 +43,9 @@ type pauses struct {
 }
 
 // find is the gate at which a request has to wait, nil for none.
-func (ps *pauses) find(r *transport.Request) *Gate { return ps.at(r.ClientID, r.NodeID, r.Key) }
+func (ps *pauses) find(r *transport.Request) *Gate {
+	return ps.at(r.Session.FullName(r.ClientID), r.NodeID, r.Key)
+}
 
 func (ps *pauses) at(client string, broker int32, key wire.Key) *Gate {
 	if ps.count.Load() == 0 {
@@ -94,10 +98,11 @@ func (ps *pauses) remove(fn func(*pause) bool) (removed []*pause) {
 	return removed
 }
 
-// Pause stops a client, by client id: as if its process hung. With groupOnly it still produces and fetches, and only its group requests wait.
-// A heartbeat that the coordinator holds is released, into the pause. It is of who speaks for the member that the test calls so in the group.
-func (in *Injector) Pause(client, group, called string, groupOnly bool) error {
-	return in.stopClient(&pause{client: client, asked: memberName{group, called}, groupOnly: groupOnly, gate: in.NewGate("pause of " + display.Name(client))},
+// Pause blocks the requests of a client, as if its process hung. With groupOnly, only its group
+// requests wait. A heartbeat that the coordinator holds is released into the pause. client is the
+// full name of the member's client, shown is its client ID, and called is the test's name for it.
+func (in *Injector) Pause(client, shown, group, called string, groupOnly bool) error {
+	return in.stopClient(&pause{client: client, shown: shown, asked: memberName{group, called}, groupOnly: groupOnly, gate: in.NewGate("pause of " + display.Name(client))},
 		fmt.Sprintf("client %q is already paused", client))
 }
 
@@ -176,8 +181,8 @@ func (in *Injector) warnIfUnused(p *pause) {
 }
 
 // Isolate cuts clients off from a broker, as a network does that loses every packet: what they send there gets no response, and their
-// connections stay. Without clients it cuts off all.
-func (in *Injector) Isolate(broker int32, clients ...string) error {
+// connections stay. Without clients it cuts off all. scope is the prefix of the caller's scope.
+func (in *Injector) Isolate(scope string, broker int32, clients ...string) error {
 	if _, err := in.Servers.Find(broker); err != nil {
 		return err
 	}
@@ -189,7 +194,7 @@ func (in *Injector) Isolate(broker int32, clients ...string) error {
 		if client == "" {
 			who = "all clients"
 		}
-		p := &pause{client: client, isolation: true, broker: broker, gate: in.NewGate(fmt.Sprintf("isolation of broker %d from %s", broker, who))}
+		p := &pause{client: client, scope: scope, isolation: true, broker: broker, gate: in.NewGate(fmt.Sprintf("isolation of broker %d from %s", broker, who))}
 		if err := in.stopClient(p, fmt.Sprintf("broker %d is isolated from %s already", broker, who)); err != nil {
 			return err
 		}
@@ -197,12 +202,12 @@ func (in *Injector) Isolate(broker int32, clients ...string) error {
 	return nil
 }
 
-// Heal ends what Isolate did at a broker.
-func (in *Injector) Heal(broker int32) error {
+// Heal ends the isolations of a broker that a scope has made, or all of them if scope is empty.
+func (in *Injector) Heal(scope string, broker int32) error {
 	if _, err := in.Servers.Find(broker); err != nil {
 		return err
 	}
-	if !in.endPauses(func(p *pause) bool { return p.isolation && p.broker == broker }) {
+	if !in.endPauses(func(p *pause) bool { return p.isolation && p.broker == broker && strings.HasPrefix(p.scope, scope) }) {
 		return fmt.Errorf("broker %d is not isolated", broker)
 	}
 	return nil

@@ -1,14 +1,18 @@
 package fault
 
-import "slices"
+import (
+	"slices"
+	"strings"
+)
 
-// PausedClients returns the IDs of the paused clients, sorted. Isolated clients are not included.
-func (in *Injector) PausedClients() (clients []string) {
+// PausedClients returns the IDs of the paused clients, sorted. Isolated clients are not included,
+// nor are those outside the scope with this prefix.
+func (in *Injector) PausedClients(scope string) (clients []string) {
 	in.pauses.mu.Lock()
 	defer in.pauses.mu.Unlock()
 	for _, p := range in.pauses.list {
-		if p.broker == 0 {
-			clients = append(clients, p.client)
+		if !p.isolation && strings.HasPrefix(p.client, scope) {
+			clients = append(clients, p.shown)
 		}
 	}
 	slices.Sort(clients)

@@ -7,7 +7,10 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
+	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
 // Scope confines rules to one of the tests that share a cluster.
@@ -18,6 +21,24 @@ type Scope struct {
 	Report func(text string, stack []byte)
 
 	idle []string // like rules.idle, and guarded by rules.mu
+}
+
+// BeginScope makes NoteScope look at requests from now on.
+func (in *Injector) BeginScope() { in.scoped.Store(true) }
+
+// NoteScope attributes a request's session to the scope of the first scoped name in the request.
+// A request without one, such as an incremental Fetch, leaves the session in its scope.
+func (in *Injector) NoteScope(r *transport.Request) {
+	if !in.scoped.Load() {
+		return
+	}
+	in.anyName(r.Session.FullName(r.ClientID), r.Body, func(name string) bool {
+		scope := journal.ScopeOf(name)
+		if scope != "" {
+			r.Session.SetScope(scope)
+		}
+		return scope != ""
+	})
 }
 
 // EndScope removes a scope's rules and describes those that never acted.
@@ -36,18 +57,7 @@ func (in *Injector) EndScope(s *Scope) (unused []string) {
 // inScope reports whether a request carries any of the scope's names.
 func (in *Injector) inScope(s *Scope, call *Call) bool {
 	owns := func(name string) bool { return strings.HasPrefix(name, s.Prefix) }
-	if owns(call.Client) || slices.ContainsFunc(protocol.GroupsOf(call.Request), owns) || slices.ContainsFunc(transactionalIDs(call.Request), owns) {
-		return true
-	}
-	if !protocol.NamesTopics(call.Key) {
-		return false
-	}
-	meta, found := in.Meta.Load(), false
-	protocol.Filter(call.Request, false, func(e *protocol.Resource) bool {
-		byID := meta.TopicByID(e.ID)
-		found = found || e.OfTopic && (owns(e.Topic) || byID != nil && owns(byID.Name))
-		return false
-	})
+	meta, found := in.Meta.Load(), in.anyName(call.Session.FullName(call.Client), call.Request, owns)
 	if f, ok := call.Request.(*kmsg.FetchRequest); ok && !found && f.SessionEpoch > 0 {
 		return slices.ContainsFunc(meta.TopicNames(), func(topic string) bool {
 			return owns(topic) && in.Data.SessionHas(call.Broker, f.SessionID, topic, -1)
@@ -56,8 +66,33 @@ func (in *Injector) inScope(s *Scope, call *Call) bool {
 	return found
 }
 
+// anyName reports whether is returns true for the client, or for a group, transactional ID or
+// topic of its request.
+func (in *Injector) anyName(client string, req kmsg.Request, is func(name string) bool) (found bool) {
+	if is(client) || slices.ContainsFunc(protocol.GroupsOf(req), is) || slices.ContainsFunc(transactionalIDs(req), is) {
+		return true
+	}
+	if !protocol.NamesTopics(wire.Key(req.Key())) {
+		return false
+	}
+	meta := in.Meta.Load()
+	protocol.Filter(req, false, func(e *protocol.Resource) bool {
+		byID := meta.TopicByID(e.ID)
+		found = found || e.OfTopic && (is(e.Topic) || byID != nil && is(byID.Name))
+		return false
+	})
+	return found
+}
+
 func transactionalIDs(req kmsg.Request) []string {
 	switch req := req.(type) {
+	case *kmsg.FetchRequest:
+		return nil
+	case *kmsg.ProduceRequest:
+		if req.TransactionID == nil {
+			return nil
+		}
+		return []string{*req.TransactionID}
 	case *kmsg.FindCoordinatorRequest:
 		return append([]string{req.CoordinatorKey}, req.CoordinatorKeys...)
 	case *kmsg.DescribeTransactionsRequest:

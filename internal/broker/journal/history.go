@@ -180,6 +180,7 @@ func detach(events []groups.Event) []groups.Event {
 // HistoryAround is a group's History, and between its events what the test did to the time, to brokers and to the group's clients: for a reader. From off the loop.
 func (j *Journal) HistoryAround(group string) (events []groups.Event) {
 	j.Loop.Inspect(func() {
+		scope := ScopeOf(group)
 		clients := map[string]bool{"": true} // "": all are cut off
 		for _, some := range j.history.chunks {
 			for i := range some {
@@ -187,6 +188,9 @@ func (j *Journal) HistoryAround(group string) (events []groups.Event) {
 				switch {
 				case e.Group == group:
 					clients[e.ClientID] = true
+					if scope != "" && e.ClientID != "" {
+						clients[scope+e.ClientID] = true // the full name of a supervised process
+					}
 				case len(events) == 0 || e.Group != "":
 					continue // not yet of interest, or another group's
 				case e.Kind == EventTimeMoved || e.Kind == EventBrokerStopped || e.Kind == EventBrokerStarted || e.Kind == EventTestEnded || e.Kind == EventDeadline:

@@ -1,6 +1,7 @@
 package journal
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -22,6 +23,7 @@ type RequestEntry struct {
 	Client  string
 	Broker  int32
 	Group   string // of group requests
+	scope   string
 }
 
 // maxLogged bounds what a connection remembers one by one; the counts go on beyond it.
@@ -48,6 +50,7 @@ type logEntry struct {
 type requester struct {
 	client string
 	group  string
+	scope  string // the prefix of its scope, if it is known
 	broker int32
 }
 
@@ -58,15 +61,16 @@ type countKey struct {
 
 // entry is what the log's users see.
 func (l *logEntry) entry() RequestEntry {
-	return RequestEntry{At: time.Unix(0, l.at), Key: l.key, Version: l.version, Client: l.who.client, Broker: l.who.broker, Group: l.who.group}
+	return RequestEntry{At: time.Unix(0, l.at), Key: l.key, Version: l.version, Client: l.who.client, Broker: l.who.broker, Group: l.who.group, scope: l.who.scope}
 }
 
 // Add records a request that arrived at the given wall-clock time, in Unix nanoseconds.
-func (l *RequestLog) Add(at int64, broker int32, client string, req kmsg.Request) {
+func (l *RequestLog) Add(at int64, broker int32, client, scope string, req kmsg.Request) {
 	key := wire.Key(req.Key())
-	who := requester{client: display.Bounded(client), broker: broker}
+	who := requester{client: display.Bounded(client), scope: scope, broker: broker}
 	if protocol.IsGroupKey(key) || key == wire.FindCoordinator {
 		who.group = display.Bounded(protocol.GroupOf(req))
+		who.scope = cmp.Or(ScopeOf(who.group), scope)
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -152,11 +156,12 @@ type RequestQuery struct {
 	Client string
 	Group  string
 	Broker *int32
+	Scope  string // a scope's prefix
 }
 
 func (q RequestQuery) matches(e *RequestEntry) bool {
 	return (q.Key == protocol.AnyKey || q.Key == e.Key) && (q.Client == "" || q.Client == e.Client) && (q.Group == "" || q.Group == e.Group) &&
-		(q.Broker == nil || *q.Broker == e.Broker)
+		(q.Broker == nil || *q.Broker == e.Broker) && strings.HasPrefix(e.scope, q.Scope)
 }
 
 // Has reports whether q selects one of the log's recent requests.
@@ -183,7 +188,7 @@ func (j *Journal) Requests(q RequestQuery) (count int, recent []RequestEntry) {
 			}
 		}
 		for k, n := range l.dropped {
-			if q.matches(&RequestEntry{Key: k.key, Client: k.client, Group: k.group, Broker: k.broker}) {
+			if q.matches(&RequestEntry{Key: k.key, Client: k.client, Group: k.group, Broker: k.broker, scope: k.scope}) {
 				count += n
 			}
 		}

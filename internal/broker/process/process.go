@@ -63,11 +63,11 @@ type Link struct {
 
 // Open gives a new incarnation its addresses. handle represents it in fault rules. The caller must
 // then call Link.Supervise.
-func (reg *Registry) Open(name string, handle any, tcp bool) (*Link, error) {
+func (reg *Registry) Open(name, fullName string, handle any, tcp bool) (*Link, error) {
 	if err := reg.Runner.CheckOpen(); err != nil {
 		return nil, err
 	}
-	owner := &transport.Owner{Name: name, Handle: handle}
+	owner := &transport.Owner{Name: name, FullName: fullName, Handle: handle}
 	if tcp {
 		owner.Retire, owner.Retired = retired.add, retired.containsAny
 	}
@@ -109,7 +109,7 @@ func (l *Link) Drain() {
 // Replaced clears the way for the next incarnation, after CutOff.
 func (l *Link) Replaced() {
 	l.Drain()                                      // a request in progress may still create a member
-	_ = l.reg.Faults.Resume(l.owner.Name, "", "-") // usually there is no pause
+	_ = l.reg.Faults.Resume(l.owner.FullName, "", "-") // usually there is no pause
 	if l.reg.KafkaTimings {
 		return
 	}

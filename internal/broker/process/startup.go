@@ -148,7 +148,7 @@ func (reg *Registry) ActiveTransactions() (all []Transaction) {
 func (reg *Registry) blocked(owner *transport.Owner) bool {
 	for _, s := range reg.Servers.All() {
 		for _, c := range s.Connections() {
-			if c.Owner == owner && (c.Blocked.Load() != 0 || reg.Faults.Paused(owner.Name, s.ID, wire.EndTxn)) {
+			if c.Owner == owner && (c.Blocked.Load() != 0 || reg.Faults.Paused(owner.FullName, s.ID, wire.EndTxn)) {
 				return true
 			}
 		}

@@ -10,6 +10,8 @@ type Owner struct {
 	// Working is set once the process has produced or fetched.
 	Working atomic.Bool
 
+	FullName string // Name with the prefix of its scope, if any
+
 	// Retire receives addresses that the process loses while it runs. Retired reports whether some
 	// process may still dial one of the addresses. Both may be nil.
 	Retire  func(addrs []string)

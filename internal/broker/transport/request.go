@@ -95,7 +95,7 @@ type Peer interface {
 
 // Record adds the request to its session's request log.
 func (r *Request) Record() {
-	r.Session.Requests.Add(r.Session.Active.Load(), r.NodeID, r.ClientID, r.Body)
+	r.Session.Requests.Add(r.Session.Active.Load(), r.NodeID, r.ClientID, r.Session.Scope(), r.Body)
 }
 
 // errNoResponse closes the connection without a response.

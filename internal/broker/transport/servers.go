@@ -3,6 +3,7 @@ package transport
 import (
 	"cmp"
 	"fmt"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -141,12 +142,13 @@ func (ns *Servers) Describe() []*metadata.Broker {
 	return infos
 }
 
-// DropConnections cuts all connections of a client id and returns how many there were.
-func (ns *Servers) DropConnections(client string) int {
+// DropConnections closes the connections of a client and returns their number. If scope is not
+// empty, it closes only those of the scope with that prefix.
+func (ns *Servers) DropConnections(client, scope string) int {
 	n := 0
 	for _, node := range ns.All() {
 		for _, cn := range node.Connections() {
-			if cn.ClientID() == client {
+			if id := cn.ClientID(); (id == client || cn.FullName(id) == client) && strings.HasPrefix(cn.Scope(), scope) {
 				cn.Close("closed by the test (DropConnections)")
 				n++
 			}

@@ -25,6 +25,7 @@ type Session struct {
 	Blocked  *BlockedRequest
 	Active   atomic.Int64 // wall-clock time of the last byte read or written, in Unix nanoseconds
 	severed  atomic.Bool
+	scope    atomic.Pointer[string]
 
 	slots   []any
 	onClose []func()
