@@ -100,7 +100,7 @@ func TestFastForwardKeepsMembersThatHeartbeatAgain(t *testing.T) {
 
 func TestShortWaitLimitDoesNotExpireLateMembers(t *testing.T) {
 	inEveryProtocol(t, func(t *testing.T, k *fk.Cluster, m *handMember) {
-		time.Sleep(2 * beatEvery)
+		time.Sleep(8 * time.Second) // overdue for 250 ms
 		requireSkip(t, k, time.Hour, time.Millisecond, 1)
 	}, fk.WaitLimit(time.Millisecond))
 }
@@ -131,5 +131,28 @@ func TestFastForwardDoesNotWaitForAFirstHeartbeatOrAJoin(t *testing.T) {
 		requireSkip(t, k, 10*time.Second, 0, 1)
 		barrier.Release()
 		require.Len(t, k.Group("scripted").State().Members, 1)
+	})
+}
+
+// The broker holds a Java client's heartbeat for 15 s, and the next one follows the response at once.
+func TestFastForwardAllowsForHeldHeartbeats(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		k := fk.Start(t, fk.Topic("o", 1), fk.InMemoryNetwork())
+		m := joinByHand(t, k, "classic", "m")
+		m.ask(&kmsg.ApiVersionsRequest{Version: 3, ClientSoftwareName: "apache-kafka-java", ClientSoftwareVersion: "4"})
+		for range 3 {
+			beat := m.heartbeat(nil)
+			m.send(beat)
+			time.Sleep(14 * time.Second)
+			require.Equal(t, "heartbeat", k.Group("g").State().Members[0].ParkedIn)
+			requireSkip(t, k, time.Hour, 0, 1)
+			_, err := m.receive(beat)
+			require.NoError(t, err)
+		}
+		time.Sleep(7 * time.Second)
+		requireSkip(t, k, time.Hour, 0, 1)
+		time.Sleep(time.Second)
+		requireSkip(t, k, time.Hour, 10*time.Second, 0)
 	})
 }

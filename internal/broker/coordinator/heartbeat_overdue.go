@@ -11,10 +11,10 @@ import (
 
 // overdue is a connected member whose heartbeat is late.
 type overdue struct {
-	pace              *heartbeatPace
-	responded         time.Time // pace.responded when it was found
-	since             time.Time // the start of its silence
-	interval, session time.Duration
+	pace      *heartbeatPace
+	responded time.Time // pace.responded when it was found
+	certain   time.Time // from then on, a busy machine does not explain its silence
+	session   time.Duration
 }
 
 // AwaitOverdue waits in wall-clock time for the heartbeats that are overdue, each for at most its
@@ -49,7 +49,7 @@ func (co *Groups) AwaitOverdue(limit time.Duration, drain func()) (waited bool) 
 			for k, o := range late {
 				if min(limit, o.session) <= wait {
 					// A very short limit proves nothing.
-					o.pace.stopped = time.Since(o.since) >= min(o.session, 2*o.interval+stallAllowance)
+					o.pace.stopped = !time.Now().Before(o.certain)
 					delete(late, k)
 				}
 			}
@@ -69,11 +69,7 @@ func (co *Groups) findOverdue() map[memberKey]overdue {
 		if !co.awaitsHeartbeat(k) {
 			continue
 		}
-		since := p.responded
-		if ended := co.clients[k].(*connClient).conn.Blocked.Ended(); ended.After(since) {
-			since = ended
-		}
-		if now.Sub(since) <= heartbeatSlack {
+		if now.Sub(p.responded) <= heartbeatSlack {
 			continue
 		}
 		if _, known := members[k]; !known {
@@ -87,8 +83,9 @@ func (co *Groups) findOverdue() map[memberKey]overdue {
 			continue
 		}
 		session := m.SessionDeadline.Sub(m.LastHeartbeat)
-		if interval := p.interval(session); now.Sub(since) > interval*3/2+heartbeatSlack && !co.requestWaits(k) {
-			late[k] = overdue{p, p.responded, since, interval, session}
+		at := p.overdueAt(session, co.clients[k].(*connClient).conn.Blocked.Ended())
+		if now.After(at) && !co.requestWaits(k) {
+			late[k] = overdue{p, p.responded, at.Add(stallAllowance), session}
 		}
 	}
 	return late

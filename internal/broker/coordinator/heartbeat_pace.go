@@ -23,6 +23,7 @@ type heartbeatPace struct {
 	outOfTurn bool          // the next heartbeat does not follow the interval
 	gaps      int           // how many were measured
 	longest   time.Duration // of the gaps between two heartbeats
+	idle      time.Duration // the longest time from a response to the next heartbeat
 	dictated  time.Duration // the interval in the last response; 0 in the classic protocol
 	// stopped means that FastForward waited for a heartbeat in vain. The next one clears it.
 	stopped bool
@@ -35,7 +36,7 @@ func (p *heartbeatPace) heartbeat(now, unblocked time.Time) {
 		return
 	}
 	if gap := now.Sub(p.arrived); p.arrived.After(unblocked) && gap >= minHeartbeatGap {
-		p.gaps, p.longest = p.gaps+1, max(p.longest, gap)
+		p.gaps, p.longest, p.idle = p.gaps+1, max(p.longest, gap), max(p.idle, min(gap, now.Sub(p.responded)))
 	}
 	p.arrived = now
 }
@@ -50,6 +51,24 @@ func (p *heartbeatPace) interval(session time.Duration) time.Duration {
 		return max(p.longest, session/3)
 	}
 	return p.longest
+}
+
+// overdueAt returns when the next heartbeat becomes overdue. The broker may hold a heartbeat for
+// longer than the client's own interval, and the next one then follows the response at once.
+func (p *heartbeatPace) overdueAt(session time.Duration, unblocked time.Time) time.Time {
+	interval := p.interval(session)
+	due := later(p.responded, unblocked).Add(interval)
+	if p.dictated == 0 && p.gaps >= 2 && p.arrived.After(unblocked) {
+		due = later(p.arrived.Add(interval), p.responded.Add(p.idle))
+	}
+	return due.Add(interval/2 + heartbeatSlack)
+}
+
+func later(a, b time.Time) time.Time {
+	if a.After(b) {
+		return a
+	}
+	return b
 }
 
 // paceArrival records a member's request. It runs on the loop.
