@@ -382,7 +382,7 @@ func (h *Hold) Reached(ctx context.Context) error {
 		if why := h.k.embedded().Faults.WhyIdle(h.rule); why != "" {
 			hints = append(hints, why)
 		}
-		hints = append(hints, h.k.embedded().Faults.Backlog(h.rule.Senders())...)
+		hints = append(hints, h.k.backlog(h.rule.Senders())...)
 		return fmt.Errorf("fakekafka: %w%s", err, lines(append(hints, h.k.inTheWay()...)))
 	}
 	return nil

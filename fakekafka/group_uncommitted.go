@@ -21,7 +21,7 @@ func (g *Group) uncommitted() []string {
 
 // backlog describes the group's connections that a hold or pause blocks.
 func (g *Group) backlog() []string {
-	return g.k.embedded().Faults.Backlog(journal.RequestQuery{Group: g.id})
+	return g.k.backlog(journal.RequestQuery{Group: g.id})
 }
 
 // commits is how many commits clients have sent for the group.

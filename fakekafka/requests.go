@@ -107,9 +107,14 @@ func (q *RequestQuery) Counted(ctx context.Context, n int) error {
 	return nil
 }
 
+// backlog describes the blocked connections on which a request that q selects could be waiting.
+func (k *Cluster) backlog(q journal.RequestQuery) []string {
+	return few(k.embedded().Faults.Backlog(q), "connections")
+}
+
 // others explains missing requests: they may be blocked, or have come from other clients.
 func (q *RequestQuery) others() string {
-	if blocked := q.k.embedded().Faults.Backlog(q.q); len(blocked) > 0 {
+	if blocked := q.k.backlog(q.q); len(blocked) > 0 {
 		return lines(blocked)
 	}
 	if q.q.Client == "" && q.q.Group == "" && q.q.Broker == nil {

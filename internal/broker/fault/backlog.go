@@ -6,7 +6,6 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
-	"github.com/fakekafka/fakekafka/internal/textfmt"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
@@ -24,7 +23,7 @@ func (in *Injector) Backlog(q journal.RequestQuery) (blocked []string) {
 		}
 	}
 	slices.Sort(blocked)
-	return textfmt.Few(slices.Compact(blocked), "connections")
+	return slices.Compact(blocked)
 }
 
 // Senders returns a query for the requests of the clients that a rule selects.
