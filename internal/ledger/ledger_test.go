@@ -17,9 +17,10 @@ import (
 
 // world is a cluster with the one partition orders-0, which has a record at every offset below end.
 type world struct {
-	l   *Ledger
-	p   *Partition
-	end int64
+	l     *Ledger
+	p     *Partition
+	end   int64
+	topic ownership.TopicID
 }
 
 var orders0 = TopicPartition{Topic: "orders"}
@@ -27,7 +28,7 @@ var orders0 = TopicPartition{Topic: "orders"}
 func orders(ps ...int32) map[string][]int32 { return map[string][]int32{"orders": ps} }
 
 func newWorld() *world {
-	w := &world{p: &Partition{}, end: 10}
+	w := &world{p: &Partition{}, end: 10, topic: ownership.TopicID{1}}
 	w.l = New(w)
 	return w
 }
@@ -40,7 +41,7 @@ func (w *world) WithPartition(tp TopicPartition, fn func(*Partition, Log)) {
 
 func (*world) Committed(string, TopicPartition) (int64, bool) { return 0, false }
 func (*world) HasMember(string, string) bool                  { return false }
-func (*world) Topic(string) (ownership.TopicID, int32)        { return ownership.TopicID{1}, 1 }
+func (w *world) Topic(string) (ownership.TopicID, int32)      { return w.topic, 1 }
 func (*world) MetadataVersion() int64                         { return 0 }
 func (*world) AwaitsRevocation(string) bool                   { return false }
 func (*world) Record(*groups.Event)                           {}
@@ -399,4 +400,15 @@ func TestCanceledFetchDoesNotProveFetching(t *testing.T) {
 	require.True(t, m.fetching())
 	socket.abandoned = true
 	require.False(t, m.fetching())
+}
+
+// A classic client knows topics by name, so it may continue at its old offset in a new topic.
+func TestRecreatedTopicHidesNoSkip(t *testing.T) {
+	w := newWorld()
+	m := w.join("g", "m", "c")
+	c := w.dial("c").fetch(0, 3).fetch(3, 3)
+	w.p, w.topic = &Partition{}, ownership.TopicID{2}
+	w.l.TopicsChanged([]string{"orders"}, time.Time{})
+	c.fetch(3, 4)
+	requireFinding(t, m.Skipped(), "never sent offsets 0-2")
 }

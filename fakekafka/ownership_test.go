@@ -1,0 +1,197 @@
+package fakekafka_test
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/groups"
+)
+
+// strategies are scripted members of each rebalance strategy.
+var strategies = map[string]fakekafka.Member{
+	"eager":       {Assignors: []string{"range"}},
+	"cooperative": {Assignors: []string{"cooperative-sticky"}},
+	"kip848":      {Protocol: fakekafka.Consumer},
+}
+
+// team adds scripted members to the group "billing", one at a time.
+type team struct {
+	*fakekafka.Group
+	t    *testing.T
+	k    *fakekafka.Cluster
+	like fakekafka.Member
+}
+
+func eachStrategy(t *testing.T, test func(t *testing.T, strategy string, g team), opts ...fakekafka.Option) {
+	t.Parallel()
+	for name, m := range strategies {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			k := fakekafka.Start(t, opts...)
+			test(t, name, team{k.Group("billing"), t, k, m})
+		})
+	}
+}
+
+func (g team) join(client, instance string, topics ...string) *fakekafka.ScriptedMember {
+	m := g.like
+	m.ClientID, m.InstanceID, m.Topics = client, instance, topics
+	return g.k.Join("billing", m)
+}
+
+// add joins a dynamic member and waits until the group has settled with it.
+func (g team) add(client string, topics ...string) *fakekafka.ScriptedMember {
+	n := len(g.State().Members)
+	m := g.join(client, "", topics...)
+	g.AwaitStable(g.t, n+1)
+	return m
+}
+
+// stopStatic ends a static member's process as its client would.
+func (g team) stopStatic(m *fakekafka.ScriptedMember) {
+	if g.like.Protocol == fakekafka.Consumer {
+		require.Equal(g.t, fakekafka.NoError, m.LeaveForAWhile())
+	} else {
+		require.NoError(g.t, m.FallSilent())
+	}
+}
+
+func revocations(g team) (all []map[string][]int32) {
+	for _, e := range g.History() {
+		if e.Kind == groups.EventRevoked {
+			all = append(all, e.Partitions)
+		}
+	}
+	return all
+}
+
+func TestRevocationIsAnEventInEveryStrategy(t *testing.T) {
+	eachStrategy(t, func(t *testing.T, strategy string, g team) {
+		g.add("a", "orders")
+		b := g.add("b", "orders")
+		want := b.Owned()
+		if strategy == "eager" {
+			want = map[string][]int32{"orders": {0, 1}}
+		}
+		require.Equal(t, []map[string][]int32{want}, revocations(g))
+	}, fakekafka.Topic("orders", 2))
+}
+
+func TestStaticRestartIsNeitherAMoveNorAnInterruption(t *testing.T) {
+	eachStrategy(t, func(t *testing.T, _ string, g team) {
+		old := g.join("old", "pod", "orders")
+		g.AwaitStable(t, 1)
+		g.stopStatic(old)
+		require.NoError(t, g.k.FastForward(time.Second))
+		require.Empty(t, g.Interruptions())
+		g.join("new", "pod", "orders").AwaitOwned(t, map[string][]int32{"orders": {0, 1}})
+		require.Empty(t, g.Interruptions())
+		require.Empty(t, g.Moved())
+		require.Empty(t, revocations(g))
+	}, fakekafka.Topic("orders", 2))
+}
+
+func TestStaticMemberThatDoesNotReturnIsInterrupted(t *testing.T) {
+	eachStrategy(t, func(t *testing.T, _ string, g team) {
+		old := g.join("old", "pod", "orders")
+		g.AwaitStable(t, 1)
+		g.stopStatic(old)
+		require.NoError(t, g.k.FastForward(time.Minute))
+		require.Len(t, g.Interruptions(), 2)
+	}, fakekafka.Topic("orders", 2))
+}
+
+func TestStaticRestartDuringARebalanceHasOneOwner(t *testing.T) {
+	eachStrategy(t, func(t *testing.T, _ string, g team) {
+		old := g.join("old", "pod-a", "orders")
+		g.AwaitStable(t, 1)
+		g.stopStatic(old)
+		g.join("b", "pod-b", "orders")
+		g.join("new", "pod-a", "orders")
+		g.AwaitStable(t, 2)
+		g.RequireNoDoubleOwner(t)
+		require.Len(t, g.Moved(), 2)
+		require.Len(t, g.Interruptions(), 2, "only those that went to pod-b")
+	}, fakekafka.Topic("orders", 4))
+}
+
+func TestAddedPartitionsStartAComparison(t *testing.T) {
+	eachStrategy(t, func(t *testing.T, strategy string, g team) {
+		g.add("a", "orders")
+		g.add("b", "orders")
+		g.RequireSticky(t)
+		require.NoError(t, g.k.Topic("orders").AddPartitions(4))
+		g.AwaitStable(t, 2)
+		require.Len(t, slices.Concat(g.Assignment()["a"]["orders"], g.Assignment()["b"]["orders"]), 8)
+		if strategy == "eager" { // range goes from 0-1 and 2-3 to 0-3 and 4-7
+			require.Contains(t, failure(t, g.RequireSticky), "wanted at most 0 partitions to leave a member that stayed; got 2")
+			return
+		}
+		require.Empty(t, g.Moved())
+		g.RequireSticky(t)
+	}, fakekafka.Topic("orders", 4))
+}
+
+func TestBalanceAndStickinessFollowSubscriptions(t *testing.T) {
+	eachStrategy(t, func(t *testing.T, strategy string, g team) {
+		g.add("a", "orders", "refunds")
+		g.add("b", "refunds")
+		g.RequireSticky(t)
+		if strategy == "eager" { // range splits refunds, although a has all of orders
+			require.Contains(t, failure(t, g.RequireBalanced), "a partition of refunds could move from a, which has 7, to b, which has 1")
+			return
+		}
+		require.Len(t, g.Moved(), 2)
+		g.RequireBalanced(t) // 6 and 2
+	}, fakekafka.Topic("orders", 6), fakekafka.Topic("refunds", 2))
+}
+
+func TestDeletedTopicIsNeitherMovedNorInterrupted(t *testing.T) {
+	eachStrategy(t, func(t *testing.T, _ string, g team) {
+		a := g.add("a", "orders", "refunds")
+		require.NoError(t, g.k.Topic("refunds").Delete())
+		a.AwaitOwned(t, map[string][]int32{"orders": {0}})
+		g.AwaitStable(t, 1)
+		require.Empty(t, g.Moved())
+		g.add("b", "refunds")
+		require.NoError(t, g.k.Topic("refunds").Create(1))
+		g.AwaitStable(t, 2)
+		g.RequireNoDoubleOwner(t)
+		for _, in := range g.Interruptions() {
+			require.NotEmpty(t, in.To, in)
+			require.False(t, in.Topic == "refunds" && in.To == "b", in)
+		}
+	}, fakekafka.Topic("orders", 1), fakekafka.Topic("refunds", 1))
+}
+
+func TestEagerMemberOwnsNothingWhileItRejoins(t *testing.T) {
+	t.Parallel()
+	k := fakekafka.Start(t, fakekafka.Topic("orders", 1))
+	g := team{k.Group("billing"), t, k, strategies["eager"]}
+	g.add("a", "orders")
+	hold := g.Hold(fakekafka.Sync)
+	require.NoError(t, g.Rebalance())
+	hold.Await(t)
+	_, owned := g.Owner("orders", 0)
+	require.False(t, owned)
+	hold.Release()
+	g.AwaitOwner(t, "orders", 0, "a")
+}
+
+func TestClassicMemberOfAConsumerGroupOwnsFromItsSync(t *testing.T) {
+	t.Parallel()
+	k := fakekafka.Start(t, fakekafka.Topic("orders", 4))
+	g := team{k.Group("billing"), t, k, strategies["eager"]}
+	a := g.add("a", "orders")
+	g.like = strategies["kip848"]
+	g.add("b", "orders")
+	g.RequireAssignment(t, fakekafka.Assignment{"a": a.Owned(), "b": g.Assignment()["b"]})
+	require.Equal(t, map[string][]int32{"orders": {0, 1, 2, 3}}, revocations(g)[0], "it is still eager")
+	require.Len(t, g.Moved(), 2)
+	g.RequireSticky(t)
+	g.RequireNoDoubleOwner(t)
+}
