@@ -119,7 +119,7 @@ func (a *App) open(in *supervisor.Incarnation, run func(context.Context, *Proces
 	if last := a.Process(); last != nil {
 		previous = last.link
 	}
-	p.link.Supervise(previous, process.Supervision{Scope: a.k.prefix, Running: a.s.Running, StartLimit: a.k.o.waitLimit / 2})
+	p.link.Supervise(previous, process.Supervision{Scope: a.k.prefix, Running: a.s.Running, StartLimit: a.k.o.reactionLimit()})
 	a.current.Store(p)
 	return supervisor.Program{
 		Run:      func(ctx context.Context) error { return run(ctx, p) },

@@ -23,6 +23,10 @@ func (k *Cluster) limited(tb testing.TB) (context.Context, context.CancelFunc) {
 	return context.WithTimeout(context.Background(), limit)
 }
 
+// reactionLimit is how long waits allow for something that an application may or may not do. It
+// leaves a wait time to pass afterwards.
+func (o *options) reactionLimit() time.Duration { return o.waitLimit / 2 }
+
 // within runs a wait of an Await call and fails the test if it ends with an error.
 func (k *Cluster) within(tb testing.TB, wait func(ctx context.Context) error) {
 	tb.Helper()

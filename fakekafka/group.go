@@ -104,7 +104,9 @@ func check(tb testing.TB, err error) {
 func (g *Group) nothing() string { return progress.Absence(g.k.b, g.id) }
 
 // progress returns the checker for a wait that begins now.
-func (k *Cluster) progress() *progress.Checker { return progress.NewChecker(k.b, k.prefix) }
+func (k *Cluster) progress() *progress.Checker {
+	return progress.NewChecker(k.b, k.prefix, k.o.reactionLimit())
+}
 
 // Stable waits until the group is stable with n members; the context bounds the wait.
 func (g *Group) Stable(ctx context.Context, n int) error {

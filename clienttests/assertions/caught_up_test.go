@@ -243,3 +243,27 @@ func TestClientsOfOneProcessAreToldApart(t *testing.T) {
 		require.Contains(t, failure(t, f.k.Group("late").RequireNothingSkipped), "app: in-0 is fetched from 2 on, 2 records are skipped")
 	})
 }
+
+func TestClassicGroupHasTimeToNoticeADeletion(t *testing.T) {
+	watchful := []kgo.Opt{
+		kgo.ConsumeRegex(), kgo.MetadataMaxAge(time.Second), kgo.ConsiderMissingTopicDeletedAfter(time.Second),
+	}
+	for name, c := range map[string]struct {
+		opts []kgo.Opt
+		want map[string][]int32
+	}{
+		"the client reacts": {watchful, map[string][]int32{"in": {0}}},
+		"it never does":     {nil, map[string][]int32{"in": {0}, "other": {0}}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			inBubble(t, func(t *testing.T, f fixture) {
+				f.worker("w", append(c.opts, kgo.ConsumeTopics("in", "other"))...)
+				f.g.AwaitFetching(t)
+				require.NoError(t, f.k.Topic("other").Delete())
+				f.g.AwaitStable(t, 1)
+				require.Equal(t, c.want, f.g.Assignment()["w"])
+				f.g.AwaitFetching(t)
+			}, fakekafka.Topic("other", 1))
+		})
+	}
+}

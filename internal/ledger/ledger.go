@@ -183,7 +183,14 @@ func (l *Ledger) TopicsChanged(names []string, now time.Time) {
 	if len(names) == 0 {
 		return
 	}
-	for _, id := range slices.Sorted(l.Groups()) { // in order, because it adds to the history
+	var affected []string
+	for id, g := range l.groups {
+		if slices.ContainsFunc(names, g.Ownership.HasOwned) {
+			affected = append(affected, id)
+		}
+	}
+	slices.Sort(affected) // the history must be repeatable
+	for _, id := range affected {
 		for _, name := range names {
 			l.groups[id].Ownership.TopicChanged(name, now)
 		}

@@ -20,7 +20,7 @@ type Group struct {
 
 	members    map[string]*member // by the member ID of the current client
 	topics     map[string]*topic
-	deleted    map[string]bool // by topic name
+	deleted    map[string]Stamp // by topic name, the latest deletion
 	comparison comparison
 	ended      []Interruption
 	partitions int // the total in topics
@@ -83,7 +83,7 @@ type loss struct {
 func NewGroup(id string, env Env, observer Observer) *Group {
 	return &Group{
 		id: id, env: env, observer: observer,
-		members: map[string]*member{}, topics: map[string]*topic{}, deleted: map[string]bool{},
+		members: map[string]*member{}, topics: map[string]*topic{}, deleted: map[string]Stamp{},
 		comparison: newComparison(),
 	}
 }

@@ -43,8 +43,11 @@ func (g *Group) OffsetsSet(name string) {
 	}
 }
 
-// SawDeletion reports whether a topic of this name was deleted after the group had owned it.
-func (g *Group) SawDeletion(name string) bool { return g.deleted[name] }
+// Deletion returns when a topic of this name was last deleted after the group had owned it.
+func (g *Group) Deletion(name string) (at Stamp, ok bool) {
+	at, ok = g.deleted[name]
+	return at, ok
+}
 
 // updateUsage runs when the group has settled with members.
 func (t *topic) updateUsage() {
@@ -98,8 +101,12 @@ func (g *Group) partition(name string, index int32) *partition {
 // with stale metadata still assigns. A name that was never a topic is taken at face value.
 func (g *Group) exists(p *partition) bool {
 	_, n := g.env.Topic(p.topic.name)
-	return p.index < n || !g.deleted[p.topic.name]
+	_, deleted := g.deleted[p.topic.name]
+	return p.index < n || !deleted
 }
+
+// HasOwned reports whether a member has owned part of the topic that has the name now.
+func (g *Group) HasOwned(name string) bool { return g.topics[name] != nil }
 
 // TopicChanged must be called when a topic has been created or deleted.
 func (g *Group) TopicChanged(name string, now time.Time) {
@@ -112,7 +119,7 @@ func (g *Group) TopicChanged(name string, now time.Time) {
 	}
 	delete(g.topics, name)
 	if old.id != (TopicID{}) {
-		g.deleted[name] = true
+		g.deleted[name] = g.observer.Stamp()
 	}
 	g.partitions -= len(old.partitions)
 	var losers []*member

@@ -13,6 +13,7 @@ package progress
 
 import (
 	"strings"
+	"time"
 
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/backend"
@@ -27,12 +28,15 @@ type Checker struct {
 	scope  string          // the prefix of the scope's names
 	began  ledger.Stamp
 
-	patterns patterns
+	noticeLimit time.Duration
+	wakeAt      time.Time // of the latest timer that has the wait evaluated again
+	patterns    patterns
 }
 
-// NewChecker returns a Checker for a wait that begins now.
-func NewChecker(b backend.Backend, scope string) *Checker {
-	c := &Checker{b: b, scope: scope}
+// NewChecker returns a Checker for a wait that begins now. noticeLimit is how long classic clients
+// have to notice that a topic was deleted.
+func NewChecker(b backend.Backend, scope string, noticeLimit time.Duration) *Checker {
+	c := &Checker{b: b, scope: scope, noticeLimit: noticeLimit}
 	if e, ok := b.(backend.Embedded); ok {
 		c.broker, c.began = e.Cluster, e.Groups.Ledger().Stamp()
 	}

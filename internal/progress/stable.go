@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/diagnose"
@@ -79,15 +80,28 @@ func (g group) pendingMetadata() (pending []string) {
 			pending = append(pending, fmt.Sprintf("no member owns %s %s yet%s", display.Name(name), textfmt.Ranges(unowned), hint))
 		}
 	}
-	// A classic client may keep a deleted topic for good. The coordinator takes it from the others.
-	if g.Protocol == "consumer" {
-		for _, name := range slices.Sorted(maps.Keys(owned)) {
-			if meta.Topic(name) == nil {
-				pending = append(pending, "the assignment still has "+display.Name(name))
-			}
+	for _, name := range slices.Sorted(maps.Keys(owned)) {
+		gone := slices.DeleteFunc(slices.Collect(maps.Keys(owned[name])), func(p int32) bool { return meta.Partition(name, p) != nil })
+		if len(gone) > 0 && (g.Protocol == "consumer" || g.Protocol == "classic" && g.mayNoticeDeletion(name)) {
+			pending = append(pending, fmt.Sprintf("the assignment still has %s %s of a deleted topic", display.Name(name), textfmt.Ranges(gone)))
 		}
 	}
 	return pending
+}
+
+// mayNoticeDeletion reports whether a topic was deleted so recently that a classic group may still
+// react. Some clients rebalance at once, and others keep a deleted topic for good.
+func (g group) mayNoticeDeletion(topic string) bool {
+	deleted, ok := g.ledger.Ownership.Deletion(topic)
+	end := time.Unix(0, deleted.Wall).Add(g.noticeLimit)
+	if !ok || !time.Now().Before(end) {
+		return false
+	}
+	if end.After(g.wakeAt) {
+		g.wakeAt = end
+		time.AfterFunc(time.Until(end)+time.Millisecond, g.broker.Loop.Notify)
+	}
+	return true
 }
 
 // knownVersion returns a metadata version whose partitions the assignor has certainly seen. If

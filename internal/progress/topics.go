@@ -136,7 +136,7 @@ func (g group) misspelled() (found []string) {
 		}
 	}
 	for topic, client := range wanted {
-		if meta.Topic(topic) != nil || g.ledger.Ownership.SawDeletion(topic) {
+		if _, deleted := g.ledger.Ownership.Deletion(topic); deleted || meta.Topic(topic) != nil {
 			continue
 		}
 		name := strings.TrimPrefix(topic, g.scope)
