@@ -103,3 +103,10 @@ func failure(t testing.TB, assertion func(testing.TB)) string {
 	<-done
 	return s.message
 }
+
+// canceled returns a context with which a wait checks its condition once.
+func canceled(t *testing.T) context.Context {
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	return ctx
+}

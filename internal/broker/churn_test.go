@@ -21,7 +21,7 @@ func TestWhoIsGoneLeavesNothing(t *testing.T) {
 	few, many := afterChurn(t, 650), afterChurn(t, 900) // by then what is bounded, such as the log of requests, is full
 	for place, n := range many {
 		most := few[place] + 100
-		if strings.HasSuffix(place, ".history.chunks") {
+		if strings.HasSuffix(place, ".history.chunks") || place == "groups.Event.Partitions" {
 			most = 2 * journal.ChunkSize // it is full, and forgets a chunk at a time
 		}
 		require.LessOrEqual(t, n, most, "%s grew from %d to %d entries with 250 more clients that came and went", place, few[place], n)

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/broker/journal"
+	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/diagnose"
 	"github.com/fakekafka/fakekafka/internal/display"
 	"github.com/fakekafka/fakekafka/internal/textfmt"
@@ -67,7 +69,7 @@ func (g group) pendingMetadata() (pending []string) {
 	known := g.knownVersion()
 	for _, name := range slices.Sorted(maps.Keys(g.subscribed())) {
 		t := meta.Topic(name)
-		if t == nil {
+		if t == nil || len(owned[name]) == 0 && g.createdByAssignor(t) {
 			continue
 		}
 		var unowned []int32
@@ -87,6 +89,24 @@ func (g group) pendingMetadata() (pending []string) {
 		}
 	}
 	return pending
+}
+
+// createdByAssignor reports whether a topic is empty and exists only because a classic member asked
+// for it after the assignor had started. kafka-go does that and assigns nothing. To the test, the
+// topic does not exist yet.
+func (g group) createdByAssignor(t *metadata.Topic) bool {
+	if _, ranAt := g.ledger.Ownership.MetadataVersions(); g.Protocol != "classic" || t.Partitions[0].Created <= ranAt {
+		return false
+	}
+	asked := slices.ContainsFunc(g.broker.Journal.AutoCreated.All(), func(l journal.TopicLookup) bool {
+		return l.Topic == t.Name && slices.ContainsFunc(g.Members, func(m groups.MemberState) bool {
+			return display.Bounded(m.ClientID) == l.Client
+		})
+	})
+	return asked && !slices.ContainsFunc(t.Partitions, func(p *metadata.Partition) bool {
+		_, end, _ := g.b.LogEnds(t.Name, p.Index)
+		return end > 0
+	})
 }
 
 // mayNoticeDeletion reports whether a topic was deleted so recently that a classic group may still
