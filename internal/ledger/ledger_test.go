@@ -412,3 +412,15 @@ func TestRecreatedTopicHidesNoSkip(t *testing.T) {
 	c.fetch(3, 4)
 	requireFinding(t, m.Skipped(), "never sent offsets 0-2")
 }
+
+// A client that cancels a fetch reconnects. The broker may read the canceled request last.
+func TestLateFetchOnAClosedConnectionIsNotAnotherConsumer(t *testing.T) {
+	w := newWorld()
+	m := w.join("g", "m", "c")
+	live, canceled := w.dial("c").fetch(0, 0), w.dial("c")
+	canceled.last.Conn.Socket = &testSocket{abandoned: true}
+	canceled.fetch(0, 5)
+	live.fetch(0, 5).fetch(5, 10)
+	m.commit(10)
+	require.Empty(t, m.UnsafeCommits())
+}

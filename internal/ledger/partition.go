@@ -84,6 +84,9 @@ func (p *Partition) Fetch(f Fetch, log Log) (out Outcome) {
 	key := sourceKey{f.Conn, f.Client}
 	src := p.sources[key]
 	if src == nil || src.obsolete() {
+		if p.superseded(key) {
+			return out
+		}
 		src = p.attribute(key, f.Arrived, log)
 	}
 	if src == nil {
@@ -128,6 +131,13 @@ func (s *source) obsolete() bool {
 		}
 	}
 	return true
+}
+
+// superseded reports whether the client has closed a new connection and already fetches on another.
+// Nobody receives the response to such a request.
+func (p *Partition) superseded(key sourceKey) bool {
+	fetching := func(a *account) bool { return slices.ContainsFunc(a.readers, (*reader).current) }
+	return key.conn.Socket != nil && slices.ContainsFunc(p.owned[key.client], fetching) && key.conn.Socket.Abandoned()
 }
 
 // attribute finds the groups that a new connection may belong to. It returns nil if there is none.
