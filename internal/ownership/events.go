@@ -42,7 +42,10 @@ func (g *Group) Apply(e *groups.Event, from *Sender) {
 			g.assign(e)
 		}
 	case groups.EventRevoked:
-		if m == nil || m.classic || !g.revoke(m, e) { // a classic client revokes in its JoinGroup
+		if m == nil || m.classic { // a classic client revokes in its JoinGroup
+			return
+		}
+		if e = g.revoke(m, e); e == nil {
 			return
 		}
 	case groups.EventLeft, groups.EventExpired, groups.EventEvicted, groups.EventFenced:
@@ -152,19 +155,25 @@ func (g *Group) assign(e *groups.Event) {
 	}
 }
 
-// revoke releases the partitions whose revocation a client has acknowledged. It reports whether
-// the event says anything new.
-func (g *Group) revoke(m *member, e *groups.Event) bool {
-	why, released := g.lossOf(m, e), false
+// revoke releases the partitions whose revocation a client has acknowledged. It returns the event
+// without those that were released earlier, or nil if none is left.
+func (g *Group) revoke(m *member, e *groups.Event) *groups.Event {
+	why := g.lossOf(m, e)
+	var released []*partition
 	for _, name := range slices.Sorted(maps.Keys(e.Partitions)) {
 		for _, index := range e.Partitions[name] {
 			if p := g.find(TopicPartition{name, index}); m.held[p] != nil {
 				g.release(m, p, why)
-				released = true
+				released = append(released, p)
 			}
 		}
 	}
-	return released || len(e.Partitions) == 0 // a streams task may have no partitions
+	if len(released) == 0 && len(e.Partitions) > 0 { // a streams task may have no partitions
+		return nil
+	}
+	with := *e
+	with.Partitions = byTopic(released)
+	return &with
 }
 
 // depart handles an event that may remove a member, and returns it with the released partitions.

@@ -229,3 +229,13 @@ func TestRecreatedTopicBelongsOnlyToClassicHolders(t *testing.T) {
 		assert.Empty(t, w.Interruptions(), run)
 	}
 }
+
+func TestRevocationListsOnlyWhatTheClientStillHeld(t *testing.T) {
+	t.Parallel()
+	w := replay(story(
+		groups.Event{Kind: groups.EventTarget},
+		groups.Event{Kind: groups.EventAssigned, Member: "a", Partitions: orders(0, 1)},
+		groups.Event{Kind: groups.EventRevoked, Member: "a", Partitions: map[string][]int32{"orders": {1}, "refunds (deleted)": {0}}},
+	))
+	assert.Equal(t, orders(1), w.history[len(w.history)-1].Partitions)
+}
