@@ -134,7 +134,7 @@ func TestFaultsOnOneTopic(t *testing.T) {
 		{Topic: "other", Partitions: first}, {Topic: "in", Partitions: first},
 	}}).(*kmsg.AlterShareGroupOffsetsResponse).Topics
 	require.Equal(t, []int16{denied, 0}, []int16{altered[0].Partitions[0].ErrorCode, altered[1].Partitions[0].ErrorCode})
-	require.Equal(t, []fakekafka.PartitionLag{{Topic: "in"}}, w.g.LagByPartition())
+	require.Equal(t, []fakekafka.PartitionLag{{Topic: "in"}, {Topic: "in", Partition: 1, Committed: -1}}, w.g.LagByPartition())
 
 	described := admin.send(&kmsg.DescribeShareGroupOffsetsRequest{Groups: []kmsg.DescribeShareGroupOffsetsRequestGroup{{
 		GroupID: "g", Topics: []kmsg.DescribeShareGroupOffsetsRequestGroupTopic{{Topic: "other", Partitions: []int32{0}}, {Topic: "in", Partitions: []int32{0}}},
