@@ -227,6 +227,11 @@ func rollingRestart(l *life) {
 // staticRestart restarts static members: each finds its partitions again, and no other notices.
 func staticRestart(l *life) {
 	l.static = true
+	if l.kind.protocol == fakekafka.Classic {
+		// A restarted franz-go leader computes the assignment again and forces a rebalance if its
+		// own share differs. The result is the same only if all members joined owning nothing.
+		l.g.ExpectMembers(3)
+	}
 	l.during(func() {
 		l.join("worker-1", "worker-2", "worker-3")
 		had, epoch := l.g.Assignment(), l.g.State().Epoch
