@@ -108,7 +108,7 @@ func (l *Link) Drain() {
 
 // Replaced clears the way for the next incarnation, after CutOff.
 func (l *Link) Replaced() {
-	l.Drain()                                      // a request in progress may still create a member
+	l.Drain()                                          // a request in progress may still create a member
 	_ = l.reg.Faults.Resume(l.owner.FullName, "", "-") // usually there is no pause
 	if l.reg.KafkaTimings {
 		return
