@@ -1,0 +1,132 @@
+//go:build cgo
+
+package oracle
+
+import (
+	"context"
+	"errors"
+	"strings"
+
+	"github.com/confluentinc/confluent-kafka-go/v2/kafka"
+)
+
+var confluentLibrary = library{
+	start: startConfluent,
+	// librdkafka rejects a list that mixes eager and cooperative assignors.
+	offers: map[protocol][][]string{
+		eager:       {{"range"}, {"roundrobin", "range"}},
+		cooperative: {{"cooperative-sticky"}},
+	},
+	static: true, static848: true, regex: true, resubscribes: true, transactions: true,
+}
+
+type confluentClient struct {
+	consumer   *kafka.Consumer
+	events     *incarnation
+	stop, done chan struct{}
+}
+
+func startConfluent(c clientConfig) (client, error) {
+	conf := kafka.ConfigMap{
+		"bootstrap.servers": c.addr, "group.id": c.group, "client.id": c.clientID, "log_level": 0,
+		"enable.auto.commit": false, "enable.metrics.push": false,
+		"auto.offset.reset": "earliest", "isolation.level": "read_uncommitted",
+		"socket.timeout.ms": int(sessionTimeout.Milliseconds()), "fetch.wait.max.ms": 100,
+		"fetch.error.backoff.ms": int(backoff.Milliseconds()), "retry.backoff.ms": int(backoff.Milliseconds()),
+		"topic.metadata.refresh.interval.ms": int(metadataAge.Milliseconds()),
+		"metadata.max.age.ms":                int(sessionTimeout.Milliseconds()),
+		"topic.metadata.propagation.max.ms":  0,
+	}
+	if c.protocol == kip848 {
+		conf["group.protocol"], conf["group.remote.assignor"] = "consumer", c.assignors[0]
+	} else {
+		conf["partition.assignment.strategy"] = strings.Join(c.assignors, ",")
+		conf["session.timeout.ms"] = int(sessionTimeout.Milliseconds())
+		conf["heartbeat.interval.ms"] = int(heartbeat.Milliseconds())
+	}
+	if c.instanceID != "" {
+		conf["group.instance.id"] = c.instanceID
+	}
+	if c.latest {
+		conf["auto.offset.reset"] = "latest"
+	}
+	if c.readCommitted {
+		conf["isolation.level"] = "read_committed"
+	}
+	consumer, err := kafka.NewConsumer(&conf)
+	if err != nil {
+		return nil, err
+	}
+	r := &confluentClient{consumer, c.events, make(chan struct{}), make(chan struct{})}
+	if c.regex != "" {
+		c.topics = []string{c.regex}
+	}
+	if err := r.subscribe(c.topics); err != nil {
+		return nil, errors.Join(err, consumer.Close())
+	}
+	go r.poll()
+	return r, nil
+}
+
+func (r *confluentClient) poll() {
+	defer close(r.done)
+	for {
+		select {
+		case <-r.stop:
+			return
+		default:
+		}
+		switch e := r.consumer.Poll(50).(type) {
+		case *kafka.Message:
+			if tp := e.TopicPartition; tp.Error == nil {
+				r.events.received(partition{*tp.Topic, tp.Partition}, int64(tp.Offset))
+			}
+		case kafka.Error:
+			r.events.failed(e)
+		}
+	}
+}
+
+func (r *confluentClient) rebalanced(c *kafka.Consumer, event kafka.Event) error {
+	convert := func(list []kafka.TopicPartition) (all []partition) {
+		for _, tp := range list {
+			all = append(all, partition{*tp.Topic, tp.Partition})
+		}
+		return all
+	}
+	switch e := event.(type) {
+	case kafka.AssignedPartitions:
+		r.events.assigned(convert(e.Partitions))
+	case kafka.RevokedPartitions:
+		if c.AssignmentLost() {
+			r.events.lost(convert(e.Partitions))
+		} else {
+			r.events.revoked(convert(e.Partitions))
+		}
+	}
+	return nil
+}
+
+func (r *confluentClient) commit(_ context.Context, offsets map[partition]int64) error {
+	var list []kafka.TopicPartition
+	for p, offset := range offsets {
+		list = append(list, kafka.TopicPartition{Topic: &p.topic, Partition: p.index, Offset: kafka.Offset(offset)})
+	}
+	results, err := r.consumer.CommitOffsets(list)
+	for _, tp := range results {
+		err = errors.Join(err, tp.Error)
+	}
+	return err
+}
+
+func (r *confluentClient) subscribe(topics []string) error {
+	return r.consumer.SubscribeTopics(topics, r.rebalanced)
+}
+
+func (r *confluentClient) topicChanged(string, bool) {}
+
+func (r *confluentClient) close() {
+	close(r.stop)
+	<-r.done
+	r.events.failed(r.consumer.Close())
+}

@@ -1,0 +1,76 @@
+package oracle
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+)
+
+// coverage counts what the histories did.
+type coverage struct {
+	mu     sync.Mutex
+	counts map[string]int
+}
+
+func (c *coverage) add(what string) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.counts == nil {
+		c.counts = map[string]int{}
+	}
+	c.counts[what]++
+}
+
+func (c *coverage) count(what string) int {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.counts[what]
+}
+
+func (c *coverage) String() string {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	var b strings.Builder
+	for _, what := range slices.Sorted(maps.Keys(c.counts)) {
+		fmt.Fprintf(&b, "%7d %s\n", c.counts[what], what)
+	}
+	return b.String()
+}
+
+// requireComplete requires every client, every step, and both outcomes of every assertion and wait.
+func (c *coverage) requireComplete(t *testing.T) {
+	want := []string{
+		"step: " + overlapStep.name, "member: supervised", "member: static", "member: several assignors",
+		"isolation: read_committed", "isolation: read_uncommitted", "Moved: exact", "Moved: unchanged",
+	}
+	for _, p := range profiles {
+		if p.selected() {
+			want = append(want, "client: "+p.name)
+		}
+	}
+	for _, s := range steps {
+		want = append(want, "step: "+s.name)
+	}
+	for _, name := range []string{
+		"RequireAssignment", "RequireOwner", "RequireNoDoubleOwner", "RequireSticky", "RequireBalanced",
+		"RequireCommitted", "RequireLag", "RequireNothingSkipped", "RequireSafeCommits",
+		"AwaitAssignment", "AwaitOwner", "AwaitStable", "AwaitFetching", "AwaitLag", "AwaitIdle",
+	} {
+		want = append(want, outcome(name, true), outcome(name, false))
+	}
+	for _, what := range want {
+		if c.count(what) == 0 {
+			t.Errorf("no history covered %q", what)
+		}
+	}
+}
+
+func outcome(assertion string, passes bool) string {
+	if passes {
+		return assertion + ": passes"
+	}
+	return assertion + ": fails"
+}

@@ -1,0 +1,86 @@
+// Package oracle checks the group assertions, getters and waits against what real clients see.
+//
+// A seed selects a client and a history of steps. After each change, the test waits until the
+// clients have settled and compares fakekafka's results with the truth. The truth comes only from
+// the clients' callbacks and polls and from the test's own actions, with two exceptions: a removed
+// member owns nothing, and a static restart is neither a move nor an interruption.
+//
+//	go test ./clienttests/oracle -seeds 2000 -timeout 30m   # a long run
+//	go test ./clienttests/oracle -first 17 -seeds 1 -v      # one seed, with its record
+package oracle
+
+import (
+	"flag"
+	"fmt"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+)
+
+const defaultSeeds = 56
+
+var (
+	seeds      = flag.Int("seeds", defaultSeeds, "number of histories")
+	first      = flag.Int("first", 0, "seed of the first history")
+	concurrent = flag.Int("concurrent", 28, "number of histories that run at once")
+	limit      = flag.Duration("limit", time.Minute, "time after which a wait counts as stuck")
+	only       = flag.String("client", "", "run only the seeds whose profile name contains this text")
+)
+
+func TestHistories(t *testing.T) {
+	var (
+		seen    coverage
+		running sync.WaitGroup
+		slots   = make(chan struct{}, *concurrent)
+	)
+	for seed := *first; seed < *first+*seeds; seed++ {
+		p := profileOf(seed)
+		if !p.selected() {
+			continue
+		}
+		slots <- struct{}{}
+		// Histories mostly wait, so more of them run at once than t.Parallel would allow.
+		running.Go(func() {
+			defer func() { <-slots }()
+			t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
+				seen.add("history")
+				if p.bubble {
+					synctest.Test(t, func(t *testing.T) { runHistory(t, seed, &seen) })
+				} else {
+					runHistory(t, seed, &seen)
+				}
+			})
+		})
+	}
+	running.Wait()
+	t.Log("coverage:\n", seen.String())
+	if !t.Failed() && *first == 0 && *only == "" && seen.count("history") >= availableSeeds(defaultSeeds) {
+		seen.requireComplete(t)
+	}
+}
+
+// availableSeeds returns how many of the first n seeds this build can run.
+func availableSeeds(n int) (available int) {
+	for seed := range n {
+		if profileOf(seed).selected() {
+			available++
+		}
+	}
+	return available
+}
+
+const stepsPerHistory = 6
+
+func runHistory(t *testing.T, seed int, seen *coverage) {
+	w := newWorld(t, seed, seen)
+	defer w.close()
+	seen.add("client: " + w.name)
+	w.begin()
+	for range stepsPerHistory {
+		w.run(w.nextStep())
+	}
+	if w.lib.overlaps && w.protocol == eager {
+		w.run(overlapStep)
+	}
+}

@@ -1,0 +1,89 @@
+package oracle
+
+import (
+	"context"
+	"net"
+	"strings"
+	"time"
+)
+
+// Session and rebalance timeouts are so long that only FastForward reaches them.
+const (
+	sessionTimeout = 4 * time.Minute
+	heartbeat      = 50 * time.Millisecond
+	metadataAge    = 150 * time.Millisecond
+	backoff        = 20 * time.Millisecond
+)
+
+type protocol int
+
+const (
+	eager protocol = iota
+	cooperative
+	kip848
+)
+
+// library describes a Kafka client and what it can do.
+type library struct {
+	start func(clientConfig) (client, error) // nil if this build lacks the library
+	// offers lists, for each classic protocol, the assignor lists that a member may offer.
+	offers map[protocol][][]string
+
+	static, static848 bool
+	regex             bool
+	resubscribes      bool // it can change its subscription and stay in the group
+	transactions      bool
+	overlaps          bool // its assignors obey clientConfig.overlap
+}
+
+// client is a running group member. It reports to clientConfig.events and never commits by itself.
+type client interface {
+	commit(ctx context.Context, offsets map[partition]int64) error
+	subscribe(topics []string) error
+	// topicChanged does what an application must do when a topic that it names is deleted or created.
+	topicChanged(topic string, exists bool)
+	close()
+}
+
+type clientConfig struct {
+	ctx                         context.Context // canceled when the process crashes
+	addr                        string
+	dial                        func(ctx context.Context, network, addr string) (net.Conn, error)
+	group, clientID, instanceID string
+	protocol                    protocol
+	assignors                   []string
+	topics                      []string
+	missing                     []string // the topics that do not exist now
+	regex                       string   // replaces topics
+	latest, readCommitted       bool
+	overlap                     func() bool // reports whether to give every member partition a-0
+	events                      *incarnation
+}
+
+// profile is the part of a history that the seed selects in turn, not at random.
+type profile struct {
+	name     string
+	lib      *library
+	protocol protocol // of the first member
+	migrates bool     // members may use KIP-848 instead
+	bubble   bool
+}
+
+var profiles = []profile{
+	{name: "sarama eager", lib: &saramaLibrary, protocol: eager},
+	{name: "sarama cooperative", lib: &saramaLibrary, protocol: cooperative},
+	{name: "kafka-go eager", lib: &kafkaGoLibrary, protocol: eager},
+	{name: "confluent eager", lib: &confluentLibrary, protocol: eager, migrates: true},
+	{name: "confluent cooperative", lib: &confluentLibrary, protocol: cooperative, migrates: true},
+	{name: "confluent KIP-848", lib: &confluentLibrary, protocol: kip848},
+	{name: "franz-go eager TCP", lib: &franzLibrary, protocol: eager, migrates: true},
+	{name: "franz-go cooperative TCP", lib: &franzLibrary, protocol: cooperative, migrates: true},
+	{name: "franz-go KIP-848 TCP", lib: &franzLibrary, protocol: kip848},
+	{name: "franz-go eager bubble", lib: &franzLibrary, protocol: eager, migrates: true, bubble: true},
+	{name: "franz-go cooperative bubble", lib: &franzLibrary, protocol: cooperative, migrates: true, bubble: true},
+	{name: "franz-go KIP-848 bubble", lib: &franzLibrary, protocol: kip848, bubble: true},
+}
+
+func profileOf(seed int) profile { return profiles[seed%len(profiles)] }
+
+func (p profile) selected() bool { return p.lib.start != nil && strings.Contains(p.name, *only) }

@@ -1,0 +1,139 @@
+package oracle
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+)
+
+// record holds what the clients reported and what the test did, and the truth derived from both.
+// It never reads from fakekafka. The methods of ownership and logs need the lock.
+type record struct {
+	mu sync.Mutex
+	ownership
+	logs
+	start   time.Time
+	lines   []string
+	changed chan struct{} // has a value if something was recorded since the last receive
+}
+
+func newRecord(readCommitted bool) *record {
+	return &record{ownership: newOwnership(), logs: newLogs(readCommitted), start: time.Now(), changed: make(chan struct{}, 1)}
+}
+
+func (r *record) locked(f func()) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	f()
+}
+
+// note adds a line, and calls update with the lock held unless it is nil.
+func (r *record) note(update func(), format string, args ...any) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.lines = append(r.lines, fmt.Sprintf("%8.3f %s", time.Since(r.start).Seconds(), fmt.Sprintf(format, args...)))
+	if update != nil {
+		update()
+	}
+	r.signal()
+}
+
+func (r *record) signal() {
+	select {
+	case r.changed <- struct{}{}:
+	default:
+	}
+}
+
+func (r *record) String() string {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return strings.Join(r.lines, "\n")
+}
+
+// incarnation is one run of a member's client. It receives the client's callbacks.
+type incarnation struct {
+	rec      *record
+	member   string
+	clientID string
+	client   client
+	started  chan struct{} // closed when client is set
+
+	// The record's lock guards these fields.
+	holds     map[partition]bool // according to the callbacks alone
+	joined    bool               // it has had an assignment since it started or was removed
+	ended     bool               // it crashed or is closing, so its callbacks no longer count
+	lastError string
+}
+
+func (in *incarnation) callback(name string, partitions []partition, update func()) {
+	in.rec.note(func() {
+		if !in.ended {
+			in.rec.callbacks++
+			update()
+		}
+	}, "    %s: %s %v", in.clientID, name, partitions)
+}
+
+func (in *incarnation) assigned(partitions []partition) {
+	in.callback("assigned", partitions, func() {
+		in.joined = true
+		in.rec.rounds[in.member]++
+		for _, p := range partitions {
+			if !in.holds[p] && in.rec.exists(p) {
+				in.rec.acquire(in.member, p)
+			}
+			in.holds[p] = true
+		}
+	})
+}
+
+func (in *incarnation) revoked(partitions []partition) { in.giveUp("revoked", partitions) }
+
+func (in *incarnation) lost(partitions []partition) { in.giveUp("lost", partitions) }
+
+func (in *incarnation) giveUp(how string, partitions []partition) {
+	if len(partitions) == 0 {
+		return
+	}
+	in.callback(how, partitions, func() {
+		for _, p := range partitions {
+			delete(in.holds, p)
+			in.rec.revoke(in.member, p)
+		}
+	})
+}
+
+// holdsOnly revokes all other partitions.
+func (in *incarnation) holdsOnly(partitions []partition) {
+	var held []partition
+	in.rec.locked(func() { held = sorted(in.holds) })
+	in.revoked(without(held, partitions...))
+}
+
+func (in *incarnation) received(p partition, offset int64) {
+	in.rec.locked(func() {
+		if in.rec.receive(p, offset, in.rec.releases[p]) {
+			in.rec.signal()
+		}
+	})
+}
+
+// failed notes an error of the client, unless it is nil or a repetition.
+func (in *incarnation) failed(err error) {
+	if err == nil {
+		return
+	}
+	var repeated bool
+	in.rec.locked(func() { repeated, in.lastError = in.lastError == err.Error(), err.Error() })
+	if !repeated {
+		in.rec.note(nil, "    %s: error: %v", in.clientID, err)
+	}
+}
+
+// holdsExactly reports whether the callbacks have left the client with these partitions.
+func (in *incarnation) holdsExactly(partitions []partition) bool {
+	return slices.Equal(sorted(in.holds), partitions)
+}

@@ -1,0 +1,78 @@
+package oracle
+
+import (
+	"fmt"
+
+	"github.com/fakekafka/fakekafka/fakekafka"
+)
+
+func (w *world) createTopic(topic string, partitions int) {
+	w.do(func() { w.rec.addPartitions(topic, partitions) }, "create %s with %d partitions", topic, partitions)
+	w.topics, w.created[topic] = append(w.topics, topic), w.k.Now()
+	w.must(w.k.Topic(topic).Create(partitions, fakekafka.With("cleanup.policy", "compact")))
+}
+
+func (w *world) deleteTopic(topic string) {
+	w.do(func() {
+		for _, p := range w.rec.partitionsOf(topic) {
+			w.rec.dropPartition(p)
+			w.rec.dropLog(p)
+		}
+	}, "delete %s", topic)
+	w.topics = without(w.topics, topic)
+	delete(w.created, topic)
+	w.must(w.k.Topic(topic).Delete())
+}
+
+func (w *world) notifyApplications(topic string, exists bool) {
+	for _, m := range w.members {
+		if m.topics != nil && m.subscribes(topic) {
+			m.client.topicChanged(topic, exists)
+		}
+	}
+}
+
+// createReadTopic creates a topic that a member subscribes to, with records.
+func (w *world) createReadTopic(topic string) {
+	w.createTopic(topic, 1+w.random.IntN(3))
+	w.fill(w.partitionsOf(topic))
+	w.notifyApplications(topic, true)
+	// A classic member tells the brokers only of topics that it knows to exist.
+	w.check(change{visible: !w.anyMember(isClassic)})
+}
+
+func (w *world) regexMatch() {
+	w.memberThat(func(m *member) bool { return m.topics == nil }, func(m *member) { m.topics = nil })
+	w.createReadTopic(fmt.Sprint("d", len(w.steps)))
+}
+
+func (w *world) addPartitions() {
+	topic := pick(w.random, w.topics)
+	// A kafka-go leader watches only its own topics (nextGeneration), and all members read a.
+	if !w.lib.resubscribes {
+		topic = "a"
+	}
+	n, old := 1+w.random.IntN(2), len(w.partitionsOf(topic))
+	w.do(func() { w.rec.addPartitions(topic, n) }, "add %d partitions to %s", n, topic)
+	w.must(w.k.Topic(topic).AddPartitions(n))
+	if w.isRead(topic) && w.random.IntN(2) == 0 {
+		w.fill(w.partitionsOf(topic)[old:])
+		w.checkBehind()
+	}
+	w.check(membership)
+}
+
+func (w *world) recreateTopic() {
+	topic := pick(w.random, without(w.topics, "a", "b"))
+	if !w.isRead(topic) {
+		topic = "c"
+		w.memberThat(func(m *member) bool { return m.subscribes(topic) }, func(m *member) { m.subscribeTo(topic) })
+	}
+	w.deleteTopic(topic)
+	w.notifyApplications(topic, false)
+	w.check(compound)
+	if w.random.IntN(2) == 0 && hasRoom(w) {
+		w.join()
+	}
+	w.createReadTopic(topic)
+}

@@ -1,0 +1,141 @@
+package oracle
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/fakekafka/fakekafka/fakekafka"
+)
+
+func (w *world) partitionsOf(topic string) (all []partition) {
+	w.rec.locked(func() { all = w.rec.partitionsOf(topic) })
+	return all
+}
+
+// produce appends a record. An empty key stands for a unique one, which compaction keeps.
+func (w *world) produce(p partition, key string) {
+	key = w.expectRecord(p, key, plain)
+	w.must(w.k.Topic(p.topic).Produce(fakekafka.KV(key, "value").On(p.index)))
+}
+
+// expectRecord adds a record to the truth before a client can receive it, and returns its key.
+func (w *world) expectRecord(p partition, key string, kind entryKind) string {
+	w.rec.locked(func() {
+		if key == "" {
+			key = fmt.Sprint("key-", w.rec.end(p))
+		}
+		w.rec.appendEntry(p, entry{kind: kind, key: key, releases: w.rec.releases[p]})
+	})
+	return key
+}
+
+func (w *world) fill(partitions []partition) {
+	w.do(nil, "produce to %v", partitions)
+	for _, p := range partitions {
+		for range 1 + w.random.IntN(3) {
+			w.produce(p, "")
+		}
+	}
+}
+
+// deliver produces a record to each partition that the group reads, and waits until the clients have
+// received the last one that they can. It follows AwaitFetching, so even a client that starts at the
+// latest offset must receive it.
+func (w *world) deliver() {
+	for _, topic := range w.topics {
+		if w.isRead(topic) {
+			for _, p := range w.partitionsOf(topic) {
+				w.produce(p, "")
+			}
+		}
+	}
+	w.awaitReceived()
+	w.checkBehind()
+}
+
+func (w *world) awaitReceived() {
+	w.await("records (was AwaitFetching early?)", func() string {
+		var missing, again []partition
+		w.rec.locked(func() {
+			for p, log := range w.rec.partitions {
+				pending := w.rec.pending(p)
+				if len(pending) == 0 || log.entries[pending[len(pending)-1]].received {
+					continue
+				}
+				missing = append(missing, p)
+				if w.latest && log.committed < 0 && log.entries[len(log.entries)-1].releases != w.rec.releases[p] {
+					again = append(again, p)
+				}
+			}
+		})
+		// After a late rebalance, the next owner of a partition without a commit starts at the end.
+		if len(again) > 0 {
+			w.settle()
+			w.observeWaits()
+			for _, p := range again {
+				w.produce(p, "")
+			}
+		}
+		if len(missing) > 0 {
+			return fmt.Sprint("the last record is missing in ", missing)
+		}
+		return ""
+	})
+}
+
+// commitAll lets each owner commit the offset after the last record, not that of the log end.
+func (w *world) commitAll() {
+	w.await("commits", func() (why string) {
+		byOwner := map[string]map[partition]int64{}
+		w.rec.locked(func() {
+			for p := range w.rec.partitions {
+				if pending, owner := w.rec.pending(p), w.rec.owners[p]; len(pending) > 0 {
+					if byOwner[owner] == nil {
+						byOwner[owner] = map[partition]int64{}
+					}
+					byOwner[owner][p] = pending[len(pending)-1] + 1
+				}
+			}
+		})
+		for _, owner := range slices.Sorted(maps.Keys(byOwner)) {
+			if owner == "" {
+				why = fmt.Sprint("nobody owns ", sorted(byOwner[owner]))
+			} else if err := w.commit(w.member(owner), byOwner[owner], false); err != nil {
+				why = err.Error()
+			}
+		}
+		return why
+	})
+}
+
+// commit commits through a member's client. It fails if a late rebalance intervenes.
+func (w *world) commit(m *member, offsets map[partition]int64, unsafe bool) error {
+	ctx, cancel := context.WithTimeout(context.Background(), *limit)
+	defer cancel()
+	if err := m.client.commit(ctx, offsets); err != nil {
+		m.failed(err)
+		return err
+	}
+	w.do(func() {
+		for p, offset := range offsets {
+			w.rec.partitions[p].committed = offset
+			// If the partition has moved during this change, it may have done so before the commit.
+			if moved := len(w.rec.held[p]) != 1 || w.rec.owners[p] == ""; unsafe || moved {
+				w.rec.unsafe.add(position(p, offset), !moved)
+			}
+		}
+	}, "%s committed %v", m.name, offsets)
+	return nil
+}
+
+func (w *world) setCommitted(p partition, offset int64) {
+	w.do(func() { w.rec.partitions[p].committed = offset }, "SetCommitted %s", position(p, offset))
+	w.must(w.g.SetCommitted(p.topic, map[int32]int64{p.index: offset}))
+}
+
+func (w *world) end(p partition) (offset int64) {
+	w.rec.locked(func() { offset = w.rec.end(p) })
+	return offset
+}
