@@ -74,7 +74,8 @@ var profiles = []profile{
 	{name: "sarama cooperative", lib: &saramaLibrary, protocol: cooperative},
 	{name: "kafka-go eager", lib: &kafkaGoLibrary, protocol: eager},
 	{name: "confluent eager", lib: &confluentLibrary, protocol: eager, migrates: true},
-	{name: "confluent cooperative", lib: &confluentLibrary, protocol: cooperative, migrates: true},
+	// Kafka does not convert this group, because librdkafka puts user data in its assignments.
+	{name: "confluent cooperative", lib: &confluentLibrary, protocol: cooperative},
 	{name: "confluent KIP-848", lib: &confluentLibrary, protocol: kip848},
 	{name: "franz-go eager TCP", lib: &franzLibrary, protocol: eager, migrates: true},
 	{name: "franz-go cooperative TCP", lib: &franzLibrary, protocol: cooperative, migrates: true},

@@ -43,7 +43,8 @@ func startSarama(c clientConfig) (client, error) {
 	conf.Net.Proxy.Enable, conf.Net.Proxy.Dialer = true, saramaDialer(c)
 	conf.Net.ReadTimeout = sessionTimeout
 	conf.Metadata.RefreshFrequency, conf.Metadata.Retry.Backoff = metadataAge, backoff
-	conf.Consumer.MaxWaitTime, conf.Consumer.Retry.Backoff = 100*time.Millisecond, backoff
+	// Every request waits for the fetch on the same connection.
+	conf.Consumer.MaxWaitTime, conf.Consumer.Retry.Backoff = 15*time.Millisecond, backoff
 	conf.Consumer.Offsets.AutoCommit.Enable = false
 	if !c.latest {
 		conf.Consumer.Offsets.Initial = sarama.OffsetOldest
