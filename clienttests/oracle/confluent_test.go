@@ -24,6 +24,7 @@ type confluentClient struct {
 	consumer   *kafka.Consumer
 	events     *incarnation
 	stop, done chan struct{}
+	fatal      bool
 }
 
 func startConfluent(c clientConfig) (client, error) {
@@ -57,7 +58,7 @@ func startConfluent(c clientConfig) (client, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := &confluentClient{consumer, c.events, make(chan struct{}), make(chan struct{})}
+	r := &confluentClient{consumer: consumer, events: c.events, stop: make(chan struct{}), done: make(chan struct{})}
 	if c.regex != "" {
 		c.topics = []string{c.regex}
 	}
@@ -83,6 +84,7 @@ func (r *confluentClient) poll() {
 			}
 		case kafka.Error:
 			r.events.failed(e)
+			r.fatal = r.fatal || e.IsFatal() || e.Code() == kafka.ErrFatal
 		}
 	}
 }
@@ -128,5 +130,7 @@ func (r *confluentClient) topicChanged(string, bool) {}
 func (r *confluentClient) close() {
 	close(r.stop)
 	<-r.done
-	r.events.failed(r.consumer.Close())
+	if !r.fatal { // Close would never return
+		r.events.failed(r.consumer.Close())
+	}
 }

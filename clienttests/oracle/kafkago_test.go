@@ -27,15 +27,16 @@ type kafkaGoClient struct {
 	dialer     *kafkago.Dialer
 	members    *kafkago.ConsumerGroup
 	generation atomic.Pointer[kafkago.Generation]
+	rejoins    chan struct{}
 	running    sync.WaitGroup
 }
 
 func startKafkaGo(c clientConfig) (client, error) {
-	k := &kafkaGoClient{clientConfig: c, dialer: &kafkago.Dialer{ClientID: c.clientID, DialFunc: c.dial}}
+	k := &kafkaGoClient{clientConfig: c, rejoins: make(chan struct{}, 1), dialer: &kafkago.Dialer{ClientID: c.clientID, DialFunc: c.dial}}
 	conf := kafkago.ConsumerGroupConfig{
 		ID: c.group, Brokers: []string{c.addr}, Dialer: k.dialer, Topics: c.topics, StartOffset: kafkago.FirstOffset,
 		HeartbeatInterval: heartbeat, SessionTimeout: sessionTimeout, RebalanceTimeout: sessionTimeout, Timeout: sessionTimeout,
-		JoinGroupBackoff: backoff, WatchPartitionChanges: true, PartitionWatchInterval: metadataAge,
+		JoinGroupBackoff: backoff,
 	}
 	if c.latest {
 		conf.StartOffset = kafkago.LastOffset
@@ -76,11 +77,16 @@ func (k *kafkaGoClient) consume(gen *kafkago.Generation) {
 	done := make(chan struct{})
 	gen.Start(func(ctx context.Context) {
 		defer close(done)
+		ctx, cancel := context.WithCancel(ctx)
 		var readers sync.WaitGroup
 		for p, offset := range offsets {
 			readers.Go(func() { k.read(ctx, p, offset) })
 		}
-		<-ctx.Done()
+		select {
+		case <-ctx.Done():
+		case <-k.rejoins:
+		}
+		cancel()
 		readers.Wait()
 		k.events.revoked(all)
 	})
@@ -116,6 +122,15 @@ func (k *kafkaGoClient) commit(_ context.Context, offsets map[partition]int64) e
 func (k *kafkaGoClient) subscribe([]string) error { return errors.ErrUnsupported }
 
 func (k *kafkaGoClient) topicChanged(string, bool) {}
+
+// rejoin ends the generation, as WatchPartitionChanges does. That option is off because its requests
+// share a connection with the heartbeats, on which they spin (Conn.waitResponse).
+func (k *kafkaGoClient) rejoin() {
+	select {
+	case k.rejoins <- struct{}{}:
+	default:
+	}
+}
 
 func (k *kafkaGoClient) close() {
 	k.events.failed(k.members.Close())

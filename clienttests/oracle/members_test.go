@@ -57,9 +57,6 @@ func (w *world) newMember(p protocol) *member {
 	if len(w.members) > 0 && w.random.IntN(2) == 0 && w.members[0].topics != nil {
 		m.topics = w.members[0].topics
 	}
-	if !w.lib.resubscribes {
-		m.subscribeTo("a") // see addPartitions
-	}
 	w.all = append(w.all, m)
 	return m
 }

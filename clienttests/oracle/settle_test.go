@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
@@ -21,7 +22,7 @@ type description struct {
 }
 
 type describedMember struct {
-	name       string
+	id, name   string
 	topics     []string
 	regex      bool
 	partitions []partition
@@ -32,7 +33,9 @@ func (w *world) describe() (description, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), *limit)
 	defer cancel()
 	if w.anyMember(isKIP848) {
-		return w.describeConsumerGroup(ctx)
+		if d, err := w.describeConsumerGroup(ctx); err != kerr.GroupIDNotFound {
+			return d, err
+		}
 	}
 	return w.describeClassicGroup(ctx)
 }
@@ -47,10 +50,10 @@ func (w *world) describeConsumerGroup(ctx context.Context) (description, error) 
 	for _, m := range g.Members {
 		assigned := map[string][]int32{}
 		for _, t := range m.Assignment.TopicPartitions {
-			assigned[t.Topic] = t.Partitions
+			assigned[t.Topic] = append(assigned[t.Topic], t.Partitions...)
 		}
 		d.members = append(d.members, describedMember{
-			memberName(m.ClientID), m.SubscribedTopics, m.SubscribedTopicRegex != nil && *m.SubscribedTopicRegex != "",
+			m.MemberID, memberName(m.ClientID), m.SubscribedTopics, m.SubscribedTopicRegex != nil && *m.SubscribedTopicRegex != "",
 			flatten(assigned), m.MemberEpoch != g.Epoch,
 		})
 	}
@@ -78,9 +81,11 @@ func (w *world) describeClassicGroup(ctx context.Context) (description, error) {
 		_, _ = subscription.ReadFrom(m.ProtocolMetadata), assignment.ReadFrom(m.MemberAssignment)
 		assigned := map[string][]int32{}
 		for _, t := range assignment.Topics {
-			assigned[t.Topic] = t.Partitions
+			assigned[t.Topic] = append(assigned[t.Topic], t.Partitions...)
 		}
-		d.members = append(d.members, describedMember{name: memberName(m.ClientID), topics: subscription.Topics, partitions: flatten(assigned)})
+		d.members = append(d.members, describedMember{
+			id: m.MemberID, name: memberName(m.ClientID), topics: subscription.Topics, partitions: flatten(assigned),
+		})
 	}
 	return d, kerr.ErrorForCode(g.ErrorCode)
 }
@@ -145,6 +150,40 @@ func (w *world) awaitDescribed(n int) {
 		}
 		return ""
 	})
+}
+
+// removeClosed removes a closed client's member if it is still in the group, as an operator would. A
+// static member does not leave, and librdkafka sometimes closes before it has sent its last heartbeat.
+func (w *world) removeClosed(m *member) {
+	d, err := w.describe()
+	w.must(err)
+	for _, dm := range d.members {
+		if dm.name == m.name {
+			w.do(nil, "remove %s with an admin request", m.name)
+			req := kmsg.LeaveGroupRequest{Group: w.g.ID(), Members: []kmsg.LeaveGroupRequestMember{{MemberID: dm.id}}}
+			_, err := req.RequestWith(context.Background(), w.admin)
+			w.must(err)
+		}
+	}
+}
+
+// stopStatic closes a static member's client. Under KIP-848 the member can be replaced only after a
+// heartbeat with the epoch -2, so the test sends that if the client has not; see removeClosed.
+func (w *world) stopStatic(m *member) {
+	w.stopClient(m)
+	d, err := w.describe()
+	w.must(err)
+	for _, dm := range d.members {
+		if dm.name == m.name && isKIP848(m) && !dm.behind {
+			w.do(nil, "send the last heartbeat for %s", m.name)
+			req := kmsg.NewPtrConsumerGroupHeartbeatRequest()
+			req.Group, req.MemberID, req.InstanceID, req.MemberEpoch = w.g.ID(), dm.id, &m.name, -2
+			cl := w.newFranz(w.k.Bootstrap(), kgo.Dialer(w.dial), kgo.ClientID(m.clientID))
+			_, err := req.RequestWith(context.Background(), cl)
+			cl.Close()
+			w.must(err)
+		}
+	}
 }
 
 // rebalances says how many separate rebalances a change caused.

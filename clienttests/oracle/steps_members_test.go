@@ -58,9 +58,7 @@ func (w *world) leave(m *member) {
 	w.rec.locked(func() { m.ended = true })
 	w.forget(m, "leaves")
 	w.stopClient(m)
-	if m.static {
-		w.must(w.g.Member(m.name).Evict())
-	}
+	w.removeClosed(m)
 	w.check(membership)
 }
 
@@ -189,7 +187,7 @@ func (w *world) restartStatic(m *member) {
 
 func (w *world) staticRestart() {
 	m := w.staticMember()
-	w.stopClient(m)
+	w.stopStatic(m)
 	w.restartStatic(m)
 	w.check(clientSide)
 }
@@ -197,7 +195,7 @@ func (w *world) staticRestart() {
 func (w *world) staticRestartInRebalance() {
 	w.makeRoom()
 	m := w.staticMember()
-	w.stopClient(m)
+	w.stopStatic(m)
 	w.rec.locked(func() {
 		w.rec.rebalanced = true
 		w.rec.restart(m.name)

@@ -48,16 +48,17 @@ func (w *world) regexMatch() {
 
 func (w *world) addPartitions() {
 	topic := pick(w.random, w.topics)
-	// A kafka-go leader watches only its own topics (nextGeneration), and all members read a.
-	if !w.lib.resubscribes {
-		topic = "a"
-	}
 	n, old := 1+w.random.IntN(2), len(w.partitionsOf(topic))
 	w.do(func() { w.rec.addPartitions(topic, n) }, "add %d partitions to %s", n, topic)
 	w.must(w.k.Topic(topic).AddPartitions(n))
 	if w.isRead(topic) && w.random.IntN(2) == 0 {
 		w.fill(w.partitionsOf(topic)[old:])
 		w.checkBehind()
+	}
+	for _, m := range w.members {
+		if c, ok := m.client.(*kafkaGoClient); ok && w.isRead(topic) {
+			c.rejoin()
+		}
 	}
 	w.check(membership)
 }

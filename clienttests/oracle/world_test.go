@@ -71,7 +71,7 @@ func newWorld(t *testing.T, seed int, seen *coverage) *world {
 func (w *world) open() {
 	timeout := strconv.FormatInt(sessionTimeout.Milliseconds(), 10)
 	opts := []fakekafka.Option{
-		fakekafka.Seed(uint64(w.seed)+1), fakekafka.AutoCreateTopics(false), fakekafka.WaitLimit(*limit),
+		fakekafka.Seed(uint64(w.seed) + 1), fakekafka.AutoCreateTopics(false), fakekafka.WaitLimit(*limit),
 		fakekafka.Config("group.consumer.session.timeout.ms", timeout),
 		fakekafka.Config("group.consumer.max.session.timeout.ms", timeout),
 		fakekafka.Config("connections.max.idle.ms", "-1"),
@@ -112,10 +112,7 @@ func (w *world) close() {
 	w.k.ReleaseAll()
 	for _, m := range w.all {
 		w.stopClient(m)
-		// A static member would keep the others waiting in JoinGroup, where sarama cannot close.
-		if _, err := w.g.Member(m.name).State(); err == nil && m.static {
-			w.must(w.g.Member(m.name).Evict())
-		}
+		w.removeClosed(m) // or the others may wait for it in JoinGroup, where sarama cannot close
 	}
 	w.admin.Close()
 }
