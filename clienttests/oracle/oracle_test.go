@@ -23,37 +23,42 @@ const defaultSeeds = 56
 var (
 	seeds      = flag.Int("seeds", defaultSeeds, "number of histories")
 	first      = flag.Int("first", 0, "seed of the first history")
-	concurrent = flag.Int("concurrent", 28, "number of histories that run at once")
+	concurrent = flag.Int("concurrent", 28, "number of histories that run at once over TCP")
 	limit      = flag.Duration("limit", time.Minute, "time after which a wait counts as stuck")
 	only       = flag.String("client", "", "run only the seeds whose profile name contains this text")
 )
 
 func TestHistories(t *testing.T) {
-	var (
-		seen    coverage
-		running sync.WaitGroup
-		slots   = make(chan struct{}, *concurrent)
-	)
+	var seen coverage
+	tcp, bubbles := make(chan int, *seeds), make(chan int, *seeds)
 	for seed := *first; seed < *first+*seeds; seed++ {
-		p := profileOf(seed)
-		if !p.selected() {
-			continue
+		if p := profileOf(seed); p.selected() && p.bubble {
+			bubbles <- seed
+		} else if p.selected() {
+			tcp <- seed
 		}
-		slots <- struct{}{}
-		// Histories mostly wait, so more of them run at once than t.Parallel would allow.
-		running.Go(func() {
-			defer func() { <-slots }()
-			t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
-				seen.add("history")
-				if p.bubble {
-					synctest.Test(t, func(t *testing.T) { runHistory(t, seed, &seen) })
-				} else {
-					runHistory(t, seed, &seen)
-				}
-			})
+	}
+	close(tcp)
+	close(bubbles)
+
+	var workers sync.WaitGroup
+	work := func(queue chan int, run func(*testing.T, func(*testing.T))) {
+		workers.Go(func() {
+			for seed := range queue {
+				t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
+					run(t, func(t *testing.T) { runHistory(t, seed, &seen) })
+				})
+			}
 		})
 	}
-	running.Wait()
+	// A history in a bubble never waits, so several of them would starve the others. Those over TCP
+	// mostly wait, so more of them run at once than t.Parallel would allow.
+	work(bubbles, synctest.Test)
+	for range *concurrent {
+		work(tcp, func(t *testing.T, f func(*testing.T)) { f(t) })
+	}
+	workers.Wait()
+
 	t.Log("coverage:\n", seen.String())
 	if !t.Failed() && *first == 0 && *only == "" && seen.count("history") >= availableSeeds(defaultSeeds) {
 		seen.requireComplete(t)
@@ -73,6 +78,7 @@ func availableSeeds(n int) (available int) {
 const stepsPerHistory = 6
 
 func runHistory(t *testing.T, seed int, seen *coverage) {
+	seen.add("history")
 	w := newWorld(t, seed, seen)
 	defer w.close()
 	seen.add("client: " + w.name)

@@ -153,7 +153,8 @@ func (w *world) awaitDescribed(n int) {
 }
 
 // removeClosed removes a closed client's member if it is still in the group, as an operator would. A
-// static member does not leave, and librdkafka sometimes closes before it has sent its last heartbeat.
+// static member does not leave. Neither does librdkafka if it closes while it does not consider its
+// coordinator to be up (rd_kafka_cgrp_consumer_leave).
 func (w *world) removeClosed(m *member) {
 	d, err := w.describe()
 	w.must(err)
