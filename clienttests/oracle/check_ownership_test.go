@@ -4,7 +4,6 @@ import (
 	"context"
 	"maps"
 	"slices"
-	"strings"
 	"testing"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
@@ -125,7 +124,6 @@ func (r *report) compareRevocations(v view) {
 	for _, e := range r.w.g.History() {
 		if e.Kind == groups.EventRevoked {
 			for _, p := range flatten(e.Partitions) {
-				p.topic = strings.TrimSuffix(p.topic, " (deleted)")
 				got = append(got, revocation(memberName(e.ClientID), p))
 			}
 		}

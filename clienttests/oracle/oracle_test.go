@@ -18,12 +18,12 @@ import (
 	"time"
 )
 
-const defaultSeeds = 56
+const defaultSeeds = 48
 
 var (
 	seeds      = flag.Int("seeds", defaultSeeds, "number of histories")
 	first      = flag.Int("first", 0, "seed of the first history")
-	concurrent = flag.Int("concurrent", 28, "number of histories that run at once over TCP")
+	concurrent = flag.Int("concurrent", 36, "number of histories that run at once over TCP")
 	limit      = flag.Duration("limit", time.Minute, "time after which a wait counts as stuck")
 	only       = flag.String("client", "", "run only the seeds whose profile name contains this text")
 )

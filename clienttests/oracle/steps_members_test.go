@@ -2,6 +2,7 @@ package oracle
 
 import (
 	"slices"
+	"testing/synctest"
 	"time"
 )
 
@@ -129,6 +130,26 @@ func (w *world) pauseUntilRemoved() {
 	w.members = append(w.members, m)
 	w.resume(m)
 	w.check(joinOf(m))
+}
+
+// stopFetching pauses one partition in a client, which stays in the group.
+func (w *world) stopFetching() {
+	w.readerOfA()
+	rest := func() {
+		time.Sleep(10 * heartbeat) // on the bubble's clock, longer than a fetch
+		synctest.Wait()
+	}
+	rest()
+	var owner *member
+	w.rec.locked(func() { owner = w.member(w.rec.owners[a0]) })
+	cl, paused := owner.client.(*franzClient), map[string][]int32{a0.topic: {a0.index}}
+	w.do(nil, "%s stops fetching %s", owner.name, a0)
+	cl.PauseFetchPartitions(paused)
+	rest()
+	w.mustBlock("AwaitFetching", "an owner has stopped fetching", w.g.Fetching)
+	w.mustPass("AwaitIdle", w.k.Idle)
+	cl.ResumeFetchPartitions(paused)
+	w.check(membership)
 }
 
 func (w *world) expire(m *member) {

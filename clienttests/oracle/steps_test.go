@@ -17,6 +17,8 @@ var steps = []step{
 	{"evict", (*world).evict, nil},
 	{"pause and resume", (*world).pauseAndResume, nil},
 	{"pause until removed", (*world).pauseUntilRemoved, nil},
+	// No client reports that its last fetch has ended, so only a bubble can prove it.
+	{"stop fetching", (*world).stopFetching, func(w *world) bool { return w.bubble }},
 	{"crash until removed", (*world).crashUntilRemoved, nil},
 	{"crash and restart", (*world).crashAndRestart, nil},
 	{"static restart", (*world).staticRestart, allowsStatic},

@@ -71,7 +71,8 @@ func (w *world) recreateTopic() {
 	}
 	w.deleteTopic(topic)
 	w.notifyApplications(topic, false)
-	w.check(compound)
+	// A classic client may keep a deleted topic for good, so no wait expects it to give one up.
+	w.check(change{visible: !w.anyMember(isClassic)})
 	if w.random.IntN(2) == 0 && hasRoom(w) {
 		w.join()
 	}
