@@ -82,8 +82,12 @@ func (in *incarnation) assigned(partitions []partition) {
 		in.joined = true
 		in.rec.rounds[in.member]++
 		for _, p := range partitions {
-			if !in.holds[p] && in.rec.exists(p) {
+			switch {
+			case in.holds[p]:
+			case in.rec.exists(p):
 				in.rec.acquire(in.member, p)
+			default: // the leader's metadata is stale; the client will revoke what does not exist
+				in.rec.revocations.add(revocation(in.member, p), false)
 			}
 			in.holds[p] = true
 		}

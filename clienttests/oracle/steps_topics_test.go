@@ -60,6 +60,10 @@ func (w *world) addPartitions() {
 			c.rejoin()
 		}
 	}
+	if w.lib.watchesOwnTopics && w.isRead(topic) && !w.anyMember(isKIP848) &&
+		w.anyMember(func(m *member) bool { return !m.subscribes(topic) || m.static && m.incarnations > 1 }) {
+		w.must(w.g.Rebalance())
+	}
 	w.check(membership)
 }
 
