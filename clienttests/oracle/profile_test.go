@@ -33,7 +33,7 @@ type library struct {
 	regex             bool
 	resubscribes      bool // it can change its subscription and stay in the group
 	transactions      bool
-	// watchesOwnTopics means that a classic leader notices new partitions only in the topics that it
+	// watchesOwnTopics means that a classic leader notices changes only to the topics that it
 	// subscribes to, and not at all after a static restart, which hides that it leads (KIP-814).
 	watchesOwnTopics bool
 	overlaps         bool // its assignors obey clientConfig.overlap

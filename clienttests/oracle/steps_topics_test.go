@@ -30,6 +30,16 @@ func (w *world) notifyApplications(topic string, exists bool) {
 			m.client.topicChanged(topic, exists)
 		}
 	}
+	w.rebalanceIfUnnoticed(topic)
+}
+
+// rebalanceIfUnnoticed starts a rebalance if the group's leader may never notice a change to a topic.
+func (w *world) rebalanceIfUnnoticed(topic string) {
+	unaware := func(m *member) bool { return !m.subscribes(topic) || m.static && m.incarnations > 1 }
+	if w.lib.watchesOwnTopics && w.isRead(topic) && !w.anyMember(isKIP848) && w.anyMember(unaware) {
+		w.do(nil, "rebalance")
+		w.must(w.g.Rebalance())
+	}
 }
 
 // createReadTopic creates a topic that a member subscribes to, with records.
@@ -60,10 +70,7 @@ func (w *world) addPartitions() {
 			c.rejoin()
 		}
 	}
-	if w.lib.watchesOwnTopics && w.isRead(topic) && !w.anyMember(isKIP848) &&
-		w.anyMember(func(m *member) bool { return !m.subscribes(topic) || m.static && m.incarnations > 1 }) {
-		w.must(w.g.Rebalance())
-	}
+	w.rebalanceIfUnnoticed(topic)
 	w.check(membership)
 }
 
