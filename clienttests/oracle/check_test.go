@@ -121,6 +121,7 @@ func (r *report) publish() {
 		if !r.w.reported[d[0]] {
 			r.w.reported[d[0]] = true
 			r.w.rec.note(nil, "  DISAGREEMENT about %s", d[0])
+			r.w.t.Log(r.w.g.Timeline())
 			r.w.t.Errorf("%s [%s, step %q]: %s", d[0], r.w.name, r.w.steps[len(r.w.steps)-1], d[1])
 		}
 	}

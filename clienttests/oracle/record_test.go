@@ -105,7 +105,7 @@ func (in *incarnation) giveUp(how string, partitions []partition) {
 	in.callback(how, partitions, func() {
 		for _, p := range partitions {
 			delete(in.holds, p)
-			in.rec.revoke(in.member, p)
+			in.rec.revoke(in.member, p, how == "lost")
 		}
 	})
 }

@@ -80,10 +80,11 @@ func (o *ownership) release(p partition) {
 	delete(o.inherited, p)
 }
 
-// revoke handles a callback. It is ignored if the member was removed or the topic was deleted.
-func (o *ownership) revoke(member string, p partition) {
+// revoke handles a callback. It is ignored if the member was removed or the topic was deleted. A
+// client that has lost a partition, as when it is fenced, did not give it up, so no revocation is due.
+func (o *ownership) revoke(member string, p partition, lost bool) {
 	if o.owners[p] == member {
-		o.revocations.add(revocation(member, p), true)
+		o.revocations.add(revocation(member, p), !lost)
 		o.release(p)
 	}
 }
