@@ -18,7 +18,8 @@ var confluentLibrary = library{
 		cooperative: {{"cooperative-sticky"}},
 	},
 	static: true, static848: true, regex: true, resubscribes: true, transactions: true,
-	watchesOwnTopics: true, // see rd_kafka_cgrp_metadata_update_check
+	discardsAssignments: true, // see rd_kafka_cgrp_handle_SyncGroup
+	watchesOwnTopics:    true, // see rd_kafka_cgrp_metadata_update_check
 }
 
 type confluentClient struct {

@@ -88,6 +88,7 @@ func (w *world) startClient(m *member, starting func()) {
 	if !m.supervised {
 		in.clientID = fmt.Sprint(m.name, ".", m.incarnations)
 	}
+	w.rec.locked(func() { w.rec.clients[in.clientID] = in })
 	c := clientConfig{
 		ctx: context.Background(), addr: w.k.Bootstrap(), dial: w.dial, group: w.g.ID(), clientID: in.clientID,
 		protocol: m.protocol, assignors: m.assignors, topics: m.topics, missing: without(m.topics, w.topics...),

@@ -36,7 +36,10 @@ type library struct {
 	// watchesOwnTopics means that a classic leader notices changes only to the topics that it
 	// subscribes to, and not at all after a static restart, which hides that it leads (KIP-814).
 	watchesOwnTopics bool
-	overlaps         bool // its assignors obey clientConfig.overlap
+	// discardsAssignments means that it drops a SyncGroup response without a callback if it has
+	// decided to rejoin meanwhile.
+	discardsAssignments bool
+	overlaps            bool // its assignors obey clientConfig.overlap
 }
 
 // client is a running group member. It reports to clientConfig.events and never commits by itself.

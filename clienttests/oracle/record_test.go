@@ -14,13 +14,17 @@ type record struct {
 	mu sync.Mutex
 	ownership
 	logs
+	clients map[string]*incarnation // the latest, by client ID
 	start   time.Time
 	lines   []string
 	changed chan struct{} // has a value if something was recorded since the last receive
 }
 
 func newRecord(readCommitted bool) *record {
-	return &record{ownership: newOwnership(), logs: newLogs(readCommitted), start: time.Now(), changed: make(chan struct{}, 1)}
+	return &record{
+		ownership: newOwnership(), logs: newLogs(readCommitted), clients: map[string]*incarnation{},
+		start: time.Now(), changed: make(chan struct{}, 1),
+	}
 }
 
 func (r *record) locked(f func()) {
@@ -65,6 +69,7 @@ type incarnation struct {
 	holds     map[partition]bool // according to the callbacks alone
 	joined    bool               // it has had an assignment since it started or was removed
 	ended     bool               // it crashed or is closing, so its callbacks no longer count
+	offered   []partition        // sent in a SyncGroup response, and not reported by a callback yet
 	lastError string
 }
 
@@ -79,7 +84,7 @@ func (in *incarnation) callback(name string, partitions []partition, update func
 
 func (in *incarnation) assigned(partitions []partition) {
 	in.callback("assigned", partitions, func() {
-		in.joined = true
+		in.joined, in.offered = true, nil
 		in.rec.rounds[in.member]++
 		for _, p := range partitions {
 			switch {

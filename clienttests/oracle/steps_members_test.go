@@ -259,9 +259,14 @@ func (w *world) migrate() {
 
 // assignTwice lets a faulty assignor give one partition to every member.
 func (w *world) assignTwice() {
-	w.memberThat(func(m *member) bool { return m.subscribes("a") }, func(m *member) { m.subscribeTo("a") })
-	if len(w.members) == 1 {
-		w.join()
+	ignores := func(m *member) bool { return !m.subscribes("a") }
+	for len(slices.DeleteFunc(slices.Clone(w.members), ignores)) < 2 { // kafka-go reads only its own topics
+		if !hasRoom(w) {
+			w.leave(w.members[slices.IndexFunc(w.members, ignores)])
+		}
+		m := w.newMember(w.protocol)
+		m.subscribeTo("a")
+		w.joinAs(m)
 	}
 	w.overlap.Store(true)
 	w.must(w.g.Rebalance())

@@ -89,6 +89,9 @@ func (w *world) open() {
 	if w.bubble && w.latency {
 		w.must(w.k.Broker(1).Latency(time.Millisecond))
 	}
+	if w.lib.discardsAssignments && w.protocol == eager {
+		w.watchDiscards()
+	}
 	w.current.Store(w.k)
 	w.admin = w.newFranz(w.k.Bootstrap(), kgo.Dialer(w.dial), kgo.ClientID("admin"))
 }
