@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/groups"
 )
 
 func start(t *testing.T, partitions int, opts ...fakekafka.Option) (*fakekafka.Cluster, *fakekafka.Group) {
@@ -166,4 +167,51 @@ func TestOwnersSurviveTheLossOfTheirEvents(t *testing.T) {
 	commits := c.Lanes[0].Commits
 	require.LessOrEqual(t, len(commits), 400)
 	require.EqualValues(t, 4999, commits[len(commits)-1].Offset)
+}
+
+func TestGapsAreTheGroupsInterruptions(t *testing.T) {
+	for name, m := range map[string]fakekafka.Member{
+		"eager": {}, "cooperative": {Assignors: []string{"cooperative-sticky", "range"}}, "kip848": {Protocol: fakekafka.Consumer},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			k := fakekafka.Start(t, fakekafka.Topic("t", 4))
+			g := k.Group("g")
+			static := func(client, instance string) *fakekafka.ScriptedMember {
+				m := m
+				m.ClientID, m.InstanceID, m.Topics = client, instance, []string{"t"}
+				return k.Join("g", m)
+			}
+			old := static("old", "pod-a")
+			g.AwaitStable(t, 1)
+			if m.Protocol == fakekafka.Consumer {
+				old.LeaveForAWhile()
+			} else {
+				old.FallSilent()
+			}
+			static("b", "pod-b")
+			static("new", "pod-a")
+			g.AwaitStable(t, 2)
+			var want, got []int32
+			for _, in := range g.Interruptions() {
+				want = append(want, in.Partition)
+			}
+			for _, l := range Of(k)[0].Lanes {
+				for range l.Gaps {
+					got = append(got, l.Partition)
+				}
+			}
+			require.Len(t, want, 2)
+			require.Equal(t, want, got)
+		})
+	}
+}
+
+func TestPauseOfAProcessInAScopeIsShown(t *testing.T) {
+	h := newHistory("scope1-g", time.Time{})
+	h.apply(&fakekafka.Event{Group: "scope1-g", Kind: groups.EventJoined, Member: "m", ClientID: "worker"})
+	for _, client := range []string{"scope2-worker", "scope1-worker"} {
+		h.apply(&fakekafka.Event{Kind: fakekafka.EventPaused, ClientID: client})
+	}
+	require.Len(t, h.snapshot(time.Time{}).Pauses, 1)
 }

@@ -139,9 +139,9 @@ func (h *history) applyMarks(e *fakekafka.Event) {
 	case fakekafka.EventPaused:
 		h.mark(e, true)
 		for _, m := range h.members {
-			if m.client == e.ClientID {
+			if h.isClient(m, e.ClientID) {
 				p := &period{Span{h.step(e), Open}, m.name}
-				h.pauses, h.paused[m.client] = append(h.pauses, p), append(h.paused[m.client], p)
+				h.pauses, h.paused[e.ClientID] = append(h.pauses, p), append(h.paused[e.ClientID], p)
 			}
 		}
 	case fakekafka.EventResumed:

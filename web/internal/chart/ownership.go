@@ -3,6 +3,7 @@ package chart
 import (
 	"cmp"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
@@ -96,9 +97,16 @@ func (h *history) member(e *fakekafka.Event) *member {
 	return m
 }
 
+// isClient reports whether an event's client is the member's. Events outside a group name a process
+// with the prefix of its scope, which the group's ID has too.
+func (h *history) isClient(m *member, client string) bool {
+	prefix, ok := strings.CutSuffix(client, m.client)
+	return ok && (prefix == "" || strings.HasPrefix(prefix, "scope") && strings.HasPrefix(h.group, prefix))
+}
+
 func (h *history) hasClient(client string) bool {
 	for _, m := range h.members {
-		if m.client == client {
+		if h.isClient(m, client) {
 			return true
 		}
 	}
