@@ -122,3 +122,22 @@ func TestGroupWithoutACoordinatorIsNotIdle(t *testing.T) {
 	require.NoError(t, k.Broker(1).Start())
 	k.AwaitIdle(t)
 }
+
+func TestGroupWhoseOnlyTopicIsDeletedHasNoLag(t *testing.T) {
+	eachStrategy(t, func(t *testing.T, _ string, g team) {
+		g.add("a", "orders")
+		require.NoError(t, g.k.Topic("orders").Delete())
+		g.AwaitLag(t, 0)
+	}, fakekafka.Topic("orders", 1))
+}
+
+func TestAddedPartitionsStayPendingInADataDirectory(t *testing.T) {
+	t.Parallel()
+	dir := fakekafka.DataDir(t.TempDir())
+	k, err := fakekafka.New(dir, fakekafka.Topic("orders", 1))
+	require.NoError(t, err)
+	joinRaw(t, k, "billing", "worker-1")
+	require.NoError(t, k.Topic("orders").AddPartitions(1))
+	k.Close()
+	require.Contains(t, canceled(t, stableWith(fakekafka.Start(t, dir).Group("billing"), 1)), "no member owns orders 1 yet")
+}

@@ -195,3 +195,16 @@ func TestClassicMemberOfAConsumerGroupOwnsFromItsSync(t *testing.T) {
 	g.RequireSticky(t)
 	g.RequireNoDoubleOwner(t)
 }
+
+func TestFencedMemberIsInterruptedUntilItRejoins(t *testing.T) {
+	eachStrategy(t, func(t *testing.T, _ string, g team) {
+		g.add("a", "orders")
+		require.NoError(t, g.Member("a").Fence())
+		require.NoError(t, g.Rebalance()) // makes it send a request
+		g.AwaitStable(t, 1)
+		in := g.Interruptions()
+		require.Len(t, in, 1)
+		require.Equal(t, "a", in[0].To)
+		require.Contains(t, in[0].Cause, "a fenced")
+	}, fakekafka.Topic("orders", 1))
+}

@@ -2,12 +2,14 @@ package assertions
 
 import (
 	"context"
+	"errors"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 )
@@ -120,8 +122,8 @@ func (f fixture) slowWorker(startup func(incarnation int) time.Duration) *fakeka
 func TestStartingProcessIsNotIdle(t *testing.T) {
 	inBubble(t, func(t *testing.T, f fixture) {
 		f.fill(1)
-		// A restart may take longer than a first start, because the process is known to be a consumer.
-		app := f.slowWorker(func(incarnation int) time.Duration { return time.Duration(incarnation) * 4 * time.Second })
+		// The restart takes longer than half of WaitLimit, but the group has lag.
+		app := f.slowWorker(func(incarnation int) time.Duration { return time.Duration(min(incarnation, 2)) * 4 * time.Second })
 		f.k.AwaitIdle(t)
 		f.g.RequireCommitted(t, "in", 0, 1)
 
@@ -132,7 +134,7 @@ func TestStartingProcessIsNotIdle(t *testing.T) {
 		f.g.RequireCommitted(t, "in", 0, 2)
 
 		require.NoError(t, app.Restart())
-		require.Contains(t, failure(t, f.lagIsZero), `process "worker" is restarting: it has not rejoined ["g"] yet`)
+		require.ErrorContains(t, f.g.LagAtMost(canceled(t), 0), `process "worker" is restarting: it has not rejoined ["g"] yet`)
 		require.NoError(t, app.Stop())
 		f.g.AwaitLag(t, 0)
 		f.fill(1)
@@ -266,4 +268,73 @@ func TestClassicGroupHasTimeToNoticeADeletion(t *testing.T) {
 			}, fakekafka.Topic("other", 1))
 		})
 	}
+}
+
+func TestWorkerThatLeavesBeforeItFailsIsNotIdle(t *testing.T) {
+	inBubble(t, func(t *testing.T, f fixture) {
+		f.k.Go("worker", func(ctx context.Context, p *fakekafka.Process) error {
+			cl := f.consumer("w", kgo.SeedBrokers(p.Addrs()...))
+			defer cl.Close()
+			if p.Incarnation() > 1 {
+				work(ctx, cl)
+				return nil
+			}
+			cl.PollFetches(ctx)
+			cl.Close()
+			time.Sleep(time.Second)
+			return errors.New("the database is down")
+		})
+		f.g.AwaitFetching(t)
+		f.fill(1)
+		f.k.AwaitIdle(t)
+		f.g.RequireCommitted(t, "in", 0, 1)
+	})
+}
+
+func TestProcessMayRestartAsAStandby(t *testing.T) {
+	inBubble(t, func(t *testing.T, f fixture) {
+		f.worker("active")
+		app := f.k.Go("standby", func(ctx context.Context, p *fakekafka.Process) error {
+			if p.Incarnation() == 1 {
+				defer f.worker("w", kgo.SeedBrokers(p.Addrs()...)).Close()
+			}
+			<-ctx.Done()
+			return nil
+		})
+		f.g.AwaitStable(t, 2)
+		require.NoError(t, app.Restart())
+		f.fill(1)
+		f.g.AwaitLag(t, 0)
+		f.k.AwaitIdle(t)
+	})
+}
+
+func TestOtherReaderDoesNotChangeTheIsolationLevelForGood(t *testing.T) {
+	inBubble(t, func(t *testing.T, f fixture) {
+		producer := f.client("producer", kgo.TransactionalID("tx"))
+		require.NoError(t, writeInTransaction(t.Context(), producer))
+		require.NoError(t, producer.EndTransaction(t.Context(), kgo.TryAbort))
+		f.worker("kgo", readCommitted)
+		f.g.AwaitLag(t, 0)
+		other := f.client("kgo", kgo.ConsumeTopics("in"))
+		require.Len(t, poll(other), 1)
+		require.Contains(t, failure(t, f.lagIsZero), "give each consumer its own client.id")
+		other.Close()
+		f.g.AwaitLag(t, 0)
+	})
+}
+
+func TestFencedClientIsNotStableUntilItRejoins(t *testing.T) {
+	inBubble(t, func(t *testing.T, f fixture) {
+		f.worker("w", kgo.ServerSideBalancer())
+		f.g.AwaitStable(t, 1)
+		rejoin := f.k.On(fakekafka.ConsumerGroupHeartbeat).When(func(c *fakekafka.Call) bool {
+			return c.Request.(*kmsg.ConsumerGroupHeartbeatRequest).MemberEpoch == 0
+		}).Hold()
+		require.NoError(t, f.g.Member("w").Fence())
+		rejoin.Await(t)
+		require.ErrorContains(t, f.g.Stable(canceled(t), 1), "w was fenced and has not rejoined")
+		rejoin.Release()
+		f.g.AwaitStable(t, 1)
+	})
 }

@@ -2,9 +2,12 @@ package assertions
 
 import (
 	"testing"
+	"time"
 
 	"github.com/segmentio/kafka-go"
 	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 )
@@ -22,4 +25,24 @@ func TestTopicThatKafkaGoCreatesTooLateIsPendingOnlyWithRecords(t *testing.T) {
 
 	require.NoError(t, f.k.Topic("later").Produce(fakekafka.V("x")))
 	require.ErrorContains(t, f.g.Stable(canceled(t), 1), "no member owns later 0 yet")
+}
+
+func TestTopicThatFranzGoWaitsForIsPendingOnceItExists(t *testing.T) {
+	inBubble(t, func(t *testing.T, f fixture) {
+		f.worker("w", kgo.ConsumeTopics("in", "later"), kgo.MetadataMaxAge(2*time.Second))
+		f.g.AwaitFetching(t)
+		require.NoError(t, f.k.Topic("later").Create(1))
+		require.NoError(t, f.k.Topic("later").Produce(fakekafka.V("x")))
+		f.g.AwaitLag(t, 0)
+		f.g.RequireCommitted(t, "later", 0, 1)
+	})
+}
+
+func TestLookupByAnotherClientIsNoMisspelledSubscription(t *testing.T) {
+	inBubble(t, func(t *testing.T, f fixture) {
+		_, err := kadm.NewClient(f.client("kgo")).ListTopics(t.Context(), "audit-eu")
+		require.NoError(t, err)
+		f.worker("kgo")
+		f.g.AwaitStable(t, 1)
+	}, fakekafka.Topic("audit-us", 1), fakekafka.AutoCreateTopics(false))
 }

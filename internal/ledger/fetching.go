@@ -7,11 +7,12 @@ import "sync/atomic"
 //
 // It is safe for concurrent use, and the zero value is ready for use.
 type Activity struct {
-	request  atomic.Uint64 // the number of the latest request
-	listed   atomic.Uint64 // the latest request that listed all of the client's partitions
-	inFlight atomic.Bool
-	mayRest  atomic.Bool   // see End
-	ended    atomic.Uint64 // Ledger.Seq at the latest response
+	request   atomic.Uint64 // the number of the latest request
+	listed    atomic.Uint64 // the latest request that listed all of the client's partitions
+	inFlight  atomic.Bool
+	delivered atomic.Bool   // the latest response had records
+	polls     atomic.Bool   // the latest request did not wait, so the client fetches at a pace of its own
+	ended     atomic.Uint64 // Ledger.Seq at the latest response
 }
 
 // Begin records the arrival of a request.
@@ -23,20 +24,21 @@ func (a *Activity) Begin() {
 // ListedAll records that the current request has read all partitions that the client fetches.
 func (a *Activity) ListedAll() { a.listed.Store(a.request.Load()) }
 
-// End records the end of the current request. seq is the result of [Ledger.Seq].
-//
-// mayRest means that the client has not stopped even if no request follows soon. A client that was
-// sent records fetches again once the application has taken them. A client that does not ask the
-// broker to wait polls at a pace of its own.
-func (a *Activity) End(seq uint64, mayRest bool) {
+// End records the end of the current request. seq is the result of [Ledger.Seq]. waits reports
+// whether the request asked the broker to wait for records.
+func (a *Activity) End(seq uint64, delivered, waits bool) {
 	a.ended.Store(seq)
-	a.mayRest.Store(mayRest)
+	a.delivered.Store(delivered)
+	a.polls.Store(!waits)
 	a.inFlight.Store(false)
 }
 
-// Since reports whether the client is fetching now, may rest, or has fetched since t.
-func (a *Activity) Since(t Stamp) bool {
-	return a.inFlight.Load() || a.mayRest.Load() || a.ended.Load() >= t.Seq
+// Since reports whether the client is fetching now or has fetched since t. A client that was sent
+// records also counts, because it fetches again only once the application has taken them.
+func (a *Activity) Since(t Stamp) bool { return a.continues(t) || a.delivered.Load() }
+
+func (a *Activity) continues(t Stamp) bool {
+	return a.inFlight.Load() || a.polls.Load() || a.ended.Load() >= t.Seq
 }
 
 // Forget records that a client has removed the partition from its fetch session.
@@ -49,9 +51,19 @@ func (p *Partition) Forget(conn Conn, client Client) {
 }
 
 // active is [Activity.Since] for one partition. A client may leave out a partition whose records
-// it has buffered.
-func (s *source) active(since Stamp) bool {
-	return s.delivered || !s.forgotten && s.request >= s.activity.listed.Load() && s.activity.Since(since)
+// it has buffered. Records that are committed are no longer buffered.
+func (r *reader) active(since Stamp) bool {
+	s := r.src
+	if s.sentUpTo > max(r.a.committed, 0) {
+		return true
+	}
+	if s.forgotten || s.request < s.activity.listed.Load() {
+		return false
+	}
+	if s.sentUpTo > 0 {
+		return s.activity.continues(since)
+	}
+	return s.activity.Since(since)
 }
 
 // Fetching reports whether the member has found its position in the partition and still fetches
@@ -70,7 +82,7 @@ func (g *Group) Fetching(memberID string, tp TopicPartition, since Stamp) (ok bo
 		for _, r := range a.readers {
 			switch {
 			case r.current() && !r.src.conn.inUse(): // the client has canceled this fetch
-			case r.current() && !r.src.active(since):
+			case r.current() && !r.active(since):
 				hint = a.label() + " was fetched earlier; has the consumer paused it or stopped polling?"
 			case r.current() && r.provesFetching(since):
 				ok, hint = true, ""

@@ -50,7 +50,7 @@ type Origin struct {
 	Conn   Conn
 	Within string // as in Client
 
-	isolation atomic.Uint32 // the levels that it has fetched with
+	isolation atomic.Uint32 // of the first fetch under its name
 }
 
 // Conn identifies a client connection. The zero value stands for a scripted member.

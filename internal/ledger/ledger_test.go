@@ -424,3 +424,14 @@ func TestLateFetchOnAClosedConnectionIsNotAnotherConsumer(t *testing.T) {
 	m.commit(10)
 	require.Empty(t, m.UnsafeCommits())
 }
+
+func TestCommittedRecordsDoNotExcuseAStoppedFetch(t *testing.T) {
+	w := newWorld()
+	m := w.join("g", "m", "c")
+	w.dial("c").fetch(0, 5).last.Activity.End(w.l.Seq(), true, true)
+	ok, _ := m.Fetching("m", orders0, w.l.Stamp())
+	require.True(t, ok, "the records may be buffered")
+	m.commit(5)
+	ok, _ = m.Fetching("m", orders0, w.l.Stamp())
+	require.False(t, ok)
+}

@@ -46,7 +46,7 @@ type source struct {
 
 	activity  *Activity
 	request   uint64 // the latest request that read the partition
-	delivered bool   // that read returned records
+	sentUpTo  int64  // the offset after the records of that read; 0 if it had none
 	forgotten bool   // the client has since removed the partition from its session
 }
 
@@ -93,7 +93,10 @@ func (p *Partition) Fetch(f Fetch, log Log) (out Outcome) {
 		p.stray.client, p.stray.at, p.stray.reach = f.Client, f.Arrived, max(p.stray.reach, f.Next)
 		return out
 	}
-	src.activity, src.request, src.delivered, src.forgotten = f.Activity, f.Activity.request.Load(), f.Next > f.Offset, false
+	src.activity, src.request, src.sentUpTo, src.forgotten = f.Activity, f.Activity.request.Load(), 0, false
+	if f.Next > f.Offset {
+		src.sentUpTo = f.Next
+	}
 	for _, r := range src.readers {
 		if !r.a.closed {
 			r.fetch(f, log, &out)

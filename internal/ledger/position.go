@@ -8,6 +8,8 @@ type Position struct {
 	Truncated bool
 	// ReadCommitted means that the latest owner is known to read with that isolation level.
 	ReadCommitted bool
+	// SharedID means that consumers with the owner's client ID read with both isolation levels.
+	SharedID bool
 }
 
 // Position interprets a committed offset, which is -1 if there is none. end is the high watermark.
@@ -25,11 +27,8 @@ func (g *Group) Position(tp TopicPartition, committed, end int64) Position {
 	}
 	a.p.mu.Lock()
 	defer a.p.mu.Unlock()
-	level := a.isolation
-	if a.owner != nil {
-		level = isolation(a.owner.origin.isolation.Load())
-	}
-	pos.ReadCommitted = level == readsCommitted
+	levels := a.isolationLevels()
+	pos.ReadCommitted, pos.SharedID = levels == readsCommitted, levels == readsCommitted|readsUncommitted
 	if a.staleCommit == committed {
 		for _, s := range a.lost {
 			if s.From < committed && committed <= s.To {
@@ -63,15 +62,34 @@ const (
 	readsCommitted
 )
 
-// addIsolation records the isolation level of a fetch and returns all levels so far.
-func (o *Origin) addIsolation(readCommitted bool) isolation {
-	level := readsUncommitted
+func isolationOf(readCommitted bool) isolation {
 	if readCommitted {
-		level = readsCommitted
+		return readsCommitted
 	}
-	levels := isolation(o.isolation.Load())
-	if levels&level == 0 {
-		o.isolation.Or(uint32(level))
+	return readsUncommitted
+}
+
+// firstIsolation records the isolation level of a fetch and returns that of the first one.
+func (o *Origin) firstIsolation(level isolation) isolation {
+	if o.isolation.Load() == 0 {
+		o.isolation.CompareAndSwap(0, uint32(level))
 	}
-	return levels | level
+	return isolation(o.isolation.Load())
+}
+
+// isolationLevels returns the levels that the owner may read with, or those of the last owner. It
+// returns 0 while they are unknown.
+func (a *account) isolationLevels() (levels isolation) {
+	if a.owner == nil {
+		return a.isolation
+	}
+	for _, r := range a.readers {
+		if r.current() && r.attribution() != foreign {
+			levels |= r.isolation
+		}
+	}
+	if levels == 0 {
+		return isolation(a.owner.origin.isolation.Load())
+	}
+	return levels
 }

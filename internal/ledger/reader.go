@@ -15,6 +15,8 @@ type reader struct {
 	member  string  // the member that it first fetched for
 	started bool    // it has fetched for an owner
 
+	isolation isolation
+
 	sent  spans
 	next  int64 // the highest offset at which its next fetch continues without a jump
 	reach int64 // the highest offset that it has fetched from or been sent up to
@@ -83,7 +85,7 @@ func (r *reader) provesFetching(since Stamp) bool {
 		}
 		owners++
 		for _, other := range candidate.a.readers {
-			if other.current() && other.src.active(since) && other.src.conn.Broker == r.src.conn.Broker {
+			if other.current() && other.active(since) && other.src.conn.Broker == r.src.conn.Broker {
 				fetching[other.src] = true
 			}
 		}
@@ -175,7 +177,8 @@ func (r *reader) fetch(f Fetch, log Log, out *Outcome) {
 		}
 		return
 	}
-	a.isolation = a.owner.origin.addIsolation(f.ReadCommitted)
+	r.isolation = isolationOf(f.ReadCommitted)
+	a.isolation = a.owner.origin.firstIsolation(r.isolation)
 	first := !r.started || r.period != a.owner
 	if first {
 		if !r.started {

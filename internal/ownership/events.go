@@ -27,6 +27,9 @@ func (g *Group) Apply(e *groups.Event, from *Sender) {
 		}
 		if m != nil && !m.classic { // the client starts over, and gets its assignment again
 			g.renew(m, e.Kind)
+			g.env.Record(e)
+			g.recoverFromFencing(m, e.At)
+			return
 		}
 	case groups.EventAssigned:
 		if m != nil && m.classic && g.consumer {
@@ -116,7 +119,7 @@ func (g *Group) replace(e *groups.Event, from *Sender) {
 	}
 	g.reserve(m, g.lossOf(m, e))
 	delete(g.members, e.Replaces)
-	m.protocol = ""
+	m.protocol, m.fenced = "", nil
 	g.setClient(m, e, from)
 }
 
@@ -128,6 +131,37 @@ func (g *Group) renew(m *member, cause groups.EventKind) {
 		m.held[p], p.holdings[slices.Index(p.holdings, old)] = h, h
 		g.observer.OwnerChanged(p.key(), cause)
 	}
+}
+
+// recoverFromFencing records that a client that rejoins had lost its partitions when it was fenced.
+// Only the rejoin shows that: the fenced request may have been one that the client had abandoned.
+func (g *Group) recoverFromFencing(m *member, at time.Time) {
+	why, lost := m.fenced, inOrder(maps.Keys(m.held))
+	if m.fenced = nil; why == nil || len(lost) == 0 {
+		return
+	}
+	for _, p := range lost {
+		g.release(m, p, loss{why.at, groups.EventRejoined, why.cause})
+	}
+	g.recordRevocation(m, lost, at, "it was fenced")
+	assigned := g.event(m, groups.EventAssigned, at, "it keeps its assignment")
+	assigned.Partitions = byTopic(lost)
+	g.assign(assigned)
+	g.env.Record(assigned)
+}
+
+// HeartbeatAccepted records that a member's client continues, even if a request of it was fenced.
+func (g *Group) HeartbeatAccepted(memberID string) {
+	if m := g.members[memberID]; m != nil {
+		m.fenced = nil
+	}
+}
+
+// MustRejoin reports whether the coordinator has told a member's client to abandon its partitions.
+// A scripted member, which has no Origin, ignores the response to a request that the test sends.
+func (g *Group) MustRejoin(memberID string) bool {
+	m := g.members[memberID]
+	return m != nil && !m.classic && m.fenced != nil && m.client.Origin != nil
 }
 
 // assign records an assignment, which lists all that the client owns except what it must revoke.
@@ -185,6 +219,9 @@ func (g *Group) depart(m *member, e *groups.Event) *groups.Event {
 	if mayStay := e.Kind == groups.EventFenced || e.Kind == groups.EventLeft && m.instance != ""; mayStay && g.env.HasMember(g.id, e.Member) {
 		if e.Kind == groups.EventLeft {
 			g.reserve(m, g.lossOf(m, e))
+		} else {
+			why := g.lossOf(m, e)
+			m.fenced = &why
 		}
 		return e
 	}
@@ -217,6 +254,9 @@ func (g *Group) remove(m *member, why loss) []*partition {
 	g.unreserve(m, reserved)
 	m.gone = true
 	delete(g.members, m.client.Member)
+	if len(g.members) == 0 {
+		g.emptySince = g.observer.Stamp()
+	}
 	delete(g.comparison.changed, m)
 	delete(g.comparison.waiting, m)
 	return inOrder(slices.Values(append(held, reserved...)))
@@ -252,5 +292,6 @@ func (g *Group) Restore(s groups.State, now time.Time) {
 		}
 	}
 	g.assignorRan()
+	g.comparison.activeSince = -1 // which partitions its leader knew of is not stored
 	g.settle()
 }

@@ -22,6 +22,7 @@ type Group struct {
 	topics     map[string]*topic
 	deleted    map[string]Stamp // by topic name, the latest deletion
 	comparison comparison
+	emptySince Stamp
 	ended      []Interruption
 	partitions int // the total in topics
 }
@@ -34,6 +35,7 @@ type member struct {
 	classic  bool
 	protocol string // the assignor of a classic client's latest JoinGroup response
 	gone     bool
+	fenced   *loss // since its client last joined
 
 	subscription subscription
 	held         map[*partition]*Holding
@@ -189,6 +191,9 @@ func (g *Group) Owned(memberID string) map[string][]int32 {
 
 // Members returns the number of members.
 func (g *Group) Members() int { return len(g.members) }
+
+// EmptySince returns when the group last lost its only member.
+func (g *Group) EmptySince() Stamp { return g.emptySince }
 
 func (g *Group) find(tp TopicPartition) *partition {
 	if t := g.topics[tp.Topic]; t != nil {

@@ -49,6 +49,16 @@ func (g *Group) Deletion(name string) (at Stamp, ok bool) {
 	return at, ok
 }
 
+// LostAllTopics reports whether the group has owned topics, all of which have been deleted.
+func (g *Group) LostAllTopics() bool {
+	for _, t := range g.topics {
+		if t.id != (TopicID{}) {
+			return false
+		}
+	}
+	return len(g.deleted) > 0
+}
+
 // updateUsage runs when the group has settled with members.
 func (t *topic) updateUsage() {
 	if t.usage != InUse {

@@ -32,7 +32,13 @@ func (g group) busy(explain bool) (reasons []string) {
 	if len(g.PendingMembers) > 0 {
 		reasons = append(reasons, g.awaitsJoin())
 	}
-	if len(g.Members) == 0 { // nobody is there to work off its lag
+	if len(g.Members) == 0 { // its lag counts only if a process can be expected to work it off
+		if name, ok := g.absentProcess(); ok {
+			topics, _ := g.topics()
+			if lag := g.lagIn(topics, limit(0, explain)); lag.Total > 0 {
+				reasons = append(reasons, fmt.Sprintf("has %s, and process %q may rejoin it", lag, name))
+			}
+		}
 		return reasons
 	}
 	if ok, saw := g.stable(); !ok {

@@ -62,6 +62,10 @@ func (g group) lag(limit int64) Lag {
 	case !ok:
 		return Lag{Unknown: "a group without members and committed offsets"}
 	}
+	return g.lagIn(topics, limit)
+}
+
+func (g group) lagIn(topics map[string]bool, limit int64) Lag {
 	committed := make(map[ledger.TopicPartition]int64, len(g.Offsets))
 	for _, o := range g.Offsets {
 		committed[ledger.TopicPartition{Topic: o.Topic, Partition: o.Partition}] = o.Offset
@@ -133,6 +137,9 @@ func (l Lag) String() string {
 		if stable, _ := l.g.b.LastStable(p.Topic, p.Partition); stable < p.End {
 			behind = fmt.Sprintf(", for read_committed consumers %d", stable)
 		}
+		if p.position.SharedID {
+			behind += ", read at both isolation levels under one client ID: give each consumer its own client.id"
+		}
 		parts = append(parts, fmt.Sprintf("%s-%d: %d (%s, end %d%s%s)",
 			p.Topic, p.Partition, p.Lag, l.g.commitText(p), p.End, behind, owners[p.TopicPartition]))
 	}
@@ -165,7 +172,7 @@ func (c *Checker) LagAtMost(id string, n int64, explain bool) (ok bool, saw stri
 	var pending []string
 	if ok = lag.Unknown == "" && lag.Total <= n; ok || explain && lag.Partitions != nil {
 		g := lag.g
-		pending = slices.Concat(g.returningProcesses(), g.withholdingTransactions(lag.Partitions))
+		pending = slices.Concat(g.returningProcesses(), g.lateTopics(g.subscribed()), g.withholdingTransactions(lag.Partitions))
 		if len(g.Members) == 0 && len(g.PendingMembers) > 0 { // its subscription is not known yet
 			pending = append(pending, "the group "+g.awaitsJoin())
 		}

@@ -3,6 +3,7 @@ package progress
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/fakekafka/fakekafka/internal/diagnose"
 	"github.com/fakekafka/fakekafka/transactions"
@@ -20,6 +21,17 @@ func (g group) returningProcesses() (all []string) {
 		}
 	}
 	return all
+}
+
+// absentProcess returns a running process that may rejoin the empty group. One that has left it may
+// be about to fail and restart, and one that was removed may not know that yet.
+func (g group) absentProcess() (name string, ok bool) {
+	for _, p := range g.broker.Processes.Consumers(g.ID) {
+		if !p.HasJoined || g.mayStillReact(time.Unix(0, g.ledger.Ownership.EmptySince().Wall)) {
+			return p.Name, true
+		}
+	}
+	return "", false
 }
 
 // replacedMembers describes the members that a restarting process has left behind.

@@ -28,15 +28,15 @@ type Checker struct {
 	scope  string          // the prefix of the scope's names
 	began  ledger.Stamp
 
-	noticeLimit time.Duration
-	wakeAt      time.Time // of the latest timer that has the wait evaluated again
-	patterns    patterns
+	reactionLimit time.Duration
+	wakeUps       map[int64]bool // the timers that mayStillReact has started
+	patterns      patterns
 }
 
-// NewChecker returns a Checker for a wait that begins now. noticeLimit is how long classic clients
-// have to notice that a topic was deleted.
-func NewChecker(b backend.Backend, scope string, noticeLimit time.Duration) *Checker {
-	c := &Checker{b: b, scope: scope, noticeLimit: noticeLimit}
+// NewChecker returns a Checker for a wait that begins now. reactionLimit is how long it allows for
+// something that an application may or may not do.
+func NewChecker(b backend.Backend, scope string, reactionLimit time.Duration) *Checker {
+	c := &Checker{b: b, scope: scope, reactionLimit: reactionLimit, wakeUps: map[int64]bool{}}
 	if e, ok := b.(backend.Embedded); ok {
 		c.broker, c.began = e.Cluster, e.Groups.Ledger().Stamp()
 	}
@@ -44,6 +44,20 @@ func NewChecker(b backend.Backend, scope string, noticeLimit time.Duration) *Che
 }
 
 func (c *Checker) inScope(name string) bool { return strings.HasPrefix(name, c.scope) }
+
+// mayStillReact reports whether clients are still within their time to react to something. It has
+// the wait evaluated again when that time is over.
+func (c *Checker) mayStillReact(to time.Time) bool {
+	end := to.Add(c.reactionLimit)
+	if !time.Now().Before(end) {
+		return false
+	}
+	if !c.wakeUps[end.UnixNano()] {
+		c.wakeUps[end.UnixNano()] = true
+		time.AfterFunc(time.Until(end)+time.Millisecond, c.broker.Loop.Notify)
+	}
+	return true
+}
 
 // Absence says why a group has no state.
 func Absence(b backend.Backend, id string) string {

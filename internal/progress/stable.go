@@ -42,7 +42,13 @@ func (g group) stable() (ok bool, saw string) {
 	if g.broker == nil {
 		return true, ""
 	}
-	if pending := slices.Concat(g.pendingMetadata(), g.misspelled(), g.replacedMembers()); len(pending) > 0 {
+	pending := slices.Concat(g.pendingMetadata(), g.misspelled(), g.replacedMembers())
+	for _, m := range g.Members {
+		if g.ledger.Ownership.MustRejoin(m.ID) {
+			pending = append(pending, diagnose.MemberLabel(m)+" was fenced and has not rejoined")
+		}
+	}
+	if len(pending) > 0 {
 		return false, diagnose.Summary(g.State) + textfmt.Lines(textfmt.Few(pending, "reasons"))
 	}
 	return true, ""
@@ -66,8 +72,8 @@ func (g group) pendingMetadata() (pending []string) {
 		hint = "; the group's leader assigns new partitions after its next metadata refresh, " +
 			"by default within 5 to 10 minutes (kafka-go: only with WatchPartitionChanges)"
 	}
-	known := g.knownVersion()
-	for _, name := range slices.Sorted(maps.Keys(g.subscribed())) {
+	known, subscribed := g.knownVersion(), g.subscribed()
+	for _, name := range slices.Sorted(maps.Keys(subscribed)) {
 		t := meta.Topic(name)
 		if t == nil || len(owned[name]) == 0 && g.createdByAssignor(t) {
 			continue
@@ -82,6 +88,7 @@ func (g group) pendingMetadata() (pending []string) {
 			pending = append(pending, fmt.Sprintf("no member owns %s %s yet%s", display.Name(name), textfmt.Ranges(unowned), hint))
 		}
 	}
+	pending = append(pending, g.lateTopics(subscribed)...)
 	for _, name := range slices.Sorted(maps.Keys(owned)) {
 		gone := slices.DeleteFunc(slices.Collect(maps.Keys(owned[name])), func(p int32) bool { return meta.Partition(name, p) != nil })
 		if len(gone) > 0 && (g.Protocol == "consumer" || g.Protocol == "classic" && g.mayNoticeDeletion(name)) {
@@ -113,15 +120,7 @@ func (g group) createdByAssignor(t *metadata.Topic) bool {
 // react. Some clients rebalance at once, and others keep a deleted topic for good.
 func (g group) mayNoticeDeletion(topic string) bool {
 	deleted, ok := g.ledger.Ownership.Deletion(topic)
-	end := time.Unix(0, deleted.Wall).Add(g.noticeLimit)
-	if !ok || !time.Now().Before(end) {
-		return false
-	}
-	if end.After(g.wakeAt) {
-		g.wakeAt = end
-		time.AfterFunc(time.Until(end)+time.Millisecond, g.broker.Loop.Notify)
-	}
-	return true
+	return ok && g.mayStillReact(time.Unix(0, deleted.Wall))
 }
 
 // knownVersion returns a metadata version whose partitions the assignor has certainly seen. If

@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/fakekafka/fakekafka/groups"
-	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/display"
 	"github.com/fakekafka/fakekafka/internal/ownership"
 	"github.com/fakekafka/fakekafka/internal/topicregex"
@@ -77,7 +76,8 @@ func (g group) subscribed() map[string]bool {
 }
 
 // topics returns the topics that the group reads: those that members subscribe to or own, and
-// those that it read earlier and may return to. ok is false if nothing shows what it reads yet.
+// those that it read earlier and may return to. ok is false if it has neither a member with
+// something to read nor a commit.
 func (g group) topics() (topics map[string]bool, ok bool) {
 	topics = g.subscribed()
 	for _, m := range g.Members {
@@ -94,9 +94,7 @@ func (g group) topics() (topics map[string]bool, ok bool) {
 		n, _ := g.b.Partitions(topic)
 		return n == 0
 	})
-	if len(topics)+len(g.Offsets) == 0 {
-		return nil, false
-	}
+	ok = len(topics)+len(g.Offsets) > 0 || g.ledger != nil && g.ledger.Ownership.LostAllTopics()
 	var usage map[string]ownership.Usage
 	if g.ledger != nil {
 		usage = g.ledger.Ownership.Usage()
@@ -111,7 +109,36 @@ func (g group) topics() (topics map[string]bool, ok bool) {
 			topics[o.Topic] = true
 		}
 	}
-	return topics, true
+	return topics, ok
+}
+
+// asked returns the topics that a classic member's client asked for, along with its subscription,
+// while they were missing. The value is its client ID. The client may also want to produce to them.
+func (g group) asked() map[string]string {
+	topics := map[string]string{}
+	for _, w := range g.broker.Journal.WantedTopics.All() {
+		for _, m := range g.Members {
+			subscribed := func(topic string) bool { return slices.Contains(m.Subscribed, topic) }
+			if m.Protocol == "classic" && display.Bounded(m.ClientID) == w.Client && slices.ContainsFunc(w.Beside, subscribed) {
+				topics[w.Topic] = m.ClientID
+			}
+		}
+	}
+	return topics
+}
+
+// lateTopics describes the new topics that a member has asked for and may be about to subscribe to.
+func (g group) lateTopics(subscribed map[string]bool) (late []string) {
+	if g.broker == nil {
+		return nil
+	}
+	for topic, client := range g.asked() {
+		if t := g.broker.Meta.Load().Topic(topic); t != nil && !subscribed[topic] && g.mayStillReact(t.Since) {
+			late = append(late, fmt.Sprintf("%s asked for %s before it existed, and may subscribe to it", display.Name(client), display.Name(topic)))
+		}
+	}
+	slices.Sort(late)
+	return late
 }
 
 // misspelled describes the members that want a missing topic whose name is nearly that of a topic
@@ -121,18 +148,10 @@ func (g group) misspelled() (found []string) {
 		return nil
 	}
 	meta, read := g.broker.Meta.Load(), g.subscribed()
-	wanted := map[string]string{} // by topic, a client that wants it
-	clients := map[string]bool{}
+	wanted := g.asked()
 	for _, m := range g.Members {
-		clients[display.Bounded(m.ClientID)] = true
 		for _, topic := range m.Subscribed {
 			wanted[topic] = m.ClientID
-		}
-	}
-	// franz-go leaves a missing topic out of its subscription, and keeps asking for its metadata.
-	for _, l := range g.broker.Journal.UnknownTopics.All() {
-		if clients[l.Client] && l.Topic != journal.AllTopics && g.inScope(l.Topic) {
-			wanted[l.Topic] = l.Client
 		}
 	}
 	for topic, client := range wanted {

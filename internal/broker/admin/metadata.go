@@ -33,7 +33,7 @@ func (h *Handler) metadata(r *transport.Request) (protocol.Response, error) {
 		}
 		return resp, nil
 	}
-	var create []string
+	var create, missing, existing []string
 	if slices.ContainsFunc(req.Topics, func(t kmsg.MetadataRequestTopic) bool { return t.TopicID != [16]byte{} }) {
 		h.metadataByID(r, m, req, resp)
 		return resp, nil
@@ -50,7 +50,7 @@ func (h *Handler) metadata(r *transport.Request) (protocol.Response, error) {
 			continue
 		}
 		if known := m.Topic(name); known != nil {
-			resp.Topics = append(resp.Topics, h.describeTopic(r, m, req, known))
+			resp.Topics, existing = append(resp.Topics, h.describeTopic(r, m, req, known)), append(existing, known.Name)
 			continue
 		}
 		code := wire.UnknownTopicOrPartition
@@ -60,6 +60,7 @@ func (h *Handler) metadata(r *transport.Request) (protocol.Response, error) {
 			create = append(create, name)
 		} else {
 			h.Journal.UnknownTopics.Add(r.ClientID, name)
+			missing = append(missing, name)
 		}
 		t := protocol.UnknownTopic(&name, [16]byte{}, code)
 		t.IsInternal = protocol.IsInternal(name)
@@ -68,6 +69,7 @@ func (h *Handler) metadata(r *transport.Request) (protocol.Response, error) {
 		}
 		resp.Topics = append(resp.Topics, t)
 	}
+	h.Journal.WantedTopics.Add(r.ClientID, missing, existing)
 	if len(create) > 0 {
 		// Kafka answers before the topics exist, and so do we: clients are built for that.
 		h.Loop.Post(func() { h.autoCreate(r.ClientID, create) })

@@ -57,11 +57,25 @@ func recordSubscription(g *ownership.Group, member string, body kmsg.Request) {
 	}
 }
 
-// recordResponse passes to the ledger which assignor a classic member has been told to use.
+// recordResponse passes to the ledger what a successful response tells a member.
 func (co *Groups) recordResponse(body kmsg.Request, response kmsg.Response, now time.Time) {
-	if resp, ok := response.(*kmsg.JoinGroupResponse); ok && resp.ErrorCode == 0 && resp.Protocol != nil {
-		if g := co.ledger.Ownership(body.(*kmsg.JoinGroupRequest).Group); g != nil {
+	k, _ := memberOf(body)
+	g := co.ledger.Ownership(k.group)
+	if g == nil {
+		return
+	}
+	switch resp := response.(type) {
+	case *kmsg.JoinGroupResponse:
+		if resp.ErrorCode == 0 && resp.Protocol != nil {
 			g.JoinAccepted(resp.MemberID, *resp.Protocol, now)
+		}
+	case *kmsg.ConsumerGroupHeartbeatResponse:
+		if resp.ErrorCode == 0 {
+			g.HeartbeatAccepted(k.member)
+		}
+	case *kmsg.StreamsGroupHeartbeatResponse:
+		if resp.ErrorCode == 0 {
+			g.HeartbeatAccepted(k.member)
 		}
 	}
 }

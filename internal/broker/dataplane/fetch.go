@@ -123,7 +123,7 @@ func (h *Handler) newFetchOp(r *transport.Request, req *kmsg.FetchRequest) *fetc
 
 // forget lets go of what the request held, but for memory to be used again.
 func (f *fetchOp) forget() {
-	f.activity.End(f.h.Ledger.Seq(), f.bytes > 0 || f.maxWait <= 0)
+	f.activity.End(f.h.Ledger.Seq(), f.bytes > 0, f.maxWait > 0)
 	f.r, f.sessions, f.session, f.own, f.box, f.named = nil, nil, nil, nil, nil, nil
 	if len(f.targets) > 1024 { // a full request of a large consumer, not to be kept for the life of the connection
 		f.list, f.memory, f.targets, f.parts, f.results, f.order, f.spare = nil, nil, nil, nil, nil, nil, nil

@@ -16,6 +16,7 @@ type Journal struct {
 	history       history // owned by the control loop
 	Rejected      BatchRejections
 	UnknownTopics TopicLookups // topics that clients requested and that did not exist
+	WantedTopics  WantedTopics
 	AutoCreated   TopicLookups // topics that a client's request created
 
 	logs  sync.Mutex // guards live, and moves to ended, so that each request is counted once

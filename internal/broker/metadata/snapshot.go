@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/tidwall/btree"
 
@@ -34,6 +35,7 @@ type Topic struct {
 	Internal   bool
 	Partitions []*Partition
 	Configs    *config.Topic
+	Since      time.Time // when it was added to the cluster, in wall-clock time
 }
 
 // Broker is what clients may know of a broker.
@@ -141,6 +143,9 @@ func (m *Snapshot) CreatedOrDeleted() []string { return slices.Concat(m.deleted,
 
 // Put adds or replaces a topic.
 func (m *Snapshot) Put(t *Topic) {
+	if t.Since.IsZero() {
+		t.Since = time.Now()
+	}
 	for i := len(t.Partitions) - 1; i >= 0 && t.Partitions[i].Created == 0; i-- {
 		t.Partitions[i].Created = m.Version
 	}

@@ -9,7 +9,6 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/wire"
-	"github.com/fakekafka/fakekafka/transactions"
 )
 
 // Supervision describes the application that an incarnation belongs to.
@@ -17,8 +16,8 @@ type Supervision struct {
 	Scope string // the prefix of its scope's names
 	// Running reports whether the application runs or will be restarted.
 	Running func() bool
-	// StartLimit is how long an incarnation that is not known to be a consumer counts as starting.
-	// Some applications never use Kafka, or only on demand.
+	// StartLimit is how long an incarnation can count as starting. Some applications use Kafka only
+	// on demand, and some restart as a standby.
 	StartLimit time.Duration
 }
 
@@ -28,6 +27,7 @@ type startup struct {
 	expected map[string]bool // the groups that the application was in before
 	joined   map[string]bool
 	limit    *time.Timer
+	restart  bool // it is not the first
 	overdue  bool // StartLimit has passed
 }
 
@@ -38,7 +38,7 @@ func (l *Link) Supervise(previous *Link, s Supervision) {
 	defer reg.mu.Unlock()
 	l.startup = startup{Supervision: s, joined: map[string]bool{}}
 	if previous != nil {
-		l.expected = previous.groups()
+		l.expected, l.restart = previous.groups(), true
 		delete(reg.latest, previous.owner)
 	}
 	reg.latest[l.owner] = l
@@ -62,7 +62,7 @@ func (l *Link) Ended() {
 
 // groups returns the groups that the next incarnation is expected to join.
 func (l *Link) groups() map[string]bool {
-	if len(l.joined) < len(l.expected) {
+	if len(l.joined) == 0 || len(l.joined) < len(l.expected) && !l.overdue {
 		return l.expected
 	}
 	return maps.Clone(l.joined)
@@ -80,10 +80,14 @@ type Starting struct {
 	Name, Scope string
 	// Groups are those that it was in before and has yet to join again.
 	Groups []string
+	Again  bool // it has run before
 }
 
 // String describes the application for a failure message.
 func (s Starting) String() string {
+	if len(s.Groups) == 0 && s.Again {
+		return fmt.Sprintf("process %q is restarting; if it keeps failing, App.Err has the reason", s.Name)
+	}
 	if len(s.Groups) == 0 {
 		return fmt.Sprintf("process %q is starting: it has not joined a group, fetched or produced yet", s.Name)
 	}
@@ -98,15 +102,17 @@ func (reg *Registry) Starting() (all []Starting) {
 	reg.mu.Lock()
 	defer reg.mu.Unlock()
 	for owner, l := range reg.latest {
-		s := Starting{Name: owner.Name, Scope: l.Scope}
+		s := Starting{Name: owner.Name, Scope: l.Scope, Again: l.restart || owner.CutOff.Load()}
 		switch {
 		case !l.Running():
 			continue
 		case owner.CutOff.Load():
 			s.Groups = slices.Sorted(maps.Keys(l.groups()))
+		case l.overdue:
+			continue
 		case len(l.joined) < len(l.expected):
 			s.Groups = slices.DeleteFunc(slices.Sorted(maps.Keys(l.expected)), func(g string) bool { return l.joined[g] })
-		case len(l.joined) > 0 || owner.Working.Load() || l.overdue:
+		case len(l.joined) > 0 || owner.Working.Load():
 			continue
 		}
 		all = append(all, s)
@@ -115,32 +121,24 @@ func (reg *Registry) Starting() (all []Starting) {
 	return all
 }
 
-// Transaction is a transaction that a supervised process has open.
-type Transaction struct {
-	ID, Process, Scope string
-	Partitions         []transactions.TopicPartition
+// Consumer is a running application that is or was in a group.
+type Consumer struct {
+	Name string
+	// HasJoined is false if it has restarted and has not joined any group since.
+	HasJoined bool
 }
 
-// String describes the transaction for a failure message.
-func (t Transaction) String() string {
-	return fmt.Sprintf("process %q has the transaction %.100q open", t.Process, t.ID)
-}
-
-// ActiveTransactions returns the open transactions that can be expected to end: those of running
-// processes that are neither paused nor held. It runs on the loop.
-func (reg *Registry) ActiveTransactions() (all []Transaction) {
+// Consumers returns the applications that belong to a group and are neither paused nor held, sorted
+// by name. It runs on the loop.
+func (reg *Registry) Consumers(group string) (all []Consumer) {
 	reg.mu.Lock()
 	defer reg.mu.Unlock()
-	for id, owner := range reg.transactions {
-		l := reg.latest[owner]
-		if l == nil || owner.CutOff.Load() {
-			continue
-		}
-		if d, _ := reg.Txns.Describe(id); d.State == transactions.Ongoing && !reg.blocked(owner) {
-			all = append(all, Transaction{ID: id, Process: owner.Name, Scope: l.Scope, Partitions: d.Partitions})
+	for owner, l := range reg.latest {
+		if l.Running() && (l.joined[group] || len(l.joined) == 0 && l.expected[group]) && !reg.blocked(owner) {
+			all = append(all, Consumer{owner.Name, l.joined[group]})
 		}
 	}
-	slices.SortFunc(all, func(a, b Transaction) int { return strings.Compare(a.ID, b.ID) })
+	slices.SortFunc(all, func(a, b Consumer) int { return strings.Compare(a.Name, b.Name) })
 	return all
 }
 

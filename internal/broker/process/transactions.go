@@ -1,0 +1,38 @@
+package process
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/fakekafka/fakekafka/transactions"
+)
+
+// Transaction is a transaction that a supervised process has open.
+type Transaction struct {
+	ID, Process, Scope string
+	Partitions         []transactions.TopicPartition
+}
+
+// String describes the transaction for a failure message.
+func (t Transaction) String() string {
+	return fmt.Sprintf("process %q has the transaction %.100q open", t.Process, t.ID)
+}
+
+// ActiveTransactions returns the open transactions that can be expected to end: those of running
+// processes that are neither paused nor held. It runs on the loop.
+func (reg *Registry) ActiveTransactions() (all []Transaction) {
+	reg.mu.Lock()
+	defer reg.mu.Unlock()
+	for id, owner := range reg.transactions {
+		l := reg.latest[owner]
+		if l == nil || owner.CutOff.Load() {
+			continue
+		}
+		if d, _ := reg.Txns.Describe(id); d.State == transactions.Ongoing && !reg.blocked(owner) {
+			all = append(all, Transaction{ID: id, Process: owner.Name, Scope: l.Scope, Partitions: d.Partitions})
+		}
+	}
+	slices.SortFunc(all, func(a, b Transaction) int { return strings.Compare(a.ID, b.ID) })
+	return all
+}
