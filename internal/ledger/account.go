@@ -147,6 +147,11 @@ func (a *account) setOwner(h *ownership.Holding, cause groups.EventKind, log Log
 	if last := a.last; last != nil && last.client == client {
 		a.owner.fetched = last.fetched
 	}
+	if cause == groups.EventLoaded && a.p.stray.client == client {
+		// The client of a restored member fetched before the ledger knew its name.
+		a.record(&a.sent, Span{0, a.p.stray.reach})
+		a.reach = max(a.reach, a.p.stray.reach)
+	}
 	a.last = a.owner
 	if a.p.owned == nil {
 		a.p.owned = map[Client][]*account{}

@@ -435,3 +435,21 @@ func TestCommittedRecordsDoNotExcuseAStoppedFetch(t *testing.T) {
 	ok, _ = m.Fetching("m", orders0, w.l.Stamp())
 	require.False(t, ok)
 }
+
+// Kafka stores the client ID of a static member's first process.
+func TestRestoredMemberContinuesUnderItsCurrentClientID(t *testing.T) {
+	w := newWorld()
+	w.l.Restore(groups.State{ID: "g", Protocol: "classic", Members: []groups.MemberState{
+		{ID: "m", ClientID: "first", InstanceID: "pod", Protocol: "classic", Owned: orders(0)},
+	}}, time.Time{})
+	m := &testMember{w: w, member: "m", client: "second"}
+	m.Group, _ = w.l.Group("g")
+	c := w.dial("second").fetch(0, 5)
+	require.True(t, m.Ownership.Unidentified("m"))
+	m.Ownership.Identify("m", "second", &Origin{})
+	m.commit(5)
+	c.fetch(5, 10)
+	require.True(t, m.fetching())
+	require.Empty(t, m.Skipped())
+	require.Empty(t, m.UnsafeCommits())
+}

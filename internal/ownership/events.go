@@ -271,27 +271,3 @@ func (g *Group) loss(m *member, at time.Time, kind groups.EventKind, detail stri
 	}
 	return loss{at, kind, cause}
 }
-
-// Restore adds the members and owners of a group that was loaded from a data directory.
-func (g *Group) Restore(s groups.State, now time.Time) {
-	g.consumer = s.Protocol != "classic"
-	for _, state := range s.Members {
-		e := &groups.Event{
-			At: now, Kind: groups.EventAssigned, Member: state.ID, ClientID: state.ClientID,
-			InstanceID: state.InstanceID, Epoch: state.Epoch,
-		}
-		m := g.join(e, nil)
-		if m.classic = state.Protocol == "classic"; !g.consumer {
-			m.protocol = s.Assignor
-		}
-		for _, e.Partitions = range []map[string][]int32{state.Owned, state.Revoking} {
-			g.assign(e)
-		}
-		if state.Protocol == "consumer" && state.Epoch < 0 { // a static member that intends to return
-			g.reserve(m, g.loss(m, now, groups.EventLeft, ""))
-		}
-	}
-	g.assignorRan()
-	g.comparison.activeSince = -1 // which partitions its leader knew of is not stored
-	g.settle()
-}

@@ -30,6 +30,7 @@ type Group struct {
 // member is a place in the group.
 type member struct {
 	client   *Client
+	restored *Client // the stored client, if the member came from a data directory
 	instance string
 	epoch    int32
 	classic  bool

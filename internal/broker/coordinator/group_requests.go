@@ -76,7 +76,7 @@ func (co *Groups) handle(w *waitingRequest, node int32, group string) {
 	co.handling = w
 	co.bindClient(sh, w)
 	co.paceArrival(w)
-	co.recordRequest(w.body, now)
+	co.recordRequest(w, now)
 	cmd := groups.Command{Ticket: w.ticket, Client: w.client, Request: w.body}
 	if req, ok := w.body.(*kmsg.TxnOffsetCommitRequest); ok {
 		cmd.Verify = func() int16 { return int16(co.txns.verifyOffsets(req)) }

@@ -26,7 +26,7 @@ func (co *Groups) recordEvent(e *groups.Event) {
 	from := &ownership.Sender{}
 	_, from.Classic = w.body.(*kmsg.JoinGroupRequest)
 	if s, ok := w.sender.(*connClient); ok {
-		from.Origin = &ledger.Origin{Conn: ledger.Conn{Broker: s.conn.NodeID(), Done: s.conn.Done()}, Within: s.within}
+		from.Origin = s.origin()
 	}
 	co.ledger.Apply(e, from)
 	if g := co.ledger.Ownership(e.Group); g != nil && e.Kind != groups.EventRejoined {
@@ -34,12 +34,19 @@ func (co *Groups) recordEvent(e *groups.Event) {
 	}
 }
 
+func (s *connClient) origin() *ledger.Origin {
+	return &ledger.Origin{Conn: ledger.Conn{Broker: s.conn.NodeID(), Done: s.conn.Done()}, Within: s.within}
+}
+
 // recordRequest passes to the ledger what a member's request says about its client.
-func (co *Groups) recordRequest(body kmsg.Request, now time.Time) {
-	k, ok := memberOf(body)
+func (co *Groups) recordRequest(w *waitingRequest, now time.Time) {
+	k, ok := memberOf(w.body)
 	if g := co.ledger.Ownership(k.group); ok && g != nil {
-		recordSubscription(g, k.member, body)
-		if req, ok := body.(*kmsg.JoinGroupRequest); ok {
+		if s, ok := w.sender.(*connClient); ok && g.Unidentified(k.member) {
+			g.Identify(k.member, s.client, s.origin())
+		}
+		recordSubscription(g, k.member, w.body)
+		if req, ok := w.body.(*kmsg.JoinGroupRequest); ok {
 			g.JoinRequested(req, now)
 		}
 	}

@@ -1,0 +1,51 @@
+package ownership
+
+import (
+	"slices"
+	"time"
+
+	"github.com/fakekafka/fakekafka/groups"
+)
+
+// Restore adds the members and owners of a group that was loaded from a data directory.
+func (g *Group) Restore(s groups.State, now time.Time) {
+	g.consumer = s.Protocol != "classic"
+	for _, state := range s.Members {
+		e := &groups.Event{
+			At: now, Kind: groups.EventAssigned, Member: state.ID, ClientID: state.ClientID,
+			InstanceID: state.InstanceID, Epoch: state.Epoch,
+		}
+		m := g.join(e, nil)
+		m.restored = m.client
+		if m.classic = state.Protocol == "classic"; !g.consumer {
+			m.protocol = s.Assignor
+		}
+		for _, e.Partitions = range []map[string][]int32{state.Owned, state.Revoking} {
+			g.assign(e)
+		}
+		if state.Protocol == "consumer" && state.Epoch < 0 { // a static member that intends to return
+			g.reserve(m, g.loss(m, now, groups.EventLeft, ""))
+		}
+	}
+	g.assignorRan()
+	g.comparison.activeSince = -1 // which partitions its leader knew of is not stored
+	g.settle()
+}
+
+// Unidentified reports whether a member was restored and its client has not been seen since.
+func (g *Group) Unidentified(memberID string) bool {
+	m := g.members[memberID]
+	return m != nil && m.restored == m.client
+}
+
+// Identify names the client of a restored member, which keeps its positions. The stored client ID
+// may be another, because Kafka keeps that of a static member's first process.
+func (g *Group) Identify(memberID, clientID string, origin any) {
+	m := g.members[memberID]
+	m.client = &Client{Member: memberID, ClientID: clientID, Origin: origin}
+	for p, old := range m.held {
+		h := &Holding{Client: m.client, Since: old.Since, member: m}
+		m.held[p], p.holdings[slices.Index(p.holdings, old)] = h, h
+		g.observer.OwnerChanged(p.key(), groups.EventLoaded)
+	}
+}
