@@ -6,8 +6,9 @@ import (
 	"github.com/fakekafka/fakekafka/fakekafka"
 )
 
-// watchDiscards adds the callbacks that an eager client omits when it discards an assignment. No
-// broker can tell that from a client that took the partitions and revoked them at once.
+// watchDiscards adds the callbacks that an eager client omits when it decides to rejoin just as an
+// assignment arrives. No broker can tell that from a client that took the partitions and revoked
+// them at once.
 func (w *world) watchDiscards() {
 	// A rule that never acts fails the test, so each one matches at least the admin client's requests.
 	w.k.On(fakekafka.AnyAPI).When(func(c *fakekafka.Call) bool {
@@ -17,15 +18,19 @@ func (w *world) watchDiscards() {
 		return c.API == fakekafka.SyncGroup || c.Client == "admin"
 	}).Observe(func(c *fakekafka.Call) {
 		resp, ok := c.Response.(*kmsg.SyncGroupResponse)
-		var assignment kmsg.ConsumerMemberAssignment
-		if !ok || resp.ErrorCode != 0 || assignment.ReadFrom(resp.MemberAssignment) != nil {
+		if !ok || resp.ErrorCode != 0 {
 			return
 		}
+		var assignment kmsg.ConsumerMemberAssignment
+		_ = assignment.ReadFrom(resp.MemberAssignment) // an empty one may have no bytes
 		byTopic := map[string][]int32{}
 		for _, t := range assignment.Topics {
 			byTopic[t.Topic] = t.Partitions
 		}
-		w.rec.locked(func() { w.rec.clients[c.Client].offered = flatten(byTopic) })
+		w.rec.locked(func() {
+			in := w.rec.clients[c.Client]
+			in.offered, in.rejoining = flatten(byTopic), false
+		})
 	})
 }
 
@@ -39,6 +44,7 @@ func (w *world) noteDiscard(clientID string) {
 	if len(discarded) > 0 {
 		w.rec.note(nil, "    %s: discarded an assignment", clientID)
 		in.assigned(discarded)
-		in.revoked(discarded)
 	}
+	w.rec.locked(func() { in.rejoining = true })
+	in.holdsOnly(nil)
 }

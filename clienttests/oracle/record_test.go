@@ -70,6 +70,7 @@ type incarnation struct {
 	joined    bool               // it has had an assignment since it started or was removed
 	ended     bool               // it crashed or is closing, so its callbacks no longer count
 	offered   []partition        // sent in a SyncGroup response, and not reported by a callback yet
+	rejoining bool               // it has sent JoinGroup since, so an assignment callback is for a discarded one
 	lastError string
 }
 
@@ -84,6 +85,9 @@ func (in *incarnation) callback(name string, partitions []partition, update func
 
 func (in *incarnation) assigned(partitions []partition) {
 	in.callback("assigned", partitions, func() {
+		if in.rejoining {
+			return
+		}
 		in.joined, in.offered = true, nil
 		in.rec.rounds[in.member]++
 		for _, p := range partitions {

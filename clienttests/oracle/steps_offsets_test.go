@@ -121,4 +121,7 @@ func (w *world) reopen() {
 	}
 	replace()
 	w.check(compound)
+	if w.anyMember(isClassic) { // Kafka stores only the assignor in use, so members offer the others again
+		w.rebalance()
+	}
 }

@@ -2,6 +2,8 @@ package oracle
 
 import (
 	"fmt"
+	"slices"
+	"time"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 )
@@ -40,6 +42,27 @@ func (w *world) rebalanceIfUnnoticed(topic string) {
 		w.do(nil, "rebalance")
 		w.must(w.g.Rebalance())
 	}
+}
+
+// rebalanceUntilUnassigned repeats a rebalance while the leader assigns a deleted topic from its
+// metadata cache. The member that gets it reports nothing.
+func (w *world) rebalanceUntilUnassigned(topic string) {
+	last := time.Now()
+	w.await("the leader to notice the deletion", func() string {
+		s := w.g.State()
+		if s.State != "Stable" {
+			return "the group is rebalancing"
+		}
+		if !slices.ContainsFunc(s.Members, func(m fakekafka.MemberState) bool { return len(m.Owned[topic]) > 0 }) {
+			return ""
+		}
+		if time.Since(last) > time.Second {
+			w.do(nil, "rebalance")
+			w.must(w.g.Rebalance())
+			last = time.Now()
+		}
+		return topic + " is still assigned"
+	})
 }
 
 // createReadTopic creates a topic that a member subscribes to, with records.
@@ -82,6 +105,9 @@ func (w *world) recreateTopic() {
 	}
 	w.deleteTopic(topic)
 	w.notifyApplications(topic, false)
+	if w.lib.watchesOwnTopics && !w.anyMember(isKIP848) {
+		w.rebalanceUntilUnassigned(topic)
+	}
 	// A classic client may keep a deleted topic for good, so no wait expects it to give one up.
 	w.check(change{visible: !w.anyMember(isClassic)})
 	if w.random.IntN(2) == 0 && hasRoom(w) {
