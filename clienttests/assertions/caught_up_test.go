@@ -214,6 +214,8 @@ func TestUnsubscribedTopicIsNoLag(t *testing.T) {
 				f.g.AwaitLag(t, 0)
 				require.Equal(t, []fakekafka.Moved{{Topic: "in", From: "w"}}, f.g.Moved())
 				f.g.RequireSticky(t)
+				cl.Close()
+				f.g.RequireLag(t, 1) // what an empty group will read is unknown
 			}, fakekafka.Topic("other", 1))
 		})
 	}

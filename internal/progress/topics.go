@@ -105,7 +105,7 @@ func (g group) topics() (topics map[string]bool, ok bool) {
 		}
 	}
 	for _, o := range g.Offsets {
-		if usage[o.Topic] != ownership.Unsubscribed {
+		if usage[o.Topic] != ownership.Unsubscribed || len(g.Members) == 0 { // its next member may read it
 			topics[o.Topic] = true
 		}
 	}
