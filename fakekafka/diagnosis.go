@@ -13,7 +13,6 @@ var (
 	count          = textfmt.Count
 	few            = textfmt.Few
 	lines          = textfmt.Lines
-	ranges         = textfmt.Ranges
 	partitionsText = timeline.Partitions
 	memberLabel    = diagnose.MemberLabel
 	samePartitions = diagnose.SamePartitions

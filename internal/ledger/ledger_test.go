@@ -115,13 +115,6 @@ func (c *testConn) complete(next int64) Outcome {
 
 func (c *testConn) close() { close(c.done) }
 
-func texts(all []Finding) (out []string) {
-	for _, f := range all {
-		out = append(out, f.Text)
-	}
-	return out
-}
-
 func requireFinding(t *testing.T, all []Finding, text string) {
 	t.Helper()
 	require.Len(t, all, 1)
