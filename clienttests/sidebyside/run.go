@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
+	"strings"
 	"sync/atomic"
 	"time"
 )
@@ -26,9 +27,17 @@ func (r *runner) run(ctx context.Context) error {
 	return nil
 }
 
-// confirmations is how often a difference must come again. The brokers draw ids anew each time, and with them the order of members and of hash tables: what
-// differs by such a chance, in every second run, comes this often in a row once in 256 sequences that have it.
-const confirmations = 8
+// confirmations returns how often a difference must repeat. The brokers choose new member IDs in
+// each run. The leader and the assignment depend on their order, so in a group of four they differ
+// by chance in three runs of four.
+func confirmations(d *difference) int {
+	for _, field := range []string{"LeaderID", "MemberID", "Assignment"} {
+		if strings.Contains(d.key(), field) {
+			return 48
+		}
+	}
+	return 8
+}
 
 // sequence runs that of a seed, and reports its difference; one that was found before is only counted.
 func (r *runner) sequence(seed uint64) error {
@@ -51,7 +60,7 @@ func (r *runner) sequence(seed uint64) error {
 		return true
 	}
 	steps = steps[:d.step+1]
-	for range confirmations {
+	for range confirmations(d) {
 		if !fails(steps) {
 			r.to.unsteady(r.area, seed, d)
 			return nil
