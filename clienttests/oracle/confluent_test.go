@@ -17,7 +17,7 @@ var confluentLibrary = library{
 		eager:       {{"range"}, {"roundrobin", "range"}},
 		cooperative: {{"cooperative-sticky"}},
 	},
-	static: true, static848: true, regex: true, resubscribes: true, transactions: true,
+	static: true, static848: true, regex: true, resubscribes: true, transactions: true, forgetsToLead: true,
 	discardsAssignments: true, // see rd_kafka_cgrp_handle_SyncGroup
 	watchesOwnTopics:    true, // see rd_kafka_cgrp_metadata_update_check
 }

@@ -6,7 +6,7 @@ import (
 	"github.com/fakekafka/fakekafka/fakekafka"
 )
 
-// watchDiscards adds the callbacks that an eager client omits when it decides to rejoin just as an
+// watchDiscards adds the callbacks that a classic client omits when it decides to rejoin just as an
 // assignment arrives. No broker can tell that from a client that took the partitions and revoked
 // them at once.
 func (w *world) watchDiscards() {
@@ -39,11 +39,17 @@ func (w *world) noteDiscard(clientID string) {
 	var discarded []partition
 	w.rec.locked(func() {
 		in = w.rec.clients[clientID]
-		discarded, in.offered = in.offered, nil
+		if discarded, in.offered = in.offered, nil; w.protocol == cooperative {
+			discarded = without(discarded, sorted(in.holds)...)
+		}
 	})
 	if len(discarded) > 0 {
 		w.rec.note(nil, "    %s: discarded an assignment", clientID)
 		in.assigned(discarded)
+	}
+	if w.protocol == cooperative {
+		in.revoked(discarded)
+		return
 	}
 	w.rec.locked(func() { in.rejoining = true })
 	in.holdsOnly(nil)

@@ -34,8 +34,11 @@ type library struct {
 	resubscribes      bool // it can change its subscription and stay in the group
 	transactions      bool
 	// watchesOwnTopics means that a classic leader notices changes only to the topics that it
-	// subscribes to, and not at all after a static restart, which hides that it leads (KIP-814).
+	// subscribes to.
 	watchesOwnTopics bool
+	// forgetsToLead means that a static leader stops watching topics when it restarts, because its
+	// JoinGroup version hides that it still leads (KIP-814).
+	forgetsToLead bool
 	// discardsAssignments means that it drops a SyncGroup response without a callback if it has
 	// decided to rejoin meanwhile.
 	discardsAssignments bool

@@ -18,7 +18,7 @@ var saramaLibrary = library{
 		eager:       {{"range"}, {"roundrobin", "range"}, {"sticky", "range"}},
 		cooperative: {{"cooperative-sticky"}},
 	},
-	static: true, resubscribes: true, transactions: true, overlaps: true,
+	static: true, resubscribes: true, transactions: true, overlaps: true, forgetsToLead: true,
 }
 
 var saramaStrategies = map[string]func() sarama.BalanceStrategy{

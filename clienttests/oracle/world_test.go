@@ -89,7 +89,7 @@ func (w *world) open() {
 	if w.bubble && w.latency {
 		w.must(w.k.Broker(1).Latency(time.Millisecond))
 	}
-	if w.lib.discardsAssignments && w.protocol == eager {
+	if w.lib.discardsAssignments && w.protocol != kip848 {
 		w.watchDiscards()
 	}
 	w.current.Store(w.k)
