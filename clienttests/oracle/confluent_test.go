@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"strings"
+	"time"
 
 	"github.com/confluentinc/confluent-kafka-go/v2/kafka"
 )
@@ -132,7 +133,17 @@ func (r *confluentClient) topicChanged(string, bool) {}
 func (r *confluentClient) close() {
 	close(r.stop)
 	<-r.done
-	if !r.fatal { // Close would never return
-		r.events.failed(r.consumer.Close())
+	if r.fatal { // Close would never return
+		return
+	}
+	// Close can also block for good in rd_kafka_rebalance_protocol, if a rebalance event is still
+	// queued. The caller then removes the member.
+	closed := make(chan error, 1)
+	go func() { closed <- r.consumer.Close() }()
+	select {
+	case err := <-closed:
+		r.events.failed(err)
+	case <-time.After(*limit / 4):
+		r.events.failed(errors.New("the consumer did not close"))
 	}
 }
