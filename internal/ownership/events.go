@@ -126,11 +126,17 @@ func (g *Group) replace(e *groups.Event, from *Sender) {
 // renew records that the member's client must find its position on each partition again.
 func (g *Group) renew(m *member, cause groups.EventKind) {
 	since := g.observer.Stamp()
-	for p, old := range m.held {
-		h := &Holding{Client: m.client, Since: since, member: m}
-		m.held[p], p.holdings[slices.Index(p.holdings, old)] = h, h
-		g.observer.OwnerChanged(p.key(), cause)
+	for p := range m.held {
+		g.replaceHolding(m, p, since, cause)
 	}
+}
+
+// replaceHolding gives the member's current client its holding of a partition, without a gap.
+func (g *Group) replaceHolding(m *member, p *partition, since Stamp, cause groups.EventKind) {
+	h := &Holding{Client: m.client, Since: since, member: m}
+	p.holdings[slices.Index(p.holdings, m.held[p])] = h
+	m.held[p] = h
+	g.observer.OwnerChanged(p.key(), cause)
 }
 
 // recoverFromFencing records that a client that rejoins had lost its partitions when it was fenced.

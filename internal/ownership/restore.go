@@ -1,7 +1,6 @@
 package ownership
 
 import (
-	"slices"
 	"time"
 
 	"github.com/fakekafka/fakekafka/groups"
@@ -44,8 +43,6 @@ func (g *Group) Identify(memberID, clientID string, origin any) {
 	m := g.members[memberID]
 	m.client = &Client{Member: memberID, ClientID: clientID, Origin: origin}
 	for p, old := range m.held {
-		h := &Holding{Client: m.client, Since: old.Since, member: m}
-		m.held[p], p.holdings[slices.Index(p.holdings, old)] = h, h
-		g.observer.OwnerChanged(p.key(), groups.EventLoaded)
+		g.replaceHolding(m, p, old.Since, groups.EventLoaded)
 	}
 }
