@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/bubble"
 )
 
 // maxSteps bounds the steps that one run records.
@@ -16,9 +17,9 @@ const maxSteps = 10_000
 // Its hooks never block while they hold mu, because that would stop the time of a bubble.
 type injector struct {
 	*plan
-	k   *fakekafka.Cluster
-	t   *recorder
-	tag string // of the bubble
+	k        *fakekafka.Cluster
+	t        *recorder
+	bubbleID bubble.ID
 
 	mu        sync.Mutex
 	namer     namer
@@ -48,7 +49,7 @@ type request struct {
 
 func newInjector(p *plan, t *recorder) *injector {
 	return &injector{
-		plan: p, t: t, tag: currentBubble(),
+		plan: p, t: t, bubbleID: bubble.Current(),
 		namer:    namer{topics: map[[16]byte]string{}, counts: map[Step]int{}},
 		clients:  map[*fakekafka.Process]*client{},
 		latest:   map[string]*fakekafka.Process{},

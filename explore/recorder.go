@@ -182,14 +182,8 @@ func (w logWriter) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// Deadline reports no deadline: a wait that it cut short would look like a finding. In a bubble it
-// panics like that of testing.T, which is how the cluster detects a bubble.
-func (r *recorder) Deadline() (time.Time, bool) {
-	if t, ok := r.TB.(*testing.T); ok {
-		t.Deadline()
-	}
-	return time.Time{}, false
-}
+// Deadline reports no deadline: a wait that it cut short would look like a finding.
+func (r *recorder) Deadline() (time.Time, bool) { return time.Time{}, false }
 
 func (r *recorder) Failed() bool {
 	r.mu.Lock()

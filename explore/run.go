@@ -3,20 +3,18 @@ package explore
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/bubble"
 )
 
 const (
 	// virtualLimit is the time in a bubble after which a run is stuck.
 	virtualLimit = time.Hour
-	// drainTime lets goroutines of closed clients finish their backoffs before the bubble ends.
-	drainTime = 2 * time.Minute
 	// freezeCheck is how often a slow run is checked for a frozen bubble.
 	freezeCheck = time.Second
 	// stopGrace is the real time that the processes of a failed run get to stop before they crash.
@@ -71,19 +69,19 @@ func (p *plan) execute(t testing.TB, deadline time.Time) result {
 	if !deadline.IsZero() {
 		limit = min(limit, time.Until(deadline))
 	}
-	var stacks string
+	var last bubble.Snapshot
 	for end := time.Now().Add(limit); time.Now().Before(end); {
 		if closedWithin(done, min(freezeCheck, time.Until(end))) {
 			res := current.Load().result()
 			res.leaked = leaked
 			return res
 		}
-		if in := current.Load(); in != nil {
-			now, frozen := activeGoroutines(in.tag)
-			if frozen && now == stacks {
+		if in := current.Load(); in != nil && p.bubble {
+			now := bubble.Inspect(in.bubbleID)
+			if now.Locked() && now.Equal(last) {
 				return result{frozen: true, fired: in.result().fired}
 			}
-			stacks = now
+			last = now
 		}
 	}
 	in := current.Load()
@@ -93,7 +91,7 @@ func (p *plan) execute(t testing.TB, deadline time.Time) result {
 		text := fmt.Sprintf("the run is stuck: it did not end within Scenario.RunTimeout (%s)", limit)
 		if p.bubble {
 			text += "\nTime in a bubble stands still while a goroutine spins or waits for a socket or a channel made outside." +
-				"\nIf the application has to do that, as sarama does, remove InMemoryNetwork().\n" + clip(stacks)
+				"\nIf the application has to do that, as sarama does, remove InMemoryNetwork().\n" + clip(last.String())
 		}
 		res.failure = &message{text: text}
 	}
@@ -127,7 +125,7 @@ func (p *plan) run(t *recorder, current *atomic.Pointer[injector]) {
 func (p *plan) runInBubble(t *testing.T, current *atomic.Pointer[injector], abandoned *atomic.Bool) (leaked bool) {
 	defer func() {
 		if r := recover(); r != nil {
-			if leaked = strings.HasPrefix(fmt.Sprint(r), "deadlock:"); !leaked {
+			if leaked = bubble.Deadlocked(r); !leaked {
 				panic(r)
 			}
 		}
@@ -138,7 +136,7 @@ func (p *plan) runInBubble(t *testing.T, current *atomic.Pointer[injector], aban
 			rec.add(message{text: "the run is stuck: it did not end within an hour of virtual time"})
 			closedWithin(start(rec.cleanUp), virtualLimit)
 		}
-		time.Sleep(drainTime)
+		time.Sleep(bubble.DrainTime)
 		if abandoned.Load() {
 			// Returning would report to a test that may have ended. The deadlock is recovered above.
 			select {}

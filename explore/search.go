@@ -10,6 +10,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/fakekafka/fakekafka/internal/bubble"
 )
 
 const (
@@ -41,8 +43,7 @@ type search struct {
 
 func newSearch(t testing.TB, scenario Scenario) *search {
 	t.Helper()
-	deadline, inBubble := deadlineOf(t)
-	if inBubble {
+	if bubble.Active() {
 		t.Fatal("explore: the test is in a synctest bubble; call explore outside, it makes a bubble for each run")
 	}
 	c, err := configure(scenario)
@@ -52,17 +53,17 @@ func newSearch(t testing.TB, scenario Scenario) *search {
 	if _, ok := t.(*testing.T); c.bubble && !ok {
 		t.Fatalf("explore: InMemoryNetwork() needs a *testing.T for its synctest bubbles, not a %T", t)
 	}
-	return &search{config: c, t: t, began: time.Now(), logged: time.Now(), deadline: deadline, tried: map[uint64]bool{}}
+	return &search{config: c, t: t, began: time.Now(), logged: time.Now(), deadline: deadlineOf(t), tried: map[uint64]bool{}}
 }
 
-func deadlineOf(t testing.TB) (at time.Time, inBubble bool) {
-	defer func() { inBubble = recover() != nil }()
+func deadlineOf(t testing.TB) (at time.Time) {
+	defer func() { _ = recover() }() // a TB of another framework may not implement Deadline
 	if t, ok := t.(interface{ Deadline() (time.Time, bool) }); ok {
 		if end, ok := t.Deadline(); ok {
 			at = end.Add(-min(deadlineMargin, time.Until(end)/2))
 		}
 	}
-	return at, false
+	return at
 }
 
 // cleanRun runs the test without faults and returns its steps.

@@ -9,10 +9,10 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
-	"time"
 
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/process"
+	"github.com/fakekafka/fakekafka/internal/bubble"
 	"github.com/fakekafka/fakekafka/internal/supervisor"
 )
 
@@ -98,8 +98,8 @@ func (k *Cluster) supervise(call, name string, run func(context.Context, *Proces
 		k.tb.Cleanup(func() {
 			k.mark.Helper()
 			_ = a.Stop()
-			if onBubbleClock() { // a bubble panics if it ends before its goroutines
-				a.s.AwaitCrashed(2 * time.Minute)
+			if bubble.Active() { // a bubble panics if it ends before its goroutines
+				a.s.AwaitCrashed(bubble.DrainTime)
 			}
 		})
 	}

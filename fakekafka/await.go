@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/fakekafka/fakekafka/internal/bubble"
 	"github.com/fakekafka/fakekafka/internal/display"
 )
 
@@ -36,31 +37,14 @@ func (k *Cluster) within(tb testing.TB, wait func(ctx context.Context) error) {
 	check(tb, wait(ctx))
 }
 
-// testDeadline is when the test binary is killed.
+// testDeadline returns when the test binary is killed. A bubble has no such time on its clock.
 func testDeadline(tb testing.TB) (at time.Time, ok bool) {
-	at, ok, _ = deadlineOf(tb)
-	return at, ok
-}
-
-// inBubble tells whether the test is in a synctest bubble.
-func inBubble(tb testing.TB) bool {
-	_, _, bubble := deadlineOf(tb)
-	return bubble
-}
-
-// deadlineOf asks the test for its deadline. In a synctest bubble the testing package panics then, by which one is known.
-func deadlineOf(tb testing.TB) (at time.Time, ok, bubble bool) {
 	t, has := tb.(interface{ Deadline() (time.Time, bool) })
-	if !has {
-		return time.Time{}, false, false
+	if !has || bubble.Active() {
+		return time.Time{}, false
 	}
-	defer func() {
-		if p := recover(); p != nil {
-			at, ok, bubble = time.Time{}, false, strings.Contains(fmt.Sprint(p), "synctest")
-		}
-	}()
-	at, ok = t.Deadline()
-	return at, ok, false
+	defer func() { _ = recover() }() // a TB of another framework may not implement it
+	return t.Deadline()
 }
 
 // await waits until check, which runs on the control loop, says that it is so; if it never does, the error says what was

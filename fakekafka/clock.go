@@ -4,10 +4,10 @@ import (
 	"errors"
 	"fmt"
 	"sync"
-	"testing/synctest"
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/bubble"
 )
 
 // ManualClock stops the brokers' clock at start; only FastForward moves it. This stops the timers of
@@ -51,7 +51,7 @@ func (k *Cluster) FastForward(d time.Duration) error {
 	}
 	var rest func()
 	if k.o.memory != nil {
-		rest = restInBubble
+		rest = bubble.Settle
 	}
 	from := k.Now()
 	err := k.embedded().FastForward(d, k.o.waitLimit, rest)
@@ -88,10 +88,4 @@ func (f *forwards) between(from, to time.Time) (moved time.Duration) {
 		moved += max(0, end.Sub(begin))
 	}
 	return min(moved, to.Sub(from)) // calls at the same time overlap
-}
-
-// restInBubble waits until everybody else in the synctest bubble waits for time, or for us. Outside of a bubble there is no telling.
-func restInBubble() {
-	defer func() { _ = recover() }() // the call panics outside of a bubble, and where the test itself is in one
-	synctest.Wait()
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/backend"
 	"github.com/fakekafka/fakekafka/internal/broker/dataplane"
 	"github.com/fakekafka/fakekafka/internal/broker/fault"
+	"github.com/fakekafka/fakekafka/internal/bubble"
 	"github.com/fakekafka/fakekafka/internal/diagnose"
 	"github.com/fakekafka/fakekafka/internal/timeline"
 )
@@ -47,8 +48,8 @@ func Start(tb testing.TB, opts ...Option) *Cluster {
 	if err != nil {
 		tb.Fatal(err)
 	}
-	if o.memory == nil && inBubble(tb) {
-		tb.Fatal("fakekafka: the test is in a synctest bubble, where sockets stop the clock: pass InMemoryNetwork() to Start and k.DialContext to the clients")
+	if o.memory == nil && bubble.Active() {
+		tb.Fatal("fakekafka: the test is in a synctest bubble, where sockets stop the clock: use fakekafka.Bubble, or pass InMemoryNetwork() to Start and k.DialContext to the clients")
 	}
 	k, err := start(o, tb)
 	if err != nil {

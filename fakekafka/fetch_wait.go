@@ -3,6 +3,8 @@ package fakekafka
 import (
 	"fmt"
 	"time"
+
+	"github.com/fakekafka/fakekafka/internal/bubble"
 )
 
 const (
@@ -29,14 +31,7 @@ func MaxFetchWait(d time.Duration) Option {
 
 // defaultFetchWait applies the default of MaxFetchWait, which depends on other options.
 func (o *options) defaultFetchWait() {
-	if !o.fetchWaitSet && !o.broker.KafkaTimings && !onBubbleClock() {
+	if !o.fetchWaitSet && !o.broker.KafkaTimings && !bubble.Active() {
 		o.broker.MaxFetchWait, o.broker.IdleFetchWait = defaultMaxFetchWait, defaultIdleFetchWait
 	}
-}
-
-// onBubbleClock reports whether the caller is in a synctest bubble, where time.Now has no monotonic
-// reading. Unlike inBubble it needs no testing.T, so it works under New.
-func onBubbleClock() bool {
-	now := time.Now()
-	return now.String() == now.Round(0).String()
 }

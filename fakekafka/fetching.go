@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/fakekafka/fakekafka/internal/bubble"
 	"github.com/fakekafka/fakekafka/internal/progress"
 )
 
@@ -32,12 +33,12 @@ func (g *Group) AwaitFetching(tb testing.TB) {
 	g.k.skipIfReal(tb)
 	g.k.within(tb, func(ctx context.Context) error {
 		for c := g.k.progress(); ; {
-			if err := g.fetching(ctx, c); err != nil || !onBubbleClock() {
+			if err := g.fetching(ctx, c); err != nil || !bubble.Active() {
 				return err
 			}
 			// In a bubble, a fetch that the client canceled before it rejoined can have the same
 			// timestamp as its new assignment. Let the client close that connection, and check again.
-			restInBubble()
+			bubble.Settle()
 			if g.k.now("", func() (bool, string) { return c.Fetching(g.id) }) == nil {
 				return nil
 			}

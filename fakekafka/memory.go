@@ -12,10 +12,9 @@ import (
 // nowhere is the address of brokers that listen on no socket. A client without the dialer must not find somebody else's broker: this name is reserved never to resolve.
 const nowhere = "fakekafka.invalid:0"
 
-// InMemoryNetwork runs the brokers without sockets, so that a test can run in a testing/synctest
-// bubble. Start and close the cluster inside the bubble. Clients must connect through
-// [Cluster.DialContext]. franz-go (kgo.Dialer) and kafka-go (Dialer.DialFunc, Transport.Dial)
-// work in a bubble. sarama does not, because it waits on locks and on a ticker created outside.
+// InMemoryNetwork runs the brokers without sockets. Clients must connect through
+// [Cluster.DialContext]. [Bubble] implies it; pass it yourself to start a cluster in a
+// testing/synctest bubble of your own.
 func InMemoryNetwork() Option {
 	return func(o *options) error {
 		o.memory = memnet.New()

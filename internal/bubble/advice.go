@@ -1,0 +1,78 @@
+package bubble
+
+import (
+	"slices"
+	"strings"
+)
+
+// Prefixes of function names in stacks.
+const (
+	franzGo = "github.com/twmb/franz-go/"
+	kafkaGo = "github.com/segmentio/kafka-go"
+	sarama  = "github.com/IBM/sarama."
+	shopify = "github.com/Shopify/sarama."
+)
+
+const useTCP = "use fakekafka.Start instead of Bubble"
+
+// obstacle is a known cause of a freeze.
+type obstacle struct {
+	wait   wait
+	code   []string // the wait is in one of these packages; empty matches any
+	advice string
+}
+
+// obstacles has the specific entries before the general ones.
+var obstacles = []obstacle{
+	{lock, []string{franzGo}, "franz-go holds a mutex while it waits, as in transactions and concurrent commits. " +
+		"Run go test with -tags synctests, which replaces its mutexes with channels. If the tag is already set, upgrade franz-go or " + useTCP + "."},
+	{lock, []string{sarama, shopify}, "sarama holds a broker's lock during a request, so a commit or Close waits for a fetch that waits for time. " +
+		"Configure it with saramatest.Configure, put the group's coordinator on a broker that leads none of its partitions, " +
+		"and let Consume return before Close. For broker restarts and latency, " + useTCP + "."},
+	{lock, []string{kafkaGo}, "kafka-go holds a connection's lock during a request. " +
+		"Do not delay or hold a request while another one needs the same connection, or " + useTCP + "."},
+	{lock, nil, "A goroutine holds a mutex while it waits for time, directly or through a request to the broker. " +
+		"Unlock before the wait, or replace the mutex with a channel of capacity 1 that is made in the bubble."},
+
+	{socket, []string{franzGo}, "franz-go uses a real socket. Create the client with kgotest.Opts(k, name) or kgo.Dialer(k.DialContext), and pass no other dialer after it."},
+	{socket, []string{sarama, shopify}, "sarama uses a real socket. Call saramatest.Configure(k, name, config), and do not replace config.Net.Proxy afterwards."},
+	{socket, []string{kafkaGo}, "kafka-go uses a real socket. Call kafkagotest.ConfigureReader or ConfigureWriter, or set Dialer.DialFunc and Transport.Dial to k.DialContext."},
+	{socket, []string{"database/sql", "github.com/jackc/", "github.com/lib/pq", "github.com/go-sql-driver/", "github.com/redis/", "go.mongodb.org/"},
+		"A database connection uses a real socket. Replace the database with an in-memory fake, or " + useTCP + "."},
+	{socket, []string{"net/http"}, "An HTTP client or server uses a real socket, even if it is idle. " +
+		"Call the handler directly or through a custom http.RoundTripper, connect both ends with net.Pipe, or " + useTCP + "."},
+	{socket, nil, "Kafka clients must dial with k.DialContext. Replace other sockets and pipes with net.Pipe or io.Pipe, " +
+		"open and serve them outside the bubble, or " + useTCP + "."},
+
+	{systemCall, nil, "Wait for other programs, files and name lookups outside the bubble, or " + useTCP + "."},
+
+	{outside, []string{"github.com/rcrowley/go-metrics"}, "sarama's metrics use a global ticker. " +
+		"Call saramatest.Configure(k, name, config), or set metrics.UseNilMetrics = true before creating a client."},
+	{outside, []string{sarama, shopify}, "sarama reuses channels through global pools, and this one was made outside the bubble. " +
+		"Call saramatest.Configure(k, name, config), and do not run sarama in parallel tests."},
+	{outside, nil, "Create channels, contexts, timers and clients inside the function passed to Bubble, and use the t that it receives."},
+}
+
+// obstacleOf returns the first obstacle that matches a blocked goroutine.
+func obstacleOf(g goroutine) obstacle {
+	// A client may call back into the application, so only the innermost call identifies a lock.
+	stack := "\n" + strings.ReplaceAll(g.stack, createdBy, "")
+	if frames := g.frames(); g.wait() != socket && len(frames) > 0 {
+		stack = "\n" + frames[0].function
+	}
+	for _, o := range obstacles {
+		if o.wait == g.wait() && (o.code == nil || slices.ContainsFunc(o.code, func(prefix string) bool { return strings.Contains(stack, "\n"+prefix) })) {
+			return o
+		}
+	}
+	return obstacle{}
+}
+
+func adviceFor(blockers []goroutine) (advice []string) {
+	for _, g := range blockers {
+		if text := obstacleOf(g).advice; !slices.Contains(advice, text) {
+			advice = append(advice, text)
+		}
+	}
+	return advice
+}

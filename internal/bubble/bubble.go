@@ -1,0 +1,28 @@
+// Package bubble detects testing/synctest bubbles, runs tests in them, and explains why the time
+// of a bubble has stopped.
+//
+// Time in a bubble advances only while all of its goroutines are durably blocked, which a wait for
+// a mutex, a socket or a channel from outside the bubble is not. The runtime has no API for this
+// state, so the package reads goroutine dumps. If their format changes, a freeze goes unreported.
+package bubble
+
+import (
+	"testing/synctest"
+	"time"
+)
+
+// Active reports whether the calling goroutine is in a bubble.
+func Active() bool {
+	now := time.Now()
+	return now == now.Round(0) // only a bubble's clock has no monotonic reading
+}
+
+// Settle waits until every other goroutine of the caller's bubble is durably blocked. It returns
+// at once outside a bubble, and while another goroutine is in synctest.Wait.
+func Settle() {
+	if !Active() {
+		return
+	}
+	defer func() { _ = recover() }() // concurrent calls of Wait panic
+	synctest.Wait()
+}

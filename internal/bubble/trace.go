@@ -1,0 +1,3 @@
+package bubble
+
+func traceRuns([]goroutine) func() bool { return func() bool { return false } }
