@@ -18,7 +18,7 @@ func TestEveryMethodIsClassifiedForScopes(t *testing.T) {
 		(*fk.Cluster)(nil): {
 			confined: `AwaitIdle Close CreateACLs DeleteACLs Diagnoses DropConnections Exec FetchSessions Go Group Groups Idle Join
 				JoinAll Name On PausedClients ReleaseAll Requests Scope Timeline Topic Topics Transaction`,
-			shared: `ACLs AddBroker AddBrokerInRack Addrs Bootstrap Broker ClientTLS ClientTLSFor ClusterID DialContext Events
+			shared: `ACLs AddBroker AddBrokerInRack Addrs Bootstrap Broker ClientConfig ClientTLS ClientTLSFor ClusterID DialContext Events
 				ExpireCertificate FastForward InMemory IsReal Listener Listeners NodeIDs Now RequiredACLs RequiresAuthentication
 				RotateCertificate ServeCertificate StartedAt TLSDialer User WriteTLSFiles`,
 		},

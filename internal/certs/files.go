@@ -31,10 +31,7 @@ func (s *Store) WriteFiles(dir, subject string) (Files, error) {
 	if err != nil {
 		return Files{}, err
 	}
-	var ca []byte
-	for _, c := range s.trusted {
-		ca = append(ca, encode("CERTIFICATE", c.Raw)...)
-	}
+	ca := s.TrustedPEM()
 	cert, key := encode("CERTIFICATE", client.Leaf.Raw), encode("PRIVATE KEY", der)
 	f := Files{
 		CA: filepath.Join(dir, "ca.pem"), Cert: filepath.Join(dir, "client.pem"),
@@ -63,6 +60,14 @@ func (s *Store) WriteFiles(dir, subject string) (Files, error) {
 		}
 	}
 	return f, nil
+}
+
+// TrustedPEM returns the certificates that clients must trust.
+func (s *Store) TrustedPEM() (ca []byte) {
+	for _, c := range s.trusted {
+		ca = append(ca, encode("CERTIFICATE", c.Raw)...)
+	}
+	return ca
 }
 
 func encode(kind string, der []byte) []byte {

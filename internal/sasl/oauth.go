@@ -95,6 +95,13 @@ func UnsecuredJWT(token string, _ map[string]string) (user string, expires time.
 	return claims.Sub, time.UnixMilli(int64(min(claims.Exp, 1e12) * 1000)), nil
 }
 
+// NewUnsecuredJWT returns a token that UnsecuredJWT accepts.
+func NewUnsecuredJWT(user string, expires time.Time) string {
+	claims, _ := json.Marshal(map[string]any{"sub": user, "exp": expires.Unix()}) // cannot fail
+	encode := base64.RawURLEncoding.EncodeToString
+	return encode([]byte(`{"alg":"none"}`)) + "." + encode(claims) + "."
+}
+
 func decodeJWTPart(part string, into any) bool {
 	data, err := base64.RawURLEncoding.DecodeString(strings.TrimRight(part, "="))
 	return err == nil && json.Unmarshal(data, into) == nil

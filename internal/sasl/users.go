@@ -182,6 +182,19 @@ func (u *Users) entry(user string, h Hash) credentialEntry {
 	return u.scram[credentialKey{user, h}]
 }
 
+// Passwords returns the PLAIN passwords that are valid on a listener, by user.
+func (u *Users) Passwords(listener string) map[string]string {
+	u.mu.RLock()
+	defer u.mu.RUnlock()
+	all := map[string]string{}
+	for user, byListener := range u.passwords {
+		if password := cmp.Or(byListener[listener], byListener[""]); password != "" {
+			all[user] = password
+		}
+	}
+	return all
+}
+
 // password returns a user's PLAIN password, or "".
 func (u *Users) password(listener, user string) string {
 	u.mu.RLock()

@@ -1,0 +1,144 @@
+package fakekafka
+
+import (
+	"cmp"
+	"context"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"net"
+
+	"github.com/fakekafka/fakekafka/internal/authn"
+)
+
+// Target is what a client connects to: a [*Cluster], a scope or a [*Process]. The adapters in the
+// modules clients/kgotest, clients/saramatest and clients/kafkagotest accept it.
+type Target interface {
+	ClientConfig(clientID string, opts ...ClientOption) ClientConfig
+}
+
+// ClientConfig holds the settings with which one client connects. An adapter applies it to a Go
+// client. [ClientConfig.Librdkafka] and [ClientConfig.Java] return it as properties.
+type ClientConfig struct {
+	Addrs    []string
+	ClientID string
+	// Dial opens a connection, without TLS. It is nil if the client's own TCP dialer works.
+	Dial func(ctx context.Context, network, addr string) (net.Conn, error)
+	// TLS is nil if the listener does not use TLS.
+	TLS *tls.Config
+	// Mechanism is PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER, or empty without SASL.
+	Mechanism string
+	// User and Password are the SASL credentials. With OAUTHBEARER, Password is the bearer token.
+	User, Password string
+	// KeepTLS and KeepSASL mean that fakekafka cannot supply these settings, so the application's own
+	// apply. Both are set for a real cluster, and KeepSASL where an [OAuthValidator] needs a token.
+	KeepTLS, KeepSASL bool
+	// ShortTimers asks for short heartbeat intervals, fetch waits and batching delays.
+	ShortTimers bool
+	// InBubble means that the client runs in a testing/synctest bubble. Waiting is free there, and
+	// frequent timers only cost CPU time.
+	InBubble bool
+
+	k     *Cluster
+	caPEM string
+}
+
+// ClientOption is an option of [Cluster.ClientConfig] and of the client adapters.
+type ClientOption func(*clientOptions)
+
+type clientOptions struct {
+	user       string
+	named      bool
+	keepTimers bool
+}
+
+// AsUser selects the SASL user. It is required if the cluster has several. With mutual TLS and no
+// SASL, name is the certificate's subject, as in [Cluster.ClientTLSFor].
+func AsUser(name string) ClientOption {
+	return func(o *clientOptions) { o.user, o.named = name, true }
+}
+
+// KeepTimers leaves the client's timers as the application or the library sets them.
+func KeepTimers() ClientOption {
+	return func(o *clientOptions) { o.keepTimers = true }
+}
+
+// ClientConfig returns the settings for a client of the first listener. The client ID is used as
+// given, also in a scope. A user with a password gets the listener's first password mechanism, by
+// default PLAIN. Any other user gets an unsigned JWT, if the listener accepts those.
+//
+// An invalid call fails the test, or is logged under [New]. The result's Dial then returns the error.
+func (k *Cluster) ClientConfig(clientID string, opts ...ClientOption) ClientConfig {
+	k.mark.Helper()
+	return k.clientConfig(ClientConfig{Addrs: k.Addrs(), ClientID: clientID, Dial: k.DialContext}, opts)
+}
+
+// ClientConfig is [Cluster.ClientConfig] for a client of this incarnation.
+func (p *Process) ClientConfig(clientID string, opts ...ClientOption) ClientConfig {
+	k := p.app.k
+	k.mark.Helper()
+	return k.clientConfig(ClientConfig{Addrs: p.Addrs(), ClientID: clientID, Dial: p.DialContext}, opts)
+}
+
+func (k *Cluster) clientConfig(c ClientConfig, opts []ClientOption) ClientConfig {
+	k.mark.Helper()
+	var o clientOptions
+	for _, opt := range opts {
+		if opt != nil {
+			opt(&o)
+		}
+	}
+	c.k, c.InBubble = k, onBubbleClock()
+	if !k.InMemory() {
+		c.Dial = nil
+	}
+	if err := cmp.Or(checkClientID(c.ClientID), k.secureClient(&c, o)); err != nil {
+		err = k.reportClientError(fmt.Sprintf("ClientConfig(%.100q)", c.ClientID), err)
+		c.Dial = func(context.Context, string, string) (net.Conn, error) { return nil, err }
+		return c
+	}
+	if !o.keepTimers {
+		k.shortenTimers(&c)
+	}
+	return c
+}
+
+// shortenTimers is the only place that gives a client short timers.
+func (k *Cluster) shortenTimers(c *ClientConfig) {
+	c.ShortTimers = true
+}
+
+func checkClientID(id string) error {
+	if id == "" || len(id) > 1<<15-1 {
+		return errors.New("the client ID must have 1 to 32767 bytes")
+	}
+	return nil
+}
+
+// secureClient fills in the TLS and SASL settings.
+func (k *Cluster) secureClient(c *ClientConfig, o clientOptions) error {
+	if o.named && o.user == "" {
+		return errors.New("AsUser: the name is empty")
+	}
+	if k.IsReal() && !o.named {
+		c.KeepTLS, c.KeepSASL = true, true
+		return nil
+	}
+	login, err := k.embedded().Security.Realm.Login(k.o.broker.Security, o.user)
+	if errors.Is(err, authn.ErrSeveralUsers) {
+		return fmt.Errorf("%w; select one with the option fakekafka.AsUser", err)
+	}
+	c.TLS, c.caPEM = login.TLS, login.CA
+	c.Mechanism, c.User, c.Password, c.KeepSASL = login.Mechanism, login.User, login.Password, login.NeedsToken
+	return err
+}
+
+// reportClientError fails the test. Without one it logs, because the adapters return no error.
+func (k *Cluster) reportClientError(call string, err error) error {
+	k.mark.Helper()
+	err = k.steered(call, err)
+	if k.tb == nil {
+		k.logger().Error(err.Error())
+	}
+	return err
+}

@@ -1,0 +1,145 @@
+package fakekafka
+
+import (
+	"crypto/x509"
+	"encoding/pem"
+	"errors"
+	"fmt"
+	"maps"
+	"strings"
+)
+
+// Librdkafka returns the properties for librdkafka and its bindings, such as confluent-kafka-go.
+// They are a copy of app, which may be nil, with the addresses, client ID, TLS, SASL and timers
+// replaced. Put group.protocol into app: under KIP-848 the client rejects a heartbeat interval.
+func (c ClientConfig) Librdkafka(app map[string]string) map[string]string {
+	if c.k != nil {
+		c.k.mark.Helper()
+	}
+	p := c.properties("Librdkafka", app)
+	delete(p, "metadata.broker.list") // an alias of bootstrap.servers
+	if c.TLS != nil {
+		p["ssl.ca.pem"] = c.caPEM
+		if cert, key := c.clientPEM(); cert != "" {
+			p["ssl.certificate.pem"], p["ssl.key.pem"] = cert, key
+		}
+	}
+	switch c.Mechanism {
+	case "":
+	case "OAUTHBEARER":
+		p["enable.sasl.oauthbearer.unsecure.jwt"], p["sasl.oauthbearer.config"] = "true", "principal="+c.User
+	default:
+		p["sasl.username"], p["sasl.password"] = c.User, c.Password
+	}
+	if !c.ShortTimers {
+		return p
+	}
+	// librdkafka logs a warning for each property of the other kind of client.
+	_, consumer := app["group.id"]
+	if consumer || len(app) == 0 {
+		p.setGroupTimers()
+		p["fetch.wait.max.ms"], p["fetch.error.backoff.ms"] = "5", "5"
+	}
+	if !consumer {
+		delete(p, "queue.buffering.max.ms") // an alias of linger.ms
+		p["linger.ms"] = "0"
+	}
+	return p
+}
+
+// Java is [ClientConfig.Librdkafka] for the Java client. TLS needs version 2.7 or later. The
+// certificates are PEM text with line breaks, which a properties file must escape.
+func (c ClientConfig) Java(app map[string]string) map[string]string {
+	if c.k != nil {
+		c.k.mark.Helper()
+	}
+	p := c.properties("Java", app)
+	if c.TLS != nil {
+		p["ssl.truststore.type"], p["ssl.truststore.certificates"] = "PEM", c.caPEM
+		if cert, key := c.clientPEM(); cert != "" {
+			p["ssl.keystore.type"], p["ssl.keystore.certificate.chain"], p["ssl.keystore.key"] = "PEM", cert, key
+		}
+	}
+	if c.Mechanism != "" {
+		p["sasl.jaas.config"] = c.jaasConfig()
+	}
+	if c.ShortTimers {
+		p.setGroupTimers()
+		p["fetch.max.wait.ms"], p["linger.ms"] = "5", "0"
+	}
+	return p
+}
+
+type properties map[string]string
+
+// properties copies app and sets the properties that librdkafka and Java share.
+func (c ClientConfig) properties(call string, app map[string]string) properties {
+	if c.k != nil && c.k.InMemory() {
+		c.k.mark.Helper()
+		_ = c.k.reportClientError(call, errors.New("this client cannot reach an in-memory network; start the cluster outside a bubble and without InMemoryNetwork()"))
+	}
+	p := properties{}
+	for key, value := range app {
+		tls := strings.HasPrefix(key, "ssl.") || strings.HasPrefix(key, "enable.ssl.")
+		sasl := strings.HasPrefix(key, "sasl.") || strings.HasPrefix(key, "enable.sasl.")
+		if (c.KeepTLS || !tls) && (c.KeepSASL || !sasl) {
+			p[key] = value
+		}
+	}
+	maps.Copy(p, properties{"bootstrap.servers": strings.Join(c.Addrs, ","), "client.id": c.ClientID})
+	if c.Mechanism != "" {
+		p["sasl.mechanism"] = c.Mechanism
+	}
+	if !c.KeepTLS {
+		p["security.protocol"] = string(c.securityProtocol())
+	}
+	return p
+}
+
+func (p properties) setGroupTimers() {
+	p["auto.commit.interval.ms"] = "10"
+	if !strings.EqualFold(p["group.protocol"], "consumer") {
+		p["heartbeat.interval.ms"] = "10"
+	}
+}
+
+func (c ClientConfig) securityProtocol() SecurityProtocol {
+	switch sasl := c.Mechanism != "" || c.KeepSASL; {
+	case sasl && c.TLS != nil:
+		return SASLSSL
+	case sasl:
+		return SASLPlaintext
+	case c.TLS != nil:
+		return SSL
+	}
+	return Plaintext
+}
+
+func (c ClientConfig) jaasConfig() string {
+	const pkg = "org.apache.kafka.common.security."
+	escape := strings.NewReplacer(`\`, `\\`, `"`, `\"`, "\n", `\n`, "\r", `\r`).Replace
+	module := "scram.ScramLoginModule"
+	switch c.Mechanism {
+	case "OAUTHBEARER":
+		return fmt.Sprintf(`%soauthbearer.OAuthBearerLoginModule required unsecuredLoginStringClaim_sub="%s";`, pkg, escape(c.User))
+	case "PLAIN":
+		module = "plain.PlainLoginModule"
+	}
+	return fmt.Sprintf(`%s%s required username="%s" password="%s";`, pkg, module, escape(c.User), escape(c.Password))
+}
+
+// clientPEM returns the client's certificate chain and its PKCS #8 key, or empty strings.
+func (c ClientConfig) clientPEM() (chain, key string) {
+	if len(c.TLS.Certificates) == 0 {
+		return "", ""
+	}
+	cert := c.TLS.Certificates[0]
+	der, err := x509.MarshalPKCS8PrivateKey(cert.PrivateKey)
+	if err != nil {
+		return "", "" // generated keys can always be encoded
+	}
+	for _, raw := range cert.Certificate {
+		chain += string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: raw}))
+	}
+	return chain, string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: der}))
+}
