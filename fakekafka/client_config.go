@@ -9,6 +9,7 @@ import (
 	"net"
 
 	"github.com/fakekafka/fakekafka/internal/authn"
+	"github.com/fakekafka/fakekafka/internal/bubble"
 )
 
 // Target is what a client connects to: a [*Cluster], a scope or a [*Process]. The adapters in the
@@ -30,14 +31,19 @@ type ClientConfig struct {
 	Mechanism string
 	// User and Password are the SASL credentials. With OAUTHBEARER, Password is the bearer token.
 	User, Password string
-	// KeepTLS and KeepSASL mean that fakekafka cannot supply these settings, so the application's own
-	// apply. Both are set for a real cluster, and KeepSASL where an [OAuthValidator] needs a token.
-	KeepTLS, KeepSASL bool
+	// KeepSASL means that the application's own SASL settings apply, because fakekafka does not know
+	// the credentials: those of a real cluster, or a token that an [OAuthValidator] accepts.
+	KeepSASL bool
+	// Real is [Cluster.IsReal]. The application's own TLS settings apply there.
+	Real bool
 	// ShortTimers asks for short heartbeat intervals, fetch waits and batching delays.
 	ShortTimers bool
 	// InBubble means that the client runs in a testing/synctest bubble. Waiting is free there, and
 	// frequent timers only cost CPU time.
 	InBubble bool
+	// OnClose registers a function that runs once, after the cluster has closed. Adapters use it to
+	// leave a bubble in a clean state.
+	OnClose func(func())
 
 	k     *Cluster
 	caPEM string
@@ -88,7 +94,8 @@ func (k *Cluster) clientConfig(c ClientConfig, opts []ClientOption) ClientConfig
 			opt(&o)
 		}
 	}
-	c.k, c.InBubble = k, onBubbleClock()
+	c.k, c.InBubble = k, bubble.Active()
+	c.OnClose = func(fn func()) { k.onClose.add(&fn) }
 	if !k.InMemory() {
 		c.Dial = nil
 	}
@@ -121,7 +128,7 @@ func (k *Cluster) secureClient(c *ClientConfig, o clientOptions) error {
 		return errors.New("AsUser: the name is empty")
 	}
 	if k.IsReal() && !o.named {
-		c.KeepTLS, c.KeepSASL = true, true
+		c.Real, c.KeepSASL = true, true
 		return nil
 	}
 	login, err := k.embedded().Security.Realm.Login(k.o.broker.Security, o.user)
@@ -131,6 +138,15 @@ func (k *Cluster) secureClient(c *ClientConfig, o clientOptions) error {
 	c.TLS, c.caPEM = login.TLS, login.CA
 	c.Mechanism, c.User, c.Password, c.KeepSASL = login.Mechanism, login.User, login.Password, login.NeedsToken
 	return err
+}
+
+// runOnClose runs the functions given to ClientConfig.OnClose.
+func (k *Cluster) runOnClose() {
+	for _, fn := range k.onClose.take() {
+		if *fn != nil {
+			(*fn)()
+		}
+	}
 }
 
 // reportClientError fails the test. Without one it logs, because the adapters return no error.

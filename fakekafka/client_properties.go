@@ -82,7 +82,7 @@ func (c ClientConfig) properties(call string, app map[string]string) properties 
 	for key, value := range app {
 		tls := strings.HasPrefix(key, "ssl.") || strings.HasPrefix(key, "enable.ssl.")
 		sasl := strings.HasPrefix(key, "sasl.") || strings.HasPrefix(key, "enable.sasl.")
-		if (c.KeepTLS || !tls) && (c.KeepSASL || !sasl) {
+		if (c.Real || !tls) && (c.KeepSASL || !sasl) {
 			p[key] = value
 		}
 	}
@@ -90,7 +90,7 @@ func (c ClientConfig) properties(call string, app map[string]string) properties 
 	if c.Mechanism != "" {
 		p["sasl.mechanism"] = c.Mechanism
 	}
-	if !c.KeepTLS {
+	if !c.Real {
 		p["security.protocol"] = string(c.securityProtocol())
 	}
 	return p

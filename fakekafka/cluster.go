@@ -38,6 +38,7 @@ type Cluster struct {
 	ended   atomic.Bool  // the test has, and the cluster with it
 
 	evictions dataplane.Evictions // of fetch sessions
+	onClose   *pending[*func()]   // shared with scopes
 }
 
 // Start starts a cluster and closes it when the test ends. It fails the test at once if an option
@@ -85,6 +86,7 @@ func (k *Cluster) Close() {
 	if err := k.b.Close(); err != nil {
 		k.logger().Error("fakekafka: closing the cluster", "err", err)
 	}
+	k.runOnClose()
 }
 
 // Bootstrap returns the first broker's address as HOST:PORT.

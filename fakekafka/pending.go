@@ -28,3 +28,12 @@ func (p *pending[T]) all() []T {
 	defer p.mu.Unlock()
 	return slices.Clone(p.list)
 }
+
+// take returns the list and empties it.
+func (p *pending[T]) take() []T {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	list := p.list
+	p.list = nil
+	return list
+}

@@ -18,7 +18,7 @@ import (
 
 // start builds the cluster; tb is nil outside a test.
 func start(o *options, tb testing.TB) (*Cluster, error) {
-	k := &Cluster{o: o, tb: tb, mark: noTest{}, moved: &forwards{}}
+	k := &Cluster{o: o, tb: tb, mark: noTest{}, moved: &forwards{}, onClose: &pending[*func()]{}}
 	if o.connect != nil {
 		return k.connect()
 	}

@@ -6,9 +6,6 @@
 package kgotest
 
 import (
-	"context"
-	"crypto/tls"
-	"net"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -21,33 +18,44 @@ import (
 )
 
 // Opts returns the options that connect a client to a cluster, a scope or a process: addresses,
-// dialer, client ID, TLS, SASL and short timers. Options that follow them take precedence.
+// dialer, client ID, TLS, SASL and short timers. Options that follow them take precedence, except
+// that franz-go adds SASL mechanisms to earlier ones and rejects DialTLSConfig beside a dialer. For
+// a TLS configuration of your own, use kgo.Dialer(k.TLSDialer(config)).
 //
 // Acks, idempotence, commit mode, offset reset, isolation, balancers and retry counts stay the
 // application's. [fakekafka.KeepTimers] keeps its timers too.
 func Opts(target fakekafka.Target, clientID string, opts ...fakekafka.ClientOption) []kgo.Opt {
 	c := target.ClientConfig(clientID, opts...)
 	all := []kgo.Opt{kgo.SeedBrokers(c.Addrs...), kgo.ClientID(c.ClientID)}
-	switch {
-	case c.Dial != nil && c.TLS != nil: // franz-go rejects a dialer together with a TLS configuration
-		all = append(all, kgo.Dialer(tlsDialer(c)))
-	case c.Dial != nil:
-		all = append(all, kgo.Dialer(c.Dial))
-	case c.TLS != nil:
-		all = append(all, kgo.DialTLSConfig(c.TLS))
+	all = append(all, dialOpts(c)...)
+	if p, ok := target.(*fakekafka.Process); ok {
+		all = append(all, kgo.WithContext(p.Context())) // after a crash, Close returns at once
 	}
 	if m := mechanism(c); m != nil {
 		all = append(all, kgo.SASL(m))
 	}
-	if c.ShortTimers && !c.InBubble {
-		all = append(all,
-			kgo.HeartbeatInterval(10*time.Millisecond),
-			kgo.MetadataMinAge(10*time.Millisecond),
-			kgo.FetchMaxWait(10*time.Millisecond),
-			kgo.ProducerLinger(0),
-		)
+	if c.ShortTimers {
+		all = append(all, shortTimers(c)...)
+	}
+	if c.InBubble {
+		all = append(all, kgo.WithDecompressor(newDecompressor()))
 	}
 	return all[:len(all):len(all)] // callers append to the result, perhaps more than once
+}
+
+// shortTimers leaves the retry backoff alone, because it would use up RequestRetries sooner.
+func shortTimers(c fakekafka.ClientConfig) []kgo.Opt {
+	tick := 10 * time.Millisecond // the least that franz-go accepts for most timers
+	if c.InBubble {
+		tick = 500 * time.Millisecond // well within WaitLimit, and cheap during a long sleep
+	}
+	return []kgo.Opt{
+		kgo.HeartbeatInterval(tick),
+		kgo.MetadataMinAge(tick),
+		kgo.FetchMaxWait(tick),
+		kgo.AutoCommitInterval(max(tick, 100*time.Millisecond)),
+		kgo.ProducerLinger(0),
+	}
 }
 
 func mechanism(c fakekafka.ClientConfig) sasl.Mechanism {
@@ -62,23 +70,4 @@ func mechanism(c fakekafka.ClientConfig) sasl.Mechanism {
 		return oauth.Auth{Token: c.Password}.AsMechanism()
 	}
 	return nil
-}
-
-func tlsDialer(c fakekafka.ClientConfig) func(ctx context.Context, network, addr string) (net.Conn, error) {
-	return func(ctx context.Context, network, addr string) (net.Conn, error) {
-		nc, err := c.Dial(ctx, network, addr)
-		if err != nil {
-			return nil, err
-		}
-		config := c.TLS.Clone()
-		if config.ServerName == "" {
-			config.ServerName, _, _ = net.SplitHostPort(addr)
-		}
-		tc := tls.Client(nc, config)
-		if err := tc.HandshakeContext(ctx); err != nil {
-			nc.Close()
-			return nil, err
-		}
-		return tc, nil
-	}
 }

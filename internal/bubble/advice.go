@@ -26,9 +26,9 @@ type obstacle struct {
 var obstacles = []obstacle{
 	{lock, []string{franzGo}, "franz-go holds a mutex while it waits, as in transactions and concurrent commits. " +
 		"Run go test with -tags synctests, which replaces its mutexes with channels. If the tag is already set, upgrade franz-go or " + useTCP + "."},
-	{lock, []string{sarama, shopify}, "sarama holds a broker's lock during a request, so a commit or Close waits for a fetch that waits for time. " +
-		"Configure it with saramatest.Configure, put the group's coordinator on a broker that leads none of its partitions, " +
-		"and let Consume return before Close. For broker restarts and latency, " + useTCP + "."},
+	{lock, []string{sarama, shopify}, "sarama holds a broker's lock during a request, so a commit or Close waits for a request that waits for time. " +
+		"Call saramatest.Configure after all other settings, " +
+		"and let Consume return before Close. For latency, delays and holds, " + useTCP + "."},
 	{lock, []string{kafkaGo}, "kafka-go holds a connection's lock during a request. " +
 		"Do not delay or hold a request while another one needs the same connection, or " + useTCP + "."},
 	{lock, nil, "A goroutine holds a mutex while it waits for time, directly or through a request to the broker. " +
@@ -47,7 +47,7 @@ var obstacles = []obstacle{
 	{systemCall, nil, "Wait for other programs, files and name lookups outside the bubble, or " + useTCP + "."},
 
 	{outside, []string{"github.com/rcrowley/go-metrics"}, "sarama's metrics use a global ticker. " +
-		"Call saramatest.Configure(k, name, config), or set metrics.UseNilMetrics = true before creating a client."},
+		"Call saramatest.Configure(k, name, config) after all other settings, or set metrics.UseNilMetrics = true before creating a client."},
 	{outside, []string{sarama, shopify}, "sarama reuses channels through global pools, and this one was made outside the bubble. " +
 		"Call saramatest.Configure(k, name, config), and do not run sarama in parallel tests."},
 	{outside, nil, "Create channels, contexts, timers and clients inside the function passed to Bubble, and use the t that it receives."},

@@ -1,0 +1,27 @@
+package kafkagotest
+
+import (
+	"io"
+
+	"github.com/klauspost/compress/zstd"
+	"github.com/segmentio/kafka-go/compress"
+)
+
+// The table of codecs has no lock, so it can be changed only before the tests start.
+func init() {
+	compress.Codecs[compress.Zstd] = unpooledZstd{compress.Codecs[compress.Zstd]}
+}
+
+// unpooledZstd bypasses kafka-go's global pool of decoders. A decoder contains a channel, which
+// belongs to the synctest bubble that created it.
+type unpooledZstd struct{ compress.Codec }
+
+func (unpooledZstd) NewReader(r io.Reader) io.ReadCloser {
+	decoder, err := zstd.NewReader(r, zstd.WithDecoderConcurrency(1))
+	if err != nil {
+		failed, w := io.Pipe()
+		w.CloseWithError(err)
+		return failed
+	}
+	return decoder.IOReadCloser()
+}

@@ -1,0 +1,96 @@
+package kgotest
+
+import (
+	"context"
+	"crypto/tls"
+	"net"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/fakekafka/fakekafka/fakekafka"
+)
+
+type dialFunc = func(ctx context.Context, network, addr string) (net.Conn, error)
+
+// dialOpts returns the options for the network and TLS.
+func dialOpts(c fakekafka.ClientConfig) []kgo.Opt {
+	var opts []kgo.Opt
+	dial := c.Dial
+	if c.ShortTimers && !c.Real { // on a real cluster, the application may need DialTLSConfig
+		if dial == nil {
+			dial = (&net.Dialer{Timeout: 10 * time.Second}).DialContext
+		}
+		m := &memberDialer{next: dial}
+		dial, opts = m.dial, append(opts, kgo.WithHooks(m))
+	}
+	switch {
+	case dial != nil && c.TLS != nil: // franz-go rejects a dialer together with a TLS configuration
+		return append(opts, kgo.Dialer(withTLS(dial, c.TLS)))
+	case dial != nil:
+		return append(opts, kgo.Dialer(dial))
+	case c.TLS != nil:
+		return append(opts, kgo.DialTLSConfig(c.TLS))
+	}
+	return opts
+}
+
+func withTLS(dial dialFunc, config *tls.Config) dialFunc {
+	return func(ctx context.Context, network, addr string) (net.Conn, error) {
+		nc, err := dial(ctx, network, addr)
+		if err != nil {
+			return nil, err
+		}
+		own := config.Clone()
+		if own.ServerName == "" {
+			own.ServerName, _, _ = net.SplitHostPort(addr)
+		}
+		ctx, cancel := context.WithTimeout(ctx, 10*time.Second) // franz-go's dial timeout
+		defer cancel()
+		tc := tls.Client(nc, own)
+		if err := tc.HandshakeContext(ctx); err != nil {
+			nc.Close()
+			return nil, err
+		}
+		return tc, nil
+	}
+}
+
+const defaultHeartbeatInterval = 3 * time.Second
+
+// memberDialer lets a group member survive an outage that would have passed between two heartbeats
+// at the default interval. franz-go ends the session if a heartbeat cannot connect, so during that
+// time the dialer reports failures as temporary, and franz-go retries.
+type memberDialer struct {
+	next      dialFunc
+	member    atomic.Bool
+	downSince sync.Map // time.Time by address
+}
+
+func (m *memberDialer) OnBrokerWrite(_ kgo.BrokerMetadata, key int16, _ int, _, _ time.Duration, _ error) {
+	if kmsg.Key(key) == kmsg.JoinGroup {
+		m.member.Store(true)
+	}
+}
+
+func (m *memberDialer) dial(ctx context.Context, network, addr string) (net.Conn, error) {
+	nc, err := m.next(ctx, network, addr)
+	if err == nil {
+		m.downSince.Delete(addr)
+	} else if m.member.Load() && ctx.Err() == nil {
+		since, _ := m.downSince.LoadOrStore(addr, time.Now())
+		if time.Since(since.(time.Time)) < defaultHeartbeatInterval {
+			err = &net.OpError{Op: "dial", Net: network, Err: temporary(err.Error())}
+		}
+	}
+	return nc, err
+}
+
+// temporary does not wrap its cause, because franz-go never retries an *os.SyscallError of a dial.
+type temporary string
+
+func (t temporary) Error() string { return string(t) }
+func (temporary) Temporary() bool { return true }

@@ -1,0 +1,165 @@
+package kgotest_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"reflect"
+	"runtime"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"github.com/fakekafka/fakekafka/clients/kgotest"
+	fk "github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/adaptertest"
+)
+
+var must = adaptertest.Must
+
+func client(app ...kgo.Opt) adaptertest.Client {
+	connect := func(c adaptertest.Conn, opts ...kgo.Opt) (*kgo.Client, error) {
+		return kgo.NewClient(append(append(kgotest.Opts(c.Target, c.ID, c.Options...), opts...), app...)...)
+	}
+	return adaptertest.Client{
+		Producer: func(c adaptertest.Conn) (func(...string) error, func(), error) {
+			cl, err := connect(c, kgo.DefaultProduceTopic(c.Topic))
+			return func(values ...string) error {
+				var records []*kgo.Record
+				for _, v := range values {
+					records = append(records, kgo.KeyStringRecord(v, v))
+				}
+				return cl.ProduceSync(context.Background(), records...).FirstErr()
+			}, cl.Close, err
+		},
+		Consume: func(ctx context.Context, c adaptertest.Conn, handle func(string)) error {
+			cl, err := connect(c, kgo.ConsumerGroup(c.Group), kgo.ConsumeTopics(c.Topic))
+			if err != nil {
+				return err
+			}
+			defer cl.Close()
+			for {
+				fetches := cl.PollFetches(ctx)
+				if err := fetches.Err(); err != nil {
+					return err
+				}
+				fetches.EachRecord(func(r *kgo.Record) { handle(string(r.Value)) })
+			}
+		},
+	}
+}
+
+func TestSecurity(t *testing.T)   { t.Parallel(); client().TestSecurity(t) }
+func TestTargets(t *testing.T)    { t.Parallel(); client().TestTargets(t) }
+func TestSlowBroker(t *testing.T) { t.Parallel(); client().TestSlowBroker(t) }
+func TestBubble(t *testing.T)     { t.Parallel(); client().TestBubble(t) }
+
+// At its defaults, a member survives an outage that ends before its next heartbeat, at +6 s.
+func TestOutages(t *testing.T) { t.Parallel(); client().TestOutages(t, 900*time.Millisecond) }
+
+func TestLongOutageIsReported(t *testing.T) {
+	t.Parallel()
+	fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
+		ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+		defer cancel()
+		time.AfterFunc(time.Second, func() { k.Broker(1).Stop() })
+		var session *kgo.ErrGroupSession
+		if err := client().Consume(ctx, adaptertest.To(k, "worker"), func(string) {}); !errors.As(err, &session) {
+			t.Errorf("got %v, want ErrGroupSession", err)
+		}
+	}, fk.Topic("orders", 1))
+}
+
+func newClient(t *testing.T, opts []kgo.Opt, app ...kgo.Opt) *kgo.Client {
+	t.Helper()
+	cl, err := kgo.NewClient(append(opts, app...)...)
+	must(t, err)
+	t.Cleanup(cl.Close)
+	return cl
+}
+
+func TestOnlyTimersChange(t *testing.T) {
+	t.Parallel()
+	k := fk.Start(t)
+	defaults := newClient(t, nil, kgo.SeedBrokers(k.Addrs()...))
+	short, kept := newClient(t, kgotest.Opts(k, "a")), newClient(t, kgotest.Opts(k, "b", fk.KeepTimers()))
+	for _, name := range strings.Fields(`RequiredAcks DisableIdempotentWrite DisableAutoCommit GreedyAutoCommit AutoCommitMarks
+		ConsumeResetOffset FetchIsolationLevel Balancers RecordRetries RequestRetries UnknownTopicRetries SessionTimeout`) {
+		want, got := defaults.OptValue(name), short.OptValue(name)
+		if want == nil || !reflect.DeepEqual(got, want) {
+			t.Errorf("%s is %v, want %v", name, got, want)
+		}
+	}
+	for _, name := range strings.Fields("HeartbeatInterval MetadataMinAge FetchMaxWait AutoCommitInterval ProducerLinger") {
+		if got := short.OptValue(name).(time.Duration); got > 100*time.Millisecond {
+			t.Errorf("%s is %v", name, got)
+		}
+		if got, want := kept.OptValue(name), defaults.OptValue(name); got != want {
+			t.Errorf("with KeepTimers, %s is %v, want %v", name, got, want)
+		}
+	}
+	own := newClient(t, kgotest.Opts(k, "c"), kgo.FetchMaxWait(time.Second))
+	if got := own.OptValue(kgo.FetchMaxWait); got != time.Second {
+		t.Errorf("a later FetchMaxWait of 1s became %v", got)
+	}
+}
+
+func TestInvalidCallFailsRequests(t *testing.T) {
+	t.Parallel()
+	k, err := fk.New(fk.User("alice", "a"), fk.User("bob", "b"), fk.Logger(slog.New(slog.DiscardHandler)))
+	must(t, err)
+	defer k.Close()
+	if err := newClient(t, kgotest.Opts(k, "a")).Ping(t.Context()); err == nil || !strings.Contains(err.Error(), "fakekafka.AsUser") {
+		t.Errorf("got %v, want an error that names AsUser", err)
+	}
+}
+
+func TestCompressionInBubbles(t *testing.T) {
+	t.Parallel()
+	for _, codec := range []kgo.CompressionCodec{kgo.ZstdCompression(), kgo.Lz4Compression(), kgo.ZstdCompression()} {
+		fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
+			value := strings.Repeat("compressible ", 100)
+			cl := newClient(t, kgotest.Opts(k, "a"), kgo.ProducerBatchCompression(codec), kgo.ConsumeTopics("orders"))
+			must(t, cl.ProduceSync(t.Context(), &kgo.Record{Topic: "orders", Value: []byte(value)}).FirstErr())
+			fetches := cl.PollFetches(t.Context())
+			must(t, fetches.Err())
+			if r := fetches.Records()[0]; string(r.Value) != value || r.Attrs.CompressionType() == 0 {
+				t.Errorf("got %d bytes with codec %d", len(r.Value), r.Attrs.CompressionType())
+			}
+		}, fk.Topic("orders", 1))
+	}
+	for range 3 { // empties the pools and runs their items' finalizers
+		runtime.GC()
+	}
+}
+
+func TestTransactionsInBubble(t *testing.T) {
+	t.Parallel()
+	fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
+		session, err := kgo.NewGroupTransactSession(append(kgotest.Opts(k, "worker"),
+			kgo.TransactionalID("billing-1"), kgo.ConsumerGroup("billing"), kgo.ConsumeTopics("orders"),
+			kgo.FetchIsolationLevel(kgo.ReadCommitted()), kgo.ProducerBatchCompression(kgo.ZstdCompression()))...)
+		must(t, err)
+		defer session.Close()
+		var receipts []fk.Record
+		for i := range 3 {
+			k.Topic("orders").Produce(fk.V(fmt.Sprint("order ", i)))
+			receipts = append(receipts, fk.V(fmt.Sprint("paid order ", i)))
+			// The first attempt of each order is aborted.
+			for _, end := range []kgo.TransactionEndTry{kgo.TryAbort, kgo.TryCommit} {
+				fetches := session.PollFetches(t.Context())
+				must(t, fetches.Err())
+				must(t, session.Begin())
+				receipt := &kgo.Record{Topic: "receipts", Value: append([]byte("paid "), fetches.Records()[0].Value...)}
+				must(t, session.ProduceSync(t.Context(), receipt).FirstErr())
+				_, err := session.End(t.Context(), end)
+				must(t, err)
+			}
+		}
+		k.Group("billing").AwaitCommitted(t, "orders", 0, 3)
+		k.Topic("receipts").ReadCommitted().RequireRecords(t, fk.InOrder(receipts...))
+	}, fk.Topic("orders", 1), fk.Topic("receipts", 1))
+}

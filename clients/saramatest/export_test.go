@@ -1,0 +1,3 @@
+package saramatest
+
+var AdaptToBubble = adaptToBubble
