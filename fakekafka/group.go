@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"testing"
 	"time"
 
@@ -38,6 +39,9 @@ func (g *Group) ID() string { return g.id }
 func (g *Group) nameless() error {
 	if g.id == "" {
 		return errors.New("the group has no name: pass its group.id to Group or Join")
+	}
+	if len(g.id) > math.MaxInt16 {
+		return fmt.Errorf("the group's name has %d bytes; Kafka allows %d", len(g.id), math.MaxInt16)
 	}
 	return nil
 }

@@ -126,6 +126,9 @@ func (m Member) spec(n int) (scripted.Spec, error) {
 	if m.Protocol != Classic && m.Protocol != Consumer {
 		return s, fmt.Errorf("there is no protocol %d; there are Classic and Consumer", m.Protocol)
 	}
+	if err := wire.CheckEncodable(m); err != nil {
+		return s, err
+	}
 	if s.Client == "" {
 		s.Client = fmt.Sprintf("member-%d", n)
 	}

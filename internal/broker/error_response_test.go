@@ -90,7 +90,9 @@ func onWire(t *testing.T, req kmsg.Request, ans protocol.Response) kmsg.Response
 		var enc wire.FetchEncoder
 		body = bytes.Join(enc.Encode(1, req.GetVersion(), f), nil)[8:]
 	} else {
-		body = wire.AppendResponse(nil, 1, ans.(kmsg.Response))[8:]
+		frame, err := wire.AppendResponse(nil, 1, ans.(kmsg.Response))
+		require.NoError(t, err)
+		body = frame[8:]
 	}
 	if req.IsFlexible() && req.Key() != int16(wire.ApiVersions) {
 		body = body[1:] // tags of the header

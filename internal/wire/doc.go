@@ -9,7 +9,7 @@
 //	cost, text, err := CheckBody(header.Key, header.Version, body) // what decoding it will take, if it is well formed
 //	req, err := Decode(header.Key, header.Version, body, text)     // kmsg; strings that are not UTF-8 as Kafka reads them
 //	...
-//	out = AppendResponse(out[:0], header.CorrelationID, resp)
+//	out, err = AppendResponse(out[:0], header.CorrelationID, resp)
 //
 // Every error of these steps closes the connection without an answer, as Kafka
 // does. The package knows no goroutine and no socket.

@@ -83,10 +83,10 @@ func TestFetchAnswersAreWhatKmsgEncodes(t *testing.T) {
 	for version := int16(4); version <= 18; version++ {
 		for range 50 {
 			ours, theirs := randomFetch(rng, version)
-			want := AppendResponse(nil, 77, theirs)
+			want := frameOf(t, 77, theirs)
 			got := bytes.Join(e.Encode(77, version, ours), nil)
 			require.True(t, bytes.Equal(want, got), "v%d: %d bytes wanted, got %d", version, len(want), len(got))
-			require.Equal(t, want, AppendResponse(nil, 77, ours.Message(version)), "v%d", version)
+			require.Equal(t, want, frameOf(t, 77, ours.Message(version)), "v%d", version)
 
 			theirs.Brokers = nil
 			body := len(theirs.AppendTo(nil))

@@ -129,7 +129,8 @@ func TestResponses(t *testing.T) {
 		resp := kmsg.ResponseForKey(int16(c.key))
 		resp.SetVersion(c.version)
 		want := framed(append([]byte(c.header), resp.AppendTo(nil)...))
-		got := AppendResponse([]byte("before"), 7, resp)
+		got, err := AppendResponse([]byte("before"), 7, resp)
+		require.NoError(t, err)
 		require.Equal(t, "before"+string(want), string(got), "%v v%d", c.key, c.version)
 	}
 }

@@ -2,19 +2,30 @@ package wire
 
 import (
 	"encoding/binary"
+	"errors"
+	"math"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// AppendResponse appends the frame of an answer: size, header, body. Key and
-// version are resp's own, as in a response from kmsg's ResponseKind.
-func AppendResponse(dst []byte, correlationID int32, resp kmsg.Response) []byte {
+// AppendResponse appends the frame of a response: size, header and body. The key and version are
+// resp's own. If resp cannot be encoded, it returns dst unchanged and an error.
+func AppendResponse(dst []byte, correlationID int32, resp kmsg.Response) ([]byte, error) {
 	start := len(dst)
-	dst = append(dst, 0, 0, 0, 0)
-	dst = appendResponseHeader(dst, correlationID, Key(resp.Key()), resp.GetVersion())
-	dst = resp.AppendTo(dst)
-	binary.BigEndian.PutUint32(dst[start:], uint32(len(dst)-start-4))
-	return dst
+	out := append(dst, 0, 0, 0, 0)
+	out = appendResponseHeader(out, correlationID, Key(resp.Key()), resp.GetVersion())
+	out = resp.AppendTo(out)
+	size := len(out) - start - 4
+	if out == nil || size > math.MaxInt16 {
+		if err := CheckEncodable(resp); err != nil {
+			return dst, err
+		}
+		if out == nil || int64(size) > math.MaxInt32 {
+			return dst, errors.New("it exceeds the protocol's limit of 2 GiB")
+		}
+	}
+	binary.BigEndian.PutUint32(out[start:], uint32(size))
+	return out, nil
 }
 
 // appendResponseHeader appends header v0, or v1 for flexible versions.

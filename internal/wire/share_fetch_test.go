@@ -23,7 +23,7 @@ func TestShareFetchEncodingMatchesKmsg(t *testing.T) {
 	}}
 	for _, r.Head.Version = range []int16{1, 2} {
 		parts := r.Encode(13)
-		require.Equal(t, AppendResponse(nil, 13, r.Message()), bytes.Join(parts, nil))
+		require.Equal(t, frameOf(t, 13, r.Message()), bytes.Join(parts, nil))
 		require.Same(t, &batch[0], &parts[1][0], "records must not be copied")
 	}
 }

@@ -37,11 +37,16 @@ func (c *Call) Disconnect() { transport.Sever(c.Peer, "closed by the test (Disco
 // client nor the logs, which may share memory with a Produce request.
 func (c *Call) snapshot(a protocol.Response) *Call {
 	out := *c
-	// kmsg decodes what it has encoded, so the errors below carry no information.
-	out.Request = kmsg.RequestForKey(c.Request.Key())
-	out.Request.SetVersion(c.Request.GetVersion())
-	_ = out.Request.ReadFrom(c.Request.AppendTo(nil))
-	if resp, ok := a.(kmsg.Response); ok {
+	// kmsg decodes what it has encoded, so the errors below carry no information. A message that
+	// cannot be encoded comes from the test itself, and is shared instead.
+	if wire.CheckEncodable(c.Request) == nil {
+		out.Request = kmsg.RequestForKey(c.Request.Key())
+		out.Request.SetVersion(c.Request.GetVersion())
+		_ = out.Request.ReadFrom(c.Request.AppendTo(nil))
+	}
+	if resp, ok := a.(kmsg.Response); ok && wire.CheckEncodable(resp) != nil {
+		out.Response = resp
+	} else if ok {
 		out.Response = kmsg.ResponseForKey(resp.Key())
 		out.Response.SetVersion(resp.GetVersion())
 		_ = out.Response.ReadFrom(resp.AppendTo(nil))

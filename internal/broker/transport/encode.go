@@ -31,8 +31,10 @@ func (c *Conn) write(a protocol.Response) error {
 		return c.writeParts(a.Encode(c.header.CorrelationID))
 	case kmsg.Response:
 		buf := bufferPool.Get().(*[]byte)
-		*buf = wire.AppendResponse((*buf)[:0], c.header.CorrelationID, a)
-		_, err := c.out.Write(*buf)
+		var err error
+		if *buf, err = c.encode((*buf)[:0], a); err == nil {
+			_, err = c.out.Write(*buf)
+		}
 		if cap(*buf) <= maxPooledBytes {
 			bufferPool.Put(buf)
 		}
@@ -40,6 +42,17 @@ func (c *Conn) write(a protocol.Response) error {
 	default:
 		panic(fmt.Sprintf("broker: an answer of type %T", a))
 	}
+}
+
+// encodeError is a response that cannot be encoded. Nothing of it has been sent.
+type encodeError struct{ error }
+
+func (c *Conn) encode(dst []byte, resp kmsg.Response) ([]byte, error) {
+	dst, err := wire.AppendResponse(dst, c.header.CorrelationID, resp)
+	if err != nil {
+		return dst, encodeError{fmt.Errorf("the response cannot be encoded: %w", err)}
+	}
+	return dst, nil
 }
 
 func (c *Conn) writeParts(parts net.Buffers) error {
@@ -65,5 +78,10 @@ func (c *Conn) Respond(r *Request, resp protocol.Response, err error) error {
 	}
 	c.mute = r.Throttle
 	c.input.end(resp != nil)
-	return c.write(resp)
+	err = c.write(resp)
+	if _, failed := err.(encodeError); failed { // as in Kafka, only this request fails
+		c.server.set.Log.Warn("request failed with UNKNOWN_SERVER_ERROR", "api", r.Key.String(), "client", r.ClientID, "reason", err.Error())
+		err = c.write(protocol.ErrorResponse(r.Body, wire.UnknownServerError))
+	}
+	return err
 }

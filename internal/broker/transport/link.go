@@ -111,7 +111,10 @@ func (c *Conn) send(a protocol.Response) error {
 	case *wire.ShareFetchResponse:
 		b = slices.Concat(a.Encode(c.header.CorrelationID)...)
 	case kmsg.Response:
-		b = wire.AppendResponse(nil, c.header.CorrelationID, a)
+		var err error
+		if b, err = c.encode(nil, a); err != nil {
+			return err
+		}
 	default:
 		panic(fmt.Sprintf("broker: an answer of type %T", a))
 	}

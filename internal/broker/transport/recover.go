@@ -20,7 +20,7 @@ func (r *Request) Guard(rn *eventloop.Runner, fn Handler) (a protocol.Response, 
 		}
 	}()
 	a, err = fn(r)
-	if resp, ok := a.(kmsg.Response); ok && err == nil && r.Key != wire.Produce && len(r.Frame) > quotable && !wire.Writable(resp) {
+	if resp, ok := a.(kmsg.Response); ok && err == nil && r.Key != wire.Produce && len(r.Frame) > quotable && wire.CheckEncodable(resp) != nil {
 		a = protocol.ErrorResponse(r.Body, wire.UnknownServerError)
 	}
 	return a, err
