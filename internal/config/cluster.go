@@ -68,6 +68,7 @@ func New(s Start) (*Cluster, error) {
 	if err := checkAll(s.Static); err != nil {
 		return nil, err
 	}
+	c.defaults = c.defaults.following(s.Static)
 	c.onlyDefaults = len(s.Static) == 0
 	for _, id := range c.nodes {
 		c.onlyDefaults = c.onlyDefaults && len(s.PerBroker[id]) == 0

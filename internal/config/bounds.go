@@ -1,0 +1,57 @@
+package config
+
+import (
+	"maps"
+	"strconv"
+	"sync"
+)
+
+// bound is a config that limits another one.
+type bound struct {
+	name, of string
+	upper    bool
+}
+
+// bounds lists the broker configs that must not be above or below another.
+var bounds = sync.OnceValue(func() []bound {
+	all := []bound{
+		{"group.min.session.timeout.ms", "group.max.session.timeout.ms", false},
+		{"group.max.session.timeout.ms", "group.min.session.timeout.ms", true},
+		{"group.streams.max.standby.replicas", "group.streams.num.standby.replicas", true},
+		{"transaction.state.log.min.isr", "transaction.state.log.replication.factor", false},
+		{"share.coordinator.state.topic.min.isr", "share.coordinator.state.topic.replication.factor", false},
+	}
+	for _, kind := range groupKinds {
+		for _, l := range groupLimits()[kind] {
+			all = append(all, bound{l.least, l.usual, false}, bound{l.most, l.usual, true})
+		}
+	}
+	return all
+})
+
+// following returns defaults in which each bound admits the value that the user set. A bound that
+// the user set is a static config, which takes precedence. The configs must have been checked.
+func (d *Defaults) following(static map[string]string) *Defaults {
+	if len(static) == 0 {
+		return d
+	}
+	v := (&Values{set: d.parsed}).with(static)
+	moved := map[string]string{}
+	for _, b := range bounds() {
+		_, boundSet := static[b.name]
+		if _, valueSet := static[b.of]; !valueSet || boundSet {
+			continue
+		}
+		if limit, value := v.Int64(b.name), v.Int64(b.of); b.upper && value > limit || !b.upper && value < limit {
+			moved[b.name] = strconv.FormatInt(value, 10)
+		}
+	}
+	if len(moved) == 0 {
+		return d
+	}
+	parsed := (&Values{set: d.parsed}).with(moved).set
+	raw := map[string]string{}
+	maps.Copy(raw, d.raw)
+	maps.Copy(raw, moved)
+	return &Defaults{raw: raw, parsed: parsed}
+}
