@@ -60,7 +60,7 @@ func (k *Cluster) Exec(name string, command func(p *Process) *exec.Cmd) *App {
 	case command == nil:
 		invalid = errors.New("the function is nil")
 	case k.InMemory():
-		invalid = errors.New("a child process cannot reach an in-memory network; remove InMemoryNetwork()")
+		invalid = errors.New("a child process cannot reach an in-memory network; use Start without InMemoryNetwork(), and no Bubble")
 	}
 	return k.supervise("Exec", name, func(ctx context.Context, p *Process) error {
 		cmd := command(p)

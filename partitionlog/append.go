@@ -83,7 +83,7 @@ func (l *Log) Append(now int64, batch []byte, o AppendOptions) (AppendResult, *A
 	if len(b) > l.cfg.SegmentBytes {
 		return AppendResult{}, refuse(CodeRecordListTooLarge, -1, "the batch has %d bytes; segment.bytes is %d", len(b), l.cfg.SegmentBytes)
 	}
-	shift := o.Clocks.shift(v.maxTimestamp)
+	shift := l.shiftOf(v.maxTimestamp, now, o.Clocks)
 	// The roll comes before the producer is looked at, so even a batch that is refused now may have started a segment.
 	rolled := l.maybeRoll(now, len(b), v.maxTimestamp+shift, l.end+int64(b.lastOffsetDelta()))
 	if b.hasProducerID() {

@@ -27,6 +27,13 @@ type Config struct {
 	TimestampBeforeMaxMs int64         // message.timestamp.before.max.ms
 	TimestampAfterMaxMs  int64         // message.timestamp.after.max.ms
 
+	// CalendarTime is the real time if the log runs on a simulated clock in the past, and otherwise 0.
+	// A timestamp more than 30 days ahead of that clock is then a real date: it is validated against
+	// CalendarTime, and its record ages from its arrival.
+	CalendarTime int64
+	// StrictTimestampAfter applies TimestampAfterMaxMs to the log's clock even for a real date.
+	StrictTimestampAfter bool
+
 	RetentionMs    int64 // retention.ms; -1 keeps for ever
 	RetentionBytes int64 // retention.bytes; -1 is without limit
 

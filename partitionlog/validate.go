@@ -104,9 +104,11 @@ type recordScan struct {
 
 // timestampBounds are what a record's time must keep to.
 type timestampBounds struct {
+	cfg              *Config
 	now              int64
 	before, after    int64 // message.timestamp.before.max.ms and .after.max.ms
 	earliest, latest int64 // what lies between is within them
+	unchecked        int64 // a timestamp from earliest to this needs no check
 	unbounded        bool  // the times of the records don't matter
 	typeClash        bool  // the batch says LogAppendTime on a topic that sets the time itself
 	spelledOut       int   // texts so far; a batch may have very many bad records
@@ -116,13 +118,16 @@ func (l *Log) timestampBounds(now int64, b Batch) timestampBounds {
 	if l.cfg.TimestampType == LogAppendTime {
 		return timestampBounds{unbounded: true, typeClash: b.TimestampType() == LogAppendTime}
 	}
-	t := timestampBounds{now: now, before: l.cfg.TimestampBeforeMaxMs, after: l.cfg.TimestampAfterMaxMs}
+	t := timestampBounds{cfg: &l.cfg, now: now, before: l.cfg.TimestampBeforeMaxMs, after: l.cfg.TimestampAfterMaxMs}
 	t.earliest, t.latest = now-t.before, now+t.after
 	if t.earliest > now { // wrapped: Kafka's default is no bound
 		t.earliest = -1 << 63
 	}
 	if t.latest < now {
 		t.latest = 1<<63 - 1
+	}
+	if t.unchecked = t.latest; l.cfg.isCalendarDate(t.latest, now) {
+		t.unchecked = now + calendarLead
 	}
 	return t
 }
@@ -140,11 +145,18 @@ func (t *timestampBounds) check(b Batch, timestamp int64) string {
 		return ""
 	}
 	// As Kafka counts it, which overflows for a time of hundreds of millions of years ago: that is taken for one to come.
-	if age := t.now - timestamp; age <= t.before && -age <= t.after {
+	age := t.now - timestamp
+	if t.cfg.isCalendarDate(timestamp, t.now) && (!t.cfg.StrictTimestampAfter || -age <= t.after) {
+		age = t.cfg.CalendarTime - timestamp
+	}
+	if age <= t.before && -age <= t.after {
 		return ""
 	}
 	if t.spelledOut++; t.spelledOut > 100 {
 		return "the timestamp is out of range, like those of records before"
+	}
+	if age != t.now-timestamp {
+		return fmt.Sprintf("timestamp %d is out of range for the real time, which is %d", timestamp, t.cfg.CalendarTime)
 	}
 	return fmt.Sprintf("timestamp %d is out of range; it must be between %d and %d", timestamp, t.earliest, t.latest)
 }
@@ -179,7 +191,7 @@ func (l *Log) scanPlain(now int64, b Batch) (recordScan, error) {
 		data = data[n+int(size):]
 		timestamp := base + timestampDelta
 		s.maxTimestamp = max(s.maxTimestamp, timestamp)
-		if timestamp < t.earliest || timestamp > t.latest {
+		if timestamp < t.earliest || timestamp > t.unchecked {
 			s.judge(b, &t, i, timestamp)
 		}
 	}
@@ -252,7 +264,7 @@ func (l *Log) scan(now int64, b Batch, c *Codecs, each func(i int, rec *rawRecor
 					timestamp := b.BaseTimestamp() + timestampDelta
 					s.maxTimestamp = max(s.maxTimestamp, timestamp)
 					s.consecutive = s.consecutive && offsetDelta == int32(i)
-					if timestamp < t.earliest || timestamp > t.latest {
+					if timestamp < t.earliest || timestamp > t.unchecked {
 						s.judge(b, &t, i, timestamp)
 					}
 					continue

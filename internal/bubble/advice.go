@@ -25,7 +25,7 @@ type obstacle struct {
 // obstacles has the specific entries before the general ones.
 var obstacles = []obstacle{
 	{lock, []string{franzGo}, "franz-go holds a mutex while it waits, as in transactions and concurrent commits. " +
-		"Run go test with -tags synctests, which replaces its mutexes with channels. If the tag is already set, upgrade franz-go or " + useTCP + "."},
+		"Run go test with -tags synctests, which replaces its mutexes with channels. If the tag is already set, upgrade to franz-go 1.21 or later, or " + useTCP + "."},
 	{lock, []string{sarama, shopify}, "sarama holds a broker's lock during a request, so a commit or Close waits for a request that waits for time. " +
 		"Call saramatest.Configure after all other settings, " +
 		"and let Consume return before Close. For latency, delays and holds, " + useTCP + "."},
@@ -55,17 +55,26 @@ var obstacles = []obstacle{
 
 // obstacleOf returns the first obstacle that matches a blocked goroutine.
 func obstacleOf(g goroutine) obstacle {
-	// A client may call back into the application, so only the innermost call identifies a lock.
-	stack := "\n" + strings.ReplaceAll(g.stack, createdBy, "")
-	if frames := g.frames(); g.wait() != socket && len(frames) > 0 {
-		stack = "\n" + frames[0].function
-	}
 	for _, o := range obstacles {
-		if o.wait == g.wait() && (o.code == nil || slices.ContainsFunc(o.code, func(prefix string) bool { return strings.Contains(stack, "\n"+prefix) })) {
+		if o.wait == g.wait() && (o.code == nil || slices.ContainsFunc(o.code, g.blockedIn)) {
 			return o
 		}
 	}
 	return obstacle{}
+}
+
+// blockedIn reports whether the goroutine waits in a package. Outside the standard library only the
+// innermost call counts, because a client may call back into the application.
+func (g goroutine) blockedIn(prefix string) bool {
+	if standard(prefix) {
+		return strings.Contains("\n"+g.stack, "\n"+prefix)
+	}
+	frames := g.frames()
+	return len(frames) > 0 && strings.HasPrefix(strings.TrimPrefix(frames[0].function, createdBy), prefix)
+}
+
+func (g goroutine) inKafkaClient() bool {
+	return slices.ContainsFunc([]string{franzGo, kafkaGo, sarama, shopify}, g.blockedIn)
 }
 
 func adviceFor(blockers []goroutine) (advice []string) {

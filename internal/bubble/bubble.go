@@ -7,6 +7,7 @@
 package bubble
 
 import (
+	"syscall"
 	"testing/synctest"
 	"time"
 )
@@ -15,6 +16,15 @@ import (
 func Active() bool {
 	now := time.Now()
 	return now == now.Round(0) // only a bubble's clock has no monotonic reading
+}
+
+// RealNow returns the wall-clock time, also in a bubble.
+func RealNow() time.Time {
+	var tv syscall.Timeval
+	if !Active() || syscall.Gettimeofday(&tv) != nil {
+		return time.Now()
+	}
+	return time.Unix(0, tv.Nano())
 }
 
 // Settle waits until every other goroutine of the caller's bubble is durably blocked. It returns

@@ -15,7 +15,11 @@ const maxDump = 256 << 20
 type ID uint64
 
 // Current returns the ID of the caller's bubble.
-func Current() ID { return self().bubble }
+func Current() ID {
+	buf := make([]byte, 128)
+	g, _ := parseGoroutine(string(buf[:runtime.Stack(buf, false)]))
+	return g.bubble
+}
 
 // goroutine is an entry of a goroutine dump.
 type goroutine struct {
@@ -37,14 +41,6 @@ func parseGoroutine(text string) (g goroutine, ok bool) {
 	bubble, _ := strconv.ParseUint(m[3], 10, 64)
 	state, _, _ := strings.Cut(m[2], " labels:")
 	return goroutine{id, strings.Replace(state, " (scan)", "", 1), ID(bubble), stack}, true
-}
-
-// self returns the calling goroutine, without its stack.
-func self() goroutine {
-	buf := make([]byte, 128)
-	g, _ := parseGoroutine(string(buf[:runtime.Stack(buf, false)]))
-	g.stack = ""
-	return g
 }
 
 // dump returns all other goroutines in order of ID, or nil if there are too many. It stops the world.
@@ -95,6 +91,20 @@ func (g goroutine) wait() wait {
 	return busy
 }
 
+// The runner's own calls start with one of these, and are left out of reports.
+const (
+	runner = "github.com/fakekafka/fakekafka/internal/bubble.limits."
+	facade = "github.com/fakekafka/fakekafka/fakekafka.Bubble."
+)
+
+// runsTest reports whether g runs the test's function and cleanups.
+func (g goroutine) runsTest() bool { return strings.Contains(g.stack, "\ntesting.tRunner(") }
+
+// drivesTest reports whether g runs the test or is the goroutine that advances the bubble's time.
+func (g goroutine) drivesTest() bool {
+	return g.runsTest() || strings.HasPrefix(g.state, "synctest.Run")
+}
+
 // frame is a call in a stack.
 type frame struct {
 	function string // with its import path, or "created by " and that
@@ -116,12 +126,13 @@ func (g goroutine) frames() []frame {
 		site, _, _ = strings.Cut(site, " +0x")
 		function, creator := strings.CutPrefix(lines[i-1], createdBy)
 		if creator {
-			if function, _, _ = strings.Cut(function, " in goroutine "); !standard(function) || frames == nil {
+			if function, _, _ = strings.Cut(function, " in goroutine "); !standard(function) || frames == nil && !g.runsTest() {
 				frames = append(frames, frame{createdBy + function, site})
 			}
 			break
 		}
-		if args := strings.LastIndexByte(function, '('); args > 0 && !standard(function) {
+		if args := strings.LastIndexByte(function, '('); args > 0 && !standard(function) &&
+			!strings.HasPrefix(function, runner) && !strings.HasPrefix(function, facade) {
 			frames = append(frames, frame{function[:args], site})
 		}
 	}

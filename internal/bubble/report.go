@@ -12,16 +12,16 @@ const (
 	maxFrames     = 8 // per goroutine
 )
 
-// frozenReport explains a stalled bubble. test is the ID of the goroutine that runs the test.
-func (s Snapshot) frozenReport(after time.Duration, test uint64) string {
+// frozenReport explains a stalled bubble.
+func (s Snapshot) frozenReport(after time.Duration) string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "the bubble is frozen: nothing in it has run for %s, and virtual time cannot advance while\n", after)
+	fmt.Fprintf(&b, "the bubble is frozen: for %s, these waits have kept its virtual time from advancing:\n", after)
 	blockers := s.blockers()
 	b.WriteString(describe(blockers))
 	if holders := s.possibleHolders(); len(holders) > 0 {
 		b.WriteString("\nThe lock may be held by:\n" + describe(holders))
 	}
-	if i := slices.IndexFunc(s.goroutines, func(g goroutine) bool { return g.id == test }); i >= 0 && s.goroutines[i].wait() == durable {
+	if i := slices.IndexFunc(s.goroutines, goroutine.runsTest); i >= 0 && s.goroutines[i].wait() == durable && s.goroutines[i].frames() != nil {
 		b.WriteString("\nThe test is at:\n" + describe(s.goroutines[i:i+1]))
 	}
 	b.WriteString("\nWhat to do:")

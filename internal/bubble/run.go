@@ -34,7 +34,7 @@ func Deadlocked(panicked any) bool { return strings.HasPrefix(fmt.Sprint(panicke
 
 func (l limits) run(t *testing.T, f func(*testing.T)) (problem string, passed, skipped bool) {
 	var (
-		id, test          atomic.Uint64 // of the bubble, and of the goroutine that runs f
+		id                atomic.Uint64
 		ended, abandoned  atomic.Bool
 		returned, didSkip atomic.Bool
 		panicked          any
@@ -44,9 +44,7 @@ func (l limits) run(t *testing.T, f func(*testing.T)) (problem string, passed, s
 		defer close(done)
 		defer func() { panicked = recover() }()
 		synctest.Test(t, func(t *testing.T) {
-			g := self()
-			id.Store(uint64(g.bubble))
-			test.Store(g.id)
+			id.Store(uint64(Current()))
 			t.Cleanup(func() { // runs last, also after a panic
 				ended.Store(true)
 				didSkip.Store(t.Skipped())
@@ -67,7 +65,7 @@ func (l limits) run(t *testing.T, f func(*testing.T)) (problem string, passed, s
 	switch {
 	case frozenFor > 0:
 		abandoned.Store(true)
-		problem = s.frozenReport(frozenFor, test.Load())
+		problem = s.frozenReport(frozenFor)
 		if ended.Load() {
 			problem += "\n  - The test and its cleanups have ended. Close what it left open."
 		}

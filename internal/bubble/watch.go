@@ -26,30 +26,56 @@ func (l limits) of(s Snapshot) time.Duration {
 	return l.other
 }
 
-// watch returns when done is closed or the bubble is frozen. It counts intervals instead of reading
-// the clock, so a process that is suspended or starved of CPU does not reach a limit sooner.
+// watch returns when done is closed or the bubble is frozen.
 func (l limits) watch(id func() ID, done <-chan struct{}) (s Snapshot, frozenFor time.Duration) {
-	var still time.Duration
-	for {
-		timer := time.NewTimer(l.interval)
-		// Equal snapshots do not prove that nothing ran: a loop may return to the same wait.
-		ran := func() bool { return false }
-		if s.stalled() {
-			ran = traceRuns(s.goroutines)
+	w := watcher{limits: l}
+	for frozenFor == 0 {
+		var started <-chan map[uint64]bool
+		if w.last.stalled() || w.polling > 0 {
+			started = scheduled(l.interval)
 		}
 		select {
 		case <-done:
-			timer.Stop()
-			ran()
-			return s, 0
-		case <-timer.C:
+			return Snapshot{}, 0
+		case <-time.After(l.interval):
 		}
-		previous := s
-		moved := ran()
-		if s = Inspect(id()); moved || !s.stalled() || !s.Equal(previous) {
-			still = 0
-		} else if still += l.interval; still >= l.of(s) {
-			return s, still
+		if started == nil {
+			w.last = Inspect(id())
+		} else {
+			ran := <-started
+			frozenFor = w.observe(Inspect(id()), ran)
 		}
 	}
+	return w.last, frozenFor
+}
+
+// watcher decides whether a bubble is frozen. It counts intervals instead of reading the clock, so
+// a process that is suspended or starved of CPU does not reach a limit sooner.
+type watcher struct {
+	limits
+	last    Snapshot
+	still   time.Duration // for which nothing has run
+	polling time.Duration // for which a Kafka client has waited for a socket, and the test for time
+}
+
+// observe takes the snapshot after an interval and the goroutines that ran in it. It returns for how
+// long the bubble has been frozen, or 0.
+func (w *watcher) observe(s Snapshot, ran map[uint64]bool) time.Duration {
+	previous := w.last
+	w.last = s
+	active := slices.DeleteFunc(slices.Clone(s.goroutines), func(g goroutine) bool { return !ran[g.id] && g.wait() != busy })
+	if len(active) > 0 || !s.stalled() || !s.Equal(previous) {
+		w.still = 0
+	} else if w.still += w.interval; w.still >= w.of(s) {
+		return w.still
+	}
+	// A consumer on a real socket runs after each fetch, but never lets time advance.
+	if slices.ContainsFunc(active, goroutine.drivesTest) {
+		w.polling = 0
+	} else if slices.ContainsFunc(s.waiting(socket), goroutine.inKafkaClient) {
+		if w.polling += w.interval; w.polling >= w.other {
+			return w.polling
+		}
+	}
+	return 0
 }

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"sync/atomic"
 	"time"
+
+	"github.com/fakekafka/fakekafka/internal/bubble"
 )
 
 // Store holds the TLS state of a cluster. It is safe for concurrent use.
@@ -16,6 +18,7 @@ type Store struct {
 	hosts   []string
 	ca      *tls.Certificate
 	trusted []*x509.Certificate             // the CA, and the chains of the user's certificates
+	now     func() time.Time                // for verifying certificates; nil means time.Now
 	current atomic.Pointer[tls.Certificate] // nil: those of base
 }
 
@@ -38,6 +41,13 @@ func NewStore(base *tls.Config, hosts []string) (*Store, error) {
 			return nil, err
 		}
 		s.trusted = append(s.trusted, chain...)
+	}
+	// The user's certificates are usually not valid yet in the year 2000 of a bubble.
+	if bubble.Active() && slices.ContainsFunc(s.trusted, func(c *x509.Certificate) bool { return c.NotBefore.After(time.Now()) }) {
+		s.now = bubble.RealNow
+	}
+	if s.base.Time == nil {
+		s.base.Time = s.now
 	}
 	if len(base.Certificates) == 0 && base.GetCertificate == nil {
 		return s, s.Rotate()
@@ -124,7 +134,7 @@ func (s *Store) ClientConfig() *tls.Config {
 	for _, c := range s.trusted {
 		roots.AddCert(c)
 	}
-	return &tls.Config{RootCAs: roots, MinVersion: tls.VersionTLS12}
+	return &tls.Config{RootCAs: roots, MinVersion: tls.VersionTLS12, Time: s.now}
 }
 
 // ClientCertificate issues a certificate for a common name or a distinguished name.

@@ -20,6 +20,7 @@ type Topic struct {
 	MaxCompactionLagMs, MinCompactionLagMs    int64
 	MaxMessageBytes                           int32
 	MessageTimestampAfterMaxMs                int64
+	MessageTimestampAfterSet                  bool // for the topic or the broker
 	MessageTimestampBeforeMaxMs               int64
 	MinCleanableDirtyRatio                    float64
 	MinInsyncReplicas                         int32
@@ -56,6 +57,8 @@ func newTopic(settings map[string]string, broker *Values) *Topic {
 	if _, ok := settings["internal.segment.bytes"]; ok { // Kafka's way around the smallest value of segment.bytes
 		segment = max(get("internal.segment.bytes").num, 1)
 	}
+	_, afterOnTopic := settings["message.timestamp.after.max.ms"]
+	_, afterOnBroker := broker.find("log.message.timestamp.after.max.ms")
 	return &Topic{
 		CleanupPolicyCompact:        slices.Contains(policies, "compact"),
 		CleanupPolicyDelete:         slices.Contains(policies, "delete"),
@@ -71,6 +74,7 @@ func newTopic(settings map[string]string, broker *Values) *Topic {
 		MinCompactionLagMs:          get("min.compaction.lag.ms").num,
 		MaxMessageBytes:             int32(get("max.message.bytes").num),
 		MessageTimestampAfterMaxMs:  get("message.timestamp.after.max.ms").num,
+		MessageTimestampAfterSet:    afterOnTopic || afterOnBroker,
 		MessageTimestampBeforeMaxMs: get("message.timestamp.before.max.ms").num,
 		MinCleanableDirtyRatio:      get("min.cleanable.dirty.ratio").real,
 		MinInsyncReplicas:           int32(get("min.insync.replicas").num),

@@ -7,6 +7,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/assignors"
 	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/bubble"
 	"github.com/fakekafka/fakekafka/internal/config"
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
@@ -119,6 +120,9 @@ func logConfig(t *config.Topic, d *BrokerConfig) partitionlog.Config {
 		MinCleanableDirtyRatio:  t.MinCleanableDirtyRatio,
 		ProducerIDExpirationMs:  d.Log.ProducerIDExpirationMs,
 		TransactionVerification: d.Log.TransactionVerification,
+	}
+	if bubble.Active() {
+		c.CalendarTime, c.StrictTimestampAfter = bubble.RealNow().UnixMilli(), t.MessageTimestampAfterSet
 	}
 	if t.LogAppendTime {
 		c.TimestampType = partitionlog.LogAppendTime
