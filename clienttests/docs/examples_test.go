@@ -206,6 +206,10 @@ var examples = []example{
 		broken: []breakage{{name: "no commit", bug: noCommit, want: `wanted a lag of at most 0; .* got: a lag of 4`}},
 	},
 	{
+		page: "time.md", contains: "TestQuietHour",
+		broken: []breakage{{name: "the client joins another group", replace: `kgo.ConsumerGroup("billing")`, with: `kgo.ConsumerGroup("audit")`, want: `group billing: wanted`}},
+	},
+	{
 		page: "time.md", contains: "synctest.Test",
 		broken: []breakage{{name: "the member loses its session", want: `expected: int\(1\)`,
 			fault: func(k *fakekafka.Cluster) { k.On(fakekafka.Heartbeat).Times(1).Fail(fakekafka.UnknownMemberID) }}},
