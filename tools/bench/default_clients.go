@@ -6,17 +6,23 @@ import (
 	"github.com/IBM/sarama"
 	"github.com/segmentio/kafka-go"
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"github.com/fakekafka/fakekafka/clients/kafkagotest"
+	"github.com/fakekafka/fakekafka/clients/saramatest"
 )
 
+const kip848Client = "franz-go-kip848"
+
 var defaultClients = []defaultClient{
-	{"franz-go-autocommit", franzProduce, franzConsumer{}.consume},
-	{"franz-go-manual", franzProduce, franzConsumer{manualCommits: true}.consume},
+	{"franz-go-cooperative", franzProduce, franzConsumer{}.consume},
+	{"franz-go-range", franzProduce, franzConsumer{kgo.Balancers(kgo.RangeBalancer())}.consume},
+	{kip848Client, franzProduce, franzConsumer{kgo.ServerSideBalancer()}.consume},
 	{"kafka-go", kafkaGoProduce, kafkaGoConsume},
 	{"sarama", saramaProduce, saramaConsume},
 }
 
-func franzProduce(ctx context.Context, addr, topic string, keys []string) error {
-	cl, err := kgo.NewClient(kgo.SeedBrokers(addr))
+func franzProduce(ctx context.Context, to wiring, topic string, keys []string) error {
+	cl, err := kgo.NewClient(to.franzOpts("producer")...)
 	if err != nil {
 		return err
 	}
@@ -28,14 +34,11 @@ func franzProduce(ctx context.Context, addr, topic string, keys []string) error 
 	return cl.ProduceSync(ctx, records...).FirstErr()
 }
 
-type franzConsumer struct{ manualCommits bool }
+type franzConsumer []kgo.Opt
 
-func (c franzConsumer) consume(ctx context.Context, addr, topic string, handled func(string)) error {
-	opts := []kgo.Opt{kgo.SeedBrokers(addr), kgo.ConsumerGroup(topic), kgo.ConsumeTopics(topic)}
-	if c.manualCommits {
-		opts = append(opts, kgo.DisableAutoCommit())
-	}
-	cl, err := kgo.NewClient(opts...)
+func (c franzConsumer) consume(ctx context.Context, to wiring, id, topic string, handled func(string)) error {
+	opts := append(to.franzOpts(id), kgo.ConsumerGroup(topic), kgo.ConsumeTopics(topic), kgo.DisableAutoCommit())
+	cl, err := kgo.NewClient(append(opts, c...)...)
 	if err != nil {
 		return err
 	}
@@ -45,17 +48,18 @@ func (c franzConsumer) consume(ctx context.Context, addr, topic string, handled 
 		if err := fetches.Err(); err != nil {
 			return err
 		}
-		if c.manualCommits {
-			_ = cl.CommitUncommittedOffsets(ctx) // a rebalance may reject it; the next commit covers it
-		}
+		_ = cl.CommitUncommittedOffsets(ctx) // a rebalance may reject it; the next commit covers it
 		fetches.EachRecord(func(r *kgo.Record) { handled(string(r.Key)) })
 	}
 }
 
-func kafkaGoProduce(ctx context.Context, addr, topic string, keys []string) error {
+func kafkaGoProduce(ctx context.Context, to wiring, topic string, keys []string) error {
 	transport := &kafka.Transport{} // the shared one would cache metadata between runs
 	defer transport.CloseIdleConnections()
-	w := &kafka.Writer{Addr: kafka.TCP(addr), Topic: topic, Transport: transport}
+	w := &kafka.Writer{Addr: kafka.TCP(to.addr), Topic: topic, Transport: transport}
+	if to.target != nil {
+		kafkagotest.ConfigureWriter(to.target, "producer", w)
+	}
 	defer w.Close()
 	var messages []kafka.Message
 	for _, key := range keys {
@@ -64,8 +68,12 @@ func kafkaGoProduce(ctx context.Context, addr, topic string, keys []string) erro
 	return w.WriteMessages(ctx, messages...)
 }
 
-func kafkaGoConsume(ctx context.Context, addr, topic string, handled func(string)) error {
-	r := kafka.NewReader(kafka.ReaderConfig{Brokers: []string{addr}, GroupID: topic, Topic: topic})
+func kafkaGoConsume(ctx context.Context, to wiring, id, topic string, handled func(string)) error {
+	config := kafka.ReaderConfig{Brokers: []string{to.addr}, GroupID: topic, Topic: topic}
+	if to.target != nil {
+		kafkagotest.ConfigureReader(to.target, id, &config)
+	}
+	r := kafka.NewReader(config)
 	defer r.Close()
 	for {
 		m, err := r.FetchMessage(ctx)
@@ -77,8 +85,18 @@ func kafkaGoConsume(ctx context.Context, addr, topic string, handled func(string
 	}
 }
 
-func saramaProduce(_ context.Context, addr, topic string, keys []string) error {
-	p, err := sarama.NewSyncProducer([]string{addr}, nil)
+func saramaSettings(to wiring, id string) *sarama.Config {
+	conf := sarama.NewConfig()
+	conf.Producer.Return.Successes = true
+	conf.Consumer.Offsets.Initial = sarama.OffsetOldest
+	if to.target != nil {
+		saramatest.Configure(to.target, id, conf)
+	}
+	return conf
+}
+
+func saramaProduce(_ context.Context, to wiring, topic string, keys []string) error {
+	p, err := sarama.NewSyncProducer([]string{to.addr}, saramaSettings(to, "producer"))
 	if err != nil {
 		return err
 	}
@@ -90,10 +108,8 @@ func saramaProduce(_ context.Context, addr, topic string, keys []string) error {
 	return p.SendMessages(messages)
 }
 
-func saramaConsume(ctx context.Context, addr, topic string, handled func(string)) error {
-	conf := sarama.NewConfig()
-	conf.Consumer.Offsets.Initial = sarama.OffsetOldest
-	g, err := sarama.NewConsumerGroup([]string{addr}, topic, conf)
+func saramaConsume(ctx context.Context, to wiring, id, topic string, handled func(string)) error {
+	g, err := sarama.NewConsumerGroup([]string{to.addr}, topic, saramaSettings(to, id))
 	if err != nil {
 		return err
 	}

@@ -12,8 +12,19 @@ func init() {
 	defaultClients = append(defaultClients, defaultClient{"confluent", confluentProduce, confluentConsume})
 }
 
-func confluentProduce(ctx context.Context, addr, topic string, keys []string) error {
-	p, err := kafka.NewProducer(&kafka.ConfigMap{"bootstrap.servers": addr})
+func confluentConfig(w wiring, id string, properties map[string]string) *kafka.ConfigMap {
+	if w.target != nil {
+		properties = w.target.ClientConfig(id).Librdkafka(properties)
+	}
+	config := kafka.ConfigMap{}
+	for key, value := range properties {
+		config[key] = value
+	}
+	return &config
+}
+
+func confluentProduce(ctx context.Context, w wiring, topic string, keys []string) error {
+	p, err := kafka.NewProducer(confluentConfig(w, "producer", map[string]string{"bootstrap.servers": w.addr}))
 	if err != nil {
 		return err
 	}
@@ -38,8 +49,8 @@ func confluentProduce(ctx context.Context, addr, topic string, keys []string) er
 	return nil
 }
 
-func confluentConsume(ctx context.Context, addr, topic string, handled func(string)) error {
-	c, err := kafka.NewConsumer(&kafka.ConfigMap{"bootstrap.servers": addr, "group.id": topic, "auto.offset.reset": "earliest"})
+func confluentConsume(ctx context.Context, w wiring, id, topic string, handled func(string)) error {
+	c, err := kafka.NewConsumer(confluentConfig(w, id, map[string]string{"bootstrap.servers": w.addr, "group.id": topic, "auto.offset.reset": "earliest"}))
 	if err != nil {
 		return err
 	}

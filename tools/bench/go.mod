@@ -26,6 +26,9 @@ require (
 	github.com/davecgh/go-spew v1.1.1 // indirect
 	github.com/eapache/go-resiliency v1.7.0 // indirect
 	github.com/fakekafka/fakekafka v0.0.0
+	github.com/fakekafka/fakekafka/clients/kafkagotest v0.0.0
+	github.com/fakekafka/fakekafka/clients/kgotest v0.0.0
+	github.com/fakekafka/fakekafka/clients/saramatest v0.0.0
 	github.com/hashicorp/go-uuid v1.0.3 // indirect
 	github.com/jcmturner/aescts/v2 v2.0.0 // indirect
 	github.com/jcmturner/dnsutils/v2 v2.0.0 // indirect
@@ -41,3 +44,9 @@ require (
 )
 
 replace github.com/fakekafka/fakekafka => ../..
+
+replace github.com/fakekafka/fakekafka/clients/kgotest => ../../clients/kgotest
+
+replace github.com/fakekafka/fakekafka/clients/saramatest => ../../clients/saramatest
+
+replace github.com/fakekafka/fakekafka/clients/kafkagotest => ../../clients/kafkagotest

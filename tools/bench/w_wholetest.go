@@ -9,41 +9,55 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
-	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// defaultClient is a client library at its default settings, except that new groups start at the
-// earliest offset. The group has the name of the topic.
+// defaultClient is a client library at its default settings or with its adapter. New groups start
+// at the earliest offset. The group has the name of the topic.
 type defaultClient struct {
 	name string
 	// produce writes one record for each key and closes its producer.
-	produce func(ctx context.Context, addr, topic string, keys []string) error
+	produce func(ctx context.Context, to wiring, topic string, keys []string) error
 	// consume runs a group member that commits what it reads. It closes the member when ctx ends.
-	consume func(ctx context.Context, addr, topic string, handled func(key string)) error
+	consume func(ctx context.Context, to wiring, id, topic string, handled func(key string)) error
 }
 
 // scenario is one broker with one topic and the members of one group.
 type scenario struct {
-	ctx         context.Context // ends on the first error of a member
-	fail        context.CancelCauseFunc
-	client      defaultClient
-	addr, topic string
-	partitions  int
-	admin       *kadm.Client
-	members     sync.WaitGroup
-	handled     sync.Map // by key
+	ctx        context.Context // ends on the first error of a member
+	fail       context.CancelCauseFunc
+	client     defaultClient
+	wiring     wiring
+	topic      string
+	poll       time.Duration
+	joined     int
+	partitions int
+	admin      *kadm.Client
+	members    sync.WaitGroup
+	handled    sync.Map // by key
 }
 
 // runScenario starts a broker, calls steps, and closes all members and the broker.
-func runScenario(t Target, c defaultClient, partitions int, steps func(*scenario, Broker) error) error {
-	s := &scenario{client: c, partitions: partitions, topic: fmt.Sprint("scenario-", time.Now().UnixNano())}
-	b, err := t.Start(Opts{Topics: []Topic{{s.topic, partitions}}})
+func runScenario(t Target, c defaultClient, m mode, topic string, partitions int, steps func(*scenario, Broker) error) error {
+	s := &scenario{client: c, partitions: partitions, topic: topic, poll: time.Millisecond}
+	o := Opts{Topics: []Topic{{s.topic, partitions}}, Memory: m == bubble}
+	if m == bubble {
+		s.poll = 250 * time.Millisecond
+	}
+	// fakekafka sets its own KIP-848 interval. kfake's default of 5 s would dominate its row.
+	if interval := map[mode]string{adapter: "10", bubble: "100"}[m]; interval != "" && strings.HasPrefix(t.Name(), "kfake") {
+		o.Configs = map[string]string{"group.consumer.heartbeat.interval.ms": interval}
+	}
+	b, err := t.Start(o)
 	if err != nil {
 		return err
 	}
+	var closed func()
+	s.wiring, closed = wire(b, m)
+	defer closed()
 	defer b.Close()
-	s.addr = b.Addr()
-	cl, err := newClient(kgo.SeedBrokers(s.addr))
+	cl, err := newClient(s.wiring.franzOpts("admin")...)
 	if err != nil {
 		return err
 	}
@@ -60,9 +74,11 @@ func runScenario(t Target, c defaultClient, partitions int, steps func(*scenario
 func (s *scenario) join() (leave func()) {
 	ctx, cancel := context.WithCancel(s.ctx)
 	closed := make(chan struct{})
+	s.joined++
+	id := fmt.Sprint("worker-", s.joined)
 	s.members.Go(func() {
 		defer close(closed)
-		err := s.client.consume(ctx, s.addr, s.topic, func(key string) { s.handled.Store(key, true) })
+		err := s.client.consume(ctx, s.wiring, id, s.topic, func(key string) { s.handled.Store(key, true) })
 		if ctx.Err() == nil {
 			s.fail(fmt.Errorf("a member stopped: %w", err))
 		}
@@ -76,7 +92,7 @@ func (s *scenario) until(what string, done func() bool) error {
 		select {
 		case <-s.ctx.Done():
 			return fmt.Errorf("waiting for %s: %w", what, context.Cause(s.ctx))
-		case <-time.After(5 * time.Millisecond):
+		case <-time.After(s.poll):
 		}
 	}
 	return nil
@@ -85,6 +101,16 @@ func (s *scenario) until(what string, done func() bool) error {
 // awaitMembers waits until the group is stable and n members own partitions.
 func (s *scenario) awaitMembers(n int) error {
 	return s.until(fmt.Sprint(n, " members"), func() bool {
+		if s.client.name == kip848Client {
+			groups, err := s.admin.DescribeConsumerGroups(s.ctx, s.topic)
+			owners := 0
+			for _, m := range groups[s.topic].Members {
+				if len(m.Assignment) > 0 {
+					owners++
+				}
+			}
+			return err == nil && groups[s.topic].State == "Stable" && owners == n
+		}
 		groups, err := s.admin.DescribeGroups(s.ctx, s.topic)
 		owners := 0
 		for _, m := range groups[s.topic].Members {
@@ -102,7 +128,7 @@ func (s *scenario) roundTrip(prefix string) error {
 	for i := range keys {
 		keys[i] = fmt.Sprint(prefix, i)
 	}
-	if err := s.client.produce(s.ctx, s.addr, s.topic, keys); err != nil {
+	if err := s.client.produce(s.ctx, s.wiring, s.topic, keys); err != nil {
 		return err
 	}
 	return s.until("the records "+prefix, func() bool {
@@ -129,15 +155,16 @@ func wholeTest(s *scenario, _ Broker) error {
 	return s.roundTrip("after")
 }
 
-// eachDefaultClient calls measure for the clients that -only selects.
-func eachDefaultClient(measure func(defaultClient) error) error {
+// eachDefaultClient calls measure for the clients that -only selects. It matches CLIENT/MODE.
+func eachDefaultClient(m mode, measure func(c defaultClient, topic string) error) error {
 	var errs []error
 	for _, c := range defaultClients {
-		if !strings.Contains(c.name, cfg.only) {
+		name := c.name + "/" + string(m)
+		if !strings.Contains(name, cfg.only) || m == bubble && c.name == "confluent" {
 			continue
 		}
-		if err := measure(c); err != nil {
-			errs = append(errs, fmt.Errorf("%s: %w", c.name, err))
+		if err := measure(c, fmt.Sprint("scenario-", time.Now().UnixNano())); err != nil {
+			errs = append(errs, fmt.Errorf("%s: %w", name, err))
 		}
 	}
 	return errors.Join(errs...)
@@ -148,14 +175,57 @@ func wWholeTest(t Target) error {
 	if !targetCaps(t.Name()).groups || !targetCaps(t.Name()).admin {
 		return nil
 	}
-	return eachDefaultClient(func(c defaultClient) error {
-		began := time.Now()
-		if err := runScenario(t, c, 4, wholeTest); err != nil {
+	modes := []mode{defaults, adapter}
+	if t.Name() == "fakekafka" || t.Name() == "kfake" {
+		modes = append(modes, bubble)
+	}
+	var errs []error
+	for _, m := range modes {
+		errs = append(errs, eachDefaultClient(m, func(c defaultClient, topic string) (err error) {
+			if ext, ok := t.(extTarget); ok && m == adapter && c.name == kip848Client {
+				if err := shortenGroupIntervals(ext.addr, topic); err != nil {
+					return err
+				}
+			}
+			test := func() error { return runScenario(t, c, m, topic, 4, wholeTest) }
+			began := time.Now()
+			if m == bubble {
+				err = inBubble(func() error {
+					defer time.Sleep(2 * time.Minute) // as fakekafka.Bubble does, for goroutines that outlive Close
+					return test()
+				})
+			} else {
+				err = test()
+			}
+			if err == nil {
+				rec{"wholetest", t.Name()}.put(c.name+"/"+string(m), ms(time.Since(began)), "ms", 1)
+			}
 			return err
-		}
-		rec{"wholetest", t.Name()}.put(c.name, ms(time.Since(began)), "ms", 1)
-		return nil
-	})
+		}))
+	}
+	return errors.Join(errs...)
+}
+
+// shortenGroupIntervals gives a KIP-848 group on Apache Kafka the interval of the adapter rows.
+func shortenGroupIntervals(addr, group string) error {
+	c, err := dial(addr)
+	if err != nil {
+		return err
+	}
+	defer c.Close()
+	req := kmsg.NewPtrIncrementalAlterConfigsRequest()
+	req.Resources = []kmsg.IncrementalAlterConfigsRequestResource{{
+		ResourceType: kmsg.ConfigResourceTypeGroupConfig, ResourceName: group,
+		Configs: []kmsg.IncrementalAlterConfigsRequestResourceConfig{
+			{Name: "consumer.heartbeat.interval.ms", Value: kmsg.StringPtr("10")},
+			{Name: "consumer.assignment.interval.ms", Value: kmsg.StringPtr("0")},
+		},
+	}}
+	resp, err := c.do(req)
+	if err != nil {
+		return err
+	}
+	return kerr.ErrorForCode(resp.(*kmsg.IncrementalAlterConfigsResponse).Resources[0].ErrorCode)
 }
 
 // wIdleConsumers measures the CPU use of a broker process with ten consumers and no records.
@@ -164,8 +234,8 @@ func wIdleConsumers(t Target) error {
 		return nil
 	}
 	const consumers = 10
-	return eachDefaultClient(func(c defaultClient) error {
-		return runScenario(t, c, consumers, func(s *scenario, b Broker) error {
+	return eachDefaultClient(defaults, func(c defaultClient, topic string) error {
+		return runScenario(t, c, defaults, topic, consumers, func(s *scenario, b Broker) error {
 			for range consumers {
 				s.join()
 			}
