@@ -1,0 +1,71 @@
+package fakekafka_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	fk "github.com/fakekafka/fakekafka/fakekafka"
+)
+
+func TestClientConfigRejectsInvalidCalls(t *testing.T) {
+	t.Parallel()
+	users := []fk.Option{fk.User("alice", "a"), fk.User("bob", "b")}
+	for want, tc := range map[string]struct {
+		cluster []fk.Option
+		id      string
+		opt     fk.ClientOption
+	}{
+		"select one with the option fakekafka.AsUser": {users, "a", nil},
+		`there is no user "eve"`:                      {users, "a", fk.AsUser("eve")},
+		"the name is empty":                           {users, "a", fk.AsUser("")},
+		"neither SASL nor client certificates":        {nil, "a", fk.AsUser("alice")},
+		"must have 1 to":                              {nil, "", nil},
+		"to 32767 bytes":                              {nil, strings.Repeat("a", 1<<15), nil},
+	} {
+		failures := &recorder{TB: t}
+		c := fk.Start(failures, tc.cluster...).ClientConfig(tc.id, tc.opt)
+		_, err := c.Dial(t.Context(), "tcp", c.Addrs[0])
+		require.ErrorContains(t, err, want)
+		require.Contains(t, failures.errors(), want)
+		failures.end()
+	}
+}
+
+func TestClientConfigUsesCurrentPassword(t *testing.T) {
+	t.Parallel()
+	k := fk.Start(t, fk.User("alice", "old"))
+	k.User("alice").SetPassword("new")
+	require.Equal(t, "new", k.ClientConfig("a").Password)
+}
+
+func TestClientPropertiesReplaceConnectionSettings(t *testing.T) {
+	t.Parallel()
+	k := fk.Start(t)
+	app := map[string]string{
+		"bootstrap.servers": "kafka.invalid:9093", "security.protocol": "SASL_SSL", "sasl.mechanism": "GSSAPI",
+		"ssl.key.password": "secret", "acks": "1",
+	}
+	want := map[string]string{"bootstrap.servers": k.Bootstrap(), "client.id": "a", "security.protocol": "PLAINTEXT", "acks": "1"}
+	c := k.ClientConfig("a", fk.KeepTimers())
+	require.Equal(t, want, c.Librdkafka(app))
+	require.Equal(t, want, c.Java(app))
+	require.Len(t, app, 5)
+}
+
+func TestClientPropertiesKeepTokenForValidator(t *testing.T) {
+	t.Parallel()
+	k := fk.Start(t, fk.OAuthBearer(func(string, map[string]string) (string, time.Time, error) { return "a", time.Time{}, nil }))
+	p := k.ClientConfig("a").Java(map[string]string{"sasl.mechanism": "OAUTHBEARER", "sasl.jaas.config": "own"})
+	require.Equal(t, []string{"SASL_PLAINTEXT", "OAUTHBEARER", "own"}, []string{p["security.protocol"], p["sasl.mechanism"], p["sasl.jaas.config"]})
+}
+
+func TestClientPropertiesNeedSockets(t *testing.T) {
+	t.Parallel()
+	failures := &recorder{TB: t}
+	fk.Start(failures, fk.InMemoryNetwork()).ClientConfig("a").Librdkafka(nil)
+	require.Contains(t, failures.errors(), "cannot reach an in-memory network")
+	failures.end()
+}
