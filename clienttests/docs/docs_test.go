@@ -24,6 +24,9 @@ import (
 	_ "github.com/twmb/franz-go/pkg/kgo"
 	_ "github.com/twmb/franz-go/pkg/sr/srfake"
 
+	_ "github.com/fakekafka/fakekafka/clients/kafkagotest"
+	_ "github.com/fakekafka/fakekafka/clients/kgotest"
+	_ "github.com/fakekafka/fakekafka/clients/saramatest"
 	_ "github.com/fakekafka/fakekafka/explore"
 	_ "github.com/fakekafka/fakekafka/fakekafka" // so that go test runs this again when it has changed
 	_ "github.com/fakekafka/fakekafka/realkafka"
@@ -48,7 +51,13 @@ import (
 	"github.com/twmb/franz-go/pkg/sr"
 	"github.com/twmb/franz-go/pkg/sr/srfake"
 
+	"github.com/IBM/sarama"
+	kafka "github.com/segmentio/kafka-go"
+
 	"github.com/fakekafka/fakekafka/assignors"
+	"github.com/fakekafka/fakekafka/clients/kafkagotest"
+	"github.com/fakekafka/fakekafka/clients/kgotest"
+	"github.com/fakekafka/fakekafka/clients/saramatest"
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/realkafka"
 	"github.com/fakekafka/fakekafka/groups"

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/fakekafka/fakekafka/clients/kgotest"
 	"github.com/fakekafka/fakekafka/examples/quickstart"
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/realkafka"
@@ -31,7 +32,7 @@ func TestWorkerResumesAtCommittedOffset(t *testing.T) {
 	var worker sync.WaitGroup
 	t.Cleanup(worker.Wait)
 	worker.Go(func() {
-		if err := quickstart.Work(t.Context(), k.Bootstrap()); err != nil {
+		if err := quickstart.Work(t.Context(), kgotest.Opts(k, "worker")...); err != nil {
 			t.Error(err)
 		}
 	})

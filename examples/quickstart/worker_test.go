@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"github.com/fakekafka/fakekafka/clients/kgotest"
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/realkafka"
 )
@@ -16,16 +17,16 @@ import (
 func TestEveryOrderGetsItsReceipt(t *testing.T) {
 	// realkafka.FromEnv is optional. It uses the real cluster in FAKEKAFKA_BOOTSTRAP, if that is set.
 	k := fakekafka.Start(t, realkafka.FromEnv(), fakekafka.Topic("orders", 1), fakekafka.Topic("receipts", 1))
-	customer := newCustomer(t, k.Bootstrap())
+	customer := newCustomer(t, k)
 
-	stop := startWorker(t, k.Bootstrap())
+	stop := startWorker(t, k, "worker-1")
 	customer.order(t, "ada", Order{"o-1", 1200})
 	customer.order(t, "ada", Order{"o-2", 300})
 	require.Equal(t, []Receipt{{"o-1", 1200}, {"o-2", 300}}, customer.receipts(t, 2))
 	stop()
 
 	// A worker that comes later goes on where the first one was.
-	startWorker(t, k.Bootstrap())
+	startWorker(t, k, "worker-2")
 	customer.order(t, "ada", Order{"o-3", 50})
 	require.Equal(t, []Receipt{{"o-3", 50}}, customer.receipts(t, 1))
 }
@@ -33,10 +34,10 @@ func TestEveryOrderGetsItsReceipt(t *testing.T) {
 func TestTwoWorkersShareTheOrders(t *testing.T) {
 	k := fakekafka.Start(t, realkafka.FromEnv(), fakekafka.WaitLimit(time.Minute),
 		fakekafka.Topic("orders", 6), fakekafka.Topic("receipts", 1))
-	customer := newCustomer(t, k.Bootstrap())
+	customer := newCustomer(t, k)
 
-	startWorker(t, k.Bootstrap())
-	startWorker(t, k.Bootstrap())
+	startWorker(t, k, "worker-1")
+	startWorker(t, k, "worker-2")
 	billing := k.Group("billing")
 	billing.AwaitStable(t, 2) // woken when it happens; no sleep, no polling
 
@@ -54,10 +55,11 @@ func TestTwoWorkersShareTheOrders(t *testing.T) {
 }
 
 // startWorker runs a worker until the returned function, or the test, ends it.
-func startWorker(t *testing.T, bootstrap string) (stop func()) {
+func startWorker(t *testing.T, k *fakekafka.Cluster, name string) (stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	ended := make(chan error, 1)
-	go func() { ended <- Work(ctx, bootstrap) }()
+	connection := kgotest.Opts(k, name)
+	go func() { ended <- Work(ctx, connection...) }()
 	stop = func() {
 		cancel()
 		if err, running := <-ended; running {
@@ -71,8 +73,8 @@ func startWorker(t *testing.T, bootstrap string) (stop func()) {
 
 type customer struct{ *kgo.Client }
 
-func newCustomer(t *testing.T, bootstrap string) customer {
-	cl, err := kgo.NewClient(kgo.SeedBrokers(bootstrap), kgo.ConsumeTopics("receipts"))
+func newCustomer(t *testing.T, k *fakekafka.Cluster) customer {
+	cl, err := kgo.NewClient(append(kgotest.Opts(k, "customer"), kgo.ConsumeTopics("receipts"))...)
 	require.NoError(t, err)
 	t.Cleanup(cl.Close)
 	return customer{cl}

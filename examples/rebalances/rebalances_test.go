@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"github.com/fakekafka/fakekafka/clients/kgotest"
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/groups"
 )
@@ -78,14 +79,14 @@ func play(t *testing.T, opts ...kgo.Opt) story {
 	g := k.Group("billing")
 	require.NoError(t, g.ExpectMembers(workers)) // one first generation, however they race
 	for i := range workers {
-		startWorker(t, k.Bootstrap(), fmt.Sprintf("worker-%d", i+1), opts...)
+		startWorker(t, k, fmt.Sprintf("worker-%d", i+1), opts...)
 	}
 	g.AwaitStable(t, workers)
 	g.AwaitFetching(t)
 	require.Empty(t, g.Interruptions(), "nobody has lost anything so far")
 	before, history := g.State().Epoch, len(g.History())
 
-	startWorker(t, k.Bootstrap(), "worker-10", opts...)
+	startWorker(t, k, "worker-10", opts...)
 	g.AwaitStable(t, workers+1)
 	g.RequireBalanced(t)
 	g.RequireNoDoubleOwner(t)
@@ -110,9 +111,7 @@ func play(t *testing.T, opts ...kgo.Opt) story {
 }
 
 // startWorker runs a worker until the end of the test.
-func startWorker(t *testing.T, bootstrap, name string, opts ...kgo.Opt) {
-	t.Cleanup(poll(t, append([]kgo.Opt{kgo.SeedBrokers(bootstrap), kgo.ClientID(name),
-		kgo.ConsumerGroup("billing"), kgo.ConsumeTopics("orders"),
-		// franz-go's first fetch may leave before it knows the position of all ten partitions, and the others wait until it is answered: 5 s by default.
-		kgo.FetchMaxWait(250 * time.Millisecond)}, opts...)...))
+func startWorker(t *testing.T, k *fakekafka.Cluster, name string, opts ...kgo.Opt) {
+	group := append(kgotest.Opts(k, name), kgo.ConsumerGroup("billing"), kgo.ConsumeTopics("orders"))
+	t.Cleanup(poll(t, append(group, opts...)...))
 }
