@@ -76,8 +76,10 @@ func New(opts ...Option) (*Cluster, error) {
 }
 
 // Close closes all connections and listeners and waits for the cluster's goroutines. It may be
-// called more than once. If a hook calls it, it does not wait for that hook. [Start] registers it
-// as a cleanup.
+// called more than once. [Start] registers it as a cleanup.
+//
+// Close cancels [Call.Context] and waits up to 5 s for hooks and other callbacks. One that takes
+// longer fails the test, or is logged under [New]. If a hook calls Close, it waits for none.
 func (k *Cluster) Close() {
 	if k.prefix != "" {
 		return

@@ -20,6 +20,9 @@ import (
 )
 
 // Call describes a request, its sender and, once it is handled, its response. Hooks receive it.
+//
+// Where the API version identifies a topic only by ID, Request and Response also have its name,
+// unless the ID is unknown. In a message that a hook supplies, the name is enough.
 type Call struct {
 	API      API
 	Version  int16
@@ -34,6 +37,15 @@ type Call struct {
 	Process *Process
 
 	call *fault.Call
+}
+
+// Context returns a context that [Cluster.Close] cancels. A hook that blocks must return when it is
+// done.
+func (c *Call) Context() context.Context {
+	if c.call == nil {
+		return context.Background()
+	}
+	return c.call.Context
 }
 
 // Disconnect closes the request's connection. In When or Before, the request then takes no effect.
@@ -53,9 +65,9 @@ func callOf(c *fault.Call) *Call {
 }
 
 // FaultRule selects requests by API, topic, partition, group, client and broker, and applies an
-// action to them. [Cluster.On] creates it. It is active from the call of its action (Fail, Delay,
-// Hold, HoldReply, LoseReply, Drop, Reply, Observe, Before, Handle or Rewrite) until Remove is
-// called or the cluster closes.
+// action to them. [Cluster.On] creates it. It is active from the call of its action (Fail, FailReply,
+// Delay, Hold, HoldReply, LoseReply, Drop, Reply, Observe, Before, Edit, Handle or Rewrite) until
+// Remove is called or the cluster closes.
 //
 // Rules apply in the order of their creation. Drop, Reply and a Fail of the whole request hide
 // the request from later rules. Earlier rules that act on the response (Observe, LoseReply,
@@ -258,6 +270,14 @@ func (f *FaultRule) Fail(code ErrorCode) *FaultRule {
 	return f.add(fmt.Sprintf(".Fail(%s)", code), fault.Action{Fail: &c})
 }
 
+// FailReply handles the request and then responds as Fail does, so the client gets an error for a
+// request that has taken effect. For Fetch it is the same as Fail.
+func (f *FaultRule) FailReply(code ErrorCode) *FaultRule {
+	f.k.mark.Helper()
+	c := wire.Code(code)
+	return f.add(fmt.Sprintf(".FailReply(%s)", code), fault.Action{Fail: &c, Applied: true})
+}
+
 // Delay handles the request after d of real time. Later requests on the same connection also
 // wait.
 func (f *FaultRule) Delay(d time.Duration) *FaultRule {
@@ -319,9 +339,6 @@ func (f *FaultRule) Observe(fn func(*Call)) *FaultRule {
 	return f.add(".Observe(…)", fault.Action{Observe: func(c *fault.Call) { fn(callOf(c)) }})
 }
 
-// Count returns the number of requests that the rule has acted on.
-func (f *FaultRule) Count() int { return f.rule.Acted() }
-
 // Remove deactivates the rule.
 func (f *FaultRule) Remove() { f.k.embedded().Faults.RemoveRule(f.rule) }
 
@@ -378,14 +395,19 @@ func (h *Hold) Reached(ctx context.Context) error {
 		return h.group.unmet(fmt.Errorf("%w%s", err, lines(h.unreached())), 1)
 	}
 	if err != nil {
-		var hints []string
-		if why := h.k.embedded().Faults.WhyIdle(h.rule); why != "" {
-			hints = append(hints, why)
-		}
-		hints = append(hints, h.k.backlog(h.rule.Senders())...)
-		return fmt.Errorf("fakekafka: %w%s", err, lines(append(hints, h.k.inTheWay()...)))
+		return h.k.ruleUnmet(h.rule, err)
 	}
 	return nil
+}
+
+// ruleUnmet adds to the error of a wait why the rule may not have acted.
+func (k *Cluster) ruleUnmet(rule *fault.Rule, err error) error {
+	var hints []string
+	if why := k.embedded().Faults.WhyIdle(rule); why != "" {
+		hints = append(hints, why)
+	}
+	hints = append(hints, k.backlog(rule.Senders())...)
+	return fmt.Errorf("fakekafka: %w%s", err, lines(append(hints, k.inTheWay()...)))
 }
 
 // Await waits until the hold blocks something.

@@ -20,9 +20,25 @@ func (f *FaultRule) Before(fn func(*Call)) *FaultRule {
 	return f.add(".Before(…)", fault.Action{Before: func(c *fault.Call) { fn(callOf(c)) }})
 }
 
+// Edit calls fn with a copy of each request. Later rules and the broker then get Call.Request as fn
+// leaves it. Its type and version stay, and the acks of a Produce cannot change to or from 0.
+func (f *FaultRule) Edit(fn func(*Call)) *FaultRule {
+	f.k.mark.Helper()
+	f.nothing = f.nothing || fn == nil
+	return f.add(".Edit(…)", fault.Action{Edit: func(c *fault.Call) kmsg.Request {
+		call := callOf(c)
+		fn(call)
+		return call.Request
+	}})
+}
+
 // Handle calls fn with a copy of each request. If fn returns true, its response is sent and the
 // request has no effect. Otherwise the request passes on to later rules and the broker, and does not
 // count for Times or Count. It also passes on if concurrent requests have used up Times meanwhile.
+//
+// If fn returns nil and true, the request is swallowed: the connection stays open, and neither this
+// request nor any later one on it has an effect or gets a response. A Produce with acks=0 is
+// swallowed alone.
 func (f *FaultRule) Handle(fn func(*Call) (resp kmsg.Response, handled bool)) *FaultRule {
 	f.k.mark.Helper()
 	f.nothing = f.nothing || fn == nil

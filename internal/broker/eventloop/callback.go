@@ -37,14 +37,14 @@ func (rn *Runner) StartCallback(where string, fn func() (take func())) <-chan fu
 
 func (rn *Runner) startCallback(report func(string, []byte), where string, fn func() func()) <-chan func() {
 	result := make(chan func(), 1)
-	rn.callbacks.Add(1)
+	rn.callbacks.add(result, where)
 	activeCallbacks.Add(1)
 	go rn.callbackGoroutine(report, where, fn, result)
 	return result
 }
 
-func (rn *Runner) callbackGoroutine(report func(string, []byte), where string, fn func() func(), result chan<- func()) {
-	defer rn.callbacks.Done()
+func (rn *Runner) callbackGoroutine(report func(string, []byte), where string, fn func() func(), result chan func()) {
+	defer rn.callbacks.remove(result)
 	defer activeCallbacks.Add(-1)
 	defer close(result)
 	ended := false

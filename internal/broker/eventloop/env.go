@@ -1,6 +1,7 @@
 package eventloop
 
 import (
+	"context"
 	"log/slog"
 	"time"
 )
@@ -33,7 +34,9 @@ type Options struct {
 
 // NewEnv returns an environment whose loop has not started.
 func NewEnv(o Options) Env {
-	rn := &Runner{closing: make(chan struct{}), Log: discard, onUserError: o.OnUserError, onBug: o.OnBug}
+	rn := &Runner{Log: discard, onUserError: o.OnUserError, onBug: o.OnBug}
+	rn.ctx, rn.cancel = context.WithCancel(context.Background())
+	rn.closing = rn.ctx.Done()
 	if o.Logger != nil {
 		rn.Log = rn.asyncLogger(o.Logger)
 	}

@@ -1,6 +1,7 @@
 package eventloop
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -17,9 +18,11 @@ type Runner struct {
 
 	mu        sync.Mutex
 	closed    bool
-	closing   chan struct{}
+	ctx       context.Context
+	cancel    context.CancelFunc
+	closing   <-chan struct{} // of ctx
 	group     errgroup.Group
-	callbacks sync.WaitGroup
+	callbacks callbackSet
 }
 
 // Go runs fn on a goroutine that Wait waits for. After Stop it returns false instead.
@@ -40,6 +43,9 @@ func (rn *Runner) Fork(fn func()) {
 // Done returns a channel that Stop closes.
 func (rn *Runner) Done() <-chan struct{} { return rn.closing }
 
+// Context returns a context that Stop cancels.
+func (rn *Runner) Context() context.Context { return rn.ctx }
+
 // Stop prevents new goroutines and closes Done. It reports whether this was the first call.
 func (rn *Runner) Stop() bool {
 	rn.mu.Lock()
@@ -48,19 +54,16 @@ func (rn *Runner) Stop() bool {
 		return false
 	}
 	rn.closed = true
-	close(rn.closing)
+	rn.cancel()
 	return true
 }
 
-// Wait waits for all goroutines. When a callback calls it, it does not wait for callbacks.
+// Wait waits for all goroutines. It reports and abandons callbacks that outlast callbackGrace. When
+// a callback calls it, it does not wait for callbacks.
 func (rn *Runner) Wait() error {
-	slow := time.AfterFunc(5*time.Second, func() {
-		rn.Log.Warn("Close takes long: user code (a When, Observe or assignor function) may not have returned")
-	})
-	defer slow.Stop()
 	err := rn.group.Wait()
 	if !InCallback() {
-		rn.callbacks.Wait()
+		rn.awaitCallbacks()
 	}
 	return err
 }

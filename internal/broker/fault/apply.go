@@ -31,6 +31,7 @@ func (in *Injector) underRules(r *transport.Request, fn transport.Handler) (prot
 		in: in, r: r, call: newCall(r),
 		fn: fn, serving: true, left: r.Body,
 	}
+	w.call.Context, w.call.names = in.Runner.Context(), topicNames{in.Meta, in.Meta.Load()}
 	for _, rule := range *list {
 		if w.left == nil {
 			break
@@ -60,6 +61,8 @@ type ruleRun struct {
 	left    kmsg.Request      // what no rule has failed yet; nil: nothing
 	partial []*Rule           // those that fail some of it
 	after   []*Rule           // those that want its response
+
+	swallowed bool // a hook has taken it without a response
 }
 
 // applyBefore does what a rule says of the request before it is handled.
@@ -69,6 +72,8 @@ func (w *ruleRun) applyBefore(rule *Rule) error {
 	case a.Drop:
 		w.in.noteRule(rule, r, "connection closed before the request was handled")
 		return fmt.Errorf("%s: closed by the test before it was handled", rule.Name)
+	case failsAfterHandling(a, r.Key):
+		w.after = append(w.after, rule)
 	case a.Fail != nil:
 		w.in.noteRule(rule, r, "failed with "+a.Fail.String())
 		if failsPart(rule, r) {
@@ -80,12 +85,14 @@ func (w *ruleRun) applyBefore(rule *Rule) error {
 	case a.Reply != nil:
 		w.in.noteRule(rule, r, "response supplied by the test")
 		own := w.in.ErrorResponse(r, wire.UnknownServerError)
-		if resp := w.in.userReply(rule, w.call); resp != nil {
-			own = resp
+		if resp := w.in.userReply(rule, w.call.named()); resp != nil {
+			own = withIDs(w.call.names, resp)
 		}
 		w.respond(own)
 	case a.Handle != nil:
 		w.offer(rule)
+	case a.Edit != nil:
+		w.edit(rule)
 	case a.Before != nil:
 		call := w.call.snapshot(nil)
 		w.in.runHook(rule, "Before", func() { a.Before(call) })
@@ -104,6 +111,9 @@ func (w *ruleRun) applyBefore(rule *Rule) error {
 
 // handle answers the request, or what the rules have left of it.
 func (w *ruleRun) handle() (protocol.Response, error) {
+	if w.swallowed {
+		return nil, w.r.Swallow()
+	}
 	fn := w.fn
 	if len(w.partial) > 0 { // what takes requests apart is under run's eyes, too
 		fn = func(r *transport.Request) (protocol.Response, error) {
@@ -114,8 +124,8 @@ func (w *ruleRun) handle() (protocol.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	if p, ok := w.r.Body.(*kmsg.ProduceRequest); ok && p.Acks == 0 && (!w.serving || len(w.partial) > 0) {
-		return nil, transport.NoResponse("a Produce with acks=0 was failed by the test: Kafka closes the connection")
+	if noAcks(w.r.Body) && (!w.serving || len(w.partial) > 0) {
+		return nil, errNoAcksFailed
 	}
 	return ans, nil
 }
@@ -125,6 +135,11 @@ func (w *ruleRun) applyAfter(ans protocol.Response) (protocol.Response, error) {
 	for _, rule := range w.after {
 		a := &rule.Action
 		switch {
+		case a.Fail != nil:
+			var err error
+			if ans, err = w.failReply(rule, ans); err != nil {
+				return nil, err
+			}
 		case a.Rewrite != nil:
 			ans = w.rewrite(rule, ans)
 		case a.Observe != nil:

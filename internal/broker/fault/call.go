@@ -1,6 +1,7 @@
 package fault
 
 import (
+	"context"
 	"fmt"
 	"strings"
 	"sync/atomic"
@@ -26,6 +27,10 @@ type Call struct {
 	ID      uint64 // the same in every copy of the call
 	Session *transport.Session
 	Peer    transport.Peer
+	// Context is canceled when the cluster closes.
+	Context context.Context
+
+	names topicNames
 }
 
 var callIDs atomic.Uint64
@@ -44,15 +49,29 @@ func (c *Call) snapshot(a protocol.Response) *Call {
 		out.Request.SetVersion(c.Request.GetVersion())
 		_ = out.Request.ReadFrom(c.Request.AppendTo(nil))
 	}
-	if resp, ok := a.(kmsg.Response); ok && wire.CheckEncodable(resp) != nil {
-		out.Response = resp
-	} else if ok {
-		out.Response = kmsg.ResponseForKey(resp.Key())
-		out.Response.SetVersion(resp.GetVersion())
-		_ = out.Response.ReadFrom(resp.AppendTo(nil))
+	if resp, ok := a.(kmsg.Response); ok {
+		out.Response = copyResponse(resp)
 	} else {
 		out.Response = protocol.MessageOf(a, c.Version) // copies a Fetch response
 	}
+	return out.named()
+}
+
+// copyResponse returns a deep copy of resp, or resp itself if it cannot be encoded.
+func copyResponse(resp kmsg.Response) kmsg.Response {
+	if wire.CheckEncodable(resp) != nil {
+		return resp
+	}
+	out := kmsg.ResponseForKey(resp.Key())
+	out.SetVersion(resp.GetVersion())
+	_ = out.ReadFrom(resp.AppendTo(nil))
+	return out
+}
+
+// named returns a shallow copy of the call in which topics have names as well as IDs.
+func (c *Call) named() *Call {
+	out := *c
+	out.Request, out.Response = withNames(c.names, c.Request), withNames(c.names, c.Response)
 	return &out
 }
 

@@ -40,15 +40,25 @@ func (w *ruleRun) respond(resp protocol.Response) {
 	w.serving, w.left, w.partial = false, nil, nil
 }
 
-// offer lets a Handle hook respond to the request or pass it on.
+// offer lets a Handle hook respond to the request, swallow it or pass it on.
 func (w *ruleRun) offer(rule *Rule) {
 	var resp kmsg.Response
 	var handled bool
 	call := w.call.snapshot(nil)
-	if w.in.runHook(rule, "Handle", func() { resp, handled = rule.Action.Handle(call) }) && handled && w.usable(rule, resp) && rule.countHandled() {
-		w.in.noteRule(rule, w.r, "handled by the test")
-		w.respond(resp)
+	if !w.in.runHook(rule, "Handle", func() { resp, handled = rule.Action.Handle(call) }) || !handled {
+		return
 	}
+	if resp != nil && !w.usable(rule, resp) || !rule.countHandled() {
+		return
+	}
+	w.in.Loop.Notify() // the count has changed
+	if resp == nil {
+		w.in.noteRule(rule, w.r, "swallowed by the test")
+		w.swallowed, w.left = true, nil
+		return
+	}
+	w.in.noteRule(rule, w.r, "handled by the test")
+	w.respond(withIDs(w.call.names, resp))
 }
 
 // countHandled returns false if concurrent requests used up the rule while its hook ran.
@@ -70,5 +80,5 @@ func (w *ruleRun) rewrite(rule *Rule, original protocol.Response) protocol.Respo
 		return original
 	}
 	w.in.noteRule(rule, w.r, "response rewritten by the test")
-	return resp
+	return withIDs(w.call.names, resp)
 }

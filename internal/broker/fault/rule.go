@@ -53,6 +53,7 @@ type Rule struct {
 // Action is what a rule does to a request. One of the fields is set.
 type Action struct {
 	Fail      *wire.Code
+	Applied   bool // with Fail: the request takes effect first
 	Delay     time.Duration
 	Hold      *Gate // the request waits at the gate before it is handled
 	HoldReply *Gate // it is handled; its response waits at the gate
@@ -61,12 +62,15 @@ type Action struct {
 	Reply     func(*Call) kmsg.Response
 	Observe   func(*Call)
 	Before    func(*Call)
+	Edit      func(*Call) kmsg.Request
 	Handle    func(*Call) (resp kmsg.Response, handled bool)
 	Rewrite   func(*Call) kmsg.Response
 }
 
 // ends reports whether the action ends a request, so that later rules don't see it.
-func (a *Action) ends() bool { return a.Drop || a.Reply != nil || a.Handle != nil || a.Fail != nil }
+func (a *Action) ends() bool {
+	return a.Drop || a.Reply != nil || a.Handle != nil || a.Fail != nil && !a.Applied
+}
 
 // rules are replaced as a whole when one is added or removed, so that a request without rules costs one atomic read.
 type rules struct {
@@ -169,7 +173,7 @@ func (r *Rule) matches(in *Injector, call *Call, left kmsg.Request) bool {
 	if (r.Topic != "" || r.Partition >= 0) && !in.MatchesRequest(about, call, r) {
 		return false
 	}
-	if p, ok := call.Request.(*kmsg.ProduceRequest); ok && p.Acks == 0 && r.Action.Rewrite != nil {
+	if noAcks(call.Request) && r.Action.Rewrite != nil {
 		return false
 	}
 	if r.spent() || r.Scope != nil && !in.inScope(r.Scope, call) {
@@ -191,6 +195,7 @@ func (r *Rule) matches(in *Injector, call *Call, left kmsg.Request) bool {
 		return true // counted only if the hook responds
 	}
 	r.acted++
+	in.Loop.Notify() // a test may wait for the count
 	if r.Times == 0 && (r.Action.Fail != nil || r.Action.Drop || r.Action.LoseReply) && r.endless.add(call.Client) {
 		in.Log.Warn(fmt.Sprintf("a rule without a bound has acted %d times on one client, which may retry forever; Times(n) bounds it", endlessTries),
 			"rule", r.Name, "at", r.At, "client", call.Client)
@@ -229,6 +234,7 @@ func (in *Injector) userBool(r *Rule, call *Call) (yes bool) {
 	if r.Internal { // a hold's own
 		return r.When(call)
 	}
+	call = call.named()
 	in.Runner.RunCallbackFor(in.reporter(r), "When of "+r.Name, func() func() {
 		answer := r.When(call)
 		return func() { yes = answer }

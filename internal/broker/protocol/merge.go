@@ -126,3 +126,32 @@ func (ss entryIndex) of(s entryKey) (i int, ok bool) {
 	}
 	return i, ok
 }
+
+// Overlay replaces the entries of resp with those of errs, the error response to a part of the same
+// request.
+func Overlay(resp, errs kmsg.Response) {
+	overlayLists(reflect.ValueOf(resp).Elem(), reflect.ValueOf(errs).Elem())
+}
+
+// overlayLists reports whether errs has any entries.
+func overlayLists(resp, errs reflect.Value) (found bool) {
+	for _, field := range responseLists {
+		list := errs.FieldByName(field)
+		if !list.IsValid() || list.Len() == 0 {
+			continue
+		}
+		found = true
+		into := resp.FieldByName(field)
+		have := indexEntries(namesIn(into))
+		for i, name := range namesIn(list) {
+			entry := list.Index(i)
+			code := entry.FieldByName("ErrorCode")
+			if at, known := have.of(name); !known {
+				into.Set(reflect.Append(into, entry))
+			} else if code.IsValid() && !code.IsZero() || !overlayLists(into.Index(at), entry) {
+				into.Index(at).Set(entry)
+			}
+		}
+	}
+	return found
+}

@@ -29,6 +29,7 @@ type Conn struct {
 	principal atomic.Pointer[string] // nil before authentication
 	authTimer *time.Timer
 	rejected  error // see Reject
+	silent    bool  // see Request.Swallow
 
 	input  input
 	frames *wire.FrameReader
@@ -141,6 +142,10 @@ func (c *Conn) loop(frame []byte, err error) error {
 	for ; ; frame, err = c.next() {
 		if err != nil {
 			return err
+		}
+		if c.silent {
+			c.input.undispatched.Add(-int64(4 + len(frame)))
+			continue
 		}
 		c.state.Store(stateHandling)
 		c.input.undispatched.Add(-int64(4 + len(frame))) // with its size prefix

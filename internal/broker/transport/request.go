@@ -130,3 +130,15 @@ func (r *Request) ClientInProcess() string {
 	}
 	return r.SentClientID
 }
+
+// Swallow prepares for a handler to return no response. Responses keep request order, so if the
+// client expects one, the connection discards all later requests. A scripted member cannot time out,
+// so it gets an error instead.
+func (r *Request) Swallow() error {
+	c := r.Conn()
+	if c == nil {
+		return NoResponse("the request was swallowed by the test")
+	}
+	c.silent = !r.noAcks()
+	return nil
+}

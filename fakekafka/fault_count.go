@@ -1,0 +1,49 @@
+package fakekafka
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"testing"
+)
+
+// Count returns the number of requests that the rule has acted on.
+func (f *FaultRule) Count() int { return f.rule.Acted() }
+
+// Counted waits until [FaultRule.Count] is at least n or ctx ends. A request counts when it matches,
+// so its hook may still be running and its response may not have been sent.
+func (f *FaultRule) Counted(ctx context.Context, n int) error {
+	what := fmt.Sprintf("%s to act on %s", f.name, count(n, "request"))
+	if err := f.checkCount(n); err != nil {
+		return fmt.Errorf("fakekafka: wanted %s: %w", what, err)
+	}
+	err := f.k.await(ctx, what, func() (bool, string) {
+		have := f.Count()
+		return have >= n, fmt.Sprint(have)
+	})
+	if err != nil {
+		return f.k.ruleUnmet(f.rule, err)
+	}
+	return nil
+}
+
+// checkCount returns an error if the rule's count can never be n.
+func (f *FaultRule) checkCount(n int) error {
+	switch {
+	case f.err != nil:
+		return f.err
+	case !f.added:
+		return errors.New("the rule has no action")
+	case n < 0:
+		return errors.New("must be at least 0")
+	case f.rule.Times > 0 && n > f.rule.Times:
+		return fmt.Errorf("Times(%d) limits it to fewer", f.rule.Times)
+	}
+	return nil
+}
+
+// AwaitCount waits until the rule has acted on at least n requests; see [FaultRule.Counted].
+func (f *FaultRule) AwaitCount(tb testing.TB, n int) {
+	tb.Helper()
+	f.k.within(tb, func(ctx context.Context) error { return f.Counted(ctx, n) })
+}
