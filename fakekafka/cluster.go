@@ -49,7 +49,7 @@ func Start(tb testing.TB, opts ...Option) *Cluster {
 	if err != nil {
 		tb.Fatal(err)
 	}
-	if o.memory == nil && bubble.Active() {
+	if o.memory == nil && !o.ownListeners && bubble.Active() {
 		tb.Fatal("fakekafka: the test is in a synctest bubble, where sockets stop the clock: use fakekafka.Bubble, or pass InMemoryNetwork() to Start and k.DialContext to the clients")
 	}
 	k, err := start(o, tb)

@@ -3,6 +3,7 @@ package fakekafka
 import (
 	"fmt"
 	"iter"
+	"maps"
 
 	"github.com/fakekafka/fakekafka/internal/match"
 	"github.com/fakekafka/fakekafka/partitionlog"
@@ -11,18 +12,21 @@ import (
 // TopicInfo is a snapshot of a topic.
 type TopicInfo struct {
 	Name       string
-	Internal   bool            // one of Kafka's own topics, such as __consumer_offsets
-	Partitions []PartitionInfo // indexed by partition
+	Internal   bool              // one of Kafka's own topics, such as __consumer_offsets
+	Partitions []PartitionInfo   // indexed by partition
+	ID         [16]byte          // differs from that of an earlier topic with the same name
+	Configs    map[string]string // those set on the topic, without defaults
 }
 
 // PartitionInfo is a snapshot of a partition.
 type PartitionInfo struct {
-	Partition  int32
-	Leader     int   // node ID, or -1 if there is no leader
-	LogStart   int64 // the first offset that can be fetched
-	LastStable int64 // the offset at which read_committed consumers stop
-	EndOffset  int64 // the high watermark
-	Bytes      int64 // the size of the log
+	Partition   int32
+	Leader      int   // node ID, or -1 if there is no leader
+	LogStart    int64 // the first offset that can be fetched
+	LastStable  int64 // the offset at which read_committed consumers stop
+	EndOffset   int64 // the high watermark
+	Bytes       int64 // the size of the log
+	LeaderEpoch int32 // 0 for the first leader
 }
 
 // Topics returns a snapshot of every topic of the cluster or scope, sorted by name.
@@ -42,11 +46,14 @@ func (k *Cluster) Topics() []TopicInfo {
 // Describe returns a snapshot of the topic. If the topic does not exist, it returns an error and
 // does not fail the test.
 func (t *TopicHandle) Describe() (TopicInfo, error) {
-	partitions, internal, err := t.k.embedded().Meta.DescribeTopic(t.name)
+	topic, partitions, err := t.k.embedded().Meta.DescribeTopic(t.name)
 	if err != nil {
 		return TopicInfo{}, fmt.Errorf("fakekafka: %w", err)
 	}
-	info := TopicInfo{Name: t.name, Internal: internal, Partitions: make([]PartitionInfo, len(partitions))}
+	info := TopicInfo{
+		Name: t.name, Internal: topic.Internal, ID: topic.ID, Configs: maps.Clone(topic.Configs.Own),
+		Partitions: make([]PartitionInfo, len(partitions)),
+	}
 	for i, p := range partitions {
 		info.Partitions[i] = PartitionInfo(p)
 	}

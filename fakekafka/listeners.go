@@ -100,8 +100,8 @@ func ClusterID(id string) Option {
 // ClusterID returns the cluster ID that clients see.
 func (k *Cluster) ClusterID() string { return k.embedded().Meta.ClusterID }
 
-// NodeIDs returns the node IDs of the current brokers in ascending order. IDs start at the setting
-// node.id, by default 1.
+// NodeIDs returns the node IDs of the current brokers in ascending order. Unless [Broker] sets them,
+// IDs start at the setting node.id, by default 1.
 func (k *Cluster) NodeIDs() []int {
 	var ids []int
 	for _, server := range k.embedded().Servers.All() {

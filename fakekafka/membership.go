@@ -27,6 +27,20 @@ func (k *Cluster) AddBrokerInRack(rack string) (*BrokerHandle, error) {
 	return k.Broker(int(id)), k.steered("AddBroker", err)
 }
 
+// Add starts a broker with the handle's node ID, which may be that of a removed broker. listen is as
+// for the [Broker] option. Otherwise it is like [Cluster.AddBroker].
+func (b *BrokerHandle) Add(listen string) error {
+	b.k.mark.Helper()
+	bind, err := parseBroker(b.id, listen)
+	if err == nil && bind != nil && b.k.o.memory != nil {
+		err = errors.New("an InMemoryNetwork chooses its own addresses; pass an empty one")
+	}
+	if err == nil {
+		err = b.k.embedded().AddBrokerAt(int32(b.id), bind)
+	}
+	return b.k.steered(fmt.Sprintf("Add of broker %d", b.id), err)
+}
+
 // Remove decommissions the broker: it moves its replicas to other brokers, stops it and unregisters
 // it. A partition that is already on all other running brokers ends up with one replica fewer.
 // Remove loses no record. If it would have to, it returns an error and changes nothing.

@@ -30,6 +30,7 @@ type options struct {
 	ignored   map[string]bool // API names that may be asked for though they aren't served
 
 	fetchWaitSet bool // MaxFetchWait was given
+	ownListeners bool // ListenFunc was given
 }
 
 // defaultWaitLimit bounds every Await call where WaitLimit doesn't say otherwise.
@@ -49,6 +50,9 @@ func collect(opts []Option) (*options, error) {
 		return nil, fmt.Errorf("fakekafka: %w", err)
 	}
 	if o.memory != nil {
+		if err := o.checkInMemory(); err != nil {
+			return nil, fmt.Errorf("fakekafka: %w", err)
+		}
 		if o.broker.Listen != "" {
 			return nil, fmt.Errorf("fakekafka: Listen(%q) and InMemoryNetwork: these options cannot be combined", o.broker.Listen)
 		}
@@ -129,6 +133,7 @@ func Topic(name string, partitions int, configs ...TopicConfig) Option {
 }
 
 // Brokers sets the number of brokers. Default 1. Their node IDs are consecutive from node.id (default 1).
+// [Broker] chooses each ID and address instead.
 func Brokers(n int) Option {
 	return func(o *options) error {
 		if n < 1 || n > 1000 {
@@ -164,6 +169,15 @@ func Config(name, value string) Option {
 // AutoCreateTopics sets auto.create.topics.enable. The default is true, as in Kafka.
 func AutoCreateTopics(on bool) Option {
 	return Config("auto.create.topics.enable", fmt.Sprint(on))
+}
+
+// ImmediateAutoCreate makes an auto-created topic exist in the Metadata response that creates it.
+// By default that response reports the topic as unknown, as Kafka's does, and the client asks again.
+func ImmediateAutoCreate() Option {
+	return func(o *options) error {
+		o.broker.ImmediateAutoCreate = true
+		return nil
+	}
 }
 
 // Listen sets the first broker's address. Further brokers use the following ports. The default,

@@ -130,6 +130,13 @@ func (t *TopicHandle) MoveLeader(partition int32, broker int) error {
 	return t.k.steered("MoveLeader of topic "+t.name, t.k.embedded().Meta.MoveLeader(t.name, partition, int32(broker)))
 }
 
+// BumpLeaderEpoch reelects a partition's leader at the next leader epoch. Requests that carry the
+// previous epoch then get FENCED_LEADER_EPOCH.
+func (t *TopicHandle) BumpLeaderEpoch(partition int32) error {
+	t.k.mark.Helper()
+	return t.k.steered("BumpLeaderEpoch of topic "+t.name, t.k.embedded().Meta.BumpLeaderEpoch(t.name, partition))
+}
+
 // Leader returns the node ID of a partition's leader, or -1.
 func (t *TopicHandle) Leader(partition int32) int {
 	t.k.mark.Helper()

@@ -104,7 +104,9 @@ func build(o Options) (_ *Cluster, err error) {
 	if o.StableIDs {
 		c.Meta.UseStableIDs()
 	}
-	c.Servers = transport.NewServers(e, c.Meta, c.Journal, transport.Options{Network: o.Network, Realm: realm, Release: o.Release, MaxDecodingBytes: o.maxDecodingBytes})
+	c.Servers = transport.NewServers(e, c.Meta, c.Journal, transport.Options{
+		Network: o.Network, Realm: realm, Release: o.Release, Binds: o.Nodes, MaxDecodingBytes: o.maxDecodingBytes,
+	})
 	c.Security = security.New(e, c.Servers)
 	if c.Authorizer, err = authz.New(e, c.Meta, c.Journal, o.Config, o.ACLs); err != nil {
 		return nil, err
@@ -129,6 +131,7 @@ func build(o Options) (_ *Cluster, err error) {
 	c.Admin = admin.New(admin.Deps{
 		Env: e, Meta: c.Meta, Journal: c.Journal, Quotas: c.Quotas,
 		Release: o.Release, Served: Served, OnMetadata: c.Groups.MetadataRequested,
+		ImmediateAutoCreate: o.ImmediateAutoCreate,
 	})
 	c.Scripts = scripted.NewDriver(scripted.Deps{Env: e, Meta: c.Meta, Journal: c.Journal, Groups: c.Groups, Served: Served})
 	c.Faults = fault.New(fault.Deps{

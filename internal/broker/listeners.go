@@ -3,7 +3,9 @@ package broker
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -12,6 +14,22 @@ import (
 	"github.com/fakekafka/fakekafka/internal/listener"
 	"github.com/fakekafka/fakekafka/internal/sasl"
 )
+
+// resolveNodeIDs returns the IDs of the initial brokers in ascending order.
+func (o *Options) resolveNodeIDs() ([]int32, error) {
+	if len(o.Nodes) > 0 {
+		if o.Config["node.id"] != "" || o.Config["broker.id"] != "" {
+			return nil, errors.New("the Broker option sets node IDs; omit the configs node.id and broker.id")
+		}
+		return slices.Sorted(maps.Keys(o.Nodes)), nil
+	}
+	first, err := o.firstNodeID()
+	ids := make([]int32, o.Brokers)
+	for i := range ids {
+		ids[i] = first + int32(i)
+	}
+	return ids, err
+}
 
 // firstNodeID returns the setting node.id or its synonym broker.id, by default 1.
 func (o *Options) firstNodeID() (int32, error) {

@@ -4,6 +4,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
+	"github.com/fakekafka/fakekafka/internal/listener"
 )
 
 // AddBroker starts a broker without replicas and returns its ID.
@@ -13,16 +14,32 @@ func (c *Cluster) AddBroker(rack string) (int32, error) {
 	if err != nil {
 		return -1, err
 	}
-	if !c.Loop.Do(func() { c.Meta.RegisterBroker(id, c.options.ownConfigs(&metadata.Broker{ID: id, Rack: rack})) }) {
-		return -1, eventloop.ErrClosed
-	}
-	if err := c.Servers.Add(id, rack); err != nil {
+	if err := c.addBroker(id, rack, nil); err != nil {
 		return -1, err
 	}
-	if !c.Loop.Do(func() { c.Meta.BrokersChanged(c.Servers.Describe(), map[int32]bool{id: true}) }) {
-		return -1, eventloop.ErrClosed
-	}
 	return id, nil
+}
+
+// AddBrokerAt is AddBroker with a chosen ID. bind is the address of its first listener, or nil.
+func (c *Cluster) AddBrokerAt(id int32, bind *listener.Addr) error {
+	defer c.Servers.LockMembership()()
+	if err := c.Servers.CheckNewID(id); err != nil {
+		return err
+	}
+	return c.addBroker(id, "", bind)
+}
+
+func (c *Cluster) addBroker(id int32, rack string, bind *listener.Addr) error {
+	if !c.Loop.Do(func() { c.Meta.RegisterBroker(id, c.options.ownConfigs(&metadata.Broker{ID: id, Rack: rack})) }) {
+		return eventloop.ErrClosed
+	}
+	if err := c.Servers.Add(id, rack, bind); err != nil {
+		return err
+	}
+	if !c.Loop.Do(func() { c.Meta.BrokersChanged(c.Servers.Describe(), map[int32]bool{id: true}) }) {
+		return eventloop.ErrClosed
+	}
+	return nil
 }
 
 // RemoveBroker moves a broker's replicas to the others and stops it for good.

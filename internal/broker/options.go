@@ -1,6 +1,7 @@
 package broker
 
 import (
+	"cmp"
 	"fmt"
 	"log/slog"
 	mathrand "math/rand/v2"
@@ -23,9 +24,12 @@ import (
 
 // Options is how a cluster is started. The zero value is one broker on a free loopback port.
 type Options struct {
-	Topics    []metadata.TopicSpec
-	Brokers   int               // default 1
-	Racks     []string          // the i-th for node i+1; empty or as many as brokers
+	Topics  []metadata.TopicSpec
+	Brokers int // default 1
+	// Nodes, if set, replaces Brokers. It maps each node ID to the address of the broker's first
+	// listener, or to nil for the default.
+	Nodes     map[int32]*listener.Addr
+	Racks     []string          // in order of node ID; empty or as many as brokers
 	Config    map[string]string // broker settings by Kafka's names
 	MaxMemory int64             // bytes of batches that all logs may hold together; 0: no bound
 	Listen    string            // default 127.0.0.1:0; with a port and several brokers they listen on consecutive ports
@@ -35,6 +39,10 @@ type Options struct {
 	Security  authn.Options
 	ClusterID string           // default: drawn from Seed
 	Release   *release.Release // nil: the newest
+	// MaxVersions lowers the newest version of single APIs; -1 removes one.
+	MaxVersions map[wire.Key]int16
+	// ImmediateAutoCreate makes a Metadata request wait for the topics that it creates.
+	ImmediateAutoCreate bool
 	// KafkaTimings takes back what fakekafka does faster than Kafka.
 	KafkaTimings bool
 	Logger       *slog.Logger // default: discards
@@ -64,7 +72,7 @@ type Options struct {
 	// Bug is told of a defect of fakekafka itself, such as a panic in a handler. Called from any goroutine.
 	Bug func(text string)
 
-	firstID int32 // set by complete
+	nodeIDs []int32 // ascending; set by complete
 
 	// Tests of this package override these.
 	maxDecodingBytes int
@@ -75,7 +83,7 @@ type Options struct {
 func (o *Options) brokers() []*metadata.Broker {
 	all := make([]*metadata.Broker, o.Brokers)
 	for i := range all {
-		all[i] = &metadata.Broker{ID: o.firstID + int32(i), Alive: true}
+		all[i] = &metadata.Broker{ID: o.nodeIDs[i], Alive: true}
 		if len(o.Racks) > 0 {
 			all[i].Rack = o.Racks[i]
 		}
@@ -126,9 +134,10 @@ const stableClusterID = "fakekafka-local-dev-0A"
 
 // complete fills in the defaults, or says what is wrong with the options.
 func (o *Options) complete() error {
-	if o.Brokers == 0 {
-		o.Brokers = 1
+	if len(o.Nodes) > 0 && o.Brokers != 0 && o.Brokers != len(o.Nodes) {
+		return fmt.Errorf("Brokers(%d) contradicts the %d Broker options; omit it", o.Brokers, len(o.Nodes))
 	}
+	o.Brokers = cmp.Or(o.Brokers, len(o.Nodes), 1)
 	if o.Brokers < 1 || o.Brokers > 1000 {
 		return fmt.Errorf("brokers: %d is not from 1 to 1000", o.Brokers)
 	}
@@ -136,9 +145,10 @@ func (o *Options) complete() error {
 		return fmt.Errorf("racks: %d given for %d brokers; pass one per broker, in order", len(o.Racks), o.Brokers)
 	}
 	var err error
-	if o.firstID, err = o.firstNodeID(); err != nil {
+	if o.nodeIDs, err = o.resolveNodeIDs(); err != nil {
 		return err
 	}
+	o.Release = o.Release.Capped(o.MaxVersions)
 	if o.Network == nil {
 		o.Network = transport.TCP{}
 		if o.DualStack {

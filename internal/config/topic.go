@@ -1,6 +1,7 @@
 package config
 
 import (
+	"maps"
 	"math"
 	"slices"
 	"strconv"
@@ -28,6 +29,8 @@ type Topic struct {
 	SegmentBytes, SegmentIndexBytes           int32
 	SegmentMs, SegmentJitterMs                int64
 	UncleanLeaderElection                     bool
+
+	Own map[string]string // the configs that are set on the topic itself
 }
 
 // Topic gives the settings in force of a topic, whether it has any of its own or
@@ -60,6 +63,8 @@ func newTopic(settings map[string]string, broker *Values) *Topic {
 	_, afterOnTopic := settings["message.timestamp.after.max.ms"]
 	_, afterOnBroker := broker.find("log.message.timestamp.after.max.ms")
 	return &Topic{
+		Own: maps.Clone(settings),
+
 		CleanupPolicyCompact:        slices.Contains(policies, "compact"),
 		CleanupPolicyDelete:         slices.Contains(policies, "delete"),
 		CompressionType:             get("compression.type").text,

@@ -4,6 +4,7 @@ package release
 import (
 	_ "embed"
 	"fmt"
+	"maps"
 	"strconv"
 	"strings"
 
@@ -17,6 +18,7 @@ var ranges string
 type Release struct {
 	name string // "3.7"
 	max  map[wire.Key]int16
+	caps map[wire.Key]int16 // see Capped
 }
 
 // Find returns a release by a name such as "3.7". A patch number is ignored, because patch
@@ -44,7 +46,7 @@ func Find(version string) (*Release, error) {
 }
 
 func parse(name, apis string) (*Release, error) {
-	r := &Release{name, map[wire.Key]int16{}}
+	r := &Release{name: name, max: map[wire.Key]int16{}}
 	for api := range strings.FieldsSeq(apis) {
 		var key, oldest, newest int16
 		if _, err := fmt.Sscanf(api, "%d:%d-%d", &key, &oldest, &newest); err != nil {
@@ -56,6 +58,32 @@ func parse(name, apis string) (*Release, error) {
 }
 
 func (r *Release) String() string { return r.name }
+
+// newestName is the release that a nil *Release stands for.
+const newestName = "4.3"
+
+// Capped returns the release with a lower newest version for some APIs. A cap of -1 removes the API.
+func (r *Release) Capped(caps map[wire.Key]int16) *Release {
+	if len(caps) == 0 {
+		return r
+	}
+	if r == nil {
+		r, _ = Find(newestName) // a test checks that it exists
+	}
+	capped := &Release{name: r.name, max: maps.Clone(r.max), caps: caps}
+	for key, version := range caps {
+		if newest, ok := r.max[key]; ok {
+			capped.max[key] = min(newest, version)
+		}
+	}
+	return capped
+}
+
+// ExceedsCap reports whether a cap rules the API version out.
+func (r *Release) ExceedsCap(key wire.Key, version int16) bool {
+	newest, ok := r.caps[key]
+	return ok && version > newest
+}
 
 // Has reports whether the API version is old enough for the release.
 func (r *Release) Has(key wire.Key, version int16) bool {
@@ -101,6 +129,8 @@ func (r *Release) MaxLevel(f wire.Feature) int16 {
 		return metadataVersions[r.name]
 	case metadataVersions[r.name] < metadataVersions[featureSince[f.Name]]:
 		return 0
+	case f.Name == "transaction.version" && (r.ExceedsCap(wire.Produce, 12) || r.ExceedsCap(wire.EndTxn, 5) || r.ExceedsCap(wire.TxnOffsetCommit, 5)):
+		return 1 // level 2 needs these versions (KIP-890)
 	}
 	return f.Max
 }

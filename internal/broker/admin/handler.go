@@ -17,6 +17,8 @@ type Deps struct {
 	Journal *journal.Journal
 	Quotas  *quota.Manager
 	Release *release.Release // nil for the newest
+	// ImmediateAutoCreate makes a Metadata request wait for the topics that it creates.
+	ImmediateAutoCreate bool
 
 	// Served reports whether ApiVersions should advertise an API.
 	Served func(wire.Key) bool

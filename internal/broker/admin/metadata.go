@@ -70,11 +70,30 @@ func (h *Handler) metadata(r *transport.Request) (protocol.Response, error) {
 		resp.Topics = append(resp.Topics, t)
 	}
 	h.Journal.WantedTopics.Add(r.ClientID, missing, existing)
-	if len(create) > 0 {
-		// Kafka answers before the topics exist, and so do we: clients are built for that.
+	if len(create) == 0 {
+		return resp, nil
+	}
+	if !h.ImmediateAutoCreate {
+		// Kafka responds before the topics exist, and clients are built for that.
 		h.Loop.Post(func() { h.autoCreate(r.ClientID, create) })
+	} else if h.Loop.Do(func() { h.autoCreate(r.ClientID, create) }) {
+		h.describeCreated(r, req, resp, create)
 	}
 	return resp, nil
+}
+
+// describeCreated replaces the errors of the topics that the request has created.
+func (h *Handler) describeCreated(r *transport.Request, req *kmsg.MetadataRequest, resp *kmsg.MetadataResponse, created []string) {
+	m := h.Meta.Load()
+	for i, t := range resp.Topics {
+		if len(created) == 0 || *t.Topic != created[0] { // both are in request order
+			continue
+		}
+		if known := m.Topic(created[0]); known != nil {
+			resp.Topics[i] = h.describeTopic(r, m, req, known)
+		}
+		created = created[1:]
+	}
 }
 
 // checkMetadataRequest finds what a version doesn't allow: asking by id before v12, and asking for neither a name nor an id.

@@ -89,11 +89,32 @@ func (st *Store) SetLeader(p *Partition, to int32) error {
 		s.ISR = replaceReplica(s.ISR, s.Leader, to)
 	}
 	s.Leader = to
-	s.Epoch++
 	s.ELR, s.LastKnownELR = Without(s.ELR, s.ISR), nil
-	st.Change(func(*Snapshot) { p.setState(&s) })
-	st.Journal.Record(journal.EventLeaderMoved, "", fmt.Sprintf("%s-%d is led by broker %d at leader epoch %d", p.Topic, p.Index, to, s.Epoch))
+	st.nextEpoch(p, s)
 	return nil
+}
+
+// BumpLeaderEpoch starts the next leader epoch of a partition under the same leader.
+func (st *Store) BumpLeaderEpoch(topicName string, index int32) error {
+	return st.onTopics(func(*Snapshot) error {
+		p, err := st.findPartition(topicName, index)
+		if err != nil {
+			return err
+		}
+		s := *p.State.Load()
+		if s.Leader < 0 {
+			return fmt.Errorf("%s-%d has no leader", p.Topic, p.Index)
+		}
+		st.nextEpoch(p, s)
+		return nil
+	})
+}
+
+// nextEpoch publishes a partition's state at the next leader epoch. It runs on the loop.
+func (st *Store) nextEpoch(p *Partition, s PartitionState) {
+	s.Epoch++
+	st.Change(func(*Snapshot) { p.setState(&s) })
+	st.Journal.Record(journal.EventLeaderMoved, "", fmt.Sprintf("%s-%d is led by broker %d at leader epoch %d", p.Topic, p.Index, s.Leader, s.Epoch))
 }
 
 func replaceReplica(ids []int32, old, id int32) []int32 {

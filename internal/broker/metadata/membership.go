@@ -8,7 +8,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 )
 
-// RegisterBroker prepares the configs of the broker with the next ID. It may be repeated after a
+// RegisterBroker prepares the configs of a new broker. It may be repeated after a
 // failed start. It runs on the loop.
 func (st *Store) RegisterBroker(id int32, configs map[string]string) {
 	st.Configs.AddBroker(id, configs)

@@ -118,7 +118,7 @@ func (st *Store) restoreTopic(key string, stored datadir.Topic) (*Topic, error) 
 		}
 		if missing := Without(replicas, m.AliveIDs()); len(missing) > 0 || len(replicas) == 0 {
 			return nil, fmt.Errorf("%s-%d has replicas on brokers %v, but this cluster has brokers %v; "+
-				"start it with enough brokers to include those IDs, and with the same node.id", stored.Name, i, replicas, m.AliveIDs())
+				"start it with enough brokers to include those IDs, and with the same node.id or Broker options", stored.Name, i, replicas, m.AliveIDs())
 		}
 		assignments = append(assignments, replicas)
 	}

@@ -35,13 +35,14 @@ type Store struct {
 	// Features holds the finalized levels that were changed. The loop replaces the whole map.
 	Features atomic.Pointer[map[string]int16]
 
-	current      atomic.Pointer[Snapshot]
-	firstID      int32
-	brokerValues atomic.Pointer[[]*config.Values] // in the order of brokerIDs
-	memory       memoryLimit
+	current       atomic.Pointer[Snapshot]
+	firstID       int32
+	brokerValues  atomic.Pointer[map[int32]*config.Values] // by node ID
+	clusterValues atomic.Pointer[config.Values]            // of firstID
+	memory        memoryLimit
 
 	// The remaining fields belong to the control loop.
-	brokerIDs      []int32 // consecutive, including removed brokers
+	brokerIDs      []int32 // including removed brokers
 	Configs        *config.Cluster
 	Rand           *rand.Rand
 	storage        *storage       // nil without a data directory
@@ -102,13 +103,19 @@ func (st *Store) Change(edit func(*Snapshot)) {
 	}
 }
 
-// Values returns the config values of a broker. Any goroutine may call it.
+// Values returns the config values of a broker, or ClusterValues for an unknown ID. Any goroutine
+// may call it.
 func (st *Store) Values(broker int32) *config.Values {
-	return (*st.brokerValues.Load())[max(broker, st.firstID)-st.firstID]
+	if broker != st.firstID {
+		if v := (*st.brokerValues.Load())[broker]; v != nil {
+			return v
+		}
+	}
+	return st.ClusterValues()
 }
 
 // ClusterValues returns the values for cluster-wide decisions, which are the first broker's.
-func (st *Store) ClusterValues() *config.Values { return (*st.brokerValues.Load())[0] }
+func (st *Store) ClusterValues() *config.Values { return st.clusterValues.Load() }
 
 // ClusterConfig returns the parsed form of ClusterValues.
 func (st *Store) ClusterConfig() *BrokerConfig { return deriveFrom(st.ClusterValues()) }
@@ -120,11 +127,12 @@ func (st *Store) Interval(name string) func() time.Duration {
 
 // RefreshConfigs publishes altered configs and notifies subscribers. It runs on the loop.
 func (st *Store) RefreshConfigs() {
-	all := make([]*config.Values, len(st.brokerIDs))
-	for i, id := range st.brokerIDs {
-		all[i] = st.Configs.Broker(id)
+	all := make(map[int32]*config.Values, len(st.brokerIDs))
+	for _, id := range st.brokerIDs {
+		all[id] = st.Configs.Broker(id)
 	}
 	st.brokerValues.Store(&all)
+	st.clusterValues.Store(all[st.firstID])
 	for _, fn := range st.onConfigChange {
 		fn()
 	}

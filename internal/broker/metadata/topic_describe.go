@@ -5,22 +5,24 @@ type PartitionInfo struct {
 	Partition                              int32
 	Leader                                 int
 	LogStart, LastStable, EndOffset, Bytes int64
+	LeaderEpoch                            int32
 }
 
-// DescribeTopic returns a snapshot of each partition of a topic.
-func (st *Store) DescribeTopic(name string) (partitions []PartitionInfo, internal bool, err error) {
+// DescribeTopic returns a topic and a snapshot of each of its partitions.
+func (st *Store) DescribeTopic(name string) (*Topic, []PartitionInfo, error) {
 	t, err := st.findTopic(name)
 	if err != nil {
-		return nil, false, err
+		return nil, nil, err
 	}
-	partitions = make([]PartitionInfo, len(t.Partitions))
+	partitions := make([]PartitionInfo, len(t.Partitions))
 	for i, p := range t.Partitions {
 		p.Mu.Lock()
+		s := p.State.Load()
 		partitions[i] = PartitionInfo{
-			Partition: int32(i), Leader: int(p.State.Load().Leader),
+			Partition: int32(i), Leader: int(s.Leader), LeaderEpoch: s.Epoch,
 			LogStart: p.Log.LogStart(), LastStable: p.Log.LastStable(), EndOffset: p.Log.HighWatermark(), Bytes: p.Log.Size(),
 		}
 		p.Mu.Unlock()
 	}
-	return partitions, t.Internal, nil
+	return t, partitions, nil
 }

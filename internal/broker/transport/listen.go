@@ -5,6 +5,7 @@ import (
 	"errors"
 	"net"
 	"net/netip"
+	"sync/atomic"
 	"syscall"
 )
 
@@ -20,6 +21,44 @@ const wsaEADDRINUSE = syscall.Errno(10048)
 // addressInUse reports whether Listen failed because the address is taken.
 func addressInUse(err error) bool {
 	return errors.Is(err, syscall.EADDRINUSE) || errors.Is(err, wsaEADDRINUSE)
+}
+
+// NetworkFunc is a network whose listeners come from the user.
+type NetworkFunc func(network, addr string) (net.Listener, error)
+
+// Listen implements Network.
+func (f NetworkFunc) Listen(addr string) (net.Listener, error) {
+	l, err := f("tcp", addr)
+	switch {
+	case err != nil:
+		return nil, err
+	case l == nil:
+		return nil, errors.New("the function of ListenFunc returned neither a listener nor an error")
+	}
+	if tcp, ok := l.(*net.TCPListener); ok {
+		return tcp, nil
+	}
+	return &foreignListener{Listener: l}, nil
+}
+
+// foreignListener returns net.ErrClosed once it is closed, whichever error the user's listener has
+// for that.
+type foreignListener struct {
+	net.Listener
+	closed atomic.Bool
+}
+
+func (l *foreignListener) Accept() (net.Conn, error) {
+	nc, err := l.Listener.Accept()
+	if err != nil && l.closed.Load() {
+		err = net.ErrClosed
+	}
+	return nc, err
+}
+
+func (l *foreignListener) Close() error {
+	l.closed.Store(true)
+	return l.Listener.Close()
 }
 
 type TCP struct{}

@@ -40,7 +40,19 @@ func (l *Listener) binding(broker int32) binding {
 	if b, ok := l.bindings.Load(broker); ok {
 		return b.(binding)
 	}
-	return binding{Listener: l.template.ForBroker(int(broker - l.set.firstID))}
+	stored, _ := l.set.places.Load(broker)
+	p, _ := stored.(place)
+	b := binding{Listener: l.template.ForBroker(p.slot)}
+	if p.bind != nil && l == l.set.listeners[0] {
+		b.Bind = *p.bind
+	}
+	return b
+}
+
+// place decides a broker's first addresses.
+type place struct {
+	slot int            // is added to the fixed ports of the configuration
+	bind *listener.Addr // if set, the address of the first listener
 }
 
 // Endpoint returns the advertised address of a broker.

@@ -1,10 +1,13 @@
 package transport
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"math"
 	"slices"
+
+	"github.com/fakekafka/fakekafka/internal/listener"
 )
 
 // maxServers bounds the brokers that a cluster has at one time.
@@ -23,26 +26,39 @@ func (ns *Servers) LockMembership() (unlock func()) {
 
 // NextID returns the ID for Add. IDs are not reused.
 func (ns *Servers) NextID() (int32, error) {
-	if len(ns.All()) >= maxServers {
-		return -1, fmt.Errorf("a cluster has at most %d brokers", maxServers)
-	}
 	if ns.lastID == math.MaxInt32 {
 		return -1, errors.New("the highest node ID is taken")
 	}
-	return ns.lastID + 1, nil
+	return ns.lastID + 1, ns.CheckNewID(ns.lastID + 1)
 }
 
-// Add starts a new server on all listeners.
-func (ns *Servers) Add(id int32, rack string) error {
+// CheckNewID returns an error if Add cannot take the ID.
+func (ns *Servers) CheckNewID(id int32) error {
+	if len(ns.All()) >= maxServers {
+		return fmt.Errorf("a cluster has at most %d brokers", maxServers)
+	}
+	if _, err := ns.Find(id); err == nil {
+		return fmt.Errorf("broker %d already exists", id)
+	}
+	return nil
+}
+
+// Add starts a new server on all listeners. bind is the address of the first one, or nil.
+func (ns *Servers) Add(id int32, rack string, bind *listener.Addr) error {
 	ns.opening.Lock()
 	defer ns.opening.Unlock()
+	ns.places.Store(id, place{ns.nextSlot, bind})
+	for _, l := range slices.Concat(ns.listeners, ns.added) {
+		l.bindings.Delete(id) // of a removed broker, or of a failed attempt
+	}
 	n := ns.newServer(id, rack)
 	if err := n.open(); err != nil {
 		return err
 	}
 	all := append(slices.Clone(ns.All()), n)
+	slices.SortFunc(all, func(a, b *Server) int { return cmp.Compare(a.ID, b.ID) })
 	ns.nodes.Store(&all)
-	ns.lastID = id
+	ns.lastID, ns.nextSlot = max(ns.lastID, id), ns.nextSlot+1
 	return n.begin()
 }
 

@@ -16,6 +16,9 @@ func (ns *Servers) CheckRelease(r *Request, next Handler) (protocol.Response, er
 		return next(r)
 	case r.Key == wire.ApiVersions:
 		return ns.apiVersionsUnsupported(), nil
+	case ns.release.ExceedsCap(r.Key, r.Version):
+		r.Conn().Diagnose(fmt.Sprintf("sent %s v%d, which fakekafka.MaxVersion rules out; lower the Kafka version that the client assumes, or raise the limit", r.Key, r.Version))
+		return nil, NoResponse("the request is too new for MaxVersion")
 	}
 	r.Conn().Diagnose(fmt.Sprintf("sent %s v%d, which Kafka %s does not have; lower the Kafka version that the client assumes, or raise fakekafka.Version (flag -kafka-version)", r.Key, r.Version, ns.release))
 	return nil, NoResponse("the request is too new for Kafka %s", ns.release)

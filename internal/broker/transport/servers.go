@@ -12,6 +12,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
+	"github.com/fakekafka/fakekafka/internal/listener"
 	"github.com/fakekafka/fakekafka/internal/release"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
@@ -19,9 +20,10 @@ import (
 // Options sets where the brokers listen.
 type Options struct {
 	Network          Network
-	Realm            *authn.Realm     // has the listeners
-	Release          *release.Release // nil for the newest
-	MaxDecodingBytes int              // the memory for requests that are decoded at once; 0 for the default
+	Realm            *authn.Realm             // has the listeners
+	Release          *release.Release         // nil for the newest
+	Binds            map[int32]*listener.Addr // replace the address of the first listener, by node ID
+	MaxDecodingBytes int                      // the memory for requests that are decoded at once; 0 for the default
 }
 
 // FrameHandler serves one request frame. An error closes the connection.
@@ -61,7 +63,10 @@ type Servers struct {
 	connIDs   atomic.Uint64
 
 	membership      chan struct{} // see LockMembership
-	firstID, lastID int32         // including removed brokers
+	firstID, lastID int32         // lastID is the highest so far, including removed brokers
+	// places maps a node ID to its place. Removed brokers stay, as in Listener.bindings.
+	places   sync.Map
+	nextSlot int // guarded by membership
 
 	opening sync.Mutex  // held while a broker starts or added changes
 	added   []*Listener // by AddListener
@@ -74,9 +79,11 @@ func NewServers(e eventloop.Env, st *metadata.Store, j *journal.Journal, o Optio
 		network: flushableNetwork{o.Network, e.Loop.Notify}, decoding: newBudget(cmp.Or(o.MaxDecodingBytes, maxDecodingBytes)),
 	}
 	var nodes []*Server
-	for _, b := range st.Load().Brokers {
+	for i, b := range st.Load().Brokers {
 		nodes = append(nodes, ns.newServer(b.ID, b.Rack))
+		ns.places.Store(b.ID, place{i, o.Binds[b.ID]})
 	}
+	ns.nextSlot = len(nodes)
 	ns.nodes.Store(&nodes)
 	ns.firstID, ns.lastID = nodes[0].ID, nodes[len(nodes)-1].ID
 	for _, p := range o.Realm.Policies {
