@@ -7,8 +7,6 @@ import (
 	"strings"
 	"sync"
 	"time"
-
-	"github.com/fakekafka/fakekafka/internal/display"
 )
 
 const (
@@ -79,8 +77,7 @@ func (rn *Runner) awaitCallbacks() {
 	if len(abandoned) == 0 {
 		return
 	}
-	named, more := display.First(abandoned)
-	rn.ReportUser(fmt.Sprintf("%s%s has not returned %s after Close, which no longer waits for it; a hook that blocks must return when Call.Context is done",
-		strings.Join(named, ", "), more, callbackGrace), nil)
+	rn.ReportUser(fmt.Sprintf("%s has not returned %s after Close, which no longer waits for it; a hook that blocks must return when Call.Context is done",
+		strings.Join(abandoned, ", "), callbackGrace), nil)
 	rn.callbacks.wait(reportGrace)
 }

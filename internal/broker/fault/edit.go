@@ -48,7 +48,9 @@ func (w *ruleRun) asReceived(edited kmsg.Request) (req kmsg.Request, frame []byt
 			err = fmt.Errorf("it cannot be encoded: %v", p)
 		}
 	}()
-	edited.SetVersion(r.Version)
+	if edited.GetVersion() != r.Version { // the hook may have passed it to a goroutine that reads it
+		edited.SetVersion(r.Version)
+	}
 	frame = forBroker(w.call.names, edited, r.Body).AppendTo(nil)
 	_, text, err := wire.CheckBody(r.Key, r.Version, frame)
 	if err == nil {

@@ -30,7 +30,9 @@ func (w *ruleRun) usable(rule *Rule, resp kmsg.Response) bool {
 		w.in.reporter(rule)(fmt.Sprintf("%s gave a response of type %T; it must be a non-nil %T", rule.Name, resp, w.r.Body.ResponseKind()), nil)
 		return false
 	}
-	resp.SetVersion(w.call.Version)
+	if resp.GetVersion() != w.call.Version { // concurrent requests may share it
+		resp.SetVersion(w.call.Version)
+	}
 	return true
 }
 
