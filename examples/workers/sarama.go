@@ -57,7 +57,16 @@ func (h saramaHandler) ConsumeClaim(session sarama.ConsumerGroupSession, claim s
 // runSarama consumes until ctx ends or an error occurs. Consume returns at every rebalance, and
 // rejoin says whether it is called again.
 func runSarama(ctx context.Context, brokers []string, c *sarama.Config, rejoin bool, step saramaStep) error {
-	producer, err := sarama.NewSyncProducer(brokers, c)
+	client, err := sarama.NewClient(brokers, c)
+	if err != nil {
+		return err
+	}
+	defer client.Close()
+	// sarama connects on first use. If two partitions do that at once, one can get ErrNotConnected.
+	for _, broker := range client.Brokers() {
+		_ = broker.Open(c) // it connects in the background, and a send reports the error
+	}
+	producer, err := sarama.NewSyncProducerFromClient(client)
 	if err != nil {
 		return err
 	}
