@@ -31,8 +31,7 @@ func workerKinds() []workerKind {
 		{"kgo range", franzWorker(kgo.Balancers(kgo.RangeBalancer())), true},
 		{"kgo sticky", franzWorker(kgo.Balancers(kgo.StickyBalancer())), true},
 		{"kgo cooperative-sticky", franzWorker(kgo.Balancers(kgo.CooperativeStickyBalancer())), true},
-		// Its Close waits for the answer of the heartbeat under way.
-		{"kafka-go range", kafkaGoWorker, true},
+		{"kafka-go range", kafkaGoWorker, false}, // its Close would wait for the response
 		{"sarama range", saramaWorker, false},
 	}, confluentWorkers()...)
 }

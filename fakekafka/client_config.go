@@ -104,15 +104,12 @@ func (k *Cluster) clientConfig(c ClientConfig, opts []ClientOption) ClientConfig
 		c.Dial = func(context.Context, string, string) (net.Conn, error) { return nil, err }
 		return c
 	}
-	if !o.keepTimers {
-		k.shortenTimers(&c)
+	c.ShortTimers = !o.keepTimers
+	if !k.IsReal() {
+		// The broker's own waits would dominate this client's rebalances. In a bubble they are free.
+		k.embedded().Groups.SetShortTimers(k.prefix, c.ClientID, c.ShortTimers && !c.InBubble)
 	}
 	return c
-}
-
-// shortenTimers is the only place that gives a client short timers.
-func (k *Cluster) shortenTimers(c *ClientConfig) {
-	c.ShortTimers = true
 }
 
 func checkClientID(id string) error {

@@ -17,8 +17,13 @@ const (
 //
 // Many clients finish their current fetch before they rebalance or close, which takes up to 10 s at
 // their default settings. The default cap is 50 ms. To save CPU it rises to 200 ms on a connection
-// that has fetched no record for about 2 s. There is no default cap under [KafkaTimings] or
-// in a synctest bubble. A fetch that asks for more than one byte (fetch.min.bytes) is never capped.
+// that has fetched no record for about 2 s. There is no default cap under [KafkaTimings] or in a
+// synctest bubble.
+//
+// The default cap applies only to a connection that is known to fetch again, such as a group
+// member's. A cap that is set here applies to all, so a call that sends a single fetch, such as
+// kafka-go's Conn.ReadMessage, times out early. A fetch that asks for more than one byte
+// (fetch.min.bytes) is never capped.
 func MaxFetchWait(d time.Duration) Option {
 	return func(o *options) error {
 		if d != 0 && d < time.Millisecond {

@@ -208,6 +208,7 @@ func Advertise(addr string) Option {
 // KafkaTimings restores Kafka's delays. The initial rebalance delay is 3 s, heartbeats are not
 // held, the server-side assignor runs at Kafka's interval, and internal topics are created
 // asynchronously. An empty fetch waits as long as the client asks, unless [MaxFetchWait] is set.
+// docs/options.md lists all shortcuts.
 func KafkaTimings() Option {
 	return func(o *options) error {
 		o.broker.KafkaTimings = true

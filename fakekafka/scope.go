@@ -66,6 +66,7 @@ func (k *Cluster) endScope() {
 	if !k.IsReal() {
 		k.untied()
 		k.reportEnd(k.embedded().Faults.EndScope(k.scope))
+		k.embedded().Groups.ForgetShortTimers(k.prefix)
 		for _, m := range k.members.all() {
 			done, cancel := m.answered()
 			_, _ = m.s.Leave(done, false) // it may have left already

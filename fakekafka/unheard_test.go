@@ -11,8 +11,8 @@ import (
 	"github.com/fakekafka/fakekafka/fakekafka"
 )
 
-// A Java consumer that is closed waits for its heartbeat's answer. If it doesn't leave its group it sends nothing before that: a held heartbeat
-// is answered because it fetches no more. All other members' heartbeats are held to the end, whether they fetch or not.
+// A Java consumer waits for its heartbeat's response when it closes. A member that never leaves its
+// group sends nothing before that, so its heartbeat is not held, whether it fetches or not.
 func TestHeartbeatOfAClientThatClosesUnheard(t *testing.T) {
 	pod := kmsg.StringPtr("pod-1")
 	for name, test := range map[string]struct {
@@ -23,13 +23,13 @@ func TestHeartbeatOfAClientThatClosesUnheard(t *testing.T) {
 		fetches  time.Duration
 		held     time.Duration
 	}{
-		"static":                {"apache-kafka-java", pod, "", false, 0, 500 * time.Millisecond},
-		"static, as it fetches": {"apache-kafka-java", pod, "", false, 2 * time.Second, 2500 * time.Millisecond},
-		"streams":               {"apache-kafka-java", nil, "stream", false, 0, 500 * time.Millisecond},
+		"static":                {"apache-kafka-java", pod, "", false, 0, 0},
+		"static, as it fetches": {"apache-kafka-java", pod, "", false, 2 * time.Second, 0},
+		"streams":               {"apache-kafka-java", nil, "stream", false, 0, 0},
 		"it says when it goes":  {"apache-kafka-java", nil, "", false, 0, 15 * time.Second},
 		"it doesn't wait":       {"kgo", pod, "", false, 0, 8 * time.Second},
 
-		"static, in an upgraded group":               {"apache-kafka-java", pod, "", true, 0, 500 * time.Millisecond},
+		"static, in an upgraded group":               {"apache-kafka-java", pod, "", true, 0, 0},
 		"it says when it goes, in an upgraded group": {"apache-kafka-java", nil, "", true, 0, 15 * time.Second},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -8,8 +8,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"github.com/fakekafka/fakekafka/groups/internal/clientprofile"
 	"github.com/fakekafka/fakekafka/groups/internal/subscription"
+	"github.com/fakekafka/fakekafka/internal/clientprofile"
 	"github.com/fakekafka/fakekafka/internal/javatext"
 	"github.com/fakekafka/fakekafka/internal/records"
 )
@@ -101,6 +101,7 @@ type classicMember struct {
 	session         timer
 	lastBeat        time.Time
 	software        string    // of the client that joined last; "" after a restart
+	shortTimers     bool      // Client.ShortTimers of that client
 	beatAt          time.Time // when its last heartbeat came
 	syncedAt        time.Time // when its SyncGroup was answered last
 	pace            clientprofile.Pace
@@ -179,7 +180,7 @@ func (s *Shard) become(c *classicGroup, state classicState) {
 func (s *Shard) newMember(g *group, id string, client Client, req *kmsg.JoinGroupRequest) *classicMember {
 	m := &classicMember{
 		id: id, instanceID: req.InstanceID,
-		clientID: client.ID, clientHost: client.Host, software: client.Software,
+		clientID: client.ID, clientHost: client.Host, software: client.Software, shortTimers: client.ShortTimers,
 		isNew: true, lastBeat: s.now,
 	}
 	m.take(req)

@@ -8,8 +8,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"github.com/fakekafka/fakekafka/groups/internal/clientprofile"
 	"github.com/fakekafka/fakekafka/groups/internal/subscription"
+	"github.com/fakekafka/fakekafka/internal/clientprofile"
 )
 
 // joinGroup is JoinGroup (key 11, v0 to v9). The order of the checks decides the error.
@@ -227,7 +227,7 @@ func (s *Shard) joinExistingMember(g *group, c Command, req *kmsg.JoinGroupReque
 	}
 	e.Partitions = claimed(req)
 	s.emit(e)
-	m.software = c.Client.Software
+	m.software, m.shortTimers = c.Client.Software, c.Client.ShortTimers
 	group.update(m, req)
 	group.parkJoin(m, c.Ticket, req)
 	s.joinArrived(g, m, why)
@@ -273,7 +273,8 @@ func (s *Shard) replaceStatic(g *group, c Command, req *kmsg.JoinGroupRequest, m
 	s.emit(replaced)
 	s.releaseHeld(m.beat)
 	s.renewSession(m) // with the old session timeout
-	m.software, m.beatAt, m.gaveUp = c.Client.Software, time.Time{}, 0
+	m.software, m.shortTimers = c.Client.Software, c.Client.ShortTimers
+	m.beatAt, m.gaveUp = time.Time{}, 0
 	m.pace = clientprofile.Pace{}
 	group.update(m, req)
 	group.parkJoin(m, c.Ticket, req)

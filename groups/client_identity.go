@@ -7,7 +7,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"github.com/fakekafka/fakekafka/groups/internal/clientprofile"
+	"github.com/fakekafka/fakekafka/internal/clientprofile"
 )
 
 // maxFranzGoNames is how many custom software names a shard remembers. The oldest is dropped.
@@ -59,7 +59,7 @@ func (s *Shard) noteUnknownClient(group, member string, c Client) {
 	g.notedUnknownClient = true
 	s.emit(Event{Group: group, Kind: EventUnknownClient, Member: member, ClientID: c.ID, Epoch: g.epoch(),
 		Cause: fmt.Sprintf("software name %q is not recognized, so rebalances wait for its next heartbeat; "+
-			"remove a custom name or shorten the heartbeat interval", cut(c.Software))})
+			"shorten the heartbeat interval, or use the library's own name", cut(c.Software))})
 }
 
 // clientTime returns the time on the clients' clock.

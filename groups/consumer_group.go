@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/assignors"
-	"github.com/fakekafka/fakekafka/groups/internal/clientprofile"
 	"github.com/fakekafka/fakekafka/groups/internal/javaorder"
 	"github.com/fakekafka/fakekafka/groups/internal/reconcile"
+	"github.com/fakekafka/fakekafka/internal/clientprofile"
 	"github.com/fakekafka/fakekafka/internal/records"
 )
 

@@ -8,23 +8,11 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/assignors"
-	"github.com/fakekafka/fakekafka/groups/internal/clientprofile"
 	"github.com/fakekafka/fakekafka/groups/internal/reconcile"
 )
 
 // What consumer groups do at the end of a turn of the driver's loop, and how heartbeats wait for it (Config.Prompt). Nothing
 // here knows a rule of the protocol: a held heartbeat is handled when it is let go.
-
-const (
-	// promptInterval is dictated to members that have what they shall have, where no interval is set.
-	promptInterval = 100 * time.Millisecond
-	// librdkafkaInterval is that for librdkafka. It looks up where to begin in a partition without a committed offset 100 ms after its assignment.
-	// A heartbeat of the same moment that tells it to revoke another partition makes it look the offset up again half a second later, and it reads
-	// what it has read once more: librdkafka 2.11, on Apache Kafka too.
-	librdkafkaInterval = 200 * time.Millisecond
-	// settlingInterval is dictated to members of a small group while they wait for others.
-	settlingInterval = 10 * time.Millisecond
-)
 
 // consumerTurn is what is to be done at the end of the turn, by group.
 type consumerTurn struct {
@@ -206,17 +194,18 @@ func (s *Shard) releaseMember(m *consumerMember) {
 // holdBeat lets a heartbeat without news wait. It is handled anew, once, when there is news or the time is over; so it
 // renews the session when it comes and when it is answered.
 func (s *Shard) holdBeat(g *consumerGroup, m *consumerMember, b *beat) bool {
-	if !s.cfg.Prompt || b.ticket == 0 || b.client.library() == clientprofile.Other || s.beatsInTransaction(b.client, g.id) {
+	if !s.cfg.Prompt || b.ticket == 0 || s.beatsInTransaction(b.client, g.id) {
 		return false
 	}
 	if !g.settled(m) && m.State != reconcile.Unreleased {
 		return false
 	}
-	interval, set := s.heartbeatInterval(g.id)
-	if !set {
-		interval = promptIntervalOf(b.client)
+	// A hold would add to an interval that the user has set, and so delay a subscription change.
+	_, set := s.heartbeatInterval(g.id)
+	limit := min(b.client.library().ConsumerHold(settledInterval(g, b.client)), m.timeout/3)
+	if set || limit <= 0 {
+		return false
 	}
-	limit := min(b.client.library().ConsumerHold(interval), m.timeout/3) // its session goes on meanwhile
 	s.holdMember(g, m, b.ticket, limit, b.hold, func() { b.refuse(&apiError{code: errNotCoordinator}) })
 	return true
 }
@@ -227,7 +216,7 @@ func (s *Shard) holdClassicBeat(g *consumerGroup, m *consumerMember, c Command, 
 		return false
 	}
 	limit := c.Client.library().ClassicHold(millis(m.classic.SessionTimeoutMs), &m.pace)
-	if limit <= 0 {
+	if limit <= 0 || s.ClosesUnheard(g.id, m.id, c.Client) {
 		return false
 	}
 	s.holdMember(g, m, c.Ticket, limit,
@@ -287,28 +276,6 @@ func (s *Shard) awaitRelease(g *consumerGroup, m *consumerMember, waits bool) {
 			delete(g.unreleased, topic)
 		}
 	}
-}
-
-// promptIntervalOf is what the client is told where no interval is set.
-func promptIntervalOf(c Client) time.Duration {
-	if isLibrdkafka(c.Software) {
-		return librdkafkaInterval
-	}
-	return promptInterval
-}
-
-// dictatedInterval is the heartbeat interval that the answer tells the member.
-func (s *Shard) dictatedInterval(group string, m *consumerMember, c Client) time.Duration {
-	interval, set := s.heartbeatInterval(group)
-	if set || !s.cfg.Prompt {
-		return interval
-	}
-	g := s.groups[group].consumer
-	if g.settled(m) && g.groupEpoch == g.assignmentEpoch && !s.isResolving(g) {
-		return promptIntervalOf(c)
-	}
-	// A large group would be kept busy by heartbeats alone.
-	return min(max(settlingInterval, time.Duration(len(g.members))*time.Millisecond), promptInterval)
 }
 
 // consumerMetadataChanged wakes the held heartbeats of the groups whose topics changed, or may match an expression; theirs are the

@@ -6,8 +6,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"github.com/fakekafka/fakekafka/groups/internal/clientprofile"
 	"github.com/fakekafka/fakekafka/groups/internal/subscription"
+	"github.com/fakekafka/fakekafka/internal/clientprofile"
 )
 
 // This file has the rules that make rebalances quick with unmodified clients: when an answer waits for news. The protocol's rules
@@ -16,17 +16,9 @@ import (
 // streamsAssignor is the protocol name of Kafka Streams in a classic group.
 const streamsAssignor = "stream"
 
-// classicHold returns how long the member's heartbeat may be held.
-func classicHold(c Client, version int16, m *classicMember) time.Duration {
-	if c.Software == "" && version == 0 && looksLikeKafkaGo(m) {
-		return clientprofile.KafkaGoHold(m.sessionTimeout, &m.pace)
-	}
-	return c.library().ClassicHold(m.sessionTimeout, &m.pace)
-}
-
 // ClosesUnheard reports whether a member's client waits for its heartbeat response on close
 // without sending anything first. Static Java consumers and Kafka Streams do so. So does
-// kafka-go, unless it has no partitions, in which case closing cannot be detected.
+// kafka-go, which is reported only if it has partitions. Their heartbeats are not held.
 func (s *Shard) ClosesUnheard(group, member string, c Client) bool {
 	g := s.groups[group]
 	if g != nil && g.classic != nil && c.Software == "" {
@@ -66,8 +58,8 @@ func (s *Shard) holdHeartbeat(c Command, req *kmsg.HeartbeatRequest, m *classicM
 	if !s.cfg.Prompt || c.Ticket == 0 || s.groups[req.Group].classic.state != classicStable || m.sync != nil || s.beatsInTransaction(c.Client, req.Group) {
 		return false
 	}
-	limit := classicHold(c.Client, req.Version, m)
-	if limit <= 0 {
+	limit := c.Client.library().ClassicHold(m.sessionTimeout, &m.pace)
+	if limit <= 0 || s.ClosesUnheard(req.Group, m.id, c.Client) {
 		return false
 	}
 	s.park(c, req, m, limit)
@@ -169,10 +161,17 @@ func (s *Shard) awaitArrivals(g *group) {
 	c := g.classic
 	d := s.cfg.InitialRebalanceDelay
 	c.arrivals = arrivals{end: s.now.Add(max(c.rebalanceTimeout(), d)), hints: s.now.Add(hintDelays * d)}
+	if !slices.ContainsFunc(c.order, (*classicMember).rejoinsSlowly) {
+		d, c.arrivals = 0, arrivals{end: s.now, hints: s.now}
+	}
 	c.joinTimer.kind = timerInitialDelay
 	c.joinTimer.fire = func() { s.completeJoin(g) }
 	s.startTimer(&c.joinTimer, d)
 }
+
+// rejoinsSlowly reports whether a second generation would cost the member more than the initial
+// delay does. librdkafka joins at most once a second, whatever its timers are.
+func (m *classicMember) rejoinsSlowly() bool { return !m.shortTimers || isLibrdkafka(m.software) }
 
 // arrived lets the initial delay begin anew, if it runs: a member has joined.
 func (s *Shard) arrived(c *classicGroup) { s.extendDelay(c, c.arrivals.end) }
@@ -231,21 +230,24 @@ func (s *Shard) beginSecondRound(g *group) {
 		topic  string
 		number int32
 	}
-	assigned := make(map[partition]string)
-	for _, m := range c.order {
+	assigned, assignedCount := make(map[partition]string), make([]int, len(c.order))
+	for i, m := range c.order {
 		topics, ok := subscription.AssignedPartitions(m.assignment)
 		if !ok {
 			return
 		}
 		for topic, partitions := range topics {
+			assignedCount[i] += len(partitions)
 			for _, p := range partitions {
 				assigned[partition{topic, p}] = m.id
 			}
 		}
 	}
-	losers, freed := 0, false
+	losers, freed, gains := 0, false, false
 	for i, m := range c.order {
+		ownedCount := 0
 		for topic, partitions := range owned[i] {
+			ownedCount += len(partitions)
 			for _, p := range partitions {
 				if owner, taken := assigned[partition{topic, p}]; owner != m.id {
 					m.loses = true
@@ -258,9 +260,11 @@ func (s *Shard) beginSecondRound(g *group) {
 			if _, unsynced := c.unsynced[m.id]; unsynced {
 				c.losersUnsynced++
 			}
+		} else if assignedCount[i] > ownedCount {
+			gains = true // waiting would keep this member from its new partitions
 		}
 	}
-	if s.cfg.Prompt && freed && losers < len(c.order) {
+	if s.cfg.Prompt && freed && !gains && losers < len(c.order) {
 		s.startTimer(&c.secondRound, secondRoundWait)
 	}
 }

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/fakekafka/fakekafka/groups/internal/clientprofile"
+	"github.com/fakekafka/fakekafka/internal/clientprofile"
 )
 
 // A classic franz-go member cannot rejoin while its heartbeat is held. This file releases the

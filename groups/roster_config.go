@@ -48,9 +48,10 @@ func (r *roster[M]) sessionTimeout(s *Shard) time.Duration {
 }
 
 // heartbeatMillis returns the interval for a response. With shorten it may be promptInterval.
-func (r *roster[M]) heartbeatMillis(s *Shard, shorten bool) int32 {
+func (r *roster[M]) heartbeatMillis(s *Shard, client Client, shorten bool) int32 {
 	c := r.config(s)
-	return int32(r.setting(s, "heartbeat.interval.ms", c.HeartbeatInterval, c.HeartbeatIntervalSet || !shorten, promptInterval).Milliseconds())
+	prompt := allowForLatency(promptInterval, c.HeartbeatInterval, client)
+	return int32(r.setting(s, "heartbeat.interval.ms", c.HeartbeatInterval, c.HeartbeatIntervalSet || !shorten, prompt).Milliseconds())
 }
 
 func (r *roster[M]) inAssignmentInterval(s *Shard) bool {

@@ -137,13 +137,15 @@ type loggedRecord struct {
 }
 
 type scriptClient struct {
-	name       string
-	software   string
-	connection uint64
-	ids        int
-	member     string
-	gen        int32
-	waiting    []Ticket
+	name        string
+	software    string
+	shortTimers bool
+	latency     time.Duration
+	connection  uint64
+	ids         int
+	member      string
+	gen         int32
+	waiting     []Ticket
 }
 
 func newScript() *script {
@@ -236,7 +238,8 @@ func (w *script) command(c *scriptClient, req kmsg.Request) Command {
 	w.next++
 	return Command{
 		Ticket: w.next, Request: req,
-		Client: Client{ID: c.name, Host: scriptHost, Software: c.software, Principal: "User:ANONYMOUS", Connection: c.connection},
+		Client: Client{ID: c.name, Host: scriptHost, Software: c.software, Principal: "User:ANONYMOUS", Connection: c.connection,
+			ShortTimers: c.shortTimers, Latency: c.latency},
 	}
 }
 

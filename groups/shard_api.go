@@ -22,6 +22,11 @@ type Client struct {
 	Principal string
 	// Connection identifies the client's connection, or is 0 if unknown.
 	Connection uint64
+	// ShortTimers means that the client's own timers are known to take only milliseconds.
+	// Config.Prompt then shortens the coordinator's waits further.
+	ShortTimers bool
+	// Latency is how long a response takes to reach the client, if that is known.
+	Latency time.Duration
 }
 
 // Command is one request with its Version set: JoinGroup, SyncGroup, Heartbeat, LeaveGroup,

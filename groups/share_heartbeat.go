@@ -76,7 +76,7 @@ func (s *Shard) shareBeat(c Client, req *kmsg.ShareGroupHeartbeatRequest, resp *
 			return err
 		}
 	}
-	resp.MemberEpoch, resp.HeartbeatIntervalMillis = m.epoch, g.heartbeatMillis(s, true)
+	resp.MemberEpoch, resp.HeartbeatIntervalMillis = m.epoch, g.heartbeatMillis(s, c, true)
 	if req.SubscribedTopicNames != nil || !sameTopicPartitions(before, m.assigned) {
 		resp.Assignment = &kmsg.ShareGroupHeartbeatResponseAssignment{}
 		for _, t := range m.assigned {

@@ -105,7 +105,7 @@ func (s *Shard) streamsBeat(c Client, req *kmsg.StreamsGroupHeartbeatRequest, re
 	}
 	// Kafka Streams waits two heartbeat intervals for a missing source topic, so that stays long.
 	problem := g.layout(s).Problem
-	resp.HeartbeatIntervalMillis = g.heartbeatMillis(s, problem == nil || problem.StatusCode != streams.MissingSourceTopics)
+	resp.HeartbeatIntervalMillis = g.heartbeatMillis(s, c, problem == nil || problem.StatusCode != streams.MissingSourceTopics)
 	resp.MemberID, resp.MemberEpoch, resp.Status = m.id, m.epoch, g.statuses(s, m)
 	if changed || req.MemberEpoch == epochJoin {
 		tasks := describeTasks(m.current.Assigned)

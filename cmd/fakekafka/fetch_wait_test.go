@@ -19,8 +19,11 @@ func emptyFetchTime(t *testing.T, wait time.Duration, flags ...string) time.Dura
 	require.NoError(t, err)
 	defer nc.Close()
 	req := kmsg.NewPtrFetchRequest()
-	req.Version, req.ReplicaID, req.MinBytes, req.MaxWaitMillis = 4, -1, 1, int32(wait.Milliseconds())
-	req.Topics = []kmsg.FetchRequestTopic{{Topic: "orders", Partitions: []kmsg.FetchRequestTopicPartition{{PartitionMaxBytes: 1024}}}}
+	req.Version, req.ReplicaID, req.MinBytes, req.MaxWaitMillis = 12, -1, 1, int32(wait.Milliseconds())
+	req.SessionEpoch = 0 // it opens a session, so the default cap applies
+	partition := kmsg.NewFetchRequestTopicPartition()
+	partition.PartitionMaxBytes = 1024
+	req.Topics = []kmsg.FetchRequestTopic{{Topic: "orders", Partitions: []kmsg.FetchRequestTopicPartition{partition}}}
 	began := time.Now()
 	require.NoError(t, nc.SetDeadline(began.Add(time.Minute)))
 	_, err = nc.Write(kmsg.NewRequestFormatter().AppendRequest(nil, req, 1))

@@ -73,6 +73,8 @@ type Outcome struct {
 	Again bool
 	// Positioned means that the result of [Group.Fetching] may have changed.
 	Positioned bool
+	// Member means that the connection is taken to belong to a group's owner of the partition.
+	Member bool
 	// Skips describes the records that this fetch skipped, by group.
 	Skips map[string]string
 }
@@ -100,6 +102,8 @@ func (p *Partition) Fetch(f Fetch, log Log) (out Outcome) {
 	for _, r := range src.readers {
 		if !r.a.closed {
 			r.fetch(f, log, &out)
+			// A second connection with the owner's client ID needs a second group to explain it.
+			out.Member = out.Member || r.current() && (len(src.readers) > 1 || !r.overlap.holds())
 		}
 	}
 	return out

@@ -21,7 +21,7 @@ const module = "github.com/fakekafka/fakekafka"
 
 // rulePackages decide by their arguments alone: the time, the randomness and
 // the topics are handed in. That makes a replay equal to the live run.
-var rulePackages = []string{"partitionlog", "fetchsession", "groups", "assignors", "transactions", "sharepartition", "internal/ownership", "internal/timerheap", "internal/topicregex"}
+var rulePackages = []string{"partitionlog", "fetchsession", "groups", "assignors", "transactions", "sharepartition", "internal/clientprofile", "internal/ownership", "internal/timerheap", "internal/topicregex"}
 
 // bannedImports have no place in a rule package.
 var bannedImports = map[string]string{
@@ -88,7 +88,7 @@ var mayImport = map[string][]string{
 	"internal/ledger":      {"groups", "internal/ownership", "partitionlog"},
 	"internal/ownership":   {"assignors", "groups"},
 	"internal/progress":    {"groups", "internal/backend", "internal/broker", "internal/diagnose", "internal/display", "internal/ledger", "internal/ownership", "internal/textfmt", "internal/topicregex", "transactions"},
-	"groups":               {"assignors", "internal/records", "internal/javatext", "internal/timerheap", "internal/topicregex"}, // the names in a member's subscription; the order of maps
+	"groups":               {"assignors", "internal/clientprofile", "internal/records", "internal/javatext", "internal/timerheap", "internal/topicregex"}, // the names in a member's subscription; the order of maps
 	"transactions":         {},
 	"sharepartition":       {"partitionlog"},
 	"fetchsession":         {},
@@ -97,6 +97,7 @@ var mayImport = map[string][]string{
 
 	// The components of a broker. Each imports only those listed before it, and none the root.
 	"internal/broker/eventloop":   {"internal/timerheap", "partitionlog"},
+	"internal/clientprofile":      {},
 	"internal/broker/protocol":    {"groups", "internal/sorted", "internal/wire"},
 	"internal/broker/journal":     {"groups", "internal/broker/eventloop", "internal/broker/protocol", "internal/display", "internal/wire"},
 	"internal/broker/metadata":    {"assignors", "groups", "internal/broker/eventloop", "internal/broker/journal", "internal/broker/protocol", "internal/bubble", "internal/config", "internal/datadir", "internal/display", "internal/ledger", "internal/sorted", "internal/wire", "partitionlog"},
@@ -104,8 +105,8 @@ var mayImport = map[string][]string{
 	"internal/broker/security":    {"internal/authn", "internal/broker/eventloop", "internal/broker/protocol", "internal/broker/transport", "internal/listener", "internal/sasl", "internal/wire"},
 	"internal/broker/authz":       {"groups", "internal/acl", "internal/broker/eventloop", "internal/broker/journal", "internal/broker/metadata", "internal/broker/protocol", "internal/broker/transport", "internal/display", "internal/wire", "partitionlog"},
 	"internal/broker/quota":       {"internal/broker/eventloop", "internal/broker/metadata", "internal/broker/protocol", "internal/broker/transport", "internal/sorted", "internal/wire"},
-	"internal/broker/coordinator": {"assignors", "groups", "internal/broker/eventloop", "internal/broker/journal", "internal/broker/metadata", "internal/broker/protocol", "internal/broker/transport", "internal/config", "internal/display", "internal/javatext", "internal/ledger", "internal/ownership", "internal/sorted", "internal/wire", "partitionlog", "transactions"},
-	"internal/broker/dataplane":   {"fetchsession", "groups", "internal/broker/eventloop", "internal/broker/journal", "internal/broker/metadata", "internal/broker/protocol", "internal/broker/transport", "internal/ledger", "internal/wire", "partitionlog", "transactions"},
+	"internal/broker/coordinator": {"assignors", "groups", "internal/broker/eventloop", "internal/broker/journal", "internal/broker/metadata", "internal/broker/protocol", "internal/broker/transport", "internal/clientprofile", "internal/config", "internal/display", "internal/javatext", "internal/ledger", "internal/ownership", "internal/sorted", "internal/wire", "partitionlog", "transactions"},
+	"internal/broker/dataplane":   {"fetchsession", "groups", "internal/broker/eventloop", "internal/broker/journal", "internal/broker/metadata", "internal/broker/protocol", "internal/broker/transport", "internal/clientprofile", "internal/ledger", "internal/wire", "partitionlog", "transactions"},
 	"internal/broker/share":       {"groups", "internal/broker/coordinator", "internal/broker/eventloop", "internal/broker/journal", "internal/broker/metadata", "internal/broker/protocol", "internal/broker/transport", "internal/config", "internal/ledger", "internal/records", "internal/sorted", "internal/textfmt", "internal/wire", "partitionlog", "sharepartition"},
 	"internal/broker/admin":       {"internal/broker/eventloop", "internal/broker/journal", "internal/broker/metadata", "internal/broker/protocol", "internal/broker/quota", "internal/broker/transport", "internal/config", "internal/release", "internal/wire"},
 	"internal/broker/persist":     {"internal/acl", "internal/broker/coordinator", "internal/broker/eventloop", "internal/broker/metadata", "internal/broker/protocol", "internal/broker/quota", "internal/broker/security", "internal/broker/transport", "internal/datadir", "internal/sasl", "internal/wire"},

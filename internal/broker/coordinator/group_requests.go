@@ -31,8 +31,8 @@ type waitingRequest struct {
 	updates chan requestUpdate // capacity 2: it was parked, and the response
 	// likelyWaits: the connection waits for the response as if the request were parked, and needn't be told that it is.
 	likelyWaits bool
-	// mayClose: nothing but the client's silence tells that it is being closed (fetch_activity.go).
-	mayClose bool
+	// holdUntil is the wall-clock time at which a held heartbeat is released, or zero for no limit.
+	holdUntil time.Time
 	// realTimeout is how long the client waits, in real time, before the timer that delays its response is fired all the same: under a manual clock
 	// that timer would never end. 0: no timer delays it, or the clock is not manual.
 	realTimeout time.Duration
@@ -84,6 +84,9 @@ func (co *Groups) handle(w *waitingRequest, node int32, group string) {
 	fx := sh.Handle(now, cmd)
 	co.apply(now, sh, fx)
 	co.handling = nil
+	if !w.holdUntil.IsZero() && !time.Now().Before(w.holdUntil) {
+		co.release(w)
+	}
 	if !w.waits() {
 		return
 	}
@@ -91,7 +94,6 @@ func (co *Groups) handle(w *waitingRequest, node int32, group string) {
 		w.realTimeout, _ = sh.WaitLeft(now, group, w.ticket)
 	}
 	if w.deliver == nil && !w.likelyWaits { // else nothing that the connection reads may be written here
-		w.mayClose = w.closesWithoutLeave()
 		w.updates <- requestUpdate{parked: true}
 	}
 }

@@ -9,14 +9,23 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
+	"github.com/fakekafka/fakekafka/internal/clientprofile"
 	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
 // A connection's side of a request for a group: it gives it to the coordinator and waits.
 
-// groupClient is who sent the request, as the coordinator sees it.
+// groupClient describes the sender of a request to the coordinator.
 func groupClient(r *transport.Request) groups.Client {
-	return groups.Client{ID: r.ClientID, Host: r.Session.Host, Software: r.Session.Software, Principal: r.Subject(), Connection: r.Session.ID}
+	s := r.Session
+	client := groups.Client{
+		ID: r.ClientID, Host: s.Host, Software: clientprofile.Name(s.Software, s.SoftwareVersion),
+		Principal: r.Subject(), Connection: s.ID,
+	}
+	if conn := r.Conn(); conn != nil {
+		client.Latency = conn.Latency()
+	}
+	return client
 }
 
 // toGroup is the handler of requests for one group: it waits for the coordinator's response, however long that takes.
@@ -28,6 +37,8 @@ func (co *Groups) toGroup(r *transport.Request, group string) (protocol.Response
 			body: r.Body, client: groupClient(r), sender: co.senderOf(r), peer: r.Peer,
 			updates: make(chan requestUpdate, 2), likelyWaits: co.likelyWaits(r),
 		}
+		w.client.ShortTimers = co.hasShortTimers(r.Session.Scope(), r.SentClientID)
+		w.holdUntil = holdDeadline(r, w.client)
 		ok := co.Loop.Post(func() {
 			if g := co.pauser.PauseOf(r); g != nil {
 				w.updates <- requestUpdate{paused: g}
@@ -111,11 +122,12 @@ func (co *Groups) whileParked(r *transport.Request, w *waitingRequest, group str
 		defer r.Peer.Park()()
 	}
 	since := time.Now()
-	var look <-chan time.Time
-	silence := idleTimer(r, w)
-	if silence != nil {
-		defer silence.Stop()
-		look = silence.C
+	var check *time.Timer
+	var due <-chan time.Time
+	if left, limited := co.holdLeft(r, w, since); limited {
+		check = time.NewTimer(left)
+		defer check.Stop()
+		due = check.C
 	}
 	ahead := r.Peer.ReadAhead()
 	for {
@@ -146,15 +158,15 @@ func (co *Groups) whileParked(r *transport.Request, w *waitingRequest, group str
 				return requestUpdate{}, eventloop.ErrClosed
 			}
 			patience = nil
-		case <-look:
-			if left := closingIdleTime - co.Fetches.IdleTime(r.ClientID, r.Session.Host, since); left > 0 {
-				silence.Reset(left)
+		case <-due:
+			if left, _ := co.holdLeft(r, w, since); left > 0 {
+				check.Reset(left)
 				continue
 			}
 			if !post(func(co *Groups) { co.release(w) }) {
 				return requestUpdate{}, eventloop.ErrClosed
 			}
-			look = nil
+			due = nil
 		case <-r.Peer.Done():
 			post(func(co *Groups) { co.gaveUp(w, 0) })
 			return requestUpdate{}, eventloop.ErrClosed
@@ -164,23 +176,3 @@ func (co *Groups) whileParked(r *transport.Request, w *waitingRequest, group str
 
 // onlyWaits are requests that a coordinator parks for no work of its own.
 func onlyWaits(k wire.Key) bool { return k == wire.Heartbeat || k == wire.ConsumerGroupHeartbeat }
-
-// A Java consumer waits for its heartbeat's response when it is closed. Mostly it sends a LeaveGroup before that, which has a held heartbeat answered; one that
-// closes without leaving sends nothing at all. What can be seen of it is that it fetches no more.
-
-// closingIdleTime is for how long, in real time, a client that may be closing has had no Fetch in flight when its held heartbeat is answered.
-const closingIdleTime = 500 * time.Millisecond
-
-// idleTimer is a timer for the next look whether the client of a held heartbeat is silent; nil unless it may be closing unheard.
-func idleTimer(r *transport.Request, w *waitingRequest) *time.Timer {
-	if !w.mayClose {
-		return nil
-	}
-	return time.NewTimer(closingIdleTime)
-}
-
-// closesWithoutLeave reports whether the request is the heartbeat of a member that sends nothing when its client is closed. On the loop.
-func (w *waitingRequest) closesWithoutLeave() bool {
-	req, ok := w.body.(*kmsg.HeartbeatRequest)
-	return ok && w.shard.ClosesUnheard(req.Group, req.MemberID, w.client)
-}

@@ -3,6 +3,7 @@ package coordinator
 import (
 	"math/rand/v2"
 	"slices"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -21,12 +22,13 @@ import (
 // Everything here runs on the control loop.
 type Groups struct {
 	Deps
-	options   Options
-	txns      *Transactions
-	pauser    Pauser
-	observer  Observer
-	onDeleted func(group string) // may be nil
-	tickets   atomic.Uint64
+	options     Options
+	txns        *Transactions
+	pauser      Pauser
+	observer    Observer
+	onDeleted   func(group string) // may be nil
+	tickets     atomic.Uint64
+	shortTimers sync.Map // a set of scopedClient
 
 	shards map[int32]*shard
 	order  []int32 // the shards' partitions, ascending

@@ -50,7 +50,7 @@ type fetchOp struct {
 	settled  bool  // something other than bytes asks for a response
 
 	activity *ledger.Activity // separate, because the ledger keeps it longer than the connection
-	empties  int              // consecutive responses without records on this connection
+	pattern  fetchPattern
 
 	// while it waits
 	wake      chan struct{}
@@ -113,9 +113,7 @@ func (h *Handler) newFetchOp(r *transport.Request, req *kmsg.FetchRequest) *fetc
 	f.reading = fetchsession.Reading{Version: r.Version, Isolation: req.IsolationLevel, Rack: req.Rack, Replica: replica}
 	f.selector = r.Version >= 11 && !f.follower && h.selectsReplicas(r.NodeID)
 	f.maxWait = time.Duration(req.MaxWaitMillis) * time.Millisecond
-	if limit := f.waitCap(); limit > 0 && req.MinBytes <= 1 && !f.follower {
-		f.maxWait = min(f.maxWait, limit)
-	}
+	f.pattern.observe(r, req)
 	f.maxBytes = int(min(req.MaxBytes, settings.Int32("fetch.max.bytes")))
 	f.minBytes = min(int64(req.MinBytes), int64(f.maxBytes))
 	return f
@@ -463,10 +461,7 @@ func (f *fetchOp) end(session int32) protocol.Response {
 			}
 		}
 	}
-	f.empties = min(f.empties+1, idleAfter)
-	if f.bytes > 0 {
-		f.empties = 0
-	}
+	f.pattern.responded(f.bytes > 0)
 	f.response.SessionID = session
 	f.response.Topics = f.topics
 	if f.r.Version >= 16 && !f.follower { // a follower knows the brokers

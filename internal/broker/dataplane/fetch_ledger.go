@@ -24,6 +24,7 @@ func (f *fetchOp) recordRead(t *target, next int64) (again bool) {
 		Arrived: t.arrived, First: t.unread, Offset: t.part.FetchOffset, Next: next,
 	}, p.LedgerView())
 	t.unread = false
+	f.pattern.member = f.pattern.member || out.Member
 	for group, text := range out.Skips {
 		f.h.Journal.Post(groups.Event{
 			Group: group, Kind: journal.EventSkipped, ClientID: r.ClientID, Offset: t.part.FetchOffset,

@@ -30,17 +30,6 @@ const readAheadDelay = 5 * time.Millisecond
 // consumers repeat it so often that the extra wakeup and goroutine would show in CPU use.
 const shortWait = 200 * time.Millisecond
 
-// idleAfter is the number of consecutive empty responses after which IdleFetchWait applies.
-const idleAfter = 40
-
-// waitCap returns the cap on this fetch's wait, or 0 for none.
-func (f *fetchOp) waitCap() time.Duration {
-	if f.empties >= idleAfter {
-		return max(f.h.MaxFetchWait, f.h.IdleFetchWait)
-	}
-	return f.h.MaxFetchWait
-}
-
 // wait returns when the fetch is to be read again and answered: some partition says so, there are enough bytes, or the time
 // is over. An error means that the connection has ended. With the session's lock, which is given up meanwhile.
 func (f *fetchOp) wait() error {
@@ -73,10 +62,14 @@ func (f *fetchOp) wait() error {
 }
 
 func (f *fetchOp) waitIn(box *inbox) error {
-	until := time.Now().Add(f.maxWait)
+	wait, limit := f.maxWait, f.waitCap()
+	if limit > 0 {
+		wait = min(wait, limit)
+	}
+	until := time.Now().Add(wait)
 	first := readAheadDelay
-	if f.maxWait <= min(f.waitCap(), shortWait) {
-		first = f.maxWait
+	if wait <= min(limit, shortWait) {
+		first = wait
 	}
 	if f.timer == nil {
 		f.timer = time.NewTimer(first)

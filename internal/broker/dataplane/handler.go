@@ -29,9 +29,11 @@ type Deps struct {
 	Ledger  *ledger.Ledger
 	Txns    TxnVerifier
 
-	Seed          uint64        // for fetch session IDs
-	MaxFetchWait  time.Duration // caps a consumer's wait for one byte; 0 for no cap
-	IdleFetchWait time.Duration // the cap for a connection that has had only empty responses for a while
+	Seed         uint64        // for fetch session IDs
+	MaxFetchWait time.Duration // caps a consumer's wait for one byte; 0 for no cap
+	// IdleFetchWait is the cap for a connection that has had only empty responses for a while. It is
+	// set only for the default cap, which spares clients that may not fetch again.
+	IdleFetchWait time.Duration
 }
 
 // Handler serves the APIs that read and write partition logs.

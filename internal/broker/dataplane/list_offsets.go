@@ -21,6 +21,7 @@ func (h *Handler) listOffsets(r *transport.Request) (protocol.Response, error) {
 	if !validIsolation(req.IsolationLevel) {
 		return protocol.ErrorResponse(r.Body, wire.UnknownServerError), nil
 	}
+	transport.Slot[fetchOp](r.Session).pattern.listedOffsets()
 	times := map[protocol.TopicPartition]int{} // how often the request names each
 	for i := range req.Topics {
 		for j := range req.Topics[i].Partitions {

@@ -85,6 +85,9 @@ func newConn(n *Server, l *Listener, nc net.Conn, host string) *Conn {
 // NodeID returns the ID of the broker that accepted the connection.
 func (c *Conn) NodeID() int32 { return c.server.ID }
 
+// Pipelined reports whether the client has ever sent a request while it waited for a response.
+func (c *Conn) Pipelined() bool { return c.input.pipelined.Load() }
+
 // BrokerRunning reports whether the broker that accepted the connection is running.
 func (c *Conn) BrokerRunning() bool { return c.server.Running() }
 

@@ -66,6 +66,9 @@ func (ns *Servers) SetBandwidth(broker int32, perSecond int64) error {
 	return nil
 }
 
+// Latency returns the delay that is added to each response.
+func (c *Conn) Latency() time.Duration { return time.Duration(c.server.link.latency.Load()) }
+
 func (l *link) slow() bool { return l.latency.Load() > 0 || l.bandwidth.Load() > 0 }
 
 // received waits until the bytes that were read are through.

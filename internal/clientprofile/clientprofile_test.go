@@ -10,13 +10,27 @@ import (
 func TestLibraryOfSoftwareName(t *testing.T) {
 	for name, want := range map[string]Library{
 		"kgo": FranzGo, "Apache-Kafka-Java": Java, "librdkafka": Librdkafka,
-		"confluent-kafka-python": Librdkafka, "sarama": Other, "": Other, "billing": Other,
+		"confluent-kafka-python": Librdkafka, "sarama": Other, "kafka-python": Other, "aiokafka": Other,
+		"": Other, "billing": Other,
 	} {
 		require.Equal(t, want, Of(name), name)
 		require.Equal(t, name == "billing", Unrecognized(name), name)
 	}
 	require.True(t, IsFranzGoMemberID("AAAAAAAAAAAAAAAAAAAAAA=="))
 	require.False(t, IsFranzGoMemberID("AAAAAAAAAAAAAAAAAAAAAA"))
+}
+
+func TestBindingThatNamesLibrdkafkaInItsVersion(t *testing.T) {
+	require.Equal(t, Librdkafka, Of(Name("node-rdkafka", "3.2.0-librdkafka-2.6.0")))
+	require.Equal(t, "node-rdkafka", Name("node-rdkafka", "3.2.0"))
+	require.Equal(t, "kgo", Name("kgo", "like-librdkafka"))
+}
+
+func TestCanRemainInGroup(t *testing.T) {
+	for version, want := range map[string]bool{"3.9.1": false, "4.0.0": false, "4.1.0": true, "5.0.0": true, "unknown": true} {
+		require.Equal(t, want, CanRemainInGroup(JavaSoftware, version), version)
+		require.False(t, CanRemainInGroup(FranzGoSoftware, version))
+	}
 }
 
 func TestFranzGoHoldFollowsItsInterval(t *testing.T) {
@@ -38,7 +52,6 @@ func TestFranzGoHoldFollowsItsInterval(t *testing.T) {
 		now = now.Add(step.gap)
 		p.Heartbeat(now)
 		require.Equal(t, step.want, FranzGo.ClassicHold(session, &p), step.name)
-		require.Equal(t, 450*time.Millisecond, KafkaGoHold(session, &p), step.name)
 		require.Zero(t, Other.ClassicHold(session, &p))
 		now = now.Add(step.want)
 		p.Responded(now)
@@ -46,7 +59,7 @@ func TestFranzGoHoldFollowsItsInterval(t *testing.T) {
 }
 
 func TestConsumerHold(t *testing.T) {
-	for l, ms := range map[Library]time.Duration{FranzGo: 100, Java: 700, Librdkafka: 50, Other: 0} {
+	for l, ms := range map[Library]time.Duration{FranzGo: 100, Java: 50, Librdkafka: 0, Other: 0} {
 		require.Equal(t, ms*time.Millisecond, l.ConsumerHold(100*time.Millisecond))
 	}
 }

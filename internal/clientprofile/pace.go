@@ -10,7 +10,6 @@ const unmeasuredHold = 300 * time.Millisecond
 type Pace struct {
 	responded time.Time     // of the last response; zero while a heartbeat is in flight
 	synced    bool          // the last response was to SyncGroup
-	afterSync time.Duration // from the last SyncGroup response to the next heartbeat
 	lastGap   time.Duration // from a Heartbeat response to the next heartbeat
 	interval  time.Duration
 	measured  bool
@@ -30,9 +29,6 @@ func (p *Pace) Heartbeat(now time.Time) {
 	}
 	gap := now.Sub(p.responded)
 	p.responded, p.measured = time.Time{}, true
-	if p.synced {
-		p.afterSync = gap
-	}
 	if gap <= 0 {
 		return
 	}

@@ -3,6 +3,8 @@
 package clientprofile
 
 import (
+	"fmt"
+	"slices"
 	"strings"
 	"time"
 )
@@ -23,6 +25,20 @@ const (
 	JavaSoftware    = "apache-kafka-java"
 )
 
+const (
+	librdkafkaSoftware = "librdkafka"
+	saramaSoftware     = "sarama"
+)
+
+// Name returns the software name that identifies a client's library. Some bindings of librdkafka
+// send their own name, and mention librdkafka only in their version.
+func Name(software, version string) string {
+	if Of(software) == Other && strings.Contains(version, librdkafkaSoftware) {
+		return librdkafkaSoftware
+	}
+	return software
+}
+
 // Of returns the library that sends this software name in ApiVersions.
 func Of(software string) Library {
 	switch {
@@ -30,17 +46,34 @@ func Of(software string) Library {
 		return FranzGo
 	case hasPrefix(software, JavaSoftware):
 		return Java
-	case hasPrefix(software, "librdkafka"), hasPrefix(software, "confluent-kafka-"):
+	case hasPrefix(software, librdkafkaSoftware), hasPrefix(software, "confluent-kafka-"):
 		return Librdkafka
 	}
 	return Other
 }
 
+// neverHeld lists the known libraries whose other work would wait for a held heartbeat.
+var neverHeld = []string{saramaSoftware, "kafkajs", "kafka-python", "aiokafka"}
+
 // Unrecognized reports whether a client sent a software name that this package does not know.
-// Sarama and KafkaJS are known: a held heartbeat would block their other work.
 func Unrecognized(software string) bool {
-	return software != "" && Of(software) == Other && !hasPrefix(software, "sarama") && !hasPrefix(software, "kafkajs")
+	return software != "" && Of(software) == Other &&
+		!slices.ContainsFunc(neverHeld, func(name string) bool { return hasPrefix(software, name) })
 }
+
+// CanRemainInGroup reports whether a client is a Java consumer that can close without leaving its
+// group (KIP-1092, since 4.1). An unreadable version counts as a new one.
+func CanRemainInGroup(software, version string) bool {
+	if Of(software) != Java {
+		return false
+	}
+	var major, minor int
+	read, _ := fmt.Sscanf(version, "%d.%d", &major, &minor)
+	return read == 0 || major > 4 || major == 4 && minor >= 1
+}
+
+// IsSarama reports whether the software name is sarama's.
+func IsSarama(software string) bool { return hasPrefix(software, saramaSoftware) }
 
 func hasPrefix(s, prefix string) bool {
 	return len(s) >= len(prefix) && strings.EqualFold(s[:len(prefix)], prefix)
@@ -73,25 +106,15 @@ func (l Library) ClassicHold(session time.Duration, p *Pace) time.Duration {
 	return 0
 }
 
-// KafkaGoHold is ClassicHold for segmentio/kafka-go, which sends no software name and closes the
-// connection after 5 s. On Close it waits for the response and then picks at random between a
-// pending tick and stopping, so the hold also stays below its interval.
-func KafkaGoHold(session time.Duration, p *Pace) time.Duration {
-	return min(4*time.Second, session/3, p.afterSync*9/10)
-}
-
 // ConsumerHold returns how long the response to a KIP-848 heartbeat may be held, given the
-// interval that the coordinator sets. Zero means that it must not be held.
+// interval that the coordinator sets. Zero means that it must not be held. That is so for
+// librdkafka, which uses the interval as the request's timeout.
 func (l Library) ConsumerHold(interval time.Duration) time.Duration {
-	const margin = 300 * time.Millisecond
-	timeout := max(interval, time.Second) - margin
 	switch l {
 	case FranzGo: // it cannot report a new subscription while a heartbeat is in flight
-		return min(interval, timeout)
-	case Java:
-		return timeout
-	case Librdkafka: // it abandons a heartbeat after one interval
-		return interval - min(margin, interval/2)
+		return interval
+	case Java: // it polls in a busy loop once a heartbeat has been in flight for an interval
+		return interval / 2
 	}
 	return 0
 }

@@ -1,0 +1,200 @@
+package fakekafka_test
+
+import (
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/fakekafka/fakekafka/fakekafka"
+)
+
+// named sends a software name and version, as a client library does first.
+func (r *raw) named(software, version string) *raw {
+	req := versioned(kmsg.NewPtrApiVersionsRequest(), 3)
+	req.ClientSoftwareName, req.ClientSoftwareVersion = software, version
+	require.Zero(r.t, r.ask(req).(*kmsg.ApiVersionsResponse).ErrorCode)
+	return r
+}
+
+// joinAlone makes r the only member of a group and the owner of orders-0. It returns a heartbeat.
+func (r *raw) joinAlone(group string) *kmsg.HeartbeatRequest {
+	find := versioned(kmsg.NewPtrFindCoordinatorRequest(), 3)
+	find.CoordinatorKey = group
+	r.ask(find)
+	join := versioned(kmsg.NewPtrJoinGroupRequest(), 3)
+	join.Group, join.ProtocolType, join.SessionTimeoutMillis, join.RebalanceTimeoutMillis = group, "consumer", 45_000, 60_000
+	subscription := kmsg.ConsumerMemberMetadata{Topics: []string{"orders"}}
+	join.Protocols = []kmsg.JoinGroupRequestProtocol{{Name: "range", Metadata: subscription.AppendTo(nil)}}
+	joined := r.ask(join).(*kmsg.JoinGroupResponse)
+	require.Zero(r.t, joined.ErrorCode)
+	sync := versioned(kmsg.NewPtrSyncGroupRequest(), 2)
+	sync.Group, sync.MemberID, sync.Generation = group, joined.MemberID, joined.Generation
+	owned := kmsg.ConsumerMemberAssignment{Topics: []kmsg.ConsumerMemberAssignmentTopic{{Topic: "orders", Partitions: []int32{0}}}}
+	sync.GroupAssignment = []kmsg.SyncGroupRequestGroupAssignment{{MemberID: joined.MemberID, MemberAssignment: owned.AppendTo(nil)}}
+	require.Zero(r.t, r.ask(sync).(*kmsg.SyncGroupResponse).ErrorCode)
+	beat := versioned(kmsg.NewPtrHeartbeatRequest(), 2)
+	beat.Group, beat.MemberID, beat.Generation = group, joined.MemberID, joined.Generation
+	return beat
+}
+
+// timed returns how long the response to a request takes.
+func (r *raw) timed(req kmsg.Request) time.Duration {
+	began := time.Now()
+	r.ask(req)
+	return time.Since(began)
+}
+
+// pipeline sends a second request before the first has a response.
+func (r *raw) pipeline(first kmsg.Request) {
+	second := versioned(kmsg.NewPtrListGroupsRequest(), 0)
+	r.send(first)
+	r.send(second)
+	for _, req := range []kmsg.Request{first, second} {
+		_, err := r.receive(req)
+		require.NoError(r.t, err)
+	}
+}
+
+func TestLibrdkafkaIsHeldOnlyAfterItHasPipelined(t *testing.T) {
+	for software, version := range map[string]string{"librdkafka": "2.11.1", "node-rdkafka": "3.2.0-librdkafka-2.6.0"} {
+		synctest.Test(t, func(t *testing.T) {
+			r := dialRaw(t, startRaw(t, fakekafka.InMemoryNetwork()), "worker").named(software, version)
+			beat := r.joinAlone("billing")
+			require.Equal(t, 100*time.Millisecond, r.timed(beat), "the probe")
+			require.Zero(t, r.timed(beat))
+			r.pipeline(fetchFrom(time.Second, 0, -1, "orders", 0))
+			require.Equal(t, 15*time.Second, r.timed(beat))
+		})
+	}
+}
+
+func TestHoldEndsBeforeReauthentication(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		k := startRaw(t, fakekafka.InMemoryNetwork(), fakekafka.User("alice", "secret"), fakekafka.Config("connections.max.reauth.ms", "8000"))
+		r := dialRaw(t, k, "worker").named("librdkafka", "2.11.1")
+		login := func() {
+			handshake := versioned(kmsg.NewPtrSASLHandshakeRequest(), 1)
+			handshake.Mechanism = "PLAIN"
+			r.ask(handshake)
+			auth := versioned(kmsg.NewPtrSASLAuthenticateRequest(), 1)
+			auth.SASLAuthBytes = []byte("\x00alice\x00secret")
+			require.Zero(t, r.ask(auth).(*kmsg.SASLAuthenticateResponse).ErrorCode)
+		}
+		began := time.Now()
+		login()
+		beat := r.joinAlone("billing")
+		r.pipeline(beat)
+		r.ask(beat)
+		require.Equal(t, 6*time.Second, time.Since(began)) // Java, the earliest client, starts at 6.8 s
+		require.Zero(t, r.timed(beat))
+		login()
+		require.Equal(t, 6*time.Second, r.timed(beat))
+	})
+}
+
+func TestJavaIsHeldOnlyWhileItFetches(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		k := startRaw(t, fakekafka.InMemoryNetwork())
+		r := dialRaw(t, k, "worker").named("apache-kafka-java", "4.3.1")
+		beat := r.joinAlone("billing")
+		dialRaw(t, k, "worker").send(fetchFrom(2*time.Second, 0, 0, "orders", 0))
+		require.Equal(t, 2200*time.Millisecond, r.timed(beat))
+	})
+}
+
+func TestDefaultCapSparesSingleFetches(t *testing.T) {
+	t.Parallel()
+	listOffsets := func(r *raw, times int) *raw {
+		req := versioned(kmsg.NewPtrListOffsetsRequest(), 1)
+		req.ReplicaID = -1
+		req.Topics = []kmsg.ListOffsetsRequestTopic{{Topic: "orders", Partitions: []kmsg.ListOffsetsRequestTopicPartition{{Timestamp: -1}}}}
+		for range times {
+			r.ask(req)
+		}
+		return r
+	}
+	for name, c := range map[string]struct {
+		member   bool // a group member has the same client ID
+		software string
+		listings int
+		version  int16
+		epoch    int32
+		capped   bool
+	}{
+		"kafka-go Conn":                 {version: 10, epoch: -1},
+		"kafka-go Reader without group": {version: 10, epoch: -1, listings: 4},
+		"kafka-go Conn of a member":     {version: 10, epoch: -1, listings: 2, member: true},
+		"kafka-go Reader of a member":   {version: 10, epoch: -1, listings: 4, member: true, capped: true},
+		"franz-go Request":              {version: 12, epoch: -1, software: "kgo"},
+		"franz-go consumer":             {version: 12, software: "kgo", capped: true},
+		"sarama Broker.Fetch":           {version: 12, software: "sarama"},
+		"old sarama Broker.Fetch":       {version: 11},
+		"sarama member":                 {version: 12, software: "sarama", member: true, capped: true},
+		"librdkafka":                    {version: 12, epoch: -1, software: "librdkafka", capped: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			k := startRaw(t)
+			if c.member {
+				dialRaw(t, k, "app").joinAlone("billing")
+			}
+			r := dialRaw(t, k, "app")
+			if c.software != "" {
+				r.named(c.software, "1.0")
+			}
+			listOffsets(r, c.listings)
+			const wait = 200 * time.Millisecond
+			if c.capped {
+				r.ask(versioned(fetchFrom(time.Hour, 0, c.epoch, "orders", 0), c.version))
+			} else {
+				require.GreaterOrEqual(t, r.timed(versioned(fetchFrom(wait, 0, c.epoch, "orders", 0), c.version)), wait)
+			}
+		})
+	}
+}
+
+func TestDefaultCapSparesSecondConnectionWithMembersID(t *testing.T) {
+	t.Parallel()
+	k := startRaw(t)
+	dialRaw(t, k, "sarama").joinAlone("billing")
+	member := dialRaw(t, k, "sarama").named("sarama", "1.0")
+	member.ask(fetchFrom(time.Hour, 0, 0, "orders", 0))
+	busy := fetchFrom(time.Hour, 0, 0, "orders", 0)
+	busy.MinBytes = 2
+	member.send(busy)
+	k.Requests(fakekafka.Fetch).AwaitCount(t, 2)
+	const wait = 200 * time.Millisecond
+	require.GreaterOrEqual(t, dialRaw(t, k, "sarama").named("sarama", "1.0").timed(fetchFrom(wait, 0, 0, "orders", 0)), wait)
+}
+
+func TestShortTimersShortenTheInterval(t *testing.T) {
+	t.Parallel()
+	interval := func(cluster, k *fakekafka.Cluster, client string) int32 {
+		r := dialRaw(t, cluster, client).named("kgo", "1.0")
+		find := versioned(kmsg.NewPtrFindCoordinatorRequest(), 3)
+		find.CoordinatorKey = k.Name(client)
+		r.ask(find)
+		req := versioned(kmsg.NewPtrConsumerGroupHeartbeatRequest(), 1)
+		req.Group, req.MemberID, req.RebalanceTimeoutMillis = k.Name(client), "AAAAAAAAQACAAAAAAAAAAQ", 60_000
+		req.SubscribedTopicNames, req.Topics = []string{"orders"}, []kmsg.ConsumerGroupHeartbeatRequestTopic{}
+		return r.ask(req).(*kmsg.ConsumerGroupHeartbeatResponse).HeartbeatIntervalMillis
+	}
+	k := startRaw(t)
+	one, other := k.Scope(t), k.Scope(t)
+	k.ClientConfig("wired")
+	k.ClientConfig("kept")
+	k.ClientConfig("kept", fakekafka.KeepTimers())
+	one.ClientConfig("scoped")
+	require.EqualValues(t, 10, interval(k, k, "wired"))
+	require.EqualValues(t, 100, interval(k, k, "kept"))
+	require.EqualValues(t, 100, interval(k, k, "unknown"))
+	require.EqualValues(t, 10, interval(k, one, "scoped"))
+	require.EqualValues(t, 100, interval(k, other, "scoped"))
+
+	set := startRaw(t, fakekafka.Config("group.consumer.heartbeat.interval.ms", "6000"))
+	set.ClientConfig("wired")
+	require.EqualValues(t, 6000, interval(set, set, "wired"))
+}

@@ -1,0 +1,64 @@
+package coordinator
+
+import (
+	"time"
+
+	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
+	"github.com/fakekafka/fakekafka/internal/clientprofile"
+	"github.com/fakekafka/fakekafka/internal/wire"
+)
+
+// A shard holds a heartbeat on the assumption that the client sends another request if it needs the
+// connection. This file limits the hold, in real time, where the client may wait silently instead.
+
+const (
+	// probeHold is the hold that lets a connection show that it pipelines requests.
+	probeHold = 100 * time.Millisecond
+	// closingIdleTime is how long a Java consumer has not fetched when it is assumed to be closing.
+	closingIdleTime = 200 * time.Millisecond
+)
+
+// probed means that a connection has had its probeHold.
+type probed bool
+
+// holdDeadline returns when a heartbeat must have its response, or zero if the connection sets no
+// limit. It runs on the connection's goroutine.
+func holdDeadline(r *transport.Request, client groups.Client) (deadline time.Time) {
+	conn := r.Conn()
+	if conn == nil || !onlyWaits(r.Key) {
+		return deadline
+	}
+	// A client that is due to re-authenticate first waits for all responses.
+	if conn.SASL != nil {
+		deadline = conn.SASL.RenewFrom()
+	}
+	// With max.in.flight=1, librdkafka sends nothing until the heartbeat has a response. Otherwise it
+	// sends an OffsetFetch request right after a new member's first heartbeat.
+	if clientprofile.Of(client.Software) == clientprofile.Librdkafka && !conn.Pipelined() {
+		end := time.Now()
+		if done := transport.Slot[probed](r.Session); !*done {
+			*done, end = true, end.Add(probeHold)
+		}
+		if deadline.IsZero() || end.Before(deadline) {
+			deadline = end
+		}
+	}
+	return deadline
+}
+
+// holdLeft returns how much longer a request that was parked at since may be held.
+func (co *Groups) holdLeft(r *transport.Request, w *waitingRequest, since time.Time) (left time.Duration, limited bool) {
+	if limited = !w.holdUntil.IsZero(); limited {
+		left = time.Until(w.holdUntil)
+	}
+	// A Java consumer that closes with REMAIN_IN_GROUP sends nothing and waits for the response.
+	// The only sign is that it stops fetching.
+	if r.Key == wire.Heartbeat && clientprofile.CanRemainInGroup(r.Session.Software, r.Session.SoftwareVersion) {
+		idle := closingIdleTime - co.Fetches.IdleTime(r.ClientID, r.Session.Host, since)
+		if !limited || idle < left {
+			return idle, true
+		}
+	}
+	return left, limited
+}

@@ -1,0 +1,83 @@
+package dataplane
+
+import (
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
+	"github.com/fakekafka/fakekafka/internal/clientprofile"
+)
+
+// An early empty response is harmless only if the client fetches again. A low-level call sends one
+// fetch and reports an empty response as a timeout. This file decides which fetches are capped.
+
+const (
+	// idleAfter is the number of consecutive empty responses after which IdleFetchWait applies.
+	idleAfter = 40
+	// readerListings is the number of ListOffsets requests with which kafka-go's Reader begins.
+	readerListings = 4
+	// lastConnVersion is the newest Fetch version that kafka-go's Conn sends.
+	lastConnVersion = 10
+	// lastUnnamedSarama is the newest Fetch version of a sarama client that sends no software name.
+	lastUnnamedSarama = 11
+)
+
+// fetchPattern is what a connection has shown about how its client fetches.
+type fetchPattern struct {
+	loops    bool // it has used a fetch session, or its library has no call for a single fetch
+	member   bool // it has fetched for the owner of a partition
+	likeConn bool // the current request may come from kafka-go's Conn
+	listings int  // ListOffsets requests before the first fetch
+	fetched  bool
+	empties  int // consecutive responses without records
+}
+
+func (p *fetchPattern) listedOffsets() {
+	if !p.fetched {
+		p.listings = min(p.listings+1, readerListings)
+	}
+}
+
+func (p *fetchPattern) observe(r *transport.Request, req *kmsg.FetchRequest) {
+	p.fetched = true
+	if p.loops {
+		return
+	}
+	software := clientprofile.Name(r.Session.Software, r.Session.SoftwareVersion)
+	p.likeConn = software == "" && r.Version <= lastConnVersion && len(req.Topics) == 1 && len(req.Topics[0].Partitions) == 1
+	switch library := clientprofile.Of(software); {
+	case library == clientprofile.Java, library == clientprofile.Librdkafka:
+		p.loops = true
+	case r.Version >= 7 && req.SessionEpoch > 0:
+		p.loops = true
+	case r.Version > lastUnnamedSarama && req.SessionEpoch == 0:
+		// In sarama, the zero value of a request asks for a session.
+		p.loops = !clientprofile.IsSarama(software)
+	}
+}
+
+func (p *fetchPattern) responded(withRecords bool) {
+	p.empties = min(p.empties+1, idleAfter)
+	if withRecords {
+		p.empties = 0
+	}
+}
+
+// fetchesAgain reports whether the client follows an empty response with another fetch. A group
+// member does, unless it is an application that reads its partitions through kafka-go's Conn.
+func (p *fetchPattern) fetchesAgain() bool {
+	return p.loops || p.member && (!p.likeConn || p.listings == readerListings)
+}
+
+// waitCap returns the cap on this fetch's wait, or 0 for none. The request has been read once.
+func (f *fetchOp) waitCap() time.Duration {
+	byDefault := f.h.IdleFetchWait > 0
+	switch {
+	case f.follower, f.minBytes > 1, byDefault && !f.pattern.fetchesAgain():
+		return 0
+	case byDefault && f.pattern.empties >= idleAfter:
+		return f.h.IdleFetchWait
+	}
+	return f.h.MaxFetchWait
+}
