@@ -17,3 +17,5 @@ func TestEvictionsConfluent(t *testing.T) {
 }
 
 func confluentWorkers() []workerKind { return nil }
+
+func librdkafkaScenarios() []scenario { return nil }

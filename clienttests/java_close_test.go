@@ -11,8 +11,8 @@ import (
 	"github.com/fakekafka/fakekafka/fakekafka"
 )
 
-// TestJavaClosesWithoutLeaving closes a Java consumer that sends nothing when it closes: a static member that commits by itself leaves no group, and neither
-// does a thread of Kafka Streams. The Java consumer waits for its heartbeat's answer then, which may not be held until the hold's own end of 15 s.
+// With REMAIN_IN_GROUP, a Java consumer sends nothing when it closes, and waits for the response to
+// its heartbeat. That must not take the 15 s of the hold.
 func TestJavaClosesWithoutLeaving(t *testing.T) {
 	if os.Getenv("FAKEKAFKA_BOOTSTRAP") != "" {
 		t.Skip("a real broker holds no heartbeats")
@@ -22,7 +22,7 @@ func TestJavaClosesWithoutLeaving(t *testing.T) {
 	defer cancel()
 	k := fakekafka.Start(t, fakekafka.Topic("orders", partitions))
 	e := &env{addr: k.Bootstrap(), ctx: ctx}
-	m, err := startJVM(t).start("java-static", e.addr, "workers", "orders", "group.instance.id=pod-1", "enable.auto.commit=false")
+	m, err := startJVM(t).start("java", e.addr, "workers", "orders", "enable.auto.commit=false")
 	require.NoError(t, err)
 	require.NoError(t, m.until(ctx, "its partitions", func() bool { return m.owned == partitions }))
 	require.NoError(t, e.until(ctx, func() error { return heartbeatsHeld(k.Group("workers").State(), 1) }))
@@ -30,6 +30,6 @@ func TestJavaClosesWithoutLeaving(t *testing.T) {
 	start := time.Now()
 	ctx, cancel = context.WithTimeout(ctx, 8*time.Second) // about half of the hold
 	defer cancel()
-	require.NoError(t, m.do(ctx, "close"))
+	require.NoError(t, m.do(ctx, "remain"))
 	t.Logf("closed in %.0f ms", ms(time.Since(start)))
 }

@@ -18,7 +18,8 @@ import (
 
 // jvm runs Members.java: Java consumers that the test steers one by one.
 type jvm struct {
-	in io.WriteCloser
+	in  io.WriteCloser
+	pid int
 
 	mu      sync.Mutex
 	members map[string]*javaMember
@@ -61,6 +62,7 @@ func startJVM(t testing.TB) *jvm {
 	stderr, err := cmd.StderrPipe()
 	require.NoError(t, err)
 	require.NoError(t, cmd.Start())
+	j.pid = cmd.Process.Pid
 	var readers sync.WaitGroup
 	readers.Go(func() { eachLine(stdout, j.told) })
 	readers.Go(func() { eachLine(stderr, j.logged) })
@@ -137,6 +139,7 @@ func (j *jvm) start(name, addr, group, topic string, settings ...string) (*javaM
 		defer cancel()
 		return m.do(ctx, "close")
 	}
+	m.commit = func(ctx context.Context) error { return m.do(ctx, "commit") }
 	j.mu.Lock()
 	j.members[name] = m
 	j.mu.Unlock()

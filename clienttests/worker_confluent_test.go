@@ -3,6 +3,7 @@
 package clienttests
 
 import (
+	"context"
 	"errors"
 	"time"
 
@@ -52,6 +53,13 @@ func rdWorker(settings kafka.ConfigMap) func(addr, group, topic string) (*worker
 				}
 			}
 		}()
+		w.commit = func(context.Context) error {
+			var failed kafka.Error
+			if _, err := c.Commit(); errors.As(err, &failed) && failed.Code() != kafka.ErrNoOffset {
+				return err
+			}
+			return nil
+		}
 		w.close = func() error {
 			close(stop)
 			<-done

@@ -15,11 +15,14 @@ import (
 
 // worker is a member that runs in the background with its library's default settings.
 type worker struct {
-	mu    sync.Mutex
-	owned int            // partitions that its user was told it has
-	seen  map[string]int // values received, and how often
-	moved chan struct{}  // capacity 1: something changed
-	close func() error   // leaves the group
+	mu          sync.Mutex
+	owned       int            // partitions that its user was told it has
+	assignments int            // how often a franz-go member was told of its assignment
+	seen        map[string]int // values received, and how often
+	moved       chan struct{}  // capacity 1: something changed
+	close       func() error   // leaves the group
+	// commit commits what it has received, and rejoin starts a rebalance. Either may be nil.
+	commit, rejoin func(context.Context) error
 }
 
 func newWorker() *worker { return &worker{seen: map[string]int{}, moved: make(chan struct{}, 1)} }
@@ -56,7 +59,7 @@ func franzWorker(opts ...kgo.Opt) func(addr, group, topic string) (*worker, erro
 		cl, err := kgo.NewClient(append([]kgo.Opt{kgo.SeedBrokers(addr), kgo.ConsumerGroup(group), kgo.ConsumeTopics(topic),
 			kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()),
 			kgo.OnPartitionsAssigned(func(_ context.Context, _ *kgo.Client, partitions map[string][]int32) {
-				w.change(func() { w.owned += len(partitions[topic]) })
+				w.change(func() { w.owned += len(partitions[topic]); w.assignments++ })
 			}),
 			kgo.OnPartitionsRevoked(func(ctx context.Context, cl *kgo.Client, partitions map[string][]int32) {
 				_ = cl.CommitUncommittedOffsets(ctx)
@@ -79,6 +82,10 @@ func franzWorker(opts ...kgo.Opt) func(addr, group, topic string) (*worker, erro
 			<-done
 			cl.Close()
 			return nil
+		}
+		w.commit = cl.CommitUncommittedOffsets
+		if serverSide, _ := cl.OptValue(kgo.ServerSideBalancer).(bool); !serverSide {
+			w.rejoin = func(context.Context) error { cl.ForceRebalance(); return nil }
 		}
 		return w, nil
 	}
@@ -172,7 +179,10 @@ type watchingHandler struct {
 }
 
 func (h watchingHandler) Setup(s sarama.ConsumerGroupSession) error {
-	h.w.change(func() { h.w.owned = len(s.Claims()[h.topic]) })
+	h.w.change(func() {
+		h.w.owned = len(s.Claims()[h.topic])
+		h.w.commit = func(context.Context) error { s.Commit(); return nil }
+	})
 	return nil
 }
 

@@ -9,6 +9,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
+import org.apache.kafka.clients.consumer.CloseOptions;
+import org.apache.kafka.clients.consumer.CloseOptions.GroupMembershipOperation;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -27,7 +29,9 @@ import org.apache.kafka.common.serialization.StringDeserializer;
  * unsubscribe NAME, subscribe NAME
  * rebalance NAME                  it calls enforceRebalance
  * extend NAME                     it also subscribes to TOPIC-more
+ * commit NAME                     it calls commitSync
  * close NAME
+ * remain NAME                     it closes with REMAIN_IN_GROUP
  * </pre>
  *
  * It answers: assigned, revoked, lost (NAME, how many partitions), record (NAME, value), done (NAME, command), failed (NAME, why).
@@ -97,6 +101,12 @@ public final class Members {
                             case "stall" -> stalled = true;
                             case "go" -> stalled = false;
                             case "committed" -> patiently(() -> c.committed(Set.of(new TopicPartition(topic, 0))));
+                            case "commit" -> patiently(c::commitSync);
+                            case "remain" -> {
+                                patiently(() -> c.close(CloseOptions.groupMembershipOperation(GroupMembershipOperation.REMAIN_IN_GROUP)));
+                                tell("done", name, what);
+                                return;
+                            }
                             case "unsubscribe" -> {
                                 patiently(c::unsubscribe);
                                 subscribed = false;
