@@ -49,13 +49,17 @@ func shortTimers(c fakekafka.ClientConfig) []kgo.Opt {
 	if c.InBubble {
 		tick = 500 * time.Millisecond // well within WaitLimit, and cheap during a long sleep
 	}
-	return []kgo.Opt{
+	opts := []kgo.Opt{
 		kgo.HeartbeatInterval(tick),
 		kgo.MetadataMinAge(tick),
 		kgo.FetchMaxWait(tick),
-		kgo.AutoCommitInterval(max(tick, 100*time.Millisecond)),
 		kgo.ProducerLinger(0),
 	}
+	// An automatic commit during a rebalance waits for a mutex, which stops a bubble's clock.
+	if !c.InBubble {
+		opts = append(opts, kgo.AutoCommitInterval(100*time.Millisecond))
+	}
+	return opts
 }
 
 func mechanism(c fakekafka.ClientConfig) sasl.Mechanism {

@@ -73,6 +73,19 @@ func TestLongOutageIsReported(t *testing.T) {
 	}, fk.Topic("orders", 1))
 }
 
+func TestSlowRebalanceDoesNotFreezeBubble(t *testing.T) {
+	t.Parallel()
+	fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
+		g := k.Group("billing")
+		barrier := g.Hold(fk.JoinBarrier)
+		client().Join(t, adaptertest.To(k, "worker"))
+		barrier.Await(t)
+		time.Sleep(2 * time.Second)
+		barrier.Release()
+		g.AwaitStable(t, 1)
+	}, fk.Topic("orders", 1))
+}
+
 func newClient(t *testing.T, opts []kgo.Opt, app ...kgo.Opt) *kgo.Client {
 	t.Helper()
 	cl, err := kgo.NewClient(append(opts, app...)...)

@@ -10,7 +10,6 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"github.com/fakekafka/fakekafka/clients/kgotest"
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/groups"
 )
@@ -39,8 +38,8 @@ func TestDeploy(t *testing.T) {
 				require.NoError(t, k.Broker(1).Latency(5*time.Millisecond)) // else a step takes no time, and who stops for none isn't listed
 				g := k.Group("billing")
 				run := func(i int, version string) (stop func()) {
-					opts := append(append(kgotest.Opts(k, fmt.Sprintf("pod-%d-%s", i, version)),
-						kgo.ConsumerGroup("billing"), kgo.ConsumeTopics("orders"), kgo.HeartbeatInterval(100*time.Millisecond)), c.opts...)
+					opts := append([]kgo.Opt{kgo.SeedBrokers(k.Bootstrap()), kgo.Dialer(k.DialContext), kgo.ClientID(fmt.Sprintf("pod-%d-%s", i, version)),
+						kgo.ConsumerGroup("billing"), kgo.ConsumeTopics("orders"), kgo.HeartbeatInterval(100 * time.Millisecond)}, c.opts...)
 					if c.static {
 						opts = append(opts, kgo.InstanceID(fmt.Sprintf("pod-%d", i)))
 					}

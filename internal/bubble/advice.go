@@ -24,7 +24,7 @@ type obstacle struct {
 
 // obstacles has the specific entries before the general ones.
 var obstacles = []obstacle{
-	{lock, []string{franzGo}, "franz-go holds a mutex while it waits, as in transactions and concurrent commits. " +
+	{lock, []string{franzGo}, "franz-go holds a mutex while it waits, as in transactions, concurrent commits and commits during a rebalance. " +
 		"Run go test with -tags synctests, which replaces its mutexes with channels. If the tag is already set, upgrade to franz-go 1.21 or later, or " + useTCP + "."},
 	{lock, []string{sarama, shopify}, "sarama holds a broker's lock during a request, so a commit or Close waits for a request that waits for time. " +
 		"Call saramatest.Configure after all other settings, " +
