@@ -38,7 +38,6 @@ func ConfigureWriter(target fakekafka.Target, clientID string, w *kafka.Writer, 
 // a goroutine would outlive the test. Only a writer from NewWriter closes its transport, so w takes
 // over the unexported state of one.
 func ownTransport(w *kafka.Writer) *kafka.Transport {
-	//lint:ignore SA1019 there is no other way to make Close release the transport
 	owner := kafka.NewWriter(kafka.WriterConfig{Brokers: []string{"unused"}, Topic: "unused"})
 	transport := owner.Transport.(*kafka.Transport)
 	settings, _ := w.Transport.(*kafka.Transport)

@@ -15,8 +15,6 @@ import (
 	"github.com/fakekafka/fakekafka/internal/adaptertest"
 )
 
-var must = adaptertest.Must
-
 func configure(c adaptertest.Conn, config *sarama.Config) []string {
 	addrs := saramatest.Configure(c.Target, c.ID, config, c.Options...)
 	if k := c.HiddenBubble(); k != nil {

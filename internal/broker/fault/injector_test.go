@@ -8,6 +8,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
+	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/wire"
@@ -15,7 +16,7 @@ import (
 
 func TestRuleCountsOnlyMatchingRequests(t *testing.T) {
 	e := eventloop.NewEnv(eventloop.Options{})
-	in := New(Deps{Env: e, Journal: journal.New(e, 0)})
+	in := New(Deps{Env: e, Meta: new(metadata.Store), Journal: journal.New(e, 0)})
 	code := wire.NotCoordinator
 	rule := &Rule{Key: wire.Heartbeat, Partition: -1, Group: "g", After: 1, Times: 2, Action: Action{Fail: &code}}
 	in.AddRule(rule)
