@@ -17,6 +17,14 @@ type Clocks struct {
 // attributed to it. It is Kafka's default message.timestamp.after.max.ms.
 const maxProducerLead = 60 * 60 * 1000
 
+// logTime returns the time on the log's clock. The time passed to Append may be the producer's.
+func (c Clocks) logTime(now int64) int64 {
+	if c == (Clocks{}) {
+		return now
+	}
+	return c.Log
+}
+
 // shift returns what must be added to a timestamp to put it on the log's clock. That is 0 for a
 // timestamp that appears to come from the log's clock already.
 func (c Clocks) shift(timestamp int64) int64 {

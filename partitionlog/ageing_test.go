@@ -98,3 +98,13 @@ func TestTimestampValidationAllowsForSkippedTime(t *testing.T) {
 		require.Equal(t, CodeInvalidTimestamp, err.Code)
 	}
 }
+
+func TestBatchWithoutTimestampAgesOnAClockInThePast(t *testing.T) {
+	const past = t0 - 100*dayMs
+	l := New(DefaultConfig(), past, nil)
+	b, err := BuildBatch([]Record{{Value: []byte("v"), Timestamp: noTimestamp}}, BatchOptions{})
+	require.NoError(t, err)
+	_, rejected := l.Append(t0, b, AppendOptions{Clocks: Clocks{Producer: t0, Log: past}})
+	require.Nil(t, rejected)
+	requireRetainedUntil(t, l, past+7*dayMs)
+}

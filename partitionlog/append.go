@@ -84,8 +84,9 @@ func (l *Log) Append(now int64, batch []byte, o AppendOptions) (AppendResult, *A
 		return AppendResult{}, refuse(CodeRecordListTooLarge, -1, "the batch has %d bytes; segment.bytes is %d", len(b), l.cfg.SegmentBytes)
 	}
 	shift := l.shiftOf(v.maxTimestamp, now, o.Clocks)
+	logNow := o.Clocks.logTime(now)
 	// The roll comes before the producer is looked at, so even a batch that is refused now may have started a segment.
-	rolled := l.maybeRoll(now, len(b), v.maxTimestamp+shift, l.end+int64(b.lastOffsetDelta()))
+	rolled := l.maybeRoll(logNow, len(b), v.maxTimestamp+shift, l.end+int64(b.lastOffsetDelta()))
 	if b.hasProducerID() {
 		dup, refused := l.checkProducer(b, o)
 		if refused != nil {
@@ -103,7 +104,7 @@ func (l *Log) Append(now int64, batch []byte, o AppendOptions) (AppendResult, *A
 			return AppendResult{}, err
 		}
 	}
-	b = l.store(now, shift, b, v.own && len(b) > copyBelow || !v.own && o.Keep || keeps(b, o.FrameSize))
+	b = l.store(logNow, shift, b, v.own && len(b) > copyBelow || !v.own && o.Keep || keeps(b, o.FrameSize))
 	if b.hasProducerID() {
 		l.applyData(b)
 	}

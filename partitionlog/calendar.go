@@ -15,8 +15,5 @@ func (l *Log) shiftOf(timestamp, now int64, c Clocks) int64 {
 	if !l.cfg.isCalendarDate(timestamp, now) {
 		return c.shift(timestamp)
 	}
-	if c != (Clocks{}) {
-		now = c.Log
-	}
-	return now - min(timestamp, l.cfg.CalendarTime)
+	return c.logTime(now) - min(timestamp, l.cfg.CalendarTime)
 }
