@@ -11,6 +11,7 @@ Scenarios are grouped by their "needs"; each group gets a freshly started broker
                   "fakekafka ready on HOST:PORT". It is ended by TERM.
   --kafka         use a real Apache Kafka instead (apache-kafka/start.sh), to check the scenarios themselves
   --default-timings  leave -kafka-timings out: the same answers are due, at other times (scenarios that measure time are left out)
+  --no-periodic   leave out the scenarios that need periodic retention or compaction (go test replays them in virtual time)
   --run RE        only the scenarios whose name matches
   --jobs N        scenarios at a time on one broker (default 4)
   --first         stop each scenario at its first difference (default: go on and count the matching steps)
@@ -28,6 +29,7 @@ ap = argparse.ArgumentParser(usage=__doc__, add_help=True)
 ap.add_argument("--command", default="go run ./cmd/fakekafka")
 ap.add_argument("--kafka", action="store_true")
 ap.add_argument("--default-timings", action="store_true")
+ap.add_argument("--no-periodic", action="store_true")
 ap.add_argument("--run", default="")
 ap.add_argument("--jobs", default="4")
 ap.add_argument("--anyform", action="store_true")
@@ -56,6 +58,8 @@ for f in files:
         left_out += 1
         continue
     needs = dict(sc.get("needs") or {})
+    if opt.no_periodic and {"log.retention.check.interval.ms", "log.cleaner.backoff.ms"} & needs.keys():
+        continue
     brokers = 2 if str(needs.pop("brokers", "")).startswith("2") else 1
     conf = {k: str(v).split(" (")[0] for k, v in needs.items()}
     conf.setdefault("group.initial.rebalance.delay.ms", "0")
