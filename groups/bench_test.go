@@ -84,7 +84,7 @@ func BenchmarkClassicHeartbeat(b *testing.B) {
 					req.MemberID = ids[i%n]
 					ticket++
 					now = now.Add(time.Microsecond)
-					s.Handle(now, Command{Ticket: ticket, Client: Client{Software: "kgo"}, Request: req})
+					s.Handle(now, Command{Ticket: ticket, Client: Client{Software: "apache-kafka-java"}, Request: req})
 					if prompt {
 						s.Unpark(now, ticket)
 					}

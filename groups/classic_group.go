@@ -9,7 +9,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/groups/internal/subscription"
-	"github.com/fakekafka/fakekafka/internal/clientprofile"
 	"github.com/fakekafka/fakekafka/internal/javatext"
 	"github.com/fakekafka/fakekafka/internal/records"
 )
@@ -98,14 +97,12 @@ type classicMember struct {
 	// See group.gaveUp.
 	gaveUp time.Duration
 
-	session         timer
-	lastBeat        time.Time
-	software        string    // of the client that joined last; "" after a restart
-	shortTimers     bool      // Client.ShortTimers of that client
-	beatAt          time.Time // when its last heartbeat came
-	syncedAt        time.Time // when its SyncGroup was answered last
-	pace            clientprofile.Pace
-	metadataVersion int64 // see rejoinWatch
+	session     timer
+	lastBeat    time.Time
+	software    string    // of the client that joined last; "" after a restart
+	shortTimers bool      // Client.ShortTimers of that client
+	beatAt      time.Time // when its last heartbeat came
+	syncedAt    time.Time // when its SyncGroup was answered last
 	// fenced: Fence was called; its next request is refused.
 	fenced bool
 	// uninformed: its join was answered, and its SyncGroup since then was not, with an assignment.

@@ -13,7 +13,6 @@ func (s *Shard) heartbeat(c Command, req *kmsg.HeartbeatRequest) {
 	m, code := s.checkHeartbeat(req)
 	if m != nil {
 		m.beatAt = s.now
-		m.pace.Heartbeat(s.clientTime())
 	}
 	if code == errNone && s.holdHeartbeat(c, req, m) || code == errRebalanceInProgress && s.delayNews(c, req, m) {
 		return
@@ -35,9 +34,6 @@ func (s *Shard) heartbeatAgain(c Command, req *kmsg.HeartbeatRequest) {
 func (s *Shard) answerHeartbeat(c Command, req *kmsg.HeartbeatRequest, m *classicMember, code int16) {
 	if code == errRebalanceInProgress && m.join == nil {
 		s.emit(m.event(s.groups[req.Group], EventToldToRebalance).because("in the response to its heartbeat"))
-	}
-	if m != nil {
-		m.pace.Responded(s.clientTime())
 	}
 	s.reply(c.Ticket, heartbeatAnswer(req, code))
 }

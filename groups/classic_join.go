@@ -9,7 +9,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/groups/internal/subscription"
-	"github.com/fakekafka/fakekafka/internal/clientprofile"
 )
 
 // joinGroup is JoinGroup (key 11, v0 to v9). The order of the checks decides the error.
@@ -275,7 +274,6 @@ func (s *Shard) replaceStatic(g *group, c Command, req *kmsg.JoinGroupRequest, m
 	s.renewSession(m) // with the old session timeout
 	m.software, m.shortTimers = c.Client.Software, c.Client.ShortTimers
 	m.beatAt, m.gaveUp = time.Time{}, 0
-	m.pace = clientprofile.Pace{}
 	group.update(m, req)
 	group.parkJoin(m, c.Ticket, req)
 

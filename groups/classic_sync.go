@@ -30,10 +30,6 @@ func (s *Shard) syncGroup(c Command, req *kmsg.SyncGroupRequest) {
 	}
 	g := s.groups[req.Group]
 	if g != nil && g.consumer != nil {
-		if m := g.consumer.members[req.MemberID]; m != nil {
-			m.metadataVersion = s.meta.Version()
-			m.pace.Synced(s.clientTime())
-		}
 		s.syncConsumerGroup(g, c, req)
 		return
 	}
@@ -149,8 +145,7 @@ func (s *Shard) answerAssignment(g *group, m *classicMember, t Ticket, req *kmsg
 	resp.Protocol = c.protocol
 	resp.MemberAssignment = m.assignment
 	s.reply(t, resp)
-	m.syncedAt, m.metadataVersion = s.now, s.meta.Version()
-	m.pace.Synced(s.clientTime())
+	m.syncedAt = s.now
 	m.uninformed = false
 	e := m.event(g, EventAssigned)
 	if c.protocolType == consumerProtocolType {

@@ -3,7 +3,6 @@ package groups
 import (
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -60,12 +59,4 @@ func (s *Shard) noteUnknownClient(group, member string, c Client) {
 	s.emit(Event{Group: group, Kind: EventUnknownClient, Member: member, ClientID: c.ID, Epoch: g.epoch(),
 		Cause: fmt.Sprintf("software name %q is not recognized, so rebalances wait for its next heartbeat; "+
 			"shorten the heartbeat interval, or use the library's own name", cut(c.Software))})
-}
-
-// clientTime returns the time on the clients' clock.
-func (s *Shard) clientTime() time.Time {
-	if s.deps.ClientTime == nil {
-		return s.now
-	}
-	return s.deps.ClientTime()
 }

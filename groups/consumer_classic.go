@@ -306,16 +306,12 @@ func (s *Shard) classicBeat(group *group, c Command, req *kmsg.HeartbeatRequest,
 	m, code := s.classicMemberFor(g, req.MemberID, req.InstanceID, req.Generation)
 	if code == errNone {
 		s.restartSession(g, m)
-		if mayHold {
-			m.pace.Heartbeat(s.clientTime())
-		}
 		if s.mustRejoin(g, m) {
 			code = errRebalanceInProgress
 			s.tellToRejoin(g, m)
 		} else if mayHold && s.holdClassicBeat(g, m, c, req) {
 			return
 		}
-		m.pace.Responded(s.clientTime())
 	}
 	s.reply(c.Ticket, heartbeatAnswer(req, code))
 }

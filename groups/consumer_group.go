@@ -7,7 +7,6 @@ import (
 	"github.com/fakekafka/fakekafka/assignors"
 	"github.com/fakekafka/fakekafka/groups/internal/javaorder"
 	"github.com/fakekafka/fakekafka/groups/internal/reconcile"
-	"github.com/fakekafka/fakekafka/internal/clientprofile"
 	"github.com/fakekafka/fakekafka/internal/records"
 )
 
@@ -110,8 +109,6 @@ type memberSoft struct {
 	arrival  uint64 // its rank among all members that ever joined the group
 	randomID bool   // it is a client library, so its member ID differs from run to run
 
-	pace            clientprofile.Pace // of a classic member
-	metadataVersion int64              // see rejoinWatch
 }
 
 // memberTimers are the timers of a member id. As in Kafka, they are not the member's: one that takes its own place has them, too.

@@ -212,17 +212,16 @@ func (s *Shard) holdBeat(g *consumerGroup, m *consumerMember, b *beat) bool {
 
 // holdClassicBeat is holdBeat for the Heartbeat of a classic member.
 func (s *Shard) holdClassicBeat(g *consumerGroup, m *consumerMember, c Command, req *kmsg.HeartbeatRequest) bool {
-	if !s.cfg.Prompt || c.Ticket == 0 || s.beatsInTransaction(c.Client, g.id) {
+	if !s.cfg.Prompt || c.Ticket == 0 {
 		return false
 	}
-	limit := c.Client.library().ClassicHold(millis(m.classic.SessionTimeoutMs), &m.pace)
+	limit := c.Client.library().ClassicHold(millis(m.classic.SessionTimeoutMs))
 	if limit <= 0 || s.ClosesUnheard(g.id, m.id, c.Client) {
 		return false
 	}
 	s.holdMember(g, m, c.Ticket, limit,
 		func() { s.heartbeatAgain(c, req) },
 		func() { s.reply(c.Ticket, heartbeatAnswer(req, errNotCoordinator)) })
-	s.watchForRejoin(c.Client, m.held, rejoinWatch{m.names, &m.metadataVersion})
 	return true
 }
 

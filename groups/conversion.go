@@ -108,7 +108,7 @@ func (s *Shard) endClassic(tx *consumerTx, g *group, cause string) {
 		for i, m := range c.order {
 			if s.cfg.Prompt && upgraded != nil && upgraded.members[m.id] != nil {
 				to := upgraded.members[m.id]
-				to.held, to.pace, to.metadataVersion = beats[i], m.pace, m.metadataVersion
+				to.held = beats[i]
 				to.randomID = m.software != ""
 			} else {
 				s.releaseHeld(beats[i])

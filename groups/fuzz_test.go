@@ -47,7 +47,7 @@ func FuzzShard(f *testing.F) {
 			if req.ReadFrom(body) != nil {
 				continue
 			}
-			effects(s.Handle(now, Command{Ticket: n, Client: Client{ID: "c", Software: "kgo"}, Request: req}))
+			effects(s.Handle(now, Command{Ticket: n, Client: Client{ID: "c", Software: "apache-kafka-java"}, Request: req}))
 			effects(s.Flush(now))
 			now = now.Add(time.Duration(wait) * 100 * time.Millisecond)
 			effects(s.Tick(now))

@@ -10,7 +10,6 @@ import (
 // heldReply is a heartbeat's answer that waits for news (prompt heartbeats).
 type heldReply struct {
 	ticket Ticket
-	client clientKey // set by watchForRejoin
 	timer  timer
 	// answer replies; it decides then what there is to say.
 	answer func()
@@ -35,7 +34,6 @@ func (s *Shard) releaseHeld(h *heldReply) {
 		return
 	}
 	delete(s.held, h.ticket)
-	s.unwatchForRejoin(h)
 	s.stopTimer(&h.timer)
 	h.answer()
 }
@@ -102,7 +100,6 @@ func (s *Shard) unloadHeld() {
 // dropHeld is releaseHeld for a request that isn't handled any more.
 func (s *Shard) dropHeld(h *heldReply) {
 	delete(s.held, h.ticket)
-	s.unwatchForRejoin(h)
 	s.stopTimer(&h.timer)
 	h.drop()
 }

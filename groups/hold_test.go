@@ -74,7 +74,7 @@ func TestHeldHeartbeatsWhenTheCoordinatorMoves(t *testing.T) {
 	s.Tick(now)
 	require.True(t, s.Held("h", StepJoinBarrier))
 	for i, id := range ids {
-		require.Empty(t, s.Handle(now, Command{Ticket: Ticket(100 + i), Client: Client{Software: "kgo"}, Request: beatOf(id)}).Replies)
+		require.Empty(t, s.Handle(now, Command{Ticket: Ticket(100 + i), Client: Client{Software: "apache-kafka-java"}, Request: beatOf(id)}).Replies)
 	}
 	replies := s.Unload(now).Replies
 	require.Len(t, replies, 41)

@@ -55,16 +55,14 @@ func looksLikeKafkaGo(m *classicMember) bool {
 
 // holdHeartbeat lets a heartbeat wait for news if there is none and its client bears that.
 func (s *Shard) holdHeartbeat(c Command, req *kmsg.HeartbeatRequest, m *classicMember) bool {
-	if !s.cfg.Prompt || c.Ticket == 0 || s.groups[req.Group].classic.state != classicStable || m.sync != nil || s.beatsInTransaction(c.Client, req.Group) {
+	if !s.cfg.Prompt || c.Ticket == 0 || s.groups[req.Group].classic.state != classicStable || m.sync != nil {
 		return false
 	}
-	limit := c.Client.library().ClassicHold(m.sessionTimeout, &m.pace)
+	limit := c.Client.library().ClassicHold(m.sessionTimeout)
 	if limit <= 0 || s.ClosesUnheard(req.Group, m.id, c.Client) {
 		return false
 	}
 	s.park(c, req, m, limit)
-	topics, _ := subscription.Topics(m.metadata(s.groups[req.Group].classic.protocol))
-	s.watchForRejoin(c.Client, m.beat, rejoinWatch{topics, &m.metadataVersion})
 	return true
 }
 
@@ -78,11 +76,7 @@ func isKgo(c Client) bool { return c.library() == clientprofile.FranzGo }
 
 // transactionOpened answers the held heartbeat of the member whose offsets a client has added to a transaction, if that client sends its next one now.
 func (s *Shard) transactionOpened(c Client, g *group, member string) {
-	switch {
-	case g == nil || member == "" || !isKgo(c):
-	case g.classic != nil && g.classic.members[member] != nil:
-		s.releaseHeld(g.classic.members[member].beat)
-	case g.consumer != nil && g.consumer.members[member] != nil:
+	if isKgo(c) && g != nil && g.consumer != nil && g.consumer.members[member] != nil {
 		s.releaseMember(g.consumer.members[member])
 	}
 }

@@ -33,8 +33,6 @@ type Shard struct {
 
 	// held are the heartbeats that wait for news, by ticket.
 	held map[Ticket]*heldReply
-	// rejoinWatches are the held heartbeats that keep their clients from rejoining.
-	rejoinWatches map[clientKey]map[Ticket]rejoinWatch
 	// franzGoNames are the custom software names under which franz-go was recognized.
 	franzGoNames []string
 	// steps are the places where a group is held (Hold), by group.

@@ -148,8 +148,9 @@ type Deps struct {
 	MaxBatchBytes func() int
 	// MayDescribe reports whether a principal may DESCRIBE a topic. Nil allows all.
 	MayDescribe func(principal, topic string) bool
-	// ClientTime returns the time on the clients' clock, by which heartbeat intervals are measured.
-	// A driver that skips or stops time must set it. If it is nil, the time of each step is used.
+	// ClientTime is not called.
+	//
+	// Deprecated: No hold depends on a measured heartbeat interval.
 	ClientTime func() time.Time
 }
 

@@ -97,7 +97,7 @@ func TestShiftWaits(t *testing.T) {
 	t.Parallel()
 	s, ids, now := benchGroup(t, 3, true)
 	for i, id := range ids[:2] {
-		fx := s.Handle(now.Add(time.Duration(i)*time.Second), Command{Ticket: Ticket(100 + i), Client: Client{Software: "kgo"}, Request: beatOf(id)})
+		fx := s.Handle(now.Add(time.Duration(i)*time.Second), Command{Ticket: Ticket(100 + i), Client: Client{Software: "apache-kafka-java"}, Request: beatOf(id)})
 		require.Empty(t, fx.Replies)
 	}
 	s.ExpectMembers(now, "h", 2, time.Minute)
@@ -127,11 +127,11 @@ func TestWaitsOfTickets(t *testing.T) {
 	t.Parallel()
 	s, ids, now := benchGroup(t, 2, true)
 	for i, id := range ids {
-		s.Handle(now, Command{Ticket: Ticket(100 + i), Client: Client{Software: "kgo"}, Request: beatOf(id)})
+		s.Handle(now, Command{Ticket: Ticket(100 + i), Client: Client{Software: "apache-kafka-java"}, Request: beatOf(id)})
 	}
 	left, ok := s.WaitLeft(now.Add(time.Second), "g", 101)
 	require.True(t, ok)
-	require.Equal(t, 7*time.Second, left)
+	require.Equal(t, 14*time.Second, left)
 	for _, group := range []string{"g", "none"} {
 		_, ok = s.WaitLeft(now, group, 7)
 		require.False(t, ok)
@@ -159,7 +159,7 @@ func TestWaitsOfASecondRound(t *testing.T) {
 	join := func(ticket Ticket, member string, owned ...string) Effects {
 		req := benchJoin(member, subscriptionBytes([]string{"foo"}, owned))
 		req.Protocols[0].Name = "cooperative-sticky"
-		return s.Handle(now, Command{Ticket: ticket, Client: Client{ID: "c", Software: "kgo"}, Request: req})
+		return s.Handle(now, Command{Ticket: ticket, Client: Client{ID: "c", Software: "apache-kafka-java"}, Request: req})
 	}
 	sync := func(ticket Ticket, generation int32, member string, assigned map[string]map[string][]int32) Effects {
 		req := kmsg.NewPtrSyncGroupRequest()
@@ -169,7 +169,7 @@ func TestWaitsOfASecondRound(t *testing.T) {
 			a.MemberID, a.MemberAssignment = id, assignmentBytes(partitions)
 			req.GroupAssignment = append(req.GroupAssignment, a)
 		}
-		return s.Handle(now, Command{Ticket: ticket, Client: Client{ID: "c", Software: "kgo"}, Request: req})
+		return s.Handle(now, Command{Ticket: ticket, Client: Client{ID: "c", Software: "apache-kafka-java"}, Request: req})
 	}
 	join(1, "")
 	a := s.Tick(now).Replies[0].Response.(*kmsg.JoinGroupResponse).MemberID

@@ -54,12 +54,11 @@ func New(o Options) (*Cluster, error) {
 		return nil, err
 	}
 	err = c.Servers.Listen(transport.Hooks{
-		Serve:           c.requestChain(),
-		Served:          Served,
-		Unserved:        c.unserved,
-		Starting:        c.Data.ResetSessions,
-		Throttle:        c.Quotas.OverConnectionRate,
-		FetchingStopped: c.Groups.FetchingStopped,
+		Serve:    c.requestChain(),
+		Served:   Served,
+		Unserved: c.unserved,
+		Starting: c.Data.ResetSessions,
+		Throttle: c.Quotas.OverConnectionRate,
 	})
 	if err != nil {
 		return nil, errors.Join(err, c.storage.Close())
@@ -130,7 +129,7 @@ func build(o Options) (_ *Cluster, err error) {
 	})
 	c.Admin = admin.New(admin.Deps{
 		Env: e, Meta: c.Meta, Journal: c.Journal, Quotas: c.Quotas,
-		Release: o.Release, Served: Served, OnMetadata: c.Groups.MetadataRequested,
+		Release: o.Release, Served: Served,
 		ImmediateAutoCreate: o.ImmediateAutoCreate,
 	})
 	c.Scripts = scripted.NewDriver(scripted.Deps{Env: e, Meta: c.Meta, Journal: c.Journal, Groups: c.Groups, Served: Served})

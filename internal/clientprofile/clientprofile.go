@@ -88,14 +88,11 @@ func IsFranzGoJoinReason(reason string) bool {
 // base64. Java and librdkafka omit the padding.
 func IsFranzGoMemberID(id string) bool { return len(id) == 24 && strings.HasSuffix(id, "==") }
 
-// ClassicHold returns how long the response to a classic Heartbeat may be held.
-// A result of zero or less means that it must not be held.
-func (l Library) ClassicHold(session time.Duration, p *Pace) time.Duration {
+// ClassicHold returns how long the response to a classic Heartbeat may be held. A result of zero
+// or less means that it must not be held. That is so for franz-go, which cannot start a rejoin
+// while a heartbeat is in flight and sends nothing that would end the hold.
+func (l Library) ClassicHold(session time.Duration) time.Duration {
 	switch l {
-	case FranzGo:
-		// franz-go closes the connection after 10 s. It also cannot start a rejoin while a
-		// heartbeat is in flight, so its own interval bounds the hold.
-		return p.bound(min(8*time.Second, session/3))
 	case Java: // request.timeout.ms is 30 s
 		return min(15*time.Second, session/3)
 	case Librdkafka:

@@ -33,28 +33,9 @@ func TestCanRemainInGroup(t *testing.T) {
 	}
 }
 
-func TestFranzGoHoldFollowsItsInterval(t *testing.T) {
-	const session = 45 * time.Second
-	var p Pace
-	now := time.Unix(1, 0)
-	p.Heartbeat(now)
-	require.Equal(t, unmeasuredHold, FranzGo.ClassicHold(session, &p))
-	p.Synced(now)
-	for _, step := range []struct {
-		name      string
-		gap, want time.Duration
-	}{
-		{"early first heartbeat", 500 * time.Millisecond, 500 * time.Millisecond},
-		{"regular heartbeat", 3 * time.Second, 3 * time.Second},
-		{"one pause", 20 * time.Second, 3 * time.Second},
-		{"interval above the request timeout", 20 * time.Second, 8 * time.Second},
-	} {
-		now = now.Add(step.gap)
-		p.Heartbeat(now)
-		require.Equal(t, step.want, FranzGo.ClassicHold(session, &p), step.name)
-		require.Zero(t, Other.ClassicHold(session, &p))
-		now = now.Add(step.want)
-		p.Responded(now)
+func TestClassicHold(t *testing.T) {
+	for l, s := range map[Library]time.Duration{FranzGo: 0, Java: 15, Librdkafka: 15, Other: 0} {
+		require.Equal(t, s*time.Second, l.ClassicHold(45*time.Second))
 	}
 }
 

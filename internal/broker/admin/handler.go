@@ -22,8 +22,6 @@ type Deps struct {
 
 	// Served reports whether ApiVersions should advertise an API.
 	Served func(wire.Key) bool
-	// OnMetadata is called for each valid Metadata request.
-	OnMetadata func(*transport.Request)
 }
 
 // Handler serves the APIs that describe and alter topics, configs and the cluster.

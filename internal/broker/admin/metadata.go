@@ -19,7 +19,6 @@ func (h *Handler) metadata(r *transport.Request) (protocol.Response, error) {
 	if code := checkMetadataRequest(req); code != wire.None {
 		return protocol.MetadataError(req, code), nil
 	}
-	h.OnMetadata(r)
 	h.describeBrokers(r, m, resp)
 	resp.ClusterID = &h.Meta.ClusterID
 	resp.AuthorizedOperations = protocol.NoOperations

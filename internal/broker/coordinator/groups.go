@@ -190,7 +190,6 @@ func (co *Groups) load(now time.Time, p *metadata.Partition, node int32) {
 
 		MayDescribe:   co.MayDescribe,
 		MaxBatchBytes: p.MaxBatchBytes,
-		ClientTime:    time.Now,
 	})
 	if err := co.replay(p, sh.Shard); err != nil {
 		co.Runner.Bug("the log of %s-%d can't be read back: %v", protocol.OffsetsTopic, p.Index, err)

@@ -84,7 +84,6 @@ func (c *Conn) fetchActivity(client string) *fetchActivity {
 func (c *Conn) endFetchActivity() {
 	if c.fetches != nil {
 		c.server.set.Fetches.leave(clientKey{c.fetchesFor, c.Host})
-		c.server.set.hooks.FetchingStopped(c.fetchesFor, c.Host)
 		c.fetches = nil
 	}
 }

@@ -39,8 +39,6 @@ type Hooks struct {
 	Starting func(broker int32)
 	// Throttle returns 0 to admit a new connection, or the time after which to close it.
 	Throttle func(broker int32, host string) time.Duration
-	// FetchingStopped is called when a connection on which a client fetched has closed.
-	FetchingStopped func(client, host string)
 }
 
 // maxDecodingBytes is the default size of a cluster's decoding budget.
