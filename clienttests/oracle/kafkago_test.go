@@ -13,9 +13,10 @@ import (
 // kafka-go has only the eager protocol, dynamic members and a fixed list of topics. Its Batch returns
 // transaction markers and aborted records as messages, so it gets no transactions.
 var kafkaGoLibrary = library{
-	start:    startKafkaGo,
-	offers:   map[protocol][][]string{eager: {{"range"}, {"roundrobin", "range"}}},
-	overlaps: true,
+	start:           startKafkaGo,
+	finishesFetches: true,
+	offers:          map[protocol][][]string{eager: {{"range"}, {"roundrobin", "range"}}},
+	overlaps:        true,
 }
 
 var kafkaGoBalancers = map[string]kafkago.GroupBalancer{

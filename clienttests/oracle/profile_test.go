@@ -42,7 +42,10 @@ type library struct {
 	// discardsAssignments means that it drops a SyncGroup response without a callback if it has
 	// decided to rejoin meanwhile.
 	discardsAssignments bool
-	overlaps            bool // its assignors obey clientConfig.overlap
+	// finishesFetches means that it waits for its fetches before it rejoins or closes. The default
+	// fetch cap does not cover those for a partition that the member has lost or shares.
+	finishesFetches bool
+	overlaps        bool // its assignors obey clientConfig.overlap
 }
 
 // client is a running group member. It reports to clientConfig.events and never commits by itself.

@@ -81,6 +81,9 @@ func (w *world) open() {
 	if w.bubble {
 		opts = append(opts, fakekafka.InMemoryNetwork())
 	}
+	if w.lib.finishesFetches {
+		opts = append(opts, fakekafka.MaxFetchWait(2*heartbeat))
+	}
 	if w.dir != "" {
 		opts = append(opts, fakekafka.DataDir(w.dir))
 	}
