@@ -7,7 +7,6 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/wire"
@@ -82,25 +81,15 @@ func (co *Groups) coordinatorOf(r *transport.Request, kind int8, key string) (lo
 // leaderOf finds the broker that leads key's partition of an internal topic. A missing topic is created: under Kafka's
 // timings the client is told to come back, as Kafka does while the creation goes on; else the response waits for it.
 func (co *Groups) leaderOf(r *transport.Request, topicName, key string) (location, error) {
-	m := co.Meta.Load()
-	t := m.Topic(topicName)
-	if t == nil {
-		create := func() { co.Meta.CreateInternal(topicName) }
-		if co.options.KafkaTimings {
-			co.Loop.Post(create)
-		} else {
-			if !co.Loop.Do(create) {
-				return location{}, eventloop.ErrClosed
-			}
-			m = co.Meta.Load()
-			t = m.Topic(topicName)
-		}
-	}
-	if t == nil {
+	if co.Meta.Load().Topic(topicName) == nil && co.options.KafkaTimings {
+		co.Loop.Post(func() { co.Meta.CreateInternal(topicName) })
 		return notFound(wire.CoordinatorNotAvailable, "The coordinator is not available."), nil
 	}
-	p := t.Partitions[GroupPartition(key, len(t.Partitions))]
-	n := m.Broker(p.State.Load().Leader)
+	leader, err := co.Locate(topicName, key)
+	if err != nil {
+		return location{}, err
+	}
+	n := co.Meta.Load().Broker(leader)
 	if n == nil || !n.Alive {
 		return notFound(wire.CoordinatorNotAvailable, "The coordinator is not available."), nil
 	}
