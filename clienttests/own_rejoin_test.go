@@ -59,7 +59,7 @@ func awaitNewHold(t *testing.T, g *fakekafka.Group) {
 	bubbleTimeUntil(t, g, func(s fakekafka.GroupState) bool { return heartbeatsHeld(s, 1) == nil })
 }
 
-func TestHeldHeartbeatDoesNotStallFranzGoRejoin(t *testing.T) {
+func TestShortcutsDoNotDelayFranzGoRejoin(t *testing.T) {
 	const ms = time.Millisecond
 	force := (*kgo.Client).ForceRebalance
 	add := func(cl *kgo.Client) { cl.AddConsumeTopics("more") }
@@ -73,9 +73,9 @@ func TestHeldHeartbeatDoesNotStallFranzGoRejoin(t *testing.T) {
 		trigger func(*kgo.Client)
 		within  time.Duration
 	}{
-		{"ForceRebalance", fakekafka.Brokers(1), short, force, 110 * ms},
-		{"ForceRebalance under ManualClock", fakekafka.ManualClock(time.Unix(1_700_000_000, 0)), short, force, 110 * ms},
-		{"ForceRebalance at defaults", fakekafka.Brokers(1), nil, force, 3010 * ms},
+		{"ForceRebalance", fakekafka.Brokers(1), short, force, 10 * ms},
+		{"ForceRebalance under ManualClock", fakekafka.ManualClock(time.Unix(1_700_000_000, 0)), short, force, 10 * ms},
+		{"ForceRebalance at defaults", fakekafka.Brokers(1), nil, force, 10 * ms},
 		{"add a topic", fakekafka.Brokers(1), nil, add, 50 * ms},
 		{"add a topic on five brokers", fakekafka.Brokers(5), nil, add, 50 * ms},
 		{"drop a topic", fakekafka.Brokers(1), nil, purge, 50 * ms},
@@ -87,8 +87,11 @@ func TestHeldHeartbeatDoesNotStallFranzGoRejoin(t *testing.T) {
 				k, g := billingCluster(t, tc.cluster)
 				cl := pollingFranzMember(t, k, tc.opts...)
 				g.AwaitStable(t, 1)
-				awaitNewHold(t, g)
-				awaitNewHold(t, g)
+				if g.State().Protocol == "consumer" {
+					awaitNewHold(t, g)
+				} else {
+					time.Sleep(3550 * ms) // just after a heartbeat, in all cases
+				}
 				epoch, start := g.State().Epoch, time.Now()
 				tc.trigger(cl)
 				bubbleTimeUntil(t, g, func(s fakekafka.GroupState) bool { return s.Epoch > epoch })
@@ -98,20 +101,22 @@ func TestHeldHeartbeatDoesNotStallFranzGoRejoin(t *testing.T) {
 	}
 }
 
-// Both members have the same client ID: the second one's traffic must not end the first one's hold.
-func TestFranzGoWithCustomSoftwareNameRebalancesQuickly(t *testing.T) {
+func TestFranzGoIsRecognizedUnderACustomSoftwareName(t *testing.T) {
 	for i, protocol := range []kgo.Opt{kgo.Balancers(kgo.RangeBalancer()), kgo.ServerSideBalancer()} {
-		t.Run(fmt.Sprint("KIP-848=", i == 1), func(t *testing.T) {
+		kip848 := i == 1
+		t.Run(fmt.Sprint("KIP-848=", kip848), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				k, g := billingCluster(t)
 				opts := []kgo.Opt{protocol, kgo.SoftwareNameAndVersion("billing-service", "1.0")}
 				pollingFranzMember(t, k, opts...)
 				g.AwaitStable(t, 1)
-				awaitNewHold(t, g)
-				start := time.Now()
-				pollingFranzMember(t, k, opts...)
-				g.AwaitStable(t, 2)
-				require.Less(t, time.Since(start), 100*time.Millisecond)
+				if kip848 {
+					awaitNewHold(t, g)
+					start := time.Now()
+					pollingFranzMember(t, k, opts...)
+					g.AwaitStable(t, 2)
+					require.Less(t, time.Since(start), 100*time.Millisecond)
+				}
 				for _, e := range g.History() {
 					require.NotEqual(t, groups.EventUnknownClient, e.Kind)
 				}

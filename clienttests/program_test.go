@@ -41,16 +41,19 @@ func compiled(t testing.TB, class string) (dir, path string) {
 	return dir, strings.Join([]string{classes, lib}, string(os.PathListSeparator))
 }
 
-func TestPython(t *testing.T) {
+func TestPython(t *testing.T) { stories(t, pythonStory(t), "gzip") }
+func TestNode(t *testing.T)   { stories(t, nodeStory(t), "gzip") }
+
+func pythonStory(t testing.TB) program {
 	python := need(t, "python3", "-m", "pip", "--version")
 	dir := prepared(t, "python", python, "-m", "pip", "install", "-q", "--target", "lib", "-r", "requirements.txt")
-	stories(t, program{dir: dir, argv: []string{python, "story.py"}, env: []string{"PYTHONPATH=" + filepath.Join(dir, "lib")}}, "gzip")
+	return program{dir: dir, argv: []string{python, "story.py"}, env: []string{"PYTHONPATH=" + filepath.Join(dir, "lib")}}
 }
 
-func TestNode(t *testing.T) {
+func nodeStory(t testing.TB) program {
 	node := need(t, "node", "--version")
 	dir := prepared(t, "node", need(t, "npm", "--version"), "install", "--silent", "--no-audit", "--no-fund")
-	stories(t, program{dir: dir, argv: []string{node, "story.js"}, env: []string{"KAFKAJS_NO_PARTITIONER_WARNING=1"}}, "gzip")
+	return program{dir: dir, argv: []string{node, "story.js"}, env: []string{"KAFKAJS_NO_PARTITIONER_WARNING=1"}}
 }
 
 // need returns the path of a command from another language's toolchain. It skips the test unless

@@ -28,9 +28,9 @@ type workerKind struct {
 
 func workerKinds() []workerKind {
 	return append([]workerKind{
-		{"kgo range", franzWorker(kgo.Balancers(kgo.RangeBalancer())), true},
-		{"kgo sticky", franzWorker(kgo.Balancers(kgo.StickyBalancer())), true},
-		{"kgo cooperative-sticky", franzWorker(kgo.Balancers(kgo.CooperativeStickyBalancer())), true},
+		{"kgo range", franzWorker(kgo.Balancers(kgo.RangeBalancer())), false},
+		{"kgo sticky", franzWorker(kgo.Balancers(kgo.StickyBalancer())), false},
+		{"kgo cooperative-sticky", franzWorker(kgo.Balancers(kgo.CooperativeStickyBalancer())), false},
 		{"kafka-go range", kafkaGoWorker, false}, // its Close would wait for the response
 		{"sarama range", saramaWorker, false},
 	}, confluentWorkers()...)

@@ -24,7 +24,7 @@ import (
 func BenchmarkShortcuts(b *testing.B) {
 	all := scenarios()
 	if allClients() {
-		all = append(all, javaScenarios()...)
+		all = slices.Concat(all, javaScenarios(), pythonScenarios(b), nodeScenarios(b))
 	}
 	for _, s := range all {
 		b.Run(s.name, func(b *testing.B) {
@@ -114,12 +114,17 @@ func reportCosts(b *testing.B, with, without []operation) {
 	b.ReportMetric(ms(reference), "ms-KafkaTimings")
 }
 
-// clientCPU returns the CPU time that the JVM has used, or without one, this process.
+// clientCPU returns the CPU time that the JVM has used, or without one, this process and its
+// finished children.
 func clientCPU(j *jvm) time.Duration {
 	if j == nil {
-		var usage syscall.Rusage
-		_ = syscall.Getrusage(syscall.RUSAGE_SELF, &usage) // it cannot fail with these arguments
-		return time.Duration(usage.Utime.Nano() + usage.Stime.Nano())
+		var total int64
+		for _, who := range []int{syscall.RUSAGE_SELF, syscall.RUSAGE_CHILDREN} {
+			var usage syscall.Rusage
+			_ = syscall.Getrusage(who, &usage) // it cannot fail with these arguments
+			total += usage.Utime.Nano() + usage.Stime.Nano()
+		}
+		return time.Duration(total)
 	}
 	stat, _ := os.ReadFile(fmt.Sprintf("/proc/%d/stat", j.pid))
 	var user, system time.Duration // in ticks of 10 ms

@@ -29,7 +29,7 @@ func steadyConsumption(t *testing.T, kinds func() []reportKind) {
 		t.Skip("a real broker can't hold heartbeats")
 	}
 	for _, kind := range kinds() {
-		if slices.Contains([]string{"franz-go range", "franz-go KIP-848", "librdkafka range", "Java range", "Java KIP-848"}, kind.name) {
+		if slices.Contains([]string{"franz-go KIP-848", "librdkafka range", "Java range", "Java KIP-848"}, kind.name) {
 			t.Run(kind.name, func(t *testing.T) {
 				t.Parallel()
 				consumesSteadily(t, kind)

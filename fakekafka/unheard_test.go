@@ -27,7 +27,7 @@ func TestHeartbeatOfAClientThatClosesUnheard(t *testing.T) {
 		"static, as it fetches": {"apache-kafka-java", pod, "", false, 2 * time.Second, 0},
 		"streams":               {"apache-kafka-java", nil, "stream", false, 0, 0},
 		"it says when it goes":  {"apache-kafka-java", nil, "", false, 0, 15 * time.Second},
-		"it doesn't wait":       {"kgo", pod, "", false, 0, 8 * time.Second},
+		"franz-go":              {"kgo", pod, "", false, 0, 0},
 
 		"static, in an upgraded group":               {"apache-kafka-java", pod, "", true, 0, 0},
 		"it says when it goes, in an upgraded group": {"apache-kafka-java", nil, "", true, 0, 15 * time.Second},
