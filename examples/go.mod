@@ -29,7 +29,9 @@ require (
 
 require (
 	github.com/IBM/sarama v1.61.1
+	github.com/fakekafka/fakekafka/clients/kafkagotest v0.0.0
 	github.com/fakekafka/fakekafka/clients/kgotest v0.0.0
+	github.com/fakekafka/fakekafka/clients/saramatest v0.0.0
 	github.com/fakekafka/fakekafka/realkafka v0.0.0
 	github.com/golang/snappy v0.0.4 // indirect
 	github.com/klauspost/compress v1.20.4 // indirect
@@ -47,3 +49,7 @@ require (
 replace github.com/fakekafka/fakekafka/realkafka => ../realkafka
 
 replace github.com/fakekafka/fakekafka/clients/kgotest => ../clients/kgotest
+
+replace github.com/fakekafka/fakekafka/clients/saramatest => ../clients/saramatest
+
+replace github.com/fakekafka/fakekafka/clients/kafkagotest => ../clients/kafkagotest

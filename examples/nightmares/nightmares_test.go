@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"github.com/fakekafka/fakekafka/clients/kgotest"
 	"github.com/fakekafka/fakekafka/fakekafka"
 )
 
@@ -59,9 +60,10 @@ func setup(t *testing.T, partitions int, opts ...fakekafka.Option) (*fakekafka.C
 // start runs a worker until the end of the test, or until stop.
 func start(t *testing.T, k *fakekafka.Cluster, j *journal, name string, opts ...kgo.Opt) (stop func()) {
 	t.Helper()
-	w, err := New(k.Bootstrap(), name,
+	w, err := New(
 		func(r *kgo.Record) { j.add("%s processed %s", name, r.Value) },
-		func(error) { j.add("%s could not commit", name) }, opts...)
+		func(error) { j.add("%s could not commit", name) },
+		append(kgotest.Opts(k, name), opts...)...)
 	require.NoError(t, err)
 	ctx, cancel := context.WithCancel(context.Background())
 	ended := make(chan error, 1)

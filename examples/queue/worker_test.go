@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"github.com/fakekafka/fakekafka/clients/kgotest"
 	"github.com/fakekafka/fakekafka/examples/queue"
 	"github.com/fakekafka/fakekafka/explore"
 	"github.com/fakekafka/fakekafka/fakekafka"
@@ -17,17 +18,13 @@ import (
 
 type app = func(context.Context, *fakekafka.Process) error
 
-func connect(p *fakekafka.Process) []kgo.Opt {
-	return []kgo.Opt{kgo.SeedBrokers(p.Addrs()...), kgo.Dialer(p.DialContext), kgo.WithContext(p.Context())}
-}
-
 func worker(ctx context.Context, p *fakekafka.Process) error {
 	return queue.Run(ctx, func(job string) error {
 		if job == `"poison"` {
 			return errors.New("cannot process this job")
 		}
 		return nil
-	}, connect(p)...)
+	}, kgotest.Opts(p, p.Name())...)
 }
 
 func TestPoisonMessage(t *testing.T) {
@@ -83,7 +80,7 @@ func TestNoFaultLosesAJob(t *testing.T) {
 
 func TestAcceptingFirstLosesJobs(t *testing.T) {
 	s := everyJobIsDone(1, func(ctx context.Context, p *fakekafka.Process) error {
-		cl, err := kgo.NewClient(append(connect(p), kgo.ShareGroup("workers"), kgo.ConsumeTopics("jobs"))...)
+		cl, err := kgo.NewClient(append(kgotest.Opts(p, p.Name()), kgo.ShareGroup("workers"), kgo.ConsumeTopics("jobs"))...)
 		if err != nil {
 			return err
 		}

@@ -4,12 +4,12 @@ import (
 	"context"
 	"fmt"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"github.com/fakekafka/fakekafka/clients/kgotest"
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/groups"
 )
@@ -32,14 +32,13 @@ func TestDeploy(t *testing.T) {
 		{"range, static members", true, []kgo.Opt{kgo.Balancers(kgo.RangeBalancer())}, 0, 0, 0},
 	} {
 		t.Run(c.strategy, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
-				k := fakekafka.Start(t, fakekafka.InMemoryNetwork(), fakekafka.Topic("orders", 20),
-					fakekafka.Config("group.consumer.min.heartbeat.interval.ms", "100"), fakekafka.Config("group.consumer.heartbeat.interval.ms", "100"))
+			fakekafka.Bubble(t, func(t *testing.T, k *fakekafka.Cluster) {
 				require.NoError(t, k.Broker(1).Latency(5*time.Millisecond)) // else a step takes no time, and who stops for none isn't listed
 				g := k.Group("billing")
 				run := func(i int, version string) (stop func()) {
-					opts := append([]kgo.Opt{kgo.SeedBrokers(k.Bootstrap()), kgo.Dialer(k.DialContext), kgo.ClientID(fmt.Sprintf("pod-%d-%s", i, version)),
-						kgo.ConsumerGroup("billing"), kgo.ConsumeTopics("orders"), kgo.HeartbeatInterval(100 * time.Millisecond)}, c.opts...)
+					opts := append(kgotest.Opts(k, fmt.Sprintf("pod-%d-%s", i, version)),
+						kgo.ConsumerGroup("billing"), kgo.ConsumeTopics("orders"), kgo.HeartbeatInterval(100*time.Millisecond))
+					opts = append(opts, c.opts...)
 					if c.static {
 						opts = append(opts, kgo.InstanceID(fmt.Sprintf("pod-%d", i)))
 					}
@@ -81,7 +80,8 @@ func TestDeploy(t *testing.T) {
 				require.LessOrEqual(t, longest, c.longest)
 				g.RequireNoDoubleOwner(t)
 				g.RequireNothingSkipped(t)
-			})
+			}, fakekafka.Topic("orders", 20),
+				fakekafka.Config("group.consumer.min.heartbeat.interval.ms", "100"), fakekafka.Config("group.consumer.heartbeat.interval.ms", "100"))
 		})
 	}
 }

@@ -2,7 +2,6 @@ package workers
 
 import (
 	"context"
-	"net"
 	"time"
 
 	"github.com/segmentio/kafka-go"
@@ -10,22 +9,19 @@ import (
 
 // KafkaGoConfig says how the kafka-go workers connect.
 type KafkaGoConfig struct {
-	Brokers []string
-	Dial    func(ctx context.Context, network, addr string) (net.Conn, error)
+	// Connect completes the configurations of the reader and the writer.
+	Connect func(*kafka.ReaderConfig, *kafka.Writer)
 	// Writes bounds the writes. It outlives a graceful shutdown, so the last message is finished.
 	Writes context.Context
 }
 
 // loop calls step until it returns an error.
 func (c KafkaGoConfig) loop(step func(*kafka.Reader, *kafka.Writer) error) error {
-	transport := &kafka.Transport{Dial: c.Dial}
-	defer transport.CloseIdleConnections()
-	w := &kafka.Writer{Addr: kafka.TCP(c.Brokers...), Topic: output, Transport: transport, RequiredAcks: kafka.RequireAll, BatchSize: 1, MaxAttempts: 2}
+	config := kafka.ReaderConfig{GroupID: group, Topic: input, JoinGroupBackoff: 50 * time.Millisecond}
+	w := &kafka.Writer{Topic: output, RequiredAcks: kafka.RequireAll, BatchSize: 1, MaxAttempts: 2}
+	c.Connect(&config, w)
 	defer w.Close()
-	r := kafka.NewReader(kafka.ReaderConfig{
-		Brokers: c.Brokers, GroupID: group, Topic: input, Dialer: &kafka.Dialer{DialFunc: c.Dial},
-		MaxWait: 100 * time.Millisecond, HeartbeatInterval: 100 * time.Millisecond, JoinGroupBackoff: 50 * time.Millisecond,
-	})
+	r := kafka.NewReader(config)
 	defer r.Close()
 	for {
 		if err := step(r, w); err != nil {

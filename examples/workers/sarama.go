@@ -2,25 +2,18 @@ package workers
 
 import (
 	"context"
-	"time"
 
 	"github.com/IBM/sarama"
 )
+
+// SaramaConnect completes the configuration of a sarama worker and returns the brokers' addresses.
+type SaramaConnect func(*sarama.Config) []string
 
 func saramaConfig() *sarama.Config {
 	c := sarama.NewConfig()
 	c.Consumer.Offsets.Initial = sarama.OffsetOldest
 	c.Producer.RequiredAcks = sarama.WaitForAll
 	c.Producer.Return.Successes = true
-	// Over TCP, intervals and backoffs take real time in every run.
-	const short = 10 * time.Millisecond
-	c.Consumer.MaxWaitTime = short
-	c.Consumer.Offsets.AutoCommit.Interval = 5 * short
-	c.Consumer.Group.Heartbeat.Interval = 5 * short
-	c.Consumer.Group.Rebalance.Retry.Backoff = short
-	c.Consumer.Retry.Backoff = short
-	c.Metadata.Retry.Backoff = short
-	c.Producer.Retry.Backoff = short
 	return c
 }
 
@@ -56,7 +49,8 @@ func (h saramaHandler) ConsumeClaim(session sarama.ConsumerGroupSession, claim s
 
 // runSarama consumes until ctx ends or an error occurs. Consume returns at every rebalance, and
 // rejoin says whether it is called again.
-func runSarama(ctx context.Context, brokers []string, c *sarama.Config, rejoin bool, step saramaStep) error {
+func runSarama(ctx context.Context, connect SaramaConnect, c *sarama.Config, rejoin bool, step saramaStep) error {
+	brokers := connect(c)
 	client, err := sarama.NewClient(brokers, c)
 	if err != nil {
 		return err
@@ -95,15 +89,15 @@ func sendThenCommit(send func() error, commit func()) error {
 }
 
 // SaramaSendThenMark forwards every message at least once.
-func SaramaSendThenMark(ctx context.Context, brokers []string) error {
-	return runSarama(ctx, brokers, saramaConfig(), true, sendThenCommit)
+func SaramaSendThenMark(ctx context.Context, connect SaramaConnect) error {
+	return runSarama(ctx, connect, saramaConfig(), true, sendThenCommit)
 }
 
 // SaramaMarkFirst forwards messages.
 //
 // Bug: it marks a message before it has handled it.
-func SaramaMarkFirst(ctx context.Context, brokers []string) error {
-	return runSarama(ctx, brokers, saramaConfig(), true, func(send func() error, commit func()) error {
+func SaramaMarkFirst(ctx context.Context, connect SaramaConnect) error {
+	return runSarama(ctx, connect, saramaConfig(), true, func(send func() error, commit func()) error {
 		commit()
 		return send()
 	})
@@ -112,10 +106,10 @@ func SaramaMarkFirst(ctx context.Context, brokers []string) error {
 // SaramaDeferredMark forwards messages and leaves retries to redelivery.
 //
 // Bug: the deferred mark also runs when the send fails.
-func SaramaDeferredMark(ctx context.Context, brokers []string) error {
+func SaramaDeferredMark(ctx context.Context, connect SaramaConnect) error {
 	c := saramaConfig()
 	c.Producer.Retry.Max = 0
-	return runSarama(ctx, brokers, c, true, func(send func() error, commit func()) error {
+	return runSarama(ctx, connect, c, true, func(send func() error, commit func()) error {
 		defer commit()
 		return send()
 	})
@@ -124,6 +118,6 @@ func SaramaDeferredMark(ctx context.Context, brokers []string) error {
 // SaramaConsumeOnce forwards messages.
 //
 // Bug: it does not call Consume in a loop, so it exits at the first rebalance.
-func SaramaConsumeOnce(ctx context.Context, brokers []string) error {
-	return runSarama(ctx, brokers, saramaConfig(), false, sendThenCommit)
+func SaramaConsumeOnce(ctx context.Context, connect SaramaConnect) error {
+	return runSarama(ctx, connect, saramaConfig(), false, sendThenCommit)
 }

@@ -7,9 +7,14 @@ import (
 	"testing"
 	"time"
 
+	ibmsarama "github.com/IBM/sarama"
+	"github.com/segmentio/kafka-go"
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"github.com/fakekafka/fakekafka/clients/kafkagotest"
+	"github.com/fakekafka/fakekafka/clients/kgotest"
+	"github.com/fakekafka/fakekafka/clients/saramatest"
 	"github.com/fakekafka/fakekafka/examples/workers"
 	"github.com/fakekafka/fakekafka/explore"
 	"github.com/fakekafka/fakekafka/fakekafka"
@@ -93,14 +98,20 @@ func awaitOutput(opts []fakekafka.Option, start starter) explore.Scenario {
 	}}
 }
 
+// timers keeps the application's timers in a bubble, where they cost no real time.
+func timers(k *fakekafka.Cluster) []fakekafka.ClientOption {
+	if k.InMemory() {
+		return []fakekafka.ClientOption{fakekafka.KeepTimers()}
+	}
+	return nil
+}
+
 func franz(run func(context.Context, ...kgo.Opt) error, more ...kgo.Opt) starter {
 	return func(k *fakekafka.Cluster, name string, _ *workers.Table) *fakekafka.App {
 		return k.Go(name, func(ctx context.Context, p *fakekafka.Process) error {
-			opts := []kgo.Opt{kgo.SeedBrokers(p.Addrs()...), kgo.Dialer(p.DialContext), kgo.WithContext(p.Context())}
+			opts := kgotest.Opts(p, name, timers(k)...)
 			if !k.InMemory() { // backoffs take real time
-				const short = 10 * time.Millisecond
-				opts = append(opts, kgo.ProducerLinger(0), kgo.FetchMaxWait(short), kgo.MetadataMinAge(short),
-					kgo.HeartbeatInterval(5*short), kgo.RetryBackoffFn(func(int) time.Duration { return short / 5 }))
+				opts = append(opts, kgo.RetryBackoffFn(func(int) time.Duration { return 2 * time.Millisecond }))
 			}
 			return run(ctx, append(opts, more...)...)
 		})
@@ -120,13 +131,21 @@ func transactional(k *fakekafka.Cluster, name string, db *workers.Table) *fakeka
 func kafkaGo(run func(context.Context, workers.KafkaGoConfig) error) starter {
 	return func(k *fakekafka.Cluster, name string, _ *workers.Table) *fakekafka.App {
 		return k.Go(name, func(ctx context.Context, p *fakekafka.Process) error {
-			return run(ctx, workers.KafkaGoConfig{Brokers: p.Addrs(), Dial: p.DialContext, Writes: p.Context()})
+			return run(ctx, workers.KafkaGoConfig{Writes: p.Context(), Connect: func(r *kafka.ReaderConfig, w *kafka.Writer) {
+				kafkagotest.ConfigureReader(p, name, r)
+				kafkagotest.ConfigureWriter(p, name, w)
+			}})
 		})
 	}
 }
 
-func sarama(run func(context.Context, []string) error) starter {
+func sarama(run func(context.Context, workers.SaramaConnect) error) starter {
 	return func(k *fakekafka.Cluster, name string, _ *workers.Table) *fakekafka.App {
-		return k.Go(name, func(ctx context.Context, p *fakekafka.Process) error { return run(ctx, p.Addrs()) })
+		return k.Go(name, func(ctx context.Context, p *fakekafka.Process) error {
+			return run(ctx, func(c *ibmsarama.Config) []string {
+				c.Metadata.Retry.Backoff, c.Producer.Retry.Backoff = 10*time.Millisecond, 10*time.Millisecond // they take real time
+				return saramatest.Configure(p, name, c)
+			})
+		})
 	}
 }
