@@ -43,6 +43,7 @@ func (*world) Committed(string, TopicPartition) (int64, bool) { return 0, false 
 func (*world) HasMember(string, string) bool                  { return false }
 func (w *world) Topic(string) (ownership.TopicID, int32)      { return w.topic, 1 }
 func (*world) MetadataVersion() int64                         { return 0 }
+func (*world) Planned(string) []TopicPartition                { return nil }
 func (*world) AwaitsRevocation(string) bool                   { return false }
 func (*world) Record(*groups.Event)                           {}
 func (*world) Wall() int64                                    { return 0 }

@@ -22,6 +22,8 @@ type comparison struct {
 	runs         []run     // omits runs that had the same members and subscriptions as the last
 	repeated     bool      // the assignor ran more than once
 	resubscribed bool      // a member changed its subscription
+	// planned has the partitions in a classic leader's first assignment. It is nil until then.
+	planned map[TopicPartition]bool
 
 	// Metadata versions: when the first of the current members joined, and of the last run.
 	activeSince, ranAt int64
@@ -40,7 +42,7 @@ func (g *Group) beginComparison() {
 	if c.stable = false; !c.settled {
 		return
 	}
-	c.settled, c.first, c.runs, c.repeated = false, nil, nil, false
+	c.settled, c.first, c.runs, c.repeated, c.planned = false, nil, nil, false, nil
 	for p := range g.all {
 		p.before = p.settled
 	}
@@ -62,6 +64,19 @@ func (g *Group) assignorRan() {
 		for _, m := range g.members {
 			g.expectAssignment(m)
 		}
+	}
+}
+
+// notePlan records which partitions a classic leader knew of in the first round. A partition that is
+// new to the group allows for more moves only if the leader found it later.
+func (g *Group) notePlan() {
+	c := &g.comparison
+	if g.consumer || c.settled || c.planned != nil {
+		return
+	}
+	c.planned = map[TopicPartition]bool{}
+	for _, tp := range g.env.Planned(g.id) {
+		c.planned[tp] = true
 	}
 }
 

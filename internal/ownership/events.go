@@ -70,6 +70,7 @@ func (g *Group) follow(e *groups.Event) {
 		g.consumer = e.Kind == groups.EventTarget
 		g.assignorRan()
 	case groups.EventStable, groups.EventEmpty:
+		g.notePlan()
 		g.comparison.stable = true
 		g.settleIfDone()
 	case groups.EventConverted:

@@ -160,6 +160,39 @@ func TestMovesOfOverlappingChanges(t *testing.T) {
 	assert.Equal(t, 2, replay(story(append(gone, groups.Event{Kind: groups.EventStable})...)).minMoves())
 }
 
+// A third member joins, and the topic has grown from four partitions to six. The new member needs
+// only the new partitions, unless the leader learns of them after the first round.
+func TestSecondRoundAllowsMoreMovesOnlyForPartitionsThatTheFirstLacked(t *testing.T) {
+	t.Parallel()
+	for known, want := range map[int32]int{6: 0, 4: 1} {
+		w := newWorld()
+		for p := range known {
+			w.planned = append(w.planned, TopicPartition{"orders", p})
+		}
+		w.play(story(
+			groups.Event{Kind: groups.EventJoined, Member: "a"},
+			groups.Event{Kind: groups.EventJoined, Member: "b"},
+			groups.Event{Kind: groups.EventGeneration},
+			groups.Event{Kind: groups.EventStable},
+			groups.Event{Kind: groups.EventAssigned, Member: "a", Partitions: orders(0, 1)},
+			groups.Event{Kind: groups.EventAssigned, Member: "b", Partitions: orders(2, 3)},
+
+			groups.Event{Kind: groups.EventJoined, Member: "c"},
+			groups.Event{Kind: groups.EventGeneration},
+			groups.Event{Kind: groups.EventStable},
+			groups.Event{Kind: groups.EventAssigned, Member: "a", Partitions: orders(0)},
+			groups.Event{Kind: groups.EventRejoined, Member: "a", Partitions: orders(0)},
+			groups.Event{Kind: groups.EventGeneration},
+			groups.Event{Kind: groups.EventStable},
+			groups.Event{Kind: groups.EventAssigned, Member: "a", Partitions: orders(0, 4)},
+			groups.Event{Kind: groups.EventAssigned, Member: "b", Partitions: orders(2, 3)},
+			groups.Event{Kind: groups.EventAssigned, Member: "c", Partitions: orders(1, 5)},
+		))
+		assert.Len(t, w.Moved(), 1)
+		assert.Equal(t, want, w.minMoves(), "the first round had %d partitions", known)
+	}
+}
+
 func TestReloadKeepsOnlyStoredMembers(t *testing.T) {
 	t.Parallel()
 	for stored, owners := range map[string]int{"a": 1, "other": 0} {

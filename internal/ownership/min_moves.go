@@ -34,6 +34,7 @@ func (g *Group) Problem(subscribes func(memberID, topic string) bool) Problem {
 		number[g.members[id]] = i
 	}
 	pools, had := map[string]*pool{}, map[*member]int{}
+	grew := false // between two assignor runs
 	for _, name := range slices.Sorted(maps.Keys(g.topics)) {
 		var subscribers []int
 		key := make([]byte, len(ids))
@@ -55,6 +56,7 @@ func (g *Group) Problem(subscribes func(memberID, topic string) bool) Problem {
 				pr.pools = append(pr.pools, pl)
 			}
 			if pr.newTotal++; p.before == nil {
+				grew = grew || !g.comparison.planned[p.key()]
 				continue
 			}
 			pr.oldTotal++
@@ -69,7 +71,7 @@ func (g *Group) Problem(subscribes func(memberID, topic string) bool) Problem {
 			}
 		}
 	}
-	if c := &g.comparison; len(c.runs) > 1 || c.repeated && pr.oldTotal != pr.newTotal {
+	if c := &g.comparison; len(c.runs) > 1 || c.repeated && grew {
 		pr.runs, pr.resubscribed = slices.Clone(c.runs), c.resubscribed
 		for _, m := range c.first {
 			pr.first = append(pr.first, had[m])

@@ -83,6 +83,8 @@ type Env interface {
 	HasMember(group, member string) bool
 	// AwaitsRevocation reports whether a classic member claims partitions that it must give up.
 	AwaitsRevocation(group string) bool
+	// Planned returns the partitions in the stored assignment of a classic group's leader.
+	Planned(group string) []TopicPartition
 	// Record adds an event to the group's history.
 	Record(e *groups.Event)
 	// Show makes a name that a client chose safe to print.

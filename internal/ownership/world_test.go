@@ -13,6 +13,7 @@ type world struct {
 	*Group
 	topics  map[string]TopicID
 	known   map[string]bool // the members that the coordinator has after a reload or a static leave
+	planned []TopicPartition
 	history []groups.Event
 	doubles []string
 	seq     uint64
@@ -32,6 +33,7 @@ func (w *world) Topic(name string) (TopicID, int32) {
 }
 
 func (w *world) HasMember(_, member string) bool             { return w.known[member] }
+func (w *world) Planned(string) []TopicPartition             { return w.planned }
 func (w *world) Record(e *groups.Event)                      { w.history = append(w.history, *e) }
 func (w *world) DoubleOwner(_ time.Time, _, text string)     { w.doubles = append(w.doubles, text) }
 func (*world) MetadataVersion() int64                        { return 0 }

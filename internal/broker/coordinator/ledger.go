@@ -122,6 +122,18 @@ func (e ledgerEnv) AwaitsRevocation(group string) bool {
 	return slices.ContainsFunc(s.Members, func(m groups.MemberState) bool { return len(m.Revoking) > 0 })
 }
 
+func (e ledgerEnv) Planned(group string) (all []ledger.TopicPartition) {
+	s, _ := e.co.State(group)
+	for _, m := range s.Members {
+		for topic, partitions := range m.Target {
+			for _, p := range partitions {
+				all = append(all, ledger.TopicPartition{Topic: topic, Partition: p})
+			}
+		}
+	}
+	return all
+}
+
 func (e ledgerEnv) MetadataVersion() int64  { return e.co.Meta.Load().Version }
 func (e ledgerEnv) Record(ev *groups.Event) { e.co.Journal.Add(*ev) }
 func (ledgerEnv) Wall() int64               { return time.Now().UnixNano() }
