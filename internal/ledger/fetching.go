@@ -66,6 +66,13 @@ func (r *reader) active(since Stamp) bool {
 	return s.activity.Since(since)
 }
 
+// awaitsConfirmation reports whether only the next request can show that the client has its new
+// position. A client that was sent records may not fetch again until the application takes them.
+func (r *reader) awaitsConfirmation() bool {
+	a := r.src.activity
+	return r.mayBeStale && r.src.sentUpTo == 0 && (a.inFlight.Load() || !a.delivered.Load())
+}
+
 // Fetching reports whether the member has found its position in the partition and still fetches
 // it. since is when the caller began to wait. If the result is false, hint may explain why.
 func (g *Group) Fetching(memberID string, tp TopicPartition, since Stamp) (ok bool, hint string) {
@@ -84,6 +91,7 @@ func (g *Group) Fetching(memberID string, tp TopicPartition, since Stamp) (ok bo
 			case r.current() && !r.src.conn.inUse(): // the client has canceled this fetch
 			case r.current() && !r.active(since):
 				hint = a.label() + " was fetched earlier; has the consumer paused it or stopped polling?"
+			case r.current() && r.awaitsConfirmation():
 			case r.current() && r.provesFetching(since):
 				ok, hint = true, ""
 				return

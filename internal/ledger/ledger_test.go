@@ -396,6 +396,33 @@ func TestCanceledFetchDoesNotProveFetching(t *testing.T) {
 	require.False(t, m.fetching())
 }
 
+// The broker can read a request long after the client has sent it.
+func TestFetchFromBeforeARebalanceDoesNotProveFetching(t *testing.T) {
+	for name, c := range map[string]struct {
+		repeats bool
+		next    int64
+		proves  bool
+	}{
+		"empty":             {true, 0, false},
+		"with records":      {true, 5, true},
+		"not repeated soon": {false, 0, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld()
+			m := w.join("g", "m", "c")
+			conn := w.dial("c")
+			conn.last.RepeatsSoon = c.repeats
+			conn.fetch(0, 0)
+			require.True(t, m.fetching())
+			m.rebalanceEagerly()
+			conn.fetch(0, 0).complete(c.next)
+			require.Equal(t, c.proves, m.fetching())
+			conn.fetch(c.next, c.next)
+			require.True(t, m.fetching())
+		})
+	}
+}
+
 // A classic client knows topics by name, so it may continue at its old offset in a new topic.
 func TestRecreatedTopicHidesNoSkip(t *testing.T) {
 	w := newWorld()

@@ -63,6 +63,7 @@ type Fetch struct {
 	ReadCommitted bool
 	Arrived       Stamp // no later than the arrival of the request
 	First         bool  // this is the request's first read; a request that waits reads again
+	RepeatsSoon   bool  // the request waits only briefly, so waiting for the next one costs little
 	Offset        int64 // the fetch offset
 	Next          int64 // the offset after the last complete batch that was read, or Offset
 }

@@ -15,6 +15,9 @@ type reader struct {
 	member  string  // the member that it first fetched for
 	started bool    // it has fetched for an owner
 
+	// mayBeStale means that its only request in this period may have been sent in an earlier one.
+	mayBeStale bool
+
 	isolation isolation
 
 	sent  spans
@@ -180,12 +183,17 @@ func (r *reader) fetch(f Fetch, log Log, out *Outcome) {
 	r.isolation = isolationOf(f.ReadCommitted)
 	a.isolation = a.owner.origin.firstIsolation(r.isolation)
 	first := !r.started || r.period != a.owner
+	if f.First && r.mayBeStale {
+		r.mayBeStale, out.Positioned = false, true
+	}
 	if first {
+		r.mayBeStale = r.started && f.RepeatsSoon
 		if !r.started {
 			r.member = a.owner.member
 		}
 		r.period, r.started, a.owner.fetched, out.Positioned = a.owner, true, true, true
 	}
+	out.Again = out.Again || r.mayBeStale
 	if first || f.Offset > r.next {
 		a.checkPosition(r, f.Offset, log, out)
 	}

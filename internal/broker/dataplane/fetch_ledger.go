@@ -1,6 +1,8 @@
 package dataplane
 
 import (
+	"time"
+
 	"github.com/fakekafka/fakekafka/fetchsession"
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
@@ -22,6 +24,7 @@ func (f *fetchOp) recordRead(t *target, next int64) (again bool) {
 	out := p.Deliveries.Fetch(ledger.Fetch{
 		Conn: ledgerConn(r), Client: ledgerClient(r), Activity: f.activity, ReadCommitted: f.committed,
 		Arrived: t.arrived, First: t.unread, Offset: t.part.FetchOffset, Next: next,
+		RepeatsSoon: f.maxWait > 0 && f.maxWait <= time.Second,
 	}, p.LedgerView())
 	t.unread = false
 	f.pattern.member = f.pattern.member || out.Member
