@@ -35,6 +35,9 @@ func (w *world) check(c change) {
 // checkGroup compares everything that concerns ownership, and begins the next change.
 func (w *world) checkGroup(c change) {
 	active := len(w.members) > 0 && !w.anyMember(isSilent)
+	if w.lib.watchesOwnTopics {
+		defer w.rebalanceIfOmitted()()
+	}
 	var early *observed
 	if active && c.visible {
 		early = w.observeWaits()

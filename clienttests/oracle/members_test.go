@@ -169,7 +169,7 @@ func (w *world) forget(m *member, how string) {
 	w.members = without(w.members, m)
 	w.do(func() {
 		w.rec.remove(m.name)
-		m.joined = false
+		m.joined, m.offers = false, nil
 		clear(m.holds)
 	}, "%s %s", m.name, how)
 }

@@ -66,11 +66,12 @@ type incarnation struct {
 	started  chan struct{} // closed when client is set
 
 	// The record's lock guards these fields.
-	holds     map[partition]bool // according to the callbacks alone
-	joined    bool               // it has had an assignment since it started or was removed
-	ended     bool               // it crashed or is closing, so its callbacks no longer count
-	offered   []partition        // sent in a SyncGroup response, and not reported by a callback yet
-	rejoining bool               // it has sent JoinGroup since, so an assignment callback is for a discarded one
+	holds     map[partition]bool  // according to the callbacks alone
+	joined    bool                // it has had an assignment since it started or was removed
+	ended     bool                // it crashed or is closing, so its callbacks no longer count
+	offered   []partition         // sent in a SyncGroup response, and not reported by a callback yet
+	rejoining bool                // it has sent JoinGroup since, so an assignment callback is for a discarded one
+	offers    map[partition]offer // under KIP-848
 	lastError string
 }
 
@@ -99,6 +100,7 @@ func (in *incarnation) assigned(partitions []partition) {
 				in.rec.revocations.add(revocation(in.member, p), false)
 			}
 			in.holds[p] = true
+			delete(in.offers, p)
 		}
 	})
 }

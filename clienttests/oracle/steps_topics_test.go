@@ -3,6 +3,7 @@ package oracle
 import (
 	"fmt"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
@@ -44,6 +45,42 @@ func (w *world) rebalanceIfUnnoticed(topic string) {
 		w.do(nil, "rebalance")
 		w.must(w.g.Rebalance())
 	}
+}
+
+// rebalanceIfOmitted starts a rebalance whenever a classic group stays stable although its leader has
+// left out a subscribed topic. librdkafka sometimes does so with a topic that only others subscribe
+// to, and does not notice. It watches until stop is called.
+func (w *world) rebalanceIfOmitted() (stop func()) {
+	k, g := w.k, w.g
+	omitsTopic := func(s fakekafka.GroupState) bool {
+		for _, m := range s.Members {
+			for _, topic := range m.Subscribed {
+				owns := func(m fakekafka.MemberState) bool { return len(m.Owned[topic]) > 0 }
+				if k.Topic(topic).Partitions() > 0 && !slices.ContainsFunc(s.Members, owns) {
+					return true
+				}
+			}
+		}
+		return false
+	}
+	done := make(chan struct{})
+	var watching sync.WaitGroup
+	watching.Go(func() {
+		for omittedAt := int32(-1); ; {
+			select {
+			case <-done:
+				return
+			case <-time.After(*limit / 12):
+			}
+			if s := g.State(); s.Protocol == "classic" && s.State == "Stable" && omitsTopic(s) {
+				if s.Epoch == omittedAt {
+					w.do(nil, "rebalance, because the leader has left out a topic: %v", g.Rebalance())
+				}
+				omittedAt = s.Epoch
+			}
+		}
+	})
+	return func() { close(done); watching.Wait() }
 }
 
 // rebalanceUntilUnassigned repeats a rebalance while the leader assigns a deleted topic from its

@@ -95,6 +95,7 @@ func (w *world) open() {
 	if w.lib.discardsAssignments && w.protocol != kip848 {
 		w.watchDiscards()
 	}
+	w.watchSupersededAssignments()
 	w.current.Store(w.k)
 	w.admin = w.newFranz(w.k.Bootstrap(), kgo.Dialer(w.dial), kgo.ClientID("admin"))
 }
