@@ -60,7 +60,7 @@ func setup(t *testing.T, partitions int, opts ...fakekafka.Option) (*fakekafka.C
 // start runs a worker until the end of the test, or until stop.
 func start(t *testing.T, k *fakekafka.Cluster, j *journal, name string, opts ...kgo.Opt) (stop func()) {
 	t.Helper()
-	w, err := New(
+	w, err := New(k.Bootstrap(), name,
 		func(r *kgo.Record) { j.add("%s processed %s", name, r.Value) },
 		func(error) { j.add("%s could not commit", name) },
 		append(kgotest.Opts(k, name), opts...)...)

@@ -16,9 +16,10 @@ type Worker struct {
 	failed func(error)
 }
 
-// New returns a worker whose client has these options. Run starts it.
-func New(process func(*kgo.Record), failed func(error), opts ...kgo.Opt) (*Worker, error) {
+// New makes a worker; Run makes it work.
+func New(bootstrap, clientID string, process func(*kgo.Record), failed func(error), opts ...kgo.Opt) (*Worker, error) {
 	client, err := kgo.NewClient(append([]kgo.Opt{
+		kgo.SeedBrokers(bootstrap), kgo.ClientID(clientID),
 		kgo.ConsumerGroup("billing"), kgo.ConsumeTopics("orders"), kgo.DisableAutoCommit(),
 	}, opts...)...)
 	if err != nil {

@@ -2,6 +2,7 @@ package workers
 
 import (
 	"context"
+	"net"
 	"time"
 
 	"github.com/segmentio/kafka-go"
@@ -9,18 +10,27 @@ import (
 
 // KafkaGoConfig says how the kafka-go workers connect.
 type KafkaGoConfig struct {
-	// Connect completes the configurations of the reader and the writer.
-	Connect func(*kafka.ReaderConfig, *kafka.Writer)
+	Brokers []string
+	Dial    func(ctx context.Context, network, addr string) (net.Conn, error)
 	// Writes bounds the writes. It outlives a graceful shutdown, so the last message is finished.
 	Writes context.Context
+	// Connect, if set, completes the configurations of the reader and the writer.
+	Connect func(*kafka.ReaderConfig, *kafka.Writer)
 }
 
 // loop calls step until it returns an error.
 func (c KafkaGoConfig) loop(step func(*kafka.Reader, *kafka.Writer) error) error {
-	config := kafka.ReaderConfig{GroupID: group, Topic: input, JoinGroupBackoff: 50 * time.Millisecond}
-	w := &kafka.Writer{Topic: output, RequiredAcks: kafka.RequireAll, BatchSize: 1, MaxAttempts: 2}
-	c.Connect(&config, w)
+	transport := &kafka.Transport{Dial: c.Dial}
+	defer transport.CloseIdleConnections()
+	w := &kafka.Writer{Addr: kafka.TCP(c.Brokers...), Topic: output, Transport: transport, RequiredAcks: kafka.RequireAll, BatchSize: 1, MaxAttempts: 2}
 	defer w.Close()
+	config := kafka.ReaderConfig{
+		Brokers: c.Brokers, GroupID: group, Topic: input, Dialer: &kafka.Dialer{DialFunc: c.Dial},
+		MaxWait: 100 * time.Millisecond, HeartbeatInterval: 100 * time.Millisecond, JoinGroupBackoff: 50 * time.Millisecond,
+	}
+	if c.Connect != nil {
+		c.Connect(&config, w)
+	}
 	r := kafka.NewReader(config)
 	defer r.Close()
 	for {

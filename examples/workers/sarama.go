@@ -88,25 +88,25 @@ func sendThenCommit(send func() error, commit func()) error {
 	return nil
 }
 
-// SaramaSendThenMark forwards every message at least once.
-func SaramaSendThenMark(ctx context.Context, connect SaramaConnect) error {
+// SendThenMark forwards every message at least once.
+func (connect SaramaConnect) SendThenMark(ctx context.Context) error {
 	return runSarama(ctx, connect, saramaConfig(), true, sendThenCommit)
 }
 
-// SaramaMarkFirst forwards messages.
+// MarkFirst forwards messages.
 //
 // Bug: it marks a message before it has handled it.
-func SaramaMarkFirst(ctx context.Context, connect SaramaConnect) error {
+func (connect SaramaConnect) MarkFirst(ctx context.Context) error {
 	return runSarama(ctx, connect, saramaConfig(), true, func(send func() error, commit func()) error {
 		commit()
 		return send()
 	})
 }
 
-// SaramaDeferredMark forwards messages and leaves retries to redelivery.
+// DeferredMark forwards messages and leaves retries to redelivery.
 //
 // Bug: the deferred mark also runs when the send fails.
-func SaramaDeferredMark(ctx context.Context, connect SaramaConnect) error {
+func (connect SaramaConnect) DeferredMark(ctx context.Context) error {
 	c := saramaConfig()
 	c.Producer.Retry.Max = 0
 	return runSarama(ctx, connect, c, true, func(send func() error, commit func()) error {
@@ -115,9 +115,9 @@ func SaramaDeferredMark(ctx context.Context, connect SaramaConnect) error {
 	})
 }
 
-// SaramaConsumeOnce forwards messages.
+// ConsumeOnce forwards messages.
 //
 // Bug: it does not call Consume in a loop, so it exits at the first rebalance.
-func SaramaConsumeOnce(ctx context.Context, connect SaramaConnect) error {
+func (connect SaramaConnect) ConsumeOnce(ctx context.Context) error {
 	return runSarama(ctx, connect, saramaConfig(), false, sendThenCommit)
 }

@@ -139,13 +139,13 @@ func kafkaGo(run func(context.Context, workers.KafkaGoConfig) error) starter {
 	}
 }
 
-func sarama(run func(context.Context, workers.SaramaConnect) error) starter {
+func sarama(run func(workers.SaramaConnect, context.Context) error) starter {
 	return func(k *fakekafka.Cluster, name string, _ *workers.Table) *fakekafka.App {
 		return k.Go(name, func(ctx context.Context, p *fakekafka.Process) error {
-			return run(ctx, func(c *ibmsarama.Config) []string {
+			return run(func(c *ibmsarama.Config) []string {
 				c.Metadata.Retry.Backoff, c.Producer.Retry.Backoff = 10*time.Millisecond, 10*time.Millisecond // they take real time
 				return saramatest.Configure(p, name, c)
-			})
+			}, ctx)
 		})
 	}
 }

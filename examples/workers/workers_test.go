@@ -32,9 +32,9 @@ var buggy = []struct {
 	{"MarkBeforeProduce", scenario(inBubble, 1, franzWithTable(workers.MarkBeforeProduce), atLeastOnce), kinds(explore.CrashBefore)},
 	{"KafkaGoReadMessage", awaitOutput(with(inBubble, fakekafka.WaitLimit(30*time.Second)), kafkaGo(workers.KafkaGoReadMessage)), kinds(explore.CrashAfter)},
 	{"KafkaGoSkipOnError", scenario(inBubble, 1, kafkaGo(workers.KafkaGoSkipOnError), atLeastOnce), kinds(explore.RetriableError)},
-	{"SaramaMarkFirst", scenario(overTCP, 1, sarama(workers.SaramaMarkFirst), atLeastOnce), kinds(explore.CrashAfter)},
-	{"SaramaDeferredMark", scenario(overTCP, 1, sarama(workers.SaramaDeferredMark), atLeastOnce), kinds(explore.RetriableError)},
-	{"SaramaConsumeOnce", scenario(with(overTCP, fakekafka.WaitLimit(4*time.Second)), 1, sarama(workers.SaramaConsumeOnce), atLeastOnce), kinds(explore.Evict)},
+	{"SaramaMarkFirst", scenario(overTCP, 1, sarama(workers.SaramaConnect.MarkFirst), atLeastOnce), kinds(explore.CrashAfter)},
+	{"SaramaDeferredMark", scenario(overTCP, 1, sarama(workers.SaramaConnect.DeferredMark), atLeastOnce), kinds(explore.RetriableError)},
+	{"SaramaConsumeOnce", scenario(with(overTCP, fakekafka.WaitLimit(4*time.Second)), 1, sarama(workers.SaramaConnect.ConsumeOnce), atLeastOnce), kinds(explore.Evict)},
 }
 
 func kinds(k ...explore.Kind) []explore.Kind { return k }
@@ -71,7 +71,7 @@ func TestCorrectWorkers(t *testing.T) {
 		"TransactionalTwoInstances": scenario(threeBrokers, 2, transactional, exactlyOnce),
 		"ChargeWithUniqueKey":       scenario(threeBrokers, 2, franzWithTable(workers.ChargeWithUniqueKey), storedOnce),
 		"KafkaGoFetchThenCommit":    scenario(inBubble, 1, kafkaGo(workers.KafkaGoFetchThenCommit), atLeastOnce),
-		"SaramaSendThenMark":        scenario(overTCP, 1, sarama(workers.SaramaSendThenMark), atLeastOnce),
+		"SaramaSendThenMark":        scenario(overTCP, 1, sarama(workers.SaramaConnect.SendThenMark), atLeastOnce),
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
