@@ -32,7 +32,7 @@ func TestWorkerResumesAtCommittedOffset(t *testing.T) {
 	var worker sync.WaitGroup
 	t.Cleanup(worker.Wait)
 	worker.Go(func() {
-		if err := quickstart.Work(t.Context(), kgotest.Opts(k, "worker")...); err != nil {
+		if err := quickstart.WorkWith(t.Context(), kgotest.Opts(k, "worker")...); err != nil {
 			t.Error(err)
 		}
 	})

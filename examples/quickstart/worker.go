@@ -26,7 +26,12 @@ type Receipt struct {
 // Work is a member of the group billing. It answers each order with a receipt
 // and commits the order's offset when the receipt is stored, until ctx ends.
 // Orders are handled at least once: after a crash some are handled again.
-func Work(ctx context.Context, connection ...kgo.Opt) error {
+func Work(ctx context.Context, bootstrap string) error {
+	return WorkWith(ctx, kgo.SeedBrokers(bootstrap))
+}
+
+// WorkWith is like Work, but connects with the given client options.
+func WorkWith(ctx context.Context, connection ...kgo.Opt) error {
 	cl, err := kgo.NewClient(append(connection,
 		kgo.ConsumerGroup("billing"),
 		kgo.ConsumeTopics("orders"),

@@ -59,7 +59,7 @@ func startWorker(t *testing.T, k *fakekafka.Cluster, name string) (stop func()) 
 	ctx, cancel := context.WithCancel(context.Background())
 	ended := make(chan error, 1)
 	connection := kgotest.Opts(k, name)
-	go func() { ended <- Work(ctx, connection...) }()
+	go func() { ended <- WorkWith(ctx, connection...) }()
 	stop = func() {
 		cancel()
 		if err, running := <-ended; running {
