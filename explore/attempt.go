@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/fakekafka/fakekafka/internal/bubble"
+	"github.com/fakekafka/fakekafka/internal/run/bubble"
 )
 
 // try runs a schedule until all of its faults fire, at most attempts times.

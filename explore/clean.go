@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/fakekafka/fakekafka/internal/promise"
+	"github.com/fakekafka/fakekafka/internal/check/promise"
 )
 
 // learn runs the test without faults and returns its steps. It fails the test if that gives the

@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"sync"
 
-	"github.com/fakekafka/fakekafka/internal/datadir"
+	"github.com/fakekafka/fakekafka/internal/broker/datadir"
 )
 
 // dataCopy is one cluster's copy of the scenario's data directory.

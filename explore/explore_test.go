@@ -15,7 +15,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/explore"
 	"github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/rawclient"
+	"github.com/fakekafka/fakekafka/internal/testkit/rawclient"
 )
 
 // send makes one request on a new connection.

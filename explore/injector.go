@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/bubble"
+	"github.com/fakekafka/fakekafka/internal/run/bubble"
 )
 
 // maxSteps bounds the steps that one run records.

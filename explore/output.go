@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/promise"
+	"github.com/fakekafka/fakekafka/internal/check/promise"
 	"github.com/fakekafka/fakekafka/internal/schemas"
 )
 

@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/promise"
+	"github.com/fakekafka/fakekafka/internal/check/promise"
 )
 
 // Guarantee is what an application promises about an output topic.

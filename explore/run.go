@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/bubble"
-	"github.com/fakekafka/fakekafka/internal/promise"
+	"github.com/fakekafka/fakekafka/internal/check/promise"
+	"github.com/fakekafka/fakekafka/internal/run/bubble"
 	"github.com/fakekafka/fakekafka/internal/searchhook"
 	"github.com/fakekafka/fakekafka/web"
 )

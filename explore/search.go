@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/fakekafka/fakekafka/internal/bubble"
+	"github.com/fakekafka/fakekafka/internal/run/bubble"
 	"github.com/fakekafka/fakekafka/internal/searchhook"
 )
 

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/bubble"
+	"github.com/fakekafka/fakekafka/internal/run/bubble"
 )
 
 const (

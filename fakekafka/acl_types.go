@@ -1,8 +1,8 @@
 package fakekafka
 
-import "github.com/fakekafka/fakekafka/internal/acl"
+import "github.com/fakekafka/fakekafka/internal/security/acl"
 
-// These types mirror those of internal/acl. An alias would hide their fields and methods in the
+// These types mirror those of internal/security/acl. An alias would hide their fields and methods in the
 // package reference.
 
 // ACL allows or denies one operation on a resource to a principal. [Allow] and [Deny] return one

@@ -1,6 +1,6 @@
 package fakekafka
 
-import "github.com/fakekafka/fakekafka/internal/wire"
+import "github.com/fakekafka/fakekafka/internal/kafka/wire"
 
 // API is a Kafka API key. String returns Kafka's name, such as ConsumerGroupHeartbeat.
 type API int16

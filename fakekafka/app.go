@@ -12,9 +12,9 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/process"
-	"github.com/fakekafka/fakekafka/internal/bubble"
+	"github.com/fakekafka/fakekafka/internal/run/bubble"
+	"github.com/fakekafka/fakekafka/internal/run/supervisor"
 	"github.com/fakekafka/fakekafka/internal/schemas"
-	"github.com/fakekafka/fakekafka/internal/supervisor"
 )
 
 // App is the handle of an application started by [Cluster.Go] or [Cluster.Exec].

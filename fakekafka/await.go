@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/fakekafka/fakekafka/internal/bubble"
-	"github.com/fakekafka/fakekafka/internal/display"
+	"github.com/fakekafka/fakekafka/internal/run/bubble"
+	"github.com/fakekafka/fakekafka/internal/text/display"
 )
 
 // A wait is woken by the change that it waits for; it never sleeps or polls. The limit is a safety net.

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/fakekafka/fakekafka/internal/display"
+	"github.com/fakekafka/fakekafka/internal/text/display"
 )
 
 // RequireBalanced fails the test if a partition could move to a subscriber of its topic that owns

@@ -3,7 +3,7 @@ package fakekafka
 import (
 	"testing"
 
-	"github.com/fakekafka/fakekafka/internal/bubble"
+	"github.com/fakekafka/fakekafka/internal/run/bubble"
 )
 
 // Bubble runs test in virtual time: in a testing/synctest bubble, with a cluster that is started

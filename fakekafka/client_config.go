@@ -8,8 +8,8 @@ import (
 	"fmt"
 	"net"
 
-	"github.com/fakekafka/fakekafka/internal/authn"
-	"github.com/fakekafka/fakekafka/internal/bubble"
+	"github.com/fakekafka/fakekafka/internal/run/bubble"
+	"github.com/fakekafka/fakekafka/internal/security/authn"
 )
 
 // Target is what a client connects to: a [*Cluster], a scope or a [*Process]. The adapters in the

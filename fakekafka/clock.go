@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
-	"github.com/fakekafka/fakekafka/internal/bubble"
+	"github.com/fakekafka/fakekafka/internal/run/bubble"
 )
 
 // ManualClock stops the brokers' clock at start; only FastForward moves it. This stops the timers of

@@ -8,9 +8,9 @@ import (
 	"github.com/fakekafka/fakekafka/internal/backend"
 	"github.com/fakekafka/fakekafka/internal/broker/dataplane"
 	"github.com/fakekafka/fakekafka/internal/broker/fault"
-	"github.com/fakekafka/fakekafka/internal/bubble"
-	"github.com/fakekafka/fakekafka/internal/diagnose"
-	"github.com/fakekafka/fakekafka/internal/timeline"
+	"github.com/fakekafka/fakekafka/internal/check/diagnose"
+	"github.com/fakekafka/fakekafka/internal/check/timeline"
+	"github.com/fakekafka/fakekafka/internal/run/bubble"
 )
 
 // Cluster is a running fakekafka: one or more brokers in this process.

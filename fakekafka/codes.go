@@ -1,6 +1,6 @@
 package fakekafka
 
-import "github.com/fakekafka/fakekafka/internal/wire"
+import "github.com/fakekafka/fakekafka/internal/kafka/wire"
 
 // ErrorCode is a Kafka error code. String returns Kafka's name, such as NOT_LEADER_OR_FOLLOWER.
 type ErrorCode int16

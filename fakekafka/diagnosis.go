@@ -3,9 +3,9 @@ package fakekafka
 import (
 	"fmt"
 
-	"github.com/fakekafka/fakekafka/internal/diagnose"
-	"github.com/fakekafka/fakekafka/internal/textfmt"
-	"github.com/fakekafka/fakekafka/internal/timeline"
+	"github.com/fakekafka/fakekafka/internal/check/diagnose"
+	"github.com/fakekafka/fakekafka/internal/check/timeline"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
 // Short names for the formatting that most failure messages use.

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/fakekafka/fakekafka/internal/bubble"
+	"github.com/fakekafka/fakekafka/internal/run/bubble"
 )
 
 // MaxFetchWait caps how long a consumer's fetch waits for records before it returns empty. Zero

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/fakekafka/fakekafka/internal/bubble"
-	"github.com/fakekafka/fakekafka/internal/progress"
+	"github.com/fakekafka/fakekafka/internal/check/progress"
+	"github.com/fakekafka/fakekafka/internal/run/bubble"
 )
 
 // Fetching waits until the group is stable and each member fetches all of its partitions.

@@ -9,9 +9,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/fakekafka/fakekafka/internal/diagnose"
-	"github.com/fakekafka/fakekafka/internal/display"
-	"github.com/fakekafka/fakekafka/internal/progress"
+	"github.com/fakekafka/fakekafka/internal/check/diagnose"
+	"github.com/fakekafka/fakekafka/internal/check/progress"
+	"github.com/fakekafka/fakekafka/internal/text/display"
 )
 
 // Assignment maps members to topics to partitions. A member is named by client ID,

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/fakekafka/fakekafka/internal/progress"
+	"github.com/fakekafka/fakekafka/internal/check/progress"
 )
 
 // Lag returns the number of records that the group can receive and has not committed. It covers

@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
-	"github.com/fakekafka/fakekafka/internal/wire"
+	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 )
 
 // uncommitted explains why a commit may be missing: it may wait behind a blocked request, or no

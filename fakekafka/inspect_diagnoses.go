@@ -1,6 +1,6 @@
 package fakekafka
 
-import "github.com/fakekafka/fakekafka/internal/diagnose"
+import "github.com/fakekafka/fakekafka/internal/check/diagnose"
 
 // DiagnosisKind classifies a [Diagnosis].
 type DiagnosisKind string

@@ -17,7 +17,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/rawclient"
+	"github.com/fakekafka/fakekafka/internal/testkit/rawclient"
 )
 
 func dial(t testing.TB, addr string) *rawclient.Client {

@@ -6,7 +6,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"github.com/fakekafka/fakekafka/internal/listener"
+	"github.com/fakekafka/fakekafka/internal/kafka/listener"
 )
 
 // SecurityProtocol is the security protocol of a listener, by Kafka's name.

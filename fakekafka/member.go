@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/groups"
-	"github.com/fakekafka/fakekafka/internal/diagnose"
-	"github.com/fakekafka/fakekafka/internal/display"
+	"github.com/fakekafka/fakekafka/internal/check/diagnose"
+	"github.com/fakekafka/fakekafka/internal/text/display"
 )
 
 // Member returns the handle of a member, named by client ID, group.instance.id or member ID. Each

@@ -6,7 +6,7 @@ import (
 	"net"
 	"slices"
 
-	"github.com/fakekafka/fakekafka/internal/memnet"
+	"github.com/fakekafka/fakekafka/internal/run/memnet"
 )
 
 // nowhere is the address of brokers that listen on no socket. A client without the dialer must not find somebody else's broker: this name is reserved never to resolve.

@@ -11,9 +11,9 @@ import (
 	"github.com/fakekafka/fakekafka/internal/backend"
 	"github.com/fakekafka/fakekafka/internal/broker"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
-	"github.com/fakekafka/fakekafka/internal/listener"
-	"github.com/fakekafka/fakekafka/internal/memnet"
-	"github.com/fakekafka/fakekafka/internal/partitioner"
+	"github.com/fakekafka/fakekafka/internal/kafka/listener"
+	"github.com/fakekafka/fakekafka/internal/kafka/partitioner"
+	"github.com/fakekafka/fakekafka/internal/run/memnet"
 	"github.com/fakekafka/fakekafka/internal/searchhook"
 )
 

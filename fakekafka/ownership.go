@@ -6,9 +6,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/fakekafka/fakekafka/internal/display"
-	"github.com/fakekafka/fakekafka/internal/ledger"
-	"github.com/fakekafka/fakekafka/internal/ownership"
+	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
+	"github.com/fakekafka/fakekafka/internal/evidence/ownership"
+	"github.com/fakekafka/fakekafka/internal/text/display"
 )
 
 // Interruption is a period in which a partition that once had an owner had none.

@@ -6,7 +6,7 @@ import (
 	"net"
 
 	"github.com/fakekafka/fakekafka/internal/broker/process"
-	"github.com/fakekafka/fakekafka/internal/supervisor"
+	"github.com/fakekafka/fakekafka/internal/run/supervisor"
 )
 
 // Process is one incarnation of an [App]: it lasts from a start to the next exit or crash.

@@ -13,7 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/rawclient"
+	"github.com/fakekafka/fakekafka/internal/testkit/rawclient"
 )
 
 // TestTwoClientsOnAConnection: another client of the same connection, such as a proxy's, doesn't speak for the member.

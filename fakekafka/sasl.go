@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/fakekafka/fakekafka/internal/authn"
+	"github.com/fakekafka/fakekafka/internal/security/authn"
 )
 
 // User requires clients to authenticate with SASL, and adds a user for the mechanisms PLAIN,

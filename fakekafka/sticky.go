@@ -7,9 +7,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/fakekafka/fakekafka/internal/display"
-	"github.com/fakekafka/fakekafka/internal/ledger"
-	"github.com/fakekafka/fakekafka/internal/ownership"
+	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
+	"github.com/fakekafka/fakekafka/internal/evidence/ownership"
+	"github.com/fakekafka/fakekafka/internal/text/display"
 )
 
 // Moved is a partition whose owner changed.

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/fakekafka/fakekafka/internal/diagnose"
-	"github.com/fakekafka/fakekafka/internal/timeline"
+	"github.com/fakekafka/fakekafka/internal/check/diagnose"
+	"github.com/fakekafka/fakekafka/internal/check/timeline"
 )
 
 // Timeline returns the group's history as a table, with the test's changes to the clock, to brokers

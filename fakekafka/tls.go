@@ -7,8 +7,8 @@ import (
 	"fmt"
 	"net"
 
-	"github.com/fakekafka/fakekafka/internal/authn"
-	"github.com/fakekafka/fakekafka/internal/certs"
+	"github.com/fakekafka/fakekafka/internal/security/authn"
+	"github.com/fakekafka/fakekafka/internal/security/certs"
 	"github.com/fakekafka/fakekafka/internal/tlshook"
 )
 

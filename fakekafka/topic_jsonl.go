@@ -9,8 +9,8 @@ import (
 	"os"
 	"time"
 
-	"github.com/fakekafka/fakekafka/internal/jsonl"
 	"github.com/fakekafka/fakekafka/internal/schemas"
+	"github.com/fakekafka/fakekafka/internal/text/jsonl"
 )
 
 // Load produces records from JSON, as written by [TopicHandle.Dump], by kcat -J, by rpk or by hand:

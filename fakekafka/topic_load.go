@@ -7,9 +7,9 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/fakekafka/fakekafka/internal/jsonl"
 	"github.com/fakekafka/fakekafka/internal/schemas"
 	"github.com/fakekafka/fakekafka/internal/seedhook"
+	"github.com/fakekafka/fakekafka/internal/text/jsonl"
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
 

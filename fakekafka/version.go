@@ -6,8 +6,8 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/fakekafka/fakekafka/internal/release"
-	"github.com/fakekafka/fakekafka/internal/wire"
+	"github.com/fakekafka/fakekafka/internal/kafka/release"
+	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 )
 
 // Version makes the cluster behave like an Apache Kafka release, from "2.8" to "4.3" (the default).

@@ -9,7 +9,7 @@ import (
 	"github.com/fakekafka/fakekafka/groups/internal/consumer"
 	"github.com/fakekafka/fakekafka/groups/internal/offsets"
 	"github.com/fakekafka/fakekafka/groups/internal/response"
-	"github.com/fakekafka/fakekafka/internal/errcode"
+	"github.com/fakekafka/fakekafka/internal/kafka/errcode"
 )
 
 // Refuse returns a response that rejects a whole group request with one error, in the fields that

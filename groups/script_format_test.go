@@ -12,8 +12,8 @@ import (
 	"github.com/fakekafka/fakekafka/assignors"
 	"github.com/fakekafka/fakekafka/groups/internal/effects"
 	"github.com/fakekafka/fakekafka/groups/internal/subscription"
-	"github.com/fakekafka/fakekafka/internal/errcode"
-	"github.com/fakekafka/fakekafka/internal/records"
+	"github.com/fakekafka/fakekafka/internal/kafka/errcode"
+	"github.com/fakekafka/fakekafka/internal/kafka/records"
 )
 
 func suffix(prefix, s string) string {

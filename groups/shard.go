@@ -17,7 +17,7 @@ import (
 	"github.com/fakekafka/fakekafka/groups/internal/share"
 	"github.com/fakekafka/fakekafka/groups/internal/shortcut"
 	"github.com/fakekafka/fakekafka/groups/internal/streams"
-	"github.com/fakekafka/fakekafka/internal/errcode"
+	"github.com/fakekafka/fakekafka/internal/kafka/errcode"
 )
 
 // Shard holds the groups, members and offsets of one partition of __consumer_offsets. It is not

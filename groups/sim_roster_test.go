@@ -13,7 +13,7 @@ import (
 	"github.com/fakekafka/fakekafka/groups/internal/grouptest"
 	"github.com/fakekafka/fakekafka/groups/internal/membership"
 	"github.com/fakekafka/fakekafka/groups/internal/streams"
-	"github.com/fakekafka/fakekafka/internal/records"
+	"github.com/fakekafka/fakekafka/internal/kafka/records"
 )
 
 // rosterTopics is a cluster with the topics "in" and "log". Its value is their partition count.

@@ -7,7 +7,7 @@ import (
 	"math"
 	"unicode/utf8"
 
-	"github.com/fakekafka/fakekafka/internal/javatext"
+	"github.com/fakekafka/fakekafka/internal/kafka/javatext"
 )
 
 // Header is a record header. A nil Value is encoded as null.

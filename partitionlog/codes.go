@@ -1,6 +1,6 @@
 package partitionlog
 
-import "github.com/fakekafka/fakekafka/internal/errcode"
+import "github.com/fakekafka/fakekafka/internal/kafka/errcode"
 
 // The Kafka error codes that a log returns.
 const (

@@ -6,7 +6,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	fk "github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/promise"
+	"github.com/fakekafka/fakekafka/internal/check/promise"
 	"github.com/fakekafka/fakekafka/internal/schemas"
 )
 

@@ -6,7 +6,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/fakekafka/fakekafka/internal/httpguard"
+	"github.com/fakekafka/fakekafka/internal/security/httpguard"
 	"github.com/fakekafka/fakekafka/schemaregistry/internal/store"
 )
 

@@ -3,7 +3,7 @@ package transactions
 import (
 	"time"
 
-	"github.com/fakekafka/fakekafka/internal/errcode"
+	"github.com/fakekafka/fakekafka/internal/kafka/errcode"
 )
 
 // EndTxn commits or aborts a transaction. From request version 5 it increments the epoch and

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/fakekafka/fakekafka/internal/errcode"
+	"github.com/fakekafka/fakekafka/internal/kafka/errcode"
 )
 
 // AbortTimedOut fences and aborts the transactions that are open for longer than their timeout.

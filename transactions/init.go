@@ -3,7 +3,7 @@ package transactions
 import (
 	"time"
 
-	"github.com/fakekafka/fakekafka/internal/errcode"
+	"github.com/fakekafka/fakekafka/internal/kafka/errcode"
 )
 
 // Producer is a producer id and its epoch.

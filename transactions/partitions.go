@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/fakekafka/fakekafka/internal/errcode"
+	"github.com/fakekafka/fakekafka/internal/kafka/errcode"
 )
 
 // AddPartitions puts partitions into a transaction, and opens it. version is the transaction version of the request: 2 where the broker adds on a producer's behalf

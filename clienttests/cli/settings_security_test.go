@@ -19,7 +19,7 @@ import (
 )
 
 // stores holds files from keytool and openssl.
-const stores = "../../internal/keystore/testdata/"
+const stores = "../../internal/security/keystore/testdata/"
 
 // trustingTestCA returns a client configuration with the certificates of the given users.
 func trustingTestCA(t *testing.T, users ...string) *tls.Config {

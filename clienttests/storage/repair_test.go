@@ -16,7 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/datadir"
+	"github.com/fakekafka/fakekafka/internal/broker/datadir"
 )
 
 var repairSeeds = flag.Uint64("repair-seeds", 20, "the number of directories that TestRepairedDirectoryServes damages")

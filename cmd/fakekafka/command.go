@@ -13,8 +13,8 @@ import (
 	"syscall"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/display"
 	"github.com/fakekafka/fakekafka/internal/schemas"
+	"github.com/fakekafka/fakekafka/internal/text/display"
 )
 
 // Exit codes of "fakekafka run", as in a shell.

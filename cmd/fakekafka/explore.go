@@ -18,7 +18,7 @@ import (
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/explorer"
 	"github.com/fakekafka/fakekafka/explore"
 	"github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/display"
+	"github.com/fakekafka/fakekafka/internal/text/display"
 )
 
 const exitInconclusive = 3

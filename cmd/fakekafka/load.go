@@ -10,10 +10,10 @@ import (
 	"slices"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/jsonl"
-	"github.com/fakekafka/fakekafka/internal/partitioner"
+	"github.com/fakekafka/fakekafka/internal/kafka/partitioner"
 	"github.com/fakekafka/fakekafka/internal/schemas"
 	"github.com/fakekafka/fakekafka/internal/seedhook"
+	"github.com/fakekafka/fakekafka/internal/text/jsonl"
 )
 
 // loadFlags are the files of records to produce at startup.

@@ -11,8 +11,8 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/fakekafka/fakekafka/internal/jsonl"
 	"github.com/fakekafka/fakekafka/internal/schemas"
+	"github.com/fakekafka/fakekafka/internal/text/jsonl"
 )
 
 // maxImpliedPartitions limits the size of a topic that a "partition" field can create.

@@ -7,9 +7,9 @@ import (
 	"log/slog"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/datadir"
-	"github.com/fakekafka/fakekafka/internal/jsonl"
+	"github.com/fakekafka/fakekafka/internal/broker/datadir"
 	"github.com/fakekafka/fakekafka/internal/schemas"
+	"github.com/fakekafka/fakekafka/internal/text/jsonl"
 )
 
 // loadMarkers marks each topic whose load is unfinished in the data directory, if there is one.

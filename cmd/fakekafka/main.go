@@ -20,7 +20,7 @@ import (
 	"syscall"
 
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/console"
-	"github.com/fakekafka/fakekafka/internal/display"
+	"github.com/fakekafka/fakekafka/internal/text/display"
 )
 
 const (

@@ -8,7 +8,7 @@ import (
 	"os"
 	"strings"
 
-	"github.com/fakekafka/fakekafka/internal/keystore"
+	"github.com/fakekafka/fakekafka/internal/security/keystore"
 )
 
 // readPEM reads a PEM file of at most 4 MiB. It accepts byte order marks, UTF-16, indentation and

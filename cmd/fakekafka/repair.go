@@ -7,8 +7,8 @@ import (
 	"io"
 	"path/filepath"
 
-	"github.com/fakekafka/fakekafka/internal/datadir"
-	"github.com/fakekafka/fakekafka/internal/display"
+	"github.com/fakekafka/fakekafka/internal/broker/datadir"
+	"github.com/fakekafka/fakekafka/internal/text/display"
 )
 
 const repairHelp = `fakekafka repair makes a damaged data directory usable again. It keeps all intact

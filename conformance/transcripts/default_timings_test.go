@@ -21,7 +21,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/fakekafka/fakekafka/internal/broker"
-	"github.com/fakekafka/fakekafka/internal/memnet"
+	"github.com/fakekafka/fakekafka/internal/run/memnet"
 )
 
 const differencesFile = "../default-timings.txt"

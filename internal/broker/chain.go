@@ -12,7 +12,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/security"
 	"github.com/fakekafka/fakekafka/internal/broker/share"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
-	"github.com/fakekafka/fakekafka/internal/wire"
+	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 )
 
 // requestChain returns the path of every request from a client: decode, quota, authentication,

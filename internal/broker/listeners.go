@@ -10,9 +10,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/fakekafka/fakekafka/internal/authn"
-	"github.com/fakekafka/fakekafka/internal/listener"
-	"github.com/fakekafka/fakekafka/internal/sasl"
+	"github.com/fakekafka/fakekafka/internal/kafka/listener"
+	"github.com/fakekafka/fakekafka/internal/security/authn"
+	"github.com/fakekafka/fakekafka/internal/security/sasl"
 )
 
 // resolveNodeIDs returns the IDs of the initial brokers in ascending order.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/fakekafka/fakekafka/internal/textfmt"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
 // Limits on the size of a diff.

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/fakekafka/fakekafka/internal/schemas"
-	"github.com/fakekafka/fakekafka/internal/textfmt"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
 // Source is a cluster whose topics can be read.

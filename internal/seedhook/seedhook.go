@@ -1,7 +1,7 @@
 // Package seedhook gives the command's -load flag what package fakekafka has no public API for.
 package seedhook
 
-import "github.com/fakekafka/fakekafka/internal/jsonl"
+import "github.com/fakekafka/fakekafka/internal/text/jsonl"
 
 // Load is Load of a *fakekafka.TopicHandle for records that are already parsed. It calls next until
 // that returns io.EOF. Package fakekafka sets it.

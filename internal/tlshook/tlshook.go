@@ -1,7 +1,7 @@
 // Package tlshook gives the command the TLS options that package fakekafka has no public API for.
 package tlshook
 
-import "github.com/fakekafka/fakekafka/internal/certs"
+import "github.com/fakekafka/fakekafka/internal/security/certs"
 
 // Identities returns the fakekafka.Option that gives listeners, by name, their own certificates.
 // Package fakekafka sets it.

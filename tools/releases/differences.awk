@@ -1,4 +1,4 @@
-# Reads the tables of internal/config and then the output of Profile.java. Prints the rows that
+# Reads the tables of internal/kafka/config and then the output of Profile.java. Prints the rows that
 # differ, and one row "no-KIND" with the names of each kind that the release lacks.
 BEGIN { FS = OFS = "\t" }
 /^#/ { next }

@@ -12,7 +12,7 @@ import (
 	"github.com/fakekafka/fakekafka/groups/internal/response"
 	"github.com/fakekafka/fakekafka/groups/internal/subscription"
 	"github.com/fakekafka/fakekafka/groups/model"
-	"github.com/fakekafka/fakekafka/internal/errcode"
+	"github.com/fakekafka/fakekafka/internal/kafka/errcode"
 )
 
 // Describe handles DescribeGroups (key 15). A group that is missing or of another type is Dead.

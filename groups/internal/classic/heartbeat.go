@@ -5,7 +5,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/groups/internal/response"
 	"github.com/fakekafka/fakekafka/groups/model"
-	"github.com/fakekafka/fakekafka/internal/errcode"
+	"github.com/fakekafka/fakekafka/internal/kafka/errcode"
 )
 
 // Heartbeat handles a Heartbeat request (key 12). resumed means that it has been long-polled

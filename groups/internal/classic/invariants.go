@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"github.com/fakekafka/fakekafka/groups/model"
-	"github.com/fakekafka/fakekafka/internal/records"
+	"github.com/fakekafka/fakekafka/internal/kafka/records"
 )
 
 // Tests and simulations use this file. The broker does not.

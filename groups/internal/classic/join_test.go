@@ -10,7 +10,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/groups/internal/grouptest"
-	"github.com/fakekafka/fakekafka/internal/errcode"
+	"github.com/fakekafka/fakekafka/internal/kafka/errcode"
 )
 
 // A member ID starts with the client ID or the instance ID. The join fails if the result is too

@@ -6,8 +6,8 @@ import (
 	"github.com/fakekafka/fakekafka/groups/internal/effects"
 	"github.com/fakekafka/fakekafka/groups/internal/names"
 	"github.com/fakekafka/fakekafka/groups/model"
-	"github.com/fakekafka/fakekafka/internal/errcode"
-	"github.com/fakekafka/fakekafka/internal/records"
+	"github.com/fakekafka/fakekafka/internal/kafka/errcode"
+	"github.com/fakekafka/fakekafka/internal/kafka/records"
 )
 
 // Apply applies a group metadata record (type 2). It skips a record that cannot be read.

@@ -17,8 +17,8 @@ import (
 	"github.com/fakekafka/fakekafka/groups/internal/response"
 	"github.com/fakekafka/fakekafka/groups/internal/subscription"
 	"github.com/fakekafka/fakekafka/groups/model"
-	"github.com/fakekafka/fakekafka/internal/errcode"
-	"github.com/fakekafka/fakekafka/internal/records"
+	"github.com/fakekafka/fakekafka/internal/kafka/errcode"
+	"github.com/fakekafka/fakekafka/internal/kafka/records"
 )
 
 // This file serves JoinGroup, SyncGroup, Heartbeat and LeaveGroup for the classic members of a

@@ -13,7 +13,7 @@ import (
 	"github.com/fakekafka/fakekafka/groups/internal/response"
 	"github.com/fakekafka/fakekafka/groups/internal/subscription"
 	"github.com/fakekafka/fakekafka/groups/model"
-	"github.com/fakekafka/fakekafka/internal/errcode"
+	"github.com/fakekafka/fakekafka/internal/kafka/errcode"
 )
 
 // Describe handles ConsumerGroupDescribe (key 69). The response has the order of the request.

@@ -6,7 +6,7 @@ import (
 	"github.com/fakekafka/fakekafka/assignors"
 	"github.com/fakekafka/fakekafka/groups/internal/consumer/reconcile"
 	"github.com/fakekafka/fakekafka/groups/internal/javaorder"
-	"github.com/fakekafka/fakekafka/internal/records"
+	"github.com/fakekafka/fakekafka/internal/kafka/records"
 )
 
 // indexes holds what follows from a group's durable state, so that no request has to scan the

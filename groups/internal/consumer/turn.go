@@ -2,7 +2,7 @@ package consumer
 
 import (
 	"github.com/fakekafka/fakekafka/groups/internal/effects"
-	"github.com/fakekafka/fakekafka/internal/errcode"
+	"github.com/fakekafka/fakekafka/internal/kafka/errcode"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 

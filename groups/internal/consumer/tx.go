@@ -7,7 +7,7 @@ import (
 	"github.com/fakekafka/fakekafka/groups/internal/consumer/reconcile"
 	"github.com/fakekafka/fakekafka/groups/internal/effects"
 	"github.com/fakekafka/fakekafka/groups/model"
-	"github.com/fakekafka/fakekafka/internal/records"
+	"github.com/fakekafka/fakekafka/internal/kafka/records"
 )
 
 // Tx is an effects.Tx for one group. It builds the group's records and knows how to undo each.

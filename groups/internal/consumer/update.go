@@ -8,8 +8,8 @@ import (
 	"github.com/fakekafka/fakekafka/groups/internal/effects"
 	"github.com/fakekafka/fakekafka/groups/internal/membership"
 	"github.com/fakekafka/fakekafka/groups/model"
-	"github.com/fakekafka/fakekafka/internal/errcode"
-	"github.com/fakekafka/fakekafka/internal/records"
+	"github.com/fakekafka/fakekafka/internal/kafka/errcode"
+	"github.com/fakekafka/fakekafka/internal/kafka/records"
 )
 
 // This file has the steps that every heartbeat and every classic JoinGroup takes.

@@ -3,7 +3,7 @@ package effects
 import (
 	"fmt"
 
-	"github.com/fakekafka/fakekafka/internal/errcode"
+	"github.com/fakekafka/fakekafka/internal/kafka/errcode"
 )
 
 // Error is the reason why a request fails.

@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"github.com/fakekafka/fakekafka/groups/model"
-	"github.com/fakekafka/fakekafka/internal/errcode"
+	"github.com/fakekafka/fakekafka/internal/kafka/errcode"
 )
 
 // Write applies records and adds them to the effects as one batch. The caller has checked that

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/fakekafka/fakekafka/assignors"
-	"github.com/fakekafka/fakekafka/internal/javatext"
+	"github.com/fakekafka/fakekafka/internal/kafka/javatext"
 )
 
 // hashSet orders numbers like Java's HashSet: by bucket, then by insertion. Kafka keeps targets in

@@ -5,7 +5,7 @@ package javaorder
 import (
 	"iter"
 
-	"github.com/fakekafka/fakekafka/internal/javatext"
+	"github.com/fakekafka/fakekafka/internal/kafka/javatext"
 )
 
 // Table is a map that iterates like the coordinator's state tables: by the top bits of Spread, and

@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/fakekafka/fakekafka/internal/javatext"
+	"github.com/fakekafka/fakekafka/internal/kafka/javatext"
 )
 
 // TableOrder returns the keys of votes in the iteration order of a Table.

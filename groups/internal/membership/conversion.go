@@ -1,6 +1,6 @@
 package membership
 
-import "github.com/fakekafka/fakekafka/internal/records"
+import "github.com/fakekafka/fakekafka/internal/kafka/records"
 
 // ClassicMember describes a member of the classic protocol while its group is converted.
 type ClassicMember struct {

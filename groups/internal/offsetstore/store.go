@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/fakekafka/fakekafka/groups/internal/javaorder"
-	"github.com/fakekafka/fakekafka/internal/records"
+	"github.com/fakekafka/fakekafka/internal/kafka/records"
 )
 
 // Store holds the offsets of one group. The zero value is empty.

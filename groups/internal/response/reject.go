@@ -4,7 +4,7 @@ package response
 import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"github.com/fakekafka/fakekafka/internal/errcode"
+	"github.com/fakekafka/fakekafka/internal/kafka/errcode"
 )
 
 // Reject returns a response that rejects a whole group request with one error, in the fields that

@@ -5,8 +5,8 @@ import (
 
 	"github.com/fakekafka/fakekafka/groups/internal/subscription"
 	"github.com/fakekafka/fakekafka/groups/model"
-	"github.com/fakekafka/fakekafka/internal/clientprofile"
-	"github.com/fakekafka/fakekafka/internal/records"
+	"github.com/fakekafka/fakekafka/internal/kafka/clientprofile"
+	"github.com/fakekafka/fakekafka/internal/kafka/records"
 )
 
 // This file has the shortcuts for members that use the classic protocol.

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/groups/model"
-	"github.com/fakekafka/fakekafka/internal/clientprofile"
+	"github.com/fakekafka/fakekafka/internal/kafka/clientprofile"
 )
 
 // This file has the shortcuts for members that use the consumer protocol.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/groups/internal/response"
 	"github.com/fakekafka/fakekafka/groups/model"
-	"github.com/fakekafka/fakekafka/internal/errcode"
+	"github.com/fakekafka/fakekafka/internal/kafka/errcode"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 

@@ -9,7 +9,7 @@ import (
 	"github.com/fakekafka/fakekafka/groups/internal/membership"
 	"github.com/fakekafka/fakekafka/groups/internal/roster"
 	"github.com/fakekafka/fakekafka/groups/model"
-	"github.com/fakekafka/fakekafka/internal/records"
+	"github.com/fakekafka/fakekafka/internal/kafka/records"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 

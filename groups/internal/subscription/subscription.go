@@ -8,7 +8,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/fakekafka/fakekafka/assignors"
-	"github.com/fakekafka/fakekafka/internal/javatext"
+	"github.com/fakekafka/fakekafka/internal/kafka/javatext"
 )
 
 var errBadSubscription = errors.New("groups: not a subscription of the consumer protocol")

@@ -6,7 +6,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
-	"github.com/fakekafka/fakekafka/internal/config"
+	"github.com/fakekafka/fakekafka/internal/kafka/config"
 )
 
 // This file serves AlterConfigs and IncrementalAlterConfigs (KIP-339). The rules are in package

@@ -7,7 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
-	"github.com/fakekafka/fakekafka/internal/wire"
+	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 )
 
 func TestDeleteTopicsResolvesEachEntry(t *testing.T) {

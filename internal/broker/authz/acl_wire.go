@@ -5,7 +5,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"github.com/fakekafka/fakekafka/internal/acl"
+	"github.com/fakekafka/fakekafka/internal/security/acl"
 )
 
 type filter = kmsg.DeleteACLsRequestFilter

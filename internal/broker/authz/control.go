@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/fakekafka/fakekafka/internal/acl"
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
-	"github.com/fakekafka/fakekafka/internal/display"
+	"github.com/fakekafka/fakekafka/internal/security/acl"
+	"github.com/fakekafka/fakekafka/internal/text/display"
 )
 
 // errDisabled is returned by the calls that need an authorizer.

@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"github.com/fakekafka/fakekafka/groups"
-	"github.com/fakekafka/fakekafka/internal/acl"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
-	"github.com/fakekafka/fakekafka/internal/display"
+	"github.com/fakekafka/fakekafka/internal/security/acl"
+	"github.com/fakekafka/fakekafka/internal/text/display"
 )
 
 // maxReported is how many denials or ACL changes of one request appear in the timeline.

@@ -1,9 +1,9 @@
 package authz
 
 import (
-	"github.com/fakekafka/fakekafka/internal/acl"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
-	"github.com/fakekafka/fakekafka/internal/wire"
+	"github.com/fakekafka/fakekafka/internal/kafka/wire"
+	"github.com/fakekafka/fakekafka/internal/security/acl"
 )
 
 // rules lists the checks of each API in Kafka's order. An empty rule allows every client. A request

@@ -3,9 +3,9 @@ package authz
 import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"github.com/fakekafka/fakekafka/internal/acl"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
+	"github.com/fakekafka/fakekafka/internal/security/acl"
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
 

@@ -8,7 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/internal/broker"
-	"github.com/fakekafka/fakekafka/internal/rawclient"
+	"github.com/fakekafka/fakekafka/internal/testkit/rawclient"
 )
 
 // Start starts a cluster that is closed when the test ends. A bug that the broker reports, such as

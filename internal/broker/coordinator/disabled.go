@@ -3,7 +3,7 @@ package coordinator
 import (
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
-	"github.com/fakekafka/fakekafka/internal/wire"
+	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 )
 
 // disabledAdvice explains the rejected heartbeats of each protocol. The text continues "The client".

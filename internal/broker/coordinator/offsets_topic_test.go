@@ -10,7 +10,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/brokertest"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
-	"github.com/fakekafka/fakekafka/internal/wire"
+	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 )
 
 // The next FindCoordinator creates an empty topic.

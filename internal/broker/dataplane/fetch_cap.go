@@ -7,7 +7,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/broker/fetchcap"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
-	"github.com/fakekafka/fakekafka/internal/clientprofile"
+	"github.com/fakekafka/fakekafka/internal/kafka/clientprofile"
 )
 
 // An early empty response is harmless only if the client fetches again. A low-level call sends one

@@ -4,8 +4,8 @@ import (
 	"maps"
 	"sync"
 
-	"github.com/fakekafka/fakekafka/internal/display"
-	"github.com/fakekafka/fakekafka/internal/wire"
+	"github.com/fakekafka/fakekafka/internal/kafka/wire"
+	"github.com/fakekafka/fakekafka/internal/text/display"
 )
 
 // RejectedBatches summarizes the errors that producers have received for an existing topic, for

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/fakekafka/fakekafka/internal/display"
+	"github.com/fakekafka/fakekafka/internal/text/display"
 )
 
 // TopicLookup records that a client requested a missing topic, or AllTopics.

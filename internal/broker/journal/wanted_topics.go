@@ -4,7 +4,7 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/fakekafka/fakekafka/internal/display"
+	"github.com/fakekafka/fakekafka/internal/text/display"
 )
 
 // maxBeside bounds WantedTopic.Beside.

@@ -3,7 +3,7 @@ package metadata
 import (
 	"slices"
 
-	"github.com/fakekafka/fakekafka/internal/wire"
+	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 )
 
 // Ack is a write with acks=all that waits for a stalled follower.

@@ -3,7 +3,7 @@ package metadata
 import (
 	"slices"
 
-	"github.com/fakekafka/fakekafka/internal/ledger"
+	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
 )
 
 // maxBlockedReaders bounds the work of a fetch that an open transaction holds back.

@@ -3,7 +3,7 @@ package metadata
 import (
 	"slices"
 
-	"github.com/fakekafka/fakekafka/internal/wire"
+	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 )
 
 // elrFeature enables eligible leader replicas (KIP-966).

@@ -1,6 +1,6 @@
 package metadata
 
-import "github.com/fakekafka/fakekafka/internal/config"
+import "github.com/fakekafka/fakekafka/internal/kafka/config"
 
 // SetGroupConfig sets a config of a group, which need not exist. It runs on the loop.
 func (st *Store) SetGroupConfig(group, name, value string) error {

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
-	"github.com/fakekafka/fakekafka/internal/display"
-	"github.com/fakekafka/fakekafka/internal/ledger"
+	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
+	"github.com/fakekafka/fakekafka/internal/text/display"
 )
 
 // HasTopic reports whether a topic exists.

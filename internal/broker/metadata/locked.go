@@ -4,7 +4,7 @@ import (
 	"iter"
 	"time"
 
-	"github.com/fakekafka/fakekafka/internal/ledger"
+	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
 

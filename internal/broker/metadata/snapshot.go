@@ -9,7 +9,7 @@ import (
 	"github.com/tidwall/btree"
 
 	"github.com/fakekafka/fakekafka/groups"
-	"github.com/fakekafka/fakekafka/internal/config"
+	"github.com/fakekafka/fakekafka/internal/kafka/config"
 )
 
 // Snapshot is an immutable view of the cluster's metadata. Handlers read the current snapshot

@@ -2,7 +2,7 @@ package metadata
 
 import (
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
-	"github.com/fakekafka/fakekafka/internal/config"
+	"github.com/fakekafka/fakekafka/internal/kafka/config"
 )
 
 // PartitionInfo is a snapshot of a partition.

@@ -8,8 +8,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"github.com/fakekafka/fakekafka/internal/acl"
-	"github.com/fakekafka/fakekafka/internal/datadir"
+	"github.com/fakekafka/fakekafka/internal/broker/datadir"
+	"github.com/fakekafka/fakekafka/internal/security/acl"
 )
 
 // restoreACLs applies the stored changes to the ACLs of the options, and saves all later changes.

@@ -3,8 +3,8 @@ package persist
 import (
 	"errors"
 
-	"github.com/fakekafka/fakekafka/internal/certs"
-	"github.com/fakekafka/fakekafka/internal/datadir"
+	"github.com/fakekafka/fakekafka/internal/broker/datadir"
+	"github.com/fakekafka/fakekafka/internal/security/certs"
 )
 
 // restoreCA makes the cluster use the stored CA, or stores the cluster's. A CA from the command's

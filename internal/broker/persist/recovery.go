@@ -4,8 +4,8 @@ import (
 	"errors"
 	"time"
 
+	"github.com/fakekafka/fakekafka/internal/broker/datadir"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
-	"github.com/fakekafka/fakekafka/internal/datadir"
 )
 
 const (

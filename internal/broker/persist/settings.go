@@ -6,9 +6,9 @@ import (
 	"maps"
 	"strconv"
 
+	"github.com/fakekafka/fakekafka/internal/broker/datadir"
 	"github.com/fakekafka/fakekafka/internal/broker/quota"
-	"github.com/fakekafka/fakekafka/internal/datadir"
-	"github.com/fakekafka/fakekafka/internal/sasl"
+	"github.com/fakekafka/fakekafka/internal/security/sasl"
 )
 
 // saveSettings stores the changes to everything that belongs to no topic. It runs on the loop.

@@ -3,7 +3,7 @@ package protocol
 import (
 	"fmt"
 
-	"github.com/fakekafka/fakekafka/internal/wire"
+	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 )
 
 // Message returns an error message for the wire. An empty text becomes null, which Kafka sends when

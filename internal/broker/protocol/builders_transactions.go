@@ -3,7 +3,7 @@ package protocol
 import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"github.com/fakekafka/fakekafka/internal/wire"
+	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 )
 
 // AddedToTransaction returns the result for one transaction of an AddPartitionsToTxn batch. If each

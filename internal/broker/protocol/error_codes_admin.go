@@ -1,7 +1,7 @@
 package protocol
 
 import (
-	"github.com/fakekafka/fakekafka/internal/wire"
+	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 )
 
 // topicErrorCodes covers the APIs for topics and the placement of their partitions.

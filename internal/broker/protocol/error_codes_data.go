@@ -1,7 +1,7 @@
 package protocol
 
 import (
-	"github.com/fakekafka/fakekafka/internal/wire"
+	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 )
 
 // dataErrorCodes covers the APIs for records and their logs.

@@ -1,7 +1,7 @@
 package protocol
 
 import (
-	"github.com/fakekafka/fakekafka/internal/wire"
+	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 )
 
 // groupErrorCodes covers the APIs of all group protocols, and those for offsets.

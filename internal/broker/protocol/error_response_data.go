@@ -3,7 +3,7 @@ package protocol
 import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"github.com/fakekafka/fakekafka/internal/wire"
+	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 )
 
 // dataErrorResponse is ErrorResponse for the data plane APIs. It returns nil for other APIs. Most

@@ -3,7 +3,7 @@ package protocol
 import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"github.com/fakekafka/fakekafka/internal/wire"
+	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 )
 
 // aboutSharePartition reports whether an error of a share API belongs to a topic or partition,

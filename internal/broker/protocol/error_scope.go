@@ -3,7 +3,7 @@ package protocol
 import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"github.com/fakekafka/fakekafka/internal/wire"
+	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 )
 
 // AboutLeader reports whether a Metadata error belongs to a partition rather than to its topic.

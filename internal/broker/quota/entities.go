@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 	"github.com/fakekafka/fakekafka/internal/sorted"
-	"github.com/fakekafka/fakekafka/internal/wire"
 )
 
 // quotas holds the configured client quotas (KIP-546). It belongs to the control loop. throttle.go

@@ -8,7 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/fakekafka/fakekafka/internal/memnet"
+	"github.com/fakekafka/fakekafka/internal/run/memnet"
 )
 
 // flushableNetwork is a network whose listeners are flushableListeners.

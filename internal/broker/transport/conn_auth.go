@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/fakekafka/fakekafka/internal/authn"
-	"github.com/fakekafka/fakekafka/internal/wire"
+	"github.com/fakekafka/fakekafka/internal/kafka/wire"
+	"github.com/fakekafka/fakekafka/internal/security/authn"
 )
 
 // secure sets up the layers that the connection's listener requires.

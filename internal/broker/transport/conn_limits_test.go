@@ -11,7 +11,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker"
 	"github.com/fakekafka/fakekafka/internal/broker/brokertest"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
-	"github.com/fakekafka/fakekafka/internal/rawclient"
+	"github.com/fakekafka/fakekafka/internal/testkit/rawclient"
 )
 
 // Neither other clients nor Close wait for a client that does not read its responses.

@@ -5,7 +5,7 @@ import (
 	"sync/atomic"
 	"syscall"
 
-	"github.com/fakekafka/fakekafka/internal/memnet"
+	"github.com/fakekafka/fakekafka/internal/run/memnet"
 )
 
 // connState is what a connection is doing. Waits for a quiescent cluster read it.

@@ -6,7 +6,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/fakekafka/fakekafka/internal/memnet"
+	"github.com/fakekafka/fakekafka/internal/run/memnet"
 )
 
 // StillConnected returns the client ID and address of each open connection, sorted. It waits up to

@@ -8,9 +8,9 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/fakekafka/fakekafka/internal/authn"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
-	"github.com/fakekafka/fakekafka/internal/listener"
+	"github.com/fakekafka/fakekafka/internal/kafka/listener"
+	"github.com/fakekafka/fakekafka/internal/security/authn"
 )
 
 // Listener is one listener on all brokers. A restarted broker binds the same address again,

@@ -7,7 +7,7 @@ import (
 	"math"
 	"slices"
 
-	"github.com/fakekafka/fakekafka/internal/listener"
+	"github.com/fakekafka/fakekafka/internal/kafka/listener"
 )
 
 // maxServers bounds the brokers that a cluster has at one time.

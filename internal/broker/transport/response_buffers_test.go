@@ -15,8 +15,8 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/broker"
 	"github.com/fakekafka/fakekafka/internal/broker/brokertest"
-	"github.com/fakekafka/fakekafka/internal/memnet"
-	"github.com/fakekafka/fakekafka/internal/rawclient"
+	"github.com/fakekafka/fakekafka/internal/run/memnet"
+	"github.com/fakekafka/fakekafka/internal/testkit/rawclient"
 )
 
 // Connections share a pool of response buffers. Each client must still get its own responses: small

@@ -6,7 +6,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/fakekafka/fakekafka/internal/keystore"
+	"github.com/fakekafka/fakekafka/internal/security/keystore"
 )
 
 // tlsConfig converts a Java client's ssl properties.

@@ -10,9 +10,9 @@ import (
 	"regexp"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/jsonl"
-	"github.com/fakekafka/fakekafka/internal/partitioner"
+	"github.com/fakekafka/fakekafka/internal/kafka/partitioner"
 	"github.com/fakekafka/fakekafka/internal/schemas"
+	"github.com/fakekafka/fakekafka/internal/text/jsonl"
 )
 
 const maxRecordsProduced = 100_000

@@ -9,7 +9,7 @@ import (
 	"net/http"
 	"strings"
 
-	"github.com/fakekafka/fakekafka/internal/httpguard"
+	"github.com/fakekafka/fakekafka/internal/security/httpguard"
 )
 
 // MaxBody is the limit on the size of a request body.

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/settings"
-	"github.com/fakekafka/fakekafka/internal/release"
+	"github.com/fakekafka/fakekafka/internal/kafka/release"
 )
 
 // image is what an image's name tells.

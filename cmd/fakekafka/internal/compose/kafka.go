@@ -11,7 +11,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/script"
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/settings"
-	"github.com/fakekafka/fakekafka/internal/listener"
+	"github.com/fakekafka/fakekafka/internal/kafka/listener"
 )
 
 const noID = -1

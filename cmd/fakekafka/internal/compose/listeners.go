@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/script"
-	"github.com/fakekafka/fakekafka/internal/listener"
+	"github.com/fakekafka/fakekafka/internal/kafka/listener"
 )
 
 func (e endpoint) isForHost() bool { return isLoopback(e.advertised.host) }

@@ -7,7 +7,7 @@ import (
 	"io"
 	"log/slog"
 
-	"github.com/fakekafka/fakekafka/internal/display"
+	"github.com/fakekafka/fakekafka/internal/text/display"
 )
 
 // Detail is an attribute value that only JSON logs show, because the message already contains it.

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/display"
+	"github.com/fakekafka/fakekafka/internal/text/display"
 )
 
 // This file explains why a run did not do its work.

@@ -13,7 +13,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/fakekafka/fakekafka/internal/textfmt"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
 const consumeIntro = `fakekafka consume prints the records of a topic of a running fakekafka, and

@@ -9,7 +9,7 @@ import (
 	"fmt"
 	"io"
 
-	"github.com/fakekafka/fakekafka/internal/jsonl"
+	"github.com/fakekafka/fakekafka/internal/text/jsonl"
 )
 
 // lineReader makes a record of each line that is not empty.

@@ -8,8 +8,8 @@ import (
 	"os"
 	"time"
 
-	"github.com/fakekafka/fakekafka/internal/display"
-	"github.com/fakekafka/fakekafka/internal/jsonl"
+	"github.com/fakekafka/fakekafka/internal/text/display"
+	"github.com/fakekafka/fakekafka/internal/text/jsonl"
 )
 
 // pair is a key and a value as the HTTP API returns them.

@@ -11,9 +11,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/fakekafka/fakekafka/internal/jsonl"
-	"github.com/fakekafka/fakekafka/internal/partitioner"
-	"github.com/fakekafka/fakekafka/internal/textfmt"
+	"github.com/fakekafka/fakekafka/internal/kafka/partitioner"
+	"github.com/fakekafka/fakekafka/internal/text/jsonl"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
 const produceIntro = `fakekafka produce writes records to a topic of a running fakekafka. Each line of

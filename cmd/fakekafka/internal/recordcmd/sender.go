@@ -10,9 +10,9 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"github.com/fakekafka/fakekafka/internal/jsonl"
-	"github.com/fakekafka/fakekafka/internal/partitioner"
-	"github.com/fakekafka/fakekafka/internal/textfmt"
+	"github.com/fakekafka/fakekafka/internal/kafka/partitioner"
+	"github.com/fakekafka/fakekafka/internal/text/jsonl"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
 // These limits keep a request within those of the HTTP API.

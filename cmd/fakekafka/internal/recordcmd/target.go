@@ -12,7 +12,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/fakekafka/fakekafka/internal/httpguard"
+	"github.com/fakekafka/fakekafka/internal/security/httpguard"
 )
 
 // The variables that "fakekafka run" sets.

@@ -9,12 +9,12 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/fakekafka/fakekafka/internal/listener"
-	"github.com/fakekafka/fakekafka/internal/sasl"
+	"github.com/fakekafka/fakekafka/internal/kafka/listener"
+	"github.com/fakekafka/fakekafka/internal/security/sasl"
 )
 
 func fixture(t *testing.T, name string) string {
-	data, err := os.ReadFile("../../../../internal/keystore/testdata/" + name)
+	data, err := os.ReadFile("../../../../internal/security/keystore/testdata/" + name)
 	require.NoError(t, err)
 	return string(data)
 }
@@ -156,7 +156,7 @@ func TestUnneededFilesStayClosed(t *testing.T) {
 func TestListenersOfFlags(t *testing.T) {
 	for name, flags := range map[string]Flags{"SSL": {TLS: true}, "OWN": {Listeners: []listener.Spec{{Name: "own", Protocol: "SSL"}}}} {
 		s := Set{}
-		require.NoError(t, s.AddFlag("ssl.keystore.location=../../../../internal/keystore/testdata/alice.p12"))
+		require.NoError(t, s.AddFlag("ssl.keystore.location=../../../../internal/security/keystore/testdata/alice.p12"))
 		require.NoError(t, s.AddFlag("ssl.keystore.password=store-secret"))
 		require.NotNil(t, resolve(t, s, Image{Flags: flags}).TLS[name].Certificate)
 	}

@@ -12,9 +12,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/fakekafka/fakekafka/internal/certs"
-	"github.com/fakekafka/fakekafka/internal/keystore"
-	"github.com/fakekafka/fakekafka/internal/listener"
+	"github.com/fakekafka/fakekafka/internal/kafka/listener"
+	"github.com/fakekafka/fakekafka/internal/security/certs"
+	"github.com/fakekafka/fakekafka/internal/security/keystore"
 )
 
 // store is the settings that describe one key store or trust store.

@@ -3,7 +3,7 @@ package reconcile
 import (
 	"slices"
 
-	"github.com/fakekafka/fakekafka/internal/records"
+	"github.com/fakekafka/fakekafka/internal/kafka/records"
 )
 
 // ToRecord returns the set in the form that the log stores.

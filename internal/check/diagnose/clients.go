@@ -1,0 +1,211 @@
+package diagnose
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/broker"
+	"github.com/fakekafka/fakekafka/internal/broker/journal"
+	"github.com/fakekafka/fakekafka/internal/check/timeline"
+	"github.com/fakekafka/fakekafka/internal/kafka/wire"
+	"github.com/fakekafka/fakekafka/internal/text/display"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
+)
+
+// nonMembers says what each client outside the group did instead of joining, starting with the
+// wanted ones, even if the request log has dropped them. complete means that the group has enough
+// members.
+func (g Group) nonMembers(s groups.State, wanted []string, complete bool) (hints []string) {
+	out, asked, n := g.departures(), false, 0
+	members := map[string]bool{}
+	for _, m := range s.Members {
+		members[display.Bounded(m.ClientID)] = true
+	}
+	byName := map[string]string{}
+	for _, name := range wanted {
+		byName[display.Bounded(name)] = name
+	}
+	for _, c := range g.tracesByRelevance(byName) {
+		did, forThis := "", false
+		if members[c.Client] {
+			did = g.otherGroups(c)
+		} else {
+			did, forThis = g.activity(c, out[c.Client])
+		}
+		if did == "" {
+			continue
+		}
+		asked = asked || forThis
+		if n++; n > textfmt.MaxItems {
+			continue
+		}
+		if topics := g.missingTopics(c.Unknown); topics != "" {
+			did += "; it asked for " + topics
+		}
+		if name, ok := byName[c.Client]; ok {
+			did += g.successor(s, name, out[c.Client])
+			delete(byName, c.Client)
+		}
+		hints = append(hints, fmt.Sprintf("client %q %s", c.Client, did))
+	}
+	hints = textfmt.FewOf(hints, n, "clients")
+	for _, name := range slices.Sorted(maps.Values(byName)) {
+		if n >= textfmt.MaxItems {
+			break
+		}
+		if after := g.successor(s, name, out[display.Bounded(name)]); after != "" {
+			n++
+			hints = append(hints, fmt.Sprintf("client %q is no longer a member%s", name, after))
+		}
+	}
+	if asked || complete {
+		return hints
+	}
+	return append(hints, g.setupQuestion(len(s.Members) > 0, len(hints) > 0))
+}
+
+// tracesByRelevance returns the named clients first, then those that may have misspelled the group.
+func (g Group) tracesByRelevance(names map[string]string) []*broker.ClientTrace {
+	traces := g.Broker.ClientTraces()
+	later := func(c *broker.ClientTrace) int {
+		_, wanted := names[c.Client]
+		switch {
+		case wanted:
+			return 0
+		case slices.ContainsFunc(c.Joins, g.misspelled), slices.ContainsFunc(c.Groups, g.misspelled):
+			return 1
+		}
+		return 2
+	}
+	slices.SortStableFunc(traces, func(x, y *broker.ClientTrace) int { return later(x) - later(y) })
+	return traces
+}
+
+// misspelled reports whether id may be a typo for this group's ID.
+func (g Group) misspelled(id string) bool {
+	return display.NearName(g.id, []string{id}) != "" && !display.SameSeries(g.id, id)
+}
+
+// setupQuestion is the hint for a group that no client outside it has asked for.
+func (g Group) setupQuestion(members, clients bool) string {
+	nobody := "no client has asked for this group: was one"
+	switch {
+	case members:
+		nobody = "no other client has asked for this group: was another one"
+	case !clients:
+		nobody = "no client has connected: was one"
+	}
+	dialer := ""
+	if g.InMemory {
+		dialer = " the cluster's DialContext as its dialer,"
+	}
+	return fmt.Sprintf("%s started, with the address of this cluster, %s,%s and with group.id %q?", nobody, g.Broker.Servers.Addrs()[0], dialer, display.Bounded(g.id))
+}
+
+// successor returns a clause that names the member that replaced a client, or "".
+func (g Group) successor(s groups.State, name string, out groups.Event) string {
+	successor, ok := display.Successor(s, name)
+	if !ok && out.Kind == groups.EventReplaced && out.InstanceID != "" {
+		at := slices.IndexFunc(s.Members, func(m groups.MemberState) bool { return m.InstanceID == out.InstanceID })
+		if ok = at >= 0; ok {
+			successor = s.Members[at]
+		}
+	}
+	if !ok {
+		return ""
+	}
+	called := successor.ClientID
+	if len(display.MembersNamed(s, called)) != 1 {
+		called = successor.InstanceID
+	}
+	return fmt.Sprintf("; client %q has replaced it: use the name %q", successor.ClientID, called)
+}
+
+// departures returns, by client ID, the last event that removed or rejected the client. It skips
+// rejections that only follow from a removal.
+func (g Group) departures() map[string]groups.Event {
+	out := map[string]groups.Event{}
+	clients := map[string]string{}
+	for _, e := range g.Broker.Journal.History(g.id) {
+		e.ClientID = display.Bounded(cmp.Or(e.ClientID, clients[e.Member]))
+		switch e.Kind {
+		case groups.EventJoined:
+			clients[e.Member] = e.ClientID
+		case groups.EventReplaced:
+			out[clients[e.Replaces]] = e
+			delete(out, e.ClientID)
+			clients[e.Member] = e.ClientID
+		case groups.EventLeft, groups.EventExpired, groups.EventEvicted:
+			out[e.ClientID] = e
+		case journal.EventRejected:
+			before := out[e.ClientID]
+			fenced := before.Kind == groups.EventReplaced && strings.Contains(e.Cause, " failed with "+wire.FencedInstanceID.String())
+			if e.At.After(before.At) && !fenced {
+				out[e.ClientID] = e
+			}
+		}
+	}
+	return out
+}
+
+// otherGroups describes the other groups of a member's client ID, which the missing client may
+// share.
+func (g Group) otherGroups(c *broker.ClientTrace) string {
+	others := slices.DeleteFunc(slices.Clone(c.Joins), func(id string) bool { return id == display.Bounded(g.id) })
+	if len(others) == 0 {
+		return ""
+	}
+	return "is a member and has also joined another group: " + g.groupList(others)
+}
+
+// activity describes what a non-member did, and reports whether that concerned this group.
+func (g Group) activity(c *broker.ClientTrace, out groups.Event) (did string, forThis bool) {
+	closed := ""
+	if !c.Connected {
+		closed = "; its connections are closed"
+	}
+	switch {
+	case !out.At.IsZero():
+		return fmt.Sprintf("has been out of the group since +%.3fs: %s", out.At.Sub(g.Broker.Journal.StartedAt()).Seconds(), timeline.Describe(out)), true
+	case slices.Contains(c.Joins, display.Bounded(g.id)):
+		return "has sent a join request and is not a member yet", true
+	case slices.Contains(c.Groups, display.Bounded(g.id)):
+		return fmt.Sprintf("looked up the coordinator but has not tried to join; it sent %s%s", apiList(c.Sent), closed), true
+	case len(c.Joins) > 0:
+		return fmt.Sprintf("has joined another group: %s", g.groupList(c.Joins)), false
+	case len(c.Groups) > 0:
+		return fmt.Sprintf("has asked for another group: %s%s", g.groupList(c.Groups), closed), false
+	}
+	pattern := ""
+	if c.AllTopics {
+		pattern = "; it asked for all topics: is it waiting for a topic that matches its pattern? " + g.Broker.Meta.TopicsText()
+	}
+	return fmt.Sprintf("has sent no group request; it sent %s%s%s", apiList(c.Sent), closed, pattern), false
+}
+
+// groupList formats group IDs and points out a likely typo.
+func (g Group) groupList(ids []string) string {
+	text := fmt.Sprintf("%q", ids)
+	switch more := len(ids) - textfmt.MaxItems; {
+	case len(ids) == 1:
+		text = fmt.Sprintf("%q", ids[0])
+	case more > 0:
+		text = fmt.Sprintf("%q and %d more", ids[:textfmt.MaxItems], more)
+	}
+	if slices.ContainsFunc(ids, g.misspelled) {
+		text += fmt.Sprintf(" (here it is %q: is one of them misspelled?)", g.id)
+	}
+	return text
+}
+
+func apiList(keys []wire.Key) string {
+	var names []string
+	for _, k := range keys {
+		names = append(names, k.String())
+	}
+	return strings.Join(names, ", ")
+}

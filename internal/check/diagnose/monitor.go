@@ -1,0 +1,140 @@
+package diagnose
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/broker/journal"
+	"github.com/fakekafka/fakekafka/internal/kafka/wire"
+	"github.com/fakekafka/fakekafka/internal/text/display"
+)
+
+// Kinds of findings. Package fakekafka documents them.
+const (
+	SimilarTopic       = "similar-topic"
+	MissingTopic       = "missing-topic"
+	SkippedRecords     = "skipped-records"
+	IdleMember         = "idle-member"
+	OpenTransaction    = "open-transaction"
+	SessionTimeout     = "session-timeout"
+	RecordTooLarge     = "record-too-large"
+	RejectedRequest    = "rejected-request"
+	RejectedConnection = "rejected-connection"
+	Denied             = "denied"
+)
+
+const (
+	maxFindings = 100  // from past events, and again from the state of groups
+	eventPage   = 4096 // events read in one turn of the control loop
+)
+
+// Finding is a likely mistake in a client or in the cluster's setup.
+type Finding struct{ Kind, Message, Group, Topic, ClientID string }
+
+// Monitor finds mistakes without an expectation from a test. It reads each event once, so it can
+// be polled. The zero value is ready for use with one cluster.
+type Monitor struct {
+	mu      sync.Mutex
+	next    int64 // the first unread event
+	batches map[string]journal.RejectedBatches
+	past    []Finding // oldest first
+}
+
+// Findings returns the problems that exist now, followed by recent rejections and skips.
+func (m *Monitor) Findings(c Cluster) []Finding {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.readEvents(c)
+	m.readBatches(c)
+	all := append(c.currentFindings(), m.past...)
+	for _, text := range c.Broker.Servers.Realm.Rejections.List() {
+		all = append(all, Finding{Kind: RejectedConnection, Message: text})
+	}
+	for i := range all {
+		all[i].Message = display.OneLine(all[i].Message)
+	}
+	return all
+}
+
+// remember adds a finding. A group that skips on many partitions of a topic gets one finding.
+func (m *Monitor) remember(f Finding) {
+	same := func(old Finding) bool {
+		return old == f || f.Kind == SkippedRecords && old.Kind == f.Kind && old.Group == f.Group && old.Topic == f.Topic
+	}
+	m.past = append(slices.DeleteFunc(m.past, same), f)
+	m.past = m.past[max(0, len(m.past)-maxFindings):]
+}
+
+func (m *Monitor) readEvents(c Cluster) {
+	for _, _, end := c.Broker.Journal.Events(m.next, 0); m.next < end; {
+		events, first, _ := c.Broker.Journal.Events(m.next, eventPage)
+		if len(events) == 0 {
+			return
+		}
+		m.next = first + int64(len(events))
+		for _, e := range events {
+			if f := c.eventFinding(e); f.Kind != "" {
+				m.remember(f)
+			}
+		}
+	}
+}
+
+// setupErrors are the coordinator's errors that a retry does not fix.
+var setupErrors = []wire.Code{
+	wire.InconsistentGroupProtocol, wire.InvalidGroupID, wire.GroupMaxSizeReached, wire.FencedInstanceID,
+	wire.UnreleasedInstanceID, wire.UnsupportedAssignor, wire.InvalidRegularExpression, wire.OffsetMetadataTooLarge,
+	wire.StreamsInvalidTopology,
+}
+
+// eventFinding returns a finding without a kind if the event is no sign of a mistake.
+func (c Cluster) eventFinding(e groups.Event) Finding {
+	f := Finding{Group: display.Bounded(e.Group), ClientID: display.Bounded(e.ClientID)}
+	rejectedWith := func(code wire.Code) bool {
+		return e.Kind == journal.EventRejected && strings.Contains(e.Cause, code.String())
+	}
+	switch {
+	case e.Kind == journal.EventSkipped:
+		for topic := range e.Partitions { // there is exactly one
+			f.Topic = topic
+		}
+		f.Kind, f.Message = SkippedRecords, fmt.Sprintf("group %q skipped records: %s", f.Group, e.Cause)
+		if strings.HasSuffix(e.Cause, "nothing was committed") {
+			f.Message += "; a new group reads existing records only with auto.offset.reset=earliest"
+		}
+	case e.Kind == journal.EventDenied:
+		f.Kind, f.Message = Denied, fmt.Sprintf("client %q was denied: %s", f.ClientID, e.Cause)
+	case rejectedWith(wire.InvalidSessionTimeout):
+		const low, high = "group.min.session.timeout.ms", "group.max.session.timeout.ms"
+		limits := c.Broker.Meta.ClusterValues()
+		f.Kind = SessionTimeout
+		f.Message = fmt.Sprintf("client %q cannot join group %q: its session.timeout.ms must be from %d (%s) to %d (%s)",
+			f.ClientID, f.Group, limits.Int(low), low, limits.Int(high), high)
+	case slices.ContainsFunc(setupErrors, rejectedWith):
+		f.Kind, f.Message = RejectedRequest, fmt.Sprintf("group %q rejected client %q: %s", f.Group, f.ClientID, e.Cause)
+	}
+	return f
+}
+
+func (m *Monitor) readBatches(c Cluster) {
+	batches := c.Broker.Journal.RejectedBatches()
+	for _, name := range slices.Sorted(maps.Keys(batches)) {
+		r, topic := batches[name], c.Broker.Meta.Load().Topic(name)
+		if r == m.batches[name] || topic == nil || r.Code == wire.NotLeaderOrFollower || r.Code == wire.ConcurrentTransactions {
+			continue
+		}
+		f := Finding{Kind: RejectedRequest, Topic: name, ClientID: r.Client}
+		why := r.Reason
+		if r.Code == wire.MessageTooLarge {
+			f.Kind = RecordTooLarge
+			why = fmt.Sprintf("the limit is %d bytes; raise the topic's max.message.bytes or the broker's message.max.bytes", topic.Configs.MaxMessageBytes)
+		}
+		f.Message = strings.TrimSuffix(fmt.Sprintf("topic %q rejected a batch from client %q with %s: %s", name, r.Client, r.Code, why), ": ")
+		m.remember(f)
+	}
+	m.batches = batches
+}

@@ -1,0 +1,129 @@
+package diagnose
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/check/timeline"
+	"github.com/fakekafka/fakekafka/internal/text/display"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
+)
+
+// MaxMembers is how many members of a group a message lists.
+const MaxMembers = 40
+
+// Summary describes a group, one line per member. In a large group, unsettled members come first.
+func Summary(s groups.State) string {
+	var b strings.Builder
+	fmt.Fprintf(&b, "%s, %s protocol, epoch %d, %s%s", s.State, s.Protocol, s.Epoch, textfmt.Count(len(s.Members), "member"), Held(s))
+	listed := s.Members
+	if len(listed) > MaxMembers {
+		listed = slices.Clone(listed)
+		slices.SortStableFunc(listed, func(x, y groups.MemberState) int { return -cmp.Compare(urgency(x), urgency(y)) })
+		listed = listed[:MaxMembers]
+	}
+	for _, m := range listed {
+		fmt.Fprintf(&b, "\n    %s: epoch %d, %s", MemberLabel(m), m.Epoch, Owns(s, m))
+		if SamePartitions(m.Owned, nil) && len(m.Subscribed) > 0 {
+			fmt.Fprintf(&b, ", subscribes to %s", subscribedText(m.Subscribed))
+		}
+		if patternUnmatched(m) {
+			fmt.Fprintf(&b, ", subscribes to /%s/", display.Name(m.SubscribedRegex))
+		}
+		if len(m.Revoking) > 0 {
+			fmt.Fprintf(&b, ", must revoke %s", timeline.Partitions(m.Revoking))
+		}
+		if m.Protocol != "classic" && !SamePartitions(m.Owned, m.Target) {
+			fmt.Fprintf(&b, ", target %s", timeline.Partitions(m.Target))
+		}
+		b.WriteString(Waiting(s, m))
+	}
+	if more := len(s.Members) - len(listed); more > 0 {
+		fmt.Fprintf(&b, "\n    … and %d more", more)
+	}
+	return b.String()
+}
+
+// patternUnmatched reports whether a member subscribes by pattern and has nothing to read.
+func patternUnmatched(m groups.MemberState) bool {
+	return m.SubscribedRegex != "" && SamePartitions(m.Owned, nil) && SamePartitions(m.Target, nil)
+}
+
+// Owns describes a member's partitions. Protocol types other than "consumer" are opaque.
+func Owns(s groups.State, m groups.MemberState) string {
+	if m.Protocol == "classic" && s.Type != "consumer" && len(m.Assignment) > 0 {
+		return fmt.Sprintf("was assigned %d bytes, of the protocol type %q: no partitions are known", len(m.Assignment), s.Type)
+	}
+	return "owns " + timeline.Partitions(m.Owned)
+}
+
+func subscribedText(topics []string) string {
+	var names []string
+	for _, topic := range topics[:min(len(topics), textfmt.MaxItems)] {
+		names = append(names, display.Name(topic))
+	}
+	if more := len(topics) - textfmt.MaxItems; more > 0 {
+		return fmt.Sprintf("%s and %d more", strings.Join(names, ", "), more)
+	}
+	return strings.Join(names, ", ")
+}
+
+// Held returns a clause about the holds that block the group, or "".
+func Held(s groups.State) string {
+	if len(s.HeldAt) == 0 {
+		return ""
+	}
+	return fmt.Sprintf(", blocked at the test's hold of %v", s.HeldAt)
+}
+
+// Waiting returns a clause about what a member waits for or keeps others waiting for, or "".
+func Waiting(s groups.State, m groups.MemberState) string {
+	switch {
+	case m.ParkedIn != "" && m.ParkedIn != "heartbeat":
+		return ", waits in " + m.ParkedIn
+	case s.State == "PreparingRebalance":
+		return ", has not rejoined: the others are waiting for it"
+	case s.State == "CompletingRebalance" && m.ID == s.Leader:
+		return ", is the leader and has not sent the assignment: the others are waiting for it"
+	}
+	return ""
+}
+
+func urgency(m groups.MemberState) int {
+	if Unsettled(m) {
+		return 1
+	}
+	return 0
+}
+
+// Unsettled reports whether a member has yet to request or confirm its assignment.
+func Unsettled(m groups.MemberState) bool {
+	if m.ParkedIn == "join" || m.ParkedIn == "sync" || len(m.Revoking) > 0 || m.State == "Syncing" || m.State == "Joining" {
+		return true
+	}
+	return m.Protocol == "consumer" && !SamePartitions(m.Target, m.Owned)
+}
+
+// MemberLabel names a member by its client ID and, if it has one, its instance ID.
+func MemberLabel(m groups.MemberState) string {
+	name := m.ClientID
+	if name == "" {
+		name = m.ID
+	}
+	label := display.Name(name)
+	if m.InstanceID != "" && m.InstanceID != name {
+		label += " (instance " + display.Name(m.InstanceID) + ")"
+	}
+	return label
+}
+
+// HasMember reports whether a client ID, instance ID or member ID belongs to a member.
+func HasMember(s groups.State, name string) bool { return len(display.MembersNamed(s, name)) > 0 }
+
+// SamePartitions compares two sets. A topic without partitions counts as absent.
+func SamePartitions(a, b map[string][]int32) bool {
+	return timeline.Partitions(a) == timeline.Partitions(b)
+}

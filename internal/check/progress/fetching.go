@@ -1,0 +1,61 @@
+package progress
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/check/diagnose"
+	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
+)
+
+// Fetching reports whether a group is stable and each member fetches all of its partitions. It
+// needs the embedded broker.
+func (c *Checker) Fetching(id string) (ok bool, saw string) {
+	g, ok := c.group(id)
+	if !ok {
+		return false, Absence(c.b, id)
+	}
+	if ok, saw := g.stable(); !ok {
+		return false, saw
+	}
+	idle := g.returningProcesses()
+	var hints []string
+	for _, m := range g.Members {
+		// A static member keeps its partitions when its process is gone.
+		if !diagnose.SamePartitions(m.Owned, nil) && c.broker.Groups.Silent(id, m.ID) {
+			idle = append(idle, diagnose.MemberLabel(m)+" is unreachable: its client is disconnected or paused")
+			continue
+		}
+		for topic, partitions := range m.Owned {
+			var missing []int32
+			for _, p := range partitions {
+				ok, hint := g.fetches(m, ledger.TopicPartition{Topic: topic, Partition: p})
+				if !ok {
+					missing = append(missing, p)
+				}
+				if hint != "" {
+					hints = append(hints, hint)
+				}
+			}
+			if len(missing) > 0 {
+				idle = append(idle, fmt.Sprintf("%s is not fetching %s %s", diagnose.MemberLabel(m), topic, textfmt.Ranges(missing)))
+			}
+		}
+	}
+	slices.Sort(idle)
+	slices.Sort(hints)
+	return len(idle) == 0, strings.Join(idle, "; ") + textfmt.Lines(textfmt.Few(hints, "partitions"))
+}
+
+func (g group) fetches(m groups.MemberState, tp ledger.TopicPartition) (ok bool, hint string) {
+	switch {
+	case g.broker.Meta.Load().Partition(tp.Topic, tp.Partition) == nil: // deleted; there is nothing to fetch
+		return true, ""
+	case g.Protocol == "share":
+		return g.broker.Shares.Fetching(g.ID, m.ID, tp.Topic, tp.Partition, g.began), ""
+	}
+	return g.ledger.Fetching(m.ID, tp, g.began)
+}

@@ -1,0 +1,81 @@
+package progress
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/fakekafka/fakekafka/internal/text/display"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
+)
+
+// Busy describes the scope's groups that are not caught up, and its processes that have work in
+// progress. The descriptions are complete only if explain is set. It needs the embedded broker.
+func (c *Checker) Busy(explain bool) (busy []string) {
+	for _, id := range c.broker.Groups.IDs() {
+		if !c.inScope(id) {
+			continue
+		}
+		if g, ok := c.group(id); ok {
+			for _, reason := range g.busy(explain) {
+				busy = append(busy, "group "+display.Name(id)+" "+reason)
+			}
+		}
+		if len(busy) > 0 && !explain {
+			return busy
+		}
+	}
+	return slices.Concat(busy, c.unloadedGroups(), c.busyProcesses())
+}
+
+func (g group) busy(explain bool) (reasons []string) {
+	if len(g.PendingMembers) > 0 {
+		reasons = append(reasons, g.awaitsJoin())
+	}
+	if len(g.Members) == 0 { // its lag counts only if a process can be expected to work it off
+		if name, ok := g.absentProcess(); ok {
+			topics, _ := g.topics()
+			if lag := g.lagIn(topics, limit(0, explain)); lag.Total > 0 {
+				reasons = append(reasons, fmt.Sprintf("has %s, and process %q may rejoin it", lag, name))
+			}
+		}
+		return reasons
+	}
+	if ok, saw := g.stable(); !ok {
+		return append(reasons, "is not stable: "+saw)
+	}
+	lag := g.lag(limit(0, explain))
+	if lag.Total > 0 {
+		return append(reasons, "has "+lag.String())
+	}
+	for _, t := range g.withholdingTransactions(lag.Partitions) {
+		reasons = append(reasons, "waits for records: "+t)
+	}
+	return reasons
+}
+
+// unloadedGroups describes the groups that had members when their coordinator stopped.
+func (c *Checker) unloadedGroups() (all []string) {
+	l := c.broker.Groups.Ledger()
+	for id := range l.Groups() {
+		if c.inScope(id) && l.Ownership(id).Members() > 0 && c.b.Unled(id) {
+			all = append(all, "group "+display.Name(id)+" is in an unknown state: its coordinator is not running")
+		}
+	}
+	slices.Sort(all)
+	return all
+}
+
+// awaitsJoin describes the members that have only an ID so far.
+func (g group) awaitsJoin() string {
+	const uuid = len("-00000000-0000-0000-0000-000000000000")
+	var names []string
+	for _, id := range g.PendingMembers[:min(len(g.PendingMembers), textfmt.MaxItems)] {
+		client := id[:max(0, len(id)-uuid)]
+		names = append(names, fmt.Sprintf("%s (%s)", display.Name(client), display.ShortID(id, client)))
+	}
+	if more := len(g.PendingMembers) - textfmt.MaxItems; more > 0 {
+		names = append(names, fmt.Sprintf("%d more", more))
+	}
+	return fmt.Sprintf("waits for %s: it has a member ID but has not joined yet", strings.Join(names, ", "))
+}

@@ -1,0 +1,191 @@
+package progress
+
+import (
+	"fmt"
+	"maps"
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/fakekafka/fakekafka/internal/check/diagnose"
+	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
+)
+
+// Partition is a group's progress on one partition.
+type Partition struct {
+	ledger.TopicPartition
+	Committed int64 // the committed offset, or the start offset of a share group; -1 for none
+	End       int64
+	Lag       int64
+
+	position ledger.Position
+	withheld bool // an open transaction keeps records from the group
+}
+
+// Lag is a group's progress on all that it reads.
+type Lag struct {
+	Total      int64
+	Partitions []Partition // sorted
+	// Unknown says why Total does not show whether the group is caught up, or is empty.
+	Unknown string
+
+	g group
+}
+
+// Exact is the limit with which Lag counts all records.
+const Exact = math.MaxInt64
+
+// Lag returns a group's lag. Counting records takes time, so it stops once the total exceeds limit.
+func (c *Checker) Lag(id string, limit int64) Lag {
+	g, ok := c.group(id)
+	if !ok {
+		return Lag{Unknown: Absence(c.b, id)}
+	}
+	lag := g.lag(limit)
+	if lag.Unknown != "" {
+		return lag
+	}
+	if c.broker == nil && len(g.Members) > 0 && g.Protocol == "classic" && g.State.State != "Stable" {
+		lag.Unknown = "a rebalance, during which Kafka does not report subscriptions"
+	} else if misspelled := g.misspelled(); len(misspelled) > 0 {
+		lag.Unknown = lag.String() + textfmt.Lines(textfmt.Few(misspelled, "topics"))
+	}
+	return lag
+}
+
+func (g group) lag(limit int64) Lag {
+	topics, ok := g.topics()
+	switch {
+	case !ok && len(g.Members) > 0:
+		return Lag{Unknown: "a group that has no partition to read, and no committed offset"}
+	case !ok:
+		return Lag{Unknown: "a group without members and committed offsets"}
+	}
+	return g.lagIn(topics, limit)
+}
+
+func (g group) lagIn(topics map[string]bool, limit int64) Lag {
+	committed := make(map[ledger.TopicPartition]int64, len(g.Offsets))
+	for _, o := range g.Offsets {
+		committed[ledger.TopicPartition{Topic: o.Topic, Partition: o.Partition}] = o.Offset
+	}
+	lag := Lag{g: g}
+	for _, topic := range slices.Sorted(maps.Keys(topics)) {
+		n, _ := g.b.Partitions(topic)
+		for index := range n {
+			p := Partition{TopicPartition: ledger.TopicPartition{Topic: topic, Partition: index}, Committed: -1}
+			if offset, ok := committed[p.TopicPartition]; ok {
+				p.Committed = offset
+			}
+			if !g.measure(&p, limit-lag.Total) {
+				continue
+			}
+			lag.Partitions = append(lag.Partitions, p)
+			if lag.Total += p.Lag; lag.Total > limit {
+				return lag
+			}
+		}
+	}
+	return lag
+}
+
+// measure fills in a partition's progress. It reports false if the partition is gone.
+func (g group) measure(p *Partition, limit int64) bool {
+	start, end, ok := g.b.LogEnds(p.Topic, p.Partition)
+	if !ok {
+		return false
+	}
+	p.End, p.position = end, ledger.Position{Done: p.Committed}
+	if g.Protocol == "share" {
+		p.position.ReadCommitted = g.broker.Shares.ReadsCommitted(g.ID)
+		if first, unfinished, next, ok := g.broker.Shares.Progress(g.ID, p.Topic, p.Partition); ok {
+			p.Committed, p.Lag, p.position.Done = first, unfinished, next
+		}
+	} else if g.ledger != nil {
+		p.position = g.ledger.Position(p.TopicPartition, p.Committed, end)
+	}
+	if from := max(p.position.Done, start); from < end {
+		p.Lag += g.b.CountRecords(p.Topic, p.Partition, from, p.position.ReadCommitted, limit)
+	}
+	if p.position.ReadCommitted {
+		stable, _ := g.b.LastStable(p.Topic, p.Partition)
+		p.withheld = stable < end
+	}
+	return true
+}
+
+// String describes the lag and each partition that has some.
+func (l Lag) String() string {
+	if l.Unknown != "" {
+		return l.Unknown
+	}
+	owners := map[ledger.TopicPartition]string{}
+	for _, m := range l.g.Members {
+		for topic, partitions := range m.Owned {
+			for _, p := range partitions {
+				owners[ledger.TopicPartition{Topic: topic, Partition: p}] = ", owned by " + diagnose.MemberLabel(m)
+			}
+		}
+	}
+	var parts []string
+	for _, p := range l.Partitions {
+		if p.Lag == 0 {
+			continue
+		}
+		behind := ""
+		if stable, _ := l.g.b.LastStable(p.Topic, p.Partition); stable < p.End {
+			behind = fmt.Sprintf(", for read_committed consumers %d", stable)
+		}
+		if p.position.SharedID {
+			behind += ", read at both isolation levels under one client ID: give each consumer its own client.id"
+		}
+		parts = append(parts, fmt.Sprintf("%s-%d: %d (%s, end %d%s%s)",
+			p.Topic, p.Partition, p.Lag, l.g.commitText(p), p.End, behind, owners[p.TopicPartition]))
+	}
+	if len(parts) == 0 {
+		return "a lag of 0"
+	}
+	return fmt.Sprintf("a lag of %d: %s", l.Total, strings.Join(parts, ", "))
+}
+
+func (g group) commitText(p Partition) string {
+	switch {
+	case g.Protocol == "share" && p.Committed < 0:
+		return "nothing acknowledged"
+	case g.Protocol == "share":
+		return fmt.Sprintf("start offset %d", p.Committed)
+	case p.Committed < 0:
+		return "nothing committed"
+	case p.position.Truncated:
+		return fmt.Sprintf("committed %d but the log was truncated to %d", p.Committed, p.position.Done)
+	case p.Committed > p.End:
+		return fmt.Sprintf("committed %d, beyond the log end, but not sent the records from offset %d on", p.Committed, p.position.Done)
+	}
+	return fmt.Sprintf("committed %d", p.Committed)
+}
+
+// LagAtMost reports whether a group's lag is at most n and no work is about to arrive. saw is
+// complete only if explain is set.
+func (c *Checker) LagAtMost(id string, n int64, explain bool) (ok bool, saw string) {
+	lag := c.Lag(id, limit(n, explain))
+	var pending []string
+	if ok = lag.Unknown == "" && lag.Total <= n; ok || explain && lag.Partitions != nil {
+		g := lag.g
+		pending = slices.Concat(g.returningProcesses(), g.lateTopics(g.subscribed()), g.withholdingTransactions(lag.Partitions))
+		if len(g.Members) == 0 && len(g.PendingMembers) > 0 { // its subscription is not known yet
+			pending = append(pending, "the group "+g.awaitsJoin())
+		}
+	}
+	if explain {
+		saw = lag.String() + textfmt.Lines(textfmt.Few(pending, "reasons"))
+	}
+	return ok && len(pending) == 0, saw
+}
+
+func limit(n int64, exact bool) int64 {
+	if exact {
+		return Exact
+	}
+	return n
+}

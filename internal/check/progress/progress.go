@@ -1,0 +1,83 @@
+// Package progress defines when a group is caught up. The waits for a stable, fetching, drained or
+// idle group are views of that one definition, which docs/asserting.md states for users:
+//
+//   - It covers every partition of every topic that the group reads (topics.go).
+//   - It counts the records that the group can receive and has not committed (lag.go).
+//   - It reads the present: metadata that the group has yet to act on (stable.go), and the fetches
+//     that are going on (fetching.go).
+//   - What is unknown or about to change is not done (processes.go).
+//
+// All methods of a Checker run on the control loop. On a real cluster they use only what Kafka's
+// admin APIs show.
+package progress
+
+import (
+	"strings"
+	"time"
+
+	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/backend"
+	"github.com/fakekafka/fakekafka/internal/broker"
+	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
+)
+
+// Checker evaluates the conditions of one wait or assertion.
+type Checker struct {
+	b      backend.Backend
+	broker *broker.Cluster // nil on a real cluster
+	scope  string          // the prefix of the scope's names
+	began  ledger.Stamp
+
+	reactionLimit time.Duration
+	wakeUps       map[int64]bool // the timers that mayStillReact has started
+	patterns      patterns
+}
+
+// NewChecker returns a Checker for a wait that begins now. reactionLimit is how long it allows for
+// something that an application may or may not do.
+func NewChecker(b backend.Backend, scope string, reactionLimit time.Duration) *Checker {
+	c := &Checker{b: b, scope: scope, reactionLimit: reactionLimit, wakeUps: map[int64]bool{}}
+	if e, ok := b.(backend.Embedded); ok {
+		c.broker, c.began = e.Cluster, e.Groups.Ledger().Stamp()
+	}
+	return c
+}
+
+func (c *Checker) inScope(name string) bool { return strings.HasPrefix(name, c.scope) }
+
+// mayStillReact reports whether clients are still within their time to react to something. It has
+// the wait evaluated again when that time is over.
+func (c *Checker) mayStillReact(to time.Time) bool {
+	end := to.Add(c.reactionLimit)
+	if !time.Now().Before(end) {
+		return false
+	}
+	if !c.wakeUps[end.UnixNano()] {
+		c.wakeUps[end.UnixNano()] = true
+		time.AfterFunc(time.Until(end)+time.Millisecond, c.broker.Loop.Notify)
+	}
+	return true
+}
+
+// Absence says why a group has no state.
+func Absence(b backend.Backend, id string) string {
+	if b.Unled(id) {
+		return "nothing, as the group's coordinator is not running: it is loaded again when a broker that can lead its partition of __consumer_offsets starts"
+	}
+	return "no such group"
+}
+
+// group is a snapshot of a group that exists.
+type group struct {
+	*Checker
+	groups.State
+	ledger *ledger.Group // nil on a real cluster; empty for a share group
+}
+
+func (c *Checker) group(id string) (g group, ok bool) {
+	g.Checker = c
+	if g.State, ok = c.b.GroupState(id); ok && c.broker != nil {
+		g.ledger, _ = c.broker.Groups.Ledger().Group(id)
+	}
+	return g, ok
+}

@@ -1,0 +1,140 @@
+package progress
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/broker/journal"
+	"github.com/fakekafka/fakekafka/internal/broker/metadata"
+	"github.com/fakekafka/fakekafka/internal/check/diagnose"
+	"github.com/fakekafka/fakekafka/internal/text/display"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
+)
+
+// Settled reports whether the coordinator and all members agree on an assignment.
+func Settled(s groups.State) bool {
+	return s.State == "Stable" && !slices.ContainsFunc(s.Members, diagnose.Unsettled)
+}
+
+// Stable reports whether a group has n members that have their final assignment. If not, saw
+// describes the group.
+func (c *Checker) Stable(id string, n int) (ok bool, saw string) {
+	g, ok := c.group(id)
+	if !ok {
+		return n == 0 && !c.b.Unled(id), Absence(c.b, id)
+	}
+	if len(g.Members) != n {
+		return false, diagnose.Summary(g.State)
+	}
+	if n == 0 {
+		return true, ""
+	}
+	return g.stable()
+}
+
+func (g group) stable() (ok bool, saw string) {
+	if !Settled(g.State) || len(g.Members) == 0 {
+		return false, diagnose.Summary(g.State)
+	}
+	if g.broker == nil {
+		return true, ""
+	}
+	pending := slices.Concat(g.pendingMetadata(), g.misspelled(), g.replacedMembers())
+	for _, m := range g.Members {
+		if g.ledger.Ownership.MustRejoin(m.ID) {
+			pending = append(pending, diagnose.MemberLabel(m)+" was fenced and has not rejoined")
+		}
+	}
+	if len(pending) > 0 {
+		return false, diagnose.Summary(g.State) + textfmt.Lines(textfmt.Few(pending, "reasons"))
+	}
+	return true, ""
+}
+
+// pendingMetadata describes the changes to topics that the group has yet to act on.
+func (g group) pendingMetadata() (pending []string) {
+	meta, owned := g.broker.Meta.Load(), map[string]map[int32]bool{}
+	for _, m := range g.Members {
+		for topic, partitions := range m.Owned {
+			if owned[topic] == nil {
+				owned[topic] = map[int32]bool{}
+			}
+			for _, p := range partitions {
+				owned[topic][p] = true
+			}
+		}
+	}
+	hint := ""
+	if g.Protocol == "classic" {
+		hint = "; the group's leader assigns new partitions after its next metadata refresh, " +
+			"by default within 5 to 10 minutes (kafka-go: only with WatchPartitionChanges)"
+	}
+	known, subscribed := g.knownVersion(), g.subscribed()
+	for _, name := range slices.Sorted(maps.Keys(subscribed)) {
+		t := meta.Topic(name)
+		if t == nil || len(owned[name]) == 0 && g.createdByAssignor(t) {
+			continue
+		}
+		var unowned []int32
+		for _, p := range t.Partitions {
+			if p.Created > known && !owned[name][p.Index] {
+				unowned = append(unowned, p.Index)
+			}
+		}
+		if len(unowned) > 0 {
+			pending = append(pending, fmt.Sprintf("no member owns %s %s yet%s", display.Name(name), textfmt.Ranges(unowned), hint))
+		}
+	}
+	pending = append(pending, g.lateTopics(subscribed)...)
+	for _, name := range slices.Sorted(maps.Keys(owned)) {
+		gone := slices.DeleteFunc(slices.Collect(maps.Keys(owned[name])), func(p int32) bool { return meta.Partition(name, p) != nil })
+		if len(gone) > 0 && (g.Protocol == "consumer" || g.Protocol == "classic" && g.mayNoticeDeletion(name)) {
+			pending = append(pending, fmt.Sprintf("the assignment still has %s %s of a deleted topic", display.Name(name), textfmt.Ranges(gone)))
+		}
+	}
+	return pending
+}
+
+// createdByAssignor reports whether a topic is empty and exists only because a classic member asked
+// for it after the assignor had started. kafka-go does that and assigns nothing. To the test, the
+// topic does not exist yet.
+func (g group) createdByAssignor(t *metadata.Topic) bool {
+	if _, ranAt := g.ledger.Ownership.MetadataVersions(); g.Protocol != "classic" || t.Partitions[0].Created <= ranAt {
+		return false
+	}
+	asked := slices.ContainsFunc(g.broker.Journal.AutoCreated.All(), func(l journal.TopicLookup) bool {
+		return l.Topic == t.Name && slices.ContainsFunc(g.Members, func(m groups.MemberState) bool {
+			return display.Bounded(m.ClientID) == l.Client
+		})
+	})
+	return asked && !slices.ContainsFunc(t.Partitions, func(p *metadata.Partition) bool {
+		_, end, _ := g.b.LogEnds(t.Name, p.Index)
+		return end > 0
+	})
+}
+
+// mayNoticeDeletion reports whether a topic was deleted so recently that a classic group may still
+// react. Some clients rebalance at once, and others keep a deleted topic for good.
+func (g group) mayNoticeDeletion(topic string) bool {
+	deleted, ok := g.ledger.Ownership.Deletion(topic)
+	return ok && g.mayStillReact(time.Unix(0, deleted.Wall))
+}
+
+// knownVersion returns a metadata version whose partitions the assignor has certainly seen. If
+// such a partition has no owner, the assignor has left it out on purpose.
+func (g group) knownVersion() int64 {
+	activeSince, ranAt := g.ledger.Ownership.MetadataVersions()
+	switch g.Assignor {
+	case "range", "roundrobin", "sticky", "cooperative-sticky", "rack-affinity", "uniform", "simple":
+		if g.Protocol == "classic" { // the leader may have used cached metadata
+			return activeSince
+		}
+		if g.Protocol != "streams" {
+			return -1
+		}
+	}
+	return ranAt
+}

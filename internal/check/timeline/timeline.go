@@ -1,0 +1,191 @@
+// Package timeline formats the history of a group or a cluster as a table.
+package timeline
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"text/tabwriter"
+	"time"
+
+	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/broker/journal"
+	"github.com/fakekafka/fakekafka/internal/text/display"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
+)
+
+// Cluster formats the events of a whole cluster, with a column for the group.
+func Cluster(events []groups.Event, start time.Time) string {
+	return table(events, rows(events, 0), start, "", true)
+}
+
+// Group formats all events of one group.
+func Group(s groups.State, events []groups.Event, start time.Time) string {
+	return Title(s) + "\n" + table(events, rows(events, 0), start, "", false)
+}
+
+// failureRows bounds the timeline in a failure message.
+const failureRows = 150
+
+// Recent formats the last rows of events[from:] for a failure message.
+func Recent(s groups.State, events []groups.Event, from int, start time.Time) string {
+	shown, note := rows(events, from), ""
+	if hidden := len(shown) - failureRows; hidden > 0 {
+		n := 0
+		for _, r := range shown[:hidden] {
+			n += r.times
+		}
+		shown = shown[hidden:]
+		note = fmt.Sprintf("   … %d earlier events: Group(%q).Timeline() has them all\n", n, s.ID)
+	}
+	return Title(s) + "\n" + table(events, shown, start, note, false)
+}
+
+// Title names a group with its protocol and assignor.
+func Title(s groups.State) string {
+	head := "group " + display.Name(s.ID)
+	if s.Protocol != "" {
+		head += " · " + s.Protocol + " protocol"
+	}
+	if s.Assignor != "" {
+		head += " · " + display.Name(s.Assignor) + " assignor"
+	}
+	return head
+}
+
+// row is one line of a timeline.
+type row struct {
+	event int // index of the first event
+	times int // not printed, because the history drops some repetitions
+	last  time.Time
+}
+
+// rows merges the repetitions in events[from:]. A fenced client may retry a hundred times a second.
+func rows(events []groups.Event, from int) []row {
+	var all []row
+	repeated := map[string]map[string]int{}
+	for i := from; i < len(events); i++ {
+		e := &events[i]
+		who := e.Group + "\x00" + e.Member
+		if e.Member == "" {
+			who += "\x00" + e.ClientID
+		}
+		switch e.Kind {
+		case groups.EventRefused, groups.EventFenced, groups.EventToldToRebalance:
+		default:
+			delete(repeated, who)
+			all = append(all, row{i, 1, e.At})
+			continue
+		}
+		what := fmt.Sprintf("%d\x00%s\x00%s", e.Epoch, e.InstanceID, Describe(*e))
+		if at, ok := repeated[who][what]; ok {
+			all[at].times++
+			all[at].last = e.At
+			continue
+		}
+		if repeated[who] == nil {
+			repeated[who] = map[string]int{}
+		}
+		repeated[who][what] = len(all)
+		all = append(all, row{i, 1, e.At})
+	}
+	return all
+}
+
+// table formats the rows. note replaces the rows before them.
+func table(events []groups.Event, shown []row, start time.Time, note string, withGroup bool) string {
+	if len(events) == 0 {
+		return "     (nothing has happened)\n"
+	}
+	var b strings.Builder
+	w := tabwriter.NewWriter(&b, 0, 4, 2, ' ', 0)
+	groupCell := func(name string) string {
+		if !withGroup {
+			return ""
+		}
+		return display.Name(name) + "\t"
+	}
+	fmt.Fprintf(w, "     t\t%sepoch\tmember\twhat\n", groupCell("group"))
+	lastID := map[string]string{}
+	names := map[string]string{}
+	for i, e := range events {
+		if e.ClientID == "" && e.InstanceID == "" {
+			e.ClientID = names[e.Member]
+		} else if e.Member != "" {
+			names[e.Member] = e.ClientID
+		}
+		if len(shown) == 0 || shown[0].event != i {
+			continue
+		}
+		again := ""
+		if r := shown[0]; r.times > 1 {
+			again = fmt.Sprintf(" (repeated until +%.3fs)", r.last.Sub(start).Seconds())
+		}
+		shown = shown[1:]
+		fmt.Fprintf(w, "   +%.3fs\t%s%s\t%s\t%s%s\n", e.At.Sub(start).Seconds(), groupCell(e.Group), epochText(e), display.Name(memberText(e, lastID)), display.OneLine(Describe(e)), again)
+	}
+	w.Flush()
+	header, rows, _ := strings.Cut(b.String(), "\n")
+	return header + "\n" + note + rows
+}
+
+func epochText(e groups.Event) string {
+	if e.Epoch == 0 && e.Member == "" || e.Kind == journal.EventRecordsReleased || e.Kind == journal.EventRecordsArchived {
+		return ""
+	}
+	return fmt.Sprint(e.Epoch)
+}
+
+// memberText names the member. It adds a short member ID when the name is new or last meant another
+// member, and the client ID of a fenced static member, whose instance ID now belongs to another.
+func memberText(e groups.Event, lastID map[string]string) string {
+	name := e.ClientID
+	if e.InstanceID != "" {
+		name = e.InstanceID
+	}
+	if e.Member == "" {
+		return name
+	}
+	if name == "" {
+		return display.ShortID(e.Member, "")
+	}
+	if e.Kind == groups.EventFenced && e.ClientID != "" && e.ClientID != name {
+		return fmt.Sprintf("%s (instance %s)", e.ClientID, e.InstanceID)
+	}
+	if lastID[name] == e.Member {
+		return name
+	}
+	lastID[name] = e.Member
+	return fmt.Sprintf("%s (%s)", name, display.ShortID(e.Member, name))
+}
+
+// Describe says what happened in an event, and why.
+func Describe(e groups.Event) string {
+	what := string(e.Kind)
+	removal := e.Kind == groups.EventLeft || e.Kind == groups.EventExpired || e.Kind == groups.EventEvicted || e.Kind == groups.EventFenced
+	if len(e.Partitions) > 0 && !removal { // a member that is removed loses all that it had
+		what += " " + Partitions(e.Partitions)
+	}
+	if e.Kind == "committed" || e.Kind == "offsets pending" {
+		what += fmt.Sprintf(" at %d", e.Offset)
+	}
+	if e.Cause != "" && e.Cause != string(e.Kind) {
+		what += ": " + e.Cause
+	}
+	return what
+}
+
+// Partitions formats a set of partitions as "orders 0-2 5, refunds 1".
+func Partitions(p map[string][]int32) string {
+	var topics []string
+	for _, t := range slices.Sorted(maps.Keys(p)) {
+		if len(p[t]) > 0 {
+			topics = append(topics, display.Name(t)+" "+textfmt.Ranges(p[t]))
+		}
+	}
+	if len(topics) == 0 {
+		return "nothing"
+	}
+	return strings.Join(topics, ", ")
+}

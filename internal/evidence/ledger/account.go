@@ -1,0 +1,218 @@
+package ledger
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/evidence/ownership"
+)
+
+// account is the state of one group on one partition. The partition's lock guards it.
+type account struct {
+	p      *Partition
+	group  string
+	tp     TopicPartition
+	closed bool
+
+	owner  *period  // nil while no member owns the partition
+	last   *period  // the current or the latest period
+	former []Client // the clients that this account has put in Partition.former
+
+	readers []*reader
+	sweepAt int   // the number of readers at which closed ones are retired
+	sent    spans // sent to retired readers that were the group's
+	maybe   spans // may have reached the group
+	// reach and maybeReach are the highest reach of retired own and ambiguous readers.
+	reach, maybeReach int64
+
+	isolation isolation // of the latest owner that fetched
+
+	committed int64 // -1 if there is no committed offset
+	withinLog int64 // the latest committed offset that was not beyond the log end
+	floor     int64 // records below it were committed once; only an admin reset lowers it
+
+	passed  int64           // where the next commit starts to pass over records; -1 for the start position
+	starts  starts          // of retired readers
+	pending []pendingOffset // offsets that wait for their transaction to end
+
+	lost        spans // offsets that the group had reached when a truncation removed them
+	staleCommit int64 // the coordinator's offset if it refers to lost records, otherwise 0
+
+	restoredEnd int64  // the group may have been sent records below it before a restart
+	resuming    string // the owner at the restart, until it fetches
+
+	skips       []*skip
+	skipNotes   findings // final findings for Skipped
+	overflowed  bool     // a set has exceeded maxSpans
+	unsafe      findings
+	undecided   []*commit // commits whose result depends on attribution
+	transaction []*commit // commits that wait for their transaction to end
+}
+
+// period is a time in which one member owns the partition and its client keeps its position.
+type period struct {
+	origin  *Origin
+	holding *ownership.Holding
+	member  string
+	client  Client
+	conn    Conn // the connection that the member joined on
+	since   Stamp
+	at      time.Time
+	fetched bool // this client ID has fetched, in this period or in those just before it
+	removed bool // the coordinator ended the period; the client may not know yet
+}
+
+func (a *account) label() string { return fmt.Sprintf("%s-%d", a.tp.Topic, a.tp.Partition) }
+
+// withAccount calls fn with the partition locked, unless the partition does not exist. It first
+// updates the account's owner; cause is the kind of event that changed the owner, if one did.
+func (g *Group) withAccount(tp TopicPartition, cause groups.EventKind, fn func(*account, Log)) {
+	exists := false
+	g.l.env.WithPartition(tp, func(p *Partition, log Log) {
+		exists = true
+		if a := g.accounts[tp]; a != nil && a.p != p { // the topic was deleted and created again
+			g.closeAccount(tp)
+		}
+		p.mu.Lock()
+		defer p.mu.Unlock()
+		a := g.accounts[tp]
+		if a == nil {
+			a = g.openAccount(tp, p, cause, log)
+		}
+		a.setOwner(g.Ownership.Owner(tp), cause, log)
+		fn(a, log)
+	})
+	if !exists {
+		g.closeAccount(tp)
+	}
+}
+
+func (g *Group) openAccount(tp TopicPartition, p *Partition, cause groups.EventKind, log Log) *account {
+	a := &account{p: p, group: g.id, tp: tp, committed: -1, passed: -1, starts: noStarts()}
+	g.accounts[tp] = a
+	if p.accounts == nil {
+		p.accounts = map[*account]struct{}{}
+	}
+	p.accounts[a] = struct{}{}
+	if g.restored {
+		a.restoredEnd = p.restoredEnd
+	}
+	// During a commit the coordinator already has the new offset, which has yet to be checked.
+	if offset, ok := g.l.env.Committed(g.id, tp); ok && cause != groups.EventCommitted {
+		a.committed, a.floor = offset, offset
+		if offset <= log.Bounds().To {
+			a.withinLog, a.passed = offset, offset
+		}
+	}
+	if cause != groups.EventAssigned && g.Ownership.Owner(tp) != nil {
+		// The member owned the partition before it was created, so its fetches counted as stray.
+		a.maybe.add(Span{0, p.stray.reach})
+		a.maybeReach = p.stray.reach
+	}
+	return a
+}
+
+// closeAccount keeps an account's findings and releases the rest.
+func (g *Group) closeAccount(tp TopicPartition) {
+	a := g.accounts[tp]
+	if a == nil {
+		return
+	}
+	delete(g.accounts, tp)
+	a.p.mu.Lock()
+	defer a.p.mu.Unlock()
+	g.skips.add(a.skipFindings()...)
+	g.commits.add(a.commitFindings()...)
+	a.endPeriod(groups.EventGroupDeleted)
+	for _, client := range a.former {
+		a.forgetFormer(client)
+	}
+	delete(a.p.accounts, a)
+	a.closed = true
+}
+
+// setOwner starts a period for h, which may be nil, unless the current period is for h.
+func (a *account) setOwner(h *ownership.Holding, cause groups.EventKind, log Log) {
+	if a.owner != nil && a.owner.holding == h {
+		return
+	}
+	a.endPeriod(cause)
+	if h == nil {
+		return
+	}
+	origin, ok := h.Origin.(*Origin)
+	if !ok {
+		origin = &Origin{}
+	}
+	client := Client{h.ClientID, origin.Within}
+	a.owner = &period{holding: h, origin: origin, member: h.Member, client: client, conn: origin.Conn, since: h.Since, at: log.Now()}
+	if last := a.last; last != nil && last.client == client {
+		a.owner.fetched = last.fetched
+	}
+	if cause == groups.EventLoaded && a.p.stray.client == client {
+		// The client of a restored member fetched before the ledger knew its name.
+		a.record(&a.sent, Span{0, a.p.stray.reach})
+		a.reach = max(a.reach, a.p.stray.reach)
+	}
+	a.last = a.owner
+	if a.p.owned == nil {
+		a.p.owned = map[Client][]*account{}
+	}
+	a.p.owned[client] = append(a.p.owned[client], a)
+	log.Wake()
+}
+
+func (a *account) endPeriod(cause groups.EventKind) {
+	o, p := a.owner, a.p
+	if o == nil {
+		return
+	}
+	a.owner = nil
+	p.owned[o.client] = slices.DeleteFunc(p.owned[o.client], func(b *account) bool { return b == a })
+	if len(p.owned[o.client]) == 0 {
+		delete(p.owned, o.client)
+	}
+	switch cause {
+	case groups.EventExpired, groups.EventEvicted, groups.EventFenced, groups.EventReplaced:
+		o.removed = true
+	case groups.EventLeft:
+		a.forgetFormer(o.client)
+		return
+	case groups.EventGroupDeleted:
+		return
+	}
+	if !slices.Contains(a.former, o.client) {
+		if len(a.former) == maxRecent {
+			a.forgetFormer(a.former[0])
+		}
+		a.former = appendRecent(a.former, o.client)
+	}
+	if p.former == nil {
+		p.former = map[Client]formerOwner{}
+	}
+	p.former[o.client] = formerOwner{a, o}
+}
+
+func (a *account) forgetFormer(client Client) {
+	if a.p.former[client].account == a {
+		delete(a.p.former, client)
+	}
+}
+
+// record adds s to one of the account's sets. Beyond maxSpans it joins the two lowest ranges, and
+// the account reports that it can no longer decide.
+func (a *account) record(set *spans, s Span) {
+	if set.add(s); len(*set) > maxSpans {
+		set.add(Span{(*set)[0].From, (*set)[1].To})
+		a.overflowed = true
+	}
+}
+
+// onlyStrays reports whether the latest owner's client ID has not fetched the partition, while a
+// connection that belongs to no group has.
+func (a *account) onlyStrays() bool {
+	o := a.last
+	return o != nil && !o.fetched && o.conn != Conn{} && !a.p.stray.at.Before(o.since)
+}

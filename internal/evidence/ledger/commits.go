@@ -1,0 +1,175 @@
+package ledger
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/evidence/ownership"
+)
+
+// commit is a commit that is unsafe, unless one of its witnesses turns out to be the group's.
+type commit struct {
+	Finding
+	offset    int64
+	witnesses []*reader // readers that had reached the offset
+	doubt     string    // why the records may have reached the group without a witness
+}
+
+func (g *Group) applyOffsets(e *groups.Event) {
+	for _, tp := range partitionsOf(e.Partitions) {
+		g.withAccount(tp, e.Kind, func(a *account, log Log) {
+			g.checkHandled(a, e, log)
+			switch e.Kind {
+			case groups.EventOffsetsPending:
+				// Before KIP-447 a transactional commit named no member.
+				if e.Member != "" || a.owner != nil {
+					if c := g.checkCommit(a, e, log); c != nil {
+						a.transaction = appendRecent(a.transaction, c)
+					}
+				}
+			case groups.EventOffsetsAborted:
+				a.takePending(e.Offset)
+			case groups.EventCommitted:
+				if e.Member != "" {
+					a.addCommit(g.checkCommit(a, e, log))
+				} else if e.ClientID == "" { // the end of a transaction
+					a.addCommit(a.takePending(e.Offset))
+				} else { // an admin reset
+					a.floor, a.lost, a.withinLog = 0, nil, 0
+					g.Ownership.OffsetsSet(tp.Topic)
+				}
+				if a.staleCommit = 0; a.isStale(e.Offset) {
+					a.staleCommit = e.Offset
+					return
+				}
+				a.committed, a.floor = e.Offset, max(a.floor, min(e.Offset, log.Bounds().To))
+				if e.Offset <= log.Bounds().To {
+					a.withinLog = e.Offset
+				}
+			default: // deleted or expired
+				a.committed, a.staleCommit, a.withinLog = -1, 0, 0
+				g.Ownership.OffsetsDeleted(tp.Topic)
+			}
+		})
+	}
+}
+
+// checkCommit returns nil if the commit is safe.
+func (g *Group) checkCommit(a *account, e *groups.Event, log Log) *commit {
+	a.takePending(e.Offset) // an earlier attempt no longer counts
+	if e.Offset == a.committed || a.isStale(e.Offset) {
+		return nil
+	}
+	unsafe := func(format string, args ...any) *commit {
+		text := fmt.Sprintf("committed %s at offset %d", a.label(), e.Offset) + fmt.Sprintf(format, args...)
+		return &commit{Finding: Finding{At: e.At, Client: e.ClientID, Text: text}, offset: e.Offset}
+	}
+	bounds, owner := log.Bounds(), g.Ownership.Owner(a.tp)
+	isCommitter := func(h *ownership.Holding) bool { return h.Member == e.Member }
+	switch {
+	case e.Offset > bounds.To:
+		return unsafe(", beyond the log end offset %d", bounds.To)
+	case e.Member != "" && owner != nil && !slices.ContainsFunc(g.Ownership.Holdings(a.tp), isCommitter):
+		return unsafe(" while %s (%s) owned it", g.l.env.Show(owner.Name()), g.l.env.Show(owner.Member))
+	case e.Offset < a.committed:
+		// Moving back over markers only repeats nothing.
+		if _, ok := firstRecord(log, Span{e.Offset, a.committed}); ok || e.Offset < bounds.From {
+			return unsafe(", backwards from offset %d", a.committed)
+		}
+		return nil
+	}
+
+	a.resume(e.Member, e.Offset)
+	reach := max(a.reach, a.floor, a.committed, bounds.From)
+	for _, r := range a.readers {
+		if r.reach > reach && r.attribution() == own {
+			reach = r.reach
+		}
+	}
+	unsent, ok := firstRecord(log, Span{reach, e.Offset})
+	if !ok {
+		return nil
+	}
+	covers := func(other int64) bool {
+		_, ok := firstRecord(log, Span{max(reach, other), e.Offset})
+		return !ok
+	}
+	c := unsafe(", but the group had not been sent the records from offset %d on", unsent)
+	for _, r := range a.readers {
+		if covers(r.reach) {
+			c.witnesses = append(c.witnesses, r)
+		}
+	}
+	if covers(a.maybeReach) {
+		c.doubt = a.sharedIDText(a.last.client)
+	} else if a.onlyStrays() && covers(a.p.stray.reach) {
+		c.doubt = a.strayText(a.last.client)
+	} else if covers(a.restoredEnd) {
+		c.doubt = restartDoubt
+	}
+	return c
+}
+
+func firstRecord(log Log, s Span) (offset int64, ok bool) {
+	if s.empty() {
+		return 0, false
+	}
+	for records := range log.Records(s) {
+		return records.From, true
+	}
+	return 0, false
+}
+
+// takePending removes and returns the transactional commit of an offset, or nil.
+func (a *account) takePending(offset int64) *commit {
+	i := slices.IndexFunc(a.transaction, func(c *commit) bool { return c.offset == offset })
+	if i < 0 {
+		return nil
+	}
+	c := a.transaction[i]
+	a.transaction = slices.Delete(a.transaction, i, i+1)
+	return c
+}
+
+func (a *account) addCommit(c *commit) {
+	if c == nil {
+		return
+	}
+	if len(c.witnesses) > 0 {
+		if a.undecided = append(a.undecided, c); len(a.undecided) <= maxFindings {
+			return
+		}
+		c = a.undecided[0] // make room by deciding the oldest now
+		a.undecided = slices.Delete(a.undecided, 0, 1)
+	}
+	if f, ok := a.evaluateCommit(c); ok {
+		a.unsafe.add(f)
+	}
+}
+
+func (a *account) evaluateCommit(c *commit) (f Finding, ok bool) {
+	doubt := c.doubt
+	for _, r := range c.witnesses {
+		switch r.attribution() {
+		case own:
+			return f, false
+		case ambiguous:
+			doubt = a.sharedIDText(r.src.client)
+		}
+	}
+	if f = c.Finding; doubt != "" {
+		f.Uncertain, f.Text = true, fmt.Sprintf("the commit of offset %d may be unsafe; %s", c.offset, doubt)
+	}
+	return f, true
+}
+
+func (a *account) commitFindings() []Finding {
+	all := a.unsafe.list()
+	for _, c := range a.undecided {
+		if f, ok := a.evaluateCommit(c); ok {
+			all = append(all, f)
+		}
+	}
+	return all
+}

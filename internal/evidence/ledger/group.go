@@ -1,0 +1,75 @@
+package ledger
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/evidence/ownership"
+)
+
+// Group is the ledger of one group.
+type Group struct {
+	// Ownership says which client owns each partition. The accounts follow it.
+	Ownership *ownership.Group
+
+	l         *Ledger
+	id        string
+	restored  bool // loaded from a data directory
+	deleted   bool
+	deletions int // entries in Ledger.deleted
+
+	accounts map[TopicPartition]*account
+	doubles  findings
+	// skips and commits are the findings of closed accounts.
+	skips, commits findings
+}
+
+func newGroup(l *Ledger, id string) *Group {
+	g := &Group{l: l, id: id, accounts: map[TopicPartition]*account{}}
+	g.Ownership = ownership.NewGroup(id, l.env, observer{g})
+	return g
+}
+
+func (g *Group) apply(e *groups.Event, from *ownership.Sender) {
+	g.Ownership.Apply(e, from)
+	switch e.Kind {
+	case groups.EventCommitted, groups.EventOffsetsPending, groups.EventOffsetsAborted,
+		groups.EventOffsetsDeleted, groups.EventOffsetsExpired:
+		g.applyOffsets(e)
+	case groups.EventGroupDeleted:
+		for _, tp := range sortedPartitions(g.accounts) {
+			g.closeAccount(tp)
+		}
+		g.restored = false
+	}
+}
+
+// observer implements ownership.Observer.
+type observer struct{ *Group }
+
+func (o observer) Stamp() Stamp { return o.l.Stamp() }
+
+func (o observer) OwnerChanged(tp TopicPartition, cause groups.EventKind) {
+	o.withAccount(tp, cause, func(*account, Log) {})
+}
+
+func (o observer) DoubleOwner(at time.Time, clientID, text string) {
+	o.doubles.add(Finding{At: at, Client: clientID, Text: text})
+}
+
+func partitionsOf(byTopic map[string][]int32) []TopicPartition {
+	var all []TopicPartition
+	for topic, indexes := range byTopic {
+		for _, index := range indexes {
+			all = append(all, TopicPartition{Topic: topic, Partition: index})
+		}
+	}
+	slices.SortFunc(all, TopicPartition.Compare)
+	return slices.Compact(all)
+}
+
+func sortedPartitions[V any](m map[TopicPartition]V) []TopicPartition {
+	return slices.SortedFunc(maps.Keys(m), TopicPartition.Compare)
+}

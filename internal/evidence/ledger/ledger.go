@@ -1,0 +1,210 @@
+// Package ledger records what each consumer group was sent and committed, and derives the findings
+// that the group assertions report. Package ownership says who owns each partition.
+//
+// A [Ledger] receives coordinator events and is used by one goroutine at a time. Each [Partition]
+// receives fetches from any goroutine and has its own lock, so fetches never wait for the Ledger.
+// The two meet in an account: the state of one group on one partition.
+//
+// A Fetch request names neither a group nor a member. The ledger attributes it by client ID and
+// connection (see reader.go). A result that depends on an ambiguous fetch is marked Uncertain.
+//
+// The package keeps no event history. Its memory is proportional to the groups, members,
+// partitions and open connections that exist, within the limits below.
+package ledger
+
+import (
+	"cmp"
+	"iter"
+	"maps"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/evidence/ownership"
+)
+
+const (
+	maxFindings      = 100  // of one kind, per account (double owners: per group)
+	maxSpans         = 1024 // disjoint offset ranges in one set
+	maxDeletedGroups = 1024 // deleted groups whose findings are kept
+	maxRecent        = 16   // entries in the short lists of clients, connections and transactions
+)
+
+// TopicPartition identifies a partition.
+type TopicPartition = ownership.TopicPartition
+
+// Client identifies a consumer, as far as its requests do.
+type Client struct {
+	// Name is the name of the supervised process, or else the client.id.
+	Name string
+	// Within is the client.id of a supervised process's client. It is empty for other clients.
+	Within string
+}
+
+// id returns the client.id.
+func (c Client) id() string { return cmp.Or(c.Within, c.Name) }
+
+// Origin describes a member's client. A pointer to it is the Origin of an [ownership.Sender].
+type Origin struct {
+	Conn   Conn
+	Within string // as in Client
+
+	isolation atomic.Uint32 // of the first fetch under its name
+}
+
+// Conn identifies a client connection. The zero value stands for a scripted member.
+type Conn struct {
+	Broker int32
+	Done   <-chan struct{} // closed when the connection ends
+	Socket Socket          // may be nil
+}
+
+// Socket detects that a client has closed a connection before the broker reads from it again.
+type Socket interface{ Abandoned() bool }
+
+// inUse is a more exact and more expensive form of open.
+func (c Conn) inUse() bool {
+	// The probe fails on a socket that the broker has just closed, so check open again after it.
+	return c.open() && (c.Socket == nil || !c.Socket.Abandoned() && c.open())
+}
+
+func (c Conn) open() bool {
+	select {
+	case <-c.Done:
+		return false
+	default:
+		return c.Done != nil
+	}
+}
+
+// Stamp orders fetches relative to assignments. Its Seq comes from [Ledger.Seq].
+type Stamp = ownership.Stamp
+
+// Log is a partition's log. It must not change during the call that receives it.
+type Log interface {
+	// Bounds returns the log start offset and the log end offset.
+	Bounds() Span
+	// Records yields, in order, the offsets in s that hold records. It omits transaction markers,
+	// aborted records and offsets that compaction removed.
+	Records(s Span) iter.Seq[Span]
+	// Wake makes idle fetch sessions read the partition again.
+	Wake()
+	// Now returns the broker's time.
+	Now() time.Time
+}
+
+// Env gives a Ledger access to the cluster.
+type Env interface {
+	ownership.Env
+	// WithPartition calls fn with the partition's log locked, unless there is no such partition.
+	// Any goroutine may call it.
+	WithPartition(tp TopicPartition, fn func(*Partition, Log))
+	// Committed returns a group's committed offset.
+	Committed(group string, tp TopicPartition) (offset int64, ok bool)
+	// Wall returns the wall-clock time in Unix nanoseconds.
+	Wall() int64
+}
+
+// Ledger holds the state of all groups.
+type Ledger struct {
+	env     Env
+	seq     atomic.Uint64
+	groups  map[string]*Group
+	deleted []*Group // oldest first; a group is listed once for each deletion
+	reports sync.Map // group ID to *reports; any goroutine may use it
+}
+
+// New returns an empty Ledger.
+func New(env Env) *Ledger { return &Ledger{env: env, groups: map[string]*Group{}} }
+
+// Seq returns the sequence number for a request that starts now. Any goroutine may call it.
+func (l *Ledger) Seq() uint64 { return l.seq.Load() }
+
+// Stamp returns a stamp that is later than all requests so far.
+func (l *Ledger) Stamp() Stamp { return Stamp{Seq: l.seq.Add(1), Wall: l.env.Wall()} }
+
+// Group returns a group's state. For an unknown group it returns an empty state and false.
+func (l *Ledger) Group(id string) (g *Group, ok bool) {
+	if g, ok = l.groups[id]; !ok {
+		g = newGroup(l, id)
+	}
+	return g, ok
+}
+
+// Apply records a coordinator event, in the history too. It must be called before the client
+// receives the response that goes with the event. from is nil if no request caused the event.
+func (l *Ledger) Apply(e *groups.Event, from *ownership.Sender) {
+	g := l.groups[e.Group]
+	switch e.Kind {
+	case groups.EventGroupCreated, groups.EventLoaded, groups.EventJoined, groups.EventAssigned,
+		groups.EventCommitted, groups.EventOffsetsPending:
+		if g == nil {
+			g = newGroup(l, e.Group)
+			l.groups[e.Group] = g
+		}
+		g.deleted = false
+	}
+	if g == nil {
+		l.env.Record(e)
+		return
+	}
+	g.apply(e, from)
+	if e.Kind == groups.EventGroupDeleted {
+		l.retainDeleted(g)
+	}
+}
+
+// retainDeleted keeps a deleted group's findings until maxDeletedGroups more have been deleted.
+func (l *Ledger) retainDeleted(g *Group) {
+	g.deleted = true
+	g.deletions++
+	if l.deleted = append(l.deleted, g); len(l.deleted) <= maxDeletedGroups {
+		return
+	}
+	old := l.deleted[0]
+	l.deleted[0], l.deleted = nil, l.deleted[1:]
+	if old.deletions--; old.deletions == 0 && old.deleted {
+		delete(l.groups, old.id)
+		l.forgetReports(old.id)
+	}
+}
+
+// Ownership returns the ownership within a group, or nil for an unknown group.
+func (l *Ledger) Ownership(group string) *ownership.Group {
+	if g := l.groups[group]; g != nil {
+		return g.Ownership
+	}
+	return nil
+}
+
+// Groups yields the IDs of the known groups in no particular order.
+func (l *Ledger) Groups() iter.Seq[string] { return maps.Keys(l.groups) }
+
+// TopicsChanged must be called when topics have been created or deleted.
+func (l *Ledger) TopicsChanged(names []string, now time.Time) {
+	if len(names) == 0 {
+		return
+	}
+	var affected []string
+	for id, g := range l.groups {
+		if slices.ContainsFunc(names, g.Ownership.HasOwned) {
+			affected = append(affected, id)
+		}
+	}
+	slices.Sort(affected) // the history must be repeatable
+	for _, id := range affected {
+		for _, name := range names {
+			l.groups[id].Ownership.TopicChanged(name, now)
+		}
+	}
+}
+
+// appendRecent appends v to a list that keeps its last maxRecent entries.
+func appendRecent[T any](list []T, v T) []T {
+	if len(list) == maxRecent {
+		list = append(list[:0], list[1:]...)
+	}
+	return append(list, v)
+}

@@ -1,0 +1,57 @@
+package config
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/fakekafka/fakekafka/internal/kafka/wire"
+)
+
+// rootLogger is the only logger of a broker. Kafka also has one for each class.
+const rootLogger = "root"
+
+var logLevels = []string{"DEBUG", "ERROR", "FATAL", "INFO", "TRACE", "WARN"}
+
+// alterLogger changes the level of a broker's logger (KIP-412). The level is stored and returned by
+// DescribeConfigs, but does not affect what fakekafka logs.
+func (c *Cluster) alterLogger(node int32, r *Alteration, validateOnly bool) *Error {
+	id, err := strconv.ParseInt(r.Name, 10, 32)
+	if err != nil {
+		return &Error{invalidRequest, "Node id must be an integer, but it is: " + r.Name}
+	}
+	if int32(id) != node {
+		return &Error{invalidRequest, fmt.Sprintf("Unexpected node id. Expected %d, but received %d", node, id)}
+	}
+	for _, s := range r.Settings {
+		switch s.Op {
+		case Set:
+			if s.Name != rootLogger {
+				return &Error{invalidConfig, "Logger " + s.Name + " does not exist!"}
+			}
+			if !slices.Contains(logLevels, *s.Value) {
+				return &Error{invalidConfig, fmt.Sprintf("Cannot set the log level of %s to %s as it is not a supported log level. Valid log levels are %s",
+					s.Name, *s.Value, strings.Join(logLevels, ", "))}
+			}
+		case Delete:
+			if s.Name != rootLogger {
+				return &Error{invalidConfig, "Logger " + s.Name + " does not exist!"}
+			}
+			return &Error{invalidRequest, "Removing the log level of the root logger is not allowed"}
+		case Append, Subtract:
+			return &Error{invalidRequest, s.Op.String() + " operation is not allowed for the BROKER_LOGGER resource"}
+		default:
+			return &Error{wire.UnknownServerError, ""}
+		}
+	}
+	if !validateOnly {
+		for _, s := range r.Settings {
+			if c.loggers[node] == nil {
+				c.loggers[node] = map[string]string{}
+			}
+			c.loggers[node][s.Name] = *s.Value
+		}
+	}
+	return nil
+}

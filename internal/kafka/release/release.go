@@ -1,0 +1,165 @@
+// Package release knows the API versions, features and configs of each Apache Kafka release.
+package release
+
+import (
+	_ "embed"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+
+	"github.com/fakekafka/fakekafka/internal/kafka/wire"
+)
+
+//go:embed ranges.txt
+var ranges string
+
+// Release describes one Kafka release. It is immutable. A nil *Release stands for the newest.
+type Release struct {
+	name   string // "3.7"
+	number [2]int // {3, 7}
+	min    map[wire.Key]int16
+	max    map[wire.Key]int16
+	caps   map[wire.Key]int16 // see Capped
+
+	profile  string // the text of the nearest recorded profile; "" for the newest release's
+	features []wire.Feature
+
+	// These are set only for a release whose early access features were recorded.
+	unstableMax      map[wire.Key]int16
+	unstableFeatures []wire.Feature
+}
+
+// Find returns a release by a name such as "3.7". A patch number is ignored, because patch
+// releases do not change APIs.
+func Find(version string) (*Release, error) {
+	name := strings.TrimPrefix(strings.TrimSpace(version), "v")
+	if parts := strings.SplitN(name, ".", 3); len(parts) == 3 {
+		if _, err := strconv.ParseUint(parts[2], 10, 8); err == nil {
+			name = parts[0] + "." + parts[1]
+		}
+	}
+	var known []string
+	for line := range strings.Lines(ranges) {
+		jar, apis, _ := strings.Cut(line, " ")
+		if jar == "#" {
+			continue
+		}
+		minor := jar[:strings.LastIndexByte(jar, '.')]
+		if minor == name {
+			return parse(name, apis)
+		}
+		known = append(known, minor)
+	}
+	return nil, fmt.Errorf("unknown Apache Kafka release; choose from %s", strings.Join(known, ", "))
+}
+
+func parse(name, apis string) (_ *Release, err error) {
+	r := &Release{name: name}
+	if r.number, err = parseNumber(name); err != nil {
+		return nil, err
+	}
+	if r.min, r.max, err = parseRanges(apis); err != nil {
+		return nil, err
+	}
+	return r, r.loadProfile()
+}
+
+// parseNumber parses the major and minor number at the start of name.
+func parseNumber(name string) (number [2]int, err error) {
+	if _, err := fmt.Sscanf(name, "%d.%d", &number[0], &number[1]); err != nil {
+		return number, fmt.Errorf("release %q: %w", name, err)
+	}
+	return number, nil
+}
+
+// parseRanges parses a list of KEY:MIN-MAX.
+func parseRanges(apis string) (min, max map[wire.Key]int16, err error) {
+	min, max = map[wire.Key]int16{}, map[wire.Key]int16{}
+	for api := range strings.FieldsSeq(apis) {
+		var key, oldest, newest int16
+		if _, err := fmt.Sscanf(api, "%d:%d-%d", &key, &oldest, &newest); err != nil {
+			return nil, nil, fmt.Errorf("API range %q: %w", api, err)
+		}
+		min[wire.Key(key)], max[wire.Key(key)] = oldest, newest
+	}
+	return min, max, nil
+}
+
+func (r *Release) String() string { return r.name }
+
+// newestName is the release that a nil *Release stands for.
+const newestName = "4.3"
+
+var newestNumber = [2]int{4, 3}
+
+var newest = sync.OnceValue(func() *Release {
+	r, _ := Find(newestName) // a test checks that it exists
+	return r
+})
+
+// Before reports whether the release is older than major.minor: 3.9 is Before(4, 0).
+func (r *Release) Before(major, minor int) bool {
+	have := newestNumber
+	if r != nil {
+		have = r.number
+	}
+	return slices.Compare(have[:], []int{major, minor}) < 0
+}
+
+// Oldest returns the oldest version of an API that Apache Kafka serves in this release, whether or
+// not fakekafka serves it. It returns false if the release lacks the API.
+func (r *Release) Oldest(key wire.Key) (version int16, ok bool) {
+	if r == nil {
+		r = newest()
+	}
+	version, ok = r.min[key]
+	return version, ok
+}
+
+// Capped returns the release with a lower newest version for some APIs. A cap of -1 removes the API.
+func (r *Release) Capped(caps map[wire.Key]int16) *Release {
+	if len(caps) == 0 {
+		return r
+	}
+	if r == nil {
+		r = newest()
+	}
+	capped := *r
+	capped.max, capped.caps = maps.Clone(r.max), caps
+	for key, version := range caps {
+		if newest, ok := r.max[key]; ok {
+			capped.max[key] = min(newest, version)
+		}
+	}
+	return &capped
+}
+
+// ExceedsCap reports whether a cap rules the API version out.
+func (r *Release) ExceedsCap(key wire.Key, version int16) bool {
+	newest, ok := r.caps[key]
+	return ok && version > newest
+}
+
+// Has reports whether the API version is old enough for the release.
+func (r *Release) Has(key wire.Key, version int16) bool {
+	if r == nil {
+		return true
+	}
+	newest, ok := r.max[key]
+	return ok && version <= newest
+}
+
+// Advertised is [wire.Advertised], limited to the release.
+func (r *Release) Advertised(key wire.Key) (oldest, newest int16, ok bool) {
+	oldest, newest, ok = wire.Advertised(key)
+	if r == nil {
+		return oldest, newest, ok
+	}
+	if r.Before(4, 0) { // Kafka 4.0 removed old versions (KIP-896)
+		oldest = r.min[key]
+	}
+	return oldest, min(newest, r.max[key]), ok && r.Has(key, oldest)
+}

@@ -1,0 +1,82 @@
+package release
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/fakekafka/fakekafka/internal/kafka/wire"
+)
+
+func find(t *testing.T, name string) *Release {
+	r, err := Find(name)
+	require.NoError(t, err)
+	return r
+}
+
+func TestNewestJarMatchesRecordedBroker(t *testing.T) {
+	r := find(t, "4.3")
+	for _, key := range wire.Keys() {
+		require.Equal(t, fmt.Sprint(wire.Advertised(key)), fmt.Sprint(r.Advertised(key)), key)
+	}
+	require.Equal(t, wire.Features(), r.Features())
+	require.Empty(t, find(t, "2.8").Features())
+}
+
+func TestOlderRanges(t *testing.T) {
+	require.Equal(t, "0 12 true", fmt.Sprint(find(t, "2.8").Advertised(wire.Fetch)))
+	require.Equal(t, "0 13 true", fmt.Sprint(find(t, "v3.1.0").Advertised(wire.Fetch)))
+	require.False(t, find(t, "3.6").Has(wire.ConsumerGroupHeartbeat, 0), "an unstable version")
+	require.True(t, find(t, "4.0").Has(wire.ConsumerGroupHeartbeat, 1))
+	for _, name := range strings.Fields("3.3 3.4 3.5 3.6 3.7 3.8 3.9 4.0 4.1 4.2 4.3") {
+		require.True(t, find(t, name).Has(wire.Produce, 9), name)
+	}
+}
+
+func TestUnknownRelease(t *testing.T) {
+	for _, name := range []string{"", "2.7", "3", "3.10", "3.1.x", "7.6.0", "#"} {
+		_, err := Find(name)
+		require.ErrorContains(t, err, "choose from 2.8, 3.0,", name)
+	}
+}
+
+func TestOldest(t *testing.T) {
+	var unlimited *Release
+	require.Equal(t, "0 true", fmt.Sprint(find(t, "3.9").Oldest(wire.CreateTopics)))
+	require.Equal(t, "2 true", fmt.Sprint(find(t, "4.0").Oldest(wire.CreateTopics)))
+	require.Equal(t, "2 true", fmt.Sprint(unlimited.Oldest(wire.CreateTopics)))
+	require.Equal(t, "0 false", fmt.Sprint(find(t, "3.6").Oldest(wire.ConsumerGroupHeartbeat)))
+}
+
+func TestBefore(t *testing.T) {
+	var unlimited *Release
+	require.True(t, find(t, "3.9").Capped(map[wire.Key]int16{wire.Fetch: 12}).Before(4, 0))
+	require.False(t, find(t, "4.0").Before(4, 0))
+	require.False(t, find(t, "4.0").Before(3, 9))
+	require.False(t, unlimited.Before(4, 3))
+	require.True(t, unlimited.Before(4, 4))
+}
+
+func TestJarsMatchRecordedBrokers(t *testing.T) {
+	for _, name := range []string{"3.6", "3.9", "4.0", "4.1"} {
+		r := find(t, name)
+		_, live, err := parseRanges(r.rows("apis"))
+		require.NoError(t, err)
+		for _, key := range wire.Keys() {
+			want, listed := live[key]
+			_, got, ok := r.Advertised(key)
+			require.Equal(t, listed, ok, "%s %s", name, key)
+			require.True(t, !ok || got == want, "%s %s: got %d, want %d", name, key, got, want)
+		}
+	}
+}
+
+func TestUnrecordedReleaseUsesNextProfile(t *testing.T) {
+	for name, recorded := range map[string]string{"2.8": "3.6", "3.5": "3.6", "3.7": "3.9", "3.8": "3.9", "4.2": "4.3"} {
+		require.Equal(t, find(t, recorded).profile, find(t, name).profile, name)
+	}
+	require.Equal(t, "[{metadata.version 1 19 19}]", fmt.Sprint(find(t, "3.7").Features()))
+	require.Contains(t, fmt.Sprint(find(t, "4.2").Features()), "{metadata.version 7 29 29} {share.version 0 1 1}")
+}

@@ -1,0 +1,154 @@
+package bubble
+
+import (
+	"regexp"
+	"runtime"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// maxDump limits the size of a dump of all goroutines.
+const maxDump = 256 << 20
+
+// ID identifies a bubble. It is zero outside of one.
+type ID uint64
+
+// Current returns the ID of the caller's bubble.
+func Current() ID {
+	buf := make([]byte, 128)
+	g, _ := parseGoroutine(string(buf[:runtime.Stack(buf, false)]))
+	return g.bubble
+}
+
+// goroutine is an entry of a goroutine dump.
+type goroutine struct {
+	id     uint64
+	state  string // such as "IO wait" or "select (durable)"
+	bubble ID
+	stack  string
+}
+
+var header = regexp.MustCompile(`^goroutine (\d+) [^\[]*\[([^,\]]+)(?:.*?, synctest bubble (\d+))?`)
+
+func parseGoroutine(text string) (g goroutine, ok bool) {
+	first, stack, _ := strings.Cut(text, "\n")
+	m := header.FindStringSubmatch(first)
+	if m == nil {
+		return g, false
+	}
+	id, _ := strconv.ParseUint(m[1], 10, 64)
+	bubble, _ := strconv.ParseUint(m[3], 10, 64)
+	state, _, _ := strings.Cut(m[2], " labels:")
+	return goroutine{id, strings.Replace(state, " (scan)", "", 1), ID(bubble), stack}, true
+}
+
+// dump returns all other goroutines in order of ID, or nil if there are too many. It stops the world.
+func dump() []goroutine {
+	for size := min(runtime.NumGoroutine()*(4<<10), maxDump); size <= maxDump; size *= 2 {
+		buf := make([]byte, size)
+		n := runtime.Stack(buf, true)
+		if n == size {
+			continue
+		}
+		var all []goroutine
+		for _, text := range strings.Split(string(buf[:n]), "\n\n")[1:] {
+			if g, ok := parseGoroutine(text); ok {
+				all = append(all, g)
+			}
+		}
+		slices.SortFunc(all, func(a, b goroutine) int { return int(a.id - b.id) })
+		return all
+	}
+	return nil
+}
+
+// wait classifies the state of a goroutine.
+type wait int
+
+const (
+	busy    wait = iota // running, runnable, or waiting for the runtime
+	durable             // does not keep time from advancing
+	lock
+	socket
+	systemCall
+	outside // a channel or WaitGroup that does not belong to the bubble
+)
+
+func (g goroutine) wait() wait {
+	switch s := g.state; {
+	case strings.Contains(s, "(durable)"), strings.Contains(s, "(nil chan)"), s == "select (no cases)":
+		return durable
+	case strings.Contains(s, "Mutex."):
+		return lock
+	case s == "IO wait":
+		return socket
+	case s == "syscall" && !strings.Contains(g.stack, "_Cfunc_") || strings.Contains(g.stack, "_Cfunc_getaddrinfo"):
+		return systemCall // other C calls may be computing
+	case s == "select", s == "chan receive", s == "chan send", s == "sync.WaitGroup.Wait":
+		return outside
+	}
+	return busy
+}
+
+// The runner's own calls start with one of these, and are left out of reports.
+const (
+	runner = "github.com/fakekafka/fakekafka/internal/run/bubble.limits."
+	facade = "github.com/fakekafka/fakekafka/fakekafka.Bubble."
+)
+
+// runsTest reports whether g runs the test's function and cleanups.
+func (g goroutine) runsTest() bool { return strings.Contains(g.stack, "\ntesting.tRunner(") }
+
+// drivesTest reports whether g runs the test or is the goroutine that advances the bubble's time.
+func (g goroutine) drivesTest() bool {
+	return g.runsTest() || strings.HasPrefix(g.state, "synctest.Run")
+}
+
+// frame is a call in a stack.
+type frame struct {
+	function string // with its import path, or "created by " and that
+	site     string // FILE:LINE
+}
+
+const createdBy = "created by "
+
+// frames returns the calls of the goroutine outside the standard library, innermost first. The go
+// statement is last, and is included even if it is in the standard library when there is no other.
+func (g goroutine) frames() []frame {
+	var frames []frame
+	lines := strings.Split(g.stack, "\n")
+	for i := 1; i < len(lines); i++ {
+		site, ok := strings.CutPrefix(lines[i], "\t")
+		if !ok {
+			continue
+		}
+		site, _, _ = strings.Cut(site, " +0x")
+		function, creator := strings.CutPrefix(lines[i-1], createdBy)
+		if creator {
+			if function, _, _ = strings.Cut(function, " in goroutine "); !standard(function) || frames == nil && !g.runsTest() {
+				frames = append(frames, frame{createdBy + function, site})
+			}
+			break
+		}
+		if args := strings.LastIndexByte(function, '('); args > 0 && !standard(function) &&
+			!strings.HasPrefix(function, runner) && !strings.HasPrefix(function, facade) {
+			frames = append(frames, frame{function[:args], site})
+		}
+	}
+	return frames
+}
+
+// standardRoots are the first path elements of the standard packages that can block. A module path
+// need not contain a dot, so that cannot identify them.
+var standardRoots = strings.Fields("archive bufio bytes compress context crypto database encoding fmt internal io iter " +
+	"log maps mime net os panic reflect runtime slices sort strings sync syscall testing text time vendor")
+
+func standard(function string) bool {
+	end := strings.IndexAny(function, "./(")
+	if end < 0 {
+		return false
+	}
+	host, _, nested := strings.Cut(function, "/")
+	return slices.Contains(standardRoots, function[:end]) && !(nested && strings.Contains(host, "."))
+}

@@ -1,0 +1,174 @@
+package certs
+
+import (
+	"cmp"
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"github.com/fakekafka/fakekafka/internal/run/bubble"
+)
+
+// Store holds the TLS state of a cluster. It is safe for concurrent use.
+type Store struct {
+	base    *tls.Config
+	hosts   []string
+	ca      *tls.Certificate
+	caFile  string                          // see CAFile
+	trusted []*x509.Certificate             // the CA, and the chains of the user's certificates
+	now     func() time.Time                // for verifying certificates; nil means time.Now
+	current atomic.Pointer[tls.Certificate] // nil: those of base
+}
+
+// NewStore generates a CA. Unless base supplies a server certificate, it also generates one for
+// hosts and loopback. base may be nil.
+func NewStore(base *tls.Config, hosts []string) (*Store, error) {
+	ca, err := issue(caTemplate(), nil)
+	if err != nil {
+		return nil, err
+	}
+	if base == nil {
+		base = new(tls.Config)
+	}
+	hosts = append([]string{"localhost", "127.0.0.1", "::1"}, hosts...)
+	slices.Sort(hosts)
+	s := &Store{base: base.Clone(), hosts: slices.Compact(hosts), ca: ca, trusted: []*x509.Certificate{ca.Leaf}}
+	for _, c := range base.Certificates {
+		chain, err := parseChain(c)
+		if err != nil {
+			return nil, err
+		}
+		s.trusted = append(s.trusted, chain...)
+	}
+	s.chooseClock()
+	if len(base.Certificates) == 0 && base.GetCertificate == nil {
+		return s, s.Rotate()
+	}
+	return s, nil
+}
+
+// chooseClock uses real time in a bubble if a certificate is not valid yet in its year 2000.
+func (s *Store) chooseClock() {
+	if bubble.Active() && slices.ContainsFunc(s.trusted, func(c *x509.Certificate) bool { return c.NotBefore.After(time.Now()) }) {
+		s.now = bubble.RealNow
+	}
+	if s.base.Time == nil {
+		s.base.Time = s.now
+	}
+}
+
+func parseChain(c tls.Certificate) ([]*x509.Certificate, error) {
+	if len(c.Certificate) == 0 || c.PrivateKey == nil {
+		return nil, errors.New("a server certificate needs a chain and a private key; load it with tls.LoadX509KeyPair")
+	}
+	chain, err := x509.ParseCertificates(slices.Concat(c.Certificate...))
+	if err != nil {
+		return nil, fmt.Errorf("invalid server certificate: %w", err)
+	}
+	return chain, nil
+}
+
+// Rotate serves a new valid certificate of the generated CA.
+func (s *Store) Rotate() error { return s.generate(time.Time{}) }
+
+// Expire serves a certificate of the generated CA that expired a day ago.
+func (s *Store) Expire() error { return s.generate(time.Now().AddDate(0, 0, -1)) }
+
+func (s *Store) generate(notAfter time.Time) error {
+	t := serverTemplate(s.hosts)
+	t.NotAfter = notAfter
+	c, err := issue(t, s.ca)
+	if err == nil {
+		s.current.Store(c)
+	}
+	return err
+}
+
+// Serve serves the given certificate. It does not change what clients trust.
+func (s *Store) Serve(c tls.Certificate) error {
+	_, err := parseChain(c)
+	if err == nil {
+		s.current.Store(&c)
+	}
+	return err
+}
+
+// Identity replaces parts of a store's configuration for one listener. Either may be nil.
+type Identity struct {
+	Certificate *tls.Certificate
+	ClientCAs   *x509.CertPool
+}
+
+// Trust makes clients trust the certificate of an identity. Call it before the store is shared.
+func (s *Store) Trust(id Identity) error {
+	if id.Certificate == nil {
+		return nil
+	}
+	chain, err := parseChain(*id.Certificate)
+	for _, c := range chain {
+		if !slices.ContainsFunc(s.trusted, c.Equal) {
+			s.trusted = append(s.trusted, c)
+		}
+	}
+	return err
+}
+
+// ServerConfig returns the configuration for one new connection. auth applies unless the user's
+// configuration asks for client certificates itself.
+func (s *Store) ServerConfig(id Identity, auth tls.ClientAuthType) *tls.Config {
+	c := s.complete(id, auth)
+	if get := c.GetConfigForClient; get != nil {
+		c.GetConfigForClient = func(hello *tls.ClientHelloInfo) (*tls.Config, error) {
+			own, err := get(hello)
+			if own != nil && own.ClientAuth == tls.NoClientCert && auth != tls.NoClientCert {
+				own = own.Clone()
+				own.ClientAuth, own.ClientCAs = auth, c.ClientCAs
+			}
+			return own, err
+		}
+	}
+	return c
+}
+
+func (s *Store) complete(id Identity, auth tls.ClientAuthType) *tls.Config {
+	c := s.base.Clone()
+	c.ClientCAs = cmp.Or(id.ClientCAs, c.ClientCAs)
+	c.SessionTicketsDisabled = true // a resumed session would not see a changed certificate
+	if current := cmp.Or(id.Certificate, s.current.Load()); current != nil {
+		c.Certificates, c.GetCertificate = []tls.Certificate{*current}, nil
+	}
+	if c.ClientAuth == tls.NoClientCert {
+		c.ClientAuth = auth
+	}
+	if c.ClientAuth != tls.NoClientCert {
+		if c.ClientCAs == nil {
+			c.ClientCAs = x509.NewCertPool()
+		} else {
+			c.ClientCAs = c.ClientCAs.Clone()
+		}
+		c.ClientCAs.AddCert(s.ca.Leaf)
+	}
+	return c
+}
+
+// ClientConfig returns a configuration that trusts the cluster and has no client certificate.
+func (s *Store) ClientConfig() *tls.Config {
+	roots := x509.NewCertPool()
+	for _, c := range s.trusted {
+		roots.AddCert(c)
+	}
+	return &tls.Config{RootCAs: roots, MinVersion: tls.VersionTLS12, Time: s.now}
+}
+
+// ClientCertificate issues a certificate for a common name or a distinguished name.
+func (s *Store) ClientCertificate(subject string) (*tls.Certificate, error) {
+	raw, err := encodeSubject(subject)
+	if err != nil {
+		return nil, err
+	}
+	return issue(&x509.Certificate{RawSubject: raw, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}}, s.ca)
+}
