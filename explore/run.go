@@ -12,6 +12,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/check/promise"
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/run/bubble"
 	"github.com/fakekafka/fakekafka/internal/searchhook"
 	"github.com/fakekafka/fakekafka/web"
@@ -44,7 +45,7 @@ type knowledge struct {
 
 // execute runs the plan and abandons it after RunTimeout or when ctx ends.
 func (p *plan) execute(ctx context.Context, t testing.TB) result {
-	var current atomic.Pointer[injector]
+	var current concurrent.Pointer[injector]
 	var abandoned atomic.Bool
 	defer abandoned.Store(true)
 	leaked, began := false, time.Now()
@@ -52,12 +53,12 @@ func (p *plan) execute(ctx context.Context, t testing.TB) result {
 		if p.bubble {
 			leaked = p.runInBubble(t.(*testing.T), &current, &abandoned)
 		} else {
-			current.Store(newInjector(p, newRecorder(t, p.Parallel > 1)))
-			current.Load().run()
+			concurrent.Store(&current, newInjector(p, newRecorder(t, p.Parallel > 1)))
+			concurrent.Load(&current).run()
 		}
 	})
 	elapsed := func() time.Duration {
-		if in := current.Load(); in != nil && !p.bubble {
+		if in := concurrent.Load(&current); in != nil && !p.bubble {
 			return in.clock.elapsed()
 		}
 		return time.Since(began)
@@ -69,12 +70,12 @@ func (p *plan) execute(ctx context.Context, t testing.TB) result {
 	for elapsed() < p.RunTimeout && ctx.Err() == nil {
 		select {
 		case <-done:
-			res := current.Load().result()
+			res := concurrent.Load(&current).result()
 			res.leaked = leaked
 			return res
 		case <-ctx.Done():
 		case <-check.C:
-			if in := current.Load(); in != nil && p.bubble {
+			if in := concurrent.Load(&current); in != nil && p.bubble {
 				// The minutes of an outage can take many real seconds on a busy machine.
 				if at := in.clock.faultProgress(); !at.Equal(progress) {
 					progress, began, last = at, time.Now(), bubble.Snapshot{}
@@ -89,7 +90,7 @@ func (p *plan) execute(ctx context.Context, t testing.TB) result {
 			}
 		}
 	}
-	return p.abandon(current.Load(), ctx.Err() != nil, last)
+	return p.abandon(concurrent.Load(&current), ctx.Err() != nil, last)
 }
 
 // abandon returns the result of a run that has not ended, and ends as much of it as possible.
@@ -161,7 +162,7 @@ func (in *injector) saveChart(k *fakekafka.Cluster) {
 	}
 }
 
-func (p *plan) runInBubble(t *testing.T, current *atomic.Pointer[injector], abandoned *atomic.Bool) (leaked bool) {
+func (p *plan) runInBubble(t *testing.T, current *concurrent.Pointer[injector], abandoned *atomic.Bool) (leaked bool) {
 	defer func() {
 		if r := recover(); r != nil {
 			if leaked = bubble.Deadlocked(r); !leaked {
@@ -172,7 +173,7 @@ func (p *plan) runInBubble(t *testing.T, current *atomic.Pointer[injector], aban
 	neverClosed := make(chan struct{})
 	synctest.Test(t, func(t *testing.T) {
 		in := newInjector(p, newRecorder(t, p.Parallel > 1))
-		current.Store(in)
+		concurrent.Store(current, in)
 		limit, cancel := in.clock.withTimeout(virtualLimit, nil, func() {})
 		select {
 		case <-start(in.run):

@@ -12,6 +12,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/process"
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/run/bubble"
 	"github.com/fakekafka/fakekafka/internal/run/supervisor"
 	"github.com/fakekafka/fakekafka/internal/schemas"
@@ -25,7 +26,7 @@ type App struct {
 	run     *func(context.Context, *Process) error // a pointer keeps App comparable
 	s       *supervisor.Supervisor
 	replica replica
-	current atomic.Pointer[Process]
+	current concurrent.Pointer[Process]
 	errors  atomic.Int64 // how many the application has returned
 }
 
@@ -113,11 +114,11 @@ func (k *Cluster) supervise(call, name string, run func(context.Context, *Proces
 	if k.steered(fmt.Sprintf("%s(%q)", call, name), a.s.Restart()) == nil && k.tb != nil {
 		crash := a.Crash
 		if k.prefix != "" { // Close crashes only the processes outside scopes by itself
-			k.onClose.add(&crash)
+			concurrent.Append(k.onClose, &crash)
 		}
 		k.tb.Cleanup(func() {
 			k.mark.Helper()
-			defer k.onClose.remove(&crash)
+			defer concurrent.Remove(k.onClose, &crash)
 			cleaningUp.Store(true)
 			_ = a.Stop()
 			if bubble.Active() { // a bubble panics if it ends before its goroutines
@@ -142,7 +143,7 @@ func (a *App) open(in *supervisor.Incarnation) (supervisor.Program, error) {
 		previous = last.link
 	}
 	p.link.Supervise(previous, process.Supervision{Scope: a.k.prefix, Running: a.s.Running, StartLimit: a.k.o.reactionLimit()})
-	a.current.Store(p)
+	concurrent.Store(&a.current, p)
 	p.announce()
 	return supervisor.Program{
 		Run:      func(ctx context.Context) error { return (*a.run)(ctx, p) },
@@ -203,7 +204,7 @@ func (a *App) Restart() error {
 }
 
 // Process returns the latest incarnation, or nil if the application could not be started.
-func (a *App) Process() *Process { return a.current.Load() }
+func (a *App) Process() *Process { return concurrent.Load(&a.current) }
 
 // Err returns the most recent error that the application returned or that kept it from starting.
 // Errors after a crash or the end of the test, and [context.Canceled] after Stop, are ignored.

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"net"
 
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/run/bubble"
 	"github.com/fakekafka/fakekafka/internal/security/authn"
 )
@@ -100,7 +101,7 @@ func (k *Cluster) clientConfig(c ClientConfig, opts []ClientOption) ClientConfig
 	}
 	c.k, c.InBubble = k, bubble.Active()
 	c.OnClose = func(fn func()) {
-		if k.onClose.add(&fn); c.InBubble && k.o.search != nil {
+		if concurrent.Append(k.onClose, &fn); c.InBubble && k.o.search != nil {
 			k.o.search.Exclusive()
 		}
 	}
@@ -147,7 +148,7 @@ func (k *Cluster) secureClient(c *ClientConfig, o clientOptions) error {
 
 // runOnClose runs the functions given to ClientConfig.OnClose.
 func (k *Cluster) runOnClose() {
-	for _, fn := range k.onClose.take() {
+	for _, fn := range concurrent.Take(k.onClose) {
 		if *fn != nil {
 			(*fn)()
 		}

@@ -10,23 +10,24 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/fault"
 	"github.com/fakekafka/fakekafka/internal/check/diagnose"
 	"github.com/fakekafka/fakekafka/internal/check/timeline"
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/run/bubble"
 )
 
 // Cluster is a running fakekafka: one or more brokers in this process.
 type Cluster struct {
-	b       backend.Backend          // k.embedded() has the operations that a real cluster lacks
-	prefix  string                   // of the names in a scope
-	scope   *fault.Scope             // nil outside a scope
-	scopes  atomic.Int64             // created so far
-	members pending[*ScriptedMember] // of a scope
+	b       backend.Backend                  // k.embedded() has the operations that a real cluster lacks
+	prefix  string                           // of the names in a scope
+	scope   *fault.Scope                     // nil outside a scope
+	scopes  atomic.Int64                     // created so far
+	members concurrent.List[*ScriptedMember] // of a scope
 	o       *options
-	tb      testing.TB             // nil under New
-	mark    interface{ Helper() }  // called first in each steering call, so that what fails there is reported at the test's line
-	holds   pending[*Hold]         // that have not been released
-	faults  pending[*FaultRule]    // that have no action yet
-	rearm   bool                   // the test's context does not end before its cleanups; see releaseBeforeCleanups
-	pauses  pending[*func() error] // each ends a pause or an isolation
+	tb      testing.TB                     // nil under New
+	mark    interface{ Helper() }          // called first in each steering call, so that what fails there is reported at the test's line
+	holds   concurrent.List[*Hold]         // that have not been released
+	faults  concurrent.List[*FaultRule]    // that have no action yet
+	rearm   bool                           // the test's context does not end before its cleanups; see releaseBeforeCleanups
+	pauses  concurrent.List[*func() error] // each ends a pause or an isolation
 	apps    apps
 	untying sync.Mutex
 	untied  func() // returns when the holds and pauses that the test left are lifted; nil under New
@@ -37,11 +38,11 @@ type Cluster struct {
 	joined  atomic.Int64 // scripted members so far
 	ended   atomic.Bool  // the test has, and the cluster with it
 
-	evictions dataplane.Evictions // of fetch sessions
-	onClose   *pending[*func()]   // shared with scopes
+	evictions dataplane.Evictions       // of fetch sessions
+	onClose   *concurrent.List[*func()] // shared with scopes
 
-	parent   *Cluster                         // of a scope
-	registry atomic.Pointer[attachedRegistry] // its own; see schemas
+	parent   *Cluster                             // of a scope
+	registry concurrent.Pointer[attachedRegistry] // its own; see schemas
 }
 
 // Start starts a cluster and closes it when the test ends. It fails the test at once if an option
@@ -88,7 +89,7 @@ func (k *Cluster) Close() {
 		return
 	}
 	k.apps.crashAll()
-	if r := k.registry.Load(); r != nil { // it may have to write to its topic
+	if r := concurrent.Load(&k.registry); r != nil { // it may have to write to its topic
 		r.stop()
 	}
 	if err := k.b.Close(); err != nil {

@@ -16,6 +16,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker"
 	"github.com/fakekafka/fakekafka/internal/broker/fault"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 )
 
@@ -92,7 +93,7 @@ func (k *Cluster) On(api API) *FaultRule {
 	if _, file, line, ok := runtime.Caller(1); ok { // what is left over is told at the line of Start
 		f.rule.At = fmt.Sprintf("%s:%d", filepath.Base(file), line)
 	}
-	k.faults.add(f)
+	concurrent.Append(&k.faults, f)
 	return f
 }
 
@@ -191,7 +192,7 @@ func (f *FaultRule) Forced() *FaultRule {
 // add makes the rule count.
 func (f *FaultRule) add(action string, a fault.Action) *FaultRule {
 	f.k.mark.Helper()
-	f.k.faults.remove(f)
+	concurrent.Remove(&f.k.faults, f)
 	name := f.name + action
 	if err := f.senseless(a); err != nil {
 		f.reject(name, err)
@@ -423,7 +424,7 @@ func (h *Hold) Await(tb testing.TB) {
 // Release unblocks everything and ends the hold.
 func (h *Hold) Release() {
 	h.released.Store(true)
-	h.k.holds.remove(h)
+	concurrent.Remove(&h.k.holds, h)
 	h.once.Do(h.open)
 }
 

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 )
 
 // ReleaseAll ends every pause, isolation and hold, so that clients can close without blocking. It
@@ -13,7 +14,7 @@ func (k *Cluster) ReleaseAll() {
 	if k.IsReal() {
 		return
 	}
-	for _, h := range k.holds.all() {
+	for _, h := range concurrent.Values(&k.holds) {
 		h.Release()
 	}
 	k.endPauses()
@@ -22,15 +23,15 @@ func (k *Cluster) ReleaseAll() {
 // notePause records how to end a pause or isolation that began, and passes err through.
 func (k *Cluster) notePause(err error, end func() error) error {
 	if err == nil && k.tb != nil {
-		k.pauses.add(&end)
+		concurrent.Append(&k.pauses, &end)
 	}
 	return err
 }
 
 // endPauses ends the pauses and isolations of this scope, or all of them outside a scope.
 func (k *Cluster) endPauses() {
-	for _, end := range k.pauses.all() {
-		k.pauses.remove(end)
+	for _, end := range concurrent.Values(&k.pauses) {
+		concurrent.Remove(&k.pauses, end)
 		if k.prefix != "" {
 			_ = (*end)() // the test may have ended it already
 		}
@@ -41,7 +42,7 @@ func (k *Cluster) endPauses() {
 }
 
 func (k *Cluster) addHold(h *Hold) {
-	k.holds.add(h)
+	concurrent.Append(&k.holds, h)
 	k.releaseBeforeCleanups()
 }
 
@@ -53,8 +54,8 @@ func (k *Cluster) releaseBeforeCleanups() {
 		return
 	}
 	defer k.untying.Unlock()
-	held := slices.ContainsFunc(k.holds.all(), func(h *Hold) bool { return !h.letGo })
-	if held || len(k.pauses.all()) > 0 {
+	held := slices.ContainsFunc(concurrent.Values(&k.holds), func(h *Hold) bool { return !h.letGo })
+	if held || len(concurrent.Values(&k.pauses)) > 0 {
 		k.tb.Cleanup(func() { k.untie(journal.EventTestEnded) })
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/fakekafka/fakekafka/internal/backend"
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/schemas"
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
@@ -34,7 +35,7 @@ type attachedRegistry struct {
 // schemas returns the registry of the scope or of the nearest cluster around it, or nil.
 func (k *Cluster) schemas() schemas.Registry {
 	for ; k != nil; k = k.parent {
-		if r := k.registry.Load(); r != nil {
+		if r := concurrent.Load(&k.registry); r != nil {
 			return r.Registry
 		}
 	}
@@ -66,13 +67,13 @@ func (h registryHost) Attach(r schemas.Registry, stop func()) (func(), error) {
 		return nil, err
 	}
 	attached := &attachedRegistry{r, stop}
-	if !h.k.registry.CompareAndSwap(nil, attached) {
+	if !concurrent.CompareAndSwap(&h.k.registry, nil, attached) {
 		return nil, errors.New("the cluster already has a schema registry; close it first, or give each test a Scope")
 	}
-	h.k.onClose.add(&stop)
+	concurrent.Append(h.k.onClose, &stop)
 	return func() {
-		h.k.onClose.remove(&stop)
-		h.k.registry.CompareAndSwap(attached, nil)
+		concurrent.Remove(h.k.onClose, &stop)
+		concurrent.CompareAndSwap(&h.k.registry, attached, nil)
 	}, nil
 }
 

@@ -11,6 +11,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/backend"
 	"github.com/fakekafka/fakekafka/internal/broker/fault"
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 )
 
 // Scope returns one test's view of a shared cluster, such as one from [New] in TestMain. The scope
@@ -67,7 +68,7 @@ func (k *Cluster) endScope() {
 		k.untied()
 		k.reportEnd(k.embedded().Faults.EndScope(k.scope))
 		k.embedded().Groups.ForgetShortTimers(k.prefix)
-		for _, m := range k.members.all() {
+		for _, m := range concurrent.Values(&k.members) {
 			done, cancel := m.answered()
 			_, _ = m.s.Leave(done, false) // it may have left already
 			cancel()

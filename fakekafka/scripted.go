@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/internal/broker/scripted"
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 )
 
@@ -111,7 +112,7 @@ func (k *Cluster) JoinAll(group string, members ...Member) []*ScriptedMember {
 	for i, s := range scripts {
 		list[i] = &ScriptedMember{k, group, specs[i].Client, s}
 		if k.scope != nil {
-			k.members.add(list[i])
+			concurrent.Append(&k.members, list[i])
 		}
 	}
 	return list

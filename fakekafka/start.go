@@ -13,12 +13,13 @@ import (
 	"github.com/fakekafka/fakekafka/internal/backend"
 	"github.com/fakekafka/fakekafka/internal/broker"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 )
 
 // start builds the cluster; tb is nil outside a test.
 func start(o *options, tb testing.TB) (*Cluster, error) {
-	k := &Cluster{o: o, tb: tb, mark: noTest{}, moved: &forwards{}, onClose: &pending[*func()]{}}
+	k := &Cluster{o: o, tb: tb, mark: noTest{}, moved: &forwards{}, onClose: &concurrent.List[*func()]{}}
 	if o.connect != nil {
 		return k.connect()
 	}
@@ -107,12 +108,12 @@ func (k *Cluster) end() {
 // reportEnd fails the test for unreleased holds and unused rules, and explains any failure.
 func (k *Cluster) reportEnd(unusedRules []string) {
 	k.tb.Helper()
-	for _, h := range k.holds.all() {
+	for _, h := range concurrent.Values(&k.holds) {
 		if h.left != "" {
 			k.errorf("fakekafka: at the end of the test %s still holds: %s. Release it", h.Name(), h.left)
 		}
 	}
-	for _, f := range k.faults.all() {
+	for _, f := range concurrent.Values(&k.faults) {
 		k.errorf("fakekafka: %s has no action; add Fail, Delay, Hold, HoldReply, LoseReply, Drop, Reply or Observe; the rule is at %s", f.name, f.rule.At)
 	}
 	for _, name := range unusedRules {
@@ -177,7 +178,7 @@ func (k *Cluster) untieBeforeDeadline() {
 func (k *Cluster) untie(how groups.EventKind) {
 	k.untying.Lock()
 	defer k.untying.Unlock()
-	holds := slices.DeleteFunc(k.holds.all(), func(h *Hold) bool { return h.letGo })
+	holds := slices.DeleteFunc(concurrent.Values(&k.holds), func(h *Hold) bool { return h.letGo })
 	var names []string
 	for _, h := range holds {
 		names = append(names, h.Name())
@@ -206,7 +207,7 @@ func testContext(tb testing.TB) (ctx context.Context) {
 // stops is what the test has stopped: brokers that don't run, pauses, isolations, holds at which something stands.
 func (k *Cluster) stops() []string {
 	stopped := slices.DeleteFunc(k.embedded().Faults.Disturbances(), k.namesOtherScope)
-	for _, h := range k.holds.all() {
+	for _, h := range concurrent.Values(&k.holds) {
 		if stands, what := k.standsAt(h); stands {
 			stopped = append(stopped, h.Name()+" holds "+what)
 		}

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/match"
 )
 
@@ -18,7 +19,7 @@ type topicMemory struct {
 	next    map[string]int32 // the partition for the next record without a key
 	matched match.Tracker
 
-	retentionHinted sync.Map // the topics for which Produce has logged a retention hint
+	retentionHinted concurrent.Map // the topics for which Produce has logged a retention hint
 }
 
 // Decode returns a handle on which [JSON] and [JSONSubset] compare decoded values, for formats such

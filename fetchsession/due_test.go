@@ -212,41 +212,41 @@ func TestPartitionMapAcceptsAnyNumber(t *testing.T) {
 		for i, n := range all {
 			for _, topic := range []string{"a", "b"} {
 				p := Partition{Topic: topic, Partition: n}
-				require.Zero(t, table.get(&p, false))
-				require.Zero(t, table.putIfAbsent(&p, false, i+1))
-				require.Equal(t, i+1, table.putIfAbsent(&p, false, 99), "the existing value is kept")
+				require.Zero(t, getPartition(&table, &p, false))
+				require.Zero(t, putIfAbsent(&table, &p, false, i+1))
+				require.Equal(t, i+1, putIfAbsent(&table, &p, false, 99), "the existing value is kept")
 				list = append(list, p)
 				table.expected++ // as in Session.add, it grows with the entries
 			}
 		}
 		// The dense slice now grows to cover numbers that were stored in the sparse map.
 		table.expected = 1000
-		require.Zero(t, table.putIfAbsent(&Partition{Topic: "a", Partition: 3000}, false, 77))
-		require.Equal(t, 77, table.get(&Partition{Topic: "a", Partition: 3000}, false))
-		table.remove(&Partition{Topic: "a", Partition: 3000}, false)
+		require.Zero(t, putIfAbsent(&table, &Partition{Topic: "a", Partition: 3000}, false, 77))
+		require.Equal(t, 77, getPartition(&table, &Partition{Topic: "a", Partition: 3000}, false))
+		removePartition(&table, &Partition{Topic: "a", Partition: 3000}, false)
 		for i, n := range all {
 			for _, topic := range []string{"b", "a"} {
-				require.Equal(t, i+1, table.get(&Partition{Topic: topic, Partition: n}, false), "%s-%d", topic, n)
+				require.Equal(t, i+1, getPartition(&table, &Partition{Topic: topic, Partition: n}, false), "%s-%d", topic, n)
 			}
-			require.Zero(t, table.get(&Partition{Topic: "c", Partition: n}, false))
+			require.Zero(t, getPartition(&table, &Partition{Topic: "c", Partition: n}, false))
 		}
 		count := 0
 		for _, topic := range table.topics {
-			topic.each(func(int) { count++ })
+			eachNumber(topic, func(int) { count++ })
 		}
 		require.Equal(t, 2*len(all), count)
 		require.Equal(t, list, Merge(append([]Partition{}, list...), false))
 		require.Equal(t, list, Merge(append(append([]Partition{}, list...), list...), false))
 		for i, n := range all {
 			p := Partition{Topic: "a", Partition: n}
-			table.remove(&p, false)
-			require.Zero(t, table.get(&p, false))
-			require.Equal(t, i+1, table.get(&Partition{Topic: "b", Partition: n}, false))
+			removePartition(&table, &p, false)
+			require.Zero(t, getPartition(&table, &p, false))
+			require.Equal(t, i+1, getPartition(&table, &Partition{Topic: "b", Partition: n}, false))
 		}
 		require.Len(t, table.topics, 1, "a topic without entries is removed")
 		p := Partition{Topic: "a", Partition: 5}
-		require.Zero(t, table.putIfAbsent(&p, false, 3))
-		require.Equal(t, 3, table.get(&p, false))
+		require.Zero(t, putIfAbsent(&table, &p, false, 3))
+		require.Equal(t, 3, getPartition(&table, &p, false))
 	}
 }
 

@@ -141,7 +141,7 @@ func (s *Session) Due() []*Member {
 func (s *Session) Members() []*Member {
 	all := make([]*Member, 0, s.count)
 	for _, topic := range s.members.topics {
-		topic.each(func(m *Member) { all = append(all, m) })
+		eachNumber(topic, func(m *Member) { all = append(all, m) })
 	}
 	slices.SortFunc(all, byOrder)
 	return all
@@ -192,7 +192,7 @@ func (s *Session) Answer(m *Member, r Result) (included bool) {
 func (s *Session) apply(requested, forgotten []Partition) (removed []*Member) {
 	for i := range requested {
 		p := &requested[i]
-		m := s.members.get(p, s.byID)
+		m := getPartition(&s.members, p, s.byID)
 		if m == nil {
 			m = &Member{highWatermark: -1, logStart: -1, Partition: *p}
 			s.add(m)
@@ -206,8 +206,8 @@ func (s *Session) apply(requested, forgotten []Partition) (removed []*Member) {
 		s.Touch(m)
 	}
 	for i := range forgotten {
-		if m := s.members.get(&forgotten[i], s.byID); m != nil {
-			s.members.remove(&forgotten[i], s.byID)
+		if m := getPartition(&s.members, &forgotten[i], s.byID); m != nil {
+			removePartition(&s.members, &forgotten[i], s.byID)
 			s.count--
 			m.forgotten, m.due = true, false
 			removed = append(removed, m)
@@ -221,7 +221,7 @@ func (s *Session) add(m *Member) {
 	s.nextOrder++
 	s.count++
 	s.members.expected = max(s.members.expected, s.count)
-	s.members.putIfAbsent(&m.Partition, s.byID, m)
+	putIfAbsent(&s.members, &m.Partition, s.byID, m)
 }
 
 // Info is a snapshot of a session.

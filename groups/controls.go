@@ -71,12 +71,12 @@ func (s *Shard) Touch(now time.Time, id, memberID string) {
 func (s *Shard) TouchAll(now time.Time, want func(group, member string) bool) {
 	var sessions []*effects.Timer
 	for t := range s.ctx.Timers.All() {
-		if t.Kind == effects.SessionTimer && want(t.Group, t.Member) {
+		if t := t.(*effects.Timer); t.Kind == effects.SessionTimer && want(t.Group, t.Member) {
 			sessions = append(sessions, t)
 		}
 	}
 	// Restarting them in their current order keeps the order of equal deadlines.
-	slices.SortFunc(sessions, timerheap.Compare)
+	slices.SortFunc(sessions, func(a, b *effects.Timer) int { return timerheap.Compare(a, b) })
 	for _, t := range sessions {
 		s.Touch(now, t.Group, t.Member)
 	}

@@ -79,7 +79,7 @@ func (s *Shard) Unload(now time.Time) Effects {
 	s.consumer.Unload()
 	s.shortcuts.RejectAll()
 	for _, t := range slices.Collect(s.ctx.Timers.All()) {
-		s.ctx.Stop(t)
+		s.ctx.Timers.Stop(t)
 	}
 	s.ctx.Phase = effects.Unloaded
 	return s.endStep()

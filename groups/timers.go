@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/groups/internal/effects"
+	"github.com/fakekafka/fakekafka/internal/timerheap"
 )
 
 // Deadline returns when Tick is next due. ok is false if no timer is running.
@@ -14,18 +15,18 @@ func (s *Shard) Deadline() (at time.Time, ok bool) { return s.ctx.Timers.Deadlin
 func (s *Shard) Tick(now time.Time) Effects {
 	s.ctx.BeginStep(now)
 	for t := range s.ctx.Timers.Due(now) {
-		t.Fire()
+		t.(*effects.Timer).Fire()
 	}
 	return s.endStep()
 }
 
 // NextTimer returns the earliest timer for which want returns true.
 func (s *Shard) NextTimer(want func(Timer) bool) (next Timer, ok bool) {
-	first, ok := s.ctx.Timers.First(func(t *effects.Timer) bool { return want(t.Describe()) })
+	first, ok := s.ctx.Timers.First(func(t timerheap.Timer) bool { return want(t.(*effects.Timer).Describe()) })
 	if !ok {
 		return Timer{}, false
 	}
-	return first.Describe(), true
+	return first.(*effects.Timer).Describe(), true
 }
 
 // Idle reports whether a timer would do nothing in the current state, such as the cleanup of an
@@ -47,5 +48,5 @@ func (s *Shard) AwaitedBy(t Timer) []string {
 
 // ShiftWaits postpones the IO timers by d, because skipped time does not pass for clients.
 func (s *Shard) ShiftWaits(d time.Duration) {
-	s.ctx.Timers.Shift(d, func(t *effects.Timer) bool { return t.Kind.IsIO() })
+	s.ctx.Timers.Shift(d, func(t timerheap.Timer) bool { return t.(*effects.Timer).Kind.IsIO() })
 }

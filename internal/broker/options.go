@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/fakekafka/fakekafka/assignors"
@@ -16,6 +15,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/persist"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/kafka/config"
 	"github.com/fakekafka/fakekafka/internal/kafka/listener"
 	"github.com/fakekafka/fakekafka/internal/kafka/release"
@@ -203,7 +203,7 @@ type defaultsKind struct {
 }
 
 // allDefaults caches the defaults of each kind for all clusters.
-var allDefaults sync.Map // defaultsKind to *config.Defaults
+var allDefaults concurrent.Map // defaultsKind to *config.Defaults
 
 // defaults returns the configs whose defaults differ from Kafka's.
 func defaults(o *Options) *config.Defaults {

@@ -30,19 +30,19 @@ func (e *Entry) entry() *Entry { return e }
 type Timer interface{ entry() *Entry }
 
 // Compare orders two timers as they fire.
-func Compare[T Timer](a, b T) int {
+func Compare(a, b Timer) int {
 	x, y := a.entry(), b.entry()
 	return cmp.Or(x.at.Compare(y.at), cmp.Compare(x.seq, y.seq))
 }
 
 // Heap holds running timers. The zero value is empty.
-type Heap[T Timer] struct {
-	timers queue[T]
+type Heap struct {
+	timers queue
 	seq    uint64
 }
 
 // Start starts or restarts t.
-func (h *Heap[T]) Start(t T, at time.Time) {
+func (h *Heap) Start(t Timer, at time.Time) {
 	h.seq++
 	e := t.entry()
 	e.at, e.seq = at, h.seq
@@ -55,7 +55,7 @@ func (h *Heap[T]) Start(t T, at time.Time) {
 }
 
 // Stop stops t if it is running.
-func (h *Heap[T]) Stop(t T) {
+func (h *Heap) Stop(t Timer) {
 	if e := t.entry(); e.running {
 		heap.Remove(&h.timers, e.index)
 		e.running = false
@@ -63,7 +63,7 @@ func (h *Heap[T]) Stop(t T) {
 }
 
 // Deadline returns the earliest deadline, if any timer is running.
-func (h *Heap[T]) Deadline() (at time.Time, ok bool) {
+func (h *Heap) Deadline() (at time.Time, ok bool) {
 	if len(h.timers) == 0 {
 		return time.Time{}, false
 	}
@@ -72,8 +72,8 @@ func (h *Heap[T]) Deadline() (at time.Time, ok bool) {
 
 // Due stops and yields each timer that is due at now. The caller may start and stop timers
 // meanwhile. The iteration ends at the first timer that was started during it.
-func (h *Heap[T]) Due(now time.Time) iter.Seq[T] {
-	return func(yield func(T) bool) {
+func (h *Heap) Due(now time.Time) iter.Seq[Timer] {
+	return func(yield func(Timer) bool) {
 		for last := h.seq; len(h.timers) > 0; {
 			t := h.timers[0]
 			if e := t.entry(); e.at.After(now) || e.seq > last {
@@ -88,10 +88,10 @@ func (h *Heap[T]) Due(now time.Time) iter.Seq[T] {
 }
 
 // All yields the running timers, unsorted. The heap must not change meanwhile.
-func (h *Heap[T]) All() iter.Seq[T] { return slices.Values(h.timers) }
+func (h *Heap) All() iter.Seq[Timer] { return slices.Values(h.timers) }
 
 // First returns the earliest timer that matches.
-func (h *Heap[T]) First(match func(T) bool) (first T, ok bool) {
+func (h *Heap) First(match func(Timer) bool) (first Timer, ok bool) {
 	var search func(i int)
 	search = func(i int) {
 		switch {
@@ -108,7 +108,7 @@ func (h *Heap[T]) First(match func(T) bool) (first T, ok bool) {
 }
 
 // Shift adds d to the deadline of each timer that matches.
-func (h *Heap[T]) Shift(d time.Duration, match func(T) bool) {
+func (h *Heap) Shift(d time.Duration, match func(Timer) bool) {
 	moved := false
 	for _, t := range h.timers {
 		if match(t) {
@@ -122,23 +122,23 @@ func (h *Heap[T]) Shift(d time.Duration, match func(T) bool) {
 }
 
 // queue implements heap.Interface.
-type queue[T Timer] []T
+type queue []Timer
 
-func (q queue[T]) Len() int           { return len(q) }
-func (q queue[T]) Less(i, j int) bool { return Compare(q[i], q[j]) < 0 }
+func (q queue) Len() int           { return len(q) }
+func (q queue) Less(i, j int) bool { return Compare(q[i], q[j]) < 0 }
 
-func (q queue[T]) Swap(i, j int) {
+func (q queue) Swap(i, j int) {
 	q[i], q[j] = q[j], q[i]
 	q[i].entry().index, q[j].entry().index = i, j
 }
 
-func (q *queue[T]) Push(x any) {
-	t := x.(T)
+func (q *queue) Push(x any) {
+	t := x.(Timer)
 	t.entry().index = len(*q)
 	*q = append(*q, t)
 }
 
-func (q *queue[T]) Pop() any {
+func (q *queue) Pop() any {
 	n := len(*q) - 1
 	t := (*q)[n]
 	*q = slices.Delete(*q, n, n+1)

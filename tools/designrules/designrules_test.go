@@ -25,13 +25,14 @@ var rulePackages = []string{"partitionlog", "fetchsession", "groups", "assignors
 
 // bannedImports have no place in a rule package.
 var bannedImports = map[string]string{
-	"net":         "sockets belong to internal/broker",
-	"sync":        "the broker decides who calls when; a rule package has no second goroutine",
-	"os":          "a rule reads nothing but its arguments",
-	"syscall":     "a rule reads nothing but its arguments",
-	"log":         "what happened leaves as an event",
-	"math/rand":   "randomness is handed in as a *rand.Rand of math/rand/v2",
-	"crypto/rand": "randomness is handed in as a *rand.Rand of math/rand/v2",
+	"net":                     "sockets belong to internal/broker",
+	"sync":                    "the broker decides who calls when; a rule package has no second goroutine",
+	module + "/" + everywhere: "a rule package has no second goroutine",
+	"os":                      "a rule reads nothing but its arguments",
+	"syscall":                 "a rule reads nothing but its arguments",
+	"log":                     "what happened leaves as an event",
+	"math/rand":               "randomness is handed in as a *rand.Rand of math/rand/v2",
+	"crypto/rand":             "randomness is handed in as a *rand.Rand of math/rand/v2",
 }
 
 // bannedNames are the parts of an allowed package that read the clock, wait,
@@ -48,6 +49,9 @@ var bannedNames = map[string]func(name string) bool{
 // exceptions are findings that stay, each with its reason: "file: finding".
 // One that no longer occurs fails the test.
 var exceptions = map[string]string{}
+
+// everywhere is a package that imports none of ours and that the rows of mayImport need not list.
+const everywhere = "internal/concurrent"
 
 // mayImport lists for a package of the module which others it may import; the
 // packages below each name count too. It is the diagram of ARCHITECTURE.md, so
@@ -76,6 +80,7 @@ var mayImport = map[string][]string{
 	"internal/text/jsonl":         {"internal/schemas", "partitionlog"},
 	"internal/match":              {"internal/schemas", "internal/text/textfmt", "partitionlog"},
 	"internal/broker":             {"assignors", "groups", "internal/security/authn", "internal/kafka/config", "internal/text/display", "internal/kafka/listener", "internal/kafka/release", "internal/security/sasl", "internal/sorted", "internal/kafka/wire"},
+	"internal/concurrent":         {},
 	"internal/sorted":             {},
 	"internal/timerheap":          {},
 	"internal/kafka/topicregex":   {},
@@ -333,7 +338,7 @@ func TestImportsPointDown(t *testing.T) {
 			for _, imp := range f.Imports {
 				p, _ := strconv.Unquote(imp.Path.Value)
 				p, ours := strings.CutPrefix(p, module+"/")
-				if !ours {
+				if !ours || p == everywhere {
 					continue
 				}
 				i := slices.IndexFunc(allowed, func(a string) bool { return within(p, a) })

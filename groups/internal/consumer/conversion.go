@@ -10,6 +10,7 @@ import (
 	"github.com/fakekafka/fakekafka/assignors"
 	"github.com/fakekafka/fakekafka/groups/internal/consumer/reconcile"
 	"github.com/fakekafka/fakekafka/groups/internal/effects"
+	"github.com/fakekafka/fakekafka/groups/internal/javaorder"
 	"github.com/fakekafka/fakekafka/groups/internal/membership"
 	"github.com/fakekafka/fakekafka/groups/internal/shortcut"
 	"github.com/fakekafka/fakekafka/groups/model"
@@ -154,7 +155,7 @@ func (g *Group) downgrade(tx *Tx, leaving []*member, droppedRegex string, d memb
 	for _, m := range leaving {
 		leaves[m] = true
 	}
-	for id, m := range g.javaOrder.All() {
+	for id, m := range javaorder.All(&g.javaOrder) {
 		if !leaves[m] && id != d.Joining {
 			d.Members = append(d.Members, g.export(m))
 		}

@@ -8,6 +8,7 @@ import (
 	"github.com/fakekafka/fakekafka/groups/internal/consumer/reconcile"
 	"github.com/fakekafka/fakekafka/groups/internal/directory"
 	"github.com/fakekafka/fakekafka/groups/internal/effects"
+	"github.com/fakekafka/fakekafka/groups/internal/javaorder"
 	"github.com/fakekafka/fakekafka/groups/internal/membership"
 	"github.com/fakekafka/fakekafka/groups/internal/names"
 	"github.com/fakekafka/fakekafka/groups/internal/response"
@@ -55,7 +56,7 @@ func (co *Coordinator) groupToDescribe(id, principal string) (*Group, *effects.E
 // mayDescribeAll reports whether the principal may describe every topic in the members' assignments
 // and targets. Subscriptions do not count.
 func (g *Group) mayDescribeAll(principal string) bool {
-	for id, m := range g.javaOrder.All() {
+	for id, m := range javaorder.All(&g.javaOrder) {
 		for _, set := range []partitionSet{m.Assigned.Partitions(), m.Pending.Partitions(), g.target[id]} {
 			for _, t := range g.describeAssignment(set).TopicPartitions {
 				if !g.ctx.MayDescribe(principal, t.Topic) {
@@ -69,7 +70,7 @@ func (g *Group) mayDescribeAll(principal string) bool {
 
 func (g *Group) describe(out *kmsg.ConsumerGroupDescribeResponseGroup) {
 	out.State, out.Epoch, out.AssignmentEpoch, out.AssignorName = g.stateName(), g.groupEpoch, g.assignmentEpoch, g.describedAssignor()
-	for id, m := range g.javaOrder.All() {
+	for id, m := range javaorder.All(&g.javaOrder) {
 		om := kmsg.NewConsumerGroupDescribeResponseGroupMember()
 		om.MemberID, om.InstanceID, om.RackID, om.MemberEpoch = id, m.instanceID, m.rackID, m.Epoch
 		om.ClientID, om.ClientHost = m.clientID, m.clientHost

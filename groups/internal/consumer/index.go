@@ -67,7 +67,7 @@ func (g *Group) insert(m *member) {
 	g.members[m.id] = m
 	i, _ := slices.BinarySearch(g.order, m.id)
 	g.order = slices.Insert(g.order, i, m.id)
-	g.javaOrder.Set(m.id, m)
+	javaorder.Set(&g.javaOrder, m.id, m)
 	g.countStable(m, 1)
 }
 
@@ -83,7 +83,7 @@ func (g *Group) dropMember(id string) {
 	g.setAssignment(m, reconcile.Assignment{Epoch: -1, Previous: -1})
 	g.countStable(m, -1)
 	delete(g.members, id)
-	g.javaOrder.Remove(id)
+	javaorder.Remove(&g.javaOrder, id)
 	if i, ok := slices.BinarySearch(g.order, id); ok {
 		g.order = slices.Delete(g.order, i, i+1)
 	}
@@ -198,7 +198,7 @@ func (g *Group) setTarget(id string, lists partitionSet) {
 
 // setAssignment replaces a member's current assignment.
 func (g *Group) setAssignment(m *member, next reconcile.Assignment) {
-	g.javaOrder.Reserve() // Kafka stores the member again for each record, which can grow the table
+	javaorder.Reserve(&g.javaOrder) // Kafka stores the member again for each record, which can grow the table
 	g.countStable(m, -1)
 	old := m.Assignment
 	for _, set := range []reconcile.Ownership{old.Assigned, old.Pending} {

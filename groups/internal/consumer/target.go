@@ -82,7 +82,7 @@ func (g *Group) computeTarget(tx *Tx, homogeneous bool, v vote) *effects.Error {
 // inserts the stored members first, and then the one that has just joined.
 func (g *Group) kafkaOrder(joined string) []*member {
 	members := make([]*member, 0, len(g.order))
-	for id, m := range g.javaOrder.All() {
+	for id, m := range javaorder.All(&g.javaOrder) {
 		if id != joined {
 			members = append(members, m)
 		}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/assignors"
 	"github.com/fakekafka/fakekafka/groups/internal/consumer/reconcile"
+	"github.com/fakekafka/fakekafka/groups/internal/effects"
 	"github.com/fakekafka/fakekafka/groups/internal/membership"
 	"github.com/fakekafka/fakekafka/groups/internal/offsetstore"
 	"github.com/fakekafka/fakekafka/groups/model"
@@ -133,7 +134,7 @@ func newTxFixture(t *testing.T) *fixture {
 	}
 	for range 2 { // the initial delay is extended once
 		for timer := range f.ctx.Timers.Due(f.ctx.Now) {
-			timer.Fire()
+			timer.(*effects.Timer).Fire()
 		}
 	}
 	state := f.classic.Group("classic").Snapshot()
@@ -173,7 +174,7 @@ func (f *fixture) dump() string {
 	}
 	var timers []string
 	for t := range f.ctx.Timers.All() {
-		timers = append(timers, fmt.Sprintf("%p %+v", t, t.Describe()))
+		timers = append(timers, fmt.Sprintf("%p %+v", t, t.(*effects.Timer).Describe()))
 	}
 	slices.Sort(timers)
 	return b.String() + strings.Join(timers, "\n")

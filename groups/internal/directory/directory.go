@@ -108,10 +108,10 @@ func (d *Directory) Checkpoint(id string) (restore func()) {
 
 func (d *Directory) insert(e *Entry) {
 	d.entries[e.ID] = e
-	d.order.Set(e.ID, e)
+	javaorder.Set(&d.order, e.ID, e)
 }
 
 func (d *Directory) remove(id string) {
 	delete(d.entries, id)
-	d.order.Remove(id)
+	javaorder.Remove(&d.order, id)
 }

@@ -3,6 +3,8 @@ package directory
 import (
 	"fmt"
 	"iter"
+
+	"github.com/fakekafka/fakekafka/groups/internal/javaorder"
 )
 
 // Kafka serves reads from the state at the last written batch, and writes from the latest state.
@@ -34,7 +36,7 @@ func (d *Directory) ForRead(id string) *Entry {
 // Listed returns the groups that ListGroups shows, in Kafka's order.
 func (d *Directory) Listed() iter.Seq2[string, Group] {
 	return func(yield func(string, Group) bool) {
-		for id, e := range d.order.All() {
+		for id, e := range javaorder.All(&d.order) {
 			if !e.hidden && e.Group != nil && !yield(id, e.Group) {
 				return
 			}

@@ -46,7 +46,7 @@ type Context struct {
 	ReadOnly bool
 
 	// Timers holds the running timers. Protocols use Start and Stop.
-	Timers timerheap.Heap[*Timer]
+	Timers timerheap.Heap // of *Timer
 	// Apply applies a record to the durable state. producerID is -1 outside a transaction.
 	Apply func(offset int64, r model.Record, producerID int64)
 	// NextOffset orders records. It is the offset that the next record would have if only the

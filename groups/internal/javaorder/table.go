@@ -10,7 +10,7 @@ import (
 
 // Table is a map that iterates like the coordinator's state tables: by the top bits of Spread, and
 // newest first within a slot. It doubles above 4/3 entries per slot and never shrinks. The zero
-// value is empty.
+// value is empty. It has functions in place of methods, for the reason that package concurrent gives.
 type Table[K Key, V any] struct {
 	slots []*entry[K, V] // empty, or of length 1 << (64-shift)
 	shift int
@@ -40,14 +40,14 @@ func hashCode[K Key](key K) int32 {
 }
 
 // slot returns the head of the linked list for a key's slot. t.slots must not be empty.
-func (t *Table[K, V]) slot(key K) **entry[K, V] {
+func slot[K Key, V any](t *Table[K, V], key K) **entry[K, V] {
 	return &t.slots[Spread(hashCode(key))>>t.shift]
 }
 
 // link returns the link that points to a key's entry. If the key is absent, it returns the nil link
 // at the end of the slot's list.
-func (t *Table[K, V]) link(key K) **entry[K, V] {
-	e := t.slot(key)
+func link[K Key, V any](t *Table[K, V], key K) **entry[K, V] {
+	e := slot(t, key)
 	for *e != nil && (*e).key != key {
 		e = &(*e).next
 	}
@@ -55,65 +55,65 @@ func (t *Table[K, V]) link(key K) **entry[K, V] {
 }
 
 // Get returns the value of a key.
-func (t *Table[K, V]) Get(key K) (v V, ok bool) {
+func Get[K Key, V any](t *Table[K, V], key K) (v V, ok bool) {
 	if t.n == 0 {
 		return v, false
 	}
-	if e := *t.link(key); e != nil {
+	if e := *link(t, key); e != nil {
 		return e.value, true
 	}
 	return v, false
 }
 
 // Reserve makes room for one more entry. Kafka does this on every store, even for an existing key.
-func (t *Table[K, V]) Reserve() {
+func Reserve[K Key, V any](t *Table[K, V]) {
 	switch {
 	case len(t.slots) == 0:
 		t.slots, t.shift = make([]*entry[K, V], 2), 63
 	case (t.n+1)*3 > len(t.slots)*4:
-		t.grow()
+		grow(t)
 	}
 }
 
 // Set stores a value. An existing key keeps its position.
-func (t *Table[K, V]) Set(key K, v V) {
-	t.Reserve()
-	if e := *t.link(key); e != nil {
+func Set[K Key, V any](t *Table[K, V], key K, v V) {
+	Reserve(t)
+	if e := *link(t, key); e != nil {
 		e.value = v
 		return
 	}
 	t.n++
-	head := t.slot(key)
+	head := slot(t, key)
 	*head = &entry[K, V]{key, v, *head}
 }
 
 // grow doubles the table. Entries that share a new slot keep their relative order.
-func (t *Table[K, V]) grow() {
+func grow[K Key, V any](t *Table[K, V]) {
 	old := t.slots
 	t.slots, t.shift = make([]*entry[K, V], 2*len(old)), t.shift-1
 	for _, e := range old {
 		for e != nil {
 			next := e.next
 			e.next = nil
-			*t.link(e.key) = e
+			*link(t, e.key) = e
 			e = next
 		}
 	}
 }
 
 // Remove deletes a key.
-func (t *Table[K, V]) Remove(key K) {
+func Remove[K Key, V any](t *Table[K, V], key K) {
 	if t.n == 0 {
 		return
 	}
-	if e := t.link(key); *e != nil {
+	if e := link(t, key); *e != nil {
 		*e = (*e).next
 		t.n--
 	}
 }
 
 // All iterates in Kafka's order. The table must not change during the iteration.
-func (t *Table[K, V]) All() iter.Seq2[K, V] {
+func All[K Key, V any](t *Table[K, V]) iter.Seq2[K, V] {
 	return func(yield func(K, V) bool) {
 		for _, e := range t.slots {
 			for ; e != nil; e = e.next {
@@ -126,4 +126,4 @@ func (t *Table[K, V]) All() iter.Seq2[K, V] {
 }
 
 // Len returns the number of entries.
-func (t *Table[K, V]) Len() int { return t.n }
+func Len[K Key, V any](t *Table[K, V]) int { return t.n }

@@ -30,8 +30,8 @@ func TestTableOrderMatchesKafka(t *testing.T) {
 	} {
 		var ascending, descending Table[int32, bool]
 		for p := range c.n {
-			ascending.Set(p, true)
-			descending.Set(c.n-1-p, true)
+			Set(&ascending, p, true)
+			Set(&descending, c.n-1-p, true)
 		}
 		require.Equal(t, c.ascending, keysOf(&ascending))
 		require.Equal(t, c.descending, keysOf(&descending))
@@ -39,31 +39,31 @@ func TestTableOrderMatchesKafka(t *testing.T) {
 
 	var table Table[int32, bool]
 	for p := range int32(16) {
-		table.Set(p, true)
+		Set(&table, p, true)
 	}
-	table.Set(0, false)
+	Set(&table, 0, false)
 	require.Equal(t, []int32{13, 0}, keysOf(&table)[:2], "an existing key keeps its position")
-	table.Remove(0)
-	table.Set(0, true)
+	Remove(&table, 0)
+	Set(&table, 0, true)
 	require.Equal(t, []int32{0, 13}, keysOf(&table)[:2], "a reinserted key comes first in its slot")
 	for p := range int32(15) {
-		table.Remove(p + 1)
+		Remove(&table, p+1)
 	}
-	table.Set(2, true)
-	table.Set(1, true)
+	Set(&table, 2, true)
+	Set(&table, 1, true)
 	require.Equal(t, []int32{0, 2, 1}, keysOf(&table), "the table does not shrink")
 
 	var full Table[int32, bool]
 	for _, p := range []int32{10, 8, 17, 3, 14} {
-		full.Set(p, true)
+		Set(&full, p, true)
 	}
 	require.Equal(t, []int32{10, 14, 17, 3, 8}, keysOf(&full))
-	full.Set(10, false)
+	Set(&full, 10, false)
 	require.Equal(t, []int32{10, 17, 14, 3, 8}, keysOf(&full), "a full table also grows when an existing key is set")
 }
 
 func keysOf(t *Table[int32, bool]) (keys []int32) {
-	for k := range t.All() {
+	for k := range All(t) {
 		keys = append(keys, k)
 	}
 	return keys

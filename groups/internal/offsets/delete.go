@@ -90,7 +90,7 @@ func (m *Manager) deleteWithTopic(deleted func(topic string, v offsetstore.Entry
 	var deletions effects.Deletions
 	for _, id := range m.groups.IDs() {
 		store := &m.groups.Entry(id).Offsets
-		tables := []*offsetstore.Table[offsetstore.Entry]{&store.Committed}
+		tables := []*offsetstore.Table{&store.Committed}
 		for _, producerID := range store.Producers() {
 			tables = append(tables, store.Pending[producerID])
 		}

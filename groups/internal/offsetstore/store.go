@@ -12,13 +12,13 @@ import (
 
 // Store holds the offsets of one group. The zero value is empty.
 type Store struct {
-	Committed Table[Entry]
+	Committed Table
 	// Pending holds the offsets of open transactions, by producer ID.
-	Pending map[int64]*Table[Entry]
+	Pending map[int64]*Table
 	// pendingCount counts the producers that have a pending offset for each partition. The count is
-	// a pointer because Table.Set can grow the table. Kafka keeps a set of producers here, and
+	// a pointer because set can grow the table. Kafka keeps a set of producers here, and
 	// changes it without updating the table.
-	pendingCount Table[*int]
+	pendingCount table[*int]
 }
 
 // TopicPartition identifies a partition.
@@ -38,7 +38,7 @@ func (o *Store) Empty() bool { return o.Committed.empty() && len(o.Pending) == 0
 
 // IsPending reports whether an open transaction has an offset for the partition.
 func (o *Store) IsPending(tp TopicPartition) bool {
-	_, ok := o.pendingCount.Get(tp)
+	_, ok := get(&o.pendingCount, tp)
 	return ok
 }
 
@@ -47,7 +47,7 @@ func (o *Store) AllKeys() (keys []TopicPartition) {
 	for tp := range o.Committed.All() {
 		keys = append(keys, tp)
 	}
-	for tp := range o.pendingCount.All() {
+	for tp := range all(&o.pendingCount) {
 		if _, ok := o.Committed.Get(tp); !ok {
 			keys = append(keys, tp)
 		}
@@ -67,18 +67,18 @@ func (o *Store) Producers() []int64 {
 // AddPending stores an offset of the producer's open transaction.
 func (o *Store) AddPending(producerID int64, tp TopicPartition, v Entry) {
 	if o.Pending == nil {
-		o.Pending = make(map[int64]*Table[Entry])
+		o.Pending = make(map[int64]*Table)
 	}
 	pending := o.Pending[producerID]
 	if pending == nil {
-		pending = new(Table[Entry])
+		pending = new(Table)
 		o.Pending[producerID] = pending
 	}
 	if _, exists := pending.Get(tp); !exists {
-		n, ok := o.pendingCount.Get(tp)
+		n, ok := get(&o.pendingCount, tp)
 		if !ok {
 			n = new(int)
-			o.pendingCount.Set(tp, n)
+			set(&o.pendingCount, tp, n)
 		}
 		*n++
 	}
@@ -99,7 +99,7 @@ func (o *Store) RemovePending(producerID int64, tp TopicPartition) (more bool) {
 }
 
 // TakePending removes and returns all offsets of a producer in Pending.
-func (o *Store) TakePending(producerID int64) *Table[Entry] {
+func (o *Store) TakePending(producerID int64) *Table {
 	pending := o.Pending[producerID]
 	for tp := range pending.All() {
 		o.decrementPending(tp)
@@ -110,9 +110,9 @@ func (o *Store) TakePending(producerID int64) *Table[Entry] {
 
 // decrementPending decrements the number of producers that have a pending offset for the partition.
 func (o *Store) decrementPending(tp TopicPartition) {
-	n, _ := o.pendingCount.Get(tp)
+	n, _ := get(&o.pendingCount, tp)
 	if *n--; *n == 0 {
-		o.pendingCount.Remove(tp)
+		remove(&o.pendingCount, tp)
 	}
 }
 

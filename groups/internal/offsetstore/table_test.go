@@ -14,16 +14,16 @@ import (
 func TestTableCapacityResetsWhenEmpty(t *testing.T) {
 	t.Parallel()
 	partition := func(letter string) TopicPartition { return TopicPartition{"offsets-of-" + letter, 0} }
-	var table Table[bool]
+	var table Table
 	all := strings.Split("jgbldia", "")
 	for _, letter := range all {
-		table.Set(partition(letter), true)
+		table.Set(partition(letter), Entry{})
 	}
 	for _, letter := range all {
 		table.Remove(partition(letter))
 	}
-	table.Set(partition("j"), true)
-	table.Set(partition("g"), true)
+	table.Set(partition("j"), Entry{})
+	table.Set(partition("g"), Entry{})
 	var got []TopicPartition
 	for tp := range table.All() {
 		got = append(got, tp)
@@ -36,13 +36,13 @@ func TestTableMatchesMap(t *testing.T) {
 	t.Parallel()
 	for seed := range uint64(20) {
 		r := rand.New(rand.NewPCG(seed, 0))
-		var table Table[int]
-		want := make(map[TopicPartition]int)
-		for i := range 400 {
+		var table Table
+		want := make(map[TopicPartition]Entry)
+		for i := range int64(400) {
 			tp := TopicPartition{"t" + strconv.Itoa(r.IntN(6)), r.Int32N(9) - 1}
 			if r.IntN(2) == 0 {
-				table.Set(tp, i)
-				want[tp] = i
+				table.Set(tp, Entry{At: i})
+				want[tp] = Entry{At: i}
 			} else {
 				table.Remove(tp)
 				delete(want, tp)
@@ -52,7 +52,7 @@ func TestTableMatchesMap(t *testing.T) {
 			require.Equal(t, want[tp], v)
 			_, wantOK := want[tp]
 			require.Equal(t, wantOK, ok)
-			got := make(map[TopicPartition]int)
+			got := make(map[TopicPartition]Entry)
 			for tp, v := range table.All() {
 				require.NotContains(t, got, tp)
 				got[tp] = v

@@ -19,7 +19,7 @@ func (co *Coordinator) Describe(c model.Command, req *kmsg.ShareGroupDescribeReq
 	resp := response.Reject(req, errcode.None).(*kmsg.ShareGroupDescribeResponse)
 	for i := range resp.Groups {
 		out := &resp.Groups[i]
-		g, err := co.find(out.GroupID)
+		g, err := find(co, out.GroupID)
 		if err != nil {
 			out.ErrorCode, out.ErrorMessage = err.Wire()
 			continue
@@ -50,11 +50,11 @@ func (g *group) describeMember(m *member) kmsg.ShareGroupDescribeResponseGroupMe
 }
 
 // editTopics changes the initialized partitions of an empty share group.
-func (co *Coordinator) editTopics(id string, find func(string) (*group, *effects.Error), edit func(map[[16]byte]records.ShareTopic)) *effects.Error {
+func editTopics(co *Coordinator, id string, find func(*Coordinator, string) (*group, *effects.Error), edit func(map[[16]byte]records.ShareTopic)) *effects.Error {
 	if id == "" || len(id) > membership.MaxNameBytes {
 		return effects.Errorf(errcode.InvalidGroupID, "The group ID is invalid.")
 	}
-	g, err := find(id)
+	g, err := find(co, id)
 	if err != nil {
 		return err
 	}
@@ -70,7 +70,7 @@ func (co *Coordinator) editTopics(id string, find func(string) (*group, *effects
 // request. The driver then sets the start offsets of the partitions that have no error.
 func (co *Coordinator) AlterOffsets(c model.Command, req *kmsg.AlterShareGroupOffsetsRequest) {
 	resp := req.ResponseKind().(*kmsg.AlterShareGroupOffsetsResponse)
-	err := co.editTopics(req.GroupID, co.ensureGroup, func(topics map[[16]byte]records.ShareTopic) {
+	err := editTopics(co, req.GroupID, ensureGroup, func(topics map[[16]byte]records.ShareTopic) {
 		added := map[[16]byte][]int32{}
 		for _, rt := range req.Topics {
 			t, _ := co.Ctx.Metadata.Topic(rt.Topic)
@@ -104,7 +104,7 @@ func (co *Coordinator) AlterOffsets(c model.Command, req *kmsg.AlterShareGroupOf
 // state of the topics that have no error.
 func (co *Coordinator) DeleteOffsets(c model.Command, req *kmsg.DeleteShareGroupOffsetsRequest) {
 	resp := req.ResponseKind().(*kmsg.DeleteShareGroupOffsetsResponse)
-	err := co.editTopics(req.GroupID, co.find, func(topics map[[16]byte]records.ShareTopic) {
+	err := editTopics(co, req.GroupID, find, func(topics map[[16]byte]records.ShareTopic) {
 		for _, rt := range req.Topics {
 			out := kmsg.DeleteShareGroupOffsetsResponseTopic{Topic: rt.Topic}
 			if t, _ := co.Ctx.Metadata.Topic(rt.Topic); len(topics[t.ID].Partitions) > 0 {

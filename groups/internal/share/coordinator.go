@@ -34,20 +34,24 @@ func (*Coordinator) Owns(typ int16) bool { return schema.Has(typ) }
 
 // Apply applies a record of such a type.
 func (co *Coordinator) Apply(typ int16, r model.Record) {
-	roster.Apply(co.Env, schema, typ, r, co.newGroup)
+	roster.Apply(co.Env, schema, typ, r, func(id string) *group { return newGroup(co, id) })
 }
 
-func (co *Coordinator) newGroup(id string) *group {
+// newGroup is no method, so that importers of Coordinator do not compile the generic roster.
+func newGroup(co *Coordinator, id string) *group {
 	g := &group{}
 	g.Roster = roster.New[*member](co.Env, id, schema, g)
 	return g
 }
 
-func (co *Coordinator) find(id string) (*group, *effects.Error) {
+func find(co *Coordinator, id string) (*group, *effects.Error) {
 	return roster.Find[*group](co.Env, schema, id)
 }
 
-// HasGroup reports whether a share group has this ID.
+// HasGroup reports whether a share group has this ID. Inlining it would take the generic roster
+// into importers.
+//
+//go:noinline
 func (co *Coordinator) HasGroup(id string) bool {
 	_, ok := co.Groups.Group(id).(*group)
 	return ok

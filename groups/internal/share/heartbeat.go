@@ -44,9 +44,9 @@ func (co *Coordinator) heartbeat(c model.Client, req *kmsg.ShareGroupHeartbeatRe
 	if err := validateHeartbeat(req); err != nil {
 		return err
 	}
-	g, err := co.find(req.GroupID)
+	g, err := find(co, req.GroupID)
 	if req.MemberEpoch == membership.JoinEpoch {
-		g, err = co.ensureGroup(req.GroupID)
+		g, err = ensureGroup(co, req.GroupID)
 	}
 	if err != nil {
 		return err
@@ -86,14 +86,14 @@ func (co *Coordinator) heartbeat(c model.Client, req *kmsg.ShareGroupHeartbeatRe
 	return nil
 }
 
-func (co *Coordinator) ensureGroup(id string) (*group, *effects.Error) {
+func ensureGroup(co *Coordinator, id string) (*group, *effects.Error) {
 	if co.Groups.ForWrite(id) == nil {
-		if err := co.Ctx.TryWrite(co.newGroup(id).epochRecord(1, 0)); err != nil {
+		if err := co.Ctx.TryWrite(newGroup(co, id).epochRecord(1, 0)); err != nil {
 			return nil, err
 		}
 		co.Ctx.Emit(model.Event{Group: id, Kind: model.EventGroupCreated, Cause: "a share group"})
 	}
-	return co.find(id)
+	return find(co, id)
 }
 
 // update stores the member's attributes, and increments the group epoch if a new target is needed.

@@ -38,22 +38,23 @@ func (*Coordinator) Owns(typ int16) bool { return schema.Has(typ) }
 
 // Apply applies a record of such a type.
 func (co *Coordinator) Apply(typ int16, r model.Record) {
-	roster.Apply(co.Env, schema, typ, r, co.newGroup)
+	roster.Apply(co.Env, schema, typ, r, func(id string) *group { return newGroup(co, id) })
 }
 
-func (co *Coordinator) newGroup(id string) *group {
+// newGroup is no method, so that importers of Coordinator do not compile the generic roster.
+func newGroup(co *Coordinator, id string) *group {
 	g := &group{holders: [2]map[Task][]*member{{}, {}}}
 	g.Roster = roster.New[*member](co.Env, id, schema, g)
 	return g
 }
 
-func (co *Coordinator) find(id string) (*group, *effects.Error) {
+func find(co *Coordinator, id string) (*group, *effects.Error) {
 	return roster.Find[*group](co.Env, schema, id)
 }
 
 // MissingTopics returns the internal topics that a group needs and that do not exist.
 func (co *Coordinator) MissingTopics(id string) []kmsg.TopicInfo {
-	if g, err := co.find(id); err == nil {
+	if g, err := find(co, id); err == nil {
 		return g.layout().Missing
 	}
 	return nil
@@ -62,7 +63,7 @@ func (co *Coordinator) MissingTopics(id string) []kmsg.TopicInfo {
 // YieldToClassic deletes an empty streams group, but not its offsets, for a classic member. It returns
 // the error for the JoinGroup request, also if the group is of another type.
 func (co *Coordinator) YieldToClassic(id, memberID string) int16 {
-	g, err := co.find(id)
+	g, err := find(co, id)
 	switch {
 	case err != nil || !g.Empty():
 		return errcode.InconsistentGroupProtocol

@@ -16,7 +16,7 @@ func (co *Coordinator) Describe(c model.Command, req *kmsg.StreamsGroupDescribeR
 	resp := response.Reject(req, errcode.None).(*kmsg.StreamsGroupDescribeResponse)
 	for i := range resp.Groups {
 		out := &resp.Groups[i]
-		g, err := co.find(out.Group)
+		g, err := find(co, out.Group)
 		if err != nil {
 			out.ErrorCode, out.ErrorMessage = err.Wire()
 			continue

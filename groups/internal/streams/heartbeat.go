@@ -68,7 +68,7 @@ func validateHeartbeat(req *kmsg.StreamsGroupHeartbeatRequest) *effects.Error {
 }
 
 func (co *Coordinator) leave(req *kmsg.StreamsGroupHeartbeatRequest) *effects.Error {
-	g, err := co.find(req.Group)
+	g, err := find(co, req.Group)
 	if err != nil {
 		return err
 	}
@@ -79,7 +79,7 @@ func (co *Coordinator) leave(req *kmsg.StreamsGroupHeartbeatRequest) *effects.Er
 }
 
 func (co *Coordinator) heartbeat(c model.Client, req *kmsg.StreamsGroupHeartbeatRequest, resp *kmsg.StreamsGroupHeartbeatResponse) *effects.Error {
-	g, creation, err := co.groupFor(req)
+	g, creation, err := groupFor(co, req)
 	if err != nil {
 		return err
 	}
@@ -129,16 +129,16 @@ func (co *Coordinator) heartbeat(c model.Client, req *kmsg.StreamsGroupHeartbeat
 
 // groupFor returns the group of a heartbeat. If the heartbeat creates the group or replaces
 // an empty classic one, it returns a group outside the shard and the records that create it.
-func (co *Coordinator) groupFor(req *kmsg.StreamsGroupHeartbeatRequest) (g *group, creation []model.Record, err *effects.Error) {
+func groupFor(co *Coordinator, req *kmsg.StreamsGroupHeartbeatRequest) (g *group, creation []model.Record, err *effects.Error) {
 	old := co.Groups.ForWrite(req.Group)
 	if req.MemberEpoch != membership.JoinEpoch || old != nil && (old.Group.Listing().GroupType != "classic" || !old.Group.Empty()) {
-		g, err = co.find(req.Group)
+		g, err = find(co, req.Group)
 		return g, nil, err
 	}
 	if old != nil {
 		creation = old.Group.Tombstones()
 	}
-	g = co.newGroup(req.Group)
+	g = newGroup(co, req.Group)
 	g.topology = Sorted(*req.Topology)
 	return g, append(creation, g.Record(records.TypeStreamsTopology, "", records.EncodeTopology(g.topology))), nil
 }

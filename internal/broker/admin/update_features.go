@@ -8,6 +8,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 )
 
@@ -26,7 +27,7 @@ func (h *Handler) updateFeatures(r *transport.Request) (protocol.Response, error
 	return eventloop.Call(h.Loop, func() protocol.Response {
 		resp := req.ResponseKind().(*kmsg.UpdateFeaturesResponse)
 		levels := map[string]int16{}
-		if old := h.Meta.Features.Load(); old != nil {
+		if old := concurrent.Load(&h.Meta.Features); old != nil {
 			maps.Copy(levels, *old)
 		}
 		for _, u := range req.FeatureUpdates {

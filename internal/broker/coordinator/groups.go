@@ -3,7 +3,6 @@ package coordinator
 import (
 	"math/rand/v2"
 	"slices"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -11,6 +10,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
 	"github.com/fakekafka/fakekafka/internal/kafka/javatext"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
@@ -28,7 +28,7 @@ type Groups struct {
 	observer    Observer
 	onDeleted   func(group string) // may be nil
 	tickets     atomic.Uint64
-	shortTimers sync.Map // a set of scopedClient
+	shortTimers concurrent.Map // a set of scopedClient
 
 	shards map[int32]*shard
 	order  []int32 // the shards' partitions, ascending

@@ -7,9 +7,7 @@ import (
 	"fmt"
 	"hash/crc32"
 	"io/fs"
-	"maps"
 	"os"
-	"slices"
 )
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
@@ -204,55 +202,4 @@ func (d *Dir) rewriteCatalog() error {
 		c.file, _ = d.pool.openFile(d.path(catalogFile), os.O_WRONLY) // nil causes another rewrite
 	}
 	return err
-}
-
-// Table names a table of the catalog whose entries have type T.
-type Table[T any] string
-
-// Read returns the table's entries by key.
-func (t Table[T]) Read(d *Dir) (map[string]T, error) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	all := map[string]T{}
-	for key, encoded := range d.catalog.entries[string(t)] {
-		var value T
-		if err := json.Unmarshal(encoded, &value); err != nil {
-			return nil, t.Invalid(key, err)
-		}
-		all[key] = value
-	}
-	return all, nil
-}
-
-// Invalid returns the error for an entry that cannot be used.
-func (t Table[T]) Invalid(key string, reason any) error {
-	return beyondRepair(catalogFile, "entry %q of table %q is invalid: %v", key, string(t), reason)
-}
-
-// Put stages an entry.
-func (t Table[T]) Put(d *Dir, key string, value T) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.catalog.stage(string(t), key, value)
-}
-
-// Delete stages the removal of an entry, if it exists.
-func (t Table[T]) Delete(d *Dir, key string) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.catalog.stage(string(t), key, nil)
-}
-
-// Replace stages the changes that make the table equal to all.
-func (t Table[T]) Replace(d *Dir, all map[string]T) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	for _, key := range slices.Collect(maps.Keys(d.catalog.entries[string(t)])) {
-		if _, ok := all[key]; !ok {
-			d.catalog.stage(string(t), key, nil)
-		}
-	}
-	for key, value := range all {
-		d.catalog.stage(string(t), key, value)
-	}
 }

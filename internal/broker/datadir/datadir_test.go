@@ -218,18 +218,18 @@ func TestCatalogStaysSmallAndKeepsUnknownTables(t *testing.T) {
 	const future, busy Table[string] = "future", "busy"
 	root := t.TempDir()
 	f := open(t, root, Options{})
-	future.Put(f.dir, "key", "value")
+	Put(f.dir, future, "key", "value")
 	f.close()
 	f = open(t, root, Options{})
 	for i := range 50 {
-		busy.Put(f.dir, "key", fmt.Sprintf("%100000d", i))
+		Put(f.dir, busy, "key", fmt.Sprintf("%100000d", i))
 		require.NoError(t, f.dir.Flush())
 	}
 	f.close()
 	require.Less(t, len(contents(t, root)[catalogFile]), 2*catalogSlack)
 	f = open(t, root, Options{})
 	for table, want := range map[Table[string]]string{future: "value", busy: "49"} {
-		got, err := table.Read(f.dir)
+		got, err := Read(f.dir, table)
 		require.NoError(t, err)
 		require.Equal(t, want, strings.TrimSpace(got["key"]))
 	}

@@ -15,9 +15,10 @@ import (
 	"strconv"
 	"strings"
 	"sync"
-	"sync/atomic"
 
 	"github.com/gofrs/flock"
+
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 )
 
 // Version is the format version that this release writes, and the newest that it reads.
@@ -55,7 +56,7 @@ type Dir struct {
 	loaded  map[string]*loadedLog
 	repairs []repair
 
-	failure   atomic.Pointer[error]
+	failure   concurrent.Pointer[error]
 	onFailure func(error)
 
 	mu       sync.Mutex

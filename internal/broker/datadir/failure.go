@@ -1,6 +1,10 @@
 package datadir
 
-import "os"
+import (
+	"os"
+
+	"github.com/fakekafka/fakekafka/internal/concurrent"
+)
 
 // reserveBytes is the space that is set aside for the catalog. Deleting a topic or a segment takes
 // a catalog write, which must succeed on a full disk.
@@ -9,7 +13,7 @@ const reserveBytes = 256 << 10
 // Err returns the error of the last failed write, or nil once Recover has succeeded. While it is
 // not nil, logs reject clients' batches and transaction markers.
 func (d *Dir) Err() error {
-	if err := d.failure.Load(); err != nil {
+	if err := concurrent.Load(&d.failure); err != nil {
 		return *err
 	}
 	return nil
@@ -21,7 +25,7 @@ func (d *Dir) fail(err error) error {
 		return nil
 	}
 	failure := err
-	d.failure.Store(&failure)
+	concurrent.Store(&d.failure, &failure)
 	if d.onFailure != nil {
 		d.onFailure(err)
 	}
@@ -31,7 +35,7 @@ func (d *Dir) fail(err error) error {
 // Recover retries after a failed write. saveLogs must call [Log.Save] on every log. Recover returns
 // nil if all changes are now stored. Err stays set until the reserve fits as well.
 func (d *Dir) Recover(saveLogs func() error) error {
-	failure := d.failure.Load()
+	failure := concurrent.Load(&d.failure)
 	if failure == nil {
 		return nil
 	}
@@ -48,7 +52,7 @@ func (d *Dir) Recover(saveLogs func() error) error {
 		return err
 	}
 	if d.fail(d.fillReserve()) == nil {
-		d.failure.CompareAndSwap(failure, nil) // unless another write has failed meanwhile
+		concurrent.CompareAndSwap(&d.failure, failure, nil) // unless another write has failed meanwhile
 	}
 	return nil
 }

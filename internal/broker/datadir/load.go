@@ -60,10 +60,10 @@ func (d *Dir) loadLogs() error {
 
 // listLogs groups the catalog's entries by log.
 func (d *Dir) listLogs() error {
-	states, err1 := checkpoints.Read(d)
-	entries, err2 := segments.Read(d)
-	allShifts, err3 := shifts.Read(d)
-	counts, err4 := counters.Read(d)
+	states, err1 := Read(d, checkpoints)
+	entries, err2 := Read(d, segments)
+	allShifts, err3 := Read(d, shifts)
+	counts, err4 := Read(d, counters)
 	if err := cmp.Or(err1, err2, err3, err4); err != nil {
 		return err
 	}

@@ -100,7 +100,7 @@ func (l *Log) append(b partitionlog.Batch, shiftMs int64) error {
 			l.shifts = l.shifts[:n-1]
 		}
 		l.shifts = append(l.shifts, shift{b.BaseOffset(), shiftMs})
-		shifts.Put(l.dir, subkey(l.key, b.BaseOffset()), shiftMs)
+		Put(l.dir, shifts, subkey(l.key, b.BaseOffset()), shiftMs)
 		if err := l.dir.Flush(); err != nil {
 			return err
 		}

@@ -90,7 +90,7 @@ func TestReplacedCatalogStopsWrites(t *testing.T) {
 		if name == catalogFile {
 			write(t, root, map[string]string{catalogFile: "other"})
 		}
-		Features.Put(f.dir, "f", 1)
+		Put(f.dir, Features, "f", 1)
 		require.ErrorIs(t, f.dir.Flush(), ErrRemoved)
 		require.NotNil(t, f.tryProduce())
 		f.abandon()
@@ -100,7 +100,7 @@ func TestReplacedCatalogStopsWrites(t *testing.T) {
 func TestRemovedCatalogIsWrittenAgain(t *testing.T) {
 	for _, next := range []func(*Dir) error{
 		(*Dir).Close,
-		func(d *Dir) error { Features.Put(d, "f", 1); return d.Flush() },
+		func(d *Dir) error { Put(d, Features, "f", 1); return d.Flush() },
 	} {
 		root := t.TempDir()
 		f := open(t, root, Options{})

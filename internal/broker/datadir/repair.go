@@ -104,7 +104,7 @@ func planRepair(d *Dir) (*repairPlan, error) {
 			return nil, err
 		}
 	}
-	counters.Put(d, lastFileKey, d.lastFile)
+	Put(d, counters, lastFileKey, d.lastFile)
 	return p, nil
 }
 

@@ -32,7 +32,7 @@ func (p *repairPlan) salvageCatalog() (err error) {
 	if err := p.readIntactLines(); err != nil {
 		return err
 	}
-	if p.topics, err = Topics.Read(p.Dir); err != nil {
+	if p.topics, err = Read(p.Dir, Topics); err != nil {
 		return err
 	}
 	consistent := p.listLogs() == nil
@@ -135,33 +135,33 @@ func (p *repairPlan) readIntactLines() error {
 // completeLogEntries removes or adds entries so that each log has a checkpoint and a segment, and
 // lists the logs.
 func (p *repairPlan) completeLogEntries() error {
-	states, err1 := checkpoints.Read(p.Dir)
-	entries, err2 := segments.Read(p.Dir)
-	allShifts, err3 := shifts.Read(p.Dir)
+	states, err1 := Read(p.Dir, checkpoints)
+	entries, err2 := Read(p.Dir, segments)
+	allShifts, err3 := Read(p.Dir, shifts)
 	if err := cmp.Or(err1, err2, err3); err != nil {
 		return err
 	}
 	firstBase := map[string]int64{}
 	for key, e := range entries {
 		if _, err := strconv.ParseInt(path.Base(key), 10, 64); err != nil || !isSegmentPath(e.File) {
-			segments.Delete(p.Dir, key)
+			Delete(p.Dir, segments, key)
 		} else if base, ok := firstBase[path.Dir(key)]; !ok || e.Base < base {
 			firstBase[path.Dir(key)] = e.Base
 		}
 	}
 	for key, base := range firstBase {
 		if _, ok := states[key]; !ok {
-			checkpoints.Put(p.Dir, key, checkpoint{Start: base, End: base})
+			Put(p.Dir, checkpoints, key, checkpoint{Start: base, End: base})
 		}
 	}
 	for key := range states {
 		if _, ok := firstBase[key]; !ok {
-			checkpoints.Delete(p.Dir, key)
+			Delete(p.Dir, checkpoints, key)
 		}
 	}
 	for key := range allShifts {
 		if _, ok := firstBase[path.Dir(key)]; !ok {
-			shifts.Delete(p.Dir, key)
+			Delete(p.Dir, shifts, key)
 		}
 	}
 	return p.listLogs()
@@ -169,13 +169,13 @@ func (p *repairPlan) completeLogEntries() error {
 
 // rebuildCatalog makes the catalog agree with the files. It returns the files that fit no log.
 func (p *repairPlan) rebuildCatalog(unlisted []*segmentFile) (rest []*segmentFile, err error) {
-	clusters, err := Clusters.Read(p.Dir)
+	clusters, err := Read(p.Dir, Clusters)
 	if err != nil {
 		return nil, err
 	}
 	cluster := clusters[""]
 	cluster.Starts += lostStarts
-	Clusters.Put(p.Dir, "", cluster)
+	Put(p.Dir, Clusters, "", cluster)
 
 	owners := map[string]string{} // topic IDs by the name in their folders
 	for id, t := range p.topics {
@@ -195,7 +195,7 @@ func (p *repairPlan) rebuildCatalog(unlisted []*segmentFile) (rest []*segmentFil
 			continue
 		}
 		for _, f := range files {
-			segments.Delete(p.Dir, subkey(key, f.number))
+			Delete(p.Dir, segments, subkey(key, f.number))
 			if _, err := os.Stat(p.path(f.File)); err == nil {
 				rest = append(rest, f)
 			}
@@ -218,18 +218,18 @@ func (p *repairPlan) rebuildCatalog(unlisted []*segmentFile) (rest []*segmentFil
 		}
 		written := info.ModTime().UnixMilli()
 		entry := segmentEntry{File: f.File, Base: f.Base, Size: unknownSize, Created: written, Modified: written}
-		segments.Put(p.Dir, subkey(subkey(owners[name], int64(partition)), f.number), entry)
+		Put(p.Dir, segments, subkey(subkey(owners[name], int64(partition)), f.number), entry)
 	}
 	for _, id := range slices.Sorted(maps.Keys(p.topics)) {
 		t := p.topics[id]
-		Topics.Put(p.Dir, id, t)
+		Put(p.Dir, Topics, id, t)
 		if size, known := sizes[id]; !known {
 			p.report("topic %q: restored from its folders with %d partition(s) and retention.ms=-1; its other configs are lost, and its committed offsets may be", t.Name, len(t.Partitions))
 		} else if size < len(t.Partitions) {
 			p.report("topic %q: extended to the %d partitions that its folders show", t.Name, len(t.Partitions))
 		}
 	}
-	counters.Put(p.Dir, lastFileKey, lastFile)
+	Put(p.Dir, counters, lastFileKey, lastFile)
 	if err := p.completeLogEntries(); err != nil {
 		return nil, err
 	}

@@ -11,7 +11,7 @@ import (
 // segment is missing, such a file takes its place. Any other is set aside, because a start would
 // delete it once the repair has replaced the segment.
 func (p *repairPlan) findCopies() error {
-	entries, err := segments.Read(p.Dir)
+	entries, err := Read(p.Dir, segments)
 	if err != nil {
 		return err
 	}
@@ -37,7 +37,7 @@ func (p *repairPlan) findCopies() error {
 		p.report("%s: the file is missing, so %s takes its place", e.File, name)
 		e.File = name
 		entries[key] = e
-		segments.Put(p.Dir, key, e)
+		Put(p.Dir, segments, key, e)
 	}
 	return p.listLogs()
 }

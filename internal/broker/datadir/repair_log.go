@@ -48,10 +48,10 @@ func (p *repairPlan) repairLog(key string) error {
 	}
 
 	state := m.checkpoint(l.shifts)
-	checkpoints.Put(p.Dir, key, state)
+	Put(p.Dir, checkpoints, key, state)
 	for _, s := range l.shifts {
 		if s.offset >= state.End {
-			shifts.Delete(p.Dir, subkey(key, s.offset))
+			Delete(p.Dir, shifts, subkey(key, s.offset))
 		}
 	}
 	base := files[0].Base
@@ -130,7 +130,7 @@ func (p *repairPlan) replaceFiles(key string, files []*inspectedFile, base int64
 		}
 		same := !f.damaged && !f.torn && slices.EqualFunc(own, f.batches, func(a partitionlog.Batch, b salvaged) bool { return &a[0] == &b.Batch[0] })
 		if !same {
-			segments.Delete(p.Dir, subkey(key, f.number))
+			Delete(p.Dir, segments, subkey(key, f.number))
 			if f.source != "" {
 				p.SetAside = append(p.SetAside, f.source)
 			}
@@ -142,7 +142,7 @@ func (p *repairPlan) replaceFiles(key string, files []*inspectedFile, base int64
 			next = own[n-1].LastOffset() + 1
 		}
 		if same {
-			segments.Put(p.Dir, subkey(key, f.number), entry)
+			Put(p.Dir, segments, subkey(key, f.number), entry)
 		} else {
 			p.addFile(key, entry, own)
 		}
@@ -159,6 +159,6 @@ func (p *repairPlan) addFile(key string, entry segmentEntry, batches []partition
 	entry.File, entry.Size, entry.Skip, entry.HeaderCRC = segmentName(folder, entry.Base, p.lastFile), 0, 0, 0
 	f, chunks := segmentFile{segmentEntry: entry}, convert(batches, func(b partitionlog.Batch) []byte { return b })
 	f.add(chunks)
-	segments.Put(p.Dir, subkey(key, p.lastFile), f.segmentEntry)
+	Put(p.Dir, segments, subkey(key, p.lastFile), f.segmentEntry)
 	p.newFiles = append(p.newFiles, newFile{f.File, [][]byte{bytes.Join(chunks, nil)}})
 }

@@ -22,7 +22,7 @@ var repairSeeds = flag.Uint64("repair-seeds", 4, "the number of logs that TestRe
 // withTopic returns a log whose topic is in the catalog.
 func withTopic(t *testing.T, root string) *fixture {
 	f := open(t, root, Options{})
-	Topics.Put(f.dir, testID, Topic{Name: "t", Partitions: []Partition{{Leader: 1, Replicas: []int32{1}}}})
+	Put(f.dir, Topics, testID, Topic{Name: "t", Partitions: []Partition{{Leader: 1, Replicas: []int32{1}}}})
 	require.NoError(t, f.dir.Flush())
 	return f
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/fakekafka/fakekafka/fetchsession"
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 )
 
 // fetchSessions is a broker's cache of fetch sessions. It consists of the shards of package
@@ -22,7 +23,7 @@ type fetchSessions struct {
 	slots  int           // max.incremental.fetch.session.cache.slots when the broker started
 	turn   atomic.Uint32 // counts the attempts to open a session, to choose the shard
 	// shards are created on first use, because most brokers in a test never need one.
-	shards [fetchsession.NumShards]atomic.Pointer[sessionShard]
+	shards [fetchsession.NumShards]concurrent.Pointer[sessionShard]
 }
 
 type sessionShard struct {
@@ -46,18 +47,18 @@ type openSession struct {
 
 // shard returns a shard by its index, and creates it if needed.
 func (f *fetchSessions) shard(i int) *sessionShard {
-	if sh := f.shards[i].Load(); sh != nil {
+	if sh := concurrent.Load(&f.shards[i]); sh != nil {
 		return sh
 	}
 	random := rand.New(rand.NewPCG(f.h.Seed, uint64(f.broker)<<8|uint64(i)))
-	f.shards[i].CompareAndSwap(nil, &sessionShard{Shard: fetchsession.NewShard(i, f.slots, random)}) // another goroutine may win
-	return f.shards[i].Load()
+	concurrent.CompareAndSwap(&f.shards[i], nil, &sessionShard{Shard: fetchsession.NewShard(i, f.slots, random)}) // another goroutine may win
+	return concurrent.Load(&f.shards[i])
 }
 
 // eachShard calls fn for each existing shard in order, with the shard locked.
 func (f *fetchSessions) eachShard(fn func(*sessionShard)) {
 	for i := range f.shards {
-		if sh := f.shards[i].Load(); sh != nil {
+		if sh := concurrent.Load(&f.shards[i]); sh != nil {
 			sh.mu.Lock()
 			fn(sh)
 			sh.mu.Unlock()
@@ -68,10 +69,10 @@ func (f *fetchSessions) eachShard(fn func(*sessionShard)) {
 // ResetSessions gives a starting broker an empty cache. Fetch sessions do not survive a restart.
 func (h *Handler) ResetSessions(broker int32) {
 	h.mu.Lock()
-	next := maps.Clone(*h.caches.Load())
+	next := maps.Clone(*concurrent.Load(&h.caches))
 	old := next[broker]
 	next[broker] = &fetchSessions{h: h, broker: broker, slots: h.Meta.BrokerConfig(broker).FetchSessionSlots}
-	h.caches.Store(&next)
+	concurrent.Store(&h.caches, &next)
 	h.mu.Unlock()
 	if old != nil {
 		old.evictAll("the broker was started again")
@@ -79,11 +80,11 @@ func (h *Handler) ResetSessions(broker int32) {
 }
 
 // cache returns a broker's fetch sessions, or nil for an unknown broker.
-func (h *Handler) cache(broker int32) *fetchSessions { return (*h.caches.Load())[broker] }
+func (h *Handler) cache(broker int32) *fetchSessions { return (*concurrent.Load(&h.caches))[broker] }
 
 // allCaches returns the caches in ascending order of broker ID.
 func (h *Handler) allCaches() []*fetchSessions {
-	return slices.SortedFunc(maps.Values(*h.caches.Load()), func(a, b *fetchSessions) int {
+	return slices.SortedFunc(maps.Values(*concurrent.Load(&h.caches)), func(a, b *fetchSessions) int {
 		return cmp.Compare(a.broker, b.broker)
 	})
 }

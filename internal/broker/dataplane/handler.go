@@ -9,6 +9,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 	"github.com/fakekafka/fakekafka/transactions"
@@ -38,14 +39,14 @@ type Handler struct {
 	Deps
 	produces atomic.Int64
 
-	mu     sync.Mutex                               // serializes replacements of caches
-	caches atomic.Pointer[map[int32]*fetchSessions] // by broker; the map is immutable
+	mu     sync.Mutex                                   // serializes replacements of caches
+	caches concurrent.Pointer[map[int32]*fetchSessions] // by broker; the map is immutable
 }
 
 // New returns a handler. Call ResetSessions for each broker before it serves requests.
 func New(d Deps) *Handler {
 	h := &Handler{Deps: d}
-	h.caches.Store(&map[int32]*fetchSessions{})
+	concurrent.Store(&h.caches, &map[int32]*fetchSessions{})
 	return h
 }
 

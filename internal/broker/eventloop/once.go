@@ -25,8 +25,8 @@ func (s *scheduler) Once(name string, d time.Duration, fn func()) (cancel func()
 
 // orEarlierOnce returns t or the first task of Once, whichever is due first. t may be nil.
 func (s *scheduler) orEarlierOnce(t *task) *task {
-	first, ok := s.once.First(func(*onceTask) bool { return true })
-	if ok && (t == nil || first.At().Before(t.At)) {
+	timer, _ := s.once.First(func(timerheap.Timer) bool { return true })
+	if first, ok := timer.(*onceTask); ok && (t == nil || first.At().Before(t.At)) {
 		return &first.task
 	}
 	return t

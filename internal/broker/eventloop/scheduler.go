@@ -10,7 +10,7 @@ import (
 type scheduler struct {
 	Clock *clock
 	tasks []*task
-	once  timerheap.Heap[*onceTask]
+	once  timerheap.Heap // of *onceTask
 }
 
 // task is periodic work of the brokers, such as deleting segments that exceed their retention.

@@ -9,6 +9,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 )
 
@@ -24,7 +25,7 @@ func (in *Injector) ErrorResponse(r *transport.Request, code wire.Code) protocol
 
 // applyRules handles a request under the rules that match it.
 func (in *Injector) applyRules(r *transport.Request, fn transport.Handler) (protocol.Response, error) {
-	list := in.rules.list.Load()
+	list := concurrent.Load(&in.rules.list)
 	if list == nil {
 		return fn(r)
 	}

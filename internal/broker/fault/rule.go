@@ -13,6 +13,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 )
 
@@ -79,8 +80,8 @@ func (a *Action) ends() bool {
 // rules.
 type rules struct {
 	mu   sync.Mutex
-	list atomic.Pointer[[]*Rule] // up to half of these have been removed and no longer act
-	live int                     // the number of rules that have not been removed
+	list concurrent.Pointer[[]*Rule] // up to half of these have been removed and no longer act
+	live int                         // the number of rules that have not been removed
 	// idle describes the removed rules that never acted. Their tests assume a fault that never
 	// happened.
 	idle []string
@@ -105,7 +106,7 @@ func (in *Injector) AddRule(r *Rule) {
 	r.live.Store(true)
 	in.rules.live++
 	next := append(in.rules.all(), r) // readers of the old list do not look beyond its length
-	in.rules.list.Store(&next)
+	concurrent.Store(&in.rules.list, &next)
 }
 
 // RejectRule records in the timeline and the log that a rule was invalid and will not act.
@@ -137,14 +138,14 @@ func (in *Injector) RemoveRule(r *Rule) {
 	}
 	next := slices.DeleteFunc(slices.Clone(in.rules.all()), func(o *Rule) bool { return !o.live.Load() })
 	if len(next) == 0 {
-		in.rules.list.Store(nil)
+		concurrent.Store(&in.rules.list, nil)
 	} else {
-		in.rules.list.Store(&next)
+		concurrent.Store(&in.rules.list, &next)
 	}
 }
 
 func (rs *rules) all() []*Rule {
-	if p := rs.list.Load(); p != nil {
+	if p := concurrent.Load(&rs.list); p != nil {
 		return *p
 	}
 	return nil

@@ -3,6 +3,7 @@ package metadata
 import (
 	"slices"
 
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 )
 
@@ -30,7 +31,7 @@ func (st *Store) Feature(name string) (wire.Feature, bool) {
 // level that another release has stored is limited to the supported range.
 func (st *Store) Finalized(name string) int16 {
 	f, _ := st.Feature(name)
-	if levels := st.Features.Load(); levels != nil {
+	if levels := concurrent.Load(&st.Features); levels != nil {
 		if level, changed := (*levels)[name]; changed {
 			return min(max(level, f.Min), f.Max)
 		}
@@ -40,7 +41,7 @@ func (st *Store) Finalized(name string) int16 {
 
 // SetFeatures replaces the changed feature levels. It runs on the loop.
 func (st *Store) SetFeatures(levels map[string]int16) {
-	st.Features.Store(&levels)
+	concurrent.Store(&st.Features, &levels)
 	elr := st.Finalized(elrFeature) > 0
 	st.Configs.SetELR(elr)
 	st.RefreshConfigs()

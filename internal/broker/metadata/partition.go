@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/broker/datadir"
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 	"github.com/fakekafka/fakekafka/partitionlog"
@@ -23,10 +24,10 @@ type Partition struct {
 	Topic   string
 	TopicID [16]byte
 	Index   int32
-	Created int64                          // the version of the first snapshot that contained it
-	State   atomic.Pointer[PartitionState] // changed only on the control loop
-	seed    rand.PCG                       // the source of random
-	random  rand.Rand                      // used only by the log
+	Created int64        // the version of the first snapshot that contained it
+	State   currentState // changed only on the control loop
+	seed    rand.PCG     // the source of random
+	random  rand.Rand    // used only by the log
 
 	mu       sync.Mutex
 	log      *partitionlog.Log
@@ -210,3 +211,11 @@ func (s *PartitionState) CheckLeaderEpoch(current int32) wire.Code {
 
 // Hosted reports whether a broker has a replica.
 func (s *PartitionState) Hosted(node int32) bool { return slices.Contains(s.Replicas, node) }
+
+// currentState holds a partition's state, which any goroutine may load.
+type currentState struct {
+	p concurrent.Pointer[PartitionState]
+}
+
+func (c *currentState) Load() *PartitionState   { return concurrent.Load(&c.p) }
+func (c *currentState) Store(s *PartitionState) { concurrent.Store(&c.p, s) }

@@ -6,8 +6,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/tidwall/btree"
-
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/kafka/config"
 )
@@ -16,10 +14,10 @@ import (
 // without a lock. Only the control loop creates the next one.
 type Snapshot struct {
 	// The trees are copy-on-write, so a change costs O(log n) in the number of topics.
-	byName  btree.Map[string, *Topic]
-	byID    btree.Map[string, *Topic]
-	similar btree.Map[string, string] // names that contain '.' or '_', by collisionPrefix + name
-	names   *sortedNames              // shared by snapshots that have the same names
+	byName  topicTree
+	byID    topicTree
+	similar topicTree    // topics whose names contain '.' or '_', by collisionPrefix + name
+	names   *sortedNames // shared by snapshots that have the same names
 
 	Brokers []*Broker // in ascending order of ID, including stopped brokers
 	noELR   bool      // eligible leader replicas (KIP-966) are disabled
@@ -76,24 +74,18 @@ type sortedNames struct {
 
 // NewSnapshot returns a snapshot without topics.
 func NewSnapshot(nodes []*Broker) *Snapshot {
-	return &Snapshot{names: new(sortedNames), Brokers: nodes}
+	return &Snapshot{byName: newTopicTree(), byID: newTopicTree(), similar: newTopicTree(), names: new(sortedNames), Brokers: nodes}
 }
 
 // Topic returns the topic with the given name, or nil.
-func (m *Snapshot) Topic(name string) *Topic {
-	t, _ := m.byName.Get(name)
-	return t
-}
+func (m *Snapshot) Topic(name string) *Topic { return m.byName.get(name) }
 
 // TopicByID returns the topic with the given ID, or nil.
-func (m *Snapshot) TopicByID(id [16]byte) *Topic {
-	t, _ := m.byID.Get(string(id[:]))
-	return t
-}
+func (m *Snapshot) TopicByID(id [16]byte) *Topic { return m.byID.get(string(id[:])) }
 
 // TopicNames returns all topic names in ascending order. The caller must not modify the slice.
 func (m *Snapshot) TopicNames() []string {
-	m.names.once.Do(func() { m.names.list = m.byName.Keys() })
+	m.names.once.Do(func() { m.names.list = m.byName.keys() })
 	return m.names.list
 }
 
@@ -136,7 +128,7 @@ func (m *Snapshot) AliveIDs() []int32 {
 // next returns an unpublished copy for the next change.
 func (m *Snapshot) next() *Snapshot {
 	n := *m
-	n.byName, n.byID, n.similar = *m.byName.Copy(), *m.byID.Copy(), *m.similar.Copy()
+	n.byName, n.byID, n.similar = m.byName.clone(), m.byID.clone(), m.similar.clone()
 	n.deleted, n.created = nil, nil
 	n.Version++
 	return &n
@@ -153,21 +145,21 @@ func (m *Snapshot) Put(t *Topic) {
 	for i := len(t.Partitions) - 1; i >= 0 && t.Partitions[i].Created == 0; i-- {
 		t.Partitions[i].Created = m.Version
 	}
-	m.byID.Set(string(t.ID[:]), t)
-	if _, replaced := m.byName.Set(t.Name, t); replaced {
+	m.byID.set(string(t.ID[:]), t)
+	if replaced := m.byName.set(t.Name, t); replaced {
 		return
 	}
 	m.lastCreated, m.created = m.Version, append(m.created, t.Name)
 	m.names = new(sortedNames)
 	if strings.ContainsAny(t.Name, "._") {
-		m.similar.Set(collisionPrefix(t.Name)+t.Name, t.Name)
+		m.similar.set(collisionPrefix(t.Name)+t.Name, t)
 	}
 }
 
 func (m *Snapshot) remove(t *Topic) {
-	m.byName.Delete(t.Name)
-	m.byID.Delete(string(t.ID[:]))
-	m.similar.Delete(collisionPrefix(t.Name) + t.Name)
+	m.byName.delete(t.Name)
+	m.byID.delete(string(t.ID[:]))
+	m.similar.delete(collisionPrefix(t.Name) + t.Name)
 	m.names = new(sortedNames)
 	m.deleted = append(m.deleted, t.Name)
 }
@@ -180,13 +172,10 @@ func collisionPrefix(name string) string { return strings.ReplaceAll(name, ".", 
 // metrics cannot distinguish such topics.
 func (m *Snapshot) collides(name string) (other string, found bool) {
 	prefix := collisionPrefix(name)
-	m.similar.Ascend(prefix, func(key, existing string) bool {
-		if strings.HasPrefix(key, prefix) {
-			other, found = existing, true
-		}
-		return false
-	})
-	return other, found
+	if key, t := m.similar.ceiling(prefix); strings.HasPrefix(key, prefix) {
+		return t.Name, true
+	}
+	return "", false
 }
 
 // groupsView adapts a snapshot to groups.Metadata.

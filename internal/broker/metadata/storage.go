@@ -73,7 +73,7 @@ func (st *Store) saveTopic(t *Topic) {
 		stored.Partitions = append(stored.Partitions,
 			datadir.Partition{Leader: s.Leader, Epoch: s.Epoch, Replicas: s.Replicas, Adding: s.Adding, Removing: s.Removing})
 	}
-	datadir.Topics.Put(st.storage.dir, hex.EncodeToString(t.ID[:]), stored)
+	datadir.Put(st.storage.dir, datadir.Topics, hex.EncodeToString(t.ID[:]), stored)
 	st.storage.topics[t.Name] = t
 }
 
@@ -112,7 +112,7 @@ func (t *Topic) closeFiles() (logs []*datadir.Log) {
 // nothing. The caller starts the directory and then publishes the topics.
 func (st *Store) RestoreTopics(dir *datadir.Dir) ([]*Topic, error) {
 	st.storage = &storage{dir: dir, topics: map[string]*Topic{}, touched: map[string]struct{}{}, staleOffsets: map[string]bool{}}
-	all, err := datadir.Topics.Read(dir)
+	all, err := datadir.Read(dir, datadir.Topics)
 	if err != nil {
 		return nil, err
 	}
@@ -130,7 +130,7 @@ func (st *Store) RestoreTopics(dir *datadir.Dir) ([]*Topic, error) {
 func (st *Store) restoreTopic(key string, stored datadir.Topic) (*Topic, error) {
 	id, _ := hex.DecodeString(key)
 	if len(id) != 16 || len(stored.Partitions) == 0 || protocol.ValidateTopicName(stored.Name) != nil {
-		return nil, datadir.Topics.Invalid(key, "it needs a topic ID, a name and partitions")
+		return nil, datadir.Invalid(datadir.Topics, key, "it needs a topic ID, a name and partitions")
 	}
 	m := st.Load()
 	var assignments [][]int32

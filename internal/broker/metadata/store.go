@@ -5,11 +5,11 @@ import (
 	"encoding/binary"
 	"math/rand/v2"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/kafka/config"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 	"github.com/fakekafka/fakekafka/partitionlog"
@@ -35,13 +35,13 @@ type Store struct {
 	// different synctest bubbles cannot share it.
 	Codecs sync.Pool
 	// Features holds the finalized levels that were changed. SetFeatures replaces the whole map.
-	Features atomic.Pointer[map[string]int16]
+	Features concurrent.Pointer[map[string]int16]
 
-	current       atomic.Pointer[Snapshot]
+	current       concurrent.Pointer[Snapshot]
 	firstID       int32
 	supported     []wire.Feature
-	brokerValues  atomic.Pointer[map[int32]*config.Values] // by node ID
-	clusterValues atomic.Pointer[config.Values]            // of firstID
+	brokerValues  concurrent.Pointer[map[int32]*config.Values] // by node ID
+	clusterValues concurrent.Pointer[config.Values]            // of firstID
 	memory        memoryLimit
 
 	// The remaining fields belong to the control loop.
@@ -71,7 +71,7 @@ func NewStore(e eventloop.Env, j *journal.Journal, o Options) *Store {
 	st.RefreshConfigs()
 	m := NewSnapshot(o.Brokers)
 	m.noELR = !StartsWithELR(o.Features)
-	st.current.Store(m)
+	concurrent.Store(&st.current, m)
 	st.scheduleLogs()
 	return st
 }
@@ -83,7 +83,7 @@ func (st *Store) Open(brokers []*Broker) {
 }
 
 // Load returns the current snapshot.
-func (st *Store) Load() *Snapshot { return st.current.Load() }
+func (st *Store) Load() *Snapshot { return concurrent.Load(&st.current) }
 
 // Subscribe registers fn to run on the loop after every change, in order of registration.
 func (st *Store) Subscribe(fn func(now time.Time)) { st.onChange = append(st.onChange, fn) }
@@ -103,7 +103,7 @@ func (st *Store) Change(edit func(*Snapshot)) {
 	}
 	edit(m)
 	st.saveTopics(m)
-	st.current.Store(m)
+	concurrent.Store(&st.current, m)
 	for _, fn := range st.onChange {
 		fn(st.Clock.Now())
 	}
@@ -113,7 +113,7 @@ func (st *Store) Change(edit func(*Snapshot)) {
 // may call it.
 func (st *Store) Values(broker int32) *config.Values {
 	if broker != st.firstID {
-		if v := (*st.brokerValues.Load())[broker]; v != nil {
+		if v := (*concurrent.Load(&st.brokerValues))[broker]; v != nil {
 			return v
 		}
 	}
@@ -121,7 +121,7 @@ func (st *Store) Values(broker int32) *config.Values {
 }
 
 // ClusterValues returns the values for cluster-wide decisions, which are the first broker's.
-func (st *Store) ClusterValues() *config.Values { return st.clusterValues.Load() }
+func (st *Store) ClusterValues() *config.Values { return concurrent.Load(&st.clusterValues) }
 
 // ClusterConfig returns the parsed form of ClusterValues.
 func (st *Store) ClusterConfig() *BrokerConfig { return deriveFrom(st.ClusterValues()) }
@@ -137,8 +137,8 @@ func (st *Store) RefreshConfigs() {
 	for _, id := range st.brokerIDs {
 		all[id] = st.Configs.Broker(id)
 	}
-	st.brokerValues.Store(&all)
-	st.clusterValues.Store(all[st.firstID])
+	concurrent.Store(&st.brokerValues, &all)
+	concurrent.Store(&st.clusterValues, all[st.firstID])
 	st.warnOfBrokerConfigs()
 	for _, fn := range st.onConfigChange {
 		fn()

@@ -60,7 +60,7 @@ type aclTable struct {
 
 func readACLs(dir *datadir.Dir, table datadir.Table[datadir.ACL]) (aclTable, error) {
 	t := aclTable{dir, table, map[acl.ACL]string{}}
-	stored, err := table.Read(dir)
+	stored, err := datadir.Read(dir, table)
 	for key, entry := range stored {
 		t.keys[decodeACL(entry)] = key
 	}
@@ -75,13 +75,13 @@ func (t aclTable) has(a acl.ACL) bool {
 func (t aclTable) put(a acl.ACL) {
 	if e := encodeACL(a); !t.has(a) {
 		t.keys[a] = fmt.Sprintf("%d %d %d %d %q %q %q", e.Permission, e.Operation, e.ResourceType, e.PatternType, e.ResourceName, e.Principal, e.Host)
-		t.table.Put(t.dir, t.keys[a], e)
+		datadir.Put(t.dir, t.table, t.keys[a], e)
 	}
 }
 
 func (t aclTable) remove(a acl.ACL) {
 	if t.has(a) {
-		t.table.Delete(t.dir, t.keys[a])
+		datadir.Delete(t.dir, t.table, t.keys[a])
 		delete(t.keys, a)
 	}
 }

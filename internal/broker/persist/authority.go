@@ -14,7 +14,7 @@ func (m *Manager) restoreCA() error {
 	if store == nil {
 		return nil // a stored CA stays for a start that uses TLS again
 	}
-	all, err := datadir.Authorities.Read(m.dir)
+	all, err := datadir.Read(m.dir, datadir.Authorities)
 	if err != nil {
 		return err
 	}
@@ -34,10 +34,10 @@ func (m *Manager) restoreCA() error {
 		if err == nil {
 			return nil
 		} else if !errors.Is(err, certs.ErrExpired) {
-			return datadir.Authorities.Invalid("", err)
+			return datadir.Invalid(datadir.Authorities, "", err)
 		}
 		m.Log.Warn("replacing the stored CA; clients must load the new one", "reason", err)
 	}
-	datadir.Authorities.Put(m.dir, "", datadir.Authority{PEM: string(current)})
+	datadir.Put(m.dir, datadir.Authorities, "", datadir.Authority{PEM: string(current)})
 	return nil
 }

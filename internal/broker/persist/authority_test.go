@@ -33,14 +33,14 @@ func TestUnusableStoredCA(t *testing.T) {
 		dir, err := datadir.Open(t.TempDir(), datadir.Options{})
 		require.NoError(t, err)
 		defer dir.Close()
-		datadir.Authorities.Put(dir, "", datadir.Authority{PEM: stored})
+		datadir.Put(dir, datadir.Authorities, "", datadir.Authority{PEM: stored})
 		store, err := certs.NewStore(nil, nil)
 		require.NoError(t, err)
 		var log strings.Builder
 		m := &Manager{dir: dir, Deps: Deps{Security: &security.Manager{Realm: &authn.Realm{Certs: store}}}}
 		m.Log = slog.New(slog.NewTextHandler(&log, nil))
 		result := m.restoreCA()
-		all, err := datadir.Authorities.Read(dir)
+		all, err := datadir.Read(dir, datadir.Authorities)
 		require.NoError(t, err)
 		return all[""].PEM, log.String(), result
 	}

@@ -62,7 +62,7 @@ func Open(e eventloop.Env, o Options) (_ *Manager, err error) {
 	if m.dir, err = datadir.Open(o.Path, o.Options); err != nil {
 		return nil, m.wrap(err)
 	}
-	clusters, err := datadir.Clusters.Read(m.dir)
+	clusters, err := datadir.Read(m.dir, datadir.Clusters)
 	if err != nil {
 		return nil, m.wrap(cmp.Or(err, m.dir.Close()))
 	}
@@ -91,7 +91,7 @@ func (m *Manager) Restore(d Deps, clusterID string) error {
 	d.Meta.Rand = rand.New(rand.NewPCG(d.Meta.Rand.Uint64(), uint64(m.cluster.Starts)))
 	d.Txns.StartProducerIDsAt(m.cluster.Starts << 32)
 	m.cluster.Starts++
-	datadir.Clusters.Put(m.dir, "", m.cluster)
+	datadir.Put(m.dir, datadir.Clusters, "", m.cluster)
 
 	if err := m.restoreSettings(); err != nil {
 		return m.wrap(err)
@@ -157,7 +157,7 @@ func (m *Manager) SaveClock() {
 	}
 	if current := m.Clock.Export(); *stored != current {
 		*stored = current
-		datadir.Clusters.Put(m.dir, "", m.cluster)
+		datadir.Put(m.dir, datadir.Clusters, "", m.cluster)
 		_ = m.dir.Flush() // writeFailed retries
 	}
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/broker/datadir"
 	"github.com/fakekafka/fakekafka/internal/broker/quota"
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/security/sasl"
 )
 
@@ -25,15 +26,15 @@ func (m *Manager) restoreSettings() error {
 }
 
 func (m *Manager) stageConfigs() {
-	datadir.Configs.Replace(m.dir, m.Meta.Configs.Export())
-	if levels := m.Meta.Features.Load(); levels != nil {
-		datadir.Features.Replace(m.dir, *levels)
+	datadir.Replace(m.dir, datadir.Configs, m.Meta.Configs.Export())
+	if levels := concurrent.Load(&m.Meta.Features); levels != nil {
+		datadir.Replace(m.dir, datadir.Features, *levels)
 	}
 }
 
 func (m *Manager) restoreConfigs() error {
-	configs, err1 := datadir.Configs.Read(m.dir)
-	levels, err2 := datadir.Features.Read(m.dir)
+	configs, err1 := datadir.Read(m.dir, datadir.Configs)
+	levels, err2 := datadir.Read(m.dir, datadir.Features)
 	m.Meta.Configs.Restore(configs)
 	if len(levels) > 0 {
 		m.Meta.SetFeatures(levels)
@@ -50,17 +51,17 @@ func (m *Manager) stageQuotas() {
 			all[key].Values[name] = strconv.FormatFloat(value, 'g', -1, 64)
 		}
 	}
-	datadir.Quotas.Replace(m.dir, all)
+	datadir.Replace(m.dir, datadir.Quotas, all)
 }
 
 func (m *Manager) restoreQuotas() error {
-	all, err := datadir.Quotas.Read(m.dir)
+	all, err := datadir.Read(m.dir, datadir.Quotas)
 	var entries []quota.Entry
 	for key, q := range all {
 		e := quota.Entry{Entity: q.Entity, Values: map[string]float64{}}
 		for name, text := range q.Values {
 			if e.Values[name], err = strconv.ParseFloat(text, 64); err != nil {
-				return datadir.Quotas.Invalid(key, err)
+				return datadir.Invalid(datadir.Quotas, key, err)
 			}
 		}
 		entries = append(entries, e)
@@ -77,7 +78,7 @@ func (m *Manager) stageCredentials() {
 			Salt: c.Salt, StoredKey: c.StoredKey, ServerKey: c.ServerKey,
 		}
 	}
-	datadir.Credentials.Replace(m.dir, all)
+	datadir.Replace(m.dir, datadir.Credentials, all)
 	m.stageDeletedCredentials()
 }
 
@@ -93,11 +94,11 @@ func (m *Manager) stageDeletedCredentials() {
 	maps.DeleteFunc(m.deletedCredentials, func(_ string, c datadir.CredentialID) bool {
 		return users.Iterations(c.User, sasl.Hash(c.Mechanism)) > 0
 	})
-	datadir.DeletedCredentials.Replace(m.dir, m.deletedCredentials)
+	datadir.Replace(m.dir, datadir.DeletedCredentials, m.deletedCredentials)
 }
 
 func (m *Manager) restoreCredentials() (err error) {
-	if m.deletedCredentials, err = datadir.DeletedCredentials.Read(m.dir); err != nil {
+	if m.deletedCredentials, err = datadir.Read(m.dir, datadir.DeletedCredentials); err != nil {
 		return err
 	}
 	users := &m.Security.Realm.Users
@@ -107,7 +108,7 @@ func (m *Manager) restoreCredentials() (err error) {
 			m.Log.Warn("a SCRAM credential of this user stays deleted; create it again to restore it", "user", c.User)
 		}
 	}
-	all, err := datadir.Credentials.Read(m.dir)
+	all, err := datadir.Read(m.dir, datadir.Credentials)
 	for _, c := range all {
 		users.Put(sasl.Credential{
 			User: c.User, Hash: sasl.Hash(c.Mechanism), Iterations: c.Iterations,
@@ -128,14 +129,14 @@ func (m *Manager) stageTokens() {
 			Issued: t.Issued, Expires: t.Expires, Max: t.Last,
 		}
 	}
-	datadir.Tokens.Replace(m.dir, all)
+	datadir.Replace(m.dir, datadir.Tokens, all)
 }
 
 func (m *Manager) restoreTokens() error {
 	if m.Security.Realm.Tokens == nil {
 		return nil
 	}
-	all, err := datadir.Tokens.Read(m.dir)
+	all, err := datadir.Read(m.dir, datadir.Tokens)
 	for id, t := range all {
 		m.Security.Realm.Tokens.Put(sasl.Token{
 			ID: id, Owner: t.Owner, Requester: t.Requester, Renewers: t.Renewers,

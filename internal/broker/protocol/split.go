@@ -2,10 +2,10 @@ package protocol
 
 import (
 	"reflect"
-	"sync"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 )
 
@@ -29,7 +29,7 @@ type Resource struct {
 var RequestLists = []string{"Groups", "GroupIDs", "CoordinatorKeys", "Transactions", "Markers", "Dirs", "Topics", "TopicNames", "Partitions", "Resources"}
 
 // listsIn caches the []listField of each struct type.
-var listsIn sync.Map
+var listsIn concurrent.Map
 
 // listField pairs an index of RequestLists with the index of a struct field.
 type listField struct{ list, field int }

@@ -1,12 +1,11 @@
 package quota
 
 import (
-	"sync/atomic"
-
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 )
 
@@ -15,8 +14,8 @@ type Manager struct {
 	eventloop.Env
 	Meta *metadata.Store
 
-	quotas     quotas                     // owned by the control loop
-	quotaTable atomic.Pointer[quotaTable] // an immutable copy of quotas; nil if there are none
+	quotas     quotas                         // owned by the control loop
+	quotaTable concurrent.Pointer[quotaTable] // an immutable copy of quotas; nil if there are none
 	throttles  throttles
 }
 
@@ -38,7 +37,7 @@ func (qm *Manager) Enforce(r *transport.Request, next transport.Handler) (protoc
 }
 
 // Active reports whether any quota is set.
-func (qm *Manager) Active() bool { return qm.quotaTable.Load() != nil }
+func (qm *Manager) Active() bool { return concurrent.Load(&qm.quotaTable) != nil }
 
 // fetchSizer measures the Fetch responses of one connection.
 type fetchSizer struct{ wire.FetchEncoder }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 )
 
@@ -43,7 +44,7 @@ type Mutations struct {
 // Mutations starts to count a request's changes. strictFrom is the first version of its API that
 // has THROTTLING_QUOTA_EXCEEDED. It runs on the loop.
 func (qm *Manager) Mutations(r *transport.Request, strictFrom int16) *Mutations {
-	t := qm.quotaTable.Load()
+	t := concurrent.Load(&qm.quotaTable)
 	if t == nil {
 		return &Mutations{}
 	}

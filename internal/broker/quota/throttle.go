@@ -11,6 +11,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 )
 
@@ -77,7 +78,7 @@ func (t quotaTable) limit(node int32, quota, user, client string) (value float64
 func (qm *Manager) publish() {
 	q := &qm.quotas
 	if len(q.entities) == 0 {
-		qm.quotaTable.Store(nil)
+		concurrent.Store(&qm.quotaTable, nil)
 		return
 	}
 	t := quotaTable{}
@@ -88,7 +89,7 @@ func (qm *Manager) publish() {
 		}
 		t[k] = values
 	}
-	qm.quotaTable.Store(&t)
+	concurrent.Store(&qm.quotaTable, &t)
 }
 
 // rate is an observed rate over a sliding window of samples.
@@ -147,7 +148,7 @@ func throttleTime(observed, limit float64, window time.Duration) time.Duration {
 
 // countBytes adds bytes to the rate of a request's client and returns the throttle time.
 func (qm *Manager) countBytes(r *transport.Request, quota string, n int) time.Duration {
-	t := qm.quotaTable.Load()
+	t := concurrent.Load(&qm.quotaTable)
 	if t == nil {
 		return 0
 	}
@@ -180,7 +181,7 @@ func (qm *Manager) countAgainst(key rateKey, limit, more float64) time.Duration 
 // (KIP-612). It returns 0 if the connection is within the quota. Otherwise it returns the delay
 // after which the unserved connection is closed, which is at most one quota window.
 func (qm *Manager) OverConnectionRate(broker int32, host string) time.Duration {
-	t := qm.quotaTable.Load()
+	t := concurrent.Load(&qm.quotaTable)
 	if t == nil {
 		return 0
 	}
@@ -240,7 +241,7 @@ func (th *throttles) evictIdle(now time.Time) {
 // could never be sent.
 func (qm *Manager) clampFetch(r *transport.Request) {
 	req, ok := r.Body.(*kmsg.FetchRequest)
-	t := qm.quotaTable.Load()
+	t := concurrent.Load(&qm.quotaTable)
 	if !ok || t == nil {
 		return
 	}
@@ -257,7 +258,7 @@ func (qm *Manager) clampFetch(r *transport.Request) {
 // throttled sets the throttle time of a Produce or Fetch response, and removes the records from a
 // Fetch response that exceeds its quota.
 func (qm *Manager) throttled(r *transport.Request, a protocol.Response) (protocol.Response, time.Duration) {
-	if qm.quotaTable.Load() == nil {
+	if concurrent.Load(&qm.quotaTable) == nil {
 		return a, 0
 	}
 	var wait time.Duration

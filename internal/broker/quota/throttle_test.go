@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 )
 
 func TestRate(t *testing.T) {
@@ -66,7 +68,7 @@ func TestMostSpecificQuotaApplies(t *testing.T) {
 	}
 	limit := func(user, client string) float64 {
 		qm.publish()
-		v, _, _ := qm.quotaTable.Load().limit(1, "producer_byte_rate", user, client)
+		v, _, _ := concurrent.Load(&qm.quotaTable).limit(1, "producer_byte_rate", user, client)
 		return v
 	}
 	set(1, quotaPart{EntityClient, nil})

@@ -11,6 +11,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 	"github.com/fakekafka/fakekafka/sharepartition"
@@ -34,7 +35,7 @@ func (m *Manager) shareAcknowledge(r *transport.Request) (protocol.Response, err
 	}
 	defer s.mu.Unlock()
 	resp := req.ResponseKind().(*kmsg.ShareAcknowledgeResponse)
-	resp.AcquisitionLockTimeoutMillis = s.g.config.Load().lockMillis()
+	resp.AcquisitionLockTimeoutMillis = concurrent.Load(&s.g.config).lockMillis()
 	var hints leaderHints
 	for _, topic := range req.Topics {
 		out := kmsg.ShareAcknowledgeResponseTopic{TopicID: topic.TopicID}

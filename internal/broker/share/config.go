@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/kafka/config"
 	"github.com/fakekafka/fakekafka/partitionlog"
 	"github.com/fakekafka/fakekafka/sharepartition"
@@ -42,7 +43,7 @@ func (m *Manager) readConfig(id string) *groupConfig {
 func (m *Manager) configChanged() {
 	for _, g := range m.groups {
 		c := m.readConfig(g.id)
-		if *g.config.Swap(c) == *c {
+		if *concurrent.Swap(&g.config, c) == *c {
 			continue
 		}
 		for _, p := range g.partitions {

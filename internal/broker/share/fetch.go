@@ -9,6 +9,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 	"github.com/fakekafka/fakekafka/sharepartition"
 )
@@ -152,7 +153,7 @@ func (f *fetch) visitLocked(l metadata.Locked, p *partition, t *target, fn visit
 	if p.state == nil {
 		if code := p.start(l.Log(), p.m.Clock.Now(), f.s); code != wire.None {
 			if code != t.failure {
-				p.post(f.s, journal.EventRejected, "share.auto.offset.reset="+p.group.config.Load().reset+" finds no offset to start at yet")
+				p.post(f.s, journal.EventRejected, "share.auto.offset.reset="+concurrent.Load(&p.group.config).reset+" finds no offset to start at yet")
 			}
 			return code
 		}

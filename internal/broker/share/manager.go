@@ -14,7 +14,6 @@ import (
 	"cmp"
 	"maps"
 	"slices"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -25,6 +24,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 )
@@ -45,8 +45,8 @@ type Deps struct {
 // Manager holds the share sessions and share-partitions of all brokers.
 type Manager struct {
 	Deps
-	sessions sync.Map     // sessionKey to *session; changed on the loop
-	written  atomic.Int64 // bytes of state that count towards the next checkpoint
+	sessions concurrent.Map // sessionKey to *session; changed on the loop
+	written  atomic.Int64   // bytes of state that count towards the next checkpoint
 
 	// The remaining fields belong to the control loop.
 	groups   map[string]*group
@@ -58,7 +58,7 @@ type Manager struct {
 // group exists while a share group has a session or a share-partition.
 type group struct {
 	id     string
-	config atomic.Pointer[groupConfig]
+	config concurrent.Pointer[groupConfig]
 
 	partitions map[partitionKey]*partition // owned by the loop
 	sessions   map[int32]int               // by broker; owned by the loop
@@ -95,7 +95,7 @@ func (m *Manager) ensureGroup(id string) *group {
 	g := m.groups[id]
 	if g == nil {
 		g = &group{id: id, partitions: map[partitionKey]*partition{}, sessions: map[int32]int{}}
-		g.config.Store(m.readConfig(id))
+		concurrent.Store(&g.config, m.readConfig(id))
 		m.groups[id] = g
 	}
 	return g

@@ -8,6 +8,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 	"github.com/fakekafka/fakekafka/partitionlog"
@@ -52,7 +53,7 @@ func (p *partition) reset(start int64) {
 	if start < 0 {
 		p.storeTombstone()
 	} else {
-		p.state = sharepartition.New(p.group.config.Load().Config, min(start, maxOffset), sharepartition.AdminReset)
+		p.state = sharepartition.New(concurrent.Load(&p.group.config).Config, min(start, maxOffset), sharepartition.AdminReset)
 		p.storeSnapshot()
 	}
 	p.wakeReaders()
@@ -107,7 +108,7 @@ func (p *partition) unload() {
 
 // start applies share.auto.offset.reset.
 func (p *partition) start(log *partitionlog.Log, now time.Time, s *session) wire.Code {
-	cfg := p.group.config.Load()
+	cfg := concurrent.Load(&p.group.config)
 	found := log.ListOffsets(cfg.resetTimestamp(now), partitionlog.ListOptions{CurrentLeaderEpoch: -1})
 	if found.Offset < 0 {
 		return wire.OffsetNotAvailable
@@ -151,7 +152,7 @@ func (p *partition) change(s *session, how string, operation func() sharepartiti
 	p.storeUpdate(u)
 	p.report(s, how, u.Ranges)
 	released := slices.ContainsFunc(u.Ranges, func(r sharepartition.Range) bool { return r.State == sharepartition.Available })
-	if wasFull := end-start >= int64(p.group.config.Load().MaxLocks); released || wasFull {
+	if wasFull := end-start >= int64(concurrent.Load(&p.group.config).MaxLocks); released || wasFull {
 		p.wakeReaders()
 	}
 	p.m.Loop.Notify()

@@ -8,6 +8,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 	"github.com/fakekafka/fakekafka/sharepartition"
 )
@@ -49,7 +50,7 @@ func (rs results) response(s *session, r *transport.Request) *wire.ShareFetchRes
 		resp.Records = append(resp.Records, p.batches)
 	}
 	resp.Head = kmsg.ShareFetchResponse{
-		Version: r.Version, AcquisitionLockTimeoutMillis: s.g.config.Load().lockMillis(), Topics: topics, NodeEndpoints: hints,
+		Version: r.Version, AcquisitionLockTimeoutMillis: concurrent.Load(&s.g.config).lockMillis(), Topics: topics, NodeEndpoints: hints,
 	}
 	return resp
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/kafka/records"
 	"github.com/fakekafka/fakekafka/partitionlog"
 	"github.com/fakekafka/fakekafka/sharepartition"
@@ -70,7 +71,7 @@ func (m *Manager) replay(log *metadata.Partition, r partitionlog.Record) error {
 		u.Ranges = append(u.Ranges, sharepartition.Range{First: b.First, Last: b.Last, Delivery: d})
 	}
 	if typ == records.TypeShareSnapshot || p.state == nil {
-		p.state = sharepartition.New(p.group.config.Load().Config, v.Start, "")
+		p.state = sharepartition.New(concurrent.Load(&p.group.config).Config, v.Start, "")
 	}
 	p.state.Apply(u)
 	p.stored = storedState{true, v.Start, int64(v.Complete), v.LeaderEpoch, log}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 	"github.com/fakekafka/fakekafka/internal/security/sasl"
 )
@@ -25,9 +26,9 @@ type Conn struct {
 	out    io.Writer // nc, or tls
 
 	Listener  *Listener
-	SASL      *sasl.Session          // nil if the listener does not use SASL
-	tls       *tlsStream             // nil if the listener does not use TLS
-	principal atomic.Pointer[string] // nil before authentication
+	SASL      *sasl.Session              // nil if the listener does not use SASL
+	tls       *tlsStream                 // nil if the listener does not use TLS
+	principal concurrent.Pointer[string] // nil before authentication
 	authTimer *time.Timer
 	rejected  error // see Reject
 	silent    bool  // see Request.Swallow
@@ -53,19 +54,19 @@ type Conn struct {
 
 	state connState
 
-	lastClient atomic.Pointer[string] // the client ID of the last request, for messages
+	lastClient concurrent.Pointer[string] // the client ID of the last request, for messages
 
 	skipped atomic.Int64 // nanoseconds that FastForward has skipped since the last read
 	// survivesSkips is set by a Fetch, because a consumer would keep fetching during skipped time,
 	// and by a Produce with acks=0, whose sender would lose its next write without an error.
 	survivesSkips atomic.Bool
 
-	closeAfterResponse atomic.Pointer[string] // if set, the reason to close after the current response
+	closeAfterResponse concurrent.Pointer[string] // if set, the reason to close after the current response
 	closeOnce          sync.Once
 	ctx                context.Context
 	cancel             context.CancelFunc
 	done               <-chan struct{} // closed by Close, which ends all waits for this connection
-	reason             atomic.Pointer[string]
+	reason             concurrent.Pointer[string]
 }
 
 func newConn(n *Server, l *Listener, nc net.Conn, host string) *Conn {
@@ -127,7 +128,7 @@ func (c *Conn) end(err error) {
 		c.server.set.Log.Warn("bad request, connection closed", "client", c.ClientID(), "remote", c.nc.RemoteAddr().String(), "reason", err.Error()+remedy(err))
 	}
 	switch {
-	case c.reason.Load() != nil: // already closed, with a reason
+	case concurrent.Load(&c.reason) != nil: // already closed, with a reason
 	case errors.Is(err, io.EOF):
 		c.Close("the client closed it")
 	default:
@@ -169,7 +170,7 @@ func (c *Conn) loop(frame []byte, err error) error {
 			return c.rejected
 		}
 		c.state.Store(stateIdle)
-		if why := c.closeAfterResponse.Load(); why != nil {
+		if why := concurrent.Load(&c.closeAfterResponse); why != nil {
 			c.Close(*why)
 			return eventloop.ErrClosed
 		}
@@ -259,7 +260,7 @@ const drainTimeout = time.Second
 // drainTimeout for that.
 func CloseAfterResponses(conns []*Conn, why string) {
 	for _, c := range conns {
-		c.closeAfterResponse.Store(&why)
+		concurrent.Store(&c.closeAfterResponse, &why)
 		if c.state.Load() == stateIdle {
 			c.Close(why)
 		}
@@ -281,7 +282,7 @@ func CloseAfterResponses(conns []*Conn, why string) {
 // Close closes the connection, and logs and records why. Only the first call has an effect.
 func (c *Conn) Close(why string) {
 	c.closeOnce.Do(func() {
-		c.reason.Store(&why)
+		concurrent.Store(&c.reason, &why)
 		c.cancel()
 		c.nc.Close()
 		if c.server.set.Log.Enabled(context.Background(), slog.LevelDebug) {
@@ -291,7 +292,7 @@ func (c *Conn) Close(why string) {
 }
 
 func (c *Conn) ClientID() string {
-	if id := c.lastClient.Load(); id != nil {
+	if id := concurrent.Load(&c.lastClient); id != nil {
 		return *id
 	}
 	return ""

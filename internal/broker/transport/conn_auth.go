@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 	"github.com/fakekafka/fakekafka/internal/security/authn"
 )
@@ -50,14 +51,14 @@ func (c *Conn) establish() error {
 
 // Authenticated sets the principal and lifts the limits of an unauthenticated connection.
 func (c *Conn) Authenticated(principal string) {
-	c.principal.Store(&principal)
+	concurrent.Store(&c.principal, &principal)
 	c.authTimer.Stop()
 	c.frames.SetLimit(c.server.set.Meta.BrokerConfig(c.server.ID).FrameLimit)
 }
 
 // Principal returns the client's principal. Any goroutine may call it.
 func (c *Conn) Principal() string {
-	if p := c.principal.Load(); p != nil {
+	if p := concurrent.Load(&c.principal); p != nil {
 		return *p
 	}
 	return authn.Anonymous
@@ -86,7 +87,7 @@ func (c *Conn) Diagnose(problem string) {
 // frameError returns the error for a bad frame size, with a diagnosis if the cause is known.
 func (c *Conn) frameError(bad *wire.FrameError) error {
 	problem := c.Listener.DiagnoseFrame([4]byte(binary.BigEndian.AppendUint32(nil, uint32(bad.Size))))
-	if problem == "" && c.SASL != nil && c.principal.Load() == nil && bad.Size > 0 {
+	if problem == "" && c.SASL != nil && concurrent.Load(&c.principal) == nil && bad.Size > 0 {
 		problem = fmt.Sprintf("sent a request of more than %d bytes (sasl.server.max.receive.size) before SASL authentication", bad.Limit)
 	}
 	if problem == "" {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 )
 
@@ -20,7 +21,7 @@ func (c *Conn) Decode(frame []byte) (*Request, error) {
 	client := c.clientName(h.ClientID)
 	if c.ClientID() != client {
 		id := client
-		c.lastClient.Store(&id)
+		concurrent.Store(&c.lastClient, &id)
 	}
 	if err != nil {
 		return nil, c.headerError(err)

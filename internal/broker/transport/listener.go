@@ -6,9 +6,9 @@ import (
 	"net/netip"
 	"slices"
 	"strings"
-	"sync"
 
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/kafka/listener"
 	"github.com/fakekafka/fakekafka/internal/security/authn"
 )
@@ -23,7 +23,7 @@ type Listener struct {
 	template listener.Listener // the first broker's addresses, as configured
 	// bindings maps a node ID to its binding. Removed brokers stay, because requests in progress
 	// may still name them.
-	bindings sync.Map
+	bindings concurrent.Map
 	// ports holds the TCP addresses that an owner has ever been given. Servers.opening guards it.
 	ports []netip.AddrPort
 }

@@ -7,6 +7,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/kafka/listener"
 )
 
@@ -57,7 +58,7 @@ func (ns *Servers) Add(id int32, rack string, bind *listener.Addr) error {
 	}
 	all := append(slices.Clone(ns.All()), n)
 	slices.SortFunc(all, func(a, b *Server) int { return cmp.Compare(a.ID, b.ID) })
-	ns.nodes.Store(&all)
+	concurrent.Store(&ns.nodes, &all)
 	ns.lastID, ns.nextSlot = max(ns.lastID, id), ns.nextSlot+1
 	return n.startAccepting()
 }
@@ -65,7 +66,7 @@ func (ns *Servers) Add(id int32, rack string, bind *listener.Addr) error {
 // Unlist takes the server out of the set. The caller must then call Retire.
 func (n *Server) Unlist() {
 	all := slices.DeleteFunc(slices.Clone(n.set.All()), func(other *Server) bool { return other == n })
-	n.set.nodes.Store(&all)
+	concurrent.Store(&n.set.nodes, &all)
 }
 
 // Retire stops an unlisted server.

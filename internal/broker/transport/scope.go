@@ -1,6 +1,10 @@
 package transport
 
-import "strings"
+import (
+	"strings"
+
+	"github.com/fakekafka/fakekafka/internal/concurrent"
+)
 
 // FullName returns the name that distinguishes a client from those of other scopes. That is its
 // client ID or, for a supervised process, its name with the prefix of its scope. s may be nil.
@@ -14,7 +18,7 @@ func (s *Session) FullName(client string) string {
 // Scope returns the prefix of the scope whose names the session used last, or "". It is safe for
 // concurrent use.
 func (s *Session) Scope() string {
-	if scope := s.scope.Load(); scope != nil {
+	if scope := concurrent.Load(&s.scope); scope != nil {
 		return *scope
 	}
 	return ""
@@ -27,7 +31,7 @@ func (s *Session) SetScope(scope string) {
 		return
 	}
 	own := strings.Clone(scope)
-	s.scope.Store(&own)
+	concurrent.Store(&s.scope, &own)
 	if before == "" && s.ID != 0 { // scripted members share their log
 		s.Requests.Claim(own)
 	}

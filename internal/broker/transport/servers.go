@@ -11,6 +11,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/kafka/listener"
 	"github.com/fakekafka/fakekafka/internal/kafka/release"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
@@ -54,7 +55,7 @@ type Servers struct {
 	Fetches FetchTracker
 
 	hooks     Hooks
-	nodes     atomic.Pointer[[]*Server] // in ascending order of ID; the slice is immutable
+	nodes     concurrent.Pointer[[]*Server] // in ascending order of ID; the slice is immutable
 	network   Network
 	listeners []*Listener // from the configuration
 	release   *release.Release
@@ -64,7 +65,7 @@ type Servers struct {
 	membership      chan struct{} // see LockMembership
 	firstID, lastID int32         // lastID is the highest so far, including removed brokers
 	// places maps a node ID to its place. Removed brokers stay, as in Listener.bindings.
-	places   sync.Map
+	places   concurrent.Map
 	nextSlot int // guarded by membership
 
 	opening sync.Mutex  // held while a broker starts, and while added changes
@@ -83,7 +84,7 @@ func NewServers(e eventloop.Env, st *metadata.Store, j *journal.Journal, o Optio
 		ns.places.Store(b.ID, place{i, o.Binds[b.ID], o.Ports[b.ID]})
 	}
 	ns.nextSlot = len(nodes)
-	ns.nodes.Store(&nodes)
+	concurrent.Store(&ns.nodes, &nodes)
 	ns.firstID, ns.lastID = nodes[0].ID, nodes[len(nodes)-1].ID
 	for _, p := range o.Realm.Policies {
 		ns.listeners = append(ns.listeners, ns.newListener(p, p.Listener))
@@ -92,7 +93,7 @@ func NewServers(e eventloop.Env, st *metadata.Store, j *journal.Journal, o Optio
 }
 
 // All returns the servers in ascending order of ID. The caller must not modify the slice.
-func (ns *Servers) All() []*Server { return *ns.nodes.Load() }
+func (ns *Servers) All() []*Server { return *concurrent.Load(&ns.nodes) }
 
 // Listen opens all listeners, or none. Clients that connect wait until Accept is called.
 func (ns *Servers) Listen(h Hooks) error {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 )
 
@@ -25,7 +26,7 @@ type Session struct {
 	Blocked  *BlockedRequest
 	Active   atomic.Int64 // wall-clock time of the last byte read or written, in Unix nanoseconds
 	severed  atomic.Bool
-	scope    atomic.Pointer[string]
+	scope    concurrent.Pointer[string]
 
 	slots   []any
 	onClose []func()
@@ -51,19 +52,19 @@ func Slot[T any](s *Session) *T {
 // plus 1, or 0 for none.
 type BlockedRequest struct {
 	atomic.Int32
-	ended atomic.Pointer[time.Time]
+	ended concurrent.Pointer[time.Time]
 }
 
 // End records that the request is no longer blocked.
 func (s *BlockedRequest) End() {
 	now := time.Now()
-	s.ended.Store(&now)
+	concurrent.Store(&s.ended, &now)
 	s.Store(0)
 }
 
 // Ended returns the wall-clock time of the last End, or the zero time.
 func (s *BlockedRequest) Ended() time.Time {
-	if at := s.ended.Load(); at != nil {
+	if at := concurrent.Load(&s.ended); at != nil {
 		return *at
 	}
 	return time.Time{}

@@ -17,11 +17,11 @@ import (
 	"iter"
 	"maps"
 	"slices"
-	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/evidence/ownership"
 )
 
@@ -112,8 +112,8 @@ type Ledger struct {
 	env     Env
 	seq     atomic.Uint64
 	groups  map[string]*Group
-	deleted []*Group // oldest first; a group is listed once for each deletion
-	reports sync.Map // group ID to *reports; any goroutine may use it
+	deleted []*Group       // oldest first; a group is listed once for each deletion
+	reports concurrent.Map // group ID to *reports; any goroutine may use it
 }
 
 // New returns an empty Ledger.

@@ -5,8 +5,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"sync"
 
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/kafka/release"
 )
 
@@ -18,7 +18,7 @@ type Catalog struct {
 }
 
 // catalogs caches the result of [For] by release name.
-var catalogs sync.Map
+var catalogs concurrent.Map
 
 // For returns the catalog of a release.
 func For(r *release.Release) *Catalog {

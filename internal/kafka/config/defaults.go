@@ -2,7 +2,8 @@ package config
 
 import (
 	"maps"
-	"sync/atomic"
+
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 )
 
 // Defaults selects a release and overrides its default broker configs. A test run starts many
@@ -11,8 +12,8 @@ import (
 type Defaults struct {
 	catalog *Catalog
 	raw     map[string]string
-	parsed  []parsedConfig                        // sorted by name
-	shared  [sharedBrokers]atomic.Pointer[Values] // validated Values, by node ID
+	parsed  []parsedConfig                            // sorted by name
+	shared  [sharedBrokers]concurrent.Pointer[Values] // validated Values, by node ID
 }
 
 // sharedBrokers limits the Values that a Defaults caches. Brokers with this node ID or a higher one
@@ -39,12 +40,12 @@ func (d *Defaults) values(id int32) *Values {
 	if id < 0 || id >= sharedBrokers {
 		return nil
 	}
-	return d.shared[id].Load()
+	return concurrent.Load(&d.shared[id])
 }
 
 // share stores validated Values for later clusters to use.
 func (d *Defaults) share(id int32, v *Values) {
 	if id >= 0 && id < sharedBrokers {
-		d.shared[id].CompareAndSwap(nil, v)
+		concurrent.CompareAndSwap(&d.shared[id], nil, v)
 	}
 }

@@ -5,6 +5,8 @@ import (
 	"math"
 	"slices"
 	"strconv"
+
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 )
 
 // Topic holds the effective configs of a topic, in Kafka's units.
@@ -46,10 +48,10 @@ func (c *Cluster) Topic(name string) *Topic {
 
 // defaultTopic returns the effective configs of a topic that sets none itself.
 func (v *Values) defaultTopic() *Topic {
-	t := v.topic.Load()
+	t := concurrent.Load(&v.topic)
 	if t == nil {
 		t = newTopic(nil, v)
-		v.topic.Store(t)
+		concurrent.Store(&v.topic, t)
 	}
 	return t
 }

@@ -5,8 +5,9 @@ import (
 	"math"
 	"slices"
 	"strings"
-	"sync/atomic"
 	"time"
+
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 )
 
 // Values holds the effective configs of one broker. It is immutable. The getters panic for an
@@ -15,18 +16,18 @@ type Values struct {
 	catalog *Catalog
 	set     []parsedConfig // the configs that override Kafka's defaults, sorted by name
 
-	topic   atomic.Pointer[Topic] // cache for defaultTopic
-	derived atomic.Pointer[any]
+	topic   concurrent.Pointer[Topic] // cache for defaultTopic
+	derived concurrent.Pointer[any]
 }
 
 // Derived returns build(v) and caches the result, which must not be modified. There is only one
 // cache slot, so all callers must pass the same function. Concurrent first calls may each run it.
 func (v *Values) Derived(build func(*Values) any) any {
-	if d := v.derived.Load(); d != nil {
+	if d := concurrent.Load(&v.derived); d != nil {
 		return *d
 	}
 	d := build(v)
-	v.derived.Store(&d)
+	concurrent.Store(&v.derived, &d)
 	return d
 }
 

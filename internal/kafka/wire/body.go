@@ -6,10 +6,11 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
-	"sync"
 	"unicode/utf8"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 )
 
 // Decode decodes a request body that passed [CheckBody], whose text says whether all
@@ -110,7 +111,7 @@ const (
 )
 
 // programs are compiled when first used: a test broker sees few of the 240.
-var programs sync.Map // of programKey to *program
+var programs concurrent.Map // of programKey to *program
 
 type programKey struct {
 	key     Key

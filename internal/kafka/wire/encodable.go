@@ -4,7 +4,8 @@ import (
 	"fmt"
 	"math"
 	"reflect"
-	"sync"
+
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 )
 
 // CheckEncodable returns an error that names the first string of a message that exceeds the
@@ -45,7 +46,7 @@ func overlong(v reflect.Value) (path string, size int) {
 	return "", 0
 }
 
-var typesWithStrings sync.Map // reflect.Type to bool
+var typesWithStrings concurrent.Map // reflect.Type to bool
 
 // hasStrings lets overlong skip lists of partitions, which are most of a large message.
 func hasStrings(t reflect.Type) bool {

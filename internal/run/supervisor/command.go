@@ -8,6 +8,8 @@ import (
 	"runtime"
 	"sync"
 	"time"
+
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 )
 
 // startError means that a command could not be started. A restart would not help.
@@ -41,7 +43,7 @@ func (in *Incarnation) RunCommand(ctx context.Context, cmd *exec.Cmd) error {
 		return startError{err}
 	}
 	c := &child{group: g}
-	in.child.Store(c)
+	concurrent.Store(&in.child, c)
 	if in.Crashed() { // the crash came before the child existed
 		c.kill()
 	}

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
+
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 )
 
 // Incarnation is one execution of an application, from its start to its exit or crash.
@@ -18,8 +20,8 @@ type Incarnation struct {
 	term, running, alive   context.Context
 	cancelRun, cancelAlive context.CancelFunc
 
-	hasChild atomic.Bool           // it runs a command
-	child    atomic.Pointer[child] // nil until the command has started
+	hasChild atomic.Bool               // it runs a command
+	child    concurrent.Pointer[child] // nil until the command has started
 
 	ending              sync.Once
 	crashed, redeployed atomic.Bool
@@ -65,7 +67,7 @@ func (in *Incarnation) Redeploy() {
 func (in *Incarnation) end(crash bool) {
 	in.ending.Do(func() {
 		in.crashed.Store(crash)
-		if c := in.child.Load(); c != nil {
+		if c := concurrent.Load(&in.child); c != nil {
 			c.kill()
 		}
 		in.program.CutOff()

@@ -6,12 +6,14 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
+
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 )
 
 // Store holds ACLs. It is safe for concurrent use, and lookups take no lock. The zero value is empty.
 type Store struct {
-	byResource    sync.Map              // Resource to []ACL; published elements never change
-	prefixLengths atomic.Pointer[[]int] // of every prefix ever stored, ascending
+	byResource    concurrent.Map            // Resource to []ACL; published elements never change
+	prefixLengths concurrent.Pointer[[]int] // of every prefix ever stored, ascending
 	version       atomic.Uint64
 
 	mu       sync.Mutex // serializes changes
@@ -126,7 +128,7 @@ func (s *Store) insert(acls []ACL) (added []ACL) {
 		n := len(a.Resource.Name)
 		if at, known := slices.BinarySearch(s.lengths(), n); a.Resource.Prefixed && !known {
 			lengths := slices.Insert(slices.Clone(s.lengths()), at, n)
-			s.prefixLengths.Store(&lengths)
+			concurrent.Store(&s.prefixLengths, &lengths)
 		}
 	}
 	return added
@@ -149,7 +151,7 @@ func (s *Store) of(r Resource) []ACL {
 }
 
 func (s *Store) lengths() []int {
-	if p := s.prefixLengths.Load(); p != nil {
+	if p := concurrent.Load(&s.prefixLengths); p != nil {
 		return *p
 	}
 	return nil

@@ -4,8 +4,9 @@ import (
 	"errors"
 	"slices"
 	"strings"
-	"sync"
 	"sync/atomic"
+
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 )
 
 const (
@@ -16,7 +17,7 @@ const (
 // Usage records the distinct actions that each principal has attempted. It is safe for concurrent
 // use, and a repeated action takes no lock. The zero value is empty.
 type Usage struct {
-	seen  sync.Map // attempt to nil
+	seen  concurrent.Map // attempt to nil
 	bytes atomic.Int64
 }
 

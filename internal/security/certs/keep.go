@@ -14,6 +14,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/run/bubble"
 )
 
@@ -48,7 +49,7 @@ func (s *Store) ImportCA(data []byte) error {
 	}
 	s.ca, s.trusted[0] = &ca, ca.Leaf
 	s.chooseClock()
-	if s.current.Load() != nil {
+	if concurrent.Load(&s.current) != nil {
 		return s.Rotate()
 	}
 	return nil

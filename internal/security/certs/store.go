@@ -7,9 +7,9 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sync/atomic"
 	"time"
 
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/run/bubble"
 )
 
@@ -18,10 +18,10 @@ type Store struct {
 	base    *tls.Config
 	hosts   []string
 	ca      *tls.Certificate
-	caFile  string                          // see CAFile
-	trusted []*x509.Certificate             // the CA, and the chains of the user's certificates
-	now     func() time.Time                // for verifying certificates; nil means time.Now
-	current atomic.Pointer[tls.Certificate] // nil: those of base
+	caFile  string                              // see CAFile
+	trusted []*x509.Certificate                 // the CA, and the chains of the user's certificates
+	now     func() time.Time                    // for verifying certificates; nil means time.Now
+	current concurrent.Pointer[tls.Certificate] // nil: those of base
 }
 
 // NewStore generates a CA. Unless base supplies a server certificate, it also generates one for
@@ -83,7 +83,7 @@ func (s *Store) generate(notAfter time.Time) error {
 	t.NotAfter = notAfter
 	c, err := issue(t, s.ca)
 	if err == nil {
-		s.current.Store(c)
+		concurrent.Store(&s.current, c)
 	}
 	return err
 }
@@ -92,7 +92,7 @@ func (s *Store) generate(notAfter time.Time) error {
 func (s *Store) Serve(c tls.Certificate) error {
 	_, err := parseChain(c)
 	if err == nil {
-		s.current.Store(&c)
+		concurrent.Store(&s.current, &c)
 	}
 	return err
 }
@@ -138,7 +138,7 @@ func (s *Store) complete(id Identity, auth tls.ClientAuthType) *tls.Config {
 	c := s.base.Clone()
 	c.ClientCAs = cmp.Or(id.ClientCAs, c.ClientCAs)
 	c.SessionTicketsDisabled = true // a resumed session would not see a changed certificate
-	if current := cmp.Or(id.Certificate, s.current.Load()); current != nil {
+	if current := cmp.Or(id.Certificate, concurrent.Load(&s.current)); current != nil {
 		c.Certificates, c.GetCertificate = []tls.Certificate{*current}, nil
 	}
 	if c.ClientAuth == tls.NoClientCert {

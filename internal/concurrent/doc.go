@@ -1,0 +1,7 @@
+// Package concurrent has containers that are safe for concurrent use and cheap to import.
+//
+// The compiler instantiates all methods of every generic type that an imported type reaches, again
+// in each importing package. It follows unexported fields and methods too. A field of type
+// atomic.Pointer or sync.Map would therefore be compiled in every package of every user. The generic
+// types here have functions in place of methods, which are compiled only where they are called.
+package concurrent
