@@ -5,20 +5,19 @@ import (
 	"errors"
 	"fmt"
 	"strings"
-	"testing"
 	"time"
 
-	"github.com/fakekafka/fakekafka/internal/searchhook"
+	"github.com/fakekafka/fakekafka/internal/core"
 )
 
 // deadlineMargin is the time left before the deadline of go test for printing the report.
 const deadlineMargin = 3 * time.Second
 
 // contextOf returns a context that ends shortly before the test's deadline, or with the command.
-func contextOf(t testing.TB) (context.Context, context.CancelFunc) {
+func contextOf(t core.Caller) (context.Context, context.CancelFunc) {
 	ctx := context.Background()
-	if _, ok := t.(searchhook.Console); ok {
-		ctx = t.Context()
+	if console, ok := t.(core.Console); ok {
+		ctx = console.Context()
 	}
 	if at := deadlineOf(t); !at.IsZero() {
 		return context.WithDeadline(ctx, at)
@@ -26,7 +25,7 @@ func contextOf(t testing.TB) (context.Context, context.CancelFunc) {
 	return context.WithCancel(ctx)
 }
 
-func deadlineOf(t testing.TB) (at time.Time) {
+func deadlineOf(t core.Caller) (at time.Time) {
 	defer func() { _ = recover() }() // a TB of another framework may not implement Deadline
 	if t, ok := t.(interface{ Deadline() (time.Time, bool) }); ok {
 		if end, ok := t.Deadline(); ok {

@@ -16,7 +16,7 @@ import (
 	"os"
 	"testing"
 
-	"github.com/fakekafka/fakekafka/internal/searchhook"
+	"github.com/fakekafka/fakekafka/internal/core"
 )
 
 // replayEnv names the environment variable that makes Run and Search run a single schedule.
@@ -35,15 +35,25 @@ func Run(t testing.TB, s Scenario) {
 // Search is like [Run] but returns the report and does not fail the test for what it finds.
 // It still fails the test if the scenario is invalid or fails without any fault.
 func Search(t testing.TB, s Scenario) *Report {
-	t.Helper()
-	schedule := os.Getenv(replayEnv)
-	if console, ok := t.(searchhook.Console); ok {
-		schedule = console.Schedule()
+	caller, schedule := core.Caller(t), os.Getenv(replayEnv)
+	if t == nil {
+		console := s.console()
+		caller, schedule = console, console.Schedule()
 	}
+	caller.Helper()
 	if schedule != "" {
-		return replay(t, s, schedule)
+		return replay(caller, s, schedule)
 	}
-	return newSearch(t, s).explore()
+	return newSearch(caller, s).explore()
+}
+
+// console returns the command, which runs a search without a test.
+func (s Scenario) console() core.Console {
+	var o core.Options
+	if len(s.Options) == 0 || core.Apply(s.Options[0], &o) != nil || o.Console == nil {
+		panic("explore: Search needs a test, but t is nil")
+	}
+	return o.Console
 }
 
 // Replay runs the scenario with one schedule, in the form that a failure prints. It fails the test
@@ -53,7 +63,7 @@ func Replay(t testing.TB, s Scenario, schedule string) {
 	judge(t, replay(t, s, schedule))
 }
 
-func replay(t testing.TB, s Scenario, text string) *Report {
+func replay(t core.Caller, s Scenario, text string) *Report {
 	t.Helper()
 	schedule, err := ParseSchedule(text)
 	if err != nil {

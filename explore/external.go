@@ -7,10 +7,11 @@ import (
 	"syscall"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/core"
 )
 
 // Step runs a call of fakekafka.Process.Step, with the fault that is scheduled for it.
-func (in *injector) Step(process any, name string, fn func() error) error {
+func (in *injector) Step(process core.Process, name string, fn func() error) error {
 	cl := in.clientOf(process.(*fakekafka.Process))
 	if err := in.awaitAlive(cl); err != nil {
 		return err

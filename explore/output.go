@@ -8,6 +8,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/check/promise"
+	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/schemas"
 )
 
@@ -29,7 +30,7 @@ func (in *injector) checkPromises() {
 		in.awaitOutput(running[0].WaitLimit)
 	}
 	for _, cl := range in.running() {
-		_ = cl.App.(*fakekafka.App).Stop() // it fails the run itself
+		_ = cl.App.Stop() // it fails the run itself
 	}
 	out.records = in.readOutput()
 	in.mu.Lock()
@@ -49,7 +50,7 @@ func (in *injector) readOutput() map[string][]fakekafka.Record {
 	records := map[string][]fakekafka.Record{}
 	for _, p := range in.Promises {
 		if topic := in.k.Topic(p.Topic); records[p.Topic] == nil && topic.Partitions() > 0 {
-			records[p.Topic] = promise.Decoded(schemas.Of(in.k), topic.ReadCommitted().Records())
+			records[p.Topic] = promise.Decoded(core.Of(in.k).Registry(), topic.ReadCommitted().Records())
 		}
 	}
 	return records

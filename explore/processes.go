@@ -6,13 +6,13 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/searchhook"
+	"github.com/fakekafka/fakekafka/internal/core"
 )
 
 // client is one incarnation and what its traffic has revealed about it. The injector's mutex guards
 // the fields after started.
 type client struct {
-	searchhook.Controls
+	core.Controls
 	process *fakekafka.Process
 	started time.Time
 
@@ -39,7 +39,7 @@ type client struct {
 func (cl *client) ended() bool { return cl.process.Context().Err() != nil }
 
 // Started registers an incarnation.
-func (in *injector) Started(process any, controls searchhook.Controls) {
+func (in *injector) Started(process core.Process, controls core.Controls) {
 	p := process.(*fakekafka.Process)
 	cl := &client{
 		Controls: controls, process: p, started: time.Now(), begun: make(chan struct{}), committed: make(chan struct{}),
@@ -62,10 +62,10 @@ func (in *injector) Started(process any, controls searchhook.Controls) {
 }
 
 // ShortTimers notes that an incarnation uses an adapter.
-func (in *injector) ShortTimers(process any) {
+func (in *injector) ShortTimers(process core.Process) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	in.adapted[process.(*fakekafka.Process).Name()] = true
+	in.adapted[process.Name()] = true
 }
 
 // Exclusive notes that a client cannot run in several bubbles at once.

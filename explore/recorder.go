@@ -14,6 +14,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/fakekafka/fakekafka/internal/core"
 )
 
 const (
@@ -32,11 +34,12 @@ type message struct {
 
 // recorder is the testing.TB of one run. It keeps failures away from the real test.
 type recorder struct {
-	testing.TB
-	ctx      context.Context
-	cancel   context.CancelFunc
-	parallel bool
-	injector *injector // may be nil
+	testing.TB // for ArtifactDir; nil under the command, whose scenario does not call that
+	caller     core.Caller
+	ctx        context.Context
+	cancel     context.CancelFunc
+	parallel   bool
+	injector   *injector // may be nil
 
 	mu       sync.Mutex
 	helpers  map[uintptr]struct{}
@@ -46,8 +49,9 @@ type recorder struct {
 	skipped  bool
 }
 
-func newRecorder(t testing.TB, parallel bool) *recorder {
-	r := &recorder{TB: t, parallel: parallel, helpers: map[uintptr]struct{}{}}
+func newRecorder(t core.Caller, parallel bool) *recorder {
+	r := &recorder{caller: t, parallel: parallel, helpers: map[uintptr]struct{}{}}
+	r.TB, _ = t.(testing.TB)
 	r.ctx, r.cancel = context.WithCancel(context.Background())
 	return r
 }
@@ -184,6 +188,7 @@ func (r *recorder) Logf(format string, args ...any)   { r.Log(fmt.Sprintf(format
 func (r *recorder) Skip(args ...any)                  { r.Log(args...); r.SkipNow() }
 func (r *recorder) Skipf(format string, args ...any)  { r.Skip(fmt.Sprintf(format, args...)) }
 func (r *recorder) Attr(key, value string)            { r.Log(key, value) }
+func (r *recorder) Name() string                      { return r.caller.Name() }
 func (r *recorder) Context() context.Context          { return r.ctx }
 func (r *recorder) Output() io.Writer                 { return logWriter{r} }
 
@@ -194,7 +199,7 @@ func (w logWriter) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// Limit is for the waits of the command's scenario. See searchhook.Run.
+// Limit is for the waits of the command's scenario. See core.Run.
 func (r *recorder) Limit(d time.Duration) (context.Context, context.CancelFunc) {
 	return r.injector.Limit(d)
 }

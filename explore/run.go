@@ -13,8 +13,8 @@ import (
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/check/promise"
 	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/run/bubble"
-	"github.com/fakekafka/fakekafka/internal/searchhook"
 	"github.com/fakekafka/fakekafka/web"
 )
 
@@ -44,7 +44,7 @@ type knowledge struct {
 }
 
 // execute runs the plan and abandons it after RunTimeout or when ctx ends.
-func (p *plan) execute(ctx context.Context, t testing.TB) result {
+func (p *plan) execute(ctx context.Context, t core.Caller) result {
 	var current concurrent.Pointer[injector]
 	var abandoned atomic.Bool
 	defer abandoned.Store(true)
@@ -112,7 +112,7 @@ func (p *plan) abandon(in *injector, cut bool, last bubble.Snapshot) result {
 		closedWithin(start(func() {
 			in.t.cancel()
 			for _, cl := range in.running() {
-				cl.App.(*fakekafka.App).Crash()
+				cl.App.Crash()
 			}
 			in.t.cleanUp()
 		}), stopGrace)
@@ -149,8 +149,8 @@ func (in *injector) run() {
 }
 
 // optionsFor returns the scenario's options with the hooks of a run.
-func (s Scenario) optionsFor(run searchhook.Run) []fakekafka.Option {
-	return append(slices.Clip(s.Options), searchhook.NewOption(run).(fakekafka.Option))
+func (s Scenario) optionsFor(run core.Run) []fakekafka.Option {
+	return append(slices.Clip(s.Options), core.InSearch(run))
 }
 
 func (in *injector) saveChart(k *fakekafka.Cluster) {

@@ -11,8 +11,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/run/bubble"
-	"github.com/fakekafka/fakekafka/internal/searchhook"
 )
 
 // replayAttempts is how often Replay runs a schedule whose faults do not all fire.
@@ -35,9 +35,9 @@ var tierNames = [...]string{"core", "long faults", "repeats", "setup requests", 
 type search struct {
 	*config
 	knowledge
-	t       testing.TB
-	console searchhook.Console // nil under go test
-	ctx     context.Context    // ends at the test's deadline, or when the command is interrupted
+	t       core.Caller
+	console core.Console    // nil under go test
+	ctx     context.Context // ends at the test's deadline, or when the command is interrupted
 	cancel  func()
 	began   time.Time
 
@@ -64,7 +64,7 @@ const (
 	failed
 )
 
-func newSearch(t testing.TB, scenario Scenario) *search {
+func newSearch(t core.Caller, scenario Scenario) *search {
 	t.Helper()
 	if bubble.Active() {
 		t.Fatal("explore: the test is in a synctest bubble; call explore outside, it makes a bubble for each run")
@@ -77,7 +77,7 @@ func newSearch(t testing.TB, scenario Scenario) *search {
 		t.Fatalf("explore: InMemoryNetwork() needs a *testing.T for its synctest bubbles, not a %T", t)
 	}
 	s := &search{config: c, t: t, began: time.Now(), logged: time.Now(), tried: map[uint64]outcome{}, outlasted: map[uint64]outlasted{}}
-	s.console, _ = t.(searchhook.Console)
+	s.console, _ = t.(core.Console)
 	s.ctx, s.cancel = contextOf(t)
 	return s
 }

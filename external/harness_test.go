@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/searchhook"
+	"github.com/fakekafka/fakekafka/internal/core"
 )
 
 var errInjected = &net.OpError{Op: "read", Net: "tcp", Err: errors.New("injected")}
@@ -37,7 +37,7 @@ type harness struct {
 
 func start(t *testing.T) *harness {
 	h := &harness{faults: map[string]fault{}}
-	k := fakekafka.Start(t, searchhook.NewOption(hooks{h: h}).(fakekafka.Option))
+	k := fakekafka.Start(t, core.InSearch(hooks{h: h}))
 	h.app = k.Go("worker", idle)
 	h.p = h.app.Process()
 	return h
@@ -63,17 +63,17 @@ func (h *harness) steps() []string {
 
 // hooks implements the methods of a search that these tests reach.
 type hooks struct {
-	searchhook.Run
+	core.Run
 	h *harness
 }
 
-func (hooks) Started(any, searchhook.Controls) {}
+func (hooks) Started(core.Process, core.Controls) {}
 
 func (hooks) Limit(d time.Duration) (context.Context, context.CancelFunc) {
 	return context.WithTimeout(context.Background(), d)
 }
 
-func (s hooks) Step(_ any, name string, fn func() error) error {
+func (s hooks) Step(_ core.Process, name string, fn func() error) error {
 	s.h.mu.Lock()
 	s.h.names = append(s.h.names, name)
 	f := s.h.faults[name]

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/fakekafka/fakekafka/internal/broker/authz"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
+	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/security/acl"
 )
 
@@ -67,22 +67,22 @@ func ParseACL(text string) (ACLList, error) {
 // allows. The test's own calls, such as [TopicHandle.Produce], are always allowed. The option may be
 // repeated.
 func ACLs(acls ...ACL) Option {
-	return func(o *options) error {
+	return core.Option(func(o *core.Options) error {
 		normalized, err := normalizeACLs(acls)
 		if err != nil {
 			return fmt.Errorf("ACLs: %w", err)
 		}
-		a := o.authorizer()
+		a := o.Authorizer()
 		a.ACLs = append(a.ACLs, normalized...)
 		return nil
-	}
+	})
 }
 
 // SuperUsers enables the authorizer as [ACLs] does, and allows these principals everything. The option
 // may be repeated, and adds to the config super.users.
 func SuperUsers(principals ...string) Option {
-	return func(o *options) error {
-		a := o.authorizer()
+	return core.Option(func(o *core.Options) error {
+		a := o.Authorizer()
 		for _, p := range principals {
 			if p == "" || acl.Principal(p) == acl.Principal(acl.Wildcard) {
 				return fmt.Errorf(`SuperUsers(%q): name one principal, such as "admin" or "ANONYMOUS"`, p)
@@ -90,14 +90,7 @@ func SuperUsers(principals ...string) Option {
 			a.SuperUsers = append(a.SuperUsers, acl.Principal(p))
 		}
 		return nil
-	}
-}
-
-func (o *options) authorizer() *authz.Options {
-	if o.broker.ACLs == nil {
-		o.broker.ACLs = &authz.Options{}
-	}
-	return o.broker.ACLs
+	})
 }
 
 func normalizeACLs(acls []ACL) (_ acl.List, err error) {
@@ -115,9 +108,9 @@ func (k *Cluster) nameACLs(acls []ACL) []ACL {
 	acls = slices.Clone(acls)
 	for i := range acls {
 		switch r := &acls[i].Resource; {
-		case k.prefix == "", r.Type != acl.Topic && r.Type != acl.Group && r.Type != acl.TransactionalID:
+		case k.core.Prefix == "", r.Type != acl.Topic && r.Type != acl.Group && r.Type != acl.TransactionalID:
 		case r.Name == acl.Wildcard && !r.Prefixed:
-			r.Name, r.Prefixed = k.prefix, true
+			r.Name, r.Prefixed = k.core.Prefix, true
 		default:
 			r.Name = k.Name(r.Name)
 		}

@@ -73,7 +73,7 @@ func (k *Cluster) Exec(name string, command func(p *Process) *exec.Cmd) *App {
 		cmd := command(p)
 		if cmd != nil {
 			cmd.Env = append(cmd.Environ(), "KAFKA_BOOTSTRAP_SERVERS="+strings.Join(p.Addrs(), ","))
-			if registry := k.schemas(); registry != nil {
+			if registry := k.core.Registry(); registry != nil {
 				cmd.Env = append(cmd.Env, schemas.URLVariable+"="+registry.URL(p))
 			}
 		}
@@ -88,17 +88,14 @@ func (k *Cluster) supervise(call, name string, run func(context.Context, *Proces
 		invalid = errors.New("the name is empty")
 	}
 	a := &App{k: k, name: name, run: &run}
-	test := context.Background()
-	if k.tb != nil && !k.rearm && testContext(k.tb).Err() == nil { // a cleanup can start a process too
-		test = testContext(k.tb)
-	}
+	test := k.core.TestContext(nil) // a cleanup can start a process too
 	var cleaningUp atomic.Bool
 	a.s = supervisor.New(supervisor.Config{
-		StopLimit: k.o.waitLimit,
-		Limit:     k.o.limit,
+		StopLimit: k.core.Options.WaitLimit,
+		Limit:     k.core.Options.Limit,
 		Note:      a.note,
 		Fail:      a.fail,
-		Ending:    func() bool { return test.Err() != nil || cleaningUp.Load() || k.b.CheckOpen() != nil },
+		Ending:    func() bool { return test.Err() != nil || cleaningUp.Load() || k.core.Backend.CheckOpen() != nil },
 		Ended: func() {
 			if p := a.Process(); p != nil {
 				p.link.Ended()
@@ -113,12 +110,12 @@ func (k *Cluster) supervise(call, name string, run func(context.Context, *Proces
 	})
 	if k.steered(fmt.Sprintf("%s(%q)", call, name), a.s.Restart()) == nil && k.tb != nil {
 		crash := a.Crash
-		if k.prefix != "" { // Close crashes only the processes outside scopes by itself
-			concurrent.Append(k.onClose, &crash)
+		if k.core.Prefix != "" { // Close crashes only the processes outside scopes by itself
+			concurrent.Append(k.core.OnClose, &crash)
 		}
 		k.tb.Cleanup(func() {
 			k.mark.Helper()
-			defer concurrent.Remove(k.onClose, &crash)
+			defer concurrent.Remove(k.core.OnClose, &crash)
 			cleaningUp.Store(true)
 			_ = a.Stop()
 			if bubble.Active() { // a bubble panics if it ends before its goroutines
@@ -142,7 +139,7 @@ func (a *App) open(in *supervisor.Incarnation) (supervisor.Program, error) {
 	if last := a.Process(); last != nil {
 		previous = last.link
 	}
-	p.link.Supervise(previous, process.Supervision{Scope: a.k.prefix, Running: a.s.Running, StartLimit: a.k.o.reactionLimit()})
+	p.link.Supervise(previous, process.Supervision{Scope: a.k.core.Prefix, Running: a.s.Running, StartLimit: a.k.core.Options.ReactionLimit()})
 	concurrent.Store(&a.current, p)
 	p.announce()
 	return supervisor.Program{

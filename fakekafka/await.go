@@ -16,17 +16,13 @@ import (
 
 // limited is a context for one Await call: WaitLimit, or what is left of the test's own deadline if that is less.
 func (k *Cluster) limited(tb testing.TB) (context.Context, context.CancelFunc) {
-	limit := k.o.waitLimit
+	limit := k.core.Options.WaitLimit
 	if at, ok := testDeadline(tb); ok {
 		// A second is left for the report.
 		limit = min(limit, max(time.Until(at)-time.Second, time.Millisecond))
 	}
-	return k.o.limit(limit)
+	return k.core.Options.Limit(limit)
 }
-
-// reactionLimit is how long waits allow for something that an application may or may not do. It
-// leaves a wait time to pass afterwards.
-func (o *options) reactionLimit() time.Duration { return o.waitLimit / 2 }
 
 // within runs a wait of an Await call and fails the test if it ends with an error.
 func (k *Cluster) within(tb testing.TB, wait func(ctx context.Context) error) {
@@ -52,7 +48,7 @@ func testDeadline(tb testing.TB) (at time.Time, ok bool) {
 func (k *Cluster) await(ctx context.Context, wanted string, check func() (ok bool, saw string)) error {
 	began := time.Now()
 	var saw string
-	err := k.b.Await(ctx, func() bool {
+	err := k.core.Backend.Await(ctx, func() bool {
 		var ok bool
 		ok, saw = check()
 		return ok
@@ -99,8 +95,8 @@ func (e *waitError) Unwrap() error { return e.cause }
 func (k *Cluster) now(wanted string, check func() (ok bool, saw string)) error {
 	var ok bool
 	var saw string
-	k.b.Look(func() { ok, saw = check() })
-	if err := k.b.Err(); err != nil {
+	k.core.Backend.Look(func() { ok, saw = check() })
+	if err := k.core.Backend.Err(); err != nil {
 		return fmt.Errorf("wanted %s: %w", display.OneLine(wanted), err)
 	}
 	if !ok {
@@ -112,7 +108,7 @@ func (k *Cluster) now(wanted string, check func() (ok bool, saw string)) error {
 // steered reports the error of a steering call: it is returned, and under Start it fails the test too, so that the
 // call can be written without a check. What the call made scripted members do is done when it returns.
 func (k *Cluster) steered(what string, err error) error {
-	k.b.Rest()
+	k.core.Backend.Rest()
 	k.releaseBeforeCleanups()
 	if err == nil {
 		return nil

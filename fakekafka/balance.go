@@ -19,7 +19,7 @@ func (g *Group) RequireBalanced(tb testing.TB) {
 
 // balanced runs on the control loop.
 func (g *Group) balanced() (ok bool, saw string) {
-	s, ok := g.k.b.GroupState(g.id)
+	s, ok := g.k.core.Backend.GroupState(g.id)
 	if !ok {
 		return false, g.nothing()
 	}

@@ -7,37 +7,28 @@ import (
 	"net"
 
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
+	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/kafka/listener"
-	"github.com/fakekafka/fakekafka/internal/porthook"
 )
-
-func init() {
-	porthook.Ports = func(ports map[int32]map[string]int32) any {
-		return Option(func(o *options) error {
-			o.broker.Ports = ports
-			return nil
-		})
-	}
-}
 
 // Broker adds a broker with this node ID. Give it once per broker, in place of [Brokers]. listen is
 // the HOST:PORT of the broker's first listener. If it is empty, the broker takes the address that
 // [Listen] or the default gives to its position in the order of node IDs.
 func Broker(id int, listen string) Option {
-	return func(o *options) error {
+	return core.Option(func(o *core.Options) error {
 		bind, err := parseBroker(id, listen)
-		if _, twice := o.broker.Nodes[int32(id)]; err == nil && twice {
+		if _, twice := o.Broker.Nodes[int32(id)]; err == nil && twice {
 			err = errors.New("the node ID is given twice")
 		}
 		if err != nil {
 			return fmt.Errorf("Broker(%d, %q): %w", id, listen, err)
 		}
-		if o.broker.Nodes == nil {
-			o.broker.Nodes = map[int32]*listener.Addr{}
+		if o.Broker.Nodes == nil {
+			o.Broker.Nodes = map[int32]*listener.Addr{}
 		}
-		o.broker.Nodes[int32(id)] = bind
+		o.Broker.Nodes[int32(id)] = bind
 		return nil
-	}
+	})
 }
 
 // parseBroker validates a node ID and its address. It returns nil for an empty address.
@@ -58,24 +49,11 @@ func parseBroker(id int, listen string) (*listener.Addr, error) {
 //
 // [Cluster.DialContext] still dials TCP, so give clients the dialer of your own network.
 func ListenFunc(listen func(network, address string) (net.Listener, error)) Option {
-	return func(o *options) error {
+	return core.Option(func(o *core.Options) error {
 		if listen == nil {
 			return errors.New("ListenFunc(nil): pass a function or omit the option")
 		}
-		o.broker.Network, o.ownListeners = transport.NetworkFunc(listen), true
+		o.Broker.Network, o.OwnListeners = transport.NetworkFunc(listen), true
 		return nil
-	}
-}
-
-// checkInMemory rejects the options above where InMemoryNetwork would ignore them.
-func (o *options) checkInMemory() error {
-	if o.ownListeners {
-		return errors.New("ListenFunc and InMemoryNetwork: these options cannot be combined")
-	}
-	for _, bind := range o.broker.Nodes {
-		if bind != nil {
-			return errors.New("InMemoryNetwork chooses its own addresses; pass an empty one to each Broker")
-		}
-	}
-	return nil
+	})
 }

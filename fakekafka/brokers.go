@@ -98,15 +98,15 @@ func (b *BrokerHandle) Isolate(clients ...string) error {
 		}
 	}
 	faults := b.k.embedded().Faults
-	heal := func() error { return faults.Heal(b.k.prefix, int32(b.id)) }
-	return b.k.steered(fmt.Sprintf("Isolate of broker %d", b.id), b.k.notePause(faults.Isolate(b.k.prefix, int32(b.id), full...), heal))
+	heal := func() error { return faults.Heal(b.k.core.Prefix, int32(b.id)) }
+	return b.k.steered(fmt.Sprintf("Isolate of broker %d", b.id), b.k.notePause(faults.Isolate(b.k.core.Prefix, int32(b.id), full...), heal))
 }
 
 // Heal ends Isolate. Requests that clients are still waiting for then arrive. In a scope, it ends
 // only the isolations of that scope.
 func (b *BrokerHandle) Heal() error {
 	b.k.mark.Helper()
-	return b.k.steered(fmt.Sprintf("Heal of broker %d", b.id), b.k.embedded().Faults.Heal(b.k.prefix, int32(b.id)))
+	return b.k.steered(fmt.Sprintf("Heal of broker %d", b.id), b.k.embedded().Faults.Heal(b.k.core.Prefix, int32(b.id)))
 }
 
 // checkBroker returns an error if no broker has the node ID.

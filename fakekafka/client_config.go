@@ -85,8 +85,8 @@ func (p *Process) ClientConfig(clientID string, opts ...ClientOption) ClientConf
 	k := p.app.k
 	k.mark.Helper()
 	c := k.clientConfig(ClientConfig{Addrs: p.Addrs(), ClientID: clientID, Dial: p.DialContext}, opts)
-	if c.ShortTimers && k.o.search != nil {
-		k.o.search.ShortTimers(p)
+	if c.ShortTimers && k.core.Options.Search != nil {
+		k.core.Options.Search.ShortTimers(p)
 	}
 	return c
 }
@@ -101,8 +101,8 @@ func (k *Cluster) clientConfig(c ClientConfig, opts []ClientOption) ClientConfig
 	}
 	c.k, c.InBubble = k, bubble.Active()
 	c.OnClose = func(fn func()) {
-		if concurrent.Append(k.onClose, &fn); c.InBubble && k.o.search != nil {
-			k.o.search.Exclusive()
+		if concurrent.Append(k.core.OnClose, &fn); c.InBubble && k.core.Options.Search != nil {
+			k.core.Options.Search.Exclusive()
 		}
 	}
 	if !k.InMemory() {
@@ -116,7 +116,7 @@ func (k *Cluster) clientConfig(c ClientConfig, opts []ClientOption) ClientConfig
 	c.ShortTimers = !o.keepTimers
 	if !k.IsReal() {
 		// The broker's own waits would dominate this client's rebalances. In a bubble they are free.
-		k.embedded().Groups.SetShortTimers(k.prefix, c.ClientID, c.ShortTimers && !c.InBubble)
+		k.embedded().Groups.SetShortTimers(k.core.Prefix, c.ClientID, c.ShortTimers && !c.InBubble)
 	}
 	return c
 }
@@ -137,7 +137,7 @@ func (k *Cluster) secureClient(c *ClientConfig, o clientOptions) error {
 		c.Real, c.KeepSASL = true, true
 		return nil
 	}
-	login, err := k.embedded().Security.Realm.Login(k.o.broker.Security, o.user)
+	login, err := k.embedded().Security.Realm.Login(k.core.Options.Broker.Security, o.user)
 	if errors.Is(err, authn.ErrSeveralUsers) {
 		return fmt.Errorf("%w; select one with the option fakekafka.AsUser", err)
 	}
@@ -148,7 +148,7 @@ func (k *Cluster) secureClient(c *ClientConfig, o clientOptions) error {
 
 // runOnClose runs the functions given to ClientConfig.OnClose.
 func (k *Cluster) runOnClose() {
-	for _, fn := range concurrent.Take(k.onClose) {
+	for _, fn := range concurrent.Take(k.core.OnClose) {
 		if *fn != nil {
 			(*fn)()
 		}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/run/bubble"
 )
 
@@ -15,20 +16,20 @@ import (
 // stay on wall-clock time, so no client hangs. The initial rebalance delay defaults to 0.
 // A record that a client stamps with the wall-clock time ages from its arrival on this clock.
 func ManualClock(start time.Time) Option {
-	return func(o *options) error {
+	return core.Option(func(o *core.Options) error {
 		if start.IsZero() {
 			return errors.New("ManualClock: pass the start time, such as time.Now()")
 		}
 		if start.Before(time.Unix(0, 0)) || start.After(eventloop.EndOfTime) {
 			return fmt.Errorf("ManualClock(%s): the time must be from 1970 to %s", start.Format(time.RFC3339), eventloop.EndOfTime.Format(time.DateOnly))
 		}
-		o.broker.ManualClock = start
+		o.Broker.ManualClock = start
 		return nil
-	}
+	})
 }
 
 // Now returns the brokers' time.
-func (k *Cluster) Now() time.Time { return k.b.Now() }
+func (k *Cluster) Now() time.Time { return k.core.Backend.Now() }
 
 // FastForward moves the brokers' clock ahead by d without waiting. Timers fire one at a time in
 // deadline order, and the effects of each are complete before the next fires.
@@ -50,11 +51,11 @@ func (k *Cluster) FastForward(d time.Duration) error {
 		return k.steered(fmt.Sprintf("FastForward(%s)", d), fmt.Errorf("that would be in %d; the clock ends at %s", to.UTC().Year(), eventloop.EndOfTime.Format(time.DateOnly)))
 	}
 	var rest func()
-	if k.o.memory != nil {
+	if k.core.Options.Memory != nil {
 		rest = bubble.Settle
 	}
 	from := k.Now()
-	err := k.embedded().FastForward(d, k.o.waitLimit, rest)
+	err := k.embedded().FastForward(d, k.core.Options.WaitLimit, rest)
 	if err == nil {
 		k.moved.add(from, from.Add(d))
 	}

@@ -5,29 +5,28 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/fakekafka/fakekafka/internal/backend"
 	"github.com/fakekafka/fakekafka/internal/broker/dataplane"
 	"github.com/fakekafka/fakekafka/internal/broker/fault"
 	"github.com/fakekafka/fakekafka/internal/check/diagnose"
 	"github.com/fakekafka/fakekafka/internal/check/timeline"
 	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/run/bubble"
 )
 
 // Cluster is a running fakekafka: one or more brokers in this process.
 type Cluster struct {
-	b       backend.Backend                  // k.embedded() has the operations that a real cluster lacks
-	prefix  string                           // of the names in a scope
+	handle
+	core    *core.Cluster                    // k.embedded() has the operations that a real cluster lacks
 	scope   *fault.Scope                     // nil outside a scope
 	scopes  atomic.Int64                     // created so far
 	members concurrent.List[*ScriptedMember] // of a scope
-	o       *options
-	tb      testing.TB                     // nil under New
-	mark    interface{ Helper() }          // called first in each steering call, so that what fails there is reported at the test's line
-	holds   concurrent.List[*Hold]         // that have not been released
-	faults  concurrent.List[*FaultRule]    // that have no action yet
-	rearm   bool                           // the test's context does not end before its cleanups; see releaseBeforeCleanups
-	pauses  concurrent.List[*func() error] // each ends a pause or an isolation
+	tb      testing.TB                       // nil under New
+	mark    interface{ Helper() }            // called first in each steering call, so that what fails there is reported at the test's line
+	holds   concurrent.List[*Hold]           // that have not been released
+	faults  concurrent.List[*FaultRule]      // that have no action yet
+	rearm   bool                             // the test's context does not end before its cleanups; see releaseBeforeCleanups
+	pauses  concurrent.List[*func() error]   // each ends a pause or an isolation
 	apps    apps
 	untying sync.Mutex
 	untied  func() // returns when the holds and pauses that the test left are lifted; nil under New
@@ -38,22 +37,18 @@ type Cluster struct {
 	joined  atomic.Int64 // scripted members so far
 	ended   atomic.Bool  // the test has, and the cluster with it
 
-	evictions dataplane.Evictions       // of fetch sessions
-	onClose   *concurrent.List[*func()] // shared with scopes
-
-	parent   *Cluster                             // of a scope
-	registry concurrent.Pointer[attachedRegistry] // its own; see schemas
+	evictions dataplane.Evictions // of fetch sessions
 }
 
 // Start starts a cluster and closes it when the test ends. It fails the test at once if an option
 // is invalid, or if the test is in a synctest bubble without [InMemoryNetwork].
 func Start(tb testing.TB, opts ...Option) *Cluster {
 	tb.Helper()
-	o, err := collect(opts)
+	o, err := core.Collect(opts)
 	if err != nil {
 		tb.Fatal(err)
 	}
-	if o.memory == nil && !o.ownListeners && bubble.Active() {
+	if o.Memory == nil && !o.OwnListeners && bubble.Active() {
 		tb.Fatal("fakekafka: the test is in a synctest bubble, where sockets stop the clock: use fakekafka.Bubble, or pass InMemoryNetwork() to Start and k.DialContext to the clients")
 	}
 	k, err := start(o, tb)
@@ -72,7 +67,7 @@ func Start(tb testing.TB, opts ...Option) *Cluster {
 
 // New starts a cluster outside a test. The caller closes it.
 func New(opts ...Option) (*Cluster, error) {
-	o, err := collect(opts)
+	o, err := core.Collect(opts)
 	if err != nil {
 		return nil, err
 	}
@@ -85,21 +80,19 @@ func New(opts ...Option) (*Cluster, error) {
 // Close cancels [Call.Context] and waits up to 5 s for hooks and other callbacks. One that takes
 // longer fails the test, or is logged under [New]. If a hook calls Close, it waits for none.
 func (k *Cluster) Close() {
-	if k.prefix != "" {
+	if k.core.Prefix != "" {
 		return
 	}
 	k.apps.crashAll()
-	if r := concurrent.Load(&k.registry); r != nil { // it may have to write to its topic
-		r.stop()
-	}
-	if err := k.b.Close(); err != nil {
+	k.core.StopRegistry()
+	if err := k.core.Backend.Close(); err != nil {
 		k.logger().Error("fakekafka: closing the cluster", "err", err)
 	}
 	k.runOnClose()
 }
 
 // Bootstrap returns the first broker's address as HOST:PORT.
-func (k *Cluster) Bootstrap() string { return k.b.Addrs()[0] }
+func (k *Cluster) Bootstrap() string { return k.core.Backend.Addrs()[0] }
 
 // Addrs returns the addresses of all brokers in order of node ID.
-func (k *Cluster) Addrs() []string { return k.b.Addrs() }
+func (k *Cluster) Addrs() []string { return k.core.Backend.Addrs() }

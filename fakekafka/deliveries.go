@@ -22,7 +22,7 @@ import (
 // that reuse finished offsets after a truncation.
 func (g *Group) Skipped() []string {
 	texts := g.findingTexts(readLedger(g, (*ledger.Group).Skipped))
-	g.k.b.Look(func() { texts = append(texts, g.k.embedded().Shares.Skipped(g.id)...) })
+	g.k.core.Backend.Look(func() { texts = append(texts, g.k.embedded().Shares.Skipped(g.id)...) })
 	return texts
 }
 
@@ -61,7 +61,7 @@ func (g *Group) RequireSafeCommits(tb testing.TB) {
 
 // readLedger calls read on the control loop.
 func readLedger[T any](g *Group, read func(*ledger.Group) T) (result T) {
-	g.k.b.Look(func() {
+	g.k.core.Backend.Look(func() {
 		lg, _ := g.k.embedded().Groups.Ledger().Group(g.id)
 		result = read(lg)
 	})
@@ -72,7 +72,7 @@ func readLedger[T any](g *Group, read func(*ledger.Group) T) (result T) {
 func (g *Group) requireKnown(tb testing.TB) {
 	tb.Helper()
 	var known, share bool
-	g.k.b.Look(func() {
+	g.k.core.Backend.Look(func() {
 		_, known = g.k.embedded().Groups.Ledger().Group(g.id)
 		share = g.checkShare() == nil
 	})

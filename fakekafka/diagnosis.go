@@ -28,12 +28,12 @@ func (k *Cluster) diagnose() diagnose.Cluster {
 		Env: c.Env, Journal: c.Journal, Meta: c.Meta, Servers: c.Servers,
 		Groups: c.Groups, Txns: c.Txns, Faults: c.Faults, ClientTraces: c.ClientTraces,
 	}
-	return diagnose.Cluster{Broker: b, InMemory: k.o.memory != nil, Unrelated: k.namesOtherScope}
+	return diagnose.Cluster{Broker: b, InMemory: k.core.Options.Memory != nil, Unrelated: k.namesOtherScope}
 }
 
 // inTheWay lists what may be blocking progress, starting with the test's own pauses and holds.
 func (k *Cluster) inTheWay() []string {
-	if k.b.CheckOpen() != nil {
+	if k.core.Backend.CheckOpen() != nil {
 		return nil
 	}
 	return append(k.stops(), k.diagnose().Obstacles()...)
@@ -42,7 +42,7 @@ func (k *Cluster) inTheWay() []string {
 // unmet adds a diagnosis to the failure of a call that needed at least n members, including the
 // named ones. n is 0 if the call expects no particular number.
 func (g *Group) unmet(err error, n int, members ...string) error {
-	if err == nil || g.k.IsReal() || g.k.b.CheckOpen() != nil {
+	if err == nil || g.k.IsReal() || g.k.core.Backend.CheckOpen() != nil {
 		return g.failed(err)
 	}
 	headline, hints := g.k.diagnose().Group(g.id).Membership(n, members...)

@@ -27,12 +27,12 @@ func (k *Cluster) awaitDrained(ctx context.Context, wanted string, check func(ex
 		return ok
 	}
 	began := time.Now()
-	err := k.b.Await(ctx, func() bool { return evaluate(false) })
+	err := k.core.Backend.Await(ctx, func() bool { return evaluate(false) })
 	if err == nil {
 		return nil
 	}
-	if ctx.Err() != nil && k.b.CheckOpen() == nil {
-		if k.b.Look(func() { evaluate(true) }); ok && k.b.Err() == nil { // met at the last moment
+	if ctx.Err() != nil && k.core.Backend.CheckOpen() == nil {
+		if k.core.Backend.Look(func() { evaluate(true) }); ok && k.core.Backend.Err() == nil { // met at the last moment
 			return nil
 		}
 	}
@@ -44,7 +44,7 @@ func (k *Cluster) awaitDrained(ctx context.Context, wanted string, check func(ex
 func (k *Cluster) drain(tb testing.TB) {
 	tb.Helper()
 	k.within(tb, func(ctx context.Context) error {
-		err := k.b.AwaitDrain(ctx)
+		err := k.core.Backend.AwaitDrain(ctx)
 		if err != nil {
 			return fmt.Errorf("fakekafka: %w", err)
 		}

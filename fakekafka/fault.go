@@ -207,7 +207,7 @@ func (f *FaultRule) add(action string, a fault.Action) *FaultRule {
 // reject reports an invalid call in the log, in the timeline, through Err and to the test.
 func (f *FaultRule) reject(name string, err error) {
 	f.k.mark.Helper()
-	if f.k.b.CheckOpen() == nil {
+	if f.k.core.Backend.CheckOpen() == nil {
 		f.k.embedded().Faults.RejectRule(name, err)
 	}
 	if err = f.k.steered(name, err); f.err == nil {
@@ -224,7 +224,7 @@ func (f *FaultRule) Err() error { return f.err }
 func (f *FaultRule) senseless(a fault.Action) error {
 	r := f.rule
 	api := API(r.Key)
-	if err := f.k.b.CheckOpen(); err != nil {
+	if err := f.k.core.Backend.CheckOpen(); err != nil {
 		return err // steered says more where the test has ended
 	}
 	switch {

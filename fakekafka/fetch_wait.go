@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/fakekafka/fakekafka/internal/run/bubble"
+	"github.com/fakekafka/fakekafka/internal/core"
 )
 
 // MaxFetchWait caps how long a consumer's fetch waits for records before it returns empty. Zero
@@ -20,18 +20,11 @@ import (
 // kafka-go's Conn.ReadMessage, times out early. A fetch that asks for more than one byte
 // (fetch.min.bytes) is never capped.
 func MaxFetchWait(d time.Duration) Option {
-	return func(o *options) error {
+	return core.Option(func(o *core.Options) error {
 		if d != 0 && d < time.Millisecond {
 			return fmt.Errorf("MaxFetchWait(%s): must be at least 1ms, or 0 for no cap", d)
 		}
-		o.broker.MaxFetchWait, o.fetchWaitSet = d, true
+		o.Broker.MaxFetchWait, o.FetchWaitSet = d, true
 		return nil
-	}
-}
-
-// defaultFetchWait applies the default of MaxFetchWait, which depends on other options.
-func (o *options) defaultFetchWait() {
-	if !o.fetchWaitSet && !o.broker.KafkaTimings && !bubble.Active() {
-		o.broker.UseDefaultFetchCap()
-	}
+	})
 }

@@ -32,11 +32,11 @@ func (k *Cluster) notePause(err error, end func() error) error {
 func (k *Cluster) endPauses() {
 	for _, end := range concurrent.Values(&k.pauses) {
 		concurrent.Remove(&k.pauses, end)
-		if k.prefix != "" {
+		if k.core.Prefix != "" {
 			_ = (*end)() // the test may have ended it already
 		}
 	}
-	if k.prefix == "" {
+	if k.core.Prefix == "" {
 		k.embedded().Faults.LiftPauses()
 	}
 }

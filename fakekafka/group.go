@@ -51,8 +51,8 @@ func (g *Group) nameless() error {
 // State are empty.
 func (g *Group) State() GroupState {
 	s := GroupState{ID: g.id}
-	g.k.b.Look(func() {
-		if have, ok := g.k.b.GroupState(g.id); ok {
+	g.k.core.Backend.Look(func() {
+		if have, ok := g.k.core.Backend.GroupState(g.id); ok {
 			s = have
 		}
 	})
@@ -106,11 +106,11 @@ func check(tb testing.TB, err error) {
 }
 
 // nothing says why the group has no state. It runs on the control loop.
-func (g *Group) nothing() string { return progress.Absence(g.k.b, g.id) }
+func (g *Group) nothing() string { return progress.Absence(g.k.core.Backend, g.id) }
 
 // progress returns the checker for a wait that begins now.
 func (k *Cluster) progress() *progress.Checker {
-	return progress.NewChecker(k.b, k.prefix, k.o.reactionLimit())
+	return progress.NewChecker(k.core.Backend, k.core.Prefix, k.core.Options.ReactionLimit())
 }
 
 // Stable waits until the group is stable with n members; the context bounds the wait.
@@ -146,7 +146,7 @@ func (g *Group) ExpectMembers(n int) error {
 	if n < 1 {
 		return g.k.steered("ExpectMembers", fmt.Errorf("%d members: must be at least 1", n))
 	}
-	return g.k.steered("ExpectMembers", g.k.embedded().Groups.ExpectMembers(g.id, n, g.k.o.waitLimit))
+	return g.k.steered("ExpectMembers", g.k.embedded().Groups.ExpectMembers(g.id, n, g.k.core.Options.WaitLimit))
 }
 
 // Rebalance starts a rebalance. A classic group enters PreparingRebalance, and any other group

@@ -114,7 +114,7 @@ func (want Assignment) matches(s GroupState) (bool, string) {
 
 func (g *Group) hasAssignment(want Assignment) func() (bool, string) {
 	return func() (bool, string) {
-		s, ok := g.k.b.GroupState(g.id)
+		s, ok := g.k.core.Backend.GroupState(g.id)
 		if !ok {
 			return false, g.nothing()
 		}
@@ -176,7 +176,7 @@ func negativePartition(topic string, partition int32) error {
 
 // misnamed says that a partition isn't there, for messages; "" where it is.
 func (g *Group) misnamed(topic string, partition int32) string {
-	if err := g.k.b.CheckPartition(topic, partition); err != nil {
+	if err := g.k.core.Backend.CheckPartition(topic, partition); err != nil {
 		return "; " + err.Error()
 	}
 	return ""
@@ -194,7 +194,7 @@ func (g *Group) misnamedIn(a Assignment) string {
 	}
 	text := ""
 	for _, topic := range slices.Sorted(maps.Keys(last)) {
-		if err := g.k.b.CheckPartition(topic, last[topic]); err != nil {
+		if err := g.k.core.Backend.CheckPartition(topic, last[topic]); err != nil {
 			text += "\n    " + err.Error()
 		}
 	}
@@ -203,7 +203,7 @@ func (g *Group) misnamedIn(a Assignment) string {
 
 func (g *Group) hasOwner(topic string, partition int32, member string) func() (bool, string) {
 	return func() (bool, string) {
-		s, ok := g.k.b.GroupState(g.id)
+		s, ok := g.k.core.Backend.GroupState(g.id)
 		if !ok {
 			return false, g.nothing()
 		}

@@ -38,7 +38,7 @@ func (g *Group) LagByPartition() (lags []PartitionLag) {
 }
 
 func (g *Group) lag() (lag progress.Lag) {
-	g.k.b.Look(func() { lag = g.k.progress().Lag(g.id, progress.Exact) })
+	g.k.core.Backend.Look(func() { lag = g.k.progress().Lag(g.id, progress.Exact) })
 	return lag
 }
 

@@ -25,7 +25,7 @@ func committedIn(s GroupState, topic string, partition int32) (int64, bool) {
 
 // offsetText says which offset is committed, and where the log ends: at the offset that a group has committed that has read all.
 func (g *Group) offsetText(topic string, partition int32, offset int64) string {
-	if _, end, ok := g.k.b.LogEnds(topic, partition); ok {
+	if _, end, ok := g.k.core.Backend.LogEnds(topic, partition); ok {
 		return fmt.Sprintf("offset %d, of a log that ends at %d", offset, end)
 	}
 	return fmt.Sprintf("offset %d", offset)
@@ -36,7 +36,7 @@ func (g *Group) uncommittedText(s GroupState, topic string, partition int32) str
 	if s.Protocol == "share" {
 		return "a share group, which commits no offsets; use AwaitAcknowledged or AwaitLag"
 	}
-	if _, end, ok := g.k.b.LogEnds(topic, partition); ok {
+	if _, end, ok := g.k.core.Backend.LogEnds(topic, partition); ok {
 		return fmt.Sprintf("no committed offset, of a log that ends at %d%s", end, unownedText(s, topic, partition))
 	}
 	return "no committed offset" + g.misnamed(topic, partition)
@@ -59,7 +59,7 @@ func unownedText(s GroupState, topic string, partition int32) string {
 
 func (g *Group) hasCommitted(topic string, partition int32, offset int64) func() (bool, string) {
 	return func() (bool, string) {
-		s, ok := g.k.b.GroupState(g.id)
+		s, ok := g.k.core.Backend.GroupState(g.id)
 		if !ok {
 			return false, g.nothing()
 		}
@@ -96,7 +96,7 @@ func (g *Group) RequireCommitted(tb testing.TB, topic string, partition int32, o
 	tb.Helper()
 	topic = g.k.Name(topic)
 	check(tb, g.unmetCommit(g.k.now(fmt.Sprintf("%s-%d committed at offset %d", topic, partition, offset), func() (bool, string) {
-		s, _ := g.k.b.GroupState(g.id)
+		s, _ := g.k.core.Backend.GroupState(g.id)
 		have, ok := committedIn(s, topic, partition)
 		if !ok {
 			return false, g.uncommittedText(s, topic, partition)

@@ -20,12 +20,12 @@ func (g *Group) setCommitted(topic string, offsets map[int32]int64) error {
 		return err
 	}
 	for _, p := range slices.Sorted(maps.Keys(offsets)) {
-		if err := g.k.b.CheckPartition(topic, p); err != nil {
+		if err := g.k.core.Backend.CheckPartition(topic, p); err != nil {
 			return err
 		}
 		if offsets[p] < 0 {
 			return fmt.Errorf("the offset %d of partition %d is negative", offsets[p], p)
 		}
 	}
-	return g.k.b.SetCommitted(g.id, topic, offsets)
+	return g.k.core.Backend.SetCommitted(g.id, topic, offsets)
 }

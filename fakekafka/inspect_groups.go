@@ -6,7 +6,7 @@ import "slices"
 func (k *Cluster) Groups() []*Group {
 	var ids []string
 	b := k.embedded()
-	k.b.Look(func() { ids = b.Groups.IDs() })
+	k.core.Backend.Look(func() { ids = b.Groups.IDs() })
 	ids = slices.DeleteFunc(ids, func(id string) bool { return !k.owns(id) })
 	handles := make([]*Group, len(ids))
 	for i, id := range ids {
@@ -17,4 +17,4 @@ func (k *Cluster) Groups() []*Group {
 
 // PausedClients returns the client IDs that [MemberHandle.Pause] has paused, sorted. A client stays
 // paused after its member has been removed from the group.
-func (k *Cluster) PausedClients() []string { return k.embedded().Faults.PausedClients(k.prefix) }
+func (k *Cluster) PausedClients() []string { return k.embedded().Faults.PausedClients(k.core.Prefix) }

@@ -6,6 +6,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/kafka/listener"
 )
 
@@ -38,10 +39,9 @@ type ListenerConfig struct {
 // Named listeners replace the default one. [Cluster.Bootstrap], [Cluster.Addrs], [Listen] and
 // [Advertise] refer to the first; [Cluster.Listener] returns the addresses of any.
 func Listener(name string, c ListenerConfig) Option {
-	return func(o *options) error {
-		o.broker.Listeners = append(o.broker.Listeners, listener.Spec{Name: name, Protocol: string(c.Protocol), Listen: c.Listen, Advertise: c.Advertise})
-		return nil
-	}
+	return core.Set(func(o *core.Options) {
+		o.Broker.Listeners = append(o.Broker.Listeners, listener.Spec{Name: name, Protocol: string(c.Protocol), Listen: c.Listen, Advertise: c.Advertise})
+	})
 }
 
 // ListenerInfo describes a listener of a running cluster.
@@ -88,13 +88,13 @@ func (k *Cluster) Listener(name string) ListenerInfo {
 
 // ClusterID sets the cluster ID that clients see. Default: a UUID drawn from the [Seed].
 func ClusterID(id string) Option {
-	return func(o *options) error {
+	return core.Option(func(o *core.Options) error {
 		if id == "" || len(id) > 255 || !utf8.ValidString(id) || strings.ContainsFunc(id, unicode.IsControl) {
 			return fmt.Errorf("ClusterID(%q): give 1 to 255 bytes of text, such as MkU3OEVBNTcwNTJENDM2Qk", id)
 		}
-		o.broker.ClusterID = id
+		o.Broker.ClusterID = id
 		return nil
-	}
+	})
 }
 
 // ClusterID returns the cluster ID that clients see.

@@ -23,8 +23,8 @@ type MemberHandle struct {
 
 // find looks the member up.
 func (m *MemberHandle) find() (found MemberState, err error) {
-	m.g.k.b.Look(func() {
-		s, ok := m.g.k.b.GroupState(m.g.id)
+	m.g.k.core.Backend.Look(func() {
+		s, ok := m.g.k.core.Backend.GroupState(m.g.id)
 		if !ok && !m.g.k.IsReal() {
 			err = fmt.Errorf("there is no group %q; %s", m.g.id, diagnose.ExistingGroups(m.g.k.embedded().Groups.IDs()))
 			return
@@ -38,7 +38,7 @@ func (m *MemberHandle) find() (found MemberState, err error) {
 // its scope.
 func (m *MemberHandle) fullName(s MemberState) string {
 	name, b := s.ClientID, m.g.k.embedded()
-	m.g.k.b.Look(func() {
+	m.g.k.core.Backend.Look(func() {
 		if owner := b.Groups.OwnerOf(m.g.id, s.ID); owner != nil {
 			name = owner.FullName
 		}

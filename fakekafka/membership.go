@@ -32,7 +32,7 @@ func (k *Cluster) AddBrokerInRack(rack string) (*BrokerHandle, error) {
 func (b *BrokerHandle) Add(listen string) error {
 	b.k.mark.Helper()
 	bind, err := parseBroker(b.id, listen)
-	if err == nil && bind != nil && b.k.o.memory != nil {
+	if err == nil && bind != nil && b.k.core.Options.Memory != nil {
 		err = errors.New("an InMemoryNetwork chooses its own addresses; pass an empty one")
 	}
 	if err == nil {

@@ -6,28 +6,26 @@ import (
 	"net"
 	"slices"
 
+	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/run/memnet"
 )
-
-// nowhere is the address of brokers that listen on no socket. A client without the dialer must not find somebody else's broker: this name is reserved never to resolve.
-const nowhere = "fakekafka.invalid:0"
 
 // InMemoryNetwork runs the brokers without sockets. Clients must connect through
 // [Cluster.DialContext]. [Bubble] implies it; pass it yourself to start a cluster in a
 // testing/synctest bubble of your own.
 func InMemoryNetwork() Option {
-	return func(o *options) error {
-		o.memory = memnet.New()
-		o.broker.Network = o.memory
+	return core.Option(func(o *core.Options) error {
+		o.Memory = memnet.New()
+		o.Broker.Network = o.Memory
 		return nil
-	}
+	})
 }
 
 // DialContext connects to a broker over the cluster's network. Pass it to a client's dialer
 // option. network is "tcp" or "", and is ignored with [InMemoryNetwork].
 func (k *Cluster) DialContext(ctx context.Context, network, addr string) (net.Conn, error) {
-	if k.o.memory != nil {
-		nc, err := k.o.memory.DialContext(ctx, k.embedded().Servers.BoundAddr(addr))
+	if k.core.Options.Memory != nil {
+		nc, err := k.core.Options.Memory.DialContext(ctx, k.embedded().Servers.BoundAddr(addr))
 		if err != nil && !slices.Contains(k.Addrs(), addr) {
 			err = fmt.Errorf("%w: the in-memory network has only the brokers at %q", err, k.Addrs())
 		}

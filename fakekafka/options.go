@@ -4,17 +4,12 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"strings"
 	"time"
 
 	"github.com/fakekafka/fakekafka/assignors"
-	"github.com/fakekafka/fakekafka/internal/backend"
-	"github.com/fakekafka/fakekafka/internal/broker"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
+	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/kafka/listener"
-	"github.com/fakekafka/fakekafka/internal/kafka/partitioner"
-	"github.com/fakekafka/fakekafka/internal/run/memnet"
-	"github.com/fakekafka/fakekafka/internal/searchhook"
 )
 
 // Option configures [Start] and [New]. An invalid option makes them fail with its name. If an
@@ -22,83 +17,7 @@ import (
 // error.
 type Option func(*options) error
 
-// options is what the options add up to.
-type options struct {
-	broker    broker.Options
-	connect   backend.Connector // nil: the embedded broker
-	search    searchhook.Run    // nil outside a search
-	noLeaks   bool
-	placement partitioner.Partitioner
-	memory    *memnet.Network // nil: TCP
-	waitLimit time.Duration
-	ignored   map[string]bool // API names that may be asked for though they aren't served
-
-	fetchWaitSet bool // MaxFetchWait was given
-	ownListeners bool // ListenFunc was given
-}
-
-// defaultWaitLimit bounds every Await call where WaitLimit doesn't say otherwise.
-const defaultWaitLimit = 10 * time.Second
-
-func collect(opts []Option) (*options, error) {
-	o := &options{broker: broker.Options{Config: map[string]string{}}, waitLimit: defaultWaitLimit, ignored: map[string]bool{}}
-	for i, opt := range opts {
-		if opt == nil {
-			return nil, fmt.Errorf("fakekafka: option %d is nil", i+1)
-		}
-		if err := opt(o); err != nil {
-			return nil, fmt.Errorf("fakekafka: %w", err)
-		}
-	}
-	if err := o.shadowed(); err != nil {
-		return nil, fmt.Errorf("fakekafka: %w", err)
-	}
-	if err := o.checkOldestVersions(); err != nil {
-		return nil, fmt.Errorf("fakekafka: %w", err)
-	}
-	if o.memory != nil {
-		if err := o.checkInMemory(); err != nil {
-			return nil, fmt.Errorf("fakekafka: %w", err)
-		}
-		if o.broker.Listen != "" {
-			return nil, fmt.Errorf("fakekafka: Listen(%q) and InMemoryNetwork: these options cannot be combined", o.broker.Listen)
-		}
-		o.broker.Listen, o.broker.ListenAll = nowhere, true
-	}
-	o.defaultFetchWait()
-	return o, nil
-}
-
-// shadowed refuses an assignor that no member could ask for: one before it has its name.
-func (o *options) shadowed() error {
-	kafkas := "uniform,range"
-	if given, ok := o.broker.Config["group.consumer.assignors"]; ok {
-		kafkas = given
-	}
-	taken := map[string]string{}
-	for name := range strings.SplitSeq(kafkas, ",") {
-		taken[strings.TrimSpace(name)] = "a built-in assignor has this name; choose another"
-	}
-	for _, a := range o.broker.Assignors {
-		if why := taken[a.Name()]; why != "" {
-			return fmt.Errorf("Assignor(%q): %s", a.Name(), why)
-		}
-		taken[a.Name()] = "it is given twice"
-	}
-	return nil
-}
-
-// tooFewBrokers says, in the error of a start, what a topic with more replicas than there are brokers needs.
-func (o *options) tooFewBrokers() string {
-	most := 0
-	for _, t := range o.broker.Topics {
-		most = max(most, int(t.ReplicationFactor))
-	}
-	if most <= max(o.broker.Brokers, 1) {
-		return ""
-	}
-	return fmt.Sprintf("use Brokers(%d), or fewer Replicas", most)
-}
+type options = core.Target
 
 // TopicConfig sets one of Kafka's topic configs on a topic: see [With].
 type TopicConfig struct{ name, value string }
@@ -114,7 +33,7 @@ func Replicas(n int) TopicConfig { return TopicConfig{replicationFactor, fmt.Spr
 
 // Topic creates a topic before the cluster accepts clients. Partition p is led by broker (p mod n)+1 of n.
 func Topic(name string, partitions int, configs ...TopicConfig) Option {
-	return func(o *options) error {
+	return core.Option(func(o *core.Options) error {
 		t := metadata.TopicSpec{Name: name, Partitions: int32(partitions)}
 		if partitions < 1 || partitions > 1_000_000 {
 			return fmt.Errorf("Topic(%q, %d): the number of partitions must be from 1 to 1000000", name, partitions)
@@ -134,43 +53,40 @@ func Topic(name string, partitions int, configs ...TopicConfig) Option {
 			}
 			t.Configs[c.name] = c.value
 		}
-		o.broker.Topics = append(o.broker.Topics, t)
+		o.Broker.Topics = append(o.Broker.Topics, t)
 		return nil
-	}
+	})
 }
 
 // Brokers sets the number of brokers. Default 1. Their node IDs are consecutive from node.id (default 1).
 // [Broker] chooses each ID and address instead.
 func Brokers(n int) Option {
-	return func(o *options) error {
+	return core.Option(func(o *core.Options) error {
 		if n < 1 || n > 1000 {
 			return fmt.Errorf("Brokers(%d): must be from 1 to 1000", n)
 		}
-		o.broker.Brokers = n
+		o.Broker.Brokers = n
 		return nil
-	}
+	})
 }
 
 // Racks sets the rack of each broker, in order. It needs exactly one per broker. By default
 // brokers have the rack of the config broker.rack, or none.
 func Racks(racks ...string) Option {
-	return func(o *options) error {
-		o.broker.Racks = racks
-		return nil
-	}
+	return core.Set(func(o *core.Options) { o.Broker.Racks = racks })
 }
 
 // Config sets a broker config by its Kafka name, such as
 // Config("group.consumer.session.timeout.ms", "45000"). An unknown name or invalid value is an
 // error. A Kafka config that has no effect in fakekafka is accepted and logged once.
 func Config(name, value string) Option {
-	return func(o *options) error {
-		if _, twice := o.broker.Config[name]; twice {
+	return core.Option(func(o *core.Options) error {
+		if _, twice := o.Broker.Config[name]; twice {
 			return fmt.Errorf("Config(%q): set twice", name)
 		}
-		o.broker.Config[name] = value
+		o.Broker.Config[name] = value
 		return nil
-	}
+	})
 }
 
 // AutoCreateTopics sets auto.create.topics.enable. The default is true, as in Kafka.
@@ -181,35 +97,32 @@ func AutoCreateTopics(on bool) Option {
 // ImmediateAutoCreate makes an auto-created topic exist in the Metadata response that creates it.
 // By default that response reports the topic as unknown, as Kafka's does, and the client asks again.
 func ImmediateAutoCreate() Option {
-	return func(o *options) error {
-		o.broker.ImmediateAutoCreate = true
-		return nil
-	}
+	return core.Set(func(o *core.Options) { o.Broker.ImmediateAutoCreate = true })
 }
 
 // Listen sets the first broker's address. Further brokers use the following ports. The default,
 // "127.0.0.1:0", selects free ports. It cannot be combined with [InMemoryNetwork].
 func Listen(addr string) Option {
-	return func(o *options) error {
+	return core.Option(func(o *core.Options) error {
 		if addr == "" {
 			return errors.New(`Listen(""): use HOST:PORT, such as 127.0.0.1:9092; port 0 takes a free one`)
 		}
-		o.broker.Listen = addr
+		o.Broker.Listen = addr
 		return nil
-	}
+	})
 }
 
 // Advertise sets the HOST or HOST:PORT that clients of the first listener are told to connect to.
 // Further brokers advertise the following ports. Default: the bound address. If that is every
 // address, as with Listen("0.0.0.0:9092"), each client is told the one by which it connected.
 func Advertise(addr string) Option {
-	return func(o *options) error {
+	return core.Option(func(o *core.Options) error {
 		if _, err := listener.ParseAdvertised(addr); err != nil {
 			return fmt.Errorf("Advertise(%q): %w", addr, err)
 		}
-		o.broker.Advertise = addr
+		o.Broker.Advertise = addr
 		return nil
-	}
+	})
 }
 
 // KafkaTimings restores Kafka's delays. The initial rebalance delay is 3 s, heartbeats are not
@@ -217,35 +130,32 @@ func Advertise(addr string) Option {
 // asynchronously. An empty fetch waits as long as the client asks, unless [MaxFetchWait] is set.
 // docs/options.md lists all shortcuts.
 func KafkaTimings() Option {
-	return func(o *options) error {
-		o.broker.KafkaTimings = true
-		return nil
-	}
+	return core.Set(func(o *core.Options) { o.Broker.KafkaTimings = true })
 }
 
 // Logger sets the brokers' logger. By default, [Start] writes warnings to the test log and [New]
 // logs nothing. The handler runs on its own goroutine, one record at a time, and may call the
 // cluster.
 func Logger(l *slog.Logger) Option {
-	return func(o *options) error {
+	return core.Option(func(o *core.Options) error {
 		if l == nil {
 			return errors.New("Logger(nil): pass a logger or omit the option")
 		}
-		o.broker.Logger = l
+		o.Broker.Logger = l
 		return nil
-	}
+	})
 }
 
 // Seed sets the seed for IDs and random choices. By default it is random, and a failed test logs
 // it.
 func Seed(n uint64) Option {
-	return func(o *options) error {
+	return core.Option(func(o *core.Options) error {
 		if n == 0 {
 			return errors.New("Seed(0): must be at least 1; omit Seed for a random one")
 		}
-		o.broker.Seed = n
+		o.Broker.Seed = n
 		return nil
-	}
+	})
 }
 
 // MaxMemory limits the stored size of all logs together, for a long-running broker. At the limit
@@ -257,45 +167,42 @@ func Seed(n uint64) Option {
 // The history keeps as many events as fit in a tenth of the limit, from 2,048 to 131,072. Without
 // a limit it keeps 131,072 events, or fewer if they are large.
 func MaxMemory(bytes int64) Option {
-	return func(o *options) error {
+	return core.Option(func(o *core.Options) error {
 		if bytes < 1<<20 {
 			return fmt.Errorf("MaxMemory(%d): must be at least 1048576 bytes", bytes)
 		}
-		o.broker.MaxMemory = bytes
+		o.Broker.MaxMemory = bytes
 		return nil
-	}
+	})
 }
 
 // NoLeaks fails the test if a client is still connected when it ends.
 func NoLeaks() Option {
-	return func(o *options) error {
-		o.noLeaks = true
-		return nil
-	}
+	return core.Set(func(o *core.Options) { o.NoLeaks = true })
 }
 
 // WaitLimit sets the timeout of every Await call. The default is 10 s. The test's deadline
 // applies if it is earlier.
 func WaitLimit(d time.Duration) Option {
-	return func(o *options) error {
+	return core.Option(func(o *core.Options) error {
 		if d <= 0 {
 			return fmt.Errorf("WaitLimit(%s): must be positive", d)
 		}
-		o.waitLimit = d
+		o.WaitLimit = d
 		return nil
-	}
+	})
 }
 
 // Partitioner sets how Produce and Load choose a partition for a key, so that seeded records land
 // where the application's do. The name is "java", the default, or "librdkafka", for the clients
 // that are built on that library. It has no effect on clients.
 func Partitioner(name string) Option {
-	return func(o *options) error {
-		if err := o.placement.Set(name); err != nil {
+	return core.Option(func(o *core.Options) error {
+		if err := o.Placement.Set(name); err != nil {
 			return fmt.Errorf("Partitioner: %w", err)
 		}
 		return nil
-	}
+	})
 }
 
 // Assignor registers a server-side assignor (KIP-848) after the built-in ones. If it panics or
@@ -303,14 +210,14 @@ func Partitioner(name string) Option {
 // UNKNOWN_SERVER_ERROR and has no effect. The assignor may inspect the cluster, but must not
 // change it or wait for it.
 func Assignor(name string, a assignors.ServerAssignor) Option {
-	return func(o *options) error {
+	return core.Option(func(o *core.Options) error {
 		if a == nil || name == "" {
 			return fmt.Errorf("Assignor(%q): pass a name and an assignor", name)
 		}
 		if name != a.Name() {
 			return fmt.Errorf("Assignor(%q): the assignor's name is %q; the names must be equal", name, a.Name())
 		}
-		o.broker.Assignors = append(o.broker.Assignors, a)
+		o.Broker.Assignors = append(o.Broker.Assignors, a)
 		return nil
-	}
+	})
 }

@@ -88,8 +88,8 @@ func (g *Group) RequireNoDoubleOwner(tb testing.TB) {
 // ownedState is State after keepOwned.
 func (g *Group) ownedState() GroupState {
 	s := GroupState{ID: g.id}
-	g.k.b.Look(func() {
-		if have, ok := g.k.b.GroupState(g.id); ok {
+	g.k.core.Backend.Look(func() {
+		if have, ok := g.k.core.Backend.GroupState(g.id); ok {
 			s = g.keepOwned(have)
 		}
 	})

@@ -64,4 +64,4 @@ func (p *Process) Evict(groups ...string) int { return p.link.Evict(p.app.k.name
 func (p *Process) Expire() { p.link.Expire() }
 
 // InMemory reports whether the cluster was started with [InMemoryNetwork].
-func (k *Cluster) InMemory() bool { return k.o.memory != nil }
+func (k *Cluster) InMemory() bool { return k.core.Options.Memory != nil }

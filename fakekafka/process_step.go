@@ -25,8 +25,8 @@ func (p *Process) Step(name string, fn func() error) error {
 		return errors.New("fakekafka: Step: the function is nil")
 	case p.in.Crashed():
 		return fmt.Errorf("fakekafka: incarnation %d of process %q has crashed", p.Incarnation(), p.Name())
-	case p.app.k.o.search != nil:
-		return p.app.k.o.search.Step(p, name, fn)
+	case p.app.k.core.Options.Search != nil:
+		return p.app.k.core.Options.Search.Step(p, name, fn)
 	}
 	return fn()
 }

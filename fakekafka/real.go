@@ -5,28 +5,25 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"reflect"
 	"regexp"
 	"runtime"
-	"slices"
 	"testing"
 
 	"github.com/fakekafka/fakekafka/internal/backend"
 	"github.com/fakekafka/fakekafka/internal/broker"
+	"github.com/fakekafka/fakekafka/internal/core"
 )
 
+// The realkafka module calls backend.NewOption, so that its releases do not depend on package core.
 func init() {
 	backend.NewOption = func(connect backend.Connector) any {
-		return Option(func(o *options) error {
-			o.connect = connect
-			return nil
-		})
+		return Option(core.Set(func(o *core.Options) { o.Connect = connect }))
 	}
 }
 
 // IsReal reports whether the test runs against a real Kafka cluster, which the realkafka module
 // selects. There, calls that need the embedded broker skip the test. See docs/real-cluster.md.
-func (k *Cluster) IsReal() bool { return k.o.connect != nil }
+func (k *Cluster) IsReal() bool { return k.core.IsReal() }
 
 // embedded returns the in-process broker. On a real cluster it skips the test instead.
 func (k *Cluster) embedded() *broker.Cluster {
@@ -34,7 +31,7 @@ func (k *Cluster) embedded() *broker.Cluster {
 		k.mark.Helper()
 		k.skipIfReal(k.tb)
 	}
-	return k.b.(backend.Embedded).Cluster
+	return k.core.Backend.(backend.Embedded).Cluster
 }
 
 func (k *Cluster) skipIfReal(tb testing.TB) {
@@ -74,54 +71,31 @@ func (k *Cluster) connect() (_ *Cluster, err error) {
 		}
 		return nil, err
 	}
-	if k.tb != nil {
-		k.mark = k.tb
-	}
-	if name := k.o.otherThan("Topics", "Brokers", "KafkaTimings", "Logger", "Seed", "MaxMemory"); name != "" {
+	if name := k.core.Options.OtherThan("Topics", "Brokers", "KafkaTimings", "Logger", "Seed", "MaxMemory"); name != "" {
 		return skip(unsupported("the option " + name))
 	}
-	if k.b, err = k.o.connect(); err != nil {
+	if k.core.Backend, err = k.core.Options.Connect(); err != nil {
 		return nil, fmt.Errorf("fakekafka: %w", err)
 	}
-	if have := len(k.b.Addrs()); have < k.o.broker.Brokers {
+	if have := len(k.core.Backend.Addrs()); have < k.core.Options.Broker.Brokers {
 		k.Close()
-		return skip(fmt.Errorf("fakekafka: a real cluster does not support Brokers(%d) with %s", k.o.broker.Brokers, count(have, "broker")))
+		return skip(fmt.Errorf("fakekafka: a real cluster does not support Brokers(%d) with %s", k.core.Options.Broker.Brokers, count(have, "broker")))
 	}
-	for _, topic := range k.o.broker.Topics {
-		if err := k.b.CreateTopicNow(topic); err != nil {
-			return nil, fmt.Errorf("fakekafka: %w", errors.Join(err, k.b.Close()))
+	for _, topic := range k.core.Options.Broker.Topics {
+		if err := k.core.Backend.CreateTopicNow(topic); err != nil {
+			return nil, fmt.Errorf("fakekafka: %w", errors.Join(err, k.core.Backend.Close()))
 		}
 	}
 	return k, nil
 }
 
-// otherThan names a setting that differs from its default and is not among these fields of
-// broker.Options, or returns "". An allowlist keeps new options from being ignored silently.
-func (o *options) otherThan(allowed ...string) string {
-	switch {
-	case o.noLeaks:
-		return "NoLeaks"
-	case o.memory != nil:
-		return "InMemoryNetwork"
-	}
-	defaults, _ := collect(nil)
-	given, unset := reflect.ValueOf(o.broker), reflect.ValueOf(defaults.broker)
-	for i := range given.NumField() {
-		f := given.Type().Field(i)
-		if f.IsExported() && !slices.Contains(allowed, f.Name) && !reflect.DeepEqual(given.Field(i).Interface(), unset.Field(i).Interface()) {
-			return f.Name
-		}
-	}
-	return ""
-}
-
 // endReal deletes the test's topics and disconnects.
 func (k *Cluster) endReal() {
 	k.tb.Helper()
-	if err := errors.Join(k.b.Err(), k.b.Close()); err != nil {
+	if err := errors.Join(k.core.Backend.Err(), k.core.Backend.Close()); err != nil {
 		k.errorf("fakekafka: %v", err)
 	}
 	k.ended.Store(true)
 }
 
-func (k *Cluster) logger() *slog.Logger { return cmp.Or(k.o.broker.Logger, slog.Default()) }
+func (k *Cluster) logger() *slog.Logger { return cmp.Or(k.core.Options.Broker.Logger, slog.Default()) }

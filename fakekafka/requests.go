@@ -23,7 +23,7 @@ type RequestQuery struct {
 // Requests creates a query for requests of one API, or of all with [AnyAPI]. In a scope, it
 // covers the connections that use the scope's names or belong to its processes.
 func (k *Cluster) Requests(api API) *RequestQuery {
-	q := &RequestQuery{k: k, q: journal.RequestQuery{Key: wire.Key(api), Scope: k.prefix}}
+	q := &RequestQuery{k: k, q: journal.RequestQuery{Key: wire.Key(api), Scope: k.core.Prefix}}
 	if api != AnyAPI && !knownAPI(api.String()) {
 		q.refuse("", noAPI(api))
 	}
@@ -201,7 +201,7 @@ func (q *RequestQuery) List() []RequestEntry {
 // warning if no such client has ever sent a request. In a scope, it closes only the connections
 // that have used the scope's names or belong to its processes.
 func (k *Cluster) DropConnections(client string) int {
-	n := k.embedded().Servers.DropConnections(client, k.prefix)
+	n := k.embedded().Servers.DropConnections(client, k.core.Prefix)
 	if n == 0 {
 		k.embedded().Journal.WarnIfUnknownClient(fmt.Sprintf("DropConnections(%q)", client), client)
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/security/authn"
 )
 
@@ -11,16 +12,16 @@ import (
 // SCRAM-SHA-256 and SCRAM-SHA-512. Its principal is "User:" followed by the name.
 // Give the option once per user. The test's own calls, and scripted members, need no credentials.
 func User(name, password string) Option {
-	return func(o *options) error {
+	return core.Option(func(o *core.Options) error {
 		if err := authn.CheckUser(name, password); err != nil {
 			return fmt.Errorf("User(%q): %w", name, err)
 		}
-		if o.broker.Security.Users == nil {
-			o.broker.Security.Users = map[string]string{}
+		if o.Broker.Security.Users == nil {
+			o.Broker.Security.Users = map[string]string{}
 		}
-		o.broker.Security.Users[name] = password
+		o.Broker.Security.Users[name] = password
 		return nil
-	}
+	})
 }
 
 // OAuthValidator checks a client's bearer token and SASL extensions. It returns the user name and
@@ -31,11 +32,11 @@ type OAuthValidator func(token string, extensions map[string]string) (user strin
 // OAuthBearer requires clients to authenticate with SASL, and enables the mechanism OAUTHBEARER.
 // A nil validator accepts any unsigned JWT with the claims sub and exp, as Kafka does by default.
 func OAuthBearer(validate OAuthValidator) Option {
-	return func(o *options) error {
-		o.broker.Security.OAuth = true
-		o.broker.Security.Validator = (func(string, map[string]string) (string, time.Time, error))(validate)
+	return core.Option(func(o *core.Options) error {
+		o.Broker.Security.OAuth = true
+		o.Broker.Security.Validator = (func(string, map[string]string) (string, time.Time, error))(validate)
 		return nil
-	}
+	})
 }
 
 // RequiresAuthentication reports whether any listener requires SASL or a client certificate, or

@@ -12,6 +12,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/backend"
 	"github.com/fakekafka/fakekafka/internal/broker/fault"
 	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/core"
 )
 
 // Scope returns one test's view of a shared cluster, such as one from [New] in TestMain. The scope
@@ -23,28 +24,31 @@ import (
 // The options [Topic], [Partitioner] and [WaitLimit] are allowed. See docs/shared-clusters.md.
 func (k *Cluster) Scope(tb testing.TB, opts ...Option) *Cluster {
 	tb.Helper()
-	own, err := collect(opts)
+	own, err := core.Collect(opts)
 	if err != nil {
 		tb.Fatal(err)
 	}
-	if own.otherThan("Topics") != "" || own.connect != nil || len(own.ignored) > 0 {
+	if own.OtherThan("Topics") != "" || own.Connect != nil || len(own.Ignored) > 0 {
 		tb.Fatal("fakekafka: Scope accepts only the options Topic, Partitioner and WaitLimit; pass the others to New or Start")
 	}
-	if err := k.b.CheckOpen(); err != nil {
+	if err := k.core.Backend.CheckOpen(); err != nil {
 		tb.Fatalf("fakekafka: Scope: %v", err)
 	}
-	o := *k.o
-	o.broker.Topics = nil
+	o := *k.core.Options
+	o.Broker.Topics = nil
 	for _, opt := range opts {
-		_ = opt(&o) // collect has accepted it
+		_ = core.Apply(opt, &o) // Collect has accepted it
 	}
 	number := k.scopes.Add(1)
 	if k.IsReal() {
 		number = rand.Int64N(1e12) // other processes may use the cluster too
 	}
-	s := &Cluster{b: k.b, o: &o, tb: tb, mark: tb, moved: k.moved, onClose: k.onClose, parent: k, prefix: fmt.Sprintf("%sscope%d-", k.prefix, number)}
+	s := newCluster(&core.Cluster{
+		Backend: k.core.Backend, Options: &o, Parent: k.core, OnClose: k.core.OnClose,
+		Prefix: fmt.Sprintf("%sscope%d-", k.core.Prefix, number),
+	}, tb, k.moved)
 	if !k.IsReal() {
-		s.scope = &fault.Scope{Prefix: s.prefix, Report: func(text string, stack []byte) {
+		s.scope = &fault.Scope{Prefix: s.core.Prefix, Report: func(text string, stack []byte) {
 			s.errorf("fakekafka: the test's own code: %s\n%s", text, stack)
 		}}
 		k.embedded().Faults.BeginScope()
@@ -52,9 +56,9 @@ func (k *Cluster) Scope(tb testing.TB, opts ...Option) *Cluster {
 		s.untieBeforeDeadline()
 	}
 	tb.Cleanup(s.endScope)
-	for _, topic := range o.broker.Topics {
+	for _, topic := range o.Broker.Topics {
 		topic.Name = s.Name(topic.Name)
-		if err := s.b.CreateTopicNow(topic); err != nil {
+		if err := s.core.Backend.CreateTopicNow(topic); err != nil {
 			tb.Fatalf("fakekafka: Scope: %v", err)
 		}
 	}
@@ -67,24 +71,24 @@ func (k *Cluster) endScope() {
 	if !k.IsReal() {
 		k.untied()
 		k.reportEnd(k.embedded().Faults.EndScope(k.scope))
-		k.embedded().Groups.ForgetShortTimers(k.prefix)
+		k.embedded().Groups.ForgetShortTimers(k.core.Prefix)
 		for _, m := range concurrent.Values(&k.members) {
 			done, cancel := m.answered()
 			_, _ = m.s.Leave(done, false) // it may have left already
 			cancel()
 		}
 	}
-	if k.b.CheckOpen() != nil {
+	if k.core.Backend.CheckOpen() != nil {
 		return
 	}
-	if err := errors.Join(k.b.Err(), k.b.DeleteTopics(k.prefix), k.deleteGroupsAndACLs()); err != nil {
+	if err := errors.Join(k.core.Backend.Err(), k.core.Backend.DeleteTopics(k.core.Prefix), k.deleteGroupsAndACLs()); err != nil {
 		k.errorf("fakekafka: ending the scope: %v", err)
 	}
 }
 
 // deleteGroupsAndACLs keeps a shared cluster from growing, and slowing down, with every scope.
 func (k *Cluster) deleteGroupsAndACLs() error {
-	b, embedded := k.b.(backend.Embedded)
+	b, embedded := k.core.Backend.(backend.Embedded)
 	if !embedded {
 		return nil
 	}
@@ -103,7 +107,7 @@ var scopePrefix = regexp.MustCompile(`\b(scope\d+-)+`)
 // namesOtherScope reports whether the first scoped name in a message belongs to another scope.
 func (k *Cluster) namesOtherScope(message string) bool {
 	prefix := scopePrefix.FindString(message)
-	return !k.owns(prefix) && !strings.HasPrefix(k.prefix, prefix)
+	return !k.owns(prefix) && !strings.HasPrefix(k.core.Prefix, prefix)
 }
 
 // groupIDs returns the groups of this scope or cluster. On the loop.

@@ -12,11 +12,11 @@ func (k *Cluster) Name(name string) string {
 	if name == "" || k.owns(name) || strings.HasPrefix(name, "__") {
 		return name
 	}
-	return k.prefix + name
+	return k.core.Prefix + name
 }
 
 // owns reports whether a name belongs to this scope. A whole cluster owns every name.
-func (k *Cluster) owns(name string) bool { return strings.HasPrefix(name, k.prefix) }
+func (k *Cluster) owns(name string) bool { return strings.HasPrefix(name, k.core.Prefix) }
 
 func (k *Cluster) names(names []string) []string {
 	full := slices.Clone(names)
@@ -28,10 +28,10 @@ func (k *Cluster) names(names []string) []string {
 
 // nameRegex confines a subscription's expression to the scope, unless it has the prefix already.
 func (k *Cluster) nameRegex(regex string) string {
-	if regex == "" || strings.Contains(regex, k.prefix) {
+	if regex == "" || strings.Contains(regex, k.core.Prefix) {
 		return regex
 	}
-	return k.prefix + "(?:" + strings.TrimPrefix(regex, "^") + ")"
+	return k.core.Prefix + "(?:" + strings.TrimPrefix(regex, "^") + ")"
 }
 
 func (k *Cluster) namePartitions(byTopic map[string][]int32) map[string][]int32 {

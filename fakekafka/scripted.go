@@ -237,7 +237,7 @@ func (m *ScriptedMember) ComeBack() error {
 
 // answered bounds a request of the test's own by WaitLimit.
 func (m *ScriptedMember) answered() (done <-chan struct{}, cancel func()) {
-	ctx, cancel := context.WithTimeout(context.Background(), m.k.o.waitLimit)
+	ctx, cancel := context.WithTimeout(context.Background(), m.k.core.Options.WaitLimit)
 	return ctx.Done(), cancel
 }
 

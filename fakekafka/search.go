@@ -1,34 +1,20 @@
 package fakekafka
 
 import (
-	"context"
 	"errors"
 	"sync"
-	"time"
 
-	"github.com/fakekafka/fakekafka/internal/searchhook"
+	"github.com/fakekafka/fakekafka/internal/core"
 )
 
 // This file holds what a search of package explore needs beyond the public API.
 
-func init() {
-	searchhook.NewOption = func(run searchhook.Run) any {
-		return Option(func(o *options) (err error) {
-			o.search = run
-			if storage := &o.broker.Storage; storage.Path != "" {
-				storage.Path, err = run.DataDir(storage.Path)
-			}
-			return err
-		})
-	}
-}
-
 // announce passes a new incarnation to the search, if there is one.
 func (p *Process) announce() {
-	if a := p.app; a.k.o.search != nil {
-		a.k.o.search.Started(p, searchhook.Controls{
+	if a := p.app; a.k.core.Options.Search != nil {
+		a.k.core.Options.Search.Started(p, core.Controls{
 			App: a, Stopping: p.in.TermEnded(), Running: a.s.Running, Crashed: p.in.Crashed,
-			WaitLimit: a.k.o.waitLimit, Redeploy: p.in.Redeploy, Replicate: a.replicate,
+			WaitLimit: a.k.core.Options.WaitLimit, Redeploy: p.in.Redeploy, Replicate: a.replicate,
 		})
 	}
 }
@@ -75,12 +61,4 @@ func (a *App) withReplica(fn func(*App) error) error {
 	result := make(chan error, 1)
 	go func() { result <- second.withReplica(fn) }()
 	return errors.Join(fn(a), <-result)
-}
-
-// limit returns the context of a wait. In a search, the time spent in a fault does not count.
-func (o *options) limit(d time.Duration) (context.Context, context.CancelFunc) {
-	if o.search != nil {
-		return o.search.Limit(d)
-	}
-	return context.WithTimeout(context.Background(), d)
 }

@@ -3,27 +3,13 @@ package fakekafka
 import (
 	"fmt"
 	"math"
-
-	"github.com/fakekafka/fakekafka/internal/seedhook"
 )
-
-func init() {
-	seedhook.RetentionOf = func(topic any) seedhook.Retention {
-		t := topic.(*TopicHandle)
-		found := t.k.embedded().Meta.Load().Topic(t.name)
-		if found == nil || !found.Configs.CleanupPolicyDelete {
-			return seedhook.Retention{Ms: -1, Bytes: -1}
-		}
-		c := found.Configs
-		return seedhook.Retention{Ms: c.RetentionMs, Bytes: c.RetentionBytes, DefaultMs: !c.RetentionMsSet}
-	}
-}
 
 // expiryTime returns the Unix milliseconds before which records exceed the topic's retention.ms.
 func (t *TopicHandle) expiryTime() int64 {
 	if !t.k.IsReal() {
 		if topic := t.k.embedded().Meta.Load().Topic(t.name); topic != nil {
-			return t.k.b.Now().UnixMilli() - topic.Configs.RetentionMs
+			return t.k.core.Backend.Now().UnixMilli() - topic.Configs.RetentionMs
 		}
 	}
 	return math.MinInt64

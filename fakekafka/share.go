@@ -30,7 +30,7 @@ const (
 func (g *Group) Delivery(topic string, partition int32, offset int64) (d Delivery, err error) {
 	g.k.skipIfReal(g.k.tb)
 	topic = g.k.Name(topic)
-	g.k.b.Look(func() { d, err = g.delivery(topic, partition, offset) })
+	g.k.core.Backend.Look(func() { d, err = g.delivery(topic, partition, offset) })
 	return d, err
 }
 
@@ -104,7 +104,7 @@ func (g *Group) RequireDeliveryCount(tb testing.TB, topic string, partition int3
 // whose outcome is no longer known. Transaction markers and aborted or compacted records do not count.
 func (g *Group) ArchivedRecords() (texts []string) {
 	shares := g.k.embedded().Shares
-	g.k.b.Look(func() { texts = shares.Archived(g.id) })
+	g.k.core.Backend.Look(func() { texts = shares.Archived(g.id) })
 	return texts
 }
 
@@ -132,7 +132,7 @@ func (g *Group) checkShare() error {
 	if shard := g.k.embedded().Groups.ShardOf(g.id); shard != nil && shard.IsShareGroup(g.id) {
 		return nil
 	}
-	if s, ok := g.k.b.GroupState(g.id); ok {
+	if s, ok := g.k.core.Backend.GroupState(g.id); ok {
 		return fmt.Errorf("a %s group, not a share group", s.Protocol)
 	}
 	return errors.New(g.nothing())

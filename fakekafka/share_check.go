@@ -13,10 +13,10 @@ import (
 
 // delivery is Delivery on the loop.
 func (g *Group) delivery(topic string, partition int32, offset int64) (Delivery, error) {
-	if err := g.k.b.CheckPartition(topic, partition); err != nil {
+	if err := g.k.core.Backend.CheckPartition(topic, partition); err != nil {
 		return Delivery{}, err
 	}
-	if _, end, _ := g.k.b.LogEnds(topic, partition); offset < 0 || offset >= end {
+	if _, end, _ := g.k.core.Backend.LogEnds(topic, partition); offset < 0 || offset >= end {
 		return Delivery{}, fmt.Errorf("no record at offset %d of a log that ends at %d", offset, end)
 	}
 	if err := g.checkShare(); err != nil {

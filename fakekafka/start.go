@@ -14,32 +14,32 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 )
 
 // start builds the cluster; tb is nil outside a test.
-func start(o *options, tb testing.TB) (*Cluster, error) {
-	k := &Cluster{o: o, tb: tb, mark: noTest{}, moved: &forwards{}, onClose: &concurrent.List[*func()]{}}
-	if o.connect != nil {
+func start(o *core.Options, tb testing.TB) (*Cluster, error) {
+	k := newCluster(&core.Cluster{Options: o, OnClose: new(concurrent.List[*func()])}, tb, &forwards{})
+	if o.Connect != nil {
 		return k.connect()
 	}
 	if tb != nil {
-		k.mark = tb
-		if o.broker.Logger == nil {
-			o.broker.Logger = slog.New(slog.NewTextHandler(testLog{tb}, &slog.HandlerOptions{Level: slog.LevelWarn}))
+		if o.Broker.Logger == nil {
+			o.Broker.Logger = slog.New(slog.NewTextHandler(testLog{tb}, &slog.HandlerOptions{Level: slog.LevelWarn}))
 		}
-		o.broker.Unserved = k.unserved
-		o.broker.User = func(text string) { k.errorf("fakekafka: the test's own code: %s", text) }
-		o.broker.Bug = func(text string) { k.errorf("fakekafka: a bug in fakekafka: %s", text) }
+		o.Broker.Unserved = k.unserved
+		o.Broker.User = func(text string) { k.errorf("fakekafka: the test's own code: %s", text) }
+		o.Broker.Bug = func(text string) { k.errorf("fakekafka: a bug in fakekafka: %s", text) }
 	}
-	b, err := broker.New(o.broker)
+	b, err := broker.New(o.Broker)
 	if err != nil {
-		if more := o.tooFewBrokers(); more != "" {
+		if more := o.TooFewBrokers(); more != "" {
 			err = fmt.Errorf("%s; %s", strings.TrimSuffix(err.Error(), "."), more)
 		}
 		return nil, fmt.Errorf("fakekafka: %w", err)
 	}
-	k.b = backend.Embedded{Cluster: b}
+	k.core.Backend = backend.Embedded{Cluster: b}
 	return k, nil
 }
 
@@ -50,7 +50,7 @@ func (noTest) Helper() {}
 
 // unserved fails the test by the name of the request that nobody serves, unless the test ignores it.
 func (k *Cluster) unserved(client string, key wire.Key, version int16) {
-	if k.o.ignored[key.String()] {
+	if k.core.Options.Ignored[key.String()] {
 		return
 	}
 	k.errorf("fakekafka: client %q sent %s v%d, which is not served here; its connection was closed. fakekafka.Ignore(%q) allows it", client, key, version, key)
@@ -60,7 +60,7 @@ func (k *Cluster) unserved(client string, key wire.Key, version int16) {
 // test. The broker still closes their connection. Naming a supported API is an error, except for
 // those of share and streams groups: earlier releases lacked them, so naming them has no effect.
 func Ignore(apis ...string) Option {
-	return func(o *options) error {
+	return core.Option(func(o *core.Options) error {
 		for _, a := range apis {
 			if !knownAPI(a) {
 				return fmt.Errorf("Ignore(%q): Kafka has no API of this name; use the name of a constant, such as %q", a, ReadShareGroupState)
@@ -68,10 +68,10 @@ func Ignore(apis ...string) Option {
 			if served(a) && !strings.Contains(a, "Share") && !strings.Contains(a, "Streams") {
 				return fmt.Errorf("Ignore(%q): it is served here, so there is nothing to ignore", a)
 			}
-			o.ignored[a] = true
+			o.Ignored[a] = true
 		}
 		return nil
-	}
+	})
 }
 
 func knownAPI(name string) bool {
@@ -89,12 +89,12 @@ func (k *Cluster) end() {
 	k.tb.Helper()
 	k.untied()
 	patience := 20 * time.Millisecond
-	if k.o.noLeaks {
+	if k.core.Options.NoLeaks {
 		patience = time.Second // a busy machine may not fail the test
 	}
 	if left := k.embedded().Servers.StillConnected(patience); len(left) > 0 {
 		text := fmt.Sprintf("fakekafka: still connected at the end of the test: %s", strings.Join(left, ", "))
-		if k.o.noLeaks {
+		if k.core.Options.NoLeaks {
 			k.errorf("%s", text)
 		} else {
 			k.tb.Log(text)
@@ -217,7 +217,7 @@ func (k *Cluster) stops() []string {
 
 // standsAt tells whether something stands at a hold.
 func (k *Cluster) standsAt(h *Hold) (stands bool, what string) {
-	k.b.Look(func() { stands, what = h.standing() })
+	k.core.Backend.Look(func() { stands, what = h.standing() })
 	return stands, what
 }
 
@@ -229,7 +229,7 @@ const mostReported = 8
 func (k *Cluster) report() {
 	k.tb.Helper()
 	var ids []string
-	k.b.Look(func() { ids = k.groupIDs() })
+	k.core.Backend.Look(func() { ids = k.groupIDs() })
 	slices.SortStableFunc(ids, func(a, b string) int { return min(k.shown.Of(b), 1) - min(k.shown.Of(a), 1) })
 	printed, more := 0, 0
 	for _, id := range ids {

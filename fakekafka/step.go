@@ -70,7 +70,7 @@ func (g *Group) Hold(step Step) *Hold {
 		return h
 	}
 	h.rule = &fault.Rule{Key: key, Partition: -1, Group: g.id, Internal: true, Name: h.gate.Name, When: when, Action: fault.Action{Hold: h.gate}}
-	if err := g.k.b.CheckOpen(); err != nil {
+	if err := g.k.core.Backend.CheckOpen(); err != nil {
 		_ = g.k.steered(h.gate.Name, err)
 		return h
 	}

@@ -42,7 +42,7 @@ func (g *Group) RequireSticky(tb testing.TB) {
 	}
 	var problem ownership.Problem
 	moved := readLedger(g, func(lg *ledger.Group) []ownership.Move {
-		s, _ := g.k.b.GroupState(g.id)
+		s, _ := g.k.core.Backend.GroupState(g.id)
 		members, c := map[string]MemberState{}, g.k.progress()
 		for _, m := range s.Members {
 			members[m.ID] = m

@@ -1,6 +1,10 @@
 package fakekafka
 
-import "errors"
+import (
+	"errors"
+
+	"github.com/fakekafka/fakekafka/internal/core"
+)
 
 // DataDir keeps the cluster's state in a directory, which is created if needed. A later cluster
 // with the same directory continues with its topics, records, configs, groups, transactions, SCRAM
@@ -10,20 +14,17 @@ import "errors"
 // A [Topic] that the directory already has keeps its stored partitions and configs. The start fails
 // if the directory is in use, damaged, or written in a newer format.
 func DataDir(path string) Option {
-	return func(o *options) error {
+	return core.Option(func(o *core.Options) error {
 		if path == "" {
 			return errors.New(`DataDir(""): the path is empty`)
 		}
-		o.broker.Storage.Path = path
+		o.Broker.Storage.Path = path
 		return nil
-	}
+	})
 }
 
 // Fsync flushes every write to the [DataDir] to the device before it is acknowledged. The data then
 // also survives a power failure, but writes are much slower.
 func Fsync() Option {
-	return func(o *options) error {
-		o.broker.Storage.Fsync = true
-		return nil
-	}
+	return core.Set(func(o *core.Options) { o.Broker.Storage.Fsync = true })
 }

@@ -30,7 +30,7 @@ func (k *Cluster) Timeline() string {
 func (g *Group) recent(events []Event, from int) string {
 	if len(events) == 0 { // the name may be misspelled
 		var others []string
-		g.k.b.Look(func() { others = g.k.embedded().Groups.IDs() })
+		g.k.core.Backend.Look(func() { others = g.k.embedded().Groups.IDs() })
 		return fmt.Sprintf("%s\n     (nothing has happened; %s)\n", timeline.Title(g.State()), diagnose.ExistingGroups(others))
 	}
 	return timeline.Recent(g.State(), events, from, g.k.embedded().Journal.StartedAt())

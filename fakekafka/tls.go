@@ -7,44 +7,23 @@ import (
 	"fmt"
 	"net"
 
+	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/security/authn"
 	"github.com/fakekafka/fakekafka/internal/security/certs"
-	"github.com/fakekafka/fakekafka/internal/tlshook"
 )
-
-func init() {
-	tlshook.Identities = func(all map[string]certs.Identity) any {
-		return Option(func(o *options) error {
-			o.broker.Security.ListenerTLS = all
-			return nil
-		})
-	}
-	tlshook.KeepCA = func(dir string) any {
-		return Option(func(o *options) error {
-			o.broker.Security.CADir = dir
-			return nil
-		})
-	}
-}
 
 // TLS makes the brokers serve TLS. If config is nil or has no certificate, they serve one from a
 // generated CA, valid for loopback and the listeners' hosts. Clients connect with
 // [Cluster.ClientTLS] or the files of [Cluster.WriteTLSFiles]. A [DataDir] keeps the CA.
 func TLS(config *tls.Config) Option {
-	return func(o *options) error {
-		o.broker.Security.TLS, o.broker.Security.TLSConfig = true, config
-		return nil
-	}
+	return core.Set(func(o *core.Options) { o.Broker.Security.TLS, o.Broker.Security.TLSConfig = true, config })
 }
 
 // MutualTLS makes the brokers serve TLS and require a client certificate, from the generated CA or
 // from the ClientCAs given to [TLS]. Without SASL, the certificate's subject is the client's
 // principal, such as "User:CN=alice".
 func MutualTLS() Option {
-	return func(o *options) error {
-		o.broker.Security.TLS, o.broker.Security.MutualTLS = true, true
-		return nil
-	}
+	return core.Set(func(o *core.Options) { o.Broker.Security.TLS, o.Broker.Security.MutualTLS = true, true })
 }
 
 // withCerts runs fn on the cluster's certificates and reports its error.

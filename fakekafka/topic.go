@@ -1,12 +1,14 @@
 package fakekafka
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/match"
 	"github.com/fakekafka/fakekafka/internal/schemas"
 )
@@ -18,16 +20,23 @@ import (
 // Without [TopicHandle.ReadCommitted], records of aborted and open transactions also match. The
 // first aborted match is logged, and later failures count them.
 type TopicHandle struct {
+	handle
 	k         *Cluster
 	name      string
 	committed bool           // by ReadCommitted
 	decode    *match.Decoder // by Decode; a pointer keeps handles comparable
-	encoder   schemas.Encoder
-	format    string // by LoadFormat
+	format    string         // by LoadFormat
 }
 
 // Topic returns the handle of a topic.
-func (k *Cluster) Topic(name string) *TopicHandle { return &TopicHandle{k: k, name: k.Name(name)} }
+func (k *Cluster) Topic(name string) *TopicHandle {
+	return &TopicHandle{handle: k.handle, k: k, name: k.Name(name)}
+}
+
+// registry returns the registry that is attached to the handle, or else the cluster's.
+func (t *TopicHandle) registry() schemas.Registry {
+	return cmp.Or(core.EncoderOf(t).Registry, t.k.core.Registry())
+}
 
 // ReadCommitted returns a handle that reads as a read_committed consumer does. It skips aborted
 // records and stops at the first open transaction.
@@ -43,10 +52,10 @@ func (t *TopicHandle) Name() string { return t.name }
 // Create creates the topic in a running cluster. The [Topic] option creates one at startup.
 func (t *TopicHandle) Create(partitions int, configs ...TopicConfig) error {
 	t.k.mark.Helper()
-	o := options{}
-	err := Topic(t.name, partitions, configs...)(&o)
+	o := core.Options{}
+	err := core.Apply(Topic(t.name, partitions, configs...), &o)
 	if err == nil {
-		err = t.k.b.CreateTopicNow(o.broker.Topics[0])
+		err = t.k.core.Backend.CreateTopicNow(o.Broker.Topics[0])
 	}
 	return t.k.steered("Create of topic "+t.name, err)
 }
@@ -54,12 +63,12 @@ func (t *TopicHandle) Create(partitions int, configs ...TopicConfig) error {
 // Delete deletes the topic and completes the fetches that wait on it.
 func (t *TopicHandle) Delete() error {
 	t.k.mark.Helper()
-	return t.k.steered("Delete of topic "+t.name, t.k.b.DeleteTopicNow(t.name))
+	return t.k.steered("Delete of topic "+t.name, t.k.core.Backend.DeleteTopicNow(t.name))
 }
 
 // Partitions returns the number of partitions, or 0 if the topic does not exist.
 func (t *TopicHandle) Partitions() int {
-	n, _ := t.k.b.Partitions(t.name)
+	n, _ := t.k.core.Backend.Partitions(t.name)
 	return int(n)
 }
 
@@ -88,9 +97,9 @@ func (t *TopicHandle) LogStart(partition int32) int64 {
 
 func (t *TopicHandle) ends(what string, partition int32) (start, end int64) {
 	t.k.mark.Helper()
-	start, end, ok := t.k.b.LogEnds(t.name, partition)
+	start, end, ok := t.k.core.Backend.LogEnds(t.name, partition)
 	if !ok {
-		_, err := t.k.b.Leader(t.name, partition)
+		_, err := t.k.core.Backend.Leader(t.name, partition)
 		if err == nil {
 			err = errors.New("the cluster is closed")
 		}
@@ -103,14 +112,14 @@ func (t *TopicHandle) ends(what string, partition int32) (start, end int64) {
 // there is none.
 func (t *TopicHandle) OffsetAt(partition int32, at time.Time) (int64, error) {
 	t.k.mark.Helper()
-	offset, err := t.k.b.OffsetAt(t.name, partition, at)
+	offset, err := t.k.core.Backend.OffsetAt(t.name, partition, at)
 	return offset, t.k.steered("OffsetAt of topic "+t.name, err)
 }
 
 // DeleteRecords deletes the records of a partition before an offset, as the DeleteRecords request does; -1 deletes all.
 func (t *TopicHandle) DeleteRecords(partition int32, before int64) error {
 	t.k.mark.Helper()
-	return t.k.steered("DeleteRecords of topic "+t.name, t.k.b.DeleteRecordsTo(t.name, partition, before))
+	return t.k.steered("DeleteRecords of topic "+t.name, t.k.core.Backend.DeleteRecordsTo(t.name, partition, before))
 }
 
 // Compact runs the log cleaner on a compacted topic now, over everything that was produced so far.
@@ -143,7 +152,7 @@ func (t *TopicHandle) BumpLeaderEpoch(partition int32) error {
 // Leader returns the node ID of a partition's leader, or -1.
 func (t *TopicHandle) Leader(partition int32) int {
 	t.k.mark.Helper()
-	id, err := t.k.b.Leader(t.name, partition)
+	id, err := t.k.core.Backend.Leader(t.name, partition)
 	if err != nil {
 		_ = t.k.steered("Leader of topic "+t.name, err)
 	}
@@ -154,13 +163,13 @@ func (t *TopicHandle) Leader(partition int32) int {
 // total.
 func (t *TopicHandle) AddPartitions(n int) error {
 	t.k.mark.Helper()
-	return t.k.steered("AddPartitions of topic "+t.name, t.k.b.GrowTopic(t.name, n))
+	return t.k.steered("AddPartitions of topic "+t.name, t.k.core.Backend.GrowTopic(t.name, n))
 }
 
 // SetConfig sets a topic config by Kafka's name; it takes effect at once.
 func (t *TopicHandle) SetConfig(name, value string) error {
 	t.k.mark.Helper()
-	err := t.k.b.SetTopicConfig(t.name, name, &value)
+	err := t.k.core.Backend.SetTopicConfig(t.name, name, &value)
 	if err != nil {
 		err = errors.New(strings.TrimPrefix(err.Error(), "INVALID_CONFIG: "))
 	}

@@ -7,18 +7,11 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/schemas"
-	"github.com/fakekafka/fakekafka/internal/seedhook"
 	"github.com/fakekafka/fakekafka/internal/text/jsonl"
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
-
-func init() {
-	seedhook.Load = func(topic any, next func() (jsonl.Record, error)) error {
-		t := topic.(*TopicHandle)
-		return t.k.steered("Load into topic "+t.name, t.loadRecords(next))
-	}
-}
 
 // A loader turns its pending records into batches when they reach one of these limits. Batches
 // need much less memory, and a whole batch is validated faster than its single records.
@@ -54,12 +47,12 @@ type pendingRecord struct {
 // loadRecords produces the records that next returns before io.EOF, or none if one is invalid.
 func (t *TopicHandle) loadRecords(next func() (jsonl.Record, error)) error {
 	t.k.mark.Helper()
-	partitions, err := t.k.b.Partitions(t.name)
+	partitions, err := t.k.core.Backend.Partitions(t.name)
 	if err != nil {
 		return err
 	}
 	l := loader{
-		t: t, encoder: t.encoder.Pinned(), partitions: partitions, expiry: t.expiryTime(), firstTurn: t.takeTurns(0, partitions),
+		t: t, encoder: core.EncoderOf(t).Pinned(), partitions: partitions, expiry: t.expiryTime(), firstTurn: t.takeTurns(0, partitions),
 		batches: map[int32][][]byte{}, records: map[int32][]partitionlog.Record{},
 	}
 	for r, err := next(); err != io.EOF; r, err = next() {
@@ -116,11 +109,11 @@ func (l *loader) add(r *jsonl.Record) error {
 func (l *loader) place(r *jsonl.Record) (partition int32, err error) {
 	if r.Partition != nil {
 		if *r.Partition >= l.partitions {
-			err = l.t.k.b.CheckPartition(l.t.name, *r.Partition)
+			err = l.t.k.core.Backend.CheckPartition(l.t.name, *r.Partition)
 		}
 		return *r.Partition, err
 	}
-	partition, keyed := l.t.k.o.placement.Partition(r.Key, l.partitions)
+	partition, keyed := l.t.k.core.Options.Placement.Partition(r.Key, l.partitions)
 	if !keyed {
 		partition, l.turns = (l.firstTurn+l.turns)%l.partitions, (l.turns+1)%l.partitions
 	}
@@ -175,7 +168,7 @@ func (l *loader) commit() error {
 		}
 	}
 	for _, p := range slices.Sorted(maps.Keys(l.records)) {
-		if _, err := l.t.k.b.ProduceTo(l.t.name, p, l.records[p]); err != nil {
+		if _, err := l.t.k.core.Backend.ProduceTo(l.t.name, p, l.records[p]); err != nil {
 			return err
 		}
 	}

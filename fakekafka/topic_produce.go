@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/schemas"
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
@@ -29,10 +30,10 @@ func (t *TopicHandle) Produce(records ...Record) error {
 
 // encode returns the records in the wire format of the handle's schema registry, if it has one.
 func (t *TopicHandle) encode(records []Record) (_ []Record, err error) {
-	if t.encoder.Registry == nil {
+	if core.EncoderOf(t).Registry == nil {
 		return records, nil
 	}
-	records, encoder := slices.Clone(records), t.encoder.Pinned()
+	records, encoder := slices.Clone(records), core.EncoderOf(t).Pinned()
 	for i := range records {
 		r := &records[i]
 		headers := r.logRecord().Headers
@@ -47,7 +48,7 @@ func (t *TopicHandle) encode(records []Record) (_ []Record, err error) {
 }
 
 func (t *TopicHandle) produce(records []Record) error {
-	n, err := t.k.b.Partitions(t.name)
+	n, err := t.k.core.Backend.Partitions(t.name)
 	if err != nil {
 		return err
 	}
@@ -55,14 +56,14 @@ func (t *TopicHandle) produce(records []Record) error {
 	for _, r := range records {
 		p := t.placeOf(r, n)
 		if p < 0 || p >= n {
-			if err := t.k.b.CheckPartition(t.name, p); err != nil {
+			if err := t.k.core.Backend.CheckPartition(t.name, p); err != nil {
 				return err
 			}
 		}
 		byPartition[p] = append(byPartition[p], r.logRecord())
 	}
 	for _, p := range slices.Sorted(maps.Keys(byPartition)) {
-		if _, err := t.k.b.ProduceTo(t.name, p, byPartition[p]); err != nil {
+		if _, err := t.k.core.Backend.ProduceTo(t.name, p, byPartition[p]); err != nil {
 			return err
 		}
 	}
@@ -84,7 +85,7 @@ func (t *TopicHandle) placeOf(r Record, partitions int32) int32 {
 	if r.placed {
 		return r.Partition
 	}
-	if p, ok := t.k.o.placement.Partition(r.Key, partitions); ok {
+	if p, ok := t.k.core.Options.Placement.Partition(r.Key, partitions); ok {
 		return p
 	}
 	return t.takeTurns(1, partitions)

@@ -35,7 +35,7 @@ func (t *TopicHandle) Decode(decode func(value []byte) (any, error)) *TopicHandl
 }
 
 func (t *TopicHandle) view() match.Topic {
-	view := match.Topic{Source: t.k.b, Tracker: &t.k.topics.matched, Name: t.name, ReadCommitted: t.committed}
+	view := match.Topic{Source: t.k.core.Backend, Tracker: &t.k.topics.matched, Name: t.name, ReadCommitted: t.committed}
 	view.Schemas = t.registry()
 	if t.decode != nil {
 		view.Decode = *t.decode
@@ -128,7 +128,7 @@ func (t *TopicHandle) await(tb testing.TB, e match.Expectation) (records []*matc
 func (t *TopicHandle) wait(ctx context.Context, e match.Expectation) ([]*match.Record, error) {
 	search, began := t.view().Search(e), time.Now()
 	if e.Kind == match.AtMostOnce { // a duplicate may still be in a socket
-		if err := t.k.b.AwaitDrain(ctx); err != nil {
+		if err := t.k.core.Backend.AwaitDrain(ctx); err != nil {
 			return nil, fmt.Errorf("fakekafka: %w", err)
 		}
 	}
@@ -142,7 +142,7 @@ func (t *TopicHandle) wait(ctx context.Context, e match.Expectation) ([]*match.R
 		case err != nil:
 			return nil, fmt.Errorf("fakekafka: %w\n%s", t.k.waitFailed(err, began, t.wanted(e), ""), t.mismatch(search))
 		}
-		if err = cmp.Or(t.k.b.Await(ctx, search.Changed), ctx.Err()); err != nil {
+		if err = cmp.Or(t.k.core.Backend.Await(ctx, search.Changed), ctx.Err()); err != nil {
 			search.Restart()
 		}
 	}
@@ -195,7 +195,7 @@ func (k *Cluster) hint(text string) {
 	case text == "" || k.ended.Load():
 	case k.tb != nil:
 		logHint(k.tb, text)
-	case k.o.broker.Logger != nil:
-		k.o.broker.Logger.Warn(text)
+	case k.core.Options.Broker.Logger != nil:
+		k.core.Options.Broker.Logger.Warn(text)
 	}
 }

@@ -30,7 +30,7 @@ type TransactionState struct {
 
 // State returns the current state of the transactional ID.
 func (x *TransactionHandle) State() (s TransactionState) {
-	x.k.b.Look(func() { s = x.state() })
+	x.k.core.Backend.Look(func() { s = x.state() })
 	return s
 }
 

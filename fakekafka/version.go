@@ -3,9 +3,8 @@ package fakekafka
 import (
 	"errors"
 	"fmt"
-	"maps"
-	"slices"
 
+	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/kafka/release"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 )
@@ -21,27 +20,27 @@ import (
 // Releases before 4.0 also serve the old request versions that 4.0 removed (KIP-896), except those
 // for message formats v0 and v1.
 func Version(version string) Option {
-	return func(o *options) (err error) {
-		if o.broker.Release, err = release.Find(version); err != nil {
+	return core.Option(func(o *core.Options) (err error) {
+		if o.Broker.Release, err = release.Find(version); err != nil {
 			return fmt.Errorf("Version(%q): %w", version, err)
 		}
 		return nil
-	}
+	})
 }
 
 // MaxVersion limits one API to this version and older ones, in addition to [Version]. With -1 the
 // API is not served at all. It is an error if the version is older than all that are served.
 func MaxVersion(api API, version int16) Option {
-	return func(o *options) error {
+	return core.Option(func(o *core.Options) error {
 		if err := checkMaxVersion(api, version); err != nil {
 			return fmt.Errorf("MaxVersion(%s, %d): %w", api, version, err)
 		}
-		if o.broker.MaxVersions == nil {
-			o.broker.MaxVersions = map[wire.Key]int16{}
+		if o.Broker.MaxVersions == nil {
+			o.Broker.MaxVersions = map[wire.Key]int16{}
 		}
-		o.broker.MaxVersions[wire.Key(api)] = version
+		o.Broker.MaxVersions[wire.Key(api)] = version
 		return nil
-	}
+	})
 }
 
 func checkMaxVersion(api API, version int16) error {
@@ -52,19 +51,6 @@ func checkMaxVersion(api API, version int16) error {
 		return errors.New("give a version, or -1 to remove the API")
 	case version == -1 && api == ApiVersions:
 		return errors.New("clients need this API to connect")
-	}
-	return nil
-}
-
-// checkOldestVersions rejects a MaxVersion below all versions that the release serves. It runs after
-// all options, because Version may follow MaxVersion.
-func (o *options) checkOldestVersions() error {
-	for _, key := range slices.Sorted(maps.Keys(o.broker.MaxVersions)) {
-		version := o.broker.MaxVersions[key]
-		oldest, _, advertised := wire.Advertised(key)
-		if version >= 0 && advertised && version < oldest && !(o.broker.Release.Before(4, 0) && wire.Legacy(key, version)) {
-			return fmt.Errorf("MaxVersion(%s, %d): the oldest version that is served is %d", key, version, oldest)
-		}
 	}
 	return nil
 }

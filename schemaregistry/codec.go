@@ -148,7 +148,7 @@ func (c *codec) Subjects() (subjects []schemas.Subject) {
 	return subjects
 }
 
-func (c *codec) URL(process any) string {
+func (c *codec) URL(process schemas.Process) string {
 	if process == nil {
 		return c.r.URL()
 	}

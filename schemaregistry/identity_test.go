@@ -7,7 +7,7 @@ import (
 
 	fk "github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/check/promise"
-	"github.com/fakekafka/fakekafka/internal/schemas"
+	"github.com/fakekafka/fakekafka/internal/core"
 )
 
 func TestExploreTellsTypesWithTheSameFieldsApart(t *testing.T) {
@@ -21,7 +21,7 @@ func TestExploreTellsTypesWithTheSameFieldsApart(t *testing.T) {
 			value, _ := registry.Encode(selector, `{"id":"o1"}`)
 			records = append(records, fk.Record{Value: value})
 		}
-		return promise.Decoded(schemas.Of(k), records)
+		return promise.Decoded(core.Of(k).Registry(), records)
 	}
 	byContent, err := promise.ParseIdentity("content")
 	require.NoError(t, err)

@@ -20,6 +20,7 @@ import (
 	"testing"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/schemas"
 	"github.com/fakekafka/fakekafka/schemaregistry/internal/avro"
 	"github.com/fakekafka/fakekafka/schemaregistry/internal/format"
@@ -36,7 +37,7 @@ var languages = map[string]format.Language{
 // returns an error also fails the test, if the registry or its cluster was started for one.
 type Registry struct {
 	k       *fakekafka.Cluster
-	host    schemas.Host
+	host    *core.Cluster
 	tb      testing.TB // nil under New
 	mark    interface{ Helper() }
 	options options
@@ -77,7 +78,7 @@ func New(k *fakekafka.Cluster, opts ...Option) (*Registry, error) {
 	if k == nil {
 		return nil, errors.New("schemaregistry: the cluster is nil")
 	}
-	r := &Registry{k: k, host: schemas.HostOf(k), mark: noTest{}, processes: map[*fakekafka.Process]string{}}
+	r := &Registry{k: k, host: core.Of(k), mark: noTest{}, processes: map[*fakekafka.Process]string{}}
 	r.closed, r.close = context.WithCancel(context.Background())
 	if err := r.start(opts); err != nil {
 		r.Close()
@@ -96,13 +97,13 @@ func (r *Registry) start(opts []Option) (err error) {
 	if r.options, err = collect(opts); err != nil {
 		return err
 	}
-	if r.store, err = store.Open(r.host.Log(), languages, r.options.level); err != nil {
+	if r.store, err = store.Open(r.host.RegistryLog(), languages, r.options.level); err != nil {
 		return err
 	}
 	if r.url, err = r.serve(r.closed, r.options.address, nil); err != nil {
 		return err
 	}
-	r.detach, err = r.host.Attach(&codec{r}, r.Close)
+	r.detach, err = r.host.AttachRegistry(&codec{r}, r.Close)
 	return err
 }
 
@@ -146,7 +147,7 @@ func (r *Registry) Attach(topic *fakekafka.TopicHandle) *fakekafka.TopicHandle {
 		_ = r.report("Attach", errors.New("the topic handle is nil"))
 		return nil
 	}
-	return schemas.Encoding(topic, schemas.Encoder{Registry: &codec{r}, Strict: true}).(*fakekafka.TopicHandle)
+	return core.WithEncoder(topic, schemas.Encoder{Registry: &codec{r}, Strict: true})
 }
 
 // Encode returns a JSON document in the wire format, for a schema that [Registry.Attach] would not

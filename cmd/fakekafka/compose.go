@@ -19,7 +19,7 @@ import (
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/console"
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/settings"
 	"github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/porthook"
+	"github.com/fakekafka/fakekafka/internal/core"
 )
 
 // composeFlags select the Kafka services of a Compose file.
@@ -192,7 +192,7 @@ func (f *composeFlags) brokerOptions() []fakekafka.Option {
 	for _, b := range f.cluster.Brokers {
 		opts, racks, ports[b.ID] = append(opts, fakekafka.Broker(int(b.ID), "")), append(racks, b.Rack), b.Ports
 	}
-	return append(opts, fakekafka.Racks(racks...), porthook.Ports(ports).(fakekafka.Option))
+	return append(opts, fakekafka.Racks(racks...), core.Set(func(o *core.Options) { o.Broker.Ports = ports }))
 }
 
 // topics returns the topics of the file's setup commands.

@@ -10,9 +10,9 @@ import (
 	"slices"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/kafka/partitioner"
 	"github.com/fakekafka/fakekafka/internal/schemas"
-	"github.com/fakekafka/fakekafka/internal/seedhook"
 	"github.com/fakekafka/fakekafka/internal/text/jsonl"
 )
 
@@ -59,7 +59,7 @@ func (f *loadFlags) apply(k *fakekafka.Cluster, dataDir string, startRegistry fu
 		}
 	}
 	return f.each(k, startRegistry, func(t *topicLoad, topic *fakekafka.TopicHandle, info fakekafka.TopicInfo) error {
-		name, encoder := info.Name, schemas.Encoder{Registry: schemas.Of(k)}
+		name, encoder := info.Name, schemas.Encoder{Registry: core.Of(k).Registry()}
 		if slices.Contains(interrupted, name) {
 			if err := t.resume(topic, info, encoder, log); err != nil {
 				return err
@@ -102,7 +102,7 @@ func (f *loadFlags) appendTo(k *fakekafka.Cluster, startRegistry func() error) e
 // registry's own topic, and before the records that the registry encodes.
 func (f *loadFlags) each(k *fakekafka.Cluster, startRegistry func() error, load func(*topicLoad, *fakekafka.TopicHandle, fakekafka.TopicInfo) error) error {
 	one := func(name string) error {
-		topic := schemas.Encoding(k.Topic(name), schemas.Encoder{Registry: schemas.Of(k)}).(*fakekafka.TopicHandle)
+		topic := core.WithEncoder(k.Topic(name), schemas.Encoder{Registry: core.Of(k).Registry()})
 		info, err := f.topics[name].create(topic)
 		if err != nil {
 			return err
@@ -149,7 +149,7 @@ func (f *loadFlags) produce(topic *fakekafka.TopicHandle, count int, next func()
 	if err := keepRecords(topic); err != nil {
 		return err
 	}
-	err := seedhook.Load(topic, next)
+	err := core.Of(topic).Load(topic.Name(), core.EncoderOf(topic), next)
 	if rejected := (*jsonl.LineError)(nil); errors.As(err, &rejected) {
 		path, line := f.origin(rejected.Line)
 		return fmt.Errorf("-load %s: %w", path, &jsonl.LineError{Line: line, Element: rejected.Element, Err: rejected.Err})

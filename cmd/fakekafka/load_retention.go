@@ -6,13 +6,13 @@ import (
 	"slices"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/seedhook"
+	"github.com/fakekafka/fakekafka/internal/core"
 )
 
 // keepRecords removes Kafka's default time limit from a topic that is about to be loaded. Seed
 // files often have old timestamps, and a data directory outlives seven days.
 func keepRecords(topic *fakekafka.TopicHandle) error {
-	if r := seedhook.RetentionOf(topic); r.Ms < 0 || !r.DefaultMs {
+	if r := core.Of(topic).Retention(topic.Name()); r.Ms < 0 || !r.DefaultMs {
 		return nil
 	}
 	return topic.SetConfig("retention.ms", "-1")
@@ -25,7 +25,7 @@ func warnOfRetention(topic *fakekafka.TopicHandle, log *slog.Logger) {
 			log.Warn(fmt.Sprintf("%s=%d will delete records of -load; set %[1]s=-1 on the topic to keep them", config, limit), "topic", topic.Name())
 		}
 	}
-	r := seedhook.RetentionOf(topic)
+	r := core.Of(topic).Retention(topic.Name())
 	warn("retention.ms", r.Ms)
 	warn("retention.bytes", r.Bytes)
 }

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/tlshook"
+	"github.com/fakekafka/fakekafka/internal/core"
 )
 
 // securityFlags are the flags for TLS, SASL and ACLs. Their errors never repeat a secret.
@@ -57,7 +57,7 @@ func (f *securityFlags) options() ([]fakekafka.Option, error) {
 		return opts, nil
 	}
 	if f.dir != "" {
-		opts = append(opts, tlshook.KeepCA(f.dir).(fakekafka.Option))
+		opts = append(opts, core.Set(func(o *core.Options) { o.Broker.Security.CADir = f.dir }))
 	}
 	config, err := f.tlsConfig()
 	return append(opts, fakekafka.TLS(config)), err

@@ -14,8 +14,8 @@ import (
 
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/settings"
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/kafka/listener"
-	"github.com/fakekafka/fakekafka/internal/tlshook"
 )
 
 // settingFlags name the sources of Kafka's broker settings.
@@ -90,7 +90,7 @@ func resolveSettings(set settings.Set, image settings.Image, version string, log
 	if err != nil {
 		return nil, nil, err
 	}
-	opts := []fakekafka.Option{tlshook.Identities(security.TLS).(fakekafka.Option)}
+	opts := []fakekafka.Option{core.Set(func(o *core.Options) { o.Broker.Security.ListenerTLS = security.TLS })}
 	for name, value := range values {
 		opts = append(opts, fakekafka.Config(name, value))
 	}

@@ -1,13 +1,9 @@
 // Package schemas connects package schemaregistry to packages fakekafka, web and explore, so that
-// they read and write encoded records without linking a schema library. It imports none of them, so
-// their handles appear here as any.
+// they read and write encoded records without linking a schema library. Package core holds the registry of a
+// cluster.
 package schemas
 
 import (
-	"context"
-	"net"
-	"testing"
-
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
 
@@ -38,8 +34,14 @@ type Registry interface {
 	Subjects() []Subject
 	// Version returns a version that is not deleted. The number may be [Latest].
 	Version(subject string, version int) (Version, bool)
-	// URL returns the URL for a *fakekafka.Process, or the common URL for nil.
-	URL(process any) string
+	// URL returns the URL for a process, or the common URL for nil.
+	URL(Process) string
+}
+
+// Process is a *fakekafka.Process, which the packages below fakekafka cannot name.
+type Process interface {
+	Name() string
+	Incarnation() int
 }
 
 // Decoded is a key or a value in the wire format.
@@ -88,25 +90,6 @@ type Reference struct {
 	Version int    `json:"version"`
 }
 
-// Host is a cluster or a scope, as its registry sees it.
-type Host interface {
-	// Log returns the topic for the registry's state, or nil on a real cluster, where another
-	// registry may own that topic.
-	Log() Log
-	// Listen listens on the cluster's network, which may be in memory.
-	Listen(addr string) (net.Listener, error)
-	// Attach makes r the host's registry until detach is called. Closing the cluster calls stop,
-	// for a cluster's own registry before its brokers stop.
-	Attach(r Registry, stop func()) (detach func(), err error)
-	// Report returns err in the form of package fakekafka, and fails the host's test if it has one.
-	Report(call string, err error) error
-	// Within runs a wait with the host's WaitLimit, and fails the test if it returns an error.
-	Within(tb testing.TB, wait func(context.Context) error)
-	// TestContext ends when the function of a test has returned; nil stands for the host's test.
-	// It never ends if there is no such test, or if its cleanups have begun.
-	TestContext(tb testing.TB) context.Context
-}
-
 // Log is the only partition of a registry's topic.
 type Log interface {
 	// Open creates the topic if it is missing, and makes it compacted.
@@ -128,14 +111,3 @@ type Position struct {
 	}
 	End int64
 }
-
-// Package fakekafka sets these functions. A cluster is a *fakekafka.Cluster, and a topic is a
-// *fakekafka.TopicHandle.
-var (
-	// HostOf returns the host for a new registry.
-	HostOf func(cluster any) Host
-	// Of returns the registry of a scope or else of its cluster, or nil.
-	Of func(cluster any) Registry
-	// Encoding returns a copy of a topic's handle that writes and reads through an encoder.
-	Encoding func(topic any, e Encoder) any
-)

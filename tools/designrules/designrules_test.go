@@ -57,30 +57,26 @@ const everywhere = "internal/concurrent"
 // packages below each name count too. It is the diagram of ARCHITECTURE.md, so
 // what a package may import and doesn't fails the test as well.
 var mayImport = map[string][]string{
-	"cmd":                         {"explore", "external", "fakekafka", "internal/broker/datadir", "internal/text/display", "internal/security/httpguard", "internal/text/jsonl", "internal/security/keystore", "internal/kafka/listener", "internal/kafka/partitioner", "internal/porthook", "internal/schemas", "internal/searchhook", "internal/seedhook", "internal/text/textfmt", "internal/tlshook", "schemaregistry", "web"},
-	"web":                         {"fakekafka", "groups", "internal/apihook", "internal/security/httpguard", "internal/text/jsonl", "internal/kafka/partitioner", "internal/schemas"}, // it imports no package of the broker
-	"fakekafka":                   {"assignors", "fetchsession", "groups", "internal/security/acl", "internal/apihook", "internal/security/authn", "internal/backend", "internal/broker", "internal/run/bubble", "internal/security/certs", "internal/check/diagnose", "internal/text/display", "internal/text/jsonl", "internal/evidence/ledger", "internal/kafka/listener", "internal/match", "internal/run/memnet", "internal/evidence/ownership", "internal/kafka/partitioner", "internal/porthook", "internal/check/progress", "internal/kafka/release", "internal/schemas", "internal/searchhook", "internal/seedhook", "internal/run/supervisor", "internal/text/textfmt", "internal/check/timeline", "internal/tlshook", "internal/kafka/wire", "partitionlog", "sharepartition"},
+	"cmd":                         {"explore", "external", "fakekafka", "internal/broker/datadir", "internal/core", "internal/kafka/listener", "internal/kafka/partitioner", "internal/schemas", "internal/security/httpguard", "internal/security/keystore", "internal/text/display", "internal/text/jsonl", "internal/text/textfmt", "schemaregistry", "web"},
+	"web":                         {"fakekafka", "groups", "internal/core", "internal/kafka/partitioner", "internal/schemas", "internal/security/httpguard", "internal/text/jsonl"}, // it imports no package of the broker
+	"fakekafka":                   {"assignors", "fetchsession", "groups", "internal/backend", "internal/broker", "internal/check/diagnose", "internal/check/progress", "internal/check/timeline", "internal/core", "internal/evidence/ledger", "internal/evidence/ownership", "internal/kafka/listener", "internal/kafka/release", "internal/kafka/wire", "internal/match", "internal/run/bubble", "internal/run/memnet", "internal/run/supervisor", "internal/schemas", "internal/security/acl", "internal/security/authn", "internal/security/certs", "internal/text/display", "internal/text/jsonl", "internal/text/textfmt", "partitionlog", "sharepartition"},
 	"internal/backend":            {"groups", "internal/broker", "internal/match", "internal/kafka/wire", "partitionlog"},
 	"internal/check/diagnose":     {"groups", "internal/broker", "internal/text/display", "internal/text/textfmt", "internal/check/timeline", "internal/kafka/wire"},
 	"internal/check/timeline":     {"groups", "internal/broker", "internal/text/display", "internal/text/textfmt"},
 	"internal/adaptertest":        {"fakekafka"},
 	"external":                    {"fakekafka", "internal/run/bubble"},
-	"explore":                     {"fakekafka", "internal/run/bubble", "internal/broker/datadir", "internal/check/promise", "internal/schemas", "internal/searchhook", "web"},
+	"explore":                     {"fakekafka", "internal/broker/datadir", "internal/check/promise", "internal/core", "internal/run/bubble", "internal/schemas", "web"},
 	"internal/check/promise":      {"fakekafka", "internal/schemas"},
 	"internal/run/bubble":         {},
 	"internal/run/supervisor":     {},
-	"internal/searchhook":         {},
 	"internal/security/keystore":  {},
-	"internal/porthook":           {},
-	"internal/tlshook":            {"internal/security/certs"},
-	"internal/apihook":            {},
-	"internal/seedhook":           {"internal/text/jsonl"},
 	"internal/kafka/partitioner":  {},
 	"internal/text/textfmt":       {},
 	"internal/text/jsonl":         {"internal/schemas", "partitionlog"},
 	"internal/match":              {"internal/schemas", "internal/text/textfmt", "partitionlog"},
 	"internal/broker":             {"assignors", "groups", "internal/security/authn", "internal/kafka/config", "internal/text/display", "internal/kafka/listener", "internal/kafka/release", "internal/security/sasl", "internal/sorted", "internal/kafka/wire"},
 	"internal/concurrent":         {},
+	"internal/core":               {"internal/backend", "internal/broker", "internal/kafka/partitioner", "internal/kafka/wire", "internal/run/bubble", "internal/run/memnet", "internal/schemas", "internal/text/jsonl", "partitionlog"},
 	"internal/sorted":             {},
 	"internal/timerheap":          {},
 	"internal/kafka/topicregex":   {},
@@ -110,7 +106,7 @@ var mayImport = map[string][]string{
 	"assignors":                   {},
 
 	// The schema registry and its languages.
-	"schemaregistry":                     {"fakekafka", "internal/security/httpguard", "internal/schemas", "partitionlog"},
+	"schemaregistry":                     {"fakekafka", "internal/core", "internal/schemas", "internal/security/httpguard", "partitionlog"},
 	"schemaregistry/internal/rest":       {"schemaregistry/internal/store"},
 	"schemaregistry/internal/files":      {"internal/schemas", "schemaregistry/internal/format", "schemaregistry/internal/store"},
 	"schemaregistry/internal/store":      {"internal/schemas", "partitionlog", "schemaregistry/internal/format"},

@@ -1,5 +1,5 @@
 // Package api implements the HTTP API that openapi.yaml specifies. It reaches the broker through
-// the public API of package fakekafka and through package apihook. Access control is the job of
+// the public API of package fakekafka and through package core. Access control is the job of
 // package guard.
 package api
 
@@ -10,7 +10,7 @@ import (
 	"sync"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/apihook"
+	"github.com/fakekafka/fakekafka/internal/core"
 )
 
 //go:embed openapi.yaml
@@ -28,7 +28,7 @@ func Health(w http.ResponseWriter, _ *http.Request) {
 
 type server struct {
 	k         *fakekafka.Cluster
-	hook      apihook.Cluster
+	core      *core.Cluster
 	faults    faultList
 	recorders recorderCache
 	growing   sync.Mutex
@@ -88,7 +88,7 @@ func (s *server) routes() map[string]endpoint {
 func New(k *fakekafka.Cluster) http.Handler {
 	mux := http.NewServeMux()
 	methods := map[string][]string{}
-	for pattern, handler := range (&server{k: k, hook: apihook.Of(k)}).routes() {
+	for pattern, handler := range (&server{k: k, core: core.Of(k)}).routes() {
 		mux.Handle(pattern, handler)
 		method, path, _ := strings.Cut(pattern, " ")
 		methods[path] = append(methods[path], method)

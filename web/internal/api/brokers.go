@@ -7,7 +7,7 @@ import (
 	"strconv"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/apihook"
+	"github.com/fakekafka/fakekafka/internal/core"
 )
 
 func (s *server) listBrokers(*http.Request) (any, error) {
@@ -19,14 +19,14 @@ func (s *server) listBrokers(*http.Request) (any, error) {
 			}
 		}
 	}
-	return object{"brokers": convert(s.hook.Brokers(), func(b apihook.Broker) object {
+	return object{"brokers": convert(s.core.Brokers(), func(b core.Broker) object {
 		return object{"id": b.ID, "address": b.Address, "rack": b.Rack, "running": b.Running, "leader_count": leads[b.ID]}
 	})}, nil
 }
 
 // broker returns the broker in the request's path, which must be running or stopped as given.
 func (s *server) broker(r *http.Request, running bool) (*fakekafka.BrokerHandle, error) {
-	for _, b := range s.hook.Brokers() {
+	for _, b := range s.core.Brokers() {
 		switch {
 		case strconv.Itoa(b.ID) != r.PathValue("id"):
 		case b.Running == running:

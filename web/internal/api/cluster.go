@@ -3,7 +3,7 @@ package api
 import "net/http"
 
 func (s *server) cluster(*http.Request) (any, error) {
-	autoCreate, partitions := s.hook.TopicDefaults()
+	autoCreate, partitions := s.core.TopicDefaults()
 	addresses := []string{}
 	for _, l := range s.k.Listeners() {
 		addresses = append(addresses, l.Addrs...)

@@ -140,7 +140,7 @@ func (s *server) deleteGroup(r *http.Request) (any, error) {
 	if len(g.State().Members) > 0 {
 		return nil, conflict(errors.New("the group has members; stop the consumers first"))
 	}
-	return nil, conflict(s.hook.DeleteGroup(g.ID()))
+	return nil, conflict(s.core.DeleteGroup(g.ID()))
 }
 
 func (s *server) getGroup(r *http.Request) (any, error) {

@@ -10,6 +10,7 @@ import (
 	"regexp"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/kafka/partitioner"
 	"github.com/fakekafka/fakekafka/internal/schemas"
 	"github.com/fakekafka/fakekafka/internal/text/jsonl"
@@ -105,13 +106,13 @@ func (s *server) produce(r *http.Request) (any, error) {
 	if body.Records.count == 0 {
 		return nil, errors.New(`no records; send {"records": [{"key": "k", "value": "v"}]}`)
 	}
-	encoder := schemas.Encoder{Registry: schemas.Of(s.k)}
+	encoder := schemas.Encoder{Registry: s.core.Registry()}
 	if body.Partitioner != "" {
 		if err := body.Records.place(t, body.Partitioner, encoder); err != nil {
 			return nil, inRequestTerms(err)
 		}
 	}
-	t = schemas.Encoding(t, encoder).(*fakekafka.TopicHandle)
+	t = core.WithEncoder(t, encoder)
 	if err := t.LoadFormat("envelopes,lossy").Load(&body.Records); err != nil {
 		return nil, inRequestTerms(err)
 	}

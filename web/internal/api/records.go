@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/schemas"
 	"github.com/fakekafka/fakekafka/web/internal/browse"
 )
 
@@ -35,7 +34,7 @@ func (s *server) parseRecordQuery(r *http.Request, more ...string) *recordQuery 
 		Newest:    q.choice("order", "oldest", "newest") == "newest",
 		Committed: q.choice("isolation", "read_uncommitted", "read_committed") == "read_committed",
 		Search:    q.Get("search"),
-		Schemas:   schemas.Of(s.k),
+		Schemas:   s.core.Registry(),
 	}
 	q.format = recordFormat{
 		truncate:    int(q.integer("truncate", math.MaxInt32, 1, math.MaxInt32)),
@@ -125,7 +124,7 @@ func (s *server) waitRecords(r *http.Request) (any, error) {
 	if err != nil && q.Get("cursor") != "" {
 		return nil, notFound(err)
 	} else if err != nil { // the application may be about to create it
-		_ = s.hook.Await(ctx, func() bool { return t.Partitions() > 0 })
+		_ = s.core.Backend.Await(ctx, func() bool { return t.Partitions() > 0 })
 		if info, err = t.Describe(); err != nil {
 			return nil, conflict(fmt.Errorf("%w (waited %s)", err, timeout))
 		}
@@ -150,7 +149,7 @@ func (s *server) waitRecords(r *http.Request) (any, error) {
 			return object{"records": convert(records, q.format.convert), "resume": q.From.Encode(info)}, nil
 		case size > maxWaitBytes:
 			return nil, conflict(fmt.Errorf("the first %d records exceed %d MiB; wait for fewer", len(records), maxWaitBytes>>20))
-		case ctx.Err() != nil, len(page.Next.Positions) == 0 && s.hook.Await(ctx, func() bool { return q.changed(t, info) }) != nil:
+		case ctx.Err() != nil, len(page.Next.Positions) == 0 && s.core.Backend.Await(ctx, func() bool { return q.changed(t, info) }) != nil:
 			return nil, conflict(fmt.Errorf("topic %q has %d of %d wanted records after %s", t.Name(), len(records), count, timeout))
 		}
 		id := info.ID

@@ -12,7 +12,7 @@ import (
 // Subjects are query parameters, because they often contain slashes.
 
 func (s *server) listSubjects(*http.Request) (any, error) {
-	registry := schemas.Of(s.k)
+	registry := s.core.Registry()
 	if registry == nil {
 		return object{"subjects": []object{}}, nil
 	}
@@ -24,7 +24,7 @@ func (s *server) listSubjects(*http.Request) (any, error) {
 func (s *server) getSchema(r *http.Request) (any, error) {
 	q := parseQuery(r, "subject", "version")
 	subject, number := q.Get("subject"), int(q.integer("version", schemas.Latest, 1, math.MaxInt32))
-	registry := schemas.Of(s.k)
+	registry := s.core.Registry()
 	switch {
 	case q.err != nil:
 		return nil, q.err
@@ -45,7 +45,7 @@ func (s *server) getSchema(r *http.Request) (any, error) {
 func (s *server) subjectsOf(topic string) map[schemas.Part]string {
 	subjects := map[schemas.Part]string{}
 	for _, part := range []schemas.Part{schemas.Key, schemas.Value} {
-		if registry := schemas.Of(s.k); registry != nil && registry.Has(part.Subject(topic)) {
+		if registry := s.core.Registry(); registry != nil && registry.Has(part.Subject(topic)) {
 			subjects[part] = part.Subject(topic)
 		}
 	}

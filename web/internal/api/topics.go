@@ -6,7 +6,7 @@ import (
 	"net/http"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/apihook"
+	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/schemas"
 )
 
@@ -49,7 +49,7 @@ func (s *server) topicDetails(info fakekafka.TopicInfo) topic {
 func (s *server) topicWithPartitions(info fakekafka.TopicInfo) topic {
 	t := topic{Name: info.Name, Internal: info.Internal, PartitionCount: len(info.Partitions)}
 	counts := make([]int64, len(info.Partitions)) // the topic may have changed since the snapshot
-	copy(counts, s.hook.RecordCounts(info.Name))
+	copy(counts, s.core.RecordCounts(info.Name))
 	for i, p := range info.Partitions {
 		t.Records += counts[i]
 		t.Bytes += p.Bytes
@@ -77,7 +77,7 @@ func (s *server) writableTopic(r *http.Request) (*fakekafka.TopicHandle, error) 
 // starting again.
 func (s *server) usersTopic(r *http.Request) (*fakekafka.TopicHandle, error) {
 	t, err := s.writableTopic(r)
-	if err == nil && schemas.Of(s.k) != nil && t.Name() == s.k.Name(schemas.Topic) {
+	if err == nil && s.core.Registry() != nil && t.Name() == s.k.Name(schemas.Topic) {
 		err = fmt.Errorf("topic %q holds the schema registry's state; change subjects through the registry", t.Name())
 	}
 	return t, err
@@ -156,12 +156,12 @@ func (s *server) emptyTopic(r *http.Request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return nil, conflict(s.hook.EmptyTopic(t.Name()))
+	return nil, conflict(s.core.EmptyTopic(t.Name()))
 }
 
 func (s *server) topicConfigs(r *http.Request) (any, error) {
-	configs, err := s.hook.TopicConfigs(s.k.Name(r.PathValue("topic")))
-	return object{"configs": convert(configs, func(c apihook.Config) object {
+	configs, err := s.core.TopicConfigs(s.k.Name(r.PathValue("topic")))
+	return object{"configs": convert(configs, func(c core.TopicConfig) object {
 		return object{"name": c.Name, "value": c.Value, "source": c.Source, "default": c.Default}
 	})}, notFound(err)
 }

@@ -6,33 +6,26 @@ import (
 	"errors"
 	"fmt"
 	"runtime"
+	"slices"
 	"strings"
 	"sync"
-	"testing"
 
 	"github.com/fakekafka/fakekafka/explore"
-	"github.com/fakekafka/fakekafka/internal/searchhook"
+	"github.com/fakekafka/fakekafka/internal/core"
 )
 
-// console stands in for the test that calls explore.Search. It has only the methods that a search
-// uses.
+// console implements core.Console.
 type console struct {
-	testing.TB
-	s *search
-
-	mu  sync.Mutex
-	err error // the first failure
+	s   *search
+	err error // why the search ended early
 }
-
-var _ searchhook.Console = (*console)(nil)
 
 // search runs on its own goroutine, which Fatal may end.
 func (c *console) search(scenario explore.Scenario) (report *explore.Report, _ error) {
+	scenario.Options = slices.Insert(scenario.Options, 0, core.Set(func(o *core.Options) { o.Console = c }))
 	var wg sync.WaitGroup
-	wg.Go(func() { report = explore.Search(c, scenario) })
+	wg.Go(func() { report = explore.Search(nil, scenario) })
 	wg.Wait()
-	c.mu.Lock()
-	defer c.mu.Unlock()
 	return report, c.err
 }
 
@@ -47,17 +40,13 @@ func (c *console) Helper()                  {}
 
 func (c *console) Log(args ...any) { c.s.Log.Info(sprint(args)) }
 
-func (c *console) Error(args ...any) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.err = cmp.Or(c.err, errors.New(sprint(args)))
+func (c *console) Fatal(args ...any) {
+	c.err = errors.New(sprint(args))
+	runtime.Goexit()
 }
 
-func (c *console) Fatal(args ...any) { c.Error(args...); runtime.Goexit() }
-func (c *console) Skip(args ...any)  { c.Fatal(args...) }
-
+func (c *console) Skip(args ...any)                  { c.Fatal(args...) }
 func (c *console) Logf(format string, args ...any)   { c.Log(fmt.Sprintf(format, args...)) }
-func (c *console) Errorf(format string, args ...any) { c.Error(fmt.Sprintf(format, args...)) }
 func (c *console) Fatalf(format string, args ...any) { c.Fatal(fmt.Sprintf(format, args...)) }
 
 func sprint(args []any) string {

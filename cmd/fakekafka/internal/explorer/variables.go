@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/schemas"
 )
 
@@ -24,7 +25,7 @@ func ProxyVariable(name string) string {
 }
 
 // variables returns the values for a worker's incarnation, or for a shell command if process is nil.
-func (r *run) variables(process any, brokers []string, proxies []Proxy) variables {
+func (r *run) variables(process core.Process, brokers []string, proxies []Proxy) variables {
 	vars := variables{
 		{"brokers", "KAFKA_BOOTSTRAP_SERVERS", strings.Join(brokers, ",")},
 		{"run", "FAKEKAFKA_RUN", strconv.Itoa(r.number)},
@@ -33,7 +34,7 @@ func (r *run) variables(process any, brokers []string, proxies []Proxy) variable
 	if r.tlsDir != "" {
 		vars = append(vars, variable{"tls-dir", "FAKEKAFKA_TLS_DIR", r.tlsDir})
 	}
-	if registry := schemas.Of(r.k); registry != nil {
+	if registry := core.Of(r.k).Registry(); registry != nil {
 		vars = append(vars, variable{"schema-registry", schemas.URLVariable, registry.URL(process)})
 	}
 	for _, p := range proxies {

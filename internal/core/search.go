@@ -1,35 +1,49 @@
-// Package searchhook connects package explore to the parts of package fakekafka and of the command
-// that have no public API. It imports none of them, so handles appear here as any.
-package searchhook
+package core
 
 import (
 	"context"
 	"time"
+
+	"github.com/fakekafka/fakekafka/internal/schemas"
 )
 
-// NewOption returns the fakekafka.Option that attaches a run to a cluster. Package fakekafka sets it.
-var NewOption func(Run) any
+// InSearch returns the fakekafka.Option that attaches a run to a cluster. It must be the last option.
+func InSearch(run Run) func(*Target) error {
+	return Option(func(o *Options) (err error) {
+		o.Search = run
+		if storage := &o.Broker.Storage; storage.Path != "" {
+			storage.Path, err = run.DataDir(storage.Path)
+		}
+		return err
+	})
+}
 
-// Run is one run of a search, as its cluster sees it. A process is a *fakekafka.Process.
+// Process is a *fakekafka.Process.
+type Process = schemas.Process
+
+// Run is one run of a search, as its cluster sees it.
 type Run interface {
 	// DataDir returns the directory to use in place of the configured one.
 	DataDir(configured string) (string, error)
 	// Limit replaces context.WithTimeout for the waits of the test.
 	Limit(time.Duration) (context.Context, context.CancelFunc)
 	// Started is called before an incarnation runs.
-	Started(process any, c Controls)
+	Started(p Process, c Controls)
 	// ShortTimers is called when an incarnation configures a client with an adapter's short timers.
-	ShortTimers(process any)
+	ShortTimers(p Process)
 	// Exclusive is called when an adapter has to clean up global state after its bubble.
 	Exclusive()
 	// Step runs a call to another system.
-	Step(process any, name string, fn func() error) error
+	Step(p Process, name string, fn func() error) error
 }
 
 // Controls are the operations on an incarnation that only a search uses.
 type Controls struct {
 	// App is its *fakekafka.App.
-	App any
+	App interface {
+		Stop() error
+		Crash()
+	}
 	// Stopping is closed when the test stops, restarts or crashes the application.
 	Stopping <-chan struct{}
 	// Running reports whether the application runs or will be restarted.
@@ -45,8 +59,24 @@ type Controls struct {
 	Replicate func() string
 }
 
-// Console is implemented by the testing.TB that the command passes to a search.
+// Caller is what a search needs from the test or the command that runs it. A testing.TB implements
+// it. Fatal, Fatalf and Skip end the calling goroutine.
+type Caller interface {
+	Name() string
+	Helper()
+	Log(args ...any)
+	Logf(format string, args ...any)
+	Fatal(args ...any)
+	Fatalf(format string, args ...any)
+	Skip(args ...any)
+}
+
+// Console is the command as the caller of a search. The command sets [Options.Console] in the first
+// option of its scenario, and has no test to pass.
 type Console interface {
+	Caller
+	// Context ends when the command is interrupted.
+	Context() context.Context
 	// Progress shows one line about the state of the search.
 	Progress(line string)
 	// Schedule returns the schedule to replay, or "" to search.

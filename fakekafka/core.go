@@ -1,0 +1,50 @@
+package fakekafka
+
+import (
+	"cmp"
+	"context"
+	"testing"
+
+	"github.com/fakekafka/fakekafka/internal/broker"
+	"github.com/fakekafka/fakekafka/internal/core"
+	"github.com/fakekafka/fakekafka/internal/schemas"
+	"github.com/fakekafka/fakekafka/internal/text/jsonl"
+)
+
+// handle lets core.Of accept the types that embed it. The alias keeps the field unexported.
+type handle = core.Handle
+
+// newCluster returns the handle of a cluster or a scope. tb is nil outside a test.
+func newCluster(c *core.Cluster, tb testing.TB, moved *forwards) *Cluster {
+	k := &Cluster{handle: core.NewHandle(c), core: c, tb: tb, mark: noTest{}, moved: moved}
+	if c.Test = (clusterTest{k}); tb != nil {
+		k.mark = tb
+	}
+	return k
+}
+
+// clusterTest implements core.Test.
+type clusterTest struct{ k *Cluster }
+
+func (t clusterTest) Embedded() *broker.Cluster { return t.k.embedded() }
+
+func (t clusterTest) Report(call string, err error) error {
+	t.k.mark.Helper()
+	return t.k.steered(call, err)
+}
+
+func (t clusterTest) Within(tb testing.TB, wait func(context.Context) error) {
+	tb.Helper()
+	t.k.within(tb, wait)
+}
+
+func (t clusterTest) TestContext(tb testing.TB) context.Context {
+	if tb = cmp.Or(tb, t.k.tb); tb == nil || t.k.rearm || testContext(tb).Err() != nil {
+		return context.Background()
+	}
+	return testContext(tb)
+}
+
+func (t clusterTest) Load(topic string, e schemas.Encoder, next func() (jsonl.Record, error)) error {
+	return t.k.steered("Load into topic "+topic, core.WithEncoder(t.k.Topic(topic), e).loadRecords(next))
+}

@@ -1,0 +1,66 @@
+package core
+
+import (
+	"context"
+	"net"
+	"strconv"
+	"testing"
+
+	"github.com/fakekafka/fakekafka/internal/backend"
+	"github.com/fakekafka/fakekafka/internal/broker"
+	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/schemas"
+	"github.com/fakekafka/fakekafka/internal/text/jsonl"
+)
+
+// Cluster is the state of a cluster or of a scope. Its methods take the full names of topics and
+// groups.
+type Cluster struct {
+	Test
+	Backend backend.Backend
+	Options *Options
+	Parent  *Cluster                  // of a scope
+	Prefix  string                    // of the names in a scope
+	OnClose *concurrent.List[*func()] // shared with scopes
+
+	registry concurrent.Pointer[attachedRegistry]
+}
+
+// Test has the operations that involve the cluster's test, if it has one.
+type Test interface {
+	// Embedded returns the in-process broker. On a real cluster it skips the test instead.
+	Embedded() *broker.Cluster
+	// Report returns the error of a call as package fakekafka does, and fails the test.
+	Report(call string, err error) error
+	// Within runs a wait with the cluster's WaitLimit, and fails tb if it returns an error.
+	Within(tb testing.TB, wait func(context.Context) error)
+	// TestContext ends when the function of a test has returned; nil stands for the cluster's test.
+	// It never ends if there is no such test, or if its cleanups have begun.
+	TestContext(tb testing.TB) context.Context
+	// Load is TopicHandle.Load for parsed records. It calls next until that returns io.EOF.
+	Load(topic string, e schemas.Encoder, next func() (jsonl.Record, error)) error
+}
+
+// IsReal reports whether the cluster is a real Kafka cluster.
+func (c *Cluster) IsReal() bool { return c.Options.Connect != nil }
+
+// Broker describes a broker.
+type Broker struct {
+	ID            int
+	Address, Rack string
+	Running       bool
+}
+
+// Brokers returns the brokers, including the stopped ones.
+func (c *Cluster) Brokers() (brokers []Broker) {
+	for _, b := range c.Embedded().Servers.Describe() {
+		address := net.JoinHostPort(b.Host, strconv.Itoa(int(b.Port)))
+		brokers = append(brokers, Broker{ID: int(b.ID), Address: address, Rack: b.Rack, Running: b.Alive})
+	}
+	return brokers
+}
+
+// DeleteGroup deletes a group that has no members, with its offsets.
+func (c *Cluster) DeleteGroup(id string) error {
+	return backend.Embedded{Cluster: c.Embedded()}.DeleteGroup(id)
+}

@@ -1,0 +1,40 @@
+package core
+
+import "github.com/fakekafka/fakekafka/internal/broker/metadata"
+
+// TopicConfig is one config of a topic.
+type TopicConfig = metadata.TopicConfig
+
+// TopicConfigs returns every config of a topic, sorted by name.
+func (c *Cluster) TopicConfigs(topic string) ([]TopicConfig, error) {
+	return c.Embedded().Meta.DescribeTopicConfigs(topic)
+}
+
+// RecordCounts returns the number of records in each partition, without transaction markers. It
+// returns nil for a missing topic.
+func (c *Cluster) RecordCounts(topic string) []int64 { return c.Embedded().Meta.RecordCounts(topic) }
+
+// EmptyTopic deletes all records, whatever the topic's cleanup.policy.
+func (c *Cluster) EmptyTopic(topic string) error { return c.Embedded().Meta.EmptyTopic(topic) }
+
+// TopicDefaults returns auto.create.topics.enable and num.partitions.
+func (c *Cluster) TopicDefaults() (autoCreate bool, partitions int) {
+	values := c.Embedded().Meta.ClusterValues()
+	return values.Bool("auto.create.topics.enable"), values.Int("num.partitions")
+}
+
+// Retention holds the limits by which a topic deletes records, from the topic's and the broker's
+// configs.
+type Retention struct {
+	Ms, Bytes int64 // negative for no limit, and for a topic that is only compacted
+	DefaultMs bool  // no config sets the time limit
+}
+
+// Retention returns the retention of a topic. A missing topic has no limits.
+func (c *Cluster) Retention(topic string) Retention {
+	t := c.Embedded().Meta.Load().Topic(topic)
+	if t == nil || !t.Configs.CleanupPolicyDelete {
+		return Retention{Ms: -1, Bytes: -1}
+	}
+	return Retention{Ms: t.Configs.RetentionMs, Bytes: t.Configs.RetentionBytes, DefaultMs: !t.Configs.RetentionMsSet}
+}
