@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 )
@@ -28,6 +29,14 @@ func TestInvalidSchedules(t *testing.T) {
 		require.Error(t, err, text)
 		require.Less(t, len(err.Error()), 600)
 	}
+}
+
+// Released replay strings contain these resources.
+func TestGroupInStepNames(t *testing.T) {
+	require.Equal(t, "g", groupOf(&kmsg.TxnOffsetCommitRequest{Group: "g"}))
+	require.Equal(t, "a", groupOf(&kmsg.OffsetFetchRequest{Version: 8, Groups: []kmsg.OffsetFetchRequestGroup{{Group: "a"}, {Group: "b"}}}))
+	require.Empty(t, groupOf(&kmsg.AddOffsetsToTxnRequest{Group: "g"}))
+	require.Empty(t, groupOf(&kmsg.FindCoordinatorRequest{CoordinatorKey: "g"}))
 }
 
 func TestOrdinals(t *testing.T) {

@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 )
 
 // visit is a step of a run, with the state that decides which faults apply to it.
@@ -137,31 +138,12 @@ func isStep(req kmsg.Request, cl *client) bool {
 	return true
 }
 
-// groupOf returns the group of a request to a group coordinator. Transactional IDs are not used
-// as resources, because applications often generate them.
+// groupOf returns the first group of a member's request to its coordinator. Step names, and
+// therefore replay strings, depend on it, so other requests that name a group return "".
+// Transactional IDs are not used as resources, because applications often generate them.
 func groupOf(req kmsg.Request) string {
-	switch req := req.(type) {
-	case *kmsg.JoinGroupRequest:
-		return req.Group
-	case *kmsg.SyncGroupRequest:
-		return req.Group
-	case *kmsg.LeaveGroupRequest:
-		return req.Group
-	case *kmsg.ConsumerGroupHeartbeatRequest:
-		return req.Group
-	case *kmsg.ShareGroupHeartbeatRequest:
-		return req.GroupID
-	case *kmsg.StreamsGroupHeartbeatRequest:
-		return req.Group
-	case *kmsg.OffsetCommitRequest:
-		return req.Group
-	case *kmsg.TxnOffsetCommitRequest:
-		return req.Group
-	case *kmsg.OffsetFetchRequest:
-		if len(req.Groups) > 0 {
-			return req.Groups[0].Group
-		}
-		return req.Group
+	if ids := wire.GroupsOf(req); len(ids) > 0 && wire.IsGroupKey(wire.Key(req.Key())) {
+		return ids[0]
 	}
 	return ""
 }

@@ -240,7 +240,7 @@ func (f *FaultRule) senseless(a fault.Action) error {
 		return fmt.Errorf("the argument of %s is empty: pass a name, or leave %[1]s out", f.empty)
 	case (r.Topic != "" || r.Partition >= 0) && !protocol.NamesTopics(r.Key):
 		return fmt.Errorf("%s requests name no topic; leave Topic and Partition out", api)
-	case r.Group != "" && !protocol.NamesGroups(r.Key):
+	case r.Group != "" && r.Key != protocol.AnyKey && !wire.NamesGroups(r.Key):
 		return fmt.Errorf("%s requests name no group; leave Group out", api)
 	case a.Delay < 0:
 		return fmt.Errorf("a delay of %s: must be at least 0", a.Delay)

@@ -21,7 +21,7 @@ func onCluster(op acl.Operation, alternatives ...acl.Action) step {
 
 // onGroup requires an operation on the request's only group.
 func onGroup(op acl.Operation) step {
-	return func(c *call) (protocol.Response, error) { return c.require(group(op, protocol.GroupOf(c.Body))) }
+	return func(c *call) (protocol.Response, error) { return c.require(group(op, wire.GroupOf(c.Body))) }
 }
 
 // onTransaction requires Write on the request's transactional ID.

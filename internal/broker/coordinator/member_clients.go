@@ -30,22 +30,7 @@ type MemberPeer interface{ Member() MemberClient }
 
 // memberOf returns the member that a group request names. ok is false if it names none.
 func memberOf(body kmsg.Request) (k memberKey, ok bool) {
-	switch req := body.(type) {
-	case *kmsg.JoinGroupRequest:
-		k = memberKey{req.Group, req.MemberID}
-	case *kmsg.SyncGroupRequest:
-		k = memberKey{req.Group, req.MemberID}
-	case *kmsg.HeartbeatRequest:
-		k = memberKey{req.Group, req.MemberID}
-	case *kmsg.OffsetCommitRequest:
-		k = memberKey{req.Group, req.MemberID}
-	case *kmsg.ConsumerGroupHeartbeatRequest:
-		k = memberKey{req.Group, req.MemberID}
-	case *kmsg.ShareGroupHeartbeatRequest:
-		k = memberKey{req.GroupID, req.MemberID}
-	case *kmsg.StreamsGroupHeartbeatRequest:
-		k = memberKey{req.Group, req.MemberID}
-	}
+	k.group, k.member, _ = wire.MemberOf(body)
 	return k, k.member != ""
 }
 

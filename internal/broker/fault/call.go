@@ -78,7 +78,7 @@ func (c *Call) named() *Call {
 // String describes the request, for messages.
 func (c *Call) String() string {
 	s := fmt.Sprintf("%s v%d from %q", c.Key, c.Version, c.Client)
-	if g := protocol.GroupsOf(c.Request); len(g) > 0 {
+	if g := wire.GroupsOf(c.Request); len(g) > 0 {
 		named, more := display.First(g)
 		s += " for group " + display.Name(strings.Join(named, ", ")) + more
 	}

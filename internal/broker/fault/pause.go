@@ -10,7 +10,6 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
-	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 	"github.com/fakekafka/fakekafka/internal/text/display"
@@ -32,7 +31,7 @@ type pause struct {
 }
 
 func (p *pause) stops(client string, broker int32, key wire.Key) bool {
-	return (p.client == "" || p.client == client) && (!p.isolation || p.broker == broker) && (!p.groupOnly || protocol.IsGroupKey(key))
+	return (p.client == "" || p.client == client) && (!p.isolation || p.broker == broker) && (!p.groupOnly || wire.IsGroupKey(key))
 }
 
 // pauses holds the paused and isolated clients.

@@ -92,7 +92,7 @@ type rules struct {
 func (rs *rules) mayApply(r *transport.Request) bool {
 	for _, rule := range rs.all() {
 		if (rule.Key == protocol.AnyKey || rule.Key == r.Key) && (rule.Client == "" || rule.Client == r.ClientID) && (rule.Broker == nil || *rule.Broker == r.NodeID) &&
-			(rule.Group == "" || slices.Contains(protocol.GroupsOf(r.Body), rule.Group)) && !rule.spent() {
+			(rule.Group == "" || slices.Contains(wire.GroupsOf(r.Body), rule.Group)) && !rule.spent() {
 			return true
 		}
 	}
@@ -175,7 +175,7 @@ func (r *Rule) matches(in *Injector, call *Call, left kmsg.Request) bool {
 	if r.Action.Fail != nil {
 		about = left
 	}
-	if r.Group != "" && !slices.Contains(protocol.GroupsOf(about), r.Group) {
+	if r.Group != "" && !slices.Contains(wire.GroupsOf(about), r.Group) {
 		return false
 	}
 	if (r.Topic != "" || r.Partition >= 0) && !in.MatchesRequest(about, call, r) {

@@ -69,7 +69,7 @@ func (in *Injector) inScope(s *Scope, call *Call) bool {
 // anyName reports whether match returns true for the client, or for a group, transactional ID or
 // topic of its request.
 func (in *Injector) anyName(client string, req kmsg.Request, match func(name string) bool) (found bool) {
-	if match(client) || slices.ContainsFunc(protocol.GroupsOf(req), match) || slices.ContainsFunc(transactionalIDs(req), match) {
+	if match(client) || slices.ContainsFunc(wire.GroupsOf(req), match) || slices.ContainsFunc(transactionalIDs(req), match) {
 		return true
 	}
 	if !protocol.NamesTopics(wire.Key(req.Key())) {

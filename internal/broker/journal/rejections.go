@@ -15,40 +15,34 @@ import (
 // timeline it explains why a member is missing or a commit had no effect. Errors that are a normal
 // step of the protocol, or of a coordinator's move, give no event.
 func Rejection(body kmsg.Request, response kmsg.Response) (groups.Event, bool) {
-	var group string
 	var code int16
 	var failed rejectedOffsets
 	var message *string
-	switch req := body.(type) {
-	case *kmsg.JoinGroupRequest:
-		group, code = req.Group, response.(*kmsg.JoinGroupResponse).ErrorCode
+	switch resp := response.(type) {
+	case *kmsg.JoinGroupResponse:
+		code = resp.ErrorCode
 		if wire.Code(code) == wire.MemberIDRequired {
 			return groups.Event{}, false
 		}
-	case *kmsg.SyncGroupRequest:
-		group, code = req.Group, response.(*kmsg.SyncGroupResponse).ErrorCode
-	case *kmsg.HeartbeatRequest:
-		group, code = req.Group, response.(*kmsg.HeartbeatResponse).ErrorCode
-	case *kmsg.ConsumerGroupHeartbeatRequest:
-		resp := response.(*kmsg.ConsumerGroupHeartbeatResponse)
-		group, code, message = req.Group, resp.ErrorCode, resp.ErrorMessage
-	case *kmsg.ShareGroupHeartbeatRequest:
-		resp := response.(*kmsg.ShareGroupHeartbeatResponse)
-		group, code, message = req.GroupID, resp.ErrorCode, resp.ErrorMessage
-	case *kmsg.StreamsGroupHeartbeatRequest:
-		resp := response.(*kmsg.StreamsGroupHeartbeatResponse)
-		group, code, message = req.Group, resp.ErrorCode, resp.ErrorMessage
-	case *kmsg.OffsetCommitRequest:
-		group = req.Group
-		for _, t := range response.(*kmsg.OffsetCommitResponse).Topics {
+	case *kmsg.SyncGroupResponse:
+		code = resp.ErrorCode
+	case *kmsg.HeartbeatResponse:
+		code = resp.ErrorCode
+	case *kmsg.ConsumerGroupHeartbeatResponse:
+		code, message = resp.ErrorCode, resp.ErrorMessage
+	case *kmsg.ShareGroupHeartbeatResponse:
+		code, message = resp.ErrorCode, resp.ErrorMessage
+	case *kmsg.StreamsGroupHeartbeatResponse:
+		code, message = resp.ErrorCode, resp.ErrorMessage
+	case *kmsg.OffsetCommitResponse:
+		for _, t := range resp.Topics {
 			for _, p := range t.Partitions {
 				failed.add(t.Topic, p.Partition, p.ErrorCode)
 			}
 		}
 		code = failed.code
-	case *kmsg.TxnOffsetCommitRequest:
-		group = req.Group
-		for _, t := range response.(*kmsg.TxnOffsetCommitResponse).Topics {
+	case *kmsg.TxnOffsetCommitResponse:
+		for _, t := range resp.Topics {
 			for _, p := range t.Partitions {
 				failed.add(t.Topic, p.Partition, p.ErrorCode)
 			}
@@ -79,7 +73,7 @@ func Rejection(body kmsg.Request, response kmsg.Response) (groups.Event, bool) {
 	if failed.n > maxPartitions {
 		cause += fmt.Sprintf(" for %d partitions; the first ones are listed", failed.n)
 	}
-	return groups.Event{Group: group, Kind: EventRejected, Partitions: failed.partitions, Cause: cause}, true
+	return groups.Event{Group: wire.GroupOf(body), Kind: EventRejected, Partitions: failed.partitions, Cause: cause}, true
 }
 
 // Limits on what the history keeps of a rejected request, whose size the client controls.

@@ -69,8 +69,8 @@ func (l *logEntry) entry() RequestEntry {
 func (l *RequestLog) Add(at int64, broker int32, client, scope string, req kmsg.Request) {
 	key := wire.Key(req.Key())
 	who := requester{client: display.Bounded(client), scope: scope, broker: broker}
-	if protocol.IsGroupKey(key) || key == wire.FindCoordinator {
-		who.group = display.Bounded(protocol.GroupOf(req))
+	if wire.IsGroupKey(key) || key == wire.FindCoordinator {
+		who.group = display.Bounded(wire.GroupOf(req))
 		who.scope = cmp.Or(ScopeOf(who.group), scope)
 	}
 	l.mu.Lock()

@@ -43,7 +43,7 @@ func (reg *Registry) joined(r *transport.Request, id *string, code int16) {
 	}
 	reg.mu.Lock()
 	defer reg.mu.Unlock()
-	group := protocol.GroupOf(r.Body)
+	group := wire.GroupOf(r.Body)
 	reg.members[memberKey{group, *id}] = member{r.Session.Owner, r.SentClientID}
 	if l := reg.latest[r.Session.Owner]; l != nil && code == 0 {
 		l.joined[group] = true

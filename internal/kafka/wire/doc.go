@@ -1,6 +1,7 @@
 // Package wire is the outermost layer of the Kafka protocol: frames, request and
 // response headers, API keys and their versions, error codes, the check of a
-// request body before kmsg decodes it, and the encoder of Fetch answers.
+// request body before kmsg decodes it, the groups that a request names, and the
+// encoder of Fetch responses.
 //
 // A request goes through it like this:
 //

@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 )
 
 // traffic follows the requests of a run's workers.
@@ -77,18 +78,11 @@ func consumerGroup(req kmsg.Request) string {
 	switch req := req.(type) {
 	case *kmsg.JoinGroupRequest:
 		if req.ProtocolType == "consumer" {
-			return req.Group
+			return wire.GroupOf(req)
 		}
-	case *kmsg.ConsumerGroupHeartbeatRequest:
-		return req.Group
-	case *kmsg.ShareGroupHeartbeatRequest:
-		return req.GroupID
-	case *kmsg.StreamsGroupHeartbeatRequest:
-		return req.Group
-	case *kmsg.OffsetCommitRequest:
-		return req.Group
-	case *kmsg.TxnOffsetCommitRequest:
-		return req.Group
+	case *kmsg.ConsumerGroupHeartbeatRequest, *kmsg.ShareGroupHeartbeatRequest, *kmsg.StreamsGroupHeartbeatRequest,
+		*kmsg.OffsetCommitRequest, *kmsg.TxnOffsetCommitRequest:
+		return wire.GroupOf(req)
 	}
 	return ""
 }
