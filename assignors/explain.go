@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
 // Placement describes a partition's current and previous owner.
@@ -267,14 +269,7 @@ func (e *explainer) describeRange(p Placement) string {
 	if extras := count % n; extras > 0 {
 		each = fmt.Sprintf("%d each and 1 more for the first %d", count/n, extras)
 	}
-	return fmt.Sprintf("%s for %s make %s; %s is number %d", plural(count, "partition"), plural(n, "subscriber"), each, p.Owner, slices.Index(subscribers, p.Owner)+1)
-}
-
-func plural(n int32, noun string) string {
-	if n == 1 {
-		return "1 " + noun
-	}
-	return fmt.Sprintf("%d %ss", n, noun)
+	return fmt.Sprintf("%s for %s make %s; %s is number %d", textfmt.Count(int(count), "partition"), textfmt.Count(int(n), "subscriber"), each, p.Owner, slices.Index(subscribers, p.Owner)+1)
 }
 
 // describeRoundRobin explains a placement by the roundrobin assignor.

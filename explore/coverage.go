@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
 // Tier is the coverage of one part of the plan.
@@ -34,7 +36,7 @@ func (t Tier) line() string {
 	if t.Unplanned > 0 && t.Name == tierNames[tierCombinations] {
 		text += fmt.Sprintf("; %d were never planned", t.Unplanned)
 	} else if t.Unplanned > 0 {
-		text += fmt.Sprintf("; those of %s were never planned", plural(t.Unplanned, "single fault"))
+		text += fmt.Sprintf("; those of %s were never planned", textfmt.Count(t.Unplanned, "single fault"))
 	}
 	return text
 }
@@ -42,15 +44,15 @@ func (t Tier) line() string {
 // summary returns the totals, the coverage of each tier, and what was not covered.
 func (r *Report) summary() string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "explore: %s in %s over %s (%s): %s passed, %d failed", plural(len(r.Failures), "failure"),
-		plural(r.Runs, "run"), plural(len(r.Steps), "step"), r.Elapsed.Round(time.Millisecond), plural(r.Passed, "schedule"), r.Failed)
+	fmt.Fprintf(&b, "explore: %s in %s over %s (%s): %s passed, %d failed", textfmt.Count(len(r.Failures), "failure"),
+		textfmt.Count(r.Runs, "run"), textfmt.Count(len(r.Steps), "step"), r.Elapsed.Round(time.Millisecond), textfmt.Count(r.Passed, "schedule"), r.Failed)
 	for _, t := range r.Tiers {
 		if t.Planned > 0 || t.Unplanned > 0 {
 			b.WriteString("\n  " + t.line())
 		}
 	}
 	if r.Equivalent > 0 {
-		fmt.Fprintf(&b, "\n  %-15s %s skipped", "equivalent:", plural(r.Equivalent, "schedule"))
+		fmt.Fprintf(&b, "\n  %-15s %s skipped", "equivalent:", textfmt.Count(r.Equivalent, "schedule"))
 	}
 	if r.Inconclusive {
 		fmt.Fprintf(&b, "\ninconclusive: %s ended the search before its core was complete", r.Stopped)
@@ -59,10 +61,10 @@ func (r *Report) summary() string {
 		}
 	}
 	if len(r.NotFired) > 0 {
-		fmt.Fprintf(&b, "\nnot covered: %s with a fault that never fired, such as %s", plural(len(r.NotFired), "schedule"), r.NotFired[0])
+		fmt.Fprintf(&b, "\nnot covered: %s with a fault that never fired, such as %s", textfmt.Count(len(r.NotFired), "schedule"), r.NotFired[0])
 	}
 	if r.Cut > 0 {
-		fmt.Fprintf(&b, "\nnot covered: %s cut by %s", plural(r.Cut, "schedule"), r.Stopped)
+		fmt.Fprintf(&b, "\nnot covered: %s cut by %s", textfmt.Count(r.Cut, "schedule"), r.Stopped)
 	}
 	b.WriteString(inapplicableText(r.Inapplicable))
 	if r.Truncated {
@@ -70,10 +72,10 @@ func (r *Report) summary() string {
 	}
 	b.WriteString(r.shortFaults)
 	if r.RealTime > 0 {
-		fmt.Fprintf(&b, "\nnote: %s used real time, because a wait for a mutex froze a bubble", plural(r.RealTime, "run"))
+		fmt.Fprintf(&b, "\nnote: %s used real time, because a wait for a mutex froze a bubble", textfmt.Count(r.RealTime, "run"))
 	}
 	if r.Leaked > 0 {
-		fmt.Fprintf(&b, "\nwarning: %s left goroutines behind: a client that was not closed, or a crashed function that never returned", plural(r.Leaked, "run"))
+		fmt.Fprintf(&b, "\nwarning: %s left goroutines behind: a client that was not closed, or a crashed function that never returned", textfmt.Count(r.Leaked, "run"))
 	}
 	return b.String()
 }
@@ -116,7 +118,7 @@ func (s *search) shortFaultsText() (text string) {
 			after += " to " + longest
 		}
 		text += fmt.Sprintf("\nnot covered: %s ended after %s while the application was still waiting; set %s for longer ones",
-			plural(len(limits), kind.noun), after, s.setting(kind.setting))
+			textfmt.Count(len(limits), kind.noun), after, s.setting(kind.setting))
 	}
 	return text
 }

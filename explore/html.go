@@ -9,6 +9,8 @@ import (
 	"path/filepath"
 	"regexp"
 	"strings"
+
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
 //go:embed report.html
@@ -52,7 +54,7 @@ func (r *Report) writeHTML(w io.Writer, title string) error {
 	verdict, tone := "Passed", "good"
 	switch {
 	case len(r.Failures) > 0:
-		verdict, tone = plural(len(r.Failures), "failure"), "bad"
+		verdict, tone = textfmt.Count(len(r.Failures), "failure"), "bad"
 	case r.Inconclusive || r.Passed == 0:
 		verdict, tone = "Inconclusive", "warn"
 	}

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"testing"
 	"time"
+
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
 const progressInterval = 5 * time.Second
@@ -24,7 +26,7 @@ func (s *search) progress(tier, done, total int) {
 	defer s.mu.Unlock()
 	if done == 0 || time.Since(s.logged) >= progressInterval {
 		s.logged = time.Now()
-		s.status(fmt.Sprintf("%s: %d of %d started, %s so far", tierNames[tier], done+1, total, plural(len(s.report.Failures), "failure")))
+		s.status(fmt.Sprintf("%s: %d of %d started, %s so far", tierNames[tier], done+1, total, textfmt.Count(len(s.report.Failures), "failure")))
 	}
 }
 

@@ -6,6 +6,8 @@ import (
 	"regexp"
 	"strings"
 	"time"
+
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
 // Report is the result of a search. Each schedule counts in one of Passed, Failed, NotFired and Cut.
@@ -119,7 +121,7 @@ func (f Failure) String() string {
 	if f.command != "" {
 		return b.String() + "  replay: " + f.command
 	}
-	fmt.Fprintf(&b, "  replay: %s=%s go test -run %s\n", replayEnv, shellQuote(f.Schedule.String()), shellQuote(runPattern(f.test)))
+	fmt.Fprintf(&b, "  replay: %s=%s go test -run %s\n", replayEnv, textfmt.ShellQuote(f.Schedule.String()), textfmt.ShellQuote(runPattern(f.test)))
 	fmt.Fprintf(&b, "  pin:    explore.Replay(t, scenario, %q)", f.Schedule)
 	return b.String()
 }
@@ -147,8 +149,6 @@ func runPattern(name string) string {
 	return "^" + strings.ReplaceAll(regexp.QuoteMeta(name), "/", "$/^") + "$"
 }
 
-func shellQuote(text string) string { return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'" }
-
 func located(site, text string) string {
 	if site == "" {
 		return text
@@ -163,7 +163,7 @@ func firstLines(text string, n int) string {
 	if len(lines) <= n {
 		return text
 	}
-	return strings.Join(lines[:n], "\n") + "\n… " + plural(len(lines)-n, "more line")
+	return strings.Join(lines[:n], "\n") + "\n… " + textfmt.Count(len(lines)-n, "more line")
 }
 
 func firstFew(parts []string, n int) string {
@@ -171,11 +171,4 @@ func firstFew(parts []string, n int) string {
 		return strings.Join(parts, ", ")
 	}
 	return fmt.Sprintf("%s and %d more", strings.Join(parts[:n], ", "), len(parts)-n)
-}
-
-func plural(n int, noun string) string {
-	if n == 1 {
-		return "1 " + noun
-	}
-	return fmt.Sprintf("%d %ss", n, noun)
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
 func TestScheduleRoundTripsAnyName(t *testing.T) {
@@ -46,5 +47,5 @@ func TestOrdinals(t *testing.T) {
 }
 
 func TestReplayCommandQuotesTheTestName(t *testing.T) {
-	require.Equal(t, `'^TestA$/^it'\''s_\(x\)$'`, shellQuote(runPattern("TestA/it's_(x)")))
+	require.Equal(t, `'^TestA$/^it'\''s_\(x\)$'`, textfmt.ShellQuote(runPattern("TestA/it's_(x)")))
 }

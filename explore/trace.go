@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
 // trace is the timeline of a run's steps and faults.
@@ -76,7 +77,7 @@ func (t *trace) String() string {
 			continue
 		}
 		if hidden > 0 {
-			fmt.Fprintf(w, "\t\t… %s\n", plural(hidden, "step"))
+			fmt.Fprintf(w, "\t\t… %s\n", textfmt.Count(hidden, "step"))
 			hidden = 0
 		}
 		who := printable(l.process)

@@ -1,9 +1,10 @@
 package main
 
 import (
-	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
 // givenFlag is one use of a flag on the command line.
@@ -32,17 +33,7 @@ func (f *flags) replayCommand(program, schedule string) string {
 	}
 	args = slices.Concat(args, []string{"-replay", schedule, "--"}, f.command)
 	for i, arg := range args {
-		args[i] = shellQuote(arg)
+		args[i] = textfmt.ShellWord(arg)
 	}
 	return strings.Join(args, " ")
-}
-
-// plainWord excludes a leading equals sign, which zsh expands.
-var plainWord = regexp.MustCompile(`^[\w@%+:,./-][\w@%+:,./=-]*$`)
-
-func shellQuote(arg string) string {
-	if plainWord.MatchString(arg) {
-		return arg
-	}
-	return "'" + strings.ReplaceAll(arg, "'", `'\''`) + "'"
 }

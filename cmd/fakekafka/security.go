@@ -14,6 +14,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/core"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
 // securityFlags are the flags for TLS, SASL and ACLs. Their errors never repeat a secret.
@@ -150,7 +151,6 @@ func (f *securityFlags) kcatArgs(l fakekafka.ListenerInfo, files fakekafka.TLSFi
 	if l.Protocol == fakekafka.Plaintext {
 		return ""
 	}
-	quote := func(s string) string { return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'" }
 	prefix := "listener.name." + strings.ToLower(l.Name) + "."
 	auth := f.settings[prefix+"ssl.client.auth"]
 	if l.Protocol == fakekafka.SSL {
@@ -159,9 +159,9 @@ func (f *securityFlags) kcatArgs(l fakekafka.ListenerInfo, files fakekafka.TLSFi
 	mechanisms := splitTrimmed(cmp.Or(f.settings[prefix+"sasl.enabled.mechanisms"], f.settings["sasl.enabled.mechanisms"], "PLAIN"), ",")
 	args := " -X security.protocol=" + string(l.Protocol)
 	if usesTLS(l) {
-		args += " -X ssl.ca.location=" + quote(files.CA)
+		args += " -X ssl.ca.location=" + textfmt.ShellQuote(files.CA)
 		if f.mutual || f.clientCA != "" || auth == "required" {
-			args += " -X ssl.certificate.location=" + quote(files.Cert) + " -X ssl.key.location=" + quote(files.Key)
+			args += " -X ssl.certificate.location=" + textfmt.ShellQuote(files.Cert) + " -X ssl.key.location=" + textfmt.ShellQuote(files.Key)
 		}
 	}
 	switch {

@@ -2,10 +2,9 @@ package acl
 
 import (
 	"cmp"
-	"fmt"
-	"strconv"
 	"strings"
-	"unicode/utf8"
+
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
 // List is a list of ACLs.
@@ -30,13 +29,13 @@ func (l List) Commands(bootstrap string, args ...string) string {
 		if strings.HasPrefix(value, "-") { // a separate argument would be read as a flag
 			separator = "="
 		}
-		b.WriteString(" --" + name + separator + shellQuote(value))
+		b.WriteString(" --" + name + separator + textfmt.PrintableShellWord(value))
 	}
 	for _, a := range l {
 		b.WriteString("kafka-acls.sh")
 		flag("bootstrap-server", bootstrap)
 		for _, arg := range args {
-			b.WriteString(" " + shellQuote(arg))
+			b.WriteString(" " + textfmt.PrintableShellWord(arg))
 		}
 		b.WriteString(" --add")
 		flag(a.permission()+"-principal", Principal(a.Principal))
@@ -55,28 +54,4 @@ func (l List) Commands(bootstrap string, args ...string) string {
 		b.WriteByte('\n')
 	}
 	return b.String()
-}
-
-// shellQuote returns s as one shell word on one line.
-func shellQuote(s string) string {
-	special := func(r rune) bool {
-		return !('a' <= r && r <= 'z' || 'A' <= r && r <= 'Z' || '0' <= r && r <= '9' || strings.ContainsRune("._-:/", r))
-	}
-	switch {
-	case s != "" && !strings.ContainsFunc(s, special):
-		return s
-	case utf8.ValidString(s) && !strings.ContainsFunc(s, func(r rune) bool { return !strconv.IsPrint(r) }):
-		return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
-	}
-	// Control characters must not reach a terminal. Quotes are escaped as numbers too, so that a shell
-	// without $'...' still reads one inert word.
-	var b strings.Builder
-	for _, c := range []byte(s) {
-		if special(rune(c)) {
-			fmt.Fprintf(&b, `\%03o`, c)
-		} else {
-			b.WriteByte(c)
-		}
-	}
-	return "$'" + b.String() + "'"
 }

@@ -1,4 +1,4 @@
-// Package textfmt formats counts, lists and partition sets for failure messages.
+// Package textfmt formats counts, lists, partition sets and shell words for messages.
 package textfmt
 
 import (
