@@ -4,31 +4,22 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
-	"io"
-	"os"
 	"strings"
 
 	"github.com/fakekafka/fakekafka/internal/security/keystore"
+	"github.com/fakekafka/fakekafka/internal/text/textfile"
 )
 
 // readPEM reads a PEM file of at most 4 MiB. It accepts byte order marks, UTF-16, indentation and
 // any line ending.
 func readPEM(path string) ([]byte, error) {
-	const limit, begin = 4 << 20, "-----BEGIN "
+	const begin = "-----BEGIN "
 	if strings.Contains(path, begin) { // the error of Open would print the key
 		return nil, errors.New("give the path of a file, not its content")
 	}
-	f, err := os.Open(path)
+	data, err := textfile.Read(path, 4)
 	if err != nil {
 		return nil, err
-	}
-	defer f.Close()
-	data, err := io.ReadAll(io.LimitReader(f, limit+1))
-	if err != nil {
-		return nil, err
-	}
-	if len(data) > limit {
-		return nil, fmt.Errorf("%s is larger than 4 MiB", path)
 	}
 	var text []byte
 	for line := range bytes.FieldsFuncSeq(keystore.ASCII(data), func(r rune) bool { return r == '\r' || r == '\n' }) {

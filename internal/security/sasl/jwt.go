@@ -15,6 +15,7 @@ import (
 	"unicode/utf16"
 
 	"github.com/fakekafka/fakekafka/internal/kafka/release"
+	"github.com/fakekafka/fakekafka/internal/text/textfile"
 )
 
 // UnsecuredJWT is Kafka's default validator, which accepts unsigned JWTs. The zero value has
@@ -108,7 +109,7 @@ func decodeJWTPart(part string, encoding *base64.Encoding) (o jsonObject, ok boo
 	if err != nil || len(data) == 0 {
 		return nil, err == nil
 	}
-	d := json.NewDecoder(bytes.NewReader(bytes.TrimPrefix(data, []byte("\ufeff"))))
+	d := json.NewDecoder(bytes.NewReader(bytes.TrimPrefix(data, []byte(textfile.BOM))))
 	d.UseNumber()
 	err = d.Decode(&o)
 	return o, err == nil

@@ -9,7 +9,7 @@ import (
 	"io"
 	"unicode"
 
-	utf16 "golang.org/x/text/encoding/unicode"
+	"github.com/fakekafka/fakekafka/internal/text/textfile"
 )
 
 // maxValue bounds one JSON value, so that input without an end cannot exhaust memory.
@@ -63,15 +63,15 @@ func (s *scanner) invalid(err error) error {
 	return &LineError{Line: s.start, Element: s.element, Err: err}
 }
 
-// decodeUTF16 converts UTF-16 with a byte order mark, which Windows PowerShell writes for "> file".
+// decodeUTF16 converts UTF-16 with a byte order mark. It does not wait for more of other input.
 func (s *scanner) decodeUTF16() error {
 	first, err := s.in.Peek(1)
 	if err != nil || first[0] < 0xfe {
 		return err
 	}
 	mark, err := s.in.Peek(2)
-	if string(mark) == "\xff\xfe" || string(mark) == "\xfe\xff" {
-		s.in = bufio.NewReader(utf16.UTF16(utf16.BigEndian, utf16.ExpectBOM).NewDecoder().Reader(s.in))
+	if textfile.IsUTF16(mark) {
+		s.in = bufio.NewReader(textfile.NewReader(s.in))
 	} else if err == io.EOF {
 		return nil
 	}

@@ -11,10 +11,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"golang.org/x/text/encoding"
-	"golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/transform"
-
+	"github.com/fakekafka/fakekafka/internal/text/textfile"
 	"github.com/fakekafka/fakekafka/schemaregistry/internal/format"
 	"github.com/fakekafka/fakekafka/schemaregistry/internal/store"
 )
@@ -55,8 +52,7 @@ func read(path string) (store.Schema, error) {
 		return schema, errors.Unwrap(err)
 	}
 	defer f.Close()
-	decoded := transform.NewReader(f, unicode.BOMOverride(encoding.Nop.NewDecoder()))
-	text, err := io.ReadAll(io.LimitReader(decoded, format.MaxSchemaBytes+1))
+	text, err := io.ReadAll(io.LimitReader(textfile.NewReader(f), format.MaxSchemaBytes+1))
 	switch {
 	case err != nil:
 		return schema, err

@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/fakekafka/fakekafka/internal/text/textfile"
 )
 
 // FuzzParse compares parsing and printing with encoding/json.
@@ -20,7 +22,7 @@ func FuzzParse(f *testing.F) {
 			return
 		}
 		decode := func(text string) (value any) {
-			d := json.NewDecoder(strings.NewReader(strings.TrimPrefix(text, byteOrderMark)))
+			d := json.NewDecoder(strings.NewReader(strings.TrimPrefix(text, textfile.BOM)))
 			d.UseNumber()
 			require.NoError(t, d.Decode(&value))
 			return value

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/fakekafka/fakekafka/internal/text/textfile"
 	"github.com/fakekafka/fakekafka/schemaregistry/internal/format"
 )
 
@@ -27,14 +28,12 @@ func ParseSchema(text string, maxDepth int) (*Value, error) {
 // mark. If an object repeats a key, the last value counts.
 func Parse(text string, maxDepth int) (*Value, error) {
 	p := parser{text: text}
-	p.at = len(text) - len(strings.TrimPrefix(text, byteOrderMark))
+	p.at = len(text) - len(strings.TrimPrefix(text, textfile.BOM))
 	if err := validate(text, p.at, maxDepth); err != nil {
 		return nil, err
 	}
 	return p.value(), nil
 }
-
-const byteOrderMark = "\uFEFF"
 
 // Validate returns an error with a position unless text is one JSON value in UTF-8 with at most
 // maxDepth levels of arrays and objects.
@@ -85,7 +84,7 @@ func checkDepth(text string, maxDepth int) error {
 
 // ErrorAt adds the line and column of a byte offset in text to err.
 func ErrorAt(text string, offset int, err error) error {
-	before := strings.TrimPrefix(text[:offset], byteOrderMark)
+	before := strings.TrimPrefix(text[:offset], textfile.BOM)
 	line := strings.Count(before, "\n") + 1
 	column := utf8.RuneCountInString(before[strings.LastIndexByte(before, '\n')+1:]) + 1
 	return fmt.Errorf("line %d, column %d: %w", line, column, err)

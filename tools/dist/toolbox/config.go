@@ -4,23 +4,23 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"io"
-	"os"
 	"regexp"
 	"strconv"
 	"strings"
 	"time"
 
-	"github.com/magiconair/properties"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/sasl"
 	"github.com/twmb/franz-go/pkg/sasl/plain"
 	"github.com/twmb/franz-go/pkg/sasl/scram"
+
+	"github.com/fakekafka/fakekafka/internal/text/properties"
+	"github.com/fakekafka/fakekafka/internal/text/textfile"
 )
 
 const (
 	defaultTimeout = time.Minute // Java's default.api.timeout.ms
-	maxFileBytes   = 1 << 20
+	maxFileMiB     = 1
 )
 
 // clientConfig is what the tools use of a Java client's properties. Like Java's admin client, they
@@ -70,36 +70,20 @@ func readClientConfig(path string) (c clientConfig, err error) {
 }
 
 func readProperties(path string) (map[string]string, error) {
-	data, err := readFile(path)
+	data, err := textfile.Read(path, maxFileMiB)
 	if err != nil {
 		return nil, err
 	}
-	text := strings.ReplaceAll(strings.TrimPrefix(string(data), "\ufeff"), "\r\n", "\n")
-	if strings.Contains(text, "\x00") {
-		return nil, errors.New("the file is not text; save it as UTF-8")
-	}
-	p, err := (&properties.Loader{Encoding: properties.UTF8, DisableExpansion: true}).LoadBytes([]byte(text + "\n"))
+	text, err := textfile.Decode(data)
 	if err != nil {
 		return nil, err
 	}
-	values := p.Map()
-	for name, value := range values {
-		values[name] = strings.TrimSpace(value)
+	all, err := properties.Parse(text)
+	values := map[string]string{}
+	for _, p := range all {
+		values[p.Name] = strings.TrimSpace(p.Value)
 	}
-	return values, nil
-}
-
-func readFile(path string) ([]byte, error) {
-	f, err := os.Open(path)
-	if err != nil {
-		return nil, err
-	}
-	defer f.Close()
-	data, err := io.ReadAll(io.LimitReader(f, maxFileBytes+1))
-	if len(data) > maxFileBytes {
-		return nil, fmt.Errorf("%s is larger than 1 MiB", path)
-	}
-	return data, err
+	return values, err
 }
 
 var (

@@ -7,6 +7,7 @@ import (
 	"fmt"
 
 	"github.com/fakekafka/fakekafka/internal/security/keystore"
+	"github.com/fakekafka/fakekafka/internal/text/textfile"
 )
 
 // tlsConfig converts a Java client's ssl properties.
@@ -54,7 +55,7 @@ func tlsConfig(values map[string]string) (*tls.Config, error) {
 }
 
 func readStore[T any](path string, decode func([]byte) (T, error)) (content T, err error) {
-	data, err := readFile(path)
+	data, err := textfile.Read(path, maxFileMiB)
 	if err != nil {
 		return content, err
 	}

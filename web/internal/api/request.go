@@ -13,6 +13,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/fakekafka/fakekafka/internal/text/textfile"
 )
 
 // decode reads a JSON body. An empty body counts as {}, and an unknown field is an error.
@@ -21,7 +23,7 @@ func decode(r *http.Request, into any) error {
 	if tooLarge := new(http.MaxBytesError); errors.As(err, &tooLarge) {
 		return withStatus(http.StatusRequestEntityTooLarge, fmt.Errorf("the request body exceeds %d MiB", tooLarge.Limit>>20))
 	}
-	if body = bytes.TrimSpace(bytes.TrimPrefix(body, []byte("\ufeff"))); err != nil || len(body) == 0 {
+	if body = bytes.TrimSpace(bytes.TrimPrefix(body, []byte(textfile.BOM))); err != nil || len(body) == 0 {
 		return err
 	}
 	if bytes.IndexByte(body, 0) >= 0 {

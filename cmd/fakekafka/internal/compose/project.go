@@ -20,6 +20,8 @@ import (
 	"github.com/compose-spec/compose-go/v2/types"
 	"github.com/sirupsen/logrus"
 	"go.yaml.in/yaml/v4"
+
+	"github.com/fakekafka/fakekafka/internal/text/textfile"
 )
 
 const (
@@ -115,16 +117,9 @@ func firstFile(dir string, names []string) string {
 // readComposeFile also returns the order of the services, which the loader does not keep. It sets
 // Config only for the version 1 layout, which has the services at the top level.
 func readComposeFile(path string) (file types.ConfigFile, names []string, err error) {
-	f, err := os.Open(path)
-	if err != nil {
-		return file, nil, err
-	}
-	defer f.Close()
 	file.Filename = path
-	if file.Content, err = io.ReadAll(io.LimitReader(f, maxFileBytes+1)); err != nil {
+	if file.Content, err = textfile.Read(path, maxFileBytes>>20); err != nil {
 		return file, nil, err
-	} else if len(file.Content) > maxFileBytes {
-		return file, nil, fmt.Errorf("%s is larger than 1 MiB", path)
 	}
 	var document yaml.Node
 	if yaml.NewDecoder(bytes.NewReader(file.Content)).Decode(&document) != nil || len(document.Content) == 0 {

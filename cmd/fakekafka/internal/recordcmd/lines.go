@@ -10,6 +10,7 @@ import (
 	"io"
 
 	"github.com/fakekafka/fakekafka/internal/text/jsonl"
+	"github.com/fakekafka/fakekafka/internal/text/textfile"
 )
 
 // lineReader makes a record of each line that is not empty.
@@ -31,10 +32,10 @@ func (l *lineReader) next() (jsonl.Record, error) {
 	for l.lines.Scan() && l.lines.Err() == nil { // after a failed read, the line may be incomplete
 		line := bytes.Clone(l.lines.Bytes())
 		if l.number++; l.number == 1 {
-			if bytes.HasPrefix(line, []byte("\xff\xfe")) || bytes.HasPrefix(line, []byte("\xfe\xff")) {
+			if textfile.IsUTF16(line) {
 				return jsonl.Record{}, errors.New("line 1: the input is UTF-16; convert it to UTF-8, or use -json")
 			}
-			if line = bytes.TrimPrefix(line, []byte("\ufeff")); needsJSON(line) {
+			if line = bytes.TrimPrefix(line, []byte(textfile.BOM)); needsJSON(line) {
 				l.warn("line 1 looks like input for -json, but without that flag each line is stored whole as a value")
 			}
 		}

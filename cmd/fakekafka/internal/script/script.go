@@ -16,6 +16,8 @@ import (
 
 	"mvdan.cc/sh/v3/expand"
 	"mvdan.cc/sh/v3/syntax"
+
+	"github.com/fakekafka/fakekafka/internal/text/textfile"
 )
 
 // Unknown stands for text that is only known when the script runs.
@@ -246,7 +248,7 @@ func (r *reader) source(text string) {
 		r.err = errTooComplex
 		return
 	}
-	text = bareKeys.ReplaceAllString(strings.TrimPrefix(text, "\ufeff"), `["$1"]=`)
+	text = bareKeys.ReplaceAllString(strings.TrimPrefix(text, textfile.BOM), `["$1"]=`)
 	file, err := syntax.NewParser().Parse(strings.NewReader(text), "")
 	if err != nil {
 		r.err = fmt.Errorf("it is not valid shell code: %w", err)

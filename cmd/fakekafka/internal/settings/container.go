@@ -7,6 +7,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/fakekafka/fakekafka/internal/text/properties"
 )
 
 const (
@@ -81,7 +83,7 @@ func (s Set) AddContainer(c Container) (Image, error) {
 		// The scripts write values into a properties file without escaping them.
 		e.value = continuation.ReplaceAllString(e.value, "")
 		if matches(name, "*sasl.jaas.config", "*.mapping.rules", "super.users", "*ssl.keystore.key", "*.certificate.chain", "*.certificates") {
-			if value, err := unescape(e.value); err == nil {
+			if value, err := properties.Unescape(e.value); err == nil {
 				e.value = value
 			}
 		}

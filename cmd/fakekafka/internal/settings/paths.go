@@ -4,14 +4,15 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"path"
 	"regexp"
 	"strings"
+
+	"github.com/fakekafka/fakekafka/internal/text/textfile"
 )
 
-const maxFileBytes = 1 << 20
+const maxFileMiB = 1
 
 // fileSystem finds a container's files on this machine. A nil *fileSystem is this machine's.
 type fileSystem struct {
@@ -71,20 +72,7 @@ func (e entry) readFile() ([]byte, error) {
 	if info, err := os.Stat(name); err == nil && !info.Mode().IsRegular() { // opening a pipe would block
 		return nil, fmt.Errorf("%s is not a file", name)
 	}
-	return readFile(name)
-}
-
-func readFile(name string) ([]byte, error) {
-	f, err := os.Open(name)
-	if err != nil {
-		return nil, err
-	}
-	defer f.Close()
-	data, err := io.ReadAll(io.LimitReader(f, maxFileBytes+1))
-	if len(data) > maxFileBytes {
-		return nil, errors.New("the file is larger than 1 MiB")
-	}
-	return data, err
+	return textfile.Read(name, maxFileMiB)
 }
 
 // readText is readFile for a text file.
@@ -93,7 +81,7 @@ func (e entry) readText() (string, error) {
 	if err != nil {
 		return "", err
 	}
-	return decodeText(data)
+	return textfile.Decode(data)
 }
 
 // secret returns the entry's value, or the content of its file if it is indirect. An error omits the
