@@ -6,7 +6,6 @@ replace github.com/fakekafka/fakekafka => ../../
 
 require (
 	github.com/google/go-containerregistry v0.22.1
-	github.com/magiconair/properties v1.8.10
 	github.com/twmb/franz-go v1.22.3
 	github.com/twmb/franz-go/pkg/kadm v1.20.0
 	github.com/twmb/franz-go/pkg/kmsg v1.15.1
@@ -14,6 +13,7 @@ require (
 
 require (
 	github.com/pavlo-v-chernykh/keystore-go/v4 v4.6.0 // indirect
+	golang.org/x/text v0.45.0 // indirect
 	software.sslmate.com/src/go-pkcs12 v0.8.0 // indirect
 )
 
@@ -24,5 +24,5 @@ require (
 	github.com/opencontainers/image-spec v1.1.1 // indirect
 	github.com/pierrec/lz4/v4 v4.1.33 // indirect
 	golang.org/x/crypto v0.62.0 // indirect
-	golang.org/x/sync v0.22.0 // indirect
+	golang.org/x/sync v0.25.0 // indirect
 )
