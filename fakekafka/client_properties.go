@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"maps"
 	"strings"
+
+	"github.com/fakekafka/fakekafka/internal/security/jaas"
 )
 
 // Librdkafka returns the properties for librdkafka and its bindings, such as confluent-kafka-go.
@@ -117,15 +119,14 @@ func (c ClientConfig) securityProtocol() SecurityProtocol {
 
 func (c ClientConfig) jaasConfig() string {
 	const pkg = "org.apache.kafka.common.security."
-	escape := strings.NewReplacer(`\`, `\\`, `"`, `\"`, "\n", `\n`, "\r", `\r`).Replace
 	module := "scram.ScramLoginModule"
 	switch c.Mechanism {
 	case "OAUTHBEARER":
-		return fmt.Sprintf(`%soauthbearer.OAuthBearerLoginModule required unsecuredLoginStringClaim_sub="%s";`, pkg, escape(c.User))
+		return fmt.Sprintf(`%soauthbearer.OAuthBearerLoginModule required unsecuredLoginStringClaim_sub=%s;`, pkg, jaas.Quote(c.User))
 	case "PLAIN":
 		module = "plain.PlainLoginModule"
 	}
-	return fmt.Sprintf(`%s%s required username="%s" password="%s";`, pkg, module, escape(c.User), escape(c.Password))
+	return fmt.Sprintf(`%s%s required username=%s password=%s;`, pkg, module, jaas.Quote(c.User), jaas.Quote(c.Password))
 }
 
 // clientPEM returns the client's certificate chain and its PKCS #8 key, or empty strings.

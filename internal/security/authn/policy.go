@@ -10,6 +10,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/kafka/listener"
 	"github.com/fakekafka/fakekafka/internal/security/certs"
+	"github.com/fakekafka/fakekafka/internal/security/jaas"
 	"github.com/fakekafka/fakekafka/internal/security/sasl"
 )
 
@@ -91,11 +92,12 @@ func (p *Policy) configureSASL(r *Realm, o Options, s settings, clock func() int
 // configureJAAS reads the PLAIN users and the options of the default OAUTHBEARER validator.
 func (p *Policy) configureJAAS(r *Realm, s settings) error {
 	enabled := func(mechanism string) bool { return slices.Contains(p.SASL.Mechanisms, mechanism) }
-	if key, jaas := s.find("plain.sasl.jaas.config", "sasl.jaas.config"); jaas != "" {
-		users, err := sasl.JAASUsers(jaas)
+	if key, text := s.find("plain.sasl.jaas.config", "sasl.jaas.config"); text != "" {
+		module, err := jaas.ParseConfig(text)
 		if err != nil {
 			return err
 		}
+		users := module.Users()
 		for user, password := range users {
 			r.Users.SetPlain(p.Name, user, password)
 		}
@@ -103,18 +105,18 @@ func (p *Policy) configureJAAS(r *Realm, s settings) error {
 	}
 	// Kafka needs an entry for each mechanism. Its own login to other brokers needs no warning.
 	for _, m := range []string{sasl.ScramSHA256, sasl.ScramSHA512} {
-		key, jaas := s.find(strings.ToLower(m) + ".sasl.jaas.config")
-		users, err := sasl.JAASUsers(jaas)
-		s.useIf(enabled(m) && err == nil && len(users) == 0, key)
+		key, text := s.find(strings.ToLower(m) + ".sasl.jaas.config")
+		module, err := jaas.ParseConfig(text)
+		s.useIf(enabled(m) && err == nil && len(module.Users()) == 0, key)
 	}
-	key, jaas := s.find("oauthbearer.sasl.jaas.config")
-	options, err := sasl.JAASOptions(jaas)
+	key, text := s.find("oauthbearer.sasl.jaas.config")
+	module, err := jaas.ParseConfig(text)
 	effective := enabled(sasl.OAuthBearer) && err == nil
-	for name := range options {
+	for name := range module.Options {
 		effective = effective && (strings.HasPrefix(name, "unsecuredLogin") || strings.HasPrefix(name, "unsecuredValidator") && p.SASL.Validate == nil)
 	}
 	s.useIf(effective, key)
-	p.SASL.JWT, err = sasl.ConfigureJWT(options)
+	p.SASL.JWT, err = sasl.ConfigureJWT(module.Options)
 	return err
 }
 

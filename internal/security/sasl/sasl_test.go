@@ -175,28 +175,6 @@ func TestTokens(t *testing.T) {
 	require.Equal(t, result(0, wire.DelegationTokenNotFound), result(s.Renew(mac, "User:a", 1, 1701)))
 }
 
-const jaas = `org.apache.kafka.common.security.plain.PlainLoginModule required \
-	username="admin" password="x" user_admin="a \"b\"; user_c=d" user_bob = 'p' user_eve=q;`
-
-func TestJAASUsers(t *testing.T) {
-	users, err := JAASUsers(jaas)
-	require.NoError(t, err)
-	require.Equal(t, map[string]string{"admin": `a "b"; user_c=d`, "bob": "p", "eve": "q"}, users)
-	for _, bad := range []string{`user_a="s3cret";`, `M required user_a="s3cret"`, `M required user_a="s3cret;`} {
-		_, err := JAASUsers(bad)
-		require.Error(t, err)
-		require.NotContains(t, err.Error(), "s3cret")
-	}
-}
-
-func FuzzJAASUsers(f *testing.F) {
-	f.Add(jaas)
-	f.Fuzz(func(t *testing.T, config string) {
-		users, _ := JAASUsers(config)
-		require.NotContains(t, users, "")
-	})
-}
-
 // FuzzSession checks that a client gets in only with the password or an unsigned JWT.
 func FuzzSession(f *testing.F) {
 	f.Add(uint8(0), "\x00alice\x00s3cret", "")

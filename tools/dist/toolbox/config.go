@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"regexp"
 	"strconv"
 	"strings"
 	"time"
@@ -14,6 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl/plain"
 	"github.com/twmb/franz-go/pkg/sasl/scram"
 
+	"github.com/fakekafka/fakekafka/internal/security/jaas"
 	"github.com/fakekafka/fakekafka/internal/text/properties"
 	"github.com/fakekafka/fakekafka/internal/text/textfile"
 )
@@ -86,17 +86,9 @@ func readProperties(path string) (map[string]string, error) {
 	return values, err
 }
 
-var (
-	jaasOption = regexp.MustCompile(`([\w.]+)\s*=\s*(?:"((?:[^"\\]|\\.)*)"|'((?:[^'\\]|\\.)*)'|([^\s;]+))`)
-	jaasEscape = regexp.MustCompile(`\\(.)`)
-)
-
 func saslMechanism(values map[string]string) (sasl.Mechanism, error) {
-	login := map[string]string{}
-	for _, m := range jaasOption.FindAllStringSubmatch(values["sasl.jaas.config"], -1) {
-		login[m[1]] = jaasEscape.ReplaceAllString(m[2]+m[3], "$1") + m[4]
-	}
-	user, password := login["username"], login["password"]
+	login, err := jaas.ParseConfig(values["sasl.jaas.config"])
+	user, password := login.Options["username"], login.Options["password"]
 	var mechanism sasl.Mechanism
 	switch name := cmp.Or(values["sasl.mechanism"], "GSSAPI"); name { // Java's default
 	case "PLAIN":
@@ -107,6 +99,9 @@ func saslMechanism(values map[string]string) (sasl.Mechanism, error) {
 		mechanism = scram.Auth{User: user, Pass: password}.AsSha512Mechanism()
 	default:
 		return nil, fmt.Errorf("sasl.mechanism=%s is not supported; give PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512", name)
+	}
+	if err != nil && values["sasl.jaas.config"] != "" {
+		return nil, fmt.Errorf("sasl.jaas.config: %w", err)
 	}
 	if user == "" || password == "" {
 		return nil, errors.New("sasl.jaas.config needs a username and a password")

@@ -9,8 +9,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/jaas"
 	"github.com/fakekafka/fakekafka/internal/kafka/listener"
+	"github.com/fakekafka/fakekafka/internal/security/jaas"
 	"github.com/fakekafka/fakekafka/internal/security/sasl"
 )
 
@@ -47,7 +47,8 @@ func (s Set) takeUsers(listeners []listener.Listener, image Image, log *slog.Log
 			name := listenerPrefix(l.Name) + strings.ToLower(mechanism) + ".sasl.jaas.config"
 			var options map[string]string
 			if e, ok := s[name]; ok {
-				options, _ = sasl.JAASOptions(e.value) // the broker reports errors
+				m, _ := jaas.ParseConfig(e.value) // the broker reports errors
+				options = m.Options
 			} else if source.value != "" {
 				if file == nil {
 					delete(s, jaasFile)
@@ -72,8 +73,8 @@ func (s Set) takeUsers(listeners []listener.Listener, image Image, log *slog.Log
 			needUsers = needUsers || mechanism != sasl.OAuthBearer
 		}
 	}
-	common, _ := sasl.JAASOptions(s.Get("sasl.jaas.config"))
-	havePlain = havePlain || definesUser(common)
+	common, _ := jaas.ParseConfig(s.Get("sasl.jaas.config"))
+	havePlain = havePlain || definesUser(common.Options)
 	isDefault := s["client.users"].implied && s["client.passwords"].implied
 	// With -env, the flag -user takes the place of the default user.
 	withDefault := needUsers && !havePlain && !(isDefault && image.Flags.SASL && s["client.users"].files.hostPath == nil)
@@ -116,7 +117,7 @@ func readJAAS(source entry, f Flags, log *slog.Logger) (jaas.File, error) {
 	} else if err != nil {
 		return nil, fmt.Errorf("%s: %w; to start without it, use -user NAME:PASSWORD", what, err)
 	}
-	file, err := jaas.Parse(text)
+	file, err := jaas.ParseFile(text)
 	if err != nil && f.Lenient {
 		log.Warn(fmt.Sprintf("ignored %s: %v", what, err))
 		return jaas.File{}, nil

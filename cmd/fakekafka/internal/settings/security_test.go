@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/fakekafka/fakekafka/internal/kafka/listener"
-	"github.com/fakekafka/fakekafka/internal/security/sasl"
+	"github.com/fakekafka/fakekafka/internal/security/jaas"
 )
 
 func fixture(t *testing.T, name string) string {
@@ -25,9 +25,9 @@ const (
 )
 
 func (r resolved) plainUsers(t *testing.T, listener string) map[string]string {
-	users, err := sasl.JAASUsers(r.values["listener.name."+listener+".plain.sasl.jaas.config"])
+	m, err := jaas.ParseConfig(r.values["listener.name."+listener+".plain.sasl.jaas.config"])
 	require.NoError(t, err)
-	return users
+	return m.Users()
 }
 
 func TestJAASFile(t *testing.T) {
