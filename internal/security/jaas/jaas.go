@@ -193,5 +193,8 @@ func (p *parser) fail(expected string) {
 }
 
 func (p *parser) errorHere(expected string) error {
+	if strings.HasPrefix(p.text[p.pos:], "#") {
+		expected += "; a comment starts with //, not with #"
+	}
 	return fmt.Errorf("line %d: expected %s", 1+strings.Count(p.text[:p.pos], "\n"), expected)
 }

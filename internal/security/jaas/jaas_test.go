@@ -41,6 +41,7 @@ func TestErrorsNameLineAndHideText(t *testing.T) {
 		"KafkaServer { M required user_a=\"secret\"; }":          "line 1: expected ;",
 		"KafkaServer {\n M required user_a=\"secret;\n};":        "line 2: expected a value",
 		"KafkaServer { M required user_a=“secret”; };":           "straight quotes",
+		"# secret\nKafkaServer { M required; };":                 "a comment starts with //",
 		"KafkaServer { M secret; };":                             "expected required",
 		"KafkaServer { M required user_a=my secret; };":          "expected =",
 		"A { M required; };\nA { M required user_a=secret; };":   "line 2: expected a section with a new name",
