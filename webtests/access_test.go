@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/fakekafka/fakekafka/internal/testkit/binary"
 )
 
 func TestOtherSitesAreRejected(t *testing.T) {
@@ -69,7 +71,7 @@ func TestHTTPFlag(t *testing.T) {
 	require.Empty(t, launch(t, "-http", "off").url)
 
 	for addr, message := range map[string]string{second.url: "bind", "no": "or off"} {
-		out, err := exec.Command(binary, "-listen", "127.0.0.1:0", "-http", addr).CombinedOutput()
+		out, err := exec.Command(binary.Path(t), "-listen", "127.0.0.1:0", "-http", addr).CombinedOutput()
 		require.Error(t, err)
 		require.Contains(t, string(out), message)
 		require.NotContains(t, string(out), "ready on")

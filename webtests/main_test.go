@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"strings"
 	"sync"
 	"testing"
@@ -13,36 +12,17 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"github.com/fakekafka/fakekafka/internal/testkit/binary"
 )
 
-var binary string
-
 func TestMain(m *testing.M) {
-	code, err := run(m)
-	if err != nil {
-		fmt.Fprintln(os.Stderr, err)
-		code = 1
-	}
-	os.Exit(code)
-}
-
-func run(m *testing.M) (int, error) {
-	dir, err := os.MkdirTemp("", "webtests")
-	if err != nil {
-		return 0, err
-	}
-	defer os.RemoveAll(dir)
-	binary = filepath.Join(dir, "fakekafka.exe")
-	build := exec.Command("go", "build", "-o", binary, "./cmd/fakekafka")
-	build.Dir, build.Stderr = "..", os.Stderr
-	if err := build.Run(); err != nil {
-		return 0, err
-	}
 	if err := loadSpecification(); err != nil {
-		return 0, err
+		fmt.Fprintln(os.Stderr, err)
+		os.Exit(1)
 	}
 	defer func() { closeBrowser() }()
-	return m.Run(), nil
+	m.Run()
 }
 
 // broker is a running fakekafka binary.
@@ -60,7 +40,7 @@ func start(t *testing.T, args ...string) *broker {
 // launch runs the binary and reads its output up to the first blank line.
 func launch(t *testing.T, args ...string) *broker {
 	t.Helper()
-	cmd := exec.Command(binary, append(args, "-listen", "127.0.0.1:0")...)
+	cmd := exec.Command(binary.Path(t), append(args, "-listen", "127.0.0.1:0")...)
 	cmd.Env = append(os.Environ(), "TMPDIR="+t.TempDir()) // a killed broker cannot clean up
 	cmd.Stderr = t.Output()
 	stdout, err := cmd.StdoutPipe()

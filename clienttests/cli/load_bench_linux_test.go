@@ -11,11 +11,14 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/fakekafka/fakekafka/internal/testkit/binary"
 )
 
 // BenchmarkLoadMillion runs the command on a file of a million small records. Besides the wall time
 // it reports the process's CPU time and peak resident memory.
 func BenchmarkLoadMillion(b *testing.B) {
+	bin := binary.Path(b)
 	dir := b.TempDir()
 	path, schema := filepath.Join(dir, "orders.jsonl"), filepath.Join(dir, "orders.avsc")
 	file, err := os.Create(path)
@@ -35,7 +38,7 @@ func BenchmarkLoadMillion(b *testing.B) {
 			var seconds, peakKiB float64
 			for b.Loop() {
 				flags := map[string][]string{"avro": {"-schema-registry", "0", "-schema", schema}, "data-dir": {"-data-dir", b.TempDir()}}[name]
-				cmd := exec.Command(binary, slices.Concat([]string{"run", "-log-level", "info", "-topic", "orders:6", "-load", path}, flags, []string{"--", "true"})...)
+				cmd := exec.Command(bin, slices.Concat([]string{"run", "-log-level", "info", "-topic", "orders:6", "-load", path}, flags, []string{"--", "true"})...)
 				out, err := cmd.CombinedOutput()
 				require.NoError(b, err, "%s", out)
 				require.Contains(b, string(out), "records=1000000")

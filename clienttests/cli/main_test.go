@@ -18,11 +18,11 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"github.com/fakekafka/fakekafka/internal/testkit/binary"
 )
 
 const waitLimit = time.Minute
-
-var binary string
 
 func TestMain(m *testing.M) {
 	if len(os.Args) > 1 && os.Args[1] == "child" {
@@ -30,17 +30,6 @@ func TestMain(m *testing.M) {
 	}
 	if len(os.Args) > 1 && os.Args[1] == "worker" {
 		os.Exit(worker(os.Args[2:]))
-	}
-	dir, err := os.MkdirTemp("", "fakekafka-cli")
-	if err != nil {
-		panic(err)
-	}
-	defer os.RemoveAll(dir)
-	binary = filepath.Join(dir, "fakekafka.exe")
-	build := exec.Command("go", "build", "-o", binary, "./cmd/fakekafka")
-	build.Dir = "../.."
-	if out, err := build.CombinedOutput(); err != nil {
-		panic(fmt.Sprintf("%v: %s", err, out))
 	}
 	m.Run()
 }
@@ -65,7 +54,8 @@ func limited(t *testing.T) context.Context {
 }
 
 func command(t *testing.T, env []string, args ...string) *exec.Cmd {
-	cmd := exec.CommandContext(limited(t), binary, args...)
+	path := binary.Path(t) // before the time limit starts
+	cmd := exec.CommandContext(limited(t), path, args...)
 	cmd.Env = append(slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, "KAFKA_") }), env...)
 	cmd.WaitDelay = waitLimit
 	return cmd

@@ -17,6 +17,8 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/sr"
+
+	"github.com/fakekafka/fakekafka/internal/testkit/binary"
 )
 
 // served is a broker with its HTTP API on a free port.
@@ -307,7 +309,7 @@ func TestProduceAndConsumeNeedOnlyTheTokenOfASecuredBroker(t *testing.T) {
 	_, notes := s.run(1, "hello", "produce greetings")
 	require.Contains(t, notes, "needs its HTTP token")
 
-	cmd := command(t, nil, "run", "-tls", "-user", "ada:secret", "-load", writeFile(t, "t.jsonl", `{"value":"seeded"}`), "--", binary, "consume", "t")
+	cmd := command(t, nil, "run", "-tls", "-user", "ada:secret", "-load", writeFile(t, "t.jsonl", `{"value":"seeded"}`), "--", binary.Path(t), "consume", "t")
 	out, err := cmd.Output()
 	require.NoError(t, err)
 	require.Equal(t, "seeded\n", string(out))

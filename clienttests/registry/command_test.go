@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/fakekafka/fakekafka/internal/testkit/binary"
 )
 
 var (
@@ -17,8 +19,8 @@ var (
 
 // startCommand runs the command on free ports. It returns a job with the addresses, and a function
 // that kills the command.
-func startCommand(t *testing.T, binary string, args []string) (j job, kill func()) {
-	cmd := exec.Command(binary, append(args, "-http", "off", "-port", "0", "-schema-registry", "0")...)
+func startCommand(t *testing.T, args []string) (j job, kill func()) {
+	cmd := exec.Command(binary.Path(t), append(args, "-http", "off", "-port", "0", "-schema-registry", "0")...)
 	lines := bufio.NewScanner(must(cmd.StdoutPipe()))
 	cmd.Stderr = cmd.Stdout
 	require.NoError(t, cmd.Start())

@@ -3,7 +3,6 @@ package registry
 import (
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -100,9 +99,6 @@ func TestAcrossLanguagesAfterKill(t *testing.T) {
 	defer failOnPanic(t)
 	const login = "app:secret"
 	dir := t.TempDir()
-	binary := filepath.Join(dir, "fakekafka.exe")
-	out, err := exec.Command("go", "build", "-C", "../..", "-o", binary, "./cmd/fakekafka").CombinedOutput()
-	require.NoError(t, err, "%s", out)
 	running := map[string]client{}
 	for name, start := range clients {
 		running[name] = start(t)
@@ -125,7 +121,7 @@ func TestAcrossLanguagesAfterKill(t *testing.T) {
 			args = append(args, "-topic", name+"-"+format+":1")
 		}
 	}
-	j, kill := startCommand(t, binary, append(args, base...))
+	j, kill := startCommand(t, append(args, base...))
 	j.Login = login
 	var written []job
 	for i, s := range samples {
@@ -145,7 +141,7 @@ func TestAcrossLanguagesAfterKill(t *testing.T) {
 	}
 
 	kill()
-	j, _ = startCommand(t, binary, base)
+	j, _ = startCommand(t, base)
 	for name, c := range running {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -5,4 +5,4 @@ package storage
 import "testing"
 
 // Windows has no limit on open files and does not remove them.
-func (binary) testUnix(*testing.T) {}
+func (program) testUnix(*testing.T) {}

@@ -16,16 +16,16 @@ import (
 	"github.com/fakekafka/fakekafka/fakekafka"
 )
 
-func (b binary) testUnix(t *testing.T) {
+func (b program) testUnix(t *testing.T) {
 	t.Run("OpenFileLimit", b.testOpenFileLimit)
 	t.Run("RemovedDirectory", b.testRemovedDirectory)
 }
 
-func (b binary) testOpenFileLimit(t *testing.T) {
+func (b program) testOpenFileLimit(t *testing.T) {
 	const partitions, connections = 1000, 150
 	dir, ctx := t.TempDir(), bounded(t)
 	limited := []string{"-c", `ulimit -n 256 && exec "$0" "$@"`, string(b)}
-	addr, kill := binary("sh").startWith(t, limited, "-data-dir", dir, "-topic", "t:1000")
+	addr, kill := program("sh").startWith(t, limited, "-data-dir", dir, "-topic", "t:1000")
 	cl := connect(t, addr)
 	for range 2 {
 		var records []*kgo.Record
@@ -41,7 +41,7 @@ func (b binary) testOpenFileLimit(t *testing.T) {
 	require.Len(t, start(t, dir).Topic("t").Records(), 2*partitions)
 }
 
-func (b binary) testRemovedDirectory(t *testing.T) {
+func (b program) testRemovedDirectory(t *testing.T) {
 	dir, ctx := filepath.Join(t.TempDir(), "data"), bounded(t)
 	addr, kill := b.start(t, "-data-dir", dir, "-topic", "t")
 	cl := connect(t, addr, kgo.DisableIdempotentWrite(), kgo.RecordRetries(1), kgo.RequestRetries(1))

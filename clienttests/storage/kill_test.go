@@ -24,31 +24,28 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/binary"
 )
 
-// binary is the path of the built command.
-type binary string
+// program is the path of the built command.
+type program string
 
 func TestBinary(t *testing.T) {
 	t.Parallel()
-	path := filepath.Join(t.TempDir(), "fakekafka.exe")
-	build := exec.Command("go", "build", "-o", path, "./cmd/fakekafka")
-	build.Dir = "../.."
-	out, err := build.CombinedOutput()
-	require.NoError(t, err, "%s", out)
-	t.Run("Kills", binary(path).testKills)
-	t.Run("Flags", binary(path).testFlags)
-	t.Run("Repair", binary(path).testRepair)
-	binary(path).testUnix(t)
+	b := program(binary.Path(t))
+	t.Run("Kills", b.testKills)
+	t.Run("Flags", b.testFlags)
+	t.Run("Repair", b.testRepair)
+	b.testUnix(t)
 }
 
 // start runs the broker until kill is called, which returns its standard error.
-func (b binary) start(t *testing.T, args ...string) (addr string, kill func() string) {
+func (b program) start(t *testing.T, args ...string) (addr string, kill func() string) {
 	return b.startWith(t, nil, args...)
 }
 
 // startWith is start for a wrapper of the broker, whose own arguments come first.
-func (b binary) startWith(t *testing.T, first []string, args ...string) (addr string, kill func() string) {
+func (b program) startWith(t *testing.T, first []string, args ...string) (addr string, kill func() string) {
 	var stderr bytes.Buffer
 	cmd := exec.Command(string(b), append(append(first, "-listen", "127.0.0.1:0", "-http", "off"), args...)...)
 	cmd.Stderr = &stderr
@@ -68,7 +65,7 @@ func (b binary) startWith(t *testing.T, first []string, args ...string) (addr st
 	return addr, kill
 }
 
-func (b binary) testFlags(t *testing.T) {
+func (b program) testFlags(t *testing.T) {
 	rejects := func(message string, args ...string) {
 		out, err := exec.CommandContext(bounded(t), string(b), append(args, "-listen", "127.0.0.1:0", "-http", "off")...).CombinedOutput()
 		require.Error(t, err)
@@ -158,7 +155,7 @@ func (w *worker) verify(t *testing.T, k *fakekafka.Cluster) {
 
 // testKills kills the broker at random moments under transactional load, while segments roll and
 // retention and compaction run. FAKEKAFKA_KILLS sets the number of kills.
-func (b binary) testKills(t *testing.T) {
+func (b program) testKills(t *testing.T) {
 	dir, workers := t.TempDir(), []*worker{{id: "w0"}, {id: "w1"}, {id: "w2"}}
 	roll := fakekafka.With("segment.ms", "5")
 	start(t, dir, fakekafka.Topic("brief", 1, roll, fakekafka.With("retention.ms", "20")),

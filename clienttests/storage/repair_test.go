@@ -43,7 +43,7 @@ func consume(t *testing.T, k *fakekafka.Cluster) (got []string) {
 	return got
 }
 
-func (b binary) testRepair(t *testing.T) {
+func (b program) testRepair(t *testing.T) {
 	run := func(code int, args ...string) string {
 		cmd := exec.CommandContext(bounded(t), string(b), args...)
 		out, _ := cmd.CombinedOutput()

@@ -15,6 +15,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/fakekafka/fakekafka/internal/testkit/binary"
 )
 
 var (
@@ -37,8 +39,7 @@ func TestCommandWorkers(t *testing.T) {
 	if os.Getenv("FAKEKAFKA_ALL_CLIENTS") == "" {
 		t.Skip("needs Python, Node, Java and Maven; set FAKEKAFKA_ALL_CLIENTS=1 to run it")
 	}
-	binary := filepath.Join(t.TempDir(), "fakekafka")
-	run(t, "../..", "go", "build", "-o", binary, "./cmd/fakekafka")
+	path := binary.Path(t)
 
 	var languages sync.WaitGroup
 	defer languages.Wait()
@@ -47,7 +48,7 @@ func TestCommandWorkers(t *testing.T) {
 			dir := t.TempDir()
 			require.NoError(t, os.CopyFS(dir, os.DirFS(".")))
 			e := prepare(t, filepath.Join(dir, name))
-			e.binary = binary
+			e.binary = path
 			var versions sync.WaitGroup
 			defer versions.Wait()
 			runAside(t, &versions, "buggy", e.testBuggy)
