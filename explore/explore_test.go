@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"os"
-	"runtime"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -15,6 +14,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/explore"
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 	"github.com/fakekafka/fakekafka/internal/testkit/rawclient"
 )
 
@@ -66,27 +66,6 @@ func surviving(crashes int) explore.Scenario {
 func overTCP(s explore.Scenario) explore.Scenario {
 	s.Options, s.Faults, s.MaxFaults = nil, []explore.Kind{explore.CrashAfter}, 1
 	return s
-}
-
-// spy collects the failures of a call that is expected to fail the test.
-type spy struct {
-	testing.TB
-	failure  string
-	deadline time.Time
-}
-
-func (s *spy) Error(args ...any)                 { s.failure += fmt.Sprint(args...) }
-func (s *spy) Errorf(format string, args ...any) { s.Error(fmt.Sprintf(format, args...)) }
-func (s *spy) Fatal(args ...any)                 { s.Error(args...); runtime.Goexit() }
-func (s *spy) Fatalf(format string, args ...any) { s.Fatal(fmt.Sprintf(format, args...)) }
-func (s *spy) Deadline() (time.Time, bool)       { return s.deadline, !s.deadline.IsZero() }
-
-func failureOf(t *testing.T, fn func(testing.TB)) string {
-	s := &spy{TB: t}
-	var wg sync.WaitGroup
-	wg.Go(func() { fn(s) })
-	wg.Wait()
-	return s.failure
 }
 
 func TestEqualCausesAreGrouped(t *testing.T) {
@@ -142,7 +121,7 @@ func TestVerdicts(t *testing.T) {
 		"must not be negative":    func(t testing.TB) { explore.Run(t, explore.Scenario{Test: good.Test, MaxRuns: -1}) },
 		"no supervised process":   func(t testing.TB) { explore.Run(t, explore.Scenario{Test: func(testing.TB, *fakekafka.Cluster) {}}) },
 	} {
-		require.Contains(t, failureOf(t, call), want)
+		require.Contains(t, faketb.Run(t, call), want)
 	}
 }
 
@@ -172,7 +151,9 @@ func hanging(t *testing.T) explore.Scenario {
 
 func TestDeadlineCutsARunWithoutAFinding(t *testing.T) {
 	t.Parallel()
-	r := explore.Search(&spy{TB: t, deadline: time.Now().Add(6 * time.Second)}, overTCP(hanging(t)))
+	tb := faketb.New(t)
+	tb.Until = time.Now().Add(6 * time.Second)
+	r := explore.Search(tb, overTCP(hanging(t)))
 	require.Empty(t, r.Failures)
 	require.Contains(t, r.String(), "2 schedules cut by the test's deadline")
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/explore"
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 )
 
 // publisher writes the records "1" and "2" of one key. Its test only starts it.
@@ -108,7 +109,7 @@ func TestVaryingOutputNamesTheField(t *testing.T) {
 		s.Options = append(s.Options, fakekafka.WaitLimit(time.Minute))
 		return s
 	}
-	text := failureOf(t, func(t testing.TB) { explore.Run(t, stamped("")) })
+	text := faketb.Run(t, func(t testing.TB) { explore.Run(t, stamped("")) })
 	require.Contains(t, text, `"json:at": 1, then 3`)
 	require.Contains(t, text, "set Promise.ID to json:order.id")
 	explore.Run(t, stamped("json:order.id"))
@@ -130,7 +131,7 @@ func TestPromisesThatCannotBeChecked(t *testing.T) {
 		"key cannot identify":  tcp(explore.Promise{Guarantee: explore.OrderPerKey, ID: "key"}, inTurn),
 		"is no order to check": tcp(explore.Promise{Guarantee: explore.OrderPerKey}, func(_ *fakekafka.Process, publish func(string) error) error { return publish("1") }),
 	} {
-		require.Contains(t, failureOf(t, func(t testing.TB) { explore.Run(t, s) }), want)
+		require.Contains(t, faketb.Run(t, func(t testing.TB) { explore.Run(t, s) }), want)
 	}
 }
 
@@ -141,7 +142,7 @@ func TestEachRunHasItsOwnDataDir(t *testing.T) {
 	require.NoError(t, seed.Topic("out").Produce(fakekafka.V("stored")))
 	s := publisher(explore.Promise{Guarantee: explore.AtLeastOnce}, ignoringErrors)
 	s.Options, s.Parallel = append(s.Options, fakekafka.DataDir(dir)), 2
-	require.Contains(t, failureOf(t, func(t testing.TB) { explore.Run(t, s) }), "another fakekafka cluster is using it")
+	require.Contains(t, faketb.Run(t, func(t testing.TB) { explore.Run(t, s) }), "another fakekafka cluster is using it")
 	seed.Close()
 
 	copies := t.TempDir()

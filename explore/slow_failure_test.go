@@ -10,6 +10,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/explore"
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 )
 
 func TestStuckProcessDelaysTheSearchOnlyOnce(t *testing.T) {
@@ -25,7 +26,7 @@ func TestStuckProcessDelaysTheSearchOnlyOnce(t *testing.T) {
 			run.Fatal("no progress")
 		}
 	}
-	text := failureOf(t, func(t testing.TB) { explore.Replay(t, s, "crash-after:job/ListGroups#1") })
+	text := faketb.Run(t, func(t testing.TB) { explore.Replay(t, s, "crash-after:job/ListGroups#1") })
 	require.Contains(t, text, "no progress")
 	require.Contains(t, text, "not confirmed")
 	require.NotContains(t, text, "a stuck run", "the cleanup must not wait for WaitLimit")
@@ -38,7 +39,7 @@ func TestFailedCleanRunShowsItsTimelineAndOneStack(t *testing.T) {
 			panic("broken")
 		}
 	}, nil))
-	text := failureOf(t, func(t testing.TB) { explore.Search(t, s) })
+	text := faketb.Run(t, func(t testing.TB) { explore.Search(t, s) })
 	require.Contains(t, text, "2nd DescribeGroups")
 	require.Equal(t, 1, strings.Count(text, "debug.Stack()"))
 }
@@ -53,10 +54,11 @@ func TestDeadlineBeforeTheEndOfTheCoreIsInconclusive(t *testing.T) {
 			<-run.Context().Done()
 		}
 	}
-	verdict := &spy{TB: t, deadline: time.Now().Add(6 * time.Second)}
+	verdict := faketb.New(t)
+	verdict.Until = time.Now().Add(6 * time.Second)
 	explore.Run(verdict, s)
 	for _, want := range []string{"1 schedule passed", "inconclusive: the test's deadline", "adapters", "Scenario.Parallel", "bubble", "-timeout"} {
-		require.Contains(t, verdict.failure, want)
+		require.Contains(t, verdict.Errors(), want)
 	}
 }
 

@@ -10,26 +10,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 )
-
-// endingTest is a recorder whose context ends before its cleanups, as that of a testing.T does.
-type endingTest struct {
-	*recorder
-	ctx    context.Context
-	cancel context.CancelFunc
-}
-
-func newEndingTest(t *testing.T) *endingTest {
-	ctx, cancel := context.WithCancel(context.Background())
-	return &endingTest{&recorder{TB: t}, ctx, cancel}
-}
-
-func (e *endingTest) Context() context.Context { return e.ctx }
-
-func (e *endingTest) end() string {
-	e.cancel()
-	return e.recorder.end()
-}
 
 func TestCauseOfAStopIsNoError(t *testing.T) {
 	app := fakekafka.Start(t).Go("worker", func(ctx context.Context, _ *fakekafka.Process) error {
@@ -59,7 +41,7 @@ func TestEndOfTestCausesNoRestartOrFailure(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			for _, scoped := range []bool{false, true} {
 				withAppCluster(t, func(t *testing.T, k *fakekafka.Cluster) {
-					tb, closed := newEndingTest(t), make(chan struct{})
+					tb, closed := faketb.New(t), make(chan struct{})
 					if scoped {
 						k = k.Scope(tb)
 					} else {
@@ -67,8 +49,8 @@ func TestEndOfTestCausesNoRestartOrFailure(t *testing.T) {
 					}
 					app := k.Go("worker", newApp(tb, closed))
 					tb.Cleanup(func() { close(closed); time.Sleep(time.Minute) })
-					require.Empty(t, tb.end())
-					require.Empty(t, tb.logs)
+					require.Empty(t, tb.End())
+					require.Empty(t, tb.Logs())
 					require.NoError(t, app.Err())
 					require.Equal(t, 1, app.Process().Incarnation())
 				})
@@ -79,13 +61,13 @@ func TestEndOfTestCausesNoRestartOrFailure(t *testing.T) {
 
 func TestEndOfTestCancelsAPendingRestart(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		tb := newEndingTest(t)
+		tb := faketb.New(t)
 		app := fakekafka.Start(tb, fakekafka.InMemoryNetwork()).Go("worker", func(context.Context, *fakekafka.Process) error {
 			return errors.New("before the end")
 		})
 		synctest.Wait()
 		tb.Cleanup(func() { time.Sleep(time.Minute) })
-		require.Empty(t, tb.end())
+		require.Empty(t, tb.End())
 		require.Equal(t, 1, app.Process().Incarnation())
 		require.EqualError(t, app.Err(), "before the end")
 	})
@@ -97,13 +79,13 @@ func TestEndOfTestStillReportsPanicsAndStuckApps(t *testing.T) {
 		"stuck":       func() { time.Sleep(time.Minute) },
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			tb := newEndingTest(t)
+			tb := faketb.New(t)
 			fakekafka.Start(tb, fakekafka.InMemoryNetwork()).Go("worker", func(context.Context, *fakekafka.Process) error {
 				<-tb.Context().Done()
 				atEnd()
 				return nil
 			})
-			require.Contains(t, tb.end(), want)
+			require.Contains(t, tb.End(), want)
 		})
 	}
 }
@@ -126,14 +108,14 @@ func TestAppStartedInACleanupIsRestarted(t *testing.T) {
 
 func TestCloseEndsTheAppsOfScopes(t *testing.T) {
 	withAppCluster(t, func(t *testing.T, k *fakekafka.Cluster) {
-		tb := newEndingTest(t)
+		tb := faketb.New(t)
 		app := k.Scope(tb).Go("worker", func(_ context.Context, p *fakekafka.Process) error {
 			<-p.Context().Done() // like a client that cannot leave its group without a broker
 			return errors.New("no broker")
 		})
 		k.Close()
 		time.Sleep(time.Minute)
-		require.Empty(t, tb.end())
+		require.Empty(t, tb.End())
 		require.Equal(t, 1, app.Process().Incarnation())
 	})
 }

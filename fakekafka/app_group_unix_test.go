@@ -20,6 +20,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 )
 
 // terminal is the input and output of a test's child processes.
@@ -248,7 +249,7 @@ func TestEndOfTestIsNoFailureOfAChild(t *testing.T) {
 		`echo ready >&4; read _ <&3`:                                       true,
 		`trap 'exit 1' TERM; echo ready >&4; while :; do sleep 0.05; done`: false,
 	} {
-		tb, c := newEndingTest(t), newTerminal(t)
+		tb, c := faketb.New(t), newTerminal(t)
 		app := fakekafka.Start(tb).Exec("worker", func(p *fakekafka.Process) *exec.Cmd {
 			if usesContext {
 				return c.connect(exec.CommandContext(tb.Context(), "sh", "-c", script))
@@ -259,8 +260,8 @@ func TestEndOfTestIsNoFailureOfAChild(t *testing.T) {
 			tb.Cleanup(func() { app.AwaitExit(t) })
 		}
 		c.line()
-		require.Empty(t, tb.end())
-		require.Empty(t, tb.logs)
+		require.Empty(t, tb.End())
+		require.Empty(t, tb.Logs())
 		require.NoError(t, app.Err())
 		require.Equal(t, 1, app.Process().Incarnation())
 	}
@@ -281,12 +282,12 @@ func TestDeferredCancelOfACommandIsNoFailure(t *testing.T) {
 
 func TestMissingProgramFailsATestThatEndsAtOnce(t *testing.T) {
 	t.Parallel()
-	tb := newEndingTest(t)
+	tb := faketb.New(t)
 	fakekafka.Start(tb).Exec("worker", func(*fakekafka.Process) *exec.Cmd {
 		<-tb.Context().Done()
 		return exec.Command("fakekafka-no-such-program")
 	})
-	require.Contains(t, tb.end(), "not found")
+	require.Contains(t, tb.End(), "not found")
 }
 
 func BenchmarkExec(b *testing.B) {

@@ -9,21 +9,15 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 )
 
 // failure is what an Await or Require call said when it failed.
-func failure(t *testing.T, call func(tb testing.TB)) (said string) {
+func failure(t *testing.T, call func(tb testing.TB)) string {
 	t.Helper()
-	tb := &recorder{TB: t}
-	defer func() {
-		if e := recover(); e != nil && e != any(tb) {
-			panic(e)
-		}
-		said = tb.errors()
-		require.NotEmpty(t, said, "the call passed")
-	}()
-	call(tb)
-	return ""
+	said := faketb.Run(t, call)
+	require.NotEmpty(t, said, "the call passed")
+	return said
 }
 
 // billing is a group of two scripted members that share six partitions.

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	fk "github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 )
 
 func TestClientConfigRejectsInvalidCalls(t *testing.T) {
@@ -25,12 +26,12 @@ func TestClientConfigRejectsInvalidCalls(t *testing.T) {
 		"must have 1 to":                              {nil, "", nil},
 		"to 32767 bytes":                              {nil, strings.Repeat("a", 1<<15), nil},
 	} {
-		failures := &recorder{TB: t}
+		failures := faketb.New(t)
 		c := fk.Start(failures, tc.cluster...).ClientConfig(tc.id, tc.opt)
 		_, err := c.Dial(t.Context(), "tcp", c.Addrs[0])
 		require.ErrorContains(t, err, want)
-		require.Contains(t, failures.errors(), want)
-		failures.end()
+		require.Contains(t, failures.Errors(), want)
+		failures.End()
 	}
 }
 
@@ -64,8 +65,8 @@ func TestClientPropertiesKeepTokenForValidator(t *testing.T) {
 
 func TestClientPropertiesNeedSockets(t *testing.T) {
 	t.Parallel()
-	failures := &recorder{TB: t}
+	failures := faketb.New(t)
 	fk.Start(failures, fk.InMemoryNetwork()).ClientConfig("a").Librdkafka(nil)
-	require.Contains(t, failures.errors(), "cannot reach an in-memory network")
-	failures.end()
+	require.Contains(t, failures.Errors(), "cannot reach an in-memory network")
+	failures.End()
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 	"github.com/fakekafka/fakekafka/internal/testkit/rawclient"
 )
 
@@ -129,7 +130,7 @@ func TestRequireNoMoreInCallbackAndAfterClose(t *testing.T) {
 }
 
 func TestNoLeaksIgnoresClosedConnectionWithQueuedRequests(t *testing.T) {
-	tb := &recorder{TB: t}
+	tb := faketb.New(t)
 	k := fakekafka.Start(tb, fakekafka.Topic("orders", 1), fakekafka.InMemoryNetwork(), fakekafka.NoLeaks(), fakekafka.MaxFetchWait(0))
 	closed, leaked := dialRaw(t, k, "closed"), dialRaw(t, k, "leaked")
 	for range 200 {
@@ -138,7 +139,7 @@ func TestNoLeaksIgnoresClosedConnectionWithQueuedRequests(t *testing.T) {
 	}
 	k.Requests(fakekafka.Fetch).AwaitCount(t, 2)
 	require.NoError(t, closed.Close())
-	report := tb.end()
+	report := tb.End()
 	require.Contains(t, report, `"leaked"`)
 	require.NotContains(t, report, `"closed"`)
 }

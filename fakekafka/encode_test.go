@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 )
 
 type logLines chan string
@@ -57,9 +58,9 @@ func TestOverlongNamesAreRejected(t *testing.T) {
 		"rack":  func(k *fakekafka.Cluster) { k.Join("g", fakekafka.Member{Rack: long, Topics: []string{"orders"}}) },
 		"topic": func(k *fakekafka.Cluster) { k.Join("g", fakekafka.Member{Topics: []string{long}}) },
 	} {
-		r := &recorder{TB: t}
+		r := faketb.New(t)
 		call(fakekafka.Start(r, fakekafka.Topic("orders", 1)))
-		text := strings.ReplaceAll(r.end(), long, "…")
+		text := strings.ReplaceAll(r.End(), long, "…")
 		require.Contains(t, text, "32767", name)
 	}
 }

@@ -1,7 +1,6 @@
 package fakekafka_test
 
 import (
-	"context"
 	"fmt"
 	"runtime"
 	"strings"
@@ -12,20 +11,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 )
-
-// ending is a testing.TB whose test's function ends when the test says so.
-type ending struct {
-	recorder
-	ctx context.Context
-}
-
-func (e *ending) Context() context.Context { return e.ctx }
 
 // A client is closed by a cleanup that runs before the cluster's. It must get its answers by then: one that leaves its group waits for minutes.
 func TestPausesAndHoldsEndWithTheTestsFunction(t *testing.T) {
-	ctx, over := context.WithCancel(t.Context())
-	tb := &ending{recorder: recorder{TB: t}, ctx: ctx}
+	tb := faketb.New(t)
 	k := fakekafka.Start(tb, fakekafka.Topic("orders", 2))
 	paused := k.Join("billing", fakekafka.Member{Topics: []string{"orders"}, ClientID: "paused"})
 	held := k.Join("refunds", fakekafka.Member{Topics: []string{"orders"}, ClientID: "held"})
@@ -46,15 +37,13 @@ func TestPausesAndHoldsEndWithTheTestsFunction(t *testing.T) {
 		go func() { left <- m.Leave() }()
 	}
 	hold.Await(t)
-	over()
-	require.Equal(t, `fakekafka: at the end of the test Group("refunds").Hold(Leave) still holds: LeaveGroup v5 from "held" for group refunds. Release it`, tb.end())
+	require.Equal(t, `fakekafka: at the end of the test Group("refunds").Hold(Leave) still holds: LeaveGroup v5 from "held" for group refunds. Release it`, tb.End())
 }
 
 // What comes after the end of the test's function isn't what the test saw: where that had something paused or held, a row of the timeline says where it ended.
 func TestTheTimelineSaysWhereTheTestEnded(t *testing.T) {
 	t.Parallel()
-	ctx, over := context.WithCancel(t.Context())
-	tb := &ending{recorder: recorder{TB: t}, ctx: ctx}
+	tb := faketb.New(t)
 	k := fakekafka.Start(tb, fakekafka.Topic("orders", 2), fakekafka.ManualClock(start))
 	k.Join("billing", fakekafka.Member{Topics: []string{"orders"}, ClientID: "a"})
 	b := k.Join("billing", fakekafka.Member{Topics: []string{"orders"}, ClientID: "b"})
@@ -64,28 +53,26 @@ func TestTheTimelineSaysWhereTheTestEnded(t *testing.T) {
 	g.Hold(fakekafka.Commit)
 	released := g.Hold(fakekafka.JoinBarrier)
 	released.Release()
-	require.Panics(t, func() { g.RequireOwner(tb, "orders", 0, "c") })
-	require.NotContains(t, tb.errors(), "function ended")
+	require.True(t, tb.Stops(func() { g.RequireOwner(tb, "orders", 0, "c") }))
+	require.NotContains(t, tb.Errors(), "function ended")
 	tb.Cleanup(func() {
 		require.Equal(t, fakekafka.NoError, b.Leave()) // answered when the pause is over
 		require.NoError(t, g.Member("a").Evict())
 	})
-	over()
-	tb.end()
+	tb.End()
 	require.Regexp(t, `after the failure above, group billing · classic protocol · range assignor
      t +epoch +member +what
    \+0.000s +the test's function ended: released the pause of b, Group\("billing"\).Hold\(Commit\)
    \+0.000s +b +resumed: end of the pause of b
    \+0.000s +2 +b \([0-9a-f]{8}…\) +left
-`, strings.Join(tb.logs, "\n"))
+`, strings.Join(tb.Logs(), "\n"))
 
 	unsteered := fakekafka.Start(t)
 	require.NotContains(t, unsteered.Timeline(), "ended")
 }
 
 func TestAHoldThatACleanupReleasesIsNoFailure(t *testing.T) {
-	ctx, over := context.WithCancel(t.Context())
-	tb := &ending{recorder: recorder{TB: t}, ctx: ctx}
+	tb := faketb.New(t)
 	k := fakekafka.Start(tb, fakekafka.Topic("orders", 2))
 	for _, step := range []fakekafka.Step{fakekafka.JoinBarrier, fakekafka.Join} {
 		hold := k.Group(string(step)).Hold(step)
@@ -93,47 +80,40 @@ func TestAHoldThatACleanupReleasesIsNoFailure(t *testing.T) {
 		k.Join(string(step), fakekafka.Member{Topics: []string{"orders"}})
 		hold.Await(t)
 	}
-	over()
-	require.Empty(t, tb.end())
+	require.Empty(t, tb.End())
 }
-
-// dated is a recorder whose test has a deadline.
-type dated struct {
-	*recorder
-	at time.Time
-}
-
-func (d dated) Deadline() (time.Time, bool) { return d.at, true }
 
 // TestBeforeTheDeadline: a test that waits for what it has paused itself is told so before go test ends it, and goes on.
 func TestBeforeTheDeadline(t *testing.T) {
 	t.Parallel()
 	const lastWords = 2 * time.Second // before the deadline it is told
-	var tb dated
+	var tb *faketb.TB
 	var k *fakekafka.Cluster
 	for wait := time.Second; ; wait *= 4 {
-		tb = dated{&recorder{TB: t}, time.Now().Add(wait + lastWords)}
+		tb = faketb.New(t)
+		tb.Until = time.Now().Add(wait + lastWords)
 		k = fakekafka.Start(tb)
 		require.NoError(t, k.Broker(1).Isolate("a"))
-		if time.Until(tb.at) > lastWords {
+		if time.Until(tb.Until) > lastWords {
 			break
 		}
-		tb.end() // the machine is so busy that there was nothing to tell then
+		tb.End() // the machine is so busy that there was nothing to tell then
 	}
 	within(t, "a client that waits as one does that is closed in a defer", func() { dialRaw(t, k, "a").Do(metadataRequest()) })
-	require.Contains(t, tb.errors(), "It may be blocked by its own pauses or holds: the isolation of broker 1 from client a is in effect.")
+	require.Contains(t, tb.Errors(), "It may be blocked by its own pauses or holds: the isolation of broker 1 from client a is in effect.")
 	require.Contains(t, k.Timeline(), "  go test is about to end the test: released the isolation of broker 1 from client a\n")
-	tb.end()
+	tb.End()
 	require.NotContains(t, k.Timeline(), "function ended", "by then nothing was held")
 
-	quiet := dated{&recorder{TB: t}, time.Now().Add(2 * time.Second)}
+	quiet := faketb.New(t)
+	quiet.Until = time.Now().Add(2 * time.Second)
 	fakekafka.Start(quiet)
-	require.Empty(t, quiet.end())
+	require.Empty(t, quiet.End())
 }
 
-// bubbled is a recorder that can be asked for its deadline, as a *testing.T can.
+// bubbled has the Deadline method of a *testing.T in a bubble, which panics.
 type bubbled struct {
-	*recorder
+	*faketb.TB
 	t *testing.T
 }
 
@@ -142,9 +122,9 @@ func (b bubbled) Deadline() (time.Time, bool) { return b.t.Deadline() }
 // TestSocketsInABubble: time would stand still, and the test end by the limit of go test.
 func TestSocketsInABubble(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		tb := bubbled{&recorder{TB: t}, t}
-		require.Panics(t, func() { fakekafka.Start(tb, fakekafka.Topic("orders", 2)) })
-		require.Contains(t, tb.errors(), "pass InMemoryNetwork() to Start")
+		tb := bubbled{faketb.New(t), t}
+		require.True(t, tb.Stops(func() { fakekafka.Start(tb, fakekafka.Topic("orders", 2)) }))
+		require.Contains(t, tb.Errors(), "pass InMemoryNetwork() to Start")
 	})
 }
 
@@ -164,8 +144,7 @@ func TestTheEndInABubble(t *testing.T) {
 
 // What led to a failure is said once, and a thousand members don't bury it.
 func TestAFailureShowsATimelineOnce(t *testing.T) {
-	tb := &recorder{TB: t}
-	t.Cleanup(func() { tb.end() })
+	tb := faketb.New(t)
 	k := fakekafka.Start(tb, fakekafka.Topic("orders", 300), fakekafka.WaitLimit(300*time.Millisecond))
 	g := k.Group("billing")
 	var all []fakekafka.Member
@@ -174,16 +153,16 @@ func TestAFailureShowsATimelineOnce(t *testing.T) {
 	}
 	members := k.JoinAll("billing", all...)
 	require.NoError(t, g.Stable(t.Context(), 300))
-	require.Panics(t, func() { g.AwaitStable(tb, 301) })
-	require.Contains(t, tb.errors(), "wanted a stable group of 301 members")
-	require.Contains(t, tb.errors(), `earlier events: Group("billing").Timeline() has them all`)
-	require.Contains(t, tb.errors(), "… and 260 more")
-	require.Less(t, strings.Count(tb.errors(), "\n"), 200)
+	require.True(t, tb.Stops(func() { g.AwaitStable(tb, 301) }))
+	require.Contains(t, tb.Errors(), "wanted a stable group of 301 members")
+	require.Contains(t, tb.Errors(), `earlier events: Group("billing").Timeline() has them all`)
+	require.Contains(t, tb.Errors(), "… and 260 more")
+	require.Less(t, strings.Count(tb.Errors(), "\n"), 200)
 	require.Greater(t, strings.Count(g.Timeline(), "\n"), 900)
 	require.NoError(t, g.Member(members[1].ID()).Evict())
 	require.Equal(t, fakekafka.NoError, members[0].Leave())
-	tb.end()
-	logged := strings.Join(tb.logs, "\n")
+	tb.End()
+	logged := strings.Join(tb.Logs(), "\n")
 	require.Contains(t, logged, "after the failure above, group billing")
 	require.NotContains(t, logged, "group created")
 }
@@ -204,19 +183,18 @@ func TestGoodbyesAfterAFailureAreNotTold(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			tb := &recorder{TB: t}
-			t.Cleanup(func() { tb.end() })
+			tb := faketb.New(t)
 			k := fakekafka.Start(tb, fakekafka.Topic("orders", 2))
 			g := k.Group("billing")
 			one := k.Join("billing", fakekafka.Member{ClientID: "one", Topics: []string{"orders"}})
 			two := k.Join("billing", fakekafka.Member{ClientID: "two", Topics: []string{"orders"}})
 			require.NoError(t, g.Stable(t.Context(), 2))
-			require.Panics(t, func() { g.RequireOwner(tb, "orders", 0, "nobody") })
+			require.True(t, tb.Stops(func() { g.RequireOwner(tb, "orders", 0, "nobody") }))
 			s.between(g, one, two)
 			require.Equal(t, fakekafka.NoError, two.Leave())
 			one.Leave()
-			tb.end()
-			logged := strings.Join(tb.logs, "\n")
+			tb.End()
+			logged := strings.Join(tb.Logs(), "\n")
 			require.Contains(t, logged, "seed")
 			if s.told == "" {
 				require.NotContains(t, logged, "after the failure above")
@@ -230,7 +208,7 @@ func TestGoodbyesAfterAFailureAreNotTold(t *testing.T) {
 
 // A failure stands at the test's own line, whatever of fakekafka finds it.
 func TestSteeringCallsAreHelpers(t *testing.T) {
-	tb := &helperTB{recorder: recorder{TB: t}, names: map[string]bool{}}
+	tb := &helperTB{TB: faketb.New(t), names: map[string]bool{}}
 	k := fakekafka.Start(tb, fakekafka.Topic("orders", 1))
 	_ = k.Topic("refunds").Produce(fakekafka.V("a"))
 	_ = k.Group("billing").Member("nobody").Pause()
@@ -245,13 +223,13 @@ func TestSteeringCallsAreHelpers(t *testing.T) {
 		"BrokerHandle).Addr", "BrokerHandle).Kill", "FaultRule).Drop", "FaultRule).add", "FetchSessions).Evict", "TopicHandle).EndOffset", "Cluster).steered"} {
 		require.True(t, tb.names[name], name)
 	}
-	require.Equal(t, 9, strings.Count(tb.end(), "\n")+1)
-	require.NotContains(t, tb.errors(), "it has 0")
+	require.Equal(t, 9, strings.Count(tb.End(), "\n")+1)
+	require.NotContains(t, tb.Errors(), "it has 0")
 }
 
 // helperTB keeps who called Helper.
 type helperTB struct {
-	recorder
+	*faketb.TB
 	names map[string]bool
 }
 
@@ -262,31 +240,29 @@ func (h *helperTB) Helper() {
 }
 
 func TestRulesWithoutActionAndUnknownAPIs(t *testing.T) {
-	tb := &recorder{TB: t}
-	t.Cleanup(func() { tb.end() })
+	tb := faketb.New(t)
 	k := fakekafka.Start(tb)
 	k.On(fakekafka.Produce).Topic("orders").Times(2)
-	require.Regexp(t, `^fakekafka: On\(Produce\).Topic\("orders"\).Times\(2\) has no action; add Fail, Delay, Hold, HoldReply, LoseReply, Drop, Reply or Observe; the rule is at end_test.go:\d+$`, tb.end())
+	require.Regexp(t, `^fakekafka: On\(Produce\).Topic\("orders"\).Times\(2\) has no action; add Fail, Delay, Hold, HoldReply, LoseReply, Drop, Reply or Observe; the rule is at end_test.go:\d+$`, tb.End())
 	_, err := fakekafka.New(fakekafka.Ignore("ShareFecth"))
 	require.ErrorContains(t, err, `Ignore("ShareFecth"): Kafka has no API of this name`)
 }
 
 func TestHoldsSayWhatStandsThere(t *testing.T) {
-	tb := &recorder{TB: t}
-	t.Cleanup(func() { tb.end() })
+	tb := faketb.New(t)
 	k := fakekafka.Start(tb, fakekafka.Topic("orders", 1), fakekafka.WaitLimit(10*time.Millisecond))
 	g := k.Group("billing")
 	barrier := g.Hold(fakekafka.JoinBarrier)
 	k.Join("billing", fakekafka.Member{Topics: []string{"orders"}})
 	require.NoError(t, barrier.Reached(t.Context()))
-	require.Panics(t, func() { g.Hold(fakekafka.Assign).Await(tb) })
-	require.Contains(t, tb.errors(), "Assign is a step of groups of the consumer protocol, this one's is classic")
-	require.Contains(t, tb.end(), `Group("billing").Hold(JoinBarrier) still holds: group billing. Release it`)
+	require.True(t, tb.Stops(func() { g.Hold(fakekafka.Assign).Await(tb) }))
+	require.Contains(t, tb.Errors(), "Assign is a step of groups of the consumer protocol, this one's is classic")
+	require.Contains(t, tb.End(), `Group("billing").Hold(JoinBarrier) still holds: group billing. Release it`)
 }
 
 // completedTB fails as a testing.T that has completed.
 type completedTB struct {
-	recorder
+	*faketb.TB
 	name string
 	done bool
 }
@@ -294,7 +270,7 @@ type completedTB struct {
 func (c *completedTB) Name() string { return c.name }
 
 func (c *completedTB) Error(args ...any) {
-	c.recorder.Error(args...)
+	c.TB.Error(args...)
 	if c.done {
 		panic(fmt.Sprintf("Fail in goroutine after %s has completed", c.name))
 	}
@@ -304,9 +280,9 @@ func (c *completedTB) Error(args ...any) {
 func TestSteeringAfterTheTest(t *testing.T) {
 	t.Parallel()
 	for _, name := range []string{"TestOrders/sub", "TestOrders"} {
-		tb := &completedTB{recorder: recorder{TB: t}, name: name}
+		tb := &completedTB{TB: faketb.New(t), name: name}
 		k := fakekafka.Start(tb)
-		require.Empty(t, tb.end())
+		require.Empty(t, tb.End())
 		tb.done = true
 		for what, call := range map[string]func(){
 			"Rebalance of group g":     func() { _ = k.Group("g").Rebalance() },
@@ -321,9 +297,9 @@ func TestSteeringAfterTheTest(t *testing.T) {
 			} else {
 				require.NotPanics(t, call)
 			}
-			require.Contains(t, tb.errors(), said)
+			require.Contains(t, tb.Errors(), said)
 			if name != "TestOrders" {
-				require.Contains(t, tb.errors(), what)
+				require.Contains(t, tb.Errors(), what)
 			}
 		}
 	}

@@ -8,14 +8,15 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 )
 
 // said is what a Require call fails with.
 func said(t *testing.T, call func(tb testing.TB)) string {
 	t.Helper()
-	rec := &recorder{TB: t}
-	require.Panics(t, func() { call(rec) })
-	return rec.errors()
+	rec := faketb.New(t)
+	require.True(t, rec.Stops(func() { call(rec) }))
+	return rec.Errors()
 }
 
 func TestExpectationOfNoKind(t *testing.T) {

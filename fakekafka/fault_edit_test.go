@@ -13,6 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	fk "github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 )
 
 // topicIDOf asks a broker, as a client does.
@@ -161,11 +162,11 @@ func TestInvalidEditFailsTheTestAndIsDiscarded(t *testing.T) {
 		"acks cannot change": func(c *fk.Call) { c.Request.(*kmsg.ProduceRequest).Acks = 0 },
 		"invalid request":    func(c *fk.Call) { c.Request.(*kmsg.ProduceRequest).Topics[0].Topic = strings.Repeat("x", 40_000) },
 	} {
-		rec := &recorder{TB: t}
+		rec := faketb.New(t)
 		k := fk.Start(rec, fk.Topic("o", 1))
 		k.On(fk.Produce).Edit(edit)
 		require.Equal(t, fk.NoError, producedCodes(dialRaw(t, k, "c").Do(versioned(produceTo(t, "o", 0), 8)))[0])
-		require.Contains(t, rec.end(), want)
+		require.Contains(t, rec.End(), want)
 	}
 }
 
@@ -239,7 +240,7 @@ func TestAwaitCountOfARule(t *testing.T) {
 func TestCloseCancelsHooksAndReportsThoseThatIgnoreIt(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		rec := &recorder{TB: t}
+		rec := faketb.New(t)
 		k := fk.Start(rec, fk.InMemoryNetwork())
 		release := make(chan struct{})
 		defer close(release)
@@ -250,7 +251,7 @@ func TestCloseCancelsHooksAndReportsThoseThatIgnoreIt(t *testing.T) {
 		synctest.Wait()
 		began := time.Now()
 		k.Close()
-		failures := rec.end() // closes again
+		failures := rec.End() // closes again
 		require.Equal(t, 5*time.Second, time.Since(began).Truncate(time.Second))
 		require.Equal(t, 1, strings.Count(failures, "Before of On(Metadata).Before(…) has not returned"), failures)
 		require.NotContains(t, failures, "ListGroups")

@@ -7,16 +7,17 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	fk "github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 )
 
 func TestOptionalRuleMayStayUnused(t *testing.T) {
 	t.Parallel()
-	rec := &recorder{TB: t}
+	rec := faketb.New(t)
 	k := fk.Start(rec)
 	k.On(fk.Produce).Optional().Drop()
 	k.On(fk.Produce).Optional().Hold().Release()
 	k.On(fk.Fetch).Drop()
-	failures := rec.end()
+	failures := rec.End()
 	require.Contains(t, failures, "On(Fetch).Drop() never acted")
 	require.NotContains(t, failures, "Produce")
 }
@@ -76,10 +77,10 @@ func TestFaultyHookFailsTheTestAndTheRequestSucceeds(t *testing.T) {
 		"passed every request on": func(f *fk.FaultRule) { f.Handle(func(*fk.Call) (kmsg.Response, bool) { return nil, false }) },
 		"the function is nil":     func(f *fk.FaultRule) { f.Rewrite(nil) },
 	} {
-		rec := &recorder{TB: t}
+		rec := faketb.New(t)
 		k := fk.Start(rec, fk.Topic("o", 1))
 		add(k.On(fk.Produce))
 		require.Equal(t, map[int32]fk.ErrorCode{0: fk.NoError}, producedCodes(dialRaw(t, k, "c").Do(produceTo(t, "o", 0))))
-		require.Contains(t, rec.end(), want)
+		require.Contains(t, rec.End(), want)
 	}
 }

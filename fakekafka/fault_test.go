@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 )
 
 // codes is what a fault makes of the partitions of one request.
@@ -236,10 +237,10 @@ func TestWhatIsLeftOverFailsTheTest(t *testing.T) {
 		`client "nobody" is not paused; nobody is`: func(_ testing.TB, k *fakekafka.Cluster) { _ = k.Group("g").Member("nobody").Resume() },
 	} {
 		t.Run(want, func(t *testing.T) {
-			tb := &recorder{TB: t}
+			tb := faketb.New(t)
 			k := fakekafka.Start(tb, fakekafka.Topic("orders", 1))
 			story(tb, k)
-			require.Contains(t, tb.end(), want)
+			require.Contains(t, tb.End(), want)
 		})
 	}
 }
@@ -279,7 +280,7 @@ func TestRequestLogAndDropConnections(t *testing.T) {
 // A rule without a bound that a client can't get by is told once, where it stands.
 func TestEndlessRuleIsTold(t *testing.T) {
 	t.Parallel()
-	rec := &recorder{TB: t}
+	rec := faketb.New(t)
 	k := fakekafka.Start(rec, fakekafka.Topic("orders", 1))
 	k.On(fakekafka.Produce).Fail(fakekafka.NotLeaderOrFollower)
 	k.On(fakekafka.Metadata).Times(2000).Fail(fakekafka.LeaderNotAvailable)
@@ -289,9 +290,9 @@ func TestEndlessRuleIsTold(t *testing.T) {
 		r.Do(produceTo(t, "orders", 0))
 		r.Do(metadataRequest())
 	}
-	require.Empty(t, rec.end())
+	require.Empty(t, rec.End())
 	var told []string
-	for _, line := range rec.logs {
+	for _, line := range rec.Logs() {
 		if strings.Contains(line, "without a bound") {
 			told = append(told, line)
 		}

@@ -17,6 +17,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 	"github.com/fakekafka/fakekafka/internal/testkit/rawclient"
 )
 
@@ -275,69 +276,23 @@ type writerFunc func([]byte) (int, error)
 
 func (f writerFunc) Write(p []byte) (int, error) { return f(p) }
 
-// probe is a testing.TB that notes what a test of Start is told.
-type probe struct {
-	testing.TB
-	mu       sync.Mutex
-	errors   []string
-	logs     []string
-	cleanups []func()
-}
-
-func (p *probe) Helper()                      {}
-func (p *probe) Cleanup(f func())             { p.cleanups = append(p.cleanups, f) }
-func (p *probe) Failed() bool                 { p.mu.Lock(); defer p.mu.Unlock(); return len(p.errors) > 0 }
-func (p *probe) Log(args ...any)              { p.note(&p.logs, fmt.Sprintln(args...)) }
-func (p *probe) Error(args ...any)            { p.note(&p.errors, fmt.Sprintln(args...)) }
-func (p *probe) Fatal(args ...any)            { p.note(&p.errors, fmt.Sprintln(args...)); runtime.Goexit() }
-func (p *probe) Logf(f string, args ...any)   { p.note(&p.logs, fmt.Sprintf(f, args...)) }
-func (p *probe) Errorf(f string, args ...any) { p.note(&p.errors, fmt.Sprintf(f, args...)) }
-
-func (p *probe) note(list *[]string, text string) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	*list = append(*list, text)
-}
-
-// end is the end of the probe's test.
-func (p *probe) end() {
-	for _, f := range p.cleanups {
-		f()
-	}
-}
-
-func (p *probe) failures() string {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	return strings.Join(p.errors, "\n")
-}
-
 func TestStartFailsTheTestForABadOption(t *testing.T) {
 	t.Parallel()
-	p := &probe{TB: t}
-	done := make(chan struct{})
-	go func() {
-		defer close(done)
-		fakekafka.Start(p, fakekafka.Brokers(-1))
-	}()
-	<-done
-	require.Contains(t, p.failures(), "Brokers(-1)")
+	require.Contains(t, faketb.FatalMessage(t, func(tb testing.TB) { fakekafka.Start(tb, fakekafka.Brokers(-1)) }), "Brokers(-1)")
 }
 
 func TestNoLeaksNamesTheClient(t *testing.T) {
 	t.Parallel()
-	p := &probe{TB: t}
+	p := faketb.New(t)
 	k := fakekafka.Start(p, fakekafka.NoLeaks())
 	dial(t, k.Bootstrap()).Do(metadata())
-	p.end()
-	require.Contains(t, p.failures(), `still connected at the end of the test: "lifecycle"`)
+	require.Contains(t, p.End(), `still connected at the end of the test: "lifecycle"`)
 
-	p = &probe{TB: t}
+	p = faketb.New(t)
 	k = fakekafka.Start(p)
 	dial(t, k.Bootstrap()).Do(metadata())
-	p.end()
-	require.Empty(t, p.failures())
-	require.Contains(t, strings.Join(p.logs, "\n"), `"lifecycle"`)
+	require.Empty(t, p.End())
+	require.Contains(t, strings.Join(p.Logs(), "\n"), `"lifecycle"`)
 }
 
 // TestNoLeaksCountsNobodyWhoHasClosed: a broker reads nothing of a connection while a fetch waits there, and doesn't hear that it was closed.
@@ -349,7 +304,7 @@ func TestNoLeaksCountsNobodyWhoHasClosed(t *testing.T) {
 			if behind > 0 && runtime.GOOS != "linux" {
 				t.Skip("only Linux tells it while there is something left to read")
 			}
-			p := &probe{TB: t}
+			p := faketb.New(t)
 			k := fakekafka.Start(p, fakekafka.Topic("orders", 1), fakekafka.NoLeaks())
 			c := dial(t, k.Bootstrap())
 			fetch := kmsg.NewPtrFetchRequest()
@@ -365,8 +320,7 @@ func TestNoLeaksCountsNobodyWhoHasClosed(t *testing.T) {
 				c.Send(metadata())
 			}
 			require.NoError(t, c.Close())
-			p.end()
-			require.Empty(t, p.failures())
+			require.Empty(t, p.End())
 		})
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 )
 
 func TestResponsesNameTheListenerInUse(t *testing.T) {
@@ -73,7 +74,7 @@ func TestListenersHaveTheirOwnProtocols(t *testing.T) {
 func TestHandlesUseConfiguredNodeIDs(t *testing.T) {
 	t.Parallel()
 	for _, first := range []int{0, 1001} {
-		rec := &recorder{TB: t}
+		rec := faketb.New(t)
 		k := fakekafka.Start(rec, fakekafka.Brokers(2), fakekafka.Config("node.id", fmt.Sprint(first)), fakekafka.Topic("orders", 1, fakekafka.Replicas(2)))
 		require.Equal(t, []int{first, first + 1}, k.NodeIDs())
 		k.On(fakekafka.ListGroups).Broker(first).Fail(fakekafka.CoordinatorNotAvailable)
@@ -91,9 +92,9 @@ func TestHandlesUseConfiguredNodeIDs(t *testing.T) {
 			k.Topic("orders").MoveLeader(0, id)
 			require.Equal(t, id, k.Topic("orders").Leader(0))
 		}
-		require.Empty(t, rec.errors())
+		require.Empty(t, rec.Errors())
 		k.Broker(first + 2).Stop()
-		require.Contains(t, rec.end(), fmt.Sprintf("%d to %d", first, first+1))
+		require.Contains(t, rec.End(), fmt.Sprintf("%d to %d", first, first+1))
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	fk "github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 )
 
 // topicWith returns a topic of one partition that holds these records.
@@ -68,8 +69,8 @@ func TestInvalidMatchersFailAtOnce(t *testing.T) {
 	_, err := topic.Take(t.Context(), -1)
 	require.ErrorContains(t, err, "negative")
 
-	rec := &recorder{TB: t}
-	defer rec.end()
+	rec := faketb.New(t)
+	defer rec.End()
 	require.ErrorContains(t, topicWith(rec).Produce(fk.JSONSubset(`{}`)), "cannot be produced")
 }
 
@@ -155,14 +156,14 @@ func TestAtMostOnce(t *testing.T) {
 
 func TestPartitionWithoutOnLogsHint(t *testing.T) {
 	t.Parallel()
-	rec := &recorder{TB: t}
-	defer rec.end()
+	rec := faketb.New(t)
+	defer rec.End()
 	topic := fk.Start(rec, fk.Topic("o", 2)).Topic("o")
 	require.NoError(t, topic.Produce(fk.V("a").On(1)))
 	topic.RequireRecords(rec, fk.AnyOrder(topic.Records()...))
-	require.Empty(t, rec.logs)
+	require.Empty(t, rec.Logs())
 	byHand := fk.Record{Value: []byte("b"), Partition: 1}
 	require.NoError(t, topic.Produce(byHand))
 	topic.RequireRecords(rec, fk.AnyOrder(byHand))
-	require.Equal(t, 2, strings.Count(fmt.Sprint(rec.logs), "use On(1)"))
+	require.Equal(t, 2, strings.Count(fmt.Sprint(rec.Logs()), "use On(1)"))
 }

@@ -13,12 +13,13 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 )
 
 // TestMisuse: a call that makes no sense fails the test with what is wrong and what to do; it neither panics nor hangs.
 func TestMisuse(t *testing.T) {
 	t.Parallel()
-	rec := &recorder{TB: t}
+	rec := faketb.New(t)
 	k := fakekafka.Start(rec, fakekafka.Topic("t", 1), fakekafka.Brokers(2), fakekafka.WaitLimit(time.Second))
 	member := k.Join("g", fakekafka.Member{Topics: []string{"t"}})
 	observed := k.On(fakekafka.Metadata).Observe(func(*fakekafka.Call) {})
@@ -59,11 +60,11 @@ func TestMisuse(t *testing.T) {
 		{func() { _ = k.Group("g").Member("member-1").Pause(fakekafka.PauseScope(7)) }, "the scope [7]: pass Everything, GroupTraffic or no scope"},
 		{func() { observed.Times(2) }, ".Times(2) comes too late: call it before the rule's action"},
 	} {
-		before := len(rec.errors())
+		before := len(rec.Errors())
 		within(t, c.says, c.call)
-		require.Contains(t, rec.errors()[before:], c.says)
+		require.Contains(t, rec.Errors()[before:], c.says)
 	}
-	rec.end()
+	rec.End()
 }
 
 func TestOptionsOutOfRange(t *testing.T) {
@@ -94,13 +95,13 @@ func TestAssignmentOfTopicsThatAreNotThere(t *testing.T) {
 	t.Parallel()
 	k := fakekafka.Start(t, fakekafka.Topic("orders", 2))
 	k.Join("billing", fakekafka.Member{ClientID: "a", Topics: []string{"orders"}}).AwaitOwned(t, map[string][]int32{"orders": {0, 1}})
-	rec := &recorder{TB: t}
-	require.Panics(t, func() {
+	rec := faketb.New(t)
+	require.True(t, rec.Stops(func() {
 		k.Group("billing").RequireAssignment(rec, fakekafka.Assignment{"a": {"oders": {0, 1}, "orders": {2}}})
-	})
-	require.Contains(t, rec.errors(), `there is no topic "oders"; there are [`)
-	require.Contains(t, rec.errors(), `"orders"`)
-	require.Contains(t, rec.errors(), `topic "orders" has no partition 2; it has 2`)
+	}))
+	require.Contains(t, rec.Errors(), `there is no topic "oders"; there are [`)
+	require.Contains(t, rec.Errors(), `"orders"`)
+	require.Contains(t, rec.Errors(), `topic "orders" has no partition 2; it has 2`)
 }
 
 // TestEverythingAtOnce steers one cluster from many goroutines: nothing hangs, and no partition has two owners.
@@ -185,7 +186,7 @@ func TestLagOfWhatNobodyOwns(t *testing.T) {
 // An isolation may be of a client that is still to come; of one that never came the log tells, and who did.
 func TestIsolationOfNobodyIsTold(t *testing.T) {
 	t.Parallel()
-	rec := &recorder{TB: t}
+	rec := faketb.New(t)
 	k := fakekafka.Start(rec, fakekafka.Topic("t", 1))
 	require.NoError(t, k.Broker(1).Isolate("nobody", "late"))
 	dialRaw(t, k, "c").Do(metadataRequest())
@@ -196,8 +197,8 @@ func TestIsolationOfNobodyIsTold(t *testing.T) {
 	require.NoError(t, k.Broker(1).Heal())
 	_, err := late.TryReceive(req)
 	require.NoError(t, err)
-	require.Empty(t, rec.end())
-	told := strings.Join(rec.logs, "\n")
+	require.Empty(t, rec.End())
+	told := strings.Join(rec.Logs(), "\n")
 	require.Equal(t, 1, strings.Count(told, "did nothing"), told)
 	require.Contains(t, told, "the isolation of broker 1 from client nobody did nothing: no client of this client.id ever sent a request; requests came from")
 }
@@ -220,7 +221,7 @@ func TestMovesToWhereItIs(t *testing.T) {
 // TestSteeringAClosedCluster: what is done to a cluster that was closed by hand says so, at the line that did it.
 func TestSteeringAClosedCluster(t *testing.T) {
 	t.Parallel()
-	rec := &recorder{TB: t}
+	rec := faketb.New(t)
 	k := fakekafka.Start(rec, fakekafka.Topic("t", 1))
 	k.Close()
 	for what, call := range map[string]func(){
@@ -232,12 +233,12 @@ func TestSteeringAClosedCluster(t *testing.T) {
 		`Group("billing").Hold(JoinBarrier)`: func() { k.Group("billing").Hold(fakekafka.JoinBarrier) },
 		"Produce to topic t":                 func() { _ = k.Topic("t").Produce(fakekafka.V("a")) },
 	} {
-		before := len(rec.errors())
+		before := len(rec.Errors())
 		call()
-		require.Contains(t, rec.errors()[before:], what+": the cluster is closed")
+		require.Contains(t, rec.Errors()[before:], what+": the cluster is closed")
 	}
-	said := rec.errors()
-	require.Equal(t, said, rec.end()) // and no rule "never acted"
+	said := rec.Errors()
+	require.Equal(t, said, rec.End()) // and no rule "never acted"
 }
 
 // TestWaitsThatCannotEnd fail at once.
@@ -313,7 +314,7 @@ func TestRequestsThatCannotBeAskedFor(t *testing.T) {
 // TestSteeringGroupsWithoutAnyBroker: before anybody has asked for a coordinator there is none, and with no broker there will be none.
 func TestSteeringGroupsWithoutAnyBroker(t *testing.T) {
 	t.Parallel()
-	rec := &recorder{TB: t}
+	rec := faketb.New(t)
 	k := fakekafka.Start(rec, fakekafka.Topic("t", 1))
 	require.NoError(t, k.Broker(1).Stop())
 	g := k.Group("billing")
@@ -325,12 +326,12 @@ func TestSteeringGroupsWithoutAnyBroker(t *testing.T) {
 		"ReloadCoordinator of group billing": func() { _ = g.ReloadCoordinator() },
 		"Join of group billing":              func() { k.Join("billing", fakekafka.Member{Topics: []string{"t"}}).Leave() },
 	} {
-		before := len(rec.errors())
+		before := len(rec.Errors())
 		within(t, what, call)
-		require.Contains(t, rec.errors()[before:], what+": no group has a coordinator yet, and __consumer_offsets can't be created: the running brokers are []; Start one")
+		require.Contains(t, rec.Errors()[before:], what+": no group has a coordinator yet, and __consumer_offsets can't be created: the running brokers are []; Start one")
 	}
 	require.NoError(t, k.Broker(1).Start())
 	k.Join("billing", fakekafka.Member{Topics: []string{"t"}})
 	g.AwaitStable(t, 1)
-	rec.end()
+	rec.End()
 }

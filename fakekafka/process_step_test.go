@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 )
 
 func TestProcessStepOutsideASearch(t *testing.T) {
@@ -33,9 +34,9 @@ func TestExternalIsNoBrokerAPI(t *testing.T) {
 		"On(External)":       func(k *fakekafka.Cluster) { k.On(fakekafka.External).Drop() },
 		"Requests(External)": func(k *fakekafka.Cluster) { k.Requests(fakekafka.External).Count() },
 	} {
-		tb := &recorder{TB: t}
+		tb := faketb.New(t)
 		use(fakekafka.Start(tb))
-		failure := tb.end()
+		failure := tb.End()
 		require.Contains(t, failure, call)
 		require.Contains(t, failure, "only package explore acts on them")
 	}

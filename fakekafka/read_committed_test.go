@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 )
 
 func TestReadCommitted(t *testing.T) {
@@ -69,7 +70,7 @@ func TestProducedAtTheManualClock(t *testing.T) {
 // TestMatchedThoughAborted: a wait on the log that an aborted record meets succeeds, and the test is told so: once in its log, and in what fails later.
 func TestMatchedThoughAborted(t *testing.T) {
 	t.Parallel()
-	rec := &recorder{TB: t}
+	rec := faketb.New(t)
 	k := fakekafka.Start(rec, fakekafka.Topic("receipts", 1), fakekafka.Topic("refunds", 1))
 	log, refunds := k.Topic("receipts"), k.Topic("refunds")
 	a, b := dialRaw(t, k, "a").transaction("a"), dialRaw(t, k, "b").transaction("b")
@@ -79,7 +80,7 @@ func TestMatchedThoughAborted(t *testing.T) {
 	b.produce("refunds", 0, "3")
 	log.AwaitRecords(rec, fakekafka.InOrder(fakekafka.V("1")))
 	refunds.RequireRecords(rec, fakekafka.InOrder(fakekafka.V("3")))
-	require.Empty(t, rec.logs, "they may yet be committed")
+	require.Empty(t, rec.Logs(), "they may yet be committed")
 	open := said(t, func(tb testing.TB) { log.RequireRecords(tb, fakekafka.InOrder(fakekafka.V("1"))) })
 	require.Contains(t, open, "\n    1 of the records matched before belongs to an open transaction (null=\"1\" at partition 0 offset 0); did you mean ReadCommitted()?")
 	a.end(false)
@@ -89,9 +90,9 @@ func TestMatchedThoughAborted(t *testing.T) {
 	require.NoError(t, log.Produce(fakekafka.V("1"), fakekafka.V("2")))
 
 	log.AwaitRecords(rec, fakekafka.AnyOrder(fakekafka.V("1")))
-	require.Empty(t, rec.logs, "that one is not of a transaction")
+	require.Empty(t, rec.Logs(), "that one is not of a transaction")
 	log.RequireRecords(rec, fakekafka.InOrder(fakekafka.V("2")))
-	require.Empty(t, rec.logs, "a failure has said it")
+	require.Empty(t, rec.Logs(), "a failure has said it")
 	const both = "2 of the records matched before belong to aborted transactions (the first is null=\"1\" at partition 0 offset 0); did you mean ReadCommitted()?"
 	text := said(t, func(tb testing.TB) { log.RequireNoMore(tb) })
 	require.Contains(t, text, "got 1 record:\n")
@@ -102,16 +103,16 @@ func TestMatchedThoughAborted(t *testing.T) {
 	require.NotContains(t, said(t, func(tb testing.TB) { log.ReadCommitted().RequireRecords(tb, fakekafka.InOrder(fakekafka.V("1"))) }), "did you mean ReadCommitted()?")
 
 	b.end(false)
-	rec.fail("something else")
-	rec.end()
-	told := strings.Join(rec.logs, "\n")
+	rec.Error("something else")
+	rec.End()
+	told := strings.Join(rec.Logs(), "\n")
 	require.Contains(t, told, "fakekafka: topic refunds: 1 of the records matched before belongs to an aborted transaction (null=\"3\" at partition 0 offset 0); did you mean ReadCommitted()?")
 	require.NotContains(t, told, "topic receipts")
 }
 
 func TestAMatchedAbortedRecordIsLogged(t *testing.T) {
 	t.Parallel()
-	rec := &recorder{TB: t}
+	rec := faketb.New(t)
 	k := fakekafka.Start(rec, fakekafka.Topic("receipts", 1))
 	log := k.Topic("receipts")
 	a := dialRaw(t, k, "a").transaction("a")
@@ -121,9 +122,9 @@ func TestAMatchedAbortedRecordIsLogged(t *testing.T) {
 	a.end(false)
 	log.AwaitRecords(rec, fakekafka.InOrder(fakekafka.V("1")))
 	const once = `fakekafka: 1 of the matched records of topic receipts belongs to an aborted transaction (null="1" at partition 0 offset 0); did you mean ReadCommitted()?`
-	require.Equal(t, []string{once}, rec.logs)
+	require.Equal(t, []string{once}, rec.Logs())
 	log.RequireRecords(rec, fakekafka.InOrder(fakekafka.V("2")))
-	rec.fail("something else")
-	rec.end()
-	require.Equal(t, 1, strings.Count(strings.Join(rec.logs, "\n"), "did you mean ReadCommitted()?"), "%q", rec.logs)
+	rec.Error("something else")
+	rec.End()
+	require.Equal(t, 1, strings.Count(strings.Join(rec.Logs(), "\n"), "did you mean ReadCommitted()?"), "%q", rec.Logs())
 }

@@ -9,13 +9,14 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	fk "github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 )
 
 // tenant is a scope with one client, which is a member of its group "g" and has a fetch session.
 // The clients of all tenants have the same name.
 type tenant struct {
 	*fk.Cluster
-	failures *recorder
+	failures *faketb.TB
 	app      *fk.App
 	client   *raw
 	session  int32
@@ -24,9 +25,9 @@ type tenant struct {
 const tenantClient = "worker"
 
 func newTenant(t *testing.T, k *fk.Cluster, supervised bool) *tenant {
-	s := &tenant{failures: &recorder{TB: t}}
+	s := &tenant{failures: faketb.New(t)}
 	s.Cluster = k.Scope(s.failures, fk.Topic("o", 1))
-	t.Cleanup(func() { require.Empty(t, s.failures.end()) })
+	t.Cleanup(func() { require.Empty(t, s.failures.End()) })
 	if supervised {
 		s.app = s.Go(tenantClient, func(ctx context.Context, _ *fk.Process) error { <-ctx.Done(); return nil })
 		s.client = dialBroker(t, k, "default", s.app.Process().Bootstrap())
@@ -61,12 +62,6 @@ func (s *tenant) requireBlocked(t *testing.T) (receive func()) {
 	}
 }
 
-// takeFailures returns the failures so far and forgets them.
-func (s *tenant) takeFailures() string {
-	defer func() { s.failures.failures = nil }()
-	return s.failures.errors()
-}
-
 func twoTenants(t *testing.T, supervised bool) (mine, other *tenant) {
 	k := fk.Start(t, fk.ManualClock(start))
 	return newTenant(t, k, supervised), newTenant(t, k, supervised)
@@ -96,7 +91,7 @@ func TestScopesWithTheSameClientName(t *testing.T) {
 		},
 		"FetchSessions": func(t *testing.T, mine, other *tenant) {
 			require.Error(t, mine.FetchSessions().Evict(other.session))
-			require.Contains(t, mine.takeFailures(), "there is no fetch session")
+			require.Contains(t, mine.failures.TakeErrors(), "there is no fetch session")
 			require.Len(t, mine.FetchSessions().List(), 1)
 			require.Equal(t, 1, mine.FetchSessions().EvictAll())
 			require.Equal(t, other.session, other.FetchSessions().List()[0].ID)
@@ -153,7 +148,7 @@ func TestScopePausesItsOwnProcess(t *testing.T) {
 	require.Len(t, other.Group("g").State().Members, 1)
 
 	require.Error(t, other.Group("g").Member(tenantClient).Resume())
-	require.Contains(t, other.takeFailures(), "is not paused")
+	require.Contains(t, other.failures.TakeErrors(), "is not paused")
 	other.ReleaseAll()
 	other.app.Restart()
 	require.Len(t, mine.PausedClients(), 1)
@@ -174,7 +169,7 @@ func TestScopeIsolatesItsOwnProcess(t *testing.T) {
 	receive()
 
 	require.Error(t, mine.Broker(1).Isolate("default"))
-	require.Contains(t, mine.takeFailures(), "in all scopes")
+	require.Contains(t, mine.failures.TakeErrors(), "in all scopes")
 }
 
 func TestScopeControlsItsOwnProcess(t *testing.T) {

@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	fk "github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 )
 
 func TestParallelScopesUseTheSameShortNames(t *testing.T) {
@@ -54,7 +55,7 @@ func TestScopedRulesMatchOnlyTheirScope(t *testing.T) {
 
 func TestScopeKeepsItsFailuresAndCleansUp(t *testing.T) {
 	t.Parallel()
-	k, rec := fk.Start(t), &recorder{TB: t}
+	k, rec := fk.Start(t), faketb.New(t)
 	s, other := k.Scope(rec, fk.Topic("o", 1)), k.Scope(t, fk.Topic("o", 1))
 	for _, scope := range []*fk.Cluster{s, other} {
 		scope.Join("g", fk.Member{Topics: []string{"o"}})
@@ -74,7 +75,7 @@ func TestScopeKeepsItsFailuresAndCleansUp(t *testing.T) {
 	require.ErrorContains(t, s.Group("h").Member("common").Pause(), "in all scopes")
 	s.Close()
 
-	failures := rec.end()
+	failures := rec.End()
 	for _, want := range []string{"panicked: boom", "ended its goroutine", "On(Fetch).Drop() never acted", "in all scopes"} {
 		require.Contains(t, failures, want)
 	}

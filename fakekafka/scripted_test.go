@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 )
 
 var start = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
@@ -254,19 +255,19 @@ func TestBadMembersAreNamed(t *testing.T) {
 		"look the topics up": {Regex: "b"},
 		"only to Classic":    {Protocol: fakekafka.Consumer, SessionTimeout: time.Second},
 	} {
-		tb := &recorder{TB: t}
+		tb := faketb.New(t)
 		k := fakekafka.Start(tb)
 		k.Join("g", m)
-		require.Contains(t, tb.errors(), want)
-		tb.end()
+		require.Contains(t, tb.Errors(), want)
+		tb.End()
 	}
 }
 
 func TestStepsOfAMemberThatTakesThemByItself(t *testing.T) {
-	tb := &recorder{TB: t}
+	tb := faketb.New(t)
 	k := fakekafka.Start(tb)
 	require.Equal(t, fakekafka.UnknownServerError, k.Join("g", fakekafka.Member{}).JoinGroup())
-	require.Contains(t, tb.end(), "it joins and syncs by itself")
+	require.Contains(t, tb.End(), "it joins and syncs by itself")
 }
 
 func TestAThousandScriptedMembers(t *testing.T) {
@@ -296,7 +297,7 @@ func TestAThousandScriptedMembers(t *testing.T) {
 // tenMinutes is a scenario with something of everything; it answers the timeline.
 func tenMinutes(t *testing.T, seed uint64, m fakekafka.Member) string {
 	// A fault that one of the protocols has no request for doesn't matter here.
-	k := fakekafka.Start(&recorder{TB: t}, fakekafka.Topic("orders", 6), fakekafka.Topic("refunds", 3), fakekafka.Brokers(2),
+	k := fakekafka.Start(faketb.New(t), fakekafka.Topic("orders", 6), fakekafka.Topic("refunds", 3), fakekafka.Brokers(2),
 		fakekafka.ManualClock(start), fakekafka.Seed(seed))
 	defer k.Close()
 	g := k.Group("billing")

@@ -15,6 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 	"github.com/fakekafka/fakekafka/internal/testkit/rawclient"
 )
 
@@ -190,17 +191,17 @@ func TestCertificateChangesAffectOnlyNewConnections(t *testing.T) {
 
 func TestPanicInSecurityCallbackFailsTest(t *testing.T) {
 	t.Parallel()
-	rec := &recorder{TB: t}
+	rec := faketb.New(t)
 	k := fakekafka.Start(rec, fakekafka.OAuthBearer(func(string, map[string]string) (string, time.Time, error) { panic("in the validator") }))
 	r := dialRaw(t, k, "app")
 	r.authenticate("OAUTHBEARER", "n,,\x01auth=Bearer x\x01\x01")
 	require.EqualValues(t, 34, r.Do(&kmsg.ListGroupsRequest{}).(*kmsg.ListGroupsResponse).ErrorCode)
-	require.Contains(t, rec.end(), "in the validator")
+	require.Contains(t, rec.End(), "in the validator")
 
-	rec = &recorder{TB: t}
+	rec = faketb.New(t)
 	k = fakekafka.Start(rec, fakekafka.TLS(&tls.Config{GetCertificate: func(*tls.ClientHelloInfo) (*tls.Certificate, error) { panic("in GetCertificate") }}))
 	require.Error(t, dialRaw(t, k, "app").withTLS(k.ClientTLS()))
-	require.Contains(t, rec.end(), "in GetCertificate")
+	require.Contains(t, rec.End(), "in GetCertificate")
 }
 
 func BenchmarkStartWithTLSAndSASL(b *testing.B) {

@@ -14,6 +14,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/assignors"
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 )
 
 // rawMember is a classic member on a connection of its own, whose heartbeats the broker may hold.
@@ -241,15 +242,15 @@ func TestFastForwardWithARealConnection(t *testing.T) {
 }
 
 func TestFastForwardNamesWhoDoesNotAnswer(t *testing.T) {
-	tb := &recorder{TB: t}
-	defer tb.end()
+	tb := faketb.New(t)
+	defer tb.End()
 	k := fakekafka.Start(tb, fakekafka.Topic("orders", 1), fakekafka.WaitLimit(50*time.Millisecond))
 	joinRaw(t, k, "billing", "lazy")
 	require.NoError(t, k.Group("billing").Rebalance())
 	err := k.FastForward(10 * time.Minute)
 	require.Regexp(t, `the join timer of group "billing" waits for lazy \([0-9a-f]{8}…\), which did not respond within`, err.Error())
 	require.ErrorContains(t, err, "did not respond within 50ms of real time")
-	require.Contains(t, tb.errors(), "FastForward(10m0s)")
+	require.Contains(t, tb.Errors(), "FastForward(10m0s)")
 	// A paused one isn't waited for.
 	require.NoError(t, k.Group("billing").Member("lazy").Pause())
 	require.NoError(t, k.FastForward(10*time.Minute))

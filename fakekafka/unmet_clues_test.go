@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 )
 
 // What a worker did that has a misspelled name, or a producer that died: the failure of the wait that it is in the way of says so.
@@ -102,7 +103,7 @@ func TestAPatternThatMatchesNoTopic(t *testing.T) {
 // Subtests that share a cluster have groups in a series, and one of thirty misspells its own: the failure names that one, and its end is short.
 func TestOneOfManySubtestsIsAtFault(t *testing.T) {
 	t.Parallel()
-	r := &recorder{TB: t}
+	r := faketb.New(t)
 	k := fakekafka.Start(r, fakekafka.Topic("orders", 1), fakekafka.WaitLimit(time.Millisecond))
 	for i := range 12 {
 		k.Join(fmt.Sprintf("billing-%02d", i), fakekafka.Member{ClientID: fmt.Sprintf("worker-%02d", i), Topics: []string{"orders"}})
@@ -111,16 +112,12 @@ func TestOneOfManySubtestsIsAtFault(t *testing.T) {
 	for i := range 12 {
 		require.NoError(t, k.Group(fmt.Sprintf("billing-%02d", i)).Stable(t.Context(), 1))
 	}
-	fails := func(call func()) {
-		defer func() { require.Equal(t, r, recover()) }()
-		call()
-	}
-	fails(func() { k.Group("billing-30").AwaitStable(r, 1) })
+	require.True(t, r.Stops(func() { k.Group("billing-30").AwaitStable(r, 1) }))
 	require.Regexp(t, `got: no such group
     client "worker-30" has joined another group: "biling-30" \(here it is "billing-30": is one of them misspelled\?\)
     client "worker-00" has joined another group: "billing-00"
-`, r.errors())
-	fails(func() { k.Group("billing-11").AwaitStable(r, 2) })
+`, r.Errors())
+	require.True(t, r.Stops(func() { k.Group("billing-11").AwaitStable(r, 2) }))
 
 	k.Join("biling-30", fakekafka.Member{ClientID: "worker-03", Topics: []string{"orders"}})
 	require.NoError(t, k.Group("biling-30").Stable(t.Context(), 2))
@@ -129,10 +126,10 @@ func TestOneOfManySubtestsIsAtFault(t *testing.T) {
 		`client "worker-03" is already paused, as a member of group "billing-03": a pause stops all clients of a client.id, whatever their group`)
 	require.NoError(t, k.Group("billing-11").Rebalance())
 	k.Group("billing-11").Member("worker-11").Evict()
-	r.end()
-	logs := strings.Join(r.logs, "\n")
+	r.End()
+	logs := strings.Join(r.Logs(), "\n")
 	require.Equal(t, 8, strings.Count(logs, "classic protocol"), logs)
-	require.Contains(t, r.logs[0], "after the failure above, group billing-11 ")
+	require.Contains(t, r.Logs()[0], "after the failure above, group billing-11 ")
 	require.Contains(t, logs, "fakekafka: … and timelines of 5 groups more: Group(id).Timeline() has each")
 }
 

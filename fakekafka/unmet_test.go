@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 )
 
 // unmet is what a wait says that can't be met.
@@ -180,13 +181,13 @@ func TestHoldsThatNothingReaches(t *testing.T) {
 		require.Contains(t, unmet(t, h.Reached), "\n    "+c.says, c.step)
 		h.Release()
 	}
-	rec := &recorder{TB: t} // whose test fails for the rule in the end, too
+	rec := faketb.New(t) // whose test fails for the rule in the end, too
 	h := fakekafka.Start(rec, fakekafka.Topic("orders", 2)).On(fakekafka.Fetch).Topic("oders").HoldReply()
 	said := unmet(t, h.Reached)
 	require.Contains(t, said, `fakekafka: wanted something blocked at On(Fetch).Topic("oders").HoldReply(); after`)
 	require.Contains(t, said, "\n    On(Fetch).Topic(\"oders\").HoldReply() never acted on a request; there is no topic \"oders\": no client sent Fetch")
 	h.Release()
-	require.Contains(t, rec.end(), "never acted")
+	require.Contains(t, rec.End(), "never acted")
 }
 
 // TestIdleNamesWhatIsInTheWay of a quiet point.
@@ -371,7 +372,7 @@ func TestNothingIsNotBalanced(t *testing.T) {
 // TestWhoIsNamedWrongIsTold: connections of a client that never came are cut with a line in the log; a rule for a group says which groups came.
 func TestWhoIsNamedWrongIsTold(t *testing.T) {
 	t.Parallel()
-	rec := &recorder{TB: t}
+	rec := faketb.New(t)
 	k := fakekafka.Start(rec, fakekafka.Topic("orders", 1))
 	k.On(fakekafka.FindCoordinator).Group("biling").Drop()
 	k.On(fakekafka.AnyAPI).From("nobody").Drop()
@@ -379,10 +380,10 @@ func TestWhoIsNamedWrongIsTold(t *testing.T) {
 	r.Do(findGroup("billing"))
 	require.Zero(t, k.DropConnections("worker"))
 	require.Equal(t, 1, k.DropConnections("worker-1"))
-	said := rec.end()
+	said := rec.End()
 	require.Contains(t, said, `On(FindCoordinator).Group("biling").Drop() never acted on a request: 1 FindCoordinator came, from "worker-1", for groups ["billing"], and none matched`)
 	require.Contains(t, said, `On(AnyAPI).From("nobody").Drop() never acted`)
-	told := strings.Join(rec.logs, "\n")
+	told := strings.Join(rec.Logs(), "\n")
 	require.Equal(t, 1, strings.Count(told, "did nothing"), told)
 	require.Contains(t, told, "DropConnections(\\\"worker\\\") did nothing: no client of this client.id ever sent a request; requests came from")
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/assignors"
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 	"github.com/fakekafka/fakekafka/internal/testkit/rawclient"
 )
 
@@ -58,14 +59,14 @@ func TestABadAssignor(t *testing.T) {
 			return map[string]assignors.Partitions{"nobody": {}}, nil
 		}},
 	} {
-		rec := &recorder{TB: t}
+		rec := faketb.New(t)
 		within(t, c.what, func() {
 			k := fakekafka.Start(rec, fakekafka.Topic("t", 2), fakekafka.Assignor("mine", c.assign))
 			m := k.Join("g", fakekafka.Member{Topics: []string{"t"}, Protocol: fakekafka.Consumer, Assignors: []string{"mine"}})
 			require.ErrorContains(t, m.Err(), "UNKNOWN_SERVER_ERROR", c.what)
 			other := k.Join("other", fakekafka.Member{Topics: []string{"t"}, Protocol: fakekafka.Consumer})
 			other.AwaitOwned(t, map[string][]int32{"t": {0, 1}})
-			text := rec.end()
+			text := rec.End()
 			require.Contains(t, text, c.says, c.what)
 			require.Contains(t, text, `server-side assignor "mine"`, c.what)
 		})
@@ -90,7 +91,7 @@ func TestAnAssignorLooksAtTheCluster(t *testing.T) {
 // TestUserCodeThatEndsItsGoroutine is a t.FailNow in a When, an Observe or a Reply: the client doesn't wait forever for its answer.
 func TestUserCodeThatEndsItsGoroutine(t *testing.T) {
 	t.Parallel()
-	rec := &recorder{TB: t}
+	rec := faketb.New(t)
 	k := fakekafka.Start(rec)
 	k.On(fakekafka.Metadata).From("when").When(func(*fakekafka.Call) bool { runtime.Goexit(); return true }).Drop()
 	k.On(fakekafka.Metadata).From("observe").Observe(func(*fakekafka.Call) { runtime.Goexit() })
@@ -98,16 +99,16 @@ func TestUserCodeThatEndsItsGoroutine(t *testing.T) {
 	for _, client := range []string{"when", "observe", "reply"} {
 		dialRaw(t, k, client).Do(metadataRequest())
 	}
-	require.Contains(t, rec.end(), "ended its goroutine, as t.Fatal and t.FailNow do")
+	require.Contains(t, rec.End(), "ended its goroutine, as t.Fatal and t.FailNow do")
 }
 
 func TestAReplyOfAnotherKind(t *testing.T) {
 	t.Parallel()
-	rec := &recorder{TB: t}
+	rec := faketb.New(t)
 	k := fakekafka.Start(rec)
 	k.On(fakekafka.Metadata).Reply(func(*fakekafka.Call) kmsg.Response { return kmsg.NewPtrProduceResponse() })
 	dialRaw(t, k, "c").Do(metadataRequest())
-	require.Contains(t, rec.end(), "returned a *kmsg.ProduceResponse; the request is a Metadata: return its *kmsg.MetadataResponse")
+	require.Contains(t, rec.End(), "returned a *kmsg.ProduceResponse; the request is a Metadata: return its *kmsg.MetadataResponse")
 }
 
 func TestCloseFromInside(t *testing.T) {

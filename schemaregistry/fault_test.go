@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	fk "github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 	"github.com/fakekafka/fakekafka/schemaregistry"
 )
 
@@ -64,7 +65,7 @@ func TestTheEndOfTheTestReleasesAStall(t *testing.T) {
 func TestAFaultThatNoRequestMeetsFailsTheTest(t *testing.T) {
 	t.Parallel()
 	run := func(use func(testing.TB, *schemaregistry.Registry)) string {
-		return failures(t, func(tb testing.TB) {
+		return faketb.Run(t, func(tb testing.TB) {
 			use(tb, schemaregistry.Start(tb, fk.Start(t, fk.WaitLimit(50*time.Millisecond))))
 		})
 	}

@@ -5,9 +5,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"runtime"
 	"strings"
-	"sync"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -110,34 +108,4 @@ func (a api) fails(request, body string, code int) string {
 func (a api) register(subject, schema string, id int, more ...string) {
 	a.t.Helper()
 	a.ok("POST /subjects/"+subject+"/versions", body(schema, more...), fmt.Sprintf(`{"id":%d}`, id))
-}
-
-// recorder is a test whose failures are collected.
-type recorder struct {
-	testing.TB
-	mu       sync.Mutex
-	text     string
-	cleanups []func()
-}
-
-func (r *recorder) Error(args ...any) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.text += fmt.Sprintln(args...)
-}
-func (r *recorder) Errorf(format string, args ...any) { r.Error(fmt.Sprintf(format, args...)) }
-func (r *recorder) Fatal(args ...any)                 { r.Error(args...); runtime.Goexit() }
-func (r *recorder) Fatalf(format string, args ...any) { r.Fatal(fmt.Sprintf(format, args...)) }
-func (r *recorder) Cleanup(fn func())                 { r.cleanups = append(r.cleanups, fn) }
-
-// failures runs a test with its cleanups, and returns what it reported.
-func failures(t *testing.T, test func(tb testing.TB)) string {
-	r := &recorder{TB: t}
-	var wg sync.WaitGroup
-	wg.Go(func() { test(r) })
-	wg.Wait()
-	for i := len(r.cleanups) - 1; i >= 0; i-- {
-		r.cleanups[i]()
-	}
-	return r.text
 }

@@ -10,6 +10,7 @@ import (
 	"golang.org/x/text/encoding/unicode"
 
 	fk "github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 	"github.com/fakekafka/fakekafka/schemaregistry"
 )
 
@@ -83,6 +84,6 @@ func TestLoadFilesErrors(t *testing.T) {
 		require.Regexp(t, want, err.Error())
 		newAPI(t, registry.URL()).ok("GET /subjects", "", `[]`)
 	}
-	text := failures(t, func(tb testing.TB) { _ = schemaregistry.Start(tb, fk.Start(t)).LoadFiles("missing.avsc") })
+	text := faketb.Run(t, func(tb testing.TB) { _ = schemaregistry.Start(tb, fk.Start(t)).LoadFiles("missing.avsc") })
 	require.Contains(t, text, "missing.avsc")
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	fk "github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 	"github.com/fakekafka/fakekafka/schemaregistry"
 )
 
@@ -42,16 +43,16 @@ func TestWritesAndReadsEveryFormat(t *testing.T) {
 			orders.RequireRecords(t, fk.InOrder(fk.KV("ada", schema1+c.payload), fk.Tombstone("bob")))
 
 			require.NoError(t, orders.Produce(fk.V(schema1+c.payload), fk.V(schema1+c.payload)))
-			diff := failures(t, func(tb testing.TB) { orders.RequireRecords(tb, fk.InOrder(fk.JSONSubset(`{"cents":13}`))) })
+			diff := faketb.Run(t, func(tb testing.TB) { orders.RequireRecords(tb, fk.InOrder(fk.JSONSubset(`{"cents":13}`))) })
 			require.Contains(t, diff, `decoded {"cents":12,"id":"o1"}`)
 			require.Contains(t, diff, "$.cents: want 13, got 12")
-			require.Contains(t, failures(t, func(tb testing.TB) { orders.RequireRecords(tb, fk.AnyOrder(fk.JSON(`{"id":"o1"}`))) }), "$.cents")
-			require.Contains(t, failures(t, func(tb testing.TB) { orders.RequireRecords(tb, fk.InOrder(fk.V(document))) }), "JSON(...)")
-			require.Contains(t, failures(t, orders.RequireNoMore), `decoded {"cents":12,"id":"o1"}`)
+			require.Contains(t, faketb.Run(t, func(tb testing.TB) { orders.RequireRecords(tb, fk.AnyOrder(fk.JSON(`{"id":"o1"}`))) }), "$.cents")
+			require.Contains(t, faketb.Run(t, func(tb testing.TB) { orders.RequireRecords(tb, fk.InOrder(fk.V(document))) }), "JSON(...)")
+			require.Contains(t, faketb.Run(t, orders.RequireNoMore), `decoded {"cents":12,"id":"o1"}`)
 			orders.RequireRecords(t, fk.AnyOrder(fk.JSONSubset(`{"id":"o1"}`), fk.JSON(document)))
 			orders.RequireNoMore(t)
 
-			text := failures(t, func(tb testing.TB) {
+			text := faketb.Run(t, func(tb testing.TB) {
 				_ = registry.Attach(fk.Start(tb, fk.Topic("orders", 1)).Topic("orders")).Produce(fk.JSON(document), fk.JSON(`{"id":"o2","cents":true}`))
 			})
 			require.Regexp(t, `record 2: .*"orders-value".*cents`, text)
@@ -78,7 +79,7 @@ func TestEncodedKeys(t *testing.T) {
 			for _, key := range append(c.accepted, schema1+c.encoded) {
 				require.NoError(t, orders.Produce(fk.KV(c.written, `{"n":1}`)))
 				for _, other := range c.rejected {
-					diff := failures(t, func(tb testing.TB) { orders.RequireRecords(tb, order(fk.JSON(`{"n":1}`).WithKey(other))) })
+					diff := faketb.Run(t, func(tb testing.TB) { orders.RequireRecords(tb, order(fk.JSON(`{"n":1}`).WithKey(other))) })
 					require.Contains(t, diff, "wanted", other)
 					require.NotContains(t, diff, `\x00`)
 				}
@@ -96,8 +97,8 @@ func TestJSONSubsetMatchesPartOfAKey(t *testing.T) {
 	orders := registry.Attach(k.Topic("orders"))
 	require.NoError(t, orders.Produce(fk.KV(`{"shop":1,"id":"a"}`, `{}`), fk.KV(`{"shop":1,"id":"b"}`, `{}`)))
 	withKey := fk.JSONSubset(`{}`).WithKey
-	require.Contains(t, failures(t, func(tb testing.TB) { orders.RequireRecords(tb, fk.InOrder(withKey(`{"id":"c"}`))) }), `key $.id: want "c", got "a"`)
-	require.Contains(t, failures(t, func(tb testing.TB) { orders.RequireRecords(tb, fk.AtMostOnce(withKey(`{"shop":1}`))) }), "1 duplicate")
+	require.Contains(t, faketb.Run(t, func(tb testing.TB) { orders.RequireRecords(tb, fk.InOrder(withKey(`{"id":"c"}`))) }), `key $.id: want "c", got "a"`)
+	require.Contains(t, faketb.Run(t, func(tb testing.TB) { orders.RequireRecords(tb, fk.AtMostOnce(withKey(`{"shop":1}`))) }), "1 duplicate")
 	orders.RequireRecords(t, fk.AnyOrder(withKey(`{"shop":1}`), withKey(`{"id":"a"}`)))
 }
 
@@ -121,7 +122,7 @@ func TestUndecodableRecordsMatchNothing(t *testing.T) {
 		k, registry, _ := start(t)
 		mustRegister(t, registry, "orders-value", "AVRO", orderV1)
 		require.NoError(t, k.Topic("orders").Produce(r))
-		require.Contains(t, failures(t, func(tb testing.TB) { k.Topic("orders").RequireRecords(tb, fk.InOrder(fk.JSONSubset(`{}`))) }), want)
+		require.Contains(t, faketb.Run(t, func(tb testing.TB) { k.Topic("orders").RequireRecords(tb, fk.InOrder(fk.JSONSubset(`{}`))) }), want)
 	}
 }
 
@@ -210,7 +211,7 @@ func TestAKeyWithItsSchemaInAHeaderIsNotComparedAsText(t *testing.T) {
 	withKey := func(key string) fk.Record { return fk.KV(key, "v").With("__key_schema_id", schema1) }
 	orders := k.Topic("orders")
 	require.NoError(t, orders.Produce(withKey("2"), withKey("\x04"))) // 25 and 2 in Avro
-	require.NotEmpty(t, failures(t, func(tb testing.TB) { orders.RequireRecords(tb, fk.InOrder(fk.KV("2", "v"))) }))
+	require.NotEmpty(t, faketb.Run(t, func(tb testing.TB) { orders.RequireRecords(tb, fk.InOrder(fk.KV("2", "v"))) }))
 	orders.RequireRecords(t, fk.PerKey(fk.KV("2", "v")))
 	orders.RequireRecords(t, fk.AnyOrder(withKey("2")))
 }
@@ -221,7 +222,7 @@ func TestPlainKeysAreComparedAsWithoutARegistry(t *testing.T) {
 	tight, spaced := fk.KV(`{"a":1}`, "v"), fk.KV(`{"a": 1}`, "v")
 	orders := k.Topic("orders")
 	require.NoError(t, orders.Produce(tight, spaced))
-	require.NotEmpty(t, failures(t, func(tb testing.TB) { orders.RequireRecords(tb, fk.AnyOrder(tight, tight)) }))
+	require.NotEmpty(t, faketb.Run(t, func(tb testing.TB) { orders.RequireRecords(tb, fk.AnyOrder(tight, tight)) }))
 	orders.RequireRecords(t, fk.PerKey(spaced, tight))
 }
 
@@ -231,7 +232,7 @@ func TestAtMostOnceFailsForValuesThatItCannotCompare(t *testing.T) {
 	mustRegister(t, registry, "orders-value", "AVRO", `"string"`)
 	orders := registry.Attach(k.Topic("orders"))
 	atMostOnce := func(r fk.Record) string {
-		return failures(t, func(tb testing.TB) { orders.RequireRecords(tb, fk.AtMostOnce(r)) })
+		return faketb.Run(t, func(tb testing.TB) { orders.RequireRecords(tb, fk.AtMostOnce(r)) })
 	}
 	require.NoError(t, orders.Produce(fk.V("a"), fk.V("a")))
 	require.Contains(t, atMostOnce(fk.V("a")), "JSON(...)")

@@ -1,28 +1,22 @@
 package web_test
 
 import (
-	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 	"github.com/fakekafka/fakekafka/web"
 )
 
-// endedTest runs cleanups at once.
-type endedTest struct {
-	testing.TB
-	failed bool
-	log    string
-}
+// unsafeName is a test whose name is neither a file name nor HTML text.
+type unsafeName struct{ *faketb.TB }
 
-func (e *endedTest) Name() string                    { return "TestX/../<b>" }
-func (e *endedTest) Failed() bool                    { return e.failed }
-func (e *endedTest) Cleanup(f func())                { f() }
-func (e *endedTest) Logf(format string, args ...any) { e.log = fmt.Sprintf(format, args...) }
+func (unsafeName) Name() string { return "TestX/../<b>" }
 
 func TestSaveChartOnFailure(t *testing.T) {
 	k := fakekafka.Start(t, fakekafka.Topic("orders", 1))
@@ -30,25 +24,34 @@ func TestSaveChartOnFailure(t *testing.T) {
 	k.Group("billing").AwaitStable(t, 1)
 	dir := filepath.Join(t.TempDir(), "artifacts")
 
-	web.SaveChartOnFailure(&endedTest{TB: t}, k, dir)
+	passed := faketb.New(t)
+	web.SaveChartOnFailure(passed, k, dir)
+	require.Empty(t, passed.End())
 	require.NoDirExists(t, dir)
 
-	failed := &endedTest{TB: t, failed: true}
+	var log string
+	fail := func(dir string) {
+		tb := unsafeName{faketb.New(t)}
+		web.SaveChartOnFailure(tb, k, dir)
+		tb.Error("failed")
+		require.Equal(t, "failed", tb.End())
+		log = strings.Join(tb.Logs(), "\n")
+	}
 	requireSaved := func(name string) {
-		require.Contains(t, failed.log, filepath.Join(dir, name))
+		require.Contains(t, log, filepath.Join(dir, name))
 		html, err := os.ReadFile(filepath.Join(dir, name))
 		require.NoError(t, err)
 		require.Contains(t, string(html), `"members":["worker"]`)
 		require.NotContains(t, string(html), "<b>")
 	}
-	web.SaveChartOnFailure(failed, k, dir)
+	fail(dir)
 	requireSaved("TestX_b_.html")
 
 	k.Close()
 	t.Setenv("FAKEKAFKA_ARTIFACTS", dir)
-	web.SaveChartOnFailure(failed, k, "")
+	fail("")
 	requireSaved("TestX_b_-2.html")
 
-	web.SaveChartOnFailure(failed, k, filepath.Join(dir, "TestX_b_.html"))
-	require.Contains(t, failed.log, "cannot save")
+	fail(filepath.Join(dir, "TestX_b_.html"))
+	require.Contains(t, log, "cannot save")
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 )
 
 func TestAwaitFetchingAfterEagerRebalance(t *testing.T) {
@@ -43,7 +44,7 @@ func TestSkipWithoutChangeOfOwner(t *testing.T) {
 		f.fill(1)
 		require.Len(t, poll(cl), 1)
 		f.commit(cl, 0, 6)
-		require.Contains(t, failure(t, f.g.RequireNothingSkipped), "5 records are skipped: the group was never sent offsets 0-4")
+		require.Contains(t, faketb.FatalMessage(t, f.g.RequireNothingSkipped), "5 records are skipped: the group was never sent offsets 0-4")
 	})
 }
 
@@ -105,8 +106,8 @@ func TestFindingsSurviveHistoryTrimming(t *testing.T) {
 			f.commit(one, 0, 7)
 		}
 		require.Equal(t, groups.EventCommitted, f.g.History()[0].Kind, "the history was trimmed")
-		require.Contains(t, failure(t, f.g.RequireNothingSkipped), "offsets 0-4")
-		require.Contains(t, failure(t, f.g.RequireNoDoubleOwner), "still owned it")
+		require.Contains(t, faketb.FatalMessage(t, f.g.RequireNothingSkipped), "offsets 0-4")
+		require.Contains(t, faketb.FatalMessage(t, f.g.RequireNoDoubleOwner), "still owned it")
 		require.Len(t, f.g.UnsafeCommits(), 1)
 	}, fakekafka.MaxMemory(8<<20))
 }
@@ -118,7 +119,7 @@ func TestAwaitFetchingNamesADoubleOwner(t *testing.T) {
 		f.consumer("w1", faulty)
 		f.consumer("w2", faulty)
 		f.g.AwaitStable(t, 2)
-		require.Contains(t, failure(t, f.g.AwaitFetching), "in-0 has more than one owner")
+		require.Contains(t, faketb.FatalMessage(t, f.g.AwaitFetching), "in-0 has more than one owner")
 	})
 }
 
@@ -131,7 +132,7 @@ func TestCommitAfterRevocation(t *testing.T) {
 		f.g.RequireOwner(t, "in", 0, "w1")
 		f.g.RequireSafeCommits(t)
 		f.commit(old, 0, 10)
-		require.Contains(t, failure(t, f.g.RequireSafeCommits), "w2: committed in-0 at offset 10 while w1 (")
+		require.Contains(t, faketb.FatalMessage(t, f.g.RequireSafeCommits), "w2: committed in-0 at offset 10 while w1 (")
 	})
 }
 
@@ -142,8 +143,8 @@ func TestCommitBeyondLogEnd(t *testing.T) {
 		poll(cl)
 		f.commit(cl, 0, 11)
 		f.fill(5)
-		require.Contains(t, failure(t, f.g.RequireSafeCommits), "at offset 11, beyond the log end offset 10")
-		require.Contains(t, failure(t, f.k.Group("typo").RequireSafeCommits), "no such group")
+		require.Contains(t, faketb.FatalMessage(t, f.g.RequireSafeCommits), "at offset 11, beyond the log end offset 10")
+		require.Contains(t, faketb.FatalMessage(t, f.k.Group("typo").RequireSafeCommits), "no such group")
 	})
 }
 
@@ -155,7 +156,7 @@ func TestTruncatedBatchIsNotSent(t *testing.T) {
 		f.commit(cl, 0, 1)
 		f.g.RequireSafeCommits(t)
 		f.commit(cl, 0, 2)
-		require.Contains(t, failure(t, f.g.RequireSafeCommits), "had not been sent the records from offset 1 on")
+		require.Contains(t, faketb.FatalMessage(t, f.g.RequireSafeCommits), "had not been sent the records from offset 1 on")
 	})
 }
 
@@ -180,7 +181,7 @@ func TestMarkersAndAbortedRecordsAreNotFindings(t *testing.T) {
 		f.g.RequireNothingSkipped(t)
 		f.g.RequireSafeCommits(t)
 		f.commit(cl, 0, 2)
-		require.Contains(t, failure(t, f.g.RequireSafeCommits), "backwards from offset 3")
+		require.Contains(t, faketb.FatalMessage(t, f.g.RequireSafeCommits), "backwards from offset 3")
 	})
 }
 
@@ -211,7 +212,7 @@ func TestSharedClientIDGivesNoResult(t *testing.T) {
 		f.g.AwaitFetching(t)
 		require.Len(t, poll(f.client("kgo", kgo.ConsumeTopics("in"))), 5)
 		member.Close()
-		message := failure(t, f.g.RequireNothingSkipped)
+		message := faketb.FatalMessage(t, f.g.RequireNothingSkipped)
 		require.Contains(t, message, "the result is unknown")
 		require.Contains(t, message, "give each consumer its own client.id")
 	})

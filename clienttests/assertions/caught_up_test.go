@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 )
 
 var readCommitted = kgo.FetchIsolationLevel(kgo.ReadCommitted())
@@ -61,7 +62,7 @@ func TestLagCountsWhatTheGroupCanReceive(t *testing.T) {
 				require.Len(t, poll(cl), 1+int(want))
 				f.commit(cl, 0, 1)
 				f.g.RequireLag(t, want)
-				require.Equal(t, want == 0, failure(t, f.k.AwaitIdle) == "")
+				require.Equal(t, want == 0, faketb.FatalMessage(t, f.k.AwaitIdle) == "")
 				cl.Close()
 				f.g.RequireLag(t, want)
 			})
@@ -97,8 +98,8 @@ func TestTransactionDelaysWaitsOnlyWhileItsProcessCanEndIt(t *testing.T) {
 					}
 				})
 				require.NoError(t, <-written)
-				require.Contains(t, failure(t, f.lagIsZero), `process "writer" has the transaction "tx" open`)
-				require.Contains(t, failure(t, f.k.AwaitIdle), `process "writer" has the transaction "tx" open`)
+				require.Contains(t, faketb.FatalMessage(t, f.lagIsZero), `process "writer" has the transaction "tx" open`)
+				require.Contains(t, faketb.FatalMessage(t, f.k.AwaitIdle), `process "writer" has the transaction "tx" open`)
 				stop(f, app, commit)
 				f.g.AwaitLag(t, 0)
 				_, committed := f.g.Committed("in", 0)
@@ -179,7 +180,7 @@ func TestStoppedFetchDoesNotCount(t *testing.T) {
 					f.g.AwaitFetching(t)
 					cl.PauseFetchPartitions(map[string][]int32{"in": want})
 					settle()
-					require.Contains(t, failure(t, f.g.AwaitFetching), "w is not fetching "+paused+"\n")
+					require.Contains(t, faketb.FatalMessage(t, f.g.AwaitFetching), "w is not fetching "+paused+"\n")
 					cl.ResumeFetchPartitions(map[string][]int32{"in": want})
 				}
 				f.g.AwaitFetching(t)
@@ -225,7 +226,7 @@ func TestUnsubscribedTopicIsNoLag(t *testing.T) {
 func TestMisspelledTopicOfFranzGoFails(t *testing.T) {
 	inBubble(t, func(t *testing.T, f fixture) {
 		f.worker("w", kgo.ConsumeTopics("in", "oders"))
-		require.Contains(t, failure(t, f.g.AwaitFetching), `w wants the topic "oders", which does not exist, and the group does not read "orders"`)
+		require.Contains(t, faketb.FatalMessage(t, f.g.AwaitFetching), `w wants the topic "oders", which does not exist, and the group does not read "orders"`)
 	}, fakekafka.Topic("orders", 1), fakekafka.AutoCreateTopics(false))
 }
 
@@ -244,7 +245,7 @@ func TestClientsOfOneProcessAreToldApart(t *testing.T) {
 		f.g.AwaitLag(t, 0)
 		f.g.RequireSafeCommits(t)
 		f.g.RequireNothingSkipped(t)
-		require.Contains(t, failure(t, f.k.Group("late").RequireNothingSkipped), "app: in-0 is fetched from 2 on, 2 records are skipped")
+		require.Contains(t, faketb.FatalMessage(t, f.k.Group("late").RequireNothingSkipped), "app: in-0 is fetched from 2 on, 2 records are skipped")
 	})
 }
 
@@ -320,7 +321,7 @@ func TestOtherReaderDoesNotChangeTheIsolationLevelForGood(t *testing.T) {
 		f.g.AwaitLag(t, 0)
 		other := f.client("kgo", kgo.ConsumeTopics("in"))
 		require.Len(t, poll(other), 1)
-		require.Contains(t, failure(t, f.lagIsZero), "give each consumer its own client.id")
+		require.Contains(t, faketb.FatalMessage(t, f.lagIsZero), "give each consumer its own client.id")
 		other.Close()
 		f.g.AwaitLag(t, 0)
 	})

@@ -17,6 +17,7 @@ import (
 	"github.com/fakekafka/fakekafka/clients/saramatest"
 	"github.com/fakekafka/fakekafka/explore"
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 )
 
 // A consumeFunc reads the topic "in" in the group "g", and commits a record after handle returns.
@@ -100,7 +101,7 @@ func TestRequireHandledWithEachClient(t *testing.T) {
 			f.g.RequireHandled(t)
 			f.fill(3)
 			f.g.AwaitLag(t, 0)
-			require.Regexp(t, `\+\d+\.\d+s worker: committed in-0 at offset [56]: offset 4 never handled\n`, failure(t, f.g.RequireHandled))
+			require.Regexp(t, `\+\d+\.\d+s worker: committed in-0 at offset [56]: offset 4 never handled\n`, faketb.FatalMessage(t, f.g.RequireHandled))
 			f.g.RequireSafeCommits(t)
 		})
 	}
@@ -124,7 +125,7 @@ func TestReportAfterACrashDoesNotHideTheCommit(t *testing.T) {
 	f.g.AwaitLag(t, 0)
 	app.Crash()
 	<-reported
-	require.Contains(t, failure(t, f.g.RequireHandled), "offset 0 handled only after the commit")
+	require.Contains(t, faketb.FatalMessage(t, f.g.RequireHandled), "offset 0 handled only after the commit")
 }
 
 func (f fixture) handle(records []*kgo.Record) {
@@ -156,7 +157,7 @@ func TestRecordsThatNeedNoReport(t *testing.T) {
 		f.fill(1)
 		f.commit(cl, 0, 9)
 		require.NoError(t, f.k.Topic("in").DeleteRecords(0, 9))
-		require.Contains(t, failure(t, f.g.RequireHandled), ": offset 8 never handled", "a deletion after the commit hides nothing")
+		require.Contains(t, faketb.FatalMessage(t, f.g.RequireHandled), ": offset 8 never handled", "a deletion after the commit hides nothing")
 	})
 }
 
@@ -168,7 +169,7 @@ func TestRecordsBeforeALatestStartNeedNoReport(t *testing.T) {
 		f.fill(2)
 		f.handle(poll(cl)[1:])
 		f.commit(cl, 0, 7)
-		require.Contains(t, failure(t, f.g.RequireHandled), ": offset 5 never handled")
+		require.Contains(t, faketb.FatalMessage(t, f.g.RequireHandled), ": offset 5 never handled")
 	})
 }
 
@@ -189,7 +190,7 @@ func TestRequireHandledInTransactions(t *testing.T) {
 		transact(f.handle)
 		f.g.RequireHandled(t)
 		transact(func([]*kgo.Record) {})
-		require.Contains(t, failure(t, f.g.RequireHandled), "relay: committed in-0 at offset 2: offset 1 never handled")
+		require.Contains(t, faketb.FatalMessage(t, f.g.RequireHandled), "relay: committed in-0 at offset 2: offset 1 never handled")
 	})
 }
 
@@ -211,7 +212,7 @@ func TestRequireHandledInAShareGroup(t *testing.T) {
 		f.g.AwaitLag(t, 0)
 		f.handle(records[2:3])
 		require.Regexp(t, `found: \S+ w: accepted records of in-0: offset 3 never handled\n`+
-			` +\S+ w: accepted records of in-0: offset 2 handled only after the commit\n`, failure(t, f.g.RequireHandled))
+			` +\S+ w: accepted records of in-0: offset 2 handled only after the commit\n`, faketb.FatalMessage(t, f.g.RequireHandled))
 	})
 }
 
@@ -223,13 +224,13 @@ func TestMisspelledNamesFailRequireHandled(t *testing.T) {
 		typo := f.k.Group("gg")
 		typo.MarkHandled("in", 0, 0)
 		f.commit(cl, 0, 1)
-		require.Contains(t, failure(t, typo.RequireHandled), "no such group")
-		require.Contains(t, failure(t, f.g.RequireHandled), "offset 0 never handled")
+		require.Contains(t, faketb.FatalMessage(t, typo.RequireHandled), "no such group")
+		require.Contains(t, faketb.FatalMessage(t, f.g.RequireHandled), "offset 0 never handled")
 
 		f.g.MarkHandled("inn", 0, 0)
 		f.g.MarkHandled("in", 7, 0)
 		f.g.MarkHandled("in", 0, -1)
-		require.Contains(t, failure(t, f.g.RequireHandled), `MarkHandled was called with the negative offset -1 of topic "in"; `+
+		require.Contains(t, faketb.FatalMessage(t, f.g.RequireHandled), `MarkHandled was called with the negative offset -1 of topic "in"; `+
 			`partition 7 of topic "in", which did not exist; partition 0 of topic "inn", which did not exist`)
 	})
 }
@@ -256,7 +257,7 @@ func TestRequireHandledInScopes(t *testing.T) {
 				f.g.MarkHandled("in", 0, 0)
 			}
 			require.NoError(t, cl.CommitRecords(t.Context(), records...))
-			require.Equal(t, reports, failure(t, f.g.RequireHandled) == "")
+			require.Equal(t, reports, faketb.FatalMessage(t, f.g.RequireHandled) == "")
 		}
 	})
 }
@@ -274,7 +275,7 @@ func TestRequireHandledAfterReopeningADataDir(t *testing.T) {
 		cl := f.consumer("w")
 		f.handle(poll(cl)[1:])
 		f.commit(cl, 0, 4)
-		require.Contains(t, failure(t, f.g.RequireHandled), ": offset 2 never handled")
+		require.Contains(t, faketb.FatalMessage(t, f.g.RequireHandled), ": offset 2 never handled")
 	}, dir)
 }
 

@@ -3,8 +3,6 @@ package assertions
 
 import (
 	"context"
-	"fmt"
-	"runtime"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -81,27 +79,6 @@ func poll(cl *kgo.Client) (records []*kgo.Record) {
 		records = append(records, cl.PollFetches(ctx).Records()...)
 	}
 	return records
-}
-
-type spy struct {
-	testing.TB
-	message string
-}
-
-func (s *spy) Fatal(args ...any) {
-	s.message = fmt.Sprint(args...)
-	runtime.Goexit()
-}
-
-// failure returns an assertion's failure message, or "" if it passes.
-func failure(t testing.TB, assertion func(testing.TB)) string {
-	s, done := &spy{TB: t}, make(chan struct{})
-	go func() {
-		defer close(done)
-		assertion(s)
-	}()
-	<-done
-	return s.message
 }
 
 // canceled returns a context with which a wait checks its condition once.

@@ -18,6 +18,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 )
 
 var seeds = flag.Int("seeds", 32, "number of random scenarios in TestAssertionsAgreeWithClients")
@@ -269,7 +270,7 @@ func (s *scenario) compare() [2]bool {
 	require.Equal(s.t, s.unsafe, unsafe)
 
 	want := [2]bool{len(s.skipped) > 0, len(s.unsafe) > 0}
-	require.Equal(s.t, want, [2]bool{failure(s.t, s.g.RequireNothingSkipped) != "", failure(s.t, s.g.RequireSafeCommits) != ""})
+	require.Equal(s.t, want, [2]bool{faketb.FatalMessage(s.t, s.g.RequireNothingSkipped) != "", faketb.FatalMessage(s.t, s.g.RequireSafeCommits) != ""})
 	s.g.RequireNoDoubleOwner(s.t) // each probe had one receiver
 	return want
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 )
 
 // shareConsumer returns a member of the share group "g".
@@ -57,7 +58,7 @@ func TestShareAssertions(t *testing.T) {
 			"no such group":                                      f.k.Group("typo").RequireNothingArchived,
 			"a classic group, not a share group":                 f.k.Group("classic").RequireNothingArchived,
 		} {
-			require.Contains(t, failure(t, assertion), want)
+			require.Contains(t, faketb.FatalMessage(t, assertion), want)
 		}
 	}, fakekafka.WaitLimit(3*time.Second))
 }
@@ -71,7 +72,7 @@ func TestShareGroupThatStartsAtTheEnd(t *testing.T) {
 			func(t testing.TB) { f.g.AwaitLag(t, 0) },
 			func(t testing.TB) { f.g.AwaitAcknowledged(t, "in", 0, 0) },
 		} {
-			require.Contains(t, failure(t, assertion), "share.auto.offset.reset=earliest")
+			require.Contains(t, faketb.FatalMessage(t, assertion), "share.auto.offset.reset=earliest")
 		}
 	})
 }
@@ -98,7 +99,7 @@ func TestShareGroupControls(t *testing.T) {
 		g, fetches := f.g, f.k.On(fakekafka.ShareFetch).Hold()
 		a := f.shareConsumer("a")
 		g.AwaitStable(t, 1)
-		require.Contains(t, failure(t, g.AwaitFetching), "a is not fetching in 0")
+		require.Contains(t, faketb.FatalMessage(t, g.AwaitFetching), "a is not fetching in 0")
 		fetches.Release()
 		g.AwaitFetching(t)
 		f.fill(1)

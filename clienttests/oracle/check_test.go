@@ -4,10 +4,11 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"runtime"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 )
 
 // change describes what the test has just done to the group.
@@ -135,32 +136,15 @@ func (r *report) publish() {
 
 // assert runs an assertion, which must pass or fail as the truth says.
 func (r *report) assert(name string, passes bool, assertion func(testing.TB)) {
-	s, done := &spy{TB: r.w.t}, make(chan struct{})
-	go func() {
-		defer close(done)
-		assertion(s)
-	}()
-	<-done
+	failure := faketb.FatalMessage(r.w.t, assertion)
 	switch {
-	case passes && s.failure != "":
-		r.differ(name, "fails, but must pass: %s", withoutTimeline(s.failure))
-	case !passes && s.failure == "":
+	case passes && failure != "":
+		r.differ(name, "fails, but must pass: %s", withoutTimeline(failure))
+	case !passes && failure == "":
 		r.differ(name, "passes, but must fail")
 	}
 	r.covered = append(r.covered, outcome(name, passes))
 }
-
-type spy struct {
-	testing.TB
-	failure string
-}
-
-func (s *spy) Fatal(args ...any) {
-	s.failure = fmt.Sprint(args...)
-	runtime.Goexit()
-}
-
-func (s *spy) Fatalf(format string, args ...any) { s.Fatal(fmt.Sprintf(format, args...)) }
 
 func withoutTimeline(message string) string {
 	message, _, _ = strings.Cut(message, "\ngroup ")

@@ -3,9 +3,7 @@ package authz_test
 import (
 	"fmt"
 	"io"
-	"runtime"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
@@ -14,6 +12,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
+	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 )
 
 var readOrders = fakekafka.Allow("alice", fakekafka.OpRead, fakekafka.OnTopic("orders"))
@@ -103,24 +102,9 @@ func TestFailedWaitNamesMissingACL(t *testing.T) {
 	t.Parallel()
 	k := start(t, fakekafka.Topic("orders", 1), fakekafka.ACLs(), fakekafka.WaitLimit(time.Millisecond))
 	login(t, k.Bootstrap(), "alice").send(wire.Produce, 9, `Acks:1,Topics:[{Topic:"orders",Partitions:[{}]}]`)
-	r := &errorRecorder{TB: t}
-	var wait sync.WaitGroup
-	wait.Go(func() { k.Topic("orders").AwaitRecords(r, fakekafka.InOrder(fakekafka.V("order"))) })
-	wait.Wait()
-	require.Contains(t, r.text, `client "probe" was denied: Produce needs the ACL: allow User:alice Write topic orders`)
+	failure := faketb.FatalMessage(t, func(tb testing.TB) { k.Topic("orders").AwaitRecords(tb, fakekafka.InOrder(fakekafka.V("order"))) })
+	require.Contains(t, failure, `client "probe" was denied: Produce needs the ACL: allow User:alice Write topic orders`)
 }
-
-// errorRecorder collects the errors that a cluster reports to its test.
-type errorRecorder struct {
-	testing.TB
-	text string
-}
-
-func (r *errorRecorder) Error(args ...any) { r.text += fmt.Sprintln(args...) }
-
-func (r *errorRecorder) Fatal(args ...any) { r.Error(args...); runtime.Goexit() }
-
-func (r *errorRecorder) Fatalf(format string, args ...any) { r.Fatal(fmt.Sprintf(format, args...)) }
 
 func TestMisuseIsReported(t *testing.T) {
 	t.Parallel()
@@ -135,11 +119,11 @@ func TestMisuseIsReported(t *testing.T) {
 		require.ErrorContains(t, err, want)
 	}
 
-	r := &errorRecorder{TB: t}
+	r := faketb.New(t)
 	k := start(r)
 	require.ErrorContains(t, k.CreateACLs(readOrders), "no authorizer")
 	require.Nil(t, k.RequiredACLs("alice"))
-	require.Contains(t, r.text, `SuperUsers("User:alice")`)
+	require.Contains(t, r.Errors(), `SuperUsers("User:alice")`)
 
 	k = start(r, fakekafka.ACLs(readOrders))
 	require.ErrorContains(t, k.DeleteACLs(readOrders, readOrders.From("10.0.0.1")), "does not exist")

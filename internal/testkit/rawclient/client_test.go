@@ -3,18 +3,17 @@ package rawclient
 import (
 	"bytes"
 	"encoding/binary"
-	"fmt"
 	"io"
 	"net"
 	"os"
-	"runtime"
-	"sync"
 	"testing"
 	"testing/iotest"
 	"time"
 
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 )
 
 // cannedConn discards writes and serves reads from a reader.
@@ -33,22 +32,9 @@ func frame(correlationID uint32, rest ...byte) []byte {
 	return append(binary.BigEndian.AppendUint32(b, correlationID), rest...)
 }
 
-// fatalRecorder keeps the message of a fatal failure.
-type fatalRecorder struct {
-	testing.TB
-	message string
-}
-
-func (r *fatalRecorder) Fatal(args ...any)                 { r.message = fmt.Sprint(args...); runtime.Goexit() }
-func (r *fatalRecorder) Fatalf(format string, args ...any) { r.Fatal(fmt.Sprintf(format, args...)) }
-
 // failure runs fn with a client that reads input, and returns the message that failed its test.
 func failure(t *testing.T, input io.Reader, fn func(*Client)) string {
-	r := &fatalRecorder{TB: t}
-	var wg sync.WaitGroup
-	wg.Go(func() { fn(New(r, cannedConn{input: input}, "test")) })
-	wg.Wait()
-	return r.message
+	return faketb.FatalMessage(t, func(tb testing.TB) { fn(New(tb, cannedConn{input: input}, "test")) })
 }
 
 func TestPipelinedResponsesSkipProduceWithoutAcks(t *testing.T) {
