@@ -1,14 +1,12 @@
 package main
 
 import (
-	"encoding/binary"
 	"errors"
-	"io"
 	"net"
-	"os"
 	"time"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/rawclient"
 )
 
 // settings are those that apache-kafka/start.sh gives Kafka, and an assignor of consumer groups that doesn't wait.
@@ -70,18 +68,13 @@ func (c *conn) send(frame []byte) {
 }
 
 func (c *conn) read() outcome {
-	var size [4]byte
-	if _, err := io.ReadFull(c.tcp, size[:]); err != nil {
-		if errors.Is(err, os.ErrDeadlineExceeded) || errors.Is(err, net.ErrClosed) {
-			return outcome{what: silent}
-		}
-		return outcome{what: closed}
+	switch frame, err := rawclient.ReadFrame(c.tcp, nil); {
+	case err == nil:
+		return outcome{answered, frame}
+	case errors.Is(err, net.ErrClosed):
+		return outcome{what: silent}
 	}
-	frame := make([]byte, binary.BigEndian.Uint32(size[:]))
-	if _, err := io.ReadFull(c.tcp, frame); err != nil {
-		return outcome{what: closed}
-	}
-	return outcome{answered, frame}
+	return outcome{what: closed}
 }
 
 // await waits for the outcome; it is silent if none comes within d. It may be called again then.

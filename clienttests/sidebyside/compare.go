@@ -1,11 +1,12 @@
 package main
 
 import (
-	"encoding/binary"
 	"encoding/hex"
 	"fmt"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/fakekafka/fakekafka/internal/testkit/rawclient"
 )
 
 // answer is an outcome that can be compared.
@@ -36,18 +37,7 @@ func decode(q kmsg.Request, frame []byte) (response kmsg.Response, err error) {
 			err = fmt.Errorf("not an answer (%v)", x)
 		}
 	}()
-	skip := 4 // the correlation id
-	response = q.ResponseKind()
-	if response.IsFlexible() && response.Key() != int16(kmsg.ApiVersions) {
-		skip++
-	}
-	if len(frame) < skip || binary.BigEndian.Uint32(frame) != 1 {
-		return nil, fmt.Errorf("not an answer")
-	}
-	if err := response.ReadFrom(frame[skip:]); err != nil {
-		return nil, fmt.Errorf("not an answer (%w)", err)
-	}
-	return response, nil
+	return rawclient.Decode(q, 1, frame)
 }
 
 // differ names the first place in which two answers differ and what stands there; "" if there is none.

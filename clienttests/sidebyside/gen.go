@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/fakekafka/fakekafka/internal/testkit/rawclient"
 )
 
 // step is one request of a sequence. Its seed is its own, so that it stays the same when steps before it are left out.
@@ -98,9 +100,7 @@ func (a *area) kindOf(g *gen) kind {
 	panic("unreachable")
 }
 
-var formatter = kmsg.NewRequestFormatter(kmsg.FormatterClientID("side"))
-
-func frameOf(q kmsg.Request) []byte { return formatter.AppendRequest(nil, q, 1) }
+func frameOf(q kmsg.Request) []byte { return rawclient.Encode("side", q, 1) }
 
 func pick[T any](r *rand.Rand, of ...T) T { return of[r.IntN(len(of))] }
 

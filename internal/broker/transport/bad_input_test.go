@@ -2,8 +2,6 @@ package transport_test
 
 import (
 	"bytes"
-	"encoding/binary"
-	"io"
 	"log/slog"
 	"strings"
 	"testing"
@@ -14,6 +12,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker"
 	"github.com/fakekafka/fakekafka/internal/broker/brokertest"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
+	"github.com/fakekafka/fakekafka/internal/testkit/rawclient"
 )
 
 func TestBadInputClosesOnlyItsConnection(t *testing.T) {
@@ -67,16 +66,10 @@ func TestRequestsBeforeBadInputGetResponses(t *testing.T) {
 	good := brokertest.Frame(brokertest.Header(wire.ApiVersions, 0))
 	_, err := nc.Write(bytes.Join([][]byte{good, good, brokertest.Frame(brokertest.Header(200, 0)), good}, nil))
 	require.NoError(t, err)
-	require.NoError(t, nc.SetReadDeadline(time.Now().Add(20*time.Second)))
-	responses := 0
-	for {
-		var size [4]byte
-		if _, err := io.ReadFull(nc, size[:]); err != nil {
-			break
-		}
-		_, err := io.CopyN(io.Discard, nc, int64(binary.BigEndian.Uint32(size[:])))
+	rest := bytes.NewReader(nc.AwaitClosed())
+	for range 2 {
+		_, err := rawclient.ReadFrame(rest, nil)
 		require.NoError(t, err)
-		responses++
 	}
-	require.Equal(t, 2, responses)
+	require.Zero(t, rest.Len())
 }

@@ -51,14 +51,17 @@ func TestPipelinedResponsesSkipProduceWithoutAcks(t *testing.T) {
 
 func TestMalformedResponseFailsTheTest(t *testing.T) {
 	for want, input := range map[string][]byte{
-		"correlation ID 2, want 1": frame(2, 0, 0),
-		"frame of -1 bytes":        {0xff, 0xff, 0xff, 0xff},
-		"frame of 0 bytes":         {0, 0, 0, 0},
-		"malformed response":       frame(1, 0), // half an error code
+		"correlation ID 2, want 1":  frame(2, 0, 0),
+		"frame of -1 bytes":         {0xff, 0xff, 0xff, 0xff},
+		"frame of 2147483647 bytes": {0x7f, 0xff, 0xff, 0xff},
+		"frame of 0 bytes":          {0, 0, 0, 0},
+		"malformed response":        frame(1, 0), // half an error code
 	} {
 		require.Contains(t, failure(t, bytes.NewReader(input), func(c *Client) { _, _ = c.Try(&kmsg.HeartbeatRequest{}) }), want)
 	}
 	require.Contains(t, failure(t, bytes.NewReader(frame(1)), func(c *Client) { _, _ = c.Try(&kmsg.ProduceRequest{}) }), "no request is pending")
+	_, err := Decode(&kmsg.HeartbeatRequest{Version: 4}, 1, frame(1, 1, 0, 0, 0, 0, 0, 0, 0)[4:])
+	require.ErrorContains(t, err, "tagged fields in the header")
 }
 
 func TestAwaitClosedRejectsTimeout(t *testing.T) {

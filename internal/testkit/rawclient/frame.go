@@ -1,5 +1,6 @@
-// Package rawclient sends single Kafka requests from tests. Unlike a client library, it uses the
-// exact version and fields that it is given, and never retries or reconnects.
+// Package rawclient sends single Kafka requests from tests and tools. Unlike a client library, it
+// uses the exact version and fields that it is given, and never retries or reconnects. Only Client
+// needs a testing.TB.
 //
 // It does not use internal/kafka/wire, so a bug in the broker's framing cannot cancel itself out.
 package rawclient
@@ -17,6 +18,9 @@ import (
 // ErrMalformed marks a response that arrived but is invalid, as opposed to an I/O error.
 var ErrMalformed = errors.New("malformed response")
 
+// maxFrame limits the memory that a corrupt size prefix can claim.
+const maxFrame = 256 << 20
+
 // Encode returns a request's frame, including the size prefix.
 func Encode(clientID string, req kmsg.Request, correlationID int32) []byte {
 	return kmsg.NewRequestFormatter(kmsg.FormatterClientID(clientID)).AppendRequest(nil, req, correlationID)
@@ -29,7 +33,7 @@ func ReadFrame(r io.Reader, buf []byte) ([]byte, error) {
 		return nil, err
 	}
 	size := int(int32(binary.BigEndian.Uint32(prefix[:])))
-	if size < 0 {
+	if size < 0 || size > maxFrame {
 		return nil, fmt.Errorf("%w: frame of %d bytes", ErrMalformed, size)
 	}
 	buf = slices.Grow(buf[:0], size)[:size]
@@ -50,6 +54,9 @@ func Decode(req kmsg.Request, correlationID int32, frame []byte) (kmsg.Response,
 	}
 	if got := int32(binary.BigEndian.Uint32(frame)); got != correlationID {
 		return nil, fmt.Errorf("%w: correlation ID %d, want %d", ErrMalformed, got, correlationID)
+	}
+	if header > 4 && frame[4] != 0 {
+		return nil, fmt.Errorf("%w: tagged fields in the header", ErrMalformed)
 	}
 	resp := req.ResponseKind()
 	if err := resp.ReadFrom(frame[header:]); err != nil {
