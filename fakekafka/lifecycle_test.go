@@ -17,6 +17,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/broker/brokertest"
 	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 	"github.com/fakekafka/fakekafka/internal/testkit/rawclient"
 )
@@ -256,25 +257,14 @@ func TestBadOptions(t *testing.T) {
 
 func TestSettingsWithoutEffectAreLoggedOnce(t *testing.T) {
 	t.Parallel()
-	var mu sync.Mutex
-	var log strings.Builder
-	logger := slog.New(slog.NewTextHandler(writerFunc(func(p []byte) (int, error) {
-		mu.Lock()
-		defer mu.Unlock()
-		return log.Write(p)
-	}), nil))
+	var log brokertest.LogBuffer
+	logger := slog.New(slog.NewTextHandler(&log, nil))
 	k, err := fakekafka.New(fakekafka.Brokers(3), fakekafka.Logger(logger), fakekafka.Config("num.io.threads", "4"), fakekafka.Config("num.partitions", "3"))
 	require.NoError(t, err)
 	defer k.Close()
-	mu.Lock()
-	defer mu.Unlock()
 	require.Equal(t, 1, strings.Count(log.String(), "num.io.threads"), log.String())
 	require.NotContains(t, log.String(), "num.partitions", "it has an effect")
 }
-
-type writerFunc func([]byte) (int, error)
-
-func (f writerFunc) Write(p []byte) (int, error) { return f(p) }
 
 func TestStartFailsTheTestForABadOption(t *testing.T) {
 	t.Parallel()

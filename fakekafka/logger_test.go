@@ -12,6 +12,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/assignors"
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/broker/brokertest"
 )
 
 // askingHandler is a logger's handler that asks the cluster whose log it gets.
@@ -50,7 +51,7 @@ func TestALoggerMayAskTheCluster(t *testing.T) {
 // A client from before Kafka 2.1 only sees its connection end, as on Apache Kafka 4: the log says who it was, why, and what to do.
 func TestTheLogNamesAClientThatIsTooOld(t *testing.T) {
 	t.Parallel()
-	var said lockedBuffer
+	var said brokertest.LogBuffer
 	k, err := fakekafka.New(fakekafka.Logger(slog.New(slog.NewTextHandler(&said, nil))))
 	require.NoError(t, err)
 	defer k.Close()

@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	fk "github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/broker/brokertest"
 )
 
 func advertisedRange(t *testing.T, k *fk.Cluster, api fk.API) string {
@@ -49,7 +50,7 @@ func TestMaxVersionMaySelectAnOldRequestVersion(t *testing.T) {
 
 func TestUnservedOldRequestsNameTheClientSetting(t *testing.T) {
 	t.Parallel()
-	var log lockedBuffer
+	var log brokertest.LogBuffer
 	k := fk.Start(t, fk.Version("3.9"), fk.Topic("o", 1), fk.WaitLimit(10*time.Millisecond), fk.Logger(slog.New(slog.NewTextHandler(&log, nil))))
 	dialRaw(t, k, "producer").cut(versioned(produceTo(t, "o", 0), 2))
 	dialRaw(t, k, "consumer").cut(versioned(kmsg.NewPtrFetchRequest(), 3))

@@ -1,7 +1,6 @@
 package fakekafka_test
 
 import (
-	"bytes"
 	"context"
 	"log/slog"
 	"math/rand/v2"
@@ -13,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/broker/brokertest"
 	"github.com/fakekafka/fakekafka/internal/testkit/rawclient"
 )
 
@@ -101,7 +101,7 @@ func TestUnconfirmedRecords(t *testing.T) {
 // steers by those names meanwhile, do nothing worse than to get errors.
 func TestRivals(t *testing.T) {
 	t.Parallel()
-	var said lockedBuffer
+	var said brokertest.LogBuffer
 	k, err := fakekafka.New(fakekafka.Topic("orders", 4), fakekafka.Brokers(2), fakekafka.Logger(slog.New(slog.NewTextHandler(&said, nil))))
 	require.NoError(t, err)
 	defer k.Close()
@@ -198,22 +198,4 @@ func steerRivals(t *testing.T, k *fakekafka.Cluster, names []string, r *rand.Ran
 		}
 		cancel()
 	}
-}
-
-// lockedBuffer is a text that several goroutines write.
-type lockedBuffer struct {
-	mu sync.Mutex
-	b  bytes.Buffer
-}
-
-func (l *lockedBuffer) Write(b []byte) (int, error) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.b.Write(b)
-}
-
-func (l *lockedBuffer) String() string {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.b.String()
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/broker/brokertest"
 	"github.com/fakekafka/fakekafka/internal/testkit/rawclient"
 )
 
@@ -38,7 +39,7 @@ func TestMaxFetchWaitFlag(t *testing.T) {
 	require.GreaterOrEqual(t, emptyFetchTime(t, short, "-max-fetch-wait", "0"), short)
 	require.GreaterOrEqual(t, emptyFetchTime(t, short, "-kafka-timings"), short)
 	for _, bad := range []string{"50", "-1s", "1ns", ""} {
-		var stderr syncBuffer
+		var stderr brokertest.LogBuffer
 		require.Equal(t, 2, run(t.Context(), []string{"-max-fetch-wait", bad}, io.Discard, &stderr))
 		require.Contains(t, stderr.String(), "at least 1ms")
 	}

@@ -11,46 +11,29 @@ import (
 	"os/exec"
 	"runtime"
 	"strings"
-	"sync"
 	"syscall"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/fakekafka/fakekafka/internal/broker/brokertest"
 	"github.com/fakekafka/fakekafka/internal/testkit/binary"
 )
 
 // running is the command in this process.
 type running struct {
 	stdout *bufio.Reader
-	stderr *syncBuffer
+	stderr *brokertest.LogBuffer
 	end    context.CancelFunc
 	code   chan int
-}
-
-type syncBuffer struct {
-	mu sync.Mutex
-	b  bytes.Buffer
-}
-
-func (s *syncBuffer) Write(p []byte) (int, error) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.b.Write(p)
-}
-
-func (s *syncBuffer) String() string {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.b.String()
 }
 
 func start(t *testing.T, args ...string) *running {
 	t.Helper()
 	r, w := io.Pipe()
 	ctx, cancel := context.WithCancel(context.Background())
-	c := &running{stdout: bufio.NewReader(r), stderr: &syncBuffer{}, end: cancel, code: make(chan int, 1)}
+	c := &running{stdout: bufio.NewReader(r), stderr: &brokertest.LogBuffer{}, end: cancel, code: make(chan int, 1)}
 	go func() {
 		code := run(ctx, args, w, c.stderr)
 		w.Close()
