@@ -28,10 +28,13 @@ func (s *Shard) follow(fx Effects, offset int64) int64 {
 }
 
 // durableState returns the durable state of a shard's classic groups, consumer groups and offsets
-// as text. A replay of the log must reproduce it.
-func durableState(s *Shard) string {
+// as text, except for the named groups. A replay of the log must reproduce it.
+func durableState(s *Shard, except ...string) string {
 	var b strings.Builder
 	for _, id := range s.GroupIDs() {
+		if slices.Contains(except, id) {
+			continue
+		}
 		fmt.Fprintf(&b, "%s\n", id)
 		if g := s.classic.Group(id); g != nil {
 			fmt.Fprintf(&b, "  classic")

@@ -95,11 +95,8 @@ func (w *script) advance() error {
 }
 
 func (w *script) restart() error {
-	before := durableState(w.shard)
+	w.requireReplayEqual(0, nil)
 	w.replay()
-	if after := durableState(w.shard); after != before {
-		return fmt.Errorf("the replayed state differs from the live one\nlive:\n%s\nreplayed:\n%s", before, after)
-	}
 	w.effects(w.shard.Loaded(w.now))
 	return nil
 }

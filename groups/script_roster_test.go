@@ -7,8 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kmsg"
-
 	"github.com/fakekafka/fakekafka/internal/kafka/records"
 )
 
@@ -93,22 +91,6 @@ func (w *script) targets() error {
 			line += fmt.Sprintf(", process %s, active %v, standby %v", m.ProcessID, m.ActiveTasks, m.StandbyTasks)
 		}
 		w.printf("%s", line)
-	}
-	return nil
-}
-
-// sendAndCheckReplay sends a request. It then checks that a replay of the log, with and without
-// compaction, restores the share groups and streams groups of the live shard.
-func (w *script) sendAndCheckReplay(c *scriptClient, req kmsg.Request) error {
-	w.send(c, req)
-	live := storedRosters(w.shard)
-	for _, end := range []int{0, len(w.log) / 2, len(w.log)} {
-		other := w.replayCompacted(end)
-		other.Loaded(w.now)
-		if replayed := storedRosters(other); replayed != live {
-			// The scripts print a returned error, so -rewrite would accept it as expected output.
-			w.d.Fatalf(w.t, "replay differs after compacting %d of %d records\nlive:\n%s\nreplayed:\n%s", end, len(w.log), live, replayed)
-		}
 	}
 	return nil
 }

@@ -69,7 +69,8 @@ func (w *script) streamsHeartbeat(epoch int32) error {
 			w.d.Fatalf(w.t, "unknown field %s", field)
 		}
 	}
-	return w.sendAndCheckReplay(c, req)
+	w.send(c, req)
+	return nil
 }
 
 func (w *script) setStreamsAttributes(req *kmsg.StreamsGroupHeartbeatRequest) {
@@ -181,7 +182,8 @@ func (w *script) copartition(words []string) (c records.Copartition) {
 func (w *script) streamsDescribe() error {
 	req := kmsg.NewPtrStreamsGroupDescribeRequest()
 	req.Groups, req.IncludeAuthorizedOperations = w.describedGroups(), w.has("operations")
-	return w.sendAndCheckReplay(w.clientNamed("admin"), req)
+	w.send(w.clientNamed("admin"), req)
+	return nil
 }
 
 var streamsRecordNames = map[int16]string{

@@ -17,7 +17,7 @@ import (
 
 // TestScripts runs the scripts in testdata. The expected output of a command is its trace: records,
 // responses, events and the next deadline. Run the test with -rewrite to regenerate the traces, and
-// review the diff.
+// review the diff. After each command, a replay of the log must equal the live shard.
 func TestScripts(t *testing.T) {
 	t.Parallel()
 	datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
@@ -36,7 +36,9 @@ func runScript(t *testing.T, path string) {
 			d.Fatalf(t, "unknown command: %s", d.Cmd)
 		}
 		w.t, w.d = t, d
-		if err := run(w); err != nil {
+		err := run(w)
+		w.checkReplay()
+		if err != nil {
 			return "error: " + err.Error() + "\n"
 		}
 		return w.trace()
@@ -97,6 +99,9 @@ var scriptCommands = map[string]func(*script) error{
 	"advance": (*script).advance,
 	// restart replaces the shard with one that replays the log.
 	"restart": (*script).restart,
+	// unlogged g [h] names the groups whose state Kafka, too, cannot restore from its log. Until the
+	// next unlogged, only restart compares them with a replay.
+	"unlogged": (*script).setUnlogged,
 	// evict c1, fence c1, rebalance [group=g]
 	"evict":     (*script).evict,
 	"fence":     (*script).fence,
@@ -148,6 +153,8 @@ type script struct {
 	aliases         []string      // pairs for strings.NewReplacer: member ID, alias
 	out             strings.Builder
 	printedDeadline time.Time
+	unlogged        []string // the groups that checkReplay ignores
+	checked         string   // the log length and the live state at the last checkReplay
 }
 
 // loggedRecord is a record or a transaction marker in a simulated log.
@@ -238,8 +245,7 @@ func (w *script) effects(fx Effects) {
 	for _, r := range fx.Replies {
 		c := w.tickets[r.Ticket]
 		if c == nil {
-			w.printf("RESPONSE TO UNKNOWN TICKET: ticket %d %T", r.Ticket, r.Response)
-			continue
+			w.d.Fatalf(w.t, "response to unknown ticket %d: %T", r.Ticket, r.Response)
 		}
 		delete(w.tickets, r.Ticket)
 		c.waiting = slices.DeleteFunc(c.waiting, func(t Ticket) bool { return t == r.Ticket })
