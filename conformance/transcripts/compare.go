@@ -43,7 +43,9 @@ func (r *runner) compare(s *Step, got any) error {
 	if s.OnlyMine {
 		r.keepMine(got)
 	}
-	r.log("    got %s", short(got))
+	if r.trace != nil {
+		fmt.Fprintf(r.trace, "    got %s\n", short(got))
+	}
 	r.lastGot = got
 	if r.record {
 		paths := make([]string, 0, len(s.Bind))

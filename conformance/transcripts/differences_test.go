@@ -1,170 +1,15 @@
 package main
 
 import (
-	"cmp"
-	"fmt"
-	"slices"
+	"errors"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
-
-// parseDifferences returns the indented lines of each scenario in differencesFile.
-func parseDifferences(text string) (map[string][]string, error) {
-	steps := map[string][]string{}
-	var cause, scenario string
-	for i, line := range strings.Split(text, "\n") {
-		switch trimmed := strings.TrimSpace(line); {
-		case trimmed == "" || trimmed[0] == '#':
-		case line[0] == '[':
-			cause, scenario = line, ""
-		case line[0] == ' ' && scenario != "":
-			steps[scenario] = append(steps[scenario], trimmed)
-		case line[0] == ' ':
-			return nil, fmt.Errorf("line %d: a step must follow a scenario", i+1)
-		case cause == "":
-			return nil, fmt.Errorf("line %d: a scenario must follow a cause in brackets", i+1)
-		case steps[line] != nil:
-			return nil, fmt.Errorf("line %d: %s is listed twice", i+1, line)
-		default:
-			scenario, steps[line] = line, []string{}
-		}
-	}
-	for scenario, lines := range steps {
-		if len(lines) == 0 {
-			return nil, fmt.Errorf("%s has no steps", scenario)
-		}
-	}
-	return steps, nil
-}
-
-// numberSteps prefixes each non-empty description with its step, and joins equal neighbors in a range.
-func numberSteps(descriptions []string) (lines []string) {
-	for first := 0; first < len(descriptions); {
-		text, end := descriptions[first], first+1
-		for end < len(descriptions) && descriptions[end] == text {
-			end++
-		}
-		switch {
-		case text == "":
-		case end == first+1:
-			lines = append(lines, fmt.Sprintf("%d %s", end, text))
-		default:
-			lines = append(lines, fmt.Sprintf("%d-%d %s", first+1, end, text))
-		}
-		first = end
-	}
-	return lines
-}
-
-// describe returns how a step that failed with err differs from its recording.
-func (r *runner) describe(s *Step, err error) string {
-	if _, differs := err.(errDiff); differs && s.Pending != "" {
-		return "response to " + s.Pending + " has arrived"
-	}
-	if want, parseErr := parseJSON(s.Expect); parseErr == nil && r.lastGot != nil {
-		if fields := r.env.differingFields(want, r.lastGot, s.Ordered, ""); len(fields) > 0 {
-			return strings.Join(fields, " ")
-		}
-	}
-	return err.Error()
-}
-
-// differingFields returns PATH=VALUE for each field of got that does not match want. It binds the
-// placeholders in the fields that match, so that later steps can use them.
-func (e *env) differingFields(want, got any, ordered bool, path string) []string {
-	if bound, err := match(want, got, e, false, ordered, path); err == nil {
-		e.vals = bound.vals
-		return nil
-	}
-	var fields []string
-	switch w := want.(type) {
-	case *obj:
-		g, ok := got.(*obj)
-		if !ok || !slices.Equal(w.keys, g.keys) {
-			break
-		}
-		keys := w.keys
-		if w.vals["ErrorCode"] != g.vals["ErrorCode"] {
-			keys = []string{"ErrorCode"} // an error response has no other values
-		}
-		for _, k := range keys {
-			fields = append(fields, e.differingFields(w.vals[k], g.vals[k], ordered, path+"."+k)...)
-		}
-	case []any:
-		g, ok := got.([]any)
-		if !ok || len(w) != len(g) || !isObject(w[0]) {
-			break
-		}
-		rest := slices.Clone(g)
-		for i := range w {
-			j := 0
-			if !ordered || strings.HasSuffix(path, ".Members") {
-				j = e.closest(w[i], rest)
-			}
-			fields = append(fields, e.differingFields(w[i], rest[j], ordered, fmt.Sprintf("%s[%d]", path, i))...)
-			rest = slices.Delete(rest, j, j+1)
-		}
-	}
-	if len(fields) == 0 {
-		return []string{strings.TrimPrefix(path, ".") + "=" + abbreviate(e.generalise(got), ordered)}
-	}
-	return fields
-}
-
-func isObject(j any) bool {
-	_, ok := j.(*obj)
-	return ok
-}
-
-// identifiers are the fields that say which entry of an array an object is.
-var identifiers = []string{"Group", "MemberID", "TopicID", "Topic", "Partition", "Name"}
-
-// closest returns the index of the candidate that corresponds to want.
-func (e *env) closest(want any, candidates []any) int {
-	costs := make([]int, len(candidates))
-	for i, c := range candidates {
-		for _, field := range e.clone().differingFields(want, c, false, "") {
-			costs[i]++
-			if name, _, _ := strings.Cut(field, "="); slices.Contains(identifiers, name) {
-				costs[i] += 1000
-			}
-		}
-	}
-	return slices.Index(costs, slices.Min(costs))
-}
-
-// abbreviate prints a value compactly. It prints only the length of a long array or byte string.
-func abbreviate(j any, ordered bool) string {
-	const maxLength = 100
-	switch j := j.(type) {
-	case *obj:
-		fields := make([]string, len(j.keys))
-		for i, k := range j.keys {
-			fields[i] = k + ":" + abbreviate(j.vals[k], ordered)
-		}
-		return "{" + strings.Join(fields, ",") + "}"
-	case []any:
-		entries := make([]string, len(j))
-		for i := range j {
-			entries[i] = abbreviate(j[i], ordered)
-		}
-		if !ordered { // the order of topics depends on their random IDs
-			slices.SortFunc(entries, func(a, b string) int { return cmp.Or(len(a)-len(b), cmp.Compare(a, b)) })
-		}
-		if text := "[" + strings.Join(entries, ",") + "]"; len(text) <= maxLength {
-			return text
-		}
-		return fmt.Sprintf("(%d entries)", len(j))
-	case string:
-		if digits, ok := strings.CutPrefix(j, "hex:"); ok && len(j) > maxLength/2 {
-			return fmt.Sprintf("(%d bytes)", len(digits)/2)
-		}
-	}
-	return flat(j)
-}
 
 func TestDifferingFields(t *testing.T) {
 	for _, tc := range []struct{ name, want, got, fields string }{
@@ -196,9 +41,9 @@ func TestNumberSteps(t *testing.T) {
 }
 
 func TestParseDifferences(t *testing.T) {
-	steps, err := parseDifferences("# why\n[Cause]\nlog/a\n  # why\n  1 A=1\n  2 B=2\n\nlog/b\n  3 C=3\n")
+	steps, err := parseDifferences("# why\n[Cause]\nlog/a\n  # why\n  1 A=1\n  2 B=2\n\nlog/b\n  3 C=3\n", false)
 	require.NoError(t, err)
-	assert.Equal(t, map[string][]string{"log/a": {"1 A=1", "2 B=2"}, "log/b": {"3 C=3"}}, steps)
+	assert.Equal(t, knownDifferences{"log/a": {"1 A=1", "2 B=2"}, "log/b": {"3 C=3"}}, steps)
 
 	for text, want := range map[string]string{
 		"log/a\n  1 A=1":                          "must follow a cause",
@@ -206,7 +51,41 @@ func TestParseDifferences(t *testing.T) {
 		"[Cause]\nlog/a":                          "has no steps",
 		"[Cause]\nlog/a\n  1 A=1\nlog/a\n  2 B=2": "listed twice",
 	} {
-		_, err := parseDifferences(text)
+		_, err := parseDifferences(text, false)
 		assert.ErrorContains(t, err, want)
 	}
+}
+
+func TestReadDifferences(t *testing.T) {
+	dir := t.TempDir()
+	require.NoError(t, os.Mkdir(filepath.Join(dir, "golden"), 0o755))
+	for name, text := range map[string]string{
+		"golden/a.json":       "",
+		"golden/b.json":       "",
+		"differences.txt":     "[Cause]\na\n  1 A=1\n" + inMemoryCause + "\nb\n  2 B=2",
+		"default-timings.txt": "[Cause]\nc\n  3 C=3",
+	} {
+		require.NoError(t, os.WriteFile(filepath.Join(dir, name), []byte(text), 0o644))
+	}
+	known, err := readDifferences(dir, false, false)
+	require.NoError(t, err)
+	assert.Equal(t, knownDifferences{"a": {"1 A=1"}, "b": {"2 B=2"}}, known)
+
+	known, err = readDifferences(dir, false, true)
+	require.NoError(t, err)
+	assert.Equal(t, knownDifferences{"a": {"1 A=1"}}, known, "over TCP")
+
+	_, err = readDifferences(dir, true, false)
+	assert.EqualError(t, err, "default-timings.txt lists c, which does not exist")
+}
+
+func TestCheckAcceptsOnlyTheListedDifferences(t *testing.T) {
+	known := knownDifferences{"a": {"2 A=1"}}
+	at := func(step int, summary string) difference { return difference{step, summary, errors.New("detail")} }
+	assert.NoError(t, known.check("a", []difference{at(2, "A=1")}))
+	assert.NoError(t, known.check("b", nil))
+	assert.ErrorContains(t, known.check("a", nil), "listed, but did not occur: 2 A=1")
+	assert.ErrorContains(t, known.check("a", []difference{at(2, "A=2")}), "not listed: 2 A=2")
+	assert.ErrorContains(t, known.check("a", []difference{at(2, "A=1"), at(5, "B=1")}), "not listed: 5 B=1")
+	assert.ErrorContains(t, known.check("b", []difference{at(2, "A=1")}), "not listed: 2 A=1\n  detail")
 }

@@ -1,9 +1,6 @@
 package main
 
 import (
-	"encoding/json"
-	"os"
-	"path/filepath"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -15,21 +12,21 @@ import (
 
 // The scenarios hold Kafka 3.9's responses to the request versions that Kafka 4.0 removed.
 func TestOldRequestVersions(t *testing.T) {
-	files, err := filepath.Glob("../old-requests/*.json")
+	scenarios, err := loadScenarios("../old-requests", "../old-requests")
 	require.NoError(t, err)
-	require.NotEmpty(t, files)
 	today := time.Now()
-	for _, file := range files {
-		raw, err := os.ReadFile(file)
-		require.NoError(t, err)
-		sc := new(Scenario)
-		require.NoError(t, json.Unmarshal(raw, sc), file)
-		t.Run(sc.Name, func(t *testing.T) {
+	for _, sc := range scenarios {
+		t.Run(sc.id, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				time.Sleep(time.Until(today)) // the scenarios' fixed timestamps must be in the past
-				k := fakekafka.Start(t, append(optionsFor(sc), fakekafka.Version("3.9"))...)
-				r := &runner{bootstrap: k.Bootstrap(), dialContext: k.DialContext, keepGoing: true, sc: sc, log: func(string, ...any) {}}
-				require.NoError(t, r.run(raw))
+				options := []fakekafka.Option{fakekafka.InMemoryNetwork(), fakekafka.KafkaTimings(), fakekafka.Version("3.9")}
+				_, config := sc.cluster(false)
+				for name, value := range config {
+					options = append(options, fakekafka.Config(name, value))
+				}
+				k := fakekafka.Start(t, options...)
+				r := &runner{sc: sc, bootstrap: k.Bootstrap(), dialContext: k.DialContext, runID: fixedRunID}
+				require.NoError(t, r.replay(nil))
 			})
 		})
 	}

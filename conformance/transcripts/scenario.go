@@ -2,6 +2,8 @@ package main
 
 import (
 	"encoding/json"
+	"regexp"
+	"strings"
 )
 
 // A Scenario is one golden file.
@@ -16,6 +18,41 @@ type Scenario struct {
 
 	// LooseMessages: recorded error messages become "$msg" (any string).
 	LooseMessages bool `json:"loose_messages,omitempty"`
+
+	id   string // such as "admin/api-versions"
+	file string
+	raw  []byte // the file's contents
+}
+
+// skippedWait matches the configs of waits that a shortcut removes. Most recordings set them to 0.
+var skippedWait = regexp.MustCompile(`\.(assignment\.interval|initial\.rebalance\.delay)\.ms$`)
+
+// cluster returns the racks of the brokers that the scenario needs, or nil for one broker, and
+// their configs. At default timings it omits each skippedWait of 0, which would disable a shortcut.
+func (sc *Scenario) cluster(defaultTimings bool) (racks []string, config map[string]string) {
+	config = map[string]string{ // as in apache-kafka/start.sh
+		"group.initial.rebalance.delay.ms":     "0",
+		"offsets.topic.num.partitions":         "4",
+		"transaction.state.log.num.partitions": "4",
+	}
+	for name, value := range sc.Needs {
+		config[name], _, _ = strings.Cut(value, " (") // a remark may follow the value
+	}
+	if config["brokers"] == "2" {
+		racks = []string{"r1", "r2"}
+	}
+	for name, value := range config {
+		if name == "brokers" || value == "" || defaultTimings && value == "0" && skippedWait.MatchString(name) {
+			delete(config, name)
+		}
+	}
+	return racks, config
+}
+
+// periodic reports whether the scenario needs periodic retention or compaction. On a real clock, a
+// pass can fall between any two steps and change the responses.
+func (sc *Scenario) periodic() bool {
+	return sc.Needs["log.retention.check.interval.ms"] != "" || sc.Needs["log.cleaner.backoff.ms"] != ""
 }
 
 type Topic struct {

@@ -3,6 +3,7 @@ package main
 import (
 	"crypto/rand"
 	"encoding/hex"
+	"errors"
 	"fmt"
 	"maps"
 	"net"
@@ -20,14 +21,14 @@ var freshRE = regexp.MustCompile(`\$(\{)?((?:group|topic|txn)[0-9]*)\b`)
 
 // freshNames gives every placeholder of a group, topic or transactional id in the file a name that no run had before. It answers the
 // groups' placeholders.
-func (r *runner) freshNames(raw []byte, runID string) (groups []string) {
-	for _, m := range freshRE.FindAllStringSubmatch(string(raw), -1) {
+func (r *runner) freshNames() (groups []string) {
+	for _, m := range freshRE.FindAllStringSubmatch(string(r.sc.raw), -1) {
 		name := "$" + m[2]
 		if _, ok := r.env.vals[name]; ok || strings.HasSuffix(m[2], "_id") {
 			continue
 		}
 		kind := strings.TrimRight(m[2], "0123456789")
-		r.env.vals[name] = fmt.Sprintf("%s-%s-%s", kind, runID, m[2])
+		r.env.vals[name] = fmt.Sprintf("%s-%s-%s", kind, r.runID, m[2])
 		if kind == "group" {
 			groups = append(groups, name)
 		}
@@ -45,6 +46,12 @@ func randHex(n int) string {
 func (r *runner) setUp(groups []string) error {
 	if err := r.topics(); err != nil {
 		return fmt.Errorf("setup: %w", err)
+	}
+	if len(r.sc.Needs) == 0 {
+		// The scenario was recorded beside others, which had created the internal topics.
+		if err := errors.Join(r.ready("setup"), r.readyTxn("setup")); err != nil {
+			return fmt.Errorf("setup: %w", err)
+		}
 	}
 	if err := r.blobs(); err != nil {
 		return err
