@@ -80,6 +80,8 @@ var mayImport = map[string][]string{
 	"internal/security/jaas":      {},
 	"internal/text/textfile":      {},
 	"internal/text/properties":    {},
+	"internal/testkit/binary":     {},
+	"internal/testkit/faketb":     {},
 	"internal/sorted":             {},
 	"internal/timerheap":          {},
 	"internal/kafka/topicregex":   {},
