@@ -5,6 +5,8 @@ import (
 	"maps"
 	"runtime/debug"
 	"slices"
+
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // AssignorError describes an assignor's failure.
@@ -121,12 +123,12 @@ func (in ServerInput) firstViolation(result map[string]Partitions) string {
 		p  int32
 	}
 	owner := map[partition]string{}
-	for _, id := range slices.Sorted(maps.Keys(result)) {
+	for _, id := range sorted.Keys(result) {
 		m := members[id]
 		if m == nil {
-			return fmt.Sprintf("gave partitions to %q, which is not in the group; its members are %q", id, slices.Sorted(maps.Keys(members)))
+			return fmt.Sprintf("gave partitions to %q, which is not in the group; its members are %q", id, sorted.Keys(members))
 		}
-		for _, topic := range slices.SortedFunc(maps.Keys(result[id]), compareTopicIDs) {
+		for _, topic := range sorted.Collect(maps.Keys(result[id]), compareTopicIDs) {
 			ps := result[id][topic]
 			if len(ps) == 0 {
 				continue
@@ -157,7 +159,7 @@ func normalizeTarget(target Partitions) Partitions {
 	out := make(Partitions, len(target))
 	for id, ps := range target {
 		if len(ps) > 0 {
-			out[id] = slices.Sorted(slices.Values(ps))
+			out[id] = sorted.Values(slices.Values(ps))
 		}
 	}
 	return out

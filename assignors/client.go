@@ -6,6 +6,8 @@ import (
 	"math"
 	"slices"
 	"sort"
+
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // Topic describes a topic to an assignor.
@@ -172,7 +174,7 @@ func (r *round) collectSubscriptions() {
 			}
 		}
 		if !slices.IsSorted(list) {
-			slices.Sort(list)
+			sorted.Sort(list)
 		}
 		list = slices.Compact(list)
 		if k > 0 && r.sharedSubscription {

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
@@ -46,7 +47,7 @@ func Explain(a Assignor, g Group) ([]Placement, error) {
 func (r Round) Explain() []Placement {
 	e := newExplainer(r)
 	var out []Placement
-	for _, topic := range slices.SortedFunc(maps.Keys(r.Before.Topics), compareJava) {
+	for _, topic := range sorted.Collect(maps.Keys(r.Before.Topics), compareJava) {
 		for n := range r.Before.Topics[topic].Partitions {
 			tp := TopicPartition{topic, n}
 			p := Placement{Partition: tp, Owner: e.owner[tp], Before: e.previousOwner[tp]}
@@ -82,7 +83,7 @@ func newExplainer(r Round) *explainer {
 		m := &r.Before.Members[i]
 		e.members[m.ID] = m
 	}
-	for i, id := range slices.SortedFunc(maps.Keys(e.members), compareJava) {
+	for i, id := range sorted.Collect(maps.Keys(e.members), compareJava) {
 		e.memberIndex[id] = int32(i)
 	}
 	for _, m := range r.Before.Left {
@@ -110,7 +111,7 @@ func (e *explainer) resolveClaims() {
 		}
 	}
 	for tp, cs := range all {
-		slices.SortFunc(cs, func(a, b claim) int {
+		sorted.Func(cs, func(a, b claim) int {
 			return cmp.Or(cmp.Compare(b.generation, a.generation), compareJava(a.member, b.member))
 		})
 		if len(cs) > 1 && cs[0].generation == cs[1].generation {
@@ -319,7 +320,7 @@ func (e *explainer) ring() []string {
 	if ring, ok := e.orderCache[""]; ok {
 		return ring
 	}
-	byID := slices.SortedFunc(maps.Keys(e.members), compareJava)
+	byID := sorted.Collect(maps.Keys(e.members), compareJava)
 	order := staticFirst(upTo(int32(len(byID))), func(k int32) (string, bool) {
 		if id := e.members[byID[k]].InstanceID; id != nil {
 			return *id, true

@@ -6,6 +6,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // Named returns a built-in assignor. The client-side names are "range", "roundrobin", "sticky"
@@ -36,7 +38,7 @@ func NewGroup(partitions map[string]int32, members ...string) Group {
 	for topic, n := range partitions {
 		g.Topics[topic] = Topic{Partitions: n}
 	}
-	topics := slices.SortedFunc(maps.Keys(g.Topics), compareJava)
+	topics := sorted.Collect(maps.Keys(g.Topics), compareJava)
 	for _, id := range members {
 		g.Members = append(g.Members, newMember(id, topics))
 	}
@@ -51,7 +53,7 @@ func newMember(id string, topics []string) Member {
 // is given.
 func (g Group) Join(id string, topics ...string) Group {
 	if len(topics) == 0 {
-		topics = slices.SortedFunc(maps.Keys(g.Topics), compareJava)
+		topics = sorted.Collect(maps.Keys(g.Topics), compareJava)
 	}
 	g.Members = append(slices.Clone(g.Members), newMember(id, topics))
 	return g
@@ -160,7 +162,7 @@ func (r Round) After() Group {
 // String returns one line per member.
 func (r Round) String() string {
 	var b strings.Builder
-	for _, m := range slices.SortedFunc(maps.Keys(r.Assignment), compareJava) {
+	for _, m := range sorted.Collect(maps.Keys(r.Assignment), compareJava) {
 		fmt.Fprintf(&b, "%s: %s\n", m, formatPartitions(r.Assignment[m]))
 	}
 	if len(r.Withheld) > 0 {
@@ -256,7 +258,7 @@ func (s serverSide) Assign(g Group) (map[string][]TopicPartition, error) {
 				tps = append(tps, TopicPartition{names[id], p})
 			}
 		}
-		slices.SortFunc(tps, compareTopicPartitions)
+		sorted.Func(tps, compareTopicPartitions)
 		out[m.ID] = tps
 	}
 	return out, nil
@@ -289,7 +291,7 @@ func (g Group) serverInput() (in ServerInput, names map[TopicID]string) {
 			}
 		}
 		for _, ps := range sm.Target {
-			slices.Sort(ps)
+			sorted.Sort(ps)
 		}
 		in.Members = append(in.Members, sm)
 	}
@@ -303,7 +305,7 @@ func (g Group) homogeneous() bool {
 	subscribers := map[string]int{}
 	for i := range g.Members {
 		topics := slices.Clone(g.Members[i].Topics)
-		slices.Sort(topics)
+		sorted.Sort(topics)
 		for _, t := range slices.Compact(topics) {
 			subscribers[t]++
 		}
@@ -323,7 +325,7 @@ func (g Group) topicIDs() map[string]TopicID {
 		given = given || t.ID != TopicID{}
 	}
 	ids := make(map[string]TopicID, len(g.Topics))
-	for i, name := range slices.SortedFunc(maps.Keys(g.Topics), compareJava) {
+	for i, name := range sorted.Collect(maps.Keys(g.Topics), compareJava) {
 		id := g.Topics[name].ID
 		if !given {
 			binary.BigEndian.PutUint64(id[8:], uint64(i)+1)

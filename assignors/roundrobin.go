@@ -1,6 +1,10 @@
 package assignors
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/fakekafka/fakekafka/internal/sorted"
+)
 
 // NewRoundRobin returns the client-side roundrobin assignor. It assigns the sorted partitions to
 // their subscribers in turn, static members first. It ignores previous assignments.
@@ -37,7 +41,7 @@ func (roundRobin) compute(r *round) error {
 			positions = append(positions, position[m])
 		}
 		if !slices.IsSorted(positions) {
-			slices.Sort(positions)
+			sorted.Sort(positions)
 		}
 		next, _ := slices.BinarySearch(positions, int32(cursor))
 		for p := r.first[t]; p < r.first[t+1]; p++ {

@@ -3,6 +3,8 @@ package assignors
 import (
 	"math"
 	"slices"
+
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // NewServerRange returns the server-side range assignor. It splits each topic into consecutive
@@ -183,7 +185,7 @@ func (t *topicTable) subscriptions(in ServerInput, order []int32) [][]int32 {
 		}
 		list := all[from:]
 		if !slices.IsSorted(list) {
-			slices.Sort(list)
+			sorted.Sort(list)
 		}
 		list = slices.Compact(list)
 		all = all[:from+len(list)]

@@ -3,6 +3,8 @@ package assignors
 import (
 	"cmp"
 	"slices"
+
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // targetEntry holds one topic's partitions in a target.
@@ -30,7 +32,7 @@ func (t *topicTable) appendIndices(target Partitions, dst []int32) []int32 {
 			}
 		}
 		if !t.ordered && !slices.IsSorted(dst[from:]) {
-			slices.Sort(dst[from:])
+			sorted.Sort(dst[from:])
 		}
 	}
 	return dst
@@ -97,7 +99,7 @@ func (b *targetBuilder) build(kept, gains []int32) []Share {
 	case b.table.ordered:
 		b.sortByTopic(all)
 	default:
-		slices.Sort(all)
+		sorted.Sort(all)
 	}
 	return b.target(all)
 }
@@ -116,7 +118,7 @@ func (b *targetBuilder) sortByTopic(all []int32) {
 	if slices.IsSorted(keys) {
 		return
 	}
-	slices.Sort(keys)
+	sorted.Sort(keys)
 	b.indices = append(b.indices[:0], all...)
 	for i, key := range keys {
 		all[i] = b.indices[uint32(key)]

@@ -3,6 +3,8 @@ package assignors
 import (
 	"cmp"
 	"slices"
+
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // generalState is the state of the general sticky algorithm, which applies when members have
@@ -276,7 +278,7 @@ func imbalance(count []int32, participates []bool) int64 {
 			loads = append(loads, n)
 		}
 	}
-	slices.Sort(loads)
+	sorted.Sort(loads)
 	sum, score := int64(0), int64(0)
 	for i, n := range loads {
 		score += int64(n)*int64(i) - sum

@@ -2,10 +2,9 @@ package fakekafka
 
 import (
 	"fmt"
-	"maps"
-	"slices"
 	"testing"
 
+	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 )
 
@@ -42,7 +41,7 @@ func (g *Group) balanced() (ok bool, saw string) {
 		return false, "no member owns a partition: " + summary(s)
 	}
 	c := g.k.progress()
-	for _, topic := range slices.Sorted(maps.Keys(busiest)) {
+	for _, topic := range sorted.Keys(busiest) {
 		from := busiest[topic]
 		for to, m := range s.Members {
 			if load[to]+2 <= load[from] && c.Subscribes(g.id, m, topic) {

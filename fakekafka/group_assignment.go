@@ -4,13 +4,13 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/fakekafka/fakekafka/internal/check/diagnose"
 	"github.com/fakekafka/fakekafka/internal/check/progress"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 )
 
@@ -44,14 +44,14 @@ func memberNames(s GroupState) map[string]string {
 	return names
 }
 
-func (want Assignment) members() []string { return slices.Sorted(maps.Keys(want)) }
+func (want Assignment) members() []string { return sorted.Keys(want) }
 
 // membersByName indexes the members by client ID, instance ID and member ID.
 func membersByName(s GroupState) map[string][]MemberState {
 	index := map[string][]MemberState{}
 	for _, m := range s.Members {
 		names := []string{m.ClientID, m.InstanceID, m.ID}
-		slices.Sort(names)
+		sorted.Sort(names)
 		for _, name := range slices.Compact(names) {
 			index[name] = append(index[name], m)
 		}
@@ -193,7 +193,7 @@ func (g *Group) misnamedIn(a Assignment) string {
 		}
 	}
 	text := ""
-	for _, topic := range slices.Sorted(maps.Keys(last)) {
+	for _, topic := range sorted.Keys(last) {
 		if err := g.k.core.Backend.CheckPartition(topic, last[topic]); err != nil {
 			text += "\n    " + err.Error()
 		}

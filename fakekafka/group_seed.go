@@ -2,8 +2,8 @@ package fakekafka
 
 import (
 	"fmt"
-	"maps"
-	"slices"
+
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // SetCommitted sets the group's committed offsets for partitions of a topic, without a client. An
@@ -19,7 +19,7 @@ func (g *Group) setCommitted(topic string, offsets map[int32]int64) error {
 	if err := g.nameless(); err != nil || len(offsets) == 0 {
 		return err
 	}
-	for _, p := range slices.Sorted(maps.Keys(offsets)) {
+	for _, p := range sorted.Keys(offsets) {
 		if err := g.k.core.Backend.CheckPartition(topic, p); err != nil {
 			return err
 		}

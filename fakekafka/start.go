@@ -16,6 +16,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // start builds the cluster; tb is nil outside a test.
@@ -230,7 +231,7 @@ func (k *Cluster) report() {
 	k.tb.Helper()
 	var ids []string
 	k.core.Backend.Look(func() { ids = k.groupIDs() })
-	slices.SortStableFunc(ids, func(a, b string) int { return min(k.shown.Of(b), 1) - min(k.shown.Of(a), 1) })
+	sorted.Stable(ids, func(a, b string) int { return min(k.shown.Of(b), 1) - min(k.shown.Of(a), 1) })
 	printed, more := 0, 0
 	for _, id := range ids {
 		switch text := k.Group(id).unshown(); {

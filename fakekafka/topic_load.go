@@ -4,11 +4,10 @@ import (
 	"cmp"
 	"fmt"
 	"io"
-	"maps"
-	"slices"
 
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/schemas"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/text/jsonl"
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
@@ -134,7 +133,7 @@ func (l *loader) stage() error {
 	for i := range pending {
 		order[i] = int64(pending[i].partition)<<32 | int64(i)
 	}
-	slices.Sort(order)
+	sorted.Sort(order)
 	for len(order) > 0 {
 		partition := int32(order[0] >> 32)
 		for l.run = l.run[:0]; len(order) > 0 && int32(order[0]>>32) == partition; order = order[1:] {
@@ -162,12 +161,12 @@ func (l *loader) firstRejected(records []pendingRecord, batchErr error) error {
 // commit appends the staged records.
 func (l *loader) commit() error {
 	l.t.takeTurns(l.turns, l.partitions)
-	for _, p := range slices.Sorted(maps.Keys(l.batches)) {
+	for _, p := range sorted.Keys(l.batches) {
 		if _, err := l.t.k.embedded().Meta.AppendBatches(l.t.name, p, l.batches[p]); err != nil {
 			return err
 		}
 	}
-	for _, p := range slices.Sorted(maps.Keys(l.records)) {
+	for _, p := range sorted.Keys(l.records) {
 		if _, err := l.t.k.core.Backend.ProduceTo(l.t.name, p, l.records[p]); err != nil {
 			return err
 		}

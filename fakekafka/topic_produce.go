@@ -2,11 +2,11 @@ package fakekafka
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/schemas"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
 
@@ -62,7 +62,7 @@ func (t *TopicHandle) produce(records []Record) error {
 		}
 		byPartition[p] = append(byPartition[p], r.logRecord())
 	}
-	for _, p := range slices.Sorted(maps.Keys(byPartition)) {
+	for _, p := range sorted.Keys(byPartition) {
 		if _, err := t.k.core.Backend.ProduceTo(t.name, p, byPartition[p]); err != nil {
 			return err
 		}

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"slices"
 	"testing"
+
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // TransactionHandle inspects and controls one transactional ID.
@@ -44,7 +46,7 @@ func (x *TransactionHandle) state() TransactionState {
 		s.Partitions[p.Topic] = append(s.Partitions[p.Topic], p.Partition)
 	}
 	for _, partitions := range s.Partitions {
-		slices.Sort(partitions)
+		sorted.Sort(partitions)
 	}
 	return s
 }

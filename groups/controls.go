@@ -9,6 +9,7 @@ import (
 	"github.com/fakekafka/fakekafka/groups/internal/directory"
 	"github.com/fakekafka/fakekafka/groups/internal/effects"
 	"github.com/fakekafka/fakekafka/groups/internal/names"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/timerheap"
 )
 
@@ -76,7 +77,7 @@ func (s *Shard) TouchAll(now time.Time, want func(group, member string) bool) {
 		}
 	}
 	// Restarting them in their current order keeps the order of equal deadlines.
-	slices.SortFunc(sessions, func(a, b *effects.Timer) int { return timerheap.Compare(a, b) })
+	sorted.Func(sessions, func(a, b *effects.Timer) int { return timerheap.Compare(a, b) })
 	for _, t := range sessions {
 		s.Touch(now, t.Group, t.Member)
 	}

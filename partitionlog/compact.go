@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // Cleanable describes the work that a compaction would do.
@@ -399,7 +401,7 @@ func newCleanedTransactions(aborted []AbortedTxn, from int64) cleanedTransaction
 			byStart = append(byStart, t)
 		}
 	}
-	slices.SortFunc(byStart, func(a, b AbortedTxn) int { return cmp.Compare(a.FirstOffset, b.FirstOffset) })
+	sorted.Func(byStart, func(a, b AbortedTxn) int { return cmp.Compare(a.FirstOffset, b.FirstOffset) })
 	return cleanedTransactions{aborted: byStart, committed: map[int64]bool{}, aborting: map[int64]*abortingTxn{}}
 }
 

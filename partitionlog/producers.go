@@ -3,7 +3,8 @@ package partitionlog
 import (
 	"cmp"
 	"math"
-	"slices"
+
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // maxRecentBatches is the number of batches per producer for which the log detects duplicates.
@@ -186,7 +187,7 @@ func (l *Log) Producers() []ProducerState {
 	for id, p := range l.producers {
 		out = append(out, ProducerState{id, p.epoch, p.lastSequence(), p.lastTimestamp, p.coordinatorEpoch, p.txnFirst})
 	}
-	slices.SortFunc(out, func(a, b ProducerState) int { return cmp.Compare(a.ProducerID, b.ProducerID) })
+	sorted.Func(out, func(a, b ProducerState) int { return cmp.Compare(a.ProducerID, b.ProducerID) })
 	return out
 }
 

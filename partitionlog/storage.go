@@ -1,8 +1,9 @@
 package partitionlog
 
 import (
-	"maps"
 	"slices"
+
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // CodeStorageError is KAFKA_STORAGE_ERROR. A log returns it when its [Storage] rejects a batch.
@@ -122,7 +123,7 @@ func (l *Log) Checkpoint() Checkpoint {
 	for _, e := range l.epochs {
 		c.Epochs = append(c.Epochs, EpochStart{e.epoch, e.start})
 	}
-	for _, id := range slices.Sorted(maps.Keys(l.producers)) {
+	for _, id := range sorted.Keys(l.producers) {
 		p := l.producers[id]
 		saved := ProducerCheckpoint{id, p.epoch, p.coordinatorEpoch, p.lastTimestamp, p.shift, nil}
 		for _, b := range p.batches[:p.count] {

@@ -3,6 +3,8 @@ package partitionlog
 import (
 	"cmp"
 	"slices"
+
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // Truncate removes the batch that holds offset and all later batches, and rolls the producer,
@@ -88,7 +90,7 @@ func (l *Log) rebuildProducers(ids map[int64]bool) {
 	}
 	l.open = slices.DeleteFunc(l.open, func(t OpenTransaction) bool { return ids[t.ProducerID] })
 	l.open = append(l.open, replayed.open...)
-	slices.SortFunc(l.open, func(a, b OpenTransaction) int { return cmp.Compare(a.FirstOffset, b.FirstOffset) })
+	sorted.Func(l.open, func(a, b OpenTransaction) int { return cmp.Compare(a.FirstOffset, b.FirstOffset) })
 }
 
 // AdvanceHighWatermark raises the high watermark to offset, but not past the log end offset, and

@@ -3,6 +3,8 @@ package transactions
 import (
 	"cmp"
 	"slices"
+
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // State is the state of a transactional ID.
@@ -75,6 +77,6 @@ func (e *entry) has(p TopicPartition) bool {
 // with is the entry's partitions and more.
 func (e *entry) with(more []TopicPartition) []TopicPartition {
 	all := append(slices.Clone(e.partitions), more...)
-	slices.SortFunc(all, comparePartitions)
+	sorted.Func(all, comparePartitions)
 	return slices.Compact(all)
 }

@@ -2,9 +2,10 @@ package transactions
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 	"time"
+
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // Config is the broker's settings that the coordinator reads.
@@ -94,7 +95,7 @@ func (s *Shard) Loaded() Effects {
 func (s *Shard) Has(id string) bool { return s.entries[id] != nil }
 
 // IDs returns the transactional IDs in ascending order.
-func (s *Shard) IDs() []string { return slices.Sorted(maps.Keys(s.entries)) }
+func (s *Shard) IDs() []string { return sorted.Keys(s.entries) }
 
 func (s *Shard) end() Effects {
 	fx := s.fx
@@ -134,7 +135,7 @@ func (s *Shard) MarkersWritten(now time.Time, id string, written ...TopicPartiti
 	if e == nil || !e.ending || e.givenUp {
 		return s.end()
 	}
-	written = slices.SortedFunc(slices.Values(written), comparePartitions) // a transaction may have very many
+	written = sorted.Collect(slices.Values(written), comparePartitions) // a transaction may have very many
 	e.markers = slices.DeleteFunc(e.markers, func(p TopicPartition) bool {
 		_, has := slices.BinarySearchFunc(written, p, comparePartitions)
 		return has

@@ -3,7 +3,6 @@ package backend
 import (
 	"errors"
 	"fmt"
-	"maps"
 	"math"
 	"slices"
 	"time"
@@ -12,6 +11,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // ErrGroupNotEmpty is Kafka's rejection of an admin commit for an active group.
@@ -20,7 +20,7 @@ var ErrGroupNotEmpty = errors.New("the group has members; set offsets before its
 // CommitRequest returns the request that an admin client sends to set offsets.
 func CommitRequest(group, topic string, offsets map[int32]int64) *kmsg.OffsetCommitRequest {
 	t := kmsg.OffsetCommitRequestTopic{Topic: topic}
-	for _, partition := range slices.Sorted(maps.Keys(offsets)) {
+	for _, partition := range sorted.Keys(offsets) {
 		p := kmsg.NewOffsetCommitRequestTopicPartition()
 		p.Partition, p.Offset = partition, offsets[partition]
 		t.Partitions = append(t.Partitions, p)

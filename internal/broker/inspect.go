@@ -6,6 +6,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 )
 
@@ -75,6 +76,6 @@ func (c *Cluster) ClientTraces() []*ClientTrace {
 // Busy describes the requests in flight, including held and scripted ones. It runs on the loop.
 func (c *Cluster) Busy() []string {
 	busy := append(c.Servers.InFlight(), c.Scripts.InFlight()...)
-	slices.Sort(busy)
+	sorted.Sort(busy)
 	return busy
 }

@@ -3,9 +3,7 @@ package broker
 import (
 	"errors"
 	"fmt"
-	"maps"
 	"math"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -13,6 +11,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/kafka/listener"
 	"github.com/fakekafka/fakekafka/internal/security/authn"
 	"github.com/fakekafka/fakekafka/internal/security/sasl"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // resolveNodeIDs returns the IDs of the initial brokers in ascending order.
@@ -21,7 +20,7 @@ func (o *Options) resolveNodeIDs() ([]int32, error) {
 		if o.Config["node.id"] != "" || o.Config["broker.id"] != "" {
 			return nil, errors.New("the Broker option sets node IDs; omit the configs node.id and broker.id")
 		}
-		return slices.Sorted(maps.Keys(o.Nodes)), nil
+		return sorted.Keys(o.Nodes), nil
 	}
 	first, err := o.firstNodeID()
 	ids := make([]int32, o.Brokers)

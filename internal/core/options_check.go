@@ -3,12 +3,12 @@ package core
 import (
 	"errors"
 	"fmt"
-	"maps"
 	"reflect"
 	"slices"
 	"strings"
 
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // shadowed rejects an assignor whose name an earlier one has, because no member could select it.
@@ -33,7 +33,7 @@ func (o *Options) shadowed() error {
 // checkOldestVersions rejects a MaxVersion below all versions that the release serves. It runs after
 // all options, because Version may follow MaxVersion.
 func (o *Options) checkOldestVersions() error {
-	for _, key := range slices.Sorted(maps.Keys(o.Broker.MaxVersions)) {
+	for _, key := range sorted.Keys(o.Broker.MaxVersions) {
 		version := o.Broker.MaxVersions[key]
 		oldest, _, advertised := wire.Advertised(key)
 		if version >= 0 && advertised && version < oldest && !(o.Broker.Release.Before(4, 0) && wire.Legacy(key, version)) {

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/fakekafka/fakekafka/internal/schemas"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // Kind selects how an expectation treats order and duplicates. Its value appears in messages.
@@ -165,7 +166,7 @@ func (v *evaluation) result() (accepted []*Record, ok bool) {
 }
 
 func (v *evaluation) sorted() []*Record {
-	slices.SortFunc(v.records, func(a, b *Record) int {
+	sorted.Func(v.records, func(a, b *Record) int {
 		return cmp.Or(cmp.Compare(a.Partition, b.Partition), cmp.Compare(a.Offset, b.Offset))
 	})
 	return v.records

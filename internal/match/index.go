@@ -4,8 +4,9 @@ import (
 	"encoding/binary"
 	"encoding/json"
 	"fmt"
-	"maps"
 	"slices"
+
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // index finds the patterns that match a record without trying each one. Patterns that compare the
@@ -148,7 +149,7 @@ func appendJSON(dst []byte, template, v any) []byte {
 	case map[string]any:
 		object, _ := v.(map[string]any)
 		dst = append(dst, '{')
-		for _, name := range slices.Sorted(maps.Keys(t)) {
+		for _, name := range sorted.Keys(t) {
 			dst = appendJSON(appendBytes(append(dst, '.'), []byte(name)), t[name], object[name])
 		}
 		return append(dst, '}')

@@ -14,6 +14,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/fakekafka/fakekafka/internal/schemas"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // Decoder turns a record value into JSON text ([]byte) or into a value that encoding/json marshals.
@@ -118,7 +119,7 @@ func compareJSON(path []any, want, got any, subset bool, report func(path []any,
 		if !subset {
 			names = slices.AppendSeq(names, maps.Keys(g))
 		}
-		slices.Sort(names)
+		sorted.Sort(names)
 		for _, name := range slices.Compact(names) {
 			if !compareJSON(append(path, name), field(w, name), field(g, name), subset, report) {
 				return false

@@ -4,6 +4,8 @@ import (
 	"maps"
 	"slices"
 	"sync"
+
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // Tracker remembers which records assertions have matched. The zero value is ready for use.
@@ -108,7 +110,7 @@ func (t *Tracker) state(name string, extent Extent) (s *topicState, version int)
 func (t *Tracker) Unwarned() []string {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return slices.DeleteFunc(slices.Sorted(maps.Keys(t.topics)), func(name string) bool {
+	return slices.DeleteFunc(sorted.Keys(t.topics), func(name string) bool {
 		return t.topics[name].warned || t.topics[name].version == 0
 	})
 }

@@ -1,11 +1,41 @@
+// Package sorted sorts like package slices, with the same results, but compiles quickly. Each use of
+// slices.Sort or slices.SortFunc instantiates the whole algorithm in the calling package, and those
+// copies would be a sixth of the library's code. Where a comparison function is on a hot path,
+// slices.SortFunc is faster.
 package sorted
 
 import (
 	"cmp"
+	"iter"
 	"slices"
+	"sort"
 )
 
-// Keys are a map's keys, ascending; nil for none.
+// Sort sorts s in ascending order.
+func Sort[E cmp.Ordered](s []E) {
+	if len(s) > 1 && !sortCommon(s) {
+		Func(s, cmp.Compare[E])
+	}
+}
+
+// sortCommon sorts a slice of a common type, and reports whether s is one.
+//
+//go:noinline
+func sortCommon(s any) bool {
+	switch s := s.(type) {
+	case []string:
+		slices.Sort(s)
+	case []int32:
+		slices.Sort(s)
+	case []int64:
+		slices.Sort(s)
+	default:
+		return false
+	}
+	return true
+}
+
+// Keys returns a map's keys in ascending order, or nil if it has none.
 func Keys[K cmp.Ordered, V any](m map[K]V) []K {
 	if len(m) == 0 {
 		return nil
@@ -14,6 +44,34 @@ func Keys[K cmp.Ordered, V any](m map[K]V) []K {
 	for k := range m {
 		keys = append(keys, k)
 	}
-	slices.Sort(keys)
+	Sort(keys)
 	return keys
+}
+
+// Values returns the values of seq in ascending order, as slices.Sorted does.
+func Values[E cmp.Ordered](seq iter.Seq[E]) []E {
+	s := slices.Collect(seq)
+	Sort(s)
+	return s
+}
+
+// Func sorts s as slices.SortFunc does.
+func Func[E any](s []E, compare func(a, b E) int) {
+	if len(s) > 1 {
+		sort.Slice(s, func(i, j int) bool { return compare(s[i], s[j]) < 0 })
+	}
+}
+
+// Stable sorts s as slices.SortStableFunc does.
+func Stable[E any](s []E, compare func(a, b E) int) {
+	if len(s) > 1 {
+		sort.SliceStable(s, func(i, j int) bool { return compare(s[i], s[j]) < 0 })
+	}
+}
+
+// Collect returns the sorted values of seq, as slices.SortedFunc does.
+func Collect[E any](seq iter.Seq[E], compare func(a, b E) int) []E {
+	s := slices.Collect(seq)
+	Func(s, compare)
+	return s
 }

@@ -1,6 +1,8 @@
 package sorted
 
 import (
+	"math/rand/v2"
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -9,4 +11,18 @@ import (
 func TestKeys(t *testing.T) {
 	require.Equal(t, []string{"a", "b", "c"}, Keys(map[string]int{"c": 1, "a": 2, "b": 3}))
 	require.Nil(t, Keys(map[int]int{}))
+}
+
+// Callers rely on the order of package slices, also for elements that compare as equal.
+func TestOrderEqualsThatOfSlices(t *testing.T) {
+	r := rand.New(rand.NewPCG(1, 2))
+	byTens := func(a, b int) int { return a/10 - b/10 }
+	for _, n := range []int{0, 1, 2, 12, 13, 100, 5000} {
+		in := slices.Collect(slices.Values(r.Perm(n)))
+		require.Equal(t, slices.Sorted(slices.Values(in)), Values(slices.Values(in)))
+		require.Equal(t, slices.SortedFunc(slices.Values(in), byTens), Collect(slices.Values(in), byTens))
+		want := slices.SortedStableFunc(slices.Values(in), byTens)
+		Stable(in, byTens)
+		require.Equal(t, want, in)
+	}
 }

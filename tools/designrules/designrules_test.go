@@ -25,14 +25,14 @@ var rulePackages = []string{"partitionlog", "fetchsession", "groups", "assignors
 
 // bannedImports have no place in a rule package.
 var bannedImports = map[string]string{
-	"net":                     "sockets belong to internal/broker",
-	"sync":                    "the broker decides who calls when; a rule package has no second goroutine",
-	module + "/" + everywhere: "a rule package has no second goroutine",
-	"os":                      "a rule reads nothing but its arguments",
-	"syscall":                 "a rule reads nothing but its arguments",
-	"log":                     "what happened leaves as an event",
-	"math/rand":               "randomness is handed in as a *rand.Rand of math/rand/v2",
-	"crypto/rand":             "randomness is handed in as a *rand.Rand of math/rand/v2",
+	"net":                           "sockets belong to internal/broker",
+	"sync":                          "the broker decides who calls when; a rule package has no second goroutine",
+	module + "/internal/concurrent": "a rule package has no second goroutine",
+	"os":                            "a rule reads nothing but its arguments",
+	"syscall":                       "a rule reads nothing but its arguments",
+	"log":                           "what happened leaves as an event",
+	"math/rand":                     "randomness is handed in as a *rand.Rand of math/rand/v2",
+	"crypto/rand":                   "randomness is handed in as a *rand.Rand of math/rand/v2",
 }
 
 // bannedNames are the parts of an allowed package that read the clock, wait,
@@ -50,8 +50,8 @@ var bannedNames = map[string]func(name string) bool{
 // One that no longer occurs fails the test.
 var exceptions = map[string]string{}
 
-// everywhere is a package that imports none of ours and that the rows of mayImport need not list.
-const everywhere = "internal/concurrent"
+// everywhere lists the packages that import none of ours and that the rows of mayImport omit.
+var everywhere = []string{"internal/concurrent", "internal/sorted"}
 
 // mayImport lists for a package of the module which others it may import; the
 // packages below each name count too. It is the diagram of ARCHITECTURE.md, so
@@ -74,7 +74,7 @@ var mayImport = map[string][]string{
 	"internal/text/textfmt":       {},
 	"internal/text/jsonl":         {"internal/schemas", "internal/text/textfile", "partitionlog"},
 	"internal/match":              {"internal/schemas", "internal/text/textfmt", "partitionlog"},
-	"internal/broker":             {"assignors", "groups", "internal/security/authn", "internal/kafka/config", "internal/text/display", "internal/kafka/listener", "internal/kafka/release", "internal/security/sasl", "internal/sorted", "internal/kafka/wire"},
+	"internal/broker":             {"assignors", "groups", "internal/security/authn", "internal/kafka/config", "internal/text/display", "internal/kafka/listener", "internal/kafka/release", "internal/security/sasl", "internal/kafka/wire"},
 	"internal/concurrent":         {},
 	"internal/core":               {"internal/backend", "internal/broker", "internal/kafka/partitioner", "internal/kafka/wire", "internal/run/bubble", "internal/run/memnet", "internal/schemas", "internal/text/jsonl", "partitionlog"},
 	"internal/security/jaas":      {},
@@ -134,21 +134,21 @@ var mayImport = map[string][]string{
 	"internal/broker/eventloop":    {"internal/timerheap", "partitionlog"},
 	"internal/kafka/clientprofile": {},
 	"internal/broker/fetchcap":     {},
-	"internal/broker/protocol":     {"groups", "internal/sorted", "internal/kafka/wire"},
+	"internal/broker/protocol":     {"groups", "internal/kafka/wire"},
 	"internal/broker/journal":      {"groups", "internal/broker/eventloop", "internal/broker/protocol", "internal/text/display", "internal/kafka/wire"},
-	"internal/broker/metadata":     {"assignors", "groups", "internal/broker/eventloop", "internal/broker/journal", "internal/broker/protocol", "internal/run/bubble", "internal/kafka/config", "internal/broker/datadir", "internal/text/display", "internal/evidence/ledger", "internal/sorted", "internal/kafka/wire", "partitionlog"},
+	"internal/broker/metadata":     {"assignors", "groups", "internal/broker/eventloop", "internal/broker/journal", "internal/broker/protocol", "internal/run/bubble", "internal/kafka/config", "internal/broker/datadir", "internal/text/display", "internal/evidence/ledger", "internal/kafka/wire", "partitionlog"},
 	"internal/broker/transport":    {"internal/security/authn", "internal/broker/eventloop", "internal/broker/journal", "internal/broker/metadata", "internal/broker/protocol", "internal/kafka/listener", "internal/run/memnet", "internal/kafka/release", "internal/security/sasl", "internal/kafka/wire"},
 	"internal/broker/security":     {"internal/security/authn", "internal/broker/eventloop", "internal/broker/protocol", "internal/broker/transport", "internal/kafka/listener", "internal/security/sasl", "internal/kafka/wire"},
 	"internal/broker/authz":        {"groups", "internal/security/acl", "internal/broker/eventloop", "internal/broker/journal", "internal/broker/metadata", "internal/broker/protocol", "internal/broker/transport", "internal/text/display", "internal/kafka/wire", "partitionlog"},
-	"internal/broker/quota":        {"internal/broker/eventloop", "internal/broker/metadata", "internal/broker/protocol", "internal/broker/transport", "internal/sorted", "internal/kafka/wire"},
-	"internal/broker/coordinator":  {"assignors", "groups", "internal/broker/eventloop", "internal/broker/journal", "internal/broker/metadata", "internal/broker/protocol", "internal/broker/transport", "internal/kafka/clientprofile", "internal/kafka/config", "internal/text/display", "internal/kafka/javatext", "internal/evidence/ledger", "internal/evidence/ownership", "internal/sorted", "internal/kafka/wire", "partitionlog", "transactions"},
+	"internal/broker/quota":        {"internal/broker/eventloop", "internal/broker/metadata", "internal/broker/protocol", "internal/broker/transport", "internal/kafka/wire"},
+	"internal/broker/coordinator":  {"assignors", "groups", "internal/broker/eventloop", "internal/broker/journal", "internal/broker/metadata", "internal/broker/protocol", "internal/broker/transport", "internal/kafka/clientprofile", "internal/kafka/config", "internal/text/display", "internal/kafka/javatext", "internal/evidence/ledger", "internal/evidence/ownership", "internal/kafka/wire", "partitionlog", "transactions"},
 	"internal/broker/dataplane":    {"fetchsession", "groups", "internal/broker/eventloop", "internal/broker/fetchcap", "internal/broker/journal", "internal/broker/metadata", "internal/broker/protocol", "internal/broker/transport", "internal/kafka/clientprofile", "internal/evidence/ledger", "internal/kafka/wire", "partitionlog", "transactions"},
-	"internal/broker/share":        {"groups", "internal/broker/coordinator", "internal/broker/eventloop", "internal/broker/fetchcap", "internal/broker/journal", "internal/broker/metadata", "internal/broker/protocol", "internal/broker/transport", "internal/kafka/config", "internal/evidence/ledger", "internal/kafka/records", "internal/sorted", "internal/text/textfmt", "internal/kafka/wire", "partitionlog", "sharepartition"},
+	"internal/broker/share":        {"groups", "internal/broker/coordinator", "internal/broker/eventloop", "internal/broker/fetchcap", "internal/broker/journal", "internal/broker/metadata", "internal/broker/protocol", "internal/broker/transport", "internal/kafka/config", "internal/evidence/ledger", "internal/kafka/records", "internal/text/textfmt", "internal/kafka/wire", "partitionlog", "sharepartition"},
 	"internal/broker/admin":        {"internal/broker/eventloop", "internal/broker/journal", "internal/broker/metadata", "internal/broker/protocol", "internal/broker/quota", "internal/broker/transport", "internal/kafka/config", "internal/kafka/release", "internal/kafka/wire"},
 	"internal/broker/persist":      {"internal/security/acl", "internal/broker/coordinator", "internal/broker/eventloop", "internal/broker/metadata", "internal/broker/protocol", "internal/broker/quota", "internal/broker/security", "internal/broker/transport", "internal/security/certs", "internal/broker/datadir", "internal/security/sasl", "internal/kafka/wire"},
 	"internal/broker/fault":        {"groups", "internal/broker/eventloop", "internal/broker/journal", "internal/broker/metadata", "internal/broker/protocol", "internal/broker/transport", "internal/text/display", "internal/kafka/wire"},
 	"internal/broker/process":      {"groups", "internal/broker/coordinator", "internal/broker/eventloop", "internal/broker/fault", "internal/broker/protocol", "internal/broker/share", "internal/broker/transport", "internal/kafka/wire", "transactions"},
-	"internal/broker/scripted":     {"assignors", "groups", "internal/broker/coordinator", "internal/broker/eventloop", "internal/broker/journal", "internal/broker/metadata", "internal/broker/protocol", "internal/broker/transport", "internal/sorted", "internal/kafka/wire"},
+	"internal/broker/scripted":     {"assignors", "groups", "internal/broker/coordinator", "internal/broker/eventloop", "internal/broker/journal", "internal/broker/metadata", "internal/broker/protocol", "internal/broker/transport", "internal/kafka/wire"},
 
 	// Only tests import this package.
 	"internal/broker/brokertest": {"internal/broker", "internal/testkit/rawclient", "internal/kafka/wire", "partitionlog"},
@@ -338,7 +338,7 @@ func TestImportsPointDown(t *testing.T) {
 			for _, imp := range f.Imports {
 				p, _ := strconv.Unquote(imp.Path.Value)
 				p, ours := strings.CutPrefix(p, module+"/")
-				if !ours || p == everywhere {
+				if !ours || slices.Contains(everywhere, p) {
 					continue
 				}
 				i := slices.IndexFunc(allowed, func(a string) bool { return within(p, a) })

@@ -1,7 +1,6 @@
 package classic
 
 import (
-	"maps"
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -13,6 +12,7 @@ import (
 	"github.com/fakekafka/fakekafka/groups/internal/subscription"
 	"github.com/fakekafka/fakekafka/groups/model"
 	"github.com/fakekafka/fakekafka/internal/kafka/errcode"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // Describe handles DescribeGroups (key 15). A group that is missing or of another type is Dead.
@@ -79,7 +79,7 @@ func (g *Group) Snapshot() model.State {
 	s := model.State{
 		Protocol: "classic", Type: g.protocolType, State: string(g.state), Epoch: g.generation,
 		Assignor: names.OrEmpty(g.protocol), Leader: g.leader,
-		PendingMembers: slices.Sorted(maps.Keys(g.pending)),
+		PendingMembers: sorted.Keys(g.pending),
 	}
 	for _, m := range g.order {
 		s.Members = append(s.Members, g.memberState(m))
@@ -122,7 +122,7 @@ func (g *Group) decodePartitions(s *model.MemberState, m *member) {
 		metadata = m.protocols[0].Metadata
 	}
 	if topics, err := subscription.Topics(metadata); err == nil {
-		slices.Sort(topics)
+		sorted.Sort(topics)
 		s.Subscribed = topics
 	}
 	if !m.revokes {

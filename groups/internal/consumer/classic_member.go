@@ -19,6 +19,7 @@ import (
 	"github.com/fakekafka/fakekafka/groups/model"
 	"github.com/fakekafka/fakekafka/internal/kafka/errcode"
 	"github.com/fakekafka/fakekafka/internal/kafka/records"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // This file serves JoinGroup, SyncGroup, Heartbeat and LeaveGroup for the classic members of a
@@ -220,7 +221,7 @@ func (g *Group) encodeAssignment(m *member, set partitionSet) []byte {
 	for _, t := range g.describeAssignment(set).TopicPartitions {
 		a.Topics = append(a.Topics, kmsg.ConsumerMemberAssignmentTopic{Topic: t.Topic, Partitions: t.Partitions})
 	}
-	slices.SortFunc(a.Topics, func(x, y kmsg.ConsumerMemberAssignmentTopic) int { return strings.Compare(x.Topic, y.Topic) })
+	sorted.Func(a.Topics, func(x, y kmsg.ConsumerMemberAssignmentTopic) int { return strings.Compare(x.Topic, y.Topic) })
 	return a.AppendTo(nil)
 }
 

@@ -16,6 +16,7 @@ import (
 	"github.com/fakekafka/fakekafka/groups/model"
 	"github.com/fakekafka/fakekafka/internal/kafka/errcode"
 	"github.com/fakekafka/fakekafka/internal/kafka/records"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // This file has the consumer group's part in conversions from and to classic groups.
@@ -30,7 +31,7 @@ type Migrant struct {
 // Adopt creates a consumer group from the members of a classic group, which the transaction has
 // deleted. The generation becomes the group epoch, and the assignments become the target.
 func (t *Tx) Adopt(generation int32, members []Migrant) {
-	slices.SortFunc(members, func(a, b Migrant) int { return strings.Compare(a.ID, b.ID) })
+	sorted.Func(members, func(a, b Migrant) int { return strings.Compare(a.ID, b.ID) })
 	for _, m := range members {
 		t.putMember(m.ID, classicAttributes(m.ClassicMember, m.Subscription))
 	}

@@ -94,7 +94,7 @@ func (g *Group) applyValue(typ int16, subkey string, value []byte) error {
 		if err != nil {
 			return err
 		}
-		slices.Sort(v.Topics)
+		sorted.Sort(v.Topics)
 		g.setRegex(subkey, &resolvedRegex{topics: slices.Compact(v.Topics), version: v.Version, at: v.Timestamp})
 	default:
 		return fmt.Errorf("groups: record type %d has no value", typ)

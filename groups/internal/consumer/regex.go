@@ -121,7 +121,7 @@ func (g *Group) resolveRegexes() {
 				next.topics = append(next.topics, name)
 			}
 		}
-		slices.Sort(next.topics)
+		sorted.Sort(next.topics)
 		if old := g.regexes[regex]; old == nil && len(next.topics) > 0 || old != nil && !slices.Equal(old.topics, next.topics) {
 			changes = append(changes, names.Shorten(regex)+" matches "+names.List(next.topics))
 		}

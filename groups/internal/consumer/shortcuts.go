@@ -75,7 +75,7 @@ func (g *Group) makeRepeatable(a assignors.ServerAssignor) ([]*member, assignors
 	for i, id := range g.order {
 		members[i] = g.members[id]
 	}
-	slices.SortFunc(members, func(a, b *member) int {
+	sorted.Func(members, func(a, b *member) int {
 		switch {
 		case a.instanceID != nil && b.instanceID == nil:
 			return -1

@@ -6,6 +6,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/groups/internal/membership"
 	"github.com/fakekafka/fakekafka/groups/model"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // This file tracks the topics that a group subscribes to, and changes to those topics.
@@ -19,7 +20,7 @@ func (g *Group) SubscribedTo(topic string) bool {
 func (g *Group) subscribedTopics() []string {
 	all := make([]string, 0, len(g.topicUsers)+len(g.regexTopics))
 	all = slices.AppendSeq(slices.AppendSeq(all, maps.Keys(g.topicUsers)), maps.Keys(g.regexTopics))
-	slices.Sort(all)
+	sorted.Sort(all)
 	return slices.Compact(all)
 }
 

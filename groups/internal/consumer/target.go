@@ -10,6 +10,7 @@ import (
 	"github.com/fakekafka/fakekafka/groups/internal/names"
 	"github.com/fakekafka/fakekafka/groups/model"
 	"github.com/fakekafka/fakekafka/internal/kafka/javatext"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // This file computes the target assignment.
@@ -163,7 +164,7 @@ func sameTarget(set partitionSet, shares []assignors.Share) bool {
 		}
 		partitions := s.Partitions
 		if !slices.IsSorted(partitions) {
-			partitions = slices.Sorted(slices.Values(partitions))
+			partitions = sorted.Values(slices.Values(partitions))
 		}
 		if !slices.Equal(partitions, set[s.Topic]) {
 			return false

@@ -1,10 +1,9 @@
 package control
 
 import (
-	"slices"
-
 	"github.com/fakekafka/fakekafka/groups/internal/effects"
 	"github.com/fakekafka/fakekafka/groups/model"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 type hold struct {
@@ -45,7 +44,7 @@ func (g *Gates) BlockedAt(group string) (steps []model.Step) {
 			steps = append(steps, step)
 		}
 	}
-	slices.Sort(steps)
+	sorted.Sort(steps)
 	return steps
 }
 

@@ -5,6 +5,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/assignors"
 	"github.com/fakekafka/fakekafka/internal/kafka/javatext"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // hashSet orders numbers like Java's HashSet: by bucket, then by insertion. Kafka keeps targets in
@@ -32,7 +33,7 @@ func (s *hashSet) add(n int32) {
 // inOrder returns the numbers in iteration order.
 func (s *hashSet) inOrder() []int32 {
 	out := slices.Clone(s.numbers)
-	slices.SortStableFunc(out, func(a, b int32) int { return s.bucket(a) - s.bucket(b) })
+	sorted.Stable(out, func(a, b int32) int { return s.bucket(a) - s.bucket(b) })
 	return out
 }
 
@@ -108,5 +109,5 @@ func MapOrder[T any](entries []T, maxLen int, key func(T) string) []T {
 
 func sortByBucket[T any](entries []T, buckets int, key func(T) string) {
 	bucket := func(e T) int { return javatext.Bucket(javatext.HashCode(key(e)), buckets) }
-	slices.SortStableFunc(entries, func(a, b T) int { return bucket(a) - bucket(b) })
+	sorted.Stable(entries, func(a, b T) int { return bucket(a) - bucket(b) })
 }

@@ -2,17 +2,19 @@ package javaorder
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 
 	"github.com/fakekafka/fakekafka/internal/kafka/javatext"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // TableOrder returns the keys of votes in the iteration order of a Table.
 func TableOrder(votes map[string]int) []string {
-	return slices.SortedStableFunc(slices.Values(slices.Sorted(maps.Keys(votes))), func(a, b string) int {
+	names := sorted.Keys(votes)
+	sorted.Stable(names, func(a, b string) int {
 		return cmp.Compare(Spread(javatext.HashCode(a)), Spread(javatext.HashCode(b)))
 	})
+	return names
 }
 
 // VoteOrder returns the order in which Kafka counts assignor votes after one member changes its

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/fakekafka/fakekafka/groups/model"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // HashTopics returns a number that changes when one of the topics is created, deleted or expanded,
@@ -33,7 +34,7 @@ func hashTopic(h hash.Hash64, t model.Topic) {
 	text(t.Name)
 	number(int(t.Partitions))
 	for _, racks := range t.Racks {
-		racks = slices.Sorted(slices.Values(racks))
+		racks = sorted.Values(slices.Values(racks))
 		number(len(racks))
 		for _, r := range racks {
 			text(r)

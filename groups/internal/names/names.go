@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // Shorten limits a name to 255 bytes, without splitting a character. Events stay in the history,
@@ -65,6 +67,6 @@ func SortedSet(list []string) []string {
 		return nil
 	}
 	list = slices.Clone(list)
-	slices.Sort(list)
+	sorted.Sort(list)
 	return slices.Compact(list)
 }

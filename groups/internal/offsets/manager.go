@@ -12,13 +12,13 @@ package offsets
 
 import (
 	"cmp"
-	"slices"
 	"time"
 
 	"github.com/fakekafka/fakekafka/groups/internal/directory"
 	"github.com/fakekafka/fakekafka/groups/internal/effects"
 	"github.com/fakekafka/fakekafka/groups/internal/offsetstore"
 	"github.com/fakekafka/fakekafka/groups/model"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // Manager handles the offset requests and records of a shard.
@@ -62,8 +62,8 @@ func List(store *offsetstore.Store) (committed, pending []model.CommittedOffset)
 			pending = append(pending, describe(tp, v, id))
 		}
 	}
-	slices.SortFunc(committed, compare)
-	slices.SortFunc(pending, compare)
+	sorted.Func(committed, compare)
+	sorted.Func(pending, compare)
 	return committed, pending
 }
 

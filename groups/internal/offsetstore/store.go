@@ -3,11 +3,10 @@ package offsetstore
 
 import (
 	"cmp"
-	"maps"
-	"slices"
 
 	"github.com/fakekafka/fakekafka/groups/internal/javaorder"
 	"github.com/fakekafka/fakekafka/internal/kafka/records"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // Store holds the offsets of one group. The zero value is empty.
@@ -57,8 +56,8 @@ func (o *Store) AllKeys() (keys []TopicPartition) {
 
 // Producers returns the producers with pending offsets, in Kafka's order.
 func (o *Store) Producers() []int64 {
-	ids := slices.Sorted(maps.Keys(o.Pending))
-	slices.SortStableFunc(ids, func(a, b int64) int {
+	ids := sorted.Keys(o.Pending)
+	sorted.Stable(ids, func(a, b int64) int {
 		return cmp.Compare(javaorder.Spread(int32(a^a>>32)), javaorder.Spread(int32(b^b>>32)))
 	})
 	return ids

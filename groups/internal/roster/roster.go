@@ -11,7 +11,6 @@ package roster
 import (
 	"cmp"
 	"maps"
-	"slices"
 	"time"
 
 	"github.com/fakekafka/fakekafka/groups/internal/control"
@@ -20,6 +19,7 @@ import (
 	"github.com/fakekafka/fakekafka/groups/internal/membership"
 	"github.com/fakekafka/fakekafka/groups/internal/shortcut"
 	"github.com/fakekafka/fakekafka/groups/model"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // Env is what a coordinator and its groups share.
@@ -106,7 +106,7 @@ func (r *Roster[M]) HasMember(id string) bool {
 
 // Ordered returns the members by client ID and arrival.
 func (r *Roster[M]) Ordered() []M {
-	return slices.SortedFunc(maps.Values(r.Members), func(x, y M) int {
+	return sorted.Collect(maps.Values(r.Members), func(x, y M) int {
 		a, b := x.common(), y.common()
 		return cmp.Or(cmp.Compare(a.ClientID, b.ClientID), cmp.Compare(a.arrival, b.arrival))
 	})

@@ -12,6 +12,7 @@ import (
 	"github.com/fakekafka/fakekafka/groups/model"
 	"github.com/fakekafka/fakekafka/internal/kafka/errcode"
 	"github.com/fakekafka/fakekafka/internal/kafka/records"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // Describe handles ShareGroupDescribe (key 77).
@@ -88,7 +89,7 @@ func (co *Coordinator) AlterOffsets(c model.Command, req *kmsg.AlterShareGroupOf
 		}
 		for id, partitions := range added {
 			all := append(partitions, topics[id].Partitions...)
-			slices.Sort(all)
+			sorted.Sort(all)
 			t, _ := co.Ctx.Metadata.TopicByID(id)
 			topics[id] = records.ShareTopic{ID: id, Name: t.Name, Partitions: slices.Compact(all)}
 		}

@@ -37,7 +37,7 @@ func (g *group) staleCause() string {
 	}
 	for _, name := range topics {
 		t, _ := g.Ctx.Metadata.Topic(name)
-		if slices.Sort(targeted[t.ID]); len(slices.Compact(targeted[t.ID])) < int(t.Partitions) {
+		if sorted.Sort(targeted[t.ID]); len(slices.Compact(targeted[t.ID])) < int(t.Partitions) {
 			return "new partitions were initialized"
 		}
 	}

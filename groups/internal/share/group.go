@@ -11,6 +11,7 @@ import (
 	"github.com/fakekafka/fakekafka/groups/model"
 	"github.com/fakekafka/fakekafka/internal/kafka/errcode"
 	"github.com/fakekafka/fakekafka/internal/kafka/records"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // assignorName is the name of Kafka's only assignor for share groups.
@@ -46,7 +47,7 @@ func (g *group) epochRecord(epoch int32, hash int64) model.Record {
 
 // topicsRecord stores the initialized partitions, without those of deleted topics.
 func (g *group) topicsRecord(topics map[[16]byte]records.ShareTopic) model.Record {
-	list := slices.SortedFunc(maps.Values(topics), func(a, b records.ShareTopic) int { return bytes.Compare(a.ID[:], b.ID[:]) })
+	list := sorted.Collect(maps.Values(topics), func(a, b records.ShareTopic) int { return bytes.Compare(a.ID[:], b.ID[:]) })
 	list = slices.DeleteFunc(list, func(t records.ShareTopic) bool {
 		_, exists := g.Ctx.Metadata.TopicByID(t.ID)
 		return !exists

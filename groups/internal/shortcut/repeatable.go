@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/fakekafka/fakekafka/assignors"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // Repeatable makes one of Kafka's assignors take members in the given order, and topics by name.
@@ -76,7 +77,7 @@ func permuteByName(topics map[assignors.TopicID]assignors.ServerTopic) (forward,
 		all[id] = []int32{0}
 	}
 	byID := all.Shares() // in the assignors' order of IDs
-	byName := slices.SortedFunc(slices.Values(byID), func(a, b assignors.Share) int {
+	byName := sorted.Collect(slices.Values(byID), func(a, b assignors.Share) int {
 		return cmp.Compare(topics[a.Topic].Name, topics[b.Topic].Name)
 	})
 	forward, back = topicPermutation{}, topicPermutation{}

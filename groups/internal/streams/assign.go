@@ -3,6 +3,8 @@ package streams
 import (
 	"cmp"
 	"slices"
+
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // Member is the assignor's input for one stream thread.
@@ -61,7 +63,7 @@ func (a *assignor) index() int {
 			}
 		}
 	}
-	slices.SortStableFunc(a.order, func(x, y int) int { return cmp.Compare(rank[x], rank[y]) })
+	sorted.Stable(a.order, func(x, y int) int { return cmp.Compare(rank[x], rank[y]) })
 	return len(threads)
 }
 
@@ -94,7 +96,8 @@ func (a *assignor) assignActive(all []Task) {
 	}
 	// Visit tasks in partition order, so that a member that must shrink keeps part of each
 	// subtopology.
-	byPartition := slices.SortedStableFunc(slices.Values(all), func(x, y Task) int { return cmp.Compare(x.Partition, y.Partition) })
+	byPartition := slices.Clone(all)
+	sorted.Stable(byPartition, func(x, y Task) int { return cmp.Compare(x.Partition, y.Partition) })
 	for _, holders := range a.previous {
 		for _, t := range byPartition {
 			if j := slices.IndexFunc(holders[t], fits); j >= 0 && a.hosts[t] == nil {

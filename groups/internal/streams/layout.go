@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/internal/kafka/records"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // Status is an entry of a heartbeat response's status list.
@@ -64,7 +65,7 @@ func (l *Layout) fail(code int8, format string, args ...any) {
 
 // summary lists the first few names.
 func summary[V any](set map[string]V) string {
-	names := slices.Sorted(maps.Keys(set))
+	names := sorted.Keys(set)
 	if len(names) > 3 {
 		return fmt.Sprintf("%s and %d more", strings.Join(names[:3], ", "), len(names)-3)
 	}
@@ -177,7 +178,7 @@ func (l *Layout) findMissing(existing func(string) int32) {
 			}
 		}
 	}
-	for _, name := range slices.Sorted(maps.Keys(missing)) {
+	for _, name := range sorted.Keys(missing) {
 		l.Missing = append(l.Missing, missing[name])
 	}
 	if len(missing) > 0 {

@@ -3,11 +3,11 @@ package streams
 import (
 	"cmp"
 	"maps"
-	"slices"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/internal/kafka/records"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // Task is one partition of a subtopology.
@@ -60,7 +60,7 @@ func (t Tasks) overlaps(other Tasks) bool {
 
 // Sorted returns the tasks by subtopology and partition.
 func (s Set) Sorted() []Task {
-	return slices.SortedFunc(maps.Keys(s), func(a, b Task) int {
+	return sorted.Collect(maps.Keys(s), func(a, b Task) int {
 		return cmp.Or(cmp.Compare(a.Subtopology, b.Subtopology), cmp.Compare(a.Partition, b.Partition))
 	})
 }

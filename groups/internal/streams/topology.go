@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/fakekafka/fakekafka/internal/kafka/records"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // Limits of a topology. They bound the time and memory that one request can cost.
@@ -17,7 +18,7 @@ const (
 
 // Sorted returns the topology with its subtopologies ordered by ID.
 func Sorted(t records.Topology) records.Topology {
-	t.Subtopologies = slices.SortedFunc(slices.Values(t.Subtopologies), func(a, b records.Subtopology) int {
+	t.Subtopologies = sorted.Collect(slices.Values(t.Subtopologies), func(a, b records.Subtopology) int {
 		return cmp.Compare(a.SubtopologyID, b.SubtopologyID)
 	})
 	return t

@@ -4,11 +4,11 @@ package subscription
 import (
 	"encoding/binary"
 	"errors"
-	"slices"
 	"unicode/utf8"
 
 	"github.com/fakekafka/fakekafka/assignors"
 	"github.com/fakekafka/fakekafka/internal/kafka/javatext"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 var errBadSubscription = errors.New("groups: not a subscription of the consumer protocol")
@@ -99,7 +99,7 @@ func byTopic(list []assignors.TopicPartition) map[string][]int32 {
 		m[tp.Topic] = append(m[tp.Topic], tp.Partition)
 	}
 	for _, partitions := range m {
-		slices.Sort(partitions)
+		sorted.Sort(partitions)
 	}
 	return m
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // This file serves DescribeTopicPartitions (KIP-966), which is Metadata with pagination and without
@@ -21,7 +22,7 @@ func (h *Handler) describeTopicPartitions(r *transport.Request) (protocol.Respon
 	for _, t := range req.Topics {
 		names = append(names, t.Topic)
 	}
-	slices.Sort(names)
+	sorted.Sort(names)
 	names = slices.Compact(names)
 	all := len(names) == 0
 	if all {

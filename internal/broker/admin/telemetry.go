@@ -16,6 +16,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/kafka/config"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // telemetry tracks the clients that push metrics (KIP-714), as far as needed to respond like Kafka.
@@ -172,7 +173,7 @@ func (h *Handler) subscriptionOf(r *transport.Request, id [16]byte) subscription
 		ms, _ := strconv.Atoi(values["interval.ms"]) // validated when the config was set
 		s.interval = min(s.interval, time.Duration(ms)*time.Millisecond)
 	}
-	slices.Sort(s.metrics)
+	sorted.Sort(s.metrics)
 	s.metrics = slices.Compact(s.metrics)
 	if slices.Contains(s.metrics, "*") {
 		s.metrics = []string{"*"}

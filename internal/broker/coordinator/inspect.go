@@ -1,10 +1,9 @@
 package coordinator
 
 import (
-	"slices"
-
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // State returns a snapshot of a group, in which each member has the ID of its current client. ok is
@@ -39,6 +38,6 @@ func (co *Groups) IDs() []string {
 	for _, p := range co.order {
 		ids = append(ids, co.shards[p].GroupIDs()...)
 	}
-	slices.Sort(ids)
+	sorted.Sort(ids)
 	return ids
 }

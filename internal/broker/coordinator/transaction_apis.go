@@ -1,7 +1,6 @@
 package coordinator
 
 import (
-	"maps"
 	"regexp"
 	"slices"
 
@@ -11,6 +10,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/partitionlog"
 	"github.com/fakekafka/fakekafka/transactions"
 )
@@ -359,7 +359,7 @@ func (tc *Transactions) listTransactions(r *transport.Request) (protocol.Respons
 			unknown[name] = true
 		}
 	}
-	resp.UnknownStateFilters = append(resp.UnknownStateFilters, slices.Sorted(maps.Keys(unknown))...)
+	resp.UnknownStateFilters = append(resp.UnknownStateFilters, sorted.Keys(unknown)...)
 	if len(req.StateFilters) > 0 && len(known) == 0 {
 		return resp, nil
 	}

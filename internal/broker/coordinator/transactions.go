@@ -3,7 +3,6 @@ package coordinator
 import (
 	"fmt"
 	"maps"
-	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -309,6 +308,6 @@ func (tc *Transactions) OpenFor(d time.Duration) (open []OpenTransaction) {
 			}
 		}
 	})
-	slices.SortFunc(open, func(a, b OpenTransaction) int { return strings.Compare(a.TransactionalID, b.TransactionalID) })
+	sorted.Func(open, func(a, b OpenTransaction) int { return strings.Compare(a.TransactionalID, b.TransactionalID) })
 	return open
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"io/fs"
-	"maps"
 	"os"
 	"path"
 	"path/filepath"
@@ -16,6 +15,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
 
@@ -50,7 +50,7 @@ func (d *Dir) loadLogs() error {
 		}
 	}
 	err := readers.Wait()
-	for _, key := range slices.Sorted(maps.Keys(d.loaded)) {
+	for _, key := range sorted.Keys(d.loaded) {
 		if torn := d.loaded[key].torn; torn != nil {
 			d.repairs = append(d.repairs, *torn)
 		}
@@ -90,10 +90,10 @@ func (d *Dir) listLogs() error {
 		if len(l.files) == 0 {
 			return damaged(catalogFile, "log %q has no segment", key)
 		}
-		slices.SortFunc(l.files, func(a, b *segmentFile) int {
+		sorted.Func(l.files, func(a, b *segmentFile) int {
 			return cmp.Or(cmp.Compare(a.Base, b.Base), cmp.Compare(a.number, b.number))
 		})
-		slices.SortFunc(l.shifts, func(a, b shift) int { return cmp.Compare(a.offset, b.offset) })
+		sorted.Func(l.shifts, func(a, b shift) int { return cmp.Compare(a.offset, b.offset) })
 	}
 	return nil
 }

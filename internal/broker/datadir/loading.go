@@ -5,7 +5,8 @@ import (
 	"io/fs"
 	"os"
 	"path"
-	"slices"
+
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 const (
@@ -52,7 +53,7 @@ func (m LoadMarkers) Topics() (topics []string, err error) {
 	for topic := range markers {
 		topics = append(topics, topic)
 	}
-	slices.Sort(topics)
+	sorted.Sort(topics)
 	return topics, err
 }
 

@@ -7,9 +7,10 @@ import (
 	"maps"
 	"os"
 	"path"
-	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 const (
@@ -94,7 +95,7 @@ func planRepair(d *Dir) (*repairPlan, error) {
 	}
 	// The coordinators' logs come first, because the repair of other logs depends on their content.
 	order := map[string]int{transactionsTopic: -2, offsetsTopic: -1, shareStateTopic: -1}
-	keys := slices.SortedFunc(maps.Keys(d.loaded), func(a, b string) int {
+	keys := sorted.Collect(maps.Keys(d.loaded), func(a, b string) int {
 		x, y := p.partitionOf(a), p.partitionOf(b)
 		return cmp.Or(order[x.Topic]-order[y.Topic], strings.Compare(x.Topic, y.Topic), cmp.Compare(x.Partition, y.Partition))
 	})

@@ -7,13 +7,13 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
-	"maps"
 	"os"
 	"path"
 	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/transactions"
 )
 
@@ -185,7 +185,7 @@ func (p *repairPlan) rebuildCatalog(unlisted []*segmentFile) (rest []*segmentFil
 	for id, t := range p.topics {
 		sizes[id] = len(t.Partitions)
 	}
-	for _, key := range slices.Sorted(maps.Keys(p.loaded)) {
+	for _, key := range sorted.Keys(p.loaded) {
 		files, id := p.loaded[key].files, path.Dir(key)
 		name, _ := splitFolder(files[0].File)
 		if _, known := p.topics[id]; !known && owners[name] == "" && p.addTopic(id, name) {
@@ -220,7 +220,7 @@ func (p *repairPlan) rebuildCatalog(unlisted []*segmentFile) (rest []*segmentFil
 		entry := segmentEntry{File: f.File, Base: f.Base, Size: unknownSize, Created: written, Modified: written}
 		Put(p.Dir, segments, subkey(subkey(owners[name], int64(partition)), f.number), entry)
 	}
-	for _, id := range slices.Sorted(maps.Keys(p.topics)) {
+	for _, id := range sorted.Keys(p.topics) {
 		t := p.topics[id]
 		Put(p.Dir, Topics, id, t)
 		if size, known := sizes[id]; !known {
@@ -244,7 +244,7 @@ func (p *repairPlan) addTopic(id, name string) bool {
 		return false
 	}
 	placement := Partition{Leader: 1, Replicas: []int32{1}} // the default broker
-	for _, other := range slices.Sorted(maps.Keys(p.topics)) {
+	for _, other := range sorted.Keys(p.topics) {
 		if partitions := p.topics[other].Partitions; len(partitions) > 0 {
 			placement = Partition{Leader: partitions[0].Leader, Replicas: partitions[0].Replicas}
 			break

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"sort"
 
+	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/partitionlog"
 	"github.com/fakekafka/fakekafka/transactions"
 )
@@ -142,7 +143,7 @@ func (m *mender) reachCheckpoint() {
 }
 
 func (m *mender) openTransactions() []openTxn {
-	return slices.SortedFunc(maps.Values(m.open), func(a, b openTxn) int { return cmp.Compare(a.FirstOffset, b.FirstOffset) })
+	return sorted.Collect(maps.Values(m.open), func(a, b openTxn) int { return cmp.Compare(a.FirstOffset, b.FirstOffset) })
 }
 
 // bridge closes the gap up to an offset. It returns false if the gap is too small for its markers.
@@ -188,7 +189,7 @@ func (m *mender) restoreMarkers(from, to int64) {
 	})
 	// A commit marker may repeat one that follows the gap, which is harmless. The gap may lack room for
 	// all of them, so producers that never write again come first.
-	slices.SortStableFunc(committed, func(a, b openTxn) int {
+	sorted.Stable(committed, func(a, b openTxn) int {
 		return cmp.Compare(m.lastOffsets[a.ProducerID], m.lastOffsets[b.ProducerID])
 	})
 	for at := from; at < to; at++ {

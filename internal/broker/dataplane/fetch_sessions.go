@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"maps"
 	"math/rand/v2"
-	"slices"
 	"sync"
 	"sync/atomic"
 
@@ -13,6 +12,7 @@ import (
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // fetchSessions is a broker's cache of fetch sessions. It consists of the shards of package
@@ -84,7 +84,7 @@ func (h *Handler) cache(broker int32) *fetchSessions { return (*concurrent.Load(
 
 // allCaches returns the caches in ascending order of broker ID.
 func (h *Handler) allCaches() []*fetchSessions {
-	return slices.SortedFunc(maps.Values(*concurrent.Load(&h.caches)), func(a, b *fetchSessions) int {
+	return sorted.Collect(maps.Values(*concurrent.Load(&h.caches)), func(a, b *fetchSessions) int {
 		return cmp.Compare(a.broker, b.broker)
 	})
 }

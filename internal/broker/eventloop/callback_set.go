@@ -7,6 +7,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 const (
@@ -65,7 +67,7 @@ func (s *callbackSet) wait(limit time.Duration) (abandoned []string) {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	abandoned = slices.Compact(slices.Sorted(maps.Values(s.running)))
+	abandoned = slices.Compact(sorted.Values(maps.Values(s.running)))
 	clear(s.running)
 	s.signalIfEmpty()
 	return abandoned

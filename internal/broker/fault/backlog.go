@@ -7,6 +7,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // Backlog describes the connections on which a request that q selects could be waiting, unread,
@@ -22,7 +23,7 @@ func (in *Injector) Backlog(q journal.RequestQuery) (blocked []string) {
 			}
 		}
 	}
-	slices.Sort(blocked)
+	sorted.Sort(blocked)
 	return slices.Compact(blocked)
 }
 

@@ -1,8 +1,9 @@
 package fault
 
 import (
-	"slices"
 	"strings"
+
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // PausedClients returns the IDs of the paused clients, sorted. Isolated clients are not included,
@@ -15,6 +16,6 @@ func (in *Injector) PausedClients(scope string) (clients []string) {
 			clients = append(clients, p.shown)
 		}
 	}
-	slices.Sort(clients)
+	sorted.Sort(clients)
 	return clients
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // Journal records the events and requests of one cluster.
@@ -65,7 +66,7 @@ func (j *Journal) SharedLog() *RequestLog { return &j.ended }
 
 // allLogs returns the logs in a repeatable order. The caller holds j.logs.
 func (j *Journal) allLogs() []*RequestLog {
-	live := slices.SortedFunc(maps.Keys(j.live), func(a, b *RequestLog) int {
+	live := sorted.Collect(maps.Keys(j.live), func(a, b *RequestLog) int {
 		x, y := j.live[a], j.live[b]
 		return cmp.Or(cmp.Compare(x.broker, y.broker), cmp.Compare(x.conn, y.conn))
 	})

@@ -12,6 +12,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 )
 
@@ -198,7 +199,7 @@ func (j *Journal) Requests(q RequestQuery) (count int, recent []RequestEntry) {
 		}
 		l.mu.Unlock()
 	}
-	slices.SortStableFunc(recent, func(a, b RequestEntry) int { return a.At.Compare(b.At) })
+	sorted.Stable(recent, func(a, b RequestEntry) int { return a.At.Compare(b.At) })
 	return count + len(recent), recent
 }
 
@@ -214,7 +215,7 @@ func (j *Journal) WarnIfUnknownClient(what, client string) {
 // ClientsOf names some of the clients that sent the requests, for messages.
 func ClientsOf(requests []RequestEntry) string {
 	clients := FewOf(requests, func(e *RequestEntry) string { return fmt.Sprintf("%q", e.Client) })
-	slices.Sort(clients)
+	sorted.Sort(clients)
 	return strings.Join(clients, ", ")
 }
 

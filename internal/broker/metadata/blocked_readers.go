@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // maxBlockedReaders bounds the work of a fetch that an open transaction holds back.
@@ -57,6 +58,6 @@ func (p *Partition) BlockedBy(producerID int64) (clients []string, offset int64)
 			clients = append(clients, r.client)
 		}
 	}
-	slices.Sort(clients)
+	sorted.Sort(clients)
 	return slices.Compact(clients), offset
 }

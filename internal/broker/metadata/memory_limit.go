@@ -5,13 +5,13 @@ import (
 	"fmt"
 	"math/bits"
 	"runtime/debug"
-	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // memoryLimit limits the total size of all logs, for a broker that runs for days. Kafka has no such
@@ -95,7 +95,7 @@ func (st *Store) makeRoom() bool {
 	if total < b.limit-b.limit/32 || droppable == 0 {
 		return false
 	}
-	slices.SortStableFunc(logs, func(x, y log) int { return cmp.Compare(y.size, x.size) })
+	sorted.Stable(logs, func(x, y log) int { return cmp.Compare(y.size, x.size) })
 	want := total - (b.limit - b.limit/8)
 	freed, touched := int64(0), 0
 	for _, l := range logs {

@@ -2,6 +2,8 @@ package metadata
 
 import (
 	"slices"
+
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // This file computes the controller's changes to a partition: its ISR, eligible leader replicas
@@ -98,7 +100,7 @@ func (c *partitionChange) expandISR() bool {
 	if len(joined) == len(c.ISR) {
 		return false
 	}
-	slices.Sort(joined)
+	sorted.Sort(joined)
 	c.ISR = joined
 	return true
 }
@@ -131,7 +133,7 @@ func (c *partitionChange) populateELR() {
 		return
 	}
 	candidates := slices.Concat(c.ELR, c.before.ISR)
-	slices.Sort(candidates)
+	sorted.Sort(candidates)
 	c.ELR = Without(slices.Compact(candidates), c.ISR)
 }
 
@@ -204,8 +206,8 @@ func Without(ids, others []int32) []int32 {
 // to be removed again. Such a reassignment never completes, as in Kafka.
 func (s *PartitionState) Reassign(target []int32) {
 	adding, removing := Without(target, s.Replicas), Without(s.Replicas, target)
-	slices.Sort(adding)
-	slices.Sort(removing)
+	sorted.Sort(adding)
+	sorted.Sort(removing)
 	s.Replicas = append(slices.Clone(target), removing...)
 	if len(adding) > 0 {
 		s.Adding = adding

@@ -1,10 +1,10 @@
 package process
 
 import (
-	"slices"
 	"time"
 
 	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // Expire ends the incarnation's transactions, sessions and record locks as their timeouts would.
@@ -24,7 +24,7 @@ func (l *Link) abortTransactions() {
 		}
 	}
 	l.reg.mu.Unlock()
-	slices.Sort(ids)
+	sorted.Sort(ids)
 	for _, id := range ids {
 		_ = l.reg.Txns.Abort(id) // fails if no transaction is open
 	}

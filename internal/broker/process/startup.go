@@ -9,6 +9,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // Supervision describes the application that an incarnation belongs to.
@@ -107,17 +108,17 @@ func (reg *Registry) Starting() (all []Starting) {
 		case !l.Running():
 			continue
 		case owner.CutOff.Load():
-			s.Groups = slices.Sorted(maps.Keys(l.groups()))
+			s.Groups = sorted.Keys(l.groups())
 		case l.overdue:
 			continue
 		case len(l.joined) < len(l.expected):
-			s.Groups = slices.DeleteFunc(slices.Sorted(maps.Keys(l.expected)), func(g string) bool { return l.joined[g] })
+			s.Groups = slices.DeleteFunc(sorted.Keys(l.expected), func(g string) bool { return l.joined[g] })
 		case len(l.joined) > 0 || owner.Working.Load():
 			continue
 		}
 		all = append(all, s)
 	}
-	slices.SortFunc(all, func(a, b Starting) int { return strings.Compare(a.Name, b.Name) })
+	sorted.Func(all, func(a, b Starting) int { return strings.Compare(a.Name, b.Name) })
 	return all
 }
 
@@ -138,7 +139,7 @@ func (reg *Registry) Consumers(group string) (all []Consumer) {
 			all = append(all, Consumer{owner.Name, l.joined[group]})
 		}
 	}
-	slices.SortFunc(all, func(a, b Consumer) int { return strings.Compare(a.Name, b.Name) })
+	sorted.Func(all, func(a, b Consumer) int { return strings.Compare(a.Name, b.Name) })
 	return all
 }
 

@@ -2,9 +2,9 @@ package process
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
+	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/transactions"
 )
 
@@ -33,6 +33,6 @@ func (reg *Registry) ActiveTransactions() (all []Transaction) {
 			all = append(all, Transaction{ID: id, Process: owner.Name, Scope: l.Scope, Partitions: d.Partitions})
 		}
 	}
-	slices.SortFunc(all, func(a, b Transaction) int { return strings.Compare(a.ID, b.ID) })
+	sorted.Func(all, func(a, b Transaction) int { return strings.Compare(a.ID, b.ID) })
 	return all
 }

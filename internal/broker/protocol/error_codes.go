@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // The error_codes files list the errors that Apache Kafka 4.3.1 can return for each API. A Fail
@@ -26,7 +27,7 @@ func ErrorCodes(key wire.Key) []wire.Code {
 	for _, table := range []func(wire.Key) []wire.Code{dataErrorCodes, transactionErrorCodes, groupErrorCodes, topicErrorCodes, clusterErrorCodes, configErrorCodes, securityErrorCodes} {
 		if own := table(key); own != nil {
 			codes := with(everywhere, own...)
-			slices.Sort(codes)
+			sorted.Sort(codes)
 			return slices.Compact(codes)
 		}
 	}

@@ -85,7 +85,7 @@ func newQuotaEntity(parts []quotaPart) (*quotaEntity, *protocol.APIError) {
 			e.parts = append(e.parts, p)
 		}
 	}
-	slices.SortFunc(e.parts, func(a, b quotaPart) int { return cmp.Compare(a.kind, b.kind) })
+	sorted.Func(e.parts, func(a, b quotaPart) int { return cmp.Compare(a.kind, b.kind) })
 	if len(parts) == 0 {
 		return e, protocol.Reject(wire.InvalidRequest, "Invalid empty client quota entity")
 	}

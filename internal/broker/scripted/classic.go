@@ -1,7 +1,6 @@
 package scripted
 
 import (
-	"maps"
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -22,7 +21,7 @@ var clientAssignors = map[string]assignors.Assignor{
 }
 
 // ClientAssignors returns the names of the client-side assignors.
-func ClientAssignors() []string { return slices.Sorted(maps.Keys(clientAssignors)) }
+func ClientAssignors() []string { return sorted.Keys(clientAssignors) }
 
 const cooperative = "cooperative-sticky"
 

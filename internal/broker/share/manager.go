@@ -13,7 +13,6 @@ package share
 import (
 	"cmp"
 	"maps"
-	"slices"
 	"sync/atomic"
 	"time"
 
@@ -142,7 +141,7 @@ func (g *group) sorted() []*partition {
 	if g == nil {
 		return nil
 	}
-	return slices.SortedFunc(maps.Values(g.partitions), func(a, b *partition) int {
+	return sorted.Collect(maps.Values(g.partitions), func(a, b *partition) int {
 		return cmp.Or(cmp.Compare(a.source.Topic, b.source.Topic), cmp.Compare(a.source.Index, b.source.Index))
 	})
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // A client that never stops writing may never be seen with an empty socket. Its connection counts
@@ -74,7 +75,7 @@ func (d *Drain) Pending() []string {
 		pending = append(pending, fmt.Sprintf("broker %d has not processed all that client %q has written",
 			dc.conn.server.ID, dc.conn.ClientID()))
 	}
-	slices.Sort(pending)
+	sorted.Sort(pending)
 	return slices.Compact(pending)
 }
 

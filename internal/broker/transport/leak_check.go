@@ -2,11 +2,11 @@ package transport
 
 import (
 	"fmt"
-	"slices"
 	"syscall"
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/run/memnet"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // StillConnected returns the client ID and address of each open connection, sorted. It waits up to
@@ -35,7 +35,7 @@ func (ns *Servers) StillConnected(timeout time.Duration) []string {
 			}
 		}
 	}
-	slices.Sort(left)
+	sorted.Sort(left)
 	return left
 }
 

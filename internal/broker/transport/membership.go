@@ -9,6 +9,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/kafka/listener"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // maxServers bounds the brokers that a cluster has at one time.
@@ -57,7 +58,7 @@ func (ns *Servers) Add(id int32, rack string, bind *listener.Addr) error {
 		return err
 	}
 	all := append(slices.Clone(ns.All()), n)
-	slices.SortFunc(all, func(a, b *Server) int { return cmp.Compare(a.ID, b.ID) })
+	sorted.Func(all, func(a, b *Server) int { return cmp.Compare(a.ID, b.ID) })
 	concurrent.Store(&ns.nodes, &all)
 	ns.lastID, ns.nextSlot = max(ns.lastID, id), ns.nextSlot+1
 	return n.startAccepting()

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // Server is one broker of the cluster: its sockets and connections.
@@ -173,7 +174,7 @@ func (n *Server) Connections() []*Conn {
 
 // sortedConns is Connections for a caller that holds n.mu.
 func (n *Server) sortedConns() []*Conn {
-	return slices.SortedFunc(maps.Keys(n.conns), func(a, b *Conn) int { return cmp.Compare(a.ID, b.ID) })
+	return sorted.Collect(maps.Keys(n.conns), func(a, b *Conn) int { return cmp.Compare(a.ID, b.ID) })
 }
 
 // Stop closes the listeners and the connections.

@@ -12,6 +12,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/check/timeline"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
@@ -53,7 +54,7 @@ func (g Group) nonMembers(s groups.State, wanted []string, complete bool) (hints
 		hints = append(hints, fmt.Sprintf("client %q %s", c.Client, did))
 	}
 	hints = textfmt.FewOf(hints, n, "clients")
-	for _, name := range slices.Sorted(maps.Values(byName)) {
+	for _, name := range sorted.Values(maps.Values(byName)) {
 		if n >= textfmt.MaxItems {
 			break
 		}
@@ -81,7 +82,7 @@ func (g Group) tracesByRelevance(names map[string]string) []*broker.ClientTrace 
 		}
 		return 2
 	}
-	slices.SortStableFunc(traces, func(x, y *broker.ClientTrace) int { return later(x) - later(y) })
+	sorted.Stable(traces, func(x, y *broker.ClientTrace) int { return later(x) - later(y) })
 	return traces
 }
 

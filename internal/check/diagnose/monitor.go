@@ -2,7 +2,6 @@ package diagnose
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -10,6 +9,7 @@ import (
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 )
 
@@ -122,7 +122,7 @@ func (c Cluster) eventFinding(e groups.Event) Finding {
 
 func (m *Monitor) readBatches(c Cluster) {
 	batches := c.Broker.Journal.RejectedBatches()
-	for _, name := range slices.Sorted(maps.Keys(batches)) {
+	for _, name := range sorted.Keys(batches) {
 		r, topic := batches[name], c.Broker.Meta.Load().Topic(name)
 		if r == m.batches[name] || topic == nil || r.Code == wire.NotLeaderOrFollower || r.Code == wire.ConcurrentTransactions {
 			continue

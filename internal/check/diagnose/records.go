@@ -2,11 +2,11 @@ package diagnose
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
@@ -46,7 +46,7 @@ func (g Group) BlockedOutput() []string {
 	hints := g.UnknownTopics(reads)
 	var rejected []string
 	batches := g.Broker.Journal.RejectedBatches()
-	for _, topic := range slices.Sorted(maps.Keys(batches)) {
+	for _, topic := range sorted.Keys(batches) {
 		rejected = append(rejected, rejectedText(topic, batches[topic]))
 	}
 	hints = append(hints, textfmt.Few(rejected, "topics")...)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/check/timeline"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
@@ -22,7 +23,7 @@ func Summary(s groups.State) string {
 	listed := s.Members
 	if len(listed) > MaxMembers {
 		listed = slices.Clone(listed)
-		slices.SortStableFunc(listed, func(x, y groups.MemberState) int { return -cmp.Compare(urgency(x), urgency(y)) })
+		sorted.Stable(listed, func(x, y groups.MemberState) int { return -cmp.Compare(urgency(x), urgency(y)) })
 		listed = listed[:MaxMembers]
 	}
 	for _, m := range listed {

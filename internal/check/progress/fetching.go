@@ -2,12 +2,12 @@ package progress
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/check/diagnose"
 	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
@@ -45,8 +45,8 @@ func (c *Checker) Fetching(id string) (ok bool, saw string) {
 			}
 		}
 	}
-	slices.Sort(idle)
-	slices.Sort(hints)
+	sorted.Sort(idle)
+	sorted.Sort(hints)
 	return len(idle) == 0, strings.Join(idle, "; ") + textfmt.Lines(textfmt.Few(hints, "partitions"))
 }
 

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
@@ -62,7 +63,7 @@ func (c *Checker) unloadedGroups() (all []string) {
 			all = append(all, "group "+display.Name(id)+" is in an unknown state: its coordinator is not running")
 		}
 	}
-	slices.Sort(all)
+	sorted.Sort(all)
 	return all
 }
 

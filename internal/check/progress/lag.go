@@ -2,13 +2,13 @@ package progress
 
 import (
 	"fmt"
-	"maps"
 	"math"
 	"slices"
 	"strings"
 
 	"github.com/fakekafka/fakekafka/internal/check/diagnose"
 	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
@@ -71,7 +71,7 @@ func (g group) lagIn(topics map[string]bool, limit int64) Lag {
 		committed[ledger.TopicPartition{Topic: o.Topic, Partition: o.Partition}] = o.Offset
 	}
 	lag := Lag{g: g}
-	for _, topic := range slices.Sorted(maps.Keys(topics)) {
+	for _, topic := range sorted.Keys(topics) {
 		n, _ := g.b.Partitions(topic)
 		for index := range n {
 			p := Partition{TopicPartition: ledger.TopicPartition{Topic: topic, Partition: index}, Committed: -1}

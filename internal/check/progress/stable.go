@@ -10,6 +10,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/check/diagnose"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
@@ -73,7 +74,7 @@ func (g group) pendingMetadata() (pending []string) {
 			"by default within 5 to 10 minutes (kafka-go: only with WatchPartitionChanges)"
 	}
 	known, subscribed := g.knownVersion(), g.subscribed()
-	for _, name := range slices.Sorted(maps.Keys(subscribed)) {
+	for _, name := range sorted.Keys(subscribed) {
 		t := meta.Topic(name)
 		if t == nil || len(owned[name]) == 0 && g.createdByAssignor(t) {
 			continue
@@ -89,7 +90,7 @@ func (g group) pendingMetadata() (pending []string) {
 		}
 	}
 	pending = append(pending, g.lateTopics(subscribed)...)
-	for _, name := range slices.Sorted(maps.Keys(owned)) {
+	for _, name := range sorted.Keys(owned) {
 		gone := slices.DeleteFunc(slices.Collect(maps.Keys(owned[name])), func(p int32) bool { return meta.Partition(name, p) != nil })
 		if len(gone) > 0 && (g.Protocol == "consumer" || g.Protocol == "classic" && g.mayNoticeDeletion(name)) {
 			pending = append(pending, fmt.Sprintf("the assignment still has %s %s of a deleted topic", display.Name(name), textfmt.Ranges(gone)))

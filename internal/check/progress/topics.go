@@ -10,6 +10,7 @@ import (
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/evidence/ownership"
 	"github.com/fakekafka/fakekafka/internal/kafka/topicregex"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 )
 
@@ -137,7 +138,7 @@ func (g group) lateTopics(subscribed map[string]bool) (late []string) {
 			late = append(late, fmt.Sprintf("%s asked for %s before it existed, and may subscribe to it", display.Name(client), display.Name(topic)))
 		}
 	}
-	slices.Sort(late)
+	sorted.Sort(late)
 	return late
 }
 
@@ -170,6 +171,6 @@ func (g group) misspelled() (found []string) {
 				display.Name(client), display.Bounded(topic), g.scope+near))
 		}
 	}
-	slices.Sort(found)
+	sorted.Sort(found)
 	return found
 }

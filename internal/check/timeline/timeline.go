@@ -3,14 +3,13 @@ package timeline
 
 import (
 	"fmt"
-	"maps"
-	"slices"
 	"strings"
 	"text/tabwriter"
 	"time"
 
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
@@ -179,7 +178,7 @@ func Describe(e groups.Event) string {
 // Partitions formats a set of partitions as "orders 0-2 5, refunds 1".
 func Partitions(p map[string][]int32) string {
 	var topics []string
-	for _, t := range slices.Sorted(maps.Keys(p)) {
+	for _, t := range sorted.Keys(p) {
 		if len(p[t]) > 0 {
 			topics = append(topics, display.Name(t)+" "+textfmt.Ranges(p[t]))
 		}

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // Finding is one reason for an assertion to fail.
@@ -62,7 +64,7 @@ func (g *Group) collect(closed *findings, of func(*account) []Finding) []Finding
 		all = append(all, of(a)...)
 		a.p.mu.Unlock()
 	}
-	slices.SortStableFunc(all, func(a, b Finding) int { return a.At.Compare(b.At) })
+	sorted.Stable(all, func(a, b Finding) int { return a.At.Compare(b.At) })
 	return all
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/evidence/ownership"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // Group is the ledger of one group.
@@ -66,10 +67,10 @@ func partitionsOf(byTopic map[string][]int32) []TopicPartition {
 			all = append(all, TopicPartition{Topic: topic, Partition: index})
 		}
 	}
-	slices.SortFunc(all, TopicPartition.Compare)
+	sorted.Func(all, TopicPartition.Compare)
 	return slices.Compact(all)
 }
 
 func sortedPartitions[V any](m map[TopicPartition]V) []TopicPartition {
-	return slices.SortedFunc(maps.Keys(m), TopicPartition.Compare)
+	return sorted.Collect(maps.Keys(m), TopicPartition.Compare)
 }

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
+
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // This file compares the records that handlers report with those that a group commits or accepts.
@@ -194,11 +196,11 @@ func (h *handling) findings() (all []Finding) {
 // Unhandled returns the commits and acknowledgements of records that had not been reported.
 func (g *Group) Unhandled() (all []Finding) {
 	handlings, _ := g.reports()
-	slices.SortStableFunc(handlings, func(a, b *handling) int { return a.tp.Compare(b.tp) })
+	sorted.Stable(handlings, func(a, b *handling) int { return a.tp.Compare(b.tp) })
 	for _, h := range handlings {
 		all = append(all, h.findings()...)
 	}
-	slices.SortStableFunc(all, func(a, b Finding) int { return a.At.Compare(b.At) })
+	sorted.Stable(all, func(a, b Finding) int { return a.At.Compare(b.At) })
 	return all
 }
 
@@ -206,7 +208,7 @@ func (g *Group) Unhandled() (all []Finding) {
 // the records of a deleted topic, so the group's former topics do not count.
 func (g *Group) InvalidReports() (texts []string) {
 	handlings, unknown := g.reports()
-	slices.SortFunc(unknown, func(a, b unknownReport) int { return cmp.Or(a.tp.Compare(b.tp), cmp.Compare(a.offset, b.offset)) })
+	sorted.Func(unknown, func(a, b unknownReport) int { return cmp.Or(a.tp.Compare(b.tp), cmp.Compare(a.offset, b.offset)) })
 	for _, u := range unknown {
 		_, partitions := g.l.env.Topic(u.tp.Topic)
 		wasRead := partitions == 0 && g.Ownership.HasOwned(u.tp.Topic) ||

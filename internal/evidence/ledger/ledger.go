@@ -23,6 +23,7 @@ import (
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/evidence/ownership"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 const (
@@ -193,7 +194,7 @@ func (l *Ledger) TopicsChanged(names []string, now time.Time) {
 			affected = append(affected, id)
 		}
 	}
-	slices.Sort(affected) // the history must be repeatable
+	sorted.Sort(affected) // the history must be repeatable
 	for _, id := range affected {
 		for _, name := range names {
 			l.groups[id].Ownership.TopicChanged(name, now)

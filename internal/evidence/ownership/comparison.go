@@ -4,6 +4,8 @@ import (
 	"hash/fnv"
 	"maps"
 	"slices"
+
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // maxRuns is how many assignor runs a comparison keeps while the group does not settle.
@@ -174,6 +176,6 @@ func (g *Group) Moved() (moves []Move) {
 		}
 		moves = append(moves, move)
 	}
-	slices.SortFunc(moves, func(a, b Move) int { return a.Compare(b.TopicPartition) })
+	sorted.Func(moves, func(a, b Move) int { return a.Compare(b.TopicPartition) })
 	return moves
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // Apply updates the model with a coordinator event, and records the event in the history. from is
@@ -201,7 +202,7 @@ func (g *Group) assign(e *groups.Event) {
 func (g *Group) revoke(m *member, e *groups.Event) *groups.Event {
 	why := g.lossOf(m, e)
 	var released []*partition
-	for _, name := range slices.Sorted(maps.Keys(e.Partitions)) {
+	for _, name := range sorted.Keys(e.Partitions) {
 		for _, index := range e.Partitions[name] {
 			if p := g.find(TopicPartition{name, index}); m.held[p] != nil {
 				g.release(m, p, why)
@@ -240,7 +241,7 @@ func (g *Group) depart(m *member, e *groups.Event) *groups.Event {
 // dropUnknownMembers removes the members that the coordinator lost without an event. That happens
 // to members that its predecessor had not stored.
 func (g *Group) dropUnknownMembers(e *groups.Event) {
-	for _, id := range slices.Sorted(maps.Keys(g.members)) {
+	for _, id := range sorted.Keys(g.members) {
 		m := g.members[id]
 		if e.Kind == groups.EventLoaded && g.env.HasMember(g.id, id) {
 			continue

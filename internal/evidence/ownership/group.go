@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // Group is the ownership within one group.
@@ -215,7 +216,7 @@ func (g *Group) all(yield func(*partition) bool) {
 }
 
 func inOrder(partitions iter.Seq[*partition]) []*partition {
-	return slices.SortedFunc(partitions, func(a, b *partition) int { return a.key().Compare(b.key()) })
+	return sorted.Collect(partitions, func(a, b *partition) int { return a.key().Compare(b.key()) })
 }
 
 // byTopic converts sorted partitions to the form that events use. It returns nil for none.

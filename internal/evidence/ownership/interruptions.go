@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"time"
+
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // maxInterruptions is how many ended interruptions a group keeps, or four per partition if that is
@@ -45,7 +47,7 @@ func (g *Group) Interruptions() []Interruption {
 			all = append(all, *p.gap)
 		}
 	}
-	slices.SortStableFunc(all, func(a, b Interruption) int {
+	sorted.Stable(all, func(a, b Interruption) int {
 		return cmp.Or(a.Lost.Compare(b.Lost), a.Compare(b.TopicPartition))
 	})
 	return all

@@ -1,8 +1,9 @@
 package ownership
 
 import (
-	"maps"
 	"slices"
+
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // Problem is a copy of a comparison, from which MinMoves computes how many moves it needed.
@@ -27,7 +28,7 @@ type pool struct {
 
 // Problem returns the latest comparison. subscribes reports whether a member subscribes to a topic.
 func (g *Group) Problem(subscribes func(memberID, topic string) bool) Problem {
-	ids := slices.Sorted(maps.Keys(g.members))
+	ids := sorted.Keys(g.members)
 	pr := Problem{members: len(ids)}
 	number := make(map[*member]int, len(ids))
 	for i, id := range ids {
@@ -35,7 +36,7 @@ func (g *Group) Problem(subscribes func(memberID, topic string) bool) Problem {
 	}
 	pools, had := map[string]*pool{}, map[*member]int{}
 	grew := false // between two assignor runs
-	for _, name := range slices.Sorted(maps.Keys(g.topics)) {
+	for _, name := range sorted.Keys(g.topics) {
 		var subscribers []int
 		key := make([]byte, len(ids))
 		for i, id := range ids {
@@ -123,7 +124,7 @@ func (pr Problem) stepwise(partitions int) (moves int) {
 }
 
 func descending(counts []int) []int {
-	return slices.SortedFunc(slices.Values(counts), func(a, b int) int { return b - a })
+	return sorted.Collect(slices.Values(counts), func(a, b int) int { return b - a })
 }
 
 // excess returns how many partitions members must give up to get from counts to shares.

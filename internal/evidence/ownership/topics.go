@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // Usage says what a group's history shows about its interest in a topic.
@@ -79,11 +80,11 @@ func (t *topic) updateUsage() {
 // resolve returns the listed partitions, sorted. It includes those of missing topics only if
 // byName is set.
 func (g *Group) resolve(listed map[string][]int32, byName bool) (partitions []*partition) {
-	for _, name := range slices.Sorted(maps.Keys(listed)) {
+	for _, name := range sorted.Keys(listed) {
 		if id, _ := g.env.Topic(name); id == (TopicID{}) && !byName {
 			continue
 		}
-		for _, index := range slices.Compact(slices.Sorted(slices.Values(listed[name]))) {
+		for _, index := range slices.Compact(sorted.Values(slices.Values(listed[name]))) {
 			partitions = append(partitions, g.partition(name, index))
 		}
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/kafka/javatext"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 const (
@@ -300,7 +301,7 @@ func (c *Cluster) checkResource(r *Alteration, configs map[string]string, topicE
 // checkConfigs validates all names, and then all values. kind is the resource type for the error
 // message.
 func checkConfigs(kind string, all *defs, configs map[string]string) *Error {
-	names := slices.Sorted(maps.Keys(configs))
+	names := sorted.Keys(configs)
 	for _, name := range names {
 		if all.byName[name] == nil {
 			return &Error{invalidConfig, "Unknown " + kind + " config name: " + name}

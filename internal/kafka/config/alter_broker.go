@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // alterBroker changes the dynamic configs of one broker, or the cluster-wide defaults if the
@@ -96,7 +97,7 @@ func (c *Cluster) applyBrokerOps(node int32, current map[string]string, r *Alter
 // checkDynamic validates the complete set of dynamic configs for one broker or, if oneBroker is
 // false, for the cluster. Like Kafka, it accepts unknown names, because a plugin might use them.
 func (c *Cluster) checkDynamic(node int32, configs, stored map[string]string, oneBroker bool) *Error {
-	names := slices.Sorted(maps.Keys(changed(configs, stored)))
+	names := sorted.Keys(changed(configs, stored))
 	reject := func(text string, bad func(name string, d *def) bool) *Error {
 		var rejected []string
 		for _, name := range names {
@@ -138,7 +139,7 @@ func (c *Cluster) checkDynamic(node int32, configs, stored map[string]string, on
 	}
 	before := c.Broker(node)
 	after := before.with(configs)
-	names = slices.DeleteFunc(slices.Sorted(maps.Keys(configs)), c.catalog.Ignores)
+	names = slices.DeleteFunc(sorted.Keys(configs), c.catalog.Ignores)
 	for _, check := range []func(*Values) error{
 		checkBroker,
 		ifAny(names, checkLocalRetention, "log.local.retention.ms", "log.local.retention.bytes", "log.retention.ms", "log.retention.bytes"),

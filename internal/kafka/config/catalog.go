@@ -3,11 +3,11 @@ package config
 import (
 	"cmp"
 	"maps"
-	"slices"
 	"strings"
 
 	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/kafka/release"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // Catalog holds the config definitions of one Kafka release. It is immutable. A nil *Catalog stands
@@ -47,7 +47,7 @@ func overlay(newest *defs, r *release.Release, kind string, row func(*def, []str
 	for _, d := range parseTable(changed, newest, row).sorted {
 		byName[d.name] = d
 	}
-	return &defs{byName, slices.SortedFunc(maps.Values(byName), func(a, b *def) int { return cmp.Compare(a.name, b.name) })}
+	return &defs{byName, sorted.Collect(maps.Values(byName), func(a, b *def) int { return cmp.Compare(a.name, b.name) })}
 }
 
 func (c *Catalog) brokers() *defs {

@@ -2,15 +2,15 @@ package config
 
 import (
 	"fmt"
-	"maps"
 	"regexp"
-	"slices"
 	"strings"
+
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // checkClientMetrics validates the complete set of configs of a client metrics subscription.
 func checkClientMetrics(configs map[string]string) *Error {
-	names := slices.Sorted(maps.Keys(configs))
+	names := sorted.Keys(configs)
 	for _, name := range names {
 		if clientMetricsDefs().byName[name] == nil {
 			return &Error{invalidRequest, "Unknown client metrics configuration: " + name}

@@ -8,6 +8,8 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // Cluster holds the static and dynamic configs of a cluster. It is not safe for concurrent use.
@@ -56,7 +58,7 @@ type Start struct {
 // afterwards, because the Cluster reads them later.
 func New(s Start) (*Cluster, error) {
 	c := &Cluster{
-		nodes:          slices.Sorted(maps.Keys(s.PerBroker)),
+		nodes:          sorted.Keys(s.PerBroker),
 		start:          s,
 		defaults:       s.Defaults,
 		dynamicDefault: map[string]string{},
@@ -417,10 +419,10 @@ func (c *Cluster) DeleteTopic(name string) { delete(c.topics, name) }
 
 // GroupsWithConfigs returns the sorted names of the groups that have dynamic configs, for
 // ListConfigResources.
-func (c *Cluster) GroupsWithConfigs() []string { return slices.Sorted(maps.Keys(c.groups)) }
+func (c *Cluster) GroupsWithConfigs() []string { return sorted.Keys(c.groups) }
 
 // ClientMetricsSubscriptions returns the sorted names of the subscriptions that have configs, for
 // ListConfigResources.
 func (c *Cluster) ClientMetricsSubscriptions() []string {
-	return slices.Sorted(maps.Keys(c.clientMetrics))
+	return sorted.Keys(c.clientMetrics)
 }

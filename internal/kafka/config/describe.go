@@ -3,11 +3,11 @@ package config
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"strconv"
 
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // Describe returns the configs of one resource in a DescribeConfigs request received by broker
@@ -21,7 +21,7 @@ func (c *Cluster) Describe(node int32, t ResourceType, name string, names []stri
 	if len(names) > 0 {
 		entries = slices.DeleteFunc(entries, func(e Entry) bool { return !slices.Contains(names, e.Name) })
 	}
-	slices.SortFunc(entries, func(a, b Entry) int { return cmp.Compare(a.Name, b.Name) })
+	sorted.Func(entries, func(a, b Entry) int { return cmp.Compare(a.Name, b.Name) })
 	return entries, nil
 }
 
@@ -177,7 +177,7 @@ func (c *Cluster) describeBroker(id int32) []Entry {
 	}
 	values := c.Broker(id).with(c.listeners(id))
 	var entries []Entry
-	for _, name := range slices.Sorted(maps.Keys(names)) {
+	for _, name := range sorted.Keys(names) {
 		e := c.brokerEntry(name)
 		e.Synonyms = c.brokerSynonyms(id, name)
 		e.Source = Default
@@ -198,7 +198,7 @@ func (c *Cluster) describeBroker(id int32) []Entry {
 // describeDefaultBroker describes the cluster-wide dynamic configs, with their raw values.
 func (c *Cluster) describeDefaultBroker() []Entry {
 	var entries []Entry
-	for _, name := range slices.Sorted(maps.Keys(c.dynamicDefault)) {
+	for _, name := range sorted.Keys(c.dynamicDefault) {
 		e := c.brokerEntry(name)
 		if raw := c.dynamicDefault[name]; !e.Sensitive {
 			e.Value = &raw

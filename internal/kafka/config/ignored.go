@@ -4,6 +4,8 @@ import (
 	"path"
 	"slices"
 	"strings"
+
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // This file finds the configs that are set but do not work as in Kafka, so that the broker can
@@ -39,7 +41,7 @@ func (t *Topic) Ignored() (names []string) {
 			names = append(names, name)
 		}
 	}
-	slices.Sort(names)
+	sorted.Sort(names)
 	return names
 }
 
@@ -72,7 +74,7 @@ func (c *Cluster) IgnoredDynamic() (found IgnoredDynamic) {
 		add(configs, len(c.start.PerBroker) > 1)
 	}
 	for _, names := range []*[]string{&found.NoEffect, &found.StartOnly, &found.PerBroker} {
-		slices.Sort(*names)
+		sorted.Sort(*names)
 		*names = slices.Compact(*names)
 	}
 	return found

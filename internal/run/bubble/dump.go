@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // maxDump limits the size of a dump of all goroutines.
@@ -57,7 +59,7 @@ func dump() []goroutine {
 				all = append(all, g)
 			}
 		}
-		slices.SortFunc(all, func(a, b goroutine) int { return int(a.id - b.id) })
+		sorted.Func(all, func(a, b goroutine) int { return int(a.id - b.id) })
 		return all
 	}
 	return nil

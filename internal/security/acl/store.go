@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 
 	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // Store holds ACLs. It is safe for concurrent use, and lookups take no lock. The zero value is empty.
@@ -41,7 +42,7 @@ func (s *Store) Version() uint64 { return s.version.Load() }
 func (s *Store) Export() List {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return slices.SortedFunc(maps.Keys(s.all), compare)
+	return sorted.Collect(maps.Keys(s.all), compare)
 }
 
 // Restore replaces all ACLs without calling the OnChange functions. If an ACL is invalid, nothing

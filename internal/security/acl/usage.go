@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 
 	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 const (
@@ -42,7 +43,7 @@ func (u *Usage) Principals() (names []string) {
 	for key := range u.seen.Range {
 		names = append(names, key.(attempt).principal)
 	}
-	slices.Sort(names)
+	sorted.Sort(names)
 	return slices.Compact(names)
 }
 
@@ -72,6 +73,6 @@ func (u *Usage) Required(principal string) (List, error) {
 			required = append(required, grant)
 		}
 	}
-	slices.SortFunc(required, compare)
+	sorted.Func(required, compare)
 	return required, nil
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/security/sasl"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // ErrSeveralUsers means that Login needs the name of a user.
@@ -63,7 +64,7 @@ func (r *Realm) saslLogin(l *Login, p *Policy, o Options, user string) error {
 	passwords := map[string]string{}
 	maps.Copy(passwords, o.Users)
 	maps.Copy(passwords, r.Users.Passwords(p.Name))
-	names := slices.Sorted(maps.Keys(passwords))
+	names := sorted.Keys(passwords)
 	i := slices.IndexFunc(p.SASL.Mechanisms, func(m string) bool { return m != sasl.OAuthBearer })
 	if i >= 0 && user == "" && len(names) > 0 {
 		if len(names) > 1 {

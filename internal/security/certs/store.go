@@ -11,6 +11,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/run/bubble"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // Store holds the TLS state of a cluster. It is safe for concurrent use.
@@ -35,7 +36,7 @@ func NewStore(base *tls.Config, hosts []string) (*Store, error) {
 		base = new(tls.Config)
 	}
 	hosts = append([]string{"localhost", "127.0.0.1", "::1"}, hosts...)
-	slices.Sort(hosts)
+	sorted.Sort(hosts)
 	s := &Store{base: base.Clone(), hosts: slices.Compact(hosts), ca: ca, trusted: []*x509.Certificate{ca.Leaf}}
 	for _, c := range base.Certificates {
 		chain, err := parseChain(c)

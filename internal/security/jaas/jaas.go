@@ -5,11 +5,12 @@ package jaas
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // File holds the modules of each section, such as KafkaServer.
@@ -36,7 +37,7 @@ func (m Module) Users() map[string]string {
 func (m Module) Config() string {
 	var text strings.Builder
 	text.WriteString(m.Class + " required")
-	for _, name := range slices.Sorted(maps.Keys(m.Options)) {
+	for _, name := range sorted.Keys(m.Options) {
 		text.WriteString(" " + Quote(name) + "=" + Quote(m.Options[name]))
 	}
 	return text.String() + ";"

@@ -2,10 +2,10 @@ package display
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // MembersNamed are the members that a name may mean: the one of this member id, or else those of this instance id or with this client id of who speaks for them.
@@ -67,7 +67,7 @@ func memberList(members []groups.MemberState, label func(groups.MemberState) str
 	for i, m := range members {
 		all[i] = label(m)
 	}
-	slices.Sort(all)
+	sorted.Sort(all)
 	all, more := First(all)
 	return strings.Join(all, ", ") + more
 }

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // MaxItems is how many clients, members or faults a message lists.
@@ -22,7 +24,7 @@ func FewOf(items []string, n int, noun string) []string {
 
 // Ranges formats partition numbers as "0-2 5".
 func Ranges(ps []int32) string {
-	ps = slices.Sorted(slices.Values(ps))
+	ps = sorted.Values(slices.Values(ps))
 	var out []string
 	for i := 0; i < len(ps); {
 		j := i

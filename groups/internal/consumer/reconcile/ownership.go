@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/fakekafka/fakekafka/assignors"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // OwnedTopic holds one topic's partitions, sorted, and the epoch at which each was assigned.
@@ -148,7 +149,7 @@ func SortedSet(set assignors.Partitions) assignors.Partitions {
 	for id, parts := range set {
 		if !slices.IsSorted(parts) {
 			parts = slices.Clone(parts)
-			slices.Sort(parts)
+			sorted.Sort(parts)
 		}
 		set[id] = slices.Compact(slices.Clip(parts))
 	}

@@ -5,8 +5,9 @@
 package shareassign
 
 import (
-	"maps"
 	"slices"
+
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // Partitions lists partitions by topic name, in ascending order.
@@ -34,7 +35,7 @@ func Assign(members []Member, assignable Partitions) []Partitions {
 			subscribers[topic] = append(subscribers[topic], i)
 		}
 	}
-	topics, size := slices.Sorted(maps.Keys(subscribers)), 1
+	topics, size := sorted.Keys(subscribers), 1
 	if uniform {
 		size = max(1, len(topics))
 	}
@@ -52,7 +53,7 @@ func Assign(members []Member, assignable Partitions) []Partitions {
 	}
 	for _, target := range result {
 		for _, indexes := range target {
-			slices.Sort(indexes)
+			sorted.Sort(indexes)
 		}
 	}
 	return result
