@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+	"github.com/xdg-go/scram"
 
 	"github.com/fakekafka/fakekafka/internal/kafka/release"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
@@ -35,7 +36,7 @@ func login(t *testing.T, s *Session, mechanism, message string, now time.Time) R
 
 func scramLogin(t *testing.T, s *Session, h Hash, user, password string) Result {
 	t.Helper()
-	client, err := h.generator().NewClient(user, password, "")
+	client, err := scram.HashGeneratorFcn(h.generator()).NewClient(user, password, "")
 	require.NoError(t, err)
 	c := client.NewConversation()
 	message, err := c.Step("")

@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // Token is a delegation token (KIP-48) without its secret. Principals have the form "User:alice",
@@ -123,7 +124,7 @@ func (s *Tokens) Export() []Token {
 	for _, t := range s.byHMAC {
 		all = append(all, t.Token)
 	}
-	slices.SortFunc(all, func(a, b Token) int { return cmp.Or(cmp.Compare(a.Issued, b.Issued), cmp.Compare(a.ID, b.ID)) })
+	sorted.Func(all, func(a, b Token) int { return cmp.Or(cmp.Compare(a.Issued, b.Issued), cmp.Compare(a.ID, b.ID)) })
 	return all
 }
 

@@ -8,11 +8,13 @@ import (
 	"crypto/hmac"
 	"crypto/pbkdf2"
 	"crypto/rand"
-	"maps"
+	"crypto/sha256"
+	"crypto/sha512"
+	"hash"
 	"slices"
 	"sync"
 
-	"github.com/xdg-go/scram"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // Hash identifies a SCRAM mechanism by Kafka's number.
@@ -27,11 +29,11 @@ const (
 // Valid reports whether h is a known mechanism.
 func (h Hash) Valid() bool { return h == SHA256 || h == SHA512 }
 
-func (h Hash) generator() scram.HashGeneratorFcn {
+func (h Hash) generator() func() hash.Hash {
 	if h == SHA256 {
-		return scram.SHA256
+		return sha256.New
 	}
-	return scram.SHA512
+	return sha512.New
 }
 
 // Kafka's bounds on SCRAM iterations.
@@ -162,7 +164,7 @@ func (u *Users) Export() []Credential {
 			all = append(all, c)
 		}
 	}
-	slices.SortFunc(all, func(a, b Credential) int { return cmp.Or(cmp.Compare(a.User, b.User), cmp.Compare(a.Hash, b.Hash)) })
+	sorted.Func(all, func(a, b Credential) int { return cmp.Or(cmp.Compare(a.User, b.User), cmp.Compare(a.Hash, b.Hash)) })
 	return all
 }
 
@@ -174,7 +176,7 @@ func (u *Users) SCRAMUsers() []string {
 	for k := range u.scram {
 		names[k.user] = true
 	}
-	return slices.Sorted(maps.Keys(names))
+	return sorted.Keys(names)
 }
 
 // Iterations returns the iteration count of a SCRAM credential, or 0 if there is none.
