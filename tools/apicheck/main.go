@@ -78,7 +78,8 @@ type module struct {
 
 func load(dir string) (*module, error) {
 	pkgs, err := packages.Load(&packages.Config{
-		Mode: packages.NeedName | packages.NeedTypes | packages.NeedImports,
+		// With NeedDeps the types come from the source, which is much faster than compiling it.
+		Mode: packages.NeedName | packages.NeedTypes | packages.NeedImports | packages.NeedDeps,
 		Dir:  dir,
 		Env:  append(os.Environ(), "GOWORK=off"),
 	}, "./...")
