@@ -178,7 +178,8 @@ func (c *Cluster) Close() error {
 		c.Servers.Stop("the broker is closing")
 		c.Loop.Close()
 	}
-	return errors.Join(c.Runner.Wait(), c.storage.Close())
+	c.Runner.Wait()
+	return c.storage.Close()
 }
 
 func (c *Cluster) endTurn(now time.Time) {

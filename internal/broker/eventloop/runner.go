@@ -7,8 +7,6 @@ import (
 	"log/slog"
 	"sync"
 	"time"
-
-	"golang.org/x/sync/errgroup"
 )
 
 // Runner owns the goroutines of a cluster, including those that run users' callbacks.
@@ -21,7 +19,7 @@ type Runner struct {
 	ctx       context.Context
 	cancel    context.CancelFunc
 	closing   <-chan struct{} // ctx.Done()
-	group     errgroup.Group
+	group     sync.WaitGroup
 	callbacks callbackSet
 }
 
@@ -36,9 +34,7 @@ func (rn *Runner) Go(fn func()) bool {
 }
 
 // Fork is Go for a caller that runs on one of the runner's goroutines. It takes no lock.
-func (rn *Runner) Fork(fn func()) {
-	rn.group.Go(func() error { fn(); return nil })
-}
+func (rn *Runner) Fork(fn func()) { rn.group.Go(fn) }
 
 // Done returns a channel that Stop closes.
 func (rn *Runner) Done() <-chan struct{} { return rn.closing }
@@ -60,12 +56,11 @@ func (rn *Runner) Stop() bool {
 
 // Wait waits for all goroutines. It reports and abandons callbacks that outlast callbackGrace. When
 // a callback calls it, it does not wait for callbacks.
-func (rn *Runner) Wait() error {
-	err := rn.group.Wait()
+func (rn *Runner) Wait() {
+	rn.group.Wait()
 	if !InCallback() {
 		rn.awaitCallbacks()
 	}
-	return err
 }
 
 // CheckOpen returns ErrClosed after Stop.
