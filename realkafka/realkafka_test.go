@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	fk "github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/realkafka"
@@ -114,7 +115,9 @@ func TestReadCommitted(t *testing.T) {
 
 func TestGroups(t *testing.T) {
 	t.Parallel()
-	for name, protocol := range map[string]kgo.Opt{"classic": kgo.HeartbeatInterval(200 * time.Millisecond), "consumer": kgo.ServerSideBalancer()} {
+	//lint:ignore SA1029 Before v1.22, franz-go selects KIP-848 only with this key.
+	kip848 := context.WithValue(context.Background(), "opt_in_kafka_next_gen_balancer_beta", true)
+	for name, protocol := range map[string]kgo.Opt{"classic": kgo.HeartbeatInterval(200 * time.Millisecond), "consumer": kgo.WithContext(kip848)} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			k := start(t, fk.Topic(name, 2))
@@ -128,6 +131,9 @@ func TestGroups(t *testing.T) {
 
 			first := join("first")
 			g.AwaitAssignment(t, fk.Assignment{"first": {name: {0, 1}}})
+			described, err := (&kmsg.ConsumerGroupDescribeRequest{Groups: []string{name}}).RequestWith(t.Context(), first)
+			require.NoError(t, err)
+			require.Equal(t, name == "consumer", described.Groups[0].ErrorCode == 0, "whether the group uses KIP-848")
 			g.RequireOwner(t, name, 1, "first")
 			for _, wrong := range []func(testing.TB){
 				func(tb testing.TB) { g.RequireLag(tb, 0) },

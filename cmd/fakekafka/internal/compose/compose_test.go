@@ -64,6 +64,14 @@ func onZooKeeper(name, connect string) string {
 
 func TestLayouts(t *testing.T) {
 	for name, c := range map[string]struct{ file, want, warning string }{
+		"jobs": {
+			file: "version: '3'\njobs: {report: {image: alpine, triggers: {manual: true}}}\n" + services(oneBroker),
+			want: "kafka#1=9092",
+		},
+		"umask and service aliases": {
+			file: services(oneBroker, `app: {image: alpine, umask: "0022", networks: {default: {use_service_name_alias: false}}}`),
+			want: "kafka#1=9092",
+		},
 		"only published listeners": {
 			file: services(`k: {image: apache/kafka, ports: ["7:2"], environment: {` + twoListeners + `, KAFKA_ADVERTISED_LISTENERS: "IN://k:1,OUT://localhost:7"}}`),
 			want: "k#1=7",

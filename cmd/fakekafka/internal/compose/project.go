@@ -37,6 +37,10 @@ type project struct {
 	tempDir  string // "" until a file is needed
 }
 
+// newerAttribute matches the schema's error for valid attributes that compose-go v2.14 does not
+// know. Its later releases would raise logrus and testify in every module that requires ours.
+var newerAttribute = regexp.MustCompile(`additional properties '(jobs|umask|use_service_name_alias)' not allowed$`)
+
 func loadProject(o Options) (*project, error) {
 	paths, err := findFiles(o.Files, o.Log)
 	if err != nil {
@@ -54,6 +58,9 @@ func loadProject(o Options) (*project, error) {
 		validate = validate && file.Config == nil // the schema does not describe version 1
 	}
 	model, err := loadModel(files, validate, o)
+	if err != nil && newerAttribute.MatchString(err.Error()) {
+		model, err = loadModel(files, false, o)
+	}
 	if err != nil {
 		return nil, withoutValues(err)
 	}
