@@ -5,33 +5,24 @@ package docs
 
 import (
 	"bytes"
+	"cmp"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"go/ast"
-	"go/importer"
 	"go/parser"
 	"go/token"
 	"go/types"
-	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
-	_ "github.com/twmb/franz-go/pkg/kgo"
-
-	_ "github.com/fakekafka/fakekafka/clients/kafkagotest"
-	_ "github.com/fakekafka/fakekafka/clients/kgotest"
-	_ "github.com/fakekafka/fakekafka/clients/saramatest"
-	_ "github.com/fakekafka/fakekafka/explore"
-	_ "github.com/fakekafka/fakekafka/external"
-	_ "github.com/fakekafka/fakekafka/fakekafka" // so that go test runs this again when it has changed
-	_ "github.com/fakekafka/fakekafka/realkafka"
-	_ "github.com/fakekafka/fakekafka/schemaregistry"
-	_ "github.com/fakekafka/fakekafka/web"
 )
 
 // What a snippet may take for granted.
@@ -91,35 +82,43 @@ var (
 	indented = regexp.MustCompile(`(?m)^(//\t.*\n)+`)
 	ellipses = regexp.MustCompile(`(?m)^\s*\.\.\.$`)
 	leftOut  = regexp.MustCompile(`(?:, |(\{))\.\.\.`)
+	sections = regexp.MustCompile(`(?m)^##+ `)
+	goGets   = regexp.MustCompile(`(?m)^    go get (\S+)`)
 )
 
-// TestGoInTheDocuments: what a reader copies compiles, but for what is left out, and for variables that only what is left out uses.
+// TestGoInTheDocuments type-checks the Go blocks and spans of the docs. A fragment may leave out
+// code and leave variables unused.
+//
+// It uses the workspace, unless FAKEKAFKA_DOCS_MODULE names the directory of a user's module. It
+// then checks each section of a page in a copy of that module, after the section's "go get" lines.
+// tools/modules/install runs it in that way, and compiles only this file.
 func TestGoInTheDocuments(t *testing.T) {
 	t.Parallel()
 	names, err := filepath.Glob("../../docs/*.md")
 	require.NoError(t, err)
-	c := newChecker(t)
+	module := os.Getenv("FAKEKAFKA_DOCS_MODULE")
+	c := newChecker(t, module)
 	snippets := 0
 	for _, name := range append(names, "../../README.md") {
 		text, err := os.ReadFile(name)
 		require.NoError(t, err)
-		for _, s := range blocks.FindAllStringSubmatch(string(text), -1) {
-			code := ellipses.ReplaceAllString(s[1], "")
-			form := statement
-			switch {
-			case strings.HasPrefix(code, "package "):
-				form = "%s"
-			case strings.HasPrefix(code, "func "):
-				form = declared
-			case strings.HasSuffix(strings.TrimSpace(code), ","):
-				form = optional
+		for _, section := range sections.Split(string(text), -1) {
+			c := c
+			if gets := goGets.FindAllStringSubmatch(section, -1); module != "" && gets != nil {
+				dir := t.TempDir()
+				require.NoError(t, os.CopyFS(dir, os.DirFS(module)))
+				for _, get := range gets {
+					goCommand(t, dir, "get", get[1])
+				}
+				c = newChecker(t, dir)
 			}
-			_, err := c.check(fmt.Sprintf(form, code))
-			require.NoError(t, err, "%s:\n%s", name, code)
-			snippets++
-		}
-		for _, s := range spans.FindAllStringSubmatch(string(text), -1) {
-			require.NoError(t, c.eval(leftOut.ReplaceAllString(s[1], "$1")), "%s: %s", name, s[1])
+			for _, s := range blocks.FindAllStringSubmatch(section, -1) {
+				assert.NoError(t, c.checkBlock(s[1]), "%s:\n%s", name, s[1])
+				snippets++
+			}
+			for _, s := range spans.FindAllStringSubmatch(section, -1) {
+				assert.NoError(t, c.eval(leftOut.ReplaceAllString(s[1], "$1")), "%s: %s", name, s[1])
+			}
 		}
 	}
 	text, err := os.ReadFile("../../fakekafka/doc.go")
@@ -127,73 +126,124 @@ func TestGoInTheDocuments(t *testing.T) {
 	for _, s := range indented.FindAllString(string(text), -1) {
 		// The timeline and the table of waits are not code.
 		if code := strings.ReplaceAll(s, "//\t", ""); !strings.HasPrefix(code, "group ") && !strings.HasPrefix(code, "Type ") {
-			_, err := c.check(fmt.Sprintf(statement, code))
-			require.NoError(t, err, "%s", code)
+			require.NoError(t, c.checkBlock(code), "%s", code)
 			snippets++
 		}
 	}
 	require.Greater(t, snippets, 15)
 
-	_, err = c.check(fmt.Sprintf(statement, "k.Topik(1)"))
-	require.ErrorContains(t, err, "Topik undefined")
+	require.ErrorContains(t, c.checkBlock("k.Topik(1)"), "Topik undefined")
 	require.ErrorContains(t, c.eval("g.AwaitLag(t)"), "not enough arguments")
 }
 
-// checker knows the types of what snippets import.
+func goCommand(t *testing.T, dir string, args ...string) []byte {
+	cmd := exec.CommandContext(t.Context(), "go", args...)
+	cmd.Dir, cmd.Stderr = dir, new(bytes.Buffer)
+	cmd.Env = append(cmd.Environ(), "CGO_ENABLED=0")
+	out, err := cmd.Output()
+	require.NoError(t, err, "go %s: %s", args, cmd.Stderr)
+	return out
+}
+
+// checker type-checks snippets against the sources of their imports, so that nothing is compiled.
 type checker struct {
 	fset     *token.FileSet
-	importer types.Importer
-	inside   *types.Package // in which k, g and t are known
+	packages map[string]*types.Package // by import path
+	missing  []string                  // the imports of around that the module cannot load
+	inside   *types.Package            // in which k, g and t are known
 	at       token.Pos
 }
 
-func newChecker(t *testing.T) *checker {
-	f, err := parser.ParseFile(token.NewFileSet(), "", around, parser.ImportsOnly)
+// newChecker loads the imports of around as the module in dir selects them.
+func newChecker(t *testing.T, dir string) *checker {
+	c := &checker{fset: token.NewFileSet(), packages: map[string]*types.Package{"unsafe": types.Unsafe}}
+	f, err := parser.ParseFile(c.fset, "", around, parser.ImportsOnly)
 	require.NoError(t, err)
-	args := []string{"list", "-export", "-deps", "-f", "{{.ImportPath}}={{.Export}}"}
+	args := []string{"list", "-e", "-deps", "-json=ImportPath,Dir,GoFiles,Incomplete"}
 	for _, i := range f.Imports {
 		args = append(args, strings.Trim(i.Path.Value, `"`))
 	}
-	cmd := exec.CommandContext(t.Context(), "go", args...)
-	cmd.Stderr = new(bytes.Buffer)
-	out, err := cmd.Output()
-	require.NoError(t, err, "%s", cmd.Stderr)
-	files := map[string]string{}
-	for line := range strings.Lines(string(out)) {
-		path, file, _ := strings.Cut(strings.TrimSpace(line), "=")
-		files[path] = file
+	// A package is listed after its imports.
+	for list := json.NewDecoder(bytes.NewReader(goCommand(t, dir, args...))); list.More(); {
+		var p struct {
+			ImportPath, Dir string
+			GoFiles         []string
+			Incomplete      bool
+		}
+		require.NoError(t, list.Decode(&p))
+		if p.Incomplete {
+			c.missing = append(c.missing, p.ImportPath)
+		} else if p.ImportPath != "unsafe" {
+			c.load(t, p.ImportPath, p.Dir, p.GoFiles)
+		}
 	}
-	c := &checker{fset: token.NewFileSet()}
-	c.importer = importer.ForCompiler(c.fset, "gc", func(path string) (io.ReadCloser, error) { return os.Open(files[path]) })
-	source := fmt.Sprintf(statement, "")
-	parsed, err := c.check(source)
+	parsed, inside, err := c.check(fmt.Sprintf(statement, ""))
 	require.NoError(t, err)
-	decls := parsed.Decls
-	c.at = decls[len(decls)-1].(*ast.FuncDecl).Body.List[0].Pos() + 1
+	c.inside, c.at = inside, parsed.Decls[len(parsed.Decls)-1].(*ast.FuncDecl).Body.List[0].Pos()+1
 	return c
 }
 
-// check compiles a file.
-func (c *checker) check(source string) (*ast.File, error) {
+func (c *checker) load(t *testing.T, path, dir string, names []string) {
+	var files []*ast.File
+	for _, name := range names {
+		f, err := parser.ParseFile(c.fset, filepath.Join(dir, name), nil, parser.SkipObjectResolution)
+		require.NoError(t, err)
+		files = append(files, f)
+	}
+	p, err := (&types.Config{Importer: c, IgnoreFuncBodies: true}).Check(path, c.fset, files, nil)
+	require.NoError(t, err)
+	c.packages[path] = p
+}
+
+// Import implements types.Importer. The standard library lists its own dependencies under vendor.
+func (c *checker) Import(path string) (*types.Package, error) {
+	if p := cmp.Or(c.packages[path], c.packages["vendor/"+path]); p != nil {
+		return p, nil
+	}
+	return nil, errors.New("the module does not provide it")
+}
+
+// checkBlock checks a file, declarations, a list of options or statements.
+func (c *checker) checkBlock(code string) error {
+	code = ellipses.ReplaceAllString(code, "")
+	form := statement
+	switch {
+	case strings.HasPrefix(code, "package "):
+		form = "%s"
+	case strings.HasPrefix(code, "func "):
+		form = declared
+	case strings.HasSuffix(strings.TrimSpace(code), ","):
+		form = optional
+	}
+	_, _, err := c.check(fmt.Sprintf(form, code))
+	return err
+}
+
+// check checks a file. In a fragment, only the use of a missing import is an error.
+func (c *checker) check(source string) (*ast.File, *types.Package, error) {
 	f, err := parser.ParseFile(c.fset, "snippet.go", source, parser.SkipObjectResolution)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
+	}
+	fragment := strings.HasPrefix(source, around)
+	if fragment {
+		imports := f.Decls[0].(*ast.GenDecl)
+		imports.Specs = slices.DeleteFunc(imports.Specs, func(s ast.Spec) bool {
+			return slices.Contains(c.missing, strings.Trim(s.(*ast.ImportSpec).Path.Value, `"`))
+		})
 	}
 	var wrong []error
-	conf := types.Config{Importer: c.importer, Error: func(err error) {
+	conf := types.Config{Importer: c, Error: func(err error) {
 		var e types.Error
-		if !errors.As(err, &e) || !e.Soft || !strings.HasPrefix(source, around) { // only a fragment may leave names unused
+		if !errors.As(err, &e) || !e.Soft || !fragment { // only a fragment may leave names unused
 			wrong = append(wrong, err)
 		}
 	}}
 	p, _ := conf.Check("p", c.fset, []*ast.File{f}, nil)
-	if c.inside == nil {
-		c.inside = p
-	}
-	return f, errors.Join(wrong...)
+	return f, p, errors.Join(wrong...)
 }
 
-// eval compiles an expression.
+// eval checks an expression.
 func (c *checker) eval(expression string) error {
 	_, err := types.Eval(c.fset, c.inside, c.at, expression)
 	return err

@@ -15,6 +15,17 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	// These imports make go test run the tests again when a documented package has changed.
+	_ "github.com/fakekafka/fakekafka/clients/kafkagotest"
+	_ "github.com/fakekafka/fakekafka/clients/kgotest"
+	_ "github.com/fakekafka/fakekafka/clients/saramatest"
+	_ "github.com/fakekafka/fakekafka/explore"
+	_ "github.com/fakekafka/fakekafka/external"
+	_ "github.com/fakekafka/fakekafka/fakekafka"
+	_ "github.com/fakekafka/fakekafka/realkafka"
+	_ "github.com/fakekafka/fakekafka/schemaregistry"
+	_ "github.com/fakekafka/fakekafka/web"
 )
 
 // generated wraps the code of a run. The line directive makes errors point into the page.
