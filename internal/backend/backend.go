@@ -17,7 +17,8 @@ import (
 type TopicSpec = metadata.TopicSpec
 
 // Backend is a cluster that a test can seed and inspect. Methods without a comment behave like
-// those of Embedded.
+// those of Embedded. Released versions of realkafka implement it, so it cannot gain a method; add
+// an optional one, as CountRecords does.
 type Backend interface {
 	Addrs() []string
 	Now() time.Time
@@ -48,15 +49,31 @@ type Backend interface {
 	LogEnds(topic string, partition int32) (start, end int64, ok bool)
 	LastStable(topic string, partition int32) (offset int64, ok bool)
 	OffsetAt(topic string, partition int32, at time.Time) (int64, error)
-	// CountRecords returns how many records a consumer receives from an offset on. It may stop
-	// counting once it has found more than limit.
-	CountRecords(topic string, partition int32, from int64, readCommitted bool, limit int64) int64
 
 	GroupState(group string) (groups.State, bool)
 	Unled(group string) bool
 	// SetCommitted commits offsets as an admin client does. It returns ErrGroupNotEmpty if the
 	// group has members.
 	SetCommitted(group, topic string, offsets map[int32]int64) error
+}
+
+// CountRecords returns how many records a consumer receives from an offset to the log's end. It may
+// stop counting once it has found more than limit. The first release of realkafka cannot count, so
+// its result is the number of offsets, or 0 if all of them hold transaction markers.
+func CountRecords(b Backend, topic string, partition int32, from, end int64, readCommitted bool, limit int64) int64 {
+	switch b := b.(type) {
+	case interface {
+		CountRecords(topic string, partition int32, from int64, readCommitted bool, limit int64) int64
+	}:
+		return b.CountRecords(topic, partition, from, readCommitted, limit)
+	case interface {
+		OnlyMarkers(topic string, partition int32, from int64) bool
+	}:
+		if b.OnlyMarkers(topic, partition, from) {
+			return 0
+		}
+	}
+	return end - from
 }
 
 // Connector connects to a real cluster.

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/fakekafka/fakekafka/internal/backend"
 	"github.com/fakekafka/fakekafka/internal/check/diagnose"
 	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
 	"github.com/fakekafka/fakekafka/internal/sorted"
@@ -106,7 +107,7 @@ func (g group) measure(p *Partition, limit int64) bool {
 		p.position = g.ledger.Position(p.TopicPartition, p.Committed, end)
 	}
 	if from := max(p.position.Done, start); from < end {
-		p.Lag += g.b.CountRecords(p.Topic, p.Partition, from, p.position.ReadCommitted, limit)
+		p.Lag += backend.CountRecords(g.b, p.Topic, p.Partition, from, end, p.position.ReadCommitted, limit)
 	}
 	if p.position.ReadCommitted {
 		stable, _ := g.b.LastStable(p.Topic, p.Partition)
