@@ -38,7 +38,8 @@ func TestExplorePrintsACommandThatReplaysTheFailure(t *testing.T) {
 	_, line, found := strings.Cut(stdout, "\n  replay: ")
 	require.True(t, found, stdout)
 	replay := exec.CommandContext(limited(t), "sh", "-c", line)
-	replay.Env = search.Env
+	// The line names a binary in Go's build cache only as "fakekafka".
+	replay.Env = append(search.Env, "PATH="+filepath.Dir(search.Path)+":"+os.Getenv("PATH"))
 	again, _ := ends(t, replay, 1, regexp.MustCompile(`FAILURE: .*`).FindString(stdout))
 	require.Contains(t, again, line)
 }
