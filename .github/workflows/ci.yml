@@ -1,0 +1,74 @@
+name: CI
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+
+permissions:
+  contents: read
+
+jobs:
+  plan:
+    runs-on: ubuntu-latest
+    outputs:
+      jobs: ${{ steps.list.outputs.jobs }}
+    steps:
+      - uses: actions/checkout@v5
+      - id: list
+        run: echo "jobs=$(bash .ci/run -jobs)" >> "$GITHUB_OUTPUT"
+
+  ci:
+    name: ${{ matrix.steps }}
+    needs: plan
+    runs-on: ubuntu-latest
+    timeout-minutes: 45
+    strategy:
+      fail-fast: false
+      matrix:
+        steps: ${{ fromJSON(needs.plan.outputs.jobs) }}
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # for the released and the required commits
+      - uses: actions/setup-go@v6
+        with:
+          go-version: '1.26'
+          check-latest: true
+          cache-dependency-path: '**/go.sum'
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: '17'
+      - uses: actions/setup-python@v6
+        with:
+          python-version: '3.11'
+      - uses: actions/setup-node@v5
+        with:
+          node-version: '20'
+      - run: xargs bash .ci/run <<< "$STEPS"
+        env:
+          STEPS: ${{ matrix.steps }}
+          FAKEKAFKA_BROWSER: google-chrome # Ubuntu's chromium package is a snap
+
+  root:
+    name: root module, ${{ matrix.os }}, Go ${{ matrix.go }}
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 30
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - {os: macos-latest, go: '1.26'}
+          - {os: windows-latest, go: '1.26'}
+          - {os: ubuntu-latest, go: stable}
+    env:
+      GOWORK: 'off'
+    steps:
+      - run: git config --global core.autocrlf false # the tests compare files byte for byte
+      - uses: actions/checkout@v5
+      - uses: actions/setup-go@v6
+        with:
+          go-version: ${{ matrix.go }}
+          check-latest: true
+      - run: go test ./...
