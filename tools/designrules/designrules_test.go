@@ -53,6 +53,14 @@ var exceptions = map[string]string{}
 // everywhere lists the packages that import none of ours and that the rows of mayImport omit.
 var everywhere = []string{"internal/concurrent", "internal/sorted"}
 
+// layers lists the folders of internal from the bottom up. None imports a later one.
+var layers = []string{"run", "kafka", "text", "security", "evidence", "broker", "check", "core", "testkit"}
+
+// layerOf returns a package's index in layers, or -1.
+func layerOf(pkg string) int {
+	return slices.IndexFunc(layers, func(l string) bool { return within(pkg, "internal/"+l) })
+}
+
 // mayImport lists for a package of the module which others it may import; the
 // packages below each name count too. It is the diagram of ARCHITECTURE.md, so
 // what a package may import and doesn't fails the test as well.
@@ -352,6 +360,9 @@ func TestImportsPointDown(t *testing.T) {
 	}
 	for importer, allowed := range mayImport {
 		for _, pkg := range allowed {
+			if layerOf(importer) >= 0 && layerOf(pkg) > layerOf(importer) && importer != "internal/broker/brokertest" {
+				t.Errorf("%s may import %s, which is in a higher layer", importer, pkg)
+			}
 			if !imported[importer+" "+pkg] {
 				t.Errorf("%s may import %s by mayImport, and doesn't: take it out there and in ARCHITECTURE.md", importer, pkg)
 			}
