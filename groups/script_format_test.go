@@ -14,6 +14,7 @@ import (
 	"github.com/fakekafka/fakekafka/groups/internal/subscription"
 	"github.com/fakekafka/fakekafka/internal/kafka/errcode"
 	"github.com/fakekafka/fakekafka/internal/kafka/records"
+	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 )
 
 func suffix(prefix, s string) string {
@@ -184,41 +185,10 @@ func orNone(s *string) string {
 }
 
 func code(c int16) string {
-	names := map[int16]string{
-		errcode.None:                      "ok",
-		errcode.UnknownServerError:        "UNKNOWN_SERVER_ERROR",
-		errcode.UnknownTopicOrPartition:   "UNKNOWN_TOPIC_OR_PARTITION",
-		errcode.OffsetMetadataTooLarge:    "OFFSET_METADATA_TOO_LARGE",
-		errcode.CoordinatorLoadInProgress: "COORDINATOR_LOAD_IN_PROGRESS",
-		errcode.CoordinatorNotAvailable:   "COORDINATOR_NOT_AVAILABLE",
-		errcode.NotCoordinator:            "NOT_COORDINATOR",
-		errcode.IllegalGeneration:         "ILLEGAL_GENERATION",
-		errcode.InconsistentGroupProtocol: "INCONSISTENT_GROUP_PROTOCOL",
-		errcode.InvalidGroupID:            "INVALID_GROUP_ID",
-		errcode.UnknownMemberID:           "UNKNOWN_MEMBER_ID",
-		errcode.InvalidSessionTimeout:     "INVALID_SESSION_TIMEOUT",
-		errcode.RebalanceInProgress:       "REBALANCE_IN_PROGRESS",
-		errcode.NonEmptyGroup:             "NON_EMPTY_GROUP",
-		errcode.GroupIDNotFound:           "GROUP_ID_NOT_FOUND",
-		errcode.MemberIDRequired:          "MEMBER_ID_REQUIRED",
-		errcode.GroupMaxSizeReached:       "GROUP_MAX_SIZE_REACHED",
-		errcode.FencedInstanceID:          "FENCED_INSTANCE_ID",
-		errcode.GroupSubscribedToTopic:    "GROUP_SUBSCRIBED_TO_TOPIC",
-		errcode.UnstableOffsetCommit:      "UNSTABLE_OFFSET_COMMIT",
-		errcode.UnknownTopicID:            "UNKNOWN_TOPIC_ID",
-		errcode.InvalidRegularExpression:  "INVALID_REGULAR_EXPRESSION",
-		errcode.StaleMemberEpoch:          "STALE_MEMBER_EPOCH",
-		errcode.UnsupportedAssignor:       "UNSUPPORTED_ASSIGNOR",
-		errcode.UnreleasedInstanceID:      "UNRELEASED_INSTANCE_ID",
-		errcode.FencedMemberEpoch:         "FENCED_MEMBER_EPOCH",
-		errcode.InvalidRequest:            "INVALID_REQUEST",
-		errcode.TopicAuthorizationFailed:  "TOPIC_AUTHORIZATION_FAILED",
-		errcode.UnsupportedVersion:        "UNSUPPORTED_VERSION",
+	if c == errcode.None {
+		return "ok"
 	}
-	if name, ok := names[c]; ok {
-		return name
-	}
-	return fmt.Sprintf("error %d", c)
+	return wire.Code(c).String()
 }
 
 // generatedMemberID matches a member ID from the coordinator: the client ID or instance ID,

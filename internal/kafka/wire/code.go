@@ -1,27 +1,47 @@
 package wire
 
-import "strconv"
+import (
+	_ "embed"
+	"encoding/json"
+	"strconv"
+	"sync"
+)
 
 // Code is a Kafka error code as it stands in an answer. [None] is success.
 type Code int16
 
-// String gives Kafka's own name, such as NOT_LEADER_OR_FOLLOWER.
-func (c Code) String() string {
-	if i := int(c) + 1; i >= 0 && i < len(codes) {
-		return codes[i].name
-	}
-	return "UNKNOWN_CODE_" + strconv.Itoa(int(c))
+//go:embed error-codes.json
+var codesJSON []byte
+
+type codeInfo struct {
+	Name      string
+	Retriable bool
 }
 
-// Retriable tells whether Kafka's clients may repeat the request that got c.
-func (c Code) Retriable() bool {
-	i := int(c) + 1
-	return i >= 0 && i < len(codes) && codes[i].retriable
+// codeTable returns the list that was recorded from Apache Kafka. It has no gaps and starts at -1.
+var codeTable = sync.OnceValue(func() (table []codeInfo) {
+	if err := json.Unmarshal(codesJSON, &table); err != nil {
+		panic("wire: error-codes.json: " + err.Error())
+	}
+	return table
+})
+
+func (c Code) info() codeInfo {
+	if table, i := codeTable(), int(c)+1; i >= 0 && i < len(table) {
+		return table[i]
+	}
+	return codeInfo{Name: "UNKNOWN_CODE_" + strconv.Itoa(int(c))}
 }
+
+// String gives Kafka's own name, such as NOT_LEADER_OR_FOLLOWER.
+func (c Code) String() string { return c.info().Name }
+
+// Retriable tells whether Kafka's clients may repeat the request that got c.
+func (c Code) Retriable() bool { return c.info().Retriable }
 
 // Codes lists every code Kafka 4.3.1 knows, ascending from -1.
 func Codes() []Code {
-	all := make([]Code, len(codes))
+	all := make([]Code, len(codeTable()))
 	for i := range all {
 		all[i] = Code(i - 1)
 	}

@@ -16,7 +16,7 @@ func readJSON(t *testing.T, file string, into any) {
 	require.NoError(t, json.Unmarshal(data, into))
 }
 
-// testdata/error-codes.json is a real broker's list.
+// error-codes.json is a real broker's list.
 func TestCodesAreKafkas(t *testing.T) {
 	t.Parallel()
 	var want []struct {
@@ -24,7 +24,7 @@ func TestCodesAreKafkas(t *testing.T) {
 		Name      string
 		Retriable bool
 	}
-	readJSON(t, "testdata/error-codes.json", &want)
+	readJSON(t, "error-codes.json", &want)
 	require.Len(t, Codes(), len(want))
 	for i, w := range want {
 		require.Equal(t, w.Code, Codes()[i])
