@@ -109,7 +109,7 @@ func (l *Log) checkProducer(b Batch, o AppendOptions) (dup *producerBatch, rejec
 		return nil, reject(CodeInvalidProducerEpoch, l.logStart, "producer %d sent epoch %d; its current epoch is %d", b.ProducerID(), b.ProducerEpoch(), known)
 	}
 	if o.Origin == OriginClient {
-		if err := l.checkSequence(p, b, o); err != nil {
+		if err := l.checkSequence(p, b); err != nil {
 			return nil, err
 		}
 	}
@@ -120,7 +120,7 @@ func (l *Log) checkProducer(b Batch, o AppendOptions) (dup *producerBatch, rejec
 }
 
 // checkSequence rejects a batch whose sequence number does not follow the producer's previous one.
-func (l *Log) checkSequence(p *producer, b Batch, o AppendOptions) *AppendError {
+func (l *Log) checkSequence(p *producer, b Batch) *AppendError {
 	id, first := b.ProducerID(), b.BaseSequence()
 	v := l.verifications[id]
 	if v != nil && first > v.lowestSequence {

@@ -153,7 +153,7 @@ func (s *session) ask(at int, qk, qo kmsg.Request, hurt []mutation) (*difference
 			ao = s.ours.again(at, qo, oursFrame)
 		}
 	}
-	d := s.compare(at, qk, qo, ak, ao)
+	d := s.compare(qk, qo, ak, ao)
 	if d != nil {
 		d.frame, d.damage = frame, hurt
 	}
@@ -199,7 +199,7 @@ func (s *side) again(at int, q kmsg.Request, frame []byte) answer {
 }
 
 // compare judges two answers, and lets the worlds learn from equal ones.
-func (s *session) compare(at int, qk, qo kmsg.Request, k, o answer) *difference {
+func (s *session) compare(qk, qo kmsg.Request, k, o answer) *difference {
 	where, want, got := differ(k, o)
 	if where == "" {
 		if k.what == answered && k.response != nil && o.response != nil {
@@ -239,7 +239,7 @@ func (s *session) collect() (*difference, error) {
 		s.parked[at] = nil
 		ak, ao := s.kafka.read(k, p.kafka), s.ours.read(o, p.ours)
 		s.say(p.kafka, nil, "after all: "+ak.String())
-		if d := s.compare(at, p.kafka, p.ours, ak, ao); d != nil {
+		if d := s.compare(p.kafka, p.ours, ak, ao); d != nil {
 			d.late = true
 			return d, nil
 		}

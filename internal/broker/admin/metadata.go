@@ -28,7 +28,7 @@ func (h *Handler) metadata(r *transport.Request) (protocol.Response, error) {
 	if req.Topics == nil || r.Version == 0 && len(req.Topics) == 0 {
 		h.Journal.UnknownTopics.Add(r.ClientID, journal.AllTopics)
 		for _, name := range m.TopicNames() {
-			resp.Topics = append(resp.Topics, h.describeTopic(r, m, req, m.Topic(name)))
+			resp.Topics = append(resp.Topics, h.describeTopic(r, req, m.Topic(name)))
 		}
 		return resp, nil
 	}
@@ -49,7 +49,7 @@ func (h *Handler) metadata(r *transport.Request) (protocol.Response, error) {
 			continue
 		}
 		if known := m.Topic(name); known != nil {
-			resp.Topics, existing = append(resp.Topics, h.describeTopic(r, m, req, known)), append(existing, known.Name)
+			resp.Topics, existing = append(resp.Topics, h.describeTopic(r, req, known)), append(existing, known.Name)
 			continue
 		}
 		code := wire.UnknownTopicOrPartition
@@ -89,7 +89,7 @@ func (h *Handler) describeCreated(r *transport.Request, req *kmsg.MetadataReques
 			continue
 		}
 		if known := m.Topic(created[0]); known != nil {
-			resp.Topics[i] = h.describeTopic(r, m, req, known)
+			resp.Topics[i] = h.describeTopic(r, req, known)
 		}
 		created = created[1:]
 	}
@@ -125,7 +125,7 @@ func (h *Handler) metadataByID(r *transport.Request, m *metadata.Snapshot, req *
 		if code := r.FailedTopic("", t.TopicID); code != wire.None {
 			resp.Topics = append(resp.Topics, protocol.UnknownTopic(nil, t.TopicID, code))
 		} else if known := m.TopicByID(t.TopicID); known != nil {
-			resp.Topics = append(resp.Topics, h.describeTopic(r, m, req, known))
+			resp.Topics = append(resp.Topics, h.describeTopic(r, req, known))
 		} else {
 			resp.Topics = append(resp.Topics, protocol.UnknownTopic(nil, t.TopicID, wire.UnknownTopicID))
 		}
@@ -155,7 +155,7 @@ func rackPtr(rack string) *string {
 	return &rack
 }
 
-func (h *Handler) describeTopic(r *transport.Request, m *metadata.Snapshot, req *kmsg.MetadataRequest, known *metadata.Topic) kmsg.MetadataResponseTopic {
+func (h *Handler) describeTopic(r *transport.Request, req *kmsg.MetadataRequest, known *metadata.Topic) kmsg.MetadataResponseTopic {
 	t := kmsg.NewMetadataResponseTopic()
 	t.Topic, t.TopicID, t.IsInternal = &known.Name, known.ID, known.Internal
 	t.AuthorizedOperations = protocol.NoOperations

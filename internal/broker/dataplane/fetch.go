@@ -321,7 +321,7 @@ func (f *fetchOp) incremental(req *kmsg.FetchRequest, id, epoch int32) (protocol
 	}
 	f.session, f.box, f.watches = o, &o.inbox, true
 	o.disconnected = f.r.Peer.Done()
-	a, err := f.incrementalResponse(req, epoch)
+	a, err := f.incrementalResponse(req)
 	if o.closed && o.waiter == nil {
 		o.unwatch()
 	}
@@ -336,7 +336,7 @@ func (f *fetchOp) incremental(req *kmsg.FetchRequest, id, epoch int32) (protocol
 
 // incrementalResponse reads the session's due partitions and builds the response. The caller holds
 // the session's lock.
-func (f *fetchOp) incrementalResponse(req *kmsg.FetchRequest, epoch int32) (protocol.Response, error) {
+func (f *fetchOp) incrementalResponse(req *kmsg.FetchRequest) (protocol.Response, error) {
 	o := f.session
 	if !validIsolation(req.IsolationLevel) {
 		o.s.TouchAll() // consider every partition, even those that are not due

@@ -19,14 +19,13 @@ type State struct {
 	ID    string
 	Epoch int32
 	Owned map[string][]int32
-	Out   bool  // it has not joined yet, or is no longer a member
 	Err   error // why it has stopped sending requests
 }
 
 // State returns the member's current view. It must not be called on the loop.
 func (s *Member) State() (st State) {
 	if s == nil {
-		return State{Out: true, Err: errNoScript}
+		return State{Err: errNoScript}
 	}
 	s.driver.Loop.Inspect(func() { st = s.StateNow() })
 	return st
@@ -38,7 +37,7 @@ func (s *Member) StateNow() State {
 	for t, ps := range s.owned {
 		owned[t] = slices.Clone(ps)
 	}
-	return State{ID: s.id, Epoch: s.epoch, Owned: owned, Out: s.phase == phaseOut || s.phase == phaseLeft, Err: s.err}
+	return State{ID: s.id, Epoch: s.epoch, Owned: owned, Err: s.err}
 }
 
 // Do changes a member on the loop, and waits until the scripted members have reacted.

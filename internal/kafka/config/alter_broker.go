@@ -29,7 +29,7 @@ func (c *Cluster) alterBroker(node int32, r *Alteration, validateOnly, increment
 	var configs map[string]string
 	var err *Error
 	if incremental {
-		configs, err = c.applyBrokerOps(node, current, r)
+		configs, err = c.applyBrokerOps(current, r)
 	} else {
 		configs = replacement(r)
 	}
@@ -56,7 +56,7 @@ func (c *Cluster) alterBroker(node int32, r *Alteration, validateOnly, increment
 
 // applyBrokerOps applies the operations in r to a copy of the current configs, and returns it. For
 // a list that is not set at this level, APPEND and SUBTRACT start from the default.
-func (c *Cluster) applyBrokerOps(node int32, current map[string]string, r *Alteration) (map[string]string, *Error) {
+func (c *Cluster) applyBrokerOps(current map[string]string, r *Alteration) (map[string]string, *Error) {
 	configs := maps.Clone(current)
 	if configs == nil {
 		configs = map[string]string{}

@@ -17,7 +17,6 @@ type Topic struct {
 	CompressionLz4Level                       int32
 	CompressionZstdLevel                      int32
 	DeleteRetentionMs                         int64
-	FileDeleteDelayMs                         int64
 	IndexIntervalBytes                        int32
 	LogAppendTime                             bool // message.timestamp.type
 	MaxCompactionLagMs, MinCompactionLagMs    int64
@@ -29,7 +28,7 @@ type Topic struct {
 	MinInsyncReplicas                         int32
 	RetentionBytes, RetentionMs               int64 // -1 means no limit
 	RetentionMsSet                            bool  // set explicitly, on the topic or the broker
-	SegmentBytes, SegmentIndexBytes           int32
+	SegmentBytes                              int32
 	SegmentMs, SegmentJitterMs                int64
 	UncleanLeaderElection                     bool
 
@@ -87,7 +86,6 @@ func newTopic(configs map[string]string, broker *Values) *Topic {
 		CompressionLz4Level:         int32(get("compression.lz4.level").num),
 		CompressionZstdLevel:        int32(get("compression.zstd.level").num),
 		DeleteRetentionMs:           get("delete.retention.ms").num,
-		FileDeleteDelayMs:           get("file.delete.delay.ms").num,
 		IndexIntervalBytes:          int32(get("index.interval.bytes").num),
 		LogAppendTime:               get("message.timestamp.type").text == "LogAppendTime",
 		MaxCompactionLagMs:          get("max.compaction.lag.ms").num,
@@ -102,7 +100,6 @@ func newTopic(configs map[string]string, broker *Values) *Topic {
 		RetentionMs:                 get("retention.ms").num,
 		RetentionMsSet:              isExplicit("retention.ms", configs, broker),
 		SegmentBytes:                int32(segment),
-		SegmentIndexBytes:           int32(get("segment.index.bytes").num),
 		SegmentMs:                   get("segment.ms").num,
 		SegmentJitterMs:             get("segment.jitter.ms").num,
 		UncleanLeaderElection:       get("unclean.leader.election.enable").flag,

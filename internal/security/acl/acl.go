@@ -94,12 +94,6 @@ type ACL struct {
 	Deny      bool
 }
 
-// From returns an ACL that applies only to clients with this IP address.
-func (a ACL) From(host string) ACL {
-	a.Host = host
-	return a
-}
-
 // Principal returns name as a principal. A name without a type gets the type User.
 func Principal(name string) string {
 	if name == "" || strings.Contains(name, ":") {
