@@ -4,6 +4,8 @@ import (
 	"context"
 	"sync"
 	"time"
+
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 )
 
 // waitClock measures the time of a run outside its faults. Waits and RunTimeout use it, so that a
@@ -90,7 +92,7 @@ func (c *waitClock) withTimeout(d time.Duration, hopeless func() bool, expired f
 			if hopeless != nil {
 				left = min(left, time.Second)
 			}
-			if closedWithin(ctx.Done(), max(left, minCheck)) {
+			if concurrent.ClosedWithin(ctx.Done(), max(left, minCheck)) {
 				return
 			}
 		}

@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 )
 
 // An application loses data when a commit overtakes a side effect. This file tracks both.
@@ -75,7 +76,7 @@ func (in *injector) advances(c *fakekafka.Call) bool {
 // commitArrived is called before the broker handles a commit of progress.
 func (in *injector) commitArrived(c *fakekafka.Call, cl *client) {
 	in.mu.Lock()
-	if !isClosed(cl.committed) {
+	if !concurrent.Closed(cl.committed) {
 		close(cl.committed)
 		cl.commitAfter = time.Since(cl.started)
 	}

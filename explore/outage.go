@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 )
 
 // outage fails one kind of step of one incarnation until the application reacts. The attempts that
@@ -134,7 +135,7 @@ const freeAttempts = 50
 func (in *injector) failsInOutage(cl *client, api fakekafka.API, name string, c *fakekafka.Call) bool {
 	in.mu.Lock()
 	o := cl.outage
-	if o == nil || o.fault.Step.API != api || c == nil && o.fault.Step.Resource != name || isClosed(cl.Stopping) {
+	if o == nil || o.fault.Step.API != api || c == nil && o.fault.Step.Resource != name || concurrent.Closed(cl.Stopping) {
 		in.mu.Unlock()
 		return false
 	}

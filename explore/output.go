@@ -8,6 +8,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/check/promise"
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/schemas"
 )
@@ -159,7 +160,7 @@ func (in *injector) poll(ctx context.Context, done func() bool) {
 		longest = 5 * time.Second
 	}
 	for pause := time.Millisecond; !done() && len(in.running()) > 0; pause = min(2*pause, longest) {
-		if closedWithin(ctx.Done(), pause) {
+		if concurrent.ClosedWithin(ctx.Done(), pause) {
 			return
 		}
 	}

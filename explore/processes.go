@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/core"
 )
 
@@ -102,7 +103,7 @@ func (in *injector) running() (all []*client) {
 
 // allFinished reports whether no application runs, and one of them has ended without being told to.
 func (in *injector) allFinished() bool {
-	return len(in.running()) == 0 && slices.ContainsFunc(in.incarnations(), func(cl *client) bool { return !isClosed(cl.Stopping) })
+	return len(in.running()) == 0 && slices.ContainsFunc(in.incarnations(), func(cl *client) bool { return !concurrent.Closed(cl.Stopping) })
 }
 
 // skipTimeouts expires what ended incarnations have left behind, once a fault has fired.
@@ -168,16 +169,7 @@ func (in *injector) awaitResume(cl *client) {
 	in.mu.Lock()
 	resumed := cl.resumed
 	in.mu.Unlock()
-	if resumed != nil && !isClosed(resumed) {
+	if resumed != nil && !concurrent.Closed(resumed) {
 		in.sleep(cl, virtualLimit, resumed)
-	}
-}
-
-func isClosed(ch <-chan struct{}) bool {
-	select {
-	case <-ch:
-		return true
-	default:
-		return false
 	}
 }

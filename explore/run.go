@@ -109,7 +109,7 @@ func (p *plan) abandon(in *injector, cut bool, last bubble.Snapshot) result {
 		return res
 	}
 	if !p.bubble { // nothing in a bubble may be touched from outside
-		closedWithin(start(func() {
+		concurrent.ClosedWithin(start(func() {
 			in.t.cancel()
 			for _, cl := range in.running() {
 				cl.App.Crash()
@@ -132,7 +132,7 @@ func (in *injector) run() {
 		defer func() {
 			if !in.bubble && t.Failed() {
 				go func() {
-					if !closedWithin(ended, stopGrace) {
+					if !concurrent.ClosedWithin(ended, stopGrace) {
 						k.Close()
 					}
 				}()
@@ -179,7 +179,7 @@ func (p *plan) runInBubble(t *testing.T, current *concurrent.Pointer[injector], 
 		case <-start(in.run):
 		case <-limit.Done():
 			in.t.add(message{text: "the run is stuck: it did not end within an hour of virtual time"})
-			closedWithin(start(in.t.cleanUp), virtualLimit)
+			concurrent.ClosedWithin(start(in.t.cleanUp), virtualLimit)
 			in.remove()
 		}
 		cancel()
@@ -201,15 +201,4 @@ func start(fn func()) <-chan struct{} {
 		fn()
 	}()
 	return done
-}
-
-func closedWithin(ch <-chan struct{}, d time.Duration) bool {
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-ch:
-		return true
-	case <-timer.C:
-		return false
-	}
 }

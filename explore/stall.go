@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 )
 
 // stall is a side effect that is held until a commit overtakes it.
@@ -16,7 +17,7 @@ type stall struct {
 
 // overtake is called with the injector's mutex held.
 func (s *stall) overtake(commit uint64) {
-	if !isClosed(s.overtaken) {
+	if !concurrent.Closed(s.overtaken) {
 		s.commit = commit
 		close(s.overtaken)
 	}
@@ -43,7 +44,7 @@ func (in *injector) stall(r *request) bool {
 	expired := in.hold(cl, in.limits.stall, s.overtaken)
 
 	in.mu.Lock()
-	overtaken := isClosed(s.overtaken)
+	overtaken := concurrent.Closed(s.overtaken)
 	if overtaken {
 		in.mu.Unlock()
 		// A ShareFetch with acknowledgements applies them at once, but may wait for records.

@@ -10,6 +10,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/external/internal/stepname"
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 )
 
 const (
@@ -85,7 +86,7 @@ func (r *relay) admitRequest(data []byte) {
 	}
 	name, known := r.stream.Feed(data)
 	if e := r.latest.Load(); e != nil {
-		if !isClosed(e.answered) {
+		if !concurrent.Closed(e.answered) {
 			return // the server may need these bytes before it responds
 		}
 		r.await(e.done)
@@ -110,7 +111,7 @@ func (r *relay) step(name string, begun chan<- struct{}) {
 	err := r.p.Step(r.name+" "+name, func() error {
 		r.latest.Store(e)
 		close(begun)
-		if r.await(e.answered); !isClosed(e.answered) {
+		if r.await(e.answered); !concurrent.Closed(e.answered) {
 			return net.ErrClosed
 		}
 		return nil
@@ -124,7 +125,7 @@ func (r *relay) step(name string, begun chan<- struct{}) {
 
 // admitResponse returns when the server's bytes may go to the client or the connection has ended.
 func (r *relay) admitResponse([]byte) {
-	if e := r.latest.Load(); e != nil && !isClosed(e.answered) && r.ctx.Err() == nil {
+	if e := r.latest.Load(); e != nil && !concurrent.Closed(e.answered) && r.ctx.Err() == nil {
 		close(e.answered)
 		r.await(e.done)
 	}
@@ -148,13 +149,4 @@ func (r *relay) cut() {
 func reset(conn *net.TCPConn) {
 	_ = conn.SetLinger(0)
 	_ = conn.Close()
-}
-
-func isClosed(ch <-chan struct{}) bool {
-	select {
-	case <-ch:
-		return true
-	default:
-		return false
-	}
 }

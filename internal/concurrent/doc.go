@@ -1,4 +1,4 @@
-// Package concurrent has containers that are safe for concurrent use and cheap to import.
+// Package concurrent has channel helpers, and concurrency-safe containers that are cheap to import.
 //
 // The compiler instantiates all methods of every generic type that an imported type reaches, again
 // in each importing package. It follows unexported fields and methods too. A field of type

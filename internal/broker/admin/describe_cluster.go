@@ -30,7 +30,7 @@ func (h *Handler) describeCluster(r *transport.Request) (protocol.Response, erro
 		}
 		b := kmsg.NewDescribeClusterResponseBroker()
 		host, port := r.BrokerAddr(n)
-		b.NodeID, b.Host, b.Port, b.Rack, b.IsFenced = n.ID, host, port, rackPtr(n.Rack), !n.Alive
+		b.NodeID, b.Host, b.Port, b.Rack, b.IsFenced = n.ID, host, port, protocol.Optional(n.Rack), !n.Alive
 		resp.Brokers = append(resp.Brokers, b)
 	}
 	resp.ClusterAuthorizedOperations = protocol.NoOperations

@@ -142,17 +142,10 @@ func (h *Handler) describeBrokers(r *transport.Request, m *metadata.Snapshot, re
 		}
 		b := kmsg.NewMetadataResponseBroker()
 		host, port := r.BrokerAddr(n)
-		b.NodeID, b.Host, b.Port, b.Rack = n.ID, host, port, rackPtr(n.Rack)
+		b.NodeID, b.Host, b.Port, b.Rack = n.ID, host, port, protocol.Optional(n.Rack)
 		resp.Brokers = append(resp.Brokers, b)
 	}
 	resp.ControllerID = h.Meta.Controller(m)
-}
-
-func rackPtr(rack string) *string {
-	if rack == "" {
-		return nil
-	}
-	return &rack
 }
 
 func (h *Handler) describeTopic(r *transport.Request, req *kmsg.MetadataRequest, known *metadata.Topic) kmsg.MetadataResponseTopic {

@@ -7,6 +7,8 @@ import (
 	"log/slog"
 	"sync"
 	"time"
+
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 )
 
 // Runner owns the goroutines of a cluster, including those that run users' callbacks.
@@ -86,14 +88,7 @@ var ErrClosed = errors.New("the cluster is closed")
 
 // SleepUnless waits for d. It returns false if stopped is closed first.
 func SleepUnless(d time.Duration, stopped <-chan struct{}) bool {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-		return true
-	case <-stopped:
-		return false
-	}
+	return !concurrent.ClosedWithin(stopped, d)
 }
 
 // Signal sends to a channel of capacity 1 without blocking.

@@ -8,12 +8,7 @@ import (
 
 // Message returns an error message for the wire. An empty text becomes null, which Kafka sends when
 // the message would add nothing to the code.
-func Message(text string) *string {
-	if text == "" {
-		return nil
-	}
-	return &text
-}
+func Message(text string) *string { return Optional(text) }
 
 // APIError is an error code and the message for the client.
 type APIError struct {

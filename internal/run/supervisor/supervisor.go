@@ -11,6 +11,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 )
 
 const (
@@ -194,7 +196,7 @@ func (s *Supervisor) AwaitCrashed(limit time.Duration) {
 	s.mu.Unlock()
 	end := time.Now().Add(limit)
 	for _, returned := range lingering {
-		closedWithin(returned, time.Until(end))
+		concurrent.ClosedWithin(returned, time.Until(end))
 	}
 }
 
@@ -246,7 +248,7 @@ func (s *Supervisor) supervise(t *term, in *Incarnation) {
 		if time.Since(began) > healthyAfter {
 			backoff = minBackoff
 		}
-		if closedWithin(t.ctx.Done(), backoff) || s.cfg.Ending() {
+		if concurrent.ClosedWithin(t.ctx.Done(), backoff) || s.cfg.Ending() {
 			return
 		}
 		var err error
@@ -273,7 +275,7 @@ func (s *Supervisor) await(in *Incarnation) (restart bool) {
 		if in.hasChild.Load() {
 			grace = killGrace
 		}
-		if !closedWithin(in.returned, grace) {
+		if !concurrent.ClosedWithin(in.returned, grace) {
 			s.mu.Lock()
 			s.lingering = append(s.lingering, in.returned)
 			s.mu.Unlock()
@@ -307,15 +309,4 @@ func (s *Supervisor) await(in *Incarnation) (restart bool) {
 		s.cfg.Fail(in.err)
 	}
 	return !permanent
-}
-
-func closedWithin(ch <-chan struct{}, d time.Duration) bool {
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-ch:
-		return true
-	case <-timer.C:
-		return false
-	}
 }
