@@ -240,12 +240,8 @@ type apps struct {
 func (r *apps) register(a *App) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if other := r.byName[a.name]; other != nil && other != a {
-		select {
-		case <-other.s.Done():
-		default:
-			return errors.New("a process of this name is already running; give each instance its own name")
-		}
+	if other := r.byName[a.name]; other != nil && other != a && !concurrent.Closed(other.s.Done()) {
+		return errors.New("a process of this name is already running; give each instance its own name")
 	}
 	if r.byName == nil {
 		r.byName = map[string]*App{}

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/schemaregistry/internal/store"
 )
 
@@ -80,14 +81,7 @@ func (f *Fault) Await(tb testing.TB) {
 // Release ends the fault. Stalled requests continue.
 func (f *Fault) Release() { f.release() }
 
-func (f *Fault) wasMet() bool {
-	select {
-	case <-f.met:
-		return true
-	default:
-		return false
-	}
-}
+func (f *Fault) wasMet() bool { return concurrent.Closed(f.met) }
 
 // faults holds a registry's faults that are active or unused, oldest first.
 type faults struct {

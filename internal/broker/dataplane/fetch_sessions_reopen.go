@@ -5,6 +5,7 @@ import (
 	"sync"
 
 	"github.com/fakekafka/fakekafka/fetchsession"
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 )
 
 // Evictions evicts fetch sessions and tracks which of them their clients have yet to replace.
@@ -123,10 +124,5 @@ func (f *fetchSessions) connected(id int32) bool {
 	o := s.Holder.(*openSession)
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	select {
-	case <-o.disconnected:
-		return false
-	default:
-		return true
-	}
+	return !concurrent.Closed(o.disconnected)
 }

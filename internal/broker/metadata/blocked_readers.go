@@ -3,6 +3,7 @@ package metadata
 import (
 	"slices"
 
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 )
@@ -21,12 +22,7 @@ type blockedReader struct {
 
 // waiting reports whether the connection still fetches the partition and has not got any further.
 func (r blockedReader) waiting(stable int64) bool {
-	select {
-	case <-r.closed:
-		return false
-	default:
-		return r.stable == stable && !r.activity.Superseded(r.request)
-	}
+	return !concurrent.Closed(r.closed) && r.stable == stable && !r.activity.Superseded(r.request)
 }
 
 // NoteBlocked records that a read_committed consumer has reached an open transaction. closed is

@@ -298,11 +298,4 @@ func (c *Conn) ClientID() string {
 	return ""
 }
 
-func (c *Conn) IsOpen() bool {
-	select {
-	case <-c.done:
-		return false
-	default:
-		return true
-	}
-}
+func (c *Conn) IsOpen() bool { return !concurrent.Closed(c.done) }

@@ -71,14 +71,7 @@ func (c Conn) inUse() bool {
 	return c.open() && (c.Socket == nil || !c.Socket.Abandoned() && c.open())
 }
 
-func (c Conn) open() bool {
-	select {
-	case <-c.Done:
-		return false
-	default:
-		return c.Done != nil
-	}
-}
+func (c Conn) open() bool { return c.Done != nil && !concurrent.Closed(c.Done) }
 
 // Stamp orders fetches relative to assignments. Its Seq comes from [Ledger.Seq].
 type Stamp = ownership.Stamp

@@ -122,15 +122,7 @@ func (s *Supervisor) Done() <-chan struct{} {
 
 // Running reports whether the application runs or is about to be restarted.
 func (s *Supervisor) Running() bool {
-	if len(s.restarting) > 0 {
-		return true
-	}
-	select {
-	case <-s.Done():
-		return false
-	default:
-		return true
-	}
+	return len(s.restarting) > 0 || !concurrent.Closed(s.Done())
 }
 
 // Err returns the most recent error of the application.
