@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/broker/brokertest"
 	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 )
 
@@ -99,7 +100,7 @@ func TestBeforeTheDeadline(t *testing.T) {
 		}
 		tb.End() // the machine is so busy that there was nothing to tell then
 	}
-	within(t, "a client that waits as one does that is closed in a defer", func() { dialRaw(t, k, "a").Do(metadataRequest()) })
+	brokertest.Within(t, "a client that waits as one does that is closed in a defer", func() { dialRaw(t, k, "a").Do(metadataRequest()) })
 	require.Contains(t, tb.Errors(), "It may be blocked by its own pauses or holds: the isolation of broker 1 from client a is in effect.")
 	require.Contains(t, k.Timeline(), "  go test is about to end the test: released the isolation of broker 1 from client a\n")
 	tb.End()

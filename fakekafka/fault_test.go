@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/broker/brokertest"
 	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 )
 
@@ -36,13 +37,7 @@ func TestFailFailsOneOfSeveral(t *testing.T) {
 	k := fakekafka.Start(t, fakekafka.Topic("orders", 1), fakekafka.Topic("refunds", 1))
 	r := dialRaw(t, k, "client")
 	k.On(fakekafka.Metadata).Topic("orders").Fail(fakekafka.LeaderNotAvailable)
-	metadata := versioned(kmsg.NewPtrMetadataRequest(), 12)
-	for _, name := range []string{"orders", "refunds"} {
-		mt := kmsg.NewMetadataRequestTopic()
-		mt.Topic = &name
-		metadata.Topics = append(metadata.Topics, mt)
-	}
-	told := r.Do(metadata).(*kmsg.MetadataResponse)
+	told := r.Do(brokertest.MetadataRequest("orders", "refunds")).(*kmsg.MetadataResponse)
 	require.Len(t, told.Brokers, 1)
 	require.Equal(t, []int16{int16(fakekafka.LeaderNotAvailable), 0}, []int16{told.Topics[0].ErrorCode, told.Topics[1].ErrorCode})
 	require.Len(t, told.Topics[1].Partitions, 1)

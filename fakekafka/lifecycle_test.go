@@ -109,9 +109,7 @@ func TestTwoHundredAtOnce(t *testing.T) { // not parallel: it looks at all gorou
 // join is a JoinGroup that waits for another member's.
 func join(t testing.TB, c *rawclient.Client) {
 	t.Helper()
-	find := kmsg.NewPtrFindCoordinatorRequest()
-	find.CoordinatorKey = "g"
-	c.Do(find)
+	c.Do(&kmsg.FindCoordinatorRequest{CoordinatorKey: "g"})
 	req := kmsg.NewPtrJoinGroupRequest()
 	req.Group, req.SessionTimeoutMillis, req.RebalanceTimeoutMillis, req.ProtocolType = "g", 30000, 60000, "consumer"
 	p := kmsg.NewJoinGroupRequestProtocol()
@@ -121,14 +119,8 @@ func join(t testing.TB, c *rawclient.Client) {
 }
 
 func fetch(topic string) *kmsg.FetchRequest {
-	req := kmsg.NewPtrFetchRequest()
-	req.Version, req.MaxWaitMillis, req.MinBytes, req.MaxBytes, req.SessionEpoch, req.ReplicaID = 11, 60000, 1, 1<<20, -1, -1
-	t := kmsg.NewFetchRequestTopic()
-	t.Topic = topic
-	p := kmsg.NewFetchRequestTopicPartition()
-	p.PartitionMaxBytes, p.CurrentLeaderEpoch, p.LogStartOffset = 1<<20, -1, -1
-	t.Partitions = append(t.Partitions, p)
-	req.Topics = append(req.Topics, t)
+	req := brokertest.FetchRequest(topic, time.Minute, 0)
+	req.Version = 11
 	return req
 }
 
@@ -297,13 +289,8 @@ func TestNoLeaksCountsNobodyWhoHasClosed(t *testing.T) {
 			p := faketb.New(t)
 			k := fakekafka.Start(p, fakekafka.Topic("orders", 1), fakekafka.NoLeaks())
 			c := dial(t, k.Bootstrap())
-			fetch := kmsg.NewPtrFetchRequest()
-			fetch.Version, fetch.MaxWaitMillis, fetch.MinBytes, fetch.MaxBytes = 11, 20_000, 1, 1<<20
-			partition := kmsg.NewFetchRequestTopicPartition()
-			partition.PartitionMaxBytes = 1 << 20
-			topic := kmsg.NewFetchRequestTopic()
-			topic.Topic, topic.Partitions = "orders", []kmsg.FetchRequestTopicPartition{partition}
-			fetch.Topics = []kmsg.FetchRequestTopic{topic}
+			fetch := brokertest.FetchRequest("orders", 20*time.Second, 0)
+			fetch.Version = 11
 			c.Send(fetch)
 			k.Requests(fakekafka.Fetch).AwaitCount(t, 1)
 			for range behind {

@@ -40,7 +40,7 @@ func TestALoggerMayAskTheCluster(t *testing.T) {
 	k, err := fakekafka.New(fakekafka.Logger(slog.New(h)), fakekafka.Topic("orders", 1), fakekafka.Assignor("mine", funcAssignor(func(assignors.ServerInput) (map[string]assignors.Partitions, error) { panic("oh") })))
 	require.NoError(t, err)
 	h.k.Store(k)
-	within(t, "a logger that asks", func() {
+	brokertest.Within(t, "a logger that asks", func() {
 		k.Join("billing", fakekafka.Member{Protocol: fakekafka.Consumer, Topics: []string{"orders"}, Assignors: []string{"mine"}})
 		_ = k.Group("billing").State()
 		k.Close()

@@ -13,6 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/broker/brokertest"
 	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 )
 
@@ -61,7 +62,7 @@ func TestMisuse(t *testing.T) {
 		{func() { observed.Times(2) }, ".Times(2) comes too late: call it before the rule's action"},
 	} {
 		before := len(rec.Errors())
-		within(t, c.says, c.call)
+		brokertest.Within(t, c.says, c.call)
 		require.Contains(t, rec.Errors()[before:], c.says)
 	}
 	rec.End()
@@ -110,7 +111,7 @@ func TestEverythingAtOnce(t *testing.T) {
 	k, err := fakekafka.New(fakekafka.Topic("t", 6), fakekafka.Brokers(2), fakekafka.WaitLimit(10*time.Second))
 	require.NoError(t, err)
 	defer k.Close()
-	within(t, "steering from many goroutines", func() {
+	brokertest.Within(t, "steering from many goroutines", func() {
 		var wg sync.WaitGroup
 		times := func(n int, fn func(i int)) {
 			wg.Go(func() {
@@ -149,7 +150,7 @@ func TestCloseDuringFastForward(t *testing.T) {
 	k.Join("g", fakekafka.Member{Topics: []string{"t"}, Protocol: fakekafka.Consumer})
 	moved := make(chan error, 1)
 	go func() { moved <- k.FastForward(100 * 365 * 24 * time.Hour) }()
-	within(t, "Close while FastForward runs", func() {
+	brokertest.Within(t, "Close while FastForward runs", func() {
 		k.Close()
 		<-moved
 	})
@@ -159,7 +160,7 @@ func TestFastForwardOfAYear(t *testing.T) {
 	t.Parallel()
 	k := fakekafka.Start(t, fakekafka.Topic("t", 1), fakekafka.ManualClock(time.Now()))
 	before := k.Now()
-	within(t, "a year", func() { require.NoError(t, k.FastForward(365*24*time.Hour)) })
+	brokertest.Within(t, "a year", func() { require.NoError(t, k.FastForward(365*24*time.Hour)) })
 	require.Equal(t, 365*24*time.Hour, k.Now().Sub(before))
 }
 
@@ -327,7 +328,7 @@ func TestSteeringGroupsWithoutAnyBroker(t *testing.T) {
 		"Join of group billing":              func() { k.Join("billing", fakekafka.Member{Topics: []string{"t"}}).Leave() },
 	} {
 		before := len(rec.Errors())
-		within(t, what, call)
+		brokertest.Within(t, what, call)
 		require.Contains(t, rec.Errors()[before:], what+": no group has a coordinator yet, and __consumer_offsets can't be created: the running brokers are []; Start one")
 	}
 	require.NoError(t, k.Broker(1).Start())

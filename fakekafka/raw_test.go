@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/broker/brokertest"
 	"github.com/fakekafka/fakekafka/internal/testkit/rawclient"
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
@@ -129,17 +130,10 @@ func producedCodes(resp kmsg.Response) map[int32]fakekafka.ErrorCode {
 
 // fetchFrom is a Fetch v12 (by topic name) of the partitions from offset 0.
 func fetchFrom(wait time.Duration, session, epoch int32, topic string, partitions ...int32) *kmsg.FetchRequest {
-	req := versioned(kmsg.NewPtrFetchRequest(), 12)
-	req.ReplicaID, req.MaxWaitMillis, req.MinBytes, req.MaxBytes, req.SessionID, req.SessionEpoch = -1, int32(wait.Milliseconds()), 1, 1<<20, session, epoch
-	if len(partitions) > 0 {
-		rt := kmsg.NewFetchRequestTopic()
-		rt.Topic = topic
-		for _, p := range partitions {
-			rp := kmsg.NewFetchRequestTopicPartition()
-			rp.Partition, rp.PartitionMaxBytes, rp.CurrentLeaderEpoch = p, 1<<20, -1
-			rt.Partitions = append(rt.Partitions, rp)
-		}
-		req.Topics = append(req.Topics, rt)
+	req := brokertest.FetchRequest(topic, wait, partitions...)
+	req.MaxBytes, req.SessionID, req.SessionEpoch = 1<<20, session, epoch
+	if len(partitions) == 0 {
+		req.Topics = nil
 	}
 	return req
 }

@@ -112,7 +112,7 @@ func TestRivals(t *testing.T) {
 		all.Go(func() { claimIDs(t, k, names, rand.New(rand.NewPCG(i, 2))) })
 		all.Go(func() { steerRivals(t, k, names, rand.New(rand.NewPCG(i, 3))) })
 	}
-	within(t, "rivals", all.Wait)
+	brokertest.Within(t, "rivals", all.Wait)
 	for _, name := range names {
 		_ = k.Group("billing").Member(name).Resume()
 	}

@@ -21,9 +21,7 @@ func (r *raw) named(software, version string) *raw {
 
 // joinAlone makes r the only member of a group and the owner of orders-0. It returns a heartbeat.
 func (r *raw) joinAlone(group string) *kmsg.HeartbeatRequest {
-	find := versioned(kmsg.NewPtrFindCoordinatorRequest(), 3)
-	find.CoordinatorKey = group
-	r.Do(find)
+	r.Do(&kmsg.FindCoordinatorRequest{Version: 3, CoordinatorKey: group})
 	join := versioned(kmsg.NewPtrJoinGroupRequest(), 3)
 	join.Group, join.ProtocolType, join.SessionTimeoutMillis, join.RebalanceTimeoutMillis = group, "consumer", 45_000, 60_000
 	subscription := kmsg.ConsumerMemberMetadata{Topics: []string{"orders"}}
@@ -174,9 +172,7 @@ func TestShortTimersShortenTheInterval(t *testing.T) {
 	t.Parallel()
 	interval := func(cluster, k *fakekafka.Cluster, client string) int32 {
 		r := dialRaw(t, cluster, client).named("kgo", "1.0")
-		find := versioned(kmsg.NewPtrFindCoordinatorRequest(), 3)
-		find.CoordinatorKey = k.Name(client)
-		r.Do(find)
+		r.Do(&kmsg.FindCoordinatorRequest{Version: 3, CoordinatorKey: k.Name(client)})
 		req := versioned(kmsg.NewPtrConsumerGroupHeartbeatRequest(), 1)
 		req.Group, req.MemberID, req.RebalanceTimeoutMillis = k.Name(client), "AAAAAAAAQACAAAAAAAAAAQ", 60_000
 		req.SubscribedTopicNames, req.Topics = []string{"orders"}, []kmsg.ConsumerGroupHeartbeatRequestTopic{}

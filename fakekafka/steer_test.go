@@ -47,9 +47,7 @@ func (m *rawMember) names() {
 func (m *rawMember) joins() {
 	m.t.Helper()
 	m.names()
-	find := versioned(kmsg.NewPtrFindCoordinatorRequest(), 2)
-	find.CoordinatorKey = m.group
-	require.Zero(m.t, m.Do(find).(*kmsg.FindCoordinatorResponse).ErrorCode)
+	require.Zero(m.t, m.Do(&kmsg.FindCoordinatorRequest{Version: 2, CoordinatorKey: m.group}).(*kmsg.FindCoordinatorResponse).ErrorCode)
 	if m.instance == nil {
 		m.id = m.Do(m.join()).(*kmsg.JoinGroupResponse).MemberID
 	}

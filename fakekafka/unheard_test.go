@@ -64,9 +64,7 @@ func TestClientsThatJoinAtOnce(t *testing.T) {
 	codes := make(chan int16, n)
 	for range n {
 		m := &rawMember{raw: dialRaw(t, k, "worker"), group: "billing", software: "kgo"}
-		find := versioned(kmsg.NewPtrFindCoordinatorRequest(), 2)
-		find.CoordinatorKey = m.group
-		m.Do(find)
+		m.Do(&kmsg.FindCoordinatorRequest{Version: 2, CoordinatorKey: m.group})
 		m.id = m.Do(m.join()).(*kmsg.JoinGroupResponse).MemberID
 		go func() {
 			resp, err := m.Try(m.join())

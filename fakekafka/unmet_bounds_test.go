@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/broker/brokertest"
 )
 
 // A failure that tells of many stays a text that somebody reads, and is there at once.
@@ -80,7 +81,7 @@ func TestManyStrayedMembers(t *testing.T) {
 	}
 	k.JoinAll("billing", members...)
 	g.AwaitStable(t, 300)
-	within(t, "what a failure says", func() {
+	brokertest.Within(t, "what a failure says", func() {
 		said := unmet(t, stableWith(g, 400))
 		require.Contains(t, said, "; and 97 more topics\n")
 		require.Contains(t, said, "… and 290 more members")
@@ -113,7 +114,7 @@ func TestManyRecordsPassedOver(t *testing.T) {
 	}
 	require.NoError(t, k.Topic("orders").Produce(want...))
 	k.Topic("orders").AwaitRecords(t, fakekafka.InOrder(want...))
-	within(t, "what a failure says", func() {
+	brokertest.Within(t, "what a failure says", func() {
 		said := unmet(t, has(k, "orders", fakekafka.InOrder(want...)))
 		require.Contains(t, said, "doesn't count: an earlier Await")
 		require.Less(t, len(said), 20_000)

@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/broker/brokertest"
 	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 )
 
@@ -37,11 +38,7 @@ func findGroup(id string) *kmsg.FindCoordinatorRequest {
 }
 
 func metadataOf(topic string) *kmsg.MetadataRequest {
-	req := versioned(kmsg.NewPtrMetadataRequest(), 9)
-	rt := kmsg.NewMetadataRequestTopic()
-	rt.Topic = &topic
-	req.Topics = append(req.Topics, rt)
-	return req
+	return versioned(brokertest.MetadataRequest(topic), 9)
 }
 
 // TestAbsentMembers: a wait for more members than there are says what became of the clients that should be the others.

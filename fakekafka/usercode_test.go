@@ -4,13 +4,13 @@ import (
 	"net"
 	"runtime"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/assignors"
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/broker/brokertest"
 	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 	"github.com/fakekafka/fakekafka/internal/testkit/rawclient"
 )
@@ -30,19 +30,6 @@ func metadataRequest() *kmsg.MetadataRequest {
 	return req
 }
 
-// within fails the test if fn doesn't return soon.
-func within(t *testing.T, what string, fn func()) {
-	t.Helper()
-	done := make(chan struct{})
-	go func() { defer close(done); fn() }()
-	select {
-	case <-done:
-	case <-time.After(60 * time.Second):
-		stacks := make([]byte, 1<<20)
-		t.Fatalf("%s hangs\n%s", what, stacks[:runtime.Stack(stacks, true)])
-	}
-}
-
 // TestABadAssignor fails the test by its name, and takes nothing but its group with it.
 func TestABadAssignor(t *testing.T) {
 	t.Parallel()
@@ -60,7 +47,7 @@ func TestABadAssignor(t *testing.T) {
 		}},
 	} {
 		rec := faketb.New(t)
-		within(t, c.what, func() {
+		brokertest.Within(t, c.what, func() {
 			k := fakekafka.Start(rec, fakekafka.Topic("t", 2), fakekafka.Assignor("mine", c.assign))
 			m := k.Join("g", fakekafka.Member{Topics: []string{"t"}, Protocol: fakekafka.Consumer, Assignors: []string{"mine"}})
 			require.ErrorContains(t, m.Err(), "UNKNOWN_SERVER_ERROR", c.what)
@@ -81,7 +68,7 @@ func TestAnAssignorLooksAtTheCluster(t *testing.T) {
 		saw = k.Group("g").State()
 		return assignors.NewUniform().Assign(in)
 	})))
-	within(t, "a look from an assignor", func() {
+	brokertest.Within(t, "a look from an assignor", func() {
 		m := k.Join("g", fakekafka.Member{Topics: []string{"t"}, Protocol: fakekafka.Consumer, Assignors: []string{"mine"}})
 		m.AwaitOwned(t, map[string][]int32{"t": {0}})
 	})
@@ -122,7 +109,7 @@ func TestCloseFromInside(t *testing.T) {
 	defer nc.Close()
 	_, err = nc.Write(rawclient.Encode("client", metadataRequest(), 1))
 	require.NoError(t, err)
-	within(t, "Close in an Observe", func() { <-closed; k.Close() })
+	brokertest.Within(t, "Close in an Observe", func() { <-closed; k.Close() })
 }
 
 // TestLooksAfterClose: what a test finds out about a closed cluster is how it was, not nothing.

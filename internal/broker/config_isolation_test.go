@@ -20,11 +20,7 @@ func TestConfigChangesStayInTheirCluster(t *testing.T) {
 	t.Parallel()
 	topics := []metadata.TopicSpec{{Name: "orders", Partitions: 1}}
 	alter := func(raw *brokertest.Client, kind kmsg.ConfigResourceType, name, config, value string) {
-		req := kmsg.NewPtrIncrementalAlterConfigsRequest()
-		res := kmsg.NewIncrementalAlterConfigsRequestResource()
-		res.ResourceType, res.ResourceName = kind, name
-		res.Configs = []kmsg.IncrementalAlterConfigsRequestResourceConfig{{Name: config, Value: &value}}
-		req.Resources = append(req.Resources, res)
+		req := brokertest.SetConfigRequest(kind, name, config, value)
 		got := raw.Do(req).(*kmsg.IncrementalAlterConfigsResponse).Resources[0]
 		require.Equal(t, wire.None, wire.Code(got.ErrorCode), "%s: %v", config, got.ErrorMessage)
 	}

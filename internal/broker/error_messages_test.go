@@ -23,11 +23,7 @@ func TestErrorMessagesPrintedByKafkaTools(t *testing.T) {
 		require.Equal(t, text, *gotText)
 	}
 
-	create := kmsg.NewPtrCreateTopicsRequest()
-	create.Version = 7
-	topic := kmsg.NewCreateTopicsRequestTopic()
-	topic.Topic, topic.NumPartitions, topic.ReplicationFactor = "..", 1, 1
-	create.Topics = append(create.Topics, topic)
+	create := brokertest.CreateTopicsRequest(brokertest.NewTopic("..", 1, 1))
 	created := cl.Do(create).(*kmsg.CreateTopicsResponse).Topics[0]
 	check(wire.InvalidTopicException, "Topic name is invalid: '..' is not allowed", created.ErrorCode, created.ErrorMessage)
 

@@ -34,9 +34,7 @@ func TestFastForwardAfterClose(t *testing.T) {
 					return brokertest.NewClient(t, nc, 1)
 				}
 				cl := dial()
-				find := kmsg.NewPtrFindCoordinatorRequest()
-				find.CoordinatorKey = "g"
-				cl.Do(find)
+				cl.Do(&kmsg.FindCoordinatorRequest{CoordinatorKey: "g"})
 				join := kmsg.NewPtrConsumerGroupHeartbeatRequest()
 				join.Version, join.Group, join.MemberID, join.InstanceID, join.RebalanceTimeoutMillis = 1, "g", "m", &instance, 1000
 				join.Topics, join.SubscribedTopicNames = []kmsg.ConsumerGroupHeartbeatRequestTopic{}, []string{"orders"}

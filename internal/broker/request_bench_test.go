@@ -34,9 +34,7 @@ func BenchmarkRequest(b *testing.B) {
 func BenchmarkMemberRequest(b *testing.B) {
 	c := brokertest.Start(b, broker.Options{KafkaTimings: true, Topics: []metadata.TopicSpec{{Name: "one", Partitions: 1}}})
 	cl := brokertest.Dial(b, c)
-	find := kmsg.NewPtrFindCoordinatorRequest()
-	find.CoordinatorKey = "billing"
-	cl.Do(find)
+	cl.Do(&kmsg.FindCoordinatorRequest{CoordinatorKey: "billing"})
 	id := cl.Do(brokertest.JoinRequest("billing", "")).(*kmsg.JoinGroupResponse).MemberID
 	joined := cl.Do(brokertest.JoinRequest("billing", id)).(*kmsg.JoinGroupResponse)
 	sync := kmsg.NewPtrSyncGroupRequest()

@@ -77,9 +77,7 @@ func runShortLivedClient(t *testing.T, c *broker.Cluster, name string) {
 	fetch.SessionID, fetch.SessionEpoch = opened.SessionID, -1
 	require.Zero(t, ask(fetch).(*kmsg.FetchResponse).ErrorCode)
 
-	find := kmsg.NewPtrFindCoordinatorRequest()
-	find.CoordinatorKey = name
-	require.Zero(t, ask(find).(*kmsg.FindCoordinatorResponse).ErrorCode)
+	require.Zero(t, ask(&kmsg.FindCoordinatorRequest{CoordinatorKey: name}).(*kmsg.FindCoordinatorResponse).ErrorCode)
 	id := ask(brokertest.JoinRequest(name, "")).(*kmsg.JoinGroupResponse).MemberID
 	joined := ask(brokertest.JoinRequest(name, id)).(*kmsg.JoinGroupResponse)
 	require.Zero(t, joined.ErrorCode)

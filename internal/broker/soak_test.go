@@ -56,7 +56,7 @@ func TestHostileClients(t *testing.T) {
 	wg.Go(func() { disturb(c, rand.New(rand.NewPCG(seed, 99)), stop) })
 	requireServed(t, c, time.Now().Add(duration))
 	close(stop)
-	within(t, "stopping the hostile clients", wg.Wait)
+	brokertest.Within(t, "stopping the hostile clients", wg.Wait)
 	for _, n := range c.Servers.All() {
 		if !n.Running() {
 			require.NoError(t, c.StartBroker(n.ID))
@@ -68,7 +68,7 @@ func TestHostileClients(t *testing.T) {
 	runtime.ReadMemStats(&m)
 	require.Less(t, m.HeapAlloc, uint64(1<<30), "bytes on the heap")
 	require.NotEmpty(t, brokerGoroutines(), "the goroutines of a running cluster are not recognized")
-	within(t, "Close", func() { require.NoError(t, c.Close()) })
+	brokertest.Within(t, "Close", func() { require.NoError(t, c.Close()) })
 	// A goroutine that Close has waited for may still be returning.
 	require.EventuallyWithT(t, func(t *assert.CollectT) { assert.Empty(t, brokerGoroutines()) }, 20*time.Second, time.Millisecond)
 }
@@ -83,18 +83,6 @@ func brokerGoroutines() (found []string) {
 		}
 	}
 	return found
-}
-
-func within(t *testing.T, what string, fn func()) {
-	t.Helper()
-	done := make(chan struct{})
-	go func() { defer close(done); fn() }()
-	select {
-	case <-done:
-	case <-time.After(30 * time.Second):
-		stacks := make([]byte, 4<<20)
-		t.Fatalf("%s hangs\n%s", what, stacks[:runtime.Stack(stacks, true)])
-	}
 }
 
 // requireServed runs a well-behaved client until the given time, and at least once.
@@ -149,27 +137,17 @@ func validProduce(topic string, producer int64, epoch int16, sequence int32) *km
 	if err != nil {
 		panic(err)
 	}
-	req := kmsg.NewPtrProduceRequest()
-	req.Version, req.Acks, req.TimeoutMillis = 9, -1, 1000
+	req := brokertest.ProduceRequest(topic, 0, batch)
+	req.Version, req.TimeoutMillis = 9, 1000
 	if producer >= 0 {
 		req.TransactionID = kmsg.StringPtr("tx")
 	}
-	p := kmsg.NewProduceRequestTopicPartition()
-	p.Records = batch
-	rt := kmsg.NewProduceRequestTopic()
-	rt.Topic, rt.Partitions = topic, []kmsg.ProduceRequestTopicPartition{p}
-	req.Topics = append(req.Topics, rt)
 	return req
 }
 
 func validFetch(topic string, offset int64, wait int32) *kmsg.FetchRequest {
-	req := kmsg.NewPtrFetchRequest()
-	req.Version, req.MaxWaitMillis, req.MinBytes, req.MaxBytes = 12, wait, 1, 1<<20
-	p := kmsg.NewFetchRequestTopicPartition()
-	p.FetchOffset, p.PartitionMaxBytes, p.CurrentLeaderEpoch = offset, 1<<20, -1
-	rt := kmsg.NewFetchRequestTopic()
-	rt.Topic, rt.Partitions = topic, []kmsg.FetchRequestTopicPartition{p}
-	req.Topics = append(req.Topics, rt)
+	req := brokertest.FetchRequest(topic, time.Duration(wait)*time.Millisecond, 0)
+	req.MaxBytes, req.Topics[0].Partitions[0].FetchOffset = 1<<20, offset
 	return req
 }
 

@@ -46,9 +46,7 @@ func TestDifferenceDuplicateEntriesGetResponse(t *testing.T) {
 	join := kmsg.NewPtrJoinGroupRequest()
 	join.Version, join.Group, join.ProtocolType, join.SessionTimeoutMillis = 3, "g", "consumer", 10000
 	join.Protocols = []kmsg.JoinGroupRequestProtocol{{Name: "b"}, {Name: "b"}, {Name: "a"}, {Name: "a"}}
-	find := kmsg.NewPtrFindCoordinatorRequest()
-	find.CoordinatorKey = "g"
-	cl.Do(find)
+	cl.Do(&kmsg.FindCoordinatorRequest{CoordinatorKey: "g"})
 	require.Equal(t, "b", *cl.Do(join).(*kmsg.JoinGroupResponse).Protocol)
 }
 

@@ -17,15 +17,7 @@ func TestConfigChangesTakeEffectAtOnce(t *testing.T) {
 	c := brokertest.Start(t, broker.Options{Topics: []metadata.TopicSpec{{Name: "t", Partitions: 1}}})
 	cl := brokertest.Dial(t, c)
 	alter := func(kind kmsg.ConfigResourceType, name, key, value string) {
-		req := kmsg.NewPtrIncrementalAlterConfigsRequest()
-		req.Version = 1
-		r := kmsg.NewIncrementalAlterConfigsRequestResource()
-		r.ResourceType, r.ResourceName = kind, name
-		s := kmsg.NewIncrementalAlterConfigsRequestResourceConfig()
-		s.Name, s.Value = key, &value
-		r.Configs = append(r.Configs, s)
-		req.Resources = append(req.Resources, r)
-		resp := cl.Do(req).(*kmsg.IncrementalAlterConfigsResponse)
+		resp := cl.Do(brokertest.SetConfigRequest(kind, name, key, value)).(*kmsg.IncrementalAlterConfigsResponse)
 		require.Zero(t, resp.Resources[0].ErrorCode, resp.Resources[0].ErrorMessage)
 	}
 	limit := func() int32 { return c.Meta.Load().Topic("t").Configs.MaxMessageBytes }

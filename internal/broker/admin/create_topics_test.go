@@ -113,13 +113,8 @@ func TestControllerTopicCannotBeCreated(t *testing.T) {
 	t.Parallel()
 	c := brokertest.Start(t, broker.Options{Config: map[string]string{"auto.create.topics.enable": "true"}})
 	cl := brokertest.Dial(t, c)
-	ask := kmsg.NewPtrMetadataRequest()
+	ask := brokertest.MetadataRequest(protocol.ControllerTopic, "other")
 	ask.Version = 1 // this version always allows auto-creation
-	for _, name := range []string{protocol.ControllerTopic, "other"} {
-		rt := kmsg.NewMetadataRequestTopic()
-		rt.Topic = &name
-		ask.Topics = append(ask.Topics, rt)
-	}
 	require.Len(t, cl.Do(ask).(*kmsg.MetadataResponse).Topics, 2)
 	c.Loop.Inspect(func() {}) // waits for the auto-creation
 	require.Equal(t, []string{"other"}, c.Meta.Load().TopicNames())

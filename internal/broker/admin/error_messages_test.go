@@ -26,16 +26,12 @@ func TestErrorMessagesWithSeveralBrokers(t *testing.T) {
 	}
 
 	create := func(replication int16, assignments ...[]int32) *kmsg.CreateTopicsResponseTopic {
-		req := kmsg.NewPtrCreateTopicsRequest()
-		req.Version = 7
-		topic := kmsg.NewCreateTopicsRequestTopic()
-		topic.Topic, topic.NumPartitions, topic.ReplicationFactor = "new", 1, replication
+		topic := brokertest.NewTopic("new", 1, replication)
 		for i, replicas := range assignments {
 			topic.NumPartitions = -1
 			topic.ReplicaAssignment = append(topic.ReplicaAssignment, kmsg.CreateTopicsRequestTopicReplicaAssignment{Partition: int32(i), Replicas: replicas})
 		}
-		req.Topics = append(req.Topics, topic)
-		return &cl.Do(req).(*kmsg.CreateTopicsResponse).Topics[0]
+		return &cl.Do(brokertest.CreateTopicsRequest(topic)).(*kmsg.CreateTopicsResponse).Topics[0]
 	}
 	created := create(4)
 	check(wire.InvalidReplicationFactor, "Unable to replicate the partition 4 time(s): The target replication factor of 4 cannot be reached because only 3 broker(s) are "+
@@ -66,12 +62,7 @@ func TestErrorMessagesWithSeveralBrokers(t *testing.T) {
 	elected = elect(3, "t")
 	check(wire.InvalidRequest, "Unknown election type 3", elected.ErrorCode, elected.ErrorMessage)
 
-	loggers := kmsg.NewPtrIncrementalAlterConfigsRequest()
-	loggers.Version = 1
-	res := kmsg.NewIncrementalAlterConfigsRequestResource()
-	res.ResourceType, res.ResourceName = kmsg.ConfigResourceTypeBrokerLogger, "+2"
-	res.Configs = []kmsg.IncrementalAlterConfigsRequestResourceConfig{{Name: "root", Value: kmsg.StringPtr("WARN")}}
-	loggers.Resources = append(loggers.Resources, res)
+	loggers := brokertest.SetConfigRequest(kmsg.ConfigResourceTypeBrokerLogger, "+2", "root", "WARN")
 	altered := cl.Do(loggers).(*kmsg.IncrementalAlterConfigsResponse).Resources[0]
 	check(wire.InvalidRequest, "Unexpected node id. Expected 1, but received 2", altered.ErrorCode, altered.ErrorMessage)
 

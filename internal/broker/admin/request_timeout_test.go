@@ -17,12 +17,10 @@ func TestControllerRejectsNonPositiveTimeout(t *testing.T) {
 	c := brokertest.Start(t, broker.Options{Topics: []metadata.TopicSpec{{Name: "t", Partitions: 1}}})
 	cl := brokertest.Dial(t, c)
 	create := func(names ...string) (codes []wire.Code) {
-		req := kmsg.NewPtrCreateTopicsRequest()
-		req.Version, req.TimeoutMillis = 7, 0
+		req := brokertest.CreateTopicsRequest()
+		req.TimeoutMillis = 0
 		for _, n := range names {
-			rt := kmsg.NewCreateTopicsRequestTopic()
-			rt.Topic, rt.NumPartitions, rt.ReplicationFactor = n, 1, 1
-			req.Topics = append(req.Topics, rt)
+			req.Topics = append(req.Topics, brokertest.NewTopic(n, 1, 1))
 		}
 		for _, rt := range cl.Do(req).(*kmsg.CreateTopicsResponse).Topics {
 			codes = append(codes, wire.Code(rt.ErrorCode))

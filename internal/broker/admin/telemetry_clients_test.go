@@ -22,11 +22,7 @@ func TestSubscriptionChangeResetsTelemetryClients(t *testing.T) {
 	}
 	require.Equal(t, wire.None, get())
 	require.Equal(t, wire.ThrottlingQuotaExceeded, get())
-	req := kmsg.NewPtrIncrementalAlterConfigsRequest()
-	res := kmsg.NewIncrementalAlterConfigsRequestResource()
-	res.ResourceType, res.ResourceName = kmsg.ConfigResourceTypeClientMetrics, "unused"
-	res.Configs = append(res.Configs, kmsg.IncrementalAlterConfigsRequestResourceConfig{Name: "match", Value: kmsg.StringPtr("client_id=nobody")})
-	req.Resources = append(req.Resources, res)
+	req := brokertest.SetConfigRequest(kmsg.ConfigResourceTypeClientMetrics, "unused", "match", "client_id=nobody")
 	for _, want := range []wire.Code{wire.None, wire.ThrottlingQuotaExceeded} { // the second request changes nothing
 		require.Zero(t, cl.Do(req).(*kmsg.IncrementalAlterConfigsResponse).Resources[0].ErrorCode)
 		require.Equal(t, want, get())

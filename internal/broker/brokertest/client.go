@@ -29,9 +29,7 @@ func NewClient(tb testing.TB, conn net.Conn, node int32) *Client {
 // NewMemberID creates the group coordinator if necessary, and returns the member ID that the first
 // JoinGroup is given.
 func (c *Client) NewMemberID(group string) string {
-	find := kmsg.NewPtrFindCoordinatorRequest()
-	find.CoordinatorKey = group
-	require.Zero(c.TB, c.Do(find).(*kmsg.FindCoordinatorResponse).ErrorCode)
+	require.Zero(c.TB, c.Do(&kmsg.FindCoordinatorRequest{CoordinatorKey: group}).(*kmsg.FindCoordinatorResponse).ErrorCode)
 	resp := c.Do(JoinRequest(group, "")).(*kmsg.JoinGroupResponse)
 	require.Equal(c.TB, wire.MemberIDRequired, wire.Code(resp.ErrorCode))
 	return resp.MemberID
@@ -72,9 +70,14 @@ func (c *Client) SetQuota(kind, name, key string, value float64) {
 
 // Commit commits an offset for partition 0 of topic "t", without being a member of the group.
 func (c *Client) Commit(group string, offset int64) wire.Code {
+	return c.CommitWithMetadata(group, offset, nil)
+}
+
+// CommitWithMetadata is like Commit, and stores a text with the offset.
+func (c *Client) CommitWithMetadata(group string, offset int64, metadata *string) wire.Code {
 	req := kmsg.NewPtrOffsetCommitRequest()
 	req.Version, req.Group, req.Generation = 8, group, -1
-	req.Topics = []kmsg.OffsetCommitRequestTopic{{Topic: "t", Partitions: []kmsg.OffsetCommitRequestTopicPartition{{Offset: offset, LeaderEpoch: -1}}}}
+	req.Topics = []kmsg.OffsetCommitRequestTopic{{Topic: "t", Partitions: []kmsg.OffsetCommitRequestTopicPartition{{Offset: offset, LeaderEpoch: -1, Metadata: metadata}}}}
 	return wire.Code(c.Do(req).(*kmsg.OffsetCommitResponse).Topics[0].Partitions[0].ErrorCode)
 }
 

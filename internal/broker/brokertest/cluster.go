@@ -2,12 +2,15 @@ package brokertest
 
 import (
 	"fmt"
+	"runtime"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/internal/broker"
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/testkit/rawclient"
 )
 
@@ -71,4 +74,15 @@ func CoordinatorOf(t testing.TB, c *broker.Cluster, group string) int32 {
 	found := DialRunning(t, c).Do(find).(*kmsg.FindCoordinatorResponse)
 	require.Zero(t, found.ErrorCode)
 	return found.NodeID
+}
+
+// Within fails the test with the stacks of all goroutines if fn does not return within a minute.
+func Within(tb testing.TB, what string, fn func()) {
+	tb.Helper()
+	done := make(chan struct{})
+	go func() { defer close(done); fn() }()
+	if !concurrent.ClosedWithin(done, time.Minute) {
+		stacks := make([]byte, 4<<20)
+		tb.Fatalf("%s hangs\n%s", what, stacks[:runtime.Stack(stacks, true)])
+	}
 }

@@ -117,6 +117,16 @@ func NewTopic(name string, partitions int32, replicas int16) kmsg.CreateTopicsRe
 	return t
 }
 
+// SetConfigRequest returns an IncrementalAlterConfigs v1 that sets one config of one resource.
+func SetConfigRequest(kind kmsg.ConfigResourceType, name, config, value string) *kmsg.IncrementalAlterConfigsRequest {
+	res := kmsg.NewIncrementalAlterConfigsRequestResource()
+	res.ResourceType, res.ResourceName = kind, name
+	res.Configs = []kmsg.IncrementalAlterConfigsRequestResourceConfig{{Name: config, Value: &value}}
+	req := kmsg.NewPtrIncrementalAlterConfigsRequest()
+	req.Version, req.Resources = 1, append(req.Resources, res)
+	return req
+}
+
 // ReassignRequest returns an AlterPartitionReassignments v1 for one partition.
 func ReassignRequest(topic string, partition int32, replicas ...int32) *kmsg.AlterPartitionAssignmentsRequest {
 	req := kmsg.NewPtrAlterPartitionAssignmentsRequest()

@@ -30,10 +30,7 @@ func TestMemoryLimitCompactsCoordinatorLogs(t *testing.T) {
 	require.Zero(t, cl.Do(sync).(*kmsg.SyncGroupResponse).ErrorCode)
 	commit := func(group string, offset int64) {
 		text := strings.Repeat("m", 4000)
-		req := kmsg.NewPtrOffsetCommitRequest()
-		req.Version, req.Group, req.Generation = 8, group, -1
-		req.Topics = []kmsg.OffsetCommitRequestTopic{{Topic: "t", Partitions: []kmsg.OffsetCommitRequestTopicPartition{{Offset: offset, LeaderEpoch: -1, Metadata: &text}}}}
-		require.Zero(t, cl.Do(req).(*kmsg.OffsetCommitResponse).Topics[0].Partitions[0].ErrorCode)
+		require.Zero(t, cl.CommitWithMetadata(group, offset, &text))
 	}
 	for i := range int64(500) {
 		commit("busy", i)
@@ -69,10 +66,7 @@ func TestCompactionCatchesUpAfterLongTransaction(t *testing.T) {
 	text := strings.Repeat("m", 4000)
 	commit := func(times int) {
 		for i := range times {
-			req := kmsg.NewPtrOffsetCommitRequest()
-			req.Version, req.Group, req.Generation = 8, "busy", -1
-			req.Topics = []kmsg.OffsetCommitRequestTopic{{Topic: "t", Partitions: []kmsg.OffsetCommitRequestTopicPartition{{Offset: int64(i), LeaderEpoch: -1, Metadata: &text}}}}
-			require.Zero(t, cl.Do(req).(*kmsg.OffsetCommitResponse).Topics[0].Partitions[0].ErrorCode)
+			require.Zero(t, cl.CommitWithMetadata("busy", int64(i), &text))
 		}
 	}
 	commit(600)
@@ -113,10 +107,7 @@ func TestCoordinatorLogsAreBoundedWithoutMaxMemory(t *testing.T) {
 	cl.NewMemberID("other") // creates __consumer_offsets
 	text := strings.Repeat("m", 32000)
 	for offset := range int64(1000) {
-		req := kmsg.NewPtrOffsetCommitRequest()
-		req.Version, req.Group, req.Generation = 8, "busy", -1
-		req.Topics = []kmsg.OffsetCommitRequestTopic{{Topic: "t", Partitions: []kmsg.OffsetCommitRequestTopicPartition{{Offset: offset, LeaderEpoch: -1, Metadata: &text}}}}
-		require.Zero(t, cl.Do(req).(*kmsg.OffsetCommitResponse).Topics[0].Partitions[0].ErrorCode)
+		require.Zero(t, cl.CommitWithMetadata("busy", offset, &text))
 	}
 	_, offsets := logSizes(c)
 	require.Less(t, offsets, int64(10<<20))

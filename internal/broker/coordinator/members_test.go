@@ -17,9 +17,7 @@ import (
 func TestDifferenceTruncatedSubscriptionGetsResponse(t *testing.T) {
 	t.Parallel()
 	cl := brokertest.Dial(t, brokertest.Start(t, broker.Options{}))
-	find := kmsg.NewPtrFindCoordinatorRequest()
-	find.CoordinatorKey = "g"
-	cl.Do(find)
+	cl.Do(&kmsg.FindCoordinatorRequest{CoordinatorKey: "g"})
 	for i, metadata := range []string{
 		"\x00\x01\x7f\xff\xff\xff", "\x00\x01\x00\x00\x00\x09\x00\x00", "\x00\x01\x00\x00\x00\x01\x7f\xffabc", "\x00\x01\x00\x00\x00\x00\x7f\xff\xff\xff",
 		"\x00\x00\xff\xff\xff\xff\xff\xff\xff\xff", "\x00\x00\x00\x00\x00\x01\xff\xff\xff\xff\xff\xff", // null topics
@@ -34,9 +32,7 @@ func TestDifferenceTruncatedSubscriptionGetsResponse(t *testing.T) {
 func TestDifferenceOversizedRegexIsRejected(t *testing.T) {
 	t.Parallel()
 	cl := brokertest.Dial(t, brokertest.Start(t, broker.Options{}))
-	find := kmsg.NewPtrFindCoordinatorRequest()
-	find.CoordinatorKey = "g"
-	cl.Do(find)
+	cl.Do(&kmsg.FindCoordinatorRequest{CoordinatorKey: "g"})
 	for _, expression := range []string{"(x{1000}){2}", "((x{10}){10}){11}", strings.Repeat("(", 1001) + "x" + strings.Repeat(")", 1001)} {
 		heartbeat := kmsg.NewPtrConsumerGroupHeartbeatRequest()
 		heartbeat.Version, heartbeat.Group, heartbeat.MemberID, heartbeat.RebalanceTimeoutMillis = 1, "g", "m", 1000
@@ -50,9 +46,7 @@ func TestDifferenceLostAssignmentIsResent(t *testing.T) {
 	for _, timings := range []bool{false, true} {
 		k := brokertest.Start(t, broker.Options{KafkaTimings: timings, Topics: []metadata.TopicSpec{{Name: "orders", Partitions: 2}}})
 		first, second := brokertest.Dial(t, k), brokertest.Dial(t, k)
-		find := kmsg.NewPtrFindCoordinatorRequest()
-		find.CoordinatorKey = "g"
-		first.Do(find)
+		first.Do(&kmsg.FindCoordinatorRequest{CoordinatorKey: "g"})
 		join := kmsg.NewPtrConsumerGroupHeartbeatRequest()
 		join.Version, join.Group, join.MemberID, join.RebalanceTimeoutMillis = 1, "g", "m", 1000
 		join.Topics, join.SubscribedTopicNames = []kmsg.ConsumerGroupHeartbeatRequestTopic{}, []string{"orders"}

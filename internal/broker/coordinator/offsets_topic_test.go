@@ -58,18 +58,10 @@ func TestDeletingOffsetsTopicDeletesGroups(t *testing.T) {
 func TestDifferenceNoDuplicatesAfterRejectedWrite(t *testing.T) {
 	t.Parallel()
 	cl := brokertest.Dial(t, brokertest.Start(t, broker.Options{Topics: []metadata.TopicSpec{{Name: "t", Partitions: 1}}}))
-	find := kmsg.NewPtrFindCoordinatorRequest()
-	find.CoordinatorKey = "g"
-	cl.Do(find)
+	cl.Do(&kmsg.FindCoordinatorRequest{CoordinatorKey: "g"})
 	require.Equal(t, wire.None, cl.Commit("g", 5))
 
-	alter := kmsg.NewPtrIncrementalAlterConfigsRequest()
-	offsets := kmsg.NewIncrementalAlterConfigsRequestResource()
-	offsets.ResourceType, offsets.ResourceName = kmsg.ConfigResourceTypeTopic, "__consumer_offsets"
-	limit := kmsg.NewIncrementalAlterConfigsRequestResourceConfig()
-	limit.Name, limit.Value = "max.message.bytes", kmsg.StringPtr("70")
-	offsets.Configs = append(offsets.Configs, limit)
-	alter.Resources = append(alter.Resources, offsets)
+	alter := brokertest.SetConfigRequest(kmsg.ConfigResourceTypeTopic, "__consumer_offsets", "max.message.bytes", "70")
 	require.Zero(t, cl.Do(alter).(*kmsg.IncrementalAlterConfigsResponse).Resources[0].ErrorCode)
 
 	require.Equal(t, wire.UnknownServerError, cl.Commit("g", 6))

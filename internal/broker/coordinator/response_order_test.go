@@ -56,10 +56,7 @@ func TestResponseOrderOfGroups(t *testing.T) {
 	}
 
 	for _, g := range requested {
-		commit := kmsg.NewPtrOffsetCommitRequest()
-		commit.Version, commit.Group, commit.Generation = 8, g, -1
-		commit.Topics = []kmsg.OffsetCommitRequestTopic{{Topic: "t", Partitions: []kmsg.OffsetCommitRequestTopicPartition{{Partition: 0, Offset: 1, LeaderEpoch: -1}}}}
-		require.Zero(t, cl.Do(commit).(*kmsg.OffsetCommitResponse).Topics[0].Partitions[0].ErrorCode)
+		require.Zero(t, cl.Commit(g, 1))
 	}
 	list := kmsg.NewPtrListGroupsRequest()
 	list.Version = 5

@@ -20,9 +20,7 @@ import (
 func TestTxnOffsetCommitWithEmptyGroupID(t *testing.T) {
 	t.Parallel()
 	cl := brokertest.Dial(t, brokertest.Start(t, broker.Options{Topics: []metadata.TopicSpec{{Name: "t", Partitions: 1}, {Name: "empty", Partitions: 1}}}))
-	find := kmsg.NewPtrFindCoordinatorRequest() // creates __consumer_offsets
-	find.CoordinatorKey = "g"
-	cl.Do(find)
+	cl.Do(&kmsg.FindCoordinatorRequest{CoordinatorKey: "g"}) // creates __consumer_offsets
 	req := kmsg.NewPtrTxnOffsetCommitRequest()
 	req.Version, req.TransactionalID, req.Generation = 3, "x", -1
 	for _, topic := range []string{"t", "none", "empty"} {

@@ -55,9 +55,7 @@ func TestProduceDoesNotCopyLargeBatch(t *testing.T) {
 func TestOnlyAdminClientWritesInternalTopics(t *testing.T) {
 	t.Parallel()
 	cl := brokertest.Dial(t, brokertest.Start(t, broker.Options{}))
-	find := kmsg.NewPtrFindCoordinatorRequest()
-	find.CoordinatorKey = "g"
-	cl.Do(find)
+	cl.Do(&kmsg.FindCoordinatorRequest{CoordinatorKey: "g"})
 	batch, err := partitionlog.BuildBatch([]partitionlog.Record{{Key: []byte("k")}}, partitionlog.BatchOptions{ProducerID: -1, ProducerEpoch: -1, BaseSequence: -1})
 	require.NoError(t, err)
 	for client, want := range map[string]wire.Code{"raw": wire.InvalidTopicException, "__admin_client": wire.None} {

@@ -134,16 +134,13 @@ func TestPartitionChanges(t *testing.T) {
 		t.Run(s.name, func(t *testing.T) {
 			t.Parallel()
 			c := brokertest.Start(t, broker.Options{Brokers: 3})
-			create := kmsg.NewPtrCreateTopicsRequest()
-			create.Version = 7
-			topic := kmsg.NewCreateTopicsRequestTopic()
-			topic.Topic, topic.NumPartitions, topic.ReplicationFactor = "t", -1, -1
+			topic := brokertest.NewTopic("t", -1, -1)
 			topic.ReplicaAssignment = []kmsg.CreateTopicsRequestTopicReplicaAssignment{{Replicas: parseIDs(t, s.replicas)}}
 			topic.Configs = []kmsg.CreateTopicsRequestTopicConfig{
 				{Name: "min.insync.replicas", Value: kmsg.StringPtr(strconv.Itoa(s.minISR))},
 				{Name: "unclean.leader.election.enable", Value: kmsg.StringPtr(strconv.FormatBool(s.unclean))},
 			}
-			create.Topics = append(create.Topics, topic)
+			create := brokertest.CreateTopicsRequest(topic)
 			require.Zero(t, brokertest.Dial(t, c).Do(create).(*kmsg.CreateTopicsResponse).Topics[0].ErrorCode)
 			for _, line := range strings.Split(strings.TrimSpace(s.steps), "\n") {
 				step, want, _ := strings.Cut(strings.TrimSpace(line), ":")
@@ -192,12 +189,7 @@ func changePartition(t *testing.T, c *broker.Cluster, step string) wire.Code {
 		req.Topics = append(req.Topics, topic)
 		return wire.Code(ask(req).(*kmsg.ElectLeadersResponse).Topics[0].Partitions[0].ErrorCode)
 	case "min":
-		req := kmsg.NewPtrIncrementalAlterConfigsRequest()
-		req.Version = 1
-		res := kmsg.NewIncrementalAlterConfigsRequestResource()
-		res.ResourceType, res.ResourceName = kmsg.ConfigResourceTypeTopic, "t"
-		res.Configs = []kmsg.IncrementalAlterConfigsRequestResourceConfig{{Name: "min.insync.replicas", Value: &list}}
-		req.Resources = append(req.Resources, res)
+		req := brokertest.SetConfigRequest(kmsg.ConfigResourceTypeTopic, "t", "min.insync.replicas", list)
 		return wire.Code(ask(req).(*kmsg.IncrementalAlterConfigsResponse).Resources[0].ErrorCode)
 	default:
 		t.Fatalf("no such step: %s", step)
