@@ -126,6 +126,7 @@ var mayImport = map[string][]string{
 	"internal/schemas":                   {"partitionlog"},
 	"internal/security/httpguard":        {},
 	"schemaregistry/internal/format":     {},
+	"schemaregistry/internal/formattest": {"schemaregistry/internal/format"}, // for tests
 	"schemaregistry/internal/protobuf":   {"schemaregistry/internal/format", "schemaregistry/internal/jsontree"},
 	"schemaregistry/internal/jsontree":   {"internal/text/textfile", "schemaregistry/internal/format"},
 	"schemaregistry/internal/compare":    {"schemaregistry/internal/format", "schemaregistry/internal/jsontree"},

@@ -5,11 +5,12 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/fakekafka/fakekafka/schemaregistry/internal/formattest"
 	"github.com/fakekafka/fakekafka/schemaregistry/internal/jsontree"
 )
 
 func FuzzSchema(f *testing.F) {
-	for _, p := range recordedPairs(f) {
+	for _, p := range formattest.RecordedPairs(f) {
 		f.Add(p.Old, p.New)
 	}
 	for _, c := range spellings {

@@ -1,9 +1,7 @@
 package jsonschema
 
 import (
-	"encoding/json"
 	"fmt"
-	"os"
 	"strings"
 	"testing"
 
@@ -11,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/fakekafka/fakekafka/schemaregistry/internal/format"
+	"github.com/fakekafka/fakekafka/schemaregistry/internal/formattest"
 )
 
 func mustParse(t testing.TB, text string, references ...format.Reference) format.Schema {
@@ -20,30 +19,7 @@ func mustParse(t testing.TB, text string, references ...format.Reference) format
 	return s
 }
 
-type recordedPair struct {
-	Name, Old, New    string
-	Backward, Forward bool
-}
-
-func recordedPairs(t testing.TB) (pairs []recordedPair) {
-	data, err := os.ReadFile("testdata/compatibility.jsonl")
-	require.NoError(t, err)
-	for line := range strings.Lines(string(data)) {
-		var p recordedPair
-		require.NoError(t, json.Unmarshal([]byte(line), &p))
-		pairs = append(pairs, p)
-	}
-	require.NotEmpty(t, pairs)
-	return pairs
-}
-
-func TestVerdictsMatchKarapace(t *testing.T) {
-	for _, p := range recordedPairs(t) {
-		before, after := mustParse(t, p.Old), mustParse(t, p.New)
-		assert.Equal(t, p.Backward, len(after.Incompatibilities(before)) == 0, "%s, backward", p.Name)
-		assert.Equal(t, p.Forward, len(before.Incompatibilities(after)) == 0, "%s, forward", p.Name)
-	}
-}
+func TestVerdictsMatchKarapace(t *testing.T) { formattest.TestVerdicts(t, Language) }
 
 // assertChange checks the findings when after reads before, and when before reads after. Each
 // finding is written as its rule, followed by its path unless that is the root.

@@ -15,6 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/fakekafka/fakekafka/schemaregistry/internal/format"
+	"github.com/fakekafka/fakekafka/schemaregistry/internal/formattest"
 )
 
 func TestCanonicalKeepsOrderAndNumbers(t *testing.T) {
@@ -223,7 +224,7 @@ func TestNames(t *testing.T) {
 }
 
 func FuzzSchema(f *testing.F) {
-	for _, p := range recordedPairs(f) {
+	for _, p := range formattest.RecordedPairs(f) {
 		f.Add(p.Old, p.New, []byte(`{"id":"a"}`))
 	}
 	for _, c := range validations {

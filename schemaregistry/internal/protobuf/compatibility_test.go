@@ -1,16 +1,14 @@
 package protobuf
 
 import (
-	"bytes"
-	"encoding/json"
 	"fmt"
-	"os"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/fakekafka/fakekafka/schemaregistry/internal/format"
+	"github.com/fakekafka/fakekafka/schemaregistry/internal/formattest"
 )
 
 const (
@@ -38,22 +36,7 @@ func findings(reader, writer format.Schema) string {
 	return strings.Join(all, ", ")
 }
 
-func TestKarapaceVerdicts(t *testing.T) {
-	data, err := os.ReadFile("testdata/compatibility.jsonl")
-	require.NoError(t, err)
-	for line := range bytes.Lines(data) {
-		var pair struct {
-			Name, Old, New    string
-			Backward, Forward bool
-		}
-		require.NoError(t, json.Unmarshal(line, &pair))
-		t.Run(pair.Name, func(t *testing.T) {
-			before, after := mustParse(t, pair.Old), mustParse(t, pair.New)
-			require.Equal(t, pair.Backward, findings(after, before) == "", "backward: %s", findings(after, before))
-			require.Equal(t, pair.Forward, findings(before, after) == "", "forward: %s", findings(before, after))
-		})
-	}
-}
+func TestKarapaceVerdicts(t *testing.T) { formattest.TestVerdicts(t, Language) }
 
 // The expected rules come from the source of Confluent's server. Karapace differs for many of them.
 func TestConfluentRules(t *testing.T) {
