@@ -5,6 +5,9 @@ import (
 	"reflect"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 )
 
 type serverFunc func(ServerInput) (map[string]Partitions, error)
@@ -85,9 +88,7 @@ func (panickingNameAssignor) Name() string { panic("no name") }
 
 func TestCheckedRecoversPanicInName(t *testing.T) {
 	t.Parallel()
-	if got := Checked(panickingNameAssignor{}).Name(); got != "" {
-		t.Errorf("got %q", got)
-	}
+	assert.Empty(t, Checked(panickingNameAssignor{}).Name())
 }
 
 func TestCheckedCopiesInputAndResult(t *testing.T) {
@@ -103,17 +104,11 @@ func TestCheckedCopiesInputAndResult(t *testing.T) {
 	})
 	in := checkedInput()
 	got, err := Checked(mutating).Assign(in)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	kept["m1"][idPayments][0] = 5
-	if want := checkedInput(); !reflect.DeepEqual(in, want) {
-		t.Errorf("the input was modified: %+v", in)
-	}
+	assert.Equal(t, checkedInput(), in, "the input was modified")
 	want := map[string]Partitions{"m0": {idOrders: {0, 1, 2}}, "m1": {idPayments: {0}}}
-	if !reflect.DeepEqual(got, want) {
-		t.Errorf("got %v, want %v: sorted, without empty topics", got, want)
-	}
+	assert.Equal(t, want, got, "sorted, without empty topics")
 	if reflect.ValueOf(got["m0"]).Pointer() != reflect.ValueOf(in.Members[0].Target).Pointer() {
 		t.Error("an unchanged target was not returned as the same map")
 	}
@@ -122,7 +117,6 @@ func TestCheckedCopiesInputAndResult(t *testing.T) {
 func TestCheckedAllowsUnassignedPartitions(t *testing.T) {
 	t.Parallel()
 	got, err := Checked(serverFunc(func(ServerInput) (map[string]Partitions, error) { return nil, nil })).Assign(checkedInput())
-	if want := (map[string]Partitions{"m0": {}, "m1": {}}); err != nil || !reflect.DeepEqual(got, want) {
-		t.Errorf("got %v %v, want %v", got, err, want)
-	}
+	require.NoError(t, err)
+	assert.Equal(t, map[string]Partitions{"m0": {}, "m1": {}}, got)
 }

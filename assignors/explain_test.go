@@ -4,15 +4,16 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 )
 
 // explainLines returns one line for each placement that include accepts.
 func explainLines(t *testing.T, name string, g Group, include func(Placement) bool) string {
 	t.Helper()
 	placements, err := Explain(mustNamed(name), g)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	var b strings.Builder
 	for _, p := range placements {
 		if include(p) {
@@ -148,9 +149,7 @@ orders-2: c2: 3 partitions for 2 subscribers make 1 each and 1 more for the firs
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			if got := explainLines(t, c.assignor, c.group, c.include); got != strings.TrimPrefix(c.want, "\n") {
-				t.Errorf("got\n%swant%s", got, c.want)
-			}
+			assert.Equal(t, strings.TrimPrefix(c.want, "\n"), explainLines(t, c.assignor, c.group, c.include))
 		})
 	}
 }
@@ -161,12 +160,8 @@ func TestExplainCustomAssignor(t *testing.T) {
 		return map[string]Partitions{"c1": {in.Members[0].Topics[0]: {0}}}, nil
 	}))
 	placements, err := Explain(lazy, NewGroup(map[string]int32{"orders": 2}, "c1"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	if got, want := fmt.Sprint(placements), "[orders-0: c1: decided by mine orders-1: nobody: mine gave it to nobody]"; got != want {
-		t.Errorf("got %s, want %s", got, want)
-	}
+	require.NoError(t, err)
+	assert.Equal(t, "[orders-0: c1: decided by mine orders-1: nobody: mine gave it to nobody]", fmt.Sprint(placements))
 }
 
 func TestNamedRejectsUnknownName(t *testing.T) {
@@ -186,9 +181,7 @@ func TestPredictRejectsInvalidGroups(t *testing.T) {
 			t.Errorf("%s accepted 2^31 partitions", name)
 		}
 	}
-	if got := (Prediction{}).Final(); got != nil {
-		t.Errorf("an empty prediction has %v", got)
-	}
+	assert.Nil(t, Prediction{}.Final())
 }
 
 func TestEncodeRejectsInvalidInput(t *testing.T) {

@@ -4,6 +4,9 @@ import (
 	"math/rand/v2"
 	"reflect"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 )
 
 // choicesFromBytes returns a chooser that reads the fuzzer's input. It returns 0 once the input is
@@ -29,14 +32,10 @@ func fuzzAssign(f *testing.F, name string) {
 		f.Add(b)
 	}
 	f.Fuzz(func(t *testing.T, b []byte) {
-		if err := checkInvalidClaims(mustNamed(name), choicesFromBytes(b), rand.New(rand.NewPCG(1, 1))); err != nil {
-			t.Error(err)
-		}
+		assert.NoError(t, checkInvalidClaims(mustNamed(name), choicesFromBytes(b), rand.New(rand.NewPCG(1, 1))))
 		c := simulation{a: mustNamed(name), d: choicesFromBytes(b), shuffle: rand.New(rand.NewPCG(1, 1))}
 		for range 4 {
-			if err := c.step(); err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, c.step())
 		}
 	})
 }
@@ -59,36 +58,26 @@ func FuzzProtocol(f *testing.F) {
 	f.Fuzz(func(t *testing.T, b []byte) {
 		if s, err := DecodeSubscription(b); err == nil {
 			again, err := EncodeSubscription(s, ConsumerProtocolVersion)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			once, err := DecodeSubscription(again)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			// The first encoding sorts the lists. Later round trips must change nothing.
 			again, err = EncodeSubscription(once, ConsumerProtocolVersion)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			if twice, err := DecodeSubscription(again); err != nil || !reflect.DeepEqual(once, twice) {
 				t.Fatalf("%+v became %+v, %v", once, twice, err)
 			}
 		}
 		if a, err := DecodeAssignment(b); err == nil {
 			again, err := EncodeAssignment(a, ConsumerProtocolVersion)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			if twice, err := DecodeAssignment(again); err != nil || len(twice.Partitions) != len(a.Partitions) {
 				t.Fatalf("%+v became %+v, %v", a, twice, err)
 			}
 		}
 		if owned, generation, err := DecodeStickyUserData(b); err == nil {
 			again, err := EncodeStickyUserData(owned, generation)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			if twice, g, err := DecodeStickyUserData(again); err != nil || len(twice) != len(owned) || g != generation {
 				t.Fatalf("%v %d became %v %d, %v", owned, generation, twice, g, err)
 			}

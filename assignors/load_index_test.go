@@ -3,6 +3,9 @@ package assignors
 import (
 	"math/rand/v2"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 )
 
 // For topics with many subscribers, loadIndex searches bitsets. The result must equal that of a
@@ -12,9 +15,7 @@ func TestLoadIndexMatchesLinearScan(t *testing.T) {
 	g := mixedClientGroup(300, 8, 10)
 	g.Members[7].Topics = []string{"topic-000"}
 	r, err := newRound("sticky", &g, false)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	rng := rand.New(rand.NewPCG(1, 2))
 	count := make([]int32, len(g.Members))
 	for m := range count {
@@ -61,9 +62,7 @@ func TestLargeMixedGroups(t *testing.T) {
 		last := g.Members[200]
 		g.Members = g.Members[:200]
 		p, err := Predict(mustNamed(name), g)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		for _, change := range []func(Group) Group{
 			func(g Group) Group { return g.Join(last.ID, last.Topics...) },
 			func(g Group) Group { return g.Leave(g.Members[0].ID, g.Members[50].ID, g.Members[51].ID) },
@@ -72,12 +71,8 @@ func TestLargeMixedGroups(t *testing.T) {
 			if p, err = Predict(mustNamed(name), g); err != nil {
 				t.Fatal(err)
 			}
-			if err := checkValid(g, p.Final(), false); err != nil {
-				t.Errorf("%s: %v", name, err)
-			}
-			if err := checkBalanced(g, p.Final()); err != nil {
-				t.Errorf("%s: %v", name, err)
-			}
+			assert.NoError(t, checkValid(g, p.Final(), false), "%s", name)
+			assert.NoError(t, checkBalanced(g, p.Final()), "%s", name)
 		}
 	}
 }

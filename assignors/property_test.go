@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 )
 
 var builtIn = []string{"range", "roundrobin", "sticky", "cooperative-sticky", "uniform", "server-range"}
@@ -41,9 +43,7 @@ func TestProperties(t *testing.T) {
 				rng := rand.New(rand.NewPCG(uint64(seed), 7))
 				c := simulation{a: mustNamed(name), d: rng.IntN, shuffle: rng}
 				for step := range 6 {
-					if err := c.step(); err != nil {
-						t.Fatalf("seed %d, step %d: %v", seed, step, err)
-					}
+					require.NoError(t, c.step(), "seed %d, step %d", seed, step)
 				}
 			}
 		})
@@ -59,9 +59,7 @@ func TestPropertiesWithInvalidClaims(t *testing.T) {
 			t.Parallel()
 			for seed := range 800 {
 				rng := rand.New(rand.NewPCG(uint64(seed), 11))
-				if err := checkInvalidClaims(mustNamed(name), chooser(rng.IntN), rng); err != nil {
-					t.Fatalf("seed %d: %v", seed, err)
-				}
+				require.NoError(t, checkInvalidClaims(mustNamed(name), chooser(rng.IntN), rng), "seed %d", seed)
 			}
 		})
 	}

@@ -7,6 +7,9 @@ import (
 	"strings"
 	"testing"
 	"unicode/utf16"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 )
 
 // Callers of Assign detect an unchanged target by the identity of its map.
@@ -17,16 +20,12 @@ func TestUnchangedTargetsAreTheSameMap(t *testing.T) {
 			in := serverGroup(7, 3, 10)
 			in.Homogeneous = homogeneous
 			targets, err := a.Assign(in)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			for i := range in.Members {
 				in.Members[i].Target = targets[in.Members[i].ID]
 			}
 			again, err := a.Assign(in)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			for id, target := range targets {
 				if reflect.ValueOf(target).Pointer() != reflect.ValueOf(again[id]).Pointer() {
 					t.Errorf("%s, homogeneous %v: %s got a different map: %v", a.Name(), homogeneous, id, again[id])
@@ -48,17 +47,13 @@ func TestWrongHomogeneousFlagIsIgnored(t *testing.T) {
 				slices.Reverse(in.Members)
 			}
 			want, err := a.Assign(in)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			in.Homogeneous = true
 			got, err := Checked(a).Assign(in)
 			if err != nil {
 				t.Errorf("%s: %v", a.Name(), err)
 			}
-			if !reflect.DeepEqual(want, got) {
-				t.Errorf("%s, members swapped %v: %v, without the flag %v", a.Name(), swap, got, want)
-			}
+			assert.Equal(t, want, got, "%s, members swapped %v", a.Name(), swap)
 		}
 	}
 }
@@ -155,9 +150,7 @@ func TestCompareTopicIDs(t *testing.T) {
 func TestAssignOrdered(t *testing.T) {
 	t.Parallel()
 	ordered, ok := NewUniform().(OrderedServerAssignor)
-	if !ok {
-		t.Fatal("uniform does not implement OrderedServerAssignor")
-	}
+	require.True(t, ok, "uniform does not implement OrderedServerAssignor")
 	in := ServerInput{
 		Homogeneous: true,
 		Topics:      map[TopicID]ServerTopic{idOrders: {Name: "orders", Partitions: 7}, idPayments: {Name: "payments", Partitions: 2}},
@@ -171,17 +164,13 @@ func TestAssignOrdered(t *testing.T) {
 		in.Members[i].Topics = []TopicID{idPayments, idOrders}
 	}
 	got, err := ordered.AssignOrdered(in)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	want := [][]Share{
 		{{idOrders, []int32{4, 1, 3}}},
 		{{idOrders, []int32{6, 2}}, {idPayments, []int32{1}}},
 		{{idOrders, []int32{0, 5}}, {idPayments, []int32{0}}},
 	}
-	if !reflect.DeepEqual(got, want) {
-		t.Errorf("got %v, want %v", got, want)
-	}
+	assert.Equal(t, want, got)
 }
 
 // The last member in input order gets the extra partition, regardless of member IDs.
@@ -209,14 +198,10 @@ func TestAssignOrderedReturnsShares(t *testing.T) {
 			in := serverGroup(5, 1, 3)
 			in.Homogeneous = homogeneous
 			shares, err := a.(OrderedServerAssignor).AssignOrdered(in)
-			if err != nil {
-				t.Fatal(err)
-			}
+			require.NoError(t, err)
 			got := 0
 			for i, list := range shares {
-				if list == nil {
-					t.Errorf("%s: new member %d is reported as unchanged", a.Name(), i)
-				}
+				assert.NotNil(t, list, "%s: new member %d is reported as unchanged", a.Name(), i)
 				for _, s := range list {
 					got += len(s.Partitions)
 				}
@@ -235,7 +220,5 @@ func TestAssignOrderedReturnsShares(t *testing.T) {
 		}
 	}
 	p := Partitions{TopicID{1}: {4}, TopicID{0x80}: {2, 3}, TopicID{2}: {}}
-	if got, want := p.Shares(), []Share{{TopicID{0x80}, []int32{2, 3}}, {TopicID{1}, []int32{4}}}; !reflect.DeepEqual(got, want) {
-		t.Errorf("shares %v, want %v", got, want)
-	}
+	assert.Equal(t, []Share{{TopicID{0x80}, []int32{2, 3}}, {TopicID{1}, []int32{4}}}, p.Shares())
 }

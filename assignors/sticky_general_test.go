@@ -3,6 +3,8 @@ package assignors
 import (
 	"reflect"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 )
 
 // Kafka 4.3.1's sticky assignors loop forever on this group, as a run of the Java classes showed:
@@ -30,9 +32,7 @@ func TestStickyTerminatesOnMoveCycle(t *testing.T) {
 	}
 	for _, a := range []Assignor{NewSticky(), NewCooperativeSticky()} {
 		p, err := Predict(a, g)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		if !p.Settled() {
 			t.Fatalf("%s: not settled\n%v", a.Name(), p)
 		}

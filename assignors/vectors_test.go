@@ -16,6 +16,9 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 )
 
 // TestVectors compares our results with those recorded from Kafka 4.3.1's classes. It reads every
@@ -76,16 +79,12 @@ func TestVectorFilesMustExist(t *testing.T) {
 	if _, err := vectorFiles(t.TempDir()); err == nil {
 		t.Error("want an error for an empty directory")
 	}
-	if got := (vector{Assignor: "stickier"}).check(); got == nil {
-		t.Error("want an error for an unknown assignor")
-	}
+	assert.Error(t, vector{Assignor: "stickier"}.check(), "an unknown assignor")
 }
 
 func checkVectorFile(t *testing.T, file string) {
 	f, err := os.Open(file)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer f.Close()
 	var in io.Reader = f
 	if strings.HasSuffix(file, ".gz") {
@@ -109,12 +108,8 @@ func checkVectorFile(t *testing.T, file string) {
 			}
 		}
 	}
-	if err := lines.Err(); err != nil {
-		t.Fatalf("%s: line %d: %v", file, n+1, err)
-	}
-	if checked == 0 {
-		t.Errorf("%s has no vectors", file)
-	}
+	require.NoError(t, lines.Err(), "%s: line %d", file, n+1)
+	assert.NotZero(t, checked, "%s has no vectors", file)
 	if failed > 20 {
 		t.Errorf("%d of %d lines failed; the first 20 are shown", failed, checked)
 	}
