@@ -4,8 +4,9 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"reflect"
-	"sort"
+	"slices"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -48,11 +49,7 @@ func (r *runner) compare(s *Step, got any) error {
 	}
 	r.lastGot = got
 	if r.record {
-		paths := make([]string, 0, len(s.Bind))
-		for p := range s.Bind {
-			paths = append(paths, p)
-		}
-		sort.Strings(paths)
+		paths := slices.Sorted(maps.Keys(s.Bind))
 		for _, p := range paths {
 			v, err := at(got, p, nil)
 			if err != nil {

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -36,10 +37,8 @@ func ParseIdentity(text string) (Identity, error) {
 func splitPath(text string) []string {
 	text = strings.NewReplacer("[", ".", "]", "").Replace(text)
 	path := strings.Split(strings.TrimPrefix(strings.TrimPrefix(text, "$."), "."), ".")
-	for _, part := range path {
-		if part == "" {
-			return nil
-		}
+	if slices.Contains(path, "") {
+		return nil
 	}
 	return path
 }

@@ -10,8 +10,6 @@ import (
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 )
 
-func ptr(s string) *string { return &s }
-
 func anyTopicExists(string) bool { return true }
 
 func set(name, val string) []AlterSetting { return []AlterSetting{{name, Set, &val}} }
@@ -171,7 +169,7 @@ func TestTopicConfigs(t *testing.T) {
 		PerBroker: map[int32]map[string]string{1: {}},
 	})
 	require.NoError(t, err)
-	c.CreateTopic("t", []Setting{{"cleanup.policy", ptr(" compact , delete")}, {"retention.ms", ptr("-1")}})
+	c.CreateTopic("t", []Setting{{"cleanup.policy", new(" compact , delete")}, {"retention.ms", new("-1")}})
 	got := c.Topic("t")
 	require.True(t, got.CleanupPolicyCompact)
 	require.True(t, got.CleanupPolicyDelete)

@@ -8,8 +8,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-func ptr[T any](v T) *T { return &v }
-
 func TestOffsetKeyAndValue(t *testing.T) {
 	t.Parallel()
 	k := OffsetKey{Group: "g", Topic: "foo", Partition: 3}
@@ -50,13 +48,13 @@ func TestOlderVersionsAreRead(t *testing.T) {
 		require.Equal(t, want, got, "version %d", version)
 
 		g := kmsg.GroupMetadataValue{
-			Version: version, ProtocolType: "consumer", Generation: 3, Protocol: ptr("range"), Leader: ptr("m1"), CurrentStateTimestamp: 5,
-			Members: []kmsg.GroupMetadataValueMember{{MemberID: "m1", InstanceID: ptr("i"), ClientID: "c", ClientHost: "/h", RebalanceTimeoutMillis: 7, SessionTimeoutMillis: 8, Subscription: []byte("s"), Assignment: []byte("a")}},
+			Version: version, ProtocolType: "consumer", Generation: 3, Protocol: new("range"), Leader: new("m1"), CurrentStateTimestamp: 5,
+			Members: []kmsg.GroupMetadataValueMember{{MemberID: "m1", InstanceID: new("i"), ClientID: "c", ClientHost: "/h", RebalanceTimeoutMillis: 7, SessionTimeoutMillis: 8, Subscription: []byte("s"), Assignment: []byte("a")}},
 		}
 		gotGroup, err := DecodeGroupValue(g.AppendTo(nil))
 		require.NoError(t, err)
 		wantGroup := GroupValue{
-			ProtocolType: "consumer", Generation: 3, Protocol: ptr("range"), Leader: ptr("m1"), StateTime: -1,
+			ProtocolType: "consumer", Generation: 3, Protocol: new("range"), Leader: new("m1"), StateTime: -1,
 			Members: []GroupMember{{ID: "m1", ClientID: "c", ClientHost: "/h", RebalanceTimeout: -1, SessionTimeout: 8, Subscription: []byte("s"), Assignment: []byte("a")}},
 		}
 		if version >= 1 {
@@ -66,7 +64,7 @@ func TestOlderVersionsAreRead(t *testing.T) {
 			wantGroup.StateTime = 5
 		}
 		if version >= 3 {
-			wantGroup.Members[0].InstanceID = ptr("i")
+			wantGroup.Members[0].InstanceID = new("i")
 			if version == 3 {
 				require.Equal(t, g.AppendTo(nil), wantGroup.Encode(), "version 3 is the one that is written")
 			}
