@@ -94,7 +94,9 @@ func TestConfigsWithoutWarningAreRead(t *testing.T) {
 		require.True(t, broker.reads(name), name)
 	}
 	// Share and streams groups read their configs through package roster, which adds the protocol.
-	in := func(pkg string) map[string]bool { return broker.literals[filepath.Join("../../../groups/internal", pkg)] }
+	in := func(pkg string) map[string]bool {
+		return broker.literals[filepath.Join("../../../groups/internal", pkg)]
+	}
 	for _, d := range groupDefs().sorted {
 		protocol, rest, _ := strings.Cut(d.name, ".")
 		if !broker.reads(d.name) && (protocol == "consumer" || !in("roster")[rest] && !in(protocol)[rest]) {
