@@ -154,7 +154,7 @@ func TestTransactionsInBubble(t *testing.T) {
 	fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
 		session, err := kgo.NewGroupTransactSession(append(kgotest.Opts(k, "worker"),
 			kgo.TransactionalID("billing-1"), kgo.ConsumerGroup("billing"), kgo.ConsumeTopics("orders"),
-			// Without it, older releases sleep after a commit while they hold a mutex.
+			//lint:ignore SA1019 Without it, older releases sleep after a commit while they hold a mutex.
 			kgo.RequireStableFetchOffsets(),
 			kgo.FetchIsolationLevel(kgo.ReadCommitted()), kgo.ProducerBatchCompression(kgo.ZstdCompression()))...)
 		must(t, err)

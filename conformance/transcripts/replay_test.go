@@ -1,7 +1,3 @@
-//go:build !race
-
-// The race detector would make these replays too slow, so CI runs them without it.
-
 package main
 
 import (

@@ -1,7 +1,3 @@
-//go:build !race
-
-// The race detector would not see the broker, which is another process.
-
 package main
 
 import (
