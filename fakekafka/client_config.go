@@ -9,6 +9,7 @@ import (
 	"net"
 
 	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
 	"github.com/fakekafka/fakekafka/internal/run/bubble"
 	"github.com/fakekafka/fakekafka/internal/security/authn"
 )
@@ -45,6 +46,10 @@ type ClientConfig struct {
 	// OnClose registers a function that runs once, after the cluster has closed. Adapters use it to
 	// leave a bubble in a clean state.
 	OnClose func(func())
+	// Polled reports that the client has passed a record to the application, as evidence for
+	// [Group.Skipped]. It takes the names that the client uses, and is safe for concurrent use. It is
+	// nil on a real cluster.
+	Polled func(group, topic string, partition int32, offset int64)
 
 	k     *Cluster
 	caPEM string
@@ -88,6 +93,13 @@ func (p *Process) ClientConfig(clientID string, opts ...ClientOption) ClientConf
 	if c.ShortTimers && k.core.Options.Search != nil {
 		k.core.Options.Search.ShortTimers(p)
 	}
+	if polled := c.Polled; polled != nil {
+		c.Polled = func(group, topic string, partition int32, offset int64) {
+			if p.Context().Err() == nil { // the goroutines of a crashed incarnation may still run
+				polled(group, topic, partition, offset)
+			}
+		}
+	}
 	return c
 }
 
@@ -117,6 +129,10 @@ func (k *Cluster) clientConfig(c ClientConfig, opts []ClientOption) ClientConfig
 	if !k.IsReal() {
 		// The broker's own waits would dominate this client's rebalances. In a bubble they are free.
 		k.embedded().Groups.SetShortTimers(k.core.Prefix, c.ClientID, c.ShortTimers && !c.InBubble)
+		l := k.embedded().Groups.Ledger()
+		c.Polled = func(group, topic string, partition int32, offset int64) {
+			l.Polled(group, ledger.TopicPartition{Topic: topic, Partition: partition}, offset)
+		}
 	}
 	return c
 }

@@ -12,8 +12,12 @@ import (
 )
 
 // Skipped describes each time an owner fetched past records that the group had not committed and
-// has never been sent. The usual causes are auto.offset.reset=latest without a committed offset,
+// has never received. The usual causes are auto.offset.reset=latest without a committed offset,
 // and a seek. Transaction markers and aborted, compacted or deleted records do not count.
+//
+// A record counts as received if the client fetched on from it or committed past it, or if
+// [ClientConfig.Polled] or [Group.MarkHandled] reported it. If it was sent without such evidence,
+// the entry says "cannot check".
 //
 // Fetches are attributed to members by client ID. If the result depends on a fetch that could be
 // another consumer's, the entry says "cannot attribute" and how to fix that.
@@ -27,6 +31,7 @@ func (g *Group) Skipped() []string {
 }
 
 // RequireNothingSkipped fails the test if [Group.Skipped] is not empty or the group never existed.
+// If the owner has just been sent the missing records, it first waits for the owner's next fetch.
 // Records that are lost through a wrong commit are reported by [Group.RequireSafeCommits].
 func (g *Group) RequireNothingSkipped(tb testing.TB) {
 	tb.Helper()
@@ -35,7 +40,19 @@ func (g *Group) RequireNothingSkipped(tb testing.TB) {
 		g.requireNoRecords(tb, "every record to be offered to a member", g.k.embedded().Shares.Skipped)
 		return
 	}
+	g.awaitEvidence()
 	g.requireNoFindings(tb, "wanted every record to be offered to an owner", "skipped were", (*ledger.Group).Skipped)
+}
+
+// awaitEvidence waits, within the reaction limit, while a skip depends on the owner's next fetch.
+func (g *Group) awaitEvidence() {
+	ctx, cancel := g.k.core.Options.Limit(g.k.core.Options.ReactionLimit())
+	defer cancel()
+	// After an error, the findings say what is missing.
+	_ = g.k.core.Backend.Await(ctx, func() bool {
+		lg, _ := g.k.embedded().Groups.Ledger().Group(g.id)
+		return !slices.ContainsFunc(lg.Skipped(), func(f ledger.Finding) bool { return f.Pending })
+	})
 }
 
 // UnsafeCommits describes each accepted commit in which a member committed
@@ -108,7 +125,11 @@ func (g *Group) findingTexts(all []ledger.Finding) []string {
 	var texts []string
 	for _, f := range all {
 		since := f.At.Sub(g.k.embedded().Journal.StartedAt()).Seconds()
-		texts = append(texts, fmt.Sprintf("+%.3fs %s: %s", since, display.Name(f.Client), display.OneLine(f.Text)))
+		text := display.OneLine(f.Text)
+		if f.Client != "" {
+			text = display.Name(f.Client) + ": " + text
+		}
+		texts = append(texts, fmt.Sprintf("+%.3fs %s", since, text))
 	}
 	return texts
 }

@@ -9,8 +9,9 @@ import (
 )
 
 // MarkHandled reports that the application has finished the record at this offset, for
-// [Group.RequireHandled]. Call it from the handler after the record's last side effect, and also for
-// a record that the handler skips on purpose. Pass the record's own offset, not the next one.
+// [Group.RequireHandled] and [Group.RequireHandledOnce]. Call it from the handler after the record's
+// last side effect, and also for a record that the handler skips on purpose. Pass the record's own
+// offset, not the next one.
 //
 // It is safe for concurrent use, and does nothing on a real cluster.
 func (g *Group) MarkHandled(topic string, partition int32, offset int64) {
@@ -31,6 +32,24 @@ func (g *Group) MarkHandled(topic string, partition int32, offset int64) {
 // [Group.AwaitLag] first.
 func (g *Group) RequireHandled(tb testing.TB) {
 	tb.Helper()
+	g.requireReports(tb, "wanted MarkHandled for every record before its commit", (*ledger.Group).Unhandled)
+}
+
+// RequireHandledOnce is [Group.RequireHandled], and also fails if [Group.MarkHandled] has reported a
+// record more than once. That happens, for example, if a removed member and its successor both
+// handle the record. If the group was sent records and MarkHandled was never called, it fails with
+// "cannot check".
+//
+// It counts every report, even one in a transaction that aborts or after an offset reset. A handler
+// that ignores duplicates should therefore report a record only when it applies the record's effect.
+// Stop the application first, because a handler that is still running has not reported its record.
+func (g *Group) RequireHandledOnce(tb testing.TB) {
+	tb.Helper()
+	g.requireReports(tb, "wanted one MarkHandled for every record, before its commit", (*ledger.Group).NotHandledOnce)
+}
+
+func (g *Group) requireReports(tb testing.TB, wanted string, read func(*ledger.Group) []ledger.Finding) {
+	tb.Helper()
 	g.k.skipIfReal(tb)
 	if g.State().Protocol != "share" {
 		g.requireKnown(tb)
@@ -38,5 +57,5 @@ func (g *Group) RequireHandled(tb testing.TB) {
 	if invalid := readLedger(g, (*ledger.Group).InvalidReports); len(invalid) > 0 {
 		check(tb, g.failed(fmt.Errorf("MarkHandled was called with %s", strings.Join(few(invalid, "calls"), "; "))))
 	}
-	g.requireNone(tb, "wanted MarkHandled for every record before its commit", "found", (*ledger.Group).Unhandled)
+	g.requireNone(tb, wanted, "found", read)
 }

@@ -200,7 +200,8 @@ func TestUnsupportedCallsSkip(t *testing.T) {
 			g.MarkHandled("orders", 0, 0) // must not skip
 			g.RequireHandled(tb)
 		},
-		"Group.DoubleOwners": func(tb testing.TB) { start(tb).Group("g").DoubleOwners() },
+		"Group.RequireHandledOnce": func(tb testing.TB) { start(tb).Group("g").RequireHandledOnce(tb) },
+		"Group.DoubleOwners":       func(tb testing.TB) { start(tb).Group("g").DoubleOwners() },
 	} {
 		require.Contains(t, outcome(t, call), "SKIP fakekafka: a real cluster does not support "+name)
 	}

@@ -34,6 +34,9 @@ func Opts(target fakekafka.Target, clientID string, opts ...fakekafka.ClientOpti
 	if m := mechanism(c); m != nil {
 		all = append(all, kgo.SASL(m))
 	}
+	if c.Polled != nil {
+		all = append(all, kgo.WithHooks(&pollReporter{report: c.Polled}))
+	}
 	if c.ShortTimers {
 		all = append(all, shortTimers(c)...)
 	}

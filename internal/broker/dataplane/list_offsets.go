@@ -71,12 +71,12 @@ func (h *Handler) listOffset(r *transport.Request, req *kmsg.ListOffsetsRequest,
 	var found partitionlog.OffsetResult
 	if code == wire.None {
 		code = part.Inspect(func(l *partitionlog.Log) wire.Code {
-			if p.Timestamp == -1 { // latest
-				part.Deliveries.ListedEnd(ledgerClient(r))
-			}
 			found = l.ListOffsets(p.Timestamp, partitionlog.ListOptions{
 				ReadCommitted: req.IsolationLevel == 1, Follower: req.ReplicaID != -1, CurrentLeaderEpoch: -1, Codecs: scratch,
 			})
+			if p.Timestamp != partitionlog.TimestampEarliest {
+				part.Deliveries.Listed(ledgerClient(r), found.Offset)
+			}
 			return wire.None
 		})
 	}

@@ -229,7 +229,7 @@ func (j *Journal) historyNow(group string) []groups.Event {
 // StartedAt returns the broker's time at the start of the cluster.
 func (j *Journal) StartedAt() time.Time { return j.history.started }
 
-// EventSkipped means that a partition's owner fetched past records that its group was never sent
+// EventSkipped means that a partition's owner fetched past records that its group never received
 // and has not committed.
 const EventSkipped groups.EventKind = "skipped"
 

@@ -20,10 +20,11 @@ type account struct {
 	last   *period  // the current or the latest period
 	former []Client // the clients that this account has put in Partition.former
 
-	readers []*reader
-	sweepAt int   // the number of readers at which closed ones are retired
-	sent    spans // sent to retired readers that were the group's
-	maybe   spans // may have reached the group
+	readers    []*reader
+	sweepAt    int   // the number of readers at which closed ones are retired
+	deliveries       // to retired readers that were the group's
+	maybe      spans // may have reached the group
+	listed     int64 // the latest result of an owner's ListOffsets
 	// reach and maybeReach are the highest reach of retired own and ambiguous readers.
 	reach, maybeReach int64
 
@@ -45,6 +46,7 @@ type account struct {
 
 	skips       []*skip
 	skipNotes   findings // final findings for Skipped
+	watched     bool     // a skip was evaluated as pending, so a caller may be waiting for evidence
 	overflowed  bool     // a set has exceeded maxSpans
 	unsafe      findings
 	undecided   []*commit // commits whose result depends on attribution
@@ -153,7 +155,7 @@ func (a *account) setOwner(h *ownership.Holding, cause groups.EventKind, log Log
 	}
 	if cause == groups.EventLoaded && a.p.stray.client == client {
 		// The client of a restored member fetched before the ledger knew its name.
-		a.record(&a.sent, Span{0, a.p.stray.reach})
+		a.accept(&a.deliveries, Span{0, a.p.stray.reach})
 		a.reach = max(a.reach, a.p.stray.reach)
 	}
 	a.last = a.owner
@@ -207,6 +209,12 @@ func (a *account) record(set *spans, s Span) {
 	if set.add(s); len(*set) > maxSpans {
 		set.add(Span{(*set)[0].From, (*set)[1].To})
 		a.overflowed = true
+	}
+}
+
+func (a *account) recordAll(set *spans, all spans) {
+	for _, s := range all {
+		a.record(set, s)
 	}
 }
 

@@ -33,8 +33,10 @@ func (g *Group) applyOffsets(e *groups.Event) {
 			case groups.EventCommitted:
 				if e.Member != "" {
 					a.addCommit(g.checkCommit(a, e, log))
+					a.committedPast(e)
 				} else if e.ClientID == "" { // the end of a transaction
 					a.addCommit(a.takePending(e.Offset))
+					a.committedPast(e)
 				} else { // an admin reset
 					a.floor, a.lost, a.withinLog = 0, nil, 0
 					g.Ownership.OffsetsSet(tp.Topic)

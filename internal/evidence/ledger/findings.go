@@ -15,6 +15,8 @@ type Finding struct {
 	Text   string
 	// Uncertain means that the ledger cannot decide. Text gives the reason and the fix.
 	Uncertain bool
+	// Pending means that the owner's next fetch may remove an uncertain finding.
+	Pending bool
 }
 
 // findings keeps the first maxFindings findings and counts the rest.
@@ -26,6 +28,7 @@ type findings struct {
 
 func (f *findings) add(all ...Finding) {
 	for _, one := range all {
+		one.Pending = false // it will not be evaluated again
 		if len(f.kept) < maxFindings {
 			f.kept = append(f.kept, one)
 		} else {
@@ -50,7 +53,7 @@ func (f *findings) list() []Finding {
 // DoubleOwners returns each assignment of a partition that another member still owned.
 func (g *Group) DoubleOwners() []Finding { return g.doubles.list() }
 
-// Skipped returns each time an owner moved past records that the group has never been sent.
+// Skipped returns each time an owner moved past records that the group has not received.
 func (g *Group) Skipped() []Finding { return g.collect(&g.skips, (*account).skipFindings) }
 
 // UnsafeCommits returns the commits by members that can lose or repeat records.
@@ -64,8 +67,12 @@ func (g *Group) collect(closed *findings, of func(*account) []Finding) []Finding
 		all = append(all, of(a)...)
 		a.p.mu.Unlock()
 	}
-	sorted.Stable(all, func(a, b Finding) int { return a.At.Compare(b.At) })
+	sortByTime(all)
 	return all
+}
+
+func sortByTime(all []Finding) {
+	sorted.Stable(all, func(a, b Finding) int { return a.At.Compare(b.At) })
 }
 
 func (a *account) sharedIDText(client Client) string {

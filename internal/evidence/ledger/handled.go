@@ -40,10 +40,15 @@ type handling struct {
 	tp        TopicPartition
 	forgotten atomic.Bool // the ledger no longer knows the group
 
-	mu      sync.Mutex
-	handled spans // may include offsets without a record
-	lapses  []lapse
-	omitted int // lapses beyond maxLapses
+	mu     sync.Mutex
+	polled spans
+	// handled also has the offsets below excusedTo that held no record when a commit passed them.
+	handled   spans
+	excusedTo int64
+	lapses    []lapse
+	omitted   int // lapses beyond maxLapses
+	repeats   repeats
+	doubtful  repeats // first or later reports of offsets that may have been excused
 }
 
 // lapse is a commit or an acknowledgement of records that had not been reported.
@@ -94,9 +99,9 @@ func (l *Ledger) handlingOf(group string, tp TopicPartition, p *Partition) *hand
 	return h
 }
 
-// MarkHandled records that a handler has finished a record. Any goroutine may call it.
-func (l *Ledger) MarkHandled(group string, tp TopicPartition, offset int64) {
-	exists := false
+// report calls fn with a group's handling locked, if the log has reached the offset. It reports
+// whether the partition exists.
+func (l *Ledger) report(group string, tp TopicPartition, offset int64, fn func(*handling, Log)) (exists bool) {
 	l.env.WithPartition(tp, func(p *Partition, log Log) {
 		// An offset beyond the log must not cover the record that gets it later.
 		if exists = true; offset < 0 || offset >= log.Bounds().To {
@@ -107,9 +112,14 @@ func (l *Ledger) MarkHandled(group string, tp TopicPartition, offset int64) {
 		h := l.handlingOf(group, tp, p)
 		h.mu.Lock()
 		defer h.mu.Unlock()
-		h.handled.add(Span{offset, offset + 1})
+		fn(h, log)
 	})
-	if exists && offset >= 0 {
+	return exists
+}
+
+// MarkHandled records that a handler has finished a record. Any goroutine may call it.
+func (l *Ledger) MarkHandled(group string, tp TopicPartition, offset int64) {
+	if l.report(group, tp, offset, func(h *handling, log Log) { h.markHandled(offset, log) }) && offset >= 0 {
 		return
 	}
 	r := l.reportsOf(group)
@@ -148,8 +158,9 @@ search:
 	}
 	switch {
 	case len(records) == 0:
-		for _, s := range offsets {
+		for _, s := range gaps {
 			h.handled.add(s) // joins the ranges around transaction markers
+			h.excusedTo = max(h.excusedTo, s.To)
 		}
 	case full:
 		h.omitted++
@@ -163,7 +174,8 @@ search:
 func (h *handling) truncate(end int64) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.handled = h.handled.minus(spans{{end, math.MaxInt64}})
+	gone := spans{{end, math.MaxInt64}}
+	h.polled, h.handled = h.polled.minus(gone), h.handled.minus(gone)
 }
 
 func (h *handling) findings() (all []Finding) {
@@ -195,13 +207,17 @@ func (h *handling) findings() (all []Finding) {
 
 // Unhandled returns the commits and acknowledgements of records that had not been reported.
 func (g *Group) Unhandled() (all []Finding) {
-	handlings, _ := g.reports()
-	sorted.Stable(handlings, func(a, b *handling) int { return a.tp.Compare(b.tp) })
-	for _, h := range handlings {
+	for _, h := range g.sortedHandlings() {
 		all = append(all, h.findings()...)
 	}
-	sorted.Stable(all, func(a, b Finding) int { return a.At.Compare(b.At) })
+	sortByTime(all)
 	return all
+}
+
+func (g *Group) sortedHandlings() []*handling {
+	handlings, _ := g.reports()
+	sorted.Stable(handlings, func(a, b *handling) int { return a.tp.Compare(b.tp) })
+	return handlings
 }
 
 // InvalidReports describes the reports that cannot refer to a record. A handler may still finish

@@ -1,15 +1,3 @@
-// Package ledger records what each consumer group was sent and committed, and derives the findings
-// that the group assertions report. Package ownership says who owns each partition.
-//
-// A [Ledger] receives coordinator events and is used by one goroutine at a time. Each [Partition]
-// receives fetches from any goroutine and has its own lock, so fetches never wait for the Ledger.
-// The two meet in an account: the state of one group on one partition.
-//
-// A Fetch request names neither a group nor a member. The ledger attributes it by client ID and
-// connection (see reader.go). A result that depends on an ambiguous fetch is marked Uncertain.
-//
-// The package keeps no event history. Its memory is proportional to the groups, members,
-// partitions and open connections that exist, within the limits below.
 package ledger
 
 import (

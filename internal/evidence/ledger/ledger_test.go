@@ -131,14 +131,14 @@ func requireUncertain(t *testing.T, all []Finding, fix string) {
 	require.Contains(t, all[0].Text, fix)
 }
 
-func TestSeekIsASkipUntilTheRecordsAreSent(t *testing.T) {
+func TestSeekIsASkipUntilTheRecordsAreReceived(t *testing.T) {
 	w := newWorld()
 	m := w.join("g", "m", "c")
 	c := w.dial("c").fetch(0, 2).fetch(6, 10)
 	requireFinding(t, m.Skipped(), "never sent offsets 2-5,")
 	c.fetch(2, 5)
 	requireFinding(t, m.Skipped(), "never sent offset 5,")
-	c.fetch(5, 6).fetch(10, 10)
+	c.fetch(5, 10).fetch(10, 10)
 	require.Empty(t, m.Skipped())
 }
 
@@ -151,7 +151,7 @@ func TestResponseAcrossAnEagerRebalance(t *testing.T) {
 		require.True(t, c.complete(10).Again)
 		require.False(t, m.fetching(), "the request is older than the assignment")
 		if reset {
-			w.p.ListedEnd(Client{Name: "c"})
+			w.p.Listed(Client{Name: "c"}, 10)
 		}
 		c.fetch(10, 10)
 		require.True(t, m.fetching())

@@ -75,7 +75,7 @@ type Fetch struct {
 type Outcome struct {
 	// Again asks a fetch session to read the partition in its next request, even if it is idle.
 	Again bool
-	// Positioned means that the result of [Group.Fetching] may have changed.
+	// Positioned means that the result of [Group.Fetching] or [Group.Skipped] may have changed.
 	Positioned bool
 	// Member means that the connection is taken to belong to a group's owner of the partition.
 	Member bool
@@ -99,6 +99,10 @@ func (p *Partition) Fetch(f Fetch, log Log) (out Outcome) {
 		p.stray.client, p.stray.at, p.stray.reach = f.Client, f.Arrived, max(p.stray.reach, f.Next)
 		return out
 	}
+	// A client cancels a waiting fetch by closing its connection.
+	if !f.First && f.Next > f.Offset && !f.Conn.inUse() {
+		f.Next = f.Offset
+	}
 	src.activity, src.request, src.sentUpTo, src.forgotten = f.Activity, f.Activity.request.Load(), 0, false
 	if f.Next > f.Offset {
 		src.sentUpTo = f.Next
@@ -111,20 +115,6 @@ func (p *Partition) Fetch(f Fetch, log Log) (out Outcome) {
 		}
 	}
 	return out
-}
-
-// ListedEnd records that a client asked for the log end offset, as it does to reset its position.
-// If its next fetch starts there, that no longer proves that it used an earlier response.
-func (p *Partition) ListedEnd(client Client) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	for _, a := range p.owned[client] {
-		for _, r := range a.readers {
-			if r.src.client == client {
-				r.unconfirmed = Span{}
-			}
-		}
-	}
 }
 
 // obsolete reports whether the source must be attributed again: its groups are deleted, or it

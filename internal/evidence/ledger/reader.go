@@ -20,13 +20,14 @@ type reader struct {
 
 	isolation isolation
 
-	sent  spans
+	deliveries
+	// late is the latest response, if the client did not own the partition when it asked. Clients
+	// discard such a response, so it counts as sent only if the next fetch continues from it.
+	late response
+
 	start int64 // the lowest offset that it has fetched from for an owner, or noStart
 	next  int64 // the highest offset at which its next fetch continues without a jump
 	reach int64 // the highest offset that it has fetched from or been sent up to
-	// unconfirmed was sent outside an ownership period. Clients may discard such a response, so it
-	// counts only if the next fetch continues from it.
-	unconfirmed Span
 
 	overlap  *overlap // with the reader that was current when this one appeared
 	newer    *overlap // with readers that appeared while this one was current
@@ -143,17 +144,18 @@ func (a *account) retire(r *reader) bool {
 		}
 	}
 	a.starts.add(r)
-	set, reach := &a.sent, &a.reach
 	switch r.attribution() {
-	case foreign:
-		return true
 	case ambiguous:
-		set, reach = &a.maybe, &a.maybeReach
+		a.recordAll(&a.maybe, r.sent)
+		a.maybeReach = max(a.maybeReach, r.reach)
+	case own:
+		a.recordAll(&a.sent, r.sent)
+		a.recordAll(&a.received, r.received)
+		for _, response := range r.waiting {
+			a.await(response)
+		}
+		a.reach = max(a.reach, r.reach)
 	}
-	for _, s := range r.sent {
-		a.record(set, s)
-	}
-	*reach = max(*reach, r.reach)
 	return true
 }
 
@@ -165,18 +167,15 @@ func (r *reader) fetch(f Fetch, log Log, out *Outcome) {
 		}
 		out.Again = true
 	}
-	if u := r.unconfirmed; u.From < f.Offset && f.Offset <= u.To {
-		a.record(&r.sent, Span{u.From, f.Offset})
-		r.start = min(r.start, u.From)
-	}
 	r.reach = max(r.reach, f.Next)
 
 	owns := a.owner != nil && a.owner.client == f.Client && !r.otherProcess()
 	if !owns || f.Arrived.Before(a.owner.since) {
 		// A request from before the assignment says nothing about the owner's position.
 		out.Again = out.Again || a.owner != nil && a.owner.client == f.Client
+		r.fetchedOn(f.Offset, r.period, out)
 		if r.started || owns {
-			r.unconfirmed = read
+			r.late = response{Span: read, listed: read.To == a.listed}
 		}
 		if r.period.removed {
 			a.record(&a.maybe, read)
@@ -186,6 +185,10 @@ func (r *reader) fetch(f Fetch, log Log, out *Outcome) {
 	r.isolation = isolationOf(f.ReadCommitted)
 	a.isolation = a.owner.origin.firstIsolation(r.isolation)
 	first := !r.started || r.period != a.owner
+	// A new owner takes the committed offset from the coordinator, not from a response.
+	if !first || f.Offset != a.committed {
+		r.fetchedOn(f.Offset, a.owner, out)
+	}
 	if f.First && r.mayBeStale {
 		r.mayBeStale, out.Positioned = false, true
 	}
@@ -198,8 +201,12 @@ func (r *reader) fetch(f Fetch, log Log, out *Outcome) {
 	}
 	out.Again = out.Again || r.mayBeStale
 	if first || f.Offset > r.next {
+		if f.Offset != a.committed {
+			a.confirmAll(f.Offset, a.owner)
+		}
 		a.checkPosition(r, f.Offset, log, out)
 	}
-	r.start, r.next, r.unconfirmed = min(r.start, f.Offset), f.Next, Span{}
+	r.start, r.next, r.late = min(r.start, f.Offset), f.Next, response{}
 	a.record(&r.sent, read)
+	r.await(response{Span: read, period: a.owner})
 }

@@ -29,12 +29,12 @@ func (l *Ledger) Restore(s groups.State, now time.Time) {
 	}
 }
 
-// resume treats the records below a restored owner's offset as sent, if they predate the restart.
+// resume treats the records below a restored owner's offset as received, if they predate the restart.
 // An empty member is a transactional commit that names none.
 func (a *account) resume(member string, offset int64) {
 	if a.resuming != "" && (member == a.resuming || member == "") {
 		offset = min(offset, a.restoredEnd)
-		a.record(&a.sent, Span{0, offset})
+		a.accept(&a.deliveries, Span{0, offset})
 		a.reach = max(a.reach, offset)
 	}
 }

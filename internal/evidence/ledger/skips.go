@@ -6,8 +6,8 @@ import (
 	"time"
 )
 
-// skip is a fetch past records that the group had neither been sent nor committed. It stops being
-// a finding if the group is sent those records later.
+// skip is a fetch past records that the group had neither received nor committed. It stops being a
+// finding if the group receives those records later.
 type skip struct {
 	at        time.Time
 	reader    *reader
@@ -23,7 +23,7 @@ func (a *account) checkPosition(r *reader, offset int64, log Log, out *Outcome) 
 	a.resume(r.period.member, offset)
 	a.resuming = ""
 	// The deliveries to open readers are not subtracted here: their attribution may still change.
-	gaps := spans{{max(a.floor, a.committed, log.Bounds().From), offset}}.minus(a.sent).minus(r.sent)
+	gaps := spans{{max(a.floor, a.committed, log.Bounds().From), offset}}.minus(a.received).minus(r.received)
 	for _, old := range a.skips {
 		if old.reader == r || old.reader.attribution() == own {
 			gaps = gaps.minus(old.records)
@@ -40,7 +40,7 @@ func (a *account) checkPosition(r *reader, offset int64, log Log, out *Outcome) 
 			s.records.add(records)
 		}
 		if !found {
-			a.record(&r.sent, gap) // keeps the set in one piece
+			a.accept(&r.deliveries, gap) // keeps the set in one piece
 		}
 	}
 	if len(s.records) == 0 {
@@ -51,7 +51,7 @@ func (a *account) checkPosition(r *reader, offset int64, log Log, out *Outcome) 
 			a.skipNotes.add(f)
 		}
 		for _, records := range a.skips[0].records {
-			a.record(&a.sent, records) // not to be reported again
+			a.accept(&a.deliveries, records) // not to be reported again
 		}
 		a.skips = slices.Delete(a.skips, 0, 1)
 	}
@@ -66,11 +66,20 @@ func (a *account) checkPosition(r *reader, offset int64, log Log, out *Outcome) 
 
 func (a *account) evaluateSkip(s *skip) (f Finding, ok bool) {
 	who := s.reader.attribution()
-	missing := a.withoutSent(s.records.minus(a.sent).minus(s.reader.sent), own)
-	if who == foreign || len(missing) == 0 {
+	unproven := a.withoutReceived(s.records.minus(s.reader.received))
+	if who == foreign || len(unproven) == 0 {
 		return f, false
 	}
 	f = Finding{At: s.at, Client: s.reader.src.client.Name, Uncertain: true}
+	missing := a.withoutSent(unproven.minus(a.sent).minus(s.reader.sent), own)
+	if len(missing) == 0 {
+		f.Pending = a.mayConfirm(unproven)
+		a.watched = a.watched || f.Pending
+		f.Text = fmt.Sprintf("cannot check %s of %s: the owner fetched from %d on, and nothing shows that a client "+
+			"received the earlier response with these records; commit an offset first, or call MarkHandled in the handler",
+			unproven, a.label(), s.offset)
+		return f, true
+	}
 	unshared := a.withoutSent(missing, ambiguous)
 	certain := unshared.minus(a.maybe)
 	switch {

@@ -46,6 +46,11 @@ func (set spans) minus(other spans) spans {
 	return rest
 }
 
+func (set spans) contains(offset int64) bool {
+	i := sort.Search(len(set), func(i int) bool { return set[i].To > offset })
+	return i < len(set) && set[i].From <= offset
+}
+
 // end returns the offset after the last one in the set, or 0 if it is empty.
 func (set spans) end() int64 {
 	if len(set) == 0 {

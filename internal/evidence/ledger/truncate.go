@@ -33,10 +33,11 @@ func (a *account) truncate(end int64) {
 		s.records = s.records.minus(gone)
 		return len(s.records) == 0
 	})
-	a.sent, a.maybe = a.sent.minus(gone), a.maybe.minus(gone)
+	a.deliveries.truncate(gone[0])
+	a.maybe = a.maybe.minus(gone)
 	for _, r := range a.readers {
-		r.sent = r.sent.minus(gone)
-		r.next, r.reach, r.unconfirmed.To = min(r.next, end), min(r.reach, end), min(r.unconfirmed.To, end)
+		r.truncate(gone[0])
+		r.next, r.reach, r.late.To = min(r.next, end), min(r.reach, end), min(r.late.To, end)
 	}
 }
 

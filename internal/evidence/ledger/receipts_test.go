@@ -1,0 +1,144 @@
+package ledger
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/fakekafka/fakekafka/groups"
+)
+
+func requireCannotCheck(t *testing.T, all []Finding, what string) {
+	t.Helper()
+	require.Len(t, all, 1)
+	require.True(t, all[0].Uncertain, all[0].Text)
+	require.Contains(t, all[0].Text, "cannot check "+what)
+}
+
+// restartAtTheEnd does what a client with auto.offset.reset=latest and no commit does in a rebalance.
+func (m *testMember) restartAtTheEnd() *testConn {
+	m.rebalanceEagerly()
+	m.w.p.Listed(Client{Name: m.client}, m.w.end)
+	return m.w.dial(m.client).fetch(m.w.end, m.w.end)
+}
+
+func TestSentRecordsNeedEvidence(t *testing.T) {
+	for name, c := range map[string]struct {
+		evidence func(*testMember, *testConn)
+		unproven string
+	}{
+		"none":              {func(*testMember, *testConn) {}, "offsets 8-9"},
+		"fetched again":     {func(_ *testMember, c *testConn) { c.fetch(8, 10) }, "offsets 8-9"},
+		"fetched on":        {func(_ *testMember, c *testConn) { c.fetch(10, 10) }, ""},
+		"fetched on partly": {func(_ *testMember, c *testConn) { c.fetch(9, 10) }, "offset 9"},
+		"committed":         {func(m *testMember, _ *testConn) { m.commit(10) }, ""},
+		"handled":           {func(m *testMember, _ *testConn) { m.handle(8, 9) }, ""},
+		"polled partly":     {func(m *testMember, _ *testConn) { m.w.l.Polled("g", orders0, 8) }, "offset 9"},
+		"another group polled": {func(m *testMember, _ *testConn) {
+			m.w.l.Polled("other", orders0, 8)
+		}, "offsets 8-9"},
+		"reconnected after a lookup": {func(m *testMember, c *testConn) {
+			m.w.p.Listed(Client{Name: "c"}, 10)
+			c.close()
+			c.done = make(chan struct{})
+			m.w.dial("c").fetch(10, 10).close()
+		}, ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld()
+			m := w.join("g", "m", "c")
+			conn := w.dial("c").fetch(0, 8).fetch(8, 10)
+			c.evidence(m, conn)
+			conn.close()
+			m.restartAtTheEnd().fetch(10, 10)
+			if c.unproven == "" {
+				require.Empty(t, m.Skipped())
+			} else {
+				requireCannotCheck(t, m.Skipped(), c.unproven+" of orders-0")
+			}
+		})
+	}
+}
+
+func TestLaterProgressIsNoEvidence(t *testing.T) {
+	m, c := fetchedFrom(0)
+	c.close()
+	c = m.restartAtTheEnd()
+	m.commit(10) // the start position
+	m.w.end = 12
+	c.fetch(10, 12).fetch(12, 12)
+	m.commit(12)
+	requireCannotCheck(t, m.Skipped(), "offsets 0-9")
+}
+
+// An application that stores its offsets elsewhere seeks to them without a lookup.
+func TestPositionThatIsHandedOverIsEvidence(t *testing.T) {
+	for _, listed := range []int64{-1, 11} { // sarama and kafka-go always look up the end
+		m, c := fetchedFrom(0)
+		c.close()
+		m.emit(groups.EventLeft, 0)
+		m.w.end = 11
+		m = m.w.join("g", "m2", "c2")
+		m.w.p.Listed(Client{Name: "c2"}, listed)
+		m.w.dial("c2").fetch(10, 11)
+		require.Empty(t, m.Skipped())
+	}
+}
+
+func TestResetByAnAdminIsNoEvidence(t *testing.T) {
+	m, c := fetchedFrom(0)
+	c.close()
+	m.restartAtTheEnd().close()
+	m.outside(groups.EventCommitted, 10, "")
+	m.rebalanceEagerly()
+	m.w.dial("c").fetch(10, 10)
+	requireCannotCheck(t, m.Skipped(), "offsets 0-9")
+}
+
+func TestResponseToAClosedConnectionIsNotSent(t *testing.T) {
+	w, socket := newWorld(), &testSocket{}
+	m := w.join("g", "m", "c")
+	c := w.dial("c")
+	c.last.Conn.Socket = socket
+	c.fetch(0, 0)
+	socket.abandoned = true
+	c.complete(10)
+	m.commit(1)
+	requireFinding(t, m.UnsafeCommits(), "had not been sent")
+	m.restartAtTheEnd()
+	requireFinding(t, m.Skipped(), "never sent offsets 1-9")
+}
+
+func TestSkipIsPendingWhileTheOwnerHasTheRecords(t *testing.T) {
+	m, c := fetchedFrom(10)
+	require.False(t, m.Skipped()[0].Pending)
+	c.fetch(0, 10)
+	require.True(t, m.Skipped()[0].Pending)
+	c.last.Offset = 10
+	require.True(t, c.complete(10).Positioned, "a wait must check again")
+	require.Empty(t, m.Skipped())
+
+	m, c = fetchedFrom(10)
+	c.fetch(0, 10).close()
+	require.False(t, m.Skipped()[0].Pending)
+}
+
+func TestEvidenceDoesNotCoverLaterRecordsAtItsOffset(t *testing.T) {
+	m, c := fetchedFrom(0)
+	c.fetch(10, 10).close()
+	m.w.l.Polled("g", orders0, 9)
+	m.w.p.Truncate(9)
+	m.restartAtTheEnd()
+	requireFinding(t, m.Skipped(), "never sent offset 9,")
+}
+
+func TestEvidenceIsBounded(t *testing.T) {
+	m, c := fetchedFrom(0)
+	m.w.end = 1 << 40
+	for i := range int64(3 * maxSpans) {
+		m.w.l.Polled("g", orders0, 2*i)
+		c.fetch(2*i, 2*i+1)
+	}
+	require.Len(t, m.w.p.handlings["g"].polled, maxSpans)
+	require.Len(t, m.accounts[orders0].readers[0].waiting, maxRecent)
+}

@@ -1,0 +1,75 @@
+package ledger
+
+import (
+	"fmt"
+	"time"
+)
+
+// repeats are the records of one partition that handlers have reported more than once.
+type repeats struct {
+	first   time.Time
+	records spans // at most maxSpans ranges
+	reports int   // beyond the first of each record
+}
+
+func (r *repeats) add(offset int64, now time.Time) {
+	if r.reports++; r.reports == 1 {
+		r.first = now
+	}
+	if len(r.records) < maxSpans {
+		r.records.add(Span{offset, offset + 1})
+	}
+}
+
+// markHandled requires h.mu.
+func (h *handling) markHandled(offset int64, log Log) {
+	s := Span{offset, offset + 1}
+	if !h.handled.contains(offset) {
+		h.handled.add(s)
+		return
+	}
+	if offset < h.excusedTo {
+		if _, ok := firstRecord(log, s); !ok {
+			h.doubtful.add(offset, log.Now())
+			return
+		}
+	}
+	h.repeats.add(offset, log.Now())
+}
+
+// NotHandledOnce returns the findings of [Group.Unhandled], and the records that handlers have
+// reported more than once.
+func (g *Group) NotHandledOnce() []Finding {
+	all, reported := g.Unhandled(), false
+	for _, h := range g.sortedHandlings() {
+		h.mu.Lock()
+		reported = reported || len(h.handled) > 0
+		label := fmt.Sprintf("%s-%d", h.tp.Topic, h.tp.Partition)
+		if r := h.repeats; r.reports > 0 {
+			text := fmt.Sprintf("%s: %s handled more than once", label, r.records)
+			if int64(r.reports) > r.records.size() {
+				text += fmt.Sprintf(" (%d repeats in all)", r.reports)
+			}
+			all = append(all, Finding{At: r.first, Text: text})
+		}
+		if r := h.doubtful; r.reports > 0 {
+			all = append(all, Finding{At: r.first, Uncertain: true, Text: fmt.Sprintf("cannot check %s of %s: "+
+				"a handler reported it after its commit, and the log no longer has the record", r.records, label)})
+		}
+		h.mu.Unlock()
+	}
+	if len(all) == 0 && !reported {
+		return g.collect(&findings{}, (*account).unreported)
+	}
+	sortByTime(all)
+	return all
+}
+
+// unreported is the finding of an account whose group has not called MarkHandled at all.
+func (a *account) unreported() []Finding {
+	if a.last == nil || a.sentUpTo() == 0 {
+		return nil
+	}
+	text := fmt.Sprintf("cannot check %s: the group was sent records, but MarkHandled was never called", a.label())
+	return []Finding{{At: a.last.at, Client: a.last.client.Name, Text: text, Uncertain: true}}
+}
