@@ -44,14 +44,15 @@ func (g *Group) RequireNothingSkipped(tb testing.TB) {
 	g.requireNoFindings(tb, "wanted every record to be offered to an owner", "skipped were", (*ledger.Group).Skipped)
 }
 
-// awaitEvidence waits, within the reaction limit, while a skip depends on the owner's next fetch.
+// awaitEvidence waits, within the reaction limit, while the result depends on the owner's next fetch.
 func (g *Group) awaitEvidence() {
 	ctx, cancel := g.k.core.Options.Limit(g.k.core.Options.ReactionLimit())
 	defer cancel()
 	// After an error, the findings say what is missing.
 	_ = g.k.core.Backend.Await(ctx, func() bool {
 		lg, _ := g.k.embedded().Groups.Ledger().Group(g.id)
-		return !slices.ContainsFunc(lg.Skipped(), func(f ledger.Finding) bool { return f.Pending })
+		all := lg.Skipped()
+		return len(all) == 0 || slices.ContainsFunc(all, func(f ledger.Finding) bool { return !f.Pending })
 	})
 }
 
