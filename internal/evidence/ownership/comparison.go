@@ -11,12 +11,12 @@ import (
 // maxRuns is how many assignor runs a comparison keeps while the group does not settle.
 const maxRuns = 1 << 16
 
-// comparison sets the owners before the latest rebalance against the owners now. It lasts until
-// the group settles, so it includes the second round of a cooperative rebalance and any change
+// comparison tracks the latest rebalance; partition.before has the owners at its start. It lasts
+// until the group settles, so it includes the second round of a cooperative rebalance and any change
 // that happens meanwhile.
 type comparison struct {
 	settled bool                 // the group has settled since the comparison began
-	stable  bool                 // the coordinator has finished its part
+	stable  bool                 // the coordinator has reported the group stable or empty
 	waiting map[*member]struct{} // classic members that have yet to sync or to revoke partitions
 	changed map[*member]struct{} // members that joined or resubscribed since the last assignor run
 
@@ -27,7 +27,7 @@ type comparison struct {
 	// planned has the partitions in a classic leader's first assignment. It is nil until then.
 	planned map[TopicPartition]bool
 
-	// Metadata versions: when the first of the current members joined, and of the last run.
+	// The metadata versions when the group last got its first member, and at the last run.
 	activeSince, ranAt int64
 }
 
@@ -50,6 +50,7 @@ func (g *Group) beginComparison() {
 	}
 }
 
+// assignorRan adds a run to the comparison.
 func (g *Group) assignorRan() {
 	c := &g.comparison
 	r := run{len(g.members), len(g.members) - len(c.changed)}
@@ -69,8 +70,8 @@ func (g *Group) assignorRan() {
 	}
 }
 
-// notePlan records which partitions a classic leader knew of in the first round. A partition that is
-// new to the group allows for more moves only if the leader found it later.
+// notePlan records the partitions in a classic leader's first assignment of the comparison. If a
+// partition appears only in a later run, that run may have to move others, which MinMoves allows.
 func (g *Group) notePlan() {
 	c := &g.comparison
 	if g.consumer || c.settled || c.planned != nil {
@@ -109,6 +110,7 @@ func (g *Group) settleIfDone() {
 	g.settle()
 }
 
+// settle ends the comparison, and records the owners from which the next one starts.
 func (g *Group) settle() {
 	g.comparison.settled, g.comparison.stable = true, true
 	for _, t := range g.topics {

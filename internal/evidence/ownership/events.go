@@ -61,7 +61,7 @@ func (g *Group) Apply(e *groups.Event, from *Sender) {
 	g.env.Record(e)
 }
 
-// follow tracks the group's protocol and its rebalances.
+// follow updates the group's protocol and the comparison from a group-level event.
 func (g *Group) follow(e *groups.Event) {
 	switch e.Kind {
 	case groups.EventRebalance, groups.EventEpoch:
@@ -109,10 +109,10 @@ func (g *Group) setClient(m *member, e *groups.Event, from *Sender) {
 	}
 }
 
-// replace gives a static member's place to its new client.
+// replace makes the event's sender the client of an existing static member.
 func (g *Group) replace(e *groups.Event, from *Sender) {
 	m := g.members[e.Replaces]
-	if other := g.members[e.Member]; other != nil && other != m { // the client had another place
+	if other := g.members[e.Member]; other != nil && other != m { // the sender was already another member
 		g.recordRevocation(other, g.remove(other, g.lossOf(other, e)), e.At, "it took another member's place")
 	}
 	if m == nil {
@@ -125,7 +125,8 @@ func (g *Group) replace(e *groups.Event, from *Sender) {
 	g.setClient(m, e, from)
 }
 
-// renew records that the member's client must find its position on each partition again.
+// renew starts a new holding of each of the member's partitions, because its client must look up
+// its positions again.
 func (g *Group) renew(m *member, cause groups.EventKind) {
 	since := g.observer.Stamp()
 	for p := range m.held {
@@ -133,7 +134,8 @@ func (g *Group) renew(m *member, cause groups.EventKind) {
 	}
 }
 
-// replaceHolding gives the member's current client its holding of a partition, without a gap.
+// replaceHolding ends the member's holding of a partition and starts one for its current client,
+// without an interruption.
 func (g *Group) replaceHolding(m *member, p *partition, since Stamp, cause groups.EventKind) {
 	h := &Holding{Client: m.client, Since: since, member: m}
 	p.holdings[slices.Index(p.holdings, m.held[p])] = h
@@ -141,8 +143,9 @@ func (g *Group) replaceHolding(m *member, p *partition, since Stamp, cause group
 	g.observer.OwnerChanged(p.key(), cause)
 }
 
-// recoverFromFencing records that a client that rejoins had lost its partitions when it was fenced.
-// Only the rejoin shows that: the fenced request may have been one that the client had abandoned.
+// recoverFromFencing handles the rejoin of a fenced client. It releases the client's partitions as of
+// the time of the fencing, and assigns them again. The release has to wait for the rejoin, because
+// a client that had already abandoned the fenced request never sees the error and keeps them.
 func (g *Group) recoverFromFencing(m *member, at time.Time) {
 	why, lost := m.fenced, inOrder(maps.Keys(m.held))
 	if m.fenced = nil; why == nil || len(lost) == 0 {
@@ -158,7 +161,8 @@ func (g *Group) recoverFromFencing(m *member, at time.Time) {
 	g.env.Record(assigned)
 }
 
-// HeartbeatAccepted records that a member's client continues, even if a request of it was fenced.
+// HeartbeatAccepted records a successful heartbeat. It shows that the client has kept its
+// partitions, even if one of its earlier requests was fenced.
 func (g *Group) HeartbeatAccepted(memberID string) {
 	if m := g.members[memberID]; m != nil {
 		m.fenced = nil
@@ -223,7 +227,8 @@ func (g *Group) depart(m *member, e *groups.Event) *groups.Event {
 	if m == nil {
 		return e
 	}
-	// Another event of the same step can bring the ID back, so HasMember alone does not decide.
+	// Only a fenced member, or a static one that leaves, can remain in the group. After any other
+	// removal, HasMember may be true because the same request has added the member ID again.
 	if mayStay := e.Kind == groups.EventFenced || e.Kind == groups.EventLeft && m.instance != ""; mayStay && g.env.HasMember(g.id, e.Member) {
 		if e.Kind == groups.EventLeft {
 			g.reserve(m, g.lossOf(m, e))
@@ -239,7 +244,7 @@ func (g *Group) depart(m *member, e *groups.Event) *groups.Event {
 }
 
 // dropUnknownMembers removes the members that the coordinator lost without an event. That happens
-// to members that its predecessor had not stored.
+// to members that the previous coordinator had not written to the log.
 func (g *Group) dropUnknownMembers(e *groups.Event) {
 	for _, id := range sorted.Keys(g.members) {
 		m := g.members[id]

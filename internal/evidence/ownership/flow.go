@@ -18,7 +18,8 @@ type flow struct {
 	queued []bool
 }
 
-// edge connects a pool to a subscriber.
+// edge connects the nodes of a pool and of a subscriber. had and has count the pool's partitions
+// that the subscriber owned before the comparison, and that the flow has given it so far.
 type edge struct{ pool, member, had, has int }
 
 const unreachable = math.MaxInt

@@ -12,23 +12,23 @@ import (
 	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
-// Group is the ownership within one group.
+// Group tracks the owners of all partitions in one consumer group.
 type Group struct {
 	id       string
 	env      Env
 	observer Observer
-	consumer bool // the coordinator computes the assignment
+	consumer bool // it is not a classic group, so the coordinator computes the assignment
 
 	members    map[string]*member // by the member ID of the current client
 	topics     map[string]*topic
 	deleted    map[string]Stamp // by topic name, the latest deletion
 	comparison comparison
 	emptySince Stamp
-	ended      []Interruption
-	partitions int // the total in topics
+	ended      []Interruption // the most recent ones, oldest first
+	partitions int            // the number of partitions in topics
 }
 
-// member is a place in the group.
+// member is one entry in the group's membership. It outlives its client if it is static.
 type member struct {
 	client   *Client
 	restored *Client // the stored client, if the member came from a data directory
@@ -36,8 +36,8 @@ type member struct {
 	epoch    int32
 	classic  bool
 	protocol string // the assignor of a classic client's latest JoinGroup response
-	gone     bool
-	fenced   *loss // since its client last joined
+	gone     bool   // it has left or was removed
+	fenced   *loss  // set from a fenced request until the client rejoins or a heartbeat succeeds
 
 	subscription subscription
 	held         map[*partition]*Holding
@@ -60,7 +60,7 @@ type partition struct {
 	index    int32
 	holdings []*Holding // oldest first; more than one is a double owner
 	reserved *member
-	gap      *Interruption // in progress
+	gap      *Interruption // the interruption in progress, or nil
 
 	// The owners when the group last settled, and when the current comparison began.
 	settled, before *member
@@ -134,7 +134,7 @@ func (g *Group) reserve(m *member, why loss) {
 	}
 }
 
-// unreserve gives up reserved partitions. They have had no owner since the restart.
+// unreserve ends reservations. The partitions count as interrupted since the member's restart.
 func (g *Group) unreserve(m *member, partitions []*partition) {
 	for _, p := range partitions {
 		p.reserved = nil
@@ -143,7 +143,8 @@ func (g *Group) unreserve(m *member, partitions []*partition) {
 	}
 }
 
-// cancelReservations is unreserve for a member that stays in the group.
+// cancelReservations ends reservations of a member that stays in the group, and records that in the
+// history.
 func (g *Group) cancelReservations(m *member, partitions []*partition, at time.Time) {
 	g.unreserve(m, partitions)
 	g.recordRevocation(m, partitions, at, "they do not return to the member after its restart")

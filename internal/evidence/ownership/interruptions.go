@@ -20,7 +20,7 @@ type Interruption struct {
 	Cause          string
 }
 
-// beginInterruption does nothing if the partition still has an owner.
+// beginInterruption starts an interruption, unless the partition still has an owner or is deleted.
 func (g *Group) beginInterruption(p *partition, from *member, why loss) {
 	if p.owner() == nil && g.exists(p) {
 		p.gap = &Interruption{TopicPartition: p.key(), From: from.name(), Lost: why.at, Cause: why.cause}

@@ -12,10 +12,10 @@ type Problem struct {
 	pools   []*pool
 	forced  int // partitions whose owner stayed but no longer subscribes to them
 
-	// These fields describe the assignor runs, if the assignor saw more than one situation.
-	first              []int // what each member of the first run had before
+	// These fields are set if members, subscriptions or partitions changed between runs.
+	first              []int // how many partitions each member of the first run owned before it
 	runs               []run
-	oldTotal, newTotal int // the number of partitions
+	oldTotal, newTotal int // the number of partitions before the comparison, and now
 	resubscribed       bool
 }
 
@@ -23,7 +23,7 @@ type Problem struct {
 type pool struct {
 	size        int
 	subscribers []int // member numbers, ascending
-	had         []int // by position in subscribers
+	had         []int // how many of the partitions each subscriber owned before the comparison
 }
 
 // Problem returns the latest comparison. subscribes reports whether a member subscribes to a topic.
@@ -83,7 +83,7 @@ func (g *Group) Problem(subscribes func(memberID, topic string) bool) Problem {
 
 // MinMoves returns the fewest moves that lead to a most even assignment under the members'
 // subscriptions. If members, subscriptions or partitions changed again before the group settled, it
-// also allows for the moves that the assignments in between needed.
+// also counts the moves that the intermediate assignments needed.
 func (pr Problem) MinMoves() int {
 	direct := pr.forced + pr.direct()
 	if pr.runs == nil {
@@ -101,6 +101,7 @@ func (pr Problem) uniform() bool {
 	return len(pr.pools) == 0 || len(pr.pools) == 1 && len(pr.pools[0].subscribers) == pr.members
 }
 
+// direct returns the fewest moves from the old owners to a most even assignment, in a single run.
 func (pr Problem) direct() int {
 	if len(pr.pools) == 1 {
 		pl := pr.pools[0]
@@ -113,7 +114,7 @@ func (pr Problem) direct() int {
 func (pr Problem) stepwise(partitions int) (moves int) {
 	counts := descending(pr.first)
 	for i, r := range pr.runs {
-		if i > 0 { // which members had the larger shares is unknown: allow for those that stayed
+		if i > 0 { // assume the worst case: the members that stayed had the most partitions
 			counts = counts[:min(r.stayed, len(counts))]
 		}
 		shares := evenShares(partitions, r.members)

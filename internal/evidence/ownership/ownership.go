@@ -1,8 +1,34 @@
 // Package ownership is the model of which client owns which partition of a consumer group. Double
 // owners, moves, interruptions and the revocations in a group's history all derive from it.
 //
-// The model has two operations. A [Client] acquires a partition with the response that assigns it.
-// It releases the partition when one of these happens:
+// # Terms
+//
+//   - A member is one entry in the group's membership. A static member, which has an instance ID,
+//     stays the same member when its process restarts and its member ID changes.
+//   - A [Client] is one incarnation of a member: the consumer that currently sends its requests. It
+//     is classic if it uses JoinGroup and SyncGroup, which it can also do in a KIP-848 group.
+//   - A client holds a partition from the time it acquires it until it releases it. A [Holding] is
+//     that period. Two holdings of one partition at the same time are a double owner.
+//   - A partition is reserved for a static member between the end of one of its clients and the
+//     first assignment of the next. Nobody holds it then.
+//   - A partition's owner is the member that acquired it last, or for which it is reserved.
+//   - An [Interruption] is a period in which a partition that once had an owner has none.
+//   - A client's position is the offset that it fetches next. It looks up its position at the start
+//     of each holding, so the ledger checks each holding for skipped records.
+//   - A run is one computation of the assignment, by the coordinator or by a classic group's leader.
+//   - A group settles when the coordinator reports it stable or empty, and every classic client has
+//     received its assignment and has nothing left to revoke.
+//   - A comparison has each partition's owner before a rebalance and now. It begins when a settled
+//     group starts to rebalance, and can span several runs before the group settles again.
+//   - A [Move] is a partition that has left a member during the latest comparison, if that member
+//     is still in the group.
+//   - A pool is the set of all partitions whose topics have the same subscribers.
+//   - The history is the list of events that Group.History of package fakekafka returns.
+//
+// # Rules
+//
+// A client acquires a partition with the response that assigns it. It releases the partition when
+// one of these happens:
 //
 //   - it acknowledges a revocation (KIP-848), or sends a JoinGroup request without it (classic);
 //   - its member leaves or is removed;
@@ -12,8 +38,8 @@
 // Partitions belong to a topic ID, so a recreated topic has no history. A classic client knows only
 // names. It therefore acquires the partitions of a new topic whose name it still holds.
 //
-// A static member outlives its clients. The partitions of a client that restarts are reserved for
-// the member. If its next client acquires them, they were neither moved nor interrupted.
+// If a static member's next client acquires the reserved partitions, they were neither moved nor
+// interrupted.
 //
 // The package has no goroutine, lock or clock.
 package ownership
@@ -43,8 +69,8 @@ type TopicID [16]byte
 // Stamp orders fetches relative to acquisitions. Neither field is enough alone: time stands still
 // in a synctest bubble, and a delayed request reads the sequence number late.
 type Stamp struct {
-	Seq  uint64
-	Wall int64 // wall-clock time in Unix nanoseconds
+	Seq  uint64 // a counter that each call of Observer.Stamp increments
+	Wall int64  // wall-clock time in Unix nanoseconds
 }
 
 // Before reports whether s is certainly earlier than o.
@@ -53,17 +79,17 @@ func (s Stamp) Before(o Stamp) bool { return s.Seq < o.Seq || s.Wall < o.Wall }
 // Sender describes the client whose request caused an event.
 type Sender struct {
 	Classic bool // it uses JoinGroup and SyncGroup
-	Origin  any  // for the caller; see Client.Origin
+	Origin  any  // opaque to this package; it becomes Client.Origin
 }
 
-// Client is one incarnation of a member. It does not change.
+// Client is one incarnation of a member. It is immutable.
 type Client struct {
 	Member   string // the member ID
 	ClientID string
-	Origin   any // from the Sender of its join, or nil
+	Origin   any // the caller's data about its connection; nil for a scripted or restored member
 }
 
-// Holding is one client's ownership of one partition, from one acquisition on.
+// Holding is one period in which a client holds a partition and keeps its position in it.
 type Holding struct {
 	*Client
 	Since  Stamp
@@ -91,7 +117,7 @@ type Env interface {
 	Show(name string) string
 }
 
-// Observer follows a Group.
+// Observer is notified of a Group's changes. The ledger implements it.
 type Observer interface {
 	// Stamp returns a stamp that is later than all earlier ones.
 	Stamp() Stamp

@@ -37,8 +37,8 @@ func (g *Group) Unidentified(memberID string) bool {
 	return m != nil && m.restored == m.client
 }
 
-// Identify names the client of a restored member, which keeps its positions. The stored client ID
-// may be another, because Kafka keeps that of a static member's first process.
+// Identify sets the client of a restored member at its first request. The client keeps its positions.
+// The stored client ID may differ, because Kafka keeps that of a static member's first process.
 func (g *Group) Identify(memberID, clientID string, origin any) {
 	m := g.members[memberID]
 	m.client = &Client{Member: memberID, ClientID: clientID, Origin: origin}

@@ -9,11 +9,13 @@ import (
 	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
-// Usage says what a group's history shows about its interest in a topic.
+// Usage says whether a group still reads a topic, judging by its past owners. It decides whether a
+// topic without a subscriber counts toward the group's lag.
 type Usage int
 
 const (
-	// Unused means that the group has not owned the topic, or has settled without its last owners.
+	// Unused means that no member has owned part of the topic, or that its last owners have left
+	// and the group has settled without them.
 	Unused Usage = iota
 	// InUse means that a member has owned part of it since the group last settled with members.
 	InUse
@@ -30,7 +32,8 @@ func (g *Group) Usage() map[string]Usage {
 	return usage
 }
 
-// OffsetsDeleted records that the group no longer has to read a topic that it has stopped owning.
+// OffsetsDeleted records that the group's offsets for a topic were deleted or have expired. If the
+// group is empty, the topic becomes Unused.
 func (g *Group) OffsetsDeleted(name string) {
 	if t := g.topics[name]; t != nil && t.usage == InUse && len(g.members) == 0 {
 		t.usage = Unused
@@ -60,7 +63,7 @@ func (g *Group) LostAllTopics() bool {
 	return len(g.deleted) > 0
 }
 
-// updateUsage runs when the group has settled with members.
+// updateUsage ends InUse for a topic without owners. It runs when the group settles with members.
 func (t *topic) updateUsage() {
 	if t.usage != InUse {
 		return
@@ -109,7 +112,7 @@ func (g *Group) partition(name string, index int32) *partition {
 }
 
 // exists reports false for a partition that was deleted with its topic, but that a classic leader
-// with stale metadata still assigns. A name that was never a topic is taken at face value.
+// with stale metadata still assigns. It reports true if no such topic was deleted.
 func (g *Group) exists(p *partition) bool {
 	_, n := g.env.Topic(p.topic.name)
 	_, deleted := g.deleted[p.topic.name]
@@ -161,8 +164,8 @@ func (g *Group) TopicChanged(name string, now time.Time) {
 	}
 }
 
-// carryOver passes a holding to the partition that now has the same name. The client notices
-// nothing, so it keeps its position.
+// carryOver moves a classic client's holding to the same partition of the topic that now has the
+// name. The client knows no topic IDs, so it keeps its position.
 func (g *Group) carryOver(h *Holding, old *partition) {
 	p := g.partition(old.topic.name, old.index)
 	next := *h
