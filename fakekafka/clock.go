@@ -35,12 +35,13 @@ func (k *Cluster) Now() time.Time { return k.core.Backend.Now() }
 // deadline order, and the effects of each are complete before the next fires.
 //
 // A member whose client is connected and not paused counts as heartbeating, so only silent members
-// expire. If its heartbeat is overdue, FastForward first waits for it in wall-clock time, up to the
-// session timeout or WaitLimit. If none arrives, the member is silent too.
+// expire. FastForward first waits for a member's next heartbeat if it is overdue, or if a rebalance
+// is waiting for the member and d exceeds the rest of its session. It waits in wall-clock time, up
+// to the session timeout or WaitLimit. If the heartbeat is overdue by then, the member is silent too.
 //
 // A timer that waits for a live client (a rebalance, a revocation) is not passed until that client
-// responds; after WaitLimit the error names the client. In a synctest bubble, all goroutines run
-// until they block before each step.
+// responds; after WaitLimit the error names the client. A timer that ends after d causes no error.
+// In a synctest bubble, all goroutines run until they block before each step.
 //
 // Records that clients write afterwards do not age by the skipped time. Idle connections do age, and
 // are closed after connections.max.idle.ms. Group members, consumers, acks=0 producers and clients

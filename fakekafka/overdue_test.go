@@ -156,3 +156,108 @@ func TestFastForwardAllowsForHeldHeartbeats(t *testing.T) {
 		requireSkip(t, k, time.Hour, 10*time.Second, 0)
 	})
 }
+
+// rebalancing runs a test of a member that a rebalance is waiting for. The member has just sent a
+// heartbeat. Its session lasts 45 s and its rebalance timeout 60 s.
+func rebalancing(t *testing.T, test func(*testing.T, *fk.Cluster, *handMember)) {
+	t.Parallel()
+	for _, protocol := range []string{"classic", "consumer", "streams"} {
+		for name, opts := range map[string][]fk.Option{"default": nil, "ManualClock": {fk.ManualClock(start)}} {
+			t.Run(protocol+"/"+name, func(t *testing.T) {
+				synctest.Test(t, func(t *testing.T) {
+					k := fk.Start(t, append(opts, fk.Topic("o", 2), fk.InMemoryNetwork(),
+						fk.Config("group.streams.initial.rebalance.delay.ms", "0"),
+						fk.Config("group.streams.heartbeat.interval.ms", "5000"),
+						fk.Config("group.consumer.heartbeat.interval.ms", "5000"))...)
+					m := joinByHand(t, k, protocol, "m")
+					for range 3 {
+						time.Sleep(beatEvery)
+						m.beat(nil)
+					}
+					time.Sleep(beatEvery)
+					if protocol == "classic" {
+						k.Group("g").Rebalance()
+					} else {
+						keepHeartbeating(t, joinByHand(t, k, protocol, "other"))
+					}
+					m.Do(m.heartbeat(nil))
+					test(t, k, m)
+				})
+			})
+		}
+	}
+}
+
+// keepHeartbeating sends heartbeats until the test ends. They neither rejoin nor revoke.
+func keepHeartbeating(t *testing.T, m *handMember) {
+	done := make(chan struct{})
+	t.Cleanup(func() { <-done })
+	go func() {
+		defer close(done)
+		for {
+			select {
+			case <-t.Context().Done():
+				return
+			case <-time.After(beatEvery):
+				m.Do(m.heartbeat(nil))
+			}
+		}
+	}()
+}
+
+func isMember(k *fk.Cluster, m *handMember) bool {
+	_, err := k.Group("g").Member(m.id).State()
+	return err == nil
+}
+
+func TestFastForwardEndsBeforeARebalanceTimer(t *testing.T) {
+	rebalancing(t, func(t *testing.T, k *fk.Cluster, m *handMember) {
+		keepHeartbeating(t, m)
+		began := k.Now()
+		took, _ := skip(k, 40*time.Second)
+		require.Zero(t, took)
+		require.Equal(t, 40*time.Second, k.Now().Sub(began))
+		require.True(t, isMember(k, m))
+	})
+}
+
+// The skip exceeds the session, and ends just before the rebalance timeout.
+func TestFastForwardKeepsASlowMemberThatHeartbeats(t *testing.T) {
+	rebalancing(t, func(t *testing.T, k *fk.Cluster, m *handMember) {
+		keepHeartbeating(t, m)
+		began := k.Now()
+		require.NoError(t, k.FastForward(59*time.Second))
+		require.Equal(t, 59*time.Second, k.Now().Sub(began))
+		require.True(t, isMember(k, m))
+	})
+}
+
+func TestFastForwardExpiresAnAwaitedMemberAfterItsLastHeartbeat(t *testing.T) {
+	rebalancing(t, func(t *testing.T, k *fk.Cluster, m *handMember) {
+		require.NoError(t, k.FastForward(46*time.Second))
+		require.False(t, isMember(k, m))
+	})
+}
+
+func TestFastForwardExpiresAMemberThatStopsDuringTheWait(t *testing.T) {
+	rebalancing(t, func(t *testing.T, k *fk.Cluster, m *handMember) {
+		time.AfterFunc(beatEvery, func() { m.Send(m.heartbeat(nil)) })
+		require.NoError(t, k.FastForward(time.Hour))
+		require.False(t, isMember(k, m))
+	})
+}
+
+// The member needs 2 s to rejoin, and the skips would leave it only 1 s.
+func TestFastForwardLeavesTimeToRejoin(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		k := fk.Start(t, fk.Topic("o", 1), fk.InMemoryNetwork())
+		m := joinByHand(t, k, "classic", "m")
+		k.Group("g").Rebalance()
+		time.AfterFunc(2*time.Second, func() { m.Send(m.join(m.id)) })
+		k.FastForward(30 * time.Second)
+		k.FastForward(29 * time.Second)
+		time.Sleep(3 * time.Second)
+		require.True(t, isMember(k, m))
+	})
+}

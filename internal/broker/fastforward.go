@@ -14,10 +14,10 @@ import (
 // FastForward moves the broker's time ahead by d. Timers fire one at a time in order of deadline,
 // and the effects of each on the loop are complete before the next fires.
 //
-// A member whose client is connected and not paused counts as heartbeating, unless its heartbeat is
-// overdue and does not arrive. A timer that waits for such a client (rebalance, revocation) is not
-// passed until the client responds. limit bounds both waits, in wall-clock time. If quiesce is not
-// nil, it is called before and after each step to wait until all goroutines are blocked.
+// A member whose client is connected and not paused counts as heartbeating, unless AwaitOverdue
+// waits for its heartbeat in vain. A timer that waits for such a client (rebalance, revocation) is
+// not passed until the client responds. limit bounds each wait, in wall-clock time. If quiesce is
+// not nil, it is called before and after each step to wait until all goroutines are blocked.
 func (c *Cluster) FastForward(d, limit time.Duration, quiesce func()) error {
 	if d < 0 {
 		return errors.New("time cannot move backwards: must be at least 0")
@@ -26,20 +26,27 @@ func (c *Cluster) FastForward(d, limit time.Duration, quiesce func()) error {
 		quiesce()
 	}
 	c.Servers.DrainBeforeSkip()
-	if c.Groups.AwaitOverdue(limit, c.Servers.DrainBeforeSkip) && quiesce != nil {
-		quiesce()
+	// The wait for heartbeats is part of d. Otherwise the call would pass timers that end after d.
+	var waited time.Duration
+	if began := time.Now(); c.Groups.AwaitOverdue(d, limit, c.Servers.DrainBeforeSkip) {
+		if quiesce != nil {
+			quiesce()
+		}
+		if !c.Clock.Manual() {
+			waited = min(d, time.Since(began))
+		}
 	}
 	var target time.Time
 	var idle map[*transport.Conn]int64
 	ok := c.Loop.Do(func() {
 		c.Groups.CloseAbandonedConns()
 		idle = c.Servers.IdleConns(c.Groups.MemberConns())
-		target = c.Clock.Now().Add(d)
+		target = c.Clock.Now().Add(d - waited)
 		c.Journal.Record(journal.EventTimeMoved, "", fmt.Sprintf("FastForward(%s)", d))
 	})
 	for ok {
 		var done bool
-		var blocked *groups.Timer
+		var blocked *clientWait
 		ok = c.Loop.Do(func() { done, blocked = c.forwardOnce(target, limit) })
 		if !ok || done {
 			break
@@ -49,7 +56,8 @@ func (c *Cluster) FastForward(d, limit time.Duration, quiesce func()) error {
 			quiesce()
 		}
 		if blocked != nil {
-			if err := c.Groups.AwaitClients(*blocked, limit); err != nil {
+			err := c.Groups.AwaitClients(blocked.timer, blocked.limit, c.Servers.DrainBeforeSkip)
+			if err != nil && blocked.required {
 				return err
 			}
 			if quiesce != nil {
@@ -68,10 +76,37 @@ func (c *Cluster) FastForward(d, limit time.Duration, quiesce func()) error {
 // for a client to fire.
 const stallMargin = 10 * time.Second
 
+// clientWait is a pause in wall-clock time for the clients that a timer waits for.
+type clientWait struct {
+	timer    groups.Timer
+	limit    time.Duration
+	required bool // the skip would pass the timer, so it fails unless the clients respond
+}
+
+// planWait returns the wait for a timer's clients, and the broker's time at which it must begin. It
+// returns nil if a skip to target leaves the clients enough time to respond afterwards.
+func (c *Cluster) planWait(t groups.Timer, target time.Time, limit time.Duration) (w *clientWait, begin time.Time) {
+	left := t.Deadline.Sub(target)
+	switch {
+	case left <= 0 && c.Clock.Manual():
+		return &clientWait{t, limit, true}, t.Deadline.Add(-1)
+	case left <= 0: // the clock keeps running during the wait
+		return &clientWait{t, limit, true}, t.Deadline.Add(-2*limit - stallMargin)
+	case c.Clock.Manual():
+		return nil, begin
+	}
+	// The timer would fire soon after the skip, so the end of the skip passes in wall-clock time.
+	wait := min(limit, stallMargin-left, target.Sub(c.Clock.Now()))
+	if wait <= 0 {
+		return nil, begin
+	}
+	return &clientWait{t, wait, false}, target.Add(-wait)
+}
+
 // forwardOnce moves the clock to the next deadline or to target, whichever is earlier, and fires
 // what is due. If a timer that waits for a live client comes first, it stops before that timer and
-// returns it. It runs on the loop.
-func (c *Cluster) forwardOnce(target time.Time, limit time.Duration) (done bool, blocked *groups.Timer) {
+// returns the wait. It runs on the loop.
+func (c *Cluster) forwardOnce(target time.Time, limit time.Duration) (done bool, blocked *clientWait) {
 	next, fire, ok := c.Groups.NextEffectiveTimer()
 	at := target
 	if ok && next.Deadline.Before(at) {
@@ -87,15 +122,11 @@ func (c *Cluster) forwardOnce(target time.Time, limit time.Duration) (done bool,
 		at = t
 	}
 	if t, has := c.Groups.NextBlockingTimer(); has {
-		before := t.Deadline.Add(-1)
-		if !c.Clock.Manual() {
-			before = before.Add(-2*limit - stallMargin) // the clock keeps running during the wait
-		}
-		if !before.After(at) {
-			if before.After(c.Clock.Now()) {
-				c.skipTo(before)
+		if w, begin := c.planWait(t, target, limit); w != nil && !begin.After(at) {
+			if begin.After(c.Clock.Now()) {
+				c.skipTo(begin)
 			}
-			return false, &t
+			return false, w
 		}
 	}
 	c.skipTo(at)

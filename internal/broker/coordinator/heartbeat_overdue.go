@@ -9,7 +9,7 @@ import (
 	"github.com/fakekafka/fakekafka/groups"
 )
 
-// overdue is a connected member whose heartbeat is late.
+// overdue is a connected member whose next heartbeat must arrive before time is skipped.
 type overdue struct {
 	pace      *heartbeatPace
 	responded time.Time // pace.responded when it was found
@@ -18,12 +18,13 @@ type overdue struct {
 }
 
 // AwaitOverdue waits in wall-clock time for the heartbeats that are overdue, each for at most its
-// session timeout or limit. Members that send none no longer count as heartbeating while time is
-// skipped. drain lets the brokers process the requests that are already written. AwaitOverdue
-// reports whether it had to wait.
-func (co *Groups) AwaitOverdue(limit time.Duration, drain func()) (waited bool) {
+// session timeout or limit. It also waits for a member that delays a rebalance and whose session
+// would end within skip, because that member may have just sent its last heartbeat. Members that
+// send none no longer count as heartbeating while time is skipped. drain lets the brokers process
+// the requests that are already written. AwaitOverdue reports whether it had to wait.
+func (co *Groups) AwaitOverdue(skip, limit time.Duration, drain func()) (waited bool) {
 	var late map[memberKey]overdue
-	co.Loop.Do(func() { late = co.findOverdue() })
+	co.Loop.Do(func() { late = co.findOverdue(skip) })
 	began := time.Now()
 	arrived := func(k memberKey, o overdue) bool {
 		return co.paces[k] != o.pace || o.pace.responded != o.responded || !co.awaitsHeartbeat(k) || co.requestWaits(k)
@@ -61,34 +62,59 @@ func (co *Groups) AwaitOverdue(limit time.Duration, drain func()) (waited bool) 
 	return waited
 }
 
-// findOverdue runs on the loop.
-func (co *Groups) findOverdue() map[memberKey]overdue {
-	now, late := time.Now(), map[memberKey]overdue{}
-	members := map[memberKey]groups.MemberState{}
-	for k, p := range co.paces {
-		if !co.awaitsHeartbeat(k) {
+// findOverdue returns the members that AwaitOverdue waits for. It runs on the loop.
+func (co *Groups) findOverdue(skip time.Duration) map[memberKey]overdue {
+	now, target := time.Now(), co.Clock.Now().Add(skip)
+	late, seen := map[memberKey]overdue{}, map[string]bool{}
+	for of := range co.paces {
+		if seen[of.group] {
 			continue
 		}
-		if now.Sub(p.responded) <= heartbeatSlack {
-			continue
-		}
-		if _, known := members[k]; !known {
-			s, _ := co.State(k.group)
-			for _, m := range s.Members {
-				members[memberKey{k.group, m.ID}] = m
+		seen[of.group] = true
+		s, _ := co.State(of.group)
+		for _, m := range s.Members {
+			k := memberKey{of.group, m.ID}
+			at, ok := co.overdueAt(k, m)
+			if ok && (now.After(at) || delaysRebalance(s, m) && !m.SessionDeadline.After(target)) && !co.requestWaits(k) {
+				p := co.paces[k]
+				late[k] = overdue{p, p.responded, at.Add(stallAllowance), m.SessionDeadline.Sub(m.LastHeartbeat)}
 			}
-		}
-		m := members[k]
-		if m.SessionDeadline.IsZero() || m.ParkedIn != "" {
-			continue
-		}
-		session := m.SessionDeadline.Sub(m.LastHeartbeat)
-		at := p.overdueAt(session, co.clients[k].(*connClient).conn.Blocked.Ended())
-		if now.After(at) && !co.requestWaits(k) {
-			late[k] = overdue{p, p.responded, at.Add(stallAllowance), session}
 		}
 	}
 	return late
+}
+
+// overdueAt returns when a member's next heartbeat becomes overdue. ok is false if no heartbeat is
+// expected of it. It runs on the loop.
+func (co *Groups) overdueAt(k memberKey, m groups.MemberState) (at time.Time, ok bool) {
+	p := co.paces[k]
+	if p == nil || !co.awaitsHeartbeat(k) || m.SessionDeadline.IsZero() || m.ParkedIn != "" {
+		return at, false
+	}
+	return p.overdueAt(m.SessionDeadline.Sub(m.LastHeartbeat), co.clients[k].(*connClient).conn.Blocked.Ended()), true
+}
+
+// markIfStopped stops counting a member as heartbeating if its heartbeat is certainly overdue, and
+// reports whether it did. The caller has waited for the member. It runs on the loop.
+func (co *Groups) markIfStopped(k memberKey, m groups.MemberState) bool {
+	at, ok := co.overdueAt(k, m)
+	if !ok || time.Now().Before(at.Add(stallAllowance)) || co.requestWaits(k) {
+		return false
+	}
+	co.paces[k].stopped = true
+	return true
+}
+
+// delaysRebalance reports whether a rebalance cannot end without a request from a member that has
+// none waiting.
+func delaysRebalance(s groups.State, m groups.MemberState) bool {
+	switch s.Protocol {
+	case "classic":
+		return s.State != "Stable" || m.State == "Syncing"
+	case "share":
+		return false
+	}
+	return m.Epoch != s.Epoch
 }
 
 // awaitsHeartbeat reports whether a member counts as heartbeating and could send a heartbeat now.

@@ -91,8 +91,9 @@ func (co *Groups) awaited(t groups.Timer) []string {
 }
 
 // AwaitClients waits, in real time, until a timer no longer blocks: the members that it waits for
-// have sent their requests, or none of them is live.
-func (co *Groups) AwaitClients(t groups.Timer, limit time.Duration) error {
+// have sent their requests, or none of them is live. A member that has stopped heartbeating by the
+// end of the wait is not live. drain is as for AwaitOverdue.
+func (co *Groups) AwaitClients(t groups.Timer, limit time.Duration, drain func()) error {
 	ctx, cancel := context.WithTimeout(context.Background(), limit)
 	defer cancel()
 	stillBlocks := func() bool {
@@ -103,18 +104,25 @@ func (co *Groups) AwaitClients(t groups.Timer, limit time.Duration) error {
 	if !errors.Is(err, context.DeadlineExceeded) {
 		return err
 	}
+	drain()
 	var names []string
 	co.Loop.Do(func() {
+		if !stillBlocks() {
+			return
+		}
 		s, _ := co.State(t.Group)
 		label := display.MemberLabels(s)
 		for _, id := range co.awaited(t) {
 			for _, m := range s.Members {
-				if m.ID == id {
+				if m.ID == id && !co.markIfStopped(memberKey{t.Group, id}, m) {
 					names = append(names, label(m))
 				}
 			}
 		}
 	})
+	if len(names) == 0 {
+		return nil
+	}
 	return fmt.Errorf("the %s timer of group %q waits for %s, which did not respond within %s of real time; pause or evict members that should not respond",
 		t.Kind, t.Group, strings.Join(names, ", "), limit)
 }
