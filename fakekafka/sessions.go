@@ -92,8 +92,11 @@ func (s *FetchSessions) Reopened(ctx context.Context) error {
 
 // AwaitReopened waits until the client of each session that Evict or EvictAll has removed has
 // opened a new one, for at least one of the same partitions. Records that are produced afterwards
-// are fetched in the new session. The leftover session of a disconnected client is ignored if other
-// sessions were evicted with it.
+// are fetched in the new session.
+//
+// It ignores a session that was out of use, if one that was in use was evicted with it. A session
+// is out of use if its client has disconnected, or if each of its partitions was deleted, was taken
+// from the client in a rebalance, or is now fetched by that client from another broker.
 //
 // It fails at once if no session was evicted, as with clients that use none.
 func (s *FetchSessions) AwaitReopened(tb testing.TB) {

@@ -3,6 +3,8 @@ package fakekafka_test
 import (
 	"context"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -70,4 +72,74 @@ func TestReopenedFailsWithoutEviction(t *testing.T) {
 	dialRaw(t, k, "c").Do(fetchFrom(0, 0, -1, "o", 0))
 	require.Zero(t, k.FetchSessions().EvictAll())
 	require.Contains(t, failure(t, k.FetchSessions().AwaitReopened), "no session was evicted")
+}
+
+func TestReopenedIgnoresASessionThatItsClientHasMovedAwayFrom(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		client string  // of the session on broker 2
+		moved  []int32 // the partitions of that session
+		passes bool
+	}{
+		"all partitions moved":    {"c", []int32{0, 1}, true},
+		"one partition remains":   {"c", []int32{0}, false},
+		"another client has them": {"other", []int32{0, 1}, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			k := fk.Start(t, fk.Brokers(2), fk.Topic("o", 2, fk.Replicas(2)), fk.ManualClock(start))
+			dialBroker(t, k, "c", k.Addrs()[0]).openSession("o", 0, 1)
+			second := dialBroker(t, k, c.client, k.Addrs()[1])
+			second.openSession("o", c.moved...)
+			require.Equal(t, 2, k.FetchSessions().EvictAll())
+			require.ErrorContains(t, atOnce(k.FetchSessions().Reopened), "of broker 2")
+			second.openSession("o", c.moved...)
+			if err := atOnce(k.FetchSessions().Reopened); c.passes {
+				require.NoError(t, err)
+			} else {
+				require.ErrorContains(t, err, "has not replaced")
+			}
+		})
+	}
+}
+
+func TestReopenedIgnoresASessionOfLostPartitions(t *testing.T) {
+	t.Parallel()
+	for name, lose := range map[string]func(*fk.Cluster){
+		"still owned": nil,
+		"removed":     func(k *fk.Cluster) { k.Group("billing").Member("a").Evict() },
+		"deleted":     func(k *fk.Cluster) { k.Topic("orders").Delete() },
+	} {
+		t.Run(name, func(t *testing.T) {
+			k := fk.Start(t, fk.Topic("orders", 1), fk.Topic("o", 1))
+			joinRaw(t, k, "billing", "a").openSession("orders", 0)
+			b := dialRaw(t, k, "b")
+			b.openSession("o", 0)
+			if lose != nil {
+				lose(k)
+			}
+			require.Equal(t, 2, k.FetchSessions().EvictAll())
+			require.ErrorContains(t, atOnce(k.FetchSessions().Reopened), `client "b" has not replaced`)
+			b.openSession("o", 0)
+			if lose != nil {
+				require.NoError(t, atOnce(k.FetchSessions().Reopened))
+				return
+			}
+			require.ErrorContains(t, atOnce(k.FetchSessions().Reopened), `client "a" has not replaced`)
+			k.Group("billing").Member("a").Evict() // as if the eviction had crashed its consumer
+			require.ErrorContains(t, atOnce(k.FetchSessions().Reopened), `client "a" has not replaced`)
+		})
+	}
+}
+
+func TestReopenedNeedsTheSessionsOfTwoConsumersWithOneClientID(t *testing.T) {
+	t.Parallel()
+	fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
+		first, second := dialBroker(t, k, "c", k.Addrs()[0]), dialBroker(t, k, "c", k.Addrs()[1])
+		first.Send(fetchFrom(time.Minute, first.openSession("o", 0), 1, "o"))
+		synctest.Wait()
+		second.openSession("o", 0)
+		require.Equal(t, 2, k.FetchSessions().EvictAll())
+		second.openSession("o", 0)
+		require.ErrorContains(t, atOnce(k.FetchSessions().Reopened), "has not replaced")
+	}, fk.Brokers(2), fk.Topic("o", 1, fk.Replicas(2)))
 }

@@ -184,6 +184,9 @@ func validIsolation(level int8) bool { return level == 0 || level == 1 }
 func (f *fetchOp) full(req *kmsg.FetchRequest, kind fetchsession.Kind) (protocol.Response, error) {
 	list := fetchsession.Merge(f.partitions(req), f.byID)
 	opening := &openSession{disconnected: f.r.Peer.Done()}
+	if kind == fetchsession.Full {
+		opening.used = f.h.sessionUses.Add(1)
+	}
 	f.box = &opening.inbox
 	targets := f.targetBuf
 	if f.watches = kind == fetchsession.Full; f.watches || cap(targets) < len(list) {
@@ -320,7 +323,7 @@ func (f *fetchOp) incremental(req *kmsg.FetchRequest, id, epoch int32) (protocol
 		return f.full(req, fetchsession.Sessionless)
 	}
 	f.session, f.box, f.watches = o, &o.inbox, true
-	o.disconnected = f.r.Peer.Done()
+	o.disconnected, o.used = f.r.Peer.Done(), f.h.sessionUses.Add(1)
 	a, err := f.incrementalResponse(req)
 	if o.closed && o.waiter == nil {
 		o.unwatch()

@@ -43,6 +43,7 @@ type openSession struct {
 	closed bool      // it has left the cache; its partitions are unwatched once no request waits
 
 	disconnected <-chan struct{} // closed with the connection that used the session last
+	used         uint64          // Handler.sessionUses at the start of its latest request
 }
 
 // shard returns a shard by its index, and creates it if needed.
@@ -166,20 +167,6 @@ func (f *fetchSessions) record(kind groups.EventKind, s *fetchsession.Session, w
 	f.h.Journal.Post(groups.Event{
 		Kind: kind, ClientID: s.ClientID(), Cause: fmt.Sprintf("broker %d, session %d: %s", f.broker, s.ID(), why),
 	})
-}
-
-// list describes the open sessions in order of ID.
-func (f *fetchSessions) list() []fetchsession.Info {
-	var list []fetchsession.Info
-	f.eachShard(func(sh *sessionShard) {
-		for _, s := range sh.Sessions() {
-			o := s.Holder.(*openSession)
-			o.mu.Lock()
-			list = append(list, s.Info())
-			o.mu.Unlock()
-		}
-	})
-	return list
 }
 
 // addTo adds the shards' statistics to sum.

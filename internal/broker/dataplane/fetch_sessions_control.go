@@ -17,10 +17,8 @@ type FetchSession struct {
 // FetchSessions returns the open sessions, ordered by broker and ID.
 func (h *Handler) FetchSessions() []FetchSession {
 	var all []FetchSession
-	for _, n := range h.allCaches() {
-		for _, info := range n.list() {
-			all = append(all, FetchSession{n.broker, info})
-		}
+	for _, s := range h.sessionsInOrder() {
+		all = append(all, s.FetchSession)
 	}
 	return all
 }

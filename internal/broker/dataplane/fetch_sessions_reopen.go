@@ -5,7 +5,6 @@ import (
 	"sync"
 
 	"github.com/fakekafka/fakekafka/fetchsession"
-	"github.com/fakekafka/fakekafka/internal/concurrent"
 )
 
 // Evictions evicts fetch sessions and tracks which of them their clients have yet to replace.
@@ -20,35 +19,36 @@ type Evictions struct {
 type sessionKey struct{ broker, id int32 }
 
 type eviction struct {
-	FetchSession
-	connected bool // the connection that used it last was open
+	sessionUse
+	// wanted lists the partitions that the client was still to read in the session, as far as its
+	// connection and its group show.
+	wanted []fetchsession.MemberInfo
 }
 
 // Evict removes the sessions that match, and returns their number.
 func (e *Evictions) Evict(h *Handler, match func(FetchSession) bool) (n int) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	open := h.FetchSessions()
+	open := h.sessionsInOrder()
 	e.dropReplaced(open)
 	e.known = map[sessionKey]bool{}
 	for _, s := range open {
-		if !match(s) {
+		if !match(s.FetchSession) {
 			e.known[sessionKey{s.Broker, s.ID}] = true
 			continue
 		}
-		cache := h.cache(s.Broker)
-		if cache == nil {
-			continue
-		}
-		if connected := cache.connected(s.ID); cache.evict(s.ID, "evicted by the test") {
-			e.pending = append(e.pending, eviction{s, connected})
+		if wanted := h.wantedPartitions(s); h.cache(s.Broker).evict(s.ID, "evicted by the test") {
+			e.pending = append(e.pending, eviction{s, wanted})
 			n++
 		}
 	}
-	// A crashed client leaves its session behind and will not replace it. If all sessions lack a
-	// connection, the test has just dropped the connections and expects the clients to return.
-	if slices.ContainsFunc(e.pending, func(v eviction) bool { return v.connected }) {
-		e.pending = slices.DeleteFunc(e.pending, func(v eviction) bool { return !v.connected })
+	// A client does not replace a session that it no longer uses. If that is true of all sessions,
+	// the test has just dropped the connections or started a rebalance, and expects the clients to
+	// return.
+	latest := latestUses(open)
+	unused := func(v eviction) bool { return len(v.wanted) == 0 || latest.supersede(v) }
+	if slices.ContainsFunc(e.pending, func(v eviction) bool { return !unused(v) }) {
+		e.pending = slices.DeleteFunc(e.pending, unused)
 	}
 	e.any = len(e.pending) > 0
 	return n
@@ -61,11 +61,11 @@ func (e *Evictions) Any() bool {
 	return e.any
 }
 
-// Unreplaced returns the evicted sessions that no open session has replaced yet.
+// Unreplaced returns the evicted sessions that were in use and have not been replaced yet.
 func (e *Evictions) Unreplaced(h *Handler) (sessions []FetchSession) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	e.dropReplaced(h.FetchSessions())
+	e.dropReplaced(h.sessionsInOrder())
 	for _, v := range e.pending {
 		sessions = append(sessions, v.FetchSession)
 	}
@@ -74,7 +74,10 @@ func (e *Evictions) Unreplaced(h *Handler) (sessions []FetchSession) {
 
 // dropReplaced forgets the evictions that a new session replaces. Clients may share an ID, so each
 // new session replaces at most one: the one with which it has the most partitions in common.
-func (e *Evictions) dropReplaced(open []FetchSession) {
+func (e *Evictions) dropReplaced(open []sessionUse) {
+	if len(e.pending) == 0 {
+		return
+	}
 	for _, s := range open {
 		key := sessionKey{s.Broker, s.ID}
 		if e.known[key] {
@@ -93,6 +96,8 @@ func (e *Evictions) dropReplaced(open []FetchSession) {
 			e.pending, e.known[key] = slices.Delete(e.pending, best, best+1), true
 		}
 	}
+	// The client may have been about to move a session's partitions to its other sessions.
+	e.pending = slices.DeleteFunc(e.pending, latestUses(open).supersede)
 }
 
 func commonPartitions(a, b []fetchsession.MemberInfo) (n int) {
@@ -110,19 +115,4 @@ func commonPartitions(a, b []fetchsession.MemberInfo) (n int) {
 		}
 	}
 	return n
-}
-
-// connected reports whether the connection that last used a session is open.
-func (f *fetchSessions) connected(id int32) bool {
-	sh := f.shardOf(id)
-	sh.mu.Lock()
-	defer sh.mu.Unlock()
-	s := sh.Session(id)
-	if s == nil {
-		return false
-	}
-	o := s.Holder.(*openSession)
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	return !concurrent.Closed(o.disconnected)
 }

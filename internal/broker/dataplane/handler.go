@@ -37,7 +37,8 @@ type Deps struct {
 // Handler serves the APIs that read and write partition logs.
 type Handler struct {
 	Deps
-	produces atomic.Int64
+	produces    atomic.Int64
+	sessionUses atomic.Uint64 // orders the requests of all fetch sessions; clocks may stand still
 
 	mu     sync.Mutex                                   // serializes replacements of caches
 	caches concurrent.Pointer[map[int32]*fetchSessions] // by broker; the map is immutable

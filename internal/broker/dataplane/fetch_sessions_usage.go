@@ -1,0 +1,80 @@
+package dataplane
+
+import (
+	"slices"
+
+	"github.com/fakekafka/fakekafka/fetchsession"
+	"github.com/fakekafka/fakekafka/internal/concurrent"
+)
+
+// This file decides whether a client still uses a fetch session. A client that has nothing left to
+// read from a broker sends it no further request, so the session stays there with its partitions.
+// Silence alone proves nothing, because a client is also silent while it has buffered records.
+
+// sessionUse is a snapshot of a session and of its latest request.
+type sessionUse struct {
+	FetchSession
+	used         uint64 // see openSession
+	waiting      bool   // the request is still waiting for records
+	disconnected <-chan struct{}
+}
+
+// sessionsInOrder returns the open sessions, ordered by broker and ID.
+func (h *Handler) sessionsInOrder() (all []sessionUse) {
+	for _, cache := range h.allCaches() {
+		cache.eachShard(func(sh *sessionShard) {
+			for _, s := range sh.Sessions() {
+				o := s.Holder.(*openSession)
+				o.mu.Lock()
+				all = append(all, sessionUse{FetchSession{cache.broker, s.Info()}, o.used, o.waiter != nil, o.disconnected})
+				o.mu.Unlock()
+			}
+		})
+	}
+	return all
+}
+
+// wantedPartitions returns a session's partitions, except those that its client has lost in a
+// rebalance and those that were deleted. It returns none if the client has disconnected.
+func (h *Handler) wantedPartitions(s sessionUse) []fetchsession.MemberInfo {
+	if concurrent.Closed(s.disconnected) {
+		return nil
+	}
+	meta := h.Meta.Load()
+	return slices.DeleteFunc(slices.Clone(s.Partitions), func(m fetchsession.MemberInfo) bool {
+		p := meta.Partition(m.Topic, m.Partition.Partition)
+		return p == nil || p.Deliveries.Released(s.disconnected)
+	})
+}
+
+type clientPartition struct {
+	client, topic string
+	partition     int32
+}
+
+// lastUses has, for each client and partition, the most recently used session that contains it.
+type lastUses map[clientPartition]*sessionUse
+
+func latestUses(sessions []sessionUse) lastUses {
+	latest := lastUses{}
+	for i := range sessions {
+		s := &sessions[i]
+		for _, m := range s.Partitions {
+			key := clientPartition{s.ClientID, m.Topic, m.Partition.Partition}
+			if other := latest[key]; other == nil || other.used < s.used {
+				latest[key] = s
+			}
+		}
+	}
+	return latest
+}
+
+// supersede reports whether the client has gone on to read all wanted partitions of an evicted
+// session from other brokers, as it does after a leader change or a redirect to its rack. If a
+// request was waiting in the session, those reads are another consumer's with the same client ID.
+func (l lastUses) supersede(v eviction) bool {
+	return !v.waiting && len(v.wanted) > 0 && !slices.ContainsFunc(v.wanted, func(m fetchsession.MemberInfo) bool {
+		s := l[clientPartition{v.ClientID, m.Topic, m.Partition.Partition}]
+		return s == nil || s.Broker == v.Broker || s.used < v.used
+	})
+}
