@@ -183,7 +183,7 @@ func TestAwaitFetchingSaysWhatIsNotFetched(t *testing.T) {
 	t.Parallel()
 	_, g, _ := billing(t, inRange, fakekafka.WaitLimit(50*time.Millisecond))
 	require.Contains(t, failure(t, func(tb testing.TB) { g.AwaitFetching(tb) }),
-		"wanted every owned partition to be fetched; after")
+		"wanted every partition to be fetched; after")
 	require.Contains(t, failure(t, func(tb testing.TB) { g.AwaitFetching(tb) }),
 		"worker-1 is not fetching orders 0-2; worker-2 is not fetching orders 3-5")
 }

@@ -141,3 +141,24 @@ func TestAddedPartitionsStayPendingInADataDirectory(t *testing.T) {
 	k.Close()
 	require.Contains(t, canceled(t, stableWith(fakekafka.Start(t, dir).Group("billing"), 1)), "no member owns orders 1 yet")
 }
+
+// The raw member assigns itself only partition 0.
+func TestFetchingNeedsAnOwnerForEveryPartition(t *testing.T) {
+	t.Parallel()
+	for partitions, want := range map[int]string{1: "", 3: "the assignment gives orders 1 2 to no member"} {
+		k := fakekafka.Start(t, fakekafka.Topic("orders", partitions))
+		joinRaw(t, k, "billing", "worker-1").Do(fetchFrom(0, 0, -1, "orders", 0))
+		if g := k.Group("billing"); want == "" {
+			g.AwaitFetching(t)
+		} else {
+			require.Contains(t, canceled(t, g.Fetching), want)
+		}
+	}
+}
+
+func TestFetchingNeedsATopic(t *testing.T) {
+	eachStrategy(t, func(t *testing.T, _ string, g team) {
+		g.add("a", "orders")
+		require.Contains(t, canceled(t, g.Fetching), "no member owns a partition")
+	}, fakekafka.AutoCreateTopics(false))
+}

@@ -9,7 +9,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/run/bubble"
 )
 
-// Fetching waits until the group is stable and each member fetches all of its partitions.
+// Fetching is like [Group.AwaitFetching], but returns an error. The context bounds the wait.
 func (g *Group) Fetching(ctx context.Context) error { return g.fetching(ctx, g.k.progress()) }
 
 func (g *Group) fetching(ctx context.Context, c *progress.Checker) error {
@@ -17,14 +17,17 @@ func (g *Group) fetching(ctx context.Context, c *progress.Checker) error {
 	if err := g.nameless(); err != nil {
 		return g.failed(fmt.Errorf("wanted a group that fetches: %w", err))
 	}
-	return g.unmet(g.k.await(ctx, "every owned partition to be fetched", func() (bool, string) { return c.Fetching(g.id) }), 1)
+	return g.unmet(g.k.await(ctx, "every partition to be fetched", func() (bool, string) { return c.Fetching(g.id) }), 1)
 }
 
-// AwaitFetching waits until the group is stable and every member fetches every partition that it
-// owns. Each member then has a position, so a record produced from now on reaches it, even with
-// auto.offset.reset=latest. After an eager rebalance a member must fetch again, even a partition
-// that it owned before. A member does not count as fetching if its client is disconnected or
-// paused, or has stopped fetching a partition although it has no records left to process.
+// AwaitFetching waits until the group is stable, every partition of its subscribed topics has an
+// owner, and every owner fetches its partitions. Each member then has a position, so a record
+// produced from now on reaches it, even with auto.offset.reset=latest. It keeps waiting while none
+// of the group's topics has been created.
+//
+// After an eager rebalance a member must fetch again, even a partition that it owned before. A
+// member does not count as fetching if its client is disconnected or paused, or has stopped
+// fetching a partition although it has no records left to process.
 //
 // A client may add a partition only when its current fetch returns, so the wait can take as long as
 // one empty fetch. Fetches are attributed to members by client ID; see [Group.Skipped].

@@ -20,7 +20,7 @@ func TestTopicThatKafkaGoCreatesTooLateIsPendingOnlyWithRecords(t *testing.T) {
 	r := kafka.NewReader(kafka.ReaderConfig{Brokers: f.k.Addrs(), GroupID: "g", Topic: "later"})
 	defer r.Close()
 	f.g.AwaitAssignment(t, fakekafka.Assignment{kafka.DefaultClientID: nil})
-	f.g.AwaitFetching(t)
+	require.ErrorContains(t, f.g.Fetching(canceled(t)), "the assignment gives later 0 to no member")
 	f.k.AwaitIdle(t)
 
 	require.NoError(t, f.k.Topic("later").Produce(fakekafka.V("x")))

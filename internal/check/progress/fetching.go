@@ -8,11 +8,12 @@ import (
 	"github.com/fakekafka/fakekafka/internal/check/diagnose"
 	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
 	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/text/display"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
-// Fetching reports whether a group is stable and each member fetches all of its partitions. It
-// needs the embedded broker.
+// Fetching reports whether a group is stable, every partition of its subscribed topics has an
+// owner, and each member fetches all of its partitions. It needs the embedded broker.
 func (c *Checker) Fetching(id string) (ok bool, saw string) {
 	g, ok := c.group(id)
 	if !ok {
@@ -21,7 +22,7 @@ func (c *Checker) Fetching(id string) (ok bool, saw string) {
 	if ok, saw := g.stable(); !ok {
 		return false, saw
 	}
-	idle := g.returningProcesses()
+	idle := append(g.returningProcesses(), g.unowned()...)
 	var hints []string
 	for _, m := range g.Members {
 		// A static member keeps its partitions when its process is gone.
@@ -48,6 +49,28 @@ func (c *Checker) Fetching(id string) (ok bool, saw string) {
 	sorted.Sort(idle)
 	sorted.Sort(hints)
 	return len(idle) == 0, strings.Join(idle, "; ") + textfmt.Lines(textfmt.Few(hints, "partitions"))
+}
+
+// unowned describes the partitions that a stable group leaves without an owner. If the group has
+// nothing to own, it says so, unless that is because its topics were deleted.
+func (g group) unowned() (all []string) {
+	owned := g.ownedPartitions()
+	for _, topic := range sorted.Keys(g.subscribed()) {
+		var missing []int32
+		n, _ := g.b.Partitions(topic)
+		for p := range n {
+			if !owned[topic][p] {
+				missing = append(missing, p)
+			}
+		}
+		if len(missing) > 0 {
+			all = append(all, fmt.Sprintf("the assignment gives %s %s to no member", display.Name(topic), textfmt.Ranges(missing)))
+		}
+	}
+	if len(all) == 0 && len(owned) == 0 && !g.ledger.Ownership.LostAllTopics() {
+		return []string{"no member owns a partition"}
+	}
+	return textfmt.Few(all, "topics")
 }
 
 func (g group) fetches(m groups.MemberState, tp ledger.TopicPartition) (ok bool, hint string) {

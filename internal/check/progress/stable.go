@@ -55,19 +55,25 @@ func (g group) stable() (ok bool, saw string) {
 	return true, ""
 }
 
-// pendingMetadata describes the changes to topics that the group has yet to act on.
-func (g group) pendingMetadata() (pending []string) {
-	meta, owned := g.broker.Meta.Load(), map[string]map[int32]bool{}
+// ownedPartitions returns the set of partitions that members own, by topic.
+func (g group) ownedPartitions() map[string]map[int32]bool {
+	owned := map[string]map[int32]bool{}
 	for _, m := range g.Members {
 		for topic, partitions := range m.Owned {
-			if owned[topic] == nil {
-				owned[topic] = map[int32]bool{}
-			}
 			for _, p := range partitions {
+				if owned[topic] == nil {
+					owned[topic] = map[int32]bool{}
+				}
 				owned[topic][p] = true
 			}
 		}
 	}
+	return owned
+}
+
+// pendingMetadata describes the changes to topics that the group has yet to act on.
+func (g group) pendingMetadata() (pending []string) {
+	meta, owned := g.broker.Meta.Load(), g.ownedPartitions()
 	hint := ""
 	if g.Protocol == "classic" {
 		hint = "; the group's leader assigns new partitions after its next metadata refresh, " +
