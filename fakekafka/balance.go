@@ -22,6 +22,7 @@ func (g *Group) balanced() (ok bool, saw string) {
 	if !ok {
 		return false, g.nothing()
 	}
+	s = g.clientView(s)
 	load := make([]int, len(s.Members))
 	busiest := map[string]int{} // by topic, the index of the owner with the highest load
 	for i, m := range s.Members {

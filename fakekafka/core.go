@@ -28,6 +28,8 @@ type clusterTest struct{ k *Cluster }
 
 func (t clusterTest) Embedded() *broker.Cluster { return t.k.embedded() }
 
+func (t clusterTest) ClientView(group string) GroupState { return (&Group{t.k, group}).ownedState() }
+
 func (t clusterTest) Report(call string, err error) error {
 	t.k.mark.Helper()
 	return t.k.steered(call, err)

@@ -18,10 +18,10 @@ import (
 // group.instance.id or member ID, as in [Group.Member].
 type Assignment map[string]map[string][]int32
 
-// Assignment returns what each member owns now, without partitions that it must revoke. It names
-// members by client ID, or by member ID if the client ID is ambiguous. A classic group of another
-// type than "consumer", as in Kafka Connect, has no partitions; [GroupState] has the raw
-// assignments.
+// Assignment returns what each member owns now. As for [Group.Owner], that includes partitions that
+// a member has been told to revoke and has not given up yet. It names members by client ID, or by
+// member ID if the client ID is ambiguous. A classic group of another type than "consumer", as in
+// Kafka Connect, has no partitions; [GroupState] has the raw assignments.
 func (g *Group) Assignment() Assignment { return assignmentOf(g.ownedState()) }
 
 func assignmentOf(s GroupState) Assignment {
@@ -118,7 +118,7 @@ func (g *Group) hasAssignment(want Assignment) func() (bool, string) {
 		if !ok {
 			return false, g.nothing()
 		}
-		same, saw := want.matches(g.keepOwned(s))
+		same, saw := want.matches(g.clientView(s))
 		if !same {
 			saw += g.misnamedIn(want)
 		}
@@ -163,7 +163,7 @@ func (g *Group) Owner(topic string, partition int32) (member string, ok bool) {
 
 func ownerIn(s GroupState, topic string, partition int32) (MemberState, bool) {
 	for _, m := range s.Members {
-		if slices.Contains(m.Owned[topic], partition) || slices.Contains(m.Revoking[topic], partition) {
+		if slices.Contains(m.Owned[topic], partition) {
 			return m, true
 		}
 	}
@@ -207,7 +207,8 @@ func (g *Group) hasOwner(topic string, partition int32, member string) func() (b
 		if !ok {
 			return false, g.nothing()
 		}
-		owner, owned := ownerIn(g.keepOwned(s), topic, partition)
+		s = g.clientView(s)
+		owner, owned := ownerIn(s, topic, partition)
 		called := display.MembersNamed(s, member)
 		if owned && len(called) == 1 && (called[0].ID == owner.ID || s.Protocol == "share" && slices.Contains(called[0].Owned[topic], partition)) {
 			return true, ""

@@ -37,7 +37,7 @@ func (g *Group) uncommittedText(s GroupState, topic string, partition int32) str
 		return "a share group, which commits no offsets; use AwaitAcknowledged or AwaitLag"
 	}
 	if _, end, ok := g.k.core.Backend.LogEnds(topic, partition); ok {
-		return fmt.Sprintf("no committed offset, of a log that ends at %d%s", end, unownedText(s, topic, partition))
+		return fmt.Sprintf("no committed offset, of a log that ends at %d%s", end, unownedText(g.clientView(s), topic, partition))
 	}
 	return "no committed offset" + g.misnamed(topic, partition)
 }

@@ -2,10 +2,10 @@ package fakekafka
 
 import (
 	"fmt"
-	"slices"
 	"testing"
 	"time"
 
+	"github.com/fakekafka/fakekafka/internal/check/progress"
 	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
 	"github.com/fakekafka/fakekafka/internal/evidence/ownership"
 	"github.com/fakekafka/fakekafka/internal/text/display"
@@ -85,43 +85,16 @@ func (g *Group) RequireNoDoubleOwner(tb testing.TB) {
 	g.requireNoFindings(tb, "wanted never two owners of a partition", "got", (*ledger.Group).DoubleOwners)
 }
 
-// ownedState is State after keepOwned.
+// ownedState is State with what the clients own; see [progress.ClientView].
 func (g *Group) ownedState() GroupState {
 	s := GroupState{ID: g.id}
 	g.k.core.Backend.Look(func() {
 		if have, ok := g.k.core.Backend.GroupState(g.id); ok {
-			s = g.keepOwned(have)
+			s = g.clientView(have)
 		}
 	})
 	return s
 }
 
-// keepOwned removes from a classic member's assignment what its client has given up or has not
-// received yet. The coordinator does not track that. It runs on the control loop.
-func (g *Group) keepOwned(s GroupState) GroupState {
-	if g.k.IsReal() {
-		return s
-	}
-	model := g.k.embedded().Groups.Ledger().Ownership(g.id)
-	if model == nil {
-		return s
-	}
-	s.Members = slices.Clone(s.Members)
-	for i, m := range s.Members {
-		if m.Protocol != "classic" || m.Owned == nil {
-			continue
-		}
-		owned, revoking := map[string][]int32{}, map[string][]int32{}
-		for topic, partitions := range model.Owned(m.ID) {
-			for _, p := range partitions {
-				if _, assigned := slices.BinarySearch(m.Owned[topic], p); assigned {
-					owned[topic] = append(owned[topic], p)
-				} else {
-					revoking[topic] = append(revoking[topic], p)
-				}
-			}
-		}
-		s.Members[i].Owned, s.Members[i].Revoking = owned, revoking
-	}
-	return s
-}
+// clientView runs on the control loop.
+func (g *Group) clientView(s GroupState) GroupState { return progress.ClientView(g.k.core.Backend, s) }

@@ -2,6 +2,7 @@ package fakekafka_test
 
 import (
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -207,4 +208,32 @@ func TestFencedMemberIsInterruptedUntilItRejoins(t *testing.T) {
 		require.Equal(t, "a", in[0].To)
 		require.Contains(t, in[0].Cause, "a fenced")
 	}, fakekafka.Topic("orders", 1))
+}
+
+func TestMemberOwnsAPartitionUntilItHasRevokedIt(t *testing.T) {
+	eachStrategy(t, func(t *testing.T, strategy string, g team) {
+		a := g.add("a", "orders")
+		require.NoError(t, g.k.Topic("orders").Produce(fakekafka.V("x").On(0), fakekafka.V("y").On(1)))
+		if strategy == "eager" {
+			require.NoError(t, a.FallSilent())
+		} else {
+			require.NoError(t, a.RefuseRevoke(true))
+		}
+		g.join("b", "", "orders")
+		both := map[string][]int32{"orders": {0, 1}}
+		require.Equal(t, both, a.Owned())
+		require.Equal(t, both, g.Assignment()["a"])
+		require.Empty(t, g.Assignment()["b"])
+		g.RequireOwner(t, "orders", 0, "a")
+		g.RequireOwner(t, "orders", 1, "a")
+		require.Equal(t, 2, strings.Count(canceled(t, caughtUp(g.Group)), "owned by a"))
+		require.Contains(t, failure(t, func(tb testing.TB) { g.RequireAssignment(tb, g.Assignment()) }), "a: orders 0 1, as wanted")
+		require.Contains(t, failure(t, g.RequireBalanced), "could move from a, which has 2")
+
+		require.NoError(t, a.RefuseRevoke(false))
+		require.NoError(t, a.Speak())
+		g.AwaitStable(t, 2)
+		require.Len(t, g.Assignment()["a"]["orders"], 1)
+		g.RequireBalanced(t)
+	}, fakekafka.Topic("orders", 2))
 }

@@ -2,6 +2,7 @@ package web_test
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -40,6 +41,26 @@ func TestHandlerNeedsATokenForOtherMachines(t *testing.T) {
 	require.ErrorContains(t, err, "without spaces")
 	_, err = web.NewHandler(fakekafka.Start(t, fakekafka.User("alice", "secret")))
 	require.ErrorContains(t, err, "requires authentication")
+}
+
+func TestGroupListsTheOwnerOfAPartitionThatIsBeingRevoked(t *testing.T) {
+	t.Parallel()
+	for _, m := range []fakekafka.Member{{Protocol: fakekafka.Consumer}, {Assignors: []string{"cooperative-sticky"}}} {
+		k := fakekafka.Start(t, fakekafka.Topic("t", 2))
+		m.ClientID, m.Topics, m.RefuseRevoke = "a", []string{"t"}, true
+		k.Join("g", m)
+		k.Group("g").AwaitStable(t, 1)
+		m.ClientID = "b"
+		k.Join("g", m)
+		h, err := web.NewHandler(k)
+		require.NoError(t, err)
+		var group struct{ Offsets []struct{ Owners []string } }
+		require.NoError(t, json.Unmarshal(get(h, "/api/v1/groups/g", "[::1]:1", "").Body.Bytes(), &group))
+		require.Len(t, group.Offsets, 2)
+		for _, o := range group.Offsets {
+			require.Equal(t, []string{"a"}, o.Owners)
+		}
+	}
 }
 
 func TestLibraryDoesNotLinkTheServer(t *testing.T) {

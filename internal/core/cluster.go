@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"testing"
 
+	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/backend"
 	"github.com/fakekafka/fakekafka/internal/broker"
 	"github.com/fakekafka/fakekafka/internal/concurrent"
@@ -30,6 +31,9 @@ type Cluster struct {
 type Test interface {
 	// Embedded returns the in-process broker. On a real cluster it skips the test instead.
 	Embedded() *broker.Cluster
+	// ClientView returns a group's state with what its clients own, as Group.Assignment reports it.
+	// Each member's Revoking is a part of its Owned.
+	ClientView(group string) groups.State
 	// Report returns the error of a call as package fakekafka does, and fails the test.
 	Report(call string, err error) error
 	// Within runs a wait with the cluster's WaitLimit, and fails tb if it returns an error.

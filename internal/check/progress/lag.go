@@ -122,7 +122,7 @@ func (l Lag) String() string {
 		return l.Unknown
 	}
 	owners := map[ledger.TopicPartition]string{}
-	for _, m := range l.g.Members {
+	for _, m := range ClientView(l.g.b, l.g.State).Members {
 		for topic, partitions := range m.Owned {
 			for _, p := range partitions {
 				owners[ledger.TopicPartition{Topic: topic, Partition: p}] = ", owned by " + diagnose.MemberLabel(m)

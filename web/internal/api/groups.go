@@ -65,7 +65,7 @@ func summarize(s fakekafka.GroupState, lags []fakekafka.PartitionLag) groupSumma
 }
 
 func (s *server) describeGroup(g *fakekafka.Group) group {
-	state, lags, paused := g.State(), g.LagByPartition(), s.k.PausedClients()
+	state, lags, paused := s.core.ClientView(g.ID()), g.LagByPartition(), s.k.PausedClients()
 	owners := map[topicPartition][]string{}
 	for _, m := range state.Members {
 		for topic, partitions := range m.Owned {

@@ -814,6 +814,7 @@ components:
         archived: {type: array, items: {type: string}, description: "The first 100 ranges of records that a share group gave up on."}
     Member:
       type: object
+      description: "`owned` has what the client has received and not given up. `revoking` is the part of it that the client must give up."
       required: [id, client_id, instance_id, host, state, epoch, paused, subscribed, owned, revoking]
       properties:
         id: {type: string}
@@ -837,7 +838,7 @@ components:
         committed: {type: integer, format: int64, nullable: true}
         end_offset: {type: integer, format: int64}
         lag: {type: integer, format: int64}
-        owners: {type: array, items: {type: string}, description: "Client IDs."}
+        owners: {type: array, items: {type: string}, description: "Client IDs. A client owns a partition until it has revoked it."}
     Sessions:
       type: object
       required: [sessions, clients, cached_partitions, evictions, forced_evictions]

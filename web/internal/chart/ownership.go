@@ -3,6 +3,7 @@ package chart
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"strings"
 	"time"
 
@@ -167,7 +168,9 @@ func (h *history) adopt(state fakekafka.GroupState, now time.Time) {
 	}
 	for _, s := range state.Members {
 		m := h.member(&fakekafka.Event{Member: s.ID, ClientID: s.ClientID, InstanceID: s.InstanceID})
-		for p := range partitionSet(s.Owned) {
+		owned := partitionSet(s.Owned)
+		maps.Copy(owned, partitionSet(s.Revoking))
+		for p := range owned {
 			if l := h.lane(p); len(l.periods) == 0 {
 				m.owned[p] = &period{Span{h.base, Open}, m.name}
 				l.periods = append(l.periods, m.owned[p])

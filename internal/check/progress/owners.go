@@ -1,0 +1,58 @@
+package progress
+
+import (
+	"slices"
+
+	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/backend"
+	"github.com/fakekafka/fakekafka/internal/evidence/ownership"
+	"github.com/fakekafka/fakekafka/internal/sorted"
+)
+
+// ClientView returns a group's state with what its clients own. Each member's Owned has all that
+// its client has received and not given up, and Revoking is the part of it that the client must
+// give up. The coordinator's Owned differs: it omits partitions that are being revoked, and for a
+// classic member it is the latest stored assignment. ClientView runs on the control loop.
+func ClientView(b backend.Backend, s groups.State) groups.State {
+	var model *ownership.Group // nil on a real cluster
+	if e, ok := b.(backend.Embedded); ok {
+		model = e.Groups.Ledger().Ownership(s.ID)
+	}
+	s.Members = slices.Clone(s.Members)
+	for i := range s.Members {
+		m := &s.Members[i]
+		if model != nil && m.Protocol == "classic" {
+			if owned := model.Owned(m.ID); owned != nil {
+				m.Owned, m.Revoking = owned, difference(owned, m.Owned)
+			} else if m.Revoking = nil; m.Owned != nil {
+				m.Owned = map[string][]int32{}
+			}
+		} else if len(m.Revoking) > 0 {
+			m.Owned = union(m.Owned, m.Revoking)
+		}
+	}
+	return s
+}
+
+func union(a, b map[string][]int32) map[string][]int32 {
+	all := map[string][]int32{}
+	for _, set := range []map[string][]int32{a, b} {
+		for topic, partitions := range set {
+			all[topic] = slices.Compact(sorted.Values(slices.Values(append(all[topic], partitions...))))
+		}
+	}
+	return all
+}
+
+// difference returns the partitions of a that are not in b, whose lists are sorted.
+func difference(a, b map[string][]int32) map[string][]int32 {
+	rest := map[string][]int32{}
+	for topic, partitions := range a {
+		for _, p := range partitions {
+			if _, ok := slices.BinarySearch(b[topic], p); !ok {
+				rest[topic] = append(rest[topic], p)
+			}
+		}
+	}
+	return rest
+}
