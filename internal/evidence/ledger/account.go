@@ -33,6 +33,8 @@ type account struct {
 	committed int64 // -1 if there is no committed offset
 	withinLog int64 // the latest committed offset that was not beyond the log end
 	floor     int64 // records below it were committed once; only an admin reset lowers it
+	// endAtCommit is the log end offset when a consumer last changed the committed offset, or 0.
+	endAtCommit int64
 
 	passed  int64           // where the next commit starts to pass over records; -1 for the start position
 	starts  starts          // of retired readers

@@ -31,6 +31,7 @@ func (g *Group) applyOffsets(e *groups.Event) {
 			case groups.EventOffsetsAborted:
 				a.takePending(e.Offset)
 			case groups.EventCommitted:
+				a.noteEndAtCommit(e, log)
 				if e.Member != "" {
 					a.addCommit(g.checkCommit(a, e, log))
 					a.committedPast(e)

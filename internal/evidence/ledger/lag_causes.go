@@ -1,0 +1,53 @@
+package ledger
+
+import "github.com/fakekafka/fakekafka/groups"
+
+// LagEvidence is what the ledger knows about why a group has not committed a partition's records.
+type LagEvidence struct {
+	// SkippedTo is the highest offset to which an owner skipped, if that is beyond the committed
+	// offset. Otherwise it is 0. Skip describes that skip.
+	SkippedTo int64
+	Skip      string
+	// CommittedAtRecord means that a consumer committed an offset that was already in the log, and
+	// that the group has fetched beyond it.
+	CommittedAtRecord bool
+	// CommittedPastRecords means that a consumer committed the log end offset, or all that the
+	// group has fetched.
+	CommittedPastRecords bool
+}
+
+// LagEvidence returns the evidence for a partition.
+func (g *Group) LagEvidence(tp TopicPartition) (e LagEvidence) {
+	a := g.accounts[tp]
+	if a == nil {
+		return e
+	}
+	a.p.mu.Lock()
+	defer a.p.mu.Unlock()
+	for _, s := range a.skips {
+		if f, ok := a.evaluateSkip(s); ok && !f.Uncertain && s.offset > max(a.committed, e.SkippedTo) {
+			e.SkippedTo, e.Skip = s.offset, f.Text
+		}
+	}
+	reach := a.reach
+	for _, r := range a.readers {
+		if r.attribution() == own {
+			reach = max(reach, r.reach)
+		}
+	}
+	if a.endAtCommit > 0 && a.committed >= 0 && reach > 0 {
+		e.CommittedAtRecord = a.committed < min(reach, a.endAtCommit)
+		e.CommittedPastRecords = a.committed >= reach || a.committed >= a.endAtCommit
+	}
+	return e
+}
+
+// noteEndAtCommit must be called before a commit is applied to the account.
+func (a *account) noteEndAtCommit(e *groups.Event, log Log) {
+	switch admin := e.Member == "" && e.ClientID != ""; {
+	case admin:
+		a.endAtCommit = 0
+	case e.Offset != a.committed: // an idle consumer repeats its commit
+		a.endAtCommit = log.Bounds().To
+	}
+}
