@@ -222,7 +222,7 @@ func (a *App) exited(ctx context.Context) error {
 	if err := a.Err(); err != nil {
 		text += fmt.Sprintf("; its last error was: %v", err)
 	}
-	return &waitError{text, ctx.Err()}
+	return &waitError{text + virtualTimeHint(ctx.Err()), ctx.Err()}
 }
 
 // AwaitExit is [App.Exited] bounded by [WaitLimit]. Use it for a job that finishes by itself.

@@ -30,7 +30,21 @@ func (k *Cluster) within(tb testing.TB, wait func(ctx context.Context) error) {
 	k.releaseBeforeCleanups()
 	ctx, cancel := k.limited(tb)
 	defer cancel()
-	check(tb, wait(ctx))
+	err := wait(ctx)
+	if hint := virtualTimeHint(ctx.Err()); err != nil && !strings.Contains(err.Error(), hint) {
+		err = fmt.Errorf("%w%s", err, hint) // the wait does not use waitFailed
+	}
+	check(tb, err)
+}
+
+// virtualTimeHint returns a line for a wait that timed out in a bubble, and otherwise "". err is the
+// error of the wait's context.
+func virtualTimeHint(err error) string {
+	if !errors.Is(err, context.DeadlineExceeded) || !bubble.Active() {
+		return ""
+	}
+	return "\n    the wait ran in a synctest bubble, so its time was virtual and passed as soon as all goroutines were blocked; " +
+		"if the application sleeps or backs off for longer, raise WaitLimit, or the timeout of the context that you passed"
 }
 
 // testDeadline returns when the test binary is killed. A bubble has no such time on its clock.
@@ -64,7 +78,7 @@ func (k *Cluster) waitFailed(err error, began time.Time, wanted, saw string) err
 	wanted = display.OneLine(wanted)
 	switch {
 	case errors.Is(err, context.DeadlineExceeded):
-		return &waitError{fmt.Sprintf("wanted %s; after %s got:%s", wanted, time.Since(began).Round(time.Millisecond), after(saw)), err}
+		return &waitError{fmt.Sprintf("wanted %s; after %s got:%s%s", wanted, time.Since(began).Round(time.Millisecond), after(saw), virtualTimeHint(err)), err}
 	case errors.Is(err, context.Canceled):
 		return &waitError{fmt.Sprintf("wanted %s; when the wait was canceled, got:%s", wanted, after(saw)), err}
 	}

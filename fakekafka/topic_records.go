@@ -3,6 +3,7 @@ package fakekafka
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 	"sync"
@@ -139,6 +140,8 @@ func (t *TopicHandle) wait(ctx context.Context, e match.Expectation) ([]*match.R
 			return records, nil
 		case search.Final():
 			return nil, fmt.Errorf("fakekafka: wanted %s; got:\n%s", t.wanted(e), t.mismatch(search))
+		case errors.Is(err, context.DeadlineExceeded): // the diff belongs before any hint
+			return nil, fmt.Errorf("fakekafka: %w", t.k.waitFailed(err, began, t.wanted(e), "\n"+t.mismatch(search)))
 		case err != nil:
 			return nil, fmt.Errorf("fakekafka: %w\n%s", t.k.waitFailed(err, began, t.wanted(e), ""), t.mismatch(search))
 		}
