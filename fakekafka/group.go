@@ -126,9 +126,12 @@ func (g *Group) Stable(ctx context.Context, n int) error {
 }
 
 // AwaitStable waits until the group is stable and each of its n members has received its final
-// assignment. That includes partitions that have been added to a subscribed topic. The members may
-// not be fetching yet; see [Group.AwaitFetching]. With n = 0 it waits until the group is empty or
-// does not exist.
+// assignment. That includes partitions that have been added to a subscribed topic. With n = 0 it
+// waits until the group is empty or does not exist.
+//
+// It returns as soon as the broker has sent the last assignment, usually before the clients'
+// rebalance callbacks have run and before they fetch. Call [Group.AwaitFetching] before you produce.
+// To check state that a callback sets, wait for that state, for example on a channel.
 func (g *Group) AwaitStable(tb testing.TB, n int) {
 	tb.Helper()
 	g.k.within(tb, func(ctx context.Context) error { return g.Stable(ctx, n) })
