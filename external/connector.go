@@ -53,7 +53,8 @@ func (c *connector) Connect(ctx context.Context) (driver.Conn, error) {
 		return nil, err
 	}
 	s := newSession(c.p, c.name, next)
-	return &conn{s, c.sessions.add(func() { _ = s.close() })}, nil
+	w := &conn{s, c.sessions.add(func() { _ = s.close() })}
+	return w.withDirectCalls(), nil
 }
 
 func (c *connector) Driver() driver.Driver {

@@ -7,11 +7,41 @@ import (
 	"github.com/fakekafka/fakekafka/external/internal/stepname"
 )
 
-// conn implements every optional interface of a driver's connection. Where the driver lacks one, conn
+// conn implements the optional interfaces of a driver's connection. Where the driver lacks one, conn
 // does what database/sql would do without it.
 type conn struct {
 	*session
 	unregister func()
+}
+
+// connExecer and connQueryer are separate types because database/sql converts arguments differently
+// if their methods exist.
+type (
+	connExecer  struct{ c *conn }
+	connQueryer struct{ c *conn }
+)
+
+// withDirectCalls adds ExecContext and QueryContext if the driver runs unprepared statements.
+func (c *conn) withDirectCalls() driver.Conn {
+	switch execs, queries := execer(c.next) != nil, queryer(c.next) != nil; {
+	case execs && queries:
+		return struct {
+			*conn
+			connExecer
+			connQueryer
+		}{c, connExecer{c}, connQueryer{c}}
+	case execs:
+		return struct {
+			*conn
+			connExecer
+		}{c, connExecer{c}}
+	case queries:
+		return struct {
+			*conn
+			connQueryer
+		}{c, connQueryer{c}}
+	}
+	return c
 }
 
 func (c *conn) Close() error {
@@ -50,9 +80,6 @@ func (c *conn) CheckNamedValue(v *driver.NamedValue) error {
 	if next, ok := c.next.(driver.NamedValueChecker); ok {
 		return next.CheckNamedValue(v)
 	}
-	if execer(c.next) == nil && queryer(c.next) == nil {
-		return nil // the call will be skipped, and the prepared statement checks the value
-	}
 	return driver.ErrSkip
 }
 
@@ -79,16 +106,13 @@ func (c *conn) PrepareContext(ctx context.Context, query string) (driver.Stmt, e
 
 // ExecContext prepares the statement itself if the driver returns driver.ErrSkip. The step has begun
 // by then, so leaving that to database/sql would make two steps of one statement.
-func (c *conn) ExecContext(ctx context.Context, query string, args []driver.NamedValue) (driver.Result, error) {
-	exec := execer(c.next)
-	if exec == nil {
-		return nil, driver.ErrSkip
-	}
+func (e connExecer) ExecContext(ctx context.Context, query string, args []driver.NamedValue) (driver.Result, error) {
+	c, exec := e.c, execer(e.c.next)
 	return c.exec(ctx, stepname.SQL(query), func(ctx context.Context) (driver.Result, error) {
 		if result, err := exec(ctx, query, args); err != driver.ErrSkip {
 			return result, err
 		}
-		s, err := prepareFor(ctx, c.next, query, args)
+		s, args, err := prepareFor(ctx, c.next, query, args)
 		if err != nil {
 			return nil, err
 		}
@@ -98,16 +122,13 @@ func (c *conn) ExecContext(ctx context.Context, query string, args []driver.Name
 }
 
 // QueryContext treats driver.ErrSkip as ExecContext does.
-func (c *conn) QueryContext(ctx context.Context, query string, args []driver.NamedValue) (driver.Rows, error) {
-	run := queryer(c.next)
-	if run == nil {
-		return nil, driver.ErrSkip
-	}
+func (q connQueryer) QueryContext(ctx context.Context, query string, args []driver.NamedValue) (driver.Rows, error) {
+	c, run := q.c, queryer(q.c.next)
 	return c.query(ctx, stepname.SQL(query), func(ctx context.Context, r *rows) (err error) {
 		if r.next, err = run(ctx, query, args); err != driver.ErrSkip {
 			return err
 		}
-		if r.stmt, err = prepareFor(ctx, c.next, query, args); err != nil {
+		if r.stmt, args, err = prepareFor(ctx, c.next, query, args); err != nil {
 			return err
 		}
 		if r.next, err = queryStmt(ctx, r.stmt, args); err != nil {

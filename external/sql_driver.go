@@ -49,17 +49,42 @@ func prepare(ctx context.Context, c driver.Conn, query string) (driver.Stmt, err
 	return c.Prepare(query)
 }
 
-// prepareFor also checks the number of arguments, which drivers leave to database/sql.
-func prepareFor(ctx context.Context, c driver.Conn, query string, args []driver.NamedValue) (driver.Stmt, error) {
+// prepareFor also converts the arguments and checks their number, which drivers leave to database/sql.
+func prepareFor(ctx context.Context, c driver.Conn, query string, args []driver.NamedValue) (driver.Stmt, []driver.NamedValue, error) {
 	s, err := prepare(ctx, c, query)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	if n := s.NumInput(); n >= 0 && n != len(args) {
+	if args, err = statementArgs(s, args); err != nil {
 		_ = s.Close()
-		return nil, fmt.Errorf("external: the statement takes %d arguments, not %d", n, len(args))
+		return nil, nil, err
 	}
-	return s, nil
+	return s, args, nil
+}
+
+// statementArgs applies a statement's own conversions to arguments that the connection has accepted.
+func statementArgs(s driver.Stmt, args []driver.NamedValue) (converted []driver.NamedValue, err error) {
+	inputs := s.NumInput()
+	for _, arg := range args {
+		arg.Ordinal, err = len(converted)+1, driver.ErrSkip
+		if checker, ok := s.(driver.NamedValueChecker); ok {
+			err = checker.CheckNamedValue(&arg)
+		}
+		if columns, ok := s.(columnConverter); ok && err == driver.ErrSkip && (inputs < 0 || arg.Ordinal <= inputs) {
+			arg.Value, err = columns.ColumnConverter(arg.Ordinal - 1).ConvertValue(arg.Value)
+		}
+		switch err {
+		case nil, driver.ErrSkip:
+			converted = append(converted, arg)
+		case driver.ErrRemoveArgument:
+		default:
+			return nil, fmt.Errorf("external: converting argument %d: %w", arg.Ordinal, err)
+		}
+	}
+	if inputs >= 0 && inputs != len(converted) {
+		return nil, fmt.Errorf("external: the statement takes %d arguments, not %d", inputs, len(converted))
+	}
+	return converted, nil
 }
 
 func begin(ctx context.Context, c driver.Conn, opts driver.TxOptions) (driver.Tx, error) {

@@ -8,7 +8,7 @@ import (
 	"reflect"
 )
 
-// rows is the result of a query. Like conn, it has every optional interface.
+// rows is the result of a query. It has the optional interfaces for which database/sql has a default.
 type rows struct {
 	session  *session
 	next     driver.Rows
@@ -33,7 +33,7 @@ func (s *session) query(ctx context.Context, name string, run func(context.Conte
 		r.cancel()
 		return nil, err
 	}
-	return r, nil
+	return r.withScanner(), nil
 }
 
 func (r *rows) release() error {
