@@ -56,6 +56,21 @@ func TestClientPropertiesReplaceConnectionSettings(t *testing.T) {
 	require.Len(t, app, 5)
 }
 
+func TestClientPropertiesOnlyShortenTimers(t *testing.T) {
+	t.Parallel()
+	c := fk.Start(t).ClientConfig("a")
+	app := map[string]string{"group.id": "billing", "auto.commit.interval.ms": "0", "heartbeat.interval.ms": "3s"}
+	for _, p := range []map[string]string{c.Librdkafka(app), c.Java(app)} {
+		require.Subset(t, p, app)
+		for key := range p {
+			require.NotRegexp(t, "retr|backoff", key)
+		}
+	}
+	app["heartbeat.interval.ms"] = "1000"
+	timers := map[string]string{"heartbeat.interval.ms": "10", "fetch.wait.max.ms": "5"}
+	require.Subset(t, c.Librdkafka(app), timers)
+}
+
 func TestClientPropertiesKeepTokenForValidator(t *testing.T) {
 	t.Parallel()
 	k := fk.Start(t, fk.OAuthBearer(func(string, map[string]string) (string, time.Time, error) { return "a", time.Time{}, nil }))

@@ -6,14 +6,16 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"strconv"
 	"strings"
 
 	"github.com/fakekafka/fakekafka/internal/security/jaas"
 )
 
 // Librdkafka returns the properties for librdkafka and its bindings, such as confluent-kafka-go.
-// They are a copy of app, which may be nil, with the addresses, client ID, TLS, SASL and timers
-// replaced. Put group.protocol into app: under KIP-848 the client rejects a heartbeat interval.
+// They are a copy of app, which may be nil, with the addresses, client ID, TLS and SASL replaced and
+// the timers shortened. Retry counts and backoffs stay the application's. Put group.protocol into
+// app: under KIP-848 the client rejects a heartbeat interval.
 func (c ClientConfig) Librdkafka(app map[string]string) map[string]string {
 	if c.k != nil {
 		c.k.mark.Helper()
@@ -40,7 +42,7 @@ func (c ClientConfig) Librdkafka(app map[string]string) map[string]string {
 	_, consumer := app["group.id"]
 	if consumer || len(app) == 0 {
 		p.setGroupTimers()
-		p["fetch.wait.max.ms"], p["fetch.error.backoff.ms"] = "5", "5"
+		p.shorten("fetch.wait.max.ms", 5)
 	}
 	if !consumer {
 		delete(p, "queue.buffering.max.ms") // an alias of linger.ms
@@ -67,7 +69,8 @@ func (c ClientConfig) Java(app map[string]string) map[string]string {
 	}
 	if c.ShortTimers {
 		p.setGroupTimers()
-		p["fetch.max.wait.ms"], p["linger.ms"] = "5", "0"
+		p.shorten("fetch.max.wait.ms", 5)
+		p["linger.ms"] = "0"
 	}
 	return p
 }
@@ -99,9 +102,18 @@ func (c ClientConfig) properties(call string, app map[string]string) properties 
 }
 
 func (p properties) setGroupTimers() {
-	p["auto.commit.interval.ms"] = "10"
+	p.shorten("auto.commit.interval.ms", 10)
 	if !strings.EqualFold(p["group.protocol"], "consumer") {
-		p["heartbeat.interval.ms"] = "10"
+		p.shorten("heartbeat.interval.ms", 10)
+	}
+}
+
+// shorten sets a timer, unless the application's value is lower or is not a number. Zero can have a
+// meaning of its own: it turns off librdkafka's automatic commits.
+func (p properties) shorten(key string, ms int) {
+	own, set := p[key]
+	if n, err := strconv.Atoi(strings.TrimSpace(own)); !set || err == nil && n > ms {
+		p[key] = strconv.Itoa(ms)
 	}
 }
 
