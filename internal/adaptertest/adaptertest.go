@@ -27,6 +27,9 @@ type Client struct {
 	// Consume runs a group member that commits what it handles. It closes the member and returns
 	// when ctx ends, or at the first error that the library reports to the application.
 	Consume func(ctx context.Context, c Conn, handle func(value string)) error
+	// Persist is Consume for an application that continues after errors. It passes the name of each
+	// call that fails to failed. Only TestFaults needs it.
+	Persist func(ctx context.Context, c Conn, handle func(value string), failed func(call string))
 	// SerialBubbles is set if the client cannot run in two bubbles at once, or beside a bubble.
 	SerialBubbles bool
 }
