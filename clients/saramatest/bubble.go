@@ -2,7 +2,7 @@ package saramatest
 
 import (
 	"runtime"
-	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -33,6 +33,9 @@ func adaptToBubble(config *sarama.Config, c fakekafka.ClientConfig) {
 		config.MetricRegistry, config.Consumer.MaxWaitTime = registry, noFetchWait
 	}
 
+	if !metrics.UseNilMetrics {
+		startMeterTicker()
+	}
 	if !poolsInBubble.Swap(true) {
 		emptyPools()
 	}
@@ -56,41 +59,41 @@ func emptyPools() {
 	runtime.GC()
 }
 
-// bubbleRegistry has no real meters, because go-metrics runs those on a global ticker that never ends.
+// startMeterTicker starts the goroutine that updates all meters of go-metrics, outside the bubble.
+// It never ends, and sarama's first meter would otherwise start it inside. A registry without meters
+// would not prevent that, because sarama marks one in the default registry for each fetch.
+var startMeterTicker = sync.OnceFunc(func() {
+	var started atomic.Bool
+	runtime.AddCleanup(new(*byte), func(started *atomic.Bool) { // cleanups run outside any bubble
+		metrics.NewMeter().Stop()
+		started.Store(true)
+	}, &started)
+	for !started.Load() {
+		runtime.GC()
+	}
+})
+
+// bubbleRegistry makes the client sleep after each fetch.
 type bubbleRegistry struct {
 	metrics.Registry
 	fetchWait time.Duration
 }
 
 func (r bubbleRegistry) GetOrRegister(name string, metric any) any {
-	if name == "consumer-fetch-rate" {
-		return fetchPause{wait: r.fetchWait}
+	metric = r.Registry.GetOrRegister(name, metric)
+	if meter, ok := metric.(metrics.Meter); ok && name == "consumer-fetch-rate" {
+		return fetchPause{meter, r.fetchWait}
 	}
-	if _, meter := metric.(func() metrics.Meter); meter {
-		return metrics.NilMeter{}
-	}
-	return r.Registry.GetOrRegister(name, metric)
-}
-
-// sarama also marks a meter in the default registry for each fetch, whatever the configuration says.
-// The variable has no lock, so it can be changed only before the tests start.
-func init() {
-	metrics.DefaultRegistry = defaultRegistry{metrics.DefaultRegistry}
-}
-
-type defaultRegistry struct{ metrics.Registry }
-
-func (r defaultRegistry) GetOrRegister(name string, metric any) any {
-	if strings.HasPrefix(name, "consumer-fetch-rate-for-topic-") {
-		return metrics.NilMeter{}
-	}
-	return r.Registry.GetOrRegister(name, metric)
+	return metric
 }
 
 // fetchPause is the meter that sarama marks after each fetch, when it has released the mutex.
 type fetchPause struct {
-	metrics.NilMeter
+	metrics.Meter
 	wait time.Duration
 }
 
-func (p fetchPause) Mark(int64) { time.Sleep(p.wait) }
+func (p fetchPause) Mark(n int64) {
+	p.Meter.Mark(n)
+	time.Sleep(p.wait)
+}

@@ -58,6 +58,28 @@ func client(app func(*sarama.Config)) adaptertest.Client {
 			}
 			return err
 		},
+		Persist: func(ctx context.Context, c adaptertest.Conn, handle func(string), failed func(string)) {
+			config := newConfig()
+			addrs := configure(c, config)
+			g, err := sarama.NewConsumerGroup(addrs, c.Group, config)
+			for ; err != nil; g, err = sarama.NewConsumerGroup(addrs, c.Group, config) {
+				if failed("NewConsumerGroup"); ctx.Err() != nil {
+					return
+				}
+			}
+			defer g.Close()
+			go func() {
+				for range g.Errors() {
+					failed("Errors")
+				}
+			}()
+			for ctx.Err() == nil {
+				if g.Consume(ctx, []string{c.Topic}, handler(handle)) != nil {
+					failed("Consume")
+				}
+				time.Sleep(100 * time.Millisecond) // a session can end at once, so that no time passes
+			}
+		},
 	}
 }
 
@@ -110,11 +132,19 @@ func TestKeepsApplicationSettings(t *testing.T) {
 	saramatest.Configure(k, "worker", config)
 	config.Metadata.Retry.BackoffFunc = nil
 	c, tick := &want.Consumer, 10*time.Millisecond
-	c.Group.Heartbeat.Interval, c.Group.Rebalance.Retry.Backoff, c.Retry.Backoff, c.Offsets.AutoCommit.Interval = tick, tick, tick, tick
+	c.Group.Heartbeat.Interval, c.Retry.Backoff, c.Offsets.AutoCommit.Interval = tick, tick, tick
 	c.MaxWaitTime = 2 * time.Millisecond
 	requireEqual(t, config, want)
 
 	requireEqual(t, saramatest.Configure(k, "worker", nil), k.Addrs())
+}
+
+func TestKeepsBackoffOfReportedErrors(t *testing.T) {
+	t.Parallel()
+	config := sarama.NewConfig()
+	config.Consumer.Return.Errors = true
+	saramatest.Configure(adaptertest.Fixed{ShortTimers: true}, "worker", config)
+	requireEqual(t, config.Consumer.Retry.Backoff, sarama.NewConfig().Consumer.Retry.Backoff)
 }
 
 func TestRealClusterKeepsSecurityAndJoinRetries(t *testing.T) {

@@ -3,15 +3,17 @@ package saramatest
 import (
 	"reflect"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/IBM/sarama"
+	"github.com/rcrowley/go-metrics"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 )
 
-// shortenTimers never lengthens a timer. It leaves the backoffs of producers, transactions and
-// admin requests alone, because they would use up their retries sooner.
+// shortenTimers never lengthens a timer. It leaves a backoff alone if its retries are limited or
+// reported. A larger count would not do: the time of an attempt depends on the fault.
 func shortenTimers(config *sarama.Config, c fakekafka.ClientConfig) {
 	tick, fetchWait := 10*time.Millisecond, 2*time.Millisecond
 	if c.InBubble { // well within WaitLimit, and cheap during a long sleep
@@ -28,31 +30,38 @@ func shortenTimers(config *sarama.Config, c fakekafka.ClientConfig) {
 	shorten(&consumer.MaxWaitTime, fetchWait)
 	shorten(&config.Producer.Flush.Frequency, time.Millisecond)
 	// Older releases have no Retry.Max and retry forever.
-	if limit := reflect.ValueOf(consumer.Retry).FieldByName("Max"); !limit.IsValid() || limit.IsZero() {
+	limit := reflect.ValueOf(consumer.Retry).FieldByName("Max")
+	if (!limit.IsValid() || limit.IsZero()) && !consumer.Return.Errors {
 		shorten(&consumer.Retry.Backoff, tick)
-	}
-	// A real coordinator takes time to load, which these retries must cover.
-	if !c.Real {
-		shorten(&group.Rebalance.Retry.Backoff, tick)
 	}
 }
 
-// extendMemberRetries adds the time saved on heartbeats to a group member's last metadata retry.
+// extendMemberRetries adds the time saved on heartbeats to a group member's metadata retries.
 //
 // A member notices an outage at its next heartbeat, and Consume fails once the metadata retries
 // that follow are used up. Without this, a shorter interval would shorten the outage that a member
-// survives.
+// survives. The time is added once per outage, because sarama nests these retries in others.
 func extendMemberRetries(config *sarama.Config, saved time.Duration) {
 	retry := &config.Metadata.Retry
 	own := retry.BackoffFunc
+	var mu sync.Mutex
+	var graceEnd, lastRetry time.Time
 	retry.BackoffFunc = func(retries, maxRetries int) time.Duration {
 		backoff := retry.Backoff
 		if own != nil {
 			backoff = own(retries, maxRetries)
 		}
-		if retries == maxRetries-1 && hasJoinedGroup(config) {
-			backoff += saved
+		if retries != maxRetries-1 || !hasJoinedGroup(config) {
+			return backoff
 		}
+		mu.Lock()
+		defer mu.Unlock()
+		// During an outage, no pause between two series of retries is this long.
+		if time.Since(lastRetry) > config.Consumer.Group.Rebalance.Retry.Backoff+saved {
+			graceEnd = time.Now().Add(saved)
+		}
+		backoff += min(max(time.Until(graceEnd), 0), saved)
+		lastRetry = time.Now().Add(backoff)
 		return backoff
 	}
 }
@@ -60,8 +69,10 @@ func extendMemberRetries(config *sarama.Config, saved time.Duration) {
 // hasJoinedGroup tells members from producers, which have the same kind of configuration.
 func hasJoinedGroup(config *sarama.Config) (joined bool) {
 	if config.MetricRegistry != nil {
-		config.MetricRegistry.Each(func(name string, _ any) {
-			joined = joined || strings.HasPrefix(name, "consumer-group-join-total-")
+		config.MetricRegistry.Each(func(name string, metric any) {
+			if syncs, ok := metric.(metrics.Counter); ok && strings.HasPrefix(name, "consumer-group-sync-total-") {
+				joined = joined || syncs.Count() > 0 || syncs == metrics.NilCounter{}
+			}
 		})
 	}
 	return joined

@@ -1,0 +1,22 @@
+package saramatest_test
+
+import (
+	"testing"
+
+	"github.com/IBM/sarama"
+
+	"github.com/fakekafka/fakekafka/internal/adaptertest"
+)
+
+func TestFaults(t *testing.T) {
+	matrix := adaptertest.Matrix{Freezes: "^stall/", Differences: []adaptertest.Difference{{
+		Name:      "an early heartbeat ends the session, and Consume fails",
+		Scenarios: "^(outage|no leader|no coordinator)/(idle|busy) member/", Phase: true,
+	}}}
+	client(nil).TestFaults(t, matrix)
+	if adaptertest.AllFaults() {
+		t.Run("Return.Errors", func(t *testing.T) {
+			client(func(config *sarama.Config) { config.Consumer.Return.Errors = true }).TestFaults(t, matrix)
+		})
+	}
+}
