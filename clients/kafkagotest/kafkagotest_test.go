@@ -42,6 +42,23 @@ var client = adaptertest.Client{
 			_ = r.CommitMessages(ctx, m) // a rebalance may reject it; the record is then read again
 		}
 	},
+	Persist: func(ctx context.Context, c adaptertest.Conn, handle func(string), failed func(string)) {
+		config := kafka.ReaderConfig{GroupID: c.Group, Topic: c.Topic}
+		kafkagotest.ConfigureReader(c.Target, c.ID, &config, c.Options...)
+		r := kafka.NewReader(config)
+		defer r.Close()
+		for ctx.Err() == nil {
+			m, err := r.FetchMessage(ctx)
+			if err != nil {
+				failed("FetchMessage")
+				continue
+			}
+			handle(string(m.Value))
+			if r.CommitMessages(ctx, m) != nil {
+				failed("CommitMessages")
+			}
+		}
+	},
 }
 
 func TestSecurity(t *testing.T)   { t.Parallel(); client.TestSecurity(t) }
@@ -79,6 +96,7 @@ func TestReaderKeepsApplicationSettings(t *testing.T) {
 
 	kafkagotest.ConfigureReader(k, "worker", &config)
 	want.Dialer, want.HeartbeatInterval, want.MaxWait = config.Dialer, 10*time.Millisecond, 10*time.Millisecond
+	want.Logger = config.Logger // see TestLoggerStillReceivesMessages
 	requireEqual(t, config, want)
 
 	config.CommitInterval, config.HeartbeatInterval = time.Second, time.Millisecond

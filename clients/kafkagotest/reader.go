@@ -2,7 +2,6 @@ package kafkagotest
 
 import (
 	"cmp"
-	"context"
 	"net"
 	"time"
 
@@ -13,7 +12,7 @@ import (
 
 // ConfigureReader points config at a cluster, a scope or a process. It sets the brokers, short
 // timers, and a copy of the dialer with the client ID, TLS and SASL. Call it after the application
-// has filled in config.
+// has filled in config. For a group, it also wraps the Logger, which still receives every message.
 //
 // Commit mode, start offset, isolation, balancers and retry counts stay the application's. So do
 // JoinGroupBackoff and ReadBackoffMin, since a shorter backoff would use up MaxAttempts during a
@@ -32,6 +31,9 @@ func ConfigureReader(target fakekafka.Target, clientID string, config *kafka.Rea
 	if !c.KeepSASL {
 		dialer.SASLMechanism = mechanism(c)
 	}
+	if c.InBubble {
+		adaptToBubble()
+	}
 	if !c.ShortTimers {
 		return
 	}
@@ -39,7 +41,7 @@ func ConfigureReader(target fakekafka.Target, clientID string, config *kafka.Rea
 	if c.InBubble {
 		tick = 500 * time.Millisecond // well within WaitLimit, and cheap during a long sleep
 	}
-	shorten(&config.HeartbeatInterval, tick)
+	shortenHeartbeats(config, tick)
 	if config.CommitInterval > 0 { // zero means synchronous commits
 		shorten(&config.CommitInterval, tick)
 	}
@@ -54,17 +56,7 @@ func ConfigureReader(target fakekafka.Target, clientID string, config *kafka.Rea
 // kafka-go also uses MaxWait as the deadline for the fetch response. With a short one, a reader
 // would never receive a record from a broker with some latency, or on a busy machine.
 func keepFetchTimeout(d kafka.Dialer, maxWait, timeout time.Duration) dialFunc {
-	dial := d.DialFunc
-	if dial == nil {
-		dial = (&net.Dialer{LocalAddr: d.LocalAddr, FallbackDelay: d.FallbackDelay, KeepAlive: d.KeepAlive}).DialContext
-	}
-	return func(ctx context.Context, network, addr string) (net.Conn, error) {
-		nc, err := dial(ctx, network, addr)
-		if err != nil {
-			return nil, err
-		}
-		return fetchConn{nc, maxWait, timeout}, nil
-	}
+	return wrapConns(d, func(nc net.Conn) net.Conn { return fetchConn{nc, maxWait, timeout} })
 }
 
 type fetchConn struct {

@@ -29,6 +29,9 @@ func ConfigureWriter(target fakekafka.Target, clientID string, w *kafka.Writer, 
 	if !c.KeepSASL {
 		transport.SASL = mechanism(c)
 	}
+	if c.InBubble {
+		adaptToBubble()
+	}
 	if c.ShortTimers {
 		shorten(&w.BatchTimeout, time.Millisecond)
 	}
