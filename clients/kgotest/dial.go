@@ -59,16 +59,31 @@ func withTLS(dial dialFunc, config *tls.Config) dialFunc {
 	}
 }
 
-const defaultHeartbeatInterval = 3 * time.Second
+// outageGrace ends between franz-go's retries at about 1.75 s and 3.75 s, whatever their jitter. The
+// last attempt is therefore the first one after the default heartbeat interval of 3 s.
+const outageGrace = 2500 * time.Millisecond
 
 // memberDialer lets a group member survive an outage that would have passed between two heartbeats
 // at the default interval. franz-go ends the session if a heartbeat cannot connect, so during that
-// time the dialer reports failures as temporary, and franz-go retries.
+// time the dialer reports failures as temporary, and franz-go retries. The application's own
+// requests, such as commits, still fail at once.
 type memberDialer struct {
 	next      dialFunc
 	member    atomic.Bool
-	downSince sync.Map // time.Time by address
+	marked    atomic.Bool // whether the client's context is that of clientContext
+	downSince sync.Map    // time.Time by address
 }
+
+type clientContextKey struct{}
+
+// clientContext returns a context by which memberDialer recognizes the client's background requests.
+func clientContext(parent context.Context) context.Context {
+	return context.WithValue(parent, clientContextKey{}, true)
+}
+
+func isClientContext(ctx context.Context) bool { return ctx.Value(clientContextKey{}) != nil }
+
+func (m *memberDialer) OnNewClient(cl *kgo.Client) { m.marked.Store(isClientContext(cl.Context())) }
 
 func (m *memberDialer) OnBrokerWrite(_ kgo.BrokerMetadata, key int16, _ int, _, _ time.Duration, _ error) {
 	if kmsg.Key(key) == kmsg.JoinGroup {
@@ -82,7 +97,8 @@ func (m *memberDialer) dial(ctx context.Context, network, addr string) (net.Conn
 		m.downSince.Delete(addr)
 	} else if m.member.Load() && ctx.Err() == nil {
 		since, _ := m.downSince.LoadOrStore(addr, time.Now())
-		if time.Since(since.(time.Time)) < defaultHeartbeatInterval {
+		background := isClientContext(ctx) || !m.marked.Load()
+		if background && time.Since(since.(time.Time)) < outageGrace {
 			err = &net.OpError{Op: "dial", Net: network, Err: temporary(err.Error())}
 		}
 	}

@@ -6,6 +6,7 @@
 package kgotest
 
 import (
+	"context"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -23,13 +24,16 @@ import (
 // a TLS configuration of your own, use kgo.Dialer(k.TLSDialer(config)).
 //
 // Acks, idempotence, commit mode, offset reset, isolation, balancers and retry counts stay the
-// application's. [fakekafka.KeepTimers] keeps its timers too.
+// application's. [fakekafka.KeepTimers] keeps its timers too. If the application limits RecordRetries,
+// add kgo.MetadataMinAge(5*time.Second), which is the default, or they are used up sooner.
 func Opts(target fakekafka.Target, clientID string, opts ...fakekafka.ClientOption) []kgo.Opt {
 	c := target.ClientConfig(clientID, opts...)
 	all := []kgo.Opt{kgo.SeedBrokers(c.Addrs...), kgo.ClientID(c.ClientID)}
 	all = append(all, dialOpts(c)...)
 	if p, ok := target.(*fakekafka.Process); ok {
-		all = append(all, kgo.WithContext(p.Context())) // after a crash, Close returns at once
+		all = append(all, kgo.WithContext(clientContext(p.Context()))) // after a crash, Close returns at once
+	} else if c.ShortTimers {
+		all = append(all, kgo.WithContext(clientContext(context.Background())))
 	}
 	if m := mechanism(c); m != nil {
 		all = append(all, kgo.SASL(m))
@@ -55,6 +59,7 @@ func shortTimers(c fakekafka.ClientConfig) []kgo.Opt {
 	opts := []kgo.Opt{
 		kgo.HeartbeatInterval(tick),
 		kgo.MetadataMinAge(tick),
+		kgo.WithHooks(&topicPacer{minAge: tick}),
 		kgo.FetchMaxWait(tick),
 		kgo.ProducerLinger(0),
 	}

@@ -49,6 +49,26 @@ func client(app ...kgo.Opt) adaptertest.Client {
 				fetches.EachRecord(func(r *kgo.Record) { handle(string(r.Value)) })
 			}
 		},
+		Persist: func(ctx context.Context, c adaptertest.Conn, handle func(string), failed func(string)) {
+			cl, err := connect(c, kgo.ConsumerGroup(c.Group), kgo.ConsumeTopics(c.Topic), kgo.DisableAutoCommit())
+			if err != nil {
+				failed("NewClient")
+				return
+			}
+			defer cl.Close()
+			for ctx.Err() == nil {
+				fetches := cl.PollFetches(ctx)
+				if fetches.Err() != nil {
+					failed("PollFetches")
+				}
+				for _, r := range fetches.Records() {
+					handle(string(r.Value))
+					if commit(ctx, cl, c.Group, r) != nil {
+						failed("commit")
+					}
+				}
+			}
+		},
 	}
 }
 
