@@ -134,8 +134,9 @@ func TestRealClusterKeepsSecurity(t *testing.T) {
 
 func TestCompressionInBubbles(t *testing.T) {
 	t.Parallel()
-	for _, codec := range []kafka.Compression{kafka.Zstd, kafka.Zstd, kafka.Lz4, kafka.Lz4} {
-		t.Run(codec.String(), func(t *testing.T) {
+	// The names are literals, because String reads the table of codecs while a bubble may change it.
+	for name, codec := range map[string]kafka.Compression{"zstd 1": kafka.Zstd, "zstd 2": kafka.Zstd, "lz4 1": kafka.Lz4, "lz4 2": kafka.Lz4} {
+		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
 				value := strings.Repeat("compressible ", 100)
