@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/tls"
 	"net"
+	"reflect"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -70,20 +71,28 @@ const outageGrace = 2500 * time.Millisecond
 type memberDialer struct {
 	next      dialFunc
 	member    atomic.Bool
-	marked    atomic.Bool // whether the client's context is that of clientContext
-	downSince sync.Map    // time.Time by address
+	clients   sync.Map // the context of each client that has these options
+	downSince sync.Map // time.Time by address
 }
 
-type clientContextKey struct{}
+func (m *memberDialer) OnNewClient(cl *kgo.Client) { m.clients.Store(cl.Context(), nil) }
 
-// clientContext returns a context by which memberDialer recognizes the client's background requests.
-func clientContext(parent context.Context) context.Context {
-	return context.WithValue(parent, clientContextKey{}, true)
+// inBackground reports whether ctx derives from a client's own context, as that of a heartbeat does.
+// Marking that context with a value would take kgo.WithContext, and replace the application's.
+func (m *memberDialer) inBackground(ctx context.Context) bool {
+	for v := reflect.ValueOf(ctx); v.Kind() == reflect.Pointer && v.Elem().Kind() == reflect.Struct; {
+		if _, ok := m.clients.Load(v.Interface()); ok {
+			return true
+		}
+		// A derived context embeds its parent.
+		parent := v.Elem().FieldByName("Context")
+		if parent.Kind() != reflect.Interface || !parent.CanInterface() {
+			break
+		}
+		v = parent.Elem()
+	}
+	return false
 }
-
-func isClientContext(ctx context.Context) bool { return ctx.Value(clientContextKey{}) != nil }
-
-func (m *memberDialer) OnNewClient(cl *kgo.Client) { m.marked.Store(isClientContext(cl.Context())) }
 
 func (m *memberDialer) OnBrokerWrite(_ kgo.BrokerMetadata, key int16, _ int, _, _ time.Duration, _ error) {
 	if kmsg.Key(key) == kmsg.JoinGroup {
@@ -97,8 +106,7 @@ func (m *memberDialer) dial(ctx context.Context, network, addr string) (net.Conn
 		m.downSince.Delete(addr)
 	} else if m.member.Load() && ctx.Err() == nil {
 		since, _ := m.downSince.LoadOrStore(addr, time.Now())
-		background := isClientContext(ctx) || !m.marked.Load()
-		if background && time.Since(since.(time.Time)) < outageGrace {
+		if m.inBackground(ctx) && time.Since(since.(time.Time)) < outageGrace {
 			err = &net.OpError{Op: "dial", Net: network, Err: temporary(err.Error())}
 		}
 	}

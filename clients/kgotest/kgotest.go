@@ -6,7 +6,6 @@
 package kgotest
 
 import (
-	"context"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -31,9 +30,7 @@ func Opts(target fakekafka.Target, clientID string, opts ...fakekafka.ClientOpti
 	all := []kgo.Opt{kgo.SeedBrokers(c.Addrs...), kgo.ClientID(c.ClientID)}
 	all = append(all, dialOpts(c)...)
 	if p, ok := target.(*fakekafka.Process); ok {
-		all = append(all, kgo.WithContext(clientContext(p.Context()))) // after a crash, Close returns at once
-	} else if c.ShortTimers {
-		all = append(all, kgo.WithContext(clientContext(context.Background())))
+		all = append(all, kgo.WithContext(p.Context())) // after a crash, Close returns at once
 	}
 	if m := mechanism(c); m != nil {
 		all = append(all, kgo.SASL(m))

@@ -198,3 +198,12 @@ func TestTransactionsInBubble(t *testing.T) {
 		k.Topic("receipts").ReadCommitted().RequireRecords(t, fk.InOrder(receipts...))
 	}, fk.Topic("orders", 1), fk.Topic("receipts", 1))
 }
+
+func TestContextOfTheApplicationStays(t *testing.T) {
+	t.Parallel()
+	ctx, cancel := context.WithCancel(t.Context())
+	cl := newClient(t, []kgo.Opt{kgo.WithContext(ctx)}, kgotest.Opts(fk.Start(t), "worker")...)
+	if cancel(); cl.Context().Err() == nil {
+		t.Error("the adapter has replaced the client's context")
+	}
+}
