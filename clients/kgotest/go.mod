@@ -5,7 +5,7 @@ go 1.26.0
 replace github.com/fakekafka/fakekafka => ../../
 
 require (
-	github.com/fakekafka/fakekafka v0.0.0-20261227044008-56e5cbc17b1d
+	github.com/fakekafka/fakekafka v0.0.0-20261227050942-e4e6d33de4ca
 	github.com/klauspost/compress v1.19.1
 	github.com/twmb/franz-go v1.19.0
 	github.com/twmb/franz-go/pkg/kmsg v1.14.0
