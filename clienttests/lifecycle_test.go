@@ -65,7 +65,11 @@ func newLife(t *testing.T, kind lifeKind, topic string) *life {
 	t.Parallel()
 	ctx, cancel := context.WithTimeout(context.Background(), limit)
 	t.Cleanup(cancel)
-	k := fakekafka.Start(t, fakekafka.Brokers(3), fakekafka.Topic("orders-eu", 6), fakekafka.WaitLimit(40*time.Second))
+	opts := []fakekafka.Option{fakekafka.Brokers(3), fakekafka.Topic("orders-eu", 6), fakekafka.WaitLimit(40 * time.Second)}
+	if kind.name == "librdkafka KIP-848" { // at Kafka's intervals, each step would take 5 s
+		opts = append(opts, fakekafka.Config("group.consumer.heartbeat.interval.ms", "200"), fakekafka.Config("group.consumer.assignment.interval.ms", "0"))
+	}
+	k := fakekafka.Start(t, opts...)
 	l := &life{T: t, ctx: ctx, kind: kind, k: k, g: k.Group("billing"), topic: topic, members: map[string]*worker{}}
 	t.Cleanup(func() {
 		for _, w := range l.members {
@@ -259,6 +263,9 @@ func regularExpression(l *life) {
 	l.during(func() {
 		l.join("worker-1", "worker-2")
 		require.NoError(l, l.k.Topic("orders-us").Create(4))
+		if l.g.State().Protocol == "consumer" { // the pause between regex resolutions
+			require.NoError(l, l.k.FastForward(10*time.Second))
+		}
 		l.g.AwaitOwner(l, "orders-us", 0, l.ownerOf("orders-us", 0))
 		l.settled(2)
 	})

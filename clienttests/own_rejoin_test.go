@@ -2,7 +2,6 @@ package clienttests
 
 import (
 	"context"
-	"fmt"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -11,7 +10,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/groups"
 )
 
 // The franz-go tests run in synctest bubbles, so their durations do not depend on the machine's load.
@@ -52,13 +50,6 @@ func bubbleTimeUntil(t *testing.T, g *fakekafka.Group, ok func(fakekafka.GroupSt
 	return time.Since(start)
 }
 
-// awaitNewHold returns just after the next heartbeat of the only member has been held.
-func awaitNewHold(t *testing.T, g *fakekafka.Group) {
-	t.Helper()
-	bubbleTimeUntil(t, g, func(s fakekafka.GroupState) bool { return heartbeatsHeld(s, 1) != nil })
-	bubbleTimeUntil(t, g, func(s fakekafka.GroupState) bool { return heartbeatsHeld(s, 1) == nil })
-}
-
 func TestShortcutsDoNotDelayFranzGoRejoin(t *testing.T) {
 	const ms = time.Millisecond
 	force := (*kgo.Client).ForceRebalance
@@ -87,11 +78,7 @@ func TestShortcutsDoNotDelayFranzGoRejoin(t *testing.T) {
 				k, g := billingCluster(t, tc.cluster)
 				cl := pollingFranzMember(t, k, tc.opts...)
 				g.AwaitStable(t, 1)
-				if g.State().Protocol == "consumer" {
-					awaitNewHold(t, g)
-				} else {
-					time.Sleep(3550 * ms) // just after a heartbeat, in all cases
-				}
+				time.Sleep(3550 * ms) // just after a classic heartbeat, in all cases
 				epoch, start := g.State().Epoch, time.Now()
 				tc.trigger(cl)
 				bubbleTimeUntil(t, g, func(s fakekafka.GroupState) bool { return s.Epoch > epoch })
@@ -99,63 +86,4 @@ func TestShortcutsDoNotDelayFranzGoRejoin(t *testing.T) {
 			})
 		})
 	}
-}
-
-func TestFranzGoIsRecognizedUnderACustomSoftwareName(t *testing.T) {
-	for i, protocol := range []kgo.Opt{kgo.Balancers(kgo.RangeBalancer()), kgo.ServerSideBalancer()} {
-		kip848 := i == 1
-		t.Run(fmt.Sprint("KIP-848=", kip848), func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
-				k, g := billingCluster(t)
-				opts := []kgo.Opt{protocol, kgo.SoftwareNameAndVersion("billing-service", "1.0")}
-				pollingFranzMember(t, k, opts...)
-				g.AwaitStable(t, 1)
-				if kip848 {
-					awaitNewHold(t, g)
-					start := time.Now()
-					pollingFranzMember(t, k, opts...)
-					g.AwaitStable(t, 2)
-					require.Less(t, time.Since(start), 100*time.Millisecond)
-				}
-				for _, e := range g.History() {
-					require.NotEqual(t, groups.EventUnknownClient, e.Kind)
-				}
-			})
-		})
-	}
-}
-
-func TestHeldHeartbeatDoesNotStallJavaRejoin(t *testing.T) {
-	t.Parallel()
-	k := fakekafka.Start(t, fakekafka.Topic("orders", 1), fakekafka.Topic("orders-more", 1))
-	m, err := startJVM(t).start("w1", k.Bootstrap(), "billing", "orders", "enable.auto.commit=false", "heartbeat.interval.ms=100")
-	require.NoError(t, err)
-	for _, command := range []string{"rebalance", "extend", "subscribe"} {
-		requireRejoinEndsHold(t, k, func() error { return m.j.say(command, m.name) })
-	}
-	require.NoError(t, m.close())
-}
-
-// requireRejoinEndsHold triggers a rejoin while the only member's heartbeat is held. The rebalance
-// must complete before that hold of 15 s would have expired.
-func requireRejoinEndsHold(t *testing.T, k *fakekafka.Cluster, trigger func() error) {
-	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), limit)
-	defer cancel()
-	e, g := &env{ctx: ctx}, k.Group("billing")
-	var before fakekafka.GroupState
-	held := func() error { before = g.State(); return heartbeatsHeld(before, 1) }
-	require.NoError(t, e.until(ctx, held))
-	g.AwaitFetching(t) // until then, other requests release the heartbeat
-	require.NoError(t, e.until(ctx, held))
-	start := time.Now()
-	require.NoError(t, trigger())
-	require.NoError(t, e.until(ctx, func() error {
-		if g.State().Epoch == before.Epoch {
-			return fmt.Errorf("still at generation %d", before.Epoch)
-		}
-		return nil
-	}))
-	t.Logf("rejoined after %s", time.Since(start))
-	require.Less(t, time.Since(before.Members[0].LastHeartbeat), 15*time.Second)
 }

@@ -47,7 +47,7 @@ func BenchmarkRebalances(b *testing.B) {
 // reportRow is one client's line.
 type reportRow struct {
 	client string
-	// joins and leaves are measured while the members' heartbeats wait for news. A leave counts from when the broker hears of it: how long a client
+	// joins and leaves are measured after the members' first heartbeat. A leave counts from when the broker hears of it: how long a client
 	// takes to say so is no matter of the broker's.
 	joins, leaves []time.Duration
 	// together is two members that start at the same instant under ExpectMembers, again how long a lone member that is told at once takes to be
@@ -193,7 +193,7 @@ func measure(b testing.TB, kind reportKind, rounds int) reportRow {
 	defer k.Close()
 	p, err := newPair(b, kind, k.Bootstrap())
 	p.k = k
-	if !note("starting", err) || !note("with prompt heartbeats", p.run(rounds, &row)) {
+	if !note("starting", err) || !note("with the shortcuts", p.run(rounds, &row)) {
 		return row
 	}
 	for range rounds {
@@ -251,17 +251,14 @@ func newPair(tb testing.TB, kind reportKind, addr string) (*pair, error) {
 	return p, nil
 }
 
-// settled waits until the members have read what was sent so far, and until their heartbeats wait, where that can be seen; else until their first
-// interval has passed. A librdkafka member of KIP-848 that is told to revoke while it looks up where to begin reads twice (clienttests/DIFFERENCES.md).
-func (p *pair) settled(n int) error {
+// settled waits until the members have read what was sent so far, and their first heartbeat interval
+// has passed.
+func (p *pair) settled() error {
 	if err := p.haveRead(p.sent.soFar()); err != nil {
 		return err
 	}
-	if p.k == nil {
-		time.Sleep(4 * time.Second)
-		return nil
-	}
-	return p.until(func() error { return heartbeatsHeld(p.k.Group(p.group).State(), n) })
+	time.Sleep(pastFirstHeartbeat)
+	return nil
 }
 
 func (p *pair) until(ask func() error) error { return (&env{}).until(p.ctx, ask) }
@@ -340,7 +337,7 @@ func (p *pair) join() (time.Duration, error) {
 		return 0, err
 	}
 	d := time.Since(start)
-	return d, p.settled(2)
+	return d, p.settled()
 }
 
 func (p *pair) leave() (time.Duration, error) {
@@ -362,7 +359,7 @@ func (p *pair) leave() (time.Duration, error) {
 		// From when the broker hears of it.
 		d -= max(0, lastEvent(p.k.Group(p.group), groups.EventLeft).Sub(start))
 	}
-	return d, p.settled(1)
+	return d, p.settled()
 }
 
 // times counts how often the members have received a value.
@@ -442,7 +439,7 @@ func floors(b testing.TB, kind reportKind, row *reportRow) error {
 	if err := p.shared("all partitions again", pairPartitions, 0); err != nil {
 		return err
 	}
-	if err := p.settled(1); err != nil {
+	if err := p.settled(); err != nil {
 		return err
 	}
 	epoch := g.State().Epoch

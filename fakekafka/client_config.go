@@ -127,8 +127,6 @@ func (k *Cluster) clientConfig(c ClientConfig, opts []ClientOption) ClientConfig
 	}
 	c.ShortTimers = !o.keepTimers
 	if !k.IsReal() {
-		// The broker's own waits would dominate this client's rebalances. In a bubble they are free.
-		k.embedded().Groups.SetShortTimers(k.core.Prefix, c.ClientID, c.ShortTimers && !c.InBubble)
 		l := k.embedded().Groups.Ledger()
 		c.Polled = func(group, topic string, partition int32, offset int64) {
 			l.Polled(group, ledger.TopicPartition{Topic: topic, Partition: partition}, offset)

@@ -12,7 +12,7 @@ import (
 )
 
 // ManualClock stops the brokers' clock at start; only FastForward moves it. This stops the timers of
-// sessions, rebalances, retention and transactions. I/O waits (a fetch's max wait, a held heartbeat)
+// sessions, rebalances, retention and transactions. I/O waits (a fetch's max wait, a delay)
 // stay on wall-clock time, so no client hangs. The initial rebalance delay defaults to 0.
 // A record that a client stamps with the wall-clock time ages from its arrival on this clock.
 func ManualClock(start time.Time) Option {

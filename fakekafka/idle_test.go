@@ -15,7 +15,6 @@ func TestIdle(t *testing.T) {
 	k := startRaw(t)
 	k.AwaitIdle(t)
 	m := joinRaw(t, k, "billing", "worker-1")
-	m.hold(k)
 	dialRaw(t, k, "worker-1").Send(fetchFrom(time.Minute, 0, 0, "orders", 0))
 	k.Requests(fakekafka.Fetch).AwaitCount(t, 1)
 	k.AwaitIdle(t)

@@ -134,29 +134,6 @@ func TestFastForwardDoesNotWaitForAFirstHeartbeatOrAJoin(t *testing.T) {
 	})
 }
 
-// The broker holds a Java client's heartbeat for 15 s, and the next one follows the response at once.
-func TestFastForwardAllowsForHeldHeartbeats(t *testing.T) {
-	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
-		k := fk.Start(t, fk.Topic("o", 1), fk.InMemoryNetwork())
-		m := joinByHand(t, k, "classic", "m")
-		m.Do(&kmsg.ApiVersionsRequest{Version: 3, ClientSoftwareName: "apache-kafka-java", ClientSoftwareVersion: "4"})
-		for range 3 {
-			beat := m.heartbeat(nil)
-			m.Send(beat)
-			time.Sleep(14 * time.Second)
-			require.Equal(t, "heartbeat", k.Group("g").State().Members[0].ParkedIn)
-			requireSkip(t, k, time.Hour, 0, 1)
-			_, err := m.TryReceive(beat)
-			require.NoError(t, err)
-		}
-		time.Sleep(7 * time.Second)
-		requireSkip(t, k, time.Hour, 0, 1)
-		time.Sleep(time.Second)
-		requireSkip(t, k, time.Hour, 10*time.Second, 0)
-	})
-}
-
 // rebalancing runs a test of a member that a rebalance is waiting for. The member has just sent a
 // heartbeat. Its session lasts 45 s and its rebalance timeout 60 s.
 func rebalancing(t *testing.T, test func(*testing.T, *fk.Cluster, *handMember)) {

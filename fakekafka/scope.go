@@ -71,7 +71,6 @@ func (k *Cluster) endScope() {
 	if !k.IsReal() {
 		k.untied()
 		k.reportEnd(k.embedded().Faults.EndScope(k.scope))
-		k.embedded().Groups.ForgetShortTimers(k.core.Prefix)
 		for _, m := range concurrent.Values(&k.members) {
 			done, cancel := m.answered()
 			_, _ = m.s.Leave(done, false) // it may have left already

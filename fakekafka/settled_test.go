@@ -36,7 +36,7 @@ func TestAGroupIsNotStableForATestBeforeEverybodyHasSynced(t *testing.T) {
 	k.Group("billing").RequireBalanced(t)
 }
 
-// Between the two rounds of a cooperative rebalance the group is Stable, and partitions are on their way. No prompt heartbeat need be there to see it.
+// Between the two rounds of a cooperative rebalance the group is Stable, and partitions are on their way.
 func TestAGroupIsNotStableForATestBetweenTwoCooperativeRounds(t *testing.T) {
 	t.Parallel()
 	for name, opts := range map[string][]fakekafka.Option{"prompt": nil, "Kafka's timings": {fakekafka.KafkaTimings(), fakekafka.Config("group.initial.rebalance.delay.ms", "0")}} {

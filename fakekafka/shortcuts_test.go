@@ -45,62 +45,14 @@ func (r *raw) timed(req kmsg.Request) time.Duration {
 	return time.Since(began)
 }
 
-// pipeline sends a second request before the first has a response.
-func (r *raw) pipeline(first kmsg.Request) {
-	second := versioned(kmsg.NewPtrListGroupsRequest(), 0)
-	r.Send(first)
-	r.Send(second)
-	for _, req := range []kmsg.Request{first, second} {
-		_, err := r.TryReceive(req)
-		require.NoError(r.t, err)
-	}
-}
-
-func TestLibrdkafkaIsHeldOnlyAfterItHasPipelined(t *testing.T) {
-	for software, version := range map[string]string{"librdkafka": "2.11.1", "node-rdkafka": "3.2.0-librdkafka-2.6.0"} {
+// A delayed response would renew the session later than on Kafka, and report each rebalance at once.
+func TestHeartbeatsAreNotDelayed(t *testing.T) {
+	for _, software := range []string{"librdkafka", "apache-kafka-java", "kgo"} {
 		synctest.Test(t, func(t *testing.T) {
-			r := dialRaw(t, startRaw(t, fakekafka.InMemoryNetwork()), "worker").named(software, version)
-			beat := r.joinAlone("billing")
-			require.Equal(t, 100*time.Millisecond, r.timed(beat), "the probe")
-			require.Zero(t, r.timed(beat))
-			r.pipeline(fetchFrom(time.Second, 0, -1, "orders", 0))
-			require.Equal(t, 15*time.Second, r.timed(beat))
+			r := dialRaw(t, startRaw(t, fakekafka.InMemoryNetwork()), "worker").named(software, "4.0")
+			require.Zero(t, r.timed(r.joinAlone("billing")), software)
 		})
 	}
-}
-
-func TestHoldEndsBeforeReauthentication(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		k := startRaw(t, fakekafka.InMemoryNetwork(), fakekafka.User("alice", "secret"), fakekafka.Config("connections.max.reauth.ms", "8000"))
-		r := dialRaw(t, k, "worker").named("librdkafka", "2.11.1")
-		login := func() {
-			handshake := versioned(kmsg.NewPtrSASLHandshakeRequest(), 1)
-			handshake.Mechanism = "PLAIN"
-			r.Do(handshake)
-			auth := versioned(kmsg.NewPtrSASLAuthenticateRequest(), 1)
-			auth.SASLAuthBytes = []byte("\x00alice\x00secret")
-			require.Zero(t, r.Do(auth).(*kmsg.SASLAuthenticateResponse).ErrorCode)
-		}
-		began := time.Now()
-		login()
-		beat := r.joinAlone("billing")
-		r.pipeline(beat)
-		r.Do(beat)
-		require.Equal(t, 6*time.Second, time.Since(began)) // Java, the earliest client, starts at 6.8 s
-		require.Zero(t, r.timed(beat))
-		login()
-		require.Equal(t, 6*time.Second, r.timed(beat))
-	})
-}
-
-func TestJavaIsHeldOnlyWhileItFetches(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		k := startRaw(t, fakekafka.InMemoryNetwork())
-		r := dialRaw(t, k, "worker").named("apache-kafka-java", "4.3.1")
-		beat := r.joinAlone("billing")
-		dialRaw(t, k, "worker").Send(fetchFrom(2*time.Second, 0, 0, "orders", 0))
-		require.Equal(t, 2200*time.Millisecond, r.timed(beat))
-	})
 }
 
 func TestDefaultCapSparesSingleFetches(t *testing.T) {
@@ -166,31 +118,4 @@ func TestDefaultCapSparesSecondConnectionWithMembersID(t *testing.T) {
 	k.Requests(fakekafka.Fetch).AwaitCount(t, 2)
 	const wait = 200 * time.Millisecond
 	require.GreaterOrEqual(t, dialRaw(t, k, "sarama").named("sarama", "1.0").timed(fetchFrom(wait, 0, 0, "orders", 0)), wait)
-}
-
-func TestShortTimersShortenTheInterval(t *testing.T) {
-	t.Parallel()
-	interval := func(cluster, k *fakekafka.Cluster, client string) int32 {
-		r := dialRaw(t, cluster, client).named("kgo", "1.0")
-		r.Do(&kmsg.FindCoordinatorRequest{Version: 3, CoordinatorKey: k.Name(client)})
-		req := versioned(kmsg.NewPtrConsumerGroupHeartbeatRequest(), 1)
-		req.Group, req.MemberID, req.RebalanceTimeoutMillis = k.Name(client), "AAAAAAAAQACAAAAAAAAAAQ", 60_000
-		req.SubscribedTopicNames, req.Topics = []string{"orders"}, []kmsg.ConsumerGroupHeartbeatRequestTopic{}
-		return r.Do(req).(*kmsg.ConsumerGroupHeartbeatResponse).HeartbeatIntervalMillis
-	}
-	k := startRaw(t)
-	one, other := k.Scope(t), k.Scope(t)
-	k.ClientConfig("wired")
-	k.ClientConfig("kept")
-	k.ClientConfig("kept", fakekafka.KeepTimers())
-	one.ClientConfig("scoped")
-	require.EqualValues(t, 10, interval(k, k, "wired"))
-	require.EqualValues(t, 100, interval(k, k, "kept"))
-	require.EqualValues(t, 100, interval(k, k, "unknown"))
-	require.EqualValues(t, 10, interval(k, one, "scoped"))
-	require.EqualValues(t, 100, interval(k, other, "scoped"))
-
-	set := startRaw(t, fakekafka.Config("group.consumer.heartbeat.interval.ms", "6000"))
-	set.ClientConfig("wired")
-	require.EqualValues(t, 6000, interval(set, set, "wired"))
 }

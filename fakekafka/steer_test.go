@@ -17,7 +17,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 )
 
-// rawMember is a classic member on a connection of its own, whose heartbeats the broker may hold.
+// rawMember is a classic member on a connection of its own.
 type rawMember struct {
 	*raw
 	group, id  string
@@ -31,7 +31,7 @@ type rawMember struct {
 // joinRaw makes a lone member of a new group; it assigns itself all of orders-0.
 func joinRaw(t *testing.T, k *fakekafka.Cluster, group, client string) *rawMember {
 	t.Helper()
-	m := &rawMember{raw: dialRaw(t, k, client), group: group, software: "apache-kafka-java"} // a client that bears held heartbeats
+	m := &rawMember{raw: dialRaw(t, k, client), group: group, software: "apache-kafka-java"}
 	m.joins()
 	return m
 }
@@ -101,23 +101,6 @@ func (m *rawMember) commit(offset int64) *kmsg.OffsetCommitRequest {
 	return req
 }
 
-// hold sends a heartbeat and returns once the coordinator holds it.
-func (m *rawMember) hold(k *fakekafka.Cluster) *kmsg.HeartbeatRequest {
-	m.t.Helper()
-	req := m.beat()
-	m.Send(req)
-	awaitParked(m.t, k, m.group, "heartbeat")
-	return req
-}
-
-func awaitParked(t testing.TB, k *fakekafka.Cluster, group, in string) {
-	t.Helper()
-	require.Eventually(t, func() bool {
-		s := k.Group(group).State()
-		return len(s.Members) > 0 && s.Members[0].ParkedIn == in
-	}, 10*time.Second, time.Millisecond)
-}
-
 func startRaw(t *testing.T, opts ...fakekafka.Option) *fakekafka.Cluster {
 	return fakekafka.Start(t, append([]fakekafka.Option{fakekafka.Topic("orders", 1)}, opts...)...)
 }
@@ -128,12 +111,12 @@ func beatCode(t *testing.T, resp kmsg.Response, err error) fakekafka.ErrorCode {
 	return fakekafka.ErrorCode(resp.(*kmsg.HeartbeatResponse).ErrorCode)
 }
 
-func TestPauseOfAMemberWhoseHeartbeatIsHeld(t *testing.T) {
+func TestPausedMemberExpires(t *testing.T) {
 	k := startRaw(t)
 	m := joinRaw(t, k, "billing", "worker-1")
-	held := m.hold(k)
 	require.NoError(t, k.Group("billing").Member("worker-1").Pause())
-	require.Empty(t, k.Group("billing").State().Members[0].ParkedIn, "let go into the pause")
+	held := m.beat()
+	m.Send(held)
 	require.NoError(t, m.SetReadDeadline(time.Now().Add(20*time.Millisecond)))
 	_, err := m.Read(make([]byte, 1))
 	require.Error(t, err, "nothing is answered")
@@ -142,12 +125,10 @@ func TestPauseOfAMemberWhoseHeartbeatIsHeld(t *testing.T) {
 	require.Empty(t, k.Group("billing").State().Members)
 	require.NoError(t, k.Group("billing").Member("worker-1").Resume())
 	resp, err := m.TryReceive(held)
-	require.Equal(t, fakekafka.NoError, beatCode(t, resp, err), "it was answered before the session ended")
-	resp, err = m.Try(m.beat())
 	require.Equal(t, fakekafka.UnknownMemberID, beatCode(t, resp, err))
 }
 
-func TestAHeldHeartbeatAnswersWhatHappens(t *testing.T) {
+func TestNextHeartbeatReportsControls(t *testing.T) {
 	for name, s := range map[string]struct {
 		steer func(k *fakekafka.Cluster) error
 		want  fakekafka.ErrorCode
@@ -155,31 +136,27 @@ func TestAHeldHeartbeatAnswersWhatHappens(t *testing.T) {
 		"evict":     {func(k *fakekafka.Cluster) error { return k.Group("billing").Member("worker-1").Evict() }, fakekafka.UnknownMemberID},
 		"fence":     {func(k *fakekafka.Cluster) error { return k.Group("billing").Member("worker-1").Fence() }, fakekafka.UnknownMemberID},
 		"rebalance": {func(k *fakekafka.Cluster) error { return k.Group("billing").Rebalance() }, fakekafka.RebalanceInProgress},
-		"reload":    {func(k *fakekafka.Cluster) error { return k.Group("billing").ReloadCoordinator() }, fakekafka.NotCoordinator},
+		"reload":    {func(k *fakekafka.Cluster) error { return k.Group("billing").ReloadCoordinator() }, fakekafka.NoError},
 		"move":      {func(k *fakekafka.Cluster) error { return k.Group("billing").MoveCoordinator(2) }, fakekafka.NotCoordinator},
 	} {
 		t.Run(name, func(t *testing.T) {
 			k := startRaw(t, fakekafka.Brokers(2))
 			require.NoError(t, k.Group("billing").MoveCoordinator(1))
 			m := joinRaw(t, k, "billing", "worker-1")
-			held := m.hold(k)
 			require.NoError(t, s.steer(k))
-			resp, err := m.TryReceive(held)
+			resp, err := m.Try(m.beat())
 			require.Equal(t, s.want, beatCode(t, resp, err))
 		})
 	}
 }
 
-// A heartbeat that waits for news came before the hold, and would keep the next one, which stands there, away for as long as its client bears it.
-func TestHoldOfHeartbeatsLetsThoseGoThatWait(t *testing.T) {
+func TestHoldOfHeartbeatsAppliesToOneGroup(t *testing.T) {
 	t.Parallel()
 	k := startRaw(t)
 	m, other := joinRaw(t, k, "billing", "worker-1"), joinRaw(t, k, "refunds", "worker-2")
-	held, others := m.hold(k), other.hold(k)
 	hold := k.Group("billing").Hold(fakekafka.Beat)
-	resp, err := m.TryReceive(held)
+	resp, err := other.Try(other.beat())
 	require.Equal(t, fakekafka.NoError, beatCode(t, resp, err))
-	awaitParked(t, k, "refunds", "heartbeat")
 	next := m.beat()
 	m.Send(next)
 	hold.Await(t)
@@ -187,20 +164,6 @@ func TestHoldOfHeartbeatsLetsThoseGoThatWait(t *testing.T) {
 	hold.Release()
 	resp, err = m.TryReceive(next)
 	require.Equal(t, fakekafka.RebalanceInProgress, beatCode(t, resp, err))
-	require.NoError(t, k.Group("refunds").Rebalance())
-	resp, err = other.TryReceive(others)
-	require.Equal(t, fakekafka.RebalanceInProgress, beatCode(t, resp, err))
-}
-
-func TestRulesOnHeldHeartbeats(t *testing.T) {
-	k := startRaw(t)
-	m := joinRaw(t, k, "billing", "worker-1")
-	lost := k.On(fakekafka.Heartbeat).Group("billing").Times(1).LoseReply()
-	held := m.hold(k)
-	require.NoError(t, k.Group("billing").Rebalance())
-	_, err := m.TryReceive(held)
-	require.Error(t, err, "the news was lost with its connection")
-	require.Equal(t, 1, lost.Count())
 }
 
 func TestFastForwardWithARealConnection(t *testing.T) {
@@ -211,16 +174,14 @@ func TestFastForwardWithARealConnection(t *testing.T) {
 			k := startRaw(t, opts...)
 			g := k.Group("billing")
 			m := joinRaw(t, k, "billing", "worker-1")
-			held := m.hold(k)
 			require.NoError(t, k.FastForward(time.Hour))
 			s := g.State()
 			require.Len(t, s.Members, 1, "it is connected")
-			require.Equal(t, "heartbeat", s.Members[0].ParkedIn, "who waits for an answer waits on real time")
 			require.Greater(t, s.Members[0].SessionDeadline.Sub(k.Now()), 40*time.Second)
 
 			// A rebalance waits for it, however far time is to go.
 			require.NoError(t, g.Rebalance())
-			resp, err := m.TryReceive(held)
+			resp, err := m.Try(m.beat())
 			require.Equal(t, fakekafka.RebalanceInProgress, beatCode(t, resp, err))
 			done := make(chan error, 1)
 			go func() { done <- k.FastForward(10 * time.Minute) }()
@@ -253,20 +214,6 @@ func TestFastForwardNamesWhoDoesNotAnswer(t *testing.T) {
 	require.NoError(t, k.Group("billing").Member("lazy").Pause())
 	require.NoError(t, k.FastForward(10*time.Minute))
 	require.Empty(t, k.Group("billing").State().Members)
-}
-
-func TestAHeartbeatIsHeldOnRealTimeUnderAManualClock(t *testing.T) {
-	k := startRaw(t, fakekafka.ManualClock(start), fakekafka.InMemoryNetwork())
-	m := joinRaw(t, k, "billing", "worker-1")
-	began := time.Now()
-	versions := versioned(kmsg.NewPtrApiVersionsRequest(), 3)
-	held := m.hold(k)
-	m.Send(versions) // something else to say: it must not wait behind the heartbeat
-	resp, err := m.TryReceive(held)
-	require.Equal(t, fakekafka.NoError, beatCode(t, resp, err))
-	_, err = m.TryReceive(versions)
-	require.NoError(t, err)
-	require.Less(t, time.Since(began), 7*time.Second)
 }
 
 func TestPauseOfGroupTrafficLeavesAZombie(t *testing.T) {
@@ -459,8 +406,9 @@ func TestAnIsolatedMemberExpires(t *testing.T) {
 	g := k.Group("billing")
 	require.NoError(t, g.MoveCoordinator(1))
 	m := joinRaw(t, k, "billing", "worker-1")
-	held := m.hold(k)
 	require.NoError(t, k.Broker(1).Isolate())
+	held := m.beat()
+	m.Send(held)
 	require.NoError(t, k.FastForward(46*time.Second))
 	require.Empty(t, g.State().Members)
 	require.NoError(t, k.Broker(1).Heal())
@@ -533,4 +481,30 @@ func TestFastForwardToTheEndOfASession(t *testing.T) {
 		g.AwaitStable(t, 1)
 		g.RequireOwner(t, "orders", 5, "worker-1")
 	})
+}
+
+// Whose requests wait is judged on the loop, and who waits in a join isn't told: under -race this shows that its connection reads nothing of that.
+func TestClientsThatJoinAtOnce(t *testing.T) {
+	t.Parallel()
+	const n = 5
+	k := startRaw(t)
+	require.NoError(t, k.Group("billing").ExpectMembers(n))
+	codes := make(chan int16, n)
+	for range n {
+		m := &rawMember{raw: dialRaw(t, k, "worker"), group: "billing", software: "kgo"}
+		m.Do(&kmsg.FindCoordinatorRequest{Version: 2, CoordinatorKey: m.group})
+		m.id = m.Do(m.join()).(*kmsg.JoinGroupResponse).MemberID
+		go func() {
+			resp, err := m.Try(m.join())
+			if err != nil {
+				t.Error(err)
+				codes <- -1
+				return
+			}
+			codes <- resp.(*kmsg.JoinGroupResponse).ErrorCode
+		}()
+	}
+	for range n {
+		require.Zero(t, <-codes)
+	}
 }

@@ -76,9 +76,6 @@ func (g *Group) Hold(step Step) *Hold {
 	}
 	g.k.embedded().Faults.AddRule(h.rule)
 	g.k.addHold(h)
-	if step == Beat {
-		g.k.embedded().Groups.ReleaseHeartbeats(g.id) // they came before the hold, and could wait for longer than the test does for the next ones
-	}
 	return h
 }
 

@@ -23,29 +23,24 @@ func BenchmarkClassicJoinSync(b *testing.B) {
 	}
 }
 
-// BenchmarkClassicHeartbeat measures a heartbeat in a stable group, with and without a long poll.
-// The time must not depend on the size of the group.
+// BenchmarkClassicHeartbeat measures a heartbeat in a stable group. The time
+// must not depend on the size of the group.
 func BenchmarkClassicHeartbeat(b *testing.B) {
-	for _, prompt := range []bool{false, true} {
-		for _, n := range []int{10, 1000, 10000} {
-			b.Run(fmt.Sprintf("prompt=%t/members=%d", prompt, n), func(b *testing.B) {
-				s, ids, now := stableClassicGroup(b, n, prompt)
-				req := kmsg.NewPtrHeartbeatRequest()
-				req.Version, req.Group, req.Generation = 4, "g", 1
-				ticket := Ticket(2 * n)
-				b.ReportAllocs()
-				b.ResetTimer()
-				for i := 0; b.Loop(); i++ {
-					req.MemberID = ids[i%n]
-					ticket++
-					now = now.Add(time.Microsecond)
-					s.Handle(now, Command{Ticket: ticket, Client: Client{Software: "apache-kafka-java"}, Request: req})
-					if prompt {
-						s.Unpark(now, ticket)
-					}
-				}
-			})
-		}
+	for _, n := range []int{10, 1000, 10000} {
+		b.Run(fmt.Sprintf("members=%d", n), func(b *testing.B) {
+			s, ids, now := stableClassicGroup(b, n, true)
+			req := kmsg.NewPtrHeartbeatRequest()
+			req.Version, req.Group, req.Generation = 4, "g", 1
+			ticket := Ticket(2 * n)
+			b.ReportAllocs()
+			b.ResetTimer()
+			for i := 0; b.Loop(); i++ {
+				req.MemberID = ids[i%n]
+				ticket++
+				now = now.Add(time.Microsecond)
+				s.Handle(now, Command{Ticket: ticket, Client: Client{Software: "apache-kafka-java"}, Request: req})
+			}
+		})
 	}
 }
 

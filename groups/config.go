@@ -6,6 +6,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/assignors"
 	"github.com/fakekafka/fakekafka/groups/internal/effects"
+	"github.com/fakekafka/fakekafka/groups/internal/shortcut"
 )
 
 // DefaultConfig returns Apache Kafka's defaults, without shortcuts or server-side assignors.
@@ -47,7 +48,7 @@ func defaultProtocolConfig(maxSize int, initialDelay time.Duration) ProtocolConf
 // SetConfig changes the configs. As in Kafka, running timers keep their deadlines.
 func (s *Shard) SetConfig(cfg Config) {
 	s.ctx.Config = cfg
-	s.shortcuts.ConfigChanged()
+	*s.shortcuts = shortcut.SwitchesFor(&s.ctx.Config)
 }
 
 // SetReadOnly sets whether the log rejects writes, as it does below min.insync.replicas. A valid

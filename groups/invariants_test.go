@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/fakekafka/fakekafka/groups/internal/classic"
 	"github.com/fakekafka/fakekafka/groups/internal/consumer"
 	"github.com/fakekafka/fakekafka/groups/internal/offsets"
 )
@@ -71,29 +70,15 @@ func checkInvariants(s *Shard) error {
 }
 
 // checkWaiting checks, at the end of a turn, that each of these requests waits for something that will
-// respond to it, and that every long poll belongs to a member.
+// respond to it.
 func checkWaiting(s *Shard, tickets []Ticket) error {
 	waiting := make(map[Ticket]bool)
 	for _, id := range s.GroupIDs() {
-		var err error
-		switch g := s.groups.Group(id).(type) {
-		case *classic.Group:
-			err = g.CheckInvariants(waiting)
-		case *consumer.Group:
-			err = g.CheckLongPolls(waiting)
+		if g := s.classic.Group(id); g != nil {
+			if err := g.CheckInvariants(waiting); err != nil {
+				return err
+			}
 		}
-		if err != nil {
-			return err
-		}
-	}
-	polls := 0
-	for t := range waiting {
-		if s.shortcuts.Timer(t) != nil {
-			polls++
-		}
-	}
-	if polls != s.shortcuts.Polls() {
-		return fmt.Errorf("the shard has %d long polls, but its members have %d", s.shortcuts.Polls(), polls)
 	}
 	for _, t := range tickets {
 		if !waiting[t] {

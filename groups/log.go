@@ -77,7 +77,6 @@ func (s *Shard) Unload(now time.Time) Effects {
 	s.ctx.BeginStep(now)
 	s.forEachGroup(directory.Group.Unload, EventUnloaded, "the coordinator has moved away")
 	s.consumer.Unload()
-	s.shortcuts.RejectAll()
 	for _, t := range slices.Collect(s.ctx.Timers.All()) {
 		s.ctx.Timers.Stop(t)
 	}

@@ -66,9 +66,6 @@ func TestRandomRequests(t *testing.T) {
 				now = now.Add(time.Duration(rng.IntN(60)) * time.Second)
 				collect(s.Tick(now))
 			case 2:
-				collect(s.Unpark(now, Ticket(rng.IntN(n+1)+1)))
-				collect(s.GaveUp(now, Ticket(rng.IntN(n+1)+1), time.Duration(rng.IntN(1000))*time.Millisecond))
-			case 3:
 				fx, _ := s.Evict(now, "g", pick(rng, "a", "b", "c"), "the test")
 				collect(fx)
 			}

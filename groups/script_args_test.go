@@ -83,7 +83,6 @@ func (w *script) clientNamed(name string) *scriptClient {
 	if software, ok := w.arg("software"); ok {
 		c.software = software
 	}
-	c.shortTimers = c.shortTimers || w.has("short-timers")
 	c.latency = w.duration("latency", c.latency)
 	if connection, ok := w.arg("connection"); ok {
 		c.connection, _ = strconv.ParseUint(connection, 10, 64)

@@ -204,22 +204,6 @@ func (w *script) expect() error {
 	return nil
 }
 
-func (w *script) unpark() error {
-	for _, t := range slices.Clone(w.client().waiting) {
-		w.effects(w.shard.Unpark(w.now, t))
-	}
-	w.effects(w.shard.Flush(w.now))
-	return nil
-}
-
-func (w *script) giveUp() error {
-	for _, t := range slices.Clone(w.client().waiting) {
-		w.effects(w.shard.GaveUp(w.now, t, w.duration("after", 0)))
-	}
-	w.effects(w.shard.Flush(w.now))
-	return nil
-}
-
 func (w *script) state() error {
 	id := w.group()
 	if len(w.d.CmdArgs) > 0 {

@@ -33,8 +33,6 @@ func (w *script) protocolConfig(c *ProtocolConfig) error {
 	c.MaxSize = w.number("max-size", c.MaxSize)
 	c.Standbys = w.number("standbys", c.Standbys)
 	c.HeartbeatIntervalSet = c.HeartbeatIntervalSet || w.has("heartbeat")
-	c.AssignmentIntervalSet = c.AssignmentIntervalSet || w.has("interval")
-	c.InitialDelaySet = c.InitialDelaySet || w.has("initial-delay")
 	w.shard.SetConfig(w.cfg)
 	return nil
 }

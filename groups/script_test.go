@@ -117,11 +117,6 @@ var scriptCommands = map[string]func(*script) error{
 	"expect": (*script).expect,
 	// lookup [group=g] reports a FindCoordinator request.
 	"lookup": (*script).lookup,
-	// unpark c1 reports another request on the client's connection.
-	"unpark": (*script).unpark,
-	// give-up c1 after=2s reports that the client closed its connection after a long poll of that
-	// duration.
-	"give-up": (*script).giveUp,
 	// state [g]
 	"state": (*script).state,
 }
@@ -166,15 +161,14 @@ type loggedRecord struct {
 }
 
 type scriptClient struct {
-	name        string
-	software    string
-	shortTimers bool
-	latency     time.Duration
-	connection  uint64
-	ids         int
-	member      string
-	gen         int32
-	waiting     []Ticket
+	name       string
+	software   string
+	latency    time.Duration
+	connection uint64
+	ids        int
+	member     string
+	gen        int32
+	waiting    []Ticket
 }
 
 func newScript() *script {
@@ -267,7 +261,7 @@ func (w *script) command(c *scriptClient, req kmsg.Request) Command {
 	return Command{
 		Ticket: w.next, Request: req,
 		Client: Client{ID: c.name, Host: scriptHost, Software: c.software, Principal: "User:ANONYMOUS", Connection: c.connection,
-			ShortTimers: c.shortTimers, Latency: c.latency},
+			Latency: c.latency},
 	}
 }
 

@@ -29,7 +29,7 @@ type Shard struct {
 	ctx       *effects.Context
 	groups    *directory.Directory
 	gates     *control.Gates
-	shortcuts *shortcut.Tracker
+	shortcuts *shortcut.Switches
 
 	router   *migration.Router
 	classic  *classic.Coordinator
@@ -50,7 +50,7 @@ func NewShard(cfg Config, d Deps) *Shard {
 	ctx := &effects.Context{
 		Config: cfg, Metadata: d.Metadata, Rand: d.Rand, MayDescribe: d.MayDescribe, MaxBatchBytes: d.MaxBatchBytes,
 	}
-	s := &Shard{ctx: ctx, groups: directory.New(), shortcuts: shortcut.NewTracker(ctx)}
+	s := &Shard{ctx: ctx, groups: directory.New(), shortcuts: new(shortcut.SwitchesFor(&cfg))}
 	ctx.Apply = s.apply
 	s.gates = control.NewGates(ctx, s.groups)
 	env := &roster.Env{Ctx: ctx, Groups: s.groups, Gates: s.gates, Shortcuts: s.shortcuts}
@@ -62,7 +62,7 @@ func NewShard(cfg Config, d Deps) *Shard {
 }
 
 // Handle processes one request. If the effects have no reply for its ticket, the request is
-// waiting: a join for other members, a sync for the leader, or a heartbeat for a change.
+// waiting: a join for other members, a sync for the leader, or a heartbeat for the turn's end.
 func (s *Shard) Handle(now time.Time, c Command) Effects {
 	s.ctx.BeginStep(now)
 	switch s.ctx.Phase {
@@ -71,7 +71,6 @@ func (s *Shard) Handle(now time.Time, c Command) Effects {
 	case effects.Unloaded:
 		s.ctx.Reply(c.Ticket, Refuse(c.Request, errcode.NotCoordinator))
 	default:
-		c.Client = s.identify(c)
 		s.dispatch(c)
 	}
 	return s.endStep()

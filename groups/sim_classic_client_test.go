@@ -31,7 +31,6 @@ type classicClient struct {
 	ownedGen      int32 // the generation that assigned owned
 	ledGeneration int32
 	assign        []kmsg.SyncGroupRequestGroupAssignment
-	lastHeartbeat *simCall
 
 	offlineUntil, lossyUntil time.Time
 }
@@ -86,13 +85,6 @@ func (c *classicClient) send(req kmsg.Request, limit time.Duration, onReply func
 func (r *classicSim) arrive(call *simCall, req kmsg.Request) {
 	if r.err != nil {
 		return
-	}
-	if lastHeartbeat := call.c.lastHeartbeat; lastHeartbeat != nil && lastHeartbeat != call && !lastHeartbeat.responded && lastHeartbeat.ticket != 0 {
-		if r.ticket%8 > 0 {
-			r.effects(r.shard.Unpark(r.now, lastHeartbeat.ticket)) // another request on the same connection
-		} else {
-			r.effects(r.shard.GaveUp(r.now, lastHeartbeat.ticket, time.Second)) // the client has reconnected
-		}
 	}
 	r.ticket++
 	call.ticket = r.ticket
@@ -150,7 +142,6 @@ func (c *classicClient) retry(again func()) {
 // join starts a rejoin. An eager member first revokes all of its partitions.
 func (c *classicClient) join() {
 	c.incarnation++
-	c.lastHeartbeat = nil
 	c.state = simJoining
 	if !c.cooperative {
 		c.dropPartitions()
@@ -308,7 +299,7 @@ func (c *classicClient) heartbeat() {
 		}
 		req := kmsg.NewPtrHeartbeatRequest()
 		req.Version, req.Group, req.MemberID, req.InstanceID, req.Generation = 4, simGroup, c.member, c.instance, c.gen
-		c.lastHeartbeat = c.send(req, 10*time.Second, func(resp kmsg.Response) {
+		c.send(req, 10*time.Second, func(resp kmsg.Response) {
 			switch errorCode := resp.(*kmsg.HeartbeatResponse).ErrorCode; errorCode {
 			case errcode.None, errcode.NotCoordinator:
 				c.heartbeat()

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/groups/internal/effects"
 	"github.com/fakekafka/fakekafka/groups/internal/grouptest"
@@ -66,12 +67,9 @@ func TestIdleTimers(t *testing.T) {
 // response, and no others.
 func TestShiftWaits(t *testing.T) {
 	t.Parallel()
-	s, ids, now := stableClassicGroup(t, 3, true)
-	for i, id := range ids[:2] {
-		fx := s.Handle(now.Add(time.Duration(i)*time.Second), Command{Ticket: Ticket(100 + i), Client: Client{Software: "apache-kafka-java"}, Request: grouptest.Heartbeat(id)})
-		require.Empty(t, fx.Replies)
-	}
+	s, _, now := stableClassicGroup(t, 3, true)
 	s.ExpectMembers(now, "h", 2, time.Minute)
+	s.Handle(now, Command{Ticket: 100, Request: &kmsg.ShareGroupHeartbeatRequest{GroupID: "h", MemberID: "m", SubscribedTopicNames: []string{"foo"}}})
 	before := allTimers(s)
 	s.ShiftWaits(time.Hour)
 	after := allTimers(s)
@@ -85,7 +83,7 @@ func TestShiftWaits(t *testing.T) {
 		}
 		require.Equal(t, was, is)
 	}
-	require.Equal(t, 2, moved)
+	require.Equal(t, 1, moved)
 	at, ok := s.Deadline()
 	require.True(t, ok)
 	require.Equal(t, after[0].Deadline, at, "the timers are sorted again")

@@ -24,8 +24,8 @@ type Scenario struct {
 	raw  []byte // the file's contents
 }
 
-// skippedWait matches the configs of waits that a shortcut removes. Most recordings set them to 0.
-var skippedWait = regexp.MustCompile(`\.(assignment\.interval|initial\.rebalance\.delay)\.ms$`)
+// skippedWait matches the configs of waits that a shortcut shortens. Most recordings set them to 0.
+var skippedWait = regexp.MustCompile(`^group\.(consumer\.assignment\.interval|initial\.rebalance\.delay)\.ms$`)
 
 // cluster returns the racks of the brokers that the scenario needs, or nil for one broker, and
 // their configs. At default timings it omits each skippedWait of 0, which would disable a shortcut.

@@ -19,8 +19,9 @@ type Client struct {
 	Principal string
 	// Connection identifies the client's connection, or is 0 if unknown.
 	Connection uint64
-	// ShortTimers means that the client's own timers are known to take only milliseconds.
-	// Config.Prompt then shortens the coordinator's waits further.
+	// ShortTimers has no effect.
+	//
+	// Deprecated: A shorter wait for such clients changed their callbacks.
 	ShortTimers bool
 	// Latency is how long a response takes to reach the client, if that is known.
 	Latency time.Duration
@@ -78,8 +79,8 @@ type Timer struct {
 	// WaitsForClients marks a join, sync or revocation timeout. Time should not skip past it before
 	// live clients respond.
 	WaitsForClients bool
-	// IO marks a timer that only delays a response. An example is "hold", the limit of a
-	// long-polled heartbeat.
+	// IO marks a timer that only delays a response. That is "expect-members", the limit of
+	// Shard.ExpectMembers.
 	IO bool
 }
 

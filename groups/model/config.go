@@ -47,7 +47,7 @@ type Config struct {
 	// does not override it.
 	ConsumerHeartbeatSet bool
 	// ConsumerAssignmentSet means that the user set group.consumer.assignment.interval.ms. Otherwise
-	// Prompt disables that interval.
+	// Prompt shortens that interval.
 	ConsumerAssignmentSet bool
 
 	Share, Streams ProtocolConfig
@@ -63,6 +63,11 @@ type ProtocolConfig struct {
 	InitialDelay       time.Duration // initial.rebalance.delay.ms; streams groups only
 	Standbys           int           // num.standby.replicas; streams groups only
 
-	// These fields mean that the user set the value, so that Config.Prompt does not shorten it.
-	HeartbeatIntervalSet, AssignmentIntervalSet, InitialDelaySet bool
+	// HeartbeatIntervalSet means that the user set the interval, so that Config.Prompt does not
+	// shorten it.
+	HeartbeatIntervalSet bool
+	// AssignmentIntervalSet and InitialDelaySet have no effect.
+	//
+	// Deprecated: Config.Prompt shortens neither wait.
+	AssignmentIntervalSet, InitialDelaySet bool
 }

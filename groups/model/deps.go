@@ -39,6 +39,6 @@ type Deps struct {
 	MayDescribe func(principal, topic string) bool
 	// ClientTime is not called.
 	//
-	// Deprecated: No long poll depends on a measured heartbeat interval.
+	// Deprecated: No shortcut depends on a measured heartbeat interval.
 	ClientTime func() time.Time
 }

@@ -62,5 +62,5 @@ const (
 	EventReleased         EventKind = "released"           // a step was released
 	EventExpectationMet   EventKind = "expectation met"    // all expected members have joined
 	EventExpectationLimit EventKind = "expectation missed" // ExpectMembers timed out
-	EventUnknownClient    EventKind = "unknown client"     // its heartbeats are not long-polled, so rebalances are slower
+	EventUnknownClient    EventKind = "unknown client"     // no longer emitted
 )

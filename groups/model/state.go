@@ -62,7 +62,7 @@ type MemberState struct {
 	Assignment      []byte
 	LastHeartbeat   time.Time // when a request last renewed the session, or the group was loaded
 	SessionDeadline time.Time // zero while no session timer runs
-	// ParkedIn names the waiting request: "join", "sync", "heartbeat" or "".
+	// ParkedIn names the waiting request: "join", "sync" or "".
 	ParkedIn string
 
 	// ProcessID identifies the application instance of a streams member.

@@ -119,7 +119,7 @@ func build(o Options) (_ *Cluster, err error) {
 	}
 	c.Quotas = quota.New(e, c.Meta)
 	c.Groups, c.Txns = coordinator.New(
-		coordinator.Deps{Env: e, Meta: c.Meta, Journal: c.Journal, Fetches: &c.Servers.Fetches, MayDescribe: c.Authorizer.TopicFilter()},
+		coordinator.Deps{Env: e, Meta: c.Meta, Journal: c.Journal, MayDescribe: c.Authorizer.TopicFilter()},
 		coordinator.Options{KafkaTimings: o.KafkaTimings, Config: o.Config, Assignors: o.Assignors},
 	)
 	if o.StableIDs {
@@ -143,7 +143,7 @@ func build(o Options) (_ *Cluster, err error) {
 	c.Scripts = scripted.NewDriver(scripted.Deps{Env: e, Meta: c.Meta, Journal: c.Journal, Groups: c.Groups, Served: Served})
 	c.Faults = fault.New(fault.Deps{
 		Env: e, Meta: c.Meta, Journal: c.Journal, Servers: c.Servers,
-		Groups: c.Groups, Data: c.Data, Shares: c.Shares, Scripts: c.Scripts,
+		Data: c.Data, Shares: c.Shares, Scripts: c.Scripts,
 	})
 	c.Processes = process.NewRegistry(process.Deps{
 		Env: e, Servers: c.Servers, Groups: c.Groups, Txns: c.Txns, Shares: c.Shares, Faults: c.Faults,

@@ -30,14 +30,13 @@ func (g *Group) Evict(memberID, cause string) error {
 	return nil
 }
 
-// Fence makes the member's next request fail. A long-polled heartbeat is that request.
+// Fence makes the member's next request fail.
 func (g *Group) Fence(memberID string) error {
 	m := g.members[memberID]
 	if m == nil {
 		return control.NoSuchMember(g.id, memberID, sorted.Keys(g.members))
 	}
 	m.fenced = true
-	g.shortcuts.Release(&m.client)
 	return nil
 }
 

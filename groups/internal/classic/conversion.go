@@ -34,8 +34,7 @@ func (g *Group) Export() []membership.ClassicMember {
 }
 
 // Retire deletes the group within a transaction. At the commit, each member's client moves to the
-// state that successor returns, so that its long poll continues in the new group. If that is nil,
-// the long poll ends.
+// state that successor returns, unless that is nil.
 func (g *Group) Retire(tx *effects.Tx, cause string, successor func(memberID string) *shortcut.Member) {
 	running := slices.DeleteFunc(g.timers(), func(t *effects.Timer) bool { return !t.Running() })
 	tx.OnRollback(func() {
@@ -49,9 +48,7 @@ func (g *Group) Retire(tx *effects.Tx, cause string, successor func(memberID str
 		g.ctx.Emit(model.Event{Group: g.id, Kind: model.EventConverted, Epoch: g.generation, Cause: cause})
 		for _, m := range g.order {
 			if to := successor(m.id); to != nil {
-				m.client.MoveTo(to)
-			} else {
-				g.shortcuts.Release(&m.client)
+				*to = m.client
 			}
 		}
 	})

@@ -16,8 +16,7 @@
 //     Stable or Empty, or replaces a static member. A load builds the rest from it.
 //   - The generation never decreases, and is never below that of the last record.
 //   - A Stable group has the members and assignments of its last record.
-//   - A JoinGroup waits only in PreparingRebalance, and a SyncGroup only in CompletingRebalance,
-//     except while they wait for the second round of a cooperative rebalance.
+//   - A JoinGroup waits only in PreparingRebalance, and a SyncGroup only in CompletingRebalance.
 //
 // As in Kafka, the last two do not hold after a vote without candidates. See failJoin.
 package classic
@@ -25,27 +24,18 @@ package classic
 import (
 	"fmt"
 
-	"github.com/twmb/franz-go/pkg/kmsg"
-
 	"github.com/fakekafka/fakekafka/groups/internal/control"
 	"github.com/fakekafka/fakekafka/groups/internal/directory"
 	"github.com/fakekafka/fakekafka/groups/internal/effects"
 	"github.com/fakekafka/fakekafka/groups/internal/shortcut"
-	"github.com/fakekafka/fakekafka/groups/model"
 )
-
-// Router resumes a long-polled Heartbeat in whichever protocol its group uses by then.
-type Router interface {
-	ResumeHeartbeat(c model.Command, req *kmsg.HeartbeatRequest)
-}
 
 // env is what the coordinator and its groups share.
 type env struct {
 	ctx       *effects.Context
 	groups    *directory.Directory
 	gates     *control.Gates
-	shortcuts *shortcut.Tracker
-	router    Router
+	shortcuts *shortcut.Switches
 }
 
 // Coordinator handles the requests and records of a shard's classic groups.
@@ -53,9 +43,9 @@ type Coordinator struct{ env }
 
 // NewCoordinator returns the classic coordinator of a shard.
 func NewCoordinator(ctx *effects.Context, groups *directory.Directory, gates *control.Gates,
-	shortcuts *shortcut.Tracker, router Router,
+	shortcuts *shortcut.Switches,
 ) *Coordinator {
-	return &Coordinator{env{ctx, groups, gates, shortcuts, router}}
+	return &Coordinator{env{ctx, groups, gates, shortcuts}}
 }
 
 // Group returns the classic group with this ID, or nil.
@@ -86,7 +76,6 @@ func (co *Coordinator) newGroup(id string) *Group {
 	}
 	g.joinTimer = effects.Timer{Kind: effects.JoinTimer, Group: id}
 	g.syncTimer = effects.Timer{Kind: effects.SyncTimer, Group: id}
-	g.secondRound = effects.Timer{Kind: effects.SecondRoundTimer, Group: id, Fire: g.endSecondRound}
 	return g
 }
 

@@ -101,8 +101,6 @@ func (g *Group) memberState(m *member) model.MemberState {
 		s.ParkedIn, s.State = "join", "Joining"
 	case m.sync != nil:
 		s.ParkedIn, s.State = "sync", "Syncing"
-	case m.client.Polling():
-		s.ParkedIn = "heartbeat"
 	}
 	if m.syncing && m.join == nil && g.state != statePreparing {
 		s.State = "Syncing" // even if the leader's assignment is stored, the member has not received it

@@ -71,17 +71,14 @@ type Group struct {
 	inRequest  bool
 	requestErr *effects.Error
 
-	// These fields belong to shortcuts.go.
-	arrivals         shortcut.Arrivals
-	secondRound      effects.Timer
-	unsyncedRevokers int // the members in unsynced that must revoke partitions
+	arrivals shortcut.Arrivals // see shortcuts.go
 }
 
 func (g *Group) setState(s state) { g.previous, g.state, g.stateSince = g.state, s, g.ctx.Now }
 
 // timers returns all timers of the group and its members.
 func (g *Group) timers() []*effects.Timer {
-	out := []*effects.Timer{&g.joinTimer, &g.syncTimer, &g.secondRound}
+	out := []*effects.Timer{&g.joinTimer, &g.syncTimer}
 	for _, m := range g.order {
 		out = append(out, &m.session)
 	}
@@ -136,7 +133,6 @@ func (g *Group) remove(m *member) {
 			g.leader = g.order[0].id
 		}
 	}
-	g.shortcuts.Release(&m.client)
 }
 
 func (g *Group) removePending(id string) {

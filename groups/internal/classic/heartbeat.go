@@ -8,9 +8,8 @@ import (
 	"github.com/fakekafka/fakekafka/internal/kafka/errcode"
 )
 
-// Heartbeat handles a Heartbeat request (key 12). resumed means that it has been long-polled
-// already. It then renews the session again and gets its response at once.
-func (co *Coordinator) Heartbeat(c model.Command, req *kmsg.HeartbeatRequest, resumed bool) {
+// Heartbeat handles a Heartbeat request (key 12).
+func (co *Coordinator) Heartbeat(c model.Command, req *kmsg.HeartbeatRequest) {
 	g := co.Group(req.Group)
 	var m *member
 	var code int16
@@ -21,9 +20,6 @@ func (co *Coordinator) Heartbeat(c model.Command, req *kmsg.HeartbeatRequest, re
 		code = errcode.UnknownMemberID
 	default:
 		m, code = g.heartbeat(req)
-	}
-	if m != nil && !resumed && g.longPoll(c, req, m, code) {
-		return
 	}
 	if code == errcode.RebalanceInProgress && m.join == nil {
 		co.ctx.Emitf(g.event(m, model.EventToldToRebalance), "in the response to its heartbeat")

@@ -28,19 +28,8 @@ func (g *Group) CheckInvariants(waiting map[model.Ticket]bool) error {
 		if m.sync != nil {
 			waiting[m.sync.ticket] = true
 		}
-		if !g.secondRound.Running() && (m.join != nil && g.state != statePreparing || m.sync != nil && g.state != stateCompleting) {
+		if m.join != nil && g.state != statePreparing || m.sync != nil && g.state != stateCompleting {
 			return fmt.Errorf("a request of %s waits in state %s (join %t, sync %t)", m.id, g.state, m.join != nil, m.sync != nil)
-		}
-		if !m.client.Polling() {
-			continue
-		}
-		ticket, err := g.shortcuts.CheckPoll(&m.client, &m.session)
-		if err != nil {
-			return err
-		}
-		waiting[ticket] = true
-		if g.state != stateStable && g.shortcuts.NoticeDelay(&m.client) <= 0 && g.ctx.Now.Before(g.shortcuts.Timer(ticket).At()) {
-			return fmt.Errorf("the heartbeat of %s is long-polled in state %s", m.id, g.state)
 		}
 	}
 	if g.joining != joining {

@@ -167,7 +167,6 @@ func (g *Group) joinWithID(c model.Command, req *kmsg.JoinGroupRequest) {
 		cause = m.name() + " joined again with other metadata"
 	default:
 		// The member has missed the response for this generation, and gets it again.
-		g.endDelayedJoin(m)
 		g.ctx.Reply(c.Ticket, g.joinResponse(req, m))
 		m.syncing = m.syncing || g.state == stateStable
 		return

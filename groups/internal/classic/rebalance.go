@@ -55,13 +55,11 @@ func (g *Group) prepareRebalance(cause string) {
 		}
 	}
 	g.ctx.Stop(&g.syncTimer)
-	g.ctx.Stop(&g.secondRound)
 	clear(g.unsynced)
 	wasEmpty := g.state == stateEmpty
 	g.setState(statePreparing)
 	g.ctx.Emit(model.Event{Group: g.id, Kind: model.EventRebalance, Epoch: g.generation, Cause: cause})
 	g.completeSyncs(errcode.RebalanceInProgress)
-	g.notifyLongPolls()
 	switch {
 	case wasEmpty:
 		if d := g.ctx.Config.InitialRebalanceDelay; !g.startShortInitialDelay() {
@@ -203,12 +201,9 @@ func (g *Group) beginGeneration() {
 	g.setState(stateCompleting)
 	g.ctx.Emitf(g.event(g.members[g.leader], model.EventGeneration),
 		"%d of %d members joined; protocol %s", g.joining, len(g.members), names.Shorten(protocol))
-	mayDelay := g.mayDelayJoins()
 	for _, m := range g.order {
 		g.unsynced[m.id] = struct{}{}
-		if !mayDelay || !g.delayJoin(m) {
-			g.admit(m)
-		}
+		g.admit(m)
 	}
 	generation, limit := g.generation, g.rebalanceTimeout()
 	g.syncTimer.Fire = func() { g.syncExpired(generation, limit) }

@@ -37,9 +37,8 @@ func (g *Group) replaceStatic(c model.Command, req *kmsg.JoinGroupRequest, m *me
 	e := g.event(m, model.EventReplaced)
 	e.Replaces = oldID
 	g.ctx.Emitf(e, "static member %s came back; its former member id was %s", instance, names.Shorten(oldID))
-	g.shortcuts.Release(&m.client)
 	g.renewSession(m) // with the old session timeout
-	m.client.ReplaceClient(c.Client)
+	m.client.SetClient(c.Client)
 	g.update(m, req)
 	g.awaitJoin(m, c.Ticket, req)
 

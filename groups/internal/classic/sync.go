@@ -52,28 +52,19 @@ func (g *Group) sync(c model.Command, req *kmsg.SyncGroupRequest) int16 {
 	}
 	g.ctx.Emit(g.event(m, model.EventSynced))
 	g.markSynced(m)
-	switch {
-	case g.state == stateCompleting:
-		m.sync = &waiting[*kmsg.SyncGroupRequest]{c.Ticket, req}
-		if g.leader == m.id {
-			g.storeAssignment(req)
-		}
-	case g.delaysSync(m):
-		m.sync = &waiting[*kmsg.SyncGroupRequest]{c.Ticket, req}
-	default:
+	if g.state != stateCompleting {
 		g.sendAssignment(m, c.Ticket, req)
-		if m.revokes {
-			g.completeSyncs(errcode.None) // the others that revoke may have waited for this member
-		}
+		return errcode.None
+	}
+	m.sync = &waiting[*kmsg.SyncGroupRequest]{c.Ticket, req}
+	if g.leader == m.id {
+		g.storeAssignment(req)
 	}
 	return errcode.None
 }
 
 // markSynced records a member's SyncGroup. The last one cancels the deadline.
 func (g *Group) markSynced(m *member) {
-	if _, first := g.unsynced[m.id]; first && m.revokes {
-		g.unsyncedRevokers--
-	}
 	delete(g.unsynced, m.id)
 	if len(g.unsynced) == 0 {
 		g.ctx.Stop(&g.syncTimer)
@@ -95,7 +86,7 @@ func (g *Group) storeAssignment(req *kmsg.SyncGroupRequest) {
 	}
 	g.setState(stateStable)
 	g.ctx.Emitf(g.event(g.members[g.leader], model.EventStable), "the leader's assignment is stored")
-	g.planSecondRound(g.findRevocations())
+	g.markRevokers()
 	g.completeSyncs(errcode.None)
 }
 
@@ -103,7 +94,7 @@ func (g *Group) storeAssignment(req *kmsg.SyncGroupRequest) {
 func (g *Group) completeSyncs(code int16) {
 	for _, m := range slices.Clone(g.order) {
 		w := m.sync
-		if w == nil || code == errcode.None && g.delaysSync(m) {
+		if w == nil {
 			continue
 		}
 		if code == errcode.None {
@@ -125,7 +116,6 @@ func (g *Group) sendAssignment(m *member, t model.Ticket, req *kmsg.SyncGroupReq
 	resp.Protocol = g.protocol
 	resp.MemberAssignment = m.assignment
 	g.ctx.Reply(t, resp)
-	m.client.NoteAssignment(g.ctx.Now)
 	m.syncing = false
 	e := g.event(m, model.EventAssigned)
 	if g.protocolType == subscription.ProtocolType {

@@ -225,16 +225,13 @@ func (g *Group) encodeAssignment(m *member, set partitionSet) []byte {
 	return a.AppendTo(nil)
 }
 
-// Heartbeat handles a classic Heartbeat, which never runs the assignor. resumed means that it has been
-// long-polled already.
-func (g *Group) Heartbeat(c model.Command, req *kmsg.HeartbeatRequest, resumed bool) {
+// Heartbeat handles a classic Heartbeat, which never runs the assignor.
+func (g *Group) Heartbeat(c model.Command, req *kmsg.HeartbeatRequest) {
 	m, code := g.checkClassicMember(req.MemberID, req.InstanceID, req.Generation)
 	if code == errcode.None {
 		g.renewSession(m)
 		if g.mustRejoin(m) {
 			code = g.requireRejoin(m)
-		} else if !resumed && g.longPollClassic(c, req, m) {
-			return
 		}
 	}
 	g.ctx.Reply(c.Ticket, response.Heartbeat(req, code))

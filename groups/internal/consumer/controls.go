@@ -21,14 +21,13 @@ func (g *Group) Evict(memberID, cause string) error {
 	return control.WriteFailed(g.id, g.expel(m, model.EventEvicted, cause))
 }
 
-// Fence makes the member's next request fail. A long-polled heartbeat is that request.
+// Fence makes the member's next request fail.
 func (g *Group) Fence(memberID string) error {
 	m := g.members[memberID]
 	if m == nil {
 		return control.NoSuchMember(g.id, memberID, g.order)
 	}
 	m.fenced = true
-	g.shortcuts.Release(&m.client)
 	return nil
 }
 

@@ -179,11 +179,6 @@ func (g *Group) downgrade(tx *Tx, leaving []*member, droppedRegex string, d memb
 		g.stopGroupTimers()
 	})
 	g.migrator.Downgrade(&tx.Tx, d)
-	tx.OnCommit(func() {
-		for _, m := range all {
-			g.shortcuts.Release(&m.client)
-		}
-	})
 }
 
 func (g *Group) export(m *member) membership.ClassicMember {

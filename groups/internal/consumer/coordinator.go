@@ -15,8 +15,7 @@
 //
 // Everything that differs from Kafka for the sake of speed or repeatability is in shortcuts.go. With
 // the shortcuts on, a request that needs a new target pauses before target.go (awaitTarget). It
-// continues at the end of the turn (endTurn), after one assignor run for all such requests. A
-// heartbeat with nothing to report may wait before its response (respondOrLongPoll).
+// continues at the end of the turn (endTurn), after one assignor run for all such requests.
 //
 // Invariants, which tests verify with invariants.go:
 //   - A partition has at most one owner. A member owns a partition until it has acknowledged the
@@ -25,7 +24,6 @@
 //     it fails after it has waited for the end of the turn.
 //   - The indexes match the durable state. A heartbeat that changes nothing takes the same time in
 //     a group of any size.
-//   - A heartbeat is long-polled only while there is nothing to report to its member.
 package consumer
 
 import (
@@ -49,10 +47,8 @@ type Migrator interface {
 	Upgrade(tx *Tx) *effects.Error
 	// Downgrade creates the classic group that replaces a consumer group.
 	Downgrade(tx *effects.Tx, d membership.Downgrade)
-	// Join and ResumeHeartbeat handle a classic request that has waited, in whichever protocol its
-	// group uses by then.
+	// Join handles a JoinGroup that has waited, in whichever protocol its group uses by then.
 	Join(c model.Command, req *kmsg.JoinGroupRequest)
-	ResumeHeartbeat(c model.Command, req *kmsg.HeartbeatRequest)
 }
 
 // env is what the coordinator and its groups share.
@@ -60,7 +56,7 @@ type env struct {
 	ctx       *effects.Context
 	groups    *directory.Directory
 	gates     *control.Gates
-	shortcuts *shortcut.Tracker
+	shortcuts *shortcut.Switches
 	migrator  Migrator
 
 	turn turn
@@ -73,7 +69,7 @@ type Coordinator struct{ env }
 
 // NewCoordinator returns the consumer coordinator of a shard.
 func NewCoordinator(ctx *effects.Context, groups *directory.Directory, gates *control.Gates,
-	shortcuts *shortcut.Tracker, migrator Migrator,
+	shortcuts *shortcut.Switches, migrator Migrator,
 ) *Coordinator {
 	return &Coordinator{env{
 		ctx: ctx, groups: groups, gates: gates, shortcuts: shortcuts, migrator: migrator,

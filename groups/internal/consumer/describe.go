@@ -131,8 +131,5 @@ func (g *Group) memberState(m *member) model.MemberState {
 	if m.session.Running() {
 		s.SessionDeadline = m.session.At()
 	}
-	if m.client.Polling() {
-		s.ParkedIn = "heartbeat"
-	}
 	return s
 }

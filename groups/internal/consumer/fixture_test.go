@@ -39,10 +39,10 @@ func newFixture(serverAssignors ...assignors.ServerAssignor) *fixture {
 			}
 		},
 	}
-	groups, tracker := directory.New(), shortcut.NewTracker(ctx)
+	groups, switches := directory.New(), new(shortcut.SwitchesFor(&ctx.Config))
 	gates := control.NewGates(ctx, groups)
-	f.classic = classic.NewCoordinator(ctx, groups, gates, tracker, nil)
-	f.Coordinator = NewCoordinator(ctx, groups, gates, tracker, downgrader{classic: f.classic})
+	f.classic = classic.NewCoordinator(ctx, groups, gates, switches)
+	f.Coordinator = NewCoordinator(ctx, groups, gates, switches, downgrader{classic: f.classic})
 	return f
 }
 

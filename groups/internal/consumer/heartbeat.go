@@ -46,8 +46,6 @@ type request struct {
 
 	respond func(m *member, withAssignment bool)
 	reject  func(*effects.Error)
-	// resume handles the request again after a long poll. If it is nil, the response does not wait.
-	resume func()
 	// rejoin handles a JoinGroup again, if the group has become classic before the end of the turn.
 	rejoin func()
 }
@@ -108,11 +106,6 @@ func checkNameLengths(req *kmsg.ConsumerGroupHeartbeatRequest) *effects.Error {
 
 // Heartbeat handles ConsumerGroupHeartbeat (key 68).
 func (co *Coordinator) Heartbeat(c model.Command, req *kmsg.ConsumerGroupHeartbeatRequest) {
-	co.heartbeat(c, req, false)
-}
-
-// heartbeat is Heartbeat. resumed means that the request has been long-polled already.
-func (co *Coordinator) heartbeat(c model.Command, req *kmsg.ConsumerGroupHeartbeatRequest, resumed bool) {
 	err := ValidateHeartbeat(&co.ctx.Config, req)
 	if err == nil {
 		err = checkNameLengths(req)
@@ -124,8 +117,6 @@ func (co *Coordinator) heartbeat(c model.Command, req *kmsg.ConsumerGroupHeartbe
 	case req.MemberEpoch < 0:
 		co.leave(c, req)
 		return
-	case !resumed:
-		co.releaseEarlierPoll(req.Group, req.MemberID)
 	}
 	r := &request{
 		tx: co.begin(req.Group), ticket: c.Ticket, client: c.Client, groupID: req.Group, memberID: req.MemberID,
@@ -135,12 +126,9 @@ func (co *Coordinator) heartbeat(c model.Command, req *kmsg.ConsumerGroupHeartbe
 			(req.SubscribedTopicNames != nil || req.SubscribedTopicRegex != nil),
 	}
 	r.respond = func(m *member, withAssignment bool) {
-		co.ctx.Reply(r.ticket, r.tx.group().heartbeatResponse(req, m, r.client, withAssignment))
+		co.ctx.Reply(r.ticket, r.tx.group().heartbeatResponse(req, r, m, withAssignment))
 	}
 	r.reject = func(err *effects.Error) { co.ctx.Reply(r.ticket, HeartbeatError(req, err)) }
-	if !resumed && !r.joins && !r.listsOwned {
-		r.resume = func() { co.heartbeat(model.Command{Ticket: r.ticket, Client: r.client, Request: req}, req, true) }
-	}
 	if err := co.process(r, req); err != nil {
 		r.fail(err)
 	}
@@ -242,12 +230,12 @@ func (g *Group) checkRoom(memberID string) *effects.Error {
 
 // heartbeatResponse returns a successful response. The assignment holds the partitions that the
 // member may use now, without those that it must revoke. A null assignment means no change.
-func (g *Group) heartbeatResponse(req *kmsg.ConsumerGroupHeartbeatRequest, m *member, c model.Client,
+func (g *Group) heartbeatResponse(req *kmsg.ConsumerGroupHeartbeatRequest, r *request, m *member,
 	withAssignment bool,
 ) *kmsg.ConsumerGroupHeartbeatResponse {
 	resp := req.ResponseKind().(*kmsg.ConsumerGroupHeartbeatResponse)
 	resp.MemberID, resp.MemberEpoch = kmsg.StringPtr(m.id), m.Epoch
-	resp.HeartbeatIntervalMillis = int32(g.intervalFor(m, c).Milliseconds())
+	resp.HeartbeatIntervalMillis = int32(g.intervalFor(r, m).Milliseconds())
 	if withAssignment {
 		order := g.targetOrder[m.id]
 		a := kmsg.NewConsumerGroupHeartbeatResponseAssignment()

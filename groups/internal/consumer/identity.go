@@ -91,7 +91,6 @@ func (g *Group) replaceStatic(r *request, instanceID string, old *member) *membe
 	tx.putTargetMember(id, target.Shares())
 	tx.putCurrent(id, assignment)
 	tx.OnCommit(func() {
-		g.shortcuts.Release(&old.client)
 		if id != old.id {
 			g.orphanTimers(old)
 		}

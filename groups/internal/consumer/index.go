@@ -233,5 +233,4 @@ func (g *Group) free(topic assignors.TopicID, partition int32) {
 	if len(owners) == 0 {
 		delete(g.owners, topic)
 	}
-	g.partitionFreed(topic, partition)
 }

@@ -9,7 +9,6 @@ import (
 
 	"github.com/fakekafka/fakekafka/assignors"
 	"github.com/fakekafka/fakekafka/groups/internal/consumer/reconcile"
-	"github.com/fakekafka/fakekafka/groups/model"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
@@ -92,28 +91,4 @@ func (g *Group) CheckInvariants() (err error) {
 		}
 	}
 	return err
-}
-
-// CheckLongPolls returns an error if a long poll has something to report. It adds the tickets of the
-// long polls to waiting. Call it at the end of a turn.
-func (g *Group) CheckLongPolls(waiting map[model.Ticket]bool) error {
-	for _, id := range g.order {
-		m := g.members[id]
-		if !m.client.Polling() {
-			continue
-		}
-		ticket, err := g.shortcuts.CheckPoll(&m.client, &m.session)
-		switch {
-		case err != nil:
-			return err
-		case m.Epoch != g.assignmentEpoch:
-			return fmt.Errorf("%s long-polls at epoch %d, but the target has epoch %d", id, m.Epoch, g.assignmentEpoch)
-		case m.State != reconcile.Stable && !(m.State == reconcile.Unreleased && g.waitsForOthers(m)):
-			return fmt.Errorf("%s long-polls in state %s, although it could take a step", id, m.State)
-		case !m.usesClassic() && g.currentHash() != g.metadataHash:
-			return fmt.Errorf("%s long-polls although the subscribed topics have changed", id)
-		}
-		waiting[ticket] = true
-	}
-	return nil
 }

@@ -63,7 +63,6 @@ func (g *Group) leaveTemporarily(m *member) *effects.Error {
 		Cause: "left for a while (epoch -2); its partitions wait for instance " + names.OrEmpty(m.instanceID),
 	})
 	g.markChanged()
-	g.shortcuts.Release(&m.client)
 	return nil
 }
 
@@ -98,7 +97,6 @@ func (g *Group) remove(members []*member, kind model.EventKind, cause string) *T
 		for i, m := range members {
 			g.ctx.Emit(events[i])
 			g.stopTimers(m)
-			g.shortcuts.Release(&m.client)
 			g.pruneOrphanedTimers(m.id)
 		}
 	})

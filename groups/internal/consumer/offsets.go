@@ -6,7 +6,10 @@ import (
 	"github.com/fakekafka/fakekafka/internal/kafka/errcode"
 )
 
-// This file implements directory.OffsetRules, except for SubscribedTo and AfterCommit.
+// This file implements directory.OffsetRules, except for SubscribedTo.
+
+// AfterCommit does nothing, because a commit does not renew the session.
+func (*Group) AfterCommit(directory.Commit) {}
 
 // ValidateCommit checks the member and its epoch.
 func (g *Group) ValidateCommit(c directory.Commit) int16 {

@@ -5,60 +5,59 @@ import (
 	"slices"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kmsg"
-
 	"github.com/fakekafka/fakekafka/assignors"
 	"github.com/fakekafka/fakekafka/groups/internal/consumer/reconcile"
-	"github.com/fakekafka/fakekafka/groups/internal/directory"
 	"github.com/fakekafka/fakekafka/groups/internal/effects"
 	"github.com/fakekafka/fakekafka/groups/internal/membership"
 	"github.com/fakekafka/fakekafka/groups/internal/names"
-	"github.com/fakekafka/fakekafka/groups/internal/response"
 	"github.com/fakekafka/fakekafka/groups/internal/shortcut"
 	"github.com/fakekafka/fakekafka/groups/model"
-	"github.com/fakekafka/fakekafka/internal/kafka/errcode"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
-// This file connects consumer groups to package shortcut. Nothing here is one of Kafka's rules. A
-// long-polled heartbeat goes through all of those rules again when it resumes.
+// This file connects consumer groups to package shortcut. Nothing here is one of Kafka's rules.
 
 // shortcutState is a group's state for this file. It is not in the log.
 type shortcutState struct {
 	// assignTimer fires when the assignment interval allows a target that is due.
 	assignTimer effects.Timer
-	// notifiedEpoch is the assignment epoch for which long polls were last resumed.
-	notifiedEpoch int32
-	// awaited maps a partition to the long-polling member that waits for it to become free.
-	awaited map[assignors.TopicID]map[int32]string
-	// unblocked holds the members for which such a partition has become free.
-	unblocked map[string]struct{}
+	pace        shortcut.Pace
 }
 
 // Timings.
 
 // intervalFor returns the heartbeat interval for a response.
-func (g *Group) intervalFor(m *member, c model.Client) time.Duration {
+func (g *Group) intervalFor(r *request, m *member) time.Duration {
 	configured, isSet := g.configuredHeartbeatInterval()
 	if isSet || !g.shortcuts.ShortConsumerInterval {
 		return configured
 	}
-	settled := g.settled(m) && g.groupEpoch == g.assignmentEpoch && !g.isResolving()
-	return shortcut.ConsumerInterval(c, len(g.members), settled, configured)
+	// Joins, acknowledgements and new subscriptions are sent at once, and not after an interval.
+	overdue := m.State == reconcile.Unreleased && !r.joins && !r.listsOwned && !r.subscriptionChanged
+	return shortcut.ConsumerInterval(r.client, overdue, configured)
+}
+
+// respond responds to a successful request, and repeats an assignment that the member has missed.
+func (g *Group) respond(r *request, m *member, withAssignment bool) {
+	if g.shortcuts.ResendLostAssignment {
+		withAssignment = withAssignment || m.client.AssignmentLost(r.client)
+		m.client.NoteResponse(r.client, withAssignment, g.intervalFor(r, m))
+	}
+	r.respond(m, withAssignment)
 }
 
 // assignmentInterval returns the minimum time between two targets.
 func (g *Group) assignmentInterval() time.Duration {
 	d, isSet := g.configuredAssignmentInterval()
-	if !isSet && g.shortcuts.SkipAssignmentInterval {
-		return 0
+	if !isSet && g.shortcuts.ShortAssignmentInterval {
+		return g.pace.AssignmentInterval(d)
 	}
 	return d
 }
 
-// pausesResolution reports whether the last resolution is too recent for another.
-func (g *Group) pausesResolution(age time.Duration) bool {
-	return age <= kafkaRegexPause && !g.shortcuts.SkipRegexPause
+// pausesResolution reports whether the last resolution is too recent for this client to cause another.
+func (g *Group) pausesResolution(age time.Duration, c model.Client) bool {
+	return age <= kafkaRegexPause && (!g.shortcuts.SkipRegexPause || shortcut.IsLibrary(c))
 }
 
 // Running the assignor.
@@ -96,8 +95,10 @@ func (g *Group) makeRepeatable(a assignors.ServerAssignor) ([]*member, assignors
 // the request, as in Kafka. A custom assignor may always fail. Kafka's uniform assignor fails only
 // if the old target has a partition that does not exist. If a test has delayed the assignor past
 // such an upgrade, later requests are rejected although their changes are committed.
+//
+// The first member does not wait either, because Kafka always gives it all partitions.
 func (g *Group) assignsOncePerTurn(r *request) bool {
-	if !g.shortcuts.AssignOncePerTurn || r.tx.invalidTarget {
+	if !g.shortcuts.AssignOncePerTurn || r.tx.invalidTarget || len(g.members) == 1 {
 		return false
 	}
 	_, builtIn := g.assignorFor(r.vote).(assignors.OrderedServerAssignor)
@@ -114,8 +115,7 @@ func (g *Group) awaitTarget(r *request, m *member) *effects.Error {
 	return nil
 }
 
-// endTurn computes a changed group's target, finishes the requests that waited for it, and resumes
-// the long polls that have something to report.
+// endTurn computes a changed group's target and finishes the requests that waited for it.
 func (e *env) endTurn(groupID string) {
 	g, waiting := e.find(groupID), e.turn.takeWaiting(groupID)
 	if g == nil {
@@ -135,9 +135,6 @@ func (e *env) endTurn(groupID string) {
 		if err != nil {
 			r.fail(err)
 		}
-	}
-	if e.shortcuts.Polls() > 0 {
-		g.notifyLongPolls()
 	}
 }
 
@@ -182,156 +179,5 @@ func (g *Group) ResumeAssignment() {
 	if g.shortcuts.AssignWithoutHeartbeat && !g.Empty() && g.needsTarget() {
 		g.markChanged()
 		g.flush()
-	}
-}
-
-// Starting long polls.
-
-// respondOrLongPoll responds to a successful request, unless it has nothing to report and may wait.
-func (g *Group) respondOrLongPoll(r *request, m *member, withAssignment, changed bool) {
-	withAssignment = withAssignment || g.shortcuts.AssignmentLost(&m.client, r.client)
-	m.client.NoteResponse(r.client, withAssignment)
-	if r.resume != nil && !changed && !withAssignment && r.before.Epoch == m.Epoch {
-		if limit := g.pollLimit(r, m); limit > 0 {
-			g.startLongPoll(m, r.ticket, limit, r.resume, func() { r.reject(&effects.Error{Code: errcode.NotCoordinator}) })
-			return
-		}
-	}
-	r.respond(m, withAssignment)
-}
-
-func (g *Group) pollLimit(r *request, m *member) time.Duration {
-	if !g.shortcuts.LongPollConsumerHeartbeat || r.ticket == 0 || !g.settled(m) && m.State != reconcile.Unreleased {
-		return 0
-	}
-	// A long poll would add to an interval that the user has set, and so delay a subscription change.
-	if _, isSet := g.configuredHeartbeatInterval(); isSet {
-		return 0
-	}
-	pendingOffsets := len(g.groups.Entry(g.id).Offsets.Pending) > 0
-	return shortcut.ConsumerPollLimit(r.client, len(g.members), m.sessionTimeout, pendingOffsets)
-}
-
-// longPollClassic reports whether the response to a classic member's Heartbeat waits.
-func (g *Group) longPollClassic(c model.Command, req *kmsg.HeartbeatRequest, m *member) bool {
-	session := effects.Millis(m.classic.SessionTimeoutMs)
-	limit := g.shortcuts.ClassicPollLimit(c, session, shortcut.ClassicFacts{Static: m.instanceID != nil})
-	if limit <= 0 {
-		return false
-	}
-	g.startLongPoll(m, c.Ticket, limit,
-		func() { g.migrator.ResumeHeartbeat(c, req) },
-		func() { g.ctx.Reply(c.Ticket, response.Heartbeat(req, errcode.NotCoordinator)) })
-	return true
-}
-
-// ClosesSilently is shortcut.ClosesSilently for a member of this group.
-func (g *Group) ClosesSilently(memberID string, c model.Client) bool {
-	m := g.members[memberID]
-	return m != nil && shortcut.ClosesSilently(c, shortcut.ClassicFacts{Static: m.instanceID != nil})
-}
-
-// startLongPoll makes a heartbeat wait. It renews the session twice: on arrival and when it resumes.
-func (g *Group) startLongPoll(m *member, t model.Ticket, limit time.Duration, resume, reject func()) {
-	g.shortcuts.Release(&m.client)
-	if m.State == reconcile.Unreleased {
-		g.awaitPartitions(m)
-	}
-	g.shortcuts.Start(shortcut.Poll{
-		Ticket: t, GroupID: g.id, MemberID: m.id, Limit: limit,
-		Group: &g.groups.Entry(g.id).Shortcuts, Member: &m.client,
-		Resume: func() { g.stopAwaitingPartitions(m); resume() },
-		Reject: func() { g.stopAwaitingPartitions(m); reject() },
-	})
-}
-
-// awaitPartitions records the partitions of the member's target that it does not have yet.
-func (g *Group) awaitPartitions(m *member) {
-	if g.awaited == nil {
-		g.awaited, g.unblocked = make(map[assignors.TopicID]map[int32]string), make(map[string]struct{})
-	}
-	for topic, partitions := range g.target[m.id] {
-		for _, p := range partitions {
-			if m.Assigned.Has(topic, p) {
-				continue
-			}
-			if g.awaited[topic] == nil {
-				g.awaited[topic] = make(map[int32]string)
-			}
-			g.awaited[topic][p] = m.id
-		}
-	}
-}
-
-func (g *Group) stopAwaitingPartitions(m *member) {
-	if len(g.awaited) == 0 {
-		return
-	}
-	for topic, partitions := range g.target[m.id] {
-		for _, p := range partitions {
-			if g.awaited[topic][p] == m.id {
-				delete(g.awaited[topic], p)
-			}
-		}
-		if len(g.awaited[topic]) == 0 {
-			delete(g.awaited, topic)
-		}
-	}
-}
-
-// Ending long polls.
-
-func (g *Group) partitionFreed(topic assignors.TopicID, partition int32) {
-	if id, ok := g.awaited[topic][partition]; ok {
-		g.unblocked[id] = struct{}{}
-	}
-}
-
-// notifyLongPolls resumes the long polls that have something to report.
-func (g *Group) notifyLongPolls() {
-	if stale := g.metadataStale; stale || g.notifiedEpoch != g.assignmentEpoch {
-		for _, id := range slices.Clone(g.order) {
-			// A classic Heartbeat does not check the topics, so it waits for the new target.
-			if m := g.members[id]; m != nil && (stale && !m.usesClassic() || m.Epoch != g.assignmentEpoch) {
-				g.shortcuts.Release(&m.client)
-			}
-		}
-		g.notifiedEpoch = g.assignmentEpoch
-	}
-	for _, id := range sorted.Keys(g.unblocked) {
-		delete(g.unblocked, id)
-		if m := g.members[id]; m != nil {
-			g.shortcuts.Release(&m.client)
-		}
-	}
-}
-
-// notifyOfTopicChange resumes long polls at the end of the turn if the group's topics have changed,
-// or may now match a regex. In Kafka, the next heartbeat notices that.
-func (g *Group) notifyOfTopicChange() {
-	if g.shortcuts.Polls() == 0 {
-		return
-	}
-	if g.currentHash() != g.metadataHash {
-		g.markChanged()
-	}
-	// A loaded group has no principal until its next heartbeat.
-	if g.shortcuts.ResolveRegexOnTopicChange && (g.ctx.MayDescribe == nil || g.principal != "") {
-		g.maybeResolve(g.resolutions(), g.principal, false)
-	}
-}
-
-// releaseEarlierPoll resumes a member's long poll when its next heartbeat arrives. The client has
-// abandoned the earlier one, so a change in that response would be lost.
-func (e *env) releaseEarlierPoll(groupID, memberID string) {
-	if g := e.find(groupID); g != nil && g.members[memberID] != nil {
-		e.shortcuts.Release(&g.members[memberID].client)
-	}
-}
-
-// AfterCommit resumes the long poll of a client that needs a heartbeat to end its transaction.
-func (g *Group) AfterCommit(c directory.Commit) {
-	if m := g.members[c.MemberID]; m != nil && c.Transactional && shortcut.HeartbeatsInTransaction(c.Client) {
-		g.shortcuts.Release(&m.client)
 	}
 }

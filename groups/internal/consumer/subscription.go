@@ -80,7 +80,6 @@ func (co *Coordinator) MetadataChanged(old model.Metadata) {
 	co.trackDeletedTopics(all, old)
 	for _, g := range all {
 		g.metadataStale = g.metadataStale || g.subscribedTopicsChanged(old)
-		g.notifyOfTopicChange()
 	}
 }
 

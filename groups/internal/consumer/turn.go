@@ -9,7 +9,7 @@ import (
 // turn holds the work for the end of the driver's current turn of requests, by group ID.
 type turn struct {
 	resolving map[string]struct{} // the group's regexes must be resolved
-	changed   map[string]struct{} // a target may be due, or a long poll may have something to report
+	changed   map[string]struct{} // a target may be due
 	// waiting holds the requests that wait for the turn's target. The group may be converted or deleted
 	// before then.
 	waiting map[string][]*request
@@ -21,8 +21,8 @@ func newTurn() turn {
 
 func (g *Group) markChanged() { g.turn.changed[g.id] = struct{}{} }
 
-// Flush ends a turn. It first handles the changed groups, and repeats that because a resumed
-// heartbeat may change its group again. It then resolves regexes, so that their result comes after
+// Flush ends a turn. It first handles the changed groups, and repeats that because a redirected
+// JoinGroup may change its group again. It then resolves regexes, so that their result comes after
 // the responses to the requests that brought them.
 func (co *Coordinator) Flush() { co.flush() }
 

@@ -49,6 +49,7 @@ func (e *env) update(r *request, g *Group, next attributes, isNew bool) *effects
 	g = r.tx.group()
 	m := g.members[r.memberID]
 	m.client.SetClient(r.client)
+	g.pace.Observe(r.client)
 
 	cause := r.cause
 	switch {
@@ -62,7 +63,7 @@ func (e *env) update(r *request, g *Group, next attributes, isNew bool) *effects
 		r.tx.OnCommit(func() { g.emitJoin(m, isNew, r.before.Epoch) })
 	}
 	g.updateEpoch(r.tx, topicsChanged || regex.needsEpoch || r.cause != "", cause)
-	r.tx.OnCommit(func() { g.maybeResolve(resolved, r.client.Principal, regex.needsResolution) })
+	r.tx.OnCommit(func() { g.maybeResolve(resolved, r.client, regex.needsResolution) })
 
 	if g.needsTarget() {
 		if g.assignsOncePerTurn(r) {
@@ -124,10 +125,9 @@ func (g *Group) finish(r *request) *effects.Error {
 	}
 	if changed {
 		g.emitAssignmentChange(m, r.before)
-		g.markChanged()
 	}
 	withAssignment := r.joins || r.full || !r.before.Assigned.Equal(m.Assigned)
-	g.respondOrLongPoll(r, m, withAssignment, changed)
+	g.respond(r, m, withAssignment)
 	return nil
 }
 

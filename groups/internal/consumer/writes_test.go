@@ -72,6 +72,7 @@ func TestTargetOfTurnIsSplitIntoBatches(t *testing.T) {
 	cfg.Prompt, cfg.Assignors = true, grouptest.ServerAssignors()
 	s := groups.NewShard(cfg, groups.Deps{Metadata: grouptest.NoTopics().With("foo", 60), MaxBatchBytes: limit})
 	consumers := grouptest.NewConsumers(s, members, []string{"foo"})
+	s.ExpectMembers(consumers.Now, grouptest.ConsumersGroup, 2, time.Minute) // the first would get all partitions
 	for i := range members {
 		consumers.Heartbeat(i)
 	}
@@ -88,6 +89,7 @@ func TestTargetOfTurnIsSplitIntoBatches(t *testing.T) {
 	}
 	require.Equal(t, members, targets)
 	consumers.Collect(fx)
+	consumers.Heartbeat(0)
 	require.True(t, isStable(s))
 }
 

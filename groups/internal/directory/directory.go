@@ -11,7 +11,6 @@ package directory
 import (
 	"github.com/fakekafka/fakekafka/groups/internal/javaorder"
 	"github.com/fakekafka/fakekafka/groups/internal/offsetstore"
-	"github.com/fakekafka/fakekafka/groups/internal/shortcut"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
@@ -21,8 +20,6 @@ type Entry struct {
 	// Group is nil if only offsets are left, and between the records of a conversion.
 	Group   Group
 	Offsets offsetstore.Store
-	// Shortcuts lasts as long as the entry. It survives a conversion only if there are offsets.
-	Shortcuts shortcut.GroupState
 
 	hidden  bool  // see Hide
 	deleted Group // Group is pending deletion if it equals this; see MarkDeleted

@@ -16,8 +16,6 @@ const (
 	InitialDelayTimer  TimerKind = "initial-delay"  // the first rebalance of an empty group continues
 	SyncTimer          TimerKind = "sync"           // classic members that have not synced are removed
 	RevocationTimer    TimerKind = "revocation"     // a member that has not revoked in time is removed
-	LongPollTimer      TimerKind = "hold"           // a long-polled heartbeat gets its response
-	SecondRoundTimer   TimerKind = "second-round"   // classic responses stop waiting for a rejoin
 	ExpectMembersTimer TimerKind = "expect-members" // ExpectMembers times out
 	ExpirationTimer    TimerKind = "expiration"     // expired offsets and groups are deleted
 	AssignmentTimer    TimerKind = "assignment"     // the assignment interval ends
@@ -25,9 +23,7 @@ const (
 
 // IsIO reports whether the timer only delays a response. A client measures such a delay with its
 // own clock, so skipped time must not count.
-func (k TimerKind) IsIO() bool {
-	return k == LongPollTimer || k == SecondRoundTimer || k == ExpectMembersTimer
-}
+func (k TimerKind) IsIO() bool { return k == ExpectMembersTimer }
 
 // Timer is a deadline and its action. It must not be copied or overwritten while it runs.
 type Timer struct {

@@ -38,10 +38,10 @@ type Router struct {
 
 // NewRouter returns the router of a shard.
 func NewRouter(ctx *effects.Context, groups *directory.Directory, gates *control.Gates,
-	shortcuts *shortcut.Tracker, streamsGroups *streams.Coordinator,
+	shortcuts *shortcut.Switches, streamsGroups *streams.Coordinator,
 ) *Router {
 	r := &Router{ctx: ctx, groups: groups, streams: streamsGroups}
-	r.Classic = classic.NewCoordinator(ctx, groups, gates, shortcuts, r)
+	r.Classic = classic.NewCoordinator(ctx, groups, gates, shortcuts)
 	r.Consumer = consumer.NewCoordinator(ctx, groups, gates, shortcuts, r)
 	return r
 }
@@ -87,18 +87,11 @@ func (r *Router) Sync(c model.Command, req *kmsg.SyncGroupRequest) {
 }
 
 // Heartbeat handles Heartbeat (key 12).
-func (r *Router) Heartbeat(c model.Command, req *kmsg.HeartbeatRequest) { r.heartbeat(c, req, false) }
-
-// ResumeHeartbeat handles a Heartbeat again at the end of its long poll.
-func (r *Router) ResumeHeartbeat(c model.Command, req *kmsg.HeartbeatRequest) {
-	r.heartbeat(c, req, true)
-}
-
-func (r *Router) heartbeat(c model.Command, req *kmsg.HeartbeatRequest, resumed bool) {
+func (r *Router) Heartbeat(c model.Command, req *kmsg.HeartbeatRequest) {
 	if g := r.Consumer.Group(req.Group); g != nil {
-		g.Heartbeat(c, req, resumed)
+		g.Heartbeat(c, req)
 	} else {
-		r.Classic.Heartbeat(c, req, resumed)
+		r.Classic.Heartbeat(c, req)
 	}
 }
 

@@ -18,6 +18,6 @@ func (r *Roster[M]) Duration(name string, broker time.Duration) (d time.Duration
 }
 
 func (r *Roster[M]) inAssignmentInterval() bool {
-	d := r.assignmentInterval()
+	d, _ := r.Duration("assignment.interval.ms", r.config().AssignmentInterval)
 	return d > 0 && r.assignedAt != 0 && r.Ctx.Now.UnixMilli() < r.assignedAt+d.Milliseconds()
 }

@@ -27,7 +27,7 @@ type Env struct {
 	Ctx       *effects.Context
 	Groups    *directory.Directory
 	Gates     *control.Gates
-	Shortcuts *shortcut.Tracker
+	Shortcuts *shortcut.Switches
 }
 
 // Roster is embedded in a share or streams group. It implements the methods of directory.Group that

@@ -1,8 +1,6 @@
 package roster
 
 import (
-	"time"
-
 	"github.com/fakekafka/fakekafka/groups/internal/shortcut"
 	"github.com/fakekafka/fakekafka/groups/model"
 )
@@ -18,14 +16,4 @@ func (r *Roster[M]) HeartbeatMillis(client model.Client, mayShorten bool) int32 
 		d = shortcut.RosterInterval(client, d)
 	}
 	return int32(d.Milliseconds())
-}
-
-// assignmentInterval returns the minimum time between two targets.
-func (r *Roster[M]) assignmentInterval() time.Duration {
-	c := r.config()
-	d, own := r.Duration("assignment.interval.ms", c.AssignmentInterval)
-	if r.Shortcuts.SkipAssignmentInterval && !own && !c.AssignmentIntervalSet {
-		return 0
-	}
-	return d
 }

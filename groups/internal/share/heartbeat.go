@@ -66,7 +66,8 @@ func (co *Coordinator) heartbeat(c model.Client, req *kmsg.ShareGroupHeartbeatRe
 	}
 	m := g.Members[req.MemberID]
 	g.RenewSession(m)
-	if err := g.assignAndInitialize(); err != nil {
+	// Kafka initializes new partitions after it has responded, so a later heartbeat assigns them.
+	if err := cmp.Or(g.Assign(), g.initialize()); err != nil {
 		return err
 	}
 	before := m.assigned

@@ -21,13 +21,10 @@ type Arrivals struct {
 // maxHintDelays is how many initial delays a group may wait for clients that have not joined yet.
 const maxHintDelays = 10
 
-// Begin starts the timer of the initial delay. There is no delay unless a member rejoins slowly.
-func (a *Arrivals) Begin(ctx *effects.Context, timer *effects.Timer, rebalanceTimeout time.Duration, rejoinsSlowly bool) {
+// Begin starts the timer of the initial delay.
+func (a *Arrivals) Begin(ctx *effects.Context, timer *effects.Timer, rebalanceTimeout time.Duration) {
 	d := ctx.Config.InitialRebalanceDelay
 	*a = Arrivals{end: ctx.Now.Add(max(rebalanceTimeout, d)), hintsEnd: ctx.Now.Add(maxHintDelays * d)}
-	if !rejoinsSlowly {
-		d, *a = 0, Arrivals{end: ctx.Now, hintsEnd: ctx.Now}
-	}
 	ctx.Start(timer, d)
 }
 

@@ -4,53 +4,77 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/groups/model"
+	"github.com/fakekafka/fakekafka/internal/kafka/clientprofile"
 )
 
-// These heartbeat intervals replace Kafka's 5 s.
 const (
-	// shortInterval is for a member that has reached its target assignment.
+	// kafkaInterval is Kafka's default heartbeat interval.
+	kafkaInterval = 5 * time.Second
+	// shortInterval replaces it.
 	shortInterval = 100 * time.Millisecond
-	// settlingInterval is for a member that waits for others, or has short timers.
-	settlingInterval = 10 * time.Millisecond
-	// librdkafkaInterval is the shortest interval that is safe for librdkafka, for two reasons. It
-	// uses the interval as the request's timeout. It also looks up a partition's start offset 100 ms
-	// after the assignment, and a revocation at that moment makes it read records twice.
-	librdkafkaInterval = 200 * time.Millisecond
+	// shortAssignmentInterval has the same ratio to shortInterval as Kafka's default has to kafkaInterval.
+	shortAssignmentInterval = 20 * time.Millisecond
+	// overdueInterval is for a librdkafka member that has waited a whole interval for its partitions.
+	overdueInterval = time.Second
 	// latenciesPerInterval keeps a slow response well within the interval. After the interval,
 	// librdkafka abandons the request and Java polls in a busy loop.
 	latenciesPerInterval = 4
 )
 
-// ConsumerInterval returns the interval for ShortConsumerInterval. settled reports whether the
-// member has reached its target and no new target is due.
-func ConsumerInterval(c model.Client, members int, settled bool, configured time.Duration) time.Duration {
-	if settled {
-		return allowForLatency(settledInterval(c, members), configured, c)
+// ConsumerInterval returns the interval for ShortConsumerInterval. overdue reports whether the
+// member has already waited one interval for others to release its partitions.
+//
+// The interval is the same whether or not a member waits. If it were shorter for one that does, that
+// member would get a callback for each owner that releases partitions, where Kafka gives it one.
+//
+// librdkafka keeps Kafka's interval. It fails if the application unsubscribes while an assignment
+// is being applied, and frequent heartbeats make that likely. By the time that it is overdue, all
+// owners have been told to revoke, so an earlier heartbeat changes only the time.
+func ConsumerInterval(c model.Client, overdue bool, configured time.Duration) time.Duration {
+	interval := shortInterval
+	switch {
+	case isLibrdkafka(c) && !overdue:
+		return configured
+	case isLibrdkafka(c):
+		interval = overdueInterval
 	}
-	return allowForLatency(minInterval(c, members), configured, c)
+	return allowForLatency(interval, configured, c)
 }
 
-// RosterInterval returns the interval for ShortRosterInterval.
+// Pace describes the slowest client that a consumer group has had. It is not in the log.
+type Pace struct{ library, librdkafka bool }
+
+// Observe records the client of a request.
+func (p *Pace) Observe(c model.Client) {
+	p.library, p.librdkafka = p.library || IsLibrary(c), p.librdkafka || isLibrdkafka(c)
+}
+
+// AssignmentInterval returns the interval for ShortAssignmentInterval. It shrinks with the heartbeat
+// interval, so that changes which follow each other at once still share a target. Scripted members
+// have no callbacks, and need no interval.
+func (p Pace) AssignmentInterval(configured time.Duration) time.Duration {
+	switch {
+	case p.librdkafka:
+		return configured
+	case p.library:
+		return min(shortAssignmentInterval, configured)
+	}
+	return 0
+}
+
+// RosterInterval returns the interval for ShortRosterInterval. librdkafka keeps Kafka's, as above.
 func RosterInterval(c model.Client, configured time.Duration) time.Duration {
+	if isLibrdkafka(c) {
+		return configured
+	}
 	return allowForLatency(shortInterval, configured, c)
-}
-
-// minInterval grows with the group, because heartbeats alone would keep a large one busy.
-func minInterval(c model.Client, members int) time.Duration {
-	if isLibrdkafka(c.Software) {
-		return librdkafkaInterval
-	}
-	return min(max(settlingInterval, time.Duration(members)*time.Millisecond), shortInterval)
-}
-
-func settledInterval(c model.Client, members int) time.Duration {
-	if c.ShortTimers {
-		return minInterval(c, members)
-	}
-	return max(shortInterval, minInterval(c, members))
 }
 
 // allowForLatency lengthens an interval for a slow connection, up to the configured one.
 func allowForLatency(interval, configured time.Duration, c model.Client) time.Duration {
 	return max(interval, min(latenciesPerInterval*min(c.Latency, configured), configured))
+}
+
+func isLibrdkafka(c model.Client) bool {
+	return clientprofile.Of(c.Software) == clientprofile.Librdkafka
 }

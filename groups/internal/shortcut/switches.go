@@ -7,11 +7,10 @@
 //
 // Invariants:
 //   - With all [Switches] off, nothing here changes a response, a record or a deadline.
-//   - A shortcut may only make a client faster. A heartbeat is long-polled only for a client that
-//     is known to tolerate that. JoinGroup and SyncGroup wait in Kafka too, so every client
-//     tolerates their delay.
-//   - A member has at most one long poll, and each long poll gets exactly one response.
-//   - A long poll ends well before the member's session does.
+//   - A shortcut changes when a client gets its callbacks, and not which ones it gets. The tests in
+//     clienttests compare them with those under Kafka's timings.
+//   - A member learns of a change only at its own next heartbeat. If it were told at once, it would
+//     see each of several changes that Kafka reports as one.
 package shortcut
 
 import "github.com/fakekafka/fakekafka/groups/model"
@@ -21,61 +20,39 @@ import "github.com/fakekafka/fakekafka/groups/model"
 type Switches struct {
 	// InitialDelayFromLastArrival counts the initial rebalance delay from the last new client.
 	InitialDelayFromLastArrival bool `doc:"Initial rebalance delay"`
-	// LongPollClassicHeartbeat delays a Heartbeat response until the member must rejoin.
-	LongPollClassicHeartbeat bool `doc:"Long-polled Heartbeat"`
-	// DelayRebalanceNotice delays REBALANCE_IN_PROGRESS while the client would ignore it.
-	DelayRebalanceNotice bool `doc:"Rebalance right after an assignment"`
-	// DelaySyncResponse makes SyncGroup wait for the second round of a cooperative rebalance.
-	DelaySyncResponse bool `doc:"Delayed SyncGroup response"`
-	// DelayJoinResponse does the same for JoinGroup, for clients that rejoin slowly.
-	DelayJoinResponse bool `doc:"Delayed JoinGroup response"`
 
 	// ShortConsumerInterval shortens the heartbeat interval of consumer groups.
 	ShortConsumerInterval bool `doc:"KIP-848 heartbeat interval"`
-	// LongPollConsumerHeartbeat delays a ConsumerGroupHeartbeat response until there is a change.
-	LongPollConsumerHeartbeat bool `doc:"Long-polled KIP-848 heartbeat"`
+	// ShortAssignmentInterval shortens the minimum time between two targets of a consumer group.
+	ShortAssignmentInterval bool `doc:"KIP-848 assignment interval"`
 	// AssignWithoutHeartbeat runs the assignor at the end of any turn in which a target is due.
 	AssignWithoutHeartbeat bool `doc:"Assignor run"`
 	// AssignOncePerTurn lets the requests of a turn share that run. It needs AssignWithoutHeartbeat.
 	AssignOncePerTurn bool `doc:"Simultaneous joins"`
-	// ResendLostAssignment repeats an assignment for a member that has reconnected.
+	// ResendLostAssignment repeats an assignment for a member that a short interval has made time out.
 	ResendLostAssignment bool `doc:"Lost assignment"`
 	// RepeatableAssignments makes assignments independent of random member IDs and topic IDs.
 	RepeatableAssignments bool `doc:"Order of members"`
-	// SkipRegexPause removes the minimum time between two resolutions of regular expressions.
+	// SkipRegexPause removes the minimum time between two resolutions of regular expressions, for a
+	// member that is no client library and so has no callbacks.
 	SkipRegexPause bool `doc:"Pause between regex resolutions"`
-	// ResolveRegexOnTopicChange resolves regular expressions without waiting for a heartbeat.
-	ResolveRegexOnTopicChange bool `doc:"New topic that matches a regex"`
 
-	// SkipAssignmentInterval removes the minimum time between two target assignments.
-	SkipAssignmentInterval bool `doc:"Assignment interval"`
 	// ShortRosterInterval shortens the heartbeat interval of share and streams groups.
 	ShortRosterInterval bool `doc:"Share and streams heartbeat interval"`
-	// InitializeBeforeAssigning lets a share group assign new partitions in the same heartbeat.
-	InitializeBeforeAssigning bool `doc:"First share assignment"`
-	// SkipStreamsInitialDelay removes the initial rebalance delay of streams groups.
-	SkipStreamsInitialDelay bool `doc:"First streams assignment"`
 }
 
-func switchesFor(cfg *model.Config) Switches {
+// SwitchesFor returns the switches of a config.
+func SwitchesFor(cfg *model.Config) Switches {
 	on := cfg.Prompt
 	return Switches{
 		InitialDelayFromLastArrival: on && !cfg.InitialRebalanceDelaySet && cfg.InitialRebalanceDelay > 0,
-		LongPollClassicHeartbeat:    on,
-		DelayRebalanceNotice:        on,
-		DelaySyncResponse:           on,
-		DelayJoinResponse:           on,
 		ShortConsumerInterval:       on,
-		LongPollConsumerHeartbeat:   on,
+		ShortAssignmentInterval:     on,
 		AssignWithoutHeartbeat:      on,
 		AssignOncePerTurn:           on,
 		ResendLostAssignment:        on,
 		RepeatableAssignments:       on,
 		SkipRegexPause:              on,
-		ResolveRegexOnTopicChange:   on,
-		SkipAssignmentInterval:      on,
 		ShortRosterInterval:         on,
-		InitializeBeforeAssigning:   on,
-		SkipStreamsInitialDelay:     on,
 	}
 }

@@ -32,8 +32,8 @@ func TestSwitchesMatchTheDocs(t *testing.T) {
 
 func TestPromptSetsEverySwitch(t *testing.T) {
 	t.Parallel()
-	require.Zero(t, switchesFor(&model.Config{InitialRebalanceDelay: time.Second}))
-	on := switchesFor(&model.Config{InitialRebalanceDelay: time.Second, Prompt: true})
+	require.Zero(t, SwitchesFor(&model.Config{InitialRebalanceDelay: time.Second}))
+	on := SwitchesFor(&model.Config{InitialRebalanceDelay: time.Second, Prompt: true})
 	for i, field := range reflect.VisibleFields(reflect.TypeOf(on)) {
 		require.True(t, reflect.ValueOf(on).Field(i).Bool(), field.Name)
 	}

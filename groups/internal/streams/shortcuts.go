@@ -1,8 +1,6 @@
 package streams
 
 import (
-	"time"
-
 	"github.com/fakekafka/fakekafka/groups/model"
 )
 
@@ -13,14 +11,4 @@ import (
 func (g *group) heartbeatMillis(c model.Client) int32 {
 	problem := g.layout().Problem
 	return g.HeartbeatMillis(c, problem == nil || problem.StatusCode != MissingSourceTopics)
-}
-
-// initialDelayLength returns how long the first assignment of an empty group waits for more members.
-func (g *group) initialDelayLength() time.Duration {
-	c := &g.Ctx.Config.Streams
-	d, own := g.Duration("initial.rebalance.delay.ms", c.InitialDelay)
-	if g.Shortcuts.SkipStreamsInitialDelay && !own && !c.InitialDelaySet {
-		return 0
-	}
-	return d
 }

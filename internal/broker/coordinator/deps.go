@@ -17,7 +17,6 @@ type Deps struct {
 	eventloop.Env
 	Meta    *metadata.Store
 	Journal *journal.Journal
-	Fetches *transport.FetchTracker
 
 	// MayDescribe limits regex subscriptions by transport.Request.Subject. Nil allows all topics.
 	MayDescribe func(subject, topic string) bool

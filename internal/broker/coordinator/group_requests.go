@@ -2,7 +2,6 @@ package coordinator
 
 import (
 	"fmt"
-	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -34,13 +33,6 @@ type waitingRequest struct {
 	// likelyWaits means that the connection already treats the request as parked, so it needs no
 	// update when that happens.
 	likelyWaits bool
-	// pollDeadline is the wall-clock time at which a long-polled heartbeat gets its response, or
-	// zero for no limit.
-	pollDeadline time.Time
-	// realTimeout is the real time after which the timer that delays the response is fired anyway,
-	// because a manual clock would never reach it. It is 0 if no timer delays the response or the
-	// clock is not manual.
-	realTimeout time.Duration
 }
 
 // requestUpdate notifies a connection about its waiting request. Exactly one field is set.
@@ -89,16 +81,7 @@ func (co *Groups) handle(w *waitingRequest, node int32, group string) {
 	fx := sh.Handle(now, cmd)
 	co.apply(now, sh, fx)
 	co.handling = nil
-	if !w.pollDeadline.IsZero() && !time.Now().Before(w.pollDeadline) {
-		co.endLongPoll(w)
-	}
-	if !w.waits() {
-		return
-	}
-	if co.Clock.Manual() {
-		w.realTimeout, _ = sh.WaitLeft(now, group, w.ticket)
-	}
-	if w.deliver == nil && !w.likelyWaits { // otherwise the connection is not waiting for this update
+	if w.waits() && w.deliver == nil && !w.likelyWaits { // otherwise the connection is not waiting for this update
 		w.updates <- requestUpdate{parked: true}
 	}
 }
@@ -171,67 +154,6 @@ func (co *Groups) abandon(w *waitingRequest) {
 	}
 }
 
-// endLongPoll makes the shard respond to a long-polled heartbeat now, for example because the
-// connection has another request. It runs on the loop.
-func (co *Groups) endLongPoll(w *waitingRequest) {
-	co.wake(w, func(now time.Time) groups.Effects { return w.shard.Unpark(now, w.ticket) })
-}
-
-// gaveUp notifies the shard that the connection of a waiting request has closed. waited is how long
-// the client waited, in real time, before it closed the connection. It is 0 if the broker closed
-// it. It runs on the loop.
-func (co *Groups) gaveUp(w *waitingRequest, waited time.Duration) {
-	co.wake(w, func(now time.Time) groups.Effects { return w.shard.GaveUp(now, w.ticket, waited) })
-}
-
-// endLongPollsWhere ends the long polls of the waiting requests that match. It runs on the loop.
-func (co *Groups) endLongPollsWhere(match func(*shard, *waitingRequest) bool) {
-	co.eachWaiting(func(sh *shard, w *waitingRequest) {
-		if match(sh, w) {
-			co.endLongPoll(w)
-		}
-	})
-}
-
-// eachWaiting calls fn for each waiting request, shard by shard and in order of arrival. It runs on
-// the loop.
-func (co *Groups) eachWaiting(fn func(*shard, *waitingRequest)) {
-	for _, p := range co.order {
-		sh := co.shards[p]
-		for _, w := range co.sortedWaiting(sh) {
-			fn(sh, w)
-		}
-	}
-}
-
-// ReleaseHeartbeats responds to a group's long-polled heartbeats. Each client then sends its next
-// heartbeat after its own interval.
-func (co *Groups) ReleaseHeartbeats(group string) {
-	co.Loop.Do(func() {
-		co.endLongPollsWhere(func(_ *shard, w *waitingRequest) bool {
-			m, ok := memberOf(w.body)
-			return ok && m.group == group
-		})
-	})
-	co.observer.AwaitIdle()
-}
-
-// endWait fires the timer that delays a request's response, before the client times out. See
-// waitingRequest.realTimeout. It runs on the loop.
-func (co *Groups) endWait(w *waitingRequest, group string) {
-	co.wake(w, func(now time.Time) groups.Effects { return w.shard.EndWait(now, group, w.ticket) })
-}
-
-// wake runs a shard operation that may respond to a request, if the request still waits. It runs on
-// the loop.
-func (co *Groups) wake(w *waitingRequest, how func(now time.Time) groups.Effects) {
-	if w.waits() {
-		now := co.Clock.Now()
-		co.apply(now, w.shard, how(now))
-		co.dirty[w.shard.partition] = struct{}{}
-	}
-}
-
 // lookedUp notifies a group's shard that a client has looked up its coordinator and is probably
 // about to join. It runs on the loop.
 func (co *Groups) lookedUp(node int32, group string) {
@@ -268,18 +190,4 @@ func (co *Groups) sortedWaiting(sh *shard) []*waitingRequest {
 func (co *Groups) Submit(r *transport.Request, group string, deliver func(kmsg.Response)) {
 	w := &waitingRequest{body: r.Body, client: groupClient(r), sender: co.senderOf(r), deliver: deliver}
 	co.handle(w, r.NodeID, group)
-	if w.realTimeout > 0 { // under a manual clock, nothing else ends this wait
-		co.AfterReal(w.realTimeout, func() { co.endWait(w, group) })
-	}
-}
-
-// ReleaseClients responds to the long-polled heartbeats of the matching clients. It runs on the
-// loop.
-func (co *Groups) ReleaseClients(match func(client string, broker int32) bool) {
-	co.endLongPollsWhere(func(sh *shard, w *waitingRequest) bool {
-		if c, ok := w.sender.(*connClient); ok {
-			return match(c.conn.FullName(c.client), sh.node)
-		}
-		return w.sender != nil && match(w.client.ID, sh.node)
-	})
 }

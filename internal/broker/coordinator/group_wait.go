@@ -1,8 +1,6 @@
 package coordinator
 
 import (
-	"time"
-
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/groups"
@@ -10,7 +8,6 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/kafka/clientprofile"
-	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 )
 
 // This file has the connection's side of a group request: it posts the request to the control loop
@@ -30,16 +27,14 @@ func groupClient(r *transport.Request) groups.Client {
 }
 
 // toGroup handles a request for one group. It waits for the coordinator's response without a time
-// limit. While the request is parked, the connection reads one frame ahead, so that a long-polled
-// heartbeat delays neither the client's next request nor the detection of a disconnect.
+// limit. While the request is parked, the connection reads one frame ahead, so that it
+// notices a disconnect.
 func (co *Groups) toGroup(r *transport.Request, group string) (protocol.Response, error) {
 	for {
 		w := &waitingRequest{
 			body: r.Body, client: groupClient(r), sender: co.senderOf(r), peer: r.Peer,
 			updates: make(chan requestUpdate, 2), likelyWaits: co.likelyWaits(r),
 		}
-		w.client.ShortTimers = co.hasShortTimers(r.Session.Scope(), r.SentClientID)
-		w.pollDeadline = longPollDeadline(r, w.client)
 		ok := co.Loop.Post(func() {
 			if g := co.pauser.PauseOf(r); g != nil {
 				w.updates <- requestUpdate{paused: g}
@@ -53,7 +48,7 @@ func (co *Groups) toGroup(r *transport.Request, group string) (protocol.Response
 		if !ok {
 			return nil, eventloop.ErrClosed
 		}
-		n, err := co.firstUpdate(r, w, group)
+		n, err := co.firstUpdate(r, w)
 		switch {
 		case err != nil:
 			return nil, err
@@ -72,14 +67,14 @@ func (co *Groups) toGroup(r *transport.Request, group string) (protocol.Response
 // firstUpdate waits for the outcome of a request. A request that is likely to be parked is treated
 // as parked from the start. Waking its connection only to report that would cost a goroutine switch
 // for every member of a large group.
-func (co *Groups) firstUpdate(r *transport.Request, w *waitingRequest, group string) (requestUpdate, error) {
+func (co *Groups) firstUpdate(r *transport.Request, w *waitingRequest) (requestUpdate, error) {
 	if w.likelyWaits {
-		return co.whileParked(r, w, group)
+		return co.whileParked(r, w)
 	}
 	select {
 	case n := <-w.updates:
 		if n.parked {
-			return co.whileParked(r, w, group)
+			return co.whileParked(r, w)
 		}
 		return n, nil
 	case <-r.Peer.Done():
@@ -103,17 +98,7 @@ func (co *Groups) likelyWaits(r *transport.Request) bool {
 }
 
 // whileParked waits for the response to a parked request.
-func (co *Groups) whileParked(r *transport.Request, w *waitingRequest, group string) (requestUpdate, error) {
-	post := func(fn func(*Groups)) bool { return co.Loop.Post(func() { fn(co) }) }
-	var timeout <-chan time.Time
-	if w.realTimeout > 0 {
-		t := time.NewTimer(w.realTimeout)
-		defer t.Stop()
-		timeout = t.C
-	}
-	if mayLongPoll(r.Key) {
-		defer r.Peer.LongPoll()()
-	}
+func (co *Groups) whileParked(r *transport.Request, w *waitingRequest) (requestUpdate, error) {
 	if r.Peer.Ordered() {
 		// A response that waits only for the end of the loop's turn is ready after this call. Such
 		// a request keeps its turn, because it was never idle.
@@ -125,60 +110,18 @@ func (co *Groups) whileParked(r *transport.Request, w *waitingRequest, group str
 		}
 		defer r.Peer.Park()()
 	}
-	since := time.Now()
-	var check *time.Timer
-	var due <-chan time.Time
-	if left, limited := co.longPollLeft(r, w, since); limited {
-		check = time.NewTimer(left)
-		defer check.Stop()
-		due = check.C
-	}
-	ahead := r.Peer.ReadAhead()
-	for {
+	for ahead := r.Peer.ReadAhead(); ; ahead = nil {
 		select {
 		case n := <-w.updates:
 			return n, nil
 		case f := <-ahead:
 			ahead <- f // put it back for Conn.next
-			notify := (*Groups).endLongPoll
-			if f.Err != nil {
-				waited := time.Since(since)
-				select {
-				case <-r.Peer.Done(): // the broker closed it, which says nothing about the client's timeout
-					waited = 0
-				default:
-				}
-				notify = func(co *Groups, w *waitingRequest) { co.gaveUp(w, waited) }
-			}
-			if !post(func(co *Groups) { notify(co, w) }) {
-				return requestUpdate{}, eventloop.ErrClosed
-			}
 			if f.Err != nil {
 				// As in Kafka, a member that disconnects during JoinGroup stays until its timeout.
 				return requestUpdate{}, f.Err
 			}
-			ahead = nil
-		case <-timeout:
-			if !post(func(co *Groups) { co.endWait(w, group) }) {
-				return requestUpdate{}, eventloop.ErrClosed
-			}
-			timeout = nil
-		case <-due:
-			if left, _ := co.longPollLeft(r, w, since); left > 0 {
-				check.Reset(left)
-				continue
-			}
-			if !post(func(co *Groups) { co.endLongPoll(w) }) {
-				return requestUpdate{}, eventloop.ErrClosed
-			}
-			due = nil
 		case <-r.Peer.Done():
-			post(func(co *Groups) { co.gaveUp(w, 0) })
 			return requestUpdate{}, eventloop.ErrClosed
 		}
 	}
 }
-
-// mayLongPoll reports whether the coordinator parks requests of an API only to long-poll them, and
-// not because it has work left to do.
-func mayLongPoll(k wire.Key) bool { return k == wire.Heartbeat || k == wire.ConsumerGroupHeartbeat }

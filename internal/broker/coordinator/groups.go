@@ -10,7 +10,6 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
-	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
 	"github.com/fakekafka/fakekafka/internal/kafka/javatext"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
@@ -22,13 +21,12 @@ import (
 // the broker that leads the partition. Its state belongs to the control loop, unless noted.
 type Groups struct {
 	Deps
-	options     Options
-	txns        *Transactions
-	pauser      Pauser
-	observer    Observer
-	onDeleted   func(group string) // may be nil
-	tickets     atomic.Uint64
-	shortTimers concurrent.Map // a set of scopedClient
+	options   Options
+	txns      *Transactions
+	pauser    Pauser
+	observer  Observer
+	onDeleted func(group string) // may be nil
+	tickets   atomic.Uint64
 
 	shards map[int32]*shard
 	order  []int32 // the shards' partitions, ascending
@@ -87,10 +85,19 @@ func (co *Groups) readConfig() groups.Config {
 	cfg.ConsumerHeartbeatSet = isSet("group.consumer.heartbeat.interval.ms")
 	cfg.ConsumerAssignmentSet = isSet("group.consumer.assignment.interval.ms")
 	cfg.Share.HeartbeatIntervalSet = isSet("group.share.heartbeat.interval.ms")
-	cfg.Share.AssignmentIntervalSet = isSet("group.share.assignment.interval.ms")
 	cfg.Streams.HeartbeatIntervalSet = isSet("group.streams.heartbeat.interval.ms")
-	cfg.Streams.AssignmentIntervalSet = isSet("group.streams.assignment.interval.ms")
-	cfg.Streams.InitialDelaySet = isSet("group.streams.initial.rebalance.delay.ms")
+	if cfg.Prompt && co.Clock.Manual() { // these waits would never end by themselves
+		for name, wait := range map[string]*time.Duration{
+			"group.consumer.assignment.interval.ms":    &cfg.ConsumerAssignment,
+			"group.share.assignment.interval.ms":       &cfg.Share.AssignmentInterval,
+			"group.streams.assignment.interval.ms":     &cfg.Streams.AssignmentInterval,
+			"group.streams.initial.rebalance.delay.ms": &cfg.Streams.InitialDelay,
+		} {
+			if !isSet(name) {
+				*wait = 0
+			}
+		}
+	}
 	cfg.GroupConfig = co.Meta.Configs.GroupSetting
 	for _, a := range o.Assignors {
 		cfg.Assignors = append(cfg.Assignors, guardAssignor(co.Env, a))
@@ -154,7 +161,6 @@ func (co *Groups) metadataChanged(now time.Time) {
 	}
 	for _, p := range co.order {
 		sh := co.shards[p]
-		co.dirty[p] = struct{}{} // long-polled heartbeats may now get a response
 		sh.SetReadOnly(sh.log.UnderMinISR())
 		co.apply(now, sh, sh.MetadataChanged(now, m.ForGroups()))
 	}

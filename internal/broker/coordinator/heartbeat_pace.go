@@ -54,7 +54,7 @@ func (p *heartbeatPace) interval(session time.Duration) time.Duration {
 	return p.longest
 }
 
-// overdueAt returns when the next heartbeat becomes overdue. A long poll may last longer than the
+// overdueAt returns when the next heartbeat becomes overdue. A response may take longer than the
 // client's own interval, and the next heartbeat then follows the response at once.
 func (p *heartbeatPace) overdueAt(session time.Duration, unblocked time.Time) time.Time {
 	interval := p.interval(session)

@@ -44,12 +44,17 @@ func TestDifferenceOversizedRegexIsRejected(t *testing.T) {
 func TestDifferenceLostAssignmentIsResent(t *testing.T) {
 	t.Parallel()
 	for _, timings := range []bool{false, true} {
-		k := brokertest.Start(t, broker.Options{KafkaTimings: timings, Topics: []metadata.TopicSpec{{Name: "orders", Partitions: 2}}})
+		k := brokertest.Start(t, broker.Options{
+			KafkaTimings: timings, Topics: []metadata.TopicSpec{{Name: "orders", Partitions: 2}},
+			Config: map[string]string{"group.consumer.heartbeat.interval.ms": "200", "group.consumer.min.heartbeat.interval.ms": "200"},
+		})
 		first, second := brokertest.Dial(t, k), brokertest.Dial(t, k)
+		first.Do(&kmsg.ApiVersionsRequest{Version: 3, ClientSoftwareName: "librdkafka", ClientSoftwareVersion: "2.11.1"})
 		first.Do(&kmsg.FindCoordinatorRequest{CoordinatorKey: "g"})
 		join := kmsg.NewPtrConsumerGroupHeartbeatRequest()
 		join.Version, join.Group, join.MemberID, join.RebalanceTimeoutMillis = 1, "g", "m", 1000
 		join.Topics, join.SubscribedTopicNames = []kmsg.ConsumerGroupHeartbeatRequestTopic{}, []string{"orders"}
+		first.Do(join) // the interval applies from the second request on
 		joined := first.Do(join).(*kmsg.ConsumerGroupHeartbeatResponse)
 		require.NotNil(t, joined.Assignment)
 		require.Len(t, joined.Assignment.Topics, 1)

@@ -27,7 +27,7 @@ func (co *Groups) NextBlockingTimer() (groups.Timer, bool) {
 	return t, ok
 }
 
-// TimeSkipped renews the sessions of live members and extends long polls by d. It runs on the loop.
+// TimeSkipped renews the sessions of live members and postpones IO timers by d. It runs on the loop.
 func (co *Groups) TimeSkipped(now time.Time, d time.Duration) {
 	for _, p := range co.order {
 		sh := co.shards[p]
@@ -37,19 +37,14 @@ func (co *Groups) TimeSkipped(now time.Time, d time.Duration) {
 }
 
 // CloseAbandonedConns closes the connections that members' clients have closed, even if their
-// readers have not noticed yet, and ends their long polls. Without it, a test that closes a client
-// and then skips time would race with the reader. It runs on the loop.
+// readers have not noticed yet. Without it, a test that closes a client and then skips time would
+// race with the reader. It runs on the loop.
 func (co *Groups) CloseAbandonedConns() {
 	for _, v := range co.clients {
 		if s, ok := v.(*connClient); ok && s.conn.Blocked.Load() == 0 && s.conn.ClosedByPeer() {
 			s.conn.Close("the client closed it")
 		}
 	}
-	co.eachWaiting(func(_ *shard, w *waitingRequest) {
-		if s, ok := w.sender.(*connClient); ok && !s.conn.IsOpen() {
-			co.gaveUp(w, 0)
-		}
-	})
 }
 
 // nextTimer returns the earliest timer of all shards for which want returns true.

@@ -19,15 +19,9 @@ type Deps struct {
 	Meta    *metadata.Store
 	Journal *journal.Journal
 	Servers *transport.Servers
-	Groups  HeartbeatReleaser
 	Data    SessionIndex
 	Shares  ShareSessionIndex
 	Scripts MemberDriver
-}
-
-// HeartbeatReleaser responds to long-polled heartbeats, so that a new pause applies to them.
-type HeartbeatReleaser interface {
-	ReleaseClients(match func(client string, broker int32) bool)
 }
 
 // SessionIndex finds the partitions of a fetch session, which an incremental Fetch does not list.

@@ -98,8 +98,8 @@ func (ps *pauses) remove(fn func(*pause) bool) (removed []*pause) {
 }
 
 // Pause blocks the requests of a client, as if its process hung. With groupOnly, only its group
-// requests wait. A long poll of the client ends, and its response waits at the pause. client is the
-// full name of the member's client, shown is its client ID, and called is the test's name for it.
+// requests wait. client is the full name of the member's client, shown is its client ID, and
+// called is the test's name for it.
 func (in *Injector) Pause(client, shown, group, called string, groupOnly bool) error {
 	return in.stopClient(&pause{client: client, shown: shown, asked: memberName{group, called}, groupOnly: groupOnly, gate: in.NewGate("pause of " + display.Name(client))},
 		fmt.Sprintf("client %q is already paused", client))
@@ -114,7 +114,6 @@ func (in *Injector) stopClient(p *pause, duplicateText string) error {
 	}
 	ok := in.Loop.Do(func() {
 		in.Journal.Record(journal.EventPaused, p.client, p.gate.Name)
-		in.Groups.ReleaseClients(func(client string, broker int32) bool { return p.stops(client, broker, wire.Heartbeat) })
 	})
 	if !ok {
 		return eventloop.ErrClosed

@@ -41,9 +41,6 @@ type Conn struct {
 
 	sendQueue *sendQueue // delayed responses; nil until the link has latency or a bandwidth limit
 
-	fetches    *fetchActivity // nil before the first Fetch
-	fetchesFor string         // the client ID that fetches belongs to
-
 	// ahead carries the one frame that may be read while a request is parked. It is nil when no
 	// goroutine is reading ahead. reader holds the state of that goroutine.
 	ahead     chan Frame
@@ -86,9 +83,6 @@ func newConn(n *Server, l *Listener, nc net.Conn, host string) *Conn {
 
 // NodeID returns the ID of the broker that accepted the connection.
 func (c *Conn) NodeID() int32 { return c.server.ID }
-
-// Pipelined reports whether the client has ever sent a request while it waited for a response.
-func (c *Conn) Pipelined() bool { return c.input.pipelined.Load() }
 
 // BrokerRunning reports whether the broker that accepted the connection is running.
 func (c *Conn) BrokerRunning() bool { return c.server.Running() }
@@ -140,7 +134,6 @@ func (c *Conn) end(err error) {
 	for _, fn := range c.onClose {
 		fn()
 	}
-	c.endFetchActivity()
 	c.server.forget(c)
 }
 

@@ -14,7 +14,7 @@ type connState struct{ atomic.Int32 }
 const (
 	stateIdle     int32 = iota
 	stateHandling       // handling a request
-	stateWaiting        // in a long poll: a fetch or a heartbeat with nothing to return yet
+	stateWaiting        // in a long poll: a fetch with nothing to return yet
 )
 
 // LongPoll marks the request as idle until the returned function is called.

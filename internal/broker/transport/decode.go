@@ -57,9 +57,6 @@ func (c *Conn) Decode(frame []byte) (*Request, error) {
 		c.survivesSkips.Store(true)
 	}
 	c.input.begin(r.Key, !r.noAcks())
-	if r.Key == wire.Fetch {
-		c.fetchActivity(r.ClientID).begin()
-	}
 	return r, nil
 }
 

@@ -69,9 +69,6 @@ func (c *Conn) writeParts(parts net.Buffers) error {
 // returns the error that closes the connection.
 func (c *Conn) Respond(r *Request, resp protocol.Response, err error) error {
 	c.server.set.decoding.release(c.cost)
-	if r.Key == wire.Fetch {
-		c.fetches.end()
-	}
 	if err != nil {
 		return err
 	}

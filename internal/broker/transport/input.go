@@ -19,7 +19,6 @@ type input struct {
 	undispatched atomic.Int64
 	bytes        atomic.Int64 // read from the raw connection
 	responses    atomic.Int64
-	pipelined    atomic.Bool // a request has arrived before the response to the previous one
 
 	// mu makes a read from the source and the update of buffered atomic, so that drained never
 	// misses bytes between the socket and a handler. It is not held while a read blocks.
@@ -79,9 +78,6 @@ func (in *input) begin(key wire.Key, expectsResponse bool) {
 func (in *input) end(responds bool) {
 	if responds {
 		in.responses.Add(1)
-		if in.undispatched.Load() > 0 {
-			in.pipelined.Store(true)
-		}
 	}
 	in.mu.Lock()
 	defer in.mu.Unlock()

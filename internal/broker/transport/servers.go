@@ -52,7 +52,6 @@ type Servers struct {
 	Meta    *metadata.Store
 	Journal *journal.Journal
 	Realm   *authn.Realm
-	Fetches FetchTracker
 
 	hooks     Hooks
 	nodes     concurrent.Pointer[[]*Server] // in ascending order of ID; the slice is immutable

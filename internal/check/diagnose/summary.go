@@ -83,7 +83,7 @@ func Held(s groups.State) string {
 // Waiting returns a clause about what a member waits for or keeps others waiting for, or "".
 func Waiting(s groups.State, m groups.MemberState) string {
 	switch {
-	case m.ParkedIn != "" && m.ParkedIn != "heartbeat":
+	case m.ParkedIn != "":
 		return ", waits in " + m.ParkedIn
 	case s.State == "PreparingRebalance":
 		return ", has not rejoined: the others are waiting for it"

@@ -40,7 +40,6 @@ type Session struct {
 	exchange   exchange
 	identity   identity
 	expires    time.Time // zero: never
-	renewFrom  time.Time // see RenewFrom
 	lastReauth time.Time
 	expired    atomic.Bool // by Expire
 }
@@ -68,10 +67,6 @@ func (s *Session) ByToken() bool { return s.identity.byToken }
 
 // Raw reports whether the next frame is a bare SASL message, to be passed to Authenticate.
 func (s *Session) Raw() bool { return s.state == awaitRaw }
-
-// RenewFrom returns the earliest time at which a client re-authenticates, or zero for never. Java
-// does so after 85% of the lifetime, librdkafka after 90%, and franz-go at least 1 s before its end.
-func (s *Session) RenewFrom() time.Time { return s.renewFrom }
 
 // Expire ends the session's lifetime now.
 func (s *Session) Expire() { s.expired.Store(true) }
@@ -175,14 +170,12 @@ func (s *Session) Authenticate(message []byte, now time.Time) Result {
 func (s *Session) begin(id identity, now time.Time) time.Duration {
 	s.state, s.identity, s.exchange, s.expires = authenticated, id, nil, time.Time{}
 	s.expired.Store(!id.expires.IsZero() && !id.expires.After(now))
-	s.renewFrom = time.Time{}
 	lifetime := s.server.MaxLifetime[s.mechanism]
 	if left := id.expires.Sub(now); !id.expires.IsZero() && (lifetime == 0 || left < lifetime) {
 		lifetime = min(max(left, time.Millisecond), longest)
 	}
 	if lifetime > 0 {
 		s.expires = now.Add(lifetime)
-		s.renewFrom = s.expires.Add(-max(lifetime/4, 1500*time.Millisecond))
 	}
 	return lifetime
 }
