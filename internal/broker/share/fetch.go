@@ -160,7 +160,14 @@ func (f *fetch) visitLocked(l metadata.Locked, p *partition, t *target, fn visit
 	}
 	t.p, p.readers[t] = p, struct{}{}
 	l.Watch(t)
-	fn(t, l)
+	// Kafka loads each share-partition in the background, and responds as soon as one has records.
+	// The others that this request has loaded get their turn in the next one.
+	if !p.loaded && f.acquired() {
+		t.Changed()
+	} else {
+		fn(t, l)
+	}
+	p.loaded = true
 	p.m.Loop.Notify()
 	return wire.None
 }

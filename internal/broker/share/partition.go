@@ -25,6 +25,7 @@ type partition struct {
 	mu          sync.Mutex
 	state       *sharepartition.Partition // nil until a fetch or an administrator sets the start offset
 	stored      storedState
+	loaded      bool // the leader has read state for a fetch
 	readers     map[*target]struct{}
 	seen        *metadata.PartitionState // the leadership that state reflects
 	truncations int                      // the number of log truncations that state reflects
@@ -49,7 +50,7 @@ func (p *partition) key() partitionKey { return partitionKey{p.source.TopicID, p
 func (p *partition) reset(start int64) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.state, p.skipped, p.lost = nil, ledger.Span{}, nil
+	p.state, p.loaded, p.skipped, p.lost = nil, false, ledger.Span{}, nil
 	if start < 0 {
 		p.storeTombstone()
 	} else {
@@ -97,6 +98,7 @@ func (p *partition) followLeader() int32 {
 
 // unload forgets what only the leader knows: its locks, and a start offset that was never stored.
 func (p *partition) unload() {
+	p.loaded = false
 	if !p.stored.exists {
 		p.state = nil
 	} else {

@@ -1,7 +1,9 @@
 package share_test
 
 import (
+	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -218,6 +220,8 @@ func TestDeletedTopicLeavesTheAssignmentBeforeTheNextTarget(t *testing.T) {
 	fx := open(t, fakekafka.Config("group.share.assignment.interval.ms", "15000"))
 	fx.g.MoveCoordinator(1)
 	a := fx.member("a", 1)
+	require.Zero(t, a.heartbeat(0)) // the first target has no partitions yet
+	fx.k.FastForward(15 * time.Second)
 	req := &kmsg.ShareGroupHeartbeatRequest{Version: 1, GroupID: "g", MemberID: "a", SubscribedTopicNames: []string{"in"}}
 	joined := a.Do(req).(*kmsg.ShareGroupHeartbeatResponse)
 	require.Len(t, joined.Assignment.TopicPartitions, 1)
@@ -227,4 +231,34 @@ func TestDeletedTopicLeavesTheAssignmentBeforeTheNextTarget(t *testing.T) {
 	require.Equal(t, joined.MemberEpoch, next.MemberEpoch)
 	require.NotNil(t, next.Assignment)
 	require.Empty(t, next.Assignment.TopicPartitions)
+}
+
+// Apache Kafka 4.3.1 returned only partition 0 in the first fetch, in eight of eight runs.
+func TestFirstFetchReturnsOneOfThePartitionsThatItLoads(t *testing.T) {
+	fx := start(t)
+	fx.produce(1, 2)
+	a := fx.member("a", 1)
+	require.Equal(t, "0:0-2/1", a.fetch(0, 1))
+	require.Equal(t, "1:0-1/1", a.fetch())
+	fx.produce(0, 1)
+	fx.produce(1, 1)
+	require.ElementsMatch(t, []string{"0:3-3/1", "1:2-2/1"}, strings.Fields(a.fetch()), "both are loaded now")
+}
+
+// The first member must not get all partitions before the second has joined, or it takes all records.
+func TestMembersThatStartTogetherShareTheFirstAssignment(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		fx := open(t, fakekafka.InMemoryNetwork())
+		fx.g.MoveCoordinator(1)
+		members := []*member{fx.member("a", 1), fx.member("b", 1)}
+		for _, want := range []int{0, 0, 1} { // after 0, 0.6 and 1.2 s
+			for _, m := range members {
+				require.Zero(t, m.heartbeat(0))
+			}
+			for _, m := range fx.g.State().Members {
+				require.Len(t, m.Owned["in"], want)
+			}
+			time.Sleep(600 * time.Millisecond)
+		}
+	})
 }

@@ -50,7 +50,8 @@ func checkRestored(fx fixture) {
 	a := fx.member("a", 1)
 	require.Zero(fx.t, a.heartbeat(2))
 	fx.produce(1, 1)
-	require.Equal(fx.t, afterFailover+" 1:0-0/1", a.fetch(0, 1))
+	require.Equal(fx.t, afterFailover, a.fetch(0, 1))
+	require.Equal(fx.t, "1:0-0/1", a.fetch())
 	fx.g.RequireAcknowledged(fx.t, "in", 0, 1)
 	require.Equal(fx.t, []string{"0_0", "0_1"}, fx.k.Group("app").State().Members[0].ActiveTasks)
 }
