@@ -19,3 +19,5 @@ func TestEvictionsConfluent(t *testing.T) {
 func confluentWorkers() []workerKind { return nil }
 
 func librdkafkaScenarios() []scenario { return nil }
+
+func librdkafkaStoryClients() []storyClient { return nil }

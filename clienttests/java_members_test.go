@@ -105,14 +105,17 @@ func (j *jvm) told(line string) {
 		switch f[0] {
 		case "assigned":
 			m.owned += n
+			m.called(f[0], n)
 		case "revoked", "lost":
 			m.owned -= n
+			m.called(f[0], n)
 		case "record":
 			m.seen[f[2]]++
 		case "done":
 			m.done[f[2]]++
 		case "failed":
 			m.failed = f[2]
+			m.calls = append(m.calls, "error: "+f[2])
 		}
 	})
 }
@@ -143,6 +146,12 @@ func (j *jvm) start(name, addr, group, topic string, settings ...string) (*javaM
 		return m.do(ctx, "close")
 	}
 	m.commit = func(ctx context.Context) error { return m.do(ctx, "commit") }
+	m.extend = func(add bool) error {
+		if add {
+			return j.say("extend", name)
+		}
+		return j.say("subscribe", name)
+	}
 	j.mu.Lock()
 	j.members[name] = m
 	j.mu.Unlock()

@@ -22,3 +22,11 @@ func librdkafkaScenarios() []scenario {
 		})},
 	}
 }
+
+func librdkafkaStoryClients() []storyClient {
+	return []storyClient{
+		{name: "librdkafka range", start: unwired(rdWorker(nil)), quick: []string{"join"}},
+		{name: "librdkafka cooperative", start: unwired(rdWorker(kafka.ConfigMap{"partition.assignment.strategy": "cooperative-sticky"})), quick: []string{"join"}},
+		{name: "librdkafka KIP-848", start: unwired(rdWorker(kafka.ConfigMap{"group.protocol": "consumer"})), quick: []string{"join"}},
+	}
+}

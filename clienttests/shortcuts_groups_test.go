@@ -13,7 +13,7 @@ import (
 const (
 	// stepLimit is a net under a hang.
 	stepLimit = time.Minute
-	// stallLimit is for a call that waits for no timer. It is well below the longest hold of 15 s.
+	// stallLimit is for a call that waits for no timer.
 	stallLimit = 8 * time.Second
 	// pastFirstHeartbeat is longer than the clients' default interval.
 	pastFirstHeartbeat = 3600 * time.Millisecond

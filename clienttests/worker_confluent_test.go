@@ -15,6 +15,9 @@ func rdWorker(settings kafka.ConfigMap) func(addr, group, topic string) (*worker
 	return func(addr, group, topic string) (*worker, error) {
 		w := newWorker()
 		conf := kafka.ConfigMap{"bootstrap.servers": addr, "group.id": group, "auto.offset.reset": "earliest"}
+		if topic[0] == '^' {
+			conf["topic.metadata.refresh.interval.ms"] = int(regexRefresh.Milliseconds())
+		}
 		for name, value := range settings {
 			conf[name] = value
 		}
@@ -25,18 +28,18 @@ func rdWorker(settings kafka.ConfigMap) func(addr, group, topic string) (*worker
 		changed := func(_ *kafka.Consumer, ev kafka.Event) error {
 			switch ev := ev.(type) {
 			case kafka.AssignedPartitions:
-				w.change(func() { w.owned += len(ev.Partitions) })
+				w.change(func() { w.owned += len(ev.Partitions); w.called("assigned", len(ev.Partitions)) })
 			case kafka.RevokedPartitions:
-				w.change(func() { w.owned -= len(ev.Partitions) })
+				callback := "revoked"
+				if c.AssignmentLost() {
+					callback = "lost"
+				}
+				w.change(func() { w.owned -= len(ev.Partitions); w.called(callback, len(ev.Partitions)) })
 			}
 			return nil
 		}
-		if topic[0] == '^' {
-			err = c.SubscribeTopics([]string{topic}, changed)
-		} else {
-			err = c.Subscribe(topic, changed)
-		}
-		if err != nil {
+		w.extend = func(add bool) error { return c.SubscribeTopics(topics(topic, add), changed) }
+		if err := w.extend(false); err != nil {
 			return nil, errors.Join(err, c.Close())
 		}
 		stop, done := make(chan struct{}), make(chan struct{})
@@ -48,8 +51,11 @@ func rdWorker(settings kafka.ConfigMap) func(addr, group, topic string) (*worker
 					return
 				default:
 				}
+				var failed kafka.Error
 				if m, err := c.ReadMessage(20 * time.Millisecond); err == nil {
 					w.change(func() { w.seen[string(m.Value)]++ })
+				} else if errors.As(err, &failed) && !failed.IsTimeout() {
+					w.reportError(errors.New(failed.Code().String())) // the full text has addresses
 				}
 			}
 		}()

@@ -13,16 +13,22 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
+// regexRefresh is how often a worker with a regex subscription looks for new topics.
+const regexRefresh = time.Second
+
 // worker is a member that runs in the background with its library's default settings.
 type worker struct {
 	mu          sync.Mutex
 	owned       int            // partitions that its user was told it has
 	assignments int            // how often a franz-go member was told of its assignment
 	seen        map[string]int // values received, and how often
+	calls       []string       // its callbacks and errors, in order
 	moved       chan struct{}  // capacity 1: something changed
 	close       func() error   // leaves the group
 	// commit commits what it has received, and rejoin starts a rebalance. Either may be nil.
 	commit, rejoin func(context.Context) error
+	// extend adds or removes the topic whose name ends in "-more". It may be nil.
+	extend func(add bool) error
 }
 
 func newWorker() *worker { return &worker{seen: map[string]int{}, moved: make(chan struct{}, 1)} }
@@ -35,6 +41,31 @@ func (w *worker) change(f func()) {
 	case w.moved <- struct{}{}:
 	default:
 	}
+}
+
+// called records a callback with n partitions. It requires w.mu.
+func (w *worker) called(callback string, n int) {
+	w.calls = append(w.calls, fmt.Sprint(callback, " ", n))
+}
+
+// reportError records an error that the client gave to the application.
+func (w *worker) reportError(err error) {
+	w.change(func() { w.calls = append(w.calls, "error: "+err.Error()) })
+}
+
+func count(partitions map[string][]int32) (n int) {
+	for _, list := range partitions {
+		n += len(list)
+	}
+	return n
+}
+
+// topics returns the subscription that worker.extend asks for.
+func topics(topic string, extended bool) []string {
+	if extended {
+		return []string{topic, topic + "-more"}
+	}
+	return []string{topic}
 }
 
 func (w *worker) has() int {
@@ -53,19 +84,25 @@ func (w *worker) received(value string) int {
 func franzWorker(opts ...kgo.Opt) func(addr, group, topic string) (*worker, error) {
 	return func(addr, group, topic string) (*worker, error) {
 		w := newWorker()
-		gone := func(_ context.Context, _ *kgo.Client, partitions map[string][]int32) {
-			w.change(func() { w.owned -= len(partitions[topic]) })
+		gone := func(callback string, partitions map[string][]int32) {
+			w.change(func() { w.owned -= count(partitions); w.called(callback, count(partitions)) })
+		}
+		opts := opts
+		if topic[0] == '^' {
+			opts = append(slices.Clip(opts), kgo.ConsumeRegex(), kgo.MetadataMinAge(regexRefresh), kgo.MetadataMaxAge(regexRefresh))
 		}
 		cl, err := kgo.NewClient(append([]kgo.Opt{kgo.SeedBrokers(addr), kgo.ConsumerGroup(group), kgo.ConsumeTopics(topic),
 			kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()),
 			kgo.OnPartitionsAssigned(func(_ context.Context, _ *kgo.Client, partitions map[string][]int32) {
-				w.change(func() { w.owned += len(partitions[topic]); w.assignments++ })
+				w.change(func() { w.owned += count(partitions); w.assignments++; w.called("assigned", count(partitions)) })
 			}),
 			kgo.OnPartitionsRevoked(func(ctx context.Context, cl *kgo.Client, partitions map[string][]int32) {
 				_ = cl.CommitUncommittedOffsets(ctx)
-				gone(ctx, cl, partitions)
+				gone("revoked", partitions)
 			}),
-			kgo.OnPartitionsLost(gone)}, opts...)...)
+			kgo.OnPartitionsLost(func(_ context.Context, _ *kgo.Client, partitions map[string][]int32) {
+				gone("lost", partitions)
+			})}, opts...)...)
 		if err != nil {
 			return nil, err
 		}
@@ -74,7 +111,11 @@ func franzWorker(opts ...kgo.Opt) func(addr, group, topic string) (*worker, erro
 		go func() {
 			defer close(done)
 			for ctx.Err() == nil {
-				cl.PollFetches(ctx).EachRecord(func(r *kgo.Record) { w.change(func() { w.seen[string(r.Value)]++ }) })
+				fetches := cl.PollFetches(ctx)
+				fetches.EachRecord(func(r *kgo.Record) { w.change(func() { w.seen[string(r.Value)]++ }) })
+				if err := fetches.Err(); err != nil && ctx.Err() == nil {
+					w.reportError(err)
+				}
 			}
 		}()
 		w.close = func() error {
@@ -84,6 +125,14 @@ func franzWorker(opts ...kgo.Opt) func(addr, group, topic string) (*worker, erro
 			return nil
 		}
 		w.commit = cl.CommitUncommittedOffsets
+		w.extend = func(add bool) error {
+			if add {
+				cl.AddConsumeTopics(topic + "-more")
+			} else {
+				cl.PurgeTopicsFromConsuming(topic + "-more")
+			}
+			return nil
+		}
 		if serverSide, _ := cl.OptValue(kgo.ServerSideBalancer).(bool); !serverSide {
 			w.rejoin = func(context.Context) error { cl.ForceRebalance(); return nil }
 		}
@@ -105,15 +154,18 @@ func kafkaGoWorker(addr, group, topic string) (*worker, error) {
 		for ctx.Err() == nil {
 			gen, err := cg.Next(ctx)
 			if err != nil {
-				continue // the end, or a rebalance, which it reports as an error
+				if ctx.Err() == nil && !errors.Is(err, kafkago.ErrGroupClosed) {
+					w.reportError(err) // it also reports a rebalance during a join
+				}
+				continue
 			}
-			w.change(func() { w.owned = len(gen.Assignments[topic]) })
+			w.change(func() { w.owned = len(gen.Assignments[topic]); w.called("assigned", w.owned) })
 			for _, a := range gen.Assignments[topic] {
 				gen.Start(func(ctx context.Context) { w.readPartition(ctx, addr, topic, gen, a) })
 			}
 			gen.Start(func(ctx context.Context) {
 				<-ctx.Done()
-				w.change(func() { w.owned = 0 })
+				w.change(func() { w.called("revoked", w.owned); w.owned = 0 })
 			})
 		}
 	}()
@@ -146,7 +198,6 @@ func (w *worker) readPartition(ctx context.Context, addr, topic string, gen *kaf
 	}
 }
 
-// saramaWorker is not held: sarama locks its broker for the time of a heartbeat.
 func saramaWorker(addr, group, topic string) (*worker, error) {
 	w := newWorker()
 	cfg := sarama.NewConfig()
@@ -160,8 +211,8 @@ func saramaWorker(addr, group, topic string) (*worker, error) {
 	go func() {
 		defer close(done)
 		for ctx.Err() == nil {
-			if err := cg.Consume(ctx, []string{topic}, watchingHandler{w, topic}); err != nil && !errors.Is(err, sarama.ErrClosedConsumerGroup) {
-				continue
+			if err := cg.Consume(ctx, []string{topic}, watchingHandler{w, topic}); err != nil && ctx.Err() == nil {
+				w.reportError(err)
 			}
 		}
 	}()
@@ -181,13 +232,14 @@ type watchingHandler struct {
 func (h watchingHandler) Setup(s sarama.ConsumerGroupSession) error {
 	h.w.change(func() {
 		h.w.owned = len(s.Claims()[h.topic])
+		h.w.called("assigned", h.w.owned)
 		h.w.commit = func(context.Context) error { s.Commit(); return nil }
 	})
 	return nil
 }
 
 func (h watchingHandler) Cleanup(sarama.ConsumerGroupSession) error {
-	h.w.change(func() { h.w.owned = 0 })
+	h.w.change(func() { h.w.called("revoked", h.w.owned); h.w.owned = 0 })
 	return nil
 }
 

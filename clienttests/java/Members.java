@@ -9,11 +9,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.regex.Pattern;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.CloseOptions.GroupMembershipOperation;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.SubscriptionPattern;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.WakeupException;
 import org.apache.kafka.common.serialization.StringDeserializer;
@@ -23,7 +25,7 @@ import org.apache.kafka.common.serialization.StringDeserializer;
  * of a line are parted by tabs.
  *
  * <pre>
- * start NAME TOPIC KEY=VALUE...   a consumer with these settings subscribes and polls
+ * start NAME TOPIC KEY=VALUE...   a consumer with these settings subscribes and polls; a TOPIC with ^ is a regex
  * stall NAME                      it polls no more, until:
  * go NAME
  * unsubscribe NAME, subscribe NAME
@@ -91,7 +93,13 @@ public final class Members {
         public void run() {
             try (KafkaConsumer<String, String> c = new KafkaConsumer<>(conf, new StringDeserializer(), new StringDeserializer())) {
                 consumer = c;
-                c.subscribe(List.of(topic), this);
+                if (!topic.startsWith("^")) {
+                    c.subscribe(List.of(topic), this);
+                } else if ("consumer".equals(conf.get("group.protocol"))) {
+                    c.subscribe(new SubscriptionPattern(topic), this);
+                } else {
+                    c.subscribe(Pattern.compile(topic), this);
+                }
                 boolean stalled = false;
                 boolean subscribed = true;
                 while (true) {
