@@ -45,8 +45,8 @@ func runScenario(t Target, c defaultClient, m mode, topic string, partitions int
 		s.poll = 250 * time.Millisecond
 	}
 	// fakekafka sets its own KIP-848 interval. kfake's default of 5 s would dominate its row.
-	if interval := map[mode]string{adapter: "10", bubble: "100"}[m]; interval != "" && strings.HasPrefix(t.Name(), "kfake") {
-		o.Configs = map[string]string{"group.consumer.heartbeat.interval.ms": interval}
+	if (m == adapter || m == bubble) && strings.HasPrefix(t.Name(), "kfake") {
+		o.Configs = map[string]string{"group.consumer.heartbeat.interval.ms": "100"}
 	}
 	b, err := t.Start(o)
 	if err != nil {
@@ -207,7 +207,7 @@ func wWholeTest(t Target) error {
 
 // shortenGroupIntervals gives a KIP-848 group on Apache Kafka the interval of the adapter rows.
 func shortenGroupIntervals(addr, group string) error {
-	return setGroupConfig(addr, group, map[string]string{"consumer.heartbeat.interval.ms": "10", "consumer.assignment.interval.ms": "0"})
+	return setGroupConfig(addr, group, map[string]string{"consumer.heartbeat.interval.ms": "100", "consumer.assignment.interval.ms": "20"})
 }
 
 // wIdleConsumers measures the CPU use of a broker process with ten consumers and no records.
