@@ -95,7 +95,7 @@ func sortedInstants(timeline string) string {
 			lines = append(lines, line)
 		}
 	}
-	// What a member hears in its next heartbeat, 10 ms later in a group that settles, is of the same instant.
+	// Events within 50 ms count as one instant.
 	at := -1.0
 	order := make([]string, len(lines))
 	for i, line := range lines {

@@ -71,7 +71,9 @@ type Group struct {
 	inRequest  bool
 	requestErr *effects.Error
 
-	arrivals shortcut.Arrivals // see shortcuts.go
+	// These fields belong to shortcuts.go.
+	arrivals    shortcut.Arrivals
+	secondRound shortcut.SecondRound
 }
 
 func (g *Group) setState(s state) { g.previous, g.state, g.stateSince = g.state, s, g.ctx.Now }

@@ -175,6 +175,7 @@ func (g *Group) joinWithID(c model.Command, req *kmsg.JoinGroupRequest) {
 	e.Cause, e.Partitions = names.OrEmpty(req.Reason), claimedPartitions(req)
 	g.ctx.Emit(e)
 	m.client.SetClient(c.Client)
+	g.memberRejoins(m)
 	g.update(m, req)
 	g.awaitJoin(m, c.Ticket, req)
 	g.rebalanceForJoin(m, cause)

@@ -1,6 +1,9 @@
 package classic
 
-import "github.com/fakekafka/fakekafka/groups/internal/effects"
+import (
+	"github.com/fakekafka/fakekafka/groups/internal/effects"
+	"github.com/fakekafka/fakekafka/groups/model"
+)
 
 // This file connects classic groups to package shortcut. Nothing here is one of Kafka's rules.
 
@@ -29,4 +32,16 @@ func (g *Group) ClientAboutToJoin() {
 	if g.inShortInitialDelay() {
 		g.arrivals.AboutToJoin(g.ctx, &g.joinTimer)
 	}
+}
+
+// memberRejoins notes a rejoin that starts the second round of a cooperative rebalance.
+func (g *Group) memberRejoins(m *member) {
+	if g.state == stateStable && m.revokes && !m.syncing {
+		g.secondRound.Begin(g.generation, g.ctx.Now)
+	}
+}
+
+// acceptsLateSync reports whether a SyncGroup succeeds although the next rebalance has started.
+func (g *Group) acceptsLateSync(c model.Client, m *member) bool {
+	return g.shortcuts.AcceptLateSync && m.syncing && g.secondRound.Accepts(c, g.generation, g.ctx.Now)
 }

@@ -46,7 +46,7 @@ func (g *Group) sync(c model.Command, req *kmsg.SyncGroupRequest) int16 {
 	case req.ProtocolType != nil && g.protocolType != "" && *req.ProtocolType != g.protocolType,
 		req.Protocol != nil && g.protocol != nil && *req.Protocol != *g.protocol:
 		return errcode.InconsistentGroupProtocol
-	case g.state == statePreparing:
+	case g.state == statePreparing && !g.acceptsLateSync(c.Client, m):
 		g.ctx.Emitf(g.event(m, model.EventToldToRebalance), "its SyncGroup came while the group waits for joins")
 		return errcode.RebalanceInProgress
 	}

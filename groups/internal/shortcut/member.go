@@ -22,7 +22,8 @@ func (m *Member) SetClient(c model.Client) { m.software = c.Software }
 // libraries. Scripted members and hand-written requests send no software name and choose their IDs.
 func (m *Member) HasRandomID() bool { return m.software != "" }
 
-// IsLibrary reports whether a KIP-848 client is a client library. All of them send a software name.
+// IsLibrary reports whether the client is a library that supports KIP-848 or cooperative
+// rebalances. All of those send a software name.
 func IsLibrary(c model.Client) bool { return c.Software != "" }
 
 // NoteResponse records a successful response to the member's KIP-848 heartbeat.

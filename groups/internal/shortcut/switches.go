@@ -20,6 +20,9 @@ import "github.com/fakekafka/fakekafka/groups/model"
 type Switches struct {
 	// InitialDelayFromLastArrival counts the initial rebalance delay from the last new client.
 	InitialDelayFromLastArrival bool `doc:"Initial rebalance delay"`
+	// AcceptLateSync completes the first round of a cooperative rebalance for a member that the
+	// start of the second has just overtaken.
+	AcceptLateSync bool `doc:"Late SyncGroup"`
 
 	// ShortConsumerInterval shortens the heartbeat interval of consumer groups.
 	ShortConsumerInterval bool `doc:"KIP-848 heartbeat interval"`
@@ -46,6 +49,7 @@ func SwitchesFor(cfg *model.Config) Switches {
 	on := cfg.Prompt
 	return Switches{
 		InitialDelayFromLastArrival: on && !cfg.InitialRebalanceDelaySet && cfg.InitialRebalanceDelay > 0,
+		AcceptLateSync:              on,
 		ShortConsumerInterval:       on,
 		ShortAssignmentInterval:     on,
 		AssignWithoutHeartbeat:      on,
