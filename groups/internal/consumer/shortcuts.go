@@ -62,6 +62,8 @@ func (g *Group) pausesResolution(age time.Duration, c model.Client) bool {
 
 // Running the assignor.
 
+func (g *Group) assignsEarly() bool { return g.shortcuts.AssignWithoutHeartbeat && !g.pace.IsKafkas() }
+
 // makeRepeatable returns an order of members that does not depend on their random IDs, and an
 // assignor that keeps it. Static members come first, by instance ID. The others follow by client ID
 // and arrival. If the shortcut does not apply, it returns nil and the given assignor.
@@ -98,7 +100,7 @@ func (g *Group) makeRepeatable(a assignors.ServerAssignor) ([]*member, assignors
 //
 // The first member does not wait either, because Kafka always gives it all partitions.
 func (g *Group) assignsOncePerTurn(r *request) bool {
-	if !g.shortcuts.AssignOncePerTurn || r.tx.invalidTarget || len(g.members) == 1 {
+	if !g.shortcuts.AssignOncePerTurn || !g.assignsEarly() || r.tx.invalidTarget || len(g.members) == 1 {
 		return false
 	}
 	_, builtIn := g.assignorFor(r.vote).(assignors.OrderedServerAssignor)
@@ -153,7 +155,7 @@ func (e *env) redirect(groupID string, waiting []*request) {
 // assignWithoutHeartbeat computes a target that is due. Its requests are already committed, so the
 // target may take several batches.
 func (g *Group) assignWithoutHeartbeat(v vote) (err *effects.Error) {
-	if !g.shortcuts.AssignWithoutHeartbeat || g.Empty() || !g.needsTarget() {
+	if !g.assignsEarly() || g.Empty() || !g.needsTarget() {
 		return nil
 	}
 	tx := g.begin(g.id)
@@ -176,7 +178,7 @@ func (g *Group) assignWithoutHeartbeat(v vote) (err *effects.Error) {
 // ResumeAssignment computes a target that a test has delayed. Without the shortcut, the next
 // heartbeat does that.
 func (g *Group) ResumeAssignment() {
-	if g.shortcuts.AssignWithoutHeartbeat && !g.Empty() && g.needsTarget() {
+	if g.assignsEarly() && !g.Empty() && g.needsTarget() {
 		g.markChanged()
 		g.flush()
 	}

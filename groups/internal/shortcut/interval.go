@@ -49,6 +49,10 @@ func (p *Pace) Observe(c model.Client) {
 	p.library, p.librdkafka = p.library || IsLibrary(c), p.librdkafka || isLibrdkafka(c)
 }
 
+// IsKafkas reports whether the group keeps Kafka's intervals. An early assignor run would then shift
+// the assignment interval, and gain nothing.
+func (p Pace) IsKafkas() bool { return p.librdkafka }
+
 // AssignmentInterval returns the interval for ShortAssignmentInterval. It shrinks with the heartbeat
 // interval, so that changes which follow each other at once still share a target. Scripted members
 // have no callbacks, and need no interval.
