@@ -263,9 +263,6 @@ func regularExpression(l *life) {
 	l.during(func() {
 		l.join("worker-1", "worker-2")
 		require.NoError(l, l.k.Topic("orders-us").Create(4))
-		if l.g.State().Protocol == "consumer" { // the pause between regex resolutions
-			require.NoError(l, l.k.FastForward(10*time.Second))
-		}
 		l.g.AwaitOwner(l, "orders-us", 0, l.ownerOf("orders-us", 0))
 		l.settled(2)
 	})

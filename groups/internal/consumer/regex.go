@@ -7,7 +7,6 @@ import (
 
 	"github.com/fakekafka/fakekafka/groups/internal/effects"
 	"github.com/fakekafka/fakekafka/groups/internal/names"
-	"github.com/fakekafka/fakekafka/groups/model"
 	"github.com/fakekafka/fakekafka/internal/kafka/errcode"
 	"github.com/fakekafka/fakekafka/internal/kafka/topicregex"
 	"github.com/fakekafka/fakekafka/internal/sorted"
@@ -79,14 +78,14 @@ func (g *Group) resolutions() resolutions {
 }
 
 // maybeResolve schedules a resolution for the end of the turn, if one is due. It will match only
-// the topics that the client's principal may describe.
-func (g *Group) maybeResolve(before resolutions, c model.Client, newRegex bool) {
+// the topics that the principal may describe.
+func (g *Group) maybeResolve(before resolutions, principal string, newRegex bool) {
 	if len(g.regexUsers) == 0 || g.isResolving() {
 		return
 	}
-	g.principal = c.Principal
+	g.principal = principal
 	age := time.Duration(g.ctx.Now.UnixMilli()-before.at) * time.Millisecond
-	if before.count > 0 && g.pausesResolution(age, c) {
+	if before.count > 0 && g.pausesResolution(age) {
 		return
 	}
 	if newRegex || len(g.regexUsers) != before.count ||

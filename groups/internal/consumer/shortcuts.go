@@ -11,7 +11,6 @@ import (
 	"github.com/fakekafka/fakekafka/groups/internal/membership"
 	"github.com/fakekafka/fakekafka/groups/internal/names"
 	"github.com/fakekafka/fakekafka/groups/internal/shortcut"
-	"github.com/fakekafka/fakekafka/groups/model"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
@@ -55,9 +54,13 @@ func (g *Group) assignmentInterval() time.Duration {
 	return d
 }
 
-// pausesResolution reports whether the last resolution is too recent for this client to cause another.
-func (g *Group) pausesResolution(age time.Duration, c model.Client) bool {
-	return age <= kafkaRegexPause && (!g.shortcuts.SkipRegexPause || shortcut.IsLibrary(c))
+// pausesResolution reports whether the last resolution is too recent for another.
+func (g *Group) pausesResolution(age time.Duration) bool {
+	pause := kafkaRegexPause
+	if g.shortcuts.ShortRegexPause {
+		pause = shortcut.RegexPause(g.assignmentInterval(), pause)
+	}
+	return pause > 0 && age <= pause
 }
 
 // Running the assignor.

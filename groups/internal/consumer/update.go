@@ -63,7 +63,7 @@ func (e *env) update(r *request, g *Group, next attributes, isNew bool) *effects
 		r.tx.OnCommit(func() { g.emitJoin(m, isNew, r.before.Epoch) })
 	}
 	g.updateEpoch(r.tx, topicsChanged || regex.needsEpoch || r.cause != "", cause)
-	r.tx.OnCommit(func() { g.maybeResolve(resolved, r.client, regex.needsResolution) })
+	r.tx.OnCommit(func() { g.maybeResolve(resolved, r.client.Principal, regex.needsResolution) })
 
 	if g.needsTarget() {
 		if g.assignsOncePerTurn(r) {

@@ -66,6 +66,12 @@ func (p Pace) AssignmentInterval(configured time.Duration) time.Duration {
 	return 0
 }
 
+// RegexPause returns the pause for ShortRegexPause. It is ten assignment intervals, as at Kafka's
+// defaults, so it shrinks with the group's other waits.
+func RegexPause(assignmentInterval, kafkas time.Duration) time.Duration {
+	return min(10*min(assignmentInterval, kafkas), kafkas)
+}
+
 // RosterInterval returns the interval for ShortRosterInterval. librdkafka keeps Kafka's, as above.
 func RosterInterval(c model.Client, configured time.Duration) time.Duration {
 	if isLibrdkafka(c) {

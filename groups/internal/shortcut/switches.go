@@ -36,9 +36,8 @@ type Switches struct {
 	ResendLostAssignment bool `doc:"Lost assignment"`
 	// RepeatableAssignments makes assignments independent of random member IDs and topic IDs.
 	RepeatableAssignments bool `doc:"Order of members"`
-	// SkipRegexPause removes the minimum time between two resolutions of regular expressions, for a
-	// member that is no client library and so has no callbacks.
-	SkipRegexPause bool `doc:"Pause between regex resolutions"`
+	// ShortRegexPause shortens the minimum time between two resolutions of regular expressions.
+	ShortRegexPause bool `doc:"Pause between regex resolutions"`
 
 	// ShortRosterInterval shortens the heartbeat interval of share and streams groups.
 	ShortRosterInterval bool `doc:"Share and streams heartbeat interval"`
@@ -56,7 +55,7 @@ func SwitchesFor(cfg *model.Config) Switches {
 		AssignOncePerTurn:           on,
 		ResendLostAssignment:        on,
 		RepeatableAssignments:       on,
-		SkipRegexPause:              on,
+		ShortRegexPause:             on,
 		ShortRosterInterval:         on,
 	}
 }
