@@ -105,9 +105,8 @@ func (g *Group) openAccount(tp TopicPartition, p *Partition, cause groups.EventK
 	}
 	// During a commit the coordinator already has the new offset, which has yet to be checked.
 	if offset, ok := g.l.env.Committed(g.id, tp); ok && cause != groups.EventCommitted {
-		a.committed, a.floor = offset, offset
-		if offset <= log.Bounds().To {
-			a.withinLog, a.passed = offset, offset
+		if a.committed = offset; offset <= log.Bounds().To {
+			a.floor, a.withinLog, a.passed = offset, offset, offset
 		}
 	}
 	if cause != groups.EventAssigned && g.Ownership.Owner(tp) != nil {

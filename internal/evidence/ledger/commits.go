@@ -32,6 +32,8 @@ func (g *Group) applyOffsets(e *groups.Event) {
 				a.takePending(e.Offset)
 			case groups.EventCommitted:
 				a.noteEndAtCommit(e, log)
+				end := log.Bounds().To
+				reached := min(e.Offset, end)
 				if e.Member != "" {
 					a.addCommit(g.checkCommit(a, e, log))
 					a.committedPast(e)
@@ -39,6 +41,9 @@ func (g *Group) applyOffsets(e *groups.Event) {
 					a.addCommit(a.takePending(e.Offset))
 					a.committedPast(e)
 				} else { // an admin reset
+					if e.Offset > end {
+						reached = a.floor // no client can start there, so it covers no further record
+					}
 					a.floor, a.lost, a.withinLog = 0, nil, 0
 					g.Ownership.OffsetsSet(tp.Topic)
 				}
@@ -46,8 +51,8 @@ func (g *Group) applyOffsets(e *groups.Event) {
 					a.staleCommit = e.Offset
 					return
 				}
-				a.committed, a.floor = e.Offset, max(a.floor, min(e.Offset, log.Bounds().To))
-				if e.Offset <= log.Bounds().To {
+				a.committed, a.floor = e.Offset, max(a.floor, reached)
+				if e.Offset <= end {
 					a.withinLog = e.Offset
 				}
 			default: // deleted or expired

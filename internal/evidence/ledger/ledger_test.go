@@ -142,6 +142,37 @@ func TestSeekIsASkipUntilTheRecordsAreReceived(t *testing.T) {
 	require.Empty(t, m.Skipped())
 }
 
+// commitOutside commits as an admin client does, or a consumer that assigns itself its partitions.
+func (w *world) commitOutside(client string, offset int64) *Group {
+	w.l.Apply(&groups.Event{Group: "g", Kind: groups.EventCommitted, ClientID: client, Partitions: orders(0), Offset: offset}, nil)
+	g, _ := w.l.Group("g")
+	return g
+}
+
+func TestCommitBeyondTheLogEndHidesNoSkip(t *testing.T) {
+	for name, c := range map[string]struct {
+		commit, reset int64
+		want          string
+	}{
+		"reset to the end":   {1000, 10, "never sent offsets 4-9, and the committed offset 1000 was beyond the log end"},
+		"reset to the start": {1000, 0, ""},
+		"commit of the end":  {10, 10, ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld()
+			w.commitOutside("admin", 4)
+			w.commitOutside("admin", c.commit)
+			m := w.join("g", "m", "c")
+			w.dial("c").fetch(c.reset, 10).fetch(10, 10)
+			if c.want == "" {
+				require.Empty(t, m.Skipped())
+			} else {
+				requireFinding(t, m.Skipped(), c.want)
+			}
+		})
+	}
+}
+
 func TestResponseAcrossAnEagerRebalance(t *testing.T) {
 	for _, reset := range []bool{false, true} {
 		w := newWorld()

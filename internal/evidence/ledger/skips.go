@@ -14,8 +14,19 @@ type skip struct {
 	offset    int64
 	committed int64
 	stale     int64 // the account's staleCommit
+	beyondEnd bool  // the committed offset was beyond the log end
 	records   spans
 	inexact   bool // records exceeded maxSpans; its last range includes offsets without a record
+}
+
+// firstUncovered returns the offset below which records are committed or deleted. No client can start
+// at a committed offset beyond the log end, so that covers none of the records since the floor.
+func (a *account) firstUncovered(log Log) int64 {
+	bounds := log.Bounds()
+	if a.committed > bounds.To {
+		return max(a.floor, bounds.From)
+	}
+	return max(a.floor, a.committed, bounds.From)
 }
 
 // checkPosition looks for skipped records below the offset at which a reader starts or jumps to.
@@ -23,13 +34,14 @@ func (a *account) checkPosition(r *reader, offset int64, log Log, out *Outcome) 
 	a.resume(r.period.member, offset)
 	a.resuming = ""
 	// The deliveries to open readers are not subtracted here: their attribution may still change.
-	gaps := spans{{max(a.floor, a.committed, log.Bounds().From), offset}}.minus(a.received).minus(r.received)
+	gaps := spans{{a.firstUncovered(log), offset}}.minus(a.received).minus(r.received)
 	for _, old := range a.skips {
 		if old.reader == r || old.reader.attribution() == own {
 			gaps = gaps.minus(old.records)
 		}
 	}
 	s := &skip{at: log.Now(), reader: r, offset: offset, committed: a.committed, stale: a.staleCommit}
+	s.beyondEnd = a.committed > log.Bounds().To
 	for _, gap := range gaps {
 		found := false
 		for records := range log.Records(gap) {
@@ -101,6 +113,8 @@ func (a *account) evaluateSkip(s *skip) (f Finding, ok bool) {
 		}
 		if s.stale > 0 {
 			committed = fmt.Sprintf("the committed offset %d refers to records that a truncation removed", s.stale)
+		} else if s.beyondEnd {
+			committed = fmt.Sprintf("the committed offset %d was beyond the log end", s.committed)
 		} else if s.committed >= 0 {
 			committed = fmt.Sprintf("the committed offset was %d", s.committed)
 		}
