@@ -47,6 +47,7 @@ type account struct {
 	resuming    string // the owner at the restart, until it fetches
 
 	skips       []*skip
+	standalone  []*standaloneSkip
 	skipNotes   findings // final findings for Skipped
 	watched     bool     // a skip was evaluated as pending, so a caller may be waiting for evidence
 	overflowed  bool     // a set has exceeded maxSpans

@@ -40,7 +40,8 @@ func (g *Group) applyOffsets(e *groups.Event) {
 				} else if e.ClientID == "" { // the end of a transaction
 					a.addCommit(a.takePending(e.Offset))
 					a.committedPast(e)
-				} else { // an admin reset
+				} else { // an admin reset, or a standalone consumer
+					a.checkStandalone(e, log)
 					if e.Offset > end {
 						reached = a.floor // no client can start there, so it covers no further record
 					}

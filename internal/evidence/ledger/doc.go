@@ -21,6 +21,8 @@
 //     then keeps its offsets.
 //   - A stray fetch is one that has no reader, because its client ID owned nothing when the
 //     connection first fetched. Such a connection is an outsider.
+//   - A trail is what a client ID with stray fetches was sent. It counts for a group if that client
+//     commits for it, as a standalone consumer does. See standalone.go.
 //
 // # Offsets
 //

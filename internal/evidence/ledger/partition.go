@@ -23,6 +23,7 @@ type Partition struct {
 
 	// outsiders are connections that fetched while their client ID owned nothing here.
 	outsiders []outsider
+	trails    trails // of standalone consumers
 	// stray describes the fetches that were attributed to no group.
 	stray struct {
 		client Client
@@ -95,6 +96,7 @@ func (p *Partition) Fetch(f Fetch, log Log) (out Outcome) {
 		}
 		src = p.attribute(key, f.Arrived, log)
 	}
+	p.follow(f, src == nil)
 	if src == nil {
 		p.stray.client, p.stray.at, p.stray.reach = f.Client, f.Arrived, max(p.stray.reach, f.Next)
 		return out

@@ -142,6 +142,11 @@ func (a *account) skipFindings() []Finding {
 			all = append(all, f)
 		}
 	}
+	for _, s := range a.standalone {
+		if f, ok := a.evaluateStandalone(s); ok {
+			all = append(all, f)
+		}
+	}
 	uncertain := func(text string) {
 		all = append(all, Finding{At: a.last.at, Client: a.last.client.Name, Text: text, Uncertain: true})
 	}

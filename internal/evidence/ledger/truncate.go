@@ -11,6 +11,7 @@ func (p *Partition) Truncate(end int64) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.restoredEnd, p.stray.reach = min(p.restoredEnd, end), min(p.stray.reach, end)
+	p.trails.truncate(Span{end, math.MaxInt64})
 	for a := range p.accounts {
 		a.truncate(end)
 	}
@@ -33,6 +34,9 @@ func (a *account) truncate(end int64) {
 		s.records = s.records.minus(gone)
 		return len(s.records) == 0
 	})
+	for _, s := range a.standalone {
+		s.records = s.records.minus(gone)
+	}
 	a.deliveries.truncate(gone[0])
 	a.maybe = a.maybe.minus(gone)
 	for _, r := range a.readers {
