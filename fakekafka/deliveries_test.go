@@ -52,3 +52,28 @@ func TestPolledIsEvidenceUntilTheProcessCrashes(t *testing.T) {
 	polled(g.ID(), k.Name("t"), 0, 1)
 	g.RequireNothingSkipped(t)
 }
+
+func TestSetCommittedIsAnOffsetReset(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		offset int64
+		want   string
+	}{
+		"back":               {0, "never sent offsets 0-2"},
+		"beyond the log end": {1000, "never sent offsets 1-2"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			k := fk.Start(t, fk.Topic("t", 1), fk.ManualClock(start))
+			k.Topic("t").Produce(fk.V("a"), fk.V("b"), fk.V("c"))
+			g := k.Group("g")
+			g.SetCommitted("t", map[int32]int64{0: 1})
+			g.SetCommitted("t", map[int32]int64{0: c.offset})
+			k.Join("g", fk.Member{ClientID: "c", Topics: []string{"t"}})
+			g.AwaitStable(t, 1)
+			fromEnd := fetchFrom(0, 0, -1, "t", 0)
+			fromEnd.Topics[0].Partitions[0].FetchOffset = 3
+			dialRaw(t, k, "c").Do(fromEnd)
+			require.Contains(t, failure(t, g.RequireNothingSkipped), c.want)
+		})
+	}
+}

@@ -37,7 +37,7 @@ func (g *Group) applyOffsets(e *groups.Event) {
 				if e.Member != "" {
 					a.addCommit(g.checkCommit(a, e, log))
 					a.committedPast(e)
-				} else if e.ClientID == "" { // the end of a transaction
+				} else if e.Cause != "" { // the end of a transaction
 					a.addCommit(a.takePending(e.Offset))
 					a.committedPast(e)
 				} else { // an admin reset, or a standalone consumer

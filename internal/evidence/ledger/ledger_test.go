@@ -296,7 +296,7 @@ func TestTransactionalCommitCountsWhenItsTransactionCommits(t *testing.T) {
 		m := w.join("g", "m", "c")
 		m.emit(groups.EventOffsetsPending, 5)
 		require.Empty(t, m.UnsafeCommits())
-		w.l.Apply(&groups.Event{Group: "g", Kind: end, Partitions: orders(0), Offset: 5}, nil)
+		w.l.Apply(&groups.Event{Group: "g", Kind: end, Partitions: orders(0), Offset: 5, Cause: "its transaction has ended"}, nil)
 		require.Len(t, m.UnsafeCommits(), want)
 	}
 }
