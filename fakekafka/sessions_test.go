@@ -131,6 +131,34 @@ func TestReopenedIgnoresASessionOfLostPartitions(t *testing.T) {
 	}
 }
 
+func TestReopenedIgnoresARedirectedSessionOfLostPartitions(t *testing.T) {
+	t.Parallel()
+	for _, lost := range []bool{false, true} {
+		k := fk.Start(t, fk.Brokers(2), fk.Racks("east", "west"), fk.Topic("orders", 1, fk.Replicas(2)), fk.ManualClock(start),
+			fk.Config("replica.selector.class", "org.apache.kafka.common.replica.RackAwareReplicaSelector"))
+		k.Topic("orders").MoveLeader(0, 1)
+		g := k.Group("billing")
+		g.MoveCoordinator(1)
+		a := joinRaw(t, k, "billing", "a")
+		req := fetchFrom(0, 0, 0, "orders", 0)
+		req.Rack = "west"
+		resp := a.Do(req).(*kmsg.FetchResponse)
+		require.EqualValues(t, 2, resp.Topics[0].Partitions[0].PreferredReadReplica)
+		b := dialBroker(t, k, "b", k.Addrs()[0])
+		b.openSession("orders", 0)
+		if lost {
+			g.Member("a").Evict()
+		}
+		require.Equal(t, 2, k.FetchSessions().EvictAll())
+		b.openSession("orders", 0)
+		if err := atOnce(k.FetchSessions().Reopened); lost {
+			require.NoError(t, err)
+		} else {
+			require.ErrorContains(t, err, `client "a" has not replaced`)
+		}
+	}
+}
+
 func TestReopenedNeedsTheSessionsOfTwoConsumersWithOneClientID(t *testing.T) {
 	t.Parallel()
 	fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {

@@ -43,7 +43,7 @@ func (h *Handler) wantedPartitions(s sessionUse) []fetchsession.MemberInfo {
 	meta := h.Meta.Load()
 	return slices.DeleteFunc(slices.Clone(s.Partitions), func(m fetchsession.MemberInfo) bool {
 		p := meta.Partition(m.Topic, m.Partition.Partition)
-		return p == nil || p.Deliveries.Released(s.disconnected)
+		return p == nil || p.Deliveries.Released(s.disconnected, s.ClientID)
 	})
 }
 
