@@ -80,9 +80,13 @@ func (m *testMember) emit(kind groups.EventKind, offset int64) {
 
 func (m *testMember) commit(offset int64) { m.emit(groups.EventCommitted, offset) }
 
-func (m *testMember) rebalanceEagerly() {
+func (m *testMember) rejoin() {
 	m.Ownership.JoinRequested(&kmsg.JoinGroupRequest{MemberID: m.member, Protocols: []kmsg.JoinGroupRequestProtocol{{Name: "range"}}}, time.Time{})
 	m.emit(groups.EventRejoined, 0)
+}
+
+func (m *testMember) rebalanceEagerly() {
+	m.rejoin()
 	m.emit(groups.EventAssigned, 0)
 }
 

@@ -173,6 +173,11 @@ func (r *reader) fetch(f Fetch, log Log, out *Outcome) {
 	if !owns || f.Arrived.Before(a.owner.since) {
 		// A request from before the assignment says nothing about the owner's position.
 		out.Again = out.Again || a.owner != nil && a.owner.client == f.Client
+		if !owns && !r.period.removed && r.late.leadsTo(f.Offset) {
+			// The client has given the partition up, so its application may not see what it still fetches.
+			a.record(&a.maybe, Span{r.late.From, f.Offset})
+			r.late = response{}
+		}
 		r.fetchedOn(f.Offset, r.period, out)
 		if r.started || owns {
 			r.late = response{Span: read, listed: read.To == a.listed}

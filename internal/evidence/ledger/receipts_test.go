@@ -142,3 +142,25 @@ func TestEvidenceIsBounded(t *testing.T) {
 	require.Len(t, m.w.p.handlings["g"].polled, maxSpans)
 	require.Len(t, m.accounts[orders0].readers[0].waiting, maxRecent)
 }
+
+// librdkafka can keep fetching a partition that was revoked while it looked up its position.
+func TestFormerOwnerThatKeepsFetching(t *testing.T) {
+	for _, removed := range []bool{false, true} {
+		w := newWorld()
+		old := w.join("g", "old", "a")
+		c := w.dial("a").fetch(0, 8).fetch(8, 8)
+		if removed {
+			old.emit(groups.EventEvicted, 0)
+		} else {
+			old.rejoin()
+		}
+		c.fetch(8, 10).fetch(10, 10)
+		next := w.join("g", "next", "b")
+		w.dial("b").fetch(10, 10)
+		if removed { // it does not know, so it still passes records to its application
+			require.Empty(t, next.Skipped())
+		} else {
+			requireUncertain(t, next.Skipped(), "former owner")
+		}
+	}
+}

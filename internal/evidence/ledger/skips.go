@@ -99,7 +99,7 @@ func (a *account) evaluateSkip(s *skip) (f Finding, ok bool) {
 		f.Text = fmt.Sprintf("%s may be skipped; %s", missing, a.sharedIDText(s.reader.src.client))
 	case len(certain) == 0:
 		f.Text = fmt.Sprintf("%s may be skipped; cannot attribute the fetches of %s: the records went "+
-			"to a removed member or to a consumer with the same client ID; commit an offset first, "+
+			"to a removed member, a former owner or a consumer with the same client ID; commit an offset first, "+
 			"and give each consumer its own client.id", missing, a.label())
 	case certain[len(certain)-1].To <= a.restoredEnd:
 		f.Text = fmt.Sprintf("%s of %s may be skipped; %s", missing, a.label(), restartDoubt)
