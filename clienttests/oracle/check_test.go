@@ -31,10 +31,12 @@ func (w *world) check(c change) {
 	w.deliver()
 	w.commitAll()
 	w.checkCaughtUp()
+	w.setBusy(true)
 }
 
 // checkGroup compares everything that concerns ownership, and begins the next change.
 func (w *world) checkGroup(c change) {
+	w.arriveEverywhere()
 	active := len(w.members) > 0 && !w.anyMember(isSilent)
 	if w.lib.watchesOwnTopics {
 		defer w.rebalanceIfOmitted()()
@@ -174,6 +176,9 @@ func (w *world) mustPass(name string, wait wait) bool {
 	return err == nil
 }
 
+// blockedFor is how long a wait must last to count as blocked.
+const blockedFor = 5 * time.Millisecond
+
 // mustBlock reports a wait that returns although its condition cannot hold until the test acts. A
 // slow machine can hide that fault, but cannot cause a false report.
 func (w *world) mustBlock(name, because string, wait wait) {
@@ -183,7 +188,7 @@ func (w *world) mustBlock(name, because string, wait wait) {
 }
 
 func (r *report) assertBlocks(name, because string, wait wait) {
-	if wait.within(5*time.Millisecond) == nil {
+	if wait.within(blockedFor) == nil {
 		r.differ(name+" is early", "it returned although %s", because)
 	}
 	r.covered = append(r.covered, outcome(name, false))

@@ -3,6 +3,8 @@ package oracle
 import (
 	"context"
 	"maps"
+	"regexp"
+	"slices"
 )
 
 func (w *world) stable(n int) wait {
@@ -64,7 +66,7 @@ func (w *world) checkSilent(m *member) {
 
 // checkBehind checks the lag and its waits while the group has records to commit.
 func (w *world) checkBehind() {
-	lag := w.checkLag()
+	lag := w.checkLag().min
 	if lag == 0 {
 		return
 	}
@@ -76,10 +78,67 @@ func (w *world) checkBehind() {
 	}
 }
 
-// checkCaughtUp checks the group when it has committed all that it can receive.
+// checkCaughtUp checks the group when it has received all that it can, and committed all that it will.
 func (w *world) checkCaughtUp() {
-	w.checkLag()
+	lag := w.checkLag()
 	w.checkFindings()
-	w.mustPass("AwaitLag", w.lagAtMost(0))
-	w.mustPass("AwaitIdle", w.k.Idle)
+	w.checkSessions()
+	if len(w.members) > 0 || w.commits {
+		w.mustPass("AwaitLag", w.lagAtMost(lag.max))
+	}
+	if lag.min > 0 {
+		w.checkLagCauses(lag)
+	}
+	w.checkIdle(lag)
+}
+
+var (
+	droppedCause = regexp.MustCompile(`no member subscribes to (\w+)`)
+	skippedCause = regexp.MustCompile(`the lag of (\w+-\d+) includes skipped records`)
+)
+
+// checkLagCauses checks that AwaitLag fails for a lag that stays, and names only true causes.
+func (w *world) checkLagCauses(lag lagRange) {
+	w.eventually(func(r *report) {
+		err := w.lagAtMost(lag.min - 1).within(blockedFor)
+		if r.covered = append(r.covered, outcome("AwaitLag", false)); err == nil {
+			r.differ("AwaitLag is early", "it returned although records are not committed")
+			return
+		}
+		text := withoutTimeline(err.Error())
+		dropped, skipped := droppedCause.FindAllStringSubmatch(text, -1), skippedCause.FindAllStringSubmatch(text, -1)
+		var v verdicts
+		var lostUncommitted bool
+		w.rec.locked(func() {
+			v = w.rec.verdicts()
+			lostUncommitted = slices.ContainsFunc(v.losses, func(l loss) bool {
+				e := w.rec.entry(l.partition, l.offset)
+				return e != nil && e.lost && e.kind == plain && len(e.sentIn) == 0 && !e.restored &&
+					w.isRead(l.topic) && l.offset >= w.rec.partitions[l.partition].committed
+			})
+		})
+		for _, match := range dropped {
+			if r.covered = append(r.covered, "lag: a topic has no subscriber"); w.isRead(match[1]) {
+				r.differ("AwaitLag names a wrong cause", "%s", text)
+			}
+		}
+		for _, match := range skipped {
+			r.covered = append(r.covered, "lag: records were skipped")
+			if !slices.ContainsFunc(v.losses, func(l loss) bool { return l.partition.String() == match[1] }) {
+				r.differ("AwaitLag names a wrong cause", "%s", text)
+			}
+		}
+		// An application that commits has lag only in the topics that it does not read.
+		if len(w.members) > 0 && (w.commits && len(dropped) == 0 || lostUncommitted && len(skipped) == 0) {
+			r.differ("AwaitLag omits the cause", "%s", text)
+		}
+	})
+}
+
+func (w *world) checkIdle(lag lagRange) {
+	if lag.max == 0 || len(w.members) == 0 {
+		w.mustPass("AwaitIdle", w.k.Idle)
+	} else if lag.min > 0 {
+		w.mustBlock("AwaitIdle", "records are not committed", w.k.Idle)
+	}
 }

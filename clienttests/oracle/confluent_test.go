@@ -19,7 +19,8 @@ var confluentLibrary = library{
 		eager:       {{"range"}, {"roundrobin", "range"}},
 		cooperative: {{"cooperative-sticky"}},
 	},
-	static: true, static848: true, regex: true, resubscribes: true, transactions: true, forgetsToLead: true,
+	static: true, static848: true, regex: true, resubscribes: true, transactions: true, forgetsToLead: true, seeks: true, racks: true, splitsTopics: true,
+	ignoresConversion:   true,
 	discardsAssignments: true, // see rd_kafka_cgrp_handle_SyncGroup
 	repeatsLookups:      true,
 	watchesOwnTopics:    true, // see rd_kafka_cgrp_metadata_update_check
@@ -27,7 +28,7 @@ var confluentLibrary = library{
 
 type confluentClient struct {
 	consumer   *kafka.Consumer
-	events     *incarnation
+	events     application
 	stop, done chan struct{}
 	fatal      bool
 	// mu separates Poll from SubscribeTopics, which replaces the callback without a lock.
@@ -36,7 +37,7 @@ type confluentClient struct {
 
 func startConfluent(c clientConfig) (client, error) {
 	conf := kafka.ConfigMap{
-		"bootstrap.servers": c.addr, "group.id": c.group, "client.id": c.clientID, "log_level": 0,
+		"bootstrap.servers": c.addr, "group.id": c.group, "client.id": c.clientID, "log_level": 0, "client.rack": c.rack,
 		"enable.auto.commit": false, "enable.metrics.push": false,
 		"auto.offset.reset": "earliest", "isolation.level": "read_uncommitted",
 		"socket.timeout.ms": int(sessionTimeout.Milliseconds()), "fetch.wait.max.ms": 100,
@@ -90,7 +91,7 @@ func (r *confluentClient) poll() {
 		switch e := event.(type) {
 		case *kafka.Message:
 			if tp := e.TopicPartition; tp.Error == nil {
-				r.events.received(partition{*tp.Topic, tp.Partition}, int64(tp.Offset))
+				r.events.handle(partition{*tp.Topic, tp.Partition}, int64(tp.Offset))
 			}
 		case kafka.Error:
 			r.events.failed(e)
@@ -109,6 +110,7 @@ func (r *confluentClient) rebalanced(c *kafka.Consumer, event kafka.Event) error
 	switch e := event.(type) {
 	case kafka.AssignedPartitions:
 		r.events.assigned(convert(e.Partitions))
+		return r.startAtStoredOffsets(e.Partitions)
 	case kafka.RevokedPartitions:
 		if c.AssignmentLost() {
 			r.events.lost(convert(e.Partitions))
@@ -117,6 +119,28 @@ func (r *confluentClient) rebalanced(c *kafka.Consumer, event kafka.Event) error
 		}
 	}
 	return nil
+}
+
+// startAtStoredOffsets leaves the assignment to the library unless an offset is stored.
+func (r *confluentClient) startAtStoredOffsets(list []kafka.TopicPartition) error {
+	found := false
+	for i, tp := range list {
+		if offset, ok := r.events.storedOffset(partition{*tp.Topic, tp.Partition}); ok {
+			list[i].Offset, found = kafka.Offset(offset), true
+		}
+	}
+	switch {
+	case !found:
+		return nil
+	case r.consumer.GetRebalanceProtocol() == "COOPERATIVE":
+		return r.consumer.IncrementalAssign(list)
+	}
+	return r.consumer.Assign(list)
+}
+
+func (r *confluentClient) seek(p partition, offset int64) error {
+	_, err := r.consumer.SeekPartitions([]kafka.TopicPartition{{Topic: &p.topic, Partition: p.index, Offset: kafka.Offset(offset)}})
+	return err
 }
 
 func (r *confluentClient) commit(_ context.Context, offsets map[partition]int64) error {

@@ -13,7 +13,7 @@ func (w *world) watchDiscards() {
 	// A rule that never acts fails the test, so each one matches at least the admin client's requests.
 	w.k.On(fakekafka.AnyAPI).When(func(c *fakekafka.Call) bool {
 		if c.API == fakekafka.JoinGroup {
-			w.noteDiscard(c.Client)
+			w.noteDiscard(c.Client, claimedIn(c.Request.(*kmsg.JoinGroupRequest)))
 		}
 		return c.API == fakekafka.SyncGroup || c.Client == "admin"
 	}).Observe(func(c *fakekafka.Call) {
@@ -25,7 +25,7 @@ func (w *world) watchDiscards() {
 		_ = assignment.ReadFrom(resp.MemberAssignment) // an empty one may have no bytes
 		byTopic := map[string][]int32{}
 		for _, t := range assignment.Topics {
-			byTopic[t.Topic] = t.Partitions
+			byTopic[t.Topic] = append(byTopic[t.Topic], t.Partitions...)
 		}
 		w.rec.locked(func() {
 			in := w.rec.clients[c.Client]
@@ -34,13 +34,24 @@ func (w *world) watchDiscards() {
 	})
 }
 
-func (w *world) noteDiscard(clientID string) {
+// claimedIn returns the partitions that a client says it owns. Their callback may still be queued.
+func claimedIn(req *kmsg.JoinGroupRequest) []partition {
+	var subscription kmsg.ConsumerMemberMetadata
+	_ = subscription.ReadFrom(req.Protocols[0].Metadata) // what does not decode claims nothing
+	byTopic := map[string][]int32{}
+	for _, t := range subscription.OwnedPartitions {
+		byTopic[t.Topic] = append(byTopic[t.Topic], t.Partitions...)
+	}
+	return flatten(byTopic)
+}
+
+func (w *world) noteDiscard(clientID string, claimed []partition) {
 	var in *incarnation
 	var discarded []partition
 	w.rec.locked(func() {
 		in = w.rec.clients[clientID]
 		if discarded, in.offered = in.offered, nil; w.protocol == cooperative {
-			discarded = without(discarded, sorted(in.holds)...)
+			discarded = without(discarded, append(claimed, sorted(in.holds)...)...)
 		}
 	})
 	if len(discarded) > 0 {
@@ -52,5 +63,5 @@ func (w *world) noteDiscard(clientID string) {
 		return
 	}
 	w.rec.locked(func() { in.rejoining = true })
-	in.holdsOnly(nil)
+	in.revoked(in.heldExcept(nil))
 }

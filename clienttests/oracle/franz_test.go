@@ -9,6 +9,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/fakekafka/fakekafka/clients/kgotest"
+	"github.com/fakekafka/fakekafka/fakekafka"
 )
 
 var franzLibrary = library{
@@ -20,7 +23,7 @@ var franzLibrary = library{
 		cooperative: {{"cooperative-sticky"}, {"cooperative-sticky", "range"}},
 	},
 	// No static848: leave848 omits the instance ID, so the member cannot be replaced.
-	static: true, regex: true, resubscribes: true, transactions: true,
+	static: true, regex: true, resubscribes: true, transactions: true, sessions: true, seeks: true, racks: true,
 }
 
 var franzBalancers = map[string]func() kgo.GroupBalancer{
@@ -52,6 +55,17 @@ func startFranz(c clientConfig) (client, error) {
 		kgo.OnPartitionsAssigned(report(c.events.assigned)),
 		kgo.OnPartitionsRevoked(report(c.events.revoked)),
 		kgo.OnPartitionsLost(report(c.events.lost)),
+		kgo.Rack(c.rack),
+		kgo.AdjustFetchOffsetsFn(func(_ context.Context, offsets map[string]map[int32]kgo.Offset) (map[string]map[int32]kgo.Offset, error) {
+			for topic, byIndex := range offsets {
+				for index := range byIndex {
+					if offset, ok := c.events.storedOffset(partition{topic, index}); ok {
+						byIndex[index] = kgo.NewOffset().At(offset)
+					}
+				}
+			}
+			return offsets, nil
+		}),
 	}
 	if c.regex != "" {
 		opts = append(opts, kgo.ConsumeRegex(), kgo.ConsumeTopics(c.regex))
@@ -70,6 +84,9 @@ func startFranz(c clientConfig) (client, error) {
 	if c.readCommitted {
 		opts = append(opts, kgo.FetchIsolationLevel(kgo.ReadCommitted()))
 	}
+	if c.target != nil {
+		opts = append(kgotest.Opts(c.target, c.clientID, fakekafka.KeepTimers()), opts...)
+	}
 	cl, err := kgo.NewClient(opts...)
 	if err != nil {
 		return nil, err
@@ -83,7 +100,7 @@ func startFranz(c clientConfig) (client, error) {
 				return
 			}
 			fetches.EachError(func(_ string, _ int32, err error) { c.events.failed(err) })
-			fetches.EachRecord(func(r *kgo.Record) { c.events.received(partition{r.Topic, r.Partition}, r.Offset) })
+			fetches.EachRecord(func(r *kgo.Record) { c.events.handle(partition{r.Topic, r.Partition}, r.Offset) })
 		}
 	}()
 	return f, nil
@@ -108,6 +125,11 @@ func (f *franzClient) commit(ctx context.Context, offsets map[partition]int64) (
 		}
 	})
 	return result
+}
+
+func (f *franzClient) seek(p partition, offset int64) error {
+	f.SetOffsets(map[string]map[int32]kgo.EpochOffset{p.topic: {p.index: {Epoch: -1, Offset: offset}}})
+	return nil
 }
 
 func (f *franzClient) subscribe(topics []string) error {

@@ -17,6 +17,9 @@ var kafkaGoLibrary = library{
 	finishesFetches: true,
 	offers:          map[protocol][][]string{eager: {{"range"}, {"roundrobin", "range"}}},
 	overlaps:        true,
+	seeks:           true,
+	waitsForOffset:  true,
+	needsAllTopics:  true, // see assignTopicPartitions
 }
 
 var kafkaGoBalancers = map[string]kafkago.GroupBalancer{
@@ -30,6 +33,7 @@ type kafkaGoClient struct {
 	generation atomic.Pointer[kafkago.Generation]
 	rejoins    chan struct{}
 	running    sync.WaitGroup
+	readers    sync.Map // partition to its latest *kafkago.Reader
 }
 
 func startKafkaGo(c clientConfig) (client, error) {
@@ -101,10 +105,14 @@ func (k *kafkaGoClient) read(ctx context.Context, p partition, offset int64) {
 		ReadBackoffMin: backoff, ReadBackoffMax: backoff,
 	})
 	defer r.Close()
+	if stored, ok := k.events.storedOffset(p); ok {
+		offset = stored
+	}
 	k.events.failed(r.SetOffset(offset))
+	k.readers.Store(p, r)
 	for ctx.Err() == nil {
 		if m, err := r.FetchMessage(ctx); err == nil {
-			k.events.received(p, m.Offset)
+			k.events.handle(p, m.Offset)
 		}
 	}
 }
@@ -118,6 +126,11 @@ func (k *kafkaGoClient) commit(_ context.Context, offsets map[partition]int64) e
 		byTopic[p.topic][int(p.index)] = offset
 	}
 	return k.generation.Load().CommitOffsets(byTopic)
+}
+
+func (k *kafkaGoClient) seek(p partition, offset int64) error {
+	r, _ := k.readers.Load(p)
+	return r.(*kafkago.Reader).SetOffset(offset)
 }
 
 func (k *kafkaGoClient) subscribe([]string) error { return errors.ErrUnsupported }

@@ -84,15 +84,19 @@ func (w *world) add(m *member) {
 // supervised process has begun to run.
 func (w *world) startClient(m *member, starting func()) {
 	m.incarnations++
-	in := &incarnation{rec: w.rec, member: m.name, clientID: m.name, holds: map[partition]bool{}, started: make(chan struct{})}
+	clientID := m.name
 	if !m.supervised {
-		in.clientID = fmt.Sprint(m.name, ".", m.incarnations)
+		clientID = fmt.Sprint(m.name, ".", m.incarnations)
 	}
-	w.rec.locked(func() { w.rec.clients[in.clientID] = in })
+	w.arriveEverywhere()
+	in := w.rec.newIncarnation(m.name, clientID)
 	c := clientConfig{
 		ctx: context.Background(), addr: w.k.Bootstrap(), dial: w.dial, group: w.g.ID(), clientID: in.clientID,
 		protocol: m.protocol, assignors: m.assignors, topics: m.topics, missing: without(m.topics, w.topics...),
-		latest: w.latest, readCommitted: w.readCommitted, overlap: w.overlap.Load, events: in,
+		latest: w.latest, readCommitted: w.readCommitted, overlap: w.overlap.Load, rack: w.rack, events: application{in, w},
+	}
+	if in.adapted = w.adapted; in.adapted {
+		c.target = w.k
 	}
 	if m.topics == nil {
 		c.regex = pattern.String()
@@ -122,12 +126,18 @@ func (w *world) startClient(m *member, starting func()) {
 
 func (w *world) connect(c clientConfig) {
 	defer close(c.events.started)
+	c.addr = firstAddr(c.addr)
 	cl, err := w.lib.start(c)
 	if err != nil {
 		w.t.Errorf("CLIENTS: starting %s: %v", c.clientID, err)
 		return
 	}
 	c.events.client = cl
+}
+
+func firstAddr(bootstrap string) string {
+	addr, _, _ := strings.Cut(bootstrap, ",")
+	return addr
 }
 
 func (w *world) supervise(m *member) {
@@ -141,6 +151,9 @@ func (w *world) supervise(m *member) {
 		case <-ctx.Done():
 		case c := <-m.configs:
 			c.ctx, c.addr, c.dial = p.Context(), p.Bootstrap(), p.DialContext
+			if c.target != nil {
+				c.target = p
+			}
 			if w.connect(c); c.events.client != nil {
 				<-ctx.Done()
 				c.events.client.close()
@@ -196,6 +209,13 @@ func (w *world) isRead(topic string) bool {
 
 func (w *world) member(name string) *member {
 	return w.all[slices.IndexFunc(w.all, func(m *member) bool { return m.name == name })]
+}
+
+// ownerOf waits until the callbacks name an owner.
+func (w *world) ownerOf(p partition) *member {
+	var name string
+	w.awaitTruth("an owner of "+p.String(), func() bool { name = w.rec.owners[p]; return name != "" })
+	return w.member(name)
 }
 
 func isSilent(m *member) bool  { return m.silent }

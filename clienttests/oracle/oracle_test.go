@@ -1,17 +1,25 @@
 // Package oracle checks the group assertions, getters and waits against what real clients see.
 //
-// A seed selects a client and a history of steps. After each change, the test waits until the
-// clients have settled and compares fakekafka's results with the truth. The truth comes only from
-// the clients' callbacks and polls and from the test's own actions, with two exceptions: a removed
-// member owns nothing, and a static restart is neither a move nor an interruption.
+// A seed selects a client, an application and a history of steps. The application may start at the
+// latest offset, never commit, seek, or be slow. After each change, the test waits until the clients
+// have settled and compares fakekafka's results with the truth. The truth comes only from the
+// clients' callbacks, polls and requests and from the test's own actions, with these exceptions:
 //
-//	go test ./clienttests/oracle -seeds 2000 -timeout 30m   # a long run
+//   - A removed member owns nothing.
+//   - A static restart is neither a move nor an interruption.
+//   - A lost record need not be reported if a client has fetched on from it, or has chosen an offset
+//     to which a response with the record leads. The requests of a correct application are the same.
+//
+// To run it:
+//
+//	go test ./clienttests/oracle -seeds 2000 -timeout 1h    # a long run
 //	go test ./clienttests/oracle -first 17 -seeds 1 -v      # one seed, with its record
 package oracle
 
 import (
 	"flag"
 	"fmt"
+	"runtime/debug"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -29,6 +37,7 @@ var (
 )
 
 func TestHistories(t *testing.T) {
+	defer debug.SetGCPercent(debug.SetGCPercent(400)) // the heap is small, and collections were a fifth of the CPU time
 	var seen coverage
 	tcp, bubbles := make(chan int, *seeds), make(chan int, *seeds)
 	for seed := *first; seed < *first+*seeds; seed++ {
@@ -75,7 +84,7 @@ func availableSeeds(n int) (available int) {
 	return available
 }
 
-const stepsPerHistory = 6
+const stepsPerHistory = 9
 
 func runHistory(t *testing.T, seed int, seen *coverage) {
 	seen.add("history")
@@ -85,6 +94,9 @@ func runHistory(t *testing.T, seed int, seen *coverage) {
 	w.begin()
 	for range stepsPerHistory {
 		w.run(w.nextStep())
+	}
+	if dropStep.allowed(w) {
+		w.run(dropStep)
 	}
 	if w.lib.overlaps && w.protocol == eager {
 		w.run(overlapStep)

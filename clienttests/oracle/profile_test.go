@@ -5,6 +5,8 @@ import (
 	"net"
 	"strings"
 	"time"
+
+	"github.com/fakekafka/fakekafka/fakekafka"
 )
 
 // Session and rebalance timeouts are so long that only FastForward reaches them.
@@ -47,6 +49,17 @@ type library struct {
 	// fetch cap does not cover those for a partition that the member has lost or shares.
 	finishesFetches bool
 	overlaps        bool // its assignors obey clientConfig.overlap
+	sessions        bool // it uses fetch sessions
+	racks           bool // it can read from the replica in its rack
+	seeks           bool // its clients implement seeker
+	// waitsForOffset means that it waits for the log to reach an offset beyond its end, and does not reset.
+	waitsForOffset bool
+	// splitsTopics means that its rack-aware assignments can list a topic twice. Kafka keeps only the
+	// last entry when it converts the group, so whether two clients then overlap depends on timing.
+	splitsTopics      bool
+	ignoresConversion bool // see readmit
+	// needsAllTopics means that its leader assigns nothing if a subscribed topic is missing.
+	needsAllTopics bool
 }
 
 // client is a running group member. It reports to clientConfig.events and never commits by itself.
@@ -56,6 +69,11 @@ type client interface {
 	// topicChanged does what an application must do when a topic that it names is deleted or created.
 	topicChanged(topic string, exists bool)
 	close()
+}
+
+// seeker is a client that can change its position in a partition that it is reading.
+type seeker interface {
+	seek(p partition, offset int64) error
 }
 
 type clientConfig struct {
@@ -69,8 +87,10 @@ type clientConfig struct {
 	missing                     []string // the topics that do not exist now
 	regex                       string   // replaces topics
 	latest, readCommitted       bool
-	overlap                     func() bool // reports whether to give every member partition a-0
-	events                      *incarnation
+	overlap                     func() bool      // reports whether to give every member partition a-0
+	target                      fakekafka.Target // for the adapter, or nil
+	rack                        string
+	events                      application
 }
 
 // profile is the part of a history that the seed selects in turn, not at random.

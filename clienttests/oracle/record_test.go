@@ -15,6 +15,10 @@ type record struct {
 	ownership
 	logs
 	clients map[string]*incarnation // the latest, by client ID
+	// From the clients' requests and responses; see watchFetches.
+	sessions   map[sessionID]*session
+	topicNames map[[16]byte]string
+
 	start   time.Time
 	lines   []string
 	changed chan struct{} // has a value if something was recorded since the last receive
@@ -23,6 +27,7 @@ type record struct {
 func newRecord(readCommitted bool) *record {
 	return &record{
 		ownership: newOwnership(), logs: newLogs(readCommitted), clients: map[string]*incarnation{},
+		sessions: map[sessionID]*session{}, topicNames: map[[16]byte]string{},
 		start: time.Now(), changed: make(chan struct{}, 1),
 	}
 }
@@ -37,11 +42,15 @@ func (r *record) locked(f func()) {
 func (r *record) note(update func(), format string, args ...any) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.lines = append(r.lines, fmt.Sprintf("%8.3f %s", time.Since(r.start).Seconds(), fmt.Sprintf(format, args...)))
+	r.addLine(format, args...)
 	if update != nil {
 		update()
 	}
 	r.signal()
+}
+
+func (r *record) addLine(format string, args ...any) {
+	r.lines = append(r.lines, fmt.Sprintf("%8.3f %s", time.Since(r.start).Seconds(), fmt.Sprintf(format, args...)))
 }
 
 func (r *record) signal() {
@@ -64,15 +73,31 @@ type incarnation struct {
 	clientID string
 	client   client
 	started  chan struct{} // closed when client is set
+	adapted  bool          // its adapter reports its polls
 
 	// The record's lock guards these fields.
-	holds     map[partition]bool  // according to the callbacks alone
-	joined    bool                // it has had an assignment since it started or was removed
-	ended     bool                // it crashed or is closing, so its callbacks no longer count
-	offered   []partition         // sent in a SyncGroup response, and not reported by a callback yet
-	rejoining bool                // it has sent JoinGroup since, so an assignment callback is for a discarded one
-	offers    map[partition]offer // under KIP-848
-	lastError string
+	holds         map[partition]bool  // according to the callbacks alone
+	joined        bool                // it has had an assignment since it started or was removed
+	ended         bool                // it crashed or is closing, so its callbacks no longer count
+	offered       []partition         // sent in a SyncGroup response, and not reported by a callback yet
+	rejoining     bool                // it has sent JoinGroup since, so an assignment callback is for a discarded one
+	offers        map[partition]offer // under KIP-848
+	lastError     string
+	groupNotFound bool // a KIP-848 heartbeat has failed with GROUP_ID_NOT_FOUND
+
+	// See watchFetches.
+	cursors              map[partition]cursor
+	assignments, lookups map[partition]int
+}
+
+func (r *record) newIncarnation(member, clientID string) *incarnation {
+	in := &incarnation{
+		rec: r, member: member, clientID: clientID, started: make(chan struct{}),
+		holds: map[partition]bool{}, cursors: map[partition]cursor{},
+		assignments: map[partition]int{}, lookups: map[partition]int{},
+	}
+	r.locked(func() { r.clients[clientID] = in })
+	return in
 }
 
 func (in *incarnation) callback(name string, partitions []partition, update func()) {
@@ -99,6 +124,9 @@ func (in *incarnation) assigned(partitions []partition) {
 			default: // the leader's metadata is stale; the client will revoke what does not exist
 				in.rec.revocations.add(revocation(in.member, p), false)
 			}
+			if !in.holds[p] {
+				in.assignments[p]++
+			}
 			in.holds[p] = true
 			delete(in.offers, p)
 		}
@@ -121,16 +149,15 @@ func (in *incarnation) giveUp(how string, partitions []partition) {
 	})
 }
 
-// holdsOnly revokes all other partitions.
-func (in *incarnation) holdsOnly(partitions []partition) {
-	var held []partition
+func (in *incarnation) heldExcept(partitions []partition) (held []partition) {
 	in.rec.locked(func() { held = sorted(in.holds) })
-	in.revoked(without(held, partitions...))
+	return without(held, partitions...)
 }
 
 func (in *incarnation) received(p partition, offset int64) {
 	in.rec.locked(func() {
-		if in.rec.receive(p, offset, in.rec.releases[p]) {
+		if in.rec.receive(p, offset, in.adapted && !in.ended) {
+			in.rec.addLine("    %s: polled %s", in.clientID, position(p, offset))
 			in.rec.signal()
 		}
 	})

@@ -11,7 +11,8 @@ import (
 	"github.com/IBM/sarama"
 )
 
-// sarama has neither KIP-848 nor regex subscriptions.
+// sarama has neither KIP-848 nor regex subscriptions. It gets no rack, because it returns to the leader
+// after each metadata refresh interval (preferredReadReplicaLease), which is too short here.
 var saramaLibrary = library{
 	start: startSarama,
 	offers: map[protocol][][]string{
@@ -107,6 +108,12 @@ func (s *saramaClient) Setup(session sarama.ConsumerGroupSession) error {
 	if s.protocol == eager {
 		s.events.assigned(flatten(session.Claims()))
 	}
+	for _, p := range flatten(session.Claims()) {
+		if offset, ok := s.events.storedOffset(p); ok { // one call moves only back, the other only forward
+			session.ResetOffset(p.topic, p.index, offset, "")
+			session.MarkOffset(p.topic, p.index, offset, "")
+		}
+	}
 	return nil
 }
 
@@ -117,7 +124,7 @@ func (s *saramaClient) Cleanup(sarama.ConsumerGroupSession) error {
 
 func (s *saramaClient) ConsumeClaim(_ sarama.ConsumerGroupSession, claim sarama.ConsumerGroupClaim) error {
 	for m := range claim.Messages() {
-		s.events.received(partition{m.Topic, m.Partition}, m.Offset)
+		s.events.handle(partition{m.Topic, m.Partition}, m.Offset)
 	}
 	return nil
 }
@@ -207,7 +214,7 @@ type cooperativeStrategy interface {
 // saramaCooperative reports assignments. A cooperative session calls Setup only for its first one.
 type saramaCooperative struct {
 	cooperativeStrategy
-	events *incarnation
+	events application
 }
 
 func (s saramaCooperative) OnAssignment(a *sarama.ConsumerGroupMemberAssignment, generation int32) {

@@ -50,6 +50,13 @@ func (t tally) add(finding string, certain bool) {
 	t[finding] = n
 }
 
+// doubt makes one certain finding uncertain.
+func (t tally) doubt(finding string) {
+	n := t[finding]
+	n.min--
+	t[finding] = n
+}
+
 // diff describes how the reported findings differ from the tally. It returns "" if they agree.
 func (t tally) diff(reported []string) string {
 	counts := map[string]int{}

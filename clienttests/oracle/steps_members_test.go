@@ -1,9 +1,12 @@
 package oracle
 
 import (
+	"fmt"
 	"slices"
 	"testing/synctest"
 	"time"
+
+	"github.com/fakekafka/fakekafka/fakekafka"
 )
 
 func (w *world) join() { w.joinAs(w.newMember(w.protocol)) }
@@ -74,22 +77,69 @@ func (w *world) rebalance() {
 	w.check(membership)
 }
 
-// evict removes a running member, which rejoins by itself.
+// produceInRebalance produces in a revoke callback, or while the members wait for their assignments.
+func (w *world) produceInRebalance() {
+	switch hold := w.random.IntN(2) == 0; {
+	case w.anyMember(isKIP848):
+		w.arriveAt(beforeRevocation | betweenActions)
+		w.evict()
+	case hold:
+		join := w.g.Hold(fakekafka.Join)
+		w.must(w.g.Rebalance())
+		join.Await(w.t)
+		w.fill(w.readPartitions())
+		join.Release()
+		w.check(membership)
+	default:
+		w.arriveAt(beforeRevocation)
+		w.rebalance()
+	}
+}
+
 func (w *world) evict() {
-	m := pick(w.random, w.members)
+	w.evictRunning(pick(w.random, w.members))
+	w.check(compound)
+}
+
+// evictRunning removes a running member, which rejoins by itself.
+func (w *world) evictRunning(m *member) {
 	w.forget(m, "is evicted")
 	w.must(w.g.Member(m.clientID).Evict())
-	w.members = append(w.members, m)
-	w.check(compound)
+	w.readmit(m)
+}
+
+// readmit expects a removed member, whose client is running, to rejoin. If its removal has converted
+// the group to the classic protocol, librdkafka may retry its heartbeat for good, and is restarted.
+func (w *world) readmit(m *member) {
+	converted := isKIP848(m) && len(w.members) > 0 && !w.anyMember(isKIP848)
+	if w.members = append(w.members, m); !converted || !w.lib.ignoresConversion {
+		return
+	}
+	var stranded bool
+	w.await(m.name+" to rejoin or be rejected", func() string {
+		w.rec.locked(func() { stranded = m.groupNotFound })
+		if d, err := w.describe(); !stranded && (err != nil || !d.consumer) {
+			return fmt.Sprintf("the group is %+v, error %v", d, err)
+		}
+		return ""
+	})
+	if stranded {
+		w.stopClient(m)
+		w.startClient(m, func() {})
+	}
 }
 
 func (w *world) pause() *member {
 	m := pick(w.random, w.members)
+	w.pauseMember(m)
+	return m
+}
+
+func (w *world) pauseMember(m *member) {
 	w.do(nil, "pause %s", m.name)
 	w.must(w.g.Member(m.clientID).Pause())
 	m.silent = true
 	w.checkSilent(m)
-	return m
 }
 
 func (w *world) resume(m *member) {
@@ -125,10 +175,10 @@ func (w *world) pauseUntilRemoved() {
 		w.forget(m, "is evicted")
 		w.must(w.g.Member(m.clientID).Evict())
 	}
-	// No record is sent yet: a fetch of the paused client may still be waiting for one.
+	// Nothing is delivered yet: a fetch of the paused client may still be waiting for a record.
 	w.checkGroup(membership)
-	w.members = append(w.members, m)
 	w.resume(m)
+	w.readmit(m)
 	w.check(joinOf(m))
 }
 
@@ -140,14 +190,17 @@ func (w *world) stopFetching() {
 		synctest.Wait()
 	}
 	rest()
-	var owner *member
-	w.rec.locked(func() { owner = w.member(w.rec.owners[a0]) })
+	owner := w.ownerOf(a0)
 	cl, paused := owner.client.(*franzClient), map[string][]int32{a0.topic: {a0.index}}
 	w.do(nil, "%s stops fetching %s", owner.name, a0)
 	cl.PauseFetchPartitions(paused)
 	rest()
 	w.mustBlock("AwaitFetching", "an owner has stopped fetching", w.g.Fetching)
-	w.mustPass("AwaitIdle", w.k.Idle)
+	w.checkIdle(w.checkLag())
+	if w.random.IntN(2) == 0 { // it commits the high watermark
+		w.produce(a0, "")
+		w.must(w.commit(owner, map[partition]int64{a0: w.end(a0)}, true))
+	}
 	cl.ResumeFetchPartitions(paused)
 	w.check(membership)
 }
@@ -230,8 +283,10 @@ func (w *world) staticRestartInRebalance() {
 func (w *world) changeSubscription() {
 	m := w.memberThat(func(m *member) bool { return m.topics != nil }, func(*member) {})
 	topic := pick(w.random, []string{"a", "b", "c"})
-	if rest := without(m.topics, topic); m.subscribes(topic) && len(without(rest, "c")) > 0 {
-		m.topics = rest
+	if rest := without(m.topics, topic); m.subscribes(topic) && (slices.Contains(rest, "a") || slices.Contains(rest, "b")) {
+		if m.topics = rest; !w.isRead(topic) {
+			w.unsubscribed[topic] = true
+		}
 	} else if missing := without([]string{"a", "b", "c"}, m.topics...); len(missing) > 0 {
 		m.subscribeTo(pick(w.random, missing))
 	}
@@ -259,25 +314,12 @@ func (w *world) migrate() {
 
 // assignTwice lets a faulty assignor give one partition to every member.
 func (w *world) assignTwice() {
-	ignores := func(m *member) bool { return !m.subscribes("a") }
-	for len(slices.DeleteFunc(slices.Clone(w.members), ignores)) < 2 { // kafka-go reads only its own topics
-		if !hasRoom(w) {
-			w.leave(w.members[slices.IndexFunc(w.members, ignores)])
-		}
-		m := w.newMember(w.protocol)
-		m.subscribeTo("a")
-		w.joinAs(m)
+	for len(w.readersOf("a")) < 2 { // kafka-go reads only its own topics
+		w.addReaderOfA()
 	}
 	w.overlap.Store(true)
 	w.must(w.g.Rebalance())
-	w.await("two owners", func() (why string) {
-		w.rec.locked(func() {
-			if !w.rec.overlapped {
-				why = "no partition has had two"
-			}
-		})
-		return why
-	})
+	w.awaitTruth("a partition with two owners", func() bool { return w.rec.overlapped })
 	r := &report{w: w}
 	r.compareDoubleOwners(true)
 	r.publish()

@@ -2,7 +2,7 @@ package oracle
 
 import "slices"
 
-// a0 has a commit from the first check on.
+// a0 has a commit from the first check on, if the application commits.
 var a0 = partition{"a", 0}
 
 func (w *world) readerOfA() {
@@ -104,10 +104,14 @@ func (w *world) reopen() {
 		w.do(func() {
 			w.rec.forgetOwnership()
 			w.rec.forgetProgress()
+			clear(w.rec.sessions)
 		}, "reopen")
 		w.k.Close()
 		w.open()
 		w.lastMoved = nil
+		for topic := range w.unsubscribed {
+			w.unsubscribed[topic] = false
+		}
 	}
 	if !w.bubble {
 		w.whileStopped(replace)

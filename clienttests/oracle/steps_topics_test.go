@@ -2,6 +2,7 @@ package oracle
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -12,7 +13,9 @@ import (
 func (w *world) createTopic(topic string, partitions int) {
 	w.do(func() { w.rec.addPartitions(topic, partitions) }, "create %s with %d partitions", topic, partitions)
 	w.topics, w.created[topic] = append(w.topics, topic), w.k.Now()
-	w.must(w.k.Topic(topic).Create(partitions, fakekafka.With("cleanup.policy", "compact")))
+	w.must(w.k.Topic(topic).Create(partitions, fakekafka.With("cleanup.policy", "compact,delete"), fakekafka.Replicas(w.brokers)))
+	names := topicNames(w.k)
+	w.rec.locked(func() { maps.Copy(w.rec.topicNames, names) })
 }
 
 func (w *world) deleteTopic(topic string) {
@@ -24,6 +27,7 @@ func (w *world) deleteTopic(topic string) {
 	}, "delete %s", topic)
 	w.topics = without(w.topics, topic)
 	delete(w.created, topic)
+	delete(w.unsubscribed, topic)
 	w.must(w.k.Topic(topic).Delete())
 }
 
@@ -127,13 +131,93 @@ func (w *world) addPartitions() {
 		w.fill(w.partitionsOf(topic)[old:])
 		w.checkBehind()
 	}
-	for _, m := range w.members {
-		if c, ok := m.client.(*kafkaGoClient); ok && w.isRead(topic) {
-			c.rejoin()
-		}
+	if w.isRead(topic) {
+		w.rejoinKafkaGo()
 	}
 	w.rebalanceIfUnnoticed(topic)
 	w.check(membership)
+}
+
+func (w *world) rejoinKafkaGo() {
+	for _, m := range w.members {
+		if c, ok := m.client.(*kafkaGoClient); ok {
+			c.rejoin()
+		}
+	}
+}
+
+// missTopic adds a member that subscribes to a missing topic among others, then creates the topic.
+func (w *world) missTopic() {
+	w.makeRoom()
+	topic, m := fmt.Sprint("e", len(w.steps)), w.newMember(w.protocol)
+	m.subscribeTo("a")
+	m.subscribeTo(topic)
+	if !w.lib.needsAllTopics {
+		w.joinAs(m)
+		w.createReadTopic(topic)
+		return
+	}
+	w.add(m)
+	w.awaitTruth("an empty assignment", func() bool { return m.joined && len(w.rec.owners) == 0 })
+	w.fill(w.partitionsOf("a"))
+	w.mustBlock("AwaitFetching", "no partition has an owner", w.g.Fetching)
+	w.seen.add("missing topic: no owner")
+	w.checkBehind()
+	w.createTopic(topic, 1)
+	w.rejoinKafkaGo()
+	w.check(clientSide)
+}
+
+// redeploy replaces the readers of topic b with members that do not read it, and may roll that back.
+func (w *world) redeploy() {
+	readerOfB := func() {
+		w.memberThat(func(m *member) bool { return m.subscribes("b") }, func(m *member) { m.subscribeTo("b") })
+	}
+	w.makeRoom()
+	readerOfB()
+	rolling := w.random.IntN(2) == 0
+	for _, old := range slices.Clone(w.members) {
+		if !old.subscribes("b") {
+			continue
+		}
+		m := w.newMember(w.protocol)
+		m.topics = without(old.topics, "b")
+		if m.topics == nil || !m.subscribes("a") {
+			m.topics = append(m.topics, "a")
+		}
+		if rolling {
+			w.joinAs(m)
+			w.leave(old)
+		} else {
+			w.leave(old)
+			w.joinAs(m)
+		}
+	}
+	w.fill(w.partitionsOf("b"))
+	w.checkCaughtUp()
+	if w.random.IntN(3) > 0 {
+		readerOfB()
+	}
+}
+
+// moveLeaders moves all leaders to one broker, or each to a random one. A client then leaves a fetch
+// session behind, or has to open one.
+func (w *world) moveLeaders() {
+	to, together := 1+w.random.IntN(w.brokers), w.random.IntN(2) == 0
+	for _, topic := range w.topics {
+		for _, p := range w.partitionsOf(topic) {
+			if !together {
+				to = 1 + w.random.IntN(w.brokers)
+			}
+			w.do(nil, "move the leader of %s to broker %d", p, to)
+			w.arrive(betweenActions, []partition{p})
+			w.must(w.k.Topic(topic).MoveLeader(p.index, to))
+		}
+	}
+	w.check(clientSide)
+	if w.arriveAt(0); w.random.IntN(2) == 0 {
+		w.evictSessions()
+	}
 }
 
 func (w *world) recreateTopic() {

@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
@@ -28,6 +29,7 @@ func (w *world) watchSupersededAssignments() {
 	}).Observe(func(c *fakekafka.Call) {
 		if resp, ok := c.Response.(*kmsg.ConsumerGroupHeartbeatResponse); ok && (resp.ErrorCode != 0 || resp.Assignment != nil) {
 			w.noteOffers(k, c.Client, resp.Assignment)
+			w.rec.locked(func() { w.rec.clients[c.Client].groupNotFound = resp.ErrorCode == kerr.GroupIDNotFound.Code })
 		}
 	})
 }

@@ -16,8 +16,63 @@ func (w *world) partitionsOf(topic string) (all []partition) {
 
 // produce appends a record. An empty key stands for a unique one, which compaction keeps.
 func (w *world) produce(p partition, key string) {
-	key = w.expectRecord(p, key, plain)
-	w.must(w.k.Topic(p.topic).Produce(fakekafka.KV(key, "value").On(p.index)))
+	w.whileProducing(func() { w.must(w.appendRecord(p, key)) })
+}
+
+func (w *world) whileProducing(f func()) {
+	w.producing <- struct{}{}
+	defer func() { <-w.producing }()
+	f()
+}
+
+func (w *world) appendRecord(p partition, key string) error {
+	return w.current.Load().Topic(p.topic).Produce(fakekafka.KV(w.expectRecord(p, key, plain), "value").On(p.index))
+}
+
+func (w *world) setBusy(busy bool) { w.whileProducing(func() { w.busy = busy }) }
+
+// moments is a set of the moments of a rebalance at which a record is most easily lost.
+type moments int
+
+const (
+	beforeRevocation moments = 1 << iota // in the callback
+	afterAssignment                      // likewise
+	betweenActions                       // after the test has changed something, and before it starts a client
+)
+
+// arriveAt lets records arrive during each change, until the step ends.
+func (w *world) arriveAt(at moments) {
+	w.whileProducing(func() { w.moments, w.busy = at, true })
+}
+
+// arrive produces a record to each partition if the world is busy at this moment.
+func (w *world) arrive(now moments, partitions []partition) {
+	w.whileProducing(func() {
+		if !w.busy || w.moments&now == 0 {
+			return
+		}
+		for _, p := range partitions {
+			var exists bool
+			if w.rec.locked(func() { exists = w.rec.exists(p) }); !exists {
+				continue
+			}
+			if err := w.appendRecord(p, ""); err != nil {
+				w.t.Errorf("producing to %s: %v", p, err)
+			}
+		}
+	})
+}
+
+func (w *world) arriveEverywhere() { w.arrive(betweenActions, w.readPartitions()) }
+
+// readPartitions returns the partitions of the topics that members subscribe to.
+func (w *world) readPartitions() (all []partition) {
+	for _, topic := range w.topics {
+		if w.isRead(topic) {
+			all = append(all, w.partitionsOf(topic)...)
+		}
+	}
+	return all
 }
 
 // expectRecord adds a record to the truth before a client can receive it, and returns its key.
@@ -26,13 +81,13 @@ func (w *world) expectRecord(p partition, key string, kind entryKind) string {
 		if key == "" {
 			key = fmt.Sprint("key-", w.rec.end(p))
 		}
+		w.rec.addLine("    produce %s", position(p, w.rec.end(p)))
 		w.rec.appendEntry(p, entry{kind: kind, key: key, releases: w.rec.releases[p]})
 	})
 	return key
 }
 
 func (w *world) fill(partitions []partition) {
-	w.do(nil, "produce to %v", partitions)
 	for _, p := range partitions {
 		for range 1 + w.random.IntN(3) {
 			w.produce(p, "")
@@ -44,28 +99,28 @@ func (w *world) fill(partitions []partition) {
 // received the last one that they can. It follows AwaitFetching, so even a client that starts at the
 // latest offset must receive it.
 func (w *world) deliver() {
-	for _, topic := range w.topics {
-		if w.isRead(topic) {
-			for _, p := range w.partitionsOf(topic) {
-				w.produce(p, "")
-			}
-		}
+	w.setBusy(false)
+	for _, p := range w.readPartitions() {
+		w.produce(p, "")
 	}
 	w.awaitReceived()
 	w.checkBehind()
 }
 
-func (w *world) awaitReceived() {
+func (w *world) awaitReceived() { w.awaitLast(func(e entry) bool { return e.handled > 0 }) }
+
+// awaitLast waits until the last record that the group can receive in each partition is done.
+func (w *world) awaitLast(done func(entry) bool) {
 	w.await("records (was AwaitFetching early?)", func() string {
 		var missing, again []partition
 		w.rec.locked(func() {
 			for p, log := range w.rec.partitions {
 				pending := w.rec.pending(p)
-				if len(pending) == 0 || log.entries[pending[len(pending)-1]].received {
+				if len(pending) == 0 || !w.isRead(p.topic) || done(log.entries[pending[len(pending)-1]]) {
 					continue
 				}
 				missing = append(missing, p)
-				lateRebalance := w.latest && log.committed < 0 && log.entries[len(log.entries)-1].releases != w.rec.releases[p]
+				lateRebalance := w.latest && log.resets() && log.entries[len(log.entries)-1].releases != w.rec.releases[p]
 				if lateRebalance || pending[len(pending)-1] < log.jumpedTo {
 					again = append(again, p)
 				}
@@ -89,11 +144,14 @@ func (w *world) awaitReceived() {
 
 // commitAll lets each owner commit the offset after the last record, not that of the log end.
 func (w *world) commitAll() {
+	if !w.commits {
+		return
+	}
 	w.await("commits", func() (why string) {
 		byOwner := map[string]map[partition]int64{}
 		w.rec.locked(func() {
 			for p := range w.rec.partitions {
-				if pending, owner := w.rec.pending(p), w.rec.owners[p]; len(pending) > 0 {
+				if pending, owner := w.rec.pending(p), w.rec.owners[p]; len(pending) > 0 && w.isRead(p.topic) {
 					if byOwner[owner] == nil {
 						byOwner[owner] = map[partition]int64{}
 					}
@@ -116,13 +174,23 @@ func (w *world) commitAll() {
 func (w *world) commit(m *member, offsets map[partition]int64, unsafe bool) error {
 	ctx, cancel := context.WithTimeout(context.Background(), *limit)
 	defer cancel()
+	w.rec.locked(func() {
+		for p, offset := range offsets {
+			possibly, _ := w.rec.unhandled(p, span{w.rec.partitions[p].passed, offset})
+			w.rec.mayOvertake = w.rec.mayOvertake || possibly
+		}
+	})
 	if err := m.client.commit(ctx, offsets); err != nil {
 		m.failed(err)
 		return err
 	}
 	w.do(func() {
 		for p, offset := range offsets {
-			w.rec.partitions[p].committed = offset
+			if log := w.rec.partitions[p]; !log.resets() {
+				_, certainly := w.rec.unhandled(p, span{log.committed, offset})
+				w.rec.overtook = w.rec.overtook || certainly
+			}
+			w.rec.commit(p, offset)
 			// If the partition has moved during this change, it may have done so before the commit.
 			if moved := len(w.rec.held[p]) != 1 || w.rec.owners[p] == ""; unsafe || moved {
 				w.rec.unsafe.add(position(p, offset), !moved)
@@ -133,7 +201,13 @@ func (w *world) commit(m *member, offsets map[partition]int64, unsafe bool) erro
 }
 
 func (w *world) setCommitted(p partition, offset int64) {
-	w.do(func() { w.rec.partitions[p].committed = offset }, "SetCommitted %s", position(p, offset))
+	w.do(func() {
+		if offset > w.rec.end(p) {
+			w.rec.commitBeyondEnd(p, offset)
+		} else {
+			w.rec.commit(p, offset)
+		}
+	}, "SetCommitted %s", position(p, offset))
 	w.must(w.g.SetCommitted(p.topic, map[int32]int64{p.index: offset}))
 }
 

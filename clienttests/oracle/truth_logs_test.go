@@ -1,9 +1,6 @@
 package oracle
 
-import (
-	"fmt"
-	"maps"
-)
+import "fmt"
 
 type entryKind int
 
@@ -11,7 +8,7 @@ const (
 	plain       entryKind = iota // not transactional, or committed
 	uncommitted                  // in an open transaction
 	aborted
-	absent // a transaction marker, or removed by compaction
+	absent // a transaction marker, or a record that was compacted or deleted
 )
 
 // entry is one offset of a partition.
@@ -19,36 +16,54 @@ type entry struct {
 	kind     entryKind
 	key      string
 	releases int // how often the partition had been released when the record was produced
-	received bool
-	skipped  bool
-	certain  bool // no owner can have been sent the skipped record and discarded it
+	delivery
 }
 
 type partitionLog struct {
 	entries   []entry
+	start     int64 // the log start offset
 	committed int64 // -1 for none
-	jumpedTo  int64 // the result of the last repeated lookup; see watchRepeatedLookups
+	// covered is the committed offset, or the previous one while the test has set it beyond the log end.
+	covered   int64
+	passed    int64   // how far the log reached below the last commit, when it was made
+	jumpedTo  int64   // the result of the last repeated lookup; see watchRepeatedLookups
+	chosen    []int64 // the positions that the application has chosen itself
+	responses []span  // the records of each fetch response
+}
+
+// resets reports whether a new owner starts at the position that its reset policy gives.
+func (log *partitionLog) resets() bool {
+	return log.committed < log.start || log.committed != log.covered
+}
+
+type deletedLog struct {
+	partition
+	log *partitionLog
 }
 
 // logs is the truth about records and commits.
 type logs struct {
 	readCommitted bool
 	partitions    map[partition]*partitionLog
-	deletedSkips  tally // in topics that were deleted
+	deleted       []deletedLog
+	stored        map[partition]int64 // see application.storedOffset
 	unsafe        tally
+	polls         int      // of records, since the cluster started
 	unexpected    []string // records that a client should not have received
+	// A member's commit has certainly, or possibly, passed over a record that was not handled.
+	overtook, mayOvertake bool
 }
 
 func newLogs(readCommitted bool) logs {
-	return logs{readCommitted: readCommitted, partitions: map[partition]*partitionLog{}, deletedSkips: tally{}, unsafe: tally{}}
+	return logs{readCommitted: readCommitted, partitions: map[partition]*partitionLog{}, stored: map[partition]int64{}, unsafe: tally{}}
 }
 
-// forgetProgress drops the findings, as a new cluster does.
+// forgetProgress drops the findings and the evidence, as a new cluster does.
 func (l *logs) forgetProgress() {
-	l.deletedSkips, l.unsafe = tally{}, tally{}
+	l.deleted, l.unsafe, l.polls, l.overtook, l.mayOvertake = nil, tally{}, 0, false, false
 	for _, log := range l.partitions {
-		for i := range log.entries {
-			log.entries[i].skipped = false
+		for i, e := range log.entries {
+			log.entries[i].delivery = delivery{received: e.received, restored: true}
 		}
 	}
 }
@@ -64,16 +79,31 @@ func (l *logs) partitionsOf(topic string) (all []partition) {
 
 func (l *logs) addPartitions(topic string, n int) {
 	for range n {
-		l.partitions[partition{topic, int32(len(l.partitionsOf(topic)))}] = &partitionLog{committed: -1}
+		l.partitions[partition{topic, int32(len(l.partitionsOf(topic)))}] = &partitionLog{committed: -1, covered: -1}
 	}
 }
 
 func (l *logs) dropLog(p partition) {
-	l.addSkips(l.deletedSkips, p)
+	l.deleted = append(l.deleted, deletedLog{p, l.partitions[p]})
 	delete(l.partitions, p)
 }
 
 func (l *logs) end(p partition) int64 { return int64(len(l.partitions[p].entries)) }
+
+// entry returns nil if the offset does not exist.
+func (l *logs) entry(p partition, offset int64) *entry {
+	if !l.exists(p) || offset < 0 || offset >= l.end(p) {
+		return nil
+	}
+	return &l.partitions[p].entries[offset]
+}
+
+// each calls f for the offsets of s that exist.
+func (l *logs) each(p partition, s span, f func(*entry)) {
+	for offset := max(s.from, 0); offset < s.to && l.entry(p, offset) != nil; offset++ {
+		f(l.entry(p, offset))
+	}
+}
 
 func (l *logs) appendEntry(p partition, e entry) {
 	l.partitions[p].entries = append(l.partitions[p].entries, e)
@@ -108,55 +138,45 @@ func (l *logs) pending(p partition) (offsets []int64) {
 		if l.readCommitted && e.kind == uncommitted {
 			break
 		}
-		if int64(i) >= log.committed && e.kind != absent && (e.kind != aborted || !l.readCommitted) {
+		if int64(i) >= log.covered && e.kind != absent && (e.kind != aborted || !l.readCommitted) {
 			offsets = append(offsets, int64(i))
 		}
 	}
 	return offsets
 }
 
-func (l *logs) lag() (n int64) {
-	for p := range l.partitions {
-		n += int64(len(l.pending(p)))
+// lag returns the range of a partition's lag. A commit beyond the log end covers the records that the
+// group was sent, which the polls do not show exactly.
+func (l *logs) lag(p partition) (least, most int64) {
+	pending := l.pending(p)
+	if log := l.partitions[p]; log.committed == log.covered {
+		return int64(len(pending)), int64(len(pending))
 	}
-	return n
-}
-
-// receive notes a polled record and the records that it passes over. It reports whether it is new.
-func (l *logs) receive(p partition, offset int64, releases int) bool {
-	log := l.partitions[p]
-	if log == nil {
-		return false
-	}
-	if offset >= l.end(p) {
-		l.unexpected = append(l.unexpected, position(p, offset))
-		return true
-	}
-	for _, earlier := range l.pending(p) {
-		if e := &log.entries[earlier]; earlier < offset && !e.received && !e.skipped {
-			e.skipped, e.certain = true, e.releases == releases && earlier >= log.jumpedTo
+	for _, offset := range pending {
+		if least++; len(l.entry(p, offset).sentIn) > 0 {
+			least = 0
 		}
 	}
-	e := &log.entries[offset]
-	isNew := !e.received
-	e.received, e.skipped = true, false
-	return isNew
+	return least, l.end(p)
+}
+
+func (l *logs) commit(p partition, offset int64) {
+	log := l.partitions[p]
+	log.committed, log.covered, log.passed = offset, offset, min(offset, l.end(p))
+}
+
+// commitBeyondEnd notes an offset that no client can start at, so that it covers no record. Whether
+// the previous commit still covers its records is a matter of definition.
+func (l *logs) commitBeyondEnd(p partition, offset int64) {
+	log := l.partitions[p]
+	log.committed, log.passed = offset, 0
+	l.each(p, span{0, log.covered}, func(e *entry) { e.exempt = e.exempt || e.kind == plain && (!e.received || e.restored) })
+}
+
+// deleteRecords moves the log start offset.
+func (l *logs) deleteRecords(p partition, before int64) {
+	l.partitions[p].start = before
+	l.each(p, span{0, before}, func(e *entry) { e.kind = absent })
 }
 
 func position(p partition, offset int64) string { return fmt.Sprintf("%s at offset %d", p, offset) }
-
-func (l *logs) addSkips(to tally, p partition) {
-	for i, e := range l.partitions[p].entries {
-		if e.skipped {
-			to.add(position(p, int64(i)), e.certain)
-		}
-	}
-}
-
-func (l *logs) skips() tally {
-	all := maps.Clone(l.deletedSkips)
-	for p := range l.partitions {
-		l.addSkips(all, p)
-	}
-	return all
-}

@@ -30,6 +30,7 @@ type ownership struct {
 	held       map[partition][]string // every owner since the change began
 	rounds     map[string]int         // assignment callbacks by member
 	acquiredIn map[partition]int      // the round in which the owner got it
+	revoked    map[partition]bool     // its latest release was a revocation
 	instant    bool                   // a partition can change its owner in no time
 	rebalanced bool                   // a rebalance coincides with a static restart
 }
@@ -47,6 +48,7 @@ func (o *ownership) forgetOwnership() { o.gaps, o.revocations = map[partition][]
 func (o *ownership) beginChange() {
 	o.before, o.held = maps.Clone(o.owners), map[partition][]string{}
 	o.rounds, o.acquiredIn, o.rebalanced = map[string]int{}, map[partition]int{}, false
+	o.revoked = map[partition]bool{}
 	for p, owner := range o.owners {
 		o.held[p] = []string{owner}
 	}
@@ -76,6 +78,7 @@ func (o *ownership) acquire(member string, p partition) {
 func (o *ownership) release(p partition) {
 	o.gaps[p] = append(o.gaps[p], gap{from: o.owners[p]})
 	o.releases[p]++
+	delete(o.revoked, p)
 	delete(o.owners, p)
 	delete(o.inherited, p)
 }
@@ -86,6 +89,7 @@ func (o *ownership) revoke(member string, p partition, lost bool) {
 	if o.owners[p] == member {
 		o.revocations.add(revocation(member, p), !lost)
 		o.release(p)
+		o.revoked[p] = !lost
 	}
 }
 
@@ -93,6 +97,14 @@ func revocation(member string, p partition) string { return fmt.Sprint(member, "
 
 // remove takes all partitions from a member that leaves, expires or is evicted.
 func (o *ownership) remove(member string) {
+	// The brokers learn of a revocation with the member's next request, which may now come too late.
+	for p, revoked := range o.revoked {
+		if gaps := o.gaps[p]; revoked && len(gaps) > 0 && gaps[len(gaps)-1].from == member && o.owners[p] == "" {
+			o.revocations.doubt(revocation(member, p))
+			delete(o.revoked, p)
+			delete(o.before, p)
+		}
+	}
 	for _, p := range o.ownedBy(member) {
 		o.release(p)
 		delete(o.before, p) // they do not leave a member that stays, even if its client rejoins

@@ -16,8 +16,8 @@ import (
 	"github.com/fakekafka/fakekafka/fakekafka"
 )
 
-// world runs one history. Topics a and b always exist, c can be deleted, and d1, d2 and so on are
-// created for a regex to match.
+// world runs one history. Topics a and b always exist, c can be deleted, d1, d2 and so on are
+// created for a regex to match, and e1, e2 and so on after a member has subscribed to them.
 type world struct {
 	profile
 	t    *testing.T
@@ -31,6 +31,11 @@ type world struct {
 	latest, readCommitted bool
 	latency               bool // in a bubble, requests take time
 	dir                   string
+	commits               bool // the application commits what it has handled
+	marks                 bool // its handler calls MarkHandled
+	adapted               bool // it uses kgotest, which reports its polls
+	brokers               int
+	rack                  string // of the clients, which then read from the replica in it
 
 	k       *fakekafka.Cluster
 	g       *fakekafka.Group
@@ -42,6 +47,16 @@ type world struct {
 	topics  []string             // those that exist
 	created map[string]time.Time // by the brokers' clock
 	overlap atomic.Bool
+	gate    atomic.Pointer[gate]
+	// unsubscribed has the topics that their last reader dropped while it stayed in the group. The
+	// value is false if the cluster has been reopened since.
+	unsubscribed map[string]bool
+
+	// producing keeps the truth in the order of the log, and guards busy. A goroutine that waits for
+	// a mutex would stop a bubble's clock.
+	producing chan struct{}
+	busy      bool    // see arrive
+	moments   moments // at which records arrive during each change of the current step
 
 	steps     []string
 	last      description // at the end of the previous change
@@ -55,11 +70,30 @@ func newWorld(t *testing.T, seed int, seen *coverage) *world {
 		profile: profileOf(seed), t: t, seed: seed, seen: seen, random: random, sample: rand.New(rand.NewPCG(uint64(seed), 2)),
 		latest: random.IntN(3) == 0, readCommitted: random.IntN(2) == 0, latency: random.IntN(3) > 0,
 		created: map[string]time.Time{}, reported: map[string]bool{},
+		unsubscribed: map[string]bool{}, producing: make(chan struct{}, 1),
+		commits: random.IntN(4) > 0, brokers: 1 + random.IntN(2),
+	}
+	if !w.commits {
+		w.latest = random.IntN(4) > 0
+	}
+	if w.brokers > 1 && random.IntN(2) == 0 && w.lib.racks && !(w.migrates && w.lib.splitsTopics) {
+		w.rack = "east"
 	}
 	w.readCommitted = w.readCommitted && w.lib.transactions
 	w.rec = newRecord(w.readCommitted)
 	if random.IntN(3) == 0 {
 		w.dir = t.TempDir()
+	}
+	// An adapter reports to one cluster, and a member may outlive that.
+	w.marks, w.adapted = random.IntN(5) < 2, random.IntN(3) == 0 && w.lib == &franzLibrary && w.dir == ""
+	seen.add(fmt.Sprintf("application: latest=%t, commits=%t", w.latest, w.commits))
+	for what, applies := range map[string]bool{
+		"reads from its rack": w.rack != "", "marks records as handled": w.marks, "uses kgotest": w.adapted,
+		"reports nothing": !w.marks && !w.adapted,
+	} {
+		if applies {
+			seen.add("application: " + what)
+		}
 	}
 	w.open()
 	w.createTopic("a", 2+random.IntN(5))
@@ -81,6 +115,10 @@ func (w *world) open() {
 	if w.bubble {
 		opts = append(opts, fakekafka.InMemoryNetwork())
 	}
+	if w.brokers > 1 {
+		opts = append(opts, fakekafka.Brokers(w.brokers), fakekafka.Racks("east", "west"),
+			fakekafka.Config("replica.selector.class", "org.apache.kafka.common.replica.RackAwareReplicaSelector"))
+	}
 	if w.lib.finishesFetches {
 		opts = append(opts, fakekafka.MaxFetchWait(2*heartbeat))
 	}
@@ -88,9 +126,9 @@ func (w *world) open() {
 		opts = append(opts, fakekafka.DataDir(w.dir))
 	}
 	w.k = fakekafka.Start(w.t, opts...)
-	w.g = w.k.Group(fmt.Sprint("group-", w.seed))
-	if w.bubble && w.latency {
-		w.must(w.k.Broker(1).Latency(time.Millisecond))
+	w.g = w.k.Group(w.groupID())
+	for id := 1; id <= w.brokers && w.bubble && w.latency; id++ {
+		w.must(w.k.Broker(id).Latency(time.Millisecond))
 	}
 	if w.lib.discardsAssignments && w.protocol != kip848 {
 		w.watchDiscards()
@@ -99,16 +137,19 @@ func (w *world) open() {
 		w.watchRepeatedLookups()
 	}
 	w.watchSupersededAssignments()
+	w.watchFetches()
 	w.current.Store(w.k)
 	w.admin = w.newFranz(w.k.Bootstrap(), kgo.Dialer(w.dial), kgo.ClientID("admin"))
 }
+
+func (w *world) groupID() string { return fmt.Sprint("group-", w.seed) }
 
 func (w *world) dial(ctx context.Context, network, addr string) (net.Conn, error) {
 	return w.current.Load().DialContext(ctx, network, addr)
 }
 
 func (w *world) newFranz(addr string, opts ...kgo.Opt) *kgo.Client {
-	cl, err := kgo.NewClient(append(opts, kgo.SeedBrokers(addr), kgo.DisableClientMetrics(), kgo.MetadataMinAge(backoff),
+	cl, err := kgo.NewClient(append(opts, kgo.SeedBrokers(firstAddr(addr)), kgo.DisableClientMetrics(), kgo.MetadataMinAge(backoff),
 		kgo.RequestTimeoutOverhead(sessionTimeout), kgo.RetryBackoffFn(func(int) time.Duration { return backoff }))...)
 	w.must(err)
 	return cl
@@ -116,8 +157,12 @@ func (w *world) newFranz(addr string, opts ...kgo.Opt) *kgo.Client {
 
 func (w *world) close() {
 	if w.t.Failed() || *seeds == 1 {
-		w.t.Logf("rerun with -first %d -seeds 1\n%s, latest=%t, read_committed=%t\nsteps: %q\n%s",
-			w.seed, w.name, w.latest, w.readCommitted, w.steps, w.rec)
+		w.t.Logf("rerun with -first %d -seeds 1\n%s, latest=%t, read_committed=%t, commits=%t, marks=%t, adapted=%t, brokers=%d, rack=%q\nsteps: %q\n%s",
+			w.seed, w.name, w.latest, w.readCommitted, w.commits, w.marks, w.adapted, w.brokers, w.rack, w.steps, w.rec)
+	}
+	w.setBusy(false)
+	if g := w.gate.Load(); g != nil {
+		g.open()
 	}
 	w.k.ReleaseAll()
 	for _, m := range w.all {
@@ -150,6 +195,19 @@ func (w *world) await(what string, unmet func() string) {
 			w.t.Fatalf("CLIENTS: waited in vain for %s: %s", what, why)
 		}
 	}
+}
+
+// awaitTruth waits until holds, which runs with the record's lock, reports true.
+func (w *world) awaitTruth(what string, holds func() bool) {
+	w.t.Helper()
+	w.await(what, func() (why string) {
+		w.rec.locked(func() {
+			if !holds() {
+				why = "there is none"
+			}
+		})
+		return why
+	})
 }
 
 // awaitRecord waits for the next entry in the record, but briefly: not every change has a callback.
