@@ -45,7 +45,9 @@ func (co *Groups) recordRequest(w *waitingRequest, now time.Time) {
 	k, ok := memberOf(w.body)
 	if g := co.ledger.Ownership(k.group); ok && g != nil {
 		if s, ok := w.sender.(*connClient); ok && g.Unidentified(k.member) {
-			g.Identify(k.member, s.client, s.origin())
+			origin, key := s.origin(), kmsg.Key(w.body.Key())
+			origin.Incidental = key != kmsg.JoinGroup && key != kmsg.ConsumerGroupHeartbeat
+			g.Identify(k.member, s.client, origin)
 		}
 		recordSubscription(g, k.member, w.body)
 		if req, ok := w.body.(*kmsg.JoinGroupRequest); ok {

@@ -39,6 +39,8 @@ func (c Client) id() string { return cmp.Or(c.Within, c.Name) }
 type Origin struct {
 	Conn   Conn
 	Within string // as in Client
+	// Incidental means that the client may use another connection than Conn to join.
+	Incidental bool
 
 	isolation atomic.Uint32 // of the first fetch under its name
 }

@@ -288,6 +288,22 @@ func TestEvictedProcessDoesNotFetchForItsSuccessor(t *testing.T) {
 	require.Empty(t, m.Skipped(), "the evicted process has used the response")
 }
 
+// franz-go sends heartbeats and JoinGroup requests on separate connections.
+func TestRestoredMemberRejoinsOnAnotherConnection(t *testing.T) {
+	w := newWorld()
+	w.l.Restore(groups.State{ID: "g", Protocol: "classic", Members: []groups.MemberState{
+		{ID: "m1", ClientID: "c", Protocol: "classic", Owned: orders(0)},
+	}}, time.Time{})
+	old := &testMember{w: w, member: "m1", client: "c"}
+	old.Group, _ = w.l.Group("g")
+	old.Ownership.Identify("m1", "c", &Origin{Conn: Conn{Broker: 1, Done: make(chan struct{})}, Incidental: true})
+	c := w.dial("c").fetch(0, 0)
+	old.emit(groups.EventExpired, 0)
+	m := w.join("g", "m2", "c")
+	c.fetch(0, 10)
+	require.True(t, m.fetching())
+}
+
 func TestFencedMemberNoLongerOwns(t *testing.T) {
 	w := newWorld()
 	w.join("g", "m1", "c1").emit(groups.EventFenced, 0)

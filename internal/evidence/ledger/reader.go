@@ -74,7 +74,7 @@ func (r *reader) current() bool { return r.started && r.period == r.a.owner && r
 // connected and is not the owner's.
 func (r *reader) otherProcess() bool {
 	was, is := r.period.conn, r.a.owner.conn
-	return r.started && r.period.removed && was != is && was.Broker == is.Broker && was.open()
+	return r.started && r.period.removed && !r.period.origin.Incidental && was != is && was.Broker == is.Broker && was.open()
 }
 
 // provesFetching reports whether a current reader shows that the owner is fetching. If owners in n
