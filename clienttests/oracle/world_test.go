@@ -119,6 +119,10 @@ func (w *world) open() {
 		opts = append(opts, fakekafka.Brokers(w.brokers), fakekafka.Racks("east", "west"),
 			fakekafka.Config("replica.selector.class", "org.apache.kafka.common.replica.RackAwareReplicaSelector"))
 	}
+	if w.lib == &confluentLibrary { // it would get 5 s; the interval is also its request timeout
+		opts = append(opts, fakekafka.Config("group.consumer.min.heartbeat.interval.ms", "1000"),
+			fakekafka.Config("group.consumer.heartbeat.interval.ms", "1000"))
+	}
 	if w.lib.finishesFetches {
 		opts = append(opts, fakekafka.MaxFetchWait(2*heartbeat))
 	}
