@@ -141,8 +141,8 @@ func (c *Cluster) forwardOnce(target time.Time, limit time.Duration) (done bool,
 	return !at.Before(target) && !c.due(now), nil
 }
 
-// skipTo moves the clock. It renews the sessions of live members, and extends long polls by the
-// skipped time so that they last as long as they would have.
+// skipTo moves the clock. It renews the sessions of live members, and extends the limit of
+// ExpectMembers by the skipped time.
 func (c *Cluster) skipTo(to time.Time) {
 	before := c.Clock.Now()
 	c.Clock.MoveTo(to)

@@ -86,6 +86,10 @@ type Outcome struct {
 
 // Fetch records a read.
 func (p *Partition) Fetch(f Fetch, log Log) (out Outcome) {
+	// A client cancels a waiting fetch by closing its connection.
+	if !f.First && f.Next > f.Offset && !f.Conn.inUse() {
+		f.Next = f.Offset
+	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	key := sourceKey{f.Conn, f.Client}
@@ -100,10 +104,6 @@ func (p *Partition) Fetch(f Fetch, log Log) (out Outcome) {
 	if src == nil {
 		p.stray.client, p.stray.at, p.stray.reach = f.Client, f.Arrived, max(p.stray.reach, f.Next)
 		return out
-	}
-	// A client cancels a waiting fetch by closing its connection.
-	if !f.First && f.Next > f.Offset && !f.Conn.inUse() {
-		f.Next = f.Offset
 	}
 	src.activity, src.request, src.sentUpTo, src.forgotten = f.Activity, f.Activity.request.Load(), 0, false
 	if f.Next > f.Offset {

@@ -22,6 +22,12 @@ func TestStandaloneConsumer(t *testing.T) {
 			w.dial("other").fetch(0, 10)
 			w.dial("c").fetch(7, 10)
 		}, "never sent offsets 2-6,"},
+		"restarts at the end": {func(w *world) {
+			canceled := w.dial("c").fetch(2, 2)
+			canceled.close()
+			canceled.complete(10)
+			w.dial("c").fetch(10, 10)
+		}, "never sent offsets 2-9,"},
 		"is an admin client":                {func(w *world) { w.dial("other").fetch(7, 10) }, ""},
 		"is an admin client that also read": {func(w *world) { w.dial("c").fetch(5, 6) }, ""},
 		"returns after many others": {func(w *world) {
