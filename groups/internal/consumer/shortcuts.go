@@ -31,6 +31,9 @@ func (g *Group) intervalFor(r *request, m *member) time.Duration {
 	if isSet || !g.shortcuts.ShortConsumerInterval {
 		return configured
 	}
+	if !r.before.Assigned.Equal(m.Assigned) && shortcut.SkipsAssignments(r.client) {
+		return configured
+	}
 	// Joins, acknowledgements and new subscriptions are sent at once, and not after an interval.
 	overdue := m.State == reconcile.Unreleased && !r.joins && !r.listsOwned && !r.subscriptionChanged
 	return shortcut.ConsumerInterval(r.client, overdue, configured)

@@ -41,6 +41,11 @@ func ConsumerInterval(c model.Client, overdue bool, configured time.Duration) ti
 	return allowForLatency(interval, configured, c)
 }
 
+// SkipsAssignments reports whether the client drops an assignment that is replaced before it has
+// been applied. Such a client needs Kafka's interval after each new assignment. That costs no time,
+// because it acknowledges the assignment with an immediate heartbeat.
+func SkipsAssignments(c model.Client) bool { return clientprofile.Of(c.Software) == clientprofile.Java }
+
 // Pace describes the slowest client that a consumer group has had. It is not in the log.
 type Pace struct{ library, librdkafka bool }
 
