@@ -9,7 +9,8 @@ import (
 )
 
 func TestPageShowsShareAndStreamsGroups(t *testing.T) {
-	b := start(t, "-topic", "orders:1")
+	// The streams member sends only one heartbeat, which must get its tasks.
+	b := start(t, "-topic", "orders:1", "-config", "group.streams.initial.rebalance.delay.ms=0")
 	p, admin := open(t, b.pageURL), b.client()
 	_, err := admin.Request(t.Context(), &kmsg.AlterShareGroupOffsetsRequest{GroupID: "queue"})
 	require.NoError(t, err)
