@@ -62,8 +62,8 @@ func (s *tenant) requireBlocked(t *testing.T) (receive func()) {
 	}
 }
 
-func twoTenants(t *testing.T, supervised bool) (mine, other *tenant) {
-	k := fk.Start(t, fk.ManualClock(start))
+func twoTenants(t *testing.T, supervised bool, opts ...fk.Option) (mine, other *tenant) {
+	k := fk.Start(t, append(opts, fk.ManualClock(start))...)
 	return newTenant(t, k, supervised), newTenant(t, k, supervised)
 }
 
@@ -133,7 +133,8 @@ func TestScopesWithTheSameClientName(t *testing.T) {
 
 func TestScopePausesItsOwnProcess(t *testing.T) {
 	t.Parallel()
-	mine, other := twoTenants(t, true)
+	// The members send one heartbeat. At the short interval, the next would be overdue after 400 ms.
+	mine, other := twoTenants(t, true, fk.Config("group.consumer.heartbeat.interval.ms", "15000"))
 	require.NoError(t, mine.Group("g").Member(tenantClient).Pause())
 	receive := mine.requireBlocked(t)
 	other.requireServed()
