@@ -109,7 +109,9 @@ func (w *consumerSim) unsettledReason() string {
 		return ""
 	}
 	allClassic := !slices.ContainsFunc(state.Members, func(m MemberState) bool { return m.Protocol != "classic" })
-	if allClassic && state.Epoch > state.AssignmentEpoch && !w.cfg.Prompt {
+	// With librdkafka, a group runs its assignor only when Kafka does.
+	hasLibrdkafka := slices.ContainsFunc(w.clients, func(c *simMember) bool { return c.software == "librdkafka" })
+	if allClassic && state.Epoch > state.AssignmentEpoch && (!w.cfg.Prompt || hasLibrdkafka) {
 		return "" // classic heartbeats do not run the assignor, so nothing changes until a member joins
 	}
 	if state.State != "Stable" && state.State != "Empty" {
