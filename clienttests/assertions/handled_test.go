@@ -23,6 +23,8 @@ import (
 // A consumeFunc reads the topic "in" in the group "g", and commits a record after handle returns.
 type consumeFunc func(ctx context.Context, p *fakekafka.Process, handle func(offset int64)) error
 
+var consumeFuncs = map[string]consumeFunc{"franz-go": consumeWithFranzGo, "sarama": consumeWithSarama, "kafka-go": consumeWithKafkaGo}
+
 func consumeWithFranzGo(ctx context.Context, p *fakekafka.Process, handle func(int64)) error {
 	cl, err := kgo.NewClient(append(kgotest.Opts(p, "w"), kgo.ConsumerGroup("g"), kgo.ConsumeTopics("in"))...)
 	if err != nil {
@@ -85,7 +87,7 @@ func consumeWithKafkaGo(ctx context.Context, p *fakekafka.Process, handle func(i
 
 func TestRequireHandledWithEachClient(t *testing.T) {
 	t.Parallel()
-	for name, consume := range map[string]consumeFunc{"franz-go": consumeWithFranzGo, "sarama": consumeWithSarama, "kafka-go": consumeWithKafkaGo} {
+	for name, consume := range consumeFuncs {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			f := start(t, 1)

@@ -94,7 +94,7 @@ func TestNothingSkippedWaitsForTheFetchAfterASeekBack(t *testing.T) {
 
 func TestRemovedMemberAndItsSuccessorHandleARecord(t *testing.T) {
 	t.Parallel()
-	for name, consume := range map[string]consumeFunc{"franz-go": consumeWithFranzGo, "sarama": consumeWithSarama, "kafka-go": consumeWithKafkaGo} {
+	for name, consume := range consumeFuncs {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			f := start(t, 1)

@@ -205,18 +205,11 @@ func (a *account) forgetFormer(client Client) {
 	}
 }
 
-// record adds s to one of the account's sets. Beyond maxSpans it joins the two lowest ranges, and
-// the account reports that it can no longer decide.
-func (a *account) record(set *spans, s Span) {
-	if set.add(s); len(*set) > maxSpans {
-		set.add(Span{(*set)[0].From, (*set)[1].To})
+// record adds to one of the account's sets. If the set exceeds maxSpans, the account reports that it
+// can no longer decide.
+func (a *account) record(set *spans, all ...Span) {
+	if set.addCoarsely(all...) {
 		a.overflowed = true
-	}
-}
-
-func (a *account) recordAll(set *spans, all spans) {
-	for _, s := range all {
-		a.record(set, s)
 	}
 }
 

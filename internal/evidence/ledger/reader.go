@@ -146,11 +146,11 @@ func (a *account) retire(r *reader) bool {
 	a.starts.add(r)
 	switch r.attribution() {
 	case ambiguous:
-		a.recordAll(&a.maybe, r.sent)
+		a.record(&a.maybe, r.sent...)
 		a.maybeReach = max(a.maybeReach, r.reach)
 	case own:
-		a.recordAll(&a.sent, r.sent)
-		a.recordAll(&a.received, r.received)
+		a.record(&a.sent, r.sent...)
+		a.record(&a.received, r.received...)
 		for _, response := range r.waiting {
 			a.await(response)
 		}

@@ -28,6 +28,18 @@ func (set *spans) add(s Span) {
 	*set = slices.Replace(all, i, j, s)
 }
 
+// addCoarsely is add for a set of at most maxSpans ranges. Beyond that it joins the two lowest, and
+// reports that it did.
+func (set *spans) addCoarsely(all ...Span) (joined bool) {
+	for _, s := range all {
+		if set.add(s); len(*set) > maxSpans {
+			set.add(Span{(*set)[0].From, (*set)[1].To})
+			joined = true
+		}
+	}
+	return joined
+}
+
 // minus returns a new set with the offsets that are not in other.
 func (set spans) minus(other spans) spans {
 	var rest spans

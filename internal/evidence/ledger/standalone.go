@@ -45,30 +45,21 @@ func (p *Partition) follow(f Fetch, stray bool) {
 		t = p.startTrail(f.Client.Name)
 	}
 	t.next = f.Next
-	addCoarsely(&t.sent, Span{f.Offset, f.Next})
+	t.sent.addCoarsely(Span{f.Offset, f.Next})
 }
 
 func (p *Partition) startTrail(name string) *trail {
 	if len(p.trails.recent) == maxRecent {
-		addCoarsely(&p.trails.dropped, p.trails.recent[0].sent...)
+		p.trails.dropped.addCoarsely(p.trails.recent[0].sent...)
 	}
 	t := &trail{name: name}
 	for a := range p.accounts { // its fetches so far may have been attributed to a group
 		if slices.ContainsFunc(a.former, func(c Client) bool { return c.Name == name }) || a.last != nil && a.last.client.Name == name {
-			addCoarsely(&t.sent, Span{0, a.sentUpTo()})
+			t.sent.addCoarsely(Span{0, a.sentUpTo()})
 		}
 	}
 	p.trails.recent = appendRecent(p.trails.recent, t)
 	return t
-}
-
-// addCoarsely adds to a set, and joins its two lowest ranges whenever it exceeds maxSpans.
-func addCoarsely(set *spans, all ...Span) {
-	for _, s := range all {
-		if set.add(s); len(*set) > maxSpans {
-			set.add(Span{(*set)[0].From, (*set)[1].To})
-		}
-	}
 }
 
 func (t *trails) truncate(gone Span) {
