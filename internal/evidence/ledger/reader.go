@@ -160,7 +160,12 @@ func (a *account) retire(r *reader) bool {
 }
 
 func (r *reader) fetch(f Fetch, log Log, out *Outcome) {
-	a, read := r.a, Span{f.Offset, f.Next}
+	a := r.a
+	// The broker can read a request that the client canceled when it gave the partition up.
+	if f.First && f.Next > f.Offset && (!r.started || r.period != a.owner) && !f.Conn.inUse() {
+		f.Next = f.Offset
+	}
+	read := Span{f.Offset, f.Next}
 	if o := r.newer; o != nil && o.requests < proofRequests && r.period == a.owner {
 		if f.First {
 			o.requests++
@@ -190,6 +195,11 @@ func (r *reader) fetch(f Fetch, log Log, out *Outcome) {
 	r.isolation = isolationOf(f.ReadCommitted)
 	a.isolation = a.owner.origin.firstIsolation(r.isolation)
 	first := !r.started || r.period != a.owner
+	sent, next := response{Span: read, period: a.owner}, f.Next
+	if first && r.started && f.Offset == r.next && f.Offset != a.committed {
+		// The request may be from the earlier period, so the next one has its position checked too.
+		sent.period, sent.listed, next = r.period, read.To == a.listed, f.Offset
+	}
 	// A new owner takes the committed offset from the coordinator, not from a response.
 	if !first || f.Offset != a.committed {
 		r.fetchedOn(f.Offset, a.owner, out)
@@ -211,7 +221,7 @@ func (r *reader) fetch(f Fetch, log Log, out *Outcome) {
 		}
 		a.checkPosition(r, f.Offset, log, out)
 	}
-	r.start, r.next, r.late = min(r.start, f.Offset), f.Next, response{}
+	r.start, r.next, r.late = min(r.start, f.Offset), next, response{}
 	a.record(&r.sent, read)
-	r.await(response{Span: read, period: a.owner})
+	r.await(sent)
 }

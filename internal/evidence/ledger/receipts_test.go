@@ -164,3 +164,40 @@ func TestFormerOwnerThatKeepsFetching(t *testing.T) {
 		}
 	}
 }
+
+// The broker can read a request from before a rebalance after the next assignment.
+func TestLateRequestIsNoEvidenceForAReset(t *testing.T) {
+	for _, listedFirst := range []bool{false, true} {
+		for _, canceled := range []bool{false, true} {
+			w, socket := newWorld(), &testSocket{}
+			m, old := w.join("g", "m", "c"), w.dial("c")
+			old.last.Conn.Socket = socket
+			old.fetch(0, 0)
+			m.rebalanceEagerly()
+			socket.abandoned = canceled
+			if listedFirst {
+				w.p.Listed(Client{Name: "c"}, 10)
+			}
+			old.fetch(0, 10)
+			if !listedFirst {
+				w.p.Listed(Client{Name: "c"}, 10)
+			}
+			if canceled {
+				w.dial("c").fetch(10, 10)
+				requireFinding(t, m.Skipped(), "10 records are skipped")
+			} else {
+				old.fetch(10, 10)
+				m.commit(10)
+				requireCannotCheck(t, m.Skipped(), "offsets 0-9")
+			}
+		}
+	}
+}
+
+func TestPositionThatOutlastsARebalanceIsNoSkip(t *testing.T) {
+	m, c := fetchedFrom(0)
+	m.rebalanceEagerly()
+	m.w.end = 15
+	c.fetch(10, 15).fetch(15, 15)
+	require.Empty(t, m.Skipped())
+}
