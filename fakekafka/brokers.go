@@ -19,10 +19,10 @@ type BrokerHandle struct {
 // Broker gives the handle of a broker by its node ID; see [Cluster.NodeIDs].
 func (k *Cluster) Broker(id int) *BrokerHandle { return &BrokerHandle{k, id} }
 
-// Stop performs a controlled shutdown. Leaders and coordinators move to other brokers, waiting
-// group requests get NOT_COORDINATOR, and then the connections close. Records are lost only if a
-// stalled replica takes over or the election is unclean. With a single broker, partitions have no
-// leader until Start.
+// Stop performs a controlled shutdown. Leaders and coordinators move to other brokers, the requests
+// that wait for them get an error such as NOT_COORDINATOR, and then the connections close. Records
+// are lost only if a stalled replica takes over or the election is unclean. With a single broker,
+// partitions have no leader until Start.
 func (b *BrokerHandle) Stop() error {
 	b.k.mark.Helper()
 	return b.k.steered(fmt.Sprintf("Stop of broker %d", b.id), b.k.embedded().StopBroker(int32(b.id), true))

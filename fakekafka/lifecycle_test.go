@@ -302,8 +302,8 @@ func TestNoLeaksCountsNobodyWhoHasClosed(t *testing.T) {
 	}
 }
 
-// TestStopAnswersWhoWaitsInAGroup: a broker of Apache Kafka 4.3.1 that shuts down tells who waits in a join or a sync that it is no coordinator any more, and then
-// closes the connection; a fetch that waits is not answered. One that is killed answers nobody.
+// In a controlled shutdown, Apache Kafka 4.3.1 responds to a waiting join or sync with
+// NOT_COORDINATOR and then closes the connection. A killed broker does not respond.
 func TestStopAnswersWhoWaitsInAGroup(t *testing.T) {
 	for name, s := range map[string]struct {
 		stop     func(*fakekafka.BrokerHandle) error

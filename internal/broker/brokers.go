@@ -23,12 +23,12 @@ func (c *Cluster) StopBroker(id int32, clean bool) error {
 	}
 	handOver := func() { c.Meta.BrokersChanged(c.Servers.Describe(), map[int32]bool{id: false}) }
 	if clean {
-		var waiting []*transport.Conn // they receive NOT_COORDINATOR first
-		if !c.Loop.Do(func() { waiting = c.Groups.WaitingAt(id); handOver() }) {
+		var shutdown *transport.Shutdown
+		if !c.Loop.Do(func() { shutdown = n.BeginShutdown(c.Groups.WaitingAt(id)); handOver() }) {
 			return eventloop.ErrClosed
 		}
 		const why = "the broker was stopped by the test"
-		transport.CloseAfterResponses(waiting, why)
+		shutdown.Respond(why)
 		n.Stop(why)
 		return nil
 	}

@@ -52,9 +52,9 @@ func (c *Cluster) RemoveBroker(id int32) error {
 	if err != nil {
 		return err
 	}
-	var waiting []*transport.Conn // they receive NOT_COORDINATOR first
+	var shutdown *transport.Shutdown
 	if !c.Loop.Do(func() {
-		waiting = c.Groups.WaitingAt(id)
+		shutdown = n.BeginShutdown(c.Groups.WaitingAt(id))
 		if err = c.Meta.RemoveBroker(id); err == nil {
 			n.Unlist()
 		}
@@ -65,7 +65,7 @@ func (c *Cluster) RemoveBroker(id int32) error {
 		return err
 	}
 	const why = "the broker was removed by the test"
-	transport.CloseAfterResponses(waiting, why)
+	shutdown.Respond(why)
 	n.Retire(why)
 	c.Data.EvictBrokerSessions(id, why)
 	return nil

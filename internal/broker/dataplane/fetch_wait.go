@@ -82,10 +82,15 @@ func (f *fetchOp) waitIn(box *inbox) error {
 	var ahead chan transport.Frame
 
 	enough := f.subscribe(box, f.targets)
-	for !enough {
+	for closing := false; !enough; {
+		if closing {
+			return eventloop.ErrClosed
+		}
 		f.unlock()
 		select {
 		case <-f.wake:
+		case <-f.r.Peer.Closing():
+			closing = true
 		case <-f.timer.C:
 			left := time.Until(until)
 			if left <= 0 {

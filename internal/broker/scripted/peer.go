@@ -29,6 +29,7 @@ type peer struct {
 
 func (p *peer) Member() coordinator.MemberClient { return p.s }
 func (p *peer) Done() <-chan struct{}            { return p.s.driver.Runner.Done() }
+func (p *peer) Closing() <-chan struct{}         { return nil }
 func (p *peer) ReadAhead() chan transport.Frame  { return nil }
 func (p *peer) HoldUntil(<-chan struct{})        { p.s.driver.Loop.Notify() }
 func (p *peer) LongPoll() func()                 { return func() {} }

@@ -6,6 +6,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 )
 
@@ -73,9 +74,13 @@ func (f *fetch) repeat(deadline time.Time, visit visitor, done func() bool) erro
 		case <-s.queue.wake: // the visit covers it
 		default:
 		}
+		closing := concurrent.Closed(f.r.Peer.Closing())
 		f.visitQueued(visit)
 		if done() || f.mustRespond() || !time.Now().Before(deadline) {
 			return nil
+		}
+		if closing {
+			return eventloop.ErrClosed
 		}
 		if err := f.wait(deadline); err != nil {
 			return err
@@ -106,6 +111,7 @@ func (f *fetch) wait(deadline time.Time) error {
 			continue
 		case <-peer.Done():
 			return eventloop.ErrClosed
+		case <-peer.Closing():
 		case <-timer.C:
 		case <-f.s.queue.wake:
 		}

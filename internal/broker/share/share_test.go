@@ -45,6 +45,25 @@ func TestBrokerRestart(t *testing.T) {
 	}
 }
 
+func TestStopRespondsToWaitingFetch(t *testing.T) {
+	for range 20 {
+		synctest.Test(t, func(t *testing.T) {
+			fx := start(t, fakekafka.InMemoryNetwork(), fakekafka.Brokers(2))
+			a := fx.member("a", 1)
+			require.Equal(t, "0:0-2/1", a.fetch(0))
+			req := &kmsg.ShareFetchRequest{
+				Version: 2, GroupID: kmsg.StringPtr("g"), MemberID: &a.ClientID, ShareSessionEpoch: a.epoch,
+				MaxWaitMillis: 60_000, MinBytes: 1, MaxBytes: 1 << 20, MaxRecords: 500, BatchSize: 500,
+			}
+			a.Send(req)
+			synctest.Wait()
+			require.NoError(t, fx.k.Broker(1).Stop())
+			resp := a.Receive(req).(*kmsg.ShareFetchResponse)
+			require.EqualValues(t, fakekafka.NotLeaderOrFollower, resp.Topics[0].Partitions[0].ErrorCode)
+		})
+	}
+}
+
 func TestCoordinatorMovesKeepLocks(t *testing.T) {
 	fx := start(t, fakekafka.Brokers(2))
 	a := fx.partlyAcknowledged()

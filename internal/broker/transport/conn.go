@@ -59,6 +59,8 @@ type Conn struct {
 	survivesSkips atomic.Bool
 
 	closeAfterResponse concurrent.Pointer[string] // if set, the reason to close after the current response
+	closing            chan struct{}              // closed when closeAfterResponse has been set
+	closingOnce        sync.Once
 	closeOnce          sync.Once
 	ctx                context.Context
 	cancel             context.CancelFunc
@@ -67,7 +69,7 @@ type Conn struct {
 }
 
 func newConn(n *Server, l *Listener, nc net.Conn, host string) *Conn {
-	c := &Conn{server: n, Listener: l, nc: nc}
+	c := &Conn{server: n, Listener: l, nc: nc, closing: make(chan struct{})}
 	c.ID, c.Host, c.Blocked = n.set.connIDs.Add(1), host, &BlockedRequest{}
 	c.localAddr, c.RemoteAddr = nc.LocalAddr(), nc.RemoteAddr()
 	c.Requests = n.set.Journal.OpenLog(n.ID, c.ID)
@@ -121,8 +123,10 @@ func (c *Conn) end(err error) {
 	if errors.As(err, &bad) {
 		c.server.set.Log.Warn("bad request, connection closed", "client", c.ClientID(), "remote", c.nc.RemoteAddr().String(), "reason", err.Error()+remedy(err))
 	}
-	switch {
+	switch why := concurrent.Load(&c.closeAfterResponse); {
 	case concurrent.Load(&c.reason) != nil: // already closed, with a reason
+	case why != nil:
+		c.Close(*why)
 	case errors.Is(err, io.EOF):
 		c.Close("the client closed it")
 	default:
@@ -243,33 +247,6 @@ func (c *Conn) aheadReader() {
 		return
 	}
 	c.end(c.loop(f, err))
-}
-
-// drainTimeout limits, in real time, how long a stopping broker waits for clients to read their
-// responses.
-const drainTimeout = time.Second
-
-// CloseAfterResponses closes each connection once its pending response is written. It waits up to
-// drainTimeout for that.
-func CloseAfterResponses(conns []*Conn, why string) {
-	for _, c := range conns {
-		concurrent.Store(&c.closeAfterResponse, &why)
-		if c.state.Load() == stateIdle {
-			c.Close(why)
-		}
-	}
-	if len(conns) == 0 {
-		return
-	}
-	late := time.NewTimer(drainTimeout)
-	defer late.Stop()
-	for _, c := range conns {
-		select {
-		case <-c.done:
-		case <-late.C:
-			return
-		}
-	}
 }
 
 // Close closes the connection, and logs and records why. Only the first call has an effect.

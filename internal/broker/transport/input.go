@@ -5,6 +5,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 	"github.com/fakekafka/fakekafka/internal/run/memnet"
 )
@@ -89,6 +90,16 @@ func (in *input) holdUntil(released <-chan struct{}) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	in.heldBy = released
+}
+
+// blockedBy returns the channel that the current request waits for, or nil.
+func (in *input) blockedBy() <-chan struct{} {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	if in.heldBy == nil || concurrent.Closed(in.heldBy) {
+		return nil
+	}
+	return in.heldBy
 }
 
 // drained reports whether every request written so far has begun and every Produce has finished.

@@ -76,6 +76,9 @@ func OnlyIf[T any](enabled func(T) bool, route func(T, *Request) (protocol.Respo
 type Peer interface {
 	// Done is closed when the broker closes the connection.
 	Done() <-chan struct{}
+	// Closing is closed when a controlled shutdown has moved the leaders. A long poll then responds
+	// if it has a reason to, and otherwise fails.
+	Closing() <-chan struct{}
 	// ReadAhead delivers the next frame or the end of the connection. The receiver must send the
 	// value back into the channel.
 	ReadAhead() chan Frame
