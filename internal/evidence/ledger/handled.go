@@ -42,6 +42,7 @@ type handling struct {
 
 	mu     sync.Mutex
 	polled spans
+	marked bool // a handler has reported a record
 	// handled also has the offsets below excusedTo that held no record when a commit passed them.
 	handled   spans
 	excusedTo int64

@@ -23,6 +23,7 @@ func (r *repeats) add(offset int64, now time.Time) {
 
 // markHandled requires h.mu.
 func (h *handling) markHandled(offset int64, log Log) {
+	h.marked = true
 	s := Span{offset, offset + 1}
 	if !h.handled.contains(offset) {
 		h.handled.add(s)
@@ -43,7 +44,7 @@ func (g *Group) NotHandledOnce() []Finding {
 	all, reported := g.Unhandled(), false
 	for _, h := range g.sortedHandlings() {
 		h.mu.Lock()
-		reported = reported || len(h.handled) > 0
+		reported = reported || h.marked
 		label := fmt.Sprintf("%s-%d", h.tp.Topic, h.tp.Partition)
 		if r := h.repeats; r.reports > 0 {
 			text := fmt.Sprintf("%s: %s handled more than once", label, r.records)

@@ -61,3 +61,10 @@ func TestRepeatsAreBounded(t *testing.T) {
 	require.Len(t, m.w.p.handlings["g"].repeats.records, maxSpans)
 	requireFinding(t, m.NotHandledOnce(), "(2048 repeats in all)")
 }
+
+func TestCommitOverAnEmptyRangeIsNoReport(t *testing.T) {
+	m, _ := fetchedFrom(0)
+	m.w.l.env = compacted{m.w}
+	m.commit(1)
+	requireCannotCheck(t, m.NotHandledOnce(), "orders-0: the group was sent records, but MarkHandled")
+}
