@@ -3,6 +3,7 @@ package assertions
 import (
 	"context"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/segmentio/kafka-go"
@@ -38,6 +39,7 @@ func TestSkipWithoutChangeOfOwner(t *testing.T) {
 		hold := f.g.Hold(fakekafka.Sync)
 		require.NoError(t, f.g.Rebalance())
 		hold.Await(t)
+		synctest.Wait() // until the client has closed the connection of its last fetch
 		f.fill(5)
 		hold.Release()
 		require.Empty(t, poll(cl))
