@@ -92,11 +92,14 @@ func (in *input) holdUntil(released <-chan struct{}) {
 	in.heldBy = released
 }
 
+// blocked reports whether the current request waits for heldBy. It requires in.mu.
+func (in *input) blocked() bool { return in.heldBy != nil && !concurrent.Closed(in.heldBy) }
+
 // blockedBy returns the channel that the current request waits for, or nil.
 func (in *input) blockedBy() <-chan struct{} {
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	if in.heldBy == nil || concurrent.Closed(in.heldBy) {
+	if !in.blocked() {
 		return nil
 	}
 	return in.heldBy
@@ -107,12 +110,8 @@ func (in *input) blockedBy() <-chan struct{} {
 func (in *input) drained() bool {
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	if in.heldBy != nil {
-		select {
-		case <-in.heldBy:
-		default:
-			return true
-		}
+	if in.blocked() {
+		return true
 	}
 	if in.handling {
 		switch in.key {
