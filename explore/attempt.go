@@ -4,43 +4,47 @@ import (
 	"slices"
 	"time"
 
+	"github.com/fakekafka/fakekafka/explore/internal/inject"
+	"github.com/fakekafka/fakekafka/explore/internal/plan"
+	"github.com/fakekafka/fakekafka/explore/internal/report"
+	"github.com/fakekafka/fakekafka/explore/internal/schedule"
 	"github.com/fakekafka/fakekafka/internal/run/bubble"
 )
 
 // try runs a schedule until all of its faults fire, at most attempts times.
-func (s *search) try(schedule Schedule, e effort, attempts int) (res result) {
+func (s *search) try(faults schedule.Schedule, e plan.Effort, attempts int) (res result) {
 	for range attempts {
-		if res = s.runFairly(schedule, e); res.failure != nil || res.cut || res.completes(schedule) {
+		if res = s.runFairly(faults, e); res.Failure != nil || res.Cut || res.Completes(faults) {
 			break
 		}
-		e.anyInstance = true
+		e.AnyInstance = true
 	}
 	return res
 }
 
 // runFairly repeats a run whose failure may be the search's own doing.
-func (s *search) runFairly(schedule Schedule, e effort) result {
+func (s *search) runFairly(faults schedule.Schedule, e plan.Effort) result {
 	s.mu.Lock()
-	e.hold = s.hold
-	known := slices.DeleteFunc(slices.Clone(s.report.Failures), func(f Failure) bool { return !f.timedOut || !f.Confirmed })
+	e.Hold = s.hold
+	known := slices.DeleteFunc(slices.Clone(s.report.Failures), func(f report.Finding) bool { return !f.TimedOut || !f.Confirmed })
 	s.mu.Unlock()
 
 	// Once the application is known to get stuck, waiting for the full limit again proves nothing.
 	if len(known) > 0 {
-		e.wait = s.shortWait()
+		e.Wait = s.shortWait()
 	}
-	res := s.run(schedule, e)
-	if res.limits.wait > 0 && res.timedOut && !res.cut && !slices.ContainsFunc(known, func(f Failure) bool { return f.cause == res.cause() }) {
-		e.wait = 0
-		res = s.run(schedule, e)
+	res := s.run(faults, e)
+	if res.limits.Wait > 0 && res.TimedOut && !res.Cut && !slices.ContainsFunc(known, func(f report.Finding) bool { return f.Signature == res.signature() }) {
+		e.Wait = 0
+		res = s.run(faults, e)
 	}
 
 	// The search cannot stop a timer of the test's own, such as that of require.Eventually.
-	if res.failure != nil && res.failure.heldFor > 0 {
-		e.hold = res.failure.heldFor / 4
-		if res = s.run(schedule, e); res.failure == nil && !res.cut {
+	if res.Failure != nil && res.Failure.HeldFor > 0 {
+		e.Hold = res.Failure.HeldFor / 4
+		if res = s.run(faults, e); res.Failure == nil && !res.Cut {
 			s.mu.Lock()
-			s.hold = e.hold
+			s.hold = e.Hold
 			s.mu.Unlock()
 		}
 	}
@@ -51,54 +55,51 @@ func (s *search) runFairly(schedule Schedule, e effort) result {
 func (s *search) shortWait() time.Duration {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return max(s.recovery, 2*s.baseline.took, s.slowest*3/2)
+	return max(s.recovery, 2*s.baseline.Took, s.slowest*3/2)
 }
 
 // run repeats a run in real time if its bubble freezes.
-func (s *search) run(schedule Schedule, e effort) result {
-	if res := s.runOnce(schedule, e, false); !res.frozen {
+func (s *search) run(faults schedule.Schedule, e plan.Effort) result {
+	if res := s.runOnce(faults, e, false); !res.Frozen {
 		return res
 	}
-	s.t.Logf("explore: a goroutine waits for a mutex, which stops virtual time; repeating %q in real time", schedule)
-	return s.runOnce(schedule, e, true)
+	s.t.Logf("explore: a goroutine waits for a mutex, which stops virtual time; repeating %q in real time", faults)
+	return s.runOnce(faults, e, true)
 }
 
-func (s *search) runOnce(schedule Schedule, e effort, realTime bool) result {
+func (s *search) runOnce(faults schedule.Schedule, e plan.Effort, realTime bool) result {
 	s.mu.Lock()
 	if s.noteHalt(); s.halted != "" {
 		s.mu.Unlock()
-		return result{cut: true}
+		return result{Result: inject.Result{Cut: true}}
 	}
 	s.report.Runs++
 	c := s.config
-	if c.bubble && (realTime || s.freezes.expected(schedule)) {
+	if c.bubble && (realTime || s.freezes.expected(faults)) {
 		c = c.realTime
 		s.report.RealTime++
 	}
 	s.mu.Unlock()
 
-	began := time.Now()
-	p := &plan{c, s.knowledge, c.limitsFor(e, &s.baseline), schedule, e.anyInstance}
 	if c != s.config {
 		bubble.EmptyPools()
 	}
-	res := p.execute(s.ctx, s.t)
-	if c != s.config || res.frozen {
+	res := s.execute(c, faults, e)
+	if c != s.config || res.Frozen {
 		bubble.EmptyPools()
 	}
-	res.effort, res.limits, res.inBubble, res.realTime = e, p.limits, c.bubble, time.Since(began)
 
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	switch s.noteHalt(); {
-	case res.stuck && s.halted == "": // its goroutines cannot be ended and would disturb later runs
+	case res.Stuck && s.halted == "": // its goroutines cannot be ended and would disturb later runs
 		s.halted = "a stuck run"
-	case res.frozen:
-		s.freezes.add(res.fired)
-	case res.leaked:
+	case res.Frozen:
+		s.freezes.add(res.Fired)
+	case res.Leaked:
 		s.report.Leaked++
-	case res.failure == nil && !res.timedOut:
-		s.slowest = max(s.slowest, res.took)
+	case res.Failure == nil && !res.TimedOut:
+		s.slowest = max(s.slowest, res.Baseline.Took)
 	}
 	return res
 }

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/fakekafka/fakekafka/explore/internal/report"
+	"github.com/fakekafka/fakekafka/explore/internal/schedule"
 	"github.com/fakekafka/fakekafka/internal/core"
 )
 
@@ -60,9 +62,9 @@ func (s *search) stopped(tier int) bool {
 		r.Stopped = s.setting("Scenario.MaxFailures")
 	case s.MaxRuns > 0 && r.Runs >= s.MaxRuns:
 		r.Stopped = s.setting("Scenario.MaxRuns")
-	case tier != tierCore && s.CoreOnly:
+	case tier != report.Core && s.CoreOnly:
 		r.Stopped = s.setting("Scenario.CoreOnly")
-	case (tier != tierCore || s.ownTime) && time.Since(s.began) >= s.MaxTime:
+	case (tier != report.Core || s.ownTime) && time.Since(s.began) >= s.MaxTime:
 		r.Stopped = s.setting("Scenario.MaxTime")
 	default:
 		return false
@@ -79,8 +81,8 @@ func (s *search) countCut(tier, n int) {
 }
 
 // cutLong counts the long faults for which there was no time.
-func (s *search) cutLong(left []Schedule) {
-	if s.countCut(tierLong, len(left)); len(left) > 0 && s.report.Stopped == "" {
+func (s *search) cutLong(left []schedule.Schedule) {
+	if s.countCut(report.Long, len(left)); len(left) > 0 && s.report.Stopped == "" {
 		s.report.Stopped = s.setting("Scenario.MaxTime")
 	}
 }
@@ -88,7 +90,7 @@ func (s *search) cutLong(left []Schedule) {
 // inconclusive reports whether the core was cut against the user's will. The command has no test
 // deadline, and its exit code tells a pass from a cut core for whatever reason.
 func (s *search) inconclusive() bool {
-	if s.report.Tiers[tierCore].Cut == 0 {
+	if s.report.Tiers[report.Core].Cut == 0 {
 		return false
 	}
 	if s.console != nil {
@@ -106,7 +108,7 @@ func (s *search) advice() string {
 	if s.report.Stopped != "" {
 		options = append(options, "raise or remove "+s.report.Stopped)
 	}
-	if s.console == nil && !s.bubble && !s.baseline.shortTimers {
+	if s.console == nil && !s.bubble && !s.baseline.ShortTimers {
 		options = append(options, "connect the clients through the adapters, which shorten their timers (docs/clients.md)")
 	}
 	if s.Parallel == 1 {
@@ -117,7 +119,7 @@ func (s *search) advice() string {
 	if s.console == nil && !s.bubble {
 		options = append(options, "add fakekafka.InMemoryNetwork(), which runs the test in a synctest bubble, if the application needs no sockets")
 	}
-	if core := s.report.Tiers[tierCore]; s.console == nil {
+	if core := s.report.Tiers[report.Core]; s.console == nil {
 		text := "raise go test -timeout"
 		if ran := core.Planned - core.Cut; ran > 0 {
 			text += fmt.Sprintf("; the core needs about %s", (core.Elapsed * time.Duration(core.Planned) / time.Duration(ran)).Round(time.Second))

@@ -16,11 +16,10 @@ import (
 	"os"
 	"testing"
 
+	"github.com/fakekafka/fakekafka/explore/internal/report"
+	"github.com/fakekafka/fakekafka/explore/internal/schedule"
 	"github.com/fakekafka/fakekafka/internal/core"
 )
-
-// replayEnv names the environment variable that makes Run and Search run a single schedule.
-const replayEnv = "FAKEKAFKA_REPLAY"
 
 // Run searches the scenario and fails the test if any schedule fails. It also fails the test if no
 // fault could be tried, or if the test's deadline came before the end of the core. The summary, with
@@ -29,20 +28,20 @@ const replayEnv = "FAKEKAFKA_REPLAY"
 // If the environment variable FAKEKAFKA_REPLAY holds a schedule, Run tries only that one.
 func Run(t testing.TB, s Scenario) {
 	t.Helper()
-	judge(t, Search(t, s))
+	requirePass(t, Search(t, s))
 }
 
 // Search is like [Run] but returns the report and does not fail the test for what it finds.
 // It still fails the test if the scenario is invalid or fails without any fault.
 func Search(t testing.TB, s Scenario) *Report {
-	caller, schedule := core.Caller(t), os.Getenv(replayEnv)
+	caller, text := core.Caller(t), os.Getenv(report.ReplayVariable)
 	if t == nil {
 		console := s.console()
-		caller, schedule = console, console.Schedule()
+		caller, text = console, console.Schedule()
 	}
 	caller.Helper()
-	if schedule != "" {
-		return replay(caller, s, schedule)
+	if text != "" {
+		return replay(caller, s, text)
 	}
 	return newSearch(caller, s).explore()
 }
@@ -60,19 +59,19 @@ func (s Scenario) console() core.Console {
 // if the scenario fails, or if a fault never fires because the application no longer has that step.
 func Replay(t testing.TB, s Scenario, schedule string) {
 	t.Helper()
-	judge(t, replay(t, s, schedule))
+	requirePass(t, replay(t, s, schedule))
 }
 
 func replay(t core.Caller, s Scenario, text string) *Report {
 	t.Helper()
-	schedule, err := ParseSchedule(text)
+	faults, err := schedule.Parse(text)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return newSearch(t, s).replay(schedule)
+	return newSearch(t, s).replay(faults)
 }
 
-func judge(t testing.TB, r *Report) {
+func requirePass(t testing.TB, r *Report) {
 	t.Helper()
 	switch {
 	case len(r.Failures) > 0 || r.Inconclusive:

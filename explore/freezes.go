@@ -1,15 +1,19 @@
 package explore
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/fakekafka/fakekafka/explore/internal/schedule"
+)
 
 // freezes remembers what froze a bubble, so that similar schedules go straight to real time.
 type freezes struct {
 	always bool
-	faults []Fault
+	faults []schedule.Fault
 }
 
 // add blames the last fault that fired before a freeze.
-func (z *freezes) add(fired Schedule) {
+func (z *freezes) add(fired schedule.Schedule) {
 	if len(fired) == 0 {
 		z.always = true
 	} else {
@@ -17,8 +21,8 @@ func (z *freezes) add(fired Schedule) {
 	}
 }
 
-func (z *freezes) expected(s Schedule) bool {
-	return z.always || slices.ContainsFunc(s, func(f Fault) bool {
-		return slices.ContainsFunc(z.faults, func(known Fault) bool { return known.Kind == f.Kind && known.Step.API == f.Step.API })
+func (z *freezes) expected(s schedule.Schedule) bool {
+	return z.always || slices.ContainsFunc(s, func(f schedule.Fault) bool {
+		return slices.ContainsFunc(z.faults, func(known schedule.Fault) bool { return known.Kind == f.Kind && known.Step.API == f.Step.API })
 	})
 }

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/fakekafka/fakekafka/explore/internal/report"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
@@ -26,7 +27,7 @@ func (s *search) progress(tier, done, total int) {
 	defer s.mu.Unlock()
 	if done == 0 || time.Since(s.logged) >= progressInterval {
 		s.logged = time.Now()
-		s.status(fmt.Sprintf("%s: %d of %d started, %s so far", tierNames[tier], done+1, total, textfmt.Count(len(s.report.Failures), "failure")))
+		s.status(fmt.Sprintf("%s: %d of %d started, %s so far", report.TierNames[tier], done+1, total, textfmt.Count(len(s.report.Failures), "failure")))
 	}
 }
 

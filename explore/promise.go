@@ -1,12 +1,6 @@
 package explore
 
-import (
-	"errors"
-	"fmt"
-
-	"github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/check/promise"
-)
+import "github.com/fakekafka/fakekafka/explore/internal/judge"
 
 // Guarantee is what an application promises about an output topic.
 type Guarantee string
@@ -40,54 +34,6 @@ type Promise struct {
 	ID string
 }
 
-func (p Promise) validate() error {
-	switch {
-	case p.Topic == "":
-		return errors.New("the topic is empty")
-	case p.Guarantee != AtLeastOnce && p.Guarantee != ExactlyOnce && p.Guarantee != OrderPerKey:
-		return fmt.Errorf("the guarantee %.50q is not %s, %s or %s", p.Guarantee, AtLeastOnce, ExactlyOnce, OrderPerKey)
-	case p.Guarantee == OrderPerKey && p.ID == "key":
-		return errors.New("the key cannot identify a record for order-per-key, because one key has several records")
-	}
-	_, err := promise.ParseIdentity(p.ID)
-	return err
-}
-
-// reference returns the reference for the output of a run without faults.
-func (p Promise) reference(records []fakekafka.Record) (*promise.Reference, error) {
-	identify, _ := promise.ParseIdentity(p.ID) // validate has accepted it
-	ref, err := promise.NewReference(records, identify)
-	if err != nil || p.Guarantee != OrderPerKey {
-		return ref, err
-	}
-	if key, split := promise.SplitKey(records); split {
-		return nil, fmt.Errorf("the records of key %s are in several partitions, so they have no order", key)
-	}
-	return ref, ref.CheckOrdered()
-}
-
-// violation describes how the records break the promise, or returns "". Its first line has no
-// details, because failures are grouped by it.
-func (p Promise) violation(ref *promise.Reference, records []fakekafka.Record) string {
-	broken := func(how, details string) string {
-		return fmt.Sprintf("topic %s breaks the promise %s: %s:%s", printable(p.Topic), p.Guarantee, how, details)
-	}
-	if p.Guarantee == OrderPerKey {
-		if details := ref.Reordered(records); details != "" {
-			return broken("records are out of order", details)
-		}
-		if key, split := promise.SplitKey(records); split {
-			return broken("a key is in several partitions", "\n  - "+key)
-		}
-		return ""
-	}
-	if details := ref.Missing(records); details != "" {
-		return broken("records are missing", details)
-	}
-	if p.Guarantee == ExactlyOnce {
-		if details := ref.Surplus(records); details != "" {
-			return broken("there are too many records", details)
-		}
-	}
-	return ""
+func (p Promise) internal() judge.Promise {
+	return judge.Promise{Topic: p.Topic, Guarantee: judge.Guarantee(p.Guarantee), ID: p.ID}
 }

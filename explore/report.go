@@ -1,13 +1,9 @@
 package explore
 
 import (
-	"cmp"
-	"fmt"
-	"regexp"
-	"strings"
 	"time"
 
-	"github.com/fakekafka/fakekafka/internal/text/textfmt"
+	"github.com/fakekafka/fakekafka/explore/internal/report"
 )
 
 // Report is the result of a search. Each schedule counts in one of Passed, Failed, NotFired and Cut.
@@ -50,8 +46,23 @@ type Report struct {
 	Leaked  int
 	Elapsed time.Duration
 
-	advice      string // for an inconclusive search
-	shortFaults string
+	model *report.Report // has what the fields above do not; may be nil
+}
+
+// Tier is the coverage of one part of the plan.
+type Tier struct {
+	// Name is "core", "long faults", "repeats", "setup requests", "follow-ups" or "combinations".
+	Name string
+	// Planned counts its schedules. Those that are neither Tried nor Cut had a fault that never fired.
+	Planned int
+	// Tried counts the schedules that passed or failed.
+	Tried int
+	// Cut counts the schedules that the budget or the deadline cut.
+	Cut int
+	// Unplanned counts what could not be planned, because single faults were cut: for follow-ups,
+	// those faults, and for combinations, the number that the scenario asks for.
+	Unplanned int
+	Elapsed   time.Duration
 }
 
 // Failure is one way in which the test fails.
@@ -71,104 +82,11 @@ type Failure struct {
 	// Similar lists other schedules that fail in the same way. They are not shrunk or confirmed.
 	Similar []Schedule
 
-	chart               []byte // the document of web.WriteChart, if Scenario.HTMLReport is set
-	cause               string
-	story               string // the faults as they happened
-	test                string
-	command             string // that replays it, if the search is the command's
-	timedOut            bool
-	replays, reproduced int
+	model *report.Finding // has what the fields above do not; may be nil
 }
 
 // String returns the summary, what was not covered, and each failure.
-func (r *Report) String() string {
-	var b strings.Builder
-	b.WriteString(r.summary())
-	for _, f := range r.Failures {
-		b.WriteString("\n\n" + f.String())
-	}
-	return b.String()
-}
-
-// groupTimeline matches the end of a failed group assertion. A report has its own timeline.
-var groupTimeline = regexp.MustCompile(`\ngroup .* · (?s:.*)`)
+func (r *Report) String() string { return r.internal().String() }
 
 // String returns the faults in a sentence, the failed assertion, the timeline and how to replay it.
-func (f Failure) String() string {
-	const messageLines, logLines = 20, 5
-	message := indent(firstLines(located(f.Site, groupTimeline.ReplaceAllString(f.Message, "")), messageLines))
-	if len(f.Schedule) == 0 {
-		return "FAILURE: the test failed without a fault, so it is flaky or keeps state between runs\n" + message
-	}
-	var b strings.Builder
-	fmt.Fprintf(&b, "FAILURE: %s\n%s\n", f.sentence(), message)
-	if f.Timeline != "" {
-		fmt.Fprintf(&b, "  timeline:\n%s\n", indent(f.Timeline))
-	}
-	if len(f.Log) > 0 {
-		fmt.Fprintf(&b, "  log:\n%s\n", indent(firstLines(strings.Join(f.Log[max(0, len(f.Log)-logLines):], "\n"), messageLines)))
-	}
-	if len(f.Similar) > 0 {
-		fmt.Fprintf(&b, "  also fails with: %s\n", summarize(f.Similar))
-	}
-	switch {
-	case f.Confirmed:
-	case f.replays == 0:
-		b.WriteString("  not confirmed: the search ended before a replay\n")
-	default:
-		fmt.Fprintf(&b, "  not confirmed: it failed again in %d of %d replays\n", f.reproduced, f.replays)
-	}
-	if f.command != "" {
-		return b.String() + "  replay: " + f.command
-	}
-	fmt.Fprintf(&b, "  replay: %s=%s go test -run %s\n", replayEnv, textfmt.ShellQuote(f.Schedule.String()), textfmt.ShellQuote(runPattern(f.test)))
-	fmt.Fprintf(&b, "  pin:    explore.Replay(t, scenario, %q)", f.Schedule)
-	return b.String()
-}
-
-func (f Failure) sentence() string { return cmp.Or(f.story, f.Schedule.Describe()) }
-
-// summarize counts schedules by their kinds and APIs.
-func summarize(schedules []Schedule) string {
-	var shapes []string
-	counts := map[string]int{}
-	for _, s := range schedules {
-		shape := s.join(func(f Fault) string { return fmt.Sprintf("%s at %s", f.Kind, f.Step.API) }, " + ")
-		if counts[shape]++; counts[shape] == 1 {
-			shapes = append(shapes, shape)
-		}
-	}
-	for i, shape := range shapes {
-		shapes[i] = fmt.Sprintf("%s (%d)", shape, counts[shape])
-	}
-	return firstFew(shapes, 6)
-}
-
-// runPattern returns the -run pattern that selects exactly one test.
-func runPattern(name string) string {
-	return "^" + strings.ReplaceAll(regexp.QuoteMeta(name), "/", "$/^") + "$"
-}
-
-func located(site, text string) string {
-	if site == "" {
-		return text
-	}
-	return site + ": " + text
-}
-
-func indent(text string) string { return "    " + strings.ReplaceAll(text, "\n", "\n    ") }
-
-func firstLines(text string, n int) string {
-	lines := strings.Split(text, "\n")
-	if len(lines) <= n {
-		return text
-	}
-	return strings.Join(lines[:n], "\n") + "\n… " + textfmt.Count(len(lines)-n, "more line")
-}
-
-func firstFew(parts []string, n int) string {
-	if len(parts) <= n {
-		return strings.Join(parts, ", ")
-	}
-	return fmt.Sprintf("%s and %d more", strings.Join(parts[:n], ", "), len(parts)-n)
-}
+func (f Failure) String() string { return f.internal().String() }

@@ -1,10 +1,6 @@
 package explore
 
 import (
-	"cmp"
-	"errors"
-	"fmt"
-	"slices"
 	"testing"
 	"time"
 
@@ -69,98 +65,4 @@ type Scenario struct {
 	// Parallel is how many runs execute at once, at most 1024. The default is 1, because runs may
 	// share a database.
 	Parallel int
-}
-
-const defaultSeed = 1
-
-// config is a valid scenario with its defaults filled in.
-type config struct {
-	Scenario
-	inMemory bool
-	bubble   bool
-	brokers  int
-	realTime *config // for runs that would freeze a bubble
-	// recovery is the least that a shortened wait allows an application to recover from a fault.
-	recovery time.Duration
-
-	ownTime, ownStall, ownOutage bool // the scenario sets MaxTime, StallLimit and OutageLimit
-}
-
-func configure(s Scenario) (*config, error) {
-	if err := s.validate(); err != nil {
-		return nil, err
-	}
-	run := newInjector(nil, new(recorder))
-	defer run.remove()
-	probe, err := fakekafka.New(s.optionsFor(run)...)
-	if err != nil {
-		return nil, err
-	}
-	defer probe.Close()
-	c := s.withDefaults(probe.InMemory(), probe.InMemory(), len(probe.Addrs()))
-	if c.bubble {
-		c.realTime = s.withDefaults(true, false, c.brokers)
-	}
-	return c, nil
-}
-
-// withDefaults gives an in-memory run the same faults with and without a bubble.
-func (s Scenario) withDefaults(inMemory, bubble bool, brokers int) *config {
-	c := &config{
-		Scenario: s, inMemory: inMemory, bubble: bubble, brokers: brokers, recovery: 5 * time.Second,
-		ownTime: s.MaxTime > 0, ownStall: s.StallLimit > 0, ownOutage: s.OutageLimit > 0,
-	}
-	wait, timeout := 50*time.Second, 2*time.Minute
-	if bubble {
-		wait, timeout = 3*time.Minute, 30*time.Second
-	}
-	delay, outage := 150*time.Millisecond, tcpOutage
-	if inMemory {
-		delay, outage = 6*time.Second, bubbleOutage
-	}
-	if len(c.Faults) == 0 {
-		c.Faults = DefaultFaults()
-	}
-	c.MaxFaults = cmp.Or(c.MaxFaults, 3)
-	c.Combinations = cmp.Or(c.Combinations, 100)
-	c.Seed = cmp.Or(c.Seed, defaultSeed)
-	c.Delay = cmp.Or(c.Delay, delay)
-	c.StallLimit = cmp.Or(c.StallLimit, defaultStall)
-	c.OutageLimit = cmp.Or(c.OutageLimit, outage)
-	c.MaxTime = cmp.Or(c.MaxTime, 2*time.Minute)
-	c.RunTimeout = cmp.Or(c.RunTimeout, timeout)
-	c.Parallel = cmp.Or(c.Parallel, 1)
-	c.Options = slices.Concat([]fakekafka.Option{fakekafka.WaitLimit(wait), fakekafka.Seed(c.Seed)}, s.Options)
-	return c
-}
-
-func (s Scenario) validate() error {
-	switch {
-	case s.Test == nil:
-		return errors.New("Scenario.Test is nil")
-	case s.MaxFaults < 0 || s.MaxFaults > maxScheduleLen:
-		return fmt.Errorf("Scenario.MaxFaults is %d; it must be from 1 to %d", s.MaxFaults, maxScheduleLen)
-	case s.Parallel < 0 || s.Parallel > 1024:
-		return fmt.Errorf("Scenario.Parallel is %d; it must be from 1 to 1024", s.Parallel)
-	case s.MaxRuns < 0 || s.MaxFailures < 0 || s.MaxTime < 0 || s.RunTimeout < 0 || s.Delay < 0 || s.StallLimit < 0 || s.OutageLimit < 0:
-		return errors.New("MaxRuns, MaxFailures, MaxTime, RunTimeout, Delay, StallLimit and OutageLimit must not be negative")
-	}
-	for _, p := range s.Promises {
-		if err := p.validate(); err != nil {
-			return fmt.Errorf("the promise for topic %.100q: %w", p.Topic, err)
-		}
-	}
-	for _, k := range s.Faults {
-		if err := k.validate(); err != nil {
-			return fmt.Errorf("Scenario.Faults: %w", err)
-		}
-	}
-	return nil
-}
-
-// allows reports whether the search may inject a kind of fault at a visited step.
-func (c *config) allows(k Kind, v visit) bool {
-	spec := k.spec()
-	return slices.Contains(c.Faults, k) && c.brokers >= spec.minBrokers && spec.applies(v) &&
-		(c.Filter == nil || c.Filter(Fault{k, v.Step}))
 }

@@ -1,13 +1,7 @@
 package explore
 
 import (
-	"errors"
-	"fmt"
-	"net/url"
-	"slices"
-	"strconv"
-	"strings"
-
+	"github.com/fakekafka/fakekafka/explore/internal/schedule"
 	"github.com/fakekafka/fakekafka/fakekafka"
 )
 
@@ -25,38 +19,7 @@ type Step struct {
 }
 
 // String returns the step as PROCESS/API/RESOURCE#OCCURRENCE, with URL-escaped names.
-func (s Step) String() string {
-	text := url.QueryEscape(s.Process) + "/" + s.API.String()
-	if s.Resource != "" {
-		text += "/" + url.QueryEscape(s.Resource)
-	}
-	return text + "#" + strconv.Itoa(s.Occurrence)
-}
-
-// phrase returns the step as in "2nd OffsetCommit (billing)".
-func (s Step) phrase() string {
-	suffix := "th"
-	if n := s.Occurrence; n%10 >= 1 && n%10 <= 3 && n%100/10 != 1 {
-		suffix = [...]string{"st", "nd", "rd"}[n%10-1]
-	}
-	what := s.API.String()
-	if s.API == fakekafka.External {
-		what = "call"
-	}
-	text := fmt.Sprintf("%d%s %s", s.Occurrence, suffix, what)
-	if s.Resource != "" {
-		text += " (" + printable(s.Resource) + ")"
-	}
-	return text
-}
-
-// printable quotes a name if it could disturb the layout of a report.
-func printable(name string) string {
-	if quoted := strconv.Quote(name); quoted[1:len(quoted)-1] != name {
-		return quoted
-	}
-	return name
-}
+func (s Step) String() string { return s.internal().String() }
 
 // Fault is one kind of fault at one step.
 type Fault struct {
@@ -65,96 +28,37 @@ type Fault struct {
 }
 
 // String returns the fault as KIND:STEP.
-func (f Fault) String() string { return string(f.Kind) + ":" + f.Step.String() }
+func (f Fault) String() string { return f.internal().String() }
 
 // Describe returns a sentence such as "worker crashed after its 2nd OffsetCommit (billing)".
-func (f Fault) Describe() string {
-	spec := f.Kind.spec()
-	if spec == nil {
-		return f.String()
-	}
-	sentence := spec.sentence
-	if f.Step.API == fakekafka.External && spec.external != "" {
-		sentence = spec.external
-	}
-	return strings.NewReplacer(
-		"{process}", printable(f.Step.Process),
-		"{step}", f.Step.phrase(),
-		"{error}", retriableErrors[f.Step.API].String(),
-	).Replace(sentence)
-}
+func (f Fault) Describe() string { return f.internal().Describe() }
 
 // Schedule is the faults of one run. Each fires when its step occurs.
 type Schedule []Fault
 
-const maxScheduleLen = 16
-
 // String returns the form that [Replay] and [ParseSchedule] accept.
-func (s Schedule) String() string { return s.join(Fault.String, ",") }
+func (s Schedule) String() string { return s.internal().String() }
 
 // Describe returns the faults as a sentence.
-func (s Schedule) Describe() string { return s.join(Fault.Describe, ", and ") }
-
-func (s Schedule) join(text func(Fault) string, separator string) string {
-	parts := make([]string, len(s))
-	for i, f := range s {
-		parts[i] = text(f)
-	}
-	return strings.Join(parts, separator)
-}
-
-// key is equal for schedules with the same faults in any order.
-func (s Schedule) key() string {
-	return strings.Join(slices.Sorted(strings.SplitSeq(s.String(), ",")), ",")
-}
-
-func (s Schedule) hasStep(step Step) bool {
-	return slices.ContainsFunc(s, func(f Fault) bool { return f.Step == step })
-}
+func (s Schedule) Describe() string { return s.internal().Describe() }
 
 // ParseSchedule parses up to 16 faults separated by commas, such as
 // "crash-after:worker/OffsetCommit/billing#2".
 func ParseSchedule(text string) (Schedule, error) {
-	var s Schedule
-	for part := range strings.SplitSeq(text, ",") {
-		f, err := parseFault(strings.TrimSpace(part))
-		switch {
-		case err != nil:
-			return nil, fmt.Errorf("explore: invalid fault %.200q: %w", part, err)
-		case s.hasStep(f.Step):
-			return nil, fmt.Errorf("explore: the schedule has two faults at step %.200s", f.Step)
-		case len(s) == maxScheduleLen:
-			return nil, fmt.Errorf("explore: the schedule has more than %d faults", maxScheduleLen)
-		}
-		s = append(s, f)
-	}
-	return s, nil
+	s, err := schedule.Parse(text)
+	return publicSchedule(s), err
 }
 
-func parseFault(text string) (f Fault, err error) {
-	kind, rest, _ := strings.Cut(text, ":")
-	rest, occurrence, _ := strings.Cut(rest, "#")
-	process, rest, _ := strings.Cut(rest, "/")
-	api, resource, _ := strings.Cut(rest, "/")
-	f.Step.Occurrence, err = strconv.Atoi(occurrence)
-	if err != nil || f.Step.Occurrence < 1 || process == "" {
-		return f, errors.New("want KIND:PROCESS/API/RESOURCE#N, such as crash-after:worker/OffsetCommit/billing#2")
-	}
-	f.Kind = Kind(kind)
-	if err = f.Kind.validate(); err != nil {
-		return f, err
-	}
-	if f.Step.Process, err = url.QueryUnescape(process); err != nil {
-		return f, err
-	}
-	if f.Step.Resource, err = url.QueryUnescape(resource); err != nil {
-		return f, err
-	}
-	for key := fakekafka.External; key < 256; key++ {
-		if key != fakekafka.AnyAPI && key.String() == api {
-			f.Step.API = key
-			return f, nil
-		}
-	}
-	return f, fmt.Errorf("unknown API %.50q", api)
+func (s Step) internal() schedule.Step { return schedule.Step(s) }
+
+func (f Fault) internal() schedule.Fault {
+	return schedule.Fault{Kind: f.Kind.internal(), Step: f.Step.internal()}
 }
+
+func (s Schedule) internal() schedule.Schedule { return convert(s, Fault.internal) }
+
+func publicStep(s schedule.Step) Step { return Step(s) }
+
+func publicFault(f schedule.Fault) Fault { return Fault{publicKind(f.Kind), publicStep(f.Step)} }
+
+func publicSchedule(s schedule.Schedule) Schedule { return convert(s, publicFault) }

@@ -11,6 +11,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/fakekafka/fakekafka/explore/internal/judge"
+	"github.com/fakekafka/fakekafka/explore/internal/plan"
+	"github.com/fakekafka/fakekafka/explore/internal/report"
+	"github.com/fakekafka/fakekafka/explore/internal/schedule"
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/run/bubble"
 )
@@ -18,33 +22,22 @@ import (
 // replayAttempts is how often Replay runs a schedule whose faults do not all fire.
 const replayAttempts = 5
 
-// The tiers of the plan, as indexes of Report.Tiers.
-const (
-	tierCore = iota
-	tierLong
-	tierRepeats
-	tierSetup
-	tierFollowUps
-	tierCombinations
-)
-
-var tierNames = [...]string{"core", "long faults", "repeats", "setup requests", "follow-ups", "combinations"}
-
 // search runs the schedules of one scenario. It orders the plan and owns the budget. An injector
 // runs each schedule.
 type search struct {
 	*config
-	knowledge
-	t       core.Caller
-	console core.Console    // nil under go test
-	ctx     context.Context // ends at the test's deadline, or when the command is interrupted
-	cancel  func()
-	began   time.Time
+	baseline plan.Baseline
+	judge    *judge.Judge
+	t        core.Caller
+	console  core.Console    // nil under go test
+	ctx      context.Context // ends at the test's deadline, or when the command is interrupted
+	cancel   func()
+	began    time.Time
 
 	triage sync.Mutex // serializes shrinking and confirming
 
 	mu        sync.Mutex
-	report    Report
+	report    report.Report
 	tried     map[uint64]outcome   // by hash of the schedule
 	outlasted map[uint64]outlasted // by hash of the schedule
 	confirmed int
@@ -79,64 +72,65 @@ func newSearch(t core.Caller, scenario Scenario) *search {
 	s := &search{config: c, t: t, began: time.Now(), logged: time.Now(), tried: map[uint64]outcome{}, outlasted: map[uint64]outlasted{}}
 	s.console, _ = t.(core.Console)
 	s.ctx, s.cancel = contextOf(t)
+	s.judge = judge.New(convert(c.Promises, Promise.internal), s.setting)
 	return s
 }
 
 // harvest is what the single faults that passed leave for later tiers.
 type harvest struct {
-	urgent, others []Schedule // follow-ups
-	long           []Schedule // stalls and outages that were shorter than their limit
-	survivor       survivor
+	urgent, others []schedule.Schedule // follow-ups
+	long           []schedule.Schedule // stalls and outages that were shorter than their limit
+	survivor       plan.Survivor
 	done           bool // the single fault has run
 }
 
 func (s *search) explore() *Report {
 	s.t.Helper()
 	defer s.cancel()
-	plan := s.planSingles(s.learn(), &s.baseline)
-	if s.baseline.exclusive && s.Parallel > 1 {
+	singles := s.planner.Singles(s.learn(), &s.baseline)
+	if s.baseline.Exclusive && s.Parallel > 1 {
 		s.Parallel = 1
 		s.t.Log("explore: Scenario.Parallel is ignored, because sarama shares channels between bubbles")
 	}
-	s.report.Equivalent = plan.equivalent
-	for _, k := range s.Faults {
-		if !plan.applicable[k] {
+	s.report.Equivalent = singles.Equivalent
+	for _, k := range s.planner.Faults {
+		if !singles.Applicable[k] {
 			s.report.Inapplicable = append(s.report.Inapplicable, k)
 		}
 	}
-	for _, name := range tierNames {
-		s.report.Tiers = append(s.report.Tiers, Tier{Name: name})
+	for _, name := range report.TierNames {
+		s.report.Tiers = append(s.report.Tiers, report.Tier{Name: name})
 	}
 
-	core := s.singleFaults(tierCore, plan.core)
-	s.list(tierCore, s.unclaimed(core, func(h harvest) []Schedule { return h.urgent }))
+	core := s.singleFaults(report.Core, singles.Core)
+	s.list(report.Core, s.unclaimed(core, func(h harvest) []schedule.Schedule { return h.urgent }))
 	s.report.Inconclusive = s.inconclusive()
 
 	// Long faults find more than repeats do, but must leave them half of the time.
-	long := s.longFaults(collect(core, func(h harvest) []Schedule { return h.long }), s.MaxTime/2)
-	later := slices.Concat(s.singleFaults(tierRepeats, plan.repeats), s.singleFaults(tierSetup, plan.setup))
+	long := s.longFaults(collect(core, func(h harvest) []schedule.Schedule { return h.long }), s.MaxTime/2)
+	later := slices.Concat(s.singleFaults(report.Repeats, singles.Repeats), s.singleFaults(report.Setup, singles.Setup))
 	if all := slices.Concat(core, later); s.MaxFaults > 1 {
-		s.list(tierFollowUps, slices.Concat(
-			s.unclaimed(later, func(h harvest) []Schedule { return h.urgent }),
-			s.unclaimed(all, func(h harvest) []Schedule { return h.others })))
+		s.list(report.FollowUps, slices.Concat(
+			s.unclaimed(later, func(h harvest) []schedule.Schedule { return h.urgent }),
+			s.unclaimed(all, func(h harvest) []schedule.Schedule { return h.others })))
 		s.combine(all)
 	}
 	s.cutLong(s.longFaults(long, s.MaxTime))
 	return s.finish()
 }
 
-func (s *search) singleFaults(tier int, singles []Schedule) []harvest {
+func (s *search) singleFaults(tier int, singles []schedule.Schedule) []harvest {
 	s.t.Helper()
 	all := make([]harvest, len(singles))
 	s.phase(tier, len(singles), slices.Values(singles), func(i int, res result) {
 		h := &all[i]
-		if h.done = !res.cut; res.failure != nil || !res.completes(singles[i]) {
+		if h.done = !res.Cut; res.Failure != nil || !res.Completes(singles[i]) {
 			return
 		}
-		f := res.fired[0]
-		h.urgent, h.others = s.followUps(f, res.visits)
-		if !f.Kind.isOutage() {
-			h.survivor = survivor{f, s.sample(rand.New(rand.NewPCG(s.Seed, hash(singles[i]))), res.visits)}
+		f := res.Fired[0]
+		h.urgent, h.others = s.planner.FollowUps(f, res.Visits)
+		if !f.Kind.IsOutage() {
+			h.survivor = plan.Survivor{Fault: f, Next: s.planner.Sample(rand.New(rand.NewPCG(s.Seed, hash(singles[i]))), res.Visits)}
 		}
 		if s.wasAbridged(res) {
 			h.long = singles[i : i+1]
@@ -147,20 +141,20 @@ func (s *search) singleFaults(tier int, singles []Schedule) []harvest {
 
 // wasAbridged reports whether a fault of the run ended at less than its full length.
 func (s *search) wasAbridged(res result) bool {
-	full := s.limitsFor(effort{full: true, hold: res.effort.hold}, &s.baseline)
-	return slices.ContainsFunc(res.outlasted, func(f Fault) bool { return res.limits.of(f.Kind) < full.of(f.Kind) })
+	full := s.timing.Limits(plan.Effort{Full: true, Hold: res.effort.Hold}, &s.baseline)
+	return slices.ContainsFunc(res.Outlasted, func(f schedule.Fault) bool { return res.limits.Of(f.Kind) < full.Of(f.Kind) })
 }
 
 // longFaults tries the schedules that can end within the budget, and returns the others.
-func (s *search) longFaults(schedules []Schedule, budget time.Duration) (left []Schedule) {
+func (s *search) longFaults(schedules []schedule.Schedule, budget time.Duration) (left []schedule.Schedule) {
 	s.t.Helper()
-	full := s.limitsFor(effort{full: true}, &s.baseline)
-	s.phase(tierLong, len(schedules), func(yield func(Schedule) bool) {
+	full := s.timing.Limits(plan.Effort{Full: true}, &s.baseline)
+	s.phase(report.Long, len(schedules), func(yield func(schedule.Schedule) bool) {
 		for i, one := range schedules {
-			if s.stopped(tierLong) {
+			if s.stopped(report.Long) {
 				left = append(left, schedules[i:]...)
 				return
-			} else if time.Since(s.began)+full.of(one[0].Kind) > budget {
+			} else if time.Since(s.began)+full.Of(one[0].Kind) > budget {
 				left = append(left, one)
 			} else if !yield(one) {
 				return
@@ -172,23 +166,23 @@ func (s *search) longFaults(schedules []Schedule, budget time.Duration) (left []
 
 func (s *search) combine(singles []harvest) {
 	s.t.Helper()
-	var survivors []survivor
+	var survivors []plan.Survivor
 	for _, h := range singles {
-		if len(h.survivor.next) > 0 {
+		if len(h.survivor.Next) > 0 {
 			survivors = append(survivors, h.survivor)
 		}
 		if !h.done {
-			s.report.Tiers[tierFollowUps].Unplanned++
+			s.report.Tiers[report.FollowUps].Unplanned++
 		}
 	}
-	if s.Combinations > 0 && s.report.Tiers[tierFollowUps].Unplanned > 0 {
-		s.report.Tiers[tierCombinations].Unplanned = s.Combinations
+	if s.Combinations > 0 && s.report.Tiers[report.FollowUps].Unplanned > 0 {
+		s.report.Tiers[report.Combinations].Unplanned = s.Combinations
 		return
 	}
-	s.phase(tierCombinations, s.Combinations, s.combinations(survivors, s.claim), nil)
+	s.phase(report.Combinations, s.Combinations, s.planner.Combine(survivors, s.claim), nil)
 }
 
-func collect(from []harvest, part func(harvest) []Schedule) (all []Schedule) {
+func collect(from []harvest, part func(harvest) []schedule.Schedule) (all []schedule.Schedule) {
 	for _, h := range from {
 		all = append(all, part(h)...)
 	}
@@ -196,48 +190,53 @@ func collect(from []harvest, part func(harvest) []Schedule) (all []Schedule) {
 }
 
 // unclaimed returns the new schedules among the follow-ups.
-func (s *search) unclaimed(from []harvest, part func(harvest) []Schedule) []Schedule {
-	return slices.DeleteFunc(collect(from, part), func(pair Schedule) bool { return s.MaxFaults == 1 || !s.claim(pair) })
+func (s *search) unclaimed(from []harvest, part func(harvest) []schedule.Schedule) []schedule.Schedule {
+	return slices.DeleteFunc(collect(from, part), func(pair schedule.Schedule) bool { return s.MaxFaults == 1 || !s.claim(pair) })
 }
 
-func (s *search) replay(schedule Schedule) *Report {
+func (s *search) replay(faults schedule.Schedule) *Report {
 	s.t.Helper()
 	defer s.cancel()
 	s.learn()
-	s.status("replaying " + schedule.String())
+	s.status("replaying " + faults.String())
 	// The search may have found the failure with either length.
-	res := s.try(schedule, effort{}, replayAttempts)
-	if res.failure == nil && s.wasAbridged(res) {
-		res = s.try(schedule, effort{full: true}, replayAttempts)
+	res := s.try(faults, plan.Effort{}, replayAttempts)
+	if res.Failure == nil && s.wasAbridged(res) {
+		res = s.try(faults, plan.Effort{Full: true}, replayAttempts)
 	}
-	s.count(&Tier{}, schedule, res)
-	if res.failure != nil {
-		s.report.Failures = []Failure{s.confirm(res)}
+	s.count(&report.Tier{}, faults, res)
+	if res.Failure != nil {
+		s.report.Failures = []report.Finding{s.confirm(res)}
 	}
 	return s.finish()
 }
 
 func (s *search) finish() *Report {
 	s.t.Helper()
-	report := s.report
-	report.Elapsed, report.Stopped = time.Since(s.began), cmp.Or(s.halted, report.Stopped)
-	report.shortFaults = s.shortFaultsText()
-	if report.Inconclusive {
-		report.advice = s.advice()
+	r := s.report
+	r.Elapsed, r.Stopped = time.Since(s.began), cmp.Or(s.halted, r.Stopped)
+	r.ShortFaults = s.shortFaultsText()
+	if r.Inconclusive {
+		r.Advice = s.advice()
 	}
-	if err := s.saveHTML(&report); err != nil {
-		s.t.Fatalf("explore: cannot write the HTML report: %v\n%s", err, &report)
+	if s.console != nil {
+		r.Notes = append(r.Notes, s.console.Notes()...)
 	}
-	return &report
+	if s.HTMLReport != "" {
+		if err := r.SaveHTML(s.HTMLReport, s.t.Name()); err != nil {
+			s.t.Fatalf("explore: cannot write the HTML report: %v\n%s", err, &r)
+		}
+	}
+	return publicReport(&r)
 }
 
-func (s *search) list(tier int, schedules []Schedule) {
+func (s *search) list(tier int, schedules []schedule.Schedule) {
 	s.t.Helper()
 	s.phase(tier, len(schedules), slices.Values(schedules), nil)
 }
 
 // phase tries up to total schedules of a tier. It calls done, if it is not nil, with each result.
-func (s *search) phase(tier, total int, schedules iter.Seq[Schedule], done func(i int, res result)) {
+func (s *search) phase(tier, total int, schedules iter.Seq[schedule.Schedule], done func(i int, res result)) {
 	s.t.Helper()
 	began := time.Now()
 	var wg sync.WaitGroup
@@ -250,11 +249,11 @@ func (s *search) phase(tier, total int, schedules iter.Seq[Schedule], done func(
 	defer stop()
 	for i := 0; ; i++ {
 		slots <- struct{}{}
-		schedule, ok := next()
+		faults, ok := next()
 		if !ok {
 			return
 		}
-		if tier != tierLong && s.stopped(tier) { // longFaults has checked
+		if tier != report.Long && s.stopped(tier) { // longFaults has checked
 			s.countCut(tier, total-i)
 			return
 		}
@@ -262,12 +261,12 @@ func (s *search) phase(tier, total int, schedules iter.Seq[Schedule], done func(
 		wg.Go(func() {
 			defer func() { <-slots }()
 			attempts := 1
-			if len(schedule) == 1 || tier == tierCore { // its step did occur once, so it deserves a second chance
+			if len(faults) == 1 || tier == report.Core { // its step did occur once, so it deserves a second chance
 				attempts = 2
 			}
-			res := s.try(schedule, effort{full: tier == tierLong}, attempts)
-			s.count(&s.report.Tiers[tier], schedule, res)
-			if res.failure != nil {
+			res := s.try(faults, plan.Effort{Full: tier == report.Long}, attempts)
+			s.count(&s.report.Tiers[tier], faults, res)
+			if res.Failure != nil {
 				s.investigate(res)
 			}
 			if done != nil {
@@ -278,43 +277,43 @@ func (s *search) phase(tier, total int, schedules iter.Seq[Schedule], done func(
 }
 
 // count adds the outcome of a schedule to the report.
-func (s *search) count(tier *Tier, schedule Schedule, res result) {
+func (s *search) count(tier *report.Tier, faults schedule.Schedule, res result) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	tier.Planned++
 	switch {
-	case res.failure != nil:
-		s.tried[hash(schedule)] = failed
+	case res.Failure != nil:
+		s.tried[hash(faults)] = failed
 		s.report.Failed++
 		tier.Tried++
-	case res.cut:
+	case res.Cut:
 		s.report.Cut++
 		tier.Cut++
-	case res.completes(schedule):
-		s.tried[hash(schedule)] = passed
+	case res.Completes(faults):
+		s.tried[hash(faults)] = passed
 		s.report.Passed++
 		tier.Tried++
 		if !res.inBubble {
-			s.noteOutlasted(schedule, res)
+			s.noteOutlasted(faults, res)
 		}
 	default:
-		s.report.NotFired = append(s.report.NotFired, schedule)
+		s.report.NotFired = append(s.report.NotFired, faults)
 	}
 }
 
 // claim reports whether a schedule is new and has no fault that already fails by itself.
-func (s *search) claim(schedule Schedule) bool {
+func (s *search) claim(faults schedule.Schedule) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.tried[hash(schedule)] != 0 || slices.ContainsFunc(schedule, func(f Fault) bool { return s.tried[hash(Schedule{f})] == failed }) {
+	if s.tried[hash(faults)] != 0 || slices.ContainsFunc(faults, func(f schedule.Fault) bool { return s.tried[hash(schedule.Schedule{f})] == failed }) {
 		return false
 	}
-	s.tried[hash(schedule)] = claimed
+	s.tried[hash(faults)] = claimed
 	return true
 }
 
-func hash(s Schedule) uint64 {
+func hash(s schedule.Schedule) uint64 {
 	h := fnv.New64a()
-	h.Write([]byte(s.key()))
+	h.Write([]byte(s.Key()))
 	return h.Sum64()
 }

@@ -1,10 +1,11 @@
 package explore
 
 import (
-	"regexp"
 	"slices"
-	"strings"
 	"time"
+
+	"github.com/fakekafka/fakekafka/explore/internal/report"
+	"github.com/fakekafka/fakekafka/explore/internal/schedule"
 )
 
 // confirmations is how many replays in a row must fail to confirm a failure.
@@ -16,9 +17,9 @@ func (s *search) investigate(res result) {
 	s.triage.Lock()
 	defer s.triage.Unlock()
 	// Only this function changes Failures, so it may read them without s.mu.
-	cause := res.cause()
-	i := slices.IndexFunc(s.report.Failures, func(f Failure) bool { return f.cause == cause })
-	found := Failure{Schedule: res.fired}
+	cause := res.signature()
+	i := slices.IndexFunc(s.report.Failures, func(f report.Finding) bool { return f.Signature == cause })
+	found := report.Finding{Schedule: res.Fired}
 	if i < 0 || !s.report.Failures[i].Confirmed {
 		s.status("shrinking and confirming a failure: " + res.story())
 		res = s.shrink(res)
@@ -37,7 +38,7 @@ func (s *search) investigate(res result) {
 		return
 	}
 	known := &s.report.Failures[i]
-	if found.reproduced > known.reproduced {
+	if found.Reproduced > known.Reproduced {
 		found.Similar = known.Similar
 		*known, found = found, *known
 	}
@@ -49,53 +50,47 @@ func (s *search) investigate(res result) {
 // shrink removes faults until each remaining one is needed. It also tries the empty schedule,
 // which exposes a test that is flaky or keeps state between runs.
 func (s *search) shrink(res result) result {
-	for i := 0; i < len(res.fired) && s.canRepeat(res); i++ {
-		fewer := slices.Delete(slices.Clone(res.fired), i, i+1)
+	for i := 0; i < len(res.Fired) && s.canRepeat(res); i++ {
+		fewer := slices.Delete(slices.Clone(res.Fired), i, i+1)
 		s.mu.Lock()
 		survived := s.tried[hash(fewer)] == passed
 		s.mu.Unlock()
-		if survived && res.timedOut && !res.inBubble { // it could only fail because of the shorter wait
+		if survived && res.TimedOut && !res.inBubble { // it could only fail because of the shorter wait
 			continue
 		}
-		if smaller := s.rerun(fewer, res); smaller.cause() == res.cause() {
+		if smaller := s.rerun(fewer, res); smaller.signature() == res.signature() {
 			res, i = smaller, -1
 		}
 	}
 	return res
 }
 
-func (s *search) confirm(res result) Failure {
-	f := Failure{
-		Schedule: res.fired, Site: res.failure.site, Message: res.failure.text, Timeline: res.timeline, Log: res.logs,
-		cause: res.cause(), story: res.story(), test: s.t.Name(), chart: res.chart, timedOut: res.timedOut,
-	}
-	if s.console != nil {
-		f.command = s.console.ReplayCommand(f.Schedule.String())
-	}
+func (s *search) confirm(res result) report.Finding {
+	f := s.finding(res)
 	for range confirmations {
 		if !s.canRepeat(res) {
 			break
 		}
-		if again := s.rerun(f.Schedule, res); !again.cut {
-			f.replays++
-			if again.cause() == f.cause {
-				f.reproduced++
+		if again := s.rerun(f.Schedule, res); !again.Cut {
+			f.Replays++
+			if again.signature() == f.Signature {
+				f.Reproduced++
 			}
 		}
 	}
-	f.Confirmed = f.reproduced == confirmations
+	f.Confirmed = f.Reproduced == confirmations
 	return f
 }
 
 // stabilize handles a failure that depends on a race between a client's last retry and a commit.
 // A crash after that commit loses the effect whichever wins.
-func (s *search) stabilize(flaky Failure, res result) Failure {
-	if len(res.fired) != 1 || s.MaxFaults == 1 || !s.canRepeat(res) {
+func (s *search) stabilize(flaky report.Finding, res result) report.Finding {
+	if len(res.Fired) != 1 || s.MaxFaults == 1 || !s.canRepeat(res) {
 		return flaky
 	}
-	if urgent, _ := s.followUps(res.fired[0], res.visits); len(urgent) > 0 {
-		if again := s.rerun(urgent[0], res); again.cause() == res.cause() {
-			if f := s.confirm(again); f.reproduced > flaky.reproduced {
+	if urgent, _ := s.planner.FollowUps(res.Fired[0], res.Visits); len(urgent) > 0 {
+		if again := s.rerun(urgent[0], res); again.signature() == res.signature() {
+			if f := s.confirm(again); f.Reproduced > flaky.Reproduced {
 				return f
 			}
 		}
@@ -105,45 +100,20 @@ func (s *search) stabilize(flaky Failure, res result) Failure {
 
 // rerun runs a schedule with the limits of a failed run. If that one has shown that the
 // application gets stuck, the rerun does not wait as long again.
-func (s *search) rerun(schedule Schedule, like result) result {
+func (s *search) rerun(faults schedule.Schedule, like result) result {
 	e := like.effort
-	if like.timedOut {
-		e.wait = s.shortWait()
+	if like.TimedOut {
+		e.Wait = s.shortWait()
 	}
-	return s.run(schedule, e)
+	return s.run(faults, e)
 }
 
 // canRepeat reports whether the budget allows another run like this one. The default budget always
 // does, and quick runs are always allowed.
 func (s *search) canRepeat(res result) bool {
 	took := res.realTime
-	if res.timedOut && !res.inBubble {
-		took = min(took, s.baseline.took+s.shortWait())
+	if res.TimedOut && !res.inBubble {
+		took = min(took, s.baseline.Took+s.shortWait())
 	}
 	return !s.ownTime || took < max(time.Second, s.MaxTime/10) || time.Since(s.began)+took < s.MaxTime
-}
-
-// story describes the faults of a run, with the crash in which a stall ended.
-func (r result) story() string {
-	return r.fired.join(func(f Fault) string {
-		if slices.Contains(r.overtook, f) {
-			return f.Describe() + ", a commit overtook it, and " + printable(f.Step.Process) + " crashed"
-		}
-		return f.Describe()
-	}, ", and ")
-}
-
-var variablePart = regexp.MustCompile(`"(\\.|[^"\\])*"|0x[0-9a-f]+|([0-9.]+([nµm]?s|m|h))+|[0-9]+`)
-
-// cause identifies how a run failed: by the assertion's line, or else by the first line of the
-// message without its names and numbers. It is empty if the run did not fail.
-func (r result) cause() string {
-	switch {
-	case r.failure == nil:
-		return ""
-	case r.failure.site != "":
-		return r.failure.site
-	}
-	first, _, _ := strings.Cut(r.failure.text, "\n")
-	return "message: " + variablePart.ReplaceAllString(first, "_")
 }

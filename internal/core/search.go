@@ -85,4 +85,6 @@ type Console interface {
 	ReplayCommand(schedule string) string
 	// Setting returns the flag for a setting such as "Scenario.MaxTime", for use in messages.
 	Setting(name string) string
+	// Notes returns lines for the report about what the search cannot show with its settings.
+	Notes() []string
 }

@@ -73,7 +73,7 @@ var mayImport = map[string][]string{
 	"internal/check/timeline":     {"groups", "internal/broker", "internal/text/display", "internal/text/textfmt"},
 	"internal/adaptertest":        {"fakekafka"},
 	"external":                    {"fakekafka", "internal/run/bubble"},
-	"explore":                     {"fakekafka", "internal/broker/datadir", "internal/check/promise", "internal/core", "internal/kafka/wire", "internal/run/bubble", "internal/schemas", "internal/text/textfmt", "web"},
+	"explore":                     {"fakekafka", "internal/core", "internal/run/bubble", "internal/text/textfmt"}, // exploreImports has the rows of the packages below it
 	"internal/check/promise":      {"fakekafka", "internal/schemas"},
 	"internal/run/bubble":         {},
 	"internal/run/supervisor":     {},

@@ -1,0 +1,35 @@
+package explore
+
+import (
+	"time"
+
+	"github.com/fakekafka/fakekafka/explore/internal/inject"
+	"github.com/fakekafka/fakekafka/explore/internal/judge"
+	"github.com/fakekafka/fakekafka/explore/internal/plan"
+	"github.com/fakekafka/fakekafka/explore/internal/schedule"
+)
+
+// result is the outcome of one run.
+type result struct {
+	inject.Result
+	judged   *judge.Run
+	effort   plan.Effort
+	limits   plan.Limits
+	inBubble bool
+	realTime time.Duration // that it took
+}
+
+// execute connects the injector and the judge of one run.
+func (s *search) execute(c *config, faults schedule.Schedule, e plan.Effort) result {
+	began := time.Now()
+	res := result{judged: s.judge.NewRun(), effort: e, limits: c.timing.Limits(e, &s.baseline), inBubble: c.bubble}
+	run := &inject.Config{
+		Options: c.Options, Test: c.Test, Finish: res.judged.Finish,
+		Schedule: faults, Limits: res.limits, Baseline: s.baseline, AnyInstance: e.AnyInstance,
+		Brokers: c.planner.Brokers, InMemory: c.timing.InMemory, Bubble: c.bubble, Parallel: c.Parallel > 1,
+		Chart: c.HTMLReport != "", RunTimeout: c.RunTimeout, Recovery: c.recovery,
+	}
+	res.Result = run.Execute(s.ctx, s.t)
+	res.realTime = time.Since(began)
+	return res
+}

@@ -1,0 +1,45 @@
+package inject
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"sync"
+
+	"github.com/fakekafka/fakekafka/internal/broker/datadir"
+)
+
+// dataCopy is one cluster's copy of the scenario's data directory.
+type dataCopy struct {
+	mu   sync.Mutex
+	root string
+}
+
+// DataDir copies the configured directory, which need not exist, and returns the copy.
+func (c *dataCopy) DataDir(configured string) (string, error) {
+	root, err := os.MkdirTemp("", "explore")
+	if err != nil {
+		return "", err
+	}
+	c.mu.Lock()
+	c.root = root
+	c.mu.Unlock()
+	dir := filepath.Join(root, "data")
+	if _, err := os.Stat(configured); errors.Is(err, fs.ErrNotExist) {
+		return dir, nil
+	}
+	if err := datadir.Copy(dir, configured); err != nil {
+		return "", fmt.Errorf("DataDir(%q): cannot copy it for a run: %w", configured, err)
+	}
+	return dir, nil
+}
+
+func (c *dataCopy) remove() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.root != "" {
+		_ = os.RemoveAll(c.root) // it is in the temporary directory
+	}
+}

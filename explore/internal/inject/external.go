@@ -1,0 +1,85 @@
+package inject
+
+import (
+	"fmt"
+	"net"
+	"strings"
+	"syscall"
+
+	"github.com/fakekafka/fakekafka/explore/internal/schedule"
+	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/core"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
+)
+
+// Step runs a call of fakekafka.Process.Step, with the fault that is scheduled for it.
+func (in *Injector) Step(process core.Process, name string, fn func() error) error {
+	cl := in.clientOf(process.(*fakekafka.Process))
+	if err := in.awaitAlive(cl); err != nil {
+		return err
+	}
+	if in.inFinalShutdown(cl) {
+		return fn()
+	}
+	if in.failsInOutage(cl, fakekafka.External, name, nil) {
+		return injectedError("dial", syscall.ECONNREFUSED)
+	}
+	in.beforeDataStep(cl)
+	in.mu.Lock()
+	r := in.newRequest(cl, []schedule.Step{in.namer.count(cl, fakekafka.External, name)})
+	in.record(r, "")
+	in.mu.Unlock()
+	defer in.finish(r)
+
+	if err := in.interfere(r, false); err != nil {
+		return err
+	}
+	result := fn()
+	if result != nil {
+		first, _, _ := strings.Cut(result.Error(), "\n")
+		in.mu.Lock()
+		in.trace.annotate(r.line, ": "+textfmt.Printable(fmt.Sprintf("%.120s", first)))
+		in.mu.Unlock()
+	}
+	if err := in.interfere(r, true); err != nil {
+		return err
+	}
+	return result
+}
+
+// interfere fires the fault of a call if it is due before or after it, and returns the error that
+// the application gets instead of the call's result.
+func (in *Injector) interfere(r *request, after bool) error {
+	if r.fault.Kind != "" && r.fault.Kind.Spec().After == after {
+		in.fire(r)
+	}
+	if err := in.awaitAlive(r.client); err != nil {
+		return err
+	}
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	switch {
+	case !r.failed:
+		return nil
+	case after:
+		return injectedError("read", syscall.ECONNRESET)
+	}
+	return injectedError("dial", syscall.ECONNREFUSED)
+}
+
+// awaitAlive waits for the end of a pause, and returns an error if a real process would be dead.
+// Calls after the final graceful stop pass, because the test may reuse the application's database
+// handle for its assertions.
+func (in *Injector) awaitAlive(cl *client) error {
+	in.awaitResume(cl)
+	if p := cl.process; cl.Crashed() || cl.ended() && !p.Stopping() && cl.Running() {
+		return fmt.Errorf("fakekafka: incarnation %d of process %q has ended", p.Incarnation(), p.Name())
+	}
+	return nil
+}
+
+// injectedError looks like a network failure, so an application that classifies its errors takes it
+// for a transient one.
+func injectedError(op string, errno syscall.Errno) error {
+	return &net.OpError{Op: op, Net: "tcp", Err: fmt.Errorf("%w (injected by explore)", errno)}
+}

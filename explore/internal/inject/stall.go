@@ -1,0 +1,83 @@
+package inject
+
+import (
+	"slices"
+	"time"
+
+	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
+)
+
+// stall is a side effect that is held until a commit overtakes it.
+type stall struct {
+	commit    uint64        // the call ID of the commit that overtook it
+	overtaken chan struct{} // closed when that commit arrives
+	handled   chan struct{} // closed when the broker has handled it
+}
+
+// overtake is called with the injector's mutex held.
+func (s *stall) overtake(commit uint64) {
+	if !concurrent.Closed(s.overtaken) {
+		s.commit = commit
+		close(s.overtaken)
+	}
+}
+
+func (in *Injector) commitHandled(c *fakekafka.Call, cl *client) {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	for _, s := range cl.stalls {
+		if s.commit == c.ID {
+			close(s.handled)
+		}
+	}
+}
+
+// stall holds an effect. It releases the effect if the application waits for it, as a correct one
+// does, and crashes the process if the application commits instead.
+func (in *Injector) stall(r *request) bool {
+	cl := r.client
+	s := &stall{overtaken: make(chan struct{}), handled: make(chan struct{})}
+	in.mu.Lock()
+	cl.stalls = append(cl.stalls, s)
+	in.mu.Unlock()
+	expired := in.hold(cl, in.Limits.Stall, s.overtaken)
+
+	in.mu.Lock()
+	overtaken := concurrent.Closed(s.overtaken)
+	if overtaken {
+		in.mu.Unlock()
+		// A ShareFetch with acknowledgements applies them at once, but may wait for records.
+		in.sleep(cl, time.Second/2, s.handled)
+		in.mu.Lock()
+		in.overtook = append(in.overtook, r.fault)
+	} else if expired {
+		in.outlasted = append(in.outlasted, r.fault)
+	}
+	cl.stalls = slices.DeleteFunc(cl.stalls, func(other *stall) bool { return other == s })
+	in.mu.Unlock()
+
+	if overtaken {
+		in.note(cl, textfmt.Printable(r.Process)+" crashed, because its commit overtook the stalled step", true)
+		in.crash(r)
+	} else if !cl.ended() {
+		in.note(cl, "continued its "+r.Phrase(), false)
+	}
+	return true
+}
+
+// hold is like sleep, but also ends when the test stops the application.
+func (in *Injector) hold(cl *client, d time.Duration, wake <-chan struct{}) (expired bool) {
+	either, done := make(chan struct{}), make(chan struct{})
+	defer close(done)
+	go func() {
+		select {
+		case <-wake:
+		case <-cl.Stopping:
+		case <-done:
+		}
+		close(either)
+	}()
+	return in.sleep(cl, d, either)
+}

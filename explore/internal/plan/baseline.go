@@ -1,0 +1,19 @@
+package plan
+
+import "time"
+
+// Baseline is what the run without faults has shown.
+type Baseline struct {
+	Members     map[Membership]int // how many members each process had
+	Groups      map[string]string  // by process
+	Processes   int
+	ShortTimers bool          // every process uses an adapter
+	CommitAfter time.Duration // the longest time from a start to the first commit of progress
+	Startup     time.Duration // the longest time from a start to the first step
+	WriteAfter  time.Duration // the longest time from a first step to the first Produce
+	Exclusive   bool          // a client cannot run in several bubbles at once
+	Took        time.Duration // on the run's own clock
+}
+
+// Membership is a process in a group.
+type Membership struct{ Process, Group string }

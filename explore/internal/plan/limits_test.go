@@ -1,0 +1,26 @@
+package plan
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+)
+
+func TestFaultsKeepTheirLengthWithoutAdapters(t *testing.T) {
+	tcp, core := Timing{}.WithDefaults(), Effort{}
+	require.Equal(t, 6*time.Second, tcp.Limits(core, &Baseline{}).Stall)
+	require.Equal(t, 6*time.Second, tcp.Limits(core, &Baseline{ShortTimers: true, CommitAfter: 5 * time.Second}).Stall)
+	require.Less(t, tcp.Limits(core, &Baseline{ShortTimers: true}).Stall, time.Second)
+	require.Equal(t, 6*time.Second, tcp.Limits(Effort{Full: true}, &Baseline{ShortTimers: true}).Stall)
+
+	own := Timing{OutageLimit: time.Hour}.WithDefaults()
+	require.Equal(t, time.Hour, own.Limits(core, &Baseline{ShortTimers: true}).Outage)
+
+	virtual, frozen := Timing{InMemory: true, Bubble: true}.WithDefaults(), Timing{InMemory: true}.WithDefaults()
+	full, adapted := Effort{Full: true}, &Baseline{ShortTimers: true}
+	require.Equal(t, virtual.Limits(full, adapted), frozen.Limits(full, adapted))
+	first := virtual.Limits(Effort{}, adapted)
+	first.Outage = 35 * time.Second // the rest is a long fault
+	require.Equal(t, first, frozen.Limits(Effort{}, adapted))
+}

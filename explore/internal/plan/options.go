@@ -1,0 +1,30 @@
+// Package plan turns what a run without faults has shown into schedules, and into the lengths of
+// their faults. Its functions are pure, so they are tested without a broker.
+package plan
+
+import (
+	"slices"
+
+	"github.com/fakekafka/fakekafka/explore/internal/schedule"
+)
+
+// DefaultSeed leaves the single faults in the order of their yield.
+const DefaultSeed = 1
+
+// Options select the faults of a search.
+type Options struct {
+	Faults                  []schedule.Kind
+	Filter                  func(schedule.Fault) bool // may be nil
+	MaxFaults, Combinations int
+	Seed                    uint64
+	Brokers                 int
+	Bubble                  bool
+	Ordered                 bool // a promise is about the order of records
+}
+
+// allows reports whether the search may inject a kind of fault at a visited step.
+func (c *Options) allows(k schedule.Kind, v schedule.Visit) bool {
+	spec := k.Spec()
+	return slices.Contains(c.Faults, k) && c.Brokers >= spec.MinBrokers && spec.Applies(v) &&
+		(c.Filter == nil || c.Filter(schedule.Fault{Kind: k, Step: v.Step}))
+}

@@ -1,0 +1,59 @@
+package report
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
+)
+
+// String returns the summary, what was not covered, and each failure.
+func (r *Report) String() string {
+	var b strings.Builder
+	b.WriteString(r.summary())
+	for _, f := range r.Failures {
+		b.WriteString("\n\n" + f.String())
+	}
+	return b.String()
+}
+
+// groupTimeline matches the end of a failed group assertion. A report has its own timeline.
+var groupTimeline = regexp.MustCompile(`\ngroup .* · (?s:.*)`)
+
+// String returns the faults in a sentence, the failed assertion, the timeline and how to replay it.
+func (f Finding) String() string {
+	const messageLines, logLines = 20, 5
+	var b strings.Builder
+	message := firstLines(Located(f.Site, groupTimeline.ReplaceAllString(f.Message, "")), messageLines)
+	fmt.Fprintf(&b, "FAILURE: %s\n%s", f.sentence(), textfmt.Indent(message))
+	if len(f.Schedule) == 0 {
+		return b.String()
+	}
+	if f.Timeline != "" {
+		fmt.Fprintf(&b, "\n  timeline:\n%s", textfmt.Indent(f.Timeline))
+	}
+	if len(f.Log) > 0 {
+		fmt.Fprintf(&b, "\n  log:\n%s", textfmt.Indent(firstLines(strings.Join(f.Log[max(0, len(f.Log)-logLines):], "\n"), messageLines)))
+	}
+	for _, n := range f.notes() {
+		fmt.Fprintf(&b, "\n  %-7s %s", n.Label+":", n.Text)
+	}
+	return b.String()
+}
+
+// Located puts the file and line, if they are known, before a message.
+func Located(site, text string) string {
+	if site == "" {
+		return text
+	}
+	return site + ": " + text
+}
+
+func firstLines(text string, n int) string {
+	lines := strings.Split(text, "\n")
+	if len(lines) <= n {
+		return text
+	}
+	return strings.Join(lines[:n], "\n") + "\n… " + textfmt.Count(len(lines)-n, "more line")
+}

@@ -1,0 +1,195 @@
+package schedule
+
+import (
+	"fmt"
+
+	"github.com/fakekafka/fakekafka/fakekafka"
+)
+
+// Kind is a kind of fault.
+type Kind string
+
+// The kinds. Package explore documents them.
+const (
+	CrashAfter        Kind = "crash-after"
+	CrashBefore       Kind = "crash-before"
+	LoseResponse      Kind = "lose-response"
+	DropConnection    Kind = "drop-connection"
+	RetriableError    Kind = "retriable-error"
+	Delay             Kind = "delay"
+	Stall             Kind = "stall"
+	Outage            Kind = "outage"
+	OutageAfter       Kind = "outage-after"
+	Restart           Kind = "restart"
+	Evict             Kind = "evict"
+	Zombie            Kind = "zombie"
+	Rebalance         Kind = "rebalance"
+	MoveLeader        Kind = "move-leader"
+	MoveCoordinator   Kind = "move-coordinator"
+	RestartBroker     Kind = "restart-broker"
+	EvictFetchSession Kind = "evict-fetch-session"
+	LagFollower       Kind = "lag-follower"
+	ChangeAddress     Kind = "change-address"
+	AddBroker         Kind = "add-broker"
+	RemoveBroker      Kind = "remove-broker"
+	SecondInstance    Kind = "second-instance"
+	UncleanElection   Kind = "unclean-election"
+	CorruptBatch      Kind = "corrupt-batch"
+)
+
+// Defaults returns the kinds that a search uses by default. None of them destroys data.
+func Defaults() []Kind {
+	var all []Kind
+	for _, spec := range Kinds {
+		if !spec.OptIn {
+			all = append(all, spec.Kind)
+		}
+	}
+	return all
+}
+
+// Spec defines a kind of fault.
+type Spec struct {
+	Kind       Kind
+	sentence   string
+	external   string // if set, the sentence for an External step
+	Applies    func(Visit) bool
+	After      bool // it happens after the broker handled the request
+	Retried    bool // the application has to repeat the request
+	OptIn      bool
+	Incident   bool // it concerns the cluster, and clients usually hide it from the application
+	MinBrokers int
+	Replicated bool // the request's topic must have followers
+}
+
+// Kinds is in search order: the faults that most often lose data come first.
+var Kinds = []Spec{
+	{Kind: CrashAfter, Applies: always, After: true, Retried: true,
+		sentence: "{process} crashed after its {step}"},
+	{Kind: CrashBefore, Applies: notFetch, Retried: true,
+		sentence: "{process} crashed before its {step}"},
+	{Kind: LoseResponse, Applies: always, After: true, Retried: true,
+		sentence: "{process} lost the response to its {step}", external: "{process}'s {step} took effect but returned an error"},
+	{Kind: DropConnection, Applies: notFetch, Retried: true,
+		sentence: "{process} lost its connection before its {step}", external: "{process}'s {step} failed"},
+	{Kind: Stall, Applies: atEffect,
+		sentence: "{process}'s {step} stalled"},
+	{Kind: Restart, Applies: always,
+		sentence: "{process} was stopped gracefully at its {step} and started again"},
+	{Kind: Outage, Applies: canKeepFailing,
+		sentence: "{process}'s {step} and its retries failed in an outage"},
+	{Kind: OutageAfter, Applies: canKeepFailing, After: true,
+		sentence: "{process} lost the response to its {step} and its retries failed in an outage"},
+	{Kind: RetriableError, Applies: canFail, Retried: true,
+		sentence: "{process} received {error} for its {step}"},
+	{Kind: Delay, Applies: always,
+		sentence: "{process}'s {step} was delayed"},
+	{Kind: Evict, Applies: inGroup,
+		sentence: "{process} was evicted from its group at its {step}"},
+	{Kind: Zombie, Applies: canExpire,
+		sentence: "{process} paused past its timeouts at its {step} and resumed"},
+	{Kind: Rebalance, Applies: inGroup,
+		sentence: "the group rebalanced at {process}'s {step}"},
+	{Kind: SecondInstance, Applies: canOverlap, OptIn: true,
+		sentence: "a second instance of {process} started at its {step}"},
+	{Kind: MoveLeader, Applies: hasTopic, MinBrokers: 2, Incident: true,
+		sentence: "the partition leaders moved at {process}'s {step}"},
+	{Kind: MoveCoordinator, Applies: hasCoordinator, Incident: true,
+		sentence: "the coordinator moved at {process}'s {step}"},
+	{Kind: RestartBroker, Applies: atBroker, Retried: true, Incident: true,
+		sentence: "the broker restarted at {process}'s {step}"},
+	{Kind: EvictFetchSession, Applies: hasSession, Incident: true,
+		sentence: "the fetch sessions were evicted at {process}'s {step}"},
+	{Kind: LagFollower, Applies: canLag, Replicated: true, Incident: true,
+		sentence: "a follower lagged and left the ISR at {process}'s {step}"},
+	{Kind: ChangeAddress, Applies: atBroker, MinBrokers: 2, Incident: true,
+		sentence: "a broker returned at a new address at {process}'s {step}"},
+	{Kind: AddBroker, Applies: hasTopic, MinBrokers: 2, Incident: true,
+		sentence: "a new broker took over the partitions at {process}'s {step}"},
+	{Kind: RemoveBroker, Applies: atBroker, MinBrokers: 2, Incident: true,
+		sentence: "a broker was removed at {process}'s {step}"},
+	{Kind: UncleanElection, Applies: canTruncate, After: true, OptIn: true, Replicated: true,
+		sentence: "an unclean election lost the records of {process}'s {step}"},
+	{Kind: CorruptBatch, Applies: canCorrupt, OptIn: true,
+		sentence: "a batch was corrupt at {process}'s {step}"},
+}
+
+func always(Visit) bool       { return true }
+func atBroker(v Visit) bool   { return v.API != fakekafka.External }
+func atEffect(v Visit) bool   { return IsEffect(v.API) }
+func canOverlap(v Visit) bool { return inGroup(v) && MovesData(v.API) }
+func inGroup(v Visit) bool    { return v.Group != "" }
+func hasTopic(v Visit) bool   { return v.Topic != "" }
+func hasSession(v Visit) bool { return v.FetchSession && atBroker(v) }
+func canFail(v Visit) bool    { return RetriableErrors[v.API] != 0 }
+func canExpire(v Visit) bool  { return inGroup(v) || v.Transactional }
+
+func canLag(v Visit) bool      { return v.Replicated && v.API == fakekafka.Produce }
+func canTruncate(v Visit) bool { return canLag(v) || v.Replicated && v.API == fakekafka.Fetch }
+func canCorrupt(v Visit) bool  { return v.API == fakekafka.Fetch }
+
+func canKeepFailing(v Visit) bool { return atEffect(v) || RoleOf(v.API) == Commits && canFail(v) }
+
+// A single broker can reload only a group coordinator.
+func hasCoordinator(v Visit) bool {
+	return atBroker(v) && (inGroup(v) || v.Transactional && v.SeveralBrokers)
+}
+
+// A fetch becomes a step only when its response has records, so nothing can happen before it.
+func notFetch(v Visit) bool { return !IsFetch(v.API) }
+
+// RetriableErrors has the error with which each API fails once.
+var RetriableErrors = map[fakekafka.API]fakekafka.ErrorCode{
+	fakekafka.Produce:                fakekafka.NotLeaderOrFollower,
+	fakekafka.Fetch:                  fakekafka.NotLeaderOrFollower,
+	fakekafka.ListOffsets:            fakekafka.NotLeaderOrFollower,
+	fakekafka.OffsetForLeaderEpoch:   fakekafka.NotLeaderOrFollower,
+	fakekafka.FindCoordinator:        fakekafka.CoordinatorNotAvailable,
+	fakekafka.JoinGroup:              fakekafka.NotCoordinator,
+	fakekafka.SyncGroup:              fakekafka.NotCoordinator,
+	fakekafka.ConsumerGroupHeartbeat: fakekafka.NotCoordinator,
+	fakekafka.ShareGroupHeartbeat:    fakekafka.NotCoordinator,
+	fakekafka.StreamsGroupHeartbeat:  fakekafka.NotCoordinator,
+	fakekafka.LeaveGroup:             fakekafka.NotCoordinator,
+	fakekafka.OffsetFetch:            fakekafka.CoordinatorLoadInProgress,
+	fakekafka.OffsetCommit:           fakekafka.CoordinatorLoadInProgress,
+	fakekafka.InitProducerID:         fakekafka.CoordinatorLoadInProgress,
+	fakekafka.AddPartitionsToTxn:     fakekafka.CoordinatorLoadInProgress,
+	fakekafka.AddOffsetsToTxn:        fakekafka.CoordinatorLoadInProgress,
+	fakekafka.TxnOffsetCommit:        fakekafka.CoordinatorLoadInProgress,
+	fakekafka.EndTxn:                 fakekafka.CoordinatorLoadInProgress,
+}
+
+func (k Kind) IsOutage() bool { return k == Outage || k == OutageAfter }
+
+// ErrorCode returns the error with which the broker responds under a fault, or 0.
+func (f Fault) ErrorCode() fakekafka.ErrorCode {
+	switch outage := f.Kind.IsOutage(); {
+	case outage && f.Step.API == fakekafka.Produce:
+		return fakekafka.NotEnoughReplicas
+	case outage || f.Kind == RetriableError:
+		return RetriableErrors[f.Step.API]
+	}
+	return 0
+}
+
+// Spec returns nil for an unknown kind.
+func (k Kind) Spec() *Spec {
+	for i := range Kinds {
+		if Kinds[i].Kind == k {
+			return &Kinds[i]
+		}
+	}
+	return nil
+}
+
+func (k Kind) Validate() error {
+	if k.Spec() != nil {
+		return nil
+	}
+	var known []Kind
+	for _, spec := range Kinds {
+		known = append(known, spec.Kind)
+	}
+	return fmt.Errorf("unknown kind of fault %.50q; the kinds are %v", string(k), known)
+}

@@ -1,0 +1,37 @@
+package schedule
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/fakekafka/fakekafka/fakekafka"
+)
+
+func TestScheduleRoundTripsAnyName(t *testing.T) {
+	for _, name := range []string{"worker", "a/b#1,c:d", "it's $(x)\n", "ü %2F+", "\xff"} {
+		want := Schedule{{CrashAfter, Step{name, fakekafka.OffsetCommit, name, 2}}, {Delay, Step{name, fakekafka.EndTxn, "", 1}}}
+		got, err := Parse(want.String())
+		require.NoError(t, err)
+		require.Equal(t, want, got)
+		require.NotContains(t, want.Describe(), "\n")
+	}
+}
+
+func TestInvalidSchedules(t *testing.T) {
+	for _, text := range []string{
+		"", "delay", "delay:w/Fetch", "delay:w/Fetch#0", "delay:/Fetch#1", "delay:w/Fetchh#1", "x:w/Fetch#1",
+		"delay:%/Fetch#1", "delay:w/Fetch#1,", "delay:w/Fetch#1,evict:w/Fetch#1", strings.Repeat("x", 1<<20),
+	} {
+		_, err := Parse(text)
+		require.Error(t, err, text)
+		require.Less(t, len(err.Error()), 600)
+	}
+}
+
+func TestOrdinals(t *testing.T) {
+	for n, want := range map[int]string{1: "1st", 2: "2nd", 3: "3rd", 4: "4th", 11: "11th", 22: "22nd", 113: "113th"} {
+		require.Equal(t, want+" Produce", Step{API: fakekafka.Produce, Occurrence: n}.Phrase())
+	}
+}

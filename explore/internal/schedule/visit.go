@@ -1,0 +1,29 @@
+package schedule
+
+import "github.com/fakekafka/fakekafka/fakekafka"
+
+// MaxSteps bounds the steps that one run records.
+const MaxSteps = 10_000
+
+// Visit is a step of a run, with the state that decides which faults apply to it.
+type Visit struct {
+	Step
+	Topic          string // the request's topic, if it has one
+	Group          string // the group that the process had joined
+	Share          bool   // it is a share group
+	Transactional  bool
+	FetchSession   bool
+	SeveralBrokers bool
+	Replicated     bool // the topic has followers
+	Recovering     bool // a fault had fired
+	Advances       bool // it commits progress
+	Overtakes      Step // an earlier effect of the same incarnation that was unfinished, if any
+}
+
+func (v Visit) Overtaking() bool { return v.Overtakes != Step{} }
+
+// Stable reports whether other runs are likely to have this step. Clients repeat lookups on
+// timers, so only the first of each is stable.
+func (v Visit) Stable() bool {
+	return v.Occurrence == 1 || v.API != fakekafka.Metadata && v.API != fakekafka.FindCoordinator
+}
