@@ -107,11 +107,22 @@ type causeContext struct{ context.Context }
 
 func (c causeContext) Err() error { return context.Cause(c.Context) }
 
-// Limit returns the context of one of the test's waits.
+// Limit returns the context of a wait for the application. The wait leaves out the time in faults,
+// and allows for one more round of the application's commit timer after each of them.
 func (in *Injector) Limit(d time.Duration) (context.Context, context.CancelFunc) {
 	if in.Limits.Wait > 0 {
 		d = min(d, in.Limits.Wait)
 	}
+	return in.Timeout(d + in.slack())
+}
+
+func (p *Config) slack() time.Duration {
+	return time.Duration(len(p.Schedule)) * p.Baseline.CommitWait
+}
+
+// Timeout returns a context that ends after d outside faults. If that happens, the run counts as
+// timed out.
+func (in *Injector) Timeout(d time.Duration) (context.Context, context.CancelFunc) {
 	var hopeless func() bool
 	if !in.Bubble && len(in.Schedule) > 0 {
 		// Little can change once every application has finished by itself.

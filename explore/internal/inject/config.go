@@ -17,6 +17,8 @@ import (
 type Config struct {
 	Options []fakekafka.Option
 	Test    func(testing.TB, *fakekafka.Cluster)
+	// Begin has the functions to call before Test, when the cluster has started.
+	Begin []func(*Injector)
 	// Finish is called when Test has returned without a failure.
 	Finish func(*Injector)
 

@@ -1,6 +1,7 @@
 package inject
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -75,6 +76,10 @@ func (in *Injector) commitArrived(c *fakekafka.Call, cl *client) {
 		close(cl.committed)
 		cl.commitAfter = time.Since(cl.started)
 	}
+	if since := cmp.Or(cl.lastCommit, cl.firstStep); !since.IsZero() {
+		cl.commitWait = max(cl.commitWait, time.Since(since))
+	}
+	cl.lastCommit = time.Now()
 	stalled := len(cl.stalls) > 0
 	for _, s := range cl.stalls {
 		s.overtake(c.ID)

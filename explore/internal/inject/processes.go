@@ -27,6 +27,8 @@ type client struct {
 	writeAfter    time.Duration     // from then until its first Produce
 	committed     chan struct{}     // closed when it first commits progress
 	commitAfter   time.Duration     // from its start until then
+	lastCommit    time.Time         // of progress
+	commitWait    time.Duration     // see plan.Baseline.CommitWait
 	owned         map[string]string // by member ID: the partitions last acknowledged under KIP-848
 	joins         map[string]int    // by group: how often it joined as a new member
 	evictions     map[string]int    // by group: how often its abandoned members were evicted

@@ -76,6 +76,7 @@ func (in *Injector) observed() plan.Baseline {
 		if !cl.firstStep.IsZero() {
 			b.Startup = max(b.Startup, cl.firstStep.Sub(cl.started))
 		}
+		b.CommitWait = max(b.CommitWait, cl.commitWait)
 		b.CommitAfter, b.WriteAfter = max(b.CommitAfter, cl.commitAfter), max(b.WriteAfter, cl.writeAfter)
 	}
 	for _, v := range in.visits {

@@ -46,11 +46,15 @@ func (p *Config) Execute(ctx context.Context, t core.Caller) Result {
 		}
 		return time.Since(began)
 	}
+	limit := p.RunTimeout
+	if !p.Bubble {
+		limit += p.slack()
+	}
 	var last bubble.Snapshot
 	var progress time.Time
 	check := time.NewTicker(min(freezeCheck, p.RunTimeout))
 	defer check.Stop()
-	for elapsed() < p.RunTimeout && ctx.Err() == nil {
+	for elapsed() < limit && ctx.Err() == nil {
 		select {
 		case <-done:
 			res := concurrent.Load(&current).result()
@@ -112,6 +116,9 @@ func (in *Injector) run() {
 		k := fakekafka.Start(t, append(slices.Clip(in.Options), core.InSearch(in))...)
 		in.attach(k)
 		t.Cleanup(func() { in.saveChart(k) })
+		for _, begin := range in.Begin {
+			begin(in)
+		}
 		defer func() {
 			if !in.Bubble && t.Failed() {
 				go func() {

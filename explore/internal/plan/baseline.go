@@ -9,10 +9,13 @@ type Baseline struct {
 	Processes   int
 	ShortTimers bool          // every process uses an adapter
 	CommitAfter time.Duration // the longest time from a start to the first commit of progress
-	Startup     time.Duration // the longest time from a start to the first step
-	WriteAfter  time.Duration // the longest time from a first step to the first Produce
-	Exclusive   bool          // a client cannot run in several bubbles at once
-	Took        time.Duration // on the run's own clock
+	// CommitWait is the longest time that an incarnation worked without a commit of progress before it
+	// made one. It is at least the interval of a timer that commits.
+	CommitWait time.Duration
+	Startup    time.Duration // the longest time from a start to the first step
+	WriteAfter time.Duration // the longest time from a first step to the first Produce
+	Exclusive  bool          // a client cannot run in several bubbles at once
+	Took       time.Duration // on the run's own clock
 }
 
 // Membership is a process in a group.

@@ -59,23 +59,33 @@ type Effort struct {
 	AnyInstance bool
 }
 
+// Outlasting returns how long a fault must last so that the application's commit timer fires in it.
+func (b *Baseline) Outlasting() time.Duration { return b.CommitWait * 5 / 4 }
+
 // Limits returns the durations for one run.
 func (c *Timing) Limits(e Effort, base *Baseline) Limits {
 	l := Limits{Delay: c.Delay, Stall: c.StallLimit, Outage: c.OutageLimit, Takeover: c.Delay * 3 / 2, Shutdown: c.Delay / 3, Wait: e.Wait}
+	timer := max(defaultStall, base.Outlasting())
+	if !c.OwnStall {
+		l.Stall = max(l.Stall, base.Outlasting())
+	}
+	if !c.OwnOutage { // it ends with the second commit
+		l.Outage = max(l.Outage, 2*base.Outlasting())
+	}
 	stall, outage := l.Stall, l.Outage
 	switch {
 	case c.Bubble:
-		l.Wait = 0
+		l.Wait, l.Takeover = 0, max(l.Takeover, base.Outlasting())
 	case c.InMemory:
-		outage = tcpOutage
+		outage, l.Takeover = tcpOutage, max(l.Takeover, base.Outlasting())
 	case base.ShortTimers:
 		// A timer that commits has fired once by the time of the first commit.
 		stall = max(adapterStall, 2*base.CommitAfter)
 		outage = min(max(adapterOutage, 2*base.CommitAfter), briefOutage)
-		l.Takeover, l.Shutdown = max(5*c.Delay, min(stall, defaultStall)*3/2), max(l.Shutdown, 50*time.Millisecond)
+		l.Takeover, l.Shutdown = max(5*c.Delay, min(stall, timer)*3/2), max(l.Shutdown, 50*time.Millisecond)
 	default:
 		outage = briefOutage
-		l.Takeover, l.Shutdown = max(5*c.Delay, defaultStall*3/2), max(l.Shutdown, time.Second)
+		l.Takeover, l.Shutdown = max(5*c.Delay, timer*3/2), max(l.Shutdown, time.Second)
 	}
 	if !e.Full && !c.OwnStall {
 		l.Stall = min(l.Stall, stall)

@@ -24,3 +24,17 @@ func TestFaultsKeepTheirLengthWithoutAdapters(t *testing.T) {
 	first.Outage = 35 * time.Second // the rest is a long fault
 	require.Equal(t, first, frozen.Limits(Effort{}, adapted))
 }
+
+func TestFaultsOutlastTheCommitTimer(t *testing.T) {
+	const interval = 30 * time.Second // Kafka Streams' default
+	slow := &Baseline{CommitAfter: interval, CommitWait: interval}
+	for _, timing := range []Timing{{}, {InMemory: true}, {InMemory: true, Bubble: true}} {
+		timing = timing.WithDefaults()
+		require.Greater(t, timing.Limits(Effort{}, slow).Stall, interval)
+		require.Greater(t, timing.Limits(Effort{}, slow).Takeover, interval)
+		require.Greater(t, timing.Limits(Effort{Full: true}, slow).Outage, 2*interval)
+	}
+	own := Timing{StallLimit: time.Second, OutageLimit: 2 * time.Second}.WithDefaults()
+	l := own.Limits(Effort{Full: true}, slow)
+	require.Equal(t, []time.Duration{time.Second, 2 * time.Second}, []time.Duration{l.Stall, l.Outage})
+}

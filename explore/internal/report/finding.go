@@ -26,6 +26,7 @@ type Finding struct {
 	Story               string // the faults as they happened
 	Test                string // its name
 	Command             string // that replays it, if the search is the command's
+	Flaky               bool   // it is in Report.Flaky
 	TimedOut            bool
 	Replays, Reproduced int
 }
@@ -33,7 +34,17 @@ type Finding struct {
 // note is a labeled line, such as the replay command.
 type note struct{ Label, Text string }
 
+func (f Finding) label() string {
+	if f.Flaky {
+		return "FLAKY"
+	}
+	return "FAILURE"
+}
+
 func (f Finding) sentence() string {
+	if f.Flaky {
+		return fmt.Sprintf("the application stalled once by itself; %s of the same run passed", textfmt.Count(f.Replays, "replay"))
+	}
 	if len(f.Schedule) == 0 {
 		return "the test failed without a fault, so it is flaky or keeps state between runs"
 	}

@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
@@ -37,7 +38,7 @@ func (r *Report) WriteHTML(w io.Writer, title string) error {
 		verdict, tone = "Inconclusive", "warn"
 	}
 	var failures []htmlFailure
-	for i, f := range r.Failures {
+	for i, f := range slices.Concat(r.Failures, r.Flaky) {
 		failures = append(failures, f.forHTML(i+1))
 	}
 	return page.Execute(w, map[string]any{"Title": title, "Verdict": verdict, "Tone": tone, "Summary": r.summary(), "Failures": failures})

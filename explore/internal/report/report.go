@@ -9,9 +9,11 @@ import (
 
 // Report is the result of a search. Package explore documents the fields that it exports.
 type Report struct {
-	Runs       int
-	Steps      []schedule.Step
-	Failures   []Finding
+	Runs     int
+	Steps    []schedule.Step
+	Failures []Finding
+	// Flaky has the stalls that had no relation to their faults and did not recur. They are no failures.
+	Flaky      []Finding
 	Tiers      []Tier
 	Equivalent int
 

@@ -3,6 +3,7 @@ package report
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
@@ -12,7 +13,7 @@ import (
 func (r *Report) String() string {
 	var b strings.Builder
 	b.WriteString(r.summary())
-	for _, f := range r.Failures {
+	for _, f := range slices.Concat(r.Failures, r.Flaky) {
 		b.WriteString("\n\n" + f.String())
 	}
 	return b.String()
@@ -26,8 +27,8 @@ func (f Finding) String() string {
 	const messageLines, logLines = 20, 5
 	var b strings.Builder
 	message := firstLines(Located(f.Site, groupTimeline.ReplaceAllString(f.Message, "")), messageLines)
-	fmt.Fprintf(&b, "FAILURE: %s\n%s", f.sentence(), textfmt.Indent(message))
-	if len(f.Schedule) == 0 {
+	fmt.Fprintf(&b, "%s: %s\n%s", f.label(), f.sentence(), textfmt.Indent(message))
+	if len(f.Schedule) == 0 && !f.Flaky {
 		return b.String()
 	}
 	if f.Timeline != "" {
