@@ -84,7 +84,7 @@ func (s *search) runOnce(faults schedule.Schedule, e plan.Effort, realTime bool)
 	if c != s.config {
 		bubble.EmptyPools()
 	}
-	res := s.execute(c, faults, e)
+	res := s.execute(s.ctx, c, faults, e)
 	if c != s.config || res.Frozen {
 		bubble.EmptyPools()
 	}

@@ -1,6 +1,7 @@
 package explore
 
 import (
+	"context"
 	"time"
 
 	"github.com/fakekafka/fakekafka/explore/internal/inject"
@@ -20,16 +21,16 @@ type result struct {
 }
 
 // execute connects the injector and the judge of one run.
-func (s *search) execute(c *config, faults schedule.Schedule, e plan.Effort) result {
+func (s *search) execute(ctx context.Context, c *config, faults schedule.Schedule, e plan.Effort) result {
 	began := time.Now()
 	res := result{judged: s.judge.NewRun(), effort: e, limits: c.timing.Limits(e, &s.baseline), inBubble: c.bubble}
 	run := &inject.Config{
-		Options: c.Options, Test: c.Test, Finish: res.judged.Finish,
+		Options: c.Options, Test: c.Test, Begin: []func(*inject.Injector){res.judged.Begin}, Finish: res.judged.Finish,
 		Schedule: faults, Limits: res.limits, Baseline: s.baseline, AnyInstance: e.AnyInstance,
 		Brokers: c.planner.Brokers, InMemory: c.timing.InMemory, Bubble: c.bubble, Parallel: c.Parallel > 1,
 		Chart: c.HTMLReport != "", RunTimeout: c.RunTimeout, Recovery: c.recovery,
 	}
-	res.Result = run.Execute(s.ctx, s.t)
+	res.Result = run.Execute(ctx, s.t)
 	res.realTime = time.Since(began)
 	return res
 }

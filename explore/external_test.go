@@ -141,13 +141,14 @@ func TestOutageEndsWhenTheApplicationReacts(t *testing.T) {
 
 func TestStallCrashesOnlyAtACommitOfProgress(t *testing.T) {
 	for _, c := range []struct {
-		offset int64
-		after  time.Duration
-		want   string
+		offset       int64
+		after, limit time.Duration
+		want         string
 	}{
-		{1, 2 * time.Second, ""},
-		{0, 2 * time.Second, "a by job#1"},
-		{1, 7 * time.Second, "a by job#1"},
+		{1, 2 * time.Second, 0, ""},
+		{0, 2 * time.Second, 0, "a by job#1"},
+		{1, 20 * time.Second, 0, ""}, // the run without faults shows how long the stall must be
+		{1, 7 * time.Second, 6 * time.Second, "a by job#1"},
 	} {
 		var j journal
 		s := j.scenario(func(ctx context.Context, p *fakekafka.Process) error {
@@ -160,7 +161,7 @@ func TestStallCrashesOnlyAtACommitOfProgress(t *testing.T) {
 			time.Sleep(c.after)
 			return commit(ctx, p, c.offset)
 		})
-		s.Options = append(s.Options, fakekafka.WaitLimit(time.Minute))
+		s.Options, s.StallLimit = append(s.Options, fakekafka.WaitLimit(time.Minute)), c.limit
 		explore.Replay(t, s, "stall:job/External/a#1")
 		require.Equal(t, c.want, j.String(), c)
 	}

@@ -128,7 +128,7 @@ func (s *search) singleFaults(tier int, singles []schedule.Schedule) []harvest {
 			return
 		}
 		f := res.Fired[0]
-		h.urgent, h.others = s.planner.FollowUps(f, res.Visits)
+		h.urgent, h.others = s.planner.FollowUps(res.Fired, res.Visits)
 		if !f.Kind.IsOutage() {
 			h.survivor = plan.Survivor{Fault: f, Next: s.planner.Sample(rand.New(rand.NewPCG(s.Seed, hash(singles[i]))), res.Visits)}
 		}
@@ -219,6 +219,7 @@ func (s *search) finish() *Report {
 	if r.Inconclusive {
 		r.Advice = s.advice()
 	}
+	r.Notes = append(r.Notes, s.judge.Notes()...)
 	if s.console != nil {
 		r.Notes = append(r.Notes, s.console.Notes()...)
 	}

@@ -17,8 +17,8 @@ import (
 
 // Finish lets the applications finish, stops them and fails the run for a broken promise.
 // The first run has no reference yet, so it only records its output.
-func (r *Run) Finish(in *inject.Injector) {
-	if r.in = in; len(r.promises) == 0 {
+func (r *Run) Finish(*inject.Injector) {
+	if len(r.promises) == 0 {
 		return
 	}
 	var out output

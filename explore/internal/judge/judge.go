@@ -48,6 +48,12 @@ type output struct {
 // NewRun returns the state for one more run.
 func (j *Judge) NewRun() *Run { return &Run{Judge: *j} }
 
+// Begin is called before the test.
+func (r *Run) Begin(in *inject.Injector) { r.in = in }
+
+// Notes returns lines for the report about how runs were judged.
+func (j *Judge) Notes() []string { return nil }
+
 func (r *Run) result() output {
 	r.mu.Lock()
 	defer r.mu.Unlock()

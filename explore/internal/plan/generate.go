@@ -16,7 +16,11 @@ const maxOvertaking = 3
 // If a step overtook the effect that the fault held or failed, a crash after that step may lose
 // the effect. The first such schedule is urgent; a commit takes precedence over other steps. The
 // others, and the failure of the retry, are not.
-func (c *Options) FollowUps(f schedule.Fault, visits []schedule.Visit) (urgent, others []schedule.Schedule) {
+func (c *Options) FollowUps(fired schedule.Schedule, visits []schedule.Visit) (urgent, others []schedule.Schedule) {
+	if len(fired) != 1 {
+		return nil, nil
+	}
+	f := fired[0]
 	var overtaking []schedule.Visit
 	retry := f.Step
 	retry.Occurrence++
