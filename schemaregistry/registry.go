@@ -100,7 +100,7 @@ func (r *Registry) start(opts []Option) (err error) {
 	if r.store, err = store.Open(r.host.RegistryLog(), languages, r.options.level); err != nil {
 		return err
 	}
-	if r.url, err = r.serve(r.closed, r.options.address, nil); err != nil {
+	if r.url, err = r.listen(); err != nil {
 		return err
 	}
 	r.detach, err = r.host.AttachRegistry(&codec{r}, r.Close)

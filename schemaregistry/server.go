@@ -16,9 +16,9 @@ import (
 	"github.com/fakekafka/fakekafka/schemaregistry/internal/store"
 )
 
-// serve serves the API until ctx ends, and returns its URL. p is the process whose requests arrive
-// at this address, or nil. The caller holds r.mu.
-func (r *Registry) serve(ctx context.Context, address string, p *fakekafka.Process) (string, error) {
+// serve serves the API until ctx ends, and returns its URL. owner returns the process that opened
+// a connection, or nil. The caller holds r.mu.
+func (r *Registry) serve(ctx context.Context, address string, owner func(net.Conn) *fakekafka.Process) (string, error) {
 	listener, err := r.host.Listen(address)
 	if err != nil {
 		return "", err
@@ -28,7 +28,10 @@ func (r *Registry) serve(ctx context.Context, address string, p *fakekafka.Proce
 		host = "localhost"
 	}
 	hosts := append(slices.Clip(r.options.hosts), httpguard.Hostname(address), host)
-	server := &http.Server{Handler: handler{r, p, hosts}, ReadHeaderTimeout: time.Minute}
+	server := &http.Server{Handler: handler{r, hosts}, ReadHeaderTimeout: time.Minute}
+	server.ConnContext = func(ctx context.Context, c net.Conn) context.Context {
+		return context.WithValue(ctx, processKey{}, owner(c))
+	}
 	r.serving.Go(func() { _ = server.Serve(listener) })
 	r.serving.Go(func() {
 		<-ctx.Done()
@@ -57,7 +60,7 @@ func (r *Registry) processURL(p *fakekafka.Process) (string, error) {
 		return unreachable, nil
 	}
 	ctx, cancel := context.WithCancel(r.closed)
-	url, err := r.serve(ctx, freePort, p)
+	url, err := r.serve(ctx, freePort, from(p))
 	if err != nil {
 		cancel()
 		return unreachable, err
@@ -80,8 +83,7 @@ func (r *Registry) processURL(p *fakekafka.Process) (string, error) {
 
 type handler struct {
 	*Registry
-	process *fakekafka.Process
-	hosts   []string
+	hosts []string
 }
 
 func (h handler) ServeHTTP(w http.ResponseWriter, req *http.Request) {
@@ -99,9 +101,9 @@ func (h handler) ServeHTTP(w http.ResponseWriter, req *http.Request) {
 		}
 		return nil
 	}
-	if h.process == nil || call.Route == "" {
+	if p := sender(req); p == nil || call.Route == "" {
 		_ = handle()
-	} else if err := h.process.Step(schemas.StepPrefix+call.Route, handle); err != nil {
+	} else if err := p.Step(schemas.StepPrefix+call.Route, handle); err != nil {
 		response = rest.Failure(store.Errorf(http.StatusServiceUnavailable, "The schema registry is unavailable: %v", err))
 	}
 	response.Write(w)

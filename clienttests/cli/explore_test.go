@@ -163,7 +163,7 @@ func TestExploreRejectsInvalidFlags(t *testing.T) {
 		"-out a -replay crash":                   "-replay: invalid fault",
 		"-out a -proxy db=postgres://u:pw@h:1":   "give NAME=HOST:PORT",
 		"-out a -proxy db=h:1 -proxy DB=h:2":     "same environment variable",
-		"-out a -listen 9092":                    "explore has no -listen",
+		"-out a -http 0":                         "explore has no -http",
 		"-out a -brokers 0":                      "-brokers 0",
 		"-out a -data-dir missing":               "-data-dir",
 		"-out a -html .":                         "-html",

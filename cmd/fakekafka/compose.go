@@ -7,6 +7,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"log/slog"
 	"maps"
 	"net"
 	"os"
@@ -38,24 +39,41 @@ func (f *composeFlags) register(fs *flag.FlagSet) {
 // decidedByCompose are the flags whose values a Compose file has.
 var decidedByCompose = []string{"brokers", "racks", "listener", "env"}
 
-// composeServers returns a server for each cluster of the file. Each gets its own copy of the flags.
-func (f *flags) composeServers(args []string, log *console.Log) (servers []*server, _ error) {
+// loadCompose reads the files of -compose. It returns nil if there are none. The caller must close
+// the plan when it has the options of its clusters.
+func (f *flags) loadCompose(log *slog.Logger) (*compose.Plan, error) {
+	if len(f.compose.files) == 0 {
+		if len(f.compose.services) > 0 {
+			return nil, errors.New("-compose-service needs -compose")
+		}
+		return nil, nil
+	}
 	if err := f.checkComposeFlags(); err != nil {
 		return nil, err
 	}
 	plan, err := compose.Load(compose.Options{
 		Files: f.compose.files, Services: strings.Fields(strings.ReplaceAll(f.compose.services.String(), ",", " ")),
-		Environ: os.Environ(), FreePorts: f.listeners.port != "", Log: log.Logger,
+		Environ: os.Environ(), FreePorts: f.listeners.port != "", Log: log,
 	})
 	if err != nil {
 		return nil, fmt.Errorf("-compose: %w", err)
 	}
-	defer plan.Close()
+	return plan, nil
+}
+
+// clusterFlagsOf returns a copy of the flags for the i-th cluster of a Compose file.
+func clusterFlagsOf(args []string, plan *compose.Plan, i int) *flags {
+	own, _ := parseFlags(args) // it has succeeded before
+	own.compose.plan, own.compose.cluster = plan, plan.Clusters[i]
+	own.adoptCluster(i == 0)
+	own.security.limitTo(plan.Clusters[i], plan)
+	return own
+}
+
+// composeServers returns a server for each cluster of the file.
+func composeServers(args []string, plan *compose.Plan, log *console.Log) (servers []*server, err error) {
 	for i, c := range plan.Clusters {
-		own, _ := parseFlags(args) // it has succeeded before
-		own.compose.plan, own.compose.cluster = plan, c
-		own.adoptCluster(i == 0)
-		own.security.limitTo(c, plan)
+		own := clusterFlagsOf(args, plan, i)
 		s := &server{flags: own, log: log, logger: log.Logger}
 		if len(plan.Clusters) > 1 {
 			s.logger = log.With("cluster", c.Name)

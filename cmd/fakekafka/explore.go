@@ -24,11 +24,11 @@ import (
 const exitInconclusive = 3
 
 // runExplore runs "fakekafka explore" and returns its exit code.
-func runExplore(ctx context.Context, f *flags, log *console.Log, stdout, stderr io.Writer) int {
+func runExplore(ctx context.Context, f *flags, args []string, log *console.Log, stdout, stderr io.Writer) int {
 	ctx, stop := signal.NotifyContext(ctx, endSignals()...)
 	defer stop()
 	var report *explore.Report
-	config, err := f.exploreConfig(log)
+	config, err := f.exploreConfig(args, log)
 	if err == nil {
 		report, err = explorer.Search(ctx, config)
 	}
@@ -79,12 +79,12 @@ func printError(f *flags, log *console.Log, stderr io.Writer, text string) {
 	fmt.Fprintln(stderr, "fakekafka:", strings.Join(lines, "\n"))
 }
 
-func (f *flags) exploreConfig(log *console.Log) (explorer.Config, error) {
+func (f *flags) exploreConfig(args []string, log *console.Log) (explorer.Config, error) {
 	c, err := f.explore.resolve()
 	if err != nil {
 		return c, err
 	}
-	opts, err := f.clusterOptions(log.Logger)
+	f, opts, err := f.exploredCluster(args, log.Logger)
 	if err != nil {
 		return c, err
 	}
@@ -92,7 +92,6 @@ func (f *flags) exploreConfig(log *console.Log) (explorer.Config, error) {
 	if err != nil {
 		return c, err
 	}
-	f.registry.warnOfFixedPort(log.Logger)
 	c.Command, c.Log = f.command, log.Logger
 	c.Scenario.Options, c.Scenario.Seed = slices.Concat(opts, storage), f.cluster.seed
 	c.ReplayCommand = func(schedule string) string { return f.replayCommand(os.Args[0], schedule) }
@@ -104,14 +103,15 @@ func (f *flags) exploreConfig(log *console.Log) (explorer.Config, error) {
 		_, err := k.WriteTLSFiles(dir, f.security.client)
 		return true, err
 	}
-	return c, cmp.Or(requireDataDir(f.storage.dir), f.probe(opts, c.Prepare, log.Logger), prepareReportPath(c.Scenario.HTMLReport))
+	err = cmp.Or(requireDataDir(f.storage.dir), f.probe(&c, opts, log.Logger), prepareReportPath(c.Scenario.HTMLReport))
+	return c, err
 }
 
 // prepareRun starts the schema registry and loads the input. It also creates the output topics,
 // because not every client creates them.
 func (f *flags) prepareRun(k *fakekafka.Cluster, promises []explore.Promise) error {
 	startRegistry := func() error {
-		_, err := f.registry.start(k, freePort)
+		_, err := f.registry.start(k, f.registry.address(true))
 		return err
 	}
 	if err := f.load.appendTo(k, startRegistry); err != nil {
@@ -129,17 +129,17 @@ func (f *flags) prepareRun(k *fakekafka.Cluster, promises []explore.Promise) err
 
 // probe reports invalid options and records in terms of flags and files. Its cluster does not open
 // the data directory, so it cannot judge the records for topics that are stored there. It also logs
-// the warnings about settings, which the runs of the search do not show.
-func (f *flags) probe(opts []fakekafka.Option, prepare func(*fakekafka.Cluster) error, log *slog.Logger) error {
+// the warnings about settings, which the runs of the search do not show, and adapts c to fixed ports.
+func (f *flags) probe(c *explorer.Config, opts []fakekafka.Option, log *slog.Logger) error {
 	k, err := fakekafka.New(append(slices.Clip(opts), fakekafka.Logger(slog.New(warningsOnly{log.Handler()})))...)
 	if err != nil {
 		return inFlagTerms(err)
 	}
 	defer k.Close()
-	if f.storage.dir != "" {
-		return nil
+	if err := f.fixAddresses(c, k); err != nil || f.storage.dir != "" {
+		return err
 	}
-	return prepare(k)
+	return c.Prepare(k)
 }
 
 // requireDataDir rejects a missing directory, which a search would take for an empty one.

@@ -33,8 +33,6 @@ var settingFlagNames = map[string]string{
 
 // brokerOnlyFlags are the flags that explore rejects, with the reason.
 var brokerOnlyFlags = map[string]string{
-	"listen": ownAddresses, "port": ownAddresses, "advertise": ownAddresses, "listener": ownAddresses,
-	"compose": ownAddresses, "compose-service": ownAddresses,
 	"http": noPage, "http-token": noPage,
 	"fsync":         "each run has a temporary copy of the data directory",
 	"max-memory":    "dropped records would look like lost ones",
@@ -43,8 +41,7 @@ var brokerOnlyFlags = map[string]string{
 }
 
 const (
-	ownAddresses = "each start of the worker gets its own addresses"
-	noPage       = "there is no web page; -html writes a report"
+	noPage = "there is no web page; -html writes a report"
 
 	maxInstances = 64
 	maxParallel  = 1024

@@ -59,7 +59,9 @@ Exit codes: 0 pass, 1 failure, 2 usage error or failure without any fault,
 var exploreUsage = map[string]string{
 	"data-dir":        "start each run with a copy of this data `directory`",
 	"seed":            "choose the random combinations of faults, and the cluster's IDs, with this `number` (default 1)",
-	"schema-registry": "start a schema registry in each run; give the `address` 0, because the worker gets its own",
+	"schema-registry": "start a schema registry in each run, on this `address` or port; 0 chooses a free port, and any other makes the runs serial",
+	"listen":          "`address` of the first broker, HOST:PORT or PORT, for a worker that has it in its configuration; the runs are then serial",
+	"compose":         "run the Kafka cluster of this Compose `file`, or of the one in this directory, on its published ports; the runs are then serial; repeat it to add override files",
 	"brokers":         "`number` of brokers; faults that move partitions need at least 2",
 	"log-level":       "lowest `level` to log on standard error: debug adds the worker's output, and warn hides the progress (default info)",
 }

@@ -74,7 +74,7 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 		}
 		return 0
 	case f.explore != nil:
-		return runExplore(ctx, f, log, stdout, stderr)
+		return runExplore(ctx, f, args, log, stdout, stderr)
 	}
 	s, err := f.newServer(args, log)
 	if err != nil {

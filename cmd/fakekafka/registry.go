@@ -5,7 +5,6 @@ import (
 	"errors"
 	"flag"
 	"fmt"
-	"log/slog"
 	"net"
 	"strings"
 
@@ -73,9 +72,7 @@ func (f *registryFlags) address(hasCommand bool) string {
 	return cmp.Or(f.addr, defaultRegistryAddr)
 }
 
-// warnOfFixedPort tells the user of explore that the given port is not used.
-func (f *registryFlags) warnOfFixedPort(log *slog.Logger) {
-	if _, port, _ := net.SplitHostPort(f.addr); f.addr != "" && port != "0" {
-		log.Warn("each start of the worker gets its own registry address, so it must read SCHEMA_REGISTRY_URL; -schema-registry 0 removes this warning")
-	}
+func (f *registryFlags) hasFixedPort() bool {
+	_, port, _ := net.SplitHostPort(f.addr)
+	return strings.Trim(port, "0") != ""
 }

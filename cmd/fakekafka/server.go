@@ -1,7 +1,6 @@
 package main
 
 import (
-	"errors"
 	"fmt"
 	"io"
 	"log/slog"
@@ -34,16 +33,18 @@ type server struct {
 
 // newServer reads the files that the flags name, and returns the server for the first cluster.
 func (f *flags) newServer(args []string, log *console.Log) (*server, error) {
-	if len(f.compose.files) > 0 {
-		servers, err := f.composeServers(args, log)
+	plan, err := f.loadCompose(log.Logger)
+	if err != nil {
+		return nil, err
+	}
+	if plan != nil {
+		defer plan.Close()
+		servers, err := composeServers(args, plan, log)
 		if err != nil {
 			return nil, err
 		}
 		servers[0].others = servers[1:]
 		return servers[0], nil
-	}
-	if len(f.compose.services) > 0 {
-		return nil, errors.New("-compose-service needs -compose")
 	}
 	opts, err := f.options(log.Logger)
 	return &server{flags: f, options: opts, log: log, logger: log.Logger}, err

@@ -53,7 +53,7 @@ func (f *settingFlags) read(freePorts bool, log *slog.Logger) (set settings.Set,
 		return nil, image, err
 	}
 	if freePorts && set.UseFreePorts() {
-		log.Warn("run ignores the addresses in listeners and advertised.listeners, and so does explore; with run, use -listen for a fixed address")
+		log.Warn("run ignores the addresses in listeners and advertised.listeners, and so does explore; use -listen for a fixed address")
 	}
 	return set, image, nil
 }

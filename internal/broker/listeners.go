@@ -4,10 +4,12 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"net"
 	"strconv"
 	"strings"
 	"time"
 
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/kafka/listener"
 	"github.com/fakekafka/fakekafka/internal/security/authn"
 	"github.com/fakekafka/fakekafka/internal/security/sasl"
@@ -70,6 +72,11 @@ func (c *Cluster) newRealm() (*authn.Realm, error) {
 		security.Validator = c.guardValidator(security.Validator)
 	}
 	return authn.NewRealm(security, listeners, o.Config, func() int64 { return c.Clock.NowMillis() })
+}
+
+// ShareListeners sets Sharing. See [transport.Sharing] for the functions.
+func (o *Options) ShareListeners(identify func(net.Conn) (handle any, ok bool), bindFailed func(error)) {
+	o.Sharing = &transport.Sharing{Identify: identify, BindFailed: bindFailed}
 }
 
 // guardValidator runs a validator as a callback, so that a panic fails the test and the login.

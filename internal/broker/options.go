@@ -62,6 +62,8 @@ type Options struct {
 	IdleFetchWait time.Duration
 	// Network is where the brokers listen. Nil selects TCP.
 	Network transport.Network
+	// Sharing, if set, lets supervised processes use the configured listeners too.
+	Sharing *transport.Sharing
 	// DualStack adds a socket on ::1 to each TCP listener on 127.0.0.1.
 	DualStack bool
 	// StableIDs gives every start without storage the same cluster and topic IDs.

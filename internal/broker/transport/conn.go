@@ -77,7 +77,6 @@ func newConn(n *Server, l *Listener, nc net.Conn, host string) *Conn {
 	c.done = c.ctx.Done()
 	c.input.init(nc, n.set.Loop.Notify)
 	c.frames = wire.NewFrameReader(c, n.set.Meta.BrokerConfig(n.ID).FrameLimit)
-	c.Owner = l.Owner
 	c.secure()
 	c.touch()
 	return c

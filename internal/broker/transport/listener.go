@@ -43,6 +43,11 @@ func (l *Listener) binding(broker int32) binding {
 	if b, ok := l.bindings.Load(broker); ok {
 		return b.(binding)
 	}
+	return l.initial(broker)
+}
+
+// initial returns a broker's binding as configured.
+func (l *Listener) initial(broker int32) binding {
 	stored, _ := l.set.places.Load(broker)
 	p, _ := stored.(place)
 	b := binding{Listener: l.template.ForBroker(p.slot)}
@@ -192,8 +197,8 @@ func (ns *Servers) AddListener(owner *Owner) (*Listener, error) {
 	return l, ns.Runner.CheckOpen()
 }
 
-// RemoveListener closes a listener from AddListener, and its connections. With reserve, nothing else
-// can listen on its TCP ports until release is called.
+// RemoveListener closes a listener from AddListener, and all connections of its owner. With reserve,
+// nothing else can listen on its TCP ports until release is called.
 func (ns *Servers) RemoveListener(l *Listener, reason string, reserve bool) (release func()) {
 	ns.opening.Lock()
 	defer ns.opening.Unlock()

@@ -55,6 +55,9 @@ func (n *Server) open() error {
 		socket, err := n.bind(l)
 		if err != nil {
 			closeAll(maps.Values(sockets))
+			if l.shared() {
+				n.set.sharing.BindFailed(err)
+			}
 			return err
 		}
 		sockets[l] = socket
@@ -100,7 +103,7 @@ func (n *Server) attach(l *Listener, socket net.Listener) {
 	socket.Close()
 }
 
-// detach closes the socket and the connections of one listener.
+// detach closes the socket of one listener, and the connections of the listener and its owner.
 func (n *Server) detach(l *Listener, reason string) {
 	n.mu.Lock()
 	socket, conns := n.sockets[l], n.sortedConns()
@@ -110,7 +113,7 @@ func (n *Server) detach(l *Listener, reason string) {
 		socket.Close()
 	}
 	for _, c := range conns {
-		if c.Listener == l {
+		if c.Listener == l || l.Owner != nil && c.Owner == l.Owner {
 			c.Close(reason)
 		}
 	}
@@ -133,7 +136,8 @@ func (n *Server) accept(l *Listener, socket net.Listener, stopped chan struct{})
 			continue
 		}
 		host := hostOf(nc.RemoteAddr())
-		if !n.admit(nc, host, stopped) {
+		owner, known := l.ownerOf(nc)
+		if !known || !n.admit(nc, host, stopped) {
 			nc.Close()
 			continue
 		}
@@ -145,17 +149,22 @@ func (n *Server) accept(l *Listener, socket net.Listener, stopped chan struct{})
 			continue
 		}
 		c := newConn(n, l, nc, host)
+		c.Owner = owner
 		n.mu.Lock()
 		gone := !includesSocket(n.sockets[l], socket)
-		if !gone {
+		refused := gone || c.Severed() // detach may have missed it
+		if !refused {
 			n.conns[c] = struct{}{}
 			n.watchIdle(stopped)
 		}
 		n.mu.Unlock()
-		if gone {
+		if refused {
 			n.forget(c)
 			nc.Close()
-			return
+			if gone {
+				return
+			}
+			continue
 		}
 		if !n.set.Runner.Go(c.serve) {
 			c.Close("the broker is closing")

@@ -26,6 +26,7 @@ type Options struct {
 	Binds            map[int32]*listener.Addr   // replace the address of the first listener, by node ID
 	Ports            map[int32]map[string]int32 // replace the ports to bind, by node ID and listener name
 	MaxDecodingBytes int                        // the memory for requests that are decoded at once; 0 for the default
+	Sharing          *Sharing                   // nil if processes use only their own listeners
 }
 
 // FrameHandler serves one request frame. An error closes the connection.
@@ -57,6 +58,7 @@ type Servers struct {
 	nodes     concurrent.Pointer[[]*Server] // in ascending order of ID; the slice is immutable
 	network   Network
 	listeners []*Listener // from the configuration
+	sharing   *Sharing
 	release   *release.Release
 	decoding  *budget
 	connIDs   atomic.Uint64
@@ -74,7 +76,7 @@ type Servers struct {
 // NewServers returns a stopped server for each broker of the store.
 func NewServers(e eventloop.Env, st *metadata.Store, j *journal.Journal, o Options) *Servers {
 	ns := &Servers{
-		Env: e, Meta: st, Journal: j, Realm: o.Realm, release: o.Release, membership: make(chan struct{}, 1),
+		Env: e, Meta: st, Journal: j, Realm: o.Realm, release: o.Release, sharing: o.Sharing, membership: make(chan struct{}, 1),
 		network: flushableNetwork{o.Network, e.Loop.Notify}, decoding: newBudget(cmp.Or(o.MaxDecodingBytes, maxDecodingBytes)),
 	}
 	var nodes []*Server

@@ -25,7 +25,10 @@ func (r *run) notStarted(how string) error {
 		}
 		return fmt.Errorf("the worker connected and %s, but consumed nothing; %s", how, hint)
 	}
-	hint := "does it read KAFKA_BOOTSTRAP_SERVERS? If it takes the address as an argument, write {brokers} there"
+	hint := "does it read KAFKA_BOOTSTRAP_SERVERS? If it takes the address as an argument, write {brokers} there. If its address is fixed, give it to -listen"
+	if r.fixed != nil {
+		hint = "does it connect to " + r.k.Bootstrap() + " or to KAFKA_BOOTSTRAP_SERVERS? -listen sets the first"
+	}
 	if r.tlsDir != "" {
 		hint += ". It must also use TLS, with the files in FAKEKAFKA_TLS_DIR"
 	}

@@ -32,6 +32,9 @@ type Config struct {
 	Instances    int
 	Proxies      []Proxy
 	Setup, Check string // shell commands, or empty
+	// FixedAddresses is set if the brokers or the schema registry have the same ports in each run.
+	// Scenario.Parallel must then be 1.
+	FixedAddresses bool
 
 	// Prepare creates the topics and loads the input of a run.
 	Prepare func(*fakekafka.Cluster) error
@@ -55,9 +58,11 @@ type Proxy struct{ Name, Addr string }
 // search is the state that the runs share.
 type search struct {
 	Config
-	ctx   context.Context
-	abort context.CancelCauseFunc
-	dir   string // holds the directories of the runs
+	ctx     context.Context
+	abort   context.CancelCauseFunc
+	dir     string          // holds the directories of the runs
+	closing chan struct{}   // closed when the search has ended
+	fixed   *fixedAddresses // nil without Config.FixedAddresses
 
 	// reference is nil until the first run without faults has ended.
 	reference atomic.Pointer[reference]
@@ -86,7 +91,7 @@ func Search(ctx context.Context, c Config) (*explore.Report, error) {
 	if err := c.validate(); err != nil {
 		return nil, err
 	}
-	s := &search{Config: c, runs: map[int]*run{}}
+	s := &search{Config: c, runs: map[int]*run{}, closing: make(chan struct{})}
 	s.ctx, s.abort = context.WithCancelCause(ctx)
 	var err error
 	if s.dir, err = os.MkdirTemp("", "fakekafka-explore-"); err != nil {
@@ -97,6 +102,10 @@ func Search(ctx context.Context, c Config) (*explore.Report, error) {
 	scenario := c.Scenario
 	scenario.Test = s.test
 	scenario.Options = append(slices.Clone(scenario.Options), fakekafka.WaitLimit(c.WaitLimit))
+	if c.FixedAddresses {
+		s.fixed = newFixedAddresses(s)
+		scenario.Options = append(scenario.Options, s.fixed.option())
+	}
 	// Every phase of a run has its own limit. This one is only a last resort.
 	scenario.RunTimeout = 2*time.Minute + 4*c.StartLimit + 6*c.WaitLimit + c.Settle
 	report, err := (&console{s: s}).search(scenario)
@@ -127,6 +136,7 @@ func (c *Config) validate() error {
 // close ends the runs that the search has abandoned.
 func (s *search) close() {
 	s.abort(nil)
+	close(s.closing)
 	s.mu.Lock()
 	runs := s.runs
 	s.runs = nil

@@ -31,7 +31,8 @@ type run struct {
 	output      tail
 	workers     []*fakekafka.App
 
-	shell sync.Mutex // held while a shell command runs
+	shell      sync.Mutex      // held while a shell command runs
+	shellAddrs func() []string // of the brokers
 }
 
 // test is the scenario's test. All functions that report to t are helpers, so that failures are
@@ -95,6 +96,10 @@ func (r *run) prepare() error {
 	if err := r.Prepare(r.k); err != nil {
 		return err
 	}
+	var err error
+	if r.shellAddrs, err = r.fixed.shellAddrs(r.k); err != nil {
+		return err
+	}
 	if err := r.runShell("setup", r.Setup); err != nil {
 		return err
 	}
@@ -130,6 +135,7 @@ func (r *run) command(p *fakekafka.Process) *exec.Cmd {
 	args := vars.expand(r.Command)
 	cmd := exec.Command(args[0], args[1:]...)
 	cmd.Env = vars.environ()
+	p.Cleanup(r.fixed.admit(p, &cmd.Env))
 	output := &lineWriter{emit: func(line string) {
 		line = p.Name() + ": " + line
 		r.output.add(line)

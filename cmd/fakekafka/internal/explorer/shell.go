@@ -24,7 +24,8 @@ func (r *run) runShell(role, script string) error {
 	var output tail
 	lines := &lineWriter{emit: output.add}
 	cmd := shellCommand(ctx, script)
-	cmd.Env = r.variables(nil, r.k.Addrs(), r.Proxies).environ()
+	cmd.Env = r.variables(nil, r.shellAddrs(), r.Proxies).environ()
+	defer r.fixed.admit(nil, &cmd.Env)()
 	cmd.Stdout, cmd.Stderr, cmd.WaitDelay = lines, lines, pipeGrace
 	cmd.Cancel = func() error {
 		killDescendants(cmd)
