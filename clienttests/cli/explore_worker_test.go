@@ -26,6 +26,7 @@ import (
 type relay struct {
 	brokers, protocol, password, url string
 	commitFirst, job, stamp, outbox  bool
+	earliest                         bool
 	noCommit, registry               string
 }
 
@@ -38,6 +39,7 @@ func worker(args []string) int {
 	fs.StringVar(&r.url, "url", "", "also post each record here, and ignore errors")
 	fs.StringVar(&r.registry, "registry", "", "skip a record if this schema registry does not return schema 1")
 	fs.BoolVar(&r.commitFirst, "commit-first", false, "commit before producing")
+	fs.BoolVar(&r.earliest, "earliest", false, "start at the first record if the group has no commit")
 	fs.BoolVar(&r.job, "job", false, "exit after one record")
 	fs.BoolVar(&r.stamp, "stamp", false, "add the process ID to each value")
 	fs.BoolVar(&r.outbox, "outbox", false, "when the file go exists in the run's directory, create the file done")
@@ -61,6 +63,9 @@ func (r *relay) options() []kgo.Opt {
 	group := []kgo.Opt{
 		kgo.ConsumerGroup("g"), kgo.DisableAutoCommit(), kgo.HeartbeatInterval(100 * time.Millisecond),
 		kgo.ConsumeResetOffset(kgo.NewOffset().AtEnd()), // the default of most other clients
+	}
+	if r.earliest {
+		group = append(group, kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()))
 	}
 	switch r.protocol {
 	case "classic":

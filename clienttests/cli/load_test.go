@@ -85,7 +85,7 @@ func TestLargeLoadShowsProgress(t *testing.T) {
 func TestExploreLoadsEvents(t *testing.T) {
 	t.Parallel()
 	events := writeFile(t, "events.json", `[{"id": 9, "value": "last"}]`)
-	flags := []string{"-load", "in=" + events, "-load-format", "events.json=key:id", "-out", "out", "-promise", "exactly-once", "-replay", "crash-after:worker/Produce/out#3"}
+	flags := []string{"-topic", "in:1", "-load", "in=" + events, "-load-format", "events.json=key:id", "-out", "out", "-promise", "exactly-once", "-replay", "crash-after:worker/Produce/out#3"}
 	// The job produces one record at a time, so the third is the event.
 	ends(t, exploreCommand(t, flags, relayCommand("-job")), 1, "too many records", `{"id":9,"value":"last"}`)
 }

@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"syscall"
 
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/console"
@@ -95,7 +96,14 @@ func (f *flags) exploreConfig(args []string, log *console.Log) (explorer.Config,
 	c.Command, c.Log = f.command, log.Logger
 	c.Scenario.Options, c.Scenario.Seed = slices.Concat(opts, storage), f.cluster.seed
 	c.ReplayCommand = func(schedule string) string { return f.replayCommand(os.Args[0], schedule) }
-	c.Prepare = func(k *fakekafka.Cluster) error { return f.prepareRun(k, c.Scenario.Promises) }
+	var first sync.Once
+	c.Prepare = func(k *fakekafka.Cluster) error {
+		return f.prepareRun(k, c.Scenario.Promises, func(topics []string, partitions int) {
+			first.Do(func() {
+				log.Info(fmt.Sprintf("the input gets %d partitions; -topic %s:N sets another number", partitions, topics[0]), "topics", strings.Join(topics, ","))
+			})
+		})
+	}
 	c.WriteTLSFiles = func(k *fakekafka.Cluster, dir string) (bool, error) {
 		if !slices.ContainsFunc(k.Listeners(), usesTLS) {
 			return false, nil
@@ -108,13 +116,24 @@ func (f *flags) exploreConfig(args []string, log *console.Log) (explorer.Config,
 }
 
 // prepareRun starts the schema registry and loads the input. It also creates the output topics,
-// because not every client creates them.
-func (f *flags) prepareRun(k *fakekafka.Cluster, promises []explore.Promise) error {
-	startRegistry := func() error {
-		_, err := f.registry.start(k, f.registry.address(true))
-		return err
+// because not every client creates them. It calls spread if it chooses the partitions of the input.
+func (f *flags) prepareRun(k *fakekafka.Cluster, promises []explore.Promise, spread func(topics []string, partitions int)) error {
+	prepare := func() error {
+		if _, err := f.registry.start(k, f.registry.address(true)); err != nil || f.load.partitionsGiven {
+			return err
+		}
+		topics, partitions := f.load.spreadInput(k, slices.ContainsFunc(promises, needsOrder))
+		for _, name := range topics {
+			if _, err := (&topicLoad{partitions: partitions}).create(k.Topic(name)); err != nil {
+				return err
+			}
+		}
+		if len(topics) > 0 {
+			spread(topics, partitions)
+		}
+		return nil
 	}
-	if err := f.load.appendTo(k, startRegistry); err != nil {
+	if err := f.load.appendTo(k, prepare); err != nil {
 		return err
 	}
 	for _, p := range promises {
@@ -125,6 +144,11 @@ func (f *flags) prepareRun(k *fakekafka.Cluster, promises []explore.Promise) err
 		}
 	}
 	return nil
+}
+
+// needsOrder reports whether a promise depends on the order of the input.
+func needsOrder(p explore.Promise) bool {
+	return p.Guarantee != explore.AtLeastOnce && p.Guarantee != explore.ExactlyOnce
 }
 
 // probe reports invalid options and records in terms of flags and files. Its cluster does not open

@@ -54,6 +54,7 @@ func (f *exploreFlags) registerWorker(fs *flag.FlagSet) {
 	countFlag(fs, &c.Instances, maxInstances, "instances", "run this `number` of workers (default 1)")
 	fs.Var(&f.proxies, "proxy", "also cause faults between the worker and a database or other server, `NAME=HOST:PORT`; the worker must connect to {proxy:NAME}; repeatable")
 	textFlag(fs, &c.Setup, "setup", "run this shell `command` before each run, for example to empty a database")
+	fs.BoolVar(&c.OffsetReset, "offset-reset", false, "after a restart, let the worker's auto.offset.reset decide where a group without a commit starts (default: at the first record)")
 	durationFlag(fs, &c.StartLimit, "start-limit", "longest `duration` until the worker first consumes (default 20s)")
 	durationFlag(fs, &c.WaitLimit, "wait-limit", "longest `duration` for the worker to catch up or stop, and for -setup and -check (default 50s)")
 	durationFlag(fs, &c.Settle, "settle", "longest `duration` of the work that follows the last commit, such as emptying an outbox (default 10s)")

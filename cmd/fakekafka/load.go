@@ -23,9 +23,10 @@ type loadFlags struct {
 	partitioner partitioner.Partitioner
 
 	// Set by read.
-	files      []loadFile
-	topics     map[string]*topicLoad
-	partitions int // of a new topic
+	files           []loadFile
+	topics          map[string]*topicLoad
+	partitions      int  // of a new topic
+	partitionsGiven bool // by the setting num.partitions
 }
 
 // topicLoad holds one topic's records from all files. They are loaded in one call, so that a
@@ -33,6 +34,7 @@ type loadFlags struct {
 type topicLoad struct {
 	records    jsonl.Spool // their lines are numbered through all files
 	partitions int         // if the topic has to be created
+	placed     bool        // a record names its partition
 }
 
 func (f *loadFlags) register(fs *flag.FlagSet) {
@@ -91,9 +93,10 @@ func (f *loadFlags) apply(k *fakekafka.Cluster, dataDir string, startRegistry fu
 }
 
 // appendTo produces the records after those that the topics already have. It changes nothing in f,
-// so the runs of a search can call it concurrently.
-func (f *loadFlags) appendTo(k *fakekafka.Cluster, startRegistry func() error) error {
-	return f.each(k, startRegistry, func(t *topicLoad, topic *fakekafka.TopicHandle, _ fakekafka.TopicInfo) error {
+// so the runs of a search can call it concurrently. It calls prepare when only the schema registry's
+// own topic has been loaded.
+func (f *loadFlags) appendTo(k *fakekafka.Cluster, prepare func() error) error {
+	return f.each(k, prepare, func(t *topicLoad, topic *fakekafka.TopicHandle, _ fakekafka.TopicInfo) error {
 		return f.produce(topic, t.records.Len(), t.records.Cursor().Next)
 	})
 }

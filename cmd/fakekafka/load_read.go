@@ -125,6 +125,7 @@ func (t *topicLoad) add(r *jsonl.Record) {
 	r.KeyForm.Binary = r.KeyForm.Binary || r.KeyForm.Schema == "" && !utf8.Valid(r.Key)
 	r.ValueForm.Binary = r.ValueForm.Binary || r.ValueForm.Schema == "" && !utf8.Valid(r.Value)
 	t.records.Add(r)
+	t.placed = t.placed || r.Partition != nil
 	if r.Partition != nil && *r.Partition < maxImpliedPartitions {
 		t.partitions = max(t.partitions, int(*r.Partition)+1)
 	}

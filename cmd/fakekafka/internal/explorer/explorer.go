@@ -35,6 +35,8 @@ type Config struct {
 	// FixedAddresses is set if the brokers or the schema registry have the same ports in each run.
 	// Scenario.Parallel must then be 1.
 	FixedAddresses bool
+	// OffsetReset leaves a restarted worker to its own auto.offset.reset.
+	OffsetReset bool
 
 	// Prepare creates the topics and loads the input of a run.
 	Prepare func(*fakekafka.Cluster) error
@@ -63,6 +65,8 @@ type search struct {
 	dir     string          // holds the directories of the runs
 	closing chan struct{}   // closed when the search has ended
 	fixed   *fixedAddresses // nil without Config.FixedAddresses
+
+	blindSpots blindSpots
 
 	// reference is nil until the first run without faults has ended.
 	reference atomic.Pointer[reference]

@@ -61,7 +61,7 @@ func (s *search) test(t testing.TB, k *fakekafka.Cluster) {
 		}
 	})
 	r.traffic.watch(k)
-	startAtInput(k)
+	r.startAtInput()
 	r.startWorkers()
 	r.require(r.awaitEnd())
 	finished.Store(true)
@@ -104,6 +104,7 @@ func (r *run) prepare() error {
 		return err
 	}
 	r.input = topicSizes(r.k)
+	r.blindSpots.noteInput(r.k, r.input)
 	return nil
 }
 
