@@ -69,6 +69,7 @@ func (s *search) run(faults schedule.Schedule, e plan.Effort) result {
 
 func (s *search) runOnce(faults schedule.Schedule, e plan.Effort, realTime bool) result {
 	s.mu.Lock()
+	s.starting = max(0, s.starting-1)
 	if s.noteHalt(); s.halted != "" {
 		s.mu.Unlock()
 		return result{Result: inject.Result{Cut: true}}

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/explore/internal/report"
-	"github.com/fakekafka/fakekafka/explore/internal/schedule"
 	"github.com/fakekafka/fakekafka/internal/core"
 )
 
@@ -51,20 +50,20 @@ func (s *search) noteHalt() {
 }
 
 // stopped reports whether the budget forbids another schedule of a tier. The default time limit
-// does not apply to the core.
+// does not apply to the core and its long faults.
 func (s *search) stopped(tier int) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	r := &s.report
+	r, inCore := &s.report, tier == report.Core || tier == report.Long
 	switch s.noteHalt(); {
-	case s.halted != "" || r.Stopped != "":
-	case s.MaxFailures > 0 && s.confirmed >= s.MaxFailures:
+	case s.halted != "" || r.Stopped != "" || s.pace.startOver:
+	case s.enoughFailures():
 		r.Stopped = s.setting("Scenario.MaxFailures")
-	case s.MaxRuns > 0 && r.Runs >= s.MaxRuns:
+	case s.MaxRuns > 0 && r.Runs+s.starting-s.spare >= s.MaxRuns:
 		r.Stopped = s.setting("Scenario.MaxRuns")
-	case tier != report.Core && s.CoreOnly:
+	case !inCore && s.CoreOnly:
 		r.Stopped = s.setting("Scenario.CoreOnly")
-	case (tier != report.Core || s.ownTime) && time.Since(s.began) >= s.MaxTime:
+	case (!inCore || s.ownTime) && time.Since(s.began) >= s.MaxTime:
 		r.Stopped = s.setting("Scenario.MaxTime")
 	default:
 		return false
@@ -72,25 +71,12 @@ func (s *search) stopped(tier int) bool {
 	return true
 }
 
-func (s *search) countCut(tier, n int) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.report.Cut += n
-	s.report.Tiers[tier].Cut += n
-	s.report.Tiers[tier].Planned += n
-}
-
-// cutLong counts the long faults for which there was no time.
-func (s *search) cutLong(left []schedule.Schedule) {
-	if s.countCut(report.Long, len(left)); len(left) > 0 && s.report.Stopped == "" {
-		s.report.Stopped = s.setting("Scenario.MaxTime")
-	}
-}
+func (s *search) enoughFailures() bool { return s.MaxFailures > 0 && s.confirmed >= s.MaxFailures }
 
 // inconclusive reports whether the core was cut against the user's will. The command has no test
 // deadline, and its exit code tells a pass from a cut core for whatever reason.
 func (s *search) inconclusive() bool {
-	if s.report.Tiers[report.Core].Cut == 0 {
+	if s.report.Tiers[report.Core].Cut+s.report.Tiers[report.Long].Cut == 0 {
 		return false
 	}
 	if s.console != nil {
@@ -113,16 +99,19 @@ func (s *search) advice() string {
 	}
 	if s.Parallel == 1 {
 		options = append(options, fmt.Sprintf("set %s, if runs share no state", s.setting("Scenario.Parallel")))
-	} else {
+	} else if !s.pace.automatic {
 		options = append(options, "raise "+s.setting("Scenario.Parallel"))
+	}
+	if s.report.Tiers[report.Long].Cut > 0 {
+		options = append(options, "set a shorter "+s.setting("Scenario.OutageLimit"))
 	}
 	if s.console == nil && !s.bubble {
 		options = append(options, "add fakekafka.InMemoryNetwork(), which runs the test in a synctest bubble, if the application needs no sockets")
 	}
 	if core := s.report.Tiers[report.Core]; s.console == nil {
 		text := "raise go test -timeout"
-		if ran := core.Planned - core.Cut; ran > 0 {
-			text += fmt.Sprintf("; the core needs about %s", (core.Elapsed * time.Duration(core.Planned) / time.Duration(ran)).Round(time.Second))
+		if ran := core.Planned - core.Cut; ran > 0 && core.Cut > 0 {
+			text += fmt.Sprintf("; the core needs about %s without its long faults", (core.Elapsed * time.Duration(core.Planned) / time.Duration(ran)).Round(time.Second))
 		}
 		options = append(options, text)
 	}

@@ -8,8 +8,8 @@ import (
 )
 
 // learn runs the test without faults and returns its steps. It fails the test if that gives the
-// search nothing to work with.
-func (s *search) learn() []schedule.Visit {
+// search nothing to work with. If many is set, it also decides how many runs execute at once.
+func (s *search) learn(many bool) []schedule.Visit {
 	s.t.Helper()
 	s.status("running without faults")
 	res := s.cleanRun()
@@ -24,7 +24,11 @@ func (s *search) learn() []schedule.Visit {
 		}
 	}
 	s.require(s.judge.Learn(res.judged, s.report.Steps))
-	if len(s.Promises) > 0 {
+	if many && s.baseline.Exclusive && s.Parallel > 1 {
+		s.Parallel = 1
+		s.t.Log("explore: Scenario.Parallel is ignored, because sarama shares channels between bubbles")
+	}
+	if compared := many && s.trySimultaneous(); !compared && len(s.Promises) > 0 {
 		s.status("running without faults again, to compare the output")
 		s.require(s.judge.Compare(s.cleanRun().judged))
 	}

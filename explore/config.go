@@ -21,8 +21,8 @@ type config struct {
 	bubble   bool
 	realTime *config // for runs that would freeze a bubble
 	// recovery is the least that a shortened wait allows an application to recover from a fault.
-	recovery time.Duration
-	ownTime  bool // the scenario sets MaxTime
+	recovery             time.Duration
+	ownTime, ownParallel bool // the scenario sets MaxTime and Parallel
 }
 
 func configure(s Scenario) (*config, error) {
@@ -41,7 +41,7 @@ func configure(s Scenario) (*config, error) {
 }
 
 func (s Scenario) withDefaults(inMemory, bubble bool, brokers int) *config {
-	c := &config{Scenario: s, bubble: bubble, recovery: 5 * time.Second, ownTime: s.MaxTime > 0}
+	c := &config{Scenario: s, bubble: bubble, recovery: 5 * time.Second, ownTime: s.MaxTime > 0, ownParallel: s.Parallel > 0}
 	wait, timeout := 50*time.Second, 2*time.Minute
 	if bubble {
 		wait, timeout = 3*time.Minute, 30*time.Second

@@ -5,24 +5,40 @@ import (
 	"slices"
 	"time"
 
+	"github.com/fakekafka/fakekafka/explore/internal/plan"
 	"github.com/fakekafka/fakekafka/explore/internal/schedule"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
-// outlasted is a stall or an outage that ended at its limit.
-type outlasted struct {
-	outage bool
-	limit  time.Duration
+// wasAbridged reports whether a fault of the run ended at less than its full length.
+func (s *search) wasAbridged(res result) bool {
+	full := s.timing.Limits(plan.Effort{Full: true, Hold: res.effort.Hold}, &s.baseline)
+	return slices.ContainsFunc(res.Outlasted, func(f schedule.Fault) bool { return res.limits.Of(f.Kind) < full.Of(f.Kind) })
 }
 
-// noteOutlasted records the faults through which the application kept waiting. A later run of the
-// same schedule at full length replaces the entry. The caller holds mu.
+// outlasted is how the longest run of a schedule ended.
+type outlasted struct {
+	full   bool
+	outage bool
+	limit  time.Duration // at which a stall or an outage ended too early, or 0
+}
+
+// noteOutlasted records the faults through which the application kept waiting. A stall that was
+// longer than the application's commit timer has shown all that it can.
 func (s *search) noteOutlasted(faults schedule.Schedule, res result) {
-	delete(s.outlasted, hash(faults))
+	if s.outlasted[hash(faults)].full && !res.effort.Full {
+		return
+	}
+	o := outlasted{full: res.effort.Full}
+	enough := max(s.timing.StallLimit, s.baseline.Outlasting())
 	for _, f := range res.Outlasted {
-		if limit := res.limits.Of(f.Kind); f.Kind.IsOutage() || limit < s.timing.StallLimit {
-			s.outlasted[hash(faults)] = outlasted{f.Kind.IsOutage(), limit}
+		limit := res.limits.Of(f.Kind)
+		if outage := f.Kind.IsOutage(); outage && (!res.inBubble || s.timing.OwnOutage) || !outage && limit < enough {
+			o.outage, o.limit = outage, limit
 		}
+	}
+	if o != (outlasted{}) {
+		s.outlasted[hash(faults)] = o
 	}
 }
 
@@ -35,7 +51,7 @@ func (s *search) shortFaultsText() (text string) {
 	for _, kind := range []struct{ noun, setting string }{{"stall", "Scenario.StallLimit"}, {"outage", "Scenario.OutageLimit"}} {
 		var limits []time.Duration
 		for _, o := range s.outlasted {
-			if o.outage == (kind.noun == "outage") {
+			if o.limit > 0 && o.outage == (kind.noun == "outage") {
 				limits = append(limits, o.limit.Round(time.Millisecond))
 			}
 		}

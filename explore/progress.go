@@ -23,8 +23,9 @@ func (s *search) status(line string) {
 
 func (s *search) progress(tier, done, total int) {
 	s.t.Helper()
-	s.mu.Lock()
-	defer s.mu.Unlock()
+	if tier == report.Long {
+		tier = report.Core // they share a queue
+	}
 	if done == 0 || time.Since(s.logged) >= progressInterval {
 		s.logged = time.Now()
 		s.status(fmt.Sprintf("%s: %d of %d started, %s so far", report.TierNames[tier], done+1, total, textfmt.Count(len(s.report.Failures), "failure")))

@@ -3,12 +3,16 @@ package explore
 import (
 	"context"
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/fakekafka/fakekafka/explore/internal/inject"
+	"github.com/fakekafka/fakekafka/explore/internal/plan"
 	"github.com/fakekafka/fakekafka/explore/internal/report"
+	"github.com/fakekafka/fakekafka/explore/internal/schedule"
 	"github.com/fakekafka/fakekafka/fakekafka"
 )
 
@@ -75,4 +79,59 @@ func TestApplicationThatHasGivenUpIsConfirmedEarly(t *testing.T) {
 	require.Len(t, r.Failures, 1)
 	require.Contains(t, r.Failures[0].Message, "wanted")
 	require.True(t, r.Failures[0].Confirmed)
+}
+
+// retrying is a job that retries its call for some time, and then fails the test.
+func retrying(t *testing.T, patience time.Duration, parallel int) *search {
+	s := newSearch(t, Scenario{Faults: []Kind{Outage}, CoreOnly: true, Parallel: parallel, Test: func(t testing.TB, k *fakekafka.Cluster) {
+		k.Go("job", func(_ context.Context, p *fakekafka.Process) error {
+			p.ClientConfig("job") // as an adapter does
+			for began := time.Now(); p.Step("a", func() error { return nil }) != nil; time.Sleep(20 * time.Millisecond) {
+				if time.Since(began) > patience {
+					t.Error("dropped the record")
+					break
+				}
+			}
+			return nil
+		}).AwaitExit(t)
+	}})
+	s.began = s.began.Add(-time.Hour) // the default MaxTime does not cut the core
+	return s
+}
+
+func TestCoreHasTheFullLengthOfAnOutlastedOutage(t *testing.T) {
+	t.Parallel()
+	for _, parallel := range []int{1, 4} {
+		t.Run(fmt.Sprint(parallel), func(t *testing.T) {
+			t.Parallel()
+			require.Len(t, retrying(t, time.Second, parallel).explore().Failures, 1)
+
+			s := retrying(t, time.Hour, parallel)
+			s.timing.OutageLimit = time.Second // as a default, so that the test is quick
+			r := s.explore()
+			require.Equal(t, []int{1, 1, 0}, []int{r.Tiers[report.Core].Tried, r.Tiers[report.Long].Tried, r.Failed})
+			require.Equal(t, "not covered: 1 outage ended after 1s while the application was still waiting; set Scenario.OutageLimit for longer ones",
+				strings.Split(r.String(), "\n")[1])
+		})
+	}
+}
+
+func TestCutLongFaultMakesTheCommandInconclusive(t *testing.T) {
+	t.Parallel()
+	s := retrying(t, time.Hour, 1)
+	s.console, s.MaxRuns = command{T: t}, 2
+	r := s.explore()
+	require.Equal(t, []int{1, 1}, []int{r.Tiers[report.Core].Tried, r.Tiers[report.Long].Cut})
+	require.True(t, r.Inconclusive)
+}
+
+func TestStallLimitBelowTheCommitTimerIsNamed(t *testing.T) {
+	s := newSearch(t, twoCalls(fakekafka.InMemoryNetwork()))
+	stall := schedule.Schedule{{Kind: schedule.Stall}}
+	res := result{Result: inject.Result{Outlasted: stall}, limits: plan.Limits{Stall: s.timing.StallLimit}}
+	s.noteOutlasted(stall, res)
+	require.Empty(t, s.shortFaultsText())
+	s.baseline.CommitWait = 20 * time.Second
+	s.noteOutlasted(stall, res)
+	require.Contains(t, s.shortFaultsText(), "1 stall ended after 6s while the application was still waiting; set Scenario.StallLimit")
 }

@@ -1,6 +1,7 @@
 package explore
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -11,28 +12,58 @@ import (
 // confirmations is how many replays in a row must fail to confirm a failure.
 const confirmations = 3
 
-// investigate files a failed run under its cause. The first schedule of a cause is shrunk and
-// replayed. A later one replaces it if it replays more reliably.
-func (s *search) investigate(res result) {
-	s.triage.Lock()
-	defer s.triage.Unlock()
-	// Only this function changes Failures, so it may read them without s.mu.
-	cause := res.signature()
-	i := slices.IndexFunc(s.report.Failures, func(f report.Finding) bool { return f.Signature == cause })
-	found := report.Finding{Schedule: res.Fired}
-	if i < 0 || !s.report.Failures[i].Confirmed {
-		s.status("shrinking and confirming a failure: " + res.story())
-		res = s.shrink(res)
-		if found = s.confirm(res); !found.Confirmed {
-			found = s.stabilize(found, res)
+// The functions of this file are called while no other run executes.
+
+// known returns the index of the finding that failed in the same way as a run, or -1.
+func (s *search) known(res result) int {
+	signature := res.signature()
+	return slices.IndexFunc(s.report.Failures, func(f report.Finding) bool { return f.Signature == signature })
+}
+
+// investigate shrinks and replays a failed run, unless its way of failing is already confirmed.
+func (s *search) investigate(res result) report.Finding {
+	if i := s.known(res); i >= 0 && s.report.Failures[i].Confirmed {
+		return report.Finding{Schedule: res.Fired, Signature: res.signature()}
+	}
+	s.status("shrinking and confirming a failure: " + cmp.Or(res.story(), "no fault"))
+	res = s.shrink(res)
+	found := s.confirm(res)
+	if !found.Confirmed {
+		found = s.stabilize(found, res)
+	}
+	return found
+}
+
+// dismiss reports whether a failure that never recurs was caused by something other than its
+// schedule: by the runs beside it, or by a stall of the application's own.
+func (s *search) dismiss(found *report.Finding, res result, beside bool) bool {
+	if found.Replays < confirmations || found.Reproduced > 0 || !res.Stalled && !beside || !slices.Equal(found.Schedule, res.Fired) {
+		return false
+	}
+	if len(res.Fired) > 0 { // the fault may cause it through a rare race
+		if s.repeat(found, res); found.Reproduced > 0 || found.Replays < 2*confirmations {
+			return false
 		}
 	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
+	if !res.Stalled {
+		s.blameOthers(res)
+		return true
+	}
+	flaky := *found
+	flaky.Flaky, flaky.Schedule = true, nil
+	s.report.Flaky = append(s.report.Flaky, flaky)
+	s.noteStall()
+	return true
+}
+
+// file adds a finding to the report. It replaces one that fails in the same way if it replays more
+// reliably.
+func (s *search) file(found report.Finding) {
 	if found.Confirmed {
 		s.confirmed++
 		s.status("confirmed: " + found.Schedule.String())
 	}
+	i := slices.IndexFunc(s.report.Failures, func(f report.Finding) bool { return f.Signature == found.Signature })
 	if i < 0 {
 		s.report.Failures = append(s.report.Failures, found)
 		return
@@ -42,7 +73,7 @@ func (s *search) investigate(res result) {
 		found.Similar = known.Similar
 		*known, found = found, *known
 	}
-	if len(found.Schedule) > 0 && !slices.Equal(found.Schedule, known.Schedule) {
+	if len(found.Schedule) > 0 && !slices.Equal(found.Schedule, known.Schedule) && !slices.ContainsFunc(known.Similar, func(s schedule.Schedule) bool { return slices.Equal(s, found.Schedule) }) {
 		known.Similar = append(known.Similar, found.Schedule)
 	}
 }
@@ -52,9 +83,7 @@ func (s *search) investigate(res result) {
 func (s *search) shrink(res result) result {
 	for i := 0; i < len(res.Fired) && s.canRepeat(res); i++ {
 		fewer := slices.Delete(slices.Clone(res.Fired), i, i+1)
-		s.mu.Lock()
 		survived := s.tried[hash(fewer)] == passed
-		s.mu.Unlock()
 		if survived && res.TimedOut && !res.inBubble { // it could only fail because of the shorter wait
 			continue
 		}
@@ -67,6 +96,13 @@ func (s *search) shrink(res result) result {
 
 func (s *search) confirm(res result) report.Finding {
 	f := s.finding(res)
+	s.repeat(&f, res)
+	f.Confirmed = f.Reproduced == confirmations
+	return f
+}
+
+// repeat replays the run of a finding a few times, and counts how often it fails in the same way.
+func (s *search) repeat(f *report.Finding, res result) {
 	for range confirmations {
 		if !s.canRepeat(res) {
 			break
@@ -78,8 +114,6 @@ func (s *search) confirm(res result) report.Finding {
 			}
 		}
 	}
-	f.Confirmed = f.Reproduced == confirmations
-	return f
 }
 
 // stabilize handles a failure that depends on a race between a client's last retry and a commit.

@@ -85,6 +85,9 @@ type Console interface {
 	ReplayCommand(schedule string) string
 	// Setting returns the flag for a setting such as "Scenario.MaxTime", for use in messages.
 	Setting(name string) string
+	// Isolated reports whether the command knows of nothing that simultaneous runs would share. It also
+	// returns the CPU time that the workers of the runs so far have used, or 0 if that is not known.
+	Isolated() (cpu time.Duration, ok bool)
 	// Notes returns lines for the report about what the search cannot show with its settings.
 	Notes() []string
 }

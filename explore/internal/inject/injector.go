@@ -40,6 +40,7 @@ type Injector struct {
 	takeover      chan struct{}     // non-nil while a zombie waits for another process to commit
 	adapted       map[string]bool   // the processes that use an adapter's short timers
 	excusedStarts int
+	behind        bool // see noteBehind
 	exclusive     bool
 	took          time.Duration // until Test returned
 	chart         []byte

@@ -24,6 +24,7 @@ type Result struct {
 	Chart    []byte
 
 	TimedOut bool // a wait reached its limit
+	Stalled  bool // at that time the application had work left, so it need not have lost anything
 	Skipped  bool
 	Spoiled  bool
 	Leaked   bool // goroutines remained in the bubble
@@ -49,7 +50,7 @@ func (in *Injector) result() Result {
 	res := Result{
 		Baseline: in.observed(), Fired: slices.Clone(in.fired), Overtook: slices.Clone(in.overtook), Outlasted: slices.Clone(in.outlasted),
 		Visits: slices.Clip(in.visits), Truncated: in.truncated, Logs: slices.Clone(in.t.logs), Chart: in.chart,
-		TimedOut: in.timedOut.Load(), Skipped: in.t.skipped, Spoiled: in.spoiled,
+		TimedOut: in.timedOut.Load(), Stalled: in.timedOut.Load() && in.behind, Skipped: in.t.skipped, Spoiled: in.spoiled,
 	}
 	if len(in.t.failures) > 0 && !in.spoiled {
 		first := in.t.failures[0]
@@ -62,7 +63,7 @@ func (in *Injector) result() Result {
 // observed summarizes the processes of the run. The caller holds mu.
 func (in *Injector) observed() plan.Baseline {
 	b := plan.Baseline{
-		Members: map[plan.Membership]int{}, Groups: map[string]string{}, Processes: len(in.latest),
+		Members: map[plan.Membership]int{}, Groups: map[string]string{}, Processes: len(in.latest), Starts: len(in.clients),
 		ShortTimers: true, Took: in.took, Exclusive: in.exclusive,
 	}
 	for p, cl := range in.clients {

@@ -119,6 +119,7 @@ func (in *Injector) run() {
 		for _, begin := range in.Begin {
 			begin(in)
 		}
+		defer in.noteBehind()
 		defer func() {
 			if !in.Bubble && t.Failed() {
 				go func() {

@@ -6,6 +6,7 @@ import "time"
 type Baseline struct {
 	Members     map[Membership]int // how many members each process had
 	Groups      map[string]string  // by process
+	Starts      int                // of all processes
 	Processes   int
 	ShortTimers bool          // every process uses an adapter
 	CommitAfter time.Duration // the longest time from a start to the first commit of progress

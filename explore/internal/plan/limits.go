@@ -101,10 +101,13 @@ func (c *Timing) Limits(e Effort, base *Baseline) Limits {
 	return l
 }
 
-// Of returns the limit of a stall or an outage.
+// Of returns the limit of a stall or an outage, and 0 for other kinds.
 func (l Limits) Of(k schedule.Kind) time.Duration {
-	if k == schedule.Stall {
+	switch {
+	case k == schedule.Stall:
 		return l.Stall
+	case k.IsOutage():
+		return l.Outage
 	}
-	return l.Outage
+	return 0
 }

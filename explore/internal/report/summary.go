@@ -25,36 +25,33 @@ func (t Tier) line() string {
 	return text
 }
 
-// summary returns the totals, the coverage of each tier, and what was not covered.
+// summary returns the totals, the limits that cut something short, the coverage of each tier, and
+// what else was not covered.
 func (r *Report) summary() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "explore: %s in %s over %s (%s): %s passed, %d failed", textfmt.Count(len(r.Failures), "failure"),
 		textfmt.Count(r.Runs, "run"), textfmt.Count(len(r.Steps), "step"), r.Elapsed.Round(time.Millisecond), textfmt.Count(r.Passed, "schedule"), r.Failed)
-	for _, t := range r.Tiers {
-		if t.Planned > 0 || t.Unplanned > 0 {
-			b.WriteString("\n  " + t.line())
-		}
-	}
-	if r.Equivalent > 0 {
-		fmt.Fprintf(&b, "\n  %-15s %s skipped", "equivalent:", textfmt.Count(r.Equivalent, "schedule"))
-	}
 	if r.Inconclusive {
 		fmt.Fprintf(&b, "\ninconclusive: %s ended the search before its core was complete", r.Stopped)
 		if r.Advice != "" {
 			b.WriteString("; to complete it:" + r.Advice)
 		}
 	}
-	if len(r.NotFired) > 0 {
-		fmt.Fprintf(&b, "\nnot covered: %s with a fault that never fired, such as %s", textfmt.Count(len(r.NotFired), "schedule"), r.NotFired[0])
+	if len(r.Flaky) > 0 {
+		fmt.Fprintf(&b, "\nflaky: the application stalled in %s, and in no replay", textfmt.Count(len(r.Flaky), "run"))
 	}
+	b.WriteString(r.ShortFaults)
 	if r.Cut > 0 {
 		fmt.Fprintf(&b, "\nnot covered: %s cut by %s", textfmt.Count(r.Cut, "schedule"), r.Stopped)
+	}
+	b.WriteString(r.coverage())
+	if len(r.NotFired) > 0 {
+		fmt.Fprintf(&b, "\nnot covered: %s with a fault that never fired, such as %s", textfmt.Count(len(r.NotFired), "schedule"), r.NotFired[0])
 	}
 	b.WriteString(inapplicableText(r.Inapplicable))
 	if r.Truncated {
 		fmt.Fprintf(&b, "\nnot covered: the steps after the first %d", schedule.MaxSteps)
 	}
-	b.WriteString(r.ShortFaults)
 	for _, note := range r.Notes {
 		b.WriteString("\nnote: " + note)
 	}
@@ -65,6 +62,22 @@ func (r *Report) summary() string {
 		fmt.Fprintf(&b, "\nwarning: %s left goroutines behind: a client that was not closed, or a crashed function that never returned", textfmt.Count(r.Leaked, "run"))
 	}
 	return b.String()
+}
+
+// coverage returns a line for each tier.
+func (r *Report) coverage() (text string) {
+	for _, t := range r.Tiers {
+		if t.Planned > 0 || t.Unplanned > 0 {
+			text += "\n  " + t.line()
+		}
+	}
+	if r.Equivalent > 0 {
+		text += fmt.Sprintf("\n  %-15s %s skipped", "equivalent:", textfmt.Count(r.Equivalent, "schedule"))
+	}
+	if text == "" {
+		return ""
+	}
+	return "\ncoverage:" + text
 }
 
 // inapplicableText has one line for all kinds that lack the same thing.
