@@ -28,4 +28,6 @@ var actions = map[schedule.Kind]func(*Injector, *request) bool{
 	schedule.RemoveBroker:      (*Injector).removeBroker,
 	schedule.UncleanElection:   (*Injector).electUnclean,
 	schedule.CorruptBatch:      (*Injector).corruptBatch,
+	schedule.Hold:              (*Injector).stallPastCommits,
+	schedule.CrashAtProgress:   (*Injector).crash,
 }

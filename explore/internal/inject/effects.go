@@ -18,7 +18,8 @@ import (
 const maxUnfinished = 64
 
 // begin notes the start of a step, and returns an unfinished effect that it overtakes, preferably one
-// with a fault. A step with the name of a failed effect is taken for its retry. The caller holds mu.
+// with a fault. A failed effect counts until the next step with its name, which is the earliest that
+// can be its retry; history finds the commits after that. The caller holds mu.
 func (cl *client) begin(r *request) (overtaken schedule.Step) {
 	cl.unfinished = slices.DeleteFunc(cl.unfinished, func(e *request) bool {
 		return e.failed && e.API == r.API && e.Resource == r.Resource
@@ -37,6 +38,7 @@ func (cl *client) begin(r *request) (overtaken schedule.Step) {
 func (in *Injector) finish(r *request) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
+	r.client.history.end(r.span, r.failed || r.returnedError)
 	if cl := r.client; !r.failed {
 		cl.unfinished = slices.DeleteFunc(cl.unfinished, func(e *request) bool { return e == r })
 	}

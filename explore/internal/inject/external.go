@@ -13,11 +13,18 @@ import (
 )
 
 // Step runs a call of fakekafka.Process.Step, with the fault that is scheduled for it.
-func (in *Injector) Step(process core.Process, name string, fn func() error) error {
+func (in *Injector) Step(process core.Process, name string, fn func() error) (err error) {
 	cl := in.clientOf(process.(*fakekafka.Process))
 	if err := in.awaitAlive(cl); err != nil {
 		return err
 	}
+	defer func() {
+		if err == nil {
+			in.mu.Lock()
+			defer in.mu.Unlock()
+			cl.history.succeed(fakekafka.External, name, 1)
+		}
+	}()
 	if in.inFinalShutdown(cl) {
 		return fn()
 	}
@@ -38,6 +45,7 @@ func (in *Injector) Step(process core.Process, name string, fn func() error) err
 	if result != nil {
 		first, _, _ := strings.Cut(result.Error(), "\n")
 		in.mu.Lock()
+		r.returnedError = true
 		in.trace.annotate(r.line, ": "+textfmt.Printable(fmt.Sprintf("%.120s", first)))
 		in.mu.Unlock()
 	}

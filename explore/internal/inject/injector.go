@@ -6,6 +6,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kmsg"
+
 	"github.com/fakekafka/fakekafka/explore/internal/schedule"
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/run/bubble"
@@ -28,6 +30,8 @@ type Injector struct {
 	latest        map[string]*client
 	requests      map[uint64]*request            // by call ID: steps that await their response
 	rejected      map[uint64]fakekafka.ErrorCode // by call ID
+	progress      progress
+	crashes       map[uint64]*request // by call ID: the commits after which a CrashAtProgress is due
 	visits        []schedule.Visit
 	truncated     bool
 	trace         trace
@@ -54,6 +58,8 @@ type request struct {
 	fault           schedule.Fault // zero if none is scheduled
 	line, faultLine int            // in the trace
 	failed          bool           // the application gets an error or no response; guarded by injector.mu
+	returnedError   bool           // the function of an External step did; guarded by injector.mu
+	span            *span          // of an effect that is among the visits
 
 	responded func() // if set, it is called before the response is sent
 }
@@ -66,6 +72,8 @@ func newInjector(p *Config, t *recorder) *Injector {
 		latest:   map[string]*client{},
 		requests: map[uint64]*request{},
 		rejected: map[uint64]fakekafka.ErrorCode{},
+		crashes:  map[uint64]*request{},
+		progress: progress{marks: map[partitionOf]int64{}, records: map[schedule.Step]int{}},
 		adapted:  map[string]bool{},
 		trace:    trace{start: time.Now()},
 	}
@@ -105,6 +113,7 @@ func (in *Injector) before(c *fakekafka.Call) {
 		in.commitArrived(c, cl)
 	}
 	if schedule.IsFetch(c.API) {
+		in.noteCommit(c, cl, nil)
 		return
 	}
 	in.evictAbandoned(c, cl)
@@ -113,6 +122,7 @@ func (in *Injector) before(c *fakekafka.Call) {
 		in.beforeDataStep(cl)
 	}
 	r := in.requestStep(c, cl, advances)
+	in.noteCommit(c, cl, r)
 	if r != nil && r.fault.Kind == schedule.CrashAfter && schedule.IsCommit(c.API) {
 		in.pauseUntilCrash(cl)
 	}
@@ -135,6 +145,7 @@ func (in *Injector) after(c *fakekafka.Call) {
 		return
 	}
 	in.commitHandled(c, cl)
+	in.crashIfDue(c.ID)
 	if schedule.IsFetch(c.API) {
 		in.awaitResume(cl)
 		in.requestStep(c, cl, false)
@@ -142,6 +153,9 @@ func (in *Injector) after(c *fakekafka.Call) {
 	in.mu.Lock()
 	in.namer.learn(c, cl)
 	r := in.requests[c.ID]
+	if req, ok := c.Request.(*kmsg.ProduceRequest); ok && in.rejected[c.ID] == 0 && (r == nil || !r.failed && !r.fault.Kind.LosesResponse()) {
+		cl.history.succeed(fakekafka.Produce, "", recordsIn(req))
+	}
 	delete(in.requests, c.ID)
 	delete(in.rejected, c.ID)
 	if r != nil {
@@ -196,16 +210,21 @@ func (in *Injector) newRequest(cl *client, steps []schedule.Step) *request {
 		FetchSession: cl.fetchSession, SeveralBrokers: in.Brokers > 1, Recovering: len(in.fired) > 0,
 	}}
 	for i, f := range in.pending {
-		if in.AnyInstance && cl.group != "" && in.Baseline.Groups[f.Step.Process] == cl.group {
-			f.Step.Process = r.Process
-		}
-		if slices.Contains(steps, f.Step) {
+		if f = in.forClient(f, cl); f.Kind != schedule.CrashAtProgress && slices.Contains(steps, f.Step) {
 			r.fault, r.Step, in.pending = f, f.Step, slices.Delete(in.pending, i, i+1)
 			break
 		}
 	}
 	r.Overtakes = cl.begin(r)
 	return r
+}
+
+// forClient moves a fault to the client's process if it may fire there. The caller holds mu.
+func (in *Injector) forClient(f schedule.Fault, cl *client) schedule.Fault {
+	if in.AnyInstance && cl.group != "" && in.Baseline.Groups[f.Step.Process] == cl.group {
+		f.Step.Process = cl.process.Name()
+	}
+	return f
 }
 
 // record adds a request to the steps and the trace. The caller holds mu.
@@ -217,6 +236,9 @@ func (in *Injector) record(r *request, detail string) {
 		cl.writeAfter = max(1, time.Since(cl.firstStep))
 	}
 	if len(in.visits) < schedule.MaxSteps {
+		if schedule.IsEffect(r.API) {
+			r.span = r.client.history.begin(len(in.visits))
+		}
 		in.visits = append(in.visits, r.Visit)
 	} else {
 		in.truncated = true

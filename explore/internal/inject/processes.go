@@ -33,8 +33,9 @@ type client struct {
 	joins         map[string]int    // by group: how often it joined as a new member
 	evictions     map[string]int    // by group: how often its abandoned members were evicted
 	unfinished    []*request        // its effects that are in progress, or failed and not yet repeated
-	resumed       chan struct{}     // closed at the end of its latest pause
-	tookOver      chan struct{}     // the takeover during which it was last assigned partitions
+	history       history
+	resumed       chan struct{} // closed at the end of its latest pause
+	tookOver      chan struct{} // the takeover during which it was last assigned partitions
 	stalls        []*stall
 	outage        *outage
 	dueSignal     func() // see redeploy

@@ -9,6 +9,10 @@ import (
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
+// shareFetchTime is how long a crash waits for a ShareFetch with acknowledgements. The broker applies
+// them at once, but may wait for records before it responds.
+const shareFetchTime = time.Second / 2
+
 // stall is a side effect that is held until a commit overtakes it.
 type stall struct {
 	commit    uint64        // the call ID of the commit that overtook it
@@ -48,8 +52,7 @@ func (in *Injector) stall(r *request) bool {
 	overtaken := concurrent.Closed(s.overtaken)
 	if overtaken {
 		in.mu.Unlock()
-		// A ShareFetch with acknowledgements applies them at once, but may wait for records.
-		in.sleep(cl, time.Second/2, s.handled)
+		in.sleep(cl, shareFetchTime, s.handled)
 		in.mu.Lock()
 		in.overtook = append(in.overtook, r.fault)
 	} else if expired {
@@ -62,6 +65,27 @@ func (in *Injector) stall(r *request) bool {
 		in.note(cl, textfmt.Printable(r.Process)+" crashed, because its commit overtook the stalled step", true)
 		in.crash(r)
 	} else if !cl.ended() {
+		in.note(cl, "continued its "+r.Phrase(), false)
+	}
+	return true
+}
+
+// maxPassingCommits ends a hold in an application that never stops committing.
+const maxPassingCommits = 1000
+
+// stallPastCommits holds an effect for as long as commits keep overtaking it.
+func (in *Injector) stallPastCommits(r *request) bool {
+	cl := r.client
+	for range maxPassingCommits {
+		in.mu.Lock()
+		next := cl.history.nextCommit()
+		in.mu.Unlock()
+		if in.hold(cl, in.Limits.Stall, next); !concurrent.Closed(next) {
+			break
+		}
+	}
+	in.awaitResume(cl) // the effect must not overtake a crash that is due
+	if !cl.ended() {
 		in.note(cl, "continued its "+r.Phrase(), false)
 	}
 	return true

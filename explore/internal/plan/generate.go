@@ -8,47 +8,6 @@ import (
 	"github.com/fakekafka/fakekafka/explore/internal/schedule"
 )
 
-// maxOvertaking bounds the crashes that are tried while one effect is unfinished.
-const maxOvertaking = 3
-
-// FollowUps extends a fault that the application survived, given the steps of that run.
-//
-// If a step overtook the effect that the fault held or failed, a crash after that step may lose
-// the effect. The first such schedule is urgent; a commit takes precedence over other steps. The
-// others, and the failure of the retry, are not.
-func (c *Options) FollowUps(fired schedule.Schedule, visits []schedule.Visit) (urgent, others []schedule.Schedule) {
-	if len(fired) != 1 {
-		return nil, nil
-	}
-	f := fired[0]
-	var overtaking []schedule.Visit
-	retry := f.Step
-	retry.Occurrence++
-	for _, v := range visits {
-		sameName := func(o schedule.Visit) bool { return o.API == v.API && o.Resource == v.Resource }
-		switch {
-		case f.Kind.Spec().Retried && v.Step == retry && c.allows(f.Kind, v):
-			others = append(others, schedule.Schedule{f, {Kind: f.Kind, Step: retry}})
-		case v.Overtakes != f.Step || !v.Advances && !schedule.IsEffect(v.API) || !c.allows(schedule.CrashAfter, v):
-		case slices.ContainsFunc(overtaking, sameName):
-		case v.Advances:
-			overtaking = slices.Insert(overtaking, 0, v)
-		case len(overtaking) < maxOvertaking:
-			overtaking = append(overtaking, v)
-		}
-	}
-	for i, v := range overtaking {
-		pair := schedule.Schedule{f, {Kind: schedule.CrashAfter, Step: v.Step}}
-		// After an error, an application moves on to other calls in the normal course.
-		if i == 0 && (v.Advances || f.Kind == schedule.Stall || f.Kind == schedule.Delay) {
-			urgent = append(urgent, pair)
-		} else {
-			others = append(others, pair)
-		}
-	}
-	return urgent, others
-}
-
 // Survivor is a single fault that the application survived, and a sample of the faults that could
 // have followed it in that run. Their steps need not exist in the clean run.
 type Survivor struct {

@@ -80,6 +80,8 @@ func (c *Options) Singles(visits []schedule.Visit, base *Baseline) Singles {
 	commit, effect := firstOvertaking(visits)
 	addToCore(schedule.Commits, []schedule.Kind{schedule.CrashAfter}, commit)
 	addToCore(schedule.Effects, []schedule.Kind{schedule.Stall}, effect)
+	crashes, rest := c.laterCrashes(nil, visits, commit)
+	p.Core, p.Repeats = append(p.Core, crashes...), rest
 	// Of concurrent effects, the first to arrive may be the last of its key, which nothing overtakes.
 	const concurrent = 4
 	early := slices.DeleteFunc(slices.Clone(visits), func(v schedule.Visit) bool { return v.Occurrence > concurrent || isRead(v) })

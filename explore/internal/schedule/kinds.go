@@ -2,6 +2,7 @@ package schedule
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 )
@@ -37,11 +38,21 @@ const (
 	CorruptBatch      Kind = "corrupt-batch"
 )
 
+// The kinds that the search derives from others. A scenario cannot select them.
+const (
+	// Hold is a stall that lets commits pass. It ends when none has arrived for the length of a stall.
+	Hold Kind = "hold"
+	// CrashAtProgress crashes the process after the first commit with which it has committed as many
+	// records as the step's Occurrence. Unlike the number of a commit, that does not depend on how a
+	// pool or a timer groups records into commits.
+	CrashAtProgress Kind = "crash-at-progress"
+)
+
 // Defaults returns the kinds that a search uses by default. None of them destroys data.
 func Defaults() []Kind {
 	var all []Kind
 	for _, spec := range Kinds {
-		if !spec.OptIn {
+		if !spec.OptIn && !spec.derived {
 			all = append(all, spec.Kind)
 		}
 	}
@@ -57,6 +68,7 @@ type Spec struct {
 	After      bool // it happens after the broker handled the request
 	Retried    bool // the application has to repeat the request
 	OptIn      bool
+	derived    bool
 	Incident   bool // it concerns the cluster, and clients usually hide it from the application
 	MinBrokers int
 	Replicated bool // the request's topic must have followers
@@ -112,6 +124,10 @@ var Kinds = []Spec{
 		sentence: "an unclean election lost the records of {process}'s {step}"},
 	{Kind: CorruptBatch, Applies: canCorrupt, OptIn: true,
 		sentence: "a batch was corrupt at {process}'s {step}"},
+	{Kind: Hold, Applies: atEffect, derived: true,
+		sentence: "{process}'s {step} stalled while its commits went on"},
+	{Kind: CrashAtProgress, Applies: always, derived: true,
+		sentence: "{process} crashed after it had committed {records}"},
 }
 
 func always(Visit) bool       { return true }
@@ -162,6 +178,9 @@ var RetriableErrors = map[fakekafka.API]fakekafka.ErrorCode{
 
 func (k Kind) IsOutage() bool { return k == Outage || k == OutageAfter }
 
+// LosesResponse reports whether the step takes effect, but the application gets an error.
+func (k Kind) LosesResponse() bool { return k == LoseResponse || k == OutageAfter }
+
 // ErrorCode returns the error with which the broker responds under a fault, or 0.
 func (f Fault) ErrorCode() fakekafka.ErrorCode {
 	switch outage := f.Kind.IsOutage(); {
@@ -183,13 +202,16 @@ func (k Kind) Spec() *Spec {
 	return nil
 }
 
+// Validate returns an error unless a scenario can select the kind.
 func (k Kind) Validate() error {
-	if k.Spec() != nil {
-		return nil
-	}
 	var known []Kind
 	for _, spec := range Kinds {
-		known = append(known, spec.Kind)
+		if !spec.derived {
+			known = append(known, spec.Kind)
+		}
+	}
+	if slices.Contains(known, k) {
+		return nil
 	}
 	return fmt.Errorf("unknown kind of fault %.50q; the kinds are %v", string(k), known)
 }

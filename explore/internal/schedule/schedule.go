@@ -75,6 +75,7 @@ func (f Fault) Describe() string {
 	return strings.NewReplacer(
 		"{process}", textfmt.Printable(f.Step.Process),
 		"{step}", f.Step.Phrase(),
+		"{records}", textfmt.Count(f.Step.Occurrence, "record"),
 		"{error}", RetriableErrors[f.Step.API].String(),
 	).Replace(sentence)
 }
@@ -136,9 +137,8 @@ func parseFault(text string) (f Fault, err error) {
 	if err != nil || f.Step.Occurrence < 1 || process == "" {
 		return f, errors.New("want KIND:PROCESS/API/RESOURCE#N, such as crash-after:worker/OffsetCommit/billing#2")
 	}
-	f.Kind = Kind(kind)
-	if err = f.Kind.Validate(); err != nil {
-		return f, err
+	if f.Kind = Kind(kind); f.Kind.Spec() == nil {
+		return f, f.Kind.Validate()
 	}
 	if f.Step.Process, err = url.QueryUnescape(process); err != nil {
 		return f, err

@@ -18,6 +18,18 @@ type Visit struct {
 	Recovering     bool // a fault had fired
 	Advances       bool // it commits progress
 	Overtakes      Step // an earlier effect of the same incarnation that was unfinished, if any
+	// OvertakenBy has the commits that arrived while this effect was in progress or waited for its retry.
+	OvertakenBy []Commit
+}
+
+// Commit is a request that commits records which its process had not committed before.
+type Commit struct {
+	Step Step // zero if the request is no step
+	// Progress is the step for CrashAtProgress. Its Occurrence counts the records that the process
+	// has committed with this request and all earlier ones.
+	Progress Step
+	// Doubtful is set if the overtaken effect had failed, and its retry had probably succeeded by then.
+	Doubtful bool
 }
 
 func (v Visit) Overtaking() bool { return v.Overtakes != Step{} }
