@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"github.com/fakekafka/fakekafka/internal/check/progress"
 )
 
 // Idle is like [Cluster.AwaitIdle], but returns an error. The context bounds the wait.
@@ -20,7 +22,7 @@ func (k *Cluster) Idle(ctx context.Context) error {
 		var before int64
 		err := k.awaitDrained(ctx, "nothing in flight, stable groups and a lag of 0", func(explain bool) (bool, string) {
 			before = k.embedded().Data.ProduceCount()
-			requests, groups := k.embedded().Busy(), c.Busy(explain)
+			requests, groups := k.embedded().Busy(), k.busy(c, explain)
 			if len(groups) > 0 {
 				produced = unsettled
 			}
@@ -42,7 +44,7 @@ func (k *Cluster) scopeIdle(ctx context.Context) error {
 	c := k.progress()
 	for range 2 {
 		err := k.awaitDrained(ctx, "stable groups and a lag of 0", func(explain bool) (bool, string) {
-			busy := c.Busy(explain)
+			busy := k.busy(c, explain)
 			return len(busy) == 0, strings.Join(busy, "; ")
 		})
 		if err != nil {
@@ -52,12 +54,24 @@ func (k *Cluster) scopeIdle(ctx context.Context) error {
 	return nil
 }
 
+// busy describes the groups and processes that are not idle. It ignores the steps in a search of the
+// command, which has its own rules for the work that follows a commit.
+func (k *Cluster) busy(c *progress.Checker, explain bool) []string {
+	busy := c.Busy(explain)
+	if k.core.Options.Console != nil || len(busy) > 0 && !explain {
+		return busy
+	}
+	return append(busy, c.UnfinishedSteps()...)
+}
+
 // AwaitIdle waits until the cluster is idle:
 //   - The brokers have processed all that clients have written, including records sent with acks=0.
 //   - No request is in flight, except for fetches and heartbeats that wait for an event.
 //   - Every group with members is stable and has a lag of 0, and no member is about to join.
 //   - No supervised process is starting or restarting, or has a transaction open while it is neither
 //     paused nor held.
+//   - No supervised process is in a [Process.Step]. Because a call may block or poll forever, steps
+//     delay the wait for at most half of [WaitLimit], plus the time that a search holds them.
 //
 // Call RequireNoMore afterwards to assert that nothing else was produced.
 //

@@ -11,7 +11,7 @@ const External API = -2
 
 // Step runs fn, a call to another system such as a database, and returns its error. After the
 // incarnation has crashed, Step returns an error without calling fn, so a crashed function has no
-// further effect there.
+// further effect there. [Cluster.AwaitIdle] waits for a step that has not finished.
 //
 // In a search of package explore, the call is a step with the API [External]. The search can stall
 // it, fail it before or after fn has taken effect, fail it for a while, or crash the process around
@@ -25,8 +25,11 @@ func (p *Process) Step(name string, fn func() error) error {
 		return errors.New("fakekafka: Step: the function is nil")
 	case p.in.Crashed():
 		return fmt.Errorf("fakekafka: incarnation %d of process %q has crashed", p.Incarnation(), p.Name())
-	case p.app.k.core.Options.Search != nil:
-		return p.app.k.core.Options.Search.Step(p, name, fn)
 	}
-	return fn()
+	return p.link.Step(name, fn, func(call func() error) error {
+		if search := p.app.k.core.Options.Search; search != nil {
+			return search.Step(p, name, call)
+		}
+		return call()
+	})
 }

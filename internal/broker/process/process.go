@@ -60,6 +60,7 @@ type Link struct {
 	listener *transport.Listener
 	tcp      bool
 	startup
+	steps steps
 
 	portsMu      sync.Mutex
 	returned     bool   // the application's code no longer runs

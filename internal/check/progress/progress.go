@@ -5,7 +5,7 @@
 //   - It counts the records that the group can receive and has not committed (lag.go).
 //   - It reads the present: metadata that the group has yet to act on (stable.go), and the fetches
 //     that are going on (fetching.go).
-//   - What is unknown or about to change is not done (processes.go).
+//   - What is unknown or about to change is not done (processes.go, steps.go).
 //
 // All methods of a Checker run on the control loop. On a real cluster they use only what Kafka's
 // admin APIs show.
@@ -29,7 +29,7 @@ type Checker struct {
 	began  ledger.Stamp
 
 	reactionLimit time.Duration
-	wakeUps       map[int64]bool // the timers that mayStillReact has started
+	wakeUps       map[int64]bool // the timers that wakeAt has started
 	patterns      patterns
 }
 
@@ -52,11 +52,16 @@ func (c *Checker) mayStillReact(to time.Time) bool {
 	if !time.Now().Before(end) {
 		return false
 	}
-	if !c.wakeUps[end.UnixNano()] {
-		c.wakeUps[end.UnixNano()] = true
-		time.AfterFunc(time.Until(end)+time.Millisecond, c.broker.Loop.Notify)
-	}
+	c.wakeAt(end)
 	return true
+}
+
+// wakeAt has the wait evaluated again just after a time.
+func (c *Checker) wakeAt(at time.Time) {
+	if !c.wakeUps[at.UnixNano()] {
+		c.wakeUps[at.UnixNano()] = true
+		time.AfterFunc(time.Until(at)+time.Millisecond, c.broker.Loop.Notify)
+	}
 }
 
 // Absence says why a group has no state.
