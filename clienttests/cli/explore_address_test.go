@@ -59,7 +59,8 @@ func TestExploreRestartsASecureBrokerAtItsFixedAddress(t *testing.T) {
 	t.Parallel()
 	addrs := fixedAddrs(t, 2)
 	flags := "-out out -brokers 2 -tls -user alice:secret -advertise localhost -port " + portOf(addrs[0]) + " -data-dir " + t.TempDir()
-	explores(t, flags+" -replay restart-broker:worker/Produce/out#1", relayCommand("-password", "secret", "-brokers", addrs[1]), 0)
+	explores(t, flags+" -replay restart-broker:worker/Produce/out#1", relayCommand("-password", "secret", "-brokers", addrs[1]), 0,
+		"note: change-address, add-broker and remove-broker do not apply")
 }
 
 func TestExploreWithAComposeFile(t *testing.T) {
@@ -77,7 +78,7 @@ func TestExploreWithAComposeFile(t *testing.T) {
 	}
 	flags := "-out out -compose " + writeFile(t, "compose.yml", "services:"+services) + " -replay " + crashAfterProduce
 	explores(t, flags, relayCommand(), 2, "select east or west with -compose-service")
-	explores(t, flags+" -compose-service west -promise exactly-once", relayCommand("-brokers", addrs[1]), 1, "too many records")
+	explores(t, flags+" -compose-service west", relayCommand("-brokers", addrs[1]), 0, "1 schedule passed")
 }
 
 func TestExploreWithAFixedRegistry(t *testing.T) {

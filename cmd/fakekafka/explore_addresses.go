@@ -58,9 +58,14 @@ func (f *flags) fixAddresses(c *explorer.Config, k *fakekafka.Cluster) error {
 	if len(s.Faults) == 0 {
 		s.Faults = explore.DefaultFaults()
 	}
+	all := len(s.Faults)
 	s.Faults = slices.DeleteFunc(s.Faults, func(kind explore.Kind) bool { return slices.Contains(addressFaults, kind) })
+	const omitted = "change-address, add-broker and remove-broker do not apply to brokers with fixed ports"
 	if len(s.Faults) == 0 {
-		return errors.New("-faults: change-address, add-broker and remove-broker do not apply to brokers with fixed ports")
+		return errors.New("-faults: " + omitted)
+	}
+	if len(s.Faults) < all && len(k.Addrs()) > 1 {
+		c.Notes = append(c.Notes, omitted)
 	}
 	return nil
 }

@@ -34,7 +34,7 @@ func (c *console) Schedule() string                     { return c.s.Replay }
 func (c *console) ReplayCommand(schedule string) string { return c.s.ReplayCommand(schedule) }
 func (c *console) Setting(name string) string           { return cmp.Or(c.s.Flags[name], name) }
 
-func (c *console) Notes() []string { return c.s.blindSpots.notes() }
+func (c *console) Notes() []string { return slices.Concat(c.s.Notes, c.s.blindSpots.notes()) }
 
 func (c *console) Name() string             { return strings.Join(c.s.Command, " ") }
 func (c *console) Context() context.Context { return c.s.ctx }

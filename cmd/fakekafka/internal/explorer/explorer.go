@@ -49,6 +49,8 @@ type Config struct {
 
 	// ReplayCommand returns the command line that replays a schedule.
 	ReplayCommand func(schedule string) string
+	// Notes are lines for the report about what these settings cannot show.
+	Notes []string
 	// Flags maps settings such as "Scenario.MaxTime" to their flags.
 	Flags map[string]string
 	Log   *slog.Logger

@@ -30,7 +30,7 @@ func (b *blindSpots) noteInput(k *fakekafka.Cluster, input map[string]int64) {
 // notes returns the lines for the report.
 func (b *blindSpots) notes() (lines []string) {
 	if b.onePartition.Load() {
-		lines = append(lines, "the input has records in only one partition, so a commit that covers another partition's unhandled records cannot show; "+
+		lines = append(lines, "the input has records in only one partition, so the search cannot find a commit that covers another partition's unhandled records; "+
 			"load records with different keys into a topic with several partitions")
 	}
 	if b.offsetReset.Load() {
