@@ -25,7 +25,7 @@ func (s *search) execute(ctx context.Context, c *config, faults schedule.Schedul
 	began := time.Now()
 	res := result{judged: s.judge.NewRun(), effort: e, limits: c.timing.Limits(e, &s.baseline), inBubble: c.bubble}
 	run := &inject.Config{
-		Options: c.Options, Test: c.Test, Begin: []func(*inject.Injector){res.judged.Begin}, Finish: res.judged.Finish,
+		Options: c.Options, Test: c.Test, Begin: []func(*inject.Injector){(*inject.Injector).MarkLog, res.judged.Begin}, Finish: res.judged.Finish,
 		Schedule: faults, Limits: res.limits, Baseline: s.baseline, AnyInstance: e.AnyInstance,
 		Brokers: c.planner.Brokers, InMemory: c.timing.InMemory, Bubble: c.bubble, Parallel: c.Parallel > 1,
 		Chart: c.HTMLReport != "", RunTimeout: c.RunTimeout, Recovery: c.recovery,

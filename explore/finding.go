@@ -24,11 +24,18 @@ func (s *search) finding(res result) report.Finding {
 
 // cleanFailure describes a run without faults that has failed.
 func (s *search) cleanFailure(res result) string {
-	lines := append(res.Logs, report.Located(res.Failure.Site, res.Failure.Text))
-	if res.Timeline != "" {
-		lines = append(lines, "timeline:", textfmt.Indent(res.Timeline))
+	text, logLabel := "the test fails without any fault:\n", "log:"
+	if s.console != nil {
+		text, logLabel = "the run without faults failed: ", "the worker's output ends with:"
 	}
-	return "the test fails without any fault:\n" + strings.Join(lines, "\n")
+	text += report.Located(res.Failure.Site, res.Failure.Text)
+	if res.Timeline != "" {
+		text += "\ntimeline:\n" + textfmt.Indent(res.Timeline)
+	}
+	if len(res.Logs) > 0 {
+		text += "\n" + logLabel + textfmt.Lines(res.Logs)
+	}
+	return text
 }
 
 // story describes the faults of a run, with the crash in which a stall ended.

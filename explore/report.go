@@ -77,7 +77,8 @@ type Failure struct {
 	Message string
 	// Timeline shows the steps around the faults.
 	Timeline string
-	// Log holds the last lines that the run logged before it failed.
+	// Log holds the lines that the run logged around its faults and before it failed. Lines that
+	// start with "---" mark the faults and restarts.
 	Log []string
 	// Similar lists other schedules that fail in the same way. They are not shrunk or confirmed.
 	Similar []Schedule

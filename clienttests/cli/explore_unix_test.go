@@ -47,7 +47,7 @@ func TestExplorePrintsACommandThatReplaysTheFailure(t *testing.T) {
 func TestExploreExplainsAWorkerThatDoesNotConnect(t *testing.T) {
 	t.Parallel()
 	const hint = "does it read KAFKA_BOOTSTRAP_SERVERS?"
-	explores(t, "-out out", []string{"sh", "-c", `printf 'no \033[2J newline'`}, 2, "exited and sent no request", hint, `no \x1b[2J newline`)
+	explores(t, "-out out", []string{"sh", "-c", `printf 'no \033[2J newline'`}, 2, "exited and sent no request", hint, "worker: no  newline")
 	explores(t, "-out out -start-limit 10ms", []string{"sleep", "1000"}, 2, "-start-limit", hint)
 }
 

@@ -16,10 +16,11 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/core"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
 const (
-	maxMessages   = 32      // failures, and log lines, kept per run
+	maxMessages   = 32      // failures kept per run
 	maxMessageLen = 8 << 10 // bytes
 )
 
@@ -44,7 +45,7 @@ type recorder struct {
 	mu       sync.Mutex
 	helpers  map[uintptr]struct{}
 	failures []Message
-	logs     []string
+	log      runLog
 	cleanups []func()
 	skipped  bool
 }
@@ -98,7 +99,7 @@ func (r *recorder) call(fn func()) {
 }
 
 func (r *recorder) add(m Message) {
-	m.Text = clip(m.Text)
+	m.Text = clip(textfmt.StripEscapes(m.Text))
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if len(r.failures) < maxMessages {
@@ -171,11 +172,16 @@ func (r *recorder) Error(args ...any) {
 }
 
 func (r *recorder) Log(args ...any) {
-	text := clip(fmt.Sprintln(args...))
+	text := fmt.Sprintln(args...)
+	r.withLog(func(l *runLog) { l.add(text) })
+}
+
+// withLog changes the log, which ends at the first failure.
+func (r *recorder) withLog(change func(*runLog)) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if len(r.failures) == 0 { // keep the lines that lead up to the first failure
-		r.logs = append(r.logs[max(0, len(r.logs)+1-maxMessages):], text)
+	if len(r.failures) == 0 {
+		change(&r.log)
 	}
 }
 
@@ -195,7 +201,7 @@ func (r *recorder) Output() io.Writer                 { return logWriter{r} }
 type logWriter struct{ r *recorder }
 
 func (w logWriter) Write(p []byte) (int, error) {
-	w.r.Log(string(p))
+	w.r.withLog(func(l *runLog) { l.write(p) })
 	return len(p), nil
 }
 

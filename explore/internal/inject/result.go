@@ -49,7 +49,7 @@ func (in *Injector) result() Result {
 	defer in.t.mu.Unlock()
 	res := Result{
 		Baseline: in.observed(), Fired: slices.Clone(in.fired), Overtook: slices.Clone(in.overtook), Outlasted: slices.Clone(in.outlasted),
-		Visits: in.overtakenVisits(), Truncated: in.truncated, Logs: slices.Clone(in.t.logs), Chart: in.chart,
+		Visits: in.overtakenVisits(), Truncated: in.truncated, Logs: in.t.log.lines(), Chart: in.chart,
 		TimedOut: in.timedOut.Load(), Stalled: in.timedOut.Load() && in.behind, Skipped: in.t.skipped, Spoiled: in.spoiled,
 	}
 	if len(in.t.failures) > 0 && !in.spoiled {

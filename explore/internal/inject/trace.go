@@ -21,6 +21,8 @@ type trace struct {
 	lines []traceLine
 	last  schedule.Step // of the last line, if it is a step without a fault
 	polls int           // how often that step has been repeated
+
+	mark func(text string, fault bool) // if set, it gets each line that is not a step
 }
 
 type traceLine struct {
@@ -31,6 +33,15 @@ type traceLine struct {
 
 // add returns the index of the new line, or -1 if the trace is full.
 func (t *trace) add(process, text string, fault bool) int {
+	if t.mark != nil && fault {
+		t.mark(text, true)
+	} else if t.mark != nil {
+		t.mark(textfmt.Printable(process)+": "+text, false)
+	}
+	return t.addLine(process, text, fault)
+}
+
+func (t *trace) addLine(process, text string, fault bool) int {
 	if len(t.lines) >= schedule.MaxSteps && !fault {
 		return -1
 	}
@@ -51,7 +62,7 @@ func (t *trace) addStep(s schedule.Step, detail string, hasFault bool) int {
 		t.polls++
 		return -1
 	}
-	line := t.add(s.Process, s.Phrase()+detail, false)
+	line := t.addLine(s.Process, s.Phrase()+detail, false)
 	if !hasFault {
 		t.last = name
 	}
@@ -67,13 +78,21 @@ func (t *trace) annotate(line int, text string) {
 // The lines shown around each fault and at the end.
 const linesBefore, linesAfter, linesAtEnd = 6, 10, 3
 
+// The lines shown of a run without a fault.
+const cleanLinesAtStart, cleanLinesAtEnd = 10, 20
+
+func (l traceLine) isFault() bool { return l.fault }
+
 func (t *trace) String() string {
 	var b strings.Builder
 	w := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
-	hidden := 0
+	hidden, atStart, atEnd := 0, 0, linesAtEnd
+	if !slices.ContainsFunc(t.lines, traceLine.isFault) {
+		atStart, atEnd = cleanLinesAtStart, cleanLinesAtEnd
+	}
 	for i, l := range t.lines {
 		near := t.lines[max(0, i-linesAfter):min(len(t.lines), i+linesBefore+1)]
-		if i < len(t.lines)-linesAtEnd && !slices.ContainsFunc(near, func(l traceLine) bool { return l.fault }) {
+		if i >= atStart && i < len(t.lines)-atEnd && !slices.ContainsFunc(near, traceLine.isFault) {
 			hidden++
 			continue
 		}

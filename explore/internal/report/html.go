@@ -44,7 +44,7 @@ func (r *Report) WriteHTML(w io.Writer, title string) error {
 	return page.Execute(w, map[string]any{"Title": title, "Verdict": verdict, "Tone": tone, "Summary": r.summary(), "Failures": failures})
 }
 
-// forHTML does not shorten the message and the log.
+// forHTML does not shorten the message.
 func (f Finding) forHTML(number int) htmlFailure {
 	return htmlFailure{
 		Number: number, Sentence: f.sentence(), Message: Located(f.Site, f.Message),

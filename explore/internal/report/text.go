@@ -24,18 +24,15 @@ var groupTimeline = regexp.MustCompile(`\ngroup .* · (?s:.*)`)
 
 // String returns the faults in a sentence, the failed assertion, the timeline and how to replay it.
 func (f Finding) String() string {
-	const messageLines, logLines = 20, 5
+	const messageLines = 20
 	var b strings.Builder
 	message := firstLines(Located(f.Site, groupTimeline.ReplaceAllString(f.Message, "")), messageLines)
 	fmt.Fprintf(&b, "%s: %s\n%s", f.label(), f.sentence(), textfmt.Indent(message))
-	if len(f.Schedule) == 0 && !f.Flaky {
-		return b.String()
-	}
 	if f.Timeline != "" {
 		fmt.Fprintf(&b, "\n  timeline:\n%s", textfmt.Indent(f.Timeline))
 	}
 	if len(f.Log) > 0 {
-		fmt.Fprintf(&b, "\n  log:\n%s", textfmt.Indent(firstLines(strings.Join(f.Log[max(0, len(f.Log)-logLines):], "\n"), messageLines)))
+		fmt.Fprintf(&b, "\n  log:\n%s", textfmt.Indent(strings.Join(f.Log, "\n")))
 	}
 	for _, n := range f.notes() {
 		fmt.Fprintf(&b, "\n  %-7s %s", n.Label+":", n.Text)

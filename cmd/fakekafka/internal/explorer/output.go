@@ -4,12 +4,11 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/fakekafka/fakekafka/internal/text/display"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
 const (
-	maxLineLen = 400 // bytes
-	tailLines  = 20
+	tailLines = 20
 	// maxFrames is how much of a Java or JavaScript stack trace is kept. A whole one would push its
 	// message out of the tail.
 	maxFrames = 3
@@ -31,10 +30,8 @@ func (w *lineWriter) Write(p []byte) (int, error) {
 		switch {
 		case b == '\n':
 			w.endLine()
-		case len(w.line) < maxLineLen:
+		case len(w.line) < textfmt.MaxRawLine:
 			w.line = append(w.line, b)
-		case len(w.line) == maxLineLen:
-			w.line = append(w.line, "…"...)
 		}
 	}
 	return len(p), nil
@@ -43,13 +40,13 @@ func (w *lineWriter) Write(p []byte) (int, error) {
 func (w *lineWriter) flush() { _, _ = w.Write([]byte{'\n'}) }
 
 func (w *lineWriter) endLine() {
-	line := strings.TrimRight(strings.ReplaceAll(string(w.line), "\t", "    "), " \r")
+	line := textfmt.LogLine(string(w.line))
 	w.line = w.line[:0]
 	if w.frames++; !strings.HasPrefix(line, "    at ") {
 		w.frames = 0
 	}
 	if line != "" && w.frames <= maxFrames {
-		w.emit(display.OneLine(line))
+		w.emit(line)
 	}
 }
 
