@@ -93,15 +93,13 @@ func (r *run) readsInput() bool {
 	})
 }
 
-// evidence returns the cluster's diagnoses and the end of the workers' output.
+// evidence returns the cluster's diagnoses. The search adds the timeline and the workers' output.
 func (r *run) evidence() string {
 	var b strings.Builder
 	for _, d := range r.k.Diagnoses() {
 		b.WriteString("\ndiagnosis: " + d.Message)
 	}
-	if text := r.output.String(); text != "" {
-		b.WriteString("\nthe worker's output ends with:" + text)
-	} else {
+	if r.output.String() == "" {
 		b.WriteString("\nthe worker printed nothing")
 	}
 	return b.String()

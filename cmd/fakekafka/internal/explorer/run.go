@@ -74,7 +74,7 @@ func (r *run) require(err error) {
 		return
 	}
 	if err != nil && r.ref == nil {
-		r.abort(abortError{fmt.Errorf("the run without faults failed: %w%s", err, r.evidence())})
+		err = fmt.Errorf("%w%s", err, r.evidence())
 	}
 	defer r.crashWorkers()
 	if r.ctx.Err() != nil {
