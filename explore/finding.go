@@ -16,6 +16,7 @@ func (s *search) finding(res result) report.Finding {
 		Schedule: res.Fired, Site: res.Failure.Site, Message: res.Failure.Text, Timeline: res.Timeline, Log: res.Logs,
 		Signature: res.signature(), Story: res.story(), Test: s.t.Name(), Chart: res.Chart, TimedOut: res.TimedOut,
 	}
+	f.Cause, f.Remedy = s.diagnose(res)
 	if s.console != nil {
 		f.Command = s.console.ReplayCommand(f.Schedule.String())
 	}

@@ -89,5 +89,6 @@ type Failure struct {
 // String returns the summary, what was not covered, and each failure.
 func (r *Report) String() string { return r.internal().String() }
 
-// String returns the faults in a sentence, the failed assertion, the timeline and how to replay it.
+// String returns the faults in a sentence, the cause if the evidence shows it, the failed assertion,
+// the timeline, the log and how to replay it.
 func (f Failure) String() string { return f.internal().String() }

@@ -13,6 +13,8 @@ var exploreImports = map[string]struct{ siblings, others string }{
 
 	"judge": {"inject schedule", "fakekafka internal/check/promise internal/core internal/schemas internal/text/textfmt"},
 
+	"cause": {"inject schedule", "fakekafka internal/check/promise internal/core internal/schemas internal/text/textfmt partitionlog"},
+
 	"report": {"schedule", "internal/text/textfmt"},
 }
 

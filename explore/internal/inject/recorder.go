@@ -48,6 +48,8 @@ type recorder struct {
 	log      runLog
 	cleanups []func()
 	skipped  bool
+
+	onFailure func() // see Injector.OnFailure
 }
 
 func newRecorder(t core.Caller, parallel bool) *recorder {
@@ -101,9 +103,13 @@ func (r *recorder) call(fn func()) {
 func (r *recorder) add(m Message) {
 	m.Text = clip(textfmt.StripEscapes(m.Text))
 	r.mu.Lock()
-	defer r.mu.Unlock()
+	first, notify := len(r.failures) == 0, r.onFailure
 	if len(r.failures) < maxMessages {
 		r.failures = append(r.failures, m)
+	}
+	r.mu.Unlock()
+	if first && notify != nil {
+		notify()
 	}
 }
 

@@ -21,6 +21,7 @@ type Finding struct {
 	Log                     []string
 	Similar                 []schedule.Schedule
 
+	Cause, Remedy       string // what the application did, and the usual fix; empty if that is unclear
 	Chart               []byte // the document of web.WriteChart, for an HTML report
 	Signature           string // equal for the runs that fail in the same way
 	Story               string // the faults as they happened
@@ -49,6 +50,14 @@ func (f Finding) sentence() string {
 		return "the test failed without a fault, so it is flaky or keeps state between runs"
 	}
 	return cmp.Or(f.Story, f.Schedule.Describe())
+}
+
+// diagnosis returns the cause and its remedy as one sentence, or "".
+func (f Finding) diagnosis() string {
+	if f.Cause == "" || f.Flaky {
+		return ""
+	}
+	return f.Cause + "; " + f.Remedy
 }
 
 func (f Finding) notes() (notes []note) {

@@ -18,10 +18,10 @@ var htmlTemplate string
 
 // htmlFailure is a failure as the HTML report shows it.
 type htmlFailure struct {
-	Number                           int
-	Sentence, Message, Timeline, Log string
-	Notes                            []note
-	Chart                            string // a complete document
+	Number                                  int
+	Sentence, Cause, Message, Timeline, Log string
+	Notes                                   []note
+	Chart                                   string // a complete document
 }
 
 // WriteHTML writes the report as one document that loads nothing else.
@@ -47,7 +47,7 @@ func (r *Report) WriteHTML(w io.Writer, title string) error {
 // forHTML does not shorten the message.
 func (f Finding) forHTML(number int) htmlFailure {
 	return htmlFailure{
-		Number: number, Sentence: f.sentence(), Message: Located(f.Site, f.Message),
+		Number: number, Sentence: f.sentence(), Cause: f.diagnosis(), Message: Located(f.Site, f.Message),
 		Timeline: f.Timeline, Log: strings.Join(f.Log, "\n"), Notes: f.notes(), Chart: string(f.Chart),
 	}
 }

@@ -26,7 +26,7 @@ func TestHTMLShowsEachFailureAsText(t *testing.T) {
 	page := htmlOf(t, &Report{Failures: []Finding{
 		{
 			Schedule: faults, Message: "message " + markup + "\n  forged: note", Timeline: "timeline " + markup,
-			Log: []string{"log " + markup, "2", "3", "4", "5", "6"}, Chart: []byte(chart),
+			Cause: "cause " + markup, Remedy: "remedy", Log: []string{"log " + markup, "2", "3", "4", "5", "6"}, Chart: []byte(chart),
 		},
 		{Message: "flaky"},
 	}}, "title "+markup)
@@ -36,11 +36,13 @@ func TestHTMLShowsEachFailureAsText(t *testing.T) {
 	text := html.UnescapeString(page)
 	for _, want := range []string{
 		"2 failures</h1>", "title " + markup, "message " + markup, "timeline " + markup, "log " + markup, faults.Describe(),
+		"cause " + markup + "; remedy",
 		"<h3>replay</h3>", faults.String(), "<h3>not confirmed</h3>", "failed without a fault", `href="#failure-2"`,
 	} {
 		require.Contains(t, text, want)
 	}
 	require.NotContains(t, text, "FAILURE:", "the summary repeats the failures")
+	require.Equal(t, 1, strings.Count(text, "Cause:"))
 	frames := regexp.MustCompile(`srcdoc="([^"]*)"`).FindAllStringSubmatch(page, -1)
 	require.Len(t, frames, 1)
 	require.Equal(t, chart, html.UnescapeString(frames[0][1]))

@@ -22,12 +22,17 @@ func (r *Report) String() string {
 // groupTimeline matches the end of a failed group assertion. A report has its own timeline.
 var groupTimeline = regexp.MustCompile(`\ngroup .* · (?s:.*)`)
 
-// String returns the faults in a sentence, the failed assertion, the timeline and how to replay it.
+// String returns the faults in a sentence, the cause, the failed assertion, the timeline, the log and
+// how to replay it.
 func (f Finding) String() string {
 	const messageLines = 20
 	var b strings.Builder
 	message := firstLines(Located(f.Site, groupTimeline.ReplaceAllString(f.Message, "")), messageLines)
-	fmt.Fprintf(&b, "%s: %s\n%s", f.label(), f.sentence(), textfmt.Indent(message))
+	fmt.Fprintf(&b, "%s: %s\n", f.label(), f.sentence())
+	if diagnosis := f.diagnosis(); diagnosis != "" {
+		fmt.Fprintf(&b, "  cause: %s\n", diagnosis)
+	}
+	b.WriteString(textfmt.Indent(message))
 	if f.Timeline != "" {
 		fmt.Fprintf(&b, "\n  timeline:\n%s", textfmt.Indent(f.Timeline))
 	}

@@ -1,0 +1,416 @@
+package explore_test
+
+import (
+	"context"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/fakekafka/fakekafka/explore"
+	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
+	"github.com/fakekafka/fakekafka/internal/testkit/rawclient"
+	"github.com/fakekafka/fakekafka/partitionlog"
+)
+
+// shopInput has three records in in-0 and two in in-1.
+var shopInput = []fakekafka.Record{
+	fakekafka.KV("a", "1").On(0), fakekafka.KV("a", "2").On(0), fakekafka.KV("b", "3").On(0),
+	fakekafka.KV("c", "4").On(1), fakekafka.KV("c", "5").On(1),
+}
+
+// shop is an incarnation of a worker without a client library.
+type shop struct {
+	p       *fakekafka.Process
+	k       *fakekafka.Cluster
+	db      *shopDB
+	batch   []fakekafka.Record // the input that was not committed at its start
+	convert func(fakekafka.Record) partitionlog.Record
+}
+
+type shopDB struct {
+	mu   sync.Mutex
+	rows []string
+}
+
+func (s shop) request(req kmsg.Request) (kmsg.Response, error) {
+	conn, err := s.p.DialContext(s.p.Context(), "tcp", s.p.Bootstrap())
+	if err != nil {
+		return nil, err
+	}
+	defer conn.Close()
+	return rawclient.RoundTrip(conn, "shop", req)
+}
+
+func (s shop) send(records ...fakekafka.Record) error { return s.sendTo("out", records...) }
+
+func (s shop) sendTo(topic string, records ...fakekafka.Record) error {
+	var converted []partitionlog.Record
+	for _, r := range records {
+		converted = append(converted, s.convert(r))
+	}
+	batch, err := partitionlog.BuildBatch(converted, partitionlog.BatchOptions{})
+	if err != nil {
+		return err
+	}
+	req := kmsg.NewPtrProduceRequest()
+	req.Version, req.Acks, req.TimeoutMillis = 9, -1, 1000
+	req.Topics = []kmsg.ProduceRequestTopic{{Topic: topic, Partitions: []kmsg.ProduceRequestTopicPartition{{Records: batch}}}}
+	resp, err := s.request(req)
+	if err == nil && resp.(*kmsg.ProduceResponse).Topics[0].Partitions[0].ErrorCode != 0 {
+		return fmt.Errorf("the send failed")
+	}
+	return err
+}
+
+func (s shop) commit(records ...fakekafka.Record) error {
+	next := map[int32]int64{}
+	for _, r := range records {
+		next[r.Partition] = r.Offset + 1
+	}
+	req := kmsg.NewPtrOffsetCommitRequest()
+	req.Version, req.Group, req.Topics = 5, "g", []kmsg.OffsetCommitRequestTopic{{Topic: "in"}}
+	for p, offset := range next {
+		req.Topics[0].Partitions = append(req.Topics[0].Partitions, kmsg.OffsetCommitRequestTopicPartition{Partition: p, Offset: offset})
+	}
+	_, err := s.request(req)
+	return err
+}
+
+// insert is an external step.
+func (s shop) insert(table string, r fakekafka.Record) error {
+	return s.p.Step(table, func() error {
+		s.db.mu.Lock()
+		defer s.db.mu.Unlock()
+		s.db.rows = append(s.db.rows, table+" "+string(r.Value))
+		return nil
+	})
+}
+
+func (db *shopDB) count(table string, r fakekafka.Record) int {
+	db.mu.Lock()
+	defer db.mu.Unlock()
+	return len(slices.DeleteFunc(slices.Clone(db.rows), func(row string) bool { return row != table+" "+string(r.Value) }))
+}
+
+// each returns a worker that calls the steps for each record, and exits at the first error.
+func each(steps ...func(shop, fakekafka.Record) error) func(shop) error {
+	return func(s shop) error {
+		for _, r := range s.batch {
+			for _, step := range steps {
+				if err := step(s, r); err != nil {
+					return err
+				}
+			}
+		}
+		return nil
+	}
+}
+
+func sendOne(s shop, r fakekafka.Record) error   { return s.send(r) }
+func commitOne(s shop, r fakekafka.Record) error { return s.commit(r) }
+func chargeOne(s shop, r fakekafka.Record) error { return s.insert("charge", r) }
+
+func ignoring(step func(shop, fakekafka.Record) error) func(shop, fakekafka.Record) error {
+	return func(s shop, r fakekafka.Record) error { _ = step(s, r); return nil }
+}
+
+func retrying(step func(shop, fakekafka.Record) error) func(shop, fakekafka.Record) error {
+	return func(s shop, r fakekafka.Record) error {
+		if step(s, r) == nil {
+			return nil
+		}
+		return step(s, r)
+	}
+}
+
+func commitThenSend(s shop) error {
+	if err := s.commit(s.batch...); err != nil {
+		return err
+	}
+	return each(sendOne)(s)
+}
+
+// commitAllPartitions handles one partition at a time, and commits the whole batch after each.
+func commitAllPartitions(s shop) error {
+	for p := range int32(2) {
+		part := slices.DeleteFunc(slices.Clone(s.batch), func(r fakekafka.Record) bool { return r.Partition != p })
+		if len(part) == 0 {
+			continue
+		}
+		if err := s.send(part...); err != nil {
+			return err
+		}
+		if err := s.commit(s.batch...); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// inPool starts the records a second apart, and does not wait for the previous one.
+func inPool(steps ...func(shop, fakekafka.Record) error) func(shop) error {
+	return func(s shop) error {
+		var wg sync.WaitGroup
+		for _, r := range s.batch {
+			one := s
+			one.batch = []fakekafka.Record{r}
+			wg.Go(func() { _ = each(steps...)(one) })
+			time.Sleep(time.Second)
+		}
+		wg.Wait()
+		return nil
+	}
+}
+
+// retryLast repeats the records that failed after all others.
+func retryLast(steps ...func(shop, fakekafka.Record) error) func(shop) error {
+	return func(s shop) error {
+		for queue := slices.Clone(s.batch); len(queue) > 0; queue = queue[1:] {
+			one := s
+			if one.batch = queue[:1]; each(steps...)(one) != nil {
+				queue = append(queue, queue[0])
+			}
+		}
+		return s.commit(s.batch...)
+	}
+}
+
+// markFirst skips a record that it has marked, although it marks it before the send.
+func markFirst(s shop, r fakekafka.Record) error {
+	if s.db.count("seen", r) > 0 {
+		return nil
+	}
+	if err := s.insert("seen", r); err != nil {
+		return err
+	}
+	return s.send(r)
+}
+
+// deleteThenSend has an outbox, and deletes a row of it before the send.
+func deleteThenSend(s shop) error {
+	if err := each(func(s shop, r fakekafka.Record) error { return s.insert("outbox", r) }, commitOne)(s); err != nil {
+		return err
+	}
+	s.batch = slices.DeleteFunc(s.k.Topic("in").Records(), func(r fakekafka.Record) bool { return s.db.count("delete", r) > 0 })
+	return each(func(s shop, r fakekafka.Record) error { return s.insert("delete", r) }, sendOne)(s)
+}
+
+func parking(s shop, r fakekafka.Record) error {
+	if s.send(r) == nil {
+		return nil
+	}
+	return s.sendTo("dlq", r)
+}
+
+// The forms of an output record.
+func copied(r fakekafka.Record) partitionlog.Record {
+	return partitionlog.Record{Key: r.Key, Value: r.Value, Timestamp: time.Now().UnixMilli()}
+}
+
+func sameKey(r fakekafka.Record) partitionlog.Record {
+	r.Value = append([]byte("invoice "), r.Value...)
+	return copied(r)
+}
+
+func unrelated(r fakekafka.Record) partitionlog.Record {
+	r.Key = append([]byte("#"), r.Value...)
+	return sameKey(r)
+}
+
+func stamped(r fakekafka.Record) partitionlog.Record {
+	r.Value = fmt.Appendf(nil, `{"id":%s,"at":%d}`, r.Value, time.Now().UnixNano())
+	return copied(r)
+}
+
+// A shopCheck is an assertion of the test's own.
+type shopCheck func(t testing.TB, last shop)
+
+func matches(e fakekafka.Expectation) shopCheck {
+	return func(t testing.TB, s shop) { s.k.Topic("out").RequireRecords(t, e) }
+}
+
+func chargedOnce(t testing.TB, s shop) {
+	for _, r := range shopInput {
+		require.Equal(t, 1, s.db.count("charge", r))
+	}
+}
+
+func neverRestarted(t testing.TB, s shop) { require.Equal(t, 1, s.p.Incarnation()) }
+
+type causeCase struct {
+	worker  func(shop) error
+	convert func(fakekafka.Record) partitionlog.Record
+	promise explore.Promise
+	check   shopCheck
+	faults  string
+	want    string
+}
+
+func (c causeCase) scenario() explore.Scenario {
+	s := explore.Scenario{
+		Options: []fakekafka.Option{fakekafka.InMemoryNetwork(), fakekafka.Topic("in", 2), fakekafka.Topic("out", 1), fakekafka.Topic("dlq", 1)},
+		Test: func(t testing.TB, k *fakekafka.Cluster) {
+			k.Topic("in").Produce(shopInput...)
+			k.Group("g").SetCommitted("in", map[int32]int64{0: 0, 1: 0}) // creates the coordinator's log
+			base := shop{k: k, db: new(shopDB), convert: c.convert}
+			if c.convert == nil {
+				base.convert = copied
+			}
+			app := k.Go("w", func(_ context.Context, p *fakekafka.Process) error {
+				s := base
+				s.p, s.batch = p, slices.DeleteFunc(k.Topic("in").Records(), func(r fakekafka.Record) bool {
+					committed, _ := k.Group("g").Committed("in", r.Partition)
+					return r.Offset < committed
+				})
+				slices.SortStableFunc(s.batch, func(a, b fakekafka.Record) int { return int(a.Partition - b.Partition) })
+				return c.worker(s)
+			})
+			app.AwaitExit(t)
+			if last := base; c.check != nil {
+				last.p = app.Process()
+				c.check(t, last)
+			}
+		},
+	}
+	if c.promise.Topic = "out"; c.check == nil {
+		s.Promises = []explore.Promise{c.promise}
+	}
+	return s
+}
+
+func TestCauses(t *testing.T) {
+	atLeastOnce, exactlyOnce := explore.Promise{Guarantee: explore.AtLeastOnce}, explore.Promise{Guarantee: explore.ExactlyOnce}
+	ordered := explore.Promise{Guarantee: explore.OrderPerKey}
+	var results []fakekafka.Record
+	for _, r := range shopInput {
+		results = append(results, r.On(0))
+	}
+	const (
+		afterCommit, afterProduce = "crash-after:w/OffsetCommit/g#1", "crash-after:w/Produce/out#1"
+
+		early     = "w committed offset 3 of in-0 and offset 2 of in-1 while 5 of their records were not yet written to out; commit after the send is acknowledged"
+		ignored   = "w committed offset 2 of in-0 although its Produce to out had failed with NOT_LEADER_OR_FOLLOWER, so 1 record was never written; check the result of each send, and do not commit past a record that failed"
+		restarted = "w wrote 1 record to out again after its restart; write the records and commit their input's offsets in one transaction"
+		overtook  = `w wrote a later record of key "a" to out while the Produce of an earlier one was in flight; handle the records of a key one at a time`
+	)
+	handled := func(s shop, r fakekafka.Record) error {
+		s.k.Group("g").MarkHandled("in", r.Partition, r.Offset)
+		return nil
+	}
+	for name, c := range map[string]causeCase{
+		"early commit":                {worker: commitThenSend, promise: atLeastOnce, faults: afterCommit, want: early},
+		"early commit, new values":    {worker: commitThenSend, convert: sameKey, promise: atLeastOnce, faults: afterCommit, want: early},
+		"early commit, timestamps":    {worker: commitThenSend, convert: stamped, promise: explore.Promise{Guarantee: explore.AtLeastOnce, ID: "json:id"}, faults: afterCommit, want: early},
+		"early commit, matcher":       {worker: commitThenSend, check: matches(fakekafka.AtLeastOnce(results...)), faults: afterCommit, want: early},
+		"early commit, then an error": {worker: commitThenSend, promise: atLeastOnce, faults: "retriable-error:w/Produce/out#1", want: early},
+		"early commit, new keys": {worker: each(commitOne, sendOne), convert: unrelated, promise: atLeastOnce, faults: "crash-after:w/OffsetCommit/g#4",
+			want: "w committed offset 1 of in-1 while 1 record was not yet written to out; commit after the send is acknowledged"},
+		"early commit of one partition": {worker: each(commitOne, sendOne), promise: atLeastOnce, faults: "crash-after:w/OffsetCommit/g#4",
+			want: "w committed offset 1 of in-1 while 1 of its records was not yet written to out; commit after the send is acknowledged"},
+		"early commit of a pool": {worker: inPool(sendOne, commitOne), promise: atLeastOnce, faults: "stall:w/Produce/out#1",
+			want: "w committed offset 2 of in-0 while 1 of its records was not yet written to out; commit an offset only when all records before it are written"},
+		"early commit of a step": {worker: each(commitOne, chargeOne), check: chargedOnce, faults: "crash-after:w/OffsetCommit/g#3",
+			want: `w committed offset 3 of in-0 while the step "charge" had succeeded 2 times instead of 3; commit a record after its step has succeeded`},
+
+		"ignored error":           {worker: each(ignoring(sendOne), commitOne), promise: atLeastOnce, faults: "retriable-error:w/Produce/out#2", want: ignored},
+		"ignored error, new keys": {worker: each(ignoring(sendOne), commitOne), convert: unrelated, promise: atLeastOnce, faults: "retriable-error:w/Produce/out#2", want: ignored},
+		"ignored error, own assertion": {worker: each(ignoring(sendOne), commitOne), faults: "retriable-error:w/Produce/out#2", want: ignored,
+			check: func(t testing.TB, s shop) { require.Len(t, s.k.Topic("out").Records(), 5) }},
+		"ignored disconnect": {worker: each(ignoring(sendOne), commitOne), promise: atLeastOnce, faults: "drop-connection:w/Produce/out#2",
+			want: strings.Replace(ignored, "failed with NOT_LEADER_OR_FOLLOWER", "lost its connection", 1)},
+		"ignored error of a step": {worker: each(ignoring(chargeOne), commitOne), check: chargedOnce, faults: "drop-connection:w/External/charge#4",
+			want: `w committed offset 1 of in-1 although the step "charge" had failed, so it succeeded 4 times instead of 5; retry the step or stop, and do not commit past a record that failed`},
+
+		"other partitions": {worker: commitAllPartitions, promise: atLeastOnce, faults: afterCommit,
+			want: "w had handled in-0, but its commit also covered offset 2 of in-1, with 2 records not yet sent to out; commit only the offsets of the records that were handled"},
+
+		"repeat after a restart": {worker: each(sendOne, commitOne), promise: exactlyOnce, faults: afterProduce, want: restarted},
+		"repeat, matcher":        {worker: each(sendOne, commitOne), check: matches(fakekafka.AtMostOnce(results...)), faults: afterProduce, want: restarted},
+		"repeat by a retry": {worker: each(retrying(sendOne), commitOne), promise: exactlyOnce, faults: "lose-response:w/Produce/out#1",
+			want: "w wrote 1 record to out again when it retried a Produce whose response was lost; enable the producer's idempotence, and leave retries to it"},
+		"repeated step": {worker: each(chargeOne, commitOne), check: chargedOnce, faults: "crash-after:w/External/charge#2",
+			want: `the step "charge" took effect 6 times instead of 5, because it was repeated after a restart; make it idempotent, with a key that comes from the record`},
+		"repeated step, RequireHandledOnce": {worker: each(chargeOne, handled, commitOne), faults: "crash-before:w/OffsetCommit/g#1",
+			check: func(t testing.TB, s shop) { s.k.Group("g").RequireHandledOnce(t) },
+			want:  `the step "charge" took effect 6 times instead of 5, because it was repeated after a restart; make it idempotent, with a key that comes from the record`},
+		"retried step": {worker: each(retrying(chargeOne), commitOne), check: chargedOnce, faults: "lose-response:w/External/charge#1",
+			want: `the step "charge" took effect 6 times instead of 5, because it was retried after its response was lost; make it idempotent, with a key that comes from the record`},
+
+		"overtaken send":          {worker: inPool(sendOne), promise: ordered, faults: "delay:w/Produce/out#1", want: overtook},
+		"overtaken send, matcher": {worker: inPool(sendOne), check: matches(fakekafka.PerKey(results...)), faults: "delay:w/Produce/out#1", want: overtook},
+		"overtaken step": {worker: inPool(chargeOne, sendOne), promise: ordered, faults: "stall:w/External/charge#1",
+			want: `w wrote a later record of key "a" to out before an earlier one, while the step "charge" was still in progress; handle the records of a key one at a time`},
+		"late retry of a send": {worker: retryLast(sendOne), promise: ordered, faults: "retriable-error:w/Produce/out#1",
+			want: `w wrote a later record of key "a" to out after the Produce of an earlier one had failed with NOT_LEADER_OR_FOLLOWER; retry a failed record before the next one of its key, which an idempotent producer does`},
+		"late retry of a step": {worker: retryLast(chargeOne, sendOne), promise: ordered, faults: "drop-connection:w/External/charge#1",
+			want: `w wrote a later record of key "a" to out before an earlier one, after the step "charge" had failed; retry a failed record before the next one of its key`},
+
+		// These have no cause.
+		"mark before the send":           {worker: each(markFirst, commitOne), promise: atLeastOnce, faults: "crash-after:w/External/seen#2"},
+		"mark before the send, new keys": {worker: each(markFirst, commitOne), convert: unrelated, promise: atLeastOnce, faults: "crash-after:w/External/seen#2"},
+		"mark before a failed send":      {worker: each(markFirst, commitOne), promise: atLeastOnce, faults: "retriable-error:w/Produce/out#2"},
+		"outbox":                         {worker: deleteThenSend, promise: atLeastOnce, faults: "crash-before:w/Produce/out#1"},
+		"parked record":                  {worker: each(parking, commitOne), promise: atLeastOnce, faults: "retriable-error:w/Produce/out#1"},
+		"unrelated, with a duplicate":    {worker: each(sendOne, commitOne), check: neverRestarted, faults: afterProduce},
+		"unrelated, with a repeat":       {worker: each(chargeOne, commitOne), check: neverRestarted, faults: "crash-after:w/External/charge#1"},
+		"unrelated, with a loss":         {worker: commitThenSend, check: neverRestarted, faults: afterCommit},
+		"another topic": {worker: commitThenSend, faults: afterCommit, check: func(t testing.TB, s shop) {
+			if s.p.Incarnation() > 1 {
+				s.k.Topic("dlq").RequireRecords(t, fakekafka.AtLeastOnce(results...))
+			}
+		}},
+		"panic": {worker: commitThenSend, faults: afterCommit, check: func(_ testing.TB, s shop) { _ = []int{1: 0}[s.p.Incarnation()] }},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Setenv("FAKEKAFKA_REPLAY", c.faults)
+			r := explore.Search(t, c.scenario())
+			require.Len(t, r.Failures, 1)
+			text, got := r.Failures[0].String(), ""
+			if m := regexp.MustCompile(`^FAILURE: .*\n  cause: (.*)`).FindStringSubmatch(text); m != nil {
+				got = m[1]
+			}
+			require.Equal(t, c.want, got, text)
+		})
+	}
+}
+
+func TestReportShowsTheLogAroundTheFault(t *testing.T) {
+	s := job(nil, nil)
+	s.Test = func(t testing.TB, k *fakekafka.Cluster) {
+		app := k.Go("job", func(_ context.Context, p *fakekafka.Process) error {
+			for i := range 100 {
+				fmt.Fprintf(t.Output(), "\x1b[32mstart %d.%d\x1b[0m\n", p.Incarnation(), i)
+			}
+			return p.Step("work", func() error { t.Log("\x1b[1mworking"); return nil })
+		})
+		app.AwaitExit(t)
+		require.Equal(t, 1, app.Process().Incarnation())
+	}
+	t.Setenv("FAKEKAFKA_REPLAY", "crash-after:job/External/work#1")
+	text := explore.Search(t, s).String()
+	require.Contains(t, text, "    start 1.99\n    working\n    --- FAULT: job crashed after its 1st call (work) ---\n    --- job: restarted ---\n    start 2.0\n")
+	require.Contains(t, text, "    start 2.99\n    working\n  replay:")
+	require.NotContains(t, text, "start 2.50")
+}
+
+func TestFailedCleanRunShowsItsTimelineAndLog(t *testing.T) {
+	s := explore.Scenario{Test: func(t testing.TB, k *fakekafka.Cluster) {
+		k.Go("job", func(_ context.Context, p *fakekafka.Process) error {
+			for i := range 8 {
+				_ = p.Step(fmt.Sprint("step ", i), func() error { t.Log("did", i); return nil })
+			}
+			return nil
+		}).AwaitExit(t)
+		t.Fatal("wrong")
+	}}
+	require.Regexp(t, `(?s)without any fault:\ncause_test.go:\d+: wrong\ntimeline:\n.*step 0.*step 7\)\nlog:\n    did 0\n.*did 7`,
+		faketb.Run(t, func(t testing.TB) { explore.Run(t, s) }))
+}

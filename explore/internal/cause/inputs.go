@@ -1,0 +1,115 @@
+package cause
+
+import (
+	"cmp"
+	"slices"
+)
+
+// This file relates side effects to the input records that caused them.
+
+func comparePositions(a, b position) int {
+	return cmp.Or(cmp.Compare(a.topic, b.topic), cmp.Compare(a.index, b.index), cmp.Compare(a.offset, b.offset))
+}
+
+// inputTopics returns the topics that the processes with a matching effect commit without faults.
+func (x comparison) inputTopics(match func(*effect) bool) (names []string) {
+	processes := map[string]bool{}
+	for _, e := range filter(x.clean.effects, match) {
+		processes[x.clean.incarnations[e.by].process] = true
+	}
+	for _, c := range x.clean.commits {
+		for _, o := range c.offsets {
+			if processes[x.clean.incarnations[c.by].process] {
+				names = append(names, o.topic)
+			}
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+// inputs returns the records that lead to an external step, or else to an output topic.
+func (x comparison) inputs(name string, external bool) (records []record) {
+	for _, input := range x.inputTopics(func(e *effect) bool { return e.name == name && e.external == external }) {
+		if external || input != name {
+			records = append(records, x.run.topics[input].records...)
+		}
+	}
+	return records
+}
+
+// sources returns the input record of each output record, or nil if that of one is unknown. It
+// relates records with the same content or value, or else the nth records of the same key.
+func sources(inputs, outputs []record) map[digest]position {
+	for _, label := range []func(record) [2]digest{
+		func(r record) [2]digest { return [2]digest{r.key, r.value} },
+		func(r record) [2]digest { return [2]digest{0, r.value} },
+		func(r record) [2]digest { return [2]digest{r.key, 0} },
+	} {
+		if found := pair(groupBy(inputs, label), groupBy(outputs, label)); found != nil {
+			return found
+		}
+	}
+	return nil
+}
+
+func groupBy(records []record, label func(record) [2]digest) map[[2]digest][]record {
+	groups := map[[2]digest][]record{}
+	for _, r := range records {
+		groups[label(r)] = append(groups[label(r)], r)
+	}
+	return groups
+}
+
+func pair(inputs, outputs map[[2]digest][]record) map[digest]position {
+	ordered := func(group []record) bool { return group[0].partition == group[len(group)-1].partition }
+	found := map[digest]position{}
+	for label, group := range outputs {
+		if len(inputs[label]) != len(group) || !ordered(group) || !ordered(inputs[label]) {
+			return nil
+		}
+		for i, r := range group {
+			found[r.id] = inputs[label][i].position
+		}
+	}
+	return found
+}
+
+// work is one kind of side effect, counted against the input.
+type work struct {
+	inputs []record
+	total  int              // how often it takes place without faults
+	done   func(moment) int // how often it had taken place before a moment
+}
+
+func (x comparison) stepWork(name string) work {
+	return work{x.inputs(name, true), x.clean.callsDone(name, never), func(m moment) int { return x.run.callsDone(name, m) }}
+}
+
+// due returns how often the effect must have taken place for the input that is committed after c.
+// That is known if all input is committed, or if each record has the same number of effects.
+func (x comparison) due(w work, c *commit) (n int, known bool) {
+	committed := map[partition]int64{}
+	for _, earlier := range x.run.commits[:slices.Index(x.run.commits, c)+1] {
+		for _, o := range earlier.offsets {
+			committed[o.partition] = o.offset
+		}
+	}
+	covered := len(filter(w.inputs, func(r record) bool { return r.offset < committed[r.partition] }))
+	switch {
+	case !slices.ContainsFunc(w.inputs, func(r record) bool { return c.covers(r.position) }):
+		return 0, false // it is the commit of another stage
+	case covered == len(w.inputs):
+		return w.total, true
+	}
+	return covered * (w.total / len(w.inputs)), w.total%len(w.inputs) == 0
+}
+
+// behind returns how many of the effects that are due after c had not taken place before a moment.
+// It returns 0 if that is unknown.
+func (x comparison) behind(w work, c *commit, m moment) int {
+	if n, known := x.due(w, c); known {
+		return max(0, n-w.done(m))
+	}
+	return 0
+}
