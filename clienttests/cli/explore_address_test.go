@@ -137,6 +137,16 @@ func TestExploreTellsInstancesApartAtAFixedAddress(t *testing.T) {
 	explores(t, "-out out -listen "+addr+" -replay "+crashAfterProduce, unmarked, 0)
 }
 
+// The third release accepts this combination.
+func TestExploreIgnoresTheRegistrysPortWithParallel(t *testing.T) {
+	t.Parallel()
+	busy, err := net.Listen("tcp", "127.0.0.1:0")
+	require.NoError(t, err)
+	defer busy.Close()
+	flags := "-out out -parallel 2 -schema-registry " + busy.Addr().String() + " -replay " + crashAfterProduce
+	explores(t, flags, relayCommand("-job"), 0, "must read SCHEMA_REGISTRY_URL")
+}
+
 func TestExploreRejectsInvalidAddresses(t *testing.T) {
 	t.Parallel()
 	busy, err := net.Listen("tcp", "127.0.0.1:0")
@@ -144,14 +154,13 @@ func TestExploreRejectsInvalidAddresses(t *testing.T) {
 	defer busy.Close()
 	addr := fixedAddrs(t, 1)[0]
 	for flags, want := range map[string]string{
-		"-parallel 2 -listen " + addr:                  "runs cannot share a fixed port",
-		"-parallel 2 -listener PLAINTEXT://" + addr:    "runs cannot share a fixed port",
-		"-parallel 2 -schema-registry " + portOf(addr): "runs cannot share a fixed port",
-		"-faults add-broker -listen " + addr:           "do not apply to brokers with fixed ports",
-		"-advertise localhost":                         "only for a fixed port",
-		"-compose-service kafka":                       "needs -compose",
-		"-listen " + busy.Addr().String():              "another program has this port",
-		"-schema-registry " + busy.Addr().String():     "cannot start the schema registry",
+		"-parallel 2 -listen " + addr:               "runs cannot share a fixed port",
+		"-parallel 2 -listener PLAINTEXT://" + addr: "runs cannot share a fixed port",
+		"-faults add-broker -listen " + addr:        "do not apply to brokers with fixed ports",
+		"-advertise localhost":                      "only for a fixed port",
+		"-compose-service kafka":                    "needs -compose",
+		"-listen " + busy.Addr().String():           "another program has this port",
+		"-schema-registry " + busy.Addr().String():  "cannot start the schema registry",
 	} {
 		explores(t, "-out out "+flags, relayCommand(), 2, want)
 	}

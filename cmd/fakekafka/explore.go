@@ -160,7 +160,7 @@ func (f *flags) probe(c *explorer.Config, opts []fakekafka.Option, log *slog.Log
 		return inFlagTerms(err)
 	}
 	defer k.Close()
-	if err := f.fixAddresses(c, k); err != nil || f.storage.dir != "" {
+	if err := f.fixAddresses(c, k, log); err != nil || f.storage.dir != "" {
 		return err
 	}
 	return c.Prepare(k)

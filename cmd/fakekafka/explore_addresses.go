@@ -39,9 +39,13 @@ func (f *flags) exploredCluster(args []string, log *slog.Logger) (*flags, []fake
 var addressFaults = []explore.Kind{explore.ChangeAddress, explore.AddBroker, explore.RemoveBroker}
 
 // fixAddresses adapts a search to the ports that the flags fix. k has the options of the search.
-func (f *flags) fixAddresses(c *explorer.Config, k *fakekafka.Cluster) error {
+func (f *flags) fixAddresses(c *explorer.Config, k *fakekafka.Cluster, log *slog.Logger) error {
 	s, brokers := &c.Scenario, core.Of(k).Embedded().Servers.FixedPorts()
 	advertises := func(listener string) bool { return strings.Contains(listener, "advertise=") }
+	if s.Parallel > 1 && !brokers && f.registry.hasFixedPort() { // released versions accept this
+		log.Warn("with -parallel, each start of the worker gets its own registry address, so it must read SCHEMA_REGISTRY_URL; -schema-registry 0 removes this warning")
+		f.registry.addr = freePort
+	}
 	c.FixedAddresses = brokers || f.registry.hasFixedPort()
 	switch {
 	case !brokers && (f.listeners.advertise != "" || slices.ContainsFunc(f.listeners.named, advertises)):
@@ -49,7 +53,7 @@ func (f *flags) fixAddresses(c *explorer.Config, k *fakekafka.Cluster) error {
 	case !c.FixedAddresses:
 		return nil
 	case s.Parallel > 1:
-		return fmt.Errorf("-parallel %d: runs cannot share a fixed port of the brokers or the schema registry; omit -parallel, "+
+		return fmt.Errorf("-parallel %d: runs cannot share a fixed port; omit -parallel, "+
 			"or give the port 0 and let the worker read its addresses from the environment", s.Parallel)
 	}
 	if s.Parallel = 1; !brokers {

@@ -72,7 +72,7 @@ func (f *exploreFlags) registerSearch(fs *flag.FlagSet) {
 	durationFlag(fs, &s.MaxTime, "max-time", "start no schedule after this `duration` (default 2m, or as long as the core takes)")
 	countFlag(fs, &s.MaxRuns, unlimited, "max-runs", "start no schedule after this `number` of runs")
 	countFlag(fs, &s.MaxFailures, unlimited, "max-failures", "stop after this `number` of different failures")
-	countFlag(fs, &s.Parallel, maxParallel, "parallel", "execute this `number` of runs at once; they must not share a database (default 1)")
+	countFlag(fs, &s.Parallel, maxParallel, "parallel", "execute this `number` of runs at once; they must share nothing (default up to 16; 1 with a fixed port, -proxy, -setup or -check)")
 	fs.Var(&f.faults, "faults", "comma-separated `kinds` of fault, such as crash-after or default,second-instance")
 	durationFlag(fs, &s.StallLimit, "stall-limit", "longest `duration` that a stalled side effect waits for a commit (default 6s)")
 	durationFlag(fs, &s.OutageLimit, "outage-limit", "longest `duration` of an outage (default 35s)")

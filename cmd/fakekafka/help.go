@@ -44,7 +44,7 @@ COMMAND gets these placeholders in its arguments, and these variables:
   {brokers}          KAFKA_BOOTSTRAP_SERVERS    the brokers' addresses
   {proxy:NAME}       FAKEKAFKA_PROXY_NAME       the address of a -proxy
   {proxy:NAME:port}  FAKEKAFKA_PROXY_NAME_PORT  its port
-  {run}              FAKEKAFKA_RUN              a number from 1 to -parallel
+  {run}              FAKEKAFKA_RUN              a small number, unique among runs
   {dir}              FAKEKAFKA_RUN_DIR          the run's temporary directory
   {tls-dir}          FAKEKAFKA_TLS_DIR          with TLS, the clients' PEM files
   {schema-registry}  SCHEMA_REGISTRY_URL        with -schema-registry, its URL
