@@ -63,6 +63,14 @@ const (
 // A search uses it only if [Scenario].Faults lists it, because not every function can run twice.
 const SecondInstance Kind = "second-instance"
 
+// PermanentError rejects a Produce, and the incarnation's later writes to that topic, with an error
+// that clients do not retry. The application may stop or park the records. The process is restarted
+// when it exits, even without an error, or after [Scenario].StallLimit.
+//
+// With all of [DefaultFaults], a search tries it on the topics that have a [Promise]. List it in
+// [Scenario].Faults to try it on every topic.
+const PermanentError Kind = "permanent-error"
+
 // The faults that destroy data. A search uses them only if [Scenario].Faults lists them.
 const (
 	// UncleanElection elects a follower that lacks the records that the request wrote or read.

@@ -54,6 +54,8 @@ type Controls struct {
 	WaitLimit time.Duration
 	// Redeploy asks the incarnation to stop gracefully. The next one starts when it has ended.
 	Redeploy func()
+	// RestartAtExit makes the next incarnation start even if this one exits without an error.
+	RestartAtExit func()
 	// Replicate starts a second instance, which ends with the first, and returns its name. It
 	// returns "" if the application is stopping or already has one.
 	Replicate func() string

@@ -93,6 +93,8 @@ func (in *Injector) attach(k *fakekafka.Cluster) {
 		case code == 0:
 		case api == fakekafka.Fetch:
 			k.On(api).Optional().Rewrite(in.rejectFetch)
+		case f.Kind == schedule.PermanentError:
+			in.attachRefusal(f)
 		default:
 			k.On(api).Optional().When(func(c *fakekafka.Call) bool { return in.rejection(c) == code }).Fail(code)
 		}
@@ -105,7 +107,7 @@ func (in *Injector) before(c *fakekafka.Call) {
 		return
 	}
 	in.awaitResume(cl)
-	if in.failsInOutage(cl, c.API, "", c) {
+	if in.failsInOutage(cl, c.API, "", c) || in.isRefused(cl, c) {
 		return
 	}
 	advances := in.advances(c)

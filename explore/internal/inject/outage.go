@@ -149,10 +149,14 @@ func (in *Injector) failsInOutage(cl *client, api fakekafka.API, name string, c 
 		in.rejected[c.ID] = o.fault.ErrorCode()
 	}
 	o.attempts++
-	slowdown := time.Duration(o.attempts-freeAttempts) * time.Millisecond
+	attempts := o.attempts
 	in.mu.Unlock()
-	if slowdown > 0 {
-		in.sleep(cl, slowdown, o.over)
-	}
+	in.slowDown(cl, attempts, o.over)
 	return true
+}
+
+func (in *Injector) slowDown(cl *client, attempts int, over <-chan struct{}) {
+	if attempts > freeAttempts {
+		in.sleep(cl, time.Duration(attempts-freeAttempts)*time.Millisecond, over)
+	}
 }

@@ -38,7 +38,8 @@ type client struct {
 	tookOver      chan struct{} // the takeover during which it was last assigned partitions
 	stalls        []*stall
 	outage        *outage
-	dueSignal     func() // see redeploy
+	refusals      map[string]*refusal // by topic
+	dueSignal     func()              // see redeploy
 }
 
 func (cl *client) ended() bool { return cl.process.Context().Err() != nil }
@@ -48,7 +49,7 @@ func (in *Injector) Started(process core.Process, controls core.Controls) {
 	p := process.(*fakekafka.Process)
 	cl := &client{
 		Controls: controls, process: p, started: time.Now(), begun: make(chan struct{}), committed: make(chan struct{}),
-		owned: map[string]string{}, joins: map[string]int{}, evictions: map[string]int{},
+		owned: map[string]string{}, joins: map[string]int{}, evictions: map[string]int{}, refusals: map[string]*refusal{},
 	}
 	p.Cleanup(func() { in.skipTimeouts(cl) })
 	in.mu.Lock()

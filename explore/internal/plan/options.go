@@ -19,12 +19,21 @@ type Options struct {
 	Seed                    uint64
 	Brokers                 int
 	Bubble                  bool
-	Ordered                 bool // a promise is about the order of records
+	Ordered                 bool     // a promise is about the order of records
+	Promised                []string // the topics that have a promise
 }
 
 // allows reports whether the search may inject a kind of fault at a visited step.
 func (c *Options) allows(k schedule.Kind, v schedule.Visit) bool {
 	spec := k.Spec()
-	return slices.Contains(c.Faults, k) && c.Brokers >= spec.MinBrokers && spec.Applies(v) &&
+	return c.selects(k, v) && c.Brokers >= spec.MinBrokers && spec.Applies(v) &&
 		(c.Filter == nil || c.Filter(schedule.Fault{Kind: k, Step: v.Step}))
+}
+
+// selects reports whether the scenario asks for a kind. The default faults include a permanent
+// error only under a promise, because a test's own assertions may not accept a parked record.
+func (c *Options) selects(k schedule.Kind, v schedule.Visit) bool {
+	omitted := func(k schedule.Kind) bool { return !slices.Contains(c.Faults, k) }
+	return !omitted(k) ||
+		k == schedule.PermanentError && slices.Contains(c.Promised, v.Resource) && !slices.ContainsFunc(schedule.Defaults(), omitted)
 }

@@ -3,6 +3,7 @@ package plan
 import (
 	"cmp"
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -66,4 +67,23 @@ func TestEquivalentFaultIsSkippedOnlyIfItsTwinIsPlanned(t *testing.T) {
 	require.Equal(t, "[crash-after:w/Metadata#1] [] 1", fmt.Sprint(p.Core, p.Setup, p.Equivalent))
 	p = planOf(Options{Faults: []schedule.Kind{schedule.CrashBefore}}, false, lookup)
 	require.Equal(t, "[crash-before:w/Metadata#1] [] 0", fmt.Sprint(p.Core, p.Setup, p.Equivalent))
+}
+
+func TestDefaultFaultsIncludeAPermanentErrorOnlyUnderAPromise(t *testing.T) {
+	visits := relayVisits()
+	visits[4].Resource = "out"
+	for _, c := range []struct {
+		options Options
+		want    bool
+	}{
+		{Options{}, false},
+		{Options{Promised: []string{"out"}}, true},
+		{Options{Promised: []string{"other"}}, false},
+		{Options{Promised: []string{"out"}, Faults: append(schedule.Defaults(), schedule.SecondInstance)}, true},
+		{Options{Promised: []string{"out"}, Faults: []schedule.Kind{schedule.Outage}}, false},
+		{Options{Faults: []schedule.Kind{schedule.PermanentError}}, true},
+	} {
+		core := fmt.Sprint(planOf(c.options, false, visits).Core)
+		require.Equal(t, c.want, strings.Contains(core, "permanent-error:w/Produce/out#1"), c)
+	}
 }

@@ -34,6 +34,7 @@ const (
 	AddBroker         Kind = "add-broker"
 	RemoveBroker      Kind = "remove-broker"
 	SecondInstance    Kind = "second-instance"
+	PermanentError    Kind = "permanent-error"
 	UncleanElection   Kind = "unclean-election"
 	CorruptBatch      Kind = "corrupt-batch"
 )
@@ -92,6 +93,8 @@ var Kinds = []Spec{
 		sentence: "{process}'s {step} and its retries failed in an outage"},
 	{Kind: OutageAfter, Applies: canKeepFailing, After: true,
 		sentence: "{process} lost the response to its {step} and its retries failed in an outage"},
+	{Kind: PermanentError, Applies: atProduce, OptIn: true,
+		sentence: "{process}'s {step} and its later writes to that topic were rejected with INVALID_RECORD"},
 	{Kind: RetriableError, Applies: canFail, Retried: true,
 		sentence: "{process} received {error} for its {step}"},
 	{Kind: Delay, Applies: always,
@@ -133,6 +136,7 @@ var Kinds = []Spec{
 func always(Visit) bool       { return true }
 func atBroker(v Visit) bool   { return v.API != fakekafka.External }
 func atEffect(v Visit) bool   { return IsEffect(v.API) }
+func atProduce(v Visit) bool  { return v.API == fakekafka.Produce }
 func canOverlap(v Visit) bool { return inGroup(v) && MovesData(v.API) }
 func inGroup(v Visit) bool    { return v.Group != "" }
 func hasTopic(v Visit) bool   { return v.Topic != "" }
@@ -184,6 +188,11 @@ func (k Kind) LosesResponse() bool { return k == LoseResponse || k == OutageAfte
 // ErrorCode returns the error with which the broker responds under a fault, or 0.
 func (f Fault) ErrorCode() fakekafka.ErrorCode {
 	switch outage := f.Kind.IsOutage(); {
+	case f.Kind == PermanentError && f.Step.API == fakekafka.Produce:
+		// Other errors would hide an application that ignores its delivery reports. Java splits and
+		// resends a batch after MESSAGE_TOO_LARGE, and librdkafka fails later calls of produce after
+		// TOPIC_AUTHORIZATION_FAILED.
+		return fakekafka.InvalidRecord
 	case outage && f.Step.API == fakekafka.Produce:
 		return fakekafka.NotEnoughReplicas
 	case outage || f.Kind == RetriableError:

@@ -1,0 +1,115 @@
+package search
+
+import (
+	"context"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"github.com/fakekafka/fakekafka/clients/kgotest"
+	"github.com/fakekafka/fakekafka/explore"
+	"github.com/fakekafka/fakekafka/fakekafka"
+)
+
+const permanentError = "permanent-error:worker/Produce/out#1"
+
+// trying returns a worker that tries each record so many times, and then calls giveUp.
+func trying(times int, giveUp func(context.Context, *kgo.Client, *kgo.Record, error) error) worker {
+	return batches(func(ctx context.Context, p *fakekafka.Process, cl *kgo.Client, records []*kgo.Record) error {
+		for _, r := range records {
+			err := forward(p, cl, r)
+			for i := 1; i < times && err != nil && p.Context().Err() == nil; i++ {
+				time.Sleep(100 * time.Millisecond)
+				err = forward(p, cl, r)
+			}
+			if err != nil {
+				if err := giveUp(ctx, cl, r, err); err != nil {
+					return err
+				}
+			}
+		}
+		return cl.CommitRecords(ctx, records...)
+	}, kgo.DisableAutoCommit())
+}
+
+// The client retries an outage for ever, so only a permanent error reaches this code.
+func TestPermanentErrorFindsADroppedRecord(t *testing.T) {
+	t.Parallel()
+	for _, times := range []int{1, 10} {
+		s := relay(trying(times, func(context.Context, *kgo.Client, *kgo.Record, error) error { return nil }), fakekafka.InMemoryNetwork())
+		s.Faults = []explore.Kind{explore.PermanentError}
+		requireFinding(t, s, permanentError)
+	}
+}
+
+func TestWorkerMayStopAtAPermanentError(t *testing.T) {
+	t.Parallel()
+	for name, w := range map[string]worker{
+		"exits with the error": correct,
+		"exits without one": func(ctx context.Context, p *fakekafka.Process) error {
+			_ = correct(ctx, p)
+			return nil
+		},
+		"leaves its group": func(ctx context.Context, p *fakekafka.Process) error {
+			_ = correct(ctx, p)
+			<-ctx.Done()
+			return nil
+		},
+		"stays in its group": trying(1, func(ctx context.Context, _ *kgo.Client, _ *kgo.Record, err error) error {
+			<-ctx.Done()
+			return err
+		}),
+		"keeps trying": trying(1_000_000, nil),
+	} {
+		t.Run(name, func(t *testing.T) { explore.Replay(t, relay(w, fakekafka.InMemoryNetwork()), permanentError) })
+	}
+}
+
+func TestPermanentErrorSparesOtherTopics(t *testing.T) {
+	t.Parallel()
+	var results kgo.ProduceResults
+	explore.Replay(t, explore.Scenario{
+		Options: []fakekafka.Option{fakekafka.InMemoryNetwork(), fakekafka.Topic("out", 1), fakekafka.Topic("parked", 1)},
+		Test: func(t testing.TB, k *fakekafka.Cluster) {
+			results = nil
+			app := k.Go("worker", func(ctx context.Context, p *fakekafka.Process) error {
+				cl, err := kgo.NewClient(append(kgotest.Opts(p, "worker"), kgo.ProducerLinger(time.Second))...)
+				if err != nil {
+					return err
+				}
+				defer cl.Close()
+				for range 2 {
+					results = append(results, cl.ProduceSync(ctx, &kgo.Record{Topic: "out"}, &kgo.Record{Topic: "parked"})...)
+				}
+				return nil
+			})
+			app.AwaitExit(t)
+			require.Equal(t, 1, app.Process().Incarnation(), "a job without input is not repeated")
+		},
+	}, permanentError)
+	require.Len(t, results, 4)
+	for _, r := range results {
+		require.ErrorIs(t, r.Err, map[string]error{"out": kerr.InvalidRecord}[r.Record.Topic])
+	}
+}
+
+// The worker sends each record without waiting for the one before.
+func TestPipeliningWorkerKeepsItsOrderUnderAPermanentError(t *testing.T) {
+	t.Parallel()
+	s := relay(batches(func(ctx context.Context, _ *fakekafka.Process, cl *kgo.Client, records []*kgo.Record) error {
+		sent := kgo.AbortingFirstErrPromise(cl)
+		for _, r := range records {
+			cl.Produce(ctx, &kgo.Record{Key: []byte("k"), Value: r.Value}, sent.Promise())
+			time.Sleep(time.Second)
+		}
+		if err := sent.Err(); err != nil {
+			return err
+		}
+		return cl.CommitRecords(ctx, records...)
+	}, kgo.DisableAutoCommit()), fakekafka.InMemoryNetwork())
+	s.Promises = append(s.Promises, explore.Promise{Topic: "out", Guarantee: explore.OrderPerKey})
+	explore.Replay(t, s, permanentError)
+}
