@@ -133,13 +133,13 @@ func (in *Injector) overtakenVisits() []schedule.Visit {
 
 // recordsIn counts the records of a request. A client may batch its retries differently.
 func recordsIn(req *kmsg.ProduceRequest) (n int) {
-	const countAt, most = 57, 1 << 16 // in the header of a record batch
+	const countAt, maxRecords = 57, 1 << 16 // in the header of a record batch
 	for _, t := range req.Topics {
 		for _, p := range t.Partitions {
 			if len(p.Records) >= countAt+4 {
-				n += int(min(binary.BigEndian.Uint32(p.Records[countAt:]), most))
+				n += int(min(binary.BigEndian.Uint32(p.Records[countAt:]), maxRecords))
 			}
 		}
 	}
-	return min(max(n, 1), most)
+	return min(max(n, 1), maxRecords)
 }

@@ -94,7 +94,7 @@ func (in *Injector) attach(k *fakekafka.Cluster) {
 		case api == fakekafka.Fetch:
 			k.On(api).Optional().Rewrite(in.rejectFetch)
 		case f.Kind == schedule.PermanentError:
-			in.attachRefusal(f)
+			in.attachPermanentError(f)
 		default:
 			k.On(api).Optional().When(func(c *fakekafka.Call) bool { return in.rejection(c) == code }).Fail(code)
 		}
@@ -107,7 +107,7 @@ func (in *Injector) before(c *fakekafka.Call) {
 		return
 	}
 	in.awaitResume(cl)
-	if in.failsInOutage(cl, c.API, "", c) || in.isRefused(cl, c) {
+	if in.failsInOutage(cl, c.API, "", c) || in.failsPermanently(cl, c) {
 		return
 	}
 	advances := in.advances(c)

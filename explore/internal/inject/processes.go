@@ -18,28 +18,28 @@ type client struct {
 	process *fakekafka.Process
 	started time.Time
 
-	group         string
-	share         bool // the group is a share group
-	transactional bool
-	fetchSession  bool
-	firstStep     time.Time
-	begun         chan struct{}     // closed at its first step
-	writeAfter    time.Duration     // from then until its first Produce
-	committed     chan struct{}     // closed when it first commits progress
-	commitAfter   time.Duration     // from its start until then
-	lastCommit    time.Time         // of progress
-	commitWait    time.Duration     // see plan.Baseline.CommitWait
-	owned         map[string]string // by member ID: the partitions last acknowledged under KIP-848
-	joins         map[string]int    // by group: how often it joined as a new member
-	evictions     map[string]int    // by group: how often its abandoned members were evicted
-	unfinished    []*request        // its effects that are in progress, or failed and not yet repeated
-	history       history
-	resumed       chan struct{} // closed at the end of its latest pause
-	tookOver      chan struct{} // the takeover during which it was last assigned partitions
-	stalls        []*stall
-	outage        *outage
-	refusals      map[string]*refusal // by topic
-	dueSignal     func()              // see redeploy
+	group           string
+	share           bool // the group is a share group
+	transactional   bool
+	fetchSession    bool
+	firstStep       time.Time
+	begun           chan struct{}     // closed at its first step
+	writeAfter      time.Duration     // from then until its first Produce
+	committed       chan struct{}     // closed when it first commits progress
+	commitAfter     time.Duration     // from its start until then
+	lastCommit      time.Time         // of progress
+	commitWait      time.Duration     // see plan.Baseline.CommitWait
+	owned           map[string]string // by member ID: the partitions last acknowledged under KIP-848
+	joins           map[string]int    // by group: how often it joined as a new member
+	evictions       map[string]int    // by group: how often its abandoned members were evicted
+	unfinished      []*request        // its effects that are in progress, or failed and not yet repeated
+	history         history
+	resumed         chan struct{} // closed at the end of its latest pause
+	tookOver        chan struct{} // the takeover during which it was last assigned partitions
+	stalls          []*stall
+	outage          *outage
+	permanentErrors map[string]*permanentError // by topic
+	dueSignal       func()                     // see redeploy
 }
 
 func (cl *client) ended() bool { return cl.process.Context().Err() != nil }
@@ -49,7 +49,7 @@ func (in *Injector) Started(process core.Process, controls core.Controls) {
 	p := process.(*fakekafka.Process)
 	cl := &client{
 		Controls: controls, process: p, started: time.Now(), begun: make(chan struct{}), committed: make(chan struct{}),
-		owned: map[string]string{}, joins: map[string]int{}, evictions: map[string]int{}, refusals: map[string]*refusal{},
+		owned: map[string]string{}, joins: map[string]int{}, evictions: map[string]int{}, permanentErrors: map[string]*permanentError{},
 	}
 	p.Cleanup(func() { in.skipTimeouts(cl) })
 	in.mu.Lock()
