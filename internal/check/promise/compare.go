@@ -3,6 +3,7 @@ package promise
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -25,7 +26,7 @@ type Reference struct {
 // NewReference returns an error if there is no record, or if one lacks its identity.
 func NewReference(records []fakekafka.Record, identify Identity) (*Reference, error) {
 	if len(records) == 0 {
-		return nil, errors.New("it has no committed record")
+		return nil, errNoRecord
 	}
 	ref := &Reference{identify: identify, records: records, counts: map[string]int{}}
 	for _, r := range records {
@@ -60,8 +61,14 @@ func (ref *Reference) count(records []fakekafka.Record) (ids []string, counts ma
 }
 
 // Missing lists the records that occur less often than in the reference, or returns "".
-func (ref *Reference) Missing(records []fakekafka.Record) string {
+func (ref *Reference) Missing(records []fakekafka.Record) string { return ref.missing(records, nil) }
+
+// missing counts the parked records, which are given by ID, as present.
+func (ref *Reference) missing(records []fakekafka.Record, parked map[string]int) string {
 	_, got := ref.count(records)
+	for id, n := range parked {
+		got[id] += n
+	}
 	ids, _ := ref.count(ref.records)
 	var lines []string
 	for _, id := range ids {
@@ -75,13 +82,25 @@ func (ref *Reference) Missing(records []fakekafka.Record) string {
 }
 
 // Surplus lists the records that occur more often than in the reference, or returns "".
-func (ref *Reference) Surplus(records []fakekafka.Record) string {
+func (ref *Reference) Surplus(records []fakekafka.Record) string { return ref.surplus(records, nil) }
+
+// surplus also counts the parked records, which are given by ID.
+func (ref *Reference) surplus(records []fakekafka.Record, parked map[string]int) string {
 	ids, got := ref.count(records)
+	for _, id := range slices.Sorted(maps.Keys(parked)) {
+		if got[id] == 0 {
+			ids = append(ids, id)
+		}
+	}
 	var lines []string
 	for _, id := range ids {
-		if want := ref.counts[id]; want == 0 {
+		switch want := ref.counts[id]; {
+		case want == 0:
 			lines = append(lines, name(id)+" (not in the run without faults)")
-		} else if got[id] > want {
+		case got[id]+parked[id] <= want:
+		case parked[id] > 0:
+			lines = append(lines, fmt.Sprintf("%s (%d written and %d parked, instead of %d in all)", name(id), got[id], parked[id], want))
+		default:
 			lines = append(lines, fmt.Sprintf("%s (%d times instead of %d)", name(id), got[id], want))
 		}
 	}

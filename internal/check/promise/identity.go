@@ -50,12 +50,21 @@ func quote(b []byte) string {
 	return strconv.Quote(string(b))
 }
 
-// byContent compares JSON objects and arrays by value, because maps are written in any order.
-func byContent(r fakekafka.Record) (string, error) {
-	value := quote(r.Value)
-	if v, ok := parseJSON(r.Value); ok && isContainer(v) {
-		value = formatJSON(v)
+// valueText compares JSON objects and arrays by value, because maps are written in any order.
+func valueText(value []byte) string {
+	if v, ok := parseJSON(value); ok && isContainer(v) {
+		return formatJSON(v)
 	}
+	return quote(value)
+}
+
+func content(r fakekafka.Record) string {
+	text, _ := byContent(r)
+	return text
+}
+
+func byContent(r fakekafka.Record) (string, error) {
+	value := valueText(r.Value)
 	if n := len(r.Headers); n > 0 && r.Headers[n-1].Key == typeHeader && len(r.Headers[n-1].Value) > 0 {
 		value = string(r.Headers[n-1].Value) + " " + value
 	}

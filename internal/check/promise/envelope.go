@@ -1,0 +1,89 @@
+package promise
+
+import (
+	"encoding/base64"
+	"encoding/binary"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/fakekafka/fakekafka/fakekafka"
+)
+
+// This file reads what a dead letter says about the record that it was made from.
+
+// maxPayloads bounds the parts of one envelope that are compared.
+const maxPayloads = 256
+
+// payloads returns the records that a dead letter with a JSON value may enclose: one for each
+// object, array and string in it, and for each string that is Base64. They have the letter's key.
+func payloads(letter fakekafka.Record) (all []fakekafka.Record) {
+	add := func(value []byte) { all = append(all, fakekafka.Record{Key: letter.Key, Value: value}) }
+	root, _ := parseJSON(letter.Value)
+	for queue := children(root); len(queue) > 0 && len(all) < maxPayloads; queue = queue[1:] {
+		if text, ok := queue[0].(string); ok && text != "" {
+			add([]byte(text))
+			if decoded, err := base64.StdEncoding.DecodeString(text); err == nil {
+				add(decoded)
+			}
+		} else if isContainer(queue[0]) {
+			add([]byte(formatJSON(queue[0])))
+			queue = append(queue, children(queue[0])...)
+		}
+	}
+	return all
+}
+
+func children(v any) []any {
+	all, _ := v.([]any)
+	object, _ := v.(map[string]any)
+	for _, key := range slices.Sorted(maps.Keys(object)) {
+		all = append(all, object[key])
+	}
+	return all
+}
+
+// position is the place of a record.
+type position struct {
+	topic     string
+	partition int32
+	offset    int64
+}
+
+// positions returns the places that a dead letter names in headers or JSON fields whose names differ
+// only in their ending: topic, partition and offset. Spring Kafka, Kafka Connect and Kafka Streams
+// write such headers.
+func positions(letter fakekafka.Record) (all []position) {
+	fields := map[string]string{}
+	for field, values := range fieldsOf([]fakekafka.Record{{Value: letter.Value}}) {
+		fields[strings.ToLower(field)] = strings.Trim(values[0], `"`)
+	}
+	for _, h := range slices.Backward(letter.Headers) { // each retry topic may append its own
+		fields["header:"+strings.ToLower(h.Key)] = string(h.Value)
+	}
+	for _, field := range slices.Sorted(maps.Keys(fields)) {
+		if prefix, ok := strings.CutSuffix(field, "topic"); ok {
+			partition, hasPartition := number(fields[prefix+"partition"])
+			offset, hasOffset := number(fields[prefix+"offset"])
+			if hasPartition && hasOffset && int64(int32(partition)) == partition {
+				all = append(all, position{fields[field], int32(partition), offset})
+			}
+		}
+	}
+	return all
+}
+
+// number accepts decimal text, and the big-endian integers of Spring Kafka.
+func number(text string) (int64, bool) {
+	n, err := strconv.ParseInt(text, 10, 64)
+	switch {
+	case err == nil:
+		return n, true
+	case len(text) == 4:
+		return int64(binary.BigEndian.Uint32([]byte(text))), true
+	case len(text) == 8:
+		return int64(binary.BigEndian.Uint64([]byte(text))), true
+	}
+	return 0, false
+}

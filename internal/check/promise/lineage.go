@@ -1,0 +1,161 @@
+package promise
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/fakekafka/fakekafka/fakekafka"
+)
+
+// This file finds the input record from which each record of a reference was made.
+
+// maxFields bounds the fields of the input, and of the output, that are compared with each other.
+const maxFields = 256
+
+// lineage has the IDs of the output records that each input record led to. Inputs with the same
+// content share one entry, and an input is absent if the evidence is unclear.
+type lineage struct {
+	outputs map[string][]string // by the content of the input
+	copies  bool                // every output record is an unchanged input record
+	// field is a unique field of the input that has the value of the promise's ID, or "".
+	field string
+}
+
+// traceInputs links the records by their ID or content if every output has that of an input, and
+// otherwise by a field that the application copies. idField is the promise's ID.
+func traceInputs(ref *Reference, inputs []fakekafka.Record, idField string) (l lineage) {
+	contents := map[string]int{}
+	for _, r := range inputs {
+		contents[content(r)]++
+	}
+	sources := sameIdentity(ref.records, inputs, byContent)
+	if l.copies = sources != nil; !l.copies {
+		sources = sameIdentity(ref.records, inputs, ref.identify)
+	}
+	if sources == nil {
+		sources, l.field = copiedField(ref.records, inputs, idField)
+	}
+	// Records that share an ID are only counted, so one of their inputs could stand in for another.
+	owners, shared := map[string]string{}, map[string]bool{}
+	for i, source := range sources {
+		if owner, seen := owners[ref.ids[i]]; seen && owner != source {
+			shared[ref.ids[i]] = true
+		}
+		owners[ref.ids[i]] = source
+	}
+	l.outputs = map[string][]string{}
+	seen := map[string]int{}
+	for i, source := range sources {
+		// Equal inputs divide their outputs between them.
+		if id := ref.ids[i]; source != "" && !shared[id] {
+			if seen[id]++; seen[id]%contents[source] == 0 {
+				l.outputs[source] = append(l.outputs[source], id)
+			}
+		}
+	}
+	return l
+}
+
+// sameIdentity returns for each output the content of the input with its identity, or "" if
+// different inputs have it. It returns nil unless every output has such an input.
+func sameIdentity(outputs, inputs []fakekafka.Record, identify Identity) (sources []string) {
+	byID := map[string]string{}
+	for _, r := range inputs {
+		if id, err := identify(r); err == nil {
+			source := content(r)
+			if other, seen := byID[id]; seen && other != source {
+				source = ""
+			}
+			byID[id] = source
+		}
+	}
+	for _, r := range outputs {
+		id, err := identify(r)
+		source, found := byID[id]
+		if err != nil || !found {
+			return nil
+		}
+		sources = append(sources, source)
+	}
+	return sources
+}
+
+// copiedField is like sameIdentity for a unique field of the input whose values are in a field of the
+// output. Small numbers match by chance. So that field must be the promise's ID, have the same name,
+// or have each value once; and all such pairs of fields must lead to the same inputs.
+func copiedField(outputs, inputs []fakekafka.Record, idField string) (sources []string, field string) {
+	in, out := columns(inputs), columns(outputs)
+	if _, ok := out[idField]; ok {
+		out = map[string][]string{idField: out[idField]}
+	}
+	keys := map[string]bool{}
+	for _, r := range inputs {
+		keys[quote(r.Key)] = true
+	}
+	keepsKeys := !slices.ContainsFunc(outputs, func(r fakekafka.Record) bool { return !keys[quote(r.Key)] })
+	var agreed []int
+	for _, from := range slices.Sorted(maps.Keys(in)) {
+		index := map[string]int{}
+		for i, value := range in[from] {
+			index[value] = i
+		}
+		if len(index) < len(inputs) {
+			continue
+		}
+		for to, values := range out {
+			var found []int
+			for i, value := range values {
+				source, ok := index[value]
+				if !ok || keepsKeys && quote(inputs[source].Key) != quote(outputs[i].Key) {
+					break
+				}
+				found = append(found, source)
+			}
+			switch {
+			case len(found) < len(outputs):
+			case to != idField && lastPart(to) != lastPart(from) && !isPermutation(found, len(inputs)):
+			case agreed != nil && !slices.Equal(agreed, found):
+				return nil, ""
+			default:
+				if agreed = found; to == idField {
+					field = from
+				}
+			}
+		}
+	}
+	for _, i := range agreed {
+		sources = append(sources, content(inputs[i]))
+	}
+	return sources, field
+}
+
+// columns returns the values of the fields that every record has, in the order of the records. A
+// number equals its text, so that an ID can move between a key, a header and a value.
+func columns(records []fakekafka.Record) map[string][]string {
+	all := map[string][]string{}
+	for i := range records {
+		fields := fieldsOf(records[i : i+1])
+		for _, field := range slices.Sorted(maps.Keys(fields)) {
+			if len(all[field]) == i && len(fields[field]) == 1 && (i > 0 || len(all) < maxFields) {
+				all[field] = append(all[field], strings.Trim(fields[field][0], `"`))
+			}
+		}
+	}
+	maps.DeleteFunc(all, func(_ string, values []string) bool { return len(values) < len(records) })
+	return all
+}
+
+func lastPart(field string) string { return field[strings.LastIndexAny(field, ":.")+1:] }
+
+func isPermutation(indexes []int, n int) bool {
+	return len(indexes) == n && len(slices.Compact(slices.Sorted(slices.Values(indexes)))) == n
+}
+
+// fieldName returns the name that fieldsOf has for the field of an ID.
+func fieldName(id string) string {
+	if path, ok := strings.CutPrefix(id, "json:"); ok {
+		return "json:" + strings.Join(splitPath(path), ".")
+	}
+	return id
+}
