@@ -14,12 +14,16 @@ const (
 	// OrderPerKey means that the records of each key first appear in the same order. It allows
 	// missing and repeated records, so it is usually combined with another guarantee.
 	OrderPerKey Guarantee = "order-per-key"
+	// LastPerKey means that each key ends with the same value or tombstone. Earlier values may differ,
+	// as those of an aggregation or a table do.
+	LastPerKey Guarantee = "last-per-key"
 )
 
 // Promise compares an output topic in each run with the same topic in a run without faults.
 //
 // When the scenario's Test has returned, the search waits for the output of the processes that are
-// still running, stops them, and compares. Two runs without faults must have the same output.
+// still running, stops them, and compares. Two runs without faults must have the same output, or
+// for [LastPerKey] the same last values.
 type Promise struct {
 	Topic     string
 	Guarantee Guarantee
@@ -32,8 +36,15 @@ type Promise struct {
 	//
 	// If the test starts a schema registry, encoded keys and values count in their JSON form.
 	ID string
+	// DeadLetter is the topic in which the application parks records, or several topics separated by
+	// commas. A record that is parked there is not missing. The parked record may be the output record,
+	// the input record that it is made from, or a JSON envelope around one of them.
+	//
+	// The records that a run without faults parks must be parked in every run. [ExactlyOnce] allows a
+	// record to be written or parked, but not both and not twice.
+	DeadLetter string
 }
 
 func (p Promise) internal() judge.Promise {
-	return judge.Promise{Topic: p.Topic, Guarantee: judge.Guarantee(p.Guarantee), ID: p.ID}
+	return judge.Promise{Topic: p.Topic, Guarantee: judge.Guarantee(p.Guarantee), ID: p.ID, DeadLetter: p.DeadLetter}
 }

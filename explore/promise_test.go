@@ -2,9 +2,11 @@ package explore_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
+	"strconv"
 	"sync"
 	"testing"
 	"time"
@@ -63,7 +65,8 @@ func TestPromisesThatHold(t *testing.T) {
 
 func TestPromisesThatBreak(t *testing.T) {
 	for want, s := range map[string]explore.Scenario{
-		"topic out breaks the promise at-least-once: records are missing:\n  - \"k\"=\"1\"": publisher(
+		"topic out breaks the promise at-least-once: records are missing:\n  - \"k\"=\"1\"\n" +
+			"the last value of each key is right; if the topic holds an aggregation or a table, use the promise last-per-key": publisher(
 			explore.Promise{Guarantee: explore.AtLeastOnce}, ignoringErrors),
 		"topic out breaks the promise exactly-once: there are too many records:\n  - \"k\"=\"1\" (2 times instead of 1)": publisher(
 			explore.Promise{Guarantee: explore.ExactlyOnce}, inTurn),
@@ -179,4 +182,110 @@ func TestHTMLReportIsWritten(t *testing.T) {
 	for _, want := range []string{"records are missing", "FAULT", "Rebalance chart", "core:"} {
 		require.Contains(t, string(page), want)
 	}
+}
+
+// biller turns each order in "in" into an invoice in "out". If the call for a rate fails, it calls
+// failed instead, which can park records in "dlq". The third order is never valid.
+func biller(promise explore.Promise, failed func(order fakekafka.Record, park func(fakekafka.Record))) explore.Scenario {
+	promise.Topic = "out"
+	return explore.Scenario{
+		Options:  []fakekafka.Option{fakekafka.InMemoryNetwork(), fakekafka.Topic("in", 1), fakekafka.Topic("out", 1), fakekafka.Topic("dlq", 1)},
+		Promises: []explore.Promise{promise}, MaxFaults: 1, Faults: []explore.Kind{explore.DropConnection},
+		Test: func(t testing.TB, k *fakekafka.Cluster) {
+			k.Topic("in").Produce(fakekafka.KV("k", `{"id":1}`), fakekafka.KV("k", `{"id":2}`), fakekafka.KV("k", "invalid"))
+			park := func(r fakekafka.Record) { k.Topic("dlq").Produce(r.With("error", "no rate")) }
+			k.Go("job", func(_ context.Context, p *fakekafka.Process) error {
+				for i, order := range k.Topic("in").Records() {
+					if p.Step("rate", func() error { return nil }) != nil {
+						failed(order, park)
+					} else if i == 2 {
+						park(order)
+					} else {
+						k.Topic("out").Produce(fakekafka.KV("k", fmt.Sprintf(`{"invoice":{"id":%d}}`, i+1)))
+					}
+				}
+				return nil
+			})
+		},
+	}
+}
+
+func TestDeadLetters(t *testing.T) {
+	type park = func(fakekafka.Record)
+	parks := func(order fakekafka.Record, park park) { park(order) }
+	twice := func(order fakekafka.Record, park park) { park(order); park(order) }
+	for _, g := range []explore.Guarantee{explore.AtLeastOnce, explore.ExactlyOnce, explore.OrderPerKey} {
+		r := explore.Search(t, biller(explore.Promise{Guarantee: g, DeadLetter: "unused, dlq"}, parks))
+		require.Empty(t, r.Failures, g)
+		require.Contains(t, r.String(), "in 2 runs that passed, a fault sent records to a dead-letter topic")
+	}
+	r := explore.Search(t, biller(explore.Promise{Guarantee: explore.LastPerKey, DeadLetter: "dlq"}, parks))
+	require.Empty(t, r.Failures)
+	require.Contains(t, r.String(), "in 1 run, the last value of a key could not be checked")
+
+	atLeastOnce := explore.Promise{Guarantee: explore.AtLeastOnce, DeadLetter: "dlq"}
+	explore.Run(t, biller(atLeastOnce, twice))
+	for _, c := range []struct {
+		scenario explore.Scenario
+		want     []string
+	}{
+		{biller(explore.Promise{Guarantee: explore.AtLeastOnce}, parks), []string{"missing records are in topic dlq", "Promise.DeadLetter"}},
+		{biller(atLeastOnce, func(fakekafka.Record, park) {}), []string{"records are missing:", `parks are missing from dlq:`}},
+		{biller(atLeastOnce, func(_ fakekafka.Record, park park) { park(fakekafka.KV("k", `{"id":1}`)) }), []string{`{"invoice":{"id":2}}`}},
+		{biller(atLeastOnce, func(_ fakekafka.Record, park park) { park(fakekafka.V("failed")) }), []string{"could not be matched", "set Promise.ID"}},
+		{biller(explore.Promise{Guarantee: explore.ExactlyOnce, DeadLetter: "dlq"}, twice), []string{"0 written and 2 parked"}},
+	} {
+		r := explore.Search(t, c.scenario)
+		require.NotEmpty(t, r.Failures, c.want)
+		for _, want := range c.want {
+			require.Contains(t, r.String(), want)
+		}
+	}
+}
+
+// counter publishes the counts that its function returns, and then keeps running.
+func counter(g explore.Guarantee, counts func(incarnation int) []string) explore.Scenario {
+	return publisher(explore.Promise{Guarantee: g}, func(p *fakekafka.Process, publish func(string) error) error {
+		for _, count := range counts(p.Incarnation()) {
+			if err := publish(count); err != nil {
+				return err
+			}
+			time.Sleep(20 * time.Second)
+		}
+		for !p.Stopping() {
+			time.Sleep(time.Second)
+		}
+		return nil
+	})
+}
+
+func TestLastPerKey(t *testing.T) {
+	afterCrash := func(g explore.Guarantee, counts ...string) string {
+		s := counter(g, func(incarnation int) []string { return [][]string{{"1", "3"}, counts}[incarnation-1] })
+		s.Filter = func(f explore.Fault) bool { return f.String() == "crash-after:job/External/publish#1" }
+		r := explore.Search(t, s)
+		require.Equal(t, 1, r.Passed+r.Failed)
+		return r.String()
+	}
+	require.Contains(t, afterCrash(explore.LastPerKey, "2", "2", "2", "2", "2", "3"), "0 failures", "the wait outlasts intermediate values")
+	require.Contains(t, afterCrash(explore.LastPerKey, "3", "4"), `key "k": "4" instead of "3"`)
+	require.Contains(t, afterCrash(explore.LastPerKey, "2"), `key "k": "2" instead of "3"`)
+	require.Contains(t, afterCrash(explore.ExactlyOnce, "2", "3"), "use the promise last-per-key")
+	require.NotContains(t, afterCrash(explore.ExactlyOnce, "3", "4"), "last-per-key")
+}
+
+func TestCleanRunsWithDifferentIntermediateValues(t *testing.T) {
+	search := func(g explore.Guarantee, last func(run int) string) string {
+		runs := 0
+		s := publisher(explore.Promise{Guarantee: g}, func(p *fakekafka.Process, publish func(string) error) error {
+			runs++
+			return errors.Join(publish(fmt.Sprint(-runs)), publish(last(runs)))
+		})
+		s.Options, s.Faults = s.Options[1:], []explore.Kind{explore.CrashAfter}
+		return faketb.Run(t, func(t testing.TB) { explore.Run(t, s) })
+	}
+	same := func(int) string { return "3" }
+	require.Empty(t, search(explore.LastPerKey, same))
+	require.Contains(t, search(explore.AtLeastOnce, same), "use the promise last-per-key")
+	require.Contains(t, search(explore.LastPerKey, strconv.Itoa), "the last values differ")
 }

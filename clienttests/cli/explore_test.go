@@ -92,6 +92,31 @@ func TestExploreWithoutAGroup(t *testing.T) {
 	explores(t, "-out out -replay "+crashAfterProduce, relayCommand("-protocol", "none", "-job"), 0)
 }
 
+func TestExploreWithOffsetsOutsideKafka(t *testing.T) {
+	t.Parallel()
+	const flags, note = "-topic in:1 -out out -replay " + crashAfterProduce, "runs ended by their result"
+	t.Run("service", func(t *testing.T) {
+		t.Parallel()
+		explores(t, "-wait-limit 6s "+flags, relayCommand("-offsets", "{dir}/offsets"), 0, note)
+	})
+	t.Run("job", func(t *testing.T) {
+		t.Parallel()
+		worker := relayCommand("-offsets", "{dir}/offsets", "-job", "-exit-at", "2")
+		explores(t, "-promise exactly-once "+flags, worker, 1, note, "too many records")
+	})
+	t.Run("stored nowhere", func(t *testing.T) {
+		t.Parallel()
+		explores(t, "-wait-limit 3s "+flags, relayCommand("-no-commit", "."), 2, "did not catch up", "has a lag of 2")
+	})
+}
+
+func TestExploreWithLastPerKey(t *testing.T) {
+	t.Parallel()
+	explores(t, "-out out -promise last-per-key -dead-letter dlq -replay "+crashAfterProduce, relayCommand("-job"), 0)
+	explores(t, "-out out -promise last-per-key -replay crash-after:worker/OffsetCommit/g#2", relayCommand("-job", "-commit-first"), 1,
+		`key "a": {"id":1} instead of {"id":2}`)
+}
+
 func TestExploreRestartsAJobUntilItHasCaughtUp(t *testing.T) {
 	t.Parallel()
 	explores(t, "-out out -promise exactly-once -replay "+crashAfterCommit, relayCommand("-job"), 0)
@@ -157,6 +182,10 @@ func TestExploreRejectsInvalidFlags(t *testing.T) {
 		"-out a -id header:":                     "give content, key",
 		"-out a -id b=key":                       `"b" is not an -out topic`,
 		"-out a -id key -id content":             "only one",
+		"-check true -dead-letter d":             "-dead-letter needs an output topic",
+		"-out a -dead-letter a":                  "that is an -out topic",
+		"-out a -dead-letter d,":                 "-dead-letter: a topic's name is empty",
+		"-out a -dead-letter d -dead-letter e/f": `-dead-letter: cannot create topic "e/f"`,
 		"-out a -instances 0":                    "from 1 to 64",
 		"-out a -max-time 5":                     "give a duration",
 		"-out a -faults crash":                   "crash-after",

@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
 	"github.com/twmb/franz-go/pkg/sasl/plain"
 	"github.com/twmb/franz-go/pkg/sr"
 )
@@ -27,7 +28,18 @@ type relay struct {
 	brokers, protocol, password, url string
 	commitFirst, job, stamp, outbox  bool
 	earliest                         bool
-	noCommit, registry               string
+	noCommit, registry, offsets      string
+	exitAt                           int
+	fetched                          chan struct{} // receives after a Fetch
+}
+
+func (r *relay) OnBrokerE2E(_ kgo.BrokerMetadata, key int16, _ kgo.BrokerE2E) {
+	if key == kmsg.Fetch.Int16() {
+		select {
+		case r.fetched <- struct{}{}:
+		default:
+		}
+	}
 }
 
 func worker(args []string) int {
@@ -44,6 +56,8 @@ func worker(args []string) int {
 	fs.BoolVar(&r.stamp, "stamp", false, "add the process ID to each value")
 	fs.BoolVar(&r.outbox, "outbox", false, "when the file go exists in the run's directory, create the file done")
 	fs.StringVar(&r.noCommit, "no-commit", "", "do not commit if this file exists")
+	fs.StringVar(&r.offsets, "offsets", "", "keep the offset of partition 0 in this file, and do not commit")
+	fs.IntVar(&r.exitAt, "exit-at", 0, "with -offsets, exit after an empty fetch if this offset is stored")
 	_ = fs.Parse(args)
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
 	defer stop()
@@ -67,6 +81,12 @@ func (r *relay) options() []kgo.Opt {
 	if r.earliest {
 		group = append(group, kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()))
 	}
+	if r.offsets != "" {
+		group = append(group, kgo.AdjustFetchOffsetsFn(func(context.Context, map[string]map[int32]kgo.Offset) (map[string]map[int32]kgo.Offset, error) {
+			stored, _ := os.ReadFile(r.offsets) // it has one byte for each record
+			return map[string]map[int32]kgo.Offset{"in": {0: kgo.NewOffset().At(int64(len(stored)))}}, nil
+		}))
+	}
 	switch r.protocol {
 	case "classic":
 		opts = append(opts, group...)
@@ -88,7 +108,8 @@ func (r *relay) run(ctx context.Context) error {
 	if !slices.Contains([]string{"classic", "consumer", "share", "none"}, r.protocol) {
 		return errors.New("unknown protocol")
 	}
-	cl, err := kgo.NewClient(r.options()...)
+	r.fetched = make(chan struct{}, 1)
+	cl, err := kgo.NewClient(append(r.options(), kgo.WithHooks(r))...)
 	if err != nil {
 		return err
 	}
@@ -96,6 +117,10 @@ func (r *relay) run(ctx context.Context) error {
 	fmt.Println("started as", os.Getenv("FAKEKAFKA_INSTANCE"))
 	if r.outbox {
 		go emptyOutbox(os.Getenv("FAKEKAFKA_RUN_DIR"))
+	}
+	if stored, _ := os.ReadFile(r.offsets); r.exitAt > 0 && len(stored) == r.exitAt {
+		<-r.fetched
+		return nil
 	}
 	for ctx.Err() == nil {
 		records := cl.PollFetches(ctx).Records()
@@ -114,6 +139,9 @@ func (r *relay) handle(cl *kgo.Client, records []*kgo.Record) error {
 	commit := func() error {
 		if _, err := os.Stat(r.noCommit); err == nil {
 			return nil
+		}
+		if r.offsets != "" {
+			return os.WriteFile(r.offsets, make([]byte, records[len(records)-1].Offset+1), 0o600)
 		}
 		switch r.protocol {
 		case "share":

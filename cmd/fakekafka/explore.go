@@ -3,7 +3,6 @@ package main
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"log/slog"
@@ -115,8 +114,8 @@ func (f *flags) exploreConfig(args []string, log *console.Log) (explorer.Config,
 	return c, err
 }
 
-// prepareRun starts the schema registry and loads the input. It also creates the output topics,
-// because not every client creates them. It calls spread if it chooses the partitions of the input.
+// prepareRun starts the schema registry and loads the input. It also creates the topics of the
+// promises. It calls spread if it chooses the partitions of the input.
 func (f *flags) prepareRun(k *fakekafka.Cluster, promises []explore.Promise, spread func(topics []string, partitions int)) error {
 	prepare := func() error {
 		if _, err := f.registry.start(k, f.registry.address(true)); err != nil || f.load.partitionsGiven {
@@ -136,14 +135,7 @@ func (f *flags) prepareRun(k *fakekafka.Cluster, promises []explore.Promise, spr
 	if err := f.load.appendTo(k, prepare); err != nil {
 		return err
 	}
-	for _, p := range promises {
-		if topic := k.Topic(p.Topic); topic.Partitions() == 0 {
-			if err := topic.Create(f.load.partitions); err != nil {
-				return fmt.Errorf("-out: cannot create topic %q: %w", p.Topic, errors.Unwrap(err))
-			}
-		}
-	}
-	return nil
+	return createTopics(k, promises, f.load.partitions)
 }
 
 // needsOrder reports whether a promise depends on the order of the input.

@@ -28,7 +28,7 @@ var settingFlagNames = map[string]string{
 	"Scenario.CoreOnly": "-core", "Scenario.Faults": "-faults", "Scenario.HTMLReport": "-html",
 	"Scenario.MaxFailures": "-max-failures", "Scenario.MaxRuns": "-max-runs", "Scenario.MaxTime": "-max-time",
 	"Scenario.OutageLimit": "-outage-limit", "Scenario.Parallel": "-parallel", "Scenario.StallLimit": "-stall-limit",
-	"Scenario.RunTimeout": "the time limit of a run", "Promise.ID": "-id",
+	"Scenario.RunTimeout": "the time limit of a run", "Promise.ID": "-id", "Promise.DeadLetter": "-dead-letter", "WaitLimit": "-wait-limit",
 }
 
 // brokerOnlyFlags are the flags that explore rejects, with the reason.

@@ -8,15 +8,17 @@ import (
 	"strings"
 
 	"github.com/fakekafka/fakekafka/explore"
+	"github.com/fakekafka/fakekafka/fakekafka"
 )
 
 // promiseFlags say what the worker promises about its output topics.
-type promiseFlags struct{ topics, guarantees, ids list }
+type promiseFlags struct{ topics, guarantees, ids, deadLetters list }
 
 func (f *promiseFlags) register(fs *flag.FlagSet) {
 	fs.Var(&f.topics, "out", "compare this output `topic` with that of a run without faults; repeatable or comma-separated")
-	fs.Var(&f.guarantees, "promise", "at-least-once (the default), exactly-once or order-per-key; TOPIC=`PROMISE` is for one topic; repeatable or comma-separated")
+	fs.Var(&f.guarantees, "promise", "at-least-once (the default), exactly-once, order-per-key or last-per-key; TOPIC=`PROMISE` is for one topic; repeatable or comma-separated")
 	fs.Var(&f.ids, "id", "what identifies a record: content (the default), key, header:NAME or json:PATH; TOPIC=`ID` is for one topic; repeatable")
+	fs.Var(&f.deadLetters, "dead-letter", "a record that the worker parks in this `topic` is not lost; repeatable or comma-separated")
 }
 
 // resolve returns the promises. A value for one topic replaces the values for all topics.
@@ -31,6 +33,10 @@ func (f *promiseFlags) resolve() (promises []explore.Promise, _ error) {
 	}
 	if len(topics) == 0 && len(f.guarantees)+len(f.ids) > 0 {
 		return nil, errors.New("-promise and -id need an output topic; give -out TOPIC")
+	}
+	deadLetters, err := f.deadLetterTopics(topics)
+	if err != nil {
+		return nil, err
 	}
 	guarantees, err := f.guaranteesByTopic(topics)
 	if err != nil {
@@ -50,10 +56,44 @@ func (f *promiseFlags) resolve() (promises []explore.Promise, _ error) {
 			own = guarantees[allTopics]
 		}
 		for _, g := range own {
-			promises = append(promises, explore.Promise{Topic: topic, Guarantee: g, ID: id})
+			promises = append(promises, explore.Promise{Topic: topic, Guarantee: g, ID: id, DeadLetter: strings.Join(deadLetters, ",")})
 		}
 	}
 	return promises, nil
+}
+
+func (f *promiseFlags) deadLetterTopics(out []string) ([]string, error) {
+	if len(f.deadLetters) == 0 {
+		return nil, nil
+	}
+	topics := splitTrimmed(f.deadLetters.String(), ",")
+	for _, topic := range topics {
+		switch {
+		case topic == "":
+			return nil, errors.New("-dead-letter: a topic's name is empty")
+		case len(out) == 0:
+			return nil, errors.New("-dead-letter needs an output topic; give -out TOPIC")
+		case slices.Contains(out, topic):
+			return nil, fmt.Errorf("-dead-letter %s: that is an -out topic", topic)
+		}
+	}
+	return topics, nil
+}
+
+// createTopics creates the output and dead-letter topics, because not every client creates them.
+func createTopics(k *fakekafka.Cluster, promises []explore.Promise, partitions int) error {
+	for _, p := range promises {
+		flag := "-out"
+		for name := range strings.SplitSeq(strings.TrimSuffix(p.Topic+","+p.DeadLetter, ","), ",") {
+			if topic := k.Topic(name); topic.Partitions() == 0 {
+				if err := topic.Create(partitions); err != nil {
+					return fmt.Errorf("%s: cannot create topic %q: %w", flag, name, errors.Unwrap(err))
+				}
+			}
+			flag = "-dead-letter"
+		}
+	}
+	return nil
 }
 
 const allTopics = ""
@@ -69,8 +109,8 @@ func (f *promiseFlags) guaranteesByTopic(topics []string) (map[string][]explore.
 				}
 			}
 			switch g := explore.Guarantee(strings.ReplaceAll(strings.ToLower(item), "_", "-")); {
-			case g != explore.AtLeastOnce && g != explore.ExactlyOnce && g != explore.OrderPerKey:
-				return nil, fmt.Errorf("-promise %s: give at-least-once, exactly-once or order-per-key", value)
+			case g != explore.AtLeastOnce && g != explore.ExactlyOnce && g != explore.OrderPerKey && g != explore.LastPerKey:
+				return nil, fmt.Errorf("-promise %s: give at-least-once, exactly-once, order-per-key or last-per-key", value)
 			case !slices.Contains(byTopic[topic], g):
 				byTopic[topic] = append(byTopic[topic], g)
 			}

@@ -11,7 +11,7 @@ var exploreImports = map[string]struct{ siblings, others string }{
 
 	"inject": {"plan schedule", "fakekafka internal/broker/datadir internal/core internal/kafka/wire internal/run/bubble internal/text/textfmt web"},
 
-	"judge": {"inject schedule", "fakekafka internal/check/promise internal/core internal/schemas internal/text/textfmt"},
+	"judge": {"inject plan schedule", "fakekafka internal/check/promise internal/core internal/kafka/wire internal/schemas internal/text/textfmt"},
 
 	"cause": {"inject schedule", "fakekafka internal/check/promise internal/core internal/schemas internal/text/textfmt partitionlog"},
 

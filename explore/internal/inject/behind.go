@@ -13,5 +13,7 @@ func (in *Injector) noteBehind() {
 	}
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	in.behind = behind
+	if !in.judged {
+		in.behind = behind
+	}
 }

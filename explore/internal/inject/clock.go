@@ -108,21 +108,12 @@ type causeContext struct{ context.Context }
 func (c causeContext) Err() error { return context.Cause(c.Context) }
 
 // Limit returns the context of a wait for the application. The wait leaves out the time in faults,
-// and allows for one more round of the application's commit timer after each of them.
+// and allows for one more round of the application's commit timer after each of them. If it expires,
+// the run counts as timed out, so it is not for polls and quiet periods.
 func (in *Injector) Limit(d time.Duration) (context.Context, context.CancelFunc) {
 	if in.Limits.Wait > 0 {
 		d = min(d, in.Limits.Wait)
 	}
-	return in.Timeout(d + in.slack())
-}
-
-func (p *Config) slack() time.Duration {
-	return time.Duration(len(p.Schedule)) * p.Baseline.CommitWait
-}
-
-// Timeout returns a context that ends after d outside faults. If that happens, the run counts as
-// timed out.
-func (in *Injector) Timeout(d time.Duration) (context.Context, context.CancelFunc) {
 	var hopeless func() bool
 	if !in.Bubble && len(in.Schedule) > 0 {
 		// Little can change once every application has finished by itself.
@@ -136,9 +127,13 @@ func (in *Injector) Timeout(d time.Duration) (context.Context, context.CancelFun
 			return !since.IsZero() && time.Since(since) >= 2*max(in.Recovery, in.Baseline.Took)
 		}
 	}
-	ctx, cancel := in.clock.withTimeout(d, hopeless, func() { in.timedOut.Store(true) })
+	ctx, cancel := in.clock.withTimeout(d+in.slack(), hopeless, func() { in.timedOut.Store(true) })
 	return ctx, func() {
 		cancel()
 		in.clock.noteAnswer()
 	}
+}
+
+func (p *Config) slack() time.Duration {
+	return time.Duration(len(p.Schedule)) * p.Baseline.CommitWait
 }

@@ -45,6 +45,7 @@ type Injector struct {
 	adapted       map[string]bool   // the processes that use an adapter's short timers
 	excusedStarts int
 	behind        bool // see noteBehind
+	judged        bool // NoteTimeout has set behind
 	exclusive     bool
 	took          time.Duration // until Test returned
 	chart         []byte

@@ -2,6 +2,7 @@ package inject
 
 import (
 	"slices"
+	"time"
 
 	"github.com/fakekafka/fakekafka/explore/internal/plan"
 	"github.com/fakekafka/fakekafka/explore/internal/schedule"
@@ -39,17 +40,65 @@ func (in *Injector) Visited(match func(schedule.Visit) bool) bool {
 	return slices.ContainsFunc(in.visits, match)
 }
 
-// RequestSteps counts the steps that are requests, and reports whether a process has yet to begin.
-func (in *Injector) RequestSteps() (n int, starting bool) {
+// Processes returns the latest incarnation of each application.
+func (in *Injector) Processes() (all []*fakekafka.Process) {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	for _, cl := range in.latest {
+		all = append(all, cl.process)
+	}
+	return all
+}
+
+// Calls counts the external steps so far.
+func (in *Injector) Calls() (n int) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	for step, count := range in.namer.counts {
-		if step.API != fakekafka.External && step.API != fakekafka.Metadata {
+		if step.API == fakekafka.External {
 			n += count
 		}
 	}
-	for _, cl := range in.latest {
-		starting = starting || cl.firstStep.IsZero() && !cl.ended()
+	return n
+}
+
+// Pending returns the faults whose step has not occurred.
+func (in *Injector) Pending() schedule.Schedule {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	return slices.Clone(in.pending)
+}
+
+// Done is closed when the run has been abandoned.
+func (in *Injector) Done() <-chan struct{} { return in.t.ctx.Done() }
+
+// Elapsed returns the time that the run has spent outside faults.
+func (in *Injector) Elapsed() time.Duration { return in.clock.elapsed() }
+
+// NoteEnd extends Baseline.Took to the time at which the applications finished their work.
+func (in *Injector) NoteEnd(at time.Duration) {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	in.took = max(in.took, at)
+}
+
+// NoteTimeout notes that the wait for the end of the run has expired. If stalled is not set, the
+// applications have finished, and the wait was for missing output.
+func (in *Injector) NoteTimeout(stalled bool) {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	in.timedOut.Store(true)
+	in.behind, in.judged = stalled, true
+}
+
+// Mark returns a function that removes the steps that follow this call from the result.
+func (in *Injector) Mark() (forget func()) {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	n := len(in.visits)
+	return func() {
+		in.mu.Lock()
+		defer in.mu.Unlock()
+		in.visits = slices.Clone(in.visits[:n])
 	}
-	return n, starting
 }

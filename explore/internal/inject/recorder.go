@@ -211,14 +211,6 @@ func (w logWriter) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// Limit is for the waits of the command's scenario. See core.Run.
-func (r *recorder) Limit(d time.Duration) (context.Context, context.CancelFunc) {
-	if wait := r.injector.Limits.Wait; wait > 0 {
-		d = min(d, wait)
-	}
-	return r.injector.Timeout(d)
-}
-
 // Deadline reports no deadline: a wait that it cut short would look like a finding.
 func (r *recorder) Deadline() (time.Time, bool) { return time.Time{}, false }
 

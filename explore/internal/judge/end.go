@@ -1,149 +1,172 @@
 package judge
 
 import (
-	"context"
-	"slices"
-	"strings"
-	"time"
+	"errors"
 
-	"github.com/fakekafka/fakekafka/explore/internal/inject"
 	"github.com/fakekafka/fakekafka/explore/internal/schedule"
-	"github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/check/promise"
-	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/core"
-	"github.com/fakekafka/fakekafka/internal/schemas"
 )
 
-// Finish lets the applications finish, stops them and fails the run for a broken promise.
-// The first run has no reference yet, so it only records its output.
-func (r *Run) Finish(*inject.Injector) {
-	if len(r.promises) == 0 {
-		return
-	}
-	var out output
-	if running := r.in.Running(); len(running) > 0 {
-		// Some applications never reach a lag of 0. Then the output alone decides.
-		if r.references == nil || r.first.idled {
-			out.idled = r.awaitIdle(running[0].WaitLimit)
-		}
-		r.awaitOutput(running[0].WaitLimit)
-	}
-	for _, cl := range r.in.Running() {
-		_ = cl.App.Stop() // it fails the run itself
-	}
-	out.records = r.readOutput()
-	r.mu.Lock()
-	r.output = out
-	r.mu.Unlock()
-	if !r.confirmed {
-		return
-	}
-	for i, p := range r.promises {
-		if text := p.violation(r.references[i], out.records[p.Topic]); text != "" {
-			r.in.Fail(text)
-		}
-	}
-}
+// This file has the rule for the end of a run.
 
-func (r *Run) readOutput() map[string][]fakekafka.Record {
-	records := map[string][]fakekafka.Record{}
-	for _, p := range r.promises {
-		if topic := r.in.Cluster().Topic(p.Topic); records[p.Topic] == nil && topic.Partitions() > 0 {
-			records[p.Topic] = promise.Decoded(core.Of(r.in.Cluster()).Registry(), topic.ReadCommitted().Records())
-		}
-	}
-	return records
-}
+// ending is the reason why a run is over.
+type ending int
 
-// awaitIdle reports whether the cluster became idle. It gives up early if the output is complete
-// and the processes are at rest, because some clients never repeat a failed commit.
-func (r *Run) awaitIdle(waitLimit time.Duration) bool {
-	whole, cancel := r.in.Limit(waitLimit)
-	defer cancel()
-	for whole.Err() == nil {
-		before, _ := r.in.RequestSteps()
-		part, cancel := r.in.Limit(waitLimit / 5)
-		err := r.in.Cluster().Idle(part)
-		expired := part.Err() != nil
-		cancel()
-		after, starting := r.in.RequestSteps()
-		if err == nil || !expired || r.references != nil && after == before && !starting && r.outputComplete() {
-			return err == nil
-		}
-	}
-	return false
-}
+const (
+	notYet    ending = iota
+	caughtUp         // the applications have committed their input, or have exited
+	byResult         // they have a lag, but are at rest with their input
+	stalled          // they have done neither within the limit
+	abandoned        // nothing waits for the run any more
+)
 
-// awaitOutput waits for records that are written after their commit, for example from an outbox.
-func (r *Run) awaitOutput(waitLimit time.Duration) {
-	external := r.in.Visited(func(v schedule.Visit) bool {
-		return v.API == fakekafka.External && !strings.HasPrefix(v.Resource, schemas.StepPrefix) // a registry is no outbox
-	})
-	if !r.in.InMemory && !external {
-		waitLimit /= 5 // a lost record costs this long, and a client's backoff is shorter
+// awaitEnd waits until the applications have done their work, or have had the time for it. It
+// reports false if the run has been abandoned.
+func (r *Run) awaitEnd(workload core.Workload) bool {
+	w := &watch{
+		Run: r, workload: workload, waitLimit: core.Of(r.in.Cluster()).Options.WaitLimit, pace: r.first.pace,
+		began: r.in.Elapsed(), behind: errors.New("it has not started"),
 	}
-	ctx, cancel := r.in.Limit(waitLimit)
-	defer cancel()
-	if r.references == nil {
-		r.awaitSettled(ctx)
-		return
+	w.active, w.state.written = w.began, w.written()
+	if r.learning() {
+		w.pace.steps = map[schedule.Step]timing{}
 	}
-	r.poll(ctx, r.outputComplete)
-	if len(r.in.Schedule) > 0 && slices.ContainsFunc(r.promises, func(p Promise) bool { return p.Guarantee == ExactlyOnce }) {
-		r.awaitSettled(ctx) // an outbox sends its duplicate at its next poll
+	end := w.await()
+	if end == abandoned {
+		return false
 	}
-}
-
-// outputComplete reports whether no record of the references is missing.
-func (r *Run) outputComplete() bool {
-	records := r.readOutput()
-	for i, p := range r.promises {
-		if !r.confirmed { // the records may differ, which the caller explains
-			if len(records[p.Topic]) < len(r.first.records[p.Topic]) {
-				return false
-			}
-		} else if r.references[i].Missing(records[p.Topic]) != "" {
-			return false
-		}
+	r.in.NoteEnd(w.active)
+	w.pace.took = w.active - w.began
+	if end == stalled && w.learning() && w.mayStoreOffsetsElsewhere() {
+		end = w.tryRestart()
 	}
+	if end == abandoned {
+		return false
+	}
+	if end == stalled || !w.exited && (w.result.err == errIncomplete || w.result.err != nil && end == byResult) {
+		r.in.NoteTimeout(end == stalled)
+	}
+	if workload != nil && end == stalled {
+		workload.Fail(workload.Behind(w.usage.groups, w.behind))
+	} else if workload != nil {
+		w.requireResult()
+	}
+	w.record(end)
 	return true
 }
 
-// awaitSettled waits until every topic has records and none has been added for a while.
-func (r *Run) awaitSettled(ctx context.Context) {
-	quiet := 2 * time.Second
-	if r.in.Bubble {
-		quiet = time.Minute
-	} else if r.in.Observed().ShortTimers {
-		quiet = 300 * time.Millisecond
-	}
-	quiet = max(quiet, r.in.Baseline.WriteAfter*3/2)
-	total, since := 0, time.Now()
-	r.poll(ctx, func() bool {
-		records, n := r.readOutput(), 0
-		for _, p := range r.promises {
-			if len(records[p.Topic]) == 0 {
-				return false
+func (w *watch) await() ending {
+	progress, useful := [2]int64{-1}, 0 // useful counts the restarts that followed progress
+	for active := w.active; w.poll(); active = w.active {
+		if w.learning() {
+			w.learn(w.now - active)
+		}
+		if w.behind == nil && w.caughtUp == 0 {
+			w.caughtUp = max(w.now, 1)
+		}
+		expired := w.now-max(w.began, w.caughtUp) >= w.limit()
+		if end := w.decide(expired); end != notYet {
+			return end
+		}
+		if w.workload == nil {
+			continue
+		}
+		if w.exited { // a scheduler or a service manager would start a job again
+			if now := [2]int64{w.state.lag, w.usage.from}; now != progress {
+				progress, useful = now, useful+1
 			}
-			n += len(records[p.Topic])
+			w.workload.Restart()
 		}
-		if n != total {
-			total, since = n, time.Now()
+		// In later runs, a worker may exit for as long as a fault lasts.
+		if err := w.workload.KeepsExiting(useful); err != nil && w.learning() {
+			w.workload.Fail(err)
 		}
-		return time.Since(since) >= quiet
-	})
+	}
+	return abandoned
 }
 
-// poll returns when done is true, no application runs any more, or ctx has ended.
-func (r *Run) poll(ctx context.Context, done func() bool) {
-	longest := 100 * time.Millisecond
-	if r.in.Bubble {
-		longest = 5 * time.Second
-	}
-	for pause := time.Millisecond; !done() && len(r.in.Running()) > 0; pause = min(2*pause, longest) {
-		if concurrent.ClosedWithin(ctx.Done(), pause) {
-			return
+// decide returns whether the run is over. expired is set when the limit has been reached.
+func (w *watch) decide(expired bool) ending {
+	switch {
+	case w.exited && (w.workload == nil || w.behind == nil):
+		return caughtUp
+	case w.exited && w.drained():
+		return byResult
+	case w.behind == nil:
+		if expired || w.settled(w.mayWorsen()) {
+			return caughtUp
+		}
+	case expired:
+		return w.expire()
+	case w.exited || w.learning():
+	case w.pace.byResult:
+		if w.rest() >= w.beforeFault(w.quiet()) && w.replayed() && w.settled(true) {
+			return byResult
+		}
+	default:
+		// Some clients repeat a failed commit only with their next records. That loses nothing. But
+		// nothing has kept an application without any fault from committing.
+		if len(w.in.Pending()) < len(w.in.Schedule) && w.rest() >= w.beforeFault(w.silence()) && w.replayed() && w.unfinished(false) == nil {
+			return byResult
 		}
 	}
+	return notYet
+}
+
+// settled reports whether the result is final, for better or worse.
+func (w *watch) settled(needsQuiet bool) bool {
+	err := w.unfinished(false)
+	if err == nil {
+		return !needsQuiet || w.rest() >= w.quiet()
+	}
+	return err != errIncomplete && !w.result.retry || w.rest() >= w.patience(err)
+}
+
+// replayed reports whether the applications have received all the input that they are going to.
+func (w *watch) replayed() bool {
+	return w.fetchedAll() || w.pace.byResult && !w.pace.fetchedAll && !w.starting
+}
+
+// drained reports whether jobs that have exited found no more input, although they have not committed it.
+func (w *watch) drained() bool {
+	return w.usage.fetched && !w.usage.received && w.fetchedAll() && (w.pace.byResult || w.learning() && w.neverCommitted())
+}
+
+// expire decides a run that has a lag at its limit.
+func (w *watch) expire() ending {
+	atRest := w.rest() >= w.shortestQuiet()
+	switch {
+	case w.workload == nil && w.unfinished(true) == nil: // the test has waited for what it needs
+		return byResult
+	case w.learning():
+	case atRest && (w.pace.byResult && w.replayed() || w.unfinished(true) == nil):
+		return byResult
+	}
+	return stalled
+}
+
+// requireResult fails the run if the check fails, or if the first run has no output.
+func (w *watch) requireResult() {
+	err := w.unfinished(true)
+	if err == errIncomplete {
+		if err = nil; w.learning() {
+			err = w.workload.NoOutput(w.usage.groups)
+		}
+	}
+	if err != nil {
+		w.workload.Fail(err)
+	}
+}
+
+// record keeps what later runs and the report need to know about the end of this one.
+func (w *watch) record(end ending) {
+	if w.learning() {
+		w.pace.consumers = w.usage.consumers
+		w.pace.byResult, w.pace.fetchedAll = end != caughtUp, w.fetchedAll()
+	} else if end == byResult && len(w.in.Schedule) > 0 {
+		w.tally.byResult.Add(1)
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.output.pace = w.pace
 }

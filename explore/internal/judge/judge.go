@@ -4,55 +4,105 @@ package judge
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"sync"
 
 	"github.com/fakekafka/fakekafka/explore/internal/inject"
 	"github.com/fakekafka/fakekafka/explore/internal/schedule"
 	"github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/check/promise"
-	"github.com/fakekafka/fakekafka/internal/text/textfmt"
+	"github.com/fakekafka/fakekafka/internal/core"
 )
 
-// Judge has the promises of a search and what the runs without faults have shown about them. It
-// does not change after Confirm.
+// Judge has the promises of a search and what the runs without faults have shown about them. Only
+// its tally changes after Confirm.
 type Judge struct {
 	promises   []Promise
-	first      output               // of the first run
-	references []*promise.Reference // one for each promise; nil during the first run
-	confirmed  bool                 // a second run agrees with the references
+	topics     []string // of the promises, with their dead-letter topics
+	learned    bool     // the first run has ended
+	first      output
+	references []*reference // one for each promise
+	confirmed  bool         // a second run agrees with the references
 	setting    func(string) string
+	tally      *tally
 }
 
 // New returns a judge for valid promises. Setting returns the name by which the user knows a setting
 // such as "Promise.ID".
 func New(promises []Promise, setting func(string) string) *Judge {
-	return &Judge{promises: promises, setting: setting}
+	j := &Judge{promises: promises, setting: setting, tally: new(tally)}
+	for _, p := range promises {
+		j.topics = append(append(j.topics, p.Topic), p.deadLetters()...)
+	}
+	slices.Sort(j.topics)
+	j.topics = slices.Compact(j.topics)
+	return j
 }
+
+// learning reports whether a run is the first one.
+func (j *Judge) learning() bool { return !j.learned }
 
 // Run is one run as the judge sees it.
 type Run struct {
-	Judge // as it was when the run began
-	in    *inject.Injector
+	Judge   // as it was when the run began
+	in      *inject.Injector
+	traffic traffic
+	forget  func() // if set, it removes the steps that the judge has caused
 
 	mu     sync.Mutex
 	output output
-}
-
-// output is what a run wrote to the topics of its promises.
-type output struct {
-	records map[string][]fakekafka.Record // by topic
-	idled   bool                          // the cluster became idle after the test
 }
 
 // NewRun returns the state for one more run.
 func (j *Judge) NewRun() *Run { return &Run{Judge: *j} }
 
 // Begin is called before the test.
-func (r *Run) Begin(in *inject.Injector) { r.in = in }
+func (r *Run) Begin(in *inject.Injector) {
+	if r.in = in; len(r.promises) > 0 || core.Of(in.Cluster()).Options.Console != nil {
+		r.traffic.watch(in.Cluster())
+	}
+}
 
-// Notes returns lines for the report about how runs were judged.
-func (j *Judge) Notes() []string { return nil }
+// Finish lets the applications finish, stops them and fails the run for a broken promise.
+// The first run has no reference yet, so it only records its output.
+func (r *Run) Finish(*inject.Injector) {
+	workload := core.Of(r.in.Cluster()).Options.Workload
+	if len(r.promises) == 0 && workload == nil || !r.awaitEnd(workload) {
+		return
+	}
+	for _, cl := range r.in.Running() {
+		_ = cl.App.Stop() // it fails the run itself
+	}
+	if r.forget != nil {
+		r.forget()
+	}
+	out := r.readOutput(r.learning())
+	r.mu.Lock()
+	r.output.records, r.output.inputs = out.records, out.inputs
+	r.mu.Unlock()
+	if r.confirmed {
+		r.judge(out)
+	}
+}
+
+func (r *Run) judge(out output) {
+	passed, parked, unchecked := true, false, false
+	for _, ref := range r.references {
+		c := ref.compare(out)
+		if c.missing != "" { // the records may be in another topic
+			out = r.readOutput(true)
+		}
+		if text := ref.violation(out, c); text != "" {
+			r.in.Fail(text)
+			passed = false
+		}
+		parked, unchecked = parked || c.parked, unchecked || c.unchecked
+	}
+	if passed && parked {
+		r.tally.parked.Add(1)
+	}
+	if passed && unchecked {
+		r.tally.unchecked.Add(1)
+	}
+}
 
 func (r *Run) result() output {
 	r.mu.Lock()
@@ -62,9 +112,9 @@ func (r *Run) result() output {
 
 // Learn makes the output of the first run the reference. That run had these steps.
 func (j *Judge) Learn(first *Run, steps []schedule.Step) error {
-	j.first = first.result()
+	j.first, j.learned = first.result(), true
 	for _, p := range j.promises {
-		ref, err := p.reference(j.first.records[p.Topic])
+		ref, err := newReference(p, j.first, j.setting)
 		if err != nil {
 			return fmt.Errorf("without any fault, topic %q cannot be checked for %s: %w%s", p.Topic, p.Guarantee, err, j.otherOutputs(steps))
 		}
@@ -75,19 +125,12 @@ func (j *Judge) Learn(first *Run, steps []schedule.Step) error {
 
 // Compare returns an error if another run without faults differs from the reference.
 func (j *Judge) Compare(second *Run) error {
-	records := second.result().records
-	for i, p := range j.promises {
-		text, stable := j.references[i].Variation(records[p.Topic])
-		if len(stable) > 0 {
-			for i, id := range stable {
-				stable[i] = textfmt.Printable(id)
-			}
-			text += "\nidentify the records by a field that does not vary: set " + j.setting("Promise.ID") + " to " + strings.Join(stable, " or ")
+	out := second.result()
+	for _, ref := range j.references {
+		if text := ref.variation(out); text != "" {
+			return fmt.Errorf("two runs without faults wrote different records to topic %q: %s", ref.Topic, text)
 		}
-		if text != "" {
-			return fmt.Errorf("two runs without faults wrote different records to topic %q: %s", p.Topic, text)
-		}
-		if text := p.violation(j.references[i], records[p.Topic]); text != "" {
+		if text := ref.violation(out, ref.compare(out)); text != "" {
 			return fmt.Errorf("a second run without any fault fails: %s", text)
 		}
 	}
@@ -103,12 +146,12 @@ func (j *Judge) otherOutputs(steps []schedule.Step) string {
 	for _, step := range steps {
 		promised := slices.ContainsFunc(j.promises, func(p Promise) bool { return p.Topic == step.Resource })
 		if step.API == fakekafka.Produce && step.Occurrence == 1 && !promised {
-			topics = append(topics, textfmt.Printable(step.Resource))
+			topics = append(topics, step.Resource)
 		}
 	}
 	if len(topics) == 0 {
 		return ""
 	}
 	slices.Sort(topics)
-	return "\nthe application also wrote to " + textfmt.JoinFirst(slices.Compact(topics), 6)
+	return "\nthe application also wrote to " + topicList(slices.Compact(topics))
 }

@@ -87,7 +87,7 @@ func sameIdentity(outputs, inputs []fakekafka.Record, identify Identity) (source
 func copiedField(outputs, inputs []fakekafka.Record, idField string) (sources []string, field string) {
 	in, out := columns(inputs), columns(outputs)
 	if _, ok := out[idField]; ok {
-		out = map[string][]string{idField: out[idField]}
+		out = map[string]map[int]string{idField: out[idField]}
 	}
 	keys := map[string]bool{}
 	for _, r := range inputs {
@@ -100,21 +100,22 @@ func copiedField(outputs, inputs []fakekafka.Record, idField string) (sources []
 		for i, value := range in[from] {
 			index[value] = i
 		}
-		if len(index) < len(inputs) {
+		if len(index) < len(in[from]) {
 			continue
 		}
 		for to, values := range out {
 			var found []int
-			for i, value := range values {
+			for i := range outputs {
+				value, present := values[i]
 				source, ok := index[value]
-				if !ok || keepsKeys && quote(inputs[source].Key) != quote(outputs[i].Key) {
+				if !present || !ok || keepsKeys && quote(inputs[source].Key) != quote(outputs[i].Key) {
 					break
 				}
 				found = append(found, source)
 			}
 			switch {
 			case len(found) < len(outputs):
-			case to != idField && lastPart(to) != lastPart(from) && !isPermutation(found, len(inputs)):
+			case to != idField && lastPart(to) != lastPart(from) && !isPermutation(found, len(index)):
 			case agreed != nil && !slices.Equal(agreed, found):
 				return nil, ""
 			default:
@@ -130,19 +131,21 @@ func copiedField(outputs, inputs []fakekafka.Record, idField string) (sources []
 	return sources, field
 }
 
-// columns returns the values of the fields that every record has, in the order of the records. A
-// number equals its text, so that an ID can move between a key, a header and a value.
-func columns(records []fakekafka.Record) map[string][]string {
-	all := map[string][]string{}
+// columns returns the values of each field by the index of their record. A number equals its text, so
+// that an ID can move between a key, a header and a value.
+func columns(records []fakekafka.Record) map[string]map[int]string {
+	all := map[string]map[int]string{}
 	for i := range records {
 		fields := fieldsOf(records[i : i+1])
 		for _, field := range slices.Sorted(maps.Keys(fields)) {
-			if len(all[field]) == i && len(fields[field]) == 1 && (i > 0 || len(all) < maxFields) {
-				all[field] = append(all[field], strings.Trim(fields[field][0], `"`))
+			if all[field] == nil && len(all) < maxFields {
+				all[field] = map[int]string{}
+			}
+			if all[field] != nil && len(fields[field]) == 1 {
+				all[field][i] = strings.Trim(fields[field][0], `"`)
 			}
 		}
 	}
-	maps.DeleteFunc(all, func(_ string, values []string) bool { return len(values) < len(records) })
 	return all
 }
 

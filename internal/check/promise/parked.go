@@ -182,6 +182,9 @@ func (d *DeadLetters) Match(letters []fakekafka.Record, inputs Topics, clean *Pa
 	return p
 }
 
+// Any reports whether the run has parked a record that the reference's run has not.
+func (p *Parked) Any() bool { return len(p.keys) > 0 }
+
 // Missing lists the records that are neither in the output nor parked, or returns "".
 func (p *Parked) Missing(records []fakekafka.Record) string { return p.ref.missing(records, p.once) }
 

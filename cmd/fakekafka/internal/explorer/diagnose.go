@@ -36,9 +36,9 @@ func (r *run) notStarted(how string) error {
 }
 
 // behind describes the groups that have uncommitted records, or else returns err.
-func (r *run) behind(err error) error {
+func (r *run) behind(groups []string, err error) error {
 	var lines []string
-	for _, id := range r.traffic.groups() {
+	for _, id := range groups {
 		g := r.k.Group(id)
 		for _, p := range g.LagByPartition() {
 			if p.Lag > 0 {
@@ -58,7 +58,7 @@ func (r *run) behind(err error) error {
 
 // missingOutput returns an error if the workers have written nothing to a topic with a promise.
 // Every schedule would keep that promise.
-func (r *run) missingOutput() error {
+func (r *run) missingOutput(groups []string) error {
 	sizes := topicSizes(r.k)
 	maps.DeleteFunc(sizes, func(topic string, n int64) bool { return n == r.input[topic] })
 	for _, p := range r.Scenario.Promises {
@@ -69,7 +69,7 @@ func (r *run) missingOutput() error {
 		switch {
 		case len(sizes) > 0:
 			return fmt.Errorf("%s; it wrote to %s", text, few(slices.Sorted(maps.Keys(sizes)), ", "))
-		case len(r.input) == 0 || !r.readsInput():
+		case len(r.input) == 0 || !r.readsInput(groups):
 			return fmt.Errorf("%s and read no records; %s", text, r.inputHint())
 		}
 		return fmt.Errorf("%s or to any other topic", text)
@@ -86,8 +86,7 @@ func (r *run) inputHint() string {
 
 // readsInput reports whether a group of the workers reads a topic with records. It is true for
 // workers without a group, because their topics are not known.
-func (r *run) readsInput() bool {
-	ids := r.traffic.groups()
+func (r *run) readsInput(ids []string) bool {
 	return len(ids) == 0 || slices.ContainsFunc(ids, func(id string) bool {
 		return slices.ContainsFunc(r.k.Group(id).LagByPartition(), func(p fakekafka.PartitionLag) bool { return p.EndOffset > 0 })
 	})

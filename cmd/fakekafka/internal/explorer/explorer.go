@@ -70,21 +70,11 @@ type search struct {
 
 	blindSpots blindSpots
 
-	// reference is nil until the first run without faults has ended.
-	reference atomic.Pointer[reference]
+	learned atomic.Bool // the first run has passed
 
 	mu       sync.Mutex
 	runs     map[int]*run // in progress, by number
 	admitted int
-}
-
-// reference is what the first run has shown about the worker.
-type reference struct {
-	groups  int
-	outputs map[string]int // the number of records, by topic
-	startup time.Duration
-	// late reports that the worker still worked after its last commit.
-	late bool
 }
 
 // abortError ends the search for a reason that is not a finding.

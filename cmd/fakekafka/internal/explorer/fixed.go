@@ -82,7 +82,7 @@ func (f *fixedAddresses) identify(c net.Conn) (handle any, ok bool) {
 // until the search has abandoned the run, which would otherwise fail and count as a finding.
 func (f *fixedAddresses) bindFailed(err error) {
 	f.s.abort(abortError{err})
-	if f.s.reference.Load() != nil {
+	if f.s.learned.Load() {
 		<-f.s.closing
 	}
 }

@@ -14,20 +14,21 @@ import (
 
 	"github.com/fakekafka/fakekafka/external"
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/schemas"
 )
 
 // run is one call of the scenario's test.
 type run struct {
 	*search
-	t   testing.TB
-	k   *fakekafka.Cluster
-	ref *reference // nil in the first run, which has no faults
+	t     testing.TB
+	k     *fakekafka.Cluster
+	first bool // it is the first run, which has no faults
 
 	number      int
 	dir, tlsDir string
 	input       map[string]int64 // the records of each topic before the workers start
-	traffic     traffic
+	started     atomic.Bool      // see noteStart
 	output      tail
 	workers     []*fakekafka.App
 
@@ -39,7 +40,7 @@ type run struct {
 // grouped by their message and name no line of this package.
 func (s *search) test(t testing.TB, k *fakekafka.Cluster) {
 	t.Helper()
-	r := &run{search: s, t: t, k: k, ref: s.reference.Load()}
+	r := &run{search: s, t: t, k: k, first: !s.learned.Load()}
 	if !s.admit(r) {
 		t.SkipNow()
 	}
@@ -56,14 +57,16 @@ func (s *search) test(t testing.TB, k *fakekafka.Cluster) {
 	var finished atomic.Bool
 	t.Cleanup(func() { // it runs after the workers have stopped
 		t.Helper()
-		if finished.Load() && !t.Failed() {
+		if finished.Load() && !t.Failed() && !t.Skipped() {
 			r.require(r.check())
+			s.learned.Store(true)
 		}
 	})
-	r.traffic.watch(k)
+	k.On(fakekafka.AnyAPI).Optional().Observe(r.noteStart)
 	r.startAtInput()
 	r.startWorkers()
-	r.require(r.awaitEnd())
+	r.require(r.awaitStart())
+	core.Of(k).Options.Workload = workload{r}
 	finished.Store(true)
 }
 
@@ -73,7 +76,7 @@ func (r *run) require(err error) {
 	if err == nil && r.ctx.Err() == nil {
 		return
 	}
-	if err != nil && r.ref == nil {
+	if err != nil && r.first {
 		err = fmt.Errorf("%w%s", err, r.evidence())
 	}
 	defer r.crashWorkers()
@@ -123,7 +126,6 @@ func (r *run) startWorkers() {
 
 // command returns the command of an incarnation.
 func (r *run) command(p *fakekafka.Process) *exec.Cmd {
-	r.traffic.noteStart()
 	proxies := slices.Clone(r.Proxies)
 	for i, x := range proxies {
 		var err error

@@ -1,0 +1,168 @@
+package judge
+
+import (
+	"slices"
+	"sync"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/kafka/wire"
+)
+
+// traffic follows how the processes of a run consume.
+type traffic struct {
+	mu        sync.Mutex
+	consumers map[string]*consumer // by process name: the latest incarnation that has consumed
+	events    int                  // joins, and fetches that returned records
+}
+
+// consumer is an incarnation that has used a group or sent a fetch. The groups of earlier
+// incarnations do not count, because some workers choose a new group ID at each start.
+type consumer struct {
+	process  *fakekafka.Process
+	groups   map[string]bool     // true if it has joined, false if it has only committed
+	offsets  map[partition]int64 // of its latest fetch
+	from     int64               // the sum of the offsets at which it began to fetch
+	shares   bool                // it uses a share group, whose fetches have no offsets
+	received bool                // a fetch has returned records
+}
+
+// partition has the name or the ID of its topic, as a fetch does.
+type partition struct {
+	topic string
+	id    [16]byte
+	index int32
+}
+
+func (t *traffic) watch(k *fakekafka.Cluster) {
+	t.consumers = map[string]*consumer{}
+	k.On(fakekafka.AnyAPI).Optional().Before(t.request)
+	k.On(fakekafka.AnyAPI).Optional().Observe(t.response)
+}
+
+func (t *traffic) request(call *fakekafka.Call) {
+	group, joins := groupOf(call.Request)
+	fetch, _ := call.Request.(*kmsg.FetchRequest)
+	if call.Process == nil || group == "" && fetch == nil {
+		return
+	}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	c := t.consumers[call.Process.Name()]
+	switch {
+	case c == nil || c.process.Incarnation() < call.Process.Incarnation():
+		next := &consumer{process: call.Process, groups: map[string]bool{}, offsets: map[partition]int64{}}
+		c, t.consumers[call.Process.Name()] = next, next
+	case c.process != call.Process:
+		return
+	}
+	if fetch == nil {
+		if joined, known := c.groups[group]; !known || joins && !joined {
+			c.groups[group] = joins
+			t.events++
+		}
+		c.shares = c.shares || call.API == fakekafka.ShareGroupHeartbeat
+		return
+	}
+	for _, topic := range fetch.Topics {
+		name := partition{topic: topic.Topic}
+		if topic.TopicID != [16]byte{} {
+			name = partition{id: topic.TopicID}
+		}
+		for _, p := range topic.Partitions {
+			name.index = p.Partition
+			if _, known := c.offsets[name]; !known {
+				c.from += p.FetchOffset
+			}
+			c.offsets[name] = p.FetchOffset
+		}
+	}
+}
+
+func (t *traffic) response(call *fakekafka.Call) {
+	if call.Process == nil || !hasRecords(call.Response) && call.API != fakekafka.SyncGroup {
+		return
+	}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.events++
+	if c := t.consumers[call.Process.Name()]; c != nil && c.process == call.Process && call.API != fakekafka.SyncGroup {
+		c.received = true
+	}
+}
+
+func hasRecords(resp kmsg.Response) bool {
+	switch resp := resp.(type) {
+	case *kmsg.FetchResponse:
+		return slices.ContainsFunc(resp.Topics, func(t kmsg.FetchResponseTopic) bool {
+			return slices.ContainsFunc(t.Partitions, func(p kmsg.FetchResponseTopicPartition) bool { return len(p.RecordBatches) > 0 })
+		})
+	case *kmsg.ShareFetchResponse:
+		return slices.ContainsFunc(resp.Topics, func(t kmsg.ShareFetchResponseTopic) bool {
+			return slices.ContainsFunc(t.Partitions, func(p kmsg.ShareFetchResponseTopicPartition) bool { return len(p.AcquiredRecords) > 0 })
+		})
+	}
+	return false
+}
+
+// groupOf returns the group that a request joins as a consumer, or commits to.
+func groupOf(req kmsg.Request) (group string, joins bool) {
+	switch req := req.(type) {
+	case *kmsg.JoinGroupRequest:
+		if req.ProtocolType == "consumer" {
+			return wire.GroupOf(req), true
+		}
+	case *kmsg.ConsumerGroupHeartbeatRequest, *kmsg.ShareGroupHeartbeatRequest, *kmsg.StreamsGroupHeartbeatRequest:
+		return wire.GroupOf(req), true
+	case *kmsg.OffsetCommitRequest, *kmsg.TxnOffsetCommitRequest:
+		return wire.GroupOf(req), false
+	}
+	return "", false
+}
+
+// usage is a summary of the traffic.
+type usage struct {
+	events    int
+	groups    []string        // sorted
+	joined    []string        // those of the groups that a process has joined
+	consumers map[string]bool // the names of the processes that have consumed
+	// The rest is about the current incarnations.
+	consuming         map[string]bool // by process name
+	fetched, received bool
+	from              int64 // see consumer.from
+}
+
+// usage takes the current incarnation of each application.
+func (t *traffic) usage(current []*fakekafka.Process) usage {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	u := usage{events: t.events, consumers: map[string]bool{}, consuming: map[string]bool{}}
+	for name, c := range t.consumers {
+		u.consumers[name] = true
+		for group, joined := range c.groups {
+			if u.groups = append(u.groups, group); joined {
+				u.joined = append(u.joined, group)
+			}
+		}
+		if slices.Contains(current, c.process) {
+			u.consuming[name], u.received = true, u.received || c.received
+			u.fetched, u.from = u.fetched || len(c.offsets) > 0, u.from+c.from
+		}
+	}
+	slices.Sort(u.groups)
+	u.groups = slices.Compact(u.groups)
+	return u
+}
+
+// reached reports whether one of the incarnations has asked for the records from this offset on. It
+// has then received all earlier ones that it is going to handle.
+func (t *traffic) reached(current []*fakekafka.Process, topic fakekafka.TopicInfo, index int32, offset int64) bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return slices.ContainsFunc(current, func(p *fakekafka.Process) bool {
+		c := t.consumers[p.Name()]
+		return c != nil && c.process == p &&
+			(c.shares || max(c.offsets[partition{topic: topic.Name, index: index}], c.offsets[partition{id: topic.ID, index: index}]) >= offset)
+	})
+}
