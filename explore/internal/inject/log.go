@@ -9,9 +9,10 @@ import (
 
 // The lines that a log keeps.
 const (
-	logBefore   = 6  // before each mark, and at the end of a run with a fault
-	logAfter    = 10 // after a fault
-	logUnfaulty = 20 // at the end of a run without a fault
+	logBefore     = 6  // before each mark, and at the end of a run with a fault
+	logAfter      = 10 // after a fault
+	logAfterOther = 3  // after another mark; those after a restart are rarely of interest
+	logUnfaulty   = 20 // at the end of a run without a fault
 	// Marks after a fault, such as restarts, have a limit of their own, so that a restart loop does
 	// not displace a later fault.
 	maxFaultMarks, maxOtherMarks = 32, 4
@@ -64,7 +65,7 @@ func (l *runLog) mark(text string, fault bool) {
 		l.faults, l.others, l.due = l.faults+1, 0, logAfter
 		text = "FAULT: " + text
 	case !fault && l.faults > 0 && l.others < maxOtherMarks:
-		l.others++
+		l.others, l.due = l.others+1, logAfterOther
 	default:
 		return
 	}
@@ -75,7 +76,7 @@ func (l *runLog) mark(text string, fault bool) {
 // last returns up to n recent lines, after a line that counts the omitted ones.
 func (l *runLog) last(n int) []string {
 	from := max(0, len(l.recent)-n)
-	if omitted := l.omitted + from; omitted > 0 {
+	if omitted := l.omitted + from; omitted > 1 || l.omitted > 0 {
 		return append([]string{"… " + textfmt.Count(omitted, "line")}, l.recent[from:]...)
 	}
 	return l.recent

@@ -27,7 +27,7 @@ func TestLogKeepsTheLinesAroundAFault(t *testing.T) {
 	l.mark("w: restarted", false)
 	count(&l, 201, 300)
 	require.Equal(t, "… 94 lines 95 96 97 98 99 100 --- FAULT: w crashed --- 101 102 103 104 105 106 107 108 109 110 "+
-		"… 84 lines 195 196 197 198 199 200 --- w: restarted --- … 94 lines 295 296 297 298 299 300", strings.Join(l.lines(), " "))
+		"… 84 lines 195 196 197 198 199 200 --- w: restarted --- 201 202 203 … 91 lines 295 296 297 298 299 300", strings.Join(l.lines(), " "))
 }
 
 func TestLogOfOnlyMarksIsEmpty(t *testing.T) {
