@@ -210,6 +210,42 @@ func parking(s shop, r fakekafka.Record) error {
 	return s.sendTo("dlq", r)
 }
 
+// poisoned parks the first record in every run.
+func poisoned(s shop, r fakekafka.Record) error {
+	if string(r.Value) == "1" {
+		return s.sendTo("dlq", r)
+	}
+	return parking(s, r)
+}
+
+// counting writes the number of records so far for each key. If durable is set, it keeps the counts
+// in the topic "state".
+func counting(durable bool) func(shop) error {
+	return func(s shop) error {
+		counts := map[string]int{}
+		if durable {
+			req := kmsg.NewPtrFetchRequest()
+			from := kmsg.NewFetchRequestTopicPartition()
+			from.PartitionMaxBytes = 1 << 20
+			req.Version, req.Topics = 11, []kmsg.FetchRequestTopic{{Topic: "state", Partitions: []kmsg.FetchRequestTopicPartition{from}}}
+			if _, err := s.request(req); err != nil {
+				return err
+			}
+			for _, r := range s.k.Topic("state").Records() {
+				counts[string(r.Key)]++
+			}
+		}
+		return each(func(s shop, r fakekafka.Record) error {
+			counts[string(r.Key)]++
+			r.Value = fmt.Append(nil, counts[string(r.Key)])
+			if err := s.sendTo("state", r); err != nil {
+				return err
+			}
+			return s.send(r)
+		}, commitOne)(s)
+	}
+}
+
 // The forms of an output record.
 func copied(r fakekafka.Record) partitionlog.Record {
 	return partitionlog.Record{Key: r.Key, Value: r.Value, Timestamp: time.Now().UnixMilli()}
@@ -256,7 +292,10 @@ type causeCase struct {
 
 func (c causeCase) scenario() explore.Scenario {
 	s := explore.Scenario{
-		Options: []fakekafka.Option{fakekafka.InMemoryNetwork(), fakekafka.Topic("in", 2), fakekafka.Topic("out", 1), fakekafka.Topic("dlq", 1)},
+		Options: []fakekafka.Option{
+			fakekafka.InMemoryNetwork(), fakekafka.Topic("in", 2), fakekafka.Topic("out", 1),
+			fakekafka.Topic("dlq", 1), fakekafka.Topic("state", 1),
+		},
 		Test: func(t testing.TB, k *fakekafka.Cluster) {
 			k.Topic("in").Produce(shopInput...)
 			k.Group("g").SetCommitted("in", map[int32]int64{0: 0, 1: 0}) // creates the coordinator's log
@@ -299,6 +338,7 @@ func TestCauses(t *testing.T) {
 		early     = "w committed offset 3 of in-0 and offset 2 of in-1 while 5 of their records were not yet written to out; commit after the send is acknowledged"
 		ignored   = "w committed offset 2 of in-0 although its Produce to out had failed with NOT_LEADER_OR_FOLLOWER, so 1 record was never written; check the result of each send, and do not commit past a record that failed"
 		restarted = "w wrote 1 record to out again after its restart; write the records and commit their input's offsets in one transaction"
+		counted   = "w wrote 1 record of state to state but did not commit its input, so the input was applied again to the restored state; write the state, the output and the offsets in one transaction"
 		overtook  = `w wrote a later record of key "a" to out while the Produce of an earlier one was in flight; handle the records of a key one at a time`
 	)
 	handled := func(s shop, r fakekafka.Record) error {
@@ -324,6 +364,8 @@ func TestCauses(t *testing.T) {
 		"ignored error, new keys": {worker: each(ignoring(sendOne), commitOne), convert: unrelated, promise: atLeastOnce, faults: "retriable-error:w/Produce/out#2", want: ignored},
 		"ignored error, own assertion": {worker: each(ignoring(sendOne), commitOne), faults: "retriable-error:w/Produce/out#2", want: ignored,
 			check: func(t testing.TB, s shop) { require.Len(t, s.k.Topic("out").Records(), 5) }},
+		"ignored permanent error": {worker: each(ignoring(sendOne), commitOne), promise: atLeastOnce, faults: "permanent-error:w/Produce/out#2",
+			want: strings.NewReplacer("NOT_LEADER_OR_FOLLOWER", "INVALID_RECORD", "1 record was", "4 records were").Replace(ignored)},
 		"ignored disconnect": {worker: each(ignoring(sendOne), commitOne), promise: atLeastOnce, faults: "drop-connection:w/Produce/out#2",
 			want: strings.Replace(ignored, "failed with NOT_LEADER_OR_FOLLOWER", "lost its connection", 1)},
 		"ignored error of a step": {worker: each(ignoring(chargeOne), commitOne), check: chargedOnce, faults: "drop-connection:w/External/charge#4",
@@ -344,6 +386,8 @@ func TestCauses(t *testing.T) {
 		"retried step": {worker: each(retrying(chargeOne), commitOne), check: chargedOnce, faults: "lose-response:w/External/charge#1",
 			want: `the step "charge" took effect 6 times instead of 5, because it was retried after its response was lost; make it idempotent, with a key that comes from the record`},
 
+		"repeated update": {worker: counting(true), promise: exactlyOnce, faults: "crash-before:w/OffsetCommit/g#2", want: counted},
+
 		"overtaken send":          {worker: inPool(sendOne), promise: ordered, faults: "delay:w/Produce/out#1", want: overtook},
 		"overtaken send, matcher": {worker: inPool(sendOne), check: matches(fakekafka.PerKey(results...)), faults: "delay:w/Produce/out#1", want: overtook},
 		"overtaken step": {worker: inPool(chargeOne, sendOne), promise: ordered, faults: "stall:w/External/charge#1",
@@ -358,6 +402,8 @@ func TestCauses(t *testing.T) {
 		"mark before the send, new keys": {worker: each(markFirst, commitOne), convert: unrelated, promise: atLeastOnce, faults: "crash-after:w/External/seen#2"},
 		"mark before a failed send":      {worker: each(markFirst, commitOne), promise: atLeastOnce, faults: "retriable-error:w/Produce/out#2"},
 		"outbox":                         {worker: deleteThenSend, promise: atLeastOnce, faults: "crash-before:w/Produce/out#1"},
+		"state in memory":                {worker: counting(false), promise: exactlyOnce, faults: "crash-before:w/OffsetCommit/g#2"},
+		"one more parked record":         {worker: each(poisoned, commitOne), promise: atLeastOnce, faults: "retriable-error:w/Produce/out#1"},
 		"parked record":                  {worker: each(parking, commitOne), promise: atLeastOnce, faults: "retriable-error:w/Produce/out#1"},
 		"unrelated, with a duplicate":    {worker: each(sendOne, commitOne), check: neverRestarted, faults: afterProduce},
 		"unrelated, with a repeat":       {worker: each(chargeOne, commitOne), check: neverRestarted, faults: "crash-after:w/External/charge#1"},

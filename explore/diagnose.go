@@ -14,7 +14,7 @@ import (
 // only if that run passes. A loss is blamed unless that run fails without one.
 func (s *search) diagnose(res result) (text, remedy string) {
 	symptom := cause.SymptomOf(res.Failure.Site, res.Failure.Text)
-	found := cause.Explain(symptom, res.Fired, res.evidence, s.cleanEvidence())
+	found := cause.Explain(symptom, res.Fired, res.Visits, res.evidence, s.cleanEvidence())
 	if found.Kind == cause.Unknown || !symptom.Opaque {
 		return found.Text, found.Remedy
 	}
@@ -22,7 +22,7 @@ func (s *search) diagnose(res result) (text, remedy string) {
 	if faults := cause.Control(res.Fired, s.report.Steps); faults != nil && s.canRepeat(res) {
 		switch control := s.rerun(faults, res); {
 		case control.signature() == res.signature():
-			again := cause.Explain(symptom, control.Fired, control.evidence, s.cleanEvidence())
+			again := cause.Explain(symptom, control.Fired, control.Visits, control.evidence, s.cleanEvidence())
 			stands = stands && again.Kind != cause.Unknown && again.Kind != cause.Repeat
 		case control.Completes(faults):
 			stands = stands || control.Failure == nil

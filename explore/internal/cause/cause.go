@@ -35,12 +35,13 @@ func newCause(kind Kind, remedy, format string, args ...any) Cause {
 type comparison struct {
 	run, clean *Evidence
 	faults     schedule.Schedule
+	visits     []schedule.Visit
 }
 
-// Explain returns the cause of a symptom in a run with faults, or the zero value. Both pieces of
+// Explain returns the cause of a symptom in a run with these faults and steps, or the zero value. Both pieces of
 // evidence may be nil.
-func Explain(s Symptom, faults schedule.Schedule, run, clean *Evidence) Cause {
-	x := comparison{run, clean, faults}
+func Explain(s Symptom, faults schedule.Schedule, visits []schedule.Visit, run, clean *Evidence) Cause {
+	x := comparison{run, clean, faults, visits}
 	if run == nil || clean == nil || len(faults) == 0 || x.inputDiffers(s.topic) {
 		return Cause{}
 	}
@@ -50,6 +51,9 @@ func Explain(s Symptom, faults schedule.Schedule, run, clean *Evidence) Cause {
 	}
 	if found.Kind == Unknown && s.reordered {
 		found = x.reordering(s.topic)
+	}
+	if found.Kind == Unknown && s.wrongValue {
+		found = x.repeatedUpdate(s.topic)
 	}
 	switch {
 	case found.Kind != Unknown || !s.repeated:

@@ -44,11 +44,12 @@ func (x comparison) loss(topic string) Cause {
 	return Cause{}
 }
 
-// parked reports whether the run wrote to a topic that stays empty without faults. A record in a
-// dead-letter topic is missing from the output on purpose.
+// parked reports whether the run added records to a topic that gets only a part of the input, or
+// none, without faults. A record in a dead-letter topic is missing from the output on purpose.
 func (x comparison) parked() bool {
 	return slices.ContainsFunc(x.run.names(false), func(name string) bool {
-		return len(x.clean.topics[name].records) == 0 && len(x.run.topics[name].records) > 0
+		usual := len(x.clean.topics[name].ids())
+		return len(x.run.topics[name].ids()) > usual && (usual == 0 || usual < len(x.inputs(name, false)))
 	})
 }
 

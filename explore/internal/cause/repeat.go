@@ -17,12 +17,22 @@ func (x comparison) repeatedRecords(topic string) Cause {
 		return Cause{}
 	}
 	got, writes := x.run.topics[topic].ids(), x.run.firstWrites(topic)
+	if len(got) < len(x.clean.topics[topic].records) { // a record may have taken the place of another
+		return Cause{}
+	}
+	inputs := sources(x.inputs(topic, false), x.clean.topics[topic].records)
 	var first, again *effect
 	repeated := map[digest]bool{}
 	for _, e := range x.run.sends(topic) {
 		for _, r := range e.records {
 			if got[r.id] < 2 || !e.applied || e == writes[r.id] {
 				continue
+			}
+			source, known := inputs[r.id]
+			if known && e.by != writes[r.id].by && slices.ContainsFunc(x.run.commits, func(c *commit) bool {
+				return c.by == writes[r.id].by && c.begin < e.begin && c.covers(source)
+			}) {
+				return Cause{} // its input was not delivered again, so it comes from somewhere else
 			}
 			// The broker drops the retry of an idempotent producer, so a later write is the better witness.
 			if again == nil || again.idempotent && again.by == first.by {
@@ -45,6 +55,42 @@ func (x comparison) repeatedRecords(topic string) Cause {
 			"%s wrote %s to %s again when it retried a Produce whose response was lost", x.who(again.by), records, topic)
 	}
 	return newCause(Repeat, transaction, "%s wrote %s to %s again", x.who(again.by), records, topic)
+}
+
+// repeatedUpdate explains the wrong values of an application that keeps its state in a topic. An
+// incarnation stored state for input that it did not commit, and the next one restored that state.
+func (x comparison) repeatedUpdate(topic string) Cause {
+	want := x.clean.topics[topic].ids()
+	if !slices.ContainsFunc(x.run.topics[topic].records, func(r record) bool { return want[r.id] == 0 }) {
+		return Cause{}
+	}
+	by, committed := x.firstInterrupted(), moment(0)
+	for _, c := range x.run.commits {
+		if c.by == by {
+			committed = c.begin
+		}
+	}
+	if !slices.ContainsFunc(x.run.commits, func(c *commit) bool { return c.by > by }) { // no input was left
+		return Cause{}
+	}
+	inputs := x.inputTopics(func(*effect) bool { return true })
+	for _, name := range x.run.names(false) {
+		restored := slices.ContainsFunc(x.visits, func(v schedule.Visit) bool {
+			return v.API == fakekafka.Fetch && v.Resource == name && v.Recovering
+		})
+		n := 0
+		for _, e := range x.run.sends(name) {
+			if e.by == by && e.applied && !e.transactional && e.begin > committed {
+				n += len(e.records)
+			}
+		}
+		if restored && n > 0 && !slices.Contains(inputs, name) {
+			return newCause(Repeat, "write the state, the output and the offsets in one transaction",
+				"%s wrote %s of state to %s but did not commit its input, so the input was applied again to the restored state",
+				x.who(by), textfmt.Count(n, "record"), name)
+		}
+	}
+	return Cause{}
 }
 
 func (x comparison) lostProduceResponse() bool {

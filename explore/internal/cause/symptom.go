@@ -9,21 +9,23 @@ import (
 type Symptom struct {
 	topic                        string // empty if the message names none
 	missing, repeated, reordered bool   // what may be wrong
+	wrongValue                   bool   // a record may have a value that no run without faults writes
 	// Opaque means that the assertion is the user's own, so it may be about anything.
 	Opaque bool
 }
 
 var (
-	brokenPromise = regexp.MustCompile(`^topic ([\w.-]+) breaks the promise [\w-]+: ([\w ]+)`)
+	brokenPromise = regexp.MustCompile(`^topic ([\w.-]+) breaks the promise ([\w-]+): ([\w ]+)`)
 	wantedRecords = regexp.MustCompile(`^fakekafka: wanted (no more records in )?topic ([\w.-]+)(.*)`)
 )
 
 // SymptomOf reads a failure's message. The site is the line of the user's assertion, or empty.
 func SymptomOf(site, message string) Symptom {
 	if m := brokenPromise.FindStringSubmatch(message); m != nil {
+		last, missing, surplus := m[2] == "last-per-key", m[3] == "records are missing", m[3] == "there are too many records"
 		return Symptom{
-			topic: m[1], missing: m[2] == "records are missing", repeated: m[2] == "there are too many records",
-			reordered: m[2] == "records are out of order",
+			topic: m[1], missing: missing || last, repeated: surplus, reordered: m[3] == "records are out of order" || last,
+			wrongValue: missing || surplus || last,
 		}
 	}
 	if m := wantedRecords.FindStringSubmatch(message); m != nil {
