@@ -327,7 +327,7 @@ func (c causeCase) scenario() explore.Scenario {
 
 func TestCauses(t *testing.T) {
 	atLeastOnce, exactlyOnce := explore.Promise{Guarantee: explore.AtLeastOnce}, explore.Promise{Guarantee: explore.ExactlyOnce}
-	ordered := explore.Promise{Guarantee: explore.OrderPerKey}
+	ordered, lastPerKey := explore.Promise{Guarantee: explore.OrderPerKey}, explore.Promise{Guarantee: explore.LastPerKey}
 	var results []fakekafka.Record
 	for _, r := range shopInput {
 		results = append(results, r.On(0))
@@ -388,6 +388,12 @@ func TestCauses(t *testing.T) {
 
 		"repeated update": {worker: counting(true), promise: exactlyOnce, faults: "crash-before:w/OffsetCommit/g#2", want: counted},
 
+		"repeated update, last values": {worker: counting(true), promise: lastPerKey, faults: "crash-before:w/OffsetCommit/g#2", want: counted},
+		"early commit, last values":    {worker: commitThenSend, promise: lastPerKey, faults: afterCommit, want: early},
+		"overtaken send, last values":  {worker: inPool(sendOne), promise: lastPerKey, faults: "delay:w/Produce/out#1", want: overtook},
+		"ignored error, dead letters": {worker: each(ignoring(sendOne), commitOne), promise: explore.Promise{Guarantee: explore.AtLeastOnce, DeadLetter: "dlq"},
+			faults: "retriable-error:w/Produce/out#2", want: ignored},
+
 		"overtaken send":          {worker: inPool(sendOne), promise: ordered, faults: "delay:w/Produce/out#1", want: overtook},
 		"overtaken send, matcher": {worker: inPool(sendOne), check: matches(fakekafka.PerKey(results...)), faults: "delay:w/Produce/out#1", want: overtook},
 		"overtaken step": {worker: inPool(chargeOne, sendOne), promise: ordered, faults: "stall:w/External/charge#1",
@@ -403,6 +409,7 @@ func TestCauses(t *testing.T) {
 		"mark before a failed send":      {worker: each(markFirst, commitOne), promise: atLeastOnce, faults: "retriable-error:w/Produce/out#2"},
 		"outbox":                         {worker: deleteThenSend, promise: atLeastOnce, faults: "crash-before:w/Produce/out#1"},
 		"state in memory":                {worker: counting(false), promise: exactlyOnce, faults: "crash-before:w/OffsetCommit/g#2"},
+		"state in memory, last values":   {worker: counting(false), promise: lastPerKey, faults: "crash-before:w/OffsetCommit/g#2"},
 		"one more parked record":         {worker: each(poisoned, commitOne), promise: atLeastOnce, faults: "retriable-error:w/Produce/out#1"},
 		"parked record":                  {worker: each(parking, commitOne), promise: atLeastOnce, faults: "retriable-error:w/Produce/out#1"},
 		"unrelated, with a duplicate":    {worker: each(sendOne, commitOne), check: neverRestarted, faults: afterProduce},
