@@ -357,6 +357,8 @@ func TestCauses(t *testing.T) {
 			want: "w committed offset 1 of in-1 while 1 of its records was not yet written to out; commit after the send is acknowledged"},
 		"early commit of a pool": {worker: inPool(sendOne, commitOne), promise: atLeastOnce, faults: "stall:w/Produce/out#1",
 			want: "w committed offset 2 of in-0 while 1 of its records was not yet written to out; commit an offset only when all records before it are written"},
+		"early commit of a pool, held": {worker: inPool(sendOne, commitOne), promise: atLeastOnce, faults: "hold:w/Produce/out#1,crash-at-progress:w/OffsetCommit/g#3",
+			want: "w committed offset 2 of in-0 while 1 of its records was not yet written to out; commit an offset only when all records before it are written"},
 		"early commit of a step": {worker: each(commitOne, chargeOne), check: chargedOnce, faults: "crash-after:w/OffsetCommit/g#3",
 			want: `w committed offset 3 of in-0 while the step "charge" had succeeded 2 times instead of 3; commit a record after its step has succeeded`},
 
@@ -369,7 +371,7 @@ func TestCauses(t *testing.T) {
 		"ignored disconnect": {worker: each(ignoring(sendOne), commitOne), promise: atLeastOnce, faults: "drop-connection:w/Produce/out#2",
 			want: strings.Replace(ignored, "failed with NOT_LEADER_OR_FOLLOWER", "lost its connection", 1)},
 		"ignored error of a step": {worker: each(ignoring(chargeOne), commitOne), check: chargedOnce, faults: "drop-connection:w/External/charge#4",
-			want: `w committed offset 1 of in-1 although the step "charge" had failed, so it succeeded 4 times instead of 5; retry the step or stop, and do not commit past a record that failed`},
+			want: `w committed offset 1 of in-1 although the step "charge" had failed, so it succeeded 4 times instead of 5; do not commit past a record whose step failed`},
 
 		"other partitions": {worker: commitAllPartitions, promise: atLeastOnce, faults: afterCommit,
 			want: "w had handled in-0, but its commit also covered offset 2 of in-1, with 2 records not yet sent to out; commit only the offsets of the records that were handled"},
@@ -415,6 +417,7 @@ func TestCauses(t *testing.T) {
 		"unrelated, with a duplicate":    {worker: each(sendOne, commitOne), check: neverRestarted, faults: afterProduce},
 		"unrelated, with a repeat":       {worker: each(chargeOne, commitOne), check: neverRestarted, faults: "crash-after:w/External/charge#1"},
 		"unrelated, with a loss":         {worker: commitThenSend, check: neverRestarted, faults: afterCommit},
+		"unrelated, with a held step":    {worker: inPool(chargeOne, commitOne), check: neverRestarted, faults: "hold:w/External/charge#1,crash-at-progress:w/OffsetCommit/g#3"},
 		"another topic": {worker: commitThenSend, faults: afterCommit, check: func(t testing.TB, s shop) {
 			if s.p.Incarnation() > 1 {
 				s.k.Topic("dlq").RequireRecords(t, fakekafka.AtLeastOnce(results...))

@@ -94,13 +94,13 @@ func (x comparison) who(incarnation int) string {
 // steps are those of the run without faults. Control returns nil if there is no such schedule.
 func Control(faults schedule.Schedule, steps []schedule.Step) schedule.Schedule {
 	crashes := func(f schedule.Fault) bool {
-		return f.Kind == schedule.CrashAfter || f.Kind == schedule.CrashBefore || f.Kind == schedule.Stall
+		return slices.Contains([]schedule.Kind{schedule.CrashAfter, schedule.CrashBefore, schedule.CrashAtProgress, schedule.Stall}, f.Kind)
 	}
 	f := faults[max(0, slices.IndexFunc(faults, crashes))]
 	switch effect := schedule.IsEffect(f.Step.API); {
 	case effect && f.Kind == schedule.CrashAfter:
 		f.Kind = schedule.CrashBefore
-	case effect && (f.Kind == schedule.LoseResponse || f.Kind == schedule.DropConnection || f.Kind.IsOutage()):
+	case effect && (f.Kind.LosesResponse() || f.Kind.IsOutage() || f.Kind == schedule.DropConnection || f.Kind == schedule.PermanentError):
 		f.Kind = schedule.DropConnection
 	default: // the same fault before the process has done anything
 		first := slices.IndexFunc(steps, func(s schedule.Step) bool { return s.Process == f.Step.Process && schedule.MovesData(s.API) })

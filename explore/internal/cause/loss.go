@@ -71,7 +71,7 @@ func (x comparison) ignoredStep() Cause {
 	for _, name := range x.lostSteps() {
 		failures := filter(x.run.calls(name), func(e *effect) bool { return e.failed && !e.applied && !x.run.incarnations[e.by].crashed })
 		if c := x.firstAfterFailure(x.stepWork(name), failures); c != nil {
-			return newCause(IgnoredError, "retry the step or stop, and do not commit past a record that failed",
+			return newCause(IgnoredError, "do not commit past a record whose step failed",
 				"%s committed %s although %s had failed, so it succeeded %s instead of %d", x.who(c.by), offsetsOf(c), stepName(name),
 				times(x.run.callsDone(name, never)), x.clean.callsDone(name, never))
 		}

@@ -95,7 +95,7 @@ func (x comparison) repeatedUpdate(topic string) Cause {
 
 func (x comparison) lostProduceResponse() bool {
 	return slices.ContainsFunc(x.faults, func(f schedule.Fault) bool {
-		return f.Step.API == fakekafka.Produce && (f.Kind == schedule.LoseResponse || f.Kind == schedule.OutageAfter)
+		return f.Step.API == fakekafka.Produce && f.Kind.LosesResponse()
 	})
 }
 
