@@ -50,6 +50,18 @@ func (in *Injector) Processes() (all []*fakekafka.Process) {
 	return all
 }
 
+// Used reports whether a step has named a topic. Unlike Visited, it covers every topic of a request.
+func (in *Injector) Used(api fakekafka.API, topic string) bool {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	for step := range in.namer.counts {
+		if step.API == api && step.Resource == topic {
+			return true
+		}
+	}
+	return false
+}
+
 // Calls counts the external steps so far.
 func (in *Injector) Calls() (n int) {
 	in.mu.Lock()

@@ -33,7 +33,7 @@ func (w *watch) learn(rest time.Duration) {
 	}
 	b := w.baseline()
 	changelogs := !slices.ContainsFunc(w.lags, func(l lag) bool {
-		return !l.groupCommits || l.topicCommits || !w.visited(fakekafka.Produce, l.Topic) || w.visited(fakekafka.Fetch, l.Topic)
+		return !l.groupCommits || l.topicCommits || !w.in.Used(fakekafka.Produce, l.Topic) || w.in.Used(fakekafka.Fetch, l.Topic)
 	})
 	if changelogs && w.rest() >= b.Outlasting() && w.assigned() {
 		for _, l := range w.lags {

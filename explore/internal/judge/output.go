@@ -3,7 +3,6 @@ package judge
 import (
 	"slices"
 
-	"github.com/fakekafka/fakekafka/explore/internal/schedule"
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/check/promise"
 	"github.com/fakekafka/fakekafka/internal/core"
@@ -36,7 +35,7 @@ func (r *Run) readOutput(all bool) output {
 			continue
 		}
 		out.records[name] = promise.Decoded(core.Of(k).Registry(), k.Topic(name).ReadCommitted().Records())
-		if !promised && !r.in.Visited(func(v schedule.Visit) bool { return v.API == fakekafka.Produce && v.Resource == name }) {
+		if !promised && !r.in.Used(fakekafka.Produce, name) {
 			out.inputs[name] = out.records[name]
 		}
 	}

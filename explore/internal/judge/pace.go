@@ -108,6 +108,9 @@ func (w *watch) shortestQuiet() time.Duration {
 // it outlasts the timer of an outbox or a cache.
 func (w *watch) quiet() time.Duration {
 	d := w.shortestQuiet()
+	if w.learning() && slices.ContainsFunc(w.promises, func(p Promise) bool { return p.Guarantee == LastPerKey }) {
+		d = max(d, w.settle()) // an intermediate value must not become the reference
+	}
 	if w.pace.late || w.pace.byResult || w.callsOut() {
 		d = max(d, w.pace.gap*3/2, w.in.Baseline.WriteAfter*3/2)
 	}

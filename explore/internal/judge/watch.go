@@ -7,7 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/fakekafka/fakekafka/explore/internal/schedule"
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/core"
@@ -188,11 +187,6 @@ func (w *watch) fetchedAll() bool {
 		topic, err := w.in.Cluster().Topic(l.Topic).Describe()
 		return err == nil && !w.traffic.reached(w.processes, topic, l.Partition, l.EndOffset)
 	})
-}
-
-// visited reports whether a process has had such a step.
-func (w *watch) visited(api fakekafka.API, resource string) bool {
-	return w.in.Visited(func(v schedule.Visit) bool { return v.API == api && v.Resource == resource })
 }
 
 // cachedResult is the state of the output and the check since the latest activity.
