@@ -17,6 +17,7 @@ func (s *search) learn(many bool) []schedule.Visit {
 		s.t.Fatal("explore: no supervised process sent a request; start the application with k.Go or k.Exec, " +
 			"connect it to p.Addrs(), and wait for its result before you stop it")
 	}
+	s.clean = res.evidence
 	s.baseline, s.report.Truncated, s.slowest = res.Baseline, res.Truncated, res.Baseline.Took
 	for _, v := range res.Visits {
 		if v.Stable() {

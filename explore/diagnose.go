@@ -1,11 +1,6 @@
 package explore
 
-import (
-	"context"
-	"sync"
-
-	"github.com/fakekafka/fakekafka/explore/internal/cause"
-)
+import "github.com/fakekafka/fakekafka/explore/internal/cause"
 
 // diagnose returns the cause of a failed run and its remedy, or empty strings.
 //
@@ -14,7 +9,7 @@ import (
 // only if that run passes. A loss is blamed unless that run fails without one.
 func (s *search) diagnose(res result) (text, remedy string) {
 	symptom := cause.SymptomOf(res.Failure.Site, res.Failure.Text)
-	found := cause.Explain(symptom, res.Fired, res.Visits, res.evidence, s.cleanEvidence())
+	found := cause.Explain(symptom, res.Fired, res.Visits, res.evidence, s.clean)
 	if found.Kind == cause.Unknown || !symptom.Opaque {
 		return found.Text, found.Remedy
 	}
@@ -22,7 +17,7 @@ func (s *search) diagnose(res result) (text, remedy string) {
 	if faults := cause.Control(res.Fired, s.report.Steps); faults != nil && s.canRepeat(res) {
 		switch control := s.rerun(faults, res); {
 		case control.signature() == res.signature():
-			again := cause.Explain(symptom, control.Fired, control.Visits, control.evidence, s.cleanEvidence())
+			again := cause.Explain(symptom, control.Fired, control.Visits, control.evidence, s.clean)
 			stands = stands && again.Kind != cause.Unknown && again.Kind != cause.Repeat
 		case control.Completes(faults):
 			stands = stands || control.Failure == nil
@@ -43,20 +38,4 @@ func (s *search) recordIDs() map[string]string {
 		}
 	}
 	return ids
-}
-
-// cleanRuns holds the *cause.Evidence of the first run of each *search in progress.
-var cleanRuns sync.Map
-
-// cleanEvidence returns nil until a run without faults has left its evidence.
-func (s *search) cleanEvidence() *cause.Evidence {
-	kept, _ := cleanRuns.Load(s)
-	evidence, _ := kept.(*cause.Evidence)
-	return evidence
-}
-
-func (s *search) keepCleanEvidence(evidence *cause.Evidence) {
-	if _, known := cleanRuns.LoadOrStore(s, evidence); !known {
-		context.AfterFunc(s.ctx, func() { cleanRuns.Delete(s) })
-	}
 }

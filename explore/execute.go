@@ -15,7 +15,7 @@ import (
 type result struct {
 	inject.Result
 	judged   *judge.Run
-	evidence *cause.Evidence // of a failed run; may be nil
+	evidence *cause.Evidence // of a failed run or the first one; may be nil
 	effort   plan.Effort
 	limits   plan.Limits
 	inBubble bool
@@ -26,7 +26,7 @@ type result struct {
 func (s *search) execute(ctx context.Context, c *config, faults schedule.Schedule, e plan.Effort) result {
 	began := time.Now()
 	res := result{judged: s.judge.NewRun(), effort: e, limits: c.timing.Limits(e, &s.baseline), inBubble: c.bubble}
-	watcher := cause.NewWatcher(s.recordIDs(), s.cleanEvidence())
+	watcher := cause.NewWatcher(s.recordIDs(), s.clean)
 	run := &inject.Config{
 		Options: c.Options, Test: c.Test, Finish: res.judged.Finish,
 		Begin:    []func(*inject.Injector){(*inject.Injector).MarkLog, watcher.Begin, res.judged.Begin},
@@ -36,10 +36,8 @@ func (s *search) execute(ctx context.Context, c *config, faults schedule.Schedul
 	}
 	res.Result = run.Execute(ctx, s.t)
 	res.realTime = time.Since(began)
-	if res.Failure != nil {
+	if res.Failure != nil || s.clean == nil && len(faults) == 0 {
 		res.evidence = watcher.Evidence()
-	} else if len(faults) == 0 {
-		s.keepCleanEvidence(watcher.Evidence())
 	}
 	return res
 }

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/fakekafka/fakekafka/explore/internal/cause"
 	"github.com/fakekafka/fakekafka/explore/internal/judge"
 	"github.com/fakekafka/fakekafka/explore/internal/plan"
 	"github.com/fakekafka/fakekafka/explore/internal/report"
@@ -22,6 +23,7 @@ const replayAttempts = 5
 type search struct {
 	*config
 	baseline plan.Baseline
+	clean    *cause.Evidence // of the first run; may be nil
 	judge    *judge.Judge
 	t        core.Caller
 	console  core.Console    // nil under go test
