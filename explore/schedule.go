@@ -1,6 +1,8 @@
 package explore
 
 import (
+	"strings"
+
 	"github.com/fakekafka/fakekafka/explore/internal/schedule"
 	"github.com/fakekafka/fakekafka/fakekafka"
 )
@@ -11,15 +13,20 @@ type Step struct {
 	Process string
 	API     fakekafka.API
 	// Resource is the topic or group of a request, or the name of an External step. It is empty for
-	// other requests.
+	// other requests. In a schedule, a suffix such as " @3fa9c1" can follow the name. It is a hash of
+	// the call's content, which selects one of the calls that goroutines make at once.
 	Resource string
 	// Occurrence counts the steps with the same process, API and resource, from 1 and across
 	// restarts. Heartbeats and fetches that return no records are not steps.
 	Occurrence int
 }
 
-// String returns the step as PROCESS/API/RESOURCE#OCCURRENCE, with URL-escaped names.
-func (s Step) String() string { return s.internal().String() }
+// String returns the step as PROCESS/API/RESOURCE#OCCURRENCE, with URL-escaped names, followed by
+// the hash of its content if it has one.
+func (s Step) String() string {
+	f := Fault{Step: s}.internal()
+	return f.Step.String() + f.Call.String()
+}
 
 // Fault is one kind of fault at one step.
 type Fault struct {
@@ -52,13 +59,24 @@ func ParseSchedule(text string) (Schedule, error) {
 func (s Step) internal() schedule.Step { return schedule.Step(s) }
 
 func (f Fault) internal() schedule.Fault {
-	return schedule.Fault{Kind: f.Kind.internal(), Step: f.Step.internal()}
+	internal := schedule.Fault{Kind: f.Kind.internal(), Step: f.Step.internal()}
+	if i := strings.LastIndex(f.Step.Resource, " @"); i >= 0 && f.Step.API == fakekafka.External {
+		if call, ok := schedule.ParseCall(f.Step.Resource[i+1:]); ok {
+			internal.Step.Resource, internal.Call = f.Step.Resource[:i], call
+		}
+	}
+	return internal
 }
 
 func (s Schedule) internal() schedule.Schedule { return convert(s, Fault.internal) }
 
 func publicStep(s schedule.Step) Step { return Step(s) }
 
-func publicFault(f schedule.Fault) Fault { return Fault{publicKind(f.Kind), publicStep(f.Step)} }
+func publicFault(f schedule.Fault) Fault {
+	if call := f.Call.String(); call != "" {
+		f.Step.Resource += " " + call
+	}
+	return Fault{publicKind(f.Kind), publicStep(f.Step)}
+}
 
 func publicSchedule(s schedule.Schedule) Schedule { return convert(s, publicFault) }

@@ -32,6 +32,7 @@ type harness struct {
 
 	mu     sync.Mutex
 	names  []string
+	calls  []core.Call
 	faults map[string]fault
 }
 
@@ -73,8 +74,9 @@ func (hooks) Limit(d time.Duration) (context.Context, context.CancelFunc) {
 	return context.WithTimeout(context.Background(), d)
 }
 
-func (s hooks) Step(_ core.Process, name string, fn func() error) error {
+func (s hooks) Step(_ core.Process, name string, call core.Call, fn func() error) error {
 	s.h.mu.Lock()
+	s.h.calls = append(s.h.calls, call)
 	s.h.names = append(s.h.names, name)
 	f := s.h.faults[name]
 	delete(s.h.faults, name)

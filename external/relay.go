@@ -11,6 +11,7 @@ import (
 	"github.com/fakekafka/fakekafka/external/internal/stepname"
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/core"
 )
 
 const (
@@ -33,6 +34,7 @@ type relay struct {
 	// Only the goroutine that forwards requests uses these.
 	stream   stepname.Stream
 	numbered int
+	call     core.Call // of the last step
 }
 
 // exchange is one step.
@@ -43,6 +45,7 @@ type exchange struct {
 
 func newRelay(p *fakekafka.Process, name string, client, server *net.TCPConn) *relay {
 	r := &relay{p: p, name: name, client: client, server: server}
+	r.call.Lane = goroutineID() // each connection has its own
 	r.ctx, r.cancel = context.WithCancel(p.Context())
 	return r
 }
@@ -100,15 +103,18 @@ func (r *relay) admitRequest(data []byte) {
 	}
 	if name != "" && r.ctx.Err() == nil {
 		begun := make(chan struct{})
-		go r.step(name, begun)
+		if core.InRun(r.p) && name != "COMMIT" { // which has the content of the step before it
+			r.call.Content = exchangeContent(data)
+		}
+		go r.step(name, r.call, begun)
 		r.await(begun)
 	}
 }
 
 // step runs an exchange. It has its own goroutine, because both directions must keep moving.
-func (r *relay) step(name string, begun chan<- struct{}) {
+func (r *relay) step(name string, call core.Call, begun chan<- struct{}) {
 	e := &exchange{answered: make(chan struct{}), done: make(chan struct{})}
-	err := r.p.Step(r.name+" "+name, func() error {
+	err := core.Step(r.p, r.name+" "+name, call, func() error {
 		r.latest.Store(e)
 		close(begun)
 		if r.await(e.answered); !concurrent.Closed(e.answered) {

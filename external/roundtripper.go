@@ -46,9 +46,11 @@ func (t *roundTripper) RoundTrip(req *http.Request) (*http.Response, error) {
 	ctx, cancel := within(t.p.Context(), req.Context())
 	name := t.name + " " + stepname.HTTP(cmp.Or(req.Method, http.MethodGet), req.URL.EscapedPath())
 	var resp *http.Response
-	_, err := step(ctx, t.p, name, func() (err error) {
+	out := req.WithContext(ctx)
+	call := describe(t.p, func() uint32 { return requestContent(out) })
+	_, err := step(ctx, t.p, name, call, func() (err error) {
 		sent = true
-		resp, err = t.next.RoundTrip(req.WithContext(ctx))
+		resp, err = t.next.RoundTrip(out)
 		return err
 	})
 	if err != nil || resp == nil {

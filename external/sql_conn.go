@@ -88,7 +88,7 @@ func (c *conn) Prepare(query string) (driver.Stmt, error) {
 }
 
 func (c *conn) PrepareContext(ctx context.Context, query string) (driver.Stmt, error) {
-	s := &stmt{session: c.session, step: stepname.SQL(query)}
+	s := &stmt{session: c.session, query: query, step: stepname.SQL(query)}
 	err := c.useContext(ctx, func(ctx context.Context) (err error) {
 		if s.next, err = prepare(ctx, c.next, query); err == nil {
 			s.resource, s.inputs = c.track(s.next.Close), s.next.NumInput()
@@ -108,7 +108,7 @@ func (c *conn) PrepareContext(ctx context.Context, query string) (driver.Stmt, e
 // by then, so leaving that to database/sql would make two steps of one statement.
 func (e connExecer) ExecContext(ctx context.Context, query string, args []driver.NamedValue) (driver.Result, error) {
 	c, exec := e.c, execer(e.c.next)
-	return c.exec(ctx, stepname.SQL(query), func(ctx context.Context) (driver.Result, error) {
+	return c.exec(ctx, stepname.SQL(query), &statement{query, args}, func(ctx context.Context) (driver.Result, error) {
 		if result, err := exec(ctx, query, args); err != driver.ErrSkip {
 			return result, err
 		}
@@ -124,7 +124,7 @@ func (e connExecer) ExecContext(ctx context.Context, query string, args []driver
 // QueryContext treats driver.ErrSkip as ExecContext does.
 func (q connQueryer) QueryContext(ctx context.Context, query string, args []driver.NamedValue) (driver.Rows, error) {
 	c, run := q.c, queryer(q.c.next)
-	return c.query(ctx, stepname.SQL(query), func(ctx context.Context, r *rows) (err error) {
+	return c.query(ctx, stepname.SQL(query), &statement{query, args}, func(ctx context.Context, r *rows) (err error) {
 		if r.next, err = run(ctx, query, args); err != driver.ErrSkip {
 			return err
 		}
@@ -138,11 +138,11 @@ func (q connQueryer) QueryContext(ctx context.Context, query string, args []driv
 	})
 }
 
-func (s *session) exec(ctx context.Context, name string, run func(context.Context) (driver.Result, error)) (driver.Result, error) {
+func (s *session) exec(ctx context.Context, name string, st *statement, run func(context.Context) (driver.Result, error)) (driver.Result, error) {
 	ctx, cancel := within(s.ctx, ctx)
 	defer cancel()
 	var result driver.Result
-	err := s.step(ctx, name, func() (err error) {
+	err := s.step(ctx, name, st, func() (err error) {
 		result, err = run(ctx)
 		return err
 	})
@@ -181,7 +181,7 @@ type tx struct {
 func (t *tx) Commit() error {
 	defer t.cancel()
 	called := false
-	err := t.session.step(t.ctx, "COMMIT", func() error {
+	err := t.session.step(t.ctx, "COMMIT", nil, func() error {
 		called = true
 		t.session.untrack(t.resource)
 		return t.next.Commit()

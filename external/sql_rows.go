@@ -19,10 +19,10 @@ type rows struct {
 }
 
 // query runs a step in which run sets the driver's rows.
-func (s *session) query(ctx context.Context, name string, run func(context.Context, *rows) error) (driver.Rows, error) {
+func (s *session) query(ctx context.Context, name string, st *statement, run func(context.Context, *rows) error) (driver.Rows, error) {
 	r := &rows{session: s}
 	ctx, r.cancel = within(s.ctx, ctx) // drivers use the context until the rows are closed
-	err := s.step(ctx, name, func() error {
+	err := s.step(ctx, name, st, func() error {
 		if err := run(ctx, r); err != nil {
 			return err
 		}

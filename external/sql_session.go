@@ -5,6 +5,7 @@ import (
 	"database/sql/driver"
 	"errors"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
@@ -21,6 +22,8 @@ type session struct {
 	next   driver.Conn
 	ctx    context.Context // ends when the connection is to be closed
 	cancel context.CancelFunc
+
+	content atomic.Uint32 // of its last statement
 
 	lock   chan struct{} // not a mutex, which would stop the time of a bubble
 	open   []*resource
@@ -55,11 +58,18 @@ func (s *session) useContext(ctx context.Context, fn func(context.Context) error
 }
 
 // step is use as a step, unless the name is empty. An injected error closes the session.
-func (s *session) step(ctx context.Context, name string, fn func() error) error {
+// A nil statement is a COMMIT, which has the content of the step before it.
+func (s *session) step(ctx context.Context, name string, st *statement, fn func() error) error {
 	if name == "" || s.ctx.Err() != nil {
 		return s.use(fn)
 	}
-	injected, err := step(ctx, s.p, s.name+" "+name, func() error { return s.use(fn) })
+	call := describe(s.p, func() uint32 {
+		if st != nil {
+			s.content.Store(st.content())
+		}
+		return s.content.Load()
+	})
+	injected, err := step(ctx, s.p, s.name+" "+name, call, func() error { return s.use(fn) })
 	if injected {
 		_ = s.close()
 	}

@@ -10,6 +10,7 @@ type stmt struct {
 	session  *session
 	next     driver.Stmt
 	resource *resource
+	query    string
 	step     string
 	inputs   int
 }
@@ -46,13 +47,13 @@ func (s *stmt) Query(args []driver.Value) (driver.Rows, error) {
 }
 
 func (s *stmt) ExecContext(ctx context.Context, args []driver.NamedValue) (driver.Result, error) {
-	return s.session.exec(ctx, s.step, func(ctx context.Context) (driver.Result, error) {
+	return s.session.exec(ctx, s.step, &statement{s.query, args}, func(ctx context.Context) (driver.Result, error) {
 		return execStmt(ctx, s.next, args)
 	})
 }
 
 func (s *stmt) QueryContext(ctx context.Context, args []driver.NamedValue) (driver.Rows, error) {
-	return s.session.query(ctx, s.step, func(ctx context.Context, r *rows) (err error) {
+	return s.session.query(ctx, s.step, &statement{s.query, args}, func(ctx context.Context, r *rows) (err error) {
 		r.next, err = queryStmt(ctx, s.next, args)
 		return err
 	})

@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/core"
 )
 
 // callError marks the error of a step's own function.
@@ -15,11 +16,11 @@ func (e *callError) Unwrap() error { return e.error }
 // step is Process.Step for a call that has a context: it returns if ctx ends while a search holds
 // the call back. fn runs on the caller's goroutine. injected reports whether err comes from a fault
 // or a crash, and so replaces the result of fn.
-func step(ctx context.Context, p *fakekafka.Process, name string, fn func() error) (injected bool, err error) {
+func step(ctx context.Context, p *fakekafka.Process, name string, call core.Call, fn func() error) (injected bool, err error) {
 	begin, result, done := make(chan struct{}), make(chan error, 1), make(chan error, 1)
 	defer close(result) // in case fn panics
 	go func() {
-		done <- p.Step(name, func() error {
+		done <- core.Step(p, name, call, func() error {
 			var err error
 			select {
 			case begin <- struct{}{}:

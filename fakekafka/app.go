@@ -13,6 +13,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/process"
 	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/run/bubble"
 	"github.com/fakekafka/fakekafka/internal/run/supervisor"
 	"github.com/fakekafka/fakekafka/internal/schemas"
@@ -131,6 +132,9 @@ func (a *App) open(in *supervisor.Incarnation) (supervisor.Program, error) {
 		return supervisor.Program{}, err
 	}
 	p := &Process{app: a, in: in}
+	if a.k.core.Options.Search != nil {
+		p.processHandle = core.NewProcessHandle(p.step)
+	}
 	var err error
 	if p.link, err = a.k.embedded().Processes.Open(a.name, a.k.Name(a.name), p, !a.k.InMemory()); err != nil {
 		return supervisor.Program{}, err

@@ -11,6 +11,7 @@ import (
 
 // Process is one incarnation of an [App]: it lasts from a start to the next exit or crash.
 type Process struct {
+	processHandle
 	app  *App
 	in   *supervisor.Incarnation
 	link *process.Link

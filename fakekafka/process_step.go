@@ -3,6 +3,8 @@ package fakekafka
 import (
 	"errors"
 	"fmt"
+
+	"github.com/fakekafka/fakekafka/internal/core"
 )
 
 // External is the API of the steps that [Process.Step] creates in a search. It is no Kafka API, so
@@ -19,7 +21,12 @@ const External API = -2
 // record IDs out of the name.
 //
 // Package external makes steps of SQL statements, HTTP requests and TCP traffic.
-func (p *Process) Step(name string, fn func() error) error {
+func (p *Process) Step(name string, fn func() error) error { return p.step(name, core.Call{}, fn) }
+
+// processHandle lets package external describe its calls. The alias keeps the field unexported.
+type processHandle = core.ProcessHandle
+
+func (p *Process) step(name string, about core.Call, fn func() error) error {
 	switch {
 	case fn == nil:
 		return errors.New("fakekafka: Step: the function is nil")
@@ -28,7 +35,7 @@ func (p *Process) Step(name string, fn func() error) error {
 	}
 	return p.link.Step(name, fn, func(call func() error) error {
 		if search := p.app.k.core.Options.Search; search != nil {
-			return search.Step(p, name, call)
+			return search.Step(p, name, about, call)
 		}
 		return call()
 	})

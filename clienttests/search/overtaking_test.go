@@ -221,3 +221,30 @@ func TestCrashAtProgressOfAShareConsumer(t *testing.T) {
 		require.Equal(t, []int{1, 1, 2}, handled)
 	}
 }
+
+func TestCrashAtProgressFollowsTheEndOfATransaction(t *testing.T) {
+	t.Parallel()
+	var handled []int // by which incarnation
+	s := relay(func(ctx context.Context, p *fakekafka.Process) error {
+		if p.Incarnation() == 1 {
+			handled = nil
+		}
+		session, err := kgo.NewGroupTransactSession(append(kgotest.Opts(p, "worker"), kgo.ConsumerGroup("g"), kgo.ConsumeTopics("in"),
+			kgo.TransactionalID("relay"), kgo.DefaultProduceTopic("out"))...)
+		if err != nil {
+			return err
+		}
+		defer session.Close()
+		for ctx.Err() == nil && err == nil {
+			for _, r := range session.PollRecords(ctx, 1).Records() {
+				handled = append(handled, p.Incarnation())
+				if err = errors.Join(session.Begin(), forward(p, session.Client(), r)); err == nil {
+					_, err = session.End(ctx, kgo.TryCommit)
+				}
+			}
+		}
+		return err
+	}, fakekafka.InMemoryNetwork())
+	explore.Replay(t, s, "crash-at-progress:worker/EndTxn#2")
+	require.Equal(t, []int{1, 1, 2}, handled)
+}

@@ -34,7 +34,7 @@ type Run interface {
 	// Exclusive is called when an adapter has to clean up global state after its bubble.
 	Exclusive()
 	// Step runs a call to another system.
-	Step(p Process, name string, fn func() error) error
+	Step(p Process, name string, call Call, fn func() error) error
 }
 
 // Controls are the operations on an incarnation that only a search uses.

@@ -124,8 +124,8 @@ func (r watchedRun) Started(p core.Process, c core.Controls) {
 	r.Run.Started(p, c)
 }
 
-func (r watchedRun) Step(p core.Process, name string, fn func() error) error {
-	return r.w.step(p, name, fn, func(fn func() error) error { return r.Run.Step(p, name, fn) })
+func (r watchedRun) Step(p core.Process, name string, call core.Call, fn func() error) error {
+	return r.w.step(p, name, fn, func(fn func() error) error { return r.Run.Step(p, name, call, fn) })
 }
 
 // step records an external step. inject runs fn, unless a fault prevents that.

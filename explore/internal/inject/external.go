@@ -6,14 +6,13 @@ import (
 	"strings"
 	"syscall"
 
-	"github.com/fakekafka/fakekafka/explore/internal/schedule"
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
 // Step runs a call of fakekafka.Process.Step, with the fault that is scheduled for it.
-func (in *Injector) Step(process core.Process, name string, fn func() error) (err error) {
+func (in *Injector) Step(process core.Process, name string, call core.Call, fn func() error) (err error) {
 	cl := in.clientOf(process.(*fakekafka.Process))
 	if err := in.awaitAlive(cl); err != nil {
 		return err
@@ -22,7 +21,7 @@ func (in *Injector) Step(process core.Process, name string, fn func() error) (er
 		if err == nil {
 			in.mu.Lock()
 			defer in.mu.Unlock()
-			cl.history.succeed(fakekafka.External, name, 1)
+			cl.history.succeed(success{api: fakekafka.External, name: name, content: call.Content, records: 1})
 		}
 	}()
 	if in.inFinalShutdown(cl) {
@@ -33,7 +32,7 @@ func (in *Injector) Step(process core.Process, name string, fn func() error) (er
 	}
 	in.beforeDataStep(cl)
 	in.mu.Lock()
-	r := in.newRequest(cl, []schedule.Step{in.namer.count(cl, fakekafka.External, name)})
+	r := in.newCall(cl, name, call)
 	in.record(r, "")
 	in.mu.Unlock()
 	defer in.finish(r)

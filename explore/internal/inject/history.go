@@ -31,6 +31,7 @@ type span struct {
 type success struct {
 	api     fakekafka.API
 	name    string // of an External step
+	content uint32 // 0 if it is unknown
 	records int
 	at      int
 }
@@ -48,9 +49,9 @@ func (h *history) end(s *span, failed bool) {
 	}
 }
 
-func (h *history) succeed(api fakekafka.API, name string, records int) {
-	if len(h.successes) < schedule.MaxSteps {
-		h.successes = append(h.successes, success{api, name, records, len(h.commits)})
+func (h *history) succeed(s success) {
+	if s.at = len(h.commits); len(h.successes) < schedule.MaxSteps {
+		h.successes = append(h.successes, s)
 	}
 }
 
@@ -77,16 +78,20 @@ func (h *history) nextCommit() <-chan struct{} {
 // untilRetry returns the commits between the start of a failed effect and its retry, or nil if the
 // incarnation did not retry it.
 //
-// Any later success with the same name may be the retry. So a commit after the first of them is
-// doubtful, unless it is ahead of the effects: the incarnation had committed a larger share of its
-// records than it had completed of those effects.
-func (h *history) untilRetry(s *span, effect schedule.Step) []schedule.Commit {
+// If one later success has the effect's content, it is the retry. Otherwise any with the same name
+// may be. So a commit after the first of them is doubtful, unless it is ahead of the effects: the
+// incarnation had committed a larger share of its records than it had completed of those effects.
+func (h *history) untilRetry(s *span, effect *schedule.Visit) []schedule.Commit {
 	other := func(o success) bool {
 		return o.api != effect.API || o.api == fakekafka.External && o.name != effect.Resource
 	}
 	retries := slices.DeleteFunc(slices.Clone(h.successes[s.earlier:]), other)
 	if len(retries) == 0 {
 		return nil
+	}
+	same := slices.DeleteFunc(slices.Clone(retries), func(o success) bool { return o.content != effect.Call.Content })
+	if len(same) == 1 && effect.Call.Content != 0 {
+		retries = same
 	}
 	all := slices.DeleteFunc(slices.Clone(h.successes), other)
 	var done, total int64
@@ -121,7 +126,7 @@ func (in *Injector) overtakenVisits() []schedule.Visit {
 			case s.ended < 0:
 				v.OvertakenBy = slices.Clip(h.commits[s.began:])
 			case s.failed && (retried < maxRetried || in.fired.HasStep(v.Step)):
-				v.OvertakenBy = h.untilRetry(s, v.Step)
+				v.OvertakenBy = h.untilRetry(s, v)
 				retried++
 			default:
 				v.OvertakenBy = slices.Clip(h.commits[s.began:s.ended])

@@ -8,6 +8,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/explore/internal/plan"
 	"github.com/fakekafka/fakekafka/explore/internal/schedule"
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/run/bubble"
@@ -30,6 +31,7 @@ type Injector struct {
 	latest        map[string]*client
 	requests      map[uint64]*request            // by call ID: steps that await their response
 	rejected      map[uint64]fakekafka.ErrorCode // by call ID
+	calls         calls
 	progress      progress
 	crashes       map[uint64]*request // by call ID: the commits after which a CrashAtProgress is due
 	visits        []schedule.Visit
@@ -73,6 +75,7 @@ func newInjector(p *Config, t *recorder) *Injector {
 		latest:   map[string]*client{},
 		requests: map[uint64]*request{},
 		rejected: map[uint64]fakekafka.ErrorCode{},
+		calls:    calls{seen: map[string]plan.Calls{}, counts: map[sameCall]int{}, lanes: map[laneOf]uint64{}, varied: map[string]bool{}},
 		crashes:  map[uint64]*request{},
 		progress: progress{marks: map[partitionOf]int64{}, records: map[schedule.Step]int{}},
 		adapted:  map[string]bool{},
@@ -157,7 +160,7 @@ func (in *Injector) after(c *fakekafka.Call) {
 	in.namer.learn(c, cl)
 	r := in.requests[c.ID]
 	if req, ok := c.Request.(*kmsg.ProduceRequest); ok && in.rejected[c.ID] == 0 && (r == nil || !r.failed && !r.fault.Kind.LosesResponse()) {
-		cl.history.succeed(fakekafka.Produce, "", recordsIn(req))
+		cl.history.succeed(success{api: fakekafka.Produce, records: recordsIn(req)})
 	}
 	delete(in.requests, c.ID)
 	delete(in.rejected, c.ID)
@@ -195,7 +198,7 @@ func (in *Injector) requestStep(c *fakekafka.Call, cl *client, advances bool) *r
 	if len(steps) == 0 {
 		return nil
 	}
-	r := in.newRequest(cl, steps)
+	r := in.newRequest(cl, steps, schedule.Call{})
 	r.call, r.Advances = c, advances
 	if topics {
 		r.Topic, r.Replicated = r.Resource, in.isReplicated(r.Resource)
@@ -207,13 +210,13 @@ func (in *Injector) requestStep(c *fakekafka.Call, cl *client, advances bool) *r
 
 // newRequest returns the request for one of the steps: the one with a fault, or else the first.
 // The caller holds mu.
-func (in *Injector) newRequest(cl *client, steps []schedule.Step) *request {
+func (in *Injector) newRequest(cl *client, steps []schedule.Step, call schedule.Call) *request {
 	r := &request{client: cl, line: -1, Visit: schedule.Visit{
-		Step: steps[0], Group: cl.group, Share: cl.share, Transactional: cl.transactional,
+		Step: steps[0], Call: call, Group: cl.group, Share: cl.share, Transactional: cl.transactional,
 		FetchSession: cl.fetchSession, SeveralBrokers: in.Brokers > 1, Recovering: len(in.fired) > 0,
 	}}
 	for i, f := range in.pending {
-		if f = in.forClient(f, cl); f.Kind != schedule.CrashAtProgress && slices.Contains(steps, f.Step) {
+		if f = in.forCall(in.forClient(f, cl), r.Visit); f.Kind != schedule.CrashAtProgress && slices.Contains(steps, f.Step) {
 			r.fault, r.Step, in.pending = f, f.Step, slices.Delete(in.pending, i, i+1)
 			break
 		}

@@ -64,6 +64,7 @@ func (in *Injector) result() Result {
 func (in *Injector) observed() plan.Baseline {
 	b := plan.Baseline{
 		Members: map[plan.Membership]int{}, Groups: map[string]string{}, Processes: len(in.latest), Starts: len(in.clients),
+		Calls:       in.calls.snapshot(),
 		ShortTimers: true, Took: in.took, Exclusive: in.exclusive,
 	}
 	for p, cl := range in.clients {

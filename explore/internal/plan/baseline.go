@@ -6,6 +6,7 @@ import "time"
 type Baseline struct {
 	Members     map[Membership]int // how many members each process had
 	Groups      map[string]string  // by process
+	Calls       map[string]Calls   // by the name of an External step
 	Starts      int                // of all processes
 	Processes   int
 	ShortTimers bool          // every process uses an adapter

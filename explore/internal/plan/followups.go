@@ -57,12 +57,18 @@ func (c *Options) FollowUps(fired schedule.Schedule, visits []schedule.Visit) (u
 	return urgent, append(c.failedRetry(f, visits), others...)
 }
 
-// failedRetry returns the schedule in which the next step with the same name has the same fault.
+// failedRetry returns the schedule in which the retry has the same fault. The retry is the next step
+// with the same name, and with the same content if the fault names that.
 func (c *Options) failedRetry(f schedule.Fault, visits []schedule.Visit) []schedule.Schedule {
-	retry := f.Step
-	retry.Occurrence++
-	if f.Kind.Spec().Retried && slices.ContainsFunc(visits, func(v schedule.Visit) bool { return v.Step == retry && c.allows(f.Kind, v) }) {
-		return []schedule.Schedule{{f, {Kind: f.Kind, Step: retry}}}
+	for _, v := range visits {
+		retry := f
+		if retry.Step.Occurrence++; f.Call.Nth > 0 {
+			retry.Step.Occurrence = v.Occurrence
+			retry.Call.Nth++
+		}
+		if f.Kind.Spec().Retried && v.Step == retry.Step && (f.Call.Nth == 0 || v.Call == retry.Call) && c.allows(f.Kind, v) {
+			return []schedule.Schedule{{f, retry}}
+		}
 	}
 	return nil
 }

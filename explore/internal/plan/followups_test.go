@@ -75,3 +75,16 @@ func TestLaterCrashesNeedPermissionToCrash(t *testing.T) {
 	urgent, _ = added(Options{Filter: notSecond}, schedule.Outage, overtaken(3))
 	require.Equal(t, "[crash-after:w/OffsetCommit#1 crash-at-progress:w/OffsetCommit#30]", fmt.Sprint(urgent))
 }
+
+func TestRetryOfACallHasItsContent(t *testing.T) {
+	var visits []schedule.Visit
+	for i, call := range []schedule.Call{{Content: 1, Nth: 1}, {Content: 2, Nth: 1}, {Content: 1, Nth: 2}} {
+		visits = append(visits, schedule.Visit{Step: schedule.Step{Process: "w", API: fakekafka.External, Occurrence: i + 1}, Call: call})
+	}
+	o := Options{Faults: schedule.Defaults()}
+	for call, want := range map[schedule.Call]string{{}: "drop-connection:w/External#2", visits[0].Call: "drop-connection:w/External#3@000001.2"} {
+		_, others := o.FollowUps(schedule.Schedule{{Kind: schedule.DropConnection, Step: visits[0].Step, Call: call}}, visits)
+		require.Len(t, others, 1)
+		require.Equal(t, want, others[0][1].String())
+	}
+}

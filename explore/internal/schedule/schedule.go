@@ -57,10 +57,11 @@ func (s Step) Phrase() string {
 type Fault struct {
 	Kind Kind
 	Step Step
+	Call Call // if it is not zero, it selects the call, and Step.Occurrence is only the fallback
 }
 
-// String returns the fault as KIND:STEP.
-func (f Fault) String() string { return string(f.Kind) + ":" + f.Step.String() }
+// String returns the fault as KIND:STEP, followed by its call if it has one.
+func (f Fault) String() string { return string(f.Kind) + ":" + f.Step.String() + f.Call.String() }
 
 // Describe returns a sentence such as "worker crashed after its 2nd OffsetCommit (billing)".
 func (f Fault) Describe() string {
@@ -131,6 +132,7 @@ func Parse(text string) (Schedule, error) {
 func parseFault(text string) (f Fault, err error) {
 	kind, rest, _ := strings.Cut(text, ":")
 	rest, occurrence, _ := strings.Cut(rest, "#")
+	occurrence, call, hasCall := strings.Cut(occurrence, "@")
 	process, rest, _ := strings.Cut(rest, "/")
 	api, resource, _ := strings.Cut(rest, "/")
 	f.Step.Occurrence, err = strconv.Atoi(occurrence)
@@ -139,6 +141,12 @@ func parseFault(text string) (f Fault, err error) {
 	}
 	if f.Kind = Kind(kind); f.Kind.Spec() == nil {
 		return f, f.Kind.Validate()
+	}
+	if hasCall {
+		var ok bool
+		if f.Call, ok = ParseCall("@" + call); !ok || api != fakekafka.External.String() {
+			return f, errors.New("only an External step can end with @, and six hexadecimal digits must follow it, such as #2@3fa9c1")
+		}
 	}
 	if f.Step.Process, err = url.QueryUnescape(process); err != nil {
 		return f, err

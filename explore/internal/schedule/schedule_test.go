@@ -11,7 +11,10 @@ import (
 
 func TestScheduleRoundTripsAnyName(t *testing.T) {
 	for _, name := range []string{"worker", "a/b#1,c:d", "it's $(x)\n", "ü %2F+", "\xff"} {
-		want := Schedule{{CrashAfter, Step{name, fakekafka.OffsetCommit, name, 2}}, {Delay, Step{name, fakekafka.EndTxn, "", 1}}}
+		want := Schedule{
+			{CrashAfter, Step{name, fakekafka.OffsetCommit, name, 2}, Call{}}, {Delay, Step{name, fakekafka.EndTxn, "", 1}, Call{}},
+			{Stall, Step{name, fakekafka.External, name, 1}, Call{1, 1}}, {Hold, Step{name, fakekafka.External, name, 3}, Call{0xffffff, 2}},
+		}
 		got, err := Parse(want.String())
 		require.NoError(t, err)
 		require.Equal(t, want, got)
@@ -23,6 +26,8 @@ func TestInvalidSchedules(t *testing.T) {
 	for _, text := range []string{
 		"", "delay", "delay:w/Fetch", "delay:w/Fetch#0", "delay:/Fetch#1", "delay:w/Fetchh#1", "x:w/Fetch#1",
 		"delay:%/Fetch#1", "delay:w/Fetch#1,", "delay:w/Fetch#1,evict:w/Fetch#1", strings.Repeat("x", 1<<20),
+		"delay:w/Fetch#1@3fa9c1", "delay:w/External/a#1@", "delay:w/External/a#1@3fa9", "delay:w/External/a#1@000000",
+		"delay:w/External/a#1@3fa9c1.0", "delay:w/External/a#1@3fa9c1.99999999999999999999",
 	} {
 		_, err := Parse(text)
 		require.Error(t, err, text)

@@ -1,0 +1,38 @@
+package core
+
+// Call tells a search which call an External step is, among those with its name.
+type Call struct {
+	Content uint32 // a hash of at most [ContentBits] bits, or 0 if the content is unknown
+	Lane    uint64 // the goroutine or connection; the calls of one lane have a fixed order
+}
+
+// ContentBits is small, so that a report reveals little about the content.
+const ContentBits = 24
+
+// ProcessHandle is embedded in *fakekafka.Process. It is zero outside a search.
+type ProcessHandle struct{ step *stepFunc } // a pointer keeps a Process comparable
+
+type stepFunc = func(name string, call Call, fn func() error) error
+
+// NewProcessHandle returns the handle of a process in a search.
+func NewProcessHandle(step stepFunc) ProcessHandle { return ProcessHandle{&step} }
+
+func (h *ProcessHandle) coreStep() *stepFunc { return h.step }
+
+type processHolder interface{ coreStep() *stepFunc }
+
+type stepper interface {
+	processHolder
+	Step(name string, fn func() error) error
+}
+
+// InRun reports whether a search watches the steps of a process.
+func InRun(p processHolder) bool { return p.coreStep() != nil }
+
+// Step is fakekafka.Process.Step with a description of the call.
+func Step(p stepper, name string, call Call, fn func() error) error {
+	if InRun(p) {
+		return (*p.coreStep())(name, call, fn)
+	}
+	return p.Step(name, fn)
+}
