@@ -59,7 +59,8 @@ func (s Scenario) withDefaults(inMemory, bubble bool, brokers int) *config {
 	c.timing = plan.Timing{Delay: s.Delay, StallLimit: s.StallLimit, OutageLimit: s.OutageLimit, InMemory: inMemory, Bubble: bubble}.WithDefaults()
 	c.planner = plan.Options{
 		Faults: convert(c.Faults, Kind.internal), MaxFaults: c.MaxFaults, Combinations: c.Combinations, Seed: c.Seed, Brokers: brokers, Bubble: bubble,
-		Ordered: slices.ContainsFunc(s.Promises, func(p Promise) bool { return p.Guarantee == OrderPerKey }),
+		Ordered:  slices.ContainsFunc(s.Promises, func(p Promise) bool { return p.Guarantee == OrderPerKey }),
+		Promised: convert(s.Promises, func(p Promise) string { return p.Topic }),
 	}
 	if s.Filter != nil {
 		c.planner.Filter = func(f schedule.Fault) bool { return s.Filter(publicFault(f)) }

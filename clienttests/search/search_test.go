@@ -99,12 +99,15 @@ var abandonsItsBatch = batches(func(ctx context.Context, p *fakekafka.Process, c
 
 func TestCoreFindsEachLoss(t *testing.T) {
 	bubble := fakekafka.InMemoryNetwork()
+	onlyRetriable := relay(ignoresErrors, bubble)
+	onlyRetriable.Filter = func(f explore.Fault) bool { return f.Kind != explore.PermanentError }
 	for _, c := range []struct {
 		scenario explore.Scenario
 		schedule string
 	}{
 		{relay(marksFirst, bubble), "stall:worker/Produce/out#1"},
-		{relay(ignoresErrors, bubble), "outage:worker/Produce/out#1"},
+		{relay(ignoresErrors, bubble), "permanent-error:worker/Produce/out#1"},
+		{onlyRetriable, "outage:worker/Produce/out#1"},
 		{relay(abandonsItsBatch, bubble), "restart:worker/Produce/out#1"},
 	} {
 		t.Run("", func(t *testing.T) {
