@@ -74,6 +74,7 @@ func (w *Watcher) Begin(in *inject.Injector) {
 		}
 	})
 	k.On(fakekafka.Produce).Optional().Before(w.released)
+	in.OnDisconnect(w.released) // the client may react before the hooks go on
 	in.OnFailure(w.noteFailure)
 	in.OnEnd(func(failed bool) {
 		if failed || w.clean == nil {
@@ -175,7 +176,7 @@ func (w *Watcher) arrived(c *fakekafka.Call) {
 func (w *Watcher) released(c *fakekafka.Call) {
 	w.record(c.Process, func(int) {
 		for _, e := range w.producing[c.ID] {
-			e.end, e.failed = w.now, true
+			e.end, e.failed = min(e.end, w.now), true
 		}
 	})
 }

@@ -37,9 +37,13 @@ func (in *Injector) disconnect(r *request) bool {
 	in.mu.Lock()
 	r.failed = true
 	in.mu.Unlock()
-	if r.call != nil {
-		r.call.Disconnect()
+	if r.call == nil {
+		return true
 	}
+	if in.onDisconnect != nil {
+		in.onDisconnect(r.call)
+	}
+	r.call.Disconnect()
 	return true
 }
 

@@ -25,6 +25,8 @@ type Injector struct {
 	clock    waitClock
 	timedOut atomic.Bool // a wait reached its limit
 
+	onDisconnect func(*fakekafka.Call) // may be nil
+
 	mu            sync.Mutex
 	namer         namer
 	clients       map[*fakekafka.Process]*client
