@@ -40,16 +40,17 @@ type Scenario struct {
 	// the usual auto-commit interval, and 150 milliseconds over TCP.
 	Delay time.Duration
 
-	// StallLimit is how long a [Stall] waits for a commit. The default is 6 seconds, which exceeds
-	// the usual auto-commit interval. If every process uses an adapter over TCP, the core then tries
-	// a shorter stall first.
+	// StallLimit is how long a [Stall] waits for a commit. The default is 6 seconds, or longer than the
+	// commit interval of the run without faults. If every process uses an adapter over TCP, the core
+	// then tries a shorter stall first.
 	StallLimit time.Duration
 	// OutageLimit is how long an outage waits for the application to react. The default is 6 minutes
-	// in a bubble and 35 seconds over TCP, where the core then has only a short outage.
+	// in a bubble and 35 seconds over TCP, or longer than two commit intervals. Over TCP, the core then
+	// also tries a shorter outage.
 	OutageLimit time.Duration
 
 	// CoreOnly ends the search after its core: one fault of each class at the first occurrence of
-	// each side effect and commit.
+	// each side effect and commit, at its full length if the application outlasts a shorter one.
 	CoreOnly bool
 	// MaxRuns stops the search after this many runs. The default is no limit. Runs that shrink and
 	// confirm a failure may exceed it.
@@ -63,6 +64,6 @@ type Scenario struct {
 	// in a bubble and 2 minutes over TCP. The time spent in faults does not count.
 	RunTimeout time.Duration
 	// Parallel is how many runs execute at once, at most 1024. The default is 1, because runs may
-	// share a database.
+	// share a database. A failure is replayed with no other run beside it.
 	Parallel int
 }
