@@ -69,7 +69,7 @@ func (s *search) dispatch(q *queue) {
 	var failed []finished
 	for !q.empty() || f.all > 0 || len(failed) > 0 {
 		var due <-chan time.Time
-		switch wait := time.Until(s.pace.next); {
+		switch wait := s.delay(); {
 		case len(failed) > 0 && f.all == 0:
 			slices.SortFunc(failed, func(a, b finished) int { return cmp.Compare(a.number, b.number) })
 			for _, one := range failed {

@@ -34,6 +34,9 @@ func (s *search) execute(ctx context.Context, c *config, faults schedule.Schedul
 		Brokers: c.planner.Brokers, InMemory: c.timing.InMemory, Bubble: c.bubble, Parallel: c.Parallel > 1,
 		Chart: c.HTMLReport != "", RunTimeout: c.RunTimeout, Recovery: c.recovery,
 	}
+	if s.pace.automatic {
+		run.Begin = append(run.Begin, s.track)
+	}
 	res.Result = run.Execute(ctx, s.t)
 	res.realTime = time.Since(began)
 	if res.Failure != nil || s.clean == nil && len(faults) == 0 {

@@ -2,11 +2,14 @@ package explore
 
 import (
 	"fmt"
+	"maps"
 	"runtime"
+	"slices"
 	"strings"
 	"sync"
 	"time"
 
+	"github.com/fakekafka/fakekafka/explore/internal/inject"
 	"github.com/fakekafka/fakekafka/explore/internal/plan"
 )
 
@@ -22,6 +25,38 @@ type pace struct {
 	next      time.Time     // of the next start
 	stalls    int           // beside other runs, and not alone
 	startOver bool          // the results so far are void
+}
+
+// delay returns how long the next run should wait before it starts beside others. The gap suits an idle
+// machine. On a busy one, the run also waits while each core has a process that is starting.
+func (s *search) delay() time.Duration {
+	if wait := time.Until(s.pace.next); wait > 0 || !s.pace.automatic {
+		return wait
+	}
+	const slowest, recheck = 10, 50 * time.Millisecond // a slower start probably hangs
+	s.mu.Lock()
+	live := slices.Collect(maps.Keys(s.live))
+	s.mu.Unlock()
+	starting := 0
+	for _, in := range live {
+		starting += in.Starting(slowest * s.baseline.Startup)
+	}
+	if starting >= runtime.GOMAXPROCS(0) {
+		return recheck
+	}
+	return 0
+}
+
+// track keeps a run in s.live until it ends.
+func (s *search) track(in *inject.Injector) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.live[in] = true
+	in.OnEnd(func(bool) {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		delete(s.live, in)
+	})
 }
 
 // trySimultaneous checks that two runs without faults can execute at once, and then lets the search

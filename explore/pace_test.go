@@ -3,12 +3,15 @@ package explore
 import (
 	"context"
 	"errors"
+	"fmt"
+	"runtime"
 	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/fakekafka/fakekafka/explore/internal/plan"
 	"github.com/fakekafka/fakekafka/explore/internal/report"
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/concurrent"
@@ -141,4 +144,33 @@ func TestSlowJobsComeFirstOnlyOnRequest(t *testing.T) {
 	}
 	require.Equal(t, []int{1, 0, 3, 2}, []int{q.take(false).tier, q.take(true).tier, q.take(false).tier, q.take(false).tier})
 	require.True(t, q.empty())
+}
+
+func TestNoRunStartsWhileEachCoreHasAStartingProcess(t *testing.T) {
+	t.Parallel()
+	var s *search
+	var delays []bool
+	s = newSearch(command{T: t}, Scenario{Test: func(t testing.TB, k *fakekafka.Cluster) {
+		ready := make(chan struct{})
+		var apps []*fakekafka.App
+		for i := range runtime.GOMAXPROCS(0) {
+			running := make(chan struct{})
+			delays = []bool{s.delay() > 0}
+			apps = append(apps, k.Go(fmt.Sprint("job", i), func(_ context.Context, p *fakekafka.Process) error {
+				close(running)
+				<-ready
+				return p.Step("a", func() error { return nil })
+			}))
+			<-running
+		}
+		delays = append(delays, s.delay() > 0)
+		close(ready)
+		apps[0].AwaitExit(t)
+		delays = append(delays, s.delay() > 0)
+	}})
+	defer s.cancel()
+	s.pace.automatic, s.baseline.Startup = true, time.Hour
+	require.Nil(t, s.run(nil, plan.Effort{}).Failure)
+	require.Equal(t, []bool{false, true, false}, delays)
+	require.Empty(t, s.live)
 }

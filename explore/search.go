@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/explore/internal/cause"
+	"github.com/fakekafka/fakekafka/explore/internal/inject"
 	"github.com/fakekafka/fakekafka/explore/internal/judge"
 	"github.com/fakekafka/fakekafka/explore/internal/plan"
 	"github.com/fakekafka/fakekafka/explore/internal/report"
@@ -41,9 +42,10 @@ type search struct {
 	tried     map[uint64]outcome   // by hash of the schedule
 	outlasted map[uint64]outlasted // by hash of the schedule
 	confirmed int
-	spare     int    // runs that do not count against MaxRuns
-	starting  int    // jobs whose first run Report.Runs does not count yet
-	halted    string // why no run at all may start
+	spare     int                       // runs that do not count against MaxRuns
+	starting  int                       // jobs whose first run Report.Runs does not count yet
+	live      map[*inject.Injector]bool // the runs in progress, if the pace is automatic
+	halted    string                    // why no run at all may start
 	freezes   freezes
 	slowest   time.Duration // of the runs that passed, on their own clocks
 	hold      time.Duration // see plan.Effort.Hold
@@ -62,6 +64,7 @@ func newSearch(t core.Caller, scenario Scenario) *search {
 		t.Fatalf("explore: InMemoryNetwork() needs a *testing.T for its synctest bubbles, not a %T", t)
 	}
 	s := &search{config: c, t: t, began: time.Now(), logged: time.Now(), tried: map[uint64]outcome{}, outlasted: map[uint64]outlasted{}}
+	s.live = map[*inject.Injector]bool{}
 	s.console, _ = t.(core.Console)
 	s.ctx, s.cancel = contextOf(t)
 	s.judge = judge.New(convert(c.Promises, Promise.internal), s.setting)

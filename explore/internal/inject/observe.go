@@ -114,3 +114,16 @@ func (in *Injector) Mark() (forget func()) {
 		in.visits = slices.Clone(in.visits[:n])
 	}
 }
+
+// Starting returns how many processes have started within some time and have yet to make a step. It
+// must not be called for a run in a bubble.
+func (in *Injector) Starting(within time.Duration) (n int) {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	for _, cl := range in.latest {
+		if cl.firstStep.IsZero() && !cl.ended() && time.Since(cl.started) < within {
+			n++
+		}
+	}
+	return n
+}
