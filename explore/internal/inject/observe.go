@@ -112,6 +112,9 @@ func (in *Injector) Mark() (forget func()) {
 		in.mu.Lock()
 		defer in.mu.Unlock()
 		in.visits = slices.Clone(in.visits[:n])
+		for _, cl := range in.clients {
+			cl.history.spans = slices.DeleteFunc(cl.history.spans, func(s *span) bool { return s.visit >= n })
+		}
 	}
 }
 
