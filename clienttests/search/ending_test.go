@@ -111,3 +111,25 @@ func TestRunEndsWithoutACommitOfTheChangelog(t *testing.T) {
 	require.Empty(t, r.NotFired)
 	require.Contains(t, r.String(), "the application never commits changelog")
 }
+
+// The run of a correct application must end when it has caught up, and not at the limit.
+func requireEndByLag(t *testing.T, s explore.Scenario) {
+	r := explore.Search(t, at(s, fakekafka.Produce))
+	require.Empty(t, r.Failures)
+	require.Positive(t, r.Passed)
+	require.NotContains(t, r.String(), "ended by")
+}
+
+func TestRunEndsAfterANameIsUsedAgain(t *testing.T) {
+	t.Parallel()
+	s := unattended(explore.AtLeastOnce, nil)
+	s.Test = func(t testing.TB, k *fakekafka.Cluster) {
+		k.Topic("in").Produce(fakekafka.V("1"))
+		old := k.Go("worker", correct)
+		k.Group("g").AwaitLag(t, 0)
+		old.Stop()
+		k.Topic("in").Produce(fakekafka.V("2"))
+		k.Go("worker", correct)
+	}
+	requireEndByLag(t, s)
+}

@@ -51,7 +51,8 @@ func (t *traffic) request(call *fakekafka.Call) {
 	defer t.mu.Unlock()
 	c := t.consumers[call.Process.Name()]
 	switch {
-	case c == nil || c.process.Incarnation() < call.Process.Incarnation():
+	// An application that takes the name of one that has ended counts its incarnations from 1 again.
+	case c == nil || c.process.Incarnation() < call.Process.Incarnation() || ended(c.process) && !ended(call.Process):
 		next := &consumer{process: call.Process, groups: map[string]bool{}, offsets: map[partition]int64{}}
 		c, t.consumers[call.Process.Name()] = next, next
 	case c.process != call.Process:
@@ -79,6 +80,8 @@ func (t *traffic) request(call *fakekafka.Call) {
 		}
 	}
 }
+
+func ended(p *fakekafka.Process) bool { return p.Context().Err() != nil }
 
 func (t *traffic) response(call *fakekafka.Call) {
 	if call.Process == nil || !hasRecords(call.Response) && call.API != fakekafka.SyncGroup {
