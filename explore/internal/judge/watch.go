@@ -72,10 +72,7 @@ func (w *watch) poll() bool {
 	behind := w.awaitIdle()
 	w.usage = w.traffic.usage(w.processes)
 	w.lags = w.readLags()
-	w.starting = slices.ContainsFunc(w.in.Running(), func(c core.Controls) bool {
-		p := c.App.(*fakekafka.App).Process()
-		return w.pace.consumers[p.Name()] && (!slices.Contains(w.processes, p) || !w.usage.consuming[p.Name()] || p.Context().Err() != nil)
-	})
+	w.starting = w.missingConsumers() > 0
 	w.now = w.in.Elapsed()
 	// Requests come and go, so an idle cluster counts as idle until the next activity.
 	before := w.state
@@ -86,6 +83,21 @@ func (w *watch) poll() bool {
 		concurrent.ClosedWithin(w.in.Done(), w.pause)
 	}
 	return !concurrent.Closed(w.in.Done())
+}
+
+// missingConsumers counts the consumers of the first run that have yet to begin. A process that did not
+// consume in that run replaces one of them, as a standby does.
+func (w *watch) missingConsumers() (n int) {
+	for _, c := range w.in.Running() {
+		p := c.App.(*fakekafka.App).Process()
+		if w.pace.consumers[p.Name()] {
+			n++
+		}
+		if slices.Contains(w.processes, p) && w.usage.consuming[p.Name()] && !ended(p) {
+			n--
+		}
+	}
+	return n
 }
 
 func (w *watch) awaitIdle() error {
