@@ -108,6 +108,10 @@ func TestExploreWithOffsetsOutsideKafka(t *testing.T) {
 		t.Parallel()
 		explores(t, "-wait-limit 3s "+flags, relayCommand("-no-commit", "."), 2, "did not catch up", "has a lag of 2")
 	})
+	t.Run("commit timer above the limit", func(t *testing.T) {
+		t.Parallel()
+		explores(t, "-wait-limit 6s "+flags, relayCommand("-no-commit", ".", "-commit-at-exit"), 2, "committed only when it was stopped")
+	})
 }
 
 func TestExploreWithLastPerKey(t *testing.T) {

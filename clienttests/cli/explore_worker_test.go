@@ -27,7 +27,7 @@ import (
 type relay struct {
 	brokers, protocol, password, url string
 	commitFirst, job, stamp, outbox  bool
-	earliest                         bool
+	earliest, commitAtExit           bool
 	noCommit, registry, offsets      string
 	exitAt                           int
 	fetched                          chan struct{} // receives after a Fetch
@@ -52,6 +52,7 @@ func worker(args []string) int {
 	fs.StringVar(&r.registry, "registry", "", "skip a record if this schema registry does not return schema 1")
 	fs.BoolVar(&r.commitFirst, "commit-first", false, "commit before producing")
 	fs.BoolVar(&r.earliest, "earliest", false, "start at the first record if the group has no commit")
+	fs.BoolVar(&r.commitAtExit, "commit-at-exit", false, "also commit after SIGTERM")
 	fs.BoolVar(&r.job, "job", false, "exit after one record")
 	fs.BoolVar(&r.stamp, "stamp", false, "add the process ID to each value")
 	fs.BoolVar(&r.outbox, "outbox", false, "when the file go exists in the run's directory, create the file done")
@@ -130,6 +131,9 @@ func (r *relay) run(ctx context.Context) error {
 		if err := r.handle(cl, records); err != nil {
 			return err
 		}
+	}
+	if r.commitAtExit {
+		return cl.CommitUncommittedOffsets(context.Background())
 	}
 	return nil
 }

@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"errors"
 	"slices"
 	"time"
 
@@ -59,15 +60,19 @@ func (w *watch) mayStoreOffsetsElsewhere() bool {
 }
 
 // tryRestart tells workers that keep their offsets elsewhere from those that are stuck or never store
-// any. Only the former write nothing more after a restart. Its steps are not part of the run.
+// any. Only the former write nothing more after a restart. A worker that commits when it stops may have
+// a commit timer that no fault would outlast. The steps of the restart are not part of the run.
 func (w *watch) tryRestart() ending {
 	w.forget = w.in.Mark()
-	behind, first := w.behind, w.pace
+	behind, first, lag := w.behind, w.pace, w.state.lag
 	w.pace.consumers = w.usage.consumers
 	w.workload.Restart()
 	written, restarted := w.written(), w.in.Elapsed()
 	for w.poll() {
 		switch {
+		case w.state.lag < lag && !w.neverCommitted():
+			w.behind = errors.New("it committed only when it was stopped; if it commits on a slower timer, raise " + w.setting("WaitLimit"))
+			return stalled
 		case w.state.written != written || w.now-restarted >= w.limit()+startupFactor*w.baseline().Startup:
 			w.behind = behind
 			return stalled
