@@ -65,7 +65,8 @@ const SecondInstance Kind = "second-instance"
 
 // PermanentError rejects a Produce, and the incarnation's later writes to that topic, with an error
 // that clients do not retry. The application may stop or park the records. The process is restarted
-// when it exits, even without an error, or after [Scenario].StallLimit.
+// when it exits, even without an error, or has not written to the topic for [Scenario].StallLimit.
+// One that keeps trying is restarted after [Scenario].OutageLimit.
 //
 // With all of [DefaultFaults], a search tries it on the topics that have a [Promise]. List it in
 // [Scenario].Faults to try it on every topic.

@@ -33,7 +33,7 @@ func (s *search) noteOutlasted(faults schedule.Schedule, res result) {
 	enough := max(s.timing.StallLimit, s.baseline.Outlasting())
 	for _, f := range res.Outlasted {
 		limit := res.limits.Of(f.Kind)
-		if outage := f.Kind.IsOutage(); outage && (!res.inBubble || s.timing.OwnOutage) || !outage && limit < enough {
+		if outage := f.Kind != schedule.Stall; outage && (!res.inBubble || s.timing.OwnOutage) || !outage && limit < enough {
 			o.outage, o.limit = outage, limit
 		}
 	}

@@ -58,9 +58,11 @@ func (s *search) tryCore(singles []schedule.Schedule) (all []harvest, frozen []s
 	long := func(faults schedule.Schedule) job {
 		return job{tier: report.Long, faults: faults, full: true, slow: true, passed: followUp}
 	}
+	// Most applications react to a permanent error at once.
+	waits := func(k schedule.Kind) bool { return beside && k != schedule.PermanentError }
 	started := make([]bool, len(singles))
 	for i, faults := range singles {
-		if k := faults[0].Kind; beside && short.Of(k) < full.Of(k) {
+		if k := faults[0].Kind; waits(k) && short.Of(k) < full.Of(k) {
 			started[i] = true
 			q.add(long(faults))
 		}
@@ -69,7 +71,7 @@ func (s *search) tryCore(singles []schedule.Schedule) (all []harvest, frozen []s
 	for i, faults := range singles {
 		j := s.single(report.Core, faults, &all[i])
 		reap := j.passed
-		j.slow = beside && short.Of(faults[0].Kind) > time.Second
+		j.slow = waits(faults[0].Kind) && short.Of(faults[0].Kind) > time.Second
 		j.passed = func(res result) {
 			reap(res)
 			followUp(res)

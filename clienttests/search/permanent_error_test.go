@@ -38,11 +38,30 @@ func trying(times int, giveUp func(context.Context, *kgo.Client, *kgo.Record, er
 // The client retries an outage for ever, so only a permanent error reaches this code.
 func TestPermanentErrorFindsADroppedRecord(t *testing.T) {
 	t.Parallel()
-	for _, times := range []int{1, 10} {
+	for _, times := range []int{1, 10, 200} { // 200 attempts take longer than StallLimit
 		s := relay(trying(times, func(context.Context, *kgo.Client, *kgo.Record, error) error { return nil }), fakekafka.InMemoryNetwork())
 		s.Faults = []explore.Kind{explore.PermanentError}
 		requireFinding(t, s, permanentError)
 	}
+}
+
+// With adapters, the first run of a fault is shorter than this worker's backoff.
+func TestPermanentErrorOutlastsABackoff(t *testing.T) {
+	t.Parallel()
+	s := relay(trying(1, func(ctx context.Context, cl *kgo.Client, r *kgo.Record, _ error) error {
+		if string(r.Value) == "1" {
+			time.Sleep(time.Second)
+		}
+		_ = cl.ProduceSync(context.WithoutCancel(ctx), &kgo.Record{Value: r.Value})
+		return nil
+	}))
+	s.Faults = []explore.Kind{explore.PermanentError}
+	start := s.Test
+	s.Test = func(t testing.TB, k *fakekafka.Cluster) {
+		start(t, k)
+		require.GreaterOrEqual(t, len(k.Topic("out").Records()), 3)
+	}
+	requireFinding(t, s, permanentError)
 }
 
 func TestWorkerMayStopAtAPermanentError(t *testing.T) {

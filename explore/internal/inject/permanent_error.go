@@ -2,6 +2,7 @@ package inject
 
 import (
 	"slices"
+	"time"
 
 	"github.com/fakekafka/fakekafka/explore/internal/schedule"
 	"github.com/fakekafka/fakekafka/fakekafka"
@@ -14,6 +15,7 @@ import (
 type permanentError struct {
 	fault    schedule.Fault
 	attempts int
+	last     time.Time // of the latest attempt
 	over     chan struct{}
 }
 
@@ -34,7 +36,7 @@ func (in *Injector) attachPermanentError(f schedule.Fault) {
 // rejectPermanently begins a permanent error, and acts as the operator who removes its cause and restarts
 // the process. An application may react by exiting with any status, or by ceasing to consume.
 func (in *Injector) rejectPermanently(r *request) bool {
-	cl, e := r.client, &permanentError{fault: r.fault, over: make(chan struct{})}
+	cl, e := r.client, &permanentError{fault: r.fault, last: time.Now(), over: make(chan struct{})}
 	in.mu.Lock()
 	cl.permanentErrors[r.Resource] = e
 	hasInput := slices.ContainsFunc(in.visits, func(v schedule.Visit) bool {
@@ -46,7 +48,7 @@ func (in *Injector) rejectPermanently(r *request) bool {
 		cl.RestartAtExit()
 	}
 	go func() {
-		expired := in.hold(cl, in.Limits.Stall, nil)
+		expired := in.outlastRetries(cl, e)
 		close(e.over)
 		if expired {
 			in.note(cl, "is restarted, and its writes are accepted again", false)
@@ -54,6 +56,32 @@ func (in *Injector) rejectPermanently(r *request) bool {
 		}
 	}()
 	return in.reject(r)
+}
+
+// outlastRetries waits until the application has stopped writing to the topic, because it may drop the
+// records after its last retry. It waits no longer than an outage, and reports false if the
+// incarnation or the test ends first.
+func (in *Injector) outlastRetries(cl *client, e *permanentError) bool {
+	longest := max(in.Limits.Outage, in.Limits.Stall)
+	for began := time.Now(); ; {
+		in.mu.Lock()
+		silence, group := time.Since(e.last), cl.group
+		in.mu.Unlock()
+		left := longest - time.Since(began)
+		switch {
+		case silence >= in.Limits.Backoff:
+			return true
+		case left <= 0:
+			if silence < in.Limits.Stall || group == "" || in.k.Group(group).Lag() > 0 {
+				in.mu.Lock()
+				in.outlasted = append(in.outlasted, e.fault)
+				in.mu.Unlock()
+			}
+			return true
+		case !in.hold(cl, min(in.Limits.Backoff-silence, left), nil):
+			return false
+		}
+	}
 }
 
 // failsPermanently reports whether a request writes to a topic that rejects it, and marks it for the rule.
@@ -66,7 +94,7 @@ func (in *Injector) failsPermanently(cl *client, c *fakekafka.Call) bool {
 	for _, topic := range topics {
 		if e := cl.permanentErrors[topic]; e != nil && !concurrent.Closed(e.over) {
 			in.rejected[c.ID] = e.fault.ErrorCode()
-			e.attempts++
+			e.attempts, e.last = e.attempts+1, time.Now()
 			attempts := e.attempts
 			in.mu.Unlock()
 			in.slowDown(cl, attempts, e.over)

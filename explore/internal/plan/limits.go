@@ -43,6 +43,7 @@ func (c Timing) WithDefaults() Timing {
 // Limits are the durations of the faults and waits of one run.
 type Limits struct {
 	Delay, Stall, Outage time.Duration
+	Backoff              time.Duration // for which a permanent error waits for the next attempt
 	Takeover             time.Duration // for which a process is held until another one commits
 	Shutdown             time.Duration // for which a step is held after its process was told to stop
 	Wait                 time.Duration // if not zero, it shortens the test's waits
@@ -72,6 +73,7 @@ func (c *Timing) Limits(e Effort, base *Baseline) Limits {
 	if !c.OwnOutage { // it ends with the second commit
 		l.Outage = max(l.Outage, 2*base.Outlasting())
 	}
+	l.Backoff = l.Stall
 	stall, outage := l.Stall, l.Outage
 	switch {
 	case c.Bubble:
@@ -94,19 +96,19 @@ func (c *Timing) Limits(e Effort, base *Baseline) Limits {
 		l.Outage = min(l.Outage, outage)
 	}
 	if e.Hold > 0 {
-		for _, d := range []*time.Duration{&l.Delay, &l.Stall, &l.Outage, &l.Takeover, &l.Shutdown} {
+		for _, d := range []*time.Duration{&l.Delay, &l.Stall, &l.Outage, &l.Backoff, &l.Takeover, &l.Shutdown} {
 			*d = min(*d, e.Hold)
 		}
 	}
 	return l
 }
 
-// Of returns the limit of a stall or an outage, and 0 for other kinds.
+// Of returns the limit of a stall, an outage or a permanent error, and 0 for other kinds.
 func (l Limits) Of(k schedule.Kind) time.Duration {
 	switch {
 	case k == schedule.Stall:
 		return l.Stall
-	case k.IsOutage():
+	case k.IsOutage() || k == schedule.PermanentError:
 		return l.Outage
 	}
 	return 0
