@@ -117,25 +117,26 @@ func (f *flags) exploreConfig(args []string, log *console.Log) (explorer.Config,
 // prepareRun starts the schema registry and loads the input. It also creates the topics of the
 // promises. It calls spread if it chooses the partitions of the input.
 func (f *flags) prepareRun(k *fakekafka.Cluster, promises []explore.Promise, spread func(topics []string, partitions int)) error {
+	var chosen layout
 	prepare := func() error {
 		if _, err := f.registry.start(k, f.registry.address(true)); err != nil || f.load.partitionsGiven {
 			return err
 		}
-		topics, partitions := f.load.spreadInput(k, slices.ContainsFunc(promises, needsOrder))
-		for _, name := range topics {
-			if _, err := (&topicLoad{partitions: partitions}).create(k.Topic(name)); err != nil {
+		chosen = f.load.spreadInput(k, slices.ContainsFunc(promises, needsOrder))
+		for _, name := range chosen.topics {
+			if _, err := (&topicLoad{partitions: chosen.partitions}).create(k.Topic(name)); err != nil {
 				return err
 			}
 		}
-		if len(topics) > 0 {
-			spread(topics, partitions)
+		if len(chosen.topics) > 0 {
+			spread(chosen.topics, chosen.partitions)
 		}
 		return nil
 	}
-	if err := f.load.appendTo(k, prepare); err != nil {
+	if err := f.load.appendTo(k, prepare, chosen.place); err != nil {
 		return err
 	}
-	return createTopics(k, promises, f.load.partitions)
+	return createTopics(k, promises, cmp.Or(chosen.partitions, f.load.partitions))
 }
 
 // needsOrder reports whether a promise depends on the order of the input.

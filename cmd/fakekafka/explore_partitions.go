@@ -1,23 +1,52 @@
 package main
 
 import (
+	"bytes"
 	"maps"
 	"slices"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/schemas"
+	"github.com/fakekafka/fakekafka/internal/text/jsonl"
 )
 
 // maxInputPartitions limits the partitions that explore chooses for an input topic. Each one adds
 // steps to the search.
 const maxInputPartitions = 8
 
+// layout is the partitions that explore has chosen.
+type layout struct {
+	topics     []string // none if the defaults stay
+	partitions int
+	dealt      bool // the keys take turns, because the partitioner would leave a partition empty
+}
+
+// place gives the records of a topic their partitions, if the partitioner is not to do it.
+func (l *layout) place(topic string, next recordSource) recordSource {
+	if !l.dealt || !slices.Contains(l.topics, topic) {
+		return next
+	}
+	partitions := map[string]int32{}
+	return func() (jsonl.Record, error) {
+		r, err := next()
+		if err == nil && r.Key != nil {
+			p, seen := partitions[string(r.Key)]
+			if !seen {
+				p = int32(len(partitions) % l.partitions)
+				partitions[string(r.Key)] = p
+			}
+			r.Partition = &p
+		}
+		return r, err
+	}
+}
+
 // spreadInput chooses the partitions of the input topics for which neither a flag nor a file does.
 // They all get the same number, so that a worker can join them. The partitioner places the records,
-// so the number is one at which it spreads their keys. spreadInput returns no topics if it keeps the
-// default. If ordered is set, records without a key stay in one partition.
-func (f *loadFlags) spreadInput(k *fakekafka.Cluster, ordered bool) (topics []string, partitions int) {
+// so the number is one at which it spreads their keys. If ordered is set, records without a key stay in one partition.
+func (f *loadFlags) spreadInput(k *fakekafka.Cluster, ordered bool) layout {
+	var topics []string
 	var given []int
 	for _, name := range slices.Sorted(maps.Keys(f.topics)) {
 		switch t, existing := f.topics[name], k.Topic(name).Partitions(); {
@@ -34,29 +63,36 @@ func (f *loadFlags) spreadInput(k *fakekafka.Cluster, ordered bool) (topics []st
 	for _, name := range topics {
 		u := f.usageOf(name, schemas.Encoder{Registry: core.Of(k).Registry()}.Pinned())
 		if ordered && u.keyless > 1 {
-			return nil, 0
+			return layout{}
 		}
 		usages = append(usages, u)
 	}
-	if partitions = bestCount(usages); len(given) > 0 {
+	partitions := bestCount(usages)
+	switch {
+	case len(given) > 0:
 		if partitions = given[0]; slices.Min(given) != slices.Max(given) {
-			return nil, 0
+			return layout{}
 		}
+	// With one input, nothing is joined with it, so any placement of its keys will do.
+	case len(usages) == 1 && !f.partitionerGiven && usages[0].severalKeys && usages[0].filled(partitions) < max(2, partitions):
+		return layout{topics, 2, true}
 	}
-	if partitions == 1 {
-		return nil, 0
+	if partitions == 1 || len(topics) == 0 {
+		return layout{}
 	}
-	return topics, partitions
+	return layout{topics: topics, partitions: partitions}
 }
 
 // usage describes where the records of a topic would go.
 type usage struct {
-	keyless int // these records take turns, starting at partition 0
+	severalKeys bool
+	keyless     int // these records take turns, starting at partition 0
 	// keyed[n][p] is set if partition p of n gets a record with a key.
 	keyed [maxInputPartitions + 1][maxInputPartitions]bool
 }
 
 func (f *loadFlags) usageOf(topic string, e schemas.Encoder) (u usage) {
+	var first []byte
 	records := f.topics[topic].records.Cursor()
 	for r, err := records.Next(); err == nil; r, err = records.Next() {
 		if !r.KeyForm.Binary {
@@ -66,6 +102,10 @@ func (f *loadFlags) usageOf(topic string, e schemas.Encoder) (u usage) {
 			u.keyless++
 			continue
 		}
+		if first == nil {
+			first = bytes.Clone(r.Key)
+		}
+		u.severalKeys = u.severalKeys || !bytes.Equal(first, r.Key)
 		for n := 2; n <= maxInputPartitions; n++ {
 			p, _ := f.partitioner.Partition(r.Key, int32(n))
 			u.keyed[n][p] = true

@@ -33,17 +33,19 @@ func TestExploreChoosesThePartitionsOfItsInput(t *testing.T) {
 	}
 	keyless, two := strings.Repeat(`{"key": null, "value": 1}`+"\n", 3), keys("21", "abc", "21")
 	for name, c := range map[string]struct{ flags, in, other, want string }{
-		"two keys":                {in: two, want: "in[2 1] out[0]"},
-		"keys that two would mix": {in: keys("21", longKey), want: "in[1 0 1] out[0]"},
+		"two keys":                {in: two, want: "in[2 1] out[0 0]"},
+		"keys that two would mix": {in: keys("21", longKey, "21"), want: "in[2 1] out[0 0]"},
+		"those with -partitioner": {flags: "-partitioner java", in: keys("21", longKey), want: "in[1 0 1] out[0 0 0]"},
+		"those in a join":         {in: keys("21", longKey), other: keys(longKey), want: "in[1 0 1] other[0 0 1] out[0 0 0]"},
 		"one key":                 {in: keys("21", "21"), want: "in[2] out[0]"},
-		"no keys":                 {in: keyless, want: "in[2 1] out[0]"},
+		"no keys":                 {in: keyless, want: "in[2 1] out[0 0]"},
 		"no keys, in order":       {flags: "-promise order-per-key", in: keyless, want: "in[3] out[0]"},
-		"keys, in order":          {flags: "-promise order-per-key", in: two, want: "in[2 1] out[0]"},
+		"keys, in order":          {flags: "-promise order-per-key", in: two, want: "in[2 1] out[0 0]"},
 		"-topic":                  {flags: "-topic in", in: two, want: "in[3] out[0]"},
 		"num.partitions":          {flags: "-config num.partitions=1", in: two, want: "in[3] out[0]"},
 		"partition in the file":   {in: two + `{"key": "abc", "value": 1, "partition": 0}`, want: "in[4] out[0]"},
-		"a join":                  {in: two, other: keys("abc"), want: "in[2 1] other[0 1] out[0]"},
-		"a join with a -topic":    {flags: "-topic other:3", in: two, other: keys(longKey), want: "in[3 0 0] other[0 0 1] out[0]"},
+		"a join":                  {in: two, other: keys("abc"), want: "in[2 1] other[0 1] out[0 0]"},
+		"a join with a -topic":    {flags: "-topic other:3", in: two, other: keys(longKey), want: "in[3 0 0] other[0 0 1] out[0 0 0]"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			args := strings.Fields("explore -out out " + c.flags)

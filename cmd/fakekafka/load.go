@@ -18,9 +18,10 @@ import (
 
 // loadFlags are the files of records to produce at startup.
 type loadFlags struct {
-	values      list
-	formats     list
-	partitioner partitioner.Partitioner
+	values           list
+	formats          list
+	partitioner      partitioner.Partitioner
+	partitionerGiven bool
 
 	// Set by read.
 	files           []loadFile
@@ -40,7 +41,10 @@ type topicLoad struct {
 func (f *loadFlags) register(fs *flag.FlagSet) {
 	fs.Var(&f.values, "load", "produce the records in a JSON `file`; TOPIC=FILE sets the topic (default: each record's \"topic\", or else the file's name); repeatable")
 	fs.Var(&f.formats, "load-format", "how -load reads ambiguous files, as comma-separated `words`: "+jsonl.FormatWords+"; FILE=WORDS sets it for one file; repeatable")
-	fs.Func("partitioner", "place the keys of -load and of the HTTP API as this `client` does: java (the default) or librdkafka", f.partitioner.Set)
+	fs.Func("partitioner", "place the keys of -load and of the HTTP API as this `client` does: java (the default) or librdkafka", func(name string) error {
+		f.partitionerGiven = true
+		return f.partitioner.Set(name)
+	})
 }
 
 // option returns the cluster's option for -partitioner.
@@ -94,10 +98,10 @@ func (f *loadFlags) apply(k *fakekafka.Cluster, dataDir string, startRegistry fu
 
 // appendTo produces the records after those that the topics already have. It changes nothing in f,
 // so the runs of a search can call it concurrently. It calls prepare when only the schema registry's
-// own topic has been loaded.
-func (f *loadFlags) appendTo(k *fakekafka.Cluster, prepare func() error) error {
+// own topic has been loaded. It loads what place makes of a topic's records.
+func (f *loadFlags) appendTo(k *fakekafka.Cluster, prepare func() error, place func(topic string, next recordSource) recordSource) error {
 	return f.each(k, prepare, func(t *topicLoad, topic *fakekafka.TopicHandle, _ fakekafka.TopicInfo) error {
-		return f.produce(topic, t.records.Len(), t.records.Cursor().Next)
+		return f.produce(topic, t.records.Len(), place(topic.Name(), t.records.Cursor().Next))
 	})
 }
 
@@ -144,8 +148,11 @@ func (t *topicLoad) create(topic *fakekafka.TopicHandle) (fakekafka.TopicInfo, e
 	return info, err
 }
 
+// recordSource returns the next record, or io.EOF.
+type recordSource = func() (jsonl.Record, error)
+
 // produce loads the count records that next returns.
-func (f *loadFlags) produce(topic *fakekafka.TopicHandle, count int, next func() (jsonl.Record, error)) error {
+func (f *loadFlags) produce(topic *fakekafka.TopicHandle, count int, next recordSource) error {
 	if count == 0 {
 		return nil
 	}
