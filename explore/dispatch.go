@@ -71,7 +71,10 @@ func (s *search) dispatch(q *queue) {
 		var due <-chan time.Time
 		switch wait := s.delay(); {
 		case len(failed) > 0 && f.all == 0:
-			slices.SortFunc(failed, func(a, b finished) int { return cmp.Compare(a.number, b.number) })
+			// The first of several equal failures is replayed, so it should be a short one.
+			slices.SortFunc(failed, func(a, b finished) int {
+				return cmp.Or(cmp.Compare(a.limits.Of(a.faults[0].Kind), b.limits.Of(b.faults[0].Kind)), cmp.Compare(a.number, b.number))
+			})
 			for _, one := range failed {
 				s.settleFailure(one)
 			}

@@ -109,8 +109,7 @@ func (s *search) disturbed(res result) string {
 
 func (s *search) fallBack(why string) {
 	s.Parallel, s.pace.automatic, s.pace.gap = 1, false, 0
-	s.report.Notes = append(s.report.Notes, "the search executed one run at a time, because "+why+
-		"; if the workers share a file or a port, give each run its own with {dir} or {run}")
+	s.report.Serial = why
 }
 
 // blameOthers handles a failure that occurred beside other runs and did not recur alone. Those runs

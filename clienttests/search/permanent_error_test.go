@@ -45,6 +45,31 @@ func TestPermanentErrorFindsADroppedRecord(t *testing.T) {
 	}
 }
 
+// The job reads its input from the start and commits nothing, so only its result tells a scheduler
+// to run it again.
+func TestJobWithoutOffsetsMustReportAPermanentError(t *testing.T) {
+	t.Parallel()
+	job := func(result func(error) error) explore.Scenario {
+		s := relay(nil, fakekafka.InMemoryNetwork())
+		s.Faults = []explore.Kind{explore.PermanentError}
+		s.Test = func(t testing.TB, k *fakekafka.Cluster) {
+			k.Topic("in").Produce(fakekafka.V("1"))
+			k.Go("worker", func(ctx context.Context, p *fakekafka.Process) error {
+				cl, err := kgo.NewClient(append(kgotest.Opts(p, "worker"), kgo.ConsumeTopics("in"))...)
+				if err != nil {
+					return err
+				}
+				defer cl.Close()
+				input := cl.PollFetches(ctx).Records()
+				return result(cl.ProduceSync(ctx, &kgo.Record{Topic: "out", Value: input[0].Value}).FirstErr())
+			}).AwaitExit(t)
+		}
+		return s
+	}
+	requireFinding(t, job(func(error) error { return nil }), permanentError)
+	explore.Replay(t, job(func(err error) error { return err }), permanentError)
+}
+
 // With adapters, the first run of a fault is shorter than this worker's backoff.
 func TestPermanentErrorOutlastsABackoff(t *testing.T) {
 	t.Parallel()

@@ -39,12 +39,12 @@ func (in *Injector) rejectPermanently(r *request) bool {
 	cl, e := r.client, &permanentError{fault: r.fault, last: time.Now(), over: make(chan struct{})}
 	in.mu.Lock()
 	cl.permanentErrors[r.Resource] = e
-	hasInput := slices.ContainsFunc(in.visits, func(v schedule.Visit) bool {
-		return v.Process == r.Process && schedule.RoleOf(v.API)&(schedule.Fetches|schedule.Calls) != 0
+	resumes := cl.group != "" || in.Baseline.CommitAfter > 0 || slices.ContainsFunc(in.visits, func(v schedule.Visit) bool {
+		return v.Process == r.Process && v.API == fakekafka.External
 	})
 	in.mu.Unlock()
-	// A job without input that reports success has lost its records, and a second run would hide that.
-	if hasInput {
+	// A job that keeps no position and reports success has lost its records. A second run would hide that.
+	if resumes {
 		cl.RestartAtExit()
 	}
 	go func() {

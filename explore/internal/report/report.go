@@ -27,6 +27,7 @@ type Report struct {
 	Elapsed             time.Duration
 
 	Advice      string   // for an inconclusive search
+	Serial      string   // why the search stopped executing several runs at once
 	ShortFaults string   // lines about faults that ended before the application had reacted
 	Notes       []string // what the search cannot show with its settings
 }

@@ -40,6 +40,10 @@ func (r *Report) summary() string {
 	if len(r.Flaky) > 0 {
 		fmt.Fprintf(&b, "\nflaky: the application stalled in %s, and in no replay", textfmt.Count(len(r.Flaky), "run"))
 	}
+	if r.Serial != "" {
+		b.WriteString("\nwarning: the search executed one run at a time, because " + r.Serial +
+			"; if the workers share a file or a port, give each run its own with {dir} or {run}")
+	}
 	b.WriteString(r.ShortFaults)
 	if r.Cut > 0 {
 		fmt.Fprintf(&b, "\nnot covered: %s cut by %s", textfmt.Count(r.Cut, "schedule"), r.Stopped)
