@@ -68,7 +68,7 @@ const SecondInstance Kind = "second-instance"
 // when it exits, even without an error, or has not written to the topic for [Scenario].StallLimit.
 // One that keeps trying is restarted after [Scenario].OutageLimit.
 //
-// With all of [DefaultFaults], a search tries it on the topics that have a [Promise]. List it in
+// With [DefaultFaults], a search tries it on the topics that have a [Promise]. List it in
 // [Scenario].Faults to try it on every topic.
 const PermanentError Kind = "permanent-error"
 

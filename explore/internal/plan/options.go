@@ -31,9 +31,10 @@ func (c *Options) allows(k schedule.Kind, v schedule.Visit) bool {
 }
 
 // selects reports whether the scenario asks for a kind. The default faults include a permanent
-// error only under a promise, because a test's own assertions may not accept a parked record.
+// error only under a promise, because a test's own assertions may not accept a parked record. They
+// may lack the cluster's incidents, as they do for brokers with fixed ports.
 func (c *Options) selects(k schedule.Kind, v schedule.Visit) bool {
-	omitted := func(k schedule.Kind) bool { return !slices.Contains(c.Faults, k) }
-	return !omitted(k) ||
+	omitted := func(k schedule.Kind) bool { return !slices.Contains(c.Faults, k) && !k.Spec().Incident }
+	return slices.Contains(c.Faults, k) ||
 		k == schedule.PermanentError && slices.Contains(c.Promised, v.Resource) && !slices.ContainsFunc(schedule.Defaults(), omitted)
 }

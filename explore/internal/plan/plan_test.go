@@ -3,6 +3,7 @@ package plan
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -80,6 +81,7 @@ func TestDefaultFaultsIncludeAPermanentErrorOnlyUnderAPromise(t *testing.T) {
 		{Options{Promised: []string{"out"}}, true},
 		{Options{Promised: []string{"other"}}, false},
 		{Options{Promised: []string{"out"}, Faults: append(schedule.Defaults(), schedule.SecondInstance)}, true},
+		{Options{Promised: []string{"out"}, Faults: slices.DeleteFunc(schedule.Defaults(), func(k schedule.Kind) bool { return k == schedule.AddBroker })}, true},
 		{Options{Promised: []string{"out"}, Faults: []schedule.Kind{schedule.Outage}}, false},
 		{Options{Faults: []schedule.Kind{schedule.PermanentError}}, true},
 	} {
