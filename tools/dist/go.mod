@@ -18,7 +18,7 @@ require (
 )
 
 require (
-	github.com/fakekafka/fakekafka v0.0.0-20261227055116-9a39491e8e26
+	github.com/fakekafka/fakekafka v0.0.0-20261227123409-d89fb6e05811
 	github.com/klauspost/compress v1.20.3 // indirect
 	github.com/opencontainers/go-digest v1.0.0 // indirect
 	github.com/opencontainers/image-spec v1.1.1 // indirect
