@@ -82,5 +82,6 @@ func TestReferenceListsEveryFlag(t *testing.T) {
 	own := slices.DeleteFunc(names("  ", exploreHelp), func(name string) bool { return slices.Contains(names("  ", help), name) })
 	require.Contains(t, own, "-promise")
 	require.ElementsMatch(t, own, names("\\| `", explorePage))
-	require.NotContains(t, names("  ", exploreHelp), "-listen")
+	require.Contains(t, names("  ", exploreHelp), "-listen")
+	require.NotContains(t, names("  ", exploreHelp), "-http")
 }

@@ -54,7 +54,7 @@ var examples = []example{
 			return f.consume(ctx, append(opts, kgo.HeartbeatInterval(3*time.Second)))
 		},
 		broken: []breakage{{name: "commits first", bug: commitsFirst,
-			want: `FAILURE: worker crashed after its 1st OffsetCommit \(billing\)\n.*topic invoices breaks the promise at-least-once: records are missing`}},
+			want: `FAILURE: worker crashed after its 1st OffsetCommit \(billing\)\n.*cause: worker committed offset 1 of orders-0 while 1 of its records was not yet written to invoices.*\n.*topic invoices breaks the promise at-least-once: records are missing`}},
 	},
 	{
 		page: "README.md", contains: "TestTakeover",
