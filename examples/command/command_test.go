@@ -110,7 +110,7 @@ func node(t *testing.T, dir string) example {
 		dir:     dir,
 		flags:   []string{"-setup", "node payments.js reset", "-check", "node payments.js check"},
 		command: []string{"node", "worker.js", "http://{proxy:payments}/{run}"},
-		failure: "charged: o-1 o-1",
+		failure: "took effect 4 times instead of 3", // the order of the partitions decides which charge
 		server: func(t *testing.T) []string {
 			server := exec.CommandContext(t.Context(), "node", "payments.js", "serve", "0")
 			server.Dir, server.Stderr = dir, os.Stderr
