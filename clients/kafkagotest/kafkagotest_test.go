@@ -156,3 +156,20 @@ func TestCompressionInBubbles(t *testing.T) {
 		})
 	}
 }
+
+// kafka-go sets the deadline of a fetch, negotiates its version, and only then writes it.
+func TestReaderFetchesAfterASlowHandshake(t *testing.T) {
+	t.Parallel()
+	k := fk.Start(t, fk.Topic("orders", 1))
+	k.Topic("orders").Produce(fk.V("a"))
+	k.On(fk.ApiVersions).Delay(50 * time.Millisecond)
+	config := kafka.ReaderConfig{Topic: "orders"}
+	kafkagotest.ConfigureReader(k, "worker", &config)
+	reader := kafka.NewReader(config)
+	defer reader.Close()
+	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
+	defer cancel()
+	m, err := reader.FetchMessage(ctx)
+	requireEqual(t, err, nil)
+	requireEqual(t, string(m.Value), "a")
+}

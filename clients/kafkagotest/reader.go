@@ -64,9 +64,14 @@ type fetchConn struct {
 	maxWait, timeout time.Duration
 }
 
-func (c fetchConn) SetReadDeadline(t time.Time) error {
+func (c fetchConn) SetReadDeadline(t time.Time) error { return c.Conn.SetReadDeadline(c.extend(t)) }
+
+// SetWriteDeadline gets the same deadline, which a new connection's handshake may have used up.
+func (c fetchConn) SetWriteDeadline(t time.Time) error { return c.Conn.SetWriteDeadline(c.extend(t)) }
+
+func (c fetchConn) extend(t time.Time) time.Time {
 	if !t.IsZero() && time.Until(t) <= c.maxWait { // the reader's other deadlines are seconds away
 		t = t.Add(c.timeout - c.maxWait)
 	}
-	return c.Conn.SetReadDeadline(t)
+	return t
 }
