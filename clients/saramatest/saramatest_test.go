@@ -48,7 +48,17 @@ func client(app func(*sarama.Config)) adaptertest.Client {
 		},
 		Consume: func(ctx context.Context, c adaptertest.Conn, handle func(string)) error {
 			config := newConfig()
-			g, err := sarama.NewConsumerGroup(configure(c, config), c.Group, config)
+			cl, err := sarama.NewClient(configure(c, config), config)
+			if err != nil {
+				return err
+			}
+			// After a failed request, sarama forgets the broker. If another goroutine reopens it at that
+			// moment, the client's Close leaves it open.
+			for _, b := range cl.Brokers() {
+				defer b.Close()
+			}
+			defer cl.Close()
+			g, err := sarama.NewConsumerGroupFromClient(c.Group, cl)
 			if err != nil {
 				return err
 			}
