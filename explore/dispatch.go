@@ -15,7 +15,7 @@ type job struct {
 	tier   int
 	faults schedule.Schedule
 	full   bool // its faults have their full length
-	slow   bool // it mostly waits for its fault to end
+	slow   bool // it mostly waits for its fault to end, or may be followed by others
 	// If set, ran becomes true unless the job is cut, and passed is called if all of its faults fire
 	// and the test passes.
 	ran    *bool

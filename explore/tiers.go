@@ -43,17 +43,18 @@ func (s *search) tryTiers(singles plan.Singles) {
 func (s *search) tryCore(singles []schedule.Schedule) (all []harvest, frozen []schedule.Schedule) {
 	s.t.Helper()
 	var q queue
+	// Long runs and chains of follow-ups decide when the core ends, so they start first if others can
+	// run beside them.
+	beside := s.Parallel > 1 && !s.bubble && s.MaxRuns == 0
 	var followUp func(result)
 	followUp = func(res result) {
 		urgent, _ := s.planner.FollowUps(res.Fired, res.Visits)
 		for _, faults := range urgent {
 			if len(faults) <= s.MaxFaults && s.claim(faults) {
-				q.add(job{tier: report.Core, faults: faults, full: res.effort.Full, passed: followUp})
+				q.add(job{tier: report.Core, faults: faults, full: res.effort.Full, slow: beside, passed: followUp})
 			}
 		}
 	}
-	// Long runs decide when the core ends, so they start first if others can run beside them.
-	beside := s.Parallel > 1 && !s.bubble && s.MaxRuns == 0
 	short, full := s.timing.Limits(plan.Effort{}, &s.baseline), s.timing.Limits(plan.Effort{Full: true}, &s.baseline)
 	long := func(faults schedule.Schedule) job {
 		return job{tier: report.Long, faults: faults, full: true, slow: true, passed: followUp}
