@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/run/bubble"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 )
@@ -16,6 +17,9 @@ import (
 
 // limited is a context for one Await call: WaitLimit, or what is left of the test's own deadline if that is less.
 func (k *Cluster) limited(tb testing.TB) (context.Context, context.CancelFunc) {
+	if ctx := core.RemoteLimit(tb); ctx != nil {
+		return context.WithCancel(ctx)
+	}
 	limit := k.core.Options.WaitLimit
 	if at, ok := testDeadline(tb); ok {
 		// A second is left for the report.

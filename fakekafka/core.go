@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/fakekafka/fakekafka/internal/broker"
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/schemas"
 	"github.com/fakekafka/fakekafka/internal/text/jsonl"
@@ -45,6 +46,18 @@ func (t clusterTest) TestContext(tb testing.TB) context.Context {
 		return context.Background()
 	}
 	return testContext(tb)
+}
+
+func (t clusterTest) UnusedRules() []string { return t.k.embedded().Faults.UnmatchedIn(t.k.scope) }
+
+func (t clusterTest) Release() (stillHeld []string) {
+	for _, h := range concurrent.Values(&t.k.holds) {
+		if stands, what := t.k.standsAt(h); stands {
+			stillHeld = append(stillHeld, h.stillHolds(what))
+		}
+	}
+	t.k.ReleaseAll()
+	return stillHeld
 }
 
 func (t clusterTest) Load(topic string, e schemas.Encoder, next func() (jsonl.Record, error)) error {

@@ -1,12 +1,14 @@
 package fakekafka
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"slices"
 	"strings"
 	"testing"
 
+	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 )
@@ -40,14 +42,17 @@ func (g *Group) RequireNothingSkipped(tb testing.TB) {
 		g.requireNoRecords(tb, "every record to be offered to a member", g.k.embedded().Shares.Skipped)
 		return
 	}
-	g.awaitEvidence()
+	g.awaitEvidence(tb)
 	g.requireNoFindings(tb, "wanted every record to be offered to an owner", "skipped were", (*ledger.Group).Skipped)
 }
 
 // awaitEvidence waits, within the reaction limit, while the result depends on the owner's next fetch.
-func (g *Group) awaitEvidence() {
+func (g *Group) awaitEvidence(tb testing.TB) {
 	ctx, cancel := g.k.core.Options.Limit(g.k.core.Options.ReactionLimit())
 	defer cancel()
+	if limit := core.RemoteLimit(tb); limit != nil {
+		defer context.AfterFunc(limit, cancel)()
+	}
 	// After an error, the findings say what is missing.
 	_ = g.k.core.Backend.Await(ctx, func() bool {
 		lg, _ := g.k.embedded().Groups.Ledger().Group(g.id)

@@ -361,7 +361,7 @@ type Hold struct {
 	left     string // what stood here then; "" for nothing
 }
 
-// Err returns the [FaultRule.Err] of the rule that created the hold. It is nil for a group's hold.
+// Err returns the reason why the hold was rejected, or nil. See [FaultRule.Err].
 func (h *Hold) Err() error { return h.err }
 
 // Name describes the hold for messages.

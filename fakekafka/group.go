@@ -12,6 +12,7 @@ import (
 	"github.com/fakekafka/fakekafka/groups/model"
 	"github.com/fakekafka/fakekafka/internal/check/diagnose"
 	"github.com/fakekafka/fakekafka/internal/check/progress"
+	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 )
 
@@ -99,7 +100,7 @@ func check(tb testing.TB, err error) {
 		return
 	}
 	var of *groupError
-	if errors.As(err, &of) {
+	if errors.As(err, &of) && core.RemoteLimit(tb) == nil { // a remote failure is not in the test's log
 		of.g.k.shown.Add(of.g.id, of.events)
 	}
 	tb.Fatal(err)

@@ -111,7 +111,7 @@ func (k *Cluster) reportEnd(unusedRules []string) {
 	k.tb.Helper()
 	for _, h := range concurrent.Values(&k.holds) {
 		if h.left != "" {
-			k.errorf("fakekafka: at the end of the test %s still holds: %s. Release it", h.Name(), h.left)
+			k.errorf("fakekafka: %s", h.stillHolds(h.left))
 		}
 	}
 	for _, f := range concurrent.Values(&k.faults) {
@@ -123,6 +123,11 @@ func (k *Cluster) reportEnd(unusedRules []string) {
 	if k.tb.Failed() {
 		k.report()
 	}
+}
+
+// stillHolds describes a hold that blocks something when its test ends.
+func (h *Hold) stillHolds(what string) string {
+	return fmt.Sprintf("at the end of the test %s still holds: %s. Release it", h.Name(), what)
 }
 
 // untieAtEnd lifts every pause, isolation and hold as soon as the test's function has ended. Cleanups run in the reverse order of their

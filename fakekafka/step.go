@@ -50,12 +50,12 @@ func (g *Group) Hold(step Step) *Hold {
 	g.k.mark.Helper()
 	if err := g.nameless(); err != nil {
 		h := &Hold{k: g.k, group: g, step: step, gate: g.k.embedded().Faults.NewGate(fmt.Sprintf("Group(\"\").Hold(%s)", step))}
-		_ = g.k.steered(h.gate.Name, err)
+		h.err = g.k.steered(h.gate.Name, err)
 		return h
 	}
 	if s := groupsStep(step); s != "" {
 		h := &Hold{k: g.k, group: g, step: step}
-		if g.k.steered(h.Name(), g.k.embedded().Groups.HoldGroup(g.id, s)) != nil {
+		if h.err = g.k.steered(h.Name(), g.k.embedded().Groups.HoldGroup(g.id, s)); h.err != nil {
 			h.once.Do(func() {}) // there is nothing to release
 			return h
 		}
@@ -66,12 +66,12 @@ func (g *Group) Hold(step Step) *Hold {
 	h.gate = g.k.embedded().Faults.NewGate(fmt.Sprintf("Group(%q).Hold(%s)", g.id, step))
 	when, key := g.stepRequests(step)
 	if when == nil {
-		_ = g.k.steered(h.gate.Name, fmt.Errorf("there is no step %q; there are %q", step, steps))
+		h.err = g.k.steered(h.gate.Name, fmt.Errorf("there is no step %q; there are %q", step, steps))
 		return h
 	}
 	h.rule = &fault.Rule{Key: key, Partition: -1, Group: g.id, Internal: true, Name: h.gate.Name, When: when, Action: fault.Action{Hold: h.gate}}
 	if err := g.k.core.Backend.CheckOpen(); err != nil {
-		_ = g.k.steered(h.gate.Name, err)
+		h.err = g.k.steered(h.gate.Name, err)
 		return h
 	}
 	g.k.embedded().Faults.AddRule(h.rule)

@@ -18,6 +18,9 @@ func TestAPI(t *testing.T) {
 		"topics": testTopics, "records": testRecords, "transactions": testTransactions, "members": testMembers, "offsets": testOffsets,
 		"sessions": testSessions, "faults": testFaults, "timeline": testTimeline, "diagnoses": testDiagnoses, "invalid": testInvalidRequests,
 		"configs": testConfigs, "consumers": testConsumers, "seek": testSeek, "wait": testWaitForRecords, "follow": testFollowCommitted,
+		"matches": testMatches, "matchers": testMatchers, "matches in transactions": testMatchesInTransactions,
+		"group waits": testGroupWaits, "balance": testBalance, "double owner": testDoubleOwner, "skips": testSkips, "handled": testHandled,
+		"share": testShareGroup, "holds": testHolds, "unused rules": testUnusedRules, "release": testRelease, "bad assertions": testInvalidAssertions,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -27,6 +30,7 @@ func TestAPI(t *testing.T) {
 	t.Run("schemas", testSchemas)
 	t.Run("brokers", testBrokers)
 	t.Run("counts", testRecordCounts)
+	t.Run("reset", testReset)
 	t.Cleanup(func() {
 		if t.Failed() || strings.Contains(flag.Lookup("test.run").Value.String(), "/") {
 			return
@@ -151,8 +155,10 @@ func testSessions(t *testing.T, b *broker) {
 	b.produceOrders(1, 10)
 	b.awaitNoLag("g")
 	id := b.get("sessions", `sessions.#(client_id=="a").id`)
+	b.fails("wait/sessions-reopened", "", "no session was evicted")
 	b.send(204, "DELETE", "sessions/"+id, "")
 	b.send(404, "DELETE", "sessions/"+id, "")
+	b.passes("wait/sessions-reopened", "")
 	require.Contains(t, b.send(200, "GET", "/metrics", ""), `fakekafka_fetch_session_evictions_total{reason="forced"} 1`+"\n")
 }
 

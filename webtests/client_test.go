@@ -112,6 +112,35 @@ func (b *broker) act(path string) {
 	b.send(204, "POST", path, "{}")
 }
 
+// assert sends an assertion, as a POST if it has a body.
+func (b *broker) assert(status int, timeout, path, body string) gjson.Result {
+	b.t.Helper()
+	method, separator := "GET", "?"
+	if body != "" {
+		method = "POST"
+	}
+	if strings.Contains(path, "?") {
+		separator = "&"
+	}
+	return gjson.Parse(b.send(status, method, path+separator+"timeout="+timeout, body))
+}
+
+func (b *broker) passes(path, body string) gjson.Result {
+	b.t.Helper()
+	return b.assert(200, "1m", path, body)
+}
+
+// fails requires that an assertion fails with a message that matches a regular expression. A wait
+// gets no time, so the broker must already be in the state that the message describes.
+func (b *broker) fails(path, body, message string) {
+	b.t.Helper()
+	timeout := "1m"
+	if strings.Contains(path, "wait/") {
+		timeout = "0s"
+	}
+	require.Regexp(b.t, "(?s)"+message, b.assert(409, timeout, path, body).Get("error").Str, "%s %s", path, body)
+}
+
 func (b *broker) awaitStable(group string, members int) {
 	b.t.Helper()
 	b.send(200, "GET", fmt.Sprintf("groups/%s/wait/stable?timeout=1m&members=%d", url.PathEscape(group), members), "")

@@ -29,6 +29,7 @@ func TestMain(m *testing.M) {
 type broker struct {
 	t                              *testing.T
 	bootstrap, pageURL, url, token string
+	registry, tlsDir               string
 	stop                           func()
 }
 
@@ -51,6 +52,12 @@ func launch(t *testing.T, args ...string) *broker {
 	for lines := bufio.NewScanner(stdout); lines.Scan() && lines.Text() != ""; {
 		if addr, ok := strings.CutPrefix(lines.Text(), "fakekafka ready on "); ok {
 			b.bootstrap = addr
+		}
+		if url, ok := strings.CutPrefix(lines.Text(), "schema registry: "); ok {
+			b.registry = url
+		}
+		if dir, ok := strings.CutPrefix(lines.Text(), "TLS files for clients: "); ok {
+			b.tlsDir = dir
 		}
 		if url, ok := strings.CutPrefix(lines.Text(), "web page and HTTP API: "); ok {
 			b.pageURL = url

@@ -45,7 +45,9 @@ func (s *server) runCommand(signals chan os.Signal, stdout, stderr io.Writer) (i
 	} else if err != nil {
 		return exitCannotRun, err
 	}
-	if err := waitForwarding(cmd, signals, &witness); cmd.ProcessState == nil {
+	var err error
+	s.allowingResets(func() { err = waitForwarding(cmd, signals, &witness) })
+	if cmd.ProcessState == nil {
 		return exitFailure, err
 	}
 	code := cmd.ProcessState.ExitCode()
@@ -103,7 +105,7 @@ func (s *server) reportFailure(w io.Writer, code int) {
 	for _, d := range s.cluster.Diagnoses() {
 		hints = append(hints, d.Message)
 	}
-	if s.cluster.Requests(fakekafka.AnyAPI).Count() == 0 {
+	if !s.wasReset && s.cluster.Requests(fakekafka.AnyAPI).Count() == 0 {
 		hints = append(hints, "no client sent a request; does the command read KAFKA_BOOTSTRAP_SERVERS?")
 	}
 	if s.flags.log.json {

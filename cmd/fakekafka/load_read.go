@@ -60,6 +60,20 @@ func (f *loadFlags) read(partitions int, log *slog.Logger) error {
 	return nil
 }
 
+// readAgain repeats read for a reset, because apply frees the records that it has produced.
+func (f *loadFlags) readAgain(log *slog.Logger) error {
+	for _, file := range f.files {
+		// On some systems, opening /dev/stdin or /dev/fd/N continues at the end of a regular file.
+		isDescriptor := file.path == "/dev/stdin" || strings.HasPrefix(file.path, "/dev/fd/")
+		if info, err := os.Stat(file.path); err != nil {
+			return fmt.Errorf("-load: %w", err)
+		} else if isDescriptor || !info.Mode().IsRegular() {
+			return fmt.Errorf("-load %s: a reset reads the records again, so they must be in a regular file", file.path)
+		}
+	}
+	return f.read(f.partitions, log)
+}
+
 // setFormats applies each -load-format. One for a single file overrides those for all files.
 func (f *loadFlags) setFormats() error {
 	for _, single := range []bool{false, true} {

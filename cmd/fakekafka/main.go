@@ -99,10 +99,12 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 		return code
 	}
 	s.announce(stdout)
-	select {
-	case <-signals:
-	case <-ctx.Done():
-	}
+	s.allowingResets(func() {
+		select {
+		case <-signals:
+		case <-ctx.Done():
+		}
+	})
 	s.printRequiredACLs(stdout)
 	return 0
 }

@@ -1,15 +1,18 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"log/slog"
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/console"
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 	"github.com/fakekafka/fakekafka/schemaregistry"
 	"github.com/fakekafka/fakekafka/web"
@@ -22,6 +25,12 @@ type server struct {
 	log     *console.Log
 	logger  *slog.Logger // writes to log, and names the cluster if there are several
 	others  []*server    // the further clusters of a Compose file; set only on the first
+
+	// mu guards the fields below against a reset. The goroutine that calls start holds it until
+	// close, except during allowingResets.
+	mu               sync.Mutex
+	successor        fakekafka.Option // gives a new cluster the addresses and the CA of the first one
+	wasReset, closed bool
 
 	cluster       *fakekafka.Cluster
 	page          *web.Server              // nil if it is off
@@ -62,21 +71,21 @@ func (s *server) named(err error) error {
 
 // start returns when clients can connect. The caller must call close, even after an error.
 func (s *server) start() (err error) {
+	s.mu.Lock()
 	f := s.flags
 	if s.cluster, err = fakekafka.New(s.options...); err != nil {
 		return inFlagTerms(err)
 	}
 	var removeFiles func()
 	s.tlsFiles, removeFiles, err = f.security.writeFiles(s.cluster)
-	s.cleanups = append(s.cleanups, s.cluster.Close, removeFiles)
+	s.cleanups = append(s.cleanups, func() { s.cluster.Close() }, removeFiles)
 	if err != nil {
 		return err
 	}
-	startRegistry := func() (err error) {
-		s.registry, err = f.registry.start(s.cluster, f.registry.address(f.command != nil))
+	if s.successor, err = core.Of(s.cluster).Successor(); err != nil {
 		return err
 	}
-	if err := f.load.apply(s.cluster, f.storage.dir, startRegistry, s.logger); err != nil {
+	if err := s.populate(); err != nil {
 		return err
 	}
 	if s.page, err = f.page.start(s.cluster, slog.NewLogLogger(s.log.Handler(), slog.LevelWarn).Writer()); err != nil {
@@ -86,12 +95,26 @@ func (s *server) start() (err error) {
 		s.cleanups = append(s.cleanups, func() { s.page.Close() })
 	}
 	s.stopFollowing = console.Follow(s.cluster, s.logger)
-	s.cleanups = append(s.cleanups, s.stopFollowing)
+	s.cleanups = append(s.cleanups, func() { s.stopFollowing() })
 	s.log.Flush()
 	return nil
 }
 
+// populate starts the registry of a new cluster and loads its records.
+func (s *server) populate() error {
+	f := s.flags
+	core.Of(s.cluster).Reset = s.reset
+	startRegistry := func() error {
+		registry, err := f.registry.start(s.cluster, s.registryAddress())
+		s.registry = cmp.Or(registry, s.registry) // after a failed reset, the next one needs the port
+		return err
+	}
+	return f.load.apply(s.cluster, f.storage.dir, startRegistry, s.logger)
+}
+
 func (s *server) close() {
+	defer s.mu.Unlock()
+	s.closed = true
 	for _, cleanup := range slices.Backward(s.cleanups) {
 		cleanup()
 	}

@@ -24,6 +24,10 @@ type Cluster struct {
 	Prefix  string                    // of the names in a scope
 	OnClose *concurrent.List[*func()] // shared with scopes
 
+	// Reset closes the cluster and returns the *fakekafka.Cluster that replaces it. Only the command
+	// sets it. After an error the cluster may be closed, and Reset can be called again.
+	Reset func() (successor any, err error)
+
 	registry concurrent.Pointer[attachedRegistry]
 }
 
@@ -41,6 +45,11 @@ type Test interface {
 	// TestContext ends when the function of a test has returned; nil stands for the cluster's test.
 	// It never ends if there is no such test, or if its cleanups have begun.
 	TestContext(tb testing.TB) context.Context
+	// UnusedRules returns the failures that the end of a test reports for rules that never acted.
+	UnusedRules() []string
+	// Release is Cluster.ReleaseAll. It returns the failures that the end of a test reports for holds
+	// that still block something.
+	Release() (stillHeld []string)
 	// Load is TopicHandle.Load for parsed records. It calls next until that returns io.EOF.
 	Load(topic string, e schemas.Encoder, next func() (jsonl.Record, error)) error
 }

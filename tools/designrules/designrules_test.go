@@ -84,7 +84,7 @@ var mayImport = map[string][]string{
 	"internal/match":              {"internal/schemas", "internal/text/textfmt", "partitionlog"},
 	"internal/broker":             {"assignors", "groups", "internal/security/authn", "internal/kafka/config", "internal/text/display", "internal/kafka/listener", "internal/kafka/release", "internal/security/sasl", "internal/kafka/wire"},
 	"internal/concurrent":         {},
-	"internal/core":               {"groups", "internal/backend", "internal/broker", "internal/kafka/partitioner", "internal/kafka/wire", "internal/run/bubble", "internal/run/memnet", "internal/schemas", "internal/text/jsonl", "partitionlog"},
+	"internal/core":               {"groups", "internal/backend", "internal/broker", "internal/kafka/listener", "internal/kafka/partitioner", "internal/kafka/wire", "internal/run/bubble", "internal/run/memnet", "internal/schemas", "internal/text/jsonl", "partitionlog"},
 	"internal/security/jaas":      {},
 	"internal/text/textfile":      {},
 	"internal/text/properties":    {},

@@ -14,14 +14,21 @@ import (
 
 // This file describes what rules have done, for messages.
 
-// Unmatched describes the rules that never acted on a request.
-func (in *Injector) Unmatched() []string {
+// Unmatched describes the rules outside any scope that never acted on a request.
+func (in *Injector) Unmatched() []string { return in.UnmatchedIn(nil) }
+
+// UnmatchedIn is Unmatched for the rules of a scope, which may be nil.
+func (in *Injector) UnmatchedIn(scope *Scope) []string {
 	in.rules.mu.Lock()
-	names := slices.Clone(in.rules.idle)
+	names := in.rules.idle
+	if scope != nil {
+		names = scope.idle
+	}
+	names = slices.Clone(names)
 	in.rules.mu.Unlock()
 	for _, r := range in.rules.all() {
 		r.mu.Lock()
-		if r.live.Load() && !r.Internal && !r.Optional && r.Scope == nil && r.acted == 0 {
+		if r.live.Load() && !r.Internal && !r.Optional && r.Scope == scope && r.acted == 0 {
 			names = append(names, in.describeUnused(r))
 		}
 		r.mu.Unlock()

@@ -29,6 +29,7 @@ type Options struct {
 	MutualTLS   bool
 	ListenerTLS map[string]certs.Identity // by the name of the listener
 	CADir       string                    // where the generated CA is kept; may be empty
+	CA          []byte                    // from Store.ExportCA; replaces the generated or kept CA
 	Users       map[string]string         // passwords by user
 	OAuth       bool
 	Validator   sasl.Validator // nil: sasl.UnsecuredJWT
@@ -79,6 +80,9 @@ func NewRealm(o Options, listeners []listener.Listener, config map[string]string
 		r.Policies = append(r.Policies, p)
 	}
 	r.ignored = ignoredSettings(config, used)
+	if r.Certs != nil && o.CA != nil {
+		return r, r.Certs.ImportCA(o.CA)
+	}
 	if r.Certs != nil && o.CADir != "" {
 		return r, r.Certs.LoadCA(o.CADir)
 	}

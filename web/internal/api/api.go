@@ -29,15 +29,18 @@ func Health(w http.ResponseWriter, _ *http.Request) {
 type server struct {
 	k         *fakekafka.Cluster
 	core      *core.Cluster
+	resetter  *resetter
 	faults    faultList
 	recorders recorderCache
 	growing   sync.Mutex
 }
 
 func (s *server) routes() map[string]endpoint {
-	return map[string]endpoint{
+	routes := map[string]endpoint{
 		"GET /metrics":                    s.metrics,
 		"GET /api/v1/cluster":             s.cluster,
+		"POST /api/v1/reset":              s.reset,
+		"POST /api/v1/release":            s.release,
 		"GET /api/v1/diagnoses":           s.diagnoses,
 		"POST /api/v1/clock/fast-forward": s.fastForward,
 		"GET /api/v1/timeline":            s.timeline,
@@ -67,8 +70,7 @@ func (s *server) routes() map[string]endpoint {
 		"GET /api/v1/groups/{group}":                          s.getGroup,
 		"DELETE /api/v1/groups/{group}":                       s.deleteGroup,
 		"GET /api/v1/groups/{group}/chart":                    s.chart,
-		"GET /api/v1/groups/{group}/wait/stable":              s.waitStable,
-		"GET /api/v1/groups/{group}/wait/lag":                 s.waitLag,
+		"POST /api/v1/groups/{group}/handled":                 s.markHandled,
 		"POST /api/v1/groups/{group}/rebalance":               s.rebalance,
 		"POST /api/v1/groups/{group}/offsets":                 s.resetOffsets,
 		"POST /api/v1/groups/{group}/members/{member}/pause":  s.pause,
@@ -81,14 +83,36 @@ func (s *server) routes() map[string]endpoint {
 		"GET /api/v1/faults":         s.listFaults,
 		"POST /api/v1/faults":        s.addFault,
 		"DELETE /api/v1/faults/{id}": s.removeFault,
+
+		"GET /api/v1/wait/idle":                             s.waitIdle,
+		"GET /api/v1/wait/requests":                         s.waitRequests,
+		"GET /api/v1/wait/sessions-reopened":                s.waitSessionsReopened,
+		"GET /api/v1/transactions/{transaction}/wait/state": s.waitTransaction,
+		"GET /api/v1/check/faults":                          s.checkFaults,
+		"GET /api/v1/faults/{id}/wait/count":                s.waitFaultCount,
+		"GET /api/v1/faults/{id}/wait/held":                 s.waitHeld,
+		"POST /api/v1/topics/{topic}/wait/matches":          s.waitMatches,
+		"POST /api/v1/topics/{topic}/check/matches":         s.checkMatches,
+		"GET /api/v1/topics/{topic}/check/no-more":          s.checkNoMore,
 	}
+	for route, handler := range s.groupAssertions() {
+		method, path, _ := strings.Cut(route, " ")
+		routes[method+" /api/v1/groups/{group}/"+path] = handler
+	}
+	return routes
 }
 
 // New returns the handler of all endpoints that read or change the cluster.
 func New(k *fakekafka.Cluster) http.Handler {
+	r := new(resetter)
+	r.serve(k)
+	return r
+}
+
+func (s *server) handler() http.Handler {
 	mux := http.NewServeMux()
 	methods := map[string][]string{}
-	for pattern, handler := range (&server{k: k, core: core.Of(k)}).routes() {
+	for pattern, handler := range s.routes() {
 		mux.Handle(pattern, handler)
 		method, path, _ := strings.Cut(pattern, " ")
 		methods[path] = append(methods[path], method)

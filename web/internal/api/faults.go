@@ -16,7 +16,8 @@ import (
 const maxFaults = 1000
 
 type faultSpec struct {
-	API       string `json:"api"`
+	API       string `json:"api,omitempty"`
+	Step      string `json:"step,omitempty"`
 	Action    string `json:"action"`
 	Error     string `json:"error,omitempty"`
 	Delay     string `json:"delay,omitempty"`
@@ -28,41 +29,67 @@ type faultSpec struct {
 	Times     *int   `json:"times,omitempty"`
 	After     int    `json:"after,omitempty"`
 	Forced    bool   `json:"forced,omitempty"`
+	Optional  bool   `json:"optional,omitempty"`
 }
 
-type faultAction func(*fakekafka.FaultRule) *fakekafka.FaultRule
-
-func (f *faultSpec) action() (faultAction, error) {
-	switch {
-	case f.Error != "" && f.Action != "fail", f.Delay != "" && f.Action != "delay":
-		return nil, errors.New(`"error" goes with "action": "fail", and "delay" goes with "action": "delay"`)
-	case f.Action == "fail":
-		code, err := fakekafka.ParseErrorCode(f.Error)
-		return func(r *fakekafka.FaultRule) *fakekafka.FaultRule { return r.Fail(code) }, err
-	case f.Action == "delay":
-		d, err := parseDuration("delay", f.Delay)
-		return func(r *fakekafka.FaultRule) *fakekafka.FaultRule { return r.Delay(d) }, err
-	case f.Action == "drop":
-		return (*fakekafka.FaultRule).Drop, nil
-	case f.Action == "lose_reply":
-		return (*fakekafka.FaultRule).LoseReply, nil
+// action returns the function that activates the rule of a fault.
+func (f *faultSpec) action() (func(*fault), error) {
+	fails := f.Action == "fail" || f.Action == "fail_reply"
+	if f.Error != "" && !fails || f.Delay != "" && f.Action != "delay" {
+		return nil, errors.New(`"error" goes with "action": "fail" or "fail_reply", and "delay" goes with "action": "delay"`)
 	}
-	return nil, errors.New("action must be fail, delay, drop or lose_reply")
+	switch f.Action {
+	case "fail":
+		code, err := fakekafka.ParseErrorCode(f.Error)
+		return func(x *fault) { x.rule.Fail(code) }, err
+	case "fail_reply":
+		code, err := fakekafka.ParseErrorCode(f.Error)
+		return func(x *fault) { x.rule.FailReply(code) }, err
+	case "delay":
+		d, err := parseDuration("delay", f.Delay)
+		return func(x *fault) { x.rule.Delay(d) }, err
+	case "drop":
+		return func(x *fault) { x.rule.Drop() }, nil
+	case "lose_reply":
+		return func(x *fault) { x.rule.LoseReply() }, nil
+	case "hold":
+		return func(x *fault) { x.hold = x.rule.Hold() }, nil
+	case "hold_reply":
+		return func(x *fault) { x.hold = x.rule.HoldReply() }, nil
+	}
+	return nil, errors.New("action must be fail, fail_reply, delay, drop, lose_reply, hold or hold_reply")
 }
 
-func (f *faultSpec) install(k *fakekafka.Cluster) (*fakekafka.FaultRule, error) {
+// install activates the fault. The result has no ID yet.
+func (f *faultSpec) install(k *fakekafka.Cluster) (fault, error) {
+	added := fault{spec: *f}
+	if max(len(f.Topic), len(f.Group), len(f.Client), len(f.Step)) > math.MaxInt16 {
+		return added, fmt.Errorf("a name in Kafka has at most %d bytes", math.MaxInt16)
+	}
+	if f.Step != "" {
+		if f.Group == "" || *f != (faultSpec{Step: f.Step, Group: f.Group, Action: "hold"}) {
+			return added, errors.New(`"step" goes with "group" and "action": "hold", and with no other field`)
+		}
+		added.hold = k.Group(f.Group).Hold(fakekafka.Step(f.Step))
+		return added, added.hold.Err()
+	}
 	api, err := fakekafka.ParseAPI(f.API)
 	if err != nil {
-		return nil, err
+		return added, err
 	}
-	act, err := f.action()
+	activate, err := f.action()
 	if err != nil {
-		return nil, err
+		return added, err
 	}
-	if max(len(f.Topic), len(f.Group), len(f.Client)) > math.MaxInt16 {
-		return nil, fmt.Errorf("a name in Kafka has at most %d bytes", math.MaxInt16)
+	added.rule = f.selectRequests(k.On(api))
+	activate(&added)
+	if err = added.rule.Err(); err != nil {
+		added.remove() // the cluster also keeps a hold that it has rejected
 	}
-	rule := k.On(api)
+	return added, err
+}
+
+func (f *faultSpec) selectRequests(rule *fakekafka.FaultRule) *fakekafka.FaultRule {
 	if f.Topic != "" {
 		rule.Topic(f.Topic)
 	}
@@ -87,16 +114,34 @@ func (f *faultSpec) install(k *fakekafka.Cluster) (*fakekafka.FaultRule, error) 
 	if f.Forced {
 		rule.Forced()
 	}
-	return rule, act(rule).Err()
+	if f.Optional {
+		rule.Optional()
+	}
+	return rule
 }
 
 type fault struct {
 	id   int
 	spec faultSpec
-	rule *fakekafka.FaultRule
+	rule *fakekafka.FaultRule // nil for a step of a group
+	hold *fakekafka.Hold      // nil for other actions
 }
 
-func (f fault) describe() object { return object{"id": f.id, "rule": f.spec, "count": f.rule.Count()} }
+func (f fault) describe() object {
+	count := 0
+	if f.rule != nil {
+		count = f.rule.Count()
+	}
+	return object{"id": f.id, "rule": f.spec, "count": count}
+}
+
+func (f fault) remove() {
+	if f.hold != nil {
+		f.hold.Release()
+	} else {
+		f.rule.Remove()
+	}
+}
 
 // faultList holds the rules that were added over HTTP.
 type faultList struct {
@@ -121,24 +166,61 @@ func (s *server) addFault(r *http.Request) (any, error) {
 	if len(s.faults.list) == maxFaults {
 		return nil, conflict(fmt.Errorf("there are %d faults already; remove some first", maxFaults))
 	}
-	rule, err := spec.install(s.k)
+	f, err := spec.install(s.k)
 	if err != nil {
 		return nil, err
 	}
 	s.faults.lastID++
-	f := fault{s.faults.lastID, spec, rule}
+	f.id = s.faults.lastID
 	s.faults.list = append(s.faults.list, f)
 	return f.describe(), nil
+}
+
+// index returns the position of the fault in the request's path. The caller holds l.mu.
+func (l *faultList) index(r *http.Request) (int, error) {
+	i := slices.IndexFunc(l.list, func(f fault) bool { return strconv.Itoa(f.id) == r.PathValue("id") })
+	if i < 0 {
+		return 0, notFound(fmt.Errorf("there is no fault %.20q", r.PathValue("id")))
+	}
+	return i, nil
+}
+
+// find returns the fault in the request's path.
+func (l *faultList) find(r *http.Request) (fault, error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	i, err := l.index(r)
+	if err != nil {
+		return fault{}, err
+	}
+	return l.list[i], nil
 }
 
 func (s *server) removeFault(r *http.Request) (any, error) {
 	s.faults.mu.Lock()
 	defer s.faults.mu.Unlock()
-	i := slices.IndexFunc(s.faults.list, func(f fault) bool { return strconv.Itoa(f.id) == r.PathValue("id") })
-	if i < 0 {
-		return nil, notFound(fmt.Errorf("there is no fault %.20q", r.PathValue("id")))
+	i, err := s.faults.index(r)
+	if err != nil {
+		return nil, err
 	}
-	s.faults.list[i].rule.Remove()
+	s.faults.list[i].remove()
 	s.faults.list = slices.Delete(s.faults.list, i, i+1)
 	return nil, nil
+}
+
+// release ends all faults, holds and pauses. The rules go first, so that they do not act on the
+// requests that it unblocks.
+func (s *server) release(r *http.Request) (any, error) {
+	if err := noBody(r); err != nil {
+		return nil, err
+	}
+	s.faults.mu.Lock()
+	defer s.faults.mu.Unlock()
+	for _, f := range s.faults.list {
+		if f.hold == nil {
+			f.remove()
+		}
+	}
+	s.faults.list = nil
+	return object{"still_held": append([]string{}, s.core.Release()...)}, nil
 }

@@ -10,6 +10,9 @@ info:
     A body has at most 8 MiB. A token is required if one is configured, if the server listens
     beyond loopback, or if the broker requires authentication. Later releases may add fields
     to responses.
+
+    A path with `wait/` or `check/` is an assertion. If it fails, the status is 409 and the error has
+    the message of the Go API.
 security:
   - {}
   - token: []
@@ -339,6 +342,42 @@ paths:
       responses:
         "200": {$ref: "#/components/responses/Records"}
         4XX: {$ref: "#/components/responses/Error"}
+  /api/v1/topics/{topic}/wait/matches:
+    parameters: [{$ref: "#/components/parameters/Topic"}, {$ref: "#/components/parameters/Timeout"}]
+    post:
+      operationId: waitMatches
+      summary: Wait until the unmatched records satisfy an expectation, and mark them as matched
+      description: |
+        The topic need not exist yet. The wait fails at once if no further record could help.
+      parameters:
+        - {$ref: "#/components/parameters/Isolation"}
+        - {$ref: "#/components/parameters/Truncate"}
+        - {$ref: "#/components/parameters/Decoded"}
+      requestBody: {$ref: "#/components/requestBodies/Expectation"}
+      responses:
+        "200": {$ref: "#/components/responses/Matches"}
+        4XX: {$ref: "#/components/responses/Error"}
+  /api/v1/topics/{topic}/check/matches:
+    parameters: [{$ref: "#/components/parameters/Topic"}, {$ref: "#/components/parameters/Timeout"}]
+    post:
+      operationId: checkMatches
+      summary: Check that the unmatched records satisfy an expectation, and mark them as matched
+      parameters:
+        - {$ref: "#/components/parameters/Isolation"}
+      requestBody: {$ref: "#/components/requestBodies/Expectation"}
+      responses:
+        "200": {$ref: "#/components/responses/Notes"}
+        4XX: {$ref: "#/components/responses/Error"}
+  /api/v1/topics/{topic}/check/no-more:
+    parameters: [{$ref: "#/components/parameters/Topic"}, {$ref: "#/components/parameters/Timeout"}]
+    get:
+      operationId: checkNoMore
+      summary: Check that every record has been matched
+      parameters:
+        - {$ref: "#/components/parameters/Isolation"}
+      responses:
+        "200": {$ref: "#/components/responses/Notes"}
+        4XX: {$ref: "#/components/responses/Error"}
 
   /api/v1/subjects:
     get:
@@ -429,6 +468,249 @@ paths:
       summary: Wait until the group's lag is at most a number
       parameters:
         - {name: max, in: query, schema: {type: integer, format: int64, minimum: 0, default: 0}}
+      responses:
+        "200": {$ref: "#/components/responses/Group"}
+        4XX: {$ref: "#/components/responses/Error"}
+  /api/v1/groups/{group}/check/lag:
+    parameters: [{$ref: "#/components/parameters/Group"}, {$ref: "#/components/parameters/Timeout"}]
+    get:
+      operationId: checkLag
+      summary: Check that the group's lag is exactly a number
+      parameters:
+        - {name: lag, in: query, schema: {type: integer, format: int64, minimum: 0, default: 0}}
+      responses:
+        "200": {$ref: "#/components/responses/Group"}
+        4XX: {$ref: "#/components/responses/Error"}
+  /api/v1/groups/{group}/wait/fetching:
+    parameters: [{$ref: "#/components/parameters/Group"}, {$ref: "#/components/parameters/Timeout"}]
+    get:
+      operationId: waitFetching
+      summary: Wait until every partition has an owner that fetches it
+      responses:
+        "200": {$ref: "#/components/responses/Group"}
+        4XX: {$ref: "#/components/responses/Error"}
+  /api/v1/groups/{group}/wait/committed:
+    parameters: [{$ref: "#/components/parameters/Group"}, {$ref: "#/components/parameters/Timeout"}]
+    get:
+      operationId: waitCommitted
+      summary: Wait until the committed offset is at least a number
+      parameters:
+        - {$ref: "#/components/parameters/TopicName"}
+        - {$ref: "#/components/parameters/OnePartition"}
+        - {$ref: "#/components/parameters/OneOffset"}
+      responses:
+        "200": {$ref: "#/components/responses/Group"}
+        4XX: {$ref: "#/components/responses/Error"}
+  /api/v1/groups/{group}/check/committed:
+    parameters: [{$ref: "#/components/parameters/Group"}, {$ref: "#/components/parameters/Timeout"}]
+    get:
+      operationId: checkCommitted
+      summary: Check that the committed offset is exactly a number
+      parameters:
+        - {$ref: "#/components/parameters/TopicName"}
+        - {$ref: "#/components/parameters/OnePartition"}
+        - {$ref: "#/components/parameters/OneOffset"}
+      responses:
+        "200": {$ref: "#/components/responses/Group"}
+        4XX: {$ref: "#/components/responses/Error"}
+  /api/v1/groups/{group}/wait/owner:
+    parameters: [{$ref: "#/components/parameters/Group"}, {$ref: "#/components/parameters/Timeout"}]
+    get:
+      operationId: waitOwner
+      summary: Wait until a member owns a partition
+      parameters:
+        - {$ref: "#/components/parameters/TopicName"}
+        - {$ref: "#/components/parameters/OnePartition"}
+        - {$ref: "#/components/parameters/Owner"}
+      responses:
+        "200": {$ref: "#/components/responses/Group"}
+        4XX: {$ref: "#/components/responses/Error"}
+  /api/v1/groups/{group}/check/owner:
+    parameters: [{$ref: "#/components/parameters/Group"}, {$ref: "#/components/parameters/Timeout"}]
+    get:
+      operationId: checkOwner
+      summary: Check that a member owns a partition
+      parameters:
+        - {$ref: "#/components/parameters/TopicName"}
+        - {$ref: "#/components/parameters/OnePartition"}
+        - {$ref: "#/components/parameters/Owner"}
+      responses:
+        "200": {$ref: "#/components/responses/Group"}
+        4XX: {$ref: "#/components/responses/Error"}
+  /api/v1/groups/{group}/wait/assignment:
+    parameters: [{$ref: "#/components/parameters/Group"}, {$ref: "#/components/parameters/Timeout"}]
+    post:
+      operationId: waitAssignment
+      summary: Wait until the group is stable with exactly this assignment
+      requestBody: {$ref: "#/components/requestBodies/Assignment"}
+      responses:
+        "200": {$ref: "#/components/responses/Group"}
+        4XX: {$ref: "#/components/responses/Error"}
+  /api/v1/groups/{group}/check/assignment:
+    parameters: [{$ref: "#/components/parameters/Group"}, {$ref: "#/components/parameters/Timeout"}]
+    post:
+      operationId: checkAssignment
+      summary: Check that the group is stable with exactly this assignment
+      requestBody: {$ref: "#/components/requestBodies/Assignment"}
+      responses:
+        "200": {$ref: "#/components/responses/Group"}
+        4XX: {$ref: "#/components/responses/Error"}
+  /api/v1/groups/{group}/check/balanced:
+    parameters: [{$ref: "#/components/parameters/Group"}, {$ref: "#/components/parameters/Timeout"}]
+    get:
+      operationId: checkBalanced
+      summary: Check that the partitions are spread evenly
+      responses:
+        "200": {$ref: "#/components/responses/Group"}
+        4XX: {$ref: "#/components/responses/Error"}
+  /api/v1/groups/{group}/check/sticky:
+    parameters: [{$ref: "#/components/parameters/Group"}, {$ref: "#/components/parameters/Timeout"}]
+    get:
+      operationId: checkSticky
+      summary: Check that the latest rebalance moved no more partitions than it had to
+      responses:
+        "200": {$ref: "#/components/responses/Group"}
+        4XX: {$ref: "#/components/responses/Error"}
+  /api/v1/groups/{group}/check/no-double-owner:
+    parameters: [{$ref: "#/components/parameters/Group"}, {$ref: "#/components/parameters/Timeout"}]
+    get:
+      operationId: checkNoDoubleOwner
+      summary: Check that no partition ever had two owners
+      responses:
+        "200": {$ref: "#/components/responses/Group"}
+        4XX: {$ref: "#/components/responses/Error"}
+  /api/v1/groups/{group}/check/nothing-skipped:
+    parameters: [{$ref: "#/components/parameters/Group"}, {$ref: "#/components/parameters/Timeout"}]
+    get:
+      operationId: checkNothingSkipped
+      summary: Check that no owner ever fetched past records that the group has not received
+      responses:
+        "200": {$ref: "#/components/responses/Group"}
+        4XX: {$ref: "#/components/responses/Error"}
+  /api/v1/groups/{group}/check/safe-commits:
+    parameters: [{$ref: "#/components/parameters/Group"}, {$ref: "#/components/parameters/Timeout"}]
+    get:
+      operationId: checkSafeCommits
+      summary: Check that no commit could lose or repeat records
+      responses:
+        "200": {$ref: "#/components/responses/Group"}
+        4XX: {$ref: "#/components/responses/Error"}
+  /api/v1/groups/{group}/check/handled:
+    parameters: [{$ref: "#/components/parameters/Group"}, {$ref: "#/components/parameters/Timeout"}]
+    get:
+      operationId: checkHandled
+      summary: Check that every committed record was reported as handled before its commit
+      responses:
+        "200": {$ref: "#/components/responses/Group"}
+        4XX: {$ref: "#/components/responses/Error"}
+  /api/v1/groups/{group}/check/handled-once:
+    parameters: [{$ref: "#/components/parameters/Group"}, {$ref: "#/components/parameters/Timeout"}]
+    get:
+      operationId: checkHandledOnce
+      summary: Check that every committed record was reported as handled before its commit, and none twice
+      responses:
+        "200": {$ref: "#/components/responses/Group"}
+        4XX: {$ref: "#/components/responses/Error"}
+  /api/v1/groups/{group}/handled:
+    parameters: [{$ref: "#/components/parameters/Group"}]
+    post:
+      operationId: markHandled
+      summary: Report that the application has finished a record
+      requestBody: {$ref: "#/components/requestBodies/Handled"}
+      responses:
+        "204": {description: The report is recorded.}
+        4XX: {$ref: "#/components/responses/Error"}
+  /api/v1/groups/{group}/wait/acquired:
+    parameters: [{$ref: "#/components/parameters/Group"}, {$ref: "#/components/parameters/Timeout"}]
+    get:
+      operationId: waitAcquired
+      summary: Wait until members of a share group have locked records
+      parameters:
+        - {$ref: "#/components/parameters/TopicName"}
+        - {$ref: "#/components/parameters/OnePartition"}
+        - {$ref: "#/components/parameters/Offsets"}
+      responses:
+        "200": {$ref: "#/components/responses/Group"}
+        4XX: {$ref: "#/components/responses/Error"}
+  /api/v1/groups/{group}/wait/acknowledged:
+    parameters: [{$ref: "#/components/parameters/Group"}, {$ref: "#/components/parameters/Timeout"}]
+    get:
+      operationId: waitAcknowledged
+      summary: Wait until a share group has accepted records
+      parameters:
+        - {$ref: "#/components/parameters/TopicName"}
+        - {$ref: "#/components/parameters/OnePartition"}
+        - {$ref: "#/components/parameters/Offsets"}
+      responses:
+        "200": {$ref: "#/components/responses/Group"}
+        4XX: {$ref: "#/components/responses/Error"}
+  /api/v1/groups/{group}/check/acknowledged:
+    parameters: [{$ref: "#/components/parameters/Group"}, {$ref: "#/components/parameters/Timeout"}]
+    get:
+      operationId: checkAcknowledged
+      summary: Check that a share group has accepted records
+      parameters:
+        - {$ref: "#/components/parameters/TopicName"}
+        - {$ref: "#/components/parameters/OnePartition"}
+        - {$ref: "#/components/parameters/Offsets"}
+      responses:
+        "200": {$ref: "#/components/responses/Group"}
+        4XX: {$ref: "#/components/responses/Error"}
+  /api/v1/groups/{group}/wait/archived:
+    parameters: [{$ref: "#/components/parameters/Group"}, {$ref: "#/components/parameters/Timeout"}]
+    get:
+      operationId: waitArchived
+      summary: Wait until a share group has archived records
+      parameters:
+        - {$ref: "#/components/parameters/TopicName"}
+        - {$ref: "#/components/parameters/OnePartition"}
+        - {$ref: "#/components/parameters/Offsets"}
+      responses:
+        "200": {$ref: "#/components/responses/Group"}
+        4XX: {$ref: "#/components/responses/Error"}
+  /api/v1/groups/{group}/check/archived:
+    parameters: [{$ref: "#/components/parameters/Group"}, {$ref: "#/components/parameters/Timeout"}]
+    get:
+      operationId: checkArchived
+      summary: Check that a share group has archived records
+      parameters:
+        - {$ref: "#/components/parameters/TopicName"}
+        - {$ref: "#/components/parameters/OnePartition"}
+        - {$ref: "#/components/parameters/Offsets"}
+      responses:
+        "200": {$ref: "#/components/responses/Group"}
+        4XX: {$ref: "#/components/responses/Error"}
+  /api/v1/groups/{group}/wait/delivery-count:
+    parameters: [{$ref: "#/components/parameters/Group"}, {$ref: "#/components/parameters/Timeout"}]
+    get:
+      operationId: waitDeliveryCount
+      summary: Wait until a record's delivery count in a share group is at least a number
+      parameters:
+        - {$ref: "#/components/parameters/TopicName"}
+        - {$ref: "#/components/parameters/OnePartition"}
+        - {$ref: "#/components/parameters/OneOffset"}
+        - {$ref: "#/components/parameters/DeliveryCount"}
+      responses:
+        "200": {$ref: "#/components/responses/Group"}
+        4XX: {$ref: "#/components/responses/Error"}
+  /api/v1/groups/{group}/check/delivery-count:
+    parameters: [{$ref: "#/components/parameters/Group"}, {$ref: "#/components/parameters/Timeout"}]
+    get:
+      operationId: checkDeliveryCount
+      summary: Check that a record's delivery count in a share group is exactly a number
+      parameters:
+        - {$ref: "#/components/parameters/TopicName"}
+        - {$ref: "#/components/parameters/OnePartition"}
+        - {$ref: "#/components/parameters/OneOffset"}
+        - {$ref: "#/components/parameters/DeliveryCount"}
+      responses:
+        "200": {$ref: "#/components/responses/Group"}
+        4XX: {$ref: "#/components/responses/Error"}
+  /api/v1/groups/{group}/check/nothing-archived:
+    parameters: [{$ref: "#/components/parameters/Group"}, {$ref: "#/components/parameters/Timeout"}]
+    get:
+      operationId: checkNothingArchived
+      summary: Check that a share group has given up on no record
       responses:
         "200": {$ref: "#/components/responses/Group"}
         4XX: {$ref: "#/components/responses/Error"}
@@ -543,19 +825,120 @@ paths:
           application/json:
             schema: {$ref: "#/components/schemas/FaultRule"}
       responses:
-        "200":
-          description: The fault applies.
-          content:
-            application/json:
-              schema: {$ref: "#/components/schemas/Fault"}
+        "200": {$ref: "#/components/responses/Fault"}
         4XX: {$ref: "#/components/responses/Error"}
   /api/v1/faults/{id}:
     parameters: [{$ref: "#/components/parameters/ID"}]
     delete:
       operationId: removeFault
-      summary: Remove a fault
+      summary: Remove a fault, or release a hold
       responses:
         "204": {description: The fault is removed.}
+        4XX: {$ref: "#/components/responses/Error"}
+  /api/v1/faults/{id}/wait/count:
+    parameters: [{$ref: "#/components/parameters/ID"}, {$ref: "#/components/parameters/Timeout"}]
+    get:
+      operationId: waitFaultCount
+      summary: Wait until a rule has acted on a number of requests
+      parameters:
+        - {$ref: "#/components/parameters/Min"}
+      responses:
+        "200": {$ref: "#/components/responses/Fault"}
+        4XX: {$ref: "#/components/responses/Error"}
+  /api/v1/faults/{id}/wait/held:
+    parameters: [{$ref: "#/components/parameters/ID"}, {$ref: "#/components/parameters/Timeout"}]
+    get:
+      operationId: waitHeld
+      summary: Wait until a hold blocks something
+      responses:
+        "200": {$ref: "#/components/responses/Fault"}
+        4XX: {$ref: "#/components/responses/Error"}
+  /api/v1/check/faults:
+    parameters: [{$ref: "#/components/parameters/Timeout"}]
+    get:
+      operationId: checkFaults
+      summary: Check that every rule has acted, unless it is optional
+      description: |
+        Removed rules count too. The holds of steps do not.
+      responses:
+        "200": {$ref: "#/components/responses/Passed"}
+        4XX: {$ref: "#/components/responses/Error"}
+
+  /api/v1/wait/idle:
+    parameters: [{$ref: "#/components/parameters/Timeout"}]
+    get:
+      operationId: waitIdle
+      summary: Wait until no request is in flight and every group with members is stable and has no lag
+      responses:
+        "200": {$ref: "#/components/responses/Passed"}
+        4XX: {$ref: "#/components/responses/Error"}
+  /api/v1/wait/requests:
+    parameters: [{$ref: "#/components/parameters/Timeout"}]
+    get:
+      operationId: waitRequests
+      summary: Wait until a number of requests have arrived
+      parameters:
+        - {name: api, in: query, required: true, description: "Kafka's name of the request, or AnyAPI.", schema: {type: string}}
+        - {name: client, in: query, description: A client ID., schema: {type: string}}
+        - {$ref: "#/components/parameters/OnlyGroup"}
+        - {name: broker, in: query, schema: {type: integer, minimum: 0}}
+        - {$ref: "#/components/parameters/Min"}
+      responses:
+        "200":
+          description: The requests have arrived.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [count]
+                properties:
+                  count: {type: integer}
+        4XX: {$ref: "#/components/responses/Error"}
+  /api/v1/wait/sessions-reopened:
+    parameters: [{$ref: "#/components/parameters/Timeout"}]
+    get:
+      operationId: waitSessionsReopened
+      summary: Wait until the clients of all evicted fetch sessions have opened new ones
+      responses:
+        "200": {$ref: "#/components/responses/Passed"}
+        4XX: {$ref: "#/components/responses/Error"}
+  /api/v1/transactions/{transaction}/wait/state:
+    parameters: [{$ref: "#/components/parameters/Transaction"}, {$ref: "#/components/parameters/Timeout"}]
+    get:
+      operationId: waitTransaction
+      summary: Wait until a transactional ID is in a state
+      parameters:
+        - {name: state, in: query, required: true, schema: {type: string, enum: [Empty, Ongoing, PrepareCommit, PrepareAbort, CompleteCommit, CompleteAbort]}}
+      responses:
+        "200": {$ref: "#/components/responses/Passed"}
+        4XX: {$ref: "#/components/responses/Error"}
+  /api/v1/release:
+    post:
+      operationId: release
+      summary: End all pauses and holds, and remove all faults
+      requestBody: {$ref: "#/components/requestBodies/Empty"}
+      responses:
+        "200":
+          description: Clients can close. Stopped brokers stay stopped.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [still_held]
+                properties:
+                  still_held: {type: array, items: {type: string}, description: "The holds that were blocking something. Each would fail a Go test."}
+        4XX: {$ref: "#/components/responses/Error"}
+  /api/v1/reset:
+    post:
+      operationId: reset
+      summary: Return the broker to its state after startup
+      description: |
+        A new cluster replaces the old one, with the same flags, addresses and CA. All Kafka connections
+        close, and waits in progress fail. The status is 409 with `-data-dir`, if `-load` read a pipe,
+        and for a cluster that a Go program serves.
+      requestBody: {$ref: "#/components/requestBodies/Empty"}
+      responses:
+        "204": {description: The new broker accepts connections.}
         4XX: {$ref: "#/components/responses/Error"}
 
 components:
@@ -567,6 +950,14 @@ components:
     Topic: {name: topic, in: path, required: true, schema: {type: string}}
     Group: {name: group, in: path, required: true, schema: {type: string}}
     Member: {name: member, in: path, required: true, description: "A client ID, instance ID or member ID.", schema: {type: string}}
+    Transaction: {name: transaction, in: path, required: true, description: A transactional ID., schema: {type: string}}
+    TopicName: {name: topic, in: query, required: true, schema: {type: string}}
+    OnePartition: {name: partition, in: query, required: true, schema: {type: integer, minimum: 0}}
+    OneOffset: {name: offset, in: query, required: true, schema: {type: integer, format: int64, minimum: 0}}
+    Offsets: {name: offsets, in: query, required: true, explode: false, schema: {type: array, minItems: 1, items: {type: integer, format: int64, minimum: 0}}}
+    Owner: {name: member, in: query, required: true, description: "A client ID, instance ID or member ID.", schema: {type: string}}
+    DeliveryCount: {name: count, in: query, required: true, schema: {type: integer, minimum: 0}}
+    Min: {name: min, in: query, schema: {type: integer, minimum: 0, default: 1}}
     OnlyGroup: {name: group, in: query, description: All groups by default., schema: {type: string}}
     Partition: {name: partition, in: query, description: All by default., schema: {type: integer, minimum: 0}}
     Offset:
@@ -589,7 +980,7 @@ components:
     Timeout:
       name: timeout
       in: query
-      description: 10s by default and at most 10m. On timeout the status is 409. The error of a wait for a group includes its timeline.
+      description: 10s by default and at most 10m. On timeout the status is 409. In a check it limits the wait for requests that clients have already sent.
       schema: {$ref: "#/components/schemas/Duration"}
 
   requestBodies:
@@ -597,12 +988,45 @@ components:
       content:
         application/json:
           schema: {type: object, maxProperties: 0}
+    Assignment:
+      required: true
+      content:
+        application/json:
+          schema:
+            type: object
+            required: [assignment]
+            properties:
+              assignment:
+                type: object
+                description: The partitions of every member, by its client ID, instance ID or member ID.
+                additionalProperties: {$ref: "#/components/schemas/PartitionsByTopic"}
+    Handled:
+      required: true
+      content:
+        application/json:
+          schema:
+            type: object
+            required: [topic, partition, offset]
+            properties:
+              topic: {type: string}
+              partition: {type: integer}
+              offset: {type: integer, format: int64, description: "The record's own offset, not the next one."}
+    Expectation:
+      required: true
+      content:
+        application/json:
+          schema:
+            type: object
+            properties:
+              expect: {type: string, enum: [in_order, per_key, any_order, at_least_once, at_most_once], description: "in_order by default."}
+              records: {type: array, minItems: 1, maxItems: 10000, items: {$ref: "#/components/schemas/Matcher"}}
+              count: {type: integer, minimum: 1, maximum: 100000, description: "This many records with any content, in place of expect and records. Only for a wait."}
 
   responses:
     Error:
       description: |
         400: invalid request. 401: missing or wrong token. 403: wrong Host or Origin. 404: not found.
-        405: wrong method. 409: the cluster's state prevents the operation, or a wait timed out.
+        405: wrong method. 409: the cluster's state prevents the operation, or an assertion failed.
         410: the topic of a cursor or a wait was deleted. 413: body too large. 415: not JSON.
       content:
         application/json:
@@ -636,6 +1060,35 @@ components:
                 description: |
                   A cursor that reads forward from the end of this page, including records and partitions
                   that do not exist yet. The first page of `order=newest` has one at the end of the topic.
+    Matches:
+      description: The matched records, in the order of the expectation. The duplicates that at_least_once accepted follow.
+      content:
+        application/json:
+          schema:
+            type: object
+            required: [records, notes]
+            properties:
+              records: {type: array, items: {$ref: "#/components/schemas/Record"}}
+              notes: {$ref: "#/components/schemas/Notes"}
+    Notes:
+      description: The check has passed.
+      content:
+        application/json:
+          schema:
+            type: object
+            required: [notes]
+            properties:
+              notes: {$ref: "#/components/schemas/Notes"}
+    Passed:
+      description: The assertion has passed.
+      content:
+        application/json:
+          schema: {type: object}
+    Fault:
+      description: The fault.
+      content:
+        application/json:
+          schema: {$ref: "#/components/schemas/Fault"}
     Group:
       description: The group.
       content:
@@ -772,6 +1225,29 @@ components:
         headers: {nullable: true, description: "An object of names and values, or an array of Header."}
         partition: {type: integer, description: "By default chosen by the key, as in the Java client."}
         timestamp: {nullable: true, description: "Unix milliseconds or RFC 3339. Now by default."}
+    Matcher:
+      type: object
+      description: An expected record. Only the fields that are present are compared. Give at most one of value, value_base64, json and json_subset.
+      properties:
+        key: {type: string, nullable: true}
+        key_base64: {type: string, format: byte}
+        value: {type: string, nullable: true}
+        value_base64: {type: string, format: byte}
+        json: {nullable: true, description: "The value equals this JSON, ignoring whitespace, the order of fields and the spelling of numbers."}
+        json_subset: {nullable: true, description: "As json, but objects at any depth may have additional fields."}
+        headers: {type: array, items: {$ref: "#/components/schemas/HeaderMatcher"}, description: "Exactly these headers, in this order."}
+        has_headers: {type: array, maxItems: 100, items: {$ref: "#/components/schemas/HeaderMatcher"}, description: "These headers, among any others. Their values cannot be null."}
+        partition: {type: integer, minimum: 0}
+        timestamp: {type: integer, format: int64, minimum: 0, description: "Unix milliseconds."}
+    HeaderMatcher:
+      type: object
+      description: Needs value or value_base64.
+      required: [key]
+      properties:
+        key: {type: string}
+        value: {type: string, nullable: true}
+        value_base64: {type: string, format: byte}
+    Notes: {type: array, items: {type: string}, description: "Warnings that a Go test would log, such as that an aborted record has matched."}
     Subject:
       type: object
       required: [name, type, compatibility, versions]
@@ -874,14 +1350,19 @@ components:
       properties:
         id: {type: integer}
         rule: {$ref: "#/components/schemas/FaultRule"}
-        count: {type: integer, description: "Requests that the rule has acted on."}
+        count: {type: integer, description: "Requests that the rule has acted on. Always 0 for a step."}
     FaultRule:
       type: object
-      required: [api, action]
+      description: Needs api, or else step with group, the action hold and no other field.
+      required: [action]
       properties:
         api: {type: string, description: "Kafka's name of the request, such as Produce, or AnyAPI."}
-        action: {type: string, enum: [fail, delay, drop, lose_reply], description: "drop closes the connection before the request takes effect, and lose_reply after."}
-        error: {type: string, description: "For fail. Kafka's name, such as NOT_LEADER_OR_FOLLOWER."}
+        step: {type: string, enum: [JoinBarrier, Join, Sync, Assign, RevokeAck, Commit, Beat, Leave], description: "A point in a group's protocol."}
+        action:
+          type: string
+          enum: [fail, fail_reply, delay, drop, lose_reply, hold, hold_reply]
+          description: fail, drop and hold act before the request takes effect. fail_reply, lose_reply and hold_reply act after.
+        error: {type: string, description: "For fail and fail_reply. Kafka's name, such as NOT_LEADER_OR_FOLLOWER."}
         delay: {$ref: "#/components/schemas/Duration"}
         topic: {type: string}
         partition: {type: integer}
@@ -891,6 +1372,7 @@ components:
         times: {type: integer, description: "How many requests to act on. All by default."}
         after: {type: integer, description: "How many matching requests to let pass first."}
         forced: {type: boolean, description: "Allows an error that Kafka never returns for this API."}
+        optional: {type: boolean, description: "check/faults passes even if the rule never acts."}
     Chart:
       type: object
       description: Times are milliseconds since the cluster started. Each from, to and step is an index in steps, and a to of -1 means now.

@@ -32,14 +32,11 @@ func (s *server) parseRecordQuery(r *http.Request, more ...string) *recordQuery 
 	q := &recordQuery{query: parseQuery(r, append(more, "partition", "offset", "time", "search", "cursor", "isolation", "truncate", "decoded")...)}
 	q.Query = browse.Query{
 		Newest:    q.choice("order", "oldest", "newest") == "newest",
-		Committed: q.choice("isolation", "read_uncommitted", "read_committed") == "read_committed",
+		Committed: q.readCommitted(),
 		Search:    q.Get("search"),
 		Schemas:   s.core.Registry(),
 	}
-	q.format = recordFormat{
-		truncate:    int(q.integer("truncate", math.MaxInt32, 1, math.MaxInt32)),
-		decodedText: q.choice("decoded", "json", "text") == "text",
-	}
+	q.format = q.recordFormat()
 	if q.Get("offset") == "end" || q.Get("offset") == "" && q.Newest {
 		q.offset = -1
 	} else {
@@ -49,6 +46,17 @@ func (s *server) parseRecordQuery(r *http.Request, more ...string) *recordQuery 
 		q.err = cmp.Or(q.err, errors.New("give either offset or time"))
 	}
 	return q
+}
+
+func (q *query) readCommitted() bool {
+	return q.choice("isolation", "read_uncommitted", "read_committed") == "read_committed"
+}
+
+func (q *query) recordFormat() recordFormat {
+	return recordFormat{
+		truncate:    int(q.integer("truncate", math.MaxInt32, 1, math.MaxInt32)),
+		decodedText: q.choice("decoded", "json", "text") == "text",
+	}
 }
 
 // seek sets the position from which the query reads a topic.

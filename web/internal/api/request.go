@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"net/http"
 	"net/url"
 	"slices"
@@ -55,7 +56,10 @@ type query struct {
 // parseQuery rejects unknown parameters, because a misspelled filter would silently match everything.
 func parseQuery(r *http.Request, known ...string) *query {
 	values, err := url.ParseQuery(r.URL.RawQuery)
-	for name := range values {
+	for name, given := range values {
+		if len(given) > 1 && name == "offsets" { // only the first would be checked
+			err = errors.New("give offsets once, as a comma-separated list")
+		}
 		if !slices.Contains(known, name) {
 			err = fmt.Errorf("unknown parameter %.80q; the parameters are %s", name, strings.Join(known, ", "))
 		}
@@ -72,6 +76,38 @@ func (q *query) integer(name string, fallback, low, high int64) int64 {
 		q.err = cmp.Or(q.err, fmt.Errorf("%s must be an integer from %d to %d", name, low, high))
 	}
 	return n
+}
+
+// text reads a required parameter.
+func (q *query) text(name string) string {
+	if q.Get(name) == "" {
+		q.err = cmp.Or(q.err, fmt.Errorf("the parameter %s is required", name))
+	}
+	return q.Get(name)
+}
+
+// natural reads a required integer from 0 to high.
+func (q *query) natural(name string, high int64) int64 {
+	q.text(name)
+	return q.integer(name, 0, 0, high)
+}
+
+// partition reads the required parameters topic and partition.
+func (q *query) partition() (topic string, partition int32) {
+	return q.text("topic"), int32(q.natural("partition", math.MaxInt32))
+}
+
+// offsets reads the required list of offsets.
+func (q *query) offsets() (offsets []int64) {
+	for text := range strings.SplitSeq(q.text("offsets"), ",") {
+		offset, err := strconv.ParseUint(text, 10, 63)
+		if err != nil {
+			q.err = cmp.Or(q.err, errors.New("offsets must be a comma-separated list of offsets, such as 0,1,2"))
+			return nil
+		}
+		offsets = append(offsets, int64(offset))
+	}
+	return offsets
 }
 
 // instant reads RFC 3339 or Unix milliseconds. It moves an earlier time to the Unix epoch, because

@@ -48,7 +48,7 @@ func (m *merge) fill(ctx context.Context, r *reader, maxWork int) error {
 		if stored.Offset >= r.end {
 			break
 		}
-		record := decode(stored, m.schemas)
+		record := Decode(stored, m.schemas)
 		m.work += record.Size()
 		if matches := m.search.matches(&record); matches || m.work >= stop {
 			r.buffer = append(r.buffer, entry{record, matches})

@@ -11,8 +11,8 @@ type Record struct {
 	DecodedKey, DecodedValue *schemas.Decoded // nil if that part is not in a registry's wire format
 }
 
-// decode decodes a record. The registry may be nil.
-func decode(r fakekafka.LogRecord, registry schemas.Registry) Record {
+// Decode decodes a record. The registry may be nil.
+func Decode(r fakekafka.LogRecord, registry schemas.Registry) Record {
 	key, value := schemas.DecodeRecord(registry, r.Key, r.Value, r.Headers)
 	return Record{r, key, value}
 }

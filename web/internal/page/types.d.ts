@@ -41,7 +41,7 @@ interface ClientFetches { client_id: string; full: number; incremental: number; 
 
 interface Fault { id: number; count: number; rule: FaultRule }
 interface FaultRule {
-  api: string; action: string; error?: string; delay?: string; times?: number;
+  api?: string; step?: string; action: string; error?: string; delay?: string; times?: number;
   topic?: string; partition?: number; group?: string; client?: string; broker?: number;
 }
 

@@ -7,6 +7,8 @@ import { dateTime, number } from "./format.js";
 
 /** @type {Record<string, string>} */
 const actions = { fail: "Fail", delay: "Delay", drop: "Drop the request", lose_reply: "Lose the response" };
+/** @type {Record<string, string>} The form does not offer the actions that only tests need. */
+const allActions = { ...actions, fail_reply: "Handle, then fail", hold: "Hold the request", hold_reply: "Hold the response" };
 
 function faultForm() {
   const api = el("input", { name: "api", value: "Produce", required: true, size: 16 });
@@ -42,7 +44,7 @@ function scope({ topic, partition, group, client, broker }) {
 /** @returns {View} */
 export function faultsView() {
   const list = table(["Request", "Action", "Applies to", ">Triggered", ""], (/** @type {Fault} */ { id, rule, count }) => [
-    rule.api, el("span", {}, actions[rule.action], " ", el("code", {}, rule.error ?? rule.delay ?? "")), scope(rule),
+    rule.api ?? `Step ${rule.step}`, el("span", {}, allActions[rule.action], " ", el("code", {}, rule.error ?? rule.delay ?? "")), scope(rule),
     number(count) + (rule.times ? ` of ${number(rule.times)}` : ""),
     el("div", "row", action("Remove", `fault ${id}`, () => request("DELETE", path`faults/${id}`))),
   ], empty("No faults", "Add a fault to see how your application handles errors, delays and lost connections."));
