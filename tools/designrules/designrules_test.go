@@ -95,6 +95,7 @@ var mayImport = map[string][]string{
 	"internal/kafka/topicregex":   {},
 	"internal/text/display":       {"groups", "internal/kafka/config"},
 	"internal/kafka/config":       {"internal/kafka/wire", "internal/kafka/javatext", "internal/kafka/release"}, // an unknown setting has an error code; operations in the order of a map
+	"internal/kafka/dockerimage":  {"internal/kafka/config", "internal/kafka/release"},
 	"internal/kafka/wire":         {"internal/kafka/javatext"},
 	"internal/kafka/errcode":      {},
 	"internal/kafka/javatext":     {},
@@ -135,9 +136,9 @@ var mayImport = map[string][]string{
 
 	// Packages of the command.
 	"cmd/fakekafka/internal/script":   {"internal/text/textfile"},
-	"cmd/fakekafka/internal/compose":  {"cmd/fakekafka/internal/script", "cmd/fakekafka/internal/settings", "internal/kafka/config", "internal/kafka/listener", "internal/kafka/release", "internal/text/textfile"},
+	"cmd/fakekafka/internal/compose":  {"cmd/fakekafka/internal/script", "cmd/fakekafka/internal/settings", "internal/kafka/config", "internal/kafka/dockerimage", "internal/kafka/listener", "internal/kafka/release", "internal/text/textfile"},
 	"cmd/fakekafka/internal/console":  {"fakekafka", "groups", "internal/text/display", "internal/check/timeline"},
-	"cmd/fakekafka/internal/settings": {"internal/kafka/config", "internal/kafka/listener", "internal/kafka/release", "internal/security/certs", "internal/security/jaas", "internal/security/keystore", "internal/security/sasl", "internal/text/properties", "internal/text/textfile"},
+	"cmd/fakekafka/internal/settings": {"internal/kafka/config", "internal/kafka/dockerimage", "internal/kafka/listener", "internal/kafka/release", "internal/security/certs", "internal/security/jaas", "internal/security/keystore", "internal/security/sasl", "internal/text/properties", "internal/text/textfile"},
 
 	// The components of a broker. Each imports only those listed before it, and none the root.
 	"internal/broker/eventloop":    {"internal/timerheap", "partitionlog"},

@@ -1,15 +1,12 @@
 package compose
 
 import (
-	"fmt"
 	"path"
-	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/settings"
-	"github.com/fakekafka/fakekafka/internal/kafka/release"
+	"github.com/fakekafka/fakekafka/internal/kafka/dockerimage"
 )
 
 // image is what an image's name tells.
@@ -60,39 +57,16 @@ func parseImage(reference string) image {
 	return image{}
 }
 
-var tagVersion = regexp.MustCompile(`^(\d{1,2})(?:\.(\d{1,2}))?\b`)
-
-const (
-	oldestRelease        = "2.8"
-	lastZooKeeperRelease = "3.9"
-)
-
 // release returns the closest release of Apache Kafka that fakekafka has, or "" for the newest.
 func (i image) release(usesZooKeeper bool) string {
-	m := tagVersion.FindStringSubmatch(i.tag)
+	name, ok := dockerimage.Release(i.tag, i.vendor == settings.Confluent)
 	switch {
 	case i.vendor == settings.Wurstmeister: // its last image has 2.8.1
-		return oldestRelease
-	case i.redpanda: // it accepts the old request versions that Kafka 4 removed
-		return lastZooKeeperRelease
-	case m == nil && usesZooKeeper:
-		return lastZooKeeperRelease
-	case m == nil:
-		return ""
-	}
-	major, _ := strconv.Atoi(m[1])
-	minor, _ := strconv.Atoi(m[2])
-	if i.vendor == settings.Confluent { // its release 7.0 has Kafka 3.0, and 8.0 has 4.0
-		major -= 4
-	}
-	name := fmt.Sprintf("%d.%d", major, minor)
-	switch _, err := release.Find(name); {
-	case major < 3:
-		return oldestRelease
-	case major == 3 && (m[2] == "" || err != nil):
-		return lastZooKeeperRelease
-	case m[2] == "" || err != nil:
-		return ""
+		return dockerimage.OldestRelease
+	case i.redpanda:
+		return dockerimage.RedpandaRelease
+	case !ok && usesZooKeeper:
+		return dockerimage.LastZooKeeperRelease
 	}
 	return name
 }

@@ -11,6 +11,7 @@ import (
 	"go.yaml.in/yaml/v4"
 
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/settings"
+	"github.com/fakekafka/fakekafka/internal/kafka/dockerimage"
 	"github.com/fakekafka/fakekafka/internal/kafka/listener"
 )
 
@@ -190,24 +191,10 @@ func (s *service) readRedpandaTLS(n *node) error {
 	return err
 }
 
-// redpandaSettings are the cluster properties that have a Kafka setting with the same values.
-var redpandaSettings = map[string]string{
-	"auto_create_topics_enabled":    "auto.create.topics.enable",
-	"default_topic_partitions":      "num.partitions",
-	"default_topic_replications":    "default.replication.factor",
-	"kafka_batch_max_bytes":         "message.max.bytes",
-	"log_retention_ms":              "log.retention.ms",
-	"log_cleanup_policy":            "log.cleanup.policy",
-	"log_message_timestamp_type":    "log.message.timestamp.type",
-	"group_min_session_timeout_ms":  "group.min.session.timeout.ms",
-	"group_max_session_timeout_ms":  "group.max.session.timeout.ms",
-	"group_initial_rebalance_delay": "group.initial.rebalance.delay.ms",
-}
-
 // applyRedpanda converts the cluster properties of a node, which setup commands may have changed.
 func (n *node) applyRedpanda() error {
 	r := n.redpanda
-	for property, name := range redpandaSettings {
+	for property, name := range dockerimage.RedpandaSettings {
 		if value := r.text(property); value != "" {
 			n.settings.Put(name, value, property)
 		}
@@ -235,5 +222,5 @@ func (n *node) applyRedpanda() error {
 
 // isRedpandaProperty reports whether applyRedpanda reads a property.
 func isRedpandaProperty(name string) bool {
-	return redpandaSettings[name] != "" || slices.Contains([]string{"enable_sasl", "superusers", "sasl_mechanisms", "kafka_enable_authorization"}, name)
+	return dockerimage.RedpandaSettings[name] != "" || slices.Contains([]string{"enable_sasl", "superusers", "sasl_mechanisms", "kafka_enable_authorization"}, name)
 }

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/fakekafka/fakekafka/internal/kafka/dockerimage"
 	"github.com/fakekafka/fakekafka/internal/kafka/listener"
 )
 
@@ -63,7 +64,7 @@ func (s Set) readBitnami(vars map[string]string, files *fileSystem, certain bool
 	protocols := strings.NewReplacer("sasl.plaintext", "sasl_plaintext", "sasl.ssl", "sasl_ssl")
 	for _, variable := range slices.Sorted(maps.Keys(vars)) {
 		name, ok := strings.CutPrefix(variable, bitnamiPrefix)
-		if name = protocols.Replace(settingName(name)); ok && (s.Get(name) == "" || !slices.Contains(bitnamiAliases, name)) {
+		if name = protocols.Replace(dockerimage.SettingName(name)); ok && (s.Get(name) == "" || !slices.Contains(bitnamiAliases, name)) {
 			s[name] = entry{value: vars[variable], label: variable, source: variable, files: files}
 		}
 	}

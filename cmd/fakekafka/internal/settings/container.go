@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/fakekafka/fakekafka/internal/kafka/dockerimage"
 	"github.com/fakekafka/fakekafka/internal/text/properties"
 )
 
@@ -66,7 +67,7 @@ func (s Set) AddContainer(c Container) (Image, error) {
 		e := entry{value: vars[variable], label: variable, source: variable, files: files}
 		name, ok := strings.CutPrefix(variable, envPrefix)
 		if ok && !(files.bitnami && strings.HasPrefix(variable, bitnamiPrefix)) {
-			env[settingName(name)] = e
+			env[dockerimage.SettingName(name)] = e
 		}
 	}
 	if files.bitnami {
@@ -117,11 +118,6 @@ func variables(environ []string) map[string]string {
 	return vars
 }
 
-var separators = strings.NewReplacer("___", "-", "__", "_", "_", ".")
-
-// settingName converts the name of a variable without its prefix.
-func settingName(variable string) string { return separators.Replace(strings.ToLower(variable)) }
-
 // TopicList converts KAFKA_CREATE_TOPICS. Like the shell, it splits at each character of the
 // separator, which is often a space or a line break.
 func TopicList(list string, environ []string) string {
@@ -167,7 +163,7 @@ func (s Set) readJavaOptions(vars map[string]string, files *fileSystem) {
 	for _, variable := range []string{"JAVA_TOOL_OPTIONS", "KAFKA_HEAP_OPTS", "KAFKA_JVM_PERFORMANCE_OPTS", "KAFKA_JMX_OPTS", "KAFKA_OPTS", "EXTRA_ARGS"} {
 		for _, m := range jaasOption.FindAllStringSubmatch(vars[variable], -1) {
 			s[jaasFile] = entry{value: m[1], label: variable, source: variable, files: files}
-			delete(s, settingName(strings.TrimPrefix(variable, envPrefix)))
+			delete(s, dockerimage.SettingName(strings.TrimPrefix(variable, envPrefix)))
 		}
 	}
 }

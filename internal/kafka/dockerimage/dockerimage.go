@@ -1,0 +1,92 @@
+// Package dockerimage interprets the tags and settings of Kafka's and Redpanda's container images.
+// Released versions of clients/testcontainers import it, so it must stay compatible.
+package dockerimage
+
+import (
+	"fmt"
+	"regexp"
+	"strconv"
+	"strings"
+
+	"github.com/fakekafka/fakekafka/internal/kafka/config"
+	"github.com/fakekafka/fakekafka/internal/kafka/release"
+)
+
+// Releases of Apache Kafka that stand for several images.
+const (
+	OldestRelease        = "2.8"
+	LastZooKeeperRelease = "3.9"
+	// RedpandaRelease accepts the old request versions that Kafka 4 removed, as Redpanda does.
+	RedpandaRelease = LastZooKeeperRelease
+)
+
+var tagVersion = regexp.MustCompile(`^(\d{1,2})(?:\.(\d{1,2}))?\b`)
+
+// Release returns the release of Apache Kafka that is closest to an image's tag, or "" for the
+// newest. ok is false if the tag does not start with a version.
+func Release(tag string, confluent bool) (name string, ok bool) {
+	m := tagVersion.FindStringSubmatch(tag)
+	if m == nil {
+		return "", false
+	}
+	major, _ := strconv.Atoi(m[1])
+	minor, _ := strconv.Atoi(m[2])
+	if confluent { // its release 7.0 has Kafka 3.0, and 8.0 has 4.0
+		major -= 4
+	}
+	name = fmt.Sprintf("%d.%d", major, minor)
+	switch _, err := release.Find(name); {
+	case major < 3:
+		return OldestRelease, true
+	case major == 3 && (m[2] == "" || err != nil):
+		return LastZooKeeperRelease, true
+	case m[2] == "" || err != nil:
+		return "", true
+	}
+	return name, true
+}
+
+var separators = strings.NewReplacer("___", "-", "__", "_", "_", ".")
+
+// SettingName converts the name of a variable, without a prefix such as KAFKA_, to that of a setting.
+func SettingName(variable string) string { return separators.Replace(strings.ToLower(variable)) }
+
+// Support says what fakekafka does with a broker setting.
+type Support int
+
+// The kinds of support.
+const (
+	Unknown     Support = iota // the release of Kafka ignores it too
+	Implemented                // it takes effect, or the broker rejects its value
+	Tuning                     // it has no effect, and no client can notice that
+	Missing                    // it has no effect, although it has one in Kafka
+)
+
+// SupportFor classifies a setting for a release of Kafka, or for the newest if version is "".
+func SupportFor(version, name, value string) Support {
+	r, _ := release.Find(version) // nil for the newest
+	catalog := config.For(r)
+	switch noEffect, _ := catalog.Check(name, value); {
+	case !catalog.IsBrokerSetting(name) || catalog.Ignores(name):
+		return Unknown
+	case !noEffect:
+		return Implemented
+	case config.IsTuning(name):
+		return Tuning
+	}
+	return Missing
+}
+
+// RedpandaSettings maps Redpanda's cluster properties to the Kafka settings with the same values.
+var RedpandaSettings = map[string]string{
+	"auto_create_topics_enabled":    "auto.create.topics.enable",
+	"default_topic_partitions":      "num.partitions",
+	"default_topic_replications":    "default.replication.factor",
+	"kafka_batch_max_bytes":         "message.max.bytes",
+	"log_retention_ms":              "log.retention.ms",
+	"log_cleanup_policy":            "log.cleanup.policy",
+	"log_message_timestamp_type":    "log.message.timestamp.type",
+	"group_min_session_timeout_ms":  "group.min.session.timeout.ms",
+	"group_max_session_timeout_ms":  "group.max.session.timeout.ms",
+	"group_initial_rebalance_delay": "group.initial.rebalance.delay.ms",
+}
