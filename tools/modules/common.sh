@@ -12,6 +12,12 @@ public_modules() { # COMMIT: prints the directory of each nested module that use
   git ls-tree -r --name-only "$1" realkafka clients | sed -n 's:/go.mod$::p'
 }
 
+# clients/testcontainers is not in the workspace, whose versions its dependencies would raise. Its
+# tests are the module of the same name under clienttests.
+in_workspace() { grep -qx "[[:space:]]*\./$1" go.work; } # MODULE
+
+alone() { GOWORK=off CGO_ENABLED=0 "$@"; } # COMMAND...: the one build of such a module
+
 requirements() { # GO.MOD: prints "PATH VERSION" for each module of this repository that it requires
   awk -v root="$root" '{ sub(/^require /, "") } index($1 "/", root "/") == 1 && $2 ~ /^v/ && $3 != "=>" { print $1, $2 }' "$1"
 }
