@@ -1,7 +1,9 @@
 package main
 
 import (
+	"archive/tar"
 	"bytes"
+	"embed"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -24,6 +26,11 @@ const (
 	toolboxPath = "/usr/libexec/fakekafka-toolbox"
 	entrypoint  = "/usr/bin/fakekafka-entrypoint"
 )
+
+// confluentScripts stand in for the start scripts of Confluent's images.
+//
+//go:embed confluent
+var confluentScripts embed.FS
 
 // image returns a container image as an archive.
 func (r *release) image(t target, binary []byte) (artifact, error) {
@@ -96,11 +103,15 @@ func (r *release) imageFiles(t target, binary []byte) (tree, error) {
 	files.file("/usr/share/doc/fakekafka/TOOLBOX_"+noticesFile, toolboxNotices)
 
 	// The other images' start scripts, which a Compose file names when it runs a command first.
-	for _, name := range []string{entrypoint, "/etc/kafka/docker/run", "/etc/confluent/docker/run", "/opt/bitnami/scripts/kafka/run.sh"} {
+	for _, name := range []string{entrypoint, "/etc/kafka/docker/run", "/opt/bitnami/scripts/kafka/run.sh"} {
 		files.link(name, toolboxPath)
 	}
+	if err := addConfluentScripts(files); err != nil {
+		return nil, err
+	}
 	files.link("/usr/bin/cub", toolboxPath)
-	for _, tool := range []string{"kafka-topics", "kafka-broker-api-versions", "kafka-cluster"} {
+	files.link("/usr/bin/zookeeper-server-start", toolboxPath)
+	for _, tool := range []string{"kafka-topics", "kafka-broker-api-versions", "kafka-cluster", "kafka-storage"} {
 		files.link("/usr/bin/"+tool, toolboxPath)
 		for _, dir := range []string{"/usr/bin/", "/opt/kafka/bin/", "/opt/bitnami/kafka/bin/"} {
 			files.link(dir+tool+".sh", toolboxPath)
@@ -115,13 +126,32 @@ func (r *release) imageFiles(t target, binary []byte) (tree, error) {
 	} {
 		files.dir(dir, 0o1777)
 	}
-	for _, dir := range []string{"/dev", "/proc", "/sys"} {
+	for _, dir := range []string{"/dev", "/proc", "/sys", "/usr/sbin"} { // Testcontainers for Go copies a script to the last
 		files.dir(dir, 0o755)
 	}
 	files.file("/etc/passwd", []byte("root:x:0:0:root:/:/bin/bash\nappuser:x:1000:1000::/home/appuser:/bin/bash\n"))
 	files.file("/etc/group", []byte("root:x:0:\nappuser:x:1000:\n"))
 	files.file("/etc/nsswitch.conf", []byte("passwd: files\ngroup: files\nhosts: files dns\n"))
 	return files, nil
+}
+
+// addConfluentScripts adds /etc/confluent/docker. Every user can change its files, because
+// Testcontainers edits them. "sed -i" replaces a file, so the directory has no sticky bit.
+func addConfluentScripts(files tree) error {
+	const dir = "/etc/confluent/docker"
+	files.dir(dir, 0o777)
+	scripts, err := confluentScripts.ReadDir("confluent")
+	if err != nil {
+		return err
+	}
+	for _, script := range scripts {
+		data, err := confluentScripts.ReadFile("confluent/" + script.Name())
+		if err != nil {
+			return err
+		}
+		files.add(dir+"/"+script.Name(), entry{kind: tar.TypeReg, mode: 0o777, data: data})
+	}
+	return nil
 }
 
 // imageArchive returns an OCI image layout as a tar file. It also has the manifest.json that

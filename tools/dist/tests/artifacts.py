@@ -102,20 +102,21 @@ def children(pid: int) -> list[int]:
     return [child for child, (parent, _) in processes().items() if parent == pid]
 
 
-def produce(bootstrap: str, topic: str, value: bytes) -> None:
+def produce(bootstrap: str, topic: str, value: bytes, **settings: str) -> None:
     errors = []
-    producer = Producer({"bootstrap.servers": bootstrap})
+    producer = Producer({"bootstrap.servers": bootstrap, **settings})
     producer.produce(topic, value, on_delivery=lambda error, _: errors.append(error))
     producer.flush(TIMEOUT)
     assert errors == [None]
 
 
-def consume(bootstrap: str, topic: str) -> bytes | None:
+def consume(bootstrap: str, topic: str, **settings: str) -> bytes | None:
     consumer = Consumer(
         {
             "bootstrap.servers": bootstrap,
             "group.id": "readers",
             "auto.offset.reset": "earliest",
+            **settings,
         }
     )
     try:
@@ -127,6 +128,6 @@ def consume(bootstrap: str, topic: str) -> bytes | None:
         consumer.close()
 
 
-def round_trip(bootstrap: str) -> None:
-    produce(bootstrap, "greetings", b"hello")
-    assert consume(bootstrap, "greetings") == b"hello"
+def round_trip(bootstrap: str, **settings: str) -> None:
+    produce(bootstrap, "greetings", b"hello", **settings)
+    assert consume(bootstrap, "greetings", **settings) == b"hello"

@@ -1,6 +1,6 @@
-"""Enables the fixture pytester, and detailed assertions in the helpers."""
+"""Enables the fixtures pytester and image, and detailed assertions in the helpers."""
 
 import pytest
 
-pytest_plugins = ["pytester"]
+pytest_plugins = ["pytester", "engine"]
 pytest.register_assert_rewrite("artifacts")

@@ -1,37 +1,26 @@
 package main
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"os/exec"
-	"os/signal"
-	"regexp"
 	"slices"
 	"strings"
-	"syscall"
 )
 
-const (
-	brokerPath     = "/usr/bin/fakekafka"
-	defaultDataDir = "/var/lib/kafka/data"
-)
-
-var bitnamiVariable = regexp.MustCompile(`^(KAFKA_CFG_|BITNAMI_|ALLOW_PLAINTEXT_LISTENER$|KAFKA_ENABLE_KRAFT$)`)
-
-// logDirSettings name Kafka's data directories. The last is Bitnami's alias.
-var logDirSettings = []string{"LOG_DIRS", "LOG_DIR", "LOGS_DIRS"}
+const brokerPath = "/usr/bin/fakekafka"
 
 // entrypoint starts the broker if there are no arguments or they are flags. Otherwise it runs
 // them as a command. It returns the exit code.
 func entrypoint(args []string) int {
-	env := os.Environ()
+	run := runCommand
 	if len(args) == 0 || strings.HasPrefix(args[0], "-") {
-		args, env = brokerCommand(args, env)
+		run = runBroker
 	}
-	code, err := supervise(args, env)
+	code, err := run(args, os.Environ())
 	switch {
 	case err == nil:
 		return code
@@ -44,21 +33,20 @@ func entrypoint(args []string) int {
 	return code
 }
 
+// runBroker runs the broker and returns its exit code.
+func runBroker(flags, environ []string) (int, error) {
+	formatted, err := formatFlags(formatFile)
+	if err != nil {
+		return 0, err
+	}
+	command, env := brokerCommand(append(formatted, flags...), environ)
+	return runFiltered(command, env, func(output io.Reader) { relayOutput(os.Stdout, output, readVariables(env)) })
+}
+
 // brokerCommand adds the defaults of Kafka's images to the user's flags. It returns the command
 // and its environment.
 func brokerCommand(flags, environ []string) (command, env []string) {
-	values, isBitnami := map[string]string{}, false
-	for _, pair := range environ {
-		name, value, _ := strings.Cut(pair, "=")
-		values[name] = strings.TrimSpace(value)
-		isBitnami = isBitnami || bitnamiVariable.MatchString(name)
-	}
-	firstOf := func(settings ...string) (value string) {
-		for _, name := range settings {
-			value = cmp.Or(value, values["KAFKA_CFG_"+name], values["KAFKA_"+name])
-		}
-		return value
-	}
+	vars := readVariables(environ)
 	given := func(names ...string) bool {
 		return slices.ContainsFunc(flags, func(arg string) bool {
 			name, _, _ := strings.Cut(strings.TrimLeft(arg, "-"), "=")
@@ -67,13 +55,8 @@ func brokerCommand(flags, environ []string) (command, env []string) {
 	}
 	command, env = []string{brokerPath, "-env"}, environ
 
-	// Keep the data where Kafka would, because that is where the Compose file mounts its volume.
 	if !given("data-dir") {
-		dir, _, _ := strings.Cut(firstOf(logDirSettings...), ",")
-		if dir == "" && isBitnami && !isMounted(defaultDataDir) { // other images' files also have stray Bitnami variables
-			dir = "/bitnami/kafka/data"
-		}
-		command = append(command, "-data-dir", cmp.Or(strings.TrimSpace(dir), defaultDataDir))
+		command = append(command, "-data-dir", vars.dataDir())
 		// The broker would warn that it ignores these variables.
 		env = slices.DeleteFunc(slices.Clone(environ), func(pair string) bool {
 			name, _, _ := strings.Cut(pair, "=")
@@ -82,8 +65,8 @@ func brokerCommand(flags, environ []string) (command, env []string) {
 		})
 	}
 
-	namesListeners := firstOf("LISTENERS", "ADVERTISED_LISTENERS", "ADVERTISED_HOST_NAME", "ADVERTISED_PORT", "HOST_NAME") != "" ||
-		strings.Trim(firstOf("PORT"), "0123456789") == "" && firstOf("PORT") != "" || // Kubernetes sets it to a URL
+	namesListeners := vars.setting("LISTENERS", "ADVERTISED_LISTENERS", "ADVERTISED_HOST_NAME", "ADVERTISED_PORT", "HOST_NAME") != "" ||
+		strings.Trim(vars.setting("PORT"), "0123456789") == "" && vars.setting("PORT") != "" || // Kubernetes sets it to a URL
 		given("listen", "listener", "config-file") ||
 		slices.ContainsFunc(flags, func(arg string) bool { return strings.Contains(arg, "listeners=") })
 	if !namesListeners {
@@ -93,49 +76,9 @@ func brokerCommand(flags, environ []string) (command, env []string) {
 			command = append(command, "-listen", ":9092")
 		}
 		// The Apache image then serves the host, and the Bitnami image serves other containers.
-		if !isBitnami && !given("advertise") {
+		if !vars.isBitnami() && !given("advertise") {
 			command = append(command, "-advertise", "localhost")
 		}
 	}
 	return append(command, flags...), env
-}
-
-// isMounted reports whether a directory is on another file system than the image.
-func isMounted(dir string) bool {
-	var root, own syscall.Stat_t
-	return syscall.Stat("/", &root) == nil && syscall.Stat(dir, &own) == nil && root.Dev != own.Dev
-}
-
-// supervise runs a command and does the work of process 1: it forwards signals, and it reaps
-// orphans, which a health check with "timeout" leaves each time. It returns the exit code.
-func supervise(args, env []string) (int, error) {
-	path, err := exec.LookPath(args[0])
-	if err != nil {
-		return 0, err
-	}
-	if os.Getpid() != 1 {
-		return 0, fmt.Errorf("%s: %w", path, syscall.Exec(path, args, env))
-	}
-	signals := make(chan os.Signal, 8)
-	signal.Notify(signals, syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP, syscall.SIGQUIT, syscall.SIGUSR1, syscall.SIGUSR2)
-	pid, err := syscall.ForkExec(path, args, &syscall.ProcAttr{Env: env, Files: []uintptr{0, 1, 2}})
-	if err != nil {
-		return 0, fmt.Errorf("%s: %w", path, err)
-	}
-	go func() {
-		for sig := range signals {
-			_ = syscall.Kill(pid, sig.(syscall.Signal)) // it may just have exited
-		}
-	}()
-	for {
-		var status syscall.WaitStatus
-		switch exited, err := syscall.Wait4(-1, &status, 0, nil); {
-		case err != nil && err != syscall.EINTR:
-			return 0, err
-		case exited == pid && status.Signaled():
-			return 128 + int(status.Signal()), nil
-		case exited == pid:
-			return status.ExitStatus(), nil
-		}
-	}
 }

@@ -19,6 +19,8 @@ var tools = map[string]tool{
 	"kafka-topics":              topicsTool,
 	"kafka-broker-api-versions": apiVersionsTool,
 	"kafka-cluster":             clusterTool,
+	"kafka-storage":             storageTool,
+	"zookeeper-server-start":    zookeeperTool,
 	"cub":                       cubTool,
 }
 
