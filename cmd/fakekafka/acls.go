@@ -10,7 +10,11 @@ import (
 )
 
 // aclFlags are the flags that enable the authorizer.
-type aclFlags struct{ acls, superUsers, required list }
+type aclFlags struct {
+	acls, superUsers, required list
+
+	needed map[string]fakekafka.ACLList // by principal, in all clusters since the start; see noteRequired
+}
 
 func (f *aclFlags) register(fs *flag.FlagSet) {
 	fs.Var(&f.acls, "acl", "enforce ACLs and create this `ACL`, such as 'allow alice read,write topic orders'; repeatable")
@@ -32,9 +36,27 @@ func (f *aclFlags) options() (opts []fakekafka.Option, _ error) {
 	return opts, nil
 }
 
+// noteRequired adds the ACLs that the principals needed in k, so that they outlive a reset.
+func (f *aclFlags) noteRequired(k *fakekafka.Cluster) {
+	if f.needed == nil {
+		f.needed = map[string]fakekafka.ACLList{}
+	} else if k.Requests(fakekafka.AnyAPI).Count() == 0 {
+		return // RequiredACLs would warn that the principals have needed nothing
+	}
+	for _, principal := range f.required {
+		known := map[fakekafka.ACL]bool{}
+		for _, a := range f.needed[principal] {
+			known[a] = true
+		}
+		fresh := slices.DeleteFunc(k.RequiredACLs(principal), func(a fakekafka.ACL) bool { return known[a] })
+		f.needed[principal] = append(f.needed[principal], fresh...)
+	}
+}
+
 // printRequired prints the kafka-acls commands that -required-acls asks for.
 func (f *aclFlags) printRequired(w io.Writer, k *fakekafka.Cluster) {
+	f.noteRequired(k)
 	for _, principal := range f.required {
-		fmt.Fprintf(w, "\n# ACLs that %q needed\n%s", principal, k.RequiredACLs(principal).Commands("HOST:PORT"))
+		fmt.Fprintf(w, "\n# ACLs that %q needed\n%s", principal, f.needed[principal].Commands("HOST:PORT"))
 	}
 }

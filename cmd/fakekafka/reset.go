@@ -39,6 +39,7 @@ func (s *server) reset() (successor any, err error) {
 	if connected := core.Of(s.cluster).Embedded().Servers.StillConnected(0); len(connected) > 0 {
 		s.logger.Warn("resetting while clients are connected; they may reconnect and affect the next test", "clients", strings.Join(connected, ", "))
 	}
+	s.flags.security.acls.noteRequired(s.cluster)
 	s.cluster.Close()
 	k, err := fakekafka.New(append(slices.Clip(s.options), s.successor)...)
 	if err != nil {
