@@ -182,5 +182,5 @@ func TestCheckWithoutEvidenceFromBeforeRestartFails(t *testing.T) {
 	b = start(t, args...)
 	b.consume("g", "a", startAtEnd())
 	b.passes("groups/g/wait/fetching", "")
-	b.fails("groups/g/check/nothing-skipped", "", "the result is unknown.*before the restart")
+	b.fails("groups/g/check/nothing-skipped", "", "cannot check.*before the restart")
 }

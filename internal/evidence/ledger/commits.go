@@ -115,7 +115,7 @@ func (g *Group) checkCommit(a *account, e *groups.Event, log Log) *commit {
 	} else if a.onlyStrays() && covers(a.p.stray.reach) {
 		c.doubt = a.strayText(a.last.client)
 	} else if covers(a.restoredEnd) {
-		c.doubt = restartDoubt
+		c.doubt = "cannot check: " + restartDoubt
 	}
 	return c
 }

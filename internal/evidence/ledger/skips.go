@@ -102,7 +102,7 @@ func (a *account) evaluateSkip(s *skip) (f Finding, ok bool) {
 			"to a removed member, a former owner or a consumer with the same client ID; commit an offset first, "+
 			"and give each consumer its own client.id", missing, a.label())
 	case certain[len(certain)-1].To <= a.restoredEnd:
-		f.Text = fmt.Sprintf("%s of %s may be skipped; %s", missing, a.label(), restartDoubt)
+		f.Text = fmt.Sprintf("%s of %s may be skipped; cannot check: %s", missing, a.label(), restartDoubt)
 	default:
 		certain = certain.minus(spans{{0, a.restoredEnd}})
 		count, committed := fmt.Sprintf("%d records are", certain.size()), "nothing was committed"
