@@ -7,12 +7,14 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"os/exec"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 	"github.com/fakekafka/fakekafka/web"
 )
 
@@ -61,6 +63,50 @@ func TestGroupListsTheOwnerOfAPartitionThatIsBeingRevoked(t *testing.T) {
 			require.Equal(t, []string{"a"}, o.Owners)
 		}
 	}
+}
+
+func post(h http.Handler, path, body string) *httptest.ResponseRecorder {
+	r, w := httptest.NewRequest("POST", "http://localhost/api/v1/"+path, strings.NewReader(body)), httptest.NewRecorder()
+	r.RemoteAddr = "[::1]:1"
+	r.Header.Set("Content-Type", "application/json")
+	h.ServeHTTP(w, r)
+	return w
+}
+
+func TestAssertionsShareMatchesAndMessagesWithGo(t *testing.T) {
+	t.Parallel()
+	k := fakekafka.Start(t, fakekafka.Topic("t", 1))
+	topic := k.Topic("t")
+	topic.Produce(fakekafka.KV("a", "1"), fakekafka.KV("b", "2"))
+	h, err := web.NewHandler(k)
+	require.NoError(t, err)
+	topic.RequireRecords(t, fakekafka.InOrder(fakekafka.KV("a", "1")))
+
+	w := post(h, "topics/t/check/matches", `{"records":[{"key":"a","value":"1"}]}`)
+	require.Equal(t, http.StatusConflict, w.Code)
+	var failure struct{ Error string }
+	require.NoError(t, json.Unmarshal(w.Body.Bytes(), &failure))
+	require.Equal(t, faketb.FatalMessage(t, func(tb testing.TB) {
+		topic.RequireRecords(tb, fakekafka.InOrder(fakekafka.KV("a", "1")))
+	}), "fakekafka: "+failure.Error)
+
+	require.Equal(t, http.StatusOK, post(h, "topics/t/check/matches", `{"records":[{"key":"b"}]}`).Code)
+	topic.RequireNoMore(t)
+	require.Contains(t, post(h, "reset", "").Body.String(), "only the fakekafka command")
+}
+
+func TestFaultCheckCoversTheRulesOfItsScope(t *testing.T) {
+	t.Parallel()
+	k := fakekafka.Start(t)
+	whole, err := web.NewHandler(k)
+	require.NoError(t, err)
+	require.Contains(t, faketb.Run(t, func(tb testing.TB) {
+		scope, err := web.NewHandler(k.Scope(tb))
+		require.NoError(tb, err)
+		require.Equal(tb, http.StatusOK, post(scope, "faults", `{"api":"Produce","action":"drop"}`).Code)
+		require.Equal(tb, http.StatusConflict, get(scope, "/api/v1/check/faults", "[::1]:1", "").Code)
+		require.Equal(tb, http.StatusOK, get(whole, "/api/v1/check/faults", "[::1]:1", "").Code)
+	}), "never acted")
 }
 
 func TestLibraryDoesNotLinkTheServer(t *testing.T) {
