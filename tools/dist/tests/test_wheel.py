@@ -46,6 +46,7 @@ def test_fixture(kafka: Broker) -> None:
     artifacts.round_trip(kafka.bootstrap)
     (record,) = kafka.get("topics/greetings/records")["records"]
     assert record["value"] == "hello"
+    kafka.topic("greetings").wait_records(b"hello")
     assert kafka.schema_registry_url is None and kafka.tls_dir is None
 
 
@@ -133,6 +134,13 @@ def test_xdist_gives_each_test_its_own_broker(pytester: pytest.Pytester) -> None
     """)
     result = pytester.runpytest_subprocess("-n", "2", "--strict-markers", "-W", "error")
     result.assert_outcomes(passed=4)
+
+
+def test_unused_fault_fails_the_test(pytester: pytest.Pytester) -> None:
+    pytester.makepyfile('def test_it(kafka): kafka.fault("Produce", "drop")')
+    result = pytester.runpytest_subprocess()
+    result.assert_outcomes(failed=1)
+    result.stdout.fnmatch_lines(["*never acted*"])
 
 
 def test_failure_shows_the_timeline(pytester: pytest.Pytester) -> None:

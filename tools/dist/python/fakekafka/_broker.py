@@ -1,22 +1,36 @@
-"""The addresses of a running broker, and a client of its HTTP API."""
+"""The addresses of a running broker, and the entry points to its HTTP API."""
 
 import json
+from collections.abc import Mapping
 from dataclasses import dataclass, field
-from http.client import HTTPConnection
+from functools import cached_property
 from pathlib import Path
-from typing import Any
-from urllib.parse import quote, urlsplit
+from typing import Any, Literal, TypeAlias
 
-# Longer than the API's longest wait, which is 10 minutes.
-_TIMEOUT_SECONDS = 660
+from fakekafka import _clients
+from fakekafka._api import API, error_text
+from fakekafka._fault import Fault
+from fakekafka._group import Group
+from fakekafka._topic import Topic
+from fakekafka._values import Seconds, duration, post_body
+
+__tracebackhide__ = True
+
+Action: TypeAlias = Literal[
+    "fail", "fail_reply", "delay", "drop", "lose_reply", "hold", "hold_reply"
+]
 
 
 @dataclass(frozen=True)
 class Broker:
     """A running fakekafka.
 
-    Paths are relative to /api/v1/. A request returns the response's JSON, or its text
-    if it is not JSON. An error response raises AssertionError.
+    A failed wait or assertion raises AssertionError. An invalid argument raises
+    ValueError or TypeError, and an unknown name LookupError.
+
+    get, post and delete reach the rest of the HTTP API. Their paths are relative to
+    /api/v1/. They return the response's JSON, or its text if it is not JSON, and raise
+    AssertionError for every error response.
     """
 
     bootstrap: str
@@ -30,42 +44,111 @@ class Broker:
     tls_dir: Path | None = None
     """The directory of the clients' PEM files, if a flag enabled TLS."""
 
+    @cached_property
+    def _api(self) -> API:
+        return API(self.url, self.token)
+
+    def confluent_config(
+        self, client_id: str, config: Mapping[str, Any] | None = None
+    ) -> dict[str, Any]:
+        """Return a copy of config for confluent-kafka, with TLS and short timers.
+
+        The addresses and the client ID are replaced. Other settings in config take
+        precedence. A config with group.id is a consumer's.
+        """
+        own = config or {}
+        return _clients.librdkafka(self.bootstrap, self.tls_dir, client_id, own)
+
+    def client_kwargs(self, client_id: str, **kwargs: Any) -> dict[str, Any]:
+        """Like confluent_config, for the arguments of kafka-python and aiokafka."""
+        return _clients.keywords(self.bootstrap, self.tls_dir, client_id, kwargs)
+
+    def topic(self, name: str, *, read_committed: bool = False) -> Topic:
+        """Return a topic. With read_committed, it reads as such a consumer does."""
+        return Topic(self._api, name, read_committed)
+
+    def group(self, name: str) -> Group:
+        """Return a consumer group."""
+        return Group(self._api, name)
+
+    def fault(
+        self,
+        api: str,
+        action: Action = "fail",
+        *,
+        error: str | None = None,
+        delay: Seconds | None = None,
+        topic: str | None = None,
+        partition: int | None = None,
+        group: str | None = None,
+        client: str | None = None,
+        broker: int | None = None,
+        times: int | None = None,
+        after: int = 0,
+        forced: bool = False,
+        optional: bool = False,
+    ) -> Fault:
+        """Act on the requests of an API, such as "Produce", that match all selectors.
+
+        error is Kafka's name of an error, and forced allows one that Kafka never returns
+        for this API. The fault lets the first after requests pass, and then acts on
+        times requests, or on all. If it never acts, the test fails unless it is optional.
+        """
+        rule: dict[str, object] = {
+            "api": api,
+            "action": action,
+            "error": error,
+            "delay": None if delay is None else duration(delay),
+            "topic": topic,
+            "partition": partition,
+            "group": group,
+            "client": client,
+            "broker": broker,
+            "times": times,
+            "after": after or None,
+            "forced": forced or None,
+            "optional": optional or None,
+        }
+        return Fault(self._api, rule)
+
+    def stop_broker(self, broker: int, *, kill: bool = False) -> None:
+        """Stop the broker with this node ID. With kill, it stops as in a crash."""
+        self._api.call("POST", f"brokers/{broker:d}/stop", {"kill": kill})
+
+    def start_broker(self, broker: int) -> None:
+        """Start a stopped broker on its previous port."""
+        self._api.call("POST", f"brokers/{broker:d}/start")
+
+    def fast_forward(self, seconds: Seconds) -> None:
+        """Move the brokers' clock. Members that keep heartbeating do not expire."""
+        self._api.call("POST", "clock/fast-forward", {"duration": duration(seconds)})
+
+    def wait_idle(self, *, timeout: Seconds = 10) -> None:
+        """Wait until every group is stable without lag, and no request is in flight."""
+        self._api.wait("wait/idle", timeout)
+
+    def reset(self) -> None:
+        """Return the broker to its state after startup. Close its clients first."""
+        self._api.call("POST", "reset")
+
     def get(self, path: str) -> Any:
         """Read a resource, or wait for a condition."""
-        __tracebackhide__ = True
         return self._request("GET", path, None)
 
     def post(self, path: str, /, **body: object) -> Any:
-        """Change the cluster. The keyword arguments are the JSON body."""
-        __tracebackhide__ = True
-        return self._request("POST", path, json.dumps(body))
+        """Change the cluster. The keyword arguments are the JSON body.
+
+        Keys, values and headers may be bytes. Configs and durations may be numbers.
+        """
+        return self._request("POST", path, json.dumps(post_body(body)).encode())
 
     def delete(self, path: str) -> Any:
         """Delete a resource, such as a topic or a fault."""
-        __tracebackhide__ = True
         return self._request("DELETE", path, None)
 
-    def _request(self, method: str, path: str, body: str | None) -> Any:
-        __tracebackhide__ = True  # pytest then shows the caller's line
-        if not self.url:
-            raise RuntimeError("the broker's HTTP API is off")
-        # Quote only what a URL cannot contain, so that queries and escapes stay intact.
-        target = "/api/v1/" + quote(path.lstrip("/"), safe="%/?&=+:,;@")
-        headers = {"Content-Type": "application/json"}
-        if self.token:
-            headers["Authorization"] = f"Bearer {self.token}"
-        # Unlike urllib, http.client ignores the proxy settings of the environment.
-        connection = HTTPConnection(urlsplit(self.url).netloc, timeout=_TIMEOUT_SECONDS)
-        try:
-            connection.request(method, target, body, headers)
-            response = connection.getresponse()
-            text = response.read().decode()
-        finally:
-            connection.close()
-        is_json = response.headers.get_content_type() == "application/json"
-        result = json.loads(text) if is_json and text else text or None
-        if response.status >= 400:
+    def _request(self, method: str, path: str, body: bytes | None) -> Any:
+        status, result = self._api.send(method, path, body)
+        if status >= 400:
             # The error of a wait includes the group's timeline.
-            error = result["error"] if isinstance(result, dict) else result
-            raise AssertionError(f"{method} {path}: {error}")
+            raise AssertionError(f"{method} {path}: {error_text(result)}")
         return result

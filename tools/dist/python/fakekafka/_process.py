@@ -6,13 +6,21 @@ import shutil
 import subprocess
 import sys
 import tempfile
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from functools import cache
 from importlib import metadata
 from pathlib import Path
 
+from fakekafka import _ending
 from fakekafka._broker import Broker
+
+__tracebackhide__ = True
+
+# For the pytest plugin: the brokers that start is running, and the functions that it
+# calls before it stops one.
+running: list[Broker] = []
+before_stop: list[Callable[[Broker], None]] = []
 
 _VARIABLES = (
     "KAFKA_BOOTSTRAP_SERVERS",
@@ -54,15 +62,15 @@ def _binary() -> str:
 
 
 @contextmanager
-def start(*flags: str | os.PathLike[str]) -> Iterator[Broker]:
+def start(*flags: str | float | os.PathLike[str]) -> Iterator[Broker]:
     """Run a broker on free ports during a with block.
 
     The arguments are flags of the fakekafka command, as in start("-topic", "orders:6").
     The broker's log is written to sys.stderr when the block ends. If the broker cannot
-    start, start raises RuntimeError with the cause.
+    start, start raises RuntimeError with the cause. If a fault never acted, the end of
+    the block raises AssertionError.
     """
-    __tracebackhide__ = True
-    arguments = [os.fspath(flag) for flag in flags]
+    arguments = [_argument(flag) for flag in flags]
     if arguments and not arguments[0].startswith("-"):
         raise ValueError(f"{arguments[0]!r} is not a flag of the fakekafka command")
     python = [sys.executable, "-I", "-S", "-c", _COMMAND]
@@ -79,7 +87,8 @@ def start(*flags: str | os.PathLike[str]) -> Iterator[Broker]:
         try:
             broker = _read_broker(process)
             if broker:
-                yield broker
+                with _supervise(broker):
+                    yield broker
         finally:
             output = _stop(process)
             log.seek(0)
@@ -88,6 +97,35 @@ def start(*flags: str | os.PathLike[str]) -> Iterator[Broker]:
                 sys.stderr.write(text)
     if not broker:
         raise RuntimeError(f"fakekafka did not start:\n{text.strip()}")
+
+
+def _argument(flag: str | float | os.PathLike[str]) -> str:
+    if isinstance(flag, bool) or not isinstance(flag, (str, int, float, os.PathLike)):
+        raise TypeError(f"a flag is a string, a number or a path, not {flag!r}")
+    return os.fspath(flag) if isinstance(flag, os.PathLike) else str(flag)
+
+
+@contextmanager
+def _supervise(broker: Broker) -> Iterator[None]:
+    """List the broker as running, and check its faults at the end of the block."""
+    running.append(broker)
+    try:
+        yield
+        if problems := _ending.finish(broker):
+            raise AssertionError("\n".join(problems))
+    except Exception:
+        if not before_stop:  # otherwise the plugin reports it
+            print(
+                "fakekafka timeline",
+                _ending.timeline(broker),
+                sep="\n",
+                file=sys.stderr,
+            )
+        raise
+    finally:
+        running.remove(broker)
+        for function in before_stop:
+            function(broker)
 
 
 def _read_broker(process: subprocess.Popen[bytes]) -> Broker | None:

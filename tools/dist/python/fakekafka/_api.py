@@ -1,0 +1,87 @@
+"""A client of the broker's HTTP API."""
+
+import json
+from collections import Counter
+from http.client import HTTPConnection
+from typing import Any
+from urllib.parse import quote, urlencode, urlsplit
+
+from fakekafka._values import Seconds, duration, to_json
+
+__tracebackhide__ = True
+
+# Longer than the API's longest wait, which is 10 minutes.
+_TIMEOUT_SECONDS = 660
+
+_ERRORS: dict[int, type[Exception]] = {
+    400: ValueError,
+    404: LookupError,
+    409: AssertionError,
+    410: AssertionError,
+    413: ValueError,
+}
+
+
+class API:
+    """Sends requests, and remembers what the end of a test must undo."""
+
+    def __init__(self, url: str, token: str) -> None:
+        self._url, self._token = url, token
+        self.undo: list[tuple[str, str]] = []
+        """The method and path that end each pause and fault, in order of creation."""
+        self.kept = 0
+        """How many of the oldest belong to fixtures that outlive the test."""
+        self.reported: Counter[str] = Counter()
+        """The unused faults of earlier tests. The broker lists them until a reset."""
+
+    def call(
+        self, method: str, path: str, body: object = None, /, **query: object
+    ) -> Any:
+        """Send a request. Only a failed condition raises AssertionError."""
+        if given := {name: v for name, v in query.items() if v is not None}:
+            path += "?" + urlencode(given)
+        data = None if body is None else to_json(body).encode()
+        status, result = self.send(method, path, data)
+        if status >= 300:
+            raise _ERRORS.get(status, RuntimeError)(error_text(result))
+        return result
+
+    def wait(self, path: str, timeout: Seconds, /, **query: object) -> Any:
+        return self.call("GET", path, timeout=duration(timeout), **query)
+
+    def send(self, method: str, path: str, body: bytes | None) -> tuple[int, Any]:
+        """Return the status, and the response's JSON or text."""
+        if not self._url:
+            raise RuntimeError("the broker's HTTP API is off")
+        # Quote only what a URL cannot contain, so that queries and escapes stay intact.
+        path = quote(path.lstrip("/"), safe="%/?&=+:,;@")
+        headers = {"Content-Type": "application/json"}
+        if self._token:
+            headers["Authorization"] = f"Bearer {self._token}"
+        # Unlike urllib, http.client ignores the proxy settings of the environment.
+        host = urlsplit(self._url).netloc
+        connection = HTTPConnection(host, timeout=_TIMEOUT_SECONDS)
+        try:
+            connection.request(method, "/api/v1/" + path, body, headers)
+            response = connection.getresponse()
+            text = response.read().decode()
+        finally:
+            connection.close()
+        is_json = response.headers.get_content_type() == "application/json"
+        result = json.loads(text) if is_json and text else text or None
+        if method == "POST" and response.status < 300:
+            self._remember(path, result)
+        return response.status, result
+
+    def _remember(self, path: str, result: Any) -> None:
+        if path == "faults":
+            self.undo.append(("DELETE", f"faults/{result['id']}"))
+        elif path.endswith("/pause"):
+            self.undo.append(("POST", path.removesuffix("pause") + "resume"))
+        elif path == "reset":
+            self.undo, self.kept = [], 0
+            self.reported.clear()
+
+
+def error_text(result: Any) -> str:
+    return str(result["error"] if isinstance(result, dict) else result)

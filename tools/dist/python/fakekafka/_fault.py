@@ -1,0 +1,43 @@
+"""Observes and removes a fault or a hold."""
+
+from contextlib import suppress
+from typing import TYPE_CHECKING
+
+from fakekafka._api import API
+from fakekafka._values import Seconds
+
+if TYPE_CHECKING:  # type checkers include this module, and Python 3.10 lacks Self
+    from typing_extensions import Self
+
+__tracebackhide__ = True
+
+
+class Fault:
+    """A fault or a hold, from Broker.fault or Group.hold. A with block removes it."""
+
+    def __init__(self, api: API, rule: dict[str, object]) -> None:
+        self._api = api
+        self._rule = {name: value for name, value in rule.items() if value is not None}
+        self._path = f"faults/{api.call('POST', 'faults', self._rule)['id']}"
+
+    def __repr__(self) -> str:
+        return f"Fault({self._rule!r})"
+
+    def wait_count(self, count: int = 1, *, timeout: Seconds = 10) -> None:
+        """Wait until the fault has acted on at least count requests."""
+        self._api.wait(self._path + "/wait/count", timeout, min=count)
+
+    def wait_held(self, *, timeout: Seconds = 10) -> None:
+        """Wait until the hold blocks a request or a step."""
+        self._api.wait(self._path + "/wait/held", timeout)
+
+    def remove(self) -> None:
+        """End the fault, or release the hold. It may have ended already."""
+        with suppress(LookupError):
+            self._api.call("DELETE", self._path)
+
+    def __enter__(self) -> "Self":
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.remove()

@@ -1,0 +1,157 @@
+"""Waits for a consumer group, asserts on it and controls its members."""
+
+from collections import Counter
+from collections.abc import Iterable, Mapping
+from contextlib import AbstractContextManager, ExitStack
+from typing import Literal, TypeAlias
+
+from fakekafka._api import API
+from fakekafka._fault import Fault
+from fakekafka._values import Seconds, duration, segment
+
+__tracebackhide__ = True
+
+Step: TypeAlias = Literal[
+    "Join", "JoinBarrier", "Sync", "Assign", "RevokeAck", "Commit", "Beat", "Leave"
+]
+
+
+class Member:
+    """A member of a group. Group.member returns it."""
+
+    def __init__(self, api: API, group_path: str, name: str) -> None:
+        self.name = name
+        self._api = api
+        self._path = f"{group_path}/members/{segment(name)}"
+
+    def __repr__(self) -> str:
+        return f"Member({self.name!r})"
+
+    def pause(self) -> AbstractContextManager[object]:
+        """Stop responding to the member's client, as if its process hung.
+
+        The pause begins at once. If the result is used in a with statement, the pause
+        ends with the block.
+        """
+        self._api.call("POST", self._path + "/pause")
+        block = ExitStack()
+        block.callback(self.resume)
+        return block
+
+    def resume(self) -> None:
+        """End the pause, even if the member has expired."""
+        self._api.call("POST", self._path + "/resume")
+
+    def evict(self) -> None:
+        """Remove the member, as its session timeout would. A running client rejoins."""
+        self._api.call("POST", self._path + "/evict")
+
+
+class Group:
+    """A consumer group, which need not exist yet. Broker.group returns it."""
+
+    def __init__(self, api: API, name: str) -> None:
+        self.name = name
+        self._api = api
+        self._path = "groups/" + segment(name)
+
+    def __repr__(self) -> str:
+        return f"Group({self.name!r})"
+
+    def member(self, name: str) -> Member:
+        """Return the member with this client ID, instance ID or member ID."""
+        return Member(self._api, self._path, name)
+
+    def assignment(self) -> dict[str, dict[str, list[int]]]:
+        """Return each member's partitions by topic.
+
+        The key is the member's client ID, or its member ID if members share a client ID.
+        """
+        members = self._api.call("GET", self._path)["members"]
+        uses = Counter(m["client_id"] for m in members)
+        return {
+            m["client_id"] if uses[m["client_id"]] == 1 else m["id"]: m["owned"]
+            for m in members
+        }
+
+    def committed(self, topic: str, partition: int) -> int | None:
+        """Return the committed offset, or None if there is none."""
+        offsets = self._api.call("GET", self._path)["offsets"]
+        committed = {(o["topic"], o["partition"]): o["committed"] for o in offsets}
+        return committed.get((topic, partition))
+
+    def rebalance(self) -> None:
+        """Start a rebalance."""
+        self._api.call("POST", self._path + "/rebalance")
+
+    def hold(self, step: Step) -> Fault:
+        """Block the group at a step until the hold is removed."""
+        return Fault(self._api, {"group": self.name, "step": step, "action": "hold"})
+
+    def wait_stable(self, members: int, *, timeout: Seconds = 10) -> None:
+        """Wait until this many members have their final assignments."""
+        self._api.wait(self._path + "/wait/stable", timeout, members=members)
+
+    def wait_fetching(self, *, timeout: Seconds = 10) -> None:
+        """Wait until every partition has an owner that fetches it."""
+        self._api.wait(self._path + "/wait/fetching", timeout)
+
+    def wait_lag(self, at_most: int = 0, *, timeout: Seconds = 10) -> None:
+        """Wait until at most this many records are uncommitted."""
+        self._api.wait(self._path + "/wait/lag", timeout, max=at_most)
+
+    def wait_committed(
+        self, topic: str, partition: int, offset: int, *, timeout: Seconds = 10
+    ) -> None:
+        """Wait until the committed offset is at least offset."""
+        path = self._path + "/wait/committed"
+        self._api.wait(path, timeout, topic=topic, partition=partition, offset=offset)
+
+    def wait_assignment(
+        self,
+        assignment: Mapping[str, Mapping[str, Iterable[int]]],
+        *,
+        timeout: Seconds = 10,
+    ) -> None:
+        """Wait until the group has exactly these members with these partitions."""
+        wanted = {
+            member: {topic: list(partitions) for topic, partitions in topics.items()}
+            for member, topics in assignment.items()
+        }
+        path = self._path + "/wait/assignment"
+        self._api.call("POST", path, {"assignment": wanted}, timeout=duration(timeout))
+
+    def mark_handled(self, topic: str, partition: int, offset: int) -> None:
+        """Report that the application has finished a record, for assert_handled."""
+        body = {"topic": topic, "partition": partition, "offset": offset}
+        self._api.call("POST", self._path + "/handled", body)
+
+    def assert_handled(self, *, once: bool = False) -> None:
+        """Fail if a record was committed before mark_handled reported it.
+
+        With once, also fail if it was reported twice.
+        """
+        self._check("handled-once" if once else "handled")
+
+    def assert_nothing_skipped(self) -> None:
+        """Fail if a member passed over records that the group never received."""
+        self._check("nothing-skipped")
+
+    def assert_safe_commits(self) -> None:
+        """Fail if a commit could lose or repeat records."""
+        self._check("safe-commits")
+
+    def assert_no_double_owner(self) -> None:
+        """Fail if a partition ever had two owners."""
+        self._check("no-double-owner")
+
+    def assert_balanced(self) -> None:
+        """Fail if a partition could move to a subscriber that owns two fewer."""
+        self._check("balanced")
+
+    def assert_sticky(self) -> None:
+        """Fail if the last rebalance moved more partitions than necessary."""
+        self._check("sticky")
+
+    def _check(self, name: str) -> None:
+        self._api.call("GET", f"{self._path}/check/{name}")

@@ -1,0 +1,118 @@
+"""Produces to a topic and asserts on its records."""
+
+import sys
+from collections.abc import Mapping
+from typing import Literal, TypeAlias
+
+from fakekafka import _values
+from fakekafka._api import API
+from fakekafka._record import Match, Record, matcher, parse_record
+from fakekafka._values import Data, Headers, Seconds
+
+__tracebackhide__ = True
+
+Expectation: TypeAlias = Literal[
+    "in_order", "per_key", "any_order", "at_least_once", "at_most_once"
+]
+
+
+class Topic:
+    """A topic, which need not exist yet. Broker.topic returns it.
+
+    Each record matches once: a wait or an assertion that passes marks its records, and
+    later ones see only the rest. The broker keeps the marks.
+    """
+
+    def __init__(self, api: API, name: str, read_committed: bool) -> None:
+        self.name = name
+        self._api = api
+        self._path = "topics/" + _values.segment(name)
+        self._isolation = "read_committed" if read_committed else None
+
+    def __repr__(self) -> str:
+        return f"Topic({self.name!r})"
+
+    def create(
+        self, partitions: int = 1, configs: Mapping[str, str | float] | None = None
+    ) -> None:
+        """Create the topic."""
+        body = {"name": self.name, "partitions": partitions, "configs": configs or {}}
+        self._api.call("POST", "topics", _values.post_body(body))
+
+    def delete(self) -> None:
+        """Delete the topic."""
+        self._api.call("DELETE", self._path)
+
+    def produce(
+        self,
+        *values: Data | None,
+        key: Data | None = None,
+        headers: Headers | None = None,
+        partition: int | None = None,
+    ) -> None:
+        """Write one record for each value.
+
+        Bytes are stored unchanged, a string as UTF-8, None as null, and anything else
+        as JSON. If the schema registry has a subject for the topic, it encodes every
+        value but bytes.
+        """
+        shared = {} if key is None else _values.field("key", key)
+        if headers:
+            shared["headers"] = _values.headers(headers)
+        if partition is not None:
+            shared["partition"] = partition
+        records = [shared | _values.field("value", value) for value in values]
+        self._api.call("POST", self._path + "/records", {"records": records})
+
+    def records(self) -> list[Record]:
+        """Return all records, and mark none."""
+        records: list[Record] = []
+        path, cursor = self._path + "/records", None
+        while True:
+            page = self._api.call(
+                "GET", path, isolation=self._isolation, limit=1000, cursor=cursor
+            )
+            records += map(parse_record, page["records"])
+            if not (cursor := page.get("next")):
+                return records
+
+    def wait_records(
+        self,
+        *expected: Match | Data | None,
+        expect: Expectation = "in_order",
+        timeout: Seconds = 10,
+    ) -> list[Record]:
+        """Wait for the expected records and return them. A value means Match(value)."""
+        return self._wait(_expectation(expect, expected), timeout)
+
+    def wait_count(self, count: int, *, timeout: Seconds = 10) -> list[Record]:
+        """Wait for any count records and return them."""
+        return self._wait({"count": count}, timeout)
+
+    def assert_records(
+        self, *expected: Match | Data | None, expect: Expectation = "in_order"
+    ) -> None:
+        """Check what wait_records waits for, without waiting."""
+        self._match("check", _expectation(expect, expected), None)
+
+    def assert_no_more(self) -> None:
+        """Fail if the topic has a record that nothing has matched."""
+        self._api.call("GET", self._path + "/check/no-more", isolation=self._isolation)
+
+    def _wait(self, body: object, timeout: Seconds) -> list[Record]:
+        return self._match("wait", body, _values.duration(timeout))
+
+    def _match(self, verb: str, body: object, timeout: str | None) -> list[Record]:
+        path = f"{self._path}/{verb}/matches"
+        result = self._api.call(
+            "POST", path, body, isolation=self._isolation, timeout=timeout
+        )
+        for note in result.get("notes", ()):
+            print(note, file=sys.stderr)
+        return [parse_record(record) for record in result.get("records", ())]
+
+
+def _expectation(expect: str, expected: tuple[Match | Data | None, ...]) -> object:
+    if not expected:
+        raise ValueError("no record is expected; use assert_no_more or wait_count")
+    return {"expect": expect, "records": [matcher(record) for record in expected]}

@@ -1,0 +1,270 @@
+"""Tests what the plugin does at the end of a test, by running pytest on small suites."""
+
+import json
+from collections.abc import Callable
+from pathlib import Path
+
+import fakekafka
+import pytest
+
+Run = Callable[..., pytest.RunResult]
+Reports = dict[str, tuple[str, str, str]]
+
+# Saves each failure: its phase, its message and its timelines.
+CONFTEST = """
+import json
+failures = {}
+
+def pytest_runtest_logreport(report):
+    if report.failed:
+        timelines = [text for name, text in report.sections if name == "fakekafka timeline"]
+        name = report.nodeid.split("::", 1)[1]
+        failures[name] = report.when, report.longreprtext, "".join(timelines)
+
+def pytest_unconfigure():
+    with open("failures.json", "w") as file:
+        json.dump(failures, file)
+"""
+
+
+@pytest.fixture
+def failures(
+    pytester: pytest.Pytester, run_pytest: Run
+) -> Callable[[str, int], Reports]:
+    """Run a suite in which this many tests must pass, and return the failures."""
+
+    def run(source: str, passed: int) -> Reports:
+        pytester.makeconftest(CONFTEST)
+        pytester.makepyfile(test_it=source)
+        assert run_pytest("--tb=short").parseoutcomes().get("passed", 0) == passed
+        reports: Reports = json.loads(Path("failures.json").read_text())
+        return reports
+
+    return run
+
+
+def test_every_failure_has_the_timeline(
+    failures: Callable[[str, int], Reports],
+) -> None:
+    source = """
+        import unittest, fakekafka, pytest
+
+        @pytest.fixture
+        def moved(kafka): kafka.fast_forward(46)
+
+        def test_call(moved): assert False
+        def test_pytest_fail(moved): pytest.fail("no")
+        def test_dynamic(request):
+            request.getfixturevalue("moved")
+            assert False
+
+        @pytest.fixture
+        def bad_setup(moved): assert False
+        def test_setup(bad_setup): pass
+
+        @pytest.fixture
+        def bad_teardown(moved):
+            yield
+            assert False
+        def test_teardown(bad_teardown): pass
+
+        @pytest.mark.xfail(strict=True)
+        def test_strict_xpass(moved): pass
+
+        def test_inside_start():
+            with fakekafka.start() as broker:
+                broker.fast_forward(46)
+                assert False
+
+        def test_after_start():
+            with fakekafka.start() as broker:
+                broker.fast_forward(46)
+            assert False
+
+        @pytest.mark.usefixtures("moved")
+        class Fixture(unittest.TestCase):
+            def test_it(self): self.fail()
+
+        class Own(unittest.TestCase):
+            @classmethod
+            def setUpClass(cls):
+                manager = fakekafka.start()
+                manager.__enter__().fast_forward(46)
+                cls.addClassCleanup(manager.__exit__, None, None, None)
+            def test_it(self): self.fail()
+
+        @pytest.fixture(scope="session")
+        def wrapped():
+            with fakekafka.start() as broker:
+                broker.fast_forward(46)
+                yield {"servers": broker.bootstrap}
+        def test_session(wrapped): assert False
+        def test_unrelated(): assert False
+    """
+    reports = failures(source, 1)  # the call of test_teardown
+    assert reports.pop("test_unrelated")[2] == ""
+    assert {name: r[2].count("(46s)") for name, r in reports.items()} == dict.fromkeys(
+        [
+            *("test_call", "test_pytest_fail", "test_dynamic", "test_setup"),
+            *("test_teardown", "test_strict_xpass", "test_inside_start"),
+            *("test_after_start", "Fixture::test_it", "Own::test_it", "test_session"),
+        ],
+        1,
+    )
+
+
+def test_unused_faults_fail_the_test(failures: Callable[[str, int], Reports]) -> None:
+    source = """
+        import fakekafka, pytest
+        from confluent_kafka import Producer
+
+        def connect(kafka): Producer(kafka.confluent_config("p")).list_topics(timeout=60)
+        def delay(kafka, **own): return kafka.fault("Metadata", "delay", delay=0.001, **own)
+
+        def test_typed(kafka): delay(kafka)
+        def test_post(kafka): kafka.post("faults", api="Produce", action="drop")
+        def test_removed(kafka): delay(kafka).remove()
+        def test_optional(kafka): delay(kafka, optional=True)
+        def test_used(kafka):
+            delay(kafka)
+            connect(kafka)
+        def test_skipped(kafka):
+            delay(kafka)
+            pytest.skip()
+        def test_other_failure(kafka):
+            delay(kafka)
+            raise KeyError("the cause")
+        def test_start():
+            with fakekafka.start() as broker: delay(broker)
+        @pytest.mark.fakekafka("-http", "off")
+        def test_no_api(kafka): pass
+
+        @pytest.fixture(scope="session")
+        def shared():
+            with fakekafka.start() as broker: yield broker
+        def test_shared(shared): delay(shared)
+        def test_shared_next(shared): assert shared.get("faults")["faults"] == []
+        def test_shared_again(shared): delay(shared)
+        def test_shared_reset(shared):
+            shared.reset()
+            delay(shared)
+
+        @pytest.fixture(scope="class")
+        def slow(shared): return delay(shared)
+        class TestKept:
+            def test_first(self, slow, shared): shared.fault("Produce", "drop", optional=True)
+            def test_second(self, slow, shared):
+                assert len(shared.get("faults")["faults"]) == 1
+                connect(shared)
+        class TestKeptUnused:
+            def test_it(self, slow): pass
+        def test_last(shared): assert shared.get("faults")["faults"] == []
+    """
+    reports = failures(source, 8)
+    _, message, timeline = reports.pop("test_other_failure")
+    assert "the cause" in message and "never acted" in timeline
+    assert all("never acted" in message for _, message, _ in reports.values())
+    calls = [
+        "typed",
+        "post",
+        "removed",
+        "start",
+        "shared",
+        "shared_again",
+        "shared_reset",
+    ]
+    assert {name: phase for name, (phase, _, _) in reports.items()} == {
+        **{"test_" + name: "call" for name in calls},
+        "TestKeptUnused::test_it": "teardown",
+    }
+
+
+def test_clients_close_after_the_release(
+    failures: Callable[[str, int], Reports],
+) -> None:
+    source = """
+        import unittest, fakekafka, pytest
+        from confluent_kafka import Consumer
+
+        pytestmark = pytest.mark.fakekafka("-topic", "orders")
+
+        def join(kafka):
+            own = {"group.id": "billing", "auto.offset.reset": "earliest", "enable.auto.commit": False}
+            client = Consumer(kafka.confluent_config("a", own))
+            client.subscribe(["orders"])
+            kafka.topic("orders").produce("x")
+            assert client.poll(60).value() == b"x"
+            return client
+
+        def close(kafka, client):
+            assert kafka.get("cluster")["paused_clients"] == []  # instead of a hang
+            assert kafka.get("faults")["faults"] == []
+            client.close()
+            print("\\nclosed", file=open("closed", "a"))
+
+        def pause(kafka): kafka.post("groups/billing/members/a/pause")
+
+        @pytest.fixture
+        def client(kafka):
+            client = join(kafka)
+            yield client
+            close(kafka, client)
+
+        def test_pause(kafka, client):
+            pause(kafka)
+            kafka.fast_forward(46)
+            kafka.group("billing").wait_stable(0, timeout=60)
+
+        def test_failure(kafka, client):
+            pause(kafka)
+            assert False
+
+        @pytest.fixture
+        def bad_setup(kafka, client):
+            pause(kafka)
+            assert False
+        def test_setup(bad_setup): pass
+
+        def test_hold_not_reached(kafka, client): kafka.group("billing").hold("Leave")
+
+        def test_hold_still_blocks(kafka, client):
+            kafka.group("billing").hold("Beat").wait_held(timeout=60)
+
+        class Case:
+            @pytest.fixture(autouse=True)
+            def broker(self, kafka): self.kafka = kafka
+            def setUp(self): self.client = join(self.kafka)
+            def test_it(self): pause(self.kafka)
+        class Sync(Case, unittest.TestCase):
+            def tearDown(self): close(self.kafka, self.client)
+        class Async(Case, unittest.IsolatedAsyncioTestCase):
+            async def asyncTearDown(self): close(self.kafka, self.client)
+
+        class TestShared:
+            @pytest.fixture(scope="class")
+            @classmethod
+            def kafka(cls):
+                with fakekafka.start("-topic", "orders") as broker: yield broker
+            def test_it(self, kafka, client): pause(kafka)
+
+        def test_interrupt(kafka, client):
+            pause(kafka)
+            raise KeyboardInterrupt
+    """
+    reports = failures(source, 5)
+    assert set(reports) == {"test_failure", "test_setup", "test_hold_still_blocks"}
+    assert "still holds" in reports["test_hold_still_blocks"][1]
+    assert Path("closed").read_text().count("closed") == 9
+
+
+def test_start_checks_faults_without_the_plugin(
+    monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
+    monkeypatch.setattr("fakekafka._process.before_stop", [])
+    with (
+        pytest.raises(AssertionError, match="never acted"),
+        fakekafka.start() as broker,
+    ):
+        broker.fast_forward(46)
+        broker.fault("Produce", "drop")
+    assert "(46s)" in capsys.readouterr().err
