@@ -1,4 +1,4 @@
-"""Evicts a member over HTTP and checks that the other takes over its partitions."""
+"""Evicts a member and checks that the other takes over its partitions."""
 
 from fakekafka import Broker
 
@@ -6,24 +6,22 @@ from worker import Worker
 
 
 def test_survivor_takes_over(kafka: Broker) -> None:
-    kafka.post("topics", name="orders", partitions=4)
-    survivor = Worker(kafka.bootstrap, "survivor")
-    victim = Worker(kafka.bootstrap, "victim")
+    orders, billing = kafka.topic("orders"), kafka.group("billing")
+    orders.create(partitions=4)
+    survivor = Worker(kafka.confluent_config("survivor", Worker.CONFIG))
+    victim = Worker(kafka.confluent_config("victim", Worker.CONFIG))
     with survivor, victim:
-        group = kafka.get("groups/billing/wait/stable?members=2&timeout=30s")
-        assert [len(m["owned"]["orders"]) for m in group["members"]] == [2, 2]
+        billing.wait_stable(2, timeout=30)
+        billing.assert_balanced()
 
         # Without the pause, the evicted client would join again at once.
-        kafka.post("groups/billing/members/victim/pause")
-        try:
-            kafka.post("groups/billing/members/victim/evict")
-            kafka.get("groups/billing/wait/stable?members=1&timeout=30s")
+        with billing.member("victim").pause():
+            billing.member("victim").evict()
+            billing.wait_assignment({"survivor": {"orders": range(4)}}, timeout=30)
 
-            orders = [{"partition": p, "value": f"order {p}"} for p in range(4)]
-            kafka.post("topics/orders/records", records=orders)
-            kafka.get("groups/billing/wait/lag?max=0&timeout=30s")
+            for partition in range(4):
+                orders.produce(f"order {partition}", partition=partition)
+            billing.wait_lag(0, timeout=30)
 
             assert set(survivor.handled) == {b"order %d" % p for p in range(4)}
             assert victim.handled == []
-        finally:
-            kafka.post("groups/billing/members/victim/resume")  # so that it can close

@@ -1,5 +1,7 @@
 """Checks that the test in test_eviction.py fails when the worker is broken."""
 
+from typing import Any
+
 import pytest
 from fakekafka import Broker
 
@@ -18,8 +20,8 @@ class Forgetful(list[bytes | None]):
 class LossyWorker(Worker):
     """Commits an order that it has not handled."""
 
-    def __init__(self, bootstrap: str, name: str) -> None:
-        super().__init__(bootstrap, name)
+    def __init__(self, config: dict[str, Any]) -> None:
+        super().__init__(config)
         self.handled = Forgetful()
 
 

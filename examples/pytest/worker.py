@@ -1,6 +1,7 @@
 """The application under test: a consumer that commits each order after handling it."""
 
 from threading import Event, Thread
+from typing import Any, ClassVar
 
 from confluent_kafka import Consumer
 
@@ -8,19 +9,17 @@ from confluent_kafka import Consumer
 class Worker(Thread):
     """Consumes orders in the group billing while its with block runs."""
 
-    def __init__(self, bootstrap: str, name: str) -> None:
-        super().__init__(name=name)
+    CONFIG: ClassVar[dict[str, Any]] = {
+        "group.id": "billing",
+        "auto.offset.reset": "earliest",
+        "enable.auto.commit": False,
+    }
+
+    def __init__(self, config: dict[str, Any]) -> None:
+        super().__init__()
         self.handled: list[bytes | None] = []
         self._stopping = Event()
-        self._consumer = Consumer(
-            {
-                "bootstrap.servers": bootstrap,
-                "client.id": name,
-                "group.id": "billing",
-                "auto.offset.reset": "earliest",
-                "enable.auto.commit": False,
-            }
-        )
+        self._consumer = Consumer(config)
 
     def run(self) -> None:
         self._consumer.subscribe(["orders"])
