@@ -1,0 +1,17 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { startBilling } from "./billing.js";
+import { start } from "./fakekafka.js";
+
+test("writes an invoice", async (t) => {
+  const kafka = await start("-topic", "orders,invoices");
+  let stopBilling = async () => {};
+  t.after(() => stopBilling().finally(kafka.stop)); // the clients need the broker to disconnect
+  stopBilling = await startBilling(kafka.brokers);
+
+  await kafka.post("topics/orders/records", { records: [{ key: "ada", value: "12.50" }] });
+
+  const { records } = await kafka.get("topics/invoices/wait/records?count=1&timeout=60s");
+  assert.equal(records[0].value, "due: 12.50");
+  await kafka.get("groups/billing/wait/lag?max=0&timeout=60s");
+});
