@@ -73,7 +73,12 @@ func testReset(t *testing.T) {
 
 func TestClientsKeepTheirSettingsAfterReset(t *testing.T) {
 	t.Parallel()
-	b := start(t, "-topic", "orders:1", "-mtls", "-user", "alice:secret")
+	args := []string{"-topic", "orders:1", "-mtls", "-user", "alice:secret"}
+	t.Run("generated CA", func(t *testing.T) { testSecureReset(t, start(t, args...)) })
+	t.Run("kept CA", func(t *testing.T) { testSecureReset(t, start(t, append(args, "-tls-dir", t.TempDir())...)) })
+}
+
+func testSecureReset(t *testing.T, b *broker) {
 	ca, err := os.ReadFile(filepath.Join(b.tlsDir, "ca.pem"))
 	require.NoError(t, err)
 	cert, err := tls.LoadX509KeyPair(filepath.Join(b.tlsDir, "client.pem"), filepath.Join(b.tlsDir, "client-key.pem"))

@@ -21,5 +21,8 @@ func (c *Cluster) Successor() (option func(*Target) error, err error) {
 	if store := b.Security.Realm.Certs; store != nil {
 		ca, err = store.ExportCA()
 	}
-	return Set(func(o *Options) { o.Broker.Ports, o.Broker.Security.CA = ports, ca }), err
+	return Set(func(o *Options) {
+		o.Broker.Ports, o.Broker.Security.CA = ports, ca
+		o.Broker.Security.CADir = "" // c has already saved the CA there
+	}), err
 }

@@ -29,7 +29,7 @@ type Options struct {
 	MutualTLS   bool
 	ListenerTLS map[string]certs.Identity // by the name of the listener
 	CADir       string                    // where the generated CA is kept; may be empty
-	CA          []byte                    // from Store.ExportCA; replaces the generated or kept CA
+	CA          []byte                    // from Store.ExportCA; replaces the generated CA; excludes CADir
 	Users       map[string]string         // passwords by user
 	OAuth       bool
 	Validator   sasl.Validator // nil: sasl.UnsecuredJWT
