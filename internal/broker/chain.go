@@ -63,6 +63,11 @@ func (c *Cluster) recoverPanic(r *transport.Request, next transport.Handler) (pr
 }
 
 func (c *Cluster) dispatch(r *transport.Request) (protocol.Response, error) {
+	if c.options.ImmediateCoordinators {
+		if err := c.Groups.CreateTopicFor(r); err != nil {
+			return nil, err
+		}
+	}
 	return c.handlers[r.Key](c, r)
 }
 

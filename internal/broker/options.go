@@ -47,6 +47,9 @@ type Options struct {
 	MaxVersions map[wire.Key]int16
 	// ImmediateAutoCreate makes a Metadata request wait for the topics that it creates.
 	ImmediateAutoCreate bool
+	// ImmediateCoordinators makes any request for a coordinator create its internal topic. Without
+	// it only FindCoordinator does, as on Kafka.
+	ImmediateCoordinators bool
 	// KafkaTimings disables the shortcuts with which fakekafka is faster than Kafka.
 	KafkaTimings bool
 	Logger       *slog.Logger // nil discards

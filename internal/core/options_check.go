@@ -36,7 +36,7 @@ func (o *Options) checkOldestVersions() error {
 	for _, key := range sorted.Keys(o.Broker.MaxVersions) {
 		version := o.Broker.MaxVersions[key]
 		oldest, _, advertised := wire.Advertised(key)
-		if version >= 0 && advertised && version < oldest && !(o.Broker.Release.Before(4, 0) && wire.Legacy(key, version)) {
+		if version >= 0 && advertised && version < oldest && !(o.Broker.Release.ServesLegacy() && wire.Legacy(key, version)) {
 			return fmt.Errorf("MaxVersion(%s, %d): the oldest version that is served is %d", key, version, oldest)
 		}
 	}

@@ -99,6 +99,28 @@ func (co *Groups) leaderOf(r *transport.Request, topicName, key string) (locatio
 	return location{node: n.ID, host: host, port: port}, nil
 }
 
+// CreateTopicFor creates the internal topics of the coordinators that a request needs, if any.
+func (co *Groups) CreateTopicFor(r *transport.Request) (err error) {
+	group, transaction := GroupRoutes[r.Key] != nil, TransactionRoutes[r.Key] != nil
+	switch r.Key {
+	case wire.FindCoordinator, wire.ListGroups, wire.ListTransactions, wire.WriteTxnMarkers:
+		return nil
+	case wire.InitProducerID:
+		transaction = r.Body.(*kmsg.InitProducerIDRequest).TransactionalID != nil
+	case wire.AddOffsetsToTxn, wire.TxnOffsetCommit:
+		group, transaction = true, true
+	case wire.DescribeShareGroupOffsets, wire.AlterShareGroupOffsets, wire.DeleteShareGroupOffsets:
+		group = true
+	}
+	if transaction {
+		_, err = co.Locate(protocol.TransactionsTopic, "")
+	}
+	if group && err == nil {
+		_, err = co.Locate(protocol.OffsetsTopic, "")
+	}
+	return err
+}
+
 // shareKey reports whether a key has the form group:topicId:partition. The group ID may contain
 // colons.
 func shareKey(key string) bool {

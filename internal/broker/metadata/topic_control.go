@@ -83,6 +83,27 @@ func (st *Store) TopicID(name string) (id [16]byte, partitions int32, err error)
 	return t.ID, int32(len(t.Partitions)), nil
 }
 
+// TailStart returns the offset from which a partition's batches have at most this size together.
+func (st *Store) TailStart(name string, index int32, bytes int64) (int64, error) {
+	p, err := st.findPartition(name, index)
+	if err != nil {
+		return 0, err
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	start := p.log.LogStart()
+	for b := range p.log.Batches(start) {
+		bytes -= int64(len(b))
+	}
+	for b := range p.log.Batches(start) {
+		if bytes >= 0 {
+			break
+		}
+		start, bytes = b.LastOffset()+1, bytes+int64(len(b))
+	}
+	return start, nil
+}
+
 // ReadLog decodes the records of a partition from an offset on, without control records. hidden
 // returns why a read_committed consumer does not see a record, or "" if it does.
 func (st *Store) ReadLog(name string, index int32, from int64) (recs []partitionlog.Record, hidden func(partitionlog.Record) string, err error) {

@@ -1,6 +1,7 @@
 package security
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -56,6 +57,9 @@ func conclude(cn *transport.Conn, result sasl.Result, resp protocol.Response) (p
 func (sm *Manager) saslHandshake(r *transport.Request) (protocol.Response, error) {
 	req, cn := r.Body.(*kmsg.SASLHandshakeRequest), r.Conn()
 	resp := req.ResponseKind().(*kmsg.SASLHandshakeResponse)
+	if cn != nil && cn.SASL == nil && cn.Listener.OptionalSASL != nil {
+		cn.SASL = cn.Listener.OptionalSASL.NewSession()
+	}
 	if cn == nil || cn.SASL == nil { // the connection stays usable, as in Kafka
 		if cn != nil {
 			cn.Diagnose(listener.UnexpectedSASL)
@@ -65,7 +69,7 @@ func (sm *Manager) saslHandshake(r *transport.Request) (protocol.Response, error
 	}
 	result := cn.SASL.Handshake(r.Version, req.Mechanism, time.Now())
 	if resp.ErrorCode = int16(result.Code); result.Code != wire.IllegalSASLState {
-		resp.SupportedMechanisms = append(resp.SupportedMechanisms, cn.Listener.SASL.Mechanisms...)
+		resp.SupportedMechanisms = append(resp.SupportedMechanisms, cmp.Or(cn.Listener.SASL, cn.Listener.OptionalSASL).Mechanisms...)
 	}
 	return conclude(cn, result, resp)
 }

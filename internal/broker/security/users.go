@@ -34,7 +34,8 @@ func (sm *Manager) ExpireSessions(user string) error {
 	err := errors.New("the user has no open SASL session")
 	for _, server := range sm.servers.All() {
 		for _, cn := range server.Connections() {
-			if cn.SASL != nil && cn.Principal() == "User:"+user {
+			// An optional login sets cn.SASL before the principal, so read the principal first.
+			if cn.Principal() == "User:"+user && cn.SASL != nil {
 				cn.SASL.Expire()
 				err = nil
 			}

@@ -26,7 +26,7 @@ type Conn struct {
 	out    io.Writer // nc, or tls
 
 	Listener  *Listener
-	SASL      *sasl.Session              // nil if the listener does not use SASL
+	SASL      *sasl.Session              // nil if the connection does not use SASL
 	tls       *tlsStream                 // nil if the listener does not use TLS
 	principal concurrent.Pointer[string] // nil before authentication
 	authTimer *time.Timer

@@ -52,7 +52,9 @@ func (c *Conn) establish() error {
 // Authenticated sets the principal and lifts the limits of an unauthenticated connection.
 func (c *Conn) Authenticated(principal string) {
 	concurrent.Store(&c.principal, &principal)
-	c.authTimer.Stop()
+	if c.authTimer != nil { // an optional login has no time limit
+		c.authTimer.Stop()
+	}
 	c.frames.SetLimit(c.server.set.Meta.BrokerConfig(c.server.ID).FrameLimit)
 }
 

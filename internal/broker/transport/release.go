@@ -26,7 +26,7 @@ func (ns *Servers) CheckRelease(r *Request, next Handler) (protocol.Response, er
 
 // parseHeader parses a frame's header. Releases before 4.0 accept the versions that 4.0 removed.
 func (c *Conn) parseHeader(frame []byte) (body []byte, err error) {
-	if c.server.set.release.Before(4, 0) {
+	if c.server.set.release.ServesLegacy() {
 		return c.header.ParseWithLegacy(frame)
 	}
 	return c.header.Parse(frame)

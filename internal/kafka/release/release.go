@@ -23,6 +23,7 @@ type Release struct {
 	min    map[wire.Key]int16
 	max    map[wire.Key]int16
 	caps   map[wire.Key]int16 // see Capped
+	legacy bool               // see WithLegacy
 
 	profile  string // the text of the nearest recorded profile; "" for the newest release's
 	features []wire.Feature
@@ -137,6 +138,28 @@ func (r *Release) Capped(caps map[wire.Key]int16) *Release {
 	return &capped
 }
 
+// WithLegacy returns the release with the old request versions that 4.0 removed (KIP-896).
+func (r *Release) WithLegacy() *Release {
+	if r.ServesLegacy() {
+		return r
+	}
+	if r == nil {
+		r = newest()
+	}
+	old, _ := Find("3.9") // the last release that has them
+	extended := *r
+	extended.min, extended.legacy = maps.Clone(r.min), true
+	for key, version := range old.min {
+		if key < wire.ShareGroupHeartbeat { // see wire.Legacy
+			extended.min[key] = version
+		}
+	}
+	return &extended
+}
+
+// ServesLegacy reports whether the release has the old request versions that 4.0 removed.
+func (r *Release) ServesLegacy() bool { return r != nil && r.legacy || r.Before(4, 0) }
+
 // ExceedsCap reports whether a cap rules the API version out.
 func (r *Release) ExceedsCap(key wire.Key, version int16) bool {
 	newest, ok := r.caps[key]
@@ -158,7 +181,7 @@ func (r *Release) Advertised(key wire.Key) (oldest, newest int16, ok bool) {
 	if r == nil {
 		return oldest, newest, ok
 	}
-	if r.Before(4, 0) { // Kafka 4.0 removed old versions (KIP-896)
+	if r.ServesLegacy() {
 		oldest = r.min[key]
 	}
 	return oldest, min(newest, r.max[key]), ok && r.Has(key, oldest)

@@ -34,10 +34,21 @@ type Options struct {
 	OAuth       bool
 	Validator   sasl.Validator // nil: sasl.UnsecuredJWT
 	Release     *release.Release
+
+	// Accounts are like Users, but each is valid for one mechanism.
+	Accounts []Account
+	// OptionalSASL lets a client log in on a listener that does not require it. Accounts then do
+	// not ask for a SASL listener.
+	OptionalSASL bool
 }
 
+// Account is a user's password for PLAIN or for one SCRAM mechanism.
+type Account struct{ Mechanism, User, Password string }
+
 // SASL reports whether an option asks for SASL.
-func (o Options) SASL() bool { return len(o.Users) > 0 || o.OAuth }
+func (o Options) SASL() bool {
+	return len(o.Users) > 0 || o.OAuth || len(o.Accounts) > 0 && !o.OptionalSASL
+}
 
 // Realm is the security state that all brokers of a cluster share. It is safe for concurrent use.
 type Realm struct {
@@ -57,6 +68,9 @@ func NewRealm(o Options, listeners []listener.Listener, config map[string]string
 	for user, password := range o.Users {
 		r.Users.SetPassword(user, password)
 	}
+	for _, a := range o.Accounts {
+		r.Users.SetMechanism(a.Mechanism, a.User, a.Password)
+	}
 	if secret := strings.TrimSpace(cmp.Or(config["delegation.token.secret.key"], config["delegation.token.master.key"])); secret != "" {
 		const day = 24 * 60 * 60 * 1000
 		r.Tokens = sasl.NewTokens(secret, number(config["delegation.token.max.lifetime.ms"], 7*day), number(config["delegation.token.expiry.time.ms"], day))
@@ -71,8 +85,11 @@ func NewRealm(o Options, listeners []listener.Listener, config map[string]string
 		if err == nil && l.Protocol.TLS() {
 			err = p.configureTLS(r, o, s)
 		}
-		if err == nil && l.Protocol.SASL() {
+		if err == nil && (l.Protocol.SASL() || o.OptionalSASL) {
 			err = p.configureSASL(r, o, s, clock)
+		}
+		if !l.Protocol.SASL() {
+			p.SASL, p.OptionalSASL = nil, p.SASL
 		}
 		if err != nil {
 			return nil, fmt.Errorf("listener %s: %w", l.Name, err)
@@ -143,7 +160,7 @@ func CheckUser(name, password string) error {
 
 // SetPassword creates a user or replaces its credentials.
 func (r *Realm) SetPassword(name, password string) error {
-	if !r.Any(func(p *Policy) bool { return p.SASL != nil }) {
+	if !r.Any(func(p *Policy) bool { return p.SASL != nil || p.OptionalSASL != nil }) {
 		return errors.New("no listener uses SASL; start the cluster with the option User(name, password)")
 	}
 	if err := CheckUser(name, password); err != nil {

@@ -63,6 +63,9 @@ func (r *Realm) saslLogin(l *Login, p *Policy, o Options, user string) error {
 	// A revoked user keeps its first password here, so that its client is rejected by the broker.
 	passwords := map[string]string{}
 	maps.Copy(passwords, o.Users)
+	for _, a := range o.Accounts {
+		passwords[a.User] = a.Password
+	}
 	maps.Copy(passwords, r.Users.Passwords(p.Name))
 	names := sorted.Keys(passwords)
 	i := slices.IndexFunc(p.SASL.Mechanisms, func(m string) bool { return m != sasl.OAuthBearer })
@@ -75,6 +78,11 @@ func (r *Realm) saslLogin(l *Login, p *Policy, o Options, user string) error {
 	switch password, known := passwords[user]; {
 	case i >= 0 && known:
 		l.Mechanism, l.User, l.Password = p.SASL.Mechanisms[i], user, password
+		for _, a := range o.Accounts {
+			if a.User == user && a.Password == password && slices.Contains(p.SASL.Mechanisms, a.Mechanism) {
+				l.Mechanism = a.Mechanism
+			}
+		}
 	case !slices.Contains(p.SASL.Mechanisms, sasl.OAuthBearer):
 		if len(names) == 0 {
 			return fmt.Errorf("listener %s uses SASL, but no user has a password; add the option User(name, password)", p.Name)

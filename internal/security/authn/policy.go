@@ -22,6 +22,7 @@ type Policy struct {
 	listener.Listener
 
 	SASL         *sasl.Server  // nil: the listener does not use SASL
+	OptionalSASL *sasl.Server  // instead of SASL, for the clients that send a handshake; may be nil
 	FrameLimit   int32         // before SASL authentication
 	FailureDelay time.Duration // before a failed SASL authentication is reported
 

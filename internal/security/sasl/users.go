@@ -115,6 +115,21 @@ func (u *Users) SetPassword(user, password string) {
 	}
 }
 
+// SetMechanism sets a user's password for PLAIN or for one SCRAM mechanism.
+func (u *Users) SetMechanism(mechanism, user, password string) {
+	if mechanism == Plain {
+		u.SetPlain("", user, password)
+		return
+	}
+	h := SHA256
+	if mechanism == ScramSHA512 {
+		h = SHA512
+	}
+	u.lock()
+	defer u.mu.Unlock()
+	u.scram[credentialKey{user, h}] = credentialEntry{get: fromPassword(user, h, password), iterations: MinIterations}
+}
+
 // SetPlain sets a user's PLAIN password on one listener.
 func (u *Users) SetPlain(listener, user, password string) {
 	u.lock()

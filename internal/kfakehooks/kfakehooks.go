@@ -1,0 +1,43 @@
+// Package kfakehooks gives clients/kgotest/kfake the behavior of kfake that Kafka lacks, and that
+// therefore has no public API. Released modules import this package, so it must stay compatible.
+package kfakehooks
+
+import (
+	"fmt"
+
+	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/core"
+	"github.com/fakekafka/fakekafka/internal/security/authn"
+)
+
+// Account is [fakekafka.User] for one mechanism: PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512.
+func Account(mechanism, user, password string) fakekafka.Option {
+	return core.Option(func(o *core.Options) error {
+		// A cluster with optional logins may have a user whom no client needs.
+		if err := authn.CheckUser(user, password); err != nil && !o.Broker.Security.OptionalSASL {
+			return fmt.Errorf("user %q: %w", user, err)
+		}
+		o.Broker.Security.Accounts = append(o.Broker.Security.Accounts, authn.Account{Mechanism: mechanism, User: user, Password: password})
+		return nil
+	})
+}
+
+// OptionalSASL lets clients log in without requiring it. Give it before any [Account].
+func OptionalSASL() fakekafka.Option {
+	return core.Set(func(o *core.Options) { o.Broker.Security.OptionalSASL = true })
+}
+
+// ImmediateCoordinators lets a coordinator serve requests that no FindCoordinator has preceded.
+func ImmediateCoordinators() fakekafka.Option {
+	return core.Set(func(o *core.Options) { o.Broker.ImmediateCoordinators = true })
+}
+
+// LegacyVersions adds the request versions that Kafka 4.0 removed, except the old message formats.
+func LegacyVersions() fakekafka.Option {
+	return core.Set(func(o *core.Options) { o.Broker.Release = o.Broker.Release.WithLegacy() })
+}
+
+// TailStart returns the offset from which a partition's batches have at most this size together.
+func TailStart(k *fakekafka.Cluster, topic string, partition int32, bytes int64) (int64, error) {
+	return core.Of(k).Embedded().Meta.TailStart(topic, partition, bytes)
+}
