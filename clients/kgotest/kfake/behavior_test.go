@@ -218,6 +218,26 @@ type noDeadline struct{ net.Conn }
 
 func (noDeadline) SetReadDeadline(time.Time) error { return nil }
 
+// It uses sockets, because fakekafka never shortens a fetch in a bubble.
+func TestEmptyFetchWaitsAsLongAsAsked(t *testing.T) {
+	t.Parallel()
+	c := kfake.MustCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, "t"))
+	defer c.Close()
+	nc, err := net.Dial("tcp", c.ListenAddrs()[0])
+	must(t, err)
+	defer nc.Close()
+	req := &kmsg.FetchRequest{Version: 11, ReplicaID: -1, MaxWaitMillis: 300, MinBytes: 1, MaxBytes: 1000, Topics: []kmsg.FetchRequestTopic{
+		{Topic: "t", Partitions: []kmsg.FetchRequestTopicPartition{{PartitionMaxBytes: 1000}}},
+	}}
+	for req.SessionEpoch = 0; req.SessionEpoch < 2; req.SessionEpoch++ {
+		began := time.Now()
+		req.SessionID = ask[*kmsg.FetchResponse](conn{noDeadline{nc}, t}, req).SessionID
+		if waited := time.Since(began); waited < 290*time.Millisecond {
+			t.Fatalf("the fetch returned after %s, want 300ms", waited)
+		}
+	}
+}
+
 func TestAutoCreatedTopicIsInTheFirstResponse(t *testing.T) {
 	run(t, func(t *testing.T, r rig) {
 		resp := r.metadata("new")
@@ -558,6 +578,35 @@ func TestRetentionAndCompactionRunOnlyOnRequest(t *testing.T) {
 		r.Compact()
 		equal(t, r.PartitionInfo("compacted", 0).NumBytes, before/3*2)
 	})
+}
+
+func TestRetentionBySizeDeletesWholeBatches(t *testing.T) {
+	run(t, func(t *testing.T, r rig) {
+		batch := recordBatch("k", time.Now())
+		size := len(batch.AppendTo(nil))
+		for limit, start := range map[int]int64{0: 3, 2*size - 1: 2, 2 * size: 1, 3 * size: 0} {
+			topic := strconv.Itoa(limit)
+			must(t, r.CreateTopic(topic, 1, map[string]string{"retention.bytes": topic}))
+			for range 3 {
+				r.produce(produceRequest(topic, "k", time.Now(), 0))
+			}
+			r.ApplyRetention()
+			r.ApplyRetention()
+			equal(t, r.PartitionInfo(topic, 0).LogStartOffset, start)
+		}
+	})
+}
+
+func TestFollowerServesFetches(t *testing.T) {
+	run(t, func(t *testing.T, r rig) {
+		must(t, r.MoveTopicPartition("t", 0, 0))
+		r.produce(produceRequest("t", "k", time.Now(), 0))
+		r.SetFollowers("t", 0, []int32{1})
+		resp := ask[*kmsg.FetchResponse](r.dial(1), &kmsg.FetchRequest{Version: 11, ReplicaID: -1, MaxBytes: 1000, SessionEpoch: -1, Topics: []kmsg.FetchRequestTopic{
+			{Topic: "t", Partitions: []kmsg.FetchRequestTopicPartition{{CurrentLeaderEpoch: -1, PartitionMaxBytes: 1000}}},
+		}})
+		equal(t, len(resp.Topics[0].Partitions[0].RecordBatches) > 0, true)
+	}, threeBrokers)
 }
 
 func TestNodes(t *testing.T) {

@@ -2,12 +2,12 @@ package kfake
 
 import (
 	"cmp"
-	"fmt"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/kfakehooks"
 )
 
 // Compact runs the log cleaner on every topic whose cleanup.policy includes compact.
@@ -17,11 +17,9 @@ func (c *Cluster) Compact() {
 	}
 }
 
-// ApplyRetention deletes the records that are older than retention.ms, from every topic whose
-// cleanup.policy includes delete.
-//
-// retention.bytes removes only whole segments, as in Kafka. ApplyRetention panics if a partition is
-// still too large then.
+// ApplyRetention deletes the records that are older than retention.ms, and the oldest batches of a
+// partition that exceeds retention.bytes, from every topic whose cleanup.policy includes delete. As
+// in kfake, it does not wait for a whole segment to expire.
 func (c *Cluster) ApplyRetention() {
 	const week = 7 * 24 * time.Hour
 	for _, info := range c.userTopics() {
@@ -38,14 +36,14 @@ func (c *Cluster) ApplyRetention() {
 				}
 			}
 		}
-		_ = t.ApplyRetention()
-		limit := c.retention(info, "retention.bytes", -1)
-		after, _ := t.Describe()
-		for _, p := range after.Partitions {
-			if limit >= 0 && p.Bytes > limit {
-				panic(unsupported(fmt.Sprintf("ApplyRetention with retention.bytes inside a segment of %s-%d", info.Name, p.Partition), "call DeleteRecords"))
+		if limit := c.retention(info, "retention.bytes", -1); limit >= 0 {
+			for _, p := range info.Partitions {
+				if offset, err := kfakehooks.TailStart(c.k, info.Name, p.Partition, limit); err == nil {
+					_ = t.DeleteRecords(p.Partition, offset)
+				}
 			}
 		}
+		_ = t.ApplyRetention()
 	}
 }
 

@@ -3,8 +3,9 @@
 // faults that kfake lacks.
 //
 // The defaults are kfake's: three brokers with node IDs from 0, ten partitions per topic, and no
-// auto-creation. The brokers otherwise behave as Apache Kafka does, which is sometimes stricter.
-// docs/migrating.md lists the differences and the few calls that are not supported.
+// auto-creation. So are the timings: an empty fetch waits as long as the client asks, and KIP-848
+// members heartbeat every 5 s. The brokers otherwise behave as Apache Kafka does, which is sometimes
+// stricter. docs/migrating.md lists the differences and the few calls that are not supported.
 package kfake
 
 import (
@@ -27,6 +28,7 @@ type Cluster struct {
 	// of a synctest bubble pass.
 	membership chan struct{}
 	controls   controls
+	withheld   withheld
 }
 
 // NewCluster starts a cluster. The caller must close it.
@@ -45,6 +47,7 @@ func NewCluster(opts ...Opt) (*Cluster, error) {
 	}
 	c := &Cluster{k: k, cfg: cfg, closed: make(chan struct{}), membership: make(chan struct{}, 1)}
 	c.controls.turn = make(chan struct{}, 1)
+	c.hurryFirstShareAssignment()
 	return c, nil
 }
 

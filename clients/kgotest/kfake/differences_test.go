@@ -2,10 +2,11 @@ package kfake_test
 
 import (
 	"errors"
+	"fmt"
+	"strings"
 	"testing"
 
-	"github.com/twmb/franz-go/pkg/kversion"
-
+	"github.com/fakekafka/fakekafka/clients/kgotest"
 	"github.com/fakekafka/fakekafka/clients/kgotest/kfake"
 	"github.com/fakekafka/fakekafka/fakekafka"
 )
@@ -25,8 +26,7 @@ func TestUnsupportedAndInvalidOptions(t *testing.T) {
 	}{
 		{[]kfake.Opt{kfake.BlackholeProduce()}, errors.ErrUnsupported},
 		{[]kfake.Opt{kfake.SyntheticFetch(kfake.SyntheticBatch{})}, errors.ErrUnsupported},
-		{[]kfake.Opt{kfake.User("PLAIN", "a", "1"), kfake.User("SCRAM-SHA-256", "a", "2")}, errors.ErrUnsupported},
-		{[]kfake.Opt{kfake.MaxVersions(kversion.V0_10_0())}, nil},
+		{[]kfake.Opt{kfake.EnableSASL(), kfake.User("PLAIN", "a", "")}, nil},
 		{[]kfake.Opt{kfake.User("GSSAPI", "a", "1")}, nil},
 		{[]kfake.Opt{kfake.BrokerConfigs(map[string]string{"no.such.config": "1"})}, nil},
 		{[]kfake.Opt{kfake.NumBrokers(0)}, nil},
@@ -37,25 +37,30 @@ func TestUnsupportedAndInvalidOptions(t *testing.T) {
 	}
 }
 
-func TestUnsupportedCallsPanic(t *testing.T) {
+func TestCallsThatKafkaCannotFollowLogAnError(t *testing.T) {
+	var log errorLog
 	run(t, func(t *testing.T, r rig) {
-		r.produceToBoth()
-		for _, call := range []func(){
-			func() { r.SetFollowers("t", 0, []int32{0}) },
-			func() { r.Fault(kfake.Fault{Resource: "r"}) },
-			func() { r.Fault(kfake.Fault{TopicID: [16]byte{1}}) },
-			func() {
-				must(t, r.Fakekafka().Topic("t").SetConfig("retention.bytes", "1"))
-				r.ApplyRetention()
-			},
-		} {
-			func() {
-				defer func() {
-					err, _ := recover().(error)
-					fails(t, err, errors.ErrUnsupported)
-				}()
-				call()
-			}()
-		}
-	})
+		r.SetFollowers("t", 0, []int32{0})
+		r.SetFollowers("unknown", 0, []int32{1})
+		equal(t, len(log), 0)
+		r.SetFollowers("t", 0, []int32{1})
+		r.SetGroupConfigs("g", map[string]string{"no.such.config": "1", "share.auto.offset.reset": "earliest"})
+		equal(t, len(log), 2)
+		equal(t, strings.Contains(log[0], "broker 1 rejects fetches of t-0"), true)
+		equal(t, strings.Contains(log[1], "no.such.config is not set"), true)
+	}, kfake.WithLogger(&log))
+}
+
+type errorLog []string
+
+func (l *errorLog) Logf(level kfake.LogLevel, format string, args ...any) {
+	if level == kfake.LogLevelError {
+		*l = append(*l, fmt.Sprintf(format, args...))
+	}
+}
+
+func TestClientConfigUsesTheMechanismOfTheUser(t *testing.T) {
+	run(t, func(t *testing.T, r rig) {
+		must(t, r.client(kgotest.Opts(r.Fakekafka(), "app")...).Ping(t.Context()))
+	}, kfake.EnableSASL())
 }

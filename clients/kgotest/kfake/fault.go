@@ -22,7 +22,7 @@ type Fault struct {
 	Nodes []int32    // node IDs
 
 	Topic      string
-	TopicID    [16]byte // of an existing topic; selects only requests that carry the ID
+	TopicID    [16]byte // selects only requests that carry the ID
 	Partitions []int32
 	Group      string
 	TxnID      string // fails the whole request, even if that names other transactional IDs too
@@ -30,7 +30,9 @@ type Fault struct {
 	// and ignores all selectors but Keys, Nodes and When.
 	TopLevel bool
 
-	// Resource is not supported: [Cluster.Fault] panics if it is set.
+	// Resource is the name of a config resource, quota entity, SCRAM user, log directory or feature,
+	// the resource name of an ACL or ACL filter, or the ID of a member in LeaveGroup. UpdateFeatures
+	// and AlterReplicaLogDirs fail for all their features or directories.
 	Resource string
 
 	Err   *kerr.Error // nil for UNKNOWN_SERVER_ERROR
@@ -134,9 +136,6 @@ type verdict struct {
 const maxVerdicts = 1024
 
 func (h *FaultHandle) activate(f Fault) *activeFault {
-	if f.Resource != "" {
-		panic(unsupported("Fault.Resource", "respond to the request with ControlKey"))
-	}
 	f.Keys, f.Nodes, f.Partitions = slices.Clone(f.Keys), slices.Clone(f.Nodes), slices.Clone(f.Partitions)
 	a := &activeFault{Fault: f, h: h, code: fakekafka.UnknownServerError, topic: f.Topic, left: f.Count}
 	if f.Count == 0 {
@@ -146,11 +145,9 @@ func (h *FaultHandle) activate(f Fault) *activeFault {
 		a.code = fakekafka.ErrorCode(f.Err.Code)
 	}
 	if f.TopicID != [16]byte{} && f.Topic == "" && !f.TopLevel {
-		info := h.c.TopicIDInfo(f.TopicID)
-		if info == nil {
-			panic(unsupported("Fault.TopicID of a topic that does not exist", "respond to the request with ControlKey"))
+		if info := h.c.TopicIDInfo(f.TopicID); info != nil {
+			a.topic = info.Topic
 		}
-		a.topic = info.Topic
 	}
 	return a
 }

@@ -13,12 +13,15 @@ import (
 type treatment int
 
 const (
-	ignore       treatment = iota
-	reject                 // fail it without handling it
-	failReply              // handle it, then fail it
-	countNow               // observe a request that may wait for long
-	countAfter             // observe it once it has taken effect
-	editMetadata           // select from the response, which names more than the request
+	ignore        treatment = iota
+	reject                  // fail it without handling it
+	failReply               // handle it, then fail it
+	countNow                // observe a request that may wait for long
+	countAfter              // observe it once it has taken effect
+	editMetadata            // select from the response, which names more than the request
+	withhold                // fail some resources of the request, and handle the others
+	editListing             // select resources from the response, because the request names none
+	editUnknownID           // replace the error for a topic ID that the brokers do not know
 )
 
 // addRules expresses the fault as fakekafka's rules.
@@ -26,6 +29,14 @@ func (f *activeFault) addRules() (rules []*fakekafka.FaultRule) {
 	k := f.h.c.k
 	gets := func(t treatment, then func(*fakekafka.Call) bool) func(*fakekafka.Call) bool {
 		return func(call *fakekafka.Call) bool { return f.treatment(call) == t && then(call) }
+	}
+	always := func(*fakekafka.Call) bool { return true }
+	if f.TopicID != [16]byte{} && f.topic == "" {
+		return append(rules, k.On(fakekafka.AnyAPI).Optional().When(gets(editUnknownID, always)).Rewrite(f.editUnknownID))
+	}
+	if f.Resource != "" {
+		rules = append(rules, k.On(fakekafka.AnyAPI).Optional().When(gets(editListing, always)).Rewrite(f.editListing))
+		rules = append(rules, f.addWithholdRules(gets(withhold, f.hit))...)
 	}
 	for i := range max(len(f.Partitions), 1) {
 		add := func(when func(*fakekafka.Call) bool) *fakekafka.FaultRule {
@@ -54,7 +65,6 @@ func (f *activeFault) addRules() (rules []*fakekafka.FaultRule) {
 		}
 	}
 	if f.selectsKey(kmsg.Metadata) {
-		always := func(*fakekafka.Call) bool { return true }
 		rules = append(rules, k.On(fakekafka.Metadata).Optional().When(gets(editMetadata, always)).Rewrite(f.editMetadata))
 	}
 	return rules
@@ -65,6 +75,17 @@ func (f *activeFault) treatment(call *fakekafka.Call) treatment {
 	key := kmsg.Key(call.API)
 	byID := f.TopicID != [16]byte{}
 	if f.TxnID != "" && !slices.Contains(transactionalIDs(call.Request), f.TxnID) {
+		return ignore
+	}
+	if f.Resource != "" {
+		if t, decided := f.resourceTreatment(call.Request); decided {
+			return t
+		}
+	}
+	if byID && f.topic == "" {
+		if key == kmsg.Fetch && f.Group == "" {
+			return editUnknownID
+		}
 		return ignore
 	}
 	switch key {
@@ -108,10 +129,12 @@ func mayWait(key kmsg.Key) bool {
 // takesEffect reports whether a request that fails with the code is applied anyway.
 func takesEffect(key kmsg.Key, code fakekafka.ErrorCode) bool {
 	switch key {
-	case kmsg.Produce:
+	case kmsg.Produce, kmsg.WriteTxnMarkers:
 		return code == fakekafka.RequestTimedOut || code == fakekafka.NotEnoughReplicasAfterAppend
 	case kmsg.CreateTopics, kmsg.DeleteTopics, kmsg.CreatePartitions, kmsg.DeleteRecords, kmsg.ElectLeaders,
-		kmsg.AlterPartitionAssignments, kmsg.OffsetCommit:
+		kmsg.AlterPartitionAssignments, kmsg.OffsetCommit, kmsg.TxnOffsetCommit, kmsg.DeleteGroups,
+		kmsg.AlterShareGroupOffsets, kmsg.DeleteShareGroupOffsets, kmsg.AlterConfigs, kmsg.IncrementalAlterConfigs,
+		kmsg.CreateACLs, kmsg.DeleteACLs, kmsg.AlterClientQuotas, kmsg.AlterUserSCRAMCredentials, kmsg.UpdateFeatures:
 		return code == fakekafka.RequestTimedOut
 	}
 	return false
@@ -150,6 +173,23 @@ func containsID(v reflect.Value, id [16]byte) bool {
 	return false
 }
 
+// editUnknownID fails the partitions of a topic ID that had no topic when the fault was installed.
+// IDs are random and never return, so the broker has already rejected these partitions.
+func (f *activeFault) editUnknownID(call *fakekafka.Call) {
+	for _, t := range call.Response.(*kmsg.FetchResponse).Topics {
+		for i := range t.Partitions {
+			p := &t.Partitions[i]
+			if t.TopicID == f.TopicID && p.ErrorCode == int16(fakekafka.UnknownTopicID) && f.selectsPartition(p.Partition) && f.hit(call) && !f.Observe {
+				p.ErrorCode = int16(f.code)
+			}
+		}
+	}
+}
+
+func (f *activeFault) selectsPartition(partition int32) bool {
+	return len(f.Partitions) == 0 || slices.Contains(f.Partitions, partition)
+}
+
 func transactionalIDs(req kmsg.Request) []string {
 	switch req := req.(type) {
 	case *kmsg.FindCoordinatorRequest:
@@ -182,7 +222,7 @@ func (f *activeFault) editMetadata(call *fakekafka.Call) {
 		}
 		for i := range t.Partitions {
 			p := &t.Partitions[i]
-			if p.ErrorCode == 0 && (len(f.Partitions) == 0 || slices.Contains(f.Partitions, p.Partition)) && fails() {
+			if p.ErrorCode == 0 && f.selectsPartition(p.Partition) && fails() {
 				p.ErrorCode = int16(f.code)
 			}
 		}

@@ -7,6 +7,10 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/fakekafka/fakekafka/fakekafka"
 )
 
 // GroupInfo is a snapshot of a classic, KIP-848 or share group.
@@ -118,12 +122,33 @@ func (c *Cluster) WaitGroupStable(ctx context.Context, group string, members int
 }
 
 // SetGroupConfigs sets group configs, such as share.auto.offset.reset. The group need not exist yet.
-// It panics for a name or value that Kafka rejects.
+// It logs an error for a name or value that Kafka rejects, and sets the other configs.
 func (c *Cluster) SetGroupConfigs(group string, configs map[string]string) {
 	// In this order a shorter heartbeat interval is set before the session timeout that needs it.
 	for _, name := range slices.Sorted(maps.Keys(configs)) {
 		if err := c.k.Group(group).SetConfig(name, configs[name]); err != nil && !c.isClosed() {
-			panic(err)
+			c.cfg.log().Logf(LogLevelError, "kfake: SetGroupConfigs: %s is not set: %v", name, err)
 		}
 	}
+}
+
+// hurryFirstShareAssignment makes a share member that joins without partitions send its second
+// heartbeat after 100 ms. Kafka first initializes the partitions' state, whereas kfake assigns them
+// in the first response, so a test written for kfake does not expect to wait a whole interval.
+func (c *Cluster) hurryFirstShareAssignment() {
+	joins := func(call *fakekafka.Call) bool {
+		return call.Request.(*kmsg.ShareGroupHeartbeatRequest).MemberEpoch == 0
+	}
+	c.k.On(fakekafka.ShareGroupHeartbeat).Optional().When(joins).Rewrite(func(call *fakekafka.Call) {
+		req, resp := call.Request.(*kmsg.ShareGroupHeartbeatRequest), call.Response.(*kmsg.ShareGroupHeartbeatResponse)
+		if resp.Assignment != nil && len(resp.Assignment.TopicPartitions) > 0 {
+			return
+		}
+		// The member does not exist if the response is that of a control function.
+		for _, m := range c.k.Group(req.GroupID).State().Members {
+			if m.ID == req.MemberID {
+				resp.HeartbeatIntervalMillis = min(resp.HeartbeatIntervalMillis, 100)
+			}
+		}
+	})
 }

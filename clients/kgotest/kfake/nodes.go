@@ -1,7 +1,6 @@
 package kfake
 
 import (
-	"fmt"
 	"math/rand/v2"
 	"net"
 	"slices"
@@ -100,10 +99,19 @@ func (c *Cluster) ShufflePartitionLeaders() {
 	}
 }
 
-// SetFollowers is not supported, and panics unless followers is empty.
+// SetFollowers lets brokers besides the leader serve a partition's fetches. As in Kafka, every
+// replica already does, and no other broker can. The call therefore changes nothing, and logs an error
+// for a follower that is not a replica. By default a partition has three replicas.
 func (c *Cluster) SetFollowers(topic string, partition int32, followers []int32) {
-	if len(followers) > 0 {
-		panic(unsupported(fmt.Sprintf("SetFollowers(%q, %d, %v)", topic, partition, followers),
-			"every replica serves fetches, as in Kafka; Fakekafka().Topic(name).Followers lists them"))
+	if c.PartitionInfo(topic, partition) == nil {
+		return
+	}
+	t := c.k.Topic(topic)
+	replicas := append(t.Followers(partition), t.Leader(partition))
+	for _, node := range followers {
+		if !slices.Contains(replicas, int(node)) {
+			c.cfg.log().Logf(LogLevelError, "kfake: SetFollowers: broker %d rejects fetches of %s-%d, because only the replicas %v serve them; choose a replica, or raise default.replication.factor",
+				node, topic, partition, replicas)
+		}
 	}
 }

@@ -117,8 +117,9 @@ func durationConfig(name string, d time.Duration) Opt {
 	return BrokerConfigs(map[string]string{name: strconv.FormatInt(min(d.Milliseconds(), 1<<31-1), 10)})
 }
 
-// MaxVersions limits each API to its version in v, and removes the APIs that v lacks. [NewCluster]
-// fails if a limit is below the oldest version that Kafka 4 serves, as in releases before 2.1.
+// MaxVersions limits each API to its version in v, and removes the APIs that v lacks. With this
+// option the brokers also serve the old request versions that Kafka 4.0 removed. As in kfake, records
+// need Produce v3 and Fetch v4, which came with Kafka 0.11.
 func MaxVersions(v *kversion.Versions) Opt { return optFunc(func(c *config) { c.versions = v }) }
 
 // DataDir keeps the cluster's state in dir, in fakekafka's format, and continues from what it holds.

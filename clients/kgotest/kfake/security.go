@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/kfakehooks"
 )
 
 // ACL is an access rule for [User].
@@ -31,15 +32,16 @@ type user struct {
 // TLS makes the brokers serve TLS with this configuration.
 func TLS(c *tls.Config) Opt { return optFunc(func(cfg *config) { cfg.tls = c }) }
 
-// EnableSASL requires clients to authenticate. Without [Superuser] or [User], the cluster has the
-// superuser "admin" with the password "admin".
+// EnableSASL requires clients to authenticate. Without it they may, and are otherwise anonymous.
+// Without [Superuser] or [User], the cluster has the SCRAM-SHA-256 superuser "admin" with the
+// password "admin".
 func EnableSASL() Opt { return optFunc(func(c *config) { c.sasl = true }) }
 
 // EnableACLs denies every request that no ACL allows, except those of a [Superuser].
 func EnableACLs() Opt { return optFunc(func(c *config) { c.acls = true }) }
 
 // Superuser adds a SASL user to whom ACLs do not apply. method is PLAIN, SCRAM-SHA-256 or
-// SCRAM-SHA-512. Unlike in kfake, the user can log in with any of the three.
+// SCRAM-SHA-512. To let the user log in with several, give the option once for each.
 func Superuser(method, user, pass string) Opt { return addUser(method, user, pass, true, nil) }
 
 // User is like [Superuser] for an ordinary user, and creates the user's ACLs.
@@ -65,18 +67,15 @@ func (c *config) security() ([]fakekafka.Option, error) {
 	if c.sasl && len(users) == 0 {
 		users = []user{{mechanism: "SCRAM-SHA-256", name: "admin", password: "admin", super: true}}
 	}
-	passwords := map[string]string{}
+	if !c.sasl {
+		opts = append(opts, kfakehooks.OptionalSASL())
+	}
+	// The last password of a user and mechanism applies.
 	for _, u := range users {
 		if !slices.Contains([]string{"PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512"}, u.mechanism) {
 			return nil, fmt.Errorf("kfake: user %q: unknown SASL mechanism %q; use PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512", u.name, u.mechanism)
 		}
-		if other, ok := passwords[u.name]; ok && other != u.password {
-			return nil, unsupported(fmt.Sprintf("several passwords for user %q", u.name), "use one password, or one name per mechanism")
-		}
-		passwords[u.name] = u.password
-		if c.sasl {
-			opts = append(opts, fakekafka.User(u.name, u.password))
-		}
+		opts = append(opts, kfakehooks.Account(u.mechanism, u.name, u.password))
 		principal := "User:" + u.name
 		if u.super || !c.acls {
 			opts = append(opts, fakekafka.SuperUsers(principal))

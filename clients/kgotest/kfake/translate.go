@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/kfakehooks"
 )
 
 // rack is the rack of each broker that the cluster starts with.
@@ -25,6 +26,8 @@ func (c *config) translate() ([]fakekafka.Option, error) {
 		fakekafka.ClusterID(c.clusterID),
 		fakekafka.Racks(slices.Repeat([]string{rack}, c.brokers)...),
 		fakekafka.ImmediateAutoCreate(),
+		kfakehooks.ImmediateCoordinators(),
+		fakekafka.MaxFetchWait(0),
 		fakekafka.Logger(slog.New(logHandler{logger: c.log()})),
 	)
 	for id := range c.brokers {
@@ -76,6 +79,10 @@ func (c *config) brokerConfigs() map[string]string {
 		"log.initial.task.delay.ms":          century,
 		"log.cleaner.backoff.ms":             "3600000",
 
+		// kfake assigns partitions without a pause.
+		"group.consumer.assignment.interval.ms": "0",
+		"group.share.assignment.interval.ms":    "0",
+
 		// kfake has no lower bounds for these group settings.
 		"group.consumer.min.heartbeat.interval.ms": "1",
 		"group.consumer.min.session.timeout.ms":    "1",
@@ -98,30 +105,51 @@ func (c *config) brokerConfigs() map[string]string {
 	if n, err := strconv.Atoi(configs["default.replication.factor"]); err == nil {
 		configs["default.replication.factor"] = strconv.Itoa(min(n, c.brokers))
 	}
-	// Kafka requires a session to outlast its heartbeat interval, which is 5 s by default.
+	// The heartbeat interval is 5 s, as in kfake and Kafka. Setting it turns fakekafka's shorter one
+	// off. Kafka requires a session to outlast it.
 	for _, prefix := range []string{"group.consumer.", "group.share."} {
-		session, err := strconv.Atoi(configs[prefix+"session.timeout.ms"])
-		if interval := prefix + "heartbeat.interval.ms"; err == nil && session <= 5000 && configs[interval] == "" {
-			configs[interval] = strconv.Itoa(min(100, max(session/3, 1)))
+		interval := 5000
+		if session, err := strconv.Atoi(configs[prefix+"session.timeout.ms"]); err == nil && session <= interval {
+			interval = min(100, max(session/3, 1))
+		}
+		if name := prefix + "heartbeat.interval.ms"; configs[name] == "" {
+			configs[name] = strconv.Itoa(interval)
 		}
 	}
 	return configs
 }
 
-func (c *config) maxVersions() (opts []fakekafka.Option) {
+func (c *config) maxVersions() []fakekafka.Option {
 	if c.versions == nil {
 		return nil
 	}
+	opts := []fakekafka.Option{kfakehooks.LegacyVersions()}
 	for key := range int16(kmsg.MaxKey + 1) {
 		api := fakekafka.API(key)
 		if _, err := fakekafka.ParseAPI(api.String()); err != nil {
 			continue // newer than the Kafka release that fakekafka implements
 		}
 		version, ok := c.versions.LookupMaxKeyVersion(key)
-		if !ok {
+		switch {
+		case api == fakekafka.ApiVersions:
+			version = max(version, 0) // kfake serves it even for a release that lacks it
+		case !ok, version < oldestVersion(kmsg.Key(key)):
 			version = -1
 		}
 		opts = append(opts, fakekafka.MaxVersion(api, version))
 	}
 	return opts
+}
+
+// oldestVersion returns the oldest version of an API that the brokers can serve.
+func oldestVersion(key kmsg.Key) int16 {
+	switch key {
+	case kmsg.Produce: // earlier versions have message format v0 or v1, which kfake lacks too
+		return 3
+	case kmsg.Fetch:
+		return 4
+	case kmsg.ShareGroupHeartbeat, kmsg.ShareGroupDescribe, kmsg.ShareFetch, kmsg.ShareAcknowledge:
+		return 1 // version 0 was a preview in Kafka 4.0
+	}
+	return 0
 }
