@@ -11,6 +11,7 @@ from fakekafka import _clients
 from fakekafka._api import API, error_text
 from fakekafka._fault import Fault
 from fakekafka._group import Group
+from fakekafka._record import parse_record
 from fakekafka._topic import Topic
 from fakekafka._values import Seconds, duration, post_body
 
@@ -150,5 +151,19 @@ class Broker:
         status, result = self._api.send(method, path, body)
         if status >= 400:
             # The error of a wait includes the group's timeline.
-            raise AssertionError(f"{method} {path}: {error_text(result)}")
+            message = f"{method} {path}: {error_text(result)}"
+            route = path.partition("?")[0]
+            if status == 409 and route.endswith("/wait/records"):  # it has no diff
+                message += self._newest_records(route.removesuffix("/wait/records"))
+            raise AssertionError(message)
         return result
+
+    def _newest_records(self, topic_path: str) -> str:
+        path = topic_path + "/records?order=newest&limit=10&truncate=200"
+        status, page = self._api.send("GET", path, None)
+        if status != 200 or not page["records"]:
+            return ""
+        return "; its newest records are:" + "".join(
+            f"\n    {r.key!r}={r.value!r} (partition {r.partition} offset {r.offset})"
+            for r in map(parse_record, page["records"])
+        )

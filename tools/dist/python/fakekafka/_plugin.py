@@ -145,4 +145,6 @@ def _finish_fixture(broker: Broker, outer: int) -> None:
 
 def _fail(problems: list[str]) -> None:
     if problems:
-        raise AssertionError("\n".join(problems))
+        pytest.fail(
+            "\n".join(problems), pytrace=False
+        )  # no line of the test is at fault

@@ -95,6 +95,10 @@ def test_a_failed_wait_shows_the_records(kafka: Broker) -> None:
     kafka.topic("orders").produce("o-1")
     with pytest.raises(AssertionError, match="(?s)o-2.*o-1"):
         kafka.topic("orders").wait_records("o-2", timeout=LONG)  # fails at once
+    with pytest.raises(AssertionError, match="(?s)0 of 1.*o-1"):
+        kafka.get("topics/orders/wait/records?search=o-2&timeout=10ms")
+    with pytest.raises(AssertionError, match="missing"):
+        kafka.get("topics/missing/wait/records?timeout=10ms")
 
 
 def test_expectations(kafka: Broker) -> None:
