@@ -13,6 +13,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 	"github.com/fakekafka/fakekafka/internal/run/memnet"
+	"github.com/fakekafka/fakekafka/partitionlog"
 )
 
 // A client that closes its connection just before FastForward counts as disconnected, even if the
@@ -70,4 +71,27 @@ func TestFastForwardSkipsIdleCleanup(t *testing.T) {
 		}
 	}
 	t.Fatal("no offset has expired")
+}
+
+// A skip stops for periodic maintenance only while that has work. Each stop is a turn of the control
+// loop, and retention alone is due 105,120 times a year.
+func TestFastForwardSkipsIdleMaintenance(t *testing.T) {
+	t.Parallel()
+	const day = 24 * time.Hour
+	k := brokertest.Start(t, broker.Options{ManualClock: time.Now(), Topics: []metadata.TopicSpec{
+		{Name: "short", Partitions: 1, Configs: map[string]string{"retention.ms": "3600000"}},
+		{Name: "forever", Partitions: 1, Configs: map[string]string{"retention.ms": "-1"}},
+		{Name: "compacted", Partitions: 1, Configs: map[string]string{"cleanup.policy": "compact"}},
+	}})
+	for _, topic := range []string{"short", "forever", "compacted"} {
+		_, err := k.Meta.ProduceTo(topic, 0, []partitionlog.Record{{Key: []byte("k"), Timestamp: k.Now().UnixMilli()}})
+		require.NoError(t, err)
+	}
+	steps := 0
+	require.NoError(t, k.FastForward(365*day, time.Second, func() { steps++ }))
+	require.Less(t, steps, 100)
+
+	starts := map[string]int64{}
+	k.Meta.EachPartition(func(p *metadata.Partition) { starts[p.Topic] = p.LogStart() })
+	require.Equal(t, map[string]int64{"short": 1, "forever": 0, "compacted": 0}, starts)
 }

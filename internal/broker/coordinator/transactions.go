@@ -49,13 +49,14 @@ func (tc *Transactions) config() transactions.Config {
 // schedule starts the periodic tasks that abort timed-out transactions and expire unused IDs.
 func (tc *Transactions) schedule() {
 	d := tc.Meta.ClusterConfig()
+	unused := func(time.Time) bool { return !tc.used() }
 	tc.Tasks.Schedule("overdue transactions", d.TxnTimeoutInterval, tc.Meta.Interval(metadata.TxnTimeoutInterval), func(now time.Time) {
 		tc.each(func(sh *txnShard) { tc.apply(now, sh, sh.AbortTimedOut(now)) })
-	}).Idle = func(time.Time) bool { return !tc.used() }
+	}).Idle = unused
 	tc.Tasks.Schedule("unused transactional ids", d.TxnExpiryInterval, tc.Meta.Interval(metadata.TxnExpiryInterval), func(now time.Time) {
 		tc.each(func(sh *txnShard) { tc.apply(now, sh, sh.RemoveExpired(now)) })
 		maps.DeleteFunc(tc.producers, func(id, _ string) bool { sh, _ := tc.shardOf(id); return sh != nil && !sh.Has(id) })
-	})
+	}).Idle = unused
 }
 
 // producerText names the client of a transactional ID, as a suffix for messages.

@@ -16,12 +16,40 @@ const producerExpiryInterval = "producer.id.expiration.check.interval.ms"
 // scheduleLogs schedules the log maintenance when a cluster starts.
 func (st *Store) scheduleLogs() {
 	d := st.ClusterConfig()
-	st.Tasks.Schedule("retention", d.logTaskDelay, st.Interval("log.retention.check.interval.ms"), st.applyRetention)
-	st.Tasks.Schedule("expiry of producer ids", d.producerExpiryInterval, st.Interval(producerExpiryInterval), st.expireProducers)
+	st.Tasks.Schedule("retention", d.logTaskDelay, st.Interval("log.retention.check.interval.ms"), st.applyRetention).Idle = st.noLog(mayLoseSegments)
+	st.Tasks.Schedule("expiry of producer ids", d.producerExpiryInterval, st.Interval(producerExpiryInterval), st.expireProducers).Idle = st.noLog(hasProducers)
 	st.Tasks.Schedule("log cleaner", d.logTaskDelay, st.Interval("log.cleaner.backoff.ms"), st.cleanLogs).Idle = func(until time.Time) bool {
 		return len(st.cleanable(until)) == 0 // a log that is due stays due, so one check is enough
 	}
 }
+
+// noLog returns a task's Idle function, which reports whether has is false for every log.
+func (st *Store) noLog(has func(*partitionlog.Log) bool) func(time.Time) bool {
+	return func(time.Time) bool {
+		found := false
+		st.EachPartition(func(p *Partition) {
+			if !found {
+				p.mu.Lock()
+				defer p.mu.Unlock()
+				found = has(p.log)
+			}
+		})
+		return !found
+	}
+}
+
+// mayLoseSegments reports whether retention can ever remove a segment of the log as it is now.
+func mayLoseSegments(l *partitionlog.Log) bool {
+	c := l.Config()
+	limited := c.CleanupDelete && (c.RetentionMs >= 0 || c.RetentionBytes >= 0)
+	if limited && l.Size() > 0 {
+		return true
+	}
+	segments := l.Segments()
+	return len(segments) > 1 && (limited || segments[1].Info().Base <= l.LogStart())
+}
+
+func hasProducers(l *partitionlog.Log) bool { return len(l.Producers()) > 0 }
 
 // EachPartition calls fn for all partitions, ordered by topic name and index.
 func (st *Store) EachPartition(fn func(*Partition)) {
