@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -104,10 +103,11 @@ func scramUser(credential string) (string, error) {
 
 // formatFlags returns the flags that format has written to path, if any.
 func formatFlags(path string) (flags []string, err error) {
-	data, err := os.ReadFile(path)
-	if errors.Is(err, fs.ErrNotExist) {
+	if !exists(path) { // also if this user cannot enter its directory
 		return nil, nil
-	} else if err != nil {
+	}
+	data, err := os.ReadFile(path)
+	if err != nil {
 		return nil, err
 	}
 	if err := json.Unmarshal(data, &flags); err != nil {

@@ -48,3 +48,10 @@ func TestFormat(t *testing.T) {
 		}
 	}
 }
+
+// A Compose file can mount something on /tmp that the broker's user cannot enter.
+func TestBrokerStartsWithoutUsableTmp(t *testing.T) {
+	if flags, err := formatFlags(filepath.Join(os.DevNull, "flags")); flags != nil || err != nil {
+		t.Errorf("got %q, %v, want no flags and no error", flags, err)
+	}
+}
