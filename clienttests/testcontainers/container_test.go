@@ -84,6 +84,19 @@ func TestRestartKeepsRecordsAndOffsets(t *testing.T) {
 	})
 }
 
+func TestRestartNeedsAContainerThatKeepsItsData(t *testing.T) {
+	for want, opt := range map[string]option{
+		"AutoRemove": testcontainers.WithHostConfigModifier(func(h *container.HostConfig) { h.AutoRemove = true }),
+		"tmpfs":      testcontainers.WithTmpfs(map[string]string{"/var/lib/kafka/data": "rw"}),
+	} {
+		c, _ := runKafka(t, kafkaImage, opt)
+		require.NoError(t, c.Start(t.Context()), "the container is still running")
+		require.NoError(t, c.Stop(t.Context(), nil))
+		assert.ErrorContains(t, c.Start(t.Context()), want)
+		assert.False(t, c.IsRunning())
+	}
+}
+
 func TestTerminate(t *testing.T) {
 	eachModule(t, func(t *testing.T, c broker, address, _ string) {
 		ended, cancel := context.WithCancel(t.Context())

@@ -107,6 +107,7 @@ func TestKafkaRejectsVariables(t *testing.T) {
 		{"KAFKA_LISTENER_SECURITY_PROTOCOL_MAP", "PLAINTEXT:SASL_PLAINTEXT", "KAFKA_SASL_ENABLED_MECHANISMS"},
 		{"KAFKA_OPTS", "-Djava.security.auth.login.config=/jaas.conf", "SASL_JAAS_CONFIG"},
 		{"KAFKA_CONTROLLER_QUORUM_VOTERS", "1@a:9094,2@b:9094", "option Brokers"},
+		{"KAFKA_BROKER_ID", "2", "KAFKA_NODE_ID"},
 		{"KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR", "3", "option Brokers"},
 	} {
 		container, err := kafka.Run(t.Context(), kafkaImage, env(c[0], c[1]))

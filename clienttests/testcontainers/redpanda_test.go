@@ -47,6 +47,17 @@ func TestRedpandaTopics(t *testing.T) {
 	assert.ErrorIs(t, produce(t, client, strings.Repeat("x", 2000)), kerr.MessageTooLarge)
 }
 
+func TestRedpandaOffsetsPartitions(t *testing.T) {
+	for want, opts := range map[int]options{16: nil, 2: {redpanda.WithBootstrapConfig("group_topic_partitions", 2)}} {
+		_, address := runRedpanda(t, opts...)
+		client := newClient(t, address)
+		require.NoError(t, createTopic(t, client, "orders"))
+		require.NoError(t, produce(t, client, "12.50"))
+		consumeOne(t, address)
+		assert.Equal(t, want, len(metadata(t, client, "__consumer_offsets").Topics[0].Partitions))
+	}
+}
+
 func TestRedpandaRegistrySurvivesRestart(t *testing.T) {
 	c, _ := runRedpanda(t)
 	url := get(t, c.SchemaRegistryAddress)

@@ -26,7 +26,8 @@ var defaultEnv = map[string]string{
 }
 
 // unneeded matches the settings that make no difference to the clients of a single broker. The
-// module's start script overwrites advertised.listeners, and checkSettings reads listeners.
+// module's start script overwrites advertised.listeners, and checkSettings reads listeners and
+// broker.id.
 var unneeded = []string{
 	"listeners", "advertised.listeners", "inter.broker.listener.name", "security.inter.broker.protocol", "sasl.mechanism.*.protocol",
 	"listener.name.broker.*", "listener.name.controller.*", "controller.listener.names", "controller.quorum.*", "process.roles",
@@ -90,6 +91,8 @@ func checkSettings(settings map[string]string) error {
 		return errors.New("KAFKA_OPTS: fakekafka cannot read a JAAS file in a container; set KAFKA_LISTENER_NAME_PLAINTEXT_PLAIN_SASL_JAAS_CONFIG")
 	case protocol == "SASL_PLAINTEXT" && cmp.Or(settings["listener.name.plaintext.sasl.enabled.mechanisms"], settings["sasl.enabled.mechanisms"]) == "":
 		return errors.New("fakekafka lacks Kafka's default SASL mechanism, GSSAPI; set KAFKA_SASL_ENABLED_MECHANISMS")
+	case settings["broker.id"] != "" && settings["broker.id"] != settings["node.id"]:
+		return errors.New("KAFKA_BROKER_ID: Kafka does not start unless KAFKA_NODE_ID, which is 1 by default, has the same value")
 	case strings.Contains(settings["controller.quorum.voters"], ","):
 		return errors.New("KAFKA_CONTROLLER_QUORUM_VOTERS: each container is a separate cluster; use fakekafka.Start with the option Brokers")
 	}

@@ -13,10 +13,11 @@ import (
 	"github.com/fakekafka/fakekafka/internal/kafka/dockerimage"
 )
 
-// The cluster properties that have no Kafka setting and are read here.
+// The cluster properties that dockerimage.RedpandaSettings lacks and that are read here.
 const (
-	authorization = "kafka_enable_authorization"
-	adminAuth     = "admin_api_require_auth"
+	authorization     = "kafka_enable_authorization"
+	adminAuth         = "admin_api_require_auth"
+	offsetsPartitions = "group_topic_partitions"
 )
 
 // defaultSettings are Redpanda's defaults where they differ from Kafka's.
@@ -25,6 +26,7 @@ var defaultSettings = map[string]string{
 	"auto.create.topics.enable":                "false",
 	"group.max.session.timeout.ms":             "300000",
 	"message.max.bytes":                        "1048576",
+	"offsets.topic.num.partitions":             "16",
 	"offsets.topic.replication.factor":         "1",
 	"transaction.state.log.min.isr":            "1",
 	"transaction.state.log.replication.factor": "1",
@@ -33,7 +35,7 @@ var defaultSettings = map[string]string{
 // unneeded matches the properties that make no difference to a Kafka client.
 var unneeded = []string{
 	"data_transforms_*", "storage_min_free_bytes", "topic_partitions_per_shard", "topic_memory_per_partition", "topic_fds_per_partition",
-	"log_segment_size_min", "write_caching_default", "fetch_reads_debounce_timeout", "group_topic_partitions", "enable_metrics_reporter",
+	"log_segment_size_min", "write_caching_default", "fetch_reads_debounce_timeout", "enable_metrics_reporter",
 }
 
 func (o *options) build(s standin.Setup) (standin.Server, error) {
@@ -117,13 +119,15 @@ func (o *options) settings() (map[string]string, error) {
 		switch name, value := dockerimage.RedpandaSettings[property], o.properties[property]; {
 		case name != "":
 			settings[name] = value
+		case property == offsetsPartitions:
+			settings["offsets.topic.num.partitions"] = value
 		case property == authorization, property == adminAuth:
 			if value != "true" && value != "false" {
 				return nil, fmt.Errorf("WithBootstrapConfig(%q, %q): give true or false", property, value)
 			}
 		case standin.Matches(property, "enable_idempotence", "enable_transactions") && value == "true":
 		case !standin.Matches(property, unneeded...):
-			supported := append(slices.Sorted(maps.Keys(dockerimage.RedpandaSettings)), authorization, adminAuth)
+			supported := append(slices.Sorted(maps.Keys(dockerimage.RedpandaSettings)), authorization, adminAuth, offsetsPartitions)
 			return nil, fmt.Errorf("WithBootstrapConfig(%q): fakekafka cannot apply this property; use fakekafka.Start with the option Config, or one of %s",
 				property, strings.Join(supported, ", "))
 		}

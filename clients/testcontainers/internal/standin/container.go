@@ -159,6 +159,11 @@ func (c *Container) launch() error {
 	if c.status == container.StateRunning {
 		return nil
 	}
+	if c.status == container.StateExited {
+		if err := c.request.checkRestart(); err != nil {
+			return err
+		}
+	}
 	if !c.brokerUp {
 		if err := c.broker.Start(); err != nil {
 			return err

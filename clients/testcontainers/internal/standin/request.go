@@ -100,6 +100,17 @@ func (r *request) check() error {
 	return nil
 }
 
+// checkRestart rejects the options with which a stopped container in Docker does not keep its data.
+func (r *request) checkRestart() error {
+	switch {
+	case r.hostConfig.AutoRemove:
+		return errors.New("a container with AutoRemove cannot start again, because Docker removes it when it stops; remove the option")
+	case len(r.Tmpfs)+len(r.hostConfig.Tmpfs) > 0:
+		return errors.New("fakekafka cannot tell which data a stopped container loses with its tmpfs; remove the option, or run a new container")
+	}
+	return nil
+}
+
 // env returns the container's variables.
 func (r *request) env() map[string]string {
 	env := map[string]string{}
