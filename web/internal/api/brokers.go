@@ -48,6 +48,8 @@ func (s *server) stopBroker(r *http.Request) (any, error) {
 	if err := cmp.Or(decode(r, &body), err); err != nil {
 		return nil, err
 	}
+	s.resetter.sockets.RLock()
+	defer s.resetter.sockets.RUnlock()
 	if body.Kill {
 		return nil, conflict(b.Kill())
 	}
@@ -59,5 +61,7 @@ func (s *server) startBroker(r *http.Request) (any, error) {
 	if err := cmp.Or(noBody(r), err); err != nil {
 		return nil, err
 	}
+	s.resetter.sockets.RLock()
+	defer s.resetter.sockets.RUnlock()
 	return nil, conflict(b.Start())
 }

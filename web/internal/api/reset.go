@@ -18,6 +18,10 @@ type resetter struct {
 	current *server
 	handler http.Handler
 	broken  error // of a reset that closed the cluster and could not start the next one
+
+	// sockets is read-locked while a request stops or starts a broker. Closing a cluster does not
+	// wait for that, so the next cluster could find the broker's port in use. Lock it before mu.
+	sockets sync.RWMutex
 }
 
 // serve makes k the current cluster.
@@ -41,6 +45,8 @@ func (s *server) reset(r *http.Request) (any, error) {
 		return nil, err
 	}
 	h := s.resetter
+	h.sockets.Lock()
+	defer h.sockets.Unlock()
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	old := h.current.core // another reset may have replaced s
