@@ -88,9 +88,9 @@ func (l *matcherList) UnmarshalJSON(array []byte) error {
 // matcher is an expected record. It compares only the fields that are present.
 type matcher struct {
 	Key         json.RawMessage `json:"key"`
-	KeyBase64   []byte          `json:"key_base64"`
+	KeyBase64   json.RawMessage `json:"key_base64"`
 	Value       json.RawMessage `json:"value"`
-	ValueBase64 []byte          `json:"value_base64"`
+	ValueBase64 json.RawMessage `json:"value_base64"`
 	JSON        json.RawMessage `json:"json"`
 	JSONSubset  json.RawMessage `json:"json_subset"`
 	Headers     []headerSpec    `json:"headers"`
@@ -102,7 +102,7 @@ type matcher struct {
 type headerSpec struct {
 	Key         *string         `json:"key"`
 	Value       json.RawMessage `json:"value"`
-	ValueBase64 []byte          `json:"value_base64"`
+	ValueBase64 json.RawMessage `json:"value_base64"`
 }
 
 func (m *matcher) record() (fakekafka.Record, error) {
@@ -156,13 +156,15 @@ func (m *matcher) valueMatcher() (fakekafka.Record, error) {
 }
 
 // readBytes combines the fields NAME and NAME_base64. The data of null is nil.
-func readBytes(name string, text json.RawMessage, binary []byte) (data []byte, present bool, _ error) {
+func readBytes(name string, text, binary json.RawMessage) (data []byte, present bool, _ error) {
 	var s *string
 	switch {
-	case text == nil:
-		return binary, binary != nil, nil
-	case binary != nil:
+	case text != nil && binary != nil:
 		return nil, true, fmt.Errorf("give either %s or %[1]s_base64", name)
+	case binary != nil && json.Unmarshal(binary, &data) != nil:
+		return nil, true, fmt.Errorf("%s_base64 must be a base64 string or null", name)
+	case text == nil:
+		return data, binary != nil, nil
 	case json.Unmarshal(text, &s) != nil:
 		return nil, true, fmt.Errorf("%s must be a string or null; json and json_subset compare a record's value as JSON", name)
 	case s == nil:

@@ -1230,9 +1230,9 @@ components:
       description: An expected record. Only the fields that are present are compared. Give at most one of value, value_base64, json and json_subset.
       properties:
         key: {type: string, nullable: true}
-        key_base64: {type: string, format: byte}
+        key_base64: {type: string, format: byte, nullable: true}
         value: {type: string, nullable: true}
-        value_base64: {type: string, format: byte}
+        value_base64: {type: string, format: byte, nullable: true}
         json: {nullable: true, description: "The value equals this JSON, ignoring whitespace, the order of fields and the spelling of numbers."}
         json_subset: {nullable: true, description: "As json, but objects at any depth may have additional fields."}
         headers: {type: array, items: {$ref: "#/components/schemas/HeaderMatcher"}, description: "Exactly these headers, in this order."}
@@ -1246,7 +1246,7 @@ components:
       properties:
         key: {type: string}
         value: {type: string, nullable: true}
-        value_base64: {type: string, format: byte}
+        value_base64: {type: string, format: byte, nullable: true}
     Notes: {type: array, items: {type: string}, description: "Warnings that a Go test would log, such as that an aborted record has matched."}
     Subject:
       type: object

@@ -56,10 +56,7 @@ type query struct {
 // parseQuery rejects unknown parameters, because a misspelled filter would silently match everything.
 func parseQuery(r *http.Request, known ...string) *query {
 	values, err := url.ParseQuery(r.URL.RawQuery)
-	for name, given := range values {
-		if len(given) > 1 && name == "offsets" { // only the first would be checked
-			err = errors.New("give offsets once, as a comma-separated list")
-		}
+	for name := range values {
 		if !slices.Contains(known, name) {
 			err = fmt.Errorf("unknown parameter %.80q; the parameters are %s", name, strings.Join(known, ", "))
 		}
@@ -92,8 +89,20 @@ func (q *query) natural(name string, high int64) int64 {
 	return q.integer(name, 0, 0, high)
 }
 
-// partition reads the required parameters topic and partition.
+// rejectRepeats rejects a repeated parameter, because an assertion would check only its first value.
+func (q *query) rejectRepeats() {
+	for name, given := range q.Values {
+		if len(given) > 1 && name == "offsets" {
+			q.err = cmp.Or(q.err, errors.New("give offsets once, as a comma-separated list"))
+		} else if len(given) > 1 {
+			q.err = cmp.Or(q.err, fmt.Errorf("give %.80s once; send one request for each value", name))
+		}
+	}
+}
+
+// partition reads the required parameters topic and partition of an assertion.
 func (q *query) partition() (topic string, partition int32) {
+	q.rejectRepeats()
 	return q.text("topic"), int32(q.natural("partition", math.MaxInt32))
 }
 
