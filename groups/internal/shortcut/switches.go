@@ -16,7 +16,7 @@ package shortcut
 import "github.com/fakekafka/fakekafka/groups/model"
 
 // Switches names each shortcut. Config.Prompt turns all of them on. The doc tag is the shortcut's
-// row in docs/options.md.
+// row in docs/options-reference.md.
 type Switches struct {
 	// InitialDelayFromLastArrival counts the initial rebalance delay from the last new client.
 	InitialDelayFromLastArrival bool `doc:"Initial rebalance delay"`

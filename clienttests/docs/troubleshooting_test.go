@@ -1,0 +1,67 @@
+package docs
+
+import (
+	"go/scanner"
+	"go/token"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+var (
+	messageTables = regexp.MustCompile(`(?m)^\| Message \|.*\n.*\n((?:\|.*\n)+)`)
+	codeSpans     = regexp.MustCompile("`([^`]+)`")
+	productSource = regexp.MustCompile(`^\.\./\.\./(cmd|explore|fakekafka|internal)/`)
+)
+
+// Users search the troubleshooting page for the words of a message, so it must quote the code.
+func TestTroubleshootingQuotesRealMessages(t *testing.T) {
+	t.Parallel()
+	var literals strings.Builder
+	for _, name := range repositoryFiles(t, ".go") {
+		if productSource.MatchString(filepath.ToSlash(name)) && !strings.HasSuffix(name, "_test.go") {
+			literals.WriteString(stringLiterals(t, name))
+		}
+	}
+	messages := 0
+	for _, table := range messageTables.FindAllStringSubmatch(readProse(t, "../../docs/troubleshooting.md"), -1) {
+		for row := range strings.Lines(table[1]) {
+			for _, span := range codeSpans.FindAllStringSubmatch(strings.Split(row, "|")[1], -1) {
+				messages++
+				pattern := strings.ReplaceAll(regexp.QuoteMeta(span[1]), "…", `%.{1,12}`)
+				if !regexp.MustCompile(pattern).MatchString(literals.String()) {
+					t.Errorf("docs/troubleshooting.md quotes %q, which is in no string of the code", span[1])
+				}
+			}
+		}
+	}
+	require.Greater(t, messages, 40)
+}
+
+// stringLiterals returns the strings of a Go file, one per line. It joins those that + concatenates.
+func stringLiterals(t *testing.T, name string) string {
+	source, err := os.ReadFile(name)
+	require.NoError(t, err)
+	var s scanner.Scanner
+	s.Init(token.NewFileSet().AddFile(name, -1, len(source)), source, nil, 0)
+	var all strings.Builder
+	for inString := false; ; {
+		switch _, kind, literal := s.Scan(); {
+		case kind == token.EOF:
+			return all.String()
+		case kind == token.STRING:
+			text, err := strconv.Unquote(literal)
+			require.NoError(t, err, name)
+			all.WriteString(text)
+			inString = true
+		case inString && kind != token.ADD:
+			all.WriteByte('\n')
+			inString = false
+		}
+	}
+}
