@@ -3,12 +3,33 @@
 // It serves the protocol of Apache Kafka 4.3.1 to any client. A test can also inspect and control
 // the state that a real broker hides. cmd/fakekafka runs the same broker from the command line.
 //
+// # The names that most tests need
+//
+//   - Start a cluster: [Start], [Topic], [Brokers], [Config], [WaitLimit], [KafkaTimings].
+//   - Connect the application: [Cluster.Bootstrap], or [Cluster.Go] to run it under a supervisor.
+//   - Write records: [Cluster.Topic], [TopicHandle.Produce], [KV], [V].
+//   - Check records: [TopicHandle.AwaitRecords], [InOrder], [AnyOrder], [JSONSubset],
+//     [Cluster.AwaitIdle], [TopicHandle.RequireNoMore].
+//   - Wait for consumers: [Cluster.Group], [Group.AwaitStable], [Group.AwaitFetching],
+//     [Group.AwaitLag], [Group.AwaitOwner].
+//   - Check a whole run: [Group.RequireNothingSkipped], [Group.RequireSafeCommits].
+//   - Cause failures: [Cluster.On], [FaultRule.Times], [FaultRule.Fail], [Group.Member],
+//     [MemberHandle.Pause], [Cluster.FastForward].
+//   - Inspect a group: [Group.State] returns a [GroupState] with a [MemberState] for each member.
+//     [Group.History] returns each [Event]. The comments of these types list their fields.
+//
+// The repository's docs/README.md lists the guides, beginning with a tutorial.
+//
 // # Start
 //
 //	k := fakekafka.Start(t, fakekafka.Topic("orders", 6), fakekafka.Topic("receipts", 1))
 //	startWorker(t, k.Bootstrap(), "worker-1") // the code under test
 //
-// [Start] closes the cluster when the test ends. Outside tests, use [New].
+// [Start] closes the cluster when the test ends. Outside tests, use [New]. [Bubble] runs a test in
+// virtual time, and [Cluster.Scope] lets tests share a cluster.
+//
+// Some of the broker's waits are shorter than Kafka's by default. [KafkaTimings] restores them. The
+// adapters kgotest, saramatest and kafkagotest connect a client and shorten its own timers.
 //
 // # Seed
 //
@@ -23,31 +44,7 @@
 //	g.AwaitLag(t, 0)    // everything is committed
 //
 // An Await call waits for an event, for at most [WaitLimit]. A Require call checks the current
-// state, and a getter such as [Group.State] returns it. Most waits also have a form that takes a
-// context and returns an error, for use outside a test or on another goroutine:
-//
-//	Type               Wait                Context form
-//	App                AwaitExit           Exited
-//	Cluster            AwaitIdle           Idle
-//	FaultRule          AwaitCount          Counted
-//	FetchSessions      AwaitReopened       Reopened
-//	Group              AwaitStable         Stable
-//	Group              AwaitAssignment     Assigned
-//	Group              AwaitOwner          Owned
-//	Group              AwaitFetching       Fetching
-//	Group              AwaitCommitted      CommittedAt
-//	Group              AwaitLag            LagAtMost
-//	Group              AwaitAcquired       DeliveredAs
-//	Group              AwaitAcknowledged   DeliveredAs
-//	Group              AwaitArchived       DeliveredAs
-//	Group              AwaitDeliveryCount  DeliveryCountAtLeast
-//	Hold               Await               Reached
-//	RequestQuery       AwaitCount          Counted
-//	ScriptedMember     AwaitOwned          Has
-//	TopicHandle        AwaitRecords        Has
-//	TopicHandle        AwaitCount          Take
-//	TopicHandle        AwaitMatches        -
-//	TransactionHandle  AwaitState          -
+// state, and a getter such as [Group.State] returns it.
 //
 // # Inject faults
 //
@@ -84,6 +81,47 @@
 // t is broker time since the start, and a classic group's epoch is its generation. A failed test
 // also logs its [Seed].
 //
+// # Crash the application
+//
+//	app := k.Go("worker", func(ctx context.Context, p *fakekafka.Process) error {
+//		return runWorker(ctx, kgotest.Opts(p, "worker")...)
+//	})
+//	app.Crash() // no flush, no commit, no LeaveGroup
+//	app.Restart()
+//
+// [Cluster.Exec] does the same for a child process. Package explore reruns such a test with a fault
+// at each step. To find records that were committed before they were processed, call
+// [Group.MarkHandled] in the handler, and [Group.RequireHandled] or [Group.RequireHandledOnce] at
+// the end.
+//
+// # Waits with a context
+//
+// Most waits also have a form that takes a context and returns an error, for use outside a test or
+// on another goroutine:
+//
+//	Type               Wait                Context form
+//	App                AwaitExit           Exited
+//	Cluster            AwaitIdle           Idle
+//	FaultRule          AwaitCount          Counted
+//	FetchSessions      AwaitReopened       Reopened
+//	Group              AwaitStable         Stable
+//	Group              AwaitAssignment     Assigned
+//	Group              AwaitOwner          Owned
+//	Group              AwaitFetching       Fetching
+//	Group              AwaitCommitted      CommittedAt
+//	Group              AwaitLag            LagAtMost
+//	Group              AwaitAcquired       DeliveredAs
+//	Group              AwaitAcknowledged   DeliveredAs
+//	Group              AwaitArchived       DeliveredAs
+//	Group              AwaitDeliveryCount  DeliveryCountAtLeast
+//	Hold               Await               Reached
+//	RequestQuery       AwaitCount          Counted
+//	ScriptedMember     AwaitOwned          Has
+//	TopicHandle        AwaitRecords        Has
+//	TopicHandle        AwaitCount          Take
+//	TopicHandle        AwaitMatches        -
+//	TransactionHandle  AwaitState          -
+//
 // # Pitfalls
 //
 //   - Give each worker its own client ID (kgo.ClientID; ReaderConfig.Dialer in kafka-go). A shared
@@ -94,10 +132,10 @@
 //   - With auto.offset.reset=latest, produce only after [Group.AwaitFetching].
 //   - An evicted franz-go member gets kgo.ErrGroupSession from PollFetches, which stops a worker
 //     that exits on any error. kafka-go rejoins after JoinGroupBackoff, 5 s by default.
-//   - A classic member cannot learn of a rebalance before its first heartbeat. A short heartbeat
-//     interval makes tests faster, as do kgo.MetadataMinAge and kgo.RetryBackoffFn with faults.
+//   - A classic member cannot learn of a rebalance before its first heartbeat. An adapter shortens
+//     the interval. With many faults, kgo.RetryBackoffFn makes tests faster too.
 //   - [Cluster.FastForward] moves only the brokers' clock; 46 s exceeds every default session
-//     timeout. [InMemoryNetwork] in a testing/synctest bubble also moves the clients' clock.
+//     timeout. [Bubble] also moves the clients' clock.
 //   - A failed control call fails the test that called Start. In subtests, use [Cluster.Scope].
 //   - Limit rules with Times, or remove them. Otherwise a retriable error can block franz-go's
 //     ProduceSync even after its context ends, or delay Close by 45 s.

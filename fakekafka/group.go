@@ -16,13 +16,64 @@ import (
 	"github.com/fakekafka/fakekafka/internal/text/display"
 )
 
-// GroupState is a snapshot of a group of any protocol. [model.State] documents its fields.
+// GroupState is a snapshot of a group of any protocol, from [Group.State]. It has these fields,
+// which [model.State] describes in full:
+//
+//	ID              string
+//	Protocol        string                  // "classic", "consumer", "share" or "streams"
+//	Type            string                  // a classic group's protocol type, such as "connect"
+//	State           string                  // Kafka's name, such as "Stable" or "Empty"
+//	Epoch           int32                   // the generation, or the group epoch
+//	AssignmentEpoch int32                   // of the target assignment; not for classic groups
+//	Assignor        string                  // such as "range"
+//	Leader          string                  // the member ID of a classic group's leader
+//	Members         []MemberState
+//	PendingMembers  []string                // member IDs that were issued but have not joined
+//	Offsets         []model.CommittedOffset // each has a Topic, Partition, Offset and more
+//	PendingOffsets  []model.CommittedOffset // those of open transactions
+//	HeldAt          []model.Step            // the held steps that block the group
 type GroupState = model.State
 
-// MemberState is one member of a [GroupState].
+// MemberState is one member of a [GroupState], or the result of [MemberHandle.State]. It has these
+// fields, which [model.MemberState] describes in full:
+//
+//	ID                string
+//	ClientID          string             // of the member's current client
+//	DescribedClientID string             // the client ID that DescribeGroups returns
+//	InstanceID        string             // "" for a dynamic member
+//	Host              string             // such as "/127.0.0.1"
+//	State             string             // such as "Stable", "Joining" or "Syncing"
+//	Protocol          string             // the protocol that this member uses
+//	Epoch             int32              // the generation, or the member epoch
+//	Subscribed        []string           // topic names
+//	SubscribedRegex   string
+//	Target            map[string][]int32 // the final assignment: partitions by topic
+//	Owned             map[string][]int32 // the assignment that was sent to the member
+//	Revoking          map[string][]int32 // revoked, but not yet acknowledged
+//	Assignment        []byte             // a classic assignment, as the leader wrote it
+//	LastHeartbeat     time.Time
+//	SessionDeadline   time.Time          // zero while no session timer runs
+//	ParkedIn          string             // the waiting request: "join", "sync" or ""
+//	ProcessID         string             // of a streams member
+//	ActiveTasks       []string           // of a streams member, such as "0_1"
+//	StandbyTasks      []string           // of a streams member
 type MemberState = model.MemberState
 
-// Event is an entry in the history of a group or the cluster. [model.EventKind] lists its kinds.
+// Event is an entry in [Group.History] or [Cluster.Events]. [model.EventKind] lists a group's kinds
+// of event, and [EventFault] is one of the cluster's. An event has these fields, which [model.Event]
+// describes in full. Those that do not apply are zero.
+//
+//	At         time.Time
+//	Group      string
+//	Kind       model.EventKind    // such as groups.EventJoined
+//	Member     string             // the member ID
+//	ClientID   string             // the member's current client, or the sender of the request
+//	InstanceID string
+//	Replaces   string             // the previous member ID of a static member that returned
+//	Epoch      int32              // the generation, or the group or member epoch
+//	Cause      string             // such as "session timeout of 45s passed"
+//	Partitions map[string][]int32 // the affected partitions by topic
+//	Offset     int64              // the committed offset
 type Event = model.Event
 
 // Group is the handle of a consumer group, share group or streams group. The group need not exist yet.

@@ -8,12 +8,16 @@ import (
 	"go/types"
 	"path"
 	"path/filepath"
+	"reflect"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/fakekafka/fakekafka/fakekafka"
 )
 
 // reference returns the package's documentation, as go doc sees it.
@@ -50,6 +54,43 @@ func TestReferenceHasNoAliasOfInternalType(t *testing.T) {
 				t.Errorf("%s is an alias of a type in %s", typ.Name, imported)
 			}
 		}
+	}
+}
+
+// go doc does not show the fields of an alias, so the comments of these types list them.
+func TestReferenceListsFieldsOfAliases(t *testing.T) {
+	t.Parallel()
+	pkg, err := reference()
+	require.NoError(t, err)
+	for name, typ := range map[string]reflect.Type{
+		"GroupState":  reflect.TypeFor[fakekafka.GroupState](),
+		"MemberState": reflect.TypeFor[fakekafka.MemberState](),
+		"Event":       reflect.TypeFor[fakekafka.Event](),
+	} {
+		var fields, listed []string
+		spelling := strings.NewReplacer("uint8", "byte", "model.MemberState", "MemberState")
+		for _, f := range reflect.VisibleFields(typ) {
+			if f.IsExported() {
+				fields = append(fields, f.Name+" "+spelling.Replace(f.Type.String()))
+			}
+		}
+		i := slices.IndexFunc(pkg.Types, func(d *doc.Type) bool { return d.Name == name })
+		for _, row := range regexp.MustCompile(`(?m)^\t(\w+) +(\S+)`).FindAllStringSubmatch(pkg.Types[i].Doc, -1) {
+			listed = append(listed, row[1]+" "+row[2])
+		}
+		require.Equal(t, fields, listed, "the fields in the comment of %s", name)
+	}
+}
+
+// go doc prints a link to a name that does not exist as plain text, without an error.
+func TestReferenceLinksNameDeclarations(t *testing.T) {
+	t.Parallel()
+	pkg, err := reference()
+	require.NoError(t, err)
+	links := regexp.MustCompile(`\[(?:([A-Z]\w*)\.)?([A-Z]\w*)\]`).FindAllStringSubmatch(pkg.Doc, -1)
+	require.Greater(t, len(links), 30)
+	for _, link := range links {
+		require.True(t, pkg.Parser().LookupSym(link[1], link[2]), "the package comment links to %s", link[0])
 	}
 }
 
