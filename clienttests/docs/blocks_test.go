@@ -52,7 +52,7 @@ func parseBlocks(page, text string) (found []block) {
 func readBlocks(t *testing.T) (found []block) {
 	names, err := filepath.Glob("../../docs/*.md")
 	require.NoError(t, err)
-	for _, name := range append(names, "../../README.md") {
+	for _, name := range append(slices.DeleteFunc(names, isProjectPage), "../../README.md") {
 		text, err := os.ReadFile(name)
 		require.NoError(t, err)
 		found = append(found, parseBlocks(filepath.Base(name), string(text))...)

@@ -86,6 +86,11 @@ var (
 	goGets   = regexp.MustCompile(`(?m)^    go get (\S+)`)
 )
 
+// projectPages show whole projects, which tutorial_test.go and languages_test.go build and run.
+var projectPages = []string{"tutorial.md", "java.md", "node.md"}
+
+func isProjectPage(name string) bool { return slices.Contains(projectPages, filepath.Base(name)) }
+
 // TestGoInTheDocuments type-checks the Go blocks and spans of the docs. A fragment may leave out
 // code and leave variables unused.
 //
@@ -99,7 +104,7 @@ func TestGoInTheDocuments(t *testing.T) {
 	module := os.Getenv("FAKEKAFKA_DOCS_MODULE")
 	c := newChecker(t, module)
 	snippets := 0
-	for _, name := range append(names, "../../README.md") {
+	for _, name := range append(slices.DeleteFunc(names, isProjectPage), "../../README.md") {
 		text, err := os.ReadFile(name)
 		require.NoError(t, err)
 		for _, section := range sections.Split(string(text), -1) {
