@@ -86,8 +86,9 @@ var (
 	goGets   = regexp.MustCompile(`(?m)^    go get (\S+)`)
 )
 
-// projectPages show whole projects, which tutorial_test.go and languages_test.go build and run.
-var projectPages = []string{"tutorial.md", "java.md", "node.md"}
+// projectPages show whole projects, which tutorial_test.go, languages_test.go and the Python
+// package's test_docs.py build and run.
+var projectPages = []string{"tutorial.md", "java.md", "node.md", "python.md"}
 
 func isProjectPage(name string) bool { return slices.Contains(projectPages, filepath.Base(name)) }
 
