@@ -94,16 +94,10 @@ func TestReferenceLinksNameDeclarations(t *testing.T) {
 	}
 }
 
-// irregularWaits were released before the naming rule in TestReferenceListsEveryWait. Add none.
-var irregularWaits = strings.Fields(`
-	App.AwaitExit Cluster.AwaitIdle FaultRule.AwaitCount FetchSessions.AwaitReopened
-	Group.AwaitAcknowledged Group.AwaitAcquired Group.AwaitArchived Group.AwaitAssignment
-	Group.AwaitCommitted Group.AwaitDeliveryCount Group.AwaitFetching Group.AwaitLag Group.AwaitOwner
-	Group.AwaitStable Hold.Await RequestQuery.AwaitCount ScriptedMember.AwaitOwned
-	TopicHandle.AwaitCount TopicHandle.AwaitMatches TopicHandle.AwaitRecords TransactionHandle.AwaitState`)
+// These waits were released without a context form. Add none.
+var withoutContextForm = []string{"TopicHandle.AwaitMatches", "TransactionHandle.AwaitState"}
 
-// The table in the package comment must list every wait and every context form. The context form of
-// a new wait AwaitX is named AwaitXContext, as in the standard library.
+// The table in the package comment must list every wait and every context form.
 func TestReferenceListsEveryWait(t *testing.T) {
 	t.Parallel()
 	pkg, err := reference()
@@ -122,8 +116,8 @@ func TestReferenceListsEveryWait(t *testing.T) {
 		if form != "-" && !slices.Contains(listedForms, typ+"."+form) {
 			listedForms = append(listedForms, typ+"."+form)
 		}
-		if !slices.Contains(irregularWaits, typ+"."+wait) {
-			require.Equal(t, wait+"Context", form, "the context form of %s.%s", typ, wait)
+		if !slices.Contains(withoutContextForm, typ+"."+wait) {
+			require.NotEqual(t, "-", form, "%s.%s needs a context form", typ, wait)
 		}
 	}
 	require.ElementsMatch(t, waits, listedWaits)
