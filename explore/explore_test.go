@@ -258,3 +258,10 @@ func TestEachRunCleansUp(t *testing.T) {
 		t.Setenv("EXPLORE_TEST", "set")
 	}))
 }
+
+func TestSearchRejectsLockstep(t *testing.T) {
+	scenario := job(nil, nil)
+	scenario.Options = nil
+	scenario.Test = func(_ testing.TB, k *fakekafka.Cluster) { k.Group("billing").Lockstep() }
+	require.Contains(t, faketb.Run(t, func(tb testing.TB) { explore.Run(tb, scenario) }), "nothing would admit them again")
+}

@@ -201,7 +201,7 @@ func TestAwaitFetchingWantsALivingClient(t *testing.T) {
 	require.NoError(t, g.Member("worker-1").Resume())
 	g.AwaitFetching(t)
 	k.DropConnections("worker-1")
-	require.Contains(t, unmet(t, g.Fetching), unheard)
+	require.Contains(t, unmet(t, g.Fetching), "worker-1 has lost its coordinator and has not found it again")
 }
 
 // A third member comes, and the rebalance stands for a second at the step where partitions are without an owner, if there is one.

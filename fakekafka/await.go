@@ -38,6 +38,9 @@ func (k *Cluster) within(tb testing.TB, wait func(ctx context.Context) error) {
 	if hint := virtualTimeHint(ctx.Err()); err != nil && !strings.Contains(err.Error(), hint) {
 		err = fmt.Errorf("%w%s", err, hint) // the wait does not use waitFailed
 	}
+	if err != nil {
+		k.beforeFatal(tb)
+	}
 	check(tb, err)
 }
 

@@ -37,6 +37,7 @@ type Cluster struct {
 	joined  atomic.Int64 // scripted members so far
 	ended   atomic.Bool  // the test has, and the cluster with it
 
+	lockstep  atomic.Bool         // Group.Lockstep was called
 	evictions dataplane.Evictions // of fetch sessions
 }
 

@@ -37,7 +37,7 @@ func (k *Cluster) inTheWay() []string {
 	if k.core.Backend.CheckOpen() != nil {
 		return nil
 	}
-	return slices.Concat(k.stops(), k.registryFaults(), k.diagnose().Obstacles())
+	return slices.Concat(k.diagnose().KeptOut(k.core.Prefix), k.stops(), k.registryFaults(), k.diagnose().Obstacles())
 }
 
 // unmet adds a diagnosis to the failure of a call that needed at least n members, including the

@@ -220,7 +220,7 @@ func TestSteeringCallsAreHelpers(t *testing.T) {
 	k.On(fakekafka.Heartbeat).Topic("orders").Drop()
 	_ = k.FetchSessions().Evict(1)
 	k.Topic("refunds").EndOffset(0)
-	for _, name := range []string{"TopicHandle).Produce", "MemberHandle).Pause", "MemberHandle).Evict", "MemberHandle).steer", "Cluster).FastForward",
+	for _, name := range []string{"TopicHandle).Produce", "MemberHandle).Pause", "MemberHandle).Evict", "Cluster).FastForward",
 		"BrokerHandle).Addr", "BrokerHandle).Kill", "FaultRule).Drop", "FaultRule).add", "FetchSessions).Evict", "TopicHandle).EndOffset", "Cluster).steered"} {
 		require.True(t, tb.names[name], name)
 	}

@@ -17,7 +17,7 @@ func (g *Group) fetching(ctx context.Context, c *progress.Checker) error {
 	if err := g.nameless(); err != nil {
 		return g.failed(fmt.Errorf("wanted a group that fetches: %w", err))
 	}
-	return g.unmet(g.k.await(ctx, "every partition to be fetched", func() (bool, string) { return c.Fetching(g.id) }), 1)
+	return g.unmet(g.await(ctx, "every partition to be fetched", func() (bool, string) { return c.Fetching(g.id) }), 1)
 }
 
 // AwaitFetching waits until the group is stable, every partition of its subscribed topics has an

@@ -7,9 +7,9 @@ import (
 	"github.com/fakekafka/fakekafka/internal/concurrent"
 )
 
-// ReleaseAll ends every pause, isolation and hold, so that clients can close without blocking. It
-// happens automatically before a test's cleanups run. Call it yourself before closing clients in a
-// defer, in testify's TearDownTest or in Ginkgo's AfterEach, all of which run earlier.
+// ReleaseAll ends every pause, isolation, hold and [Group.Lockstep], so that clients can close without
+// blocking. It happens automatically before a test's cleanups run. Call it yourself before closing
+// clients in a defer, in testify's TearDownTest or in Ginkgo's AfterEach, all of which run earlier.
 func (k *Cluster) ReleaseAll() {
 	if k.IsReal() {
 		return
@@ -18,6 +18,7 @@ func (k *Cluster) ReleaseAll() {
 		h.Release()
 	}
 	k.endPauses()
+	k.endLockstep()
 }
 
 // notePause records how to end a pause or isolation that began, and passes err through.
@@ -55,7 +56,7 @@ func (k *Cluster) releaseBeforeCleanups() {
 	}
 	defer k.untying.Unlock()
 	held := slices.ContainsFunc(concurrent.Values(&k.holds), func(h *Hold) bool { return !h.letGo })
-	if held || len(concurrent.Values(&k.pauses)) > 0 {
+	if held || k.lockstep.Load() || len(concurrent.Values(&k.pauses)) > 0 {
 		k.tb.Cleanup(func() { k.untie(journal.EventTestEnded) })
 	}
 }

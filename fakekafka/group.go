@@ -132,7 +132,7 @@ func (g *Group) failed(err error, hints ...string) error {
 		stopped += "\n    scripted member " + s
 	}
 	stopped += lines(g.k.inTheWay()) + lines(hints)
-	return &groupError{g, fmt.Errorf("fakekafka: group %s: %w%s\n%s", display.Name(g.id), err, stopped, g.recent(events, 0)), len(events)}
+	return &groupError{g, fmt.Errorf("fakekafka: group %s: %w%s\n%s", display.Name(g.id), g.withRaces(err), stopped, g.recent(events, 0)), len(events)}
 }
 
 // groupError is an error that shows a group's timeline.
@@ -153,6 +153,7 @@ func check(tb testing.TB, err error) {
 	var of *groupError
 	if errors.As(err, &of) && core.RemoteLimit(tb) == nil { // a remote failure is not in the test's log
 		of.g.k.shown.Add(of.g.id, of.events)
+		of.g.k.beforeFatal(tb)
 	}
 	tb.Fatal(err)
 }
@@ -174,16 +175,22 @@ func (g *Group) Stable(ctx context.Context, n int) error {
 		return g.failed(fmt.Errorf("wanted a stable group: %w", err))
 	}
 	c := g.k.progress()
-	return g.unmet(g.k.await(ctx, "a stable group of "+count(n, "member"), func() (bool, string) { return c.Stable(g.id, n) }), n)
+	if !g.k.IsReal() {
+		defer g.k.embedded().Groups.Admit(g.id, n)()
+	}
+	return g.unmet(g.await(ctx, "a stable group of "+count(n, "member"), func() (bool, string) { return c.Stable(g.id, n) }), n)
 }
 
 // AwaitStable waits until the group is stable and each of its n members has received its final
-// assignment. That includes partitions that have been added to a subscribed topic. With n = 0 it
-// waits until the group is empty or does not exist.
+// assignment. That includes partitions that have been added to a subscribed topic, and the effects
+// of control calls such as [MemberHandle.Fence] on members that are not paused. With n = 0 it waits
+// until the group is empty or does not exist.
+//
+// After [Group.Lockstep], it admits the clients that bring the group to n members. It does not
+// return while a client waits that was never admitted.
 //
 // It returns as soon as the broker has sent the last assignment, usually before the clients'
-// rebalance callbacks have run and before they fetch. Call [Group.AwaitFetching] before you produce.
-// To check state that a callback sets, wait for that state, for example on a channel.
+// rebalance callbacks have run and before they fetch. [Group.AwaitFetching] waits for both.
 func (g *Group) AwaitStable(tb testing.TB, n int) {
 	tb.Helper()
 	g.k.within(tb, func(ctx context.Context) error { return g.Stable(ctx, n) })
@@ -193,6 +200,10 @@ func (g *Group) AwaitStable(tb testing.TB, n int) {
 // the workers start, so that they share the first generation or target assignment. After
 // [WaitLimit] the group continues with the members that it has; the timeline and later failures
 // report this.
+//
+// After [Group.Lockstep], it admits the clients that bring the group to n members, as AwaitStable
+// does, but returns at once. The request has no time limit, and ends with the next admission or
+// AwaitStable.
 func (g *Group) ExpectMembers(n int) error {
 	g.k.mark.Helper()
 	if err := g.nameless(); err != nil {

@@ -132,7 +132,7 @@ func (g *Group) Assigned(ctx context.Context, want Assignment) error {
 	if err := g.nameless(); err != nil {
 		return g.failed(fmt.Errorf("wanted an assignment: %w", err))
 	}
-	return g.unmet(g.k.await(ctx, "this assignment", g.hasAssignment(want)), len(want), want.members()...)
+	return g.unmet(g.await(ctx, "this assignment", g.hasAssignment(want)), len(want), want.members()...)
 }
 
 // AwaitAssignment waits until the group is stable with exactly these members and partitions.
@@ -251,7 +251,7 @@ func (g *Group) Owned(ctx context.Context, topic string, partition int32, member
 	case member == "":
 		return g.failed(fmt.Errorf("wanted %s-%d owned by a member without a name: pass its client id, instance id or member id", topic, partition))
 	}
-	return g.unmetOwner(g.k.await(ctx, fmt.Sprintf("%s-%d owned by %s", topic, partition, member), g.hasOwner(topic, partition, member)), member)
+	return g.unmetOwner(g.await(ctx, fmt.Sprintf("%s-%d owned by %s", topic, partition, member), g.hasOwner(topic, partition, member)), member)
 }
 
 // AwaitOwner waits until a member, named by client ID, instance ID or member ID, owns a

@@ -2,9 +2,7 @@ package fakekafka
 
 import (
 	"fmt"
-	"time"
 
-	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/check/diagnose"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 )
@@ -96,27 +94,25 @@ func (m *MemberHandle) Resume() error {
 	return m.g.k.steered(fmt.Sprintf("Resume of member %s", m.name), m.g.k.embedded().Faults.Resume(m.g.k.Name(client), m.g.id, m.name))
 }
 
-// Evict removes the member as a session timeout would, without moving the clock.
+// Evict removes the member as a session timeout would, without moving the clock. Its client rejoins
+// as soon as it notices, unless it is paused or the group is in [Group.Lockstep].
 func (m *MemberHandle) Evict() error {
-	m.g.k.mark.Helper()
-	return m.steer("Evict", (*groups.Shard).Evict)
-}
-
-// Fence makes the member's next request fail as if another process had replaced it.
-func (m *MemberHandle) Fence() error {
-	m.g.k.mark.Helper()
-	return m.steer("Fence", func(s *groups.Shard, now time.Time, group, member, _ string) (groups.Effects, error) {
-		return s.Fence(now, group, member)
-	})
-}
-
-func (m *MemberHandle) steer(what string, do func(s *groups.Shard, now time.Time, group, member, cause string) (groups.Effects, error)) error {
 	m.g.k.mark.Helper()
 	s, err := m.find()
 	if err == nil {
-		err = m.g.k.embedded().Groups.Control(m.g.id, func(now time.Time, sh *groups.Shard) (groups.Effects, error) {
-			return do(sh, now, m.g.id, s.ID, "by the test")
-		})
+		_, err = m.g.k.embedded().Groups.Evict(m.g.id, "by the test", s.ID)
 	}
-	return m.g.k.steered(fmt.Sprintf("%s of member %s", what, m.name), err)
+	return m.g.k.steered("Evict of member "+m.name, err)
+}
+
+// Fence makes the member's next request fail as if another process had replaced it. Waits for the
+// group's members or assignment return only after that request, unless the member is paused. Under
+// KIP-848 the member stays in the group and rejoins, so wait for the group's full size.
+func (m *MemberHandle) Fence() error {
+	m.g.k.mark.Helper()
+	s, err := m.find()
+	if err == nil {
+		err = m.g.k.embedded().Groups.Fence(m.g.id, s.ID)
+	}
+	return m.g.k.steered("Fence of member "+m.name, err)
 }

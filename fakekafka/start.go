@@ -204,6 +204,7 @@ func (k *Cluster) untie(how groups.EventKind) {
 		h.once.Do(h.open)
 	}
 	k.endPauses()
+	k.endLockstep()
 }
 
 // testContext is done when the test's function has ended. The TB of another framework may have none.
@@ -250,6 +251,9 @@ func (k *Cluster) report() {
 		case printed == mostReported:
 			more++
 		default:
+			if k.shown.Of(id) == 0 { // otherwise the failure has named the races
+				text += strings.TrimPrefix(lines(k.Group(id).races()), "\n")
+			}
 			k.tb.Log("fakekafka: " + text)
 			printed++
 		}

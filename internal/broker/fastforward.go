@@ -14,10 +14,10 @@ import (
 // FastForward moves the broker's time ahead by d. Timers fire one at a time in order of deadline,
 // and the effects of each on the loop are complete before the next fires.
 //
-// A member whose client is connected and not paused counts as heartbeating, unless AwaitOverdue
-// waits for its heartbeat in vain. A timer that waits for such a client (rebalance, revocation) is
-// not passed until the client responds. limit bounds each wait, in wall-clock time. If quiesce is
-// not nil, it is called before and after each step to wait until all goroutines are blocked.
+// A member whose client is connected or reconnecting, and not paused, counts as heartbeating, unless
+// AwaitOverdue waits for its heartbeat in vain. A timer that waits for such a client (rebalance,
+// revocation) is not passed until the client responds. limit bounds each wait, in wall-clock time. If
+// quiesce is not nil, it is called before and after each step to wait until all goroutines are blocked.
 func (c *Cluster) FastForward(d, limit time.Duration, quiesce func()) error {
 	if d < 0 {
 		return errors.New("time cannot move backwards: must be at least 0")
@@ -26,6 +26,7 @@ func (c *Cluster) FastForward(d, limit time.Duration, quiesce func()) error {
 		quiesce()
 	}
 	c.Servers.DrainBeforeSkip()
+	c.Loop.Do(c.Groups.CloseAbandonedConns) // so that AwaitOverdue sees who is reconnecting
 	// The wait for heartbeats is part of d. Otherwise the call would pass timers that end after d.
 	var waited time.Duration
 	if began := time.Now(); c.Groups.AwaitOverdue(d, limit, c.Servers.DrainBeforeSkip) {
@@ -40,6 +41,7 @@ func (c *Cluster) FastForward(d, limit time.Duration, quiesce func()) error {
 	var idle map[*transport.Conn]int64
 	ok := c.Loop.Do(func() {
 		c.Groups.CloseAbandonedConns()
+		c.Groups.AlignSilentSessions()
 		idle = c.Servers.IdleConns(c.Groups.MemberConns())
 		target = c.Clock.Now().Add(d - waited)
 		c.Journal.Record(journal.EventTimeMoved, "", fmt.Sprintf("FastForward(%s)", d))

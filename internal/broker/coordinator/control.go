@@ -66,16 +66,22 @@ func (co *Groups) groupShard(group string) (*shard, error) {
 // Control runs a test control on the group's shard, on the loop, and applies its effects. It then
 // waits until the scripted members have reacted.
 func (co *Groups) Control(group string, do func(now time.Time, s *groups.Shard) (groups.Effects, error)) error {
+	return co.control(group, func(now time.Time, sh *shard) error {
+		fx, err := do(now, sh.Shard)
+		co.apply(now, sh, fx)
+		return err
+	})
+}
+
+// control is Control for a function that applies its own effects.
+func (co *Groups) control(group string, do func(now time.Time, sh *shard) error) error {
 	var err error
 	ok := co.Loop.Do(func() {
 		var sh *shard
 		if sh, err = co.groupShard(group); err != nil {
 			return
 		}
-		now := co.Clock.Now()
-		var fx groups.Effects
-		fx, err = do(now, sh.Shard)
-		co.apply(now, sh, fx)
+		err = do(co.Clock.Now(), sh)
 		co.dirty[sh.partition] = struct{}{}
 	})
 	if !ok {

@@ -37,10 +37,11 @@ type waitingRequest struct {
 
 // requestUpdate notifies a connection about its waiting request. Exactly one field is set.
 type requestUpdate struct {
-	resp   kmsg.Response
-	parked bool             // the shard did not respond at once
-	paused func() error     // the client is paused, so the request was not handled; this waits out the pause
-	failed *eventloop.Panic // the handler panicked
+	resp    kmsg.Response
+	parked  bool             // the shard did not respond at once
+	keptOut bool             // the request is a join that waits at the gate of a group in lockstep
+	paused  func() error     // the client is paused, so the request was not handled; this waits out the pause
+	failed  *eventloop.Panic // the handler panicked
 }
 
 // respond delivers the response to the sender. It runs on the loop.
@@ -60,12 +61,19 @@ func (w *waitingRequest) waits() bool { return w.shard != nil && w.shard.waiting
 
 // handle passes a request to its group's shard. It runs on the loop.
 func (co *Groups) handle(w *waitingRequest, node int32, group string) {
-	now := co.Clock.Now()
 	sh, code := co.shardOf(node, group)
 	if sh == nil {
 		w.respond(co.respondWithoutShard(groups.Command{Client: w.client, Request: w.body}, code))
 		return
 	}
+	if g := co.gates[group]; g == nil || !co.keepOut(g, sh, w) {
+		co.dispatch(sh, w)
+	}
+}
+
+// dispatch is handle for a request that has passed its group's gate, if there is one.
+func (co *Groups) dispatch(sh *shard, w *waitingRequest) {
+	now := co.Clock.Now()
 	w.shard = sh
 	w.ticket = groups.Ticket(co.tickets.Add(1))
 	sh.waiting[w.ticket] = w
@@ -168,7 +176,14 @@ func (co *Groups) lookedUp(node int32, group string) {
 func (co *Groups) WaitingAt(broker int32) []*transport.Conn {
 	var all []*transport.Conn
 	for _, index := range co.order {
-		for _, w := range co.sortedWaiting(co.shards[index]) {
+		sh := co.shards[index]
+		waiting := co.sortedWaiting(sh)
+		for _, g := range co.gatesOf(sh) {
+			for _, c := range g.joining() {
+				waiting = append(waiting, c.join)
+			}
+		}
+		for _, w := range waiting {
 			if c, ok := w.peer.(*transport.Conn); ok && c.NodeID() == broker {
 				all = append(all, c)
 			}

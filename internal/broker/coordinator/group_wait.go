@@ -31,9 +31,10 @@ func groupClient(r *transport.Request) groups.Client {
 // notices a disconnect.
 func (co *Groups) toGroup(r *transport.Request, group string) (protocol.Response, error) {
 	for {
+		likelyWaits := co.likelyWaits(r)
 		w := &waitingRequest{
 			body: r.Body, client: groupClient(r), sender: co.senderOf(r), peer: r.Peer,
-			updates: make(chan requestUpdate, 2), likelyWaits: co.likelyWaits(r),
+			updates: make(chan requestUpdate, 2), likelyWaits: likelyWaits,
 		}
 		ok := co.Loop.Post(func() {
 			if g := co.pauser.PauseOf(r); g != nil {
@@ -48,7 +49,7 @@ func (co *Groups) toGroup(r *transport.Request, group string) (protocol.Response
 		if !ok {
 			return nil, eventloop.ErrClosed
 		}
-		n, err := co.firstUpdate(r, w)
+		n, err := co.firstUpdate(r, w, likelyWaits)
 		switch {
 		case err != nil:
 			return nil, err
@@ -67,19 +68,22 @@ func (co *Groups) toGroup(r *transport.Request, group string) (protocol.Response
 // firstUpdate waits for the outcome of a request. A request that is likely to be parked is treated
 // as parked from the start. Waking its connection only to report that would cost a goroutine switch
 // for every member of a large group.
-func (co *Groups) firstUpdate(r *transport.Request, w *waitingRequest) (requestUpdate, error) {
-	if w.likelyWaits {
+func (co *Groups) firstUpdate(r *transport.Request, w *waitingRequest, likelyWaits bool) (n requestUpdate, err error) {
+	if !likelyWaits {
+		select {
+		case n = <-w.updates:
+		case <-r.Peer.Done():
+			return n, eventloop.ErrClosed
+		}
+	}
+	if likelyWaits || n.parked {
+		n, err = co.whileParked(r, w)
+	}
+	if n.keptOut {
+		defer r.Peer.LongPoll()() // it waits for the test, so it is not in flight
 		return co.whileParked(r, w)
 	}
-	select {
-	case n := <-w.updates:
-		if n.parked {
-			return co.whileParked(r, w)
-		}
-		return n, nil
-	case <-r.Peer.Done():
-		return requestUpdate{}, eventloop.ErrClosed
-	}
+	return n, err
 }
 
 // likelyWaits reports whether a request of a classic member will wait for the other members, unless

@@ -45,7 +45,11 @@ type Groups struct {
 	holds    map[string][]groups.Step
 	expected map[string]Expectation
 	// steering keeps the other test controls of a partition's groups while it has no shard.
-	steering map[int32]groups.Steering
+	steering  map[int32]groups.Steering
+	gates     map[string]*gate   // of the groups in lockstep
+	fenced    map[memberKey]bool // the members whose next request fails
+	turnovers map[string]*turnover
+	skippedTo time.Time // where the last FastForward has moved the clock
 }
 
 // shard is a group shard and the requests that wait in it.
@@ -57,6 +61,7 @@ type shard struct {
 	waiting   map[groups.Ticket]*waitingRequest
 	seed      rand.PCG  // the source of random
 	random    rand.Rand // used only by this shard
+	loadedAt  time.Time // in wall-clock time
 }
 
 func newCoordinator(d Deps, o Options) *Groups {
@@ -65,6 +70,7 @@ func newCoordinator(d Deps, o Options) *Groups {
 		shards: map[int32]*shard{}, dirty: map[int32]struct{}{}, clients: map[memberKey]MemberClient{},
 		paces: map[memberKey]*heartbeatPace{},
 		holds: map[string][]groups.Step{}, expected: map[string]Expectation{}, steering: map[int32]groups.Steering{},
+		gates: map[string]*gate{}, fenced: map[memberKey]bool{}, turnovers: map[string]*turnover{},
 	}
 	co.ledger = ledger.New(ledgerEnv{co})
 	co.config = co.readConfig()
@@ -176,6 +182,7 @@ func (co *Groups) follow(now time.Time, p *metadata.Partition) {
 	}
 	if sh != nil {
 		co.unload(now, sh)
+		co.displaceMembers(sh)
 	}
 	if leader >= 0 {
 		co.load(now, p, leader)
@@ -187,6 +194,11 @@ func (co *Groups) unload(now time.Time, sh *shard) {
 	for _, w := range co.sortedWaiting(sh) {
 		w.respond(groups.Refuse(w.body, int16(wire.NotCoordinator)))
 	}
+	for _, g := range co.gatesOf(sh) {
+		for _, c := range g.takeCandidates() {
+			c.reject(wire.NotCoordinator)
+		}
+	}
 	co.steering[sh.partition] = sh.Steering()
 	delete(co.shards, sh.partition)
 	co.order = sorted.Keys(co.shards)
@@ -194,7 +206,7 @@ func (co *Groups) unload(now time.Time, sh *shard) {
 
 // load replays the partition's log into a fresh shard.
 func (co *Groups) load(now time.Time, p *metadata.Partition, node int32) {
-	sh := &shard{partition: p.Index, log: p, node: node, waiting: map[groups.Ticket]*waitingRequest{}}
+	sh := &shard{partition: p.Index, log: p, node: node, waiting: map[groups.Ticket]*waitingRequest{}, loadedAt: time.Now()}
 	sh.seed.Seed(co.Meta.Rand.Uint64(), uint64(p.Index))
 	sh.random = *rand.New(&sh.seed)
 	sh.Shard = groups.NewShard(co.config, groups.Deps{
@@ -217,6 +229,7 @@ func (co *Groups) load(now time.Time, p *metadata.Partition, node int32) {
 		co.order = slices.Insert(co.order, i, p.Index)
 	}
 	co.apply(now, sh, sh.Loaded(now))
+	co.restoreFences(now, sh)
 }
 
 // replay feeds a partition's log to a shard.
@@ -245,6 +258,8 @@ func (co *Groups) apply(now time.Time, sh *shard, e groups.Effects) {
 	}
 	for i := range e.Events { // before the responses, because a client fetches as soon as it is assigned
 		ev := &e.Events[i]
+		co.trackTurnover(sh, ev)
+		co.trackFences(ev)
 		co.trackClient(ev)
 		if sh.IsShareGroup(ev.Group) { // its members share partitions and commit nothing
 			co.Journal.Add(*ev)
@@ -258,6 +273,7 @@ func (co *Groups) apply(now time.Time, sh *shard, e groups.Effects) {
 			delete(sh.waiting, r.Ticket)
 			if ev, ok := journal.Rejection(w.body, r.Response); ok {
 				co.unbindClient(w)
+				co.noteTold(w.body)
 				ev.At, ev.ClientID = now, w.client.ID
 				rejected = append(rejected, ev)
 			}
@@ -310,7 +326,16 @@ func (co *Groups) write(now time.Time, sh *shard, b groups.Batch) {
 	}
 }
 
+// Flush ends a turn of the loop.
 func (co *Groups) Flush(now time.Time) {
+	co.flushShards(now)
+	if len(co.gates) > 0 {
+		co.advanceGates()
+		co.flushShards(now)
+	}
+}
+
+func (co *Groups) flushShards(now time.Time) {
 	if len(co.dirty) == 0 {
 		return
 	}

@@ -28,6 +28,9 @@ type heartbeatPace struct {
 	// stopped means that FastForward timed out waiting for a heartbeat. The next heartbeat clears
 	// it.
 	stopped bool
+
+	rejected  bool // the last response was an error, such as REBALANCE_IN_PROGRESS
+	displaced bool // the coordinator has moved since the last response
 }
 
 // heartbeat records an arrival. A gap does not count if the test blocked the connection during it.
@@ -109,17 +112,24 @@ func (co *Groups) paceResponse(w *waitingRequest, resp kmsg.Response) {
 		p = &heartbeatPace{}
 	}
 	var millis int32
+	var code int16
+	commit := false
 	switch resp := resp.(type) {
 	case *kmsg.ConsumerGroupHeartbeatResponse:
-		millis = resp.HeartbeatIntervalMillis
+		millis, code = resp.HeartbeatIntervalMillis, resp.ErrorCode
 	case *kmsg.ShareGroupHeartbeatResponse:
-		millis = resp.HeartbeatIntervalMillis
+		millis, code = resp.HeartbeatIntervalMillis, resp.ErrorCode
 	case *kmsg.StreamsGroupHeartbeatResponse:
-		millis = resp.HeartbeatIntervalMillis
+		millis, code = resp.HeartbeatIntervalMillis, resp.ErrorCode
+	case *kmsg.HeartbeatResponse:
+		p.dictated, code = 0, resp.ErrorCode
+	case *kmsg.SyncGroupResponse:
+		p.dictated, code = 0, resp.ErrorCode
 	case *kmsg.OffsetCommitResponse:
 		if p.dictated > 0 { // a commit renews only a classic session
 			return
 		}
+		commit = true
 	default:
 		p.dictated = 0
 	}
@@ -127,5 +137,8 @@ func (co *Groups) paceResponse(w *waitingRequest, resp kmsg.Response) {
 		p.dictated = time.Duration(millis) * time.Millisecond
 	}
 	p.responded, p.stopped = time.Now(), false
+	if !commit { // a member commits between the heartbeat that ends its generation and its next join
+		p.rejected, p.displaced = code != 0, false
+	}
 	co.paces[k] = p
 }

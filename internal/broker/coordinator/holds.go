@@ -66,9 +66,14 @@ func (co *Groups) ReleaseGroup(group string, step groups.Step) error {
 }
 
 // ExpectMembers makes a group's next assignment wait for n members. It waits at most limit, in real
-// time, from the first member's arrival.
+// time, from the first member's arrival. In lockstep, it admits members once, and has no limit.
 func (co *Groups) ExpectMembers(group string, n int, limit time.Duration) error {
 	err := co.Control(group, func(now time.Time, s *groups.Shard) (groups.Effects, error) {
+		if g := co.gates[group]; g != nil {
+			g.expected = n
+			g.ask(n)
+			return groups.Effects{}, nil
+		}
 		co.expected[group] = Expectation{N: n, Limit: limit}
 		return s.ExpectMembers(now, group, n, limit), nil
 	})

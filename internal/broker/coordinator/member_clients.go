@@ -23,6 +23,11 @@ type MemberClient interface {
 	Alive() bool
 	// Acts reports whether it can still send requests without the test's help.
 	Acts() bool
+	// Automatic reports whether it decides by itself which requests it sends.
+	Automatic() bool
+	// ExpectHeartbeat reports whether a heartbeat will arrive without the test's help. A client that
+	// has no heartbeat interval sends one now.
+	ExpectHeartbeat() bool
 }
 
 // MemberPeer is implemented by every transport.Peer that is not a connection.
@@ -64,11 +69,19 @@ func (s *connClient) ClientID() string { return s.client }
 
 // Alive reports whether the client is connected and its heartbeats reach the coordinator.
 func (s *connClient) Alive() bool {
-	c := s.conn
-	return c.IsOpen() && !c.Blocked.Heartbeat() && !s.pauser.Paused(c.FullName(s.client), c.NodeID(), wire.Heartbeat)
+	return s.conn.IsOpen() && !s.conn.Blocked.Heartbeat() && !s.paused()
 }
 
-func (s *connClient) Acts() bool { return s.Alive() && s.conn.Blocked.Load() == 0 }
+func (s *connClient) Acts() bool            { return s.Alive() && s.conn.Blocked.Load() == 0 }
+func (s *connClient) Automatic() bool       { return true }
+func (s *connClient) ExpectHeartbeat() bool { return s.Acts() }
+
+func (s *connClient) paused() bool {
+	return s.pauser.Paused(s.conn.FullName(s.client), s.conn.NodeID(), wire.Heartbeat)
+}
+
+// crashed reports whether the client belongs to a supervised process that has ended.
+func (s *connClient) crashed() bool { return s.conn.Owner != nil && s.conn.Owner.CutOff.Load() }
 
 // bindClient makes a request's sender the current client of the member that it names. It ignores
 // member IDs that the group does not know: a client can send any number of them, and their entries

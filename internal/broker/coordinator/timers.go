@@ -29,10 +29,11 @@ func (co *Groups) NextBlockingTimer() (groups.Timer, bool) {
 
 // TimeSkipped renews the sessions of live members and postpones IO timers by d. It runs on the loop.
 func (co *Groups) TimeSkipped(now time.Time, d time.Duration) {
+	co.skippedTo = now
 	for _, p := range co.order {
 		sh := co.shards[p]
 		sh.ShiftWaits(d)
-		sh.TouchAll(now, co.isHeartbeating)
+		sh.TouchAll(now, co.keepsSession)
 	}
 }
 
@@ -42,7 +43,7 @@ func (co *Groups) TimeSkipped(now time.Time, d time.Duration) {
 func (co *Groups) CloseAbandonedConns() {
 	for _, v := range co.clients {
 		if s, ok := v.(*connClient); ok && s.conn.Blocked.Load() == 0 && s.conn.ClosedByPeer() {
-			s.conn.Close("the client closed it")
+			s.conn.CloseForClient()
 		}
 	}
 }
@@ -59,9 +60,9 @@ func (co *Groups) nextTimer(want func(*shard, groups.Timer) bool) (sh *shard, t 
 	return sh, t, ok
 }
 
-// keptAlive reports whether a timer is the session of a member that counts as heartbeating.
+// keptAlive reports whether a timer is the session of a member that skipped time renews.
 func (co *Groups) keptAlive(t groups.Timer) bool {
-	return t.Kind == "session" && co.isHeartbeating(t.Group, t.Member)
+	return t.Kind == "session" && co.keepsSession(t.Group, t.Member)
 }
 
 // blocks reports whether time must not skip past a timer, because a live client can still send the
@@ -78,7 +79,8 @@ func (co *Groups) awaited(t groups.Timer) []string {
 	}
 	var ids []string
 	for _, id := range sh.AwaitedBy(t) {
-		if v := co.clients[memberKey{t.Group, id}]; v != nil && v.Acts() && co.isHeartbeating(t.Group, id) {
+		k := memberKey{t.Group, id}
+		if co.isHeartbeating(t.Group, id) && co.clients[k].Acts() || co.reconnecting(k) {
 			ids = append(ids, id)
 		}
 	}

@@ -1,8 +1,6 @@
 package process
 
 import (
-	"time"
-
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 )
@@ -38,7 +36,7 @@ func (l *Link) Evict(ids []string) int {
 
 func (l *Link) evict(ids []string, keep func(groups.MemberState) bool) (evicted int) {
 	co := l.reg.Groups
-	var found []memberKey
+	found := map[string][]string{} // member IDs by group
 	l.reg.Loop.Inspect(func() {
 		if len(ids) == 0 {
 			ids = co.IDs()
@@ -54,18 +52,14 @@ func (l *Link) evict(ids []string, keep func(groups.MemberState) bool) (evicted 
 				// The registry lacks a member whose first JoinGroup is still waiting.
 				key := memberKey{group, m.ID}
 				if (l.reg.members[key].owner == l.owner || co.OwnerOf(group, m.ID) == l.owner) && !keep(m) {
-					found = append(found, key)
+					found[group] = append(found[group], m.ID)
 				}
 			}
 		}
 	})
-	for _, key := range found {
-		err := co.Control(key.group, func(now time.Time, s *groups.Shard) (groups.Effects, error) {
-			return s.Evict(now, key.group, key.id, "the test skipped its session timeout")
-		})
-		if err == nil { // otherwise it has left meanwhile
-			evicted++
-		}
+	for _, group := range sorted.Keys(found) {
+		n, _ := co.Evict(group, "the test skipped its session timeout", found[group]...) // some may have left meanwhile
+		evicted += n
 	}
 	return evicted
 }

@@ -43,7 +43,7 @@ func (dr *Driver) Attach(f Faults, h transport.Handler) { dr.faults, dr.handle =
 func (dr *Driver) InFlight() (busy []string) {
 	for _, group := range sorted.Keys(dr.byGroup) {
 		for _, s := range dr.byGroup[group] {
-			if s.inFlight && s.Alive() {
+			if s.inFlight && s.Alive() && !dr.Groups.KeepsOut(group, s) {
 				busy = append(busy, fmt.Sprintf("a request of scripted member %q is in flight", s.spec.Client))
 			}
 		}

@@ -1,6 +1,7 @@
 package share
 
 import (
+	"io"
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
@@ -117,7 +118,7 @@ func (f *fetch) wait(deadline time.Time) error {
 		}
 		// Records must not use up a delivery on a connection that has just ended.
 		if conn, ok := peer.(*transport.Conn); ok && f.s.queue.len() > 0 && (!conn.IsOpen() || conn.Abandoned()) {
-			return transport.NoResponse("the client closed it")
+			return io.EOF
 		}
 		return nil
 	}

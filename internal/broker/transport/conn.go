@@ -66,6 +66,7 @@ type Conn struct {
 	cancel             context.CancelFunc
 	done               <-chan struct{} // closed by Close, which ends all waits for this connection
 	reason             concurrent.Pointer[string]
+	dropped            concurrent.Pointer[time.Time] // see DroppedAt
 }
 
 func newConn(n *Server, l *Listener, nc net.Conn, host string) *Conn {
@@ -127,9 +128,10 @@ func (c *Conn) end(err error) {
 	case why != nil:
 		c.Close(*why)
 	case errors.Is(err, io.EOF):
-		c.Close("the client closed it")
+		c.CloseForClient()
 	default:
-		c.Close(err.Error())
+		var broken net.Error
+		c.close(err.Error(), errors.As(err, &broken) || errors.Is(err, io.ErrUnexpectedEOF) || errors.Is(err, io.ErrClosedPipe))
 	}
 	if c.ahead != nil {
 		<-c.ahead // closing the socket ends the reader
@@ -249,8 +251,25 @@ func (c *Conn) aheadReader() {
 }
 
 // Close closes the connection, and logs and records why. Only the first call has an effect.
-func (c *Conn) Close(why string) {
+func (c *Conn) Close(why string) { c.close(why, false) }
+
+// CloseForClient is Close for a connection whose client has closed its end.
+func (c *Conn) CloseForClient() { c.close("the client closed it", true) }
+
+// DroppedAt returns the wall-clock time at which the broker closed the connection. It is zero if
+// the connection is open, or if the client closed it first.
+func (c *Conn) DroppedAt() time.Time {
+	if at := concurrent.Load(&c.dropped); at != nil {
+		return *at
+	}
+	return time.Time{}
+}
+
+func (c *Conn) close(why string, byClient bool) {
 	c.closeOnce.Do(func() {
+		if !byClient {
+			concurrent.Store(&c.dropped, new(time.Now()))
+		}
 		concurrent.Store(&c.reason, &why)
 		c.cancel()
 		c.nc.Close()

@@ -26,18 +26,18 @@ func (c *Checker) Busy(explain bool) (busy []string) {
 			return busy
 		}
 	}
-	return slices.Concat(busy, c.unloadedGroups(), c.busyProcesses())
+	return slices.Concat(busy, c.unloadedGroups(), c.unstartedGroups(), c.busyProcesses())
 }
 
 func (g group) busy(explain bool) (reasons []string) {
 	if len(g.PendingMembers) > 0 {
 		reasons = append(reasons, g.awaitsJoin())
 	}
-	if len(g.Members) == 0 { // its lag counts only if a process can be expected to work it off
-		if name, ok := g.absentProcess(); ok {
+	if len(g.Members) == 0 { // its lag counts only if a client can be expected to work it off
+		if who, ok := g.absentClient(); ok {
 			topics, _ := g.topics()
 			if lag := g.lagIn(topics, limit(0, explain)); lag.Total > 0 {
-				reasons = append(reasons, fmt.Sprintf("has %s, and process %q may rejoin it", lag, name))
+				reasons = append(reasons, fmt.Sprintf("has %s, and %s may rejoin it", lag, who))
 			}
 		}
 		return reasons
@@ -53,6 +53,26 @@ func (g group) busy(explain bool) (reasons []string) {
 		reasons = append(reasons, "waits for records: "+t)
 	}
 	return reasons
+}
+
+// absentClient names a process or a removed client that may rejoin the empty group.
+func (g group) absentClient() (who string, ok bool) {
+	if name, ok := g.absentProcess(); ok {
+		return fmt.Sprintf("process %q", name), true
+	}
+	name, since, ok := g.broker.Groups.Returning(g.ID)
+	return fmt.Sprintf("the removed client %q", name), ok && g.mayStillReact(since)
+}
+
+// unstartedGroups describes the empty groups in lockstep whose first clients wait to be admitted. If
+// they counted as idle, a test that forgets to admit them would pass without running its consumers.
+func (c *Checker) unstartedGroups() (all []string) {
+	for _, id := range c.broker.Groups.LockstepGroups() {
+		if s, _ := c.b.GroupState(id); c.inScope(id) && len(s.Members) == 0 && len(c.newcomers(id)) > 0 {
+			all = append(all, "group "+display.Name(id)+" has admitted none of its clients")
+		}
+	}
+	return all
 }
 
 // unloadedGroups describes the groups that had members when their coordinator stopped.

@@ -15,7 +15,7 @@ func (g group) returningProcesses() (all []string) {
 	if g.broker == nil {
 		return nil
 	}
-	for _, p := range g.broker.Processes.Starting() {
+	for _, p := range g.starting() {
 		if slices.Contains(p.Groups, g.ID) || len(p.Groups) == 0 && len(g.Members) == 0 && g.inScope(p.Scope) {
 			all = append(all, p.String())
 		}
@@ -27,6 +27,9 @@ func (g group) returningProcesses() (all []string) {
 // be about to fail and restart, and one that was removed may not know that yet.
 func (g group) absentProcess() (name string, ok bool) {
 	for _, p := range g.broker.Processes.Consumers(g.ID) {
+		if g.keptOut(g.ID, p.Name) {
+			continue
+		}
 		if !p.HasJoined || g.mayStillReact(time.Unix(0, g.ledger.Ownership.EmptySince().Wall)) {
 			return p.Name, true
 		}
@@ -70,7 +73,7 @@ func (g group) withholdingTransactions(partitions []Partition) (all []string) {
 
 // busyProcesses describes the scope's processes that are starting or in a transaction.
 func (c *Checker) busyProcesses() (all []string) {
-	for _, p := range c.broker.Processes.Starting() {
+	for _, p := range c.starting() {
 		if c.inScope(p.Scope) || slices.ContainsFunc(p.Groups, c.inScope) {
 			all = append(all, p.String())
 		}

@@ -5,7 +5,7 @@
 //   - It counts the records that the group can receive and has not committed (lag.go).
 //   - It reads the present: metadata that the group has yet to act on (stable.go), and the fetches
 //     that are going on (fetching.go).
-//   - What is unknown or about to change is not done (processes.go, steps.go).
+//   - What is unknown or about to change is not done (controls.go, processes.go, steps.go).
 //
 // All methods of a Checker run on the control loop. On a real cluster they use only what Kafka's
 // admin APIs show.

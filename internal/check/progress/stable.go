@@ -24,16 +24,18 @@ func Settled(s groups.State) bool {
 // describes the group.
 func (c *Checker) Stable(id string, n int) (ok bool, saw string) {
 	g, ok := c.group(id)
-	if !ok {
-		return n == 0 && !c.b.Unled(id), Absence(c.b, id)
+	switch {
+	case !ok:
+		ok, saw = n == 0 && !c.b.Unled(id), Absence(c.b, id)
+	case len(g.Members) != n:
+		ok, saw = false, diagnose.Summary(g.State)
+	case n > 0:
+		ok, saw = g.stable()
 	}
-	if len(g.Members) != n {
-		return false, diagnose.Summary(g.State)
+	if newcomers := c.newcomers(id); ok && len(newcomers) > 0 {
+		return false, "that many, but more clients want to be members:" + textfmt.Lines(textfmt.Few(newcomers, "clients"))
 	}
-	if n == 0 {
-		return true, ""
-	}
-	return g.stable()
+	return ok, saw
 }
 
 func (g group) stable() (ok bool, saw string) {
@@ -43,9 +45,9 @@ func (g group) stable() (ok bool, saw string) {
 	if g.broker == nil {
 		return true, ""
 	}
-	pending := slices.Concat(g.pendingMetadata(), g.misspelled(), g.replacedMembers())
+	pending := slices.Concat(g.pendingMetadata(), g.misspelled(), g.replacedMembers(), g.pendingControls())
 	for _, m := range g.Members {
-		if g.ledger.Ownership.MustRejoin(m.ID) {
+		if g.ledger.Ownership.MustRejoin(m.ID) && !g.rejoinsAfterFence(m) {
 			pending = append(pending, diagnose.MemberLabel(m)+" was fenced and has not rejoined")
 		}
 	}

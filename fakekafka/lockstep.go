@@ -1,0 +1,110 @@
+package fakekafka
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/fakekafka/fakekafka/internal/core"
+)
+
+// Lockstep makes the group grow only when the test waits for it. The assignment, and the numbers of
+// rebalances, moves and interruptions, then depend on the test's calls and not on the clients'
+// timing. Call it before the clients start, and give each client its own ID.
+//
+//	g.Lockstep()
+//	// Start worker-1, worker-2 and worker-3.
+//	g.AwaitStable(t, 3) // they enter together
+//	g.Member("worker-2").Evict()
+//	g.AwaitStable(t, 2) // worker-2 stays out
+//	g.AwaitStable(t, 3) // worker-2 returns
+//
+// The join of a client that is not a member waits. [Group.AwaitStable], [Group.Stable] and
+// [Group.ExpectMembers] admit waiting clients once the group has settled and enough of them wait to
+// reach the given size. They enter in order of client ID and share one assignment. If more wait than
+// fit, new clients precede those that were removed. A static member's replacement does not wait.
+// A leave or a removal starts a rebalance at once, so wait for the group after each.
+//
+// Lockstep lasts until the test ends, one of this package's assertions stops it, or
+// [Cluster.ReleaseAll] is called. It is an error for a share or streams group, and in a search of
+// package explore. docs/rebalances.md describes what each client sees while it waits.
+func (g *Group) Lockstep() error {
+	g.k.mark.Helper()
+	co, err := g.k.embedded().Groups, g.nameless()
+	if g.k.core.Options.Search != nil {
+		err = errors.New("a search evicts and restarts members, and nothing would admit them again; use ExpectMembers")
+	}
+	if err == nil {
+		c := g.k.progress()
+		err = co.Lockstep(g.id, func() bool { return c.MayAdmit(g.id) })
+	}
+	if err == nil {
+		g.k.lockstep.Store(true)
+	}
+	return g.k.steered("Lockstep of group "+g.id, err)
+}
+
+// endLockstep ends lockstep for the groups of this scope, or for all of them outside a scope.
+func (k *Cluster) endLockstep() {
+	k.lockstep.Store(false)
+	k.embedded().Groups.EndLockstep(k.core.Prefix)
+}
+
+// beforeFatal lets waiting clients close in the deferred calls of a test that is about to stop.
+// A failure of a subtest, or one that is reported over HTTP, does not end the cluster's test.
+func (k *Cluster) beforeFatal(tb testing.TB) {
+	if k.lockstep.Load() && k.tb != nil && core.RemoteLimit(tb) == nil && tb.Name() == k.tb.Name() {
+		k.endLockstep()
+	}
+}
+
+// await is like Cluster.await, for a state of the group. That state does not count while a control
+// call has yet to act.
+func (g *Group) await(ctx context.Context, wanted string, check func() (ok bool, saw string)) error {
+	if g.k.IsReal() {
+		return g.k.await(ctx, wanted, check)
+	}
+	co, c := g.k.embedded().Groups, g.k.progress()
+	var unsupported error
+	err := g.k.await(ctx, wanted, func() (bool, string) {
+		if unsupported = co.CheckLockstep(g.id); unsupported != nil {
+			return true, ""
+		}
+		if ok, saw := check(); !ok {
+			return false, saw
+		}
+		if pending := c.PendingControls(g.id); len(pending) > 0 {
+			return false, "that state, but it is about to change:" + lines(few(pending, "members"))
+		}
+		co.Awaited(g.id)
+		return true, ""
+	})
+	if unsupported != nil {
+		return fmt.Errorf("wanted %s: %w", wanted, unsupported)
+	}
+	return err
+}
+
+// races describes the changes of the group that Lockstep would have put in order. A search reports
+// its own schedule instead.
+func (g *Group) races() []string {
+	if g.k.core.Options.Search != nil {
+		return nil
+	}
+	return g.k.diagnose().Group(g.id).Races()
+}
+
+// withRaces puts the group's races below the first line of a failure.
+func (g *Group) withRaces(err error) error {
+	races := g.races()
+	if len(races) == 0 {
+		return err
+	}
+	first, rest, more := strings.Cut(err.Error(), "\n")
+	if more {
+		rest = "\n" + rest
+	}
+	return &waitError{first + lines(races) + rest, err}
+}

@@ -1,0 +1,360 @@
+package fakekafka_test
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	fk "github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
+)
+
+// lockstepGroup is a group in lockstep whose members are scripted.
+type lockstepGroup struct {
+	*fk.Group
+	k        *fk.Cluster
+	protocol fk.Protocol
+}
+
+func inLockstep(t *testing.T, test func(*testing.T, lockstepGroup), opts ...fk.Option) {
+	t.Parallel()
+	for name, protocol := range map[string]fk.Protocol{"classic": fk.Classic, "consumer": fk.Consumer} {
+		t.Run(name, func(t *testing.T) {
+			fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
+				g := lockstepGroup{k.Group("g"), k, protocol}
+				g.Lockstep()
+				test(t, g)
+			}, append(opts, fk.Topic("o", 6))...)
+		})
+	}
+}
+
+func (g lockstepGroup) join(ids ...string) (last *fk.ScriptedMember) {
+	for _, id := range ids {
+		last = g.k.Join("g", fk.Member{ClientID: id, Topics: []string{"o"}, Protocol: g.protocol})
+	}
+	return last
+}
+
+func memberNames(g *fk.Group) []string { return slices.Sorted(maps.Keys(g.Assignment())) }
+
+// clientsOf returns the client of each event of a kind.
+func clientsOf(g *fk.Group, kinds ...groups.EventKind) (clients []string) {
+	for _, e := range g.History() {
+		if slices.Contains(kinds, e.Kind) {
+			clients = append(clients, e.ClientID)
+		}
+	}
+	return clients
+}
+
+func TestLockstepAdmitsTogetherInOrderOfClientID(t *testing.T) {
+	inLockstep(t, func(t *testing.T, g lockstepGroup) {
+		g.join("c", "a")
+		time.Sleep(time.Hour)
+		require.Contains(t, unmet(t, stableWith(g.Group, 3)), "lockstep keeps a, c out of group g; to admit 2 clients, call AwaitStable(t, 2)")
+		require.Empty(t, g.State().Members)
+
+		g.join("b")
+		require.Empty(t, g.State().Members, "a wait that has ended admits nobody")
+		g.AwaitStable(t, 3)
+		require.Equal(t, []string{"a", "b", "c"}, clientsOf(g.Group, groups.EventJoined))
+		require.Len(t, clientsOf(g.Group, groups.EventGeneration, groups.EventTarget), 1)
+	})
+}
+
+func TestLockstepKeepsRemovedMembersOut(t *testing.T) {
+	inLockstep(t, func(t *testing.T, g lockstepGroup) {
+		g.join("a", "b")
+		g.AwaitStable(t, 2)
+		g.Member("a").Evict()
+		g.AwaitStable(t, 1)
+		g.k.AwaitIdle(t)
+
+		g.join("c")
+		g.AwaitStable(t, 2)
+		require.Equal(t, []string{"b", "c"}, memberNames(g.Group), "a new member precedes a returning one")
+		g.AwaitStable(t, 3)
+	})
+}
+
+func TestLockstepFailsAWaitThatLeavesANewClientOut(t *testing.T) {
+	inLockstep(t, func(t *testing.T, g lockstepGroup) {
+		extra := g.join("a", "b", "c")
+		require.Contains(t, unmet(t, stableWith(g.Group, 2)), "c waits to join and was never admitted")
+		require.Equal(t, []string{"a", "b"}, memberNames(g.Group))
+		extra.FallSilent()
+		g.AwaitStable(t, 2)
+	})
+}
+
+func TestOnlyStableAndExpectMembersAdmit(t *testing.T) {
+	inLockstep(t, func(t *testing.T, g lockstepGroup) {
+		g.join("a")
+		owned := func(ctx context.Context) error { return g.Owned(ctx, "o", 0, "a") }
+		written := func(ctx context.Context) error { return g.k.Topic("o").Has(ctx, fk.InOrder(fk.V("x"))) }
+		for _, wait := range []func(context.Context) error{owned, written, g.Fetching, g.k.Idle} {
+			require.Contains(t, unmet(t, wait), "lockstep keeps a out of group g; to admit 1 client, call AwaitStable(t, 1)")
+		}
+
+		g.ExpectMembers(2)
+		time.Sleep(time.Hour)
+		require.Empty(t, g.State().Members)
+		g.join("b")
+		g.AwaitOwner(t, "o", 0, "a")
+
+		g.Member("b").Evict()
+		time.Sleep(time.Hour)
+		require.Equal(t, []string{"a"}, memberNames(g.Group), "ExpectMembers admits once")
+	})
+}
+
+func TestLockstepTakesOverExpectMembers(t *testing.T) {
+	fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
+		g := lockstepGroup{k.Group("g"), k, fk.Classic}
+		g.ExpectMembers(2)
+		g.Lockstep()
+		g.Lockstep()
+		g.join("b", "a")
+		g.AwaitOwner(t, "o", 0, "a")
+	}, fk.Topic("o", 2))
+}
+
+func TestLockstepWaitsForTheLastRebalance(t *testing.T) {
+	inLockstep(t, func(t *testing.T, g lockstepGroup) {
+		g.join("a", "b")
+		g.AwaitStable(t, 2)
+		g.Member("a").Pause()
+		g.Member("b").Evict()
+		g.join("c")
+		require.Contains(t, unmet(t, stableWith(g.Group, 2)), "lockstep keeps c, b out")
+		g.Member("a").Resume()
+		g.AwaitStable(t, 2)
+		require.Len(t, clientsOf(g.Group, groups.EventGeneration, groups.EventTarget), 3)
+	})
+}
+
+func TestLockstepLetsAStaticMemberBeReplaced(t *testing.T) {
+	inLockstep(t, func(t *testing.T, g lockstepGroup) {
+		member := fk.Member{ClientID: "old", InstanceID: "i", Topics: []string{"o"}, Protocol: g.protocol}
+		old := g.k.Join("g", member)
+		require.Empty(t, g.State().Members)
+		g.AwaitStable(t, 1)
+		if g.protocol == fk.Consumer {
+			old.LeaveForAWhile()
+		}
+		member.ClientID = "new"
+		g.k.Join("g", member)
+		g.RequireOwner(t, "o", 0, "new")
+	})
+}
+
+func TestLockstepSurvivesTheCoordinator(t *testing.T) {
+	inLockstep(t, func(t *testing.T, g lockstepGroup) {
+		g.join("a")
+		for broker := 1; broker <= 3; broker++ {
+			g.MoveCoordinator(broker)
+			time.Sleep(time.Second)
+		}
+		g.ReloadCoordinator()
+		time.Sleep(time.Second)
+		require.Empty(t, g.State().Members)
+		g.AwaitStable(t, 1)
+	}, fk.Brokers(3))
+}
+
+func TestLockstepWorksWithFaultRulesAndAManualClock(t *testing.T) {
+	inLockstep(t, func(t *testing.T, g lockstepGroup) {
+		hold := g.Hold(fk.Leave) // any rule takes scripted requests off the control loop
+		g.join("b", "a")
+		g.AwaitStable(t, 2)
+		g.Member("a").Evict()
+		g.AwaitStable(t, 1)
+		g.AwaitStable(t, 2)
+		hold.Release()
+	}, fk.ManualClock(start))
+}
+
+func TestReleaseAllEndsLockstep(t *testing.T) {
+	inLockstep(t, func(t *testing.T, g lockstepGroup) {
+		g.join("a")
+		g.k.ReleaseAll()
+		g.AwaitOwner(t, "o", 0, "a")
+	})
+}
+
+func TestFatalFailureEndsLockstep(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		tb := faketb.New(t)
+		k := fk.Start(tb, fk.Topic("o", 1), fk.InMemoryNetwork())
+		g := lockstepGroup{k.Group("g"), k, fk.Consumer}
+		g.Lockstep()
+		g.join("a")
+		require.True(t, tb.Stops(func() { k.Topic("o").AwaitCount(tb, 1) }))
+		require.Contains(t, tb.Errors(), "lockstep keeps a out of group g")
+		require.Len(t, g.State().Members, 1)
+	})
+}
+
+func TestLockstepEndsWithItsScopeOnly(t *testing.T) {
+	t.Parallel()
+	shared := fk.Start(t)
+	inScope := func(t *testing.T) lockstepGroup {
+		k := shared.Scope(t, fk.Topic("o", 1))
+		g := lockstepGroup{k.Group("g"), k, fk.Consumer}
+		g.Lockstep()
+		g.join(t.Name())
+		return g
+	}
+	outer := inScope(t)
+	t.Run("inner", func(t *testing.T) {
+		inner := inScope(t)
+		require.NotContains(t, unmet(t, inner.Fetching), "out of group "+outer.ID())
+	})
+	require.Empty(t, outer.State().Members)
+	outer.AwaitStable(t, 1)
+}
+
+func TestLockstepRejectsOtherKindsOfGroup(t *testing.T) {
+	t.Parallel()
+	for _, protocol := range []string{"share", "streams"} {
+		t.Run(protocol, func(t *testing.T) {
+			k, err := fk.New(fk.Topic("o", 1))
+			require.NoError(t, err)
+			defer k.Close()
+			g := k.Group("g")
+			require.NoError(t, g.Lockstep(), "the group does not exist yet")
+			joinByHand(t, k, protocol, "m")
+			text := "lockstep supports only classic and KIP-848 groups, and this is a " + protocol + " group"
+			require.ErrorContains(t, g.Stable(t.Context(), 2), text)
+			k.ReleaseAll()
+			require.ErrorContains(t, g.Lockstep(), text)
+			require.ErrorContains(t, k.Group("").Lockstep(), "the group has no name")
+		})
+	}
+}
+
+func TestWaitingJoinIsToldToRetry(t *testing.T) {
+	t.Parallel()
+	join := func(version int16) func(*handMember) kmsg.Request {
+		return func(m *handMember) kmsg.Request { return versioned(m.join(""), version) }
+	}
+	for name, c := range map[string]struct {
+		software string
+		request  func(*handMember) kmsg.Request
+		after    time.Duration
+		code     fk.ErrorCode
+	}{
+		"KIP-848":      {"", func(m *handMember) kmsg.Request { return m.heartbeat(nil) }, 300 * time.Millisecond, fk.CoordinatorLoadInProgress},
+		"v4":           {"sarama", join(4), 300 * time.Millisecond, fk.MemberIDRequired},
+		"v4, nameless": {"", join(4), 5 * time.Second, fk.UnknownMemberID},
+		"v3":           {"sarama", join(3), 5 * time.Second, fk.UnknownMemberID},
+	} {
+		t.Run(name, func(t *testing.T) {
+			fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
+				g := k.Group("g")
+				g.Lockstep()
+				m := &handMember{raw: dialRaw(t, k, "m"), protocol: "consumer", id: "m"}
+				if c.software != "" {
+					m.Do(&kmsg.ApiVersionsRequest{Version: 3, ClientSoftwareName: c.software, ClientSoftwareVersion: "1"})
+				}
+				began := time.Now()
+				switch resp := m.Do(c.request(m)).(type) {
+				case *kmsg.JoinGroupResponse:
+					require.EqualValues(t, c.code, resp.ErrorCode)
+					require.Empty(t, resp.MemberID)
+				case *kmsg.ConsumerGroupHeartbeatResponse:
+					require.EqualValues(t, c.code, resp.ErrorCode)
+				}
+				require.Equal(t, c.after, time.Since(began))
+
+				require.Contains(t, unmet(t, stableWith(g, 0)), "m waits to join", "between two retries")
+				g.AwaitStable(t, 0) // the client has stopped retrying
+				m.Send(c.request(m))
+				synctest.Wait()
+				require.Contains(t, unmet(t, stableWith(g, 0)), "m waits to join")
+				m.Close()
+				began = time.Now()
+				g.AwaitStable(t, 0)
+				require.Zero(t, time.Since(began))
+			}, fk.Topic("o", 1))
+		})
+	}
+}
+
+func TestFailureNamesARace(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		play func(t *testing.T, k *fk.Cluster, g *fk.Group)
+		want string
+	}{
+		"overlapping joins": {func(t *testing.T, k *fk.Cluster, _ *fk.Group) {
+			joinByHand(t, k, "consumer", "a")
+			joinByHand(t, k, "consumer", "b")
+		}, "a race: a joined at +0.000s and b joined at +0.000s, with no wait for the group between them; call Lockstep"},
+		"a return": {func(t *testing.T, k *fk.Cluster, g *fk.Group) {
+			m := joinByHand(t, k, "consumer", "a")
+			g.Member("a").Evict()
+			m.epoch = 0
+			m.beat(nil)
+		}, "a race: a was evicted at +0.000s and rejoined at +0.000s; call Lockstep"},
+		"a wait between joins": {play: func(t *testing.T, k *fk.Cluster, g *fk.Group) {
+			joinByHand(t, k, "consumer", "a")
+			g.AwaitStable(t, 1)
+			joinByHand(t, k, "consumer", "b")
+		}},
+		"expected members": {play: func(t *testing.T, k *fk.Cluster, g *fk.Group) {
+			g.ExpectMembers(3)
+			for _, id := range []string{"a", "b", "c"} {
+				joinByHand(t, k, "consumer", id)
+			}
+		}},
+		"a return after a pause": {play: func(t *testing.T, k *fk.Cluster, g *fk.Group) {
+			m := joinByHand(t, k, "consumer", "a")
+			g.Member("a").Pause()
+			g.Member("a").Evict()
+			g.AwaitStable(t, 0)
+			g.Member("a").Resume()
+			m.epoch = 0
+			m.beat(nil)
+		}},
+		"scripted members": {play: func(t *testing.T, k *fk.Cluster, g *fk.Group) {
+			lockstepGroup{g, k, fk.Consumer}.join("a", "b")
+			g.Member("a").Evict()
+		}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
+				g := k.Group("g")
+				c.play(t, k, g)
+				text := unmet(t, stableWith(g, 9))
+				if c.want == "" {
+					require.NotContains(t, text, "Lockstep")
+					return
+				}
+				require.Contains(t, strings.Split(text, "\n")[1], c.want)
+				require.Equal(t, 1, strings.Count(text, "Lockstep"))
+			}, fk.Topic("o", 2))
+		})
+	}
+}
+
+func TestTestsOwnFailureNamesARace(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		tb := faketb.New(t)
+		k := fk.Start(tb, fk.Topic("o", 2), fk.InMemoryNetwork())
+		joinByHand(t, k, "consumer", "a")
+		joinByHand(t, k, "consumer", "b")
+		tb.Error("wrong assignment")
+		tb.End()
+		require.Contains(t, strings.Join(tb.Logs(), "\n"), "a race: a joined")
+	})
+}

@@ -1,0 +1,100 @@
+package fakekafka_test
+
+import (
+	"context"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	fk "github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/groups"
+)
+
+func TestWaitsDoNotPassBeforeAFenceHasActed(t *testing.T) {
+	inEveryProtocol(t, func(t *testing.T, k *fk.Cluster, m *handMember) {
+		g := k.Group("g")
+		g.Member("m").Fence()
+		assignment := g.Assignment()
+		assigned := func(ctx context.Context) error { return g.Assigned(ctx, assignment) }
+		if m.protocol != "streams" && m.protocol != "share" { // these are not stable before their first assignment
+			for _, wait := range []func(context.Context) error{stableWith(g, 1), assigned, g.Fetching, k.Idle} {
+				require.Contains(t, unmet(t, wait), "m was fenced and has sent no request since")
+			}
+			g.Member("m").Pause()
+			g.AwaitStable(t, 1)
+			g.Member("m").Resume()
+		}
+		g.ReloadCoordinator()
+		m.Do(m.heartbeat(nil))
+		require.Equal(t, []string{"m"}, clientsOf(g, groups.EventFenced), "the fence survives its coordinator")
+	})
+}
+
+func TestWaitMakesAFencedScriptedMemberHeartbeat(t *testing.T) {
+	inLockstep(t, func(t *testing.T, g lockstepGroup) {
+		g.join("a", "b")
+		g.AwaitStable(t, 2)
+		g.Member("a").Fence()
+		g.AwaitStable(t, 2)
+		require.Equal(t, []string{"a"}, clientsOf(g.Group, groups.EventFenced))
+	})
+}
+
+func TestIdleWaitsForAnEvictedClient(t *testing.T) {
+	fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
+		joinByHand(t, k, "consumer", "m")
+		k.Topic("o").Produce(fk.V("unread"))
+		k.Group("g").Member("m").Evict()
+		require.Contains(t, unmet(t, k.Idle), `the removed client "m" may rejoin it`)
+		k.AwaitIdle(t) // it does not
+	}, fk.Topic("o", 1))
+}
+
+func TestFastForwardKeepsAMemberThatReconnects(t *testing.T) {
+	inEveryProtocol(t, func(t *testing.T, k *fk.Cluster, m *handMember) {
+		k.DropConnections("m")
+		time.AfterFunc(3*time.Second, func() { dialRaw(t, k, "m").Send(m.heartbeat(nil)) })
+		requireSkip(t, k, time.Hour, 3*time.Second, 1)
+	})
+}
+
+func TestFastForwardExpiresAMemberThatDoesNotReconnect(t *testing.T) {
+	inEveryProtocol(t, func(t *testing.T, k *fk.Cluster, m *handMember) {
+		k.DropConnections("m")
+		requireSkip(t, k, time.Minute, 10*time.Second, 0) // the default WaitLimit
+	})
+}
+
+func TestFastForwardDoesNotWaitForAClosedClient(t *testing.T) {
+	inEveryProtocol(t, func(t *testing.T, k *fk.Cluster, m *handMember) {
+		m.Close()
+		requireSkip(t, k, time.Minute, 0, 0)
+	})
+}
+
+func TestMembersThatWentSilentTogetherExpireTogether(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		between func(k *fk.Cluster)
+		want    []string
+	}{
+		"within an interval":  {func(*fk.Cluster) { time.Sleep(4 * time.Second) }, []string{"a", "b"}},
+		"after a long sleep":  {func(*fk.Cluster) { time.Sleep(20 * time.Second) }, []string{"b", "a"}},
+		"after a FastForward": {func(k *fk.Cluster) { k.FastForward(time.Second) }, []string{"b", "a"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
+				g := k.Group("g")
+				a := joinByHand(t, k, "consumer", "a")
+				joinByHand(t, k, "consumer", "b")
+				g.Member("b").Pause()
+				c.between(k)
+				a.beat(nil)
+				g.Member("a").Pause()
+				k.FastForward(46 * time.Second)
+				require.Equal(t, c.want, clientsOf(g, groups.EventExpired))
+			}, fk.Topic("o", 2), fk.Config("group.consumer.heartbeat.interval.ms", "5000"))
+		})
+	}
+}

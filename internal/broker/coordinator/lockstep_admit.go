@@ -1,0 +1,162 @@
+package coordinator
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/sorted"
+)
+
+// This file lets candidates enter a group in lockstep. They enter within one turn of the loop, so
+// neither their timing nor a member's heartbeat can come between them. All functions run on the loop.
+
+const (
+	// newcomerGrace is how long a returning client lets a new one go first. The test may have started
+	// a replacement, whose join has not arrived yet.
+	newcomerGrace = 300 * time.Millisecond
+	// secondJoinLimit is how long admitted clients wait for one that was given its member ID and has
+	// not used it. The group waits for that ID too, so a late client changes only the order.
+	secondJoinLimit = 2 * time.Second
+)
+
+// advanceGates admits and retries the joins that are due.
+func (co *Groups) advanceGates() {
+	for _, group := range co.LockstepGroups() {
+		if g, sh := co.gates[group], co.shardNow(group); sh != nil && len(g.candidates)+len(g.entering) > 0 {
+			co.advance(g, sh)
+		}
+	}
+}
+
+func (co *Groups) advance(g *gate, sh *shard) {
+	now := time.Now()
+	isGone := func(c *candidate) bool { return c.isGone(now) }
+	g.candidates, g.entering = slices.DeleteFunc(g.candidates, isGone), slices.DeleteFunc(g.entering, isGone)
+	var held []*candidate
+	var next time.Time
+	if len(g.entering) == 0 {
+		held, next = co.tryAdmit(g, sh, now)
+	}
+	if len(g.entering) > 0 {
+		if allJoining(g.entering) || !now.Before(g.enterBy) {
+			co.enter(g, sh)
+		} else {
+			next = g.enterBy
+		}
+	}
+	g.wakeAt(earlier(next, g.retryJoins(now, held)), func() { co.Loop.Post(func() {}) })
+}
+
+// wakeAt calls wake at a time, instead of any earlier one. The zero time only cancels that.
+func (g *gate) wakeAt(at time.Time, wake func()) {
+	if at.Equal(g.wakesAt) {
+		return
+	}
+	if g.wakesAt = at; g.timer != nil {
+		g.timer.Stop()
+	}
+	if !at.IsZero() {
+		g.timer = time.AfterFunc(time.Until(at), wake)
+	}
+}
+
+// eligible returns the candidates that are not paused: new ones first, and each kind by client ID.
+func (g *gate) eligible() []*candidate {
+	list := slices.DeleteFunc(slices.Clone(g.candidates), func(c *candidate) bool { return !c.client.Alive() })
+	sorted.Stable(list, func(a, b *candidate) int {
+		switch {
+		case a.returns == b.returns:
+			return byClientID(a, b)
+		case a.returns:
+			return 1
+		}
+		return -1
+	})
+	return list
+}
+
+func byClientID(a, b *candidate) int { return cmp.Compare(a.client.ClientID(), b.client.ClientID()) }
+
+func allJoining(list []*candidate) bool {
+	return !slices.ContainsFunc(list, func(c *candidate) bool { return c.join == nil })
+}
+
+// tryAdmit admits the candidates that bring the group to the test's size, if all of them have a join
+// waiting. Otherwise it returns those that should keep waiting for the rest, and when to try again
+// if no request arrives.
+func (co *Groups) tryAdmit(g *gate, sh *shard, now time.Time) (held []*candidate, next time.Time) {
+	if g.size() == 0 {
+		return nil, next
+	}
+	s, _ := sh.State(g.group)
+	room := max(g.size()-len(s.Members), 0)
+	chosen := g.eligible()
+	chosen = chosen[:min(room, len(chosen))]
+	if room == 0 || len(chosen) < room || len(s.PendingMembers) > 0 || !g.settled() {
+		// After a long hold, kafka-go disconnects and backs off. Two of them might never be here at
+		// the same time.
+		return slices.DeleteFunc(chosen, func(c *candidate) bool { return !c.hasLongHold() }), next
+	}
+	if end := g.askedAt.Add(newcomerGrace); chosen[room-1].returns && !chosen[room-1].isScripted() && now.Before(end) {
+		return chosen, end
+	}
+	if !allJoining(chosen) {
+		return chosen, next
+	}
+	co.admit(g, sh, chosen, now)
+	return nil, next
+}
+
+func (c *candidate) hasLongHold() bool {
+	if c.join == nil {
+		return false
+	}
+	hold, _ := retryAfter(c.join)
+	return hold == longHold
+}
+
+// admit moves candidates to g.entering. One that needs a member ID gets it now, and its second
+// JoinGroup waits for the others.
+func (co *Groups) admit(g *gate, sh *shard, chosen []*candidate, now time.Time) {
+	sorted.Stable(chosen, byClientID)
+	g.candidates = slices.DeleteFunc(g.candidates, func(c *candidate) bool { return slices.Contains(chosen, c) })
+	g.entering, g.enterBy = chosen, now.Add(secondJoinLimit)
+	size := g.size()
+	g.expected, g.asked = 0, 0
+	for _, c := range chosen {
+		co.Journal.Add(groups.Event{
+			At: co.Clock.Now(), Group: g.group, Kind: groups.EventReleased, ClientID: c.client.ClientID(),
+			Cause: fmt.Sprintf("the test asks for a group of %d", size),
+		})
+		if req, ok := c.join.body.(*kmsg.JoinGroupRequest); ok && needsMemberID(req) {
+			co.dispatch(sh, c.join)
+			c.join, c.since = nil, now
+		}
+	}
+}
+
+// needsMemberID reports whether the response to a JoinGroup will be MEMBER_ID_REQUIRED (KIP-394).
+func needsMemberID(req *kmsg.JoinGroupRequest) bool {
+	return req.Version >= 4 && req.MemberID == "" && req.InstanceID == nil
+}
+
+// enter passes the admitted joins to the shard. An expectation makes them share one assignment, and
+// replaces the initial rebalance delay.
+func (co *Groups) enter(g *gate, sh *shard) {
+	joining := slices.DeleteFunc(g.entering, func(c *candidate) bool { return c.join == nil })
+	g.entering = nil
+	now := co.Clock.Now()
+	s, _ := sh.State(g.group)
+	co.apply(now, sh, sh.ExpectMembers(now, g.group, len(s.Members)+len(joining), secondJoinLimit))
+	for _, c := range joining {
+		co.dispatch(sh, c.join)
+	}
+	now = co.Clock.Now()
+	co.apply(now, sh, sh.Flush(now))
+	co.apply(now, sh, sh.ExpectMembers(now, g.group, 0, 0)) // the group may have rejected a join
+}
