@@ -58,6 +58,23 @@ func testGroupWaits(t *testing.T, b *broker) {
 	b.post("release", "{}")
 }
 
+func testLockstep(t *testing.T, b *broker) {
+	b.act("groups/billing/lockstep")
+	b.consume("billing", "a")
+	b.consume("billing", "b")
+	b.awaitStable("billing", 2)
+	b.act("groups/billing/members/a/evict")
+	b.awaitStable("billing", 1)
+	b.passes("groups/billing/check/owner?topic=orders&partition=0&member=b", "")
+	b.fails("groups/billing/wait/stable?members=3", "", "wanted a stable group of 3 members")
+	b.awaitStable("billing", 1) // a failed wait does not end lockstep
+	b.awaitStable("billing", 2)
+
+	b.post("release", "{}")
+	b.consume("billing", "c")
+	b.passes("wait/requests?api=SyncGroup&client=c&min=1", "")
+}
+
 func testBalance(t *testing.T, b *broker) {
 	// Round robin moves four of six partitions for a third member, which needs two.
 	b.post("topics/orders/partitions", `{"count":6}`)

@@ -71,6 +71,7 @@ func (s *server) routes() map[string]endpoint {
 		"DELETE /api/v1/groups/{group}":                       s.deleteGroup,
 		"GET /api/v1/groups/{group}/chart":                    s.chart,
 		"POST /api/v1/groups/{group}/handled":                 s.markHandled,
+		"POST /api/v1/groups/{group}/lockstep":                s.lockstep,
 		"POST /api/v1/groups/{group}/rebalance":               s.rebalance,
 		"POST /api/v1/groups/{group}/offsets":                 s.resetOffsets,
 		"POST /api/v1/groups/{group}/members/{member}/pause":  s.pause,

@@ -151,6 +151,14 @@ func (s *server) getGroup(r *http.Request) (any, error) {
 	return s.describeGroup(g), nil
 }
 
+// lockstep does not need the group to exist, because a test calls it before its clients start.
+func (s *server) lockstep(r *http.Request) (any, error) {
+	if err := noBody(r); err != nil {
+		return nil, err
+	}
+	return nil, conflict(s.k.Group(r.PathValue("group")).Lockstep())
+}
+
 func (s *server) rebalance(r *http.Request) (any, error) {
 	g, err := s.group(r)
 	if err := cmp.Or(err, noBody(r)); err != nil {

@@ -714,6 +714,16 @@ paths:
       responses:
         "200": {$ref: "#/components/responses/Group"}
         4XX: {$ref: "#/components/responses/Error"}
+  /api/v1/groups/{group}/lockstep:
+    parameters: [{$ref: "#/components/parameters/Group"}]
+    post:
+      operationId: lockstep
+      summary: Let the group grow only when wait/stable asks for more members
+      description: The group need not exist. Lockstep lasts until the next release or reset.
+      requestBody: {$ref: "#/components/requestBodies/Empty"}
+      responses:
+        "204": {description: The group is in lockstep.}
+        4XX: {$ref: "#/components/responses/Error"}
   /api/v1/groups/{group}/rebalance:
     parameters: [{$ref: "#/components/parameters/Group"}]
     post:
