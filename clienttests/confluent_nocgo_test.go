@@ -16,6 +16,8 @@ func TestEvictionsConfluent(t *testing.T) {
 	t.Skip("confluent-kafka-go needs cgo: install a C compiler, or set CGO_ENABLED=1 where there is one")
 }
 
+func librdkafkaMatrixClients() []matrixClient { return nil }
+
 func confluentWorkers() []workerKind { return nil }
 
 func librdkafkaScenarios() []scenario { return nil }

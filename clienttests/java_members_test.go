@@ -113,6 +113,8 @@ func (j *jvm) told(line string) {
 			m.seen[f[2]]++
 		case "done":
 			m.done[f[2]]++
+		case "error":
+			m.calls = append(m.calls, "error: "+f[2])
 		case "failed":
 			m.failed = f[2]
 			m.calls = append(m.calls, "error: "+f[2])

@@ -17,6 +17,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.SubscriptionPattern;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.UnknownMemberIdException;
 import org.apache.kafka.common.errors.WakeupException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
@@ -36,7 +37,8 @@ import org.apache.kafka.common.serialization.StringDeserializer;
  * remain NAME                     it closes with REMAIN_IN_GROUP
  * </pre>
  *
- * It answers: assigned, revoked, lost (NAME, how many partitions), record (NAME, value), done (NAME, command), failed (NAME, why).
+ * It answers: assigned, revoked, lost (NAME, how many partitions), record (NAME, value), done (NAME, command), failed (NAME, why),
+ * error (NAME, why; it keeps polling).
  */
 public final class Members {
     private static final Map<String, Member> MEMBERS = new ConcurrentHashMap<>();
@@ -141,6 +143,9 @@ public final class Members {
                         }
                     } catch (WakeupException e) {
                         // a command came
+                    } catch (UnknownMemberIdException e) {
+                        // Under KIP-848, a member that is removed while it fetches its offsets gets this.
+                        tell("error", name, e.toString());
                     }
                 }
             } catch (Exception e) {

@@ -1,0 +1,152 @@
+package clienttests
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/IBM/sarama"
+	kafkago "github.com/segmentio/kafka-go"
+	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"github.com/fakekafka/fakekafka/clients/kafkagotest"
+	"github.com/fakekafka/fakekafka/clients/kgotest"
+	"github.com/fakekafka/fakekafka/clients/saramatest"
+	"github.com/fakekafka/fakekafka/fakekafka"
+)
+
+// matrixClient is a client library with one of its strategies. Its members read "orders" in the
+// group "billing", and commit what they have read.
+type matrixClient struct {
+	name    string
+	launch  func(t *testing.T, target fakekafka.Target, m memberSpec) *worker
+	isRange bool // it uses an eager range assignor
+	slow    bool // it spends most of a run waiting for its heartbeat interval
+}
+
+type memberSpec struct {
+	id, group, topic string
+	opts             []fakekafka.ClientOption
+}
+
+// start starts a member, which the end of the test closes unless the test has.
+func (c matrixClient) start(t *testing.T, k *fakekafka.Cluster, id string, opts ...fakekafka.ClientOption) *worker {
+	w := c.launch(t, k, memberSpec{id, k.Name("billing"), k.Name("orders"), opts})
+	w.close = sync.OnceValue(w.close)
+	t.Cleanup(func() {
+		if err := w.close(); t.Failed() {
+			t.Logf("%s got the errors %q, and %v from Close", id, w.errors(), err)
+		}
+	})
+	return w
+}
+
+func goMatrixClients() []matrixClient {
+	return []matrixClient{
+		{name: "franz-go range", launch: launchFranz(kgo.Balancers(kgo.RangeBalancer())), isRange: true},
+		{name: "franz-go cooperative-sticky", launch: launchFranz()},
+		{name: "franz-go KIP-848", launch: launchFranz(kgo.ServerSideBalancer())},
+		{name: "sarama", launch: launchSarama, isRange: true},
+		{name: "kafka-go", launch: launchKafkaGo, isRange: true},
+	}
+}
+
+// repeatUntilClosed calls step until the worker is closed, and then calls stop.
+func (w *worker) repeatUntilClosed(step func(context.Context) error, stop func() error) *worker {
+	ctx, cancel := context.WithCancel(context.Background())
+	var running sync.WaitGroup
+	running.Go(func() {
+		for ctx.Err() == nil {
+			if err := step(ctx); err != nil && ctx.Err() == nil {
+				w.reportError(err)
+			}
+		}
+	})
+	w.close = func() error {
+		cancel()
+		running.Wait()
+		return stop()
+	}
+	return w
+}
+
+func launchFranz(strategy ...kgo.Opt) func(*testing.T, fakekafka.Target, memberSpec) *worker {
+	return func(t *testing.T, target fakekafka.Target, m memberSpec) *worker {
+		opts := append(kgotest.Opts(target, m.id, m.opts...), kgo.ConsumerGroup(m.group), kgo.ConsumeTopics(m.topic), kgo.DisableAutoCommit())
+		cl, err := kgo.NewClient(append(opts, strategy...)...)
+		require.NoError(t, err)
+		return newWorker().repeatUntilClosed(func(ctx context.Context) error {
+			fetches := cl.PollFetches(ctx)
+			if fetches.NumRecords() > 0 {
+				return cl.CommitUncommittedOffsets(ctx)
+			}
+			return fetches.Err()
+		}, func() error { cl.Close(); return nil })
+	}
+}
+
+func launchSarama(t *testing.T, target fakekafka.Target, m memberSpec) *worker {
+	config := sarama.NewConfig()
+	config.Consumer.Offsets.Initial = sarama.OffsetOldest
+	group, err := sarama.NewConsumerGroup(saramatest.Configure(target, m.id, config, m.opts...), m.group, config)
+	require.NoError(t, err)
+	w := newWorker()
+	return w.repeatUntilClosed(func(ctx context.Context) error {
+		return group.Consume(ctx, []string{m.topic}, watchingHandler{w, m.topic})
+	}, group.Close)
+}
+
+func launchKafkaGo(_ *testing.T, target fakekafka.Target, m memberSpec) *worker {
+	config := kafkago.ReaderConfig{GroupID: m.group, Topic: m.topic}
+	if len(m.opts) == 0 {
+		config.JoinGroupBackoff = 100 * time.Millisecond // a removed reader would wait 5 s
+	}
+	kafkagotest.ConfigureReader(target, m.id, &config, m.opts...)
+	r := kafkago.NewReader(config)
+	return newWorker().repeatUntilClosed(func(ctx context.Context) error {
+		_, err := r.ReadMessage(ctx)
+		return err
+	}, r.Close)
+}
+
+// javaMatrixClients returns clients whose members all run in one JVM.
+func javaMatrixClients(j *jvm) []matrixClient {
+	var started atomic.Int64
+	launch := func(app map[string]string) func(*testing.T, fakekafka.Target, memberSpec) *worker {
+		return func(t *testing.T, target fakekafka.Target, m memberSpec) *worker {
+			config := target.ClientConfig(m.id, m.opts...)
+			var settings []string
+			for key, value := range config.Java(app) {
+				settings = append(settings, key+"="+value)
+			}
+			// Java commits even if nothing has changed, which at a short interval floods the timeline.
+			settings = append(settings, "auto.commit.interval.ms=500")
+			member, err := j.start(fmt.Sprint("java-", started.Add(1)), config.Addrs[0], m.group, m.topic, settings...)
+			require.NoError(t, err)
+			closeConsumer := member.close
+			member.close = func() error {
+				err := closeConsumer()
+				member.change(func() {
+					if member.failed != "" {
+						err = errors.New(member.failed)
+					}
+				})
+				return err
+			}
+			return member.worker
+		}
+	}
+	strategy := func(class string) map[string]string {
+		return map[string]string{"partition.assignment.strategy": "org.apache.kafka.clients.consumer." + class}
+	}
+	return []matrixClient{
+		{name: "Java range", launch: launch(strategy("RangeAssignor")), isRange: true},
+		{name: "Java cooperative-sticky", launch: launch(strategy("CooperativeStickyAssignor"))},
+		{name: "Java KIP-848", launch: launch(map[string]string{"group.protocol": "consumer"})},
+	}
+}
