@@ -10,8 +10,8 @@
 //   - Write records: [Cluster.Topic], [TopicHandle.Produce], [KV], [V].
 //   - Check records: [TopicHandle.AwaitRecords], [InOrder], [AnyOrder], [JSONSubset],
 //     [Cluster.AwaitIdle], [TopicHandle.RequireNoMore].
-//   - Wait for consumers: [Cluster.Group], [Group.AwaitStable], [Group.AwaitFetching],
-//     [Group.AwaitLag], [Group.AwaitOwner].
+//   - Wait for consumers: [Cluster.Group], [Group.Lockstep], [Group.AwaitStable],
+//     [Group.AwaitFetching], [Group.AwaitLag], [Group.AwaitOwner].
 //   - Check a whole run: [Group.RequireNothingSkipped], [Group.RequireSafeCommits].
 //   - Cause failures: [Cluster.On], [FaultRule.Times], [FaultRule.Fail], [Group.Member],
 //     [MemberHandle.Pause], [Cluster.FastForward].
@@ -38,9 +38,9 @@
 // # Wait
 //
 //	g := k.Group("billing")
-//	g.ExpectMembers(2)  // before the workers start: the first assignment waits for both
-//	g.AwaitStable(t, 2) // each member has its assignment
-//	g.AwaitFetching(t)  // new records will reach their owner
+//	g.Lockstep()        // before the workers start: they join only when the test waits for them
+//	g.AwaitStable(t, 2) // both enter, and get the same assignment in every run
+//	g.AwaitFetching(t)  // their callbacks have run, and new records will reach their owner
 //	g.AwaitLag(t, 0)    // everything is committed
 //
 // An Await call waits for an event, for at most [WaitLimit]. A Require call checks the current

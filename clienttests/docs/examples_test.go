@@ -62,6 +62,12 @@ var examples = []example{
 			want: `wanted orders-0 owned by standby; .* got: active owns it`}},
 	},
 	{
+		page: "rebalances.md", contains: "Lockstep", repeat: 5,
+		before:        func(f *fixture) { f.start(f.t, fakekafka.Topic("orders", 2)) },
+		onStartWorker: func(f *fixture, args []string) { f.worker(args[0]) },
+		broken: []breakage{{name: "no eviction", replace: `g.Member("worker-1").Evict()`, want: `wanted a stable group of 1 member`}},
+	},
+	{
 		page: "asserting.md", contains: "RequireSafeCommits",
 		before: func(f *fixture) { f.billing(4, "worker-1", "worker-2") },
 		broken: []breakage{
