@@ -71,6 +71,21 @@ func TestLockstepAdmitsTogetherInOrderOfClientID(t *testing.T) {
 	})
 }
 
+func TestLockstepOrdersRandomIDsUnderKafkaTimings(t *testing.T) {
+	t.Parallel()
+	for range 10 {
+		fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
+			g := k.Group("g")
+			g.Lockstep()
+			for _, id := range []string{"c", "a", "b"} {
+				k.Join("g", fk.Member{ClientID: id, Topics: []string{"o"}, Protocol: fk.Consumer, Assignors: []string{"range"}})
+			}
+			g.AwaitStable(t, 3)
+			g.RequireAssignment(t, fk.Assignment{"a": {"o": {0}}, "b": {"o": {1}}, "c": {"o": {2}}})
+		}, fk.Topic("o", 3), fk.KafkaTimings())
+	}
+}
+
 func TestLockstepKeepsRemovedMembersOut(t *testing.T) {
 	inLockstep(t, func(t *testing.T, g lockstepGroup) {
 		g.join("a", "b")

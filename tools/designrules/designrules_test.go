@@ -21,7 +21,7 @@ const module = "github.com/fakekafka/fakekafka"
 
 // rulePackages decide by their arguments alone: the time, the randomness and
 // the topics are handed in. That makes a replay equal to the live run.
-var rulePackages = []string{"partitionlog", "fetchsession", "groups", "assignors", "transactions", "sharepartition", "internal/kafka/clientprofile", "internal/evidence/ownership", "internal/timerheap", "internal/kafka/topicregex"}
+var rulePackages = []string{"partitionlog", "fetchsession", "groups", "assignors", "transactions", "sharepartition", "internal/kafka/clientprofile", "internal/evidence/ownership", "internal/timerheap", "internal/kafka/topicregex", "internal/lockstep"}
 
 // bannedImports have no place in a rule package.
 var bannedImports = map[string]string{
@@ -145,6 +145,7 @@ var mayImport = map[string][]string{
 	// The components of a broker. Each imports only those listed before it, and none the root.
 	"internal/broker/eventloop":    {"internal/timerheap", "partitionlog"},
 	"internal/kafka/clientprofile": {},
+	"internal/lockstep":            {},
 	"internal/broker/fetchcap":     {},
 	"internal/broker/protocol":     {"groups", "internal/kafka/wire"},
 	"internal/broker/journal":      {"groups", "internal/broker/eventloop", "internal/broker/protocol", "internal/text/display", "internal/kafka/wire"},
@@ -153,7 +154,7 @@ var mayImport = map[string][]string{
 	"internal/broker/security":     {"internal/security/authn", "internal/broker/eventloop", "internal/broker/protocol", "internal/broker/transport", "internal/kafka/listener", "internal/security/sasl", "internal/kafka/wire"},
 	"internal/broker/authz":        {"groups", "internal/security/acl", "internal/broker/eventloop", "internal/broker/journal", "internal/broker/metadata", "internal/broker/protocol", "internal/broker/transport", "internal/text/display", "internal/kafka/wire", "partitionlog"},
 	"internal/broker/quota":        {"internal/broker/eventloop", "internal/broker/metadata", "internal/broker/protocol", "internal/broker/transport", "internal/kafka/wire"},
-	"internal/broker/coordinator":  {"assignors", "groups", "internal/broker/eventloop", "internal/broker/journal", "internal/broker/metadata", "internal/broker/protocol", "internal/broker/transport", "internal/kafka/clientprofile", "internal/kafka/config", "internal/text/display", "internal/kafka/javatext", "internal/evidence/ledger", "internal/evidence/ownership", "internal/kafka/wire", "partitionlog", "transactions"},
+	"internal/broker/coordinator":  {"assignors", "groups", "internal/lockstep", "internal/broker/eventloop", "internal/broker/journal", "internal/broker/metadata", "internal/broker/protocol", "internal/broker/transport", "internal/kafka/clientprofile", "internal/kafka/config", "internal/text/display", "internal/kafka/javatext", "internal/evidence/ledger", "internal/evidence/ownership", "internal/kafka/wire", "partitionlog", "transactions"},
 	"internal/broker/dataplane":    {"fetchsession", "groups", "internal/broker/eventloop", "internal/broker/fetchcap", "internal/broker/journal", "internal/broker/metadata", "internal/broker/protocol", "internal/broker/transport", "internal/kafka/clientprofile", "internal/evidence/ledger", "internal/kafka/wire", "partitionlog", "transactions"},
 	"internal/broker/share":        {"groups", "internal/broker/coordinator", "internal/broker/eventloop", "internal/broker/fetchcap", "internal/broker/journal", "internal/broker/metadata", "internal/broker/protocol", "internal/broker/transport", "internal/kafka/config", "internal/evidence/ledger", "internal/kafka/records", "internal/text/textfmt", "internal/kafka/wire", "partitionlog", "sharepartition"},
 	"internal/broker/admin":        {"internal/broker/eventloop", "internal/broker/journal", "internal/broker/metadata", "internal/broker/protocol", "internal/broker/quota", "internal/broker/transport", "internal/kafka/config", "internal/kafka/release", "internal/kafka/wire"},

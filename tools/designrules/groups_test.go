@@ -22,7 +22,7 @@ var groupsImports = map[string]struct{ siblings, others string }{
 	"subscription": {"", "assignors internal/kafka/javatext internal/kafka/records"},
 	"effects":      {"model", "internal/kafka/errcode internal/timerheap"},
 	"membership":   {"effects model", "internal/kafka/errcode internal/kafka/records"},
-	"shortcut":     {"effects model", "assignors internal/kafka/clientprofile"},
+	"shortcut":     {"effects model", "assignors internal/kafka/clientprofile internal/lockstep"},
 	"directory":    {"javaorder model offsetstore", "assignors"},
 	"control":      {"directory effects model names", ""},
 	"offsets":      {"directory effects model names offsetstore response", "assignors internal/kafka/errcode internal/kafka/records"},

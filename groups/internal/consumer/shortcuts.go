@@ -72,10 +72,11 @@ func (g *Group) assignsEarly() bool { return g.shortcuts.AssignWithoutHeartbeat 
 
 // makeRepeatable returns an order of members that does not depend on their random IDs, and an
 // assignor that keeps it. Static members come first, by instance ID. The others follow by client ID
-// and arrival. If the shortcut does not apply, it returns nil and the given assignor.
+// and arrival. If neither the shortcut nor lockstep applies, it returns nil and the given assignor.
 func (g *Group) makeRepeatable(a assignors.ServerAssignor) ([]*member, assignors.ServerAssignor) {
 	hasRandomID := func(id string) bool { return g.members[id].client.HasRandomID() }
-	if !g.shortcuts.RepeatableAssignments || !slices.ContainsFunc(g.order, hasRandomID) {
+	applies := g.shortcuts.RepeatableAssignments && slices.ContainsFunc(g.order, hasRandomID)
+	if !applies && !shortcut.InLockstep(&g.ctx.Config, g.id) {
 		return nil, a
 	}
 	members := make([]*member, len(g.order))

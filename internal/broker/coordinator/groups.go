@@ -104,7 +104,7 @@ func (co *Groups) readConfig() groups.Config {
 			}
 		}
 	}
-	cfg.GroupConfig = co.Meta.Configs.GroupSetting
+	cfg.GroupConfig = co.groupConfig
 	for _, a := range o.Assignors {
 		cfg.Assignors = append(cfg.Assignors, guardAssignor(co.Env, a))
 	}

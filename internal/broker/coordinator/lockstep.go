@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/lockstep"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
@@ -80,6 +81,14 @@ func (co *Groups) CheckLockstep(group string) error {
 
 // InLockstep reports whether a group is in lockstep. It runs on the loop.
 func (co *Groups) InLockstep(group string) bool { return co.gates[group] != nil }
+
+// groupConfig implements groups.Config.GroupConfig.
+func (co *Groups) groupConfig(group, name string) (string, bool) {
+	if name == lockstep.Config {
+		return "", co.InLockstep(group)
+	}
+	return co.Meta.Configs.GroupSetting(group, name)
+}
 
 // EndLockstep opens the gates of all groups whose IDs have a prefix.
 func (co *Groups) EndLockstep(prefix string) {
