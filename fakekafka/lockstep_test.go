@@ -60,7 +60,9 @@ func TestLockstepAdmitsTogetherInOrderOfClientID(t *testing.T) {
 	inLockstep(t, func(t *testing.T, g lockstepGroup) {
 		g.join("c", "a")
 		time.Sleep(time.Hour)
-		require.Contains(t, unmet(t, stableWith(g.Group, 3)), "lockstep keeps a, c out of group g; to admit 2 clients, call AwaitStable(t, 2)")
+		text := unmet(t, stableWith(g.Group, 3))
+		require.Contains(t, text, "lockstep admits the 3 missing members together, and only 2 asked to join")
+		require.Contains(t, text, "lockstep keeps a, c out of group g; to admit 2 clients, call AwaitStable(t, 2)")
 		require.Empty(t, g.State().Members)
 
 		g.join("b")

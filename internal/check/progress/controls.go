@@ -68,6 +68,18 @@ func (c *Checker) newcomers(id string) (all []string) {
 	return all
 }
 
+// tooFewToAdmit returns a line for a group in lockstep that has room for more clients than wait.
+func (c *Checker) tooFewToAdmit(id string, room int) string {
+	if c.broker == nil {
+		return ""
+	}
+	waiting := len(c.broker.Groups.WaitingToJoin(id))
+	if waiting == 0 || waiting >= room {
+		return ""
+	}
+	return fmt.Sprintf("\n    lockstep admits the %d missing members together, and only %d asked to join", room, waiting)
+}
+
 // starting returns the supervised processes that are starting, except those that lockstep keeps out.
 func (c *Checker) starting() []process.Starting {
 	return slices.DeleteFunc(c.broker.Processes.Starting(), func(p process.Starting) bool {

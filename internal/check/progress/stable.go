@@ -35,6 +35,9 @@ func (c *Checker) Stable(id string, n int) (ok bool, saw string) {
 	if newcomers := c.newcomers(id); ok && len(newcomers) > 0 {
 		return false, "that many, but more clients want to be members:" + textfmt.Lines(textfmt.Few(newcomers, "clients"))
 	}
+	if !ok {
+		saw += c.tooFewToAdmit(id, n-len(g.Members))
+	}
 	return ok, saw
 }
 
