@@ -125,10 +125,37 @@ func TestReplacementPrecedesAnEvictedMember(t *testing.T) {
 			g.AwaitStable(t, 0)
 			time.Sleep(2 * time.Second) // w1 asks to return
 			k.On(fakekafka.FindCoordinator).From("w2").Times(1).Delay(100 * time.Millisecond)
-			c.start(t, k, "w2")
+			replacement := c.start(t, k, "w2")
 			g.AwaitStable(t, 1)
 			g.RequireOwner(t, "orders", 0, "w2")
+
+			g.AwaitStable(t, 1)
+			time.Sleep(2 * time.Second)
+			require.NoError(t, replacement.close())
+			k.On(fakekafka.FindCoordinator).From("w3").Times(1).Delay(100 * time.Millisecond)
+			c.start(t, k, "w3")
+			g.AwaitStable(t, 1)
+			g.RequireOwner(t, "orders", 0, "w3")
 		}, fakekafka.Topic("orders", 1))
+	})
+}
+
+func TestEvictedMembersReturnInOrderOfClientID(t *testing.T) {
+	t.Parallel()
+	eachClient(t, goMatrixClients(), func(t *testing.T, c matrixClient) {
+		fakekafka.Bubble(t, func(t *testing.T, k *fakekafka.Cluster) {
+			g := k.Group("billing")
+			g.Lockstep()
+			c.start(t, k, "w1")
+			c.start(t, k, "w2")
+			g.AwaitStable(t, 2)
+			g.AwaitFetching(t)
+			k.On(fakekafka.JoinGroup).From("w1").Times(1).Optional().Delay(2 * time.Second)
+			g.Member("w1").Evict()
+			g.Member("w2").Evict()
+			g.AwaitStable(t, 1)
+			g.RequireOwner(t, "orders", 0, "w1")
+		}, fakekafka.Topic("orders", 2))
 	})
 }
 

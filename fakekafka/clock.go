@@ -39,6 +39,10 @@ func (k *Cluster) Now() time.Time { return k.core.Backend.Now() }
 // is waiting for the member and d exceeds the rest of its session. It waits in wall-clock time, up
 // to the session timeout or WaitLimit. If the heartbeat is overdue by then, the member is silent too.
 //
+// A member whose connection the broker has closed, or that has closed it to rejoin, gets up to 6 s of
+// wall-clock time to reconnect before it expires. Members that went silent together expire in one step,
+// in order of client ID.
+//
 // A timer that waits for a live client (a rebalance, a revocation) is not passed until that client
 // responds; after WaitLimit the error names the client. A timer that ends after d causes no error.
 // In a synctest bubble, all goroutines run until they block before each step.

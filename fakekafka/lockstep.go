@@ -27,7 +27,7 @@ import (
 // fit, new clients precede those that were removed. A static member's replacement does not wait.
 // A leave or a removal starts a rebalance at once, so wait for the group after each.
 //
-// Lockstep lasts until the test ends, one of this package's assertions stops it, or
+// Lockstep lasts until the test ends, a failed wait or assertion on a group stops the test, or
 // [Cluster.ReleaseAll] is called. It is an error for a share or streams group, and in a search of
 // package explore. docs/rebalances.md describes what each client sees while it waits.
 func (g *Group) Lockstep() error {
@@ -67,6 +67,7 @@ func (g *Group) await(ctx context.Context, wanted string, check func() (ok bool,
 		return g.k.await(ctx, wanted, check)
 	}
 	co, c := g.k.embedded().Groups, g.k.progress()
+	co.PromptFenced(g.id)
 	var unsupported error
 	err := g.k.await(ctx, wanted, func() (bool, string) {
 		if unsupported = co.CheckLockstep(g.id); unsupported != nil {

@@ -113,6 +113,29 @@ func TestLockstepFailsAWaitThatLeavesANewClientOut(t *testing.T) {
 	})
 }
 
+func TestWaitingScriptedMemberCanLeave(t *testing.T) {
+	inLockstep(t, func(t *testing.T, g lockstepGroup) {
+		g.join("a")
+		g.AwaitStable(t, 1)
+		b := g.join("b")
+		require.Zero(t, b.Leave())
+		time.Sleep(time.Minute)
+		g.AwaitStable(t, 1)
+		g.k.AwaitIdle(t)
+		b.ComeBack()
+		g.AwaitStable(t, 2)
+	})
+}
+
+func TestLockstepAdmitsBothProtocolsTogether(t *testing.T) {
+	inLockstep(t, func(t *testing.T, g lockstepGroup) {
+		g.join("a")
+		g.protocol = fk.Classic + fk.Consumer - g.protocol
+		g.join("b")
+		g.AwaitStable(t, 2)
+	})
+}
+
 func TestOnlyStableAndExpectMembersAdmit(t *testing.T) {
 	inLockstep(t, func(t *testing.T, g lockstepGroup) {
 		g.join("a")
@@ -342,6 +365,10 @@ func TestFailureNamesARace(t *testing.T) {
 			g.Member("a").Resume()
 			m.epoch = 0
 			m.beat(nil)
+		}},
+		"a share group": {play: func(t *testing.T, k *fk.Cluster, _ *fk.Group) {
+			joinByHand(t, k, "share", "a")
+			joinByHand(t, k, "share", "b")
 		}},
 		"scripted members": {play: func(t *testing.T, k *fk.Cluster, g *fk.Group) {
 			lockstepGroup{g, k, fk.Consumer}.join("a", "b")

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	fk "github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/groups"
@@ -41,6 +42,18 @@ func TestWaitMakesAFencedScriptedMemberHeartbeat(t *testing.T) {
 	})
 }
 
+func TestWaitPromptsAFencedScriptedMemberOnce(t *testing.T) {
+	fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
+		g := lockstepGroup{k.Group("g"), k, fk.Classic}
+		g.join("a")
+		g.AwaitStable(t, 1)
+		swallowed := k.On(fk.Heartbeat).Reply(func(*fk.Call) kmsg.Response { return &kmsg.HeartbeatResponse{} })
+		g.Member("a").Fence()
+		g.AwaitStable(t, 1)
+		require.EqualValues(t, 1, swallowed.Count())
+	}, fk.Topic("o", 1))
+}
+
 func TestIdleWaitsForAnEvictedClient(t *testing.T) {
 	fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
 		joinByHand(t, k, "consumer", "m")
@@ -62,8 +75,29 @@ func TestFastForwardKeepsAMemberThatReconnects(t *testing.T) {
 func TestFastForwardExpiresAMemberThatDoesNotReconnect(t *testing.T) {
 	inEveryProtocol(t, func(t *testing.T, k *fk.Cluster, m *handMember) {
 		k.DropConnections("m")
-		requireSkip(t, k, time.Minute, 10*time.Second, 0) // the default WaitLimit
+		requireSkip(t, k, time.Second, 0, 1) // its session is not at risk
+		requireSkip(t, k, time.Minute, 6*time.Second, 0)
 	})
+}
+
+func TestShortWaitLimitEndsTheWaitForAReconnect(t *testing.T) {
+	inEveryProtocol(t, func(t *testing.T, k *fk.Cluster, m *handMember) {
+		k.DropConnections("m")
+		requireSkip(t, k, time.Minute, time.Millisecond, 0)
+	}, fk.WaitLimit(time.Millisecond))
+}
+
+func TestFastForwardDoesNotRenewSilentMembers(t *testing.T) {
+	fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
+		survivor := joinByHand(t, k, "consumer", "survivor")
+		for _, id := range []string{"a", "b"} {
+			joinByHand(t, k, "consumer", id)
+			k.Group("g").Member(id).Pause()
+		}
+		time.Sleep(2 * time.Second)
+		survivor.beat(nil)
+		requireSkip(t, k, 44*time.Second, 0, 1)
+	}, fk.Topic("o", 1))
 }
 
 func TestFastForwardDoesNotWaitForAClosedClient(t *testing.T) {

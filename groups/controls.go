@@ -60,11 +60,15 @@ func (s *Shard) control(now time.Time, id string, do func(directory.Group) error
 	return s.endStep(), err
 }
 
-// Touch renews a member's session as a heartbeat would. It ignores an unknown member.
+// Touch renews a member's session as a heartbeat at now would, even if that is before the shard's
+// last step. It ignores an unknown member.
 func (s *Shard) Touch(now time.Time, id, memberID string) {
 	s.ctx.BeginStep(now)
 	if g := s.groups.Group(id); g != nil && s.ctx.Phase == effects.Active {
+		latest := s.ctx.Now
+		s.ctx.Now = now
 		g.Touch(memberID)
+		s.ctx.Now = latest
 	}
 }
 

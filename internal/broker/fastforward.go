@@ -14,10 +14,11 @@ import (
 // FastForward moves the broker's time ahead by d. Timers fire one at a time in order of deadline,
 // and the effects of each on the loop are complete before the next fires.
 //
-// A member whose client is connected or reconnecting, and not paused, counts as heartbeating, unless
-// AwaitOverdue waits for its heartbeat in vain. A timer that waits for such a client (rebalance,
-// revocation) is not passed until the client responds. limit bounds each wait, in wall-clock time. If
-// quiesce is not nil, it is called before and after each step to wait until all goroutines are blocked.
+// A member whose client is connected and not paused counts as heartbeating, unless AwaitOverdue
+// waits for its heartbeat in vain. A timer that waits for such a client (rebalance, revocation) is
+// not passed until the client responds, and neither is the session of one that is reconnecting. limit
+// bounds each wait, in wall-clock time. If quiesce is not nil, it is called before and after each
+// step to wait until all goroutines are blocked.
 func (c *Cluster) FastForward(d, limit time.Duration, quiesce func()) error {
 	if d < 0 {
 		return errors.New("time cannot move backwards: must be at least 0")
@@ -26,7 +27,6 @@ func (c *Cluster) FastForward(d, limit time.Duration, quiesce func()) error {
 		quiesce()
 	}
 	c.Servers.DrainBeforeSkip()
-	c.Loop.Do(c.Groups.CloseAbandonedConns) // so that AwaitOverdue sees who is reconnecting
 	// The wait for heartbeats is part of d. Otherwise the call would pass timers that end after d.
 	var waited time.Duration
 	if began := time.Now(); c.Groups.AwaitOverdue(d, limit, c.Servers.DrainBeforeSkip) {
@@ -58,7 +58,7 @@ func (c *Cluster) FastForward(d, limit time.Duration, quiesce func()) error {
 			quiesce()
 		}
 		if blocked != nil {
-			err := c.Groups.AwaitClients(blocked.timer, blocked.limit, c.Servers.DrainBeforeSkip)
+			err := c.Groups.AwaitClients(blocked.timer, blocked.limit, blocked.required, c.Servers.DrainBeforeSkip)
 			if err != nil && blocked.required {
 				return err
 			}

@@ -9,7 +9,7 @@ import (
 	"github.com/fakekafka/fakekafka/groups"
 )
 
-// overdue is a member whose next heartbeat must arrive before time is skipped.
+// overdue is a connected member whose next heartbeat must arrive before time is skipped.
 type overdue struct {
 	pace      *heartbeatPace
 	responded time.Time // pace.responded when it was found
@@ -19,9 +19,9 @@ type overdue struct {
 
 // AwaitOverdue waits in wall-clock time for the heartbeats that are overdue, each for at most its
 // session timeout or limit. It also waits for a member that delays a rebalance and whose session
-// would end within skip, because that member may have just sent its last heartbeat, and for one that
-// is reconnecting. Members that send none expire when their sessions end. drain lets the
-// brokers process the requests that are already written. AwaitOverdue reports whether it had to wait.
+// would end within skip, because that member may have just sent its last heartbeat. Members that
+// send none no longer count as heartbeating while time is skipped. drain lets the brokers process
+// the requests that are already written. AwaitOverdue reports whether it had to wait.
 func (co *Groups) AwaitOverdue(skip, limit time.Duration, drain func()) (waited bool) {
 	var late map[memberKey]overdue
 	co.Loop.Do(func() { late = co.findOverdue(skip) })
@@ -75,8 +75,7 @@ func (co *Groups) findOverdue(skip time.Duration) map[memberKey]overdue {
 		for _, m := range s.Members {
 			k := memberKey{of.group, m.ID}
 			at, ok := co.overdueAt(k, m)
-			mayHaveStopped := now.After(at) || co.reconnecting(k) || delaysRebalance(s, m) && !m.SessionDeadline.After(target)
-			if ok && mayHaveStopped && !co.requestWaits(k) {
+			if ok && (now.After(at) || delaysRebalance(s, m) && !m.SessionDeadline.After(target)) && !co.requestWaits(k) {
 				p := co.paces[k]
 				late[k] = overdue{p, p.responded, at.Add(stallAllowance), m.SessionDeadline.Sub(m.LastHeartbeat)}
 			}
@@ -91,9 +90,6 @@ func (co *Groups) overdueAt(k memberKey, m groups.MemberState) (at time.Time, ok
 	p := co.paces[k]
 	if p == nil || !co.awaitsHeartbeat(k) || m.SessionDeadline.IsZero() || m.ParkedIn != "" {
 		return at, false
-	}
-	if co.reconnecting(k) {
-		return p.responded, true
 	}
 	return p.overdueAt(m.SessionDeadline.Sub(m.LastHeartbeat), co.clients[k].(*connClient).conn.Blocked.Ended()), true
 }
@@ -122,10 +118,10 @@ func delaysRebalance(s groups.State, m groups.MemberState) bool {
 }
 
 // awaitsHeartbeat reports whether a member counts as heartbeating and could send a heartbeat now.
-// It could not while a hold blocks its connection. One that is reconnecting could. It runs on the loop.
+// It could not while a hold blocks its connection. It runs on the loop.
 func (co *Groups) awaitsHeartbeat(k memberKey) bool {
 	client, connected := co.clients[k].(*connClient)
-	return connected && client.Acts() && co.isHeartbeating(k.group, k.member) || co.reconnecting(k)
+	return connected && client.Acts() && co.isHeartbeating(k.group, k.member)
 }
 
 // requestWaits reports whether the coordinator has yet to respond to a member. It runs on the loop.

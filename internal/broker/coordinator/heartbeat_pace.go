@@ -4,6 +4,8 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 )
 
 const (
@@ -29,8 +31,8 @@ type heartbeatPace struct {
 	// it.
 	stopped bool
 
-	rejected  bool // the last response was an error, such as REBALANCE_IN_PROGRESS
-	displaced bool // the coordinator has moved since the last response
+	rebalancing bool      // the last heartbeat or SyncGroup got REBALANCE_IN_PROGRESS
+	displaced   time.Time // when the coordinator moved, if it has since the last response
 }
 
 // heartbeat records an arrival. A gap does not count if the test blocked the connection during it.
@@ -112,33 +114,27 @@ func (co *Groups) paceResponse(w *waitingRequest, resp kmsg.Response) {
 		p = &heartbeatPace{}
 	}
 	var millis int32
-	var code int16
-	commit := false
 	switch resp := resp.(type) {
 	case *kmsg.ConsumerGroupHeartbeatResponse:
-		millis, code = resp.HeartbeatIntervalMillis, resp.ErrorCode
+		millis = resp.HeartbeatIntervalMillis
 	case *kmsg.ShareGroupHeartbeatResponse:
-		millis, code = resp.HeartbeatIntervalMillis, resp.ErrorCode
+		millis = resp.HeartbeatIntervalMillis
 	case *kmsg.StreamsGroupHeartbeatResponse:
-		millis, code = resp.HeartbeatIntervalMillis, resp.ErrorCode
-	case *kmsg.HeartbeatResponse:
-		p.dictated, code = 0, resp.ErrorCode
-	case *kmsg.SyncGroupResponse:
-		p.dictated, code = 0, resp.ErrorCode
+		millis = resp.HeartbeatIntervalMillis
 	case *kmsg.OffsetCommitResponse:
 		if p.dictated > 0 { // a commit renews only a classic session
 			return
 		}
-		commit = true
+	case *kmsg.HeartbeatResponse:
+		p.dictated, p.rebalancing = 0, wire.Code(resp.ErrorCode) == wire.RebalanceInProgress
+	case *kmsg.SyncGroupResponse:
+		p.dictated, p.rebalancing = 0, wire.Code(resp.ErrorCode) == wire.RebalanceInProgress
 	default:
-		p.dictated = 0
+		p.dictated, p.rebalancing = 0, false
 	}
 	if millis > 0 {
 		p.dictated = time.Duration(millis) * time.Millisecond
 	}
-	p.responded, p.stopped = time.Now(), false
-	if !commit { // a member commits between the heartbeat that ends its generation and its next join
-		p.rejected, p.displaced = code != 0, false
-	}
+	p.responded, p.stopped, p.displaced = time.Now(), false, time.Time{}
 	co.paces[k] = p
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 	"github.com/fakekafka/fakekafka/internal/lockstep"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 )
@@ -22,8 +23,8 @@ type gate struct {
 
 	waits    []int // the sizes that the waits in progress ask for
 	expected int   // the size that ExpectMembers asks for until the next admission, or 0
-	// asked is the latest size that the test asked for since the last admission, and askedAt is
-	// when it first did. A test that polls with short waits does not restart that time.
+	// asked is the latest size that the test asked for since the last wait passed, and askedAt
+	// is when it first did. A test that polls with short waits does not restart that time.
 	asked   int
 	askedAt time.Time
 
@@ -106,7 +107,7 @@ func (co *Groups) EndLockstep(prefix string) {
 // replaces an ExpectMembers. For other groups it does nothing.
 func (co *Groups) Admit(group string, n int) (end func()) {
 	var g *gate
-	co.Loop.Inspect(func() { // unlike Do, it works in an assignor's callback
+	co.Loop.Do(func() {
 		if g = co.gates[group]; g != nil {
 			g.waits, g.expected = append(g.waits, n), 0
 			g.ask(n)
@@ -116,7 +117,7 @@ func (co *Groups) Admit(group string, n int) (end func()) {
 		return func() {}
 	}
 	return func() {
-		co.Loop.Inspect(func() {
+		co.Loop.Do(func() {
 			i := slices.Index(g.waits, n)
 			g.waits = slices.Delete(g.waits, i, i+1)
 		})
@@ -147,4 +148,19 @@ func (co *Groups) LockstepGroups() []string { return sorted.Keys(co.gates) }
 func (co *Groups) KeepsOut(group string, client MemberClient) bool {
 	g := co.gates[group]
 	return g != nil && candidateOf(g.candidates, client) != nil
+}
+
+// Withdraw forgets a client that lockstep keeps out of a group, and reports whether it did. It runs
+// on the loop.
+func (co *Groups) Withdraw(group string, client MemberClient) bool {
+	g := co.gates[group]
+	if !co.KeepsOut(group, client) {
+		return false
+	}
+	c := candidateOf(g.candidates, client)
+	g.candidates = slices.DeleteFunc(g.candidates, func(other *candidate) bool { return other == c })
+	if c.join != nil {
+		c.reject(wire.NotCoordinator)
+	}
+	return true
 }

@@ -67,7 +67,7 @@ func (g *gate) wakeAt(at time.Time, wake func()) {
 
 // eligible returns the candidates that are not paused: new ones first, and each kind by client ID.
 func (g *gate) eligible() []*candidate {
-	list := slices.DeleteFunc(slices.Clone(g.candidates), func(c *candidate) bool { return !c.client.Alive() })
+	list := slices.DeleteFunc(slices.Clone(g.candidates), (*candidate).isBlocked)
 	sorted.Stable(list, func(a, b *candidate) int {
 		switch {
 		case a.returns == b.returns:
@@ -80,7 +80,16 @@ func (g *gate) eligible() []*candidate {
 	return list
 }
 
-func byClientID(a, b *candidate) int { return cmp.Compare(a.client.ClientID(), b.client.ClientID()) }
+// byClientID also orders the clients of a supervised process, which all have its name.
+func byClientID(a, b *candidate) int {
+	order := cmp.Compare(a.client.ClientID(), b.client.ClientID())
+	x, _ := a.client.(*connClient)
+	y, _ := b.client.(*connClient)
+	if order != 0 || x == nil || y == nil {
+		return order
+	}
+	return cmp.Compare(x.within, y.within)
+}
 
 func allJoining(list []*candidate) bool {
 	return !slices.ContainsFunc(list, func(c *candidate) bool { return c.join == nil })
@@ -102,7 +111,7 @@ func (co *Groups) tryAdmit(g *gate, sh *shard, now time.Time) (held []*candidate
 		// the same time.
 		return slices.DeleteFunc(chosen, func(c *candidate) bool { return !c.hasLongHold() }), next
 	}
-	if end := g.askedAt.Add(newcomerGrace); chosen[room-1].returns && !chosen[room-1].isScripted() && now.Before(end) {
+	if end := co.precededUntil(g, chosen[room-1]); now.Before(end) {
 		return chosen, end
 	}
 	if !allJoining(chosen) {
@@ -110,6 +119,23 @@ func (co *Groups) tryAdmit(g *gate, sh *shard, now time.Time) (held []*candidate
 	}
 	co.admit(g, sh, chosen, now)
 	return nil, next
+}
+
+// precededUntil returns until when a client may still arrive that goes before a returning candidate:
+// a new one, or a removed one with an earlier ID.
+func (co *Groups) precededUntil(g *gate, c *candidate) (end time.Time) {
+	t := co.turnovers[g.group]
+	if !c.returns || c.isScripted() || t == nil {
+		return end
+	}
+	end = g.askedAt.Add(newcomerGrace)
+	for _, r := range t.removed {
+		arrived := slices.ContainsFunc(g.candidates, func(other *candidate) bool { return other.client.ClientID() == r.client.ClientID() })
+		if r.Client < c.client.ClientID() && !arrived && r.mayReturn() {
+			end = later(end, r.wall.Add(retryLimit))
+		}
+	}
+	return end
 }
 
 func (c *candidate) hasLongHold() bool {
@@ -153,6 +179,8 @@ func (co *Groups) enter(g *gate, sh *shard) {
 	now := co.Clock.Now()
 	s, _ := sh.State(g.group)
 	co.apply(now, sh, sh.ExpectMembers(now, g.group, len(s.Members)+len(joining), secondJoinLimit))
+	// A classic group cannot be converted before its members have an assignment, so KIP-848 goes first.
+	sorted.Stable(joining, func(a, b *candidate) int { return cmp.Compare(b.join.body.Key(), a.join.body.Key()) })
 	for _, c := range joining {
 		co.dispatch(sh, c.join)
 	}

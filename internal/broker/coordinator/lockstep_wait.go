@@ -19,16 +19,15 @@ const (
 	shortHold = 300 * time.Millisecond
 	// longHold is how long any other join waits. Its client may count or report each retry.
 	longHold = 5 * time.Second
-	// retryLimit exceeds the longest default backoff between two joins, which is 5 s.
-	retryLimit = 6 * time.Second
 )
 
 // candidate is a client that has asked to join. The gate remembers it between its retries.
 type candidate struct {
-	client  MemberClient
-	returns bool            // it was a member, and did not ask to leave
-	join    *waitingRequest // nil between two retries
-	since   time.Time       // when join arrived or got its response
+	client   MemberClient
+	returns  bool            // it was a member, and did not ask to leave
+	join     *waitingRequest // nil between two retries
+	since    time.Time       // when join arrived or got its response
+	backsOff bool            // its join has ended a long hold, after which kafka-go disconnects
 }
 
 func candidateOf(list []*candidate, client MemberClient) *candidate {
@@ -48,13 +47,16 @@ func (co *Groups) keepOut(g *gate, sh *shard, w *waitingRequest) bool {
 		if !addsMember(sh, w.body) {
 			// A client that has given up sends a leaving heartbeat, and may stay connected.
 			if req, ok := w.body.(*kmsg.ConsumerGroupHeartbeatRequest); ok && req.MemberEpoch < 0 {
-				g.candidates = slices.DeleteFunc(g.candidates, func(c *candidate) bool { return c.client == w.sender })
+				co.Withdraw(g.group, w.sender)
 			}
 			return false
 		}
 		c = co.enlist(g, w.sender)
 	}
-	c.join, c.since = w, time.Now()
+	if c.join != nil { // only a scripted member can have two requests waiting
+		c.reject(wire.NotCoordinator)
+	}
+	c.join, c.since, c.backsOff = w, time.Now(), false
 	if w.deliver == nil {
 		w.likelyWaits = true // so that the shard sends no second update
 		w.updates <- requestUpdate{keptOut: true}
@@ -93,16 +95,24 @@ func (co *Groups) enlist(g *gate, client MemberClient) *candidate {
 	if c := candidateOf(g.candidates, client); c != nil {
 		return c
 	}
-	t := co.turnovers[g.group]
-	c := &candidate{client: client, returns: t != nil && t.removalOf(client.ClientID()) >= 0}
+	for _, c := range g.candidates {
+		if c.backsOff && !c.client.Alive() && c.client.ClientID() == client.ClientID() {
+			c.client = client
+			return c
+		}
+	}
+	c := &candidate{client: client}
+	if t := co.turnovers[g.group]; t != nil {
+		if i := t.removalOf(client.ClientID()); i >= 0 {
+			c.returns = true
+			t.removed[i].tell() // a rejected commit may have told it
+		}
+	}
 	g.candidates = append(g.candidates, c)
-	ev := groups.Event{
+	co.Journal.Add(groups.Event{
 		At: co.Clock.Now(), Group: g.group, Kind: groups.EventHeld, ClientID: client.ClientID(),
 		Cause: "its join waits, because the group is in lockstep",
-	}
-	if !co.Journal.Repeats(ev) { // some clients retry on a new connection
-		co.Journal.Add(ev)
-	}
+	})
 	return c
 }
 
@@ -136,7 +146,18 @@ func (c *candidate) isScripted() bool {
 // isGone reports whether a candidate's client has closed its connection or has stopped retrying.
 func (c *candidate) isGone(now time.Time) bool {
 	client, connected := c.client.(*connClient)
-	return connected && (!client.conn.IsOpen() || c.join == nil && now.Sub(c.since) >= retryLimit)
+	if !connected {
+		return false
+	}
+	return !client.conn.IsOpen() && !c.backsOff || c.join == nil && now.Sub(c.since) >= retryLimit
+}
+
+// isBlocked reports whether the test has paused a candidate, or holds its next join.
+func (c *candidate) isBlocked() bool {
+	if client, connected := c.client.(*connClient); connected && c.backsOff {
+		return client.paused() || client.crashed()
+	}
+	return !c.client.Alive()
 }
 
 // retryJoins responds to the joins that have waited long enough, and returns when it must run next.
@@ -155,6 +176,7 @@ func (g *gate) retryJoins(now time.Time, held []*candidate) (next time.Time) {
 				next = earlier(next, at)
 				continue
 			}
+			c.backsOff = c.hasLongHold()
 			c.reject(code)
 		}
 		next = earlier(next, c.since.Add(retryLimit))

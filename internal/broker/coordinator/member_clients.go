@@ -25,9 +25,8 @@ type MemberClient interface {
 	Acts() bool
 	// Automatic reports whether it decides by itself which requests it sends.
 	Automatic() bool
-	// ExpectHeartbeat reports whether a heartbeat will arrive without the test's help. A client that
-	// has no heartbeat interval sends one now.
-	ExpectHeartbeat() bool
+	// Prompt makes a client that has no heartbeat interval send a heartbeat.
+	Prompt()
 }
 
 // MemberPeer is implemented by every transport.Peer that is not a connection.
@@ -48,7 +47,7 @@ func (co *Groups) senderOf(r *transport.Request) MemberClient {
 	if *last == nil || (*last).client != r.ClientID || (*last).within != r.ClientInProcess() {
 		*last = &connClient{
 			conn: r.Peer.(*transport.Conn), client: r.ClientID, pauser: co.pauser,
-			within: r.ClientInProcess(), subject: r.Subject(),
+			within: r.ClientInProcess(), subject: r.Subject(), named: r.Session.Software != "",
 		}
 	}
 	return *last
@@ -63,6 +62,7 @@ type connClient struct {
 
 	within  string // see transport.Request.ClientInProcess
 	subject string // see transport.Request.Subject
+	named   bool   // it has sent a software name
 }
 
 func (s *connClient) ClientID() string { return s.client }
@@ -72,9 +72,9 @@ func (s *connClient) Alive() bool {
 	return s.conn.IsOpen() && !s.conn.Blocked.Heartbeat() && !s.paused()
 }
 
-func (s *connClient) Acts() bool            { return s.Alive() && s.conn.Blocked.Load() == 0 }
-func (s *connClient) Automatic() bool       { return true }
-func (s *connClient) ExpectHeartbeat() bool { return s.Acts() }
+func (s *connClient) Acts() bool      { return s.Alive() && s.conn.Blocked.Load() == 0 }
+func (s *connClient) Automatic() bool { return true }
+func (s *connClient) Prompt()         {}
 
 func (s *connClient) paused() bool {
 	return s.pauser.Paused(s.conn.FullName(s.client), s.conn.NodeID(), wire.Heartbeat)

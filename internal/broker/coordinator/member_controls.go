@@ -85,41 +85,42 @@ type Unaware struct {
 	Since time.Time
 }
 
+// PromptFenced makes the fenced scripted members of a group send a heartbeat, because they send no
+// periodic ones.
+func (co *Groups) PromptFenced(group string) {
+	co.Loop.Do(func() {
+		if len(co.fenced) == 0 {
+			return
+		}
+		s, _ := co.State(group)
+		for _, m := range s.Members {
+			if k := (memberKey{group, m.ID}); co.fenced[k] && co.clients[k] != nil {
+				co.clients[k].Prompt()
+			}
+		}
+	})
+}
+
 // Unaware returns the clients of a group that have yet to notice a control. It omits those that
 // the test has paused or holds. It includes removed members only in lockstep: otherwise they return
-// as soon as they notice, and the smaller group would never be stable. A scripted member sends no
-// periodic heartbeats, so Unaware makes a fenced one send the next. It runs on the loop.
+// as soon as they notice, and the smaller group would never be stable. It runs on the loop.
 func (co *Groups) Unaware(s groups.State) (all []Unaware) {
-	sh := co.shardNow(s.ID)
-	if sh == nil {
-		return nil
-	}
 	for _, m := range s.Members {
 		k := memberKey{s.ID, m.ID}
-		if co.fenced[k] && co.keepsSession(s.ID, m.ID) && (co.reconnecting(k) || co.clients[k].ExpectHeartbeat()) {
+		switch at := co.disconnectedAt(k); {
+		case !co.fenced[k] && at.IsZero() || !co.sendsNext(k):
+		case co.fenced[k]:
 			all = append(all, Unaware{Client: m.ClientID, Of: Fenced})
-		} else if since, ok := co.disconnectedSince(k); ok {
-			all = append(all, Unaware{m.ClientID, Disconnected, later(since, sh.loadedAt)})
+		default:
+			all = append(all, Unaware{m.ClientID, Disconnected, at})
 		}
 	}
 	if t := co.turnovers[s.ID]; t != nil && co.gates[s.ID] != nil {
 		for _, r := range t.removed {
-			if r.client != nil && r.client.Acts() {
+			if !r.told && r.client.Acts() {
 				all = append(all, Unaware{r.Client, Removed, r.wall})
 			}
 		}
 	}
 	return all
-}
-
-// disconnectedSince reports whether a member has yet to reach its coordinator after a control, and
-// when the broker closed its connection, if it did.
-func (co *Groups) disconnectedSince(k memberKey) (since time.Time, ok bool) {
-	client, _ := co.clients[k].(*connClient)
-	p := co.paces[k]
-	if client == nil || p == nil || !co.awaitsHeartbeat(k) {
-		return since, false
-	}
-	since = client.conn.DroppedAt()
-	return since, p.displaced || !since.IsZero()
 }

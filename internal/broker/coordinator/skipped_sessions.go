@@ -11,28 +11,53 @@ import (
 // This file decides which members survive skipped time although they have no connection, and when
 // the others expire. All functions run on the loop.
 
-// reconnecting reports whether a member's connection is closed and a healthy client would open
-// another. That is so if the broker has closed it, or if the client has closed it after an error:
-// kafka-go uses a new connection for each generation, and most clients do for a new coordinator.
+// retryLimit exceeds the longest default heartbeat interval or backoff of any client, which is 5 s.
+const retryLimit = 6 * time.Second
+
+// reconnecting reports whether a member's connection is closed and a healthy client would be about to
+// open another. That is so if the broker has closed it, if the coordinator has moved, or after the
+// start of a rebalance, because kafka-go uses a new connection for each generation.
 func (co *Groups) reconnecting(k memberKey) bool {
 	client, _ := co.clients[k].(*connClient)
 	p := co.paces[k]
 	if client == nil || p == nil || p.stopped || client.conn.IsOpen() || client.paused() || client.crashed() {
 		return false
 	}
-	return p.rejected || p.displaced || !client.conn.DroppedAt().IsZero()
+	since := co.disconnectedAt(k)
+	if p.rebalancing {
+		since = later(since, p.responded)
+	}
+	return time.Since(since) < retryLimit
 }
 
-// keepsSession reports whether skipped time renews a member's session.
-func (co *Groups) keepsSession(group, member string) bool {
-	return co.isHeartbeating(group, member) || co.reconnecting(memberKey{group, member})
+// disconnectedAt returns the wall-clock time from which a member could have found its coordinator
+// again, after the broker closed its connection or the coordinator moved. Otherwise it is zero.
+func (co *Groups) disconnectedAt(k memberKey) (at time.Time) {
+	client, _ := co.clients[k].(*connClient)
+	if p := co.paces[k]; client != nil && p != nil {
+		at = later(client.conn.DroppedAt(), p.displaced)
+	}
+	if sh := co.shardNow(k.group); sh != nil && !at.IsZero() {
+		at = later(at, sh.loadedAt) // the group may have had no coordinator for a long time
+	}
+	return at
+}
+
+// isLive reports whether a member is heartbeating or reconnecting.
+func (co *Groups) isLive(k memberKey) bool {
+	return co.isHeartbeating(k.group, k.member) || co.reconnecting(k)
+}
+
+// sendsNext reports whether a member's next request will arrive without the test's help.
+func (co *Groups) sendsNext(k memberKey) bool {
+	return co.isHeartbeating(k.group, k.member) && co.clients[k].Acts() || co.reconnecting(k)
 }
 
 // displaceMembers records that the live members of a shard must find another coordinator.
 func (co *Groups) displaceMembers(sh *shard) {
 	for k, p := range co.paces {
-		if sh.HasMember(k.group, k.member) && co.keepsSession(k.group, k.member) {
-			p.displaced = true
+		if sh.HasMember(k.group, k.member) && co.isLive(k) {
+			p.displaced = time.Now()
 		}
 	}
 }
@@ -47,7 +72,7 @@ const maxAlignedInterval = 5 * time.Second
 func (co *Groups) AlignSilentSessions() {
 	silent := map[string]int{}
 	for k := range co.clients {
-		if !co.keepsSession(k.group, k.member) {
+		if !co.isLive(k) {
 			silent[k.group]++
 		}
 	}
@@ -65,7 +90,7 @@ func (co *Groups) alignSessions(sh *shard, group string) {
 	for _, m := range s.Members {
 		// If time was skipped after a member's last heartbeat, the test has chosen its head start.
 		sinceLastSkip := !m.LastHeartbeat.Before(co.skippedTo)
-		if sinceLastSkip && !m.SessionDeadline.IsZero() && !co.keepsSession(group, m.ID) {
+		if sinceLastSkip && !m.SessionDeadline.IsZero() && !co.isLive(memberKey{group, m.ID}) {
 			silent, latest = append(silent, m), later(latest, m.LastHeartbeat)
 		}
 	}

@@ -33,7 +33,14 @@ func (co *Groups) TimeSkipped(now time.Time, d time.Duration) {
 	for _, p := range co.order {
 		sh := co.shards[p]
 		sh.ShiftWaits(d)
-		sh.TouchAll(now, co.keepsSession)
+		sh.TouchAll(now, co.isHeartbeating)
+		// A client can close its connection between the choice of the next timer and the skip.
+		renewed := map[groups.Timer]bool{} // Touch ignores a static member that has left
+		overtaken := func(t groups.Timer) bool { return !t.Deadline.After(now) && !renewed[t] && co.awaitsReconnect(t) }
+		for t, ok := sh.NextTimer(overtaken); ok; t, ok = sh.NextTimer(overtaken) {
+			renewed[t] = true
+			sh.Touch(now, t.Group, t.Member)
+		}
 	}
 }
 
@@ -60,15 +67,20 @@ func (co *Groups) nextTimer(want func(*shard, groups.Timer) bool) (sh *shard, t 
 	return sh, t, ok
 }
 
-// keptAlive reports whether a timer is the session of a member that skipped time renews.
+// keptAlive reports whether a timer is the session of a member that counts as heartbeating.
 func (co *Groups) keptAlive(t groups.Timer) bool {
-	return t.Kind == "session" && co.keepsSession(t.Group, t.Member)
+	return t.Kind == "session" && co.isHeartbeating(t.Group, t.Member)
+}
+
+// awaitsReconnect reports whether a timer is the session of a member that is reconnecting.
+func (co *Groups) awaitsReconnect(t groups.Timer) bool {
+	return t.Kind == "session" && co.reconnecting(memberKey{t.Group, t.Member})
 }
 
 // blocks reports whether time must not skip past a timer, because a live client can still send the
 // request that it waits for.
 func (co *Groups) blocks(t groups.Timer) bool {
-	return t.WaitsForClients && len(co.awaited(t)) > 0
+	return t.WaitsForClients && len(co.awaited(t)) > 0 || co.awaitsReconnect(t)
 }
 
 // awaited returns the live members whose requests a timer waits for.
@@ -79,8 +91,7 @@ func (co *Groups) awaited(t groups.Timer) []string {
 	}
 	var ids []string
 	for _, id := range sh.AwaitedBy(t) {
-		k := memberKey{t.Group, id}
-		if co.isHeartbeating(t.Group, id) && co.clients[k].Acts() || co.reconnecting(k) {
+		if co.sendsNext(memberKey{t.Group, id}) {
 			ids = append(ids, id)
 		}
 	}
@@ -89,8 +100,10 @@ func (co *Groups) awaited(t groups.Timer) []string {
 
 // AwaitClients waits, in real time, until a timer no longer blocks: the members that it waits for
 // have sent their requests, or none of them is live. A member that has stopped heartbeating by the
-// end of the wait is not live. drain is as for AwaitOverdue.
-func (co *Groups) AwaitClients(t groups.Timer, limit time.Duration, drain func()) error {
+// end of the wait is not live. Nor is one that has not reconnected, if final is set because the skip
+// passes the timer. drain is as for AwaitOverdue.
+func (co *Groups) AwaitClients(t groups.Timer, limit time.Duration, final bool, drain func()) error {
+	defer time.AfterFunc(retryLimit, co.Loop.Notify).Stop() // no event ends the time to reconnect
 	ctx, cancel := context.WithTimeout(context.Background(), limit)
 	defer cancel()
 	stillBlocks := func() bool {
@@ -110,6 +123,10 @@ func (co *Groups) AwaitClients(t groups.Timer, limit time.Duration, drain func()
 		s, _ := co.State(t.Group)
 		label := display.MemberLabels(s)
 		for _, id := range co.awaited(t) {
+			if k := (memberKey{t.Group, id}); co.reconnecting(k) {
+				co.paces[k].stopped = final
+				continue
+			}
 			for _, m := range s.Members {
 				if m.ID == id && !co.markIfStopped(memberKey{t.Group, id}, m) {
 					names = append(names, label(m))

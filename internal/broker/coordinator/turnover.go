@@ -40,17 +40,26 @@ type Races struct {
 // removal is a member that did not ask to leave, and whose client has not returned.
 type removal struct {
 	Change
-	member   string
-	wall     time.Time    // when it was removed, or later told
-	client   MemberClient // nil once it has been told
-	scripted bool
-	racing   bool // its client was running, so it returns as soon as it is told
+	member string
+	client MemberClient
+	wall   time.Time // when it was removed, or later told
+	told   bool      // its client knows
+	racing bool      // its client was running, so it returns as soon as it is told
 }
 
-func (r *removal) told() {
-	if r.client != nil {
-		r.client, r.wall = nil, time.Now()
+func (r *removal) tell() {
+	if !r.told {
+		r.told, r.wall = true, time.Now()
 	}
+}
+
+// mayReturn reports whether a removed client library can be expected to rejoin by itself.
+func (r *removal) mayReturn() bool {
+	c, ok := r.client.(*connClient)
+	if !ok || c.paused() || c.crashed() {
+		return false
+	}
+	return c.Acts() || r.told && !c.named // kafka-go disconnects, and backs off
 }
 
 type turnover struct {
@@ -77,6 +86,9 @@ func (co *Groups) Awaited(group string) {
 	if t := co.turnovers[group]; t != nil {
 		t.last = Change{}
 	}
+	if g := co.gates[group]; g != nil {
+		g.asked = 0
+	}
 }
 
 // Returning returns a running client that the test has removed from a group and that may rejoin it
@@ -84,7 +96,7 @@ func (co *Groups) Awaited(group string) {
 func (co *Groups) Returning(group string) (client string, since time.Time, ok bool) {
 	if t := co.turnovers[group]; t != nil && co.gates[group] == nil {
 		for _, r := range slices.Backward(t.removed) {
-			if !r.scripted && (r.client == nil || r.client.Acts()) {
+			if r.mayReturn() {
 				return r.Client, r.wall, true
 			}
 		}
@@ -97,7 +109,7 @@ func (co *Groups) trackTurnover(sh *shard, ev *groups.Event) {
 	switch ev.Kind {
 	case groups.EventJoined:
 		if w := co.handling; w != nil && w.sender != nil {
-			co.noteJoin(ev, w.sender)
+			co.noteJoin(ev, w)
 		}
 	case groups.EventLeft, groups.EventExpired, groups.EventEvicted:
 		co.noteDeparture(ev)
@@ -122,7 +134,8 @@ func (co *Groups) turnoverOf(group string) *turnover {
 	return co.turnovers[group]
 }
 
-func (co *Groups) noteJoin(ev *groups.Event, client MemberClient) {
+func (co *Groups) noteJoin(ev *groups.Event, w *waitingRequest) {
+	client := w.sender
 	t, join := co.turnoverOf(ev.Group), Change{display.Bounded(client.ClientID()), ev.Kind, ev.At}
 	var former removal
 	if i := t.removalOf(join.Client); i >= 0 {
@@ -130,10 +143,12 @@ func (co *Groups) noteJoin(ev *groups.Event, client MemberClient) {
 		t.removed = slices.Delete(t.removed, i, i+1)
 	}
 	_, concurrent := client.(*connClient) // scripted members act in a fixed order
-	expected := co.expected[ev.Group]
-	if !concurrent || co.gates[ev.Group] != nil {
+	key := kmsg.Key(w.body.Key())
+	supportsLockstep := key == kmsg.JoinGroup || key == kmsg.ConsumerGroupHeartbeat
+	if !concurrent || !supportsLockstep || co.gates[ev.Group] != nil {
 		return
 	}
+	expected := co.expected[ev.Group]
 	sharesAssignment := t.last.Kind == groups.EventJoined && !t.assigned
 	switch {
 	case former.racing:
@@ -168,7 +183,7 @@ func (co *Groups) noteDeparture(ev *groups.Event) {
 		t.removed = slices.Delete(t.removed, 0, 1)
 	}
 	t.removed = append(t.removed, removal{
-		Change: change, member: ev.Member, wall: time.Now(), client: client, scripted: !concurrent,
+		Change: change, member: ev.Member, wall: time.Now(), client: client,
 		racing: concurrent && ev.Kind != groups.EventExpired && client.Alive(),
 	})
 }
@@ -183,7 +198,7 @@ func (co *Groups) noteTold(body kmsg.Request) {
 	k, _ := memberOf(body)
 	if t := co.turnovers[k.group]; t != nil {
 		if i := slices.IndexFunc(t.removed, func(r removal) bool { return r.member == k.member }); i >= 0 {
-			t.removed[i].told()
+			t.removed[i].tell()
 		}
 	}
 }

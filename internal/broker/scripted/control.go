@@ -202,8 +202,15 @@ func (s *Member) Leave(done <-chan struct{}, temporarily bool) (wire.Code, error
 		leave.Version = 5
 		req = leave
 	}
-	if err := s.Do(func(s *Member) { s.leaving = true }); err != nil {
-		return 0, err
+	var withdrawn bool // lockstep kept it out, so the group has nothing to remove
+	err := s.Do(func(s *Member) {
+		if withdrawn = s.driver.Groups.Withdraw(s.group, s); withdrawn {
+			s.markLeft()
+		}
+		s.leaving = !withdrawn
+	})
+	if err != nil || withdrawn {
+		return wire.None, err
 	}
 	resp, err := s.Ask(done, req)
 	if err != nil {

@@ -97,17 +97,8 @@ func (s *Member) Acts() bool { return s.Alive() && s.inFlight && s.blocked.Load(
 // Automatic reports whether the member sends requests that the test has not asked for.
 func (s *Member) Automatic() bool { return !s.spec.ByHand }
 
-// ExpectHeartbeat makes the member send a heartbeat if it can, and reports whether it can.
-func (s *Member) ExpectHeartbeat() bool {
-	if !s.Automatic() || !s.Alive() || s.phase == phaseStopped || s.blocked.Load() != 0 || !s.retryAt.IsZero() {
-		return false
-	}
-	if !s.notified {
-		s.driver.notify(s)
-		s.driver.Loop.Post(func() {}) // this turn may have ended already
-	}
-	return true
-}
+// Prompt makes an automatic member send a heartbeat.
+func (s *Member) Prompt() { s.driver.notify(s) }
 
 func (s *Member) paused(key wire.Key) bool {
 	return s.driver.faults.Paused(s.spec.Client, s.node(), key)
