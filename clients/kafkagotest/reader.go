@@ -33,6 +33,9 @@ func ConfigureReader(target fakekafka.Target, clientID string, config *kafka.Rea
 	}
 	if c.InBubble {
 		adaptToBubble()
+		if dialer.TLS == nil { // the frames must be visible
+			dialer.DialFunc = wrapConns(dialer, newTurnConn)
+		}
 	}
 	if !c.ShortTimers {
 		return
