@@ -3,6 +3,8 @@ package fakekafka
 import (
 	"testing"
 
+	"github.com/fakekafka/fakekafka/internal/broker/fault"
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/run/bubble"
 )
 
@@ -26,8 +28,16 @@ func Bubble(t *testing.T, test func(t *testing.T, k *Cluster), opts ...Option) {
 		t.Fatal("fakekafka: Bubble: the test is already in a synctest bubble; remove synctest.Test, or call Start with InMemoryNetwork()")
 	}
 	opts = append(opts[:len(opts):len(opts)], InMemoryNetwork())
+	var faults concurrent.Pointer[fault.Injector]
 	bubble.Test(t, func(t *testing.T) {
 		t.Helper()
-		test(t, Start(t, opts...))
+		k := Start(t, opts...)
+		concurrent.Store(&faults, k.embedded().Faults)
+		test(t, k)
+	}, func() []string {
+		if in := concurrent.Load(&faults); in != nil {
+			return in.Withholding()
+		}
+		return nil
 	})
 }

@@ -52,6 +52,12 @@ func TestBubbleFailsOnlyItsOwnTest(t *testing.T) {
 			time.AfterFunc(time.Second, mu.Unlock)
 			mu.Lock()
 		}), "FAIL", "the bubble is frozen"},
+		"paused": {bubble(func(t *testing.T, k *fakekafka.Cluster) {
+			k.Broker(1).Isolate("w1")
+			var mu sync.Mutex
+			mu.Lock()
+			mu.Lock()
+		}), "FAIL", "the test withholds: the isolation of broker 1 from client w1. Call Resume or Release"},
 		"leak":   {bubble(func(*testing.T, *fakekafka.Cluster) { go func() { select {} }() }), "FAIL", "still blocked"},
 		"fatal":  {bubble(func(t *testing.T, _ *fakekafka.Cluster) { t.Fatal("gave up") }), "FAIL", "gave up"},
 		"skip":   {bubble(func(t *testing.T, _ *fakekafka.Cluster) { t.Skip("not today") }), "SKIP", "not today"},

@@ -15,6 +15,10 @@ const (
 
 const useTCP = "use fakekafka.Start instead of Bubble"
 
+// withheldAdvice applies if a client waits for a lock during a pause or a hold.
+const withheldAdvice = "Call Resume or Release before the test sleeps, waits or skips time, " +
+	"remove the member with Evict instead of pausing it, or " + useTCP + "."
+
 // obstacle is a known cause of a freeze.
 type obstacle struct {
 	wait   wait
@@ -28,9 +32,11 @@ var obstacles = []obstacle{
 		"Run go test with -tags synctests, which replaces its mutexes with channels. If the tag is already set, upgrade to franz-go 1.21 or later, or " + useTCP + "."},
 	{lock, []string{sarama, shopify}, "sarama holds a broker's lock during a request, so a commit or Close waits for a request that waits for time. " +
 		"Call saramatest.Configure after all other settings, " +
-		"and let Consume return before Close. For latency, delays and holds, " + useTCP + "."},
+		"and let Consume return before Close. End a pause within 30 s of virtual time, and skip longer times with FastForward. " +
+		"For latency, delays, and pauses or holds that meet a call of Commit, " + useTCP + "."},
 	{lock, []string{kafkaGo}, "kafka-go holds a connection's lock during a request. " +
-		"Do not delay or hold a request while another one needs the same connection, or " + useTCP + "."},
+		"Call kafkagotest.ConfigureReader, which keeps heartbeats and commits apart unless the reader uses TLS or WatchPartitionChanges. " +
+		"Otherwise do not pause, delay or hold a request while another one needs the same connection, or " + useTCP + "."},
 	{lock, nil, "A goroutine holds a mutex while it waits for time, directly or through a request to the broker. " +
 		"Unlock before the wait, or replace the mutex with a channel of capacity 1 that is made in the bubble."},
 

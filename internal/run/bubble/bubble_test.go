@@ -19,6 +19,8 @@ var quick = limits{interval: 20 * time.Millisecond, clientLock: 40 * time.Millis
 // patient leaves a loaded machine a second to serve each wait.
 var patient = limits{interval: 250 * time.Millisecond, clientLock: time.Second, other: time.Second, sharedLock: time.Second}
 
+func noHolds() []string { return nil }
+
 func TestActive(t *testing.T) {
 	require.False(t, Active())
 	require.Zero(t, Current())
@@ -101,7 +103,7 @@ func TestProblemsAreReported(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			problem, passed, _ := quick.run(t, c.test)
+			problem, passed, _ := quick.run(t, c.test, noHolds)
 			require.False(t, passed)
 			t.Log(problem)
 			rest := problem
@@ -124,7 +126,7 @@ func TestThawedBubbleCannotReportToEndedTest(t *testing.T) {
 			t.Cleanup(func() { close(cleaned) })
 			<-thaw
 			panic("as t.Error does after its test has ended")
-		})
+		}, noHolds)
 		require.Contains(t, problem, "frozen")
 	})
 	close(thaw)
@@ -158,7 +160,7 @@ func TestSlowBubblesAreNotReported(t *testing.T) {
 		if strings.HasPrefix(name, "computing") {
 			l = quick
 		}
-		problem, passed, _ := l.run(t, test)
+		problem, passed, _ := l.run(t, test, noHolds)
 		require.Empty(t, problem, name)
 		require.True(t, passed, name)
 	}
@@ -203,6 +205,16 @@ func TestBusySocketFreezesOnlyAKafkaClient(t *testing.T) {
 	}
 }
 
+func TestReportNamesPausesOnlyIfALockBlocks(t *testing.T) {
+	t.Parallel()
+	report := func(state string, calls ...string) string {
+		return snapshotOf(3, []goroutine{fake(t, 7, state, calls...)}).frozenReport(time.Second, []string{"the pause of w2"})
+	}
+	require.Contains(t, report("sync.Mutex.Lock", "sync.(*Mutex).Lock", "github.com/IBM/sarama.(*Broker).sendAndReceive"),
+		"the pause of w2. Call Resume or Release")
+	require.NotContains(t, report("IO wait", "net.(*conn).Read"), "w2")
+}
+
 func TestAdviceAndLimitDependOnTheCaller(t *testing.T) {
 	t.Parallel()
 	const mutex, read = "sync.(*Mutex).Lock", "net.(*conn).Read"
@@ -223,7 +235,7 @@ func TestAdviceAndLimitDependOnTheCaller(t *testing.T) {
 	} {
 		g := fake(t, 7, c.state, c.calls...)
 		s := snapshotOf(3, []goroutine{g})
-		require.Contains(t, s.frozenReport(time.Second), c.want)
+		require.Contains(t, s.frozenReport(time.Second, nil), c.want)
 		require.Equal(t, c.limit, defaultLimits.of(s), c.want)
 
 		if c.want == "Unlock before" {

@@ -12,8 +12,8 @@ const (
 	maxFrames     = 8 // per goroutine
 )
 
-// frozenReport explains a stalled bubble.
-func (s Snapshot) frozenReport(after time.Duration) string {
+// frozenReport explains a stalled bubble. withholding names the test's pauses and holds.
+func (s Snapshot) frozenReport(after time.Duration, withholding []string) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "the bubble is frozen: for %s, these waits have kept its virtual time from advancing:\n", after)
 	blockers := s.blockers()
@@ -25,6 +25,9 @@ func (s Snapshot) frozenReport(after time.Duration) string {
 		b.WriteString("\nThe test is at:\n" + describe(s.goroutines[i:i+1]))
 	}
 	b.WriteString("\nWhat to do:")
+	if len(withholding) > 0 && s.Locked() {
+		fmt.Fprintf(&b, "\n  - The lock's holder may wait for a response that the test withholds: %s. %s", strings.Join(withholding, "; "), withheldAdvice)
+	}
 	for _, text := range adviceFor(blockers) {
 		b.WriteString("\n  - " + text)
 	}

@@ -16,9 +16,12 @@ const DrainTime = 2 * time.Minute
 // Test is like synctest.Test, but fails only t where that would hang or panic: if the bubble
 // freezes or deadlocks, or if goroutines remain after the cleanups and DrainTime. If f skips its
 // test, t is skipped. The goroutines of a failed bubble cannot be ended and stay blocked.
-func Test(t *testing.T, f func(*testing.T)) {
+//
+// withholding names the test's pauses and holds, for the report of a freeze. It is called from
+// outside the bubble.
+func Test(t *testing.T, f func(*testing.T), withholding func() []string) {
 	t.Helper()
-	problem, passed, skipped := defaultLimits.run(t, f)
+	problem, passed, skipped := defaultLimits.run(t, f, withholding)
 	switch {
 	case problem != "":
 		t.Fatal("fakekafka: " + problem)
@@ -32,7 +35,7 @@ func Test(t *testing.T, f func(*testing.T)) {
 // Deadlocked reports whether a panic of synctest.Test means that blocked goroutines remain.
 func Deadlocked(panicked any) bool { return strings.HasPrefix(fmt.Sprint(panicked), "deadlock:") }
 
-func (l limits) run(t *testing.T, f func(*testing.T)) (problem string, passed, skipped bool) {
+func (l limits) run(t *testing.T, f func(*testing.T), withholding func() []string) (problem string, passed, skipped bool) {
 	var (
 		id                atomic.Uint64
 		ended, abandoned  atomic.Bool
@@ -66,7 +69,7 @@ func (l limits) run(t *testing.T, f func(*testing.T)) (problem string, passed, s
 	case frozenFor > 0:
 		abandoned.Store(true)
 		EmptyPools()
-		problem = s.frozenReport(frozenFor)
+		problem = s.frozenReport(frozenFor, withholding())
 		if ended.Load() {
 			problem += "\n  - The test and its cleanups have ended. Close what it left open."
 		}
