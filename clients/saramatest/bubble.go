@@ -21,8 +21,9 @@ const noFetchWait = 1 << 32 * time.Millisecond
 // sarama holds a mutex per broker during each request. Virtual time does not pass while a goroutine
 // waits for a mutex, so a heartbeat or commit behind a waiting fetch would wait forever. Fetches
 // therefore do not wait at the broker. The client sleeps after each one, when the mutex is free.
+// See fetch_pace.go.
 func adaptToBubble(config *sarama.Config, c fakekafka.ClientConfig) {
-	registry := bubbleRegistry{config.MetricRegistry, config.Consumer.MaxWaitTime}
+	registry := bubbleRegistry{config.MetricRegistry, config.Consumer.MaxWaitTime, new(sync.Map)}
 	if earlier, ok := config.MetricRegistry.(bubbleRegistry); ok { // config is configured again
 		registry.Registry, registry.fetchWait = earlier.Registry, min(earlier.fetchWait, registry.fetchWait)
 	}
@@ -72,28 +73,3 @@ var startMeterTicker = sync.OnceFunc(func() {
 		runtime.GC()
 	}
 })
-
-// bubbleRegistry makes the client sleep after each fetch.
-type bubbleRegistry struct {
-	metrics.Registry
-	fetchWait time.Duration
-}
-
-func (r bubbleRegistry) GetOrRegister(name string, metric any) any {
-	metric = r.Registry.GetOrRegister(name, metric)
-	if meter, ok := metric.(metrics.Meter); ok && name == "consumer-fetch-rate" {
-		return fetchPause{meter, r.fetchWait}
-	}
-	return metric
-}
-
-// fetchPause is the meter that sarama marks after each fetch, when it has released the mutex.
-type fetchPause struct {
-	metrics.Meter
-	wait time.Duration
-}
-
-func (p fetchPause) Mark(n int64) {
-	p.Meter.Mark(n)
-	time.Sleep(p.wait)
-}

@@ -55,6 +55,9 @@ func New(d Deps) *Injector { return &Injector{Deps: d} }
 
 // Inject is the stage that applies pauses and rules before and after a request is handled.
 func (in *Injector) Inject(r *transport.Request, next transport.Handler) (protocol.Response, error) {
+	if resp, err := in.keepSaramaUnlocked(r); resp != nil || err != nil {
+		return resp, err
+	}
 	if err := in.awaitResume(r); err != nil {
 		return nil, err
 	}

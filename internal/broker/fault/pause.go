@@ -12,6 +12,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
+	"github.com/fakekafka/fakekafka/internal/run/bubble"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 )
 
@@ -47,6 +48,14 @@ func (ps *pauses) find(r *transport.Request) *Gate {
 }
 
 func (ps *pauses) at(client string, broker int32, key wire.Key) *Gate {
+	if p := ps.first(client, broker, key); p != nil {
+		return p.gate
+	}
+	return nil
+}
+
+// first returns the oldest pause that stops a client's requests of one API at a broker, or nil.
+func (ps *pauses) first(client string, broker int32, key wire.Key) *pause {
 	if ps.count.Load() == 0 {
 		return nil
 	}
@@ -54,7 +63,7 @@ func (ps *pauses) at(client string, broker int32, key wire.Key) *Gate {
 	defer ps.mu.Unlock()
 	for _, p := range ps.list {
 		if p.stops(client, broker, key) {
-			return p.gate
+			return p
 		}
 	}
 	return nil
@@ -101,6 +110,10 @@ func (ps *pauses) remove(fn func(*pause) bool) (removed []*pause) {
 // requests wait. client is the full name of the member's client, shown is its client ID, and
 // called is the test's name for it.
 func (in *Injector) Pause(client, shown, group, called string, groupOnly bool) error {
+	if !eventloop.InCallback() { // a callback's own request may hold a lock that others wait for
+		// Clients finish what needs no time, so that a pause in a bubble begins between requests.
+		bubble.Settle()
+	}
 	return in.stopClient(&pause{client: client, shown: shown, asked: memberName{group, called}, groupOnly: groupOnly, gate: in.NewGate("pause of " + display.Name(client))},
 		fmt.Sprintf("client %q is already paused", client))
 }
