@@ -56,7 +56,8 @@ func (s *FetchSessions) Stats() FetchSessionStats { return s.k.embedded().Data.F
 func (s *FetchSessions) Evict(id int32) error {
 	s.k.mark.Helper()
 	var err error
-	if s.k.evictions.Evict(s.k.embedded().Data, func(o dataplane.FetchSession) bool { return o.ID == id && s.covers(o) }) == 0 {
+	named := func(o dataplane.FetchSession) bool { return o.ID == id && s.covers(o) }
+	if id == fetchsession.NoSession || s.k.evictions.Evict(s.k.embedded().Data, named) == 0 {
 		var open []int32
 		for _, o := range s.List() {
 			open = append(open, o.ID)
@@ -66,7 +67,10 @@ func (s *FetchSessions) Evict(id int32) error {
 	return s.k.steered("Evict of a fetch session", err)
 }
 
-// EvictAll removes all sessions and returns their number.
+// EvictAll removes all sessions and returns their number. That includes a session whose first fetch
+// is still waiting for records: the fetch gets its usual response, and the next one gets
+// FETCH_SESSION_ID_NOT_FOUND. After [Group.AwaitFetching], it therefore reaches every member that
+// uses sessions.
 func (s *FetchSessions) EvictAll() int { return s.k.evictions.Evict(s.k.embedded().Data, s.covers) }
 
 // Reopened is like [FetchSessions.AwaitReopened], but returns an error. The context bounds the wait.
@@ -75,12 +79,16 @@ func (s *FetchSessions) Reopened(ctx context.Context) error {
 	data := s.k.embedded().Data
 	if !s.k.evictions.Any() {
 		return errors.New("fakekafka: wanted " + wanted + ", but no session was evicted: call Evict or EvictAll " +
-			"after the client's first fetch has returned; librdkafka, sarama and kafka-go use no sessions")
+			"once the client is fetching, as after AwaitFetching; librdkafka, sarama and kafka-go use no sessions")
 	}
 	err := s.k.await(ctx, wanted, func() (bool, string) {
 		var missing []string
 		for _, o := range s.k.evictions.Unreplaced(data) {
-			missing = append(missing, fmt.Sprintf("client %q has not replaced session %d of broker %d", o.ClientID, o.ID, o.Broker))
+			session := fmt.Sprintf("session %d of", o.ID)
+			if o.ID == fetchsession.NoSession {
+				session = "the session that it was opening at"
+			}
+			missing = append(missing, fmt.Sprintf("client %q has not replaced %s broker %d", o.ClientID, session, o.Broker))
 		}
 		return len(missing) == 0, strings.Join(few(missing, "sessions"), "; ")
 	})

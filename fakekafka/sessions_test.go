@@ -171,3 +171,90 @@ func TestReopenedNeedsTheSessionsOfTwoConsumersWithOneClientID(t *testing.T) {
 		require.ErrorContains(t, atOnce(k.FetchSessions().Reopened), "has not replaced")
 	}, fk.Brokers(2), fk.Topic("o", 1, fk.Replicas(2)))
 }
+
+// A fetch that is waiting to open a session counts as that session. Its client sees what it would on
+// Kafka if the session were evicted just after the response.
+func TestEvictAllReachesOpeningSession(t *testing.T) {
+	t.Parallel()
+	fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
+		sessions, c := k.FetchSessions(), dialRaw(t, k, "c")
+		first := fetchFrom(time.Second, 0, 0, "o", 0)
+		c.Send(first)
+		synctest.Wait()
+		require.Equal(t, 1, sessions.EvictAll())
+		require.Zero(t, sessions.EvictAll(), "one session was evicted twice")
+		require.ErrorContains(t, atOnce(sessions.Reopened), `client "c" has not replaced the session that it was opening at broker 1`)
+
+		began := time.Now()
+		resp := c.Receive(first).(*kmsg.FetchResponse)
+		require.Equal(t, time.Second, time.Since(began))
+		require.Zero(t, resp.ErrorCode)
+		require.NotZero(t, resp.SessionID)
+		require.Empty(t, sessions.List())
+		require.EqualValues(t, 1, sessions.Stats().ForcedEvictions)
+		require.Error(t, atOnce(sessions.Reopened), "the evicted session replaced itself")
+
+		require.EqualValues(t, fk.FetchSessionIDNotFound, c.Do(fetchFrom(0, resp.SessionID, 1, "o")).(*kmsg.FetchResponse).ErrorCode)
+		c.openSession("o", 0)
+		sessions.AwaitReopened(t)
+	}, fk.Topic("o", 1))
+}
+
+func TestEvictAllWhileClientReopensNeedsOneNewSession(t *testing.T) {
+	t.Parallel()
+	fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
+		sessions, c := k.FetchSessions(), dialRaw(t, k, "c")
+		c.openSession("o", 0)
+		require.Equal(t, 1, sessions.EvictAll())
+		for range 2 {
+			reopen := fetchFrom(time.Second, 0, 0, "o", 0)
+			c.Send(reopen)
+			synctest.Wait()
+			require.Equal(t, 1, sessions.EvictAll())
+			c.Receive(reopen)
+			require.Error(t, atOnce(sessions.Reopened))
+		}
+		c.openSession("o", 0)
+		require.NoError(t, atOnce(sessions.Reopened))
+	}, fk.Topic("o", 1))
+}
+
+func TestEvictAllInScopeSparesOtherOpeningSessions(t *testing.T) {
+	t.Parallel()
+	fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
+		mine, other := k.Scope(t, fk.Topic("o", 1)), k.Scope(t, fk.Topic("o", 1))
+		for _, scope := range []*fk.Cluster{mine, other} {
+			dialRaw(t, k, "c").Send(fetchFrom(time.Second, 0, 0, scope.Name("o"), 0))
+		}
+		synctest.Wait()
+		require.Equal(t, 1, mine.FetchSessions().EvictAll())
+		time.Sleep(2 * time.Second)
+		require.Empty(t, mine.FetchSessions().List())
+		require.Len(t, other.FetchSessions().List(), 1)
+	})
+}
+
+func TestEvictAllIgnoresFetchThatOpensNoSession(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		epoch      int32
+		slots      string
+		disconnect bool
+	}{
+		"sessionless":  {epoch: -1, slots: "1000"},
+		"no slots":     {slots: "0"},
+		"disconnected": {slots: "1000", disconnect: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
+				client := dialRaw(t, k, "c")
+				client.Send(fetchFrom(time.Minute, 0, c.epoch, "o", 0))
+				synctest.Wait()
+				if c.disconnect {
+					client.Close() // the waiting fetch has yet to notice
+				}
+				require.Zero(t, k.FetchSessions().EvictAll())
+			}, fk.Topic("o", 1), fk.Config("max.incremental.fetch.session.cache.slots", c.slots))
+		})
+	}
+}

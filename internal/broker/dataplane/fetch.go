@@ -186,6 +186,7 @@ func (f *fetchOp) full(req *kmsg.FetchRequest, kind fetchsession.Kind) (protocol
 	opening := &openSession{disconnected: f.r.Peer.Done()}
 	if kind == fetchsession.Full {
 		opening.used = f.h.sessionUses.Add(1)
+		defer f.announce(opening, list)()
 	}
 	f.box = &opening.inbox
 	targets := f.targetBuf
@@ -250,18 +251,27 @@ func (f *fetchOp) open(o *openSession) int32 {
 		return f.result(at)
 	}
 	sh.mu.Lock()
+	o.mu.Lock()
 	sh.CountFull(f.r.ClientID)
 	opened, evicted := sh.Open(f.h.Clock.Now(), f.r.ClientID, f.follower, f.byID, len(f.targets),
 		func(s *fetchsession.Session) {
 			s.Holder, o.s = o, s
 			s.StartReading(f.reading)
 		}, fill)
+	evictedByTest := opened != nil && o.evictOnOpen
+	if evictedByTest {
+		sh.Evict(opened.ID())
+	}
+	o.mu.Unlock()
 	sh.mu.Unlock()
 	f.sessions.removed(evicted, "evicted for another one")
 	if opened == nil {
 		return fetchsession.NoSession
 	}
 	f.sessions.record(journal.EventSessionOpened, opened, fmt.Sprintf("%d partitions", len(f.targets)))
+	if evictedByTest {
+		f.sessions.removed(opened, whyEvictedByTest)
+	}
 	return opened.ID()
 }
 

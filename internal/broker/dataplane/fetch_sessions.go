@@ -29,18 +29,21 @@ type fetchSessions struct {
 type sessionShard struct {
 	mu sync.Mutex
 	*fetchsession.Shard
+	openings []*opening // they may open their sessions in any shard
 }
 
 // openSession holds a session's lock and its pending changes. It is stored in
 // fetchsession.Session.Holder.
 type openSession struct {
 	mu     sync.Mutex
-	s      *fetchsession.Session
+	s      *fetchsession.Session // nil until the response to the full fetch
 	inbox  inbox
 	spare  []*target // the inbox's next buffer
 	waiter *fetchOp  // the waiting request, or nil
 	waits  uint32    // the number of waits so far
 	closed bool      // it has left the cache; its partitions are unwatched once no request waits
+
+	evictOnOpen bool // the test evicted it before s was set
 
 	disconnected <-chan struct{} // closed with the connection that used the session last
 	used         uint64          // Handler.sessionUses at the start of its latest request

@@ -8,7 +8,10 @@ import (
 
 // This file lets a test inspect and evict the fetch sessions of all brokers.
 
-// FetchSession is a session and the broker that has it.
+const whyEvictedByTest = "evicted by the test"
+
+// FetchSession is a session and the broker that has it. Its ID is fetchsession.NoSession while the
+// fetch that opens it has no response.
 type FetchSession struct {
 	Broker int32
 	fetchsession.Info
@@ -35,7 +38,7 @@ func (h *Handler) FetchSessionStats() (sum fetchsession.Stats) {
 func (h *Handler) EvictAllFetchSessions() int {
 	total := 0
 	for _, n := range h.allCaches() {
-		total += n.evictAll("evicted by the test")
+		total += n.evictAll(whyEvictedByTest)
 	}
 	return total
 }

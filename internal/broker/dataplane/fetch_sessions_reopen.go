@@ -12,11 +12,9 @@ import (
 type Evictions struct {
 	mu      sync.Mutex
 	pending []eviction
-	known   map[sessionKey]bool // sessions that are older than the last eviction, or replace one
-	any     bool                // there is, or was, something to wait for since the last Evict
+	known   map[*openSession]bool // sessions that are older than the last eviction, or replace one
+	any     bool                  // there is, or was, something to wait for since the last Evict
 }
-
-type sessionKey struct{ broker, id int32 }
 
 type eviction struct {
 	sessionUse
@@ -25,19 +23,20 @@ type eviction struct {
 	wanted []fetchsession.MemberInfo
 }
 
-// Evict removes the sessions that match, and returns their number.
+// Evict removes the sessions that match, and returns their number. They include those that a
+// fetch in flight is about to open.
 func (e *Evictions) Evict(h *Handler, match func(FetchSession) bool) (n int) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	open := h.sessionsInOrder()
-	e.dropReplaced(open)
-	e.known = map[sessionKey]bool{}
+	open := h.sessionsAndOpenings(match)
+	e.dropReplaced(open) // a client that is already reopening a session needs only one more
+	e.known = map[*openSession]bool{}
 	for _, s := range open {
 		if !match(s.FetchSession) {
-			e.known[sessionKey{s.Broker, s.ID}] = true
+			e.known[s.holder] = true
 			continue
 		}
-		if wanted := h.wantedPartitions(s); h.cache(s.Broker).evict(s.ID, "evicted by the test") {
+		if wanted := h.wantedPartitions(s); h.evictNowOrOnOpen(s) {
 			e.pending = append(e.pending, eviction{s, wanted})
 			n++
 		}
@@ -79,8 +78,7 @@ func (e *Evictions) dropReplaced(open []sessionUse) {
 		return
 	}
 	for _, s := range open {
-		key := sessionKey{s.Broker, s.ID}
-		if e.known[key] {
+		if e.known[s.holder] {
 			continue
 		}
 		best, maxCommon := -1, 0
@@ -93,7 +91,7 @@ func (e *Evictions) dropReplaced(open []sessionUse) {
 			}
 		}
 		if best >= 0 {
-			e.pending, e.known[key] = slices.Delete(e.pending, best, best+1), true
+			e.pending, e.known[s.holder] = slices.Delete(e.pending, best, best+1), true
 		}
 	}
 	// The client may have been about to move a session's partitions to its other sessions.
@@ -101,16 +99,12 @@ func (e *Evictions) dropReplaced(open []sessionUse) {
 }
 
 func commonPartitions(a, b []fetchsession.MemberInfo) (n int) {
-	type partition struct {
-		topic string
-		index int32
-	}
-	inA := make(map[partition]bool, len(a))
+	inA := make(map[topicPartition]bool, len(a))
 	for _, m := range a {
-		inA[partition{m.Topic, m.Partition.Partition}] = true
+		inA[topicPartition{m.Topic, m.Partition.Partition}] = true
 	}
 	for _, m := range b {
-		if inA[partition{m.Topic, m.Partition.Partition}] {
+		if inA[topicPartition{m.Topic, m.Partition.Partition}] {
 			n++
 		}
 	}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/fetchsession"
 	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
 )
 
 // This file decides whether a client still uses a fetch session. A client that has nothing left to
@@ -14,9 +15,16 @@ import (
 // sessionUse is a snapshot of a session and of its latest request.
 type sessionUse struct {
 	FetchSession
-	used         uint64 // see openSession
-	waiting      bool   // the request is still waiting for records
-	disconnected <-chan struct{}
+	holder  *openSession
+	used    uint64      // see openSession
+	waiting bool        // the request is still waiting for records
+	conn    ledger.Conn // its Socket is set only while the request waits
+}
+
+// disconnected reports whether the client has closed the connection. A waiting fetch can take a
+// while to notice that, and a client cancels a fetch in this way.
+func (s sessionUse) disconnected() bool {
+	return s.conn.Socket != nil && s.conn.Socket.Abandoned() || concurrent.Closed(s.conn.Done)
 }
 
 // sessionsInOrder returns the open sessions, ordered by broker and ID.
@@ -26,7 +34,11 @@ func (h *Handler) sessionsInOrder() (all []sessionUse) {
 			for _, s := range sh.Sessions() {
 				o := s.Holder.(*openSession)
 				o.mu.Lock()
-				all = append(all, sessionUse{FetchSession{cache.broker, s.Info()}, o.used, o.waiter != nil, o.disconnected})
+				conn := ledger.Conn{Done: o.disconnected}
+				if o.waiter != nil {
+					conn = ledgerConn(o.waiter.r)
+				}
+				all = append(all, sessionUse{FetchSession{cache.broker, s.Info()}, o, o.used, o.waiter != nil, conn})
 				o.mu.Unlock()
 			}
 		})
@@ -37,13 +49,13 @@ func (h *Handler) sessionsInOrder() (all []sessionUse) {
 // wantedPartitions returns a session's partitions, except those that its client has lost in a
 // rebalance and those that were deleted. It returns none if the client has disconnected.
 func (h *Handler) wantedPartitions(s sessionUse) []fetchsession.MemberInfo {
-	if concurrent.Closed(s.disconnected) {
+	if s.disconnected() {
 		return nil
 	}
 	meta := h.Meta.Load()
 	return slices.DeleteFunc(slices.Clone(s.Partitions), func(m fetchsession.MemberInfo) bool {
 		p := meta.Partition(m.Topic, m.Partition.Partition)
-		return p == nil || p.Deliveries.Released(s.disconnected, s.ClientID)
+		return p == nil || p.Deliveries.Released(s.conn.Done, s.ClientID)
 	})
 }
 
