@@ -72,3 +72,44 @@ func TestShutdownRespondsToWaitingRequests(t *testing.T) {
 		})
 	}
 }
+
+func TestShutdownDoesNotWaitForWithheldResponse(t *testing.T) {
+	t.Parallel()
+	// Each function withholds the response to the fetch that it sends.
+	for name, withhold := range map[string]func(k *fakekafka.Cluster, send func()) (release func()){
+		"pause": func(k *fakekafka.Cluster, send func()) func() {
+			send()
+			k.Group("billing").Member("waits").Pause()
+			return func() {}
+		},
+		"isolation": func(k *fakekafka.Cluster, send func()) func() {
+			send()
+			k.Broker(2).Isolate("waits")
+			return func() {}
+		},
+		"hold": func(k *fakekafka.Cluster, send func()) func() {
+			hold := k.On(fakekafka.Fetch).HoldReply()
+			send()
+			return hold.Release
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			fakekafka.Bubble(t, func(t *testing.T, k *fakekafka.Cluster) {
+				require.NoError(t, k.Topic("orders").MoveLeader(0, 2))
+				require.NoError(t, k.Group("billing").MoveCoordinator(1))
+				joinRaw(t, k, "billing", "waits")
+				client := dialBroker(t, k, "waits", k.Addrs()[1])
+				req := brokertest.FetchRequest("orders", time.Minute, 0)
+				req.Version = 4 // the leader change ends its wait
+				release := withhold(k, func() { client.Send(req); synctest.Wait() })
+				defer release()
+
+				began := time.Now()
+				require.NoError(t, k.Broker(2).Stop())
+				require.Zero(t, time.Since(began))
+				_, err := client.Read(make([]byte, 1))
+				require.ErrorIs(t, err, io.EOF)
+			}, fakekafka.Brokers(3), fakekafka.Topic("orders", 1, fakekafka.Replicas(3)))
+		})
+	}
+}

@@ -80,5 +80,5 @@ func (g *Gate) wait(r *transport.Request, o transport.OnDisconnect) error {
 	defer leave()
 	defer r.Session.Blocked.End()
 	defer r.Peer.Park()()
-	return r.WaitFor(open, o)
+	return r.WaitForTest(open, o)
 }

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 )
 
 // OnDisconnect determines what happens to a waiting request when its client closes the connection.
@@ -26,7 +27,18 @@ func (r *Request) Sleep(d time.Duration) error {
 	return r.WaitFor(over, KeepRequest)
 }
 
+// WaitFor blocks the request until ready is closed. It returns an error if the connection ends.
 func (r *Request) WaitFor(ready <-chan struct{}, o OnDisconnect) error {
+	return r.waitFor(ready, nil, o)
+}
+
+// WaitForTest is WaitFor for a pause or hold. It also ends when the broker begins to shut down,
+// which must not wait for a response that the test withholds.
+func (r *Request) WaitForTest(released <-chan struct{}, o OnDisconnect) error {
+	return r.waitFor(released, r.Peer.Closing(), o)
+}
+
+func (r *Request) waitFor(ready, closing <-chan struct{}, o OnDisconnect) error {
 	select {
 	case <-ready:
 		return nil
@@ -42,6 +54,11 @@ func (r *Request) WaitFor(ready <-chan struct{}, o OnDisconnect) error {
 		case <-ready:
 			return nil
 		case <-r.Peer.Done():
+			return eventloop.ErrClosed
+		case <-closing:
+			if concurrent.Closed(ready) { // the test released it before the shutdown
+				return nil
+			}
 			return eventloop.ErrClosed
 		case f := <-ahead:
 			ahead <- f // put it back for Conn.next
