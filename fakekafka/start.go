@@ -137,11 +137,14 @@ func (k *Cluster) untieAtEnd() {
 	ctx := testContext(k.tb)
 	// Ginkgo returns a new context each time, and cancels it in an ordinary cleanup.
 	k.rearm = ctx.Done() == nil || ctx.Done() != testContext(k.tb).Done()
+	cleaningUp, cleanedUp := context.WithCancel(context.Background())
 	stop := context.AfterFunc(ctx, func() {
 		defer close(done)
 		k.untie(journal.EventTestEnded)
+		k.evictDeparted(cleaningUp)
 	})
 	k.untied = func() {
+		cleanedUp()
 		if stop() {
 			k.untie(journal.EventTestEnded)
 			return
