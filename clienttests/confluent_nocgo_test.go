@@ -18,6 +18,8 @@ func TestEvictionsConfluent(t *testing.T) {
 
 func librdkafkaMatrixClients() []matrixClient { return nil }
 
+func librdkafkaSlowCallbackClients() []matrixClient { return nil }
+
 func confluentWorkers() []workerKind { return nil }
 
 func librdkafkaScenarios() []scenario { return nil }

@@ -115,7 +115,7 @@ func launchKafkaGo(_ *testing.T, target fakekafka.Target, m memberSpec) *worker 
 }
 
 // javaMatrixClients returns clients whose members all run in one JVM.
-func javaMatrixClients(j *jvm) []matrixClient {
+func javaMatrixClients(j *jvm, extraSettings ...string) []matrixClient {
 	var started atomic.Int64
 	launch := func(app map[string]string) func(*testing.T, fakekafka.Target, memberSpec) *worker {
 		return func(t *testing.T, target fakekafka.Target, m memberSpec) *worker {
@@ -126,6 +126,7 @@ func javaMatrixClients(j *jvm) []matrixClient {
 			}
 			// Java commits even if nothing has changed, which at a short interval floods the timeline.
 			settings = append(settings, "auto.commit.interval.ms=500")
+			settings = append(settings, extraSettings...)
 			member, err := j.start(fmt.Sprint("java-", started.Add(1)), config.Addrs[0], m.group, m.topic, settings...)
 			require.NoError(t, err)
 			closeConsumer := member.close

@@ -29,6 +29,14 @@ func (g *Group) fetching(ctx context.Context, c *progress.Checker) error {
 // member does not count as fetching if its client is disconnected or paused, or has stopped
 // fetching a partition although it has no records left to process.
 //
+// It is also the wait for rebalance callbacks. Clients fetch a new partition only after their
+// assigned callback (sarama's Setup) has returned, and give one up only after their revoked callback
+// (Cleanup). The broker cannot see the end of these callbacks, so the wait does not cover them:
+//   - The assigned callback of a member that gains no partition. In a cooperative or KIP-848
+//     rebalance, that includes a member that only keeps or loses partitions.
+//   - What a librdkafka callback does after it has called assign or unassign itself.
+//   - The callbacks of a client that is no longer a member, as after an eviction.
+//
 // A client may add a partition only when its current fetch returns, so the wait can take as long as
 // one empty fetch. Fetches are attributed to members by client ID; see [Group.Skipped].
 func (g *Group) AwaitFetching(tb testing.TB) {

@@ -35,7 +35,10 @@ import org.apache.kafka.common.serialization.StringDeserializer;
  * commit NAME                     it calls commitSync
  * close NAME
  * remain NAME                     it closes with REMAIN_IN_GROUP
+ * flush NAME                      done follows all earlier output, whatever the consumer is doing
  * </pre>
+ *
+ * The setting test.callback.ms makes the assigned and revoked callbacks take that long.
  *
  * It answers: assigned, revoked, lost (NAME, how many partitions), record (NAME, value), done (NAME, command), failed (NAME, why),
  * error (NAME, why; it keeps polling).
@@ -51,6 +54,8 @@ public final class Members {
                 Member m = new Member(f);
                 MEMBERS.put(f[1], m);
                 new Thread(m, f[1]).start();
+            } else if (f[0].equals("flush")) {
+                tell("done", f[1], f[0]);
             } else {
                 MEMBERS.get(f[1]).command(f[0]);
             }
@@ -69,6 +74,7 @@ public final class Members {
         private final String name;
         private final String topic;
         private final boolean cooperative;
+        private final long callbackMillis;
         private final Map<String, Object> conf = new HashMap<>();
         private final LinkedBlockingQueue<String> commands = new LinkedBlockingQueue<>();
         private volatile KafkaConsumer<String, String> consumer;
@@ -81,6 +87,7 @@ public final class Members {
                 conf.put(kv[0], kv[1]);
             }
             cooperative = String.valueOf(conf.get("partition.assignment.strategy")).contains("Cooperative");
+            callbackMillis = Long.parseLong((String) conf.getOrDefault("test.callback.ms", "0"));
         }
 
         void command(String what) {
@@ -165,8 +172,17 @@ public final class Members {
             }
         }
 
+        private void work() {
+            try {
+                Thread.sleep(callbackMillis);
+            } catch (InterruptedException e) {
+                throw new IllegalStateException(e);
+            }
+        }
+
         @Override
         public void onPartitionsAssigned(Collection<TopicPartition> partitions) {
+            work();
             tell("assigned", name, Integer.toString(partitions.size()));
         }
 
@@ -175,6 +191,7 @@ public final class Members {
             if (cooperative) { // it returns records between the commit at the start of a rebalance and this call
                 consumer.commitSync();
             }
+            work();
             tell("revoked", name, Integer.toString(partitions.size()));
         }
 
