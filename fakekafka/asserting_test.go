@@ -209,15 +209,18 @@ func TestInterruptions(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		steps   []fakekafka.Step // each is held before the one before it is released
+		initial int              // KIP-848 has no initial delay, so the first member gives three partitions to the second
 		stopped int
+		length  time.Duration
 	}{
-		"range":              {[]fakekafka.Step{fakekafka.Sync}, 6},                        // everybody has given up everything
-		"cooperative-sticky": {[]fakekafka.Step{fakekafka.Sync, fakekafka.JoinBarrier}, 2}, // those that moved, until the second round
-		"consumer":           {[]fakekafka.Step{fakekafka.RevokeAck}, 0},                   // until its owner confirms, it is the owner's
+		"range":              {[]fakekafka.Step{fakekafka.Sync}, 0, 6, time.Second},                        // everybody has given up everything
+		"cooperative-sticky": {[]fakekafka.Step{fakekafka.Sync, fakekafka.JoinBarrier}, 0, 2, time.Second}, // those that moved, until the second round
+		"consumer":           {[]fakekafka.Step{fakekafka.RevokeAck}, 3, 2, 0},                             // until its owner confirms, it is the owner's
 	} {
 		t.Run(name, func(t *testing.T) {
 			k, g, _ := billing(t, kinds[name])
-			require.Empty(t, g.Interruptions())
+			before := g.Interruptions()
+			require.Len(t, before, c.initial)
 			hold := g.Hold(c.steps[0])
 			third := kinds[name]
 			third.ClientID = "worker-3"
@@ -237,10 +240,10 @@ func TestInterruptions(t *testing.T) {
 			hold.Release()
 			<-joined
 			g.AwaitStable(t, 3)
-			stopped := g.Interruptions()
+			stopped := g.Interruptions()[len(before):]
 			require.Len(t, stopped, c.stopped)
 			for _, i := range stopped {
-				require.Equal(t, time.Second, i.Duration(), i.String())
+				require.Equal(t, c.length, i.Duration(), i.String())
 			}
 			g.RequireNoDoubleOwner(t)
 			if name != "range" {
@@ -256,16 +259,17 @@ func TestInterruptionThatGoesOn(t *testing.T) {
 	t.Parallel()
 	k, g, list := billing(t, kinds["consumer"])
 	first := list[1].Owned()["orders"][0]
+	before := len(g.Interruptions())
 	require.NoError(t, list[0].FallSilent())
 	require.Equal(t, fakekafka.NoError, list[1].Leave())
-	stopped := g.Interruptions()
+	stopped := g.Interruptions()[before:]
 	require.Len(t, stopped, 3)
 	require.Zero(t, stopped[0].Duration())
 	require.Equal(t, fmt.Sprintf("orders-%d: no owner since worker-2 lost it (worker-2 left: left)", first), stopped[0].String())
 	require.NoError(t, k.FastForward(time.Second))
 	require.NoError(t, list[0].Speak())
 	g.AwaitStable(t, 1)
-	stopped = g.Interruptions()
+	stopped = g.Interruptions()[before:]
 	require.Len(t, stopped, 3)
 	require.Equal(t, fmt.Sprintf("orders-%d: no owner for 1s, from worker-2 to worker-1 (worker-2 left: left)", first), stopped[0].String())
 }

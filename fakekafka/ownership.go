@@ -25,7 +25,8 @@ type Interruption struct {
 	FastForwarded time.Duration
 }
 
-// Duration returns how long the partition had no owner, or 0 if it still has none.
+// Duration returns how long the partition had no owner, or 0 if it still has none. It is also 0 if
+// the brokers' clock did not move meanwhile; To tells the two cases apart.
 func (i Interruption) Duration() time.Duration {
 	if i.Regained.IsZero() {
 		return 0
@@ -48,10 +49,11 @@ func (i Interruption) String() string {
 // Interruptions returns the periods in which a partition had no owner, ordered by their start. It
 // keeps the latest 4,096 that have ended, or four per partition if that is more.
 //
-// An eager rebalance interrupts every partition. A partition that stays with its owner, or moves in
-// one step of the coordinator, is not interrupted. Neither is one that returns to a static member
-// after its restart, or whose topic is deleted. Periods of zero length by the brokers' clock are
-// omitted: in a synctest bubble or under ManualClock, use [BrokerHandle.Latency] to see them.
+// An eager rebalance interrupts every partition, and any other rebalance those that move. A partition
+// is not interrupted if it returns to a static member after its restart, or if its topic is deleted.
+//
+// The number and order of the periods do not depend on the clock. In a synctest bubble or under
+// ManualClock, a period can have a Duration of zero.
 func (g *Group) Interruptions() []Interruption {
 	var all []Interruption
 	for _, in := range readLedger(g, func(lg *ledger.Group) []ownership.Interruption { return lg.Ownership.Interruptions() }) {

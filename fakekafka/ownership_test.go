@@ -237,3 +237,27 @@ func TestMemberOwnsAPartitionUntilItHasRevokedIt(t *testing.T) {
 		g.RequireBalanced(t)
 	}, fakekafka.Topic("orders", 2))
 }
+
+// A second member takes two of four partitions, and the first member then leaves.
+func TestInterruptionsAreTheSameOnEveryClock(t *testing.T) {
+	t.Parallel()
+	orders := fakekafka.Topic("orders", 4)
+	for strategy, want := range map[string][2]int{"eager": {4, 8}, "cooperative": {2, 4}, "kip848": {2, 4}} {
+		check := func(t *testing.T, k *fakekafka.Cluster) {
+			g := team{k.Group("billing"), t, k, strategies[strategy]}
+			a := g.add("a", "orders")
+			g.add("b", "orders")
+			afterJoin := g.Interruptions()
+			require.Len(t, afterJoin, want[0])
+			require.Equal(t, fakekafka.NoError, a.Leave())
+			g.AwaitStable(t, 1)
+			require.Len(t, g.Interruptions(), want[1])
+			require.Equal(t, afterJoin, g.Interruptions()[:want[0]], "later ones follow earlier ones")
+		}
+		t.Run(strategy+" on loopback", func(t *testing.T) { check(t, fakekafka.Start(t, orders)) })
+		t.Run(strategy+" in a bubble", func(t *testing.T) { fakekafka.Bubble(t, check, orders) })
+		t.Run(strategy+" under ManualClock", func(t *testing.T) {
+			check(t, fakekafka.Start(t, orders, fakekafka.ManualClock(start)))
+		})
+	}
+}

@@ -101,7 +101,7 @@ func (r *report) compareInterruptions(v view) {
 	got := map[partition][]gap{}
 	for _, in := range r.w.g.Interruptions() {
 		open := in.Regained.IsZero()
-		if open != (in.To == "") || !open && in.Duration() <= 0 {
+		if open != (in.To == "") || in.Duration() < 0 {
 			r.differ("Interruptions", "%+v is inconsistent", in)
 		}
 		// Periods that ended before their topic was deleted may stay listed.

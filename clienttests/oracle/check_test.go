@@ -98,11 +98,10 @@ func (w *world) nextChange(v view) (ok bool) {
 	w.rec.locked(func() {
 		if ok = w.rec.callbacks == v.callbacks; ok {
 			w.rec.beginChange()
-			w.rec.instant = w.bubble && !w.latency || w.anyMember(isKIP848)
 		}
 	})
 	if ok && w.bubble {
-		time.Sleep(time.Millisecond) // gives an open interruption a length
+		time.Sleep(time.Millisecond) // compareInterruptions tells by the time which topic had a name
 	}
 	return ok
 }

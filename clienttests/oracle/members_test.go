@@ -109,7 +109,7 @@ func (w *world) startClient(m *member, starting func()) {
 		w.seen.add("member: several assignors")
 	}
 	m.incarnation, m.running, m.silent = in, true, false
-	w.do(func() { w.rec.instant = w.rec.instant || m.protocol == kip848 }, "start %s", m)
+	w.do(nil, "start %s", m)
 	if m.supervised {
 		w.supervise(m)
 		starting()

@@ -103,7 +103,6 @@ func (w *world) run(s step) {
 // begin starts two members on a topic that already has records, and perhaps one seeded offset.
 func (w *world) begin() {
 	w.run(step{name: "begin", run: func(w *world) {
-		w.rec.locked(func() { w.rec.instant = w.bubble && !w.latency })
 		w.fill(w.partitionsOf("a"))
 		if w.random.IntN(2) == 0 && w.commits {
 			w.setCommitted(a0, w.end(a0))

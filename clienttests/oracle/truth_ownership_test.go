@@ -9,7 +9,7 @@ import (
 // gap is a period in which a partition had no owner.
 type gap struct {
 	from, to string // to is "" while the gap is open
-	optional bool   // it may have no length on the brokers' clock
+	optional bool   // the callbacks do not show whether the brokers saw it
 }
 
 // ownership is the truth about who owns what. Members are identified by name, which a static member
@@ -31,7 +31,6 @@ type ownership struct {
 	rounds     map[string]int         // assignment callbacks by member
 	acquiredIn map[partition]int      // the round in which the owner got it
 	revoked    map[partition]bool     // its latest release was a revocation
-	instant    bool                   // a partition can change its owner in no time
 	rebalanced bool                   // a rebalance coincides with a static restart
 }
 
@@ -67,10 +66,7 @@ func (o *ownership) acquire(member string, p partition) {
 		o.overlapped = true
 	}
 	if gaps := o.gaps[p]; len(gaps) > 0 && gaps[len(gaps)-1].to == "" {
-		last := &gaps[len(gaps)-1]
-		last.to = member
-		// A gap that was open before this change began has a length.
-		last.optional = last.optional || o.instant && len(o.held[p]) > 0
+		gaps[len(gaps)-1].to = member
 	}
 	o.owners[p], o.held[p], o.acquiredIn[p] = member, append(o.held[p], member), o.rounds[member]
 }

@@ -33,7 +33,7 @@ func TestDeploy(t *testing.T) {
 	} {
 		t.Run(c.strategy, func(t *testing.T) {
 			fakekafka.Bubble(t, func(t *testing.T, k *fakekafka.Cluster) {
-				require.NoError(t, k.Broker(1).Latency(5*time.Millisecond)) // else a step takes no time, and who stops for none isn't listed
+				require.NoError(t, k.Broker(1).Latency(5*time.Millisecond)) // otherwise an interruption can take no time
 				g := k.Group("billing")
 				run := func(i int, version string) (stop func()) {
 					opts := append(kgotest.Opts(k, fmt.Sprintf("pod-%d-%s", i, version)),

@@ -152,7 +152,7 @@ func (g *Group) recoverFromFencing(m *member, at time.Time) {
 		return
 	}
 	for _, p := range lost {
-		g.release(m, p, loss{why.at, groups.EventRejoined, why.cause})
+		g.release(m, p, loss{why.at, why.order, groups.EventRejoined, why.cause})
 	}
 	g.recordRevocation(m, lost, at, "it was fenced")
 	assigned := g.event(m, groups.EventAssigned, at, "it keeps its assignment")
@@ -282,5 +282,6 @@ func (g *Group) loss(m *member, at time.Time, kind groups.EventKind, detail stri
 	if detail != "" {
 		cause += ": " + g.env.Show(detail)
 	}
-	return loss{at, kind, cause}
+	g.losses++
+	return loss{at, g.losses, kind, cause}
 }

@@ -25,6 +25,7 @@ type Group struct {
 	comparison comparison
 	emptySince Stamp
 	ended      []Interruption // the most recent ones, oldest first
+	losses     uint64         // the order of the latest loss
 	partitions int            // the number of partitions in topics
 }
 
@@ -79,6 +80,7 @@ func (p *partition) owner() *member {
 // loss says when and why partitions were released.
 type loss struct {
 	at    time.Time
+	order uint64 // among the group's losses
 	kind  groups.EventKind
 	cause string
 }

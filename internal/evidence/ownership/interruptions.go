@@ -12,24 +12,27 @@ import (
 // more.
 const maxInterruptions = 4096
 
-// Interruption is a period in which a partition that once had an owner had none.
+// Interruption is a period in which a partition that once had an owner had none. Only the order of
+// events defines it, because a virtual clock may not move between Lost and Regained.
 type Interruption struct {
 	TopicPartition
 	From, To       string // member names; To is empty while there is no owner
 	Lost, Regained time.Time
 	Cause          string
+
+	order uint64 // of its loss
 }
 
 // beginInterruption starts an interruption, unless the partition still has an owner or is deleted.
 func (g *Group) beginInterruption(p *partition, from *member, why loss) {
 	if p.owner() == nil && g.exists(p) {
-		p.gap = &Interruption{TopicPartition: p.key(), From: from.name(), Lost: why.at, Cause: why.cause}
+		p.gap = &Interruption{TopicPartition: p.key(), From: from.name(), Lost: why.at, Cause: why.cause, order: why.order}
 	}
 }
 
 func (g *Group) endInterruption(p *partition, to *member, at time.Time) {
 	gap := p.gap
-	if p.gap = nil; gap == nil || !at.After(gap.Lost) {
+	if p.gap = nil; gap == nil {
 		return
 	}
 	gap.To, gap.Regained = to.name(), at
@@ -48,7 +51,7 @@ func (g *Group) Interruptions() []Interruption {
 		}
 	}
 	sorted.Stable(all, func(a, b Interruption) int {
-		return cmp.Or(a.Lost.Compare(b.Lost), a.Compare(b.TopicPartition))
+		return cmp.Or(cmp.Compare(a.order, b.order), a.Compare(b.TopicPartition))
 	})
 	return all
 }
