@@ -75,7 +75,7 @@ func (h *Handler) listOffset(r *transport.Request, req *kmsg.ListOffsetsRequest,
 				ReadCommitted: req.IsolationLevel == 1, Follower: req.ReplicaID != -1, CurrentLeaderEpoch: -1, Codecs: scratch,
 			})
 			if p.Timestamp != partitionlog.TimestampEarliest {
-				part.Deliveries.Listed(ledgerClient(r), found.Offset)
+				part.Deliveries.Listed(ledgerConn(r), ledgerClient(r), found.Offset)
 			}
 			return wire.None
 		})

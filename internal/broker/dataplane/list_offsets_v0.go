@@ -51,7 +51,7 @@ func (h *Handler) listBoundaries(r *transport.Request, replicaID int32, topic st
 	}
 	code = part.Inspect(func(l *partitionlog.Log) wire.Code {
 		if p.Timestamp == partitionlog.TimestampLatest {
-			part.Deliveries.Listed(ledgerClient(r), l.HighWatermark())
+			part.Deliveries.Listed(ledgerConn(r), ledgerClient(r), l.HighWatermark())
 		}
 		offsets = boundariesBefore(l, p.Timestamp, h.Clock.RecordTime().UnixMilli())
 		offsets = offsets[:min(len(offsets), int(p.MaxNumOffsets))]

@@ -25,6 +25,7 @@ type account struct {
 	deliveries       // to retired readers that were the group's
 	maybe      spans // may have reached the group
 	listed     int64 // the latest result of an owner's ListOffsets
+	listedOn   Conn  // the connection of that request
 	// reach and maybeReach are the highest reach of retired own and ambiguous readers.
 	reach, maybeReach int64
 

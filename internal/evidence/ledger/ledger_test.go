@@ -186,7 +186,7 @@ func TestResponseAcrossAnEagerRebalance(t *testing.T) {
 		require.True(t, c.complete(10).Again)
 		require.False(t, m.fetching(), "the request is older than the assignment")
 		if reset {
-			w.p.Listed(Client{Name: "c"}, 10)
+			w.p.Listed(Conn{}, Client{Name: "c"}, 10)
 		}
 		c.fetch(10, 10)
 		require.True(t, m.fetching())

@@ -198,7 +198,7 @@ func (r *reader) fetch(f Fetch, log Log, out *Outcome) {
 	sent, next := response{Span: read, period: a.owner}, f.Next
 	if first && r.started && f.Offset == r.next && f.Offset != a.committed {
 		// The request may be from the earlier period, so the next one has its position checked too.
-		sent.period, sent.listed, next = r.period, read.To == a.listed, f.Offset
+		sent.period, sent.listed, next = r.period, a.mayPrecedeLookup(f), f.Offset
 	}
 	// A new owner takes the committed offset from the coordinator, not from a response.
 	if !first || f.Offset != a.committed {

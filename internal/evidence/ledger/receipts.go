@@ -93,11 +93,11 @@ func (a *account) committedPast(e *groups.Event) {
 }
 
 // Listed records the result of a client's ListOffsets request.
-func (p *Partition) Listed(client Client, offset int64) {
+func (p *Partition) Listed(conn Conn, client Client, offset int64) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for _, a := range p.owned[client] {
-		a.listed = offset
+		a.listed, a.listedOn = offset, conn
 		a.markListed(offset)
 		for _, r := range a.readers {
 			r.markListed(offset)
@@ -105,6 +105,10 @@ func (p *Partition) Listed(client Client, offset int64) {
 		}
 	}
 }
+
+// mayPrecedeLookup reports whether a fetch leads to the offset that the owner has looked up, and may
+// have been sent before that lookup. A connection keeps the order of its requests.
+func (a *account) mayPrecedeLookup(f Fetch) bool { return f.Next == a.listed && f.Conn != a.listedOn }
 
 func (d *deliveries) markListed(offset int64) {
 	for i := range d.waiting {

@@ -18,7 +18,7 @@ func requireCannotCheck(t *testing.T, all []Finding, what string) {
 // restartAtTheEnd does what a client with auto.offset.reset=latest and no commit does in a rebalance.
 func (m *testMember) restartAtTheEnd() *testConn {
 	m.rebalanceEagerly()
-	m.w.p.Listed(Client{Name: m.client}, m.w.end)
+	m.w.p.Listed(Conn{}, Client{Name: m.client}, m.w.end)
 	return m.w.dial(m.client).fetch(m.w.end, m.w.end)
 }
 
@@ -38,7 +38,7 @@ func TestSentRecordsNeedEvidence(t *testing.T) {
 			m.w.l.Polled("other", orders0, 8)
 		}, "offsets 8-9"},
 		"reconnected after a lookup": {func(m *testMember, c *testConn) {
-			m.w.p.Listed(Client{Name: "c"}, 10)
+			m.w.p.Listed(Conn{}, Client{Name: "c"}, 10)
 			c.close()
 			c.done = make(chan struct{})
 			m.w.dial("c").fetch(10, 10).close()
@@ -79,7 +79,7 @@ func TestPositionThatIsHandedOverIsEvidence(t *testing.T) {
 		m.emit(groups.EventLeft, 0)
 		m.w.end = 11
 		m = m.w.join("g", "m2", "c2")
-		m.w.p.Listed(Client{Name: "c2"}, listed)
+		m.w.p.Listed(Conn{}, Client{Name: "c2"}, listed)
 		m.w.dial("c2").fetch(10, 11)
 		require.Empty(t, m.Skipped())
 	}
@@ -176,11 +176,11 @@ func TestLateRequestIsNoEvidenceForAReset(t *testing.T) {
 			m.rebalanceEagerly()
 			socket.abandoned = canceled
 			if listedFirst {
-				w.p.Listed(Client{Name: "c"}, 10)
+				w.p.Listed(Conn{}, Client{Name: "c"}, 10)
 			}
 			old.fetch(0, 10)
 			if !listedFirst {
-				w.p.Listed(Client{Name: "c"}, 10)
+				w.p.Listed(Conn{}, Client{Name: "c"}, 10)
 			}
 			if canceled {
 				w.dial("c").fetch(10, 10)
@@ -200,4 +200,25 @@ func TestPositionThatOutlastsARebalanceIsNoSkip(t *testing.T) {
 	m.w.end = 15
 	c.fetch(10, 15).fetch(15, 15)
 	require.Empty(t, m.Skipped())
+}
+
+// sarama looks up the log end wherever it starts, and fetches on the same connection. Its first
+// response after a pause ends there.
+func TestFetchThatFollowsTheLookupOnItsConnectionIsNotLate(t *testing.T) {
+	for _, looksUpAgain := range []bool{false, true} {
+		w := newWorld()
+		m, c := w.join("g", "m", "c"), w.dial("c").fetch(0, 0)
+		m.rebalanceEagerly()
+		w.p.Listed(c.last.Conn, c.last.Client, 10)
+		c.fetch(0, 10)
+		if looksUpAgain { // both requests may be from before the rebalance
+			w.p.Listed(c.last.Conn, c.last.Client, 10)
+		}
+		c.fetch(10, 10)
+		if looksUpAgain {
+			requireCannotCheck(t, m.Skipped(), "offsets 0-9")
+		} else {
+			require.Empty(t, m.Skipped())
+		}
+	}
 }
