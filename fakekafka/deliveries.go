@@ -69,7 +69,12 @@ func (g *Group) awaitEvidence(tb testing.TB) {
 //
 // Commits from outside the group (admin resets), commits of the offset that is already committed,
 // and commits in aborted transactions are not reported. A commit may pass over transaction markers,
-// aborted records and compaction gaps. Entries may say "cannot attribute", as in [Group.Skipped].
+// aborted records and compaction gaps. After the owner has reset an offset that was beyond the log
+// end, its next commit is backwards only if it is below the new position. Entries may say "cannot
+// attribute", as in [Group.Skipped].
+//
+// kafka-go's Reader commits a message even if its partition has moved since FetchMessage. That can
+// undo the new owner's commit, so it is reported, and the entry names the client.
 func (g *Group) UnsafeCommits() []string {
 	return g.findingTexts(readLedger(g, (*ledger.Group).UnsafeCommits))
 }

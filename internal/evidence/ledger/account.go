@@ -36,6 +36,7 @@ type account struct {
 	floor     int64 // records below it were committed once; only an admin reset lowers it
 	// endAtCommit is the log end offset when a consumer last changed the committed offset, or 0.
 	endAtCommit int64
+	reset       reset
 
 	passed  int64           // where the next commit starts to pass over records; -1 for the start position
 	starts  starts          // of retired readers
@@ -107,7 +108,7 @@ func (g *Group) openAccount(tp TopicPartition, p *Partition, cause groups.EventK
 	}
 	// During a commit the coordinator already has the new offset, which has yet to be checked.
 	if offset, ok := g.l.env.Committed(g.id, tp); ok && cause != groups.EventCommitted {
-		if a.committed = offset; offset <= log.Bounds().To {
+		if a.setCommitted(offset, log); !a.reset.due {
 			a.floor, a.withinLog, a.passed = offset, offset, offset
 		}
 	}

@@ -52,12 +52,14 @@ func (g *Group) applyOffsets(e *groups.Event) {
 					a.staleCommit = e.Offset
 					return
 				}
-				a.committed, a.floor = e.Offset, max(a.floor, reached)
+				a.setCommitted(e.Offset, log)
+				a.floor = max(a.floor, reached)
 				if e.Offset <= end {
 					a.withinLog = e.Offset
 				}
 			default: // deleted or expired
-				a.committed, a.staleCommit, a.withinLog = -1, 0, 0
+				a.setCommitted(-1, log)
+				a.staleCommit, a.withinLog = 0, 0
 				g.Ownership.OffsetsDeleted(tp.Topic)
 			}
 		})
@@ -74,23 +76,23 @@ func (g *Group) checkCommit(a *account, e *groups.Event, log Log) *commit {
 		text := fmt.Sprintf("committed %s at offset %d", a.label(), e.Offset) + fmt.Sprintf(format, args...)
 		return &commit{Finding: Finding{At: e.At, Client: e.ClientID, Text: text}, offset: e.Offset}
 	}
-	bounds, owner := log.Bounds(), g.Ownership.Owner(a.tp)
+	bounds, owner, base := log.Bounds(), g.Ownership.Owner(a.tp), a.commitBase(log)
 	isCommitter := func(h *ownership.Holding) bool { return h.Member == e.Member }
 	switch {
 	case e.Offset > bounds.To:
 		return unsafe(", beyond the log end offset %d", bounds.To)
 	case e.Member != "" && owner != nil && !slices.ContainsFunc(g.Ownership.Holdings(a.tp), isCommitter):
 		return unsafe(" while %s (%s) owned it", g.l.env.Show(owner.Name()), g.l.env.Show(owner.Member))
-	case e.Offset < a.committed:
+	case e.Offset < base:
 		// Moving back over markers only repeats nothing.
-		if _, ok := firstRecord(log, Span{e.Offset, a.committed}); ok || e.Offset < bounds.From {
+		if _, ok := firstRecord(log, Span{e.Offset, base}); ok || e.Offset < bounds.From {
 			return unsafe(", backwards from offset %d", a.committed)
 		}
 		return nil
 	}
 
 	a.resume(e.Member, e.Offset)
-	reach := max(a.reach, a.floor, a.committed, bounds.From)
+	reach := max(a.reach, a.floor, base, bounds.From)
 	for _, r := range a.readers {
 		if r.reach > reach && r.attribution() == own {
 			reach = r.reach

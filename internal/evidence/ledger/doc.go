@@ -35,6 +35,8 @@
 //   - An account's floor is the highest offset that the group has committed since the last reset.
 //   - A commit passes over the records between the previous commit, or the start position, and its
 //     own offset. It is stale if it refers to records that a truncation has removed.
+//   - A reset is an owner's move to a lower position because its offset was beyond the log end. The
+//     next commit continues from there. See resets.go.
 //
 // # Findings
 //

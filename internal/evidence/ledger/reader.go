@@ -215,6 +215,9 @@ func (r *reader) fetch(f Fetch, log Log, out *Outcome) {
 		r.period, r.started, a.owner.fetched, out.Positioned = a.owner, true, true, true
 	}
 	out.Again = out.Again || r.mayBeStale
+	if a.reset.due {
+		r.followReset(f.Offset, first)
+	}
 	if first || f.Offset > r.next {
 		if f.Offset != a.committed {
 			a.confirmAll(f.Offset, a.owner)

@@ -21,11 +21,13 @@ func (p *Partition) Truncate(end int64) {
 }
 
 func (a *account) truncate(end int64) {
-	a.lost.add(Span{end, max(a.furthest(), a.committed)})
+	lost := Span{end, max(a.furthest(), a.committed)}
+	a.lost.add(lost)
+	a.reset.due = a.reset.due || !lost.empty()
 	if a.committed > end {
 		a.staleCommit = max(a.staleCommit, a.committed)
 	}
-	for _, offset := range []*int64{&a.reach, &a.maybeReach, &a.committed, &a.withinLog, &a.floor, &a.restoredEnd, &a.passed} {
+	for _, offset := range []*int64{&a.reach, &a.maybeReach, &a.committed, &a.withinLog, &a.floor, &a.restoredEnd, &a.passed, &a.reset.to} {
 		*offset = min(*offset, end)
 	}
 	// A skip that a lost delivery had made up for must not become a finding again.
