@@ -11,6 +11,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
 	"github.com/fakekafka/fakekafka/internal/evidence/ownership"
+	"github.com/fakekafka/fakekafka/internal/kafka/clientprofile"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 )
 
@@ -28,7 +29,9 @@ func (co *Groups) recordEvent(e *groups.Event) {
 	from := &ownership.Sender{}
 	_, from.Classic = w.body.(*kmsg.JoinGroupRequest)
 	if s, ok := w.sender.(*connClient); ok {
-		from.Origin = s.origin()
+		origin := s.origin()
+		origin.LikeKafkaGo = from.Classic && clientprofile.JoinsLikeKafkaGo(w.client.Software, w.body.GetVersion())
+		from.Origin = origin
 	}
 	co.ledger.Apply(e, from)
 	if g := co.ledger.Ownership(e.Group); g != nil && e.Kind != groups.EventRejoined {

@@ -82,7 +82,7 @@ func (g *Group) checkCommit(a *account, e *groups.Event, log Log) *commit {
 	case e.Offset > bounds.To:
 		return unsafe(", beyond the log end offset %d", bounds.To)
 	case e.Member != "" && owner != nil && !slices.ContainsFunc(g.Ownership.Holdings(a.tp), isCommitter):
-		return unsafe(" while %s (%s) owned it", g.l.env.Show(owner.Name()), g.l.env.Show(owner.Member))
+		return unsafe(" while %s (%s) owned it%s", g.l.env.Show(owner.Name()), g.l.env.Show(owner.Member), g.lateCommitHint(a, e))
 	case e.Offset < base:
 		// Moving back over markers only repeats nothing.
 		if _, ok := firstRecord(log, Span{e.Offset, base}); ok || e.Offset < bounds.From {
@@ -120,6 +120,21 @@ func (g *Group) checkCommit(a *account, e *groups.Event, log Log) *commit {
 		c.doubt = "cannot check: " + restartDoubt
 	}
 	return c
+}
+
+// lateCommitHint explains a commit by a former owner that may be kafka-go. Its Reader commits in the
+// current generation, whichever generation the message was fetched in.
+func (g *Group) lateCommitHint(a *account, e *groups.Event) string {
+	client := g.Ownership.Client(e.Member)
+	if client == nil {
+		return ""
+	}
+	origin, ok := client.Origin.(*Origin)
+	if !ok || !origin.LikeKafkaGo || !slices.Contains(a.former, Client{client.ClientID, origin.Within}) {
+		return ""
+	}
+	return "; the client looks like kafka-go, whose Reader does this in an ordinary loop " +
+		"if a partition moves between FetchMessage and CommitMessages"
 }
 
 func firstRecord(log Log, s Span) (offset int64, ok bool) {

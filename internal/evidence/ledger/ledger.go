@@ -41,6 +41,8 @@ type Origin struct {
 	Within string // as in Client
 	// Incidental means that the client may use another connection than Conn to join.
 	Incidental bool
+	// LikeKafkaGo means that the client joined as kafka-go does. Some old clients look the same.
+	LikeKafkaGo bool
 
 	isolation atomic.Uint32 // of the first fetch under its name
 }

@@ -194,6 +194,14 @@ func (g *Group) Owned(memberID string) map[string][]int32 {
 	return byTopic(inOrder(slices.Values(slices.AppendSeq(slices.Collect(maps.Keys(m.held)), maps.Keys(m.reserved)))))
 }
 
+// Client returns a member's current client, or nil for an unknown member.
+func (g *Group) Client(memberID string) *Client {
+	if m := g.members[memberID]; m != nil {
+		return m.client
+	}
+	return nil
+}
+
 // Members returns the number of members.
 func (g *Group) Members() int { return len(g.members) }
 

@@ -44,6 +44,12 @@ func Of(software string) Library {
 // IsSarama reports whether the software name is sarama's.
 func IsSarama(software string) bool { return hasPrefix(software, saramaSoftware) }
 
+// JoinsLikeKafkaGo reports whether a JoinGroup request may come from kafka-go's Reader, which sends
+// no software name and version 1 or 2. Old releases of other clients do the same.
+func JoinsLikeKafkaGo(software string, version int16) bool {
+	return software == "" && (version == 1 || version == 2)
+}
+
 func hasPrefix(s, prefix string) bool {
 	return len(s) >= len(prefix) && strings.EqualFold(s[:len(prefix)], prefix)
 }

@@ -21,3 +21,10 @@ func TestBindingThatNamesLibrdkafkaInItsVersion(t *testing.T) {
 	require.Equal(t, "node-rdkafka", Name("node-rdkafka", "3.2.0"))
 	require.Equal(t, javaSoftware, Name(javaSoftware, "like-librdkafka"))
 }
+
+func TestJoinsLikeKafkaGo(t *testing.T) {
+	require.True(t, JoinsLikeKafkaGo("", 1))
+	require.True(t, JoinsLikeKafkaGo("", 2))
+	require.False(t, JoinsLikeKafkaGo("", 5))
+	require.False(t, JoinsLikeKafkaGo("kgo", 2))
+}
