@@ -11,7 +11,6 @@ import (
 
 var (
 	skipText      = regexp.MustCompile(`(\w+-\d+) is fetched .* offsets? (\d[-\d, ]*), and`)
-	doubtText     = regexp.MustCompile(`cannot (check|attribute)`)
 	commitText    = regexp.MustCompile(`committed (\w+-\d+ at offset \d+)`)
 	partitionText = regexp.MustCompile(`\b[a-e]\d*-\d+\b`)
 )
@@ -51,14 +50,11 @@ func (r *report) compareLosses() {
 	var listed []string
 	doubted := map[string]bool{}
 	for _, text := range texts {
-		name := partitionText.FindString(text)
-		doubt := doubtText.MatchString(text)
-		if doubted[name] = doubted[name] || doubt; !doubt {
-			listed = append(listed, w.skippedPositions(text)...)
-		} else if slices.ContainsFunc(sorted(v.doubtful), func(p partition) bool { return p.String() == name }) {
-			r.covered = append(r.covered, "Skipped: cannot check")
+		if doubtText.MatchString(text) {
+			doubted[partitionText.FindString(text)] = true
+			r.judgeSkipDoubt(text, v)
 		} else {
-			r.differ("Skipped has a needless doubt", "%s", text)
+			listed = append(listed, w.skippedPositions(text)...)
 		}
 	}
 
@@ -92,20 +88,25 @@ func (r *report) compareLosses() {
 
 // skippedPositions lists the records that an entry of Group.Skipped names. It returns any other
 // entry unchanged.
-func (w *world) skippedPositions(text string) (positions []string) {
+func (w *world) skippedPositions(text string) []string {
 	match := skipText.FindStringSubmatch(text)
 	if match == nil {
 		return []string{text}
 	}
+	return w.positions(match[1], match[2])
+}
+
+// positions expands a list of offsets in one partition, such as "0-4, 7".
+func (w *world) positions(partition, offsets string) (positions []string) {
 	number := func(text string) int {
 		n, err := strconv.Atoi(text)
 		w.must(err)
 		return n
 	}
-	for span := range strings.SplitSeq(match[2], ", ") {
+	for span := range strings.SplitSeq(offsets, ", ") {
 		ends := strings.Split(span, "-")
 		for offset := number(ends[0]); offset <= number(ends[len(ends)-1]); offset++ {
-			positions = append(positions, match[1]+" at offset "+strconv.Itoa(offset))
+			positions = append(positions, partition+" at offset "+strconv.Itoa(offset))
 		}
 	}
 	return positions
@@ -136,12 +137,16 @@ func (r *report) compareHandling() {
 	})
 	if !w.marks {
 		if polled {
-			r.assert("RequireHandledOnce", false, w.g.RequireHandledOnce) // it has no evidence
+			r.assert("RequireHandledOnce", false, w.g.RequireHandledOnce)
+			r.allow(handlerReportsNothing)
 		}
 		return
 	}
 	if must || !may {
 		r.assert("RequireHandled", !must, w.g.RequireHandled)
+	}
+	if may && !must { // either result may be right, but there must be one
+		r.requireVerdict("RequireHandled", w.g.RequireHandled)
 	}
 	if must || twice || !may && polled {
 		r.assert("RequireHandledOnce", !must && !twice, w.g.RequireHandledOnce)

@@ -43,18 +43,19 @@ func (c *coverage) String() string {
 // requireComplete requires every client, every step, and both outcomes of every assertion and wait.
 func (c *coverage) requireComplete(t *testing.T) {
 	want := []string{
-		"step: " + overlapStep.name, "step: " + dropStep.name, "member: supervised", "member: static", "member: several assignors",
+		"step: " + overlapStep.name, "step: " + dropStep.name, "step: " + pauseStep.name,
+		"member: supervised", "member: static", "member: several assignors",
 		"isolation: read_committed", "isolation: read_uncommitted", "Moved: exact", "Moved: unchanged",
 		"application: latest=true, commits=false", "application: latest=true, commits=true",
 		"application: latest=false, commits=false", "application: latest=false, commits=true",
 		"application: reads from its rack", "records arrive during a step", "missing topic: no owner",
 		"seek: forward", "seek: back", "stored offset: in the log", "stored offset: beyond the log end",
-		"commit: before the log start", "commit: beyond the log end",
+		"commit: before the log start", "commit: beyond the log end", "commit: in steps after a reset",
 		"self-assigned: starts at the commit", "self-assigned: starts at the end",
 		"slow handler: delays a rebalance", "slow handler: is removed", "slow handler: is overtaken by a commit",
 		"application: marks records as handled", "application: uses kgotest", "application: reports nothing",
 		"RequireHandledOnce: fails only for a repeat",
-		"lag: a topic has no subscriber", "lag: records were skipped", "Skipped: cannot check",
+		"lag: a topic has no subscriber", "lag: records were skipped", recordWasLost.String(), handlerReportsNothing.String(),
 		"loss: never sent", "loss: sent but not received", "FetchSessions.List: not empty",
 	}
 	for _, p := range profiles {

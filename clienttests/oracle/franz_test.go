@@ -23,7 +23,7 @@ var franzLibrary = library{
 		cooperative: {{"cooperative-sticky"}, {"cooperative-sticky", "range"}},
 	},
 	// No static848: leave848 omits the instance ID, so the member cannot be replaced.
-	static: true, regex: true, resubscribes: true, transactions: true, sessions: true, seeks: true, racks: true,
+	static: true, regex: true, resubscribes: true, transactions: true, sessions: true, seeks: true, racks: true, pauses: true,
 }
 
 var franzBalancers = map[string]func() kgo.GroupBalancer{
@@ -131,6 +131,9 @@ func (f *franzClient) seek(p partition, offset int64) error {
 	f.SetOffsets(map[string]map[int32]kgo.EpochOffset{p.topic: {p.index: {Epoch: -1, Offset: offset}}})
 	return nil
 }
+
+func (f *franzClient) pause()  { f.PauseFetchTopics("a") }
+func (f *franzClient) resume() { f.ResumeFetchTopics("a") }
 
 func (f *franzClient) subscribe(topics []string) error {
 	for _, topic := range f.topics {

@@ -10,6 +10,9 @@
 //   - A lost record need not be reported if a client has fetched on from it, or has chosen an offset
 //     to which a response with the record leads. The requests of a correct application are the same.
 //
+// A check that says "cannot check" about a correct application fails the history, unless
+// doubts_test.go lists the case as an exception.
+//
 // To run it:
 //
 //	go test ./clienttests/oracle -seeds 2000 -timeout 1h    # a long run
@@ -95,8 +98,10 @@ func runHistory(t *testing.T, seed int, seen *coverage) {
 	for range stepsPerHistory {
 		w.run(w.nextStep())
 	}
-	if dropStep.allowed(w) {
-		w.run(dropStep)
+	for _, s := range []step{dropStep, pauseStep} {
+		if s.allowed(w) {
+			w.run(s)
+		}
 	}
 	if w.lib.overlaps && w.protocol == eager {
 		w.run(overlapStep)

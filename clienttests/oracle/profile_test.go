@@ -52,6 +52,7 @@ type library struct {
 	sessions        bool // it uses fetch sessions
 	racks           bool // it can read from the replica in its rack
 	seeks           bool // its clients implement seeker
+	pauses          bool // its clients implement pauser
 	// waitsForOffset means that it waits for the log to reach an offset beyond its end, and does not reset.
 	waitsForOffset bool
 	// splitsTopics means that its rack-aware assignments can list a topic twice. Kafka keeps only the
@@ -74,6 +75,12 @@ type client interface {
 // seeker is a client that can change its position in a partition that it is reading.
 type seeker interface {
 	seek(p partition, offset int64) error
+}
+
+// pauser is a client that can stop fetching topic a, and perhaps its other topics with it.
+type pauser interface {
+	pause()
+	resume()
 }
 
 type clientConfig struct {

@@ -19,7 +19,7 @@ var saramaLibrary = library{
 		eager:       {{"range"}, {"roundrobin", "range"}, {"sticky", "range"}},
 		cooperative: {{"cooperative-sticky"}},
 	},
-	static: true, resubscribes: true, transactions: true, overlaps: true, forgetsToLead: true,
+	static: true, resubscribes: true, transactions: true, overlaps: true, forgetsToLead: true, pauses: true,
 }
 
 var saramaStrategies = map[string]func() sarama.BalanceStrategy{
@@ -30,6 +30,7 @@ var saramaStrategies = map[string]func() sarama.BalanceStrategy{
 type saramaClient struct {
 	clientConfig
 	client sarama.Client
+	member sarama.ConsumerGroup
 	stop   context.CancelFunc
 	done   chan struct{}
 
@@ -74,7 +75,7 @@ func startSarama(c clientConfig) (client, error) {
 		return nil, errors.Join(err, cl.Close())
 	}
 	ctx, stop := context.WithCancel(c.ctx)
-	s := &saramaClient{clientConfig: c, client: cl, stop: stop, done: make(chan struct{}), endSession: func() {}}
+	s := &saramaClient{clientConfig: c, client: cl, member: group, stop: stop, done: make(chan struct{}), endSession: func() {}}
 	go func() {
 		defer close(s.done)
 		for ctx.Err() == nil {
@@ -161,6 +162,9 @@ func (s *saramaClient) commit(_ context.Context, offsets map[partition]int64) er
 	}
 	return nil
 }
+
+func (s *saramaClient) pause()  { s.member.PauseAll() }
+func (s *saramaClient) resume() { s.member.ResumeAll() }
 
 func (s *saramaClient) subscribe(topics []string) error {
 	s.mu.Lock()

@@ -39,6 +39,29 @@ func (w *world) seek() {
 	w.check(clientSide)
 }
 
+// pauseAcrossRebalance applies back pressure while a partition without a commit gets its first record.
+// An owner that starts at the earliest offset then fetches from the same position as before.
+func (w *world) pauseAcrossRebalance() {
+	w.readerOfA()
+	w.do(func() { w.rec.addPartitions("a", 1) }, "add an empty partition to a")
+	w.must(w.k.Topic("a").AddPartitions(1))
+	w.rebalanceIfUnnoticed("a")
+	w.checkGroup(membership)
+
+	w.do(nil, "all members pause")
+	for _, m := range w.members {
+		m.client.(pauser).pause()
+	}
+	w.arriveAt(afterAssignment)
+	w.must(w.g.Rebalance())
+	w.settle()
+	w.do(nil, "all members resume")
+	for _, m := range w.members {
+		m.client.(pauser).resume()
+	}
+	w.check(membership)
+}
+
 // startAtStoredOffsets restarts the application at offsets from a store of its own.
 func (w *world) startAtStoredOffsets() {
 	w.whileStopped(func() {

@@ -74,6 +74,10 @@ var dropStep = step{"drop buffered records", (*world).dropBuffered, func(w *worl
 	return w.lib == &franzLibrary && w.latest && !w.commits
 }}
 
+// pauseStep ends each history that allows it, because its result differs with every way of starting,
+// committing and reporting.
+var pauseStep = step{"pause fetching across a rebalance", (*world).pauseAcrossRebalance, func(w *world) bool { return w.lib.pauses }}
+
 // overlapStep can only end a history, because it leaves a partition with several owners.
 var overlapStep = step{name: "assign a partition twice", run: (*world).assignTwice}
 

@@ -150,12 +150,17 @@ func (w *world) commitAll() {
 	w.await("commits", func() (why string) {
 		byOwner := map[string]map[partition]int64{}
 		w.rec.locked(func() {
-			for p := range w.rec.partitions {
+			for p, log := range w.rec.partitions {
 				if pending, owner := w.rec.pending(p), w.rec.owners[p]; len(pending) > 0 && w.isRead(p.topic) {
 					if byOwner[owner] == nil {
 						byOwner[owner] = map[partition]int64{}
 					}
 					byOwner[owner][p] = pending[len(pending)-1] + 1
+					// Only a commit that leaves records behind could be taken for a step back.
+					if beyondEnd := log.committed > w.rec.end(p); beyondEnd && len(pending) > 1 && log.entries[pending[0]].handled > 0 {
+						w.seen.add("commit: in steps after a reset")
+						byOwner[owner][p], why = pending[0]+1, "the first commit after a reset covers one record"
+					}
 				}
 			}
 		})

@@ -75,9 +75,9 @@ func (log *partitionLog) choseAfter(offset int64) bool {
 // verdicts is the truth about skipped records.
 type verdicts struct {
 	losses []loss
-	// doubtful has the partitions for which "cannot check" is a fair verdict: a record was lost, or
-	// the group jumped past one whose poll left no evidence.
-	doubtful map[partition]bool
+	// doubtful has the positions of the records for which "cannot check" is a fair verdict, with the
+	// reason.
+	doubtful map[string]excuse
 }
 
 func (v *verdicts) add(p partition, log *partitionLog) {
@@ -90,14 +90,14 @@ func (v *verdicts) add(p partition, log *partitionLog) {
 			e.fetchedOn = e.fetchedOn || log.choseAfter(int64(i))
 			v.losses = append(v.losses, loss{p, int64(i), run, e.delivery})
 		}
-		if e.lost || e.exempt || e.unproven && !e.reported {
-			v.doubtful[p] = true
+		if why := e.excuse(); why != "" {
+			v.doubtful[position(p, int64(i))] = why
 		}
 	}
 }
 
 func (l *logs) verdicts() verdicts {
-	v := verdicts{doubtful: map[partition]bool{}}
+	v := verdicts{doubtful: map[string]excuse{}}
 	for _, d := range l.deleted {
 		v.add(d.partition, d.log)
 	}
