@@ -29,6 +29,8 @@ type matrixRun struct {
 	number  int
 	workers map[string]*worker
 	result  strings.Builder
+
+	countsOnly bool // the assignment may vary for a cause that docs/rebalances.md names
 }
 
 var matrixScenarios = map[string]func(*matrixRun){
@@ -70,6 +72,8 @@ var matrixScenarios = map[string]func(*matrixRun){
 		r.g.Member("w2").Evict()
 		commit.Release()
 		r.await("w1", "w3")
+		// This client claims its old partitions if it sees the commit fail before the heartbeat.
+		r.countsOnly = r.client.name == "franz-go cooperative-sticky"
 		r.await("w1", "w2", "w3")
 	},
 	"fence": func(r *matrixRun) {
@@ -86,7 +90,11 @@ var matrixScenarios = map[string]func(*matrixRun){
 func (r *matrixRun) start(ids ...string) {
 	for i := range ids {
 		id := ids[(i+r.number)%len(ids)]
-		r.workers[id] = r.client.start(r.t, r.k, id)
+		var opts []fakekafka.ClientOption
+		if r.client.slow { // the broker sets its heartbeat interval, and short fetches would only use CPU time
+			opts = append(opts, fakekafka.KeepTimers())
+		}
+		r.workers[id] = r.client.start(r.t, r.k, id, opts...)
 	}
 }
 
@@ -136,7 +144,9 @@ func (r *matrixRun) await(ids ...string) {
 		if r.client.isRange { // consecutive partitions, in order of member ID
 			require.EqualValues(r.t, []int{i * share, (i+1)*share - 1}, []int{int(owned[0]), int(owned[share-1])}, id)
 		}
-		fmt.Fprintf(&r.result, "%s %v ", id, owned)
+		if !r.countsOnly {
+			fmt.Fprintf(&r.result, "%s %v ", id, owned)
+		}
 	}
 	interruptions, moves := r.g.Interruptions(), 0
 	for _, in := range interruptions {
@@ -155,7 +165,7 @@ type matrix struct {
 }
 
 func newMatrix(seats int) *matrix {
-	return &matrix{seats: make(chan struct{}, seats), slowSeats: make(chan struct{}, 20)}
+	return &matrix{seats: make(chan struct{}, seats), slowSeats: make(chan struct{}, 40)}
 }
 
 // add starts a client's cells. Each requires that all of its runs have one result.
