@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/core"
 )
 
 // clusterFlags set the cluster's size, identity, timing and memory.
@@ -74,6 +75,13 @@ func (f *clusterFlags) options() ([]fakekafka.Option, error) {
 		}
 	}
 	return opts, nil
+}
+
+// longerInitialDelay makes a new classic group wait longer for further members than in the library.
+// The command's clients are other processes, which a busy machine starts far more than 20 ms apart.
+// A search does not use it, because each of its runs would wait and its promises hold either way.
+func longerInitialDelay() fakekafka.Option {
+	return core.Set(func(o *core.Options) { o.Broker.InitialDelay = 300 * time.Millisecond })
 }
 
 // checkReplication warns about settings that were copied from a larger cluster.

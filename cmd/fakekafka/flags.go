@@ -149,10 +149,10 @@ func (f *flags) add(fs *flag.FlagSet, fl *flag.Flag) {
 func (f *flags) options(log *slog.Logger) ([]fakekafka.Option, error) {
 	opts, err := f.clusterOptions(log)
 	storage, storageErr := f.storage.options()
-	return append(slices.Concat(opts, storage), fakekafka.Logger(log)), cmp.Or(err, storageErr)
+	return append(slices.Concat(opts, storage), fakekafka.Logger(log), longerInitialDelay()), cmp.Or(err, storageErr)
 }
 
-// clusterOptions is options without the data directory and the log.
+// clusterOptions is options without the data directory, the log and the longer initial delay.
 func (f *flags) clusterOptions(log *slog.Logger) ([]fakekafka.Option, error) {
 	for _, name := range f.repeated {
 		text := "-" + name + " is given more than once, and only the last value is used"

@@ -56,6 +56,9 @@ type Options struct {
 	ImmediateCoordinators bool
 	// KafkaTimings disables the shortcuts with which fakekafka is faster than Kafka.
 	KafkaTimings bool
+	// InitialDelay, if not zero, replaces the shortcut's initial rebalance delay of classic groups. It
+	// is not a config, so DescribeConfigs does not show it.
+	InitialDelay time.Duration
 	Logger       *slog.Logger // nil discards
 	Seed         uint64       // for random IDs and choices; 0 for a random seed
 	Assignors    []assignors.ServerAssignor
