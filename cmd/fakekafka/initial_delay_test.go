@@ -122,9 +122,9 @@ func TestNoInitialDelayAtZeroOrOnManualClock(t *testing.T) {
 	}
 }
 
-func TestCommandDescribesInitialDelayAsLibraryDoes(t *testing.T) {
+func TestDescribeConfigsReportsInitialDelay(t *testing.T) {
 	t.Parallel()
-	describe := func(opts ...fakekafka.Option) []kmsg.DescribeConfigsResponseResourceConfig {
+	describe := func(opts ...fakekafka.Option) string {
 		req := kmsg.NewPtrDescribeConfigsRequest()
 		req.Version, req.IncludeSynonyms = 4, true
 		req.Resources = []kmsg.DescribeConfigsRequestResource{
@@ -133,7 +133,8 @@ func TestCommandDescribesInitialDelayAsLibraryDoes(t *testing.T) {
 		client := brokertest.Dial(t, core.Of(fakekafka.Start(t, opts...)).Embedded())
 		configs := client.Do(req).(*kmsg.DescribeConfigsResponse).Resources[0].Configs
 		require.Len(t, configs, 1)
-		return configs
+		return *configs[0].Value
 	}
-	require.Equal(t, describe(), describe(optionsOf(t, "-port", "0")...))
+	require.Equal(t, "20", describe())
+	require.Equal(t, "300", describe(optionsOf(t, "-port", "0")...))
 }

@@ -56,8 +56,7 @@ type Options struct {
 	ImmediateCoordinators bool
 	// KafkaTimings disables the shortcuts with which fakekafka is faster than Kafka.
 	KafkaTimings bool
-	// InitialDelay, if not zero, replaces the shortcut's initial rebalance delay of classic groups. It
-	// is not a config, so DescribeConfigs does not show it.
+	// InitialDelay, if not zero, replaces the shortcut's initial rebalance delay of classic groups.
 	InitialDelay time.Duration
 	Logger       *slog.Logger // nil discards
 	Seed         uint64       // for random IDs and choices; 0 for a random seed
@@ -236,7 +235,7 @@ func defaults(o *Options) *config.Defaults {
 	if !o.KafkaTimings {
 		// This is long enough for members that start together to share the first generation. A
 		// member that joins later causes a second one.
-		k.delay = "20"
+		k.delay = strconv.FormatInt(cmp.Or(o.InitialDelay, 20*time.Millisecond).Milliseconds(), 10)
 		if !o.ManualClock.IsZero() {
 			k.delay = "0" // only the test advances a manual clock
 		}

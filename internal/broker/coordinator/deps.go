@@ -25,7 +25,6 @@ type Deps struct {
 // Options configures the group coordinator.
 type Options struct {
 	KafkaTimings bool
-	InitialDelay time.Duration     // if not zero, replaces the shortcut's initial rebalance delay
 	Config       map[string]string // the broker configs that the user has set
 	Assignors    []assignors.ServerAssignor
 }

@@ -92,10 +92,6 @@ func (co *Groups) readConfig() groups.Config {
 	cfg.ConsumerAssignmentSet = isSet("group.consumer.assignment.interval.ms")
 	cfg.Share.HeartbeatIntervalSet = isSet("group.share.heartbeat.interval.ms")
 	cfg.Streams.HeartbeatIntervalSet = isSet("group.streams.heartbeat.interval.ms")
-	shortensDelay := cfg.Prompt && !cfg.InitialRebalanceDelaySet && !co.Clock.Manual()
-	if shortensDelay && o.InitialDelay != 0 {
-		cfg.InitialRebalanceDelay = o.InitialDelay
-	}
 	if cfg.Prompt && co.Clock.Manual() { // these waits would never end by themselves
 		for name, wait := range map[string]*time.Duration{
 			"group.consumer.assignment.interval.ms":    &cfg.ConsumerAssignment,
