@@ -4,6 +4,7 @@ package clienttests
 
 import (
 	"testing"
+	"time"
 
 	"github.com/confluentinc/confluent-kafka-go/v2/kafka"
 	"github.com/stretchr/testify/require"
@@ -20,6 +21,8 @@ func librdkafkaMatrixClients() []matrixClient {
 			}
 			w, err := rdWorker(settings)(config.Addrs[0], m.group, m.topic)
 			require.NoError(t, err)
+			closeConsumer := w.close
+			w.close = func() error { return closeWhenQuiet(t, w, closeConsumer) }
 			return w
 		}
 	}
@@ -28,5 +31,29 @@ func librdkafkaMatrixClients() []matrixClient {
 		{name: "librdkafka range", launch: launch(strategy, "range"), isRange: true},
 		{name: "librdkafka cooperative-sticky", launch: launch(strategy, "cooperative-sticky")},
 		{name: "librdkafka KIP-848", launch: launch("group.protocol", "consumer"), slow: true},
+	}
+}
+
+// closeWhenQuiet closes a consumer once it has handled its rebalance events. If one is pending, Close
+// can skip the LeaveGroup request or block forever.
+func closeWhenQuiet(t *testing.T, w *worker, closeConsumer func() error) error {
+	if err := w.unsubscribe(); err != nil {
+		return err
+	}
+	for quiet, deadline := false, time.Now().Add(10*time.Second); !quiet && time.Now().Before(deadline); {
+		select {
+		case <-w.moved:
+		case <-time.After(100 * time.Millisecond):
+			quiet = w.has() <= 0
+		}
+	}
+	closed := make(chan error, 1)
+	go func() { closed <- closeConsumer() }()
+	select {
+	case err := <-closed:
+		return err
+	case <-time.After(20 * time.Second):
+		t.Log("confluent-kafka-go's Close is blocked, so the consumer stays open")
+		return nil
 	}
 }

@@ -39,6 +39,7 @@ func rdWorker(settings kafka.ConfigMap) func(addr, group, topic string) (*worker
 			return nil
 		}
 		w.extend = func(add bool) error { return c.SubscribeTopics(topics(topic, add), changed) }
+		w.unsubscribe = c.Unsubscribe
 		if err := w.extend(false); err != nil {
 			return nil, errors.Join(err, c.Close())
 		}

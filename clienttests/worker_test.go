@@ -29,6 +29,8 @@ type worker struct {
 	commit, rejoin func(context.Context) error
 	// extend adds or removes the topic whose name ends in "-more". It may be nil.
 	extend func(add bool) error
+	// unsubscribe gives up all partitions and leaves, while the worker keeps polling. It may be nil.
+	unsubscribe func() error
 }
 
 func newWorker() *worker { return &worker{seen: map[string]int{}, moved: make(chan struct{}, 1)} }

@@ -136,6 +136,34 @@ func TestLockstepAdmitsBothProtocolsTogether(t *testing.T) {
 	})
 }
 
+func TestLockstepDoesNotCountAClosedClient(t *testing.T) {
+	fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
+		g := k.Group("g")
+		m := joinByHand(t, k, "classic", "m")
+		g.Lockstep()
+		g.AwaitStable(t, 1)
+		m.Close()
+		require.Contains(t, unmet(t, stableWith(g, 1)), "m has closed its connection and has not left")
+		k.ReleaseAll()
+		g.AwaitStable(t, 1) // as Kafka describes it
+	}, fk.Topic("o", 1))
+}
+
+func TestLockstepExpiresMembersTogetherAfterAStall(t *testing.T) {
+	fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
+		g := k.Group("g")
+		a := joinByHand(t, k, "consumer", "a")
+		joinByHand(t, k, "consumer", "b")
+		g.Lockstep()
+		time.Sleep(3 * time.Second)
+		a.beat(nil)
+		g.Member("a").Pause()
+		g.Member("b").Pause()
+		k.FastForward(46 * time.Second)
+		require.Equal(t, []string{"a", "b"}, clientsOf(g, groups.EventExpired))
+	}, fk.Topic("o", 1))
+}
+
 func TestOnlyStableAndExpectMembersAdmit(t *testing.T) {
 	inLockstep(t, func(t *testing.T, g lockstepGroup) {
 		g.join("a")

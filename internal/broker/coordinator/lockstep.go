@@ -141,6 +141,16 @@ func (co *Groups) WaitingToJoin(group string) (all []Waiting) {
 	return all
 }
 
+// Departed reports whether a dynamic member of a group in lockstep has closed its connection by
+// itself. Its LeaveGroup may still be on its way, or may never come. It runs on the loop.
+func (co *Groups) Departed(group string, m groups.MemberState) bool {
+	client, ok := co.clients[memberKey{group, m.ID}].(*connClient)
+	if !ok || !co.InLockstep(group) || m.InstanceID != "" || client.paused() || client.crashed() {
+		return false
+	}
+	return client.conn.DroppedAt().IsZero() && (!client.conn.IsOpen() || client.conn.Abandoned())
+}
+
 // LockstepGroups returns the sorted IDs of the groups in lockstep. It runs on the loop.
 func (co *Groups) LockstepGroups() []string { return sorted.Keys(co.gates) }
 

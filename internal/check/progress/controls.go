@@ -68,6 +68,17 @@ func (c *Checker) newcomers(id string) (all []string) {
 	return all
 }
 
+// departed describes the members of a group in lockstep whose clients have closed. A test that has
+// replaced one would otherwise pass its wait before the replacement has asked to join.
+func (g group) departed() (all []string) {
+	for _, m := range g.Members {
+		if g.broker != nil && g.broker.Groups.Departed(g.ID, m) {
+			all = append(all, diagnose.MemberLabel(m)+" has closed its connection and has not left")
+		}
+	}
+	return all
+}
+
 // tooFewToAdmit returns a line for a group in lockstep that has room for more clients than wait.
 func (c *Checker) tooFewToAdmit(id string, room int) string {
 	if c.broker == nil {

@@ -30,7 +30,11 @@ func (c *Checker) Stable(id string, n int) (ok bool, saw string) {
 	case len(g.Members) != n:
 		ok, saw = false, diagnose.Summary(g.State)
 	case n > 0:
-		ok, saw = g.stable()
+		if ok, saw = g.stable(); ok {
+			if departed := g.departed(); len(departed) > 0 {
+				ok, saw = false, diagnose.Summary(g.State)+textfmt.Lines(textfmt.Few(departed, "members"))
+			}
+		}
 	}
 	if newcomers := c.newcomers(id); ok && len(newcomers) > 0 {
 		return false, "that many, but more clients want to be members:" + textfmt.Lines(textfmt.Few(newcomers, "clients"))
