@@ -65,7 +65,7 @@ var examples = []example{
 		page: "rebalances.md", contains: "Lockstep", repeat: 5,
 		before:        func(f *fixture) { f.start(f.t, fakekafka.Topic("orders", 2)) },
 		onStartWorker: func(f *fixture, args []string) { f.worker(args[0]) },
-		broken: []breakage{{name: "no eviction", replace: `g.Member("worker-1").Evict()`, want: `wanted a stable group of 1 member`}},
+		broken:        []breakage{{name: "no eviction", replace: `g.Member("worker-1").Evict()`, want: `wanted a stable group of 1 member`}},
 	},
 	{
 		page: "asserting.md", contains: "RequireSafeCommits",
