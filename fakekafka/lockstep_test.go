@@ -164,6 +164,25 @@ func TestLockstepExpiresMembersTogetherAfterAStall(t *testing.T) {
 	}, fk.Topic("o", 1))
 }
 
+// A cooperative rebalance has two rounds. A member that missed the first would revoke in the second,
+// and cause a third.
+func TestLockstepAcceptsALateSyncGroup(t *testing.T) {
+	fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
+		g := k.Group("g")
+		g.Lockstep()
+		join := func(id string) {
+			k.Join("g", fk.Member{ClientID: id, Topics: []string{"o"}, Assignors: []string{"cooperative-sticky"}})
+		}
+		join("a")
+		join("b")
+		g.AwaitStable(t, 2)
+		k.On(fk.SyncGroup).From("b").Times(1).Delay(time.Second)
+		join("c")
+		g.AwaitStable(t, 3)
+		require.EqualValues(t, 1+2, g.State().Epoch)
+	}, fk.Topic("o", 6))
+}
+
 func TestOnlyStableAndExpectMembersAdmit(t *testing.T) {
 	inLockstep(t, func(t *testing.T, g lockstepGroup) {
 		g.join("a")

@@ -157,6 +157,8 @@ public final class Members {
                 }
             } catch (Exception e) {
                 tell("failed", name, e.toString().replace('\n', ' '));
+            } finally {
+                consumer = null; // a long run starts thousands
             }
         }
 

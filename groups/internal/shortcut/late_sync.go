@@ -23,7 +23,10 @@ type SecondRound struct {
 // Begin records the rejoin that ends a generation.
 func (s *SecondRound) Begin(generation int32, now time.Time) { *s = SecondRound{generation, now} }
 
+// Follows reports whether the second round is the one that ends a generation.
+func (s *SecondRound) Follows(generation int32) bool { return generation == s.generation }
+
 // Accepts reports whether a member still gets its assignment for this generation.
 func (s *SecondRound) Accepts(c model.Client, generation int32, now time.Time) bool {
-	return IsLibrary(c) && generation == s.generation && now.Sub(s.start) < lateSyncWindow
+	return IsLibrary(c) && s.Follows(generation) && now.Sub(s.start) < lateSyncWindow
 }
