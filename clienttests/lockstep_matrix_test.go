@@ -30,7 +30,9 @@ type matrixRun struct {
 	workers map[string]*worker
 	result  strings.Builder
 
-	countsOnly bool // the assignment may vary for a cause that docs/rebalances.md names
+	// These are set where the client varies, for causes that docs/rebalances.md names.
+	countsOnly   bool // the assignment may vary
+	leaderRejoin bool // a closing leader may add a rebalance, with its moves and interruptions
 }
 
 var matrixScenarios = map[string]func(*matrixRun){
@@ -104,7 +106,10 @@ func (r *matrixRun) begin(ids ...string) {
 	require.Equal(r.t, 1, r.events(groups.EventGeneration, groups.EventTarget), "they share one assignment")
 }
 
-func (r *matrixRun) stop(id string) { require.NoError(r.t, r.workers[id].close()) }
+func (r *matrixRun) stop(id string) {
+	r.leaderRejoin = r.client.name == "kafka-go"
+	require.NoError(r.t, r.workers[id].close())
+}
 
 func (r *matrixRun) expire(survivors []string, ids ...string) {
 	r.begin("w1", "w2", "w3", "w4")
@@ -147,6 +152,13 @@ func (r *matrixRun) await(ids ...string) {
 		if !r.countsOnly {
 			fmt.Fprintf(&r.result, "%s %v ", id, owned)
 		}
+	}
+	if r.leaderRejoin {
+		others := slices.DeleteFunc(r.g.History(), func(e fakekafka.Event) bool {
+			return e.Kind != groups.EventRebalance || strings.HasSuffix(e.Cause, "the leader, joined again")
+		})
+		fmt.Fprintf(&r.result, "%d rebalances for a join or leave\n", len(others))
+		return
 	}
 	interruptions, moves := r.g.Interruptions(), 0
 	for _, in := range interruptions {
