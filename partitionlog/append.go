@@ -111,7 +111,7 @@ func (l *Log) Append(now int64, batch []byte, o AppendOptions) (AppendResult, *A
 	}
 	b = l.store(logNow, shift, b, v.rebuilt && len(b) > maxCopySize || !v.rebuilt && o.Keep || shouldRetain(b, o.FrameSize))
 	if b.hasProducerID() {
-		l.applyData(b)
+		l.applyData(b, l.active().shifts.at(b.BaseOffset()))
 	}
 	return AppendResult{
 		BaseOffset: b.BaseOffset(), LastOffset: b.LastOffset(), LogAppendTime: l.logAppendTime(now), LogStart: l.logStart,

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 
 	"github.com/fakekafka/fakekafka/internal/sorted"
@@ -67,10 +68,21 @@ type CompactResult struct {
 // policy. It also fails if records cannot be decoded or rewritten, and the log is then never due
 // again.
 func (l *Log) Compact(now int64, c *Codecs) (result CompactResult, err error) {
+	return l.CompactWithin(now, c, math.MaxInt64)
+}
+
+var errNoMemory = errors.New("too little memory is free for a copy of the records that remain")
+
+// keyOverhead is about what an entry of the map of keys takes beside the key's bytes.
+const keyOverhead = 80
+
+// CompactWithin is Compact with a limit on the memory that it takes while it still holds the old
+// segments. If it needs more, it fails and changes nothing, and the log stays due.
+func (l *Log) CompactWithin(now int64, c *Codecs, maxBytes int64) (result CompactResult, err error) {
 	if !l.cfg.CleanupCompact {
 		return CompactResult{}, errors.New("partitionlog: cleanup.policy does not contain compact")
 	}
-	defer func() { l.uncleanable = err != nil }()
+	defer func() { l.uncleanable = err != nil && err != errNoMemory }()
 	if c == nil {
 		c = new(Codecs)
 	}
@@ -79,10 +91,10 @@ func (l *Log) Compact(now int64, c *Codecs) (result CompactResult, err error) {
 		return CompactResult{}, nil
 	}
 	p := &compaction{
-		log: l, codecs: c, now: now, end: l.segments[to].base,
+		log: l, codecs: c, now: now, end: l.segments[to].base, room: maxBytes,
 		txns: newCleanedTransactions(l.aborted, l.segments[0].base), lastData: l.lastRecords(),
 	}
-	if p.latest, err = l.latestOffsets(from, to, c); err != nil {
+	if p.latest, err = p.latestOffsets(from, to); err != nil {
 		return CompactResult{}, err
 	}
 	l.arena = arena{} // start a new chunk, sized for the surviving batches only
@@ -128,7 +140,8 @@ func (l *Log) mergeGroupEnd(from, to int) int {
 
 // latestOffsets maps each key in the dirty segments to the offset of its last record. It skips
 // records of aborted transactions.
-func (l *Log) latestOffsets(from, to int, c *Codecs) (map[string]int64, error) {
+func (p *compaction) latestOffsets(from, to int) (map[string]int64, error) {
+	l, c := p.log, p.codecs
 	latest := map[string]int64{}
 	start := max(l.cleanedTo, l.logStart)
 	txns := newCleanedTransactions(l.aborted, l.segments[from].base)
@@ -149,12 +162,17 @@ func (l *Log) latestOffsets(from, to int, c *Codecs) (map[string]int64, error) {
 					break
 				}
 				if offset := b.BaseOffset() + int64(rec.offsetDelta); rec.key != nil && offset >= start {
+					keys := len(latest)
 					latest[string(rec.key)] = offset
+					p.room -= int64((len(latest) - keys) * (len(rec.key) + keyOverhead))
 				}
 			}
 			c.release()
 			if err != nil {
 				return nil, fmt.Errorf("partitionlog: compacting the batch at offset %d: %w", b.BaseOffset(), err)
+			}
+			if p.room < 0 {
+				return nil, errNoMemory
 			}
 		}
 	}
@@ -186,6 +204,7 @@ type compaction struct {
 	codecs      *Codecs
 	now         int64
 	end         int64 // end offset of the cleaned range
+	room        int64 // bytes that the pass may still allocate
 	latest      map[string]int64
 	txns        cleanedTransactions
 	lastData    map[int64]lastRecord
@@ -211,7 +230,13 @@ func (p *compaction) cleanInto(group []*segment) (*segment, error) {
 			// An unchanged batch that has a chunk to itself is not copied. A batch that shares its
 			// chunk is copied, so that the old chunk can be freed.
 			alone := k.at-s.chunks[k.chunk].at == len(b) && len(s.chunks[k.chunk].data) == len(b)
-			retain := len(clean) > maxCopySize && (alone || &clean[0] != &b[0])
+			rewritten := &clean[0] != &b[0]
+			retain := len(clean) > maxCopySize && (alone || rewritten)
+			if rewritten || !retain {
+				if p.room -= int64(len(clean)); p.room < 0 {
+					return nil, errNoMemory
+				}
+			}
 			out.shifts.set(b.BaseOffset(), s.shifts.at(b.BaseOffset()))
 			out.append(&p.log.arena, clean, retain, last.modified, p.log.cfg.IndexIntervalBytes)
 		}
@@ -350,6 +375,9 @@ func (p *compaction) rewrite(b Batch, h batchHeader, walk func(each func(*rawRec
 		}
 	}
 	h.put(out)
+	if cap(out) > len(out)+len(out)/8 { // the log may keep the slice, and with it the whole buffer
+		out = slices.Clone(out)
+	}
 	return slices.Clip(out), nil
 }
 

@@ -285,3 +285,20 @@ func TestCompactionOfLogAppendTime(t *testing.T) {
 	require.Equal(t, []string{"1:b=null", "2:a=2", "3:c=1"}, contents(t, l))
 	require.Equal(t, OffsetResult{0, t0 + 5, 1, 0}, list(l, t0))
 }
+
+func TestCompactionWithoutMemoryChangesNothing(t *testing.T) {
+	t.Parallel()
+	l := compactedLog()
+	produce(t, l, t0, at(t0, "a", "1"), at(t0, "b", "1"), at(t0, "a", "2"))
+	produce(t, l, t0+2000, at(t0+2000, "c", "1"))
+	before := contents(t, l)
+	for _, room := range []int64{0, 2*keyOverhead + 10} { // too little for the keys, and for the copy
+		_, err := l.CompactWithin(t0+2000, nil, room)
+		require.ErrorIs(t, err, errNoMemory)
+		require.Equal(t, before, contents(t, l))
+		require.True(t, l.Cleanable(t0+2000).Due)
+	}
+	_, err := l.CompactWithin(t0+2000, nil, 1000)
+	require.NoError(t, err)
+	require.Equal(t, []string{"1:b=1", "2:a=2", "3:c=1"}, contents(t, l))
+}

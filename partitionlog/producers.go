@@ -146,10 +146,10 @@ func (l *Log) checkSequence(p *producer, b Batch) *AppendError {
 }
 
 // applyData updates the producer state after a data batch was appended.
-func (l *Log) applyData(b Batch) {
+func (l *Log) applyData(b Batch, shift int64) {
 	p := l.producer(b.ProducerID())
 	p.addBatch(b)
-	p.shift = l.active().shifts.at(b.BaseOffset())
+	p.shift = shift
 	if b.Transactional() {
 		if p.txnFirst < 0 {
 			p.txnFirst = b.BaseOffset()

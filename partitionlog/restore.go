@@ -3,7 +3,7 @@ package partitionlog
 // StoredSegment is a segment that was read from a [Storage].
 type StoredSegment struct {
 	SegmentInfo
-	// Data holds complete, intact batches in offset order. The log keeps the slice.
+	// Data holds complete, intact batches in offset order.
 	Data []byte
 }
 
@@ -12,27 +12,55 @@ type StoredSegment struct {
 // transaction state. shiftAt must return the shift that [Storage] received with the data batch at
 // an offset.
 func (l *Log) Restore(now int64, c Checkpoint, segments []StoredSegment, shiftAt func(offset int64) int64) (leaderEpoch int32) {
+	infos := make([]SegmentInfo, len(segments))
+	for i, s := range segments {
+		infos[i] = s.SegmentInfo
+	}
+	return l.RestoreFrom(now, c, infos, shiftAt, func(i int, add func(Batch, bool)) {
+		for rest := Batch(segments[i].Data); len(rest) > 0; rest = rest[rest.size():] {
+			add(rest[:rest.size()], true)
+		}
+	})
+}
+
+// RestoreFrom is Restore for segments that are read one batch at a time. It calls read with each
+// segment's index, and read passes the segment's batches to add. The log copies those that it is
+// told to keep. The others must precede them all, and are dropped as by [Log.DropOldest]: they
+// count for the producer and transaction state, and the log starts after them.
+func (l *Log) RestoreFrom(now int64, c Checkpoint, segments []SegmentInfo, shiftAt func(offset int64) int64,
+	read func(segment int, add func(b Batch, keep bool))) (leaderEpoch int32) {
 	l.restoreCheckpoint(c)
 	l.segments = nil
-	for _, stored := range segments {
-		s := newSegment(stored.Base, stored.Created, stored.Jitter)
-		s.modified, s.restored = stored.Modified, len(stored.Data) > 0
-		l.segments = append(l.segments, s)
-		for rest := Batch(stored.Data); len(rest) > 0; rest = rest[rest.size():] {
-			b, shift := rest[:rest.size()], int64(0)
+	droppedTo := int64(-1)
+	for i, info := range segments {
+		s := newSegment(info.Base, info.Created, info.Jitter)
+		s.modified = info.Modified
+		read(i, func(b Batch, keep bool) {
+			var shift int64
 			if !b.Control() {
 				shift = shiftAt(b.BaseOffset())
 			}
-			s.shifts.set(b.BaseOffset(), shift)
-			s.append(&l.arena, b, true, s.modified, l.cfg.IndexIntervalBytes)
-			// One chunk per segment.
-			s.chunks = append(s.chunks[:0], chunk{data: stored.Data[:s.end:s.end]})
+			if keep {
+				s.shifts.set(b.BaseOffset(), shift)
+				s.append(&l.arena, b, false, s.modified, l.cfg.IndexIntervalBytes)
+				l.size += int64(len(b))
+			} else {
+				l.segments, droppedTo = nil, b.LastOffset()+1
+			}
 			if b.BaseOffset() >= c.End {
-				l.replay(b)
+				l.replay(b, shift)
 				s.modified = now
 			}
+		})
+		if emptied := s.empty() && droppedTo > s.base; !emptied {
+			l.segments = append(l.segments, s)
+		} else if i == len(segments)-1 {
+			l.segments = append(l.segments, newSegment(l.end, now, info.Jitter))
 		}
-		l.size += int64(s.size())
+	}
+	if droppedTo >= 0 {
+		l.advanceLogStart(max(droppedTo, l.segments[0].base))
+		l.pruneAborted(droppedTo, l.end)
 	}
 	if n := len(l.epochs); n > 0 {
 		l.leaderEpoch, l.emptyEpochs = l.epochs[n-1].epoch, nil
@@ -61,13 +89,13 @@ func (l *Log) restoreCheckpoint(c Checkpoint) {
 }
 
 // replay applies a batch that was appended after the checkpoint.
-func (l *Log) replay(b Batch) {
+func (l *Log) replay(b Batch, shift int64) {
 	l.end = b.LastOffset() + 1
 	l.assignEpoch(b.LeaderEpoch(), b.BaseOffset())
 	switch {
 	case !b.hasProducerID():
 	case !b.Control():
-		l.applyData(b)
+		l.applyData(b, shift)
 	default:
 		if m, ok := markerOf(b); ok {
 			l.completeTransaction(b, m)

@@ -41,3 +41,65 @@ func TestRestoredSegmentIsFreedOnceItShrinks(t *testing.T) {
 		}
 	}
 }
+
+func TestRestoreFromDropsLikeDropOldest(t *testing.T) {
+	t.Parallel()
+	build := func() (l *Log, early Checkpoint) {
+		l = newTestLog(func(c *Config) { c.SegmentBytes = 300 })
+		early = l.Checkpoint()
+		mustTxn(t, l, transactional(t, 2, 1, 0, 0))
+		end(t, l, 1, 0, false)
+		mustTxn(t, l, transactional(t, 1, 2, 0, 0)) // stays open
+		for i := range int32(6) {
+			_, err := l.Append(t0, idempotent(t, 3, 3, 0, 3*i), AppendOptions{})
+			require.Nil(t, err)
+		}
+		mustTxn(t, l, transactional(t, 1, 4, 0, 0))
+		end(t, l, 4, 0, false)
+		return l, early
+	}
+	source, early := build()
+	require.Greater(t, len(source.Segments()), 2)
+	var infos []SegmentInfo
+	for _, s := range source.Segments() {
+		infos = append(infos, s.Info())
+	}
+	for cut := range source.Batches(0) {
+		// The early checkpoint is that of a killed broker, which replays every batch.
+		for _, checkpoint := range []Checkpoint{early, source.Checkpoint()} {
+			l := newTestLog()
+			l.RestoreFrom(t0, checkpoint, infos, func(int64) int64 { return 0 }, func(i int, add func(Batch, bool)) {
+				for rest := Batch(bytes.Join(source.Segments()[i].Bytes(0), nil)); len(rest) > 0; rest = rest[rest.size():] {
+					add(rest[:rest.size()], rest.BaseOffset() >= cut.BaseOffset())
+					clear(rest[headerSize:rest.size()]) // the caller reuses its buffer
+				}
+			})
+			var size int64
+			for b := range source.Batches(cut.BaseOffset()) {
+				size += int64(len(b))
+			}
+			require.Equal(t, []int64{cut.BaseOffset(), source.End(), size}, []int64{l.LogStart(), l.End(), l.Size()})
+			require.Equal(t, slices.Collect(source.Batches(cut.BaseOffset())), slices.Collect(l.Batches(0)))
+			require.Equal(t, source.Producers(), l.Producers())
+			retry, err := l.Append(t0, idempotent(t, 3, 3, 0, 15), AppendOptions{})
+			require.Nil(t, err)
+			require.True(t, retry.Duplicate)
+			end(t, l, 2, 0, true)
+			require.Equal(t, l.End(), l.LastStable())
+		}
+	}
+}
+
+func TestRestoreFromCanDropEverything(t *testing.T) {
+	t.Parallel()
+	source, l := newTestLog(), newTestLog()
+	appendSized(t, source, 100, 100)
+	l.RestoreFrom(t0, source.Checkpoint(), []SegmentInfo{source.Segments()[0].Info()}, func(int64) int64 { return 0 },
+		func(_ int, add func(Batch, bool)) {
+			for b := range source.Batches(0) {
+				add(b, false)
+			}
+		})
+	require.Equal(t, []int64{2, 2, 0}, []int64{l.LogStart(), l.End(), l.Size()})
+	require.EqualValues(t, 2, produce(t, l, t0, at(t0, "k", "v")))
+}

@@ -129,17 +129,43 @@ func (l *Log) DropOldest(now int64, n int64) Removed {
 		freed += int64(l.segments[segments].size())
 	}
 	removed := l.removeSegments(now, segments)
-	if s := l.active(); removed.Bytes < n && len(l.segments) == 1 && !s.empty() {
-		before, batches := s.size(), s.trim(&l.arena, int(min(n-removed.Bytes, int64(s.size()))))
-		freed := int64(before - s.size())
-		l.size -= freed
-		l.arena.shrink(l.size)
-		removed.add(Removed{Batches: batches, Bytes: freed})
-		if c := s.start(); freed > 0 {
-			first, _ := c.next()
-			l.advanceLogStart(first.BaseOffset())
-			l.pruneAborted(first.BaseOffset(), l.end)
-		}
+	if removed.Bytes < n && len(l.segments) == 1 {
+		removed.add(l.trimOldest(int(min(n-removed.Bytes, l.size))))
 	}
 	return removed
+}
+
+// DropExpired is ApplyRetention for a broker that is short of memory. It removes single batches,
+// as if each were a segment, except for the last batch of a segment that remains.
+func (l *Log) DropExpired(now int64) Removed {
+	removed := l.ApplyRetention(now)
+	s := l.segments[0]
+	c, n := s.start(), 0
+	for b, ok := c.next(); ok && b.LastOffset() < l.HighWatermark(); b, ok = c.next() {
+		tooLarge := l.cfg.RetentionBytes >= 0 && l.size-int64(n+len(b)) >= l.cfg.RetentionBytes
+		tooOld := l.cfg.RetentionMs >= 0 && s.logTime(b) >= 0 && now-s.logTime(b) > l.cfg.RetentionMs
+		if expired := l.cfg.CleanupDelete && (tooLarge || tooOld); !expired && b.LastOffset() >= l.logStart {
+			break
+		}
+		n += len(b)
+	}
+	removed.add(l.trimOldest(n))
+	return removed
+}
+
+// trimOldest frees at least n bytes of the first segment, but keeps its last batch.
+func (l *Log) trimOldest(n int) Removed {
+	s := l.segments[0]
+	before, batches := s.size(), s.trim(n)
+	if batches == 0 {
+		return Removed{}
+	}
+	freed := int64(before - s.size())
+	l.size -= freed
+	l.arena.shrink(l.size)
+	c := s.start()
+	first, _ := c.next()
+	l.advanceLogStart(first.BaseOffset())
+	l.pruneAborted(first.BaseOffset(), l.end)
+	return Removed{Batches: batches, Bytes: freed}
 }

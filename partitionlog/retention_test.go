@@ -147,3 +147,28 @@ func TestRetentionBelowHighWatermark(t *testing.T) {
 	require.Equal(t, 1, l.ApplyRetention(t0).Segments)
 	require.Equal(t, int64(4), l.LogStart())
 }
+
+func TestDropExpiredRemovesSingleBatches(t *testing.T) {
+	t.Parallel()
+	for name, tt := range map[string]struct {
+		change   func(*Config)
+		deleteTo int64
+		start    int64
+	}{
+		"within retention": {change: func(*Config) {}},
+		"retention.ms":     {change: func(c *Config) { c.RetentionMs = 2500 }, start: 2},
+		"retention.bytes":  {change: func(c *Config) { c.RetentionBytes = 100 }, start: 3}, // two batches hold 100 bytes
+		"last batch":       {change: func(c *Config) { c.RetentionBytes = 1 }, start: 4},
+		"deleted records":  {change: func(*Config) {}, deleteTo: 3, start: 3},
+		"compacted topic":  {change: func(c *Config) { c.RetentionMs, c.CleanupDelete, c.CleanupCompact = 1, false, true }},
+	} {
+		l := newTestLog(tt.change)
+		for i := range int64(5) {
+			produce(t, l, t0+1000*i, at(t0+1000*i, "k", "v"))
+		}
+		each := l.Size() / 5
+		l.advanceLogStart(tt.deleteTo)
+		require.Equal(t, Removed{Batches: int(tt.start), Bytes: tt.start * each}, l.DropExpired(t0+4000), name)
+		require.Equal(t, []int64{tt.start, (5 - tt.start) * each}, []int64{l.LogStart(), l.Size()}, name)
+	}
+}

@@ -60,8 +60,7 @@ type segment struct {
 	marks      []mark
 	index      []indexEntry
 	shifts     shifts
-	sinceIndex int  // bytes since the last index entry
-	restored   bool // the first chunk is a whole stored segment, which is freed only as a whole
+	sinceIndex int // bytes since the last index entry
 
 	created        int64 // Unix milliseconds
 	modified       int64 // time of the last append
@@ -148,24 +147,6 @@ func (s *segment) append(a *arena, b Batch, retain bool, now int64, indexInterva
 	s.sinceIndex += len(b)
 	s.updateMetadata(b, now)
 	return b
-}
-
-// splitRestored copies the batches that are left of a restored chunk, so that the dropped ones are
-// freed. The copies are in small buffers, so later trims need not copy again.
-func (s *segment) splitRestored(a *arena) {
-	var copies []chunk
-	at := s.chunks[0].at
-	for rest := Batch(s.chunks[0].data); len(rest) > 0; rest = rest[rest.size():] {
-		b := a.copy(rest[:rest.size()])
-		if n := len(copies); n > 0 && adjacent(copies[n-1].data, b) {
-			copies[n-1].data = copies[n-1].data[:len(copies[n-1].data)+len(b)]
-		} else {
-			copies = append(copies, chunk{at: at, data: b})
-		}
-		at += len(b)
-	}
-	s.chunks = append(copies, s.chunks[1:]...)
-	s.marks, s.index = slices.Clone(s.marks), slices.Clone(s.index)
 }
 
 // adjacent reports whether b directly follows chunk in the same backing array.
@@ -273,7 +254,7 @@ func (s *segment) slices(out [][]byte, from, to int) [][]byte {
 
 // trim drops batches from the front until it has freed at least n bytes, but always keeps the last
 // batch. It returns the number of dropped batches. The positions of the others do not change.
-func (s *segment) trim(a *arena, n int) (batches int) {
+func (s *segment) trim(n int) (batches int) {
 	c := s.start()
 	largest, latest := noTimestamp, noTimestamp
 	for at := c.at; ; at = c.at {
@@ -296,10 +277,7 @@ func (s *segment) trim(a *arena, n int) (batches int) {
 	s.chunks[0].at = n
 	s.marks = s.marks[sort.Search(len(s.marks), func(i int) bool { return int(s.marks[i].at) >= n }):]
 	s.index = s.index[sort.Search(len(s.index), func(i int) bool { return int(s.index[i].at) >= n }):]
-	if s.restored && i == 0 {
-		s.splitRestored(a)
-	}
-	s.trimmed, s.restored = n, false
+	s.trimmed = n
 	c = s.start()
 	first, _ := c.next()
 	s.shifts = s.shifts[max(s.shifts.index(first.BaseOffset()), 0):]

@@ -14,7 +14,8 @@ const CodeStorageError int16 = 56
 type Storage interface {
 	// Append stores a batch at the end of the active segment, or rejects it with an error. shift is
 	// the difference in milliseconds between the log's clock and the batch's (see [Clocks]).
-	// Transaction markers have OriginClient, because their sender can retry.
+	// Transaction markers have OriginClient, because their sender can retry. The log returns an
+	// *AppendError as it is, and any other error as CodeStorageError.
 	Append(b Batch, shift int64, origin Origin) error
 }
 
@@ -25,7 +26,10 @@ func (l *Log) SetStorage(s Storage) { l.storage = s }
 func (l *Log) writeAhead(b Batch, shift int64, origin Origin) *AppendError {
 	b.putInt64(posBaseOffset, l.end)
 	b.putInt32(posLeaderEpoch, l.leaderEpoch)
-	if err := l.storage.Append(b, shift, origin); err != nil {
+	err := l.storage.Append(b, shift, origin)
+	if rejected, ok := err.(*AppendError); ok {
+		return rejected
+	} else if err != nil {
 		return reject(CodeStorageError, -1, "cannot store the batch: %v", err)
 	}
 	return nil

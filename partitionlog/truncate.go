@@ -54,7 +54,7 @@ func (l *Log) truncateSegments(now, end int64) {
 	c := old.start()
 	for b, ok := c.next(); ok && b.BaseOffset() < end; b, ok = c.next() {
 		s.shifts.set(b.BaseOffset(), old.shifts.at(b.BaseOffset()))
-		s.append(&l.arena, b, len(b) > maxCopySize && !old.restored, old.modified, l.cfg.IndexIntervalBytes)
+		s.append(&l.arena, b, len(b) > maxCopySize, old.modified, l.cfg.IndexIntervalBytes)
 	}
 	for _, removed := range l.segments[at:] {
 		l.size -= int64(removed.size())
@@ -73,12 +73,11 @@ func (l *Log) rebuildProducers(ids map[int64]bool) {
 		return
 	}
 	var replayed Log
-	for i, s := range l.segments {
-		replayed.segments = l.segments[:i+1]
+	for _, s := range l.segments {
 		c := s.start()
 		for b, ok := c.next(); ok; b, ok = c.next() {
 			if ids[b.ProducerID()] {
-				replayed.replay(b)
+				replayed.replay(b, s.shifts.at(b.BaseOffset()))
 			}
 		}
 	}
