@@ -68,6 +68,7 @@ func New(o Options) (*Cluster, error) {
 	if c.storage != nil {
 		c.Meta.LimitRestored() // only now, because a start that fails must not delete records
 	}
+	o.Guard.Add(c.Meta)
 	c.Runner.Go(c.Loop.Run)
 	if err := c.Servers.Accept(); err != nil {
 		return nil, errors.Join(err, c.Close())
@@ -101,9 +102,9 @@ func build(o Options) (_ *Cluster, err error) {
 			_ = c.storage.Close() // releases the lock
 		}
 	}()
-	c.Journal = journal.New(e, o.MaxMemory)
+	c.Journal = journal.New(e, cmp.Or(o.MaxMemory, o.Guard.Capacity()))
 	c.Meta = metadata.NewStore(e, c.Journal, metadata.Options{
-		Config: configs, Features: o.features, Brokers: brokers, Seed: o.Seed, MaxMemory: o.MaxMemory,
+		Config: configs, Features: o.features, Brokers: brokers, Seed: o.Seed, MaxMemory: o.MaxMemory, Guard: o.Guard,
 	})
 	c.Meta.ClusterID = cmp.Or(o.ClusterID, c.Meta.ClusterID)
 	if o.StableIDs {
@@ -179,6 +180,7 @@ func (c *Cluster) Close() error {
 		c.Loop.Close()
 	}
 	c.Runner.Wait()
+	c.options.Guard.Remove(c.Meta)
 	return c.storage.Close()
 }
 

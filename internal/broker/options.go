@@ -12,6 +12,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/assignors"
 	"github.com/fakekafka/fakekafka/internal/broker/authz"
+	"github.com/fakekafka/fakekafka/internal/broker/memguard"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/persist"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
@@ -79,6 +80,8 @@ type Options struct {
 	StableIDs bool
 	// Storage selects a data directory. The zero value keeps everything in memory.
 	Storage persist.Options
+	// Guard, if set, rejects writes when the process is short of memory.
+	Guard *memguard.Guard
 	// ACLs, if set, enables the authorizer.
 	ACLs *authz.Options
 

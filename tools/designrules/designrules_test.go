@@ -65,7 +65,7 @@ func layerOf(pkg string) int {
 // packages below each name count too. It is the diagram of ARCHITECTURE.md, so
 // what a package may import and doesn't fails the test as well.
 var mayImport = map[string][]string{
-	"cmd":                         {"explore", "external", "fakekafka", "internal/broker/datadir", "internal/core", "internal/kafka/listener", "internal/kafka/partitioner", "internal/schemas", "internal/security/authn", "internal/security/httpguard", "internal/security/keystore", "internal/security/sasl", "internal/text/display", "internal/text/jsonl", "internal/text/textfile", "internal/text/textfmt", "schemaregistry", "web"},
+	"cmd":                         {"explore", "external", "fakekafka", "internal/broker/datadir", "internal/broker/memguard", "internal/core", "internal/kafka/listener", "internal/kafka/partitioner", "internal/schemas", "internal/security/authn", "internal/security/httpguard", "internal/security/keystore", "internal/security/sasl", "internal/text/display", "internal/text/jsonl", "internal/text/textfile", "internal/text/textfmt", "schemaregistry", "web"},
 	"web":                         {"fakekafka", "groups", "internal/core", "internal/kafka/partitioner", "internal/schemas", "internal/security/httpguard", "internal/text/jsonl", "internal/text/textfile"}, // it imports no package of the broker
 	"fakekafka":                   {"assignors", "fetchsession", "groups", "internal/backend", "internal/broker", "internal/check/diagnose", "internal/check/progress", "internal/check/timeline", "internal/core", "internal/evidence/ledger", "internal/evidence/ownership", "internal/kafka/listener", "internal/kafka/release", "internal/kafka/wire", "internal/match", "internal/run/bubble", "internal/run/memnet", "internal/run/supervisor", "internal/schemas", "internal/security/acl", "internal/security/authn", "internal/security/certs", "internal/security/jaas", "internal/text/display", "internal/text/jsonl", "internal/text/textfmt", "partitionlog", "sharepartition"},
 	"internal/backend":            {"groups", "internal/broker", "internal/match", "internal/kafka/wire", "partitionlog"},
@@ -109,7 +109,8 @@ var mayImport = map[string][]string{
 	"internal/kafka/listener":     {},
 	"internal/security/sasl":      {"internal/kafka/release", "internal/kafka/wire", "internal/text/textfile"},
 	"internal/kafka/release":      {"internal/kafka/wire"},
-	"internal/broker/datadir":     {"internal/kafka/records", "partitionlog", "transactions"},
+	"internal/broker/memguard":    {"internal/text/textfmt"},
+	"internal/broker/datadir":     {"internal/kafka/records", "internal/text/textfmt", "partitionlog", "transactions"},
 	"internal/evidence/ledger":    {"groups", "internal/evidence/ownership", "partitionlog"},
 	"internal/evidence/ownership": {"assignors", "groups"},
 	"internal/check/progress":     {"groups", "internal/backend", "internal/broker", "internal/check/diagnose", "internal/text/display", "internal/evidence/ledger", "internal/evidence/ownership", "internal/text/textfmt", "internal/kafka/topicregex", "transactions"},
@@ -149,8 +150,8 @@ var mayImport = map[string][]string{
 	"internal/broker/fetchcap":     {},
 	"internal/broker/protocol":     {"groups", "internal/kafka/wire"},
 	"internal/broker/journal":      {"groups", "internal/broker/eventloop", "internal/broker/protocol", "internal/text/display", "internal/kafka/wire"},
-	"internal/broker/metadata":     {"assignors", "groups", "internal/broker/eventloop", "internal/broker/journal", "internal/broker/protocol", "internal/run/bubble", "internal/kafka/config", "internal/broker/datadir", "internal/text/display", "internal/evidence/ledger", "internal/kafka/wire", "partitionlog"},
-	"internal/broker/transport":    {"internal/security/authn", "internal/broker/eventloop", "internal/broker/journal", "internal/broker/metadata", "internal/broker/protocol", "internal/kafka/listener", "internal/run/memnet", "internal/kafka/release", "internal/security/sasl", "internal/kafka/wire"},
+	"internal/broker/metadata":     {"assignors", "groups", "internal/broker/memguard", "internal/broker/eventloop", "internal/broker/journal", "internal/broker/protocol", "internal/run/bubble", "internal/kafka/config", "internal/broker/datadir", "internal/text/display", "internal/evidence/ledger", "internal/kafka/wire", "partitionlog"},
+	"internal/broker/transport":    {"internal/broker/memguard", "internal/security/authn", "internal/broker/eventloop", "internal/broker/journal", "internal/broker/metadata", "internal/broker/protocol", "internal/kafka/listener", "internal/run/memnet", "internal/kafka/release", "internal/security/sasl", "internal/kafka/wire"},
 	"internal/broker/security":     {"internal/security/authn", "internal/broker/eventloop", "internal/broker/protocol", "internal/broker/transport", "internal/kafka/listener", "internal/security/sasl", "internal/kafka/wire"},
 	"internal/broker/authz":        {"groups", "internal/security/acl", "internal/broker/eventloop", "internal/broker/journal", "internal/broker/metadata", "internal/broker/protocol", "internal/broker/transport", "internal/text/display", "internal/kafka/wire", "partitionlog"},
 	"internal/broker/quota":        {"internal/broker/eventloop", "internal/broker/metadata", "internal/broker/protocol", "internal/broker/transport", "internal/kafka/wire"},

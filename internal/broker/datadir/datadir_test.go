@@ -28,20 +28,28 @@ var errFull = errors.New("no space left on device")
 // fixture is an open directory with one log.
 type fixture struct {
 	*partitionlog.Log
-	t      *testing.T
-	dir    *Dir
-	files  *Log
-	logged bytes.Buffer
+	t       *testing.T
+	dir     *Dir
+	files   *Log
+	leftOut []LeftOut
+	logged  bytes.Buffer
 }
 
 func open(t *testing.T, path string, o Options) *fixture {
 	t.Helper()
-	d, err := Open(path, o)
-	require.NoError(t, err)
 	cfg := partitionlog.DefaultConfig()
 	cfg.CleanupCompact, cfg.TransactionVerification = true, false
+	return openWithin(t, path, o, cfg, Budget{Now: testTime})
+}
+
+func openWithin(t *testing.T, path string, o Options, cfg partitionlog.Config, b Budget) *fixture {
+	t.Helper()
+	d, err := Open(path, o)
+	require.NoError(t, err)
 	f := &fixture{Log: partitionlog.New(cfg, testTime, nil), t: t, dir: d}
-	f.files, _ = d.Attach(f.Log, testID, "t", 0, testTime)
+	f.leftOut, err = d.ReadLogs([]Target{{testID, "t", 0, f.Log, true}}, b)
+	require.NoError(t, err)
+	f.files, _ = d.Attach(f.Log, testID, "t", 0)
 	require.NoError(t, d.Start(slog.New(slog.NewTextHandler(&f.logged, nil)), nil))
 	t.Cleanup(f.close)
 	return f
@@ -96,7 +104,12 @@ func write(t *testing.T, root string, files map[string]string) string {
 func requireRejected(t *testing.T, root, message string, context ...any) {
 	t.Helper()
 	before := contents(t, root)
-	_, err := Open(root, Options{})
+	d, err := Open(root, Options{})
+	if err == nil {
+		log := partitionlog.New(partitionlog.DefaultConfig(), testTime, nil)
+		_, err = d.ReadLogs([]Target{{testID, "t", 0, log, true}}, Budget{Now: testTime})
+		require.NoError(t, d.Close())
+	}
 	require.ErrorContains(t, err, message, context...)
 	require.Equal(t, before, contents(t, root))
 }

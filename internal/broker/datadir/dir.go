@@ -2,7 +2,8 @@
 // files of partition logs. docs/data-format.md specifies the format. Every later release must open
 // what this package writes.
 //
-// [Open] reads and verifies a directory without changing its data. Writing begins with [Dir.Start].
+// [Open] and [Dir.ReadLogs] read and verify a directory without changing its data. Writing begins
+// with [Dir.Start].
 package datadir
 
 import (
@@ -52,7 +53,7 @@ type Dir struct {
 	identity *os.File
 	pool     *filePool
 
-	// Open fills these, and Start releases them.
+	// Open and ReadLogs fill these, and Start releases them.
 	loaded  map[string]*loadedLog
 	repairs []repair
 
@@ -73,7 +74,7 @@ type repair struct {
 	keep, total int64
 }
 
-// Open locks a data directory and loads it. It initializes a missing or empty directory.
+// Open locks a data directory and reads its catalog. It initializes a missing or empty directory.
 func Open(path string, o Options) (_ *Dir, err error) {
 	if o.WriteAt == nil {
 		o.WriteAt = (*os.File).WriteAt
@@ -109,12 +110,24 @@ func unlocked(root string) *Dir {
 	return &Dir{root: root, pool: processFiles, options: Options{Fsync: true, WriteAt: (*os.File).WriteAt}}
 }
 
-// load reads and verifies the catalog and the logs.
+// load reads the catalog and compares it with the list of files.
 func (d *Dir) load() error {
 	if err := d.loadCatalog(); err != nil {
 		return err
 	}
-	return d.loadLogs()
+	if err := d.listLogs(); err != nil {
+		return err
+	}
+	return d.findLeftovers()
+}
+
+// verify checks the catalog and all logs. It keeps no record in memory.
+func (d *Dir) verify() error {
+	err := d.load()
+	if err == nil {
+		_, err = d.ReadLogs(nil, Budget{})
+	}
+	return err
 }
 
 // acquire locks the directory.

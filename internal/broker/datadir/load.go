@@ -2,61 +2,37 @@ package datadir
 
 import (
 	"cmp"
-	"errors"
 	"io/fs"
 	"os"
 	"path"
 	"path/filepath"
 	"regexp"
-	"runtime"
-	"slices"
 	"strconv"
 	"strings"
 
-	"golang.org/x/sync/errgroup"
-
 	"github.com/fakekafka/fakekafka/internal/sorted"
-	"github.com/fakekafka/fakekafka/partitionlog"
 )
 
-// loadedLog is a verified log that waits for Attach.
+// loadedLog is a stored log that waits for Attach.
 type loadedLog struct {
 	checkpoint checkpoint
 	files      []*segmentFile
-	segments   []partitionlog.StoredSegment
-	shifts     []shift
-	torn       *repair
+	shifts     shiftList
+
+	// ReadLogs sets these.
+	target      Target // its Log is nil if the files are only verified
+	size        int64  // of the batches in the files
+	expired     int64  // leading bytes that are deleted or past their retention
+	cut         int64  // leading bytes that need not be kept; at least expired
+	leftOut     int64  // leading bytes that were not kept
+	leaderEpoch int32
+	torn        *repair
 }
 
 // segmentPath matches the name of a segment file and captures its base offset and number.
 var segmentPath = regexp.MustCompile(`^logs/[\w.-]+-\d+/(\d{20})\.(\d+)\.log$`)
 
 func isSegmentPath(name string) bool { return segmentPath.MatchString(name) && filepath.IsLocal(name) }
-
-// loadLogs reads and verifies all segment files.
-func (d *Dir) loadLogs() error {
-	if err := d.listLogs(); err != nil {
-		return err
-	}
-	if err := d.findLeftovers(); err != nil {
-		return err
-	}
-	var readers errgroup.Group
-	readers.SetLimit(max(min(runtime.GOMAXPROCS(0), d.pool.limit()), 1))
-	for _, l := range d.loaded {
-		l.segments = make([]partitionlog.StoredSegment, len(l.files))
-		for i := range l.files {
-			readers.Go(func() error { return d.loadSegment(l, i) })
-		}
-	}
-	err := readers.Wait()
-	for _, key := range sorted.Keys(d.loaded) {
-		if torn := d.loaded[key].torn; torn != nil {
-			d.repairs = append(d.repairs, *torn)
-		}
-	}
-	return err
-}
 
 // listLogs groups the catalog's entries by log.
 func (d *Dir) listLogs() error {
@@ -151,35 +127,4 @@ func (d *Dir) matchFiles() (unlisted []*segmentFile, err error) {
 		unlisted = append(unlisted, f)
 	}
 	return unlisted, err
-}
-
-func (d *Dir) loadSegment(l *loadedLog, i int) error {
-	f := l.files[i]
-	data, err := os.ReadFile(d.path(f.File))
-	if errors.Is(err, fs.ErrNotExist) {
-		return damaged(f.File, "the file is missing")
-	} else if err != nil {
-		return err
-	}
-	size := int64(len(data))
-	if size < f.Size || size > f.Size && i < len(l.files)-1 || f.Size < 0 {
-		return damaged(f.File, "it has %d bytes instead of %d", size, f.Size)
-	}
-	if err := f.verify(data[:f.Size]); err != nil {
-		return err
-	}
-	if err := f.adoptTail(data[f.Size:], l.checkpoint.End); err != nil {
-		return err
-	}
-	if f.Size < size {
-		l.torn = &repair{f.File, f.Size, size}
-	}
-	if data = data[f.Skip:f.Size]; f.Skip > 0 {
-		data = slices.Clone(data) // frees the dropped bytes
-	}
-	l.segments[i] = partitionlog.StoredSegment{
-		SegmentInfo: partitionlog.SegmentInfo{Base: f.Base, Created: f.Created, Modified: f.Modified, Jitter: f.Jitter},
-		Data:        data,
-	}
-	return nil
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io/fs"
 	"os"
+	"slices"
 	"sort"
 
 	"github.com/fakekafka/fakekafka/partitionlog"
@@ -22,7 +23,7 @@ type Log struct {
 	folder string
 
 	files  []*segmentFile // one for each segment; none before the first write
-	shifts []shift
+	shifts shiftList
 	active handle
 
 	stored   partitionlog.Revision // what the files hold
@@ -30,6 +31,11 @@ type Log struct {
 	appended bool                  // the last file has grown since the checkpoint
 	missing  bool                  // a file was found to be removed or replaced
 	closed   bool
+
+	// While partial is set, the catalog still lists records that ReadLogs has left out. leftOut
+	// holds the files that have no other records.
+	partial bool
+	leftOut []*segmentFile
 }
 
 // segmentFile is the file of one segment.
@@ -37,6 +43,7 @@ type segmentFile struct {
 	segmentEntry // with the current size
 	staged       segmentEntry
 	number       int64
+	length       int64 // the size on the disk at the start, including an unverified tail
 	segment      partitionlog.Segment
 	end          int  // the segment's position that corresponds to the end of the file
 	obsolete     bool // the file has bytes that the segment does not have
@@ -45,29 +52,43 @@ type segmentFile struct {
 // shift is the clock shift of the data batches from an offset on.
 type shift struct{ offset, ms int64 }
 
-// Attach makes the directory the storage of a new log. If the partition has stored records, Attach
-// restores them and returns their highest leader epoch.
-func (d *Dir) Attach(log *partitionlog.Log, topicID, topic string, partition int32, now int64) (l *Log, leaderEpoch int32) {
+// shiftList is in order of offsets.
+type shiftList []shift
+
+func (s shiftList) at(offset int64) int64 {
+	if i := sort.Search(len(s), func(i int) bool { return s[i].offset > offset }); i > 0 {
+		return s[i-1].ms
+	}
+	return 0
+}
+
+// Attach makes the directory the storage of a log, which is new or was filled by ReadLogs. It
+// returns the highest leader epoch of the stored records.
+func (d *Dir) Attach(log *partitionlog.Log, topicID, topic string, partition int32) (l *Log, leaderEpoch int32) {
 	l = &Log{dir: d, log: log, key: subkey(topicID, int64(partition)), folder: folderName(topic, partition)}
 	if loaded := d.loaded[l.key]; loaded != nil {
-		l.files, l.shifts = loaded.files, loaded.shifts
-		leaderEpoch = log.Restore(now, loaded.checkpoint.decode(), loaded.segments, l.shiftAt)
-		for i, s := range log.Segments() {
+		kept := log.Segments()
+		first := len(loaded.files) - len(kept)
+		l.leftOut, l.files, l.shifts = loaded.files[:first], loaded.files[first:], loaded.shifts
+		for i, s := range kept {
 			l.files[i].segment = s
 			_, l.files[i].end = s.Extent()
 		}
-		l.appended = log.End() != loaded.checkpoint.End
+		l.appended, l.partial = log.End() != loaded.checkpoint.End, loaded.leftOut > 0
+		leaderEpoch = loaded.leaderEpoch
 	}
 	l.stored = log.Revision()
 	log.SetStorage(l)
 	return l, leaderEpoch
 }
 
-func (l *Log) shiftAt(offset int64) int64 {
-	if i := sort.Search(len(l.shifts), func(i int) bool { return l.shifts[i].offset > offset }); i > 0 {
-		return l.shifts[i-1].ms
+// DeleteLeftOut deletes the stored records that ReadLogs has left out. Until then, a start that
+// fails loses nothing.
+func (l *Log) DeleteLeftOut() {
+	if l.partial {
+		l.stored = partitionlog.Revision{}
+		l.Changed()
 	}
-	return 0
 }
 
 // Append implements partitionlog.Storage. A coordinator has already changed its state when it
@@ -95,7 +116,7 @@ func (l *Log) append(b partitionlog.Batch, shiftMs int64) error {
 			return err
 		}
 	}
-	if diff := shiftMs - l.shiftAt(b.BaseOffset()); !b.Control() && max(diff, -diff) > shiftToleranceMs {
+	if diff := shiftMs - l.shifts.at(b.BaseOffset()); !b.Control() && max(diff, -diff) > shiftToleranceMs {
 		if n := len(l.shifts); n > 0 && l.shifts[n-1].offset == b.BaseOffset() { // of a failed append
 			l.shifts = l.shifts[:n-1]
 		}
@@ -219,7 +240,7 @@ func (l *Log) Save() error {
 // Close ends all writing and stages a checkpoint. With it, the next start recognizes a shortened
 // file as damage rather than as a torn tail.
 func (l *Log) Close() {
-	if !l.closed && l.appended && !l.unsaved() {
+	if inSync := !l.unsaved() && !l.partial; inSync && l.appended && !l.closed {
 		l.stage(l.files)
 	}
 	l.closed = true
@@ -234,7 +255,7 @@ func (d *Dir) DeleteTopic(id string, logs []*Log) {
 	d.catalog.stage(string(Topics), id, nil)
 	for _, l := range logs {
 		d.catalog.stage(string(checkpoints), l.key, nil)
-		for _, f := range l.files {
+		for _, f := range slices.Concat(l.leftOut, l.files) {
 			l.discard(f)
 		}
 		for _, s := range l.shifts {

@@ -2,6 +2,7 @@ package datadir
 
 import (
 	"os"
+	"slices"
 
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
@@ -108,7 +109,7 @@ func (l *Log) stage(files []*segmentFile) {
 			c.stage(string(segments), subkey(l.key, f.number), f.staged)
 		}
 	}
-	for _, f := range l.files {
+	for _, f := range slices.Concat(l.leftOut, l.files) {
 		if !kept[f] {
 			l.discard(f)
 		}
@@ -122,6 +123,7 @@ func (l *Log) stage(files []*segmentFile) {
 		}
 	}
 	l.files, l.shifts = files, needed
+	l.leftOut, l.partial = nil, false
 	l.stored, l.behind, l.appended, l.missing = l.log.Revision(), false, false, false
 }
 

@@ -17,10 +17,15 @@ func openPartitions(t *testing.T, root string, n, limit int) (all []*fixture) {
 	d, err := Open(root, Options{})
 	require.NoError(t, err)
 	d.pool = &filePool{limit: func() int { return limit }}
+	var targets []Target
 	for i := range n {
 		f := &fixture{Log: partitionlog.New(partitionlog.DefaultConfig(), testTime, nil), t: t, dir: d}
-		f.files, _ = d.Attach(f.Log, testID, "t", int32(i), testTime)
-		all = append(all, f)
+		all, targets = append(all, f), append(targets, Target{testID, "t", int32(i), f.Log, true})
+	}
+	_, err = d.ReadLogs(targets, Budget{Now: testTime})
+	require.NoError(t, err)
+	for i, f := range all {
+		f.files, _ = d.Attach(f.Log, testID, "t", int32(i))
 	}
 	require.NoError(t, d.Start(slog.New(slog.DiscardHandler), nil))
 	t.Cleanup(func() { closeAll(all) })

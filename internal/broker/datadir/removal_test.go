@@ -143,7 +143,7 @@ func BenchmarkAppend(b *testing.B) {
 	d, err := Open(b.TempDir(), Options{})
 	require.NoError(b, err)
 	defer d.Close()
-	l, _ := d.Attach(partitionlog.New(partitionlog.DefaultConfig(), testTime, nil), testID, "t", 0, testTime)
+	l, _ := d.Attach(partitionlog.New(partitionlog.DefaultConfig(), testTime, nil), testID, "t", 0)
 	defer l.Close()
 	require.NoError(b, d.Start(slog.New(slog.DiscardHandler), nil))
 	data, err := partitionlog.BuildBatch([]partitionlog.Record{{Value: make([]byte, 1024)}}, partitionlog.BatchOptions{})

@@ -66,7 +66,7 @@ func Repair(root string, dryRun bool) (_ RepairReport, err error) {
 	}
 	defer func() { err = errors.Join(err, unlock()) }()
 
-	if err := unlocked(root).load(); !errors.Is(err, errRepairable) {
+	if err := unlocked(root).verify(); !errors.Is(err, errRepairable) {
 		return RepairReport{}, err
 	}
 	p, err := planRepair(d)
@@ -81,7 +81,7 @@ func Repair(root string, dryRun bool) (_ RepairReport, err error) {
 			return RepairReport{}, fmt.Errorf("%w; nothing is lost, so run the repair again once that is fixed", err)
 		}
 	}
-	return p.RepairReport, unlocked(root).load()
+	return p.RepairReport, unlocked(root).verify()
 }
 
 func planRepair(d *Dir) (*repairPlan, error) {

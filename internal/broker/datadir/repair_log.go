@@ -84,7 +84,7 @@ func (p *repairPlan) inspectFile(entry *segmentFile, end, limit int64, last bool
 	data, err := os.ReadFile(p.path(f.File))
 	if isMissing(err) {
 		f.damaged, f.source = true, f.File+tempSuffix // an interrupted repair may have left it there
-		if data, err = os.ReadFile(p.path(f.source)); err != nil || int64(len(data)) != f.Size || f.verify(data) != nil {
+		if data, err = os.ReadFile(p.path(f.source)); err != nil || !f.isIntact(data, end, false) {
 			f.source, f.after, f.short = "", lostAnything, last
 			return f, nil
 		}
@@ -92,7 +92,7 @@ func (p *repairPlan) inspectFile(entry *segmentFile, end, limit int64, last bool
 		return nil, err
 	}
 	size, whole := int64(len(data)), *entry
-	if f.Size >= 0 && (size == f.Size || size > f.Size && last) && f.verify(data[:f.Size]) == nil && whole.adoptTail(data[f.Size:], end) == nil {
+	if whole.isIntact(data, end, last) {
 		*entry, f.torn = whole, whole.Size < size
 		for rest := data[f.Skip:f.Size]; len(rest) > 0; rest = rest[batchSize(rest):] {
 			f.batches = append(f.batches, salvaged{Batch: rest[:batchSize(rest)]})

@@ -278,7 +278,7 @@ func (m *mender) checkpoint(stored []shift) checkpoint {
 		}
 	}
 	log := partitionlog.New(partitionlog.DefaultConfig(), 0, nil)
-	log.Restore(0, m.stored.decode(), []partitionlog.StoredSegment{tail}, (&Log{shifts: stored}).shiftAt)
+	log.Restore(0, m.stored.decode(), []partitionlog.StoredSegment{tail}, shiftList(stored).at)
 	state := encodeCheckpoint(log.Checkpoint())
 	state.End = m.next
 

@@ -146,7 +146,7 @@ func checkRepair(t *testing.T, original *fixture, files map[string]string, catal
 	require.Equal(t, planned, report)
 	repaired := contents(t, root)
 	if len(report.SetAside) == 0 { // a start cannot detect this damage, or trims it
-		require.NoError(t, unlocked(root).load())
+		require.NoError(t, unlocked(root).verify())
 		require.Equal(t, files, repaired)
 		return
 	}
@@ -263,7 +263,7 @@ func TestInterruptedRepairCanRunAgain(t *testing.T) {
 			for _, step := range steps[:done] {
 				require.NoError(t, step())
 			}
-			require.Equal(t, done >= total-1, unlocked(root).load() == nil, "after %d steps", done)
+			require.Equal(t, done >= total-1, unlocked(root).verify() == nil, "after %d steps", done)
 			_, err = Repair(root, false)
 			require.NoError(t, err)
 			all, _ := open(t, root, Options{}).view()

@@ -2,6 +2,7 @@ package datadir
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/binary"
 	"hash/crc32"
 
@@ -36,38 +37,58 @@ func firstBatch(data []byte) partitionlog.Batch {
 	return nil
 }
 
-// verify checks the part of a file that the catalog describes.
-func (f *segmentFile) verify(data []byte) error {
+// mayHaveLength reports whether the file can have a length. Only a log's last file grows.
+func (f *segmentFile) mayHaveLength(length int64, last bool) bool {
+	return f.Size >= 0 && (length == f.Size || length > f.Size && last)
+}
+
+// scan verifies the file, and passes the batches that are in the log to add. It extends f with
+// those that were appended after the checkpoint at offset end, up to a torn tail.
+func (f *segmentFile) scan(r *batchReader, end int64, add func(partitionlog.Batch) error) error {
+	corrupt := func() error { return cmp.Or(r.err, damaged(f.File, "the batch at byte %d is corrupt", r.at)) }
 	var sum uint32
 	aligned := f.Skip == 0
-	for at := 0; at < len(data); {
-		b := firstBatch(data[at:])
+	for r.at < f.Size {
+		b := r.batch(f.Size)
 		if b == nil {
-			return damaged(f.File, "the batch at byte %d is corrupt", at)
+			return corrupt()
 		}
-		sum, at = addHeader(sum, b), at+len(b)
-		aligned = aligned || int64(at) == f.Skip
+		if aligned {
+			if err := add(b); err != nil {
+				return err
+			}
+		}
+		sum = addHeader(sum, b)
+		r.advance(int64(len(b)))
+		aligned = aligned || r.at == f.Skip
 	}
 	if sum != f.HeaderCRC || !aligned {
 		return damaged(f.File, "its batch headers do not match the catalog")
 	}
+	for r.at < r.length {
+		b := r.batch(r.length)
+		if b == nil {
+			if tail := r.peek(r.length - r.at); tail != nil && isTorn(tail, r.at, end) {
+				return nil
+			}
+		}
+		if b == nil || b.BaseOffset() != end {
+			return corrupt()
+		}
+		if err := add(b); err != nil {
+			return err
+		}
+		f.add([][]byte{b})
+		end = b.LastOffset() + 1
+		r.advance(int64(len(b)))
+	}
 	return nil
 }
 
-// adoptTail adds the batches that were appended after the checkpoint, up to a torn tail.
-func (f *segmentFile) adoptTail(data []byte, offset int64) error {
-	for len(data) > 0 {
-		b := firstBatch(data)
-		if b == nil && isTorn(data, f.Size, offset) {
-			break
-		}
-		if b == nil || b.BaseOffset() != offset {
-			return damaged(f.File, "the batch at byte %d is corrupt", f.Size)
-		}
-		f.add([][]byte{b})
-		data, offset = data[len(b):], b.LastOffset()+1
-	}
-	return nil
+// isIntact is scan for a file that is in memory.
+func (f *segmentFile) isIntact(data []byte, end int64, last bool) bool {
+	r := newBatchReader(f.File, bytes.NewReader(data), int64(len(data)), 0)
+	return f.mayHaveLength(r.length, last) && f.scan(r, end, func(partitionlog.Batch) error { return nil }) == nil
 }
 
 // isTorn reports whether tail, which starts at the given file position, is an incomplete write of

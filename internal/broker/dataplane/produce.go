@@ -213,7 +213,10 @@ func (p *produceOp) appendAll() error {
 		}
 	}
 	o := partitionlog.AppendOptions{Origin: partitionlog.OriginClient, FrameSize: frame, Clocks: p.h.Clock.Clocks()}
-	o.Keep = batches > 1 && partitionlog.KeepFrame(frame, batches, size)
+	// A frame is freed only with its last batch. Under a memory limit, topics therefore share none,
+	// or deleting the largest topic might free nothing.
+	mayShare := p.h.Meta.Guard == nil || len(p.req.Topics) == 1
+	o.Keep = batches > 1 && mayShare && partitionlog.KeepFrame(frame, batches, size)
 	o.Codecs = p.h.Meta.Codecs.Get().(*partitionlog.Codecs)
 	defer p.h.Meta.Codecs.Put(o.Codecs)
 	for i := range p.entries {
@@ -253,7 +256,7 @@ func (p *produceOp) append(e *produceEntry, now int64, o partitionlog.AppendOpti
 		e.reject(wire.NotEnoughReplicas, part.LogStart())
 		return
 	}
-	res, err := part.Append(now, e.batch, o)
+	res, err := part.AppendIfRoom(now, e.batch, o)
 	if err != nil {
 		e.reject(wire.Code(err.Code), err.LogStart)
 		if err.Message != "" {

@@ -89,12 +89,22 @@ func (st *Store) cleanLogs(now time.Time) {
 	if !st.ClusterValues().Bool("log.cleaner.enable") {
 		return
 	}
-	for _, p := range st.cleanable(now) {
-		if _, err := p.compact(now); err != nil {
-			st.Log.Warn("a partition can't be compacted, and is left alone from now on", "topic", p.Topic, "partition", p.Index, "reason", err)
+	due := st.cleanable(now)
+	if len(due) == 0 {
+		return
+	}
+	room := st.Guard.RoomToWork()
+	for _, p := range due {
+		if _, err := p.compact(now, room); err != nil {
+			st.Log.Warn("a partition can't be compacted", "topic", p.Topic, "partition", p.Index, "reason", err)
+			p.cleaningFailed = time.Now()
 		}
 	}
 }
+
+// cleaningBackoff is the real time for which the cleaner skips a log that it could not compact. A
+// log stays due if memory was short, and FastForward would otherwise repeat the attempt each time.
+const cleaningBackoff = time.Minute
 
 // cleanable returns the partitions that are due for compaction at the given time.
 func (st *Store) cleanable(now time.Time) (due []*Partition) {
@@ -106,7 +116,7 @@ func (st *Store) cleanable(now time.Time) (due []*Partition) {
 		}
 		for _, p := range t.Partitions {
 			p.mu.Lock()
-			if p.log.Cleanable(now.UnixMilli()).Due {
+			if p.log.Cleanable(now.UnixMilli()).Due && time.Since(p.cleaningFailed) >= cleaningBackoff {
 				due = append(due, p)
 			}
 			p.mu.Unlock()
@@ -115,13 +125,13 @@ func (st *Store) cleanable(now time.Time) (due []*Partition) {
 	return due
 }
 
-// compact runs one pass of the cleaner.
-func (p *Partition) compact(now time.Time) (partitionlog.CompactResult, error) {
+// compact runs one pass of the cleaner, which may take room bytes of memory.
+func (p *Partition) compact(now time.Time, room int64) (partitionlog.CompactResult, error) {
 	scratch := p.store.Codecs.Get().(*partitionlog.Codecs)
 	defer p.store.Codecs.Put(scratch)
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	res, err := p.log.Compact(now.UnixMilli(), scratch)
+	res, err := p.log.CompactWithin(now.UnixMilli(), scratch, room)
 	p.changed()
 	return res, err
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"math/bits"
-	"runtime/debug"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -58,21 +57,14 @@ func (st *Store) boundMemory(n int) {
 	if b.limit == 0 || b.appended.Add(int64(n)) < b.limit/32 || b.checking.Swap(true) {
 		return
 	}
-	st.Loop.Post(func() { st.makeRoom() })
-}
-
-// LimitRestored applies the memory limit to the records from a data directory. It runs before the
-// loop starts.
-func (st *Store) LimitRestored() {
-	if st.memory.limit > 0 && st.makeRoom() {
-		debug.FreeOSMemory() // an idle broker would keep the memory for minutes
-	}
+	st.Loop.Post(func() { st.makeRoom(map[*Partition]int64{}) })
 }
 
 // makeRoom compacts the coordinators' topics. If the logs are then close to the limit, it frees an
 // eighth of the limit by dropping the oldest records of the other topics, in proportion to each
-// log's size. It reports whether it dropped any. It runs on the loop.
-func (st *Store) makeRoom() bool {
+// log's size. dropped has the bytes that the start has already dropped for the limit, so that
+// there is one report. makeRoom returns whether it reported any. It runs on the loop.
+func (st *Store) makeRoom(dropped map[*Partition]int64) bool {
 	b := &st.memory
 	b.appended.Store(0)
 	b.checking.Store(false)
@@ -92,36 +84,37 @@ func (st *Store) makeRoom() bool {
 			droppable += size
 		}
 	})
-	if total < b.limit-b.limit/32 || droppable == 0 {
-		return false
+	var want, freed int64
+	if total >= b.limit-b.limit/32 || len(dropped) > 0 {
+		want = total - (b.limit - b.limit/8)
 	}
 	sorted.Stable(logs, func(x, y log) int { return cmp.Compare(y.size, x.size) })
-	want := total - (b.limit - b.limit/8)
-	freed, touched := int64(0), 0
+	remaining := total
 	for _, l := range logs {
-		if freed >= want {
+		if total-remaining >= want {
 			break
 		}
 		l.p.mu.Lock()
-		removed := l.p.log.DropOldest(now.UnixMilli(), proportion(want, l.size, droppable)+1)
-		if removed.Bytes > 0 {
+		if n := l.p.log.DropOldest(now.UnixMilli(), proportion(want, l.size, droppable)+1).Bytes; n > 0 {
 			l.p.changed()
+			dropped[l.p] += n
+			remaining -= n
 		}
 		l.p.mu.Unlock()
-		if removed.Bytes > 0 {
-			freed += removed.Bytes
-			touched++
-		}
+	}
+	for _, n := range dropped {
+		freed += n
 	}
 	if freed == 0 {
 		return false
 	}
-	text := fmt.Sprintf("the oldest %d bytes of %d partitions: all logs together had %d bytes, %d of them in topics that are never dropped; the limit is %d", freed, touched, total, total-droppable, b.limit)
+	held, protected, touched := remaining+freed, total-droppable, len(dropped)
+	text := fmt.Sprintf("the oldest %d bytes of %d partitions: all logs together had %d bytes, %d of them in topics that are never dropped; the limit is %d", freed, touched, held, protected, b.limit)
 	warning := "records dropped to stay within the memory bound"
 	if st.storage != nil {
 		warning = "stored records deleted from the data directory to stay within the memory bound"
 	}
-	st.Log.Warn(warning, "bytes", freed, "partitions", touched, "held", total, "protected", total-droppable, "bound", b.limit,
+	st.Log.Warn(warning, "bytes", freed, "partitions", touched, "held", held, "protected", protected, "bound", b.limit,
 		"fix", "raise MaxMemory or -max-memory")
 	st.Journal.Record(journal.EventDropped, "", text)
 	return true

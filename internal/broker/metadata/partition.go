@@ -37,11 +37,15 @@ type Partition struct {
 	watchers []Watcher    // notified once, at the next change
 	blocked  []blockedReader
 
+	lastSize, lastStart int64 // of the log, at its last change
+
 	Deliveries ledger.Partition // what each group was sent; its own lock is taken after mu
 
 	// compacted is the size of the compactable part of the log after the last compaction by
 	// boundedSize. It belongs to the control loop.
 	compacted int64
+	// cleaningFailed is the real time at which the cleaner last failed. It belongs to the loop too.
+	cleaningFailed time.Time
 
 	Deleted atomic.Bool // set with mu held
 }
@@ -50,6 +54,11 @@ type Partition struct {
 func (p *Partition) Append(now int64, batch []byte, o partitionlog.AppendOptions) (partitionlog.AppendResult, *partitionlog.AppendError) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	return p.append(now, batch, o)
+}
+
+// append is Append for a caller that holds p.mu.
+func (p *Partition) append(now int64, batch []byte, o partitionlog.AppendOptions) (partitionlog.AppendResult, *partitionlog.AppendError) {
 	if p.Deleted.Load() {
 		const reason = "the topic was deleted while the request was in flight"
 		return partitionlog.AppendResult{}, &partitionlog.AppendError{Code: int16(wire.UnknownTopicOrPartition), Reason: reason, LogStart: -1}
@@ -59,6 +68,7 @@ func (p *Partition) Append(now int64, batch []byte, o partitionlog.AppendOptions
 	if err == nil && !res.Duplicate {
 		p.changed()
 		p.store.boundMemory(res.Bytes)
+		p.store.Guard.Count(res.Bytes)
 	}
 	return res, err
 }
@@ -160,6 +170,7 @@ func (p *Partition) setConfig(c partitionlog.Config, minISR int32) {
 	defer p.mu.Unlock()
 	p.log.SetConfig(c)
 	p.minISR = minISR
+	p.store.Guard.Freed() // the retention may be shorter
 }
 
 // UnderMinISR reports whether the ISR is smaller than min.insync.replicas, in which case writes

@@ -3,13 +3,9 @@ package metadata
 import (
 	"cmp"
 	"encoding/hex"
-	"fmt"
-	"slices"
 
 	"github.com/fakekafka/fakekafka/internal/broker/datadir"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
-	"github.com/fakekafka/fakekafka/internal/kafka/config"
-	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // storage connects a store to a data directory. It belongs to the control loop.
@@ -21,6 +17,7 @@ type storage struct {
 	// may lack the tombstones of an earlier topic with that name. It has no acknowledged offset of
 	// the new topic, because commits fail until all logs are saved.
 	staleOffsets map[string]bool
+	leftOut      []datadir.LeftOut // by the start, until LimitRestored deletes it
 }
 
 // touch marks a topic to be saved with the current change.
@@ -94,7 +91,7 @@ func (st *Store) ConfirmOffsets() error {
 
 // attach connects an unpublished partition to its files and returns their highest leader epoch.
 func (st *Store) attach(p *Partition) (epoch int32) {
-	p.files, epoch = st.storage.dir.Attach(p.log, hex.EncodeToString(p.TopicID[:]), p.Topic, p.Index, st.Clock.NowMillis())
+	p.files, epoch = st.storage.dir.Attach(p.log, hex.EncodeToString(p.TopicID[:]), p.Topic, p.Index)
 	return epoch
 }
 
@@ -106,68 +103,6 @@ func (t *Topic) closeFiles() (logs []*datadir.Log) {
 		logs = append(logs, p.files)
 	}
 	return logs
-}
-
-// RestoreTopics connects an empty store to a directory and returns the stored topics. It writes
-// nothing. The caller starts the directory and then publishes the topics.
-func (st *Store) RestoreTopics(dir *datadir.Dir) ([]*Topic, error) {
-	st.storage = &storage{dir: dir, topics: map[string]*Topic{}, touched: map[string]struct{}{}, staleOffsets: map[string]bool{}}
-	all, err := datadir.Read(dir, datadir.Topics)
-	if err != nil {
-		return nil, err
-	}
-	var topics []*Topic
-	for _, id := range sorted.Keys(all) {
-		t, err := st.restoreTopic(id, all[id])
-		if err != nil {
-			return nil, err
-		}
-		topics = append(topics, t)
-	}
-	return topics, nil
-}
-
-func (st *Store) restoreTopic(key string, stored datadir.Topic) (*Topic, error) {
-	id, _ := hex.DecodeString(key)
-	if len(id) != 16 || len(stored.Partitions) == 0 || protocol.ValidateTopicName(stored.Name) != nil {
-		return nil, datadir.Invalid(datadir.Topics, key, "it needs a topic ID, a name and partitions")
-	}
-	m := st.Load()
-	var assignments [][]int32
-	for i, p := range stored.Partitions {
-		replicas := Without(p.Replicas, p.Removing) // all brokers run, so a reassignment completes
-		if len(replicas) == 0 {
-			replicas = p.Replicas
-		}
-		if missing := Without(replicas, m.AliveIDs()); len(missing) > 0 || len(replicas) == 0 {
-			return nil, fmt.Errorf("%s-%d has replicas on brokers %v, but this cluster has brokers %v; "+
-				"start it with enough brokers to include those IDs, and with the same node.id or Broker options", stored.Name, i, replicas, m.AliveIDs())
-		}
-		assignments = append(assignments, replicas)
-	}
-	var settings []config.Setting
-	for name, value := range stored.Configs {
-		settings = append(settings, config.Setting{Name: name, Value: &value})
-	}
-	st.Configs.CreateTopic(stored.Name, settings)
-	if stored.StaleOffsets {
-		st.storage.staleOffsets[stored.Name] = true
-	}
-	t := &Topic{Name: stored.Name, ID: [16]byte(id), Internal: protocol.IsInternal(stored.Name), Configs: st.Configs.Topic(stored.Name)}
-	st.addTo(m, t, assignments)
-	for i, p := range t.Partitions {
-		s, was := *p.State.Load(), stored.Partitions[i]
-		if slices.Contains(s.Replicas, was.Leader) {
-			s.Leader = was.Leader
-		}
-		s.Epoch = max(was.Epoch, st.attach(p)) + 1 // lets clients detect records lost in a power failure
-		p.setState(&s)
-		p.Deliveries.Restore(p.log.End())
-		if t.Internal { // otherwise many short runs would never trigger a compaction
-			st.boundCoordinatorLogs(int(p.log.Size()))
-		}
-	}
-	return t, nil
 }
 
 // SaveLogs writes what earlier failures have left unsaved. It runs on the loop.

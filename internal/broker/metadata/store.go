@@ -9,6 +9,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
+	"github.com/fakekafka/fakekafka/internal/broker/memguard"
 	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/kafka/config"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
@@ -21,7 +22,8 @@ type Options struct {
 	Features  []wire.Feature // of the release
 	Brokers   []*Broker      // in ascending order of ID
 	Seed      uint64
-	MaxMemory int64 // the limit for all logs together; 0 for none
+	MaxMemory int64           // the limit for all logs together; 0 for none
+	Guard     *memguard.Guard // nil if the process has no limit
 }
 
 // Store holds a cluster's topics, partitions and configs. Any goroutine may read a snapshot. Only
@@ -29,6 +31,7 @@ type Options struct {
 type Store struct {
 	eventloop.Env
 	Journal   *journal.Journal
+	Guard     *memguard.Guard // may be nil
 	ClusterID string
 
 	// Codecs holds scratch memory for compressed batches. It contains channels, so clusters in
@@ -59,7 +62,7 @@ type Store struct {
 
 // NewStore returns a store without topics and schedules the maintenance of its logs.
 func NewStore(e eventloop.Env, j *journal.Journal, o Options) *Store {
-	st := &Store{Env: e, Journal: j, Configs: o.Config, supported: o.Features, Rand: rand.New(rand.NewPCG(o.Seed, 0))}
+	st := &Store{Env: e, Journal: j, Guard: o.Guard, Configs: o.Config, supported: o.Features, Rand: rand.New(rand.NewPCG(o.Seed, 0))}
 	st.Codecs.New = func() any { return new(partitionlog.Codecs) }
 	st.memory.limit = o.MaxMemory
 	id := st.NewUUID()

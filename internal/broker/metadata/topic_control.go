@@ -257,7 +257,7 @@ func (st *Store) CompactTopic(name string) error {
 		if code != wire.None {
 			return deletedMeanwhile(name)
 		}
-		if _, err := p.compact(now); err != nil {
+		if _, err := p.compact(now, st.Guard.RoomToWork()); err != nil {
 			return err
 		}
 	}

@@ -30,6 +30,9 @@ func (st *Store) prepare(name string, index int32, recs []partitionlog.Record, f
 	if err != nil {
 		return nil, err
 	}
+	if err := st.checkRoom(name); err != nil {
+		return nil, err
+	}
 	timestamp, now := st.Clock.NowMillis(), st.Clock.RecordTime().UnixMilli()
 	for i := range recs {
 		if recs[i].Timestamp == 0 {
@@ -42,6 +45,9 @@ func (st *Store) prepare(name string, index int32, recs []partitionlog.Record, f
 	batches, err := buildBatches(recs, min(cfg.MaxMessageBytes, cfg.SegmentBytes))
 	if err != nil {
 		return nil, err
+	}
+	for _, batch := range batches {
+		st.Guard.Count(len(batch))
 	}
 	scratch := st.Codecs.Get().(*partitionlog.Codecs)
 	defer st.Codecs.Put(scratch)

@@ -57,6 +57,9 @@ func (st *Store) PlanTopic(m *Snapshot, w TopicRequest) (*TopicPlan, *protocol.A
 	if err != nil {
 		return nil, err
 	}
+	if err := st.checkRoomForTopic(w.Name, len(assignments)); err != nil {
+		return nil, err
+	}
 	return &TopicPlan{Name: w.Name, ID: st.newTopicID(w.Name), Configs: w.Configs, Assignments: assignments}, nil
 }
 

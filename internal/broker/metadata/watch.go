@@ -52,6 +52,7 @@ func (p *Partition) changed() {
 	if p.files != nil {
 		p.files.Changed()
 	}
+	p.noteExtent()
 	for i, t := range p.watchers {
 		p.watchers[i] = nil
 		t.Slot().place = 0

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/broker/memguard"
 	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 	"github.com/fakekafka/fakekafka/internal/security/sasl"
@@ -78,6 +79,9 @@ func newConn(n *Server, l *Listener, nc net.Conn, host string) *Conn {
 	c.done = c.ctx.Done()
 	c.input.init(nc, n.set.Loop.Notify)
 	c.frames = wire.NewFrameReader(c, n.set.Meta.BrokerConfig(n.ID).FrameLimit)
+	if guard := n.set.Meta.Guard; guard != nil {
+		c.frames.Reserve = guard.Reserve
+	}
 	c.secure()
 	c.touch()
 	return c
@@ -207,6 +211,8 @@ func (c *Conn) readFrame() ([]byte, error) {
 	var bad *wire.FrameError
 	if errors.As(err, &bad) {
 		err = c.frameError(bad)
+	} else if errors.Is(err, memguard.ErrFull) {
+		err = badInput{err}
 	}
 	return frame, err
 }

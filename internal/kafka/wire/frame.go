@@ -23,6 +23,9 @@ const (
 // grows as its bytes arrive, and at once only to what the connection's last frames
 // have shown to be honest.
 type FrameReader struct {
+	// Reserve, if set, is called before a large buffer is allocated. Next returns its error.
+	Reserve func(bytes int) error
+
 	r     *bufio.Reader
 	limit atomic.Int32
 	trust int // bytes allocated for a frame before any of it came
@@ -57,23 +60,20 @@ func (f *FrameReader) Next() ([]byte, error) {
 		return nil, err
 	}
 	size := int(announced)
-	buf := make([]byte, min(size, f.trust))
-	got := 0
-	for {
-		// bufio reads large rests straight into buf, without its own buffer.
-		n, err := io.ReadFull(f.r, buf[got:])
-		got += n
-		if err != nil {
-			if errors.Is(err, io.EOF) {
-				err = io.ErrUnexpectedEOF
+	var buf []byte
+	for next := min(size, f.trust); len(buf) < size; next = min(size, 2*next) {
+		if next > firstStep && f.Reserve != nil {
+			if err := f.Reserve(next); err != nil {
+				return nil, err
 			}
+		}
+		grown := make([]byte, next)
+		// bufio reads large rests straight into the buffer, without its own.
+		if _, err := io.ReadFull(f.r, grown[copy(grown, buf):]); errors.Is(err, io.EOF) {
+			return nil, io.ErrUnexpectedEOF
+		} else if err != nil {
 			return nil, err
 		}
-		if got == size {
-			break
-		}
-		grown := make([]byte, min(size, 2*got))
-		copy(grown, buf)
 		buf = grown
 	}
 	// Trust that was earned fades slowly: a producer's small frames between its large ones must not make those grow

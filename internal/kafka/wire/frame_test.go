@@ -119,3 +119,24 @@ func (e *endless) Read(p []byte) (int, error) {
 	e.left = e.left[n:]
 	return n, nil
 }
+
+func TestLargeFrameReservesItsBuffers(t *testing.T) {
+	t.Parallel()
+	small, large := make([]byte, firstStep), make([]byte, 3*firstStep)
+	f := NewFrameReader(bytes.NewReader(framed(small, large, make([]byte, 64*firstStep))), 64*firstStep)
+	var largest int
+	f.Reserve = func(n int) error {
+		if n > 8*firstStep {
+			return io.ErrShortBuffer
+		}
+		largest = max(largest, n)
+		return nil
+	}
+	for _, want := range []int{0, len(large)} {
+		_, err := f.Next()
+		require.NoError(t, err)
+		require.Equal(t, want, largest)
+	}
+	_, err := f.Next()
+	require.ErrorIs(t, err, io.ErrShortBuffer)
+}

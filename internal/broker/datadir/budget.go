@@ -1,0 +1,112 @@
+package datadir
+
+import (
+	"fmt"
+
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
+)
+
+// Budget limits what ReadLogs keeps in memory. A limit of zero means none.
+type Budget struct {
+	Now int64 // Unix milliseconds
+	// ExpireAbove is the size of all logs from which retention applies while they are read. Smaller
+	// logs wait for the first periodic check, as in Kafka.
+	ExpireAbove int64
+	MaxMemory   int64 // the droppable logs lose their oldest records beyond this size
+	Room        int64 // the free memory
+}
+
+// inMemory estimates the memory that batches take, with their indexes and unused buffer space.
+func inMemory(bytes int64) int64 { return bytes + bytes/16 }
+
+func (b Budget) fits(bytes int64) bool { return b.Room == 0 || inMemory(bytes) <= b.Room }
+
+// TooLargeError means that the records of a directory do not fit in memory.
+type TooLargeError struct {
+	Needed, Room int64
+	Topics       map[string]int64 // the bytes that each topic would keep
+}
+
+func (e *TooLargeError) Error() string {
+	return fmt.Sprintf("its records need %s of memory, but only %s is free; no file was changed", textfmt.Bytes(e.Needed), textfmt.Bytes(e.Room))
+}
+
+func tooLarge(logs []*loadedLog, kept int64, b Budget) error {
+	e := &TooLargeError{Needed: inMemory(kept), Room: b.Room, Topics: map[string]int64{}}
+	for _, l := range logs {
+		if l.target.Log != nil {
+			e.Topics[l.target.Topic] += l.size - l.cut
+		}
+	}
+	return e
+}
+
+// plan decides where each log is cut, and checks that the rest fits.
+func (d *Dir) plan(all []*loadedLog, b Budget) error {
+	var logs []*loadedLog
+	var stored int64
+	for _, l := range all {
+		if l.target.Log != nil {
+			logs, stored = append(logs, l), stored+l.size
+		}
+	}
+	if b.ExpireAbove > 0 && stored > b.ExpireAbove || !b.fits(stored) {
+		if err := d.eachLog(logs, func(l *loadedLog) error { return d.findExpired(l, b.Now) }); err != nil {
+			return err
+		}
+	}
+	var droppable, kept int64
+	for _, l := range logs {
+		if l.target.Droppable {
+			droppable += l.size - l.expired
+		}
+	}
+	for _, l := range logs {
+		l.cut = l.expired
+		// This only bounds the memory. The store applies the limit exactly, once it has compacted
+		// the coordinators' logs.
+		if l.target.Droppable && b.MaxMemory > 0 && droppable > b.MaxMemory {
+			l.cut += int64(float64(l.size-l.expired) * float64(droppable-b.MaxMemory) / float64(droppable))
+		}
+		kept += l.size - l.cut
+	}
+	if !b.fits(kept) {
+		return tooLarge(logs, kept, b)
+	}
+	return nil
+}
+
+// findExpired counts the leading batches of a log that [partitionlog.Log.DropExpired] would drop.
+// It reads only their headers. It stops at damage, which the verification then reports.
+func (d *Dir) findExpired(l *loadedLog, now int64) error {
+	cfg, done := l.target.Log.Config(), false
+	count := func(f *segmentFile, r *batchReader) error {
+		r.advance(min(max(f.Skip, 0), r.length))
+		for r.at < r.length {
+			b, size := r.header(r.length)
+			if b == nil || l.expired+size == l.size { // the last batch stays
+				done = true
+				break
+			}
+			at := b.MaxTimestamp()
+			if !b.Control() {
+				at += l.shifts.at(b.BaseOffset())
+			}
+			tooLarge := cfg.RetentionBytes >= 0 && l.size-l.expired-size >= cfg.RetentionBytes
+			tooOld := cfg.RetentionMs >= 0 && b.MaxTimestamp() >= 0 && now-at > cfg.RetentionMs
+			if expired := cfg.CleanupDelete && (tooLarge || tooOld); !expired && b.LastOffset() >= l.checkpoint.Start {
+				done = true
+				break
+			}
+			l.expired += size
+			r.advance(size)
+		}
+		return r.err
+	}
+	for _, f := range l.files {
+		if err := d.withReader(f, 0, func(r *batchReader) error { return count(f, r) }); err != nil || done {
+			return err
+		}
+	}
+	return nil
+}

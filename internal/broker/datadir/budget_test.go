@@ -1,0 +1,118 @@
+package datadir
+
+import (
+	"errors"
+	"slices"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/fakekafka/fakekafka/partitionlog"
+)
+
+// tenBatches returns a directory whose log has ten batches of the same size in four files. They
+// are a second apart, and the first has testTime.
+func tenBatches(t *testing.T, killed bool) (root string, size int64) {
+	root = t.TempDir()
+	cfg := partitionlog.DefaultConfig()
+	cfg.SegmentBytes = 3500
+	f := openWithin(t, root, Options{}, cfg, Budget{Now: testTime})
+	for i := range int64(10) {
+		b, err := partitionlog.BuildBatch([]partitionlog.Record{{Timestamp: testTime + 1000*i, Value: make([]byte, 1000)}}, partitionlog.BatchOptions{})
+		require.NoError(t, err)
+		_, rejected := f.Append(testTime+1000*i, b, partitionlog.AppendOptions{})
+		require.Nil(t, rejected)
+		f.files.Changed()
+	}
+	require.Len(t, f.Segments(), 4)
+	if size = f.Size() / 10; killed {
+		f.kill()
+	}
+	f.close()
+	return root, size
+}
+
+func TestBudgetLeavesOutTheOldestRecords(t *testing.T) {
+	const now = testTime + 9000
+	_, size := tenBatches(t, false)
+	for name, tt := range map[string]struct {
+		retentionMs, retentionBytes int64
+		budget                      Budget
+		expired, dropped            int64 // batches
+	}{
+		"small logs wait for retention": {4500, -1, Budget{ExpireAbove: 10 * size, Room: 20 * size}, 0, 0},
+		"retention.ms":                  {4500, -1, Budget{ExpireAbove: size}, 5, 0},
+		"retention.ms, to fit":          {4500, -1, Budget{Room: 6 * size}, 5, 0},
+		"retention.bytes":               {-1, 3 * size, Budget{ExpireAbove: size}, 7, 0},
+		"the last batch stays":          {-1, 1, Budget{ExpireAbove: size}, 9, 0},
+		"MaxMemory":                     {-1, -1, Budget{MaxMemory: 2 * size, Room: 3 * size}, 0, 8},
+		"both":                          {6500, -1, Budget{ExpireAbove: size, MaxMemory: 4 * size}, 3, 3},
+	} {
+		for _, killed := range []bool{false, true} {
+			root, _ := tenBatches(t, killed)
+			cfg := partitionlog.DefaultConfig()
+			cfg.RetentionMs, cfg.RetentionBytes, tt.budget.Now = tt.retentionMs, tt.retentionBytes, now
+			start := tt.expired + tt.dropped
+
+			whole := open(t, write(t, t.TempDir(), contents(t, root)), Options{})
+			f := openWithin(t, root, Options{}, cfg, tt.budget)
+			require.Equal(t, []int64{start, 10}, []int64{f.LogStart(), f.End()}, name)
+			require.Equal(t, slices.Collect(whole.Batches(start)), slices.Collect(f.Batches(0)), name)
+			if start > 0 {
+				require.Equal(t, []LeftOut{{Target{testID, "t", 0, f.Log, true}, tt.expired * size, tt.dropped * size}}, f.leftOut, name)
+			}
+			if tt.expired > 0 {
+				whole.SetConfig(cfg)
+				require.Equal(t, tt.expired*size, whole.DropExpired(now).Bytes, "%s: a running broker drops the same", name)
+			}
+			f.close()
+
+			// A start that fails deletes nothing.
+			f = open(t, root, Options{})
+			require.Equal(t, []int64{0, 10}, []int64{f.LogStart(), f.End()}, name)
+			f.close()
+
+			f = openWithin(t, root, Options{}, cfg, tt.budget)
+			f.files.DeleteLeftOut()
+			f.produce(1, 10)
+			f.kill()
+			f = open(t, root, Options{})
+			require.Equal(t, []int64{start, 11}, []int64{f.LogStart(), f.End()}, name)
+			require.Equal(t, start >= 3, contents(t, root)[firstFile] == "", name)
+		}
+	}
+}
+
+func TestDirectoryThatCannotFitIsRejectedUnread(t *testing.T) {
+	root, size := tenBatches(t, true)
+	before := contents(t, root)
+	for _, droppable := range []bool{true, false} {
+		d, err := Open(root, Options{})
+		require.NoError(t, err)
+		log := partitionlog.New(partitionlog.DefaultConfig(), testTime, nil)
+		b := Budget{Now: testTime, Room: 9 * size}
+		if !droppable {
+			b.MaxMemory = size
+		}
+		_, err = d.ReadLogs([]Target{{testID, "t", 0, log, droppable}}, b)
+		tooLarge, ok := errors.AsType[*TooLargeError](err)
+		require.True(t, ok, err)
+		require.Equal(t, map[string]int64{"t": 10 * size}, tooLarge.Topics)
+		require.Zero(t, log.End())
+		require.NoError(t, d.Close())
+		require.Equal(t, before, contents(t, root))
+	}
+}
+
+func TestDamageInRecordsThatAreLeftOutIsReported(t *testing.T) {
+	root, size := tenBatches(t, false)
+	data := []byte(contents(t, root)[firstFile])
+	data[100] ^= 1
+	write(t, root, map[string]string{firstFile: string(data)})
+	d, err := Open(root, Options{})
+	require.NoError(t, err)
+	defer d.Close()
+	log := partitionlog.New(partitionlog.DefaultConfig(), testTime, nil)
+	_, err = d.ReadLogs([]Target{{testID, "t", 0, log, true}}, Budget{Now: testTime, MaxMemory: size})
+	require.ErrorContains(t, err, firstFile+" is damaged")
+}

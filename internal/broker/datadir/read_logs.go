@@ -1,0 +1,142 @@
+package datadir
+
+import (
+	"errors"
+	"io/fs"
+	"os"
+	"runtime"
+	"sync/atomic"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/partitionlog"
+)
+
+// Target is a new log that receives a partition's stored records.
+type Target struct {
+	TopicID, Topic string
+	Partition      int32
+	Log            *partitionlog.Log
+	Droppable      bool // Budget.MaxMemory applies to it
+}
+
+// LeftOut describes the records of one log that ReadLogs has not kept.
+type LeftOut struct {
+	Target
+	Expired int64 // bytes that were deleted or past their retention
+	Dropped int64 // bytes beyond Budget.MaxMemory
+}
+
+// ReadLogs verifies all segment files, and restores the targets as far as the budget requires. If
+// they cannot fit, it returns a [*TooLargeError], normally before it has read a record.
+func (d *Dir) ReadLogs(targets []Target, b Budget) ([]LeftOut, error) {
+	for _, t := range targets {
+		if l := d.loaded[subkey(t.TopicID, int64(t.Partition))]; l != nil {
+			l.target = t
+		}
+	}
+	var logs []*loadedLog
+	for _, key := range sorted.Keys(d.loaded) {
+		logs = append(logs, d.loaded[key])
+	}
+	if err := d.eachLog(logs, d.measure); err != nil {
+		return nil, err
+	}
+	if err := d.plan(logs, b); err != nil {
+		return nil, err
+	}
+	var kept atomic.Int64
+	if err := d.eachLog(logs, func(l *loadedLog) error { return d.readLog(l, b, &kept) }); errors.Is(err, errOverBudget) {
+		return nil, tooLarge(logs, kept.Load(), b)
+	} else if err != nil {
+		return nil, err
+	}
+	var leftOut []LeftOut
+	for _, l := range logs {
+		if l.torn != nil {
+			d.repairs = append(d.repairs, *l.torn)
+		}
+		if l.leftOut > 0 {
+			leftOut = append(leftOut, LeftOut{l.target, l.expired, l.leftOut - l.expired})
+		}
+	}
+	return leftOut, nil
+}
+
+// eachLog calls fn for the logs in parallel. fn may have one file open.
+func (d *Dir) eachLog(logs []*loadedLog, fn func(*loadedLog) error) error {
+	var group errgroup.Group
+	group.SetLimit(max(min(runtime.GOMAXPROCS(0), d.pool.limit()), 1))
+	for _, l := range logs {
+		group.Go(func() error { return fn(l) })
+	}
+	return group.Wait()
+}
+
+// measure finds the sizes of a log and its files.
+func (d *Dir) measure(l *loadedLog) error {
+	for i, f := range l.files {
+		info, err := os.Stat(d.path(f.File))
+		if errors.Is(err, fs.ErrNotExist) {
+			return damaged(f.File, "the file is missing")
+		} else if err != nil {
+			return err
+		}
+		if f.length = info.Size(); !f.mayHaveLength(f.length, i == len(l.files)-1) {
+			return damaged(f.File, "it has %d bytes instead of %d", f.length, f.Size)
+		}
+		l.size += max(f.length-max(f.Skip, 0), 0) // scan rejects a skip that is outside the file
+	}
+	return nil
+}
+
+// withReader calls fn with a reader of a file.
+func (d *Dir) withReader(f *segmentFile, maxRead int64, fn func(*batchReader) error) error {
+	file, err := os.Open(d.path(f.File))
+	if err != nil {
+		return err
+	}
+	defer file.Close()
+	return fn(newBatchReader(f.File, file, f.length, maxRead))
+}
+
+var errOverBudget = errors.New("the records exceed the budget")
+
+// readLog verifies a log's files and restores its target. kept counts the bytes in all targets.
+func (d *Dir) readLog(l *loadedLog, b Budget, kept *atomic.Int64) (err error) {
+	read := func(i int, add func(batch partitionlog.Batch) error) {
+		if err != nil {
+			return
+		}
+		f := l.files[i]
+		err = d.withReader(f, b.Room, func(r *batchReader) error { return f.scan(r, l.checkpoint.End, add) })
+		if err == nil && f.Size < f.length {
+			l.torn = &repair{f.File, f.Size, f.length}
+		}
+	}
+	if l.target.Log == nil {
+		for i := range l.files {
+			read(i, func(partitionlog.Batch) error { return nil })
+		}
+		return err
+	}
+	infos := convert(l.files, func(f *segmentFile) partitionlog.SegmentInfo {
+		return partitionlog.SegmentInfo{Base: f.Base, Created: f.Created, Modified: f.Modified, Jitter: f.Jitter}
+	})
+	var position int64
+	l.leaderEpoch = l.target.Log.RestoreFrom(b.Now, l.checkpoint.decode(), infos, l.shifts.at, func(i int, add func(partitionlog.Batch, bool)) {
+		read(i, func(batch partitionlog.Batch) error {
+			position += int64(len(batch))
+			keep := position > l.cut
+			if !keep {
+				l.leftOut = position
+			} else if !b.fits(kept.Add(int64(len(batch)))) {
+				return errOverBudget // the plan does not know that each cut keeps part of a batch
+			}
+			add(batch, keep)
+			return nil
+		})
+	})
+	return err
+}

@@ -1,0 +1,95 @@
+package metadata
+
+import (
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/kafka/wire"
+	"github.com/fakekafka/fakekafka/partitionlog"
+)
+
+// This file connects the logs to the guard of the process's memory.
+
+// AppendIfRoom is Append for a producer's batch, which is rejected while the memory is full.
+func (p *Partition) AppendIfRoom(now int64, batch []byte, o partitionlog.AppendOptions) (partitionlog.AppendResult, *partitionlog.AppendError) {
+	full := p.store.Guard.CheckWrite()
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if full != nil {
+		// The log asks its storage last. A retry of a batch that it has is therefore still
+		// acknowledged, and the producer does not take stored records for lost.
+		p.log.SetStorage(noRoom{full, p.log.LogStart()})
+		defer p.resetStorage()
+	}
+	return p.append(now, batch, o)
+}
+
+func (p *Partition) resetStorage() {
+	if p.files == nil {
+		p.log.SetStorage(nil)
+	} else {
+		p.log.SetStorage(p.files)
+	}
+}
+
+// noRoom is a storage that rejects every batch.
+type noRoom struct {
+	reason   error
+	logStart int64
+}
+
+// Append returns POLICY_VIOLATION, which clients report at once. They retry KAFKA_STORAGE_ERROR
+// until their delivery timeout, and franz-go has none by default.
+func (n noRoom) Append(partitionlog.Batch, int64, partitionlog.Origin) error {
+	text := n.reason.Error()
+	return &partitionlog.AppendError{Code: int16(wire.PolicyViolation), Message: text, Reason: text, LogStart: n.logStart}
+}
+
+// checkRoom returns an error if the memory is too full for a write to a topic. The topics of the
+// coordinators and the registry are exempt, so that a full broker starts and accepts commits.
+func (st *Store) checkRoom(topic string) error {
+	if protocol.IsInternal(topic) || isSchemasTopic(topic) {
+		return nil
+	}
+	return st.Guard.CheckWrite()
+}
+
+// emptyPartitionBytes is about the memory that a partition takes without records.
+const emptyPartitionBytes = 2 << 10
+
+// checkRoomForTopic is checkRoom for a new topic. The initial topics are exempt too.
+func (st *Store) checkRoomForTopic(name string, partitions int) *protocol.APIError {
+	if !st.public {
+		return nil
+	}
+	if err := st.checkRoom(name); err != nil {
+		return protocol.Reject(wire.PolicyViolation, "%v", err)
+	}
+	st.Guard.Count(partitions * emptyPartitionBytes)
+	return nil
+}
+
+// noteExtent tells the guard if the log has lost records. The caller holds p.mu.
+func (p *Partition) noteExtent() {
+	size, start := p.log.Size(), p.log.LogStart()
+	if size < p.lastSize || start > p.lastStart {
+		p.store.Guard.Freed()
+	}
+	p.lastSize, p.lastStart = size, start
+}
+
+// DropExpired implements memguard.Holder. Kafka's default segment is larger than a small
+// container, so retention alone would never free anything there.
+func (st *Store) DropExpired() {
+	now := st.Clock.NowMillis()
+	st.EachPartition(func(p *Partition) {
+		p.mu.Lock()
+		defer p.mu.Unlock()
+		if p.log.DropExpired(now).Bytes > 0 {
+			p.changed()
+		}
+	})
+}
+
+// AddTopicSizes implements memguard.Holder.
+func (st *Store) AddTopicSizes(sizes map[string]int64) {
+	st.EachPartition(func(p *Partition) { sizes[p.Topic] += p.Size() })
+}
