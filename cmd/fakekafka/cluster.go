@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"log/slog"
 	"regexp"
-	"runtime/debug"
 	"strconv"
 	"strings"
 	"time"
@@ -21,6 +20,7 @@ type clusterFlags struct {
 	racks, memory, id, version string
 	timings                    bool
 	seed                       uint64 // 0 if it is not given
+	maxMemory                  int64  // memory as a number, once options has run
 	parsed                     []fakekafka.Option
 }
 
@@ -68,12 +68,10 @@ func (f *clusterFlags) options() ([]fakekafka.Option, error) {
 		if err != nil {
 			return nil, fmt.Errorf("-max-memory %s: %w", f.memory, err)
 		}
+		f.maxMemory = n
 		opts = append(opts, fakekafka.MaxMemory(n))
-		// Without this the garbage collector would let the process grow to twice what it holds.
-		if n >= 1<<20 {
-			debug.SetMemoryLimit(n + n/2 + 64<<20)
-		}
 	}
+	limitRuntime(f.maxMemory)
 	return opts, nil
 }
 

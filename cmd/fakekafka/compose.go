@@ -84,10 +84,11 @@ func clusterFlagsOf(args []string, plan *compose.Plan, i int) *flags {
 }
 
 // composeServers returns a server for each cluster of the file.
-func composeServers(args []string, plan *compose.Plan, log *console.Log) (servers []*server, err error) {
+func (f *flags) composeServers(args []string, plan *compose.Plan, log *console.Log) (servers []*server, err error) {
 	partitions := map[string]int{}
 	for i, c := range plan.Clusters {
 		own := clusterFlagsOf(args, plan, i)
+		own.guard = f.guard
 		s := &server{flags: own, log: log, logger: log.Logger}
 		if len(plan.Clusters) > 1 {
 			s.logger = log.With("cluster", c.Name)

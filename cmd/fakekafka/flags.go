@@ -13,6 +13,7 @@ import (
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/recordcmd"
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/settings"
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/broker/memguard"
 )
 
 // flags is the parsed command line.
@@ -36,6 +37,8 @@ type flags struct {
 	command  []string           // of "fakekafka run" and "fakekafka explore"; otherwise nil
 	given    []givenFlag
 	repeated []string // single-valued flags that were given more than once
+
+	guard *memguard.Guard // of a broker; nil in a search
 }
 
 // section is a group of flags in the help.
@@ -149,10 +152,11 @@ func (f *flags) add(fs *flag.FlagSet, fl *flag.Flag) {
 func (f *flags) options(log *slog.Logger) ([]fakekafka.Option, error) {
 	opts, err := f.clusterOptions(log)
 	storage, storageErr := f.storage.options()
-	return append(slices.Concat(opts, storage), fakekafka.Logger(log), longerInitialDelay()), cmp.Or(err, storageErr)
+	return append(slices.Concat(opts, storage), fakekafka.Logger(log), longerInitialDelay(), f.guardOption(log)), cmp.Or(err, storageErr)
 }
 
-// clusterOptions is options without the data directory, the log and the longer initial delay.
+// clusterOptions is options without the data directory, the log, the longer initial delay and the
+// memory guard.
 func (f *flags) clusterOptions(log *slog.Logger) ([]fakekafka.Option, error) {
 	for _, name := range f.repeated {
 		text := "-" + name + " is given more than once, and only the last value is used"

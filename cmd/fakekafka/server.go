@@ -42,13 +42,14 @@ type server struct {
 
 // newServer reads the files that the flags name, and returns the server for the first cluster.
 func (f *flags) newServer(args []string, log *console.Log) (*server, error) {
+	f.guard = newMemoryGuard(log.Logger)
 	plan, err := f.loadCompose(log.Logger)
 	if err != nil {
 		return nil, err
 	}
 	if plan != nil {
 		defer plan.Close()
-		servers, err := composeServers(args, plan, log)
+		servers, err := f.composeServers(args, plan, log)
 		if err != nil {
 			return nil, err
 		}
