@@ -12,11 +12,9 @@ func (s *Shard) AbortTimedOut(now time.Time) Effects {
 	if s.readOnly {
 		return s.end()
 	}
-	for _, id := range s.IDs() {
-		e := s.entries[id]
-		if e.state == Ongoing && e.started+int64(e.timeoutMs) < now.UnixMilli() {
-			s.fence(now, e, fmt.Sprintf("its timeout of %s has passed", time.Duration(e.timeoutMs)*time.Millisecond))
-		}
+	timedOut := func(e *entry) bool { return e.state == Ongoing && e.started+int64(e.timeoutMs) < now.UnixMilli() }
+	for _, e := range s.selectEntries(timedOut) {
+		s.fence(now, e, fmt.Sprintf("its timeout of %s has passed", time.Duration(e.timeoutMs)*time.Millisecond))
 	}
 	return s.end()
 }
@@ -26,14 +24,12 @@ func (s *Shard) RemoveExpired(now time.Time) Effects {
 	if s.readOnly {
 		return s.end()
 	}
-	for _, id := range s.IDs() {
-		e := s.entries[id]
-		if e.state == Ongoing || e.state == PrepareCommit || e.state == PrepareAbort {
-			continue
-		}
-		if now.UnixMilli()-e.updated >= s.cfg.Expiration.Milliseconds() {
-			s.remove(e)
-		}
+	expired := func(e *entry) bool {
+		unfinished := e.state == Ongoing || e.state == PrepareCommit || e.state == PrepareAbort
+		return !unfinished && now.UnixMilli()-e.updated >= s.cfg.Expiration.Milliseconds()
+	}
+	for _, e := range s.selectEntries(expired) {
+		s.remove(e)
 	}
 	return s.end()
 }

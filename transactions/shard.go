@@ -3,6 +3,7 @@ package transactions
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/sorted"
@@ -97,6 +98,18 @@ func (s *Shard) Has(id string) bool { return s.entries[id] != nil }
 // IDs returns the transactional IDs in ascending order.
 func (s *Shard) IDs() []string { return sorted.Keys(s.entries) }
 
+// selectEntries returns the entries that match, ordered by ID. It sorts only those, because most
+// entries are finished transactions that wait for their expiry.
+func (s *Shard) selectEntries(match func(*entry) bool) (selected []*entry) {
+	for _, e := range s.entries {
+		if match(e) {
+			selected = append(selected, e)
+		}
+	}
+	sorted.Func(selected, func(a, b *entry) int { return strings.Compare(a.id, b.id) })
+	return selected
+}
+
 func (s *Shard) end() Effects {
 	fx := s.fx
 	s.fx = Effects{}
@@ -171,12 +184,10 @@ func (s *Shard) MarkersRefused(id string) Effects {
 // Outstanding returns the markers that have not been written yet.
 func (s *Shard) Outstanding() []Markers {
 	var all []Markers
-	for _, id := range s.IDs() {
-		if e := s.entries[id]; e.ending && !e.givenUp {
-			all = append(all, Markers{
-				TransactionalID: id, ProducerID: e.producer, ProducerEpoch: e.epoch, Commit: e.state == PrepareCommit, Partitions: slices.Clone(e.markers),
-			})
-		}
+	for _, e := range s.selectEntries(func(e *entry) bool { return e.ending && !e.givenUp }) {
+		all = append(all, Markers{
+			TransactionalID: e.id, ProducerID: e.producer, ProducerEpoch: e.epoch, Commit: e.state == PrepareCommit, Partitions: slices.Clone(e.markers),
+		})
 	}
 	return all
 }

@@ -30,6 +30,7 @@ func (tc *Transactions) initProducerID(r *transport.Request) (protocol.Response,
 		var p transactions.Producer
 		code, err := tc.txnStep(r, *req.TransactionalID, func(tc *Transactions, sh *txnShard) (code int16, fx transactions.Effects) {
 			p, code, fx = sh.InitProducerID(tc.Clock.Now(), *req.TransactionalID, req.TransactionTimeoutMillis, transactions.Producer{ID: req.ProducerID, Epoch: req.ProducerEpoch})
+			sh.hasIDs = sh.hasIDs || sh.Has(*req.TransactionalID) // even a rejected request can add its ID
 			if wire.Code(code) == wire.None {
 				tc.producers[*req.TransactionalID] = display.Bounded(r.ClientID)
 			}

@@ -2,7 +2,6 @@ package coordinator
 
 import (
 	"fmt"
-	"maps"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -36,6 +35,9 @@ type txnShard struct {
 	log   *metadata.Partition // its partition of __transaction_state
 	node  int32               // the coordinator, which is the partition's leader
 	epoch int32               // the leader epoch, used as the coordinator epoch of markers
+
+	ongoing map[string]struct{} // the IDs whose state is Ongoing
+	hasIDs  bool
 }
 
 func (tc *Transactions) config() transactions.Config {
@@ -46,35 +48,12 @@ func (tc *Transactions) config() transactions.Config {
 	}
 }
 
-// schedule starts the periodic tasks that abort timed-out transactions and expire unused IDs.
-func (tc *Transactions) schedule() {
-	d := tc.Meta.ClusterConfig()
-	unused := func(time.Time) bool { return !tc.used() }
-	tc.Tasks.Schedule("overdue transactions", d.TxnTimeoutInterval, tc.Meta.Interval(metadata.TxnTimeoutInterval), func(now time.Time) {
-		tc.each(func(sh *txnShard) { tc.apply(now, sh, sh.AbortTimedOut(now)) })
-	}).Idle = unused
-	tc.Tasks.Schedule("unused transactional ids", d.TxnExpiryInterval, tc.Meta.Interval(metadata.TxnExpiryInterval), func(now time.Time) {
-		tc.each(func(sh *txnShard) { tc.apply(now, sh, sh.RemoveExpired(now)) })
-		maps.DeleteFunc(tc.producers, func(id, _ string) bool { sh, _ := tc.shardOf(id); return sh != nil && !sh.Has(id) })
-	}).Idle = unused
-}
-
 // producerText names the client of a transactional ID, as a suffix for messages.
 func (tc *Transactions) producerText(id string) string {
 	if client, ok := tc.producers[id]; ok {
 		return fmt.Sprintf(" of client %q", client)
 	}
 	return ""
-}
-
-// used reports whether any transactional ID exists.
-func (tc *Transactions) used() bool {
-	for _, sh := range tc.shards {
-		if len(sh.IDs()) > 0 {
-			return true
-		}
-	}
-	return false
 }
 
 func (tc *Transactions) each(fn func(*txnShard)) {
@@ -88,8 +67,9 @@ func (tc *Transactions) each(fn func(*txnShard)) {
 func (tc *Transactions) metadataChanged(now time.Time) {
 	t := tc.Meta.Load().Topic(protocol.TransactionsTopic)
 	for index, sh := range tc.shards {
-		if t.Partition(index) != sh.log {
+		if t.Partition(index) != sh.log { // the topic was deleted, with all IDs
 			delete(tc.shards, index)
+			clear(tc.producers)
 		}
 	}
 	if t != nil {
@@ -117,7 +97,7 @@ func (tc *Transactions) follow(now time.Time, p *metadata.Partition) {
 	}
 	sh = &txnShard{
 		Shard: transactions.NewShard(tc.config(), func() int64 { return tc.nextProducerID.Add(1) }),
-		log:   p, node: s.Leader, epoch: s.Epoch,
+		log:   p, node: s.Leader, epoch: s.Epoch, ongoing: map[string]struct{}{},
 	}
 	err := p.EachRecord(tc.Meta.LoopCodecs(), func(r partitionlog.Record) error {
 		return sh.Replay(transactions.Record{Key: r.Key, Value: r.Value})
@@ -125,6 +105,7 @@ func (tc *Transactions) follow(now time.Time, p *metadata.Partition) {
 	if err != nil {
 		tc.Runner.Bug("the log of %s-%d can't be read back: %v", protocol.TransactionsTopic, p.Index, err)
 	}
+	sh.indexLoaded()
 	tc.shards[p.Index] = sh
 	sh.SetReadOnly(p.UnderMinISR())
 	tc.apply(now, sh, sh.Loaded())
@@ -165,6 +146,7 @@ func (tc *Transactions) apply(now time.Time, sh *txnShard, e transactions.Effect
 			tc.Runner.Bug("a record can't be written to %s-%d: %v", protocol.TransactionsTopic, sh.log.Index, err)
 		}
 	}
+	tc.index(sh, e.Events)
 	for _, ev := range e.Events {
 		tc.Journal.Record(journal.EventTransaction, "", ev.TransactionalID+" is "+ev.State.String()+": "+ev.Cause)
 	}

@@ -22,7 +22,12 @@ type task struct {
 	// Idle reports whether every run up to until would find nothing to do, provided that nothing
 	// else changes. If it is nil, every run may find work.
 	Idle func(until time.Time) bool
+	// KeepsPhase reports whether the task stays on its schedule after a late run, such as the one
+	// that ends an idle period. Otherwise, or if it is nil, the next interval starts with that run.
+	KeepsPhase func() bool
 }
+
+func (t *task) keepsPhase() bool { return t.KeepsPhase != nil && t.KeepsPhase() }
 
 // Schedule adds a task whose first run is due after first. It runs on the loop, or before the loop
 // starts.
@@ -49,7 +54,9 @@ func (s *scheduler) NextTaskWithWork(until time.Time) *task {
 	for _, t := range s.tasks {
 		switch {
 		case t.At.Before(until) && t.Idle != nil && t.Idle(until):
-			idle = append(idle, t)
+			if !t.keepsPhase() { // RunTasks finds its next run, wherever the skip stops
+				idle = append(idle, t)
+			}
 		case next == nil || t.At.Before(next.At):
 			next = t
 		}
@@ -83,7 +90,11 @@ func (s *scheduler) RunTasks(now time.Time) {
 		if t == nil || t.At.After(now) {
 			return
 		}
-		t.At = now.Add(s.interval(t))
+		every, late := s.interval(t), time.Duration(0)
+		if t.keepsPhase() {
+			late = now.Sub(t.At) % every
+		}
+		t.At = now.Add(every - late)
 		t.run(now)
 	}
 }
