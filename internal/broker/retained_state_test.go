@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -43,10 +44,31 @@ func afterChurn(t *testing.T, n int) map[string]int {
 	for i := range n {
 		runShortLivedClient(t, c, fmt.Sprintf("churn-%d", i))
 	}
+	return closeAndVisit(t, c).entries
+}
+
+func closeAndVisit(t *testing.T, c *broker.Cluster) visitor {
 	require.NoError(t, c.Close())
-	seen := visitor{entries: map[string]int{}, visited: map[any]bool{}}
+	seen := visitor{entries: map[string]int{}, bytes: map[string]int{}, visited: map[any]bool{}}
 	seen.visit(reflect.ValueOf(c), "Cluster")
-	return seen.entries
+	return seen
+}
+
+// Groups remember the connections of their consumers. A closed connection must not keep its buffers
+// or the records of its last response, which may have left the log long ago.
+func TestClosedConnectionsKeepNoBuffers(t *testing.T) {
+	t.Parallel()
+	bytesAfter := func(cycles int) map[string]int {
+		c, count := startForWorkloads(t, 0, nil), 0
+		for range cycles {
+			runCycle(t, c, &count)
+		}
+		return closeAndVisit(t, c).bytes
+	}
+	before := bytesAfter(1)
+	for place, n := range bytesAfter(4) {
+		assert.Less(t, n, before[place]+8<<10, "bytes in %s", place)
+	}
 }
 
 // runShortLivedClient creates a topic, a producer ID, a fetch session, a classic group and a
@@ -128,8 +150,10 @@ func runShortLivedClient(t *testing.T, c *broker.Cluster, name string) {
 }
 
 // visitor counts the entries of all reachable maps and slices, by the struct field that holds them.
+// It omits the partition logs.
 type visitor struct {
 	entries map[string]int
+	bytes   map[string]int // the lengths of byte slices, which are not in entries
 	visited map[any]bool
 }
 
@@ -165,6 +189,9 @@ func (s *visitor) visit(v reflect.Value, place string) {
 		}
 	case reflect.Slice, reflect.Array:
 		if v.Type().Elem().Kind() == reflect.Uint8 {
+			if v.Kind() == reflect.Slice {
+				s.bytes[place] += v.Len()
+			}
 			return
 		}
 		if v.Kind() == reflect.Slice {

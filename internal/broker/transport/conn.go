@@ -143,7 +143,16 @@ func (c *Conn) end(err error) {
 	for _, fn := range c.onClose {
 		fn()
 	}
+	c.releaseBuffers()
 	c.server.forget(c)
+}
+
+// releaseBuffers drops what only the serving goroutine uses. Groups refer to the connections of
+// their former consumers for days, and the slots have the records of the last Fetch response.
+func (c *Conn) releaseBuffers() {
+	c.slots, c.onClose = nil, nil
+	c.in, c.out, c.tls, c.frames, c.fetch = nil, nil, nil, nil, wire.FetchEncoder{}
+	c.sendQueue, c.ahead, c.aheadChan = nil, nil, nil
 }
 
 // loop serves requests, starting with the given frame, until a request or the socket ends the

@@ -2,6 +2,7 @@ package transport
 
 import (
 	"fmt"
+	"io"
 	"net"
 	"slices"
 	"sync"
@@ -131,7 +132,8 @@ func (c *Conn) send(a protocol.Response) error {
 func (c *Conn) enqueue(b []byte) error {
 	if c.sendQueue == nil {
 		u := &sendQueue{wake: make(chan struct{}, 1), room: make(chan struct{}, 1)}
-		if !c.server.set.Runner.Go(func() { c.deliver(u) }) {
+		out := c.out // the goroutine can outlive releaseBuffers
+		if !c.server.set.Runner.Go(func() { c.deliver(u, out) }) {
 			return eventloop.ErrClosed
 		}
 		c.sendQueue = u
@@ -168,7 +170,7 @@ func (u *sendQueue) written(d delayedResponse) {
 	eventloop.Signal(u.room)
 }
 
-func (c *Conn) deliver(u *sendQueue) {
+func (c *Conn) deliver(u *sendQueue, out io.Writer) {
 	for {
 		u.mu.Lock()
 		list := u.queue
@@ -190,7 +192,7 @@ func (c *Conn) deliver(u *sendQueue) {
 			if wait > 0 && !eventloop.SleepUnless(wait, c.done) {
 				return
 			}
-			if _, err := c.out.Write(d.b); err != nil {
+			if _, err := out.Write(d.b); err != nil {
 				c.Close(err.Error())
 				return
 			}

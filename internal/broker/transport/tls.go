@@ -71,8 +71,9 @@ func (c *recordConn) Read(b []byte) (int, error) {
 
 // handshake completes TLS and returns the principal that it establishes.
 func (c *Conn) handshake() (principal string, err error) {
+	stream := c.tls // an aborted callback can outlive releaseBuffers
 	if !c.server.set.Runner.RunCallback("a function of the TLS configuration", func() func() {
-		result := c.tls.Handshake()
+		result := stream.Handshake()
 		return func() { err = result }
 	}) {
 		return "", errors.New("the TLS handshake was aborted")
