@@ -230,6 +230,7 @@ func (co *Groups) load(now time.Time, p *metadata.Partition, node int32) {
 	}
 	co.apply(now, sh, sh.Loaded(now))
 	co.restoreFences(now, sh)
+	co.forgetLostClients(sh)
 }
 
 // replay feeds a partition's log to a shard.
@@ -260,7 +261,7 @@ func (co *Groups) apply(now time.Time, sh *shard, e groups.Effects) {
 		ev := &e.Events[i]
 		co.trackTurnover(sh, ev)
 		co.trackFences(ev)
-		co.trackClient(ev)
+		co.trackClient(sh, ev)
 		if sh.IsShareGroup(ev.Group) { // its members share partitions and commit nothing
 			co.Journal.Add(*ev)
 		} else {

@@ -104,12 +104,11 @@ func (co *Groups) unbindClient(w *waitingRequest) {
 // trackClient records the client of a new member, which bindClient skipped because the member did
 // not exist yet. It also forgets removed members, and sets the event's ClientID to the member's
 // current client.
-func (co *Groups) trackClient(ev *groups.Event) {
+func (co *Groups) trackClient(sh *shard, ev *groups.Event) {
 	k := memberKey{ev.Group, ev.Member}
 	switch ev.Kind {
 	case groups.EventJoined, groups.EventReplaced:
-		delete(co.clients, memberKey{ev.Group, ev.Replaces})
-		delete(co.paces, memberKey{ev.Group, ev.Replaces})
+		co.forgetClient(memberKey{ev.Group, ev.Replaces})
 		if w := co.handling; w != nil && w.sender != nil {
 			co.clients[k] = w.sender
 		}
@@ -124,8 +123,26 @@ func (co *Groups) trackClient(ev *groups.Event) {
 	}
 	switch ev.Kind {
 	case groups.EventLeft, groups.EventExpired, groups.EventEvicted:
-		delete(co.clients, k)
-		delete(co.paces, k)
+		co.forgetClient(k)
+	case groups.EventFenced:
+		if !sh.HasMember(k.group, k.member) {
+			co.forgetClient(k)
+		}
+	}
+}
+
+func (co *Groups) forgetClient(k memberKey) {
+	delete(co.clients, k)
+	delete(co.paces, k)
+}
+
+// forgetLostClients forgets the members that the previous coordinator had not written to the log of
+// a newly loaded shard. No event reports their removal.
+func (co *Groups) forgetLostClients(sh *shard) {
+	for k := range co.clients {
+		if co.partitionOf(sh.node, k.group) == sh.partition && !sh.HasMember(k.group, k.member) {
+			co.forgetClient(k)
+		}
 	}
 }
 

@@ -101,3 +101,29 @@ func TestClientsAreTrackedOnlyForMembers(t *testing.T) {
 	require.Zero(t, raw.Do(leave).(*kmsg.LeaveGroupResponse).ErrorCode)
 	require.Zero(t, clients())
 }
+
+// Some members disappear without leaving, expiring or being evicted.
+func TestClientsOfLostMembersAreForgotten(t *testing.T) {
+	t.Parallel()
+	for name, lose := range map[string]func(*testing.T, *broker.Cluster, *brokertest.Client, *kmsg.JoinGroupResponse){
+		"fenced": func(t *testing.T, c *broker.Cluster, raw *brokertest.Client, join *kmsg.JoinGroupResponse) {
+			require.NoError(t, c.Groups.Fence("billing", join.MemberID))
+			resp := raw.Do(&kmsg.HeartbeatRequest{Group: "billing", MemberID: join.MemberID, Generation: join.Generation})
+			require.Equal(t, wire.UnknownMemberID, wire.Code(resp.(*kmsg.HeartbeatResponse).ErrorCode))
+		},
+		"not yet in the log when the coordinator moves": func(t *testing.T, c *broker.Cluster, _ *brokertest.Client, _ *kmsg.JoinGroupResponse) {
+			require.NoError(t, c.Groups.ReloadCoordinator("billing"))
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := brokertest.Start(t, broker.Options{})
+			raw := brokertest.Dial(t, c)
+			join := raw.Do(brokertest.JoinRequest("billing", raw.NewMemberID("billing"))).(*kmsg.JoinGroupResponse)
+			require.Equal(t, wire.None, wire.Code(join.ErrorCode))
+			lose(t, c, raw, join)
+			clients := -1
+			c.Loop.Inspect(func() { clients = c.Groups.ClientCount() })
+			require.Zero(t, clients)
+		})
+	}
+}
