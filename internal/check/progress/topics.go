@@ -167,8 +167,12 @@ func (g group) misspelled() (found []string) {
 			}
 		}
 		if near := display.NearName(name, unread); near != "" {
-			found = append(found, fmt.Sprintf("%s wants the topic %q, which does not exist, and the group does not read %q: is it misspelled?",
-				display.Name(client), display.Bounded(topic), g.scope+near))
+			text := fmt.Sprintf("%s wants the topic %q, which does not exist, and the group does not read %q: is it misspelled?",
+				display.Name(client), display.Bounded(topic), g.scope+near)
+			if g.ledger.Ownership.ForgotTopics() {
+				text += " (cannot check whether the group read it earlier: too many of its topics were deleted)"
+			}
+			found = append(found, text)
 		}
 	}
 	sorted.Sort(found)

@@ -27,6 +27,9 @@ type Group struct {
 	ended      []Interruption // the most recent ones, oldest first
 	losses     uint64         // the order of the latest loss
 	partitions int            // the number of partitions in topics
+
+	forgetAt int  // the size of deleted at which old entries are dropped, if above MaxDeletedTopics
+	forgot   bool // deleted has lost entries
 }
 
 // member is one entry in the group's membership. It outlives its client if it is static.

@@ -1,6 +1,7 @@
 package ownership
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"time"
@@ -8,6 +9,9 @@ import (
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 )
+
+// MaxDeletedTopics is how many of its latest deleted topics a group remembers at least.
+const MaxDeletedTopics = 1024
 
 // Usage says whether a group still reads a topic, judging by its past owners. It decides whether a
 // topic without a subscriber counts toward the group's lag.
@@ -65,14 +69,11 @@ func (g *Group) LostAllTopics() bool {
 
 // updateUsage ends InUse for a topic without owners. It runs when the group settles with members.
 func (t *topic) updateUsage() {
-	if t.usage != InUse {
+	if t.usage != InUse || t.hasOwner() {
 		return
 	}
 	usage := Unused
 	for _, p := range t.partitions {
-		if p.owner() != nil {
-			return
-		}
 		if p.settled != nil && !p.settled.gone {
 			usage = Unsubscribed
 		}
@@ -162,7 +163,42 @@ func (g *Group) TopicChanged(name string, now time.Time) {
 	for _, m := range losers {
 		g.recordRevocation(m, lost[m], now, "the topic was deleted")
 	}
+	g.forgetDeletedTopics()
 }
+
+// forgetDeletedTopics drops the deletions before the latest MaxDeletedTopics, except for those of
+// names that are still in use.
+func (g *Group) forgetDeletedTopics() {
+	if len(g.deleted) <= max(MaxDeletedTopics, g.forgetAt) {
+		return
+	}
+	names := sorted.Collect(maps.Keys(g.deleted), func(a, b string) int { return cmp.Compare(g.deleted[a].Seq, g.deleted[b].Seq) })
+	for _, name := range names[:len(names)-MaxDeletedTopics] {
+		if t := g.topics[name]; t != nil {
+			if t.id != (TopicID{}) || t.hasOwner() {
+				continue
+			}
+			g.partitions -= len(t.partitions)
+			delete(g.topics, name)
+		}
+		delete(g.deleted, name)
+		g.forgot = true
+	}
+	g.forgetAt = len(g.deleted) + len(g.deleted)/8
+}
+
+func (t *topic) hasOwner() bool {
+	for _, p := range t.partitions {
+		if p.owner() != nil {
+			return true
+		}
+	}
+	return false
+}
+
+// ForgotTopics reports whether [Group.Deletion] and [Group.HasOwned] may be false for a deleted
+// topic that the group has owned. They stay true while a member holds part of it.
+func (g *Group) ForgotTopics() bool { return g.forgot }
 
 // carryOver moves a classic client's holding to the same partition of the topic that now has the
 // name. The client knows no topic IDs, so it keeps its position.

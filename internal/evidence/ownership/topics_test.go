@@ -1,0 +1,38 @@
+package ownership
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/fakekafka/fakekafka/groups"
+)
+
+func TestDeletedTopicsAreLimited(t *testing.T) {
+	w := newWorld()
+	holdAndDelete := func(name string) {
+		w.topics[name] = TopicID{2}
+		w.Apply(&groups.Event{Kind: groups.EventAssigned, Member: name, Partitions: map[string][]int32{name: {0}}}, nil)
+		delete(w.topics, name)
+		w.TopicChanged(name, time.Time{})
+	}
+	holdAndDelete("held") // a classic client can keep a deleted topic for good
+	require.False(t, w.ForgotTopics())
+	const n = 2 * MaxDeletedTopics
+	for i := range n {
+		holdAndDelete(fmt.Sprint(i))
+		w.Apply(&groups.Event{Kind: groups.EventLeft, Member: fmt.Sprint(i)}, nil)
+	}
+	require.Less(t, len(w.deleted), MaxDeletedTopics*5/4)
+	require.Equal(t, len(w.deleted), len(w.Group.topics))
+	require.Equal(t, len(w.deleted), w.partitions)
+	require.True(t, w.ForgotTopics())
+	require.True(t, w.LostAllTopics())
+	require.Equal(t, map[string][]int32{"held": {0}}, w.Owned("held"))
+	for name, want := range map[string]bool{"held": true, "0": false, fmt.Sprint(n - MaxDeletedTopics): true} {
+		_, known := w.Deletion(name)
+		require.Equal(t, want, known, name)
+	}
+}
