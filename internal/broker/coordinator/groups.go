@@ -262,8 +262,8 @@ func (co *Groups) apply(now time.Time, sh *shard, e groups.Effects) {
 		co.trackTurnover(sh, ev)
 		co.trackFences(ev)
 		co.trackClient(sh, ev)
-		if sh.IsShareGroup(ev.Group) { // its members share partitions and commit nothing
-			co.Journal.Add(*ev)
+		if sh.IsShareGroup(ev.Group) {
+			co.ledger.ApplyShared(ev)
 		} else {
 			co.recordEvent(ev)
 		}

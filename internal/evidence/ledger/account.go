@@ -99,6 +99,10 @@ func (g *Group) withAccount(tp TopicPartition, cause groups.EventKind, fn func(*
 func (g *Group) openAccount(tp TopicPartition, p *Partition, cause groups.EventKind, log Log) *account {
 	a := &account{p: p, group: g.id, tp: tp, committed: -1, passed: -1, starts: noStarts()}
 	g.accounts[tp] = a
+	if g.l.accounts[tp.Topic] == nil {
+		g.l.accounts[tp.Topic] = map[*account]*Group{}
+	}
+	g.l.accounts[tp.Topic][a] = g
 	if p.accounts == nil {
 		p.accounts = map[*account]struct{}{}
 	}
@@ -127,6 +131,9 @@ func (g *Group) closeAccount(tp TopicPartition) {
 		return
 	}
 	delete(g.accounts, tp)
+	if delete(g.l.accounts[tp.Topic], a); len(g.l.accounts[tp.Topic]) == 0 {
+		delete(g.l.accounts, tp.Topic)
+	}
 	a.p.mu.Lock()
 	defer a.p.mu.Unlock()
 	g.skips.add(a.skipFindings()...)
@@ -136,7 +143,9 @@ func (g *Group) closeAccount(tp TopicPartition) {
 		a.forgetFormer(client)
 	}
 	delete(a.p.accounts, a)
-	a.closed = true
+	// A connection can have readers in this account and in others, which keep this one in memory. It
+	// must not keep further connections, whose readers would keep further accounts.
+	*a = account{p: a.p, group: a.group, tp: tp, closed: true}
 }
 
 // setOwner starts a period for h, which may be nil, unless the current period is for h.

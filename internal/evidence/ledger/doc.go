@@ -6,6 +6,7 @@
 //
 // The package keeps no event history. Its memory is proportional to the groups, members, partitions
 // and open connections that exist, within the limits in ledger.go, and to the reports of handlers.
+// retention.go releases the state of deleted groups and topics.
 //
 // # Groups and connections
 //

@@ -15,11 +15,9 @@ type Group struct {
 	// Ownership says which client owns each partition. The accounts follow it.
 	Ownership *ownership.Group
 
-	l         *Ledger
-	id        string
-	restored  bool // loaded from a data directory
-	deleted   bool
-	deletions int // entries in Ledger.deleted
+	l        *Ledger
+	id       string
+	restored bool // loaded from a data directory
 
 	accounts map[TopicPartition]*account
 	doubles  findings
@@ -40,10 +38,14 @@ func (g *Group) apply(e *groups.Event, from *ownership.Sender) {
 		groups.EventOffsetsDeleted, groups.EventOffsetsExpired:
 		g.applyOffsets(e)
 	case groups.EventGroupDeleted:
-		for _, tp := range sortedPartitions(g.accounts) {
-			g.closeAccount(tp)
-		}
+		g.closeAccounts()
 		g.restored = false
+	}
+}
+
+func (g *Group) closeAccounts() {
+	for _, tp := range sortedPartitions(g.accounts) {
+		g.closeAccount(tp)
 	}
 }
 

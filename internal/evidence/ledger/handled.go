@@ -27,18 +27,20 @@ type reports struct {
 	mu        sync.Mutex
 	handlings []*handling
 	unknown   []unknownReport // the first maxRecent partitions
+	folded    folded
 }
 
 // unknownReport is a report of a partition that did not exist, or of a negative offset.
 type unknownReport struct {
 	tp     TopicPartition
 	offset int64
+	folded bool // the group had a handling of the partition, which has since been folded
 }
 
 // handling is what one group has handled and passed over in one partition. Its lock is taken last.
 type handling struct {
 	tp        TopicPartition
-	forgotten atomic.Bool // the ledger no longer knows the group
+	forgotten atomic.Bool // the ledger no longer knows the group, or the topic is deleted
 
 	mu     sync.Mutex
 	polled spans
@@ -128,7 +130,7 @@ func (l *Ledger) MarkHandled(group string, tp TopicPartition, offset int64) {
 	defer r.mu.Unlock()
 	same := func(u unknownReport) bool { return u.tp == tp && (u.offset < 0) == (offset < 0) }
 	if len(r.unknown) < maxRecent && !slices.ContainsFunc(r.unknown, same) {
-		r.unknown = append(r.unknown, unknownReport{tp, offset})
+		r.unknown = append(r.unknown, unknownReport{tp, offset, slices.Contains(r.folded.partitions, tp)})
 	}
 }
 
@@ -207,46 +209,49 @@ func (h *handling) findings() (all []Finding) {
 }
 
 // Unhandled returns the commits and acknowledgements of records that had not been reported.
-func (g *Group) Unhandled() (all []Finding) {
-	for _, h := range g.sortedHandlings() {
+func (g *Group) Unhandled() []Finding {
+	r := g.reports()
+	all := r.folded.lapses.list()
+	for _, h := range r.handlings {
 		all = append(all, h.findings()...)
 	}
 	sortByTime(all)
 	return all
 }
 
-func (g *Group) sortedHandlings() []*handling {
-	handlings, _ := g.reports()
-	sorted.Stable(handlings, func(a, b *handling) int { return a.tp.Compare(b.tp) })
-	return handlings
-}
-
 // InvalidReports describes the reports that cannot refer to a record. A handler may still finish
 // the records of a deleted topic, so the group's former topics do not count.
 func (g *Group) InvalidReports() (texts []string) {
-	handlings, unknown := g.reports()
-	sorted.Func(unknown, func(a, b unknownReport) int { return cmp.Or(a.tp.Compare(b.tp), cmp.Compare(a.offset, b.offset)) })
-	for _, u := range unknown {
+	r := g.reports()
+	sorted.Func(r.unknown, func(a, b unknownReport) int { return cmp.Or(a.tp.Compare(b.tp), cmp.Compare(a.offset, b.offset)) })
+	for _, u := range r.unknown {
 		_, partitions := g.l.env.Topic(u.tp.Topic)
-		wasRead := partitions == 0 && g.Ownership.HasOwned(u.tp.Topic) ||
-			slices.ContainsFunc(handlings, func(h *handling) bool { return h.tp == u.tp })
+		wasRead := u.folded || partitions == 0 && g.Ownership.HasOwned(u.tp.Topic) ||
+			slices.ContainsFunc(r.handlings, func(h *handling) bool { return h.tp == u.tp })
 		switch {
 		case u.offset < 0:
 			texts = append(texts, fmt.Sprintf("the negative offset %d of topic %.300q", u.offset, u.tp.Topic))
 		case !wasRead:
-			texts = append(texts, fmt.Sprintf("partition %d of topic %.300q, which did not exist", u.tp.Partition, u.tp.Topic))
+			text := fmt.Sprintf("partition %d of topic %.300q, which did not exist", u.tp.Partition, u.tp.Topic)
+			if r.folded.incomplete || g.Ownership.ForgotTopics() {
+				text += " (cannot check whether the group read it earlier: too many of its topics were deleted)"
+			}
+			texts = append(texts, text)
 		}
 	}
 	return texts
 }
 
-func (g *Group) reports() ([]*handling, []unknownReport) {
+// reports returns a copy of the group's reports, with the handlings in partition order.
+func (g *Group) reports() *reports {
 	v, ok := g.l.reports.Load(g.id)
 	if !ok {
-		return nil, nil
+		return &reports{}
 	}
 	r := v.(*reports)
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return slices.Clone(r.handlings), slices.Clone(r.unknown)
+	c := &reports{handlings: slices.Clone(r.handlings), unknown: slices.Clone(r.unknown), folded: r.folded}
+	sorted.Stable(c.handlings, func(a, b *handling) int { return a.tp.Compare(b.tp) })
+	return c
 }

@@ -15,10 +15,11 @@ import (
 )
 
 const (
-	maxFindings      = 100  // of one kind, per account (double owners: per group)
-	maxSpans         = 1024 // disjoint offset ranges in one set
-	maxDeletedGroups = 1024 // deleted groups whose findings are kept
-	maxRecent        = 16   // entries in the short lists of clients, connections and transactions
+	maxFindings          = 100  // of one kind, per account (double owners: per group)
+	maxSpans             = 1024 // disjoint offset ranges in one set
+	maxDeletedGroups     = 1024 // deleted groups whose findings are kept
+	maxDeletedPartitions = 4096 // deleted partitions that a group is known to have read
+	maxRecent            = 16   // entries in the short lists of clients, connections and transactions
 )
 
 // TopicPartition identifies a partition.
@@ -98,12 +99,20 @@ type Ledger struct {
 	env     Env
 	seq     atomic.Uint64
 	groups  map[string]*Group
-	deleted []*Group       // oldest first; a group is listed once for each deletion
 	reports concurrent.Map // group ID to *reports; any goroutine may use it
+
+	accounts   map[string]map[*account]*Group // the open ones, by topic
+	deleted    []string                       // oldest first; a group is listed once for each deletion
+	tombstones map[string]tombstone           // of the groups in deleted
 }
 
 // New returns an empty Ledger.
-func New(env Env) *Ledger { return &Ledger{env: env, groups: map[string]*Group{}} }
+func New(env Env) *Ledger {
+	return &Ledger{
+		env: env, groups: map[string]*Group{},
+		accounts: map[string]map[*account]*Group{}, tombstones: map[string]tombstone{},
+	}
+}
 
 // Seq returns the sequence number for a request that starts now. Any goroutine may call it.
 func (l *Ledger) Seq() uint64 { return l.seq.Load() }
@@ -130,31 +139,23 @@ func (l *Ledger) Apply(e *groups.Event, from *ownership.Sender) {
 			g = newGroup(l, e.Group)
 			l.groups[e.Group] = g
 		}
-		g.deleted = false
+		l.revive(e.Group)
 	}
 	if g == nil {
 		l.env.Record(e)
-		return
+	} else {
+		g.apply(e, from)
 	}
-	g.apply(e, from)
 	if e.Kind == groups.EventGroupDeleted {
-		l.retainDeleted(g)
+		l.retainDeleted(e.Group)
 	}
 }
 
-// retainDeleted keeps a deleted group's findings until maxDeletedGroups more have been deleted.
-func (l *Ledger) retainDeleted(g *Group) {
-	g.deleted = true
-	g.deletions++
-	if l.deleted = append(l.deleted, g); len(l.deleted) <= maxDeletedGroups {
-		return
-	}
-	old := l.deleted[0]
-	l.deleted[0], l.deleted = nil, l.deleted[1:]
-	if old.deletions--; old.deletions == 0 && old.deleted {
-		delete(l.groups, old.id)
-		l.forgetReports(old.id)
-	}
+// ApplyShared is Apply for a share group. Its members share partitions and commit nothing, so the
+// ledger has only its reports.
+func (l *Ledger) ApplyShared(e *groups.Event) {
+	l.revive(e.Group)
+	l.env.Record(e)
 }
 
 // Ownership returns the ownership within a group, or nil for an unknown group.
@@ -184,6 +185,12 @@ func (l *Ledger) TopicsChanged(names []string, now time.Time) {
 		for _, name := range names {
 			l.groups[id].Ownership.TopicChanged(name, now)
 		}
+	}
+	for _, name := range names {
+		l.closeDeletedAccounts(name)
+	}
+	for id, r := range l.reports.Range {
+		l.foldDeletedHandlings(id.(string), r.(*reports))
 	}
 }
 

@@ -41,29 +41,36 @@ func (h *handling) markHandled(offset int64, log Log) {
 // NotHandledOnce returns the findings of [Group.Unhandled], and the records that handlers have
 // reported more than once.
 func (g *Group) NotHandledOnce() []Finding {
-	all, reported := g.Unhandled(), false
-	for _, h := range g.sortedHandlings() {
-		h.mu.Lock()
-		reported = reported || h.marked
-		label := fmt.Sprintf("%s-%d", h.tp.Topic, h.tp.Partition)
-		if r := h.repeats; r.reports > 0 {
-			text := fmt.Sprintf("%s: %s handled more than once", label, r.records)
-			if int64(r.reports) > r.records.size() {
-				text += fmt.Sprintf(" (%d repeats in all)", r.reports)
-			}
-			all = append(all, Finding{At: r.first, Text: text})
-		}
-		if r := h.doubtful; r.reports > 0 {
-			all = append(all, Finding{At: r.first, Uncertain: true, Text: fmt.Sprintf("cannot check %s of %s: "+
-				"a handler reported it after its commit, and the log no longer has the record", r.records, label)})
-		}
-		h.mu.Unlock()
+	r := g.reports()
+	all, reported := append(g.Unhandled(), r.folded.repeats.list()...), r.folded.marked
+	for _, h := range r.handlings {
+		repeats, marked := h.repeatFindings()
+		all, reported = append(all, repeats...), reported || marked
 	}
 	if len(all) == 0 && !reported {
 		return g.collect(&findings{}, (*account).unreported)
 	}
 	sortByTime(all)
 	return all
+}
+
+// repeatFindings also reports whether a handler has reported any record.
+func (h *handling) repeatFindings() (all []Finding, marked bool) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	label := fmt.Sprintf("%s-%d", h.tp.Topic, h.tp.Partition)
+	if r := h.repeats; r.reports > 0 {
+		text := fmt.Sprintf("%s: %s handled more than once", label, r.records)
+		if int64(r.reports) > r.records.size() {
+			text += fmt.Sprintf(" (%d repeats in all)", r.reports)
+		}
+		all = append(all, Finding{At: r.first, Text: text})
+	}
+	if r := h.doubtful; r.reports > 0 {
+		all = append(all, Finding{At: r.first, Uncertain: true, Text: fmt.Sprintf("cannot check %s of %s: "+
+			"a handler reported it after its commit, and the log no longer has the record", r.records, label)})
+	}
+	return all, h.marked
 }
 
 // unreported is the finding of an account whose group has not called MarkHandled at all.
