@@ -24,12 +24,13 @@ type history struct {
 
 	steps   []Step
 	base    int              // the number of steps[0]
-	stepped *fakekafka.Event // the event of the last step
+	stepped *fakekafka.Event // the event that is being applied, once it has a step
 
 	members     map[string]*member // by member ID
 	names       map[string]bool    // of members
 	lanes       map[partition]*lane
 	ended       int // the number of closed periods in lanes
+	keptLanes   int // the number of lanes that trimLanes last left
 	pauses      []*period
 	paused      map[string][]*period // the open pauses, by client ID
 	rebalances  []Rebalance
@@ -57,7 +58,9 @@ func (h *history) apply(e *fakekafka.Event) {
 	case e.Group == "" && len(h.steps) > 0 && (e.ClientID == "" || h.hasClient(e.ClientID)):
 		h.applyMarks(e)
 	}
+	h.stepped = nil // it would keep its whole page of events in memory
 	h.trim()
+	h.trimLanes()
 }
 
 // step returns the event's step, and adds it on the first call.

@@ -1,6 +1,9 @@
 package chart
 
-import "slices"
+import (
+	"cmp"
+	"slices"
+)
 
 // These limits keep a chart small enough to send and draw every second.
 const (
@@ -48,4 +51,27 @@ func (h *history) trim() {
 			}
 		}
 	}
+}
+
+// trimLanes drops the lanes that have only commits, except for the maxLanes that had one last.
+// Commits add no steps, so trim never drops the lanes of a group without members.
+func (h *history) trimLanes() {
+	if len(h.lanes) <= 2*max(maxLanes, h.keptLanes) {
+		return
+	}
+	var unowned []partition
+	for p, l := range h.lanes {
+		if len(l.periods) == 0 && len(l.commits) > 0 {
+			unowned = append(unowned, p)
+		}
+	}
+	lastCommit := func(p partition) float64 { c := h.lanes[p].commits; return c[len(c)-1].At }
+	slices.SortFunc(unowned, func(a, b partition) int {
+		return cmp.Or(cmp.Compare(lastCommit(a), lastCommit(b)), cmp.Compare(a.topic, b.topic), cmp.Compare(a.index, b.index))
+	})
+	for _, p := range unowned[:max(0, len(unowned)-maxLanes)] {
+		delete(h.lanes, p)
+		h.truncated = true
+	}
+	h.keptLanes = len(h.lanes)
 }
