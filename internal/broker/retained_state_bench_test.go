@@ -43,32 +43,31 @@ func BenchmarkRetainedState(b *testing.B) {
 	}
 }
 
-// BenchmarkMixedWorkload compares the live heap after some cycles with that after ten times as many.
-// It fails if the heap has grown by more than a fifth. .ci/soak runs it:
-//
-//	go test ./internal/broker -run - -bench MixedWorkload -benchtime 1x
+// BenchmarkMixedWorkload reports the live heap after 1,000, 5,000 and 10,000 cycles. It is the step
+// "memory" of .ci/soak.
 //
 // A cycle runs each workload once and skips a minute. Records, offsets and IDs expire after an hour,
-// so the state that Kafka keeps too is constant. The first cycles fill every list that has a limit.
+// so the state that Kafka keeps too is constant. The first half fills the large lists that have a
+// limit. The benchmark fails if the second half adds 3 MiB, which is 13 bytes for each client.
 func BenchmarkMixedWorkload(b *testing.B) {
-	const cycles, hour = 1200, "3600000"
+	const hour = "3600000"
 	for b.Loop() {
 		c := startForWorkloads(b, 16<<20, map[string]string{
 			"log.retention.ms": hour, "log.roll.ms": "600000", "offsets.retention.minutes": "60",
 			"producer.id.expiration.ms": hour, "transactional.id.expiration.ms": hour,
 		})
-		count := 0
-		heapAfter := func(n int) float64 {
-			for range n {
-				runCycle(b, c, &count)
+		clients, cycles := 0, 0
+		heapAt := func(n int) float64 {
+			for ; cycles < n; cycles++ {
+				runCycle(b, c, &clients)
 			}
-			return float64(liveHeap()) / (1 << 20)
+			compactInternalTopics(b, c)
+			mib := float64(liveHeap()) / (1 << 20)
+			b.ReportMetric(mib, fmt.Sprintf("MiB-at-%d", n))
+			return mib
 		}
-		first := heapAfter(cycles)
-		last := heapAfter(9 * cycles)
-		b.ReportMetric(first, "MiB-at-1x")
-		b.ReportMetric(last, "MiB-at-10x")
-		require.Less(b, last, 1.2*first, "MiB of live heap")
+		first, half, last := heapAt(1000), heapAt(5000), heapAt(10_000)
+		require.Less(b, last-half, 3.0, "the live heap was %.1f, %.1f and %.1f MiB", first, half, last)
 	}
 }
 
@@ -89,12 +88,16 @@ func fillBounded(b *testing.B, c *broker.Cluster) {
 func retainedHeap(b *testing.B, c *broker.Cluster) int64 {
 	for range 2 { // the second round removes what the first marked for deletion
 		require.NoError(b, c.FastForward(8*24*time.Hour, time.Second, nil))
-		for _, topic := range []string{protocol.OffsetsTopic, protocol.TransactionsTopic} {
-			require.NoError(b, c.Meta.CompactTopic(topic))
-		}
+		compactInternalTopics(b, c)
 	}
 	c.Loop.Inspect(func() { c.Journal.ClearHistory() })
 	return liveHeap()
+}
+
+func compactInternalTopics(b *testing.B, c *broker.Cluster) {
+	for _, topic := range []string{protocol.OffsetsTopic, protocol.TransactionsTopic} {
+		require.NoError(b, c.Meta.CompactTopic(topic))
+	}
 }
 
 func liveHeap() int64 {
