@@ -56,7 +56,6 @@ func TestQueryParameters(t *testing.T) {
 		inlined    = `Money\",\"fields\"` // the definition of the referenced type, in a JSON string
 		descriptor = `"schema":"Cg`       // base64 for a file descriptor's first tag
 		contexts   = `42208`
-		noTags     = `422,"message":"This registry does not support tags`
 	)
 	// The response must contain want with the query, and must not contain it without.
 	for _, c := range []struct{ request, query, body, want string }{
@@ -69,9 +68,6 @@ func TestQueryParameters(t *testing.T) {
 		{"GET /schemas", "deleted=true", "", `"subject":"gone"`},
 		{"GET /schemas?subjectPrefix=invoice", "latestOnly=true", "", `[{"subject":"invoice","version":2`},
 		{"GET /schemas?subjectPrefix=json", "ruleType=ENCRYPT", "", `[]`},
-		{"GET /schemas", "resourceType=topic", "", "associations"},
-		{"GET /schemas", "associationType=value", "", "associations"},
-		{"GET /schemas", "lifecycle=STRONG", "", "associations"},
 		{"GET /schemas", "offset=3", "", `[{"subject":"json"`},
 		{"GET /schemas?offset=3", "limit=1", "", `object\"}"}]`},
 
@@ -81,9 +77,7 @@ func TestQueryParameters(t *testing.T) {
 		{"GET /schemas/ids/2", "subject=:.eu:invoice", "", contexts},
 		{"GET /schemas/ids/2", "format=resolved", "", inlined},
 		{"GET /schemas/ids/5", "format=serialized", "", descriptor},
-		{"GET /schemas/ids/5", "format=ignore_extensions", "", `support the format \"ignore_extensions\"`},
 		{"GET /schemas/ids/2", "format=logical", "", `support the format \"logical\"`},
-		{"GET /schemas/ids/2", "findTags=PII", "", noTags},
 		{"GET /schemas/ids/2", "fetchMaxId=true", "", `"maxId":6`},
 		{"GET /schemas/ids/2/schema", "subject=:.eu:invoice", "", contexts},
 		{"GET /schemas/ids/2/schema", "format=resolved", "", `Money","fields"`},
@@ -132,7 +126,6 @@ func TestQueryParameters(t *testing.T) {
 		{"GET /subjects/invoice/versions/3", "deleted=true", "", `"id":4`},
 		{"GET /subjects/invoice/versions/1", "format=RESOLVED", "", inlined},
 		{"GET /subjects/proto/versions/latest", "format=serialized", "", descriptor},
-		{"GET /subjects/invoice/versions/1", "findTags=*", "", noTags},
 		{"DELETE /subjects/invoice/versions/2", "permanent=true", "", `40407`},
 		{"GET /subjects/invoice/versions/3/schema", "deleted=true", "", `"Invoice"`},
 		{"GET /subjects/invoice/versions/1/schema", "format=resolved", "", `Money","fields"`},
@@ -182,6 +175,10 @@ func TestParametersThatChangeNothing(t *testing.T) {
 
 		// They concern features that no schema here has.
 		{"GET /schemas", "aliases=true", ""},
+		{"GET /schemas", "resourceType=topic&associationType=value&lifecycle=STRONG", ""},
+		{"GET /schemas/ids/2", "findTags=PII", ""},
+		{"GET /subjects/invoice/versions/1", "findTags=*", ""},
+		{"GET /schemas/ids/5", "format=ignore_extensions", ""},
 		{"GET /schemas/ids/2", "referenceFormat=qualified", ""},
 		{"GET /subjects/invoice/versions/1", "referenceFormat=qualified", ""},
 		{"GET /schemas/ids/2/subjects", "subject=copy", ""},
@@ -195,6 +192,8 @@ func TestParametersThatChangeNothing(t *testing.T) {
 		{"GET /schemas/ids/5", "format=resolved", ""},
 		{"GET /schemas/ids/6", "format=resolved", ""},
 		{"GET /schemas/ids/5", "format=default", ""},
+		{"GET /schemas/ids/2", "format=ignore_extensions", ""},
+		{"POST /subjects/new/versions", "format=unknown", body(money)},
 		{"POST /compatibility/subjects/json/versions", "normalize=true", body(otherJSON, isJSON)},
 		{"POST /compatibility/subjects/json/versions/1", "normalize=true", body(otherJSON, isJSON)},
 
@@ -226,4 +225,43 @@ func TestAnUnsupportedFormatRegistersNothing(t *testing.T) {
 	_, _, a := start(t)
 	a.fails("POST /subjects/a/versions?format=logical", body(orderV1), 422)
 	a.ok("GET /subjects", "", `[]`)
+}
+
+func TestIgnoreExtensions(t *testing.T) {
+	t.Parallel()
+	_, _, a := start(t)
+	a.register("a", `syntax = "proto2";
+		import "google/protobuf/descriptor.proto";
+		option java_package = "shop";
+		extend google.protobuf.FieldOptions { optional string unit = 50000; }
+		message Order {
+			optional int64 cents = 1 [(unit) = "ct", (undefined) = 1, (confluent.field_meta).doc = "sum"];
+			extensions 10 to 20;
+			extend Order { optional string note = 10; }
+		}`, 1, `"schemaType":"PROTOBUF"`)
+	require.Contains(t, a.ok("GET /schemas/ids/1?format=ignore_extensions", "", ""), "int64 cents")
+	_, text, err := a.try("GET /schemas/ids/1/schema?format=ignore_extensions", "")
+	require.NoError(t, err)
+	require.NotRegexp(t, "exten|unit|undefined|note", text)
+	require.Regexp(t, `(?s)java_package.*confluent\.field_meta`, text)
+}
+
+func TestTagsAreRejectedOnlyIfTheSchemaHasThem(t *testing.T) {
+	t.Parallel()
+	const propagate = `"propagateSchemaTags":true`
+	for language, schema := range map[string]string{
+		"AVRO":     `{"type":"record","name":"A","fields":[{"name":"a","type":"int","confluent:tags":["PII"]}]}`,
+		"JSON":     `{"type":"object","properties":{"a":{"type":"string","confluent:tags":["PII"]}}}`,
+		"PROTOBUF": `syntax = "proto3"; message A { string a = 1 [(confluent.field_meta).tags = "PII"]; }`,
+	} {
+		_, _, a := start(t)
+		schemaType := fmt.Sprintf(`"schemaType":%q`, language)
+		a.register("a", schema, 1, schemaType, propagate)
+		for _, route := range []string{"GET /schemas/ids/1", "GET /subjects/a/versions/1"} {
+			a.ok(route+"?findTags=OTHER", "", "")
+			require.Contains(t, a.fails(route+"?findTags=OTHER&findTags=PII", "", 422), "findTags")
+			a.fails(route+"?findTags=*", "", 422)
+		}
+		a.fails("POST /subjects/a/versions", body(schema, schemaType, propagate), 422)
+	}
 }

@@ -29,6 +29,8 @@ type printer struct {
 	sorted   bool // print the normalized form
 	// fieldsFirst prints nested messages after all fields, which can change their indexes.
 	fieldsFirst bool
+	// noExtensions omits extensions, their ranges and all custom options but Confluent's.
+	noExtensions bool
 
 	skippedOptions bool // an option had no definition
 	syntax         string
@@ -270,8 +272,10 @@ func (p *printer) messageBody(parent *scope, m *messageProto) {
 			})
 		}
 	}
-	for _, r := range ordered(p, m.ExtensionRange, (*descriptorpb.DescriptorProto_ExtensionRange).GetStart) {
-		p.line("extensions %s%s;", fieldRange(m, r.GetStart(), r.GetEnd()), brackets(p.options(r)))
+	if !p.noExtensions {
+		for _, r := range ordered(p, m.ExtensionRange, (*descriptorpb.DescriptorProto_ExtensionRange).GetStart) {
+			p.line("extensions %s%s;", fieldRange(m, r.GetStart(), r.GetEnd()), brackets(p.options(r)))
+		}
 	}
 	p.extensions(s, m.Extension)
 	p.remainingMessages(s)
@@ -304,6 +308,9 @@ func (p *printer) reservedNames(names []string) {
 }
 
 func (p *printer) extensions(s *scope, fields []*fieldProto) {
+	if p.noExtensions {
+		return
+	}
 	for _, f := range fields {
 		p.makeRoom(s, f)
 		p.block("extend "+p.fullName(f.GetExtendee()), func() { p.field(s, f, p.label(f)) })

@@ -65,6 +65,11 @@ func (p *printer) options(declaration proto.Message) []string {
 	for _, o := range ordered(p, p.undefined[declaration], func(o undefinedOption) string { return o.name }) {
 		texts = append(texts, o.name+" = "+o.value)
 	}
+	if p.noExtensions {
+		texts = slices.DeleteFunc(texts, func(text string) bool {
+			return text[0] == '(' && !strings.HasPrefix(strings.TrimLeft(text, "(."), "confluent.")
+		})
+	}
 	return texts
 }
 

@@ -37,7 +37,7 @@ import (
 )
 
 // Language parses .proto text and base64 FileDescriptorProtos. Its schemas also have the methods
-// Serialized and Outline.
+// Serialized, WithoutExtensions and Outline.
 var Language = format.Language{Parse: parse, Names: names}
 
 // fileName is the name of every compiled file. Clients replace it with the name of the reference.
@@ -178,6 +178,20 @@ func (s *schema) Outline() string { return s.sorted(true) }
 func (s *schema) sorted(fieldsFirst bool) string {
 	p := s.printer()
 	p.sorted, p.fieldsFirst = true, fieldsFirst
+	return s.reprint(p)
+}
+
+// WithoutExtensions is like Canonical, but omits extensions and all custom options but Confluent's.
+func (s *schema) WithoutExtensions() string {
+	p := s.printer()
+	p.noExtensions = true
+	if text := s.reprint(p); text != s.reprint(s.printer()) {
+		return text
+	}
+	return s.canonical // which may have explicit map entries
+}
+
+func (s *schema) reprint(p *printer) string {
 	text, err := p.print(s.descriptor)
 	if err != nil {
 		return s.canonical // not reached: the same declarations were printed before

@@ -46,18 +46,14 @@ func (q *query) check(name, value string) (err error) {
 	case "limit":
 		q.limit, err = parseNumber(name, value)
 	case "format":
-		q.format = strings.ToLower(value)
-		if q.format != "default" && q.format != resolved && q.format != serialized {
-			return unsupported("the format %.40q; the formats are %s for Avro and %s for Protobuf", value, resolved, serialized)
+		// Confluent ignores a format that it does not know.
+		if q.format = strings.ToLower(value); q.format == logical {
+			return unsupported("the format %q; the formats are %s for Avro, and %s and %s for Protobuf", logical, resolved, serialized, ignoreExtensions)
 		}
 	case "subject", "subjectPrefix":
 		if strings.HasPrefix(withoutDefaultContext(value), ":.") {
 			return store.ErrContexts
 		}
-	case "findTags":
-		return unsupported("tags, so omit the parameter %s", name)
-	case "resourceType", "associationType", "lifecycle":
-		return unsupported("associations, so omit the parameter %s", name)
 	}
 	return err
 }

@@ -20,8 +20,9 @@ type Server struct {
 type route struct {
 	// endpoint returns a value to send as JSON, or [plainText].
 	endpoint func(Server, *request) (any, error)
-	// parameters names the query parameters that Confluent documents. The registry has neither
-	// aliases nor contexts, so aliases and referenceFormat cannot change a result.
+	// parameters names the query parameters that Confluent documents. The registry has no aliases,
+	// contexts or associations, so aliases, referenceFormat, resourceType, associationType and
+	// lifecycle have no effect.
 	parameters string
 }
 
@@ -131,8 +132,6 @@ func unrouted(path string, status int) error {
 }
 
 var errRules = store.Errorf(42210, "This registry does not support rules; register the schema without a ruleSet")
-
-var errTags = unsupported("changes to tags; write them in the schema")
 
 // unsupported returns the error for a feature of Confluent's that the registry lacks.
 func unsupported(feature string, args ...any) error {

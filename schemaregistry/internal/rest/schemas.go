@@ -6,15 +6,26 @@ import (
 	"github.com/fakekafka/fakekafka/schemaregistry/internal/store"
 )
 
-// The values of the parameter format. Each applies to one schema language.
+// The values of the parameter format. Each supported one applies to one schema language.
 const (
-	resolved   = "resolved"   // Avro, with the referenced types written out
-	serialized = "serialized" // Protobuf, as a descriptor
+	resolved         = "resolved"          // Avro, with the referenced types written out
+	serialized       = "serialized"        // Protobuf, as a descriptor
+	ignoreExtensions = "ignore_extensions" // Protobuf, without extensions and custom options
+	logical          = "logical"           // not supported
 )
+
+type protobufSchema interface {
+	Serialized() string
+	WithoutExtensions() string
+}
 
 // present returns an entry in the format that the request asks for.
 func (s Server) present(req *request, e store.Entry, err error) (store.Entry, error) {
-	applies := req.format == resolved && e.Type == store.Avro || req.format == serialized && e.Type == store.Protobuf
+	if err == nil && mayHaveTags(e.Text, req.Values["findTags"]...) {
+		return e, unsupported("the parameter findTags for a schema that has such tags; read them in the schema")
+	}
+	applies := e.Type == store.Avro && req.format == resolved ||
+		e.Type == store.Protobuf && (req.format == serialized || req.format == ignoreExtensions)
 	if err != nil || !applies {
 		return e, err
 	}
@@ -22,8 +33,12 @@ func (s Server) present(req *request, e store.Entry, err error) (store.Entry, er
 	switch schema := parsed.(type) {
 	case interface{ Inlined() string }:
 		e.Text = schema.Inlined()
-	case interface{ Serialized() string }:
-		e.Text = schema.Serialized()
+	case protobufSchema:
+		if req.format == serialized {
+			e.Text = schema.Serialized()
+		} else {
+			e.Text = schema.WithoutExtensions()
+		}
 	}
 	return e, err
 }

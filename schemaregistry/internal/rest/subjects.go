@@ -10,13 +10,19 @@ import (
 )
 
 // registration parses a body that holds a schema.
-func (req *request) registration() (r store.Registration, err error) {
+func (s Server) registration(req *request) (r store.Registration, err error) {
+	var propagate *bool
 	r.Normalize = req.flag("normalize")
 	err = req.decode(members{
 		"schema": text(&r.Text), "schemaType": text(&r.Type), "id": integer(&r.ID), "version": integer(&r.Version),
 		"references": list(&r.References, reference), "metadata": metadata(&r.Metadata), "ruleSet": rejected(errRules),
-		"schemaTagsToAdd": rejected(errTags), "schemaTagsToRemove": rejected(errTags), "propagateSchemaTags": rejected(errTags),
+		"schemaTagsToAdd": rejected(errTags), "schemaTagsToRemove": rejected(errTags), "propagateSchemaTags": boolean(&propagate),
 	})
+	if err == nil && propagate != nil && *propagate {
+		if previous, missing := s.Store.Version(req.subject, store.Latest, false); missing == nil && mayHaveTags(previous.Text, anyTag) {
+			err = errTags
+		}
+	}
 	return r, err
 }
 
@@ -33,7 +39,7 @@ func metadata(into **store.Metadata) decoder {
 }
 
 func (s Server) register(req *request) (any, error) {
-	r, err := req.registration()
+	r, err := s.registration(req)
 	if err != nil {
 		return nil, err
 	}
@@ -42,7 +48,7 @@ func (s Server) register(req *request) (any, error) {
 }
 
 func (s Server) lookup(req *request) (any, error) {
-	r, err := req.registration()
+	r, err := s.registration(req)
 	if err != nil {
 		return nil, err
 	}
@@ -51,7 +57,7 @@ func (s Server) lookup(req *request) (any, error) {
 }
 
 func (s Server) test(req *request) (any, error) {
-	r, err := req.registration()
+	r, err := s.registration(req)
 	if err != nil {
 		return nil, err
 	}
