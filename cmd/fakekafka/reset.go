@@ -21,15 +21,29 @@ func (s *server) allowingResets(wait func()) {
 	wait()
 }
 
-// reset implements core.Cluster.Reset. It starts a new cluster with the same options, so no state
-// can survive by mistake.
+// reset implements core.Cluster.Reset.
 func (s *server) reset() (successor any, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	switch {
-	case s.closed:
+	if s.closed {
 		return nil, errors.New("fakekafka is exiting")
-	case s.flags.storage.dir != "":
+	}
+	k, err := s.replaceCluster()
+	switch {
+	case err == nil:
+		s.logger.Info("the broker was reset")
+		return k, nil
+	case core.Of(s.cluster).Backend.CheckOpen() == nil:
+		s.logger.Warn("the reset was rejected; the broker is unchanged", "error", err)
+	default:
+		s.logger.Error("the reset failed; the broker is down until a reset succeeds", "error", err)
+	}
+	return nil, err
+}
+
+// replaceCluster starts a new cluster with the same options, so no state can survive by mistake.
+func (s *server) replaceCluster() (*fakekafka.Cluster, error) {
+	if s.flags.storage.dir != "" {
 		return nil, errors.New("a reset would delete the data that -data-dir keeps; start the broker without that flag")
 	}
 	if err := s.flags.load.readAgain(s.logger); err != nil {
@@ -51,7 +65,6 @@ func (s *server) reset() (successor any, err error) {
 		return nil, err
 	}
 	s.stopFollowing = console.Follow(k, s.logger)
-	s.logger.Info("the broker was reset")
 	return k, nil
 }
 
