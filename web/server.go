@@ -54,12 +54,13 @@ func NewHandler(k *fakekafka.Cluster, opts ...Option) (http.Handler, error) {
 		return nil, errors.New("web: the token must consist of printable ASCII characters without spaces")
 	}
 	g := guard.Guard{Token: o.token}
+	endpoints, health := api.New(k)
 	mux := http.NewServeMux()
 	mux.Handle("GET /{$}", g.Public(http.HandlerFunc(page.Serve)))
 	mux.Handle("GET /assets/", g.Public(http.HandlerFunc(page.Serve)))
-	mux.Handle("GET /healthz", g.Public(http.HandlerFunc(api.Health)))
+	mux.Handle("GET /healthz", g.Public(health))
 	mux.Handle("GET /openapi.yaml", g.Public(http.HandlerFunc(api.OpenAPI)))
-	mux.Handle("/", g.Private(api.New(k)))
+	mux.Handle("/", g.Private(endpoints))
 	return mux, nil
 }
 

@@ -45,7 +45,7 @@ func testReset(t *testing.T) {
 		}
 	}
 	initial := state()
-	for range 2 {
+	for _, fault := range []string{"faults/1", "faults/2"} {
 		b.passes("topics/orders/wait/matches", `{"records":[{"value":"seed"}]}`)
 		b.register("other")
 		consumer := b.consume("g", "a", startAtEnd())
@@ -58,7 +58,7 @@ func testReset(t *testing.T) {
 		producer.Close()
 		b.post("topics", `{"name":"extra"}`)
 		b.post("topics/orders/partitions", `{"count":3}`)
-		require.Equal(t, "faults/1", b.addFault(`{"api":"Produce","action":"hold"}`))
+		require.Equal(t, fault, b.addFault(`{"api":"Produce","action":"hold"}`))
 		b.post("clock/fast-forward", `{"duration":"1s"}`)
 		b.act("brokers/2/stop")
 
@@ -121,6 +121,7 @@ func TestRejectedResetKeepsTheBroker(t *testing.T) {
 		b.produceOrders(1, 1)
 		require.Contains(t, b.send(409, "POST", "reset", "{}"), reason)
 		require.Equal(t, "2", b.get("topics/orders", "records"))
+		require.Equal(t, "ok", b.get("/healthz", "status"))
 	}
 }
 
@@ -131,10 +132,110 @@ func TestFailedResetStopsTheBrokerUntilTheNext(t *testing.T) {
 	writeFile(t, schema, "{")
 	require.Contains(t, b.send(409, "POST", "reset", "{}"), "users.avsc")
 	require.Contains(t, b.send(409, "GET", "topics", ""), "until a reset succeeds")
+	health := b.send(503, "GET", "/healthz", "")
+	require.Contains(t, health, "until a reset succeeds")
+	require.NotContains(t, health, "users.avsc", "the health check needs no token")
 	writeFile(t, schema, `"long"`)
 	b.act("reset")
+	require.Equal(t, "ok", b.get("/healthz", "status"))
 	b.register("other")
 	conn, err := net.Dial("tcp", b.bootstrap)
 	require.NoError(t, err)
 	require.NoError(t, conn.Close())
+}
+
+func TestResetEndsCursors(t *testing.T) {
+	t.Parallel()
+	b := start(t, "-topic", "orders:1")
+	b.produceOrders(1, 3)
+	b.post("topics", `{"name":"extra"}`)
+	stale := [][2]string{
+		{"orders", b.get("topics/orders/records", "resume")},
+		{"orders", b.get("topics/orders/records?limit=1", "next")},
+		{"orders", b.get("topics/orders/records?limit=1&order=newest", "next")},
+		{"extra", b.get("topics/extra/records", "resume")},
+	}
+	b.act("reset")
+	b.produceOrders(1, 4)
+	for _, c := range stale {
+		for _, route := range []string{"/records", "/wait/records"} {
+			require.Contains(t, b.send(410, "GET", "topics/"+c[0]+route+"?cursor="+c[1], ""), "the broker was reset")
+		}
+	}
+	next := b.get("topics/orders/records?limit=3", "next")
+	require.Equal(t, `["order-4"]`, b.get("topics/orders/records?cursor="+next, "records.#.key"))
+}
+
+func TestCursorOutlivesOnlyARestartThatKeepsTheRecords(t *testing.T) {
+	t.Parallel()
+	for status, args := range map[int][]string{410: {"-topic", "orders:1"}, 200: {"-topic", "orders:1", "-data-dir", t.TempDir()}} {
+		b := start(t, args...)
+		b.produceOrders(1, 1)
+		cursor := b.get("topics/orders/records", "resume")
+		b.stop()
+		start(t, args...).send(status, "GET", "topics/orders/records?cursor="+cursor, "")
+	}
+}
+
+func TestResetEndsWaitsForRecords(t *testing.T) {
+	t.Parallel()
+	b := start(t, "-topic", "orders:1")
+	for _, topic := range []string{"orders", "missing"} {
+		wait := b.startWait("topics/" + topic + "/wait/records?count=1")
+		ended := make(chan string, 1)
+		go func() { ended <- wait().Get("error").Str }()
+		for len(ended) == 0 { // the wait may arrive after the first reset
+			b.act("reset")
+		}
+		require.Contains(t, <-ended, "the broker was reset")
+	}
+}
+
+func TestTimelineContinuesAfterReset(t *testing.T) {
+	t.Parallel()
+	b := start(t)
+	skip := func(duration string) { b.post("clock/fast-forward", `{"duration":"`+duration+`"}`) }
+	const page = "[events.#.sequence,next,more,dropped]"
+	skip("1s")
+	skip("2s")
+	require.Equal(t, "[[0,1],2,false,0]", b.get("timeline", page))
+	b.act("reset")
+	require.Equal(t, "[[],2,false,0]", b.get("timeline?from=2", page))
+	skip("3s")
+	skip("4s")
+	require.Equal(t, "[[2,3],4,false,0]", b.get("timeline?from=2", page))
+	require.Equal(t, "[[2],3,true,1]", b.get("timeline?from=1&limit=1", page), "event 1 was never read")
+	require.Equal(t, "[[2,3],4,false,0]", b.get("timeline", page))
+	require.Equal(t, "4", b.get("cluster", "event_count"))
+	b.act("reset")
+	skip("5s")
+	require.Equal(t, "[[4],5,false,1]", b.get("timeline?from=3", page))
+}
+
+func TestIDsFromBeforeAResetSelectNothing(t *testing.T) {
+	t.Parallel()
+	const hold = `{"api":"DeleteTopics","action":"hold"}`
+	b := start(t, "-topic", "orders:1")
+	join := func() *kgo.Client {
+		consumer := b.consume("g", "a")
+		b.passes("groups/g/wait/fetching", "")
+		b.passes("wait/requests?api=Fetch&min=2", "")
+		return consumer
+	}
+	consumer := join()
+	fault, session := b.addFault(hold), "sessions/"+b.get("sessions", "sessions.0.id")
+	member := "groups/g/members/" + b.get("groups/g", "members.0.id")
+	consumer.Close()
+	require.NotContains(t, b.send(404, "DELETE", "faults/7", ""), "reset")
+	b.act("reset")
+	join()
+	current := b.addFault(hold)
+	for _, request := range []string{
+		"DELETE " + fault, "GET " + fault + "/wait/held", "GET " + fault + "/wait/count",
+		"DELETE " + session, "POST " + member + "/pause", "POST " + member + "/evict",
+	} {
+		method, path, _ := strings.Cut(request, " ")
+		require.Contains(t, b.send(404, method, path, ""), "the broker was reset", request)
+	}
+	b.send(204, "DELETE", current, "")
 }

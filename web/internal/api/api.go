@@ -11,6 +11,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/core"
+	"github.com/fakekafka/fakekafka/web/internal/browse"
 )
 
 //go:embed openapi.yaml
@@ -21,15 +22,12 @@ func OpenAPI(w http.ResponseWriter, _ *http.Request) {
 	respond(w, http.StatusOK, document{"application/yaml", specification})
 }
 
-// Health reports that the process is up.
-func Health(w http.ResponseWriter, _ *http.Request) {
-	respond(w, http.StatusOK, object{"status": "ok"})
-}
-
 type server struct {
 	k         *fakekafka.Cluster
 	core      *core.Cluster
 	resetter  *resetter
+	history   history
+	epoch     browse.Epoch
 	faults    faultList
 	recorders recorderCache
 	growing   sync.Mutex
@@ -39,7 +37,6 @@ func (s *server) routes() map[string]endpoint {
 	routes := map[string]endpoint{
 		"GET /metrics":                    s.metrics,
 		"GET /api/v1/cluster":             s.cluster,
-		"POST /api/v1/reset":              s.reset,
 		"POST /api/v1/release":            s.release,
 		"GET /api/v1/diagnoses":           s.diagnoses,
 		"POST /api/v1/clock/fast-forward": s.fastForward,
@@ -100,14 +97,18 @@ func (s *server) routes() map[string]endpoint {
 		method, path, _ := strings.Cut(route, " ")
 		routes[method+" /api/v1/groups/{group}/"+path] = handler
 	}
+	for pattern, handler := range routes {
+		routes[pattern] = s.unlessReset(handler)
+	}
+	routes["POST /api/v1/reset"] = s.reset
 	return routes
 }
 
-// New returns the handler of all endpoints that read or change the cluster.
-func New(k *fakekafka.Cluster) http.Handler {
+// New returns the handler of all endpoints that read or change the cluster, and the health check.
+func New(k *fakekafka.Cluster) (endpoints, health http.Handler) {
 	r := new(resetter)
-	r.serve(k)
-	return r
+	r.serve(k, history{})
+	return r, endpoint(r.health)
 }
 
 func (s *server) handler() http.Handler {

@@ -11,7 +11,7 @@ import (
 )
 
 func (s *server) waitHeld(r *http.Request) (any, error) {
-	f, err := s.faults.find(r)
+	f, err := s.fault(r)
 	if err != nil {
 		return nil, err
 	}
@@ -23,7 +23,7 @@ func (s *server) waitHeld(r *http.Request) (any, error) {
 }
 
 func (s *server) waitFaultCount(r *http.Request) (any, error) {
-	f, err := s.faults.find(r)
+	f, err := s.fault(r)
 	if err != nil {
 		return nil, err
 	}

@@ -16,7 +16,7 @@ func (s *server) cluster(*http.Request) (any, error) {
 		"started_at":         s.k.StartedAt(),
 		"now":                s.k.Now(),
 		"paused_clients":     append([]string{}, s.k.PausedClients()...),
-		"event_count":        s.k.Events(0, 0).Total,
+		"event_count":        s.eventCount(),
 		"diagnosis_count":    len(s.k.Diagnoses()),
 	}, nil
 }

@@ -176,30 +176,30 @@ func (s *server) addFault(r *http.Request) (any, error) {
 	return f.describe(), nil
 }
 
-// index returns the position of the fault in the request's path. The caller holds l.mu.
-func (l *faultList) index(r *http.Request) (int, error) {
-	i := slices.IndexFunc(l.list, func(f fault) bool { return strconv.Itoa(f.id) == r.PathValue("id") })
+// faultIndex returns the position of the fault in the request's path. The caller holds s.faults.mu.
+func (s *server) faultIndex(r *http.Request) (int, error) {
+	i := slices.IndexFunc(s.faults.list, func(f fault) bool { return strconv.Itoa(f.id) == r.PathValue("id") })
 	if i < 0 {
-		return 0, notFound(fmt.Errorf("there is no fault %.20q", r.PathValue("id")))
+		return 0, s.history.unknownID(fmt.Errorf("there is no fault %.20q", r.PathValue("id")))
 	}
 	return i, nil
 }
 
-// find returns the fault in the request's path.
-func (l *faultList) find(r *http.Request) (fault, error) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	i, err := l.index(r)
+// fault returns the fault in the request's path.
+func (s *server) fault(r *http.Request) (fault, error) {
+	s.faults.mu.Lock()
+	defer s.faults.mu.Unlock()
+	i, err := s.faultIndex(r)
 	if err != nil {
 		return fault{}, err
 	}
-	return l.list[i], nil
+	return s.faults.list[i], nil
 }
 
 func (s *server) removeFault(r *http.Request) (any, error) {
 	s.faults.mu.Lock()
 	defer s.faults.mu.Unlock()
-	i, err := s.faults.index(r)
+	i, err := s.faultIndex(r)
 	if err != nil {
 		return nil, err
 	}

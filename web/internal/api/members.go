@@ -12,7 +12,7 @@ import (
 func (s *server) member(r *http.Request) (*fakekafka.MemberHandle, error) {
 	m := s.k.Group(r.PathValue("group")).Member(r.PathValue("member"))
 	_, err := m.State()
-	return m, notFound(err)
+	return m, s.history.unknownID(err)
 }
 
 func (s *server) pause(r *http.Request) (any, error) {

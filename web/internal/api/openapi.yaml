@@ -33,6 +33,7 @@ paths:
                 required: [status]
                 properties:
                   status: {type: string, enum: [ok]}
+        "503": {$ref: "#/components/responses/Error"}
         4XX: {$ref: "#/components/responses/Error"}
   /metrics:
     get:
@@ -98,7 +99,7 @@ paths:
       summary: List events in the order they happened
       parameters:
         - {$ref: "#/components/parameters/OnlyGroup"}
-        - {name: from, in: query, description: The first sequence number., schema: {type: integer, format: int64, minimum: 0, default: 0}}
+        - {name: from, in: query, description: "The first sequence number. Default: the first since the start or the last reset.", schema: {type: integer, format: int64, minimum: 0}}
         - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 10000, default: 1000}}
       responses:
         "200":
@@ -112,7 +113,7 @@ paths:
                   events: {type: array, items: {$ref: "#/components/schemas/Event"}}
                   next: {type: integer, format: int64, description: The value of `from` for the next request.}
                   more: {type: boolean}
-                  dropped: {type: integer, format: int64, description: Requested events that the history no longer holds.}
+                  dropped: {type: integer, format: int64, description: "Requested events that the history no longer holds, including those from before a reset."}
         4XX: {$ref: "#/components/responses/Error"}
   /api/v1/timeline.txt:
     get:
@@ -944,7 +945,8 @@ paths:
       summary: Return the broker to its state after startup
       description: |
         A new cluster replaces the old one, with the same flags, addresses and CA. All Kafka connections
-        close, and waits in progress fail. The status is 409 with `-data-dir`, if `-load` read a pipe,
+        close, requests in progress get 409, and earlier cursors get 410. Fault IDs and the timeline's
+        sequence numbers continue. The status is 409 with `-data-dir`, if `-load` read a pipe,
         and for a cluster that a Go program serves.
       requestBody: {$ref: "#/components/requestBodies/Empty"}
       responses:
@@ -1037,7 +1039,8 @@ components:
       description: |
         400: invalid request. 401: missing or wrong token. 403: wrong Host or Origin. 404: not found.
         405: wrong method. 409: the cluster's state prevents the operation, or an assertion failed.
-        410: the topic of a cursor or a wait was deleted. 413: body too large. 415: not JSON.
+        410: the topic of a cursor or a wait was deleted, or the cursor is from before a reset.
+        413: body too large. 415: not JSON. 503: a reset failed (only `/healthz`).
       content:
         application/json:
           schema:
@@ -1121,7 +1124,7 @@ components:
         started_at: {type: string, format: date-time}
         now: {type: string, format: date-time, description: "The brokers' time."}
         paused_clients: {type: array, items: {type: string}}
-        event_count: {type: integer, format: int64}
+        event_count: {type: integer, format: int64, description: The sequence number of the next event. It continues after a reset.}
         diagnosis_count: {type: integer}
     Broker:
       type: object

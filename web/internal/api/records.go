@@ -24,6 +24,7 @@ type recordQuery struct {
 	*query
 	browse.Query
 	format recordFormat
+	epoch  browse.Epoch
 	offset int64 // -1 for the end
 	time   time.Time
 }
@@ -35,7 +36,7 @@ func (s *server) parseRecordQuery(r *http.Request, more ...string) *recordQuery 
 		Committed: q.readCommitted(),
 		Search:    q.Get("search"),
 	}
-	q.format = q.recordFormat()
+	q.format, q.epoch = q.recordFormat(), s.epoch
 	q.Schemas = q.format.decoder(s.core.Registry())
 	if q.Get("offset") == "end" || q.Get("offset") == "" && q.Newest {
 		q.offset = -1
@@ -68,7 +69,8 @@ func (q *recordQuery) seek(t *fakekafka.TopicHandle, info fakekafka.TopicInfo) (
 		return q.err
 	}
 	if cursor := q.Get("cursor"); cursor != "" {
-		if q.From, err = browse.ParseCursor(cursor, info); errors.Is(err, browse.ErrOtherTopic) {
+		q.From, err = browse.ParseCursor(cursor, q.epoch, info)
+		if errors.Is(err, browse.ErrOtherTopic) || errors.Is(err, browse.ErrOtherEpoch) {
 			return withStatus(http.StatusGone, err)
 		}
 		return err
@@ -102,10 +104,20 @@ func (q *recordQuery) startIn(t *fakekafka.TopicHandle, p fakekafka.PartitionInf
 	return q.offset, nil
 }
 
+// missingTopic returns the error for a topic that does not exist. A cursor can tell if a reset has
+// removed it.
+func (s *server) missingTopic(r *http.Request, err error) error {
+	_, stale := browse.ParseCursor(r.URL.Query().Get("cursor"), s.epoch, fakekafka.TopicInfo{})
+	if errors.Is(stale, browse.ErrOtherEpoch) {
+		return withStatus(http.StatusGone, stale)
+	}
+	return notFound(err)
+}
+
 func (s *server) readRecords(r *http.Request) (any, error) {
-	info, err := s.topic(r)
+	info, err := s.k.Topic(r.PathValue("topic")).Describe()
 	if err != nil {
-		return nil, err
+		return nil, s.missingTopic(r, err)
 	}
 	t, q := s.k.Topic(info.Name), s.parseRecordQuery(r, "order", "limit")
 	q.Limit = int(q.integer("limit", 100, 1, maxRecordsRead))
@@ -113,9 +125,9 @@ func (s *server) readRecords(r *http.Request) (any, error) {
 		return nil, err
 	}
 	page, err := browse.Read(r.Context(), t, info, q.Query)
-	result := object{"records": convert(page.Records, q.format.convert), "resume": page.Resume.Encode(info)}
+	result := object{"records": convert(page.Records, q.format.convert), "resume": page.Resume.Encode(s.epoch, info)}
 	if len(page.Next.Positions) > 0 {
-		result["next"] = page.Next.Encode(info)
+		result["next"] = page.Next.Encode(s.epoch, info)
 	}
 	return result, conflict(err)
 }
@@ -132,7 +144,7 @@ func (s *server) waitRecords(r *http.Request) (any, error) {
 	defer cancel()
 	info, err := t.Describe()
 	if err != nil && q.Get("cursor") != "" {
-		return nil, notFound(err)
+		return nil, s.missingTopic(r, err)
 	} else if err != nil { // the application may be about to create it
 		_ = s.core.Backend.Await(ctx, func() bool { return t.Partitions() > 0 })
 		if info, err = t.Describe(); err != nil {
@@ -156,7 +168,7 @@ func (s *server) waitRecords(r *http.Request) (any, error) {
 		}
 		switch {
 		case len(records) == count:
-			return object{"records": convert(records, q.format.convert), "resume": q.From.Encode(info)}, nil
+			return object{"records": convert(records, q.format.convert), "resume": q.From.Encode(s.epoch, info)}, nil
 		case size > maxWaitBytes:
 			return nil, conflict(fmt.Errorf("the first %d records exceed %d MiB; wait for fewer", len(records), maxWaitBytes>>20))
 		case ctx.Err() != nil, len(page.Next.Positions) == 0 && s.core.Backend.Await(ctx, func() bool { return q.changed(t, info) }) != nil:

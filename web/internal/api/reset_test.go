@@ -40,7 +40,7 @@ func TestResetWaitsForABrokerThatIsBindingItsPort(t *testing.T) {
 		close(resetting)
 		return k, nil
 	}
-	handler := New(k)
+	handler, _ := New(k)
 	post := func(path string) int {
 		w := httptest.NewRecorder()
 		handler.ServeHTTP(w, httptest.NewRequest(http.MethodPost, "/api/v1/"+path, nil))

@@ -42,5 +42,5 @@ func (s *server) evictSession(r *http.Request) (any, error) {
 			return nil, notFound(s.k.FetchSessions().Evict(session.ID))
 		}
 	}
-	return nil, notFound(fmt.Errorf("there is no fetch session %.20q", r.PathValue("id")))
+	return nil, s.history.unknownID(fmt.Errorf("there is no fetch session %.20q", r.PathValue("id")))
 }

@@ -37,21 +37,23 @@ func eventOf(sequence int64, e fakekafka.Event) event {
 
 func (s *server) timeline(r *http.Request) (any, error) {
 	q := parseQuery(r, "from", "limit", "group")
-	next, limit, group := q.integer("from", 0, 0, math.MaxInt64), int(q.integer("limit", 1000, 1, maxEvents)), q.Get("group")
+	earlier := s.history.events // the cluster numbers its own events from 0
+	from, limit, group := q.integer("from", earlier, 0, math.MaxInt64), int(q.integer("limit", 1000, 1, maxEvents)), q.Get("group")
 	if q.err != nil {
 		return nil, q.err
 	}
-	events, dropped, total := []event{}, int64(0), s.k.Events(0, 0).Total
-	for next = min(next, total); next < total && len(events) < limit; {
+	events, dropped, total := []event{}, max(earlier-from, 0), s.k.Events(0, 0).Total
+	next := min(max(from-earlier, 0), total)
+	for next < total && len(events) < limit {
 		page := s.k.Events(next, 1024)
 		dropped += page.First - next
 		for next = page.First; next < page.Next && len(events) < limit; next++ {
 			if e := page.Events[next-page.First]; group == "" || e.Group == group {
-				events = append(events, eventOf(next, e))
+				events = append(events, eventOf(earlier+next, e))
 			}
 		}
 	}
-	return object{"events": events, "next": next, "more": next < total, "dropped": dropped}, nil
+	return object{"events": events, "next": earlier + next, "more": next < total, "dropped": dropped}, nil
 }
 
 func (s *server) timelineText(r *http.Request) (any, error) {

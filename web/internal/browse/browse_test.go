@@ -51,7 +51,7 @@ func TestPagesHoldEveryMatchOnceInOrder(t *testing.T) {
 			if len(page.Next.Positions) == 0 {
 				break
 			}
-			q.From, err = ParseCursor(page.Next.Encode(info), info)
+			q.From, err = ParseCursor(page.Next.Encode(0, info), 0, info)
 			require.NoError(t, err)
 		}
 		require.Equal(t, want, got, "%+v", q)
@@ -81,7 +81,7 @@ func TestResumeYieldsEveryRecordOnceWhileTheTopicGrows(t *testing.T) {
 		for _, r := range page.Records {
 			got = append(got, string(r.Value))
 		}
-		q.From, err = ParseCursor(page.Resume.Encode(info), info)
+		q.From, err = ParseCursor(page.Resume.Encode(0, info), 0, info)
 		require.NoError(t, err)
 	}
 	require.ElementsMatch(t, want, got)
@@ -94,10 +94,10 @@ func TestInvalidCursors(t *testing.T) {
 	for _, c := range []Cursor{
 		{[]Position{{2, 0}}, 0}, {[]Position{{0, -1}}, 0}, {[]Position{{1, 0}, {1, 0}}, 0}, {[]Position{{1, 0}}, 1}, {[]Position{{0, 0}}, 3}, {},
 	} {
-		texts = append(texts, c.Encode(info))
+		texts = append(texts, c.Encode(0, info))
 	}
 	for _, text := range texts {
-		_, err := ParseCursor(text, info)
+		_, err := ParseCursor(text, 0, info)
 		require.ErrorIs(t, err, errCursor, text)
 	}
 }

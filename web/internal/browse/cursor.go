@@ -24,12 +24,18 @@ type Cursor struct {
 	Partitions int
 }
 
-// fingerprint distinguishes a topic from others, including earlier ones of the same name.
-func fingerprint(topic fakekafka.TopicInfo) uint64 { return uint64(crc32.ChecksumIEEE(topic.ID[:])) }
+// Epoch distinguishes clusters that have the same topic IDs but different records.
+type Epoch uint32
+
+// fingerprint distinguishes a topic from others, including earlier ones of the same name. Its upper
+// half holds 31 bits of the epoch.
+func fingerprint(epoch Epoch, topic fakekafka.TopicInfo) uint64 {
+	return uint64(epoch&math.MaxInt32)<<32 | uint64(crc32.ChecksumIEEE(topic.ID[:]))
+}
 
 // Encode returns the cursor as text for a URL.
-func (c Cursor) Encode(topic fakekafka.TopicInfo) string {
-	b := binary.AppendUvarint(binary.AppendUvarint(nil, fingerprint(topic)), uint64(c.Partitions))
+func (c Cursor) Encode(epoch Epoch, topic fakekafka.TopicInfo) string {
+	b := binary.AppendUvarint(binary.AppendUvarint(nil, fingerprint(epoch, topic)), uint64(c.Partitions))
 	for _, p := range c.Positions {
 		b = binary.AppendUvarint(binary.AppendUvarint(b, uint64(p.Partition)), uint64(p.Offset))
 	}
@@ -41,8 +47,11 @@ var errCursor = errors.New(`invalid cursor; pass the "next" or "resume" value of
 // ErrOtherTopic is the error for a cursor whose offsets have no meaning in the topic.
 var ErrOtherTopic = errors.New("the cursor belongs to another topic; this one may have been deleted and created again")
 
+// ErrOtherEpoch is the error for a cursor whose records were discarded with their cluster.
+var ErrOtherEpoch = errors.New("the broker was reset or restarted after it returned this cursor; start again without it")
+
 // ParseCursor decodes a cursor of a topic.
-func ParseCursor(text string, topic fakekafka.TopicInfo) (Cursor, error) {
+func ParseCursor(text string, epoch Epoch, topic fakekafka.TopicInfo) (Cursor, error) {
 	b, err := base64.RawURLEncoding.DecodeString(text)
 	var numbers []uint64
 	for err == nil && len(b) > 0 {
@@ -56,7 +65,9 @@ func ParseCursor(text string, topic fakekafka.TopicInfo) (Cursor, error) {
 	switch {
 	case err != nil || len(numbers) < 4 || len(numbers)%2 != 0:
 		return Cursor{}, errCursor
-	case numbers[0] != fingerprint(topic):
+	case numbers[0]>>32 != fingerprint(epoch, topic)>>32:
+		return Cursor{}, ErrOtherEpoch
+	case numbers[0] != fingerprint(epoch, topic):
 		return Cursor{}, ErrOtherTopic
 	case numbers[1] > partitions:
 		return Cursor{}, errCursor
