@@ -98,3 +98,13 @@ func (c *client) describe(ctx context.Context, topic string) (info topicInfo, er
 	err = c.call(ctx, http.MethodGet, topicPath(topic), nil, &info)
 	return info, err
 }
+
+// wasReset reports whether the broker was reset since the last call, or since the client connected.
+func (c *client) wasReset(ctx context.Context) bool {
+	var now cluster
+	if c.call(ctx, http.MethodGet, "cluster", nil, &now) != nil || now.StartedAt == c.cluster.StartedAt {
+		return false
+	}
+	c.cluster.StartedAt = now.StartedAt
+	return true
+}

@@ -158,7 +158,19 @@ func (r *reading) remaining() int64 {
 	return r.count - r.printed
 }
 
+// read prints the records. With -follow it starts again after a reset, which makes all records new.
 func (r *reading) read(ctx context.Context) error {
+	for {
+		err := r.readTopic(ctx)
+		if !r.follow || statusOf(err) == 0 || !r.client.wasReset(ctx) {
+			return err
+		}
+		r.env.note("the broker was reset; reading %s from its beginning", r.client.place(r.topic))
+		r.start, r.cursor = nil, ""
+	}
+}
+
+func (r *reading) readTopic(ctx context.Context) error {
 	if err := r.findTopic(ctx); err != nil {
 		return err
 	}
@@ -177,7 +189,7 @@ func (r *reading) read(ctx context.Context) error {
 			r.env.note("waiting for new records in %s", r.client.place(r.topic))
 		}
 		_, err = r.printPage(ctx, "wait/records", url.Values{"timeout": {waitTimeout.String()}})
-		if err != nil && statusOf(err) != http.StatusConflict { // which is a timeout
+		if err != nil && statusOf(err) != http.StatusConflict { // a timeout, or a reset that the next page reports
 			return err
 		}
 	}
@@ -200,6 +212,10 @@ func (r *reading) findTopic(ctx context.Context) error {
 	for {
 		err := r.client.call(ctx, http.MethodGet, topicPath(r.topic)+"/wait/records?truncate=1&timeout="+waitTimeout.String(), nil, new(struct{}))
 		if statusOf(err) != http.StatusConflict {
+			return err
+		}
+		// A broker that is down after a failed reset has the same status as a timeout.
+		if _, err := r.client.describe(ctx, r.topic); statusOf(err) != http.StatusNotFound {
 			return err
 		}
 	}

@@ -89,6 +89,7 @@ type cluster struct {
 	Addresses         []string `json:"addresses"`
 	AutoCreateTopics  bool     `json:"auto_create_topics"`
 	DefaultPartitions int32    `json:"default_partitions"`
+	StartedAt         string   `json:"started_at"` // changes with each reset
 }
 
 // serves reports whether a list of bootstrap servers names one of the cluster's listeners.
