@@ -1,6 +1,6 @@
 // Entry point of the live page: routing, the header and the token prompt.
 
-import { field, form, message } from "./actions.js";
+import { field, form, message, toast } from "./actions.js";
 import { ApiError, get, setToken } from "./api.js";
 import { byId, card, el, render } from "./dom.js";
 import { keepFresh } from "./live.js";
@@ -30,6 +30,7 @@ const views = {
 };
 
 let current = new AbortController();
+let startedAt = ""; // of the cluster that the view shows
 
 function route() {
   const token = new URLSearchParams(location.hash.slice(1)).get("token");
@@ -69,6 +70,13 @@ async function show(view, signal) {
 async function load(view) {
   /** @type {Cluster} */
   const cluster = await get("cluster");
+  const replaced = startedAt && startedAt !== cluster.started_at;
+  startedAt = cluster.started_at;
+  if (replaced) {
+    toast("The broker was reset or restarted");
+    route(); // a new view has no cursors or IDs of the old cluster
+    return;
+  }
   render(byId("status"), cluster.brokers[0] + (cluster.brokers.length > 1 ? ` +${cluster.brokers.length - 1}` : ""));
   render(byId("diagnosis-count"), String(cluster.diagnosis_count));
   byId("diagnosis-count").hidden = !cluster.diagnosis_count;

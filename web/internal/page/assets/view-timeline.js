@@ -38,7 +38,7 @@ export function timelineView() {
   return {
     node: el("div", "stack", el("div", "row", el("h1", {}, "Timeline"), filter, kinds), el("div", "card", list.node)),
     async update(cluster) {
-      if (cluster.started_at !== startedAt) [events, next, startedAt] = [[], 0, cluster.started_at];
+      startedAt = cluster.started_at;
       /** @type {{events: TimelineEvent[], next: number}} */
       const page = await get(path`timeline?from=${Math.max(next, cluster.event_count - maxEvents)}&limit=${maxEvents}`);
       next = page.next;
