@@ -202,3 +202,13 @@ def test_bad_input_is_not_a_failed_assertion(kafka: Broker) -> None:
     orders.delete()
     with pytest.raises(LookupError, match="orders"):
         orders.records()
+
+
+def test_fault_from_before_a_reset_leaves_later_ones_alone(kafka: Broker) -> None:
+    old = kafka.fault("Produce", "drop", optional=True)
+    kafka.reset()
+    kafka.fault("Produce", "drop", optional=True)
+    with pytest.raises(LookupError, match="the broker was reset"):
+        old.wait_count()
+    old.remove()
+    assert len(kafka.get("faults")["faults"]) == 1
