@@ -17,7 +17,7 @@ type launch struct {
 }
 
 // classify sets the role of each service.
-func (p *project) classify() {
+func (p *project) classify() error {
 	var guessed []*service
 	for _, s := range p.services {
 		s.readEnvironment()
@@ -42,6 +42,7 @@ func (p *project) classify() {
 			s.warn("its image is not known, so it is treated as a broker with only its KAFKA_ variables")
 		}
 	}
+	return p.commands.Err()
 }
 
 const mostDoubt = 3
@@ -119,7 +120,7 @@ func (s *service) seemsToStartBroker() bool {
 // readCommands collects the setup of all the service's commands, and returns the one that starts a
 // broker, or nil.
 func (s *service) readCommands() (started *launch) {
-	container := script.Container{Environ: s.environ(), Dir: s.WorkingDir, ReadFile: s.readFile}
+	container := script.Container{Environ: s.environ(), Dir: s.WorkingDir, ReadFile: s.readFile, Budget: &s.project.commands}
 	isKafka := s.image.role == brokerRole
 	read := func(command []string) {
 		err := container.Read(command, func(c script.Call) {

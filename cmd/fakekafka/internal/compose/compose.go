@@ -119,7 +119,9 @@ func Load(o Options) (_ *Plan, err error) {
 			plan.Close()
 		}
 	}()
-	p.classify()
+	if err := p.classify(); err != nil {
+		return nil, err
+	}
 	if err := p.activate(o.Services); err != nil {
 		return nil, err
 	}

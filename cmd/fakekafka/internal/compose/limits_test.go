@@ -30,15 +30,19 @@ func numberedFiles(n int, format string) (files []string) {
 
 func TestLimits(t *testing.T) {
 	const (
-		values = "more than 200000 values, which is the limit"
-		bytes  = "more than 16 MiB, which is the limit"
-		deep   = "nested more than 50 deep, which is the limit"
+		values   = "more than 40000 values, which is the limit"
+		commands = "the commands of all services take more than 100000 steps or 24 MiB of text to read, which is the limit"
+		bytes    = "more than 16 MiB, which is the limit"
+		deep     = "nested more than 50 deep, which is the limit"
 	)
 	broker, long := services(oneBroker), strings.Repeat("x", 100_000)
 	withEnvFile := services("k: {image: apache/kafka, env_file: a.env}")
 	doubling := "V0=xxxxxxxxxx\n" + repeat(40, "V%[2]d=${V%[1]d}$V%[1]d\n")
 	nested := strings.Repeat("${X:-", 5000) + strings.Repeat("}", 5000)
 	large := "{image: a, command: [" + strings.Repeat("a,", 5000) + "]}"
+	running := func(code string) string {
+		return broker + repeat(999, "  s%[1]d: {image: a, command: [sh, -c, '"+code+"']}\n")
+	}
 	laughs := "x-0: &a0 {a: 1}\n" + repeat(20, "x-%[2]d: &a%[2]d {<<: [*a%[1]d, *a%[1]d, *a%[1]d]}\n")
 	for name, c := range map[string]struct {
 		want, file string
@@ -65,6 +69,12 @@ func TestLimits(t *testing.T) {
 		"large env_file":           {"larger than 1 MiB", withEnvFile, []string{"a.env", strings.Repeat(long, 11)}},
 		"repeated env_file":        {bytes, broker + repeat(200, "  s%[1]d: {env_file: a.env}\n"), []string{"a.env", "#" + long}},
 		"port ranges":              {values, broker + "  a: {ports: ['1-${LAST:-65535}']}", nil},
+		"short ports":              {values, broker + "  a: {ports: [" + strings.Repeat("80,", 10_000) + "]}", nil},
+		"short volumes":            {values, broker + "  a: {volumes: [" + strings.Repeat("/a,", 10_000) + "]}", nil},
+		"many loops":               {commands, running("for a in {1..999}; do for b in {1..999}; do :; done; done"), nil},
+		"many expansions":          {commands, running("a=x; for b in {1..22}; do a=$$a$$a; done"), nil},
+		"loops and no variable":    {commands, "x-a: ${A:?}\n" + running("for a in {1..999}; do :; done"), nil},
+		"hooks with variables":     {commands, broker + "  a: {environment: [" + repeat(5000, "V%[1]d=v,") + "], post_start: [" + strings.Repeat("{command: [a]},", 1000) + "]}", nil},
 		"many services":            {"1001 services; the limit is 1000", broker + repeat(1000, "  s%[1]d: {}\n"), nil},
 		"services of two files":    {"1201 services; the limit is 1000", "include: [a.yaml]\n" + broker + repeat(600, "  s%[1]d: {}\n"), []string{"a.yaml", "services:\n" + repeat(600, "  t%[1]d: {}\n")}},
 		"services of version 1":    {"1001 services; the limit is 1000", repeat(1001, "s%[1]d: {image: a}\n"), nil},

@@ -115,8 +115,12 @@ func (m *measurer) mapping(d *document, n *yaml.Node, path string, depth int) (e
 	return err
 }
 
-// valuesPerPort is the size of the mapping that the loader makes of each port of a range.
-const valuesPerPort = 4
+// valuesPerItem is the size of the mapping that the loader makes of an item in the short syntax,
+// and of each port of a range.
+const valuesPerItem = 4
+
+// shortSyntax matches the paths of such items.
+var shortSyntax = regexp.MustCompile(`\.(ports|volumes|depends_on|devices|secrets|configs|env_file)$`)
 
 var portRange = regexp.MustCompile(`(\d+)-(\d+)(?:/\w*)?$`)
 
@@ -126,12 +130,15 @@ func (m *measurer) text(text, path string, env types.Mapping) error {
 	if err := m.spendOnTemplate(text, env.Resolve); err != nil {
 		return err
 	}
+	if shortSyntax.MatchString(path) {
+		m.spent.values += valuesPerItem
+	}
 	if strings.HasSuffix(path, ".ports") && !strings.HasPrefix(path, ".x-") {
 		expanded, _ := m.variables.substitute(text, env.Resolve)
 		if found := portRange.FindStringSubmatch(expanded); found != nil {
 			first, _ := strconv.ParseUint(found[1], 10, 16)
 			last, _ := strconv.ParseUint(found[2], 10, 16)
-			m.spent.values += valuesPerPort * max(int(last)-int(first), 0)
+			m.spent.values += valuesPerItem * max(int(last)-int(first), 0)
 		}
 	}
 	return m.err()

@@ -84,8 +84,11 @@ func (g *gaps) note(text string) bool {
 func (l *loaded) checkMissing(o Options) error {
 	// A setup command needs a variable if its effect depends on the value.
 	p, planErr := l.rehearse(script.Unknown, o)
+	if p == nil {
+		return planErr
+	}
 	withValue, _ := l.rehearse("1", o)
-	if p == nil || withValue == nil {
+	if withValue == nil {
 		return planErr
 	}
 	users := map[string][]*service{}
@@ -118,7 +121,9 @@ func (l *loaded) rehearse(standIn string, o Options) (*project, error) {
 		return nil, err
 	}
 	defer (&Plan{project: p}).Close()
-	p.classify()
+	if err := p.classify(); err != nil {
+		return nil, err
+	}
 	if err := p.activate(o.Services); err != nil {
 		return p, err
 	}

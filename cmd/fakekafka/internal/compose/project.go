@@ -19,6 +19,7 @@ type project struct {
 	gaps           map[string]*gaps       // likewise
 	containers     bool                   // the remaining services will run in containers
 	keepsZooKeeper bool                   // one of them uses it
+	commands       script.Budget          // of all services
 	tempDir        string                 // "" until a file is needed
 }
 

@@ -52,12 +52,17 @@ type Container struct {
 	Environ  []string
 	Dir      string // the working directory; "/" if empty
 	ReadFile func(path string) (string, error)
+	Budget   *Budget // shared with other containers; may be nil
 }
 
 // Read calls visit for each program that the command would start. After an error, the calls so far
 // are still valid.
 func (c Container) Read(command []string, visit func(Call)) (err error) {
+	if err := c.Budget.Err(); err != nil {
+		return err
+	}
 	r := &reader{container: c, visit: visit, functions: map[string]*syntax.Stmt{}}
+	defer c.Budget.spend(r)
 	r.load(c.Environ)
 	r.put("PWD", text(path.Join("/", c.Dir)))
 	defer func() {
