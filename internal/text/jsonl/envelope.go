@@ -181,35 +181,39 @@ func parsePartition(raw []byte) (*int32, error) {
 var errHeaders = errors.New(`expected {"name":"value"}, [{"key":"name","value":"value"}] or ["name","value"]`)
 
 func (r *Reader) headers(raw []byte) (headers []Header, err error) {
-	var fields []field
-	var items [][]byte
-	switch raw[0] {
-	case 'n':
-	case '{':
-		fields = appendFields(nil, raw)
-	case '[':
-		if items = itemsOf(raw); len(items) > 0 && items[0][0] == '{' {
-			return r.headerObjects(items)
-		}
-	default:
+	isArray := raw[0] == '['
+	switch {
+	case raw[0] == 'n':
+		return nil, nil
+	case !isArray && raw[0] != '{':
+		return nil, errHeaders
+	case isArray && skipPunctuation(raw[1:])[0] == '{':
+		return r.headerObjects(raw)
+	}
+	count := countValues(raw)
+	if count%2 != 0 {
 		return nil, errHeaders
 	}
-	for ; len(items) > 0; items = items[2:] { // kcat alternates names and values
-		if len(items) < 2 || items[0][0] != '"' {
+	headers = slices.Grow(headers, count/2)
+	for name, value := range pairs(raw) { // kcat alternates names and values in an array
+		h := Header{Value: content(value)}
+		switch {
+		case name[0] != '"':
 			return nil, errHeaders
+		case isArray: // kcat's names may be binary
+			h.Key = string(unquote(name))
+		default:
+			h.Key = fieldName(name)
 		}
-		fields = append(fields, field{string(unquote(items[0])), items[1]})
-	}
-	for _, f := range fields {
-		value := content(f.value)
-		r.checkText(field{name: "headers"}, value)
-		headers = append(headers, Header{Key: f.name, Value: value})
+		r.checkText(field{name: "headers"}, h.Value)
+		headers = append(headers, h)
 	}
 	return headers, nil
 }
 
-func (r *Reader) headerObjects(items [][]byte) (headers []Header, err error) {
-	for _, item := range items {
+func (r *Reader) headerObjects(array []byte) (headers []Header, err error) {
+	headers = make([]Header, 0, countValues(array))
+	for item := range values(array) {
 		if item[0] != '{' {
 			return nil, errHeaders
 		}

@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"encoding/base64"
 	"encoding/json"
+	"iter"
+	"slices"
 	"strconv"
 	"strings"
 	"unicode/utf16"
@@ -21,23 +23,49 @@ type field struct {
 
 // appendFields appends the members of an object. Their values share its memory.
 func appendFields(fields []field, object []byte) []field {
-	for rest := skipPunctuation(object[1:]); rest[0] != '}'; {
-		var name, value []byte
-		name, rest = cutValue(rest)
-		value, rest = cutValue(rest)
+	const many = 1024
+	for name, value := range pairs(object) {
+		if len(fields) == many { // growing in steps would take five times the final size
+			fields = slices.Grow(fields, max(countValues(object)/2-many, 0))
+		}
 		fields = append(fields, field{fieldName(name), value})
 	}
 	return fields
 }
 
-// itemsOf returns the elements of an array.
-func itemsOf(array []byte) (items [][]byte) {
-	for rest := skipPunctuation(array[1:]); rest[0] != ']'; {
-		var item []byte
-		item, rest = cutValue(rest)
-		items = append(items, item)
+// values returns the elements of an array, or the names and values of an object in turn.
+func values(container []byte) iter.Seq[[]byte] {
+	return func(yield func([]byte) bool) {
+		for rest := skipPunctuation(container[1:]); rest[0] != ']' && rest[0] != '}'; {
+			var value []byte
+			if value, rest = cutValue(rest); !yield(value) {
+				return
+			}
+		}
 	}
-	return items
+}
+
+// pairs returns the results of values two at a time.
+func pairs(container []byte) iter.Seq2[[]byte, []byte] {
+	return func(yield func(_, _ []byte) bool) {
+		var first []byte
+		for value := range values(container) {
+			if first == nil {
+				first = value
+			} else if yield(first, value) {
+				first = nil
+			} else {
+				return
+			}
+		}
+	}
+}
+
+func countValues(container []byte) (n int) {
+	for range values(container) {
+		n++
+	}
+	return n
 }
 
 func fieldName(quoted []byte) string {

@@ -3,6 +3,7 @@ package jsonl
 import (
 	"encoding/binary"
 	"io"
+	"slices"
 	"time"
 )
 
@@ -124,7 +125,9 @@ func (c *Cursor) Next() (r Record, _ error) {
 		r.ValueForm = c.form()
 	}
 	r.Key, r.Value = c.data(), c.data()
-	for range c.number() {
+	count := int(c.number())
+	r.Headers = slices.Grow(r.Headers, count)
+	for range count {
 		r.Headers = append(r.Headers, Header{Key: string(c.data()), Value: c.data()})
 	}
 	return r, nil
