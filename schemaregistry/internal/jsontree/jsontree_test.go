@@ -10,11 +10,12 @@ import (
 	"github.com/fakekafka/fakekafka/internal/text/textfile"
 )
 
-// FuzzParse compares parsing and printing with encoding/json.
+// FuzzParse compares parsing and printing with encoding/json, and a view with the tree.
 func FuzzParse(f *testing.F) {
 	f.Add(` {"a": [1.50, -0, 1e9, true, null], "b": "\"\\\u00e9\n[", "a": {}} `)
 	f.Add(`{"a":0,"b":0,"c":0,"d":0,"e":0,"f":0,"g":0,"h":0,"i":0,"j":0,"k":0,"l":0,"m":0,"n":0,"o":0,"p":0,"q":0,"r":0,"a":1,"r":1}`)
 	f.Add(`[1,]`)
+	f.Add(`[[{"]": "` + strings.Repeat("}", minSpan) + `"}, [[], {"a": [1]}], 2], {"b": [` + strings.Repeat("[3], ", minSpan) + `4]}, 5]`)
 	f.Fuzz(func(t *testing.T, text string) {
 		v, err := Parse(text, 10)
 		if err != nil {
@@ -28,5 +29,8 @@ func FuzzParse(f *testing.F) {
 			return value
 		}
 		require.Equal(t, decode(text), decode(string(Style{SortKeys: true}.Append(nil, v))))
+		view, err := Read(text, 10)
+		require.NoError(t, err)
+		require.Equal(t, string(Style{}.Append(nil, v)), string(view.Append(nil)))
 	})
 }

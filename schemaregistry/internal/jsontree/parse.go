@@ -1,11 +1,12 @@
 // Package jsontree reads and writes JSON. Unlike a decoded map, a tree keeps the order of members,
-// the spelling of numbers and the position of each value.
+// the spelling of numbers and the position of each value. A view does the same without the tree.
 package jsontree
 
 import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"iter"
 	"strings"
 	"unicode/utf8"
 
@@ -27,9 +28,8 @@ func ParseSchema(text string, maxDepth int) (*Value, error) {
 // Parse parses one value with at most maxDepth levels of arrays and objects. It skips a byte order
 // mark. If an object repeats a key, the last value counts.
 func Parse(text string, maxDepth int) (*Value, error) {
-	p := parser{text: text}
-	p.at = len(text) - len(strings.TrimPrefix(text, textfile.BOM))
-	if err := validate(text, p.at, maxDepth); err != nil {
+	p, err := newParser(text, maxDepth)
+	if err != nil {
 		return nil, err
 	}
 	return p.value(), nil
@@ -63,23 +63,36 @@ func validate(text string, start, maxDepth int) error {
 }
 
 func checkDepth(text string, maxDepth int) error {
-	depth, inString := 0, false
-	for i := 0; i < len(text); i++ {
-		switch c := text[i]; {
-		case c == '\\':
-			i++
-		case c == '"':
-			inString = !inString
-		case inString:
-		case c == ']' || c == '}':
+	depth := 0
+	for at, opens := range brackets(text, 0) {
+		if !opens {
 			depth--
-		case c == '[' || c == '{':
-			if depth++; depth > maxDepth {
-				return ErrorAt(text, i, ErrTooDeep)
-			}
+		} else if depth++; depth > maxDepth {
+			return ErrorAt(text, at, ErrTooDeep)
 		}
 	}
 	return nil
+}
+
+// brackets returns the position of each bracket and brace of a valid text from start on, and
+// whether it opens a value.
+func brackets(text string, start int) iter.Seq2[int, bool] {
+	return func(yield func(int, bool) bool) {
+		inString := false
+		for i := start; i < len(text); i++ {
+			switch c := text[i]; {
+			case c == '\\':
+				i++
+			case c == '"':
+				inString = !inString
+			case inString:
+			case c == '[' || c == '{' || c == ']' || c == '}':
+				if !yield(i, c == '[' || c == '{') {
+					return
+				}
+			}
+		}
+	}
 }
 
 // ErrorAt adds the line and column of a byte offset in text to err.
@@ -90,10 +103,15 @@ func ErrorAt(text string, offset int, err error) error {
 	return fmt.Errorf("line %d, column %d: %w", line, column, err)
 }
 
-// parser builds the tree of a text that is known to be valid.
+// parser reads a text that is known to be valid.
 type parser struct {
 	text string
 	at   int
+}
+
+func newParser(text string, maxDepth int) (parser, error) {
+	start := len(text) - len(strings.TrimPrefix(text, textfile.BOM))
+	return parser{text, start}, validate(text, start, maxDepth)
 }
 
 // next skips white space and separators, and returns the first byte of the next token.
@@ -104,36 +122,47 @@ func (p *parser) next() byte {
 	return p.text[p.at]
 }
 
-func (p *parser) value() *Value {
-	first := p.next()
-	v := &Value{Offset: p.at}
-	switch first {
+// kind moves to the next value and returns its kind.
+func (p *parser) kind() Kind {
+	switch p.next() {
 	case '"':
-		v.Kind, v.Text = String, p.string()
+		return String
 	case '[':
-		v.Kind = Array
+		return Array
+	case '{':
+		return Object
+	case 'n':
+		return Null
+	case 't', 'f':
+		return Bool
+	}
+	return Number
+}
+
+func (p *parser) value() *Value {
+	v := &Value{Kind: p.kind()}
+	switch v.Offset = p.at; v.Kind {
+	case Array:
 		for p.at++; p.next() != ']'; {
 			v.Items = append(v.Items, p.value())
 		}
 		p.at++
-	case '{':
-		v.Kind = Object
+	case Object:
 		for p.at++; p.next() != '}'; {
 			key := p.string()
 			v.Set(key, p.value())
 		}
 		p.at++
-	case 'n':
-		v.Kind, v.Text = Null, p.literal()
-	case 't', 'f':
-		v.Kind, v.Text = Bool, p.literal()
 	default:
-		v.Kind, v.Text = Number, p.literal()
+		v.Text = p.scalar()
 	}
 	return v
 }
 
-func (p *parser) literal() string {
+func (p *parser) scalar() string {
+	if p.text[p.at] == '"' {
+		return p.string()
+	}
 	start := p.at
 	for p.at < len(p.text) && strings.IndexByte(" \t\r\n,]}", p.text[p.at]) < 0 {
 		p.at++

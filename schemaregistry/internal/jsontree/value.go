@@ -33,6 +33,9 @@ type Value struct {
 	index   map[string]int // positions in Members, only for large objects
 }
 
+// maxUnindexed is the number of members up to which an object is searched linearly.
+const maxUnindexed = 16
+
 // Member is one entry of an object.
 type Member struct {
 	Key   string
@@ -66,7 +69,7 @@ func (v *Value) Set(key string, member *Value) {
 		return
 	}
 	v.Members = append(v.Members, Member{key, member})
-	if v.index == nil && len(v.Members) > 16 {
+	if v.index == nil && len(v.Members) > maxUnindexed {
 		v.index = map[string]int{}
 	}
 	for i := len(v.index); v.index != nil && i < len(v.Members); i++ {
