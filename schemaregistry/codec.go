@@ -62,15 +62,15 @@ func (c *codec) unframe(data, header []byte) (id int, payload []byte, err error)
 
 var selectorParts = regexp.MustCompile(`(?s)^(.*?)(?:@(\d{1,9}))?(?:#([\w.]+))?$`)
 
-func (c *codec) Encode(selector string, text []byte) ([]byte, error) {
+func (c *codec) Encode(selector string, text []byte, limit int) ([]byte, error) {
 	encode, err := c.Resolve(selector)
 	if err != nil {
 		return nil, err
 	}
-	return encode(text)
+	return encode(text, limit)
 }
 
-func (c *codec) Resolve(selector string) (func([]byte) ([]byte, error), error) {
+func (c *codec) Resolve(selector string) (schemas.EncodeFunc, error) {
 	e, message, err := c.choose(selector)
 	if err != nil {
 		return nil, err
@@ -79,16 +79,19 @@ func (c *codec) Resolve(selector string) (func([]byte) ([]byte, error), error) {
 	if err != nil {
 		return nil, err
 	}
-	return func(text []byte) ([]byte, error) { return encodeFramed(&e, schema, message, text) }, nil
+	return func(text []byte, limit int) ([]byte, error) {
+		return encodeFramed(&e, schema, message, text, limit)
+	}, nil
 }
 
 // encodeFramed converts text to the wire format of one version of a subject.
-func encodeFramed(e *store.Entry, schema format.Schema, message string, text []byte) ([]byte, error) {
-	payload, err := schema.Encode(text, message)
-	if err != nil {
-		if asString, ok := encodeAsString(schema, message, text); ok {
-			payload, err = asString, nil
-		}
+func encodeFramed(e *store.Entry, schema format.Schema, message string, text []byte, limit int) ([]byte, error) {
+	payload, err := schema.Encode(text, message, limit)
+	if err != nil && !errors.Is(err, format.ErrTooLarge) {
+		payload, err = encodeAsString(schema, message, text, limit, err)
+	}
+	if errors.Is(err, format.ErrTooLarge) || len(payload) > limit {
+		return nil, schemas.ErrTooLarge
 	}
 	if err != nil {
 		return nil, fmt.Errorf("it does not fit version %d of subject %q: %w", e.Version, e.Subject, err)
@@ -98,13 +101,17 @@ func encodeFramed(e *store.Entry, schema format.Schema, message string, text []b
 }
 
 // encodeAsString encodes text that does not fit as JSON, if it fits as the content of a string.
-func encodeAsString(schema format.Schema, message string, text []byte) (payload []byte, ok bool) {
+// Otherwise it returns asJSON, the error of the first attempt.
+func encodeAsString(schema format.Schema, message string, text []byte, limit int, asJSON error) ([]byte, error) {
 	if !mayBeString(text, schema) {
-		return nil, false
+		return nil, asJSON
 	}
 	quoted, _ := json.Marshal(string(text))
-	payload, err := schema.Encode(quoted, message)
-	return payload, err == nil
+	payload, err := schema.Encode(quoted, message, limit)
+	if err != nil && !errors.Is(err, format.ErrTooLarge) {
+		return nil, asJSON
+	}
+	return payload, err
 }
 
 func isContainer(text []byte) bool {

@@ -76,11 +76,12 @@ func (s *speller) Respell(text []byte, subset bool) (all []schemas.Spelling, err
 
 // written returns the comparable form of the record that text would become, or nil.
 func (s *speller) written(text []byte) (_ []byte, asString bool) {
-	payload, err := s.schema.Encode(text, s.message())
+	payload, err := s.schema.Encode(text, s.message(), format.NoLimit)
 	if err != nil && (s.decoded.IsString() || !isContainer(text)) {
-		payload, asString = encodeAsString(s.schema, s.message(), text)
+		payload, err = encodeAsString(s.schema, s.message(), text, format.NoLimit, err)
+		asString = err == nil
 	}
-	if err != nil && !asString {
+	if err != nil {
 		return nil, false
 	}
 	decode := s.schema.Decode

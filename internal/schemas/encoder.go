@@ -1,10 +1,12 @@
 package schemas
 
 import (
+	"cmp"
 	"encoding/binary"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 
@@ -63,6 +65,8 @@ type Encoder struct {
 	Registry Registry
 	// Strict rejects a record if its topic has no subject.
 	Strict bool
+	// MaxMessageBytes is the topic's config, or 0 if it is unknown. Encoding stops at that size.
+	MaxMessageBytes int
 }
 
 // Encode returns a key or a value in the wire format. Without a selector it uses the topic's
@@ -84,7 +88,10 @@ func (e Encoder) Encode(topic string, part Part, selector string, data []byte, h
 	default:
 		return data, nil
 	}
-	encoded, err := e.Registry.Encode(selector, data)
+	encoded, err := e.Registry.Encode(selector, data, cmp.Or(e.MaxMessageBytes, math.MaxInt))
+	if errors.Is(err, ErrTooLarge) {
+		return nil, fmt.Errorf("the topic rejects the record: its encoded %s is %w; max.message.bytes is %d", part, err, e.MaxMessageBytes)
+	}
 	if err != nil {
 		return nil, fmt.Errorf("the %s cannot be encoded: %w", part, err)
 	}

@@ -4,7 +4,7 @@ package schemas
 // once. It ignores later changes of the registry, and is not safe for concurrent use.
 func (e Encoder) Pinned() Encoder {
 	if e.Registry != nil {
-		e.Registry = pinned{e.Registry, map[string]bool{}, map[string]func([]byte) ([]byte, error){}}
+		e.Registry = pinned{e.Registry, map[string]bool{}, map[string]EncodeFunc{}}
 	}
 	return e
 }
@@ -13,7 +13,7 @@ func (e Encoder) Pinned() Encoder {
 type pinned struct {
 	Registry
 	subjects map[string]bool
-	encoders map[string]func([]byte) ([]byte, error)
+	encoders map[string]EncodeFunc
 }
 
 func (p pinned) Has(subject string) bool {
@@ -25,7 +25,7 @@ func (p pinned) Has(subject string) bool {
 	return has
 }
 
-func (p pinned) Encode(selector string, text []byte) (_ []byte, err error) {
+func (p pinned) Encode(selector string, text []byte, limit int) (_ []byte, err error) {
 	encode := p.encoders[selector]
 	if encode == nil {
 		if encode, err = p.Resolve(selector); err != nil {
@@ -33,5 +33,5 @@ func (p pinned) Encode(selector string, text []byte) (_ []byte, err error) {
 		}
 		p.encoders[selector] = encode
 	}
-	return encode(text)
+	return encode(text, limit)
 }

@@ -4,6 +4,8 @@
 package schemas
 
 import (
+	"errors"
+
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
 
@@ -24,10 +26,11 @@ type Registry interface {
 	// Decode decodes a key or a value. It returns nil if the data is not in the wire format.
 	Decode(part Part, data []byte, headers []partitionlog.Header) *Decoded
 	// Encode converts JSON to the wire format. The selector is SUBJECT[@VERSION][#MESSAGE]. Text
-	// that does not fit the schema as JSON is tried as a string.
-	Encode(selector string, text []byte) ([]byte, error)
+	// that does not fit the schema as JSON is tried as a string. A result beyond the limit, in
+	// bytes without the prefix, gives [ErrTooLarge].
+	Encode(selector string, text []byte, limit int) ([]byte, error)
 	// Resolve returns Encode for the schema that a selector names now.
-	Resolve(selector string) (func(text []byte) ([]byte, error), error)
+	Resolve(selector string) (EncodeFunc, error)
 	// Has reports whether a subject has a version that is not deleted.
 	Has(subject string) bool
 	// Subjects returns the subjects that are not deleted, sorted by name.
@@ -37,6 +40,12 @@ type Registry interface {
 	// URL returns the URL for a process, or the common URL for nil.
 	URL(Process) string
 }
+
+// EncodeFunc is [Registry.Encode] for one schema.
+type EncodeFunc func(text []byte, limit int) ([]byte, error)
+
+// ErrTooLarge is the error for a key or a value that exceeds the limit of [Registry.Encode].
+var ErrTooLarge = errors.New("too large")
 
 // Process is a *fakekafka.Process, which the packages below fakekafka cannot name.
 type Process interface {

@@ -2,9 +2,6 @@ package avro
 
 import (
 	"fmt"
-	"sync"
-
-	library "github.com/twmb/avro"
 
 	"github.com/fakekafka/fakekafka/schemaregistry/internal/format"
 )
@@ -19,13 +16,6 @@ type schema struct {
 	references []*schema
 	faults     faults
 	canonical  string
-	encoding   func() (*wireSchema, error)
-}
-
-// wireSchema is a schema in the form that the library encodes. See [compile].
-type wireSchema struct {
-	*library.Schema
-	names map[*node]string
 }
 
 func parse(text string, references []format.Reference) (format.Schema, error) {
@@ -47,7 +37,6 @@ func parse(text string, references []format.Reference) (format.Schema, error) {
 	for i, r := range references {
 		s.faults.inherit(r.Name, s.references[i].faults)
 	}
-	s.encoding = sync.OnceValues(func() (*wireSchema, error) { return compile(s.root) })
 	return s, nil
 }
 

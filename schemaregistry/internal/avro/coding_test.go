@@ -20,7 +20,7 @@ func unhex(t testing.TB, text string) []byte {
 
 func assertEncodes(t *testing.T, s format.Schema, document, payload string) {
 	t.Helper()
-	got, err := s.Encode([]byte(document), "")
+	got, err := s.Encode([]byte(document), "", format.NoLimit)
 	if assert.NoError(t, err, document) {
 		assert.Equal(t, payload, hex.EncodeToString(got), document)
 	}
@@ -159,7 +159,7 @@ func TestPresent(t *testing.T) {
 		{logical("int", "timestamp-millis"), `1`, `1`},
 	} {
 		s := mustParse(t, c.schema)
-		payload, err := s.Encode([]byte(c.decoded), "")
+		payload, err := s.Encode([]byte(c.decoded), "", format.NoLimit)
 		require.NoError(t, err)
 		got, err := s.(format.Presenter).Present(payload)
 		require.NoError(t, err)
@@ -193,7 +193,7 @@ func TestEncodeErrorsNameTheField(t *testing.T) {
 		{doubling(80, intMap, `"default":{}`), `{}`, "steps for a document of this size"},
 		{linked, strings.Repeat(`{"next":`, 101) + "null" + strings.Repeat("}", 101), "limit of 100 levels"},
 	} {
-		_, err := mustParse(t, c.schema).Encode([]byte(c.document), "")
+		_, err := mustParse(t, c.schema).Encode([]byte(c.document), "", format.NoLimit)
 		if assert.ErrorContains(t, err, c.want, c.document) {
 			assert.Less(t, len(err.Error()), 1000)
 		}

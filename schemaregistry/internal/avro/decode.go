@@ -16,11 +16,14 @@ import (
 	"github.com/fakekafka/fakekafka/schemaregistry/internal/jsontree"
 )
 
-// maxEmptyItems limits the items of an array that take no bytes, such as nulls. The library's
-// encoder has the same limit.
+// maxEmptyItems limits the items of an array that take no bytes, such as nulls. The library
+// has the same limit.
 const maxEmptyItems = 4096
 
-var errTruncated = errors.New("the payload ends too early")
+var (
+	errTruncated         = errors.New("the payload ends too early")
+	errTooManyEmptyItems = fmt.Errorf("the array exceeds the limit of %d items that take no bytes", maxEmptyItems)
+)
 
 // style selects a spelling of JSON. The zero value is that of Decode.
 type style struct {
@@ -36,7 +39,7 @@ type decoder struct {
 	dropped int // the bytes of out that a repeated map key has replaced
 	// trial finds the branch that Encode would choose for a value. Its work limit covers the whole
 	// payload. Beyond it, values that might be ambiguous get the wrapper.
-	trial encoder
+	trial checker
 }
 
 func (s *schema) Decode(payload []byte) ([]byte, error) { return s.decode(payload, style{}) }
@@ -46,7 +49,7 @@ func (s *schema) Present(payload []byte) ([]byte, error) {
 }
 
 func (s *schema) decode(payload []byte, how style) ([]byte, error) {
-	d := decoder{style: how, in: payload, limit: format.MaxDecodedBytes(len(payload)), trial: newEncoder(10 * len(payload))}
+	d := decoder{style: how, in: payload, limit: format.MaxDecodedBytes(len(payload)), trial: newChecker(10 * len(payload))}
 	if d.labeled {
 		d.limit *= 4 // A payload that Decode accepts needs room for labels and dates.
 	}
@@ -294,7 +297,7 @@ func (d *decoder) array(n *node, depth int) error {
 			return inItem(i, err)
 		}
 		if len(d.in) == before && i >= maxEmptyItems {
-			return fmt.Errorf("the array exceeds the limit of %d items that take no bytes", maxEmptyItems)
+			return errTooManyEmptyItems
 		}
 		return nil
 	})
@@ -378,11 +381,11 @@ func (d *decoder) ambiguous(n *node, branch int, text []byte, depth int) bool {
 	if d.trial.spend(len(text)) != nil {
 		return true
 	}
-	v, err := jsontree.Parse(string(text), maxDocumentDepth)
+	v, err := jsontree.Read(string(text), maxDocumentDepth)
 	if err != nil {
 		return true
 	}
-	d.trial.choices = nil // They are about other trees.
+	d.trial.choices = nil // They are about other texts.
 	c := d.trial.choose(n, v, place{depth: depth})
 	return c.err != nil || c.wrapped || c.branch != branch
 }

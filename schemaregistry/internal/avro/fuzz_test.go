@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/fakekafka/fakekafka/schemaregistry/internal/format"
 	"github.com/fakekafka/fakekafka/schemaregistry/internal/formattest"
 	"github.com/fakekafka/fakekafka/schemaregistry/internal/jsontree"
 )
@@ -28,15 +29,14 @@ func FuzzSchema(f *testing.F) {
 		require.Equal(t, s.Canonical(), again.Canonical())
 		require.Equal(t, s.Normalized(), mustParse(t, s.Normalized()).Canonical())
 		require.Empty(t, s.Incompatibilities(again))
-		_, err = s.(*schema).encoding()
-		require.NoError(t, err)
+		compile(t, s.(*schema).root)
 		if writer, err := Language.Parse(other, nil); err == nil {
 			require.Equal(t, s.Incompatibilities(writer), again.Incompatibilities(writer))
 		}
 	})
 }
 
-// FuzzCoding checks our decoder against the library's encoder.
+// FuzzCoding checks the decoder and the encoder against each other and against the library.
 func FuzzCoding(f *testing.F) {
 	for _, c := range codings {
 		f.Add(c.schema, []byte(c.document), unhex(f, c.payload))
@@ -46,7 +46,7 @@ func FuzzCoding(f *testing.F) {
 		if err != nil {
 			return
 		}
-		if encoded, err := s.Encode(document, ""); err == nil {
+		if encoded, err := s.Encode(document, "", format.NoLimit); err == nil {
 			if _, err := s.Decode(encoded); err != nil {
 				require.Regexp(t, "limit|precision", err.Error()) // A decimal's default is not checked.
 			}
@@ -56,11 +56,12 @@ func FuzzCoding(f *testing.F) {
 			return
 		}
 		require.NoError(t, jsontree.Validate(string(decoded), maxDocumentDepth))
-		encoded, err := s.Encode(decoded, "")
+		encoded, err := s.Encode(decoded, "", format.NoLimit)
 		require.NoError(t, err)
 		again, err := s.Decode(encoded)
 		require.NoError(t, err)
 		require.Equal(t, string(decoded), string(again))
+		requireLibraryAgrees(t, s.(*schema), encoded)
 		checkSpellings(t, s.(*schema), encoded, decoded)
 	})
 }
@@ -76,7 +77,7 @@ func checkSpellings(t *testing.T, s *schema, payload, decoded []byte) {
 	require.NoError(t, err)
 	unlabeled := regexp.MustCompile(`"@type":"[^"]*",?`)
 	for _, document := range [][]byte{decoded, presented} {
-		encoded, err := s.Encode(document, "")
+		encoded, err := s.Encode(document, "", format.NoLimit)
 		require.NoError(t, err)
 		require.Equal(t, payload, encoded, "%s", document)
 		readings, err := s.Readings(document)

@@ -234,6 +234,9 @@ func (p *parser) field(v *jsontree.Value, space string, depth int) (*field, erro
 		return nil, err
 	}
 	f := &field{name: written.Text, defaultValue: v.Get("default"), source: v}
+	if f.defaultValue != nil {
+		f.defaultView = f.defaultValue.View()
+	}
 	if v.Get("type") == nil {
 		return nil, p.errorf(v, `field %s has no "type"`, jsontree.Quote(f.name))
 	}

@@ -3,7 +3,6 @@ package avro
 import (
 	"bytes"
 	"fmt"
-	"math/big"
 	"slices"
 
 	"github.com/fakekafka/fakekafka/schemaregistry/internal/jsontree"
@@ -40,17 +39,17 @@ func appendLabeled(dst []byte, branch *node, object []byte) []byte {
 
 // reader finds the readings of a document. After an error, its methods return none.
 type reader struct {
-	work  encoder
+	work  checker
 	known map[attempt][][]byte
 	err   error
 }
 
 func (s *schema) Readings(document []byte) ([][]byte, error) {
-	v, err := jsontree.Parse(string(document), maxDocumentDepth)
+	v, err := jsontree.Read(string(document), maxDocumentDepth)
 	if err != nil {
 		return nil, nil // No record has such a value.
 	}
-	r := reader{work: newEncoder(10 * len(document)), known: map[attempt][][]byte{}}
+	r := reader{work: newChecker(10 * len(document)), known: map[attempt][][]byte{}}
 	if all := r.value(s.root, v); r.err == nil {
 		return all, nil
 	}
@@ -58,15 +57,17 @@ func (s *schema) Readings(document []byte) ([][]byte, error) {
 }
 
 // value returns the readings of v. The type n is nil for an unknown field.
-func (r *reader) value(n *node, v *jsontree.Value) (all [][]byte) {
+func (r *reader) value(n *node, v jsontree.View) (all [][]byte) {
 	switch {
 	case r.err != nil:
-	case n != nil && n.kind == "union":
-		key := attempt{union: n, value: v}
+	case n != nil && n.kind == "union" && v.Kind == jsontree.Object:
+		key := attempt{union: n, offset: v.Offset}
 		if all = r.known[key]; all == nil {
 			all = r.union(n, v)
 			r.known[key] = all
 		}
+	case n != nil && n.kind == "union":
+		all = r.union(n, v)
 	case n == nil || !n.accepts(v.Kind):
 		all = unchanged(v)
 	case v.Kind == jsontree.Array || v.Kind == jsontree.Object:
@@ -83,34 +84,30 @@ func (r *reader) value(n *node, v *jsontree.Value) (all [][]byte) {
 	return all
 }
 
-func unchanged(v *jsontree.Value) [][]byte { return [][]byte{jsontree.Style{}.Append(nil, v)} }
+func unchanged(v jsontree.View) [][]byte { return [][]byte{v.Append(nil)} }
 
 // respell rewrites a scalar of a kind that n accepts, and reports whether it fits.
-func respell(n *node, v *jsontree.Value) (text []byte, fits bool) {
-	value, err := scalar(n, v, place{})
-	if err != nil {
+func respell(n *node, v jsontree.View) (text []byte, fits bool) {
+	switch value, err := readScalar(n, v, place{}); {
+	case err != nil:
 		return unchanged(v)[0], false
-	}
-	switch value := value.(type) {
-	case int32:
-		return comparison.appendInteger(nil, n, int64(value)), true
-	case int64:
-		return comparison.appendInteger(nil, n, value), true
-	case float32:
-		return appendFloat(nil, value), true
-	case float64:
-		return appendFloat(nil, value), true
-	case *big.Rat:
-		return []byte(value.FloatString(n.scale)), true
-	case []byte:
-		text, _ = appendBinary(nil, n, value) // Only a decimal can fail.
+	case n.kind == "int" || n.kind == "long":
+		return comparison.appendInteger(nil, n, value.integer), true
+	case n.kind == "float":
+		return appendFloat(nil, float32(value.float)), true
+	case n.kind == "double":
+		return appendFloat(nil, value.float), true
+	case value.decimal != nil:
+		return []byte(value.decimal.FloatString(n.scale)), true
+	case n.kind == "bytes" || n.kind == "fixed":
+		text, _ = appendBinary(nil, n, value.data) // Only a decimal can fail.
 		return text, true
 	}
 	return unchanged(v)[0], true
 }
 
 // container combines the readings of the items or members of v.
-func (r *reader) container(n *node, v *jsontree.Value) [][]byte {
+func (r *reader) container(n *node, v jsontree.View) [][]byte {
 	brackets := "{}"
 	if v.Kind == jsontree.Array {
 		brackets = "[]"
@@ -135,10 +132,10 @@ func (r *reader) container(n *node, v *jsontree.Value) [][]byte {
 		}
 		all = longer
 	}
-	for _, item := range v.Items {
+	for _, item := range v.Items() {
 		add(nil, r.value(n.element, item))
 	}
-	for _, m := range v.Members {
+	for _, m := range v.Members() {
 		typ := n.element
 		if i, ok := n.index[m.Key]; ok {
 			typ = n.fields[i].typ
@@ -152,10 +149,10 @@ func (r *reader) container(n *node, v *jsontree.Value) [][]byte {
 }
 
 // union reads v as Avro's wrapper, and as a value without one.
-func (r *reader) union(n *node, v *jsontree.Value) (all [][]byte) {
-	if len(v.Members) == 1 {
-		if i := n.branchNamed(v.Members[0].Key); i >= 0 {
-			all = r.branch(n, i, v.Members[0].Value)
+func (r *reader) union(n *node, v jsontree.View) (all [][]byte) {
+	if members := v.Members(); len(members) == 1 {
+		if i := n.branchNamed(members[0].Key); i >= 0 {
+			all = r.branch(n, i, members[0].Value)
 		}
 	}
 	switch v.Kind {
@@ -180,7 +177,7 @@ func (r *reader) union(n *node, v *jsontree.Value) (all [][]byte) {
 }
 
 // branch returns the readings of v as one branch of the union n, or none if it cannot be one.
-func (r *reader) branch(n *node, i int, v *jsontree.Value) (all [][]byte) {
+func (r *reader) branch(n *node, i int, v jsontree.View) (all [][]byte) {
 	var texts [][]byte
 	switch b := n.branches[i]; {
 	case !b.accepts(v.Kind):
@@ -192,7 +189,7 @@ func (r *reader) branch(n *node, i int, v *jsontree.Value) (all [][]byte) {
 		}
 	}
 	for _, text := range texts { // They are copies, so wrap may change them.
-		d := decoder{style: comparison, out: text, trial: newEncoder(len(text))}
+		d := decoder{style: comparison, out: text, trial: newChecker(len(text))}
 		d.wrap(n, i, 0, 0)
 		all = append(all, d.out)
 	}
@@ -201,11 +198,12 @@ func (r *reader) branch(n *node, i int, v *jsontree.Value) (all [][]byte) {
 
 // object reads an object without a wrapper as each branch that has all its members. If several
 // records read it in the same way, the result leaves the branch open.
-func (r *reader) object(n *node, v *jsontree.Value) (all [][]byte) {
+func (r *reader) object(n *node, v jsontree.View) (all [][]byte) {
 	var candidates []int
+	members := v.Members()
 	for i, b := range n.branches {
-		lacks := func(m jsontree.Member) bool { _, ok := b.index[m.Key]; return !ok }
-		if b.kind == "map" || b.kind == "record" && !slices.ContainsFunc(v.Members, lacks) {
+		lacks := func(m jsontree.Entry) bool { _, ok := b.index[m.Key]; return !ok }
+		if b.kind == "map" || b.kind == "record" && !slices.ContainsFunc(members, lacks) {
 			candidates = append(candidates, i)
 		}
 	}
@@ -218,7 +216,7 @@ func (r *reader) object(n *node, v *jsontree.Value) (all [][]byte) {
 			return first
 		}
 	}
-	if len(candidates) == 0 && !n.mixed() && len(v.Members) > 1 {
+	if len(candidates) == 0 && !n.mixed() && len(members) > 1 {
 		// An unknown field is no reason to report the others as different.
 		if i := slices.IndexFunc(n.branches, func(b *node) bool { return b.kind == "record" }); i >= 0 {
 			candidates = []int{i}

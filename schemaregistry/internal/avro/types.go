@@ -42,6 +42,7 @@ type field struct {
 	aliases      []string
 	typ          *node
 	defaultValue *jsontree.Value // nil if there is none
+	defaultView  jsontree.View   // of defaultValue
 	source       *jsontree.Value
 }
 

@@ -2,6 +2,11 @@
 // protobuf and jsonschema implement it.
 package format
 
+import (
+	"errors"
+	"math"
+)
+
 // The limits apply to every language. Input beyond them is rejected with an error that names the
 // limit.
 const (
@@ -19,6 +24,12 @@ const (
 // declare billions of empty values.
 func MaxDecodedBytes(n int) int { return 1<<20 + 100*n }
 
+// NoLimit makes [Schema.Encode] return a payload of any size.
+const NoLimit = math.MaxInt
+
+// ErrTooLarge is the error of [Schema.Encode] for a payload that exceeds the caller's limit.
+var ErrTooLarge = errors.New("the payload is too large")
+
 // Schema is a parsed schema with its references. It is immutable and safe for concurrent use.
 type Schema interface {
 	// Canonical returns the text that the registry stores and returns. It does not depend on the
@@ -35,7 +46,8 @@ type Schema interface {
 	// Encode converts JSON to a payload, or returns an error that names the field that does not
 	// fit. It accepts everything that Decode returns. For Protobuf, message is the full or short
 	// name of the message type, or empty for the first one. Other languages ignore it.
-	Encode(document []byte, message string) ([]byte, error)
+	// It may stop with [ErrTooLarge] once the payload is certain to have more than limit bytes.
+	Encode(document []byte, message string, limit int) ([]byte, error)
 }
 
 // Validator is a [Schema] with rules that apply only to a schema in a request. A stored schema may

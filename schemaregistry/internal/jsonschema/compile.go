@@ -1,7 +1,6 @@
 package jsonschema
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
@@ -101,12 +100,6 @@ func native(v *jsontree.Value, edits map[*jsontree.Value]*jsontree.Value) any {
 		return v
 	}
 	switch v.Kind {
-	case jsontree.Bool:
-		return v.Text == "true"
-	case jsontree.Number:
-		return json.Number(v.Text)
-	case jsontree.String:
-		return v.Text
 	case jsontree.Array:
 		items := make([]any, 0, len(v.Items))
 		for _, item := range v.Items {
@@ -124,7 +117,7 @@ func native(v *jsontree.Value, edits map[*jsontree.Value]*jsontree.Value) any {
 		}
 		return members
 	}
-	return nil
+	return jsontree.View{Kind: v.Kind, Text: v.Text}.Plain()
 }
 
 // errLibrary reports a panic in the library.

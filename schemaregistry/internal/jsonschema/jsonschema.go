@@ -126,10 +126,15 @@ func (s *schema) Decode(payload []byte) ([]byte, error) {
 	return payload, nil
 }
 
-func (s *schema) Encode(document []byte, _ string) ([]byte, error) {
-	v, err := jsontree.Parse(string(document), format.MaxDepth)
+func (s *schema) Encode(document []byte, _ string, limit int) ([]byte, error) {
+	v, err := jsontree.Read(string(document), format.MaxDepth)
 	if err != nil {
 		return nil, err
+	}
+	// The size comes first, because validation needs a Go value for each JSON value.
+	payload := v.Append(make([]byte, 0, len(document)))
+	if len(payload) > limit {
+		return nil, format.ErrTooLarge
 	}
 	p, err := s.program()
 	if err != nil {
@@ -138,5 +143,5 @@ func (s *schema) Encode(document []byte, _ string) ([]byte, error) {
 	if err := p.validate(v, len(document)); err != nil {
 		return nil, err
 	}
-	return jsontree.Style{}.Append(nil, v), nil
+	return payload, nil
 }

@@ -105,10 +105,10 @@ var validations = []struct{ schema, valid, invalid, want string }{
 func TestEncodeValidates(t *testing.T) {
 	for _, c := range validations {
 		s := mustParse(t, c.schema)
-		payload, err := s.Encode([]byte(" "+strings.ReplaceAll(c.valid, `":`, "\" :\n")), "")
+		payload, err := s.Encode([]byte(" "+strings.ReplaceAll(c.valid, `":`, "\" :\n")), "", format.NoLimit)
 		assert.NoError(t, err, c.schema)
 		assert.Equal(t, c.valid, string(payload))
-		_, err = s.Encode([]byte(c.invalid), "")
+		_, err = s.Encode([]byte(c.invalid), "", format.NoLimit)
 		assert.ErrorContains(t, err, c.want, c.schema)
 	}
 }
@@ -136,7 +136,7 @@ func TestValidationIsLimited(t *testing.T) {
 		doubling("anyOf", 80, text):       "limit of 100 levels",
 		combined("allOf", `{"$ref":"#"}`): "in a cycle",
 	} {
-		_, err := mustParse(t, schema).Encode([]byte(`""`), "")
+		_, err := mustParse(t, schema).Encode([]byte(`""`), "", format.NoLimit)
 		assert.ErrorContains(t, err, want, "%.100s", schema)
 	}
 }
@@ -148,7 +148,7 @@ func TestConcurrentUse(t *testing.T) {
 	var group sync.WaitGroup
 	for range 4 {
 		group.Go(func() {
-			_, err := s.Encode([]byte(`{"a":1,"b":""}`), "")
+			_, err := s.Encode([]byte(`{"a":1,"b":""}`), "", format.NoLimit)
 			assert.NoError(t, err)
 			assert.Empty(t, s.Incompatibilities(other))
 		})
@@ -167,9 +167,9 @@ func TestReferences(t *testing.T) {
 	integers, numbers := order(integer), order(number)
 	for _, field := range []string{"paid", "refunded"} {
 		document := []byte(`{"` + field + `":{"sum":1.5}}`)
-		_, err := numbers.Encode(document, "")
+		_, err := numbers.Encode(document, "", format.NoLimit)
 		assert.NoError(t, err)
-		_, err = integers.Encode(document, "")
+		_, err = integers.Encode(document, "", format.NoLimit)
 		assert.ErrorContains(t, err, field+".sum: got number, want integer")
 	}
 	assert.Empty(t, numbers.Incompatibilities(integers))
@@ -187,7 +187,7 @@ func TestReferencesAreLimited(t *testing.T) {
 	for range format.MaxReferences {
 		s = mustParse(t, link, format.Reference{Name: "previous", Schema: s})
 	}
-	_, err := s.Encode([]byte(`[[]]`), "")
+	_, err := s.Encode([]byte(`[[]]`), "", format.NoLimit)
 	assert.NoError(t, err)
 	_, err = Language.Parse(link, []format.Reference{{Name: "previous", Schema: s}})
 	assert.ErrorContains(t, err, "limit of 1000")
@@ -248,7 +248,7 @@ func FuzzSchema(f *testing.F) {
 			for _, r := range references {
 				require.Equal(t, s.Incompatibilities(r.Schema), again.Incompatibilities(r.Schema))
 			}
-			payload, err := s.Encode(document, "")
+			payload, err := s.Encode(document, "", format.NoLimit)
 			if require.NotErrorIs(t, err, errLibrary); err == nil {
 				_, err = s.Decode(payload)
 				require.NoError(t, err)

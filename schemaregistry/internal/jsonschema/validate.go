@@ -144,17 +144,16 @@ func appendKey(dst []byte, v any) []byte {
 }
 
 // validate checks a document whose text has the given size.
-func (p *program) validate(document *jsontree.Value, size int) (err error) {
+func (p *program) validate(document jsontree.View, size int) (err error) {
 	if p.unusable != nil {
 		return p.unusable
 	}
-	depth, err := inspect(document)
+	value, depth, err := instance(document)
 	if err != nil {
 		return err
 	}
 	// Each step can leave an error that holds a copy of its path.
 	limit := 500_000/(1+depth/4) + 3*size
-	value := native(document, nil)
 
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -175,38 +174,54 @@ func (p *program) validate(document *jsontree.Value, size int) (err error) {
 	}
 	path, text := mainCause(invalid)
 	if len(path) > 0 {
-		text = fieldPath(document, path) + ": " + text
+		text = fieldPath(value, path) + ": " + text
 	}
 	return errors.New(text)
 }
 
-// inspect returns the nesting of v, and rejects numbers that are too large for exact arithmetic.
-func inspect(v *jsontree.Value) (depth int, err error) {
-	if v.Kind == jsontree.Number {
-		return 0, jsontree.CheckNumber(v.Text)
-	}
-	for i := 0; i < len(v.Items)+len(v.Members) && err == nil; i++ {
-		var inner int
-		if v.Kind == jsontree.Array {
-			inner, err = inspect(v.Items[i])
-		} else {
-			inner, err = inspect(v.Members[i].Value)
+// instance converts a document to the types that the library reads, and returns its nesting. It
+// rejects numbers that are too large for exact arithmetic.
+func instance(v jsontree.View) (value any, depth int, err error) {
+	switch v.Kind {
+	case jsontree.Array:
+		items := make([]any, 0, v.Len())
+		for _, item := range v.Items() {
+			value, inner, err := instance(item)
+			if err != nil {
+				return nil, 0, err
+			}
+			items, depth = append(items, value), max(depth, inner+1)
 		}
-		depth = max(depth, inner+1)
+		return items, depth, nil
+	case jsontree.Object:
+		entries := v.Members()
+		members := make(map[string]any, len(entries))
+		for _, m := range entries {
+			value, inner, err := instance(m.Value)
+			if err != nil {
+				return nil, 0, err
+			}
+			members[m.Key], depth = value, max(depth, inner+1)
+		}
+		return members, depth, nil
+	case jsontree.Number:
+		err = jsontree.CheckNumber(v.Text)
 	}
-	return depth, err
+	return v.Plain(), 0, err
 }
 
-// fieldPath formats a path within v, such as lines[0].price.
-func fieldPath(v *jsontree.Value, path []string) string {
+// fieldPath formats a path within the result of instance, such as lines[0].price.
+func fieldPath(value any, path []string) string {
 	var text strings.Builder
 	for _, step := range path {
-		if i, err := strconv.Atoi(step); err == nil && v.Is(jsontree.Array) && i >= 0 && i < len(v.Items) {
+		items, _ := value.([]any)
+		if i, err := strconv.Atoi(step); err == nil && i >= 0 && i < len(items) {
 			text.WriteString("[" + step + "]")
-			v = v.Items[i]
+			value = items[i]
 		} else {
 			text.WriteString("." + jsontree.Clip(step))
-			v = v.Get(step)
+			members, _ := value.(map[string]any)
+			value = members[step]
 		}
 	}
 	return strings.TrimPrefix(text.String(), ".")

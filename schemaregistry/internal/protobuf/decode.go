@@ -74,54 +74,72 @@ type wireValue struct {
 	packed bool
 }
 
+// occurrences locates the values of one field. It holds only their positions, because a value can
+// take two bytes of the message.
+type occurrences struct {
+	message []byte
+	tags    []uint32
+}
+
+// at returns the value whose tag is at a position that split has checked.
+func (o occurrences) at(f *field, tag uint32) wireValue {
+	number, wire, tagSize := protowire.ConsumeTag(o.message[tag:])
+	data, value := o.message[int(tag)+tagSize:], wireValue{packed: wire != f.wire}
+	switch wire {
+	case protowire.BytesType:
+		value.data, _ = protowire.ConsumeBytes(data)
+	case protowire.StartGroupType:
+		value.data, _ = protowire.ConsumeGroup(number, data)
+	default:
+		value.number, _ = consumeNumber(wire, data)
+	}
+	return value
+}
+
+// last returns the value that counts for a scalar field, or zero.
+func (o occurrences) last(f *field) wireValue {
+	if len(o.tags) == 0 {
+		return wireValue{}
+	}
+	return o.at(f, o.tags[len(o.tags)-1])
+}
+
 // wireMessage is a message that is split into its fields.
 type wireMessage struct {
 	*layout
-	values  map[*field][]wireValue
+	values  map[*field]occurrences
 	unknown []byte
 }
 
 // last returns the value of a scalar field, or zero.
 func (m *wireMessage) last(number protowire.Number) wireValue {
-	if values := m.values[m.byNumber[number]]; len(values) > 0 {
-		return values[len(values)-1]
-	}
-	return wireValue{}
+	f := m.byNumber[number]
+	return m.values[f].last(f)
 }
 
 // integer returns the value of an int32 field.
 func (m *wireMessage) integer(number protowire.Number) int { return int(int32(m.last(number).number)) }
 
 func (d *decoder) split(descriptor protoreflect.MessageDescriptor, data []byte) (*wireMessage, error) {
-	m := &wireMessage{layout: d.schema.layout(descriptor), values: map[*field][]wireValue{}}
+	m := &wireMessage{layout: d.schema.layout(descriptor), values: map[*field]occurrences{}}
 	chosen := map[protoreflect.OneofDescriptor]*field{}
-	for len(data) > 0 {
-		number, wire, size := protowire.ConsumeField(data)
+	for rest := data; len(rest) > 0; {
+		number, wire, size := protowire.ConsumeField(rest)
 		if size < 0 || number > protowire.MaxValidNumber {
 			return nil, errors.New("the payload is truncated or is not Protobuf")
 		}
-		raw := data[:size]
-		data = data[size:]
+		tag, raw := len(data)-len(rest), rest[:size]
+		rest = rest[size:]
 		f := m.byNumber[number]
 		if f == nil || !f.accepts(wire) {
 			m.unknown, d.sawUnknown = append(m.unknown, raw...), true
 			continue
 		}
-		_, _, tagSize := protowire.ConsumeTag(raw)
-		value := wireValue{packed: wire != f.wire}
-		switch wire {
-		case protowire.BytesType:
-			value.data, _ = protowire.ConsumeBytes(raw[tagSize:])
-		case protowire.StartGroupType:
-			value.data, _ = protowire.ConsumeGroup(number, raw[tagSize:])
-		default:
-			value.number, _ = consumeNumber(wire, raw[tagSize:])
-		}
 		if f.oneof != nil && chosen[f.oneof] != f {
 			delete(m.values, chosen[f.oneof]) // the last member wins
 			chosen[f.oneof] = f
 		}
-		m.values[f] = append(m.values[f], value)
+		m.values[f] = occurrences{data, append(m.values[f].tags, uint32(tag))}
 	}
 	return m, nil
 }
@@ -179,7 +197,7 @@ func (d *decoder) members(m *wireMessage) error {
 	fields := slices.AppendSeq(slices.Clone(m.always), maps.Keys(m.values))
 	slices.SortFunc(fields, func(a, b *field) int { return cmp.Compare(a.position, b.position) })
 	for _, f := range slices.Compact(fields) {
-		if f.required && len(m.values[f]) == 0 {
+		if f.required && len(m.values[f].tags) == 0 {
 			return within("."+f.name, errRequired)
 		}
 		d.key(f.name)
@@ -197,27 +215,26 @@ func (d *decoder) members(m *wireMessage) error {
 
 var errRequired = errors.New("the required field is missing")
 
-func (d *decoder) field(f *field, values []wireValue) error {
+func (d *decoder) field(f *field, values occurrences) error {
 	switch {
 	case f.isMap:
 		return d.mapField(f, values)
 	case f.repeated:
 		return d.list(f, values)
-	case len(values) == 0:
-		return d.value(f, wireValue{})
-	case len(values) > 1 && f.descriptor.Message() != nil:
+	case len(values.tags) > 1 && f.descriptor.Message() != nil:
 		var merged []byte
-		for _, v := range values {
-			merged = append(merged, v.data...)
+		for _, tag := range values.tags {
+			merged = append(merged, values.at(f, tag).data...)
 		}
 		return d.value(f, wireValue{data: merged})
 	}
-	return d.value(f, values[len(values)-1])
+	return d.value(f, values.last(f))
 }
 
-func (d *decoder) list(f *field, values []wireValue) error {
+func (d *decoder) list(f *field, values occurrences) error {
 	d.out = append(d.out, '[')
-	for i, v := range values {
+	for i, tag := range values.tags {
+		v := values.at(f, tag)
 		if !v.packed {
 			d.separate()
 			if err := d.value(f, v); err != nil {
@@ -241,12 +258,12 @@ func (d *decoder) list(f *field, values []wireValue) error {
 	return nil
 }
 
-func (d *decoder) mapField(f *field, values []wireValue) error {
+func (d *decoder) mapField(f *field, values occurrences) error {
 	entry := d.schema.layout(f.descriptor.Message())
 	keyField, valueField := entry.byNumber[1], entry.byNumber[2]
-	entries := map[string][]wireValue{}
-	for _, v := range values {
-		m, err := d.split(f.descriptor.Message(), v.data)
+	entries := map[string]occurrences{}
+	for _, tag := range values.tags {
+		m, err := d.split(f.descriptor.Message(), values.at(f, tag).data)
 		if err != nil {
 			return err
 		}

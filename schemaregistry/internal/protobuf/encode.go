@@ -17,10 +17,11 @@ import (
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/fakekafka/fakekafka/schemaregistry/internal/format"
+	"github.com/fakekafka/fakekafka/schemaregistry/internal/jsontree"
 )
 
 // Encode converts the output of Decode, or standard Protobuf JSON, to message indexes and a message.
-func (s *schema) Encode(document []byte, message string) ([]byte, error) {
+func (s *schema) Encode(document []byte, message string, limit int) ([]byte, error) {
 	m, err := s.findMessage(message)
 	if err != nil {
 		return nil, err
@@ -29,7 +30,7 @@ func (s *schema) Encode(document []byte, message string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	data, err := (&encoder{schema: s}).message(m, value)
+	data, err := (&encoder{schema: s, limit: limit}).message(m, value)
 	if err != nil {
 		return nil, within(string(m.Name()), err)
 	}
@@ -38,6 +39,7 @@ func (s *schema) Encode(document []byte, message string) ([]byte, error) {
 
 type encoder struct {
 	schema *schema
+	limit  int // for the size of the payload, and thus of each of its parts
 	depth  int
 }
 
@@ -147,13 +149,16 @@ func (e *encoder) field(out []byte, f *field, value any) ([]byte, error) {
 }
 
 func (e *encoder) list(out []byte, f *field, value any) ([]byte, error) {
-	elements, ok := value.([]any)
+	elements, ok := viewOf(value, jsontree.Array)
 	if !ok {
 		return nil, mismatch("an array", value)
 	}
 	var packed []byte
-	for i, element := range elements {
-		switch v, err := e.value(f, element); {
+	for i, element := range elements.Items() {
+		if len(out)+len(packed) > e.limit {
+			return nil, format.ErrTooLarge
+		}
+		switch v, err := e.value(f, element.Plain()); {
 		case err != nil:
 			return nil, within(fmt.Sprintf("[%d]", i), err)
 		case f.packed:
@@ -169,19 +174,23 @@ func (e *encoder) list(out []byte, f *field, value any) ([]byte, error) {
 }
 
 func (e *encoder) mapField(out []byte, f *field, value any) ([]byte, error) {
-	entries, ok := value.(object)
+	entries, ok := viewOf(value, jsontree.Object)
 	if !ok {
 		return nil, mismatch("an object", value)
 	}
 	entry := e.schema.layout(f.descriptor.Message())
 	keyField, valueField := entry.byNumber[1], entry.byNumber[2]
-	for _, name := range slices.Sorted(maps.Keys(entries)) {
+	for _, m := range entries.SortedMembers() {
+		if len(out) > e.limit {
+			return nil, format.ErrTooLarge
+		}
+		name := m.Key
 		var key any = name
 		if keyField.kind == protoreflect.BoolKind && (name == "true" || name == "false") {
 			key = name == "true"
 		}
 		k, keyErr := e.value(keyField, key)
-		v, valueErr := e.value(valueField, entries[name])
+		v, valueErr := e.value(valueField, m.Value.Plain())
 		if err := cmp.Or(keyErr, valueErr); err != nil {
 			return nil, within(fmt.Sprintf("[%.100q]", name), err)
 		}
@@ -262,10 +271,26 @@ func parseBytes(value any) ([]byte, error) {
 	return data, nil
 }
 
+// smallInteger returns the wire form of a number that fits every integer type, for which the
+// library would allocate over 200 bytes.
+func smallInteger(kind protoreflect.Kind, text string) (uint64, bool) {
+	if kind == protoreflect.FloatKind || kind == protoreflect.DoubleKind {
+		return 0, false
+	}
+	n, err := strconv.ParseUint(text, 10, 31)
+	if kind == protoreflect.Sint32Kind || kind == protoreflect.Sint64Kind {
+		n = protowire.EncodeZigZag(int64(n))
+	}
+	return n, err == nil
+}
+
 // parseNumber returns the wire form of a number. The library parses it as a wrapper of its type.
 func parseNumber(kind protoreflect.Kind, value any) (uint64, error) {
-	var wrapper proto.Message
 	want, text := "an integer", numberText(value)
+	if n, ok := smallInteger(kind, text); ok {
+		return n, nil
+	}
+	var wrapper proto.Message
 	switch kind {
 	case protoreflect.FloatKind:
 		wrapper, want = new(wrapperspb.FloatValue), "a number"

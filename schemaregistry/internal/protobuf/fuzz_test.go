@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/fakekafka/fakekafka/schemaregistry/internal/format"
 )
 
 // FuzzParse reads each input as text and as a descriptor.
@@ -42,7 +44,7 @@ func FuzzRecord(f *testing.F) {
 		schemas = append(schemas, mustParse(f, sample(f, name)))
 		for _, r := range records {
 			if r.file == name {
-				payload, err := schemas[i].Encode([]byte(r.json), r.message)
+				payload, err := schemas[i].Encode([]byte(r.json), r.message, format.NoLimit)
 				require.NoError(f, err)
 				f.Add(payload)
 				f.Add([]byte(r.json))
@@ -57,7 +59,7 @@ func FuzzRecord(f *testing.F) {
 				require.JSONEq(t, string(document), string(s.Respell(document, data)))
 			}
 			for m := range each(s.file.Messages()) {
-				if payload, err := s.Encode(data, string(m.FullName())); err == nil {
+				if payload, err := s.Encode(data, string(m.FullName()), format.NoLimit); err == nil {
 					s.Respell(data, payload)
 					_, err = s.Decode(payload)
 					require.NoError(t, err)

@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/fakekafka/fakekafka/schemaregistry/internal/format"
 )
 
 // javaText is canonical, and has a map in the form that Java's serializer sends.
@@ -30,7 +32,7 @@ func TestExplicitEntryKeepsItsPlace(t *testing.T) {
 	java := mustParse(t, javaText)
 	require.Equal(t, javaText, java.Canonical())
 	requireRoundTrip(t, java, "", `{"stock":{"a":{"n":1}}}`)
-	payload, err := java.Encode([]byte("{}"), "After")
+	payload, err := java.Encode([]byte("{}"), "After", format.NoLimit)
 	require.NoError(t, err)
 	require.Equal(t, fromHex(t, "04 00 04"), payload)
 

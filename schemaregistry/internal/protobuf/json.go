@@ -11,38 +11,33 @@ import (
 
 type object = map[string]any
 
-// parseJSON is like json.Unmarshal into an interface, but it keeps numbers exact.
+// parseJSON is like json.Unmarshal into an interface, but it keeps numbers exact, and an array or
+// object stays a [jsontree.View] until its parts are needed.
 func parseJSON(document []byte) (any, error) {
 	// Each level of messages can add an array or a map.
-	tree, err := jsontree.Parse(string(document), 2*format.MaxDepth)
-	if err != nil {
-		return nil, err
-	}
-	return plainValue(tree), nil
+	v, err := jsontree.Read(string(document), 2*format.MaxDepth)
+	return v.Plain(), err
 }
 
-func plainValue(v *jsontree.Value) any {
-	switch v.Kind {
-	case jsontree.Bool:
-		return v.Text == "true"
-	case jsontree.Number:
-		return json.Number(v.Text)
-	case jsontree.String:
-		return v.Text
-	case jsontree.Array:
-		list := make([]any, len(v.Items))
-		for i, item := range v.Items {
-			list[i] = plainValue(item)
-		}
-		return list
-	case jsontree.Object:
-		members := make(object, len(v.Members))
-		for _, m := range v.Members {
-			members[m.Key] = plainValue(m.Value)
-		}
-		return members
+// viewOf reports whether a value of parseJSON is an array or object, as kind says.
+func viewOf(value any, kind jsontree.Kind) (jsontree.View, bool) {
+	v, _ := value.(jsontree.View)
+	return v, v.Kind == kind
+}
+
+// asObject returns the members of a value, and reports whether it is an object.
+func asObject(value any) (object, bool) {
+	v, ok := viewOf(value, jsontree.Object)
+	if !ok {
+		members, ok := value.(object)
+		return members, ok
 	}
-	return nil
+	entries := v.Members()
+	members := make(object, len(entries))
+	for _, m := range entries {
+		members[m.Key] = m.Value.Plain()
+	}
+	return members, true
 }
 
 // mismatch returns the error for a JSON value that does not fit its field.
@@ -51,10 +46,8 @@ func mismatch(want string, got any) error {
 	switch got := got.(type) {
 	case nil:
 		text = "null"
-	case object:
-		text = "an object"
-	case []any:
-		text = "an array"
+	case jsontree.View:
+		text = got.Describe()
 	case string:
 		text = fmt.Sprintf("%.100q", got)
 	default:

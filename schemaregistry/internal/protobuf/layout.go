@@ -127,6 +127,8 @@ type pathError struct {
 	err      error
 }
 
+func (e *pathError) Unwrap() error { return e.err }
+
 func (e *pathError) Error() string {
 	path := slices.Clone(e.reversed)
 	slices.Reverse(path)

@@ -9,6 +9,7 @@ import (
 
 	"google.golang.org/protobuf/reflect/protoreflect"
 
+	"github.com/fakekafka/fakekafka/schemaregistry/internal/format"
 	"github.com/fakekafka/fakekafka/schemaregistry/internal/jsontree"
 )
 
@@ -103,14 +104,7 @@ func parseDecimal(value any) object {
 	exponent, _ := strconv.Atoi(exponentText) // zero if there is none
 	whole, fraction, _ := strings.Cut(mantissa, ".")
 	n, _ := new(big.Int).SetString(whole+fraction, 10)
-	precision, negative := len(strings.TrimPrefix(n.String(), "-")), n.Sign() < 0
-	if negative {
-		n.Not(n)
-	}
-	data := n.FillBytes(make([]byte, n.BitLen()/8+1))
-	for i := 0; negative && i < len(data); i++ {
-		data[i] = ^data[i]
-	}
-	return object{"value": base64.StdEncoding.EncodeToString(data),
+	precision := len(strings.TrimPrefix(n.String(), "-"))
+	return object{"value": base64.StdEncoding.EncodeToString(format.TwosComplement(n)),
 		"precision": strconv.Itoa(precision), "scale": strconv.Itoa(len(fraction) - exponent)}
 }

@@ -20,7 +20,7 @@ import (
 
 func requireRoundTrip(t *testing.T, s *schema, message, document string) {
 	t.Helper()
-	payload, err := s.Encode([]byte(document), message)
+	payload, err := s.Encode([]byte(document), message, format.NoLimit)
 	require.NoError(t, err)
 	decoded, err := s.Decode(payload)
 	require.NoError(t, err)
@@ -67,9 +67,9 @@ func TestRecordsAgreeWithTheLibrary(t *testing.T) {
 			standard, err := protojson.MarshalOptions{Resolver: types}.Marshal(want)
 			require.NoError(t, err)
 
-			payload, err := s.Encode([]byte(r.json), r.message)
+			payload, err := s.Encode([]byte(r.json), r.message, format.NoLimit)
 			require.NoError(t, err)
-			fromStandard, err := s.Encode(standard, r.message)
+			fromStandard, err := s.Encode(standard, r.message, format.NoLimit)
 			require.NoError(t, err)
 			require.Equal(t, payload, fromStandard)
 
@@ -93,12 +93,12 @@ func TestMessageIndexes(t *testing.T) {
 	s := mustParse(t, proto3+`message A { map<int32, int32> m = 1; message N { int32 in_a = 1; } }
 		message B { message N { int32 in_b = 1; } message C {} }`)
 	for name, want := range map[string]string{"": "00", "A": "00", "shop.B": "02 02", "B.N": "04 02 00", ".shop.A.N": "04 00 02", "C": "04 02 02"} {
-		payload, err := s.Encode([]byte("{}"), name)
+		payload, err := s.Encode([]byte("{}"), name, format.NoLimit)
 		require.NoError(t, err)
 		require.Equal(t, fromHex(t, want), payload, name)
 	}
 	for name, want := range map[string]string{"N": "ambiguous", "MEntry": `no message "MEntry"`} {
-		_, err := s.Encode([]byte("{}"), name)
+		_, err := s.Encode([]byte("{}"), name, format.NoLimit)
 		require.ErrorContains(t, err, want)
 	}
 	for indexes, want := range map[string]string{
@@ -169,9 +169,9 @@ func TestEncodeAcceptsOtherSpellings(t *testing.T) {
 		{"Known", `{"any":{"@type":"x/google.protobuf.Empty","value":{}}}`, `{"any":{"@type":"x/google.protobuf.Empty"}}`},
 		{"Known", `{"time":"2024-01-31T13:00:00+01:00"}`, `{"time":{"seconds":1706702400}}`},
 	} {
-		got, err := s.Encode([]byte(c.json), c.message)
+		got, err := s.Encode([]byte(c.json), c.message, format.NoLimit)
 		require.NoError(t, err)
-		want, err := s.Encode([]byte(c.same), c.message)
+		want, err := s.Encode([]byte(c.same), c.message, format.NoLimit)
 		require.NoError(t, err)
 		require.Equal(t, want, got, c.json)
 	}
@@ -205,10 +205,10 @@ func TestEncodeErrors(t *testing.T) {
 		{"Known", `{"count":"x"}`, "Known.count: expected an integer"},
 		{"Known", `{"any":{"@type":"x/Missing"}}`, "Known.any.@type"},
 	} {
-		_, err := s.Encode([]byte(c.json), c.message)
+		_, err := s.Encode([]byte(c.json), c.message, format.NoLimit)
 		require.ErrorContains(t, err, c.want)
 	}
-	_, err := mustParse(t, sample(t, "legacy.proto")).Encode([]byte("{}"), "")
+	_, err := mustParse(t, sample(t, "legacy.proto")).Encode([]byte("{}"), "", format.NoLimit)
 	require.EqualError(t, err, "Legacy.id: the required field is missing")
 }
 
@@ -216,7 +216,7 @@ func TestRecordLimits(t *testing.T) {
 	s := mustParse(t, proto3+"message M { repeated M m = 1; }")
 	nested := func(depth int) string { return strings.Repeat(`{"m":[`, depth) + strings.Repeat("]}", depth) }
 	requireRoundTrip(t, s, "", nested(format.MaxDepth))
-	_, err := s.Encode([]byte(nested(format.MaxDepth+1)), "")
+	_, err := s.Encode([]byte(nested(format.MaxDepth+1)), "", format.NoLimit)
 	require.ErrorContains(t, err, "limit of 100")
 	var data []byte
 	for range format.MaxDepth {

@@ -8,6 +8,7 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"github.com/fakekafka/fakekafka/schemaregistry/internal/format"
+	"github.com/fakekafka/fakekafka/schemaregistry/internal/jsontree"
 )
 
 // Respell encodes and decodes each value of a document separately, so that no field is added. It
@@ -44,7 +45,7 @@ func (r respeller) decoded(original any, write func(*decoder) error) any {
 
 func (r respeller) message(descriptor protoreflect.MessageDescriptor, value any) any {
 	l := r.schema.layout(descriptor)
-	members, isObject := value.(object)
+	members, isObject := asObject(value)
 	switch url, typed := members["@type"].(string); {
 	case l.form == anyForm && typed:
 		return r.anyMessage(r.schema.anyType(url), members)
@@ -52,7 +53,7 @@ func (r respeller) message(descriptor protoreflect.MessageDescriptor, value any)
 		return r.members(l, members)
 	}
 	return r.decoded(value, func(d *decoder) error {
-		data, err := (&encoder{schema: r.schema}).message(descriptor, value)
+		data, err := (&encoder{schema: r.schema, limit: format.NoLimit}).message(descriptor, value)
 		if err != nil {
 			return err
 		}
@@ -62,7 +63,7 @@ func (r respeller) message(descriptor protoreflect.MessageDescriptor, value any)
 
 func (r respeller) anyMessage(content protoreflect.MessageDescriptor, members object) object {
 	value, wrapped := members["value"]
-	switch empty, isObject := value.(object); {
+	switch empty, isObject := asObject(value); {
 	case content == nil:
 	case content.FullName() == "google.protobuf.Empty" && isObject && len(empty) == 0:
 		delete(members, "value")
@@ -103,23 +104,19 @@ func rewrite(members object, change func(name string, value any) (string, any)) 
 }
 
 func (r respeller) field(f *field, value any) any {
-	switch v := value.(type) {
-	case nil:
-		if !f.presence {
-			return r.decoded(value, func(d *decoder) error { return d.field(f, nil) })
+	switch v, _ := value.(jsontree.View); {
+	case value == nil && !f.presence:
+		return r.decoded(value, func(d *decoder) error { return d.field(f, occurrences{}) })
+	case f.isMap && v.Kind == jsontree.Object:
+		entries, _ := asObject(value)
+		return r.mapField(r.schema.layout(f.descriptor.Message()), entries)
+	case f.repeated && !f.isMap && v.Kind == jsontree.Array:
+		items := make([]any, v.Len())
+		for i, item := range v.Items() {
+			items[i] = r.value(f, item.Plain())
 		}
-	case []any:
-		if f.repeated && !f.isMap {
-			for i := range v {
-				v[i] = r.value(f, v[i])
-			}
-		}
-	case object:
-		if f.isMap {
-			return r.mapField(r.schema.layout(f.descriptor.Message()), v)
-		}
-	}
-	if f.repeated {
+		return items
+	case f.repeated:
 		return value
 	}
 	return r.value(f, value)
@@ -141,7 +138,7 @@ func (r respeller) value(f *field, value any) any {
 		return r.message(m, value)
 	}
 	return r.decoded(value, func(d *decoder) error {
-		v, err := (&encoder{schema: r.schema}).value(f, value)
+		v, err := (&encoder{schema: r.schema, limit: format.NoLimit}).value(f, value)
 		if err != nil {
 			return err
 		}

@@ -1,6 +1,8 @@
 package protobuf
 
 import (
+	"bytes"
+	"encoding/json"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -15,13 +17,15 @@ var (
 
 func requireRespelled(t *testing.T, s *schema, message, document, want string) {
 	t.Helper()
-	payload, err := s.Encode([]byte("{}"), message)
+	payload, err := s.Encode([]byte("{}"), message, format.NoLimit)
 	require.NoError(t, err)
-	wanted, err := parseJSON([]byte(want))
-	require.NoError(t, err)
-	got, err := parseJSON(s.Respell([]byte(document), payload))
-	require.NoError(t, err)
-	require.Equal(t, wanted, got)
+	parse := func(text []byte) (value any) {
+		d := json.NewDecoder(bytes.NewReader(text))
+		d.UseNumber()
+		require.NoError(t, d.Decode(&value))
+		return value
+	}
+	require.Equal(t, parse([]byte(want)), parse(s.Respell([]byte(document), payload)))
 }
 
 func TestRespell(t *testing.T) {
@@ -65,7 +69,7 @@ func TestNotations(t *testing.T) {
 		if decoded == "" {
 			decoded = presented
 		}
-		payload, err := s.Encode([]byte(presented), "")
+		payload, err := s.Encode([]byte(presented), "", format.NoLimit)
 		require.NoError(t, err)
 		got, err := s.Decode(payload)
 		require.NoError(t, err)
@@ -76,7 +80,7 @@ func TestNotations(t *testing.T) {
 		requireRespelled(t, s, "", presented, decoded)
 	}
 	for _, document := range []string{`{"n":"x"}`, `{"n":1e9999}`, `{"d":"2023-02-29"}`, `{"t":1}`} {
-		_, err := s.Encode([]byte(document), "")
+		_, err := s.Encode([]byte(document), "", format.NoLimit)
 		require.ErrorContains(t, err, "such as")
 	}
 }

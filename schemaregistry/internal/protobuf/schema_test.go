@@ -107,7 +107,7 @@ func TestNormalized(t *testing.T) {
 
 	// Sorting the fields moves map entries, but must not change the index of N.
 	s := mustParse(t, proto3+"message M { map<int32, int32> b = 2; message N {} map<int32, int32> a = 1; }")
-	payload, err := mustParse(t, s.Normalized()).Encode([]byte("{}"), "N")
+	payload, err := mustParse(t, s.Normalized()).Encode([]byte("{}"), "N", format.NoLimit)
 	require.NoError(t, err)
 	require.Equal(t, []byte{4, 0, 2}, payload)
 }

@@ -131,8 +131,9 @@ func textMessage(m *wireMessage) proto.Message {
 		return &durationpb.Duration{Seconds: seconds, Nanos: nanos}
 	}
 	mask := new(fieldmaskpb.FieldMask)
-	for _, path := range m.values[m.byNumber[1]] {
-		mask.Paths = append(mask.Paths, string(path.data))
+	f := m.byNumber[1]
+	for _, tag := range m.values[f].tags {
+		mask.Paths = append(mask.Paths, string(m.values[f].at(f, tag).data))
 	}
 	return mask
 }
@@ -158,11 +159,15 @@ func (d *decoder) anyMessage(url, data []byte) (bool, error) {
 
 // members converts the JSON form of a message to an object with a member for each field.
 func (e *encoder) members(l *layout, value any) (object, error) {
-	members, isObject := value.(object)
-	switch _, typed := members["@type"]; {
+	switch {
 	case l.form == valueForm:
 		return object{valueField(value): value}, nil
-	case l.form == containerForm && value != nil, l.form == wrapperForm && value != nil && !isObject:
+	case l.form == containerForm && value != nil:
+		return object{l.byNumber[1].name: value}, nil
+	}
+	members, isObject := asObject(value)
+	switch _, typed := members["@type"]; {
+	case l.form == wrapperForm && value != nil && !isObject:
 		return object{l.byNumber[1].name: value}, nil
 	case l.form == textForm && !isObject:
 		return parseTextForm(l, value)
@@ -180,17 +185,18 @@ func (e *encoder) members(l *layout, value any) (object, error) {
 
 // valueField returns the field of google.protobuf.Value that holds a JSON value.
 func valueField(value any) string {
-	switch value.(type) {
+	switch value := value.(type) {
 	case json.Number:
 		return "number_value"
 	case string:
 		return "string_value"
 	case bool:
 		return "bool_value"
-	case object:
+	case jsontree.View:
+		if value.Kind == jsontree.Array {
+			return "list_value"
+		}
 		return "struct_value"
-	case []any:
-		return "list_value"
 	}
 	return "null_value"
 }
@@ -207,11 +213,9 @@ func parseTextForm(l *layout, value any) (object, error) {
 	}); ok {
 		return object{"seconds": strconv.FormatInt(t.GetSeconds(), 10), "nanos": strconv.Itoa(int(t.GetNanos()))}, nil
 	}
-	paths := []any{}
-	for _, path := range m.(*fieldmaskpb.FieldMask).Paths {
-		paths = append(paths, path)
-	}
-	return object{"paths": paths}, nil
+	text, _ := json.Marshal(m.(*fieldmaskpb.FieldMask).Paths)
+	paths, err := parseJSON(text)
+	return object{"paths": paths}, err
 }
 
 func (e *encoder) anyMembers(members object) (object, error) {
@@ -220,7 +224,6 @@ func (e *encoder) anyMembers(members object) (object, error) {
 	if descriptor == nil {
 		return nil, within(".@type", mismatch("the URL of a message in the schema or its references", members["@type"]))
 	}
-	members = maps.Clone(members)
 	delete(members, "@type")
 	var content any = members
 	// Go's protojson also puts an Empty into the member "value".

@@ -1,23 +1,40 @@
 package avro
 
 import (
+	"encoding/binary"
+	"encoding/hex"
 	"fmt"
 	"strconv"
+	"testing"
 
+	"github.com/stretchr/testify/require"
 	library "github.com/twmb/avro"
 )
+
+// requireLibraryAgrees requires that the library reads a payload and writes the same bytes again.
+func requireLibraryAgrees(t *testing.T, s *schema, payload []byte) {
+	if s.root.kind == "bytes" {
+		payload = append(binary.AppendVarint(nil, int64(len(payload))), payload...)
+	}
+	compiled := compile(t, s.root)
+	var value any
+	rest, err := compiled.Decode(payload, &value, library.TaggedUnions())
+	require.NoError(t, err)
+	require.Empty(t, rest)
+	again, err := compiled.Encode(value)
+	require.NoError(t, err)
+	require.Equal(t, hex.EncodeToString(again), hex.EncodeToString(payload))
+}
 
 // compile gives the library a schema with the same binary encoding as root, and nothing else. It
 // includes the referenced types under generated names, so two versions of one type do not clash.
 // A map becomes a list of entries, because the library writes a Go map in random order.
-func compile(root *node) (*wireSchema, error) {
+func compile(t *testing.T, root *node) *library.Schema {
 	w := wireWriter{names: map[*node]string{}}
 	w.node(root)
 	compiled, err := library.Parse(string(w.out))
-	if err != nil {
-		return nil, fmt.Errorf("the schema cannot be used for encoding: %w", err)
-	}
-	return &wireSchema{compiled, w.names}, nil
+	require.NoError(t, err)
+	return compiled
 }
 
 func wireField(i int) string { return "f" + strconv.Itoa(i) }
@@ -51,8 +68,6 @@ func (w *wireWriter) list(n int, item func(i int)) {
 
 func (w *wireWriter) node(n *node) {
 	switch {
-	case n.kind == "bytes":
-		w.printf(`{"type":"bytes"%s}`, decimalAttributes(n))
 	case w.names[n] != "" || primitives[n.kind]:
 		w.printf("%q", wireLabel(w.names, n))
 	case n.kind == "union":
@@ -72,7 +87,7 @@ func (w *wireWriter) definition(n *node) {
 	w.printf(`{"name":%q,`, name)
 	switch n.kind {
 	case "fixed":
-		w.printf(`"type":"fixed","size":%d%s`, n.size, decimalAttributes(n))
+		w.printf(`"type":"fixed","size":%d`, n.size)
 	case "enum":
 		w.printf(`"type":"enum","symbols":`)
 		w.list(max(len(n.symbols), 1), func(i int) { w.printf(`"s%d"`, i) })
@@ -90,11 +105,4 @@ func (w *wireWriter) definition(n *node) {
 		w.printf("}]}}}]")
 	}
 	w.printf("}")
-}
-
-func decimalAttributes(n *node) string {
-	if n.logical != "decimal" {
-		return ""
-	}
-	return fmt.Sprintf(`,"logicalType":"decimal","precision":%d,"scale":%d`, n.precision, n.scale)
 }
