@@ -51,7 +51,8 @@ func (t *TopicHandle) loadRecords(next func() (jsonl.Record, error)) error {
 		return err
 	}
 	l := loader{
-		t: t, encoder: core.EncoderOf(t).Pinned(), partitions: partitions, expiry: t.expiryTime(), firstTurn: t.takeTurns(0, partitions),
+		t: t, encoder: t.k.core.EncoderFor(t.name, core.EncoderOf(t)),
+		partitions: partitions, expiry: t.expiryTime(), firstTurn: t.takeTurns(0, partitions),
 		batches: map[int32][][]byte{}, records: map[int32][]partitionlog.Record{},
 	}
 	for r, err := next(); err != io.EOF; r, err = next() {

@@ -33,7 +33,7 @@ func (t *TopicHandle) encode(records []Record) (_ []Record, err error) {
 	if core.EncoderOf(t).Registry == nil {
 		return records, nil
 	}
-	records, encoder := slices.Clone(records), core.EncoderOf(t).Pinned()
+	records, encoder := slices.Clone(records), t.k.core.EncoderFor(t.name, core.EncoderOf(t))
 	for i := range records {
 		r := &records[i]
 		headers := r.logRecord().Headers

@@ -79,7 +79,7 @@ func (f *loadFlags) apply(k *fakekafka.Cluster, dataDir string, startRegistry fu
 	return f.each(k, startRegistry, func(t *topicLoad, topic *fakekafka.TopicHandle, info fakekafka.TopicInfo) error {
 		name, encoder := info.Name, schemas.Encoder{Registry: core.Of(k).Registry()}
 		if slices.Contains(interrupted, name) {
-			if err := t.resume(topic, info, encoder, log); err != nil {
+			if err := t.resume(topic, info, core.Of(k).EncoderFor(name, encoder), log); err != nil {
 				return err
 			}
 		} else if dataDir != "" && offsetsUsed(info) > 0 {

@@ -76,7 +76,7 @@ func (t *topicLoad) resume(topic *fakekafka.TopicHandle, info fakekafka.TopicInf
 		stored[entry{content, r.Partition}]++
 		stored[entry{content, anyPartition}]++
 	}
-	all, encoder := t.records.Cursor(), encoder.Pinned()
+	all := t.records.Cursor()
 	t.records = jsonl.Spool{}
 	for line, end := all.Next(); end == nil; line, end = all.Next() {
 		r := line

@@ -108,7 +108,7 @@ func (s *server) produce(r *http.Request) (any, error) {
 	}
 	encoder := schemas.Encoder{Registry: s.core.Registry()}
 	if body.Partitioner != "" {
-		if err := body.Records.place(t, body.Partitioner, encoder); err != nil {
+		if err := body.Records.place(t, body.Partitioner, s.core.EncoderFor(t.Name(), encoder)); err != nil {
 			return nil, inRequestTerms(err)
 		}
 	}
