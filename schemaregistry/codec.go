@@ -41,6 +41,11 @@ func (c *codec) Decode(part schemas.Part, data []byte, headers []partitionlog.He
 	if named, ok := schema.(interface{ TypeName([]byte) string }); ok {
 		d.Type = named.TypeName(payload)
 	}
+	if ambiguous, ok := schema.(format.Ambiguous); ok {
+		if text := ambiguous.Alternative(payload); !bytes.Equal(text, d.JSON) {
+			d.Alternative = text
+		}
+	}
 	return d
 }
 

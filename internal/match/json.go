@@ -25,24 +25,26 @@ type document struct {
 	root any // of an encoded value, in its comparable spelling
 	err  error
 	origin
+	alternative []byte // see [schemas.Decoded]
 }
 
 func (r *Record) document() *document {
 	if r.doc == nil {
 		r.doc = &document{}
-		r.doc.root, r.doc.err = r.decodeValue(&r.doc.origin)
+		r.doc.root, r.doc.err = r.decodeValue(r.doc)
 	}
 	return r.doc
 }
 
-// decodeValue sets from if the schema registry decodes the value.
-func (r *Record) decodeValue(from *origin) (any, error) {
+// decodeValue sets the origin and the alternative if the schema registry decodes the value.
+func (r *Record) decodeValue(doc *document) (any, error) {
 	value := r.Value
 	switch {
 	case value == nil:
 		return nil, errors.New("the value is null (a tombstone)")
 	case r.encoded():
 		d := r.schemas.Decode(schemas.Value, value, r.Headers)
+		doc.alternative = d.Alternative
 		err := d.Err
 		if err == nil {
 			value, err = d.Speller.Comparable()
@@ -50,7 +52,7 @@ func (r *Record) decodeValue(from *origin) (any, error) {
 		if err != nil {
 			return nil, fmt.Errorf("the value cannot be decoded: %w", err)
 		}
-		*from = originOf(d)
+		doc.origin = originOf(d)
 	case r.decode == nil && schemas.Value.Framed(value, nil):
 		return nil, errors.New("the value is not JSON; if a schema registry's serializer wrote it, use package schemaregistry or Decode")
 	case r.decode != nil:

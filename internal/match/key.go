@@ -13,6 +13,7 @@ type keyForm struct {
 	root any    // the parsed text, if it is an object or an array and there is a registry
 	err  error  // why a key that looks encoded was not decoded
 	origin
+	alternative []byte // see [schemas.Decoded]
 }
 
 func newKeyForm(key []byte, headers []Header, registry schemas.Registry) *keyForm {
@@ -28,10 +29,10 @@ func newKeyForm(key []byte, headers []Header, registry schemas.Registry) *keyFor
 		text, err = d.Speller.Comparable()
 	}
 	if err != nil {
-		return &keyForm{text: key, root: container(key), err: err}
+		return &keyForm{text: key, root: container(key), err: err, alternative: d.Alternative}
 	}
 	text = schemas.KeyText(text)
-	return &keyForm{text: text, root: container(text), origin: originOf(d)}
+	return &keyForm{text: text, root: container(text), origin: originOf(d), alternative: d.Alternative}
 }
 
 func (k *keyForm) decoded() bool { return k.source != nil }

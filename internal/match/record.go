@@ -51,7 +51,19 @@ func (r *Record) String() string {
 		}
 		value = "decoded " + jsonText(root)
 	}
-	return bytesText(r.keyForm().shown()) + "=" + value + headersText(r.Headers)
+	if r.doc != nil {
+		value += alternativeText(r.doc.alternative)
+	}
+	key := r.keyForm()
+	return bytesText(key.shown()) + alternativeText(key.alternative) + "=" + value + headersText(r.Headers)
+}
+
+// alternativeText formats [schemas.Decoded.Alternative].
+func alternativeText(text []byte) string {
+	if text == nil {
+		return ""
+	}
+	return fmt.Sprintf(" (%s if it starts with a length prefix)", truncate(string(text), len(text)))
 }
 
 // encoded reports whether the value is for the cluster's schema registry to decode.

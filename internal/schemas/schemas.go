@@ -5,6 +5,7 @@ package schemas
 
 import (
 	"errors"
+	"strings"
 
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
@@ -60,6 +61,22 @@ type Decoded struct {
 	JSON     []byte  // nil if Err is set
 	Speller  Speller // likewise
 	Err      error
+	// Alternative is another reading in JSON, or nil. Avro bytes at the top of a schema have one if
+	// they start with the length of their rest. It may be set together with Err.
+	Alternative []byte
+}
+
+// Warning explains the alternative reading, or returns "" if there is none.
+func (d *Decoded) Warning() string {
+	const maxShown = 200
+	if d.Alternative == nil {
+		return ""
+	}
+	text := string(d.Alternative)
+	if len(text) > maxShown {
+		text = strings.ToValidUTF8(text[:maxShown], "") + "…"
+	}
+	return "it may start with a length prefix, as from an older fakekafka or from confluent-kafka-go, and would then be " + text
 }
 
 // DecodeRecord decodes the key and the value of a record whose headers have a public type. The

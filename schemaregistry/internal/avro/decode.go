@@ -48,6 +48,17 @@ func (s *schema) Present(payload []byte) ([]byte, error) {
 	return s.decode(payload, style{readable: true})
 }
 
+// Alternative reads bytes at the top with their length, as release 1c0acf7a and confluent-kafka-go
+// write them.
+func (s *schema) Alternative(payload []byte) []byte {
+	length, size := binary.Varint(payload)
+	if s.root.kind != "bytes" || size <= 0 || length != int64(len(payload)-size) {
+		return nil
+	}
+	text, _ := s.Decode(payload[size:]) // It is nil after an error.
+	return text
+}
+
 func (s *schema) decode(payload []byte, how style) ([]byte, error) {
 	d := decoder{style: how, in: payload, limit: format.MaxDecodedBytes(len(payload)), trial: newChecker(10 * len(payload))}
 	if d.labeled {

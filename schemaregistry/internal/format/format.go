@@ -84,6 +84,12 @@ type Presenter interface {
 	Present(payload []byte) ([]byte, error)
 }
 
+// Ambiguous is a [Schema] whose payloads some writers encode in another way.
+type Ambiguous interface {
+	// Alternative is like Decode for that encoding. It returns nil if the payload does not fit it.
+	Alternative(payload []byte) []byte
+}
+
 // Reference is a schema that another schema uses. It was parsed by the same package.
 type Reference struct {
 	// Name is the Avro full name, the import path or the target of a $ref.
