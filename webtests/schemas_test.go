@@ -109,3 +109,16 @@ func TestPageShowsSchemasAndDecodedRecords(t *testing.T) {
 	p.fill("search", "4711")
 	p.await(`!document.body.innerText.includes("9007199254740993") && document.body.innerText.includes("typed")`)
 }
+
+func TestPageGivesTheReadingAfterALengthPrefix(t *testing.T) {
+	schema := filepath.Join(t.TempDir(), "prices.avsc")
+	require.NoError(t, os.WriteFile(schema, []byte(`{"type":"bytes","logicalType":"decimal","precision":9,"scale":2}`), 0o600))
+	b := start(t, "-topic", "prices", "-schema-registry", "0", "-schema", schema)
+	b.post("topics/prices/records", `{"records":[{"value_base64":"AAAAAAEEBM4="}]}`) // 12.30, as 1c0acf7a wrote it
+	b.post("topics/prices/records", fmt.Sprintf(`{"records":[%s]}`, b.get("topics/prices/records", "records.0")))
+
+	p := open(t, b.pageURL)
+	p.visit("topics?name=prices", "2633.74", "length prefix?")
+	p.click("View record 0/1")
+	p.awaitText("may start with a length prefix", "would then be 12.30")
+}

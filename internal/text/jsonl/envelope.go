@@ -56,6 +56,7 @@ var envelopeFields = func() map[string]envelopeField {
 		"tstype", "broker", "key_error", "payload_error", // kcat
 		"value_size",                                                             // rpk
 		"key_decoded", "value_decoded", "key_decode_error", "value_decode_error", // the HTTP API
+		"key_decode_warning", "value_decode_warning",
 	} {
 		fields[name] = envelopeField{name, firstOtherField << i}
 	}

@@ -1211,9 +1211,11 @@ components:
         key_schema_id: {type: integer}
         key_decoded: {nullable: true}
         key_decode_error: {type: string}
+        key_decode_warning: {type: string, description: "Another possible reading of the key."}
         value_schema_id: {type: integer}
         value_decoded: {nullable: true}
         value_decode_error: {type: string}
+        value_decode_warning: {type: string, description: "Another possible reading of the value."}
         headers: {type: array, items: {$ref: "#/components/schemas/Header"}}
         uncommitted: {type: string, description: "Why a read_committed consumer does not receive the record."}
         truncated: {type: boolean}

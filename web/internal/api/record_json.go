@@ -58,6 +58,9 @@ func (f recordFormat) convert(r browse.Record) object {
 		default:
 			into[name+"_schema_id"], into[name+"_decoded"] = d.SchemaID, json.RawMessage(d.JSON)
 		}
+		if d != nil && d.Alternative != nil {
+			into[name+"_decode_warning"] = d.Warning()
+		}
 	}
 	put(out, "key", r.Key, r.DecodedKey)
 	put(out, "value", r.Value, r.DecodedValue)

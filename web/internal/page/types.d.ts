@@ -18,8 +18,8 @@ interface RecordHeader { key: string; value?: string | null; value_base64?: stri
 interface KafkaRecord {
   partition: number; offset: number; timestamp: number; headers: RecordHeader[]; uncommitted?: string;
   key?: string | null; key_base64?: string; value?: string | null; value_base64?: string;
-  key_schema_id?: number; key_decoded?: string; key_decode_error?: string;
-  value_schema_id?: number; value_decoded?: string; value_decode_error?: string;
+  key_schema_id?: number; key_decoded?: string; key_decode_error?: string; key_decode_warning?: string;
+  value_schema_id?: number; value_decoded?: string; value_decode_error?: string; value_decode_warning?: string;
 }
 
 interface Subjects { url?: string; subjects: Subject[] }

@@ -42,9 +42,11 @@ type record struct {
 	KeySchemaID   int    `json:"key_schema_id"`
 	KeyDecoded    string `json:"key_decoded"`
 	KeyError      string `json:"key_decode_error"`
+	KeyWarning    string `json:"key_decode_warning"`
 	ValueSchemaID int    `json:"value_schema_id"`
 	ValueDecoded  string `json:"value_decoded"`
 	ValueError    string `json:"value_decode_error"`
+	ValueWarning  string `json:"value_decode_warning"`
 }
 
 // format holds the flags that shape the output.
@@ -61,6 +63,7 @@ type printer struct {
 	terminal bool
 
 	warnedUndecoded, warnedUncommitted bool
+	ambiguous                          int // keys and values so far that have a warning
 }
 
 func newPrinter(env Env, f format) *printer {
@@ -72,8 +75,11 @@ func (p *printer) print(records []record, subjects map[string]string) error {
 	for _, r := range records {
 		if p.raw {
 			r.KeyDecoded, r.KeyError, r.ValueDecoded, r.ValueError = "", "", "", ""
+			r.KeyWarning, r.ValueWarning = "", ""
 		}
 		p.warn(r)
+		p.warnAmbiguous(r, "key", r.KeyWarning)
+		p.warnAmbiguous(r, "value", r.ValueWarning)
 		if !p.json {
 			p.printText(r)
 		} else if err := p.printJSON(r, subjects); err != nil {
@@ -95,6 +101,19 @@ func (p *printer) warn(r record) {
 	if r.Uncommitted != "" && !p.warnedUncommitted {
 		p.warnedUncommitted = true
 		p.env.note("offset %d of partition %d is %s; -committed leaves out such records", r.Offset, r.Partition, r.Uncommitted)
+	}
+}
+
+// warnAmbiguous reports the first keys and values that have another reading.
+func (p *printer) warnAmbiguous(r record, part, warning string) {
+	const maxWarnings = 10
+	if warning == "" {
+		return
+	}
+	if p.ambiguous++; p.ambiguous <= maxWarnings {
+		p.env.note("warning: the %s at offset %d of partition %d is ambiguous: %s", part, r.Offset, r.Partition, warning)
+	} else if p.ambiguous == maxWarnings+1 {
+		p.env.note("warning: more records are ambiguous; -json prints the warning with each record")
 	}
 }
 
@@ -140,14 +159,18 @@ func (p *printer) printJSON(r record, subjects map[string]string) error {
 		return err
 	}
 	b := bytes.NewBuffer(text[:len(text)-1])
-	add := func(part string, id int, decoded string) {
+	add := func(part string, id int, decoded, warning string) {
 		if decoded != "" && err == nil {
 			fmt.Fprintf(b, `,"%s_schema_id":%d,"%[1]s_decoded":`, part, id)
 			err = json.Compact(b, []byte(decoded))
 		}
+		if warning != "" {
+			quoted, _ := json.Marshal(warning)
+			fmt.Fprintf(b, `,"%s_decode_warning":%s`, part, quoted)
+		}
 	}
-	add("key", r.KeySchemaID, r.KeyDecoded)
-	add("value", r.ValueSchemaID, r.ValueDecoded)
+	add("key", r.KeySchemaID, r.KeyDecoded, r.KeyWarning)
+	add("value", r.ValueSchemaID, r.ValueDecoded, r.ValueWarning)
 	_, _ = p.out.Write(append(b.Bytes(), '}'))
 	return err
 }

@@ -60,8 +60,10 @@ function partBlock(r, part, title) {
   const label = `Copy ${part}${base64 && !decoded ? " as Base64" : ""}`;
   const heading = el("div", "row", el("h2", {}, title), !!decoded && badge(`schema ${r[`${part}_schema_id`]}`),
     !!text && el("button", { className: "small push", title: label, onclick: () => copy(`the ${part}`, text) }, label));
-  if (!decoded) return [heading, !!error && el("span", "warn", `Not decoded: ${error}`), stored];
-  return [heading, payloadBlock(decoded, undefined), el("details", {}, el("summary", "muted", "Bytes"), stored)];
+  const warning = r[`${part}_decode_warning`];
+  const note = !!warning && el("span", "warn", `Ambiguous: ${warning}`);
+  if (!decoded) return [heading, !!error && el("span", "warn", `Not decoded: ${error}`), note, stored];
+  return [heading, note, payloadBlock(decoded, undefined), el("details", {}, el("summary", "muted", "Bytes"), stored)];
 }
 
 /** @param {string} topic @param {KafkaRecord} preview */
@@ -83,6 +85,7 @@ export function recordCells(topic, r) {
     String(r.partition), String(r.offset), el("span", "muted nowrap", dateTime(r.timestamp)),
     partLine(r, "key", "clip short"), partLine(r, "value", "clip"),
     el("div", "row", !!r.uncommitted && badge(r.uncommitted, "warn"),
+      !!(r.key_decode_warning ?? r.value_decode_warning) && badge("length prefix?", "warn"),
       button("Copy", target, async () => (await readWhole(topic, r)).copyLine()), button("View", target, () => recordDialog(topic, r))),
   ];
 }
