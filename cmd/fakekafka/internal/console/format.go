@@ -15,10 +15,18 @@ type Detail string
 
 func newHandler(w io.Writer, level slog.Level, json bool) slog.Handler {
 	if json {
-		return slog.NewJSONHandler(w, &slog.HandlerOptions{Level: level})
+		return slog.NewJSONHandler(jsonLines{w}, &slog.HandlerOptions{Level: level})
 	}
 	attrs := new(bytes.Buffer)
 	return text{slog.NewTextHandler(attrs, &slog.HandlerOptions{Level: level, ReplaceAttr: hideRepeated}), attrs, w}
+}
+
+// jsonLines escapes the control characters that JSON allows in strings. Each write is one line.
+type jsonLines struct{ w io.Writer }
+
+func (j jsonLines) Write(line []byte) (int, error) {
+	_, err := j.w.Write(append(display.JSONLine(bytes.TrimSpace(line)), '\n'))
+	return len(line), err
 }
 
 func hideRepeated(_ []string, a slog.Attr) slog.Attr {

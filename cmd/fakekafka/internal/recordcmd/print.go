@@ -171,7 +171,10 @@ func (p *printer) printJSON(r record, subjects map[string]string) error {
 	}
 	add("key", r.KeySchemaID, r.KeyDecoded, r.KeyWarning)
 	add("value", r.ValueSchemaID, r.ValueDecoded, r.ValueWarning)
-	_, _ = p.out.Write(append(b.Bytes(), '}'))
+	if text = append(b.Bytes(), '}'); p.terminal {
+		text = display.JSONLine(text)
+	}
+	_, _ = p.out.Write(text)
 	return err
 }
 

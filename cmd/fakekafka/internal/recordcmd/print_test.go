@@ -41,3 +41,22 @@ func TestConsumeWarnsOfALengthPrefix(t *testing.T) {
 	require.Equal(t, 10, strings.Count(notes, "length prefix"))
 	require.Equal(t, 1, strings.Count(notes, "more records are ambiguous"))
 }
+
+func TestJSONOnATerminalHasNoControlCharacters(t *testing.T) {
+	t.Parallel()
+	text := "é\x7f\u009b31m\u202e\U000e0001"
+	quoted := `"` + text + `"`
+	r := record{pair: pair{Key: &text, Value: &text}, Headers: []pair{{Key: &text, Value: &text}},
+		KeyDecoded: quoted, ValueDecoded: "{" + quoted + ":\n1}", ValueWarning: text}
+	printed := func(terminal bool) string {
+		var out, notes strings.Builder
+		p := newPrinter(Env{Stdout: &out, Stderr: &notes}, format{json: true})
+		p.terminal = terminal
+		require.NoError(t, p.print([]record{r}, nil))
+		require.NotContains(t, notes.String(), "\u009b")
+		return out.String()
+	}
+	require.Equal(t, 7, strings.Count(printed(false), text))
+	require.Equal(t, 7, strings.Count(printed(true), `é\u007f\u009b31m\u202e\udb40\udc01`))
+	require.JSONEq(t, printed(false), printed(true))
+}
