@@ -129,3 +129,13 @@ func TestOversizedTextIsReportedAsOversized(t *testing.T) {
 	_, topic := encodedTopic(t, "samples-value", "AVRO", `"string"`, "1000")
 	require.ErrorContains(t, topic.Produce(fk.V(strings.Repeat("no quotes ", 200))), "max.message.bytes is 1000")
 }
+
+func TestTooManyHeadersAreRejectedBeforeEncoding(t *testing.T) {
+	t.Parallel()
+	_, topic := encodedTopic(t, "samples-value", "AVRO", `"int"`, "1000")
+	load := func(headers int) error {
+		return topic.Load(strings.NewReader(`{"value":1,"headers":[` + strings.Repeat(`"","",`, headers-1) + `"",""]}`))
+	}
+	require.NoError(t, load(450))
+	require.ErrorContains(t, load(501), "line 1: the topic rejects the record: its 501 headers are too large")
+}

@@ -5,6 +5,7 @@ package jsonl
 import (
 	"bytes"
 	"encoding/json"
+	"fmt"
 	"time"
 	"unicode/utf8"
 
@@ -38,8 +39,13 @@ type Form struct {
 	Decoded bool
 }
 
-// Encode converts the key and the value to the wire format of a schema registry.
+// Encode converts the key and the value to the wire format of a schema registry. It first rejects
+// headers that exceed the encoder's limit, because each later copy takes much more memory.
 func (r *Record) Encode(topic string, e schemas.Encoder) (err error) {
+	const minHeaderBytes = 2 // the lengths of its key and value
+	if e.MaxMessageBytes > 0 && minHeaderBytes*len(r.Headers) > e.MaxMessageBytes {
+		return fmt.Errorf("the topic rejects the record: its %d headers are too large; max.message.bytes is %d", len(r.Headers), e.MaxMessageBytes)
+	}
 	if !r.KeyForm.Binary {
 		r.Key, err = e.Encode(topic, schemas.Key, r.KeyForm.Schema, r.Key, r.Headers)
 	}
