@@ -3,6 +3,10 @@ package cli
 import (
 	"crypto/rand"
 	"encoding/binary"
+	"fmt"
+	"io"
+	"net/http"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -91,4 +95,57 @@ func TestLargeDirectoryOpensIfLittleIsToRemain(t *testing.T) {
 		p.kill()
 		require.Equal(t, first, requireOffered(t, start(t, dir...), records), name)
 	}
+}
+
+// seedOf returns a file for the topic seed with about that many MiB of records.
+func seedOf(t *testing.T, mib int) string {
+	line := `{"value":"` + strings.Repeat("x", 64<<10) + "\"}\n"
+	return writeFile(t, "seed.jsonl", strings.Repeat(line, 16*mib))
+}
+
+func requireSeeded(t *testing.T, p *process, mib int) {
+	ends, err := p.admin().ListEndOffsets(t.Context(), "seed")
+	require.NoError(t, err)
+	end, _ := ends.Lookup("seed", 0)
+	require.EqualValues(t, 16*mib, end.Offset)
+}
+
+func TestLoadThatDoesNotFitIsAnError(t *testing.T) {
+	t.Parallel()
+	out, err := command(t, []string{"GOMEMLIMIT=40MiB"}, "-load", seedOf(t, 48), "-http", "off", "-port", "0").CombinedOutput()
+	require.Error(t, err)
+	require.Regexp(t, `-load .*seed.jsonl: line \d+: the records do not fit in memory; the limit is GOMEMLIMIT of 40 MiB; load fewer`, string(out))
+}
+
+func TestLoadedDirectoryOpensUnderTheSameLimit(t *testing.T) {
+	t.Parallel()
+	args := []string{"-data-dir", t.TempDir(), "-load", seedOf(t, 48)}
+	startWithin(t, "120MiB", args...).kill()
+	p := startWithin(t, "120MiB", append(args, "-load", writeFile(t, "new.jsonl", `{"value":"v"}`))...)
+	requireSeeded(t, p, 48)
+	p.await("records loaded", "new", "records=1")
+}
+
+func TestResetOfAFullBrokerLoadsItsRecords(t *testing.T) {
+	t.Parallel()
+	page := fmt.Sprint("127.0.0.1:", unusedPorts(t, 1)[0])
+	p := launch(t, command(t, []string{"GOMEMLIMIT=80MiB"}, "-load", seedOf(t, 24), "-topic", "big:1", "-http", page, "-port", "0"))
+	post := func(path, body string) (status int, response string) {
+		res, err := http.Post("http://"+page+"/api/v1/"+path, "application/json", strings.NewReader(body))
+		require.NoError(t, err)
+		defer res.Body.Close()
+		text, err := io.ReadAll(res.Body)
+		require.NoError(t, err)
+		return res.StatusCode, string(text)
+	}
+	_, err := offer(t, p.client(), 80<<20/largeValue)
+	require.ErrorIs(t, err, kerr.PolicyViolation)
+	status, response := post("topics/big/records", `{"records":[{"value":"v"}]}`)
+	require.Equal(t, http.StatusConflict, status, response)
+	require.Contains(t, response, "out of memory")
+
+	status, response = post("reset", "")
+	require.Equal(t, http.StatusNoContent, status, response)
+	requireSeeded(t, p, 24)
+	require.NoError(t, produce(t, p.client(), "big", "again"))
 }

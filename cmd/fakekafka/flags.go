@@ -187,7 +187,7 @@ func (f *flags) clusterOptions(log *slog.Logger) ([]fakekafka.Option, error) {
 		return nil, err
 	}
 	opts := slices.Concat(configs, topics, cluster, security, listeners)
-	f.load.partitionsGiven = values["num.partitions"] != ""
+	f.load.partitionsGiven, f.load.guard = values["num.partitions"] != "", f.guard
 	return append(opts, f.load.option()), f.load.read(defaultPartitions(values), log)
 }
 

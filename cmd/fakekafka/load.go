@@ -10,6 +10,7 @@ import (
 	"slices"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/broker/memguard"
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/kafka/partitioner"
 	"github.com/fakekafka/fakekafka/internal/schemas"
@@ -22,12 +23,14 @@ type loadFlags struct {
 	formats          list
 	partitioner      partitioner.Partitioner
 	partitionerGiven bool
+	guard            *memguard.Guard // nil in a search
 
 	// Set by read.
 	files           []loadFile
 	topics          map[string]*topicLoad
 	partitions      int  // of a new topic
 	partitionsGiven bool // by the setting num.partitions
+	checkedOnly     bool // the records were too large to keep, so apply reads them again
 }
 
 // topicLoad holds one topic's records from all files. They are loaded in one call, so that a
@@ -76,13 +79,19 @@ func (f *loadFlags) apply(k *fakekafka.Cluster, dataDir string, startRegistry fu
 			log.Warn("a topic is partly loaded; repeat its -load to complete it", "topic", name)
 		}
 	}
+	isStored := func(info fakekafka.TopicInfo) bool {
+		return dataDir != "" && offsetsUsed(info) > 0 && !slices.Contains(interrupted, info.Name)
+	}
+	if err := f.readUnlessStored(k, isStored); err != nil {
+		return err
+	}
 	return f.each(k, startRegistry, func(t *topicLoad, topic *fakekafka.TopicHandle, info fakekafka.TopicInfo) error {
 		name, encoder := info.Name, schemas.Encoder{Registry: core.Of(k).Registry()}
 		if slices.Contains(interrupted, name) {
 			if err := t.resume(topic, info, core.Of(k).EncoderFor(name, encoder), log); err != nil {
 				return err
 			}
-		} else if dataDir != "" && offsetsUsed(info) > 0 {
+		} else if isStored(info) {
 			reportSkipped(topic, info, log)
 			return nil
 		}
@@ -184,6 +193,8 @@ func (f *loadFlags) produce(topic *fakekafka.TopicHandle, count int, next record
 	if rejected := (*jsonl.LineError)(nil); errors.As(err, &rejected) {
 		path, line := f.origin(rejected.Line)
 		return fmt.Errorf("-load %s: %w", path, &jsonl.LineError{Line: line, Element: rejected.Element, Err: rejected.Err})
+	} else if errors.Is(err, memguard.ErrFull) {
+		return fmt.Errorf("-load: topic %q: %w", topic.Name(), recordsDoNotFit())
 	}
 	return err
 }

@@ -36,7 +36,7 @@ func (file *loadFile) hasName(name string) bool {
 
 // read parses all files before the broker starts.
 func (f *loadFlags) read(partitions int, log *slog.Logger) error {
-	f.files, f.topics, f.partitions = nil, map[string]*topicLoad{}, partitions
+	f.files, f.topics, f.partitions, f.checkedOnly = nil, map[string]*topicLoad{}, partitions, false
 	for _, value := range f.values {
 		topic, path, named := strings.Cut(value, "=")
 		if _, err := os.Stat(value); err == nil || !named {
@@ -47,11 +47,18 @@ func (f *loadFlags) read(partitions int, log *slog.Logger) error {
 	if err := f.setFormats(); err != nil {
 		return err
 	}
+	return f.readFiles(f.keepWhileSmall(), log)
+}
+
+// keeper spools a record for its topic, or leaves it out.
+type keeper func(topic string, r *jsonl.Record) error
+
+func (f *loadFlags) readFiles(keep keeper, log *slog.Logger) error {
 	lines := 0
 	for i := range f.files {
 		file := &f.files[i]
 		file.linesBefore = lines
-		last, err := f.readFile(file, log)
+		last, err := f.readFile(file, keep, log)
 		if err != nil {
 			return fmt.Errorf("-load %s: %w", file.path, err)
 		}
@@ -62,6 +69,14 @@ func (f *loadFlags) read(partitions int, log *slog.Logger) error {
 
 // readAgain repeats read for a reset, because apply frees the records that it has produced.
 func (f *loadFlags) readAgain(log *slog.Logger) error {
+	if err := f.checkRepeatable(); err != nil {
+		return err
+	}
+	return f.read(f.partitions, log)
+}
+
+// checkRepeatable returns an error if a file cannot be read a second time.
+func (f *loadFlags) checkRepeatable() error {
 	for _, file := range f.files {
 		// On some systems, opening /dev/stdin or /dev/fd/N continues at the end of a regular file.
 		isDescriptor := file.path == "/dev/stdin" || strings.HasPrefix(file.path, "/dev/fd/")
@@ -71,7 +86,7 @@ func (f *loadFlags) readAgain(log *slog.Logger) error {
 			return fmt.Errorf("-load %s: a reset reads the records again, so they must be in a regular file", file.path)
 		}
 	}
-	return f.read(f.partitions, log)
+	return nil
 }
 
 // setFormats applies each -load-format. One for a single file overrides those for all files.
@@ -100,7 +115,7 @@ func (f *loadFlags) setFormats() error {
 }
 
 // readFile adds a file's records to their topics, and returns the line of the last one.
-func (f *loadFlags) readFile(file *loadFile, log *slog.Logger) (lastLine int, err error) {
+func (f *loadFlags) readFile(file *loadFile, keep keeper, log *slog.Logger) (lastLine int, err error) {
 	input, err := os.Open(file.path)
 	if err != nil {
 		return 0, err
@@ -130,7 +145,11 @@ func (f *loadFlags) readFile(file *loadFile, log *slog.Logger) (lastLine int, er
 			return 0, fmt.Errorf(`line %d: only some lines have a "topic"; add it to all, or use -load TOPIC=FILE`, r.Line)
 		}
 		lastLine, r.Line = r.Line, file.linesBefore+r.Line
-		f.topic(cmp.Or(file.topic, r.Topic, stem)).add(&r)
+		name := cmp.Or(file.topic, r.Topic, stem)
+		f.topic(name).notePartition(&r)
+		if err := keep(name, &r); err != nil {
+			return 0, &jsonl.LineError{Line: lastLine, Element: r.Element, Err: err}
+		}
 	}
 }
 
@@ -139,6 +158,9 @@ func (t *topicLoad) add(r *jsonl.Record) {
 	r.KeyForm.Binary = r.KeyForm.Binary || r.KeyForm.Schema == "" && !utf8.Valid(r.Key)
 	r.ValueForm.Binary = r.ValueForm.Binary || r.ValueForm.Schema == "" && !utf8.Valid(r.Value)
 	t.records.Add(r)
+}
+
+func (t *topicLoad) notePartition(r *jsonl.Record) {
 	t.placed = t.placed || r.Partition != nil
 	if r.Partition != nil && *r.Partition < maxImpliedPartitions {
 		t.partitions = max(t.partitions, int(*r.Partition)+1)

@@ -55,6 +55,7 @@ func (s *server) replaceCluster() (*fakekafka.Cluster, error) {
 	}
 	s.flags.security.acls.noteRequired(s.cluster)
 	s.cluster.Close()
+	core.Of(s.cluster).Embedded().Meta.ReleaseRecords() // the page refers to it until the reset ends
 	k, err := fakekafka.New(append(slices.Clip(s.options), s.successor)...)
 	if err != nil {
 		return nil, inFlagTerms(err)

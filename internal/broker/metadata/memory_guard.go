@@ -89,6 +89,16 @@ func (st *Store) DropExpired() {
 	})
 }
 
+// ReleaseRecords empties the logs of a closed cluster, so that its successor has their memory.
+func (st *Store) ReleaseRecords() {
+	now := st.Clock.NowMillis()
+	st.EachPartition(func(p *Partition) {
+		p.mu.Lock()
+		defer p.mu.Unlock()
+		*p.log = *partitionlog.New(p.log.Config(), now, &p.random)
+	})
+}
+
 // AddTopicSizes implements memguard.Holder.
 func (st *Store) AddTopicSizes(sizes map[string]int64) {
 	st.EachPartition(func(p *Partition) { sizes[p.Topic] += p.Size() })

@@ -10,6 +10,7 @@ import (
 	"regexp"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/broker/memguard"
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/kafka/partitioner"
 	"github.com/fakekafka/fakekafka/internal/schemas"
@@ -113,7 +114,9 @@ func (s *server) produce(r *http.Request) (any, error) {
 		}
 	}
 	t = core.WithEncoder(t, encoder)
-	if err := t.LoadFormat("envelopes,lossy").Load(&body.Records); err != nil {
+	if err := t.LoadFormat("envelopes,lossy").Load(&body.Records); errors.Is(err, memguard.ErrFull) {
+		return nil, conflict(err)
+	} else if err != nil {
 		return nil, inRequestTerms(err)
 	}
 	return object{"produced": body.Records.count}, nil
