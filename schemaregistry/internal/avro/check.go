@@ -17,9 +17,13 @@ type checker struct {
 	// steps counts the work, which defaults and unions can make exponential.
 	steps, maxSteps int
 	// choices keeps nested unions from trying the same value again and again. It has only those
-	// that would take minRemembered steps to repeat, so it stays small. saved is their total.
+	// that would take minRemembered steps to repeat, so it stays small.
 	choices map[attempt]choice
-	saved   int
+	// unsaved counts the steps outside the remembered choices.
+	unsaved int
+	// reached has the highest offset of the other choices, for each union and place. Only those
+	// beyond it count towards maxSteps, so a repeat is free whether or not it is remembered.
+	reached map[attempt]int
 }
 
 const minRemembered = 16
@@ -50,6 +54,7 @@ type place struct {
 func (at place) inner() place { return place{at.depth + 1, at.inDefault} }
 
 func (c *checker) spend(steps int) error {
+	c.unsaved += steps
 	if c.steps = min(c.steps+steps, c.maxSteps+1); c.steps > c.maxSteps {
 		return fmt.Errorf("filling in defaults and matching unions exceeds the limit of %d steps for a document of this size", c.maxSteps)
 	}
@@ -153,15 +158,30 @@ func (c *checker) choose(n *node, v jsontree.View, at place) choice {
 	if chosen, ok := c.choices[key]; ok {
 		return chosen
 	}
-	before := c.steps - c.saved
+	steps, unsaved := c.steps, c.unsaved
 	chosen := c.tryBranches(n, v, at)
-	if cost := c.steps - c.saved - before; cost >= minRemembered {
+	cost, site := c.unsaved-unsaved, attempt{union: n, place: at}
+	switch offset, seen := c.reached[site]; {
+	case cost >= minRemembered:
 		if c.choices == nil {
 			c.choices = map[attempt]choice{}
 		}
-		c.choices[key], c.saved = chosen, c.saved+cost
+		c.choices[key], c.unsaved = chosen, unsaved
+	case !seen || v.Offset > offset:
+		if c.reached == nil {
+			c.reached = map[attempt]int{}
+		}
+		c.reached[site] = v.Offset
+	case c.steps <= c.maxSteps:
+		c.steps = max(c.steps-cost, steps)
 	}
 	return chosen
+}
+
+// forget prepares c for another document.
+func (c *checker) forget() {
+	c.choices = nil
+	clear(c.reached)
 }
 
 // tryBranches reads v as Avro's wrapper if possible. Otherwise it takes the first branch that fits

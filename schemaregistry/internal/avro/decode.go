@@ -396,7 +396,7 @@ func (d *decoder) ambiguous(n *node, branch int, text []byte, depth int) bool {
 	if err != nil {
 		return true
 	}
-	d.trial.choices = nil // They are about other texts.
+	d.trial.forget()
 	c := d.trial.choose(n, v, place{depth: depth})
 	return c.err != nil || c.wrapped || c.branch != branch
 }
