@@ -34,3 +34,15 @@ func FuzzParse(f *testing.F) {
 		require.Equal(t, string(Style{}.Append(nil, v)), string(view.Append(nil)))
 	})
 }
+
+// An Avro union reads the same object for each branch, and a default is read at each use.
+func TestLargeObjectsAreScannedOnce(t *testing.T) {
+	v, err := Read(`{"b":{"text":"`+strings.Repeat(`x\n`, 1000)+`"},"a":1}`, 10)
+	require.NoError(t, err)
+	var text string
+	require.Zero(t, testing.AllocsPerRun(10, func() { text = v.Members()[0].Value.Members()[0].Value.Text }))
+	require.Equal(t, strings.Repeat("x\n", 1000), text)
+
+	require.Equal(t, "a", v.SortedMembers()[0].Key)
+	require.Equal(t, "b", v.Members()[0].Key)
+}

@@ -7,6 +7,7 @@ import (
 	"math"
 	"slices"
 	"strings"
+	"sync"
 )
 
 // View is a value whose items and members are read from the text on demand. Records are read in
@@ -30,11 +31,21 @@ type source struct {
 	// spans has the arrays and objects of at least minSpan bytes, in the order of their starts.
 	// Without it, each level of nesting would scan all the levels within it again.
 	spans []span
+
+	// objects has the members of the recently read objects of at least minCached bytes, by offset.
+	// Without it, each branch of an Avro union would scan them again. cached counts the members.
+	mu      sync.Mutex
+	objects map[int][]Entry
+	cached  int
 }
 
 type span struct{ start, end int }
 
-const minSpan = 64
+const (
+	minSpan          = 64
+	minCached        = 1024
+	maxCachedMembers = 1 << 14 // besides those of the last object
+)
 
 // Read is like [Parse], but returns a view.
 func Read(text string, maxDepth int) (View, error) {
@@ -77,8 +88,8 @@ func (s *source) view(p *parser) View {
 
 // end returns the position after the array or object at start.
 func (s *source) end(start int) (end int) {
-	if i, ok := slices.BinarySearchFunc(s.spans, start, func(s span, start int) int { return cmp.Compare(s.start, start) }); ok {
-		return s.spans[i].end
+	if end, ok := s.spanEnd(start); ok {
+		return end
 	}
 	depth := 0
 	for at, opens := range brackets(s.text, start) {
@@ -89,6 +100,15 @@ func (s *source) end(start int) (end int) {
 		}
 	}
 	return end
+}
+
+// spanEnd is like end, but reports false for an array or object that is not in s.spans.
+func (s *source) spanEnd(start int) (int, bool) {
+	i, ok := slices.BinarySearchFunc(s.spans, start, func(s span, start int) int { return cmp.Compare(s.start, start) })
+	if !ok {
+		return 0, false
+	}
+	return s.spans[i].end, true
 }
 
 // Items returns the items of an array, and nothing for another value.
@@ -112,8 +132,29 @@ func (v View) Len() (n int) {
 }
 
 // Members returns the members of an object, and nothing for another value. A repeated key has its
-// first position and its last value.
-func (v View) Members() []Entry { return v.appendMembers(make([]Entry, 0, 8)) } // on the caller's stack
+// first position and its last value. The caller must not change the result.
+func (v View) Members() []Entry { return v.members(make([]Entry, 0, 8)) } // on the caller's stack
+
+func (v View) members(buffer []Entry) []Entry {
+	if v.Kind != Object {
+		return nil
+	}
+	s := v.source
+	if end, ok := s.spanEnd(v.Offset); !ok || end-v.Offset < minCached {
+		return v.appendMembers(buffer)
+	}
+	s.mu.Lock() // The view of a default belongs to a schema, which goroutines share.
+	defer s.mu.Unlock()
+	members, ok := s.objects[v.Offset]
+	if !ok {
+		if s.objects == nil || s.cached > maxCachedMembers {
+			s.objects, s.cached = map[int][]Entry{}, 0
+		}
+		members = v.appendMembers(nil)
+		s.objects[v.Offset], s.cached = members, s.cached+cap(members)
+	}
+	return members
+}
 
 func (v View) appendMembers(members []Entry) []Entry {
 	if v.Kind != Object {
@@ -154,7 +195,7 @@ func (s *source) count(p parser) (n int) {
 
 // SortedMembers returns the members in the order of their keys.
 func (v View) SortedMembers() []Entry {
-	members := v.Members()
+	members := v.appendMembers(nil)
 	slices.SortFunc(members, func(a, b Entry) int { return strings.Compare(a.Key, b.Key) })
 	return members
 }
