@@ -235,3 +235,11 @@ func TestNestedUnionsAreMatchedOnce(t *testing.T) {
 	require.NoError(t, err)
 	assert.Len(t, readings, 1)
 }
+
+func TestAlternativeNeedsTheShortestLength(t *testing.T) {
+	s := mustParse(t, price).(*schema)
+	require.Equal(t, "12.30", string(s.Alternative(unhex(t, "0404ce"))))
+	// These are -327.68 and -82575.35, which start like the lengths 0 and 1 with a padding byte.
+	require.Nil(t, s.Alternative(unhex(t, "8000")))
+	require.Nil(t, s.Alternative(unhex(t, "820001")))
+}

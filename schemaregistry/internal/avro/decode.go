@@ -55,6 +55,9 @@ func (s *schema) Alternative(payload []byte) []byte {
 	if s.root.kind != "bytes" || size <= 0 || length != int64(len(payload)-size) {
 		return nil
 	}
+	if size > 1 && payload[size-1] == 0 { // No writer pads the length.
+		return nil
+	}
 	text, _ := s.Decode(payload[size:]) // It is nil after an error.
 	return text
 }
