@@ -139,3 +139,14 @@ func TestTooManyHeadersAreRejectedBeforeEncoding(t *testing.T) {
 	require.NoError(t, load(450))
 	require.ErrorContains(t, load(501), "line 1: the topic rejects the record: its 501 headers are too large")
 }
+
+func TestOversizedFieldMaskIsRejectedCheaply(t *testing.T) {
+	_, topic := encodedTopic(t, "samples-value", "PROTOBUF",
+		`syntax = "proto3"; import "google/protobuf/field_mask.proto"; message R { google.protobuf.FieldMask m = 1; }`, "1000")
+	require.NoError(t, topic.Produce(fk.V(`{"m":"a`+strings.Repeat(" ", 2000)+`"}`)))
+
+	record := fk.V(`{"m":"` + strings.Repeat("a,", 128<<10) + `a"}`)
+	var err error
+	require.Less(t, allocatedBy(func() { err = topic.Produce(record) })/len(record.Value), 12)
+	require.ErrorContains(t, err, "max.message.bytes is 1000")
+}

@@ -19,6 +19,7 @@ import (
 	"google.golang.org/protobuf/types/known/fieldmaskpb"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	"github.com/fakekafka/fakekafka/schemaregistry/internal/format"
 	"github.com/fakekafka/fakekafka/schemaregistry/internal/jsontree"
 )
 
@@ -170,6 +171,10 @@ func (e *encoder) members(l *layout, value any) (object, error) {
 	case l.form == wrapperForm && value != nil && !isObject:
 		return object{l.byNumber[1].name: value}, nil
 	case l.form == textForm && !isObject:
+		// A FieldMask is no shorter than its text, and parsing takes much memory for each path.
+		if text, _ := value.(string); l.name.Name() == "FieldMask" && len(strings.TrimSpace(text)) > e.limit {
+			return nil, format.ErrTooLarge
+		}
 		return parseTextForm(l, value)
 	case l.form == anyForm && typed:
 		return e.anyMembers(members)
