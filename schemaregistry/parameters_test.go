@@ -99,9 +99,9 @@ func TestQueryParameters(t *testing.T) {
 		{"GET /subjects", "deleted=true", "", `"copy","gone","invoice"`},
 		{"GET /subjects", "deletedOnly=true", "", `["gone"]`},
 		{"GET /subjects", "offset=4", "", `["proto"]`},
-		{"GET /subjects", "offset=-1", "", `400`},
+		{"GET /subjects", "offset=2147483648", "", `[]`},
 		{"GET /subjects", "limit=1", "", `["copy"]`},
-		{"GET /subjects", "limit=2147483648", "", `400`},
+		{"GET /subjects", "limit=9223372036854775808", "", `400`},
 
 		{"POST /subjects/json", "normalize=true", body(otherJSON, isJSON), `"id":6`},
 		{"POST /subjects/invoice", "deleted=true", invoiceBody(3), `"version":3`},
@@ -172,6 +172,10 @@ func TestParametersThatChangeNothing(t *testing.T) {
 		{"GET /schemas/ids/2", "fetchMaxId=false&format=&findTags=", ""},
 		{"GET /subjects/invoice/metadata?key=v&value=1", "deleted=false&&format=%20", ""},
 		{"POST /subjects/money", "normalize=False&deleted=False", body(money)},
+
+		// Release 1c0acf7a accepted these.
+		{"GET /schemas", "offset=-1", ""},
+		{"GET /subjects", "limit=9223372036854775807", ""},
 
 		// They concern features that no schema here has.
 		{"GET /schemas", "aliases=true", ""},

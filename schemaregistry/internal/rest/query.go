@@ -40,9 +40,7 @@ func (q *query) check(name, value string) (err error) {
 	}
 	switch name {
 	case "offset":
-		if q.offset, err = parseNumber(name, value); q.offset < 0 {
-			return store.Errorf(http.StatusBadRequest, "The parameter offset is negative")
-		}
+		q.offset, err = parseNumber(name, value)
 	case "limit":
 		q.limit, err = parseNumber(name, value)
 	case "format":
@@ -58,12 +56,13 @@ func (q *query) check(name, value string) (err error) {
 	return err
 }
 
+// parseNumber returns 0 for a negative number, which is the default of both offset and limit.
 func parseNumber(name, value string) (int, error) {
-	n, err := strconv.ParseInt(value, 10, 32)
+	n, err := strconv.Atoi(value)
 	if err != nil {
-		return 0, store.Errorf(http.StatusBadRequest, "The parameter %s is not a 32-bit integer", name)
+		return 0, store.Errorf(http.StatusBadRequest, "The parameter %s is not a number", name)
 	}
-	return int(n), nil
+	return max(n, 0), nil
 }
 
 // flag ignores case, because Python sends True. As on Confluent, every other value is false.
