@@ -206,6 +206,7 @@ func TestTimelineContinuesAfterReset(t *testing.T) {
 	require.Equal(t, "[[2,3],4,false,0]", b.get("timeline?from=2", page))
 	require.Equal(t, "[[2],3,true,1]", b.get("timeline?from=1&limit=1", page), "event 1 was never read")
 	require.Equal(t, "[[2,3],4,false,0]", b.get("timeline", page))
+	require.Equal(t, "[[2,3],4,false,0]", b.get("timeline?from=0", page), "0 is the default")
 	require.Equal(t, "4", b.get("cluster", "event_count"))
 	b.act("reset")
 	skip("5s")

@@ -99,7 +99,7 @@ paths:
       summary: List events in the order they happened
       parameters:
         - {$ref: "#/components/parameters/OnlyGroup"}
-        - {name: from, in: query, description: "The first sequence number. Default: the first since the start or the last reset.", schema: {type: integer, format: int64, minimum: 0}}
+        - {name: from, in: query, description: "The first sequence number. 0 means the first since the start or the last reset.", schema: {type: integer, format: int64, minimum: 0, default: 0}}
         - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 10000, default: 1000}}
       responses:
         "200":

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"math"
 	"net/http"
 	"time"
@@ -38,10 +39,11 @@ func eventOf(sequence int64, e fakekafka.Event) event {
 func (s *server) timeline(r *http.Request) (any, error) {
 	q := parseQuery(r, "from", "limit", "group")
 	earlier := s.history.events // the cluster numbers its own events from 0
-	from, limit, group := q.integer("from", earlier, 0, math.MaxInt64), int(q.integer("limit", 1000, 1, maxEvents)), q.Get("group")
+	from, limit, group := q.integer("from", 0, 0, math.MaxInt64), int(q.integer("limit", 1000, 1, maxEvents)), q.Get("group")
 	if q.err != nil {
 		return nil, q.err
 	}
+	from = cmp.Or(from, earlier) // a test that reads its own timeline from 0 has missed nothing
 	events, dropped, total := []event{}, max(earlier-from, 0), s.k.Events(0, 0).Total
 	next := min(max(from-earlier, 0), total)
 	for next < total && len(events) < limit {
