@@ -12,7 +12,7 @@ const (
 	maxFileBytes = 1 << 20
 	maxServices  = 1000
 	maxDocuments = 1000 // a file counts each time it is read
-	maxValues    = 40_000
+	maxValues    = 50_000
 	maxTextBytes = 16 << 20
 	maxDepth     = 50 // of YAML, ${A:-${B}}, include and extends
 

@@ -30,7 +30,7 @@ func numberedFiles(n int, format string) (files []string) {
 
 func TestLimits(t *testing.T) {
 	const (
-		values   = "more than 40000 values, which is the limit"
+		values   = "more than 50000 values, which is the limit"
 		commands = "the commands of all services take more than 100000 steps or 24 MiB of text to read, which is the limit"
 		bytes    = "more than 16 MiB, which is the limit"
 		deep     = "nested more than 50 deep, which is the limit"
@@ -58,6 +58,7 @@ func TestLimits(t *testing.T) {
 		"long key":                 {"more than 1000 bytes", "x-a:\n  ? " + long + "\n  : [1]\n" + broker, nil},
 		"many resets":              {values, "x-a: [" + strings.Repeat("!reset 1,", 20_000) + "]\n" + broker, nil},
 		"deep YAML":                {deep, "x-a: " + strings.Repeat("{a: ", 60) + strings.Repeat("}", 60) + "\n" + broker, nil},
+		"many deep values":         {values, "x-a: " + strings.Repeat("{a: ", 45) + "[" + strings.Repeat("a,", 20_000) + "]" + strings.Repeat("}", 45) + "\n" + broker, nil},
 		"nested defaults":          {deep, "x-a: " + nested + "\n" + broker, nil},
 		"many defaults in a line":  {bytes, "x-a: " + strings.Repeat("${X:-a}", 5000) + "\n" + broker, nil},
 		"long variable":            {bytes, "x-a: " + strings.Repeat("$V", 1000) + "\n" + broker, []string{".env", "V=" + long}},
@@ -69,8 +70,8 @@ func TestLimits(t *testing.T) {
 		"large env_file":           {"larger than 1 MiB", withEnvFile, []string{"a.env", strings.Repeat(long, 11)}},
 		"repeated env_file":        {bytes, broker + repeat(200, "  s%[1]d: {env_file: a.env}\n"), []string{"a.env", "#" + long}},
 		"port ranges":              {values, broker + "  a: {ports: ['1-${LAST:-65535}']}", nil},
-		"short ports":              {values, broker + "  a: {ports: [" + strings.Repeat("80,", 10_000) + "]}", nil},
-		"short volumes":            {values, broker + "  a: {volumes: [" + strings.Repeat("/a,", 10_000) + "]}", nil},
+		"short ports":              {values, broker + "  a: {ports: [" + strings.Repeat("80,", 15_000) + "]}", nil},
+		"short volumes":            {values, broker + "  a: {volumes: [" + strings.Repeat("/a,", 15_000) + "]}", nil},
 		"many loops":               {commands, running("for a in {1..999}; do for b in {1..999}; do :; done; done"), nil},
 		"many expansions":          {commands, running("a=x; for b in {1..22}; do a=$$a$$a; done"), nil},
 		"loops and no variable":    {commands, "x-a: ${A:?}\n" + running("for a in {1..999}; do :; done"), nil},
@@ -111,6 +112,28 @@ func TestLargeProjectLoads(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, "kafka#1=9092", layout(plan))
 	require.Len(t, plan.Services, 1000)
+}
+
+func TestHundredsOfOrdinaryServicesLoad(t *testing.T) {
+	shared := "x-env: &env {" + repeat(30, "A%[1]d: value, B%[1]d: '${B%[1]d:-value}',") + `}
+x-app: &app
+  restart: unless-stopped
+  logging: {driver: json-file, options: {max-size: 10m, max-file: "3"}}
+  deploy: {resources: {limits: {cpus: "0.5", memory: 512M}}}
+  healthcheck: {test: [CMD, curl, -f, "http://localhost/health"], interval: 10s, retries: 5}
+  depends_on: [kafka, db]
+`
+	const service = `  s%[1]d:
+    <<: *app
+    image: example/s%[1]d:${TAG:-latest}
+    command: [sh, -c, "until nc -z kafka 9092; do sleep 1; done; exec ./server"]
+    environment: {<<: *env, NAME: s%[1]d}
+    ports: ["1%[1]d:8080", "2%[1]d:5005"]
+    volumes: ["./s%[1]d:/app", "./certs:/certs:ro", /app/node_modules]
+`
+	plan, _, err := load(t, Options{}, shared+services("kafka: {image: apache/kafka}", "db: {image: postgres}")+repeat(300, service))
+	require.NoError(t, err)
+	require.Len(t, plan.Services, 302)
 }
 
 func TestPathsOfAnIncludedDirectory(t *testing.T) {

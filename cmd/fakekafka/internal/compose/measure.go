@@ -60,6 +60,10 @@ func tooManyServices(n int) error {
 	return fmt.Errorf("there are %d services; the limit is %d", n, maxServices)
 }
 
+// levelsPerValue is the depth that costs as much as another value. The loader splits the path of
+// each value for each pattern that it knows.
+const levelsPerValue = 10
+
 // value measures a node. path has the keys that lead to it, each after a dot.
 func (m *measurer) value(d *document, n *yaml.Node, path string, depth int) (err error) {
 	line, before := n.Line, m.spent
@@ -69,6 +73,7 @@ func (m *measurer) value(d *document, n *yaml.Node, path string, depth int) (err
 	if n.Tag == "!reset" || n.Tag == "!override" {
 		d.resets++
 	}
+	m.spent.values += depth / levelsPerValue
 	switch {
 	case depth > maxDepth:
 		err = fmt.Errorf("values are nested more than %d deep, which is the limit", maxDepth)
