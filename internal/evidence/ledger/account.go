@@ -138,6 +138,9 @@ func (g *Group) closeAccount(tp TopicPartition) {
 	defer a.p.mu.Unlock()
 	g.skips.add(a.skipFindings()...)
 	g.commits.add(a.commitFindings()...)
+	if len(g.unreported.kept) == 0 {
+		g.unreported.add(a.unreported()...)
+	}
 	a.endPeriod(groups.EventGroupDeleted)
 	for _, client := range a.former {
 		a.forgetFormer(client)

@@ -23,6 +23,8 @@ type Group struct {
 	doubles  findings
 	// skips and commits are the findings of closed accounts.
 	skips, commits findings
+	// unreported has the first such finding of a closed account. It applies until a handler reports.
+	unreported findings
 }
 
 func newGroup(l *Ledger, id string) *Group {

@@ -48,7 +48,7 @@ func (g *Group) NotHandledOnce() []Finding {
 		all, reported = append(all, repeats...), reported || marked
 	}
 	if len(all) == 0 && !reported {
-		return g.collect(&findings{}, (*account).unreported)
+		return g.collect(&g.unreported, (*account).unreported)
 	}
 	sortByTime(all)
 	return all

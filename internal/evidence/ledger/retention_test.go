@@ -123,3 +123,15 @@ func TestReportsOfDeletedTopicsAreLimited(t *testing.T) {
 		require.Contains(t, texts[0], "cannot check")
 	})
 }
+
+func TestADeletionDoesNotHideThatNothingWasReported(t *testing.T) {
+	for _, remove := range []func(*world){(*world).recreateTopic, func(w *world) { w.deleteGroup("g") }} {
+		w := newWorld()
+		g := w.join("g", "m", "c")
+		w.dial("c").fetch(0, 10)
+		remove(w)
+		requireFinding(t, g.NotHandledOnce(), "MarkHandled was never called")
+		w.l.MarkHandled("g", orders0, 0)
+		require.Empty(t, g.NotHandledOnce())
+	}
+}
