@@ -130,7 +130,10 @@ func TestADeletionDoesNotHideThatNothingWasReported(t *testing.T) {
 		g := w.join("g", "m", "c")
 		w.dial("c").fetch(0, 10)
 		remove(w)
-		requireFinding(t, g.NotHandledOnce(), "MarkHandled was never called")
+		all := g.NotHandledOnce()
+		require.Len(t, all, 1)
+		require.True(t, all[0].Uncertain)
+		require.Contains(t, all[0].Text, "MarkHandled was never called")
 		w.l.MarkHandled("g", orders0, 0)
 		require.Empty(t, g.NotHandledOnce())
 	}
