@@ -195,7 +195,9 @@ func (r *Reader) headers(raw []byte) (headers []Header, err error) {
 	if count%2 != 0 {
 		return nil, errHeaders
 	}
-	headers = slices.Grow(headers, count/2)
+	if count > 0 {
+		headers = make([]Header, 0, count/2)
+	}
 	for name, value := range pairs(raw) { // kcat alternates names and values in an array
 		h := Header{Value: content(value)}
 		switch {

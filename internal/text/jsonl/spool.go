@@ -3,7 +3,6 @@ package jsonl
 import (
 	"encoding/binary"
 	"io"
-	"slices"
 	"time"
 )
 
@@ -125,10 +124,11 @@ func (c *Cursor) Next() (r Record, _ error) {
 		r.ValueForm = c.form()
 	}
 	r.Key, r.Value = c.data(), c.data()
-	count := int(c.number())
-	r.Headers = slices.Grow(r.Headers, count)
-	for range count {
-		r.Headers = append(r.Headers, Header{Key: string(c.data()), Value: c.data()})
+	if count := c.number(); count > 0 {
+		r.Headers = make([]Header, count)
+	}
+	for i := range r.Headers {
+		r.Headers[i] = Header{Key: string(c.data()), Value: c.data()}
 	}
 	return r, nil
 }
