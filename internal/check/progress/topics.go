@@ -170,7 +170,7 @@ func (g group) misspelled() (found []string) {
 			text := fmt.Sprintf("%s wants the topic %q, which does not exist, and the group does not read %q: is it misspelled?",
 				display.Name(client), display.Bounded(topic), g.scope+near)
 			if g.ledger.Ownership.ForgotTopics() {
-				text += " (cannot check whether the group read it earlier: too many of its topics were deleted)"
+				text += ownership.ForgotTopicsNote
 			}
 			found = append(found, text)
 		}

@@ -10,6 +10,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/fakekafka/fakekafka/internal/evidence/ownership"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
@@ -234,7 +235,7 @@ func (g *Group) InvalidReports() (texts []string) {
 		case !wasRead:
 			text := fmt.Sprintf("partition %d of topic %.300q, which did not exist", u.tp.Partition, u.tp.Topic)
 			if r.folded.incomplete || g.Ownership.ForgotTopics() {
-				text += " (cannot check whether the group read it earlier: too many of its topics were deleted)"
+				text += ownership.ForgotTopicsNote
 			}
 			texts = append(texts, text)
 		}

@@ -196,6 +196,9 @@ func (t *topic) hasOwner() bool {
 	return false
 }
 
+// ForgotTopicsNote ends a message that may be wrong because the group has forgotten a topic.
+const ForgotTopicsNote = " (cannot check whether the group read it earlier: too many of its topics were deleted)"
+
 // ForgotTopics reports whether [Group.Deletion] and [Group.HasOwned] may be false for a deleted
 // topic that the group has owned. They stay true while a member holds part of it.
 func (g *Group) ForgotTopics() bool { return g.forgot }
