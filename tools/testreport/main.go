@@ -16,8 +16,10 @@ import (
 	"flag"
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -130,7 +132,21 @@ func (r *report) endTest(ev event, key string) {
 	fmt.Fprintf(r.w, "%s %s %s (%.2fs)\n%s", strings.ToUpper(ev.Action), ev.Package, ev.Test, ev.Elapsed, indent(r.output[key]))
 }
 
+// printUnfinished prints the output of the tests that never ended. After a time limit or a crash, it
+// has the goroutines' stacks.
+func (r *report) printUnfinished(pkg string) {
+	for _, key := range slices.Sorted(maps.Keys(r.output)) {
+		test, ok := strings.CutPrefix(key, pkg+" ")
+		if text := indent(r.output[key]); ok && test != "" && text != "" {
+			fmt.Fprintf(r.w, "UNFINISHED %s\n%s", key, text)
+		}
+	}
+}
+
 func (r *report) endPackage(ev event, key string) {
+	if ev.Action == "fail" {
+		r.printUnfinished(ev.Package)
+	}
 	switch {
 	case ev.Action == "skip": // no test files
 		return

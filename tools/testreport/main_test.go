@@ -25,7 +25,9 @@ func TestReport(t *testing.T) {
 {"ImportPath":"b","Action":"build-fail"}
 {"Action":"output","Package":"b","Output":"FAIL b [build failed]\n"}
 {"Action":"fail","Package":"b","Elapsed":0,"FailedBuild":"b"}
-{"Action":"output","Package":"c","Output":"panic: test timed out\n"}
+{"Action":"output","Package":"c","Test":"TestHung","Output":"panic: test timed out\n"}
+{"Action":"output","Package":"c","Test":"TestPaused","Output":"=== PAUSE TestPaused\n"}
+{"Action":"output","Package":"c","Output":"FAIL c 1.0s\n"}
 {"Action":"fail","Package":"c","Elapsed":1}
 {"Action":"skip","Package":"no-tests"}
 go: a line of the go command itself
@@ -40,7 +42,9 @@ SKIP a TestOdd (0.00s)
 fail a 4 tests 0.3s
 b.go:1:1: undefined: x
 FAIL b does not build
+UNFINISHED c TestHung
     panic: test timed out
+    FAIL c 1.0s
 fail c 0 tests 1.0s
 go: a line of the go command itself
 `, out.String())
