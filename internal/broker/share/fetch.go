@@ -1,6 +1,7 @@
 package share
 
 import (
+	"io"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -35,6 +36,11 @@ type fetch struct {
 // shareFetch handles ShareFetch (key 78).
 func (m *Manager) shareFetch(r *transport.Request) (protocol.Response, error) {
 	req := r.Body.(*kmsg.ShareFetchRequest)
+	// A held request can outlast its client's timeout. It must not replace the session that the
+	// client has opened since, because the end of a session can move the group's start offset.
+	if req.ShareSessionEpoch == epochOpen && isGone(r.Peer.(*transport.Conn)) {
+		return nil, io.EOF
+	}
 	s, code := m.fetchSession(r, req)
 	if code == wire.ShareSessionLimitReached { // the delay keeps clients from retrying in a tight loop
 		defer r.Peer.LongPoll()()

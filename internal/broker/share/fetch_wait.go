@@ -117,7 +117,7 @@ func (f *fetch) wait(deadline time.Time) error {
 		case <-f.s.queue.wake:
 		}
 		// Records must not use up a delivery on a connection that has just ended.
-		if conn, ok := peer.(*transport.Conn); ok && f.s.queue.len() > 0 && (!conn.IsOpen() || conn.Abandoned()) {
+		if conn, ok := peer.(*transport.Conn); ok && f.s.queue.len() > 0 && isGone(conn) {
 			return io.EOF
 		}
 		return nil

@@ -46,7 +46,7 @@ func (m *Manager) Delivery(group, topic string, index int32, offset int64) share
 func (m *Manager) Fetching(group, member, topic string, index int32, since ledger.Stamp) (ok bool) {
 	m.inspect(group, topic, index, func(p *partition, _ *partitionlog.Log) {
 		for t := range p.readers {
-			ok = ok || t.s.member == member && t.s.activity.Since(since)
+			ok = ok || t.s.member == member && t.s.activity.Since(since) && !isGone(t.s.conn)
 		}
 	})
 	return ok

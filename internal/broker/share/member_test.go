@@ -2,6 +2,7 @@ package share_test
 
 import (
 	"fmt"
+	"net"
 	"strings"
 	"testing"
 	"time"
@@ -50,6 +51,7 @@ func (fx fixture) produce(partition int32, n int) {
 // member sends requests on one connection.
 type member struct {
 	*rawclient.Client // its ClientID is also the member ID
+	conn              net.Conn
 	topic             [16]byte
 	epoch             int32
 }
@@ -58,7 +60,7 @@ func (fx fixture) member(id string, broker int) *member {
 	conn, err := fx.k.DialContext(fx.t.Context(), "tcp", fx.k.Broker(broker).Addr())
 	require.NoError(fx.t, err)
 	fx.t.Cleanup(func() { conn.Close() })
-	m := &member{Client: rawclient.New(fx.t, conn, id)}
+	m := &member{Client: rawclient.New(fx.t, conn, id), conn: conn}
 	m.Timeout = time.Minute
 	req := &kmsg.MetadataRequest{Version: 12, Topics: []kmsg.MetadataRequestTopic{{Topic: kmsg.StringPtr("in")}}}
 	m.topic = m.Do(req).(*kmsg.MetadataResponse).Topics[0].TopicID

@@ -101,7 +101,7 @@ func (m *Manager) openSession(r *transport.Request, key sessionKey) (*session, w
 	}
 	if old != nil {
 		old.mu.Lock()
-		if !old.conn.IsOpen() || old.conn.Abandoned() { // its goroutine has yet to notice
+		if isGone(old.conn) { // its goroutine has yet to notice
 			old.release(disconnected)
 		}
 		old.detach()
@@ -115,6 +115,9 @@ func (m *Manager) openSession(r *transport.Request, key sessionKey) (*session, w
 	}
 	return s, wire.None
 }
+
+// isGone reports whether either side has closed a connection.
+func isGone(conn *transport.Conn) bool { return !conn.IsOpen() || conn.Abandoned() }
 
 // connSessions are the sessions that one connection has opened.
 type connSessions struct{ list []*session }

@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 )
 
 // partlyAcknowledged leaves offset 0 on its second delivery, offset 1 accepted, and offset 2 on its
@@ -62,6 +63,46 @@ func TestStopRespondsToWaitingFetch(t *testing.T) {
 			require.EqualValues(t, fakekafka.NotLeaderOrFollower, resp.Topics[0].Partitions[0].ErrorCode)
 		})
 	}
+}
+
+// abandonFetch sends a fetch that a rule holds, and closes the connection, as a client does after a
+// timeout.
+func (m *member) abandonFetch(fx fixture) *fakekafka.Hold {
+	held := fx.k.On(fakekafka.ShareFetch).Times(1).Hold()
+	m.Send(&kmsg.ShareFetchRequest{
+		Version: 2, GroupID: kmsg.StringPtr("g"), MemberID: &m.ClientID, ShareSessionEpoch: m.epoch,
+		MaxBytes: 1 << 20, MaxRecords: 500, BatchSize: 500,
+		Topics: []kmsg.ShareFetchRequestTopic{{TopicID: m.topic, Partitions: []kmsg.ShareFetchRequestTopicPartition{{Partition: 0}}}},
+	})
+	held.Await(fx.t)
+	m.conn.Close()
+	return held
+}
+
+func TestAbandonedFetchDoesNotReplaceTheSession(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		fx := start(t, fakekafka.InMemoryNetwork())
+		held := fx.member("a", 1).abandonFetch(fx)
+		a := fx.member("a", 1)
+		require.Equal(t, "0:0-2/1", a.fetch(0))
+		held.Release()
+		synctest.Wait()
+		fx.produce(0, 1)
+		require.Equal(t, "0:3-3/1", a.fetch())
+	})
+}
+
+func TestAbandonedSessionIsNotFetching(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		fx := start(t, fakekafka.InMemoryNetwork())
+		a := fx.member("a", 1)
+		fx.k.FastForward(time.Second) // the first target has no partitions yet
+		require.Zero(t, fx.member("a", 1).heartbeat(0))
+		require.Equal(t, "0:0-2/1", a.fetch(0, 1))
+		fx.g.AwaitFetching(t)
+		defer a.abandonFetch(fx).Release()
+		require.Contains(t, faketb.FatalMessage(t, fx.g.AwaitFetching), "a is not fetching")
+	})
 }
 
 func TestCoordinatorMovesKeepLocks(t *testing.T) {
