@@ -82,6 +82,7 @@ func TestComposeFiles(t *testing.T) {
 				opts = append(opts, kgo.SASL(c.login))
 				require.Error(t, p.client(kgo.RequestRetries(0)).Ping(limited(t)), "a client without a login")
 			}
+			p.requireResolved(composeDir(name), opts...)
 			p.roundTrip(opts...)
 			m := p.metadata(opts...)
 			require.Equal(t, c.ids, m.Brokers.NodeIDs())
@@ -110,6 +111,7 @@ func TestComposeWithMutualTLS(t *testing.T) {
 	for _, name := range []string{"apache-mtls", "redpanda-mtls"} {
 		args := []string{"-compose", composeDir(name), "-http", "off", "-port", "0", "-data-dir", t.TempDir()}
 		p := launch(t, command(t, []string{"STORES=" + dir}, args...))
+		p.requireResolved(composeDir(name), kgo.DialTLSConfig(trustingTestCA(t, "alice")))
 		p.roundTrip(kgo.DialTLSConfig(trustingTestCA(t, "alice")))
 		require.Error(t, p.client(kgo.DialTLSConfig(trustingTestCA(t)), kgo.RequestRetries(0)).Ping(limited(t)), "no certificate")
 		p.await("sent no TLS certificate")
