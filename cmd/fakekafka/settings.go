@@ -46,7 +46,7 @@ func (f *settingFlags) read(freePorts bool, log *slog.Logger) (set settings.Set,
 		if set.ReplacePlaceholders() {
 			log.Warn("HOSTNAME_COMMAND and PORT_COMMAND are not run, so the broker advertises localhost and the port that it listens on; use -advertise to change that")
 		}
-	} else if name := settings.ImageVariable(os.Getenv); name != "" {
+	} else if name := settings.ImageVariable(os.Environ()); name != "" {
 		log.Warn(name + " is set, but KAFKA_* variables are read only with -env")
 	}
 	if err := f.addPairs(set); err != nil {

@@ -1,7 +1,6 @@
 package config
 
 import (
-	"path"
 	"slices"
 	"strings"
 
@@ -10,25 +9,6 @@ import (
 
 // This file finds the configs that are set but do not work as in Kafka, so that the broker can
 // warn about them. effects.go lists the configs that do work.
-
-// tuningPatterns match the configs for Kafka's threads, buffers, disks, metrics and traffic between
-// brokers.
-var tuningPatterns = []string{
-	"*.threads", "*.threads.*", "*.thread.pool.size", "*.purgatory.*", "*.buffer.*", "queued.max.*", "*.append.linger.ms",
-	"controller.*", "process.roles", "broker.*.ms", "initial.broker.*", "*inter.broker.*", "early.start.listeners",
-	"metadata.*", "internal.metadata.*", "*metric*", "socket.*", "request.timeout.ms", "server.max.startup.time.ms",
-	"replica.*", "num.replica.*", "*replication.quota.*",
-	"log.flush.*", "log.cleaner.io.*", "log.dir.*", "log.preallocate", "log.index.size.max.bytes", "log.segment.delete.delay.ms",
-}
-
-// IsTuning reports whether a broker config without effect only tunes Kafka's use of its machines,
-// so that no client can notice that fakekafka ignores it.
-func IsTuning(name string) bool {
-	return !HasEffect(name) && !strings.HasPrefix(name, "sasl.") && slices.ContainsFunc(tuningPatterns, func(pattern string) bool {
-		ok, _ := path.Match(pattern, name) // the patterns are constants
-		return ok
-	})
-}
 
 // Ignored returns the sorted names of the topic's own configs that have no effect. It omits those
 // that have their default value, because admin tools write back every config that they have read.

@@ -1,4 +1,4 @@
-// Package dockerimage interprets the tags and settings of Kafka's and Redpanda's container images.
+// Package dockerimage interprets the tags and variables of Kafka's and Redpanda's container images.
 // Released versions of clients/testcontainers import it, so it must stay compatible.
 package dockerimage
 
@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"regexp"
 	"strconv"
-	"strings"
 
 	"github.com/fakekafka/fakekafka/internal/kafka/config"
 	"github.com/fakekafka/fakekafka/internal/kafka/release"
@@ -46,11 +45,6 @@ func Release(tag string, confluent bool) (name string, ok bool) {
 	return name, true
 }
 
-var separators = strings.NewReplacer("___", "-", "__", "_", "_", ".")
-
-// SettingName converts the name of a variable, without a prefix such as KAFKA_, to that of a setting.
-func SettingName(variable string) string { return separators.Replace(strings.ToLower(variable)) }
-
 // Support says what fakekafka does with a broker setting.
 type Support int
 
@@ -71,7 +65,7 @@ func SupportFor(version, name, value string) Support {
 		return Unknown
 	case !noEffect:
 		return Implemented
-	case config.IsTuning(name):
+	case config.IsHarmless(name):
 		return Tuning
 	}
 	return Missing

@@ -152,14 +152,3 @@ func Index(listeners []Listener, name string) (int, error) {
 	}
 	return 0, fmt.Errorf("there is no listener %q; the listeners are %s", name, strings.Join(names, ", "))
 }
-
-// List splits a comma-separated setting and drops empty entries.
-func List(value string) []string {
-	var entries []string
-	for e := range strings.SplitSeq(value, ",") {
-		if e = strings.TrimSpace(e); e != "" {
-			entries = append(entries, e)
-		}
-	}
-	return entries
-}

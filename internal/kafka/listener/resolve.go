@@ -80,49 +80,8 @@ func (o Options) defaultProtocol() Protocol {
 	return Plaintext
 }
 
-// protocols is the setting listener.security.protocol.map.
-type protocols map[string]Protocol
-
-func protocolMap(value string) (protocols, error) {
-	m := protocols{}
-	for _, entry := range List(value) {
-		name, protocol, ok := strings.Cut(entry, ":")
-		if !ok {
-			return nil, fmt.Errorf("%q is not NAME:PROTOCOL", entry)
-		}
-		p, err := parseProtocol(protocol)
-		if err != nil {
-			return nil, err
-		}
-		m[normalize(name)] = p
-	}
-	return m, nil
-}
-
-// of returns the mapped protocol, the protocol that the listener is named after, or "".
-func (m protocols) of(name string) Protocol {
-	own, _ := parseProtocol(name)
-	return cmp.Or(m[name], own)
-}
-
-// entries parses a list of NAME://HOST:PORT and leaves out the controller listeners.
-func (o Options) entries(setting string) ([]Spec, error) {
-	var specs []Spec
-	controllers := List(normalize(cmp.Or(o.Config["controller.listener.names"], "CONTROLLER")))
-	for _, entry := range List(o.Config[setting]) {
-		name, addr, ok := strings.Cut(entry, "://")
-		if !ok || addr == "" {
-			return nil, fmt.Errorf("%q is not NAME://HOST:PORT, such as PLAINTEXT://localhost:9092", entry)
-		}
-		if name = normalize(name); !slices.Contains(controllers, name) {
-			specs = append(specs, Spec{Name: name, Listen: addr})
-		}
-	}
-	return specs, nil
-}
-
 func (o Options) configured(m protocols) ([]Spec, error) {
-	specs, err := o.entries("listeners")
+	specs, err := clientEntries(o.Config, "listeners")
 	if err != nil {
 		return nil, err
 	}
@@ -158,7 +117,7 @@ func (o Options) build(s Spec, m protocols) (l Listener, err error) {
 
 // advertise applies advertised.listeners to the listeners that have no advertised address yet.
 func (o Options) advertise(listeners []Listener) error {
-	specs, err := o.entries("advertised.listeners")
+	specs, err := clientEntries(o.Config, "advertised.listeners")
 	if err != nil {
 		return err
 	}

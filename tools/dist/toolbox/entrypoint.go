@@ -9,6 +9,8 @@ import (
 	"os/exec"
 	"slices"
 	"strings"
+
+	"github.com/fakekafka/fakekafka/internal/kafka/dockerimage"
 )
 
 const brokerPath = "/usr/bin/fakekafka"
@@ -40,13 +42,13 @@ func runBroker(flags, environ []string) (int, error) {
 		return 0, err
 	}
 	command, env := brokerCommand(append(formatted, flags...), environ)
-	return runFiltered(command, env, func(output io.Reader) { relayOutput(os.Stdout, output, readVariables(env)) })
+	return runFiltered(command, env, func(output io.Reader) { relayOutput(os.Stdout, output, dockerimage.ReadVariables(env)) })
 }
 
 // brokerCommand adds the defaults of Kafka's images to the user's flags. It returns the command
 // and its environment.
 func brokerCommand(flags, environ []string) (command, env []string) {
-	vars := readVariables(environ)
+	vars := dockerimage.ReadVariables(environ)
 	given := func(names ...string) bool {
 		return slices.ContainsFunc(flags, func(arg string) bool {
 			name, _, _ := strings.Cut(strings.TrimLeft(arg, "-"), "=")
@@ -56,17 +58,16 @@ func brokerCommand(flags, environ []string) (command, env []string) {
 	command, env = []string{brokerPath, "-env"}, environ
 
 	if !given("data-dir") {
-		command = append(command, "-data-dir", vars.dataDir())
+		command = append(command, "-data-dir", dataDirOf(vars))
 		// The broker would warn that it ignores these variables.
 		env = slices.DeleteFunc(slices.Clone(environ), func(pair string) bool {
-			name, _, _ := strings.Cut(pair, "=")
-			name, isSetting := strings.CutPrefix(name, "KAFKA_")
-			return isSetting && slices.Contains(logDirSettings, strings.TrimPrefix(name, "CFG_"))
+			return dockerimage.ReadVariables([]string{pair}).Setting(logDirSettings...) != ""
 		})
 	}
 
-	namesListeners := vars.setting("LISTENERS", "ADVERTISED_LISTENERS", "ADVERTISED_HOST_NAME", "ADVERTISED_PORT", "HOST_NAME") != "" ||
-		strings.Trim(vars.setting("PORT"), "0123456789") == "" && vars.setting("PORT") != "" || // Kubernetes sets it to a URL
+	port := vars.Setting("port")
+	namesListeners := vars.Setting("listeners", "advertised.listeners", "advertised.host.name", "advertised.port", "host.name") != "" ||
+		port != "" && strings.Trim(port, "0123456789") == "" || // Kubernetes sets it to a URL
 		given("listen", "listener", "config-file") ||
 		slices.ContainsFunc(flags, func(arg string) bool { return strings.Contains(arg, "listeners=") })
 	if !namesListeners {
@@ -76,7 +77,7 @@ func brokerCommand(flags, environ []string) (command, env []string) {
 			command = append(command, "-listen", ":9092")
 		}
 		// The Apache image then serves the host, and the Bitnami image serves other containers.
-		if !vars.isBitnami() && !given("advertise") {
+		if !vars.StartBitnami() && !given("advertise") {
 			command = append(command, "-advertise", "localhost")
 		}
 	}

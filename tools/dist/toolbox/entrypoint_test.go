@@ -1,9 +1,13 @@
 package main
 
 import (
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/fakekafka/fakekafka/internal/kafka/dockerimage"
 )
 
 func TestBrokerCommand(t *testing.T) {
@@ -29,5 +33,20 @@ func TestBrokerCommand(t *testing.T) {
 		if slices.Contains(env, "KAFKA_LOG_DIRS=/a,/b") {
 			t.Error("the broker still gets KAFKA_LOG_DIRS")
 		}
+	}
+}
+
+// In Bitnami's libkafka.sh, KAFKA_LOG_DIRS is an alias that replaces KAFKA_CFG_LOG_DIRS.
+func TestTwoVariablesForTheDataDirectory(t *testing.T) {
+	volume := t.TempDir()
+	vars := dockerimage.Variables{"KAFKA_LOG_DIRS": "/alias", "KAFKA_CFG_LOG_DIRS": volume + ",/other"}
+	if got := dataDirOf(vars); got != "/alias" {
+		t.Errorf("got %s, want /alias", got)
+	}
+	if err := os.WriteFile(filepath.Join(volume, "format"), nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if got := dataDirOf(vars); got != volume {
+		t.Errorf("got %s, want the volume that has data, %s", got, volume)
 	}
 }

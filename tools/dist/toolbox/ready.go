@@ -7,6 +7,8 @@ import (
 	"io"
 	"strconv"
 	"strings"
+
+	"github.com/fakekafka/fakekafka/internal/kafka/dockerimage"
 )
 
 // kafkaStartLines has the messages of a starting Kafka that Testcontainers waits for. Each appears
@@ -21,8 +23,8 @@ const kafkaStartLines = `For tools that wait for Kafka's log:
 // relayOutput copies the broker's standard output and adds kafkaStartLines. The broker prints its
 // ready line when clients can connect, and scripts read its addresses up to the next blank line, so
 // the lines follow that one. Write errors are ignored: a closed log must not block the broker.
-func relayOutput(to io.Writer, from io.Reader, env variables) {
-	id, err := strconv.ParseUint(cmp.Or(env.setting("NODE_ID", "BROKER_ID"), "1"), 10, 31)
+func relayOutput(to io.Writer, from io.Reader, env dockerimage.Variables) {
+	id, err := strconv.ParseUint(cmp.Or(env.Setting("node.id", "broker.id"), "1"), 10, 31)
 	if err != nil { // -1 asks Kafka to generate the ID
 		id = 1
 	}

@@ -9,10 +9,11 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/fakekafka/fakekafka/internal/kafka/dockerimage"
+	"github.com/fakekafka/fakekafka/internal/security/authn"
 )
 
 // formatFile passes the result of "kafka-storage format" to the entry point, as a JSON array of the
@@ -34,7 +35,7 @@ func storageTool(args []string, stdout, _ io.Writer) error {
 		fmt.Fprintln(stdout, randomUUID())
 		return nil
 	case slices.Equal(rest, []string{"format"}):
-		return format(o, readVariables(os.Environ()).dataDir(), formatFile, stdout)
+		return format(o, dataDirOf(dockerimage.ReadVariables(os.Environ())), formatFile, stdout)
 	}
 	return errors.New("fakekafka's version of this tool has only the commands random-uuid and format")
 }
@@ -59,13 +60,13 @@ func format(o options, dataDir, path string, stdout io.Writer) error {
 	}
 	flags := []string{"-cluster-id", id}
 	for _, credential := range slices.Concat(o["add-scram"], o["S"]) {
-		user, err := scramUser(credential)
-		if err != nil {
-			return err
+		accounts := authn.ParseCredentials(credential, "")
+		if len(accounts) != 1 || authn.CheckUser(accounts[0].User, accounts[0].Password) != nil || strings.Contains(accounts[0].User, ":") {
+			return errors.New("--add-scram: give SCRAM-SHA-256=[name=NAME,password=PASSWORD], or the same for SCRAM-SHA-512, with no colon in the name")
 		}
-		flags = append(flags, "-user", user)
+		flags = append(flags, "-user", accounts[0].Mechanism+"="+accounts[0].User+":"+accounts[0].Password)
 	}
-	if exists(path) || exists(filepath.Join(dataDir, "format")) {
+	if exists(path) || hasCluster(dataDir) {
 		if !o.has("ignore-formatted") && !o.has("g") {
 			return fmt.Errorf("%s is already formatted; use --ignore-formatted to skip it", dataDir)
 		}
@@ -78,28 +79,6 @@ func format(o options, dataDir, path string, stdout io.Writer) error {
 	}
 	fmt.Fprintf(stdout, "Formatting %s\n", dataDir)
 	return os.WriteFile(path, data, 0o644)
-}
-
-var scramCredential = regexp.MustCompile(`^(SCRAM-SHA-(?:256|512))=\[(.*)\]$`)
-
-// scramUser converts the value of --add-scram to that of -user. Its error does not show the value.
-func scramUser(credential string) (string, error) {
-	values := map[string]string{}
-	m := scramCredential.FindStringSubmatch(credential)
-	if m != nil {
-		for pair := range strings.SplitSeq(m[2], ",") {
-			name, value, _ := strings.Cut(pair, "=")
-			if len(value) > 1 && value[0] == '"' && value[len(value)-1] == '"' {
-				value = value[1 : len(value)-1]
-			}
-			values[name] = value
-		}
-	}
-	name, password := values["name"], values["password"]
-	if len(values) != 2 || name == "" || password == "" || strings.Contains(name, ":") {
-		return "", errors.New("--add-scram: give SCRAM-SHA-256=[name=NAME,password=PASSWORD], or the same for SCRAM-SHA-512, with no colon in the name")
-	}
-	return m[1] + "=" + name + ":" + password, nil
 }
 
 // formatFlags returns the flags that format has written to path, if any.

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/script"
-	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/settings"
+	"github.com/fakekafka/fakekafka/internal/kafka/dockerimage"
 )
 
 // launch is the command that starts a broker.
@@ -32,7 +32,7 @@ func (p *project) classify() error {
 	slices.SortStableFunc(guessed, func(a, b *service) int { return cmp.Compare(a.doubt(), b.doubt()) })
 	for _, s := range guessed {
 		if !slices.ContainsFunc(p.services, func(b *service) bool {
-			return b.node != nil && (b.identity() == s.identity() || s.doubt() == mostDoubt && b.doubt() < mostDoubt && s.setting("PROCESS_ROLES") == "")
+			return b.node != nil && (b.identity() == s.identity() || s.doubt() == mostDoubt && b.doubt() < mostDoubt && s.env.Setting("process.roles") == "")
 		}) {
 			s.image.role = brokerRole
 		}
@@ -63,22 +63,20 @@ func (s *service) isNamedLikeBroker() bool {
 	return strings.Contains(name, "kafka") || strings.Contains(name, "broker")
 }
 
-// setting returns a broker setting that a variable has under the prefix of any image.
-func (s *service) setting(name string) string { return s.variable("KAFKA_CFG_"+name, "KAFKA_"+name) }
-
 func (s *service) hasBrokerVariables() bool {
-	return strings.Contains(s.setting("LISTENERS")+s.setting("ADVERTISED_LISTENERS"), "://") ||
-		s.setting("PROCESS_ROLES")+s.setting("ADVERTISED_HOST_NAME") != ""
+	v := s.env
+	return strings.Contains(v.Setting("listeners")+v.Setting("advertised.listeners"), "://") || v.Setting("process.roles", "advertised.host.name") != ""
 }
 
 func (s *service) identity() [5]string {
-	return [5]string{s.setting("PROCESS_ROLES"), s.setting("NODE_ID"), s.setting("BROKER_ID"), s.setting("LISTENERS"), s.setting("ADVERTISED_LISTENERS")}
+	v := s.env
+	return [5]string{v.Setting("process.roles"), v.Setting("node.id"), v.Setting("broker.id"), v.Setting("listeners"), v.Setting("advertised.listeners")}
 }
 
 // classify reads the service's commands. An image with a broker also serves to run Kafka's tools.
 func (s *service) classify() {
 	s.role = s.image.role
-	if s.role == other && s.variable("SCHEMA_REGISTRY_KAFKASTORE_BOOTSTRAP_SERVERS", "SCHEMA_REGISTRY_KAFKASTORE_CONNECTION_URL") != "" &&
+	if s.role == other && s.env.Get("SCHEMA_REGISTRY_KAFKASTORE_BOOTSTRAP_SERVERS", "SCHEMA_REGISTRY_KAFKASTORE_CONNECTION_URL") != "" &&
 		strings.Contains(s.Name+s.Image, "registry") {
 		s.role = registryRole
 	}
@@ -142,7 +140,7 @@ func (s *service) readCommands() (started *launch) {
 	for _, hook := range s.PostStart {
 		read(hook.Command)
 	}
-	if s.image.vendor == settings.Bitnami {
+	if s.image.vendor == dockerimage.Bitnami {
 		for _, file := range s.listFiles("/docker-entrypoint-initdb.d") {
 			if path.Ext(file) == ".sh" {
 				read([]string{file})
@@ -212,7 +210,7 @@ func (s *service) commandLine() []string {
 	case len(entrypoint) > 0 || len(s.Command) == 0:
 	case s.image.isDebezium() && slices.Contains(debeziumCommands, s.Command[0]):
 		entrypoint = []string{debeziumEntrypoint}
-	case s.image.vendor == settings.Ubuntu && path.Ext(s.Command[0]) == ".properties":
+	case s.image.vendor == dockerimage.Ubuntu && path.Ext(s.Command[0]) == ".properties":
 		entrypoint = []string{"kafka-server-start.sh"}
 	}
 	return slices.Concat(entrypoint, s.Command)

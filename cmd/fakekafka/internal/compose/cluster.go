@@ -103,7 +103,7 @@ func (g *group) compareSettings(c *Cluster, overridden settings.Set) {
 	for _, s := range g.brokers {
 		var different []string
 		for _, name := range slices.Sorted(maps.Keys(c.Settings)) {
-			if _, ok := overridden[name]; !ok && c.Settings.Get(name) != s.node.settings.Get(name) && !settings.IsHarmless(name) {
+			if _, ok := overridden[name]; !ok && c.Settings.Get(name) != s.node.settings.Get(name) && !config.IsHarmless(name) {
 				different = append(different, name)
 			}
 		}

@@ -35,7 +35,7 @@ func kafkaOfDebezium(tag string) string {
 
 // debeziumEnviron converts the variables of Debezium's image to KAFKA_ variables, as its entrypoint does.
 func (s *service) debeziumEnviron(environ []string) []string {
-	vars := variablesOf(environ)
+	vars := dockerimage.ReadVariables(environ)
 	take := func(names ...string) (value string) {
 		for _, name := range names {
 			value = cmp.Or(value, vars[name])
@@ -73,7 +73,7 @@ func (s *service) readDebeziumCommand(c script.Call) {
 	case c.Args[0] == "watch-topic":
 		s.setup.keepsRunning = c.Args[0]
 	case c.Args[0] == "create-topic":
-		s.addTopic(action{server: variablesOf(c.Environ())["KAFKA_BROKER"]}, c.Args[0], append(flags.operands, "")[0],
+		s.addTopic(action{server: dockerimage.ReadVariables(c.Environ())["KAFKA_BROKER"]}, c.Args[0], append(flags.operands, "")[0],
 			cmp.Or(flags.value("p"), "1"), cmp.Or(flags.value("r"), "1"), []string{"cleanup.policy=" + cmp.Or(flags.value("c"), "delete")})
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/compose-spec/compose-go/v2/template"
 	"github.com/compose-spec/compose-go/v2/types"
 
+	"github.com/fakekafka/fakekafka/internal/kafka/dockerimage"
 	"github.com/fakekafka/fakekafka/internal/text/textfile"
 )
 
@@ -25,7 +26,7 @@ type environment struct {
 // readEnvironment sets the variables from environment and env_file.
 func (s *service) readEnvironment() {
 	e := s.project.environments[s.Name]
-	s.env, s.envErr = e.values, e.err
+	s.env, s.envErr = dockerimage.Variables(e.values), e.err
 }
 
 // environmentOf combines a service's environment and env_file.

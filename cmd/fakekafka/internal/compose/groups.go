@@ -128,7 +128,7 @@ func (s *service) key(at address) string {
 func (p *project) group() (groups []*group) {
 	ensembles, clusters := disjointSets{}, disjointSets{}
 	for _, s := range p.filter(func(s *service) bool { return s.active && s.role == zooKeeperRole }) {
-		for _, word := range strings.FieldsFunc(s.variable("ZOOKEEPER_SERVERS", "ZOO_SERVERS"), func(r rune) bool { return strings.ContainsRune(" \n,;:=", r) }) {
+		for _, word := range strings.FieldsFunc(s.env.Get("ZOOKEEPER_SERVERS", "ZOO_SERVERS"), func(r rune) bool { return strings.ContainsRune(" \n,;:=", r) }) {
 			if peer := s.find(word); peer != nil {
 				ensembles.join(s.Name, peer.Name)
 			}

@@ -2,17 +2,16 @@ package compose
 
 import (
 	"path"
-	"slices"
 	"strings"
 
-	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/settings"
+	"github.com/fakekafka/fakekafka/internal/kafka/config"
 	"github.com/fakekafka/fakekafka/internal/kafka/dockerimage"
 )
 
 // image is what an image's name tells.
 type image struct {
 	role     role
-	vendor   settings.Vendor
+	vendor   dockerimage.Vendor
 	redpanda bool
 	local    bool // confluent-local, which has defaults for its variables
 	tag      string
@@ -23,13 +22,13 @@ var images = []struct {
 	patterns []string
 	image
 }{
-	{[]string{"apache/kafka", "apache/kafka-native"}, image{role: brokerRole, vendor: settings.Apache}},
-	{[]string{"*/cp-kafka", "*/cp-server", "*/cp-enterprise-kafka"}, image{role: brokerRole, vendor: settings.Confluent}},
-	{[]string{"*/confluent-local"}, image{role: brokerRole, vendor: settings.Confluent, local: true}},
-	{[]string{"bitnami*/kafka", "*/bitnami-kafka"}, image{role: brokerRole, vendor: settings.Bitnami}},
-	{[]string{"wurstmeister/kafka"}, image{role: brokerRole, vendor: settings.Wurstmeister}},
-	{[]string{"debezium/kafka"}, image{role: brokerRole, vendor: settings.Debezium}},
-	{[]string{"ubuntu/kafka"}, image{role: brokerRole, vendor: settings.Ubuntu}},
+	{[]string{"apache/kafka", "apache/kafka-native"}, image{role: brokerRole, vendor: dockerimage.Apache}},
+	{[]string{"*/cp-kafka", "*/cp-server", "*/cp-enterprise-kafka"}, image{role: brokerRole, vendor: dockerimage.Confluent}},
+	{[]string{"*/confluent-local"}, image{role: brokerRole, vendor: dockerimage.Confluent, local: true}},
+	{[]string{"bitnami*/kafka", "*/bitnami-kafka"}, image{role: brokerRole, vendor: dockerimage.Bitnami}},
+	{[]string{"wurstmeister/kafka"}, image{role: brokerRole, vendor: dockerimage.Wurstmeister}},
+	{[]string{"debezium/kafka"}, image{role: brokerRole, vendor: dockerimage.Debezium}},
+	{[]string{"ubuntu/kafka"}, image{role: brokerRole, vendor: dockerimage.Ubuntu}},
 	{[]string{"*/redpanda", "*/redpanda-nightly", "*/redpanda-unstable"}, image{role: brokerRole, redpanda: true}},
 	{[]string{"*/zookeeper", "*/cp-zookeeper"}, image{role: zooKeeperRole}},
 	{[]string{"*/cp-schema-registry", "*/schema-registry", "*/karapace"}, image{role: registryRole}},
@@ -45,10 +44,7 @@ func parseImage(reference string) image {
 	base, tag, _ := strings.Cut(base, ":")
 	name = path.Base(dir) + "/" + base
 	for _, known := range images {
-		if slices.ContainsFunc(known.patterns, func(pattern string) bool {
-			ok, _ := path.Match(pattern, name) // the patterns are constants
-			return ok
-		}) {
+		if config.Matches(name, known.patterns...) {
 			known.tag = tag
 			return known.image
 		}
@@ -59,11 +55,11 @@ func parseImage(reference string) image {
 	return image{}
 }
 
-func (i image) isDebezium() bool { return i.vendor == settings.Debezium }
+func (i image) isDebezium() bool { return i.vendor == dockerimage.Debezium }
 
 // hasDefaults reports whether the image starts a broker without any variable.
 func (i image) hasDefaults() bool {
-	return i.vendor == settings.Apache || i.vendor == settings.Ubuntu || i.isDebezium() || i.local || i.redpanda
+	return i.vendor == dockerimage.Apache || i.vendor == dockerimage.Ubuntu || i.isDebezium() || i.local || i.redpanda
 }
 
 // release returns the closest release of Apache Kafka that fakekafka has, or "" for the newest.
@@ -72,11 +68,11 @@ func (i image) release(usesZooKeeper bool) string {
 	if i.isDebezium() {
 		tag = kafkaOfDebezium(tag)
 	}
-	name, ok := dockerimage.Release(tag, i.vendor == settings.Confluent)
+	name, ok := dockerimage.Release(tag, i.vendor == dockerimage.Confluent)
 	switch {
-	case i.vendor == settings.Ubuntu && !ok:
+	case i.vendor == dockerimage.Ubuntu && !ok:
 		return ubuntuLatest
-	case i.vendor == settings.Wurstmeister: // its last image has 2.8.1
+	case i.vendor == dockerimage.Wurstmeister: // its last image has 2.8.1
 		return dockerimage.OldestRelease
 	case i.redpanda:
 		return dockerimage.RedpandaRelease

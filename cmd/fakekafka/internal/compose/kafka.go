@@ -12,6 +12,8 @@ import (
 
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/script"
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/settings"
+	"github.com/fakekafka/fakekafka/internal/kafka/config"
+	"github.com/fakekafka/fakekafka/internal/kafka/dockerimage"
 	"github.com/fakekafka/fakekafka/internal/kafka/listener"
 )
 
@@ -98,17 +100,17 @@ func (s *service) readKafka(l launch) *node {
 	}
 	id, idErr := parseID(cmp.Or(take("node.id"), take("broker.id")))
 	advertised := take("advertised.listeners")
-	if n.settings.Get("listeners") == "" && s.image.vendor == settings.Apache { // as in the image's own file
+	if n.settings.Get("listeners") == "" && s.image.vendor == dockerimage.Apache { // as in the image's own file
 		advertised = cmp.Or(advertised, "PLAINTEXT://localhost:9092")
 	}
-	controllers := cmp.Or(take("controller.listener.names"), "CONTROLLER")
-	endpoints, listenersErr := parseEndpoints(take("listeners"), advertised, take("listener.security.protocol.map"), controllers)
+	endpoints, listenersErr := parseEndpoints(map[string]string{
+		"listeners": cmp.Or(take("listeners"), "PLAINTEXT://:9092"), "advertised.listeners": advertised,
+		"listener.security.protocol.map": take("listener.security.protocol.map"), "controller.listener.names": take("controller.listener.names"),
+	})
 	take("inter.broker.listener.name")
 	n.id, n.endpoints, n.err = id, endpoints, cmp.Or(n.err, idErr, listenersErr)
 	for _, name := range slices.Sorted(maps.Keys(n.settings)) {
-		if strings.Contains(name, "jmx") || strings.Contains(name, "log4j") || name == "heap.opts" { // not worth a warning
-			delete(n.settings, name)
-		} else if strings.Contains(n.settings.Get(name), script.Unknown) {
+		if strings.Contains(n.settings.Get(name), script.Unknown) {
 			s.log(levelOf(name), "%s is not set, because its value is only known when the command runs", name)
 			delete(n.settings, name)
 		}
@@ -120,12 +122,12 @@ func (s *service) readKafka(l launch) *node {
 		n.image.Topics = ""
 	}
 	for _, name := range []string{"HOSTNAME_COMMAND", "PORT_COMMAND"} { // the address is localhost in any case
-		if s.variable(name) != "" {
+		if s.env.Get(name) != "" {
 			s.note("%s is not run", name)
 		}
 	}
 	for _, name := range []string{"BROKER_ID_COMMAND", "RACK_COMMAND"} {
-		if s.variable(name) != "" {
+		if s.env.Get(name) != "" {
 			s.warn("%s is not run", name)
 		}
 	}
@@ -134,7 +136,7 @@ func (s *service) readKafka(l launch) *node {
 
 // levelOf returns the level of a message that says that a setting is lost.
 func levelOf(setting string) slog.Level {
-	if settings.IsHarmless(setting) {
+	if config.IsHarmless(setting) {
 		return slog.LevelInfo
 	}
 	return slog.LevelWarn
@@ -144,15 +146,15 @@ func levelOf(setting string) slog.Level {
 func (s *service) readSettings(n *node, l launch) (err error) {
 	c := settings.Container{Vendor: s.image.vendor, HostPath: s.hostPath}
 	for name, value := range localDefaults {
-		if s.image.local && s.variable(name) == "" {
+		if s.image.local && s.env.Get(name) == "" {
 			c.Environ = append(c.Environ, name+"="+value)
 		}
 	}
 	files := propertiesFiles
 	switch s.image.vendor {
-	case settings.Debezium:
+	case dockerimage.Debezium:
 		c.Environ, files = s.debeziumEnviron(l.environ), []string{"/kafka/config/server.properties"}
-	case settings.Ubuntu:
+	case dockerimage.Ubuntu:
 		c.Environ, files = s.ubuntuEnviron(l.environ), []string{ubuntuProperties}
 	default:
 		c.Environ = append(c.Environ, l.environ...)
@@ -188,17 +190,6 @@ func (s *service) readSettings(n *node, l launch) (err error) {
 	return nil
 }
 
-// variablesOf returns the variables that are not empty.
-func variablesOf(environ []string) map[string]string {
-	vars := map[string]string{}
-	for _, pair := range environ {
-		if name, value, _ := strings.Cut(pair, "="); strings.TrimSpace(value) != "" {
-			vars[name] = strings.TrimSpace(value)
-		}
-	}
-	return vars
-}
-
 func withoutPrefix(args []string, prefix string) []string {
 	if len(args) > 0 && args[0] == prefix {
 		return args[1:]
@@ -217,33 +208,18 @@ func parseID(text string) (int32, error) {
 	return int32(id), nil
 }
 
-var protocols = []string{"PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"}
-
 // parseEndpoints returns the listeners for clients.
-func parseEndpoints(listeners, advertised, protocolMap, controllers string) (all []endpoint, _ error) {
-	protocolOf := map[string]string{}
-	for _, entry := range listener.List(strings.ToUpper(protocolMap)) {
-		name, protocol, _ := strings.Cut(entry, ":")
-		protocolOf[strings.TrimSpace(name)] = strings.TrimSpace(protocol)
+func parseEndpoints(settings map[string]string) (all []endpoint, _ error) {
+	declared, err := listener.Declared(settings)
+	if err != nil {
+		return nil, fmt.Errorf("the listener %w", err)
 	}
-	for _, entry := range listener.List(cmp.Or(listeners, "PLAINTEXT://:9092")) {
-		name, _, ok := strings.Cut(strings.ToUpper(entry), "://")
-		at := parseAddress(entry)
-		e := endpoint{name: name, protocol: cmp.Or(protocolOf[name], name), port: at.port, advertised: at}
-		switch {
-		case !ok:
-			return nil, fmt.Errorf("the listener %q is not NAME://HOST:PORT", entry)
-		case slices.Contains(listener.List(strings.ToUpper(controllers)), name):
-			continue
-		case slices.ContainsFunc(all, func(other endpoint) bool { return other.name == name }):
-			return nil, fmt.Errorf("the listener %s is given twice", name)
-		case !slices.Contains(protocols, e.protocol):
-			e.err = fmt.Errorf("the listener %s has no security protocol; add %[1]s:PLAINTEXT to listener.security.protocol.map", name)
-		}
-		for _, entry := range listener.List(advertised) {
-			if strings.HasPrefix(strings.ToUpper(entry), name+"://") {
-				e.advertised = parseAddress(entry)
-			}
+	for _, l := range declared {
+		e := endpoint{name: l.Name, protocol: l.Protocol, port: parseAddress(l.Listen).port, advertised: parseAddress(cmp.Or(l.Advertise, l.Listen))}
+		if slices.ContainsFunc(all, func(other endpoint) bool { return other.name == l.Name }) {
+			return nil, fmt.Errorf("the listener %s is given twice", l.Name)
+		} else if l.Protocol == "" {
+			e.err = fmt.Errorf("the listener %s has no security protocol; add %[1]s:PLAINTEXT to listener.security.protocol.map", l.Name)
 		}
 		all = append(all, e)
 	}

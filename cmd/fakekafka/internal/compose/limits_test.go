@@ -9,6 +9,8 @@ import (
 	"unicode/utf16"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/fakekafka/fakekafka/internal/kafka/dockerimage"
 )
 
 // repeat joins n texts. In the format, %[1]d is the index and %[2]d the next one.
@@ -183,5 +185,5 @@ func TestPrecedenceOfEnvFiles(t *testing.T) {
 		services(`k: {image: apache/kafka, environment: [A=own, SHELL_ONLY], env_file: [a.env, {path: gone.env, required: false}, b.env]}`),
 		".env", "BOTH=dotenv", "a.env", "A=a\nB=a\nC=a\nBOTH\n", "b.env", "B=b\nD=$A $C $BOTH\n")
 	require.NoError(t, err)
-	require.Equal(t, map[string]string{"A": "own", "B": "b", "C": "a", "D": "own a shell", "BOTH": "shell", "SHELL_ONLY": "shell"}, plan.project.byName["k"].env)
+	require.Equal(t, dockerimage.Variables{"A": "own", "B": "b", "C": "a", "D": "own a shell", "BOTH": "shell", "SHELL_ONLY": "shell"}, plan.project.byName["k"].env)
 }

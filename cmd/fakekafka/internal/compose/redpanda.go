@@ -43,7 +43,7 @@ func (s *service) readRedpanda(l launch) *node {
 	n := &node{settings: settings.Set{}, id: noID, redpanda: &redpanda{properties: map[string]any{}, logins: map[string]string{}}}
 	flags := parseArguments(l.args, "kafka-addr", "advertise-kafka-addr", "schema-registry-addr", "seeds", "s", "node-id", "set", "config")
 	n.err = cmp.Or(s.envErr, s.readRedpandaProperties(n.redpanda, flags), s.readRedpandaNode(n, flags))
-	if name, rest, ok := strings.Cut(s.variable("RP_BOOTSTRAP_USER"), ":"); ok {
+	if name, rest, ok := strings.Cut(s.env.Get("RP_BOOTSTRAP_USER"), ":"); ok {
 		password, mechanism := rest, ""
 		if i := strings.LastIndex(rest, ":SCRAM-SHA-"); i >= 0 {
 			password, mechanism = rest[:i], rest[i+1:]
@@ -120,7 +120,7 @@ func (s *service) readRedpandaNode(n *node, flags arguments) (err error) {
 	var errs []error
 	// A flag overrides a variable, which overrides the file.
 	listeners := func(flag, variable, property string, port int32) (all []redpandaListener) {
-		for _, entry := range listener.List(cmp.Or(strings.Join(flags.values(flag), ","), s.variable(variable))) {
+		for _, entry := range listener.List(cmp.Or(strings.Join(flags.values(flag), ","), s.env.Get(variable))) {
 			entry, login, _ := strings.Cut(entry, "|")
 			name, _, named := strings.Cut(entry, "://")
 			if !named {
@@ -154,7 +154,7 @@ func (s *service) readRedpandaNode(n *node, flags arguments) (err error) {
 			r.registryPorts = append(r.registryPorts, api.Port)
 		}
 	}
-	n.peers = parseAddresses(cmp.Or(strings.Join(flags.values("seeds", "s"), ","), s.variable("REDPANDA_SEEDS")))
+	n.peers = parseAddresses(cmp.Or(strings.Join(flags.values("seeds", "s"), ","), s.env.Get("REDPANDA_SEEDS")))
 	seeds, seedsErr := decode[struct{ Host redpandaListener }](r, "seed_servers")
 	for _, seed := range seeds {
 		n.peers = append(n.peers, address{host: seed.Host.Address})

@@ -11,14 +11,14 @@ import (
 const defaultRegistryPort = 8081
 
 func (s *service) attachRegistry(groups []*group) {
-	if strings.EqualFold(s.variable("KARAPACE_KARAPACE_REST"), "true") || strings.Contains(strings.Join(s.commandLine(), " "), "rest") {
+	if strings.EqualFold(s.env.Get("KARAPACE_KARAPACE_REST"), "true") || strings.Contains(strings.Join(s.commandLine(), " "), "rest") {
 		s.role = other // Karapace's image is also a REST proxy
 		return
 	}
-	servers := s.variable("SCHEMA_REGISTRY_KAFKASTORE_BOOTSTRAP_SERVERS", "SCHEMA_REGISTRY_KAFKA_BROKERS", "KARAPACE_BOOTSTRAP_URI")
+	servers := s.env.Get("SCHEMA_REGISTRY_KAFKASTORE_BOOTSTRAP_SERVERS", "SCHEMA_REGISTRY_KAFKA_BROKERS", "KARAPACE_BOOTSTRAP_URI")
 	zooKeeper := ""
 	if servers == "" {
-		zooKeeper = s.variable("SCHEMA_REGISTRY_KAFKASTORE_CONNECTION_URL")
+		zooKeeper = s.env.Get("SCHEMA_REGISTRY_KAFKASTORE_CONNECTION_URL")
 	}
 	switch g := s.clusterAt(groups, servers, zooKeeper); {
 	case s.envErr != nil:
@@ -38,7 +38,7 @@ func (g *group) buildRegistry(ports *hostPorts) *Registry {
 	if s := g.registry; s != nil {
 		r := &Registry{
 			Service: s.Name,
-			Compatibility: s.variable("SCHEMA_REGISTRY_SCHEMA_COMPATIBILITY_LEVEL", "SCHEMA_REGISTRY_AVRO_COMPATIBILITY_LEVEL",
+			Compatibility: s.env.Get("SCHEMA_REGISTRY_SCHEMA_COMPATIBILITY_LEVEL", "SCHEMA_REGISTRY_AVRO_COMPATIBILITY_LEVEL",
 				"KARAPACE_COMPATIBILITY"),
 			AllowsInvalidAvro: s.allowsInvalidAvro(),
 		}
@@ -68,9 +68,9 @@ func (g *group) buildRegistry(ports *hostPorts) *Registry {
 // allowsInvalidAvro reports whether a registry accepts invalid defaults and namespaces. Confluent's
 // rejects them since 8.0.5 and 8.1.2.
 func (s *service) allowsInvalidAvro() bool {
-	if validates, err := strconv.ParseBool(s.variable("SCHEMA_REGISTRY_SCHEMA_VALIDATE_NEW_SCHEMAS")); err == nil && !validates {
+	if validates, err := strconv.ParseBool(s.env.Get("SCHEMA_REGISTRY_SCHEMA_VALIDATE_NEW_SCHEMAS")); err == nil && !validates {
 		return true
-	} else if strings.EqualFold(s.variable("SCHEMA_REGISTRY_SCHEMA_PROVIDERS_AVRO_VALIDATE_DEFAULTS"), "true") {
+	} else if strings.EqualFold(s.env.Get("SCHEMA_REGISTRY_SCHEMA_PROVIDERS_AVRO_VALIDATE_DEFAULTS"), "true") {
 		return false
 	} else if strings.Contains(strings.ToLower(s.Image), "karapace") {
 		return true
@@ -91,15 +91,15 @@ func (s *service) registryNames() []string {
 
 // registryAddresses returns where a registry listens in its container. There is at least one.
 func (s *service) registryAddresses() []address {
-	port, _ := strconv.ParseUint(s.variable("SCHEMA_REGISTRY_PORT", "KARAPACE_PORT"), 10, 16)
-	return append(parseAddresses(s.variable("SCHEMA_REGISTRY_LISTENERS")), address{port: cmp.Or(int32(port), defaultRegistryPort)})
+	port, _ := strconv.ParseUint(s.env.Get("SCHEMA_REGISTRY_PORT", "KARAPACE_PORT"), 10, 16)
+	return append(parseAddresses(s.env.Get("SCHEMA_REGISTRY_LISTENERS")), address{port: cmp.Or(int32(port), defaultRegistryPort)})
 }
 
 func (s *service) registryPort() hostPort {
-	if s.variable("SCHEMA_REGISTRY_AUTHENTICATION_METHOD", "KARAPACE_REGISTRY_AUTHFILE", "KARAPACE_SASL_OAUTHBEARER_JWKS_ENDPOINT_URL") != "" {
+	if s.env.Get("SCHEMA_REGISTRY_AUTHENTICATION_METHOD", "KARAPACE_REGISTRY_AUTHFILE", "KARAPACE_SASL_OAUTHBEARER_JWKS_ENDPOINT_URL") != "" {
 		s.warn("its authentication is not read; use -schema-registry-user")
 	}
-	if strings.Contains(s.variable("SCHEMA_REGISTRY_LISTENERS"), "https://") || s.variable("KARAPACE_SERVER_TLS_CERTFILE") != "" {
+	if strings.Contains(s.env.Get("SCHEMA_REGISTRY_LISTENERS"), "https://") || s.env.Get("KARAPACE_SERVER_TLS_CERTFILE") != "" {
 		s.warn("it is served with HTTP, not HTTPS")
 	}
 	inside := s.registryAddresses()

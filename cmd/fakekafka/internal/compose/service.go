@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"github.com/compose-spec/compose-go/v2/types"
+
+	"github.com/fakekafka/fakekafka/internal/kafka/dockerimage"
 )
 
 // role is what a service does for Kafka.
@@ -27,7 +29,7 @@ type service struct {
 	project *project
 	active  bool // its profile is enabled, and its cluster is selected
 
-	env      map[string]string
+	env      dockerimage.Variables
 	envErr   error // env then lacks the variables of env_file
 	image    image
 	role     role
@@ -47,16 +49,6 @@ func environOf(vars map[string]string) (pairs []string) {
 		pairs = append(pairs, name+"="+vars[name])
 	}
 	return pairs
-}
-
-// variable returns the first of the variables that is not empty.
-func (s *service) variable(names ...string) string {
-	for _, name := range names {
-		if value := strings.TrimSpace(s.env[name]); value != "" {
-			return value
-		}
-	}
-	return ""
 }
 
 // dependencies returns the services that Compose starts before this one.

@@ -10,6 +10,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/script"
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/settings"
+	"github.com/fakekafka/fakekafka/internal/kafka/dockerimage"
 	"github.com/fakekafka/fakekafka/internal/kafka/listener"
 	"github.com/fakekafka/fakekafka/internal/security/authn"
 )
@@ -57,7 +58,7 @@ func (s *service) readTool(c script.Call) bool {
 		s.readKafkaConfigs(c.Args)
 	case "kafka-storage":
 		for _, credential := range parseArguments(c.Args, "add-scram", "S").values("add-scram", "S") {
-			s.addUser(action{accounts: parseCredentials(credential, "")}, c.Name)
+			s.addUser(action{accounts: authn.ParseCredentials(credential, "")}, c.Name)
 		}
 	case "rpk":
 		s.readRPK(c)
@@ -83,9 +84,9 @@ func (s *service) readTool(c script.Call) bool {
 			s.warn("its command edits the broker's properties, which has no effect here; use -config")
 		}
 	default:
-		if c.Name == "create-topics" && s.image.vendor == settings.Wurstmeister && isOfImage(c.Path) {
-			list := settings.TopicList(s.variable("KAFKA_CREATE_TOPICS"), s.environ())
-			if !s.addTopicList(action{zooKeeper: s.setting("ZOOKEEPER_CONNECT")}, list) {
+		if c.Name == "create-topics" && s.image.vendor == dockerimage.Wurstmeister && isOfImage(c.Path) {
+			list := settings.TopicList(s.env.Get("KAFKA_CREATE_TOPICS"), s.environ())
+			if !s.addTopicList(action{zooKeeper: s.env.Setting("zookeeper.connect")}, list) {
 				s.skip("cannot read KAFKA_CREATE_TOPICS; use -topic")
 			}
 			return true
@@ -190,7 +191,7 @@ func (s *service) readKafkaConfigs(args []string) {
 	case strings.Contains(added, "SCRAM-"):
 		s.addUser(action{
 			server: flags.value("bootstrap-server"), zooKeeper: flags.value("zookeeper"),
-			accounts: parseCredentials(added, flags.value("entity-name", "user")),
+			accounts: authn.ParseCredentials(added, flags.value("entity-name", "user")),
 		}, "kafka-configs")
 	case flags.has("alter"):
 		s.skip("kafka-configs is read only for SCRAM users; use -topic or -config")

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/fakekafka/fakekafka/internal/kafka/dockerimage"
 	"github.com/fakekafka/fakekafka/internal/kafka/release"
 )
 
@@ -17,7 +18,7 @@ const (
 // ubuntuEnviron returns the variables that reach the broker in Ubuntu's image. Its entrypoint sets
 // only the address of ZooKeeper, and turns no KAFKA_ variable into a setting.
 func (s *service) ubuntuEnviron(environ []string) []string {
-	vars, kept := variablesOf(environ), map[string]string{}
+	vars, kept := dockerimage.ReadVariables(environ), map[string]string{}
 	var ignored []string
 	for _, name := range slices.Sorted(maps.Keys(vars)) {
 		if strings.HasSuffix(name, "_OPTS") || name == "JAVA_TOOL_OPTIONS" || name == "EXTRA_ARGS" {

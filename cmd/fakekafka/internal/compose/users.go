@@ -2,7 +2,6 @@ package compose
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -10,24 +9,6 @@ import (
 	"github.com/fakekafka/fakekafka/internal/security/authn"
 	"github.com/fakekafka/fakekafka/internal/security/sasl"
 )
-
-var (
-	scramCredentials = regexp.MustCompile(`(SCRAM-SHA-(?:256|512))\s*=\s*(\[(?:"[^"]*"|[^\]])*\])`)
-	scramFields      = regexp.MustCompile(`[\[,]\s*(name|password)=("[^"]*"|[^,\]]*)`)
-)
-
-// parseCredentials parses a list of credentials such as SCRAM-SHA-256=[name=alice,password=secret].
-// user is the name for those that have none.
-func parseCredentials(list, user string) (accounts []authn.Account) {
-	for _, credential := range scramCredentials.FindAllStringSubmatch(list, -1) {
-		fields := map[string]string{}
-		for _, m := range scramFields.FindAllStringSubmatch(credential[2], -1) {
-			fields[m[1]] = strings.Trim(m[2], `"`)
-		}
-		accounts = append(accounts, authn.Account{Mechanism: credential[1], User: cmp.Or(user, fields["name"]), Password: fields["password"]})
-	}
-	return accounts
-}
 
 // redpandaUser returns the only credential that a user of Redpanda has.
 func redpandaUser(name, password, mechanism string) []authn.Account {

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/fakekafka/fakekafka/internal/kafka/config"
 	"github.com/fakekafka/fakekafka/internal/kafka/dockerimage"
 	"github.com/fakekafka/fakekafka/internal/kafka/listener"
 	"github.com/fakekafka/fakekafka/internal/security/authn"
@@ -19,60 +20,6 @@ const (
 	bitnamiSource    = "the Bitnami image" // of its defaults
 )
 
-// bitnamiAliases are the settings that the image also reads from KAFKA_NAME. That form wins.
-var bitnamiAliases = []string{
-	"advertised.listeners", "auto.create.topics.enable", "broker.id", "controller.quorum.voters", "default.replication.factor",
-	"delete.topic.enable", "inter.broker.listener.name", "listener.security.protocol.map", "listeners", "log.dirs",
-	"log.flush.interval.messages", "log.flush.interval.ms", "log.message.format.version", "log.retention.bytes",
-	"log.retention.hours", "log.segment.bytes", "message.max.bytes", "node.id", "num.io.threads", "num.network.threads",
-	"num.partitions", "num.recovery.threads.per.data.dir", "offsets.topic.replication.factor", "process.roles",
-	"socket.receive.buffer.bytes", "socket.request.max.bytes", "socket.send.buffer.bytes",
-	"ssl.endpoint.identification.algorithm", "transaction.state.log.min.isr", "transaction.state.log.replication.factor",
-	"zookeeper.connect", "zookeeper.connection.timeout.ms",
-}
-
-// bitnamiRenames maps the names of the image's older variables to the present ones.
-var bitnamiRenames = map[string]string{
-	"logs.dirs": "log.dirs", "segment.bytes": "log.segment.bytes", "max.message.bytes": "message.max.bytes",
-	"zookeeper.connect.timeout.ms": "zookeeper.connection.timeout.ms", "client.listener": "client.listener.name",
-	"broker.user": "client.users", "broker.password": "client.passwords",
-}
-
-func hasBitnamiVariable(vars map[string]string) bool {
-	for name := range vars {
-		if matches(name, "KAFKA_CFG_*", "BITNAMI_*", "ALLOW_PLAINTEXT_LISTENER", "KAFKA_ENABLE_KRAFT", "KAFKA_CLIENT_USERS*",
-			"KAFKA_CLIENT_PASSWORDS*", "KAFKA_BROKER_USER", "KAFKA_CERTIFICATE_PASSWORD*", "KAFKA_TLS_TYPE", "KAFKA_TLS_CLIENT_AUTH") {
-			return true
-		}
-	}
-	return false
-}
-
-// readBitnami completes a set that holds the KAFKA_ variables without those of KAFKA_CFG_. If the
-// image is only inferred, it keeps the settings that other images would read.
-func (s Set) readBitnami(vars map[string]string, files *fileSystem, certain bool) error {
-	for name, e := range s {
-		if certain && !slices.Contains(bitnamiAliases, name) && !isInfrastructure(name) && (isBrokerSetting(name) || isLegacyAddress(name, e)) {
-			e.advice = "is ignored, as in the Bitnami image; name it " + bitnamiPrefix + strings.TrimPrefix(e.label, envPrefix)
-			s[e.label] = e
-			delete(s, name)
-		}
-	}
-	for from, to := range bitnamiRenames {
-		if e := s.take(from); e.value != "" && (s.Get(to) == "" || strings.HasPrefix(to, "client.")) {
-			s[to] = e
-		}
-	}
-	protocols := strings.NewReplacer("sasl.plaintext", "sasl_plaintext", "sasl.ssl", "sasl_ssl")
-	for _, variable := range slices.Sorted(maps.Keys(vars)) {
-		name, ok := strings.CutPrefix(variable, bitnamiPrefix)
-		if name = protocols.Replace(dockerimage.SettingName(name)); ok && (s.Get(name) == "" || !slices.Contains(bitnamiAliases, name)) {
-			s[name] = entry{value: vars[variable], label: variable, source: variable, files: files}
-		}
-	}
-	return s.readFileVariables(vars)
-}
-
 // readFileVariables applies the variables NAME_FILE, which name a file with the value of NAME.
 func (s Set) readFileVariables(vars map[string]string) (err error) {
 	for _, name := range slices.Sorted(maps.Keys(s)) {
@@ -81,10 +28,10 @@ func (s Set) readFileVariables(vars map[string]string) (err error) {
 		switch {
 		case !ok || name == "tls.truststore.file":
 			continue
-		case matches(base, "client.users", "client.passwords", "inter.broker.user", "inter.broker.password", "certificate.password"):
+		case config.Matches(base, "client.users", "client.passwords", "inter.broker.user", "inter.broker.password", "certificate.password"):
 			e.indirect = true
-		case strings.HasPrefix(e.label, bitnamiPrefix) && isBrokerSetting(base) ||
-			matches(base, "zookeeper.connect", "*cluster.id", "opts", "tls.type", "tls.client.auth", "tls.truststore.file"):
+		case strings.HasPrefix(e.label, dockerimage.BitnamiPrefix) && isBrokerSetting(base) ||
+			config.Matches(base, "zookeeper.connect", "*cluster.id", "opts", "tls.type", "tls.client.auth", "tls.truststore.file"):
 			e.indirect = true
 			if e.value, err = e.secret(); err != nil && e.files.inferred { // see Flags.Lenient
 				e.advice = "is ignored: " + err.Error()
@@ -151,7 +98,7 @@ func (s Set) mergeBitnami(env Set, files *fileSystem) {
 	}
 	add("ssl.client.auth", s.take("tls.client.auth"), "required")
 	for _, name := range slices.Collect(maps.Keys(s)) {
-		if matches(name, "tls.*.client.auth") {
+		if config.Matches(name, "tls.*.client.auth") {
 			e := s.take(name)
 			own := strings.TrimSuffix(strings.TrimPrefix(e.label, "KAFKA_TLS_"), "_CLIENT_AUTH")
 			add(listenerPrefix(own)+"ssl.client.auth", e, "")

@@ -5,37 +5,19 @@ import (
 	"maps"
 	"path"
 	"regexp"
-	"slices"
 	"strings"
 
+	"github.com/fakekafka/fakekafka/internal/kafka/config"
 	"github.com/fakekafka/fakekafka/internal/kafka/dockerimage"
 	"github.com/fakekafka/fakekafka/internal/security/authn"
 	"github.com/fakekafka/fakekafka/internal/text/properties"
 )
 
-const (
-	envPrefix     = "KAFKA_"     // the Apache, Confluent and wurstmeister images
-	bitnamiPrefix = "KAFKA_CFG_" // the Bitnami image
-	secretsDir    = "/etc/kafka/secrets"
-)
-
-// Vendor says whose startup scripts read a container's variables.
-type Vendor int
-
-// The vendors of Kafka images.
-const (
-	AnyVendor Vendor = iota // infer the vendor from the variables
-	Apache
-	Confluent
-	Bitnami
-	Wurstmeister
-	Debezium
-	Ubuntu
-)
+const secretsDir = "/etc/kafka/secrets"
 
 // Container describes the container of a broker.
 type Container struct {
-	Vendor  Vendor
+	Vendor  dockerimage.Vendor
 	Environ []string // NAME=VALUE
 	// HostPath maps a path inside the container to one on this machine by following volume mounts.
 	// Its error says why there is none. Nil means that paths are this machine's.
@@ -70,17 +52,17 @@ func (s Set) PutFrom(c Container, name, value, source string) {
 // AddContainer adds the settings that an image's scripts derive from a container's variables. An
 // empty variable counts as unset. Key stores, JAAS files and passwords are not read yet.
 func (s Set) AddContainer(c Container) (Image, error) {
-	vars, files := variables(c.Environ), newFileSystem(c)
-	env := Set{}
-	for _, variable := range slices.Sorted(maps.Keys(vars)) {
-		e := entry{value: vars[variable], label: variable, source: variable, files: files}
-		name, ok := strings.CutPrefix(variable, envPrefix)
-		if ok && !(files.bitnami && strings.HasPrefix(variable, bitnamiPrefix)) {
-			env[dockerimage.SettingName(name)] = e
-		}
+	vars, files, env := dockerimage.ReadVariables(c.Environ), newFileSystem(c), Set{}
+	variables, ignored := vars.Settings(c.Vendor)
+	for name, variable := range variables {
+		env[name] = entry{value: vars[variable], label: variable, source: variable, files: files}
+	}
+	for _, variable := range ignored {
+		advice := "is ignored, as in the Bitnami image; name it " + dockerimage.BitnamiPrefix + strings.TrimPrefix(variable, dockerimage.Prefix)
+		env[variable] = entry{value: vars[variable], label: variable, source: variable, files: files, advice: advice}
 	}
 	if files.bitnami {
-		if err := env.readBitnami(vars, files, c.Vendor == Bitnami); err != nil {
+		if err := env.readFileVariables(vars); err != nil {
 			return Image{}, err
 		}
 	}
@@ -92,7 +74,7 @@ func (s Set) AddContainer(c Container) (Image, error) {
 	for name, e := range env {
 		// The scripts write values into a properties file without escaping them.
 		e.value = continuation.ReplaceAllString(e.value, "")
-		if matches(name, "*sasl.jaas.config", "*.mapping.rules", "super.users", "*ssl.keystore.key", "*.certificate.chain", "*.certificates") {
+		if config.Matches(name, "*sasl.jaas.config", "*.mapping.rules", "super.users", "*ssl.keystore.key", "*.certificate.chain", "*.certificates") {
 			if value, err := properties.Unescape(e.value); err == nil {
 				e.value = value
 			}
@@ -101,7 +83,7 @@ func (s Set) AddContainer(c Container) (Image, error) {
 	}
 	env.readSecrets()
 	env.readJavaOptions(vars, files)
-	if c.Vendor == Wurstmeister || c.Vendor == AnyVendor && !files.bitnami {
+	if c.Vendor == dockerimage.Wurstmeister || c.Vendor == dockerimage.AnyVendor && !files.bitnami {
 		env.readWurstmeister(c, vars)
 	}
 	if files.bitnami {
@@ -114,18 +96,6 @@ func (s Set) AddContainer(c Container) (Image, error) {
 }
 
 var continuation = regexp.MustCompile(`\\\r?\n\s*`)
-
-// variables returns the variables that are not empty.
-func variables(environ []string) map[string]string {
-	vars := map[string]string{}
-	for _, pair := range environ {
-		name, value, _ := strings.Cut(pair, "=")
-		if vars[name] = strings.TrimSpace(value); vars[name] == "" {
-			delete(vars, name)
-		}
-	}
-	return vars
-}
 
 // TopicList converts KAFKA_CREATE_TOPICS. Like the shell, it splits at each character of the
 // separator, which is often a space or a line break.
@@ -172,7 +142,7 @@ func (s Set) readJavaOptions(vars map[string]string, files *fileSystem) {
 	for _, variable := range []string{"JAVA_TOOL_OPTIONS", "KAFKA_HEAP_OPTS", "KAFKA_JVM_PERFORMANCE_OPTS", "KAFKA_JMX_OPTS", "KAFKA_OPTS", "EXTRA_ARGS"} {
 		for _, m := range jaasOption.FindAllStringSubmatch(vars[variable], -1) {
 			s[jaasFile] = entry{value: m[1], label: variable, source: variable, files: files}
-			delete(s, dockerimage.SettingName(strings.TrimPrefix(variable, envPrefix)))
+			delete(s, dockerimage.SettingName(strings.TrimPrefix(variable, dockerimage.Prefix)))
 		}
 	}
 }
@@ -190,7 +160,7 @@ func (s Set) readWurstmeister(c Container, vars map[string]string) {
 	if s.Get("advertised.host.name") == "" && vars["HOSTNAME_COMMAND"] != "" {
 		s.Put("advertised.host.name", hostPlaceholder, "HOSTNAME_COMMAND")
 	}
-	if s.Get("advertised.port") == "" && c.Vendor == Wurstmeister && c.HostPath != nil {
+	if s.Get("advertised.port") == "" && c.Vendor == dockerimage.Wurstmeister && c.HostPath != nil {
 		if _, err := c.HostPath("/var/run/docker.sock"); err == nil {
 			s.Put("advertised.port", portPlaceholder, "KAFKA_ADVERTISED_PORT")
 		}
@@ -198,13 +168,7 @@ func (s Set) readWurstmeister(c Container, vars map[string]string) {
 }
 
 // ImageVariable returns the name of a variable that only a broker's container has, or "".
-func ImageVariable(getenv func(string) string) string {
-	for _, name := range []string{"LISTENERS", "ADVERTISED_LISTENERS", "ADVERTISED_HOST_NAME"} {
-		for _, prefix := range []string{envPrefix, bitnamiPrefix} {
-			if getenv(prefix+name) != "" {
-				return prefix + name
-			}
-		}
-	}
-	return ""
+func ImageVariable(environ []string) string {
+	variables, _ := dockerimage.ReadVariables(environ).Settings(dockerimage.AnyVendor)
+	return cmp.Or(variables["listeners"], variables["advertised.listeners"], variables["advertised.host.name"])
 }

@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/fakekafka/fakekafka/internal/kafka/dockerimage"
 )
 
 // The expected values in this package follow the images' startup scripts.
@@ -25,7 +27,7 @@ func mounts(t *testing.T, pairs ...string) string {
 }
 
 // container has a variable for each line, and the given files.
-func container(t *testing.T, vendor Vendor, environ string, files ...string) Container {
+func container(t *testing.T, vendor dockerimage.Vendor, environ string, files ...string) Container {
 	root := mounts(t, files...)
 	c := Container{Vendor: vendor, HostPath: func(name string) (string, error) {
 		if _, err := os.Stat(filepath.Join(root, filepath.Dir(name))); err != nil {
@@ -68,34 +70,34 @@ func resolve(t *testing.T, s Set, image Image) (r resolved) {
 
 func TestHostNamesAndPorts(t *testing.T) {
 	for _, c := range []struct {
-		vendor                         Vendor
+		vendor                         dockerimage.Vendor
 		environ, listeners, advertised string
 	}{
-		{Wurstmeister, "KAFKA_ADVERTISED_HOST_NAME=kafka", "PLAINTEXT://:9092", "PLAINTEXT://kafka:9092"},
-		{AnyVendor, "KAFKA_ADVERTISED_HOST_NAME=::1\nKAFKA_PORT=9094", "PLAINTEXT://:9094", "PLAINTEXT://[::1]:9094"},
-		{Wurstmeister, "KAFKA_HOST_NAME=kafka\nKAFKA_ADVERTISED_PORT=29092", "PLAINTEXT://kafka:9092", "PLAINTEXT://kafka:29092"},
-		{Wurstmeister, "HOSTNAME_COMMAND=hostname", "PLAINTEXT://:9092", "PLAINTEXT://_{HOSTNAME_COMMAND}:9092"},
-		{Wurstmeister, "KAFKA_ADVERTISED_HOST_NAME=old\nKAFKA_LISTENERS=A://:1\nKAFKA_ADVERTISED_LISTENERS=A://new:1", "A://:1", "A://new:1"},
-		{Wurstmeister, "KAFKA_ADVERTISED_HOST_NAME=old\nKAFKA_LISTENERS=A://:1", "A://:1", ""},
-		{Confluent, "KAFKA_PORT=1\nKAFKA_ADVERTISED_LISTENERS=PLAINTEXT://kafka:2", "PLAINTEXT://:2", "PLAINTEXT://kafka:2"},
-		{AnyVendor, "KAFKA_PORT=tcp://10.0.0.1:9092", "", ""},
-		{Bitnami, "KAFKA_ADVERTISED_LISTENERS=PLAINTEXT://kafka:2", "PLAINTEXT://:9092", "PLAINTEXT://kafka:2"},
-		{Bitnami, "KAFKA_PORT=1", "", ""},
-		{Apache, "KAFKA_CFG_LISTENERS=A://:1", "", ""},
+		{dockerimage.Wurstmeister, "KAFKA_ADVERTISED_HOST_NAME=kafka", "PLAINTEXT://:9092", "PLAINTEXT://kafka:9092"},
+		{dockerimage.AnyVendor, "KAFKA_ADVERTISED_HOST_NAME=::1\nKAFKA_PORT=9094", "PLAINTEXT://:9094", "PLAINTEXT://[::1]:9094"},
+		{dockerimage.Wurstmeister, "KAFKA_HOST_NAME=kafka\nKAFKA_ADVERTISED_PORT=29092", "PLAINTEXT://kafka:9092", "PLAINTEXT://kafka:29092"},
+		{dockerimage.Wurstmeister, "HOSTNAME_COMMAND=hostname", "PLAINTEXT://:9092", "PLAINTEXT://_{HOSTNAME_COMMAND}:9092"},
+		{dockerimage.Wurstmeister, "KAFKA_ADVERTISED_HOST_NAME=old\nKAFKA_LISTENERS=A://:1\nKAFKA_ADVERTISED_LISTENERS=A://new:1", "A://:1", "A://new:1"},
+		{dockerimage.Wurstmeister, "KAFKA_ADVERTISED_HOST_NAME=old\nKAFKA_LISTENERS=A://:1", "A://:1", ""},
+		{dockerimage.Confluent, "KAFKA_PORT=1\nKAFKA_ADVERTISED_LISTENERS=PLAINTEXT://kafka:2", "PLAINTEXT://:2", "PLAINTEXT://kafka:2"},
+		{dockerimage.AnyVendor, "KAFKA_PORT=tcp://10.0.0.1:9092", "", ""},
+		{dockerimage.Bitnami, "KAFKA_ADVERTISED_LISTENERS=PLAINTEXT://kafka:2", "PLAINTEXT://:9092", "PLAINTEXT://kafka:2"},
+		{dockerimage.Bitnami, "KAFKA_PORT=1", "", ""},
+		{dockerimage.Apache, "KAFKA_CFG_LISTENERS=A://:1", "", ""},
 	} {
 		s := add(t, container(t, c.vendor, c.environ))
 		require.Equal(t, []string{c.listeners, c.advertised}, []string{s.Get("listeners"), s.Get("advertised.listeners")}, c.environ)
 	}
 
 	// With Docker's socket, the image asks for the published port.
-	s := add(t, container(t, Wurstmeister, "KAFKA_ADVERTISED_HOST_NAME=kafka", "/var/run/docker.sock", ""))
+	s := add(t, container(t, dockerimage.Wurstmeister, "KAFKA_ADVERTISED_HOST_NAME=kafka", "/var/run/docker.sock", ""))
 	require.Equal(t, "PLAINTEXT://kafka:_{PORT_COMMAND}", s.Get("advertised.listeners"))
 
 	// What a file only implies gives way to a variable.
 	s = Set{}
 	require.NoError(t, s.AddFile(mounts(t, "/f", "port=9093\nadvertised.host.name=old")+"/f"))
 	require.Equal(t, "PLAINTEXT://old:9093", s.Get("advertised.listeners"))
-	_, err := s.AddContainer(container(t, Confluent, "KAFKA_ADVERTISED_LISTENERS=PLAINTEXT://new:1"))
+	_, err := s.AddContainer(container(t, dockerimage.Confluent, "KAFKA_ADVERTISED_LISTENERS=PLAINTEXT://new:1"))
 	require.NoError(t, err)
 	r := resolve(t, s, Image{})
 	require.Equal(t, map[string]string{"listeners": "PLAINTEXT://:1", "advertised.listeners": "PLAINTEXT://new:1"}, r.values)
@@ -124,18 +126,18 @@ func TestBitnamiNames(t *testing.T) {
 		KAFKA_CFG_AUTO_CREATE_TOPICS_ENABLE_FILE=/run/secrets/auto
 		KAFKA_CFG_MAX_REQUEST_SIZE=2000`
 	want := map[string]string{"message.max.bytes": "2000", "log.segment.bytes": "2000000", "num.partitions": "3", "auto.create.topics.enable": "false"}
-	r := resolve(t, add(t, container(t, Bitnami, environ, "/run/secrets/auto", "false\n")), Image{})
+	r := resolve(t, add(t, container(t, dockerimage.Bitnami, environ, "/run/secrets/auto", "false\n")), Image{})
 	require.Equal(t, want, r.values)
 	require.Contains(t, r.log, "name it KAFKA_CFG_MIN_INSYNC_REPLICAS")
 	require.NotContains(t, r.log, "no broker config")
 
 	want["min.insync.replicas"] = "2" // the image may be another
-	require.Equal(t, want, resolve(t, add(t, container(t, AnyVendor, environ, "/run/secrets/auto", "false\n")), Image{}).values)
+	require.Equal(t, want, resolve(t, add(t, container(t, dockerimage.AnyVendor, environ, "/run/secrets/auto", "false\n")), Image{}).values)
 }
 
 func TestBitnamiMountedProperties(t *testing.T) {
 	const path = "/bitnami/kafka/config/server.properties"
-	c, s := container(t, Bitnami, "KAFKA_CFG_NUM_PARTITIONS=2", path, "listeners=SSL://:1"), Set{}
+	c, s := container(t, dockerimage.Bitnami, "KAFKA_CFG_NUM_PARTITIONS=2", path, "listeners=SSL://:1"), Set{}
 	require.NoError(t, s.AddContainerFile(c, path))
 	_, err := s.AddContainer(c)
 	require.NoError(t, err)
@@ -152,7 +154,7 @@ func TestVariablesAreReadAsProperties(t *testing.T) {
 
 func TestBuiltInClasses(t *testing.T) {
 	for _, class := range []string{"kafka.security.auth.SimpleAclAuthorizer", "kafka.security.authorizer.AclAuthorizer"} {
-		r := resolve(t, add(t, container(t, Confluent, "KAFKA_AUTHORIZER_CLASS_NAME="+class+`
+		r := resolve(t, add(t, container(t, dockerimage.Confluent, "KAFKA_AUTHORIZER_CLASS_NAME="+class+`
 			KAFKA_SUPER_USERS=User:admin;User:CN=a,OU=b
 			KAFKA_PRINCIPAL_BUILDER_CLASS=org.apache.kafka.common.security.auth.DefaultPrincipalBuilder
 			KAFKA_SASL_LOGIN_CALLBACK_HANDLER_CLASS=com.example.Login`)), Image{})
@@ -160,6 +162,6 @@ func TestBuiltInClasses(t *testing.T) {
 			"authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer", "super.users": "User:admin;User:CN=a,OU=b",
 		}, r.values)
 	}
-	_, err := add(t, container(t, Confluent, "KAFKA_PRINCIPAL_BUILDER_CLASS=com.example.Builder")).Resolve("", slog.New(slog.DiscardHandler))
+	_, err := add(t, container(t, dockerimage.Confluent, "KAFKA_PRINCIPAL_BUILDER_CLASS=com.example.Builder")).Resolve("", slog.New(slog.DiscardHandler))
 	require.ErrorContains(t, err, "cannot load class")
 }

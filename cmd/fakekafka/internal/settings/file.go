@@ -6,6 +6,7 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/fakekafka/fakekafka/internal/kafka/dockerimage"
 	"github.com/fakekafka/fakekafka/internal/text/properties"
 	"github.com/fakekafka/fakekafka/internal/text/textfile"
 )
@@ -32,7 +33,7 @@ func (s Set) addFile(path string, files *fileSystem) error {
 		inPEM = inPEM && pemLine.MatchString(name) && !isBrokerSetting(name)
 		switch {
 		case inPEM:
-		case strings.HasPrefix(name, envPrefix):
+		case strings.HasPrefix(name, dockerimage.Prefix):
 			return fmt.Errorf("%s is an environment variable, not a property; export the variables and use -env", name)
 		case strings.Count(p.Value, "-----BEGIN ") > strings.Count(p.Value, "-----END "):
 			const advice = "is ignored, because every line of a PEM value but the last must end with a backslash"

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/fakekafka/fakekafka/internal/kafka/config"
+	"github.com/fakekafka/fakekafka/internal/kafka/dockerimage"
 	"github.com/fakekafka/fakekafka/internal/kafka/listener"
 )
 
@@ -21,7 +23,7 @@ const (
 // from the host names and ports that Kafka read before 3.0, or by the rules of an image.
 func (s Set) deriveListeners() {
 	maps.DeleteFunc(s, func(name string, e entry) bool {
-		return e.implied && matches(name, "listeners", "advertised.listeners")
+		return e.implied && config.Matches(name, "listeners", "advertised.listeners")
 	})
 	derive := func(name, value string, from ...entry) {
 		if e := cmp.Or(from...); e.value != "" && s.Get(name) == "" {
@@ -34,8 +36,10 @@ func (s Set) deriveListeners() {
 		port = entry{}
 	}
 	isVariable := advertised.files != nil && advertised.label == advertised.source
-	if isVariable && (!advertised.files.bitnami || advertised.files.inferred && !strings.HasPrefix(advertised.label, bitnamiPrefix)) {
-		derive("listeners", rebind(advertised.value, func(a listener.Addr) listener.Addr { return listener.Addr{Port: a.Port} }), advertised)
+	// Only Bitnami's image does not bind the advertised ports.
+	isBitnami := isVariable && advertised.files.bitnami && (!advertised.files.inferred || strings.HasPrefix(advertised.label, dockerimage.BitnamiPrefix))
+	if isVariable && !isBitnami {
+		derive("listeners", listener.Rebind(advertised.value, func(a listener.Addr) listener.Addr { return listener.Addr{Port: a.Port} }), advertised)
 	}
 	plaintext := func(host, port string) string {
 		return "PLAINTEXT://" + net.JoinHostPort(strings.Trim(host, "[]"), cmp.Or(port, "9092"))
@@ -68,17 +72,12 @@ func (s Set) YieldTo(f Flags, log *slog.Logger) {
 		}
 		e.value = name + strings.TrimPrefix(e.value, "PLAINTEXT")
 		if setting == "advertised.listeners" && f.Address && s.Get("advertised.port") == "" {
-			e.value = rebind(e.value, func(a listener.Addr) listener.Addr { return listener.Addr{Host: a.Host} })
+			e.value = listener.Rebind(e.value, func(a listener.Addr) listener.Addr { return listener.Addr{Host: a.Host} })
 		}
 		if s[setting] = e; len(f.Listeners) > 0 {
 			delete(s, setting)
 		}
 	}
-}
-
-// isLegacyAddress reports whether deriveListeners has read the setting.
-func isLegacyAddress(name string, e entry) bool {
-	return e.source != "" && matches(name, "port", "host.name", "advertised.port", "advertised.host.name")
 }
 
 // ReplacePlaceholders advertises localhost and the bound port where an image would run a command. It
@@ -103,7 +102,7 @@ func (s Set) Voters() int {
 // names and protocols. It reports whether there were such settings.
 func (s Set) UseFreePorts() (changed bool) {
 	if e := s["listeners"]; e.source != "" {
-		e.value = rebind(e.value, func(listener.Addr) listener.Addr { return listener.Addr{Host: "127.0.0.1"} })
+		e.value = listener.Rebind(e.value, func(listener.Addr) listener.Addr { return listener.Addr{Host: "127.0.0.1"} })
 		s["listeners"], changed = e, true
 	}
 	if s["advertised.listeners"].source != "" {
@@ -111,19 +110,6 @@ func (s Set) UseFreePorts() (changed bool) {
 		changed = true
 	}
 	return changed
-}
-
-// rebind changes each address in a list of listeners. The broker reports malformed entries.
-func rebind(list string, change func(listener.Addr) listener.Addr) string {
-	entries := listener.List(list)
-	for i, e := range entries {
-		name, rest, _ := strings.Cut(e, "://")
-		rest = strings.ReplaceAll(rest, hostPlaceholder, "localhost")
-		if addr, err := listener.ParseAddr(rest); err == nil {
-			entries[i] = name + "://" + change(addr).String()
-		}
-	}
-	return strings.Join(entries, ",")
 }
 
 // Listeners returns the listeners that the broker will have, or none if it will reject them.

@@ -9,6 +9,7 @@ import (
 	"regexp"
 	"strings"
 
+	"github.com/fakekafka/fakekafka/internal/kafka/dockerimage"
 	"github.com/fakekafka/fakekafka/internal/text/textfile"
 )
 
@@ -24,11 +25,11 @@ type fileSystem struct {
 }
 
 func newFileSystem(c Container) *fileSystem {
-	vars := variables(c.Environ)
+	vars := dockerimage.ReadVariables(c.Environ)
 	return &fileSystem{
 		hostPath:   c.HostPath,
-		bitnami:    c.Vendor == Bitnami || c.Vendor == AnyVendor && hasBitnamiVariable(vars),
-		inferred:   c.Vendor == AnyVendor,
+		bitnami:    vars.AreBitnami(c.Vendor),
+		inferred:   c.Vendor == dockerimage.AnyVendor,
 		mountedDir: cmp.Or(vars["KAFKA_MOUNTED_CONF_DIR"], "/bitnami/kafka/config"),
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/fakekafka/fakekafka/internal/kafka/config"
 	"github.com/fakekafka/fakekafka/internal/kafka/listener"
 	"github.com/fakekafka/fakekafka/internal/security/authn"
 	"github.com/fakekafka/fakekafka/internal/security/certs"
@@ -45,7 +46,7 @@ func (s Set) TakeSecurity(image Image, log *slog.Logger) (result Security, err e
 	secured := func(uses func(listener.Protocol) bool, patterns ...string) []listener.Listener {
 		some := slices.DeleteFunc(slices.Clone(listeners), func(l listener.Listener) bool { return !uses(l.Protocol) })
 		for name, e := range s {
-			if len(some) == 0 && e.files != nil && matches(name, patterns...) {
+			if len(some) == 0 && e.files != nil && config.Matches(name, patterns...) {
 				e.unused = true
 				s[name] = e
 			}
@@ -59,7 +60,7 @@ func (s Set) TakeSecurity(image Image, log *slog.Logger) (result Security, err e
 		return result, err
 	}
 	maps.DeleteFunc(s, func(name string, e entry) bool {
-		return e.implied && (e.unused || !matches(name, "*listeners", "*ssl.client.auth"))
+		return e.implied && (e.unused || !config.Matches(name, "*listeners", "*ssl.client.auth"))
 	})
 	return result, nil
 }

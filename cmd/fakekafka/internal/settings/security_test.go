@@ -10,6 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/fakekafka/fakekafka/internal/kafka/dockerimage"
 	"github.com/fakekafka/fakekafka/internal/kafka/listener"
 	"github.com/fakekafka/fakekafka/internal/security/authn"
 	"github.com/fakekafka/fakekafka/internal/security/jaas"
@@ -33,7 +34,7 @@ func (r resolved) plainUsers(t *testing.T, listener string) map[string]string {
 }
 
 func TestJAASFile(t *testing.T) {
-	r := resolve(t, add(t, container(t, Confluent, `KAFKA_LISTENERS=A://:1,B://:2,C://:3
+	r := resolve(t, add(t, container(t, dockerimage.Confluent, `KAFKA_LISTENERS=A://:1,B://:2,C://:3
 		KAFKA_LISTENER_SECURITY_PROTOCOL_MAP=A:SASL_PLAINTEXT,B:SASL_PLAINTEXT,C:SASL_SSL
 		KAFKA_SASL_ENABLED_MECHANISMS=PLAIN,SCRAM-SHA-512
 		KAFKA_LISTENER_NAME_C_PLAIN_SASL_JAAS_CONFIG=`+plainModule+`user_carol="c-secret";
@@ -51,7 +52,7 @@ func TestJAASFile(t *testing.T) {
 }
 
 func TestSetupDecidesTheMechanismsOfAJAASLogin(t *testing.T) {
-	c := container(t, Apache, "KAFKA_LISTENERS=SASL_PLAINTEXT://:1\nKAFKA_OPTS=-Djava.security.auth.login.config=/jaas.conf",
+	c := container(t, dockerimage.Apache, "KAFKA_LISTENERS=SASL_PLAINTEXT://:1\nKAFKA_OPTS=-Djava.security.auth.login.config=/jaas.conf",
 		"/jaas.conf", "KafkaServer {"+scramModule+`username="admin" password="1"; };`)
 	created := []authn.Account{{Mechanism: "SCRAM-SHA-512", User: "admin", Password: "2"}}
 	require.Len(t, resolve(t, add(t, c), Image{}).Accounts, 2)
@@ -72,7 +73,7 @@ func TestBitnamiUsers(t *testing.T) {
 		broker + "KAFKA_CFG_INTER_BROKER_LISTENER_NAME=SASL_PLAINTEXT":          {"a": "bitnami", "broker": "x y"},
 		broker + "KAFKA_CFG_SASL_MECHANISM_INTER_BROKER_PROTOCOL=SCRAM-SHA-256": {"a": "bitnami", "broker for SCRAM-SHA-256": "x y"},
 	} {
-		r := resolve(t, add(t, container(t, Bitnami, listeners+environ, "/run/secrets/clients", "file-secret\n")), Image{})
+		r := resolve(t, add(t, container(t, dockerimage.Bitnami, listeners+environ, "/run/secrets/clients", "file-secret\n")), Image{})
 		for _, a := range r.Accounts {
 			r.Users[a.User+" for "+a.Mechanism] = a.Password
 		}
@@ -80,9 +81,9 @@ func TestBitnamiUsers(t *testing.T) {
 		require.NotContains(t, r.log, "no broker config")
 	}
 	for _, c := range []Container{
-		container(t, Bitnami, listeners, "/bitnami/kafka/config/kafka_jaas.conf", "KafkaServer {"+plainModule+`user_a="1"; };`),
-		container(t, Bitnami, listeners, "/opt/bitnami/kafka/config/kafka_jaas.conf", "KafkaServer {"+plainModule+`user_a="1"; };`),
-		container(t, Bitnami, listeners+"KAFKA_CFG_LISTENER_NAME_SASL_PLAINTEXT_PLAIN_SASL_JAAS_CONFIG="+plainModule+`user_a="1";`),
+		container(t, dockerimage.Bitnami, listeners, "/bitnami/kafka/config/kafka_jaas.conf", "KafkaServer {"+plainModule+`user_a="1"; };`),
+		container(t, dockerimage.Bitnami, listeners, "/opt/bitnami/kafka/config/kafka_jaas.conf", "KafkaServer {"+plainModule+`user_a="1"; };`),
+		container(t, dockerimage.Bitnami, listeners+"KAFKA_CFG_LISTENER_NAME_SASL_PLAINTEXT_PLAIN_SASL_JAAS_CONFIG="+plainModule+`user_a="1";`),
 	} {
 		r := resolve(t, add(t, c), Image{})
 		require.Equal(t, map[string]string{"a": "1"}, r.plainUsers(t, "sasl_plaintext"))
@@ -92,7 +93,7 @@ func TestBitnamiUsers(t *testing.T) {
 }
 
 func TestSASLWithoutUsers(t *testing.T) {
-	c := container(t, Apache, "KAFKA_LISTENERS=SASL_PLAINTEXT://:1")
+	c := container(t, dockerimage.Apache, "KAFKA_LISTENERS=SASL_PLAINTEXT://:1")
 	require.Contains(t, resolve(t, add(t, c), Image{}).log, "-user NAME:PASSWORD")
 	require.Empty(t, resolve(t, add(t, c), Image{Accounts: []authn.Account{{Mechanism: "SCRAM-SHA-256", User: "a", Password: "1"}}}).log)
 	require.Empty(t, resolve(t, add(t, c), Image{Flags: Flags{SASL: true}}).log)
@@ -120,12 +121,12 @@ func TestStoresOfImages(t *testing.T) {
 	inline := func(name string) string { return strings.ReplaceAll(fixture(t, name), "\n", `\n`) + "\n" }
 	const bitnami, mounted, own = "KAFKA_CFG_LISTENERS=SSL://:1\n", "/bitnami/kafka/config/certs/kafka.", "/opt/bitnami/kafka/config/certs/kafka."
 	for name, c := range map[string]Container{
-		"Confluent": container(t, Confluent, confluentTLS, secrets(t)...),
-		"inline": container(t, Apache, "KAFKA_LISTENERS=SSL://:1\nKAFKA_SSL_CLIENT_AUTH=required\nKAFKA_SSL_KEYSTORE_TYPE=PEM\nKAFKA_SSL_KEYSTORE_KEY="+
+		"Confluent": container(t, dockerimage.Confluent, confluentTLS, secrets(t)...),
+		"inline": container(t, dockerimage.Apache, "KAFKA_LISTENERS=SSL://:1\nKAFKA_SSL_CLIENT_AUTH=required\nKAFKA_SSL_KEYSTORE_TYPE=PEM\nKAFKA_SSL_KEYSTORE_KEY="+
 			inline("broker.key")+"KAFKA_SSL_KEYSTORE_CERTIFICATE_CHAIN="+inline("broker.pem")+"KAFKA_SSL_TRUSTSTORE_CERTIFICATES="+inline("ca.pem")),
-		"Bitnami": container(t, Bitnami, bitnami+"KAFKA_CERTIFICATE_PASSWORD_FILE=/run/secrets/p", "/run/secrets/p", "store-secret\n",
+		"Bitnami": container(t, dockerimage.Bitnami, bitnami+"KAFKA_CERTIFICATE_PASSWORD_FILE=/run/secrets/p", "/run/secrets/p", "store-secret\n",
 			own+"keystore.jks", fixture(t, "broker.keystore.jks"), mounted+"truststore.jks", fixture(t, "broker.truststore.jks")),
-		"Bitnami PEM": container(t, Bitnami, bitnami+"KAFKA_TLS_TYPE=PEM\nKAFKA_CERTIFICATE_PASSWORD=key-secret\nKAFKA_TLS_TRUSTSTORE_FILE=/ca.pem",
+		"Bitnami PEM": container(t, dockerimage.Bitnami, bitnami+"KAFKA_TLS_TYPE=PEM\nKAFKA_CERTIFICATE_PASSWORD=key-secret\nKAFKA_TLS_TRUSTSTORE_FILE=/ca.pem",
 			mounted+"keystore.key", fixture(t, "broker-3des.key"), mounted+"keystore.pem", fixture(t, "broker.pem"), "/ca.pem", fixture(t, "ca.pem")),
 	} {
 		r := resolve(t, add(t, c), Image{})
@@ -137,7 +138,7 @@ func TestStoresOfImages(t *testing.T) {
 }
 
 func TestStoresOfListeners(t *testing.T) {
-	s := add(t, container(t, Bitnami, `KAFKA_CFG_LISTENERS=SASL_SSL://:1,OWN://:2
+	s := add(t, container(t, dockerimage.Bitnami, `KAFKA_CFG_LISTENERS=SASL_SSL://:1,OWN://:2
 		KAFKA_CFG_LISTENER_SECURITY_PROTOCOL_MAP=OWN:SSL
 		KAFKA_CERTIFICATE_PASSWORD=store-secret
 		KAFKA_TLS_OWN_CLIENT_AUTH=none`,
@@ -151,7 +152,7 @@ func TestStoresOfListeners(t *testing.T) {
 }
 
 func TestUnneededFilesStayClosed(t *testing.T) {
-	c := container(t, Confluent, confluentTLS+`KAFKA_OPTS=-Djava.security.auth.login.config=/jaas.conf
+	c := container(t, dockerimage.Confluent, confluentTLS+`KAFKA_OPTS=-Djava.security.auth.login.config=/jaas.conf
 		KAFKA_SASL_ENABLED_MECHANISMS=GSSAPI
 		KAFKA_LISTENER_NAME_GONE_SASL_SERVER_CALLBACK_HANDLER_CLASS=com.example.Handler`)
 	c.HostPath = func(path string) (string, error) {
@@ -192,7 +193,7 @@ func TestSecurityErrors(t *testing.T) {
 
 		"KAFKA_LISTENER_NAME_SSL_SSL_KEYSTORE_LOCATION=-----BEGIN key-secret": "not its content",
 	} {
-		_, err := add(t, container(t, Confluent, confluentTLS+environ, secrets(t)...)).TakeSecurity(Image{}, slog.New(slog.DiscardHandler))
+		_, err := add(t, container(t, dockerimage.Confluent, confluentTLS+environ, secrets(t)...)).TakeSecurity(Image{}, slog.New(slog.DiscardHandler))
 		require.Error(t, err, environ)
 		require.Regexp(t, want, err.Error())
 		require.NotContains(t, err.Error(), "-secret")

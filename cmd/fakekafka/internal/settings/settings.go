@@ -82,13 +82,13 @@ func (s Set) Resolve(version string, log *slog.Logger) (map[string]string, error
 		}
 		noEffect, err := catalog.Check(name, e.value)
 		switch known, advice := catalog.IsBrokerSetting(name), adviceFor(name, e); {
-		case isLegacyAddress(name, e):
+		case e.source != "" && config.IsLegacyAddress(name): // deriveListeners has read it
 		case e.unused || known && isHarmlessClass(name, e.value):
 			harmless = append(harmless, e.label)
 		case name == "zookeeper.connect" && s.UsesZooKeeper(Image{}, version):
 			log.Info(e.label + " is set, so topics are auto-created as in ZooKeeper mode; no ZooKeeper is contacted")
 		case advice != "":
-			if text := e.label + " " + advice; IsHarmless(name) || e.advice != "" && IsHarmless(settingOf(e.label)) {
+			if text := e.label + " " + advice; config.IsHarmless(name) || e.advice != "" && config.IsHarmless(settingOf(e.label)) {
 				log.Info(text)
 			} else {
 				log.Warn(text)
@@ -98,13 +98,13 @@ func (s Set) Resolve(version string, log *slog.Logger) (map[string]string, error
 			}
 		case catalog.Ignores(name):
 			values[name] = e.value // the broker warns about it
-		case !known && isInfrastructure(name):
+		case !known && config.IsInfrastructure(name):
 			harmless = append(harmless, e.label)
 		case e.source == "":
 			values[name] = e.value
 		case !known: // Kafka also starts in this case
 			log.Warn("ignored "+err.Error(), "source", e.source)
-		case noEffect && IsHarmless(name):
+		case noEffect && config.IsHarmless(name):
 			harmless = append(harmless, e.label)
 		case noEffect:
 			missing = append(missing, e.label)
@@ -125,7 +125,7 @@ func (s Set) Resolve(version string, log *slog.Logger) (map[string]string, error
 
 // settingOf returns the setting that a variable of any image stands for.
 func settingOf(variable string) string {
-	return dockerimage.SettingName(strings.TrimPrefix(strings.TrimPrefix(variable, bitnamiPrefix), envPrefix))
+	return dockerimage.SettingName(strings.TrimPrefix(strings.TrimPrefix(variable, dockerimage.BitnamiPrefix), dockerimage.Prefix))
 }
 
 func isBrokerSetting(name string) bool { return config.For(nil).IsBrokerSetting(name) }

@@ -9,6 +9,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"golang.org/x/text/encoding/unicode"
+
+	"github.com/fakekafka/fakekafka/internal/kafka/dockerimage"
 )
 
 func TestFileEncodings(t *testing.T) {
@@ -66,10 +68,10 @@ func TestOnlySettingsThatMatterAreWarnings(t *testing.T) {
 		KAFKA_CONFLUENT_SUPPORT_METRICS_ENABLE=false
 		KAFKA_SSL_CLIENT_AUTH=required
 		KAFKA_HEAP_OPTS=-Xmx1g`
-	require.Empty(t, resolve(t, add(t, container(t, Confluent, harmless)), Image{}).log)
-	require.Empty(t, resolve(t, add(t, container(t, Bitnami, "KAFKA_BACKGROUND_THREADS=2")), Image{}).log)
-	require.Contains(t, resolve(t, add(t, container(t, Bitnami, "KAFKA_MIN_INSYNC_REPLICAS=2")), Image{}).log, "KAFKA_CFG_MIN_INSYNC_REPLICAS")
-	require.Contains(t, resolve(t, add(t, container(t, Confluent, harmless+"\nKAFKA_MAX_CONNECTION_CREATION_RATE=1")), Image{}).log,
+	require.Empty(t, resolve(t, add(t, container(t, dockerimage.Confluent, harmless)), Image{}).log)
+	require.Empty(t, resolve(t, add(t, container(t, dockerimage.Bitnami, "KAFKA_BACKGROUND_THREADS=2")), Image{}).log)
+	require.Contains(t, resolve(t, add(t, container(t, dockerimage.Bitnami, "KAFKA_MIN_INSYNC_REPLICAS=2")), Image{}).log, "KAFKA_CFG_MIN_INSYNC_REPLICAS")
+	require.Contains(t, resolve(t, add(t, container(t, dockerimage.Confluent, harmless+"\nKAFKA_MAX_CONNECTION_CREATION_RATE=1")), Image{}).log,
 		`does not implement: KAFKA_MAX_CONNECTION_CREATION_RATE"`)
 }
 
@@ -82,6 +84,6 @@ func TestUsesZooKeeper(t *testing.T) {
 		{connect, "", true}, {connect, "3.9", true}, {connect, "4.0", false}, {connect + roles, "3.9", false},
 		{"", "", false}, {"", "3.3", false}, {"", "2.8", true}, {roles, "2.8", false},
 	} {
-		require.Equal(t, c.want, add(t, container(t, AnyVendor, c.environ)).UsesZooKeeper(Image{}, c.version), "%+v", c)
+		require.Equal(t, c.want, add(t, container(t, dockerimage.AnyVendor, c.environ)).UsesZooKeeper(Image{}, c.version), "%+v", c)
 	}
 }

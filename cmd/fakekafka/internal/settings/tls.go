@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/fakekafka/fakekafka/internal/kafka/config"
 	"github.com/fakekafka/fakekafka/internal/kafka/listener"
 	"github.com/fakekafka/fakekafka/internal/security/certs"
 	"github.com/fakekafka/fakekafka/internal/security/keystore"
@@ -63,7 +64,7 @@ func (s Set) takeStores(listeners []listener.Listener, f Flags, log *slog.Logger
 		delete(s, "ssl.client.auth")
 	}
 	maps.DeleteFunc(s, func(name string, _ entry) bool {
-		return len(listeners) > 0 && isBrokerSetting(name) && matches(name, "*ssl.keystore.*", "*ssl.truststore.*", "*ssl.key.password")
+		return len(listeners) > 0 && isBrokerSetting(name) && config.Matches(name, "*ssl.keystore.*", "*ssl.truststore.*", "*ssl.key.password")
 	})
 	return all, nil
 }
