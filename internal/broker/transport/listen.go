@@ -7,6 +7,7 @@ import (
 	"net/netip"
 	"sync/atomic"
 	"syscall"
+	"time"
 )
 
 // Network is where brokers listen: on TCP or in memory.
@@ -73,8 +74,18 @@ func (TCP) Listen(addr string) (net.Listener, error) {
 		lc.KeepAlive = -1
 		lc.Control = func(_, _ string, c syscall.RawConn) error { return c.Control(tuneLoopback) }
 	}
-	return lc.Listen(context.Background(), "tcp", addr)
+	// A child process has a copy of each socket from its fork until its exec. So a port that a broker
+	// has just closed stays in use for a moment if any goroutine starts a program meanwhile.
+	for delay := time.Millisecond; ; delay *= 2 {
+		l, err := lc.Listen(context.Background(), "tcp", addr)
+		if !addressInUse(err) || delay > lastRebindDelay {
+			return l, err
+		}
+		time.Sleep(delay)
+	}
 }
+
+const lastRebindDelay = 256 * time.Millisecond
 
 // hostOf returns a client's address in Kafka's notation, such as "/127.0.0.1".
 func hostOf(a net.Addr) string {
