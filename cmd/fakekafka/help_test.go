@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/server"
 )
 
 func helpOf(t *testing.T, line string) string {
@@ -30,5 +32,5 @@ func TestEachSubcommandHasItsOwnHelp(t *testing.T) {
 	help := helpOf(t, "run -h")
 	require.Contains(t, help, "KAFKA_BOOTSTRAP_SERVERS")
 	require.Contains(t, help, "\n  -topic ")
-	require.NotContains(t, help, defaultHTTPAddr)
+	require.NotContains(t, help, server.DefaultPageAddr)
 }

@@ -12,7 +12,8 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/console"
+	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/cmdline"
+	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/server"
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/broker/brokertest"
 	"github.com/fakekafka/fakekafka/internal/core"
@@ -23,20 +24,27 @@ const initialDelayConfig = "group.initial.rebalance.delay.ms"
 // optionsOf returns the options of the first cluster that a command line would start.
 func optionsOf(t *testing.T, args ...string) []fakekafka.Option {
 	t.Helper()
-	f, err := parseFlags(args)
-	require.NoError(t, err)
-	log := &console.Log{Logger: slog.New(slog.DiscardHandler)}
-	if f.explore != nil {
-		_, opts, err := f.exploredCluster(args, log.Logger)
-		require.NoError(t, err)
-		return opts
+	mode := cmdline.Serve
+	if len(args) > 0 && args[0] == "explore" {
+		mode = cmdline.Search
 	}
-	s, err := f.newServer(args, log)
-	require.NoError(t, err)
-	return s.options
+	c := configOf(t, mode, args...)
+	if mode == cmdline.Search {
+		return c.ClusterOptions()
+	}
+	return c.Options()
 }
 
-// inBubble starts a cluster in virtual time, where a delay can be measured exactly.
+func configOf(tb testing.TB, mode cmdline.Mode, args ...string) server.Config {
+	tb.Helper()
+	f := new(cmdline.Flags)
+	_, err := parse(f, args)
+	require.NoError(tb, err)
+	clusters, _, err := f.Clusters(mode, slog.New(slog.DiscardHandler))
+	require.NoError(tb, err)
+	return clusters[0]
+}
+
 func inBubble(t *testing.T, opts []fakekafka.Option, test func(*testing.T, *fakekafka.Cluster)) {
 	t.Helper()
 	withoutAddresses := core.Set(func(o *core.Options) {

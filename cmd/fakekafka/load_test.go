@@ -2,7 +2,6 @@ package main
 
 import (
 	"fmt"
-	"log/slog"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -11,7 +10,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/cmdline"
+	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/server"
 )
 
 // oneRecordPerTopic writes a seed file for n topics and returns its path.
@@ -27,19 +27,14 @@ func oneRecordPerTopic(tb testing.TB, n int, fields string) string {
 
 // loadInto starts a cluster as the command does, loads a file and closes the cluster.
 func loadInto(tb testing.TB, dataDir, path string, topics int) {
-	log := slog.New(slog.DiscardHandler)
-	f, err := parseFlags([]string{"-port", "0", "-load", path})
+	c := configOf(tb, cmdline.Serve, "-port", "0", "-http", "off", "-load", path)
+	c.DataDir = dataDir
+	s, err := server.Start(c)
 	require.NoError(tb, err)
-	f.storage.dir = dataDir
-	opts, err := f.options(log)
+	defer s.Close()
+	last, err := s.Cluster().Topic(fmt.Sprint("topic", topics-1)).Describe()
 	require.NoError(tb, err)
-	k, err := fakekafka.New(opts...)
-	require.NoError(tb, err)
-	defer k.Close()
-	require.NoError(tb, f.load.apply(k, dataDir, func() error { return nil }, log))
-	last, err := k.Topic(fmt.Sprint("topic", topics-1)).Describe()
-	require.NoError(tb, err)
-	require.EqualValues(tb, 1, offsetsUsed(last))
+	require.EqualValues(tb, 1, last.Partitions[0].EndOffset)
 	require.Equal(tb, map[string]string{"retention.ms": "-1"}, last.Configs)
 }
 

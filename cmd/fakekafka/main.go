@@ -9,6 +9,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"flag"
@@ -16,16 +17,17 @@ import (
 	"io"
 	"os"
 	"os/signal"
+	"slices"
 	"strings"
 	"syscall"
 
+	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/cmdline"
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/console"
-	"github.com/fakekafka/fakekafka/internal/text/display"
-)
-
-const (
-	exitFailure = 1
-	exitUsage   = 2
+	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/explorecmd"
+	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/recordcmd"
+	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/repaircmd"
+	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/servecmd"
+	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/server"
 )
 
 func main() {
@@ -35,73 +37,85 @@ func main() {
 
 // run runs the command line and returns the exit code.
 func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
-	f, err := parseFlags(args)
-	log := console.New(stderr, f.log.level, f.log.json)
-	defer log.Close()
-	fail := func(code int, err error) int {
-		text := strings.TrimPrefix(strings.TrimSpace(err.Error()), "fakekafka: ")
-		if f.log.json {
-			log.Error(text)
-		} else {
-			log.Flush()
-			fmt.Fprintln(stderr, "fakekafka:", display.OneLine(text))
-		}
-		return code
-	}
+	f := new(cmdline.Flags)
+	subcommand, err := parse(f, args)
+	out := console.Output{Stdout: stdout, Stderr: stderr, Log: console.New(stderr, f.Log.Level, f.Log.JSON), JSON: f.Log.JSON}
+	defer out.Log.Close()
+	code := console.ExitUsage
 	switch {
 	case errors.Is(err, flag.ErrHelp):
-		printHelp(stderr, helpTopic(args))
+		printHelp(stderr, args)
 		return 0
-	case err != nil:
-		return fail(exitUsage, err)
-	case f.version:
+	case err == nil && f.Version:
 		fmt.Fprintln(stdout, versionLine())
 		return 0
-	case f.repair != nil:
-		if err := f.repair.run(stdout); err != nil {
-			return fail(exitFailure, err)
-		}
-		return 0
-	case f.records != nil:
-		if err := runRecords(ctx, f.records, stdout, stderr); err != nil {
-			return fail(exitFailure, err)
-		}
-		return 0
-	case f.explore != nil:
-		return runExplore(ctx, f, args, log, stdout, stderr)
+	case err == nil:
+		code, err = subcommand(ctx, out)
 	}
-	s, err := f.newServer(args, log)
 	if err != nil {
-		return fail(exitUsage, err)
+		out.Error(strings.TrimPrefix(strings.TrimSpace(err.Error()), "fakekafka: "))
+		return cmp.Or(code, console.ExitFailure)
 	}
-	// From here on a signal leads to an orderly exit, so it cannot interrupt -load halfway.
-	signals := make(chan os.Signal, 8)
-	signal.Notify(signals, os.Interrupt, syscall.SIGTERM)
-	defer signal.Stop(signals)
+	return code
+}
 
-	for _, each := range s.all() {
-		defer each.close()
-		if err := each.start(); err != nil {
-			return fail(exitFailure, each.named(err))
-		}
+// action runs a subcommand and returns its exit code. With an error, the code 0 stands for a failure.
+type action func(context.Context, console.Output) (int, error)
+
+// parse fills f and returns the subcommand. Flags may precede its name.
+func parse(f *cmdline.Flags, args []string) (action, error) {
+	var command []string
+	serve := func(ctx context.Context, out console.Output) (int, error) { return servecmd.Run(ctx, f, command, out) }
+	rest, err := f.Parse(args, f.Sections()...)
+	if err != nil {
+		return nil, fmt.Errorf("%w; see -help", err)
+	} else if len(rest) == 0 {
+		return serve, f.Log.Resolve("info")
 	}
-	if err := s.writeOverride(); err != nil {
-		return fail(exitFailure, err)
-	}
-	if f.command != nil {
-		code, err := s.runCommand(signals, stdout, stderr)
-		if err != nil {
-			return fail(code, err)
+	switch name, records := rest[0], recordcmd.Lookup(rest[0]); {
+	case name == "help":
+		return nil, flag.ErrHelp
+	case name == "run":
+		if command, err = f.Parse(rest[1:]); err != nil {
+			return nil, fmt.Errorf("%w; see -help", err)
+		} else if len(command) == 0 {
+			return nil, errors.New("run needs a command, as in: fakekafka run -- pytest")
 		}
-		return code
+		return serve, f.Log.Resolve("warn")
+	case name == "explore":
+		c, err := explorecmd.Parse(f, rest[1:])
+		return func(ctx context.Context, out console.Output) (int, error) { return c.Run(ctx, out), nil }, err
+	case name == "repair" && len(f.Given) > 0:
+		return nil, fmt.Errorf("repair has no -%s; see repair -help", f.Given[0].Name)
+	case name == "repair":
+		c := new(repaircmd.Command)
+		return func(_ context.Context, out console.Output) (int, error) { return 0, c.Run(out.Stdout) }, c.Parse(rest[1:])
+	case records != nil:
+		return func(ctx context.Context, out console.Output) (int, error) {
+			return 0, records.Run(ctx, recordcmd.Env{Stdin: os.Stdin, Stdout: out.Stdout, Stderr: out.Stderr, Getenv: os.Getenv, DefaultAddr: server.DefaultPageAddr})
+		}, records.Parse(slices.Concat(args[:len(args)-len(rest)], rest[1:]))
 	}
-	s.announce(stdout)
-	s.allowingResets(func() {
-		select {
-		case <-signals:
-		case <-ctx.Done():
-		}
-	})
-	s.printRequiredACLs(stdout)
-	return 0
+	return nil, cmp.Or(f.CheckSecrets(), fmt.Errorf("%q is not a flag; see -help", rest[0]))
+}
+
+// printHelp prints the help of the subcommand in a command line that asks for help.
+func printHelp(w io.Writer, args []string) {
+	f := new(cmdline.Flags)
+	rest, _ := f.Parse(args, f.Sections()...) // it stops after -help, or at the subcommand
+	if rest = append(slices.Clip(rest), "", ""); rest[0] == "help" {
+		rest = rest[1:]
+	}
+	switch name, records := rest[0], recordcmd.Lookup(rest[0]); {
+	case records != nil:
+		fmt.Fprint(w, records.Intro)
+		records.Flags.VisitAll(func(f *flag.Flag) { cmdline.PrintFlag(w, f) })
+	case name == "repair":
+		fmt.Fprint(w, repaircmd.Help)
+	case name == "explore":
+		explorecmd.PrintHelp(w)
+	case name == "run":
+		servecmd.PrintHelp(w, cmdline.Run)
+	default:
+		servecmd.PrintHelp(w, cmdline.Serve)
+	}
 }

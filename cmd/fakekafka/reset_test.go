@@ -42,7 +42,8 @@ func (b resettable) send(status int, method, path, body string) {
 	response, err := http.DefaultClient.Do(request)
 	require.NoError(b.t, err)
 	defer response.Body.Close()
-	require.Equal(b.t, status, response.StatusCode, path)
+	text, _ := io.ReadAll(response.Body)
+	require.Equal(b.t, status, response.StatusCode, "%s: %s", path, text)
 }
 
 func (b resettable) produce(topic string, values ...string) {

@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"runtime/debug"
 	"strings"
-)
 
-const kafkaVersion = "4.3.1"
+	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/servecmd"
+)
 
 // version is set by the linker in a release build; see tools/dist.
 var version string
@@ -14,7 +14,7 @@ var version string
 // versionLine returns the output of -version.
 func versionLine() string {
 	info, _ := debug.ReadBuildInfo()
-	return fmt.Sprintf("fakekafka %s, equal to Apache Kafka %s", buildVersion(version, info), kafkaVersion)
+	return fmt.Sprintf("fakekafka %s, equal to Apache Kafka %s", buildVersion(version, info), servecmd.KafkaVersion)
 }
 
 // buildVersion returns the release's version, or else the module's version, or else the commit.

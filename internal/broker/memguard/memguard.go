@@ -100,6 +100,9 @@ func inUse(collect bool) int64 {
 	return int64(s[0].Value.Uint64() - s[1].Value.Uint64() - s[2].Value.Uint64())
 }
 
+// Options returns those of New.
+func (g *Guard) Options() Options { return g.o }
+
 func (g *Guard) share(percent int64) int64 { return g.o.Limit / 100 * percent }
 
 // usedUpTo returns the memory in use. It collects garbage only if that could bring the result below

@@ -56,19 +56,12 @@ func (v Variables) Get(names ...string) (value string) {
 func (v Variables) Setting(names ...string) (value string) {
 	for _, name := range names {
 		suffix := strings.ToUpper(strings.ReplaceAll(name, ".", "_"))
-		value = cmp.Or(value, v.Get(preferred(name, v.ifSet(Prefix+suffix), v.ifSet(BitnamiPrefix+suffix))))
+		value = cmp.Or(value, preferred(name, v.Get(Prefix+suffix), v.Get(BitnamiPrefix+suffix)))
 	}
 	return value
 }
 
-func (v Variables) ifSet(name string) string {
-	if v.Get(name) == "" {
-		return ""
-	}
-	return name
-}
-
-// preferred returns the variable that decides a setting in Bitnami's image. Either may be empty.
+// preferred chooses between the forms KAFKA_ and KAFKA_CFG_ of a setting. Either may be empty.
 func preferred(setting, plain, bitnami string) string {
 	if slices.Contains(bitnamiAliases, setting) {
 		return cmp.Or(plain, bitnami)

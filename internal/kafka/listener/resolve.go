@@ -38,7 +38,7 @@ func Resolve(o Options) ([]Listener, error) {
 	}
 	specs = append(specs, o.Named...)
 	if len(specs) == 0 {
-		specs = []Spec{{Name: string(o.defaultProtocol())}}
+		specs = []Spec{{Name: string(DefaultProtocol(o.TLS, o.SASL))}}
 	}
 	if len(specs) > MaxListeners {
 		return nil, fmt.Errorf("%d listeners are given; the limit is %d", len(specs), MaxListeners)
@@ -68,13 +68,14 @@ func Resolve(o Options) ([]Listener, error) {
 	return listeners, spread(listeners, max(o.Brokers, 1))
 }
 
-func (o Options) defaultProtocol() Protocol {
+// DefaultProtocol returns the protocol of a listener that names none.
+func DefaultProtocol(tls, sasl bool) Protocol {
 	switch {
-	case o.TLS && o.SASL:
+	case tls && sasl:
 		return SASLSSL
-	case o.TLS:
+	case tls:
 		return SSL
-	case o.SASL:
+	case sasl:
 		return SASLPlaintext
 	}
 	return Plaintext
@@ -101,7 +102,7 @@ func (o Options) build(s Spec, m protocols) (l Listener, err error) {
 	if l.Name == "" || strings.Trim(l.Name, "ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-") != "" {
 		return l, errors.New("a name consists of letters, digits, '_' and '-'")
 	}
-	if l.Protocol, err = parseProtocol(cmp.Or(s.Protocol, string(m.of(l.Name)), string(o.defaultProtocol()))); err != nil {
+	if l.Protocol, err = parseProtocol(cmp.Or(s.Protocol, string(m.of(l.Name)), string(DefaultProtocol(o.TLS, o.SASL)))); err != nil {
 		return l, err
 	}
 	if l.Bind, err = ParseAddr(cmp.Or(s.Listen, "127.0.0.1:0")); err != nil {

@@ -43,3 +43,12 @@ func Ranges(ps []int32) string {
 	}
 	return strings.Join(out, " ")
 }
+
+// SplitTrimmed is strings.Split without the white space around each part.
+func SplitTrimmed(s, separator string) []string {
+	parts := strings.Split(s, separator)
+	for i := range parts {
+		parts[i] = strings.TrimSpace(parts[i])
+	}
+	return parts
+}

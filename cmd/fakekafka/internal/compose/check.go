@@ -3,9 +3,14 @@ package compose
 import (
 	"cmp"
 	"fmt"
+	"log/slog"
 	"slices"
 
+	"github.com/fakekafka/fakekafka/internal/clusterspec"
+	"github.com/fakekafka/fakekafka/internal/kafka/config"
 	"github.com/fakekafka/fakekafka/internal/kafka/listener"
+	"github.com/fakekafka/fakekafka/internal/kafka/release"
+	"github.com/fakekafka/fakekafka/internal/security/authn"
 )
 
 // keepServable leaves the clusters that cannot be served to the user, and returns the others. It
@@ -76,8 +81,7 @@ func (g *group) dropUnsupportedListeners(o Options) error {
 	if len(forHost) == 0 {
 		return serviceError(g.brokers[0], "it has no listener for clients")
 	}
-	c := g.describe(o)
-	c.Image.Flags = o.Flags
+	c := g.newCluster(o)
 	protocolOf, errs := map[string]string{}, map[string]error{}
 	for _, s := range g.brokers {
 		for _, e := range s.node.endpoints {
@@ -87,7 +91,7 @@ func (g *group) dropUnsupportedListeners(o Options) error {
 				return serviceError(s, "its cluster has more than %d listeners", listener.MaxListeners)
 			case !seen:
 				if protocolOf[e.name], errs[e.name] = e.protocol, e.err; e.err == nil {
-					errs[e.name] = c.Settings.CheckListener(e.name, e.protocol, c.Image, c.Version)
+					errs[e.name] = c.checkListener(e, o.Flags)
 				}
 			case protocol != e.protocol:
 				errs[e.name] = fmt.Errorf("the listener %s uses %s on one broker and %s on another", e.name, protocol, e.protocol)
@@ -96,13 +100,13 @@ func (g *group) dropUnsupportedListeners(o Options) error {
 			}
 		}
 	}
-	if !slices.ContainsFunc(forHost, func(l Listener) bool { return errs[l.Name] == nil }) {
+	if !slices.ContainsFunc(forHost, func(l listener.Spec) bool { return errs[l.Name] == nil }) {
 		return serviceError(g.brokers[0], "%v", errs[forHost[0].Name])
 	}
 	for _, s := range g.brokers {
 		s.node.endpoints = slices.DeleteFunc(s.node.endpoints, func(e endpoint) bool {
 			report := s.note
-			if s.project.containers || slices.ContainsFunc(forHost, func(l Listener) bool { return l.Name == e.name }) {
+			if s.project.containers || slices.ContainsFunc(forHost, func(l listener.Spec) bool { return l.Name == e.name }) {
 				report = s.warn
 			}
 			if errs[e.name] != nil {
@@ -112,4 +116,27 @@ func (g *group) dropUnsupportedListeners(o Options) error {
 		})
 	}
 	return nil
+}
+
+// checkListener returns the reason why the cluster could not start with only this listener, or nil.
+func (c *Cluster) checkListener(e endpoint, flags clusterspec.Spec) error {
+	// The flags for TLS and SASL may be meant for other listeners.
+	flags = flags.Without(!listener.Protocol(e.protocol).TLS(), !listener.Protocol(e.protocol).SASL())
+	only := []listener.Spec{{Name: e.name, Protocol: e.protocol}}
+	spec, err := c.settings.Describe(clusterspec.Spec{Version: c.Version, Listeners: only}, c.image, flags, slog.New(slog.DiscardHandler))
+	if err := cmp.Or(err, spec.Validate()); err != nil {
+		return err
+	}
+	values := spec.Values()
+	r, _ := release.Find(c.Version) // nil for the newest
+	defaults, _ := config.NewDefaults(config.For(r), nil)
+	if _, err := config.New(config.Start{Static: values, Defaults: defaults, PerBroker: map[int32]map[string]string{0: nil}}); err != nil {
+		return err
+	}
+	listeners, err := listener.Resolve(listener.Options{Config: values, Named: only})
+	if err != nil {
+		return err
+	}
+	_, err = authn.NewRealm(authn.Options{ListenerTLS: spec.Stores, Release: r}, listeners, values, nil)
+	return err
 }

@@ -1,12 +1,15 @@
 package compose
 
 import (
+	"crypto/tls"
 	"fmt"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/settings"
+	"github.com/fakekafka/fakekafka/internal/clusterspec"
+	"github.com/fakekafka/fakekafka/internal/security/certs"
 )
 
 // withListener returns a broker with the plaintext listener OPEN on port 1 and the listener SAFE on port 2.
@@ -54,7 +57,8 @@ func TestUnsupportedListenerOfACommandIsLeftOut(t *testing.T) {
 func TestFlagsMakeAListenerServable(t *testing.T) {
 	overrides := settings.Set{}
 	require.NoError(t, overrides.AddFlag("ssl.keystore.location="))
-	for _, o := range []Options{{Settings: overrides}, {Flags: settings.Flags{TLS: true, Certificate: true}}} {
+	own := clusterspec.TLS{On: true, Identity: certs.Identity{Certificate: new(tls.Certificate)}}
+	for _, o := range []Options{{Settings: overrides}, {Flags: clusterspec.Spec{TLS: own}}} {
 		plan, log, err := load(t, o, services(withListener(`"1:1", "2:2"`, "SSL", "KAFKA_SSL_KEYSTORE_LOCATION: /store.jks")))
 		require.NoError(t, err)
 		require.Equal(t, "k#1=1,2", layout(plan))

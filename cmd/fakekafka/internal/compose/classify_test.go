@@ -43,7 +43,7 @@ func TestDebeziumAndUbuntuImages(t *testing.T) {
 			require.Equal(t, c.want, layout(plan))
 			requireLogged(t, log, "WARN", c.warning)
 			cluster := plan.Clusters[0]
-			require.Equal(t, c.zooKeeper, cluster.Settings.UsesZooKeeper(cluster.Image, cluster.Version))
+			require.Equal(t, c.zooKeeper, cluster.settings.UsesZooKeeper(cluster.image, cluster.Version))
 		})
 	}
 }

@@ -3,11 +3,14 @@ package compose
 import (
 	"cmp"
 	"maps"
+	"reflect"
 	"slices"
 	"strings"
 
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/settings"
+	"github.com/fakekafka/fakekafka/internal/clusterspec"
 	"github.com/fakekafka/fakekafka/internal/kafka/config"
+	"github.com/fakekafka/fakekafka/internal/kafka/listener"
 	"github.com/fakekafka/fakekafka/internal/kafka/release"
 )
 
@@ -17,32 +20,30 @@ const (
 	firstGeneratedID = 1001
 )
 
-// describe returns a cluster with only its name, release and settings. Each setting is that of the
+// newCluster returns a cluster with only its name, release and settings. Each setting is that of the
 // flags, or else of the first broker that has it.
-func (g *group) describe(o Options) *Cluster {
+func (g *group) newCluster(o Options) *Cluster {
 	first := g.brokers[0]
-	c := &Cluster{
-		Name: first.Name, Version: cmp.Or(o.Version, first.image.release(first.usesZooKeeper())),
-		Settings: settings.Set{}, Image: first.node.image,
-	}
+	c := &Cluster{Name: first.Name, settings: settings.Set{}, image: first.node.image}
+	c.Version = cmp.Or(o.Flags.Version, first.image.release(first.usesZooKeeper()))
 	for _, s := range slices.Backward(g.brokers) {
-		maps.Copy(c.Settings, s.node.settings)
+		maps.Copy(c.settings, s.node.settings)
 	}
-	maps.Copy(c.Settings, o.Settings)
+	maps.Copy(c.settings, o.Settings)
 	return c
 }
 
 // build combines the services of a cluster that has passed check. Its ports are set by a later call
 // of ports.resolve.
 func (g *group) build(o Options, ports *hostPorts) *Cluster {
-	c := g.describe(o)
+	c := g.newCluster(o)
 	c.Listeners = g.chooseListeners()
 	c.Brokers = g.buildBrokers(c.Listeners, ports)
 	if o.Gateway != nil {
 		g.addInside(c, o.Gateway)
 		g.leaveSetup()
 	}
-	c.Registry = g.buildRegistry(ports)
+	g.addRegistry(c, ports)
 	g.compareSettings(c, o.Settings)
 	g.applySetup(c)
 	g.applyUsers(c)
@@ -61,7 +62,7 @@ func (g *group) finishRedpanda(s *service) error {
 	return s.node.applyRedpanda()
 }
 
-func (g *group) buildBrokers(listeners []Listener, ports *hostPorts) (brokers []Broker) {
+func (g *group) buildBrokers(listeners []listener.Spec, ports *hostPorts) (brokers []clusterspec.Broker) {
 	owners := map[int32]*service{}
 	for _, s := range g.brokers {
 		owners[s.node.id] = s
@@ -78,7 +79,7 @@ func (g *group) buildBrokers(listeners []Listener, ports *hostPorts) (brokers []
 			wanted[l.Name] = s.hostPortOf(l.Name)
 		}
 		for replica := range s.GetScale() {
-			b := Broker{Service: s.Name, ID: s.node.id, Rack: s.node.rack, Ports: map[string]int32{}}
+			b := clusterspec.Broker{Source: s.Name, ID: s.node.id, Rack: s.node.rack, Ports: map[string]int32{}}
 			if b.ID == noID {
 				for owners[next] != nil {
 					next++
@@ -93,35 +94,30 @@ func (g *group) buildBrokers(listeners []Listener, ports *hostPorts) (brokers []
 			brokers = append(brokers, b)
 		}
 	}
-	slices.SortFunc(brokers, func(a, b Broker) int { return cmp.Compare(a.ID, b.ID) })
+	slices.SortFunc(brokers, func(a, b clusterspec.Broker) int { return cmp.Compare(a.ID, b.ID) })
 	return brokers
 }
 
-// compareSettings warns about the brokers that do not get their own settings, and merges their topics.
+// compareSettings warns about the brokers that do not get their own settings.
 func (g *group) compareSettings(c *Cluster, overridden settings.Set) {
-	var topics []string
 	for _, s := range g.brokers {
 		var different []string
-		for _, name := range slices.Sorted(maps.Keys(c.Settings)) {
-			if _, ok := overridden[name]; !ok && c.Settings.Get(name) != s.node.settings.Get(name) && !config.IsHarmless(name) {
+		for _, name := range slices.Sorted(maps.Keys(c.settings)) {
+			if _, ok := overridden[name]; !ok && c.settings.Get(name) != s.node.settings.Get(name) && !config.IsHarmless(name) {
 				different = append(different, name)
 			}
 		}
 		if len(different) > 0 {
 			s.warn("all brokers share their settings, so it gets another broker's %s", strings.Join(different, ", "))
 		}
-		if list := s.node.image.Topics; list != "" && !slices.Contains(topics, list) {
-			topics = append(topics, list)
-		}
 	}
-	c.Image.Topics = strings.Join(topics, ",")
 }
 
 // applySetup adds the topics of the setup commands. As in Kafka, a command that fails
 // leaves the others to run, and the first command for a topic decides.
 func (g *group) applySetup(c *Cluster) {
 	r, _ := release.Find(c.Version) // nil for the newest
-	catalog, exists := config.For(r), map[string]*Topic{}
+	catalog, exists := config.For(r), map[string]*clusterspec.Topic{}
 	for _, a := range g.actions {
 		s := a.owner
 		switch t := a.topic; {
@@ -131,13 +127,13 @@ func (g *group) applySetup(c *Cluster) {
 		case t == nil:
 			s.setup.created = append(s.setup.created, "property "+a.property)
 		case exists[t.Name] != nil:
-			if old := exists[t.Name]; old.Partitions != t.Partitions || old.Replicas != t.Replicas || !maps.Equal(old.Configs, t.Configs) {
+			if !reflect.DeepEqual(exists[t.Name], t) {
 				s.warn("several commands create topic %q with different settings, and the first one is used", t.Name)
 			}
 		case config.CheckTopicName(t.Name) != nil:
 			s.skip("topic %q is not created, because the name is not valid", t.Name)
-		case t.Replicas > len(c.Brokers):
-			s.skip("topic %q is not created, because it needs %d brokers", t.Name, t.Replicas)
+		case t.Replicas != nil && *t.Replicas > len(c.Brokers):
+			s.skip("topic %q is not created, because it needs %d brokers", t.Name, *t.Replicas)
 		case s.checkConfigs(t, catalog):
 			c.Topics, exists[t.Name] = append(c.Topics, *t), t
 			s.setup.created = append(s.setup.created, "topic "+t.Name)
@@ -147,16 +143,17 @@ func (g *group) applySetup(c *Cluster) {
 
 // checkConfigs removes the configs that only a vendor's broker has, and reports whether the values
 // of the others are valid.
-func (s *service) checkConfigs(t *Topic, catalog *config.Catalog) bool {
+func (s *service) checkConfigs(t *clusterspec.Topic, catalog *config.Catalog) bool {
 	var configs []config.Setting
-	for _, name := range slices.Sorted(maps.Keys(t.Configs)) {
-		if catalog.CheckTopicSettingName(name) == nil {
-			configs = append(configs, config.Setting{Name: name, Value: new(t.Configs[name])})
-			continue
+	t.Configs = slices.DeleteFunc(t.Configs, func(pair string) bool {
+		name, value, _ := strings.Cut(pair, "=")
+		if catalog.CheckTopicSettingName(name) != nil {
+			s.warn("topic %q does not get the config %s, which %s does not have", t.Name, name, catalog)
+			return true
 		}
-		s.warn("topic %q does not get the config %s, which %s does not have", t.Name, name, catalog)
-		delete(t.Configs, name)
-	}
+		configs = append(configs, config.Setting{Name: name, Value: &value})
+		return false
+	})
 	if len(configs) == 0 {
 		return true
 	}

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/settings"
+	"github.com/fakekafka/fakekafka/internal/clusterspec"
 	"github.com/fakekafka/fakekafka/internal/kafka/listener"
 )
 
@@ -25,9 +26,8 @@ type Options struct {
 	Log       *slog.Logger
 
 	// What the command's flags override in every cluster.
-	Version  string
 	Settings settings.Set
-	Flags    settings.Flags
+	Flags    clusterspec.Spec
 }
 
 // Plan is what replaces the services of a Compose file.
@@ -42,51 +42,20 @@ type Plan struct {
 
 // Cluster is a set of brokers that share a quorum or a ZooKeeper.
 type Cluster struct {
-	Name      string       // that of its first broker service
-	Version   string       // of Options, or else the release in the image; "" for the newest
-	Settings  settings.Set // without listeners, node IDs and racks
-	Image     settings.Image
-	Listeners []Listener        // those that the host can reach, then those for containers only
-	Inside    []listener.Mirror // the listeners as containers see them; empty without a gateway
-	Relays    []Relay           // likewise
-	Brokers   []Broker          // in ascending order of ID
-	Topics    []Topic           // from setup commands
-	Registry  *Registry         // nil if there is none
+	Name string // that of its first broker service
+	// Spec is what the services say apart from their settings, and with only hosts as addresses. Its
+	// listeners are those that the host can reach, then those for containers only. Describe completes it.
+	clusterspec.Spec
+	Relays []Relay // empty without a gateway
+
+	settings     settings.Set // without listeners, node IDs and racks
+	image        settings.Image
+	registryPort int32 // on the host; 0 for a free port
 }
 
 // Uses reports whether a listener's protocol includes "SSL" or "SASL".
 func (c *Cluster) Uses(part string) bool {
-	return slices.ContainsFunc(c.Listeners, func(l Listener) bool { return strings.Contains(l.Protocol, part) })
-}
-
-// Listener is a listener on all brokers of a cluster.
-type Listener struct {
-	Name, Protocol string
-	Host           string // the name of loopback to advertise
-}
-
-// Broker is one container of a broker service.
-type Broker struct {
-	Service string
-	ID      int32
-	Rack    string
-	Ports   map[string]int32 // on the host, by listener name; 0 for a free port
-}
-
-// Topic is a topic that a setup command creates.
-type Topic struct {
-	Name                 string
-	Partitions, Replicas int // 0 for the broker's default
-	Configs              map[string]string
-}
-
-// Registry is a schema registry.
-type Registry struct {
-	Service           string
-	Port              int32    // on the host; 0 for a free port
-	Compatibility     string   // "" for the default
-	Names             []string // by which containers reach it
-	AllowsInvalidAvro bool     // its release does not check defaults and namespaces
+	return slices.ContainsFunc(c.Listeners, func(l listener.Spec) bool { return strings.Contains(l.Protocol, part) })
 }
 
 // Status says what became of a service.

@@ -1,6 +1,7 @@
 package compose
 
 import (
+	"cmp"
 	"fmt"
 	"log/slog"
 	"os"
@@ -48,13 +49,13 @@ func layout(plan *Plan) string {
 			for _, l := range c.Listeners {
 				ports = append(ports, fmt.Sprint(b.Ports[l.Name]))
 			}
-			parts = append(parts, fmt.Sprintf("%s#%d=%s", b.Service, b.ID, strings.Join(ports, ",")))
+			parts = append(parts, fmt.Sprintf("%s#%d=%s", b.Source, b.ID, strings.Join(ports, ",")))
 		}
-		if r := c.Registry; r != nil {
-			parts = append(parts, fmt.Sprintf("registry:%s=%d", r.Service, r.Port))
+		if r := c.Registry; r.Source != "" {
+			parts = append(parts, fmt.Sprintf("registry:%s=%d", r.Source, c.registryPort))
 		}
 		for _, t := range c.Topics {
-			parts = append(parts, fmt.Sprintf("%s:%d:%d", t.Name, t.Partitions, t.Replicas))
+			parts = append(parts, fmt.Sprintf("%s:%d:%d", t.Name, *cmp.Or(t.Partitions, new(0)), *cmp.Or(t.Replicas, new(0))))
 		}
 		clusters = append(clusters, strings.Join(parts, " "))
 	}
@@ -283,9 +284,9 @@ func TestUsersAndPropertiesOfSetupCommands(t *testing.T) {
 	require.NoError(t, err)
 	redpanda, kafka := plan.Clusters[0], plan.Clusters[1]
 	require.Equal(t, "SASL_PLAINTEXT", redpanda.Listeners[0].Protocol)
-	require.Equal(t, "-1", redpanda.Settings.Get("log.retention.ms"))
-	require.Equal(t, "[{PLAIN app one} {SCRAM-SHA-256 app one}]", fmt.Sprint(redpanda.Image.Accounts))
-	require.Equal(t, "[{SCRAM-SHA-256 admin two}]", fmt.Sprint(kafka.Image.Accounts))
+	require.Equal(t, "-1", redpanda.settings.Get("log.retention.ms"))
+	require.Equal(t, "[{PLAIN app one} {SCRAM-SHA-256 app one}]", fmt.Sprint(redpanda.Users))
+	require.Equal(t, "[{SCRAM-SHA-256 admin two}]", fmt.Sprint(kafka.Users))
 	require.Contains(t, log, "the property log_segment_size has no effect")
 }
 
@@ -367,8 +368,8 @@ func TestBrokersWithDifferentSettings(t *testing.T) {
 	require.NoError(t, err)
 	require.Contains(t, log, `service b: all brokers share their settings, so it gets another broker's num.partitions"`)
 	require.Contains(t, log, `service a: all brokers share their settings, so it gets another broker's log.retention.hours"`)
-	require.Equal(t, "2", plan.Clusters[0].Settings.Get("num.partitions"))
-	require.Equal(t, "1", plan.Clusters[0].Settings.Get("log.retention.hours"))
+	require.Equal(t, "2", plan.Clusters[0].settings.Get("num.partitions"))
+	require.Equal(t, "1", plan.Clusters[0].settings.Get("log.retention.hours"))
 }
 
 func TestHostPath(t *testing.T) {

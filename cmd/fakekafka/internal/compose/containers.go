@@ -13,6 +13,7 @@ import (
 // Gateway is the address of this machine on which the remaining containers reach the clusters.
 type Gateway struct {
 	IP     net.IP
+	Local  bool                  // no other machine can connect
 	Shared bool                  // the listeners for the host have the same address
 	IsFree func(port int32) bool // reports whether the port can be bound now
 }
@@ -58,12 +59,12 @@ func (g *group) addInside(c *Cluster, gateway *Gateway) {
 			if _, ok := s.insideAddress(e.name); !ok {
 				continue
 			}
-			i := slices.IndexFunc(c.Listeners, func(l Listener) bool { return l.Name == e.name })
+			i := slices.IndexFunc(c.Listeners, func(l listener.Spec) bool { return l.Name == e.name })
 			if i < 0 {
-				c.Listeners = append(c.Listeners, Listener{Name: e.name, Protocol: e.protocol, Host: "localhost"})
+				c.Listeners = append(c.Listeners, listener.Spec{Name: e.name, Protocol: e.protocol, Advertise: "localhost"})
 			}
-			if !slices.ContainsFunc(c.Inside, func(in listener.Mirror) bool { return in.Listener == e.name }) {
-				c.Inside = append(c.Inside, listener.Mirror{Listener: e.name, Bind: gateway.IP.String(), Only: i < 0, Addrs: map[int32]listener.Addr{}})
+			if !slices.ContainsFunc(c.Mirrors, func(in listener.Mirror) bool { return in.Listener == e.name }) {
+				c.Mirrors = append(c.Mirrors, listener.Mirror{Listener: e.name, Bind: gateway.IP.String(), Only: i < 0, Addrs: map[int32]listener.Addr{}})
 			}
 		}
 	}
@@ -96,7 +97,7 @@ func (p *project) claims(c *Cluster) (all []*claim) {
 		return found
 	}
 	for _, b := range c.Brokers {
-		s := p.byName[b.Service]
+		s := p.byName[b.Source]
 		for _, l := range c.Listeners {
 			e, _ := s.endpoint(l.Name)
 			at, usable := s.insideAddress(l.Name)
@@ -107,14 +108,14 @@ func (p *project) claims(c *Cluster) (all []*claim) {
 				}
 			}
 		}
-		if s.node.redpanda != nil && c.Registry != nil && p.byName[c.Registry.Service].role == brokerRole {
+		if s.node.redpanda != nil && c.Registry.Source != "" && p.byName[c.Registry.Source].role == brokerRole {
 			for _, port := range s.node.redpanda.registryPorts {
 				add(s, "", port, false)
 			}
 		}
 	}
-	if r := c.Registry; r != nil && p.byName[r.Service].role == registryRole {
-		add(p.byName[r.Service], "", p.byName[r.Service].registryAddresses()[0].port, false)
+	if r := c.Registry; r.Source != "" && p.byName[r.Source].role == registryRole {
+		add(p.byName[r.Source], "", p.byName[r.Source].registryAddresses()[0].port, false)
 	}
 	return all
 }
@@ -189,7 +190,7 @@ func (g gatewayPorts) noteHost(p *project, c *Cluster) {
 	const conflict = "this machine's clients use port %d of the same address for %s; publish another port, or add -port 0 to move them to free ports"
 	for _, b := range c.Brokers {
 		for name, port := range b.Ports {
-			s := p.byName[b.Service]
+			s := p.byName[b.Source]
 			g.taken[port] = fmt.Sprintf(conflict, port, s.Name)
 			if _, ok := s.insideAddress(name); ok {
 				g.yielded[port] = func() {
@@ -199,14 +200,14 @@ func (g gatewayPorts) noteHost(p *project, c *Cluster) {
 			}
 		}
 	}
-	if r := c.Registry; r != nil {
-		g.taken[r.Port] = fmt.Sprintf(conflict, r.Port, r.Service)
+	if r := c.Registry; r.Source != "" {
+		g.taken[c.registryPort] = fmt.Sprintf(conflict, c.registryPort, r.Source)
 	}
 }
 
 // grant gives a claim its port, or returns the conflict.
 func (g gatewayPorts) grant(c *claim) (conflict string) {
-	isOwn := g.Shared && c.Listener == "" && c.cluster.Registry.Port == c.Port
+	isOwn := g.Shared && c.Listener == "" && c.cluster.registryPort == c.Port
 	if yield := g.yielded[c.Port]; yield != nil && !c.optional {
 		yield()
 		delete(g.yielded, c.Port)
@@ -238,13 +239,13 @@ func (g gatewayPorts) assign(p *project, c *Cluster, granted []*claim) {
 		}
 		for _, s := range cl.services {
 			if cl.Listener == "" {
-				c.Registry.Names = append(c.Registry.Names, s.registryNames()...)
+				c.Registry.Hosts = append(c.Registry.Hosts, s.registryNames()...)
 			}
 		}
 	}
-	for _, in := range c.Inside {
+	for _, in := range c.Mirrors {
 		for _, b := range c.Brokers {
-			s := p.byName[b.Service]
+			s := p.byName[b.Source]
 			at, usable := s.insideAddress(in.Listener)
 			if !usable {
 				at = address{host: s.network().Name}

@@ -41,7 +41,7 @@ func TestGatewayConflicts(t *testing.T) {
 		`kafka: {image: apache/kafka, ports: ["9092:9092"], environment: {KAFKA_ADVERTISED_LISTENERS: "PLAINTEXT://kafka:9092"}}`))
 	require.NoError(t, err)
 	require.Equal(t, "kafka#1=0", layout(plan))
-	require.Equal(t, "kafka:9092", plan.Clusters[0].Inside[0].Addrs[1].String())
+	require.Equal(t, "kafka:9092", plan.Clusters[0].Mirrors[0].Addrs[1].String())
 }
 
 func TestOverrideKeepsAnEditedFile(t *testing.T) {
@@ -63,6 +63,6 @@ func TestRegistryTagDecidesAvroValidation(t *testing.T) {
 	for tag, want := range map[string]bool{"7.6.0": true, "8.0.4": true, "8.0.5": false, "8.1.1": true, "8.3.1": false, "latest": false} {
 		plan, _, err := load(t, Options{}, services(oneBroker, "registry: {image: 'confluentinc/cp-schema-registry:"+tag+"'}"))
 		require.NoError(t, err)
-		require.Equal(t, want, plan.Clusters[0].Registry.AllowsInvalidAvro, tag)
+		require.Equal(t, want, *plan.Clusters[0].Registry.AllowInvalidAvro, tag)
 	}
 }

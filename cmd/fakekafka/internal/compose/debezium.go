@@ -59,7 +59,7 @@ func (s *service) debeziumEnviron(environ []string) []string {
 	vars["KAFKA_ADVERTISED_LISTENERS"] = cmp.Or(vars["KAFKA_ADVERTISED_LISTENERS"], plaintext(public, take("KAFKA_ADVERTISED_PORT", "ADVERTISED_PORT")))
 	vars["KAFKA_CREATE_TOPICS"] = take("CREATE_TOPICS")
 	take("KAFKA_BROKER", "KAFKA_DATA")
-	return environOf(vars)
+	return pairsOf(vars)
 }
 
 // isDebeziumCommand reports whether a call is of the entrypoint with one of its own commands.

@@ -118,9 +118,8 @@ func (s *service) readKafka(l launch) *node {
 	if strings.Contains(n.image.ClusterID, script.Unknown) {
 		n.image.ClusterID = ""
 	}
-	if s.addTopicList(action{}, n.image.Topics) {
-		n.image.Topics = ""
-	}
+	s.addTopicList(action{}, n.image.Topics)
+	n.image.Topics = ""
 	for _, name := range []string{"HOSTNAME_COMMAND", "PORT_COMMAND"} { // the address is localhost in any case
 		if s.env.Get(name) != "" {
 			s.note("%s is not run", name)
@@ -185,7 +184,7 @@ func (s *service) readSettings(n *node, l launch) (err error) {
 	}
 	for _, pair := range parseArguments(l.args, "override").values("override") {
 		name, value, _ := strings.Cut(pair, "=")
-		n.settings.PutFrom(c, name, value, "--override")
+		n.settings.Put(c, name, value, "--override")
 	}
 	return nil
 }

@@ -8,13 +8,14 @@ import (
 	"strings"
 
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/script"
+	"github.com/fakekafka/fakekafka/internal/kafka/listener"
 )
 
 func (e endpoint) isForHost() bool { return isLoopback(e.advertised.host) }
 
 // chooseListeners returns the listeners that any broker publishes, with those for the host first.
 // If none is published, it returns those that advertise localhost, or else all.
-func (g *group) chooseListeners() []Listener {
+func (g *group) chooseListeners() []listener.Spec {
 	var chosen []endpoint
 	seen := map[string]bool{}
 	for _, keep := range []func(*service, endpoint) bool{
@@ -33,11 +34,11 @@ func (g *group) chooseListeners() []Listener {
 			break
 		}
 	}
-	var forHost, others []Listener
+	var forHost, others []listener.Spec
 	for _, e := range chosen {
-		l := Listener{Name: e.name, Protocol: e.protocol, Host: "localhost"}
+		l := listener.Spec{Name: e.name, Protocol: e.protocol, Advertise: "localhost"}
 		if e.advertised.host == "127.0.0.1" { // a certificate may have only this name
-			l.Host = e.advertised.host
+			l.Advertise = e.advertised.host
 		}
 		if e.isForHost() {
 			forHost = append(forHost, l)

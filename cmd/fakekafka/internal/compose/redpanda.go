@@ -174,7 +174,7 @@ func (s *service) readRedpandaTLS(n *node) error {
 		}
 		n.endpoints[i].protocol = "SSL"
 		put := func(name, value string) {
-			n.settings.PutFrom(settings.Container{}, "listener.name."+strings.ToLower(c.name())+".ssl."+name, value, "kafka_api_tls")
+			n.settings.Put(settings.Container{}, "listener.name."+strings.ToLower(c.name())+".ssl."+name, value, "kafka_api_tls")
 		}
 		put("keystore.type", "PEM")
 		files := map[string]string{"keystore.certificate.chain": c.Cert, "keystore.key": c.Key}
@@ -200,7 +200,7 @@ func (n *node) applyRedpanda() error {
 	r := n.redpanda
 	for property, name := range dockerimage.RedpandaSettings {
 		if value := r.text(property); value != "" {
-			n.settings.Put(name, value, property)
+			n.settings.Put(settings.Container{}, name, value, property)
 		}
 	}
 	allListeners, usesSASL := r.text("enable_sasl") == "true", false
@@ -213,12 +213,12 @@ func (n *node) applyRedpanda() error {
 	mechanisms, mechanismsErr := decode[string](r, "sasl_mechanisms")
 	if usesSASL {
 		list := cmp.Or(strings.Join(mechanisms, ","), "SCRAM")
-		n.settings.Put("sasl.enabled.mechanisms", strings.Replace(list, "SCRAM", "SCRAM-SHA-256,SCRAM-SHA-512", 1), "sasl_mechanisms")
+		n.settings.Put(settings.Container{}, "sasl.enabled.mechanisms", strings.Replace(list, "SCRAM", "SCRAM-SHA-256,SCRAM-SHA-512", 1), "sasl_mechanisms")
 	}
 	if cmp.Or(r.text("kafka_enable_authorization"), r.text("enable_sasl")) == "true" {
-		n.settings.Put("authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer", "kafka_enable_authorization")
+		n.settings.Put(settings.Container{}, "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer", "kafka_enable_authorization")
 		if len(superUsers) > 0 {
-			n.settings.Put("super.users", "User:"+strings.Join(superUsers, ";User:"), "superusers")
+			n.settings.Put(settings.Container{}, "super.users", "User:"+strings.Join(superUsers, ";User:"), "superusers")
 		}
 	}
 	return cmp.Or(usersErr, mechanismsErr)

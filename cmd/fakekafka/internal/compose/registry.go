@@ -32,37 +32,32 @@ func (s *service) attachRegistry(groups []*group) {
 	}
 }
 
-// buildRegistry returns the registry service of a cluster, or else Redpanda's own registry if its
-// port is published.
-func (g *group) buildRegistry(ports *hostPorts) *Registry {
+// addRegistry adds the registry service of a cluster, or else Redpanda's own registry if its port is
+// published.
+func (g *group) addRegistry(c *Cluster, ports *hostPorts) {
+	r, grant := &c.Registry, func(port int32) { c.registryPort = port }
 	if s := g.registry; s != nil {
-		r := &Registry{
-			Service: s.Name,
-			Compatibility: s.env.Get("SCHEMA_REGISTRY_SCHEMA_COMPATIBILITY_LEVEL", "SCHEMA_REGISTRY_AVRO_COMPATIBILITY_LEVEL",
-				"KARAPACE_COMPATIBILITY"),
-			AllowsInvalidAvro: s.allowsInvalidAvro(),
-		}
-		ports.want(s, s.registryPort(), func(port int32) { r.Port = port })
-		return r
+		r.Source, r.AllowInvalidAvro = s.Name, new(s.allowsInvalidAvro())
+		r.Compatibility = s.env.Get("SCHEMA_REGISTRY_SCHEMA_COMPATIBILITY_LEVEL", "SCHEMA_REGISTRY_AVRO_COMPATIBILITY_LEVEL", "KARAPACE_COMPATIBILITY")
+		ports.want(s, s.registryPort(), grant)
+		return
 	}
-	var r *Registry
 	for _, s := range g.brokers {
 		if s.node.redpanda == nil {
 			continue
 		}
 		for _, inside := range s.node.redpanda.registryPorts {
-			if found := s.published(inside); len(found) > 0 && r != nil {
+			if found := s.published(inside); len(found) > 0 && r.Source != "" {
 				s.warn("a cluster's schema registry has one port, so port %d is not served", found[0].number)
 			} else if len(found) > 0 {
-				r = &Registry{Service: s.Name}
-				ports.want(s, found[0], func(port int32) { r.Port = port })
+				r.Source = s.Name
+				ports.want(s, found[0], grant)
 			}
 		}
 	}
-	if s := g.brokers[0]; r == nil && s.node.redpanda != nil && s.project.containers {
-		r = &Registry{Service: s.Name}
+	if s := g.brokers[0]; r.Source == "" && s.node.redpanda != nil && s.project.containers {
+		r.Source = s.Name
 	}
-	return r
 }
 
 // allowsInvalidAvro reports whether a registry accepts invalid defaults and namespaces. Confluent's

@@ -42,9 +42,9 @@ type service struct {
 	messages []message
 }
 
-func (s *service) environ() []string { return environOf(s.env) }
+func (s *service) environ() []string { return pairsOf(s.env) }
 
-func environOf(vars map[string]string) (pairs []string) {
+func pairsOf(vars map[string]string) (pairs []string) {
 	for _, name := range slices.Sorted(maps.Keys(vars)) {
 		pairs = append(pairs, name+"="+vars[name])
 	}

@@ -3,15 +3,14 @@ package compose
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/script"
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/settings"
+	"github.com/fakekafka/fakekafka/internal/clusterspec"
 	"github.com/fakekafka/fakekafka/internal/kafka/dockerimage"
-	"github.com/fakekafka/fakekafka/internal/kafka/listener"
 	"github.com/fakekafka/fakekafka/internal/security/authn"
 )
 
@@ -29,7 +28,7 @@ type setup struct {
 // action creates a topic or a user, or sets a Redpanda property.
 type action struct {
 	server, zooKeeper string // as the command names them; may be empty
-	topic             *Topic
+	topic             *clusterspec.Topic
 	accounts          []authn.Account // of one user
 	property, value   string
 }
@@ -86,9 +85,7 @@ func (s *service) readTool(c script.Call) bool {
 	default:
 		if c.Name == "create-topics" && s.image.vendor == dockerimage.Wurstmeister && isOfImage(c.Path) {
 			list := settings.TopicList(s.env.Get("KAFKA_CREATE_TOPICS"), s.environ())
-			if !s.addTopicList(action{zooKeeper: s.env.Setting("zookeeper.connect")}, list) {
-				s.skip("cannot read KAFKA_CREATE_TOPICS; use -topic")
-			}
+			s.addTopicList(action{zooKeeper: s.env.Setting("zookeeper.connect")}, list)
 			return true
 		}
 		if !isOfImage(c.Path) || !strings.HasPrefix(c.Name, "kafka-") && !strings.HasPrefix(c.Name, "zookeeper-") {
@@ -148,16 +145,20 @@ func (s *service) addTopic(a action, tool, name, partitions, replicas string, co
 		s.skip("cannot tell which topic %s creates; use -topic", tool)
 		return
 	}
-	a.topic = &Topic{Name: name, Configs: map[string]string{}}
 	readable := !strings.Contains(strings.Join(configs, ""), script.Unknown)
-	for count, text := range map[*int]string{&a.topic.Partitions: partitions, &a.topic.Replicas: replicas} {
+	count := func(text string) *int {
 		n, err := strconv.ParseInt(cmp.Or(text, "-1"), 10, 32)
-		*count, readable = max(int(n), 0), readable && err == nil && (n > 0 || n == -1)
+		if readable = readable && err == nil && (n > 0 || n == -1); n == -1 {
+			return nil
+		}
+		return new(int(n))
 	}
+	values := map[string]string{}
 	for _, pair := range configs {
 		key, value, ok := strings.Cut(pair, "=")
-		a.topic.Configs[strings.TrimSpace(key)], readable = strings.TrimSpace(value), readable && ok
+		values[strings.TrimSpace(key)], readable = strings.TrimSpace(value), readable && ok
 	}
+	a.topic = &clusterspec.Topic{Name: name, Partitions: count(partitions), Replicas: count(replicas), Configs: pairsOf(values)}
 	if !readable {
 		s.skip("cannot read the partitions, replicas or configs of topic %q; use -topic", name)
 		return
@@ -165,24 +166,16 @@ func (s *service) addTopic(a action, tool, name, partitions, replicas string, co
 	s.setup.actions = append(s.setup.actions, a)
 }
 
-var listedTopic = regexp.MustCompile(`^([^:=]+)(?::(\d+)(?::(\d+)(?::(compact|delete))?)?)?$`)
-
-// addTopicList adds the topics of KAFKA_CREATE_TOPICS, if each is NAME:PARTITIONS:REPLICAS:POLICY or
-// the start of that.
-func (s *service) addTopicList(a action, list string) bool {
-	entries := listener.List(list)
-	if slices.ContainsFunc(entries, func(e string) bool { return !listedTopic.MatchString(e) || e == "compact" || e == "delete" }) {
-		return false
+// addTopicList adds the topics of KAFKA_CREATE_TOPICS.
+func (s *service) addTopicList(a action, list string) {
+	topics, err := clusterspec.ParseTopics(list)
+	if err != nil {
+		s.skip("cannot read KAFKA_CREATE_TOPICS; use -topic")
 	}
-	for _, entry := range entries {
-		m := listedTopic.FindStringSubmatch(entry)
-		var configs []string
-		if m[4] != "" {
-			configs = []string{"cleanup.policy=" + m[4]}
-		}
-		s.addTopic(a, "KAFKA_CREATE_TOPICS", m[1], m[2], m[3], configs)
+	text := func(count *int) string { return strconv.Itoa(*cmp.Or(count, new(-1))) }
+	for _, t := range topics {
+		s.addTopic(a, "KAFKA_CREATE_TOPICS", t.Name, text(t.Partitions), text(t.Replicas), t.Configs)
 	}
-	return true
 }
 
 func (s *service) readKafkaConfigs(args []string) {

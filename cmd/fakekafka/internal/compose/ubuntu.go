@@ -36,5 +36,5 @@ func (s *service) ubuntuEnviron(environ []string) []string {
 			kept["KAFKA_BROKER_ID"] = "0" // as in the file that comes with Kafka
 		}
 	}
-	return environOf(kept)
+	return pairsOf(kept)
 }

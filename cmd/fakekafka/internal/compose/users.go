@@ -31,7 +31,7 @@ func (s *service) addUser(a action, tool string) {
 // for PLAIN too.
 func (g *group) applyUsers(c *Cluster) {
 	type key struct{ user, mechanism string }
-	isRedpanda, zooKeeper := g.brokers[0].node.redpanda != nil, c.Settings.UsesZooKeeper(c.Image, c.Version)
+	isRedpanda, zooKeeper := g.brokers[0].node.redpanda != nil, c.settings.UsesZooKeeper(c.image, c.Version)
 	known := map[key]authn.Account{}
 	for _, a := range g.actions {
 		s := a.owner
@@ -51,11 +51,11 @@ func (g *group) applyUsers(c *Cluster) {
 				s.warn("several commands create user %q with different credentials, and the first one is used", k.user)
 				continue
 			case isRedpanda:
-				c.Image.Accounts = append(c.Image.Accounts, authn.Account{Mechanism: sasl.Plain, User: k.user, Password: account.Password})
+				c.Users = append(c.Users, authn.Account{Mechanism: sasl.Plain, User: k.user, Password: account.Password})
 			case exists:
 				s.warn("several commands give user %q different passwords for %s, and the last one is used", k.user, k.mechanism)
 			}
-			known[k], c.Image.Accounts = account, append(c.Image.Accounts, account)
+			known[k], c.Users = account, append(c.Users, account)
 			// Without SASL, the user is for a listener that is not served.
 			if entry := "user " + k.user; c.Uses("SASL") && !slices.Contains(s.setup.created, entry) {
 				s.setup.created = append(s.setup.created, entry)

@@ -29,7 +29,7 @@ func TestOneCredentialPerMechanism(t *testing.T) {
 	} {
 		plan, log, err := load(t, Options{}, services(`k: {ports: ["9092:9092"], `+c.broker+`}`, `init: {image: apache/kafka, command: [sh, -c, "`+c.command+`"]}`))
 		require.NoError(t, err)
-		require.Equal(t, c.want, fmt.Sprint(plan.Clusters[0].Image.Accounts), c.command)
+		require.Equal(t, c.want, fmt.Sprint(plan.Clusters[0].Users), c.command)
 		requireLogged(t, log, "WARN", c.warning)
 	}
 }

@@ -3,7 +3,6 @@ package settings
 import (
 	"cmp"
 	"errors"
-	"log/slog"
 	"maps"
 	"slices"
 	"strings"
@@ -120,7 +119,7 @@ const (
 
 // bitnamiUsers removes the image's variables for users, and returns those users. withDefault allows
 // the user that the image has if no variable names one.
-func (s Set) bitnamiUsers(listeners []listener.Listener, withDefault bool, image Image, log *slog.Logger) (users map[string]string, accounts []authn.Account, _ error) {
+func (s Set) bitnamiUsers(listeners []listener.Listener, withDefault bool, d *description) (users []authn.Account, _ error) {
 	pairs := [][2]entry{{s.take("client.users"), s.take("client.passwords")}}
 	if pairs[0][0].implied && pairs[0][1].implied && !withDefault {
 		pairs = nil
@@ -130,36 +129,35 @@ func (s Set) bitnamiUsers(listeners []listener.Listener, withDefault bool, image
 	if s.Get(interBrokerListener) != "" && (isSCRAM || err == nil && listeners[i].Protocol.SASL()) {
 		pairs = slices.Insert(pairs, 0, [2]entry{s.take("inter.broker.user"), s.take("inter.broker.password")})
 	}
-	users, lenient := map[string]string{}, image.Flags.Lenient
 	for _, pair := range pairs {
 		nameList, nameErr := pair[0].secret()
 		passwordList, passwordErr := pair[1].secret()
-		if err := cmp.Or(nameErr, passwordErr); err != nil && lenient {
-			log.Warn("ignored users: " + err.Error())
+		if err := cmp.Or(nameErr, passwordErr); err != nil && d.Lenient {
+			d.log.Warn("ignored users: " + err.Error())
 			continue
 		} else if err != nil {
-			return nil, nil, err
+			return nil, err
 		}
 		names, passwords := []string{nameList}, []string{passwordList}
 		if !strings.Contains(pair[1].label, "INTER_BROKER") {
 			names, passwords = bitnamiList(nameList), bitnamiList(passwordList)
-		} else if mechanisms := s.interBrokerMechanisms(image); mechanisms != nil {
+		} else if mechanisms := s.interBrokerMechanisms(d.Image); mechanisms != nil {
 			for _, m := range mechanisms {
-				accounts = append(accounts, authn.Account{Mechanism: m, User: nameList, Password: passwordList})
+				users = append(users, authn.Account{Mechanism: m, User: nameList, Password: passwordList})
 			}
 			continue
 		}
-		if len(names) != len(passwords) && lenient { // a password may have a space
+		if len(names) != len(passwords) && d.Lenient { // a password may have a space
 			names, passwords = listener.List(nameList), listener.List(passwordList)
 		}
 		if len(names) != len(passwords) {
-			return nil, nil, errors.New("KAFKA_CLIENT_USERS and KAFKA_CLIENT_PASSWORDS must have the same number of entries; commas, semicolons and spaces separate them")
+			return nil, errors.New("KAFKA_CLIENT_USERS and KAFKA_CLIENT_PASSWORDS must have the same number of entries; commas, semicolons and spaces separate them")
 		}
 		for i, name := range names {
-			users[name] = passwords[i]
+			users = append(users, authn.Account{User: name, Password: passwords[i]})
 		}
 	}
-	return users, accounts, nil
+	return users, nil
 }
 
 // interBrokerMechanisms returns the mechanisms for which the image creates the brokers' own user, or

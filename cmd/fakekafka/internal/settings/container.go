@@ -9,7 +9,6 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/kafka/config"
 	"github.com/fakekafka/fakekafka/internal/kafka/dockerimage"
-	"github.com/fakekafka/fakekafka/internal/security/authn"
 	"github.com/fakekafka/fakekafka/internal/text/properties"
 )
 
@@ -24,13 +23,14 @@ type Container struct {
 	HostPath func(path string) (string, error)
 }
 
-// Image holds what a broker needs apart from Kafka's settings.
+// Image holds what a container says apart from the settings in a set.
 type Image struct {
 	ClusterID        string
-	Topics           string          // KAFKA_CREATE_TOPICS, separated by commas
-	Accounts         []authn.Account // from setup commands
-	Roles, ZooKeeper string          // process.roles and zookeeper.connect, if they were taken out of the settings
-	Flags            Flags           // set by the caller of TakeSecurity
+	Topics           string // KAFKA_CREATE_TOPICS, separated by commas
+	Roles, ZooKeeper string // process.roles and zookeeper.connect, if they were taken out of the settings
+	// Lenient makes a store or JAAS file that cannot be read a warning. -env and -config-file must
+	// start without them, as they did in earlier releases.
+	Lenient bool
 }
 
 // AddContainerFile adds the settings of a properties file inside a container.
@@ -44,8 +44,8 @@ func (s Set) AddContainerFile(c Container, path string) error {
 	return s.addFile(path, files)
 }
 
-// PutFrom is Put for a setting of a container that may have no other.
-func (s Set) PutFrom(c Container, name, value, source string) {
+// Put sets a value of a container. Messages about it name the source.
+func (s Set) Put(c Container, name, value, source string) {
 	s[name] = entry{value: value, label: name, source: source, files: newFileSystem(c)}
 }
 
@@ -158,11 +158,11 @@ func (s Set) readWurstmeister(c Container, vars map[string]string) {
 		return
 	}
 	if s.Get("advertised.host.name") == "" && vars["HOSTNAME_COMMAND"] != "" {
-		s.Put("advertised.host.name", hostPlaceholder, "HOSTNAME_COMMAND")
+		s.Put(c, "advertised.host.name", hostPlaceholder, "HOSTNAME_COMMAND")
 	}
 	if s.Get("advertised.port") == "" && c.Vendor == dockerimage.Wurstmeister && c.HostPath != nil {
 		if _, err := c.HostPath("/var/run/docker.sock"); err == nil {
-			s.Put("advertised.port", portPlaceholder, "KAFKA_ADVERTISED_PORT")
+			s.Put(c, "advertised.port", portPlaceholder, "KAFKA_ADVERTISED_PORT")
 		}
 	}
 }

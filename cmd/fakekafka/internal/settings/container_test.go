@@ -1,6 +1,7 @@
 package settings
 
 import (
+	"cmp"
 	"errors"
 	"log/slog"
 	"os"
@@ -10,7 +11,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/fakekafka/fakekafka/internal/clusterspec"
 	"github.com/fakekafka/fakekafka/internal/kafka/dockerimage"
+	"github.com/fakekafka/fakekafka/internal/security/authn"
+	"github.com/fakekafka/fakekafka/internal/security/certs"
 )
 
 // The expected values in this package follow the images' startup scripts.
@@ -49,21 +53,35 @@ func add(t *testing.T, c Container) Set {
 }
 
 type resolved struct {
-	Security
-	values map[string]string
-	log    string
+	Users    map[string]string // those for all mechanisms
+	Accounts []authn.Account
+	TLS      map[string]certs.Identity
+	values   map[string]string
+	log      string
 }
 
-func resolve(t *testing.T, s Set, image Image) (r resolved) {
+// given is what comes from elsewhere than the settings.
+type given struct{ base, flags clusterspec.Spec }
+
+func describe(s Set, g given, log *slog.Logger) (clusterspec.Spec, error) {
+	spec, err := s.Describe(g.base, Image{}, g.flags, log)
+	spec = spec.Merge(g.flags)
+	return spec, cmp.Or(err, spec.Validate())
+}
+
+func resolve(t *testing.T, s Set, g given) resolved {
 	t.Helper()
 	var text strings.Builder
-	log := slog.New(slog.NewTextHandler(&text, &slog.HandlerOptions{Level: slog.LevelWarn}))
-	var err error
-	r.Security, err = s.TakeSecurity(image, log)
+	spec, err := describe(s, g, slog.New(slog.NewTextHandler(&text, &slog.HandlerOptions{Level: slog.LevelWarn})))
 	require.NoError(t, err)
-	r.values, err = s.Resolve("", log)
-	require.NoError(t, err)
-	r.log = text.String()
+	r := resolved{Users: map[string]string{}, TLS: spec.Stores, values: spec.Values(), log: text.String()}
+	for _, a := range spec.Users {
+		if a.Mechanism == "" {
+			r.Users[a.User] = a.Password
+		} else {
+			r.Accounts = append(r.Accounts, a)
+		}
+	}
 	require.NotContains(t, r.log, "-secret")
 	return r
 }
@@ -99,7 +117,7 @@ func TestHostNamesAndPorts(t *testing.T) {
 	require.Equal(t, "PLAINTEXT://old:9093", s.Get("advertised.listeners"))
 	_, err := s.AddContainer(container(t, dockerimage.Confluent, "KAFKA_ADVERTISED_LISTENERS=PLAINTEXT://new:1"))
 	require.NoError(t, err)
-	r := resolve(t, s, Image{})
+	r := resolve(t, s, given{})
 	require.Equal(t, map[string]string{"listeners": "PLAINTEXT://:1", "advertised.listeners": "PLAINTEXT://new:1"}, r.values)
 	require.Empty(t, r.log)
 }
@@ -126,13 +144,13 @@ func TestBitnamiNames(t *testing.T) {
 		KAFKA_CFG_AUTO_CREATE_TOPICS_ENABLE_FILE=/run/secrets/auto
 		KAFKA_CFG_MAX_REQUEST_SIZE=2000`
 	want := map[string]string{"message.max.bytes": "2000", "log.segment.bytes": "2000000", "num.partitions": "3", "auto.create.topics.enable": "false"}
-	r := resolve(t, add(t, container(t, dockerimage.Bitnami, environ, "/run/secrets/auto", "false\n")), Image{})
+	r := resolve(t, add(t, container(t, dockerimage.Bitnami, environ, "/run/secrets/auto", "false\n")), given{})
 	require.Equal(t, want, r.values)
 	require.Contains(t, r.log, "name it KAFKA_CFG_MIN_INSYNC_REPLICAS")
 	require.NotContains(t, r.log, "no broker config")
 
 	want["min.insync.replicas"] = "2" // the image may be another
-	require.Equal(t, want, resolve(t, add(t, container(t, dockerimage.AnyVendor, environ, "/run/secrets/auto", "false\n")), Image{}).values)
+	require.Equal(t, want, resolve(t, add(t, container(t, dockerimage.AnyVendor, environ, "/run/secrets/auto", "false\n")), given{}).values)
 }
 
 func TestBitnamiMountedProperties(t *testing.T) {
@@ -141,7 +159,7 @@ func TestBitnamiMountedProperties(t *testing.T) {
 	require.NoError(t, s.AddContainerFile(c, path))
 	_, err := s.AddContainer(c)
 	require.NoError(t, err)
-	r := resolve(t, s, Image{})
+	r := resolve(t, s, given{})
 	require.Equal(t, map[string]string{"listeners": "SSL://:1"}, r.values)
 	require.Contains(t, r.log, "KAFKA_CFG_NUM_PARTITIONS is ignored")
 }
@@ -157,11 +175,11 @@ func TestBuiltInClasses(t *testing.T) {
 		r := resolve(t, add(t, container(t, dockerimage.Confluent, "KAFKA_AUTHORIZER_CLASS_NAME="+class+`
 			KAFKA_SUPER_USERS=User:admin;User:CN=a,OU=b
 			KAFKA_PRINCIPAL_BUILDER_CLASS=org.apache.kafka.common.security.auth.DefaultPrincipalBuilder
-			KAFKA_SASL_LOGIN_CALLBACK_HANDLER_CLASS=com.example.Login`)), Image{})
+			KAFKA_SASL_LOGIN_CALLBACK_HANDLER_CLASS=com.example.Login`)), given{})
 		require.Equal(t, map[string]string{
 			"authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer", "super.users": "User:admin;User:CN=a,OU=b",
 		}, r.values)
 	}
-	_, err := add(t, container(t, dockerimage.Confluent, "KAFKA_PRINCIPAL_BUILDER_CLASS=com.example.Builder")).Resolve("", slog.New(slog.DiscardHandler))
+	_, err := describe(add(t, container(t, dockerimage.Confluent, "KAFKA_PRINCIPAL_BUILDER_CLASS=com.example.Builder")), given{}, slog.New(slog.DiscardHandler))
 	require.ErrorContains(t, err, "cannot load class")
 }

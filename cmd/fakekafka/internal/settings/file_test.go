@@ -10,7 +10,7 @@ import (
 func TestRulersAreNotSettings(t *testing.T) {
 	s := Set{}
 	require.NoError(t, s.AddFile(mounts(t, "/f", "==========\nnum.partitions=3\n----------\n")+"/f"))
-	r := resolve(t, s, Image{})
+	r := resolve(t, s, given{})
 	require.Equal(t, map[string]string{"num.partitions": "3"}, r.values)
 	require.Empty(t, r.log)
 }
@@ -18,7 +18,7 @@ func TestRulersAreNotSettings(t *testing.T) {
 func TestPEMWithoutBackslashes(t *testing.T) {
 	s := Set{}
 	require.NoError(t, s.AddFile(mounts(t, "/f", "ssl.keystore.key="+fixture(t, "broker.key")+"num.partitions=3")+"/f"))
-	r := resolve(t, s, Image{})
+	r := resolve(t, s, given{})
 	require.Equal(t, map[string]string{"num.partitions": "3"}, r.values)
 	require.Contains(t, r.log, "ssl.keystore.key is ignored, because every line of a PEM value but the last must end with a backslash")
 	require.Equal(t, 1, strings.Count(r.log, "\n"), "no line of the key is logged")

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/fakekafka/fakekafka/internal/clusterspec"
 	"github.com/fakekafka/fakekafka/internal/kafka/config"
 	"github.com/fakekafka/fakekafka/internal/kafka/dockerimage"
 	"github.com/fakekafka/fakekafka/internal/kafka/listener"
@@ -55,23 +56,23 @@ func (s Set) deriveListeners() {
 	}
 }
 
-// YieldTo adapts the listener that host names and ports describe to the flags, which decide its
+// yieldTo adapts the listener that host names and ports describe to the flags, which decide its
 // protocol and its port, or replace it.
-func (s Set) YieldTo(f Flags, log *slog.Logger) {
+func (s Set) yieldTo(f clusterspec.Spec, log *slog.Logger) {
 	if !s["listeners"].legacy {
 		return
 	}
 	if len(f.Listeners) > 0 {
 		log.Warn(s["listeners"].label + " is ignored, because -listener sets the addresses")
 	}
-	name := Set{}.Listeners(Flags{TLS: f.TLS, SASL: f.SASL})[0].Name
+	name := listener.DefaultProtocol(f.TLS.On, f.UsesSASL())
 	for _, setting := range []string{"listeners", "advertised.listeners"} {
 		e := s[setting]
 		if !e.legacy {
 			continue
 		}
-		e.value = name + strings.TrimPrefix(e.value, "PLAINTEXT")
-		if setting == "advertised.listeners" && f.Address && s.Get("advertised.port") == "" {
+		e.value = string(name) + strings.TrimPrefix(e.value, "PLAINTEXT")
+		if setting == "advertised.listeners" && f.Listen != "" && s.Get("advertised.port") == "" {
 			e.value = listener.Rebind(e.value, func(a listener.Addr) listener.Addr { return listener.Addr{Host: a.Host} })
 		}
 		if s[setting] = e; len(f.Listeners) > 0 {
@@ -112,15 +113,16 @@ func (s Set) UseFreePorts() (changed bool) {
 	return changed
 }
 
-// Listeners returns the listeners that the broker will have, or none if it will reject them.
-func (s Set) Listeners(f Flags) []listener.Listener {
+// Listeners returns the listeners of the settings, the named ones and those of the flags. It returns
+// none if the broker will reject them.
+func (s Set) Listeners(named []listener.Spec, flags clusterspec.Spec) []listener.Listener {
 	values := map[string]string{}
 	for _, name := range []string{"listeners", "listener.security.protocol.map", "controller.listener.names"} {
 		if e, ok := s[name]; ok {
 			values[name] = e.value
 		}
 	}
-	listeners, _ := listener.Resolve(listener.Options{Config: values, Named: f.Listeners, TLS: f.TLS, SASL: f.SASL})
+	listeners, _ := listener.Resolve(listener.Options{Config: values, Named: slices.Concat(named, flags.Listeners), TLS: flags.TLS.On, SASL: flags.UsesSASL()})
 	return listeners
 }
 

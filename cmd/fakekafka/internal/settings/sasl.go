@@ -3,7 +3,6 @@ package settings
 import (
 	"cmp"
 	"fmt"
-	"log/slog"
 	"maps"
 	"os"
 	"slices"
@@ -24,15 +23,16 @@ var loginModules = map[string]string{
 	sasl.ScramSHA256: ".ScramLoginModule", sasl.ScramSHA512: ".ScramLoginModule",
 }
 
-// takeUsers returns the users that all SASL listeners share: those for every mechanism, and those
-// for one. The PLAIN users of a JAAS file become settings, because they belong to one listener.
-func (s Set) takeUsers(listeners []listener.Listener, image Image, log *slog.Logger) (map[string]string, []authn.Account, error) {
+// takeUsers adds the users that all SASL listeners share. The PLAIN users of a JAAS file become
+// settings, because they belong to one listener.
+func (s Set) takeUsers(listeners []listener.Listener, d *description) error {
 	if len(listeners) == 0 {
 		given := cmp.Or(s.take("client.users"), s.take("client.passwords"))
 		if given.value != "" && !given.implied && (given.files == nil || given.files.hostPath == nil) {
-			log.Warn(given.label + " is ignored, because the settings have no SASL listener; use -user")
+			d.log.Warn(given.label + " is ignored, because the settings have no SASL listener; use -user")
 		}
-		return nil, nil, nil
+		d.spec.Users = nil // they are for a listener that is not served
+		return nil
 	}
 	source := s[jaasFile]
 	if mounted := s[bitnamiJAASFile]; mounted.value != "" && (source.value == "" || source.source != "") {
@@ -54,13 +54,15 @@ func (s Set) takeUsers(listeners []listener.Listener, image Image, log *slog.Log
 				if file == nil {
 					delete(s, jaasFile)
 					var err error
-					if file, err = readJAAS(source, image.Flags, log); err != nil {
-						return nil, nil, err
+					if file, err = readJAAS(source, d); err != nil {
+						return err
 					}
 				}
 				m := findModule(file, l, mechanism)
-				for _, user := range image.Flags.Users {
-					delete(m.Options, "user_"+user)
+				for _, a := range d.flags.Users {
+					if a.Mechanism == "" {
+						delete(m.Options, "user_"+a.User)
+					}
 				}
 				if options = m.Options; mechanism == sasl.Plain && definesUser(options) || mechanism == sasl.OAuthBearer && len(options) > 0 {
 					s[name] = entry{value: m.Config(), label: source.label, source: source.label}
@@ -78,24 +80,21 @@ func (s Set) takeUsers(listeners []listener.Listener, image Image, log *slog.Log
 	havePlain = havePlain || definesUser(common.Options)
 	isDefault := s["client.users"].implied && s["client.passwords"].implied
 	// With -env, the flag -user takes the place of the default user.
-	withDefault := needUsers && !havePlain && !(isDefault && image.Flags.SASL && s["client.users"].files.hostPath == nil)
+	withDefault := needUsers && !havePlain && !(isDefault && d.flags.UsesSASL() && s["client.users"].files.hostPath == nil)
 	if isDefault && withDefault {
-		log.Info("KAFKA_CLIENT_USERS is not set, so the Bitnami image's default user can log in", "user", "user")
+		d.log.Info("KAFKA_CLIENT_USERS is not set, so the Bitnami image's default user can log in", "user", "user")
 	}
-	users, accounts, err := s.bitnamiUsers(listeners, withDefault, image, log)
-	accounts = append(accounts, image.Accounts...)
+	users, err := s.bitnamiUsers(listeners, withDefault, d)
+	users = append(users, d.spec.Users...)
+	created := slices.Concat(users, d.flags.Users)
 	logins = slices.DeleteFunc(logins, func(login authn.Account) bool { // what creates the user decides its mechanisms
-		return users[login.User] != "" || slices.Contains(image.Flags.SCRAMUsers, login.User) ||
-			slices.ContainsFunc(accounts, func(a authn.Account) bool { return a.User == login.User })
+		return slices.ContainsFunc(created, func(a authn.Account) bool { return a.User == login.User })
 	})
-	accounts = slices.DeleteFunc(append(logins, accounts...), func(a authn.Account) bool { return slices.Contains(image.Flags.Users, a.User) })
-	for _, user := range image.Flags.Users {
-		delete(users, user)
+	d.spec.Users = append(logins, users...)
+	if err == nil && needUsers && !havePlain && !d.spec.UsesSASL() && !d.flags.UsesSASL() {
+		d.log.Warn("listener " + listeners[0].Name + " uses SASL, but the settings define no user; add one with -user NAME:PASSWORD")
 	}
-	if err == nil && needUsers && !havePlain && len(users)+len(accounts) == 0 && !image.Flags.SASL {
-		log.Warn("listener " + listeners[0].Name + " uses SASL, but the settings define no user; add one with -user NAME:PASSWORD")
-	}
-	return users, accounts, err
+	return err
 }
 
 func exists(name string) bool {
@@ -110,21 +109,21 @@ func (s Set) mechanisms(l listener.Listener) []string {
 }
 
 // readJAAS reads a JAAS file. If flags define users, a file that cannot be opened is only a warning.
-func readJAAS(source entry, f Flags, log *slog.Logger) (jaas.File, error) {
+func readJAAS(source entry, d *description) (jaas.File, error) {
 	what := fmt.Sprintf("the JAAS file of %s (%s)", source.label, source.value)
 	if source.implied {
 		what = source.value
 	}
 	text, err := source.readText()
-	if err != nil && (f.SASL || f.Lenient) {
-		log.Warn(fmt.Sprintf("ignored %s: %v", what, err))
+	if err != nil && (d.flags.UsesSASL() || d.Lenient) {
+		d.log.Warn(fmt.Sprintf("ignored %s: %v", what, err))
 		return jaas.File{}, nil
 	} else if err != nil {
 		return nil, fmt.Errorf("%s: %w; to start without it, use -user NAME:PASSWORD", what, err)
 	}
 	file, err := jaas.ParseFile(text)
-	if err != nil && f.Lenient {
-		log.Warn(fmt.Sprintf("ignored %s: %v", what, err))
+	if err != nil && d.Lenient {
+		d.log.Warn(fmt.Sprintf("ignored %s: %v", what, err))
 		return jaas.File{}, nil
 	} else if err != nil {
 		return nil, fmt.Errorf("%s: %w", what, err)

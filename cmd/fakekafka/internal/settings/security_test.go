@@ -1,6 +1,7 @@
 package settings
 
 import (
+	"crypto/tls"
 	"crypto/x509"
 	"log/slog"
 	"os"
@@ -10,9 +11,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/fakekafka/fakekafka/internal/clusterspec"
 	"github.com/fakekafka/fakekafka/internal/kafka/dockerimage"
 	"github.com/fakekafka/fakekafka/internal/kafka/listener"
 	"github.com/fakekafka/fakekafka/internal/security/authn"
+	"github.com/fakekafka/fakekafka/internal/security/certs"
 	"github.com/fakekafka/fakekafka/internal/security/jaas"
 )
 
@@ -42,7 +45,7 @@ func TestJAASFile(t *testing.T) {
 		"/etc/kafka/jaas.conf", "\ufeffKafkaServer {"+plainModule+`username="nobody" password="x" user_alice="a\"\\-secret";`+
 			scramModule+`username="admin" password="s-secret" user_ignored="x"; };
 			b.KafkaServer {`+plainModule+`user_bob="b-secret"; };
-			Client {`+plainModule+`user_zookeeper="x"; };`)), Image{})
+			Client {`+plainModule+`user_zookeeper="x"; };`)), given{})
 	require.Equal(t, map[string]string{"alice": `a"\-secret`}, r.plainUsers(t, "a"))
 	require.Equal(t, map[string]string{"bob": "b-secret"}, r.plainUsers(t, "b"))
 	require.Equal(t, map[string]string{"carol": "c-secret"}, r.plainUsers(t, "c"))
@@ -55,10 +58,10 @@ func TestSetupDecidesTheMechanismsOfAJAASLogin(t *testing.T) {
 	c := container(t, dockerimage.Apache, "KAFKA_LISTENERS=SASL_PLAINTEXT://:1\nKAFKA_OPTS=-Djava.security.auth.login.config=/jaas.conf",
 		"/jaas.conf", "KafkaServer {"+scramModule+`username="admin" password="1"; };`)
 	created := []authn.Account{{Mechanism: "SCRAM-SHA-512", User: "admin", Password: "2"}}
-	require.Len(t, resolve(t, add(t, c), Image{}).Accounts, 2)
-	require.Equal(t, created, resolve(t, add(t, c), Image{Accounts: created}).Accounts)
-	require.Empty(t, resolve(t, add(t, c), Image{Accounts: created, Flags: Flags{Users: []string{"admin"}}}).Accounts)
-	require.Empty(t, resolve(t, add(t, c), Image{Flags: Flags{SCRAMUsers: []string{"admin"}}}).Accounts)
+	require.Len(t, resolve(t, add(t, c), given{}).Accounts, 2)
+	require.Equal(t, created, resolve(t, add(t, c), given{base: clusterspec.Spec{Users: created}}).Accounts)
+	require.Empty(t, resolve(t, add(t, c), given{clusterspec.Spec{Users: created}, clusterspec.Spec{Users: []authn.Account{{User: "admin", Password: "3"}}}}).Accounts)
+	require.Equal(t, created, resolve(t, add(t, c), given{flags: clusterspec.Spec{Users: created}}).Accounts)
 }
 
 func TestBitnamiUsers(t *testing.T) {
@@ -73,7 +76,7 @@ func TestBitnamiUsers(t *testing.T) {
 		broker + "KAFKA_CFG_INTER_BROKER_LISTENER_NAME=SASL_PLAINTEXT":          {"a": "bitnami", "broker": "x y"},
 		broker + "KAFKA_CFG_SASL_MECHANISM_INTER_BROKER_PROTOCOL=SCRAM-SHA-256": {"a": "bitnami", "broker for SCRAM-SHA-256": "x y"},
 	} {
-		r := resolve(t, add(t, container(t, dockerimage.Bitnami, listeners+environ, "/run/secrets/clients", "file-secret\n")), Image{})
+		r := resolve(t, add(t, container(t, dockerimage.Bitnami, listeners+environ, "/run/secrets/clients", "file-secret\n")), given{})
 		for _, a := range r.Accounts {
 			r.Users[a.User+" for "+a.Mechanism] = a.Password
 		}
@@ -85,7 +88,7 @@ func TestBitnamiUsers(t *testing.T) {
 		container(t, dockerimage.Bitnami, listeners, "/opt/bitnami/kafka/config/kafka_jaas.conf", "KafkaServer {"+plainModule+`user_a="1"; };`),
 		container(t, dockerimage.Bitnami, listeners+"KAFKA_CFG_LISTENER_NAME_SASL_PLAINTEXT_PLAIN_SASL_JAAS_CONFIG="+plainModule+`user_a="1";`),
 	} {
-		r := resolve(t, add(t, c), Image{})
+		r := resolve(t, add(t, c), given{})
 		require.Equal(t, map[string]string{"a": "1"}, r.plainUsers(t, "sasl_plaintext"))
 		require.Empty(t, r.Users)
 		require.Empty(t, r.log)
@@ -94,9 +97,9 @@ func TestBitnamiUsers(t *testing.T) {
 
 func TestSASLWithoutUsers(t *testing.T) {
 	c := container(t, dockerimage.Apache, "KAFKA_LISTENERS=SASL_PLAINTEXT://:1")
-	require.Contains(t, resolve(t, add(t, c), Image{}).log, "-user NAME:PASSWORD")
-	require.Empty(t, resolve(t, add(t, c), Image{Accounts: []authn.Account{{Mechanism: "SCRAM-SHA-256", User: "a", Password: "1"}}}).log)
-	require.Empty(t, resolve(t, add(t, c), Image{Flags: Flags{SASL: true}}).log)
+	require.Contains(t, resolve(t, add(t, c), given{}).log, "-user NAME:PASSWORD")
+	require.Empty(t, resolve(t, add(t, c), given{base: clusterspec.Spec{Users: []authn.Account{{Mechanism: "SCRAM-SHA-256", User: "a", Password: "1"}}}}).log)
+	require.Empty(t, resolve(t, add(t, c), given{flags: clusterspec.Spec{OAuth: true}}).log)
 }
 
 const confluentTLS = `KAFKA_ADVERTISED_LISTENERS=SSL://localhost:1
@@ -129,7 +132,7 @@ func TestStoresOfImages(t *testing.T) {
 		"Bitnami PEM": container(t, dockerimage.Bitnami, bitnami+"KAFKA_TLS_TYPE=PEM\nKAFKA_CERTIFICATE_PASSWORD=key-secret\nKAFKA_TLS_TRUSTSTORE_FILE=/ca.pem",
 			mounted+"keystore.key", fixture(t, "broker-3des.key"), mounted+"keystore.pem", fixture(t, "broker.pem"), "/ca.pem", fixture(t, "ca.pem")),
 	} {
-		r := resolve(t, add(t, c), Image{})
+		r := resolve(t, add(t, c), given{})
 		require.Equal(t, "broker", r.TLS["SSL"].Certificate.Leaf.Subject.CommonName, name)
 		require.True(t, ca.Equal(r.TLS["SSL"].ClientCAs), name)
 		require.Equal(t, "required", r.values["ssl.client.auth"], name)
@@ -138,13 +141,14 @@ func TestStoresOfImages(t *testing.T) {
 }
 
 func TestStoresOfListeners(t *testing.T) {
-	s := add(t, container(t, dockerimage.Bitnami, `KAFKA_CFG_LISTENERS=SASL_SSL://:1,OWN://:2
+	c := container(t, dockerimage.Bitnami, `KAFKA_CFG_LISTENERS=SASL_SSL://:1,OWN://:2
 		KAFKA_CFG_LISTENER_SECURITY_PROTOCOL_MAP=OWN:SSL
 		KAFKA_CERTIFICATE_PASSWORD=store-secret
 		KAFKA_TLS_OWN_CLIENT_AUTH=none`,
-		"/bitnami/kafka/config/certs/kafka.keystore.jks", fixture(t, "openssl.p12"), "/alice.p12", fixture(t, "alice.p12")))
-	s.Put("listener.name.own.ssl.keystore.location", "/alice.p12", "--override")
-	r := resolve(t, s, Image{}) // no listener needs the missing trust store
+		"/bitnami/kafka/config/certs/kafka.keystore.jks", fixture(t, "openssl.p12"), "/alice.p12", fixture(t, "alice.p12"))
+	s := add(t, c)
+	s.Put(c, "listener.name.own.ssl.keystore.location", "/alice.p12", "--override")
+	r := resolve(t, s, given{}) // no listener needs the missing trust store
 	require.Equal(t, "broker", r.TLS["SASL_SSL"].Certificate.Leaf.Subject.CommonName)
 	require.Equal(t, "alice", r.TLS["OWN"].Certificate.Leaf.Subject.CommonName)
 	require.NotContains(t, r.values, "ssl.client.auth")
@@ -160,21 +164,22 @@ func TestUnneededFilesStayClosed(t *testing.T) {
 		return "", os.ErrNotExist
 	}
 	s := add(t, c)
-	s.Put("listeners", "PLAINTEXT://:1", "test")
+	s.Put(c, "listeners", "PLAINTEXT://:1", "test")
 	delete(s, "advertised.listeners")
-	r := resolve(t, s, Image{})
+	r := resolve(t, s, given{})
 	require.Equal(t, map[string]string{"listeners": "PLAINTEXT://:1"}, r.values)
 	require.Empty(t, r.log)
 
-	require.Empty(t, resolve(t, add(t, c), Image{Flags: Flags{TLS: true, Certificate: true, ClientCAs: true}}).TLS)
+	own := clusterspec.TLS{On: true, Identity: certs.Identity{Certificate: new(tls.Certificate), ClientCAs: x509.NewCertPool()}}
+	require.Empty(t, resolve(t, add(t, c), given{flags: clusterspec.Spec{TLS: own}}).TLS)
 }
 
 func TestListenersOfFlags(t *testing.T) {
-	for name, flags := range map[string]Flags{"SSL": {TLS: true}, "OWN": {Listeners: []listener.Spec{{Name: "own", Protocol: "SSL"}}}} {
+	for name, flags := range map[string]clusterspec.Spec{"SSL": {TLS: clusterspec.TLS{On: true}}, "OWN": {Listeners: []listener.Spec{{Name: "own", Protocol: "SSL"}}}} {
 		s := Set{}
 		require.NoError(t, s.AddFlag("ssl.keystore.location=../../../../internal/security/keystore/testdata/alice.p12"))
 		require.NoError(t, s.AddFlag("ssl.keystore.password=store-secret"))
-		require.NotNil(t, resolve(t, s, Image{Flags: flags}).TLS[name].Certificate)
+		require.NotNil(t, resolve(t, s, given{flags: flags}).TLS[name].Certificate)
 	}
 }
 
@@ -193,7 +198,7 @@ func TestSecurityErrors(t *testing.T) {
 
 		"KAFKA_LISTENER_NAME_SSL_SSL_KEYSTORE_LOCATION=-----BEGIN key-secret": "not its content",
 	} {
-		_, err := add(t, container(t, dockerimage.Confluent, confluentTLS+environ, secrets(t)...)).TakeSecurity(Image{}, slog.New(slog.DiscardHandler))
+		_, err := describe(add(t, container(t, dockerimage.Confluent, confluentTLS+environ, secrets(t)...)), given{}, slog.New(slog.DiscardHandler))
 		require.Error(t, err, environ)
 		require.Regexp(t, want, err.Error())
 		require.NotContains(t, err.Error(), "-secret")

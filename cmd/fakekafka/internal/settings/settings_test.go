@@ -1,7 +1,6 @@
 package settings
 
 import (
-	"log/slog"
 	"os"
 	"path/filepath"
 	"strings"
@@ -10,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/text/encoding/unicode"
 
+	"github.com/fakekafka/fakekafka/internal/clusterspec"
 	"github.com/fakekafka/fakekafka/internal/kafka/dockerimage"
 )
 
@@ -25,8 +25,7 @@ func TestFileEncodings(t *testing.T) {
 		require.NoError(t, os.WriteFile(path, []byte(content), 0o600))
 		s := Set{}
 		require.NoError(t, s.AddFile(path))
-		values, err := s.Resolve("", slog.New(slog.DiscardHandler))
-		require.NoError(t, err)
+		values := resolve(t, s, given{}).values
 		require.Equal(t, map[string]string{"broker.rack": "zürich-${HOME}", "log.cleanup.policy": "compact,delete"}, values, "%q", content)
 	}
 }
@@ -52,8 +51,7 @@ func TestResolveUsesReleaseNames(t *testing.T) {
 	_, err := s.AddContainer(Container{Environ: []string{"KAFKA_LOG_MESSAGE_TIMESTAMP_DIFFERENCE_MAX_MS=5", "KAFKA_ZOOKEEPER_CONNECT=zk:2181"}})
 	require.NoError(t, err)
 	for version, want := range map[string]map[string]string{"3.9": {name: "5"}, "4.0": {}, "": {}} {
-		values, err := s.Resolve(version, slog.New(slog.DiscardHandler))
-		require.NoError(t, err)
+		values := resolve(t, s, given{flags: clusterspec.Spec{Version: version}}).values
 		require.Equal(t, want, values, version)
 	}
 }
@@ -68,10 +66,10 @@ func TestOnlySettingsThatMatterAreWarnings(t *testing.T) {
 		KAFKA_CONFLUENT_SUPPORT_METRICS_ENABLE=false
 		KAFKA_SSL_CLIENT_AUTH=required
 		KAFKA_HEAP_OPTS=-Xmx1g`
-	require.Empty(t, resolve(t, add(t, container(t, dockerimage.Confluent, harmless)), Image{}).log)
-	require.Empty(t, resolve(t, add(t, container(t, dockerimage.Bitnami, "KAFKA_BACKGROUND_THREADS=2")), Image{}).log)
-	require.Contains(t, resolve(t, add(t, container(t, dockerimage.Bitnami, "KAFKA_MIN_INSYNC_REPLICAS=2")), Image{}).log, "KAFKA_CFG_MIN_INSYNC_REPLICAS")
-	require.Contains(t, resolve(t, add(t, container(t, dockerimage.Confluent, harmless+"\nKAFKA_MAX_CONNECTION_CREATION_RATE=1")), Image{}).log,
+	require.Empty(t, resolve(t, add(t, container(t, dockerimage.Confluent, harmless)), given{}).log)
+	require.Empty(t, resolve(t, add(t, container(t, dockerimage.Bitnami, "KAFKA_BACKGROUND_THREADS=2")), given{}).log)
+	require.Contains(t, resolve(t, add(t, container(t, dockerimage.Bitnami, "KAFKA_MIN_INSYNC_REPLICAS=2")), given{}).log, "KAFKA_CFG_MIN_INSYNC_REPLICAS")
+	require.Contains(t, resolve(t, add(t, container(t, dockerimage.Confluent, harmless+"\nKAFKA_MAX_CONNECTION_CREATION_RATE=1")), given{}).log,
 		`does not implement: KAFKA_MAX_CONNECTION_CREATION_RATE"`)
 }
 

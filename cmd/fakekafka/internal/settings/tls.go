@@ -26,15 +26,15 @@ type store struct {
 }
 
 // takeStores reads the stores of the TLS listeners and removes their settings.
-func (s Set) takeStores(listeners []listener.Listener, f Flags, log *slog.Logger) (map[string]certs.Identity, error) {
-	all := map[string]certs.Identity{}
+func (s Set) takeStores(listeners []listener.Listener, d *description) (map[string]certs.Identity, error) {
+	all, given, log := map[string]certs.Identity{}, d.flags.TLS, d.log
 	keys, pools := map[store]*tls.Certificate{}, map[store]*x509.CertPool{} // listeners often share them
 	for _, l := range listeners {
 		var id certs.Identity
 		var err error
-		if st := s.findStore(l, "ssl.keystore.", "key"); st.main.value != "" && !f.Certificate {
+		if st := s.findStore(l, "ssl.keystore.", "key"); st.main.value != "" && given.Certificate == nil {
 			if _, done := keys[st]; !done {
-				if keys[st], err = st.readKey(log); err != nil && f.Lenient {
+				if keys[st], err = st.readKey(log); err != nil && d.Lenient {
 					keys[st] = nil
 					log.Warn(st.explain(err) + "; a generated certificate is served instead")
 				} else if err != nil {
@@ -43,9 +43,9 @@ func (s Set) takeStores(listeners []listener.Listener, f Flags, log *slog.Logger
 			}
 			id.Certificate = keys[st]
 		}
-		if st := s.findStore(l, "ssl.truststore.", "certificates"); st.main.value != "" && !f.ClientCAs && (f.MutualTLS || s.asksForCertificate(l)) {
+		if st := s.findStore(l, "ssl.truststore.", "certificates"); st.main.value != "" && given.ClientCAs == nil && (given.Mutual || s.asksForCertificate(l)) {
 			if _, done := pools[st]; !done {
-				if pools[st], err = st.readTrusted(); err != nil && f.Lenient {
+				if pools[st], err = st.readTrusted(); err != nil && d.Lenient {
 					pools[st] = nil
 					log.Warn(st.explain(err) + "; only generated client certificates are accepted")
 				} else if err != nil {

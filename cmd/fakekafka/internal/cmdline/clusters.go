@@ -1,0 +1,115 @@
+package cmdline
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"log/slog"
+	"os"
+	"strings"
+
+	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/compose"
+	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/load"
+	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/server"
+	"github.com/fakekafka/fakekafka/internal/clusterspec"
+)
+
+// Mode is the use of the clusters, which decides some defaults.
+type Mode int
+
+// The modes.
+const (
+	Serve  Mode = iota // the default ports are fixed
+	Run                // the default ports are free ones
+	Search             // likewise, and there is one cluster and no memory guard
+)
+
+// Clusters reads the files that the flags name, and returns the configuration of each cluster. The
+// plan is nil without -compose.
+func (f *Flags) Clusters(mode Mode, log *slog.Logger) (clusters []server.Config, plan *compose.Plan, err error) {
+	if mode != Search {
+		f.load.Guard = newMemoryGuard(log)
+	}
+	given, err := f.describe(mode, log)
+	if err != nil {
+		return nil, nil, err
+	}
+	if len(f.compose.files) == 0 {
+		base, err := f.describeSettings(given.Spec, mode != Serve, log)
+		if err != nil {
+			return nil, nil, err
+		}
+		given.Spec = base.Merge(given.Spec)
+		err = f.complete(&given, mode)
+		return []server.Config{given}, nil, err
+	}
+	if plan, err = f.loadCompose(given.Spec, mode, log); err != nil {
+		return nil, nil, err
+	}
+	defer plan.Close()
+	var names []string
+	for _, c := range plan.Clusters {
+		names = append(names, c.Name)
+	}
+	if mode == Search && len(names) > 1 {
+		return nil, nil, fmt.Errorf("-compose: explore runs one cluster; select %s with -compose-service", strings.Join(names, " or "))
+	}
+	partitions := map[string]int{}
+	for i := range plan.Clusters {
+		c, err := f.describeCompose(given, plan, i)
+		if err == nil {
+			err = f.complete(&c, mode)
+		}
+		if err != nil {
+			return nil, nil, c.Named(err)
+		}
+		clusters = append(clusters, c)
+		for topic, n := range c.Spec.Partitions() {
+			partitions[c.Name+"/"+topic] = n
+		}
+	}
+	return clusters, plan, clusterspec.CheckPartitions(partitions)
+}
+
+// describe returns what the flags alone say.
+func (f *Flags) describe(mode Mode, log *slog.Logger) (server.Config, error) {
+	for _, name := range f.repeated {
+		text := "-" + name + " is given more than once, and only the last value is used"
+		if name == "listen" || name == "port" || name == "advertise" {
+			text += "; use -listener for several addresses"
+		}
+		log.Warn(text)
+	}
+	c := f.server
+	c.Spec, c.Log = f.spec, log
+	c.Page.Token = strings.TrimSpace(cmp.Or(c.Page.Token, os.Getenv(server.TokenVariable)))
+	if mode == Run {
+		c.Page.Addr = cmp.Or(c.Page.Addr, FreePort)
+	}
+	spec := &c.Spec
+	err := cmp.Or(f.checkComposeFlags(), f.addTopics(spec), f.cluster.addTo(spec, f.load.Guard, log),
+		f.security.addUsers(spec), f.addACLs(spec), f.security.addTLS(&spec.TLS))
+	if len(f.compose.files) == 0 { // otherwise the flags have only hosts, for describeCompose
+		err = cmp.Or(err, f.listeners.addTo(spec))
+	}
+	if c.Fsync && c.DataDir == "" {
+		err = cmp.Or(err, errors.New("-fsync needs -data-dir"))
+	}
+	warnOfReplacedPasswords(spec.Users, log)
+	return c, err
+}
+
+// complete checks a merged cluster, adds the registry's default address, and reads the records.
+func (f *Flags) complete(c *server.Config, mode Mode) (err error) {
+	if err := c.Spec.Validate(); err != nil {
+		return err
+	}
+	warnOfReplication(c.Spec, c.Log)
+	if r := &c.Spec.Registry; r.Enabled() && r.Addr == "" {
+		if r.Addr = FreePort; mode == Serve {
+			r.Addr = defaultRegistry
+		}
+	}
+	c.Input, err = load.Read(f.load, c.Spec, c.Log)
+	return err
+}

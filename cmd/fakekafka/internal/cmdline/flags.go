@@ -1,0 +1,121 @@
+// Package cmdline defines the flags that the subcommands share. [Flags.Clusters] resolves them, and
+// the files that they name, to the configuration of each cluster.
+package cmdline
+
+import (
+	"errors"
+	"flag"
+	"io"
+	"strings"
+
+	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/load"
+	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/server"
+	"github.com/fakekafka/fakekafka/internal/clusterspec"
+)
+
+// Flags is the parsed command line.
+type Flags struct {
+	Log     logFlags
+	Version bool
+	Seed    uint64 // 0 if it is not given
+	Given   []Given
+
+	// The flags that need no further check write directly into spec and server.
+	spec   clusterspec.Spec
+	server server.Config
+	load   load.Options
+
+	topics    List
+	cluster   clusterFlags
+	listeners listenerFlags
+	security  securityFlags
+	settings  settingFlags
+	compose   composeFlags
+
+	set      *flag.FlagSet
+	repeated []string // single-valued flags that were given more than once
+}
+
+// Given is one use of a flag on the command line.
+type Given struct {
+	Name, Value string
+	IsBool      bool
+}
+
+// Section is a group of flags in the help.
+type Section struct {
+	title string
+	*flag.FlagSet
+}
+
+// NewSection returns a section with the flags that the functions define.
+func NewSection(title string, registers ...func(*flag.FlagSet)) Section {
+	fs := flag.NewFlagSet(title, flag.ContinueOnError)
+	for _, register := range registers {
+		register(fs)
+	}
+	return Section{title, fs}
+}
+
+// Sections returns the flags that describe a broker. It sets them to their defaults.
+func (f *Flags) Sections() []Section {
+	return []Section{
+		NewSection("Compose file", f.compose.register),
+		NewSection("Topics and data", f.registerData),
+		NewSection("Addresses", f.listeners.register, f.registerPage),
+		NewSection("Schema registry", f.registerRegistry),
+		NewSection("Kafka settings", f.settings.register),
+		NewSection("Cluster", f.registerCluster),
+		NewSection("Security", f.registerSecurity),
+		NewSection("Output", f.Log.register, func(fs *flag.FlagSet) {
+			fs.BoolVar(&f.Version, "version", false, "print the version and exit")
+		}),
+	}
+}
+
+// Parse adds the flags of the sections to those of earlier calls. It parses args up to the first one
+// that is not a flag, and returns the rest.
+func (f *Flags) Parse(args []string, sections ...Section) (rest []string, err error) {
+	if f.set == nil {
+		f.set = flag.NewFlagSet("fakekafka", flag.ContinueOnError)
+		f.set.SetOutput(io.Discard)
+	}
+	for _, s := range sections {
+		s.VisitAll(f.add)
+	}
+	err = f.set.Parse(args)
+	return f.set.Args(), err
+}
+
+// add defines a flag. It records each use, and notes if a second value replaces the first.
+func (f *Flags) add(fl *flag.Flag) {
+	_, isList := fl.Value.(*List)
+	_, isBool := fl.Value.(interface{ IsBoolFlag() bool })
+	define, times := f.set.Func, 0
+	if isBool {
+		define = f.set.BoolFunc
+	}
+	define(fl.Name, "", func(value string) error {
+		f.Given = append(f.Given, Given{fl.Name, value, isBool})
+		if times++; times == 2 && !isList && !isBool {
+			f.repeated = append(f.repeated, fl.Name)
+		}
+		return fl.Value.Set(value)
+	})
+}
+
+// List is a flag that may be given several times.
+type List []string
+
+func (l *List) String() string     { return strings.Join(*l, ",") }
+func (l *List) Set(s string) error { *l = append(*l, s); return nil }
+
+// TextFlag defines a flag that rejects an empty value.
+func TextFlag(fs *flag.FlagSet, text *string, name, usage string) {
+	fs.Func(name, usage, func(s string) error {
+		if *text = s; strings.TrimSpace(s) == "" { // probably an unset shell variable
+			return errors.New("the value is empty")
+		}
+		return nil
+	})
+}

@@ -1,0 +1,168 @@
+// Package explorecmd implements "fakekafka explore". It turns the flags into a search of package explorer.
+package explorecmd
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"log/slog"
+	"os"
+	"os/signal"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"syscall"
+
+	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/cmdline"
+	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/console"
+	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/explorer"
+	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/server"
+	"github.com/fakekafka/fakekafka/explore"
+	"github.com/fakekafka/fakekafka/fakekafka"
+)
+
+const exitInconclusive = 3
+
+// Run runs the search and returns the exit code.
+func (f *Command) Run(ctx context.Context, out console.Output) int {
+	ctx, stop := signal.NotifyContext(ctx, endSignals()...)
+	defer stop()
+	var report *explore.Report
+	config, err := f.resolve(out.Log.Logger)
+	if err == nil {
+		report, err = explorer.Search(ctx, config)
+	}
+	out.Log.Flush()
+	if report != nil {
+		fmt.Fprintln(out.Stdout, report)
+	}
+	switch {
+	case ctx.Err() != nil && report == nil:
+		out.Error("interrupted before any fault was tried")
+		return exitInconclusive
+	case err != nil:
+		text := strings.TrimPrefix(err.Error(), "fakekafka: ")
+		out.Error(strings.Split(strings.ReplaceAll(text, "\t", "    "), "\n")...)
+	}
+	switch {
+	case report != nil && len(report.Failures) > 0:
+		return console.ExitFailure
+	case err != nil || report == nil:
+		return console.ExitUsage
+	case report.Inconclusive: // the report says why
+		return exitInconclusive
+	case report.Passed == 0:
+		out.Error("inconclusive: no schedule ran with all of its faults, so nothing was tested")
+		return exitInconclusive
+	}
+	return 0
+}
+
+// endSignals omits SIGHUP under nohup.
+func endSignals() []os.Signal {
+	if signal.Ignored(syscall.SIGHUP) {
+		return []os.Signal{os.Interrupt, syscall.SIGTERM}
+	}
+	return []os.Signal{os.Interrupt, syscall.SIGTERM, syscall.SIGHUP}
+}
+
+// resolve reads the files that the flags name, and returns the search.
+func (f *Command) resolve(log *slog.Logger) (explorer.Config, error) {
+	c, err := f.resolveOwn()
+	if err != nil {
+		return c, err
+	}
+	clusters, _, err := f.shared.Clusters(cmdline.Search, log)
+	if err != nil {
+		return c, err
+	}
+	cluster := &clusters[0]
+	c.Log, c.Scenario.Options, c.Scenario.Seed = log, cluster.ClusterOptions(), f.shared.Seed
+	if cluster.DataDir != "" {
+		c.Scenario.Options = append(c.Scenario.Options, fakekafka.DataDir(cluster.DataDir))
+	}
+	c.ReplayCommand = func(schedule string) string { return f.replayCommand(os.Args[0], schedule) }
+	c.Prepare = preparer(cluster, c.Scenario.Promises)
+	c.WriteTLSFiles = func(k *fakekafka.Cluster, dir string) (bool, error) {
+		if !server.UsesTLS(k) {
+			return false, nil
+		}
+		_, err := k.WriteTLSFiles(dir, cluster.TLSClient)
+		return true, err
+	}
+	err = cmp.Or(requireDataDir(cluster.DataDir), f.probe(&c, cluster), prepareReportPath(c.Scenario.HTMLReport))
+	return c, err
+}
+
+// preparer returns the function that starts a run's schema registry, loads its input, and creates the
+// topics of the promises.
+func preparer(c *server.Config, promises []explore.Promise) func(*fakekafka.Cluster) error {
+	var first sync.Once
+	report := func(topics []string, partitions int) {
+		first.Do(func() {
+			c.Log.Info(fmt.Sprintf("the input gets %d partitions; -topic %s:N sets another number", partitions, topics[0]), "topics", strings.Join(topics, ","))
+		})
+	}
+	return func(k *fakekafka.Cluster) error {
+		partitions, err := c.Input.AppendSpread(k, slices.ContainsFunc(promises, needsOrder), func() error {
+			_, err := server.StartRegistry(k, c.Spec.Registry)
+			return err
+		}, report)
+		if err != nil {
+			return err
+		}
+		return createTopics(k, promises, partitions)
+	}
+}
+
+// needsOrder reports whether a promise depends on the order of the input.
+func needsOrder(p explore.Promise) bool {
+	return p.Guarantee != explore.AtLeastOnce && p.Guarantee != explore.ExactlyOnce
+}
+
+// probe reports invalid options and records in terms of flags and files. Its cluster does not open
+// the data directory, so it cannot judge the records for topics that are stored there. It also logs
+// the warnings about settings, which the runs of the search do not show, and adapts c to fixed ports.
+func (f *Command) probe(c *explorer.Config, cluster *server.Config) error {
+	k, err := server.NewCluster(append(cluster.ClusterOptions(), fakekafka.Logger(slog.New(warningsOnly{cluster.Log.Handler()}))))
+	if err != nil {
+		return err
+	}
+	defer k.Close()
+	if err := f.fixAddresses(c, &cluster.Spec, k, cluster.Log); err != nil || cluster.DataDir != "" {
+		return err
+	}
+	return c.Prepare(k)
+}
+
+// warningsOnly drops the records below the warning level.
+type warningsOnly struct{ slog.Handler }
+
+func (h warningsOnly) Enabled(ctx context.Context, level slog.Level) bool {
+	return level >= slog.LevelWarn && h.Handler.Enabled(ctx, level)
+}
+
+// requireDataDir rejects a missing directory, which a search would take for an empty one.
+func requireDataDir(path string) error {
+	if path == "" {
+		return nil
+	}
+	if info, err := os.Stat(path); err != nil {
+		return fmt.Errorf("-data-dir: %w", err)
+	} else if !info.IsDir() {
+		return fmt.Errorf("-data-dir: %s is not a directory", path)
+	}
+	return nil
+}
+
+// prepareReportPath finds a mistake in -html before the search rather than after it.
+func prepareReportPath(path string) error {
+	if info, err := os.Stat(path); err == nil && info.IsDir() {
+		return fmt.Errorf("-html: %s is a directory; give the name of a file", path)
+	}
+	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
+		return fmt.Errorf("-html: %w", err)
+	}
+	return nil
+}

@@ -1,0 +1,125 @@
+package servecmd
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"os/exec"
+	"os/signal"
+	"path/filepath"
+	"strings"
+	"syscall"
+
+	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/console"
+	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/server"
+	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/schemas"
+	"github.com/fakekafka/fakekafka/internal/text/display"
+)
+
+// Exit codes of "fakekafka run", as in a shell.
+const (
+	exitCannotRun = 126
+	exitNotFound  = 127
+	exitSignaled  = 128 // plus the signal's number
+)
+
+const maxTimelineLines = 200
+
+// runCommand runs the command of "fakekafka run" and returns its exit code. The broker keeps
+// running after a signal, so that the command can commit and leave its groups.
+func (s *session) runCommand(command []string, signals chan os.Signal) (int, error) {
+	signal.Notify(signals, forwardedSignals()...)
+	var witness groupWitness
+	witness.start()
+	defer witness.stop()
+	if len(signals) > 0 { // interrupted during startup
+		return exitSignaled + int((<-signals).(syscall.Signal)), nil
+	}
+	s.reportCompose()
+	cmd := exec.Command(command[0], command[1:]...)
+	cmd.Stdin, cmd.Stdout, cmd.Stderr = os.Stdin, s.Stdout, s.Stderr
+	cmd.Env = append(os.Environ(), s.commandEnv()...)
+	if err := cmd.Start(); errors.Is(err, exec.ErrNotFound) || errors.Is(err, fs.ErrNotExist) {
+		return exitNotFound, err
+	} else if err != nil {
+		return exitCannotRun, err
+	}
+	if err := waitForwarding(cmd, signals, &witness); cmd.ProcessState == nil {
+		return console.ExitFailure, err
+	}
+	code := cmd.ProcessState.ExitCode()
+	if status, ok := cmd.ProcessState.Sys().(syscall.WaitStatus); ok && status.Signaled() {
+		code = exitSignaled + int(status.Signal())
+	}
+	for _, each := range s.servers {
+		if wasReset := each.Finish(); code != 0 {
+			s.reportFailure(each, wasReset, code)
+		}
+	}
+	return code, nil
+}
+
+func (s *session) commandEnv() []string {
+	first := s.servers[0]
+	env := []string{"KAFKA_BOOTSTRAP_SERVERS=" + strings.Join(first.Cluster().Addrs(), ",")}
+	if first.Web != nil {
+		env = append(env, "FAKEKAFKA_HTTP_URL="+first.Web.URL(), server.TokenVariable+"="+first.Web.Token())
+	}
+	if url := first.RegistryURL(); url != "" {
+		env = append(env, schemas.URLVariable+"="+url)
+	}
+	if first.TLSFiles.CA != "" {
+		env = append(env, "FAKEKAFKA_TLS_DIR="+filepath.Dir(first.TLSFiles.CA))
+	}
+	for _, each := range s.servers {
+		if name := strings.NewReplacer("-", "_", ".", "_").Replace(strings.ToUpper(each.Name)); name != "" {
+			env = append(env, "FAKEKAFKA_BOOTSTRAP_"+name+"="+strings.Join(each.Cluster().Addrs(), ","))
+		}
+	}
+	return env
+}
+
+// waitForwarding waits for the command and passes on the signals that it has not received itself.
+// A second Ctrl-C makes many programs skip their cleanup.
+func waitForwarding(cmd *exec.Cmd, signals <-chan os.Signal, witness *groupWitness) error {
+	done := make(chan error, 1)
+	go func() { done <- cmd.Wait() }()
+	for {
+		select {
+		case err := <-done:
+			return err
+		case sig := <-signals:
+			if !witness.reached(cmd.Process, sig) {
+				_ = cmd.Process.Signal(sig) // it may just have exited
+			}
+		}
+	}
+}
+
+// reportFailure prints the end of the timeline, and the diagnoses.
+func (s *session) reportFailure(of *server.Server, wasReset bool, code int) {
+	k, w := of.Cluster(), s.Stderr
+	lines := strings.Split(strings.TrimRight(k.Timeline(), "\n"), "\n")
+	if extra := len(lines) - maxTimelineLines; extra > 0 {
+		lines = append([]string{fmt.Sprintf("timeline (%d earlier lines omitted)", extra)}, lines[extra:]...)
+	}
+	var hints []string
+	for _, d := range k.Diagnoses() {
+		hints = append(hints, d.Message)
+	}
+	if !wasReset && k.Requests(fakekafka.AnyAPI).Count() == 0 {
+		hints = append(hints, "no client sent a request; does the command read KAFKA_BOOTSTRAP_SERVERS?")
+	}
+	if s.JSON {
+		of.Log.Error("the command failed", "exit_code", code, "timeline", lines, "diagnoses", hints)
+		return
+	}
+	s.Log.Flush()
+	heading := of.Named(fmt.Errorf("the command exited with code %d", code))
+	fmt.Fprintf(w, "\nfakekafka: %s\n%s\n", display.OneLine(heading.Error()), strings.Join(lines, "\n"))
+	for _, hint := range hints {
+		fmt.Fprintln(w, "diagnosis:", hint)
+	}
+}

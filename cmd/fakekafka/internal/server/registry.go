@@ -1,0 +1,66 @@
+package server
+
+import (
+	"errors"
+	"fmt"
+	"net"
+	"net/url"
+	"strings"
+
+	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/clusterspec"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
+	"github.com/fakekafka/fakekafka/schemaregistry"
+)
+
+// StartRegistry starts a registry and registers its files. The registry ends with the cluster. It is
+// nil if r is not enabled.
+func StartRegistry(k *fakekafka.Cluster, r clusterspec.Registry) (*schemaregistry.Registry, error) {
+	if !r.Enabled() {
+		return nil, nil
+	}
+	opts := []schemaregistry.Option{schemaregistry.Listen(r.Addr)}
+	if r.Compatibility != "" {
+		opts = append(opts, schemaregistry.Compatibility(strings.TrimSpace(r.Compatibility)))
+	}
+	if r.AllowInvalidAvro != nil && *r.AllowInvalidAvro {
+		opts = append(opts, schemaregistry.AllowInvalidAvro())
+	}
+	for _, hosts := range r.Hosts {
+		opts = append(opts, schemaregistry.AllowHosts(textfmt.SplitTrimmed(hosts, ",")...))
+	}
+	for _, user := range r.Users {
+		name, password, _ := strings.Cut(user, ":")
+		opts = append(opts, schemaregistry.BasicAuth(name, password))
+	}
+	registry, err := schemaregistry.New(k, opts...)
+	if err != nil {
+		return nil, fmt.Errorf("cannot start the schema registry: %w", errors.Unwrap(err))
+	}
+	if err := registry.LoadFiles(r.Files...); err != nil {
+		return nil, fmt.Errorf("-schema %w", errors.Unwrap(err))
+	}
+	return registry, nil
+}
+
+// startRegistry starts the registry of the current cluster. After a reset it keeps its port.
+func (s *Server) startRegistry() error {
+	r := s.Spec.Registry
+	if s.registryURL != "" {
+		host, _, _ := net.SplitHostPort(r.Addr)
+		previous, _ := url.Parse(s.registryURL) // the registry has built it from its socket's address
+		r.Addr = net.JoinHostPort(host, previous.Port())
+	}
+	registry, err := StartRegistry(s.cluster, r)
+	if registry != nil {
+		s.registryURL = registry.URL()
+	}
+	return err
+}
+
+// RegistryURL returns the URL of the schema registry, or "" if there is none.
+func (s *Server) RegistryURL() string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.registryURL
+}

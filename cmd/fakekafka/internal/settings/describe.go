@@ -1,0 +1,45 @@
+package settings
+
+import (
+	"cmp"
+	"fmt"
+	"log/slog"
+	"maps"
+
+	"github.com/fakekafka/fakekafka/internal/clusterspec"
+	"github.com/fakekafka/fakekafka/internal/kafka/dockerimage"
+	"github.com/fakekafka/fakekafka/internal/kafka/release"
+)
+
+// description is the state of one call of Describe.
+type description struct {
+	Image
+	spec  clusterspec.Spec // the result so far
+	flags clusterspec.Spec
+	log   *slog.Logger
+}
+
+// Describe returns base with what the settings and the image add: the values that have an effect, and
+// the users, key stores and topics. flags is what the caller will merge over the result. Describe
+// needs it to know the release, and to read no file that a flag replaces. It does not change the set.
+func (s Set) Describe(base clusterspec.Spec, image Image, flags clusterspec.Spec, log *slog.Logger) (clusterspec.Spec, error) {
+	s, version := maps.Clone(s), cmp.Or(flags.Version, base.Version)
+	d := &description{Image: image, spec: base, flags: flags, log: log}
+	s.yieldTo(flags, log)
+	if err := s.takeSecurity(d); err != nil {
+		return base, err
+	}
+	topics, err := clusterspec.ParseTopics(image.Topics)
+	if err != nil {
+		return base, fmt.Errorf("KAFKA_CREATE_TOPICS: %w", err)
+	}
+	added := clusterspec.Spec{ID: image.ClusterID, Topics: topics, ZooKeeper: new(s.UsesZooKeeper(image, version)), Settings: s.resolve(version, log)}
+	return d.spec.Merge(added), nil
+}
+
+// UsesZooKeeper reports whether the settings describe a broker in ZooKeeper mode. If version is "",
+// the release is not known, and only the settings decide.
+func (s Set) UsesZooKeeper(image Image, version string) bool {
+	r, _ := release.Find(cmp.Or(version, dockerimage.LastZooKeeperRelease)) // the broker reports an unknown one
+	return r.UsesZooKeeper(cmp.Or(s.Get("process.roles"), image.Roles), cmp.Or(s.Get("zookeeper.connect"), image.ZooKeeper))
+}
