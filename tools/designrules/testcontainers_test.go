@@ -15,7 +15,7 @@ import (
 func TestTestcontainersImports(t *testing.T) {
 	const standin = "clients/testcontainers/internal/standin"
 	want := map[string][]string{
-		"internal/standin": {"fakekafka"},
+		"internal/standin": {"fakekafka", "internal/containerhooks"},
 		"kafka":            {"fakekafka", standin, "internal/kafka/dockerimage"},
 		"redpanda":         {"fakekafka", standin, "internal/kafka/dockerimage", "schemaregistry"},
 	}

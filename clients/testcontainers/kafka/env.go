@@ -48,7 +48,6 @@ func brokerOptions(s standin.Setup, version string) ([]fakekafka.Option, error) 
 		return nil, err
 	}
 	opts := []fakekafka.Option{
-		fakekafka.Logger(s.Log),
 		fakekafka.Listener("PLAINTEXT", fakekafka.ListenerConfig{Listen: s.Listen, Advertise: standin.Host}),
 	}
 	if version != "" {

@@ -81,7 +81,7 @@ func build(s standin.Setup) (standin.Server, error) {
 	if err != nil {
 		return standin.Server{}, err
 	}
-	k, err := fakekafka.New(opts...)
+	k, err := s.NewCluster(opts)
 	if err != nil {
 		return standin.Server{}, err
 	}

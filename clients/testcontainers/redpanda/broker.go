@@ -46,7 +46,7 @@ func (o *options) build(s standin.Setup) (standin.Server, error) {
 	if err != nil {
 		return standin.Server{}, err
 	}
-	k, err := fakekafka.New(opts...)
+	k, err := s.NewCluster(opts)
 	if err != nil {
 		return standin.Server{}, err
 	}
@@ -95,7 +95,7 @@ func (o *options) brokerOptions(s standin.Setup) ([]fakekafka.Option, error) {
 	if err != nil {
 		return nil, err
 	}
-	opts := []fakekafka.Option{fakekafka.Logger(s.Log), fakekafka.Version(dockerimage.RedpandaRelease), fakekafka.ImmediateAutoCreate()}
+	opts := []fakekafka.Option{fakekafka.Version(dockerimage.RedpandaRelease), fakekafka.ImmediateAutoCreate()}
 	protocol := fakekafka.Plaintext
 	if o.tls != nil {
 		protocol, opts = fakekafka.SSL, append(opts, fakekafka.TLS(o.tls))

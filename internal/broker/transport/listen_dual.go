@@ -11,6 +11,18 @@ type DualStack struct {
 	Log *slog.Logger // may be nil
 }
 
+// Sockets listens on an address, and on ::1 where that applies. The first socket is that of addr.
+func (d DualStack) Sockets(addr string) ([]net.Listener, error) {
+	first, err := d.Listen(addr)
+	if err != nil {
+		return nil, err
+	}
+	if second := d.listenIPv6(first.Addr()); second != nil {
+		return []net.Listener{first, second}, nil
+	}
+	return []net.Listener{first}, nil
+}
+
 // listenIPv6 returns the second socket for a listener, or nil if it needs none or cannot have one.
 func (d DualStack) listenIPv6(first net.Addr) net.Listener {
 	host, port, _ := net.SplitHostPort(first.String())

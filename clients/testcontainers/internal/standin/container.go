@@ -70,7 +70,7 @@ func create(m Module, r *request) (_ *Container, err error) {
 		return nil, err
 	}
 	c.server, err = m.Build(Setup{
-		Image: r.config.Image, Env: r.env(), Listen: loopback(c.hostPorts[m.KafkaPort]), Log: slog.New(slog.NewTextHandler(c.log, nil)),
+		Image: r.config.Image, Env: r.env(), Listen: loopback(c.hostPorts[m.KafkaPort]), Log: c.logger(),
 	})
 	if err != nil {
 		return nil, err
@@ -84,6 +84,9 @@ func create(m Module, r *request) (_ *Container, err error) {
 	}
 	return c, nil
 }
+
+// logger returns a logger that writes to the container's log.
+func (c *Container) logger() *slog.Logger { return slog.New(slog.NewTextHandler(c.log, nil)) }
 
 func loopback(port uint16) string { return fmt.Sprintf("127.0.0.1:%d", port) }
 
@@ -171,7 +174,7 @@ func (c *Container) launch() error {
 		c.brokerUp = true
 	}
 	for _, port := range c.module.HTTPPorts {
-		bound, stop, err := serveHTTP(c.hostPorts[port], c.server.Handlers[port], c.server.TLS, c.log)
+		bound, stop, err := serveHTTP(c.hostPorts[port], c.server.Handlers[port], c.server.TLS, c.logger())
 		if err != nil {
 			c.halt()
 			return err

@@ -2,33 +2,35 @@ package standin
 
 import (
 	"crypto/tls"
-	"io"
-	"log"
+	"log/slog"
 	"net"
 	"net/http"
 	"net/url"
 	"strings"
+	"sync"
 	"time"
+
+	"github.com/fakekafka/fakekafka/internal/containerhooks"
 )
 
-// serveHTTP serves a handler on a loopback port, or on a free one if port is 0, until stop is called.
-func serveHTTP(port uint16, h http.Handler, config *tls.Config, errorLog io.Writer) (bound uint16, stop func(), err error) {
-	listener, err := net.Listen("tcp", loopback(port))
+// serveHTTP serves a handler on a port of localhost, or on a free one if port is 0, until stop is
+// called.
+func serveHTTP(port uint16, h http.Handler, config *tls.Config, log *slog.Logger) (bound uint16, stop func(), err error) {
+	sockets, err := containerhooks.Listen(loopback(port), log)
 	if err != nil {
 		return 0, nil, err
 	}
-	if config != nil {
-		listener = tls.NewListener(listener, config)
+	server := &http.Server{Handler: localOnly(h), ReadHeaderTimeout: time.Minute, ErrorLog: slog.NewLogLogger(log.Handler(), slog.LevelWarn)}
+	var serving sync.WaitGroup
+	for _, socket := range sockets {
+		if config != nil {
+			socket = tls.NewListener(socket, config)
+		}
+		serving.Go(func() { _ = server.Serve(socket) })
 	}
-	server := &http.Server{Handler: localOnly(h), ReadHeaderTimeout: time.Minute, ErrorLog: log.New(errorLog, "", 0)}
-	done := make(chan struct{})
-	go func() {
-		defer close(done)
-		_ = server.Serve(listener)
-	}()
-	return portOf(listener.Addr().String()), func() {
+	return portOf(sockets[0].Addr().String()), func() {
 		_ = server.Close()
-		<-done
+		serving.Wait()
 	}, nil
 }
 

@@ -33,6 +33,11 @@ type Setup struct {
 	Log    *slog.Logger
 }
 
+// NewCluster starts a cluster with a module's options and with those that every container has.
+func (s Setup) NewCluster(opts []fakekafka.Option) (*fakekafka.Cluster, error) {
+	return fakekafka.New(slices.Concat(opts, []fakekafka.Option{fakekafka.Logger(s.Log), fakekafka.DualStack()})...)
+}
+
 // Server is what runs in a container.
 type Server struct {
 	Cluster  *fakekafka.Cluster      // running, with one broker

@@ -1,0 +1,15 @@
+// Package containerhooks gives clients/testcontainers the behavior of a container that has no
+// public API. Released modules import this package, so it must stay compatible.
+package containerhooks
+
+import (
+	"log/slog"
+	"net"
+
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
+)
+
+// Listen opens the sockets that a broker with the option DualStack opens for an address.
+func Listen(addr string, log *slog.Logger) ([]net.Listener, error) {
+	return transport.DualStack{Log: log}.Sockets(addr)
+}
