@@ -121,7 +121,7 @@ func build(o Options) (_ *Cluster, err error) {
 	c.Quotas = quota.New(e, c.Meta)
 	c.Groups, c.Txns = coordinator.New(
 		coordinator.Deps{Env: e, Meta: c.Meta, Journal: c.Journal, MayDescribe: c.Authorizer.TopicFilter()},
-		coordinator.Options{KafkaTimings: o.KafkaTimings, Config: o.Config, Assignors: o.Assignors},
+		coordinator.Options{KafkaTimings: o.KafkaTimings, ColdStart: o.ColdStart, Config: o.Config, Assignors: o.Assignors},
 	)
 	if o.StableIDs {
 		// Producers outlive a restart. If two shared an ID, a batch could be dropped as a duplicate.

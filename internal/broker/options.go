@@ -55,6 +55,8 @@ type Options struct {
 	// ImmediateCoordinators makes any request for a coordinator create its internal topic. Without
 	// it only FindCoordinator does, as on Kafka.
 	ImmediateCoordinators bool
+	// ColdStart makes the first FindCoordinator requests for groups fail, as on a new Kafka broker.
+	ColdStart bool
 	// KafkaTimings disables the shortcuts with which fakekafka is faster than Kafka.
 	KafkaTimings bool
 	// InitialDelay, if not zero, replaces the shortcut's initial rebalance delay of classic groups.

@@ -72,7 +72,7 @@ var mayImport = map[string][]string{
 	"internal/check/diagnose":     {"groups", "internal/broker", "internal/text/display", "internal/text/textfmt", "internal/check/timeline", "internal/kafka/wire"},
 	"internal/check/timeline":     {"groups", "internal/broker", "internal/text/display", "internal/text/textfmt"},
 	"internal/adaptertest":        {"fakekafka"},
-	"internal/containerhooks":     {"internal/broker/transport"},
+	"internal/containerhooks":     {"fakekafka", "internal/broker/transport", "internal/core"},
 	"internal/kfakehooks":         {"fakekafka", "internal/core", "internal/security/authn"},
 	"external":                    {"fakekafka", "internal/core", "internal/run/bubble"},
 	"explore":                     {"fakekafka", "internal/core", "internal/run/bubble", "internal/text/textfmt"}, // exploreImports has the rows of the packages below it

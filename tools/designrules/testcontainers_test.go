@@ -16,7 +16,7 @@ func TestTestcontainersImports(t *testing.T) {
 	const standin = "clients/testcontainers/internal/standin"
 	want := map[string][]string{
 		"internal/standin": {"fakekafka", "internal/containerhooks"},
-		"kafka":            {"fakekafka", standin, "internal/kafka/dockerimage"},
+		"kafka":            {"fakekafka", standin, "internal/containerhooks", "internal/kafka/dockerimage"},
 		"redpanda":         {"fakekafka", standin, "internal/kafka/dockerimage", "schemaregistry"},
 	}
 	packages := read(t, filepath.Join("..", "..", "clients", "testcontainers")).files

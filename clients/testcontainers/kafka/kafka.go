@@ -19,6 +19,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/clients/testcontainers/internal/standin"
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/containerhooks"
 )
 
 const (
@@ -81,7 +82,9 @@ func build(s standin.Setup) (standin.Server, error) {
 	if err != nil {
 		return standin.Server{}, err
 	}
-	k, err := s.NewCluster(opts)
+	// Some tests pass only because a new broker has no coordinator yet: a kafka-go reader then waits
+	// 5 s, and its topic exists by the time it joins.
+	k, err := s.NewCluster(append(opts, containerhooks.ColdStart()))
 	if err != nil {
 		return standin.Server{}, err
 	}

@@ -25,6 +25,7 @@ type Deps struct {
 // Options configures the group coordinator.
 type Options struct {
 	KafkaTimings bool
+	ColdStart    bool              // see coldStart
 	Config       map[string]string // the broker configs that the user has set
 	Assignors    []assignors.ServerAssignor
 }

@@ -81,9 +81,11 @@ func (co *Groups) coordinatorOf(r *transport.Request, kind int8, key string) (lo
 
 // leaderOf returns the broker that leads key's partition of an internal topic. It creates the topic
 // if needed. With KafkaTimings the client gets COORDINATOR_NOT_AVAILABLE meanwhile, as on Kafka.
-// Otherwise the response waits for the topic.
+// Otherwise the response waits for the topic. With ColdStart it waits, and may fail all the same.
 func (co *Groups) leaderOf(r *transport.Request, topicName, key string) (location, error) {
-	if co.Meta.Load().Topic(topicName) == nil && co.options.KafkaTimings {
+	exists := co.Meta.Load().Topic(topicName) != nil
+	cold := co.options.ColdStart && topicName == protocol.OffsetsTopic && co.coldStart.rejects(key, exists)
+	if !exists && !cold && co.options.KafkaTimings {
 		co.Loop.Post(func() { co.Meta.CreateInternal(topicName) })
 		return notFound(wire.CoordinatorNotAvailable, "The coordinator is not available."), nil
 	}
@@ -92,7 +94,7 @@ func (co *Groups) leaderOf(r *transport.Request, topicName, key string) (locatio
 		return location{}, err
 	}
 	n := co.Meta.Load().Broker(leader)
-	if n == nil || !n.Alive {
+	if cold || n == nil || !n.Alive {
 		return notFound(wire.CoordinatorNotAvailable, "The coordinator is not available."), nil
 	}
 	host, port := r.BrokerAddr(n)

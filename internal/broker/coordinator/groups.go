@@ -27,6 +27,7 @@ type Groups struct {
 	observer  Observer
 	onDeleted func(group string) // may be nil
 	tickets   atomic.Uint64
+	coldStart coldStart
 
 	shards map[int32]*shard
 	order  []int32 // the shards' partitions, ascending
