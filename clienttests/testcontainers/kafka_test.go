@@ -48,6 +48,23 @@ func TestKafkaReleaseFollowsTheTag(t *testing.T) {
 	}
 }
 
+// Testcontainers' module checks only the argument of Run, and compares its tag as a semantic version.
+func TestKafkaChecksOnlyTheImageArgument(t *testing.T) {
+	const local = "confluentinc/confluent-local:"
+	for tag, fetchVersion := range map[string]int16{"latest": 18, "7.5.0.arm64": 15, "7.3.9": 13} {
+		_, address := runKafka(t, kafkaImage, testcontainers.WithImage(local+tag))
+		assert.Equal(t, fetchVersion, maxFetchVersion(t, address), tag)
+	}
+	for _, tag := range []string{"8", "v7.4", "7.5.0-1-ubi8", "7.6.0-rc.ubi8"} {
+		runKafka(t, local+tag)
+	}
+	for _, tag := range []string{"latest", "7.5.0-1-ubi8.amd64"} {
+		c, err := kafka.Run(t.Context(), local+tag, testcontainers.WithImage(kafkaImage))
+		testcontainers.CleanupContainer(t, c)
+		assert.ErrorContains(t, err, "7.4.0", tag)
+	}
+}
+
 func TestKafkaDefaults(t *testing.T) {
 	c, address := runKafka(t, kafkaImage)
 	client := newClient(t, address, kgo.AllowAutoTopicCreation(), kgo.MetadataMinAge(10*time.Millisecond))

@@ -37,6 +37,9 @@ type KafkaContainer struct {
 // from testcontainers.WithEnv configure it. Terminate the container if it is not nil, even if Run
 // returns an error.
 func Run(ctx context.Context, img string, opts ...testcontainers.ContainerCustomizer) (*KafkaContainer, error) {
+	if err := checkImage(img); err != nil {
+		return nil, fmt.Errorf("run kafka: %w", err)
+	}
 	c, err := standin.Run(ctx, standin.Module{Env: defaultEnv, KafkaPort: clientPort, Build: build}, img, opts)
 	if err != nil {
 		err = fmt.Errorf("run kafka: %w", err)
@@ -74,11 +77,7 @@ func (c *KafkaContainer) Brokers(ctx context.Context) ([]string, error) {
 func (c *KafkaContainer) Fakekafka() *fakekafka.Cluster { return standin.ClusterOf(c.Container) }
 
 func build(s standin.Setup) (standin.Server, error) {
-	version, err := releaseOf(s.Image, s.Log)
-	if err != nil {
-		return standin.Server{}, err
-	}
-	opts, err := brokerOptions(s, version)
+	opts, err := brokerOptions(s, releaseOf(s.Image, s.Log))
 	if err != nil {
 		return standin.Server{}, err
 	}
