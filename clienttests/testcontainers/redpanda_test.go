@@ -3,7 +3,10 @@ package testcontainers_test
 import (
 	"crypto/ecdsa"
 	"crypto/elliptic"
+	"crypto/pbkdf2"
 	"crypto/rand"
+	"crypto/sha256"
+	"crypto/sha512"
 	"crypto/tls"
 	"crypto/x509"
 	"encoding/pem"
@@ -17,6 +20,7 @@ import (
 	"github.com/testcontainers/testcontainers-go"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
 	"github.com/twmb/franz-go/pkg/sasl/plain"
 	"github.com/twmb/franz-go/pkg/sasl/scram"
 
@@ -94,6 +98,71 @@ func TestRedpandaUsers(t *testing.T) {
 	subjects := get(t, c.SchemaRegistryAddress) + "/subjects"
 	for login, want := range map[string]int{"": 401, "ada:wrong": 401, "ada:hers": 200, "late:new": 200} {
 		assert.Equal(t, want, status(t, subjects, login), login)
+	}
+}
+
+// alterUser sets a user's credential for one SCRAM mechanism, or deletes it if the password is "".
+func alterUser(t *testing.T, client *kgo.Client, user, password string, bits int) {
+	t.Helper()
+	mechanism, newHash := int8(1), sha256.New
+	if bits == 512 {
+		mechanism, newHash = 2, sha512.New
+	}
+	request := kmsg.NewPtrAlterUserSCRAMCredentialsRequest()
+	if password == "" {
+		request.Deletions = []kmsg.AlterUserSCRAMCredentialsRequestDeletion{{Name: user, Mechanism: mechanism}}
+	} else {
+		salt := []byte("salt")
+		salted, err := pbkdf2.Key(newHash, password, salt, 8192, bits/8)
+		require.NoError(t, err)
+		request.Upsertions = []kmsg.AlterUserSCRAMCredentialsRequestUpsertion{
+			{Name: user, Mechanism: mechanism, Iterations: 8192, Salt: salt, SaltedPassword: salted},
+		}
+	}
+	response, err := request.RequestWith(limited(t), client)
+	require.NoError(t, err)
+	require.NoError(t, kerr.ErrorForCode(response.Results[0].ErrorCode))
+}
+
+// Redpanda checks HTTP passwords against the broker's SCRAM credentials, with or without SASL.
+func TestRedpandaHTTPFollowsTheBrokersUsers(t *testing.T) {
+	for _, sasl := range []bool{false, true} {
+		opts, logins := options{
+			redpanda.WithEnableSchemaRegistryHTTPBasicAuth(), redpanda.WithAdminAPIAuthentication(),
+			redpanda.WithSuperusers("root", "changed", "deleted", "added", "strong"), redpanda.WithNewServiceAccount("root", "secret"),
+			redpanda.WithNewServiceAccount("changed", "old"), redpanda.WithNewServiceAccount("deleted", "old"),
+		}, []kgo.Opt{}
+		if sasl {
+			opts, logins = append(opts, redpanda.WithEnableSASL()), append(logins, login("root", "secret"))
+		}
+		c, address := runRedpanda(t, opts...)
+		subjects, adminURL := get(t, c.SchemaRegistryAddress)+"/subjects", get(t, c.AdminAPIAddress)
+		assertStatus := func(want int, logins ...string) {
+			t.Helper()
+			for _, login := range logins {
+				assert.Equal(t, want, status(t, subjects, login), "registry, %s", login)
+				got, _ := call(t, http.DefaultClient, adminURL+"/v1/security/users", login, `{"username": "a", "password": "b", "algorithm": "SCRAM-SHA-256"}`)
+				assert.Equal(t, want, got, "admin API, %s", login)
+			}
+		}
+		assertStatus(200, "changed:old", "deleted:old")
+
+		client := newClient(t, address, logins...)
+		alterUser(t, client, "changed", "new", 256)
+		alterUser(t, client, "deleted", "", 256)
+		alterUser(t, client, "added", "new", 256)
+		alterUser(t, client, "strong", "new", 512)
+		assertStatus(200, "changed:new", "added:new", "strong:new")
+		assertStatus(401, "changed:old", "deleted:old", "deleted:", "strong:old")
+
+		admin := redpanda.NewAdminAPIClient(adminURL).WithAuthentication("root", "secret")
+		assert.NoError(t, admin.CreateUser(t.Context(), "added", "new"), "the same password again")
+		assert.ErrorContains(t, admin.CreateUser(t.Context(), "added", "other"), "already exists")
+		assert.NoError(t, admin.CreateUser(t.Context(), "deleted", "again"))
+		assertStatus(200, "deleted:again")
+
+		require.NoError(t, c.Fakekafka().User("added").Revoke())
+		assertStatus(401, "added:new")
 	}
 }
 

@@ -20,3 +20,14 @@ func ColdStart() fakekafka.Option {
 func Listen(addr string, log *slog.Logger) ([]net.Listener, error) {
 	return transport.DualStack{Log: log}.Sockets(addr)
 }
+
+// SetSCRAM sets a user's password for SCRAM-SHA-256 or SCRAM-SHA-512. It needs no SASL listener.
+func SetSCRAM(k *fakekafka.Cluster, mechanism, user, password string) error {
+	return core.Of(k).Embedded().Security.SetSCRAM(mechanism, user, password)
+}
+
+// CheckSCRAM reports whether a user has a SCRAM credential, and whether one was derived from the
+// password.
+func CheckSCRAM(k *fakekafka.Cluster, user, password string) (exists, matches bool) {
+	return core.Of(k).Embedded().Security.Realm.Users.CheckSCRAM(user, password)
+}

@@ -17,7 +17,7 @@ func TestTestcontainersImports(t *testing.T) {
 	want := map[string][]string{
 		"internal/standin": {"fakekafka", "internal/containerhooks"},
 		"kafka":            {"fakekafka", standin, "internal/containerhooks", "internal/kafka/dockerimage"},
-		"redpanda":         {"fakekafka", standin, "internal/kafka/dockerimage", "schemaregistry"},
+		"redpanda":         {"fakekafka", standin, "internal/containerhooks", "internal/kafka/dockerimage", "schemaregistry"},
 	}
 	packages := read(t, filepath.Join("..", "..", "clients", "testcontainers")).files
 	require.Len(t, packages, len(want))

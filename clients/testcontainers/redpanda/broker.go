@@ -50,10 +50,7 @@ func (o *options) build(s standin.Setup) (standin.Server, error) {
 	if err != nil {
 		return standin.Server{}, err
 	}
-	users := &users{passwords: map[string]string{}, superusers: o.superusers}
-	if o.sasl {
-		users.cluster = k
-	}
+	users := &users{cluster: k, superusers: o.superusers}
 	for name, password := range o.users {
 		if err := users.create(name, password); err != nil {
 			k.Close()

@@ -1,55 +1,45 @@
 package redpanda
 
 import (
-	"crypto/subtle"
 	"errors"
 	"net/http"
 	"slices"
 	"sync"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/containerhooks"
 )
 
 // mechanism is the one for which Testcontainers' module creates credentials.
 const mechanism = "SCRAM-SHA-256"
 
-// users holds the accounts that the broker, the schema registry and the admin API share.
+// users gives the schema registry and the admin API access to the broker's SCRAM credentials. As in
+// Redpanda, those are the only accounts, even if the broker does not require SASL.
 type users struct {
-	cluster    *fakekafka.Cluster // nil without SASL
+	cluster    *fakekafka.Cluster
 	superusers []string
-
-	mu        sync.Mutex
-	passwords map[string]string
+	creating   sync.Mutex
 }
 
 // create adds a user. Repeating it with the same password is not an error.
 func (u *users) create(name, password string) error {
-	u.mu.Lock()
-	defer u.mu.Unlock()
-	switch old, exists := u.passwords[name]; {
-	case name == "" || password == "":
-		return errors.New("the name and the password must not be empty")
-	case exists && old != password:
+	u.creating.Lock()
+	defer u.creating.Unlock()
+	switch exists, matches := containerhooks.CheckSCRAM(u.cluster, name, password); {
+	case matches:
+		return nil
+	case exists:
 		return errors.New("the user already exists")
 	}
-	if u.cluster != nil {
-		if err := u.cluster.User(name).SetPassword(password); err != nil {
-			return err
-		}
-	}
-	u.passwords[name] = password
-	return nil
+	return containerhooks.SetSCRAM(u.cluster, mechanism, name, password)
 }
 
 // require adds HTTP basic authentication to a handler.
 func (u *users) require(next http.Handler, superuser bool) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		name, password, _ := r.BasicAuth()
-		u.mu.Lock()
-		want, exists := u.passwords[name]
-		u.mu.Unlock()
-		switch {
-		case !exists || subtle.ConstantTimeCompare([]byte(password), []byte(want)) != 1:
+		switch _, matches := containerhooks.CheckSCRAM(u.cluster, name, password); {
+		case !matches:
 			w.Header().Set("WWW-Authenticate", `Basic realm="fakekafka"`)
 			writeError(w, http.StatusUnauthorized, "Unauthorized")
 		case superuser && !slices.Contains(u.superusers, name):

@@ -4,6 +4,7 @@ import (
 	"errors"
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/security/authn"
 )
 
 // change runs a change of credentials on the control loop, as the admin APIs do.
@@ -22,6 +23,18 @@ func (sm *Manager) change(fn func() error) (err error) {
 // SetPassword creates a user or replaces its credentials.
 func (sm *Manager) SetPassword(user, password string) error {
 	return sm.change(func() error { return sm.Realm.SetPassword(user, password) })
+}
+
+// SetSCRAM sets a user's password for one SCRAM mechanism. Like AlterUserScramCredentials, it needs
+// no SASL listener.
+func (sm *Manager) SetSCRAM(mechanism, user, password string) error {
+	if err := authn.CheckUser(user, password); err != nil {
+		return err
+	}
+	return sm.change(func() error {
+		sm.Realm.Users.SetMechanism(mechanism, user, password)
+		return nil
+	})
 }
 
 // Revoke removes a user's credentials and delegation tokens.

@@ -55,6 +55,15 @@ func NewCredential(user string, h Hash, iterations int32, salt, salted []byte) C
 	return Credential{user, h, iterations, slices.Clone(salt), h.sum(h.mac(salted, "Client Key")), h.mac(salted, "Server Key")}
 }
 
+func (c Credential) matches(password string) bool {
+	salted, err := c.Hash.salted(password, c.Salt, c.Iterations)
+	return err == nil && hmac.Equal(NewCredential(c.User, c.Hash, c.Iterations, c.Salt, salted).StoredKey, c.StoredKey)
+}
+
+func (h Hash) salted(password string, salt []byte, iterations int32) ([]byte, error) {
+	return pbkdf2.Key(h.generator(), password, salt, int(iterations), h.generator()().Size())
+}
+
 func (h Hash) sum(data []byte) []byte {
 	d := h.generator()()
 	d.Write(data)
@@ -74,7 +83,7 @@ type lazyCredential func() (Credential, error)
 func fromPassword(user string, h Hash, password string) lazyCredential {
 	return sync.OnceValues(func() (Credential, error) {
 		salt := []byte(rand.Text())
-		salted, err := pbkdf2.Key(h.generator(), password, salt, MinIterations, h.generator()().Size())
+		salted, err := h.salted(password, salt, MinIterations)
 		return NewCredential(user, h, MinIterations, salt, salted), err
 	})
 }
@@ -192,6 +201,20 @@ func (u *Users) SCRAMUsers() []string {
 		names[k.user] = true
 	}
 	return sorted.Keys(names)
+}
+
+// CheckSCRAM reports whether a user has a SCRAM credential, and whether one was derived from the
+// password.
+func (u *Users) CheckSCRAM(user, password string) (exists, matches bool) {
+	for _, h := range []Hash{SHA256, SHA512} {
+		if e := u.entry(user, h); e.get != nil {
+			exists = true
+			if c, err := e.get(); err == nil && c.matches(password) {
+				return true, true
+			}
+		}
+	}
+	return exists, false
 }
 
 // Iterations returns the iteration count of a SCRAM credential, or 0 if there is none.
