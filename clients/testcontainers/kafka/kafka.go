@@ -62,6 +62,13 @@ func WithClusterID(id string) testcontainers.CustomizeRequestOption {
 	return testcontainers.WithEnv(map[string]string{clusterID: id})
 }
 
+// WithFakekafka passes fakekafka's own options, such as [fakekafka.KafkaTimings], to the cluster.
+// They take precedence over the image's tag and the variables. [Run] returns an error for an option
+// that changes the broker's address or adds brokers. Testcontainers' module lacks this option.
+func WithFakekafka(opts ...fakekafka.Option) testcontainers.ContainerCustomizer {
+	return standin.Options(opts)
+}
+
 // Brokers returns the address of the only broker, as localhost:PORT.
 func (c *KafkaContainer) Brokers(ctx context.Context) ([]string, error) {
 	address, err := c.PortEndpoint(ctx, fmt.Sprint(clientPort), "")

@@ -8,6 +8,7 @@ import (
 	"github.com/testcontainers/testcontainers-go"
 
 	"github.com/fakekafka/fakekafka/clients/testcontainers/internal/standin"
+	"github.com/fakekafka/fakekafka/fakekafka"
 )
 
 // Option is an option of [Run] that is specific to Redpanda.
@@ -76,6 +77,13 @@ func WithTLS(cert, key []byte) Option {
 // property that fakekafka cannot apply, and lists those that it can.
 func WithBootstrapConfig(cfg string, val any) Option {
 	return set(func(o *options) { o.properties[cfg] = fmt.Sprint(val) })
+}
+
+// WithFakekafka passes fakekafka's own options, such as [fakekafka.KafkaTimings], to the cluster.
+// They take precedence over Redpanda's defaults and properties. [Run] returns an error for an option
+// that changes the broker's address or adds brokers. Testcontainers' module lacks this option.
+func WithFakekafka(opts ...fakekafka.Option) testcontainers.ContainerCustomizer {
+	return standin.Options(opts)
 }
 
 // WithListener makes [Run] return an error, because such a listener serves a Docker network.

@@ -31,11 +31,8 @@ type Setup struct {
 	Env    map[string]string
 	Listen string // the address for the Kafka listener
 	Log    *slog.Logger
-}
 
-// NewCluster starts a cluster with a module's options and with those that every container has.
-func (s Setup) NewCluster(opts []fakekafka.Option) (*fakekafka.Cluster, error) {
-	return fakekafka.New(slices.Concat(opts, []fakekafka.Option{fakekafka.Logger(s.Log), fakekafka.DualStack()})...)
+	options Options // from WithFakekafka
 }
 
 // Server is what runs in a container.

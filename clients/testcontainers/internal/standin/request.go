@@ -20,6 +20,7 @@ type request struct {
 	testcontainers.GenericContainerRequest
 	config     container.Config
 	hostConfig container.HostConfig
+	options    Options
 }
 
 func newRequest(ctx context.Context, m Module, image string, opts []testcontainers.ContainerCustomizer) (_ *request, err error) {
@@ -32,7 +33,9 @@ func newRequest(ctx context.Context, m Module, image string, opts []testcontaine
 		} else if createsNetwork(v) {
 			return nil, ErrNetwork
 		}
-		if err := opt.Customize(&r.GenericContainerRequest); err != nil {
+		if own, ok := opt.(Options); ok {
+			r.options = append(r.options, own...)
+		} else if err := opt.Customize(&r.GenericContainerRequest); err != nil {
 			return nil, fmt.Errorf("option %d: %w", i+1, err)
 		}
 	}
