@@ -63,3 +63,17 @@ func (t *TopicHandle) unwritten() []string {
 	}
 	return slices.Concat(t.k.diagnose().MissingRecords(t.name), t.k.inTheWay(), t.k.unencodedInput(t.name))
 }
+
+// reportUnassigned logs the first few topics that these groups subscribe to and will not read.
+func (k *Cluster) reportUnassigned(ids []string) {
+	k.tb.Helper()
+	var messages []string
+	for _, id := range ids {
+		for _, f := range k.diagnose().Group(id).Unassigned() {
+			messages = append(messages, f.Message)
+		}
+	}
+	for _, text := range few(messages, "unassigned topics") {
+		k.tb.Log("fakekafka: " + text)
+	}
+}

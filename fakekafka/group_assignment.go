@@ -9,7 +9,6 @@ import (
 	"testing"
 
 	"github.com/fakekafka/fakekafka/internal/check/diagnose"
-	"github.com/fakekafka/fakekafka/internal/check/progress"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 )
@@ -122,7 +121,7 @@ func (g *Group) hasAssignment(want Assignment) func() (bool, string) {
 		if !same {
 			saw += g.misnamedIn(want)
 		}
-		return same && progress.Settled(s), saw
+		return same && diagnose.Settled(s), saw
 	}
 }
 

@@ -5,11 +5,12 @@ import "github.com/fakekafka/fakekafka/internal/check/diagnose"
 // DiagnosisKind classifies a [Diagnosis].
 type DiagnosisKind string
 
-// The kinds of diagnoses. The first four disappear once their cause is fixed.
+// The kinds of diagnoses. The first five disappear once their cause is fixed.
 const (
 	DiagnosisSimilarTopic       DiagnosisKind = diagnose.SimilarTopic       // an auto-created topic has nearly another's name
 	DiagnosisMissingTopic       DiagnosisKind = diagnose.MissingTopic       // a client wants a topic that does not exist
 	DiagnosisIdleMember         DiagnosisKind = diagnose.IdleMember         // a member of a stable group has no partitions
+	DiagnosisUnassignedTopic    DiagnosisKind = diagnose.UnassignedTopic    // a stable group does not read a subscribed topic with records
 	DiagnosisOpenTransaction    DiagnosisKind = diagnose.OpenTransaction    // a long transaction blocks a read_committed consumer
 	DiagnosisSkippedRecords     DiagnosisKind = diagnose.SkippedRecords     // a group started after records that it never read
 	DiagnosisSessionTimeout     DiagnosisKind = diagnose.SessionTimeout     // session.timeout.ms is outside the broker's limits

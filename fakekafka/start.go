@@ -29,6 +29,7 @@ func start(o *core.Options, tb testing.TB) (*Cluster, error) {
 		if o.Broker.Logger == nil {
 			o.Broker.Logger = slog.New(slog.NewTextHandler(testLog{tb}, &slog.HandlerOptions{Level: slog.LevelWarn}))
 		}
+		o.LogUnassigned = true
 		o.Broker.Unserved = k.unserved
 		o.Broker.User = func(text string) { k.errorf("fakekafka: the test's own code: %s", text) }
 		o.Broker.Bug = func(text string) { k.errorf("fakekafka: a bug in fakekafka: %s", text) }
@@ -41,6 +42,9 @@ func start(o *core.Options, tb testing.TB) (*Cluster, error) {
 		return nil, fmt.Errorf("fakekafka: %w", err)
 	}
 	k.core.Backend = backend.Embedded{Cluster: b}
+	if o.LogUnassigned {
+		k.diagnose().LogUnassigned()
+	}
 	return k, nil
 }
 
@@ -264,6 +268,7 @@ func (k *Cluster) report() {
 	if more > 0 {
 		k.tb.Logf("fakekafka: … and timelines of %s more: Group(id).Timeline() has each", count(more, "group"))
 	}
+	k.reportUnassigned(ids)
 	k.reportUncommitted()
 	k.tb.Logf("fakekafka: this run's seed: fakekafka.Seed(%d)", k.embedded().Seed())
 }

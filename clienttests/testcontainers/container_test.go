@@ -112,6 +112,15 @@ type logLines chan string
 
 func (l logLines) Accept(line testcontainers.Log) { l <- string(line.Content) }
 
+// all returns the log of a terminated container.
+func (l logLines) all() (text string) {
+	close(l)
+	for line := range l {
+		text += line
+	}
+	return text
+}
+
 func TestDockerIsNotContacted(t *testing.T) {
 	listener, err := net.Listen("unix", dockerSocket)
 	require.NoError(t, err)

@@ -64,14 +64,9 @@ func TestLoggerReceivesACopyOfTheContainersLog(t *testing.T) {
 		kafka.WithFakekafka(fakekafka.Logger(slog.New(slog.NewTextHandler(log, nil)))))
 	require.NoError(t, c.Terminate(t.Context())) // it waits for both handlers
 
-	close(lines)
-	var ofContainer string
-	for line := range lines {
-		ofContainer += line
-	}
 	ofTest, err := os.ReadFile(log.Name())
 	require.NoError(t, err)
-	assert.Contains(t, ofContainer, "num.io.threads")
+	assert.Contains(t, lines.all(), "num.io.threads")
 	assert.Contains(t, string(ofTest), "num.io.threads")
 }
 

@@ -15,7 +15,7 @@ import (
 // their logger receives a copy of the container's log.
 func Container(log *slog.Logger, user []fakekafka.Option) fakekafka.Option {
 	return core.Option(func(o *core.Options) error {
-		o.Broker.DualStack = true
+		o.Broker.DualStack, o.LogUnassigned = true, true
 
 		// Config rejects a name that is already set, so the user's configs start from an empty map.
 		configs := o.Broker.Config

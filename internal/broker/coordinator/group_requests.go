@@ -92,7 +92,14 @@ func (co *Groups) dispatch(sh *shard, w *waitingRequest) {
 	if w.waits() && w.deliver == nil && !w.likelyWaits { // otherwise the connection is not waiting for this update
 		w.updates <- requestUpdate{parked: true}
 	}
+	if req, ok := w.body.(*kmsg.HeartbeatRequest); ok && co.onHeartbeat != nil && sh.HasMember(req.Group, req.MemberID) {
+		co.onHeartbeat(req.Group)
+	}
 }
+
+// OnHeartbeat sets the function that runs on the loop after a classic member's heartbeat. It must be
+// called on the loop.
+func (co *Groups) OnHeartbeat(fn func(group string)) { co.onHeartbeat = fn }
 
 // respondWithoutShard returns the response to a request for a group that this broker does not
 // coordinate. It runs on the loop.

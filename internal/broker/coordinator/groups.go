@@ -29,6 +29,8 @@ type Groups struct {
 	tickets   atomic.Uint64
 	coldStart coldStart
 
+	onHeartbeat func(group string) // may be nil
+
 	shards map[int32]*shard
 	order  []int32 // the shards' partitions, ascending
 	config groups.Config

@@ -43,10 +43,16 @@ func (c Cluster) suggestion(topic string) string {
 	return ""
 }
 
-// findings returns the first few subscriptions to missing topics and members without partitions.
+// findings returns the first few unassigned topics, subscriptions to missing topics and members
+// without partitions.
 func (g Group) findings() (all []Finding) {
-	s := g.state()
-	settled := s.State == "Stable" && !slices.ContainsFunc(s.Members, Unsettled)
+	var s groups.State
+	g.Broker.Loop.Inspect(func() {
+		s, _ = g.Broker.Groups.State(g.id)
+		all = g.unassigned(s)
+	})
+	// An unassigned topic already explains why members have no partitions.
+	reportIdle := Settled(s) && len(all) == 0
 	for _, m := range s.Members {
 		add := func(kind, topic, problem string) {
 			f := Finding{Kind: kind, Group: display.Bounded(g.id), Topic: topic, ClientID: display.Bounded(m.ClientID)}
@@ -63,7 +69,7 @@ func (g Group) findings() (all []Finding) {
 				add(MissingTopic, name, fmt.Sprintf("subscribes to topic %q, which does not exist%s", name, g.suggestion(name)))
 			}
 		}
-		if settled && SamePartitions(m.Owned, nil) {
+		if reportIdle && SamePartitions(m.Owned, nil) {
 			if why := idleReason(m, partitions, len(s.Members)); why != "" {
 				add(IdleMember, "", "has no partitions: "+why)
 			}

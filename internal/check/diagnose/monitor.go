@@ -19,6 +19,7 @@ const (
 	MissingTopic       = "missing-topic"
 	SkippedRecords     = "skipped-records"
 	IdleMember         = "idle-member"
+	UnassignedTopic    = "unassigned-topic"
 	OpenTransaction    = "open-transaction"
 	SessionTimeout     = "session-timeout"
 	RecordTooLarge     = "record-too-large"

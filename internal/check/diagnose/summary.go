@@ -100,6 +100,11 @@ func urgency(m groups.MemberState) int {
 	return 0
 }
 
+// Settled reports whether the coordinator and all members agree on an assignment.
+func Settled(s groups.State) bool {
+	return s.State == "Stable" && !slices.ContainsFunc(s.Members, Unsettled)
+}
+
 // Unsettled reports whether a member has yet to request or confirm its assignment.
 func Unsettled(m groups.MemberState) bool {
 	if m.ParkedIn == "join" || m.ParkedIn == "sync" || len(m.Revoking) > 0 || m.State == "Syncing" || m.State == "Joining" {

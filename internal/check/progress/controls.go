@@ -51,7 +51,7 @@ func (g group) rejoinsAfterFence(m groups.MemberState) bool {
 // not wait for new partitions, which the rebalance of a join assigns anyway.
 func (c *Checker) MayAdmit(id string) bool {
 	g, ok := c.group(id)
-	return !ok || (len(g.Members) == 0 || Settled(g.State)) && len(g.pendingControls()) == 0
+	return !ok || (len(g.Members) == 0 || diagnose.Settled(g.State)) && len(g.pendingControls()) == 0
 }
 
 // newcomers describes the clients that wait to join a group in lockstep and were never admitted.

@@ -15,11 +15,6 @@ import (
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
-// Settled reports whether the coordinator and all members agree on an assignment.
-func Settled(s groups.State) bool {
-	return s.State == "Stable" && !slices.ContainsFunc(s.Members, diagnose.Unsettled)
-}
-
 // Stable reports whether a group has n members that have their final assignment. If not, saw
 // describes the group.
 func (c *Checker) Stable(id string, n int) (ok bool, saw string) {
@@ -46,7 +41,7 @@ func (c *Checker) Stable(id string, n int) (ok bool, saw string) {
 }
 
 func (g group) stable() (ok bool, saw string) {
-	if !Settled(g.State) || len(g.Members) == 0 {
+	if !diagnose.Settled(g.State) || len(g.Members) == 0 {
 		return false, diagnose.Summary(g.State)
 	}
 	if g.broker == nil {
@@ -143,8 +138,7 @@ func (g group) mayNoticeDeletion(topic string) bool {
 // such a partition has no owner, the assignor has left it out on purpose.
 func (g group) knownVersion() int64 {
 	activeSince, ranAt := g.ledger.Ownership.MetadataVersions()
-	switch g.Assignor {
-	case "range", "roundrobin", "sticky", "cooperative-sticky", "rack-affinity", "uniform", "simple":
+	if diagnose.AssignsAll(g.Assignor) {
 		if g.Protocol == "classic" { // the leader may have used cached metadata
 			return activeSince
 		}

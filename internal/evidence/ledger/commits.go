@@ -125,12 +125,11 @@ func (g *Group) checkCommit(a *account, e *groups.Event, log Log) *commit {
 // lateCommitHint explains a commit by a former owner that may be kafka-go. Its Reader commits in the
 // current generation, whichever generation the message was fetched in.
 func (g *Group) lateCommitHint(a *account, e *groups.Event) string {
-	client := g.Ownership.Client(e.Member)
-	if client == nil {
+	if !g.LikeKafkaGo(e.Member) {
 		return ""
 	}
-	origin, ok := client.Origin.(*Origin)
-	if !ok || !origin.LikeKafkaGo || !slices.Contains(a.former, Client{client.ClientID, origin.Within}) {
+	client := g.Ownership.Client(e.Member)
+	if !slices.Contains(a.former, Client{client.ClientID, client.Origin.(*Origin).Within}) {
 		return ""
 	}
 	return "; the client looks like kafka-go, whose Reader does this in an ordinary loop " +

@@ -48,6 +48,16 @@ type Origin struct {
 	isolation atomic.Uint32 // of the first fetch under its name
 }
 
+// LikeKafkaGo reports whether a member's client joined as kafka-go does.
+func (g *Group) LikeKafkaGo(member string) bool {
+	client := g.Ownership.Client(member)
+	if client == nil {
+		return false
+	}
+	origin, ok := client.Origin.(*Origin)
+	return ok && origin.LikeKafkaGo
+}
+
 // Conn identifies a client connection. The zero value stands for a scripted member.
 type Conn struct {
 	Broker int32
