@@ -70,6 +70,7 @@ func TestFranzGoWithOldMetadataIsNotDiagnosed(t *testing.T) {
 				opts := append(opts, kgo.ConsumeTopics("in", "later"), kgo.MetadataMinAge(time.Minute))
 				f.consumer("leader", opts...)
 				f.g.AwaitStable(t, 1)
+				time.Sleep(10 * time.Second) // at first, franz-go retries a missing topic quickly
 				f.fill(1)
 				f.createWithRecord("later")
 				f.consumer("follower", opts...) // it knows the topic, unlike the leader
@@ -78,6 +79,9 @@ func TestFranzGoWithOldMetadataIsNotDiagnosed(t *testing.T) {
 					time.Sleep(200 * time.Millisecond)
 				}
 				require.Len(t, f.g.State().Members, 2)
+				if name != "KIP-848" {
+					require.ErrorContains(t, f.g.Stable(canceled(t), 2), "no member owns later 0 yet")
+				}
 			})
 		})
 	}
