@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/moby/moby/api/types/container"
 	mobynet "github.com/moby/moby/api/types/network"
@@ -254,4 +255,28 @@ func TestUnsupportedMethodsNameTheAlternative(t *testing.T) {
 	_, err = c.MappedPort(t.Context(), "9092/tcp")
 	assert.ErrorContains(t, err, "[9093]")
 	assert.ErrorContains(t, c.CopyToContainer(t.Context(), nil, "/records", 0o600), "Topic(name).Load")
+}
+
+// docs/testcontainers.md replaces "docker pause" with these calls.
+func TestIsolateReplacesPause(t *testing.T) {
+	eachModule(t, func(t *testing.T, c broker, address, _ string) {
+		client := newClient(t, address)
+		require.NoError(t, createTopic(t, client, "orders"))
+		k := c.Fakekafka()
+		node := k.Broker(k.NodeIDs()[0])
+		require.NoError(t, node.Isolate())
+
+		conn, err := net.Dial("tcp", address)
+		require.NoError(t, err, "a paused container still accepts connections")
+		require.NoError(t, conn.Close())
+		short, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
+		defer cancel()
+		require.Error(t, client.Ping(short))
+		require.Error(t, short.Err(), "the request failed before its deadline")
+
+		require.NoError(t, node.Heal())
+		require.NoError(t, produce(t, client, "12.50"))
+		require.NoError(t, node.Isolate())
+		require.NoError(t, c.Terminate(t.Context()))
+	})
 }
