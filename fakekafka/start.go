@@ -29,7 +29,6 @@ func start(o *core.Options, tb testing.TB) (*Cluster, error) {
 		if o.Broker.Logger == nil {
 			o.Broker.Logger = slog.New(slog.NewTextHandler(testLog{tb}, &slog.HandlerOptions{Level: slog.LevelWarn}))
 		}
-		o.LogUnassigned = true
 		o.Broker.Unserved = k.unserved
 		o.Broker.User = func(text string) { k.errorf("fakekafka: the test's own code: %s", text) }
 		o.Broker.Bug = func(text string) { k.errorf("fakekafka: a bug in fakekafka: %s", text) }
@@ -42,9 +41,7 @@ func start(o *core.Options, tb testing.TB) (*Cluster, error) {
 		return nil, fmt.Errorf("fakekafka: %w", err)
 	}
 	k.core.Backend = backend.Embedded{Cluster: b}
-	if o.LogUnassigned {
-		k.diagnose().LogUnassigned()
-	}
+	k.diagnose().LogUnassigned()
 	return k, nil
 }
 

@@ -56,9 +56,7 @@ func (s Spec) setInternal(o *core.Options) {
 	b.Listeners, b.Mirrors = slices.Clone(s.Listeners), s.Mirrors
 	b.Security.CADir, b.Security.ListenerTLS = s.TLS.Dir, s.Stores
 	b.Security.Accounts = slices.DeleteFunc(slices.Clone(s.Users), func(a authn.Account) bool { return a.Mechanism == "" })
-	if len(s.Brokers) > 0 {
-		b.Ports = map[int32]map[string]int32{}
-	}
+	b.Ports = map[int32]map[string]int32{}
 	for _, broker := range s.Brokers {
 		b.Ports[broker.ID], b.Racks = broker.Ports, append(b.Racks, broker.Rack)
 	}

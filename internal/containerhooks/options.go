@@ -10,13 +10,11 @@ import (
 	"github.com/fakekafka/fakekafka/internal/core"
 )
 
-// Container completes a module's options, so give it last. It adds what every container has, and
-// then the options that the user gave to WithFakekafka. Their configs replace the module's, and
-// their logger receives a copy of the container's log.
+// Container completes a module's options, so give it last. It adds the options that the user gave to
+// WithFakekafka. Their configs replace the module's, and their logger receives a copy of the
+// container's log.
 func Container(log *slog.Logger, user []fakekafka.Option) fakekafka.Option {
 	return core.Option(func(o *core.Options) error {
-		o.Broker.DualStack, o.LogUnassigned = true, true
-
 		// Config rejects a name that is already set, so the user's configs start from an empty map.
 		configs := o.Broker.Config
 		o.Broker.Config = map[string]string{}

@@ -28,10 +28,6 @@ type Options struct {
 
 	FetchWaitSet bool // MaxFetchWait was given
 	OwnListeners bool // ListenFunc was given
-
-	// LogUnassigned makes the broker log the diagnosis unassigned-topic. It is off under New, because
-	// the command logs all diagnoses itself.
-	LogUnassigned bool
 }
 
 // Target is what an option receives. It hides the fields of Options from users.

@@ -65,13 +65,13 @@ func layerOf(pkg string) int {
 // packages below each name count too. It is the diagram of ARCHITECTURE.md, so
 // what a package may import and doesn't fails the test as well.
 var mayImport = map[string][]string{
-	"cmd":                         {"explore", "external", "fakekafka", "internal/broker/datadir", "internal/broker/memguard", "internal/core", "internal/kafka/listener", "internal/kafka/partitioner", "internal/schemas", "internal/security/authn", "internal/security/httpguard", "internal/security/keystore", "internal/security/sasl", "internal/text/display", "internal/text/jsonl", "internal/text/textfile", "internal/text/textfmt", "schemaregistry", "web"},
 	"web":                         {"fakekafka", "groups", "internal/broker/memguard", "internal/core", "internal/kafka/partitioner", "internal/schemas", "internal/security/httpguard", "internal/text/jsonl", "internal/text/textfile"}, // it imports no package of the broker
 	"fakekafka":                   {"assignors", "fetchsession", "groups", "internal/backend", "internal/broker", "internal/check/diagnose", "internal/check/progress", "internal/check/timeline", "internal/core", "internal/evidence/ledger", "internal/evidence/ownership", "internal/kafka/listener", "internal/kafka/release", "internal/kafka/wire", "internal/match", "internal/run/bubble", "internal/run/memnet", "internal/run/supervisor", "internal/schemas", "internal/security/acl", "internal/security/authn", "internal/security/certs", "internal/security/jaas", "internal/text/display", "internal/text/jsonl", "internal/text/textfmt", "partitionlog", "sharepartition"},
 	"internal/backend":            {"groups", "internal/broker", "internal/match", "internal/kafka/wire", "partitionlog"},
 	"internal/check/diagnose":     {"groups", "internal/broker", "internal/text/display", "internal/text/textfmt", "internal/check/timeline", "internal/kafka/wire"},
 	"internal/check/timeline":     {"groups", "internal/broker", "internal/text/display", "internal/text/textfmt"},
 	"internal/adaptertest":        {"fakekafka"},
+	"internal/clusterspec":        {"fakekafka", "internal/core", "internal/kafka/config", "internal/kafka/listener", "internal/kafka/release", "internal/security/authn", "internal/security/certs", "internal/text/textfmt"},
 	"internal/containerhooks":     {"fakekafka", "internal/broker/transport", "internal/core"},
 	"internal/kfakehooks":         {"fakekafka", "internal/core", "internal/security/authn"},
 	"external":                    {"fakekafka", "internal/core", "internal/run/bubble"},
@@ -137,12 +137,21 @@ var mayImport = map[string][]string{
 	"schemaregistry/internal/avro":       {"schemaregistry/internal/compare", "schemaregistry/internal/format", "schemaregistry/internal/jsontree"},
 	"schemaregistry/internal/jsonschema": {"schemaregistry/internal/compare", "schemaregistry/internal/format", "schemaregistry/internal/jsontree"},
 
-	// Packages of the command.
-	"cmd/fakekafka/internal/script":   {"internal/text/textfile"},
-	"cmd/fakekafka/internal/compose":  {"cmd/fakekafka/internal/script", "cmd/fakekafka/internal/settings", "internal/kafka/config", "internal/kafka/dockerimage", "internal/kafka/listener", "internal/kafka/release", "internal/security/authn", "internal/security/sasl", "internal/text/textfile"},
-	"cmd/fakekafka/internal/relay":    {},
-	"cmd/fakekafka/internal/console":  {"fakekafka", "groups", "internal/text/display", "internal/check/timeline"},
-	"cmd/fakekafka/internal/settings": {"internal/kafka/config", "internal/kafka/dockerimage", "internal/kafka/listener", "internal/kafka/release", "internal/security/authn", "internal/security/certs", "internal/security/jaas", "internal/security/keystore", "internal/security/sasl", "internal/text/properties", "internal/text/textfile"},
+	// Packages of the command. Each imports only those listed before it.
+	"cmd/fakekafka/internal/script":     {"internal/text/textfile"},
+	"cmd/fakekafka/internal/relay":      {},
+	"cmd/fakekafka/internal/settings":   {"internal/clusterspec", "internal/kafka/config", "internal/kafka/dockerimage", "internal/kafka/listener", "internal/kafka/release", "internal/security/authn", "internal/security/certs", "internal/security/jaas", "internal/security/keystore", "internal/security/sasl", "internal/text/properties", "internal/text/textfile"},
+	"cmd/fakekafka/internal/compose":    {"cmd/fakekafka/internal/script", "cmd/fakekafka/internal/settings", "internal/clusterspec", "internal/kafka/config", "internal/kafka/dockerimage", "internal/kafka/listener", "internal/kafka/release", "internal/security/authn", "internal/security/sasl", "internal/text/textfile"},
+	"cmd/fakekafka/internal/console":    {"fakekafka", "groups", "internal/check/timeline", "internal/text/display"},
+	"cmd/fakekafka/internal/load":       {"fakekafka", "internal/broker/datadir", "internal/broker/memguard", "internal/clusterspec", "internal/core", "internal/kafka/partitioner", "internal/schemas", "internal/text/jsonl"},
+	"cmd/fakekafka/internal/server":     {"cmd/fakekafka/internal/console", "cmd/fakekafka/internal/load", "fakekafka", "internal/clusterspec", "internal/core", "internal/kafka/listener", "internal/text/textfmt", "schemaregistry", "web"},
+	"cmd/fakekafka/internal/cmdline":    {"cmd/fakekafka/internal/compose", "cmd/fakekafka/internal/load", "cmd/fakekafka/internal/server", "cmd/fakekafka/internal/settings", "fakekafka", "internal/broker/memguard", "internal/clusterspec", "internal/kafka/listener", "internal/security/authn", "internal/security/keystore", "internal/security/sasl", "internal/text/jsonl", "internal/text/textfile", "internal/text/textfmt"},
+	"cmd/fakekafka/internal/explorer":   {"explore", "external", "fakekafka", "internal/core", "internal/schemas", "internal/text/display", "internal/text/textfmt"},
+	"cmd/fakekafka/internal/recordcmd":  {"internal/kafka/partitioner", "internal/security/httpguard", "internal/text/display", "internal/text/jsonl", "internal/text/textfile", "internal/text/textfmt"},
+	"cmd/fakekafka/internal/repaircmd":  {"internal/broker/datadir", "internal/text/display"},
+	"cmd/fakekafka/internal/servecmd":   {"cmd/fakekafka/internal/cmdline", "cmd/fakekafka/internal/compose", "cmd/fakekafka/internal/console", "cmd/fakekafka/internal/relay", "cmd/fakekafka/internal/server", "fakekafka", "internal/clusterspec", "internal/core", "internal/kafka/listener", "internal/schemas", "internal/text/display"},
+	"cmd/fakekafka/internal/explorecmd": {"cmd/fakekafka/internal/cmdline", "cmd/fakekafka/internal/console", "cmd/fakekafka/internal/explorer", "cmd/fakekafka/internal/server", "explore", "fakekafka", "internal/clusterspec", "internal/core", "internal/text/textfmt"},
+	"cmd/fakekafka":                     {},
 
 	// The components of a broker. Each imports only those listed before it, and none the root.
 	"internal/broker/eventloop":    {"internal/timerheap", "partitionlog"},

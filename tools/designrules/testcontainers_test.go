@@ -3,6 +3,7 @@ package designrules
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -14,11 +15,9 @@ import (
 // stay compatible. Only package redpanda may link the schema libraries.
 func TestTestcontainersImports(t *testing.T) {
 	const standin = "clients/testcontainers/internal/standin"
-	want := map[string][]string{
-		"internal/standin": {"fakekafka", "internal/containerhooks"},
-		"kafka":            {"fakekafka", standin, "internal/containerhooks", "internal/kafka/dockerimage"},
-		"redpanda":         {"fakekafka", standin, "internal/containerhooks", "internal/kafka/dockerimage", "schemaregistry"},
-	}
+	shared := []string{"fakekafka", "internal/clusterspec", "internal/containerhooks"}
+	settings := append([]string{standin, "internal/kafka/config", "internal/kafka/dockerimage", "internal/kafka/listener"}, shared...)
+	want := map[string][]string{"internal/standin": shared, "kafka": settings, "redpanda": append(slices.Clip(settings), "schemaregistry")}
 	packages := read(t, filepath.Join("..", "..", "clients", "testcontainers")).files
 	require.Len(t, packages, len(want))
 	for dir, files := range packages {

@@ -5,14 +5,15 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/fakekafka/fakekafka/clients/testcontainers/internal/standin"
-	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/clusterspec"
+	"github.com/fakekafka/fakekafka/internal/kafka/config"
 	"github.com/fakekafka/fakekafka/internal/kafka/dockerimage"
+	"github.com/fakekafka/fakekafka/internal/kafka/listener"
 )
 
 // defaultEnv has the settings of Testcontainers' module that a client can notice.
@@ -25,64 +26,51 @@ var defaultEnv = map[string]string{
 	"KAFKA_TRANSACTION_STATE_LOG_REPLICATION_FACTOR": "1",
 }
 
-// unneeded matches the settings that make no difference to the clients of a single broker. The
+// decided matches the settings for listeners and nodes, which the container decides itself. The
 // module's start script overwrites advertised.listeners, and checkSettings reads listeners and
 // broker.id.
-var unneeded = []string{
-	"listeners", "advertised.listeners", "inter.broker.listener.name", "security.inter.broker.protocol", "sasl.mechanism.*.protocol",
-	"listener.name.broker.*", "listener.name.controller.*", "controller.listener.names", "controller.quorum.*", "process.roles",
-	"broker.id*", "reserved.broker.max.id", "zookeeper.*", "auto.leader.rebalance.enable", "leader.imbalance.*", "controlled.shutdown.*",
-	"opts", "*.opts", "jmx.*", "*log4j.*", "rest.*",
+var decided = []string{
+	"listeners", "advertised.listeners", "inter.broker.listener.name", "*.inter.broker.protocol", "listener.name.broker.*",
+	"listener.name.controller.*", "controller.listener.names", "controller.quorum.*", "process.roles", "broker.id*", "zookeeper.*",
 }
 
-// brokerOptions converts the container's variables for a release of Kafka.
-func brokerOptions(s standin.Setup, version string) ([]fakekafka.Option, error) {
-	settings, variables := map[string]string{}, map[string]string{}
-	for variable, value := range s.Env {
-		if name, ok := strings.CutPrefix(variable, "KAFKA_"); ok && strings.TrimSpace(value) != "" {
-			name = dockerimage.SettingName(name)
-			settings[name], variables[name] = strings.TrimSpace(value), variable
-		}
+// describe converts the container's variables for a release of Kafka.
+func describe(s standin.Setup, version string) (clusterspec.Spec, error) {
+	spec := clusterspec.Spec{Version: version, ID: s.Env[clusterID], Listeners: []listener.Spec{{Name: "PLAINTEXT"}}, Settings: map[string]clusterspec.Setting{}}
+	env := dockerimage.Variables(s.Env)
+	variables, _ := env.Settings(dockerimage.Confluent)
+	for name, variable := range variables {
+		spec.Settings[name] = clusterspec.Setting{Value: env.Get(variable), Source: variable}
 	}
-	if err := checkSettings(settings); err != nil {
-		return nil, err
+	if err := checkSettings(spec.Values()); err != nil {
+		return spec, err
 	}
-	opts := []fakekafka.Option{
-		fakekafka.Listener("PLAINTEXT", fakekafka.ListenerConfig{Listen: s.Listen, Advertise: standin.Host}),
-	}
-	if version != "" {
-		opts = append(opts, fakekafka.Version(version))
-	}
-	if id := s.Env[clusterID]; id != "" {
-		opts = append(opts, fakekafka.ClusterID(id))
-	}
-	for _, name := range slices.Sorted(maps.Keys(settings)) {
-		switch support := dockerimage.SupportFor(version, name, settings[name]); {
-		case standin.Matches(name, unneeded...):
+	for _, name := range slices.Sorted(maps.Keys(variables)) {
+		switch support := dockerimage.SupportFor(version, name, spec.Settings[name].Value); {
+		case config.Matches(name, decided...), support == dockerimage.Unknown && config.IsHarmless(name):
+			delete(spec.Settings, name)
 		case support == dockerimage.Unknown:
+			delete(spec.Settings, name)
 			s.Log.Warn("this release of Apache Kafka has no such setting, so the variable is ignored", "variable", variables[name])
 		case support == dockerimage.Missing:
-			return nil, fmt.Errorf("%s: fakekafka does not implement %s; remove the variable, or keep Testcontainers' own module for this test", variables[name], name)
-		default:
-			opts = append(opts, fakekafka.Config(name, settings[name]))
+			return spec, fmt.Errorf("%s: fakekafka does not implement %s; remove the variable, or keep Testcontainers' own module for this test", variables[name], name)
 		}
 	}
-	return opts, nil
+	return spec, nil
 }
-
-var (
-	clientListener = regexp.MustCompile(`(?i)(^|,)\s*PLAINTEXT://[^,]*:` + strconv.Itoa(clientPort) + `\s*(,|$)`)
-	clientProtocol = regexp.MustCompile(`(?:^|,)\s*PLAINTEXT\s*:\s*(\w+)`)
-)
 
 // checkSettings rejects settings that need files or more nodes, or that leave the container unusable.
 func checkSettings(settings map[string]string) error {
-	protocol := "PLAINTEXT"
-	if m := clientProtocol.FindStringSubmatch(strings.ToUpper(settings["listener.security.protocol.map"])); m != nil {
-		protocol = m[1]
+	port, protocol := fmt.Sprint(":", clientPort), "none"
+	settings["listeners"] = cmp.Or(settings["listeners"], "PLAINTEXT://"+port)
+	declared, _ := listener.Declared(settings) // only one of them is served
+	for _, l := range declared {
+		if l.Name == "PLAINTEXT" && strings.HasSuffix(l.Listen, port) {
+			protocol = l.Protocol
+		}
 	}
-	switch listeners := settings["listeners"]; {
-	case listeners != "" && !clientListener.MatchString(listeners):
+	switch {
+	case protocol == "none":
 		return fmt.Errorf("KAFKA_LISTENERS: clients connect to the listener PLAINTEXT on port %d; for other listeners, use fakekafka.Start with the option Listener", clientPort)
 	case strings.HasSuffix(protocol, "SSL"):
 		return errors.New("KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: fakekafka cannot read a key store in a container; use fakekafka.Start with the option TLS")

@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/fakekafka/fakekafka/clients/testcontainers/internal/standin"
+	"github.com/fakekafka/fakekafka/internal/kafka/config"
 	"github.com/fakekafka/fakekafka/internal/kafka/dockerimage"
 )
 
@@ -26,9 +26,9 @@ func checkImage(image string) error {
 func releaseOf(image string, log *slog.Logger) string {
 	image, _, _ = strings.Cut(strings.ToLower(image), "@")
 	name, tag, _ := strings.Cut(path.Base(image), ":")
-	confluent := standin.Matches(name, "confluent-local", "cp-*")
+	confluent := config.Matches(name, "confluent-local", "cp-*")
 	version, ok := dockerimage.Release(strings.TrimPrefix(tag, "v"), confluent)
-	if !ok || !confluent && !standin.Matches(name, "kafka", "kafka-native") {
+	if !ok || !confluent && !config.Matches(name, "kafka", "kafka-native") {
 		log.Warn("the image names no Kafka release, so the broker behaves like the newest", "image", image)
 		return ""
 	}
@@ -41,7 +41,7 @@ var semanticVersion = regexp.MustCompile(`^v?(\d+)(?:\.(\d+)(?:\.\d+(?:-[0-9a-z-
 // "latest" and tags for one architecture too.
 func hasKRaft(tag string) bool {
 	m := semanticVersion.FindStringSubmatch(tag)
-	if m == nil || standin.Matches(tag, "*.amd64", "*.arm64") {
+	if m == nil || config.Matches(tag, "*.amd64", "*.arm64") {
 		return false
 	}
 	major, _ := strconv.Atoi(m[1])

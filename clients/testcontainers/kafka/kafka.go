@@ -84,13 +84,14 @@ func (c *KafkaContainer) Brokers(ctx context.Context) ([]string, error) {
 func (c *KafkaContainer) Fakekafka() *fakekafka.Cluster { return standin.ClusterOf(c.Container) }
 
 func build(s standin.Setup) (standin.Server, error) {
-	opts, err := brokerOptions(s, releaseOf(s.Image, s.Log))
+	spec, err := describe(s, releaseOf(s.Image, s.Log))
 	if err != nil {
 		return standin.Server{}, err
 	}
 	// Some tests pass only because a new broker has no coordinator yet: a kafka-go reader then waits
 	// 5 s, and its topic exists by the time it joins.
-	k, err := s.NewCluster(append(opts, containerhooks.ColdStart()))
+	spec.Extra = append(spec.Extra, containerhooks.ColdStart())
+	k, err := s.NewCluster(spec)
 	if err != nil {
 		return standin.Server{}, err
 	}

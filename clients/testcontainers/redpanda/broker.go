@@ -5,19 +5,20 @@ import (
 	"maps"
 	"net/http"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/fakekafka/fakekafka/clients/testcontainers/internal/standin"
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/clusterspec"
+	"github.com/fakekafka/fakekafka/internal/kafka/config"
 	"github.com/fakekafka/fakekafka/internal/kafka/dockerimage"
+	"github.com/fakekafka/fakekafka/internal/kafka/listener"
 )
 
 // The cluster properties that dockerimage.RedpandaSettings lacks and that are read here.
 const (
-	authorization     = "kafka_enable_authorization"
-	adminAuth         = "admin_api_require_auth"
-	offsetsPartitions = "group_topic_partitions"
+	authorization = "kafka_enable_authorization"
+	adminAuth     = "admin_api_require_auth"
 )
 
 // defaultSettings are Redpanda's defaults where they differ from Kafka's.
@@ -32,21 +33,15 @@ var defaultSettings = map[string]string{
 	"transaction.state.log.replication.factor": "1",
 }
 
-// unneeded matches the properties that make no difference to a Kafka client.
-var unneeded = []string{
-	"data_transforms_*", "storage_min_free_bytes", "topic_partitions_per_shard", "topic_memory_per_partition", "topic_fds_per_partition",
-	"log_segment_size_min", "write_caching_default", "fetch_reads_debounce_timeout", "enable_metrics_reporter",
-}
-
 func (o *options) build(s standin.Setup) (standin.Server, error) {
 	if err := o.readEnv(s.Env); err != nil {
 		return standin.Server{}, err
 	}
-	opts, err := o.brokerOptions(s)
+	spec, err := o.describe()
 	if err != nil {
 		return standin.Server{}, err
 	}
-	k, err := s.NewCluster(opts)
+	k, err := s.NewCluster(spec)
 	if err != nil {
 		return standin.Server{}, err
 	}
@@ -58,16 +53,11 @@ func (o *options) build(s standin.Setup) (standin.Server, error) {
 		}
 	}
 	registry := &registry{cluster: k}
-	handlers := map[uint16]http.Handler{registryPort: registry, adminPort: adminAPI(k, users, o.isOn(adminAuth))}
+	handlers := map[uint16]http.Handler{registryPort: registry, adminPort: adminAPI(k, users, o.properties[adminAuth] == "true")}
 	if o.registryAuth {
 		handlers[registryPort] = users.require(registry, false)
 	}
 	return standin.Server{Cluster: k, Handlers: handlers, TLS: o.tls, Ready: []string{"Successfully started Redpanda!"}, Close: registry.close}, nil
-}
-
-func (o *options) isOn(property string) bool {
-	on, _ := strconv.ParseBool(o.properties[property])
-	return on
 }
 
 // readEnv adds the bootstrap user, and rejects the other variables that Redpanda reads.
@@ -80,54 +70,45 @@ func (o *options) readEnv(env map[string]string) error {
 				return fmt.Errorf("%s: give USER:PASSWORD, optionally followed by :%s", name, mechanism)
 			}
 			o.users[user] = password
-		case standin.Matches(name, "REDPANDA_*_ADDRESS", "REDPANDA_SEEDS"):
+		case config.Matches(name, "REDPANDA_*_ADDRESS", "REDPANDA_SEEDS"):
 			return fmt.Errorf("%s: the container has one broker on localhost; use fakekafka.Start with the options Listener and Brokers", name)
 		}
 	}
 	return nil
 }
 
-func (o *options) brokerOptions(s standin.Setup) ([]fakekafka.Option, error) {
-	settings, err := o.settings()
-	if err != nil {
-		return nil, err
+// describe converts the options and the cluster properties.
+func (o *options) describe() (clusterspec.Spec, error) {
+	spec := clusterspec.Spec{
+		Version: dockerimage.RedpandaRelease, Settings: map[string]clusterspec.Setting{}, Extra: []fakekafka.Option{fakekafka.ImmediateAutoCreate()},
 	}
-	opts := []fakekafka.Option{fakekafka.Version(dockerimage.RedpandaRelease), fakekafka.ImmediateAutoCreate()}
-	protocol := fakekafka.Plaintext
+	put := func(name, value, source string) {
+		spec.Settings[name] = clusterspec.Setting{Value: value, Source: source}
+	}
+	for name, value := range defaultSettings {
+		put(name, value, "")
+	}
+	dockerimage.FromRedpanda(func(name string) string { return o.properties[name] }, o.superusers, put)
 	if o.tls != nil {
-		protocol, opts = fakekafka.SSL, append(opts, fakekafka.TLS(o.tls))
+		spec.TLS.On, spec.TLS.Certificate = true, &o.tls.Certificates[0]
 	}
 	if o.sasl {
-		protocol, settings["sasl.enabled.mechanisms"] = "SASL_"+protocol, mechanism
+		put("sasl.enabled.mechanisms", mechanism, "")
 	}
-	if o.isOn(authorization) {
-		opts = append(opts, fakekafka.SuperUsers(o.superusers...))
-	}
-	for name, value := range settings {
-		opts = append(opts, fakekafka.Config(name, value))
-	}
-	return append(opts, fakekafka.Listener("external", fakekafka.ListenerConfig{Protocol: protocol, Listen: s.Listen, Advertise: standin.Host})), nil
+	spec.Listeners = []listener.Spec{{Name: "external", Protocol: string(listener.DefaultProtocol(spec.TLS.On, o.sasl))}}
+	return spec, o.checkProperties()
 }
 
-// settings converts the cluster properties to Kafka's settings.
-func (o *options) settings() (map[string]string, error) {
-	settings := maps.Clone(defaultSettings)
+func (o *options) checkProperties() error {
+	supported := append(slices.Sorted(maps.Keys(dockerimage.RedpandaSettings)), authorization, adminAuth)
 	for _, property := range slices.Sorted(maps.Keys(o.properties)) {
-		switch name, value := dockerimage.RedpandaSettings[property], o.properties[property]; {
-		case name != "":
-			settings[name] = value
-		case property == offsetsPartitions:
-			settings["offsets.topic.num.partitions"] = value
-		case property == authorization, property == adminAuth:
-			if value != "true" && value != "false" {
-				return nil, fmt.Errorf("WithBootstrapConfig(%q, %q): give true or false", property, value)
-			}
-		case standin.Matches(property, "enable_idempotence", "enable_transactions") && value == "true":
-		case !standin.Matches(property, unneeded...):
-			supported := append(slices.Sorted(maps.Keys(dockerimage.RedpandaSettings)), authorization, adminAuth, offsetsPartitions)
-			return nil, fmt.Errorf("WithBootstrapConfig(%q): fakekafka cannot apply this property; use fakekafka.Start with the option Config, or one of %s",
+		switch value := o.properties[property]; {
+		case (property == authorization || property == adminAuth) && value != "true" && value != "false":
+			return fmt.Errorf("WithBootstrapConfig(%q, %q): give true or false", property, value)
+		case !slices.Contains(supported, property) && !dockerimage.IsHarmlessInRedpanda(property, value):
+			return fmt.Errorf("WithBootstrapConfig(%q): fakekafka cannot apply this property; use fakekafka.Start with the option Config, or one of %s",
 				property, strings.Join(supported, ", "))
 		}
 	}
-	return settings, nil
+	return nil
 }

@@ -70,17 +70,3 @@ func SupportFor(version, name, value string) Support {
 	}
 	return Missing
 }
-
-// RedpandaSettings maps Redpanda's cluster properties to the Kafka settings with the same values.
-var RedpandaSettings = map[string]string{
-	"auto_create_topics_enabled":    "auto.create.topics.enable",
-	"default_topic_partitions":      "num.partitions",
-	"default_topic_replications":    "default.replication.factor",
-	"kafka_batch_max_bytes":         "message.max.bytes",
-	"log_retention_ms":              "log.retention.ms",
-	"log_cleanup_policy":            "log.cleanup.policy",
-	"log_message_timestamp_type":    "log.message.timestamp.type",
-	"group_min_session_timeout_ms":  "group.min.session.timeout.ms",
-	"group_max_session_timeout_ms":  "group.max.session.timeout.ms",
-	"group_initial_rebalance_delay": "group.initial.rebalance.delay.ms",
-}

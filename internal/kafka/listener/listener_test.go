@@ -114,3 +114,15 @@ func FuzzResolve(f *testing.F) {
 		}
 	})
 }
+
+func TestDeclared(t *testing.T) {
+	specs, err := Declared(map[string]string{
+		"listeners":                      "in://:1, SSL://$(host):2,PLAINTEXT://:3,CONTROLLER://:4,OTHER://:5",
+		"advertised.listeners":           "nonsense,IN://kafka:_{PORT}",
+		"listener.security.protocol.map": "IN:sasl_ssl,PLAINTEXT:nonsense",
+	})
+	require.NoError(t, err)
+	require.Equal(t, []Spec{{"IN", "SASL_SSL", ":1", "kafka:_{PORT}"}, {"SSL", "SSL", "$(host):2", ""}, {"PLAINTEXT", "", ":3", ""}, {"OTHER", "", ":5", ""}}, specs)
+	_, err = Declared(map[string]string{"listeners": "localhost:9092"})
+	require.ErrorContains(t, err, "NAME://HOST:PORT")
+}

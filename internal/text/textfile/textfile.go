@@ -47,6 +47,15 @@ func Decode(data []byte) (string, error) {
 	return text.String(), nil
 }
 
+// ReadText is Read followed by Decode.
+func ReadText(path string, maxMiB int) (string, error) {
+	data, err := Read(path, maxMiB)
+	if err != nil {
+		return "", err
+	}
+	return Decode(data)
+}
+
 // Read returns the bytes of a file, or an error if it has more than maxMiB mebibytes.
 func Read(path string, maxMiB int) ([]byte, error) {
 	f, err := os.Open(path)

@@ -70,11 +70,7 @@ func readClientConfig(path string) (c clientConfig, err error) {
 }
 
 func readProperties(path string) (map[string]string, error) {
-	data, err := textfile.Read(path, maxFileMiB)
-	if err != nil {
-		return nil, err
-	}
-	text, err := textfile.Decode(data)
+	text, err := textfile.ReadText(path, maxFileMiB)
 	if err != nil {
 		return nil, err
 	}

@@ -70,7 +70,7 @@ func create(m Module, r *request) (_ *Container, err error) {
 		return nil, err
 	}
 	c.server, err = m.Build(Setup{
-		Image: r.config.Image, Env: r.env(), Listen: loopback(c.hostPorts[m.KafkaPort]), Log: c.logger(), options: r.options,
+		Image: r.config.Image, Env: r.env(), listen: loopback(c.hostPorts[m.KafkaPort]), Log: c.logger(), options: r.options,
 	})
 	if err != nil {
 		return nil, err

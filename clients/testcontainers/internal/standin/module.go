@@ -6,8 +6,6 @@ import (
 	"crypto/tls"
 	"log/slog"
 	"net/http"
-	"path"
-	"slices"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 )
@@ -27,11 +25,11 @@ func (m Module) ports() []uint16 { return append([]uint16{m.KafkaPort}, m.HTTPPo
 
 // Setup is the result of applying the options.
 type Setup struct {
-	Image  string
-	Env    map[string]string
-	Listen string // the address for the Kafka listener
-	Log    *slog.Logger
+	Image string
+	Env   map[string]string
+	Log   *slog.Logger
 
+	listen  string  // the address for the Kafka listener
 	options Options // from WithFakekafka
 }
 
@@ -42,12 +40,4 @@ type Server struct {
 	TLS      *tls.Config             // for the handlers; nil means plain HTTP
 	Ready    []string                // the log lines of each start
 	Close    func()                  // if set, it runs before the cluster closes
-}
-
-// Matches reports whether a name matches one of the patterns, which must be valid for [path.Match].
-func Matches(name string, patterns ...string) bool {
-	return slices.ContainsFunc(patterns, func(pattern string) bool {
-		ok, _ := path.Match(pattern, name)
-		return ok
-	})
 }

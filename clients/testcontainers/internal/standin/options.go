@@ -6,6 +6,7 @@ import (
 	"github.com/testcontainers/testcontainers-go"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/clusterspec"
 	"github.com/fakekafka/fakekafka/internal/containerhooks"
 )
 
@@ -17,8 +18,12 @@ func (Options) Customize(*testcontainers.GenericContainerRequest) error {
 	return errors.New("pass WithFakekafka directly to Run of fakekafka's package kafka or redpanda")
 }
 
-// NewCluster starts a cluster with a module's options, those that every container has, and the
-// user's.
-func (s Setup) NewCluster(opts []fakekafka.Option) (*fakekafka.Cluster, error) {
-	return fakekafka.New(append(opts, containerhooks.Container(s.Log, s.options))...)
+// NewCluster starts a module's cluster, with what every container has and with the user's options.
+// It gives the spec's only listener its address.
+func (s Setup) NewCluster(spec clusterspec.Spec) (*fakekafka.Cluster, error) {
+	if err := spec.Validate(); err != nil {
+		return nil, err
+	}
+	spec.Listeners[0].Listen, spec.Listeners[0].Advertise = s.listen, Host
+	return fakekafka.New(append(spec.Options(), containerhooks.Container(s.Log, s.options))...)
 }

@@ -75,23 +75,17 @@ func (f *clusterFlags) addTo(spec *clusterspec.Spec, guard *memguard.Guard, log 
 
 // warnOfReplication warns about settings that were copied from a larger cluster.
 func warnOfReplication(spec clusterspec.Spec, log *slog.Logger) {
-	settings, brokers := spec.Values(), spec.Size
-	const name = "default.replication.factor"
-	warn := func(name string, n int, effect string) {
-		advice := fmt.Sprintf("; use -brokers %d", n)
-		if len(spec.Brokers) > 0 { // a Compose file excludes that flag
-			advice = ""
-		}
-		log.Warn(fmt.Sprintf("%s=%d exceeds the number of brokers, so %s%s", name, n, effect, advice))
-	}
-	if n, err := strconv.Atoi(settings[name]); err == nil && n > brokers {
-		warn(name, n, "topics that use it cannot be created")
-	}
-	for _, name := range []string{"offsets.topic.replication.factor", "transaction.state.log.replication.factor"} {
-		if n, err := strconv.Atoi(settings[name]); err == nil && n > brokers {
-			warn(name, n, "its topic gets fewer replicas")
+	warn := func(name, effect string) {
+		if n, err := strconv.Atoi(spec.Settings[name].Value); err == nil && n > spec.Size {
+			if len(spec.Brokers) == 0 { // a Compose file excludes this flag
+				effect += fmt.Sprint("; use -brokers ", n)
+			}
+			log.Warn(fmt.Sprintf("%s=%d exceeds the number of brokers, so %s", name, n, effect))
 		}
 	}
+	warn("default.replication.factor", "topics that use it cannot be created")
+	warn("offsets.topic.replication.factor", "its topic gets fewer replicas")
+	warn("transaction.state.log.replication.factor", "its topic gets fewer replicas")
 }
 
 var sizePattern = regexp.MustCompile(`^(\d+(?:\.\d+)?) ?(?:([kmg])i?)?b?$`)

@@ -3,7 +3,6 @@ package cmdline
 import (
 	"cmp"
 	"errors"
-	"fmt"
 	"log/slog"
 	"os"
 	"strings"
@@ -34,30 +33,23 @@ func (f *Flags) Clusters(mode Mode, log *slog.Logger) (clusters []server.Config,
 	if err != nil {
 		return nil, nil, err
 	}
-	if len(f.compose.files) == 0 {
-		base, err := f.describeSettings(given.Spec, mode != Serve, log)
-		if err != nil {
+	count := 1
+	if len(f.compose.files) > 0 {
+		if plan, err = f.loadCompose(given.Spec, mode, log); err != nil {
 			return nil, nil, err
 		}
-		given.Spec = base.Merge(given.Spec)
-		err = f.complete(&given, mode)
-		return []server.Config{given}, nil, err
-	}
-	if plan, err = f.loadCompose(given.Spec, mode, log); err != nil {
-		return nil, nil, err
-	}
-	defer plan.Close()
-	var names []string
-	for _, c := range plan.Clusters {
-		names = append(names, c.Name)
-	}
-	if mode == Search && len(names) > 1 {
-		return nil, nil, fmt.Errorf("-compose: explore runs one cluster; select %s with -compose-service", strings.Join(names, " or "))
+		defer plan.Close()
+		count = len(plan.Clusters)
 	}
 	partitions := map[string]int{}
-	for i := range plan.Clusters {
-		c, err := f.describeCompose(given, plan, i)
-		if err == nil {
+	for i := range count {
+		c, base := given, clusterspec.Spec{}
+		if plan == nil {
+			base, err = f.describeSettings(c.Spec, mode != Serve, log)
+		} else {
+			base, err = f.describeCompose(&c, plan, i)
+		}
+		if c.Spec = base.Merge(c.Spec); err == nil {
 			err = f.complete(&c, mode)
 		}
 		if err != nil {

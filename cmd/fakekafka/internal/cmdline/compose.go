@@ -55,17 +55,25 @@ func (f *Flags) loadCompose(flags clusterspec.Spec, mode Mode, log *slog.Logger)
 	if err != nil {
 		return nil, fmt.Errorf("-compose: %w", err)
 	}
+	if mode == Search && len(plan.Clusters) > 1 {
+		plan.Close()
+		var names []string
+		for _, c := range plan.Clusters {
+			names = append(names, c.Name)
+		}
+		return nil, fmt.Errorf("-compose: explore runs one cluster; select %s with -compose-service", strings.Join(names, " or "))
+	}
 	return plan, nil
 }
 
-// describeCompose returns the i-th cluster of a Compose file. given has what the flags say. Only the
-// first cluster gets the addresses of -http and -schema-registry, and the ID of -cluster-id.
-func (f *Flags) describeCompose(given server.Config, plan *compose.Plan, i int) (_ server.Config, err error) {
-	cluster, c := plan.Clusters[i], given
+// describeCompose returns the i-th cluster of a Compose file, and adapts what the flags say in c to it.
+// Only the first cluster gets the addresses of -http and -schema-registry, and the ID of -cluster-id.
+func (f *Flags) describeCompose(c *server.Config, plan *compose.Plan, i int) (clusterspec.Spec, error) {
+	cluster, flags := plan.Clusters[i], &c.Spec
 	onlyOthersUse := func(part string) bool {
 		return !cluster.Uses(part) && slices.ContainsFunc(plan.Clusters, func(other *compose.Cluster) bool { return other.Uses(part) })
 	}
-	flags := given.Spec.Without(onlyOthersUse("SSL"), onlyOthersUse("SASL"))
+	*flags = flags.Without(onlyOthersUse("SSL"), onlyOthersUse("SASL"))
 	c.Name, c.DataDir, flags.Size = cluster.Name, subdirectory(c.DataDir, cluster.Name), len(cluster.Brokers)
 	if len(plan.Clusters) > 1 {
 		c.Log = c.Log.With("cluster", c.Name)
@@ -81,13 +89,12 @@ func (f *Flags) describeCompose(given server.Config, plan *compose.Plan, i int) 
 			flags.Registry.Addr = onFreePort(flags.Registry.Addr)
 		}
 	}
-	c.Spec, err = cluster.Describe(hostOf(f.listeners.listen), hostOf(f.listeners.advertise), flags, c.Log)
+	spec, err := cluster.Describe(hostOf(f.listeners.listen), hostOf(f.listeners.advertise), *flags, c.Log)
 	if i > 0 && c.DataDir == "" { // a data directory has its own ID
 		sum := sha256.Sum256([]byte(c.Name))
-		c.Spec.ID = cmp.Or(c.Spec.ID, base64.RawURLEncoding.EncodeToString(sum[:16]))
+		spec.ID = cmp.Or(spec.ID, base64.RawURLEncoding.EncodeToString(sum[:16]))
 	}
-	c.Spec = c.Spec.Merge(flags)
-	return c, err
+	return spec, err
 }
 
 func (f *Flags) checkComposeFlags() error {
@@ -106,7 +113,7 @@ func (f *Flags) checkComposeFlags() error {
 	l := f.listeners
 	hasPort := func(addr string) bool {
 		_, _, err := net.SplitHostPort(addr)
-		return err == nil || addr != "" && strings.Trim(addr, "0123456789") == ""
+		return err == nil || isNumber(addr)
 	}
 	if l.port != "" && l.port != "0" || hasPort(l.listen) || hasPort(l.advertise) {
 		return errors.New("-compose takes the ports from the file; give -listen and -advertise only a host, or use -port 0 for free ports")

@@ -50,10 +50,10 @@ func (f *Flags) registerRegistry(fs *flag.FlagSet) {
 	})
 	fs.Var((*List)(&r.Files), "schema", "register an .avsc, .proto or .json `file`, or all in a directory; SUBJECT=FILE sets the subject (default for orders.avsc: orders-value); repeatable")
 	TextFlag(fs, &r.Compatibility, "schema-compatibility", "default compatibility `level`, such as NONE or FULL_TRANSITIVE (default BACKWARD)")
-	fs.BoolFunc("schema-allow-invalid-avro", "accept Avro schemas with an invalid default or namespace, as Confluent's registry did before 8.0.5", func(value string) (err error) {
-		r.AllowInvalidAvro = new(bool)
-		*r.AllowInvalidAvro, err = strconv.ParseBool(value)
-		return err
+	fs.BoolFunc("schema-allow-invalid-avro", "accept Avro schemas with an invalid default or namespace, as Confluent's registry did before 8.0.5", func(value string) error {
+		allow, err := strconv.ParseBool(value)
+		r.AllowInvalidAvro = &allow
+		return errors.Unwrap(err)
 	})
 	fs.Var((*List)(&r.Hosts), "schema-registry-host", "also accept requests for this host `name`, such as that of a container; repeatable")
 	fs.Var((*List)(&r.Users), "schema-registry-user", "require basic authentication and add a user, `NAME:PASSWORD`; repeatable")

@@ -35,9 +35,10 @@ func (f *listenerFlags) register(fs *flag.FlagSet) {
 	fs.Var(&f.named, "listener", "add a named `listener`, NAME://HOST:PORT, optionally followed by ,protocol=SASL_SSL and ,advertise=HOST:PORT; replaces the default listener; repeatable")
 }
 
+func isNumber(s string) bool { return s != "" && strings.Trim(s, "0123456789") == "" }
+
 // address combines -listen and -port. It returns "" if neither is given.
 func (f *listenerFlags) address() (string, error) {
-	isNumber := func(s string) bool { return s != "" && strings.Trim(s, "0123456789") == "" }
 	listen, port := strings.TrimSpace(f.listen), strings.TrimSpace(f.port)
 	if isNumber(listen) {
 		listen = "127.0.0.1:" + listen

@@ -3,6 +3,7 @@ package compose
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"net"
 	"slices"
 
@@ -37,10 +38,8 @@ func kafkaOfDebezium(tag string) string {
 func (s *service) debeziumEnviron(environ []string) []string {
 	vars := dockerimage.ReadVariables(environ)
 	take := func(names ...string) (value string) {
-		for _, name := range names {
-			value = cmp.Or(value, vars[name])
-			delete(vars, name)
-		}
+		value = vars.Get(names...)
+		maps.DeleteFunc(vars, func(name, _ string) bool { return slices.Contains(names, name) })
 		return value
 	}
 	id := cmp.Or(take("NODE_ID", "BROKER_ID"), "1")

@@ -3,7 +3,6 @@ package compose
 import (
 	"cmp"
 	"fmt"
-	"log/slog"
 	"maps"
 	"path"
 	"slices"
@@ -111,7 +110,11 @@ func (s *service) readKafka(l launch) *node {
 	n.id, n.endpoints, n.err = id, endpoints, cmp.Or(n.err, idErr, listenersErr)
 	for _, name := range slices.Sorted(maps.Keys(n.settings)) {
 		if strings.Contains(n.settings.Get(name), script.Unknown) {
-			s.log(levelOf(name), "%s is not set, because its value is only known when the command runs", name)
+			report := s.warn
+			if config.IsHarmless(name) {
+				report = s.note
+			}
+			report("%s is not set, because its value is only known when the command runs", name)
 			delete(n.settings, name)
 		}
 	}
@@ -133,14 +136,6 @@ func (s *service) readKafka(l launch) *node {
 	return n
 }
 
-// levelOf returns the level of a message that says that a setting is lost.
-func levelOf(setting string) slog.Level {
-	if config.IsHarmless(setting) {
-		return slog.LevelInfo
-	}
-	return slog.LevelWarn
-}
-
 // readSettings reads the mounted file, then the variables, then the command's overrides.
 func (s *service) readSettings(n *node, l launch) (err error) {
 	c := settings.Container{Vendor: s.image.vendor, HostPath: s.hostPath}
@@ -159,7 +154,7 @@ func (s *service) readSettings(n *node, l launch) (err error) {
 		c.Environ = append(c.Environ, l.environ...)
 	}
 	own := files
-	if operands := withoutPrefix(l.args, "-daemon"); len(operands) > 0 {
+	if operands := slices.DeleteFunc(slices.Clone(l.args), func(arg string) bool { return arg == "-daemon" }); len(operands) > 0 {
 		files = []string{operands[0]}
 		if !path.IsAbs(files[0]) && s.WorkingDir == "" { // most images start in Kafka's directory
 			files = append(files, path.Join("/opt/kafka", files[0]))
@@ -187,13 +182,6 @@ func (s *service) readSettings(n *node, l launch) (err error) {
 		n.settings.Put(c, name, value, "--override")
 	}
 	return nil
-}
-
-func withoutPrefix(args []string, prefix string) []string {
-	if len(args) > 0 && args[0] == prefix {
-		return args[1:]
-	}
-	return args
 }
 
 func parseID(text string) (int32, error) {

@@ -198,11 +198,7 @@ func (s *service) readRedpandaTLS(n *node) error {
 // applyRedpanda converts the cluster properties of a node, which setup commands may have changed.
 func (n *node) applyRedpanda() error {
 	r := n.redpanda
-	for property, name := range dockerimage.RedpandaSettings {
-		if value := r.text(property); value != "" {
-			n.settings.Put(settings.Container{}, name, value, property)
-		}
-	}
+	put := func(name, value, property string) { n.settings.Put(settings.Container{}, name, value, property) }
 	allListeners, usesSASL := r.text("enable_sasl") == "true", false
 	for i, e := range n.endpoints {
 		if login := r.logins[e.name]; login == "sasl" || login == "" && allListeners {
@@ -213,14 +209,9 @@ func (n *node) applyRedpanda() error {
 	mechanisms, mechanismsErr := decode[string](r, "sasl_mechanisms")
 	if usesSASL {
 		list := cmp.Or(strings.Join(mechanisms, ","), "SCRAM")
-		n.settings.Put(settings.Container{}, "sasl.enabled.mechanisms", strings.Replace(list, "SCRAM", "SCRAM-SHA-256,SCRAM-SHA-512", 1), "sasl_mechanisms")
+		put("sasl.enabled.mechanisms", strings.Replace(list, "SCRAM", "SCRAM-SHA-256,SCRAM-SHA-512", 1), "sasl_mechanisms")
 	}
-	if cmp.Or(r.text("kafka_enable_authorization"), r.text("enable_sasl")) == "true" {
-		n.settings.Put(settings.Container{}, "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer", "kafka_enable_authorization")
-		if len(superUsers) > 0 {
-			n.settings.Put(settings.Container{}, "super.users", "User:"+strings.Join(superUsers, ";User:"), "superusers")
-		}
-	}
+	dockerimage.FromRedpanda(r.text, superUsers, put)
 	return cmp.Or(usersErr, mechanismsErr)
 }
 

@@ -3,6 +3,7 @@ package console
 import (
 	"context"
 	"log/slog"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -107,13 +108,14 @@ func (f *follower) logDiagnoses() {
 	}
 	current := map[fakekafka.Diagnosis]bool{}
 	for _, d := range f.k.Diagnoses() {
-		loggedByBroker := d.Kind == fakekafka.DiagnosisDenied || d.Kind == fakekafka.DiagnosisRejectedConnection
-		if current[d] = true; !f.shown[d] && !loggedByBroker {
+		if current[d] = true; !f.shown[d] && !slices.Contains(loggedByBroker, d.Kind) {
 			f.log.Warn(d.Message, detail("diagnosis", string(d.Kind)), detail("group", d.Group), detail("topic", d.Topic), detail("client", d.ClientID))
 		}
 	}
 	f.shown = current
 }
+
+var loggedByBroker = []fakekafka.DiagnosisKind{fakekafka.DiagnosisDenied, fakekafka.DiagnosisRejectedConnection, fakekafka.DiagnosisUnassignedTopic}
 
 func detail(key, value string) slog.Attr {
 	if value == "" {

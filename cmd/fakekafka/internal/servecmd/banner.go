@@ -56,8 +56,8 @@ func printAddresses(w io.Writer, s *server.Server) {
 	if s.Web != nil {
 		fmt.Fprintf(w, "web page and HTTP API: %s\n", s.PageURL())
 	}
-	if url := s.RegistryURL(); url != "" {
-		fmt.Fprintf(w, "schema registry: %s\n", url)
+	if s.RegistryURL != nil {
+		fmt.Fprintf(w, "schema registry: %s\n", s.RegistryURL)
 	}
 }
 

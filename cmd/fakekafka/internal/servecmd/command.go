@@ -67,8 +67,8 @@ func (s *session) commandEnv() []string {
 	if first.Web != nil {
 		env = append(env, "FAKEKAFKA_HTTP_URL="+first.Web.URL(), server.TokenVariable+"="+first.Web.Token())
 	}
-	if url := first.RegistryURL(); url != "" {
-		env = append(env, schemas.URLVariable+"="+url)
+	if first.RegistryURL != nil {
+		env = append(env, schemas.URLVariable+"="+first.RegistryURL.String())
 	}
 	if first.TLSFiles.CA != "" {
 		env = append(env, "FAKEKAFKA_TLS_DIR="+filepath.Dir(first.TLSFiles.CA))

@@ -28,7 +28,7 @@ func (s *session) composeRows() (rows []compose.Service) {
 			details[b.Source] = append(details[b.Source], s.describeBroker(each.Config, i, listeners))
 		}
 		if service := each.Spec.Registry.Source; service != "" {
-			details[service] = append(details[service], "schema registry on "+each.RegistryURL())
+			details[service] = append(details[service], "schema registry on "+each.RegistryURL.String())
 		}
 	}
 	for _, row := range s.plan.Services {

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io"
 	"net"
-	"net/url"
 	"os"
 	"slices"
 	"strconv"
@@ -45,8 +44,7 @@ func (s *session) serveContainers() error {
 
 func relayTargets(s *server.Server, r compose.Relay) (targets []string) {
 	if r.Listener == "" {
-		at, _ := url.Parse(s.RegistryURL()) // the registry has built it from its socket's address
-		return []string{at.Host}
+		return []string{s.RegistryURL.Host}
 	}
 	bound := core.Of(s.Cluster()).Embedded().Servers.Mirrored(r.Listener).BoundAddrs()
 	for i, b := range s.Spec.Brokers {

@@ -43,24 +43,16 @@ func StartRegistry(k *fakekafka.Cluster, r clusterspec.Registry) (*schemaregistr
 	return registry, nil
 }
 
-// startRegistry starts the registry of the current cluster. After a reset it keeps its port.
+// startRegistry starts the registry of the current cluster. After a reset it keeps its address.
 func (s *Server) startRegistry() error {
 	r := s.Spec.Registry
-	if s.registryURL != "" {
+	if s.RegistryURL != nil {
 		host, _, _ := net.SplitHostPort(r.Addr)
-		previous, _ := url.Parse(s.registryURL) // the registry has built it from its socket's address
-		r.Addr = net.JoinHostPort(host, previous.Port())
+		r.Addr = net.JoinHostPort(host, s.RegistryURL.Port())
 	}
 	registry, err := StartRegistry(s.cluster, r)
-	if registry != nil {
-		s.registryURL = registry.URL()
+	if registry != nil && s.RegistryURL == nil {
+		s.RegistryURL, err = url.Parse(registry.URL())
 	}
 	return err
-}
-
-// RegistryURL returns the URL of the schema registry, or "" if there is none.
-func (s *Server) RegistryURL() string {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.registryURL
 }

@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"fmt"
 	"log/slog"
+	"net/url"
 	"os"
 	"slices"
 	"strings"
@@ -66,15 +67,15 @@ func (c Config) Options() []fakekafka.Option {
 // Server is a running cluster. Its exported fields do not change after Start.
 type Server struct {
 	Config
-	Web      *web.Server        // nil if the page is off
-	TLSFiles fakekafka.TLSFiles // empty without a TLS listener
+	Web         *web.Server        // nil if the page is off
+	RegistryURL *url.URL           // nil without a schema registry
+	TLSFiles    fakekafka.TLSFiles // empty without a TLS listener
 
 	tempDir   string           // has the TLS files if no flag names a directory
 	successor fakekafka.Option // gives a new cluster the addresses and the CA of the first one
 
 	mu               sync.Mutex // a reset holds it, and replaces the fields below
 	cluster          *fakekafka.Cluster
-	registryURL      string
 	stopFollowing    func()
 	needed           map[string]fakekafka.ACLList // by principal, in all clusters since the start
 	wasReset, closed bool

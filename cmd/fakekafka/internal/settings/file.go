@@ -15,11 +15,7 @@ import (
 func (s Set) AddFile(path string) error { return s.addFile(path, nil) }
 
 func (s Set) addFile(path string, files *fileSystem) error {
-	data, err := textfile.Read(path, maxFileMiB)
-	if err != nil {
-		return err
-	}
-	text, err := textfile.Decode(data)
+	text, err := textfile.ReadText(path, maxFileMiB)
 	if err != nil {
 		return err
 	}
