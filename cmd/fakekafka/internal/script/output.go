@@ -121,8 +121,8 @@ func (r *reader) programOutput(name string, args []string, input string) string 
 		return r.contentOf(args[0])
 	case name == "grep":
 		return r.grep(args, input)
-	case name == "seq" && len(args) == 2:
-		return sequence(args[0], args[1])
+	case name == "seq":
+		return seq(args)
 	case name == "tr" && hasInput && len(args) == 2 && len(args[0]) == 1:
 		if with := strings.Replace(args[1], `\n`, "\n", 1); len(with) == 1 {
 			return strings.ReplaceAll(input, args[0], with)
@@ -131,19 +131,6 @@ func (r *reader) programOutput(name string, args []string, input string) string 
 		return cut(strings.Join(args, ""), input)
 	}
 	return Unknown
-}
-
-func sequence(from, to string) string {
-	first, errFirst := strconv.ParseInt(from, 10, 16)
-	last, errLast := strconv.ParseInt(to, 10, 16)
-	if errFirst != nil || errLast != nil {
-		return Unknown
-	}
-	var numbers []string
-	for n := first; n <= last; n++ {
-		numbers = append(numbers, strconv.FormatInt(n, 10))
-	}
-	return strings.Join(numbers, "\n")
 }
 
 // cut applies options of the form -dX-fN to one line.
