@@ -128,6 +128,7 @@ func (p *project) connect(o Options, clusters []*Cluster) (*Override, error) {
 	}
 	p.keepsZooKeeper = slices.ContainsFunc(p.services, func(s *service) bool { return s.role == zooKeeperRole && s.dialer(0) != nil })
 	p.strand()
+	p.warnOfFixedAddresses()
 	if err := p.openGateway(o.Gateway, clusters); err != nil {
 		return nil, err
 	}

@@ -41,7 +41,7 @@ func (s *service) linkedAs(target *service) (names []string) {
 // dial is an address of another service that a service has in its settings.
 type dial struct {
 	from *service
-	port int32
+	port int32 // 0 for a fixed IP address, whose ports cannot be served
 }
 
 // findDials notes which services have the address of another in their variables or their command.
@@ -64,6 +64,9 @@ func (p *project) findDials() {
 				}
 			}
 		}
+	}
+	for _, u := range p.fixedUses() {
+		u.owner.dials = append(u.owner.dials, dial{from: u.user})
 	}
 }
 
