@@ -1,118 +1,127 @@
-"""Runs the unpacked image as a container engine would.
+"""A pytest plugin that runs the image in the engine of tools/docker/with-engine."""
 
-This needs root, and network and mount namespaces of its own; see ../check.
-"""
-
+import json
 import os
 import re
-import signal
-import socket
 import subprocess
-import tempfile
 import threading
-from collections.abc import Iterator
+import uuid
+from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from pathlib import Path
+from typing import Any
 
 import pytest
 
 import artifacts
 
-HOSTNAME = socket.gethostname()
+# with-engine removes everything that has this label, and the tags of this repository.
+LABEL = os.environ["FAKEKAFKA_DOCKER_RUN"]
+REPOSITORY = f"localhost/{LABEL}"
+IMAGE = f"{REPOSITORY}:8.0.0"
+
+CHECKOUT = Path(os.environ["CHECKOUT"])
+PROGRAMS = Path(os.environ["PROGRAMS"])  # from tools/docker/build-programs
+
+# Only a failing test waits this long.
+TIMEOUT = 300
 
 
-class Image:
-    """The image's file system, which its containers share."""
+def pytest_configure(config: pytest.Config) -> None:
+    config.addinivalue_line("markers", "soak: runs only with check -all")
 
-    def __init__(self, root: Path) -> None:
-        self.root = root
-        self.config = artifacts.unpack_image(root)
-        # What an engine adds.
-        hosts = f"127.0.0.1 localhost\n127.0.0.2 kafka {HOSTNAME}\n"
-        (root / "etc/hosts").write_text(hosts)
-        os.mknod(root / "dev/null", 0o020000, os.makedev(1, 3))
-        (root / "dev/null").chmod(0o666)
-        artifacts.output("chroot", root, "/bin/ip", "link", "set", "lo", "up")
 
-    def inside(self, env: dict[str, str], user: str = "") -> list[str]:
-        """Return the prefix of a command that runs in the image."""
-        variables = [*self.config["Env"], *(f"{k}={v}" for k, v in env.items())]
-        chroot = ["chroot", f"--userspec={user or self.config['User']}", str(self.root)]
-        cd = ["/bin/sh", "-c", 'cd "$0" && exec "$@"', self.config["WorkingDir"]]
-        return [*chroot, *cd, "/usr/bin/env", "-i", *variables]
+def docker(*args: str | Path) -> str:
+    return subprocess.check_output(["docker", *args], text=True, timeout=TIMEOUT)
 
-    @contextmanager
-    def run(
-        self,
-        *command: str,
-        env: dict[str, str] | None = None,
-        user: str = "",
-        entrypoint: list[str] | None = None,
-    ) -> Iterator["Container"]:
-        """Run the entry point as process 1 of a new container."""
-        unshare = ["unshare", "--pid", "--fork", f"--mount-proc={self.root}/proc"]
-        inside = self.inside(env or {}, user)
-        line = [*unshare, *inside, *(entrypoint or self.config["Entrypoint"]), *command]
-        with subprocess.Popen(line, stdout=subprocess.PIPE, text=True) as process:
-            container = Container(process, inside)
-            try:
-                yield container
-            finally:
-                container.kill()
+
+@pytest.fixture(scope="session", autouse=True)
+def loaded_image() -> None:
+    name = f"localhost/fakekafka:{artifacts.VERSION}"
+    assert not docker("images", "--quiet", name), f"the test would replace {name}"
+    assert docker("load", "--input", artifacts.IMAGE) == f"Loaded image: {name}\n"
+    docker("tag", name, IMAGE)
+    docker("image", "rm", name)
+
+
+def create(kind: str) -> str:
+    """Create a volume or a network, and return its name."""
+    name = f"{LABEL}-{uuid.uuid4().hex}"
+    docker(kind, "create", "--label", LABEL, name)
+    return name
+
+
+def read_until(process: subprocess.Popen[str], pattern: str) -> str:
+    """Return the output up to the first line that contains the pattern."""
+    assert process.stdout
+    timer, text = threading.Timer(TIMEOUT, process.kill), ""
+    timer.start()
+    try:
+        for line in process.stdout:
+            text += line
+            if re.search(pattern, line):
+                return text
+    finally:
+        timer.cancel()
+    pytest.fail(f"the output has no line with {pattern}:\n{text}")
 
 
 class Container:
-    def __init__(self, process: subprocess.Popen[str], inside: list[str]) -> None:
-        self.process = process
-        self._inside = inside
+    def __init__(self, name: str) -> None:
+        self.name = name
+        self._has_client = False
 
-    @property
-    def pid(self) -> int:
-        (pid,) = artifacts.children(self.process.pid)
-        return pid
+    def inspect(self) -> Any:
+        return json.loads(docker("inspect", self.name))[0]
+
+    def exec(self, *command: str) -> str:
+        return docker("exec", self.name, *command)
+
+    def client(self, *args: str) -> dict[str, list[str]]:
+        """Run tools/docker/client in the container, and return its result."""
+        if not self._has_client:
+            docker("cp", PROGRAMS / "client", f"{self.name}:/tmp/client")
+            self._has_client = True
+        return dict(json.loads(self.exec("/tmp/client", *args)))
+
+
+class Attached(Container):
+    """A container whose standard output is that of a process."""
+
+    def __init__(self, name: str, process: subprocess.Popen[str]) -> None:
+        super().__init__(name)
+        self.process = process
 
     def ready(self) -> str:
         return artifacts.read_ready(self.process)
 
-    def await_line(self, pattern: str) -> str:
-        """Return the log up to the first line that contains the pattern."""
-        assert self.process.stdout
-        timer, log = threading.Timer(artifacts.TIMEOUT, self.kill), ""
-        timer.start()
-        try:
-            for line in self.process.stdout:
-                log += line
-                if re.search(pattern, line):
-                    return log
-        finally:
-            timer.cancel()
-        pytest.fail(f"the log has no line with {pattern}:\n{log}")
-
-    def exec(self, check: str | list[str]) -> list[str]:
-        """Return the command that runs a health check in the container."""
-        command = ["/bin/sh", "-c", check] if isinstance(check, str) else check
-        enter = ["nsenter", f"--target={self.pid}", "--pid", "--mount"]
-        return [*enter, *self._inside, *command]
-
     def wait(self) -> tuple[int, str]:
-        text, _ = self.process.communicate(timeout=artifacts.TIMEOUT)
-        return self.process.returncode, text
+        """Return the exit code and the rest of the output."""
+        assert self.process.stdout
+        code = self.process.wait(TIMEOUT)
+        return code, self.process.stdout.read()
 
-    def stop(self, sig: signal.Signals = signal.SIGTERM) -> int:
-        os.kill(self.pid, sig)
+    def stop(self, signal: str = "TERM") -> int:
+        docker("kill", "--signal", signal, self.name)
         return self.wait()[0]
 
-    def kill(self) -> None:
-        for pid in artifacts.children(self.process.pid):
-            os.kill(pid, signal.SIGKILL)
 
-
-@pytest.fixture
-def image() -> Iterator[Image]:
-    with tempfile.TemporaryDirectory() as root:
-        # The temporary directory's file system may not allow devices.
-        artifacts.output("mount", "-t", "tmpfs", "tmpfs", root)
+@contextmanager
+def run(
+    *command: str, env: dict[str, str] | None = None, options: Sequence[str] = ()
+) -> Iterator[Attached]:
+    """Run the image. The options are those of docker run."""
+    variables = [f"--env={name}={value}" for name, value in (env or {}).items()]
+    create = ["create", "--pull=never", "--label", LABEL, *variables, *options]
+    name = docker(*create, IMAGE, *command).strip()
+    start = ["docker", "start", "--attach", name]
+    with subprocess.Popen(start, stdout=subprocess.PIPE, text=True) as process:
         try:
-            yield Image(Path(root))
+            yield Attached(name, process)
         finally:
-            artifacts.output("umount", "--lazy", root)
+            docker("rm", "--force", name)
+
+
+def output(*command: str) -> str:
+    """Return the output of a command that succeeds in a new container."""
+    return docker("run", "--rm", "--pull=never", "--label", LABEL, IMAGE, *command)

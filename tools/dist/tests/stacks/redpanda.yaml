@@ -10,6 +10,6 @@ services:
     image: redpandadata/redpanda:v24.2.1
     command: topic create orders -p 3 --brokers redpanda:9092
   app:
-    image: shop
+    extends: {file: app.yaml, service: app}
     depends_on:
       topics: {condition: service_completed_successfully}

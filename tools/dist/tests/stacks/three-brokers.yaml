@@ -2,6 +2,7 @@ x-settings: &settings
   KAFKA_PROCESS_ROLES: broker,controller
   KAFKA_CONTROLLER_QUORUM_VOTERS: 1@kafka-1:9099,2@kafka-2:9099,3@kafka-3:9099
   KAFKA_CONTROLLER_LISTENER_NAMES: CONTROLLER
+  KAFKA_DEFAULT_REPLICATION_FACTOR: 3
   KAFKA_LISTENERS: DOCKER://:9092,HOST://:19092,CONTROLLER://:9099
   KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: DOCKER:PLAINTEXT,HOST:PLAINTEXT,CONTROLLER:PLAINTEXT
 services:
@@ -27,5 +28,5 @@ services:
       KAFKA_NODE_ID: 3
       KAFKA_ADVERTISED_LISTENERS: DOCKER://kafka-3:9092,HOST://localhost:9094
   app:
-    image: shop
+    extends: {file: app.yaml, service: app}
     depends_on: [kafka-1, kafka-2, kafka-3]

@@ -12,5 +12,5 @@ services:
       KAFKA_SASL_ENABLED_MECHANISMS: PLAIN
       KAFKA_LISTENER_NAME_DOCKER_PLAIN_SASL_JAAS_CONFIG: org.apache.kafka.common.security.plain.PlainLoginModule required user_app="example";
   app:
-    image: shop
+    extends: {file: app.yaml, service: app}
     depends_on: [kafka]

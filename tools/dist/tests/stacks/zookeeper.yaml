@@ -16,7 +16,7 @@ services:
     environment:
       SCHEMA_REGISTRY_KAFKASTORE_BOOTSTRAP_SERVERS: kafka:29092
   app:
-    image: shop
+    extends: {file: app.yaml, service: app}
     depends_on:
       kafka: {condition: service_healthy}
       registry: {condition: service_started}
