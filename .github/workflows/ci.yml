@@ -46,6 +46,11 @@ jobs:
       - uses: actions/setup-node@v5
         with:
           node-version: '20'
+      - uses: mamba-org/setup-micromamba@v2 # for GoReleaser and Compose
+        with:
+          init-shell: none
+          generate-run-shell: false
+      - run: echo "$HOME/micromamba-bin" >> "$GITHUB_PATH"
       - run: xargs bash .ci/run <<< "$STEPS"
         env:
           STEPS: ${{ matrix.steps }}
