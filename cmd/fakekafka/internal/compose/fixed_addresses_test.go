@@ -45,7 +45,7 @@ func TestWarnsOfAnAdvertisedFixedAddress(t *testing.T) {
 	plan, log, err := load(t, onGateway(false), fixedNetworks+services(broker, `app: {image: shop, networks: [n]}`))
 	require.NoError(t, err)
 	requireLogged(t, log, "WARN", "service kafka: containers cannot reach 10.5.0.2, which listener PLAINTEXT advertises; they must use kafka:9092")
-	require.Equal(t, "kafka:9092", plan.Clusters[0].Inside[0].Addrs[1].String())
+	require.Equal(t, "kafka:9092", plan.Clusters[0].Mirrors[0].Addrs[1].String())
 
 	// A replaced setup service needs no address.
 	plan, log, err = load(t, onGateway(false), fixedNetworks+services(broker,
