@@ -8,7 +8,7 @@ from pathlib import Path
 import fakekafka
 import pytest
 
-PAGE = (Path(__file__).parents[4] / "docs/python.md").read_text()
+PAGE = (Path(__file__).parents[3] / "docs/python.md").read_text()
 
 BUGS = {
     '"status": "PAID"}))': '"status": "OPEN"}))',

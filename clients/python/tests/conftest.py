@@ -1,6 +1,6 @@
 """Fixtures for the package's tests, which run from the source tree.
 
-PYTHONPATH=tools/dist/python FAKEKAFKA=BINARY pytest -p fakekafka._plugin tools/dist/python/tests
+PYTHONPATH=clients/python FAKEKAFKA=BINARY pytest -p fakekafka._plugin clients/python/tests
 """
 
 import os
