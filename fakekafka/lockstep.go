@@ -49,7 +49,7 @@ func (g *Group) Lockstep() error {
 // endLockstep ends lockstep for the groups of this scope, or for all of them outside a scope.
 func (k *Cluster) endLockstep() {
 	k.lockstep.Store(false)
-	k.embedded().Groups.EndLockstep(k.core.Prefix)
+	k.embedded().Groups.EndLockstep(func(group string) bool { return strings.HasPrefix(group, k.core.Prefix) })
 }
 
 // beforeFatal lets waiting clients close in the deferred calls of a test that is about to stop.

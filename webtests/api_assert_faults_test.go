@@ -1,6 +1,7 @@
 package webtests
 
 import (
+	"fmt"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -59,6 +60,17 @@ func testUnusedRules(t *testing.T, b *broker) {
 	b.post("release", "{}")
 	b.fails("check/faults", "", `there is no topic "odrers".*\nOn\(DeleteGroups\).Hold\(\) never acted`)
 	require.NotContains(t, b.send(409, "GET", "check/faults", ""), ".go:", "the location is not in the user's code")
+}
+
+func testEndingDelays(t *testing.T, b *broker) {
+	rule, client := b.addFault(`{"api":"Produce","action":"delay","delay":"1h"}`), b.client()
+	for i, end := range []func(){func() { b.send(204, "DELETE", "delays", "") }, func() { b.post("release", "{}") }} {
+		client.Produce(t.Context(), &kgo.Record{Topic: "orders"}, nil)
+		b.passes(fmt.Sprintf("%s/wait/count?min=%d", rule, i+1), "")
+		require.Equal(t, fmt.Sprint(i), b.get("topics/orders", "records"))
+		end()
+		b.passes(fmt.Sprint("topics/orders/wait/records?count=", i+1), "")
+	}
 }
 
 func testRelease(t *testing.T, b *broker) {

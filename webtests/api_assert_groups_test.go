@@ -73,6 +73,14 @@ func testLockstep(t *testing.T, b *broker) {
 	b.post("release", "{}")
 	b.consume("billing", "c")
 	b.passes("wait/requests?api=SyncGroup&client=c&min=1", "")
+
+	b.act("groups/audit/lockstep")
+	b.consume("audit", "d")
+	b.passes("wait/requests?api=JoinGroup&client=d&min=2", "")
+	b.send(204, "DELETE", "groups/aud/lockstep", "")
+	b.fails("wait/requests?api=SyncGroup&client=d&min=1", "", "SyncGroup")
+	b.send(204, "DELETE", "groups/audit/lockstep", "")
+	b.passes("wait/requests?api=SyncGroup&client=d&min=1", "")
 }
 
 func testBalance(t *testing.T, b *broker) {

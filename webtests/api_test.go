@@ -20,7 +20,7 @@ func TestAPI(t *testing.T) {
 		"configs": testConfigs, "consumers": testConsumers, "seek": testSeek, "wait": testWaitForRecords, "follow": testFollowCommitted,
 		"matches": testMatches, "matchers": testMatchers, "matches in transactions": testMatchesInTransactions,
 		"group waits": testGroupWaits, "balance": testBalance, "double owner": testDoubleOwner, "skips": testSkips, "handled": testHandled,
-		"lockstep": testLockstep, "share": testShareGroup, "holds": testHolds, "unused rules": testUnusedRules, "release": testRelease, "bad assertions": testInvalidAssertions,
+		"lockstep": testLockstep, "share": testShareGroup, "holds": testHolds, "unused rules": testUnusedRules, "release": testRelease, "delays": testEndingDelays, "bad assertions": testInvalidAssertions,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

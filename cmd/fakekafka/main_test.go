@@ -17,7 +17,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/cmdline"
 	"github.com/fakekafka/fakekafka/internal/broker/brokertest"
+	"github.com/fakekafka/fakekafka/internal/clusterspec"
 	"github.com/fakekafka/fakekafka/internal/testkit/binary"
 )
 
@@ -197,6 +199,11 @@ func TestOfASettingGivenTwiceTheLastCounts(t *testing.T) {
 	c.ready(t)
 	code, _ := c.finish()
 	require.Zero(t, code)
+}
+
+func TestLaterTopicFlagReplacesAnEarlierOne(t *testing.T) {
+	c := configOf(t, cmdline.Serve, "-topic", "orders:3:compact,users:2", "-topic", "orders:6")
+	require.Equal(t, []clusterspec.Topic{{Name: "users", Partitions: new(2)}, {Name: "orders", Partitions: new(6)}}, c.Spec.Topics)
 }
 
 func TestVersionAndHelp(t *testing.T) {

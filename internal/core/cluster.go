@@ -57,6 +57,14 @@ type Test interface {
 // IsReal reports whether the cluster is a real Kafka cluster.
 func (c *Cluster) IsReal() bool { return c.Options.Connect != nil }
 
+// EndDelays lets the requests that fault rules are delaying continue.
+func (c *Cluster) EndDelays() { c.Embedded().Faults.EndDelays() }
+
+// EndLockstep ends lockstep for one group.
+func (c *Cluster) EndLockstep(id string) {
+	c.Embedded().Groups.EndLockstep(func(group string) bool { return group == id })
+}
+
 // Broker describes a broker.
 type Broker struct {
 	ID            int

@@ -1,17 +1,20 @@
 """A client of the broker's HTTP API."""
 
 import json
-from collections import Counter
 from http.client import HTTPConnection
 from typing import Any
 from urllib.parse import quote, urlencode, urlsplit
 
+from fakekafka import _loop
+from fakekafka._effects import Effects
 from fakekafka._values import Seconds, duration, to_json
 
 __tracebackhide__ = True
 
 # Longer than the API's longest wait, which is 10 minutes.
 _TIMEOUT_SECONDS = 660
+
+FAST_FORWARD = "clock/fast-forward"
 
 _ERRORS: dict[int, type[Exception]] = {
     400: ValueError,
@@ -27,12 +30,7 @@ class API:
 
     def __init__(self, url: str, token: str) -> None:
         self._url, self._token = url, token
-        self.undo: list[tuple[str, str]] = []
-        """The method and path that end each pause and fault, in order of creation."""
-        self.kept = 0
-        """How many of the oldest belong to fixtures that outlive the test."""
-        self.reported: Counter[str] = Counter()
-        """The unused faults of earlier tests. The broker lists them until a reset."""
+        self.effects = Effects()
 
     def call(
         self, method: str, path: str, body: object = None, /, **query: object
@@ -62,6 +60,8 @@ class API:
         host = urlsplit(self._url).netloc
         connection = HTTPConnection(host, timeout=_TIMEOUT_SECONDS)
         try:
+            connection.connect()
+            _loop.close_on_cancel(connection.sock)
             connection.request(method, "/api/v1/" + path, body, headers)
             response = connection.getresponse()
             text = response.read().decode()
@@ -69,18 +69,15 @@ class API:
             connection.close()
         is_json = response.headers.get_content_type() == "application/json"
         result = json.loads(text) if is_json and text else text or None
-        if method == "POST" and response.status < 300:
-            self._remember(path, result)
+        if method != "GET" and response.status < 300:
+            self.effects.remember(method, path, result)
+        if response.status == 409 and _waits(path) and (advice := _loop.advice()):
+            result = f"{advice}\n{error_text(result)}"
         return response.status, result
 
-    def _remember(self, path: str, result: Any) -> None:
-        if path == "faults":
-            self.undo.append(("DELETE", f"faults/{result['id']}"))
-        elif path.endswith("/pause"):
-            self.undo.append(("POST", path.removesuffix("pause") + "resume"))
-        elif path == "reset":
-            self.undo, self.kept = [], 0
-            self.reported.clear()
+
+def _waits(path: str) -> bool:
+    return "wait/" in path or path == FAST_FORWARD
 
 
 def error_text(result: Any) -> str:

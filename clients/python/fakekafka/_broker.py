@@ -7,8 +7,9 @@ from functools import cached_property
 from pathlib import Path
 from typing import Any, Literal, TypeAlias
 
-from fakekafka import _clients
-from fakekafka._api import API, error_text
+from fakekafka import _clients, _guards
+from fakekafka._aio import AsyncBroker
+from fakekafka._api import API, FAST_FORWARD, error_text
 from fakekafka._fault import Fault
 from fakekafka._group import Group
 from fakekafka._record import parse_record
@@ -49,6 +50,11 @@ class Broker:
     def _api(self) -> API:
         return API(self.url, self.token)
 
+    @property
+    def aio(self) -> AsyncBroker:
+        """The awaitable forms of the methods, which do not block an event loop."""
+        return AsyncBroker(self)
+
     def confluent_config(
         self, client_id: str, config: Mapping[str, Any] | None = None
     ) -> dict[str, Any]:
@@ -60,8 +66,11 @@ class Broker:
         own = config or {}
         return _clients.librdkafka(self.bootstrap, self.tls_dir, client_id, own)
 
-    def client_kwargs(self, client_id: str, **kwargs: Any) -> dict[str, Any]:
+    def client_kwargs(self, client_id: str = "", /, **kwargs: Any) -> dict[str, Any]:
         """Like confluent_config, for the arguments of kafka-python and aiokafka."""
+        # The application's settings may have a client ID too.
+        if not (client_id := client_id or kwargs.get("client_id", "")):
+            raise TypeError("client_kwargs needs a client ID")
         return _clients.keywords(self.bootstrap, self.tls_dir, client_id, kwargs)
 
     def topic(self, name: str, *, read_committed: bool = False) -> Topic:
@@ -118,11 +127,14 @@ class Broker:
 
     def start_broker(self, broker: int) -> None:
         """Start a stopped broker on its previous port."""
-        self._api.call("POST", f"brokers/{broker:d}/start")
+        path = f"brokers/{broker:d}/start"
+        if not _guards.has_restarted(self._api, path):
+            self._api.call("POST", path)
 
     def fast_forward(self, seconds: Seconds) -> None:
         """Move the brokers' clock. Members that keep heartbeating do not expire."""
-        self._api.call("POST", "clock/fast-forward", {"duration": duration(seconds)})
+        with _guards.keeping_healthy_members(self._api):
+            self._api.call("POST", FAST_FORWARD, {"duration": duration(seconds)})
 
     def wait_idle(self, *, timeout: Seconds = 10) -> None:
         """Wait until every group is stable without lag, and no request is in flight."""
@@ -130,6 +142,7 @@ class Broker:
 
     def reset(self) -> None:
         """Return the broker to its state after startup. Close its clients first."""
+        _guards.before_reset(self._api)
         self._api.call("POST", "reset")
 
     def get(self, path: str) -> Any:
@@ -141,7 +154,15 @@ class Broker:
 
         Keys, values and headers may be bytes. Configs and durations may be numbers.
         """
-        return self._request("POST", path, json.dumps(post_body(body)).encode())
+        route, data = path.lstrip("/"), json.dumps(post_body(body)).encode()
+        if route == "reset":
+            _guards.before_reset(self._api)
+        elif route == FAST_FORWARD:
+            with _guards.keeping_healthy_members(self._api):
+                return self._request("POST", path, data)
+        elif _guards.has_restarted(self._api, route):
+            return None
+        return self._request("POST", path, data)
 
     def delete(self, path: str) -> Any:
         """Delete a resource, such as a topic or a fault."""

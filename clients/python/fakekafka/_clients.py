@@ -8,25 +8,39 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
+# A ShareConsumer rejects a heartbeat interval, and each of these settings too.
+_NOT_FOR_SHARE_CONSUMERS = (
+    "auto.offset.reset",
+    "enable.auto.commit",
+    "enable.partition.eof",
+    "group.instance.id",
+    "group.protocol",
+    "isolation.level",
+    "partition.assignment.strategy",
+    "session.timeout.ms",
+)
+
 
 def librdkafka(
     bootstrap: str, tls_dir: Path | None, client_id: str, own: Mapping[str, Any]
 ) -> dict[str, Any]:
     config: dict[str, Any] = {"security.protocol": _protocol(tls_dir, own)}
-    if tls_dir and not any(name.startswith("ssl.ca.") for name in own):
-        config["ssl.ca.location"] = str(tls_dir / "ca.pem")
-    if tls_dir and not any(name.startswith("ssl.key") for name in own):
-        config["ssl.certificate.location"] = str(tls_dir / "client.pem")
-        config["ssl.key.location"] = str(tls_dir / "client-key.pem")
     # librdkafka logs a warning for each property of the other kind of client.
     if "group.id" in own:
         config |= {"auto.commit.interval.ms": 10, "fetch.wait.max.ms": 5}
-        # Under KIP-848 the client rejects a heartbeat interval.
-        if str(own.get("group.protocol")).lower() != "consumer":
+        is_plain_consumer = any(name in own for name in _NOT_FOR_SHARE_CONSUMERS)
+        # Under KIP-848 the client rejects a heartbeat interval too.
+        if is_plain_consumer and str(own.get("group.protocol")).lower() != "consumer":
             config["heartbeat.interval.ms"] = 10
     elif "queue.buffering.max.ms" not in own:  # an alias of linger.ms
         config["linger.ms"] = 0
     config |= own
+    if tls_dir and not _any_set(own, "ssl.ca.location", "ssl.ca.pem"):
+        config["ssl.ca.location"] = str(tls_dir / "ca.pem")
+    if tls_dir and not _any_set(own, "ssl.keystore.location"):
+        for part, file in (("certificate", "client.pem"), ("key", "client-key.pem")):
+            if not _any_set(own, f"ssl.{part}.location", f"ssl.{part}.pem"):
+                config[f"ssl.{part}.location"] = str(tls_dir / file)
     config.pop("metadata.broker.list", None)  # an alias of bootstrap.servers
     return config | {"bootstrap.servers": bootstrap, "client.id": client_id}
 
@@ -36,19 +50,37 @@ def keywords(
 ) -> dict[str, Any]:
     """Return arguments that kafka-python and aiokafka both accept."""
     config: dict[str, Any] = {"security_protocol": _protocol(tls_dir, own)}
-    if tls_dir and not any(name.startswith("ssl_") for name in own):
-        context = ssl.create_default_context(cafile=tls_dir / "ca.pem")
-        context.load_cert_chain(tls_dir / "client.pem", tls_dir / "client-key.pem")
-        config["ssl_context"] = context
     # Producers reject these arguments, and do not linger by default. The timers are
     # longer than librdkafka's, because these clients share the test's interpreter.
     if "group_id" in own:
         for timer in ("heartbeat_interval", "auto_commit_interval", "fetch_max_wait"):
             config[timer + "_ms"] = 50
     config |= own
+    if tls_dir and own.get("ssl_context") is None:
+        config |= _tls_keywords(tls_dir, own)
     return config | {"bootstrap_servers": bootstrap, "client_id": client_id}
 
 
+def _tls_keywords(tls_dir: Path, own: Mapping[str, Any]) -> dict[str, Any]:
+    ca, cert, key = (str(tls_dir / f"{n}.pem") for n in ("ca", "client", "client-key"))
+    if not any(name.startswith("ssl_") and name != "ssl_context" for name in own):
+        context = ssl.create_default_context(cafile=ca)
+        context.load_cert_chain(cert, key)
+        return {"ssl_context": context}
+    # Only kafka-python has other arguments for TLS, and a context would disable them.
+    files = {"ssl_cafile": ca}
+    if not _any_set(own, "ssl_certfile"):  # that file may have the key too
+        files |= {"ssl_certfile": cert, "ssl_keyfile": key}
+    return {name: own.get(name) or path for name, path in files.items()}
+
+
+def _any_set(own: Mapping[str, Any], *names: str) -> bool:
+    return any(own.get(name) for name in names)
+
+
 def _protocol(tls_dir: Path | None, own: Mapping[str, Any]) -> str:
-    sasl = any(name.startswith("sasl") and value for name, value in own.items())
-    return ("SASL_" if sasl else "") + ("SSL" if tls_dir else "PLAINTEXT")
+    # Kerberos settings have defaults, which an application may repeat.
+    names = [name for name in own if name.startswith("sasl") and "kerberos" not in name]
+    return ("SASL_" if _any_set(own, *names) else "") + (
+        "SSL" if tls_dir else "PLAINTEXT"
+    )

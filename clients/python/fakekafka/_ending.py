@@ -1,11 +1,12 @@
-"""Ends a test's pauses, holds and faults, and describes what happened in the broker."""
+"""Undoes a test's effects, and describes what happened in the broker."""
 
-from collections import Counter
 from contextlib import suppress
 from http.client import HTTPException
 
 from fakekafka._api import API
 from fakekafka._broker import Broker
+from fakekafka._effects import Undo
+from fakekafka._guards import unused_faults
 
 _TIMELINE_LINES = 200
 
@@ -21,33 +22,34 @@ _ERRORS = (
 
 
 def finish(broker: Broker) -> list[str]:
-    """End all pauses, holds and faults, and return the reasons to fail the test.
+    """Undo what the test has done to the broker, and return the reasons to fail it.
 
-    Those of a fixture that outlives the test continue, and the check waits for its end.
+    What a fixture that outlives the test has done continues, and the check of faults
+    waits for that fixture's end.
     """
-    api = broker._api
-    ended, api.undo = api.undo[api.kept :], api.undo[: api.kept]
-    if api.undo:
-        for method, path in reversed(ended):
-            with suppress(*_ERRORS):  # the test may have ended it
-                api.call(method, path)
-        return []
+    api, effects = broker._api, broker._api.effects
+    ended = [undo for undo in effects.undo[effects.kept :] if undo]
+    del effects.undo[effects.kept :]
+    problems, effects.unreported = effects.unreported, []
+    if any(effects.undo):
+        _send(api, [*reversed(ended), Undo("DELETE", "delays", "delays")])
+        return problems
     try:
-        held: list[str] = api.call("POST", "release")["still_held"]
-        unused = _unused_faults(api)
+        problems += api.call("POST", "release")["still_held"]
+        unused = unused_faults(api)
     except _ERRORS as error:
-        return [f"cannot check the test's faults: {error}"] if ended else []
-    api.reported.update(unused)
-    return held + unused
+        return [f"cannot check the test's faults: {error}"] if ended else problems
+    _send(api, [undo for undo in ended if undo.path.endswith("/start")])
+    effects.reported.update(unused)
+    return problems + unused
 
 
-def _unused_faults(api: API) -> list[str]:
-    """Describe the faults that never acted, except for those of earlier tests."""
-    try:
-        api.call("GET", "check/faults")
-    except AssertionError as error:
-        return list((Counter(str(error).splitlines()) - api.reported).elements())
-    return []
+def _send(api: API, requests: list[Undo]) -> None:
+    for method, path, _ in requests:
+        with suppress(*_ERRORS):  # the test may have ended it
+            api.call(method, path)
+            if path.endswith("/start"):
+                api.effects.restarted.add(path)
 
 
 def timeline(broker: Broker) -> str:
@@ -59,5 +61,5 @@ def timeline(broker: Broker) -> str:
         if (extra := len(lines) - _TIMELINE_LINES) > 0:
             lines[:extra] = [f"({extra} earlier lines omitted)"]
         lines += [d["message"] for d in broker.get("diagnoses")["diagnoses"]]
-        lines += _unused_faults(broker._api)
+        lines += unused_faults(broker._api)
     return "\n".join(lines)

@@ -3,6 +3,7 @@
 from contextlib import suppress
 from typing import TYPE_CHECKING
 
+from fakekafka._aio import AsyncFault
 from fakekafka._api import API
 from fakekafka._values import Seconds
 
@@ -22,6 +23,11 @@ class Fault:
 
     def __repr__(self) -> str:
         return f"Fault({self._rule!r})"
+
+    @property
+    def aio(self) -> AsyncFault:
+        """The awaitable forms of the methods, which do not block an event loop."""
+        return AsyncFault(self)
 
     def wait_count(self, count: int = 1, *, timeout: Seconds = 10) -> None:
         """Wait until the fault has acted on at least count requests."""

@@ -5,6 +5,7 @@ from collections.abc import Iterable, Mapping
 from contextlib import AbstractContextManager, ExitStack
 from typing import Literal, TypeAlias
 
+from fakekafka._aio import AsyncGroup
 from fakekafka._api import API
 from fakekafka._fault import Fault
 from fakekafka._values import Seconds, duration, segment
@@ -58,6 +59,11 @@ class Group:
     def __repr__(self) -> str:
         return f"Group({self.name!r})"
 
+    @property
+    def aio(self) -> AsyncGroup:
+        """The awaitable forms of the methods, which do not block an event loop."""
+        return AsyncGroup(self)
+
     def member(self, name: str) -> Member:
         """Return the member with this client ID, instance ID or member ID."""
         return Member(self._api, self._path, name)
@@ -79,6 +85,10 @@ class Group:
         offsets = self._api.call("GET", self._path)["offsets"]
         committed = {(o["topic"], o["partition"]): o["committed"] for o in offsets}
         return committed.get((topic, partition))
+
+    def lockstep(self) -> None:
+        """Let members join only when wait_stable asks for them, until the test ends."""
+        self._api.call("POST", self._path + "/lockstep")
 
     def rebalance(self) -> None:
         """Start a rebalance."""

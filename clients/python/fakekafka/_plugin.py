@@ -65,18 +65,18 @@ class _Hooks:
     def pytest_fixture_setup(
         self, fixturedef: Any, request: pytest.FixtureRequest
     ) -> Generator[None, object, None]:
-        """Keep the pauses and faults of a fixture with a wider scope until it ends."""
-        before = {broker: len(broker._api.undo) for broker in _process.running}
+        """Keep the effects of a fixture with a wider scope until it ends."""
+        before = {broker: len(broker._api.effects.undo) for broker in _process.running}
         yield
         if fixturedef.scope == "function":
             return
         for broker in _process.running:
             if broker not in before:
                 self._owners.setdefault(broker, fixturedef.argname)
-            api = broker._api
-            if len(api.undo) > before.get(broker, 0):
-                request.addfinalizer(partial(_finish_fixture, broker, api.kept))
-                api.kept = len(api.undo)
+            effects = broker._api.effects
+            if len(effects.undo) > before.get(broker, 0):
+                request.addfinalizer(partial(_finish_fixture, broker, effects.kept))
+                effects.kept = len(effects.undo)
 
     def pytest_runtest_logstart(self) -> None:
         self._timelines, self._problems = [], []
@@ -118,7 +118,7 @@ class _Hooks:
     def pytest_sessionfinish(self) -> None:
         """Do the same after Ctrl-C and pytest.exit, which skip the hook above."""
         for broker in _process.running:
-            broker._api.kept = 0
+            broker._api.effects.kept = 0
             _ending.finish(broker)
 
     @pytest.hookimpl(hookwrapper=True, tryfirst=True)
@@ -139,7 +139,7 @@ class _Hooks:
 
 
 def _finish_fixture(broker: Broker, outer: int) -> None:
-    broker._api.kept = min(outer, broker._api.kept)
+    broker._api.effects.kept = min(outer, broker._api.effects.kept)
     _fail(_ending.finish(broker))
 
 

@@ -5,6 +5,7 @@ from collections.abc import Mapping
 from typing import Literal, TypeAlias
 
 from fakekafka import _values
+from fakekafka._aio import AsyncTopic
 from fakekafka._api import API
 from fakekafka._record import Match, Record, matcher, parse_record
 from fakekafka._values import Data, Headers, Seconds
@@ -31,6 +32,11 @@ class Topic:
 
     def __repr__(self) -> str:
         return f"Topic({self.name!r})"
+
+    @property
+    def aio(self) -> AsyncTopic:
+        """The awaitable forms of the methods, which do not block an event loop."""
+        return AsyncTopic(self)
 
     def create(
         self, partitions: int = 1, configs: Mapping[str, str | float] | None = None

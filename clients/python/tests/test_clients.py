@@ -4,17 +4,33 @@ import asyncio
 import socket
 import ssl
 from collections.abc import Iterator
+from pathlib import Path
 from typing import Any
 
 import fakekafka
 import pytest
 from aiokafka import AIOKafkaConsumer, AIOKafkaProducer  # type: ignore[import-untyped]
-from confluent_kafka import Consumer, Producer
-from consumers import LONG, receive
+from aiokafka.admin import AIOKafkaAdminClient  # type: ignore[import-untyped]
+from confluent_kafka import (
+    Consumer,
+    DeserializingConsumer,
+    DeserializingShareConsumer,
+    Producer,
+    SerializingProducer,
+    ShareConsumer,
+)
+from confluent_kafka.admin import AdminClient
+from confluent_kafka.aio import AIOConsumer, AIOProducer
+from consumers import LONG, receive, until
 from fakekafka import Broker
-from kafka import KafkaConsumer, KafkaProducer  # type: ignore[import-untyped]
+from kafka import KafkaAdminClient, KafkaConsumer, KafkaProducer  # type: ignore[import-untyped]
 
 SECURITY = {"plain": [], "mtls": ["-mtls"], "sasl": ["-tls", "-user", "ada:secret"]}
+CONFLUENT_LOGIN = {
+    "sasl.mechanism": "PLAIN",
+    "sasl.username": "ada",
+    "sasl.password": "secret",
+}
 
 
 @pytest.fixture(params=SECURITY)
@@ -32,12 +48,7 @@ def sasl(request: pytest.FixtureRequest) -> bool:
 def test_confluent_kafka(
     broker: Broker, sasl: bool, protocol: str, capfd: pytest.CaptureFixture[str]
 ) -> None:
-    login = {
-        "sasl.mechanism": "PLAIN",
-        "sasl.username": "ada",
-        "sasl.password": "secret",
-    }
-    own: dict[str, Any] = login if sasl else {}
+    own: dict[str, Any] = dict(CONFLUENT_LOGIN) if sasl else {}
     producer = Producer(broker.confluent_config("p", own))
     producer.produce("orders", b"x")
     assert producer.flush(LONG) == 0
@@ -117,3 +128,113 @@ def test_own_settings_stay_except_for_the_addresses() -> None:
     )
     assert kwargs["fetch_max_wait_ms"] == 500 and "other" not in kwargs.values()
     assert kwargs["heartbeat_interval_ms"] < 100
+
+
+def test_other_classes_of_confluent_kafka(broker: Broker, sasl: bool) -> None:
+    def config(**own: str) -> dict[str, Any]:
+        dotted = {name.replace("_", "."): value for name, value in own.items()}
+        return broker.confluent_config("c", dotted | (CONFLUENT_LOGIN if sasl else {}))
+
+    admin = AdminClient(config())
+    assert "orders" in admin.list_topics(timeout=LONG).topics
+    producer = SerializingProducer(config())
+    producer.produce("orders", value=b"x")
+    assert producer.flush(LONG) == 0
+    client = DeserializingConsumer(config(group_id="d", auto_offset_reset="earliest"))
+    client.subscribe(["orders"])
+    assert receive(client).value() == b"x"
+    client.close()
+    for share_class in (ShareConsumer, DeserializingShareConsumer):
+        share = share_class(config(group_id=share_class.__name__))
+        share.subscribe(["orders"])
+        group = broker.group(share_class.__name__)
+        until(lambda s=share, g=group: not s.poll(0.02) and g.name in groups(broker))
+        share.close()
+
+    async def run() -> None:
+        async with AIOProducer(config()) as producer:
+            delivery = await producer.produce("orders", value=b"y")
+            await producer.flush()
+            assert (await delivery).offset() == 1
+        async with AIOConsumer(config(group_id="a", auto_offset_reset="earliest")) as c:
+            await c.subscribe(["orders"])
+            assert (await c.poll(LONG)).value() == b"x"
+
+    asyncio.run(run())
+
+
+def groups(broker: Broker) -> list[str]:
+    return [g["id"] for g in broker.get("groups")["groups"] if g["member_count"]]
+
+
+def test_admin_clients(broker: Broker, sasl: bool) -> None:
+    kwargs = broker.client_kwargs("admin", **(LOGIN if sasl else {}))
+    admin = KafkaAdminClient(**kwargs)
+    assert "orders" in admin.list_topics()
+    admin.close()
+
+    async def run() -> None:
+        admin = AIOKafkaAdminClient(**kwargs)
+        await admin.start()
+        assert "orders" in await admin.list_topics()
+        await admin.close()
+
+    asyncio.run(asyncio.wait_for(run(), LONG))
+
+
+@pytest.mark.fakekafka("-mtls")
+def test_own_tls_settings_for_kafka_python(kafka: Broker, tmp_path: Path) -> None:
+    assert kafka.tls_dir
+    ca, cert, key = (kafka.tls_dir / f"{n}.pem" for n in ("ca", "client", "client-key"))
+    both = tmp_path / "both.pem"
+    both.write_text(cert.read_text() + key.read_text())
+    defaults = KafkaAdminClient.DEFAULT_CONFIG.items()
+    for own in (
+        *({k: v} for k, v in defaults if k.startswith(("ssl_", "sasl_"))),
+        {"ssl_check_hostname": False},
+        {"ssl_cafile": str(ca)},
+        {"ssl_certfile": str(both)},
+        {"ssl_certfile": str(cert), "ssl_keyfile": str(key)},
+        {"ssl_context": kafka.client_kwargs("other")["ssl_context"]},
+        {"security_protocol": "SSL"},
+    ):
+        kwargs = kafka.client_kwargs("c", **own)
+        assert all(kwargs[name] == value for name, value in own.items() if value)
+        admin = KafkaAdminClient(**kwargs)
+        assert admin.list_topics() == [], own
+        admin.close()
+
+
+@pytest.mark.fakekafka("-mtls")
+def test_own_tls_settings_for_confluent_kafka(kafka: Broker) -> None:
+    assert kafka.tls_dir
+    ca, cert, key = (kafka.tls_dir / f"{n}.pem" for n in ("ca", "client", "client-key"))
+    for own in (
+        {"ssl.ca.location": None},
+        {"ssl.ca.location": str(ca)},
+        {"ssl.ca.pem": ca.read_text()},
+        {"ssl.key.password": "unused"},
+        {"ssl.key.location": str(key)},
+        {"ssl.certificate.location": str(cert)},
+        {"ssl.certificate.pem": cert.read_text(), "ssl.key.pem": key.read_text()},
+        {"ssl.endpoint.identification.algorithm": "none"},
+        {"security.protocol": "ssl", "sasl.kerberos.service.name": "kafka"},
+    ):
+        config = kafka.confluent_config("c", own)
+        assert all(config[name] == value for name, value in own.items() if value)
+        admin = AdminClient(config)
+        assert admin.list_topics(timeout=LONG).brokers, own
+
+
+@pytest.mark.fakekafka("-tls")
+def test_user_can_give_each_setting_that_we_give(kafka: Broker) -> None:
+    mine = object()
+    for own in ({}, {"group.id": "g", "enable.auto.commit": False}):
+        for name in kafka.confluent_config("c", own):
+            value = kafka.confluent_config("c", own | {name: mine})[name]
+            assert (value is mine) != (name in ("bootstrap.servers", "client.id")), name
+    for name in kafka.client_kwargs("c", group_id="g"):
+        value = kafka.client_kwargs("c", **{"group_id": "g", name: mine})[name]
+        assert (value is mine) != (name in ("bootstrap_servers", "client_id")), name
+    assert kafka.client_kwargs(client_id="c")["client_id"] == "c"
+    assert "heartbeat.interval.ms" in kafka.confluent_config("c", own)

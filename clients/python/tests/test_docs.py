@@ -14,6 +14,7 @@ BUGS = {
     '"status": "PAID"}))': '"status": "OPEN"}))',
     'client="shop"': 'client="shpo"',
     'b"order 1").get(': 'b"order 2").get(',
+    'produce("order 3")': 'produce("order 4")',
 }
 
 

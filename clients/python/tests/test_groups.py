@@ -197,3 +197,16 @@ def test_stop_and_start_a_broker(kafka: Broker) -> None:
     until(lambda: set(producer.list_topics(timeout=LONG).brokers) == {first})
     kafka.start_broker(second)
     until(lambda: set(producer.list_topics(timeout=LONG).brokers) == {first, second})
+
+
+def test_lockstep_keeps_an_evicted_member_out(kafka: Broker) -> None:
+    group = kafka.group("billing")
+    group.lockstep()
+    with polling(kafka, "a"), polling(kafka, "b"):
+        group.wait_stable(2, timeout=LONG)
+        group.member("a").evict()
+        group.wait_stable(1, timeout=LONG)
+        joins = kafka.get("wait/requests?api=JoinGroup&client=a&min=0")["count"]
+        kafka.get(f"wait/requests?api=JoinGroup&client=a&min={joins + 2}&timeout=60s")
+        assert list(group.assignment()) == ["b"]
+        group.wait_stable(2, timeout=LONG)

@@ -10,6 +10,8 @@ import pytest
 Run = Callable[..., pytest.RunResult]
 Reports = dict[str, tuple[str, str, str]]
 
+CONSUMERS = Path(__file__).with_name("consumers.py")
+
 # Saves each failure: its phase, its message and its timelines.
 CONFTEST = """
 import json
@@ -268,3 +270,107 @@ def test_start_checks_faults_without_the_plugin(
         broker.fast_forward(46)
         broker.fault("Produce", "drop")
     assert "(46s)" in capsys.readouterr().err
+
+
+def test_teardown_ends_delays_stops_and_lockstep(
+    failures: Callable[[str, int], Reports],
+) -> None:
+    source = """
+        import fakekafka, pytest
+        from confluent_kafka import Producer
+
+        @pytest.fixture(scope="class", params=["alone", "beside a fixture's fault"])
+        def kafka(request):
+            with fakekafka.start("-topic", "orders") as broker:
+                if request.param != "alone":
+                    broker.fault("DeleteTopics", "drop", optional=True)
+                yield broker
+
+        @pytest.fixture
+        def producer(kafka):
+            producer = Producer(kafka.confluent_config("shop", {"reconnect.backoff.max.ms": 100}))
+            yield producer
+            assert producer.flush(60) == 0
+
+        @pytest.fixture
+        def outage(kafka):
+            kafka.stop_broker(1)
+            yield
+            kafka.start_broker(1)
+
+        class Test:
+            def test_delay(self, kafka, producer):
+                with kafka.fault("Produce", "delay", delay=600) as slow:
+                    producer.produce("orders", b"1")
+                    slow.wait_count(timeout=60)
+
+            def test_stop(self, kafka, producer):
+                kafka.stop_broker(1, kill=True)
+                producer.produce("orders", b"2")
+
+            def test_fixture_starts_it_again(self, outage): pass
+
+            def test_lockstep(self, kafka): kafka.group("billing").lockstep()
+
+            def test_after_lockstep(self, kafka):
+                from consumers import consumer, receive
+                with consumer(kafka, "a") as client: receive(client)
+    """
+    (Path.cwd() / "consumers.py").write_text(CONSUMERS.read_text())
+    assert failures(source, 10) == {}
+
+
+def test_reset_drops_nothing_silently(failures: Callable[[str, int], Reports]) -> None:
+    source = """
+        import fakekafka, pytest
+
+        @pytest.fixture(scope="session")
+        def shared():
+            with fakekafka.start("-brokers", 2) as broker: yield broker
+
+        @pytest.fixture(scope="class")
+        def fault(shared): shared.fault("Produce", "drop", optional=True)
+        @pytest.fixture(scope="class")
+        def stopped(shared): shared.stop_broker(2)
+        @pytest.fixture(scope="class")
+        def ended(shared):
+            shared.fault("Produce", "drop", optional=True).remove()
+            shared.stop_broker(2)
+            shared.start_broker(2)
+
+        class TestFault:
+            def test_it(self, shared, fault): shared.reset()
+            def test_post(self, shared, fault): shared.post("reset")
+            def test_kept(self, shared): assert len(shared.get("faults")["faults"]) == 1
+        class TestStop:
+            def test_it(self, shared, stopped): shared.reset()
+            def test_kept(self, shared): assert not shared.get("brokers")["brokers"][1]["running"]
+        class TestEnded:
+            def test_it(self, shared, ended): shared.reset()
+
+        def test_unused(shared):
+            shared.fault("Produce", "drop")
+            shared.reset()
+        def test_next(shared): shared.reset()
+    """
+    messages = {name: message for name, (_, message, _) in failures(source, 4).items()}
+    assert "never acted" in messages.pop("test_unused")
+    assert "has set: the stop of broker 2;" in messages.pop("TestStop::test_it")
+    assert set(messages) == {"TestFault::test_it", "TestFault::test_post"}
+    assert all("has set: the fault {'api': 'Produce'" in m for m in messages.values())
+
+
+def test_topic_of_a_test_overrides_its_module(
+    failures: Callable[[str, int], Reports],
+) -> None:
+    source = """
+        import pytest
+
+        pytestmark = pytest.mark.fakekafka("-topic", "orders:3,receipts:2")
+
+        @pytest.mark.fakekafka("-topic", "orders:6")
+        def test_it(kafka):
+            topics = kafka.get("topics")["topics"]
+            assert {t["name"]: t["partition_count"] for t in topics} == {"orders": 6, "receipts": 2}
+    """
+    assert failures(source, 1) == {}

@@ -3,7 +3,6 @@ package coordinator
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/fakekafka/fakekafka/groups"
@@ -91,11 +90,11 @@ func (co *Groups) groupConfig(group, name string) (string, bool) {
 	return co.Meta.Configs.GroupSetting(group, name)
 }
 
-// EndLockstep opens the gates of all groups whose IDs have a prefix.
-func (co *Groups) EndLockstep(prefix string) {
+// EndLockstep opens the gates of the selected groups.
+func (co *Groups) EndLockstep(selected func(group string) bool) {
 	co.Loop.Do(func() {
 		for _, group := range sorted.Keys(co.gates) {
-			if g := co.gates[group]; strings.HasPrefix(group, prefix) {
+			if g := co.gates[group]; selected(group) {
 				delete(co.gates, group)
 				co.open(g)
 			}

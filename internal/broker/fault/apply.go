@@ -1,6 +1,7 @@
 package fault
 
 import (
+	"context"
 	"fmt"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -32,6 +33,8 @@ func (in *Injector) applyRules(r *transport.Request, fn transport.Handler) (prot
 	w := &ruleRun{
 		in: in, r: r, call: newCall(r),
 		fn: fn, serving: true, left: r.Body,
+		// A test may end the delays as soon as a rule has counted this request.
+		delays: concurrent.Load(&in.delays.current).ctx,
 	}
 	w.call.Context, w.call.names = in.Runner.Context(), topicNames{in.Meta, in.Meta.Load()}
 	for _, rule := range *list {
@@ -54,9 +57,10 @@ func (in *Injector) applyRules(r *transport.Request, fn transport.Handler) (prot
 
 // ruleRun is the state of one request while its rules are applied.
 type ruleRun struct {
-	in   *Injector
-	r    *transport.Request
-	call *Call
+	in     *Injector
+	r      *transport.Request
+	call   *Call
+	delays context.Context // ends with them
 
 	fn      transport.Handler // produces the response
 	serving bool              // fn is the broker's handler, and not a rule's substitute
@@ -100,7 +104,7 @@ func (w *ruleRun) applyBefore(rule *Rule) error {
 		w.in.runHook(rule, "Before", func() { a.Before(call) })
 	case a.Delay > 0:
 		w.in.noteRule(rule, r, fmt.Sprintf("delayed by %s", a.Delay))
-		return r.Sleep(a.Delay)
+		return r.SleepWhile(w.delays, a.Delay)
 	case a.Hold != nil:
 		w.in.noteRule(rule, r, "held before it is handled")
 		return a.Hold.wait(r, transport.KeepRequest)

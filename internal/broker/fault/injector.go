@@ -47,11 +47,16 @@ type Injector struct {
 	Deps
 	rules  rules
 	pauses pauses
+	delays delays
 	scoped atomic.Bool // the cluster has had a scope
 }
 
 // New returns an injector without rules or pauses.
-func New(d Deps) *Injector { return &Injector{Deps: d} }
+func New(d Deps) *Injector {
+	in := &Injector{Deps: d}
+	in.EndDelays() // this starts the first period
+	return in
+}
 
 // Inject is the stage that applies pauses and rules before and after a request is handled.
 func (in *Injector) Inject(r *transport.Request, next transport.Handler) (protocol.Response, error) {

@@ -1,6 +1,7 @@
 package transport
 
 import (
+	"context"
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
@@ -19,12 +20,14 @@ const (
 )
 
 // Sleep waits for d of real time.
-func (r *Request) Sleep(d time.Duration) error {
-	over := make(chan struct{})
-	t := time.AfterFunc(d, func() { close(over) })
-	defer t.Stop()
+func (r *Request) Sleep(d time.Duration) error { return r.SleepWhile(context.Background(), d) }
+
+// SleepWhile is like Sleep, but returns nil early when ctx ends.
+func (r *Request) SleepWhile(ctx context.Context, d time.Duration) error {
+	ctx, cancel := context.WithTimeout(ctx, d)
+	defer cancel()
 	defer r.Peer.Park()()
-	return r.WaitFor(over, KeepRequest)
+	return r.WaitFor(ctx.Done(), KeepRequest)
 }
 
 // WaitFor blocks the request until ready is closed. It returns an error if the connection ends.

@@ -37,6 +37,7 @@ func (s *server) routes() map[string]endpoint {
 	routes := map[string]endpoint{
 		"GET /metrics":                    s.metrics,
 		"GET /api/v1/cluster":             s.cluster,
+		"DELETE /api/v1/delays":           s.endDelays,
 		"POST /api/v1/release":            s.release,
 		"GET /api/v1/diagnoses":           s.diagnoses,
 		"POST /api/v1/clock/fast-forward": s.fastForward,
@@ -68,6 +69,7 @@ func (s *server) routes() map[string]endpoint {
 		"DELETE /api/v1/groups/{group}":                       s.deleteGroup,
 		"GET /api/v1/groups/{group}/chart":                    s.chart,
 		"POST /api/v1/groups/{group}/handled":                 s.markHandled,
+		"DELETE /api/v1/groups/{group}/lockstep":              s.endLockstep,
 		"POST /api/v1/groups/{group}/lockstep":                s.lockstep,
 		"POST /api/v1/groups/{group}/rebalance":               s.rebalance,
 		"POST /api/v1/groups/{group}/offsets":                 s.resetOffsets,

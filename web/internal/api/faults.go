@@ -208,7 +208,12 @@ func (s *server) removeFault(r *http.Request) (any, error) {
 	return nil, nil
 }
 
-// release ends all faults, holds and pauses. The rules go first, so that they do not act on the
+func (s *server) endDelays(*http.Request) (any, error) {
+	s.core.EndDelays()
+	return nil, nil
+}
+
+// release ends all faults, delays, holds and pauses. The rules go first, so that they do not act on the
 // requests that it unblocks.
 func (s *server) release(r *http.Request) (any, error) {
 	if err := noBody(r); err != nil {
@@ -222,5 +227,6 @@ func (s *server) release(r *http.Request) (any, error) {
 		}
 	}
 	s.faults.list = nil
+	s.core.EndDelays()
 	return object{"still_held": append([]string{}, s.core.Release()...)}, nil
 }

@@ -159,6 +159,11 @@ func (s *server) lockstep(r *http.Request) (any, error) {
 	return nil, conflict(s.k.Group(r.PathValue("group")).Lockstep())
 }
 
+func (s *server) endLockstep(r *http.Request) (any, error) {
+	s.core.EndLockstep(s.k.Group(r.PathValue("group")).ID())
+	return nil, nil
+}
+
 func (s *server) rebalance(r *http.Request) (any, error) {
 	g, err := s.group(r)
 	if err := cmp.Or(err, noBody(r)); err != nil {

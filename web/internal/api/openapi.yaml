@@ -720,10 +720,16 @@ paths:
     post:
       operationId: lockstep
       summary: Let the group grow only when wait/stable asks for more members
-      description: The group need not exist. Lockstep lasts until the next release or reset.
+      description: The group need not exist. Lockstep lasts until it is deleted, or until the next release or reset.
       requestBody: {$ref: "#/components/requestBodies/Empty"}
       responses:
         "204": {description: The group is in lockstep.}
+        4XX: {$ref: "#/components/responses/Error"}
+    delete:
+      operationId: endLockstep
+      summary: End lockstep, and admit the members that wait
+      responses:
+        "204": {description: The group is not in lockstep.}
         4XX: {$ref: "#/components/responses/Error"}
   /api/v1/groups/{group}/rebalance:
     parameters: [{$ref: "#/components/parameters/Group"}]
@@ -923,10 +929,17 @@ paths:
       responses:
         "200": {$ref: "#/components/responses/Passed"}
         4XX: {$ref: "#/components/responses/Error"}
+  /api/v1/delays:
+    delete:
+      operationId: endDelays
+      summary: Let the requests that faults are delaying continue
+      responses:
+        "204": {description: The delays have ended. The faults still delay later requests.}
+        4XX: {$ref: "#/components/responses/Error"}
   /api/v1/release:
     post:
       operationId: release
-      summary: End all pauses and holds, and remove all faults
+      summary: End all pauses, holds and delays, and remove all faults
       requestBody: {$ref: "#/components/requestBodies/Empty"}
       responses:
         "200":

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"slices"
 	"strconv"
 
 	"github.com/fakekafka/fakekafka/internal/clusterspec"
@@ -30,12 +31,20 @@ func (f *Flags) registerData(fs *flag.FlagSet) {
 }
 
 func (f *Flags) addTopics(spec *clusterspec.Spec) error {
-	for _, value := range f.topics {
+	var byFlag [][]clusterspec.Topic
+	lastFlag := map[string]int{}
+	for i, value := range f.topics {
 		topics, err := clusterspec.ParseTopics(value)
 		if err != nil || len(topics) == 0 {
 			return fmt.Errorf("-topic %s: %w", value, clusterspec.ErrTopicSyntax)
 		}
-		spec.Topics = append(spec.Topics, topics...)
+		for _, t := range topics { // a later flag replaces an earlier one, as a test's does its module's
+			lastFlag[t.Name] = i
+		}
+		byFlag = append(byFlag, topics)
+	}
+	for i, topics := range byFlag {
+		spec.Topics = append(spec.Topics, slices.DeleteFunc(topics, func(t clusterspec.Topic) bool { return lastFlag[t.Name] != i })...)
 	}
 	return nil
 }

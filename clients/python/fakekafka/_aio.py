@@ -1,0 +1,67 @@
+"""The awaitable forms of the methods. Each attribute aio is one of these classes."""
+
+from typing import TYPE_CHECKING
+
+from fakekafka._loop import awaitable
+
+if TYPE_CHECKING:  # their modules import this one
+    from fakekafka import Broker, Fault, Group, Topic
+
+
+class AsyncBroker:
+    """The methods of a Broker that call the broker, as coroutine functions."""
+
+    def __init__(self, broker: "Broker") -> None:
+        self.stop_broker = awaitable(broker.stop_broker)
+        self.start_broker = awaitable(broker.start_broker)
+        self.fast_forward = awaitable(broker.fast_forward)
+        self.wait_idle = awaitable(broker.wait_idle)
+        self.reset = awaitable(broker.reset)
+        self.get = awaitable(broker.get)
+        self.post = awaitable(broker.post)
+        self.delete = awaitable(broker.delete)
+
+
+class AsyncTopic:
+    """The methods of a Topic that call the broker, as coroutine functions."""
+
+    def __init__(self, topic: "Topic") -> None:
+        self.create = awaitable(topic.create)
+        self.delete = awaitable(topic.delete)
+        self.produce = awaitable(topic.produce)
+        self.records = awaitable(topic.records)
+        self.wait_records = awaitable(topic.wait_records)
+        self.wait_count = awaitable(topic.wait_count)
+        self.assert_records = awaitable(topic.assert_records)
+        self.assert_no_more = awaitable(topic.assert_no_more)
+
+
+class AsyncGroup:
+    """The methods of a Group that call the broker, as coroutine functions."""
+
+    def __init__(self, group: "Group") -> None:
+        self.assignment = awaitable(group.assignment)
+        self.committed = awaitable(group.committed)
+        self.lockstep = awaitable(group.lockstep)
+        self.rebalance = awaitable(group.rebalance)
+        self.wait_stable = awaitable(group.wait_stable)
+        self.wait_fetching = awaitable(group.wait_fetching)
+        self.wait_lag = awaitable(group.wait_lag)
+        self.wait_committed = awaitable(group.wait_committed)
+        self.wait_assignment = awaitable(group.wait_assignment)
+        self.mark_handled = awaitable(group.mark_handled)
+        self.assert_handled = awaitable(group.assert_handled)
+        self.assert_nothing_skipped = awaitable(group.assert_nothing_skipped)
+        self.assert_safe_commits = awaitable(group.assert_safe_commits)
+        self.assert_no_double_owner = awaitable(group.assert_no_double_owner)
+        self.assert_balanced = awaitable(group.assert_balanced)
+        self.assert_sticky = awaitable(group.assert_sticky)
+
+
+class AsyncFault:
+    """The methods of a Fault that call the broker, as coroutine functions."""
+
+    def __init__(self, fault: "Fault") -> None:
+        self.wait_count = awaitable(fault.wait_count)
+        self.wait_held = awaitable(fault.wait_held)
+        self.remove = awaitable(fault.remove)

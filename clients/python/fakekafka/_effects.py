@@ -1,0 +1,62 @@
+"""Remembers what a test has done to the broker, so that its end can undo that."""
+
+from collections import Counter
+from typing import Any, NamedTuple
+from urllib.parse import unquote
+
+
+class Undo(NamedTuple):
+    """The request that ends an effect."""
+
+    method: str
+    path: str
+    what: str
+    """The effect, for messages."""
+
+
+class Effects:
+    """The faults, pauses, lockstep and stopped brokers of one cluster."""
+
+    def __init__(self) -> None:
+        self.undo: list[Undo | None] = []
+        """In order of creation. None keeps the position of one that has ended."""
+        self.kept = 0
+        """How many of the oldest belong to fixtures that outlive the test."""
+        self.reported: Counter[str] = Counter()
+        """The unused faults of earlier tests. The broker lists them until a reset."""
+        self.unreported: list[str] = []
+        """The unused faults that a reset has removed from the broker's list."""
+        self.restarted: set[str] = set()
+        """The paths that started stopped brokers at the end of the last test."""
+
+    def remember(self, method: str, path: str, result: Any) -> None:
+        """Note a request that has succeeded."""
+        parent, _, action = path.rpartition("/")
+        subject = unquote(parent.rpartition("/")[2])
+        if not path.startswith("faults/"):  # a removed fault must still have acted
+            self.undo = [
+                None if u and u[:2] == (method, path) else u for u in self.undo
+            ]
+        if method != "POST":
+            return
+        if path == "faults":
+            self._add("DELETE", f"faults/{result['id']}", f"the fault {result['rule']}")
+        elif action == "lockstep":
+            self._add("DELETE", path, f"lockstep of group {subject}")
+        elif action == "pause":
+            self._add("POST", parent + "/resume", f"the pause of {subject}")
+        elif action == "stop":
+            self._add("POST", parent + "/start", f"the stop of broker {subject}")
+            self.restarted.discard(parent + "/start")
+        elif path == "release":
+            self.undo = [
+                u if u and u.path.endswith("/start") else None for u in self.undo
+            ]
+        elif path == "reset":
+            self.undo, self.kept = [], 0
+            self.reported.clear()
+
+    def _add(self, method: str, path: str, what: str) -> None:
+        undo = Undo(method, path, what)
+        if undo not in self.undo:  # otherwise a test could end a fixture's effect
+            self.undo.append(undo)

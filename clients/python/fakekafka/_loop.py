@@ -1,0 +1,85 @@
+"""Runs calls beside an asyncio event loop, and notices those that block one."""
+
+import asyncio
+import socket
+import traceback
+from collections.abc import Callable, Coroutine
+from concurrent.futures import Future
+from contextlib import suppress
+from contextvars import ContextVar, copy_context
+from functools import wraps
+from threading import Thread
+from typing import Any, ParamSpec, TypeVar
+
+__tracebackhide__ = True
+
+P = ParamSpec("P")
+R = TypeVar("R")
+
+# Done when nobody awaits the current call any more.
+_abandoned: ContextVar[Future[None] | None] = ContextVar("abandoned", default=None)
+
+
+def awaitable(method: Callable[P, R]) -> Callable[P, Coroutine[Any, Any, R]]:
+    """Return a coroutine function that runs a method in a thread of its own.
+
+    The loop's executor would limit the number of waits, and share that limit with the
+    application. Its threads would also keep waiting after a cancellation.
+    """
+
+    @wraps(method)
+    async def call(*args: P.args, **kwargs: P.kwargs) -> R:
+        result: Future[R] = Future()
+        abandoned: Future[None] = Future()
+
+        def run() -> None:
+            _abandoned.set(abandoned)
+            try:
+                result.set_result(method(*args, **kwargs))
+            except BaseException as error:  # noqa: BLE001 - the caller gets it
+                result.set_exception(error)
+
+        result.set_running_or_notify_cancel()
+        Thread(target=copy_context().run, args=(run,), daemon=True).start()
+        try:
+            return await asyncio.wrap_future(result)
+        finally:
+            abandoned.set_result(None)
+
+    return call
+
+
+def close_on_cancel(connection: socket.socket) -> None:
+    """End a request if its call is cancelled, so that it matches no later record."""
+
+    def close(_: object) -> None:
+        with suppress(OSError):  # the request has ended
+            connection.shutdown(socket.SHUT_RDWR)
+
+    if abandoned := _abandoned.get():
+        abandoned.add_done_callback(close)
+
+
+def blocks_tasks() -> bool:
+    """Report whether this thread runs an event loop that has other tasks."""
+    try:
+        return len(asyncio.all_tasks()) > 1
+    except RuntimeError:
+        return False
+
+
+def advice() -> str:
+    """Name the awaitable form of the current call, if that blocks an event loop."""
+    try:
+        asyncio.get_running_loop()
+    except RuntimeError:
+        return ""
+    owner, method = "", ""
+    for frame, _ in traceback.walk_stack(None):  # the outermost is the user's call
+        is_ours = frame.f_globals.get("__name__", "").startswith("fakekafka._")
+        if is_ours and hasattr(handle := frame.f_locals.get("self"), "aio"):
+            owner, method = type(handle).__name__, frame.f_code.co_name
+    return (
+        f"{owner}.{method} blocked the event loop, so no other task could run; "
+        f"use await {owner.lower()}.aio.{method}(...), or asyncio.to_thread"
+    )

@@ -1,0 +1,32 @@
+package fault
+
+import (
+	"context"
+	"sync"
+
+	"github.com/fakekafka/fakekafka/internal/concurrent"
+)
+
+// delays lets a test end the delays in progress.
+type delays struct {
+	current concurrent.Pointer[delayPeriod]
+	ending  sync.Mutex
+}
+
+// delayPeriod ends at the next call of EndDelays.
+type delayPeriod struct {
+	ctx context.Context
+	end context.CancelFunc
+}
+
+// EndDelays lets the requests that rules are delaying continue. The rules stay active.
+func (in *Injector) EndDelays() {
+	in.delays.ending.Lock()
+	defer in.delays.ending.Unlock()
+	old := concurrent.Load(&in.delays.current)
+	ctx, end := context.WithCancel(context.Background())
+	concurrent.Store(&in.delays.current, &delayPeriod{ctx, end})
+	if old != nil {
+		old.end()
+	}
+}
