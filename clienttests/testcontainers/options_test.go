@@ -5,6 +5,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -100,4 +101,13 @@ func TestWithFakekafkaIsNotLostInsideAnotherOption(t *testing.T) {
 	c, err := kafka.Run(t.Context(), kafkaImage, wrapped)
 	testcontainers.CleanupContainer(t, c)
 	assert.ErrorContains(t, err, "pass WithFakekafka directly to Run")
+}
+
+func TestVariablesAreReadForTheReleaseOfWithFakekafka(t *testing.T) {
+	c, _ := runKafka(t, kafkaImage, kafka.WithFakekafka(fakekafka.Version("4.3")), env(
+		"KAFKA_GROUP_SHARE_RECORD_LOCK_DURATION_MS", "20000", "KAFKA_LOG_MESSAGE_TIMESTAMP_DIFFERENCE_MAX_MS", "5",
+		"KAFKA_AUTO_LEADER_REBALANCE_ENABLE", "false"))
+	log := readAll(t, get(t, c.Logs))
+	assert.Contains(t, log, "KAFKA_LOG_MESSAGE_TIMESTAMP_DIFFERENCE_MAX_MS", "Kafka 4 has removed it")
+	assert.Equal(t, 1, strings.Count(log, "level=WARN"), log)
 }

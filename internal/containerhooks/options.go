@@ -7,7 +7,9 @@ import (
 	"maps"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/broker"
 	"github.com/fakekafka/fakekafka/internal/core"
+	"github.com/fakekafka/fakekafka/internal/kafka/release"
 )
 
 // Container completes a module's options, so give it last. It adds the options that the user gave to
@@ -30,6 +32,17 @@ func Container(log *slog.Logger, user []fakekafka.Option) fakekafka.Option {
 		o.Broker.Logger = log
 		return nil
 	})
+}
+
+// Version returns the release of Kafka that the user's options select, or else the module's.
+func Version(module string, user []fakekafka.Option) string {
+	o := &core.Options{Broker: broker.Options{Config: map[string]string{}}}
+	o.Broker.Release, _ = release.Find(module) // nil for the newest
+	_ = applyOptions(o, user)                  // Container reports an error
+	if o.Broker.Release == nil {
+		return ""
+	}
+	return o.Broker.Release.String()
 }
 
 func applyOptions(o *core.Options, user []fakekafka.Option) error {

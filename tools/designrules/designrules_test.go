@@ -72,7 +72,7 @@ var mayImport = map[string][]string{
 	"internal/check/timeline":     {"groups", "internal/broker", "internal/text/display", "internal/text/textfmt"},
 	"internal/adaptertest":        {"fakekafka"},
 	"internal/clusterspec":        {"fakekafka", "internal/core", "internal/kafka/config", "internal/kafka/listener", "internal/kafka/release", "internal/security/authn", "internal/security/certs", "internal/text/textfmt"},
-	"internal/containerhooks":     {"fakekafka", "internal/broker/transport", "internal/core"},
+	"internal/containerhooks":     {"fakekafka", "internal/broker", "internal/core", "internal/kafka/release"},
 	"internal/kfakehooks":         {"fakekafka", "internal/core", "internal/security/authn"},
 	"external":                    {"fakekafka", "internal/core", "internal/run/bubble"},
 	"explore":                     {"fakekafka", "internal/core", "internal/run/bubble", "internal/text/textfmt"}, // exploreImports has the rows of the packages below it

@@ -46,8 +46,10 @@ func describe(s standin.Setup, version string) (clusterspec.Spec, error) {
 		return spec, err
 	}
 	for _, name := range slices.Sorted(maps.Keys(variables)) {
-		switch support := dockerimage.SupportFor(version, name, spec.Settings[name].Value); {
-		case config.Matches(name, decided...), support == dockerimage.Unknown && config.IsHarmless(name):
+		support := dockerimage.SupportFor(version, name, spec.Settings[name].Value)
+		isTuning := support == dockerimage.Tuning && config.IsTuning(name) // DescribeConfigs shows it
+		switch {
+		case config.Matches(name, decided...), support != dockerimage.Implemented && config.IsHarmless(name) && !isTuning:
 			delete(spec.Settings, name)
 		case support == dockerimage.Unknown:
 			delete(spec.Settings, name)

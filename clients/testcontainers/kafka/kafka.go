@@ -84,7 +84,7 @@ func (c *KafkaContainer) Brokers(ctx context.Context) ([]string, error) {
 func (c *KafkaContainer) Fakekafka() *fakekafka.Cluster { return standin.ClusterOf(c.Container) }
 
 func build(s standin.Setup) (standin.Server, error) {
-	spec, err := describe(s, releaseOf(s.Image, s.Log))
+	spec, err := describe(s, s.Version(releaseOf(s.Image, s.Log)))
 	if err != nil {
 		return standin.Server{}, err
 	}

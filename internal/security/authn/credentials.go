@@ -10,23 +10,24 @@ import (
 )
 
 var (
-	scramCredentials = regexp.MustCompile(`(SCRAM-SHA-(?:256|512))\s*=\s*(\[(?:"[^"]*"|[^\]])*\])`)
-	scramFields      = regexp.MustCompile(`[\[,]\s*(\w+)=("[^"]*"|[^,\]]*)`)
+	scramStart = regexp.MustCompile(`(?:^|,)\s*(SCRAM-SHA-(?:256|512))\s*=\s*\[`)
+	scramField = regexp.MustCompile(`\s*(\w+)=(?:"([^"]*|[^,]*)"|([^,]*))(?:,|$)`)
 )
 
 // ParseCredentials parses a list such as SCRAM-SHA-256=[name=alice,password=secret], which Kafka's
-// tools take. If user is not empty, it replaces the names. The result is nil if Kafka rejects an
-// iteration count.
+// tools take. If user is not empty, it replaces the names. The result is nil if Kafka rejects the list.
 func ParseCredentials(list, user string) (accounts []Account) {
-	for _, credential := range scramCredentials.FindAllStringSubmatch(list, -1) {
-		fields := map[string]string{}
-		for _, m := range scramFields.FindAllStringSubmatch(credential[2], -1) {
-			fields[m[1]] = strings.Trim(m[2], `"`)
+	bodies := scramStart.Split(list, -1)[1:]
+	for i, start := range scramStart.FindAllStringSubmatch(list, -1) {
+		body, fields := bodies[i][:max(strings.LastIndex(bodies[i], "]"), 0)], map[string]string{}
+		for _, m := range scramField.FindAllStringSubmatch(body, -1) {
+			fields[m[1]] = m[2] + m[3]
 		}
-		if n, err := strconv.Atoi(fields["iterations"]); err == nil && n != -1 && (n < sasl.MinIterations || n > sasl.MaxIterations) {
+		n, err := strconv.Atoi(fields["iterations"])
+		if scramField.ReplaceAllString(body, "") != "" || err == nil && n != -1 && (n < sasl.MinIterations || n > sasl.MaxIterations) {
 			return nil
 		}
-		accounts = append(accounts, Account{credential[1], cmp.Or(user, fields["name"]), fields["password"]})
+		accounts = append(accounts, Account{start[1], cmp.Or(user, fields["name"]), fields["password"]})
 	}
 	return accounts
 }

@@ -18,6 +18,9 @@ func (Options) Customize(*testcontainers.GenericContainerRequest) error {
 	return errors.New("pass WithFakekafka directly to Run of fakekafka's package kafka or redpanda")
 }
 
+// Version returns the release of Kafka that WithFakekafka selects, or else that of the image.
+func (s Setup) Version(ofImage string) string { return containerhooks.Version(ofImage, s.options) }
+
 // NewCluster starts a module's cluster, with what every container has and with the user's options.
 // It gives the spec's only listener its address.
 func (s Setup) NewCluster(spec clusterspec.Spec) (*fakekafka.Cluster, error) {

@@ -32,7 +32,7 @@ func (s Set) readFileVariables(vars map[string]string) (err error) {
 		case strings.HasPrefix(e.label, dockerimage.BitnamiPrefix) && isBrokerSetting(base) ||
 			config.Matches(base, "zookeeper.connect", "*cluster.id", "opts", "tls.type", "tls.client.auth", "tls.truststore.file"):
 			e.indirect = true
-			if e.value, err = e.secret(); err != nil && e.files.inferred { // see Flags.Lenient
+			if e.value, err = e.secret(); err != nil && e.files.inferred { // see Image.Lenient
 				e.advice = "is ignored: " + err.Error()
 				s[name] = e
 				continue
