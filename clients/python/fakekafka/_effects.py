@@ -33,10 +33,10 @@ class Effects:
         """Note a request that has succeeded."""
         parent, _, action = path.rpartition("/")
         subject = unquote(parent.rpartition("/")[2])
-        if not path.startswith("faults/"):  # a removed fault must still have acted
-            self.undo = [
-                None if u and u[:2] == (method, path) else u for u in self.undo
-            ]
+        # Other threads may add effects meanwhile, so the list changes in place.
+        for i, undo in enumerate(self.undo):
+            if undo and _ends(method, path, undo):
+                self.undo[i] = None
         if method != "POST":
             return
         if path == "faults":
@@ -48,10 +48,6 @@ class Effects:
         elif action == "stop":
             self._add("POST", parent + "/start", f"the stop of broker {subject}")
             self.restarted.discard(parent + "/start")
-        elif path == "release":
-            self.undo = [
-                u if u and u.path.endswith("/start") else None for u in self.undo
-            ]
         elif path == "reset":
             self.undo, self.kept = [], 0
             self.reported.clear()
@@ -60,3 +56,10 @@ class Effects:
         undo = Undo(method, path, what)
         if undo not in self.undo:  # otherwise a test could end a fixture's effect
             self.undo.append(undo)
+
+
+def _ends(method: str, path: str, undo: Undo) -> bool:
+    if path == "release":
+        return not undo.path.endswith("/start")
+    # A removed fault stays, because its fixture's end checks that it has acted.
+    return (method, path) == undo[:2] and not path.startswith("faults/")
