@@ -94,8 +94,8 @@ def test_stack(stack: str, bootstrap: str, advertised: str, registry: str) -> No
 
 def test_sasl(capfd: pytest.CaptureFixture[str]) -> None:
     with serve("sasl") as banner, up() as app:
-        error = cannot_connect(app, capfd, "broker:9093")
-        assert re.search("closed the connection|reset by peer|EOF", error)
+        # The broker accepts and closes the connection. The client's text for that varies.
+        assert "dial" not in cannot_connect(app, capfd, "broker:9093")
         check_stack(app, banner, "broker:9093", "-plain=app:example", "broker:9093")
 
 
