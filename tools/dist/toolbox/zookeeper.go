@@ -8,8 +8,8 @@ import (
 	"strconv"
 )
 
-// zookeeperTool is zookeeper-server-start. The broker needs no ZooKeeper, but Testcontainers for
-// Node waits until its port is open. The tool closes every connection, so a client fails at once.
+// zookeeperTool is zookeeper-server-start. The broker needs no ZooKeeper, but a test may wait until
+// all ports of the container are open. The tool closes every connection, so a client fails at once.
 func zookeeperTool(args []string, stdout, _ io.Writer) error {
 	if len(args) != 1 {
 		return errors.New("give the path of a properties file with clientPort")

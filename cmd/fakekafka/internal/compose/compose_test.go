@@ -84,6 +84,11 @@ func TestLayouts(t *testing.T) {
 			file: services(oneBroker, `app: {image: alpine, umask: "0022", networks: {default: {use_service_name_alias: false}}}`),
 			want: "kafka#1=9092",
 		},
+		"setup through an IPv6 address": {
+			file: "networks: {n: {}}\n" + services(`k: {image: apache/kafka, networks: {n: {ipv6_address: "fd00::2"}}}`, onZooKeeper("other", "z:1"),
+				`init: {image: apache/kafka, networks: [n], command: "kafka-topics --create --topic t --bootstrap-server [fd00::2]:9092"}`),
+			want: "k#1=9092 t:0:0 | other#1001=0", note: "has no published port",
+		},
 		"only published listeners": {
 			file: services(`k: {image: apache/kafka, ports: ["7:2"], environment: {` + twoListeners + `, KAFKA_ADVERTISED_LISTENERS: "IN://k:1,OUT://localhost:7"}}`),
 			want: "k#1=7",

@@ -97,7 +97,7 @@ func (s *service) isCalled(host string) bool {
 	names := []string{s.Name, s.ContainerName, s.Hostname}
 	for _, network := range s.Networks {
 		if network != nil {
-			names = append(append(names, network.Aliases...), network.Ipv4Address)
+			names = append(append(names, network.Aliases...), network.Ipv4Address, network.Ipv6Address)
 		}
 	}
 	return slices.ContainsFunc(names, func(name string) bool { return strings.EqualFold(name, host) })
