@@ -8,6 +8,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker"
 	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/core"
+	"github.com/fakekafka/fakekafka/internal/match"
 	"github.com/fakekafka/fakekafka/internal/schemas"
 	"github.com/fakekafka/fakekafka/internal/text/jsonl"
 )
@@ -62,4 +63,9 @@ func (t clusterTest) Release() (stillHeld []string) {
 
 func (t clusterTest) Load(topic string, e schemas.Encoder, next func() (jsonl.Record, error)) error {
 	return t.k.steered("Load into topic "+topic, core.WithEncoder(t.k.Topic(topic), e).loadRecords(next))
+}
+
+func (clusterTest) CompareKeyAsJSON(record any) {
+	r := record.(*Record)
+	*r = r.withRules(func(rules *match.Rules) { rules.AnyKey, rules.JSONKey = false, true })
 }

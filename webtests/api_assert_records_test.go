@@ -54,10 +54,13 @@ func testMatches(t *testing.T, b *broker) {
 
 func testMatchers(t *testing.T, b *broker) {
 	const (
-		order  = `{"key":"k","value":{"id":9007199254740993,"paid":true},"headers":[{"key":"a","value":"1"},{"key":"b","value":null}],"timestamp":1000}`
-		binary = `{"key_base64":"/w==","value_base64":"AP8="}`
-		null   = `{"value":null}`
-		empty  = `{"key":"","value":""}`
+		order    = `{"key":"k","value":{"id":9007199254740993,"paid":true},"headers":[{"key":"a","value":"1"},{"key":"b","value":null}],"timestamp":1000}`
+		binary   = `{"key_base64":"/w==","value_base64":"AP8="}`
+		null     = `{"value":null}`
+		spaced   = `{"key":"{\"id\": 1.0}"}`
+		quoted   = `{"key":"\"k\""}`
+		nullText = `{"key":"null"}`
+		empty    = `{"key":"","value":""}`
 	)
 	for _, c := range [][3]string{ // a record, a matcher that accepts it, and one that does not
 		{order, `{}`, `{"partition":0}`},
@@ -69,6 +72,12 @@ func testMatchers(t *testing.T, b *broker) {
 		{order, `{"key":"k","json_subset":{}}`, `{"key":"other","json_subset":{}}`},
 		{order, `{"has_headers":[{"key":"a","value_base64":"MQ=="}]}`, `{"has_headers":[{"key":"a","value":"2"}]}`},
 		{order, `{"headers":[{"key":"a","value":"1"},{"key":"b","value":null}]}`, `{"headers":[]}`},
+		{spaced, `{"key_json":{"id":1}}`, `{"key":"{\"id\":1.0}"}`},
+		{spaced, `{"key_json":{"id":1e0}}`, `{"key_json":{}}`},
+		{quoted, `{"key_json":"k"}`, `{"key_json":"\"k\""}`},
+		{order, `{"key":"k"}`, `{"key_json":"k"}`},
+		{nullText, `{"key_json":null}`, `{"key":null}`},
+		{null, `{"key":null}`, `{"key_json":null}`},
 		{binary, `{"key_base64":"/w==","value_base64":"AP8="}`, `{"value_base64":""}`},
 		{null, `{"key":null,"value":null,"headers":[]}`, `{"value":""}`},
 		{null, `{"value":null}`, `{"key":""}`},
@@ -112,6 +121,7 @@ func testInvalidAssertions(t *testing.T, b *broker) {
 		{matches, `{"records":[{"value":12}]}`, "string or null"},
 		{matches, `{"records":[{"value":"1","json":1}]}`, "only one"},
 		{matches, `{"records":[{"key":"a","key_base64":"YQ=="}]}`, "either key"},
+		{matches, `{"records":[{"key":"1","key_json":1}]}`, "only one of key"},
 		{matches, `{"records":[{"headers":[{"key":"a"}]}]}`, "a header needs"},
 		{matches, `{"records":[{"has_headers":[{"key":"a","value":null}]}]}`, "cannot be null"},
 		{matches, `{"records":[{"partition":-1}]}`, "at least 0"},

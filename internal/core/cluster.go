@@ -52,6 +52,9 @@ type Test interface {
 	Release() (stillHeld []string)
 	// Load is TopicHandle.Load for parsed records. It calls next until that returns io.EOF.
 	Load(topic string, e schemas.Encoder, next func() (jsonl.Record, error)) error
+	// CompareKeyAsJSON makes an expected *fakekafka.Record match every key that is equal to its own
+	// as JSON.
+	CompareKeyAsJSON(record any)
 }
 
 // IsReal reports whether the cluster is a real Kafka cluster.

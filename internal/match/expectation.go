@@ -59,10 +59,11 @@ type evaluation struct {
 	comparesText bool   // some pattern has exact bytes that are not in a schema registry's wire format
 	undecided    string // why AtMostOnce cannot tell whether there is a duplicate
 
-	pairing *pairing                    // for the kinds that ignore order
-	queues  map[string][]int            // for the ordered kinds: positions in Patterns, by plainQueue
-	encoded map[string]map[string][]int // likewise for encoded keys, by dialect and keyName
-	checked map[string]int              // how much of each queue partition 0 has filled
+	pairing  *pairing                    // for the kinds that ignore order
+	queues   map[string][]int            // for the ordered kinds: positions in Patterns, by plainQueue
+	encoded  map[string]map[string][]int // likewise for encoded keys, by dialect and keyName
+	checked  map[string]int              // how much of each queue partition 0 has filled
+	jsonKeys map[string]bool             // for PerKey: the jsonName of each JSON key
 }
 
 func newEvaluation(e Expectation) *evaluation {
@@ -70,6 +71,12 @@ func newEvaluation(e Expectation) *evaluation {
 	switch e.Kind {
 	case InOrder, PerKey:
 		v.queues, v.encoded, v.checked = map[string][]int{}, map[string]map[string][]int{}, map[string]int{}
+		v.jsonKeys = map[string]bool{}
+		for i := range e.Patterns {
+			if p := &e.Patterns[i]; p.JSONKey {
+				v.jsonKeys[jsonName(p.key.root)] = true
+			}
+		}
 		for i := range e.Patterns {
 			q := v.plainQueue(e.Patterns[i].Key)
 			v.queues[q] = append(v.queues[q], i)
@@ -95,29 +102,45 @@ func (v *evaluation) queueOf(r *Record) (name string, patterns []int) {
 		v.encoded[got.dialect] = v.queuesFor(got)
 	}
 	shown := got.shown() // It stays the same if a new version of the schema adds a logical type.
-	return keyName(shown, container(shown)), v.encoded[got.dialect][keyName(got.text, got.root)]
+	patterns = v.encoded[got.dialect][keyName(got.text, got.root)]
+	if patterns == nil && len(v.jsonKeys) > 0 { // a number may have another spelling
+		patterns = v.encoded[got.dialect][jsonName(got.document().root)]
+	}
+	return keyName(shown, container(shown)), patterns
 }
 
 // queuesFor groups the patterns by what their keys mean in the dialect of a record's key.
 func (v *evaluation) queuesFor(got *keyForm) map[string][]int {
 	queues := map[string][]int{}
+	add := func(name string, i int) {
+		if q := queues[name]; len(q) == 0 || q[len(q)-1] != i {
+			queues[name] = append(q, i)
+		}
+	}
 	for i := range v.Patterns {
 		if v.Patterns[i].Key == nil {
 			continue
 		}
 		for _, key := range v.Patterns[i].keysFor(got.origin).list {
-			name := keyName(key.text, key.root)
-			if q := queues[name]; len(q) == 0 || q[len(q)-1] != i {
-				queues[name] = append(q, i)
+			if v.Patterns[i].JSONKey {
+				add(jsonName(key.root), i)
+				key.root = container(key.text)
 			}
+			add(keyName(key.text, key.root), i)
 		}
 	}
 	return queues
 }
 
+// plainQueue names the queue of a key that is not encoded. All spellings of a JSON key share one.
 func (v *evaluation) plainQueue(key []byte) string {
 	if v.Kind == InOrder || key == nil {
 		return ""
+	}
+	if len(v.jsonKeys) > 0 {
+		if root, err := parseJSON(key); err == nil && v.jsonKeys[jsonName(root)] {
+			return jsonName(root)
+		}
 	}
 	return "=" + string(key)
 }

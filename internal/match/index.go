@@ -38,9 +38,9 @@ type table struct {
 }
 
 type shapeID struct {
-	anyKey, partition, timestamp, headers, hasHeaders bool
-	mode                                              ValueMode
-	fields, keyFields                                 string
+	anyKey, jsonKey, partition, timestamp, headers, hasHeaders bool
+	mode                                                       ValueMode
+	fields, keyFields                                          string
 }
 
 type shape struct {
@@ -82,7 +82,7 @@ func newIndex(patterns []Pattern) *index {
 
 // locate returns the shape of p in t, which it adds if necessary. It leaves p's key in x.key.
 func (x *index) locate(t *table, p *Pattern) *shape {
-	id := shapeID{p.AnyKey, p.HasPartition, !p.Timestamp.IsZero(), p.Headers != nil, len(p.HasHeaders) > 0, p.Mode, "", ""}
+	id := shapeID{p.AnyKey, p.JSONKey, p.HasPartition, !p.Timestamp.IsZero(), p.Headers != nil, len(p.HasHeaders) > 0, p.Mode, "", ""}
 	if p.Mode == JSONSubset {
 		id.fields = string(appendJSON(nil, p.root, nil))
 	}
@@ -123,6 +123,9 @@ func (x *index) tableFor(r *Record) *table {
 			for _, value := range values.list {
 				respelled := *c.pattern
 				respelled.key, respelled.root = keyForm{text: key.text, root: key.root}, value.root
+				if respelled.JSONKey {
+					respelled.key = parsedKey(key.text, key.root)
+				}
 				s := x.locate(t, &respelled)
 				s.classes[string(x.key)] = append(s.classes[string(x.key)], c)
 			}
@@ -163,7 +166,9 @@ func (x *index) lookup(r *Record) (found []*class) {
 // appendKey encodes the fields of r that the shape compares. root is r's parsed value.
 func (s *shape) appendKey(dst []byte, r *Record, root any) []byte {
 	p := s.example
-	if p.key.root != nil {
+	if p.JSONKey {
+		dst = appendJSON(dst, p.key.root, r.keyForm().document().root)
+	} else if p.key.root != nil {
 		dst = appendJSON(dst, p.key.root, r.keyForm().root)
 	} else if !p.AnyKey {
 		dst = appendBytes(dst, r.keyForm().text)

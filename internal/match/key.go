@@ -13,7 +13,9 @@ type keyForm struct {
 	root any    // the parsed text, if it is an object or an array and there is a registry
 	err  error  // why a key that looks encoded was not decoded
 	origin
-	alternative []byte // see [schemas.Decoded]
+	json        []byte    // of a decoded key, in which a string keeps its quotes
+	doc         *document // once a JSON key has been compared with it
+	alternative []byte    // see [schemas.Decoded]
 }
 
 func newKeyForm(key []byte, headers []Header, registry schemas.Registry) *keyForm {
@@ -31,8 +33,8 @@ func newKeyForm(key []byte, headers []Header, registry schemas.Registry) *keyFor
 	if err != nil {
 		return &keyForm{text: key, root: container(key), err: err, alternative: d.Alternative}
 	}
-	text = schemas.KeyText(text)
-	return &keyForm{text: text, root: container(text), origin: originOf(d), alternative: d.Alternative}
+	json, text := text, schemas.KeyText(text)
+	return &keyForm{text: text, root: container(text), json: json, origin: originOf(d), alternative: d.Alternative}
 }
 
 func (k *keyForm) decoded() bool { return k.source != nil }
@@ -67,6 +69,9 @@ func (p *Pattern) matchesKey(r *Record) bool {
 		return true
 	}
 	got := r.keyForm()
+	if p.JSONKey {
+		return p.matchesJSONKey(got)
+	}
 	if p.key.decoded() || !got.decoded() {
 		return p.key.decoded() == got.decoded() && sameBytes(p.Key, r.Key)
 	}
@@ -84,6 +89,8 @@ func (p *Pattern) explainKey(r *Record) []string {
 	switch {
 	case got.err != nil:
 		return []string{"the key cannot be decoded: " + got.err.Error()}
+	case p.JSONKey:
+		return p.explainJSONKey(got)
 	case p.key.decoded() || !got.decoded():
 		return explainBytes("key", p.Key, r.Key)
 	}
@@ -93,7 +100,10 @@ func (p *Pattern) explainKey(r *Record) []string {
 	if len(want.list) == 0 || got.root == nil {
 		return explainBytes("the decoded key", text, got.text)
 	}
-	notes := want.explain(got.root)
+	return aboutKey(want.explain(got.root))
+}
+
+func aboutKey(notes []string) []string {
 	for i := range notes {
 		notes[i] = "key " + notes[i]
 	}
@@ -104,7 +114,7 @@ func (p *Pattern) explainKey(r *Record) []string {
 // numbers. root is the result of container.
 func keyName(text []byte, root any) string {
 	if root != nil {
-		return string(appendJSON([]byte("json"), root, root))
+		return jsonName(root)
 	}
 	return "text" + string(text)
 }

@@ -28,6 +28,7 @@ type Predicate struct {
 // Rules are the parts of a pattern that go beyond equality. The zero value compares exactly.
 type Rules struct {
 	AnyKey     bool
+	JSONKey    bool // Key is JSON text, and matches a key that is equal as JSON
 	Mode       ValueMode
 	HasHeaders []Header // must be present, among any others
 	Predicates []*Predicate
@@ -50,7 +51,11 @@ type Pattern struct {
 func (p *Pattern) isJSON() bool { return p.Mode == JSONEqual || p.Mode == JSONSubset }
 
 func (p *Pattern) compile(registry schemas.Registry) (err error) {
-	if !p.AnyKey {
+	if p.JSONKey {
+		if err := p.compileJSONKey(); err != nil {
+			return err
+		}
+	} else if !p.AnyKey {
 		p.key = *newKeyForm(p.Key, slices.Concat(p.Headers, p.HasHeaders), registry)
 	}
 	for _, pred := range p.Predicates {
@@ -61,7 +66,7 @@ func (p *Pattern) compile(registry schemas.Registry) (err error) {
 	if p.isJSON() {
 		p.root, err = parseJSON(p.Value)
 	}
-	p.keys = newSpellings(meaning{p.key.text, p.key.root, p.Mode == JSONSubset})
+	p.keys = newSpellings(meaning{p.key.text, p.key.root, p.Mode == JSONSubset && !p.JSONKey})
 	p.values = newSpellings(meaning{root: p.root, subset: p.Mode == JSONSubset})
 	return err
 }
@@ -110,6 +115,8 @@ func (p *Pattern) Content() string {
 	key, value := bytesText(p.Key), bytesText(p.Value)
 	if p.AnyKey {
 		key = "<any>"
+	} else if p.JSONKey {
+		key = "JSON " + jsonText(p.key.root)
 	}
 	if p.root != nil {
 		value = jsonText(p.root)

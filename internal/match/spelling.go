@@ -94,6 +94,9 @@ func (p *Pattern) valuesFor(o origin) *meanings {
 
 // keysFor returns the meanings of the pattern's key for a record's. The last is the key itself.
 func (p *Pattern) keysFor(o origin) *meanings {
+	if p.JSONKey {
+		return p.keys.in(o, p.respellJSONKey)
+	}
 	quoted := bytes.HasPrefix(bytes.TrimSpace(p.Key), []byte(`"`))
 	if p.AnyKey || p.Key == nil || p.key.decoded() || quoted && o.source != nil && o.source.IsString() {
 		return &p.keys.literal // Quotes are part of a string key.

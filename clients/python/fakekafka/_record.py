@@ -46,7 +46,7 @@ class Match:
     subset: Data | EllipsisType = ...
     """A JSON value in place of value. The record's objects may have more fields."""
     key: Data | None | EllipsisType = ...
-    """The key, converted as in Topic.produce."""
+    """Bytes or a string to compare exactly, None for a null key, or a JSON value."""
     headers: Headers | None = None
     """Headers that the record has, among any others."""
     partition: int | None = None
@@ -71,18 +71,24 @@ def _bytes(source: dict[str, Any], name: str) -> bytes | None:
     return None if text is None else text.encode()
 
 
+def _is_exact(data: object) -> bool:
+    return data is None or isinstance(data, (str, *_values.BINARY))
+
+
 def matcher(expected: Match | Data | None) -> dict[str, object]:
     """Return the HTTP API's form of an expected record. The broker compares it."""
     match = expected if isinstance(expected, Match) else Match(expected)
     result: dict[str, object] = {}
-    if match.value is None or isinstance(match.value, (str, *_values.BINARY)):
+    if _is_exact(match.value):
         result |= _values.field("value", match.value)
     elif match.value is not ...:
         result["json"] = match.value
     if match.subset is not ...:
         result["json_subset"] = match.subset
-    if match.key is not ...:
-        result |= _values.text_field("key", match.key)
+    if _is_exact(match.key):
+        result |= _values.field("key", match.key)
+    elif match.key is not ...:
+        result["key_json"] = match.key
     if match.headers:
         result["has_headers"] = headers = _values.headers(match.headers)
         if any(header.get("value", "") is None for header in headers):

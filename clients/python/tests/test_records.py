@@ -10,7 +10,7 @@ import fakekafka
 import pytest
 from confluent_kafka import Producer
 from consumers import LONG, SHORT, consumer, receive
-from fakekafka import Broker, Match
+from fakekafka import Broker, Match, Topic
 
 pytestmark = pytest.mark.fakekafka("-topic", "orders:1")
 
@@ -24,6 +24,8 @@ STORED: list[tuple[Any, bytes | None]] = [
     ({"a": [1, "ö"]}, '{"a":[1,"ö"]}'.encode()),
     (None, None),
 ]
+
+ORDER = {"type": "record", "name": "Order", "fields": [{"name": "id", "type": "int"}]}
 
 
 @pytest.mark.parametrize("typed", [True, False])
@@ -74,6 +76,71 @@ def test_each_field_of_a_match_is_compared(kafka: Broker) -> None:
         with pytest.raises(AssertionError):
             topic.assert_records(wrong)
         topic.assert_records(right)
+
+
+def check_key(topic: Topic, key: Any, right: Any, wrong: Any) -> None:
+    """Produce a key, and check that each expectation accepts only the right one."""
+    expectations: list[Any] = ["in_order", "per_key", "any_order", "at_least_once"]
+    for n, expect in enumerate(expectations):
+        topic.produce(n, key=key)
+        with pytest.raises(AssertionError):
+            topic.assert_records(Match(n, key=wrong), expect=expect)
+        topic.assert_records(Match(n, key=right), expect=expect)
+    topic.assert_records(Match(key=wrong), expect="at_most_once")
+    with pytest.raises(AssertionError, match="3 duplicates"):
+        topic.assert_records(Match(key=right), expect="at_most_once")
+
+
+def test_keys_match_as_json(kafka: Broker) -> None:
+    cases: list[tuple[Any, Any, Any]] = [
+        ('{"id": 1, "city": "K\\u00f6ln"}', {"city": "Köln", "id": 1}, {"id": 1}),
+        ("[1, 2]", [1, 2], [2, 1]),
+        ("1.0", 1, "1"),
+        (" true", True, 1),
+        ('{"id": 1}', '{"id": 1}', '{"id":1}'),
+        ('{"id": 1}', b'{"id": 1}', b'{"id":1}'),
+        ('"1"', '"1"', 1),
+        ("9007199254740993", 9007199254740993, 9007199254740992),
+        (b"\xff", b"\xff", {}),
+        (None, None, 0),
+    ]
+    for n, (key, right, wrong) in enumerate(cases):
+        kafka.topic(f"t{n}").create()
+        check_key(kafka.topic(f"t{n}"), key, right, wrong)
+
+
+@pytest.mark.fakekafka("-schema-registry", 0)
+def test_keys_match_as_json_with_a_registry(kafka: Broker) -> None:
+    cases: list[tuple[Any, str, Any, Any, Any]] = [
+        (ORDER, "AVRO", {"id": 1}, {"id": 1.0}, {"id": 2}),
+        ("long", "AVRO", 7, 7, 8),
+        ("string", "AVRO", "ada", "ada", ["ada"]),
+        ({"type": "array", "items": "int"}, "AVRO", [1, 2], [1, 2], [2, 1]),
+        ({"type": "number"}, "JSON", 1.0, 1, 2),
+        (None, "", '{"id": 1}', {"id": 1}, {"id": 2}),
+    ]
+    for n, (schema, kind, key, right, wrong) in enumerate(cases):
+        topic = kafka.topic(f"t{n}")
+        topic.create()
+        if schema:
+            register(kafka, f"t{n}-key", schema, kind)
+        check_key(topic, key, right, wrong)
+        assert (topic.records()[0].key or b"").startswith(b"\x00") == bool(schema)
+
+
+def test_the_spellings_of_a_json_key_share_one_order(kafka: Broker) -> None:
+    orders, key = kafka.topic("orders"), {"id": 1}
+    orders.produce("a", key='{"id": 1}')
+    orders.produce("b", key='{"id":1}')
+    with pytest.raises(AssertionError, match="out of order"):
+        orders.assert_records(
+            Match("b", key=key), Match("a", key=key), expect="per_key"
+        )
+    with pytest.raises(AssertionError, match=r"key \$\.id: want 2, got 1"):
+        orders.assert_records(Match("a", key={"id": 2}))
+    orders.assert_records(
+        Match("a", key=key), Match("b", key='{"id":1}'), expect="per_key"
+    )
 
 
 def test_a_record_matches_once(kafka: Broker) -> None:
@@ -141,15 +208,18 @@ def test_records_reads_every_page(kafka: Broker) -> None:
     assert [r.json() for r in kafka.topic("orders").records()] == list(range(2500))
 
 
-@pytest.mark.fakekafka("-schema-registry", 0)
-def test_the_registry_encodes_and_decodes(kafka: Broker) -> None:
-    fields = [{"name": "id", "type": "int"}]
-    schema = json.dumps({"type": "record", "name": "Order", "fields": fields})
+def register(kafka: Broker, subject: str, schema: object, kind: str = "AVRO") -> None:
     registry = HTTPConnection(urlsplit(kafka.schema_registry_url or "").netloc)
-    body, headers = json.dumps({"schema": schema}), {"Content-Type": "application/json"}
-    registry.request("POST", "/subjects/orders-value/versions", body, headers)
+    body = json.dumps({"schema": json.dumps(schema), "schemaType": kind})
+    headers = {"Content-Type": "application/json"}
+    registry.request("POST", f"/subjects/{subject}/versions", body, headers)
     assert registry.getresponse().status == 200
     registry.close()
+
+
+@pytest.mark.fakekafka("-schema-registry", 0)
+def test_the_registry_encodes_and_decodes(kafka: Broker) -> None:
+    register(kafka, "orders-value", ORDER)
     kafka.topic("orders").produce({"id": 7})
     (record,) = kafka.topic("orders").wait_records({"id": 7}, timeout=LONG)
     # The magic byte, schema ID 1, and Avro's zigzag encoding of 7.

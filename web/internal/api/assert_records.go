@@ -21,7 +21,7 @@ func (s *server) topicView(r *http.Request, q *query) *fakekafka.TopicHandle {
 
 func (s *server) waitMatches(r *http.Request) (any, error) {
 	var body expectationSpec
-	want, err := body.read(r)
+	want, err := body.read(r, s.core)
 	if err != nil {
 		return nil, err
 	}
@@ -43,7 +43,7 @@ func (s *server) waitMatches(r *http.Request) (any, error) {
 
 func (s *server) checkMatches(r *http.Request) (any, error) {
 	var body expectationSpec
-	want, err := body.read(r)
+	want, err := body.read(r, s.core)
 	if err != nil {
 		return nil, err
 	}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/core"
 )
 
 const (
@@ -31,7 +32,7 @@ type expectationSpec struct {
 }
 
 // read decodes and validates a request's body. With Count, the result is the zero value.
-func (e *expectationSpec) read(r *http.Request) (want fakekafka.Expectation, _ error) {
+func (e *expectationSpec) read(r *http.Request, c *core.Cluster) (want fakekafka.Expectation, _ error) {
 	if err := decode(r, e); err != nil {
 		return want, err
 	}
@@ -51,7 +52,7 @@ func (e *expectationSpec) read(r *http.Request) (want fakekafka.Expectation, _ e
 	records := make([]fakekafka.Record, len(e.Records))
 	for i, m := range e.Records {
 		var err error
-		if records[i], err = m.record(); err == nil && e.Expect == "per_key" && m.Key == nil && m.KeyBase64 == nil {
+		if records[i], err = m.record(c); err == nil && e.Expect == "per_key" && !m.comparesKey() {
 			err = errors.New("per_key needs its key")
 		}
 		if err != nil {
@@ -89,6 +90,7 @@ func (l *matcherList) UnmarshalJSON(array []byte) error {
 type matcher struct {
 	Key         json.RawMessage `json:"key"`
 	KeyBase64   json.RawMessage `json:"key_base64"`
+	KeyJSON     json.RawMessage `json:"key_json"`
 	Value       json.RawMessage `json:"value"`
 	ValueBase64 json.RawMessage `json:"value_base64"`
 	JSON        json.RawMessage `json:"json"`
@@ -105,7 +107,9 @@ type headerSpec struct {
 	ValueBase64 json.RawMessage `json:"value_base64"`
 }
 
-func (m *matcher) record() (fakekafka.Record, error) {
+func (m *matcher) comparesKey() bool { return m.Key != nil || m.KeyBase64 != nil || m.KeyJSON != nil }
+
+func (m *matcher) record(c *core.Cluster) (fakekafka.Record, error) {
 	r, err := m.valueMatcher()
 	key, hasKey, keyErr := readBytes("key", m.Key, m.KeyBase64)
 	exact, exactErr := readHeaders(m.Headers)
@@ -113,9 +117,15 @@ func (m *matcher) record() (fakekafka.Record, error) {
 	if err := cmp.Or(err, keyErr, exactErr, amongErr); err != nil {
 		return r, err
 	}
-	if hasKey {
+	switch {
+	case hasKey && m.KeyJSON != nil:
+		return r, errors.New("give only one of key, key_base64 and key_json")
+	case hasKey:
 		r = r.WithKey("")
 		r.Key = key // which may be null
+	case m.KeyJSON != nil:
+		r.Key = m.KeyJSON
+		c.CompareKeyAsJSON(&r)
 	}
 	r.Headers = exact
 	if len(among) > maxHasHeaders {
@@ -166,7 +176,7 @@ func readBytes(name string, text, binary json.RawMessage) (data []byte, present 
 	case text == nil:
 		return data, binary != nil, nil
 	case json.Unmarshal(text, &s) != nil:
-		return nil, true, fmt.Errorf("%s must be a string or null; json and json_subset compare a record's value as JSON", name)
+		return nil, true, fmt.Errorf("%s must be a string or null; json and json_subset compare a record's value as JSON, and key_json its key", name)
 	case s == nil:
 		return nil, true, nil
 	}

@@ -1255,10 +1255,11 @@ components:
         timestamp: {nullable: true, description: "Unix milliseconds or RFC 3339. Now by default."}
     Matcher:
       type: object
-      description: An expected record. Only the fields that are present are compared. Give at most one of value, value_base64, json and json_subset.
+      description: An expected record. Only the fields that are present are compared. Give at most one of key, key_base64 and key_json, and at most one of value, value_base64, json and json_subset.
       properties:
         key: {type: string, nullable: true}
         key_base64: {type: string, format: byte, nullable: true}
+        key_json: {nullable: true, description: "As json, for the key."}
         value: {type: string, nullable: true}
         value_base64: {type: string, format: byte, nullable: true}
         json: {nullable: true, description: "The value equals this JSON, ignoring whitespace, the order of fields and the spelling of numbers."}
