@@ -49,6 +49,13 @@ func (t clusterTest) TestContext(tb testing.TB) context.Context {
 	return testContext(tb)
 }
 
+func (t clusterTest) Timeline(group string, rows int) string {
+	if group == "" {
+		return t.k.timeline(rows)
+	}
+	return t.k.Group(group).timeline(rows)
+}
+
 func (t clusterTest) UnusedRules() []string { return t.k.embedded().Faults.UnmatchedIn(t.k.scope) }
 
 func (t clusterTest) Release() (stillHeld []string) {

@@ -111,7 +111,8 @@ func (g *Group) State() GroupState {
 	return s
 }
 
-// History returns the group's events in order.
+// History returns the group's events in order. A cluster whose history is full drops commits before
+// other events.
 func (g *Group) History() []Event { return g.k.embedded().Journal.History(g.id) }
 
 // failed gives an error the group's name, what is in the way, and the timeline.

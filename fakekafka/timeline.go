@@ -9,21 +9,26 @@ import (
 )
 
 // Timeline returns the group's history as a table, with the test's changes to the clock, to brokers
-// and to the group's clients. A failing test prints it automatically.
-func (g *Group) Timeline() string {
-	return timeline.Group(g.State(), g.k.embedded().Journal.HistoryAround(g.id), g.k.embedded().Journal.StartedAt())
+// and to the group's clients. A failing test prints it automatically. Commits that repeat an offset
+// share one row.
+func (g *Group) Timeline() string { return g.timeline(timeline.All) }
+
+func (g *Group) timeline(rows int) string {
+	return timeline.Group(g.State(), g.k.embedded().Journal.HistoryAround(g.id), g.k.embedded().Journal.StartedAt(), rows)
 }
 
 // Timeline returns the history of the cluster and all its groups as a table.
 // A scope omits the groups, topics and processes of other scopes.
-func (k *Cluster) Timeline() string {
+func (k *Cluster) Timeline() string { return k.timeline(timeline.All) }
+
+func (k *Cluster) timeline(rows int) string {
 	events := slices.DeleteFunc(k.embedded().Journal.History(""), func(e Event) bool {
 		if e.Group != "" {
 			return !k.owns(e.Group)
 		}
 		return k.namesOtherScope(e.ClientID + " " + e.Cause)
 	})
-	return timeline.Cluster(events, k.embedded().Journal.StartedAt())
+	return timeline.Cluster(events, k.embedded().Journal.StartedAt(), rows)
 }
 
 // recent formats the last of events[from:] for a failure.
@@ -33,7 +38,8 @@ func (g *Group) recent(events []Event, from int) string {
 		g.k.core.Backend.Look(func() { others = g.k.embedded().Groups.IDs() })
 		return fmt.Sprintf("%s\n     (nothing has happened; %s)\n", timeline.Title(g.State()), diagnose.ExistingGroups(others))
 	}
-	return timeline.Recent(g.State(), events, from, g.k.embedded().Journal.StartedAt())
+	source := fmt.Sprintf("Group(%q).Timeline()", g.id)
+	return timeline.Recent(g.State(), events, from, g.k.embedded().Journal.StartedAt(), source)
 }
 
 // unshown returns the part of the timeline that no failure has printed, or "".

@@ -73,6 +73,30 @@ func TestARowForAMemberThatHearsOfARebalanceWithEachHeartbeat(t *testing.T) {
 	require.Equal(t, 1, strings.Count(text, "told to rebalance"), text)
 }
 
+func TestCommitsDoNotHideTheRebalance(t *testing.T) {
+	t.Parallel()
+	k := fakekafka.Start(t, fakekafka.Topic("orders", 2), fakekafka.MaxMemory(8<<20))
+	g, worker := k.Group("billing"), k.Join("billing", fakekafka.Member{Topics: []string{"orders"}})
+	worker.AwaitOwned(t, map[string][]int32{"orders": {0, 1}})
+	commit := func(from, to int64) {
+		for offset := from; offset < to; offset++ {
+			require.Zero(t, worker.Commit("orders", 0, 0))
+			require.Zero(t, worker.Commit("orders", 1, offset))
+		}
+	}
+	before := len(g.History())
+	commit(0, 200)
+	require.Len(t, g.History(), before+400, "the history has every commit")
+	require.Equal(t, 1, strings.Count(g.Timeline(), "committed orders 0 at 0"))
+	require.Equal(t, 200, strings.Count(g.Timeline(), "committed orders 1 at"))
+
+	commit(200, 2000)
+	require.Positive(t, k.Events(0, 0).First, "the history was trimmed")
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	require.Regexp(t, `(?s)earlier commit events: .*assigned orders 0.*committed orders 1 at 1999\n`, g.Stable(ctx, 2).Error())
+}
+
 // TestARowForWhatAClientIsToldAgainAndAgain: a zombie that asks on and on doesn't push what led to it out of a failure.
 func TestARowForWhatAClientIsToldAgainAndAgain(t *testing.T) {
 	t.Parallel()

@@ -182,6 +182,16 @@ func testTimeline(t *testing.T, b *broker) {
 	require.Equal(t, "[[1,2],3,true]", b.get("timeline?from=1&limit=2", "[events.#.sequence,next,more]"))
 	require.Equal(t, "[[],false]", b.get("timeline?from="+b.get("cluster", "event_count"), "[events,more]"))
 	require.Contains(t, b.send(200, "GET", "timeline.txt?group=a", ""), "committed")
+
+	from := b.get("cluster", "event_count")
+	b.post("clock/fast-forward", `{"duration":"41s"}`)
+	for range 5 {
+		b.post("groups/a/offsets", `{"to":"latest","topic":"orders"}`)
+	}
+	require.Equal(t, `["time moved","committed"]`, b.get("timeline?last=1&from="+from, "events.#.kind"))
+	require.Equal(t, b.get("cluster", "event_count"), b.get("timeline?last=1", "next"))
+	require.Regexp(t, `^.*\n.* earlier .* omitted\n.*41s.*\n$`, b.send(200, "GET", "timeline.txt?last=1", ""))
+	b.send(400, "GET", "timeline?last=1&limit=1", "")
 }
 
 func testDiagnoses(t *testing.T, b *broker) {

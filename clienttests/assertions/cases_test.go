@@ -106,6 +106,7 @@ func TestFindingsSurviveHistoryTrimming(t *testing.T) {
 		require.Len(t, append(poll(one), poll(two)...), 2, "both receive the record")
 		for range 5000 {
 			f.commit(one, 0, 7)
+			require.NoError(t, f.k.FastForward(0)) // commits alone displace no other event
 		}
 		require.Equal(t, groups.EventCommitted, f.g.History()[0].Kind, "the history was trimmed")
 		require.Contains(t, faketb.FatalMessage(t, f.g.RequireNothingSkipped), "offsets 0-4")

@@ -9,6 +9,7 @@ import (
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/backend"
 	"github.com/fakekafka/fakekafka/internal/broker"
+	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/schemas"
 	"github.com/fakekafka/fakekafka/internal/text/jsonl"
@@ -45,6 +46,9 @@ type Test interface {
 	// TestContext ends when the function of a test has returned; nil stands for the cluster's test.
 	// It never ends if there is no such test, or if its cleanups have begun.
 	TestContext(tb testing.TB) context.Context
+	// Timeline is Group.Timeline, or Cluster.Timeline for "", in at most this many rows. It omits
+	// commits before other events.
+	Timeline(group string, rows int) string
 	// UnusedRules returns the failures that the end of a test reports for rules that never acted.
 	UnusedRules() []string
 	// Release is Cluster.ReleaseAll. It returns the failures that the end of a test reports for holds
@@ -82,6 +86,11 @@ func (c *Cluster) Brokers() (brokers []Broker) {
 		brokers = append(brokers, Broker{ID: int(b.ID), Address: address, Rack: b.Rack, Running: b.Alive})
 	}
 	return brokers
+}
+
+// LastEvents is [journal.Journal.Last].
+func (c *Cluster) LastEvents(group string, from int64, n int) journal.LastEvents {
+	return c.Embedded().Journal.Last(group, from, n)
 }
 
 // DeleteGroup deletes a group that has no members, with its offsets.

@@ -3,7 +3,8 @@ package journal
 import "github.com/fakekafka/fakekafka/groups"
 
 // Events returns up to limit events, starting at a sequence number. first is the sequence number
-// of the first one returned, and end is the number that the next new event gets.
+// of the first one returned, and end is the number that the next new event gets. The events are
+// consecutive, so they include no retained one.
 func (j *Journal) Events(from int64, limit int) (events []groups.Event, first, end int64) {
 	j.Loop.Inspect(func() { events, first, end = j.history.page(from, limit) })
 	return detach(events), first, end

@@ -70,11 +70,16 @@ const ChunkSize = 1 << 10
 type history struct {
 	chunks     [][]groups.Event
 	n          int   // the number of events in chunks
-	dropped    int64 // events that were trimmed; also the sequence number of the oldest one kept
+	dropped    int64 // events that were trimmed; also the sequence number of the oldest one in chunks
 	largeBytes int   // the sum of the events' largeEventBytes
 	tail       int   // the part of largeBytes that is in the last chunk
 	limit      int   // the maximum number of events
+	routine    int   // the number of routine events in chunks
 	started    time.Time
+
+	// retained holds events that are older than the chunks and are not routine.
+	retained      []NumberedEvent
+	retainedBytes int // the sum of their largeEventBytes
 
 	// committed holds the Partitions maps that the commit events of the last chunk share.
 	committed map[committedPartition]map[string][]int32
@@ -85,8 +90,11 @@ type committedPartition struct {
 	index int32
 }
 
+// budget returns the limit for largeBytes.
+func (h *history) budget() int { return max(h.limit*typicalEventBytes, minHistoryBytes) }
+
 func (h *history) add(e groups.Event) {
-	budget := max(h.limit*typicalEventBytes, minHistoryBytes)
+	budget := h.budget()
 	last := len(h.chunks) - 1
 	// Large events end a chunk early, so that dropping a chunk drops a small part of the history.
 	if last < 0 || len(h.chunks[last]) == cap(h.chunks[last]) || h.tail > budget/4 {
@@ -104,6 +112,9 @@ func (h *history) add(e groups.Event) {
 	h.n++
 	h.largeBytes += size
 	h.tail += size
+	if Routine(e.Kind) {
+		h.routine++
+	}
 }
 
 // sharePartitions makes commits of the same partition use one map, which is most of their size.
@@ -128,8 +139,12 @@ func (h *history) sharePartitions(e *groups.Event) {
 }
 
 func (h *history) forgetOldest() {
+	h.retain()
 	for i := range h.chunks[0] {
 		h.largeBytes -= largeEventBytes(&h.chunks[0][i])
+		if Routine(h.chunks[0][i].Kind) {
+			h.routine--
+		}
 	}
 	h.dropped += int64(len(h.chunks[0]))
 	h.n -= len(h.chunks[0])
@@ -174,13 +189,16 @@ func (j *Journal) History(group string) (events []groups.Event) {
 // detach gives events their own maps. Stored events share theirs, and callers may edit the result.
 func detach(events []groups.Event) []groups.Event {
 	for i := range events {
-		owned := maps.Clone(events[i].Partitions)
-		for topic, partitions := range owned {
-			owned[topic] = slices.Clone(partitions)
-		}
-		events[i].Partitions = owned
+		detachEvent(&events[i])
 	}
 	return events
+}
+
+func detachEvent(e *groups.Event) {
+	e.Partitions = maps.Clone(e.Partitions)
+	for topic, partitions := range e.Partitions {
+		e.Partitions[topic] = slices.Clone(partitions)
+	}
 }
 
 // HistoryAround returns a group's History for display. It also includes what the test did to the
@@ -190,24 +208,21 @@ func (j *Journal) HistoryAround(group string) (events []groups.Event) {
 	j.Loop.Inspect(func() {
 		scope := ScopeOf(group)
 		clients := map[string]bool{"": true} // "" is an isolation of all clients
-		for _, chunk := range j.history.chunks {
-			for i := range chunk {
-				e := &chunk[i]
-				switch {
-				case e.Group == group:
-					clients[e.ClientID] = true
-					if scope != "" && e.ClientID != "" {
-						clients[scope+e.ClientID] = true // the full name of a supervised process
-					}
-				case len(events) == 0 || e.Group != "":
-					continue // before the group's first event, or of another group
-				case e.Kind == EventTimeMoved || e.Kind == EventBrokerStopped || e.Kind == EventBrokerStarted || e.Kind == EventTestEnded || e.Kind == EventDeadline:
-				case (e.Kind == EventPaused || e.Kind == EventResumed || e.Kind == EventProcess) && clients[e.ClientID]:
-				default:
-					continue
+		for e := range j.history.all {
+			switch {
+			case e.Group == group:
+				clients[e.ClientID] = true
+				if scope != "" && e.ClientID != "" {
+					clients[scope+e.ClientID] = true // the full name of a supervised process
 				}
-				events = append(events, *e)
+			case len(events) == 0 || e.Group != "":
+				continue // before the group's first event, or of another group
+			case e.Kind == EventTimeMoved || e.Kind == EventBrokerStopped || e.Kind == EventBrokerStarted || e.Kind == EventTestEnded || e.Kind == EventDeadline:
+			case (e.Kind == EventPaused || e.Kind == EventResumed || e.Kind == EventProcess) && clients[e.ClientID]:
+			default:
+				continue
 			}
+			events = append(events, *e)
 		}
 	})
 	return events
@@ -216,14 +231,28 @@ func (j *Journal) HistoryAround(group string) (events []groups.Event) {
 // historyNow is History for callers on the loop.
 func (j *Journal) historyNow(group string) []groups.Event {
 	var events []groups.Event
-	for _, chunk := range j.history.chunks {
-		for i := range chunk {
-			if e := &chunk[i]; group == "" || e.Group == group {
-				events = append(events, *e)
-			}
+	for e := range j.history.all {
+		if group == "" || e.Group == group {
+			events = append(events, *e)
 		}
 	}
 	return events
+}
+
+// all yields the events in order, starting with the retained ones.
+func (h *history) all(yield func(*groups.Event) bool) {
+	for i := range h.retained {
+		if !yield(&h.retained[i].Event) {
+			return
+		}
+	}
+	for _, chunk := range h.chunks {
+		for i := range chunk {
+			if !yield(&chunk[i]) {
+				return
+			}
+		}
+	}
 }
 
 // StartedAt returns the broker's time at the start of the cluster.

@@ -3,6 +3,7 @@ package timeline
 
 import (
 	"fmt"
+	"math"
 	"strings"
 	"text/tabwriter"
 	"time"
@@ -14,30 +15,28 @@ import (
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
-// Cluster formats the events of a whole cluster, with a column for the group.
-func Cluster(events []groups.Event, start time.Time) string {
-	return table(events, rows(events, 0), start, "", true)
+// All is a limit on rows that omits none.
+const All = math.MaxInt
+
+// Cluster formats the events of a whole cluster in at most limit rows, with a column for the group.
+func Cluster(events []groups.Event, start time.Time, limit int) string {
+	shown, note := cut(events, rows(events, 0), limit, " omitted")
+	return table(events, shown, start, note, true)
 }
 
-// Group formats all events of one group.
-func Group(s groups.State, events []groups.Event, start time.Time) string {
-	return Title(s) + "\n" + table(events, rows(events, 0), start, "", false)
+// Group formats the events of one group in at most limit rows.
+func Group(s groups.State, events []groups.Event, start time.Time, limit int) string {
+	shown, note := cut(events, rows(events, 0), limit, " omitted")
+	return Title(s) + "\n" + table(events, shown, start, note, false)
 }
 
 // failureRows bounds the timeline in a failure message.
 const failureRows = 150
 
-// Recent formats the last rows of events[from:] for a failure message.
-func Recent(s groups.State, events []groups.Event, from int, start time.Time) string {
-	shown, note := rows(events, from), ""
-	if hidden := len(shown) - failureRows; hidden > 0 {
-		n := 0
-		for _, r := range shown[:hidden] {
-			n += r.times
-		}
-		shown = shown[hidden:]
-		note = fmt.Sprintf("   … %d earlier events: Group(%q).Timeline() has them all\n", n, s.ID)
-	}
+// Recent formats the last rows of events[from:] for a failure message. source names the call that
+// returns all rows.
+func Recent(s groups.State, events []groups.Event, from int, start time.Time, source string) string {
+	shown, note := cut(events, rows(events, from), failureRows, ": "+source+" has them all")
 	return Title(s) + "\n" + table(events, shown, start, note, false)
 }
 
@@ -53,46 +52,7 @@ func Title(s groups.State) string {
 	return head
 }
 
-// row is one line of a timeline.
-type row struct {
-	event int // index of the first event
-	times int // not printed, because the history drops some repetitions
-	last  time.Time
-}
-
-// rows merges the repetitions in events[from:]. A fenced client may retry a hundred times a second.
-func rows(events []groups.Event, from int) []row {
-	var all []row
-	repeated := map[string]map[string]int{}
-	for i := from; i < len(events); i++ {
-		e := &events[i]
-		who := e.Group + "\x00" + e.Member
-		if e.Member == "" {
-			who += "\x00" + e.ClientID
-		}
-		switch e.Kind {
-		case groups.EventRefused, groups.EventFenced, groups.EventToldToRebalance:
-		default:
-			delete(repeated, who)
-			all = append(all, row{i, 1, e.At})
-			continue
-		}
-		what := fmt.Sprintf("%d\x00%s\x00%s", e.Epoch, e.InstanceID, Describe(*e))
-		if at, ok := repeated[who][what]; ok {
-			all[at].times++
-			all[at].last = e.At
-			continue
-		}
-		if repeated[who] == nil {
-			repeated[who] = map[string]int{}
-		}
-		repeated[who][what] = len(all)
-		all = append(all, row{i, 1, e.At})
-	}
-	return all
-}
-
-// table formats the rows. note replaces the rows before them.
+// table formats the rows. note describes the omitted ones.
 func table(events []groups.Event, shown []row, start time.Time, note string, withGroup bool) string {
 	if len(events) == 0 {
 		return "     (nothing has happened)\n"

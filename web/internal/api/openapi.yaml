@@ -101,6 +101,7 @@ paths:
         - {$ref: "#/components/parameters/OnlyGroup"}
         - {name: from, in: query, description: "The first sequence number. 0 means the first since the start or the last reset.", schema: {type: integer, format: int64, minimum: 0, default: 0}}
         - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 10000, default: 1000}}
+        - {name: last, in: query, description: "In place of limit: the last N events of commits and transactions, and the last N other events. These can be older than the events that limit reaches.", schema: {type: integer, minimum: 1, maximum: 10000}}
       responses:
         "200":
           description: A page of events.
@@ -119,7 +120,10 @@ paths:
     get:
       operationId: getTimelineText
       summary: Get the timeline as a table for people to read
-      parameters: [{$ref: "#/components/parameters/OnlyGroup"}]
+      description: Commits that repeat an offset share one row.
+      parameters:
+        - {$ref: "#/components/parameters/OnlyGroup"}
+        - {name: last, in: query, description: "The maximum number of rows. Old commits are omitted before other events.", schema: {type: integer, minimum: 1}}
       responses:
         "200": {$ref: "#/components/responses/Text"}
         4XX: {$ref: "#/components/responses/Error"}

@@ -2,6 +2,7 @@ package api
 
 import (
 	"cmp"
+	"errors"
 	"math"
 	"net/http"
 	"time"
@@ -37,13 +38,20 @@ func eventOf(sequence int64, e fakekafka.Event) event {
 }
 
 func (s *server) timeline(r *http.Request) (any, error) {
-	q := parseQuery(r, "from", "limit", "group")
+	q := parseQuery(r, "from", "limit", "last", "group")
 	earlier := s.history.events // the cluster numbers its own events from 0
 	from, limit, group := q.integer("from", 0, 0, math.MaxInt64), int(q.integer("limit", 1000, 1, maxEvents)), q.Get("group")
+	last := int(q.integer("last", 0, 1, maxEvents))
 	if q.err != nil {
 		return nil, q.err
 	}
+	if last > 0 && q.Get("limit") != "" {
+		return nil, errors.New("give either limit or last")
+	}
 	from = cmp.Or(from, earlier) // a test that reads its own timeline from 0 has missed nothing
+	if last > 0 {
+		return s.lastEvents(group, from, last), nil
+	}
 	events, dropped, total := []event{}, max(earlier-from, 0), s.k.Events(0, 0).Total
 	next := min(max(from-earlier, 0), total)
 	for next < total && len(events) < limit {
@@ -58,14 +66,20 @@ func (s *server) timeline(r *http.Request) (any, error) {
 	return object{"events": events, "next": earlier + next, "more": next < total, "dropped": dropped}, nil
 }
 
+func (s *server) lastEvents(group string, from int64, n int) object {
+	earlier := s.history.events
+	last, events := s.core.LastEvents(group, max(from-earlier, 0), n), []event{}
+	for _, e := range last.Events {
+		events = append(events, eventOf(earlier+e.Sequence, e.Event))
+	}
+	return object{"events": events, "next": earlier + last.End, "more": false, "dropped": max(earlier-from, 0) + last.Dropped}
+}
+
 func (s *server) timelineText(r *http.Request) (any, error) {
-	q := parseQuery(r, "group")
+	q := parseQuery(r, "group", "last")
+	rows := int(q.integer("last", math.MaxInt32, 1, math.MaxInt32))
 	if q.err != nil {
 		return nil, q.err
 	}
-	timeline := s.k.Timeline
-	if id := q.Get("group"); id != "" {
-		timeline = s.k.Group(id).Timeline
-	}
-	return document{"text/plain; charset=utf-8", []byte(timeline())}, nil
+	return document{"text/plain; charset=utf-8", []byte(s.core.Timeline(q.Get("group"), rows))}, nil
 }

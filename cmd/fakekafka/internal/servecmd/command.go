@@ -14,6 +14,7 @@ import (
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/console"
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/server"
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/schemas"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 )
@@ -25,7 +26,7 @@ const (
 	exitSignaled  = 128 // plus the signal's number
 )
 
-const maxTimelineLines = 200
+const maxTimelineRows = 200
 
 // runCommand runs the command of "fakekafka run" and returns its exit code. The broker keeps
 // running after a signal, so that the command can commit and leave its groups.
@@ -101,10 +102,7 @@ func waitForwarding(cmd *exec.Cmd, signals <-chan os.Signal, witness *groupWitne
 // reportFailure prints the end of the timeline, and the diagnoses.
 func (s *session) reportFailure(of *server.Server, wasReset bool, code int) {
 	k, w := of.Cluster(), s.Stderr
-	lines := strings.Split(strings.TrimRight(k.Timeline(), "\n"), "\n")
-	if extra := len(lines) - maxTimelineLines; extra > 0 {
-		lines = append([]string{fmt.Sprintf("timeline (%d earlier lines omitted)", extra)}, lines[extra:]...)
-	}
+	lines := strings.Split(strings.TrimRight(core.Of(k).Timeline("", maxTimelineRows), "\n"), "\n")
 	var hints []string
 	for _, d := range k.Diagnoses() {
 		hints = append(hints, d.Message)

@@ -5,7 +5,16 @@ import { badge, el, empty, select, table } from "./dom.js";
 import { elapsed, partitions } from "./format.js";
 import { keptInURL } from "./url.js";
 
+// The limit applies to commits and to other events separately, as the API's parameter `last` does.
 const maxEvents = 5000;
+const commitKinds = ["committed", "offsets pending", "transaction"];
+
+/** @param {TimelineEvent[]} events newest first */
+function newest(events) {
+  let commits = 0;
+  let others = 0;
+  return events.filter((e) => (commitKinds.includes(e.kind) ? ++commits : ++others) <= maxEvents);
+}
 
 /** @type {Record<string, "good" | "warn" | "bad">} */
 const tones = {
@@ -40,9 +49,9 @@ export function timelineView() {
     async update(cluster) {
       startedAt = cluster.started_at;
       /** @type {{events: TimelineEvent[], next: number}} */
-      const page = await get(path`timeline?from=${Math.max(next, cluster.event_count - maxEvents)}&limit=${maxEvents}`);
+      const page = await get(path`timeline?from=${next}&last=${maxEvents}`);
       next = page.next;
-      events = [...page.events.reverse(), ...events].slice(0, maxEvents);
+      events = newest([...page.events.reverse(), ...events]);
       show();
     },
   };
