@@ -25,7 +25,7 @@ func (k *Cluster) Broker(id int) *BrokerHandle { return &BrokerHandle{k, id} }
 // partitions have no leader until Start.
 func (b *BrokerHandle) Stop() error {
 	b.k.mark.Helper()
-	return b.k.steered(fmt.Sprintf("Stop of broker %d", b.id), b.k.embedded().StopBroker(int32(b.id), true))
+	return b.k.steered(fmt.Sprintf(b.k.pick("Stop of broker %d", "cannot stop broker %d"), b.id), b.k.embedded().StopBroker(int32(b.id), true))
 }
 
 // Kill closes the broker's connections at once, before leaders move. After a restart the broker
@@ -33,14 +33,14 @@ func (b *BrokerHandle) Stop() error {
 // only after another replica has returned.
 func (b *BrokerHandle) Kill() error {
 	b.k.mark.Helper()
-	return b.k.steered(fmt.Sprintf("Kill of broker %d", b.id), b.k.embedded().StopBroker(int32(b.id), false))
+	return b.k.steered(fmt.Sprintf(b.k.pick("Kill of broker %d", "cannot kill broker %d"), b.id), b.k.embedded().StopBroker(int32(b.id), false))
 }
 
 // Start starts a stopped broker on its previous port. A coordinator loads its groups from
 // __consumer_offsets and continues with the same generations and epochs.
 func (b *BrokerHandle) Start() error {
 	b.k.mark.Helper()
-	return b.k.steered(fmt.Sprintf("Start of broker %d", b.id), b.k.embedded().StartBroker(int32(b.id)))
+	return b.k.steered(fmt.Sprintf(b.k.pick("Start of broker %d", "cannot start broker %d"), b.id), b.k.embedded().StartBroker(int32(b.id)))
 }
 
 // Restart calls Stop and then Start.

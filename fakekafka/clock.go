@@ -53,7 +53,7 @@ func (k *Cluster) Now() time.Time { return k.core.Backend.Now() }
 func (k *Cluster) FastForward(d time.Duration) error {
 	k.mark.Helper()
 	if to := k.Now().Add(d); to.After(eventloop.EndOfTime) {
-		return k.steered(fmt.Sprintf("FastForward(%s)", d), fmt.Errorf("that would be in %d; the clock ends at %s", to.UTC().Year(), eventloop.EndOfTime.Format(time.DateOnly)))
+		return k.steered(fmt.Sprintf(k.pick("FastForward(%s)", "cannot fast-forward by %s"), d), fmt.Errorf("that would be in %d; the clock ends at %s", to.UTC().Year(), eventloop.EndOfTime.Format(time.DateOnly)))
 	}
 	var rest func()
 	if k.core.Options.Memory != nil {
@@ -64,7 +64,7 @@ func (k *Cluster) FastForward(d time.Duration) error {
 	if err == nil {
 		k.moved.add(from, from.Add(d))
 	}
-	return k.steered(fmt.Sprintf("FastForward(%s)", d), err)
+	return k.steered(fmt.Sprintf(k.pick("FastForward(%s)", "cannot fast-forward by %s"), d), err)
 }
 
 // forwards are the times that FastForward moved over.

@@ -10,6 +10,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/match"
 	"github.com/fakekafka/fakekafka/internal/schemas"
+	"github.com/fakekafka/fakekafka/internal/text/audience"
 	"github.com/fakekafka/fakekafka/internal/text/jsonl"
 )
 
@@ -24,6 +25,11 @@ func newCluster(c *core.Cluster, tb testing.TB, moved *forwards) *Cluster {
 	}
 	return k
 }
+
+func (k *Cluster) audience() audience.Audience { return k.core.Options.Broker.Audience }
+
+// pick is [audience.Audience.Pick] for the cluster's messages.
+func (k *Cluster) pick(inGo, anyLanguage string) string { return k.audience().Pick(inGo, anyLanguage) }
 
 // clusterTest implements core.Test.
 type clusterTest struct{ k *Cluster }
@@ -69,7 +75,7 @@ func (t clusterTest) Release() (stillHeld []string) {
 }
 
 func (t clusterTest) Load(topic string, e schemas.Encoder, next func() (jsonl.Record, error)) error {
-	return t.k.steered("Load into topic "+topic, core.WithEncoder(t.k.Topic(topic), e).loadRecords(next))
+	return t.k.steered(t.k.pick("Load into topic ", "cannot write to topic ")+topic, core.WithEncoder(t.k.Topic(topic), e).loadRecords(next))
 }
 
 func (clusterTest) CompareKeyAsJSON(record any) {

@@ -18,6 +18,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
+	"github.com/fakekafka/fakekafka/internal/text/audience"
 )
 
 // Call describes a request, its sender and, once it is handled, its response. Hooks receive it.
@@ -90,7 +91,7 @@ type FaultRule struct {
 // On creates a rule for requests of one API, or of all with [AnyAPI].
 func (k *Cluster) On(api API) *FaultRule {
 	f := &FaultRule{k: k, name: fmt.Sprintf("On(%s)", api), rule: &fault.Rule{Key: wire.Key(api), Partition: -1, Scope: k.scope}}
-	if _, file, line, ok := runtime.Caller(1); ok { // what is left over is told at the line of Start
+	if _, file, line, ok := runtime.Caller(1); ok && k.audience() == audience.Go { // what is left over is told at the line of Start
 		f.rule.At = fmt.Sprintf("%s:%d", filepath.Base(file), line)
 	}
 	concurrent.Append(&k.faults, f)
@@ -193,7 +194,7 @@ func (f *FaultRule) Forced() *FaultRule {
 func (f *FaultRule) add(action string, a fault.Action) *FaultRule {
 	f.k.mark.Helper()
 	concurrent.Remove(&f.k.faults, f)
-	name := f.name + action
+	name := f.nameWith(action, a)
 	if err := f.senseless(a); err != nil {
 		f.reject(name, err)
 		return f
@@ -235,22 +236,25 @@ func (f *FaultRule) senseless(a fault.Action) error {
 	case api != AnyAPI && !knownAPI(api.String()):
 		return noAPI(api)
 	case api != AnyAPI && !broker.Served(r.Key):
-		return fmt.Errorf("%s is not served here, so no rule can act on it: its connection is closed, and the test fails unless fakekafka.Ignore(%[1]q) is given", api)
+		return fmt.Errorf("%s is not served here, so no rule can act on it: its connection is closed"+
+			f.k.pick(", and the test fails unless fakekafka.Ignore(%[1]q) is given", ""), api)
 	case f.empty != "":
-		return fmt.Errorf("the argument of %s is empty: pass a name, or leave %[1]s out", f.empty)
+		return errors.New(f.k.pick(fmt.Sprintf("the argument of %s is empty: pass a name, or leave %[1]s out", f.empty),
+			"a partition must be at least 0, and a name must not be empty"))
 	case (r.Topic != "" || r.Partition >= 0) && !protocol.NamesTopics(r.Key):
-		return fmt.Errorf("%s requests name no topic; leave Topic and Partition out", api)
+		return fmt.Errorf("%s requests name no topic; leave %s out", api, f.k.pick("Topic and Partition", "topic and partition"))
 	case r.Group != "" && r.Key != protocol.AnyKey && !wire.NamesGroups(r.Key):
-		return fmt.Errorf("%s requests name no group; leave Group out", api)
+		return fmt.Errorf("%s requests name no group; leave %s out", api, f.k.pick("Group", "group"))
 	case a.Delay < 0:
 		return fmt.Errorf("a delay of %s: must be at least 0", a.Delay)
 	case r.Times < 0 || r.After < 0:
-		return errors.New("Times and After count requests: give Times 1 or more, After 0 or more")
+		return errors.New(f.k.pick("Times and After count requests: give Times 1 or more, After 0 or more",
+			"times must be at least 1, and after at least 0"))
 	case r.Broker != nil && f.k.checkBroker(int(*r.Broker)) != nil:
 		return f.k.checkBroker(int(*r.Broker))
 	case a.Fail != nil && !f.forced:
 		if err := protocol.CheckFail(r.Key, *a.Fail); err != nil {
-			return err
+			return fmt.Errorf("%w; %s sends it anyway", err, f.k.pick("Forced()", `"forced"`))
 		}
 	}
 	return nil
@@ -290,18 +294,24 @@ func (f *FaultRule) Delay(d time.Duration) *FaultRule {
 // same connection also wait.
 func (f *FaultRule) Hold() *Hold {
 	f.k.mark.Helper()
-	h := &Hold{k: f.k, gate: f.k.embedded().Faults.NewGate(f.name + ".Hold()"), rule: f.rule}
-	h.err = f.add(".Hold()", fault.Action{Hold: h.gate}).Err()
-	f.k.addHold(h)
-	return h
+	gate := f.k.embedded().Faults.NewGate("")
+	return f.hold(".Hold()", gate, fault.Action{Hold: gate})
 }
 
 // HoldReply handles requests but blocks their responses until the hold is released. Later requests
 // on the same connection also wait.
 func (f *FaultRule) HoldReply() *Hold {
 	f.k.mark.Helper()
-	h := &Hold{k: f.k, gate: f.k.embedded().Faults.NewGate(f.name + ".HoldReply()"), rule: f.rule}
-	h.err = f.add(".HoldReply()", fault.Action{HoldReply: h.gate}).Err()
+	gate := f.k.embedded().Faults.NewGate("")
+	return f.hold(".HoldReply()", gate, fault.Action{HoldReply: gate})
+}
+
+// hold names the gate of an action, and activates the rule.
+func (f *FaultRule) hold(call string, gate *fault.Gate, a fault.Action) *Hold {
+	f.k.mark.Helper()
+	gate.Name = f.nameWith(call, a)
+	h := &Hold{k: f.k, gate: gate, rule: f.rule}
+	h.err = f.add(call, a).Err()
 	f.k.addHold(h)
 	return h
 }
@@ -369,7 +379,7 @@ func (h *Hold) Name() string {
 	if h.gate != nil {
 		return h.gate.Name
 	}
-	return fmt.Sprintf("Group(%q).Hold(%s)", h.group.id, h.step)
+	return h.group.holdName(h.step)
 }
 
 // standing tells whether something stands here. On the loop.
@@ -393,7 +403,8 @@ func (h *Hold) Reached(ctx context.Context) error {
 		return h.err
 	}
 	if h.released.Load() {
-		return fmt.Errorf("fakekafka: wanted something blocked at %s; it was released and no longer blocks: call Await before Release", h.Name())
+		return fmt.Errorf("fakekafka: wanted something blocked at %s; it was released and no longer blocks: %s",
+			h.Name(), h.k.pick("call Await before Release", "wait for it before you remove it"))
 	}
 	err := h.k.await(ctx, "something blocked at "+h.Name(), h.standing)
 	if err != nil && h.group != nil {
@@ -437,5 +448,5 @@ func (h *Hold) open() {
 		h.gate.Open()
 		return
 	}
-	_ = h.k.steered("Release of "+h.Name(), h.k.embedded().Groups.ReleaseGroup(h.group.id, groupsStep(h.step)))
+	_ = h.k.steered(h.k.pick("Release of ", "cannot release ")+h.Name(), h.k.embedded().Groups.ReleaseGroup(h.group.id, groupsStep(h.step)))
 }

@@ -37,7 +37,7 @@ func (f *FaultRule) checkCount(n int) error {
 	case n < 0:
 		return errors.New("must be at least 0")
 	case f.rule.Times > 0 && n > f.rule.Times:
-		return fmt.Errorf("Times(%d) limits it to fewer", f.rule.Times)
+		return fmt.Errorf(f.k.pick("Times(%d) limits it to fewer", "times=%d limits it to fewer"), f.rule.Times)
 	}
 	return nil
 }

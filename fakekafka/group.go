@@ -220,7 +220,7 @@ func (g *Group) ExpectMembers(n int) error {
 // increments its epoch.
 func (g *Group) Rebalance() error {
 	g.k.mark.Helper()
-	return g.k.steered("Rebalance of group "+g.id, g.k.embedded().Groups.Control(g.id, func(now time.Time, s *groups.Shard) (groups.Effects, error) {
+	return g.k.steered(g.k.pick("Rebalance of group ", "cannot rebalance group ")+g.id, g.k.embedded().Groups.Control(g.id, func(now time.Time, s *groups.Shard) (groups.Effects, error) {
 		if _, ok := s.State(g.id); !ok {
 			return groups.Effects{}, fmt.Errorf("there is no such group; %s", diagnose.ExistingGroups(g.k.embedded().Groups.IDs()))
 		}

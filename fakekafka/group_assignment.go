@@ -10,6 +10,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/check/diagnose"
 	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/text/audience"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 )
 
@@ -59,7 +60,7 @@ func membersByName(s GroupState) map[string][]MemberState {
 }
 
 // matches compares what is wanted with the group; saw is a diff, a line a member.
-func (want Assignment) matches(s GroupState) (bool, string) {
+func (want Assignment) matches(s GroupState, a audience.Audience) (bool, string) {
 	ok, listed := true, false
 	var lines []string
 	used := map[string]bool{}
@@ -87,7 +88,8 @@ func (want Assignment) matches(s GroupState) (bool, string) {
 		if samePartitions(want[name], m.Owned) {
 			line := fmt.Sprintf("    %s: %s, as wanted", display.Name(name), partitionsText(m.Owned))
 			if unsettled(m) {
-				line += fmt.Sprintf(", but it is not settled: %s (AwaitAssignment waits for it)", cmp.Or(m.State, "it is still rebalancing"))
+				line += fmt.Sprintf(", but it is not settled: %s (%s)", cmp.Or(m.State, "it is still rebalancing"),
+					a.Pick("AwaitAssignment waits for it", "wait for the assignment instead"))
 			}
 			lines = append(lines, line)
 			continue
@@ -117,7 +119,7 @@ func (g *Group) hasAssignment(want Assignment) func() (bool, string) {
 		if !ok {
 			return false, g.nothing()
 		}
-		same, saw := want.matches(g.clientView(s))
+		same, saw := want.matches(g.clientView(s), g.k.audience())
 		if !same {
 			saw += g.misnamedIn(want)
 		}

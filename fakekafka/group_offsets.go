@@ -34,7 +34,7 @@ func (g *Group) offsetText(topic string, partition int32, offset int64) string {
 // uncommittedText says that there is no committed offset, and whether there can be one.
 func (g *Group) uncommittedText(s GroupState, topic string, partition int32) string {
 	if s.Protocol == "share" {
-		return "a share group, which commits no offsets; use AwaitAcknowledged or AwaitLag"
+		return "a share group, which commits no offsets; " + g.k.pick("use AwaitAcknowledged or AwaitLag", "wait for its acknowledgements or its lag")
 	}
 	if _, end, ok := g.k.core.Backend.LogEnds(topic, partition); ok {
 		return fmt.Sprintf("no committed offset, of a log that ends at %d%s", end, unownedText(g.clientView(s), topic, partition))

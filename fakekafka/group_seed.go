@@ -12,7 +12,7 @@ import (
 // offsets, which discards the state of its records.
 func (g *Group) SetCommitted(topic string, offsets map[int32]int64) error {
 	g.k.mark.Helper()
-	return g.k.steered("SetCommitted of group "+g.id, g.setCommitted(g.k.Name(topic), offsets))
+	return g.k.steered(g.k.pick("SetCommitted of group ", "cannot set the offsets of group ")+g.id, g.setCommitted(g.k.Name(topic), offsets))
 }
 
 func (g *Group) setCommitted(topic string, offsets map[int32]int64) error {

@@ -32,7 +32,8 @@ func (g *Group) MarkHandled(topic string, partition int32, offset int64) {
 // [Group.AwaitLag] first.
 func (g *Group) RequireHandled(tb testing.TB) {
 	tb.Helper()
-	g.requireReports(tb, "wanted MarkHandled for every record before its commit", (*ledger.Group).Unhandled)
+	wanted := g.k.pick("wanted MarkHandled for every record before its commit", "wanted every record marked as handled before its commit")
+	g.requireReports(tb, wanted, (*ledger.Group).Unhandled)
 }
 
 // RequireHandledOnce is [Group.RequireHandled], and also fails if [Group.MarkHandled] has reported a
@@ -45,7 +46,8 @@ func (g *Group) RequireHandled(tb testing.TB) {
 // Stop the application first, because a handler that is still running has not reported its record.
 func (g *Group) RequireHandledOnce(tb testing.TB) {
 	tb.Helper()
-	g.requireReports(tb, "wanted one MarkHandled for every record, before its commit", (*ledger.Group).NotHandledOnce)
+	wanted := g.k.pick("wanted one MarkHandled for every record, before its commit", "wanted every record marked as handled once, before its commit")
+	g.requireReports(tb, wanted, (*ledger.Group).NotHandledOnce)
 }
 
 func (g *Group) requireReports(tb testing.TB, wanted string, read func(*ledger.Group) []ledger.Finding) {
@@ -55,7 +57,8 @@ func (g *Group) requireReports(tb testing.TB, wanted string, read func(*ledger.G
 		g.requireKnown(tb)
 	}
 	if invalid := readLedger(g, (*ledger.Group).InvalidReports); len(invalid) > 0 {
-		check(tb, g.failed(fmt.Errorf("MarkHandled was called with %s", strings.Join(few(invalid, "calls"), "; "))))
+		format := g.k.pick("MarkHandled was called with %s", "a record was marked as handled with %s")
+		check(tb, g.failed(fmt.Errorf(format, strings.Join(few(invalid, "calls"), "; "))))
 	}
 	g.requireNone(tb, wanted, "found", read)
 }

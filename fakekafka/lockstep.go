@@ -43,7 +43,7 @@ func (g *Group) Lockstep() error {
 	if err == nil {
 		g.k.lockstep.Store(true)
 	}
-	return g.k.steered("Lockstep of group "+g.id, err)
+	return g.k.steered(g.k.pick("Lockstep of group ", "cannot start lockstep for group ")+g.id, err)
 }
 
 // endLockstep ends lockstep for the groups of this scope, or for all of them outside a scope.

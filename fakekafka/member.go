@@ -80,7 +80,7 @@ func (m *MemberHandle) Pause(scope ...PauseScope) error {
 		err = m.g.k.embedded().Faults.Pause(client, s.ClientID, m.g.id, m.name, len(scope) > 0 && scope[0] == GroupTraffic)
 		err = m.g.k.notePause(err, func() error { return m.g.k.embedded().Faults.Resume(client, m.g.id, m.name) })
 	}
-	return m.g.k.steered(fmt.Sprintf("Pause of member %s", m.name), err)
+	return m.g.k.steered(fmt.Sprintf(m.g.k.pick("Pause of member %s", "cannot pause member %s"), m.name), err)
 }
 
 // Resume unblocks the member's client and any client that was paused under this name. A client
@@ -91,7 +91,7 @@ func (m *MemberHandle) Resume() error {
 	if s, err := m.find(); err == nil {
 		client = m.fullName(s)
 	}
-	return m.g.k.steered(fmt.Sprintf("Resume of member %s", m.name), m.g.k.embedded().Faults.Resume(m.g.k.Name(client), m.g.id, m.name))
+	return m.g.k.steered(fmt.Sprintf(m.g.k.pick("Resume of member %s", "cannot resume member %s"), m.name), m.g.k.embedded().Faults.Resume(m.g.k.Name(client), m.g.id, m.name))
 }
 
 // Evict removes the member as a session timeout would, without moving the clock. Its client rejoins
@@ -102,7 +102,7 @@ func (m *MemberHandle) Evict() error {
 	if err == nil {
 		_, err = m.g.k.embedded().Groups.Evict(m.g.id, "by the test", s.ID)
 	}
-	return m.g.k.steered("Evict of member "+m.name, err)
+	return m.g.k.steered(m.g.k.pick("Evict of member ", "cannot evict member ")+m.name, err)
 }
 
 // Fence makes the member's next request fail as if another process had replaced it. Waits for the

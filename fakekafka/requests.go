@@ -43,7 +43,7 @@ func (q *RequestQuery) checked() error {
 	if q.wrong == nil {
 		return nil
 	}
-	return q.k.steered("Requests("+q.text()+")", q.wrong)
+	return q.k.steered(fmt.Sprintf(q.k.pick("Requests(%s)", "cannot count %s"), q.text()), q.wrong)
 }
 
 // From selects requests with this client ID.

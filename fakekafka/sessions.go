@@ -64,7 +64,7 @@ func (s *FetchSessions) Evict(id int32) error {
 		}
 		err = fmt.Errorf("there is no fetch session %d; the open sessions are %v", id, open)
 	}
-	return s.k.steered("Evict of a fetch session", err)
+	return s.k.steered(s.k.pick("Evict of a fetch session", "cannot evict the fetch session"), err)
 }
 
 // EvictAll removes all sessions and returns their number. That includes a session whose first fetch
@@ -78,8 +78,9 @@ func (s *FetchSessions) Reopened(ctx context.Context) error {
 	const wanted = "every evicted fetch session reopened"
 	data := s.k.embedded().Data
 	if !s.k.evictions.Any() {
-		return errors.New("fakekafka: wanted " + wanted + ", but no session was evicted: call Evict or EvictAll " +
-			"once the client is fetching, as after AwaitFetching; librdkafka, sarama and kafka-go use no sessions")
+		return errors.New("fakekafka: wanted " + wanted + ", but no session was evicted: " +
+			s.k.pick("call Evict or EvictAll once the client is fetching, as after AwaitFetching", "evict one once the client is fetching") +
+			"; librdkafka, sarama and kafka-go use no sessions")
 	}
 	err := s.k.await(ctx, wanted, func() (bool, string) {
 		var missing []string

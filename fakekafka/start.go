@@ -128,7 +128,7 @@ func (k *Cluster) reportEnd(unusedRules []string) {
 
 // stillHolds describes a hold that blocks something when its test ends.
 func (h *Hold) stillHolds(what string) string {
-	return fmt.Sprintf("at the end of the test %s still holds: %s. Release it", h.Name(), what)
+	return fmt.Sprintf("at the end of the test %s still holds: %s. %s it", h.Name(), what, h.k.pick("Release", "Remove"))
 }
 
 // untieAtEnd lifts every pause, isolation and hold as soon as the test's function has ended. Cleanups run in the reverse order of their

@@ -49,7 +49,7 @@ var steps = []Step{JoinBarrier, Join, Sync, Assign, RevokeAck, Commit, Beat, Lea
 func (g *Group) Hold(step Step) *Hold {
 	g.k.mark.Helper()
 	if err := g.nameless(); err != nil {
-		h := &Hold{k: g.k, group: g, step: step, gate: g.k.embedded().Faults.NewGate(fmt.Sprintf("Group(\"\").Hold(%s)", step))}
+		h := &Hold{k: g.k, group: g, step: step, gate: g.k.embedded().Faults.NewGate(g.holdName(step))}
 		h.err = g.k.steered(h.gate.Name, err)
 		return h
 	}
@@ -63,7 +63,7 @@ func (g *Group) Hold(step Step) *Hold {
 		return h
 	}
 	h := &Hold{k: g.k, group: g, step: step}
-	h.gate = g.k.embedded().Faults.NewGate(fmt.Sprintf("Group(%q).Hold(%s)", g.id, step))
+	h.gate = g.k.embedded().Faults.NewGate(g.holdName(step))
 	when, key := g.stepRequests(step)
 	if when == nil {
 		h.err = g.k.steered(h.gate.Name, fmt.Errorf("there is no step %q; there are %q", step, steps))
@@ -148,7 +148,7 @@ var unreachedSteps = map[Step]struct {
 	Leave: {why: "no member has left since the hold. Static classic members and crashed clients send no leave request"},
 }
 
-const gotThrough = "its members passed this step before the hold: call Hold before the clients start, or start another rebalance"
+const gotThrough = "its members passed this step before the hold: %s before the clients start, or start another rebalance"
 
 // unreached says why nothing may have come to a hold of a group that has members; of others it is told who should be there.
 func (h *Hold) unreached() []string {
@@ -162,6 +162,8 @@ func (h *Hold) unreached() []string {
 		return []string{fmt.Sprintf("%s is a step of groups of the %s protocol, this one's is %s: %s", h.step, step.only, s.Protocol, step.instead)}
 	case len(blocked) > 0:
 		return blocked
+	case step.why == gotThrough:
+		return []string{fmt.Sprintf(gotThrough, h.k.pick("call Hold", "add the hold"))}
 	case step.why != "":
 		return []string{step.why}
 	case h.step != Commit:

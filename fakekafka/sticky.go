@@ -38,7 +38,9 @@ func (g *Group) RequireSticky(tb testing.TB) {
 	g.k.skipIfReal(tb)
 	g.requireKnown(tb)
 	if g.State().Protocol == "streams" {
-		check(tb, g.failed(errors.New("RequireSticky does not apply to a streams group, which balances tasks; compare the members' ActiveTasks")))
+		check(tb, g.failed(errors.New(g.k.pick(
+			"RequireSticky does not apply to a streams group, which balances tasks; compare the members' ActiveTasks",
+			"stickiness does not apply to a streams group, which balances tasks"))))
 	}
 	var problem ownership.Problem
 	moved := readLedger(g, func(lg *ledger.Group) []ownership.Move {

@@ -38,7 +38,7 @@ func (g *Group) recent(events []Event, from int) string {
 		g.k.core.Backend.Look(func() { others = g.k.embedded().Groups.IDs() })
 		return fmt.Sprintf("%s\n     (nothing has happened; %s)\n", timeline.Title(g.State()), diagnose.ExistingGroups(others))
 	}
-	source := fmt.Sprintf("Group(%q).Timeline()", g.id)
+	source := g.k.pick(fmt.Sprintf("Group(%q).Timeline()", g.id), "the HTTP API's timeline.txt")
 	return timeline.Recent(g.State(), events, from, g.k.embedded().Journal.StartedAt(), source)
 }
 

@@ -57,13 +57,13 @@ func (t *TopicHandle) Create(partitions int, configs ...TopicConfig) error {
 	if err == nil {
 		err = t.k.core.Backend.CreateTopicNow(o.Broker.Topics[0])
 	}
-	return t.k.steered("Create of topic "+t.name, err)
+	return t.k.steered(t.k.pick("Create of topic ", "cannot create topic ")+t.name, err)
 }
 
 // Delete deletes the topic and completes the fetches that wait on it.
 func (t *TopicHandle) Delete() error {
 	t.k.mark.Helper()
-	return t.k.steered("Delete of topic "+t.name, t.k.core.Backend.DeleteTopicNow(t.name))
+	return t.k.steered(t.k.pick("Delete of topic ", "cannot delete topic ")+t.name, t.k.core.Backend.DeleteTopicNow(t.name))
 }
 
 // Partitions returns the number of partitions, or 0 if the topic does not exist.
@@ -113,7 +113,7 @@ func (t *TopicHandle) ends(what string, partition int32) (start, end int64) {
 func (t *TopicHandle) OffsetAt(partition int32, at time.Time) (int64, error) {
 	t.k.mark.Helper()
 	offset, err := t.k.core.Backend.OffsetAt(t.name, partition, at)
-	return offset, t.k.steered("OffsetAt of topic "+t.name, err)
+	return offset, t.k.steered(t.k.pick("OffsetAt of topic ", "cannot search topic ")+t.name, err)
 }
 
 // DeleteRecords deletes the records of a partition before an offset, as the DeleteRecords request does; -1 deletes all.
@@ -163,7 +163,7 @@ func (t *TopicHandle) Leader(partition int32) int {
 // total.
 func (t *TopicHandle) AddPartitions(n int) error {
 	t.k.mark.Helper()
-	return t.k.steered("AddPartitions of topic "+t.name, t.k.core.Backend.GrowTopic(t.name, n))
+	return t.k.steered(t.k.pick("AddPartitions of topic ", "cannot add partitions to topic ")+t.name, t.k.core.Backend.GrowTopic(t.name, n))
 }
 
 // SetConfig sets a topic config by Kafka's name; it takes effect at once.
@@ -173,5 +173,5 @@ func (t *TopicHandle) SetConfig(name, value string) error {
 	if err != nil {
 		err = errors.New(strings.TrimPrefix(err.Error(), "INVALID_CONFIG: "))
 	}
-	return t.k.steered(fmt.Sprintf("SetConfig(%q) of topic %s", name, t.name), err)
+	return t.k.steered(fmt.Sprintf(t.k.pick("SetConfig(%q) of topic %s", "cannot set %q of topic %s"), name, t.name), err)
 }

@@ -23,7 +23,7 @@ import (
 // docs/seeding.md for the format.
 func (t *TopicHandle) Load(r io.Reader) error {
 	t.k.mark.Helper()
-	return t.k.steered("Load into topic "+t.name, t.load(r))
+	return t.k.steered(t.k.pick("Load into topic ", "cannot write to topic ")+t.name, t.load(r))
 }
 
 // LoadFile is Load from a file.
@@ -57,7 +57,7 @@ func (t *TopicHandle) load(input io.Reader) error {
 	}
 	options := jsonl.Options{Setting: "LoadFormat(%q)", Warn: func(text string) {
 		t.k.mark.Helper()
-		t.k.hint(fmt.Sprintf("Load into topic %s: %s", t.name, text))
+		t.k.hint(fmt.Sprintf(t.k.pick("Load into topic %s: %s", "topic %s: %s"), t.name, text))
 	}}
 	if t.format != "" {
 		if err := options.Format.Set(t.format); err != nil {

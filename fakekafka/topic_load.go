@@ -71,7 +71,8 @@ func (t *TopicHandle) loadRecords(next func() (jsonl.Record, error)) error {
 	}
 	if l.asText > 0 {
 		t.k.hint(fmt.Sprintf("topic %q got %s as JSON text that the export had decoded with a schema (key_schema_id or value_schema_id), so deserializers will fail; "+
-			"export without kcat -s, or register the topic's schema (-schema-registry and -schema, or Registry.Attach)", t.name, count(l.asText, "record")))
+			"export without kcat -s, or register the topic's schema (-schema-registry and -schema%s)",
+			t.name, count(l.asText, "record"), t.k.pick(", or Registry.Attach", "")))
 	}
 	t.k.hint(t.retentionHint(l.loaded, l.expired))
 	return nil

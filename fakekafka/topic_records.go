@@ -37,7 +37,7 @@ func (t *TopicHandle) Decode(decode func(value []byte) (any, error)) *TopicHandl
 
 func (t *TopicHandle) view() match.Topic {
 	view := match.Topic{Source: t.k.core.Backend, Tracker: &t.k.topics.matched, Name: t.name, ReadCommitted: t.committed}
-	view.Schemas = t.registry()
+	view.Schemas, view.Audience = t.registry(), t.k.audience()
 	if t.decode != nil {
 		view.Decode = *t.decode
 	}
@@ -59,7 +59,7 @@ func (t *TopicHandle) Records() []Record {
 	t.k.mark.Helper()
 	records, err := t.view().Records()
 	if err != nil {
-		_ = t.k.steered("Records of topic "+t.name, err)
+		_ = t.k.steered(t.k.pick("Records of topic ", "cannot read topic ")+t.name, err)
 	}
 	return publicRecords(records)
 }

@@ -46,7 +46,7 @@ func testUnusedRules(t *testing.T, b *broker) {
 	b.addFault(`{"api":"DeleteTopics","action":"drop","optional":true}`)
 	b.passes("check/faults", "")
 	rule := b.addFault(`{"api":"Produce","action":"fail_reply","error":"INVALID_RECORD"}`)
-	b.fails("check/faults", "", `^On\(Produce\).FailReply\(INVALID_RECORD\) never acted on a request`)
+	b.fails("check/faults", "", `^fault\(api="Produce", action="fail_reply", error="INVALID_RECORD"\) never acted on a request`)
 	b.fails(rule+"/wait/count", "", "never acted")
 	b.send(400, "GET", rule+"/wait/held", "")
 	require.ErrorIs(t, b.client().ProduceSync(t.Context(), &kgo.Record{Topic: "orders"}).FirstErr(), kerr.InvalidRecord)
@@ -58,7 +58,7 @@ func testUnusedRules(t *testing.T, b *broker) {
 	b.send(204, "DELETE", b.addFault(`{"api":"Produce","action":"drop","topic":"odrers"}`), "")
 	b.addFault(`{"api":"DeleteGroups","action":"hold"}`)
 	b.post("release", "{}")
-	b.fails("check/faults", "", `there is no topic "odrers".*\nOn\(DeleteGroups\).Hold\(\) never acted`)
+	b.fails("check/faults", "", `there is no topic "odrers".*\nfault\(api="DeleteGroups", action="hold"\) never acted`)
 	require.NotContains(t, b.send(409, "GET", "check/faults", ""), ".go:", "the location is not in the user's code")
 }
 
@@ -86,7 +86,7 @@ func testRelease(t *testing.T, b *broker) {
 
 	held := b.post("release", "{}").Get("still_held").Array()
 	require.Len(t, held, 1)
-	require.Contains(t, held[0].Str, `Group("held").Hold(Join) still holds`)
+	require.Contains(t, held[0].Str, `hold(group="held", step="Join") still holds`)
 	require.Equal(t, "[]", b.get("faults", "faults"))
 	require.Equal(t, "[]", b.get("cluster", "paused_clients"))
 	b.awaitNoLag("paused")

@@ -57,9 +57,9 @@ func testMatchers(t *testing.T, b *broker) {
 		order    = `{"key":"k","value":{"id":9007199254740993,"paid":true},"headers":[{"key":"a","value":"1"},{"key":"b","value":null}],"timestamp":1000}`
 		binary   = `{"key_base64":"/w==","value_base64":"AP8="}`
 		null     = `{"value":null}`
-		spaced   = `{"key":"{\"id\": 1.0}"}`
-		quoted   = `{"key":"\"k\""}`
-		nullText = `{"key":"null"}`
+		spaced   = `{"key":"{\"id\": 1.0}","value":"v"}`
+		quoted   = `{"key":"\"k\"","value":"v"}`
+		nullText = `{"key":"null","value":"v"}`
 		empty    = `{"key":"","value":""}`
 	)
 	for _, c := range [][3]string{ // a record, a matcher that accepts it, and one that does not
@@ -149,7 +149,7 @@ func testInvalidAssertions(t *testing.T, b *broker) {
 		{"POST faults", `{"group":"g","step":"Dance","action":"hold"}`, "JoinBarrier"},
 		{"POST faults", `{"group":"g","step":"Sync","action":"drop"}`, "no other field"},
 		{"POST faults", `{"step":"Sync","action":"hold"}`, "no other field"},
-		{"POST faults", `{"api":"Produce","action":"hold","times":0}`, "Times"},
+		{"POST faults", `{"api":"Produce","action":"hold","times":0}`, "times must be"},
 	} {
 		method, path, _ := strings.Cut(c[0], " ")
 		require.Contains(t, b.send(400, method, path, c[1]), c[2], "%s %.100s", c[0], c[1])

@@ -264,8 +264,8 @@ func testInvalidRequests(t *testing.T, b *broker) {
 		{400, "POST clock/fast-forward", `{"duration":"46"}`, "46s"},
 		{400, "POST faults", `{"api":"Consume","action":"drop"}`, "unknown API"},
 		{400, "POST faults", `{"api":"Produce"}`, "action"},
-		{400, "POST faults", `{"api":"Produce","action":"drop","times":0}`, "Times"},
-		{400, "POST faults", `{"api":"Produce","action":"fail","error":"REBALANCE_IN_PROGRESS"}`, "Forced"},
+		{400, "POST faults", `{"api":"Produce","action":"drop","times":0}`, "times must be"},
+		{400, "POST faults", `{"api":"Produce","action":"fail","error":"REBALANCE_IN_PROGRESS"}`, "sends it anyway"},
 	} {
 		method, path, _ := strings.Cut(c.request, " ")
 		assert.Contains(t, gjson.Get(b.send(c.status, method, path, c.body), "error").Str, c.message, c.request)

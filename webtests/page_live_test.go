@@ -121,3 +121,12 @@ func TestPageKeepsSearchInURL(t *testing.T) {
 		p.await(`document.querySelector("[name=filter]")?.value === "c&d"`)
 	}
 }
+
+func TestPageTimelineOutlastsCommits(t *testing.T) {
+	b := start(t, "-topic", "orders:1000")
+	b.post("clock/fast-forward", `{"duration":"41s"}`)
+	for range 6 {
+		b.post("groups/audit/offsets", `{"to":"latest","topic":"orders"}`)
+	}
+	open(t, b.pageURL).visit("timeline", "41s")
+}

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kgo"
 )
 
 // child is the command of "fakekafka run". It prints its variables and each signal, and exits with
@@ -63,6 +64,21 @@ func TestRunPrintsTimelineOnFailure(t *testing.T) {
 	p.await("worker", "assigned orders 0")
 	require.NotContains(t, p.log(), "\x1b")
 	require.NotContains(t, p.log(), "no client sent")
+}
+
+func TestRunPrintsTheAssignmentAfterManyCommits(t *testing.T) {
+	t.Parallel()
+	p := startChild(t, nil, "-topic", "orders", "-log-level", "error")
+	require.NoError(t, produce(t, p.client(), "orders", "one"))
+	worker := p.client(member("worker", "billing", "orders")...)
+	consumeUntil(t, worker, "one")
+	for offset := range int64(300) {
+		worker.CommitOffsetsSync(t.Context(), map[string]map[int32]kgo.EpochOffset{"orders": {0: {Epoch: -1, Offset: offset}}}, nil)
+	}
+	require.Equal(t, 7, p.exitChild(7))
+	p.await("earlier commit events omitted")
+	p.await("assigned orders 0")
+	p.await("committed orders 0 at 299")
 }
 
 func TestRunErrors(t *testing.T) {

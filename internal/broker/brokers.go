@@ -19,7 +19,7 @@ func (c *Cluster) StopBroker(id int32, clean bool) error {
 		return err
 	}
 	if !n.Running() {
-		return fmt.Errorf("broker %d is already stopped; Start starts it again", id)
+		return fmt.Errorf("broker %d is already stopped%s", id, c.Audience.Pick("; Start starts it again", ""))
 	}
 	handOver := func() { c.Meta.BrokersChanged(c.Servers.Describe(), map[int32]bool{id: false}) }
 	if clean {
@@ -51,7 +51,7 @@ func (c *Cluster) StartBroker(id int32) error {
 		return err
 	}
 	if n.Running() {
-		return fmt.Errorf("broker %d is already running; Restart stops and starts it", id)
+		return fmt.Errorf("broker %d is already running%s", id, c.Audience.Pick("; Restart stops and starts it", ""))
 	}
 	if err := n.Start(); err != nil {
 		return err

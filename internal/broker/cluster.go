@@ -92,7 +92,7 @@ func build(o Options) (_ *Cluster, err error) {
 		return nil, err
 	}
 	o.warnUnused(realm)
-	e := eventloop.NewEnv(eventloop.Options{Logger: o.Logger, ManualClock: o.ManualClock, OnUserError: o.User, OnBug: o.Bug})
+	e := eventloop.NewEnv(eventloop.Options{Logger: o.Logger, Audience: o.Audience, ManualClock: o.ManualClock, OnUserError: o.User, OnBug: o.Bug})
 	c.Env = e
 	if err := c.openStorage(); err != nil {
 		return nil, err

@@ -44,7 +44,7 @@ func (c *Cluster) FastForward(d, limit time.Duration, quiesce func()) error {
 		c.Groups.AlignSilentSessions()
 		idle = c.Servers.IdleConns(c.Groups.MemberConns())
 		target = c.Clock.Now().Add(d - waited)
-		c.Journal.Record(journal.EventTimeMoved, "", fmt.Sprintf("FastForward(%s)", d))
+		c.Journal.Record(journal.EventTimeMoved, "", fmt.Sprintf(c.Audience.Pick("FastForward(%s)", "fast-forward (%s)"), d))
 	})
 	for ok {
 		var done bool

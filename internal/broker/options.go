@@ -23,6 +23,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 	"github.com/fakekafka/fakekafka/internal/security/authn"
 	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/text/audience"
 )
 
 // Options configures a cluster. The zero value is one broker on a free loopback port.
@@ -82,6 +83,8 @@ type Options struct {
 	StableIDs bool
 	// Storage selects a data directory. The zero value keeps everything in memory.
 	Storage persist.Options
+	// Audience selects the wording of advice in messages.
+	Audience audience.Audience
 	// Guard, if set, rejects writes when the process is short of memory.
 	Guard *memguard.Guard
 	// ACLs, if set, enables the authorizer.

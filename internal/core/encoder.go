@@ -10,5 +10,6 @@ func (c *Cluster) EncoderFor(topic string, e schemas.Encoder) schemas.Encoder {
 			e.MaxMessageBytes = int(t.Configs.MaxMessageBytes)
 		}
 	}
+	e.Audience = c.Options.Broker.Audience
 	return e.Pinned()
 }

@@ -120,7 +120,9 @@ func (v *evaluation) diffInOrder() (lines []string) {
 		})...)
 	}
 	if len(records) > 0 && records[0].Partition != records[len(records)-1].Partition {
-		lines = append(lines, "    (InOrder reads one partition after another, and Kafka has no order across partitions: consider PerKey or AnyOrder)")
+		lines = append(lines, records[0].audience.Pick(
+			"    (InOrder reads one partition after another, and Kafka has no order across partitions: consider PerKey or AnyOrder)",
+			"    (in_order reads one partition after another, and Kafka has no order across partitions: consider per_key or any_order)"))
 	}
 	return lines
 }

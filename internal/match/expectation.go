@@ -177,7 +177,7 @@ func (v *evaluation) blindTo(r *Record) string {
 	case err != nil && v.pairing.index.comparesJSON:
 		return fmt.Sprintf("the record at %s may be a duplicate, but %v", r.location(), err)
 	case err == nil && v.comparesText:
-		return fmt.Sprintf("the record at %s may be a duplicate, but %s", r.location(), useJSON)
+		return fmt.Sprintf("the record at %s may be a duplicate, but %s", r.location(), useJSON(r))
 	}
 	return ""
 }

@@ -13,7 +13,10 @@ const (
 	excerptContext     = 16 // bytes shown on each side of the first difference
 )
 
-const useJSON = "the value is in the schema registry's wire format; JSON(...) compares its decoded form"
+func useJSON(r *Record) string {
+	return "the value is in the schema registry's wire format; " +
+		r.audience.Pick("JSON(...) compares its decoded form", "expect a JSON value, not a string, to compare its decoded form")
+}
 
 // explain lists the differences between a pattern and a record that are hard to see when the two
 // are printed next to each other.
@@ -21,7 +24,7 @@ func (p *Pattern) explain(r *Record) (notes []string) {
 	switch {
 	case p.matchesKey(r):
 	case p.Key == nil && p.matchesValue(r):
-		notes = append(notes, "a null key was expected; AnyKey() accepts any key")
+		notes = append(notes, "a null key was expected; "+r.audience.Pick("AnyKey() accepts any key", "omit the key to accept any"))
 	default:
 		notes = append(notes, p.explainKey(r)...)
 	}
@@ -29,7 +32,8 @@ func (p *Pattern) explain(r *Record) (notes []string) {
 		notes = append(notes, p.explainValue(r)...)
 	}
 	if !p.matchesHeaderList(r) {
-		notes = append(notes, "the headers differ; With compares the whole list, HasHeader allows other headers")
+		notes = append(notes, "the headers differ; "+r.audience.Pick(
+			"With compares the whole list, HasHeader allows other headers", "headers compares the whole list, has_headers allows other headers"))
 	}
 	for _, h := range p.missingHeaders(r) {
 		notes = append(notes, "missing header"+headersText([]Header{h}))
@@ -56,7 +60,7 @@ func (p *Pattern) explainValue(r *Record) []string {
 		return p.valuesFor(doc.origin).explain(doc.root)
 	}
 	if r.encoded() && !schemas.Value.Framed(p.Value, r.Headers) {
-		return []string{useJSON}
+		return []string{useJSON(r)}
 	}
 	expected := Record{Value: p.Value, Headers: r.Headers, decode: r.decode, schemas: r.schemas}
 	switch want := expected.document().root; want.(type) {
@@ -65,7 +69,8 @@ func (p *Pattern) explainValue(r *Record) []string {
 			if notes := explainJSON(want, doc.root, false); len(notes) > 0 {
 				return notes
 			}
-			return append(explainBytes("value", p.Value, r.Value), "the values are equal as JSON; use JSON(...) to ignore formatting")
+			advice := r.audience.Pick("use JSON(...) to ignore formatting", "expect a JSON value, not a string, to ignore formatting")
+			return append(explainBytes("value", p.Value, r.Value), "the values are equal as JSON; "+advice)
 		}
 	}
 	return explainBytes("value", p.Value, r.Value)

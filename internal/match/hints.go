@@ -9,7 +9,9 @@ import (
 	"github.com/fakekafka/fakekafka/internal/schemas"
 )
 
-const readCommittedHint = "; did you mean ReadCommitted()?"
+func (t Topic) readCommittedHint() string {
+	return t.Audience.Pick("; did you mean ReadCommitted()?", "; did you mean read_committed?")
+}
 
 // log returns all records, visible or not, and which of them are matched. It serves hints only, so
 // a topic that cannot be read has no records.
@@ -45,7 +47,8 @@ func (t Topic) notCounted(e Expectation) []string {
 	return list(skipped, "", func(r *Record) string {
 		why := r.Hidden
 		if matched[r] {
-			why = "an earlier Await or Require call has matched it, and each record counts once"
+			why = t.Audience.Pick("an earlier Await or Require call has matched it", "an earlier wait or assertion has matched it") +
+				", and each record counts once"
 		}
 		return fmt.Sprintf("%s at partition %d offset %d doesn't count: %s", r, r.Partition, r.Offset, why)
 	})
@@ -70,7 +73,7 @@ func (t Topic) Uncommitted() []string {
 	t.Tracker.mu.Lock()
 	defer t.Tracker.mu.Unlock()
 	state.warned = true
-	return []string{strings.Join(parts, "; ") + readCommittedHint}
+	return []string{strings.Join(parts, "; ") + t.readCommittedHint()}
 }
 
 // AbortedWarning returns, once per topic, a warning that an assertion passed on aborted records.
@@ -82,7 +85,7 @@ func (t Topic) AbortedWarning() string {
 		return ""
 	}
 	s.warned = true
-	return fmt.Sprintf("%d of the matched records of topic %s %s%s", s.aborted, t.Name, belongs(s.aborted, "aborted", s.firstAborted), readCommittedHint)
+	return fmt.Sprintf("%d of the matched records of topic %s %s%s", s.aborted, t.Name, belongs(s.aborted, "aborted", s.firstAborted), t.readCommittedHint())
 }
 
 func belongs(n int, state string, first *Record) string {
@@ -107,8 +110,8 @@ func (t Topic) Unencoded(last int64) (hints []string) {
 		}
 		if r := t.firstUnencoded(part, last); r != nil {
 			hints = append(hints, fmt.Sprintf("the %s at partition %d offset %d of topic %s lacks the schema registry's prefix "+
-				"(a zero byte and a schema ID), although the subject %q exists; write it with a serializer or Registry.Attach",
-				part, r.Partition, r.Offset, t.Name, subject))
+				"(a zero byte and a schema ID), although the subject %q exists; write it with a serializer%s",
+				part, r.Partition, r.Offset, t.Name, subject, t.Audience.Pick(" or Registry.Attach", "")))
 		}
 	}
 	return hints

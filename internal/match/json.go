@@ -54,7 +54,8 @@ func (r *Record) decodeValue(doc *document) (any, error) {
 		}
 		doc.origin = originOf(d)
 	case r.decode == nil && schemas.Value.Framed(value, nil):
-		return nil, errors.New("the value is not JSON; if a schema registry's serializer wrote it, use package schemaregistry or Decode")
+		return nil, errors.New("the value is not JSON; if a schema registry's serializer wrote it, " +
+			r.audience.Pick("use package schemaregistry or Decode", "give that serializer the registry of -schema-registry"))
 	case r.decode != nil:
 		decoded, err := r.decode(bytes.Clone(value))
 		if err != nil {

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/schemas"
+	"github.com/fakekafka/fakekafka/internal/text/audience"
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
 
@@ -35,10 +36,11 @@ type Record struct {
 	// Hidden is the reason why a read_committed consumer does not receive the record, or "".
 	Hidden string
 
-	decode  Decoder
-	schemas schemas.Registry // nil if the cluster has none
-	doc     *document        // the parsed value, once a pattern has needed it
-	key     *keyForm         // likewise
+	audience audience.Audience // of messages about the record
+	decode   Decoder
+	schemas  schemas.Registry // nil if the cluster has none
+	doc      *document        // the parsed value, once a pattern has needed it
+	key      *keyForm         // likewise
 }
 
 // String formats the record as key=value {headers}. It decodes what it can.

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/fakekafka/fakekafka/internal/schemas"
+	"github.com/fakekafka/fakekafka/internal/text/audience"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
@@ -36,11 +37,13 @@ type Topic struct {
 	ReadCommitted bool
 	Decode        Decoder
 	Schemas       schemas.Registry // nil if the cluster has none
+	Audience      audience.Audience
 }
 
 // present gives a record the decoders of the handle.
 func (t Topic) present(r *Record) {
 	r.decode, r.schemas, r.doc, r.key = t.Decode, t.Schemas, nil, nil
+	r.audience = t.Audience
 }
 
 func (t Topic) visible(r *Record) bool { return !t.ReadCommitted || r.Hidden == "" }
@@ -219,7 +222,8 @@ func (t Topic) Unmatched() (string, error) {
 				return "", err
 			}
 			if again.Final() {
-				broken = append(broken, "an earlier AtMostOnce no longer holds: "+strings.TrimSpace(again.eval.diff()))
+				broken = append(broken, t.Audience.Pick("an earlier AtMostOnce no longer holds: ", "an earlier at_most_once no longer holds: ")+
+					strings.TrimSpace(again.eval.diff()))
 				continue
 			}
 		}

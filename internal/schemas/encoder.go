@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/fakekafka/fakekafka/internal/text/audience"
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
 
@@ -67,6 +68,8 @@ type Encoder struct {
 	Strict bool
 	// MaxMessageBytes is the topic's config, or 0 if it is unknown. Encoding stops at that size.
 	MaxMessageBytes int
+	// Audience selects the wording of errors.
+	Audience audience.Audience
 }
 
 // Encode returns a key or a value in the wire format. Without a selector it uses the topic's
@@ -77,7 +80,8 @@ func (e Encoder) Encode(topic string, part Part, selector string, data []byte, h
 	case data == nil:
 		return nil, nil
 	case selector != "" && e.Registry == nil:
-		return nil, errors.New("the record names a schema, but there is no schema registry; use -schema-registry, or a handle from Registry.Attach")
+		return nil, errors.New("the record names a schema, but there is no schema registry; use -schema-registry" +
+			e.Audience.Pick(", or a handle from Registry.Attach", ""))
 	case selector != "":
 	case e.Registry == nil || part.Framed(data, headers):
 		return data, nil

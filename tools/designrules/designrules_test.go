@@ -51,7 +51,7 @@ var bannedNames = map[string]func(name string) bool{
 var exceptions = map[string]string{}
 
 // everywhere lists the packages that import none of ours and that the rows of mayImport omit.
-var everywhere = []string{"internal/concurrent", "internal/sorted"}
+var everywhere = []string{"internal/concurrent", "internal/sorted", "internal/text/audience"}
 
 // layers lists the folders of internal from the bottom up. None imports a later one.
 var layers = []string{"run", "kafka", "text", "security", "evidence", "broker", "check", "core", "testkit"}
@@ -82,6 +82,7 @@ var mayImport = map[string][]string{
 	"internal/security/keystore":  {},
 	"internal/kafka/partitioner":  {},
 	"internal/text/textfmt":       {},
+	"internal/text/audience":      {},
 	"internal/text/jsonl":         {"internal/schemas", "internal/text/textfile", "partitionlog"},
 	"internal/match":              {"internal/schemas", "internal/text/textfmt", "partitionlog"},
 	"internal/broker":             {"assignors", "groups", "internal/security/authn", "internal/kafka/config", "internal/text/display", "internal/kafka/listener", "internal/kafka/release", "internal/security/sasl", "internal/kafka/wire"},

@@ -76,6 +76,7 @@ func newCoordinator(d Deps, o Options) *Groups {
 		gates: map[string]*gate{}, fenced: map[memberKey]bool{}, turnovers: map[string]*turnover{},
 	}
 	co.ledger = ledger.New(ledgerEnv{co})
+	co.ledger.Audience = co.Audience
 	co.config = co.readConfig()
 	co.consumerProtocol = co.config.ConsumerProtocol
 	return co

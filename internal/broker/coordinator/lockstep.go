@@ -65,7 +65,7 @@ func (co *Groups) Lockstep(group string, settled func() bool) error {
 
 func (co *Groups) checkLockstepProtocol(group string) error {
 	if s, _ := co.State(group); s.Protocol == "share" || s.Protocol == "streams" {
-		return fmt.Errorf("lockstep supports only classic and KIP-848 groups, and this is a %s group; use ExpectMembers", s.Protocol)
+		return fmt.Errorf("lockstep supports only classic and KIP-848 groups, and this is a %s group%s", s.Protocol, co.Audience.Pick("; use ExpectMembers", ""))
 	}
 	return nil
 }

@@ -4,6 +4,8 @@ import (
 	"context"
 	"log/slog"
 	"time"
+
+	"github.com/fakekafka/fakekafka/internal/text/audience"
 )
 
 // AfterReal runs fn on the control loop after d of real time, unless the cluster closes first.
@@ -22,11 +24,14 @@ type Env struct {
 	Tasks  *scheduler
 	Clock  *clock
 	Log    *slog.Logger
+
+	Audience audience.Audience // of messages
 }
 
 // Options configures an Env.
 type Options struct {
 	Logger      *slog.Logger      // nil discards
+	Audience    audience.Audience // of messages
 	ManualClock time.Time         // the start of a manual clock; zero selects wall-clock time
 	OnUserError func(text string) // called for a failure in a user's callback; may be nil
 	OnBug       func(text string) // called for a defect in fakekafka; may be nil
@@ -46,5 +51,5 @@ func NewEnv(o Options) Env {
 	}
 	l := New(c)
 	l.failed = func(p *Panic) { rn.Bug("on the control loop: %v", p) }
-	return Env{Runner: rn, Loop: l, Tasks: &scheduler{Clock: c}, Clock: c, Log: rn.Log}
+	return Env{Runner: rn, Loop: l, Tasks: &scheduler{Clock: c}, Clock: c, Log: rn.Log, Audience: o.Audience}
 }

@@ -2,6 +2,7 @@ package fault
 
 import (
 	"fmt"
+	"log/slog"
 	"slices"
 	"strings"
 
@@ -66,7 +67,7 @@ func (in *Injector) whyIdle(r *Rule) string {
 		text += " that carries a name of its scope"
 	}
 	if r.matched > 0 {
-		text = fmt.Sprintf("%s: %d matched, all skipped by After(%d)", text, r.matched, r.After)
+		text = fmt.Sprintf(in.Audience.Pick("%s: %d matched, all skipped by After(%d)", "%s: %d matched, all skipped by after=%d"), text, r.matched, r.After)
 		if slices.ContainsFunc(in.rules.all(), func(o *Rule) bool {
 			return o != r && o.live.Load() && (o.Key == r.Key || o.Key == protocol.AnyKey) && o.Action.ends()
 		}) {
@@ -126,4 +127,12 @@ func (in *Injector) NoteEnd(how groups.EventKind, holds []string, scope *Scope) 
 	}
 	all, more := display.First(all)
 	in.Loop.Do(func() { in.Journal.Record(how, "", "released "+strings.Join(all, ", ")+more) })
+}
+
+// location returns the log attribute with a rule's source location. It is empty if there is none.
+func location(r *Rule) slog.Attr {
+	if r.At == "" {
+		return slog.Attr{}
+	}
+	return slog.String("at", r.At)
 }

@@ -205,8 +205,8 @@ func (r *Rule) matches(in *Injector, call *Call, left kmsg.Request) bool {
 	r.acted++
 	in.Loop.Notify() // a test may wait for the count
 	if r.Times == 0 && (r.Action.Fail != nil || r.Action.Drop || r.Action.LoseReply) && r.endless.add(call.Client) {
-		in.Log.Warn(fmt.Sprintf("a rule without a bound has acted %d times on one client, which may retry forever; Times(n) bounds it", endlessTries),
-			"rule", r.Name, "at", r.At, "client", call.Client)
+		in.Log.Warn(fmt.Sprintf("a rule without a bound has acted %d times on one client, which may retry forever; %s bounds it", endlessTries, in.Audience.Pick("Times(n)", "times=N")),
+			"rule", r.Name, location(r), "client", call.Client)
 	}
 	return true
 }

@@ -67,5 +67,6 @@ func (st *Store) EnsureOffsetsTopic() (*Topic, error) {
 	if t := m.Topic(protocol.OffsetsTopic); t != nil {
 		return t, nil
 	}
-	return nil, fmt.Errorf("no group has a coordinator yet, and %s can't be created: the running brokers are %v; Start one", protocol.OffsetsTopic, m.AliveIDs())
+	return nil, fmt.Errorf("no group has a coordinator yet, and %s can't be created: the running brokers are %v; %s one",
+		protocol.OffsetsTopic, m.AliveIDs(), st.Audience.Pick("Start", "start"))
 }

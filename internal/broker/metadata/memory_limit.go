@@ -115,7 +115,7 @@ func (st *Store) makeRoom(dropped map[*Partition]int64) bool {
 		warning = "stored records deleted from the data directory to stay within the memory bound"
 	}
 	st.Log.Warn(warning, "bytes", freed, "partitions", touched, "held", held, "protected", protected, "bound", b.limit,
-		"fix", "raise MaxMemory or -max-memory")
+		"fix", st.Audience.Pick("raise MaxMemory or -max-memory", "raise -max-memory"))
 	st.Journal.Record(journal.EventDropped, "", text)
 	return true
 }

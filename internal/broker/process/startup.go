@@ -82,12 +82,14 @@ type Starting struct {
 	// Groups are those that it was in before and has yet to join again.
 	Groups []string
 	Again  bool // it has run before
+
+	advice string // for a process that restarts
 }
 
 // String describes the application for a failure message.
 func (s Starting) String() string {
 	if len(s.Groups) == 0 && s.Again {
-		return fmt.Sprintf("process %q is restarting; if it keeps failing, App.Err has the reason", s.Name)
+		return fmt.Sprintf("process %q is restarting%s", s.Name, s.advice)
 	}
 	if len(s.Groups) == 0 {
 		return fmt.Sprintf("process %q is starting: it has not joined a group, fetched or produced yet", s.Name)
@@ -104,6 +106,7 @@ func (reg *Registry) Starting() (all []Starting) {
 	defer reg.mu.Unlock()
 	for owner, l := range reg.latest {
 		s := Starting{Name: owner.Name, Scope: l.Scope, Again: l.restart || owner.CutOff.Load()}
+		s.advice = reg.Audience.Pick("; if it keeps failing, App.Err has the reason", "")
 		switch {
 		case !l.Running():
 			continue

@@ -92,5 +92,5 @@ func CheckFail(key wire.Key, code wire.Code) error {
 	if key == AnyKey {
 		api = "every API"
 	}
-	return fmt.Errorf("%s is never returned for %s by Apache Kafka, which returns %v; Forced() sends it anyway", code, api, known)
+	return fmt.Errorf("%s is never returned for %s by Apache Kafka, which returns %v", code, api, known)
 }

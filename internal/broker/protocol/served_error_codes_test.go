@@ -46,7 +46,6 @@ func TestEveryServedAPIHasErrorCodes(t *testing.T) {
 			for _, known := range codes {
 				require.ErrorContains(t, err, known.String())
 			}
-			require.ErrorContains(t, err, "Forced()")
 		}
 	}
 	require.ErrorContains(t, protocol.CheckFail(52, wire.UnknownServerError), "key 52 is not served here")

@@ -20,7 +20,8 @@ func (ns *Servers) CheckRelease(r *Request, next Handler) (protocol.Response, er
 		r.Conn().Diagnose(fmt.Sprintf("sent %s v%d, which fakekafka.MaxVersion rules out; lower the Kafka version that the client assumes, or raise the limit", r.Key, r.Version))
 		return nil, NoResponse("the request is too new for MaxVersion")
 	}
-	r.Conn().Diagnose(fmt.Sprintf("sent %s v%d, which Kafka %s does not have; lower the Kafka version that the client assumes, or raise fakekafka.Version (flag -kafka-version)", r.Key, r.Version, ns.release))
+	r.Conn().Diagnose(fmt.Sprintf("sent %s v%d, which Kafka %s does not have; lower the Kafka version that the client assumes, or raise %s",
+		r.Key, r.Version, ns.release, ns.Audience.Pick("fakekafka.Version (flag -kafka-version)", "-kafka-version")))
 	return nil, NoResponse("the request is too new for Kafka %s", ns.release)
 }
 

@@ -116,7 +116,8 @@ func (g Group) silentMembers(s groups.State) (hints []string) {
 	g.Broker.Loop.Inspect(func() {
 		for _, m := range s.Members {
 			if left := m.SessionDeadline.Sub(now); left > 0 && g.Broker.Groups.Silent(g.id, m.ID) {
-				hints = append(hints, fmt.Sprintf("%s is not sending heartbeats; its session expires in %s of broker time; use FastForward to skip the wait", MemberLabel(m), left.Round(time.Millisecond)))
+				hints = append(hints, fmt.Sprintf("%s is not sending heartbeats; its session expires in %s of broker time; %s to skip the wait",
+					MemberLabel(m), left.Round(time.Millisecond), g.Broker.Audience.Pick("use FastForward", "fast-forward the clock")))
 			}
 		}
 	})

@@ -22,8 +22,9 @@ func (c Cluster) KeptOut(prefix string) (hints []string) {
 				continue
 			}
 			s, _ := co.State(id)
-			hints = append(hints, fmt.Sprintf("lockstep keeps %s out of group %s; to admit %s, call AwaitStable(t, %d)",
-				textfmt.JoinFirst(names, textfmt.MaxItems), display.Name(id), textfmt.Count(len(names), "client"), len(s.Members)+len(names)))
+			wait := fmt.Sprintf(c.Broker.Audience.Pick("call AwaitStable(t, %d)", "wait for a stable group of %d"), len(s.Members)+len(names))
+			hints = append(hints, fmt.Sprintf("lockstep keeps %s out of group %s; to admit %s, %s",
+				textfmt.JoinFirst(names, textfmt.MaxItems), display.Name(id), textfmt.Count(len(names), "client"), wait))
 		}
 	})
 	return hints
@@ -36,13 +37,14 @@ func (g Group) Races() (hints []string) {
 	describe := func(c coordinator.Change) string {
 		return fmt.Sprintf("%s at +%.3fs", c.Kind, c.At.Sub(g.Broker.Journal.StartedAt()).Seconds())
 	}
+	lockstep := g.Broker.Audience.Pick("call Lockstep on the group", "put the group in lockstep")
 	if r := races.Return; r.Join.Kind != "" {
-		hints = append(hints, fmt.Sprintf("a race: %s was %s and re%s; call Lockstep on the group to keep a removed member out until the test waits for it",
-			display.Name(r.Join.Client), describe(r.Earlier), describe(r.Join)))
+		hints = append(hints, fmt.Sprintf("a race: %s was %s and re%s; %s to keep a removed member out until the test waits for it",
+			display.Name(r.Join.Client), describe(r.Earlier), describe(r.Join), lockstep))
 	}
 	if r := races.Overlap; r.Join.Kind != "" {
-		hints = append(hints, fmt.Sprintf("a race: %s %s and %s %s, with no wait for the group between them; call Lockstep on the group to get the same assignment in every run",
-			display.Name(r.Earlier.Client), describe(r.Earlier), display.Name(r.Join.Client), describe(r.Join)))
+		hints = append(hints, fmt.Sprintf("a race: %s %s and %s %s, with no wait for the group between them; %s to get the same assignment in every run",
+			display.Name(r.Earlier.Client), describe(r.Earlier), display.Name(r.Join.Client), describe(r.Join), lockstep))
 	}
 	return hints
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/evidence/ownership"
+	"github.com/fakekafka/fakekafka/internal/text/audience"
 )
 
 // account is the state of one group on one partition. The partition's lock guards it.
@@ -15,6 +16,8 @@ type account struct {
 	group  string
 	tp     TopicPartition
 	closed bool
+
+	audience audience.Audience // of its findings
 
 	owner  *period  // nil while no member owns the partition
 	last   *period  // the current or the latest period
@@ -97,7 +100,7 @@ func (g *Group) withAccount(tp TopicPartition, cause groups.EventKind, fn func(*
 }
 
 func (g *Group) openAccount(tp TopicPartition, p *Partition, cause groups.EventKind, log Log) *account {
-	a := &account{p: p, group: g.id, tp: tp, committed: -1, passed: -1, starts: noStarts()}
+	a := &account{p: p, group: g.id, tp: tp, audience: g.l.Audience, committed: -1, passed: -1, starts: noStarts()}
 	g.accounts[tp] = a
 	if g.l.accounts[tp.Topic] == nil {
 		g.l.accounts[tp.Topic] = map[*account]*Group{}

@@ -104,7 +104,8 @@ func (a *account) passedFrom() (from, sure int64, doubt string) {
 	case a.onlyStrays() && a.p.stray.reach > 0:
 		return a.restoredEnd, noStart, a.strayText(a.last.client)
 	case a.last == nil:
-		return a.restoredEnd, noStart, "no member owns the partition; set the start position with SetCommitted"
+		return a.restoredEnd, noStart, "no member owns the partition; " +
+			a.audience.Pick("set the start position with SetCommitted", "commit an offset as the start position")
 	case a.last.conn == Conn{}: // a scripted member does not fetch
 		return a.restoredEnd, 0, ""
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/evidence/ownership"
 	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/text/audience"
 )
 
 const (
@@ -106,6 +107,8 @@ type Env interface {
 
 // Ledger holds the state of all groups.
 type Ledger struct {
+	Audience audience.Audience // of findings; set it before use
+
 	env     Env
 	seq     atomic.Uint64
 	groups  map[string]*Group

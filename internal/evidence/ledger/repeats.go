@@ -78,6 +78,7 @@ func (a *account) unreported() []Finding {
 	if a.last == nil || a.sentUpTo() == 0 {
 		return nil
 	}
-	text := fmt.Sprintf("cannot check %s: the group was sent records, but MarkHandled was never called", a.label())
+	text := fmt.Sprintf("cannot check %s: %s", a.label(), a.audience.Pick(
+		"the group was sent records, but MarkHandled was never called", "the group was sent records, but none was marked as handled"))
 	return []Finding{{At: a.last.at, Client: a.last.client.Name, Text: text, Uncertain: true}}
 }

@@ -19,6 +19,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/clusterspec"
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/kafka/listener"
+	"github.com/fakekafka/fakekafka/internal/text/audience"
 	"github.com/fakekafka/fakekafka/web"
 )
 
@@ -45,7 +46,8 @@ func (c Config) Named(err error) error {
 
 // ClusterOptions returns the options that a server and a search share.
 func (c Config) ClusterOptions() []fakekafka.Option {
-	return append(c.Spec.Options(), c.Input.Option())
+	wording := core.Set(func(o *core.Options) { o.Broker.Audience = audience.AnyLanguage })
+	return append(c.Spec.Options(), c.Input.Option(), wording)
 }
 
 // Options returns the options of a server's cluster.
