@@ -8,8 +8,6 @@ from fakekafka._broker import Broker
 from fakekafka._effects import Undo
 from fakekafka._guards import unused_faults
 
-_TIMELINE_LINES = 200
-
 # What a request raises if the broker is gone, has no HTTP API or rejects the request.
 _ERRORS = (
     OSError,
@@ -57,9 +55,7 @@ def timeline(broker: Broker) -> str:
     lines: list[str] = []
     # The test's own failure matters more than a broker that is gone.
     with suppress(*_ERRORS):
-        lines = broker.get("timeline.txt").splitlines()
-        if (extra := len(lines) - _TIMELINE_LINES) > 0:
-            lines[:extra] = [f"({extra} earlier lines omitted)"]
+        lines = broker.get("timeline.txt?last=200").splitlines()
         lines += [d["message"] for d in broker.get("diagnoses")["diagnoses"]]
         lines += unused_faults(broker._api)
     return "\n".join(lines)
