@@ -1,24 +1,52 @@
 package main
 
 import (
+	"bytes"
+	"flag"
 	"os"
 	"path/filepath"
 	"slices"
 	"testing"
 )
 
+var update = flag.Bool("update", false, "rewrite the license files in "+pythonDir)
+
+// A wheel can only take license files from its project's directory, so they are committed there.
+func TestLicenseFilesAreCurrent(t *testing.T) {
+	const root = "../.."
+	license, err := os.ReadFile(filepath.Join(root, "LICENSE"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	thirdParty, err := notices(root, "./cmd/fakekafka", targets)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name, want := range map[string][]byte{"LICENSE": license, noticesFile: thirdParty} {
+		file := filepath.Join(root, pythonDir, name)
+		if *update {
+			if err := os.WriteFile(file, want, 0o666); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if got, _ := os.ReadFile(file); !bytes.Equal(got, want) {
+			t.Errorf("%s/%s is outdated; run: GOWORK=off go -C tools/dist test -run LicenseFiles -update", pythonDir, name)
+		}
+	}
+}
+
 func TestParseVersion(t *testing.T) {
-	for text, want := range map[string]version{
-		"v1.20.0":       {"1.20.0", "1.20.0"},
-		"1.2.3-rc.4":    {"1.2.3-rc.4", "1.2.3rc4"},
-		"1.2.3-alpha.0": {"1.2.3-alpha.0", "1.2.3a0"},
-		"1.2.3-beta2":   {"1.2.3-beta2", "1.2.3b2"},
-		"1.2":           {},
-		"1.02.3":        {},
-		"1.2.3+build":   {},
-		"1.2.3-nightly": {},
+	for text, want := range map[string]string{
+		"v1.20.0":       "1.20.0",
+		"1.2.3-rc.4":    "1.2.3-rc.4",
+		"1.2.3-alpha.0": "1.2.3-alpha.0",
+		"1.2.3-beta2":   "1.2.3-beta2",
+		"1.2":           "",
+		"1.02.3":        "",
+		"1.2.3+build":   "",
+		"1.2.3-nightly": "",
 	} {
-		if got, err := parseVersion(text); got != want || (err != nil) != (want == version{}) {
+		if got, err := parseVersion(text); got != want || (err != nil) != (want == "") {
 			t.Errorf("%s: got %v, %v; want %v", text, got, err, want)
 		}
 	}

@@ -55,7 +55,7 @@ func (r *release) image(t target, binary []byte) (artifact, error) {
 				"org.opencontainers.image.title":       "fakekafka",
 				"org.opencontainers.image.description": summary,
 				"org.opencontainers.image.source":      projectURL,
-				"org.opencontainers.image.version":     r.version.name,
+				"org.opencontainers.image.version":     r.version,
 				"org.opencontainers.image.revision":    r.commit,
 			},
 		},
@@ -78,7 +78,7 @@ func (r *release) image(t target, binary []byte) (artifact, error) {
 		}
 	}
 	data, err := r.imageArchive(t, img)
-	return artifact{fmt.Sprintf("fakekafka_%s_%s.oci.tar", r.version.name, t), data}, err
+	return artifact{fmt.Sprintf("fakekafka_%s_%s.oci.tar", r.version, t), data}, err
 }
 
 // imageFiles builds the toolbox and returns the image's own layer.
@@ -170,7 +170,7 @@ func (r *release) imageArchive(t target, img v1.Image) ([]byte, error) {
 	for _, layer := range manifest.Layers {
 		docker.Layers = append(docker.Layers, blob(layer))
 	}
-	name := imageName + ":" + r.version.name
+	name := imageName + ":" + r.version
 	docker.RepoTags = []string{name}
 	annotations := map[string]string{"io.containerd.image.name": name, "org.opencontainers.image.ref.name": name}
 	platform := v1.Platform{OS: t.OS, Architecture: t.Arch}

@@ -21,23 +21,14 @@ import (
 const (
 	projectURL = "https://github.com/fakekafka/fakekafka"
 	summary    = "A Kafka broker for tests and local development"
+	pythonDir  = "clients/python"
 )
 
 // target is a platform that gets an archive and a wheel. Linux also gets an image.
-type target struct {
-	OS, Arch  string
-	wheelTags []string
-}
+type target struct{ OS, Arch string }
 
-// The macOS tags name the oldest release that Go supports. The Linux binary is static, so it runs
-// with glibc and with musl.
-var targets = []target{
-	{"linux", "amd64", []string{"manylinux_2_17_x86_64", "musllinux_1_1_x86_64"}},
-	{"linux", "arm64", []string{"manylinux_2_17_aarch64", "musllinux_1_1_aarch64"}},
-	{"darwin", "amd64", []string{"macosx_12_0_x86_64"}},
-	{"darwin", "arm64", []string{"macosx_12_0_arm64"}},
-	{"windows", "amd64", []string{"win_amd64"}},
-}
+// Each target needs a platform tag in clients/python/hatch_build.py.
+var targets = []target{{"linux", "amd64"}, {"linux", "arm64"}, {"darwin", "amd64"}, {"darwin", "arm64"}, {"windows", "amd64"}}
 
 func (t target) String() string { return t.OS + "_" + t.Arch }
 
@@ -47,7 +38,7 @@ func (t target) goEnv() []string { return []string{"GOOS=" + t.OS, "GOARCH=" + t
 type release struct {
 	root    string // the checkout
 	tmp     string
-	version version
+	version string // a semantic version that is also a valid image tag
 	commit  string
 	time    time.Time // of the commit; every file gets it, so that builds are reproducible
 	targets []target
@@ -88,20 +79,22 @@ func build(root, out, versionName string) (err error) {
 	if err := r.readCheckout(versionName); err != nil {
 		return err
 	}
-	for _, tool := range []string{"goreleaser", "apt-get", "dpkg-deb"} {
-		if _, err := exec.LookPath(tool); err != nil {
-			return fmt.Errorf("%s is not on PATH; see docs/install.md", tool)
-		}
+	if err := findTools("goreleaser", "python3"); err != nil {
+		return fmt.Errorf("%w; see docs/install.md", err)
+	}
+	aptErr := findTools("apt-get", "dpkg-deb")
+	if aptErr != nil {
+		log.Printf("skipping the container images, which need Debian: %v", aptErr)
 	}
 	if r.tmp, err = os.MkdirTemp("", "fakekafka-dist"); err != nil {
 		return err
 	}
 	defer os.RemoveAll(r.tmp)
 
-	if r.notices, err = notices(r.root, "./cmd/fakekafka", r.targets); err != nil {
+	if err := r.installBackend(); err != nil {
 		return err
 	}
-	log.Printf("building version %s for %v", r.version.name, r.targets)
+	log.Printf("building version %s for %v", r.version, r.targets)
 	binaries, artifacts, err := r.runGoReleaser()
 	if err != nil {
 		return err
@@ -112,7 +105,7 @@ func build(root, out, versionName string) (err error) {
 			return fmt.Errorf("wheel for %s: %w", t, err)
 		}
 		artifacts = append(artifacts, wheel)
-		if t.OS != "linux" {
+		if t.OS != "linux" || aptErr != nil {
 			continue
 		}
 		log.Printf("building the image for %s", t)
@@ -131,7 +124,16 @@ func build(root, out, versionName string) (err error) {
 	return nil
 }
 
-// readCheckout sets the release's commit, time, version and license.
+func findTools(names ...string) error {
+	for _, name := range names {
+		if _, err := exec.LookPath(name); err != nil {
+			return fmt.Errorf("%s is not on PATH", name)
+		}
+	}
+	return nil
+}
+
+// readCheckout sets the release's commit, time, version and licenses.
 func (r *release) readCheckout(versionName string) error {
 	git := func(args ...string) (string, error) {
 		out, err := run(r.root, nil, "git", args...)
@@ -156,7 +158,10 @@ func (r *release) readCheckout(versionName string) error {
 	} else if r.version, err = parseVersion(versionName); err != nil {
 		return err
 	}
-	r.license, err = os.ReadFile(filepath.Join(r.root, "LICENSE"))
+	if r.license, err = os.ReadFile(filepath.Join(r.root, "LICENSE")); err != nil {
+		return err
+	}
+	r.notices, err = os.ReadFile(filepath.Join(r.root, pythonDir, noticesFile))
 	return err
 }
 
