@@ -4,6 +4,7 @@ import os
 import shutil
 import subprocess
 import sys
+import sysconfig
 import time
 import venv
 import zipfile
@@ -64,6 +65,13 @@ class User:
     def install(self, *arguments: str | Path, fails: bool = False) -> str:
         pip = [sys.executable, "-m", "pip", "--python", str(self.bin / "python")]
         return self.run(*pip, "install", "--no-compile", *arguments, fails=fails)
+
+    def install_quickly(self, *arguments: str | Path, fails: bool = False) -> str:
+        """Install with this process's build backend, which saves installing one."""
+        self.env["PYTHONPATH"] = sysconfig.get_path("purelib")
+        output = self.install("--no-build-isolation", *arguments, fails=fails)
+        del self.env["PYTHONPATH"]
+        return output
 
     def build(self, tree: Path, *flags: str, fails: bool = False) -> str:
         build = [sys.executable, "-m", "build", "--no-isolation", "--outdir", "out"]
@@ -145,7 +153,7 @@ def test_git_url_with_a_tag(repository: Path, tmp_path: Path) -> None:
 def test_editable_in_a_shallow_clone(repository: Path, tmp_path: Path) -> None:
     git(tmp_path, "clone", "--quiet", "--depth", "1", repository.as_uri(), "clone")
     clone, user = tmp_path / "clone", User(tmp_path, "go", "git")
-    user.install("--editable", clone / "clients/python")
+    user.install_quickly("--editable", clone / "clients/python")
     assert git(clone, "status", "--porcelain") == ""
     commit = git(clone, "rev-parse", "HEAD")[:12]
     user.assert_installed(f"0.0.0-dev.g{commit}", f"0.0.0.dev0+g{commit}")
@@ -153,8 +161,8 @@ def test_editable_in_a_shallow_clone(repository: Path, tmp_path: Path) -> None:
     assert user.run(user.bin / "python", "-m", "fakekafka.added") == "added\n"
 
 
-def test_missing_go_is_explained(tree: Path, tmp_path: Path) -> None:
-    output = User(tmp_path).install(tree / "clients/python", fails=True)
+def test_missing_go_is_explained(repository: Path, tmp_path: Path) -> None:
+    output = User(tmp_path).install_quickly(repository / "clients/python", fails=True)
     assert "needs Go 1.26" in output and "go is not on PATH" in output
     assert "https://go.dev/dl/" in output and "Traceback" not in output
 
@@ -167,14 +175,15 @@ def test_old_go_is_explained(tree: Path, tmp_path: Path) -> None:
     assert "https://go.dev/dl/" in output and "Traceback" not in output
 
 
-def test_missing_go_sources_are_explained(tree: Path, tmp_path: Path) -> None:
-    shutil.copytree(tree / "clients/python", tmp_path / "copy/clients/python")
+def test_missing_go_sources_are_explained(repository: Path, tmp_path: Path) -> None:
+    shutil.copytree(repository / "clients/python", tmp_path / "copy/clients/python")
     output = User(tmp_path, "go").build(tmp_path / "copy", "--wheel", fails=True)
     assert "needs the whole repository" in output
 
 
-def test_sdist_is_rejected(tree: Path, tmp_path: Path) -> None:
-    assert "python -m build --wheel" in User(tmp_path, "go").build(tree, fails=True)
+def test_sdist_is_rejected(repository: Path, tmp_path: Path) -> None:
+    output = User(tmp_path, "go").build(repository, fails=True)
+    assert "python -m build --wheel" in output
     assert not list(tmp_path.glob("out/*"))
 
 
