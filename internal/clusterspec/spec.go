@@ -140,5 +140,6 @@ func (s Spec) Validate() error {
 			return fmt.Errorf("%s: %w", s.Settings[name].Source, err)
 		}
 	}
-	return cmp.Or(CheckPartitions(s.Partitions()), checkReplicas(s.Topics, s.Partitions()))
+	partitions := s.Partitions()
+	return cmp.Or(CheckPartitions(partitions), checkReplicas(s.Topics, partitions))
 }

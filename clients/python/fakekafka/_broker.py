@@ -3,7 +3,7 @@
 import json
 from collections.abc import Mapping
 from dataclasses import dataclass, field
-from functools import cached_property
+from functools import cached_property, partial
 from pathlib import Path
 from typing import Any, Literal, TypeAlias
 
@@ -127,14 +127,11 @@ class Broker:
 
     def start_broker(self, broker: int) -> None:
         """Start a stopped broker on its previous port."""
-        path = f"brokers/{broker:d}/start"
-        if not _guards.has_restarted(self._api, path):
-            self._api.call("POST", path)
+        self._post(f"brokers/{broker:d}/start")
 
     def fast_forward(self, seconds: Seconds) -> None:
         """Move the brokers' clock. Members that keep heartbeating do not expire."""
-        with _guards.keeping_healthy_members(self._api):
-            self._api.call("POST", FAST_FORWARD, {"duration": duration(seconds)})
+        self._post(FAST_FORWARD, {"duration": duration(seconds)})
 
     def wait_idle(self, *, timeout: Seconds = 10) -> None:
         """Wait until every group is stable without lag, and no request is in flight."""
@@ -142,8 +139,10 @@ class Broker:
 
     def reset(self) -> None:
         """Return the broker to its state after startup. Close its clients first."""
-        _guards.before_reset(self._api)
-        self._api.call("POST", "reset")
+        self._post("reset")
+
+    def _post(self, path: str, body: object = None) -> None:
+        _guards.post(self._api, path, partial(self._api.call, "POST", path, body))
 
     def get(self, path: str) -> Any:
         """Read a resource, or wait for a condition."""
@@ -154,15 +153,10 @@ class Broker:
 
         Keys, values and headers may be bytes. Configs and durations may be numbers.
         """
-        route, data = path.lstrip("/"), json.dumps(post_body(body)).encode()
-        if route == "reset":
-            _guards.before_reset(self._api)
-        elif route == FAST_FORWARD:
-            with _guards.keeping_healthy_members(self._api):
-                return self._request("POST", path, data)
-        elif _guards.has_restarted(self._api, route):
-            return None
-        return self._request("POST", path, data)
+        send = partial(
+            self._request, "POST", path, json.dumps(post_body(body)).encode()
+        )
+        return _guards.post(self._api, path.lstrip("/"), send)
 
     def delete(self, path: str) -> Any:
         """Delete a resource, such as a topic or a fault."""

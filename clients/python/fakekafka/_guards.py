@@ -2,11 +2,12 @@
 
 import time
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
+from typing import Any
 
 from fakekafka import _loop
-from fakekafka._api import API
+from fakekafka._api import API, FAST_FORWARD
 
 __tracebackhide__ = True
 
@@ -15,12 +16,23 @@ __tracebackhide__ = True
 _WAITED_SECONDS = 2
 
 
+def post(api: API, path: str, send: Callable[[], Any]) -> Any:
+    """Call send, which posts to path, with the checks that this path needs."""
+    # The end of the test has started this broker, and now its fixture's teardown does.
+    if path in api.effects.restarted:
+        api.effects.restarted.remove(path)
+        return None
+    if path == "reset":
+        _before_reset(api)
+    elif path == FAST_FORWARD and _loop.blocks_tasks():
+        with _keeping_healthy_members(api):
+            return send()
+    return send()
+
+
 @contextmanager
-def keeping_healthy_members(api: API) -> Iterator[None]:
+def _keeping_healthy_members(api: API) -> Iterator[None]:
     """Fail a move of the clock if it has expired a member by blocking its event loop."""
-    if not _loop.blocks_tasks():
-        yield
-        return
     before, began = api.call("GET", "cluster"), time.monotonic()
     yield
     if time.monotonic() - began < _WAITED_SECONDS:
@@ -31,7 +43,7 @@ def keeping_healthy_members(api: API) -> Iterator[None]:
         raise RuntimeError(f"{_loop.advice()}; it has expired {', '.join(healthy)}")
 
 
-def before_reset(api: API) -> None:
+def _before_reset(api: API) -> None:
     """Reject a reset that ends a wider fixture's effect, and save the unused faults."""
     if api.send("GET", "cluster", None)[0] != 200:  # it is down until a reset succeeds
         return
@@ -60,13 +72,3 @@ def unused_faults(api: API) -> list[str]:
         lines = Counter(str(error).splitlines())
         return list((lines - api.effects.reported).elements())
     return []
-
-
-def has_restarted(api: API, path: str) -> bool:
-    """Report, once, whether the end of the test has already started a broker.
-
-    A fixture that stops a broker may start it again in its own teardown.
-    """
-    restarted = path in api.effects.restarted
-    api.effects.restarted.discard(path)
-    return restarted

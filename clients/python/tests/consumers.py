@@ -1,4 +1,4 @@
-"""Consumers of the group billing for the tests."""
+"""Clients for the tests. The consumers are in the group billing."""
 
 import time
 from collections.abc import Callable, Iterator, Sequence
@@ -6,7 +6,7 @@ from contextlib import contextmanager
 from threading import Event, Thread
 from typing import Any
 
-from confluent_kafka import Consumer, Message
+from confluent_kafka import Consumer, Message, Producer
 from fakekafka import Broker
 
 LONG = 60.0
@@ -52,6 +52,16 @@ def polling(
         finally:
             stop.set()
             thread.join()
+
+
+def write_aborted(kafka: Broker) -> None:
+    """Write the record "aborted" to orders in a transaction, and abort that."""
+    producer = Producer(kafka.confluent_config("p", {"transactional.id": "t"}))
+    producer.init_transactions(LONG)
+    producer.begin_transaction()
+    producer.produce("orders", b"aborted")
+    assert producer.flush(LONG) == 0
+    producer.abort_transaction(LONG)
 
 
 def receive(client: Consumer) -> Message:

@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 from confluent_kafka import Producer, TopicPartition
-from consumers import LONG, SHORT, consumer, polling, receive, until
+from consumers import LONG, SHORT, consumer, polling, receive, until, write_aborted
 from fakekafka import Broker, Match
 
 pytestmark = pytest.mark.fakekafka("-topic", "orders:2")
@@ -60,12 +60,7 @@ def test_records(kafka: Broker) -> None:
 
 
 def test_aborted_records(kafka: Broker) -> None:
-    producer = Producer(kafka.confluent_config("p", {"transactional.id": "t"}))
-    producer.init_transactions(LONG)
-    producer.begin_transaction()
-    producer.produce("orders", b"aborted")
-    assert producer.flush(LONG) == 0
-    producer.abort_transaction(LONG)
+    write_aborted(kafka)
     kafka.topic("orders").assert_records("aborted")
     with fails("did you mean read_committed?"):
         kafka.topic("orders").assert_records("other")

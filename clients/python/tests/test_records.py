@@ -8,8 +8,7 @@ from urllib.parse import urlsplit
 
 import fakekafka
 import pytest
-from confluent_kafka import Producer
-from consumers import LONG, SHORT, consumer, receive
+from consumers import LONG, SHORT, consumer, receive, write_aborted
 from fakekafka import Broker, Match, Topic
 
 pytestmark = pytest.mark.fakekafka("-topic", "orders:1")
@@ -189,12 +188,7 @@ def test_expectations(kafka: Broker) -> None:
 
 
 def test_read_committed(kafka: Broker) -> None:
-    producer = Producer(kafka.confluent_config("p", {"transactional.id": "t"}))
-    producer.init_transactions(LONG)
-    producer.begin_transaction()
-    producer.produce("orders", b"aborted")
-    assert producer.flush(LONG) == 0
-    producer.abort_transaction(LONG)
+    write_aborted(kafka)
     committed = kafka.topic("orders", read_committed=True)
     assert committed.records() == []
     committed.assert_no_more()
