@@ -77,7 +77,7 @@ class API:
 
 
 def _waits(path: str) -> bool:
-    return "wait/" in path or path == FAST_FORWARD
+    return "/wait/" in "/" + path or path == FAST_FORWARD
 
 
 def error_text(result: Any) -> str:

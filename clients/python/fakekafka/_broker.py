@@ -66,10 +66,13 @@ class Broker:
         own = config or {}
         return _clients.librdkafka(self.bootstrap, self.tls_dir, client_id, own)
 
-    def client_kwargs(self, client_id: str = "", /, **kwargs: Any) -> dict[str, Any]:
+    def client_kwargs(
+        self, client_id: str | None = None, /, **kwargs: Any
+    ) -> dict[str, Any]:
         """Like confluent_config, for the arguments of kafka-python and aiokafka."""
         # The application's settings may have a client ID too.
-        if not (client_id := client_id or kwargs.get("client_id", "")):
+        client_id = kwargs.get("client_id") if client_id is None else client_id
+        if client_id is None:
             raise TypeError("client_kwargs needs a client ID")
         return _clients.keywords(self.bootstrap, self.tls_dir, client_id, kwargs)
 

@@ -87,6 +87,8 @@ def test_only_a_blocking_wait_on_a_loop_names_aio(kafka: Broker) -> None:
             await orders.aio.wait_records("x", timeout=SHORT)
         with pytest.raises(AssertionError, match="^(?!.*aio)"):
             orders.assert_records("x")
+        with pytest.raises(AssertionError, match="^(?!.*aio)"):
+            kafka.group("await").assert_balanced()
 
     asyncio.run(run())
     with pytest.raises(AssertionError, match="^(?!.*aio)"):

@@ -236,5 +236,6 @@ def test_user_can_give_each_setting_that_we_give(kafka: Broker) -> None:
     for name in kafka.client_kwargs("c", group_id="g"):
         value = kafka.client_kwargs("c", **{"group_id": "g", name: mine})[name]
         assert (value is mine) != (name in ("bootstrap_servers", "client_id")), name
+    assert kafka.client_kwargs("")["client_id"] == ""
     assert kafka.client_kwargs(client_id="c")["client_id"] == "c"
     assert "heartbeat.interval.ms" in kafka.confluent_config("c", own)
