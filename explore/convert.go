@@ -2,8 +2,11 @@ package explore
 
 import (
 	"cmp"
+	"testing"
 
-	"github.com/fakekafka/fakekafka/explore/internal/report"
+	"github.com/fakekafka/fakekafka/internal/search"
+	"github.com/fakekafka/fakekafka/internal/search/report"
+	"github.com/fakekafka/fakekafka/internal/search/schedule"
 )
 
 // The public types are not aliases of the internal ones, so that their fields and methods stay in
@@ -14,6 +17,21 @@ func convert[From, To any](all []From, one func(From) To) (converted []To) {
 		converted = append(converted, one(v))
 	}
 	return converted
+}
+
+func (s Scenario) internal(t testing.TB) search.Config {
+	c := search.Config{
+		Name: t.Name(), TB: t, Options: s.Options, Test: s.Test,
+		Promises: convert(s.Promises, Promise.internal), HTMLReport: s.HTMLReport,
+		Faults: convert(s.Faults, Kind.internal), MaxFaults: s.MaxFaults, Combinations: s.Combinations, Seed: s.Seed,
+		Delay: s.Delay, StallLimit: s.StallLimit, OutageLimit: s.OutageLimit,
+		CoreOnly: s.CoreOnly, MaxRuns: s.MaxRuns, MaxFailures: s.MaxFailures, Parallel: s.Parallel,
+		MaxTime: s.MaxTime, RunTimeout: s.RunTimeout,
+	}
+	if s.Filter != nil {
+		c.Filter = func(f schedule.Fault) bool { return s.Filter(publicFault(f)) }
+	}
+	return c
 }
 
 func publicReport(m *report.Report) *Report {

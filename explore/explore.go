@@ -13,12 +13,13 @@
 package explore
 
 import (
+	"errors"
 	"os"
 	"testing"
 
-	"github.com/fakekafka/fakekafka/explore/internal/report"
-	"github.com/fakekafka/fakekafka/explore/internal/schedule"
-	"github.com/fakekafka/fakekafka/internal/core"
+	"github.com/fakekafka/fakekafka/internal/search"
+	"github.com/fakekafka/fakekafka/internal/search/report"
+	"github.com/fakekafka/fakekafka/internal/search/schedule"
 )
 
 // Run searches the scenario and fails the test if any schedule fails. It also fails the test if no
@@ -34,25 +35,11 @@ func Run(t testing.TB, s Scenario) {
 // Search is like [Run] but returns the report and does not fail the test for what it finds.
 // It still fails the test if the scenario is invalid or fails without any fault.
 func Search(t testing.TB, s Scenario) *Report {
-	caller, text := core.Caller(t), os.Getenv(report.ReplayVariable)
-	if t == nil {
-		console := s.console()
-		caller, text = console, console.Schedule()
+	t.Helper()
+	if text := os.Getenv(report.ReplayVariable); text != "" {
+		return replay(t, s, text)
 	}
-	caller.Helper()
-	if text != "" {
-		return replay(caller, s, text)
-	}
-	return newSearch(caller, s).explore()
-}
-
-// console returns the command, which runs a search without a test.
-func (s Scenario) console() core.Console {
-	var o core.Options
-	if len(s.Options) == 0 || core.Apply(s.Options[0], &o) != nil || o.Console == nil {
-		panic("explore: Search needs a test, but t is nil")
-	}
-	return o.Console
+	return run(t, s.internal(t))
 }
 
 // Replay runs the scenario with one schedule, in the form that a failure prints. It fails the test
@@ -62,13 +49,28 @@ func Replay(t testing.TB, s Scenario, schedule string) {
 	requirePass(t, replay(t, s, schedule))
 }
 
-func replay(t core.Caller, s Scenario, text string) *Report {
+func replay(t testing.TB, s Scenario, text string) *Report {
 	t.Helper()
-	faults, err := schedule.Parse(text)
-	if err != nil {
+	c := s.internal(t)
+	var err error
+	if c.Replay, err = schedule.Parse(text); err != nil {
 		t.Fatal(err)
 	}
-	return newSearch(t, s).replay(faults)
+	return run(t, c)
+}
+
+func run(t testing.TB, c search.Config) *Report {
+	t.Helper()
+	ctx, cancel := contextOf(t)
+	defer cancel()
+	r, err := search.Run(ctx, c, testReporter{t})
+	var skipped *search.SkipError
+	if errors.As(err, &skipped) {
+		t.Skip(skipped)
+	} else if err != nil {
+		t.Fatalf("explore: %v", err)
+	}
+	return publicReport(r)
 }
 
 func requirePass(t testing.TB, r *Report) {

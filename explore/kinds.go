@@ -1,6 +1,6 @@
 package explore
 
-import "github.com/fakekafka/fakekafka/explore/internal/schedule"
+import "github.com/fakekafka/fakekafka/internal/search/schedule"
 
 // Kind is a kind of fault.
 type Kind string

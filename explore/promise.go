@@ -1,6 +1,6 @@
 package explore
 
-import "github.com/fakekafka/fakekafka/explore/internal/judge"
+import "github.com/fakekafka/fakekafka/internal/search/judge"
 
 // Guarantee is what an application promises about an output topic.
 type Guarantee string

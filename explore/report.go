@@ -3,7 +3,7 @@ package explore
 import (
 	"time"
 
-	"github.com/fakekafka/fakekafka/explore/internal/report"
+	"github.com/fakekafka/fakekafka/internal/search/report"
 )
 
 // Report is the result of a search. Each schedule counts in one of Passed, Failed, NotFired and Cut.

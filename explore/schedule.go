@@ -3,8 +3,8 @@ package explore
 import (
 	"strings"
 
-	"github.com/fakekafka/fakekafka/explore/internal/schedule"
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/search/schedule"
 )
 
 // Step names a request, or a call of [fakekafka.Process.Step], independently of how it interleaves

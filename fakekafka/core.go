@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/fakekafka/fakekafka/internal/broker"
+	"github.com/fakekafka/fakekafka/internal/check/progress"
 	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/match"
@@ -46,6 +47,10 @@ func (t clusterTest) Report(call string, err error) error {
 func (t clusterTest) Within(tb testing.TB, wait func(context.Context) error) {
 	tb.Helper()
 	t.k.within(tb, wait)
+}
+
+func (t clusterTest) IdleExceptSteps(ctx context.Context) error {
+	return t.k.idle(ctx, (*progress.Checker).Busy)
 }
 
 func (t clusterTest) TestContext(tb testing.TB) context.Context {

@@ -10,9 +10,14 @@ import (
 )
 
 // Idle is like [Cluster.AwaitIdle], but returns an error. The context bounds the wait.
-func (k *Cluster) Idle(ctx context.Context) error {
+func (k *Cluster) Idle(ctx context.Context) error { return k.idle(ctx, busyOrInStep) }
+
+// busyFunc describes the groups and processes that are not idle.
+type busyFunc func(c *progress.Checker, explain bool) []string
+
+func (k *Cluster) idle(ctx context.Context, findBusy busyFunc) error {
 	if k.scope != nil {
-		return k.scopeIdle(ctx)
+		return k.scopeIdle(ctx, findBusy)
 	}
 	// A consumer may write with acks=0 just before the commit that makes the cluster look idle.
 	// So a second round must confirm the result, with no new work in between.
@@ -22,7 +27,7 @@ func (k *Cluster) Idle(ctx context.Context) error {
 		var before int64
 		err := k.awaitDrained(ctx, "nothing in flight, stable groups and a lag of 0", func(explain bool) (bool, string) {
 			before = k.embedded().Data.ProduceCount()
-			requests, groups := k.embedded().Busy(), k.busy(c, explain)
+			requests, groups := k.embedded().Busy(), findBusy(c, explain)
 			if len(groups) > 0 {
 				produced = unsettled
 			}
@@ -40,11 +45,11 @@ func (k *Cluster) Idle(ctx context.Context) error {
 
 // scopeIdle is Idle for a scope, which must not wait for the requests of other tests. The second
 // round covers records written with acks=0 just before the last commit.
-func (k *Cluster) scopeIdle(ctx context.Context) error {
+func (k *Cluster) scopeIdle(ctx context.Context, findBusy busyFunc) error {
 	c := k.progress()
 	for range 2 {
 		err := k.awaitDrained(ctx, "stable groups and a lag of 0", func(explain bool) (bool, string) {
-			busy := k.busy(c, explain)
+			busy := findBusy(c, explain)
 			return len(busy) == 0, strings.Join(busy, "; ")
 		})
 		if err != nil {
@@ -54,11 +59,9 @@ func (k *Cluster) scopeIdle(ctx context.Context) error {
 	return nil
 }
 
-// busy describes the groups and processes that are not idle. It ignores the steps in a search of the
-// command, which has its own rules for the work that follows a commit.
-func (k *Cluster) busy(c *progress.Checker, explain bool) []string {
+func busyOrInStep(c *progress.Checker, explain bool) []string {
 	busy := c.Busy(explain)
-	if k.core.Options.Console != nil || len(busy) > 0 && !explain {
+	if len(busy) > 0 && !explain {
 		return busy
 	}
 	return append(busy, c.UnfinishedSteps()...)

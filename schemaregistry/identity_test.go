@@ -6,8 +6,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	fk "github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/check/promise"
 	"github.com/fakekafka/fakekafka/internal/core"
+	"github.com/fakekafka/fakekafka/internal/search/promise"
 )
 
 func TestExploreTellsTypesWithTheSameFieldsApart(t *testing.T) {

@@ -43,6 +43,8 @@ type Test interface {
 	Report(call string, err error) error
 	// Within runs a wait with the cluster's WaitLimit, and fails tb if it returns an error.
 	Within(tb testing.TB, wait func(context.Context) error)
+	// IdleExceptSteps is Cluster.Idle, but does not wait for processes that are in a step.
+	IdleExceptSteps(ctx context.Context) error
 	// TestContext ends when the function of a test has returned; nil stands for the cluster's test.
 	// It never ends if there is no such test, or if its cleanups have begun.
 	TestContext(tb testing.TB) context.Context

@@ -18,8 +18,6 @@ type Options struct {
 	Broker    broker.Options
 	Connect   backend.Connector // nil: the embedded broker
 	Search    Run               // nil outside a search
-	Console   Console           // nil unless the command runs the search
-	Workload  Workload          // set by the test of such a search, in each run
 	NoLeaks   bool
 	Placement partitioner.Partitioner
 	Memory    *memnet.Network // nil: TCP

@@ -60,36 +60,3 @@ type Controls struct {
 	// returns "" if the application is stopping or already has one.
 	Replicate func() string
 }
-
-// Caller is what a search needs from the test or the command that runs it. A testing.TB implements
-// it. Fatal, Fatalf and Skip end the calling goroutine.
-type Caller interface {
-	Name() string
-	Helper()
-	Log(args ...any)
-	Logf(format string, args ...any)
-	Fatal(args ...any)
-	Fatalf(format string, args ...any)
-	Skip(args ...any)
-}
-
-// Console is the command as the caller of a search. The command sets [Options.Console] in the first
-// option of its scenario, and has no test to pass.
-type Console interface {
-	Caller
-	// Context ends when the command is interrupted.
-	Context() context.Context
-	// Progress shows one line about the state of the search.
-	Progress(line string)
-	// Schedule returns the schedule to replay, or "" to search.
-	Schedule() string
-	// ReplayCommand returns the command line that replays a schedule.
-	ReplayCommand(schedule string) string
-	// Setting returns the flag for a setting such as "Scenario.MaxTime", for use in messages.
-	Setting(name string) string
-	// Isolated reports whether the command knows of nothing that simultaneous runs would share. It also
-	// returns the CPU time that the workers of the runs so far have used, or 0 if that is not known.
-	Isolated() (cpu time.Duration, ok bool)
-	// Notes returns lines for the report about what the search cannot show with its settings.
-	Notes() []string
-}

@@ -54,7 +54,7 @@ var exceptions = map[string]string{}
 var everywhere = []string{"internal/concurrent", "internal/sorted", "internal/text/audience"}
 
 // layers lists the folders of internal from the bottom up. None imports a later one.
-var layers = []string{"run", "kafka", "text", "security", "evidence", "broker", "check", "core", "testkit"}
+var layers = []string{"run", "kafka", "text", "security", "evidence", "broker", "check", "core", "search", "testkit"}
 
 // layerOf returns a package's index in layers, or -1.
 func layerOf(pkg string) int {
@@ -75,8 +75,8 @@ var mayImport = map[string][]string{
 	"internal/containerhooks":     {"fakekafka", "internal/broker", "internal/core", "internal/kafka/release"},
 	"internal/kfakehooks":         {"fakekafka", "internal/core", "internal/security/authn"},
 	"external":                    {"fakekafka", "internal/core", "internal/run/bubble"},
-	"explore":                     {"fakekafka", "internal/core", "internal/run/bubble", "internal/text/textfmt"}, // exploreImports has the rows of the packages below it
-	"internal/check/promise":      {"fakekafka", "internal/schemas"},
+	"explore":                     {"fakekafka", "internal/search"},
+	"internal/search":             {"fakekafka", "internal/run/bubble", "internal/text/textfmt"}, // searchImports has the rows of the packages below it
 	"internal/run/bubble":         {},
 	"internal/run/supervisor":     {},
 	"internal/security/keystore":  {},
@@ -147,11 +147,11 @@ var mayImport = map[string][]string{
 	"cmd/fakekafka/internal/load":       {"fakekafka", "internal/broker/datadir", "internal/broker/memguard", "internal/clusterspec", "internal/core", "internal/kafka/partitioner", "internal/schemas", "internal/text/jsonl"},
 	"cmd/fakekafka/internal/server":     {"cmd/fakekafka/internal/console", "cmd/fakekafka/internal/load", "fakekafka", "internal/clusterspec", "internal/core", "internal/kafka/listener", "internal/text/textfmt", "schemaregistry", "web"},
 	"cmd/fakekafka/internal/cmdline":    {"cmd/fakekafka/internal/compose", "cmd/fakekafka/internal/load", "cmd/fakekafka/internal/server", "cmd/fakekafka/internal/settings", "fakekafka", "internal/broker/memguard", "internal/clusterspec", "internal/kafka/listener", "internal/security/authn", "internal/security/keystore", "internal/security/sasl", "internal/text/jsonl", "internal/text/textfile", "internal/text/textfmt"},
-	"cmd/fakekafka/internal/explorer":   {"explore", "external", "fakekafka", "internal/core", "internal/schemas", "internal/text/display", "internal/text/textfmt"},
+	"cmd/fakekafka/internal/explorer":   {"external", "fakekafka", "internal/core", "internal/schemas", "internal/search", "internal/text/display", "internal/text/textfmt"},
 	"cmd/fakekafka/internal/recordcmd":  {"internal/kafka/partitioner", "internal/security/httpguard", "internal/text/display", "internal/text/jsonl", "internal/text/textfile", "internal/text/textfmt"},
 	"cmd/fakekafka/internal/repaircmd":  {"internal/broker/datadir", "internal/text/display"},
 	"cmd/fakekafka/internal/servecmd":   {"cmd/fakekafka/internal/cmdline", "cmd/fakekafka/internal/compose", "cmd/fakekafka/internal/console", "cmd/fakekafka/internal/relay", "cmd/fakekafka/internal/server", "fakekafka", "internal/clusterspec", "internal/core", "internal/kafka/listener", "internal/schemas", "internal/text/display"},
-	"cmd/fakekafka/internal/explorecmd": {"cmd/fakekafka/internal/cmdline", "cmd/fakekafka/internal/console", "cmd/fakekafka/internal/explorer", "cmd/fakekafka/internal/server", "explore", "fakekafka", "internal/clusterspec", "internal/core", "internal/text/textfmt"},
+	"cmd/fakekafka/internal/explorecmd": {"cmd/fakekafka/internal/cmdline", "cmd/fakekafka/internal/console", "cmd/fakekafka/internal/explorer", "cmd/fakekafka/internal/server", "fakekafka", "internal/clusterspec", "internal/core", "internal/search", "internal/text/textfmt"},
 	"cmd/fakekafka":                     {},
 
 	// The components of a broker. Each imports only those listed before it, and none the root.

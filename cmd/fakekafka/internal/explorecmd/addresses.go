@@ -10,14 +10,14 @@ import (
 
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/cmdline"
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/explorer"
-	"github.com/fakekafka/fakekafka/explore"
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/clusterspec"
 	"github.com/fakekafka/fakekafka/internal/core"
+	"github.com/fakekafka/fakekafka/internal/search/schedule"
 )
 
 // addressFaults give brokers ports that are neither in the flags nor in the worker's configuration.
-var addressFaults = []explore.Kind{explore.ChangeAddress, explore.AddBroker, explore.RemoveBroker}
+var addressFaults = []schedule.Kind{schedule.ChangeAddress, schedule.AddBroker, schedule.RemoveBroker}
 
 // fixAddresses adapts a search to the ports that the flags fix. k has the options of the search.
 func (f *Command) fixAddresses(c *explorer.Config, spec *clusterspec.Spec, k *fakekafka.Cluster, log *slog.Logger) error {
@@ -42,10 +42,10 @@ func (f *Command) fixAddresses(c *explorer.Config, spec *clusterspec.Spec, k *fa
 		return nil
 	}
 	if len(s.Faults) == 0 {
-		s.Faults = explore.DefaultFaults()
+		s.Faults = schedule.Defaults()
 	}
 	all := len(s.Faults)
-	s.Faults = slices.DeleteFunc(s.Faults, func(kind explore.Kind) bool { return slices.Contains(addressFaults, kind) })
+	s.Faults = slices.DeleteFunc(s.Faults, func(kind schedule.Kind) bool { return slices.Contains(addressFaults, kind) })
 	const omitted = "change-address, add-broker and remove-broker do not apply to brokers with fixed ports"
 	if len(s.Faults) == 0 {
 		return errors.New("-faults: " + omitted)

@@ -18,8 +18,9 @@ import (
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/console"
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/explorer"
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/server"
-	"github.com/fakekafka/fakekafka/explore"
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/search/judge"
+	"github.com/fakekafka/fakekafka/internal/search/report"
 )
 
 const exitInconclusive = 3
@@ -28,17 +29,17 @@ const exitInconclusive = 3
 func (f *Command) Run(ctx context.Context, out console.Output) int {
 	ctx, stop := signal.NotifyContext(ctx, endSignals()...)
 	defer stop()
-	var report *explore.Report
+	var result *report.Report
 	config, err := f.resolve(out.Log.Logger)
 	if err == nil {
-		report, err = explorer.Search(ctx, config)
+		result, err = explorer.Search(ctx, config)
 	}
 	out.Log.Flush()
-	if report != nil {
-		fmt.Fprintln(out.Stdout, report)
+	if result != nil {
+		fmt.Fprintln(out.Stdout, result)
 	}
 	switch {
-	case ctx.Err() != nil && report == nil:
+	case ctx.Err() != nil && result == nil:
 		out.Error("interrupted before any fault was tried")
 		return exitInconclusive
 	case err != nil:
@@ -46,13 +47,13 @@ func (f *Command) Run(ctx context.Context, out console.Output) int {
 		out.Error(strings.Split(strings.ReplaceAll(text, "\t", "    "), "\n")...)
 	}
 	switch {
-	case report != nil && len(report.Failures) > 0:
+	case result != nil && len(result.Failures) > 0:
 		return console.ExitFailure
-	case err != nil || report == nil:
+	case err != nil || result == nil:
 		return console.ExitUsage
-	case report.Inconclusive: // the report says why
+	case result.Inconclusive: // the report says why
 		return exitInconclusive
-	case report.Passed == 0:
+	case result.Passed == 0:
 		out.Error("inconclusive: no schedule ran with all of its faults, so nothing was tested")
 		return exitInconclusive
 	}
@@ -97,7 +98,7 @@ func (f *Command) resolve(log *slog.Logger) (explorer.Config, error) {
 
 // preparer returns the function that starts a run's schema registry, loads its input, and creates the
 // topics of the promises.
-func preparer(c *server.Config, promises []explore.Promise) func(*fakekafka.Cluster) error {
+func preparer(c *server.Config, promises []judge.Promise) func(*fakekafka.Cluster) error {
 	var first sync.Once
 	report := func(topics []string, partitions int) {
 		first.Do(func() {
@@ -117,8 +118,8 @@ func preparer(c *server.Config, promises []explore.Promise) func(*fakekafka.Clus
 }
 
 // needsOrder reports whether a promise depends on the order of the input.
-func needsOrder(p explore.Promise) bool {
-	return p.Guarantee != explore.AtLeastOnce && p.Guarantee != explore.ExactlyOnce
+func needsOrder(p judge.Promise) bool {
+	return p.Guarantee != judge.AtLeastOnce && p.Guarantee != judge.ExactlyOnce
 }
 
 // probe reports invalid options and records in terms of flags and files. Its cluster does not open

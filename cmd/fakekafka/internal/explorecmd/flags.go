@@ -15,7 +15,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/cmdline"
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/explorer"
-	"github.com/fakekafka/fakekafka/explore"
+	"github.com/fakekafka/fakekafka/internal/search/schedule"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
@@ -24,6 +24,7 @@ type Command struct {
 	shared          *cmdline.Flags
 	promises        promiseFlags
 	proxies, faults cmdline.List
+	replay          string
 	config          explorer.Config // has the values that need no parsing
 }
 
@@ -105,7 +106,7 @@ func (f *Command) registerSearch(fs *flag.FlagSet) {
 	fs.Var(&f.faults, "faults", "comma-separated `kinds` of fault, such as crash-after or default,second-instance")
 	durationFlag(fs, &s.StallLimit, "stall-limit", "longest `duration` that a stalled side effect waits for a commit (default 6s)")
 	durationFlag(fs, &s.OutageLimit, "outage-limit", "longest `duration` of an outage (default 35s)")
-	cmdline.TextFlag(fs, &f.config.Replay, "replay", "run only this `schedule`, as a failure prints it")
+	cmdline.TextFlag(fs, &f.replay, "replay", "run only this `schedule`, as a failure prints it")
 	cmdline.TextFlag(fs, &s.HTMLReport, "html", "write a report with timelines and charts to this `file`")
 }
 
@@ -141,8 +142,8 @@ func (f *Command) resolveOwn() (c explorer.Config, err error) {
 	if len(c.Scenario.Promises) == 0 && c.Check == "" {
 		return c, errors.New("explore needs a result to verify: give -out TOPIC, -check COMMAND or both")
 	}
-	if c.Replay != "" {
-		if _, err := explore.ParseSchedule(c.Replay); err != nil {
+	if f.replay != "" {
+		if c.Scenario.Replay, err = schedule.Parse(f.replay); err != nil {
 			return c, fmt.Errorf("-replay: %s", strings.TrimPrefix(err.Error(), "explore: "))
 		}
 	}
@@ -171,15 +172,15 @@ func parseProxies(values []string) (proxies []explorer.Proxy, _ error) {
 }
 
 // parseFaults leaves it to the search to reject an unknown kind, because it can list the known ones.
-func parseFaults(values []string) (kinds []explore.Kind, _ error) {
+func parseFaults(values []string) (kinds []schedule.Kind, _ error) {
 	for _, value := range values {
 		for _, name := range textfmt.SplitTrimmed(strings.ToLower(value), ",") {
-			named := []explore.Kind{explore.Kind(name)}
+			named := []schedule.Kind{schedule.Kind(name)}
 			switch name {
 			case "":
 				return nil, fmt.Errorf("-faults %q: a kind is empty", value)
 			case "default":
-				named = explore.DefaultFaults()
+				named = schedule.Defaults()
 			}
 			for _, kind := range named {
 				if !slices.Contains(kinds, kind) {

@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/cmdline"
-	"github.com/fakekafka/fakekafka/explore"
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/search/judge"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
@@ -24,7 +24,7 @@ func (f *promiseFlags) register(fs *flag.FlagSet) {
 }
 
 // resolve returns the promises. A value for one topic replaces the values for all topics.
-func (f *promiseFlags) resolve() (promises []explore.Promise, _ error) {
+func (f *promiseFlags) resolve() (promises []judge.Promise, _ error) {
 	var topics []string
 	for _, topic := range textfmt.SplitTrimmed(f.topics.String(), ",") {
 		if topic == "" && len(f.topics) > 0 {
@@ -58,7 +58,7 @@ func (f *promiseFlags) resolve() (promises []explore.Promise, _ error) {
 			own = guarantees[allTopics]
 		}
 		for _, g := range own {
-			promises = append(promises, explore.Promise{Topic: topic, Guarantee: g, ID: id, DeadLetter: strings.Join(deadLetters, ",")})
+			promises = append(promises, judge.Promise{Topic: topic, Guarantee: g, ID: id, DeadLetter: strings.Join(deadLetters, ",")})
 		}
 	}
 	return promises, nil
@@ -83,7 +83,7 @@ func (f *promiseFlags) deadLetterTopics(out []string) ([]string, error) {
 }
 
 // createTopics creates the output and dead-letter topics, because not every client creates them.
-func createTopics(k *fakekafka.Cluster, promises []explore.Promise, partitions int) error {
+func createTopics(k *fakekafka.Cluster, promises []judge.Promise, partitions int) error {
 	for _, p := range promises {
 		flag := "-out"
 		for name := range strings.SplitSeq(strings.TrimSuffix(p.Topic+","+p.DeadLetter, ","), ",") {
@@ -100,8 +100,8 @@ func createTopics(k *fakekafka.Cluster, promises []explore.Promise, partitions i
 
 const allTopics = ""
 
-func (f *promiseFlags) guaranteesByTopic(topics []string) (map[string][]explore.Guarantee, error) {
-	byTopic := map[string][]explore.Guarantee{}
+func (f *promiseFlags) guaranteesByTopic(topics []string) (map[string][]judge.Guarantee, error) {
+	byTopic := map[string][]judge.Guarantee{}
 	for _, value := range f.guarantees {
 		topic := allTopics // in out=exactly-once,order-per-key, both are for that topic
 		for _, item := range textfmt.SplitTrimmed(value, ",") {
@@ -110,8 +110,8 @@ func (f *promiseFlags) guaranteesByTopic(topics []string) (map[string][]explore.
 					return nil, fmt.Errorf("-promise %s: %q is not an -out topic", value, topic)
 				}
 			}
-			switch g := explore.Guarantee(strings.ReplaceAll(strings.ToLower(item), "_", "-")); {
-			case g != explore.AtLeastOnce && g != explore.ExactlyOnce && g != explore.OrderPerKey && g != explore.LastPerKey:
+			switch g := judge.Guarantee(strings.ReplaceAll(strings.ToLower(item), "_", "-")); {
+			case g != judge.AtLeastOnce && g != judge.ExactlyOnce && g != judge.OrderPerKey && g != judge.LastPerKey:
 				return nil, fmt.Errorf("-promise %s: give at-least-once, exactly-once, order-per-key or last-per-key", value)
 			case !slices.Contains(byTopic[topic], g):
 				byTopic[topic] = append(byTopic[topic], g)
@@ -119,7 +119,7 @@ func (f *promiseFlags) guaranteesByTopic(topics []string) (map[string][]explore.
 		}
 	}
 	if byTopic[allTopics] == nil {
-		byTopic[allTopics] = []explore.Guarantee{explore.AtLeastOnce}
+		byTopic[allTopics] = []judge.Guarantee{judge.AtLeastOnce}
 	}
 	return byTopic, nil
 }

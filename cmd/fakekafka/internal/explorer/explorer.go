@@ -1,5 +1,5 @@
-// Package explorer is the search of "fakekafka explore". It turns a command line into a scenario of
-// package explore, and runs it outside go test.
+// Package explorer is the search of "fakekafka explore". It turns a command line into the runs of a search:
+// it starts the workers and the shell commands.
 package explorer
 
 import (
@@ -17,16 +17,15 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/fakekafka/fakekafka/explore"
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/search"
+	"github.com/fakekafka/fakekafka/internal/search/report"
 )
 
 // Config describes a search.
 type Config struct {
-	// Scenario has the cluster, the promises and the budget. Search supplies its Test.
-	Scenario explore.Scenario
-	// Replay is the only schedule to run, or empty.
-	Replay string
+	// Scenario has the cluster, the promises and the budget. Search supplies its Command.
+	Scenario search.Config
 
 	Command      []string // of a worker; it may have placeholders
 	Instances    int
@@ -59,8 +58,8 @@ type Config struct {
 // Proxy is a server that the worker reaches through a proxy.
 type Proxy struct{ Name, Addr string }
 
-// search is the state that the runs share.
-type search struct {
+// shared is the state that the runs share.
+type shared struct {
 	Config
 	ctx     context.Context
 	abort   context.CancelCauseFunc
@@ -83,11 +82,11 @@ type abortError struct{ error }
 // Search runs the search until it is complete or ctx ends. The report is nil if the run without
 // faults did not pass. It can come with an error, if a later setup command failed. When Search
 // returns, no child process and no temporary file is left.
-func Search(ctx context.Context, c Config) (*explore.Report, error) {
+func Search(ctx context.Context, c Config) (*report.Report, error) {
 	if err := c.validate(); err != nil {
 		return nil, err
 	}
-	s := &search{Config: c, runs: map[int]*run{}, closing: make(chan struct{})}
+	s := &shared{Config: c, runs: map[int]*run{}, closing: make(chan struct{})}
 	s.ctx, s.abort = context.WithCancelCause(ctx)
 	var err error
 	if s.dir, err = os.MkdirTemp("", "fakekafka-explore-"); err != nil {
@@ -96,7 +95,7 @@ func Search(ctx context.Context, c Config) (*explore.Report, error) {
 	defer s.close()
 
 	scenario := c.Scenario
-	scenario.Test = s.test
+	scenario.Name, scenario.Command = strings.Join(c.Command, " "), command{s}
 	scenario.Options = append(slices.Clone(scenario.Options), fakekafka.WaitLimit(c.WaitLimit))
 	if c.FixedAddresses {
 		s.fixed = newFixedAddresses(s)
@@ -104,11 +103,11 @@ func Search(ctx context.Context, c Config) (*explore.Report, error) {
 	}
 	// Every phase of a run has its own limit. This one is only a last resort.
 	scenario.RunTimeout = 2*time.Minute + 4*c.StartLimit + 6*c.WaitLimit + c.Settle
-	report, err := (&console{s: s}).search(scenario)
+	result, err := search.Run(s.ctx, scenario, command{s})
 	if aborted := new(abortError); errors.As(context.Cause(s.ctx), aborted) {
 		err = aborted.error
 	}
-	return report, err
+	return result, err
 }
 
 func (c *Config) validate() error {
@@ -130,7 +129,7 @@ func (c *Config) validate() error {
 }
 
 // close ends the runs that the search has abandoned.
-func (s *search) close() {
+func (s *shared) close() {
 	s.abort(nil)
 	close(s.closing)
 	s.mu.Lock()
@@ -147,7 +146,7 @@ func (s *search) close() {
 
 // admit gives a run a new path for its directory, and the lowest number that no other run has. It
 // reports false after close.
-func (s *search) admit(r *run) bool {
+func (s *shared) admit(r *run) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.runs == nil {
@@ -161,7 +160,7 @@ func (s *search) admit(r *run) bool {
 	return true
 }
 
-func (s *search) release(r *run) {
+func (s *shared) release(r *run) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	delete(s.runs, r.number)

@@ -16,13 +16,13 @@ const markVariable = "FAKEKAFKA_PROCESS"
 // fixedAddresses decides who is behind each connection to an address that all children know. A nil
 // value stands for a search without such addresses.
 type fixedAddresses struct {
-	s *search
+	s *shared
 
 	mu       sync.Mutex
 	children map[string]*fakekafka.Process // the running ones by mark; nil for a shell command
 }
 
-func newFixedAddresses(s *search) *fixedAddresses {
+func newFixedAddresses(s *shared) *fixedAddresses {
 	return &fixedAddresses{s: s, children: map[string]*fakekafka.Process{}}
 }
 

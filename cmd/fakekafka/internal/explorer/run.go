@@ -14,13 +14,13 @@ import (
 
 	"github.com/fakekafka/fakekafka/external"
 	"github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/schemas"
+	"github.com/fakekafka/fakekafka/internal/search/judge"
 )
 
-// run is one call of the scenario's test.
+// run is one run of the search.
 type run struct {
-	*search
+	*shared
 	t     testing.TB
 	k     *fakekafka.Cluster
 	first bool // it is the first run, which has no faults
@@ -36,22 +36,22 @@ type run struct {
 	shellAddrs func() []string // of the brokers
 }
 
-// test is the scenario's test. All functions that report to t are helpers, so that failures are
+// Start begins a run. All functions that report to t are helpers, so that failures are
 // grouped by their message and name no line of this package.
-func (s *search) test(t testing.TB, k *fakekafka.Cluster) {
+func (c command) Start(t testing.TB, k *fakekafka.Cluster) judge.Workload {
 	t.Helper()
-	r := &run{search: s, t: t, k: k, first: !s.learned.Load()}
-	if !s.admit(r) {
+	r := &run{shared: c.shared, t: t, k: k, first: !c.learned.Load()}
+	if !c.admit(r) {
 		t.SkipNow()
 	}
 	t.Cleanup(func() {
 		r.shell.Lock() // an abandoned run may still be ending its command
 		defer r.shell.Unlock()
 		_ = os.RemoveAll(r.dir) // close tries again
-		s.release(r)
+		c.release(r)
 	})
 	if err := r.prepare(); err != nil {
-		s.abort(abortError{err})
+		c.abort(abortError{err})
 		t.SkipNow()
 	}
 	var finished atomic.Bool
@@ -59,15 +59,15 @@ func (s *search) test(t testing.TB, k *fakekafka.Cluster) {
 		t.Helper()
 		if finished.Load() && !t.Failed() && !t.Skipped() {
 			r.require(r.check())
-			s.learned.Store(true)
+			c.learned.Store(true)
 		}
 	})
 	k.On(fakekafka.AnyAPI).Optional().Observe(r.noteStart)
 	r.startAtInput()
 	r.startWorkers()
 	r.require(r.awaitStart())
-	core.Of(k).Options.Workload = workload{r}
 	finished.Store(true)
+	return workload{r}
 }
 
 // require ends the run if it has failed or the search is over.

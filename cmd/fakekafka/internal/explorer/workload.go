@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// workload implements core.Workload.
+// workload implements judge.Workload.
 type workload struct{ r *run }
 
 func (w workload) Settle() time.Duration          { return w.r.Settle }

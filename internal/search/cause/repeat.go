@@ -1,0 +1,130 @@
+package cause
+
+import (
+	"slices"
+
+	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/search/schedule"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
+)
+
+// This file explains effects that took place too often.
+
+// repeatedRecords explains the duplicates in a topic.
+func (x comparison) repeatedRecords(topic string) Cause {
+	// The remedies do not help an application that already commits in its transactions.
+	if !x.comparable(topic) || slices.ContainsFunc(x.run.commits, func(c *commit) bool { return c.transactional }) {
+		return Cause{}
+	}
+	got, writes := x.run.topics[topic].ids(), x.run.firstWrites(topic)
+	if len(got) < len(x.clean.topics[topic].records) { // a record may have taken the place of another
+		return Cause{}
+	}
+	inputs := sources(x.inputs(topic, false), x.clean.topics[topic].records)
+	var first, again *effect
+	repeated := map[digest]bool{}
+	for _, e := range x.run.sends(topic) {
+		for _, r := range e.records {
+			if got[r.id] < 2 || !e.applied || e == writes[r.id] {
+				continue
+			}
+			source, known := inputs[r.id]
+			if known && e.by != writes[r.id].by && slices.ContainsFunc(x.run.commits, func(c *commit) bool {
+				return c.by == writes[r.id].by && c.begin < e.begin && c.covers(source)
+			}) {
+				return Cause{} // its input was not delivered again, so it comes from somewhere else
+			}
+			// The broker drops the retry of an idempotent producer, so a later write is the better witness.
+			if again == nil || again.idempotent && again.by == first.by {
+				first, again = writes[r.id], e
+			}
+			repeated[r.id] = true
+		}
+	}
+	const transaction = "write the records and commit their input's offsets in one transaction"
+	records := textfmt.Count(len(repeated), "record")
+	switch {
+	case again == nil:
+		return Cause{}
+	case x.who(again.by) != x.who(first.by):
+		return newCause(Repeat, transaction, "%s and %s both wrote the same %s to %s", x.who(first.by), x.who(again.by), records, topic)
+	case again.by != first.by:
+		return newCause(Repeat, transaction, "%s wrote %s to %s again after its restart", x.who(again.by), records, topic)
+	case !again.idempotent && x.lostProduceResponse():
+		return newCause(Repeat, "enable the producer's idempotence, and leave retries to it",
+			"%s wrote %s to %s again when it retried a Produce whose response was lost", x.who(again.by), records, topic)
+	}
+	return newCause(Repeat, transaction, "%s wrote %s to %s again", x.who(again.by), records, topic)
+}
+
+// repeatedUpdate explains the wrong values of an application that keeps its state in a topic. An
+// incarnation stored state for input that it did not commit, and the next one restored that state.
+func (x comparison) repeatedUpdate(topic string) Cause {
+	want := x.clean.topics[topic].ids()
+	if !slices.ContainsFunc(x.run.topics[topic].records, func(r record) bool { return want[r.id] == 0 }) {
+		return Cause{}
+	}
+	by, committed := x.firstInterrupted(), moment(0)
+	for _, c := range x.run.commits {
+		if c.by == by {
+			committed = c.begin
+		}
+	}
+	if !slices.ContainsFunc(x.run.commits, func(c *commit) bool { return c.by > by }) { // no input was left
+		return Cause{}
+	}
+	inputs := x.inputTopics(func(*effect) bool { return true })
+	for _, name := range x.run.names(false) {
+		restored := slices.ContainsFunc(x.visits, func(v schedule.Visit) bool {
+			return v.API == fakekafka.Fetch && v.Resource == name && v.Recovering
+		})
+		n := 0
+		for _, e := range x.run.sends(name) {
+			if e.by == by && e.applied && !e.transactional && e.begin > committed {
+				n += len(e.records)
+			}
+		}
+		if restored && n > 0 && !slices.Contains(inputs, name) {
+			return newCause(Repeat, "write the state, the output and the offsets in one transaction",
+				"%s wrote %s of state to %s but did not commit its input, so the input was applied again to the restored state",
+				x.who(by), textfmt.Count(n, "record"), name)
+		}
+	}
+	return Cause{}
+}
+
+func (x comparison) lostProduceResponse() bool {
+	return slices.ContainsFunc(x.faults, func(f schedule.Fault) bool {
+		return f.Step.API == fakekafka.Produce && f.Kind.LosesResponse()
+	})
+}
+
+// repeatedStep finds an external step that took place more often than without faults. If there are
+// several, it must be the step of a fault.
+func (x comparison) repeatedStep() Cause {
+	names := x.repeatedSteps()
+	if len(names) > 1 {
+		names = filter(names, func(name string) bool {
+			return slices.ContainsFunc(x.faults, func(f schedule.Fault) bool { return f.Step.API == fakekafka.External && f.Step.Resource == name })
+		})
+	}
+	if len(names) != 1 || len(x.lostSteps()) > 0 {
+		return Cause{}
+	}
+	name, why := names[0], ""
+	calls := filter(x.run.calls(name), func(e *effect) bool { return e.applied })
+	if slices.ContainsFunc(calls, func(e *effect) bool { return x.run.incarnations[e.by].interrupted() }) {
+		why = ", because it was repeated after a restart"
+	} else if slices.ContainsFunc(calls, func(e *effect) bool { return e.failed }) {
+		why = ", because it was retried after its response was lost"
+	}
+	// The assertion may be about the duplicates in a topic instead.
+	for _, topic := range x.clean.names(false) {
+		if found := x.repeatedRecords(topic); found.Kind != Unknown {
+			return newCause(Repeat, "make both side effects idempotent", "%s took effect %s instead of %d, and %s",
+				stepName(name), times(len(calls)), x.clean.callsDone(name, never), found.Text)
+		}
+	}
+	return newCause(Repeat, "make it idempotent, with a key that comes from the record",
+		"%s took effect %s instead of %d%s", stepName(name), times(len(calls)), x.clean.callsDone(name, never), why)
+}

@@ -1,0 +1,283 @@
+package cause
+
+import (
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/core"
+	"github.com/fakekafka/fakekafka/internal/schemas"
+	"github.com/fakekafka/fakekafka/internal/search/inject"
+)
+
+// A run that exceeds one of these limits leaves no evidence.
+const (
+	maxEvents  = 20_000   // incarnations, effects and committed offsets
+	maxBytes   = 16 << 20 // of the batches that it produces
+	maxSent    = 100_000  // records in those batches, with all retries
+	maxRecords = 5_000    // in its input and output topics
+	maxNames   = 100      // of external steps and output topics
+)
+
+// Watcher records one run. Its hooks never block while they hold mu, because that would stop the
+// time of a bubble. It decodes nothing unless the run fails or is the reference.
+type Watcher struct {
+	ids   map[string]string // by topic: what identifies a record, as in Promise.ID
+	clean *Evidence         // nil if this run is to be the reference
+
+	mu            sync.Mutex
+	now           moment
+	events, bytes int
+	starts        []start
+	indexes       map[core.Process]int // in starts
+	effects       []*effect
+	batches       map[*effect][]byte
+	producing     map[uint64]map[partition]*effect // by call ID
+	committing    map[uint64]moment                // by call ID: when the request arrived
+	inTransaction map[int64][]position             // by producer ID
+	commits       []*commit
+	failedAt      moment
+	incarnations  []incarnation // at that moment
+	evidence      *Evidence
+}
+
+type start struct {
+	process string
+	at      moment
+	crashed func() bool
+}
+
+// NewWatcher returns a watcher for a run that is compared with clean. If that is nil, it also keeps
+// the evidence of a run that passes.
+func NewWatcher(ids map[string]string, clean *Evidence) *Watcher {
+	return &Watcher{
+		ids: ids, clean: clean, failedAt: never, indexes: map[core.Process]int{}, batches: map[*effect][]byte{},
+		producing: map[uint64]map[partition]*effect{}, committing: map[uint64]moment{}, inTransaction: map[int64][]position{},
+	}
+}
+
+// Begin starts to record. No process may have started yet.
+func (w *Watcher) Begin(in *inject.Injector) {
+	if w.clean == nil && len(in.Schedule) > 0 { // there is nothing to compare the run with
+		return
+	}
+	k := in.Cluster()
+	c := core.Of(k)
+	c.Options.Search = watchedRun{c.Options.Search, w}
+	c.Embedded().Faults.AddAhead(func() {
+		for _, api := range []fakekafka.API{fakekafka.Produce, fakekafka.OffsetCommit, fakekafka.TxnOffsetCommit, fakekafka.EndTxn} {
+			k.On(api).Optional().Before(w.arrived)
+			k.On(api).Optional().Observe(w.handled)
+		}
+	})
+	k.On(fakekafka.Produce).Optional().Before(w.released)
+	in.OnDisconnect(w.released) // the client may react before the hooks go on
+	in.OnFailure(w.noteFailure)
+	in.OnEnd(func(failed bool) {
+		if failed || w.clean == nil {
+			w.collect(k)
+		}
+	})
+}
+
+// Evidence returns nil if the run has not ended, or has left no evidence.
+func (w *Watcher) Evidence() *Evidence {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.evidence
+}
+
+// record calls note with mu held and the time advanced, if the event is that of a known process.
+func (w *Watcher) record(p core.Process, note func(by int)) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if by, known := w.indexes[p]; known && !w.full() {
+		w.now++
+		note(by)
+	}
+}
+
+func (w *Watcher) full() bool { return w.events > maxEvents || w.bytes > maxBytes }
+
+func (w *Watcher) begin(by int, name string) *effect {
+	e := &effect{by: by, name: name, begin: w.now, end: never}
+	w.effects, w.events = append(w.effects, e), w.events+1
+	return e
+}
+
+// watchedRun passes the calls of a cluster on to the injector.
+type watchedRun struct {
+	core.Run
+	w *Watcher
+}
+
+func (r watchedRun) Started(p core.Process, c core.Controls) {
+	w := r.w
+	w.mu.Lock()
+	if w.events++; !w.full() {
+		w.now++
+		w.indexes[p], w.starts = len(w.starts), append(w.starts, start{p.Name(), w.now, c.Crashed})
+	}
+	w.mu.Unlock()
+	r.Run.Started(p, c)
+}
+
+func (r watchedRun) Step(p core.Process, name string, call core.Call, fn func() error) error {
+	return r.w.step(p, name, fn, func(fn func() error) error { return r.Run.Step(p, name, call, fn) })
+}
+
+// step records an external step. inject runs fn, unless a fault prevents that.
+func (w *Watcher) step(p core.Process, name string, fn func() error, inject func(func() error) error) error {
+	var e *effect
+	if !strings.HasPrefix(name, schemas.StepPrefix) { // a request to the registry is no side effect
+		w.record(p, func(by int) {
+			e = w.begin(by, name)
+			e.external = true
+		})
+	}
+	if e == nil {
+		return inject(fn)
+	}
+	err := inject(func() error {
+		err := fn()
+		w.record(p, func(int) { e.end, e.applied = w.now, err == nil })
+		return err
+	})
+	w.record(p, func(int) { e.end, e.failed = min(e.end, w.now), err != nil })
+	return err
+}
+
+// arrived sees a request before any fault does.
+func (w *Watcher) arrived(c *fakekafka.Call) {
+	w.record(c.Process, func(by int) {
+		req, ok := c.Request.(*kmsg.ProduceRequest)
+		if !ok {
+			w.committing[c.ID], w.events = w.now, w.events+1
+			return
+		}
+		batches := map[partition]*effect{}
+		for _, t := range req.Topics {
+			for _, p := range t.Partitions {
+				e := w.begin(by, t.Topic)
+				batches[partition{t.Topic, p.Partition}], w.batches[e], w.bytes = e, p.Records, w.bytes+len(p.Records)
+			}
+		}
+		if len(batches) > 0 {
+			w.producing[c.ID] = batches
+		}
+	})
+}
+
+// released sees a Produce that no fault holds any more. If handled does not follow, its connection
+// was closed.
+func (w *Watcher) released(c *fakekafka.Call) {
+	w.record(c.Process, func(int) {
+		for _, e := range w.producing[c.ID] {
+			e.end, e.failed = min(e.end, w.now), true
+		}
+	})
+}
+
+// handled sees a response before any fault does.
+func (w *Watcher) handled(c *fakekafka.Call) {
+	w.record(c.Process, func(by int) {
+		if c.API == fakekafka.Produce {
+			w.produced(c)
+			return
+		}
+		accepted := commit{by: by, begin: w.committing[c.ID]}
+		delete(w.committing, c.ID)
+		switch req := c.Request.(type) {
+		case *kmsg.OffsetCommitRequest:
+			accepted.offsets = acceptedOffsets(req, c.Response)
+		case *kmsg.TxnOffsetCommitRequest:
+			offsets := pendingOffsets(req, c.Response)
+			w.inTransaction[req.ProducerID], w.events = append(w.inTransaction[req.ProducerID], offsets...), w.events+len(offsets)
+		case *kmsg.EndTxnRequest:
+			if resp, ok := c.Response.(*kmsg.EndTxnResponse); ok && resp.ErrorCode == 0 {
+				if req.Commit {
+					accepted.offsets, accepted.transactional = w.inTransaction[req.ProducerID], true
+				}
+				delete(w.inTransaction, req.ProducerID)
+			}
+		}
+		if len(accepted.offsets) > 0 {
+			w.commits, w.events = append(w.commits, &accepted), w.events+len(accepted.offsets)
+		}
+	})
+}
+
+func (w *Watcher) produced(c *fakekafka.Call) {
+	batches := w.producing[c.ID]
+	delete(w.producing, c.ID)
+	for _, e := range batches { // with acks=0, there is no response
+		e.end, e.applied, e.failed = w.now, true, false
+	}
+	if resp, ok := c.Response.(*kmsg.ProduceResponse); ok {
+		for _, t := range resp.Topics {
+			for _, p := range t.Partitions {
+				if e := batches[partition{t.Topic, p.Partition}]; e != nil && p.ErrorCode != 0 {
+					e.applied, e.failed, e.code = false, true, fakekafka.ErrorCode(p.ErrorCode)
+				}
+			}
+		}
+	}
+}
+
+func acceptedOffsets(req *kmsg.OffsetCommitRequest, response kmsg.Response) (offsets []position) {
+	accepted := map[partition]bool{}
+	if resp, ok := response.(*kmsg.OffsetCommitResponse); ok {
+		for _, t := range resp.Topics {
+			for _, p := range t.Partitions {
+				accepted[partition{t.Topic, p.Partition}] = p.ErrorCode == 0
+			}
+		}
+	}
+	for _, t := range req.Topics {
+		for _, p := range t.Partitions {
+			offsets = append(offsets, position{partition{t.Topic, p.Partition}, p.Offset})
+		}
+	}
+	return slices.DeleteFunc(offsets, func(o position) bool { return !accepted[o.partition] })
+}
+
+func pendingOffsets(req *kmsg.TxnOffsetCommitRequest, response kmsg.Response) (offsets []position) {
+	accepted := map[partition]bool{}
+	if resp, ok := response.(*kmsg.TxnOffsetCommitResponse); ok {
+		for _, t := range resp.Topics {
+			for _, p := range t.Partitions {
+				accepted[partition{t.Topic, p.Partition}] = p.ErrorCode == 0
+			}
+		}
+	}
+	for _, t := range req.Topics {
+		for _, p := range t.Partitions {
+			offsets = append(offsets, position{partition{t.Topic, p.Partition}, p.Offset})
+		}
+	}
+	return slices.DeleteFunc(offsets, func(o position) bool { return !accepted[o.partition] })
+}
+
+// noteFailure keeps the state of the incarnations, because the end of a failed run crashes them.
+func (w *Watcher) noteFailure() {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.now++
+	w.failedAt, w.incarnations = w.now, nil
+	w.describeStarts(true)
+}
+
+// describeStarts adds the incarnations that have started since the last call.
+func (w *Watcher) describeStarts(beforeFailure bool) {
+	latest := map[string]int{}
+	for _, s := range w.starts[len(w.incarnations):] {
+		if previous, ok := latest[s.process]; ok && beforeFailure {
+			w.incarnations[previous].replaced = s.at
+		}
+		latest[s.process] = len(w.incarnations)
+		w.incarnations = append(w.incarnations, incarnation{s.process, beforeFailure && s.crashed(), never})
+	}
+}

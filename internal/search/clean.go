@@ -1,0 +1,63 @@
+package search
+
+import (
+	"errors"
+	"fmt"
+
+	"github.com/fakekafka/fakekafka/internal/search/plan"
+	"github.com/fakekafka/fakekafka/internal/search/schedule"
+)
+
+// learn runs the test without faults and returns its steps. It returns an error if that gives the
+// search nothing to work with. If many is set, it also decides how many runs execute at once.
+func (s *search) learn(many bool) ([]schedule.Visit, error) {
+	s.status("running without faults")
+	res, err := s.cleanRun()
+	if err != nil {
+		return nil, err
+	}
+	if len(res.Visits) == 0 {
+		return nil, errors.New("no supervised process sent a request; start the application with k.Go or k.Exec, " +
+			"connect it to p.Addrs(), and wait for its result before you stop it")
+	}
+	s.clean, s.baseline = res.evidence, res.Baseline
+	s.slowest = res.Baseline.Took
+	s.report.Truncated = res.Truncated
+	for _, v := range res.Visits {
+		if v.Stable() {
+			s.report.Steps = append(s.report.Steps, v.Step)
+		}
+	}
+	if err := s.judge.Learn(res.judged, s.report.Steps); err != nil {
+		return nil, err
+	}
+	if many && s.baseline.Exclusive && s.Parallel > 1 {
+		s.Parallel = 1
+		s.reporter.Notice("Scenario.Parallel is ignored, because sarama shares channels between bubbles")
+	}
+	if compared := many && s.trySimultaneous(); !compared && len(s.Promises) > 0 {
+		s.status("running without faults again, to compare the output")
+		second, err := s.cleanRun()
+		if err != nil {
+			return nil, err
+		}
+		if err := s.judge.Compare(second.judged); err != nil {
+			return nil, err
+		}
+	}
+	s.judge.Confirm()
+	return res.Visits, nil
+}
+
+func (s *search) cleanRun() (result, error) {
+	res := s.run(nil, plan.Effort{})
+	switch {
+	case res.Failure != nil:
+		return res, errors.New(s.cleanFailure(res))
+	case res.Cut:
+		return res, fmt.Errorf("inconclusive: the run without faults did not end before %s", s.halted)
+	case res.Skipped:
+		return res, &SkipError{res.Logs}
+	}
+	return res, nil
+}

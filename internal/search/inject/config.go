@@ -1,0 +1,54 @@
+// Package inject executes one run of a search. It records the steps of the application, fires the
+// faults of one schedule, and returns the trace.
+package inject
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/core"
+	"github.com/fakekafka/fakekafka/internal/search/plan"
+	"github.com/fakekafka/fakekafka/internal/search/schedule"
+)
+
+// Config is the input of one run.
+type Config struct {
+	// TB is the test that runs the search, or nil under the command. A bubble needs a *testing.T.
+	TB   testing.TB
+	Name string // of the search
+
+	Options []fakekafka.Option
+	Test    func(testing.TB, *fakekafka.Cluster)
+	// Begin has the functions to call before Test, when the cluster has started.
+	Begin []func(*Injector)
+	// Finish is called when Test has returned without a failure.
+	Finish func(*Injector)
+
+	Schedule schedule.Schedule
+	Limits   plan.Limits
+	Baseline plan.Baseline // zero in the first run
+	// AnyInstance lets a fault fire in another process of the same group.
+	AnyInstance bool
+
+	Brokers          int
+	InMemory, Bubble bool
+	Parallel         bool // other runs may execute at the same time
+	Chart            bool // a failed run keeps its rebalance chart
+	RunTimeout       time.Duration
+	// Recovery is the least that a shortened wait allows an application to recover from a fault.
+	Recovery time.Duration
+}
+
+// Probe starts a cluster as a run would, and describes it.
+func Probe(opts []fakekafka.Option) (inMemory bool, brokers int, _ error) {
+	in := newInjector(nil, new(recorder))
+	defer in.remove()
+	k, err := fakekafka.New(append(slices.Clip(opts), core.InSearch(in))...)
+	if err != nil {
+		return false, 0, err
+	}
+	defer k.Close()
+	return k.InMemory(), len(k.Addrs()), nil
+}

@@ -1,0 +1,80 @@
+package inject
+
+import (
+	"sync"
+	"time"
+
+	"github.com/fakekafka/fakekafka/internal/search/schedule"
+)
+
+const (
+	// terminationGrace is how long a deployment waits for a process before it kills it, as
+	// Kubernetes does by default.
+	terminationGrace = 30 * time.Second
+	// firstRecordTime lets an application begin to work on a fetch before it is told to stop.
+	firstRecordTime = 5 * time.Millisecond
+)
+
+// redeploy tells the process to stop. It holds the step for a moment, so that the shutdown meets
+// work in progress.
+func (in *Injector) redeploy(r *request) bool {
+	cl := r.client
+	if !schedule.IsFetch(r.API) {
+		terminated := in.terminate(cl)
+		in.sleep(cl, in.Limits.Shutdown, nil)
+		return terminated
+	}
+	// The application must get the records first, so the signal follows shortly or at its next step.
+	signal := sync.OnceFunc(func() {
+		if !in.terminate(cl) {
+			in.withdraw(r)
+		}
+	})
+	in.mu.Lock()
+	cl.dueSignal = signal
+	in.mu.Unlock()
+	go func() {
+		in.hold(cl, firstRecordTime, nil)
+		signal()
+	}()
+	return true
+}
+
+// beforeDataStep sends the signal of a deployment that began at a fetch.
+func (in *Injector) beforeDataStep(cl *client) {
+	in.mu.Lock()
+	signal := cl.dueSignal
+	cl.dueSignal = nil
+	in.mu.Unlock()
+	if signal != nil {
+		signal()
+	}
+}
+
+func (in *Injector) terminate(cl *client) bool {
+	if in.inFinalShutdown(cl) {
+		return false
+	}
+	cl.Redeploy()
+	go func() {
+		if in.hold(cl, terminationGrace, nil) {
+			in.note(cl, "was killed, because it did not stop within "+terminationGrace.String(), false)
+			cl.process.Crash()
+		}
+	}()
+	return true
+}
+
+// addInstance holds the step until the new instance has committed, so that the two overlap.
+func (in *Injector) addInstance(r *request) bool {
+	name := r.client.Replicate()
+	in.mu.Lock()
+	second := in.latest[name]
+	in.mu.Unlock()
+	if second == nil {
+		return false
+	}
+	in.note(second, "started", false)
+	in.hold(r.client, in.Limits.Takeover, second.committed)
+	return true
+}

@@ -1,0 +1,162 @@
+package inject
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/search/schedule"
+)
+
+// outage fails one kind of step of one incarnation until the application reacts. The attempts that
+// it fails are not steps, so later steps keep their names however often the client retries.
+type outage struct {
+	fault     schedule.Fault
+	commit    string // if the step is a commit, what it commits
+	attempts  int
+	sawCommit bool
+	over      chan struct{}
+}
+
+// outage fails the request and its retries.
+func (in *Injector) outage(r *request) bool {
+	in.beginOutage(r)
+	if r.call == nil {
+		return in.disconnect(r)
+	}
+	return in.reject(r)
+}
+
+// outageAfter loses the response and fails the retries.
+func (in *Injector) outageAfter(r *request) bool {
+	in.beginOutage(r)
+	return in.disconnect(r)
+}
+
+func (in *Injector) beginOutage(r *request) {
+	cl := r.client
+	o := &outage{fault: r.fault, over: make(chan struct{})}
+	in.mu.Lock()
+	in.endOutage(cl, "another outage began")
+	cl.outage = o
+	if r.call != nil {
+		o.commit = requestDetail(r.call.Request, in.namer.topics)
+	}
+	in.mu.Unlock()
+	go func() {
+		expired := in.hold(cl, in.Limits.Outage, o.over)
+		in.mu.Lock()
+		defer in.mu.Unlock()
+		switch {
+		case cl.outage != o:
+		case expired:
+			in.outlasted = append(in.outlasted, o.fault)
+			in.endOutage(cl, "it reached its limit")
+		default:
+			in.endOutage(cl, "the process ended")
+		}
+	}()
+}
+
+// endOutage ends the client's outage, if it has one. The caller holds mu.
+func (in *Injector) endOutage(cl *client, why string) {
+	if o := cl.outage; o != nil {
+		cl.outage = nil
+		close(o.over)
+		in.clock.noteAnswer()
+		retries := fmt.Sprintf("%d failed retries", o.attempts)
+		if o.attempts == 1 {
+			retries = "1 failed retry"
+		}
+		in.trace.add(cl.process.Name(), fmt.Sprintf("the outage ended after %s: %s", retries, why), false)
+	}
+}
+
+// reactToOutage ends the outage for a request that commits or gives up. It ignores the first commit
+// that leaves a lag, which may only cover records from before the outage.
+func (in *Injector) reactToOutage(c *fakekafka.Call, cl *client) {
+	in.mu.Lock()
+	o := cl.outage
+	in.mu.Unlock()
+	if o == nil {
+		return
+	}
+	commit, ok := c.Request.(*kmsg.OffsetCommitRequest)
+	partial := ok && in.leavesLag(commit)
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	if partial && !o.sawCommit {
+		o.sawCommit = true
+	} else if cl.outage == o {
+		in.endOutage(cl, "the application moved on")
+	}
+}
+
+func (in *Injector) leavesLag(commit *kmsg.OffsetCommitRequest) bool {
+	type partition struct {
+		topic string
+		index int32
+	}
+	offsets := map[partition]int64{}
+	for _, t := range commit.Topics {
+		for _, p := range t.Partitions {
+			offsets[partition{t.Topic, p.Partition}] = p.Offset
+		}
+	}
+	return slices.ContainsFunc(in.k.Group(commit.Group).LagByPartition(), func(l fakekafka.PartitionLag) bool {
+		return l.Lag > 0 && offsets[partition{l.Topic, l.Partition}] < l.EndOffset
+	})
+}
+
+// givesUp reports whether a request shows that the application has abandoned its transaction or
+// left its group.
+func givesUp(req kmsg.Request) bool {
+	switch req := req.(type) {
+	case *kmsg.EndTxnRequest:
+		return !req.Commit
+	case *kmsg.LeaveGroupRequest:
+		return true
+	case *kmsg.ConsumerGroupHeartbeatRequest:
+		return req.MemberEpoch < 0
+	}
+	return false
+}
+
+// freeAttempts is how many retries an outage fails at once. Later ones take longer and longer, so
+// that a retry loop without a backoff neither stops the time of a bubble nor occupies a core.
+const freeAttempts = 50
+
+// failsInOutage reports whether an outage fails a request, or a call with this name if c is nil.
+// An outage of Produce covers all topics, as that of a broker would, so a dead-letter topic does
+// not hide it.
+func (in *Injector) failsInOutage(cl *client, api fakekafka.API, name string, c *fakekafka.Call) bool {
+	in.mu.Lock()
+	o := cl.outage
+	if o == nil || o.fault.Step.API != api || c == nil && o.fault.Step.Resource != name || concurrent.Closed(cl.Stopping) {
+		in.mu.Unlock()
+		return false
+	}
+	if c != nil && requestDetail(c.Request, in.namer.topics) != o.commit {
+		in.endOutage(cl, "the application moved on")
+		in.mu.Unlock()
+		return false
+	}
+	if c != nil {
+		in.rejected[c.ID] = o.fault.ErrorCode()
+	}
+	o.attempts++
+	attempts := o.attempts
+	in.mu.Unlock()
+	in.slowDown(cl, attempts, o.over)
+	return true
+}
+
+func (in *Injector) slowDown(cl *client, attempts int, over <-chan struct{}) {
+	if attempts > freeAttempts {
+		in.sleep(cl, time.Duration(attempts-freeAttempts)*time.Millisecond, over)
+	}
+}

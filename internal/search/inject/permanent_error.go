@@ -1,0 +1,106 @@
+package inject
+
+import (
+	"slices"
+	"time"
+
+	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/search/schedule"
+)
+
+// permanentError makes one topic reject the writes of one incarnation. Rejecting only the
+// first would let the next batch of a pipelining producer overtake it, which no application can
+// prevent. As in an outage, the later writes are not steps.
+type permanentError struct {
+	fault    schedule.Fault
+	attempts int
+	last     time.Time // of the latest attempt
+	over     chan struct{}
+}
+
+// attachPermanentError installs the rule for a permanent error. The other topics of a request are served,
+// so that the application can park its records.
+func (in *Injector) attachPermanentError(f schedule.Fault) {
+	topic := f.Step.Resource
+	if topic == "" { // no step has this name
+		return
+	}
+	in.k.On(fakekafka.Produce).Topic(topic).Optional().When(func(c *fakekafka.Call) bool {
+		in.mu.Lock()
+		defer in.mu.Unlock()
+		return in.rejected[c.ID] == f.ErrorCode() && in.clients[c.Process].permanentErrors[topic] != nil
+	}).Fail(f.ErrorCode())
+}
+
+// rejectPermanently begins a permanent error, and acts as the operator who removes its cause and restarts
+// the process. An application may react by exiting with any status, or by ceasing to consume.
+func (in *Injector) rejectPermanently(r *request) bool {
+	cl, e := r.client, &permanentError{fault: r.fault, last: time.Now(), over: make(chan struct{})}
+	in.mu.Lock()
+	cl.permanentErrors[r.Resource] = e
+	resumes := cl.group != "" || in.Baseline.CommitAfter > 0 || slices.ContainsFunc(in.visits, func(v schedule.Visit) bool {
+		return v.Process == r.Process && v.API == fakekafka.External
+	})
+	in.mu.Unlock()
+	// A job that keeps no position and reports success has lost its records. A second run would hide that.
+	if resumes {
+		cl.RestartAtExit()
+	}
+	go func() {
+		expired := in.outlastRetries(cl, e)
+		close(e.over)
+		if expired {
+			in.note(cl, "is restarted, and its writes are accepted again", false)
+			in.terminate(cl)
+		}
+	}()
+	return in.reject(r)
+}
+
+// outlastRetries waits until the application has stopped writing to the topic, because it may drop the
+// records after its last retry. It waits no longer than an outage, and reports false if the
+// incarnation or the test ends first.
+func (in *Injector) outlastRetries(cl *client, e *permanentError) bool {
+	longest := max(in.Limits.Outage, in.Limits.Stall)
+	for began := time.Now(); ; {
+		in.mu.Lock()
+		silence, group := time.Since(e.last), cl.group
+		in.mu.Unlock()
+		left := longest - time.Since(began)
+		switch {
+		case silence >= in.Limits.Backoff:
+			return true
+		case left <= 0:
+			if silence < in.Limits.Stall || group == "" || in.k.Group(group).Lag() > 0 {
+				in.mu.Lock()
+				in.outlasted = append(in.outlasted, e.fault)
+				in.mu.Unlock()
+			}
+			return true
+		case !in.hold(cl, min(in.Limits.Backoff-silence, left), nil):
+			return false
+		}
+	}
+}
+
+// failsPermanently reports whether a request writes to a topic that rejects it, and marks it for the rule.
+func (in *Injector) failsPermanently(cl *client, c *fakekafka.Call) bool {
+	if c.API != fakekafka.Produce {
+		return false
+	}
+	in.mu.Lock()
+	topics, _ := in.namer.topicsOf(c)
+	for _, topic := range topics {
+		if e := cl.permanentErrors[topic]; e != nil && !concurrent.Closed(e.over) {
+			in.rejected[c.ID] = e.fault.ErrorCode()
+			e.attempts, e.last = e.attempts+1, time.Now()
+			attempts := e.attempts
+			in.mu.Unlock()
+			in.slowDown(cl, attempts, e.over)
+			return true
+		}
+	}
+	in.mu.Unlock()
+	return false
+}

@@ -1,0 +1,169 @@
+package inject
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/kafka/wire"
+	"github.com/fakekafka/fakekafka/internal/search/schedule"
+)
+
+// namer turns requests into steps.
+type namer struct {
+	topics map[[16]byte]string   // by topic ID
+	counts map[schedule.Step]int // by step without its occurrence
+}
+
+// name counts a request and returns its steps, one per resource, or none if it is not a step.
+// Counting per resource keeps names stable when a client batches topics differently.
+func (n *namer) name(c *fakekafka.Call, cl *client) (steps []schedule.Step, topics bool) {
+	resources, topics := n.topicsOf(c)
+	if !topics {
+		if !isStep(c.Request, cl) {
+			return nil, false
+		}
+		resources = []string{groupOf(c.Request)}
+	}
+	slices.Sort(resources)
+	for _, resource := range slices.Compact(resources) {
+		steps = append(steps, n.count(cl, c.API, resource))
+	}
+	return steps, topics
+}
+
+// count returns the next occurrence of a step.
+func (n *namer) count(cl *client, api fakekafka.API, resource string) schedule.Step {
+	step := schedule.Step{Process: cl.process.Name(), API: api, Resource: resource}
+	n.counts[step]++
+	step.Occurrence = n.counts[step]
+	return step
+}
+
+// topicsOf returns the topics of a request to a partition leader; ok is false for other requests.
+// For a fetch these are the topics that returned records.
+func (n *namer) topicsOf(c *fakekafka.Call) (topics []string, ok bool) {
+	add := func(name string, id [16]byte) {
+		if name == "" {
+			name = n.topics[id]
+		}
+		topics = append(topics, name)
+	}
+	switch resp := c.Response.(type) {
+	case *kmsg.FetchResponse:
+		for _, t := range resp.Topics {
+			if slices.ContainsFunc(t.Partitions, func(p kmsg.FetchResponseTopicPartition) bool { return len(p.RecordBatches) > 0 }) {
+				add(t.Topic, t.TopicID)
+			}
+		}
+	case *kmsg.ShareFetchResponse:
+		for _, t := range resp.Topics {
+			if slices.ContainsFunc(t.Partitions, func(p kmsg.ShareFetchResponseTopicPartition) bool { return len(p.AcquiredRecords) > 0 }) {
+				add("", t.TopicID)
+			}
+		}
+	}
+	switch req := c.Request.(type) {
+	case *kmsg.ProduceRequest:
+		for _, t := range req.Topics {
+			add(t.Topic, t.TopicID)
+		}
+	case *kmsg.ShareAcknowledgeRequest:
+		for _, t := range req.Topics {
+			add("", t.TopicID)
+		}
+	case *kmsg.ListOffsetsRequest:
+		for _, t := range req.Topics {
+			topics = append(topics, t.Topic)
+		}
+	case *kmsg.OffsetForLeaderEpochRequest:
+		for _, t := range req.Topics {
+			topics = append(topics, t.Topic)
+		}
+	default:
+		return topics, schedule.IsFetch(c.API)
+	}
+	return topics, true
+}
+
+// isStep excludes the requests that a client sends per connection or on a timer.
+func isStep(req kmsg.Request, cl *client) bool {
+	switch req := req.(type) {
+	case *kmsg.ApiVersionsRequest, *kmsg.SASLHandshakeRequest, *kmsg.SASLAuthenticateRequest,
+		*kmsg.GetTelemetrySubscriptionsRequest, *kmsg.PushTelemetryRequest, *kmsg.HeartbeatRequest:
+		return false
+	case *kmsg.ShareGroupHeartbeatRequest:
+		return req.MemberEpoch <= 0
+	case *kmsg.StreamsGroupHeartbeatRequest:
+		return req.MemberEpoch <= 0 || req.ActiveTasks != nil
+	case *kmsg.ConsumerGroupHeartbeatRequest:
+		// This heartbeat also joins, leaves and acknowledges assignments.
+		before := cl.owned[req.MemberID]
+		if req.Topics != nil {
+			var owned []string
+			for _, t := range req.Topics {
+				owned = append(owned, fmt.Sprint(t.TopicID, slices.Sorted(slices.Values(t.Partitions))))
+			}
+			slices.Sort(owned)
+			cl.owned[req.MemberID] = fmt.Sprint(owned)
+		}
+		return req.MemberEpoch <= 0 || cl.owned[req.MemberID] != before
+	}
+	return true
+}
+
+// groupOf returns the first group of a member's request to its coordinator. Step names, and
+// therefore replay strings, depend on it, so other requests that name a group return "".
+// Transactional IDs are not used as resources, because applications often generate them.
+func groupOf(req kmsg.Request) string {
+	if ids := wire.GroupsOf(req); len(ids) > 0 && wire.IsGroupKey(wire.Key(req.Key())) {
+		return ids[0]
+	}
+	return ""
+}
+
+// joinsAsNew reports whether a request creates a new dynamic member. Call it before name.
+func joinsAsNew(req kmsg.Request, cl *client) bool {
+	switch req := req.(type) {
+	case *kmsg.JoinGroupRequest:
+		return req.MemberID == "" && req.InstanceID == nil
+	case *kmsg.ConsumerGroupHeartbeatRequest:
+		_, known := cl.owned[req.MemberID]
+		return req.MemberEpoch == 0 && req.InstanceID == nil && (req.MemberID == "" || !known)
+	}
+	return false
+}
+
+// learn records what a response reveals about topics and the client.
+func (n *namer) learn(c *fakekafka.Call, cl *client) {
+	switch resp := c.Response.(type) {
+	case *kmsg.MetadataResponse:
+		for _, t := range resp.Topics {
+			if t.Topic != nil {
+				n.topics[t.TopicID] = *t.Topic
+			}
+		}
+	case *kmsg.FetchResponse:
+		cl.fetchSession = cl.fetchSession || resp.SessionID != 0
+	case *kmsg.JoinGroupResponse:
+		if resp.ErrorCode == 0 {
+			cl.group = groupOf(c.Request)
+		}
+	case *kmsg.ConsumerGroupHeartbeatResponse:
+		if resp.ErrorCode == 0 {
+			cl.group = groupOf(c.Request)
+		}
+	case *kmsg.ShareGroupHeartbeatResponse:
+		if resp.ErrorCode == 0 {
+			cl.group, cl.share = groupOf(c.Request), true
+		}
+	case *kmsg.StreamsGroupHeartbeatResponse:
+		if resp.ErrorCode == 0 {
+			cl.group = groupOf(c.Request)
+		}
+	case *kmsg.InitProducerIDResponse:
+		cl.transactional = cl.transactional || c.Request.(*kmsg.InitProducerIDRequest).TransactionalID != nil
+	}
+}

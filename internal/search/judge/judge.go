@@ -1,0 +1,165 @@
+// Package judge decides when a run is over, and whether it has kept its promises.
+package judge
+
+import (
+	"fmt"
+	"slices"
+	"sync"
+
+	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/search/inject"
+	"github.com/fakekafka/fakekafka/internal/search/schedule"
+)
+
+// Judge has the promises of a search and what the runs without faults have shown about them. Only
+// its tally changes after Confirm.
+type Judge struct {
+	promises   []Promise
+	topics     []string // of the promises, with their dead-letter topics
+	learned    bool     // the first run has ended
+	first      output
+	references []*reference // one for each promise
+	confirmed  bool         // a second run agrees with the references
+	setting    func(string) string
+	tally      *tally
+}
+
+// New returns a judge for valid promises. Setting returns the name by which the user knows a setting
+// such as "Promise.ID".
+func New(promises []Promise, setting func(string) string) *Judge {
+	j := &Judge{promises: promises, setting: setting, tally: new(tally)}
+	for _, p := range promises {
+		j.topics = append(append(j.topics, p.Topic), p.deadLetters()...)
+	}
+	slices.Sort(j.topics)
+	j.topics = slices.Compact(j.topics)
+	return j
+}
+
+// learning reports whether a run is the first one.
+func (j *Judge) learning() bool { return !j.learned }
+
+// Run is one run as the judge sees it.
+type Run struct {
+	Judge    // as it was when the run began
+	in       *inject.Injector
+	workload Workload // nil under go test
+	traffic  traffic
+	forget   func() // if set, it removes the steps that the judge has caused
+
+	mu     sync.Mutex
+	output output
+}
+
+// NewRun returns the state for one more run.
+func (j *Judge) NewRun() *Run { return &Run{Judge: *j} }
+
+// Begin is called before the test.
+func (r *Run) Begin(in *inject.Injector) {
+	r.in = in
+	if len(r.promises) > 0 {
+		r.traffic.watch(in.Cluster())
+	}
+}
+
+// StartWorkload calls start in place of the test, and judges the workers that it has started.
+func (r *Run) StartWorkload(start func() Workload) {
+	if len(r.promises) == 0 { // otherwise Begin has done this
+		r.traffic.watch(r.in.Cluster())
+	}
+	r.workload = start()
+}
+
+// Finish lets the applications finish, stops them and fails the run for a broken promise.
+// The first run has no reference yet, so it only records its output.
+func (r *Run) Finish(*inject.Injector) {
+	if len(r.promises) == 0 && r.workload == nil || !r.awaitEnd() {
+		return
+	}
+	for _, cl := range r.in.Running() {
+		_ = cl.App.Stop() // it fails the run itself
+	}
+	if r.forget != nil {
+		r.forget()
+	}
+	out := r.readOutput(r.learning())
+	r.mu.Lock()
+	r.output.records, r.output.inputs = out.records, out.inputs
+	r.mu.Unlock()
+	if r.confirmed {
+		r.judge(out)
+	}
+}
+
+func (r *Run) judge(out output) {
+	passed, parked, unchecked := true, false, false
+	for _, ref := range r.references {
+		c := ref.compare(out)
+		if c.missing != "" { // the records may be in another topic
+			out = r.readOutput(true)
+		}
+		if text := ref.violation(out, c); text != "" {
+			r.in.Fail(text)
+			passed = false
+		}
+		parked, unchecked = parked || c.parked, unchecked || c.unchecked
+	}
+	if passed && parked {
+		r.tally.parked.Add(1)
+	}
+	if passed && unchecked {
+		r.tally.unchecked.Add(1)
+	}
+}
+
+func (r *Run) result() output {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.output
+}
+
+// Learn makes the output of the first run the reference. That run had these steps.
+func (j *Judge) Learn(first *Run, steps []schedule.Step) error {
+	j.first, j.learned = first.result(), true
+	for _, p := range j.promises {
+		ref, err := newReference(p, j.first, j.setting)
+		if err != nil {
+			return fmt.Errorf("without any fault, topic %q cannot be checked for %s: %w%s", p.Topic, p.Guarantee, err, j.otherOutputs(steps))
+		}
+		j.references = append(j.references, ref)
+	}
+	return nil
+}
+
+// Compare returns an error if another run without faults differs from the reference.
+func (j *Judge) Compare(second *Run) error {
+	out := second.result()
+	for _, ref := range j.references {
+		if text := ref.variation(out); text != "" {
+			return fmt.Errorf("two runs without faults wrote different records to topic %q: %s", ref.Topic, text)
+		}
+		if text := ref.violation(out, ref.compare(out)); text != "" {
+			return fmt.Errorf("a second run without any fault fails: %s", text)
+		}
+	}
+	return nil
+}
+
+// Confirm makes later runs fail if they break a promise. Call it once Compare has succeeded.
+func (j *Judge) Confirm() { j.confirmed = true }
+
+// otherOutputs names the topics that the clean run produced to, if no promise is about them.
+func (j *Judge) otherOutputs(steps []schedule.Step) string {
+	var topics []string
+	for _, step := range steps {
+		promised := slices.ContainsFunc(j.promises, func(p Promise) bool { return p.Topic == step.Resource })
+		if step.API == fakekafka.Produce && step.Occurrence == 1 && !promised {
+			topics = append(topics, step.Resource)
+		}
+	}
+	if len(topics) == 0 {
+		return ""
+	}
+	slices.Sort(topics)
+	return "\nthe application also wrote to " + topicList(slices.Compact(topics))
+}

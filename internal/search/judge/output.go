@@ -1,0 +1,63 @@
+package judge
+
+import (
+	"slices"
+
+	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/core"
+	"github.com/fakekafka/fakekafka/internal/schemas"
+	"github.com/fakekafka/fakekafka/internal/search/promise"
+)
+
+// output is what a run has left in its topics.
+type output struct {
+	records promise.Topics // committed
+	inputs  promise.Topics // the topics that have no promise and that no process has written to
+	pace    pace
+}
+
+// letters returns the records of some topics.
+func (o output) letters(topics []string) (all []fakekafka.Record) {
+	for _, topic := range topics {
+		all = append(all, o.records[topic]...)
+	}
+	return all
+}
+
+// readOutput reads the topics of the promises. It reads the others if all is set, or if dead letters
+// may refer to them.
+func (r *Run) readOutput(all bool) output {
+	out, k := output{records: promise.Topics{}, inputs: promise.Topics{}}, r.in.Cluster()
+	all = all || slices.ContainsFunc(r.promises, func(p Promise) bool { return p.DeadLetter != "" })
+	for _, topic := range k.Topics() {
+		name, promised := topic.Name, slices.Contains(r.topics, topic.Name)
+		if !promised && (!all || len(r.promises) == 0 || topic.Internal || name == schemas.Topic) {
+			continue
+		}
+		out.records[name] = promise.Decoded(core.Of(k).Registry(), k.Topic(name).ReadCommitted().Records())
+		if !promised && !r.in.Used(fakekafka.Produce, name) {
+			out.inputs[name] = out.records[name]
+		}
+	}
+	return out
+}
+
+// outputComplete reports whether the output has all that the first run wrote. In that run, it reports
+// whether each topic has a record.
+func (r *Run) outputComplete() bool {
+	out := r.readOutput(false)
+	for i, p := range r.promises {
+		switch {
+		case r.learning():
+			if len(out.records[p.Topic]) == 0 {
+				return false
+			}
+		case r.references[i].complete(out):
+		case r.confirmed || p.Guarantee == LastPerKey || len(out.records[p.Topic]) < len(r.first.records[p.Topic]):
+			return false
+		case len(out.letters(p.deadLetters())) < len(r.first.letters(p.deadLetters())): // other differences are for Compare
+			return false
+		}
+	}
+	return true
+}

@@ -1,0 +1,40 @@
+// Package plan turns what a run without faults has shown into schedules, and into the lengths of
+// their faults. Its functions are pure, so they are tested without a broker.
+package plan
+
+import (
+	"slices"
+
+	"github.com/fakekafka/fakekafka/internal/search/schedule"
+)
+
+// DefaultSeed leaves the single faults in the order of their yield.
+const DefaultSeed = 1
+
+// Options select the faults of a search.
+type Options struct {
+	Faults                  []schedule.Kind
+	Filter                  func(schedule.Fault) bool // may be nil
+	MaxFaults, Combinations int
+	Seed                    uint64
+	Brokers                 int
+	Bubble                  bool
+	Ordered                 bool     // a promise is about the order of records
+	Promised                []string // the topics that have a promise
+}
+
+// allows reports whether the search may inject a kind of fault at a visited step.
+func (c *Options) allows(k schedule.Kind, v schedule.Visit) bool {
+	spec := k.Spec()
+	return c.selects(k, v) && c.Brokers >= spec.MinBrokers && spec.Applies(v) &&
+		(c.Filter == nil || c.Filter(schedule.Fault{Kind: k, Step: v.Step}))
+}
+
+// selects reports whether the scenario asks for a kind. The default faults include a permanent
+// error only under a promise, because a test's own assertions may not accept a parked record. They
+// may lack the cluster's incidents, as they do for brokers with fixed ports.
+func (c *Options) selects(k schedule.Kind, v schedule.Visit) bool {
+	omitted := func(k schedule.Kind) bool { return !slices.Contains(c.Faults, k) && !k.Spec().Incident }
+	return slices.Contains(c.Faults, k) ||
+		k == schedule.PermanentError && slices.Contains(c.Promised, v.Resource) && !slices.ContainsFunc(schedule.Defaults(), omitted)
+}

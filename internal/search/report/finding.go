@@ -1,0 +1,103 @@
+package report
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"strings"
+
+	"github.com/fakekafka/fakekafka/internal/search/schedule"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
+)
+
+// ReplayVariable names the environment variable that makes a test run a single schedule.
+const ReplayVariable = "FAKEKAFKA_REPLAY"
+
+// Finding is one way in which the test fails. Package explore documents the fields that it exports.
+type Finding struct {
+	Schedule                schedule.Schedule
+	Confirmed               bool
+	Site, Message, Timeline string
+	Log                     []string
+	Similar                 []schedule.Schedule
+
+	Cause, Remedy       string // what the application did, and the usual fix; empty if that is unclear
+	Chart               []byte // the document of web.WriteChart, for an HTML report
+	Signature           string // equal for the runs that fail in the same way
+	Story               string // the faults as they happened
+	Test                string // its name
+	Command             string // that replays it, if the search is the command's
+	Flaky               bool   // it is in Report.Flaky
+	TimedOut            bool
+	Replays, Reproduced int
+}
+
+// note is a labeled line, such as the replay command.
+type note struct{ Label, Text string }
+
+func (f Finding) label() string {
+	if f.Flaky {
+		return "FLAKY"
+	}
+	return "FAILURE"
+}
+
+func (f Finding) sentence() string {
+	if f.Flaky {
+		return fmt.Sprintf("the application stalled once by itself; %s of the same run passed", textfmt.Count(f.Replays, "replay"))
+	}
+	if len(f.Schedule) == 0 {
+		return "the test failed without a fault, so it is flaky or keeps state between runs"
+	}
+	return cmp.Or(f.Story, f.Schedule.Describe())
+}
+
+// diagnosis returns the cause and its remedy as one sentence, or "".
+func (f Finding) diagnosis() string {
+	if f.Cause == "" || f.Flaky {
+		return ""
+	}
+	return f.Cause + "; " + f.Remedy
+}
+
+func (f Finding) notes() (notes []note) {
+	if len(f.Schedule) == 0 {
+		return nil
+	}
+	if len(f.Similar) > 0 {
+		notes = append(notes, note{"also fails with", summarize(f.Similar)})
+	}
+	switch {
+	case f.Confirmed:
+	case f.Replays == 0:
+		notes = append(notes, note{"not confirmed", "the search ended before a replay"})
+	default:
+		notes = append(notes, note{"not confirmed", fmt.Sprintf("it failed again in %d of %d replays", f.Reproduced, f.Replays)})
+	}
+	if f.Command != "" {
+		return append(notes, note{"replay", f.Command})
+	}
+	replay := fmt.Sprintf("%s=%s go test -run %s", ReplayVariable, textfmt.ShellQuote(f.Schedule.String()), textfmt.ShellQuote(runPattern(f.Test)))
+	return append(notes, note{"replay", replay}, note{"pin", fmt.Sprintf("explore.Replay(t, scenario, %q)", f.Schedule)})
+}
+
+// summarize counts schedules by their kinds and APIs.
+func summarize(schedules []schedule.Schedule) string {
+	var shapes []string
+	counts := map[string]int{}
+	for _, s := range schedules {
+		shape := s.Join(func(f schedule.Fault) string { return fmt.Sprintf("%s at %s", f.Kind, f.Step.API) }, " + ")
+		if counts[shape]++; counts[shape] == 1 {
+			shapes = append(shapes, shape)
+		}
+	}
+	for i, shape := range shapes {
+		shapes[i] = fmt.Sprintf("%s (%d)", shape, counts[shape])
+	}
+	return textfmt.JoinFirst(shapes, 6)
+}
+
+// runPattern returns the -run pattern that selects exactly one test.
+func runPattern(name string) string {
+	return "^" + strings.ReplaceAll(regexp.QuoteMeta(name), "/", "$/^") + "$"
+}

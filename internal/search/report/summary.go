@@ -1,0 +1,109 @@
+package report
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/fakekafka/fakekafka/internal/search/schedule"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
+)
+
+func (t Tier) line() string {
+	text := fmt.Sprintf("%-15s %d of %d tried", t.Name+":", t.Tried, t.Planned)
+	if t.Planned > t.Cut {
+		text += " in " + t.Elapsed.Round(time.Millisecond).String()
+	}
+	if n := t.Planned - t.Tried - t.Cut; n > 0 {
+		text += fmt.Sprintf(", %d never fired", n)
+	}
+	if t.Unplanned > 0 && t.Name == TierNames[Combinations] {
+		text += fmt.Sprintf("; %d were never planned", t.Unplanned)
+	} else if t.Unplanned > 0 {
+		text += fmt.Sprintf("; those of %s were never planned", textfmt.Count(t.Unplanned, "single fault"))
+	}
+	return text
+}
+
+// summary returns the totals, the limits that cut something short, the coverage of each tier, and
+// what else was not covered.
+func (r *Report) summary() string {
+	var b strings.Builder
+	fmt.Fprintf(&b, "explore: %s in %s over %s (%s): %s passed, %d failed", textfmt.Count(len(r.Failures), "failure"),
+		textfmt.Count(r.Runs, "run"), textfmt.Count(len(r.Steps), "step"), r.Elapsed.Round(time.Millisecond), textfmt.Count(r.Passed, "schedule"), r.Failed)
+	if r.Inconclusive {
+		fmt.Fprintf(&b, "\ninconclusive: %s ended the search before its core was complete", r.Stopped)
+		if r.Advice != "" {
+			b.WriteString("; to complete it:" + r.Advice)
+		}
+	}
+	if len(r.Flaky) > 0 {
+		fmt.Fprintf(&b, "\nflaky: the application stalled in %s, and in no replay", textfmt.Count(len(r.Flaky), "run"))
+	}
+	if r.Serial != "" {
+		b.WriteString("\nwarning: the search executed one run at a time, because " + r.Serial +
+			"; if the workers share a file or a port, give each run its own with {dir} or {run}")
+	}
+	b.WriteString(r.ShortFaults)
+	if r.Cut > 0 {
+		fmt.Fprintf(&b, "\nnot covered: %s cut by %s", textfmt.Count(r.Cut, "schedule"), r.Stopped)
+	}
+	b.WriteString(r.coverage())
+	if len(r.NotFired) > 0 {
+		fmt.Fprintf(&b, "\nnot covered: %s with a fault that never fired, such as %s", textfmt.Count(len(r.NotFired), "schedule"), r.NotFired[0])
+	}
+	b.WriteString(inapplicableText(r.Inapplicable))
+	if r.Truncated {
+		fmt.Fprintf(&b, "\nnot covered: the steps after the first %d", schedule.MaxSteps)
+	}
+	for _, note := range r.Notes {
+		b.WriteString("\nnote: " + note)
+	}
+	if r.RealTime > 0 {
+		fmt.Fprintf(&b, "\nnote: %s used real time, because a wait for a mutex froze a bubble", textfmt.Count(r.RealTime, "run"))
+	}
+	if r.Leaked > 0 {
+		fmt.Fprintf(&b, "\nwarning: %s left goroutines behind: a client that was not closed, or a crashed function that never returned", textfmt.Count(r.Leaked, "run"))
+	}
+	return b.String()
+}
+
+// coverage returns a line for each tier.
+func (r *Report) coverage() (text string) {
+	for _, t := range r.Tiers {
+		if t.Planned > 0 || t.Unplanned > 0 {
+			text += "\n  " + t.line()
+		}
+	}
+	if r.Equivalent > 0 {
+		text += fmt.Sprintf("\n  %-15s %s skipped", "equivalent:", textfmt.Count(r.Equivalent, "schedule"))
+	}
+	if text == "" {
+		return ""
+	}
+	return "\ncoverage:" + text
+}
+
+// inapplicableText has one line for all kinds that lack the same thing.
+func inapplicableText(all []schedule.Kind) (text string) {
+	var needs []string
+	names := map[string][]string{}
+	for _, k := range all {
+		need := ""
+		if spec := k.Spec(); spec != nil && spec.Replicated {
+			need = " (it needs a topic with 2 replicas)"
+		} else if spec != nil && spec.MinBrokers > 0 {
+			need = fmt.Sprintf(" (it needs %d brokers)", spec.MinBrokers)
+		}
+		if names[need] = append(names[need], string(k)); len(names[need]) == 1 {
+			needs = append(needs, need)
+		}
+	}
+	for _, need := range needs {
+		text += fmt.Sprintf("\nnot covered: %s applies to no step%s", names[need][0], need)
+		if others := names[need][1:]; len(others) > 0 {
+			text += "; likewise " + strings.Join(others, ", ")
+		}
+	}
+	return text
+}

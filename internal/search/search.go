@@ -1,0 +1,152 @@
+package search
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/fakekafka/fakekafka/internal/run/bubble"
+	"github.com/fakekafka/fakekafka/internal/search/cause"
+	"github.com/fakekafka/fakekafka/internal/search/inject"
+	"github.com/fakekafka/fakekafka/internal/search/judge"
+	"github.com/fakekafka/fakekafka/internal/search/plan"
+	"github.com/fakekafka/fakekafka/internal/search/report"
+	"github.com/fakekafka/fakekafka/internal/search/schedule"
+)
+
+// replayAttempts is how often Replay runs a schedule whose faults do not all fire.
+const replayAttempts = 5
+
+// Reporter shows what happens during a search. It may be called from several goroutines.
+type Reporter interface {
+	// Progress shows one line about the state of the search.
+	Progress(line string)
+	// Notice shows one line about a change to how the search runs, even if progress is hidden.
+	Notice(line string)
+}
+
+// SkipError means that the test skipped in the run without faults.
+type SkipError struct{ Log []string }
+
+func (e *SkipError) Error() string { return strings.Join(e.Log, "\n") }
+
+// Run searches until the plan or the budget is exhausted, or ctx ends. It returns an error if the
+// configuration is invalid, if the run without faults does not pass, or if it cannot write the HTML
+// report.
+func Run(ctx context.Context, c Config, r Reporter) (*report.Report, error) {
+	s, err := newSearch(ctx, c, r)
+	switch {
+	case err != nil:
+		return nil, err
+	case len(c.Replay) > 0:
+		return s.replay(c.Replay)
+	}
+	return s.explore()
+}
+
+// search runs the schedules of one scenario. It orders the plan and owns the budget.
+type search struct {
+	*settings
+	baseline plan.Baseline
+	clean    *cause.Evidence // of the first run; may be nil
+	judge    *judge.Judge
+	reporter Reporter
+	ctx      context.Context // ends at the test's deadline, or when the command is interrupted
+	began    time.Time
+
+	pace pace
+
+	// The goroutine that calls the search owns the rest. While runs execute, mu guards what they
+	// change: the fields from starting on, and the counts of runs in the report.
+	mu        sync.Mutex
+	report    report.Report
+	logged    time.Time
+	tried     map[uint64]outcome   // by hash of the schedule
+	outlasted map[uint64]outlasted // by hash of the schedule
+	confirmed int
+	spare     int                       // runs that do not count against MaxRuns
+	starting  int                       // jobs whose first run Report.Runs does not count yet
+	live      map[*inject.Injector]bool // the runs in progress, if the pace is automatic
+	halted    string                    // why no run at all may start
+	freezes   freezes
+	slowest   time.Duration // of the runs that passed, on their own clocks
+	hold      time.Duration // see plan.Effort.Hold
+}
+
+func newSearch(ctx context.Context, config Config, r Reporter) (*search, error) {
+	if bubble.Active() {
+		return nil, errors.New("the test is in a synctest bubble; call explore outside, it makes a bubble for each run")
+	}
+	c, err := configure(config)
+	if err != nil {
+		return nil, err
+	}
+	s := &search{
+		settings: c, reporter: r, ctx: ctx, began: time.Now(), logged: time.Now(),
+		tried: map[uint64]outcome{}, outlasted: map[uint64]outlasted{}, live: map[*inject.Injector]bool{},
+	}
+	s.judge = judge.New(c.Promises, s.setting)
+	return s, nil
+}
+
+func (s *search) explore() (*report.Report, error) {
+	visits, err := s.learn(true)
+	if err != nil {
+		return nil, err
+	}
+	singles := s.planner.Singles(visits, &s.baseline)
+	s.report.Equivalent = singles.Equivalent
+	for _, k := range s.planner.Faults {
+		if !singles.Applicable[k] {
+			s.report.Inapplicable = append(s.report.Inapplicable, k)
+		}
+	}
+	s.resetTally()
+	if s.tryTiers(singles); s.pace.startOver {
+		s.status("starting over, with one run at a time")
+		s.pace.startOver, s.spare = false, s.report.Runs
+		s.resetTally()
+		s.tryTiers(singles)
+	}
+	return s.finish()
+}
+
+func (s *search) replay(faults schedule.Schedule) (*report.Report, error) {
+	if _, err := s.learn(false); err != nil {
+		return nil, err
+	}
+	s.status("replaying " + faults.String())
+	// The search may have found the failure with either length.
+	res := s.try(faults, plan.Effort{}, replayAttempts)
+	if res.Failure == nil && s.wasAbridged(res) {
+		res = s.try(faults, plan.Effort{Full: true}, replayAttempts)
+	}
+	s.count(&report.Tier{}, faults, res)
+	if res.Failure != nil {
+		s.report.Failures = []report.Finding{s.confirm(res)}
+	}
+	return s.finish()
+}
+
+func (s *search) finish() (*report.Report, error) {
+	r := s.report
+	r.Elapsed, r.Stopped = time.Since(s.began), cmp.Or(s.halted, r.Stopped)
+	r.ShortFaults = s.shortFaultsText()
+	if r.Inconclusive {
+		r.Advice = s.advice()
+	}
+	r.Notes = append(r.Notes, s.judge.Notes()...)
+	if s.Command != nil {
+		r.Notes = append(r.Notes, s.Command.Notes()...)
+	}
+	if s.HTMLReport != "" {
+		if err := r.SaveHTML(s.HTMLReport, s.Name); err != nil {
+			return nil, fmt.Errorf("cannot write the HTML report: %w\n%s", err, &r)
+		}
+	}
+	return &r, nil
+}

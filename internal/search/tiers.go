@@ -1,0 +1,164 @@
+package search
+
+import (
+	"iter"
+	"math/rand/v2"
+	"slices"
+	"time"
+
+	"github.com/fakekafka/fakekafka/internal/search/plan"
+	"github.com/fakekafka/fakekafka/internal/search/report"
+	"github.com/fakekafka/fakekafka/internal/search/schedule"
+)
+
+// harvest is what a single fault leaves for later tiers.
+type harvest struct {
+	urgent, others []schedule.Schedule // follow-ups
+	survivor       plan.Survivor
+	done           bool // the single fault has run
+}
+
+// tryTiers runs the plan in order, as far as the budget allows.
+func (s *search) tryTiers(singles plan.Singles) {
+	core, frozen := s.tryCore(singles.Core)
+	s.report.Inconclusive = s.inconclusive()
+	later := slices.Concat(s.trySingles(report.Repeats, singles.Repeats), s.trySingles(report.Setup, singles.Setup))
+	if all := slices.Concat(core, later); s.MaxFaults > 1 {
+		var q queue
+		for _, h := range later {
+			s.addNew(&q, report.FollowUps, h.urgent)
+		}
+		for _, h := range all {
+			s.addNew(&q, report.FollowUps, h.others)
+		}
+		s.dispatch(&q)
+		s.combine(all)
+	}
+	s.tryFrozen(frozen)
+}
+
+// tryCore runs the core, with the urgent follow-ups and the full length of each fault that the
+// application outlasted. It returns the outages that it left short because their bubble froze.
+func (s *search) tryCore(singles []schedule.Schedule) (all []harvest, frozen []schedule.Schedule) {
+	var q queue
+	// Long runs and chains of follow-ups decide when the core ends, so they start first if others can
+	// run beside them.
+	beside := s.Parallel > 1 && !s.bubble && s.MaxRuns == 0
+	var followUp func(result)
+	followUp = func(res result) {
+		urgent, _ := s.planner.FollowUps(res.Fired, res.Visits)
+		for _, faults := range urgent {
+			if len(faults) <= s.MaxFaults && s.claim(faults) {
+				q.add(job{tier: report.Core, faults: faults, full: res.effort.Full, slow: beside, passed: followUp})
+			}
+		}
+	}
+	short, full := s.timing.Limits(plan.Effort{}, &s.baseline), s.timing.Limits(plan.Effort{Full: true}, &s.baseline)
+	long := func(faults schedule.Schedule) job {
+		return job{tier: report.Long, faults: faults, full: true, slow: true, passed: followUp}
+	}
+	// Most applications react to a permanent error at once.
+	waits := func(k schedule.Kind) bool { return beside && k != schedule.PermanentError }
+	started := make([]bool, len(singles))
+	for i, faults := range singles {
+		if k := faults[0].Kind; waits(k) && short.Of(k) < full.Of(k) {
+			started[i] = true
+			q.add(long(faults))
+		}
+	}
+	all = make([]harvest, len(singles))
+	for i, faults := range singles {
+		j := s.single(report.Core, faults, &all[i])
+		reap := j.passed
+		j.slow = waits(faults[0].Kind) && short.Of(faults[0].Kind) > time.Second
+		j.passed = func(res result) {
+			reap(res)
+			followUp(res)
+			switch {
+			case started[i] || !s.wasAbridged(res):
+			case s.bubble:
+				frozen = append(frozen, faults)
+			default:
+				q.add(long(faults))
+			}
+		}
+		q.add(j)
+	}
+	s.dispatch(&q)
+	return all, frozen
+}
+
+// single returns the job for a single fault, which fills h.
+func (s *search) single(tier int, faults schedule.Schedule, h *harvest) job {
+	return job{tier: tier, faults: faults, ran: &h.done, passed: func(res result) {
+		h.urgent, h.others = s.planner.FollowUps(res.Fired, res.Visits)
+		if f := res.Fired[0]; !f.Kind.IsOutage() {
+			h.survivor = plan.Survivor{Fault: f, Next: s.planner.Sample(rand.New(rand.NewPCG(s.Seed, hash(faults))), res.Visits)}
+		}
+	}}
+}
+
+func (s *search) trySingles(tier int, singles []schedule.Schedule) []harvest {
+	var q queue
+	all := make([]harvest, len(singles))
+	for i, faults := range singles {
+		q.add(s.single(tier, faults, &all[i]))
+	}
+	s.dispatch(&q)
+	return all
+}
+
+// addNew queues the schedules that the search has not planned yet.
+func (s *search) addNew(q *queue, tier int, schedules []schedule.Schedule) {
+	for _, faults := range schedules {
+		if s.claim(faults) {
+			q.add(job{tier: tier, faults: faults})
+		}
+	}
+}
+
+func (s *search) combine(singles []harvest) {
+	var survivors []plan.Survivor
+	for _, h := range singles {
+		if len(h.survivor.Next) > 0 {
+			survivors = append(survivors, h.survivor)
+		}
+		if !h.done {
+			s.report.Tiers[report.FollowUps].Unplanned++
+		}
+	}
+	if s.Combinations > 0 && s.report.Tiers[report.FollowUps].Unplanned > 0 {
+		s.report.Tiers[report.Combinations].Unplanned = s.Combinations
+		return
+	}
+	const batch = 1000 // Combinations may be far more than the budget allows
+	next, stop := iter.Pull(s.planner.Combine(survivors, s.claim))
+	defer stop()
+	for left := s.Combinations; left > 0; left -= batch {
+		var q queue
+		for range batch {
+			if faults, ok := next(); ok {
+				q.add(job{tier: report.Combinations, faults: faults})
+			}
+		}
+		drawn := len(q.quick)
+		if s.dispatch(&q); drawn < batch {
+			return
+		}
+		if s.report.Tiers[report.Combinations].Cut > 0 {
+			s.countCut(report.Combinations, left-batch)
+			return
+		}
+	}
+}
+
+// tryFrozen repeats outages at the length that they would have had in a bubble. That takes minutes of
+// real time, so it is done only if the budget has them left.
+func (s *search) tryFrozen(outages []schedule.Schedule) {
+	length := s.timing.Limits(plan.Effort{Full: true}, &s.baseline).Outage
+	for _, faults := range outages {
+		if !s.stopped(report.Repeats) && time.Since(s.began)+length <= s.MaxTime {
+			s.dispatch(&queue{quick: []job{{tier: report.Long, faults: faults, full: true}}})
+		}
+	}
+}
