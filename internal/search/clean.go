@@ -4,7 +4,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/fakekafka/fakekafka/internal/search/plan"
+	"github.com/fakekafka/fakekafka/internal/search/inject"
 	"github.com/fakekafka/fakekafka/internal/search/schedule"
 )
 
@@ -50,13 +50,13 @@ func (s *search) learn(many bool) ([]schedule.Visit, error) {
 }
 
 func (s *search) cleanRun() (result, error) {
-	res := s.run(nil, plan.Effort{})
+	res := s.try(attempt{exact: true})
 	switch {
 	case res.Failure != nil:
 		return res, errors.New(s.cleanFailure(res))
-	case res.Cut:
+	case res.Ending == inject.Cut:
 		return res, fmt.Errorf("inconclusive: the run without faults did not end before %s", s.halted)
-	case res.Skipped:
+	case res.Ending == inject.Skipped:
 		return res, &SkipError{res.Logs}
 	}
 	return res, nil

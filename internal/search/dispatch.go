@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/fakekafka/fakekafka/internal/search/inject"
 	"github.com/fakekafka/fakekafka/internal/search/plan"
 	"github.com/fakekafka/fakekafka/internal/search/report"
 	"github.com/fakekafka/fakekafka/internal/search/schedule"
@@ -131,18 +132,18 @@ func (s *search) land(f *flight, j job) {
 }
 
 func (s *search) tryJob(j job) result {
-	attempts := 1
+	a := attempt{faults: j.faults, effort: plan.Effort{Full: j.full}}
 	if len(j.faults) == 1 || j.tier == report.Core { // its step did occur once, so it deserves a second chance
-		attempts = 2
+		a.spare = 1
 	}
-	return s.try(j.faults, plan.Effort{Full: j.full}, attempts)
+	return s.try(a)
 }
 
 // settle counts the final result of a job.
 func (s *search) settle(j job, res result) {
 	s.count(&s.report.Tiers[j.tier], j.faults, res)
 	if j.ran != nil {
-		*j.ran = !res.Cut
+		*j.ran = res.Ending != inject.Cut
 	}
 	if j.passed != nil && res.Failure == nil && res.Completes(j.faults) {
 		j.passed(res)

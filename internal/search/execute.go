@@ -1,11 +1,12 @@
 package search
 
 import (
-	"context"
+	"cmp"
 	"testing"
 	"time"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/run/bubble"
 	"github.com/fakekafka/fakekafka/internal/search/cause"
 	"github.com/fakekafka/fakekafka/internal/search/inject"
 	"github.com/fakekafka/fakekafka/internal/search/judge"
@@ -24,8 +25,61 @@ type result struct {
 	realTime time.Duration // that it took
 }
 
+// run executes one attempt, unless the search has halted.
+func (s *search) run(a attempt) result {
+	c, ok := s.admit(a)
+	if !ok {
+		return result{Result: inject.Result{Ending: inject.Cut}}
+	}
+	leavesBubbles := c != s.settings
+	if leavesBubbles {
+		bubble.EmptyPools()
+	}
+	res := s.execute(c, a.faults, a.effort)
+	if leavesBubbles || res.Ending == inject.Frozen {
+		bubble.EmptyPools()
+	}
+	s.noteResult(a, res)
+	return res
+}
+
+// admit counts a run and returns its settings. It reports false if the search has halted.
+func (s *search) admit(a attempt) (_ *settings, ok bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.starting = max(0, s.starting-1)
+	if s.noteHalt(); s.halted != "" {
+		return nil, false
+	}
+	s.report.Runs++
+	if s.bubble && (a.realTime || s.freezes.expected(a.faults)) {
+		s.report.RealTime++
+		return s.realTime, true
+	}
+	return s.settings, true
+}
+
+// noteResult keeps what a run has shown for the later ones.
+func (s *search) noteResult(a attempt, res result) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	switch s.noteHalt(); {
+	case res.Ending == inject.Stuck: // its goroutines cannot be ended and would disturb later runs
+		s.halted = cmp.Or(s.halted, "a stuck run")
+	case res.Ending == inject.Frozen:
+		s.freezes.add(res.Fired)
+	case res.Leaked:
+		s.report.Leaked++
+	case res.Failure == nil && !res.TimedOut():
+		s.slowest = max(s.slowest, res.Baseline.Took)
+	}
+	if a.shortened && res.Failure == nil && res.Ending == inject.Finished {
+		s.hold = a.effort.Hold
+	}
+}
+
 // execute connects the injector, the judge and the watcher of one run.
-func (s *search) execute(ctx context.Context, c *settings, faults schedule.Schedule, e plan.Effort) result {
+func (s *search) execute(c *settings, faults schedule.Schedule, e plan.Effort) result {
 	began := time.Now()
 	res := result{judged: s.judge.NewRun(), effort: e, limits: c.timing.Limits(e, &s.baseline), inBubble: c.bubble}
 	watcher := cause.NewWatcher(s.recordIDs(), s.clean)
@@ -44,7 +98,7 @@ func (s *search) execute(ctx context.Context, c *settings, faults schedule.Sched
 	if s.pace.automatic {
 		run.Begin = append(run.Begin, s.track)
 	}
-	res.Result = run.Execute(ctx)
+	res.Result = run.Execute(s.ctx)
 	res.realTime = time.Since(began)
 	if res.Failure != nil || s.clean == nil && len(faults) == 0 {
 		res.evidence = watcher.Evidence()

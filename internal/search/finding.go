@@ -14,7 +14,7 @@ import (
 func (s *search) finding(res result) report.Finding {
 	f := report.Finding{
 		Schedule: res.Fired, Site: res.Failure.Site, Message: res.Failure.Text, Timeline: res.Timeline, Log: res.Logs,
-		Signature: res.signature(), Story: res.story(), Test: s.Name, Chart: res.Chart, TimedOut: res.TimedOut,
+		Signature: res.signature(), Story: res.story(), Test: s.Name, Chart: res.Chart, TimedOut: res.TimedOut(),
 	}
 	f.Cause, f.Remedy = s.diagnose(res)
 	if s.Command != nil {

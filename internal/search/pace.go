@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/search/inject"
-	"github.com/fakekafka/fakekafka/internal/search/plan"
 )
 
 // maxAutomatic is the most runs that the command executes at once unless it is told to.
@@ -73,7 +72,7 @@ func (s *search) trySimultaneous() bool {
 	var both [2]result
 	var wg sync.WaitGroup
 	for i := range both {
-		wg.Go(func() { both[i] = s.run(nil, plan.Effort{}) })
+		wg.Go(func() { both[i] = s.try(attempt{exact: true}) })
 	}
 	wg.Wait()
 	s.spare++
@@ -96,7 +95,7 @@ func (s *search) disturbed(res result) string {
 	switch {
 	case res.Failure != nil:
 		return firstLine(res.Failure.Text)
-	case res.Cut || res.Skipped:
+	case res.Ending != inject.Finished:
 		return "one did not end"
 	case res.Baseline.Starts > s.baseline.Starts:
 		return "a worker exited and was started again"

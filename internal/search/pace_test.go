@@ -14,7 +14,6 @@ import (
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/search/judge"
-	"github.com/fakekafka/fakekafka/internal/search/plan"
 	"github.com/fakekafka/fakekafka/internal/search/report"
 	"github.com/fakekafka/fakekafka/internal/search/schedule"
 )
@@ -177,7 +176,7 @@ func TestNoRunStartsWhileEachCoreHasAStartingProcess(t *testing.T) {
 		delays = append(delays, s.delay() > 0)
 	}}))
 	s.pace.automatic, s.baseline.Startup = true, time.Hour
-	require.Nil(t, s.run(nil, plan.Effort{}).Failure)
+	require.Nil(t, s.try(attempt{exact: true}).Failure)
 	require.Equal(t, []bool{false, true, false}, delays)
 	require.Empty(t, s.live)
 }

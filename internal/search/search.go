@@ -121,9 +121,9 @@ func (s *search) replay(faults schedule.Schedule) (*report.Report, error) {
 	}
 	s.status("replaying " + faults.String())
 	// The search may have found the failure with either length.
-	res := s.try(faults, plan.Effort{}, replayAttempts)
+	res := s.try(attempt{faults: faults, spare: replayAttempts - 1})
 	if res.Failure == nil && s.wasAbridged(res) {
-		res = s.try(faults, plan.Effort{Full: true}, replayAttempts)
+		res = s.try(attempt{faults: faults, effort: plan.Effort{Full: true}, spare: replayAttempts - 1})
 	}
 	s.count(&report.Tier{}, faults, res)
 	if res.Failure != nil {

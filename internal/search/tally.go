@@ -4,6 +4,7 @@ import (
 	"hash/fnv"
 	"slices"
 
+	"github.com/fakekafka/fakekafka/internal/search/inject"
 	"github.com/fakekafka/fakekafka/internal/search/report"
 	"github.com/fakekafka/fakekafka/internal/search/schedule"
 )
@@ -26,7 +27,7 @@ func (s *search) count(tier *report.Tier, faults schedule.Schedule, res result) 
 		s.outlasted[hash(faults)] = outlasted{full: res.effort.Full}
 		s.report.Failed++
 		tier.Tried++
-	case res.Cut:
+	case res.Ending == inject.Cut:
 		s.report.Cut++
 		tier.Cut++
 	case res.Completes(faults):

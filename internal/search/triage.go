@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/fakekafka/fakekafka/internal/search/inject"
 	"github.com/fakekafka/fakekafka/internal/search/report"
 	"github.com/fakekafka/fakekafka/internal/search/schedule"
 )
@@ -37,7 +38,9 @@ func (s *search) investigate(res result) report.Finding {
 // dismiss reports whether a failure that never recurs was caused by something other than its
 // schedule: by the runs beside it, or by a stall of the application's own.
 func (s *search) dismiss(found *report.Finding, res result, beside bool) bool {
-	if found.Replays < confirmations || found.Reproduced > 0 || !res.Stalled && !beside || !slices.Equal(found.Schedule, res.Fired) {
+	neverRecurred := found.Replays >= confirmations && found.Reproduced == 0 && slices.Equal(found.Schedule, res.Fired)
+	hasOtherCause := res.Wait == inject.Stalled || beside
+	if !neverRecurred || !hasOtherCause {
 		return false
 	}
 	if len(res.Fired) > 0 { // the fault may cause it through a rare race
@@ -45,7 +48,7 @@ func (s *search) dismiss(found *report.Finding, res result, beside bool) bool {
 			return false
 		}
 	}
-	if !res.Stalled {
+	if res.Wait != inject.Stalled {
 		s.blameOthers(res)
 		return true
 	}
@@ -84,7 +87,7 @@ func (s *search) shrink(res result) result {
 	for i := 0; i < len(res.Fired) && s.canRepeat(res); i++ {
 		fewer := slices.Delete(slices.Clone(res.Fired), i, i+1)
 		survived := s.tried[hash(fewer)] == passed
-		if survived && res.TimedOut && !res.inBubble { // it could only fail because of the shorter wait
+		if survived && res.TimedOut() && !res.inBubble { // it could only fail because of the shorter wait
 			continue
 		}
 		if smaller := s.rerun(fewer, res); smaller.signature() == res.signature() {
@@ -107,7 +110,7 @@ func (s *search) repeat(f *report.Finding, res result) {
 		if !s.canRepeat(res) {
 			break
 		}
-		if again := s.rerun(f.Schedule, res); !again.Cut {
+		if again := s.rerun(f.Schedule, res); again.Ending != inject.Cut {
 			f.Replays++
 			if again.signature() == f.Signature {
 				f.Reproduced++
@@ -136,17 +139,17 @@ func (s *search) stabilize(flaky report.Finding, res result) report.Finding {
 // application gets stuck, the rerun does not wait as long again.
 func (s *search) rerun(faults schedule.Schedule, like result) result {
 	e := like.effort
-	if like.TimedOut {
+	if like.TimedOut() {
 		e.Wait = s.shortWait()
 	}
-	return s.run(faults, e)
+	return s.try(attempt{faults: faults, effort: e, exact: true})
 }
 
 // canRepeat reports whether the budget allows another run like this one. The default budget always
 // does, and quick runs are always allowed.
 func (s *search) canRepeat(res result) bool {
 	took := res.realTime
-	if res.TimedOut && !res.inBubble {
+	if res.TimedOut() && !res.inBubble {
 		took = min(took, s.baseline.Took+s.shortWait())
 	}
 	return !s.ownTime || took < max(time.Second, s.MaxTime/10) || time.Since(s.began)+took < s.MaxTime

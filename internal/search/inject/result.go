@@ -23,19 +23,38 @@ type Result struct {
 	Logs     []string
 	Chart    []byte
 
-	TimedOut bool // a wait reached its limit
-	Stalled  bool // at that time the application had work left, so it need not have lost anything
-	Skipped  bool
-	Spoiled  bool
-	Leaked   bool // goroutines remained in the bubble
-	Frozen   bool // the run was abandoned because a mutex stopped the time of its bubble
-	Stuck    bool // the run was abandoned and may still be executing
-	Cut      bool // it was abandoned because of the test's deadline
+	Ending Ending
+	Wait   Wait
+	Leaked bool // goroutines remained in the bubble
 }
+
+// Ending is how a run ended. It does not say whether the run has failed.
+type Ending int
+
+const (
+	Finished Ending = iota // the test and its cleanups returned
+	Skipped                // the test called Skip
+	Spoiled                // a fault failed halfway, so the run means nothing
+	Frozen                 // it was abandoned because a mutex stopped the time of its bubble
+	Stuck                  // it was abandoned with a failure, and may still be executing
+	Cut                    // it was abandoned, or never begun, because the search had ended
+)
+
+// Wait is how the waits for the application ended.
+type Wait int
+
+const (
+	InTime  Wait = iota
+	Expired      // one reached its limit after the application had finished its work
+	Stalled      // one reached its limit while the application had work left, so it need not have lost anything
+)
+
+// TimedOut reports whether a wait reached its limit.
+func (r Result) TimedOut() bool { return r.Wait != InTime }
 
 // Completes reports whether the run went to its end with every fault of the schedule.
 func (r Result) Completes(faults schedule.Schedule) bool {
-	return len(r.Fired) == len(faults) && !r.Skipped && !r.Spoiled && !r.Cut
+	return r.Ending == Finished && len(r.Fired) == len(faults)
 }
 
 // result returns a snapshot of the run. The injector is nil if the run has not begun.
@@ -50,7 +69,17 @@ func (in *Injector) result() Result {
 	res := Result{
 		Baseline: in.observed(), Fired: slices.Clone(in.fired), Overtook: slices.Clone(in.overtook), Outlasted: slices.Clone(in.outlasted),
 		Visits: in.overtakenVisits(), Truncated: in.truncated, Logs: in.t.log.lines(), Chart: in.chart,
-		TimedOut: in.timedOut.Load(), Stalled: in.timedOut.Load() && in.behind, Skipped: in.t.skipped, Spoiled: in.spoiled,
+	}
+	if in.timedOut.Load() {
+		res.Wait = Expired
+		if in.behind {
+			res.Wait = Stalled
+		}
+	}
+	if in.spoiled {
+		res.Ending = Spoiled
+	} else if in.t.skipped {
+		res.Ending = Skipped
 	}
 	if len(in.t.failures) > 0 && !in.spoiled {
 		first := in.t.failures[0]

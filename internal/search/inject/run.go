@@ -71,7 +71,7 @@ func (p *Config) Execute(ctx context.Context) Result {
 				now := bubble.Inspect(in.bubbleID)
 				if now.Locked() && now.Equal(last) {
 					in.remove()
-					return Result{Frozen: true, Fired: in.result().Fired}
+					return Result{Ending: Frozen, Fired: in.result().Fired}
 				}
 				last = now
 			}
@@ -83,8 +83,12 @@ func (p *Config) Execute(ctx context.Context) Result {
 // abandon returns the result of a run that has not ended, and ends as much of it as possible.
 func (p *Config) abandon(in *Injector, cut bool, last bubble.Snapshot) Result {
 	res := in.result()
-	res.Stuck = true
-	if res.Cut = cut && res.Failure == nil; !cut && res.Failure == nil {
+	res.Ending = Stuck
+	switch {
+	case res.Failure != nil:
+	case cut:
+		res.Ending = Cut
+	default:
 		text := fmt.Sprintf("the run is stuck: it did not end within Scenario.RunTimeout (%s)", p.RunTimeout)
 		if p.Bubble {
 			text += "\nTime in a bubble stands still while a goroutine spins or waits for a socket or a channel made outside." +

@@ -44,7 +44,7 @@ func learn(t *testing.T, g judge.Guarantee, app application) *judge.Judge {
 	j := judge.New([]judge.Promise{{Topic: "out", Guarantee: g}}, func(name string) string { return name })
 	res, run := execute(t, j, app)
 	require.Nil(t, res.Failure)
-	require.False(t, res.TimedOut)
+	require.False(t, res.TimedOut())
 	require.NoError(t, j.Learn(run, nil))
 	j.Confirm()
 	return j
@@ -84,7 +84,7 @@ func TestOnlyAWaitForTheApplicationTimesOut(t *testing.T) {
 		"blocked":   {blocked, true, true, true},
 	} {
 		res, _ := execute(t, j, c.app)
-		require.Equal(t, []bool{c.failed, c.timedOut, c.stalled}, []bool{res.Failure != nil, res.TimedOut, res.Stalled}, name)
+		require.Equal(t, []bool{c.failed, c.timedOut, c.stalled}, []bool{res.Failure != nil, res.TimedOut(), res.Wait == inject.Stalled}, name)
 	}
 }
 
