@@ -279,6 +279,12 @@ func chargedOnce(t testing.TB, s shop) {
 	}
 }
 
+func briefly(t testing.TB) context.Context {
+	ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+	t.Cleanup(cancel)
+	return ctx
+}
+
 func neverRestarted(t testing.TB, s shop) { require.Equal(t, 1, s.p.Incarnation()) }
 
 type causeCase struct {
@@ -346,10 +352,15 @@ func TestCauses(t *testing.T) {
 		return nil
 	}
 	for name, c := range map[string]causeCase{
-		"early commit":                {worker: commitThenSend, promise: atLeastOnce, faults: afterCommit, want: early},
-		"early commit, new values":    {worker: commitThenSend, convert: sameKey, promise: atLeastOnce, faults: afterCommit, want: early},
-		"early commit, timestamps":    {worker: commitThenSend, convert: stamped, promise: explore.Promise{Guarantee: explore.AtLeastOnce, ID: "json:id"}, faults: afterCommit, want: early},
-		"early commit, matcher":       {worker: commitThenSend, check: matches(fakekafka.AtLeastOnce(results...)), faults: afterCommit, want: early},
+		"early commit":             {worker: commitThenSend, promise: atLeastOnce, faults: afterCommit, want: early},
+		"early commit, new values": {worker: commitThenSend, convert: sameKey, promise: atLeastOnce, faults: afterCommit, want: early},
+		"early commit, timestamps": {worker: commitThenSend, convert: stamped, promise: explore.Promise{Guarantee: explore.AtLeastOnce, ID: "json:id"}, faults: afterCommit, want: early},
+		"early commit, matcher":    {worker: commitThenSend, check: matches(fakekafka.AtLeastOnce(results...)), faults: afterCommit, want: early},
+		"early commit, wrapped error": {worker: commitThenSend, faults: afterCommit, want: early, check: func(t testing.TB, s shop) {
+			if err := s.k.Topic("out").Has(briefly(t), fakekafka.AtLeastOnce(results...)); err != nil {
+				t.Errorf("the invoices: %v", err)
+			}
+		}},
 		"early commit, then an error": {worker: commitThenSend, promise: atLeastOnce, faults: "retriable-error:w/Produce/out#1", want: early},
 		"early commit, new keys": {worker: each(commitOne, sendOne), convert: unrelated, promise: atLeastOnce, faults: "crash-after:w/OffsetCommit/g#4",
 			want: "w committed offset 1 of in-1 while 1 record was not yet written to out; commit after the send is acknowledged"},
@@ -421,6 +432,16 @@ func TestCauses(t *testing.T) {
 		"another topic": {worker: commitThenSend, faults: afterCommit, check: func(t testing.TB, s shop) {
 			if s.p.Incarnation() > 1 {
 				s.k.Topic("dlq").RequireRecords(t, fakekafka.AtLeastOnce(results...))
+			}
+		}},
+		"failed wait": {worker: each(sendOne, commitOne), faults: afterProduce, check: func(t testing.TB, s shop) {
+			if len(s.k.Topic("out").Records()) > len(shopInput) {
+				require.NoError(t, s.k.Group("other").Stable(briefly(t), 1))
+			}
+		}},
+		"failed assertion without a symptom": {worker: commitThenSend, faults: afterCommit, check: func(t testing.TB, s shop) {
+			if len(s.k.Topic("out").Records()) == 0 {
+				s.k.Group("other").RequireSafeCommits(t)
 			}
 		}},
 		"panic": {worker: commitThenSend, faults: afterCommit, check: func(_ testing.TB, s shop) { _ = []int{1: 0}[s.p.Incarnation()] }},

@@ -68,6 +68,8 @@ type hooks struct {
 	h *harness
 }
 
+func (hooks) WaitExpired() {}
+
 func (hooks) Started(core.Process, core.Controls) {}
 
 func (hooks) Limit(d time.Duration) (context.Context, context.CancelFunc) {

@@ -222,11 +222,12 @@ func (a *App) exited(ctx context.Context) error {
 		return nil
 	case <-ctx.Done():
 	}
+	a.k.noteExpiredWait()
 	text := fmt.Sprintf("fakekafka: process %q did not exit", a.name)
 	if err := a.Err(); err != nil {
 		text += fmt.Sprintf("; its last error was: %v", err)
 	}
-	return &waitError{text + virtualTimeHint(ctx.Err()), ctx.Err()}
+	return &waitError{text: text + virtualTimeHint(ctx.Err()), cause: ctx.Err()}
 }
 
 // AwaitExit is [App.Exited] bounded by [WaitLimit]. Use it for a job that finishes by itself.

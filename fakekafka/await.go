@@ -85,9 +85,10 @@ func (k *Cluster) waitFailed(err error, began time.Time, wanted, saw string) err
 	wanted = display.OneLine(wanted)
 	switch {
 	case errors.Is(err, context.DeadlineExceeded):
-		return &waitError{fmt.Sprintf("wanted %s; after %s got:%s%s", wanted, time.Since(began).Round(time.Millisecond), after(saw), virtualTimeHint(err)), err}
+		k.noteExpiredWait()
+		return &waitError{fmt.Sprintf("wanted %s; after %s got:%s%s", wanted, time.Since(began).Round(time.Millisecond), after(saw), virtualTimeHint(err)), saw, err}
 	case errors.Is(err, context.Canceled):
-		return &waitError{fmt.Sprintf("wanted %s; when the wait was canceled, got:%s", wanted, after(saw)), err}
+		return &waitError{fmt.Sprintf("wanted %s; when the wait was canceled, got:%s", wanted, after(saw)), saw, err}
 	}
 	if k.ended.Load() {
 		err = k.late()
@@ -105,11 +106,12 @@ func after(text string) string {
 
 // waitError is a wait whose context ended: it says what was wanted and seen, and is still the context's error to errors.Is.
 type waitError struct {
-	text  string
-	cause error
+	text, saw string
+	cause     error
 }
 
 func (e *waitError) Error() string { return e.text }
+func (e *waitError) Saw() string   { return e.saw }
 func (e *waitError) Unwrap() error { return e.cause }
 
 // now runs check on the control loop, once.

@@ -115,21 +115,19 @@ func (g *Group) requireKnown(tb testing.TB) {
 func (g *Group) requireNoFindings(tb testing.TB, wanted, found string, read func(*ledger.Group) []ledger.Finding) {
 	tb.Helper()
 	g.requireKnown(tb)
-	g.requireNone(tb, wanted, found, read)
+	check(tb, g.findingsError(wanted, found, readLedger(g, read)))
 }
 
-// requireNone fails the test if read returns a finding.
-func (g *Group) requireNone(tb testing.TB, wanted, found string, read func(*ledger.Group) []ledger.Finding) {
-	tb.Helper()
-	all := readLedger(g, read)
+// findingsError returns nil if there is no finding.
+func (g *Group) findingsError(wanted, found string, all []ledger.Finding) error {
 	if len(all) == 0 {
-		return
+		return nil
 	}
 	if !slices.ContainsFunc(all, func(f ledger.Finding) bool { return !f.Uncertain }) {
 		found = "the result is unknown"
 	}
 	text := strings.Join(few(g.findingTexts(all), "findings"), "\n    ")
-	check(tb, g.failed(fmt.Errorf("%s; %s: %s", wanted, found, text)))
+	return g.failed(fmt.Errorf("%s; %s: %s", wanted, found, text))
 }
 
 func (g *Group) findingTexts(all []ledger.Finding) []string {

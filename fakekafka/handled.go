@@ -2,9 +2,11 @@ package fakekafka
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
+	"github.com/fakekafka/fakekafka/internal/check/symptom"
 	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
 )
 
@@ -60,5 +62,7 @@ func (g *Group) requireReports(tb testing.TB, wanted string, read func(*ledger.G
 		format := g.k.pick("MarkHandled was called with %s", "a record was marked as handled with %s")
 		check(tb, g.failed(fmt.Errorf(format, strings.Join(few(invalid, "calls"), "; "))))
 	}
-	g.requireNone(tb, wanted, "found", read)
+	all := readLedger(g, read)
+	repeated := slices.ContainsFunc(all, func(f ledger.Finding) bool { return f.Repeat })
+	check(tb, symptom.Attach(g.findingsError(wanted, "found", all), symptom.Symptom{Missing: !repeated, Repeated: repeated}))
 }

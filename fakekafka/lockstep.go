@@ -107,5 +107,5 @@ func (g *Group) withRaces(err error) error {
 	if more {
 		rest = "\n" + rest
 	}
-	return &waitError{first + lines(races) + rest, err}
+	return &waitError{text: first + lines(races) + rest, cause: err}
 }

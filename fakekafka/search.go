@@ -20,6 +20,13 @@ func (p *Process) announce() {
 	}
 }
 
+// noteExpiredWait tells the search, if there is one, that a wait has failed.
+func (k *Cluster) noteExpiredWait() {
+	if search := k.core.Options.Search; search != nil {
+		search.WaitExpired()
+	}
+}
+
 // replica is the second instance that a search adds to an application.
 type replica struct {
 	mu     sync.Mutex

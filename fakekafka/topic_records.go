@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/fakekafka/fakekafka/internal/check/symptom"
 	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/match"
 )
@@ -109,7 +110,7 @@ func (t *TopicHandle) RequireRecords(tb testing.TB, e Expectation) {
 	want := e.internal()
 	search := t.view().Search(want)
 	if _, ok := search.Step(); !ok {
-		tb.Fatalf("fakekafka: wanted %s; got:\n%s", t.wanted(want), t.mismatch(search))
+		tb.Fatal(t.unmet(want, fmt.Errorf("wanted %s; got:\n%s", t.wanted(want), t.mismatch(search))))
 	}
 	logHint(tb, t.view().AbortedWarning())
 }
@@ -139,9 +140,9 @@ func (t *TopicHandle) wait(ctx context.Context, e match.Expectation) ([]*match.R
 		case ok:
 			return records, nil
 		case search.Final():
-			return nil, fmt.Errorf("fakekafka: wanted %s; got:\n%s", t.wanted(e), t.mismatch(search))
+			return nil, t.unmet(e, fmt.Errorf("wanted %s; got:\n%s", t.wanted(e), t.mismatch(search)))
 		case errors.Is(err, context.DeadlineExceeded): // the diff belongs before any hint
-			return nil, fmt.Errorf("fakekafka: %w", t.k.waitFailed(err, began, t.wanted(e), "\n"+t.mismatch(search)))
+			return nil, t.unmet(e, t.k.waitFailed(err, began, t.wanted(e), "\n"+t.mismatch(search)))
 		case err != nil:
 			return nil, fmt.Errorf("fakekafka: %w\n%s", t.k.waitFailed(err, began, t.wanted(e), ""), t.mismatch(search))
 		}
@@ -149,6 +150,16 @@ func (t *TopicHandle) wait(ctx context.Context, e match.Expectation) ([]*match.R
 			search.Restart()
 		}
 	}
+}
+
+// unmet returns the error for records that do not satisfy an expectation.
+func (t *TopicHandle) unmet(e match.Expectation, err error) error {
+	return symptom.Attach(fmt.Errorf("fakekafka: %w", err), symptom.Symptom{
+		Topic:     t.name,
+		Missing:   e.Kind != match.AtMostOnce,
+		Repeated:  e.Kind != match.AtLeastOnce,
+		Reordered: e.Kind == match.InOrder || e.Kind == match.PerKey,
+	})
 }
 
 func (t *TopicHandle) wanted(e match.Expectation) string {
@@ -170,7 +181,8 @@ func (t *TopicHandle) requireAllMatched(tb testing.TB) {
 	case err != nil:
 		tb.Fatalf("fakekafka: wanted no more records in %s: %v", topic, err)
 	case unmatched != "":
-		tb.Fatalf("fakekafka: wanted no more records in %s; got %s%s", topic, unmatched, lines(t.view().Unencoded(match.AllRecords)))
+		err := fmt.Errorf("fakekafka: wanted no more records in %s; got %s%s", topic, unmatched, lines(t.view().Unencoded(match.AllRecords)))
+		tb.Fatal(symptom.Attach(err, symptom.Symptom{Topic: t.name, Repeated: true}))
 	}
 }
 

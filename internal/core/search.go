@@ -27,6 +27,8 @@ type Run interface {
 	DataDir(configured string) (string, error)
 	// Limit replaces context.WithTimeout for the waits of the test.
 	Limit(time.Duration) (context.Context, context.CancelFunc)
+	// WaitExpired is called when a wait reaches the deadline of its context.
+	WaitExpired()
 	// Started is called before an incarnation runs.
 	Started(p Process, c Controls)
 	// ShortTimers is called when an incarnation configures a client with an adapter's short timers.
@@ -59,4 +61,11 @@ type Controls struct {
 	// Replicate starts a second instance, which ends with the first, and returns its name. It
 	// returns "" if the application is stopping or already has one.
 	Replicate func() string
+}
+
+// FailedWait is the error of a wait whose context has ended.
+type FailedWait interface {
+	error
+	// Saw returns the state that the wait saw last, or "".
+	Saw() string
 }

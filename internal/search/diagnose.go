@@ -8,7 +8,7 @@ import "github.com/fakekafka/fakekafka/internal/search/cause"
 // that has a similar but harmless fault. Most applications may repeat a step, so a repeat is blamed
 // only if that run passes. A loss is blamed unless that run fails without one.
 func (s *search) diagnose(res result) (text, remedy string) {
-	symptom := cause.SymptomOf(res.Failure.Site, res.Failure.Text)
+	symptom := res.Failure.Symptom
 	found := cause.Explain(symptom, res.Fired, res.Visits, res.evidence, s.clean)
 	if found.Kind == cause.Unknown || !symptom.Opaque {
 		return found.Text, found.Remedy

@@ -11,11 +11,11 @@ var searchImports = map[string]struct{ siblings, others string }{
 
 	"plan": {"schedule", "fakekafka"},
 
-	"inject": {"plan schedule", "fakekafka internal/broker/datadir internal/core internal/kafka/wire internal/run/bubble internal/text/textfmt web"},
+	"inject": {"plan schedule", "fakekafka internal/broker/datadir internal/check/symptom internal/core internal/kafka/wire internal/run/bubble internal/text/textfmt web"},
 
-	"judge": {"inject plan promise schedule", "fakekafka internal/core internal/kafka/wire internal/schemas internal/text/textfmt"},
+	"judge": {"inject plan promise schedule", "fakekafka internal/check/symptom internal/core internal/kafka/wire internal/schemas internal/text/textfmt"},
 
-	"cause": {"inject promise schedule", "fakekafka internal/core internal/schemas internal/text/textfmt partitionlog"},
+	"cause": {"inject promise schedule", "fakekafka internal/check/symptom internal/core internal/schemas internal/text/textfmt partitionlog"},
 
 	"report": {"schedule", "internal/text/textfmt"},
 }

@@ -17,6 +17,8 @@ type Finding struct {
 	Uncertain bool
 	// Pending means that the owner's next fetch may remove an uncertain finding.
 	Pending bool
+	// Repeat means that handlers have reported the records more than once.
+	Repeat bool
 }
 
 // findings keeps the first maxFindings findings and counts the rest.

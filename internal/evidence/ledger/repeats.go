@@ -64,7 +64,7 @@ func (h *handling) repeatFindings() (all []Finding, marked bool) {
 		if int64(r.reports) > r.records.size() {
 			text += fmt.Sprintf(" (%d repeats in all)", r.reports)
 		}
-		all = append(all, Finding{At: r.first, Text: text})
+		all = append(all, Finding{At: r.first, Text: text, Repeat: true})
 	}
 	if r := h.doubtful; r.reports > 0 {
 		all = append(all, Finding{At: r.first, Uncertain: true, Text: fmt.Sprintf("cannot check %s of %s: "+

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/fakekafka/fakekafka/internal/check/symptom"
 	"github.com/fakekafka/fakekafka/internal/search/schedule"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
@@ -40,28 +41,28 @@ type comparison struct {
 
 // Explain returns the cause of a symptom in a run with these faults and steps, or the zero value. Both pieces of
 // evidence may be nil.
-func Explain(s Symptom, faults schedule.Schedule, visits []schedule.Visit, run, clean *Evidence) Cause {
+func Explain(s symptom.Symptom, faults schedule.Schedule, visits []schedule.Visit, run, clean *Evidence) Cause {
 	x := comparison{run, clean, faults, visits}
-	if run == nil || clean == nil || len(faults) == 0 || x.inputDiffers(s.topic) {
+	if run == nil || clean == nil || len(faults) == 0 || x.inputDiffers(s.Topic) {
 		return Cause{}
 	}
 	var found Cause
-	if s.missing {
-		found = x.loss(s.topic)
+	if s.Missing {
+		found = x.loss(s.Topic)
 	}
-	if found.Kind == Unknown && s.reordered {
-		found = x.reordering(s.topic)
+	if found.Kind == Unknown && s.Reordered {
+		found = x.reordering(s.Topic)
 	}
-	if found.Kind == Unknown && s.wrongValue {
-		found = x.repeatedUpdate(s.topic)
+	if found.Kind == Unknown && s.WrongValue {
+		found = x.repeatedUpdate(s.Topic)
 	}
 	switch {
-	case found.Kind != Unknown || !s.repeated:
+	case found.Kind != Unknown || !s.Repeated:
 		return found
-	case s.topic == "":
+	case s.Topic == "":
 		return x.repeatedStep()
 	}
-	return x.repeatedRecords(s.topic)
+	return x.repeatedRecords(s.Topic)
 }
 
 // inputDiffers reports whether an earlier stage of a pipeline, or the cluster, has changed the

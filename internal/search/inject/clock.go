@@ -137,3 +137,6 @@ func (in *Injector) Limit(d time.Duration) (context.Context, context.CancelFunc)
 func (p *Config) slack() time.Duration {
 	return time.Duration(len(p.Schedule)) * p.Baseline.CommitWait
 }
+
+// WaitExpired notes that a wait has failed, which may have had a context of the test's own.
+func (in *Injector) WaitExpired() { in.t.waitExpired.Store(true) }

@@ -16,7 +16,7 @@ import (
 func (in *Injector) Cluster() *fakekafka.Cluster { return in.k }
 
 // Fail fails the run. Failures are grouped by the first line of the text.
-func (in *Injector) Fail(text string) { in.t.add(Message{Text: text}) }
+func (in *Injector) Fail(m Message) { in.t.add(m) }
 
 // Running returns the controls of each application that runs or will be restarted.
 func (in *Injector) Running() (all []core.Controls) {

@@ -12,9 +12,11 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
+	"github.com/fakekafka/fakekafka/internal/check/symptom"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
@@ -25,21 +27,23 @@ const (
 
 // Message is a failure reported during a run.
 type Message struct {
-	Site string // file:line of the assertion, if known
-	Text string
-	err  error // set if the failure was reported as a single error value
+	Site    string // file:line of the assertion, if known
+	Text    string
+	Symptom symptom.Symptom
+	err     error // set if the failure was reported as a single error value
 	// HeldFor is set if the test's own goroutine reported it after a fault had kept it waiting so long.
 	HeldFor time.Duration
 }
 
 // recorder is the testing.TB of one run. It keeps failures away from the real test.
 type recorder struct {
-	testing.TB // for ArtifactDir; nil under the command, whose scenario does not call that
-	name       string
-	ctx        context.Context
-	cancel     context.CancelFunc
-	parallel   bool
-	injector   *Injector // may be nil
+	testing.TB  // for ArtifactDir; nil under the command, whose scenario does not call that
+	name        string
+	ctx         context.Context
+	cancel      context.CancelFunc
+	parallel    bool
+	injector    *Injector   // may be nil
+	waitExpired atomic.Bool // a wait of package fakekafka has failed
 
 	mu       sync.Mutex
 	helpers  map[uintptr]struct{}
@@ -126,8 +130,9 @@ func (r *recorder) retract(err error) {
 	r.failures = slices.DeleteFunc(r.failures, func(m Message) bool { return m.err == err })
 }
 
-// site returns the first caller that is not a helper or part of fakekafka.
-func (r *recorder) site() string {
+// site returns the first caller that is not a helper or part of fakekafka. It also reports whether
+// the code that called the recorder is the user's.
+func (r *recorder) site() (site string, byUser bool) {
 	helpers := map[string]bool{}
 	r.mu.Lock()
 	for pc := range r.helpers {
@@ -137,19 +142,26 @@ func (r *recorder) site() string {
 	r.mu.Unlock()
 	var pcs [50]uintptr
 	frames := runtime.CallersFrames(pcs[:runtime.Callers(2, pcs[:])])
+	called := false // the frames of the recorder's own methods are behind
 	for more := true; more; {
 		var f runtime.Frame
 		f, more = frames.Next()
-		if !helpers[f.Function] && !slices.ContainsFunc(ownFunctions, func(p string) bool { return strings.HasPrefix(f.Function, p) }) {
-			return fmt.Sprintf("%s:%d", filepath.Base(f.File), f.Line)
+		ours := slices.ContainsFunc(ownFunctions, func(p string) bool { return strings.HasPrefix(f.Function, p) })
+		if !called && !strings.Contains(f.Function, recorderMethods) {
+			called, byUser = true, !ours
+		}
+		if !ours && !helpers[f.Function] {
+			return fmt.Sprintf("%s:%d", filepath.Base(f.File), f.Line), byUser
 		}
 	}
-	return ""
+	return "", false
 }
+
+const recorderMethods = "inject.(*recorder)."
 
 // onTestGoroutine reports whether the caller runs below recorder.call.
 func onTestGoroutine() bool {
-	return bytes.Contains(debug.Stack(), []byte("inject.(*recorder).call"))
+	return bytes.Contains(debug.Stack(), []byte(recorderMethods+"call"))
 }
 
 const module = "github.com/fakekafka/fakekafka/"
@@ -164,8 +176,20 @@ func (r *recorder) Helper() {
 	r.helpers[pc[0]] = struct{}{}
 }
 
-func (r *recorder) Error(args ...any) {
-	m := Message{Site: r.site(), Text: fmt.Sprintln(args...)}
+// fail records a failure whose text was formatted from args.
+func (r *recorder) fail(text string, args []any) {
+	site, byUser := r.site()
+	m := Message{Site: site, Text: text}
+	// After a failed wait, the user's assertion probably just reports its error, as require.NoError does.
+	if byUser && !r.waitExpired.Load() {
+		m.Symptom = symptom.OwnCheck
+	}
+	for _, arg := range args {
+		err, _ := arg.(error)
+		if attached, ok := symptom.Of(err); ok {
+			m.Symptom = attached
+		}
+	}
 	if r.injector != nil && onTestGoroutine() {
 		m.HeldFor = r.injector.clock.keptWaiting()
 	}
@@ -189,9 +213,10 @@ func (r *recorder) withLog(change func(*runLog)) {
 	}
 }
 
-func (r *recorder) Errorf(format string, args ...any) { r.Error(fmt.Sprintf(format, args...)) }
+func (r *recorder) Error(args ...any)                 { r.fail(fmt.Sprintln(args...), args) }
+func (r *recorder) Errorf(format string, args ...any) { r.fail(fmt.Sprintf(format, args...), args) }
 func (r *recorder) Fatal(args ...any)                 { r.Error(args...); runtime.Goexit() }
-func (r *recorder) Fatalf(format string, args ...any) { r.Fatal(fmt.Sprintf(format, args...)) }
+func (r *recorder) Fatalf(format string, args ...any) { r.Errorf(format, args...); runtime.Goexit() }
 func (r *recorder) Fail()                             { r.Error("the test called Fail") }
 func (r *recorder) FailNow()                          { r.Fatal("the test called FailNow") }
 func (r *recorder) Logf(format string, args ...any)   { r.Log(fmt.Sprintf(format, args...)) }

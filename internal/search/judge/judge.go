@@ -98,8 +98,8 @@ func (r *Run) judge(out output) {
 		if c.missing != "" { // the records may be in another topic
 			out = r.readOutput(true)
 		}
-		if text := ref.violation(out, c); text != "" {
-			r.in.Fail(text)
+		if broken := ref.violation(out, c); broken != nil {
+			r.in.Fail(*broken)
 			passed = false
 		}
 		parked, unchecked = parked || c.parked, unchecked || c.unchecked
@@ -138,8 +138,8 @@ func (j *Judge) Compare(second *Run) error {
 		if text := ref.variation(out); text != "" {
 			return fmt.Errorf("two runs without faults wrote different records to topic %q: %s", ref.Topic, text)
 		}
-		if text := ref.violation(out, ref.compare(out)); text != "" {
-			return fmt.Errorf("a second run without any fault fails: %s", text)
+		if broken := ref.violation(out, ref.compare(out)); broken != nil {
+			return fmt.Errorf("a second run without any fault fails: %s", broken.Text)
 		}
 	}
 	return nil

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/fakekafka/fakekafka/internal/check/symptom"
+	"github.com/fakekafka/fakekafka/internal/search/inject"
 	"github.com/fakekafka/fakekafka/internal/search/promise"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
@@ -82,33 +84,39 @@ func (ref *reference) complete(out output) bool {
 	return c.missing == "" && c.lost == ""
 }
 
-// violation describes how the output breaks the promise, or returns "". Its first line has no
-// details, because failures are grouped by it.
-func (ref *reference) violation(out output, c comparison) string {
+// violation describes how the output breaks the promise, or returns nil. The first line of its text has
+// no details, because failures are grouped by it.
+func (ref *reference) violation(out output, c comparison) *inject.Message {
 	records := out.records[ref.Topic]
-	broken := func(how, details string) string {
-		return fmt.Sprintf("topic %s breaks the promise %s: %s:%s", textfmt.Printable(ref.Topic), ref.Guarantee, how, details)
+	broken := func(how, details string, s symptom.Symptom) *inject.Message {
+		s.Topic = ref.Topic
+		text := fmt.Sprintf("topic %s breaks the promise %s: %s:%s", textfmt.Printable(ref.Topic), ref.Guarantee, how, details)
+		return &inject.Message{Text: text, Symptom: s}
 	}
 	if ref.Guarantee == OrderPerKey {
 		if details := ref.Reordered(records); details != "" {
-			return broken("records are out of order", details)
+			return broken("records are out of order", details, symptom.Symptom{Reordered: true})
 		}
 	}
 	if key, split := promise.SplitKey(records); split && (ref.Guarantee == OrderPerKey || ref.Guarantee == LastPerKey) {
-		return broken("a key is in several partitions", "\n  - "+key)
+		return broken("a key is in several partitions", "\n  - "+key, symptom.Symptom{})
 	}
 	switch {
 	case ref.Guarantee == OrderPerKey:
 	case c.missing != "" && ref.Guarantee == LastPerKey:
-		return broken("keys end with another value", c.missing+ref.aboutDeadLetters(out, c))
+		return broken("keys end with another value", c.missing+ref.aboutDeadLetters(out, c),
+			symptom.Symptom{Missing: true, Reordered: true, WrongValue: true})
 	case c.missing != "":
-		return broken("records are missing", c.missing+cmp.Or(ref.aboutDeadLetters(out, c), ref.aboutLastValues(out)))
+		return broken("records are missing", c.missing+cmp.Or(ref.aboutDeadLetters(out, c), ref.aboutLastValues(out)),
+			symptom.Symptom{Missing: true, WrongValue: true})
 	case c.lost != "":
-		return broken("records that the run without faults parks are missing from "+topicList(ref.deadLetters()), c.lost+ref.aboutUnmatched(c))
+		return broken("records that the run without faults parks are missing from "+topicList(ref.deadLetters()),
+			c.lost+ref.aboutUnmatched(c), symptom.Symptom{})
 	case ref.Guarantee == ExactlyOnce && c.surplus+c.repeated != "":
-		return broken("there are too many records", c.surplus+c.repeated+ref.aboutLastValues(out))
+		return broken("there are too many records", c.surplus+c.repeated+ref.aboutLastValues(out),
+			symptom.Symptom{Repeated: true, WrongValue: true})
 	}
-	return ""
+	return nil
 }
 
 // variation explains how a second run without faults differs, or returns "".

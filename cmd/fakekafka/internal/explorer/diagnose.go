@@ -1,6 +1,7 @@
 package explorer
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -8,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 )
 
@@ -47,10 +49,11 @@ func (r *run) behind(groups []string, err error) error {
 		}
 	}
 	if len(lines) == 0 {
-		first, _, _ := strings.Cut(err.Error(), "\n")
-		if _, state, ok := strings.Cut(first, " got: "); ok { // omit the duration of the last poll
-			first = state
+		text := err.Error()
+		if wait := core.FailedWait(nil); errors.As(err, &wait) { // omit the duration of the last poll
+			text = cmp.Or(strings.TrimSpace(wait.Saw()), text)
 		}
+		first, _, _ := strings.Cut(text, "\n")
 		return errors.New(first)
 	}
 	return errors.New(few(lines, "\n"))

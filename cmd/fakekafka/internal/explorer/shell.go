@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"os/exec"
 	"time"
+
+	"github.com/fakekafka/fakekafka/internal/check/symptom"
 )
 
 // pipeGrace is how long a process that a shell command leaves behind may keep its output open.
@@ -40,7 +42,7 @@ func (r *run) runShell(role, script string) error {
 	case errors.Is(ctx.Err(), context.DeadlineExceeded):
 		return fmt.Errorf("the %s command did not end within %s (-wait-limit)%s", role, r.WaitLimit, &output)
 	}
-	return fmt.Errorf("the %s command failed (%w)%s", role, err, &output)
+	return symptom.Attach(fmt.Errorf("the %s command failed (%w)%s", role, err, &output), symptom.OwnCheck)
 }
 
 // cannotRun reports whether the shell could not find or execute a command.
