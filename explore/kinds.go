@@ -72,6 +72,14 @@ const SecondInstance Kind = "second-instance"
 // [Scenario].Faults to try it on every topic.
 const PermanentError Kind = "permanent-error"
 
+// RejectedWrite rejects one Produce as [PermanentError] does, but accepts the writes that follow it.
+// The application may stop, retry or park the records. The process is restarted when it exits, or has
+// not written to the topic for [Scenario].StallLimit. [OrderPerKey] is not checked in such a run,
+// because writes that are already on their way overtake the rejected one.
+//
+// With [DefaultFaults], a search tries it wherever it tries PermanentError.
+const RejectedWrite Kind = "rejected-write"
+
 // The faults that destroy data. A search uses them only if [Scenario].Faults lists them.
 const (
 	// UncleanElection elects a follower that lacks the records that the request wrote or read.

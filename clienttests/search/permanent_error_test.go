@@ -140,20 +140,22 @@ func TestPermanentErrorSparesOtherTopics(t *testing.T) {
 	}
 }
 
-// The worker sends each record without waiting for the one before.
+// pipelining sends each record without waiting for the one before.
+var pipelining = batches(func(ctx context.Context, _ *fakekafka.Process, cl *kgo.Client, records []*kgo.Record) error {
+	sent := kgo.AbortingFirstErrPromise(cl)
+	for _, r := range records {
+		cl.Produce(ctx, &kgo.Record{Key: []byte("k"), Value: r.Value}, sent.Promise())
+		time.Sleep(time.Second)
+	}
+	if err := sent.Err(); err != nil {
+		return err
+	}
+	return cl.CommitRecords(ctx, records...)
+}, kgo.DisableAutoCommit())
+
 func TestPipeliningWorkerKeepsItsOrderUnderAPermanentError(t *testing.T) {
 	t.Parallel()
-	s := relay(batches(func(ctx context.Context, _ *fakekafka.Process, cl *kgo.Client, records []*kgo.Record) error {
-		sent := kgo.AbortingFirstErrPromise(cl)
-		for _, r := range records {
-			cl.Produce(ctx, &kgo.Record{Key: []byte("k"), Value: r.Value}, sent.Promise())
-			time.Sleep(time.Second)
-		}
-		if err := sent.Err(); err != nil {
-			return err
-		}
-		return cl.CommitRecords(ctx, records...)
-	}, kgo.DisableAutoCommit()), fakekafka.InMemoryNetwork())
+	s := relay(pipelining, fakekafka.InMemoryNetwork())
 	s.Promises = append(s.Promises, explore.Promise{Topic: "out", Guarantee: explore.OrderPerKey})
 	explore.Replay(t, s, permanentError)
 }

@@ -125,7 +125,9 @@ func (s *search) stabilize(flaky report.Finding, res result) report.Finding {
 	if len(res.Fired) != 1 || s.MaxFaults == 1 || !s.canRepeat(res) {
 		return flaky
 	}
-	if urgent, _ := s.planner.FollowUps(res.Fired, res.Visits); len(urgent) > 0 {
+	urgent, _ := s.planner.FollowUps(res.Fired, res.Visits)
+	urgent = slices.DeleteFunc(urgent, func(faults schedule.Schedule) bool { return faults[0].Step != res.Fired[0].Step })
+	if len(urgent) > 0 {
 		if again := s.rerun(urgent[0], res); again.signature() == res.signature() {
 			if f := s.confirm(again); f.Reproduced > flaky.Reproduced {
 				return f

@@ -13,6 +13,7 @@ var actions = map[schedule.Kind]func(*Injector, *request) bool{
 	schedule.Outage:            (*Injector).outage,
 	schedule.OutageAfter:       (*Injector).outageAfter,
 	schedule.PermanentError:    (*Injector).rejectPermanently,
+	schedule.RejectedWrite:     (*Injector).rejectPermanently,
 	schedule.RetriableError:    (*Injector).reject,
 	schedule.Delay:             (*Injector).delay,
 	schedule.Evict:             (*Injector).evict,

@@ -99,7 +99,7 @@ func (in *Injector) attach(k *fakekafka.Cluster) {
 		case code == 0:
 		case api == fakekafka.Fetch:
 			k.On(api).Optional().Rewrite(in.rejectFetch)
-		case f.Kind == schedule.PermanentError:
+		case f.Kind.RejectsRecords():
 			in.attachPermanentError(f)
 		default:
 			k.On(api).Optional().When(func(c *fakekafka.Call) bool { return in.rejection(c) == code }).Fail(code)
@@ -214,7 +214,8 @@ func (in *Injector) requestStep(c *fakekafka.Call, cl *client, advances bool) *r
 // The caller holds mu.
 func (in *Injector) newRequest(cl *client, steps []schedule.Step, call schedule.Call) *request {
 	r := &request{client: cl, line: -1, Visit: schedule.Visit{
-		Step: steps[0], Call: call, Group: cl.group, Share: cl.share, Transactional: cl.transactional,
+		Step: steps[0], Incarnation: cl.process.Incarnation(), Call: call,
+		Group: cl.group, Share: cl.share, Transactional: cl.transactional,
 		FetchSession: cl.fetchSession, SeveralBrokers: in.Brokers > 1, Recovering: len(in.fired) > 0,
 	}}
 	for i, f := range in.pending {

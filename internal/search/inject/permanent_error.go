@@ -7,17 +7,19 @@ import (
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/search/schedule"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
-// permanentError makes one topic reject the writes of one incarnation. Rejecting only the
-// first would let the next batch of a pipelining producer overtake it, which no application can
-// prevent. As in an outage, the later writes are not steps.
+// permanentError makes one topic reject the writes of one incarnation. As in an outage, the later writes
+// are not steps. For the kind RejectedWrite it rejects only the first write, and times the others.
 type permanentError struct {
 	fault    schedule.Fault
 	attempts int
 	last     time.Time // of the latest attempt
 	over     chan struct{}
 }
+
+func (e *permanentError) once() bool { return e.fault.Kind == schedule.RejectedWrite }
 
 // attachPermanentError installs the rule for a permanent error. The other topics of a request are served,
 // so that the application can park its records.
@@ -51,7 +53,11 @@ func (in *Injector) rejectPermanently(r *request) bool {
 		expired := in.outlastRetries(cl, e)
 		close(e.over)
 		if expired {
-			in.note(cl, "is restarted, and its writes are accepted again", false)
+			text := "is restarted, and its writes are accepted again"
+			if e.once() {
+				text = "is restarted, because it has stopped writing to " + textfmt.Printable(e.fault.Step.Resource)
+			}
+			in.note(cl, text, false)
 			in.terminate(cl)
 		}
 	}()
@@ -71,6 +77,8 @@ func (in *Injector) outlastRetries(cl *client, e *permanentError) bool {
 		switch {
 		case silence >= in.Limits.Backoff:
 			return true
+		case left <= 0 && e.once(): // its writes succeed, so it needs no help
+			return false
 		case left <= 0:
 			if silence < in.Limits.Stall || group == "" || in.k.Group(group).Lag() > 0 {
 				in.mu.Lock()
@@ -92,7 +100,11 @@ func (in *Injector) failsPermanently(cl *client, c *fakekafka.Call) bool {
 	in.mu.Lock()
 	topics, _ := in.namer.topicsOf(c)
 	for _, topic := range topics {
-		if e := cl.permanentErrors[topic]; e != nil && !concurrent.Closed(e.over) {
+		switch e := cl.permanentErrors[topic]; {
+		case e == nil || concurrent.Closed(e.over):
+		case e.once():
+			e.last = time.Now()
+		default:
 			in.rejected[c.ID] = e.fault.ErrorCode()
 			e.attempts, e.last = e.attempts+1, time.Now()
 			attempts := e.attempts

@@ -94,6 +94,10 @@ func (r *Run) Finish(*inject.Injector) {
 func (r *Run) judge(out output) {
 	passed, parked, unchecked := true, false, false
 	for _, ref := range r.references {
+		// A producer's later writes overtake a rejected one, which no application can prevent.
+		if ref.Guarantee == OrderPerKey && r.in.Schedule.HasKind(schedule.RejectedWrite) {
+			continue
+		}
 		c := ref.compare(out)
 		if c.missing != "" { // the records may be in another topic
 			out = r.readOutput(true)

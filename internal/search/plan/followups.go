@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/search/schedule"
 )
 
@@ -13,6 +14,8 @@ const (
 	// Of the commits that overtake the effects of one run, maxUrgentCommits get a crash in the core,
 	// and maxCommits get one at all.
 	maxUrgentCommits, maxCommits = 8, 64
+	// maxSkipped is the last occurrence to which the core moves a failure, see nextRecord.
+	maxSkipped = 4
 )
 
 // FollowUps extends a schedule that the application survived, given the steps of that run.
@@ -35,6 +38,7 @@ func (c *Options) FollowUps(fired schedule.Schedule, visits []schedule.Visit) (u
 		return c.laterCrashes(fired, effect, nil)
 	}
 
+	urgent = c.nextRecord(f, visits)
 	overtaking := c.overtaking(f.Step, visits)
 	for i, v := range overtaking {
 		pair := schedule.Schedule{f, {Kind: schedule.CrashAfter, Step: v.Step}}
@@ -55,6 +59,28 @@ func (c *Options) FollowUps(fired schedule.Schedule, visits []schedule.Visit) (u
 		return append(urgent, schedule.Schedule{f}), others
 	}
 	return urgent, append(c.failedRetry(f, visits), others...)
+}
+
+// nextRecord moves a single failure to the next occurrence of its effect, if the application went on
+// after it and a restart made up for it. The record may then have been the last of its partition, so
+// that no commit could pass over it.
+func (c *Options) nextRecord(f schedule.Fault, visits []schedule.Visit) []schedule.Schedule {
+	failsOnce := f.Kind == schedule.RejectedWrite || f.Kind == schedule.DropConnection && f.Step.API == fakekafka.External
+	if !failsOnce || f.Step.Occurrence >= maxSkipped {
+		return nil
+	}
+	later := slices.DeleteFunc(slices.Clone(visits), func(v schedule.Visit) bool {
+		sameName := v.Process == f.Step.Process && v.API == f.Step.API && v.Resource == f.Step.Resource
+		return !sameName || v.Occurrence < f.Step.Occurrence
+	})
+	if len(later) < 3 {
+		return nil
+	}
+	failed, next, last := later[0], later[1], later[len(later)-1]
+	if next.Incarnation != failed.Incarnation || last.Incarnation == failed.Incarnation || !c.allows(f.Kind, next) {
+		return nil
+	}
+	return []schedule.Schedule{{{Kind: f.Kind, Step: next.Step}}}
 }
 
 // failedRetry returns the schedule in which the retry has the same fault. The retry is the next step

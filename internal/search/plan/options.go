@@ -26,15 +26,30 @@ type Options struct {
 // allows reports whether the search may inject a kind of fault at a visited step.
 func (c *Options) allows(k schedule.Kind, v schedule.Visit) bool {
 	spec := k.Spec()
-	return c.selects(k, v) && c.Brokers >= spec.MinBrokers && spec.Applies(v) &&
-		(c.Filter == nil || c.Filter(schedule.Fault{Kind: k, Step: v.Step}))
+	return c.selects(k, v) && c.Brokers >= spec.MinBrokers && spec.Applies(v) && c.passesFilter(k, v)
 }
 
-// selects reports whether the scenario asks for a kind. The default faults include a permanent
-// error only under a promise, because a test's own assertions may not accept a parked record. They
-// may lack the cluster's incidents, as they do for brokers with fixed ports.
+func (c *Options) passesFilter(k schedule.Kind, v schedule.Visit) bool {
+	return c.Filter == nil || c.Filter(schedule.Fault{Kind: k, Step: v.Step})
+}
+
+// selects reports whether the scenario asks for a kind. The default faults reject records only under
+// a promise, because a test's own assertions may not accept a parked record.
 func (c *Options) selects(k schedule.Kind, v schedule.Visit) bool {
-	omitted := func(k schedule.Kind) bool { return !slices.Contains(c.Faults, k) && !k.Spec().Incident }
-	return slices.Contains(c.Faults, k) ||
-		k == schedule.PermanentError && slices.Contains(c.Promised, v.Resource) && !slices.ContainsFunc(schedule.Defaults(), omitted)
+	if slices.Contains(c.Faults, k) {
+		return true
+	}
+	if !k.RejectsRecords() || !k.Spec().Applies(v) || !slices.Contains(c.Promised, v.Resource) {
+		return false
+	}
+	// A scenario that filters out permanent errors accepts what its application does after a rejection.
+	return c.hasDefaults() && c.passesFilter(schedule.PermanentError, v)
+}
+
+// hasDefaults reports whether the scenario has the default faults. They may lack the cluster's
+// incidents, as they do for brokers with fixed ports.
+func (c *Options) hasDefaults() bool {
+	return !slices.ContainsFunc(schedule.Defaults(), func(k schedule.Kind) bool {
+		return !slices.Contains(c.Faults, k) && !k.Spec().Incident
+	})
 }

@@ -31,6 +31,7 @@ var classes = []class{
 	{at: schedule.Effects, kinds: []schedule.Kind{schedule.Stall, schedule.Delay}},
 	{at: schedule.Calls, kinds: []schedule.Kind{schedule.DropConnection}},
 	{at: schedule.Produces, kinds: []schedule.Kind{schedule.PermanentError}},
+	{at: schedule.Produces, kinds: []schedule.Kind{schedule.RejectedWrite}},
 	{at: schedule.Produces, kinds: []schedule.Kind{schedule.Outage, schedule.RetriableError, schedule.DropConnection}},
 	{at: schedule.Effects, kinds: []schedule.Kind{schedule.Restart}},
 	{at: schedule.Effects, kinds: []schedule.Kind{schedule.LoseResponse}},

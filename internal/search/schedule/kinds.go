@@ -35,6 +35,7 @@ const (
 	RemoveBroker      Kind = "remove-broker"
 	SecondInstance    Kind = "second-instance"
 	PermanentError    Kind = "permanent-error"
+	RejectedWrite     Kind = "rejected-write"
 	UncleanElection   Kind = "unclean-election"
 	CorruptBatch      Kind = "corrupt-batch"
 )
@@ -95,6 +96,8 @@ var Kinds = []Spec{
 		sentence: "{process} lost the response to its {step} and its retries failed in an outage"},
 	{Kind: PermanentError, Applies: atProduce, OptIn: true,
 		sentence: "{process}'s {step} and its later writes to that topic were rejected with INVALID_RECORD"},
+	{Kind: RejectedWrite, Applies: atProduce, OptIn: true,
+		sentence: "{process}'s {step} was rejected with INVALID_RECORD"},
 	{Kind: RetriableError, Applies: canFail, Retried: true,
 		sentence: "{process} received {error} for its {step}"},
 	{Kind: Delay, Applies: always,
@@ -182,13 +185,16 @@ var RetriableErrors = map[fakekafka.API]fakekafka.ErrorCode{
 
 func (k Kind) IsOutage() bool { return k == Outage || k == OutageAfter }
 
+// RejectsRecords reports whether a Produce fails with an error that clients do not retry.
+func (k Kind) RejectsRecords() bool { return k == PermanentError || k == RejectedWrite }
+
 // LosesResponse reports whether the step takes effect, but the application gets an error.
 func (k Kind) LosesResponse() bool { return k == LoseResponse || k == OutageAfter }
 
 // ErrorCode returns the error with which the broker responds under a fault, or 0.
 func (f Fault) ErrorCode() fakekafka.ErrorCode {
 	switch outage := f.Kind.IsOutage(); {
-	case f.Kind == PermanentError && f.Step.API == fakekafka.Produce:
+	case f.Kind.RejectsRecords() && f.Step.API == fakekafka.Produce:
 		// Other errors would hide an application that ignores its delivery reports. Java splits and
 		// resends a batch after MESSAGE_TOO_LARGE, and librdkafka fails later calls of produce after
 		// TOPIC_AUTHORIZATION_FAILED.

@@ -106,6 +106,10 @@ func (s Schedule) Key() string {
 	return strings.Join(slices.Sorted(strings.SplitSeq(s.String(), ",")), ",")
 }
 
+func (s Schedule) HasKind(k Kind) bool {
+	return slices.ContainsFunc(s, func(f Fault) bool { return f.Kind == k })
+}
+
 func (s Schedule) HasStep(step Step) bool {
 	return slices.ContainsFunc(s, func(f Fault) bool { return f.Step == step })
 }

@@ -8,6 +8,7 @@ const MaxSteps = 10_000
 // Visit is a step of a run, with the state that decides which faults apply to it.
 type Visit struct {
 	Step
+	Incarnation    int    // of the process, from 1
 	Call           Call   // zero unless its content is known
 	Topic          string // the request's topic, if it has one
 	Group          string // the group that the process had joined
