@@ -2,6 +2,7 @@ package explore_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"regexp"
 	"slices"
@@ -28,6 +29,7 @@ var shopInput = []fakekafka.Record{
 
 // shop is an incarnation of a worker without a client library.
 type shop struct {
+	ctx     context.Context
 	p       *fakekafka.Process
 	k       *fakekafka.Cluster
 	db      *shopDB
@@ -155,6 +157,58 @@ func commitAllPartitions(s shop) error {
 	return nil
 }
 
+// commitBatchEachTime commits its whole batch after each record.
+func commitBatchEachTime(s shop) error {
+	return each(sendOne, func(s shop, _ fakekafka.Record) error { return s.commit(s.batch...) })(s)
+}
+
+// secondFirst finishes the second record before the first. Each commit follows its own effect.
+func secondFirst(effect func(shop, fakekafka.Record) error) func(shop) error {
+	return func(s shop) error {
+		if len(s.batch) == len(shopInput) {
+			if err := errors.Join(effect(s, s.batch[1]), s.commit(s.batch[1])); err != nil {
+				return err
+			}
+			if err := effect(s, s.batch[0]); err != nil {
+				return err
+			}
+			s.batch = s.batch[2:]
+		}
+		return each(effect, commitOne)(s)
+	}
+}
+
+// leaveBatch stops before the next record when it is told to, and commits its whole batch.
+func leaveBatch(effect func(shop, fakekafka.Record) error) func(shop) error {
+	return func(s shop) error {
+		for _, r := range s.batch {
+			if s.ctx.Err() != nil {
+				break
+			}
+			if err := effect(s, r); err != nil {
+				return err
+			}
+		}
+		return s.commit(s.batch...)
+	}
+}
+
+// sendInPairs sends two records at once, as a producer with a buffer does.
+func sendInPairs(s shop, r fakekafka.Record) error {
+	if i := slices.IndexFunc(s.batch, func(o fakekafka.Record) bool { return string(o.Value) == string(r.Value) }); i%2 == 0 {
+		return s.send(s.batch[i:min(i+2, len(s.batch))]...)
+	}
+	return nil
+}
+
+// skipFirst has no output for the first record.
+func skipFirst(s shop, r fakekafka.Record) error {
+	if string(r.Value) == "1" {
+		return nil
+	}
+	return s.send(r)
+}
+
 // inPool starts the records a second apart, and does not wait for the previous one.
 func inPool(steps ...func(shop, fakekafka.Record) error) func(shop) error {
 	return func(s shop) error {
@@ -261,6 +315,11 @@ func unrelated(r fakekafka.Record) partitionlog.Record {
 	return sameKey(r)
 }
 
+func invoiced(r fakekafka.Record) partitionlog.Record {
+	r.Value = fmt.Appendf(nil, `{"invoice":%s}`, r.Value[len(`{"id":`):len(r.Value)-1])
+	return copied(r)
+}
+
 func stamped(r fakekafka.Record) partitionlog.Record {
 	r.Value = fmt.Appendf(nil, `{"id":%s,"at":%d}`, r.Value, time.Now().UnixNano())
 	return copied(r)
@@ -292,6 +351,7 @@ type causeCase struct {
 	convert func(fakekafka.Record) partitionlog.Record
 	promise explore.Promise
 	check   shopCheck
+	json    bool // the values of the input are objects with an ID
 	faults  string
 	want    string
 }
@@ -303,14 +363,20 @@ func (c causeCase) scenario() explore.Scenario {
 			fakekafka.Topic("dlq", 1), fakekafka.Topic("state", 1),
 		},
 		Test: func(t testing.TB, k *fakekafka.Cluster) {
-			k.Topic("in").Produce(shopInput...)
+			for _, r := range shopInput {
+				if c.json {
+					r.Value = fmt.Appendf(nil, `{"id":%s}`, r.Value)
+				}
+				k.Topic("in").Produce(r)
+			}
 			k.Group("g").SetCommitted("in", map[int32]int64{0: 0, 1: 0}) // creates the coordinator's log
 			base := shop{k: k, db: new(shopDB), convert: c.convert}
 			if c.convert == nil {
 				base.convert = copied
 			}
-			app := k.Go("w", func(_ context.Context, p *fakekafka.Process) error {
+			app := k.Go("w", func(ctx context.Context, p *fakekafka.Process) error {
 				s := base
+				s.ctx = ctx
 				s.p, s.batch = p, slices.DeleteFunc(k.Topic("in").Records(), func(r fakekafka.Record) bool {
 					committed, _ := k.Group("g").Committed("in", r.Partition)
 					return r.Offset < committed
@@ -341,11 +407,13 @@ func TestCauses(t *testing.T) {
 	const (
 		afterCommit, afterProduce = "crash-after:w/OffsetCommit/g#1", "crash-after:w/Produce/out#1"
 
-		early     = "w committed offset 3 of in-0 and offset 2 of in-1 while 5 of their records were not yet written to out; commit after the send is acknowledged"
-		ignored   = "w committed offset 2 of in-0 although its Produce to out had failed with NOT_LEADER_OR_FOLLOWER, so 1 record was never written; check the result of each send, and do not commit past a record that failed"
-		restarted = "w wrote 1 record to out again after its restart; write the records and commit their input's offsets in one transaction"
-		counted   = "w wrote 1 record of state to state but did not commit its input, so the input was applied again to the restored state; write the state, the output and the offsets in one transaction"
-		overtook  = `w wrote a later record of key "a" to out while the Produce of an earlier one was in flight; handle the records of a key one at a time`
+		early      = "w committed offset 3 of in-0 and offset 2 of in-1 while 5 of their records were not yet written to out; commit after the send is acknowledged"
+		ignored    = "w committed offset 2 of in-0 although its Produce to out had failed with NOT_LEADER_OR_FOLLOWER, so 1 record was never written; if a send fails, stop, retry or park its record, and do not commit past it before that"
+		outOfOrder = "w committed offset 2 of in-0 while 1 of its records was not yet written to out, although a later one was; commit an offset only when all records before it are written"
+		wholeBatch = "w had handled a part of its batch, but its commit also covered offset 3 of in-0 and offset 2 of in-1, with 4 records not yet sent to out; commit only the offsets of the records that were handled"
+		restarted  = "w wrote 1 record to out again after its restart; write the records and commit their input's offsets in one transaction"
+		counted    = "w wrote 1 record of state to state but did not commit its input, so the input was applied again to the restored state; write the state, the output and the offsets in one transaction"
+		overtook   = `w wrote a later record of key "a" to out while the Produce of an earlier one was in flight; handle the records of a key one at a time`
 	)
 	handled := func(s shop, r fakekafka.Record) error {
 		s.k.Group("g").MarkHandled("in", r.Partition, r.Offset)
@@ -367,11 +435,37 @@ func TestCauses(t *testing.T) {
 		"early commit of one partition": {worker: each(commitOne, sendOne), promise: atLeastOnce, faults: "crash-after:w/OffsetCommit/g#4",
 			want: "w committed offset 1 of in-1 while 1 of its records was not yet written to out; commit after the send is acknowledged"},
 		"early commit of a pool": {worker: inPool(sendOne, commitOne), promise: atLeastOnce, faults: "stall:w/Produce/out#1",
-			want: "w committed offset 2 of in-0 while 1 of its records was not yet written to out; commit an offset only when all records before it are written"},
+			want: "w committed offset 2 of in-0 while 1 of its records was not yet written to out, although a later one was; commit an offset only when all records before it are written"},
 		"early commit of a pool, held": {worker: inPool(sendOne, commitOne), promise: atLeastOnce, faults: "hold:w/Produce/out#1,crash-at-progress:w/OffsetCommit/g#3",
-			want: "w committed offset 2 of in-0 while 1 of its records was not yet written to out; commit an offset only when all records before it are written"},
+			want: "w committed offset 2 of in-0 while 1 of its records was not yet written to out, although a later one was; commit an offset only when all records before it are written"},
 		"early commit of a step": {worker: each(commitOne, chargeOne), check: chargedOnce, faults: "crash-after:w/OffsetCommit/g#3",
 			want: `w committed offset 3 of in-0 while the step "charge" had succeeded 2 times instead of 3; commit a record after its step has succeeded`},
+
+		"early commit of a pool of steps": {worker: inPool(chargeOne, commitOne), check: chargedOnce, faults: "stall:w/External/charge#1",
+			want: `w committed offset 2 of in-0 while the step "charge" had succeeded 1 time instead of 2; commit an offset only when the steps of all records before it have succeeded`},
+		"early commit of a pool, new keys": {worker: inPool(sendOne, commitOne), convert: unrelated, promise: atLeastOnce, faults: "stall:w/Produce/out#1",
+			want: "w committed offset 2 of in-0 while 1 record was not yet written to out; commit an offset only when all records before it are written"},
+
+		"out of order":               {worker: secondFirst(sendOne), promise: atLeastOnce, faults: afterCommit, want: outOfOrder},
+		"out of order, copied field": {worker: secondFirst(sendOne), json: true, convert: invoiced, promise: atLeastOnce, faults: afterCommit, want: outOfOrder},
+		"left batch":                 {worker: leaveBatch(sendOne), promise: atLeastOnce, faults: "restart:w/Produce/out#1", want: wholeBatch},
+		"left batch, copied field":   {worker: leaveBatch(sendOne), json: true, convert: invoiced, promise: atLeastOnce, faults: "restart:w/Produce/out#1", want: wholeBatch},
+		"whole batch at each record": {worker: commitBatchEachTime, promise: atLeastOnce, faults: afterCommit, want: wholeBatch},
+
+		// The evidence of these fits several bugs, so they have no remedy.
+		"out of order, new values": {worker: secondFirst(sendOne), convert: sameKey, promise: atLeastOnce, faults: afterCommit,
+			want: "w committed offset 2 of in-0 while 1 of its records was not yet written to out"},
+		"out of order, new keys": {worker: secondFirst(sendOne), convert: unrelated, promise: atLeastOnce, faults: afterCommit,
+			want: "w committed offset 2 of in-0 while 1 record was not yet written to out"},
+		"steps out of order": {worker: secondFirst(chargeOne), check: chargedOnce, faults: afterCommit,
+			want: `w committed offset 2 of in-0 while the step "charge" had succeeded 1 time instead of 2`},
+		"left batch of steps": {worker: leaveBatch(chargeOne), check: chargedOnce, faults: "restart:w/External/charge#1",
+			want: `w committed offset 3 of in-0 and offset 2 of in-1 while the step "charge" had succeeded 1 time instead of 5`},
+		"left batch with a buffer": {worker: leaveBatch(sendInPairs), promise: atLeastOnce, faults: "restart:w/Produce/out#1",
+			want: "w committed offset 3 of in-0 and offset 2 of in-1 while 3 of their records were not yet written to out"},
+		"whole batch after a record without output": {promise: atLeastOnce, faults: afterCommit,
+			worker: each(skipFirst, func(s shop, _ fakekafka.Record) error { return s.commit(s.batch...) }),
+			want:   "w committed offset 3 of in-0 and offset 2 of in-1 while 4 of their records were not yet written to out"},
 
 		"ignored error":           {worker: each(ignoring(sendOne), commitOne), promise: atLeastOnce, faults: "retriable-error:w/Produce/out#2", want: ignored},
 		"ignored error, new keys": {worker: each(ignoring(sendOne), commitOne), convert: unrelated, promise: atLeastOnce, faults: "retriable-error:w/Produce/out#2", want: ignored},
@@ -388,6 +482,7 @@ func TestCauses(t *testing.T) {
 			want: "w had handled in-0, but its commit also covered offset 2 of in-1, with 2 records not yet sent to out; commit only the offsets of the records that were handled"},
 
 		"repeat after a restart": {worker: each(sendOne, commitOne), promise: exactlyOnce, faults: afterProduce, want: restarted},
+		"repeat without commits": {worker: each(sendOne), promise: exactlyOnce, faults: afterProduce, want: "w wrote 1 record to out again after its restart"},
 		"repeat, matcher":        {worker: each(sendOne, commitOne), check: matches(fakekafka.AtMostOnce(results...)), faults: afterProduce, want: restarted},
 		"repeat by a retry": {worker: each(retrying(sendOne), commitOne), promise: exactlyOnce, faults: "lose-response:w/Produce/out#1",
 			want: "w wrote 1 record to out again when it retried a Produce whose response was lost; enable the producer's idempotence, and leave retries to it"},
@@ -412,7 +507,7 @@ func TestCauses(t *testing.T) {
 		"overtaken step": {worker: inPool(chargeOne, sendOne), promise: ordered, faults: "stall:w/External/charge#1",
 			want: `w wrote a later record of key "a" to out before an earlier one, while the step "charge" was still in progress; handle the records of a key one at a time`},
 		"late retry of a send": {worker: retryLast(sendOne), promise: ordered, faults: "retriable-error:w/Produce/out#1",
-			want: `w wrote a later record of key "a" to out after the Produce of an earlier one had failed with NOT_LEADER_OR_FOLLOWER; retry a failed record before the next one of its key, which an idempotent producer does`},
+			want: `w wrote a later record of key "a" to out after the Produce of an earlier one had failed with NOT_LEADER_OR_FOLLOWER; retry a failed record before the next one of its key`},
 		"late retry of a step": {worker: retryLast(chargeOne, sendOne), promise: ordered, faults: "drop-connection:w/External/charge#1",
 			want: `w wrote a later record of key "a" to out before an earlier one, after the step "charge" had failed; retry a failed record before the next one of its key`},
 
@@ -455,6 +550,25 @@ func TestCauses(t *testing.T) {
 				got = m[1]
 			}
 			require.Equal(t, c.want, got, text)
+		})
+	}
+}
+
+// Each of these runs loses the first record of a key, so its last values are right.
+func TestLossSuggestsNoWeakerPromise(t *testing.T) {
+	for name, c := range map[string]causeCase{
+		"known cause":   {worker: each(commitOne, sendOne), convert: sameKey, faults: "crash-after:w/OffsetCommit/g#1"},
+		"unknown cause": {worker: each(markFirst, commitOne), convert: sameKey, faults: "crash-after:w/External/seen#1"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Setenv("FAKEKAFKA_REPLAY", c.faults)
+			c.promise.Guarantee = explore.AtLeastOnce
+			r := explore.Search(t, c.scenario())
+			require.Len(t, r.Failures, 1)
+			require.NotContains(t, r.String(), string(explore.LastPerKey))
+
+			c.promise.Guarantee = explore.LastPerKey
+			require.Empty(t, explore.Search(t, c.scenario()).Failures, "the weaker promise would hide the loss")
 		})
 	}
 }

@@ -65,8 +65,7 @@ func TestPromisesThatHold(t *testing.T) {
 
 func TestPromisesThatBreak(t *testing.T) {
 	for want, s := range map[string]explore.Scenario{
-		"topic out breaks the promise at-least-once: records are missing:\n  - \"k\"=\"1\"\n" +
-			"the last value of each key is right; if the topic holds an aggregation or a table, use the promise last-per-key": publisher(
+		"topic out breaks the promise at-least-once: records are missing:\n  - \"k\"=\"1\"": publisher(
 			explore.Promise{Guarantee: explore.AtLeastOnce}, ignoringErrors),
 		"topic out breaks the promise exactly-once: there are too many records:\n  - \"k\"=\"1\" (2 times instead of 1)": publisher(
 			explore.Promise{Guarantee: explore.ExactlyOnce}, inTurn),

@@ -11,7 +11,7 @@ func (s *search) diagnose(res result) (text, remedy string) {
 	symptom := res.Failure.Symptom
 	found := cause.Explain(symptom, res.Fired, res.Visits, res.evidence, s.clean)
 	if found.Kind == cause.Unknown || !symptom.Opaque {
-		return found.Text, found.Remedy
+		return found.Text, string(found.Remedy)
 	}
 	stands := found.Kind != cause.Repeat
 	if faults := cause.Control(res.Fired, s.report.Steps); faults != nil && s.canRepeat(res) {
@@ -26,7 +26,7 @@ func (s *search) diagnose(res result) (text, remedy string) {
 	if !stands {
 		return "", ""
 	}
-	return found.Text, found.Remedy
+	return found.Text, string(found.Remedy)
 }
 
 // recordIDs returns the ID of each topic's first promise.

@@ -12,23 +12,23 @@ import (
 // Kind is a class of bugs.
 type Kind int
 
-// The kinds. The first three lose data.
+// The kinds. The first two lose data.
 const (
 	Unknown Kind = iota
 	EarlyCommit
 	IgnoredError
-	OtherPartitions
 	Repeat
 	Reordering
 )
 
-// Cause is what the application did, and the usual remedy.
+// Cause is what the application did, and its remedy if that is certain.
 type Cause struct {
-	Kind         Kind
-	Text, Remedy string
+	Kind   Kind
+	Text   string
+	Remedy Remedy
 }
 
-func newCause(kind Kind, remedy, format string, args ...any) Cause {
+func newCause(kind Kind, remedy Remedy, format string, args ...any) Cause {
 	return Cause{kind, fmt.Sprintf(format, args...), remedy}
 }
 

@@ -56,7 +56,7 @@ func (w *Watcher) snapshot() (ev *Evidence, batches [][]byte) {
 		return nil, nil
 	}
 	w.describeStarts(false)
-	ev = &Evidence{incarnations: slices.Clone(w.incarnations), topics: map[string]topic{}}
+	ev = &Evidence{incarnations: slices.Clone(w.incarnations), aborts: slices.Clone(w.aborts), topics: map[string]topic{}}
 	for _, e := range w.effects {
 		copied := *e
 		ev.effects, batches = append(ev.effects, &copied), append(batches, w.batches[e])
@@ -105,7 +105,9 @@ func (r *reader) decode(e *effect, batch []byte) bool {
 		for _, h := range raw.Headers {
 			full.Headers = append(full.Headers, fakekafka.Header(h))
 		}
-		e.records = append(e.records, r.reduce(e.name, full))
+		reduced := r.reduce(e.name, full)
+		reduced.full = nil // it would keep the batches of all retries
+		e.records = append(e.records, reduced)
 		e.idempotent, e.transactional = raw.ProducerID >= 0, raw.Transactional
 	}
 	return true
@@ -113,6 +115,7 @@ func (r *reader) decode(e *effect, batch []byte) bool {
 
 // read reports false if the topic has too many records.
 func (r *reader) read(name string) (t topic, ok bool) {
+	t.id = r.ids[name]
 	for p := int32(0); ; p++ {
 		for logged, err := range r.k.Topic(name).Scan(p, 0) {
 			if err != nil { // there is no such partition
@@ -137,7 +140,7 @@ func (r *reader) reduce(topic string, full fakekafka.Record) record {
 	}
 	reduced := record{
 		position: position{partition{topic, full.Partition}, full.Offset},
-		id:       digestOf([]byte(id)), key: digestOf(full.Key), value: digestOf(full.Value),
+		id:       digestOf([]byte(id)), key: digestOf(full.Key), value: digestOf(full.Value), full: &full,
 	}
 	if full.Key != nil {
 		reduced.keyText = fmt.Sprintf("%.60q", full.Key)

@@ -15,6 +15,7 @@ type Evidence struct {
 	incarnations []incarnation
 	effects      []*effect // in the order of their beginning
 	commits      []*commit // that were accepted, in order
+	aborts       []abort
 	topics       map[string]topic
 }
 
@@ -69,6 +70,12 @@ type commit struct {
 	transactional bool
 }
 
+// abort is the end of a transaction without a commit.
+type abort struct {
+	by int
+	at moment
+}
+
 // covers reports whether the commit passes over a record.
 func (c *commit) covers(p position) bool {
 	return slices.ContainsFunc(c.offsets, func(o position) bool { return o.partition == p.partition && p.offset < o.offset })
@@ -80,11 +87,13 @@ type digest uint64
 type record struct {
 	position
 	id, key, value digest
-	keyText        string // empty if the key is null
+	keyText        string            // empty if the key is null
+	full           *fakekafka.Record // nil in an effect
 }
 
 type topic struct {
 	records []record // the committed ones, by partition and offset
+	id      string   // what identifies a record, as in Promise.ID
 	written int      // also counts those of aborted and open transactions
 }
 

@@ -3,6 +3,9 @@ package cause
 import (
 	"cmp"
 	"slices"
+
+	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/search/promise"
 )
 
 // This file relates side effects to the input records that caused them.
@@ -38,19 +41,39 @@ func (x comparison) inputs(name string, external bool) (records []record) {
 	return records
 }
 
-// sources returns the input record of each output record, or nil if that of one is unknown. It
-// relates records with the same content or value, or else the nth records of the same key.
-func sources(inputs, outputs []record) map[digest]position {
-	for _, label := range []func(record) [2]digest{
-		func(r record) [2]digest { return [2]digest{r.key, r.value} },
-		func(r record) [2]digest { return [2]digest{0, r.value} },
-		func(r record) [2]digest { return [2]digest{r.key, 0} },
-	} {
-		if found := pair(groupBy(inputs, label), groupBy(outputs, label)); found != nil {
-			return found
-		}
+// sources returns the input record of each output record, or nil if that of one is unknown. It relates
+// records by their content, their value or a field that the application copies.
+//
+// Otherwise it relates the nth records of each key. That is not exact if a key has several records,
+// because the application may finish them in another order.
+func sources(inputs []record, output topic) (found map[digest]position, exact bool) {
+	pairBy := func(label func(record) [2]digest) map[digest]position {
+		return pair(groupBy(inputs, label), groupBy(output.records, label))
 	}
-	return nil
+	if found = pairBy(func(r record) [2]digest { return [2]digest{r.key, r.value} }); found != nil {
+		return found, true
+	}
+	if found = pairBy(func(r record) [2]digest { return [2]digest{0, r.value} }); found != nil {
+		return found, true
+	}
+	if indexes := promise.Sources(fullRecords(output.records), fullRecords(inputs), output.id); indexes != nil {
+		found = map[digest]position{}
+		for i, r := range output.records {
+			found[r.id] = inputs[indexes[i]].position
+		}
+		return found, true
+	}
+	byKey := func(r record) [2]digest { return [2]digest{r.key, 0} }
+	found = pairBy(byKey)
+	return found, found != nil && len(groupBy(output.records, byKey)) == len(output.records)
+}
+
+func fullRecords(records []record) []fakekafka.Record {
+	all := make([]fakekafka.Record, len(records))
+	for i, r := range records {
+		all[i] = *r.full
+	}
+	return all
 }
 
 func groupBy(records []record, label func(record) [2]digest) map[[2]digest][]record {
@@ -80,11 +103,26 @@ type work struct {
 	inputs []record
 	total  int              // how often it takes place without faults
 	done   func(moment) int // how often it had taken place before a moment
+	// effects returns its Produce batches or calls in a run.
+	effects func(*Evidence) []*effect
 }
 
 func (x comparison) stepWork(name string) work {
-	return work{x.inputs(name, true), x.clean.callsDone(name, never), func(m moment) int { return x.run.callsDone(name, m) }}
+	return work{
+		inputs:  x.inputs(name, true),
+		total:   x.clean.callsDone(name, never),
+		done:    func(m moment) int { return x.run.callsDone(name, m) },
+		effects: func(ev *Evidence) []*effect { return ev.calls(name) },
+	}
 }
+
+// concerns reports whether a commit passes over any input of the work.
+func (w work) concerns(c *commit) bool {
+	return slices.ContainsFunc(w.inputs, func(r record) bool { return c.covers(r.position) })
+}
+
+// isUniform reports whether each input record may have the same number of effects.
+func (w work) isUniform() bool { return len(w.inputs) > 0 && w.total%len(w.inputs) == 0 }
 
 // due returns how often the effect must have taken place for the input that is committed after c.
 // That is known if all input is committed, or if each record has the same number of effects.
@@ -97,12 +135,12 @@ func (x comparison) due(w work, c *commit) (n int, known bool) {
 	}
 	covered := len(filter(w.inputs, func(r record) bool { return r.offset < committed[r.partition] }))
 	switch {
-	case !slices.ContainsFunc(w.inputs, func(r record) bool { return c.covers(r.position) }):
+	case !w.concerns(c):
 		return 0, false // it is the commit of another stage
 	case covered == len(w.inputs):
 		return w.total, true
 	}
-	return covered * (w.total / len(w.inputs)), w.total%len(w.inputs) == 0
+	return covered * (w.total / len(w.inputs)), w.isUniform()
 }
 
 // behind returns how many of the effects that are due after c had not taken place before a moment.

@@ -9,11 +9,6 @@ import (
 
 // This file explains effects that never took place although their input was committed.
 
-const (
-	afterSend = "commit after the send is acknowledged"
-	checkSend = "check the result of each send, and do not commit past a record that failed"
-)
-
 // loss explains the missing records of a topic. Without a topic, it considers all effects.
 func (x comparison) loss(topic string) Cause {
 	if x.parked() {
@@ -36,9 +31,7 @@ func (x comparison) loss(topic string) Cause {
 	for _, name := range steps {
 		w := x.stepWork(name)
 		if c := x.lastBeforeInterruption(w); c != nil && !x.mayHaveStored(c) {
-			return newCause(EarlyCommit, "commit a record after its step has succeeded",
-				"%s committed %s while %s had succeeded %s instead of %d", x.who(c.by), offsetsOf(c), stepName(name),
-				times(w.done(c.begin)), w.done(c.begin)+x.behind(w, c, c.begin))
+			return x.earlyForStep(name, w, c)
 		}
 	}
 	return Cause{}
@@ -71,7 +64,7 @@ func (x comparison) ignoredStep() Cause {
 	for _, name := range x.lostSteps() {
 		failures := filter(x.run.calls(name), func(e *effect) bool { return e.failed && !e.applied && !x.run.incarnations[e.by].crashed })
 		if c := x.firstAfterFailure(x.stepWork(name), failures); c != nil {
-			return newCause(IgnoredError, "do not commit past a record whose step failed",
+			return newCause(IgnoredError, HandleFailedStep,
 				"%s committed %s although %s had failed, so it succeeded %s instead of %d", x.who(c.by), offsetsOf(c), stepName(name),
 				times(x.run.callsDone(name, never)), x.clean.callsDone(name, never))
 		}
@@ -142,6 +135,7 @@ type lostOutput struct {
 	attempts []*effect           // the batches with a lost record
 	writes   map[digest]*effect  // see Evidence.firstWrites
 	sources  map[digest]position // nil if they are unknown
+	exact    bool                // see sources
 
 	firstLost map[partition]int64 // the lowest source of a lost record
 }
@@ -160,10 +154,13 @@ func (x comparison) lostRecords(topic string) Cause {
 	l.attempts = filter(x.run.sends(topic), func(e *effect) bool {
 		return slices.ContainsFunc(e.records, func(r record) bool { return l.lost[r.id] })
 	})
-	l.work = work{x.inputs(topic, false), len(want), func(m moment) int {
-		return len(filter(want, func(r record) bool { return l.writtenBy(r.id, m) }))
-	}}
-	l.sources = sources(l.work.inputs, want)
+	l.work = work{
+		inputs:  x.inputs(topic, false),
+		total:   len(want),
+		done:    func(m moment) int { return len(filter(want, func(r record) bool { return l.writtenBy(r.id, m) })) },
+		effects: func(ev *Evidence) []*effect { return ev.sends(topic) },
+	}
+	l.sources, l.exact = sources(l.work.inputs, x.clean.topics[topic])
 	l.firstLost = map[partition]int64{}
 	for id, source := range l.sources {
 		if first, ok := l.firstLost[source.partition]; l.lost[id] && (!ok || source.offset < first) {
@@ -181,7 +178,11 @@ func (x comparison) lostRecords(topic string) Cause {
 		return Cause{} // the record was delivered again, and skipped
 	}
 	if failure := l.givenUp(c); failure != nil {
-		return newCause(IgnoredError, checkSend, "%s committed %s although its Produce to %s %s, so %s never written",
+		remedy := HandleFailedSend
+		if x.abortedBetween(failure, c) {
+			remedy = Rewind
+		}
+		return newCause(IgnoredError, remedy, "%s committed %s although its Produce to %s %s, so %s never written",
 			x.who(c.by), l.culpritOffsets(c), topic, failure.failure(), were(len(l.lost)))
 	}
 	if found := x.ignoredStep(); found.Kind != Unknown && len(l.attempts) == 0 {
@@ -259,40 +260,12 @@ func (l lostOutput) givenUp(c *commit) *effect {
 	return nil
 }
 
-// early describes a commit that came before the writes.
-func (l lostOutput) early(c *commit) Cause {
-	who, remedy := l.who(c.by), afterSend
-	if slices.ContainsFunc(l.attempts, func(e *effect) bool { return e.transactional }) {
-		remedy = "commit the offsets in the transaction that writes the records"
-	}
-	if l.sources == nil {
-		return newCause(EarlyCommit, remedy, "%s committed %s while %s not yet written to %s",
-			who, offsetsOf(c), were(l.behind(l.work, c, c.begin)), l.topic)
-	}
-	harmful := l.harmful(c)
-	if finished, ok := l.finishedPartition(c); ok && remedy == afterSend {
-		return newCause(OtherPartitions, "commit only the offsets of the records that were handled",
-			"%s had handled %s, but its commit also covered %s, with %s not yet sent to %s",
-			who, finished, l.culpritOffsets(c), textfmt.Count(len(l.unwritten(c, harmful...)), "record"), l.topic)
-	}
-	if remedy == afterSend && slices.ContainsFunc(harmful, func(o position) bool { return l.hasGap(c, o) }) {
-		remedy = "commit an offset only when all records before it are written"
-	}
-	n, its, verb := len(l.unwritten(c, harmful...)), "its", "were"
-	if len(harmful) > 1 {
-		its = "their"
-	} else if n == 1 {
-		verb = "was"
-	}
-	return newCause(EarlyCommit, remedy, "%s committed %s while %d of %s records %s not yet written to %s",
-		who, l.culpritOffsets(c), n, its, verb, l.topic)
-}
-
-// hasGap reports whether a written record follows an unwritten one below an offset of c, as it does
-// if a pool commits each record that it has finished.
-func (l lostOutput) hasGap(c *commit, o position) bool {
-	all, unwritten := l.outputsBelow(o), l.unwritten(c, o)
-	return !slices.Equal(all[len(all)-len(unwritten):], unwritten)
+// abortedBetween reports whether the committer aborted the transaction of a failed Produce, and went on
+// with another one.
+func (x comparison) abortedBetween(failure *effect, c *commit) bool {
+	return failure.transactional && c.transactional && slices.ContainsFunc(x.run.aborts, func(a abort) bool {
+		return a.by == c.by && failure.end < a.at && a.at < c.begin
+	})
 }
 
 // unwritten returns the output records that offsets of c pass over and that were not written then.
@@ -301,40 +274,6 @@ func (l lostOutput) unwritten(c *commit, offsets ...position) (ids []digest) {
 		ids = append(ids, filter(l.outputsBelow(o), func(id digest) bool { return !l.writtenBy(id, c.begin) })...)
 	}
 	return ids
-}
-
-// finishedPartition recognizes a worker that handles one partition at a time but commits all. It has
-// finished a partition of c, waits for nothing, and has not begun the partitions with lost records.
-func (l lostOutput) finishedPartition(c *commit) (_ partition, ok bool) {
-	var since moment // its previous commit
-	for _, earlier := range l.run.commits {
-		if earlier.by == c.by && earlier.begin < c.begin {
-			since = earlier.begin
-		}
-	}
-	begun := map[partition]bool{}
-	for _, e := range l.run.effects {
-		if e.by != c.by || e.begin < since || e.begin > c.begin {
-			continue
-		}
-		if !e.doneBy(c.begin) {
-			return partition{}, false
-		}
-		for _, r := range e.records {
-			if e.name == l.topic {
-				begun[l.sources[r.id].partition] = true
-			}
-		}
-	}
-	if slices.ContainsFunc(l.harmful(c), func(o position) bool { return begun[o.partition] }) {
-		return partition{}, false
-	}
-	for _, o := range c.offsets {
-		if begun[o.partition] && len(l.unwritten(c, o)) == 0 {
-			return o.partition, true
-		}
-	}
-	return partition{}, false
 }
 
 // offsetsOf returns "offset 6 of in-0 and offset 2 of in-1".

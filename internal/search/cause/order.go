@@ -14,8 +14,6 @@ func (x comparison) reordering(topic string) Cause {
 	}
 	overtaker := writes[early.id]
 	wrote := fmt.Sprintf("%s wrote a later record of key %s to %s", x.who(overtaker.by), early.keyText, topic)
-	const inTurn = "handle the records of a key one at a time"
-	const retryFirst = "retry a failed record before the next one of its key"
 
 	// What had the same incarnation begun, and not finished?
 	open := filter(x.run.effects, func(e *effect) bool {
@@ -23,14 +21,10 @@ func (x comparison) reordering(topic string) Cause {
 	})
 	failed := func(e *effect) bool { return e.failed && e.end < overtaker.end }
 	if i := slices.IndexFunc(open, func(e *effect) bool { return e.name == topic && e.holds(late.id) }); i >= 0 {
-		switch e := open[i]; {
-		case !failed(e):
-			return newCause(Reordering, inTurn, "%s while the Produce of an earlier one was in flight", wrote)
-		case e.idempotent:
-			return newCause(Reordering, retryFirst, "%s after the Produce of an earlier one %s", wrote, e.failure())
-		default:
-			return newCause(Reordering, retryFirst+", which an idempotent producer does", "%s after the Produce of an earlier one %s", wrote, e.failure())
+		if e := open[i]; failed(e) {
+			return newCause(Reordering, RetryFirst, "%s after the Produce of an earlier one %s", wrote, e.failure())
 		}
+		return newCause(Reordering, OneAtATime, "%s while the Produce of an earlier one was in flight", wrote)
 	}
 	// The step of a fault is the only difference from the run without faults.
 	for _, e := range x.run.effects {
@@ -38,9 +32,9 @@ func (x comparison) reordering(topic string) Cause {
 			continue
 		}
 		if failed(e) {
-			return newCause(Reordering, retryFirst, "%s before an earlier one, after %s had failed", wrote, stepName(e.name))
+			return newCause(Reordering, RetryFirst, "%s before an earlier one, after %s had failed", wrote, stepName(e.name))
 		} else if e.end > overtaker.end {
-			return newCause(Reordering, inTurn, "%s before an earlier one, while %s was still in progress", wrote, stepName(e.name))
+			return newCause(Reordering, OneAtATime, "%s before an earlier one, while %s was still in progress", wrote, stepName(e.name))
 		}
 	}
 	return Cause{}

@@ -20,7 +20,7 @@ func (x comparison) repeatedRecords(topic string) Cause {
 	if len(got) < len(x.clean.topics[topic].records) { // a record may have taken the place of another
 		return Cause{}
 	}
-	inputs := sources(x.inputs(topic, false), x.clean.topics[topic].records)
+	inputs, _ := sources(x.inputs(topic, false), x.clean.topics[topic])
 	var first, again *effect
 	repeated := map[digest]bool{}
 	for _, e := range x.run.sends(topic) {
@@ -41,7 +41,10 @@ func (x comparison) repeatedRecords(topic string) Cause {
 			repeated[r.id] = true
 		}
 	}
-	const transaction = "write the records and commit their input's offsets in one transaction"
+	transaction := UseTransaction
+	if len(x.inputs(topic, false)) == 0 { // it commits no offsets that a transaction could hold
+		transaction = ""
+	}
 	records := textfmt.Count(len(repeated), "record")
 	switch {
 	case again == nil:
@@ -51,7 +54,7 @@ func (x comparison) repeatedRecords(topic string) Cause {
 	case again.by != first.by:
 		return newCause(Repeat, transaction, "%s wrote %s to %s again after its restart", x.who(again.by), records, topic)
 	case !again.idempotent && x.lostProduceResponse():
-		return newCause(Repeat, "enable the producer's idempotence, and leave retries to it",
+		return newCause(Repeat, UseIdempotence,
 			"%s wrote %s to %s again when it retried a Produce whose response was lost", x.who(again.by), records, topic)
 	}
 	return newCause(Repeat, transaction, "%s wrote %s to %s again", x.who(again.by), records, topic)
@@ -85,7 +88,7 @@ func (x comparison) repeatedUpdate(topic string) Cause {
 			}
 		}
 		if restored && n > 0 && !slices.Contains(inputs, name) {
-			return newCause(Repeat, "write the state, the output and the offsets in one transaction",
+			return newCause(Repeat, StateInside,
 				"%s wrote %s of state to %s but did not commit its input, so the input was applied again to the restored state",
 				x.who(by), textfmt.Count(n, "record"), name)
 		}
@@ -121,10 +124,10 @@ func (x comparison) repeatedStep() Cause {
 	// The assertion may be about the duplicates in a topic instead.
 	for _, topic := range x.clean.names(false) {
 		if found := x.repeatedRecords(topic); found.Kind != Unknown {
-			return newCause(Repeat, "make both side effects idempotent", "%s took effect %s instead of %d, and %s",
+			return newCause(Repeat, IdempotentBoth, "%s took effect %s instead of %d, and %s",
 				stepName(name), times(len(calls)), x.clean.callsDone(name, never), found.Text)
 		}
 	}
-	return newCause(Repeat, "make it idempotent, with a key that comes from the record",
+	return newCause(Repeat, IdempotentStep,
 		"%s took effect %s instead of %d%s", stepName(name), times(len(calls)), x.clean.callsDone(name, never), why)
 }

@@ -15,7 +15,7 @@ import (
 
 // A run that exceeds one of these limits leaves no evidence.
 const (
-	maxEvents  = 20_000   // incarnations, effects and committed offsets
+	maxEvents  = 20_000   // incarnations, effects, aborts and committed offsets
 	maxBytes   = 16 << 20 // of the batches that it produces
 	maxSent    = 100_000  // records in those batches, with all retries
 	maxRecords = 5_000    // in its input and output topics
@@ -39,6 +39,7 @@ type Watcher struct {
 	committing    map[uint64]moment                // by call ID: when the request arrived
 	inTransaction map[int64][]position             // by producer ID
 	commits       []*commit
+	aborts        []abort
 	failedAt      moment
 	incarnations  []incarnation // at that moment
 	evidence      *Evidence
@@ -200,6 +201,8 @@ func (w *Watcher) handled(c *fakekafka.Call) {
 			if resp, ok := c.Response.(*kmsg.EndTxnResponse); ok && resp.ErrorCode == 0 {
 				if req.Commit {
 					accepted.offsets, accepted.transactional = w.inTransaction[req.ProducerID], true
+				} else {
+					w.aborts, w.events = append(w.aborts, abort{by, w.now}), w.events+1
 				}
 				delete(w.inTransaction, req.ProducerID)
 			}

@@ -107,13 +107,13 @@ func (ref *reference) violation(out output, c comparison) *inject.Message {
 		return broken("keys end with another value", c.missing+ref.aboutDeadLetters(out, c),
 			symptom.Symptom{Missing: true, Reordered: true, WrongValue: true})
 	case c.missing != "":
-		return broken("records are missing", c.missing+cmp.Or(ref.aboutDeadLetters(out, c), ref.aboutLastValues(out)),
+		return broken("records are missing", c.missing+cmp.Or(ref.aboutDeadLetters(out, c), ref.aboutNewValues(out)),
 			symptom.Symptom{Missing: true, WrongValue: true})
 	case c.lost != "":
 		return broken("records that the run without faults parks are missing from "+topicList(ref.deadLetters()),
 			c.lost+ref.aboutUnmatched(c), symptom.Symptom{})
 	case ref.Guarantee == ExactlyOnce && c.surplus+c.repeated != "":
-		return broken("there are too many records", c.surplus+c.repeated+ref.aboutLastValues(out),
+		return broken("there are too many records", c.surplus+c.repeated+ref.aboutNewValues(out),
 			symptom.Symptom{Repeated: true, WrongValue: true})
 	}
 	return nil
@@ -138,13 +138,22 @@ func (ref *reference) variation(out output) string {
 	return text
 }
 
-// aboutLastValues suggests last-per-key if the output would keep that promise. The copies of a relay
-// are no intermediate values.
+// aboutLastValues suggests last-per-key if the output would keep that promise. The records of a relay
+// are no intermediate values, even if it transforms them.
 func (ref *reference) aboutLastValues(out output) string {
-	if !ref.OnlyEarlierValuesDiffer(out.records[ref.Topic]) || ref.matcher().Copies() {
+	if !ref.OnlyEarlierValuesDiffer(out.records[ref.Topic]) || ref.matcher().Relays() {
 		return ""
 	}
 	return "\nthe last value of each key is right; if the topic holds an aggregation or a table, use the promise " + string(LastPerKey)
+}
+
+// aboutNewValues is aboutLastValues for a broken promise. It needs a value that the reference lacks,
+// because a plain loss also leaves the last values right, and the weaker promise would hide it.
+func (ref *reference) aboutNewValues(out output) string {
+	if !ref.HasNew(out.records[ref.Topic]) {
+		return ""
+	}
+	return ref.aboutLastValues(out)
 }
 
 func (ref *reference) aboutUnmatched(c comparison) string {

@@ -118,6 +118,12 @@ func (ref *Reference) OnlyEarlierValuesDiffer(records []fakekafka.Record) bool {
 	if _, split := SplitKey(records); err != nil || split || table.LastDiffers(records) != "" {
 		return false
 	}
-	ids, got := ref.count(records)
-	return len(got) != len(ref.counts) || slices.ContainsFunc(ids, func(id string) bool { return ref.counts[id] == 0 })
+	_, got := ref.count(records)
+	return len(got) != len(ref.counts) || ref.HasNew(records)
+}
+
+// HasNew reports whether one of the records is not in the reference.
+func (ref *Reference) HasNew(records []fakekafka.Record) bool {
+	ids, _ := ref.count(records)
+	return slices.ContainsFunc(ids, func(id string) bool { return ref.counts[id] == 0 })
 }

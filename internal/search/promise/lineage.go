@@ -18,24 +18,20 @@ const maxFields = 256
 type lineage struct {
 	outputs map[string][]string // by the content of the input
 	copies  bool                // every output record is an unchanged input record
+	linked  bool                // the input of every output record is known
 	// field is a unique field of the input that has the value of the promise's ID, or "".
 	field string
 }
 
-// traceInputs links the records by their ID or content if every output has that of an input, and
-// otherwise by a field that the application copies. idField is the promise's ID.
+// traceInputs returns the lineage of a reference. idField is the promise's ID.
 func traceInputs(ref *Reference, inputs []fakekafka.Record, idField string) (l lineage) {
 	contents := map[string]int{}
 	for _, r := range inputs {
 		contents[content(r)]++
 	}
-	sources := sameIdentity(ref.records, inputs, byContent)
-	if l.copies = sources != nil; !l.copies {
-		sources = sameIdentity(ref.records, inputs, ref.identify)
-	}
-	if sources == nil {
-		sources, l.field = copiedField(ref.records, inputs, idField)
-	}
+	var sources []string
+	sources, l.copies, l.field = link(ref.records, inputs, ref.identify, idField)
+	l.linked = sources != nil && !slices.Contains(sources, "")
 	// Records that share an ID are only counted, so one of their inputs could stand in for another.
 	owners, shared := map[string]string{}, map[string]bool{}
 	for i, source := range sources {
@@ -55,6 +51,42 @@ func traceInputs(ref *Reference, inputs []fakekafka.Record, idField string) (l l
 		}
 	}
 	return l
+}
+
+// link returns the content of each output's input, as sameIdentity does. It links the records by their
+// content or ID if every output has that of an input, and otherwise by a field that the application
+// copies. The other results are those of a lineage.
+func link(outputs, inputs []fakekafka.Record, identify Identity, idField string) (sources []string, copies bool, field string) {
+	if sources = sameIdentity(outputs, inputs, byContent); sources != nil {
+		return sources, true, ""
+	}
+	if sources = sameIdentity(outputs, inputs, identify); sources != nil {
+		return sources, false, ""
+	}
+	sources, field = copiedField(outputs, inputs, idField)
+	return sources, false, field
+}
+
+// Sources returns for each output record the index of the input record from which it was made. It
+// returns nil if that of one is unclear. id is a valid ID of a promise.
+func Sources(outputs, inputs []fakekafka.Record, id string) (indexes []int) {
+	const ambiguous = -1
+	index := map[string]int{"": ambiguous}
+	for i, r := range inputs {
+		if _, seen := index[content(r)]; seen {
+			i = ambiguous
+		}
+		index[content(r)] = i
+	}
+	identify, _ := ParseIdentity(id)
+	sources, _, _ := link(outputs, inputs, identify, fieldName(id))
+	for _, source := range sources {
+		if index[source] == ambiguous {
+			return nil
+		}
+		indexes = append(indexes, index[source])
+	}
+	return indexes
 }
 
 // sameIdentity returns for each output the content of the input with its identity, or "" if

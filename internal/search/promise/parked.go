@@ -58,8 +58,8 @@ func NewDeadLetters(ref *Reference, id string, inputs Topics) *DeadLetters {
 	return d
 }
 
-// Copies reports whether every record of the reference is an unchanged input record.
-func (d *DeadLetters) Copies() bool { return d.lineage.copies }
+// Relays reports whether every record of the reference is a known input record, or was made from one.
+func (d *DeadLetters) Relays() bool { return d.lineage.copies || d.lineage.linked }
 
 // origin is the record that a dead letter was made from.
 type origin struct {

@@ -21,7 +21,7 @@ type Finding struct {
 	Log                     []string
 	Similar                 []schedule.Schedule
 
-	Cause, Remedy       string // what the application did, and the usual fix; empty if that is unclear
+	Cause, Remedy       string // what the application did, and the fix; each is empty if it is unclear
 	Chart               []byte // the document of web.WriteChart, for an HTML report
 	Signature           string // equal for the runs that fail in the same way
 	Story               string // the faults as they happened
@@ -54,8 +54,11 @@ func (f Finding) sentence() string {
 
 // diagnosis returns the cause and its remedy as one sentence, or "".
 func (f Finding) diagnosis() string {
-	if f.Cause == "" || f.Flaky {
+	switch {
+	case f.Cause == "" || f.Flaky:
 		return ""
+	case f.Remedy == "":
+		return f.Cause
 	}
 	return f.Cause + "; " + f.Remedy
 }
