@@ -86,7 +86,7 @@ type Failure struct {
 	model *report.Finding // has what the fields above do not; may be nil
 }
 
-// String returns the summary, what was not covered, and each failure.
+// String returns the totals, each failure, and what was not covered.
 func (r *Report) String() string { return r.internal().String() }
 
 // String returns the faults in a sentence, the cause if the evidence shows it, the failed assertion,

@@ -80,7 +80,10 @@ func (s *search) dispatch(q *queue) {
 			}
 			failed = nil
 			continue
-		case len(failed) > 0 || q.empty() || f.all >= s.Parallel:
+		case len(failed) > 0:
+			s.showWait(len(failed), f.all)
+			due = time.After(progressInterval)
+		case q.empty() || f.all >= s.Parallel:
 		case f.all > 0 && wait > 0 && s.ctx.Err() == nil:
 			due = time.After(wait)
 		default:
@@ -92,6 +95,7 @@ func (s *search) dispatch(q *queue) {
 		case <-due:
 		case one := <-f.results:
 			if s.land(&f, one.job); one.Failure != nil {
+				s.announce(one.result, failed)
 				failed = append(failed, one)
 			} else {
 				s.settle(one.job, one.result)
@@ -168,6 +172,7 @@ func (s *search) settleFailure(one finished) {
 			return
 		}
 		if res = s.tryJob(one.job); res.Failure != nil {
+			s.announce(res, nil)
 			found = s.investigate(res)
 		}
 	}

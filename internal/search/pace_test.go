@@ -5,10 +5,13 @@ import (
 	"errors"
 	"fmt"
 	"runtime"
+	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
@@ -142,6 +145,50 @@ func TestFindingIsConfirmedAlone(t *testing.T) {
 	require.Len(t, r.Failures, 1)
 	require.True(t, r.Failures[0].Confirmed)
 	require.Equal(t, 1+confirmations, int(c.alone.Load()), "one run shrinks the schedule")
+}
+
+// lineReporter keeps the lines of a search, and closes found at the first that names a failure.
+type lineReporter struct {
+	mu    sync.Mutex
+	lines []string
+	found chan struct{}
+}
+
+func (r *lineReporter) Notice(string) {}
+
+func (r *lineReporter) Progress(line string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if strings.Contains(line, "confirmed") {
+		if r.lines = append(r.lines, line); len(r.lines) == 1 {
+			close(r.found)
+		}
+	}
+}
+
+// The fifth run ends only when the failure of the fourth has been shown.
+func TestFailureIsShownBeforeOtherRunsEnd(t *testing.T) {
+	t.Parallel()
+	for verdict, recurs := range map[string]bool{"confirmed": true, "not confirmed": false} {
+		var c crowd
+		lines := &lineReporter{found: make(chan struct{})}
+		s := prepare(t, underCommand(c.scenario(bothPairs, func(t testing.TB, p *fakekafka.Process, run int32, _ bool) error {
+			if run == 5 {
+				concurrent.ClosedWithin(lines.found, time.Minute)
+				assert.True(t, concurrent.Closed(lines.found))
+			} else if p.Incarnation() > 1 && (recurs || run == 4 || run == 7) {
+				t.Error("charged twice:\nthe details")
+			}
+			return nil
+		})))
+		s.reporter = lines
+		r := explore(t, s)
+		require.Len(t, r.Failures, 1)
+		f := r.Failures[0]
+		require.Len(t, lines.lines, 2)
+		require.Equal(t, fmt.Sprintf("unconfirmed failure: %s: charged twice (%s)", f.Story, f.Schedule), lines.lines[0])
+		require.Regexp(t, "^"+verdict+": "+f.Schedule.String(), lines.lines[1])
+	}
 }
 
 func TestSlowJobsComeFirstOnlyOnRequest(t *testing.T) {

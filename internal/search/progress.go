@@ -1,7 +1,10 @@
 package search
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/search/report"
@@ -10,15 +13,61 @@ import (
 
 const progressInterval = 5 * time.Second
 
-func (s *search) status(line string) { s.reporter.Progress(line) }
+// status shows a line of progress. Only the goroutine that calls the search may use it.
+func (s *search) status(line string) {
+	s.logged = time.Now()
+	s.reporter.Progress(line)
+}
+
+// statusIfDue is status for a line that only shows that the search goes on.
+func (s *search) statusIfDue(line string) {
+	if time.Since(s.logged) >= progressInterval {
+		s.status(line)
+	}
+}
 
 func (s *search) progress(tier, done, total int) {
 	if tier == report.Long {
 		tier = report.Core // they share a queue
 	}
-	if done == 0 || time.Since(s.logged) >= progressInterval {
-		s.logged = time.Now()
-		s.status(fmt.Sprintf("%s: %d of %d started, %s so far", report.TierNames[tier], done+1, total, textfmt.Count(len(s.report.Failures), "failure")))
+	line := fmt.Sprintf("%s: %d of %d started, %s so far", report.TierNames[tier], done+1, total, textfmt.Count(len(s.report.Failures), "failure"))
+	if done == 0 {
+		s.status(line)
+	} else {
+		s.statusIfDue(line)
+	}
+}
+
+// announce shows a failure as soon as it is found, because its replays may be minutes away. It
+// leaves out one that fails in the same way as a confirmed or a waiting one.
+func (s *search) announce(res result, waiting []finished) {
+	sameWay := func(other finished) bool { return other.signature() == res.signature() }
+	if s.isConfirmed(res) || slices.ContainsFunc(waiting, sameWay) {
+		return
+	}
+	line := "unconfirmed failure: " + cmp.Or(res.story(), "no fault") + ": " + strings.TrimSuffix(firstLine(strings.TrimSpace(res.Failure.Text)), ":")
+	if len(res.Fired) > 0 {
+		line += " (" + res.Fired.String() + ")"
+	}
+	s.status(line)
+}
+
+// showWait says why the replays of failed schedules have not begun.
+func (s *search) showWait(failed, running int) {
+	s.statusIfDue(fmt.Sprintf("%s failed; waiting for %s to end, because replays run alone",
+		textfmt.Count(failed, "schedule"), textfmt.Count(running, "other run")))
+}
+
+// showVerdict shows how the replays of a failure have ended.
+func (s *search) showVerdict(f report.Finding) {
+	name := cmp.Or(f.Schedule.String(), "no fault")
+	switch {
+	case !f.Confirmed:
+		s.status("not confirmed: " + name + ": " + f.Doubt())
+	case f.Cause != "":
+		s.status("confirmed: " + name + ": " + f.Diagnosis())
+	default:
+		s.status("confirmed: " + name)
 	}
 }
 

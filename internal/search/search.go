@@ -127,7 +127,10 @@ func (s *search) replay(faults schedule.Schedule) (*report.Report, error) {
 	}
 	s.count(&report.Tier{}, faults, res)
 	if res.Failure != nil {
-		s.report.Failures = []report.Finding{s.confirm(res)}
+		s.announce(res, nil)
+		found := s.confirm(res)
+		s.showVerdict(found)
+		s.report.Failures = []report.Finding{found}
 	}
 	return s.finish()
 }

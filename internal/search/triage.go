@@ -2,6 +2,7 @@ package search
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"time"
 
@@ -21,9 +22,15 @@ func (s *search) known(res result) int {
 	return slices.IndexFunc(s.report.Failures, func(f report.Finding) bool { return f.Signature == signature })
 }
 
+// isConfirmed reports whether a confirmed finding has failed in the same way as a run.
+func (s *search) isConfirmed(res result) bool {
+	i := s.known(res)
+	return i >= 0 && s.report.Failures[i].Confirmed
+}
+
 // investigate shrinks and replays a failed run, unless its way of failing is already confirmed.
 func (s *search) investigate(res result) report.Finding {
-	if i := s.known(res); i >= 0 && s.report.Failures[i].Confirmed {
+	if s.isConfirmed(res) {
 		return report.Finding{Schedule: res.Fired, Signature: res.signature()}
 	}
 	s.status("shrinking and confirming a failure: " + cmp.Or(res.story(), "no fault"))
@@ -32,6 +39,7 @@ func (s *search) investigate(res result) report.Finding {
 	if !found.Confirmed {
 		found = s.stabilize(found, res)
 	}
+	s.showVerdict(found)
 	return found
 }
 
@@ -64,7 +72,6 @@ func (s *search) dismiss(found *report.Finding, res result, beside bool) bool {
 func (s *search) file(found report.Finding) {
 	if found.Confirmed {
 		s.confirmed++
-		s.status("confirmed: " + found.Schedule.String())
 	}
 	i := slices.IndexFunc(s.report.Failures, func(f report.Finding) bool { return f.Signature == found.Signature })
 	if i < 0 {
@@ -110,6 +117,7 @@ func (s *search) repeat(f *report.Finding, res result) {
 		if !s.canRepeat(res) {
 			break
 		}
+		s.statusIfDue(fmt.Sprintf("replay %d of %s", f.Replays+1, cmp.Or(f.Schedule.String(), "the run without faults")))
 		if again := s.rerun(f.Schedule, res); again.Ending != inject.Cut {
 			f.Replays++
 			if again.signature() == f.Signature {

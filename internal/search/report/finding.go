@@ -52,8 +52,8 @@ func (f Finding) sentence() string {
 	return cmp.Or(f.Story, f.Schedule.Describe())
 }
 
-// diagnosis returns the cause and its remedy as one sentence, or "".
-func (f Finding) diagnosis() string {
+// Diagnosis returns the cause and its remedy as one sentence, or "".
+func (f Finding) Diagnosis() string {
 	switch {
 	case f.Cause == "" || f.Flaky:
 		return ""
@@ -70,18 +70,22 @@ func (f Finding) notes() (notes []note) {
 	if len(f.Similar) > 0 {
 		notes = append(notes, note{"also fails with", summarize(f.Similar)})
 	}
-	switch {
-	case f.Confirmed:
-	case f.Replays == 0:
-		notes = append(notes, note{"not confirmed", "the search ended before a replay"})
-	default:
-		notes = append(notes, note{"not confirmed", fmt.Sprintf("it failed again in %d of %d replays", f.Reproduced, f.Replays)})
+	if !f.Confirmed {
+		notes = append(notes, note{"not confirmed", f.Doubt()})
 	}
 	if f.Command != "" {
 		return append(notes, note{"replay", f.Command})
 	}
 	replay := fmt.Sprintf("%s=%s go test -run %s", ReplayVariable, textfmt.ShellQuote(f.Schedule.String()), textfmt.ShellQuote(runPattern(f.Test)))
 	return append(notes, note{"replay", replay}, note{"pin", fmt.Sprintf("explore.Replay(t, scenario, %q)", f.Schedule)})
+}
+
+// Doubt says why a finding is not confirmed.
+func (f Finding) Doubt() string {
+	if f.Replays == 0 {
+		return "the search ended before a replay"
+	}
+	return fmt.Sprintf("it failed again in %d of %d replays", f.Reproduced, f.Replays)
 }
 
 // summarize counts schedules by their kinds and APIs.

@@ -41,13 +41,16 @@ func (r *Report) WriteHTML(w io.Writer, title string) error {
 	for i, f := range slices.Concat(r.Failures, r.Flaky) {
 		failures = append(failures, f.forHTML(i+1))
 	}
-	return page.Execute(w, map[string]any{"Title": title, "Verdict": verdict, "Tone": tone, "Summary": r.summary(), "Failures": failures})
+	return page.Execute(w, map[string]any{
+		"Title": title, "Verdict": verdict, "Tone": tone, "Summary": r.verdict(), "Failures": failures,
+		"Limits": strings.TrimSpace(r.limits()),
+	})
 }
 
 // forHTML does not shorten the message.
 func (f Finding) forHTML(number int) htmlFailure {
 	return htmlFailure{
-		Number: number, Sentence: f.sentence(), Cause: f.diagnosis(), Message: Located(f.Site, f.Message),
+		Number: number, Sentence: f.sentence(), Cause: f.Diagnosis(), Message: Located(f.Site, f.Message),
 		Timeline: f.Timeline, Log: strings.Join(f.Log, "\n"), Notes: f.notes(), Chart: string(f.Chart),
 	}
 }

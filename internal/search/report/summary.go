@@ -25,9 +25,8 @@ func (t Tier) line() string {
 	return text
 }
 
-// summary returns the totals, the limits that cut something short, the coverage of each tier, and
-// what else was not covered.
-func (r *Report) summary() string {
+// verdict returns the totals, and why they are inconclusive or flaky.
+func (r *Report) verdict() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "explore: %s in %s over %s (%s): %s passed, %d failed", textfmt.Count(len(r.Failures), "failure"),
 		textfmt.Count(r.Runs, "run"), textfmt.Count(len(r.Steps), "step"), r.Elapsed.Round(time.Millisecond), textfmt.Count(r.Passed, "schedule"), r.Failed)
@@ -40,6 +39,13 @@ func (r *Report) summary() string {
 	if len(r.Flaky) > 0 {
 		fmt.Fprintf(&b, "\nflaky: the application stalled in %s, and in no replay", textfmt.Count(len(r.Flaky), "run"))
 	}
+	return b.String()
+}
+
+// limits returns the limits that cut something short, the coverage of each tier, what else was not
+// covered, and the notes. A line break precedes each line.
+func (r *Report) limits() string {
+	var b strings.Builder
 	if r.Serial != "" {
 		b.WriteString("\nwarning: the search executed one run at a time, because " + r.Serial +
 			"; if the workers share a file or a port, give each run its own with {dir} or {run}")

@@ -9,14 +9,18 @@ import (
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
-// String returns the summary, what was not covered, and each failure.
+// String returns the verdict, each failure, and what was not covered.
 func (r *Report) String() string {
 	var b strings.Builder
-	b.WriteString(r.summary())
-	for _, f := range slices.Concat(r.Failures, r.Flaky) {
+	b.WriteString(r.verdict())
+	findings, limits := slices.Concat(r.Failures, r.Flaky), r.limits()
+	for _, f := range findings {
 		b.WriteString("\n\n" + f.String())
 	}
-	return b.String()
+	if len(findings) > 0 && limits != "" {
+		b.WriteString("\n")
+	}
+	return b.String() + limits
 }
 
 // groupTimeline matches the end of a failed group assertion. A report has its own timeline.
@@ -29,7 +33,7 @@ func (f Finding) String() string {
 	var b strings.Builder
 	message := firstLines(Located(f.Site, groupTimeline.ReplaceAllString(f.Message, "")), messageLines)
 	fmt.Fprintf(&b, "%s: %s\n", f.label(), f.sentence())
-	if diagnosis := f.diagnosis(); diagnosis != "" {
+	if diagnosis := f.Diagnosis(); diagnosis != "" {
 		fmt.Fprintf(&b, "  cause: %s\n", diagnosis)
 	}
 	b.WriteString(textfmt.Indent(message))
