@@ -43,7 +43,7 @@ type Config struct {
 
 // Probe starts a cluster as a run would, and describes it.
 func Probe(opts []fakekafka.Option) (inMemory bool, brokers int, _ error) {
-	in := newInjector(nil, new(recorder))
+	in := newInjector(nil, new(runTB))
 	defer in.remove()
 	k, err := fakekafka.New(append(slices.Clip(opts), core.InSearch(in))...)
 	if err != nil {

@@ -20,7 +20,7 @@ type Injector struct {
 	*Config
 	dataCopy
 	k        *fakekafka.Cluster // set before any process starts; other goroutines read it under mu
-	t        *recorder
+	t        *runTB
 	bubbleID bubble.ID
 	clock    waitClock
 	timedOut atomic.Bool // a wait reached its limit
@@ -69,7 +69,7 @@ type request struct {
 	responded func() // if set, it is called before the response is sent
 }
 
-func newInjector(p *Config, t *recorder) *Injector {
+func newInjector(p *Config, t *runTB) *Injector {
 	in := &Injector{
 		Config: p, t: t, bubbleID: bubble.Current(), clock: waitClock{start: time.Now()},
 		namer:    namer{topics: map[[16]byte]string{}, counts: map[schedule.Step]int{}},

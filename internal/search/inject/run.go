@@ -36,7 +36,7 @@ func (p *Config) Execute(ctx context.Context) Result {
 		if p.Bubble {
 			leaked = p.runInBubble(p.TB.(*testing.T), &current, &abandoned)
 		} else {
-			concurrent.Store(&current, newInjector(p, newRecorder(p.TB, p.Name, p.Parallel)))
+			concurrent.Store(&current, newInjector(p, newRunTB(p.TB, p.Name, p.Parallel)))
 			concurrent.Load(&current).run()
 		}
 	})
@@ -162,7 +162,7 @@ func (p *Config) runInBubble(t *testing.T, current *concurrent.Pointer[Injector]
 	}()
 	neverClosed := make(chan struct{})
 	synctest.Test(t, func(t *testing.T) {
-		in := newInjector(p, newRecorder(t, p.Name, p.Parallel))
+		in := newInjector(p, newRunTB(t, p.Name, p.Parallel))
 		concurrent.Store(current, in)
 		limit, cancel := in.clock.withTimeout(virtualLimit, nil, func() {})
 		select {
