@@ -85,7 +85,7 @@ func (s *search) execute(c *settings, faults schedule.Schedule, e plan.Effort) r
 	watcher := cause.NewWatcher(s.recordIDs(), s.clean)
 	run := &inject.Config{
 		TB: c.TB, Name: c.Name, Options: c.Options, Test: c.Test, Finish: res.judged.Finish,
-		Begin:    []func(*inject.Injector){(*inject.Injector).MarkLog, watcher.Begin, res.judged.Begin},
+		Begin:    []func(*inject.Run){(*inject.Run).MarkLog, watcher.Begin, res.judged.Begin},
 		Schedule: faults, Limits: res.limits, Baseline: s.baseline, AnyInstance: e.AnyInstance,
 		Brokers: c.planner.Brokers, InMemory: c.timing.InMemory, Bubble: c.bubble, Parallel: c.Parallel > 1,
 		Chart: c.HTMLReport != "", RunTimeout: c.RunTimeout, Recovery: c.recovery,

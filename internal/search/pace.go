@@ -47,7 +47,7 @@ func (s *search) delay() time.Duration {
 }
 
 // track keeps a run in s.live until it ends.
-func (s *search) track(in *inject.Injector) {
+func (s *search) track(in *inject.Run) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.live[in] = true

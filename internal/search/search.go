@@ -68,10 +68,10 @@ type search struct {
 	tried     map[uint64]outcome   // by hash of the schedule
 	outlasted map[uint64]outlasted // by hash of the schedule
 	confirmed int
-	spare     int                       // runs that do not count against MaxRuns
-	starting  int                       // jobs whose first run Report.Runs does not count yet
-	live      map[*inject.Injector]bool // the runs in progress, if the pace is automatic
-	halted    string                    // why no run at all may start
+	spare     int                  // runs that do not count against MaxRuns
+	starting  int                  // jobs whose first run Report.Runs does not count yet
+	live      map[*inject.Run]bool // the runs in progress, if the pace is automatic
+	halted    string               // why no run at all may start
 	freezes   freezes
 	slowest   time.Duration // of the runs that passed, on their own clocks
 	hold      time.Duration // see plan.Effort.Hold
@@ -87,7 +87,7 @@ func newSearch(ctx context.Context, config Config, r Reporter) (*search, error) 
 	}
 	s := &search{
 		settings: c, reporter: r, ctx: ctx, began: time.Now(), logged: time.Now(),
-		tried: map[uint64]outcome{}, outlasted: map[uint64]outlasted{}, live: map[*inject.Injector]bool{},
+		tried: map[uint64]outcome{}, outlasted: map[uint64]outlasted{}, live: map[*inject.Run]bool{},
 	}
 	s.judge = judge.New(c.Promises, s.setting)
 	return s, nil

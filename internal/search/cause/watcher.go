@@ -61,7 +61,7 @@ func NewWatcher(ids map[string]string, clean *Evidence) *Watcher {
 }
 
 // Begin starts to record. No process may have started yet.
-func (w *Watcher) Begin(in *inject.Injector) {
+func (w *Watcher) Begin(in *inject.Run) {
 	if w.clean == nil && len(in.Schedule) > 0 { // there is nothing to compare the run with
 		return
 	}

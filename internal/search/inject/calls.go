@@ -1,24 +1,35 @@
 package inject
 
 import (
+	"fmt"
 	"maps"
+	"strings"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/search/plan"
 	"github.com/fakekafka/fakekafka/internal/search/schedule"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
 // The plan names a call by its order of arrival. If goroutines make that call at once, the fault
 // takes the content of the call that it hits, so that its replays and follow-ups hit the same one.
 // Only content that the clean run had too is used, because timestamps and random IDs never recur.
 
-// calls has the contents of a run's External steps. The injector's mutex guards it.
+// calls has the contents of a run's External steps. The run's mutex guards it.
 type calls struct {
+	clean  map[string]plan.Calls // by name: those of the run without faults
 	seen   map[string]plan.Calls // by name
 	varied map[string]bool       // by name: one had a content that the clean run did not have
 	counts map[sameCall]int
 	lanes  map[laneOf]uint64 // of the last call
+}
+
+func newCalls(clean map[string]plan.Calls) calls {
+	return calls{
+		clean: clean, seen: map[string]plan.Calls{}, varied: map[string]bool{},
+		counts: map[sameCall]int{}, lanes: map[laneOf]uint64{},
+	}
 }
 
 type sameCall struct {
@@ -27,16 +38,19 @@ type sameCall struct {
 }
 
 type laneOf struct {
-	client *client
-	name   string
+	by   *incarnation
+	name string
 }
 
 // count notes a call and returns its name by content, or zero if it has none.
-func (c *calls) count(cl *client, name string, call core.Call) schedule.Call {
+func (c *calls) count(inc *incarnation, name string, call core.Call) schedule.Call {
+	if !c.clean[name].Contents[call.Content] {
+		c.varied[name] = true
+	}
 	if call.Content == 0 {
 		return schedule.Call{}
 	}
-	same := sameCall{cl.process.Name(), name, call.Content}
+	same := sameCall{inc.process.Name(), name, call.Content}
 	if c.counts[same] == 0 && len(c.counts) == schedule.MaxSteps {
 		return schedule.Call{}
 	}
@@ -45,10 +59,17 @@ func (c *calls) count(cl *client, name string, call core.Call) schedule.Call {
 	if seen.Contents == nil {
 		seen.Contents = map[uint32]bool{}
 	}
-	last, again := c.lanes[laneOf{cl, name}]
-	seen.Contents[call.Content], seen.Concurrent = true, seen.Concurrent || again && last != call.Lane
-	c.seen[name], c.lanes[laneOf{cl, name}] = seen, call.Lane
+	last, again := c.lanes[laneOf{inc, name}]
+	seen.Contents[call.Content] = true
+	seen.Concurrent = seen.Concurrent || again && last != call.Lane
+	c.seen[name] = seen
+	c.lanes[laneOf{inc, name}] = call.Lane
 	return schedule.Call{Content: call.Content, Nth: c.counts[same]}
+}
+
+// namedByContent reports whether a fault at a call with this name takes the content of that call.
+func (c *calls) namedByContent(name string) bool {
+	return !c.varied[name] && (c.clean[name].Concurrent || c.seen[name].Concurrent)
 }
 
 func (c *calls) snapshot() map[string]plan.Calls {
@@ -59,36 +80,24 @@ func (c *calls) snapshot() map[string]plan.Calls {
 	return all
 }
 
-// newCall returns the request for an External step. The caller holds mu.
-func (in *Injector) newCall(cl *client, name string, call core.Call) *request {
-	clean := in.Baseline.Calls[name]
-	if !clean.Contents[call.Content] {
-		in.calls.varied[name] = true
-	}
-	r := in.newRequest(cl, []schedule.Step{in.namer.count(cl, fakekafka.External, name)}, in.calls.count(cl, name, call))
-	if r.fault.Kind != "" && !in.calls.varied[name] && (clean.Concurrent || in.calls.seen[name].Concurrent) {
-		r.fault.Call = r.Call
-	}
-	return r
+// nameCall counts an External step, and returns its names by order and by content. The caller holds
+// mu.
+func (rec *recorder) nameCall(inc *incarnation, name string, call core.Call) (schedule.Step, schedule.Call) {
+	return rec.namer.count(inc, fakekafka.External, name), rec.calls.count(inc, name, call)
 }
 
-// forCall resolves a fault that names its call by content. The result has the step of v if v is that
-// call, and no step if it is not. The caller holds mu.
-func (in *Injector) forCall(f schedule.Fault, v schedule.Visit) schedule.Fault {
-	if f.Call.Nth == 0 {
-		return f
-	}
-	at := f.Step
-	at.Occurrence = v.Occurrence
-	switch known := in.Baseline.Calls[f.Step.Resource].Contents; {
-	case !known[f.Call.Content]: // the application or its input has changed
-		f.Call = schedule.Call{}
-	case at == v.Step && v.Call == f.Call:
-		f.Step = at
-	case at == v.Step && v.Occurrence >= f.Step.Occurrence && !known[v.Call.Content]: // it has a coarse timestamp
-		f.Step, f.Call = at, schedule.Call{}
-	default:
-		f.Step = schedule.Step{}
-	}
-	return f
+// noteCallError notes that the function of an External step has returned an error.
+func (rec *recorder) noteCallError(s *step, err error) {
+	first, _, _ := strings.Cut(err.Error(), "\n")
+	rec.mu.Lock()
+	defer rec.mu.Unlock()
+	s.returnedError = true
+	rec.trace.annotate(s.line, ": "+textfmt.Printable(fmt.Sprintf("%.120s", first)))
+}
+
+// noteCallSuccess notes a call for which the application got no error.
+func (rec *recorder) noteCallSuccess(inc *incarnation, name string, call core.Call) {
+	rec.mu.Lock()
+	defer rec.mu.Unlock()
+	inc.history.succeed(success{api: fakekafka.External, name: name, content: call.Content, records: 1})
 }

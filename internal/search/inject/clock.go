@@ -106,37 +106,3 @@ func (c *waitClock) withTimeout(d time.Duration, hopeless func() bool, expired f
 type causeContext struct{ context.Context }
 
 func (c causeContext) Err() error { return context.Cause(c.Context) }
-
-// Limit returns the context of a wait for the application. The wait leaves out the time in faults,
-// and allows for one more round of the application's commit timer after each of them. If it expires,
-// the run counts as timed out, so it is not for polls and quiet periods.
-func (in *Injector) Limit(d time.Duration) (context.Context, context.CancelFunc) {
-	if in.Limits.Wait > 0 {
-		d = min(d, in.Limits.Wait)
-	}
-	var hopeless func() bool
-	if !in.Bubble && len(in.Schedule) > 0 {
-		// Little can change once every application has finished by itself.
-		var since time.Time
-		hopeless = func() bool {
-			if !in.allFinished() {
-				since = time.Time{}
-			} else if since.IsZero() {
-				since = time.Now()
-			}
-			return !since.IsZero() && time.Since(since) >= 2*max(in.Recovery, in.Baseline.Took)
-		}
-	}
-	ctx, cancel := in.clock.withTimeout(d+in.slack(), hopeless, func() { in.timedOut.Store(true) })
-	return ctx, func() {
-		cancel()
-		in.clock.noteAnswer()
-	}
-}
-
-func (p *Config) slack() time.Duration {
-	return time.Duration(len(p.Schedule)) * p.Baseline.CommitWait
-}
-
-// WaitExpired notes that a wait has failed, which may have had a context of the test's own.
-func (in *Injector) WaitExpired() { in.t.waitExpired.Store(true) }

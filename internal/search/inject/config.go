@@ -1,14 +1,15 @@
 // Package inject executes one run of a search. It records the steps of the application, fires the
 // faults of one schedule, and returns the trace.
+//
+// Three types divide the work, and each depends only on those after it: Run executes the test,
+// injector fires the faults, and recorder records the steps.
 package inject
 
 import (
-	"slices"
 	"testing"
 	"time"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/search/plan"
 	"github.com/fakekafka/fakekafka/internal/search/schedule"
 )
@@ -22,9 +23,9 @@ type Config struct {
 	Options []fakekafka.Option
 	Test    func(testing.TB, *fakekafka.Cluster)
 	// Begin has the functions to call before Test, when the cluster has started.
-	Begin []func(*Injector)
+	Begin []func(*Run)
 	// Finish is called when Test has returned without a failure.
-	Finish func(*Injector)
+	Finish func(*Run)
 
 	Schedule schedule.Schedule
 	Limits   plan.Limits
@@ -43,9 +44,9 @@ type Config struct {
 
 // Probe starts a cluster as a run would, and describes it.
 func Probe(opts []fakekafka.Option) (inMemory bool, brokers int, _ error) {
-	in := newInjector(nil, new(runTB))
-	defer in.remove()
-	k, err := fakekafka.New(append(slices.Clip(opts), core.InSearch(in))...)
+	r := newRun(new(Config), nil)
+	defer r.data.remove()
+	k, err := fakekafka.New(r.withHooks(opts)...)
 	if err != nil {
 		return false, 0, err
 	}

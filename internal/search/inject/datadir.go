@@ -17,8 +17,8 @@ type dataCopy struct {
 	root string
 }
 
-// DataDir copies the configured directory, which need not exist, and returns the copy.
-func (c *dataCopy) DataDir(configured string) (string, error) {
+// create copies the configured directory, which need not exist, and returns the copy.
+func (c *dataCopy) create(configured string) (string, error) {
 	root, err := os.MkdirTemp("", "explore")
 	if err != nil {
 		return "", err

@@ -17,11 +17,11 @@ const (
 
 // redeploy tells the process to stop. It holds the step for a moment, so that the shutdown meets
 // work in progress.
-func (in *Injector) redeploy(r *request) bool {
+func (in *injector) redeploy(r *request) bool {
 	cl := r.client
 	if !schedule.IsFetch(r.API) {
 		terminated := in.terminate(cl)
-		in.sleep(cl, in.Limits.Shutdown, nil)
+		in.sleep(cl, in.limits.Shutdown, nil)
 		return terminated
 	}
 	// The application must get the records first, so the signal follows shortly or at its next step.
@@ -41,7 +41,7 @@ func (in *Injector) redeploy(r *request) bool {
 }
 
 // beforeDataStep sends the signal of a deployment that began at a fetch.
-func (in *Injector) beforeDataStep(cl *client) {
+func (in *injector) beforeDataStep(cl *client) {
 	in.mu.Lock()
 	signal := cl.dueSignal
 	cl.dueSignal = nil
@@ -51,14 +51,14 @@ func (in *Injector) beforeDataStep(cl *client) {
 	}
 }
 
-func (in *Injector) terminate(cl *client) bool {
+func (in *injector) terminate(cl *client) bool {
 	if in.inFinalShutdown(cl) {
 		return false
 	}
 	cl.Redeploy()
 	go func() {
 		if in.hold(cl, terminationGrace, nil) {
-			in.note(cl, "was killed, because it did not stop within "+terminationGrace.String(), false)
+			in.rec.note(cl.process, "was killed, because it did not stop within "+terminationGrace.String(), false)
 			cl.process.Crash()
 		}
 	}()
@@ -66,15 +66,15 @@ func (in *Injector) terminate(cl *client) bool {
 }
 
 // addInstance holds the step until the new instance has committed, so that the two overlap.
-func (in *Injector) addInstance(r *request) bool {
+func (in *injector) addInstance(r *request) bool {
 	name := r.client.Replicate()
 	in.mu.Lock()
-	second := in.latest[name]
+	second := in.rec.latest[name]
 	in.mu.Unlock()
 	if second == nil {
 		return false
 	}
-	in.note(second, "started", false)
-	in.hold(r.client, in.Limits.Takeover, second.committed)
+	in.rec.note(second.process, "started", false)
+	in.hold(r.client, in.limits.Takeover, second.committed)
 	return true
 }

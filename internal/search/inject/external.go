@@ -3,25 +3,22 @@ package inject
 import (
 	"fmt"
 	"net"
-	"strings"
 	"syscall"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/core"
-	"github.com/fakekafka/fakekafka/internal/text/textfmt"
+	"github.com/fakekafka/fakekafka/internal/search/schedule"
 )
 
-// Step runs a call of fakekafka.Process.Step, with the fault that is scheduled for it.
-func (in *Injector) Step(process core.Process, name string, call core.Call, fn func() error) (err error) {
-	cl := in.clientOf(process.(*fakekafka.Process))
+// runCall runs a call of fakekafka.Process.Step, with the fault that is scheduled for it.
+func (in *injector) runCall(p *fakekafka.Process, name string, call core.Call, fn func() error) (err error) {
+	cl := in.clientOf(p)
 	if err := in.awaitAlive(cl); err != nil {
 		return err
 	}
 	defer func() {
 		if err == nil {
-			in.mu.Lock()
-			defer in.mu.Unlock()
-			cl.history.succeed(success{api: fakekafka.External, name: name, content: call.Content, records: 1})
+			in.rec.noteCallSuccess(cl.incarnation, name, call)
 		}
 	}()
 	if in.inFinalShutdown(cl) {
@@ -31,22 +28,15 @@ func (in *Injector) Step(process core.Process, name string, call core.Call, fn f
 		return injectedError("dial", syscall.ECONNREFUSED)
 	}
 	in.beforeDataStep(cl)
-	in.mu.Lock()
-	r := in.newCall(cl, name, call)
-	in.record(r, "")
-	in.mu.Unlock()
-	defer in.finish(r)
+	r := in.callStep(cl, name, call)
+	defer in.rec.finish(cl.incarnation, &r.step)
 
 	if err := in.interfere(r, false); err != nil {
 		return err
 	}
 	result := fn()
 	if result != nil {
-		first, _, _ := strings.Cut(result.Error(), "\n")
-		in.mu.Lock()
-		r.returnedError = true
-		in.trace.annotate(r.line, ": "+textfmt.Printable(fmt.Sprintf("%.120s", first)))
-		in.mu.Unlock()
+		in.rec.noteCallError(&r.step, result)
 	}
 	if err := in.interfere(r, true); err != nil {
 		return err
@@ -54,9 +44,22 @@ func (in *Injector) Step(process core.Process, name string, call core.Call, fn f
 	return result
 }
 
+// callStep records a call and finds its fault.
+func (in *injector) callStep(cl *client, name string, call core.Call) *request {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	byOrder, byContent := in.rec.nameCall(cl.incarnation, name, call)
+	r := in.newRequest(cl, []schedule.Step{byOrder}, byContent)
+	if r.fault.Kind != "" && in.rec.calls.namedByContent(name) {
+		r.fault.Call = r.Call
+	}
+	in.rec.begin(cl.incarnation, &r.step, "")
+	return r
+}
+
 // interfere fires the fault of a call if it is due before or after it, and returns the error that
 // the application gets instead of the call's result.
-func (in *Injector) interfere(r *request, after bool) error {
+func (in *injector) interfere(r *request, after bool) error {
 	if r.fault.Kind != "" && r.fault.Kind.Spec().After == after {
 		in.fire(r)
 	}
@@ -77,7 +80,7 @@ func (in *Injector) interfere(r *request, after bool) error {
 // awaitAlive waits for the end of a pause, and returns an error if a real process would be dead.
 // Calls after the final graceful stop pass, because the test may reuse the application's database
 // handle for its assertions.
-func (in *Injector) awaitAlive(cl *client) error {
+func (in *injector) awaitAlive(cl *client) error {
 	in.awaitResume(cl)
 	if p := cl.process; cl.Crashed() || cl.ended() && !p.Stopping() && cl.Running() {
 		return fmt.Errorf("fakekafka: incarnation %d of process %q has ended", p.Incarnation(), p.Name())

@@ -11,7 +11,7 @@ import (
 )
 
 // history has the order of one incarnation's effects and commits. It tells which commits overtook
-// an effect. Its times are numbers of commits, and the injector's mutex guards it.
+// an effect. Its times are numbers of commits, and the run's mutex guards it.
 type history struct {
 	commits   []schedule.Commit
 	spans     []*span
@@ -117,15 +117,15 @@ func (h *history) untilRetry(s *span, effect *schedule.Visit) []schedule.Commit 
 const maxRetried = 2 * schedule.MaxLen
 
 // overtakenVisits returns the visits, with the commits that overtook each. The caller holds mu.
-func (in *Injector) overtakenVisits() []schedule.Visit {
-	visits := slices.Clone(in.visits)
-	for _, cl := range in.clients {
-		h, retried := &cl.history, 0
+func (rec *recorder) overtakenVisits(fired schedule.Schedule) []schedule.Visit {
+	visits := slices.Clone(rec.visits)
+	for _, inc := range rec.incarnations {
+		h, retried := &inc.history, 0
 		for _, s := range h.spans {
 			switch v := &visits[s.visit]; {
 			case s.ended < 0:
 				v.OvertakenBy = slices.Clip(h.commits[s.began:])
-			case s.failed && (retried < maxRetried || in.fired.HasStep(v.Step)):
+			case s.failed && (retried < maxRetried || fired.HasStep(v.Step)):
 				v.OvertakenBy = h.untilRetry(s, v)
 				retried++
 			default:

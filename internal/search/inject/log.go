@@ -95,8 +95,8 @@ func (l runLog) lines() []string {
 }
 
 // MarkLog makes the run's log show where the faults and restarts of its timeline happened.
-func (in *Injector) MarkLog() {
-	in.mu.Lock()
-	defer in.mu.Unlock()
-	in.trace.mark = func(text string, fault bool) { in.t.withLog(func(l *runLog) { l.mark(text, fault) }) }
+func (r *Run) MarkLog() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.rec.trace.mark = func(text string, fault bool) { r.t.withLog(func(l *runLog) { l.mark(text, fault) }) }
 }

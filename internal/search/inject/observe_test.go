@@ -22,7 +22,7 @@ func TestMarkRemovesLaterEffects(t *testing.T) {
 			})
 			app.AwaitExit(t)
 		},
-		Finish: func(in *Injector) {
+		Finish: func(in *Run) {
 			defer in.Mark()()
 			_ = app.Restart() // an error fails the run
 			app.AwaitExit(in.t)

@@ -23,7 +23,7 @@ type outage struct {
 }
 
 // outage fails the request and its retries.
-func (in *Injector) outage(r *request) bool {
+func (in *injector) outage(r *request) bool {
 	in.beginOutage(r)
 	if r.call == nil {
 		return in.disconnect(r)
@@ -32,23 +32,23 @@ func (in *Injector) outage(r *request) bool {
 }
 
 // outageAfter loses the response and fails the retries.
-func (in *Injector) outageAfter(r *request) bool {
+func (in *injector) outageAfter(r *request) bool {
 	in.beginOutage(r)
 	return in.disconnect(r)
 }
 
-func (in *Injector) beginOutage(r *request) {
+func (in *injector) beginOutage(r *request) {
 	cl := r.client
 	o := &outage{fault: r.fault, over: make(chan struct{})}
 	in.mu.Lock()
 	in.endOutage(cl, "another outage began")
 	cl.outage = o
 	if r.call != nil {
-		o.commit = requestDetail(r.call.Request, in.namer.topics)
+		o.commit = in.rec.describe(r.call.Request)
 	}
 	in.mu.Unlock()
 	go func() {
-		expired := in.hold(cl, in.Limits.Outage, o.over)
+		expired := in.hold(cl, in.limits.Outage, o.over)
 		in.mu.Lock()
 		defer in.mu.Unlock()
 		switch {
@@ -63,7 +63,7 @@ func (in *Injector) beginOutage(r *request) {
 }
 
 // endOutage ends the client's outage, if it has one. The caller holds mu.
-func (in *Injector) endOutage(cl *client, why string) {
+func (in *injector) endOutage(cl *client, why string) {
 	if o := cl.outage; o != nil {
 		cl.outage = nil
 		close(o.over)
@@ -72,13 +72,13 @@ func (in *Injector) endOutage(cl *client, why string) {
 		if o.attempts == 1 {
 			retries = "1 failed retry"
 		}
-		in.trace.add(cl.process.Name(), fmt.Sprintf("the outage ended after %s: %s", retries, why), false)
+		in.rec.trace.add(cl.process.Name(), fmt.Sprintf("the outage ended after %s: %s", retries, why), false)
 	}
 }
 
 // reactToOutage ends the outage for a request that commits or gives up. It ignores the first commit
 // that leaves a lag, which may only cover records from before the outage.
-func (in *Injector) reactToOutage(c *fakekafka.Call, cl *client) {
+func (in *injector) reactToOutage(c *fakekafka.Call, cl *client) {
 	in.mu.Lock()
 	o := cl.outage
 	in.mu.Unlock()
@@ -96,7 +96,7 @@ func (in *Injector) reactToOutage(c *fakekafka.Call, cl *client) {
 	}
 }
 
-func (in *Injector) leavesLag(commit *kmsg.OffsetCommitRequest) bool {
+func (in *injector) leavesLag(commit *kmsg.OffsetCommitRequest) bool {
 	type partition struct {
 		topic string
 		index int32
@@ -133,14 +133,15 @@ const freeAttempts = 50
 // failsInOutage reports whether an outage fails a request, or a call with this name if c is nil.
 // An outage of Produce covers all topics, as that of a broker would, so a dead-letter topic does
 // not hide it.
-func (in *Injector) failsInOutage(cl *client, api fakekafka.API, name string, c *fakekafka.Call) bool {
+func (in *injector) failsInOutage(cl *client, api fakekafka.API, name string, c *fakekafka.Call) bool {
 	in.mu.Lock()
 	o := cl.outage
-	if o == nil || o.fault.Step.API != api || c == nil && o.fault.Step.Resource != name || concurrent.Closed(cl.Stopping) {
+	affected := o != nil && o.fault.Step.API == api && (c != nil || o.fault.Step.Resource == name)
+	if !affected || concurrent.Closed(cl.Stopping) {
 		in.mu.Unlock()
 		return false
 	}
-	if c != nil && requestDetail(c.Request, in.namer.topics) != o.commit {
+	if c != nil && in.rec.describe(c.Request) != o.commit {
 		in.endOutage(cl, "the application moved on")
 		in.mu.Unlock()
 		return false
@@ -155,7 +156,7 @@ func (in *Injector) failsInOutage(cl *client, api fakekafka.API, name string, c 
 	return true
 }
 
-func (in *Injector) slowDown(cl *client, attempts int, over <-chan struct{}) {
+func (in *injector) slowDown(cl *client, attempts int, over <-chan struct{}) {
 	if attempts > freeAttempts {
 		in.sleep(cl, time.Duration(attempts-freeAttempts)*time.Millisecond, over)
 	}

@@ -2,8 +2,6 @@ package inject
 
 import (
 	"cmp"
-	"slices"
-	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -38,13 +36,13 @@ type covered struct {
 	acks      int64
 }
 
-func (in *Injector) coveredBy(req kmsg.Request) (c covered) {
+func (rec *recorder) coveredBy(k *fakekafka.Cluster, req kmsg.Request) (c covered) {
 	add := func(group, topic string, id [16]byte, index int32, offset int64) {
-		in.mu.Lock()
-		topic = cmp.Or(topic, in.namer.topics[id])
-		in.mu.Unlock()
-		from, _, _ := core.Of(in.k).Backend.LogEnds(topic, index)
-		if committed, ok := in.k.Group(group).Committed(topic, index); ok {
+		rec.mu.Lock()
+		topic = cmp.Or(topic, rec.namer.topics[id])
+		rec.mu.Unlock()
+		from, _, _ := core.Of(k).Backend.LogEnds(topic, index)
+		if committed, ok := k.Group(group).Committed(topic, index); ok {
 			from = committed
 		}
 		c.positions = append(c.positions, position{partitionOf{group, topic, index}, max(from, 0), offset})
@@ -110,50 +108,14 @@ func (p *progress) add(process string, c covered) schedule.Step {
 	return step
 }
 
-// noteCommit is called before the broker handles a request, whose step is r or nil. If the request
-// commits new records, noteCommit adds it to the history, and prepares a crash that is due after it.
-func (in *Injector) noteCommit(c *fakekafka.Call, cl *client, r *request) {
-	covered := in.coveredBy(c.Request)
-	if covered.api == 0 {
-		return
+// addCommit counts a request, whose step may be zero, and returns the progress of the process with
+// it. It also reports whether it has passed the commit to the history, which it does if the commit
+// is eligible and the process has made progress. The caller holds mu.
+func (rec *recorder) addCommit(inc *incarnation, c covered, at schedule.Step, eligible bool) (schedule.Step, bool) {
+	progress := rec.progress.add(inc.process.Name(), c)
+	if !eligible || progress.Occurrence <= 0 {
+		return progress, false
 	}
-	final := in.inFinalShutdown(cl)
-	in.mu.Lock()
-	commit := schedule.Commit{Progress: in.progress.add(cl.process.Name(), covered)}
-	if r != nil {
-		commit.Step = r.Step
-	}
-	due := -1
-	if !final && c.API != fakekafka.TxnOffsetCommit && commit.Progress.Occurrence > 0 {
-		cl.history.commit(commit)
-		due = slices.IndexFunc(in.pending, func(f schedule.Fault) bool {
-			at := in.forClient(f, cl).Step
-			at.Occurrence = max(at.Occurrence, commit.Progress.Occurrence)
-			return f.Kind == schedule.CrashAtProgress && at == commit.Progress
-		})
-	}
-	if due >= 0 {
-		in.crashes[c.ID] = &request{client: cl, fault: in.forClient(in.pending[due], cl)}
-		in.pending = slices.Delete(in.pending, due, due+1)
-	}
-	in.mu.Unlock()
-	if due < 0 {
-		return
-	}
-	in.clock.noteAnswer()
-	in.pauseUntilCrash(cl)
-	if id := c.ID; c.API == fakekafka.ShareFetch {
-		time.AfterFunc(shareFetchTime, func() { in.crashIfDue(id) })
-	}
-}
-
-// crashIfDue is called when the broker has handled a request.
-func (in *Injector) crashIfDue(call uint64) {
-	in.mu.Lock()
-	r := in.crashes[call]
-	delete(in.crashes, call)
-	in.mu.Unlock()
-	if r != nil {
-		in.fire(r)
-	}
+	inc.history.commit(schedule.Commit{Step: at, Progress: progress})
+	return progress, true
 }

@@ -10,8 +10,9 @@ import (
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
-// permanentError makes one topic reject the writes of one incarnation. As in an outage, the later writes
-// are not steps. For the kind RejectedWrite it rejects only the first write, and times the others.
+// permanentError makes one topic reject the writes of one incarnation. As in an outage, the later
+// writes are not steps. For the kind RejectedWrite it rejects only the first write, and times the
+// others.
 type permanentError struct {
 	fault    schedule.Fault
 	attempts int
@@ -21,9 +22,9 @@ type permanentError struct {
 
 func (e *permanentError) once() bool { return e.fault.Kind == schedule.RejectedWrite }
 
-// attachPermanentError installs the rule for a permanent error. The other topics of a request are served,
-// so that the application can park its records.
-func (in *Injector) attachPermanentError(f schedule.Fault) {
+// attachPermanentError installs the rule for a permanent error. The other topics of a request are
+// served, so that the application can park its records.
+func (in *injector) attachPermanentError(f schedule.Fault) {
 	topic := f.Step.Resource
 	if topic == "" { // no step has this name
 		return
@@ -35,17 +36,19 @@ func (in *Injector) attachPermanentError(f schedule.Fault) {
 	}).Fail(f.ErrorCode())
 }
 
-// rejectPermanently begins a permanent error, and acts as the operator who removes its cause and restarts
-// the process. An application may react by exiting with any status, or by ceasing to consume.
-func (in *Injector) rejectPermanently(r *request) bool {
-	cl, e := r.client, &permanentError{fault: r.fault, last: time.Now(), over: make(chan struct{})}
+// rejectPermanently begins a permanent error, and acts as the operator who removes its cause and
+// restarts the process. An application may react by exiting with any status, or by ceasing to
+// consume.
+func (in *injector) rejectPermanently(r *request) bool {
+	cl := r.client
+	e := &permanentError{fault: r.fault, last: time.Now(), over: make(chan struct{})}
 	in.mu.Lock()
 	cl.permanentErrors[r.Resource] = e
-	resumes := cl.group != "" || in.Baseline.CommitAfter > 0 || slices.ContainsFunc(in.visits, func(v schedule.Visit) bool {
-		return v.Process == r.Process && v.API == fakekafka.External
-	})
+	isOwnCall := func(v schedule.Visit) bool { return v.Process == r.Process && v.API == fakekafka.External }
+	resumes := cl.group != "" || in.baseline.CommitAfter > 0 || slices.ContainsFunc(in.rec.visits, isOwnCall)
 	in.mu.Unlock()
-	// A job that keeps no position and reports success has lost its records. A second run would hide that.
+	// A job that keeps no position and reports success has lost its records. A second run would
+	// hide that.
 	if resumes {
 		cl.RestartAtExit()
 	}
@@ -57,48 +60,49 @@ func (in *Injector) rejectPermanently(r *request) bool {
 			if e.once() {
 				text = "is restarted, because it has stopped writing to " + textfmt.Printable(e.fault.Step.Resource)
 			}
-			in.note(cl, text, false)
+			in.rec.note(cl.process, text, false)
 			in.terminate(cl)
 		}
 	}()
 	return in.reject(r)
 }
 
-// outlastRetries waits until the application has stopped writing to the topic, because it may drop the
-// records after its last retry. It waits no longer than an outage, and reports false if the
+// outlastRetries waits until the application has stopped writing to the topic, because it may drop
+// the records after its last retry. It waits no longer than an outage, and reports false if the
 // incarnation or the test ends first.
-func (in *Injector) outlastRetries(cl *client, e *permanentError) bool {
-	longest := max(in.Limits.Outage, in.Limits.Stall)
+func (in *injector) outlastRetries(cl *client, e *permanentError) bool {
+	longest := max(in.limits.Outage, in.limits.Stall)
 	for began := time.Now(); ; {
 		in.mu.Lock()
 		silence, group := time.Since(e.last), cl.group
 		in.mu.Unlock()
 		left := longest - time.Since(began)
 		switch {
-		case silence >= in.Limits.Backoff:
+		case silence >= in.limits.Backoff:
 			return true
 		case left <= 0 && e.once(): // its writes succeed, so it needs no help
 			return false
 		case left <= 0:
-			if silence < in.Limits.Stall || group == "" || in.k.Group(group).Lag() > 0 {
+			if silence < in.limits.Stall || group == "" || in.k.Group(group).Lag() > 0 {
 				in.mu.Lock()
 				in.outlasted = append(in.outlasted, e.fault)
 				in.mu.Unlock()
 			}
 			return true
-		case !in.hold(cl, min(in.Limits.Backoff-silence, left), nil):
+		case !in.hold(cl, min(in.limits.Backoff-silence, left), nil):
 			return false
 		}
 	}
 }
 
-// failsPermanently reports whether a request writes to a topic that rejects it, and marks it for the rule.
-func (in *Injector) failsPermanently(cl *client, c *fakekafka.Call) bool {
+// failsPermanently reports whether a request writes to a topic that rejects it, and marks it for
+// the rule.
+func (in *injector) failsPermanently(cl *client, c *fakekafka.Call) bool {
 	if c.API != fakekafka.Produce {
 		return false
 	}
 	in.mu.Lock()
-	topics, _ := in.namer.topicsOf(c)
+	topics, _ := in.rec.namer.topicsOf(c)
 	for _, topic := range topics {
 		switch e := cl.permanentErrors[topic]; {
 		case e == nil || concurrent.Closed(e.over):
@@ -106,7 +110,8 @@ func (in *Injector) failsPermanently(cl *client, c *fakekafka.Call) bool {
 			e.last = time.Now()
 		default:
 			in.rejected[c.ID] = e.fault.ErrorCode()
-			e.attempts, e.last = e.attempts+1, time.Now()
+			e.attempts++
+			e.last = time.Now()
 			attempts := e.attempts
 			in.mu.Unlock()
 			in.slowDown(cl, attempts, e.over)

@@ -3,7 +3,6 @@ package inject
 import (
 	"slices"
 
-	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/search/plan"
 	"github.com/fakekafka/fakekafka/internal/search/schedule"
 )
@@ -57,63 +56,48 @@ func (r Result) Completes(faults schedule.Schedule) bool {
 	return r.Ending == Finished && len(r.Fired) == len(faults)
 }
 
-// result returns a snapshot of the run. The injector is nil if the run has not begun.
-func (in *Injector) result() Result {
-	if in == nil {
+// result returns a snapshot of the run. The receiver is nil if the run has not begun.
+func (r *Run) result() Result {
+	if r == nil {
 		return Result{}
 	}
-	in.mu.Lock()
-	defer in.mu.Unlock()
-	in.t.mu.Lock()
-	defer in.t.mu.Unlock()
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.t.mu.Lock()
+	defer r.t.mu.Unlock()
 	res := Result{
-		Baseline: in.observed(), Fired: slices.Clone(in.fired), Overtook: slices.Clone(in.overtook), Outlasted: slices.Clone(in.outlasted),
-		Visits: in.overtakenVisits(), Truncated: in.truncated, Logs: in.t.log.lines(), Chart: in.chart,
+		Baseline:  r.observed(),
+		Fired:     slices.Clone(r.faults.fired),
+		Overtook:  slices.Clone(r.faults.overtook),
+		Outlasted: slices.Clone(r.faults.outlasted),
+		Visits:    r.rec.overtakenVisits(r.faults.fired),
+		Truncated: r.rec.truncated,
+		Logs:      r.t.log.lines(),
+		Chart:     r.chart,
 	}
-	if in.timedOut.Load() {
+	if r.timedOut.Load() {
 		res.Wait = Expired
-		if in.behind {
+		if r.behind {
 			res.Wait = Stalled
 		}
 	}
-	if in.spoiled {
+	if r.faults.spoiled {
 		res.Ending = Spoiled
-	} else if in.t.skipped {
+	} else if r.t.skipped {
 		res.Ending = Skipped
 	}
-	if len(in.t.failures) > 0 && !in.spoiled {
-		first := in.t.failures[0]
+	if len(r.t.failures) > 0 && !r.faults.spoiled {
+		first := r.t.failures[0]
 		first.err = nil // it may refer to the whole cluster
-		res.Failure, res.Timeline = &first, in.trace.String()
+		res.Failure = &first
+		res.Timeline = r.rec.trace.String()
 	}
 	return res
 }
 
-// observed summarizes the processes of the run. The caller holds mu.
-func (in *Injector) observed() plan.Baseline {
-	b := plan.Baseline{
-		Members: map[plan.Membership]int{}, Groups: map[string]string{}, Processes: len(in.latest), Starts: len(in.clients),
-		Calls:       in.calls.snapshot(),
-		ShortTimers: true, Took: in.took, Exclusive: in.exclusive,
-	}
-	for p, cl := range in.clients {
-		for group, n := range cl.joins {
-			key := plan.Membership{Process: p.Name(), Group: group}
-			b.Members[key] = max(b.Members[key], n)
-		}
-		if cl.group != "" {
-			b.Groups[p.Name()] = cl.group
-		}
-		if !cl.firstStep.IsZero() {
-			b.Startup = max(b.Startup, cl.firstStep.Sub(cl.started))
-		}
-		b.CommitWait = max(b.CommitWait, cl.commitWait)
-		b.CommitAfter, b.WriteAfter = max(b.CommitAfter, cl.commitAfter), max(b.WriteAfter, cl.writeAfter)
-	}
-	for _, v := range in.visits {
-		if v.API != fakekafka.External && !in.adapted[v.Process] {
-			b.ShortTimers = false
-		}
-	}
+// observed returns what the run has shown so far. The caller holds mu.
+func (r *Run) observed() plan.Baseline {
+	b := r.rec.baseline()
+	b.Took = r.took
 	return b
 }

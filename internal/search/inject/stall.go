@@ -2,16 +2,11 @@ package inject
 
 import (
 	"slices"
-	"time"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
-
-// shareFetchTime is how long a crash waits for a ShareFetch with acknowledgements. The broker applies
-// them at once, but may wait for records before it responds.
-const shareFetchTime = time.Second / 2
 
 // stall is a side effect that is held until a commit overtakes it.
 type stall struct {
@@ -20,7 +15,7 @@ type stall struct {
 	handled   chan struct{} // closed when the broker has handled it
 }
 
-// overtake is called with the injector's mutex held.
+// overtake is called with the run's mutex held.
 func (s *stall) overtake(commit uint64) {
 	if !concurrent.Closed(s.overtaken) {
 		s.commit = commit
@@ -28,7 +23,22 @@ func (s *stall) overtake(commit uint64) {
 	}
 }
 
-func (in *Injector) commitHandled(c *fakekafka.Call, cl *client) {
+// commitArrived is called before the broker handles a commit of progress.
+func (in *injector) commitArrived(c *fakekafka.Call, cl *client) {
+	in.mu.Lock()
+	cl.noteCommit()
+	stalled := len(cl.stalls) > 0
+	for _, s := range cl.stalls {
+		s.overtake(c.ID)
+	}
+	in.mu.Unlock()
+	if stalled {
+		in.clock.noteAnswer()
+		in.pauseUntilCrash(cl)
+	}
+}
+
+func (in *injector) commitHandled(c *fakekafka.Call, cl *client) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	for _, s := range cl.stalls {
@@ -40,13 +50,13 @@ func (in *Injector) commitHandled(c *fakekafka.Call, cl *client) {
 
 // stall holds an effect. It releases the effect if the application waits for it, as a correct one
 // does, and crashes the process if the application commits instead.
-func (in *Injector) stall(r *request) bool {
+func (in *injector) stall(r *request) bool {
 	cl := r.client
 	s := &stall{overtaken: make(chan struct{}), handled: make(chan struct{})}
 	in.mu.Lock()
 	cl.stalls = append(cl.stalls, s)
 	in.mu.Unlock()
-	expired := in.hold(cl, in.Limits.Stall, s.overtaken)
+	expired := in.hold(cl, in.limits.Stall, s.overtaken)
 
 	in.mu.Lock()
 	overtaken := concurrent.Closed(s.overtaken)
@@ -62,10 +72,10 @@ func (in *Injector) stall(r *request) bool {
 	in.mu.Unlock()
 
 	if overtaken {
-		in.note(cl, textfmt.Printable(r.Process)+" crashed, because its commit overtook the stalled step", true)
+		in.rec.note(cl.process, textfmt.Printable(r.Process)+" crashed, because its commit overtook the stalled step", true)
 		in.crash(r)
 	} else if !cl.ended() {
-		in.note(cl, "continued its "+r.Phrase(), false)
+		in.rec.note(cl.process, "continued its "+r.Phrase(), false)
 	}
 	return true
 }
@@ -74,34 +84,19 @@ func (in *Injector) stall(r *request) bool {
 const maxPassingCommits = 1000
 
 // stallPastCommits holds an effect for as long as commits keep overtaking it.
-func (in *Injector) stallPastCommits(r *request) bool {
+func (in *injector) stallPastCommits(r *request) bool {
 	cl := r.client
 	for range maxPassingCommits {
 		in.mu.Lock()
 		next := cl.history.nextCommit()
 		in.mu.Unlock()
-		if in.hold(cl, in.Limits.Stall, next); !concurrent.Closed(next) {
+		if in.hold(cl, in.limits.Stall, next); !concurrent.Closed(next) {
 			break
 		}
 	}
 	in.awaitResume(cl) // the effect must not overtake a crash that is due
 	if !cl.ended() {
-		in.note(cl, "continued its "+r.Phrase(), false)
+		in.rec.note(cl.process, "continued its "+r.Phrase(), false)
 	}
 	return true
-}
-
-// hold is like sleep, but also ends when the test stops the application.
-func (in *Injector) hold(cl *client, d time.Duration, wake <-chan struct{}) (expired bool) {
-	either, done := make(chan struct{}), make(chan struct{})
-	defer close(done)
-	go func() {
-		select {
-		case <-wake:
-		case <-cl.Stopping:
-		case <-done:
-		}
-		close(either)
-	}()
-	return in.sleep(cl, d, either)
 }

@@ -19,24 +19,24 @@ type namer struct {
 
 // name counts a request and returns its steps, one per resource, or none if it is not a step.
 // Counting per resource keeps names stable when a client batches topics differently.
-func (n *namer) name(c *fakekafka.Call, cl *client) (steps []schedule.Step, topics bool) {
+func (n *namer) name(c *fakekafka.Call, inc *incarnation) (steps []schedule.Step, topics bool) {
 	resources, topics := n.topicsOf(c)
 	if !topics {
-		if !isStep(c.Request, cl) {
+		if !isStep(c.Request, inc) {
 			return nil, false
 		}
 		resources = []string{groupOf(c.Request)}
 	}
 	slices.Sort(resources)
 	for _, resource := range slices.Compact(resources) {
-		steps = append(steps, n.count(cl, c.API, resource))
+		steps = append(steps, n.count(inc, c.API, resource))
 	}
 	return steps, topics
 }
 
 // count returns the next occurrence of a step.
-func (n *namer) count(cl *client, api fakekafka.API, resource string) schedule.Step {
-	step := schedule.Step{Process: cl.process.Name(), API: api, Resource: resource}
+func (n *namer) count(inc *incarnation, api fakekafka.API, resource string) schedule.Step {
+	step := schedule.Step{Process: inc.process.Name(), API: api, Resource: resource}
 	n.counts[step]++
 	step.Occurrence = n.counts[step]
 	return step
@@ -89,7 +89,7 @@ func (n *namer) topicsOf(c *fakekafka.Call) (topics []string, ok bool) {
 }
 
 // isStep excludes the requests that a client sends per connection or on a timer.
-func isStep(req kmsg.Request, cl *client) bool {
+func isStep(req kmsg.Request, inc *incarnation) bool {
 	switch req := req.(type) {
 	case *kmsg.ApiVersionsRequest, *kmsg.SASLHandshakeRequest, *kmsg.SASLAuthenticateRequest,
 		*kmsg.GetTelemetrySubscriptionsRequest, *kmsg.PushTelemetryRequest, *kmsg.HeartbeatRequest:
@@ -100,16 +100,16 @@ func isStep(req kmsg.Request, cl *client) bool {
 		return req.MemberEpoch <= 0 || req.ActiveTasks != nil
 	case *kmsg.ConsumerGroupHeartbeatRequest:
 		// This heartbeat also joins, leaves and acknowledges assignments.
-		before := cl.owned[req.MemberID]
+		before := inc.owned[req.MemberID]
 		if req.Topics != nil {
 			var owned []string
 			for _, t := range req.Topics {
 				owned = append(owned, fmt.Sprint(t.TopicID, slices.Sorted(slices.Values(t.Partitions))))
 			}
 			slices.Sort(owned)
-			cl.owned[req.MemberID] = fmt.Sprint(owned)
+			inc.owned[req.MemberID] = fmt.Sprint(owned)
 		}
-		return req.MemberEpoch <= 0 || cl.owned[req.MemberID] != before
+		return req.MemberEpoch <= 0 || inc.owned[req.MemberID] != before
 	}
 	return true
 }
@@ -125,19 +125,19 @@ func groupOf(req kmsg.Request) string {
 }
 
 // joinsAsNew reports whether a request creates a new dynamic member. Call it before name.
-func joinsAsNew(req kmsg.Request, cl *client) bool {
+func joinsAsNew(req kmsg.Request, inc *incarnation) bool {
 	switch req := req.(type) {
 	case *kmsg.JoinGroupRequest:
 		return req.MemberID == "" && req.InstanceID == nil
 	case *kmsg.ConsumerGroupHeartbeatRequest:
-		_, known := cl.owned[req.MemberID]
+		_, known := inc.owned[req.MemberID]
 		return req.MemberEpoch == 0 && req.InstanceID == nil && (req.MemberID == "" || !known)
 	}
 	return false
 }
 
 // learn records what a response reveals about topics and the client.
-func (n *namer) learn(c *fakekafka.Call, cl *client) {
+func (n *namer) learn(c *fakekafka.Call, inc *incarnation) {
 	switch resp := c.Response.(type) {
 	case *kmsg.MetadataResponse:
 		for _, t := range resp.Topics {
@@ -146,24 +146,24 @@ func (n *namer) learn(c *fakekafka.Call, cl *client) {
 			}
 		}
 	case *kmsg.FetchResponse:
-		cl.fetchSession = cl.fetchSession || resp.SessionID != 0
+		inc.fetchSession = inc.fetchSession || resp.SessionID != 0
 	case *kmsg.JoinGroupResponse:
 		if resp.ErrorCode == 0 {
-			cl.group = groupOf(c.Request)
+			inc.group = groupOf(c.Request)
 		}
 	case *kmsg.ConsumerGroupHeartbeatResponse:
 		if resp.ErrorCode == 0 {
-			cl.group = groupOf(c.Request)
+			inc.group = groupOf(c.Request)
 		}
 	case *kmsg.ShareGroupHeartbeatResponse:
 		if resp.ErrorCode == 0 {
-			cl.group, cl.share = groupOf(c.Request), true
+			inc.group, inc.share = groupOf(c.Request), true
 		}
 	case *kmsg.StreamsGroupHeartbeatResponse:
 		if resp.ErrorCode == 0 {
-			cl.group = groupOf(c.Request)
+			inc.group = groupOf(c.Request)
 		}
 	case *kmsg.InitProducerIDResponse:
-		cl.transactional = cl.transactional || c.Request.(*kmsg.InitProducerIDRequest).TransactionalID != nil
+		inc.transactional = inc.transactional || c.Request.(*kmsg.InitProducerIDRequest).TransactionalID != nil
 	}
 }

@@ -42,7 +42,7 @@ type runTB struct {
 	ctx         context.Context
 	cancel      context.CancelFunc
 	parallel    bool
-	injector    *Injector   // may be nil
+	clock       *waitClock
 	waitExpired atomic.Bool // a wait of package fakekafka has failed
 
 	mu       sync.Mutex
@@ -52,13 +52,13 @@ type runTB struct {
 	cleanups []func()
 	skipped  bool
 
-	onFailure func() // see Injector.OnFailure
+	onFailure func() // see Run.OnFailure
 }
 
-func newRunTB(t testing.TB, name string, parallel bool) *runTB {
-	r := &runTB{TB: t, name: name, parallel: parallel, helpers: map[uintptr]struct{}{}}
-	r.ctx, r.cancel = context.WithCancel(context.Background())
-	return r
+func newRunTB(t testing.TB, name string, parallel bool, clock *waitClock) *runTB {
+	tb := &runTB{TB: t, name: name, parallel: parallel, clock: clock, helpers: map[uintptr]struct{}{}}
+	tb.ctx, tb.cancel = context.WithCancel(context.Background())
+	return tb
 }
 
 // run calls the test and then its cleanups, as package testing does.
@@ -191,8 +191,8 @@ func (t *runTB) fail(text string, args []any) {
 			m.Symptom = attached
 		}
 	}
-	if t.injector != nil && onTestGoroutine() {
-		m.HeldFor = t.injector.clock.keptWaiting()
+	if onTestGoroutine() {
+		m.HeldFor = t.clock.keptWaiting()
 	}
 	if len(args) == 1 {
 		m.err, _ = args[0].(error)

@@ -23,7 +23,7 @@ func execute(t *testing.T, j *judge.Judge, app application) (inject.Result, *jud
 	config := &inject.Config{
 		TB:      t,
 		Options: []fakekafka.Option{fakekafka.InMemoryNetwork(), fakekafka.Topic("out", 1), fakekafka.WaitLimit(10 * time.Minute)},
-		Begin:   []func(*inject.Injector){run.Begin}, Finish: run.Finish, InMemory: true, Bubble: true, RunTimeout: time.Minute,
+		Begin:   []func(*inject.Run){run.Begin}, Finish: run.Finish, InMemory: true, Bubble: true, RunTimeout: time.Minute,
 		Test: func(_ testing.TB, k *fakekafka.Cluster) {
 			k.On(fakekafka.ListGroups).Optional().Before(func(c *fakekafka.Call) {
 				for !c.Process.Stopping() {

@@ -42,7 +42,7 @@ func (j *Judge) learning() bool { return !j.learned }
 // Run is one run as the judge sees it.
 type Run struct {
 	Judge    // as it was when the run began
-	in       *inject.Injector
+	in       *inject.Run
 	workload Workload // nil under go test
 	traffic  traffic
 	forget   func() // if set, it removes the steps that the judge has caused
@@ -55,7 +55,7 @@ type Run struct {
 func (j *Judge) NewRun() *Run { return &Run{Judge: *j} }
 
 // Begin is called before the test.
-func (r *Run) Begin(in *inject.Injector) {
+func (r *Run) Begin(in *inject.Run) {
 	r.in = in
 	if len(r.promises) > 0 {
 		r.traffic.watch(in.Cluster())
@@ -72,7 +72,7 @@ func (r *Run) StartWorkload(start func() Workload) {
 
 // Finish lets the applications finish, stops them and fails the run for a broken promise.
 // The first run has no reference yet, so it only records its output.
-func (r *Run) Finish(*inject.Injector) {
+func (r *Run) Finish(*inject.Run) {
 	if len(r.promises) == 0 && r.workload == nil || !r.awaitEnd() {
 		return
 	}

@@ -1,0 +1,34 @@
+package inject
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/core"
+)
+
+// hooks implements core.Run. It is a type of its own so that Run does not export these methods.
+type hooks struct{ r *Run }
+
+// withHooks returns the options of a cluster that reports to the run.
+func (r *Run) withHooks(opts []fakekafka.Option) []fakekafka.Option {
+	return append(slices.Clip(opts), core.InSearch(hooks{r}))
+}
+
+func (h hooks) DataDir(configured string) (string, error)                   { return h.r.data.create(configured) }
+func (h hooks) Limit(d time.Duration) (context.Context, context.CancelFunc) { return h.r.limit(d) }
+func (h hooks) ShortTimers(p core.Process)                                  { h.r.rec.noteShortTimers(p.Name()) }
+func (h hooks) Exclusive()                                                  { h.r.rec.noteExclusive() }
+
+// WaitExpired notes that a wait has failed, which may have had a context of the test's own.
+func (h hooks) WaitExpired() { h.r.t.waitExpired.Store(true) }
+
+func (h hooks) Started(p core.Process, controls core.Controls) {
+	h.r.faults.started(p.(*fakekafka.Process), controls)
+}
+
+func (h hooks) Step(p core.Process, name string, call core.Call, fn func() error) error {
+	return h.r.faults.runCall(p.(*fakekafka.Process), name, call, fn)
+}
