@@ -78,7 +78,7 @@ func (s *search) noteResult(a attempt, res result) {
 	}
 }
 
-// execute connects the injector, the judge and the watcher of one run.
+// execute connects one run to its judge and its watcher.
 func (s *search) execute(c *settings, faults schedule.Schedule, e plan.Effort) result {
 	began := time.Now()
 	res := result{judged: s.judge.NewRun(), effort: e, limits: c.timing.Limits(e, &s.baseline), inBubble: c.bubble}

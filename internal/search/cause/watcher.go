@@ -109,7 +109,7 @@ func (w *Watcher) begin(by int, name string) *effect {
 	return e
 }
 
-// watchedRun passes the calls of a cluster on to the injector.
+// watchedRun passes the calls of a cluster on to its run.
 type watchedRun struct {
 	core.Run
 	w *Watcher
