@@ -1,0 +1,158 @@
+package search
+
+import (
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"github.com/fakekafka/fakekafka/explore"
+	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/search/cause"
+)
+
+// orders has two records of one key, and one of another.
+var orders = []fakekafka.Record{fakekafka.KV("a", "1"), fakekafka.KV("a", "2"), fakekafka.KV("b", "3")}
+
+// promising returns the scenarios of a relay with a guarantee for "out".
+func promising(g explore.Guarantee) func(worker) explore.Scenario {
+	return func(w worker) explore.Scenario {
+		s := relay(nil, fakekafka.InMemoryNetwork(), fakekafka.Topic("dlq", 1), fakekafka.Topic("changelog", 1))
+		s.Promises[0].Guarantee = g
+		s.Test = func(t testing.TB, k *fakekafka.Cluster) {
+			k.Topic("in").Produce(orders...)
+			k.Go("worker", w)
+			k.Group("g").AwaitLag(t, 0)
+		}
+		return s
+	}
+}
+
+// scenario requires that each order is charged once, and that "out" has no duplicates.
+func (s *payments) scenario(w worker) explore.Scenario {
+	scenario := relay(nil, fakekafka.InMemoryNetwork())
+	scenario.Promises, scenario.Test = nil, func(t testing.TB, k *fakekafka.Cluster) {
+		s.charges = map[string]string{}
+		k.Topic("in").Produce(orders...)
+		app := k.Go("worker", w)
+		k.Group("g").AwaitLag(t, 0)
+		app.Stop()
+		require.Equal(t, []string{"1", "2", "3"}, slices.Sorted(maps.Values(s.charges)))
+		require.LessOrEqual(t, len(k.Topic("out").Records()), len(orders))
+	}
+	return scenario
+}
+
+var causeLine = regexp.MustCompile(`(?m)^\s*cause: (.*)$`)
+
+// causeOf requires that a scenario fails under a schedule, and returns the cause in its report.
+func causeOf(t *testing.T, s explore.Scenario, schedule string) string {
+	t.Setenv("FAKEKAFKA_REPLAY", schedule)
+	r := explore.Search(t, s)
+	require.Len(t, r.Failures, 1, r)
+	match := causeLine.FindStringSubmatch(r.Failures[0].String())
+	require.NotNil(t, match, r)
+	return match[1]
+}
+
+// TestRemedies follows each remedy. The report of a buggy worker must give the remedy, and the
+// worker must pass the same schedule once it has that change. In the first row of each remedy, it
+// must also pass the core of a search.
+func TestRemedies(t *testing.T) {
+	var m mailer
+	var pay payments
+	atLeastOnce, exactlyOnce := promising(explore.AtLeastOnce), promising(explore.ExactlyOnce)
+	ordered, lastPerKey := promising(explore.OrderPerKey), promising(explore.LastPerKey)
+	parking := func(w worker) explore.Scenario {
+		s := atLeastOnce(w)
+		s.Promises[0].DeadLetter = "dlq"
+		return s
+	}
+	mails := func(w worker) explore.Scenario { return m.scenario(w, onePartition, explore.DefaultFaults()...) }
+	const (
+		beforeCommit = "crash-before:worker/OffsetCommit/g#1"
+		afterCommit  = "crash-after:worker/OffsetCommit/g#1"
+		afterProduce = "crash-after:worker/Produce/out#1"
+	)
+	var (
+		// A request that is held during a transaction of franz-go can freeze a bubble.
+		holdNothing = []explore.Kind{explore.CrashAfter, explore.RejectedWrite}
+		// Idempotence ends with the producer, so it does not help after a crash.
+		keepProducer = []explore.Kind{explore.LoseResponse, explore.DropConnection, explore.RetriableError, explore.OutageAfter}
+	)
+	rows := []struct {
+		name         string
+		remedy       cause.Remedy
+		scenario     func(worker) explore.Scenario
+		buggy, fixed worker
+		schedule     string
+		core         []explore.Kind // the faults of the fixed worker's core; nil means the defaults
+	}{
+		{"buffered sends", cause.AwaitSend, atLeastOnce, buffering(false), buffering(true), afterCommit, nil},
+		{"mark before the send", cause.AwaitSend, atLeastOnce,
+			marking(forward, false), marking(forward, true), "stall:worker/Produce/out#1", nil},
+		{"mark before the step", cause.AwaitStep, mails,
+			marking(m.handle, false), marking(m.handle, true), "stall:worker/External/mail#1", nil},
+		{"pool of sends", cause.AwaitEarlierSends, atLeastOnce,
+			pooled(slowFirst(forward), false), pooled(slowFirst(forward), true), afterCommit, nil},
+		{"pool of steps", cause.AwaitEarlierSteps, mails,
+			pooled(m.handle, false), pooled(m.handle, true), "stall:worker/External/mail#1", nil},
+		{"batch left at a restart", cause.CommitHandled, atLeastOnce,
+			leaving(false), leaving(true), "restart:worker/Produce/out#1", nil},
+		{"whole poll committed after each record", cause.CommitHandled, atLeastOnce,
+			committingInLoop(false), committingInLoop(true), afterCommit, nil},
+		{"offsets outside the transaction", cause.CommitInside, exactlyOnce,
+			commitsBeforeItsTransaction, transactionalRelay, "crash-before:worker/EndTxn#1", holdNothing},
+		{"failed send, stop", cause.HandleFailedSend, atLeastOnce,
+			inOrder(ignoringErrors(forward)), inOrder(forward), rejectedWrite, nil},
+		{"failed send, retry", cause.HandleFailedSend, atLeastOnce,
+			inOrder(ignoringErrors(forward)), inOrder(orElse(forward, forward)), rejectedWrite, nil},
+		{"failed send, park", cause.HandleFailedSend, parking,
+			inOrder(ignoringErrors(forward)), inOrder(orElse(forward, park)), rejectedWrite, nil},
+		{"failed step", cause.HandleFailedStep, mails,
+			inOrder(ignoringErrors(m.handle)), inOrder(m.handle), "drop-connection:worker/External/mail#1", nil},
+		{"no rewind without a commit", cause.Rewind, exactlyOnce, rewinding(false), rewinding(true), rejectedWrite, holdNothing},
+
+		{"no transaction", cause.UseTransaction, exactlyOnce, inOrder(forward), transactionalRelay, afterProduce, holdNothing},
+		{"changelog without a transaction", cause.StateInside, lastPerKey,
+			withoutTransaction(restoreCounter), transactional(restoreCounter), afterProduce, holdNothing},
+		{"no idempotence", cause.UseIdempotence, exactlyOnce,
+			inOrder(forward, kgo.DisableIdempotentWrite()), inOrder(forward), "lose-response:worker/Produce/out#1", keepProducer},
+		{"random idempotency key", cause.IdempotentStep, pay.scenario,
+			inOrder(pay.charge(false)), inOrder(pay.charge(true)), "crash-after:worker/External/charge#1", nil},
+		{"step and send repeated", cause.IdempotentBoth, pay.scenario,
+			pay.invoicing(false), pay.invoicing(true), beforeCommit, nil},
+
+		{"task per record", cause.OneAtATime, ordered, inLanes(false), inLanes(true), "delay:worker/External/lookup#1", nil},
+		{"failed step retried last", cause.RetryFirst, ordered,
+			requeuing(enrich, false), requeuing(enrich, true), "drop-connection:worker/External/lookup#1", nil},
+	}
+
+	followed := map[cause.Remedy]bool{}
+	for _, row := range rows {
+		first := !followed[row.remedy]
+		followed[row.remedy] = true
+		t.Run(row.name, func(t *testing.T) {
+			t.Run("buggy", func(t *testing.T) {
+				line := causeOf(t, row.scenario(row.buggy), row.schedule)
+				require.True(t, strings.HasSuffix(line, "; "+string(row.remedy)), "cause: %s\nwant the remedy: %s", line, row.remedy)
+			})
+			t.Run("fixed", func(t *testing.T) {
+				s := row.scenario(row.fixed)
+				explore.Replay(t, s, row.schedule)
+				if first { // a core takes most of a row's time
+					s.Faults = row.core
+					explore.Run(t, s)
+				}
+			})
+		})
+	}
+	for _, remedy := range cause.Remedies {
+		assert.True(t, followed[remedy], "no row follows the remedy %q", remedy)
+	}
+}
