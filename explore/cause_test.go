@@ -457,6 +457,15 @@ func TestCauses(t *testing.T) {
 			want: "w committed offset 2 of in-0 while 1 of its records was not yet written to out"},
 		"out of order, new keys": {worker: secondFirst(sendOne), convert: unrelated, promise: atLeastOnce, faults: afterCommit,
 			want: "w committed offset 2 of in-0 while 1 record was not yet written to out"},
+		"steps out of order, some records without": {check: chargedOnce, faults: afterCommit, worker: secondFirst(func(s shop, r fakekafka.Record) error {
+			switch string(r.Value) {
+			case "1":
+				return errors.Join(chargeOne(s, r), chargeOne(s, shopInput[1]))
+			case "2":
+				return nil
+			}
+			return chargeOne(s, r)
+		}), want: `w committed offset 2 of in-0 while the step "charge" had succeeded 0 times instead of 2`},
 		"steps out of order": {worker: secondFirst(chargeOne), check: chargedOnce, faults: afterCommit,
 			want: `w committed offset 2 of in-0 while the step "charge" had succeeded 1 time instead of 2`},
 		"left batch of steps": {worker: leaveBatch(chargeOne), check: chargedOnce, faults: "restart:w/External/charge#1",
@@ -482,6 +491,18 @@ func TestCauses(t *testing.T) {
 			want: "w had handled in-0, but its commit also covered offset 2 of in-1, with 2 records not yet sent to out; commit only the offsets of the records that were handled"},
 
 		"repeat after a restart": {worker: each(sendOne, commitOne), promise: exactlyOnce, faults: afterProduce, want: restarted},
+		"repeat by a retry of the handler": {worker: each(retrying(func(s shop, r fakekafka.Record) error {
+			return errors.Join(sendOne(s, r), chargeOne(s, r))
+		}), commitOne), promise: exactlyOnce, faults: "drop-connection:w/External/charge#1", want: "w wrote 1 record to out again"},
+		"repeat by retries in an outage": {worker: each(func(s shop, r fakekafka.Record) error {
+			for s.send(r) != nil {
+				time.Sleep(time.Minute)
+			}
+			return nil
+		}, commitOne), promise: exactlyOnce, faults: "outage-after:w/Produce/out#1",
+			want: "w wrote 1 record to out again when it retried a Produce whose response was lost"},
+		"repeated step and record": {worker: each(chargeOne, sendOne, commitOne), check: chargedOnce, faults: "crash-before:w/OffsetCommit/g#1",
+			want: `the step "charge" succeeded 6 times instead of 5, and w wrote 1 record to out again after its restart`},
 		"repeat without commits": {worker: each(sendOne), promise: exactlyOnce, faults: afterProduce, want: "w wrote 1 record to out again after its restart"},
 		"repeat, matcher":        {worker: each(sendOne, commitOne), check: matches(fakekafka.AtMostOnce(results...)), faults: afterProduce, want: restarted},
 		"repeat by a retry": {worker: each(retrying(sendOne), commitOne), promise: exactlyOnce, faults: "lose-response:w/Produce/out#1",
@@ -507,9 +528,9 @@ func TestCauses(t *testing.T) {
 		"overtaken step": {worker: inPool(chargeOne, sendOne), promise: ordered, faults: "stall:w/External/charge#1",
 			want: `w wrote a later record of key "a" to out before an earlier one, while the step "charge" was still in progress; handle the records of a key one at a time`},
 		"late retry of a send": {worker: retryLast(sendOne), promise: ordered, faults: "retriable-error:w/Produce/out#1",
-			want: `w wrote a later record of key "a" to out after the Produce of an earlier one had failed with NOT_LEADER_OR_FOLLOWER; retry a failed record before the next one of its key`},
+			want: `w wrote a later record of key "a" to out after the Produce of an earlier one had failed with NOT_LEADER_OR_FOLLOWER; finish a record, with its retries, before the next one of its key`},
 		"late retry of a step": {worker: retryLast(chargeOne, sendOne), promise: ordered, faults: "drop-connection:w/External/charge#1",
-			want: `w wrote a later record of key "a" to out before an earlier one, after the step "charge" had failed; retry a failed record before the next one of its key`},
+			want: `w wrote a later record of key "a" to out before an earlier one, after the step "charge" had failed; finish a record, with its retries, before the next one of its key`},
 
 		// These have no cause.
 		"mark before the send":           {worker: each(markFirst, commitOne), promise: atLeastOnce, faults: "crash-after:w/External/seen#2"},

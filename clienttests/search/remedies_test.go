@@ -1,6 +1,8 @@
 package search
 
 import (
+	"context"
+	"errors"
 	"maps"
 	"regexp"
 	"slices"
@@ -33,7 +35,7 @@ func promising(g explore.Guarantee) func(worker) explore.Scenario {
 	}
 }
 
-// scenario requires that each order is charged once, and that "out" has no duplicates.
+// scenario requires that each order is charged once.
 func (s *payments) scenario(w worker) explore.Scenario {
 	scenario := relay(nil, fakekafka.InMemoryNetwork())
 	scenario.Promises, scenario.Test = nil, func(t testing.TB, k *fakekafka.Cluster) {
@@ -43,7 +45,6 @@ func (s *payments) scenario(w worker) explore.Scenario {
 		k.Group("g").AwaitLag(t, 0)
 		app.Stop()
 		require.Equal(t, []string{"1", "2", "3"}, slices.Sorted(maps.Values(s.charges)))
-		require.LessOrEqual(t, len(k.Topic("out").Records()), len(orders))
 	}
 	return scenario
 }
@@ -75,7 +76,6 @@ func TestRemedies(t *testing.T) {
 	}
 	mails := func(w worker) explore.Scenario { return m.scenario(w, onePartition, explore.DefaultFaults()...) }
 	const (
-		beforeCommit = "crash-before:worker/OffsetCommit/g#1"
 		afterCommit  = "crash-after:worker/OffsetCommit/g#1"
 		afterProduce = "crash-after:worker/Produce/out#1"
 	)
@@ -125,12 +125,12 @@ func TestRemedies(t *testing.T) {
 			inOrder(forward, kgo.DisableIdempotentWrite()), inOrder(forward), "lose-response:worker/Produce/out#1", keepProducer},
 		{"random idempotency key", cause.IdempotentStep, pay.scenario,
 			inOrder(pay.charge(false)), inOrder(pay.charge(true)), "crash-after:worker/External/charge#1", nil},
-		{"step and send repeated", cause.IdempotentBoth, pay.scenario,
-			pay.invoicing(false), pay.invoicing(true), beforeCommit, nil},
 
 		{"task per record", cause.OneAtATime, ordered, inLanes(false), inLanes(true), "delay:worker/External/lookup#1", nil},
 		{"failed step retried last", cause.RetryFirst, ordered,
 			requeuing(enrich, false), requeuing(enrich, true), "drop-connection:worker/External/lookup#1", nil},
+		{"failed step in a task per record", cause.RetryFirst, ordered,
+			inLanes(false), inLanes(true), "drop-connection:worker/External/lookup#1", nil},
 	}
 
 	followed := map[cause.Remedy]bool{}
@@ -155,4 +155,21 @@ func TestRemedies(t *testing.T) {
 	for _, remedy := range cause.Remedies {
 		assert.True(t, followed[remedy], "no row follows the remedy %q", remedy)
 	}
+}
+
+// Waiting for the send would not help, because its transaction is still open at the commit.
+func TestRemedyForACommitBeforeTheTransactionBegins(t *testing.T) {
+	w := batches(func(ctx context.Context, p *fakekafka.Process, cl *kgo.Client, records []*kgo.Record) error {
+		if len(records) == 0 {
+			return nil
+		}
+		if err := errors.Join(cl.CommitRecords(ctx, records...), cl.BeginTransaction()); err != nil {
+			return err
+		}
+		if err := forwardAll(ctx, p, cl, records); err != nil {
+			return err
+		}
+		return cl.EndTransaction(p.Context(), kgo.TryCommit)
+	}, kgo.DisableAutoCommit(), kgo.TransactionalID("worker"))
+	require.Contains(t, causeOf(t, promising(explore.AtLeastOnce)(w), "crash-after:worker/OffsetCommit/g#1"), cause.CommitInside)
 }

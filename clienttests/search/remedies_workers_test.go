@@ -306,26 +306,6 @@ func (s *payments) charge(keyFromRecord bool) handler {
 	}
 }
 
-// invoicing charges each order and writes it to "out". If idempotent is set, the charge has a key
-// from the record, and the worker does not write an order that it found in "out" at its start.
-func (s *payments) invoicing(idempotent bool) worker {
-	return withoutTransaction(func(ctx context.Context, p *fakekafka.Process) (_ handler, err error) {
-		var written []*kgo.Record
-		if idempotent {
-			written, err = readTopic(ctx, p, "out")
-		}
-		return func(p *fakekafka.Process, cl *kgo.Client, r *kgo.Record) error {
-			if err := s.charge(idempotent)(p, cl, r); err != nil {
-				return err
-			}
-			if slices.ContainsFunc(written, func(w *kgo.Record) bool { return slices.Equal(w.Value, r.Value) }) {
-				return nil
-			}
-			return forward(p, cl, r)
-		}, err
-	})
-}
-
 // enrich calls a service and then forwards the record.
 func enrich(p *fakekafka.Process, cl *kgo.Client, r *kgo.Record) error {
 	if err := p.Step("lookup", func() error { return nil }); err != nil {

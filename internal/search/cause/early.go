@@ -28,7 +28,7 @@ func onlyFit(fits map[Remedy]bool) (only Remedy) {
 // earlyForStep describes a commit that came before its external steps.
 func (x comparison) earlyForStep(name string, w work, c *commit) Cause {
 	remedy := onlyFit(map[Remedy]bool{
-		AwaitStep:         w.isUniform() && x.notAwaited(w, c, false),
+		AwaitStep:         x.eachInputSeemsToHaveEffects(w) && x.notAwaited(w, c, false),
 		AwaitEarlierSteps: x.overtakenByLater(w, c),
 	})
 	done := w.done(c.begin)
@@ -68,7 +68,7 @@ func (l lostOutput) early(c *commit) Cause {
 }
 
 func (l lostOutput) earlyRemedy(c *commit) Remedy {
-	if slices.ContainsFunc(l.attempts, func(e *effect) bool { return e.transactional }) {
+	if slices.ContainsFunc(l.clean.sends(l.topic), func(e *effect) bool { return e.transactional }) {
 		return CommitInside
 	}
 	notAwaited := l.eachInputHasOutput(c) && l.notAwaited(l.work, c, l.sentAllLost())
@@ -110,13 +110,29 @@ func (w work) commitBeforeAnyEffect(ev *Evidence) *commit {
 // record without one has nothing to wait for.
 func (l lostOutput) eachInputHasOutput(c *commit) bool {
 	if l.sources == nil {
-		return l.isUniform()
+		return l.eachInputSeemsToHaveEffects(l.work)
 	}
 	used := map[position]bool{}
 	for _, source := range l.sources {
 		used[source] = true
 	}
 	return !slices.ContainsFunc(l.work.inputs, func(r record) bool { return c.covers(r.position) && !used[r.position] })
+}
+
+// eachInputSeemsToHaveEffects is eachInputHasOutput for effects whose input is unknown. Their number can
+// fit by chance. So unless an effect had begun, the first commit must cover one or all records of each
+// of its partitions. Any other is as likely to follow a record without an effect.
+func (x comparison) eachInputSeemsToHaveEffects(w work) bool {
+	first := w.commitBeforeAnyEffect(x.run)
+	if first == nil || !w.isUniform() {
+		return false
+	}
+	begun := slices.ContainsFunc(w.effects(x.run), func(e *effect) bool { return e.begin < first.begin })
+	return begun || !slices.ContainsFunc(first.offsets, func(o position) bool {
+		all := filter(w.inputs, func(r record) bool { return r.partition == o.partition })
+		covered := len(filter(all, func(r record) bool { return r.offset < o.offset }))
+		return covered > 1 && covered < len(all)
+	})
 }
 
 func (l lostOutput) sentAllLost() bool {

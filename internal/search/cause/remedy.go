@@ -23,18 +23,17 @@ const (
 	StateInside    Remedy = "write the state, the output and the offsets in one transaction"
 	UseIdempotence Remedy = "enable the producer's idempotence, and leave retries to it"
 	IdempotentStep Remedy = "make it idempotent, with a key that comes from the record"
-	IdempotentBoth Remedy = "make both side effects idempotent"
 )
 
 // The remedies for a change of order.
 const (
 	OneAtATime Remedy = "handle the records of a key one at a time"
-	RetryFirst Remedy = "retry a failed record before the next one of its key"
+	RetryFirst Remedy = "finish a record, with its retries, before the next one of its key"
 )
 
 // Remedies lists every remedy.
 var Remedies = []Remedy{
 	AwaitSend, AwaitStep, AwaitEarlierSends, AwaitEarlierSteps, CommitHandled, CommitInside, HandleFailedSend, HandleFailedStep, Rewind,
-	UseTransaction, StateInside, UseIdempotence, IdempotentStep, IdempotentBoth,
+	UseTransaction, StateInside, UseIdempotence, IdempotentStep,
 	OneAtATime, RetryFirst,
 }

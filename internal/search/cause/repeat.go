@@ -54,10 +54,23 @@ func (x comparison) repeatedRecords(topic string) Cause {
 	case again.by != first.by:
 		return newCause(Repeat, transaction, "%s wrote %s to %s again after its restart", x.who(again.by), records, topic)
 	case !again.idempotent && x.lostProduceResponse():
-		return newCause(Repeat, UseIdempotence,
-			"%s wrote %s to %s again when it retried a Produce whose response was lost", x.who(again.by), records, topic)
+		remedy := UseIdempotence
+		if x.faults.HasKind(schedule.OutageAfter) { // an idempotent producer may give up in it too
+			remedy = ""
+		}
+		return newCause(Repeat, remedy, "%s wrote %s to %s again when it retried a Produce whose response was lost",
+			x.who(again.by), records, topic)
+	case !x.onlyRedelivers(): // the application's own retry would also repeat a record within a transaction
+		transaction = ""
 	}
 	return newCause(Repeat, transaction, "%s wrote %s to %s again", x.who(again.by), records, topic)
+}
+
+// onlyRedelivers reports whether each fault makes the group deliver its input again, and fails no effect.
+func (x comparison) onlyRedelivers() bool {
+	return !slices.ContainsFunc(x.faults, func(f schedule.Fault) bool {
+		return f.Kind != schedule.Evict && f.Kind != schedule.Zombie && f.Kind != schedule.Rebalance
+	})
 }
 
 // repeatedUpdate explains the wrong values of an application that keeps its state in a topic. An
@@ -124,7 +137,7 @@ func (x comparison) repeatedStep() Cause {
 	// The assertion may be about the duplicates in a topic instead.
 	for _, topic := range x.clean.names(false) {
 		if found := x.repeatedRecords(topic); found.Kind != Unknown {
-			return newCause(Repeat, IdempotentBoth, "%s took effect %s instead of %d, and %s",
+			return newCause(Repeat, "", "%s succeeded %s instead of %d, and %s",
 				stepName(name), times(len(calls)), x.clean.callsDone(name, never), found.Text)
 		}
 	}
