@@ -480,6 +480,12 @@ func TestCauses(t *testing.T) {
 		"ignored error, new keys": {worker: each(ignoring(sendOne), commitOne), convert: unrelated, promise: atLeastOnce, faults: "retriable-error:w/Produce/out#2", want: ignored},
 		"ignored error, own assertion": {worker: each(ignoring(sendOne), commitOne), faults: "retriable-error:w/Produce/out#2", want: ignored,
 			check: func(t testing.TB, s shop) { require.Len(t, s.k.Topic("out").Records(), 5) }},
+		"ignored error, own assertion after a poll": {worker: each(ignoring(sendOne), commitOne), faults: "retriable-error:w/Produce/out#2", want: ignored,
+			check: func(t testing.TB, s shop) {
+				require.Error(t, s.k.Group("other").Stable(briefly(t), 1))
+				s.k.Topic("out").AwaitCount(t, 1)
+				require.Len(t, s.k.Topic("out").Records(), 5)
+			}},
 		"ignored permanent error": {worker: each(ignoring(sendOne), commitOne), promise: atLeastOnce, faults: "permanent-error:w/Produce/out#2",
 			want: strings.NewReplacer("NOT_LEADER_OR_FOLLOWER", "INVALID_RECORD", "1 record was", "4 records were").Replace(ignored)},
 		"ignored disconnect": {worker: each(ignoring(sendOne), commitOne), promise: atLeastOnce, faults: "drop-connection:w/Produce/out#2",

@@ -77,7 +77,8 @@ const PermanentError Kind = "permanent-error"
 // not written to the topic for [Scenario].StallLimit. [OrderPerKey] is not checked in such a run,
 // because writes that are already on their way overtake the rejected one.
 //
-// With [DefaultFaults], a search tries it wherever it tries PermanentError.
+// With [DefaultFaults], a search tries it wherever it tries PermanentError, unless the topic has
+// no other promise than OrderPerKey.
 const RejectedWrite Kind = "rejected-write"
 
 // The faults that destroy data. A search uses them only if [Scenario].Faults lists them.

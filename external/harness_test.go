@@ -68,7 +68,7 @@ type hooks struct {
 	h *harness
 }
 
-func (hooks) WaitExpired() {}
+func (hooks) WaitEnded(bool) {}
 
 func (hooks) Started(core.Process, core.Controls) {}
 

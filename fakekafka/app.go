@@ -222,7 +222,7 @@ func (a *App) exited(ctx context.Context) error {
 		return nil
 	case <-ctx.Done():
 	}
-	a.k.noteExpiredWait()
+	a.k.noteWait(true)
 	text := fmt.Sprintf("fakekafka: process %q did not exit", a.name)
 	if err := a.Err(); err != nil {
 		text += fmt.Sprintf("; its last error was: %v", err)

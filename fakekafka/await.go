@@ -38,7 +38,7 @@ func (k *Cluster) within(tb testing.TB, wait func(ctx context.Context) error) {
 	if hint := virtualTimeHint(ctx.Err()); err != nil && !strings.Contains(err.Error(), hint) {
 		err = fmt.Errorf("%w%s", err, hint) // the wait does not use waitFailed
 	}
-	if err != nil {
+	if k.noteWait(err != nil); err != nil {
 		k.beforeFatal(tb)
 	}
 	check(tb, err)
@@ -75,6 +75,7 @@ func (k *Cluster) await(ctx context.Context, wanted string, check func() (ok boo
 		return ok
 	})
 	if err == nil {
+		k.noteWait(false)
 		return nil
 	}
 	return k.waitFailed(err, began, wanted, saw)
@@ -85,7 +86,7 @@ func (k *Cluster) waitFailed(err error, began time.Time, wanted, saw string) err
 	wanted = display.OneLine(wanted)
 	switch {
 	case errors.Is(err, context.DeadlineExceeded):
-		k.noteExpiredWait()
+		k.noteWait(true)
 		return &waitError{fmt.Sprintf("wanted %s; after %s got:%s%s", wanted, time.Since(began).Round(time.Millisecond), after(saw), virtualTimeHint(err)), saw, err}
 	case errors.Is(err, context.Canceled):
 		return &waitError{fmt.Sprintf("wanted %s; when the wait was canceled, got:%s", wanted, after(saw)), saw, err}

@@ -20,10 +20,10 @@ func (p *Process) announce() {
 	}
 }
 
-// noteExpiredWait tells the search, if there is one, that a wait has failed.
-func (k *Cluster) noteExpiredWait() {
+// noteWait tells the search, if there is one, how a wait has ended.
+func (k *Cluster) noteWait(expired bool) {
 	if search := k.core.Options.Search; search != nil {
-		search.WaitExpired()
+		search.WaitEnded(expired)
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kgo"
 
@@ -120,12 +121,35 @@ func TestWorkerMayStopRetryOrParkAtARejectedWrite(t *testing.T) {
 	}
 }
 
+// With adapters, an outage is shorter than the silence after which the search restarts a worker.
+func TestStoppedWorkerIsRestartedOverTCP(t *testing.T) {
+	t.Parallel()
+	explore.Replay(t, relay(committingEach(func(ctx context.Context, _ *kgo.Client, _ *kgo.Record, err error) error {
+		<-ctx.Done()
+		return err
+	})), rejectedWrite)
+}
+
+func TestMovedFailureCountsOnce(t *testing.T) {
+	t.Parallel()
+	s := withInput(relay(nil), skipsFailed, loneFirst)
+	s.Faults, s.MaxFaults, s.CoreOnly, s.MaxFailures = []explore.Kind{explore.RejectedWrite}, 1, false, 0
+	r := explore.Search(t, s)
+	require.Equal(t, []int{2, 2}, []int{r.Passed, r.Failed}, "two records have successors")
+}
+
 // No application can keep its later sends from overtaking the rejected one.
 func TestRejectedWriteDoesNotBlameAPipeliningWorkerForItsOrder(t *testing.T) {
 	t.Parallel()
 	s := relay(pipelining, fakekafka.InMemoryNetwork())
 	s.Promises = append(s.Promises, explore.Promise{Topic: "out", Guarantee: explore.OrderPerKey})
 	explore.Replay(t, s, rejectedWrite)
+
+	s.Promises, s.Filter = s.Promises[1:], func(f explore.Fault) bool {
+		assert.NotEqual(t, explore.RejectedWrite, f.Kind, "its run would check nothing")
+		return f.Kind == explore.PermanentError
+	}
+	explore.Run(t, s)
 }
 
 // rewinding is a transactional relay with one transaction for each record. After an abort it goes back

@@ -27,8 +27,8 @@ type Run interface {
 	DataDir(configured string) (string, error)
 	// Limit replaces context.WithTimeout for the waits of the test.
 	Limit(time.Duration) (context.Context, context.CancelFunc)
-	// WaitExpired is called when a wait reaches the deadline of its context.
-	WaitExpired()
+	// WaitEnded is called when a wait succeeds, or reaches the deadline of its context.
+	WaitEnded(expired bool)
 	// Started is called before an incarnation runs.
 	Started(p Process, c Controls)
 	// ShortTimers is called when an incarnation configures a client with an adapter's short timers.

@@ -109,8 +109,12 @@ func (s Config) withDefaults(inMemory, bubble bool, brokers int) *settings {
 		Seed: c.Seed, Brokers: brokers, Bubble: bubble,
 	}
 	for _, p := range s.Promises {
-		c.planner.Ordered = c.planner.Ordered || p.Guarantee == judge.OrderPerKey
 		c.planner.Promised = append(c.planner.Promised, p.Topic)
+		if p.Guarantee == judge.OrderPerKey {
+			c.planner.Ordered = true
+		} else {
+			c.planner.Complete = append(c.planner.Complete, p.Topic)
+		}
 	}
 	return c
 }

@@ -22,7 +22,9 @@ type harvest struct {
 func (s *search) tryTiers(singles plan.Singles) {
 	core, frozen := s.tryCore(singles.Core)
 	s.report.Inconclusive = s.inconclusive()
-	later := slices.Concat(s.trySingles(report.Repeats, singles.Repeats), s.trySingles(report.Setup, singles.Setup))
+	// The core may have moved a failure to a later occurrence.
+	repeats := slices.DeleteFunc(slices.Clone(singles.Repeats), func(faults schedule.Schedule) bool { return s.tried[hash(faults)] != 0 })
+	later := slices.Concat(s.trySingles(report.Repeats, repeats), s.trySingles(report.Setup, singles.Setup))
 	if all := slices.Concat(core, later); s.MaxFaults > 1 {
 		var q queue
 		for _, h := range later {
@@ -44,13 +46,26 @@ func (s *search) tryCore(singles []schedule.Schedule) (all []harvest, frozen []s
 	// Long runs and chains of follow-ups decide when the core ends, so they start first if others can
 	// run beside them.
 	beside := s.Parallel > 1 && !s.bubble && s.MaxRuns == 0
+	var moved []*harvest
 	var followUp func(result)
 	followUp = func(res result) {
 		urgent, _ := s.planner.FollowUps(res.Fired, res.Visits)
 		for _, faults := range urgent {
-			if len(faults) <= s.MaxFaults && s.claim(faults) {
-				q.add(job{tier: report.Core, faults: faults, full: res.effort.Full, slow: beside, passed: followUp})
+			if len(faults) > s.MaxFaults || !s.claim(faults) {
+				continue
 			}
+			j := job{tier: report.Core, faults: faults, passed: func(result) {}}
+			if faults[0].Step != res.Fired[0].Step { // it takes the place of a repeat
+				moved = append(moved, new(harvest))
+				j = s.single(report.Core, faults, moved[len(moved)-1])
+			}
+			reap := j.passed
+			j.full, j.slow = res.effort.Full, beside
+			j.passed = func(res result) {
+				reap(res)
+				followUp(res)
+			}
+			q.add(j)
 		}
 	}
 	short, full := s.timing.Limits(plan.Effort{}, &s.baseline), s.timing.Limits(plan.Effort{Full: true}, &s.baseline)
@@ -85,6 +100,9 @@ func (s *search) tryCore(singles []schedule.Schedule) (all []harvest, frozen []s
 		q.add(j)
 	}
 	s.dispatch(&q)
+	for _, h := range moved {
+		all = append(all, *h)
+	}
 	return all, frozen
 }
 

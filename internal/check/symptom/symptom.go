@@ -33,6 +33,7 @@ func Attach(err error, s Symptom) error {
 
 // Of returns the symptom of err or of an error that it wraps.
 func Of(err error) (_ Symptom, ok bool) {
+	defer func() { _ = recover() }() // a test may print a nil pointer whose Unwrap method panics
 	var f *failure
 	if errors.As(err, &f) {
 		return f.symptom, true

@@ -22,8 +22,8 @@ func (h hooks) Limit(d time.Duration) (context.Context, context.CancelFunc) { re
 func (h hooks) ShortTimers(p core.Process)                                  { h.r.rec.noteShortTimers(p.Name()) }
 func (h hooks) Exclusive()                                                  { h.r.rec.noteExclusive() }
 
-// WaitExpired notes that a wait has failed, which may have had a context of the test's own.
-func (h hooks) WaitExpired() { h.r.t.waitExpired.Store(true) }
+// WaitEnded notes how the test's latest wait has ended. The waits after Test are the judge's polls.
+func (h hooks) WaitEnded(expired bool) { h.r.t.waitExpired.Store(expired && !h.r.returned.Load()) }
 
 func (h hooks) Started(p core.Process, controls core.Controls) {
 	h.r.faults.started(p.(*fakekafka.Process), controls)

@@ -7,7 +7,6 @@ import (
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/search/schedule"
-	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
 // permanentError makes one topic reject the writes of one incarnation. As in an outage, the later
@@ -58,7 +57,7 @@ func (in *injector) rejectPermanently(r *request) bool {
 		if expired {
 			text := "is restarted, and its writes are accepted again"
 			if e.once() {
-				text = "is restarted, because it has stopped writing to " + textfmt.Printable(e.fault.Step.Resource)
+				text = "is restarted, in case it has stopped at the rejected write"
 			}
 			in.rec.note(cl.process, text, false)
 			in.terminate(cl)
@@ -72,16 +71,17 @@ func (in *injector) rejectPermanently(r *request) bool {
 // incarnation or the test ends first.
 func (in *injector) outlastRetries(cl *client, e *permanentError) bool {
 	longest := max(in.limits.Outage, in.limits.Stall)
+	if e.once() { // no run at full length follows, so even a short outage must leave time for the silence
+		longest += in.limits.Backoff
+	}
 	for began := time.Now(); ; {
 		in.mu.Lock()
 		silence, group := time.Since(e.last), cl.group
 		in.mu.Unlock()
 		left := longest - time.Since(began)
 		switch {
-		case silence >= in.limits.Backoff:
+		case silence >= in.limits.Backoff, left <= 0 && e.once():
 			return true
-		case left <= 0 && e.once(): // its writes succeed, so it needs no help
-			return false
 		case left <= 0:
 			if silence < in.limits.Stall || group == "" || in.k.Group(group).Lag() > 0 {
 				in.mu.Lock()

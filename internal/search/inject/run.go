@@ -25,6 +25,7 @@ type Run struct {
 	bubbleID bubble.ID
 	clock    waitClock
 	timedOut atomic.Bool // a wait reached its limit
+	returned atomic.Bool // Test has returned
 
 	// mu guards the fields below, and is shared with rec and faults: naming a step, taking its fault
 	// and recording it are one atomic action, and so is a snapshot of the result. Hooks never block
@@ -69,6 +70,8 @@ func (r *Run) run() {
 			}
 		}()
 		r.Test(t, k)
+		r.returned.Store(true)
+		t.waitExpired.Store(false)
 		r.mu.Lock()
 		r.took = r.clock.elapsed()
 		r.mu.Unlock()

@@ -43,7 +43,7 @@ type runTB struct {
 	cancel      context.CancelFunc
 	parallel    bool
 	clock       *waitClock
-	waitExpired atomic.Bool // a wait of package fakekafka has failed
+	waitExpired atomic.Bool // the test's latest wait has failed
 
 	mu       sync.Mutex
 	helpers  map[uintptr]struct{}

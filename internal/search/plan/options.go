@@ -21,6 +21,7 @@ type Options struct {
 	Bubble                  bool
 	Ordered                 bool     // a promise is about the order of records
 	Promised                []string // the topics that have a promise
+	Complete                []string // those with a promise that no record is missing
 }
 
 // allows reports whether the search may inject a kind of fault at a visited step.
@@ -39,7 +40,11 @@ func (c *Options) selects(k schedule.Kind, v schedule.Visit) bool {
 	if slices.Contains(c.Faults, k) {
 		return true
 	}
-	if !k.RejectsRecords() || !k.Spec().Applies(v) || !slices.Contains(c.Promised, v.Resource) {
+	topics := c.Promised
+	if k == schedule.RejectedWrite { // its run cannot check the order
+		topics = c.Complete
+	}
+	if !k.RejectsRecords() || !k.Spec().Applies(v) || !slices.Contains(topics, v.Resource) {
 		return false
 	}
 	// A scenario that filters out permanent errors accepts what its application does after a rejection.

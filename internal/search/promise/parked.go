@@ -59,7 +59,7 @@ func NewDeadLetters(ref *Reference, id string, inputs Topics) *DeadLetters {
 }
 
 // Relays reports whether every record of the reference is a known input record, or was made from one.
-func (d *DeadLetters) Relays() bool { return d.lineage.copies || d.lineage.linked }
+func (d *DeadLetters) Relays() bool { return d.lineage.linked }
 
 // origin is the record that a dead letter was made from.
 type origin struct {
