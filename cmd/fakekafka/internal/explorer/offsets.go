@@ -2,6 +2,7 @@ package explorer
 
 import (
 	"strings"
+	"sync"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -14,36 +15,41 @@ import (
 // changes the responses and commits nothing. With Config.OffsetReset, it changes only those to the
 // first incarnation of each worker.
 func (r *run) startAtInput() {
-	k := r.k
-	start := func(topic string, partition int32, offset *int64, code int16) {
-		if *offset >= 0 || code != 0 {
-			return
-		}
-		if info, err := k.Topic(topic).Describe(); err == nil && partition >= 0 && int(partition) < len(info.Partitions) {
-			*offset = info.Partitions[partition].LogStart
-			if !r.OffsetReset && info.Partitions[partition].EndOffset > *offset {
-				r.blindSpots.offsetReset.Store(true)
-			}
-		}
-	}
+	k, given := r.k, &givenStarts{byProcess: map[*fakekafka.Process]map[fetchedAs]usedBy{}}
 	k.On(fakekafka.OffsetFetch).Optional().Rewrite(func(c *fakekafka.Call) {
 		resp, ok := c.Response.(*kmsg.OffsetFetchResponse)
 		if !ok || c.Process == nil || r.OffsetReset && !startedWithRun(c.Process) {
 			return
 		}
+		start := func(group, topic string, partition int32, offset *int64, code int16) {
+			if *offset >= 0 || code != 0 {
+				return
+			}
+			info, err := k.Topic(topic).Describe()
+			exists := err == nil && partition >= 0 && int(partition) < len(info.Partitions)
+			if !exists || !given.give(c.Process, group, info, partition) {
+				return
+			}
+			*offset = info.Partitions[partition].LogStart
+			if !r.OffsetReset && info.Partitions[partition].EndOffset > *offset {
+				r.blindSpots.offsetReset.Store(true)
+			}
+		}
 		for _, t := range resp.Topics {
 			for i, p := range t.Partitions {
-				start(t.Topic, p.Partition, &t.Partitions[i].Offset, p.ErrorCode)
+				start(c.Request.(*kmsg.OffsetFetchRequest).Group, t.Topic, p.Partition, &t.Partitions[i].Offset, p.ErrorCode)
 			}
 		}
 		for _, g := range resp.Groups {
 			for _, t := range g.Topics {
 				for i, p := range t.Partitions {
-					start(t.Topic, p.Partition, &t.Partitions[i].Offset, p.ErrorCode)
+					start(g.Group, t.Topic, p.Partition, &t.Partitions[i].Offset, p.ErrorCode)
 				}
 			}
 		}
 	})
+	k.On(fakekafka.Fetch).Optional().Before(given.noteFetch)
+	k.On(fakekafka.AnyAPI).Optional().Observe(given.noteAssignment)
 	k.On(fakekafka.ShareGroupHeartbeat).Optional().Before(func(c *fakekafka.Call) {
 		if req := c.Request.(*kmsg.ShareGroupHeartbeatRequest); req.MemberEpoch == 0 && req.GroupID != "" {
 			_ = k.Group(req.GroupID).SetConfig("share.auto.offset.reset", "earliest") // an error fails the run
@@ -54,4 +60,77 @@ func (r *run) startAtInput() {
 // startedWithRun reports whether p is neither a restart nor the process of explore.SecondInstance.
 func startedWithRun(p *fakekafka.Process) bool {
 	return p.Incarnation() == 1 && !strings.HasSuffix(p.Name(), ".2")
+}
+
+// givenStarts has the starts that each incarnation has been given since its latest assignment. Once it
+// has fetched from one, it must see that there is no commit. A worker that rewinds after an abort
+// would otherwise pass without handling that case.
+type givenStarts struct {
+	mu        sync.Mutex
+	byProcess map[*fakekafka.Process]map[fetchedAs]usedBy
+}
+
+// fetchedAs is a partition with the name or the ID of its topic, as a fetch has it.
+type fetchedAs struct {
+	topic     string
+	id        [16]byte
+	partition int32
+}
+
+// usedBy reports for each group that was given a start whether a fetch has followed.
+type usedBy map[string]bool
+
+// give notes that an incarnation gets a start. It reports false if the incarnation has used it.
+func (g *givenStarts) give(p *fakekafka.Process, group string, topic fakekafka.TopicInfo, partition int32) bool {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if g.byProcess[p] == nil {
+		g.byProcess[p] = map[fetchedAs]usedBy{}
+	}
+	starts, byName := g.byProcess[p], fetchedAs{topic: topic.Name, partition: partition}
+	if starts[byName] == nil {
+		starts[byName] = usedBy{}
+		starts[fetchedAs{id: topic.ID, partition: partition}] = starts[byName]
+	}
+	if starts[byName][group] {
+		return false
+	}
+	starts[byName][group] = false
+	return true
+}
+
+func (g *givenStarts) noteFetch(c *fakekafka.Call) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	for _, t := range c.Request.(*kmsg.FetchRequest).Topics {
+		key := fetchedAs{id: t.TopicID}
+		if t.TopicID == [16]byte{} {
+			key.topic = t.Topic
+		}
+		for _, p := range t.Partitions {
+			key.partition = p.Partition
+			used := g.byProcess[c.Process][key]
+			for group := range used {
+				used[group] = true
+			}
+		}
+	}
+}
+
+// noteAssignment forgets an incarnation's starts, because its client may look up its positions again.
+func (g *givenStarts) noteAssignment(c *fakekafka.Call) {
+	assigns := false
+	switch resp := c.Response.(type) {
+	case *kmsg.SyncGroupResponse:
+		assigns = true
+	case *kmsg.ConsumerGroupHeartbeatResponse:
+		assigns = resp.Assignment != nil
+	case *kmsg.StreamsGroupHeartbeatResponse:
+		assigns = resp.ActiveTasks != nil
+	}
+	if assigns {
+		g.mu.Lock()
+		defer g.mu.Unlock()
+		delete(g.byProcess, c.Process)
+	}
 }
