@@ -37,6 +37,7 @@ func TestExplorePrintsACommandThatReplaysTheFailure(t *testing.T) {
 
 	_, line, found := strings.Cut(stdout, "\n  replay: ")
 	require.True(t, found, stdout)
+	line, _, _ = strings.Cut(line, "\n\n") // the coverage and the notes follow
 	replay := exec.CommandContext(limited(t), "sh", "-c", line)
 	// The line names a binary in Go's build cache only as "fakekafka".
 	replay.Env = append(search.Env, "PATH="+filepath.Dir(search.Path)+":"+os.Getenv("PATH"))
