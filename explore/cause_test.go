@@ -600,6 +600,24 @@ func TestLossSuggestsNoWeakerPromise(t *testing.T) {
 	}
 }
 
+// The relay drops the first record in its second run, so that only an earlier value of a key differs.
+func TestRelayThatVariesWithoutFaultsGetsNoWeakerPromise(t *testing.T) {
+	runs := 0
+	c := causeCase{json: true, convert: invoiced, promise: explore.Promise{Guarantee: explore.AtLeastOnce}, worker: func(s shop) error {
+		if runs++; runs == 2 {
+			s.batch = s.batch[1:]
+		}
+		return each(sendOne, commitOne)(s)
+	}}
+	text := faketb.Run(t, func(t testing.TB) {
+		s := c.scenario()
+		s.Options = append(s.Options[1:], fakekafka.WaitLimit(2*time.Second)) // a bubble needs a *testing.T
+		explore.Run(t, s)
+	})
+	require.Contains(t, text, "two runs without faults wrote different records")
+	require.NotContains(t, text, string(explore.LastPerKey))
+}
+
 func TestReportShowsTheLogAroundTheFault(t *testing.T) {
 	s := job(nil, nil)
 	s.Test = func(t testing.TB, k *fakekafka.Cluster) {
