@@ -16,7 +16,6 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"github.com/fakekafka/fakekafka/clients/kgotest"
 	"github.com/fakekafka/fakekafka/explore"
 	"github.com/fakekafka/fakekafka/external"
 	"github.com/fakekafka/fakekafka/fakekafka"
@@ -156,8 +155,7 @@ func TestRejectedWriteDoesNotBlameAPipeliningWorkerForItsOrder(t *testing.T) {
 // to its commits. If fromStart is not set, it forgets a partition that has none.
 func rewinding(fromStart bool) worker {
 	return func(ctx context.Context, p *fakekafka.Process) error {
-		session, err := kgo.NewGroupTransactSession(append(kgotest.Opts(p, "worker"),
-			kgo.TransactionalID("worker"), kgo.ConsumerGroup("g"), kgo.ConsumeTopics("in"), kgo.DefaultProduceTopic("out"))...)
+		session, err := newSession(p)
 		if err != nil {
 			return err
 		}

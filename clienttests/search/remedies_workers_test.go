@@ -185,12 +185,16 @@ var commitsBeforeItsTransaction = batches(func(ctx context.Context, p *fakekafka
 	return cl.EndTransaction(ctx, kgo.TryCommit)
 }, kgo.DisableAutoCommit(), kgo.TransactionalID("worker"))
 
+func newSession(p *fakekafka.Process) (*kgo.GroupTransactSession, error) {
+	return kgo.NewGroupTransactSession(append(kgotest.Opts(p, "worker"),
+		kgo.TransactionalID("worker"), kgo.ConsumerGroup("g"), kgo.ConsumeTopics("in"), kgo.DefaultProduceTopic("out"))...)
+}
+
 // transactional handles each batch in a transaction that also commits its offsets. It exits after
 // an abort, which discards the handler's state. start runs once the previous incarnation is fenced.
 func transactional(start func(context.Context, *fakekafka.Process) (handler, error)) worker {
 	return func(ctx context.Context, p *fakekafka.Process) error {
-		session, err := kgo.NewGroupTransactSession(append(kgotest.Opts(p, "worker"),
-			kgo.TransactionalID("worker"), kgo.ConsumerGroup("g"), kgo.ConsumeTopics("in"), kgo.DefaultProduceTopic("out"))...)
+		session, err := newSession(p)
 		if err != nil {
 			return err
 		}

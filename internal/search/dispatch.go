@@ -23,6 +23,17 @@ type job struct {
 	passed func(result)
 }
 
+// then makes the job also call fn when it passes.
+func (j *job) then(fn func(result)) {
+	first := j.passed
+	j.passed = func(res result) {
+		if first != nil {
+			first(res)
+		}
+		fn(res)
+	}
+}
+
 // queue has the jobs that have not started. Jobs may add others when they pass.
 type queue struct{ quick, slow []job }
 

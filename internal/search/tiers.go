@@ -54,17 +54,13 @@ func (s *search) tryCore(singles []schedule.Schedule) (all []harvest, frozen []s
 			if len(faults) > s.MaxFaults || !s.claim(faults) {
 				continue
 			}
-			j := job{tier: report.Core, faults: faults, passed: func(result) {}}
+			j := job{tier: report.Core, faults: faults}
 			if faults[0].Step != res.Fired[0].Step { // it takes the place of a repeat
 				moved = append(moved, new(harvest))
 				j = s.single(report.Core, faults, moved[len(moved)-1])
 			}
-			reap := j.passed
 			j.full, j.slow = res.effort.Full, beside
-			j.passed = func(res result) {
-				reap(res)
-				followUp(res)
-			}
+			j.then(followUp)
 			q.add(j)
 		}
 	}
@@ -84,10 +80,8 @@ func (s *search) tryCore(singles []schedule.Schedule) (all []harvest, frozen []s
 	all = make([]harvest, len(singles))
 	for i, faults := range singles {
 		j := s.single(report.Core, faults, &all[i])
-		reap := j.passed
 		j.slow = waits(faults[0].Kind) && short.Of(faults[0].Kind) > time.Second
-		j.passed = func(res result) {
-			reap(res)
+		j.then(func(res result) {
 			followUp(res)
 			switch {
 			case started[i] || !s.wasAbridged(res):
@@ -96,7 +90,7 @@ func (s *search) tryCore(singles []schedule.Schedule) (all []harvest, frozen []s
 			default:
 				q.add(long(faults))
 			}
-		}
+		})
 		q.add(j)
 	}
 	s.dispatch(&q)

@@ -20,7 +20,8 @@ func (x comparison) repeatedRecords(topic string) Cause {
 	if len(got) < len(x.clean.topics[topic].records) { // a record may have taken the place of another
 		return Cause{}
 	}
-	inputs, _ := sources(x.inputs(topic, false), x.clean.topics[topic])
+	inputs := x.inputs(topic, false)
+	sourceOf, _ := sources(inputs, x.clean.topics[topic])
 	var first, again *effect
 	repeated := map[digest]bool{}
 	for _, e := range x.run.sends(topic) {
@@ -28,7 +29,7 @@ func (x comparison) repeatedRecords(topic string) Cause {
 			if got[r.id] < 2 || !e.applied || e == writes[r.id] {
 				continue
 			}
-			source, known := inputs[r.id]
+			source, known := sourceOf[r.id]
 			if known && e.by != writes[r.id].by && slices.ContainsFunc(x.run.commits, func(c *commit) bool {
 				return c.by == writes[r.id].by && c.begin < e.begin && c.covers(source)
 			}) {
@@ -42,7 +43,7 @@ func (x comparison) repeatedRecords(topic string) Cause {
 		}
 	}
 	transaction := UseTransaction
-	if len(x.inputs(topic, false)) == 0 { // it commits no offsets that a transaction could hold
+	if len(inputs) == 0 { // it commits no offsets that a transaction could hold
 		transaction = ""
 	}
 	records := textfmt.Count(len(repeated), "record")
