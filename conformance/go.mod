@@ -6,7 +6,7 @@ go 1.26.0
 replace github.com/fakekafka/fakekafka => ../
 
 require (
-	github.com/fakekafka/fakekafka v0.0.0-20261229065436-416cc95f1383
+	github.com/fakekafka/fakekafka v0.0.0-20261229073306-16bee4438615
 	github.com/klauspost/compress v1.20.4
 	github.com/pierrec/lz4/v4 v4.1.33
 	github.com/stretchr/testify v1.12.1
