@@ -83,7 +83,7 @@ var (
 	ellipses = regexp.MustCompile(`(?m)^\s*\.\.\.$`)
 	leftOut  = regexp.MustCompile(`(?:, |(\{))\.\.\.`)
 	sections = regexp.MustCompile(`(?m)^##+ `)
-	goGets   = regexp.MustCompile(`(?m)^    go get (\S+)`)
+	goGets   = regexp.MustCompile(`(?m)^    go get ([^#\n]+)`)
 )
 
 // projectPages show whole projects, which tutorial_test.go, languages_test.go and the Python
@@ -114,7 +114,7 @@ func TestGoInTheDocuments(t *testing.T) {
 				dir := t.TempDir()
 				require.NoError(t, os.CopyFS(dir, os.DirFS(module)))
 				for _, get := range gets {
-					goCommand(t, dir, "get", get[1])
+					goCommand(t, dir, append([]string{"get"}, strings.Fields(get[1])...)...)
 				}
 				c = newChecker(t, dir)
 			}
