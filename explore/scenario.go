@@ -49,8 +49,9 @@ type Scenario struct {
 	// also tries a shorter outage.
 	OutageLimit time.Duration
 
-	// CoreOnly ends the search after its core: one fault of each class at the first occurrence of
-	// each side effect and commit, at its full length if the application outlasts a shorter one.
+	// CoreOnly ends the search after its core: the faults that most often lose data, at the first
+	// occurrence of each side effect and commit. A shortened fault that the application outlasts is
+	// repeated at its full length.
 	CoreOnly bool
 	// MaxRuns stops the search after this many runs. The default is no limit. Runs that shrink and
 	// confirm a failure may exceed it.

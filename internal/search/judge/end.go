@@ -7,7 +7,17 @@ import (
 	"github.com/fakekafka/fakekafka/internal/search/schedule"
 )
 
-// This file has the rule for the end of a run.
+// This file decides when a run ends. The condition depends on how the application commits:
+//
+//   - It commits its input: the cluster is idle and no record is missing.
+//   - It never commits a changelog that it is assigned (Quix Streams): the other topics have no
+//     lag, no record is missing, and the application is quiet.
+//   - It does not repeat a failed commit (KafkaJS): it has fetched all input again, no record is
+//     missing, and it has been quiet for longer than its commit timer.
+//   - It has a lag even without faults, for example because its offsets are in a database: it has
+//     fetched all input, no record is missing, and it is quiet.
+//
+// pace.go computes the length of each of these periods.
 
 // ending is the reason why a run is over.
 type ending int
