@@ -114,22 +114,6 @@ var examples = []example{
 		broken: []breakage{{name: "later fetches are dropped", fault: dropFetchesAfterEviction, want: `wanted every evicted fetch session reopened; .* has not replaced`}},
 	},
 	{
-		page: "hooks.md", contains: "txn.Fence",
-		before: func(f *fixture) {
-			f.billing(1)
-			cl := f.client(kgo.TransactionalID("billing-1"))
-			require.NoError(f.t, cl.BeginTransaction())
-			write := func(cl *kgo.Client) {
-				require.NoError(f.t, cl.ProduceSync(f.t.Context(), &kgo.Record{Topic: "receipts"}).FirstErr())
-			}
-			write(cl)
-			if f.bug == noTransaction {
-				write(f.client())
-			}
-		},
-		broken: []breakage{{name: "writes outside the transaction", bug: noTransaction, want: `wanted no more records in topic receipts, read committed; got 1`}},
-	},
-	{
 		page: "incidents.md", contains: "follower.Stall",
 		broken: []breakage{{name: "the follower keeps up", replace: "follower.Stall()",
 			want: `should have 2 item\(s\), but has 3`}},
@@ -226,6 +210,22 @@ var examples = []example{
 		page: "steering.md", contains: "RefuseRevoke",
 		before: func(f *fixture) { f.billing(4) },
 		broken: []breakage{{name: "never revokes", replace: "RefuseRevoke(false)", with: "RefuseRevoke(true)", want: `with orders 2 3; .* got: nothing`}},
+	},
+	{
+		page: "steering.md", contains: "txn.Fence",
+		before: func(f *fixture) {
+			f.billing(1)
+			cl := f.client(kgo.TransactionalID("billing-1"))
+			require.NoError(f.t, cl.BeginTransaction())
+			write := func(cl *kgo.Client) {
+				require.NoError(f.t, cl.ProduceSync(f.t.Context(), &kgo.Record{Topic: "receipts"}).FirstErr())
+			}
+			write(cl)
+			if f.bug == noTransaction {
+				write(f.client())
+			}
+		},
+		broken: []breakage{{name: "writes outside the transaction", bug: noTransaction, want: `wanted no more records in topic receipts, read committed; got 1`}},
 	},
 	{
 		page: "storage.md", contains: "first.Close",
