@@ -143,7 +143,8 @@ func (g group) lateTopics(subscribed map[string]bool) (late []string) {
 }
 
 // misspelled describes the members that want a missing topic whose name is nearly that of a topic
-// that the group does not read. It applies only if the brokers do not create topics.
+// that the group does not read. It applies only if the brokers do not create topics. It ignores
+// deleted topics, names of up to three letters, and names that differ only in digits.
 func (g group) misspelled() (found []string) {
 	if g.broker == nil || g.broker.Meta.ClusterValues().Bool("auto.create.topics.enable") {
 		return nil
