@@ -210,7 +210,7 @@ func TestVersionAndHelp(t *testing.T) {
 	t.Parallel()
 	var stdout, stderr bytes.Buffer
 	require.Zero(t, run(context.Background(), []string{"-version"}, &stdout, &stderr))
-	require.Regexp(t, `^fakekafka [^ ,]+, equal to `, stdout.String())
+	require.Regexp(t, `^fakekafka [^ ,]+, tested against `, stdout.String())
 	require.Contains(t, stdout.String(), "Apache Kafka 4.3.1")
 	stdout.Reset()
 	require.Zero(t, run(context.Background(), []string{"-help"}, &stdout, &stderr))

@@ -14,7 +14,7 @@ var version string
 // versionLine returns the output of -version.
 func versionLine() string {
 	info, _ := debug.ReadBuildInfo()
-	return fmt.Sprintf("fakekafka %s, equal to Apache Kafka %s", buildVersion(version, info), servecmd.KafkaVersion)
+	return fmt.Sprintf("fakekafka %s, tested against Apache Kafka %s", buildVersion(version, info), servecmd.KafkaVersion)
 }
 
 // buildVersion returns the release's version, or else the module's version, or else the commit.

@@ -17,7 +17,7 @@ DIRECTORY = Path(os.environ["ARTIFACTS"])
 ARCH = {"x86_64": "amd64", "aarch64": "arm64"}[platform.machine()]
 (ARCHIVE,) = DIRECTORY.glob(f"fakekafka_*_linux_{ARCH}.tar.gz")
 VERSION = ARCHIVE.name.split("_")[1]
-VERSION_LINE = f"fakekafka {VERSION}, equal to Apache Kafka 4.3.1\n"
+VERSION_LINE = f"fakekafka {VERSION}, tested against Apache Kafka 4.3.1\n"
 IMAGE = DIRECTORY / f"fakekafka_{VERSION}_linux_{ARCH}.oci.tar"
 
 # Only a failing test waits this long.
