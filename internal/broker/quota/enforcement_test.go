@@ -41,8 +41,6 @@ func TestThrottledProduceAndFetch(t *testing.T) {
 	throttle := time.Duration(resp.ThrottleMillis) * time.Millisecond
 	require.Greater(t, throttle, 100*time.Millisecond)
 	require.Less(t, throttle, 5*time.Second)
-	other.Do(brokertest.MetadataRequest("t"))
-	require.Less(t, time.Since(began), throttle+10*time.Second, "other connections are not blocked")
 	cl.Do(brokertest.MetadataRequest("t"))
 	require.GreaterOrEqual(t, time.Since(began), throttle, "the next request is read only after the throttle time")
 
@@ -56,6 +54,21 @@ func TestThrottledProduceAndFetch(t *testing.T) {
 	fetched = other.Do(brokertest.FetchRequest("t", 0, 0)).(*kmsg.FetchResponse)
 	require.Zero(t, fetched.ThrottleMillis)
 	require.NotEmpty(t, fetched.Topics)
+}
+
+// The throttle outlasts the test, so a request that waited for its end would time out.
+func TestThrottleDoesNotBlockOtherConnections(t *testing.T) {
+	t.Parallel()
+	c := brokertest.Start(t, broker.Options{Topics: []metadata.TopicSpec{{Name: "t", Partitions: 1}}})
+	throttled, other := brokertest.Dial(t, c), brokertest.Dial(t, c)
+	other.SetQuota(quota.EntityClient, "raw", "producer_byte_rate", 1)
+	resp := throttled.Do(brokertest.ProduceRequest("t", 0, brokertest.Batch(t, 1, 20_000))).(*kmsg.ProduceResponse)
+	require.Greater(t, time.Duration(resp.ThrottleMillis)*time.Millisecond, time.Hour)
+
+	for _, cl := range []*brokertest.Client{other, brokertest.Dial(t, c)} { // both have its client ID
+		fetched := cl.Do(brokertest.FetchRequest("t", 0, 0)).(*kmsg.FetchResponse)
+		require.NotEmpty(t, fetched.Topics[0].Partitions[0].RecordBatches)
+	}
 }
 
 func TestMutationQuota(t *testing.T) {
