@@ -13,8 +13,9 @@ import (
 	"github.com/fakekafka/fakekafka/fakekafka"
 )
 
-// The whole of a test in a bubble: brokers, clients and time. Sarama is not here: it waits on locks, and on a ticker that go-metrics makes
-// outside of the bubble, so that time never passes there. Nor is zstd: franz-go closes its decoders by finalizers, which run outside.
+// These tests run brokers and clients in a bubble, without an adapter. sarama cannot run like that:
+// it waits on locks, and on a ticker that go-metrics creates outside the bubble. Nor can zstd,
+// because franz-go closes its decoders in finalizers, which run outside the bubble.
 
 func TestBubbleFranz(t *testing.T) {
 	for _, protocol := range []string{"classic", "consumer"} {

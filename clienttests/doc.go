@@ -1,17 +1,27 @@
-// Package clienttests holds tests that real, unmodified Kafka clients run
-// against a broker: franz-go, sarama, segmentio/kafka-go, confluent-kafka-go
-// (librdkafka), the Java client and Kafka Streams on it, kafka-python and kafkajs.
+// Package clienttests runs real, unmodified Kafka clients against the broker: franz-go, sarama,
+// kafka-go, confluent-kafka-go (librdkafka), the Java client, Kafka Streams, kafka-python and KafkaJS.
 //
-// By default each test starts a fakekafka broker of its own. With
-// FAKEKAFKA_BOOTSTRAP=host:port the same tests run against that broker
-// instead; this is how the tests themselves are checked against Apache Kafka.
-// On such a broker a test refuses a topic that exists already and deletes only
-// what it made.
+// The prefix of a file names its subject:
 //
-// Tests whose toolchain is missing (Java and Maven, Python, Node, cgo) skip
-// with a line that says what is missing.
+//	client     each client's round trips, transactions and admin calls
+//	group      membership, callbacks and evictions
+//	lockstep   Group.Lockstep
+//	shortcuts  the same results with and without the broker's shortcuts
+//	bubble     synctest bubbles
+//	time       FastForward
+//	session    fetch sessions
+//	records    record batches
+//	process    supervised processes
+//	security   TLS, SASL and ACLs
+//	helper     code that these tests share
 //
-// The program sidebyside compares the responses to random requests with those
-// of a live Apache Kafka. DIFFERENCES.md lists the intended differences. The
-// folder docs checks the Go code in the documents.
+// The tests of Java, Python and Node clients skip unless FAKEKAFKA_ALL_CLIENTS is set. Those of
+// librdkafka need cgo.
+//
+// With FAKEKAFKA_BOOTSTRAP=host:port, the tests that need no control over the broker run against
+// that address. This checks the tests themselves on Apache Kafka. They reject a topic that already
+// exists there, and delete only what they have created.
+//
+// CONTRIBUTING.md lists the folders below this one. DIFFERENCES.md lists the intended differences
+// from Apache Kafka.
 package clienttests

@@ -1,3 +1,3 @@
 // Package connect tests Apache Kafka's distributed Connect against the fakekafka command. The test
-// needs Java and Maven, and runs only with the build tag frameworks.
+// needs Java and Maven, and runs only with the build tag soak.
 package connect

@@ -29,7 +29,7 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
- * The client story's steps with the Java client; the line format is in record_test.go.
+ * The client story's steps with the Java client; the line format is in helper_records_test.go.
  *
  * <pre>
  * Story ADDR create TOPIC PARTITIONS

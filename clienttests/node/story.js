@@ -1,4 +1,4 @@
-// The client story's steps with kafkajs; the line format is in record_test.go.
+// The client story's steps with kafkajs; the line format is in helper_records_test.go.
 //
 //   story.js ADDR create TOPIC PARTITIONS
 //   story.js ADDR produce TOPIC CODEC            records on standard input

@@ -1,4 +1,4 @@
-"""The client story's steps with kafka-python; the line format is in record_test.go.
+"""The client story's steps with kafka-python; the line format is in helper_records_test.go.
 
     story.py ADDR create TOPIC PARTITIONS
     story.py ADDR produce TOPIC CODEC            records on standard input

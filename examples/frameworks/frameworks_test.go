@@ -1,4 +1,4 @@
-//go:build unix && frameworks
+//go:build unix && soak
 
 package frameworks_test
 

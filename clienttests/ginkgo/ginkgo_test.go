@@ -1,5 +1,5 @@
-// Package frameworks checks fakekafka under Ginkgo and testify suites.
-package frameworks
+// Package ginkgo checks fakekafka under Ginkgo and testify suites.
+package ginkgo
 
 import (
 	"fmt"

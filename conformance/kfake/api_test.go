@@ -1,7 +1,4 @@
-package main
-
-// These tests compare clients/kgotest/kfake with the package whose API it offers. They are here
-// because this module already requires kfake, which the users of that one must not get.
+package kfake
 
 import (
 	"bytes"

@@ -1,4 +1,4 @@
-package kfakecompare
+package kfake
 
 import (
 	"crypto/pbkdf2"

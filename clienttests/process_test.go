@@ -1,5 +1,4 @@
-// Package processes tests supervised processes and package explore with a real client.
-package processes
+package clienttests
 
 import (
 	"context"

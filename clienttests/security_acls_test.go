@@ -1,5 +1,4 @@
-// Package acls tests ACLs with a real client.
-package acls
+package clienttests
 
 import (
 	"context"

@@ -1,6 +1,7 @@
-// Package kfakecompare sends the same requests to franz-go's kfake and to clients/kgotest/kfake.
-// Each difference that remains must be in the table "known" and in docs/migrating.md.
-package kfakecompare
+// Package kfake compares clients/kgotest/kfake with franz-go's kfake: their APIs, their results in
+// one behavior suite, and their responses to the same requests. Each difference that remains must be
+// in the table "known" and in docs/migrating.md.
+package kfake
 
 import (
 	"context"
@@ -200,7 +201,7 @@ func compare(t *testing.T, name string, s setup, scenario func(*cluster)) {
 
 func TestKnownDifferencesAreDocumented(t *testing.T) {
 	t.Parallel()
-	doc, err := os.ReadFile("../../../docs/migrating.md")
+	doc, err := os.ReadFile("../../docs/migrating.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -12,6 +12,8 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"github.com/fakekafka/fakekafka/fakekafka"
 )
 
 // limit bounds one story. It is a net under a hang; nothing waits for it.
@@ -153,3 +155,6 @@ func (e *env) committed(t *testing.T, group, topic string) map[int32]int64 {
 	}
 	return at
 }
+// start starts fakekafka for the test, as a user's test would. A client that
+// is closed must be gone.
+func start(t *testing.T) string { return fakekafka.Start(t, fakekafka.NoLeaks()).Bootstrap() }

@@ -1,4 +1,4 @@
-package kfakecompare
+package kfake
 
 // difference names the observations of a scenario that differ, and the row that describes them.
 type difference struct{ fields, row string }
