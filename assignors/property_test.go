@@ -10,6 +10,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
 )
 
 var builtIn = []string{"range", "roundrobin", "sticky", "cooperative-sticky", "uniform", "server-range"}
@@ -32,10 +34,7 @@ func (d chooser) chance(percent int) bool { return d(100) < percent }
 // changed subscriptions.
 func TestProperties(t *testing.T) {
 	t.Parallel()
-	seeds := 150
-	if testing.Short() {
-		seeds = 30
-	}
+	seeds := long.Count(30, 150)
 	for _, name := range builtIn {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -15,12 +15,14 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
 )
 
 // Ten minutes with a real client go the same way every time: FAKEKAFKA_SCENARIOS times, or a few. Ids are random, and the order of what happens at one
 // instant is the scheduler's, so ids are left out and lines of one instant are sorted. By that order a member may be told of a rebalance in the answer of its
 // SyncGroup or when it sends it; so it counts that it was told.
 func TestBubbleSameTimeline(t *testing.T) {
+	long.Only(t)
 	runs := 5
 	if s := os.Getenv("FAKEKAFKA_SCENARIOS"); s != "" {
 		var err error

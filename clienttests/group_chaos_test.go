@@ -15,12 +15,14 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
 )
 
 // TestChaos: consumers come, go, crash and are thrown out while brokers restart, leaders and the coordinator move and fetch sessions are forgotten. What was
 // acknowledged is in the log once, in order, and was consumed at least once; no partition had two owners. FAKEKAFKA_CHAOS says how long
 // (default 2s).
 func TestChaos(t *testing.T) {
+	long.Only(t)
 	if os.Getenv("FAKEKAFKA_BOOTSTRAP") != "" {
 		t.Skip("a real broker can't be told to do all this")
 	}

@@ -9,12 +9,14 @@ import (
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/fetchsession"
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
 )
 
 // A broker may forget a fetch session at any time. The client finds out by FETCH_SESSION_ID_NOT_FOUND and begins anew, and its
 // user must not notice: no record lost, none twice.
 
 func TestEvictionsFranz(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	stats := evictions(t, franz{}, "kgo")
 	require.Positive(t, stats.NotFound, "kgo uses fetch sessions, so it must have met an eviction")
@@ -23,6 +25,7 @@ func TestEvictionsFranz(t *testing.T) {
 
 // sarama asks for no session, so there is none to lose; its fetches are all full.
 func TestEvictionsSarama(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	stats := evictions(t, shopify{}, "sarama")
 	require.Positive(t, stats.Full)

@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
 )
 
 // The life of a group: its members come, go, crash, are restarted one after the other, and its coordinator moves, while a
@@ -151,6 +152,7 @@ func (l *life) during(story func()) {
 }
 
 func TestGroupLife(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	for _, kind := range lifeKinds() {
 		t.Run(kind.name, func(t *testing.T) {

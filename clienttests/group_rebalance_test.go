@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
 )
 
 // workerKind is a client library with one of its strategies.
@@ -53,6 +54,7 @@ func await(ctx context.Context, what string, ok func() bool, workers ...*worker)
 // A second member joins and leaves while records arrive. No record is lost. The test logs how long
 // both rebalances take with default settings.
 func TestRebalancesWhileRecordsArrive(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	for _, kind := range workerKinds() {
 		t.Run(kind.name, func(t *testing.T) {

@@ -15,12 +15,14 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
 )
 
 type startMemberFunc func(t *testing.T, k *fakekafka.Cluster, clientID string)
 
 // Three members start together and a fourth joins. No run sets a Seed.
 func TestAssignmentsAreRepeatable(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	franz := func(opts ...kgo.Opt) startMemberFunc {
 		return func(t *testing.T, k *fakekafka.Cluster, id string) {

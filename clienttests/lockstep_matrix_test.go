@@ -14,6 +14,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
 )
 
 var lockstepRuns = flag.Int("lockstep-runs", 2, "runs of each cell of the lockstep matrix; Java gets a fifth, and at least 2")
@@ -233,6 +234,7 @@ func playScenario(t *testing.T, client matrixClient, network string, number int,
 
 // In lockstep, every scenario has one result for each client. No run sets a Seed.
 func TestLockstepMatrix(t *testing.T) {
+	long.Only(t)
 	embeddedOnly(t)
 	m := newMatrix(8)
 	for _, client := range goMatrixClients() {

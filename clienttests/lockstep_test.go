@@ -13,6 +13,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
 )
 
 func (w *worker) errors() (all []string) {
@@ -61,6 +62,7 @@ func keptOut(t *testing.T, c matrixClient) {
 }
 
 func TestWaitingClientSeesNoError(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	eachClient(t, append(goMatrixClients(), librdkafkaMatrixClients()...), keptOut)
 }
@@ -161,6 +163,7 @@ func TestEvictedMembersReturnInOrderOfClientID(t *testing.T) {
 
 // After a control call and a wait, the group must not change again by itself.
 func TestWaitsOutlastControls(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	controls := map[string]func(*fakekafka.Cluster, *fakekafka.Group){
 		"Fence":             func(_ *fakekafka.Cluster, g *fakekafka.Group) { g.Member("w1").Fence() },
@@ -229,6 +232,7 @@ func TestWaitsOutlastControls(t *testing.T) {
 
 // kafka-go has no connection to its coordinator between two generations.
 func TestFastForwardKeepsMembersThatRebalance(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	eachClient(t, goMatrixClients(), func(t *testing.T, c matrixClient) {
 		for range 3 {

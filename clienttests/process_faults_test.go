@@ -11,6 +11,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/explore"
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
 )
 
 // consuming commits two records one by one. inspect sees the cluster at the end of each run.
@@ -73,6 +74,7 @@ func TestFailedFetchIsRepeated(t *testing.T) {
 }
 
 func TestNoFaultLeavesASessionTimeout(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	for name, opts := range map[string][]kgo.Opt{
 		"classic": nil, "static": {kgo.InstanceID("one")}, "consumer": {kgo.ServerSideBalancer()},

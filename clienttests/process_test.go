@@ -15,6 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl/plain"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
 )
 
 func connect(p *fakekafka.Process, opts ...kgo.Opt) (*kgo.Client, error) {
@@ -116,6 +117,7 @@ func TestKafkaTimingsKeepTheCrashedMember(t *testing.T) {
 }
 
 func TestCrashedClientCannotWriteOverTCP(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	k := fakekafka.Start(t, fakekafka.Topic("out", 3), fakekafka.Brokers(3))
 	late := make(chan error, 1)

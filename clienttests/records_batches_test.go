@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
 
@@ -86,6 +87,7 @@ func oracleBatch(t testing.TB, rng *rand.Rand, codec int) []byte {
 
 // TestBatchesAgainstFranzGo: what the log builds, keeps, rewrites and compacts, franz-go reads as the log does.
 func TestBatchesAgainstFranzGo(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	codecs := []string{"uncompressed", "gzip", "snappy", "lz4", "zstd"}
 	for seed := range uint64(100) {

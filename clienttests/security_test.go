@@ -14,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
 )
 
 type disconnects struct{ atomic.Int32 }
@@ -67,6 +68,7 @@ func TestCredentialsFromAdminAPI(t *testing.T) {
 }
 
 func TestEveryKafkaVersionServesTransactionsAndGroups(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	for version := range strings.FieldsSeq("2.8 3.0 3.1 3.2 3.3 3.4 3.5 3.6 3.7 3.8 3.9 4.0 4.1 4.2 4.3") {
 		t.Run(version, func(t *testing.T) {

@@ -8,10 +8,12 @@ import (
 
 	"github.com/fakekafka/fakekafka/clients/kgotest"
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
 )
 
 // After AwaitFetching, the fetch that opens a consumer's session is usually still waiting.
 func TestEvictAllAfterAwaitFetching(t *testing.T) {
+	long.Only(t)
 	embeddedOnly(t)
 	t.Parallel()
 	topic := fakekafka.Topic("orders", 6)

@@ -18,6 +18,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/clients/kgotest"
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
 )
 
 // Members that start together must arrive within the initial delay, so the full matrix needs an idle
@@ -80,7 +81,10 @@ func javaStoryClients(j *jvm) []storyClient {
 	}
 }
 
-func TestShortcutsChangeNoCallback(t *testing.T) { compareCallbacks(t, goStoryClients(), 48) }
+func TestShortcutsChangeNoCallback(t *testing.T) {
+	long.Only(t)
+	compareCallbacks(t, goStoryClients(), 48)
+}
 
 func TestShortcutsChangeNoCallbackInJava(t *testing.T) {
 	if *allCallbacks { // otherwise there is nothing to run, and CI forbids a skip

@@ -14,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl/plain"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
 )
 
 // Each scenario uses one client in one way. It runs with the broker's shortcuts and under
@@ -117,7 +118,10 @@ func (tr *trial) produce(ctx context.Context, partition int32, value string) err
 	return tr.producer.ProduceSync(ctx, &kgo.Record{Partition: partition, Value: []byte(value)}).FirstErr()
 }
 
-func TestShortcutsChangeNoResult(t *testing.T) { compareResults(t, scenarios(), nil) }
+func TestShortcutsChangeNoResult(t *testing.T) {
+	long.Only(t)
+	compareResults(t, scenarios(), nil)
+}
 
 func TestShortcutsChangeNoResultInJava(t *testing.T) { compareResults(t, javaScenarios(), startJVM) }
 

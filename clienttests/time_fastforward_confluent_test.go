@@ -10,11 +10,13 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
 )
 
 // Past max.poll.interval.ms, a static member neither leaves nor disconnects. The clock is manual,
 // so only FastForward can expire it.
 func TestFastForwardExpiresStuckStaticLibrdkafka(t *testing.T) {
+	long.Only(t)
 	embeddedOnly(t)
 	t.Parallel()
 	k := fakekafka.Start(t, fakekafka.Topic("orders", 1), fakekafka.ManualClock(time.Now()),

@@ -9,11 +9,13 @@ import (
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
 )
 
 // Time is skipped in every phase of a client's heartbeat interval, from before its first heartbeat
 // until that interval has been measured.
 func TestFastForwardKeepsHealthyClients(t *testing.T) {
+	long.Only(t)
 	embeddedOnly(t)
 	t.Parallel()
 	type run struct {

@@ -15,6 +15,7 @@ import (
 	"github.com/fakekafka/fakekafka/explore"
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
 	"github.com/fakekafka/fakekafka/internal/testkit/rawclient"
 )
 
@@ -150,6 +151,7 @@ func hanging(t *testing.T) explore.Scenario {
 }
 
 func TestDeadlineCutsARunWithoutAFinding(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	tb := faketb.New(t)
 	tb.Until = time.Now().Add(6 * time.Second)
@@ -159,6 +161,7 @@ func TestDeadlineCutsARunWithoutAFinding(t *testing.T) {
 }
 
 func TestStuckRunEndsTheSearch(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	s := hanging(t)
 	s.RunTimeout = 3 * time.Second
@@ -199,6 +202,7 @@ func TestPanicsAndHangsAreFindings(t *testing.T) {
 }
 
 func TestFrozenBubbleFallsBackToRealTime(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	s := job(func(ctx context.Context, p *fakekafka.Process) {
 		var mu sync.Mutex

@@ -11,9 +11,11 @@ import (
 	"github.com/fakekafka/fakekafka/explore"
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
 )
 
 func TestStuckProcessDelaysTheSearchOnlyOnce(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	s := overTCP(job(nil, nil))
 	s.Options, s.MaxTime = []fakekafka.Option{fakekafka.WaitLimit(time.Hour)}, 2*time.Second
@@ -45,6 +47,7 @@ func TestFailedCleanRunShowsItsTimelineAndOneStack(t *testing.T) {
 }
 
 func TestDeadlineBeforeTheEndOfTheCoreIsInconclusive(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	s := overTCP(job(nil, nil))
 	work, runs := s.Test, 0
@@ -64,6 +67,7 @@ func TestDeadlineBeforeTheEndOfTheCoreIsInconclusive(t *testing.T) {
 
 // Both starts together take longer than the wait, as those of a JVM can on a busy machine.
 func TestSlowRestartCountsAgainstNoWait(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	explore.Replay(t, explore.Scenario{
 		Options: []fakekafka.Option{fakekafka.WaitLimit(5 * time.Second)},

@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
 )
 
 // The model is a direct implementation of the session cache with plain maps and lists. It reads
@@ -479,10 +481,7 @@ func FuzzSessions(f *testing.F) {
 // without fuzzing.
 func TestModel(t *testing.T) {
 	t.Parallel()
-	seeds := uint64(400)
-	if testing.Short() {
-		seeds = 40
-	}
+	seeds := uint64(long.Count(40, 400))
 	for seed := range seeds {
 		t.Run(fmt.Sprint("seed", seed), func(t *testing.T) {
 			t.Parallel()

@@ -17,6 +17,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/groups/internal/grouptest"
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
 )
 
 var (
@@ -51,7 +52,7 @@ func TestClassicSimulator(t *testing.T) {
 		}
 		return
 	}
-	eachSeed(t, 200, func(t *testing.T, seed uint64) {
+	eachSeed(t, long.Count(40, 200), func(t *testing.T, seed uint64) {
 		r := newClassicSim(seed)
 		if err := r.run(r.actions, false); err != nil {
 			reportClassicSim(t, seed, err)

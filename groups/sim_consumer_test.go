@@ -12,6 +12,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/groups/internal/grouptest"
 	"github.com/fakekafka/fakekafka/internal/kafka/records"
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
 )
 
 // TestConsumerSimulator runs random clients of both protocols in one group. They join, send
@@ -37,7 +38,7 @@ func TestConsumerSimulator(t *testing.T) {
 		}
 		return
 	}
-	eachSeed(t, 50, func(t *testing.T, seed uint64) {
+	eachSeed(t, long.Count(10, 50), func(t *testing.T, seed uint64) {
 		if newConsumerSim(seed).run(nil) != nil {
 			reportConsumerSim(t, seed)
 		}

@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
 )
 
 // model is a reference implementation of the log: a slice of batches with copies of their records.
@@ -410,10 +412,7 @@ func (m *model) checkTime(ms int64) {
 
 func TestLogAgainstModel(t *testing.T) {
 	t.Parallel()
-	runs := 100
-	if testing.Short() {
-		runs = 20
-	}
+	runs := long.Count(20, 100)
 	for seed := range uint64(runs) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()

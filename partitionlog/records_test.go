@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
 )
 
 // Kafka ignores the record lengths in a compressed batch that it stores unchanged. Operations that
@@ -57,6 +59,7 @@ func TestWrongRecordLength(t *testing.T) {
 // The batch must be scanned only once, even if every record declares a length that exceeds the rest
 // of the batch or the decompression buffer.
 func TestManyWrongRecordLengths(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	const count = 1 << 20
 	h := headerOf(mustBatch(t, []Record{{Timestamp: t0}}, BatchOptions{}))

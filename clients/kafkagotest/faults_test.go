@@ -13,9 +13,11 @@ import (
 	"github.com/fakekafka/fakekafka/clients/kafkagotest"
 	fk "github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/adaptertest"
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
 )
 
 func TestFaults(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	client.TestFaults(t, adaptertest.Matrix{Freezes: "^stall/busy member/", Differences: []adaptertest.Difference{{
 		Name:      "without a long fetch to wait for, a member uses up its join attempts sooner",

@@ -12,9 +12,11 @@ import (
 	"github.com/fakekafka/fakekafka/clients/kgotest"
 	fk "github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/adaptertest"
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
 )
 
 func TestFaults(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	client().TestFaults(t, adaptertest.Matrix{Differences: []adaptertest.Difference{
 		{Name: "a producer gives up sooner on a topic that it has used", Scenarios: "^unknown topic/producer/"},

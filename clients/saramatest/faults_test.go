@@ -6,9 +6,11 @@ import (
 	"github.com/IBM/sarama"
 
 	"github.com/fakekafka/fakekafka/internal/adaptertest"
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
 )
 
 func TestFaults(t *testing.T) {
+	long.Only(t)
 	matrix := adaptertest.Matrix{Freezes: "^stall/", Differences: []adaptertest.Difference{{
 		Name:      "an early heartbeat ends the session, and Consume fails",
 		Scenarios: "^(outage|no leader|no coordinator)/(idle|busy) member/", Phase: true,

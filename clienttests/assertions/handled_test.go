@@ -18,6 +18,7 @@ import (
 	"github.com/fakekafka/fakekafka/explore"
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
 )
 
 // A consumeFunc reads the topic "in" in the group "g", and commits a record after handle returns.
@@ -282,6 +283,7 @@ func TestRequireHandledAfterReopeningADataDir(t *testing.T) {
 }
 
 func TestRequireHandledInASearch(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	for _, giveUp := range []bool{false, true} {
 		report := explore.Search(t, explore.Scenario{

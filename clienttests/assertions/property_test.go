@@ -19,6 +19,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
 )
 
 var seeds = flag.Int("seeds", 32, "number of random scenarios in TestAssertionsAgreeWithClients")
@@ -84,6 +85,7 @@ type scenario struct {
 }
 
 func TestAssertionsAgreeWithClients(t *testing.T) {
+	long.Only(t)
 	protocols := [][]kgo.Opt{
 		{kgo.Balancers(kgo.RangeBalancer())},
 		{kgo.Balancers(kgo.StickyBalancer())},

@@ -11,6 +11,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
 )
 
 var fixedPorts sync.Map // those that tests have taken
@@ -48,6 +50,7 @@ func needsLinux(t *testing.T) {
 }
 
 func TestExploreAtAFixedAddress(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	addr := fixedAddrs(t, 1)[0]
 	flags := "-out out -listen " + addr + " -replay " + crashAfterCommit
@@ -82,6 +85,7 @@ func TestExploreWithAComposeFile(t *testing.T) {
 }
 
 func TestExploreWithAFixedRegistry(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	addr := fixedAddrs(t, 1)[0]
 	flags := "-out out -core -max-failures 1 -faults drop-connection -schema-registry " + addr + " -schema other=" + writeFile(t, "s.avsc", `"string"`)
@@ -92,6 +96,7 @@ func TestExploreWithAFixedRegistry(t *testing.T) {
 // The first start leaves a process behind that connects only after the crash. If it could, it would copy
 // the input a second time.
 func TestExploreCutsOffWhatACrashLeavesBehind(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	needsLinux(t)
 	addr := fixedAddrs(t, 1)[0]
@@ -109,6 +114,7 @@ func TestExploreCutsOffWhatACrashLeavesBehind(t *testing.T) {
 
 // The commands produce to out, so the fault would fire if they counted as the worker.
 func TestExploreDoesNotTakeShellCommandsForTheWorker(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	for name, brokers := range map[string]string{"variable": "$KAFKA_BOOTSTRAP_SERVERS", "fixed address": "$FIXED"} {
 		t.Run(name, func(t *testing.T) {
@@ -127,6 +133,7 @@ func TestExploreDoesNotTakeShellCommandsForTheWorker(t *testing.T) {
 }
 
 func TestExploreTellsInstancesApartAtAFixedAddress(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	needsLinux(t)
 	addr := fixedAddrs(t, 1)[0]
@@ -139,6 +146,7 @@ func TestExploreTellsInstancesApartAtAFixedAddress(t *testing.T) {
 
 // The third release accepts this combination.
 func TestExploreIgnoresTheRegistrysPortWithParallel(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	busy, err := net.Listen("tcp", "127.0.0.1:0")
 	require.NoError(t, err)

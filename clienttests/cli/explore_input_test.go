@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
 )
 
 func TestExploreSaysWhenTheInputHasOnePartition(t *testing.T) {
@@ -19,6 +21,7 @@ func TestExploreSaysWhenTheInputHasOnePartition(t *testing.T) {
 }
 
 func TestExploreShowsTheOffsetResetOnRequest(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	const note = "auto.offset.reset=latest"
 	// The worker that skips its input never commits, so only the limit ends its run.

@@ -11,9 +11,12 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/assert"
+
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
 )
 
 func TestExploreNamesTheCauseOfAFailedCheck(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	charges := filepath.Join(t.TempDir(), "charges")
 	server := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {

@@ -5,10 +5,13 @@ package cli
 import (
 	"os"
 	"testing"
+
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
 )
 
 // Only the holder of a lock consumes. After its crash, worker-1 waits and worker-2 takes over.
 func TestExploreWithAStandby(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	const script = `if test {instance} = worker-2; then
 			until test -e {dir}/free; do sleep 0.1; done

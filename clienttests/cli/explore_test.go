@@ -10,6 +10,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
 )
 
 const (
@@ -69,12 +71,14 @@ func TestExplorePassesACorrectWorker(t *testing.T) {
 }
 
 func TestExploreIsInconclusive(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	explores(t, "-out out -max-runs 3", relayCommand("-job"), 3, "-max-runs", "nconclusive")
 	explores(t, "-out out -faults move-leader", relayCommand("-job"), 3, "move-leader", "nothing was tested")
 }
 
 func TestExploreFindsTheGroup(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	for name, worker := range map[string][]string{
 		"KIP-848": relayCommand("-protocol", "consumer"),
@@ -93,6 +97,7 @@ func TestExploreWithoutAGroup(t *testing.T) {
 }
 
 func TestExploreWithOffsetsOutsideKafka(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	const flags, note = "-topic in:1 -out out -replay " + crashAfterProduce, "runs ended by their result"
 	t.Run("service", func(t *testing.T) {
@@ -115,6 +120,7 @@ func TestExploreWithOffsetsOutsideKafka(t *testing.T) {
 }
 
 func TestExploreWithLastPerKey(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	explores(t, "-out out -promise last-per-key -dead-letter dlq -replay "+crashAfterProduce, relayCommand("-job"), 0)
 	explores(t, "-out out -promise last-per-key -replay crash-after:worker/OffsetCommit/g#2", relayCommand("-job", "-commit-first"), 1,
@@ -133,6 +139,7 @@ func TestExploreWithInstances(t *testing.T) {
 }
 
 func TestExploreIdentifiesRecords(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	explores(t, "-out out", relayCommand("-job", "-stamp"), 2, "pid", "-id")
 	explores(t, "-out out -id json:order.id -replay "+crashAfterProduce, relayCommand("-job", "-stamp"), 0)
@@ -145,6 +152,7 @@ func TestExploreWithTLSAndSASL(t *testing.T) {
 }
 
 func TestExploreLeavesTheDataDirectoryUnchanged(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	dir := t.TempDir()
 	broker := start(t, "-data-dir", dir, "-topic", "in")

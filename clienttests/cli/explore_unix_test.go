@@ -18,9 +18,12 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
 )
 
 func TestExplorePrintsACommandThatReplaysTheFailure(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	page := filepath.Join(t.TempDir(), "report.html")
 	// The start script has its own quotes, braces and line break, and does not use exec.
@@ -53,6 +56,7 @@ func TestExploreExplainsAWorkerThatDoesNotConnect(t *testing.T) {
 }
 
 func TestExploreFindsAnIgnoredErrorThroughTheProxy(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	dir := t.TempDir()
 	server := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
@@ -74,6 +78,7 @@ func TestExploreFindsAnIgnoredErrorThroughTheProxy(t *testing.T) {
 }
 
 func TestExploreRepeatsTheCheckWhileTheWorkerRuns(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	// The worker finishes only after the first check, which therefore fails.
 	check := `cd "$FAKEKAFKA_RUN_DIR"; test -e done; result=$?; touch go; exit $result`
@@ -89,6 +94,7 @@ func TestExploreAcceptsACompleteResultWithoutTheLastCommit(t *testing.T) {
 }
 
 func TestExploreWaitsForASlowRestart(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	script := []string{"sh", "-c", `test -e {dir}/started && sleep 1 && touch {dir}/again; touch {dir}/started; exec "$0" worker`, os.Args[0]}
 	flags := []string{"-topic", "out", "-check", `test ! -e "$FAKEKAFKA_RUN_DIR/again"`, "-settle", "50ms", "-replay", crashAfterProduce}

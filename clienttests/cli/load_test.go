@@ -6,6 +6,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
 )
 
 func TestLoadChoosesTopics(t *testing.T) {
@@ -83,6 +85,7 @@ func TestLargeLoadShowsProgress(t *testing.T) {
 }
 
 func TestExploreLoadsEvents(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	events := writeFile(t, "events.json", `[{"id": 9, "value": "last"}]`)
 	flags := []string{"-topic", "in:1", "-load", "in=" + events, "-load-format", "events.json=key:id", "-out", "out", "-promise", "exactly-once", "-replay", "crash-after:worker/Produce/out#3"}

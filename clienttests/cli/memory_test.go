@@ -13,6 +13,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
 )
 
 const largeValue = 256 << 10
@@ -77,6 +79,7 @@ func TestFullBrokerRejectsWritesAndStartsAgain(t *testing.T) {
 }
 
 func TestLargeDirectoryOpensIfLittleIsToRemain(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	const records = 64 << 20 / largeValue
 	for name, tt := range map[string]struct{ first, second []string }{
@@ -118,6 +121,7 @@ func TestLoadThatDoesNotFitIsAnError(t *testing.T) {
 }
 
 func TestLoadedDirectoryOpensUnderTheSameLimit(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	args := []string{"-data-dir", t.TempDir(), "-load", seedOf(t, 48)}
 	startWithin(t, "120MiB", args...).kill()
@@ -127,6 +131,7 @@ func TestLoadedDirectoryOpensUnderTheSameLimit(t *testing.T) {
 }
 
 func TestResetOfAFullBrokerLoadsItsRecords(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	page := fmt.Sprint("127.0.0.1:", unusedPorts(t, 1)[0])
 	p := launch(t, command(t, []string{"GOMEMLIMIT=80MiB"}, "-load", seedOf(t, 24), "-topic", "big:1", "-http", page, "-port", "0"))

@@ -10,6 +10,8 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/sr"
+
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
 )
 
 const idSchema = `{"type":"record","name":"Order","fields":[{"name":"id","type":"long"}]}`
@@ -109,6 +111,7 @@ func TestRunExportsTheRegistry(t *testing.T) {
 }
 
 func TestExploreFailsTheRegistry(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	const fault = "drop-connection:worker/External/schema-registry+GET+%2Fschemas%2Fids%2F%7Bid%7D#1"
 	flags := "-out out -id json:id -replay " + fault + " -schema-registry 0 -schema " + writeFile(t, "in.avsc", idSchema)

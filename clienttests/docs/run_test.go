@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
 )
 
 const (
@@ -26,6 +28,7 @@ var compiled []func(*testing.T, *fixture)
 // TestDocumentedTests runs every test in README.md and docs/*.md. It must pass as written, and fail
 // for the expected reason with each breakage that examples lists. Each run is a child process.
 func TestDocumentedTests(t *testing.T) {
+	long.Only(t)
 	runs, err := plan(readBlocks(t), examples)
 	require.NoError(t, err)
 	if compiled != nil {

@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
 )
 
 var (
@@ -24,6 +26,7 @@ var (
 // The new module joins a copy of the workspace, whose packages are already compiled. The install
 // lines are therefore only compared with the README's, which tools/modules/install runs.
 func TestTutorial(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	page, err := os.ReadFile("../../docs/tutorial.md")
 	require.NoError(t, err)

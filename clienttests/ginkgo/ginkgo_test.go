@@ -1,3 +1,5 @@
+//go:build long
+
 // Package ginkgo checks fakekafka under Ginkgo and testify suites.
 package ginkgo
 

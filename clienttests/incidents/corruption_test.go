@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
 )
 
 func startCorrupt(t *testing.T) (*cluster, *fakekafka.ReplicaHandle) {
@@ -46,6 +47,7 @@ func TestSaramaStopsAtCorruptBatchUntilRepair(t *testing.T) {
 }
 
 func TestKafkaGoReaderDeliversCorruptValue(t *testing.T) {
+	long.Only(t)
 	c, _ := startCorrupt(t)
 	r := kafka.NewReader(kafka.ReaderConfig{Brokers: c.Addrs(), Topic: "t"})
 	defer r.Close()

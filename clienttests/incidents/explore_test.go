@@ -9,6 +9,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/explore"
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
 )
 
 // copying is an at-least-once worker between two replicated topics.
@@ -65,6 +66,7 @@ func TestEachIncidentReachesTheCluster(t *testing.T) {
 }
 
 func TestDefaultIncidentsDestroyNoData(t *testing.T) {
+	long.Only(t)
 	for _, opts := range [][]kgo.Opt{nil, {kgo.RequiredAcks(kgo.LeaderAck()), kgo.DisableIdempotentWrite()}} {
 		s := copying(nil, opts...)
 		s.Faults = []explore.Kind{explore.LagFollower, explore.ChangeAddress, explore.AddBroker, explore.RemoveBroker, explore.RestartBroker, explore.MoveLeader}

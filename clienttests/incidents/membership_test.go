@@ -16,6 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
 )
 
 // changeBrokers moves the leader to a new address, then to a new broker, and then removes that
@@ -53,6 +54,7 @@ func TestProcessFollowsBrokerChanges(t *testing.T) {
 }
 
 func TestSaramaAndKafkaGoFollowBrokerChanges(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	c := start(t)
 	p, err := sarama.NewSyncProducer(c.Addrs(), nil)

@@ -1,3 +1,5 @@
+//go:build long
+
 // Package oracle checks the group assertions, getters and waits against what real clients see.
 //
 // A seed selects a client, an application and a history of steps. The application may start at the

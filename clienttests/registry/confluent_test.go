@@ -1,4 +1,4 @@
-//go:build cgo
+//go:build long && cgo
 
 // Confluent's serde packages import its Kafka client, which needs cgo.
 

@@ -1,3 +1,5 @@
+//go:build long
+
 // Package registry tests the schema registry with Confluent's serializers for Python and Go, and
 // with franz-go's sr. Each client builds the same samples from its own types.
 package registry

@@ -1,3 +1,5 @@
+//go:build long
+
 // Package search tests package explore with real clients.
 package search
 

@@ -18,6 +18,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/authz"
 	"github.com/fakekafka/fakekafka/internal/broker/brokertest"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
 )
 
 var (
@@ -31,6 +32,7 @@ const crashesPerSeed = 60
 // cannot grow. The next start must show the last acknowledged state or a later one. Unlike a timed
 // kill, this often hits the gap between two writes of one request. Odd seeds use old request versions.
 func TestCrashes(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	for seed := *firstSeed; seed < *firstSeed+*seeds; seed++ {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {

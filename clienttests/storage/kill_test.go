@@ -25,12 +25,14 @@ import (
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/testkit/binary"
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
 )
 
 // program is the path of the built command.
 type program string
 
 func TestBinary(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	b := program(binary.Path(t))
 	t.Run("Kills", b.testKills)

@@ -230,7 +230,7 @@ func TestASettingWithoutMeaningIsOneLine(t *testing.T) {
 // TestSignals runs the built command, as a user does.
 func TestSignals(t *testing.T) {
 	t.Parallel()
-	if testing.Short() || runtime.GOOS == "windows" {
+	if runtime.GOOS == "windows" {
 		t.Skip("builds the command and sends it signals")
 	}
 	for _, sig := range []os.Signal{os.Interrupt, syscall.SIGTERM} {

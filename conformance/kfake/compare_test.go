@@ -1,3 +1,5 @@
+//go:build long
+
 // Package kfake compares clients/kgotest/kfake with franz-go's kfake: their APIs, their results in
 // one behavior suite, and their responses to the same requests. Each difference that remains must be
 // in the table "known" and in docs/migrating.md.

@@ -1,3 +1,5 @@
+//go:build long
+
 package kfake
 
 // difference names the observations of a scenario that differ, and the row that describes them.

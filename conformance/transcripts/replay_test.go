@@ -12,6 +12,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/broker"
 	"github.com/fakekafka/fakekafka/internal/run/memnet"
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
 )
 
 // TestScenariosAtKafkaTimings replays every scenario with the shortcuts off. The differences from
@@ -20,7 +21,10 @@ func TestScenariosAtKafkaTimings(t *testing.T) { replayInBubbles(t, false) }
 
 // TestScenariosAtDefaultTimings replays every scenario with the shortcuts on, as users run the
 // broker. The differences in default-timings.txt must occur as well.
-func TestScenariosAtDefaultTimings(t *testing.T) { replayInBubbles(t, true) }
+func TestScenariosAtDefaultTimings(t *testing.T) {
+	long.Only(t)
+	replayInBubbles(t, true)
+}
 
 func replayInBubbles(t *testing.T, defaultTimings bool) {
 	known, err := readDifferences("..", defaultTimings, false)

@@ -11,10 +11,12 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/fakekafka/fakekafka/internal/testkit/binary"
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
 )
 
 // TestScenariosOverTCP replays the scenarios of over-tcp.txt on the command, at Kafka's timings.
 func TestScenariosOverTCP(t *testing.T) {
+	long.Only(t)
 	text, err := os.ReadFile("../over-tcp.txt")
 	require.NoError(t, err)
 	var files []string

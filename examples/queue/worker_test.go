@@ -14,6 +14,7 @@ import (
 	"github.com/fakekafka/fakekafka/examples/queue"
 	"github.com/fakekafka/fakekafka/explore"
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
 )
 
 type app = func(context.Context, *fakekafka.Process) error
@@ -75,6 +76,7 @@ func everyJobIsDone(workers int, run app) explore.Scenario {
 }
 
 func TestNoFaultLosesAJob(t *testing.T) {
+	long.Only(t)
 	explore.Run(t, everyJobIsDone(2, worker))
 }
 

@@ -11,6 +11,7 @@ import (
 	"github.com/fakekafka/fakekafka/examples/workers"
 	"github.com/fakekafka/fakekafka/explore"
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
 )
 
 var buggy = []struct {
@@ -34,6 +35,7 @@ var buggy = []struct {
 }
 
 func TestBuggyWorkers(t *testing.T) {
+	long.Only(t)
 	for _, w := range buggy {
 		t.Run(w.name, func(t *testing.T) {
 			t.Parallel()

@@ -15,12 +15,14 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/brokertest"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
 
 // A long-running broker keeps seeing new clients, groups and topics. Apart from the partition logs,
 // its state must not grow with their number.
 func TestDepartedClientsLeaveNoState(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	before, after := afterChurn(t, 650), afterChurn(t, 900) // both fill the bounded structures, such as the request log
 	for place, n := range after {

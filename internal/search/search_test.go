@@ -14,6 +14,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/search/plan"
 	"github.com/fakekafka/fakekafka/internal/search/report"
 	"github.com/fakekafka/fakekafka/internal/search/schedule"
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
 )
 
 // logReporter writes all lines to a test's log.
@@ -70,6 +71,7 @@ func TestOnlyTheUsersTimeLimitCutsTheCore(t *testing.T) {
 }
 
 func TestAbridgedStallIsRepeatedAtFullLength(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	scenario := twoCalls()
 	scenario.Faults, scenario.MaxFaults, scenario.MaxTime = []schedule.Kind{schedule.Stall}, 1, time.Hour
@@ -83,6 +85,7 @@ func TestAbridgedStallIsRepeatedAtFullLength(t *testing.T) {
 
 // Each run would take an hour if it waited as long as the test asks.
 func TestApplicationThatHasGivenUpIsConfirmedEarly(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	s := prepare(t, Config{
 		Options: []fakekafka.Option{fakekafka.Topic("out", 1), fakekafka.WaitLimit(time.Hour)},
@@ -121,6 +124,7 @@ func retrying(t *testing.T, patience time.Duration, parallel int) *search {
 }
 
 func TestCoreHasTheFullLengthOfAnOutlastedOutage(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	for _, parallel := range []int{1, 4} {
 		t.Run(fmt.Sprint(parallel), func(t *testing.T) {

@@ -94,6 +94,7 @@ var mayImport = map[string][]string{
 	"internal/text/properties":    {},
 	"internal/testkit/binary":     {},
 	"internal/testkit/faketb":     {},
+	"internal/testkit/long":       {},
 	"internal/sorted":             {},
 	"internal/timerheap":          {},
 	"internal/kafka/topicregex":   {},

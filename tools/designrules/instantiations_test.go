@@ -15,6 +15,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
 )
 
 var (
@@ -31,6 +33,7 @@ var (
 // fields and method signatures, in each importing package. That adds seconds to each edit of a user's
 // test. Package internal/concurrent shows how to avoid it.
 func TestUsersCompileNoGenericInternals(t *testing.T) {
+	long.Only(t)
 	var public []string
 	for _, p := range strings.Fields(goCommand(t, "list", "work")) {
 		if !notForUsers.MatchString(p) {

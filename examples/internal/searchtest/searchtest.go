@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/fakekafka/fakekafka/explore"
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
 )
 
 var seeds = flag.Int("seeds", 0, "search the correct versions beyond the core, with seeds 1 to `N`")
@@ -36,6 +37,7 @@ func RequireBug(t *testing.T, s explore.Scenario, symptom string) {
 // the whole search. Each other seed runs its own sample of the faults, and their combinations.
 func RequireCorrect(t *testing.T, s explore.Scenario) {
 	t.Helper()
+	long.Only(t)
 	if *seeds <= 0 {
 		s.CoreOnly = true
 		explore.Run(t, s)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
 
@@ -66,6 +67,7 @@ func stateOf(t *testing.T, files map[string]string) string {
 }
 
 func TestCrashInAnyWriteLeavesOldOrNewLog(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	for seed := range uint64(3) {
 		root, rng := t.TempDir(), rand.New(rand.NewPCG(seed, 0))
@@ -95,6 +97,7 @@ func TestCrashInAnyWriteLeavesOldOrNewLog(t *testing.T) {
 }
 
 func TestFailedWritesLoseNothing(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	for seed := range uint64(4) {
 		root, rng, flaky := t.TempDir(), rand.New(rand.NewPCG(seed, 1)), false

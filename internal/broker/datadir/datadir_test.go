@@ -14,6 +14,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
 
@@ -137,6 +138,7 @@ func TestTornTailIsTrimmedAndLogged(t *testing.T) {
 }
 
 func TestEveryDamagedByteIsDetected(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	for _, killed := range []bool{false, true} {
 		root := t.TempDir()

@@ -42,9 +42,6 @@ func TestClientThatNeverReadsBlocksNothing(t *testing.T) {
 
 // Each of 1,000 connections announces a frame of 100 MiB and sends only a few bytes of it.
 func TestAnnouncedFrameSizeIsNotAllocated(t *testing.T) {
-	if testing.Short() {
-		t.Skip("1,000 connections")
-	}
 	c := brokertest.Start(t, broker.Options{})
 	var before, after runtime.MemStats
 	runtime.GC()

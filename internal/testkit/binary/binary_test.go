@@ -7,11 +7,14 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
 )
 
 // The fixture is a repository with a small command, this package, and a nested module whose test
 // logs the command's output.
 func TestPathInNestedModule(t *testing.T) {
+	long.Only(t)
 	t.Setenv("GOWORK", "off")
 	root, err := filepath.EvalSymlinks(t.TempDir())
 	require.NoError(t, err)

@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/fakekafka/fakekafka/internal/kafka/dockerimage"
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
 )
 
 // repeat joins n texts. In the format, %[1]d is the index and %[2]d the next one.
@@ -31,6 +32,7 @@ func numberedFiles(n int, format string) (files []string) {
 }
 
 func TestLimits(t *testing.T) {
+	long.Only(t)
 	const (
 		values   = "more than 50000 values, which is the limit"
 		commands = "the commands of all services take more than 100000 steps or 24 MiB of text to read, which is the limit"
@@ -107,6 +109,7 @@ func TestLimits(t *testing.T) {
 }
 
 func TestLargeProjectLoads(t *testing.T) {
+	long.Only(t)
 	shared := "x-app: &app {restart: always, env_file: a.env, label_file: labels, environment: {" + repeat(5, "V%[1]d: '${V%[1]d:-${W:-v}}',") + "}}\n"
 	plan, _, err := load(t, Options{}, shared+"include: [kafka.yaml]\nservices:\n"+repeat(999, "  s%[1]d: {<<: *app, extends: {file: base.yaml, service: app}}\n"),
 		"kafka.yaml", services(`kafka: {image: apache/kafka, ports: ["9000-9100:9000-9100"]}`), "base.yaml", services("app: {image: app}"),
@@ -117,6 +120,7 @@ func TestLargeProjectLoads(t *testing.T) {
 }
 
 func TestHundredsOfOrdinaryServicesLoad(t *testing.T) {
+	long.Only(t)
 	shared := "x-env: &env {" + repeat(30, "A%[1]d: value, B%[1]d: '${B%[1]d:-value}',") + `}
 x-app: &app
   restart: unless-stopped
