@@ -1,4 +1,4 @@
-// Package examples holds small, complete programs and tests that a user can
-// copy. It is a module of its own, so that the client they use stays out of
-// the go.mod of those who import fakekafka.
+// Package examples holds small, complete programs and tests that you can copy. README.md lists
+// them. It is a separate module, so that its Kafka clients stay out of the go.mod of projects that
+// import fakekafka.
 package examples
