@@ -1,4 +1,3 @@
-import assert from "node:assert/strict";
 import { test } from "node:test";
 import { startBilling } from "./billing.js";
 import { start } from "./fakekafka.js";
@@ -11,7 +10,8 @@ test("writes an invoice", async (t) => {
 
   await kafka.post("topics/orders/records", { records: [{ key: "ada", value: "12.50" }] });
 
-  const { records } = await kafka.get("topics/invoices/wait/records?count=1&timeout=60s");
-  assert.equal(records[0].value, "due: 12.50");
+  await kafka.post("topics/invoices/wait/matches?timeout=60s", {
+    records: [{ key: "ada", value: "due: 12.50" }],
+  });
   await kafka.get("groups/billing/wait/lag?max=0&timeout=60s");
 });

@@ -1,7 +1,5 @@
 package billing;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.test.context.DynamicPropertyRegistry;
@@ -21,8 +19,8 @@ class ApplicationTest {
     kafka.post("topics/orders/records", """
         {"records": [{"key": "ada", "value": "12.50"}]}""");
 
-    var invoices = kafka.get("topics/invoices/wait/records?count=1&timeout=60s");
-    assertEquals("due: 12.50", invoices.at("/records/0/value").asString());
+    kafka.post("topics/invoices/wait/matches?timeout=60s", """
+        {"records": [{"key": "ada", "value": "due: 12.50"}]}""");
     kafka.get("groups/billing/wait/lag?max=0&timeout=60s");
   }
 }

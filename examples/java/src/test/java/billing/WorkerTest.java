@@ -1,7 +1,5 @@
 package billing;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AutoClose;
@@ -22,8 +20,8 @@ class WorkerTest {
       kafka.post("topics/orders/records", """
           {"records": [{"key": "ada", "value": "12.50"}]}""");
 
-      var invoices = kafka.get("topics/invoices/wait/records?count=1&timeout=60s");
-      assertEquals("due: 12.50", invoices.at("/records/0/value").asString());
+      kafka.post("topics/invoices/wait/matches?timeout=60s", """
+          {"records": [{"key": "ada", "value": "due: 12.50"}]}""");
       kafka.get("groups/billing/wait/lag?max=0&timeout=60s");
     } finally {
       stopped.set(true);
