@@ -43,7 +43,7 @@ func wClassic(t Target) error {
 }
 
 func classicMembers(t Target, n int) error {
-	const rounds = 5
+	rounds := cfg.n(5)
 	topic, group := uniq("c"), uniq("classic")
 	b, err := t.Start(Opts{Topics: []Topic{{topic, 12}}})
 	if err != nil {
@@ -99,9 +99,9 @@ func classicMembers(t Target, n int) error {
 	}
 	_, total, server := mt.stop()
 	r.dist("rejoin_all_synced", took)
-	r.put("cpu_total", ms(total)/rounds, "ms", n)
+	r.put("cpu_total", ms(total)/float64(rounds), "ms", n)
 	if server > 0 {
-		r.put("cpu_server", ms(server)/rounds, "ms", n)
+		r.put("cpu_server", ms(server)/float64(rounds), "ms", n)
 	}
 	return nil
 }

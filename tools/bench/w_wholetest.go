@@ -141,7 +141,13 @@ func (s *scenario) roundTrip(prefix string) error {
 }
 
 // wholeTest consumes records, lets a second member join and leave, and consumes again.
-func wholeTest(s *scenario, _ Broker) error {
+func wholeTest(s *scenario, b Broker) error {
+	// A test that states its members needs no initial rebalance delay. The other brokers have none.
+	if own, ok := b.(fakekafkaBroker); ok && s.wiring.target != nil {
+		if err := own.c.Group(s.topic).ExpectMembers(1); err != nil {
+			return err
+		}
+	}
 	s.join()
 	if err := s.roundTrip("before"); err != nil {
 		return err
