@@ -6,6 +6,7 @@ import (
 	"io"
 	"log/slog"
 	"net"
+	"runtime"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -262,7 +263,18 @@ func (c *Conn) aheadReader() {
 		c.aheadChan <- Frame{f, err}
 		return
 	}
+	growStack()
 	c.end(c.loop(f, err))
+}
+
+// growStack gives a new goroutine enough stack for the request chain. The runtime would otherwise
+// grow it at the end of the chain, where it must adjust every frame. In a rebalance, each request
+// runs on a new goroutine, and that took a fifth of the CPU time.
+//
+//go:noinline
+func growStack() {
+	var frame [5 << 10]byte
+	runtime.KeepAlive(&frame)
 }
 
 // Close closes the connection, and logs and records why. Only the first call has an effect.
