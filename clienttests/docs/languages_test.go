@@ -79,7 +79,10 @@ func (v variant) apply(t *testing.T, files map[string]string) map[string]string 
 // shortLagWait shortens a wait that can never succeed.
 func shortLagWait(file string) edit { return edit{file, "max=0&timeout=60s", "max=0&timeout=1s"} }
 
-const lagFailure = `wait/lag.*a lag of 1`
+const (
+	valueFailure = `(?s)wait/matches.*"ada"="paid: 12.50"`
+	lagFailure   = `wait/lag.*a lag of 1`
+)
 
 // testJavaPage puts each variant into its own Java package, so that one Maven run covers them all.
 func testJavaPage(t *testing.T) {
@@ -89,7 +92,7 @@ func testJavaPage(t *testing.T) {
 		{"wrongvalue", []edit{
 			{main + "Worker.java", `"due: "`, `"paid: "`},
 			{main + "Application.java", `"due: "`, `"paid: "`},
-		}, `expected: <due: 12.50> but was: <paid: 12.50>`},
+		}, valueFailure},
 		{"nocommit", []edit{
 			{main + "Worker.java", "consumer.commitSync();", ""},
 			{test + "ApplicationTest.java", "\n@SpringBootTest", `@SpringBootTest(properties = "spring.kafka.listener.ack-mode=manual")`},
@@ -138,7 +141,7 @@ func testNodePage(t *testing.T) {
 	const app, test = "billing.js", "billing.test.js"
 	variants := []variant{
 		{name: "as written"},
-		{"wrong value", []edit{{app, "`due: ", "`paid: "}}, `actual: 'paid: 12.50'`},
+		{"wrong value", []edit{{app, "`due: ", "`paid: "}}, valueFailure},
 		{"no commit", []edit{{app, "consumer.run({", "consumer.run({ autoCommit: false,"}, shortLagWait(test)}, lagFailure},
 		{"killed", []edit{{app, "await producer.connect();", `process.kill(process.pid, "SIGKILL");`}}, `SIGKILL`},
 		{"bad flag", []edit{{test, `"-topic"`, `"-topik"`}}, `(?s)-topik.*fakekafka did not start`},
