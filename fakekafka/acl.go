@@ -63,9 +63,9 @@ func ParseACL(text string) (ACLList, error) {
 	return publicACLs(list), err
 }
 
-// ACLs enables Kafka's standard authorizer and creates the ACLs. Clients may then do only what an ACL
-// allows. The test's own calls, such as [TopicHandle.Produce], are always allowed. The option may be
-// repeated.
+// ACLs enables Kafka's standard authorizer and creates the ACLs. Clients may then do only what an
+// ACL allows. The test's own calls, such as [TopicHandle.Produce], are always allowed. The option
+// may be repeated.
 func ACLs(acls ...ACL) Option {
 	return core.Option(func(o *core.Options) error {
 		normalized, err := normalizeACLs(acls)
@@ -78,8 +78,8 @@ func ACLs(acls ...ACL) Option {
 	})
 }
 
-// SuperUsers enables the authorizer as [ACLs] does, and allows these principals everything. The option
-// may be repeated, and adds to the config super.users.
+// SuperUsers enables the authorizer as [ACLs] does, and allows these principals everything. The
+// option may be repeated, and adds to the config super.users.
 func SuperUsers(principals ...string) Option {
 	return core.Option(func(o *core.Options) error {
 		a := o.Authorizer()
@@ -103,12 +103,14 @@ func normalizeACLs(acls []ACL) (_ acl.List, err error) {
 	return normalized, nil
 }
 
-// nameACLs limits ACLs for topics, groups and transactional IDs to the names of a scope.
-func (k *Cluster) nameACLs(acls []ACL) []ACL {
+// scopedACLs limits ACLs for topics, groups and transactional IDs to the names of a scope.
+func (k *Cluster) scopedACLs(acls []ACL) []ACL {
 	acls = slices.Clone(acls)
 	for i := range acls {
-		switch r := &acls[i].Resource; {
-		case k.core.Prefix == "", r.Type != acl.Topic && r.Type != acl.Group && r.Type != acl.TransactionalID:
+		r := &acls[i].Resource
+		hasScopedName := r.Type == acl.Topic || r.Type == acl.Group || r.Type == acl.TransactionalID
+		switch {
+		case k.core.Prefix == "" || !hasScopedName:
 		case r.Name == acl.Wildcard && !r.Prefixed:
 			r.Name, r.Prefixed = k.core.Prefix, true
 		default:
@@ -124,30 +126,30 @@ func (k *Cluster) ACLs() ACLList { return publicACLs(k.embedded().Authorizer.Lis
 // CreateACLs adds ACLs. They apply to the next request, also on open connections. If one is invalid
 // or the cluster has no authorizer, nothing changes and the test fails.
 func (k *Cluster) CreateACLs(acls ...ACL) error {
-	k.mark.Helper()
-	normalized, err := normalizeACLs(k.nameACLs(acls))
+	k.helper.Helper()
+	normalized, err := normalizeACLs(k.scopedACLs(acls))
 	if err == nil {
 		err = k.embedded().Authorizer.Create(normalized)
 	}
-	return k.steered("CreateACLs", err)
+	return k.reportError("CreateACLs", err)
 }
 
 // DeleteACLs removes ACLs. If one does not exist, nothing changes and the test fails.
 func (k *Cluster) DeleteACLs(acls ...ACL) error {
-	k.mark.Helper()
-	return k.steered("DeleteACLs", k.embedded().Authorizer.Delete(internalACLs(k.nameACLs(acls))))
+	k.helper.Helper()
+	return k.reportError("DeleteACLs", k.embedded().Authorizer.Delete(internalACLs(k.scopedACLs(acls))))
 }
 
 // RequiredACLs returns the minimal ACLs that allow every request that a principal has sent so far,
 // including denied ones. Listings need no ACL, because Kafka filters them instead of rejecting them.
 //
-// Only an authorizer records access, so start the cluster with [SuperUsers] for this principal or with
-// [ACLs]. Otherwise RequiredACLs fails the test; under [New] it logs an error and returns nil.
+// Only an authorizer records access, so start the cluster with [SuperUsers] for this principal or
+// with [ACLs]. Otherwise RequiredACLs fails the test; under [New] it logs an error and returns nil.
 func (k *Cluster) RequiredACLs(principal string) ACLList {
-	k.mark.Helper()
+	k.helper.Helper()
 	b := k.embedded()
 	required, err := b.Authorizer.Required(acl.Principal(principal))
-	if err != nil && k.steered("RequiredACLs", err) != nil && k.tb == nil {
+	if err != nil && k.reportError("RequiredACLs", err) != nil && k.tb == nil {
 		b.Log.Error("RequiredACLs failed", "err", err)
 	}
 	return publicACLs(required)

@@ -2,8 +2,8 @@ package fakekafka
 
 import "github.com/fakekafka/fakekafka/internal/security/acl"
 
-// These types mirror those of internal/security/acl. An alias would hide their fields and methods in the
-// package reference.
+// These types mirror those of internal/security/acl. An alias would hide their fields and methods
+// in the package reference.
 
 // ACL allows or denies one operation on a resource to a principal. [Allow] and [Deny] return one
 // for clients on any host. See docs/acls.md.
@@ -40,8 +40,8 @@ func (l ACLList) Commands(bootstrap string, args ...string) string {
 // ACLResource selects the resources of an [ACL]: by name, by prefix, or all of one type with the
 // name "*".
 type ACLResource struct {
-	// Type is set by [OnTopic], [OnGroup] and the other constructors. It is an int8 with Kafka's code
-	// for the resource type, and prints as a name such as "topic".
+	// Type is set by [OnTopic], [OnGroup] and the other constructors. It is an int8 with Kafka's
+	// code for the resource type, and prints as a name such as "topic".
 	Type     acl.ResourceType
 	Name     string
 	Prefixed bool
@@ -82,7 +82,13 @@ const (
 func (op ACLOperation) String() string { return acl.Operation(op).String() }
 
 func (a ACL) internal() acl.ACL {
-	return acl.ACL{Principal: a.Principal, Host: a.Host, Operation: acl.Operation(a.Operation), Resource: acl.Resource(a.Resource), Deny: a.Deny}
+	return acl.ACL{
+		Principal: a.Principal,
+		Host:      a.Host,
+		Operation: acl.Operation(a.Operation),
+		Resource:  acl.Resource(a.Resource),
+		Deny:      a.Deny,
+	}
 }
 
 func internalACLs(acls []ACL) (list acl.List) {

@@ -28,7 +28,7 @@ type App struct {
 	s       *supervisor.Supervisor
 	replica replica
 	current concurrent.Pointer[Process]
-	errors  atomic.Int64 // how many the application has returned
+	errors  atomic.Int64 // errors that the application has returned
 }
 
 // Go runs an application on a goroutine, as a supervised process. If run returns an error, it is
@@ -44,7 +44,7 @@ type App struct {
 // function can still change memory, files and databases until it returns. Pass [Process.Context] to
 // those calls, or use [Cluster.Exec].
 func (k *Cluster) Go(name string, run func(ctx context.Context, p *Process) error) *App {
-	k.mark.Helper()
+	k.helper.Helper()
 	var invalid error
 	if run == nil {
 		invalid = errors.New("the function is nil")
@@ -58,11 +58,12 @@ func (k *Cluster) Go(name string, run func(ctx context.Context, p *Process) erro
 // exits with a nonzero status is restarted, and the end of its output is logged unless the command
 // sets Stdout and Stderr.
 //
-// An incarnation lasts until the child's whole process group has exited, so the child may be a start
-// script. Stop sends SIGTERM to the group. Crash sends SIGKILL, and so do a failure of the child and
-// the death of the test binary. On Windows, Stop also kills. Exec does not work with [InMemoryNetwork].
+// An incarnation lasts until the child's whole process group has exited, so the child may be a
+// start script. Stop sends SIGTERM to the group. Crash sends SIGKILL, and so do a failure of the
+// child and the death of the test binary. On Windows, Stop also kills. Exec does not work with
+// [InMemoryNetwork].
 func (k *Cluster) Exec(name string, command func(p *Process) *exec.Cmd) *App {
-	k.mark.Helper()
+	k.helper.Helper()
 	var invalid error
 	switch {
 	case command == nil:
@@ -83,7 +84,7 @@ func (k *Cluster) Exec(name string, command func(p *Process) *exec.Cmd) *App {
 }
 
 func (k *Cluster) supervise(call, name string, run func(context.Context, *Process) error, invalid error) *App {
-	k.mark.Helper()
+	k.helper.Helper()
 	k.skipIfReal(k.tb)
 	if name == "" {
 		invalid = errors.New("the name is empty")
@@ -109,13 +110,13 @@ func (k *Cluster) supervise(call, name string, run func(context.Context, *Proces
 			return a.open(in)
 		},
 	})
-	if k.steered(fmt.Sprintf("%s(%q)", call, name), a.s.Restart()) == nil && k.tb != nil {
+	if k.reportError(fmt.Sprintf("%s(%q)", call, name), a.s.Restart()) == nil && k.tb != nil {
 		crash := a.Crash
 		if k.core.Prefix != "" { // Close crashes only the processes outside scopes by itself
 			concurrent.Append(k.core.OnClose, &crash)
 		}
 		k.tb.Cleanup(func() {
-			k.mark.Helper()
+			k.helper.Helper()
 			defer concurrent.Remove(k.core.OnClose, &crash)
 			cleaningUp.Store(true)
 			_ = a.Stop()
@@ -143,7 +144,11 @@ func (a *App) open(in *supervisor.Incarnation) (supervisor.Program, error) {
 	if last := a.Process(); last != nil {
 		previous = last.link
 	}
-	p.link.Supervise(previous, process.Supervision{Scope: a.k.core.Prefix, Running: a.s.Running, StartLimit: a.k.core.Options.ReactionLimit()})
+	p.link.Supervise(previous, process.Supervision{
+		Scope:      a.k.core.Prefix,
+		Running:    a.s.Running,
+		StartLimit: a.k.core.Options.ReactionLimit(),
+	})
 	concurrent.Store(&a.current, p)
 	p.announce()
 	return supervisor.Program{
@@ -179,14 +184,16 @@ func (a *App) fail(err error) {
 // meanwhile, so it can flush, commit and leave its group. If it is still running after [WaitLimit],
 // Stop crashes it and fails the test. Stop does nothing if the application is not running.
 func (a *App) Stop() error {
-	a.k.mark.Helper()
-	return a.k.steered(fmt.Sprintf("Stop of process %q", a.name), a.withReplica(func(a *App) error { return a.s.Stop() }))
+	a.k.helper.Helper()
+	err := a.withReplica(func(a *App) error { return a.s.Stop() })
+	return a.k.reportError(fmt.Sprintf("Stop of process %q", a.name), err)
 }
 
 // Crash cuts the current incarnation off for good, before it can flush, commit or leave its group.
 // It then cancels [Process.Context] and ctx and waits up to a second for the function to return.
 // The application stays down until [App.Restart]. Its members and open transactions remain until
-// then, until they time out, or until [Process.Expire]. Its ports stay reserved while the function runs.
+// then, until they time out, or until [Process.Expire]. Its ports stay reserved while the function
+// runs.
 func (a *App) Crash() {
 	_ = a.withReplica(func(a *App) error {
 		a.s.Crash()
@@ -200,8 +207,8 @@ func (a *App) Crash() {
 // previous incarnation left behind. A static member that can be taken over keeps its place.
 // With [KafkaTimings] nothing is skipped.
 func (a *App) Restart() error {
-	a.k.mark.Helper()
-	return a.k.steered(fmt.Sprintf("Restart of process %q", a.name), a.s.Restart())
+	a.k.helper.Helper()
+	return a.k.reportError(fmt.Sprintf("Restart of process %q", a.name), a.s.Restart())
 }
 
 // Process returns the latest incarnation, or nil if the application could not be started.
@@ -233,7 +240,7 @@ func (a *App) exited(ctx context.Context) error {
 // AwaitExit is [App.Exited] bounded by [WaitLimit]. Use it for a job that finishes by itself.
 func (a *App) AwaitExit(tb testing.TB) {
 	tb.Helper()
-	a.k.within(tb, a.Exited)
+	a.k.runWait(tb, a.Exited)
 }
 
 // apps holds the applications of a cluster by name.

@@ -13,35 +13,38 @@ import (
 	"github.com/fakekafka/fakekafka/internal/text/display"
 )
 
-// A wait is woken by the change that it waits for; it never sleeps or polls. The limit is a safety net.
+// A wait is woken by the change that it waits for; it never sleeps or polls. The limit is a safety
+// net.
 
-// limited is a context for one Await call: WaitLimit, or what is left of the test's own deadline if that is less.
-func (k *Cluster) limited(tb testing.TB) (context.Context, context.CancelFunc) {
+// waitContext returns the context of one Await call. It ends after WaitLimit, or just before the
+// test's deadline if that is earlier.
+func (k *Cluster) waitContext(tb testing.TB) (context.Context, context.CancelFunc) {
 	if ctx := core.RemoteLimit(tb); ctx != nil {
 		return context.WithCancel(ctx)
 	}
 	limit := k.core.Options.WaitLimit
 	if at, ok := testDeadline(tb); ok {
-		// A second is left for the report.
+		// Leave a second to report the failure.
 		limit = min(limit, max(time.Until(at)-time.Second, time.Millisecond))
 	}
 	return k.core.Options.Limit(limit)
 }
 
-// within runs a wait of an Await call and fails the test if it ends with an error.
-func (k *Cluster) within(tb testing.TB, wait func(ctx context.Context) error) {
+// runWait runs the wait of an Await call, and fails the test if it returns an error.
+func (k *Cluster) runWait(tb testing.TB, wait func(ctx context.Context) error) {
 	tb.Helper()
 	k.releaseBeforeCleanups()
-	ctx, cancel := k.limited(tb)
+	ctx, cancel := k.waitContext(tb)
 	defer cancel()
 	err := wait(ctx)
 	if hint := virtualTimeHint(ctx.Err()); err != nil && !strings.Contains(err.Error(), hint) {
 		err = fmt.Errorf("%w%s", err, hint) // the wait does not use waitFailed
 	}
-	if k.noteWait(err != nil); err != nil {
+	k.noteWait(err != nil)
+	if err != nil {
 		k.beforeFatal(tb)
 	}
-	check(tb, err)
+	fatalIfError(tb, err)
 }
 
 // virtualTimeHint returns a line for a wait that timed out in a bubble, and otherwise "". err is the
@@ -64,83 +67,86 @@ func testDeadline(tb testing.TB) (at time.Time, ok bool) {
 	return t.Deadline()
 }
 
-// await waits until check, which runs on the control loop, says that it is so; if it never does, the error says what was
-// wanted and what check saw last.
-func (k *Cluster) await(ctx context.Context, wanted string, check func() (ok bool, saw string)) error {
+// await waits until check reports ok. check runs on the control loop, and also describes the
+// current state. If ctx ends first, the error has wanted and the last description.
+func (k *Cluster) await(ctx context.Context, wanted string, check func() (ok bool, got string)) error {
 	began := time.Now()
-	var saw string
+	var got string
 	err := k.core.Backend.Await(ctx, func() bool {
 		var ok bool
-		ok, saw = check()
+		ok, got = check()
 		return ok
 	})
 	if err == nil {
 		k.noteWait(false)
 		return nil
 	}
-	return k.waitFailed(err, began, wanted, saw)
+	return k.waitFailed(err, began, wanted, got)
 }
 
 // waitFailed describes a wait that its context or the cluster's shutdown ended with err.
-func (k *Cluster) waitFailed(err error, began time.Time, wanted, saw string) error {
+func (k *Cluster) waitFailed(err error, began time.Time, wanted, got string) error {
 	wanted = display.OneLine(wanted)
 	switch {
 	case errors.Is(err, context.DeadlineExceeded):
 		k.noteWait(true)
-		return &waitError{fmt.Sprintf("wanted %s; after %s got:%s%s", wanted, time.Since(began).Round(time.Millisecond), after(saw), virtualTimeHint(err)), saw, err}
+		elapsed := time.Since(began).Round(time.Millisecond)
+		text := fmt.Sprintf("wanted %s; after %s got:%s%s", wanted, elapsed, afterColon(got), virtualTimeHint(err))
+		return &waitError{text, got, err}
 	case errors.Is(err, context.Canceled):
-		return &waitError{fmt.Sprintf("wanted %s; when the wait was canceled, got:%s", wanted, after(saw)), saw, err}
+		return &waitError{fmt.Sprintf("wanted %s; when the wait was canceled, got:%s", wanted, afterColon(got)), got, err}
 	}
 	if k.ended.Load() {
-		err = k.late()
+		err = k.endedError()
 	}
 	return fmt.Errorf("wanted %s: %w", wanted, err)
 }
 
-// after is a text behind a colon: on the same line, or on its own lines.
-func after(text string) string {
+// afterColon formats text to follow a colon: it adds a space unless the text starts on a new line.
+func afterColon(text string) string {
 	if text == "" || strings.HasPrefix(text, "\n") {
 		return text
 	}
 	return " " + text
 }
 
-// waitError is a wait whose context ended: it says what was wanted and seen, and is still the context's error to errors.Is.
+// waitError is the error of a wait whose context ended. It unwraps to the context's error.
 type waitError struct {
-	text, saw string
+	text, got string
 	cause     error
 }
 
 func (e *waitError) Error() string { return e.text }
-func (e *waitError) Saw() string   { return e.saw }
+func (e *waitError) Saw() string   { return e.got }
 func (e *waitError) Unwrap() error { return e.cause }
 
-// now runs check on the control loop, once.
-func (k *Cluster) now(wanted string, check func() (ok bool, saw string)) error {
+// checkNow runs check once on the control loop, and returns an error unless it reports ok.
+func (k *Cluster) checkNow(wanted string, check func() (ok bool, got string)) error {
 	var ok bool
-	var saw string
-	k.core.Backend.Look(func() { ok, saw = check() })
+	var got string
+	k.core.Backend.Look(func() { ok, got = check() })
 	if err := k.core.Backend.Err(); err != nil {
 		return fmt.Errorf("wanted %s: %w", display.OneLine(wanted), err)
 	}
 	if !ok {
-		return fmt.Errorf("wanted %s; got: %s", display.OneLine(wanted), saw)
+		return fmt.Errorf("wanted %s; got: %s", display.OneLine(wanted), got)
 	}
 	return nil
 }
 
-// steered reports the error of a steering call: it is returned, and under Start it fails the test too, so that the
-// call can be written without a check. What the call made scripted members do is done when it returns.
-func (k *Cluster) steered(what string, err error) error {
+// reportError finishes a control call. It waits until scripted members have reacted to the call, and
+// returns err prefixed with the call's name. Under Start an error also fails the test, so that the
+// test need not check it.
+func (k *Cluster) reportError(call string, err error) error {
 	k.core.Backend.Rest()
 	k.releaseBeforeCleanups()
 	if err == nil {
 		return nil
 	}
 	if k.ended.Load() {
-		err = k.late()
+		err = k.endedError()
 	}
-	err = fmt.Errorf("fakekafka: %s: %w", what, err)
+	err = fmt.Errorf("fakekafka: %s: %w", call, err)
 	if k.tb != nil {
 		k.tb.Helper()
 		k.fail(err)
@@ -148,21 +154,29 @@ func (k *Cluster) steered(what string, err error) error {
 	return err
 }
 
-// late is the error of what is asked of a cluster whose test has ended.
-func (k *Cluster) late() error {
-	return fmt.Errorf("the cluster is closed: it was started for %s, which has ended; start it with the test that needs it", k.tb.Name())
+// endedError returns the error for a call on a cluster whose test has ended.
+func (k *Cluster) endedError() error {
+	return fmt.Errorf("the cluster is closed: it was started for %s, which has ended; start it with the test that needs it",
+		k.tb.Name())
 }
 
-// fail fails the test. One that has ended can't be failed: testing panics. The tests around it can, and of a subtest testing has done so by then.
+// fail fails the test, even one that has ended. Package testing panics in that case, but it first
+// fails the parents of a subtest, so that panic can be dropped. A top-level test has no parent, so
+// fail panics with err.
 func (k *Cluster) fail(err error) {
 	k.tb.Helper()
 	defer func() {
-		switch p := recover(); {
-		case p == nil:
-		case !k.ended.Load():
+		p := recover()
+		if p == nil {
+			return
+		}
+		if !k.ended.Load() {
 			panic(p)
-		case !strings.Contains(k.tb.Name(), "/") || p != fmt.Sprintf("Fail in goroutine after %s has completed", k.tb.Name()):
-			panic(err) // nobody is there to fail
+		}
+		isSubtest := strings.Contains(k.tb.Name(), "/")
+		parentFailed := isSubtest && p == fmt.Sprintf("Fail in goroutine after %s has completed", k.tb.Name())
+		if !parentFailed {
+			panic(err)
 		}
 	}()
 	k.tb.Error(err)

@@ -47,8 +47,8 @@ type ClientConfig struct {
 	// leave a bubble in a clean state.
 	OnClose func(func())
 	// Polled reports that the client has passed a record to the application, as evidence for
-	// [Group.Skipped]. It takes the names that the client uses, and is safe for concurrent use. It is
-	// nil on a real cluster.
+	// [Group.Skipped]. It takes the names that the client uses, and is safe for concurrent use. It
+	// is nil on a real cluster.
 	Polled func(group, topic string, partition int32, offset int64)
 
 	k     *Cluster
@@ -79,16 +79,17 @@ func KeepTimers() ClientOption {
 // given, also in a scope. A user with a password gets the listener's first password mechanism, by
 // default PLAIN. Any other user gets an unsigned JWT, if the listener accepts those.
 //
-// An invalid call fails the test, or is logged under [New]. The result's Dial then returns the error.
+// An invalid call fails the test, or is logged under [New]. The result's Dial then returns the
+// error.
 func (k *Cluster) ClientConfig(clientID string, opts ...ClientOption) ClientConfig {
-	k.mark.Helper()
+	k.helper.Helper()
 	return k.clientConfig(ClientConfig{Addrs: k.Addrs(), ClientID: clientID, Dial: k.DialContext}, opts)
 }
 
 // ClientConfig is [Cluster.ClientConfig] for a client of this incarnation.
 func (p *Process) ClientConfig(clientID string, opts ...ClientOption) ClientConfig {
 	k := p.app.k
-	k.mark.Helper()
+	k.helper.Helper()
 	c := k.clientConfig(ClientConfig{Addrs: p.Addrs(), ClientID: clientID, Dial: p.DialContext}, opts)
 	if c.ShortTimers && k.core.Options.Search != nil {
 		k.core.Options.Search.ShortTimers(p)
@@ -104,16 +105,18 @@ func (p *Process) ClientConfig(clientID string, opts ...ClientOption) ClientConf
 }
 
 func (k *Cluster) clientConfig(c ClientConfig, opts []ClientOption) ClientConfig {
-	k.mark.Helper()
+	k.helper.Helper()
 	var o clientOptions
 	for _, opt := range opts {
 		if opt != nil {
 			opt(&o)
 		}
 	}
-	c.k, c.InBubble = k, bubble.Active()
+	c.k = k
+	c.InBubble = bubble.Active()
 	c.OnClose = func(fn func()) {
-		if concurrent.Append(k.core.OnClose, &fn); c.InBubble && k.core.Options.Search != nil {
+		concurrent.Append(k.core.OnClose, &fn)
+		if c.InBubble && k.core.Options.Search != nil {
 			k.core.Options.Search.Exclusive()
 		}
 	}
@@ -156,7 +159,9 @@ func (k *Cluster) secureClient(c *ClientConfig, o clientOptions) error {
 		return fmt.Errorf("%w; select one with the option fakekafka.AsUser", err)
 	}
 	c.TLS, c.caPEM = login.TLS, login.CA
-	c.Mechanism, c.User, c.Password, c.KeepSASL = login.Mechanism, login.User, login.Password, login.NeedsToken
+	c.Mechanism = login.Mechanism
+	c.User, c.Password = login.User, login.Password
+	c.KeepSASL = login.NeedsToken
 	return err
 }
 
@@ -171,8 +176,8 @@ func (k *Cluster) runOnClose() {
 
 // reportClientError fails the test. Without one it logs, because the adapters return no error.
 func (k *Cluster) reportClientError(call string, err error) error {
-	k.mark.Helper()
-	err = k.steered(call, err)
+	k.helper.Helper()
+	err = k.reportError(call, err)
 	if k.tb == nil {
 		k.logger().Error(err.Error())
 	}

@@ -18,7 +18,7 @@ import (
 // app: under KIP-848 the client rejects a heartbeat interval.
 func (c ClientConfig) Librdkafka(app map[string]string) map[string]string {
 	if c.k != nil {
-		c.k.mark.Helper()
+		c.k.helper.Helper()
 	}
 	p := c.properties("Librdkafka", app)
 	delete(p, "metadata.broker.list") // an alias of bootstrap.servers
@@ -55,13 +55,15 @@ func (c ClientConfig) Librdkafka(app map[string]string) map[string]string {
 // certificates are PEM text with line breaks, which a properties file must escape.
 func (c ClientConfig) Java(app map[string]string) map[string]string {
 	if c.k != nil {
-		c.k.mark.Helper()
+		c.k.helper.Helper()
 	}
 	p := c.properties("Java", app)
 	if c.TLS != nil {
 		p["ssl.truststore.type"], p["ssl.truststore.certificates"] = "PEM", c.caPEM
 		if cert, key := c.clientPEM(); cert != "" {
-			p["ssl.keystore.type"], p["ssl.keystore.certificate.chain"], p["ssl.keystore.key"] = "PEM", cert, key
+			p["ssl.keystore.type"] = "PEM"
+			p["ssl.keystore.certificate.chain"] = cert
+			p["ssl.keystore.key"] = key
 		}
 	}
 	if c.Mechanism != "" {
@@ -80,14 +82,15 @@ type properties map[string]string
 // properties copies app and sets the properties that librdkafka and Java share.
 func (c ClientConfig) properties(call string, app map[string]string) properties {
 	if c.k != nil && c.k.InMemory() {
-		c.k.mark.Helper()
+		c.k.helper.Helper()
 		_ = c.k.reportClientError(call, errors.New("this client cannot reach an in-memory network; start the cluster outside a bubble and without InMemoryNetwork()"))
 	}
 	p := properties{}
 	for key, value := range app {
 		tls := strings.HasPrefix(key, "ssl.") || strings.HasPrefix(key, "enable.ssl.")
 		sasl := strings.HasPrefix(key, "sasl.") || strings.HasPrefix(key, "enable.sasl.")
-		if (c.Real || !tls) && (c.KeepSASL || !sasl) {
+		replaced := tls && !c.Real || sasl && !c.KeepSASL
+		if !replaced {
 			p[key] = value
 		}
 	}

@@ -21,7 +21,8 @@ func ManualClock(start time.Time) Option {
 			return errors.New("ManualClock: pass the start time, such as time.Now()")
 		}
 		if start.Before(time.Unix(0, 0)) || start.After(eventloop.EndOfTime) {
-			return fmt.Errorf("ManualClock(%s): the time must be from 1970 to %s", start.Format(time.RFC3339), eventloop.EndOfTime.Format(time.DateOnly))
+			return fmt.Errorf("ManualClock(%s): the time must be from 1970 to %s",
+				start.Format(time.RFC3339), eventloop.EndOfTime.Format(time.DateOnly))
 		}
 		o.Broker.ManualClock = start
 		return nil
@@ -37,11 +38,12 @@ func (k *Cluster) Now() time.Time { return k.core.Backend.Now() }
 // A member whose client is connected and not paused counts as heartbeating, so only silent members
 // expire. FastForward first waits for a member's next heartbeat if it is overdue, or if a rebalance
 // is waiting for the member and d exceeds the rest of its session. It waits in wall-clock time, up
-// to the session timeout or WaitLimit. If the heartbeat is overdue by then, the member is silent too.
+// to the session timeout or WaitLimit. If the heartbeat is overdue by then, the member is silent
+// too.
 //
-// A member whose connection the broker has closed, or that has closed it to rejoin, gets up to 6 s of
-// wall-clock time to reconnect before it expires. Members that went silent together expire in one step,
-// in order of client ID.
+// A member whose connection the broker has closed, or that has closed it to rejoin, gets up to 6 s
+// of wall-clock time to reconnect before it expires. Members that went silent together expire in
+// one step, in order of client ID.
 //
 // A timer that waits for a live client (a rebalance, a revocation) is not passed until that client
 // responds; after WaitLimit the error names the client. A timer that ends after d causes no error.
@@ -51,39 +53,42 @@ func (k *Cluster) Now() time.Time { return k.core.Backend.Now() }
 // are closed after connections.max.idle.ms. Group members, consumers, acks=0 producers and clients
 // with a request in flight stay connected.
 func (k *Cluster) FastForward(d time.Duration) error {
-	k.mark.Helper()
+	k.helper.Helper()
+	call := fmt.Sprintf(k.pick("FastForward(%s)", "cannot fast-forward by %s"), d)
 	if to := k.Now().Add(d); to.After(eventloop.EndOfTime) {
-		return k.steered(fmt.Sprintf(k.pick("FastForward(%s)", "cannot fast-forward by %s"), d), fmt.Errorf("that would be in %d; the clock ends at %s", to.UTC().Year(), eventloop.EndOfTime.Format(time.DateOnly)))
+		err := fmt.Errorf("that would be in %d; the clock ends at %s",
+			to.UTC().Year(), eventloop.EndOfTime.Format(time.DateOnly))
+		return k.reportError(call, err)
 	}
-	var rest func()
+	var settle func()
 	if k.core.Options.Memory != nil {
-		rest = bubble.Settle
+		settle = bubble.Settle
 	}
 	from := k.Now()
-	err := k.embedded().FastForward(d, k.core.Options.WaitLimit, rest)
+	err := k.embedded().FastForward(d, k.core.Options.WaitLimit, settle)
 	if err == nil {
-		k.moved.add(from, from.Add(d))
+		k.skipped.add(from, from.Add(d))
 	}
-	return k.steered(fmt.Sprintf(k.pick("FastForward(%s)", "cannot fast-forward by %s"), d), err)
+	return k.reportError(call, err)
 }
 
-// forwards are the times that FastForward moved over.
-type forwards struct {
-	mu   sync.Mutex
-	list [][2]time.Time
+// skippedTime records the intervals that FastForward has skipped.
+type skippedTime struct {
+	mu        sync.Mutex
+	intervals [][2]time.Time
 }
 
-func (f *forwards) add(from, to time.Time) {
+func (f *skippedTime) add(from, to time.Time) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.list = append(f.list, [2]time.Time{from, to})
+	f.intervals = append(f.intervals, [2]time.Time{from, to})
 }
 
-// between is how much of the time between two instants was moved over.
-func (f *forwards) between(from, to time.Time) (moved time.Duration) {
+// between returns how much of the time between from and to was skipped.
+func (f *skippedTime) between(from, to time.Time) (skipped time.Duration) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	for _, s := range f.list {
+	for _, s := range f.intervals {
 		begin, end := s[0], s[1]
 		if begin.Before(from) {
 			begin = from
@@ -91,7 +96,7 @@ func (f *forwards) between(from, to time.Time) (moved time.Duration) {
 		if end.After(to) {
 			end = to
 		}
-		moved += max(0, end.Sub(begin))
+		skipped += max(0, end.Sub(begin))
 	}
-	return min(moved, to.Sub(from)) // calls at the same time overlap
+	return min(skipped, to.Sub(from)) // concurrent calls can overlap
 }

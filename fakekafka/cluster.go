@@ -17,25 +17,25 @@ import (
 // Cluster is a running fakekafka: one or more brokers in this process.
 type Cluster struct {
 	handle
-	core    *core.Cluster                    // k.embedded() has the operations that a real cluster lacks
-	scope   *fault.Scope                     // nil outside a scope
-	scopes  atomic.Int64                     // created so far
-	members concurrent.List[*ScriptedMember] // of a scope
-	tb      testing.TB                       // nil under New
-	mark    interface{ Helper() }            // called first in each steering call, so that what fails there is reported at the test's line
-	holds   concurrent.List[*Hold]           // that have not been released
-	faults  concurrent.List[*FaultRule]      // that have no action yet
-	rearm   bool                             // the test's context does not end before its cleanups; see releaseBeforeCleanups
-	pauses  concurrent.List[*func() error]   // each ends a pause or an isolation
-	apps    apps
-	untying sync.Mutex
-	untied  func() // returns when the holds and pauses that the test left are lifted; nil under New
-	shown   timeline.Shown
-	monitor diagnose.Monitor
-	topics  topicMemory
-	moved   *forwards    // by FastForward
-	joined  atomic.Int64 // scripted members so far
-	ended   atomic.Bool  // the test has, and the cluster with it
+	core          *core.Cluster                    // k.embedded() has the operations that a real cluster lacks
+	scope         *fault.Scope                     // nil outside a scope
+	scopes        atomic.Int64                     // created so far
+	members       concurrent.List[*ScriptedMember] // of a scope
+	tb            testing.TB                       // nil under New
+	helper        interface{ Helper() }            // tb, or a stub; makes failures point to the test's line
+	holds         concurrent.List[*Hold]           // that have not been released
+	faults        concurrent.List[*FaultRule]      // that have no action yet
+	noEndSignal   bool                             // the test's context does not end before its cleanups; see releaseBeforeCleanups
+	pauses        concurrent.List[*func() error]   // each ends a pause or an isolation
+	apps          apps
+	releaseMu     sync.Mutex
+	finishRelease func() // returns once the test's blocks are released; nil under New
+	shown         timeline.Shown
+	monitor       diagnose.Monitor
+	topics        topicState
+	skipped       *skippedTime // by FastForward
+	joined        atomic.Int64 // scripted members so far
+	ended         atomic.Bool  // the test has ended, and closed the cluster
 
 	lockstep  atomic.Bool         // Group.Lockstep was called
 	evictions dataplane.Evictions // of fetch sessions
@@ -60,9 +60,9 @@ func Start(tb testing.TB, opts ...Option) *Cluster {
 		tb.Cleanup(k.endReal)
 		return k
 	}
-	k.untieAtEnd()
-	k.untieBeforeDeadline()
-	tb.Cleanup(k.end)
+	k.releaseAtEnd()
+	k.releaseBeforeDeadline()
+	tb.Cleanup(k.endTest)
 	return k
 }
 

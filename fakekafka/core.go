@@ -19,10 +19,11 @@ import (
 type handle = core.Handle
 
 // newCluster returns the handle of a cluster or a scope. tb is nil outside a test.
-func newCluster(c *core.Cluster, tb testing.TB, moved *forwards) *Cluster {
-	k := &Cluster{handle: core.NewHandle(c), core: c, tb: tb, mark: noTest{}, moved: moved}
-	if c.Test = (clusterTest{k}); tb != nil {
-		k.mark = tb
+func newCluster(c *core.Cluster, tb testing.TB, skipped *skippedTime) *Cluster {
+	k := &Cluster{handle: core.NewHandle(c), core: c, tb: tb, helper: noTest{}, skipped: skipped}
+	c.Test = clusterTest{k}
+	if tb != nil {
+		k.helper = tb
 	}
 	return k
 }
@@ -40,13 +41,13 @@ func (t clusterTest) Embedded() *broker.Cluster { return t.k.embedded() }
 func (t clusterTest) ClientView(group string) GroupState { return (&Group{t.k, group}).ownedState() }
 
 func (t clusterTest) Report(call string, err error) error {
-	t.k.mark.Helper()
-	return t.k.steered(call, err)
+	t.k.helper.Helper()
+	return t.k.reportError(call, err)
 }
 
 func (t clusterTest) Within(tb testing.TB, wait func(context.Context) error) {
 	tb.Helper()
-	t.k.within(tb, wait)
+	t.k.runWait(tb, wait)
 }
 
 func (t clusterTest) IdleExceptSteps(ctx context.Context) error {
@@ -54,7 +55,8 @@ func (t clusterTest) IdleExceptSteps(ctx context.Context) error {
 }
 
 func (t clusterTest) TestContext(tb testing.TB) context.Context {
-	if tb = cmp.Or(tb, t.k.tb); tb == nil || t.k.rearm || testContext(tb).Err() != nil {
+	tb = cmp.Or(tb, t.k.tb)
+	if tb == nil || t.k.noEndSignal || testContext(tb).Err() != nil {
 		return context.Background()
 	}
 	return testContext(tb)
@@ -71,8 +73,8 @@ func (t clusterTest) UnusedRules() []string { return t.k.embedded().Faults.Unmat
 
 func (t clusterTest) Release() (stillHeld []string) {
 	for _, h := range concurrent.Values(&t.k.holds) {
-		if stands, what := t.k.standsAt(h); stands {
-			stillHeld = append(stillHeld, h.stillHolds(what))
+		if blocked, what := t.k.blockedBy(h); blocked {
+			stillHeld = append(stillHeld, h.unreleasedText(what))
 		}
 	}
 	t.k.ReleaseAll()
@@ -80,7 +82,8 @@ func (t clusterTest) Release() (stillHeld []string) {
 }
 
 func (t clusterTest) Load(topic string, e schemas.Encoder, next func() (jsonl.Record, error)) error {
-	return t.k.steered(t.k.pick("Load into topic ", "cannot write to topic ")+topic, core.WithEncoder(t.k.Topic(topic), e).loadRecords(next))
+	err := core.WithEncoder(t.k.Topic(topic), e).loadRecords(next)
+	return t.k.reportError(t.k.pick("Load into topic ", "cannot write to topic ")+topic, err)
 }
 
 func (clusterTest) CompareKeyAsJSON(record any) {

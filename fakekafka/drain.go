@@ -12,17 +12,17 @@ import (
 // wrote before the call. A producer with acks=0 returns while its request is still in the socket.
 //
 // check may leave out a description that is expensive, unless explain is set.
-func (k *Cluster) awaitDrained(ctx context.Context, wanted string, check func(explain bool) (ok bool, saw string)) error {
-	unprocessed := func() []string { return nil } // the sockets of a real cluster are out of sight
+func (k *Cluster) awaitDrained(ctx context.Context, wanted string, check func(explain bool) (ok bool, got string)) error {
+	unprocessed := func() []string { return nil } // a real cluster's sockets cannot be inspected
 	if !k.IsReal() {
 		unprocessed = k.embedded().Servers.StartDrain().Pending
 	}
 	var ok bool
-	var saw string
+	var got string
 	evaluate := func(explain bool) bool {
 		pending := unprocessed() // first, so that check sees the effects of what has drained
-		if ok, saw = check(explain); ok && len(pending) > 0 {
-			ok, saw = false, strings.Join(pending, "; ")
+		if ok, got = check(explain); ok && len(pending) > 0 {
+			ok, got = false, strings.Join(pending, "; ")
 		}
 		return ok
 	}
@@ -32,18 +32,20 @@ func (k *Cluster) awaitDrained(ctx context.Context, wanted string, check func(ex
 		return nil
 	}
 	if ctx.Err() != nil && k.core.Backend.CheckOpen() == nil {
-		if k.core.Backend.Look(func() { evaluate(true) }); ok && k.core.Backend.Err() == nil { // met at the last moment
+		// Check once more to get the full description. The condition may hold by now.
+		k.core.Backend.Look(func() { evaluate(true) })
+		if ok && k.core.Backend.Err() == nil {
 			return nil
 		}
 	}
-	return k.waitFailed(err, began, wanted, saw)
+	return k.waitFailed(err, began, wanted, got)
 }
 
 // drain waits until the brokers have processed what clients have written, except for requests that
 // the test holds, pauses or delays. It fails the test if that takes longer than WaitLimit.
 func (k *Cluster) drain(tb testing.TB) {
 	tb.Helper()
-	k.within(tb, func(ctx context.Context) error {
+	k.runWait(tb, func(ctx context.Context) error {
 		err := k.core.Backend.AwaitDrain(ctx)
 		if err != nil {
 			return fmt.Errorf("fakekafka: %w", err)

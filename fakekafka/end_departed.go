@@ -8,8 +8,8 @@ import (
 
 // A client can close, or forget its member ID, without leaving its classic group. kafka-go does so
 // during a rebalance and after a long pause. The rebalance then waits until that member's session
-// expires, and so does the Close of each client whose JoinGroup is in flight. Once the test's function
-// has ended, that would only delay its cleanups.
+// expires, and so does the Close of each client whose JoinGroup is in flight. Once the test's
+// function has ended, that would only delay its cleanups.
 
 const (
 	// departedCheck is the interval between two checks. A member must be silent at both, because

@@ -6,9 +6,6 @@ import (
 	"fmt"
 	"path/filepath"
 	"runtime"
-	"sync"
-	"sync/atomic"
-	"testing"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -58,8 +55,17 @@ func (c *Call) Disconnect() {
 	}
 }
 
-func callOf(c *fault.Call) *Call {
-	call := &Call{API: API(c.Key), Version: c.Version, Client: c.Client, Broker: int(c.Broker), Request: c.Request, Response: c.Response, ID: c.ID, call: c}
+func newCall(c *fault.Call) *Call {
+	call := &Call{
+		API:      API(c.Key),
+		Version:  c.Version,
+		Client:   c.Client,
+		Broker:   int(c.Broker),
+		Request:  c.Request,
+		Response: c.Response,
+		ID:       c.ID,
+		call:     c,
+	}
 	if owner := c.Session.Owner; owner != nil {
 		call.Process = owner.Handle.(*Process)
 	}
@@ -67,9 +73,9 @@ func callOf(c *fault.Call) *Call {
 }
 
 // FaultRule selects requests by API, topic, partition, group, client and broker, and applies an
-// action to them. [Cluster.On] creates it. It is active from the call of its action (Fail, FailReply,
-// Delay, Hold, HoldReply, LoseReply, Drop, Reply, Observe, Before, Edit, Handle or Rewrite) until
-// Remove is called or the cluster closes.
+// action to them. [Cluster.On] creates it. It is active from the call of its action (Fail,
+// FailReply, Delay, Hold, HoldReply, LoseReply, Drop, Reply, Observe, Before, Edit, Handle or
+// Rewrite) until Remove is called or the cluster closes.
 //
 // Rules apply in the order of their creation. Drop, Reply and a Fail of the whole request hide
 // the request from later rules. Earlier rules that act on the response (Observe, LoseReply,
@@ -81,49 +87,55 @@ type FaultRule struct {
 	name   string
 	forced bool
 	added  bool
-	// nothing: a function that was given is nil.
-	nothing bool
-	// empty is the call that was given a name that names nothing; to the broker such a rule would be one for all.
-	empty string
-	err   error // the first rejection
+	// nilFunc is set if a hook or predicate was nil.
+	nilFunc bool
+	// emptyArg is the first filter that got an empty name or a negative partition. Such a rule is
+	// rejected, because the broker would apply it to all requests.
+	emptyArg string
+	err      error // the first rejection
 }
 
 // On creates a rule for requests of one API, or of all with [AnyAPI].
 func (k *Cluster) On(api API) *FaultRule {
-	f := &FaultRule{k: k, name: fmt.Sprintf("On(%s)", api), rule: &fault.Rule{Key: wire.Key(api), Partition: -1, Scope: k.scope}}
-	if _, file, line, ok := runtime.Caller(1); ok && k.audience() == audience.Go { // what is left over is told at the line of Start
+	f := &FaultRule{
+		k:    k,
+		name: fmt.Sprintf("On(%s)", api),
+		rule: &fault.Rule{Key: wire.Key(api), Partition: -1, Scope: k.scope},
+	}
+	if _, file, line, ok := runtime.Caller(1); ok && k.audience() == audience.Go { // an unused rule is reported from a cleanup
 		f.rule.At = fmt.Sprintf("%s:%d", filepath.Base(file), line)
 	}
 	concurrent.Append(&k.faults, f)
 	return f
 }
 
-// with narrows the rule, which must not have begun: from then on requests read it.
-func (f *FaultRule) with(narrow func(*fault.Rule), format string, args ...any) *FaultRule {
-	f.k.mark.Helper()
-	how := fmt.Sprintf(format, args...)
+// addFilter applies a filter to the rule and appends the call to the rule's name. It rejects the
+// call if the rule is active, because requests then read the rule concurrently.
+func (f *FaultRule) addFilter(filter func(*fault.Rule), format string, args ...any) *FaultRule {
+	f.k.helper.Helper()
+	call := fmt.Sprintf(format, args...)
 	if f.added {
-		f.reject(f.name, fmt.Errorf("%s comes too late: call it before the rule's action", how))
+		f.reject(f.name, fmt.Errorf("%s comes too late: call it before the rule's action", call))
 		return f
 	}
-	narrow(f.rule)
-	f.name += how
+	filter(f.rule)
+	f.name += call
 	return f
 }
 
-// needs notes that a call was given a name that names something.
-func (f *FaultRule) needs(named bool, call string) {
-	if !named && f.empty == "" {
-		f.empty = call
+// noteArgument records the call for validation unless its argument is valid.
+func (f *FaultRule) noteArgument(valid bool, call string) {
+	if !valid && f.emptyArg == "" {
+		f.emptyArg = call
 	}
 }
 
 // Topic selects requests that name this topic, by name or ID, or its configs. It does not select
 // a request for all topics. Fail affects only this topic; other actions affect the whole request.
 func (f *FaultRule) Topic(name string) *FaultRule {
-	f.k.mark.Helper()
-	f.needs(name != "", "Topic")
-	return f.with(func(r *fault.Rule) { r.Topic = f.k.Name(name) }, ".Topic(%q)", name)
+	f.k.helper.Helper()
+	f.noteArgument(name != "", "Topic")
+	return f.addFilter(func(r *fault.Rule) { r.Topic = f.k.Name(name) }, ".Topic(%q)", name)
 }
 
 // Partition selects requests that name this partition, of Topic if that is set. It also selects
@@ -131,87 +143,88 @@ func (f *FaultRule) Topic(name string) *FaultRule {
 // partition. In Metadata that holds for LEADER_NOT_AVAILABLE, LISTENER_NOT_FOUND and
 // REPLICA_NOT_AVAILABLE; other errors affect the topic.
 func (f *FaultRule) Partition(p int32) *FaultRule {
-	f.k.mark.Helper()
-	f.needs(p >= 0, "Partition")
-	return f.with(func(r *fault.Rule) { r.Partition = p }, ".Partition(%d)", p)
+	f.k.helper.Helper()
+	f.noteArgument(p >= 0, "Partition")
+	return f.addFilter(func(r *fault.Rule) { r.Partition = p }, ".Partition(%d)", p)
 }
 
 // Group selects requests for this group. If a request names several groups, Fail affects only
 // this one.
 func (f *FaultRule) Group(id string) *FaultRule {
-	f.k.mark.Helper()
-	f.needs(id != "", "Group")
-	return f.with(func(r *fault.Rule) { r.Group = f.k.Name(id) }, ".Group(%q)", id)
+	f.k.helper.Helper()
+	f.noteArgument(id != "", "Group")
+	return f.addFilter(func(r *fault.Rule) { r.Group = f.k.Name(id) }, ".Group(%q)", id)
 }
 
 // From selects requests with this client ID.
 func (f *FaultRule) From(client string) *FaultRule {
-	f.k.mark.Helper()
-	f.needs(client != "", "From")
-	return f.with(func(r *fault.Rule) { r.Client = client }, ".From(%q)", client)
+	f.k.helper.Helper()
+	f.noteArgument(client != "", "From")
+	return f.addFilter(func(r *fault.Rule) { r.Client = client }, ".From(%q)", client)
 }
 
 // Broker selects requests to this node ID.
 func (f *FaultRule) Broker(id int) *FaultRule {
-	f.k.mark.Helper()
+	f.k.helper.Helper()
 	node := int32(id)
-	return f.with(func(r *fault.Rule) { r.Broker = &node }, ".Broker(%d)", id)
+	return f.addFilter(func(r *fault.Rule) { r.Broker = &node }, ".Broker(%d)", id)
 }
 
 // Times limits the rule to the first n matching requests; n must be at least 1. Without a limit,
 // Fail, Drop and LoseReply can make a client retry forever, so they log a warning after acting
 // 1000 times on one client.
 func (f *FaultRule) Times(n int) *FaultRule {
-	f.k.mark.Helper()
-	if n == 0 { // to the broker that is a rule without a bound; add refuses this one
-		return f.with(func(r *fault.Rule) { r.Times = -1 }, ".Times(0)")
+	f.k.helper.Helper()
+	if n == 0 { // 0 means unlimited to the broker, so store a value that validate rejects
+		return f.addFilter(func(r *fault.Rule) { r.Times = -1 }, ".Times(0)")
 	}
-	return f.with(func(r *fault.Rule) { r.Times = n }, ".Times(%d)", n)
+	return f.addFilter(func(r *fault.Rule) { r.Times = n }, ".Times(%d)", n)
 }
 
 // After skips the first n matching requests. Requests that an earlier rule has ended do not
 // count, so a sequence of errors needs only rules with Times(1).
 func (f *FaultRule) After(n int) *FaultRule {
-	f.k.mark.Helper()
-	return f.with(func(r *fault.Rule) { r.After = n }, ".After(%d)", n)
+	f.k.helper.Helper()
+	return f.addFilter(func(r *fault.Rule) { r.After = n }, ".After(%d)", n)
 }
 
 // When selects requests for which fn returns true. fn may call the cluster. A panic in fn fails
 // the test.
 func (f *FaultRule) When(fn func(*Call) bool) *FaultRule {
-	f.k.mark.Helper()
-	f.nothing = f.nothing || fn == nil
-	return f.with(func(r *fault.Rule) { r.When = func(c *fault.Call) bool { return fn(callOf(c)) } }, ".When(…)")
+	f.k.helper.Helper()
+	f.nilFunc = f.nilFunc || fn == nil
+	return f.addFilter(func(r *fault.Rule) { r.When = func(c *fault.Call) bool { return fn(newCall(c)) } }, ".When(…)")
 }
 
 // Forced allows Fail with a code that Apache Kafka never returns for this API.
 func (f *FaultRule) Forced() *FaultRule {
-	f.k.mark.Helper()
-	return f.with(func(*fault.Rule) { f.forced = true }, ".Forced()")
+	f.k.helper.Helper()
+	return f.addFilter(func(*fault.Rule) { f.forced = true }, ".Forced()")
 }
 
-// add makes the rule count.
+// add validates the rule, gives it its action and activates it.
 func (f *FaultRule) add(action string, a fault.Action) *FaultRule {
-	f.k.mark.Helper()
+	f.k.helper.Helper()
 	concurrent.Remove(&f.k.faults, f)
 	name := f.nameWith(action, a)
-	if err := f.senseless(a); err != nil {
+	if err := f.validate(a); err != nil {
 		f.reject(name, err)
 		return f
 	}
-	f.added, f.name = true, name
-	f.rule.Name, f.rule.Action = name, a
+	f.added = true
+	f.name, f.rule.Name = name, name
+	f.rule.Action = a
 	f.k.embedded().Faults.AddRule(f.rule)
 	return f
 }
 
 // reject reports an invalid call in the log, in the timeline, through Err and to the test.
 func (f *FaultRule) reject(name string, err error) {
-	f.k.mark.Helper()
+	f.k.helper.Helper()
 	if f.k.core.Backend.CheckOpen() == nil {
 		f.k.embedded().Faults.RejectRule(name, err)
 	}
-	if err = f.k.steered(name, err); f.err == nil {
+	if err = f.k.reportError(name, err); f.err == nil {
 		f.err = err
 	}
 }
@@ -221,28 +234,29 @@ func (f *FaultRule) reject(name string, err error) {
 // the test; under [New], check Err. Rejections also appear in the log and in [Cluster.Timeline].
 func (f *FaultRule) Err() error { return f.err }
 
-// senseless tells why a rule could never act.
-func (f *FaultRule) senseless(a fault.Action) error {
+// validate returns an error if the rule could never act.
+func (f *FaultRule) validate(a fault.Action) error {
 	r := f.rule
 	api := API(r.Key)
 	if err := f.k.core.Backend.CheckOpen(); err != nil {
-		return err // steered says more where the test has ended
+		return err // reportError adds details if the test has ended
 	}
 	switch {
 	case f.added:
 		return errors.New("the rule already has an action; create another rule with On")
-	case f.nothing:
+	case f.nilFunc:
 		return errors.New("the function is nil")
 	case api != AnyAPI && !knownAPI(api.String()):
-		return noAPI(api)
+		return unknownAPIError(api)
 	case api != AnyAPI && !broker.Served(r.Key):
 		return fmt.Errorf("%s is not served here, so no rule can act on it: its connection is closed"+
 			f.k.pick(", and the test fails unless fakekafka.Ignore(%[1]q) is given", ""), api)
-	case f.empty != "":
-		return errors.New(f.k.pick(fmt.Sprintf("the argument of %s is empty: pass a name, or leave %[1]s out", f.empty),
+	case f.emptyArg != "":
+		return errors.New(f.k.pick(fmt.Sprintf("the argument of %s is empty: pass a name, or leave %[1]s out", f.emptyArg),
 			"a partition must be at least 0, and a name must not be empty"))
 	case (r.Topic != "" || r.Partition >= 0) && !protocol.NamesTopics(r.Key):
-		return fmt.Errorf("%s requests name no topic; leave %s out", api, f.k.pick("Topic and Partition", "topic and partition"))
+		return fmt.Errorf("%s requests name no topic; leave %s out",
+			api, f.k.pick("Topic and Partition", "topic and partition"))
 	case r.Group != "" && r.Key != protocol.AnyKey && !wire.NamesGroups(r.Key):
 		return fmt.Errorf("%s requests name no group; leave %s out", api, f.k.pick("Group", "group"))
 	case a.Delay < 0:
@@ -270,7 +284,7 @@ func (f *FaultRule) senseless(a fault.Action) error {
 //
 // Fail rejects a code that Kafka never returns for the API, unless the rule is Forced.
 func (f *FaultRule) Fail(code ErrorCode) *FaultRule {
-	f.k.mark.Helper()
+	f.k.helper.Helper()
 	c := wire.Code(code)
 	return f.add(fmt.Sprintf(".Fail(%s)", code), fault.Action{Fail: &c})
 }
@@ -278,7 +292,7 @@ func (f *FaultRule) Fail(code ErrorCode) *FaultRule {
 // FailReply handles the request and then responds as Fail does, so the client gets an error for a
 // request that has taken effect. For Fetch it is the same as Fail.
 func (f *FaultRule) FailReply(code ErrorCode) *FaultRule {
-	f.k.mark.Helper()
+	f.k.helper.Helper()
 	c := wire.Code(code)
 	return f.add(fmt.Sprintf(".FailReply(%s)", code), fault.Action{Fail: &c, Applied: true})
 }
@@ -286,14 +300,14 @@ func (f *FaultRule) FailReply(code ErrorCode) *FaultRule {
 // Delay handles the request after d of real time. Later requests on the same connection also
 // wait.
 func (f *FaultRule) Delay(d time.Duration) *FaultRule {
-	f.k.mark.Helper()
+	f.k.helper.Helper()
 	return f.add(fmt.Sprintf(".Delay(%s)", d), fault.Action{Delay: d})
 }
 
 // Hold blocks requests before they are handled, until the hold is released. Later requests on the
 // same connection also wait.
 func (f *FaultRule) Hold() *Hold {
-	f.k.mark.Helper()
+	f.k.helper.Helper()
 	gate := f.k.embedded().Faults.NewGate("")
 	return f.hold(".Hold()", gate, fault.Action{Hold: gate})
 }
@@ -301,14 +315,14 @@ func (f *FaultRule) Hold() *Hold {
 // HoldReply handles requests but blocks their responses until the hold is released. Later requests
 // on the same connection also wait.
 func (f *FaultRule) HoldReply() *Hold {
-	f.k.mark.Helper()
+	f.k.helper.Helper()
 	gate := f.k.embedded().Faults.NewGate("")
 	return f.hold(".HoldReply()", gate, fault.Action{HoldReply: gate})
 }
 
 // hold names the gate of an action, and activates the rule.
 func (f *FaultRule) hold(call string, gate *fault.Gate, a fault.Action) *Hold {
-	f.k.mark.Helper()
+	f.k.helper.Helper()
 	gate.Name = f.nameWith(call, a)
 	h := &Hold{k: f.k, gate: gate, rule: f.rule}
 	h.err = f.add(call, a).Err()
@@ -318,13 +332,13 @@ func (f *FaultRule) hold(call string, gate *fault.Gate, a fault.Action) *Hold {
 
 // LoseReply handles the request and then closes the connection without a response.
 func (f *FaultRule) LoseReply() *FaultRule {
-	f.k.mark.Helper()
+	f.k.helper.Helper()
 	return f.add(".LoseReply()", fault.Action{LoseReply: true})
 }
 
 // Drop closes the connection before the request is handled.
 func (f *FaultRule) Drop() *FaultRule {
-	f.k.mark.Helper()
+	f.k.helper.Helper()
 	return f.add(".Drop()", fault.Action{Drop: true})
 }
 
@@ -335,10 +349,10 @@ func (f *FaultRule) Drop() *FaultRule {
 // [FaultRule.Handle] is the general form: its function can also pass a request on to the broker, or
 // leave it without a response.
 func (f *FaultRule) Reply(fn func(*Call) kmsg.Response) *FaultRule {
-	f.k.mark.Helper()
-	f.nothing = f.nothing || fn == nil
+	f.k.helper.Helper()
+	f.nilFunc = f.nilFunc || fn == nil
 	return f.add(".Reply(…)", fault.Action{Reply: func(c *fault.Call) kmsg.Response {
-		resp := fn(callOf(c))
+		resp := fn(newCall(c))
 		if resp != nil {
 			resp.SetVersion(c.Version)
 		}
@@ -349,104 +363,20 @@ func (f *FaultRule) Reply(fn func(*Call) kmsg.Response) *FaultRule {
 // Observe calls fn with a copy of each request and its response, before the response is sent. Edits
 // to the copy have no effect; use Rewrite to change the response. fn runs off the control loop.
 func (f *FaultRule) Observe(fn func(*Call)) *FaultRule {
-	f.k.mark.Helper()
-	f.nothing = f.nothing || fn == nil
-	return f.add(".Observe(…)", fault.Action{Observe: func(c *fault.Call) { fn(callOf(c)) }})
+	f.k.helper.Helper()
+	f.nilFunc = f.nilFunc || fn == nil
+	return f.add(".Observe(…)", fault.Action{Observe: func(c *fault.Call) { fn(newCall(c)) }})
 }
 
 // Remove deactivates the rule.
 func (f *FaultRule) Remove() { f.k.embedded().Faults.RemoveRule(f.rule) }
 
-// Hold blocks requests, or a step of a group, until the test releases it.
-type Hold struct {
-	k        *Cluster
-	gate     *fault.Gate // of requests; nil for a step inside the coordinator
-	rule     *fault.Rule
-	err      error // why the rule was rejected
-	group    *Group
-	step     Step
-	once     sync.Once // it is opened
-	released atomic.Bool
-	letGo    bool   // as the test ended
-	left     string // what stood here then; "" for nothing
-}
-
-// Err returns the reason why the hold was rejected, or nil. See [FaultRule.Err].
-func (h *Hold) Err() error { return h.err }
-
-// Name describes the hold for messages.
-func (h *Hold) Name() string {
-	if h.gate != nil {
-		return h.gate.Name
-	}
-	return h.group.holdName(h.step)
-}
-
-// standing tells whether something stands here. On the loop.
-func (h *Hold) standing() (bool, string) {
-	if h.gate == nil {
-		if h.k.embedded().Groups.HeldAt(h.group.id, groupsStep(h.step)) {
-			return true, "group " + h.group.id
-		}
-		return false, "nothing is blocked"
-	}
-	w := h.gate.Waiting()
-	if len(w) == 0 {
-		return false, fmt.Sprintf("nothing is blocked (%s before)", count(h.gate.Total(), "request"))
-	}
-	return true, w[0].String()
-}
-
-// Reached waits until the hold blocks something. After Release it returns an error at once.
-func (h *Hold) Reached(ctx context.Context) error {
-	if h.err != nil {
-		return h.err
-	}
-	if h.released.Load() {
-		return fmt.Errorf("fakekafka: wanted something blocked at %s; it was released and no longer blocks: %s",
-			h.Name(), h.k.pick("call Await before Release", "wait for it before you remove it"))
-	}
-	err := h.k.await(ctx, "something blocked at "+h.Name(), h.standing)
-	if err != nil && h.group != nil {
-		return h.group.unmet(fmt.Errorf("%w%s", err, lines(h.unreached())), 1)
-	}
-	if err != nil {
-		return h.k.ruleUnmet(h.rule, err)
-	}
-	return nil
-}
-
-// ruleUnmet adds to the error of a wait why the rule may not have acted.
-func (k *Cluster) ruleUnmet(rule *fault.Rule, err error) error {
+// explainRule adds to a wait's error the reasons why the rule may not have acted.
+func (k *Cluster) explainRule(rule *fault.Rule, err error) error {
 	var hints []string
 	if why := k.embedded().Faults.WhyIdle(rule); why != "" {
 		hints = append(hints, why)
 	}
 	hints = append(hints, k.backlog(rule.Senders())...)
-	return fmt.Errorf("fakekafka: %w%s", err, lines(append(hints, k.inTheWay()...)))
-}
-
-// Await waits until the hold blocks something.
-func (h *Hold) Await(tb testing.TB) {
-	tb.Helper()
-	h.k.within(tb, func(ctx context.Context) error { return h.Reached(ctx) })
-}
-
-// Release unblocks everything and ends the hold.
-func (h *Hold) Release() {
-	h.released.Store(true)
-	concurrent.Remove(&h.k.holds, h)
-	h.once.Do(h.open)
-}
-
-func (h *Hold) open() {
-	h.k.mark.Helper()
-	if h.gate != nil {
-		if h.rule != nil { // nil: there is no such step
-			h.k.embedded().Faults.RemoveRule(h.rule)
-		}
-		h.gate.Open()
-		return
-	}
-	_ = h.k.steered(h.k.pick("Release of ", "cannot release ")+h.Name(), h.k.embedded().Groups.ReleaseGroup(h.group.id, groupsStep(h.step)))
+	return fmt.Errorf("fakekafka: %w%s", err, lines(append(hints, k.blockers()...)))
 }

@@ -22,7 +22,7 @@ func (f *FaultRule) Counted(ctx context.Context, n int) error {
 		return have >= n, fmt.Sprint(have)
 	})
 	if err != nil {
-		return f.k.ruleUnmet(f.rule, err)
+		return f.k.explainRule(f.rule, err)
 	}
 	return nil
 }
@@ -45,5 +45,5 @@ func (f *FaultRule) checkCount(n int) error {
 // AwaitCount waits until the rule has acted on at least n requests; see [FaultRule.Counted].
 func (f *FaultRule) AwaitCount(tb testing.TB, n int) {
 	tb.Helper()
-	f.k.within(tb, func(ctx context.Context) error { return f.Counted(ctx, n) })
+	f.k.runWait(tb, func(ctx context.Context) error { return f.Counted(ctx, n) })
 }

@@ -76,7 +76,8 @@ type MemberState = model.MemberState
 //	Offset     int64              // the committed offset
 type Event = model.Event
 
-// Group is the handle of a consumer group, share group or streams group. The group need not exist yet.
+// Group is the handle of a consumer group, share group or streams group. The group need not exist
+// yet.
 type Group struct {
 	k  *Cluster
 	id string
@@ -88,8 +89,8 @@ func (k *Cluster) Group(id string) *Group { return &Group{k, k.Name(id)} }
 // ID returns the group ID.
 func (g *Group) ID() string { return g.id }
 
-// nameless refuses to steer, or to wait for, the group of no name, which no member can join.
-func (g *Group) nameless() error {
+// checkID returns an error if no member could join a group with this ID.
+func (g *Group) checkID() error {
 	if g.id == "" {
 		return errors.New("the group has no name: pass its group.id to Group or Join")
 	}
@@ -115,8 +116,9 @@ func (g *Group) State() GroupState {
 // other events.
 func (g *Group) History() []Event { return g.k.embedded().Journal.History(g.id) }
 
-// failed gives an error the group's name, what is in the way, and the timeline.
-func (g *Group) failed(err error, hints ...string) error {
+// wrapError adds the group's name, the blockers, the hints and the timeline to err. It returns nil
+// if err is nil.
+func (g *Group) wrapError(err error, hints ...string) error {
 	if err == nil {
 		return nil
 	}
@@ -124,16 +126,18 @@ func (g *Group) failed(err error, hints ...string) error {
 		return fmt.Errorf("fakekafka: group %s: %w%s", display.Name(g.id), err, lines(g.k.registryFaults()))
 	}
 	events := g.k.embedded().Journal.HistoryAround(g.id)
-	stopped := ""
+	details := ""
 	for i, s := range g.k.embedded().Scripts.Stopped(g.id) {
 		if i == diagnose.MaxMembers {
-			stopped += "\n    …"
+			details += "\n    …"
 			break
 		}
-		stopped += "\n    scripted member " + s
+		details += "\n    scripted member " + s
 	}
-	stopped += lines(g.k.inTheWay()) + lines(hints)
-	return &groupError{g, fmt.Errorf("fakekafka: group %s: %w%s\n%s", display.Name(g.id), g.withRaces(err), stopped, g.recent(events, 0)), len(events)}
+	details += lines(g.k.blockers()) + lines(hints)
+	err = fmt.Errorf("fakekafka: group %s: %w%s\n%s",
+		display.Name(g.id), g.withRaces(err), details, g.recentTimeline(events, 0))
+	return &groupError{g: g, error: err, events: len(events)}
 }
 
 // groupError is an error that shows a group's timeline.
@@ -145,22 +149,23 @@ type groupError struct {
 
 func (e *groupError) Unwrap() error { return e.error }
 
-// check fails the test at once if there is an error.
-func check(tb testing.TB, err error) {
+// fatalIfError stops the test if err is not nil. It records how much of a timeline the failure
+// shows, so that the end of the test does not log that part again.
+func fatalIfError(tb testing.TB, err error) {
 	tb.Helper()
 	if err == nil {
 		return
 	}
-	var of *groupError
-	if errors.As(err, &of) && core.RemoteLimit(tb) == nil { // a remote failure is not in the test's log
-		of.g.k.shown.Add(of.g.id, of.events)
-		of.g.k.beforeFatal(tb)
+	var groupErr *groupError
+	if errors.As(err, &groupErr) && core.RemoteLimit(tb) == nil { // a remote failure is not in the test's log
+		groupErr.g.k.shown.Add(groupErr.g.id, groupErr.events)
+		groupErr.g.k.beforeFatal(tb)
 	}
 	tb.Fatal(err)
 }
 
-// nothing says why the group has no state. It runs on the control loop.
-func (g *Group) nothing() string { return progress.Absence(g.k.core.Backend, g.id) }
+// describeAbsence explains why the group has no state. It runs on the control loop.
+func (g *Group) describeAbsence() string { return progress.Absence(g.k.core.Backend, g.id) }
 
 // progress returns the checker for a wait that begins now.
 func (k *Cluster) progress() *progress.Checker {
@@ -170,16 +175,18 @@ func (k *Cluster) progress() *progress.Checker {
 // Stable waits until the group is stable with n members; the context bounds the wait.
 func (g *Group) Stable(ctx context.Context, n int) error {
 	if n < 0 {
-		return g.failed(fmt.Errorf("wanted a stable group of %d members: must be at least 0", n))
+		return g.wrapError(fmt.Errorf("wanted a stable group of %d members: must be at least 0", n))
 	}
-	if err := g.nameless(); err != nil {
-		return g.failed(fmt.Errorf("wanted a stable group: %w", err))
+	if err := g.checkID(); err != nil {
+		return g.wrapError(fmt.Errorf("wanted a stable group: %w", err))
 	}
 	c := g.k.progress()
 	if !g.k.IsReal() {
 		defer g.k.embedded().Groups.Admit(g.id, n)()
 	}
-	return g.unmet(g.await(ctx, "a stable group of "+count(n, "member"), func() (bool, string) { return c.Stable(g.id, n) }), n)
+	wanted := "a stable group of " + count(n, "member")
+	err := g.await(ctx, wanted, func() (bool, string) { return c.Stable(g.id, n) })
+	return g.explainMembers(err, n)
 }
 
 // AwaitStable waits until the group is stable and each of its n members has received its final
@@ -194,7 +201,7 @@ func (g *Group) Stable(ctx context.Context, n int) error {
 // rebalance callbacks have run and before they fetch. [Group.AwaitFetching] waits for both.
 func (g *Group) AwaitStable(tb testing.TB, n int) {
 	tb.Helper()
-	g.k.within(tb, func(ctx context.Context) error { return g.Stable(ctx, n) })
+	g.k.runWait(tb, func(ctx context.Context) error { return g.Stable(ctx, n) })
 }
 
 // ExpectMembers delays the group's next assignment until the group has n members. Call it before
@@ -206,39 +213,43 @@ func (g *Group) AwaitStable(tb testing.TB, n int) {
 // does, but returns at once. The request has no time limit, and ends with the next admission or
 // AwaitStable.
 func (g *Group) ExpectMembers(n int) error {
-	g.k.mark.Helper()
-	if err := g.nameless(); err != nil {
-		return g.k.steered("ExpectMembers", err)
+	g.k.helper.Helper()
+	if err := g.checkID(); err != nil {
+		return g.k.reportError("ExpectMembers", err)
 	}
 	if n < 1 {
-		return g.k.steered("ExpectMembers", fmt.Errorf("%d members: must be at least 1", n))
+		return g.k.reportError("ExpectMembers", fmt.Errorf("%d members: must be at least 1", n))
 	}
-	return g.k.steered("ExpectMembers", g.k.embedded().Groups.ExpectMembers(g.id, n, g.k.core.Options.WaitLimit))
+	err := g.k.embedded().Groups.ExpectMembers(g.id, n, g.k.core.Options.WaitLimit)
+	return g.k.reportError("ExpectMembers", err)
 }
 
 // Rebalance starts a rebalance. A classic group enters PreparingRebalance, and any other group
 // increments its epoch.
 func (g *Group) Rebalance() error {
-	g.k.mark.Helper()
-	return g.k.steered(g.k.pick("Rebalance of group ", "cannot rebalance group ")+g.id, g.k.embedded().Groups.Control(g.id, func(now time.Time, s *groups.Shard) (groups.Effects, error) {
+	g.k.helper.Helper()
+	err := g.k.embedded().Groups.Control(g.id, func(now time.Time, s *groups.Shard) (groups.Effects, error) {
 		if _, ok := s.State(g.id); !ok {
-			return groups.Effects{}, fmt.Errorf("there is no such group; %s", diagnose.ExistingGroups(g.k.embedded().Groups.IDs()))
+			return groups.Effects{}, fmt.Errorf("there is no such group; %s",
+				diagnose.ExistingGroups(g.k.embedded().Groups.IDs()))
 		}
 		return s.Rebalance(now, g.id, "requested by the test")
-	}))
+	})
+	return g.k.reportError(g.k.pick("Rebalance of group ", "cannot rebalance group ")+g.id, err)
 }
 
 // MoveCoordinator makes a broker the group's coordinator. Members get NOT_COORDINATOR, find the
 // new coordinator and keep their generation or epoch. It does nothing if the broker is already
 // the coordinator. With one broker, use [Group.ReloadCoordinator].
 func (g *Group) MoveCoordinator(broker int) error {
-	g.k.mark.Helper()
-	return g.k.steered("MoveCoordinator of group "+g.id, g.k.embedded().Groups.MoveCoordinator(g.id, int32(broker)))
+	g.k.helper.Helper()
+	err := g.k.embedded().Groups.MoveCoordinator(g.id, int32(broker))
+	return g.k.reportError("MoveCoordinator of group "+g.id, err)
 }
 
 // ReloadCoordinator makes the group's coordinator reload its state from __consumer_offsets, as
 // after a restart. Waiting requests get NOT_COORDINATOR. Members keep their generation or epoch.
 func (g *Group) ReloadCoordinator() error {
-	g.k.mark.Helper()
-	return g.k.steered("ReloadCoordinator of group "+g.id, g.k.embedded().Groups.ReloadCoordinator(g.id))
+	g.k.helper.Helper()
+	return g.k.reportError("ReloadCoordinator of group "+g.id, g.k.embedded().Groups.ReloadCoordinator(g.id))
 }

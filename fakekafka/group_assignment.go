@@ -25,19 +25,22 @@ type Assignment map[string]map[string][]int32
 func (g *Group) Assignment() Assignment { return assignmentOf(g.ownedState()) }
 
 func assignmentOf(s GroupState) Assignment {
-	a, names := Assignment{}, memberNames(s)
+	a := Assignment{}
+	names := memberNames(s)
 	for _, m := range s.Members {
 		a[names[m.ID]] = m.Owned
 	}
 	return a
 }
 
-// memberNames are names, by member id, that fit no other member of the group: the client id, or the member id where another is called that, too, or there is none.
+// memberNames maps each member ID to a name that identifies the member: its client ID, or its
+// member ID if the client ID is empty or ambiguous.
 func memberNames(s GroupState) map[string]string {
-	called, names := display.NameCounts(s), map[string]string{}
+	counts := display.NameCounts(s)
+	names := map[string]string{}
 	for _, m := range s.Members {
 		names[m.ID] = m.ClientID
-		if called[m.ClientID] > 1 || m.ClientID == "" {
+		if counts[m.ClientID] > 1 || m.ClientID == "" {
 			names[m.ID] = m.ID
 		}
 	}
@@ -59,7 +62,8 @@ func membersByName(s GroupState) map[string][]MemberState {
 	return index
 }
 
-// matches compares what is wanted with the group; saw is a diff, a line a member.
+// matches reports whether the group has the wanted assignment, and returns a diff with one line per
+// member.
 func (want Assignment) matches(s GroupState, a audience.Audience) (bool, string) {
 	ok, listed := true, false
 	var lines []string
@@ -71,7 +75,7 @@ func (want Assignment) matches(s GroupState, a audience.Audience) (bool, string)
 		if !diagnose.HasMember(named, name) {
 			ok = false
 			why := "no such member"
-			if !listed { // the members: once is enough
+			if !listed { // list the group's members only once
 				why = display.NoMember(s, name).Error()
 			}
 			listed = true
@@ -95,7 +99,8 @@ func (want Assignment) matches(s GroupState, a audience.Audience) (bool, string)
 			continue
 		}
 		ok = false
-		lines = append(lines, fmt.Sprintf("    %s: wanted %s; %s%s", display.Name(name), partitionsText(want[name]), diagnose.Owns(s, m), diagnose.Waiting(s, m)))
+		lines = append(lines, fmt.Sprintf("    %s: wanted %s; %s%s",
+			display.Name(name), partitionsText(want[name]), diagnose.Owns(s, m), diagnose.Waiting(s, m)))
 	}
 	unwanted := 0
 	for _, m := range s.Members {
@@ -104,7 +109,8 @@ func (want Assignment) matches(s GroupState, a audience.Audience) (bool, string)
 			if unwanted++; unwanted > diagnose.MaxMembers {
 				continue
 			}
-			lines = append(lines, fmt.Sprintf("    %s: not wanted in the group; %s%s", memberLabel(m), diagnose.Owns(s, m), diagnose.Waiting(s, m)))
+			lines = append(lines, fmt.Sprintf("    %s: not wanted in the group; %s%s",
+				memberLabel(m), diagnose.Owns(s, m), diagnose.Waiting(s, m)))
 		}
 	}
 	if more := unwanted - diagnose.MaxMembers; more > 0 {
@@ -117,41 +123,42 @@ func (g *Group) hasAssignment(want Assignment) func() (bool, string) {
 	return func() (bool, string) {
 		s, ok := g.k.core.Backend.GroupState(g.id)
 		if !ok {
-			return false, g.nothing()
+			return false, g.describeAbsence()
 		}
-		same, saw := want.matches(g.clientView(s), g.k.audience())
+		same, got := want.matches(g.clientView(s), g.k.audience())
 		if !same {
-			saw += g.misnamedIn(want)
+			got += g.missingPartitionsText(want)
 		}
-		return same && diagnose.Settled(s), saw
+		return same && diagnose.Settled(s), got
 	}
 }
 
 // Assigned waits until the group is stable with exactly this assignment.
 func (g *Group) Assigned(ctx context.Context, want Assignment) error {
-	want = g.k.nameAssignment(want)
-	if err := g.nameless(); err != nil {
-		return g.failed(fmt.Errorf("wanted an assignment: %w", err))
+	want = g.k.scopedAssignment(want)
+	if err := g.checkID(); err != nil {
+		return g.wrapError(fmt.Errorf("wanted an assignment: %w", err))
 	}
-	return g.unmet(g.await(ctx, "this assignment", g.hasAssignment(want)), len(want), want.members()...)
+	return g.explainMembers(g.await(ctx, "this assignment", g.hasAssignment(want)), len(want), want.members()...)
 }
 
 // AwaitAssignment waits until the group is stable with exactly these members and partitions.
 func (g *Group) AwaitAssignment(tb testing.TB, want Assignment) {
 	tb.Helper()
-	g.k.within(tb, func(ctx context.Context) error { return g.Assigned(ctx, want) })
+	g.k.runWait(tb, func(ctx context.Context) error { return g.Assigned(ctx, want) })
 }
 
 // RequireAssignment fails the test unless the group is now stable with exactly this assignment.
 // The failure shows a diff and the timeline.
 func (g *Group) RequireAssignment(tb testing.TB, want Assignment) {
 	tb.Helper()
-	want = g.k.nameAssignment(want)
-	check(tb, g.unmet(g.k.now("this assignment", g.hasAssignment(want)), len(want), want.members()...))
+	want = g.k.scopedAssignment(want)
+	fatalIfError(tb, g.explainMembers(g.k.checkNow("this assignment", g.hasAssignment(want)), len(want), want.members()...))
 }
 
 // Owner returns the client ID of a partition's owner, or its member ID if the client ID is
-// ambiguous. ok is false if there is no owner. Of several members of a share group it returns the first.
+// ambiguous. ok is false if there is no owner. Of several members of a share group it returns the
+// first.
 func (g *Group) Owner(topic string, partition int32) (member string, ok bool) {
 	topic = g.k.Name(topic)
 	s := g.ownedState()
@@ -171,20 +178,22 @@ func ownerIn(s GroupState, topic string, partition int32) (MemberState, bool) {
 	return MemberState{}, false
 }
 
-func negativePartition(topic string, partition int32) error {
+func negativePartitionError(topic string, partition int32) error {
 	return fmt.Errorf("wanted partition %d of %s: must be at least 0", partition, topic)
 }
 
-// misnamed says that a partition isn't there, for messages; "" where it is.
-func (g *Group) misnamed(topic string, partition int32) string {
+// missingPartitionText returns a clause for a message if the partition does not exist, and
+// otherwise "".
+func (g *Group) missingPartitionText(topic string, partition int32) string {
 	if err := g.k.core.Backend.CheckPartition(topic, partition); err != nil {
 		return "; " + err.Error()
 	}
 	return ""
 }
 
-// misnamedIn says which partitions of an assignment aren't there, a line each; "" where all are. Of a topic it tells the last one only.
-func (g *Group) misnamedIn(a Assignment) string {
+// missingPartitionsText returns a line for each topic of the assignment whose highest partition
+// does not exist.
+func (g *Group) missingPartitionsText(a Assignment) string {
 	last := map[string]int32{}
 	for _, topics := range a {
 		for topic, ps := range topics {
@@ -206,53 +215,60 @@ func (g *Group) hasOwner(topic string, partition int32, member string) func() (b
 	return func() (bool, string) {
 		s, ok := g.k.core.Backend.GroupState(g.id)
 		if !ok {
-			return false, g.nothing()
+			return false, g.describeAbsence()
 		}
 		s = g.clientView(s)
 		owner, owned := ownerIn(s, topic, partition)
-		called := display.MembersNamed(s, member)
-		if owned && len(called) == 1 && (called[0].ID == owner.ID || s.Protocol == "share" && slices.Contains(called[0].Owned[topic], partition)) {
-			return true, ""
+		candidates := display.MembersNamed(s, member)
+		if owned && len(candidates) == 1 {
+			// A partition of a share group has several owners, and ownerIn returns only the first.
+			sharesIt := s.Protocol == "share" && slices.Contains(candidates[0].Owned[topic], partition)
+			if candidates[0].ID == owner.ID || sharesIt {
+				return true, ""
+			}
 		}
-		saw := "it has no owner"
+		got := "it has no owner"
 		switch {
-		case owned && len(called) > 1:
-			saw = display.Name(owner.ID) + " owns it"
+		case owned && len(candidates) > 1:
+			got = display.Name(owner.ID) + " owns it"
 		case owned:
-			saw = memberLabel(owner) + " owns it"
+			got = memberLabel(owner) + " owns it"
 		}
-		saw += g.misnamed(topic, partition)
-		if len(called) > 1 {
+		got += g.missingPartitionText(topic, partition)
+		if len(candidates) > 1 {
 			_, err := display.ResolveMember(s, member)
-			saw += "; " + err.Error()
+			got += "; " + err.Error()
 		}
-		return false, saw + ": " + summary(s)
+		return false, got + ": " + summary(s)
 	}
 }
 
-// unmetOwner is unmet of what a member of this name would have met. Of a client whose place another one has, that says who it is.
-func (g *Group) unmetOwner(err error, member string) error {
+// explainOwner is explainMembers for a call that expected this member to own a partition. It points
+// out a name that no member has had.
+func (g *Group) explainOwner(err error, member string) error {
 	if err == nil {
 		return nil
 	}
 	if !g.k.IsReal() && g.k.diagnose().Group(g.id).UnknownMember(member) {
 		err = fmt.Errorf("%w\n    no member is named %q", err, display.Bounded(member))
 	}
-	return g.unmet(err, 0, member)
+	return g.explainMembers(err, 0, member)
 }
 
 // Owned waits until a member owns a partition.
 func (g *Group) Owned(ctx context.Context, topic string, partition int32, member string) error {
 	topic = g.k.Name(topic)
-	switch err := g.nameless(); {
+	switch err := g.checkID(); {
 	case err != nil:
-		return g.failed(fmt.Errorf("wanted an owner: %w", err))
+		return g.wrapError(fmt.Errorf("wanted an owner: %w", err))
 	case partition < 0:
-		return g.failed(negativePartition(topic, partition))
+		return g.wrapError(negativePartitionError(topic, partition))
 	case member == "":
-		return g.failed(fmt.Errorf("wanted %s-%d owned by a member without a name: pass its client id, instance id or member id", topic, partition))
+		return g.wrapError(fmt.Errorf("wanted %s-%d owned by a member without a name: pass its client id, instance id or member id",
+			topic, partition))
 	}
-	return g.unmetOwner(g.await(ctx, fmt.Sprintf("%s-%d owned by %s", topic, partition, member), g.hasOwner(topic, partition, member)), member)
+	wanted := fmt.Sprintf("%s-%d owned by %s", topic, partition, member)
+	return g.explainOwner(g.await(ctx, wanted, g.hasOwner(topic, partition, member)), member)
 }
 
 // AwaitOwner waits until a member, named by client ID, instance ID or member ID, owns a
@@ -260,12 +276,14 @@ func (g *Group) Owned(ctx context.Context, topic string, partition int32, member
 // leave.
 func (g *Group) AwaitOwner(tb testing.TB, topic string, partition int32, member string) {
 	tb.Helper()
-	g.k.within(tb, func(ctx context.Context) error { return g.Owned(ctx, topic, partition, member) })
+	g.k.runWait(tb, func(ctx context.Context) error { return g.Owned(ctx, topic, partition, member) })
 }
 
 // RequireOwner fails the test unless the member, named as in AwaitOwner, owns the partition now.
 func (g *Group) RequireOwner(tb testing.TB, topic string, partition int32, member string) {
 	tb.Helper()
 	topic = g.k.Name(topic)
-	check(tb, g.unmetOwner(g.k.now(fmt.Sprintf("%s-%d owned by %s", topic, partition, member), g.hasOwner(topic, partition, member)), member))
+	wanted := fmt.Sprintf("%s-%d owned by %s", topic, partition, member)
+	err := g.k.checkNow(wanted, g.hasOwner(topic, partition, member))
+	fatalIfError(tb, g.explainOwner(err, member))
 }

@@ -6,10 +6,10 @@ import "fmt"
 // "streams.num.standby.replicas". The group need not exist yet. An unknown name, or a value outside
 // the broker's bounds, is an error.
 func (g *Group) SetConfig(name, value string) error {
-	g.k.mark.Helper()
-	err := g.nameless()
+	g.k.helper.Helper()
+	err := g.checkID()
 	if err == nil {
 		err = g.k.embedded().SetGroupConfig(g.id, name, value)
 	}
-	return g.k.steered(fmt.Sprintf("SetConfig(%q) of group %s", name, g.id), err)
+	return g.k.reportError(fmt.Sprintf("SetConfig(%q) of group %s", name, g.id), err)
 }

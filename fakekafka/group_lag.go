@@ -45,10 +45,10 @@ func (g *Group) lag() (lag progress.Lag) {
 // LagAtMost is like [Group.AwaitLag], but returns an error. The context bounds the wait.
 func (g *Group) LagAtMost(ctx context.Context, n int64) error {
 	if n < 0 {
-		return g.failed(fmt.Errorf("wanted a lag of at most %d: must be at least 0", n))
+		return g.wrapError(fmt.Errorf("wanted a lag of at most %d: must be at least 0", n))
 	}
 	c := g.k.progress()
-	return g.unmetLag(g.k.awaitDrained(ctx, fmt.Sprintf("a lag of at most %d", n), func(explain bool) (bool, string) {
+	return g.explainLag(g.k.awaitDrained(ctx, fmt.Sprintf("a lag of at most %d", n), func(explain bool) (bool, string) {
 		return c.LagAtMost(g.id, n, explain)
 	}))
 }
@@ -60,10 +60,11 @@ func (g *Group) LagAtMost(ctx context.Context, n int64) error {
 //   - a supervised process that is neither paused nor held has a transaction open that withholds
 //     records from the group.
 //
-// A failure points out skipped records, a topic without a subscriber, and commits that are one short.
+// A failure points out skipped records, a topic without a subscriber, and commits that are one
+// short.
 func (g *Group) AwaitLag(tb testing.TB, n int64) {
 	tb.Helper()
-	g.k.within(tb, func(ctx context.Context) error { return g.LagAtMost(ctx, n) })
+	g.k.runWait(tb, func(ctx context.Context) error { return g.LagAtMost(ctx, n) })
 }
 
 // RequireLag fails the test unless the lag is exactly n. It also fails if the group has neither
@@ -71,24 +72,25 @@ func (g *Group) AwaitLag(tb testing.TB, n int64) {
 func (g *Group) RequireLag(tb testing.TB, n int64) {
 	tb.Helper()
 	g.k.drain(tb)
-	check(tb, g.unmetLag(g.k.now(fmt.Sprintf("a lag of %d", n), func() (bool, string) {
+	fatalIfError(tb, g.explainLag(g.k.checkNow(fmt.Sprintf("a lag of %d", n), func() (bool, string) {
 		lag := g.k.progress().Lag(g.id, progress.Exact)
 		return lag.Unknown == "" && lag.Total == n, lag.String()
 	})))
 }
 
-// unmetLag adds the causes of the lag to a failure. It asks about missing commits only if they leave
-// some of the lag unexplained.
-func (g *Group) unmetLag(err error) error {
+// explainLag adds the causes of the lag to a failure. It asks about missing commits only if they
+// leave some of the lag unexplained.
+func (g *Group) explainLag(err error) error {
 	if err == nil || g.k.core.Backend.CheckOpen() != nil {
-		return g.unmetCommit(err)
+		return g.explainCommit(err)
 	}
 	blocked := !g.k.IsReal() && len(g.backlog()) > 0
 	var causes []string
 	var complete bool
 	g.k.core.Backend.Look(func() { causes, complete = g.k.progress().Lag(g.id, progress.Exact).Causes(blocked) })
-	if err = fmt.Errorf("%w%s", err, lines(causes)); complete && !blocked {
-		return g.unmet(err, 1)
+	err = fmt.Errorf("%w%s", err, lines(causes))
+	if complete && !blocked {
+		return g.explainMembers(err, 1)
 	}
-	return g.unmetCommit(err)
+	return g.explainCommit(err)
 }

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // Committed returns the group's committed offset for a partition. ok is false if there is none.
@@ -23,7 +25,7 @@ func committedIn(s GroupState, topic string, partition int32) (int64, bool) {
 	return 0, false
 }
 
-// offsetText says which offset is committed, and where the log ends: at the offset that a group has committed that has read all.
+// offsetText describes a committed offset and, for comparison, the end of the log.
 func (g *Group) offsetText(topic string, partition int32, offset int64) string {
 	if _, end, ok := g.k.core.Backend.LogEnds(topic, partition); ok {
 		return fmt.Sprintf("offset %d, of a log that ends at %d", offset, end)
@@ -31,18 +33,20 @@ func (g *Group) offsetText(topic string, partition int32, offset int64) string {
 	return fmt.Sprintf("offset %d", offset)
 }
 
-// uncommittedText says that there is no committed offset, and whether there can be one.
+// uncommittedText describes a missing committed offset and its likely cause.
 func (g *Group) uncommittedText(s GroupState, topic string, partition int32) string {
 	if s.Protocol == "share" {
 		return "a share group, which commits no offsets; " + g.k.pick("use AwaitAcknowledged or AwaitLag", "wait for its acknowledgements or its lag")
 	}
 	if _, end, ok := g.k.core.Backend.LogEnds(topic, partition); ok {
-		return fmt.Sprintf("no committed offset, of a log that ends at %d%s", end, unownedText(g.clientView(s), topic, partition))
+		return fmt.Sprintf("no committed offset, of a log that ends at %d%s",
+			end, unownedText(g.clientView(s), topic, partition))
 	}
-	return "no committed offset" + g.misnamed(topic, partition)
+	return "no committed offset" + g.missingPartitionText(topic, partition)
 }
 
-// unownedText says that no member owns a partition, and what they own instead; "" where one does, or there is none.
+// unownedText lists what the members own if none of them owns the partition. It returns "" if the
+// partition has an owner or the group has no consumers.
 func unownedText(s GroupState, topic string, partition int32) string {
 	if len(s.Members) == 0 || s.Type != "consumer" {
 		return ""
@@ -61,7 +65,7 @@ func (g *Group) hasCommitted(topic string, partition int32, offset int64) func()
 	return func() (bool, string) {
 		s, ok := g.k.core.Backend.GroupState(g.id)
 		if !ok {
-			return false, g.nothing()
+			return false, g.describeAbsence()
 		}
 		have, ok := committedIn(s, topic, partition)
 		if !ok {
@@ -76,26 +80,29 @@ func (g *Group) CommittedAt(ctx context.Context, topic string, partition int32, 
 	topic = g.k.Name(topic)
 	switch {
 	case partition < 0:
-		return g.failed(negativePartition(topic, partition))
+		return g.wrapError(negativePartitionError(topic, partition))
 	case offset < 0:
-		return g.failed(fmt.Errorf("wanted %s-%d committed up to offset %d: must be at least 0", topic, partition, offset))
+		return g.wrapError(fmt.Errorf("wanted %s-%d committed up to offset %d: must be at least 0",
+			topic, partition, offset))
 	}
-	err := g.k.await(ctx, fmt.Sprintf("%s-%d committed up to offset %d", topic, partition, offset), g.hasCommitted(topic, partition, offset))
-	return g.unmetCommit(err)
+	wanted := fmt.Sprintf("%s-%d committed up to offset %d", topic, partition, offset)
+	err := g.k.await(ctx, wanted, g.hasCommitted(topic, partition, offset))
+	return g.explainCommit(err)
 }
 
 // AwaitCommitted waits until the committed offset of a partition is at least offset. A committed
 // offset is the offset of the next record to read.
 func (g *Group) AwaitCommitted(tb testing.TB, topic string, partition int32, offset int64) {
 	tb.Helper()
-	g.k.within(tb, func(ctx context.Context) error { return g.CommittedAt(ctx, topic, partition, offset) })
+	g.k.runWait(tb, func(ctx context.Context) error { return g.CommittedAt(ctx, topic, partition, offset) })
 }
 
 // RequireCommitted fails the test unless the committed offset of a partition is exactly offset now.
 func (g *Group) RequireCommitted(tb testing.TB, topic string, partition int32, offset int64) {
 	tb.Helper()
 	topic = g.k.Name(topic)
-	check(tb, g.unmetCommit(g.k.now(fmt.Sprintf("%s-%d committed at offset %d", topic, partition, offset), func() (bool, string) {
+	wanted := fmt.Sprintf("%s-%d committed at offset %d", topic, partition, offset)
+	fatalIfError(tb, g.explainCommit(g.k.checkNow(wanted, func() (bool, string) {
 		s, _ := g.k.core.Backend.GroupState(g.id)
 		have, ok := committedIn(s, topic, partition)
 		if !ok {
@@ -103,4 +110,29 @@ func (g *Group) RequireCommitted(tb testing.TB, topic string, partition int32, o
 		}
 		return have == offset, g.offsetText(topic, partition, have)
 	})))
+}
+
+// SetCommitted sets the group's committed offsets for partitions of a topic, without a client. An
+// offset is that of the next record to read, and may lie outside the log. The group is created if
+// necessary. As in Kafka, it must have no members. For an existing share group it sets the start
+// offsets, which discards the state of its records.
+func (g *Group) SetCommitted(topic string, offsets map[int32]int64) error {
+	g.k.helper.Helper()
+	err := g.setCommitted(g.k.Name(topic), offsets)
+	return g.k.reportError(g.k.pick("SetCommitted of group ", "cannot set the offsets of group ")+g.id, err)
+}
+
+func (g *Group) setCommitted(topic string, offsets map[int32]int64) error {
+	if err := g.checkID(); err != nil || len(offsets) == 0 {
+		return err
+	}
+	for _, p := range sorted.Keys(offsets) {
+		if err := g.k.core.Backend.CheckPartition(topic, p); err != nil {
+			return err
+		}
+		if offsets[p] < 0 {
+			return fmt.Errorf("the offset %d of partition %d is negative", offsets[p], p)
+		}
+	}
+	return g.k.core.Backend.SetCommitted(g.id, topic, offsets)
 }

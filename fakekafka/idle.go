@@ -22,7 +22,8 @@ func (k *Cluster) idle(ctx context.Context, findBusy busyFunc) error {
 	// A consumer may write with acks=0 just before the commit that makes the cluster look idle.
 	// So a second round must confirm the result, with no new work in between.
 	const unsettled = -1
-	produced, c := int64(unsettled), k.progress()
+	produced := int64(unsettled)
+	c := k.progress()
 	for confirmed := false; !confirmed; {
 		var before int64
 		err := k.awaitDrained(ctx, "nothing in flight, stable groups and a lag of 0", func(explain bool) (bool, string) {
@@ -36,7 +37,7 @@ func (k *Cluster) idle(ctx context.Context, findBusy busyFunc) error {
 			return len(busy) == 0, strings.Join(busy, "; ")
 		})
 		if err != nil {
-			return fmt.Errorf("fakekafka: %w%s", err, lines(k.inTheWay()))
+			return fmt.Errorf("fakekafka: %w%s", err, lines(k.blockers()))
 		}
 		produced = before
 	}
@@ -53,7 +54,7 @@ func (k *Cluster) scopeIdle(ctx context.Context, findBusy busyFunc) error {
 			return len(busy) == 0, strings.Join(busy, "; ")
 		})
 		if err != nil {
-			return fmt.Errorf("fakekafka: %w%s", err, lines(k.inTheWay()))
+			return fmt.Errorf("fakekafka: %w%s", err, lines(k.blockers()))
 		}
 	}
 	return nil
@@ -85,5 +86,5 @@ func busyOrInStep(c *progress.Checker, explain bool) []string {
 func (k *Cluster) AwaitIdle(tb testing.TB) {
 	tb.Helper()
 	k.skipIfReal(tb)
-	k.within(tb, func(ctx context.Context) error { return k.Idle(ctx) })
+	k.runWait(tb, k.Idle)
 }

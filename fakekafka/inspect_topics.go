@@ -89,7 +89,14 @@ func (t *TopicHandle) scan(partition int32, from int64, backward bool) iter.Seq2
 			if t.committed && hidden != "" {
 				return true
 			}
-			read := match.Record{Key: r.Key, Value: r.Value, Headers: r.Headers, Timestamp: r.Timestamp, Partition: partition, Offset: r.Offset}
+			read := match.Record{
+				Key:       r.Key,
+				Value:     r.Value,
+				Headers:   r.Headers,
+				Timestamp: r.Timestamp,
+				Partition: partition,
+				Offset:    r.Offset,
+			}
 			return yield(LogRecord{publicRecord(&read), hidden}, nil)
 		})
 		if err != nil {

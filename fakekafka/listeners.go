@@ -40,7 +40,12 @@ type ListenerConfig struct {
 // [Advertise] refer to the first; [Cluster.Listener] returns the addresses of any.
 func Listener(name string, c ListenerConfig) Option {
 	return core.Set(func(o *core.Options) {
-		o.Broker.Listeners = append(o.Broker.Listeners, listener.Spec{Name: name, Protocol: string(c.Protocol), Listen: c.Listen, Advertise: c.Advertise})
+		o.Broker.Listeners = append(o.Broker.Listeners, listener.Spec{
+			Name:      name,
+			Protocol:  string(c.Protocol),
+			Listen:    c.Listen,
+			Advertise: c.Advertise,
+		})
 	})
 }
 
@@ -74,7 +79,7 @@ func (k *Cluster) Listeners() []ListenerInfo {
 // Listener returns the listener with this name, ignoring case. For an unknown name it returns the
 // zero value and, under [Start], fails the test.
 func (k *Cluster) Listener(name string) ListenerInfo {
-	k.mark.Helper()
+	k.helper.Helper()
 	var names []string
 	for _, l := range k.Listeners() {
 		if strings.EqualFold(l.Name, name) {
@@ -82,14 +87,16 @@ func (k *Cluster) Listener(name string) ListenerInfo {
 		}
 		names = append(names, l.Name)
 	}
-	_ = k.steered(fmt.Sprintf("Listener(%q)", name), fmt.Errorf("no such listener; the listeners are %s", strings.Join(names, ", ")))
+	err := fmt.Errorf("no such listener; the listeners are %s", strings.Join(names, ", "))
+	_ = k.reportError(fmt.Sprintf("Listener(%q)", name), err)
 	return ListenerInfo{}
 }
 
 // ClusterID sets the cluster ID that clients see. Default: a UUID drawn from the [Seed].
 func ClusterID(id string) Option {
 	return core.Option(func(o *core.Options) error {
-		if id == "" || len(id) > 255 || !utf8.ValidString(id) || strings.ContainsFunc(id, unicode.IsControl) {
+		isText := utf8.ValidString(id) && !strings.ContainsFunc(id, unicode.IsControl)
+		if id == "" || len(id) > 255 || !isText {
 			return fmt.Errorf("ClusterID(%q): give 1 to 255 bytes of text, such as MkU3OEVBNTcwNTJENDM2Qk", id)
 		}
 		o.Broker.ClusterID = id

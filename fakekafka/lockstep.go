@@ -31,19 +31,20 @@ import (
 // [Cluster.ReleaseAll] is called. It is an error for a share or streams group, and in a search of
 // package explore. docs/rebalances.md describes what each client sees while it waits.
 func (g *Group) Lockstep() error {
-	g.k.mark.Helper()
-	co, err := g.k.embedded().Groups, g.nameless()
+	g.k.helper.Helper()
+	coordinator := g.k.embedded().Groups
+	err := g.checkID()
 	if g.k.core.Options.Search != nil {
 		err = errors.New("a search evicts and restarts members, and nothing would admit them again; use ExpectMembers")
 	}
 	if err == nil {
 		c := g.k.progress()
-		err = co.Lockstep(g.id, func() bool { return c.MayAdmit(g.id) })
+		err = coordinator.Lockstep(g.id, func() bool { return c.MayAdmit(g.id) })
 	}
 	if err == nil {
 		g.k.lockstep.Store(true)
 	}
-	return g.k.steered(g.k.pick("Lockstep of group ", "cannot start lockstep for group ")+g.id, err)
+	return g.k.reportError(g.k.pick("Lockstep of group ", "cannot start lockstep for group ")+g.id, err)
 }
 
 // endLockstep ends lockstep for the groups of this scope, or for all of them outside a scope.
@@ -55,31 +56,35 @@ func (k *Cluster) endLockstep() {
 // beforeFatal lets waiting clients close in the deferred calls of a test that is about to stop.
 // A failure of a subtest, or one that is reported over HTTP, does not end the cluster's test.
 func (k *Cluster) beforeFatal(tb testing.TB) {
-	if k.lockstep.Load() && k.tb != nil && core.RemoteLimit(tb) == nil && tb.Name() == k.tb.Name() {
+	if !k.lockstep.Load() || k.tb == nil {
+		return
+	}
+	if isLocal := core.RemoteLimit(tb) == nil; isLocal && tb.Name() == k.tb.Name() {
 		k.endLockstep()
 	}
 }
 
 // await is like Cluster.await, for a state of the group. That state does not count while a control
 // call has yet to act.
-func (g *Group) await(ctx context.Context, wanted string, check func() (ok bool, saw string)) error {
+func (g *Group) await(ctx context.Context, wanted string, check func() (ok bool, got string)) error {
 	if g.k.IsReal() {
 		return g.k.await(ctx, wanted, check)
 	}
-	co, c := g.k.embedded().Groups, g.k.progress()
-	co.PromptFenced(g.id)
+	coordinator := g.k.embedded().Groups
+	c := g.k.progress()
+	coordinator.PromptFenced(g.id)
 	var unsupported error
 	err := g.k.await(ctx, wanted, func() (bool, string) {
-		if unsupported = co.CheckLockstep(g.id); unsupported != nil {
+		if unsupported = coordinator.CheckLockstep(g.id); unsupported != nil {
 			return true, ""
 		}
-		if ok, saw := check(); !ok {
-			return false, saw
+		if ok, got := check(); !ok {
+			return false, got
 		}
 		if pending := c.PendingControls(g.id); len(pending) > 0 {
 			return false, "that state, but it is about to change:" + lines(few(pending, "members"))
 		}
-		co.Awaited(g.id)
+		coordinator.Awaited(g.id)
 		return true, ""
 	})
 	if unsupported != nil {

@@ -62,7 +62,13 @@ func (r Record) withRules(change func(*match.Rules)) Record {
 }
 
 func (r Record) pattern() match.Pattern {
-	p := match.Pattern{Key: r.Key, Value: r.Value, Timestamp: r.Timestamp, Partition: r.Partition, HasPartition: r.placed}
+	p := match.Pattern{
+		Key:          r.Key,
+		Value:        r.Value,
+		Timestamp:    r.Timestamp,
+		Partition:    r.Partition,
+		HasPartition: r.hasPartition,
+	}
 	if r.Headers != nil {
 		p.Headers = make([]match.Header, len(r.Headers))
 		for i, h := range r.Headers {
@@ -78,8 +84,14 @@ func (r Record) pattern() match.Pattern {
 // checkProducible rejects matchers that do not describe one concrete record.
 func checkProducible(records []Record) error {
 	for i, r := range records {
-		if m := r.rules; m != nil && (m.Mode == match.AnyValue || m.Mode == match.JSONSubset || len(m.HasHeaders)+len(m.Predicates) > 0) {
-			return fmt.Errorf("record %d (%s) is a matcher and cannot be produced; build it with KV, V, JSON and With", i+1, r)
+		if r.rules == nil {
+			continue
+		}
+		partialValue := r.rules.Mode == match.AnyValue || r.rules.Mode == match.JSONSubset
+		hasConditions := len(r.rules.HasHeaders) > 0 || len(r.rules.Predicates) > 0
+		if partialValue || hasConditions {
+			return fmt.Errorf("record %d (%s) is a matcher and cannot be produced; build it with KV, V, JSON and With",
+				i+1, r)
 		}
 	}
 	return nil

@@ -19,7 +19,7 @@ type MemberHandle struct {
 	name string
 }
 
-// find looks the member up.
+// find resolves the handle's name to a current member.
 func (m *MemberHandle) find() (found MemberState, err error) {
 	m.g.k.core.Backend.Look(func() {
 		s, ok := m.g.k.core.Backend.GroupState(m.g.id)
@@ -35,7 +35,8 @@ func (m *MemberHandle) find() (found MemberState, err error) {
 // fullName returns the member's client ID, or for a supervised process, its name with the prefix of
 // its scope.
 func (m *MemberHandle) fullName(s MemberState) string {
-	name, b := s.ClientID, m.g.k.embedded()
+	name := s.ClientID
+	b := m.g.k.embedded()
 	m.g.k.core.Backend.Look(func() {
 		if owner := b.Groups.OwnerOf(m.g.id, s.ID); owner != nil {
 			name = owner.FullName
@@ -65,54 +66,59 @@ const (
 // replaces the member. It ends after the test function returns and before cleanups run. A client
 // that is closed in a defer is still paused and may block forever in LeaveGroup.
 func (m *MemberHandle) Pause(scope ...PauseScope) error {
-	m.g.k.mark.Helper()
+	m.g.k.helper.Helper()
 	s, err := m.find()
 	client := m.fullName(s)
+	everything := len(scope) == 0 || len(scope) == 1 && scope[0] == Everything
+	groupOnly := len(scope) == 1 && scope[0] == GroupTraffic
 	switch {
 	case err != nil:
-	case len(scope) > 1 || len(scope) == 1 && scope[0] != Everything && scope[0] != GroupTraffic:
+	case !everything && !groupOnly:
 		err = fmt.Errorf("the scope %v: pass Everything, GroupTraffic or no scope", scope)
 	case s.ClientID == "":
 		err = fmt.Errorf("the client of %s has no client.id, which a pause requires: set one", s.ID)
 	case !m.g.k.owns(client):
-		err = fmt.Errorf("a pause stops every client with the ID %q, in all scopes; give the client an ID from the scope's Name method", s.ClientID)
+		err = fmt.Errorf("a pause stops every client with the ID %q, in all scopes; give the client an ID from the scope's Name method",
+			s.ClientID)
 	default:
-		err = m.g.k.embedded().Faults.Pause(client, s.ClientID, m.g.id, m.name, len(scope) > 0 && scope[0] == GroupTraffic)
+		err = m.g.k.embedded().Faults.Pause(client, s.ClientID, m.g.id, m.name, groupOnly)
 		err = m.g.k.notePause(err, func() error { return m.g.k.embedded().Faults.Resume(client, m.g.id, m.name) })
 	}
-	return m.g.k.steered(fmt.Sprintf(m.g.k.pick("Pause of member %s", "cannot pause member %s"), m.name), err)
+	call := fmt.Sprintf(m.g.k.pick("Pause of member %s", "cannot pause member %s"), m.name)
+	return m.g.k.reportError(call, err)
 }
 
 // Resume unblocks the member's client and any client that was paused under this name. A client
 // that has lost its membership continues as a zombie.
 func (m *MemberHandle) Resume() error {
-	m.g.k.mark.Helper()
+	m.g.k.helper.Helper()
 	client := m.name
 	if s, err := m.find(); err == nil {
 		client = m.fullName(s)
 	}
-	return m.g.k.steered(fmt.Sprintf(m.g.k.pick("Resume of member %s", "cannot resume member %s"), m.name), m.g.k.embedded().Faults.Resume(m.g.k.Name(client), m.g.id, m.name))
+	err := m.g.k.embedded().Faults.Resume(m.g.k.Name(client), m.g.id, m.name)
+	return m.g.k.reportError(fmt.Sprintf(m.g.k.pick("Resume of member %s", "cannot resume member %s"), m.name), err)
 }
 
 // Evict removes the member as a session timeout would, without moving the clock. Its client rejoins
 // as soon as it notices, unless it is paused or the group is in [Group.Lockstep].
 func (m *MemberHandle) Evict() error {
-	m.g.k.mark.Helper()
+	m.g.k.helper.Helper()
 	s, err := m.find()
 	if err == nil {
 		_, err = m.g.k.embedded().Groups.Evict(m.g.id, "by the test", s.ID)
 	}
-	return m.g.k.steered(m.g.k.pick("Evict of member ", "cannot evict member ")+m.name, err)
+	return m.g.k.reportError(m.g.k.pick("Evict of member ", "cannot evict member ")+m.name, err)
 }
 
 // Fence makes the member's next request fail as if another process had replaced it. Waits for the
 // group's members or assignment return only after that request, unless the member is paused. Under
 // KIP-848 the member stays in the group and rejoins, so wait for the group's full size.
 func (m *MemberHandle) Fence() error {
-	m.g.k.mark.Helper()
+	m.g.k.helper.Helper()
 	s, err := m.find()
 	if err == nil {
 		err = m.g.k.embedded().Groups.Fence(m.g.id, s.ID)
 	}
-	return m.g.k.steered("Fence of member "+m.name, err)
+	return m.g.k.reportError("Fence of member "+m.name, err)
 }

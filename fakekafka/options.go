@@ -12,9 +12,12 @@ import (
 	"github.com/fakekafka/fakekafka/internal/kafka/listener"
 )
 
-// Option configures [Start] and [New]. An invalid option makes them fail with its name. If an
-// option is repeated, the last one applies, but a duplicate topic, Config or Assignor is an
-// error.
+// Option configures [Start] and [New]. An invalid option makes them fail with its name.
+//
+// These options add up if they are repeated: [ACLs], [Assignor], [Broker], [Config], [Ignore],
+// [Listener], [MaxVersion], [SuperUsers], [Topic] and [User]. It is an error to give the same
+// assignor, node ID, config, listener or topic twice. [AutoCreateTopics] counts as a config. If any
+// other option is repeated, the last one applies.
 type Option func(*options) error
 
 type options = core.Target
@@ -25,13 +28,16 @@ type TopicConfig struct{ name, value string }
 // With sets a topic config by Kafka's own name, such as With("cleanup.policy", "compact").
 func With(name, value string) TopicConfig { return TopicConfig{name, value} }
 
-// replicationFactor is the pseudo config by which Replicas travels.
+// replicationFactor is the name under which Replicas passes its value to Topic. It is not a Kafka
+// topic config.
 const replicationFactor = "replication.factor"
 
-// Replicas sets a topic's replication factor. Default: default.replication.factor (Kafka: 1), at most the number of brokers.
+// Replicas sets a topic's replication factor, which is at most the number of brokers. The default
+// is the broker config default.replication.factor, or 1.
 func Replicas(n int) TopicConfig { return TopicConfig{replicationFactor, fmt.Sprint(n)} }
 
-// Topic creates a topic before the cluster accepts clients. Partition p is led by broker (p mod n)+1 of n.
+// Topic creates a topic before the cluster accepts clients. Partition p is led by broker (p mod
+// n)+1 of n.
 func Topic(name string, partitions int, configs ...TopicConfig) Option {
 	return core.Option(func(o *core.Options) error {
 		t := metadata.TopicSpec{Name: name, Partitions: int32(partitions)}
@@ -58,8 +64,8 @@ func Topic(name string, partitions int, configs ...TopicConfig) Option {
 	})
 }
 
-// Brokers sets the number of brokers. Default 1. Their node IDs are consecutive from node.id (default 1).
-// [Broker] chooses each ID and address instead.
+// Brokers sets the number of brokers. Default 1. Their node IDs are consecutive from node.id
+// (default 1). [Broker] chooses each ID and address instead.
 func Brokers(n int) Option {
 	return core.Option(func(o *core.Options) error {
 		if n < 1 || n > 1000 {
@@ -126,9 +132,9 @@ func Advertise(addr string) Option {
 }
 
 // KafkaTimings restores Kafka's delays. The initial rebalance delay is 3 s, KIP-848 members
-// heartbeat every 5 s, the server-side assignor runs at Kafka's interval, and internal topics are created
-// asynchronously. An empty fetch waits as long as the client asks, unless [MaxFetchWait] is set.
-// docs/options-reference.md lists all shortcuts.
+// heartbeat every 5 s, the server-side assignor runs at Kafka's interval, and internal topics are
+// created asynchronously. An empty fetch waits as long as the client asks, unless [MaxFetchWait] is
+// set. docs/options-reference.md lists all shortcuts.
 func KafkaTimings() Option {
 	return core.Set(func(o *core.Options) { o.Broker.KafkaTimings = true })
 }
@@ -220,4 +226,19 @@ func Assignor(name string, a assignors.ServerAssignor) Option {
 		o.Broker.Assignors = append(o.Broker.Assignors, a)
 		return nil
 	})
+}
+
+// StableIDs lets running clients continue when a cluster without a [DataDir] is replaced by a new
+// one at the same address. The cluster ID is fixed, unless [Seed] or [ClusterID] sets it, and a
+// topic's ID follows from the cluster ID and the topic's name. A topic that is deleted and created
+// again still gets a new ID, and producer IDs are not reused. With a DataDir the option
+// has no effect, because IDs are stored.
+func StableIDs() Option {
+	return core.Set(func(o *core.Options) { o.Broker.StableIDs = true })
+}
+
+// DualStack makes each listener on 127.0.0.1 also accept connections on ::1, if the machine has
+// IPv6. Some clients try only one of the addresses of "localhost".
+func DualStack() Option {
+	return core.Set(func(o *core.Options) { o.Broker.DualStack = true })
 }

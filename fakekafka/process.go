@@ -58,10 +58,11 @@ func (p *Process) Cleanup(fn func()) { p.in.Cleanup(fn) }
 
 // Evict removes the incarnation's members from the given groups, or from all groups if none is
 // given, as their session timeouts would. It returns how many it removed.
-func (p *Process) Evict(groups ...string) int { return p.link.Evict(p.app.k.names(groups)) }
+func (p *Process) Evict(groups ...string) int { return p.link.Evict(p.app.k.scopedNames(groups)) }
 
 // Expire evicts the incarnation's members, aborts its open transactions and releases the records
-// that it has acquired, as their timeouts would. The clock does not move, so other clients keep theirs.
+// that it has acquired, as their timeouts would. The clock does not move, so other clients keep
+// theirs.
 func (p *Process) Expire() { p.link.Expire() }
 
 // InMemory reports whether the cluster was started with [InMemoryNetwork].

@@ -29,8 +29,8 @@ type Record struct {
 	Partition int32
 	Offset    int64
 
-	placed bool         // by On
-	rules  *match.Rules // nil: compared exactly
+	hasPartition bool         // by On
+	rules        *match.Rules // nil: compared exactly
 }
 
 // KV returns a record with this key and value.
@@ -45,7 +45,7 @@ func Tombstone(key string) Record { return Record{Key: []byte(key)} }
 // On returns a copy of the record for this partition. Without it, Produce uses the
 // [Partitioner], or round robin for a null key, and an expected record matches on any partition.
 func (r Record) On(partition int32) Record {
-	r.Partition, r.placed = partition, true
+	r.Partition, r.hasPartition = partition, true
 	return r
 }
 
@@ -79,7 +79,13 @@ func (r Record) String() string {
 
 // publicRecord copies a record, so that the caller cannot modify the log.
 func publicRecord(r *match.Record) Record {
-	out := Record{Key: bytes.Clone(r.Key), Value: bytes.Clone(r.Value), Timestamp: time.UnixMilli(r.Timestamp), Partition: r.Partition, Offset: r.Offset}
+	out := Record{
+		Key:       bytes.Clone(r.Key),
+		Value:     bytes.Clone(r.Value),
+		Timestamp: time.UnixMilli(r.Timestamp),
+		Partition: r.Partition,
+		Offset:    r.Offset,
+	}
 	for _, h := range r.Headers {
 		out.Headers = append(out.Headers, Header{h.Key, bytes.Clone(h.Value)})
 	}
@@ -98,8 +104,10 @@ func publicRecords(records []*match.Record) []Record {
 // On, or "". A record that was read from a topic has a local timestamp in whole milliseconds.
 func ignoredPartitionHint(records []Record) string {
 	for _, r := range records {
-		if r.Partition != 0 && !r.placed && r.Timestamp != time.UnixMilli(r.Timestamp.UnixMilli()) {
-			return fmt.Sprintf("the Partition field of record %s is ignored; use On(%d) to choose a partition", r, r.Partition)
+		wasRead := r.Timestamp == time.UnixMilli(r.Timestamp.UnixMilli())
+		if r.Partition != 0 && !r.hasPartition && !wasRead {
+			return fmt.Sprintf("the Partition field of record %s is ignored; use On(%d) to choose a partition",
+				r, r.Partition)
 		}
 	}
 	return ""

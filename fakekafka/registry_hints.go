@@ -29,7 +29,7 @@ func (k *Cluster) unencodedInput(except string) (hints []string) {
 		return nil
 	}
 	for _, name := range k.embedded().Meta.Load().TopicNames() {
-		if k.owns(name) && name != except && len(hints) < mostTold {
+		if k.owns(name) && name != except && len(hints) < maxHints {
 			hints = append(hints, k.Topic(name).view().Unencoded(recentRecords)...)
 		}
 	}

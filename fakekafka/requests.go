@@ -15,9 +15,9 @@ import (
 // RequestQuery selects from the requests that clients have sent since the cluster started. An
 // unknown API or broker, or an empty name, fails the test when the query runs.
 type RequestQuery struct {
-	k     *Cluster
-	q     journal.RequestQuery
-	wrong error // what can't be asked for
+	k   *Cluster
+	q   journal.RequestQuery
+	err error // the first invalid argument
 }
 
 // Requests creates a query for requests of one API, or of all with [AnyAPI]. In a scope, it
@@ -25,31 +25,31 @@ type RequestQuery struct {
 func (k *Cluster) Requests(api API) *RequestQuery {
 	q := &RequestQuery{k: k, q: journal.RequestQuery{Key: wire.Key(api), Scope: k.core.Prefix}}
 	if api != AnyAPI && !knownAPI(api.String()) {
-		q.refuse("", noAPI(api))
+		q.setError("", unknownAPIError(api))
 	}
 	return q
 }
 
-// refuse notes the first thing that can't be asked for.
-func (q *RequestQuery) refuse(call string, err error) {
-	if q.wrong == nil {
-		q.wrong = fmt.Errorf("%s%w", call, err)
+// setError records the first invalid argument of the query.
+func (q *RequestQuery) setError(call string, err error) {
+	if q.err == nil {
+		q.err = fmt.Errorf("%s%w", call, err)
 	}
 }
 
-// checked reports what can't be asked for.
-func (q *RequestQuery) checked() error {
-	q.k.mark.Helper()
-	if q.wrong == nil {
+// validate reports the query's error, if it has one.
+func (q *RequestQuery) validate() error {
+	q.k.helper.Helper()
+	if q.err == nil {
 		return nil
 	}
-	return q.k.steered(fmt.Sprintf(q.k.pick("Requests(%s)", "cannot count %s"), q.text()), q.wrong)
+	return q.k.reportError(fmt.Sprintf(q.k.pick("Requests(%s)", "cannot count %s"), q.text()), q.err)
 }
 
 // From selects requests with this client ID.
 func (q *RequestQuery) From(client string) *RequestQuery {
 	if client == "" {
-		q.refuse("From: ", errNamesNothing)
+		q.setError("From: ", errEmptyArgument)
 	}
 	q.q.Client = client
 	return q
@@ -58,7 +58,7 @@ func (q *RequestQuery) From(client string) *RequestQuery {
 // Group selects the requests of this group's members, including FindCoordinator.
 func (q *RequestQuery) Group(id string) *RequestQuery {
 	if id == "" {
-		q.refuse("Group: ", errNamesNothing)
+		q.setError("Group: ", errEmptyArgument)
 	}
 	q.q.Group = q.k.Name(id)
 	return q
@@ -67,7 +67,7 @@ func (q *RequestQuery) Group(id string) *RequestQuery {
 // Broker selects requests to this node ID.
 func (q *RequestQuery) Broker(id int) *RequestQuery {
 	if err := q.k.checkBroker(id); err != nil {
-		q.refuse("", err)
+		q.setError("", err)
 	}
 	node := int32(id)
 	q.q.Broker = &node
@@ -76,8 +76,8 @@ func (q *RequestQuery) Broker(id int) *RequestQuery {
 
 // Count returns the number of matching requests.
 func (q *RequestQuery) Count() int {
-	q.k.mark.Helper()
-	if q.checked() != nil {
+	q.k.helper.Helper()
+	if q.validate() != nil {
 		return 0
 	}
 	return q.count()
@@ -92,8 +92,8 @@ func (q *RequestQuery) count() int {
 func (q *RequestQuery) Counted(ctx context.Context, n int) error {
 	what := fmt.Sprintf("%s (%s)", count(n, "request"), q.text())
 	switch {
-	case q.wrong != nil:
-		return fmt.Errorf("fakekafka: wanted %s: %w", what, q.wrong)
+	case q.err != nil:
+		return fmt.Errorf("fakekafka: wanted %s: %w", what, q.err)
 	case n < 0:
 		return fmt.Errorf("fakekafka: wanted %s: must be at least 0", what)
 	}
@@ -102,7 +102,7 @@ func (q *RequestQuery) Counted(ctx context.Context, n int) error {
 		return have >= n, fmt.Sprint(have)
 	})
 	if err != nil {
-		return fmt.Errorf("fakekafka: %w%s%s", err, q.others(), lines(q.k.inTheWay()))
+		return fmt.Errorf("fakekafka: %w%s%s", err, q.missingHint(), lines(q.k.blockers()))
 	}
 	return nil
 }
@@ -112,8 +112,8 @@ func (k *Cluster) backlog(q journal.RequestQuery) []string {
 	return few(k.embedded().Faults.Backlog(q), "connections")
 }
 
-// others explains missing requests: they may be blocked, or have come from other clients.
-func (q *RequestQuery) others() string {
+// missingHint explains missing requests: they may be blocked, or have come from other clients.
+func (q *RequestQuery) missingHint() string {
 	if blocked := q.k.backlog(q.q); len(blocked) > 0 {
 		return lines(blocked)
 	}
@@ -139,21 +139,21 @@ func (q *RequestQuery) others() string {
 // yet.
 func (q *RequestQuery) AwaitCount(tb testing.TB, n int) {
 	tb.Helper()
-	ctx, cancel := q.k.limited(tb)
+	ctx, cancel := q.k.waitContext(tb)
 	defer cancel()
-	check(tb, q.Counted(ctx, n))
+	fatalIfError(tb, q.Counted(ctx, n))
 }
 
-var errNamesNothing = errors.New("the argument is empty: pass a name, or leave it out")
+var errEmptyArgument = errors.New("the argument is empty: pass a name, or leave it out")
 
-func noAPI(api API) error {
+func unknownAPIError(api API) error {
 	if api == External {
 		return errors.New("calls to other systems are not requests to a broker; only package explore acts on them")
 	}
 	return fmt.Errorf("there is no API %d: use one of this package's constants, such as %s, or AnyAPI", int16(api), Fetch)
 }
 
-// text says what is asked for.
+// text describes the query for messages.
 func (q *RequestQuery) text() string {
 	what := "any API"
 	if q.q.Key != protocol.AnyKey {
@@ -185,8 +185,8 @@ type RequestEntry struct {
 // List returns the matching requests in order of arrival. It has at most the last 4096 of each
 // connection; Count includes the older ones.
 func (q *RequestQuery) List() []RequestEntry {
-	q.k.mark.Helper()
-	if q.checked() != nil {
+	q.k.helper.Helper()
+	if q.validate() != nil {
 		return nil
 	}
 	_, recent := q.k.embedded().Journal.Requests(q.q)

@@ -58,21 +58,23 @@ func (k *Cluster) User(name string) *UserHandle { return &UserHandle{k, name} }
 // SetPassword creates the user or replaces its password, for PLAIN and SCRAM. As in Kafka, open
 // sessions continue; see [UserHandle.ExpireSessions].
 func (u *UserHandle) SetPassword(password string) error {
-	u.k.mark.Helper()
-	return u.k.steered(fmt.Sprintf("SetPassword of user %q", u.name), u.k.embedded().Security.SetPassword(u.name, password))
+	u.k.helper.Helper()
+	err := u.k.embedded().Security.SetPassword(u.name, password)
+	return u.k.reportError(fmt.Sprintf("SetPassword of user %q", u.name), err)
 }
 
 // Revoke removes the user's password, SCRAM credentials and delegation tokens. As in Kafka, open
 // sessions continue; see [UserHandle.ExpireSessions]. OAUTHBEARER is up to the validator.
 func (u *UserHandle) Revoke() error {
-	u.k.mark.Helper()
-	return u.k.steered(fmt.Sprintf("Revoke of user %q", u.name), u.k.embedded().Security.Revoke(u.name))
+	u.k.helper.Helper()
+	return u.k.reportError(fmt.Sprintf("Revoke of user %q", u.name), u.k.embedded().Security.Revoke(u.name))
 }
 
 // ExpireSessions ends the lifetime of the user's open SASL sessions. The broker closes each
 // connection at its next request, unless that request re-authenticates. It is an error if the user
 // has no session.
 func (u *UserHandle) ExpireSessions() error {
-	u.k.mark.Helper()
-	return u.k.steered(fmt.Sprintf("ExpireSessions of user %q", u.name), u.k.embedded().Security.ExpireSessions(u.name))
+	u.k.helper.Helper()
+	err := u.k.embedded().Security.ExpireSessions(u.name)
+	return u.k.reportError(fmt.Sprintf("ExpireSessions of user %q", u.name), err)
 }

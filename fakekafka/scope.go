@@ -46,14 +46,14 @@ func (k *Cluster) Scope(tb testing.TB, opts ...Option) *Cluster {
 	s := newCluster(&core.Cluster{
 		Backend: k.core.Backend, Options: &o, Parent: k.core, OnClose: k.core.OnClose,
 		Prefix: fmt.Sprintf("%sscope%d-", k.core.Prefix, number),
-	}, tb, k.moved)
+	}, tb, k.skipped)
 	if !k.IsReal() {
 		s.scope = &fault.Scope{Prefix: s.core.Prefix, Report: func(text string, stack []byte) {
 			s.errorf("fakekafka: the test's own code: %s\n%s", text, stack)
 		}}
 		k.embedded().Faults.BeginScope()
-		s.untieAtEnd()
-		s.untieBeforeDeadline()
+		s.releaseAtEnd()
+		s.releaseBeforeDeadline()
 	}
 	tb.Cleanup(s.endScope)
 	for _, topic := range o.Broker.Topics {
@@ -69,10 +69,10 @@ func (k *Cluster) endScope() {
 	k.tb.Helper()
 	defer k.ended.Store(true)
 	if !k.IsReal() {
-		k.untied()
+		k.finishRelease()
 		k.reportEnd(k.embedded().Faults.EndScope(k.scope))
 		for _, m := range concurrent.Values(&k.members) {
-			done, cancel := m.answered()
+			done, cancel := m.requestTimeout()
 			_, _ = m.s.Leave(done, false) // it may have left already
 			cancel()
 		}
@@ -109,7 +109,7 @@ func (k *Cluster) namesOtherScope(message string) bool {
 	return !k.owns(prefix) && !strings.HasPrefix(k.core.Prefix, prefix)
 }
 
-// groupIDs returns the groups of this scope or cluster. On the loop.
+// groupIDs returns the groups of this scope or cluster. It runs on the control loop.
 func (k *Cluster) groupIDs() []string {
 	return slices.DeleteFunc(k.embedded().Groups.IDs(), func(id string) bool { return !k.owns(id) })
 }

@@ -18,7 +18,7 @@ func (k *Cluster) Name(name string) string {
 // owns reports whether a name belongs to this scope. A whole cluster owns every name.
 func (k *Cluster) owns(name string) bool { return strings.HasPrefix(name, k.core.Prefix) }
 
-func (k *Cluster) names(names []string) []string {
+func (k *Cluster) scopedNames(names []string) []string {
 	full := slices.Clone(names)
 	for i, name := range names {
 		full[i] = k.Name(name)
@@ -26,15 +26,15 @@ func (k *Cluster) names(names []string) []string {
 	return full
 }
 
-// nameRegex confines a subscription's expression to the scope, unless it has the prefix already.
-func (k *Cluster) nameRegex(regex string) string {
+// scopedRegex confines a subscription's expression to the scope, unless it has the prefix already.
+func (k *Cluster) scopedRegex(regex string) string {
 	if regex == "" || strings.Contains(regex, k.core.Prefix) {
 		return regex
 	}
 	return k.core.Prefix + "(?:" + strings.TrimPrefix(regex, "^") + ")"
 }
 
-func (k *Cluster) namePartitions(byTopic map[string][]int32) map[string][]int32 {
+func (k *Cluster) scopedPartitions(byTopic map[string][]int32) map[string][]int32 {
 	full := make(map[string][]int32, len(byTopic))
 	for topic, partitions := range byTopic {
 		full[k.Name(topic)] = partitions
@@ -42,10 +42,10 @@ func (k *Cluster) namePartitions(byTopic map[string][]int32) map[string][]int32 
 	return full
 }
 
-func (k *Cluster) nameAssignment(a Assignment) Assignment {
+func (k *Cluster) scopedAssignment(a Assignment) Assignment {
 	full := make(Assignment, len(a))
 	for member, byTopic := range a {
-		full[member] = k.namePartitions(byTopic)
+		full[member] = k.scopedPartitions(byTopic)
 	}
 	return full
 }

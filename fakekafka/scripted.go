@@ -19,7 +19,8 @@ import (
 type Protocol int
 
 const (
-	// Classic is the protocol in which members assign the partitions: JoinGroup, SyncGroup, Heartbeat.
+	// Classic is the protocol in which members assign the partitions: JoinGroup, SyncGroup,
+	// Heartbeat.
 	Classic Protocol = iota
 	// Consumer is KIP-848: the broker assigns, members only send ConsumerGroupHeartbeat.
 	Consumer
@@ -74,7 +75,7 @@ type ScriptedMember struct {
 // An invalid Member fails the test. A rejection by the coordinator does not, and is returned by
 // [ScriptedMember.Err].
 func (k *Cluster) Join(group string, m Member) *ScriptedMember {
-	k.mark.Helper()
+	k.helper.Helper()
 	list := k.JoinAll(group, m)
 	if len(list) == 0 {
 		return &ScriptedMember{k: k, group: group, name: m.ClientID}
@@ -84,9 +85,9 @@ func (k *Cluster) Join(group string, m Member) *ScriptedMember {
 
 // JoinAll makes several scripted members join at the same instant, in their order.
 func (k *Cluster) JoinAll(group string, members ...Member) []*ScriptedMember {
-	k.mark.Helper()
-	if err := k.Group(group).nameless(); err != nil {
-		_ = k.steered("Join", err)
+	k.helper.Helper()
+	if err := k.Group(group).checkID(); err != nil {
+		_ = k.reportError("Join", err)
 		return nil
 	}
 	group = k.Name(group)
@@ -94,10 +95,10 @@ func (k *Cluster) JoinAll(group string, members ...Member) []*ScriptedMember {
 	for i, m := range members {
 		s, err := m.spec(int(k.joined.Add(1)))
 		if err != nil {
-			_ = k.steered(fmt.Sprintf("Join of group %s", group), err)
+			_ = k.reportError(fmt.Sprintf("Join of group %s", group), err)
 			return nil
 		}
-		s.Topics, s.Regex = k.names(s.Topics), k.nameRegex(s.Regex)
+		s.Topics, s.Regex = k.scopedNames(s.Topics), k.scopedRegex(s.Regex)
 		if m.ClientID == "" {
 			s.Client = k.Name(s.Client)
 		}
@@ -105,7 +106,7 @@ func (k *Cluster) JoinAll(group string, members ...Member) []*ScriptedMember {
 	}
 	scripts, err := k.embedded().Scripts.Add(group, specs)
 	if err != nil {
-		_ = k.steered(fmt.Sprintf("Join of group %s", group), err)
+		_ = k.reportError(fmt.Sprintf("Join of group %s", group), err)
 		return nil
 	}
 	list := make([]*ScriptedMember, len(scripts))
@@ -121,8 +122,17 @@ func (k *Cluster) JoinAll(group string, members ...Member) []*ScriptedMember {
 // spec checks the description and fills in the defaults.
 func (m Member) spec(n int) (scripted.Spec, error) {
 	s := scripted.Spec{
-		Client: m.ClientID, Instance: m.InstanceID, Topics: m.Topics, Regex: m.Regex, Consumer: m.Protocol == Consumer, Assignors: m.Assignors,
-		Rack: m.Rack, Session: m.SessionTimeout, Rebalance: m.RebalanceTimeout, ByHand: m.ByHand, KeepOnLoss: m.RefuseRevoke,
+		Client:     m.ClientID,
+		Instance:   m.InstanceID,
+		Topics:     m.Topics,
+		Regex:      m.Regex,
+		Consumer:   m.Protocol == Consumer,
+		Assignors:  m.Assignors,
+		Rack:       m.Rack,
+		Session:    m.SessionTimeout,
+		Rebalance:  m.RebalanceTimeout,
+		ByHand:     m.ByHand,
+		KeepOnLoss: m.RefuseRevoke,
 	}
 	if m.Protocol != Classic && m.Protocol != Consumer {
 		return s, fmt.Errorf("there is no protocol %d; there are Classic and Consumer", m.Protocol)
@@ -179,7 +189,7 @@ func (m *ScriptedMember) Err() error { return m.s.State().Err }
 
 // Has waits until Owned returns exactly these partitions or ctx ends.
 func (m *ScriptedMember) Has(ctx context.Context, owned map[string][]int32) error {
-	owned = m.k.namePartitions(owned)
+	owned = m.k.scopedPartitions(owned)
 	want := partitionsText(owned)
 	g := m.k.Group(m.group)
 	err := m.k.await(ctx, m.name+" with "+want, func() (bool, string) {
@@ -191,63 +201,64 @@ func (m *ScriptedMember) Has(ctx context.Context, owned map[string][]int32) erro
 		return partitionsText(st.Owned) == want, have
 	})
 	if err != nil {
-		err = fmt.Errorf("%w%s", err, g.misnamedIn(Assignment{m.name: owned}))
+		err = fmt.Errorf("%w%s", err, g.missingPartitionsText(Assignment{m.name: owned}))
 	}
-	return g.unmet(err, 0, m.name)
+	return g.explainMembers(err, 0, m.name)
 }
 
 // AwaitOwned waits until Owned returns exactly these partitions.
 func (m *ScriptedMember) AwaitOwned(tb testing.TB, owned map[string][]int32) {
 	tb.Helper()
-	ctx, cancel := m.k.limited(tb)
+	ctx, cancel := m.k.waitContext(tb)
 	defer cancel()
-	check(tb, m.Has(ctx, owned))
+	fatalIfError(tb, m.Has(ctx, owned))
 }
 
 func (m *ScriptedMember) do(what string, change func(*scripted.Member)) error {
-	m.k.mark.Helper()
-	return m.k.steered(fmt.Sprintf("%s of scripted member %s", what, m.name), m.s.Do(change))
+	m.k.helper.Helper()
+	return m.k.reportError(fmt.Sprintf("%s of scripted member %s", what, m.name), m.s.Do(change))
 }
 
 // FallSilent stops the member from sending and receiving, like a hung process. FastForward past
 // the session timeout then removes it.
 func (m *ScriptedMember) FallSilent() error {
-	m.k.mark.Helper()
+	m.k.helper.Helper()
 	return m.do("FallSilent", (*scripted.Member).Silence)
 }
 
 // Speak ends FallSilent. The member continues from its old state, like a zombie.
 func (m *ScriptedMember) Speak() error {
-	m.k.mark.Helper()
+	m.k.helper.Helper()
 	return m.do("Speak", (*scripted.Member).Unsilence)
 }
 
 // RefuseRevoke sets whether the member keeps partitions that it should revoke.
 func (m *ScriptedMember) RefuseRevoke(on bool) error {
-	m.k.mark.Helper()
+	m.k.helper.Helper()
 	return m.do("RefuseRevoke", func(s *scripted.Member) { s.KeepRevoked(on) })
 }
 
 // ComeBack joins again like a restarted process, with the same instance ID and no member ID. It
 // does not leave first.
 func (m *ScriptedMember) ComeBack() error {
-	m.k.mark.Helper()
+	m.k.helper.Helper()
 	return m.do("ComeBack", (*scripted.Member).Return)
 }
 
-// answered bounds a request of the test's own by WaitLimit.
-func (m *ScriptedMember) answered() (done <-chan struct{}, cancel func()) {
+// requestTimeout returns a channel that closes after WaitLimit. It bounds a request that the test
+// sends.
+func (m *ScriptedMember) requestTimeout() (done <-chan struct{}, cancel func()) {
 	ctx, cancel := context.WithTimeout(context.Background(), m.k.core.Options.WaitLimit)
 	return ctx.Done(), cancel
 }
 
-func (m *ScriptedMember) coded(what string, send func(done <-chan struct{}) (wire.Code, error)) ErrorCode {
-	m.k.mark.Helper()
-	done, cancel := m.answered()
+func (m *ScriptedMember) sendRequest(what string, send func(done <-chan struct{}) (wire.Code, error)) ErrorCode {
+	m.k.helper.Helper()
+	done, cancel := m.requestTimeout()
 	defer cancel()
 	code, err := send(done)
 	if err != nil {
-		_ = m.k.steered(fmt.Sprintf("%s of scripted member %s", what, m.name), err)
+		_ = m.k.reportError(fmt.Sprintf("%s of scripted member %s", what, m.name), err)
 		return UnknownServerError
 	}
 	return ErrorCode(code)
@@ -255,54 +266,55 @@ func (m *ScriptedMember) coded(what string, send func(done <-chan struct{}) (wir
 
 // Leave leaves the group until ComeBack, and returns the response's error code.
 func (m *ScriptedMember) Leave() ErrorCode {
-	m.k.mark.Helper()
-	return m.coded("Leave", func(done <-chan struct{}) (wire.Code, error) { return m.s.Leave(done, false) })
+	m.k.helper.Helper()
+	return m.sendRequest("Leave", func(done <-chan struct{}) (wire.Code, error) { return m.s.Leave(done, false) })
 }
 
 // LeaveForAWhile sends epoch -2, which a static KIP-848 member uses before a restart. Its
 // partitions stay reserved for ComeBack.
 func (m *ScriptedMember) LeaveForAWhile() ErrorCode {
-	m.k.mark.Helper()
-	return m.coded("LeaveForAWhile", func(done <-chan struct{}) (wire.Code, error) { return m.s.Leave(done, true) })
+	m.k.helper.Helper()
+	return m.sendRequest("LeaveForAWhile", func(done <-chan struct{}) (wire.Code, error) { return m.s.Leave(done, true) })
 }
 
 // Heartbeat sends a heartbeat and returns the response's error code. A KIP-848 member with ByHand
 // joins with its first heartbeat, and acknowledges a revocation in the one after it learns of it.
 func (m *ScriptedMember) Heartbeat() ErrorCode {
-	m.k.mark.Helper()
-	return m.coded("Heartbeat", m.s.Heartbeat)
+	m.k.helper.Helper()
+	return m.sendRequest("Heartbeat", m.s.Heartbeat)
 }
 
 // JoinGroup sends JoinGroup for a classic member with ByHand, and returns the response's error
 // code. The first call returns MemberIDRequired. The next returns when the join phase ends.
 func (m *ScriptedMember) JoinGroup() ErrorCode {
-	m.k.mark.Helper()
-	return m.byHand("JoinGroup", m.s.JoinGroup)
+	m.k.helper.Helper()
+	return m.sendByHand("JoinGroup", m.s.JoinGroup)
 }
 
 // SyncGroup sends SyncGroup for a classic member with ByHand, and returns the response's error
 // code. A leader includes the assignment.
 func (m *ScriptedMember) SyncGroup() ErrorCode {
-	m.k.mark.Helper()
-	return m.byHand("SyncGroup", m.s.SyncGroup)
+	m.k.helper.Helper()
+	return m.sendByHand("SyncGroup", m.s.SyncGroup)
 }
 
-func (m *ScriptedMember) byHand(what string, send func(done <-chan struct{}) (wire.Code, error)) ErrorCode {
-	m.k.mark.Helper()
+func (m *ScriptedMember) sendByHand(what string, send func(done <-chan struct{}) (wire.Code, error)) ErrorCode {
+	m.k.helper.Helper()
 	if !m.s.ByHand() {
-		_ = m.k.steered(what+" of scripted member "+m.name, errors.New("it joins and syncs by itself; set ByHand: true and Protocol: Classic"))
+		err := errors.New("it joins and syncs by itself; set ByHand: true and Protocol: Classic")
+		_ = m.k.reportError(what+" of scripted member "+m.name, err)
 		return UnknownServerError
 	}
-	return m.coded(what, send)
+	return m.sendRequest(what, send)
 }
 
 // Commit commits an offset, even for a partition that the member does not own, and returns the
 // response's error code. It fails the test after [WaitLimit]. If a hold will block it, call it on
 // another goroutine.
 func (m *ScriptedMember) Commit(topic string, partition int32, offset int64) ErrorCode {
-	m.k.mark.Helper()
+	m.k.helper.Helper()
 	topic = m.k.Name(topic)
-	return m.coded("Commit", func(done <-chan struct{}) (wire.Code, error) { return m.s.Commit(done, topic, partition, offset) })
+	return m.sendRequest("Commit", func(done <-chan struct{}) (wire.Code, error) { return m.s.Commit(done, topic, partition, offset) })
 }
 
 // Ask sends a request as this member and returns the response. The caller sets Version. Ask fills
@@ -310,12 +322,13 @@ func (m *ScriptedMember) Commit(topic string, partition int32, offset int64) Err
 // ConsumerGroupHeartbeat, where 0 means join. A member with ByHand adopts the response's member
 // ID, epoch and assignment.
 func (m *ScriptedMember) Ask(req kmsg.Request) (kmsg.Response, error) {
-	m.k.mark.Helper()
-	done, cancel := m.answered()
+	m.k.helper.Helper()
+	done, cancel := m.requestTimeout()
 	defer cancel()
 	if req == nil {
-		return nil, m.k.steered(fmt.Sprintf("Ask of scripted member %s", m.name), errors.New("the request is nil"))
+		err := errors.New("the request is nil")
+		return nil, m.k.reportError(fmt.Sprintf("Ask of scripted member %s", m.name), err)
 	}
 	resp, err := m.s.Ask(done, req)
-	return resp, m.k.steered(fmt.Sprintf("Ask of scripted member %s", m.name), err)
+	return resp, m.k.reportError(fmt.Sprintf("Ask of scripted member %s", m.name), err)
 }

@@ -20,7 +20,7 @@ func (p *Process) announce() {
 	}
 }
 
-// noteWait tells the search, if there is one, how a wait has ended.
+// noteWait reports the result of a wait to the search, if there is one.
 func (k *Cluster) noteWait(expired bool) {
 	if search := k.core.Options.Search; search != nil {
 		search.WaitEnded(expired)

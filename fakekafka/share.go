@@ -45,7 +45,7 @@ func (g *Group) DeliveredAs(ctx context.Context, state DeliveryState, topic stri
 func (g *Group) AwaitAcquired(tb testing.TB, topic string, partition int32, offsets ...int64) {
 	tb.Helper()
 	g.k.skipIfReal(tb)
-	g.k.within(tb, g.inState(Acquired, topic, partition, offsets).await)
+	g.k.runWait(tb, g.inState(Acquired, topic, partition, offsets).await)
 }
 
 // AwaitAcknowledged waits until a share group has accepted the records at these offsets. It fails
@@ -53,7 +53,7 @@ func (g *Group) AwaitAcquired(tb testing.TB, topic string, partition int32, offs
 func (g *Group) AwaitAcknowledged(tb testing.TB, topic string, partition int32, offsets ...int64) {
 	tb.Helper()
 	g.k.skipIfReal(tb)
-	g.k.within(tb, g.inState(Acknowledged, topic, partition, offsets).await)
+	g.k.runWait(tb, g.inState(Acknowledged, topic, partition, offsets).await)
 }
 
 // RequireAcknowledged fails the test unless a share group has accepted the records at these offsets.
@@ -67,7 +67,7 @@ func (g *Group) RequireAcknowledged(tb testing.TB, topic string, partition int32
 func (g *Group) AwaitArchived(tb testing.TB, topic string, partition int32, offsets ...int64) {
 	tb.Helper()
 	g.k.skipIfReal(tb)
-	g.k.within(tb, g.inState(Archived, topic, partition, offsets).await)
+	g.k.runWait(tb, g.inState(Archived, topic, partition, offsets).await)
 }
 
 // RequireArchived fails the test unless a share group has archived the records at these offsets.
@@ -88,7 +88,7 @@ func (g *Group) DeliveryCountAtLeast(ctx context.Context, topic string, partitio
 func (g *Group) AwaitDeliveryCount(tb testing.TB, topic string, partition int32, offset int64, n int) {
 	tb.Helper()
 	g.k.skipIfReal(tb)
-	g.k.within(tb, func(ctx context.Context) error { return g.DeliveryCountAtLeast(ctx, topic, partition, offset, n) })
+	g.k.runWait(tb, func(ctx context.Context) error { return g.DeliveryCountAtLeast(ctx, topic, partition, offset, n) })
 }
 
 // RequireDeliveryCount fails the test unless a record's delivery count in a share group is exactly
@@ -101,7 +101,8 @@ func (g *Group) RequireDeliveryCount(tb testing.TB, topic string, partition int3
 
 // ArchivedRecords describes the records that a share group has given up on: those that were
 // rejected, reached the delivery limit, or were deleted from the log first. It also lists offsets
-// whose outcome is no longer known. Transaction markers and aborted or compacted records do not count.
+// whose outcome is no longer known. Transaction markers and aborted or compacted records do not
+// count.
 func (g *Group) ArchivedRecords() (texts []string) {
 	shares := g.k.embedded().Shares
 	g.k.core.Backend.Look(func() { texts = shares.Archived(g.id) })
@@ -118,7 +119,7 @@ func (g *Group) RequireNothingArchived(tb testing.TB) {
 
 func (g *Group) requireNoRecords(tb testing.TB, wanted string, find func(group string) []string) {
 	tb.Helper()
-	check(tb, g.failed(g.k.now(wanted, func() (bool, string) {
+	fatalIfError(tb, g.wrapError(g.k.checkNow(wanted, func() (bool, string) {
 		if err := g.checkShare(); err != nil {
 			return false, err.Error()
 		}
@@ -127,7 +128,7 @@ func (g *Group) requireNoRecords(tb testing.TB, wanted string, find func(group s
 	})))
 }
 
-// checkShare returns an error unless the group is a share group. It runs on the loop.
+// checkShare returns an error unless the group is a share group. It runs on the control loop.
 func (g *Group) checkShare() error {
 	if shard := g.k.embedded().Groups.ShardOf(g.id); shard != nil && shard.IsShareGroup(g.id) {
 		return nil
@@ -135,5 +136,5 @@ func (g *Group) checkShare() error {
 	if s, ok := g.k.core.Backend.GroupState(g.id); ok {
 		return fmt.Errorf("a %s group, not a share group", s.Protocol)
 	}
-	return errors.New(g.nothing())
+	return errors.New(g.describeAbsence())
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/fakekafka/fakekafka/sharepartition"
 )
 
-// delivery is Delivery on the loop.
+// delivery implements Delivery. It runs on the control loop.
 func (g *Group) delivery(topic string, partition int32, offset int64) (Delivery, error) {
 	if err := g.k.core.Backend.CheckPartition(topic, partition); err != nil {
 		return Delivery{}, err
@@ -48,15 +48,15 @@ func (c deliveryCheck) wanted() string {
 }
 
 // evaluate describes the first records that do not meet the condition, or returns "". final means
-// that one of them never will. It runs on the loop.
-func (c *deliveryCheck) evaluate() (unmet string, final bool) {
+// that one of them never will. It runs on the control loop.
+func (c *deliveryCheck) evaluate() (mismatches string, final bool) {
 	var texts []string
 	for _, offset := range c.offsets {
 		d, err := c.g.delivery(c.topic, c.partition, offset)
 		switch {
 		case err != nil:
 			return strings.Join(append(texts, err.Error()), "; "), final || offset < 0
-		case len(texts) == mostTold:
+		case len(texts) == maxHints:
 			return strings.Join(texts, "; ") + "; …", final
 		case !c.holds(d):
 			texts = append(texts, fmt.Sprintf("offset %d is %s", offset, c.g.describeDelivery(d)))
@@ -88,27 +88,29 @@ var errNoOffsets = errors.New("no offsets to check: pass a partition and at leas
 
 func (c deliveryCheck) await(ctx context.Context) error {
 	if len(c.offsets) == 0 {
-		return c.g.failed(errNoOffsets)
+		return c.g.wrapError(errNoOffsets)
 	}
-	wanted, unmet, final := c.wanted(), "", false
+	wanted := c.wanted()
+	var mismatches string
+	var final bool
 	err := c.g.k.await(ctx, wanted, func() (bool, string) {
-		unmet, final = c.evaluate()
-		return unmet == "" || final, unmet
+		mismatches, final = c.evaluate()
+		return mismatches == "" || final, mismatches
 	})
 	if err == nil && final {
-		return c.g.failed(fmt.Errorf("wanted %s; got: %s", wanted, unmet))
+		return c.g.wrapError(fmt.Errorf("wanted %s; got: %s", wanted, mismatches))
 	}
-	return c.g.unmet(err, 1)
+	return c.g.explainMembers(err, 1)
 }
 
 func (c deliveryCheck) require(tb testing.TB) {
 	tb.Helper()
 	c.g.k.skipIfReal(tb)
 	if len(c.offsets) == 0 {
-		check(tb, c.g.failed(errNoOffsets))
+		fatalIfError(tb, c.g.wrapError(errNoOffsets))
 	}
-	check(tb, c.g.failed(c.g.k.now(c.wanted(), func() (bool, string) {
-		unmet, _ := c.evaluate()
-		return unmet == "", unmet
+	fatalIfError(tb, c.g.wrapError(c.g.k.checkNow(c.wanted(), func() (bool, string) {
+		mismatches, _ := c.evaluate()
+		return mismatches == "", mismatches
 	})))
 }

@@ -47,15 +47,15 @@ var steps = []Step{JoinBarrier, Join, Sync, Assign, RevokeAck, Commit, Beat, Lea
 // send heartbeats and commits on one connection, so a hold of Beat or RevokeAck stops that member's
 // commits, and a hold of Commit stops its heartbeats.
 func (g *Group) Hold(step Step) *Hold {
-	g.k.mark.Helper()
-	if err := g.nameless(); err != nil {
+	g.k.helper.Helper()
+	if err := g.checkID(); err != nil {
 		h := &Hold{k: g.k, group: g, step: step, gate: g.k.embedded().Faults.NewGate(g.holdName(step))}
-		h.err = g.k.steered(h.gate.Name, err)
+		h.err = g.k.reportError(h.gate.Name, err)
 		return h
 	}
 	if s := groupsStep(step); s != "" {
 		h := &Hold{k: g.k, group: g, step: step}
-		if h.err = g.k.steered(h.Name(), g.k.embedded().Groups.HoldGroup(g.id, s)); h.err != nil {
+		if h.err = g.k.reportError(h.Name(), g.k.embedded().Groups.HoldGroup(g.id, s)); h.err != nil {
 			h.once.Do(func() {}) // there is nothing to release
 			return h
 		}
@@ -66,12 +66,20 @@ func (g *Group) Hold(step Step) *Hold {
 	h.gate = g.k.embedded().Faults.NewGate(g.holdName(step))
 	when, key := g.stepRequests(step)
 	if when == nil {
-		h.err = g.k.steered(h.gate.Name, fmt.Errorf("there is no step %q; there are %q", step, steps))
+		h.err = g.k.reportError(h.gate.Name, fmt.Errorf("there is no step %q; there are %q", step, steps))
 		return h
 	}
-	h.rule = &fault.Rule{Key: key, Partition: -1, Group: g.id, Internal: true, Name: h.gate.Name, When: when, Action: fault.Action{Hold: h.gate}}
+	h.rule = &fault.Rule{
+		Key:       key,
+		Partition: -1,
+		Group:     g.id,
+		Internal:  true,
+		Name:      h.gate.Name,
+		When:      when,
+		Action:    fault.Action{Hold: h.gate},
+	}
 	if err := g.k.core.Backend.CheckOpen(); err != nil {
-		h.err = g.k.steered(h.gate.Name, err)
+		h.err = g.k.reportError(h.gate.Name, err)
 		return h
 	}
 	g.k.embedded().Faults.AddRule(h.rule)
@@ -79,7 +87,8 @@ func (g *Group) Hold(step Step) *Hold {
 	return h
 }
 
-// groupsStep is the coordinator's own name of a step that lies inside it; "" for one that is a request.
+// groupsStep returns the coordinator's name for a step inside the coordinator. It returns "" for a
+// step that is a request.
 func groupsStep(s Step) groups.Step {
 	switch s {
 	case JoinBarrier:
@@ -90,7 +99,8 @@ func groupsStep(s Step) groups.Step {
 	return ""
 }
 
-// stepRequests tells which requests are at a step.
+// stepRequests returns the predicate and API key that select the requests of a step. The predicate
+// is nil for an unknown step.
 func (g *Group) stepRequests(s Step) (when func(*fault.Call) bool, key wire.Key) {
 	heartbeat := func(is func(epoch int32) bool) func(*fault.Call) bool {
 		return func(c *fault.Call) bool {
@@ -133,44 +143,52 @@ func (g *Group) stepRequests(s Step) (when func(*fault.Call) bool, key wire.Key)
 	return nil, protocol.AnyKey
 }
 
-// unreachedSteps says of each step why nothing may come there though the group has members. Of a Commit it depends on what came before: see [Group.uncommitted].
+// unreachedSteps explains why a group with members may not reach a step. The reason for Commit
+// depends on the earlier commits; see missingCommitHints.
 var unreachedSteps = map[Step]struct {
-	only, instead string // "classic", or "consumer" for all other protocols; and what to hold elsewhere
-	why           string
+	only    string // the protocol that has the step: "classic", "consumer" for all others, or "" for any
+	instead string // what to hold under another protocol
+	why     string
 }{
-	JoinBarrier: {"classic", "Assign holds the assignment there", gotThrough},
-	Join:        {why: gotThrough},
-	Sync:        {"classic", "Assign holds the assignment there", gotThrough},
-	Assign:      {"consumer", "Sync holds the leader's assignment there", gotThrough},
+	JoinBarrier: {"classic", "Assign holds the assignment there", alreadyPassed},
+	Join:        {why: alreadyPassed},
+	Sync:        {"classic", "Assign holds the assignment there", alreadyPassed},
+	Assign:      {"consumer", "Sync holds the leader's assignment there", alreadyPassed},
 	RevokeAck: {"consumer", "a cooperative member acknowledges with its second JoinGroup, so hold Join",
 		"no member has acknowledged a revocation since the hold: a member must lose partitions first, as when another joins"},
 	Beat:  {why: "no heartbeat has arrived since the hold: clients send one an interval after the last response, 3 s by default; scripted members send none while nothing changes"},
 	Leave: {why: "no member has left since the hold. Static classic members and crashed clients send no leave request"},
 }
 
-const gotThrough = "its members passed this step before the hold: %s before the clients start, or start another rebalance"
+const alreadyPassed = "its members passed this step before the hold: %s before the clients start, or start another rebalance"
 
-// unreached says why nothing may have come to a hold of a group that has members; of others it is told who should be there.
-func (h *Hold) unreached() []string {
-	s, step, blocked := h.group.State(), unreachedSteps[h.step], h.group.backlog()
+// unreachedHints explains why nothing has reached the hold. It returns nil for a group without
+// members, which explainMembers covers.
+func (h *Hold) unreachedHints() []string {
+	s := h.group.State()
+	step := unreachedSteps[h.step]
+	blocked := h.group.backlog()
+	wrongProtocol := step.only != "" && (step.only == "classic") != (s.Protocol == "classic")
 	switch {
 	case len(s.Members) == 0:
 		return nil
 	case h.step == RevokeAck && s.Protocol == "share":
 		return []string{"a share group does not acknowledge revocations: Assign holds the assignment there"}
-	case step.only != "" && (step.only == "classic") != (s.Protocol == "classic"):
-		return []string{fmt.Sprintf("%s is a step of groups of the %s protocol, this one's is %s: %s", h.step, step.only, s.Protocol, step.instead)}
+	case wrongProtocol:
+		return []string{fmt.Sprintf("%s is a step of groups of the %s protocol, this one's is %s: %s",
+			h.step, step.only, s.Protocol, step.instead)}
 	case len(blocked) > 0:
 		return blocked
-	case step.why == gotThrough:
-		return []string{fmt.Sprintf(gotThrough, h.k.pick("call Hold", "add the hold"))}
+	case step.why == alreadyPassed:
+		return []string{fmt.Sprintf(alreadyPassed, h.k.pick("call Hold", "add the hold"))}
 	case step.why != "":
 		return []string{step.why}
 	case h.step != Commit:
 		return nil // there is no such step
 	}
-	if n := h.group.commits(); n > 0 {
-		return []string{fmt.Sprintf("its clients have sent %s, none since the hold: is there a record to read since?", count(n, "commit"))}
+	if n := h.group.commitCount(); n > 0 {
+		return []string{fmt.Sprintf("its clients have sent %s, none since the hold: is there a record to read since?",
+			count(n, "commit"))}
 	}
-	return h.group.uncommitted()
+	return h.group.missingCommitHints()
 }

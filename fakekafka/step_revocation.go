@@ -18,7 +18,8 @@ func (g *Group) acknowledgesRevocation(c *fault.Call) bool {
 		if req.MemberEpoch <= 0 || req.Topics == nil {
 			return false
 		}
-		m, meta := g.memberByID(req.MemberID), g.k.embedded().Meta.Load()
+		m := g.memberByID(req.MemberID)
+		meta := g.k.embedded().Meta.Load()
 		for _, t := range req.Topics {
 			var kept []int32
 			if topic := meta.TopicByID(t.TopicID); topic != nil {

@@ -31,26 +31,27 @@ func (k *Cluster) timeline(rows int) string {
 	return timeline.Cluster(events, k.embedded().Journal.StartedAt(), rows)
 }
 
-// recent formats the last of events[from:] for a failure.
-func (g *Group) recent(events []Event, from int) string {
+// recentTimeline formats the last of events[from:] for a failure.
+func (g *Group) recentTimeline(events []Event, from int) string {
 	if len(events) == 0 { // the name may be misspelled
 		var others []string
 		g.k.core.Backend.Look(func() { others = g.k.embedded().Groups.IDs() })
-		return fmt.Sprintf("%s\n     (nothing has happened; %s)\n", timeline.Title(g.State()), diagnose.ExistingGroups(others))
+		return fmt.Sprintf("%s\n     (nothing has happened; %s)\n",
+			timeline.Title(g.State()), diagnose.ExistingGroups(others))
 	}
 	source := g.k.pick(fmt.Sprintf("Group(%q).Timeline()", g.id), "the HTTP API's timeline.txt")
 	return timeline.Recent(g.State(), events, from, g.k.embedded().Journal.StartedAt(), source)
 }
 
-// unshown returns the part of the timeline that no failure has printed, or "".
-func (g *Group) unshown() string {
+// unreportedTimeline returns the part of the timeline that no failure has printed, or "".
+func (g *Group) unreportedTimeline() string {
 	events := g.k.embedded().Journal.HistoryAround(g.id)
 	known := g.k.shown.Of(g.id)
 	if known == 0 {
-		return g.recent(events, 0)
+		return g.recentTimeline(events, 0)
 	}
 	if to := timeline.ShutdownStart(events, known); to > known {
-		return "after the failure above, " + g.recent(events[:to], known)
+		return "after the failure above, " + g.recentTimeline(events[:to], known)
 	}
 	return ""
 }

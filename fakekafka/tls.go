@@ -28,7 +28,7 @@ func MutualTLS() Option {
 
 // withCerts runs fn on the cluster's certificates and reports its error.
 func (k *Cluster) withCerts(call string, fn func(*certs.Store) error) error {
-	k.mark.Helper()
+	k.helper.Helper()
 	err := errors.New("no listener uses TLS; start the cluster with the option TLS(nil)")
 	if store := k.embedded().Security.Realm.Certs; store != nil {
 		err = fn(store)
@@ -36,14 +36,14 @@ func (k *Cluster) withCerts(call string, fn func(*certs.Store) error) error {
 	if err == nil {
 		return nil
 	}
-	return k.steered(call, err)
+	return k.reportError(call, err)
 }
 
 // ClientTLS returns a new client configuration that trusts the brokers. If a listener requires
 // client certificates, it includes one for "CN=client". Without a TLS listener it returns nil and,
 // under [Start], fails the test.
 func (k *Cluster) ClientTLS() (config *tls.Config) {
-	k.mark.Helper()
+	k.helper.Helper()
 	if k.embedded().Security.Realm.Any((*authn.Policy).RequiresCertificate) {
 		return k.ClientTLSFor("client")
 	}
@@ -57,7 +57,7 @@ func (k *Cluster) ClientTLS() (config *tls.Config) {
 // ClientTLSFor is [Cluster.ClientTLS] with a new client certificate. The subject is a common name
 // ("alice") or a distinguished name ("CN=alice,OU=billing").
 func (k *Cluster) ClientTLSFor(subject string) (config *tls.Config) {
-	k.mark.Helper()
+	k.helper.Helper()
 	_ = k.withCerts(fmt.Sprintf("ClientTLSFor(%q)", subject), func(s *certs.Store) error {
 		cert, err := s.ClientCertificate(subject)
 		if err == nil {
@@ -73,7 +73,7 @@ func (k *Cluster) ClientTLSFor(subject string) (config *tls.Config) {
 // [InMemoryNetwork] that accept either a dialer or a TLS configuration, such as franz-go.
 // A nil config means [Cluster.ClientTLS].
 func (k *Cluster) TLSDialer(config *tls.Config) func(ctx context.Context, network, addr string) (net.Conn, error) {
-	k.mark.Helper()
+	k.helper.Helper()
 	if config == nil {
 		config = k.ClientTLS()
 	}
@@ -106,7 +106,7 @@ type TLSFiles struct {
 // WriteTLSFiles writes the CA and a new client certificate into dir, which it creates if needed.
 // The subject is as in [Cluster.ClientTLSFor]. It replaces only files that fakekafka wrote.
 func (k *Cluster) WriteTLSFiles(dir, subject string) (TLSFiles, error) {
-	k.mark.Helper()
+	k.helper.Helper()
 	var files certs.Files
 	err := k.withCerts("WriteTLSFiles", func(s *certs.Store) (err error) {
 		files, err = s.WriteFiles(dir, subject)
@@ -118,20 +118,20 @@ func (k *Cluster) WriteTLSFiles(dir, subject string) (TLSFiles, error) {
 // ExpireCertificate makes the brokers serve an expired certificate. As in Kafka, open connections
 // are not affected; [Cluster.DropConnections] makes a client reconnect.
 func (k *Cluster) ExpireCertificate() error {
-	k.mark.Helper()
+	k.helper.Helper()
 	return k.withCerts("ExpireCertificate", (*certs.Store).Expire)
 }
 
 // RotateCertificate makes the brokers serve a new valid certificate from the generated CA to new
 // connections. It also undoes [Cluster.ExpireCertificate].
 func (k *Cluster) RotateCertificate() error {
-	k.mark.Helper()
+	k.helper.Helper()
 	return k.withCerts("RotateCertificate", (*certs.Store).Rotate)
 }
 
 // ServeCertificate makes the brokers serve cert to new connections, for example one from another
 // CA or for another host. It does not change what [Cluster.ClientTLS] trusts.
 func (k *Cluster) ServeCertificate(cert tls.Certificate) error {
-	k.mark.Helper()
+	k.helper.Helper()
 	return k.withCerts("ServeCertificate", func(s *certs.Store) error { return s.Serve(cert) })
 }

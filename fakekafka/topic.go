@@ -51,19 +51,20 @@ func (t *TopicHandle) Name() string { return t.name }
 
 // Create creates the topic in a running cluster. The [Topic] option creates one at startup.
 func (t *TopicHandle) Create(partitions int, configs ...TopicConfig) error {
-	t.k.mark.Helper()
+	t.k.helper.Helper()
 	o := core.Options{}
 	err := core.Apply(Topic(t.name, partitions, configs...), &o)
 	if err == nil {
 		err = t.k.core.Backend.CreateTopicNow(o.Broker.Topics[0])
 	}
-	return t.k.steered(t.k.pick("Create of topic ", "cannot create topic ")+t.name, err)
+	return t.k.reportError(t.k.pick("Create of topic ", "cannot create topic ")+t.name, err)
 }
 
 // Delete deletes the topic and completes the fetches that wait on it.
 func (t *TopicHandle) Delete() error {
-	t.k.mark.Helper()
-	return t.k.steered(t.k.pick("Delete of topic ", "cannot delete topic ")+t.name, t.k.core.Backend.DeleteTopicNow(t.name))
+	t.k.helper.Helper()
+	err := t.k.core.Backend.DeleteTopicNow(t.name)
+	return t.k.reportError(t.k.pick("Delete of topic ", "cannot delete topic ")+t.name, err)
 }
 
 // Partitions returns the number of partitions, or 0 if the topic does not exist.
@@ -83,27 +84,27 @@ func (t *TopicHandle) RequireNoMore(tb testing.TB) {
 
 // EndOffset returns the offset of a partition's next record.
 func (t *TopicHandle) EndOffset(partition int32) int64 {
-	t.k.mark.Helper()
-	_, end := t.ends("EndOffset", partition)
+	t.k.helper.Helper()
+	_, end := t.logEnds("EndOffset", partition)
 	return end
 }
 
 // LogStart returns the first offset of a partition that can be fetched.
 func (t *TopicHandle) LogStart(partition int32) int64 {
-	t.k.mark.Helper()
-	start, _ := t.ends("LogStart", partition)
+	t.k.helper.Helper()
+	start, _ := t.logEnds("LogStart", partition)
 	return start
 }
 
-func (t *TopicHandle) ends(what string, partition int32) (start, end int64) {
-	t.k.mark.Helper()
+func (t *TopicHandle) logEnds(what string, partition int32) (start, end int64) {
+	t.k.helper.Helper()
 	start, end, ok := t.k.core.Backend.LogEnds(t.name, partition)
 	if !ok {
 		_, err := t.k.core.Backend.Leader(t.name, partition)
 		if err == nil {
 			err = errors.New("the cluster is closed")
 		}
-		_ = t.k.steered(what+" of topic "+t.name, err)
+		_ = t.k.reportError(what+" of topic "+t.name, err)
 	}
 	return start, end
 }
@@ -111,50 +112,55 @@ func (t *TopicHandle) ends(what string, partition int32) (start, end int64) {
 // OffsetAt returns the first offset with this timestamp or a later one, or the end offset if
 // there is none.
 func (t *TopicHandle) OffsetAt(partition int32, at time.Time) (int64, error) {
-	t.k.mark.Helper()
+	t.k.helper.Helper()
 	offset, err := t.k.core.Backend.OffsetAt(t.name, partition, at)
-	return offset, t.k.steered(t.k.pick("OffsetAt of topic ", "cannot search topic ")+t.name, err)
+	return offset, t.k.reportError(t.k.pick("OffsetAt of topic ", "cannot search topic ")+t.name, err)
 }
 
-// DeleteRecords deletes the records of a partition before an offset, as the DeleteRecords request does; -1 deletes all.
+// DeleteRecords deletes the records of a partition before an offset, as the DeleteRecords request
+// does; -1 deletes all.
 func (t *TopicHandle) DeleteRecords(partition int32, before int64) error {
-	t.k.mark.Helper()
-	return t.k.steered("DeleteRecords of topic "+t.name, t.k.core.Backend.DeleteRecordsTo(t.name, partition, before))
+	t.k.helper.Helper()
+	err := t.k.core.Backend.DeleteRecordsTo(t.name, partition, before)
+	return t.k.reportError("DeleteRecords of topic "+t.name, err)
 }
 
 // Compact runs the log cleaner on a compacted topic now, over everything that was produced so far.
 func (t *TopicHandle) Compact() error {
-	t.k.mark.Helper()
-	return t.k.steered("Compact of topic "+t.name, t.k.embedded().Meta.CompactTopic(t.name))
+	t.k.helper.Helper()
+	return t.k.reportError("Compact of topic "+t.name, t.k.embedded().Meta.CompactTopic(t.name))
 }
 
 // ApplyRetention removes the segments that exceed retention.ms or retention.bytes, as the
 // periodic check does. As in Kafka, it removes only whole segments.
 func (t *TopicHandle) ApplyRetention() error {
-	t.k.mark.Helper()
+	t.k.helper.Helper()
 	_, err := t.k.embedded().Meta.ApplyTopicRetention(t.name)
-	return t.k.steered("ApplyRetention of topic "+t.name, err)
+	return t.k.reportError("ApplyRetention of topic "+t.name, err)
 }
 
-// MoveLeader makes another running broker the leader of a partition, at the next leader epoch. If it leads the partition already, nothing changes.
+// MoveLeader makes another running broker the leader of a partition, at the next leader epoch. If
+// it leads the partition already, nothing changes.
 func (t *TopicHandle) MoveLeader(partition int32, broker int) error {
-	t.k.mark.Helper()
-	return t.k.steered("MoveLeader of topic "+t.name, t.k.embedded().Meta.MoveLeader(t.name, partition, int32(broker)))
+	t.k.helper.Helper()
+	err := t.k.embedded().Meta.MoveLeader(t.name, partition, int32(broker))
+	return t.k.reportError("MoveLeader of topic "+t.name, err)
 }
 
 // BumpLeaderEpoch reelects a partition's leader at the next leader epoch. Requests that carry the
 // previous epoch then get FENCED_LEADER_EPOCH.
 func (t *TopicHandle) BumpLeaderEpoch(partition int32) error {
-	t.k.mark.Helper()
-	return t.k.steered("BumpLeaderEpoch of topic "+t.name, t.k.embedded().Meta.BumpLeaderEpoch(t.name, partition))
+	t.k.helper.Helper()
+	err := t.k.embedded().Meta.BumpLeaderEpoch(t.name, partition)
+	return t.k.reportError("BumpLeaderEpoch of topic "+t.name, err)
 }
 
 // Leader returns the node ID of a partition's leader, or -1.
 func (t *TopicHandle) Leader(partition int32) int {
-	t.k.mark.Helper()
+	t.k.helper.Helper()
 	id, err := t.k.core.Backend.Leader(t.name, partition)
 	if err != nil {
-		_ = t.k.steered("Leader of topic "+t.name, err)
+		_ = t.k.reportError("Leader of topic "+t.name, err)
 	}
 	return int(id)
 }
@@ -162,16 +168,18 @@ func (t *TopicHandle) Leader(partition int32) int {
 // AddPartitions adds n partitions. Unlike the count in Kafka's CreatePartitions, n is not the new
 // total.
 func (t *TopicHandle) AddPartitions(n int) error {
-	t.k.mark.Helper()
-	return t.k.steered(t.k.pick("AddPartitions of topic ", "cannot add partitions to topic ")+t.name, t.k.core.Backend.GrowTopic(t.name, n))
+	t.k.helper.Helper()
+	err := t.k.core.Backend.GrowTopic(t.name, n)
+	return t.k.reportError(t.k.pick("AddPartitions of topic ", "cannot add partitions to topic ")+t.name, err)
 }
 
 // SetConfig sets a topic config by Kafka's name; it takes effect at once.
 func (t *TopicHandle) SetConfig(name, value string) error {
-	t.k.mark.Helper()
+	t.k.helper.Helper()
 	err := t.k.core.Backend.SetTopicConfig(t.name, name, &value)
 	if err != nil {
 		err = errors.New(strings.TrimPrefix(err.Error(), "INVALID_CONFIG: "))
 	}
-	return t.k.steered(fmt.Sprintf(t.k.pick("SetConfig(%q) of topic %s", "cannot set %q of topic %s"), name, t.name), err)
+	call := fmt.Sprintf(t.k.pick("SetConfig(%q) of topic %s", "cannot set %q of topic %s"), name, t.name)
+	return t.k.reportError(call, err)
 }

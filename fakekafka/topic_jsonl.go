@@ -22,19 +22,19 @@ import (
 // again. If a record is invalid, the error gives its line and nothing is loaded. See
 // docs/seeding.md for the format.
 func (t *TopicHandle) Load(r io.Reader) error {
-	t.k.mark.Helper()
-	return t.k.steered(t.k.pick("Load into topic ", "cannot write to topic ")+t.name, t.load(r))
+	t.k.helper.Helper()
+	return t.k.reportError(t.k.pick("Load into topic ", "cannot write to topic ")+t.name, t.load(r))
 }
 
 // LoadFile is Load from a file.
 func (t *TopicHandle) LoadFile(path string) error {
-	t.k.mark.Helper()
+	t.k.helper.Helper()
 	f, err := os.Open(path)
 	if err == nil {
 		defer f.Close()
 		err = t.load(f)
 	}
-	return t.k.steered(fmt.Sprintf("LoadFile(%q) into topic %s", path, t.name), err)
+	return t.k.reportError(fmt.Sprintf("LoadFile(%q) into topic %s", path, t.name), err)
 }
 
 // LoadFormat returns a handle whose Load and LoadFile read input in a given format. Without it they
@@ -51,12 +51,12 @@ func (t *TopicHandle) LoadFormat(format string) *TopicHandle {
 }
 
 func (t *TopicHandle) load(input io.Reader) error {
-	t.k.mark.Helper()
+	t.k.helper.Helper()
 	if input == nil {
 		return errors.New("the reader is nil")
 	}
 	options := jsonl.Options{Setting: "LoadFormat(%q)", Warn: func(text string) {
-		t.k.mark.Helper()
+		t.k.helper.Helper()
 		t.k.hint(fmt.Sprintf(t.k.pick("Load into topic %s: %s", "topic %s: %s"), t.name, text))
 	}}
 	if t.format != "" {
@@ -64,7 +64,8 @@ func (t *TopicHandle) load(input io.Reader) error {
 			return fmt.Errorf("LoadFormat: %w", err)
 		}
 	}
-	reader, topic := jsonl.NewReader(input, options), ""
+	reader := jsonl.NewReader(input, options)
+	var topic string // the first one that the input names
 	return t.loadRecords(func() (jsonl.Record, error) {
 		r, err := reader.Next()
 		if topic = cmp.Or(topic, r.Topic); r.Topic != "" && r.Topic != topic {
@@ -77,8 +78,8 @@ func (t *TopicHandle) load(input io.Reader) error {
 // Dump writes [TopicHandle.Records] as JSON Lines. Keys and values that are not UTF-8, or that
 // have a subject in a schema registry, are written in base64. Load therefore restores every byte.
 func (t *TopicHandle) Dump(w io.Writer) error {
-	t.k.mark.Helper()
-	return t.k.steered("Dump of topic "+t.name, t.dump(w))
+	t.k.helper.Helper()
+	return t.k.reportError("Dump of topic "+t.name, t.dump(w))
 }
 
 func (t *TopicHandle) dump(w io.Writer) error {

@@ -33,8 +33,8 @@ type loader struct {
 	batches map[int32][][]byte              // for the embedded broker
 	records map[int32][]partitionlog.Record // for a real cluster, which has no dry run
 
-	firstTurn, turns        int32 // of records without a key
-	loaded, expired, asText int   // counts of records, for hints
+	roundRobinStart, roundRobinOffset int32 // of records without a key
+	loaded, expired, asText           int   // counts of records, for hints
 }
 
 type pendingRecord struct {
@@ -45,14 +45,14 @@ type pendingRecord struct {
 
 // loadRecords produces the records that next returns before io.EOF, or none if one is invalid.
 func (t *TopicHandle) loadRecords(next func() (jsonl.Record, error)) error {
-	t.k.mark.Helper()
+	t.k.helper.Helper()
 	partitions, err := t.k.core.Backend.Partitions(t.name)
 	if err != nil {
 		return err
 	}
 	l := loader{
 		t: t, encoder: t.k.core.EncoderFor(t.name, core.EncoderOf(t)),
-		partitions: partitions, expiry: t.expiryTime(), firstTurn: t.takeTurns(0, partitions),
+		partitions: partitions, expiry: t.expiryTime(), roundRobinStart: t.advanceRoundRobin(0, partitions),
 		batches: map[int32][][]byte{}, records: map[int32][]partitionlog.Record{},
 	}
 	for r, err := next(); err != io.EOF; r, err = next() {
@@ -82,7 +82,7 @@ func (l *loader) add(r *jsonl.Record) error {
 	if err := r.Encode(l.t.name, l.encoder); err != nil {
 		return &jsonl.LineError{Line: r.Line, Element: r.Element, Err: err}
 	}
-	partition, err := l.place(r)
+	partition, err := l.partitionFor(r)
 	if err != nil {
 		return &jsonl.LineError{Line: r.Line, Element: r.Element, Err: err}
 	}
@@ -92,7 +92,9 @@ func (l *loader) add(r *jsonl.Record) error {
 			l.expired++
 		}
 	}
-	if r.KeyForm.Decoded && !schemas.Key.Framed(r.Key, r.Headers) || r.ValueForm.Decoded && !schemas.Value.Framed(r.Value, r.Headers) {
+	keyAsText := r.KeyForm.Decoded && !schemas.Key.Framed(r.Key, r.Headers)
+	valueAsText := r.ValueForm.Decoded && !schemas.Value.Framed(r.Value, r.Headers)
+	if keyAsText || valueAsText {
 		l.asText++
 	}
 	l.loaded++
@@ -107,7 +109,7 @@ func (l *loader) add(r *jsonl.Record) error {
 	return l.stage()
 }
 
-func (l *loader) place(r *jsonl.Record) (partition int32, err error) {
+func (l *loader) partitionFor(r *jsonl.Record) (partition int32, err error) {
 	if r.Partition != nil {
 		if *r.Partition >= l.partitions {
 			err = l.t.k.core.Backend.CheckPartition(l.t.name, *r.Partition)
@@ -116,12 +118,13 @@ func (l *loader) place(r *jsonl.Record) (partition int32, err error) {
 	}
 	partition, keyed := l.t.k.core.Options.Placement.Partition(r.Key, l.partitions)
 	if !keyed {
-		partition, l.turns = (l.firstTurn+l.turns)%l.partitions, (l.turns+1)%l.partitions
+		partition = (l.roundRobinStart + l.roundRobinOffset) % l.partitions
+		l.roundRobinOffset = (l.roundRobinOffset + 1) % l.partitions
 	}
 	return partition, nil
 }
 
-// stage validates the pending records and files them by partition.
+// stage validates the pending records and groups them by partition.
 func (l *loader) stage() error {
 	pending := l.pending
 	l.pending, l.pendingBytes = l.pending[:0], 0
@@ -131,7 +134,8 @@ func (l *loader) stage() error {
 		}
 		return nil
 	}
-	order := make([]int64, len(pending)) // each has a partition in its upper half, and an index
+	// Sort by partition, and keep the input order within each.
+	order := make([]int64, len(pending)) // the partition in the upper 32 bits, the index in the lower
 	for i := range pending {
 		order[i] = int64(pending[i].partition)<<32 | int64(i)
 	}
@@ -162,7 +166,7 @@ func (l *loader) firstRejected(records []pendingRecord, batchErr error) error {
 
 // commit appends the staged records.
 func (l *loader) commit() error {
-	l.t.takeTurns(l.turns, l.partitions)
+	l.t.advanceRoundRobin(l.roundRobinOffset, l.partitions)
 	for _, p := range sorted.Keys(l.batches) {
 		if _, err := l.t.k.embedded().Meta.AppendBatches(l.t.name, p, l.batches[p]); err != nil {
 			return err

@@ -13,7 +13,7 @@ import (
 // Produce validates and appends records in order, without a client. They can be fetched when it
 // returns.
 func (t *TopicHandle) Produce(records ...Record) error {
-	t.k.mark.Helper()
+	t.k.helper.Helper()
 	t.k.hint(ignoredPartitionHint(records))
 	err := checkProducible(records)
 	if err == nil {
@@ -25,7 +25,7 @@ func (t *TopicHandle) Produce(records ...Record) error {
 	if err == nil {
 		t.k.hint(t.firstRetentionHint(records))
 	}
-	return t.k.steered("Produce to topic "+t.name, err)
+	return t.k.reportError("Produce to topic "+t.name, err)
 }
 
 // encode returns the records in the wire format of the handle's schema registry, if it has one.
@@ -33,7 +33,8 @@ func (t *TopicHandle) encode(records []Record) (_ []Record, err error) {
 	if core.EncoderOf(t).Registry == nil {
 		return records, nil
 	}
-	records, encoder := slices.Clone(records), t.k.core.EncoderFor(t.name, core.EncoderOf(t))
+	records = slices.Clone(records)
+	encoder := t.k.core.EncoderFor(t.name, core.EncoderOf(t))
 	for i := range records {
 		r := &records[i]
 		headers := r.logRecord().Headers
@@ -54,7 +55,7 @@ func (t *TopicHandle) produce(records []Record) error {
 	}
 	byPartition := make(map[int32][]partitionlog.Record)
 	for _, r := range records {
-		p := t.placeOf(r, n)
+		p := t.partitionFor(r, n)
 		if p < 0 || p >= n {
 			if err := t.k.core.Backend.CheckPartition(t.name, p); err != nil {
 				return err
@@ -81,18 +82,19 @@ func (r Record) logRecord() partitionlog.Record {
 	return out
 }
 
-func (t *TopicHandle) placeOf(r Record, partitions int32) int32 {
-	if r.placed {
+func (t *TopicHandle) partitionFor(r Record, partitions int32) int32 {
+	if r.hasPartition {
 		return r.Partition
 	}
 	if p, ok := t.k.core.Options.Placement.Partition(r.Key, partitions); ok {
 		return p
 	}
-	return t.takeTurns(1, partitions)
+	return t.advanceRoundRobin(1, partitions)
 }
 
-// takeTurns returns the partition for the next record without a key, and advances it by n records.
-func (t *TopicHandle) takeTurns(n, partitions int32) int32 {
+// advanceRoundRobin returns the partition for the next record without a key, and advances the round
+// robin by n records.
+func (t *TopicHandle) advanceRoundRobin(n, partitions int32) int32 {
 	m := &t.k.topics
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -15,8 +15,8 @@ import (
 	"github.com/fakekafka/fakekafka/internal/match"
 )
 
-// topicMemory is the state that all handles of a cluster's topics share.
-type topicMemory struct {
+// topicState is the state that all handles of a cluster's topics share.
+type topicState struct {
 	mu      sync.Mutex
 	next    map[string]int32 // the partition for the next record without a key
 	matched match.Tracker
@@ -37,8 +37,14 @@ func (t *TopicHandle) Decode(decode func(value []byte) (any, error)) *TopicHandl
 }
 
 func (t *TopicHandle) view() match.Topic {
-	view := match.Topic{Source: t.k.core.Backend, Tracker: &t.k.topics.matched, Name: t.name, ReadCommitted: t.committed}
-	view.Schemas, view.Audience = t.registry(), t.k.audience()
+	view := match.Topic{
+		Source:        t.k.core.Backend,
+		Tracker:       &t.k.topics.matched,
+		Name:          t.name,
+		ReadCommitted: t.committed,
+	}
+	view.Schemas = t.registry()
+	view.Audience = t.k.audience()
 	if t.decode != nil {
 		view.Decode = *t.decode
 	}
@@ -57,10 +63,10 @@ func (t *TopicHandle) text() string {
 // as matched. It omits transaction markers. It includes records of aborted and open transactions
 // unless the handle is [TopicHandle.ReadCommitted].
 func (t *TopicHandle) Records() []Record {
-	t.k.mark.Helper()
+	t.k.helper.Helper()
 	records, err := t.view().Records()
 	if err != nil {
-		_ = t.k.steered(t.k.pick("Records of topic ", "cannot read topic ")+t.name, err)
+		_ = t.k.reportError(t.k.pick("Records of topic ", "cannot read topic ")+t.name, err)
 	}
 	return publicRecords(records)
 }
@@ -110,14 +116,14 @@ func (t *TopicHandle) RequireRecords(tb testing.TB, e Expectation) {
 	want := e.internal()
 	search := t.view().Search(want)
 	if _, ok := search.Step(); !ok {
-		tb.Fatal(t.unmet(want, fmt.Errorf("wanted %s; got:\n%s", t.wanted(want), t.mismatch(search))))
+		tb.Fatal(t.mismatchError(want, fmt.Errorf("wanted %s; got:\n%s", t.wanted(want), t.mismatch(search))))
 	}
 	logHint(tb, t.view().AbortedWarning())
 }
 
 func (t *TopicHandle) await(tb testing.TB, e match.Expectation) (records []*match.Record) {
 	tb.Helper()
-	t.k.within(tb, func(ctx context.Context) (err error) {
+	t.k.runWait(tb, func(ctx context.Context) (err error) {
 		records, err = t.wait(ctx, e)
 		return err
 	})
@@ -128,7 +134,8 @@ func (t *TopicHandle) await(tb testing.TB, e match.Expectation) (records []*matc
 // wait matches on the caller's goroutine, because predicates and decoders are user code. Only the
 // check for new records runs on the control loop.
 func (t *TopicHandle) wait(ctx context.Context, e match.Expectation) ([]*match.Record, error) {
-	search, began := t.view().Search(e), time.Now()
+	search := t.view().Search(e)
+	began := time.Now()
 	if e.Kind == match.AtMostOnce { // a duplicate may still be in a socket
 		if err := t.k.core.Backend.AwaitDrain(ctx); err != nil {
 			return nil, fmt.Errorf("fakekafka: %w", err)
@@ -140,20 +147,21 @@ func (t *TopicHandle) wait(ctx context.Context, e match.Expectation) ([]*match.R
 		case ok:
 			return records, nil
 		case search.Final():
-			return nil, t.unmet(e, fmt.Errorf("wanted %s; got:\n%s", t.wanted(e), t.mismatch(search)))
+			return nil, t.mismatchError(e, fmt.Errorf("wanted %s; got:\n%s", t.wanted(e), t.mismatch(search)))
 		case errors.Is(err, context.DeadlineExceeded): // the diff belongs before any hint
-			return nil, t.unmet(e, t.k.waitFailed(err, began, t.wanted(e), "\n"+t.mismatch(search)))
+			return nil, t.mismatchError(e, t.k.waitFailed(err, began, t.wanted(e), "\n"+t.mismatch(search)))
 		case err != nil:
 			return nil, fmt.Errorf("fakekafka: %w\n%s", t.k.waitFailed(err, began, t.wanted(e), ""), t.mismatch(search))
 		}
+		// After an error, the next iteration searches once more before it reports the error.
 		if err = cmp.Or(t.k.core.Backend.Await(ctx, search.Changed), ctx.Err()); err != nil {
 			search.Restart()
 		}
 	}
 }
 
-// unmet returns the error for records that do not satisfy an expectation.
-func (t *TopicHandle) unmet(e match.Expectation, err error) error {
+// mismatchError returns the error for records that do not satisfy an expectation.
+func (t *TopicHandle) mismatchError(e match.Expectation, err error) error {
 	return symptom.Attach(fmt.Errorf("fakekafka: %w", err), symptom.Symptom{
 		Topic:     t.name,
 		Missing:   e.Kind != match.AtMostOnce,
@@ -163,7 +171,8 @@ func (t *TopicHandle) unmet(e match.Expectation, err error) error {
 }
 
 func (t *TopicHandle) wanted(e match.Expectation) string {
-	return fmt.Sprintf("%s to hold, %s, %s", t.text(), cmp.Or(e.Kind, "in an unspecified order"), count(len(e.Patterns)+e.N, "record"))
+	return fmt.Sprintf("%s to hold, %s, %s",
+		t.text(), cmp.Or(e.Kind, "in an unspecified order"), count(len(e.Patterns)+e.N, "record"))
 }
 
 func (t *TopicHandle) mismatch(search *match.Search) string {
@@ -171,7 +180,7 @@ func (t *TopicHandle) mismatch(search *match.Search) string {
 	if search.Final() {
 		return text
 	}
-	return text + lines(t.unwritten())
+	return text + lines(t.missingRecordHints())
 }
 
 func (t *TopicHandle) requireAllMatched(tb testing.TB) {
@@ -181,7 +190,8 @@ func (t *TopicHandle) requireAllMatched(tb testing.TB) {
 	case err != nil:
 		tb.Fatalf("fakekafka: wanted no more records in %s: %v", topic, err)
 	case unmatched != "":
-		err := fmt.Errorf("fakekafka: wanted no more records in %s; got %s%s", topic, unmatched, lines(t.view().Unencoded(match.AllRecords)))
+		err := fmt.Errorf("fakekafka: wanted no more records in %s; got %s%s",
+			topic, unmatched, lines(t.view().Unencoded(match.AllRecords)))
 		tb.Fatal(symptom.Attach(err, symptom.Symptom{Topic: t.name, Repeated: true}))
 	}
 }
@@ -206,7 +216,7 @@ func logHint(tb testing.TB, hint string) {
 
 // hint logs a hint from a call that has no testing.TB of its own.
 func (k *Cluster) hint(text string) {
-	k.mark.Helper()
+	k.helper.Helper()
 	switch {
 	case text == "" || k.ended.Load():
 	case k.tb != nil:

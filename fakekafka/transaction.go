@@ -60,13 +60,13 @@ func (x *TransactionHandle) AwaitState(tb testing.TB, state string) {
 	if !slices.Contains(states, state) {
 		tb.Fatalf("fakekafka: unknown transaction state %q; the states are %q", state, states)
 	}
-	x.k.within(tb, func(ctx context.Context) error {
+	x.k.runWait(tb, func(ctx context.Context) error {
 		err := x.k.await(ctx, fmt.Sprintf("transaction %q in state %q", x.id, state), func() (bool, string) {
 			now := x.state().State
 			return now == state, cmp.Or(now, "no such transactional ID")
 		})
 		if err != nil {
-			return fmt.Errorf("fakekafka: %w%s", err, lines(x.k.inTheWay()))
+			return fmt.Errorf("fakekafka: %w%s", err, lines(x.k.blockers()))
 		}
 		return nil
 	})
@@ -75,20 +75,20 @@ func (x *TransactionHandle) AwaitState(tb testing.TB, state string) {
 // Abort aborts the open transaction as if transaction.timeout.ms had passed, so the producer's
 // commit fails. It returns an error if no transaction is open.
 func (x *TransactionHandle) Abort() error {
-	x.k.mark.Helper()
-	return x.k.steered(fmt.Sprintf("Abort of transaction %q", x.id), x.k.embedded().Txns.Abort(x.id))
+	x.k.helper.Helper()
+	return x.k.reportError(fmt.Sprintf("Abort of transaction %q", x.id), x.k.embedded().Txns.Abort(x.id))
 }
 
 // Fence acts as if another producer had started with the same ID. Any open transaction is aborted,
 // and the current producer cannot recover.
 func (x *TransactionHandle) Fence() error {
-	x.k.mark.Helper()
-	return x.k.steered(fmt.Sprintf("Fence of transaction %q", x.id), x.k.embedded().Txns.Fence(x.id))
+	x.k.helper.Helper()
+	return x.k.reportError(fmt.Sprintf("Fence of transaction %q", x.id), x.k.embedded().Txns.Fence(x.id))
 }
 
 // Expire acts as if transactional.id.expiration.ms had passed. Any open transaction is aborted, and
 // the coordinator forgets the ID, so the producer gets INVALID_PRODUCER_ID_MAPPING.
 func (x *TransactionHandle) Expire() error {
-	x.k.mark.Helper()
-	return x.k.steered(fmt.Sprintf("Expire of transaction %q", x.id), x.k.embedded().Txns.Expire(x.id))
+	x.k.helper.Helper()
+	return x.k.reportError(fmt.Sprintf("Expire of transaction %q", x.id), x.k.embedded().Txns.Expire(x.id))
 }

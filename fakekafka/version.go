@@ -47,7 +47,7 @@ func MaxVersion(api API, version int16) Option {
 func checkMaxVersion(api API, version int16) error {
 	switch {
 	case !knownAPI(api.String()):
-		return noAPI(api)
+		return unknownAPIError(api)
 	case version < -1:
 		return errors.New("give a version, or -1 to remove the API")
 	case version == -1 && api == ApiVersions:

@@ -14,10 +14,11 @@ func (g *Group) Fetching(ctx context.Context) error { return g.fetching(ctx, g.k
 
 func (g *Group) fetching(ctx context.Context, c *progress.Checker) error {
 	g.k.skipIfReal(g.k.tb)
-	if err := g.nameless(); err != nil {
-		return g.failed(fmt.Errorf("wanted a group that fetches: %w", err))
+	if err := g.checkID(); err != nil {
+		return g.wrapError(fmt.Errorf("wanted a group that fetches: %w", err))
 	}
-	return g.unmet(g.await(ctx, "every partition to be fetched", func() (bool, string) { return c.Fetching(g.id) }), 1)
+	err := g.await(ctx, "every partition to be fetched", func() (bool, string) { return c.Fetching(g.id) })
+	return g.explainMembers(err, 1)
 }
 
 // AwaitFetching waits until the group is stable, every partition of its subscribed topics has an
@@ -42,15 +43,16 @@ func (g *Group) fetching(ctx context.Context, c *progress.Checker) error {
 func (g *Group) AwaitFetching(tb testing.TB) {
 	tb.Helper()
 	g.k.skipIfReal(tb)
-	g.k.within(tb, func(ctx context.Context) error {
+	g.k.runWait(tb, func(ctx context.Context) error {
 		for c := g.k.progress(); ; {
 			if err := g.fetching(ctx, c); err != nil || !bubble.Active() {
 				return err
 			}
 			// In a bubble, a fetch that the client canceled before it rejoined can have the same
-			// timestamp as its new assignment. Let the client close that connection, and check again.
+			// timestamp as its new assignment. Let the client close that connection, and check
+			// again.
 			bubble.Settle()
-			if g.k.now("", func() (bool, string) { return c.Fetching(g.id) }) == nil {
+			if g.k.checkNow("", func() (bool, string) { return c.Fetching(g.id) }) == nil {
 				return nil
 			}
 		}

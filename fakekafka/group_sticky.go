@@ -38,14 +38,15 @@ func (g *Group) RequireSticky(tb testing.TB) {
 	g.k.skipIfReal(tb)
 	g.requireKnown(tb)
 	if g.State().Protocol == "streams" {
-		check(tb, g.failed(errors.New(g.k.pick(
+		fatalIfError(tb, g.wrapError(errors.New(g.k.pick(
 			"RequireSticky does not apply to a streams group, which balances tasks; compare the members' ActiveTasks",
 			"stickiness does not apply to a streams group, which balances tasks"))))
 	}
 	var problem ownership.Problem
 	moved := readLedger(g, func(lg *ledger.Group) []ownership.Move {
 		s, _ := g.k.core.Backend.GroupState(g.id)
-		members, c := map[string]MemberState{}, g.k.progress()
+		c := g.k.progress()
+		members := map[string]MemberState{}
 		for _, m := range s.Members {
 			members[m.ID] = m
 		}
@@ -61,7 +62,9 @@ func (g *Group) RequireSticky(tb testing.TB) {
 	}
 	var lines []string
 	for _, m := range moved {
-		lines = append(lines, fmt.Sprintf("    %s-%d: from %s to %s", display.Name(m.Topic), m.Partition, display.Name(m.From), display.Name(cmp.Or(m.To, "nobody"))))
+		lines = append(lines, fmt.Sprintf("    %s-%d: from %s to %s",
+			display.Name(m.Topic), m.Partition, display.Name(m.From), display.Name(cmp.Or(m.To, "nobody"))))
 	}
-	check(tb, g.failed(fmt.Errorf("wanted at most %s to leave a member that stayed; got %d:\n%s", count(needed, "partition"), len(moved), strings.Join(lines, "\n"))))
+	fatalIfError(tb, g.wrapError(fmt.Errorf("wanted at most %s to leave a member that stayed; got %d:\n%s",
+		count(needed, "partition"), len(moved), strings.Join(lines, "\n"))))
 }

@@ -28,7 +28,7 @@ func (k *Cluster) IsReal() bool { return k.core.IsReal() }
 // embedded returns the in-process broker. On a real cluster it skips the test instead.
 func (k *Cluster) embedded() *broker.Cluster {
 	if k.IsReal() {
-		k.mark.Helper()
+		k.helper.Helper()
 		k.skipIfReal(k.tb)
 	}
 	return k.core.Backend.(backend.Embedded).Cluster
@@ -53,7 +53,8 @@ func unsupported(what string) error {
 // publicCaller names the outermost exported method of this package on the stack, for a message.
 func publicCaller() string {
 	method := regexp.MustCompile(`/fakekafka\.\(\*([A-Z]\w*)\)(\.[A-Z]\w*)$`)
-	name, pcs := "this call", make([]uintptr, 32)
+	name := "this call"
+	pcs := make([]uintptr, 32)
 	frames := runtime.CallersFrames(pcs[:runtime.Callers(2, pcs)])
 	for f, more := frames.Next(); more; f, more = frames.Next() {
 		if m := method.FindStringSubmatch(f.Function); m != nil {
@@ -79,7 +80,8 @@ func (k *Cluster) connect() (_ *Cluster, err error) {
 	}
 	if have := len(k.core.Backend.Addrs()); have < k.core.Options.Broker.Brokers {
 		k.Close()
-		return skip(fmt.Errorf("fakekafka: a real cluster does not support Brokers(%d) with %s", k.core.Options.Broker.Brokers, count(have, "broker")))
+		return skip(fmt.Errorf("fakekafka: a real cluster does not support Brokers(%d) with %s",
+			k.core.Options.Broker.Brokers, count(have, "broker")))
 	}
 	for _, topic := range k.core.Options.Broker.Topics {
 		if err := k.core.Backend.CreateTopicNow(topic); err != nil {

@@ -54,7 +54,7 @@ func (s *FetchSessions) Stats() FetchSessionStats { return s.k.embedded().Data.F
 // FETCH_SESSION_ID_NOT_FOUND, and the client opens a new session. A fetch that is already waiting
 // still gets its records, so call [FetchSessions.AwaitReopened] before producing more.
 func (s *FetchSessions) Evict(id int32) error {
-	s.k.mark.Helper()
+	s.k.helper.Helper()
 	var err error
 	named := func(o dataplane.FetchSession) bool { return o.ID == id && s.covers(o) }
 	if id == fetchsession.NoSession || s.k.evictions.Evict(s.k.embedded().Data, named) == 0 {
@@ -64,7 +64,7 @@ func (s *FetchSessions) Evict(id int32) error {
 		}
 		err = fmt.Errorf("there is no fetch session %d; the open sessions are %v", id, open)
 	}
-	return s.k.steered(s.k.pick("Evict of a fetch session", "cannot evict the fetch session"), err)
+	return s.k.reportError(s.k.pick("Evict of a fetch session", "cannot evict the fetch session"), err)
 }
 
 // EvictAll removes all sessions and returns their number. That includes a session whose first fetch
@@ -94,7 +94,7 @@ func (s *FetchSessions) Reopened(ctx context.Context) error {
 		return len(missing) == 0, strings.Join(few(missing, "sessions"), "; ")
 	})
 	if err != nil {
-		return fmt.Errorf("fakekafka: %w%s", err, lines(s.k.inTheWay()))
+		return fmt.Errorf("fakekafka: %w%s", err, lines(s.k.blockers()))
 	}
 	return nil
 }
@@ -111,5 +111,5 @@ func (s *FetchSessions) Reopened(ctx context.Context) error {
 func (s *FetchSessions) AwaitReopened(tb testing.TB) {
 	tb.Helper()
 	s.k.skipIfReal(tb)
-	s.k.within(tb, s.Reopened)
+	s.k.runWait(tb, s.Reopened)
 }

@@ -46,7 +46,8 @@ func (g *Group) RequireNothingSkipped(tb testing.TB) {
 	g.requireNoFindings(tb, "wanted every record to be offered to an owner", "skipped were", (*ledger.Group).Skipped)
 }
 
-// awaitEvidence waits, within the reaction limit, while the result depends on the owner's next fetch.
+// awaitEvidence waits, within the reaction limit, while the result depends on the owner's next
+// fetch.
 func (g *Group) awaitEvidence(tb testing.TB) {
 	ctx, cancel := g.k.core.Options.Limit(g.k.core.Options.ReactionLimit())
 	defer cancel()
@@ -105,17 +106,17 @@ func (g *Group) requireKnown(tb testing.TB) {
 		share = g.checkShare() == nil
 	})
 	if share {
-		check(tb, g.failed(errors.New("this assertion does not apply to a share group, whose members share partitions and commit no offsets")))
+		fatalIfError(tb, g.wrapError(errors.New("this assertion does not apply to a share group, whose members share partitions and commit no offsets")))
 	}
 	if !known {
-		check(tb, g.unmet(errors.New("wanted a group to check; got: no such group"), 1))
+		fatalIfError(tb, g.explainMembers(errors.New("wanted a group to check; got: no such group"), 1))
 	}
 }
 
 func (g *Group) requireNoFindings(tb testing.TB, wanted, found string, read func(*ledger.Group) []ledger.Finding) {
 	tb.Helper()
 	g.requireKnown(tb)
-	check(tb, g.findingsError(wanted, found, readLedger(g, read)))
+	fatalIfError(tb, g.findingsError(wanted, found, readLedger(g, read)))
 }
 
 // findingsError returns nil if there is no finding.
@@ -127,7 +128,7 @@ func (g *Group) findingsError(wanted, found string, all []ledger.Finding) error 
 		found = "the result is unknown"
 	}
 	text := strings.Join(few(g.findingTexts(all), "findings"), "\n    ")
-	return g.failed(fmt.Errorf("%s; %s: %s", wanted, found, text))
+	return g.wrapError(fmt.Errorf("%s; %s: %s", wanted, found, text))
 }
 
 func (g *Group) findingTexts(all []ledger.Finding) []string {

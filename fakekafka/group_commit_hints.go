@@ -7,13 +7,13 @@ import (
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 )
 
-// uncommitted explains why a commit may be missing: it may wait behind a blocked request, or no
-// member has sent one.
-func (g *Group) uncommitted() []string {
+// missingCommitHints explains why a commit may be missing: it may wait behind a blocked request, or
+// no member has sent one.
+func (g *Group) missingCommitHints() []string {
 	if blocked := g.backlog(); len(blocked) > 0 {
 		return blocked
 	}
-	if s := g.State(); g.commits() > 0 || len(s.Members) == 0 || s.Protocol == "share" {
+	if s := g.State(); g.commitCount() > 0 || len(s.Members) == 0 || s.Protocol == "share" {
 		return nil
 	}
 	return []string{"its clients have sent no commit yet: is there a record to read, and do they commit what they have read? Auto-commit does after its interval, 5 s by default"}
@@ -24,8 +24,8 @@ func (g *Group) backlog() []string {
 	return g.k.backlog(journal.RequestQuery{Group: g.id})
 }
 
-// commits is how many commits clients have sent for the group.
-func (g *Group) commits() (sent int) {
+// commitCount returns the number of commit requests that clients have sent for the group.
+func (g *Group) commitCount() (sent int) {
 	for _, key := range []wire.Key{wire.OffsetCommit, wire.TxnOffsetCommit} {
 		n, _ := g.k.embedded().Journal.Requests(journal.RequestQuery{Key: key, Group: g.id})
 		sent += n
@@ -33,10 +33,11 @@ func (g *Group) commits() (sent int) {
 	return sent
 }
 
-// unmetCommit is unmet of what commits would have met.
-func (g *Group) unmetCommit(err error) error {
+// explainCommit is explainMembers for a call that expected a commit. It adds the reasons why the
+// commit may be missing.
+func (g *Group) explainCommit(err error) error {
 	if err != nil && !g.k.IsReal() {
-		err = fmt.Errorf("%w%s", err, lines(append(g.uncommitted(), g.unwritten()...)))
+		err = fmt.Errorf("%w%s", err, lines(append(g.missingCommitHints(), g.missingOutputHints()...)))
 	}
-	return g.unmet(err, 1)
+	return g.explainMembers(err, 1)
 }

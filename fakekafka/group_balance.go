@@ -13,14 +13,14 @@ import (
 // it counts active tasks.
 func (g *Group) RequireBalanced(tb testing.TB) {
 	tb.Helper()
-	check(tb, g.unmet(g.k.now("partitions spread evenly", g.balanced), 1))
+	fatalIfError(tb, g.explainMembers(g.k.checkNow("partitions spread evenly", g.balanced), 1))
 }
 
 // balanced runs on the control loop.
-func (g *Group) balanced() (ok bool, saw string) {
+func (g *Group) balanced() (ok bool, got string) {
 	s, ok := g.k.core.Backend.GroupState(g.id)
 	if !ok {
-		return false, g.nothing()
+		return false, g.describeAbsence()
 	}
 	s = g.clientView(s)
 	load := make([]int, len(s.Members))

@@ -34,7 +34,8 @@ func (g *Group) MarkHandled(topic string, partition int32, offset int64) {
 // [Group.AwaitLag] first.
 func (g *Group) RequireHandled(tb testing.TB) {
 	tb.Helper()
-	wanted := g.k.pick("wanted MarkHandled for every record before its commit", "wanted every record marked as handled before its commit")
+	wanted := g.k.pick("wanted MarkHandled for every record before its commit",
+		"wanted every record marked as handled before its commit")
 	g.requireReports(tb, wanted, (*ledger.Group).Unhandled)
 }
 
@@ -48,7 +49,8 @@ func (g *Group) RequireHandled(tb testing.TB) {
 // Stop the application first, because a handler that is still running has not reported its record.
 func (g *Group) RequireHandledOnce(tb testing.TB) {
 	tb.Helper()
-	wanted := g.k.pick("wanted one MarkHandled for every record, before its commit", "wanted every record marked as handled once, before its commit")
+	wanted := g.k.pick("wanted one MarkHandled for every record, before its commit",
+		"wanted every record marked as handled once, before its commit")
 	g.requireReports(tb, wanted, (*ledger.Group).NotHandledOnce)
 }
 
@@ -60,9 +62,9 @@ func (g *Group) requireReports(tb testing.TB, wanted string, read func(*ledger.G
 	}
 	if invalid := readLedger(g, (*ledger.Group).InvalidReports); len(invalid) > 0 {
 		format := g.k.pick("MarkHandled was called with %s", "a record was marked as handled with %s")
-		check(tb, g.failed(fmt.Errorf(format, strings.Join(few(invalid, "calls"), "; "))))
+		fatalIfError(tb, g.wrapError(fmt.Errorf(format, strings.Join(few(invalid, "calls"), "; "))))
 	}
 	all := readLedger(g, read)
 	repeated := slices.ContainsFunc(all, func(f ledger.Finding) bool { return f.Repeat })
-	check(tb, symptom.Attach(g.findingsError(wanted, "found", all), symptom.Symptom{Missing: !repeated, Repeated: repeated}))
+	fatalIfError(tb, symptom.Attach(g.findingsError(wanted, "found", all), symptom.Symptom{Missing: !repeated, Repeated: repeated}))
 }

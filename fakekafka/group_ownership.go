@@ -37,20 +37,23 @@ func (i Interruption) Duration() time.Duration {
 // String describes the interruption in one line.
 func (i Interruption) String() string {
 	if i.Regained.IsZero() {
-		return fmt.Sprintf("%s-%d: no owner since %s lost it (%s)", display.Name(i.Topic), i.Partition, display.Name(i.From), display.OneLine(i.Cause))
+		return fmt.Sprintf("%s-%d: no owner since %s lost it (%s)",
+			display.Name(i.Topic), i.Partition, display.Name(i.From), display.OneLine(i.Cause))
 	}
-	moved := ""
+	skipped := ""
 	if i.FastForwarded > 0 && i.FastForwarded < i.Duration() { // under ManualClock the two are always equal
-		moved = fmt.Sprintf(", of which FastForward moved %s", i.FastForwarded)
+		skipped = fmt.Sprintf(", of which FastForward moved %s", i.FastForwarded)
 	}
-	return fmt.Sprintf("%s-%d: no owner for %s%s, from %s to %s (%s)", display.Name(i.Topic), i.Partition, i.Duration(), moved, display.Name(i.From), display.Name(i.To), display.OneLine(i.Cause))
+	return fmt.Sprintf("%s-%d: no owner for %s%s, from %s to %s (%s)",
+		display.Name(i.Topic), i.Partition, i.Duration(), skipped, display.Name(i.From), display.Name(i.To), display.OneLine(i.Cause))
 }
 
 // Interruptions returns the periods in which a partition had no owner, ordered by their start. It
 // keeps the latest 4,096 that have ended, or four per partition if that is more.
 //
-// An eager rebalance interrupts every partition, and any other rebalance those that move. A partition
-// is not interrupted if it returns to a static member after its restart, or if its topic is deleted.
+// An eager rebalance interrupts every partition, and any other rebalance those that move. A
+// partition is not interrupted if it returns to a static member after its restart, or if its topic
+// is deleted.
 //
 // The number and order of the periods do not depend on the clock. In a synctest bubble or under
 // ManualClock, a period can have a Duration of zero.
@@ -62,7 +65,7 @@ func (g *Group) Interruptions() []Interruption {
 			Lost: in.Lost, Regained: in.Regained, Cause: in.Cause,
 		}
 		if !in.Regained.IsZero() {
-			out.FastForwarded = g.k.moved.between(in.Lost, in.Regained)
+			out.FastForwarded = g.k.skipped.between(in.Lost, in.Regained)
 		}
 		all = append(all, out)
 	}

@@ -48,7 +48,8 @@ func (t *TopicHandle) firstRetentionHint(records []Record) string {
 	if _, given := t.k.topics.retentionHinted.Load(t.name); given {
 		return ""
 	}
-	expiry, expired := t.expiryTime(), 0
+	expiry := t.expiryTime()
+	expired := 0
 	for _, r := range records {
 		if !r.Timestamp.IsZero() && r.Timestamp.UnixMilli() < expiry {
 			expired++

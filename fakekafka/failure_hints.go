@@ -21,7 +21,7 @@ var (
 	unsettled      = diagnose.Unsettled
 )
 
-const mostTold = textfmt.MaxItems
+const maxHints = textfmt.MaxItems
 
 func (k *Cluster) diagnose() diagnose.Cluster {
 	c := k.embedded()
@@ -32,36 +32,36 @@ func (k *Cluster) diagnose() diagnose.Cluster {
 	return diagnose.Cluster{Broker: b, InMemory: k.core.Options.Memory != nil, Unrelated: k.namesOtherScope}
 }
 
-// inTheWay lists what may be blocking progress, starting with the test's own pauses and holds.
-func (k *Cluster) inTheWay() []string {
+// blockers lists what may be blocking progress, starting with the test's own pauses and holds.
+func (k *Cluster) blockers() []string {
 	if k.core.Backend.CheckOpen() != nil {
 		return nil
 	}
-	return slices.Concat(k.diagnose().KeptOut(k.core.Prefix), k.stops(), k.registryFaults(), k.diagnose().Obstacles())
+	return slices.Concat(k.diagnose().KeptOut(k.core.Prefix), k.activeBlocks(), k.registryFaults(), k.diagnose().Obstacles())
 }
 
-// unmet adds a diagnosis to the failure of a call that needed at least n members, including the
-// named ones. n is 0 if the call expects no particular number.
-func (g *Group) unmet(err error, n int, members ...string) error {
+// explainMembers adds a diagnosis to the failure of a call that needed at least n members,
+// including the named ones. n is 0 if the call expects no particular number.
+func (g *Group) explainMembers(err error, n int, members ...string) error {
 	if err == nil || g.k.IsReal() || g.k.core.Backend.CheckOpen() != nil {
-		return g.failed(err)
+		return g.wrapError(err)
 	}
 	headline, hints := g.k.diagnose().Group(g.id).Membership(n, members...)
 	if headline != "" {
 		err = fmt.Errorf("%s: %w", headline, err)
 	}
-	return g.failed(err, hints...)
+	return g.wrapError(err, hints...)
 }
 
-func (g *Group) unwritten() []string {
+func (g *Group) missingOutputHints() []string {
 	return append(g.k.diagnose().Group(g.id).BlockedOutput(), g.k.unencodedInput("")...)
 }
 
-func (t *TopicHandle) unwritten() []string {
+func (t *TopicHandle) missingRecordHints() []string {
 	if t.k.IsReal() {
 		return t.k.registryFaults()
 	}
-	return slices.Concat(t.k.diagnose().MissingRecords(t.name), t.k.inTheWay(), t.k.unencodedInput(t.name))
+	return slices.Concat(t.k.diagnose().MissingRecords(t.name), t.k.blockers(), t.k.unencodedInput(t.name))
 }
 
 // reportUnassigned logs the first few topics that these groups subscribe to and will not read.
