@@ -18,7 +18,7 @@
 //   - Inspect a group: [Group.State] returns a [GroupState] with a [MemberState] for each member.
 //     [Group.History] returns each [Event]. The comments of these types list their fields.
 //
-// The repository's docs/README.md lists the guides, beginning with a tutorial.
+// [docs/README.md] lists the guides, beginning with a tutorial.
 //
 // # Start
 //
@@ -29,7 +29,7 @@
 // virtual time, and [Cluster.Scope] lets tests share a cluster.
 //
 // Some of the broker's waits are shorter than Kafka's by default. [KafkaTimings] restores them. The
-// adapters kgotest, saramatest and kafkagotest connect a client and shorten its own timers.
+// adapters [kgotest], [saramatest] and [kafkagotest] connect a client and shorten its own timers.
 //
 // # Seed
 //
@@ -89,8 +89,8 @@
 //	app.Crash() // no flush, no commit, no LeaveGroup
 //	app.Restart()
 //
-// [Cluster.Exec] does the same for a child process. Package explore reruns such a test with a fault
-// at each step. To find records that were committed before they were processed, call
+// [Cluster.Exec] does the same for a child process. Package [explore] reruns such a test with a
+// fault at each step. To find records that were committed before they were processed, call
 // [Group.MarkHandled] in the handler, and [Group.RequireHandled] or [Group.RequireHandledOnce] at
 // the end.
 //
@@ -143,4 +143,10 @@
 //     Transaction markers occupy offsets.
 //   - Close never returns for a fenced static member of confluent-kafka-go, even on Apache Kafka.
 //     Leave the consumer open after a fatal error.
+//
+// [docs/README.md]: https://github.com/fakekafka/fakekafka/blob/main/docs/README.md
+// [explore]: https://pkg.go.dev/github.com/fakekafka/fakekafka/explore
+// [kgotest]: https://pkg.go.dev/github.com/fakekafka/fakekafka/clients/kgotest
+// [saramatest]: https://pkg.go.dev/github.com/fakekafka/fakekafka/clients/saramatest
+// [kafkagotest]: https://pkg.go.dev/github.com/fakekafka/fakekafka/clients/kafkagotest
 package fakekafka

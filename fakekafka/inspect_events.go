@@ -6,7 +6,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 )
 
-// Kinds of [Event] that come from the cluster. Package groups declares the coordinator's kinds.
+// Kinds of [Event] that come from the cluster. Package [groups] declares the coordinator's kinds.
 const (
 	EventFault         = journal.EventFault         // a fault rule acted on a request
 	EventPaused        = journal.EventPaused        // a client was paused or isolated

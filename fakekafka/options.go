@@ -134,7 +134,9 @@ func Advertise(addr string) Option {
 // KafkaTimings restores Kafka's delays. The initial rebalance delay is 3 s, KIP-848 members
 // heartbeat every 5 s, the server-side assignor runs at Kafka's interval, and internal topics are
 // created asynchronously. An empty fetch waits as long as the client asks, unless [MaxFetchWait] is
-// set. docs/options-reference.md lists all shortcuts.
+// set. [docs/options-reference.md] lists all shortcuts.
+//
+// [docs/options-reference.md]: https://github.com/fakekafka/fakekafka/blob/main/docs/options-reference.md
 func KafkaTimings() Option {
 	return core.Set(func(o *core.Options) { o.Broker.KafkaTimings = true })
 }

@@ -10,13 +10,14 @@ import (
 	"github.com/fakekafka/fakekafka/sharepartition"
 )
 
-// Delivery is the state of one record in a share group. Package sharepartition documents its fields.
+// Delivery is the state of one record in a share group. Package [sharepartition] documents its
+// fields.
 type Delivery = sharepartition.Delivery
 
 // DeliveryState is the state in a [Delivery].
 type DeliveryState = sharepartition.State
 
-// Kafka's states of a record in a share group. Package sharepartition has two more, for records
+// Kafka's states of a record in a share group. Package [sharepartition] has two more, for records
 // that were skipped and for outcomes that are no longer known.
 const (
 	Available    = sharepartition.Available    // waiting for its first or next delivery
