@@ -13,7 +13,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 )
 
-func TestCauseOfAStopIsNoError(t *testing.T) {
+func TestStopIgnoresContextCause(t *testing.T) {
 	app := fakekafka.Start(t).Go("worker", func(ctx context.Context, _ *fakekafka.Process) error {
 		<-ctx.Done()
 		return context.Cause(ctx)

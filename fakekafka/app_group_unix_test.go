@@ -243,7 +243,7 @@ func TestGroupDiesWithTheTestBinary(t *testing.T) {
 	}
 }
 
-func TestEndOfTestIsNoFailureOfAChild(t *testing.T) {
+func TestEndOfTestDoesNotFailChild(t *testing.T) {
 	t.Parallel()
 	for script, usesContext := range map[string]bool{
 		`echo ready >&4; read _ <&3`:                                       true,
@@ -267,7 +267,7 @@ func TestEndOfTestIsNoFailureOfAChild(t *testing.T) {
 	}
 }
 
-func TestDeferredCancelOfACommandIsNoFailure(t *testing.T) {
+func TestCanceledCommandDoesNotFailTest(t *testing.T) {
 	t.Parallel()
 	c := newTerminal(t)
 	ctx, cancel := context.WithCancel(t.Context())

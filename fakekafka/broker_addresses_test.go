@@ -41,13 +41,13 @@ func TestBrokersWithChosenIDsSurviveARestart(t *testing.T) {
 	require.Len(t, k.Topic("o").Records(), 1)
 }
 
-// oddListener has its own error for being closed, as the listeners of virtual networks do.
-type oddListener struct {
+// customListener has its own error for being closed, as the listeners of virtual networks do.
+type customListener struct {
 	net.Listener
 	open *atomic.Int32
 }
 
-func (l oddListener) Accept() (net.Conn, error) {
+func (l customListener) Accept() (net.Conn, error) {
 	nc, err := l.Listener.Accept()
 	if err != nil {
 		return nil, errors.New("closed")
@@ -55,7 +55,7 @@ func (l oddListener) Accept() (net.Conn, error) {
 	return struct{ net.Conn }{nc}, nil
 }
 
-func (l oddListener) Close() error {
+func (l customListener) Close() error {
 	l.open.Add(-1)
 	return l.Listener.Close()
 }
@@ -68,7 +68,7 @@ func TestListenFuncGetsEachBrokersAddress(t *testing.T) {
 		asked = append(asked, address)
 		l, err := net.Listen(network, "127.0.0.1:0")
 		open.Add(1)
-		return oddListener{l, &open}, err
+		return customListener{l, &open}, err
 	}
 	k := fk.Start(t, fk.ListenFunc(listen), fk.Listen("a:100"), fk.Broker(9, "b:7"), fk.Broker(3, ""), fk.Broker(20, ""))
 	k.Broker(4).Add("c:1")
@@ -129,8 +129,8 @@ func TestMaxVersionLimitsOneAPI(t *testing.T) {
 	require.Equal(t, want, got)
 	require.Equal(t, wantFeatures, gotFeatures)
 	dialRaw(t, k, "c").Do(versioned(produceTo(t, "o", 0), 8))
-	dialRaw(t, k, "c").cut(versioned(produceTo(t, "o", 0), 9))
-	dialRaw(t, k, "c").cut(&kmsg.ListGroupsRequest{})
+	dialRaw(t, k, "c").requireDisconnect(versioned(produceTo(t, "o", 0), 9))
+	dialRaw(t, k, "c").requireDisconnect(&kmsg.ListGroupsRequest{})
 
 	got, _ = advertised(fk.Start(t, fk.MaxVersion(fk.Produce, 12), fk.MaxVersion(fk.Fetch, 11), fk.Version("3.6")))
 	require.Equal(t, []int16{9, 11}, []int16{got[fk.Produce], got[fk.Fetch]})

@@ -41,6 +41,6 @@ func TestTimeoutInABubbleSaysThatTimeWasVirtual(t *testing.T) {
 			require.Equal(t, 1, strings.Count(text, hint), "%s: %s", name, text)
 			require.Contains(t, text, "raise WaitLimit", name)
 		}
-		require.NotContains(t, canceled(t, stableWith(k.Group("billing"), 1)), hint)
+		require.NotContains(t, canceledMessage(t, stableWith(k.Group("billing"), 1)), hint)
 	}, fk.Topic("orders", 1))
 }

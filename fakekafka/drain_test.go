@@ -95,7 +95,7 @@ func TestPartialRequestIsNotIdle(t *testing.T) {
 	frame := rawclient.Encode(r.ClientID, produceWithoutAcks(t), 2)
 	_, err := r.Write(frame[:10])
 	require.NoError(t, err)
-	require.Contains(t, unmet(t, k.Idle), `has not processed all that client "producer" has written`)
+	require.Contains(t, timeoutMessage(t, k.Idle), `has not processed all that client "producer" has written`)
 	_, err = r.Write(frame[10:])
 	require.NoError(t, err)
 	k.AwaitIdle(t)
@@ -149,7 +149,7 @@ func TestAwaitLagCountsWrittenBytes(t *testing.T) {
 		r, m, g := dialRaw(t, k, "producer"), joinRaw(t, k, "billing", "worker"), k.Group("billing")
 		for i := range int64(50) {
 			r.Send(produceWithoutAcks(t))
-			unmet(t, func(ctx context.Context) error { return g.LagAtMost(ctx, 0) })
+			timeoutMessage(t, func(ctx context.Context) error { return g.LagAtMost(ctx, 0) })
 			r.Send(produceWithoutAcks(t))
 			g.RequireLag(t, 2)
 			m.Send(m.commit(2 * (i + 1)))

@@ -15,8 +15,9 @@ import (
 	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 )
 
-// A client is closed by a cleanup that runs before the cluster's. It must get its answers by then: one that leaves its group waits for minutes.
-func TestPausesAndHoldsEndWithTheTestsFunction(t *testing.T) {
+// A client's cleanup runs before the cluster's. Blocks must be released by then, or leaving a group
+// takes minutes.
+func TestBlocksAreReleasedBeforeCleanups(t *testing.T) {
 	tb := faketb.New(t)
 	k := fakekafka.Start(tb, fakekafka.Topic("orders", 2))
 	paused := k.Join("billing", fakekafka.Member{Topics: []string{"orders"}, ClientID: "paused"})
@@ -41,11 +42,12 @@ func TestPausesAndHoldsEndWithTheTestsFunction(t *testing.T) {
 	require.Equal(t, `fakekafka: at the end of the test Group("refunds").Hold(Leave) still holds: LeaveGroup v5 from "held" for group refunds. Release it`, tb.End())
 }
 
-// What comes after the end of the test's function isn't what the test saw: where that had something paused or held, a row of the timeline says where it ended.
-func TestTheTimelineSaysWhereTheTestEnded(t *testing.T) {
+// If the test ends with pauses or holds, a timeline row marks the end. The test did not see the
+// events after it.
+func TestTimelineMarksEndOfTest(t *testing.T) {
 	t.Parallel()
 	tb := faketb.New(t)
-	k := fakekafka.Start(tb, fakekafka.Topic("orders", 2), fakekafka.ManualClock(start))
+	k := fakekafka.Start(tb, fakekafka.Topic("orders", 2), fakekafka.ManualClock(startTime))
 	k.Join("billing", fakekafka.Member{Topics: []string{"orders"}, ClientID: "a"})
 	b := k.Join("billing", fakekafka.Member{Topics: []string{"orders"}, ClientID: "b"})
 	g := k.Group("billing")
@@ -57,7 +59,7 @@ func TestTheTimelineSaysWhereTheTestEnded(t *testing.T) {
 	require.True(t, tb.Stops(func() { g.RequireOwner(tb, "orders", 0, "c") }))
 	require.NotContains(t, tb.Errors(), "function ended")
 	tb.Cleanup(func() {
-		require.Equal(t, fakekafka.NoError, b.Leave()) // answered when the pause is over
+		require.Equal(t, fakekafka.NoError, b.Leave()) // succeeds once the pause ends
 		require.NoError(t, g.Member("a").Evict())
 	})
 	tb.End()
@@ -68,11 +70,11 @@ func TestTheTimelineSaysWhereTheTestEnded(t *testing.T) {
    \+0.000s +2 +b \([0-9a-f]{8}…\) +left
 `, strings.Join(tb.Logs(), "\n"))
 
-	unsteered := fakekafka.Start(t)
-	require.NotContains(t, unsteered.Timeline(), "ended")
+	untouched := fakekafka.Start(t)
+	require.NotContains(t, untouched.Timeline(), "ended")
 }
 
-func TestAHoldThatACleanupReleasesIsNoFailure(t *testing.T) {
+func TestHoldReleasedInCleanupDoesNotFail(t *testing.T) {
 	tb := faketb.New(t)
 	k := fakekafka.Start(tb, fakekafka.Topic("orders", 2))
 	for _, step := range []fakekafka.Step{fakekafka.JoinBarrier, fakekafka.Join} {
@@ -84,27 +86,27 @@ func TestAHoldThatACleanupReleasesIsNoFailure(t *testing.T) {
 	require.Empty(t, tb.End())
 }
 
-// TestBeforeTheDeadline: a test that waits for what it has paused itself is told so before go test ends it, and goes on.
-func TestBeforeTheDeadline(t *testing.T) {
+// A test that is blocked by its own pause fails and continues before go test kills it.
+func TestBlocksAreReleasedBeforeDeadline(t *testing.T) {
 	t.Parallel()
-	const lastWords = 2 * time.Second // before the deadline it is told
+	const margin = 2 * time.Second // the test fails this long before its deadline
 	var tb *faketb.TB
 	var k *fakekafka.Cluster
 	for wait := time.Second; ; wait *= 4 {
 		tb = faketb.New(t)
-		tb.Until = time.Now().Add(wait + lastWords)
+		tb.Until = time.Now().Add(wait + margin)
 		k = fakekafka.Start(tb)
 		require.NoError(t, k.Broker(1).Isolate("a"))
-		if time.Until(tb.Until) > lastWords {
+		if time.Until(tb.Until) > margin {
 			break
 		}
-		tb.End() // the machine is so busy that there was nothing to tell then
+		tb.End() // a busy machine reached the margin before the isolation began
 	}
-	brokertest.Within(t, "a client that waits as one does that is closed in a defer", func() { dialRaw(t, k, "a").Do(metadataRequest()) })
+	brokertest.Within(t, "a blocked client, as in a deferred Close", func() { dialRaw(t, k, "a").Do(metadataRequest()) })
 	require.Contains(t, tb.Errors(), "It may be blocked by its own pauses or holds: the isolation of broker 1 from client a is in effect.")
 	require.Contains(t, k.Timeline(), "  go test is about to end the test: released the isolation of broker 1 from client a\n")
 	tb.End()
-	require.NotContains(t, k.Timeline(), "function ended", "by then nothing was held")
+	require.NotContains(t, k.Timeline(), "function ended", "the isolation was already released")
 
 	quiet := faketb.New(t)
 	quiet.Until = time.Now().Add(2 * time.Second)
@@ -112,24 +114,24 @@ func TestBeforeTheDeadline(t *testing.T) {
 	require.Empty(t, quiet.End())
 }
 
-// bubbled has the Deadline method of a *testing.T in a bubble, which panics.
-type bubbled struct {
+// bubbleTB has the Deadline method of a *testing.T in a bubble, which panics.
+type bubbleTB struct {
 	*faketb.TB
 	t *testing.T
 }
 
-func (b bubbled) Deadline() (time.Time, bool) { return b.t.Deadline() }
+func (b bubbleTB) Deadline() (time.Time, bool) { return b.t.Deadline() }
 
-// TestSocketsInABubble: time would stand still, and the test end by the limit of go test.
-func TestSocketsInABubble(t *testing.T) {
+// Sockets would stop the bubble's clock, and the test would hang until go test kills it.
+func TestStartRejectsSocketsInBubble(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		tb := bubbled{faketb.New(t), t}
+		tb := bubbleTB{faketb.New(t), t}
 		require.True(t, tb.Stops(func() { fakekafka.Start(tb, fakekafka.Topic("orders", 2)) }))
 		require.Contains(t, tb.Errors(), "pass InMemoryNetwork() to Start")
 	})
 }
 
-func TestTheEndInABubble(t *testing.T) {
+func TestPauseIsReleasedAtEndOfBubble(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		k := fakekafka.Start(t, fakekafka.Topic("orders", 2), fakekafka.InMemoryNetwork())
 		m := k.Join("billing", fakekafka.Member{Topics: []string{"orders"}, ClientID: "a"})
@@ -143,8 +145,8 @@ func TestTheEndInABubble(t *testing.T) {
 	})
 }
 
-// What led to a failure is said once, and a thousand members don't bury it.
-func TestAFailureShowsATimelineOnce(t *testing.T) {
+// The events before a failure are printed once, and a large group does not bury them.
+func TestFailureShowsTimelineOnce(t *testing.T) {
 	tb := faketb.New(t)
 	k := fakekafka.Start(tb, fakekafka.Topic("orders", 300), fakekafka.WaitLimit(300*time.Millisecond))
 	g := k.Group("billing")
@@ -168,16 +170,17 @@ func TestAFailureShowsATimelineOnce(t *testing.T) {
 	require.NotContains(t, logged, "group created")
 }
 
-// That the cleanups' clients leave after a failure is not worth its lines; what came before they do is, and a client that can't leave in peace.
-func TestGoodbyesAfterAFailureAreNotTold(t *testing.T) {
+// The log omits members that leave normally after a failure. It keeps earlier events and abnormal
+// exits.
+func TestLeavesAfterFailureAreNotLogged(t *testing.T) {
 	t.Parallel()
 	for name, s := range map[string]struct {
 		between func(g *fakekafka.Group, one, two *fakekafka.ScriptedMember)
-		told    string
+		want    string
 	}{
 		"nothing":          {func(*fakekafka.Group, *fakekafka.ScriptedMember, *fakekafka.ScriptedMember) {}, ""},
 		"a rebalance ends": {func(g *fakekafka.Group, _, _ *fakekafka.ScriptedMember) { _ = g.Rebalance() }, "rebalance"},
-		"one is thrown out": {func(g *fakekafka.Group, one, _ *fakekafka.ScriptedMember) {
+		"a member is evicted": {func(g *fakekafka.Group, one, _ *fakekafka.ScriptedMember) {
 			_ = one.FallSilent()
 			_ = g.Member("one").Evict()
 		}, "evicted: by the test"},
@@ -197,18 +200,18 @@ func TestGoodbyesAfterAFailureAreNotTold(t *testing.T) {
 			tb.End()
 			logged := strings.Join(tb.Logs(), "\n")
 			require.Contains(t, logged, "seed")
-			if s.told == "" {
+			if s.want == "" {
 				require.NotContains(t, logged, "after the failure above")
 				return
 			}
 			require.Contains(t, logged, "after the failure above")
-			require.Contains(t, logged, s.told)
+			require.Contains(t, logged, s.want)
 		})
 	}
 }
 
-// A failure stands at the test's own line, whatever of fakekafka finds it.
-func TestSteeringCallsAreHelpers(t *testing.T) {
+// A failure points to the test's own line.
+func TestControlCallsAreHelpers(t *testing.T) {
 	tb := &helperTB{TB: faketb.New(t), names: map[string]bool{}}
 	k := fakekafka.Start(tb, fakekafka.Topic("orders", 1))
 	_ = k.Topic("refunds").Produce(fakekafka.V("a"))
@@ -221,14 +224,14 @@ func TestSteeringCallsAreHelpers(t *testing.T) {
 	_ = k.FetchSessions().Evict(1)
 	k.Topic("refunds").EndOffset(0)
 	for _, name := range []string{"TopicHandle).Produce", "MemberHandle).Pause", "MemberHandle).Evict", "Cluster).FastForward",
-		"BrokerHandle).Addr", "BrokerHandle).Kill", "FaultRule).Drop", "FaultRule).add", "FetchSessions).Evict", "TopicHandle).EndOffset", "Cluster).steered"} {
+		"BrokerHandle).Addr", "BrokerHandle).Kill", "FaultRule).Drop", "FaultRule).add", "FetchSessions).Evict", "TopicHandle).EndOffset", "Cluster).reportError"} {
 		require.True(t, tb.names[name], name)
 	}
 	require.Equal(t, 9, strings.Count(tb.End(), "\n")+1)
 	require.NotContains(t, tb.Errors(), "it has 0")
 }
 
-// helperTB keeps who called Helper.
+// helperTB records the functions that call Helper.
 type helperTB struct {
 	*faketb.TB
 	names map[string]bool
@@ -249,7 +252,7 @@ func TestRulesWithoutActionAndUnknownAPIs(t *testing.T) {
 	require.ErrorContains(t, err, `Ignore("ShareFecth"): Kafka has no API of this name`)
 }
 
-func TestHoldsSayWhatStandsThere(t *testing.T) {
+func TestHoldFailureNamesBlockedGroup(t *testing.T) {
 	tb := faketb.New(t)
 	k := fakekafka.Start(tb, fakekafka.Topic("orders", 1), fakekafka.WaitLimit(10*time.Millisecond))
 	g := k.Group("billing")
@@ -261,7 +264,7 @@ func TestHoldsSayWhatStandsThere(t *testing.T) {
 	require.Contains(t, tb.End(), `Group("billing").Hold(JoinBarrier) still holds: group billing. Release it`)
 }
 
-// completedTB fails as a testing.T that has completed.
+// completedTB panics in Error once done is set, like a testing.T that has completed.
 type completedTB struct {
 	*faketb.TB
 	name string
@@ -277,8 +280,8 @@ func (c *completedTB) Error(args ...any) {
 	}
 }
 
-// What is asked of the cluster of a subtest that has ended fails the tests around it; there must be one.
-func TestSteeringAfterTheTest(t *testing.T) {
+// A call on the cluster of a finished subtest fails the parent test. Without a parent, it panics.
+func TestControlCallAfterTestEnded(t *testing.T) {
 	t.Parallel()
 	for _, name := range []string{"TestOrders/sub", "TestOrders"} {
 		tb := &completedTB{TB: faketb.New(t), name: name}
@@ -291,14 +294,14 @@ func TestSteeringAfterTheTest(t *testing.T) {
 			"On(Fetch).Drop()":         func() { k.On(fakekafka.Fetch).Drop() },
 			"Leave of scripted member": func() { k.Join("g", fakekafka.Member{}).Leave() },
 		} {
-			said := "the cluster is closed: it was started for " + name + ", which has ended; start it with the test that needs it"
-			require.ErrorContains(t, k.Group("g").Stable(t.Context(), 1), "wanted a stable group of 1 member: "+said)
+			msg := "the cluster is closed: it was started for " + name + ", which has ended; start it with the test that needs it"
+			require.ErrorContains(t, k.Group("g").Stable(t.Context(), 1), "wanted a stable group of 1 member: "+msg)
 			if name == "TestOrders" {
 				require.Panics(t, call)
 			} else {
 				require.NotPanics(t, call)
 			}
-			require.Contains(t, tb.Errors(), said)
+			require.Contains(t, tb.Errors(), msg)
 			if name != "TestOrders" {
 				require.Contains(t, tb.Errors(), what)
 			}

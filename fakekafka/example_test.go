@@ -9,7 +9,7 @@ import (
 	"github.com/fakekafka/fakekafka/groups"
 )
 
-// Outside a test New returns errors; in a test it is Start(t, ...), which closes by itself.
+// New starts a cluster outside a test and returns any error. In a test, use Start.
 func ExampleNew() {
 	k, err := fakekafka.New(fakekafka.Topic("orders", 6, fakekafka.With("cleanup.policy", "compact")), fakekafka.Config("message.max.bytes", "2000000"))
 	if err != nil {
@@ -42,7 +42,7 @@ func ExampleTopicHandle_Produce() {
 	// end of partition 0: 2
 }
 
-// A mismatch is shown as a diff. In a test it is AwaitRecords or RequireRecords, which fail with the same text.
+// Has reports a mismatch as a diff. AwaitRecords and RequireRecords fail a test with the same text.
 func ExampleTopicHandle_Has() {
 	k := newCluster()
 	defer k.Close()
@@ -59,7 +59,7 @@ func ExampleTopicHandle_Has() {
 	//   + "ada"="3"   (partition 0 offset 1)
 }
 
-// What happened to a group, in its own words.
+// The timeline lists the group's events as a table.
 func ExampleGroup_Timeline() {
 	k := newCluster(fakekafka.Seed(7))
 	defer k.Close()
@@ -81,9 +81,9 @@ func ExampleGroup_Timeline() {
 	//    +45.000s  3                            empty: the last member is gone
 }
 
-// Why the group rebalanced: kinds of events are constants of the groups package, and Cause is in words.
+// The history shows why the group rebalanced. Package groups declares the kinds of event.
 func ExampleGroup_History() {
-	k := newCluster(fakekafka.ManualClock(start))
+	k := newCluster(fakekafka.ManualClock(startTime))
 	defer k.Close()
 	members := k.JoinAll("billing", fakekafka.Member{ClientID: "worker-1", Topics: []string{"orders"}}, fakekafka.Member{ClientID: "worker-2", Topics: []string{"orders"}})
 	must(members[1].FallSilent())
@@ -100,7 +100,7 @@ func ExampleGroup_History() {
 	// rebalance: worker-2 expired
 }
 
-// Lag and committed offsets: 41 says that records 0 to 40 are done.
+// A committed offset of 41 means that records 0 to 40 are done.
 func ExampleGroup_Committed() {
 	k := newCluster()
 	defer k.Close()

@@ -8,56 +8,47 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 )
 
-// said is what a Require call fails with.
-func said(t *testing.T, call func(tb testing.TB)) string {
-	t.Helper()
-	rec := faketb.New(t)
-	require.True(t, rec.Stops(func() { call(rec) }))
-	return rec.Errors()
-}
-
-func TestExpectationOfNoKind(t *testing.T) {
+func TestZeroExpectationFails(t *testing.T) {
 	t.Parallel()
 	k := fakekafka.Start(t, fakekafka.Topic("orders", 1), fakekafka.WaitLimit(time.Hour))
 	const text = "the Expectation is the zero value: create it with InOrder, PerKey, AnyOrder"
-	require.Contains(t, said(t, func(tb testing.TB) { k.Topic("orders").RequireRecords(tb, fakekafka.Expectation{}) }), text)
+	require.Contains(t, fatalMessage(t, func(tb testing.TB) { k.Topic("orders").RequireRecords(tb, fakekafka.Expectation{}) }), text)
 	require.ErrorContains(t, k.Topic("orders").Has(t.Context(), fakekafka.Expectation{}), text)
 }
 
-// TestDiffNamesWhatDiffers: a record that is wanted somewhere, or of some time, is shown with it.
-func TestDiffNamesWhatDiffers(t *testing.T) {
+// The diff shows the partition or timestamp if the expected record has one.
+func TestDiffShowsPartitionAndTimestamp(t *testing.T) {
 	t.Parallel()
 	k := fakekafka.Start(t, fakekafka.Topic("orders", 2))
 	orders := k.Topic("orders")
 	at := time.Date(2026, 1, 2, 3, 4, 5, 6e6, time.UTC)
 	require.NoError(t, orders.Produce(fakekafka.KV("ada", "1").On(0).At(at)))
 	for _, how := range []func(...fakekafka.Record) fakekafka.Expectation{fakekafka.InOrder, fakekafka.PerKey, fakekafka.AnyOrder} {
-		where := said(t, func(tb testing.TB) { orders.RequireRecords(tb, how(fakekafka.KV("ada", "1").On(1))) })
+		where := fatalMessage(t, func(tb testing.TB) { orders.RequireRecords(tb, how(fakekafka.KV("ada", "1").On(1))) })
 		require.Contains(t, where, `- "ada"="1" on partition 1`)
 		require.Contains(t, where, `+ "ada"="1"   (partition 0 offset 0)`)
-		when := said(t, func(tb testing.TB) { orders.RequireRecords(tb, how(fakekafka.KV("ada", "1").At(at.Add(time.Second)))) })
+		when := fatalMessage(t, func(tb testing.TB) { orders.RequireRecords(tb, how(fakekafka.KV("ada", "1").At(at.Add(time.Second)))) })
 		require.Contains(t, when, `- "ada"="1" at 2026-01-02T03:04:06.006Z`)
 		require.Contains(t, when, `+ "ada"="1" at 2026-01-02T03:04:05.006Z   (partition 0 offset 0)`)
 	}
 }
 
-// TestDiffOfManyRecords: one record too many, or too few, is one line, however many stand behind it.
+// An extra or missing record takes one line, however many records follow it.
 func TestDiffOfManyRecords(t *testing.T) {
 	t.Parallel()
 	k := fakekafka.Start(t, fakekafka.Topic("orders", 1))
 	orders := k.Topic("orders")
-	var there, want []fakekafka.Record
+	var produced, want []fakekafka.Record
 	for i := range 300 {
-		there = append(there, fakekafka.V(fmt.Sprint(i)))
-		if i != 10 { // there, and not wanted
+		produced = append(produced, fakekafka.V(fmt.Sprint(i)))
+		if i != 10 { // produced, but not expected
 			want = append(want, fakekafka.V(fmt.Sprint(i)))
 		}
 	}
 	want = append(want, fakekafka.V("last"))
-	require.NoError(t, orders.Produce(there...))
+	require.NoError(t, orders.Produce(produced...))
 	require.Equal(t, `fakekafka: wanted topic orders to hold, in order, 300 records; got:
     … 7 matched
     null="7"   (partition 0 offset 7)
@@ -71,15 +62,15 @@ func TestDiffOfManyRecords(t *testing.T) {
     null="297"   (partition 0 offset 297)
     null="298"   (partition 0 offset 298)
     null="299"   (partition 0 offset 299)
-  - null="last"   (missing)`, said(t, func(tb testing.TB) { orders.RequireRecords(tb, fakekafka.InOrder(want...)) }))
+  - null="last"   (missing)`, fatalMessage(t, func(tb testing.TB) { orders.RequireRecords(tb, fakekafka.InOrder(want...)) }))
 
 	var others []fakekafka.Record
 	for i := range 1000 {
 		others = append(others, fakekafka.KV("k", fmt.Sprint(i)))
 	}
-	all := said(t, func(tb testing.TB) { orders.RequireRecords(tb, fakekafka.AnyOrder(others...)) })
+	all := fatalMessage(t, func(tb testing.TB) { orders.RequireRecords(tb, fakekafka.AnyOrder(others...)) })
 	require.Contains(t, all, "0 of 1000 matched\n")
 	require.Contains(t, all, "\n  - … and 980 more\n")
 	require.Contains(t, all, "\n  + … and 280 more")
-	require.Contains(t, said(t, func(tb testing.TB) { orders.RequireRecords(tb, fakekafka.InOrder(others...)) }), "more lines (1000 records expected, 300 found)")
+	require.Contains(t, fatalMessage(t, func(tb testing.TB) { orders.RequireRecords(tb, fakekafka.InOrder(others...)) }), "more lines (1000 records expected, 300 found)")
 }

@@ -204,7 +204,7 @@ func TestFailReplyAppliesTheRequest(t *testing.T) {
 	require.Equal(t, map[int32]fk.ErrorCode{0: fk.NoError, 1: fk.NotEnoughReplicasAfterAppend}, producedCodes(client.Do(produceTo(t, "o", 0, 1))))
 	noAcks := produceTo(t, "o", 1)
 	noAcks.Acks = 0
-	dialRaw(t, k, "c").cut(noAcks)
+	dialRaw(t, k, "c").requireDisconnect(noAcks)
 	require.Len(t, k.Topic("o").Records(), 5)
 
 	k.On(fk.CreateTopics).Topic("b").FailReply(fk.RequestTimedOut)

@@ -15,10 +15,10 @@ import (
 	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 )
 
-// codes is what a fault makes of the partitions of one request.
+// codes holds the error codes of a response by partition.
 type codes = map[int32]fakekafka.ErrorCode
 
-func TestFailFailsWhatItNames(t *testing.T) {
+func TestFailAffectsOnlySelectedPartition(t *testing.T) {
 	k := fakekafka.Start(t, fakekafka.Topic("orders", 3), fakekafka.Topic("refunds", 3))
 	r := dialRaw(t, k, "producer")
 	rule := k.On(fakekafka.Produce).Topic("orders").Partition(1).Times(2).Fail(fakekafka.NotLeaderOrFollower)
@@ -27,20 +27,20 @@ func TestFailFailsWhatItNames(t *testing.T) {
 	require.Equal(t, codes{0: 0, 1: fakekafka.NotLeaderOrFollower, 2: 0}, producedCodes(r.Do(produceTo(t, "orders", 0, 1, 2))))
 	require.Equal(t, codes{2: 0}, producedCodes(r.Do(produceTo(t, "orders", 2))), "another partition")
 	require.Equal(t, codes{1: fakekafka.NotLeaderOrFollower}, producedCodes(r.Do(produceTo(t, "orders", 1))))
-	require.Equal(t, codes{1: 0}, producedCodes(r.Do(produceTo(t, "orders", 1))), "twice was asked for")
+	require.Equal(t, codes{1: 0}, producedCodes(r.Do(produceTo(t, "orders", 1))), "Times(2) is used up")
 	require.Equal(t, 2, rule.Count())
 	require.Equal(t, []int64{1, 1, 2}, []int64{k.Topic("orders").EndOffset(0), k.Topic("orders").EndOffset(1), k.Topic("orders").EndOffset(2)})
 }
 
-// A request about several topics, or several groups, fails for the one that the rule names.
-func TestFailFailsOneOfSeveral(t *testing.T) {
+// If a request names several topics or groups, only the one that the rule selects fails.
+func TestFailAffectsOnlySelectedTopicOrGroup(t *testing.T) {
 	k := fakekafka.Start(t, fakekafka.Topic("orders", 1), fakekafka.Topic("refunds", 1))
 	r := dialRaw(t, k, "client")
 	k.On(fakekafka.Metadata).Topic("orders").Fail(fakekafka.LeaderNotAvailable)
-	told := r.Do(brokertest.MetadataRequest("orders", "refunds")).(*kmsg.MetadataResponse)
-	require.Len(t, told.Brokers, 1)
-	require.Equal(t, []int16{int16(fakekafka.LeaderNotAvailable), 0}, []int16{told.Topics[0].ErrorCode, told.Topics[1].ErrorCode})
-	require.Len(t, told.Topics[1].Partitions, 1)
+	resp := r.Do(brokertest.MetadataRequest("orders", "refunds")).(*kmsg.MetadataResponse)
+	require.Len(t, resp.Brokers, 1)
+	require.Equal(t, []int16{int16(fakekafka.LeaderNotAvailable), 0}, []int16{resp.Topics[0].ErrorCode, resp.Topics[1].ErrorCode})
+	require.Len(t, resp.Topics[1].Partitions, 1)
 
 	k.On(fakekafka.FindCoordinator).Group("billing").Fail(fakekafka.CoordinatorNotAvailable)
 	find := versioned(kmsg.NewPtrFindCoordinatorRequest(), 4)
@@ -55,7 +55,7 @@ func TestAfterFromAndWhen(t *testing.T) {
 	k.On(fakekafka.Produce).From("one").After(1).Times(1).Fail(fakekafka.NotEnoughReplicas)
 	var asked atomic.Int32
 	k.On(fakekafka.Produce).From("two").When(func(c *fakekafka.Call) bool {
-		_ = k.Group("any").State() // user code may ask
+		_ = k.Group("any").State() // a hook may call the cluster
 		return asked.Add(1) == 2 && c.Client == "two" && c.API == fakekafka.Produce && c.Broker == 1 && c.Version == 9
 	}).Fail(fakekafka.RequestTimedOut)
 	var got []fakekafka.ErrorCode
@@ -72,7 +72,8 @@ func TestFailedFetch(t *testing.T) {
 	require.NotZero(t, opened.SessionID)
 	elsewhere := other.Do(fetchFrom(0, 0, 0, "refunds", 0)).(*kmsg.FetchResponse)
 
-	// An incremental request names nothing; what its session has decides, and it is not kept waiting.
+	// An incremental fetch names no partitions, so the rule matches those of its session. The error
+	// returns at once.
 	rule := k.On(fakekafka.Fetch).Topic("orders").Partition(1).Times(1).Fail(fakekafka.NotLeaderOrFollower)
 	require.Empty(t, fetchedCodes(other.Do(fetchFrom(time.Millisecond, elsewhere.SessionID, 1, ""))))
 	require.Zero(t, rule.Count())
@@ -86,13 +87,13 @@ func TestFailedFetch(t *testing.T) {
 	require.Equal(t, int16(fakekafka.FetchSessionIDNotFound), r.Do(fetchFrom(time.Minute, opened.SessionID, 3, "")).(*kmsg.FetchResponse).ErrorCode)
 }
 
-func TestLoseReplyTookEffectAndDropDidNot(t *testing.T) {
+func TestLoseReplyAppliesRequestButDropDoesNot(t *testing.T) {
 	k := fakekafka.Start(t, fakekafka.Topic("orders", 1))
 	k.On(fakekafka.Produce).Times(1).LoseReply()
 	k.On(fakekafka.Produce).After(1).Times(1).Drop()
-	dialRaw(t, k, "a").cut(produceTo(t, "orders", 0))
+	dialRaw(t, k, "a").requireDisconnect(produceTo(t, "orders", 0))
 	require.Equal(t, int64(1), k.Topic("orders").EndOffset(0))
-	dialRaw(t, k, "b").cut(produceTo(t, "orders", 0))
+	dialRaw(t, k, "b").requireDisconnect(produceTo(t, "orders", 0))
 	require.Equal(t, int64(1), k.Topic("orders").EndOffset(0))
 	require.Equal(t, codes{0: 0}, producedCodes(dialRaw(t, k, "c").Do(produceTo(t, "orders", 0))))
 }
@@ -122,12 +123,12 @@ func TestObserveAFetch(t *testing.T) {
 	r.Do(produceTo(t, "orders", 0))
 	var seen atomic.Pointer[fakekafka.Call]
 	k.On(fakekafka.Fetch).Observe(func(c *fakekafka.Call) { seen.Store(c) })
-	answer := r.Do(fetchFrom(0, 0, 0, "orders", 0))
-	require.NotEmpty(t, answer.(*kmsg.FetchResponse).Topics[0].Partitions[0].RecordBatches)
-	require.Equal(t, answer, seen.Load().Response)
+	resp := r.Do(fetchFrom(0, 0, 0, "orders", 0))
+	require.NotEmpty(t, resp.(*kmsg.FetchResponse).Topics[0].Partitions[0].RecordBatches)
+	require.Equal(t, resp, seen.Load().Response)
 }
 
-func TestRulesActInTheirOrder(t *testing.T) {
+func TestRulesApplyInOrder(t *testing.T) {
 	k := fakekafka.Start(t, fakekafka.Topic("orders", 1))
 	r := dialRaw(t, k, "client")
 	var seen atomic.Pointer[fakekafka.Call]
@@ -141,14 +142,14 @@ func TestRulesActInTheirOrder(t *testing.T) {
 	require.Equal(t, codes{0: fakekafka.NotLeaderOrFollower}, producedCodes(r.Do(produceTo(t, "orders", 0))))
 }
 
-func TestHoldStopsARequestThatWasSent(t *testing.T) {
+func TestHeldRequestAppliesAfterDisconnect(t *testing.T) {
 	k := fakekafka.Start(t, fakekafka.Topic("orders", 1))
 	hold := k.On(fakekafka.Produce).Hold()
 	r := dialRaw(t, k, "gone")
 	r.Send(produceTo(t, "orders", 0))
 	hold.Await(t)
 	require.Zero(t, k.Topic("orders").EndOffset(0))
-	// Its client gives up; but the request was sent, and takes effect when it is let go: a zombie's.
+	// The client gives up, but its request still takes effect after the release.
 	require.NoError(t, r.Close())
 	hold.Release()
 	k.Topic("orders").AwaitRecords(t, fakekafka.InOrder(fakekafka.V("x")))
@@ -158,15 +159,15 @@ func TestFailedProduceWithoutAcks(t *testing.T) {
 	k := fakekafka.Start(t, fakekafka.Topic("orders", 1))
 	k.On(fakekafka.Produce).Times(1).Fail(fakekafka.NotEnoughReplicas)
 	k.On(fakekafka.Produce).Topic("orders").Times(1).Fail(fakekafka.NotEnoughReplicas) // the rest of the request would be served
-	for range 2 {                                                                      // there is no answer that could have an error
+	for range 2 {                                                                      // acks=0 has no response that could carry the error
 		req := produceTo(t, "orders", 0)
 		req.Acks = 0
-		dialRaw(t, k, "a").cut(req)
+		dialRaw(t, k, "a").requireDisconnect(req)
 	}
 	require.Zero(t, k.Topic("orders").EndOffset(0))
 }
 
-func TestHoldReplyStopsAnAnswer(t *testing.T) {
+func TestHoldReplyBlocksResponse(t *testing.T) {
 	k := fakekafka.Start(t, fakekafka.Topic("orders", 1))
 	hold := k.On(fakekafka.Produce).HoldReply()
 	r := dialRaw(t, k, "a")
@@ -179,8 +180,8 @@ func TestHoldReplyStopsAnAnswer(t *testing.T) {
 	require.Equal(t, codes{0: 0}, producedCodes(resp))
 }
 
-func TestWhatIsLeftOverFailsTheTest(t *testing.T) {
-	for want, story := range map[string]func(tb testing.TB, k *fakekafka.Cluster){
+func TestUnusedOrInvalidRuleFailsTest(t *testing.T) {
+	for want, setup := range map[string]func(tb testing.TB, k *fakekafka.Cluster){
 		`On(Produce).Topic("orders").Times(2).Fail(NOT_LEADER_OR_FOLLOWER) never acted`: func(_ testing.TB, k *fakekafka.Cluster) {
 			k.On(fakekafka.Produce).Topic("orders").Times(2).Fail(fakekafka.NotLeaderOrFollower)
 		},
@@ -226,7 +227,7 @@ func TestWhatIsLeftOverFailsTheTest(t *testing.T) {
 			dialRaw(t, k, "a").Do(produceTo(t, "orders", 0))
 		},
 		`client "old" sent ReadShareGroupState v0, which is not served here`: func(_ testing.TB, k *fakekafka.Cluster) {
-			dialRaw(t, k, "old").cut(kmsg.NewPtrReadShareGroupStateRequest())
+			dialRaw(t, k, "old").requireDisconnect(kmsg.NewPtrReadShareGroupStateRequest())
 		},
 		`there is no step "Lunch"`:                 func(_ testing.TB, k *fakekafka.Cluster) { k.Group("g").Hold("Lunch") },
 		`client "nobody" is not paused; nobody is`: func(_ testing.TB, k *fakekafka.Cluster) { _ = k.Group("g").Member("nobody").Resume() },
@@ -234,13 +235,13 @@ func TestWhatIsLeftOverFailsTheTest(t *testing.T) {
 		t.Run(want, func(t *testing.T) {
 			tb := faketb.New(t)
 			k := fakekafka.Start(tb, fakekafka.Topic("orders", 1))
-			story(tb, k)
+			setup(tb, k)
 			require.Contains(t, tb.End(), want)
 		})
 	}
 }
 
-func TestForcedFails(t *testing.T) {
+func TestForcedAllowsAnyErrorCode(t *testing.T) {
 	k := fakekafka.Start(t, fakekafka.Topic("orders", 1))
 	k.On(fakekafka.Produce).Forced().Fail(fakekafka.NotCoordinator)
 	require.Equal(t, codes{0: fakekafka.NotCoordinator}, producedCodes(dialRaw(t, k, "a").Do(produceTo(t, "orders", 0))))
@@ -248,7 +249,7 @@ func TestForcedFails(t *testing.T) {
 
 func TestIgnoredRequestsDoNotFailTheTest(t *testing.T) {
 	k := fakekafka.Start(t, fakekafka.Ignore("ReadShareGroupState"))
-	dialRaw(t, k, "old").cut(kmsg.NewPtrReadShareGroupStateRequest())
+	dialRaw(t, k, "old").requireDisconnect(kmsg.NewPtrReadShareGroupStateRequest())
 }
 
 func TestRequestLogAndDropConnections(t *testing.T) {
@@ -269,11 +270,11 @@ func TestRequestLogAndDropConnections(t *testing.T) {
 	require.Equal(t, 1, k.DropConnections("producer"))
 	_, err := r.Read(make([]byte, 1))
 	require.Error(t, err)
-	require.Equal(t, 3, k.Requests(fakekafka.Produce).From("producer").Count(), "of connections that have ended too")
+	require.Equal(t, 3, k.Requests(fakekafka.Produce).From("producer").Count(), "closed connections still count")
 }
 
-// A rule without a bound that a client can't get by is told once, where it stands.
-func TestEndlessRuleIsTold(t *testing.T) {
+// An unlimited rule that keeps failing a client is logged once, with its source line.
+func TestUnlimitedRuleIsLoggedOnce(t *testing.T) {
 	t.Parallel()
 	rec := faketb.New(t)
 	k := fakekafka.Start(rec, fakekafka.Topic("orders", 1))
@@ -286,14 +287,14 @@ func TestEndlessRuleIsTold(t *testing.T) {
 		r.Do(metadataRequest())
 	}
 	require.Empty(t, rec.End())
-	var told []string
+	var warnings []string
 	for _, line := range rec.Logs() {
 		if strings.Contains(line, "without a bound") {
-			told = append(told, line)
+			warnings = append(warnings, line)
 		}
 	}
-	require.Len(t, told, 1)
-	require.Regexp(t, `rule="?On\(Produce\)\.Fail\(NOT_LEADER_OR_FOLLOWER\)"? at=fault_test.go:\d+ client=producer`, told[0])
-	require.Contains(t, told[0], "has acted 1000 times on one client")
-	require.Contains(t, told[0], "Times(n) bounds it")
+	require.Len(t, warnings, 1)
+	require.Regexp(t, `rule="?On\(Produce\)\.Fail\(NOT_LEADER_OR_FOLLOWER\)"? at=fault_test.go:\d+ client=producer`, warnings[0])
+	require.Contains(t, warnings[0], "has acted 1000 times on one client")
+	require.Contains(t, warnings[0], "Times(n) bounds it")
 }

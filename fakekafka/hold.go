@@ -97,7 +97,8 @@ func (h *Hold) blocked() (bool, string) {
 	return true, w[0].String()
 }
 
-// blockedBy is Hold.blocked for callers outside the control loop.
+// blockedBy reports whether h blocks something, and describes it. It must not run on the control
+// loop.
 func (k *Cluster) blockedBy(h *Hold) (blocked bool, what string) {
 	k.core.Backend.Look(func() { blocked, what = h.blocked() })
 	return blocked, what

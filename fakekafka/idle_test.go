@@ -35,26 +35,26 @@ func TestIdle(t *testing.T) {
 	hold.Release()
 }
 
-// TestWhoIsAboutToJoinIsNotIdle: a worker that was just started has its member id and nothing else for a moment.
-func TestWhoIsAboutToJoinIsNotIdle(t *testing.T) {
+// A worker that has just started briefly has a member ID but has not joined.
+func TestPendingMemberIsNotIdle(t *testing.T) {
 	t.Parallel()
-	k := fakekafka.Start(t, fakekafka.Topic("orders", 1), fakekafka.ManualClock(start))
+	k := fakekafka.Start(t, fakekafka.Topic("orders", 1), fakekafka.ManualClock(startTime))
 	m := &rawMember{raw: dialRaw(t, k, "worker-1"), group: "billing"}
 	m.Do(findGroup("billing"))
 	idle := func(ctx context.Context) error { return k.Idle(ctx) }
 	m.id = m.Do(m.join()).(*kmsg.JoinGroupResponse).MemberID
 	const waits = `got: group billing waits for worker-1 \([0-9a-f]{8}…\): it has a member ID but has not joined yet`
-	require.Regexp(t, waits+`$`, unmet(t, idle))
+	require.Regexp(t, waits+`$`, timeoutMessage(t, idle))
 	m.generation = m.Do(m.join()).(*kmsg.JoinGroupResponse).Generation
 	m.Do(m.sync())
 	k.AwaitIdle(t)
 
 	other := &rawMember{raw: dialRaw(t, k, "worker-1"), group: "billing"}
 	other.Do(other.join())
-	require.Regexp(t, waits, unmet(t, idle), "beside a stable member")
+	require.Regexp(t, waits, timeoutMessage(t, idle), "with a stable member in the group")
 	done := make(chan error)
 	go func() { done <- k.Idle(t.Context()) }()
 	require.NoError(t, k.Group("billing").Member("worker-1").Evict())
 	require.NoError(t, k.FastForward(46*time.Second))
-	require.NoError(t, <-done, "neither comes any more")
+	require.NoError(t, <-done, "both members are gone")
 }

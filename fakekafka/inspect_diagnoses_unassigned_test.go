@@ -57,12 +57,12 @@ func fillOrders(t *testing.T, k *fakekafka.Cluster) {
 func TestUnassignedTopicNeedsEvidenceThatNoRebalanceFollows(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
-		leader        emptyLeader
-		topicFirst    bool
-		atOnce, later bool
+		leader             emptyLeader
+		topicFirst         bool
+		immediately, later bool
 	}{
-		"kafka-go joins first":            {leader: emptyLeader{version: 2}, atOnce: true, later: true},
-		"kafka-go leaves the topic out":   {leader: emptyLeader{version: 2}, topicFirst: true, atOnce: true, later: true},
+		"kafka-go joins first":            {leader: emptyLeader{version: 2}, immediately: true, later: true},
+		"kafka-go leaves the topic out":   {leader: emptyLeader{version: 2}, topicFirst: true, immediately: true, later: true},
 		"another client joins first":      {leader: emptyLeader{version: 3}},
 		"another client leaves it out":    {leader: emptyLeader{version: 3}, topicFirst: true, later: true},
 		"first round of a cooperative":    {leader: emptyLeader{version: 3, assignor: "cooperative-sticky", revokes: true}, topicFirst: true},
@@ -89,7 +89,7 @@ func TestUnassignedTopicNeedsEvidenceThatNoRebalanceFollows(t *testing.T) {
 				if !c.topicFirst {
 					fillOrders(t, k)
 				}
-				requireWarning(c.atOnce)
+				requireWarning(c.immediately)
 				time.Sleep(30 * time.Second)
 				requireWarning(c.later)
 			})

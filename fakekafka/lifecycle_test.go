@@ -43,8 +43,9 @@ func describe(t testing.TB, addr string, topics ...string) *kmsg.MetadataRespons
 	return dial(t, addr).Do(metadata(topics...)).(*kmsg.MetadataResponse)
 }
 
-// ours are the stacks of goroutines that a cluster left behind. It only makes sense while no other cluster runs: not in a parallel test.
-func ours() []string {
+// clusterGoroutines returns the stacks of all cluster goroutines. Do not call it in a parallel
+// test, because other clusters are running then.
+func clusterGoroutines() []string {
 	buf := make([]byte, 1<<20)
 	buf = buf[:runtime.Stack(buf, true)]
 	var left []string
@@ -56,10 +57,10 @@ func ours() []string {
 	return left
 }
 
-func requireNothingLeft(t *testing.T) {
+func requireNoClusterGoroutines(t *testing.T) {
 	t.Helper()
 	// The last instructions of a goroutine that Close has waited for may still run.
-	require.Eventually(t, func() bool { return len(ours()) == 0 }, 20*time.Second, time.Millisecond, "%v", ours())
+	require.Eventually(t, func() bool { return len(clusterGoroutines()) == 0 }, 20*time.Second, time.Millisecond, "%v", clusterGoroutines())
 }
 
 func TestStartTwice(t *testing.T) {
@@ -83,7 +84,7 @@ func TestStartInParallel(t *testing.T) {
 	}
 }
 
-func TestTwoHundredAtOnce(t *testing.T) { // not parallel: it looks at all goroutines
+func TestManyConcurrentClusters(t *testing.T) { // not parallel: it inspects all goroutines
 	const n = 200
 	all := make([]*fakekafka.Cluster, n)
 	var wg sync.WaitGroup
@@ -103,10 +104,10 @@ func TestTwoHundredAtOnce(t *testing.T) { // not parallel: it looks at all gorou
 		wg.Go(k.Close)
 	}
 	wg.Wait()
-	requireNothingLeft(t)
+	requireNoClusterGoroutines(t)
 }
 
-// join is a JoinGroup that waits for another member's.
+// join sends a JoinGroup, which waits for the initial rebalance delay.
 func join(t testing.TB, c *rawclient.Client) {
 	t.Helper()
 	c.Do(&kmsg.FindCoordinatorRequest{CoordinatorKey: "g"})
@@ -124,7 +125,7 @@ func fetch(topic string) *kmsg.FetchRequest {
 	return req
 }
 
-func TestCloseWhileRequestsWait(t *testing.T) { // not parallel: it looks at all goroutines
+func TestCloseWhileRequestsWait(t *testing.T) { // not parallel: it inspects all goroutines
 	k, err := fakekafka.New(fakekafka.Topic("t", 1), fakekafka.Brokers(2), fakekafka.Config("group.initial.rebalance.delay.ms", "60000"))
 	require.NoError(t, err)
 	idle := dial(t, k.Bootstrap())
@@ -146,7 +147,7 @@ func TestCloseWhileRequestsWait(t *testing.T) { // not parallel: it looks at all
 	for _, c := range []*rawclient.Client{idle, half, joining, fetching, behind, other} {
 		c.AwaitClosed()
 	}
-	requireNothingLeft(t)
+	requireNoClusterGoroutines(t)
 	for _, addr := range k.Addrs() {
 		_, err := net.Dial("tcp", addr)
 		require.Error(t, err, "something still listens on %s", addr)
@@ -154,7 +155,7 @@ func TestCloseWhileRequestsWait(t *testing.T) { // not parallel: it looks at all
 	k.Close() // a second call does nothing
 }
 
-func TestCloseAsClientsCome(t *testing.T) { // not parallel: it looks at all goroutines
+func TestCloseWhileClientsConnect(t *testing.T) { // not parallel: it inspects all goroutines
 	for range 10 {
 		k, err := fakekafka.New(fakekafka.Topic("t", 1))
 		require.NoError(t, err)
@@ -176,7 +177,7 @@ func TestCloseAsClientsCome(t *testing.T) { // not parallel: it looks at all gor
 		k.Close()
 		wg.Wait()
 	}
-	requireNothingLeft(t)
+	requireNoClusterGoroutines(t)
 }
 
 func TestAutoCreateTopics(t *testing.T) {
@@ -188,7 +189,7 @@ func TestAutoCreateTopics(t *testing.T) {
 		topic.Topic = kmsg.StringPtr("asked-for")
 		req.Topics, req.AllowAutoTopicCreation = append(req.Topics, topic), true
 		dialRaw(t, k, "client").Do(req)
-		_ = k.Timeline() // what the request set off is done before
+		_ = k.Timeline() // waits for the control loop to create the topic
 		want := 0
 		if on {
 			want = 1
@@ -204,7 +205,7 @@ func TestBadOptions(t *testing.T) {
 	defer taken.Close()
 	for _, c := range []struct {
 		opts []fakekafka.Option
-		says []string
+		want []string
 	}{
 		{[]fakekafka.Option{nil}, []string{"option 1 is nil"}},
 		{[]fakekafka.Option{fakekafka.Brokers(0)}, []string{"Brokers(0)", "1 to 1000"}},
@@ -237,8 +238,8 @@ func TestBadOptions(t *testing.T) {
 		if k != nil {
 			k.Close()
 		}
-		if assert.Error(t, err, "%v", c.says) {
-			for _, s := range c.says {
+		if assert.Error(t, err, "%v", c.want) {
+			for _, s := range c.want {
 				assert.ErrorContains(t, err, s)
 			}
 			assert.NotContains(t, err.Error(), "\n", "one line")
@@ -247,7 +248,7 @@ func TestBadOptions(t *testing.T) {
 	}
 }
 
-func TestSettingsWithoutEffectAreLoggedOnce(t *testing.T) {
+func TestIgnoredConfigsAreLoggedOnce(t *testing.T) {
 	t.Parallel()
 	var log brokertest.LogBuffer
 	logger := slog.New(slog.NewTextHandler(&log, nil))
@@ -277,14 +278,15 @@ func TestNoLeaksNamesTheClient(t *testing.T) {
 	require.Contains(t, strings.Join(p.Logs(), "\n"), `"lifecycle"`)
 }
 
-// TestNoLeaksCountsNobodyWhoHasClosed: a broker reads nothing of a connection while a fetch waits there, and doesn't hear that it was closed.
-func TestNoLeaksCountsNobodyWhoHasClosed(t *testing.T) {
+// The broker does not read from a connection while a fetch waits on it, so it has not yet seen the
+// close.
+func TestNoLeaksIgnoresClosedConnectionWithWaitingFetch(t *testing.T) {
 	t.Parallel()
-	for name, behind := range map[string]int{"a fetch waits": 0, "requests stand behind it": 2} {
+	for name, behind := range map[string]int{"a fetch waits": 0, "requests are queued behind it": 2} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			if behind > 0 && runtime.GOOS != "linux" {
-				t.Skip("only Linux tells it while there is something left to read")
+				t.Skip("only Linux reports a close while unread data remains")
 			}
 			p := faketb.New(t)
 			k := fakekafka.Start(p, fakekafka.Topic("orders", 1), fakekafka.NoLeaks())
@@ -304,10 +306,10 @@ func TestNoLeaksCountsNobodyWhoHasClosed(t *testing.T) {
 
 // In a controlled shutdown, Apache Kafka 4.3.1 responds to a waiting join or sync with
 // NOT_COORDINATOR and then closes the connection. A killed broker does not respond.
-func TestStopAnswersWhoWaitsInAGroup(t *testing.T) {
+func TestStopRespondsToWaitingJoin(t *testing.T) {
 	for name, s := range map[string]struct {
 		stop     func(*fakekafka.BrokerHandle) error
-		answered bool
+		responds bool
 	}{
 		"stop": {(*fakekafka.BrokerHandle).Stop, true},
 		"kill": {(*fakekafka.BrokerHandle).Kill, false},
@@ -325,7 +327,7 @@ func TestStopAnswersWhoWaitsInAGroup(t *testing.T) {
 			}, 10*time.Second, time.Millisecond)
 			require.NoError(t, s.stop(k.Broker(1)))
 			resp, err := waits.TryReceive(join)
-			if !s.answered {
+			if !s.responds {
 				require.Error(t, err)
 				return
 			}

@@ -60,7 +60,7 @@ func TestLockstepAdmitsTogetherInOrderOfClientID(t *testing.T) {
 	inLockstep(t, func(t *testing.T, g lockstepGroup) {
 		g.join("c", "a")
 		time.Sleep(time.Hour)
-		text := unmet(t, stableWith(g.Group, 3))
+		text := timeoutMessage(t, stableWith(g.Group, 3))
 		require.Contains(t, text, "lockstep admits the 3 missing members together, and only 2 asked to join")
 		require.Contains(t, text, "lockstep keeps a, c out of group g; to admit 2 clients, call AwaitStable(t, 2)")
 		require.Empty(t, g.State().Members)
@@ -106,7 +106,7 @@ func TestLockstepKeepsRemovedMembersOut(t *testing.T) {
 func TestLockstepFailsAWaitThatLeavesANewClientOut(t *testing.T) {
 	inLockstep(t, func(t *testing.T, g lockstepGroup) {
 		extra := g.join("a", "b", "c")
-		require.Contains(t, unmet(t, stableWith(g.Group, 2)), "c waits to join and was never admitted")
+		require.Contains(t, timeoutMessage(t, stableWith(g.Group, 2)), "c waits to join and was never admitted")
 		require.Equal(t, []string{"a", "b"}, memberNames(g.Group))
 		extra.FallSilent()
 		g.AwaitStable(t, 2)
@@ -139,11 +139,11 @@ func TestLockstepAdmitsBothProtocolsTogether(t *testing.T) {
 func TestLockstepDoesNotCountAClosedClient(t *testing.T) {
 	fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
 		g := k.Group("g")
-		m := joinByHand(t, k, "classic", "m")
+		m := joinManualMember(t, k, "classic", "m")
 		g.Lockstep()
 		g.AwaitStable(t, 1)
 		m.Close()
-		require.Contains(t, unmet(t, stableWith(g, 1)), "m has closed its connection and has not left")
+		require.Contains(t, timeoutMessage(t, stableWith(g, 1)), "m has closed its connection and has not left")
 		k.ReleaseAll()
 		g.AwaitStable(t, 1) // as Kafka describes it
 	}, fk.Topic("o", 1))
@@ -152,11 +152,11 @@ func TestLockstepDoesNotCountAClosedClient(t *testing.T) {
 func TestLockstepExpiresMembersTogetherAfterAStall(t *testing.T) {
 	fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
 		g := k.Group("g")
-		a := joinByHand(t, k, "consumer", "a")
-		joinByHand(t, k, "consumer", "b")
+		a := joinManualMember(t, k, "consumer", "a")
+		joinManualMember(t, k, "consumer", "b")
 		g.Lockstep()
 		time.Sleep(3 * time.Second)
-		a.beat(nil)
+		a.sendHeartbeat(nil)
 		g.Member("a").Pause()
 		g.Member("b").Pause()
 		k.FastForward(46 * time.Second)
@@ -189,7 +189,7 @@ func TestOnlyStableAndExpectMembersAdmit(t *testing.T) {
 		owned := func(ctx context.Context) error { return g.Owned(ctx, "o", 0, "a") }
 		written := func(ctx context.Context) error { return g.k.Topic("o").Has(ctx, fk.InOrder(fk.V("x"))) }
 		for _, wait := range []func(context.Context) error{owned, written, g.Fetching, g.k.Idle} {
-			require.Contains(t, unmet(t, wait), "lockstep keeps a out of group g; to admit 1 client, call AwaitStable(t, 1)")
+			require.Contains(t, timeoutMessage(t, wait), "lockstep keeps a out of group g; to admit 1 client, call AwaitStable(t, 1)")
 		}
 
 		g.ExpectMembers(2)
@@ -222,7 +222,7 @@ func TestLockstepWaitsForTheLastRebalance(t *testing.T) {
 		g.Member("a").Pause()
 		g.Member("b").Evict()
 		g.join("c")
-		require.Contains(t, unmet(t, stableWith(g.Group, 2)), "lockstep keeps c, b out")
+		require.Contains(t, timeoutMessage(t, stableWith(g.Group, 2)), "lockstep keeps c, b out")
 		g.Member("a").Resume()
 		g.AwaitStable(t, 2)
 		require.Len(t, clientsOf(g.Group, groups.EventGeneration, groups.EventTarget), 3)
@@ -267,7 +267,7 @@ func TestLockstepWorksWithFaultRulesAndAManualClock(t *testing.T) {
 		g.AwaitStable(t, 1)
 		g.AwaitStable(t, 2)
 		hold.Release()
-	}, fk.ManualClock(start))
+	}, fk.ManualClock(startTime))
 }
 
 func TestReleaseAllEndsLockstep(t *testing.T) {
@@ -304,7 +304,7 @@ func TestLockstepEndsWithItsScopeOnly(t *testing.T) {
 	outer := inScope(t)
 	t.Run("inner", func(t *testing.T) {
 		inner := inScope(t)
-		require.NotContains(t, unmet(t, inner.Fetching), "out of group "+outer.ID())
+		require.NotContains(t, timeoutMessage(t, inner.Fetching), "out of group "+outer.ID())
 	})
 	require.Empty(t, outer.State().Members)
 	outer.AwaitStable(t, 1)
@@ -319,7 +319,7 @@ func TestLockstepRejectsOtherKindsOfGroup(t *testing.T) {
 			defer k.Close()
 			g := k.Group("g")
 			require.NoError(t, g.Lockstep(), "the group does not exist yet")
-			joinByHand(t, k, protocol, "m")
+			joinManualMember(t, k, protocol, "m")
 			text := "lockstep supports only classic and KIP-848 groups, and this is a " + protocol + " group"
 			require.ErrorContains(t, g.Stable(t.Context(), 2), text)
 			k.ReleaseAll()
@@ -329,27 +329,27 @@ func TestLockstepRejectsOtherKindsOfGroup(t *testing.T) {
 	}
 }
 
-func TestWaitingJoinIsToldToRetry(t *testing.T) {
+func TestWaitingJoinGetsRetriableError(t *testing.T) {
 	t.Parallel()
-	join := func(version int16) func(*handMember) kmsg.Request {
-		return func(m *handMember) kmsg.Request { return versioned(m.join(""), version) }
+	join := func(version int16) func(*manualMember) kmsg.Request {
+		return func(m *manualMember) kmsg.Request { return versioned(m.join(""), version) }
 	}
 	for name, c := range map[string]struct {
 		software string
-		request  func(*handMember) kmsg.Request
+		request  func(*manualMember) kmsg.Request
 		after    time.Duration
 		code     fk.ErrorCode
 	}{
-		"KIP-848":      {"", func(m *handMember) kmsg.Request { return m.heartbeat(nil) }, 300 * time.Millisecond, fk.CoordinatorLoadInProgress},
-		"v4":           {"sarama", join(4), 300 * time.Millisecond, fk.MemberIDRequired},
-		"v4, nameless": {"", join(4), 5 * time.Second, fk.UnknownMemberID},
-		"v3":           {"sarama", join(3), 5 * time.Second, fk.UnknownMemberID},
+		"KIP-848":              {"", func(m *manualMember) kmsg.Request { return m.heartbeat(nil) }, 300 * time.Millisecond, fk.CoordinatorLoadInProgress},
+		"v4":                   {"sarama", join(4), 300 * time.Millisecond, fk.MemberIDRequired},
+		"v4, no software name": {"", join(4), 5 * time.Second, fk.UnknownMemberID},
+		"v3":                   {"sarama", join(3), 5 * time.Second, fk.UnknownMemberID},
 	} {
 		t.Run(name, func(t *testing.T) {
 			fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
 				g := k.Group("g")
 				g.Lockstep()
-				m := &handMember{raw: dialRaw(t, k, "m"), protocol: "consumer", id: "m"}
+				m := &manualMember{raw: dialRaw(t, k, "m"), protocol: "consumer", id: "m"}
 				if c.software != "" {
 					m.Do(&kmsg.ApiVersionsRequest{Version: 3, ClientSoftwareName: c.software, ClientSoftwareVersion: "1"})
 				}
@@ -363,11 +363,11 @@ func TestWaitingJoinIsToldToRetry(t *testing.T) {
 				}
 				require.Equal(t, c.after, time.Since(began))
 
-				require.Contains(t, unmet(t, stableWith(g, 0)), "m waits to join", "between two retries")
+				require.Contains(t, timeoutMessage(t, stableWith(g, 0)), "m waits to join", "between two retries")
 				g.AwaitStable(t, 0) // the client has stopped retrying
 				m.Send(c.request(m))
 				synctest.Wait()
-				require.Contains(t, unmet(t, stableWith(g, 0)), "m waits to join")
+				require.Contains(t, timeoutMessage(t, stableWith(g, 0)), "m waits to join")
 				m.Close()
 				began = time.Now()
 				g.AwaitStable(t, 0)
@@ -384,38 +384,38 @@ func TestFailureNamesARace(t *testing.T) {
 		want string
 	}{
 		"overlapping joins": {func(t *testing.T, k *fk.Cluster, _ *fk.Group) {
-			joinByHand(t, k, "consumer", "a")
-			joinByHand(t, k, "consumer", "b")
+			joinManualMember(t, k, "consumer", "a")
+			joinManualMember(t, k, "consumer", "b")
 		}, "a race: a joined at +0.000s and b joined at +0.000s, with no wait for the group between them; call Lockstep"},
 		"a return": {func(t *testing.T, k *fk.Cluster, g *fk.Group) {
-			m := joinByHand(t, k, "consumer", "a")
+			m := joinManualMember(t, k, "consumer", "a")
 			g.Member("a").Evict()
 			m.epoch = 0
-			m.beat(nil)
+			m.sendHeartbeat(nil)
 		}, "a race: a was evicted at +0.000s and rejoined at +0.000s; call Lockstep"},
 		"a wait between joins": {play: func(t *testing.T, k *fk.Cluster, g *fk.Group) {
-			joinByHand(t, k, "consumer", "a")
+			joinManualMember(t, k, "consumer", "a")
 			g.AwaitStable(t, 1)
-			joinByHand(t, k, "consumer", "b")
+			joinManualMember(t, k, "consumer", "b")
 		}},
 		"expected members": {play: func(t *testing.T, k *fk.Cluster, g *fk.Group) {
 			g.ExpectMembers(3)
 			for _, id := range []string{"a", "b", "c"} {
-				joinByHand(t, k, "consumer", id)
+				joinManualMember(t, k, "consumer", id)
 			}
 		}},
 		"a return after a pause": {play: func(t *testing.T, k *fk.Cluster, g *fk.Group) {
-			m := joinByHand(t, k, "consumer", "a")
+			m := joinManualMember(t, k, "consumer", "a")
 			g.Member("a").Pause()
 			g.Member("a").Evict()
 			g.AwaitStable(t, 0)
 			g.Member("a").Resume()
 			m.epoch = 0
-			m.beat(nil)
+			m.sendHeartbeat(nil)
 		}},
 		"a share group": {play: func(t *testing.T, k *fk.Cluster, _ *fk.Group) {
-			joinByHand(t, k, "share", "a")
-			joinByHand(t, k, "share", "b")
+			joinManualMember(t, k, "share", "a")
+			joinManualMember(t, k, "share", "b")
 		}},
 		"scripted members": {play: func(t *testing.T, k *fk.Cluster, g *fk.Group) {
 			lockstepGroup{g, k, fk.Consumer}.join("a", "b")
@@ -426,7 +426,7 @@ func TestFailureNamesARace(t *testing.T) {
 			fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
 				g := k.Group("g")
 				c.play(t, k, g)
-				text := unmet(t, stableWith(g, 9))
+				text := timeoutMessage(t, stableWith(g, 9))
 				if c.want == "" {
 					require.NotContains(t, text, "Lockstep")
 					return
@@ -438,12 +438,12 @@ func TestFailureNamesARace(t *testing.T) {
 	}
 }
 
-func TestTestsOwnFailureNamesARace(t *testing.T) {
+func TestEndOfFailedTestNamesRace(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tb := faketb.New(t)
 		k := fk.Start(tb, fk.Topic("o", 2), fk.InMemoryNetwork())
-		joinByHand(t, k, "consumer", "a")
-		joinByHand(t, k, "consumer", "b")
+		joinManualMember(t, k, "consumer", "a")
+		joinManualMember(t, k, "consumer", "b")
 		tb.Error("wrong assignment")
 		tb.End()
 		require.Contains(t, strings.Join(tb.Logs(), "\n"), "a race: a joined")

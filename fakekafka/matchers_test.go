@@ -24,7 +24,7 @@ func topicWith(t testing.TB, records ...fk.Record) *fk.TopicHandle {
 
 func diffOf(t *testing.T, topic *fk.TopicHandle, e fk.Expectation) string {
 	t.Helper()
-	return said(t, func(tb testing.TB) { topic.RequireRecords(tb, e) })
+	return fatalMessage(t, func(tb testing.TB) { topic.RequireRecords(tb, e) })
 }
 
 func TestMatchers(t *testing.T) {
@@ -138,7 +138,7 @@ func TestAtLeastOnce(t *testing.T) {
 	require.NoError(t, topic.Produce(b))
 	topic.RequireNoMore(t)
 	require.NoError(t, topic.Produce(fk.V("c")))
-	require.Contains(t, said(t, topic.RequireNoMore), "1 record:\n    null=\"c\"")
+	require.Contains(t, fatalMessage(t, topic.RequireNoMore), "1 record:\n    null=\"c\"")
 }
 
 func TestAtMostOnce(t *testing.T) {
@@ -149,7 +149,7 @@ func TestAtMostOnce(t *testing.T) {
 	require.NoError(t, topic.Produce(b))
 	topic.RequireNoMore(t)
 	require.NoError(t, topic.Produce(a))
-	require.Contains(t, said(t, topic.RequireNoMore), "an earlier AtMostOnce no longer holds")
+	require.Contains(t, fatalMessage(t, topic.RequireNoMore), "an earlier AtMostOnce no longer holds")
 	require.ErrorContains(t, topic.Has(t.Context(), fk.AtMostOnce(a)), "1 duplicate\n  + null=\"a\"   (partition 0 offset 2)")
 	topic.RequireRecords(t, fk.AtMostOnce(a, a))
 }

@@ -1,12 +1,14 @@
 package fakekafka_test
 
 import (
+	"cmp"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/fakekafka/fakekafka/assignors"
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/broker/brokertest"
 	"github.com/fakekafka/fakekafka/internal/testkit/rawclient"
@@ -31,14 +33,15 @@ func dialBroker(t testing.TB, k *fakekafka.Cluster, client, addr string) *raw {
 	return &raw{rawclient.New(t, nc, client), t}
 }
 
-// cut sends a request and requires that the broker closes the connection instead of responding.
-func (r *raw) cut(req kmsg.Request) {
+// requireDisconnect sends a request and requires that the broker closes the connection instead of
+// responding.
+func (r *raw) requireDisconnect(req kmsg.Request) {
 	r.t.Helper()
 	r.Send(req)
 	require.Empty(r.t, r.AwaitClosed())
 }
 
-// rawTxn is a transactional producer that asks for everything by itself.
+// rawTxn is a transactional producer that sends raw requests.
 type rawTxn struct {
 	r        *raw
 	id       string
@@ -59,7 +62,7 @@ func (r *raw) transaction(id string) *rawTxn {
 	return &rawTxn{r, id, got.ProducerID, got.ProducerEpoch, map[int32]int32{}}
 }
 
-// add adds a partition to the transaction, which so begins.
+// add adds a partition to the transaction, and starts the transaction if necessary.
 func (x *rawTxn) add(topic string, partition int32) {
 	add := versioned(kmsg.NewPtrAddPartitionsToTxnRequest(), 3)
 	add.TransactionalID, add.ProducerID, add.ProducerEpoch = x.id, x.producer, x.epoch
@@ -84,7 +87,7 @@ func (x *rawTxn) produce(topic string, partition int32, value string) {
 	require.Equal(x.r.t, map[int32]fakekafka.ErrorCode{partition: fakekafka.NoError}, producedCodes(x.r.Do(req)))
 }
 
-// end ends the transaction; its markers are written after the answer.
+// end ends the transaction. The broker writes the markers after its response.
 func (x *rawTxn) end(commit bool) {
 	end := versioned(kmsg.NewPtrEndTxnRequest(), 3)
 	end.TransactionalID, end.ProducerID, end.ProducerEpoch, end.Commit = x.id, x.producer, x.epoch, commit
@@ -117,7 +120,7 @@ func produceTo(t testing.TB, topic string, partitions ...int32) *kmsg.ProduceReq
 	return req
 }
 
-// producedCodes are the error codes of a Produce answer, by partition.
+// producedCodes returns the error codes of a Produce response by partition.
 func producedCodes(resp kmsg.Response) map[int32]fakekafka.ErrorCode {
 	codes := map[int32]fakekafka.ErrorCode{}
 	for _, t := range resp.(*kmsg.ProduceResponse).Topics {
@@ -146,4 +149,115 @@ func fetchedCodes(resp kmsg.Response) map[int32]fakekafka.ErrorCode {
 		}
 	}
 	return codes
+}
+
+// rawMember is a classic member on a connection of its own.
+type rawMember struct {
+	*raw
+	group, id  string
+	generation int32
+	software   string // sent in ApiVersions
+	instance   *string
+	assignor   string // "": range
+	kind       string // protocol type, "": consumer
+}
+
+// joinRaw creates a group with one member, which assigns itself orders-0.
+func joinRaw(t *testing.T, k *fakekafka.Cluster, group, client string) *rawMember {
+	t.Helper()
+	m := &rawMember{raw: dialRaw(t, k, client), group: group, software: "apache-kafka-java"}
+	m.joinAndSync()
+	return m
+}
+
+// identify sends the member's software name, as a client library does first.
+func (m *rawMember) identify() {
+	m.t.Helper()
+	versions := versioned(kmsg.NewPtrApiVersionsRequest(), 3)
+	versions.ClientSoftwareName, versions.ClientSoftwareVersion = m.software, "1"
+	m.Do(versions)
+}
+
+func (m *rawMember) joinAndSync() {
+	m.t.Helper()
+	m.identify()
+	require.Zero(m.t, m.Do(&kmsg.FindCoordinatorRequest{Version: 2, CoordinatorKey: m.group}).(*kmsg.FindCoordinatorResponse).ErrorCode)
+	if m.instance == nil {
+		m.id = m.Do(m.join()).(*kmsg.JoinGroupResponse).MemberID
+	}
+	joined := m.Do(m.join()).(*kmsg.JoinGroupResponse)
+	require.Zero(m.t, joined.ErrorCode)
+	m.id, m.generation = joined.MemberID, joined.Generation
+	require.Zero(m.t, m.Do(m.sync()).(*kmsg.SyncGroupResponse).ErrorCode)
+}
+
+func (m *rawMember) protocol() string { return cmp.Or(m.assignor, "range") }
+
+func (m *rawMember) protocolType() string { return cmp.Or(m.kind, "consumer") }
+
+func (m *rawMember) join() *kmsg.JoinGroupRequest {
+	req := versioned(kmsg.NewPtrJoinGroupRequest(), 9)
+	req.Group, req.MemberID, req.SessionTimeoutMillis, req.RebalanceTimeoutMillis, req.ProtocolType = m.group, m.id, 45_000, 60_000, m.protocolType()
+	req.InstanceID = m.instance
+	p := kmsg.NewJoinGroupRequestProtocol()
+	p.Name = m.protocol()
+	p.Metadata, _ = assignors.EncodeSubscription(assignors.Subscription{Topics: []string{"orders"}, Generation: -1}, 3)
+	req.Protocols = append(req.Protocols, p)
+	return req
+}
+
+func (m *rawMember) sync() *kmsg.SyncGroupRequest {
+	req := versioned(kmsg.NewPtrSyncGroupRequest(), 5)
+	req.Group, req.MemberID, req.Generation, req.ProtocolType, req.Protocol = m.group, m.id, m.generation, kmsg.StringPtr(m.protocolType()), kmsg.StringPtr(m.protocol())
+	req.InstanceID = m.instance
+	a := kmsg.NewSyncGroupRequestGroupAssignment()
+	a.MemberID = m.id
+	a.MemberAssignment, _ = assignors.EncodeAssignment(assignors.Assignment{Partitions: []assignors.TopicPartition{{Topic: "orders", Partition: 0}}}, 3)
+	req.GroupAssignment = append(req.GroupAssignment, a)
+	return req
+}
+
+func (m *rawMember) heartbeat() *kmsg.HeartbeatRequest {
+	req := versioned(kmsg.NewPtrHeartbeatRequest(), 4)
+	req.Group, req.MemberID, req.Generation = m.group, m.id, m.generation
+	req.InstanceID = m.instance
+	return req
+}
+
+func (m *rawMember) commit(offset int64) *kmsg.OffsetCommitRequest {
+	req := versioned(kmsg.NewPtrOffsetCommitRequest(), 8)
+	req.Group, req.MemberID, req.Generation = m.group, m.id, m.generation
+	topic := kmsg.NewOffsetCommitRequestTopic()
+	topic.Topic = "orders"
+	p := kmsg.NewOffsetCommitRequestTopicPartition()
+	p.Offset = offset
+	topic.Partitions = append(topic.Partitions, p)
+	req.Topics = append(req.Topics, topic)
+	return req
+}
+
+func startRaw(t *testing.T, opts ...fakekafka.Option) *fakekafka.Cluster {
+	return fakekafka.Start(t, append([]fakekafka.Option{fakekafka.Topic("orders", 1)}, opts...)...)
+}
+
+func heartbeatCode(t *testing.T, resp kmsg.Response, err error) fakekafka.ErrorCode {
+	t.Helper()
+	require.NoError(t, err)
+	return fakekafka.ErrorCode(resp.(*kmsg.HeartbeatResponse).ErrorCode)
+}
+
+func findGroup(id string) *kmsg.FindCoordinatorRequest {
+	find := versioned(kmsg.NewPtrFindCoordinatorRequest(), 4)
+	find.CoordinatorKeys = []string{id}
+	return find
+}
+
+func metadataOf(topic string) *kmsg.MetadataRequest {
+	return versioned(brokertest.MetadataRequest(topic), 9)
+}
+
+func metadataRequest() *kmsg.MetadataRequest {
+	req := kmsg.NewPtrMetadataRequest()
+	req.Version = 9
+	return req
 }

@@ -23,7 +23,7 @@ func TestReadCommitted(t *testing.T) {
 	a.produce("receipts", 0, "lost")
 	a.end(false)
 	require.NoError(t, log.Produce(fakekafka.V("plain")))
-	committed.AwaitRecords(t, fakekafka.InOrder(fakekafka.V("plain"))) // it stands behind the open transaction until the marker is there
+	committed.AwaitRecords(t, fakekafka.InOrder(fakekafka.V("plain"))) // blocked until the abort marker is written
 	committed.RequireNoMore(t)
 
 	b.add("receipts", 0)
@@ -32,7 +32,7 @@ func TestReadCommitted(t *testing.T) {
 	committed.RequireNoMore(t)
 	require.Len(t, committed.Records(), 1)
 	require.Len(t, log.Records(), 4)
-	text := said(t, func(tb testing.TB) { log.RequireNoMore(tb) })
+	text := fatalMessage(t, func(tb testing.TB) { log.RequireNoMore(tb) })
 	require.Contains(t, text, `null="lost"   (partition 0 offset 0, aborted)`)
 	require.Contains(t, text, `null="open"   (partition 0 offset 3, in an open transaction)`)
 	require.Contains(t, text, `null="behind"   (partition 0 offset 4, behind an open transaction)`)
@@ -45,14 +45,14 @@ func TestReadCommitted(t *testing.T) {
 	committed.AwaitRecords(t, fakekafka.InOrder(fakekafka.V("open"), fakekafka.V("behind"))) // woken by the marker
 	<-done
 	committed.RequireNoMore(t)
-	log.RequireRecords(t, fakekafka.InOrder(fakekafka.V("lost"))) // what one handle has seen, the other has: this it couldn't
+	log.RequireRecords(t, fakekafka.InOrder(fakekafka.V("lost"))) // the handles share their marks; only this record is unmatched
 	log.RequireNoMore(t)
-	require.Contains(t, said(t, func(tb testing.TB) { committed.RequireRecords(tb, fakekafka.InOrder(fakekafka.V("lost"))) }),
+	require.Contains(t, fatalMessage(t, func(tb testing.TB) { committed.RequireRecords(tb, fakekafka.InOrder(fakekafka.V("lost"))) }),
 		"wanted topic receipts, read committed, to hold, in order, 1 record; got:\n  - null=\"lost\"   (missing)")
 }
 
-// TestProducedAtTheManualClock: what a test produces is of the brokers' time, so that retention goes by it.
-func TestProducedAtTheManualClock(t *testing.T) {
+// Produce stamps records with the brokers' time, so that retention follows the manual clock.
+func TestProduceUsesManualClock(t *testing.T) {
 	t.Parallel()
 	start := time.Date(2020, 1, 1, 0, 0, 0, 0, time.UTC)
 	k := fakekafka.Start(t, fakekafka.ManualClock(start), fakekafka.Topic("events", 1, fakekafka.With("retention.ms", "60000"), fakekafka.With("segment.ms", "10000")))
@@ -67,8 +67,9 @@ func TestProducedAtTheManualClock(t *testing.T) {
 	require.Equal(t, 1, len(events.Records()))
 }
 
-// TestMatchedThoughAborted: a wait on the log that an aborted record meets succeeds, and the test is told so: once in its log, and in what fails later.
-func TestMatchedThoughAborted(t *testing.T) {
+// Without ReadCommitted, an aborted record matches. The log reports that once, and so does each
+// later failure.
+func TestFailureMentionsAbortedMatches(t *testing.T) {
 	t.Parallel()
 	rec := faketb.New(t)
 	k := fakekafka.Start(rec, fakekafka.Topic("receipts", 1), fakekafka.Topic("refunds", 1))
@@ -81,7 +82,7 @@ func TestMatchedThoughAborted(t *testing.T) {
 	log.AwaitRecords(rec, fakekafka.InOrder(fakekafka.V("1")))
 	refunds.RequireRecords(rec, fakekafka.InOrder(fakekafka.V("3")))
 	require.Empty(t, rec.Logs(), "they may yet be committed")
-	open := said(t, func(tb testing.TB) { log.RequireRecords(tb, fakekafka.InOrder(fakekafka.V("1"))) })
+	open := fatalMessage(t, func(tb testing.TB) { log.RequireRecords(tb, fakekafka.InOrder(fakekafka.V("1"))) })
 	require.Contains(t, open, "\n    1 of the records matched before belongs to an open transaction (null=\"1\" at partition 0 offset 0); did you mean ReadCommitted()?")
 	a.end(false)
 	a.add("receipts", 0)
@@ -90,27 +91,27 @@ func TestMatchedThoughAborted(t *testing.T) {
 	require.NoError(t, log.Produce(fakekafka.V("1"), fakekafka.V("2")))
 
 	log.AwaitRecords(rec, fakekafka.AnyOrder(fakekafka.V("1")))
-	require.Empty(t, rec.Logs(), "that one is not of a transaction")
+	require.Empty(t, rec.Logs(), "the record is not transactional")
 	log.RequireRecords(rec, fakekafka.InOrder(fakekafka.V("2")))
-	require.Empty(t, rec.Logs(), "a failure has said it")
+	require.Empty(t, rec.Logs(), "a failure has already reported it")
 	const both = "2 of the records matched before belong to aborted transactions (the first is null=\"1\" at partition 0 offset 0); did you mean ReadCommitted()?"
-	text := said(t, func(tb testing.TB) { log.RequireNoMore(tb) })
+	text := fatalMessage(t, func(tb testing.TB) { log.RequireNoMore(tb) })
 	require.Contains(t, text, "got 1 record:\n")
 	require.Contains(t, text, "\n    "+both)
-	require.Contains(t, unmet(t, func(ctx context.Context) error {
+	require.Contains(t, timeoutMessage(t, func(ctx context.Context) error {
 		return log.Has(ctx, fakekafka.InOrder(fakekafka.V("2"), fakekafka.V("3")))
 	}), both)
-	require.NotContains(t, said(t, func(tb testing.TB) { log.ReadCommitted().RequireRecords(tb, fakekafka.InOrder(fakekafka.V("1"))) }), "did you mean ReadCommitted()?")
+	require.NotContains(t, fatalMessage(t, func(tb testing.TB) { log.ReadCommitted().RequireRecords(tb, fakekafka.InOrder(fakekafka.V("1"))) }), "did you mean ReadCommitted()?")
 
 	b.end(false)
 	rec.Error("something else")
 	rec.End()
-	told := strings.Join(rec.Logs(), "\n")
-	require.Contains(t, told, "fakekafka: topic refunds: 1 of the records matched before belongs to an aborted transaction (null=\"3\" at partition 0 offset 0); did you mean ReadCommitted()?")
-	require.NotContains(t, told, "topic receipts")
+	logs := strings.Join(rec.Logs(), "\n")
+	require.Contains(t, logs, "fakekafka: topic refunds: 1 of the records matched before belongs to an aborted transaction (null=\"3\" at partition 0 offset 0); did you mean ReadCommitted()?")
+	require.NotContains(t, logs, "topic receipts")
 }
 
-func TestAMatchedAbortedRecordIsLogged(t *testing.T) {
+func TestAbortedMatchIsLoggedOnce(t *testing.T) {
 	t.Parallel()
 	rec := faketb.New(t)
 	k := fakekafka.Start(rec, fakekafka.Topic("receipts", 1))

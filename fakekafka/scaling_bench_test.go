@@ -362,7 +362,7 @@ func scaleACLs(s *scaling) {
 	s.each("DeleteACLs", func(i int) { s.ok(k.DeleteACLs(acl(i))) })
 }
 
-// shortTest stands for a test that ends before the benchmark does.
+// shortTest simulates a test that ends before the benchmark does.
 type shortTest struct {
 	testing.TB
 	cleanups []func()

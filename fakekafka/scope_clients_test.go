@@ -63,7 +63,7 @@ func (s *tenant) requireBlocked(t *testing.T) (receive func()) {
 }
 
 func twoTenants(t *testing.T, supervised bool, opts ...fk.Option) (mine, other *tenant) {
-	k := fk.Start(t, append(opts, fk.ManualClock(start))...)
+	k := fk.Start(t, append(opts, fk.ManualClock(startTime))...)
 	return newTenant(t, k, supervised), newTenant(t, k, supervised)
 }
 
@@ -72,7 +72,7 @@ func TestScopesWithTheSameClientName(t *testing.T) {
 	for name, test := range map[string]func(t *testing.T, mine, other *tenant){
 		"DropConnections": func(t *testing.T, mine, other *tenant) {
 			require.Equal(t, 1, mine.DropConnections(tenantClient))
-			mine.client.cut(&kmsg.ApiVersionsRequest{})
+			mine.client.requireDisconnect(&kmsg.ApiVersionsRequest{})
 			other.requireServed()
 		},
 		"Requests": func(t *testing.T, mine, other *tenant) {
@@ -96,8 +96,8 @@ func TestScopesWithTheSameClientName(t *testing.T) {
 			require.Equal(t, 1, mine.FetchSessions().EvictAll())
 			require.Equal(t, other.session, other.FetchSessions().List()[0].ID)
 			other.client.openSession(other.Name("o"), 0)
-			require.ErrorContains(t, atOnce(mine.FetchSessions().Reopened), "has not replaced")
-			require.ErrorContains(t, atOnce(other.FetchSessions().Reopened), "no session was evicted")
+			require.ErrorContains(t, checkNow(mine.FetchSessions().Reopened), "has not replaced")
+			require.ErrorContains(t, checkNow(other.FetchSessions().Reopened), "no session was evicted")
 			mine.client.openSession(mine.Name("o"), 0)
 			mine.FetchSessions().AwaitReopened(t)
 		},
@@ -142,7 +142,7 @@ func TestScopePausesItsOwnProcess(t *testing.T) {
 	require.Empty(t, other.PausedClients())
 	require.Contains(t, mine.Group("g").Timeline(), "paused")
 	require.NotContains(t, other.Timeline()+other.Group("g").Timeline(), "paused")
-	require.NotContains(t, atOnce(other.Group("g").Hold(fk.Leave).Reached).Error(), "pause")
+	require.NotContains(t, checkNow(other.Group("g").Hold(fk.Leave).Reached).Error(), "pause")
 
 	mine.FastForward(time.Minute)
 	require.Empty(t, mine.Group("g").State().Members)

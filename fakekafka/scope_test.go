@@ -68,7 +68,7 @@ func TestScopeKeepsItsFailuresAndCleansUp(t *testing.T) {
 	client := dialRaw(t, k, "c")
 	client.Do(produceTo(t, s.Name("o"), 0))
 	other.AwaitIdle(t) // although the group of s has lag
-	require.Contains(t, unmet(t, s.Idle), "a lag of 1")
+	require.Contains(t, timeoutMessage(t, s.Idle), "a lag of 1")
 	require.NotContains(t, s.Timeline(), other.Name("g"))
 	s.Join("h", fk.Member{ClientID: "common", Topics: []string{"o"}})
 	s.Group("h").AwaitStable(t, 1)
@@ -90,5 +90,5 @@ func TestScopeKeepsItsFailuresAndCleansUp(t *testing.T) {
 func TestScopeRejectsClusterOptions(t *testing.T) {
 	t.Parallel()
 	k := fk.Start(t)
-	require.Contains(t, said(t, func(tb testing.TB) { k.Scope(tb, fk.Brokers(3)) }), "only the options Topic, Partitioner and WaitLimit")
+	require.Contains(t, fatalMessage(t, func(tb testing.TB) { k.Scope(tb, fk.Brokers(3)) }), "only the options Topic, Partitioner and WaitLimit")
 }

@@ -14,7 +14,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 )
 
-var start = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
+var startTime = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 
 func members(n int, m fakekafka.Member) []fakekafka.Member {
 	list := make([]fakekafka.Member, n)
@@ -25,8 +25,8 @@ func members(n int, m fakekafka.Member) []fakekafka.Member {
 	return list
 }
 
-// kinds are the ways of taking part that every story is told in.
-var kinds = map[string]fakekafka.Member{
+// memberKinds has a scripted member for each combination of protocol and assignor under test.
+var memberKinds = map[string]fakekafka.Member{
 	"range":              {Topics: []string{"orders"}},
 	"roundrobin":         {Topics: []string{"orders"}, Assignors: []string{"roundrobin"}},
 	"sticky":             {Topics: []string{"orders"}, Assignors: []string{"sticky"}},
@@ -35,18 +35,18 @@ var kinds = map[string]fakekafka.Member{
 	"consumer range":     {Topics: []string{"orders"}, Protocol: fakekafka.Consumer, Assignors: []string{"range"}},
 }
 
-func eachKind(t *testing.T, story func(t *testing.T, m fakekafka.Member)) {
-	for name, m := range kinds {
+func eachKind(t *testing.T, test func(t *testing.T, m fakekafka.Member)) {
+	for name, m := range memberKinds {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			story(t, m)
+			test(t, m)
 		})
 	}
 }
 
 func TestScriptedMembersShareTheirTopic(t *testing.T) {
 	eachKind(t, func(t *testing.T, m fakekafka.Member) {
-		k := fakekafka.Start(t, fakekafka.Topic("orders", 6), fakekafka.ManualClock(start))
+		k := fakekafka.Start(t, fakekafka.Topic("orders", 6), fakekafka.ManualClock(startTime))
 		g := k.Group("billing")
 		list := k.JoinAll("billing", members(2, m)...)
 		g.AwaitStable(t, 2)
@@ -65,7 +65,7 @@ func TestScriptedMembersShareTheirTopic(t *testing.T) {
 
 func TestSilentMemberExpires(t *testing.T) {
 	eachKind(t, func(t *testing.T, m fakekafka.Member) {
-		k := fakekafka.Start(t, fakekafka.Topic("orders", 6), fakekafka.ManualClock(start))
+		k := fakekafka.Start(t, fakekafka.Topic("orders", 6), fakekafka.ManualClock(startTime))
 		g := k.Group("billing")
 		list := k.JoinAll("billing", members(3, m)...)
 		g.AwaitStable(t, 3)
@@ -82,16 +82,16 @@ func TestSilentMemberExpires(t *testing.T) {
 	})
 }
 
-func TestTheLivingStayAliveOverDays(t *testing.T) {
+func TestLiveMembersSurviveLongFastForward(t *testing.T) {
 	eachKind(t, func(t *testing.T, m fakekafka.Member) {
-		k := fakekafka.Start(t, fakekafka.Topic("orders", 6), fakekafka.ManualClock(start))
+		k := fakekafka.Start(t, fakekafka.Topic("orders", 6), fakekafka.ManualClock(startTime))
 		k.JoinAll("billing", members(3, m)...)
 		k.JoinAll("shipping", members(3, m)...)
 		k.Group("billing").AwaitStable(t, 3)
 		k.Group("shipping").AwaitStable(t, 3)
 		epoch := k.Group("billing").State().Epoch
 		require.NoError(t, k.FastForward(3*24*time.Hour))
-		require.Equal(t, start.Add(3*24*time.Hour), k.Now().UTC())
+		require.Equal(t, startTime.Add(3*24*time.Hour), k.Now().UTC())
 		k.Group("billing").AwaitStable(t, 3)
 		k.Group("shipping").AwaitStable(t, 3)
 		require.Equal(t, epoch, k.Group("billing").State().Epoch, "nothing happened")
@@ -100,7 +100,7 @@ func TestTheLivingStayAliveOverDays(t *testing.T) {
 
 func TestMemberThatRefusesToRevoke(t *testing.T) {
 	eachKind(t, func(t *testing.T, m fakekafka.Member) {
-		k := fakekafka.Start(t, fakekafka.Topic("orders", 6), fakekafka.ManualClock(start))
+		k := fakekafka.Start(t, fakekafka.Topic("orders", 6), fakekafka.ManualClock(startTime))
 		g := k.Group("billing")
 		stubborn := m
 		stubborn.ClientID, stubborn.RefuseRevoke, stubborn.RebalanceTimeout = "stubborn", true, time.Minute
@@ -113,15 +113,15 @@ func TestMemberThatRefusesToRevoke(t *testing.T) {
 		g.AwaitStable(t, 2)
 		g.RequireBalanced(t)
 
-		// Nobody waits for it longer than its rebalance timeout.
+		// The group waits for the member only until its rebalance timeout.
 		require.NoError(t, s.RefuseRevoke(true))
 		k.Join("billing", m)
 		require.NoError(t, k.FastForward(6*time.Minute))
-		require.Equal(t, 1, count(g.History(), "expired"))
+		require.Equal(t, 1, countEvents(g.History(), "expired"))
 	})
 }
 
-func count(events []fakekafka.Event, kind string) (n int) {
+func countEvents(events []fakekafka.Event, kind string) (n int) {
 	for _, e := range events {
 		if string(e.Kind) == kind {
 			n++
@@ -132,7 +132,7 @@ func count(events []fakekafka.Event, kind string) (n int) {
 
 func TestStaticMemberComesBackToItsPartitions(t *testing.T) {
 	eachKind(t, func(t *testing.T, m fakekafka.Member) {
-		k := fakekafka.Start(t, fakekafka.Topic("orders", 6), fakekafka.ManualClock(start))
+		k := fakekafka.Start(t, fakekafka.Topic("orders", 6), fakekafka.ManualClock(startTime))
 		g := k.Group("billing")
 		list := members(2, m)
 		for i := range list {
@@ -140,25 +140,25 @@ func TestStaticMemberComesBackToItsPartitions(t *testing.T) {
 		}
 		both := k.JoinAll("billing", list...)
 		g.AwaitStable(t, 2)
-		epoch, id, had := g.State().Epoch, both[0].ID(), both[0].Owned()
+		epoch, id, owned := g.State().Epoch, both[0].ID(), both[0].Owned()
 		require.NoError(t, both[0].FallSilent())
 		if m.Protocol == fakekafka.Consumer {
-			// Its process says that it will be back; without that the instance id isn't free.
+			// Under KIP-848 the instance ID stays in use unless the member leaves temporarily.
 			require.NoError(t, both[0].Speak())
 			require.Equal(t, fakekafka.NoError, both[0].LeaveForAWhile())
 		}
 		require.NoError(t, k.FastForward(10*time.Second))
 		require.NoError(t, both[0].ComeBack())
 		g.AwaitStable(t, 2)
-		require.Equal(t, had, both[0].Owned())
+		require.Equal(t, owned, both[0].Owned())
 		require.Equal(t, epoch, g.State().Epoch, "no rebalance")
 		require.NotEqual(t, id, both[0].ID())
 	})
 }
 
-func TestEvictedMemberJoinsAnew(t *testing.T) {
+func TestEvictedMemberRejoins(t *testing.T) {
 	eachKind(t, func(t *testing.T, m fakekafka.Member) {
-		k := fakekafka.Start(t, fakekafka.Topic("orders", 6), fakekafka.ManualClock(start))
+		k := fakekafka.Start(t, fakekafka.Topic("orders", 6), fakekafka.ManualClock(startTime))
 		g := k.Group("billing")
 		list := k.JoinAll("billing", members(2, m)...)
 		g.AwaitStable(t, 2)
@@ -175,7 +175,7 @@ func TestEvictedMemberJoinsAnew(t *testing.T) {
 
 func TestScriptedMembersFollowTheirTopic(t *testing.T) {
 	eachKind(t, func(t *testing.T, m fakekafka.Member) {
-		k := fakekafka.Start(t, fakekafka.Topic("orders", 2), fakekafka.ManualClock(start), fakekafka.Brokers(2))
+		k := fakekafka.Start(t, fakekafka.Topic("orders", 2), fakekafka.ManualClock(startTime), fakekafka.Brokers(2))
 		g := k.Group("billing")
 		list := k.JoinAll("billing", members(2, m)...)
 		g.AwaitStable(t, 2)
@@ -185,7 +185,7 @@ func TestScriptedMembersFollowTheirTopic(t *testing.T) {
 		g.RequireBalanced(t)
 		require.Len(t, list[0].Owned()["orders"], 3)
 
-		// The coordinator moves, and its broker stops: nobody notices.
+		// Moving the coordinator and restarting its broker cause no rebalance.
 		epoch := g.State().Epoch
 		for range 2 {
 			require.NoError(t, g.MoveCoordinator(1))
@@ -202,7 +202,7 @@ func TestScriptedMembersFollowTheirTopic(t *testing.T) {
 }
 
 func TestByHandClassic(t *testing.T) {
-	k := fakekafka.Start(t, fakekafka.Topic("orders", 2), fakekafka.ManualClock(start))
+	k := fakekafka.Start(t, fakekafka.Topic("orders", 2), fakekafka.ManualClock(startTime))
 	g := k.Group("billing")
 	one := k.Join("billing", fakekafka.Member{ByHand: true, Topics: []string{"orders"}, ClientID: "hand"})
 	require.Empty(t, g.State().Members, "it does nothing by itself")
@@ -213,7 +213,7 @@ func TestByHandClassic(t *testing.T) {
 	require.Equal(t, fakekafka.NoError, one.SyncGroup())
 	require.Equal(t, map[string][]int32{"orders": {0, 1}}, one.Owned())
 
-	// A second one comes; the first is told, and takes its time.
+	// A second member joins. The first learns of the rebalance and commits before it rejoins.
 	two := k.Join("billing", fakekafka.Member{Topics: []string{"orders"}})
 	require.Equal(t, fakekafka.RebalanceInProgress, one.Heartbeat())
 	require.Equal(t, fakekafka.NoError, one.Commit("orders", 0, 5))
@@ -222,32 +222,32 @@ func TestByHandClassic(t *testing.T) {
 	g.AwaitStable(t, 2)
 	require.Equal(t, []int{1, 1}, []int{len(one.Owned()["orders"]), len(two.Owned()["orders"])})
 
-	// It never answers the next one: time goes on without it.
+	// The member never rejoins in the next rebalance, so it is removed.
 	two.Leave()
 	require.NoError(t, k.FastForward(6*time.Minute))
 	g.AwaitStable(t, 0)
 }
 
 func TestByHandConsumer(t *testing.T) {
-	k := fakekafka.Start(t, fakekafka.Topic("orders", 2), fakekafka.ManualClock(start))
+	k := fakekafka.Start(t, fakekafka.Topic("orders", 2), fakekafka.ManualClock(startTime))
 	g := k.Group("billing")
 	m := fakekafka.Member{Topics: []string{"orders"}, Protocol: fakekafka.Consumer}
-	hand := m
-	hand.ByHand = true
-	one := k.Join("billing", hand)
+	manual := m
+	manual.ByHand = true
+	one := k.Join("billing", manual)
 	require.Equal(t, fakekafka.NoError, one.Heartbeat())
 	require.Equal(t, map[string][]int32{"orders": {0, 1}}, one.Owned())
 	two := k.Join("billing", m)
 	require.Empty(t, two.Owned())
-	require.Equal(t, fakekafka.NoError, one.Heartbeat(), "it is told")
+	require.Equal(t, fakekafka.NoError, one.Heartbeat(), "it learns of the revocation")
 	require.Empty(t, two.Owned())
-	require.Equal(t, fakekafka.NoError, one.Heartbeat(), "it has given up")
+	require.Equal(t, fakekafka.NoError, one.Heartbeat(), "it acknowledges the revocation")
 	require.Len(t, two.Owned()["orders"], 1)
 	require.Equal(t, fakekafka.NoError, one.Heartbeat())
 	g.AwaitStable(t, 2)
 }
 
-func TestBadMembersAreNamed(t *testing.T) {
+func TestJoinRejectsInvalidMember(t *testing.T) {
 	for want, m := range map[string]fakekafka.Member{
 		`no assignor "best"`: {Assignors: []string{"best"}},
 		"at most one":        {Protocol: fakekafka.Consumer, Assignors: []string{"uniform", "range"}},
@@ -263,22 +263,22 @@ func TestBadMembersAreNamed(t *testing.T) {
 	}
 }
 
-func TestStepsOfAMemberThatTakesThemByItself(t *testing.T) {
+func TestJoinGroupRequiresByHand(t *testing.T) {
 	tb := faketb.New(t)
 	k := fakekafka.Start(tb)
 	require.Equal(t, fakekafka.UnknownServerError, k.Join("g", fakekafka.Member{}).JoinGroup())
 	require.Contains(t, tb.End(), "it joins and syncs by itself")
 }
 
-func TestAThousandScriptedMembers(t *testing.T) {
+func TestThousandScriptedMembers(t *testing.T) {
 	for _, kind := range []string{"range", "cooperative-sticky", "consumer"} {
 		t.Run(kind, func(t *testing.T) {
-			k := fakekafka.Start(t, fakekafka.Topic("orders", 1000), fakekafka.ManualClock(start))
+			k := fakekafka.Start(t, fakekafka.Topic("orders", 1000), fakekafka.ManualClock(startTime))
 			var before, after runtime.MemStats
 			runtime.GC()
 			runtime.ReadMemStats(&before)
 			began := time.Now()
-			list := k.JoinAll("billing", members(1000, kinds[kind])...)
+			list := k.JoinAll("billing", members(1000, memberKinds[kind])...)
 			k.Group("billing").AwaitStable(t, 1000)
 			joined := time.Since(began)
 			require.NoError(t, list[0].FallSilent())
@@ -294,11 +294,11 @@ func TestAThousandScriptedMembers(t *testing.T) {
 	}
 }
 
-// tenMinutes is a scenario with something of everything; it answers the timeline.
-func tenMinutes(t *testing.T, seed uint64, m fakekafka.Member) string {
-	// A fault that one of the protocols has no request for doesn't matter here.
+// runScenario runs a scenario with most kinds of event, and returns its timeline.
+func runScenario(t *testing.T, seed uint64, m fakekafka.Member) string {
+	// The fake TB ignores the rules that one of the protocols never triggers.
 	k := fakekafka.Start(faketb.New(t), fakekafka.Topic("orders", 6), fakekafka.Topic("refunds", 3), fakekafka.Brokers(2),
-		fakekafka.ManualClock(start), fakekafka.Seed(seed))
+		fakekafka.ManualClock(startTime), fakekafka.Seed(seed))
 	defer k.Close()
 	g := k.Group("billing")
 	m.Topics = []string{"orders", "refunds"}
@@ -341,7 +341,7 @@ func tenMinutes(t *testing.T, seed uint64, m fakekafka.Member) string {
 	return k.Timeline()
 }
 
-// scenarioRuns is how often the ten minutes are run: FAKEKAFKA_SCENARIOS, or a few.
+// scenarioRuns returns how often to run the scenario: FAKEKAFKA_SCENARIOS, or 20.
 func scenarioRuns(t *testing.T) int {
 	s := os.Getenv("FAKEKAFKA_SCENARIOS")
 	if s == "" {
@@ -352,7 +352,7 @@ func scenarioRuns(t *testing.T) int {
 	return n
 }
 
-func TestTheSameTimelineEveryTime(t *testing.T) {
+func TestSameTimelineInEveryRun(t *testing.T) {
 	for _, kind := range []string{"range", "cooperative-sticky", "consumer"} {
 		t.Run(kind, func(t *testing.T) {
 			var first string
@@ -361,7 +361,7 @@ func TestTheSameTimelineEveryTime(t *testing.T) {
 			for i := range runs {
 				t.Run(strconv.Itoa(i), func(t *testing.T) {
 					began := time.Now()
-					got := tenMinutes(t, 7, kinds[kind])
+					got := runScenario(t, 7, memberKinds[kind])
 					spent += time.Since(began)
 					if i == 0 {
 						first = got
@@ -378,7 +378,8 @@ func TestTheSameTimelineEveryTime(t *testing.T) {
 	}
 }
 
-// Every event with a member id has the client id, also those of a generation as a whole, which are its leader's.
+// Every event with a member ID also has a client ID. The events of a whole generation name its
+// leader.
 func TestEventsNameTheirClient(t *testing.T) {
 	t.Parallel()
 	k := fakekafka.Start(t, fakekafka.Topic("orders", 2))

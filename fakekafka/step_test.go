@@ -9,8 +9,9 @@ import (
 	fk "github.com/fakekafka/fakekafka/fakekafka"
 )
 
-// handMember is a member of the group "g" that reads "o". It heartbeats only when it is told to.
-type handMember struct {
+// manualMember is a member of the group "g" that reads "o". It sends a heartbeat only when the test
+// calls for one.
+type manualMember struct {
 	*raw
 	protocol, id string
 	epoch        int32
@@ -18,12 +19,13 @@ type handMember struct {
 	topic        [16]byte
 }
 
-// joinByHand joins with a client ID that is also the member ID, except in the classic protocol.
-func joinByHand(t *testing.T, k *fk.Cluster, protocol, id string) *handMember {
-	m := &handMember{raw: dialRaw(t, k, id), protocol: protocol, id: id}
+// joinManualMember joins with a client ID that is also the member ID, except in the classic
+// protocol.
+func joinManualMember(t *testing.T, k *fk.Cluster, protocol, id string) *manualMember {
+	m := &manualMember{raw: dialRaw(t, k, id), protocol: protocol, id: id}
 	m.Do(&kmsg.FindCoordinatorRequest{CoordinatorKey: "g"})
 	if protocol != "classic" {
-		m.beat(nil)
+		m.sendHeartbeat(nil)
 		return m
 	}
 	joined := m.Do(m.join("")).(*kmsg.JoinGroupResponse)
@@ -32,14 +34,14 @@ func joinByHand(t *testing.T, k *fk.Cluster, protocol, id string) *handMember {
 	return m
 }
 
-func (m *handMember) join(id string) kmsg.Request {
+func (m *manualMember) join(id string) kmsg.Request {
 	subscription := kmsg.ConsumerMemberMetadata{Topics: []string{"o"}}
 	return &kmsg.JoinGroupRequest{Version: 3, Group: "g", MemberID: id, SessionTimeoutMillis: 45000, RebalanceTimeoutMillis: 60000,
 		ProtocolType: "consumer", Protocols: []kmsg.JoinGroupRequestProtocol{{Name: "range", Metadata: subscription.AppendTo(nil)}}}
 }
 
 // heartbeat returns a heartbeat that lists the owned partitions, unless owned is nil.
-func (m *handMember) heartbeat(owned []int32) kmsg.Request {
+func (m *manualMember) heartbeat(owned []int32) kmsg.Request {
 	joins := m.epoch == 0
 	switch m.protocol {
 	case "classic":
@@ -74,8 +76,8 @@ func (m *handMember) heartbeat(owned []int32) kmsg.Request {
 	return req
 }
 
-// beat sends a heartbeat, which must succeed, and applies its response.
-func (m *handMember) beat(owned []int32) {
+// sendHeartbeat sends a heartbeat, which must succeed, and applies its response.
+func (m *manualMember) sendHeartbeat(owned []int32) {
 	m.t.Helper()
 	var code int16
 	switch resp := m.Do(m.heartbeat(owned)).(type) {
@@ -103,29 +105,29 @@ func TestRevokeAckHoldsOnlyTheAcknowledgement(t *testing.T) {
 	t.Parallel()
 	for _, protocol := range []string{"consumer", "streams"} {
 		t.Run(protocol, func(t *testing.T) {
-			k := fk.Start(t, fk.Topic("o", 2), fk.ManualClock(start), fk.Config("group.streams.initial.rebalance.delay.ms", "0"))
+			k := fk.Start(t, fk.Topic("o", 2), fk.ManualClock(startTime), fk.Config("group.streams.initial.rebalance.delay.ms", "0"))
 			hold := k.Group("g").Hold(fk.RevokeAck)
-			a := joinByHand(t, k, protocol, "a")
+			a := joinManualMember(t, k, protocol, "a")
 			both := a.assigned
 			require.Len(t, both, 2)
-			a.beat(both) // confirms the assignment
-			b := joinByHand(t, k, protocol, "b")
-			b.beat([]int32{}) // owns nothing yet
-			a.beat(both)      // is told to revoke
+			a.sendHeartbeat(both) // confirms the assignment
+			b := joinManualMember(t, k, protocol, "b")
+			b.sendHeartbeat([]int32{}) // owns nothing yet
+			a.sendHeartbeat(both)      // is told to revoke
 			require.Len(t, a.assigned, 1)
-			a.beat(both) // has not revoked yet
-			a.beat(nil)
-			require.ErrorContains(t, atOnce(hold.Reached), "no member has acknowledged a revocation")
+			a.sendHeartbeat(both) // has not revoked yet
+			a.sendHeartbeat(nil)
+			require.ErrorContains(t, checkNow(hold.Reached), "no member has acknowledged a revocation")
 
 			ack := a.heartbeat(a.assigned)
 			a.Send(ack)
 			hold.Await(t)
-			b.beat([]int32{})
+			b.sendHeartbeat([]int32{})
 			require.Empty(t, b.assigned)
 			hold.Release()
 			_, err := a.TryReceive(ack)
 			require.NoError(t, err)
-			b.beat([]int32{})
+			b.sendHeartbeat([]int32{})
 			require.Len(t, b.assigned, 1)
 		})
 	}
@@ -134,7 +136,7 @@ func TestRevokeAckHoldsOnlyTheAcknowledgement(t *testing.T) {
 func TestTwoHoldsOfOneStepBlockUntilBothAreReleased(t *testing.T) {
 	t.Parallel()
 	for step, protocol := range map[fk.Step]fk.Protocol{fk.JoinBarrier: fk.Classic, fk.Sync: fk.Classic, fk.Assign: fk.Consumer} {
-		k := fk.Start(t, fk.Topic("o", 1), fk.ManualClock(start))
+		k := fk.Start(t, fk.Topic("o", 1), fk.ManualClock(startTime))
 		g := k.Group("g")
 		first, second := g.Hold(step), g.Hold(step)
 		k.Join("g", fk.Member{Protocol: protocol, Topics: []string{"o"}})
@@ -149,8 +151,8 @@ func TestTwoHoldsOfOneStepBlockUntilBothAreReleased(t *testing.T) {
 
 func TestUnreachedStepsOfShareGroups(t *testing.T) {
 	t.Parallel()
-	k := fk.Start(t, fk.Topic("o", 1), fk.ManualClock(start))
-	joinByHand(t, k, "share", "a")
-	require.ErrorContains(t, atOnce(k.Group("g").Hold(fk.Assign).Reached), "passed this step before the hold")
-	require.ErrorContains(t, atOnce(k.Group("g").Hold(fk.RevokeAck).Reached), "a share group does not acknowledge revocations")
+	k := fk.Start(t, fk.Topic("o", 1), fk.ManualClock(startTime))
+	joinManualMember(t, k, "share", "a")
+	require.ErrorContains(t, checkNow(k.Group("g").Hold(fk.Assign).Reached), "passed this step before the hold")
+	require.ErrorContains(t, checkNow(k.Group("g").Hold(fk.RevokeAck).Reached), "a share group does not acknowledge revocations")
 }

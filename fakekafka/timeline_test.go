@@ -12,11 +12,11 @@ import (
 	"github.com/fakekafka/fakekafka/groups"
 )
 
-// words is a text without its layout.
-func words(text string) string { return strings.Join(strings.Fields(text), " ") + " " }
+// collapseSpaces replaces each run of white space with one space.
+func collapseSpaces(text string) string { return strings.Join(strings.Fields(text), " ") + " " }
 
-// TestTimelineTellsOfRefusals: that a member was turned away, or its commit, is in the timeline; that it asks again is not.
-func TestTimelineTellsOfRefusals(t *testing.T) {
+// The timeline shows a rejected join or commit, but not its retries.
+func TestTimelineShowsRejections(t *testing.T) {
 	t.Parallel()
 	k := fakekafka.Start(t, fakekafka.Topic("orders", 2))
 	g := k.Group("billing")
@@ -29,14 +29,15 @@ func TestTimelineTellsOfRefusals(t *testing.T) {
 	for range 3 {
 		require.Equal(t, fakekafka.UnknownMemberID, a.Commit("orders", 1, 5))
 	}
-	text := words(g.Timeline())
+	text := collapseSpaces(g.Timeline())
 	require.Contains(t, text, "b refused: JoinGroup failed with INCONSISTENT_GROUP_PROTOCOL: it offers [\"cooperative-sticky\"] for a group of type \"consumer\" +")
 	require.Equal(t, 1, strings.Count(text, "a refused orders 1: OffsetCommit failed with UNKNOWN_MEMBER_ID "), text)
 	require.NotContains(t, text, "MEMBER_ID_REQUIRED") // a step of the protocol
 }
 
-// TestTimelineOfAGroupHasWhatTheTestDid: between a group's events stands what the test did to the time, to brokers and to the group's clients, and to no others.
-func TestTimelineOfAGroupHasWhatTheTestDid(t *testing.T) {
+// A group's timeline includes control calls on the clock, on brokers and on the group's own
+// clients.
+func TestGroupTimelineIncludesControlCalls(t *testing.T) {
 	t.Parallel()
 	k := fakekafka.Start(t, fakekafka.Topic("orders", 2), fakekafka.Brokers(2))
 	g := k.Group("billing")
@@ -50,7 +51,7 @@ func TestTimelineOfAGroupHasWhatTheTestDid(t *testing.T) {
 	require.NoError(t, k.FastForward(20*time.Second))
 	require.NoError(t, g.Member("a").Resume())
 	require.NoError(t, k.Broker(2).Restart())
-	text := words(g.Timeline())
+	text := collapseSpaces(g.Timeline())
 	for _, line := range []string{"a paused: pause of a ", "time moved: FastForward(20s) ", "a resumed: end of the pause of a ", "broker stopped: broker 2", "broker started: broker 2"} {
 		require.Contains(t, text, line)
 	}
@@ -59,14 +60,14 @@ func TestTimelineOfAGroupHasWhatTheTestDid(t *testing.T) {
 	require.Contains(t, k.Group("nobody").Timeline(), "(nothing has happened)")
 }
 
-// TestARowForAMemberThatHearsOfARebalanceWithEachHeartbeat: a worker that is busy and does not rejoin, as one that blocks rebalances while it works.
-func TestARowForAMemberThatHearsOfARebalanceWithEachHeartbeat(t *testing.T) {
+// A busy worker that does not rejoin gets REBALANCE_IN_PROGRESS with every heartbeat.
+func TestTimelineMergesRepeatedRebalanceErrors(t *testing.T) {
 	t.Parallel()
 	k := startRaw(t)
 	busy := joinRaw(t, k, "billing", "busy")
 	require.NoError(t, k.Group("billing").Rebalance())
 	for range 200 {
-		require.Equal(t, fakekafka.RebalanceInProgress, beatCode(t, busy.Do(busy.beat()), nil))
+		require.Equal(t, fakekafka.RebalanceInProgress, heartbeatCode(t, busy.Do(busy.heartbeat()), nil))
 	}
 	text := k.Group("billing").Timeline()
 	require.Equal(t, 1, strings.Count(text, "told to rebalance: in the response to its heartbeat (repeated until +"), text)
@@ -97,8 +98,8 @@ func TestCommitsDoNotHideTheRebalance(t *testing.T) {
 	require.Regexp(t, `(?s)earlier commit events: .*assigned orders 0.*committed orders 1 at 1999\n`, g.Stable(ctx, 2).Error())
 }
 
-// TestARowForWhatAClientIsToldAgainAndAgain: a zombie that asks on and on doesn't push what led to it out of a failure.
-func TestARowForWhatAClientIsToldAgainAndAgain(t *testing.T) {
+// A zombie that keeps retrying must not push the cause out of a failure's timeline.
+func TestTimelineMergesRepeatedRejections(t *testing.T) {
 	t.Parallel()
 	k := fakekafka.Start(t, fakekafka.Topic("orders", 1))
 	zombie := k.Join("billing", fakekafka.Member{ClientID: "one", InstanceID: "pod-1", Topics: []string{"orders"}})
@@ -116,14 +117,14 @@ func TestARowForWhatAClientIsToldAgainAndAgain(t *testing.T) {
 	require.Regexp(t, ` one \(instance pod-1\) +fenced: instance id is held by pod-1-\S+ \(repeated until \+\d+\.\d{3}s\)\n`, err.Error())
 	require.Equal(t, 1, strings.Count(err.Error(), "refused orders 0: OffsetCommit failed with FENCED_INSTANCE_ID"), err.Error())
 	require.Equal(t, 1, strings.Count(g.Timeline(), "fenced: "))
-	require.Regexp(t, `client "one" has been out of the group since \S+ replaced: `, err.Error()) // which led to what it was refused later
+	require.Regexp(t, `client "one" has been out of the group since \S+ replaced: `, err.Error()) // the cause of the later rejections
 	for _, e := range g.History() {
 		if e.Kind == groups.EventFenced {
-			require.Equal(t, "one", e.ClientID, "who asked")
+			require.Equal(t, "one", e.ClientID, "the event names the sender")
 		}
 	}
 	require.Equal(t, fakekafka.FencedInstanceID, zombie.Heartbeat())
-	require.Contains(t, g.Timeline(), "refused: Heartbeat failed with FENCED_INSTANCE_ID\n") // what is new has its own
+	require.Contains(t, g.Timeline(), "refused: Heartbeat failed with FENCED_INSTANCE_ID\n") // a new kind of rejection gets its own row
 }
 
 func TestClusterTimelineNamesEachRowsGroup(t *testing.T) {

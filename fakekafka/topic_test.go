@@ -26,9 +26,9 @@ func TestTopicProduceAndRecords(t *testing.T) {
 	orders.RequireNoMore(t)
 }
 
-func TestPartitionerIsKafkas(t *testing.T) {
+func TestDefaultPartitionerMatchesJava(t *testing.T) {
 	t.Parallel()
-	// murmur2 of these keys modulo 12, as the Java producer has it.
+	// The Java producer uses murmur2 of the key, modulo the number of partitions.
 	k := fakekafka.Start(t, fakekafka.Topic("t", 12))
 	topic := k.Topic("t")
 	require.NoError(t, topic.Produce(fakekafka.KV("21", "21"), fakekafka.KV("foobar", "foobar")))
@@ -54,7 +54,7 @@ func TestRecordsDiffIsReadable(t *testing.T) {
 	}
 }
 
-func TestAwaitRecordsIsWoken(t *testing.T) {
+func TestAwaitRecordsWakesOnProduce(t *testing.T) {
 	t.Parallel()
 	k := fakekafka.Start(t, fakekafka.Topic("orders", 1))
 	done := make(chan struct{})
@@ -92,7 +92,7 @@ func TestTopicHousekeeping(t *testing.T) {
 	assert.Empty(t, d.Records())
 }
 
-func TestTopicMistakesSayWhatIsThere(t *testing.T) {
+func TestInvalidTopicCalls(t *testing.T) {
 	t.Parallel()
 	k, err := fakekafka.New(fakekafka.Topic("orders", 2))
 	require.NoError(t, err)
@@ -100,7 +100,7 @@ func TestTopicMistakesSayWhatIsThere(t *testing.T) {
 	for _, c := range []struct {
 		name string
 		err  error
-		says string
+		want string
 	}{
 		{"unknown topic", k.Topic("order").Produce(fakekafka.V("x")), `there are ["orders"]`},
 		{"unknown partition", k.Topic("orders").Produce(fakekafka.V("x").On(2)), "it has 2"},
@@ -111,12 +111,12 @@ func TestTopicMistakesSayWhatIsThere(t *testing.T) {
 		{"existing", k.Topic("orders").Create(1), "exists"},
 	} {
 		if assert.Error(t, c.err, c.name) {
-			assert.Contains(t, strings.ToLower(c.err.Error()), strings.ToLower(c.says), c.name)
+			assert.Contains(t, strings.ToLower(c.err.Error()), strings.ToLower(c.want), c.name)
 		}
 	}
 }
 
-func TestATopicMadeAnewHasNotBeenSeen(t *testing.T) {
+func TestRecreatedTopicHasNoMatchedRecords(t *testing.T) {
 	t.Parallel()
 	k := fakekafka.Start(t, fakekafka.Topic("orders", 1))
 	orders := k.Topic("orders")
@@ -129,8 +129,7 @@ func TestATopicMadeAnewHasNotBeenSeen(t *testing.T) {
 	orders.RequireNoMore(t)
 }
 
-// TestKeysThatBeginAlike are told apart, however long they are.
-func TestKeysThatBeginAlike(t *testing.T) {
+func TestPerKeyDistinguishesLongKeys(t *testing.T) {
 	t.Parallel()
 	k := fakekafka.Start(t, fakekafka.Topic("orders", 1))
 	orders := k.Topic("orders")
@@ -139,7 +138,7 @@ func TestKeysThatBeginAlike(t *testing.T) {
 	orders.RequireRecords(t, fakekafka.PerKey(fakekafka.KV(two, "b"), fakekafka.KV(one, "a")))
 }
 
-func TestSeenRecordsOutOfOrder(t *testing.T) {
+func TestRecordsMatchedOutOfOrder(t *testing.T) {
 	t.Parallel()
 	k := fakekafka.Start(t, fakekafka.Topic("orders", 1))
 	orders := k.Topic("orders")
@@ -157,8 +156,8 @@ func TestSeenRecordsOutOfOrder(t *testing.T) {
 	require.ErrorContains(t, orders.Has(ctx, fakekafka.AnyOrder(fakekafka.V("d"))), `- null="d"   (missing)`)
 }
 
-// TestManyRecordsThatComeOneByOne must not have all those before it read again with each.
-func TestManyRecordsThatComeOneByOne(t *testing.T) {
+// Each new record must not cause all earlier ones to be read again.
+func TestAwaitRecordsIsIncremental(t *testing.T) {
 	t.Parallel()
 	const n = 5000
 	k := fakekafka.Start(t, fakekafka.Topic("orders", 1))
@@ -176,8 +175,7 @@ func TestManyRecordsThatComeOneByOne(t *testing.T) {
 	orders.RequireNoMore(t)
 }
 
-// TestLongValuesAreCutBetweenCharacters in what a failure says of them.
-func TestLongValuesAreCutBetweenCharacters(t *testing.T) {
+func TestLongValueIsTruncatedAtRuneBoundary(t *testing.T) {
 	t.Parallel()
 	require.Equal(t, `null="x`+strings.Repeat("é", 34)+"… (101 bytes)", fakekafka.V("x"+strings.Repeat("é", 50)).String())
 }

@@ -10,15 +10,9 @@ import (
 	"github.com/fakekafka/fakekafka/fakekafka"
 )
 
-// stableNow is what a wait for n members answers that may not wait.
-func stableNow(k *fakekafka.Cluster, group string, n int) error {
-	ctx, cancel := context.WithCancel(context.Background())
-	cancel()
-	return k.Group(group).Stable(ctx, n)
-}
-
-// The group is Stable as soon as the leader's assignment is stored. A member that has not asked for its own by then does not know it.
-func TestAGroupIsNotStableForATestBeforeEverybodyHasSynced(t *testing.T) {
+// Kafka reports Stable once the leader's assignment is stored, but a member that has not synced
+// does not know its own.
+func TestStableWaitsForAllMembersToSync(t *testing.T) {
 	t.Parallel()
 	k := fakekafka.Start(t, fakekafka.Topic("orders", 4))
 	hold := k.On(fakekafka.SyncGroup).From("late").Hold()
@@ -27,7 +21,7 @@ func TestAGroupIsNotStableForATestBeforeEverybodyHasSynced(t *testing.T) {
 		fakekafka.Member{ClientID: "late", Topics: []string{"orders"}})
 	hold.Await(t)
 	require.Eventually(t, func() bool { return k.Group("billing").State().State == "Stable" }, 10*time.Second, time.Millisecond)
-	require.ErrorIs(t, stableNow(k, "billing", 2), context.Canceled)
+	require.ErrorIs(t, checkNow(stableWith(k.Group("billing"), 2)), context.Canceled)
 	now, cancel := context.WithCancel(context.Background())
 	cancel()
 	require.ErrorContains(t, k.Group("billing").Assigned(now, k.Group("billing").Assignment()), "as wanted, but it is not settled: Syncing")
@@ -36,15 +30,16 @@ func TestAGroupIsNotStableForATestBeforeEverybodyHasSynced(t *testing.T) {
 	k.Group("billing").RequireBalanced(t)
 }
 
-// Between the two rounds of a cooperative rebalance the group is Stable, and partitions are on their way.
-func TestAGroupIsNotStableForATestBetweenTwoCooperativeRounds(t *testing.T) {
+// Kafka reports Stable between the two rounds of a cooperative rebalance, while partitions are
+// still moving.
+func TestStableWaitsBetweenCooperativeRounds(t *testing.T) {
 	t.Parallel()
 	for name, opts := range map[string][]fakekafka.Option{"prompt": nil, "Kafka's timings": {fakekafka.KafkaTimings(), fakekafka.Config("group.initial.rebalance.delay.ms", "0")}} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			k := fakekafka.Start(t, append(opts, fakekafka.Topic("orders", 4))...)
 			g := k.Group("billing")
-			hold := k.On(fakekafka.JoinGroup).From("first").After(3).Hold() // it has asked for its id, joined, and joined again when the second came
+			hold := k.On(fakekafka.JoinGroup).From("first").After(3).Hold() // skips the ID request, the join and the first round
 			member := fakekafka.Member{ClientID: "first", Topics: []string{"orders"}, Assignors: []string{"cooperative-sticky"}}
 			k.Join("billing", member)
 			g.AwaitStable(t, 1)
@@ -52,7 +47,7 @@ func TestAGroupIsNotStableForATestBetweenTwoCooperativeRounds(t *testing.T) {
 			k.Join("billing", member)
 			hold.Await(t)
 			require.Equal(t, "Stable", g.State().State)
-			require.ErrorIs(t, stableNow(k, "billing", 2), context.Canceled)
+			require.ErrorIs(t, checkNow(stableWith(k.Group("billing"), 2)), context.Canceled)
 
 			hold.Release()
 			g.AwaitStable(t, 2)

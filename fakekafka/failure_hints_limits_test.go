@@ -14,14 +14,14 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/brokertest"
 )
 
-// A failure that tells of many stays a text that somebody reads, and is there at once.
+// These tests check that failures stay short and fast for large or hostile input.
 
-func has(k *fakekafka.Cluster, topic string, e fakekafka.Expectation) func(context.Context) error {
+func hasRecords(k *fakekafka.Cluster, topic string, e fakekafka.Expectation) func(context.Context) error {
 	return func(ctx context.Context) error { return k.Topic(topic).Has(ctx, e) }
 }
 
-// TestManyStrangers: clients that make up names of 32 KB for themselves and their groups neither fill the memory nor the failures.
-func TestManyStrangers(t *testing.T) {
+// Client and group IDs of 32 KB fill neither the memory nor the failure message.
+func TestFailureIsBoundedForManyClients(t *testing.T) {
 	t.Parallel()
 	k := fakekafka.Start(t, fakekafka.Topic("orders", 2))
 	r := dialRaw(t, k, "")
@@ -35,33 +35,34 @@ func TestManyStrangers(t *testing.T) {
 		require.Equal(t, 1, k.Requests(fakekafka.FindCoordinator).Group(name).Count())
 	}
 	require.Zero(t, k.Requests(fakekafka.FindCoordinator).From(long).Count())
-	said := unmet(t, stableWith(k.Group("billing"), 1))
-	require.Less(t, len(said), 20_000)
-	require.Contains(t, said, "… and 190 more clients")
+	msg := timeoutMessage(t, stableWith(k.Group("billing"), 1))
+	require.Less(t, len(msg), 20_000)
+	require.Contains(t, msg, "… and 190 more clients")
 	r.ClientID = "0" + long
 	r.Do(metadataOf("oders-last"))
-	require.Contains(t, unmet(t, stableWith(k.Group("billing"), 1)), `it asked for topic "oders-last": there is no topic`, "the last ones are told")
-	said = unmet(t, stableWith(k.Group(fmt.Sprint(7, long)), 1))
-	require.Contains(t, said, "looked up the coordinator but has not tried to join")
-	said = unmet(t, has(k, "orders", fakekafka.InOrder(fakekafka.KV("a", "b"))))
-	require.Less(t, len(said), 20_000)
+	require.Contains(t, timeoutMessage(t, stableWith(k.Group("billing"), 1)), `it asked for topic "oders-last": there is no topic`, "the latest requests are listed")
+	msg = timeoutMessage(t, stableWith(k.Group(fmt.Sprint(7, long)), 1))
+	require.Contains(t, msg, "looked up the coordinator but has not tried to join")
+	msg = timeoutMessage(t, hasRecords(k, "orders", fakekafka.InOrder(fakekafka.KV("a", "b"))))
+	require.Less(t, len(msg), 20_000)
 }
 
-// TestManyGroups: a client of thousands of groups, such as a tool that looks at all of them.
-func TestManyGroups(t *testing.T) {
+// One client, such as an admin tool, looks up many groups.
+func TestFailureIsBoundedForManyGroups(t *testing.T) {
 	t.Parallel()
 	k := fakekafka.Start(t)
 	r := dialRaw(t, k, "tool")
 	for i := range 1000 {
 		r.Do(findGroup(fmt.Sprint("group-", i)))
 	}
-	said := unmet(t, stableWith(k.Group("billing"), 1))
-	require.Contains(t, said, `client "tool" has asked for another group: ["group-0" "group-1"`)
-	require.Contains(t, said, `"group-9"] and 990 more`)
+	msg := timeoutMessage(t, stableWith(k.Group("billing"), 1))
+	require.Contains(t, msg, `client "tool" has asked for another group: ["group-0" "group-1"`)
+	require.Contains(t, msg, `"group-9"] and 990 more`)
 }
 
-// TestManyStrayedMembers: to say what could be meant by a name takes a look at all topics, which isn't taken for every topic of every member.
-func TestManyStrayedMembers(t *testing.T) {
+// A suggestion for a misspelled topic scans all topics, so it must not be computed for every topic
+// of every member.
+func TestFailureIsBoundedForManyMissingTopics(t *testing.T) {
 	t.Parallel()
 	many := func(n int, name string) (topics []string) {
 		for i := range n {
@@ -81,10 +82,10 @@ func TestManyStrayedMembers(t *testing.T) {
 	}
 	k.JoinAll("billing", members...)
 	g.AwaitStable(t, 300)
-	brokertest.Within(t, "what a failure says", func() {
-		said := unmet(t, stableWith(g, 400))
-		require.Contains(t, said, "; and 97 more topics\n")
-		require.Contains(t, said, "… and 290 more members")
+	brokertest.Within(t, "building the failure message", func() {
+		msg := timeoutMessage(t, stableWith(g, 400))
+		require.Contains(t, msg, "; and 97 more topics\n")
+		require.Contains(t, msg, "… and 290 more members")
 		for what, wait := range map[string]func(context.Context) error{
 			"members":  stableWith(g, 400),
 			"an owner": func(ctx context.Context) error { return g.Owned(ctx, "orders", 0, "nobody") },
@@ -96,7 +97,7 @@ func TestManyStrayedMembers(t *testing.T) {
 				return g.Assigned(ctx, want)
 			},
 		} {
-			n := len(unmet(t, wait))
+			n := len(timeoutMessage(t, wait))
 			require.Less(t, n, 250_000, what)
 		}
 		_, err := g.Member("nobody").State()
@@ -104,8 +105,8 @@ func TestManyStrayedMembers(t *testing.T) {
 	})
 }
 
-// TestManyRecordsPassedOver: records that an earlier call has matched are told of as fast where there are tens of thousands.
-func TestManyRecordsPassedOver(t *testing.T) {
+// The hint about records that were already matched stays fast with tens of thousands of them.
+func TestFailureIsBoundedForManyMatchedRecords(t *testing.T) {
 	t.Parallel()
 	k := fakekafka.Start(t, fakekafka.Topic("orders", 1))
 	var want []fakekafka.Record
@@ -114,15 +115,15 @@ func TestManyRecordsPassedOver(t *testing.T) {
 	}
 	require.NoError(t, k.Topic("orders").Produce(want...))
 	k.Topic("orders").AwaitRecords(t, fakekafka.InOrder(want...))
-	brokertest.Within(t, "what a failure says", func() {
-		said := unmet(t, has(k, "orders", fakekafka.InOrder(want...)))
-		require.Contains(t, said, "doesn't count: an earlier Await")
-		require.Less(t, len(said), 20_000)
+	brokertest.Within(t, "building the failure message", func() {
+		msg := timeoutMessage(t, hasRecords(k, "orders", fakekafka.InOrder(want...)))
+		require.Contains(t, msg, "doesn't count: an earlier Await")
+		require.Less(t, len(msg), 20_000)
 	})
 }
 
-// TestNamesThatAreNoText: names come from clients, and may be anything.
-func TestNamesThatAreNoText(t *testing.T) {
+// Names come from clients, and can contain anything.
+func TestFailureEscapesClientNames(t *testing.T) {
 	t.Parallel()
 	for _, name := range []string{"%s%d%v%!(EXTRA)", "\xff\xfe\x00", "a\nb", "\u202e", `"quoted"`, strings.Repeat("%", 300), "a\tb\x1b[2J\vc", strings.Repeat("long\n", 6000)} {
 		k := fakekafka.Start(t, fakekafka.Topic("orders", 1), fakekafka.AutoCreateTopics(false))
@@ -130,8 +131,8 @@ func TestNamesThatAreNoText(t *testing.T) {
 		r.Do(metadataOf("%s-%d"))
 		r.Do(findGroup("billing"))
 		g := k.Group("billing")
-		said := unmet(t, stableWith(g, 1))
-		require.NotContains(t, said, "MISSING", name)
+		msg := timeoutMessage(t, stableWith(g, 1))
+		require.NotContains(t, msg, "MISSING", name)
 		k.JoinAll("billing", fakekafka.Member{ClientID: name, InstanceID: "%d" + strings.ToValidUTF8(name, "?"), Topics: []string{"%s-%d", "orders"}}, fakekafka.Member{ClientID: "other", Topics: []string{"orders"}})
 		g.AwaitStable(t, 2)
 		for what, wait := range map[string]func(context.Context) error{
@@ -141,7 +142,7 @@ func TestNamesThatAreNoText(t *testing.T) {
 			"an assignment": func(ctx context.Context) error {
 				return g.Assigned(ctx, fakekafka.Assignment{name + "%y": {"%q": {0}}})
 			},
-			"records":  has(k, "orders", fakekafka.InOrder(fakekafka.KV("%d"+name, name))),
+			"records":  hasRecords(k, "orders", fakekafka.InOrder(fakekafka.KV("%d"+name, name))),
 			"commits":  func(ctx context.Context) error { return g.CommittedAt(ctx, "orders", 0, 5) },
 			"lag":      func(ctx context.Context) error { return g.LagAtMost(ctx, 0) },
 			"requests": func(ctx context.Context) error { return k.Requests(fakekafka.Fetch).From("%d"+name).Counted(ctx, 3) },
@@ -150,15 +151,15 @@ func TestNamesThatAreNoText(t *testing.T) {
 				require.NoError(t, wait(t.Context()))
 				continue
 			}
-			said := unmet(t, wait)
-			require.NotContains(t, said, "MISSING", what)
-			require.NotContains(t, strings.ReplaceAll(said, "%!(EXTRA)", ""), "(EXTRA", what)
-			require.NotContains(t, said, "%!d(", what)
-			require.NotContains(t, said, "\nlong", what)
-			for i, r := range said {
-				require.True(t, r == '\n' || strconv.IsPrint(r), "%s: %q", what, said[max(0, i-20):min(len(said), i+20)])
+			msg := timeoutMessage(t, wait)
+			require.NotContains(t, msg, "MISSING", what)
+			require.NotContains(t, strings.ReplaceAll(msg, "%!(EXTRA)", ""), "(EXTRA", what)
+			require.NotContains(t, msg, "%!d(", what)
+			require.NotContains(t, msg, "\nlong", what)
+			for i, r := range msg {
+				require.True(t, r == '\n' || strconv.IsPrint(r), "%s: %q", what, msg[max(0, i-20):min(len(msg), i+20)])
 			}
-			require.Less(t, len(said), 20_000+3*len(name), what) // what the test itself wanted stands there in full
+			require.Less(t, len(msg), 20_000+3*len(name), what) // the test's own arguments are printed in full
 		}
 		require.NoError(t, g.Member(name).Pause())
 		require.NoError(t, g.Member(name).Resume())
@@ -166,42 +167,42 @@ func TestNamesThatAreNoText(t *testing.T) {
 	}
 }
 
-// TestNamesOfARawMember: so may those of protocols and topics be that the leader of a classic group chooses, and ids of groups.
-func TestNamesOfARawMember(t *testing.T) {
+// Group IDs, protocol names and the topics in a classic assignment can contain anything too.
+func TestFailureEscapesGroupAndProtocolNames(t *testing.T) {
 	t.Parallel()
-	for _, evil := range []string{"a\nb\x1b[2J\x00", strings.Repeat("long\n", 6000)} {
+	for _, name := range []string{"a\nb\x1b[2J\x00", strings.Repeat("long\n", 6000)} {
 		k := fakekafka.Start(t, fakekafka.Topic("orders", 1), fakekafka.KafkaTimings(), fakekafka.Config("group.initial.rebalance.delay.ms", "0"))
-		r := dialRaw(t, k, evil)
-		r.Do(findGroup(evil))
+		r := dialRaw(t, k, name)
+		r.Do(findGroup(name))
 		join := versioned(kmsg.NewPtrJoinGroupRequest(), 3)
-		join.Group, join.ProtocolType, join.SessionTimeoutMillis, join.RebalanceTimeoutMillis = evil, "consumer", 30_000, 30_000
+		join.Group, join.ProtocolType, join.SessionTimeoutMillis, join.RebalanceTimeoutMillis = name, "consumer", 30_000, 30_000
 		subscription := kmsg.NewConsumerMemberMetadata()
-		subscription.Topics = []string{"orders", evil}
-		join.Protocols = []kmsg.JoinGroupRequestProtocol{{Name: evil, Metadata: subscription.AppendTo(nil)}}
+		subscription.Topics = []string{"orders", name}
+		join.Protocols = []kmsg.JoinGroupRequestProtocol{{Name: name, Metadata: subscription.AppendTo(nil)}}
 		member := r.Do(join).(*kmsg.JoinGroupResponse).MemberID
 		sync := versioned(kmsg.NewPtrSyncGroupRequest(), 2)
-		sync.Group, sync.MemberID, sync.Generation = evil, member, 1
-		g := k.Group(evil)
-		nothing := unmet(t, stableWith(g, 2))
+		sync.Group, sync.MemberID, sync.Generation = name, member, 1
+		g := k.Group(name)
+		nothing := timeoutMessage(t, stableWith(g, 2))
 		assignment := kmsg.NewConsumerMemberAssignment()
-		assignment.Topics = []kmsg.ConsumerMemberAssignmentTopic{{Topic: evil, Partitions: []int32{0}}}
+		assignment.Topics = []kmsg.ConsumerMemberAssignmentTopic{{Topic: name, Partitions: []int32{0}}}
 		sync.GroupAssignment = []kmsg.SyncGroupRequestGroupAssignment{{MemberID: member, MemberAssignment: assignment.AppendTo(nil)}}
 		r.Do(sync)
 		g.AwaitStable(t, 1)
-		all := unmet(t, stableWith(g, 2))
+		all := timeoutMessage(t, stableWith(g, 2))
 		leave := versioned(kmsg.NewPtrLeaveGroupRequest(), 2)
-		leave.Group, leave.MemberID = evil, member
+		leave.Group, leave.MemberID = name, member
 		r.Do(leave)
 		require.Len(t, g.Interruptions(), 1)
-		for what, said := range map[string]string{
+		for what, msg := range map[string]string{
 			"nothing is owned": nothing, "all is owned": all, "interruption": g.Interruptions()[0].String(), "timeline": g.Timeline(),
 		} {
-			for i, r := range said {
-				require.True(t, r == '\n' || strconv.IsPrint(r), "%s: %q", what, said[max(0, i-20):min(len(said), i+20)])
+			for i, r := range msg {
+				require.True(t, r == '\n' || strconv.IsPrint(r), "%s: %q", what, msg[max(0, i-20):min(len(msg), i+20)])
 			}
-			require.NotContains(t, said, "\nb", what)
-			require.NotContains(t, said, "\nlong", what)
-			require.Less(t, len(said), 20_000, what)
+			require.NotContains(t, msg, "\nb", what)
+			require.NotContains(t, msg, "\nlong", what)
+			require.Less(t, len(msg), 20_000, what)
 		}
 		k.Close()
 	}

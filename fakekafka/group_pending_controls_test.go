@@ -13,14 +13,14 @@ import (
 )
 
 func TestWaitsDoNotPassBeforeAFenceHasActed(t *testing.T) {
-	inEveryProtocol(t, func(t *testing.T, k *fk.Cluster, m *handMember) {
+	inEveryProtocol(t, func(t *testing.T, k *fk.Cluster, m *manualMember) {
 		g := k.Group("g")
 		g.Member("m").Fence()
 		assignment := g.Assignment()
 		assigned := func(ctx context.Context) error { return g.Assigned(ctx, assignment) }
 		if m.protocol != "streams" && m.protocol != "share" { // these are not stable before their first assignment
 			for _, wait := range []func(context.Context) error{stableWith(g, 1), assigned, g.Fetching, k.Idle} {
-				require.Contains(t, unmet(t, wait), "m was fenced and has sent no request since")
+				require.Contains(t, timeoutMessage(t, wait), "m was fenced and has sent no request since")
 			}
 			g.Member("m").Pause()
 			g.AwaitStable(t, 1)
@@ -56,58 +56,58 @@ func TestWaitPromptsAFencedScriptedMemberOnce(t *testing.T) {
 
 func TestIdleWaitsForAnEvictedClient(t *testing.T) {
 	fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
-		joinByHand(t, k, "consumer", "m")
+		joinManualMember(t, k, "consumer", "m")
 		k.Topic("o").Produce(fk.V("unread"))
 		k.Group("g").Member("m").Evict()
-		require.Contains(t, unmet(t, k.Idle), `the removed client "m" may rejoin it`)
+		require.Contains(t, timeoutMessage(t, k.Idle), `the removed client "m" may rejoin it`)
 		k.AwaitIdle(t) // it does not
 	}, fk.Topic("o", 1))
 }
 
 func TestFastForwardKeepsAMemberThatReconnects(t *testing.T) {
-	inEveryProtocol(t, func(t *testing.T, k *fk.Cluster, m *handMember) {
+	inEveryProtocol(t, func(t *testing.T, k *fk.Cluster, m *manualMember) {
 		k.DropConnections("m")
 		time.AfterFunc(3*time.Second, func() { dialRaw(t, k, "m").Send(m.heartbeat(nil)) })
-		requireSkip(t, k, time.Hour, 3*time.Second, 1)
+		requireFastForward(t, k, time.Hour, 3*time.Second, 1)
 	})
 }
 
 func TestFastForwardExpiresAMemberThatDoesNotReconnect(t *testing.T) {
-	inEveryProtocol(t, func(t *testing.T, k *fk.Cluster, m *handMember) {
+	inEveryProtocol(t, func(t *testing.T, k *fk.Cluster, m *manualMember) {
 		k.DropConnections("m")
-		requireSkip(t, k, time.Second, 0, 1) // its session is not at risk
-		requireSkip(t, k, time.Minute, 6*time.Second, 0)
+		requireFastForward(t, k, time.Second, 0, 1) // its session is not at risk
+		requireFastForward(t, k, time.Minute, 6*time.Second, 0)
 	})
 }
 
 func TestShortWaitLimitEndsTheWaitForAReconnect(t *testing.T) {
-	inEveryProtocol(t, func(t *testing.T, k *fk.Cluster, m *handMember) {
+	inEveryProtocol(t, func(t *testing.T, k *fk.Cluster, m *manualMember) {
 		k.DropConnections("m")
-		requireSkip(t, k, time.Minute, time.Millisecond, 0)
+		requireFastForward(t, k, time.Minute, time.Millisecond, 0)
 	}, fk.WaitLimit(time.Millisecond))
 }
 
 func TestFastForwardDoesNotRenewSilentMembers(t *testing.T) {
 	fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
-		survivor := joinByHand(t, k, "consumer", "survivor")
+		survivor := joinManualMember(t, k, "consumer", "survivor")
 		for _, id := range []string{"a", "b"} {
-			joinByHand(t, k, "consumer", id)
+			joinManualMember(t, k, "consumer", id)
 			k.Group("g").Member(id).Pause()
 		}
 		time.Sleep(2 * time.Second)
-		survivor.beat(nil)
-		requireSkip(t, k, 44*time.Second, 0, 1)
+		survivor.sendHeartbeat(nil)
+		requireFastForward(t, k, 44*time.Second, 0, 1)
 	}, fk.Topic("o", 1))
 }
 
 func TestFastForwardDoesNotWaitForAClosedClient(t *testing.T) {
-	inEveryProtocol(t, func(t *testing.T, k *fk.Cluster, m *handMember) {
+	inEveryProtocol(t, func(t *testing.T, k *fk.Cluster, m *manualMember) {
 		m.Close()
-		requireSkip(t, k, time.Minute, 0, 0)
+		requireFastForward(t, k, time.Minute, 0, 0)
 	})
 }
 
-func TestMembersThatWentSilentTogetherExpireTogether(t *testing.T) {
+func TestSilentMembersExpireTogether(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		between func(k *fk.Cluster)
@@ -120,11 +120,11 @@ func TestMembersThatWentSilentTogetherExpireTogether(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
 				g := k.Group("g")
-				a := joinByHand(t, k, "consumer", "a")
-				joinByHand(t, k, "consumer", "b")
+				a := joinManualMember(t, k, "consumer", "a")
+				joinManualMember(t, k, "consumer", "b")
 				g.Member("b").Pause()
 				c.between(k)
-				a.beat(nil)
+				a.sendHeartbeat(nil)
 				g.Member("a").Pause()
 				k.FastForward(46 * time.Second)
 				require.Equal(t, c.want, clientsOf(g, groups.EventExpired))

@@ -15,7 +15,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/testkit/rawclient"
 )
 
-// funcAssignor is a server-side assignor of the test's own.
+// funcAssignor adapts a function to a server-side assignor.
 type funcAssignor func(assignors.ServerInput) (map[string]assignors.Partitions, error)
 
 func (funcAssignor) Name() string { return "mine" }
@@ -24,17 +24,11 @@ func (f funcAssignor) Assign(in assignors.ServerInput) (map[string]assignors.Par
 	return f(in)
 }
 
-func metadataRequest() *kmsg.MetadataRequest {
-	req := kmsg.NewPtrMetadataRequest()
-	req.Version = 9
-	return req
-}
-
-// TestABadAssignor fails the test by its name, and takes nothing but its group with it.
-func TestABadAssignor(t *testing.T) {
+// The failure names the assignor, and other groups keep working.
+func TestFaultyAssignorFailsTest(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
-		what, says string
+		what, want string
 		assign     funcAssignor
 	}{
 		{"panics", "panicked: oh", func(assignors.ServerInput) (map[string]assignors.Partitions, error) { panic("oh") }},
@@ -42,7 +36,7 @@ func TestABadAssignor(t *testing.T) {
 			runtime.Goexit()
 			return nil, nil
 		}},
-		{"answers nonsense", "which is not in the group", func(assignors.ServerInput) (map[string]assignors.Partitions, error) {
+		{"returns an unknown member", "which is not in the group", func(assignors.ServerInput) (map[string]assignors.Partitions, error) {
 			return map[string]assignors.Partitions{"nobody": {}}, nil
 		}},
 	} {
@@ -54,13 +48,13 @@ func TestABadAssignor(t *testing.T) {
 			other := k.Join("other", fakekafka.Member{Topics: []string{"t"}, Protocol: fakekafka.Consumer})
 			other.AwaitOwned(t, map[string][]int32{"t": {0, 1}})
 			text := rec.End()
-			require.Contains(t, text, c.says, c.what)
+			require.Contains(t, text, c.want, c.what)
 			require.Contains(t, text, `server-side assignor "mine"`, c.what)
 		})
 	}
 }
 
-func TestAnAssignorLooksAtTheCluster(t *testing.T) {
+func TestAssignorMayInspectCluster(t *testing.T) {
 	t.Parallel()
 	var k *fakekafka.Cluster
 	var saw fakekafka.GroupState
@@ -68,15 +62,15 @@ func TestAnAssignorLooksAtTheCluster(t *testing.T) {
 		saw = k.Group("g").State()
 		return assignors.NewUniform().Assign(in)
 	})))
-	brokertest.Within(t, "a look from an assignor", func() {
+	brokertest.Within(t, "a call from an assignor", func() {
 		m := k.Join("g", fakekafka.Member{Topics: []string{"t"}, Protocol: fakekafka.Consumer, Assignors: []string{"mine"}})
 		m.AwaitOwned(t, map[string][]int32{"t": {0}})
 	})
 	require.Equal(t, "g", saw.ID)
 }
 
-// TestUserCodeThatEndsItsGoroutine is a t.FailNow in a When, an Observe or a Reply: the client doesn't wait forever for its answer.
-func TestUserCodeThatEndsItsGoroutine(t *testing.T) {
+// A hook that calls t.FailNow must not leave the client without a response.
+func TestGoexitInHookFailsTest(t *testing.T) {
 	t.Parallel()
 	rec := faketb.New(t)
 	k := fakekafka.Start(rec)
@@ -89,7 +83,7 @@ func TestUserCodeThatEndsItsGoroutine(t *testing.T) {
 	require.Contains(t, rec.End(), "ended its goroutine, as t.Fatal and t.FailNow do")
 }
 
-func TestAReplyOfAnotherKind(t *testing.T) {
+func TestReplyOfWrongTypeFailsTest(t *testing.T) {
 	t.Parallel()
 	rec := faketb.New(t)
 	k := fakekafka.Start(rec)
@@ -98,7 +92,7 @@ func TestAReplyOfAnotherKind(t *testing.T) {
 	require.Contains(t, rec.End(), "returned a *kmsg.ProduceResponse; the request is a Metadata: return its *kmsg.MetadataResponse")
 }
 
-func TestCloseFromInside(t *testing.T) {
+func TestCloseFromHook(t *testing.T) {
 	t.Parallel()
 	k, err := fakekafka.New()
 	require.NoError(t, err)
@@ -112,8 +106,8 @@ func TestCloseFromInside(t *testing.T) {
 	brokertest.Within(t, "Close in an Observe", func() { <-closed; k.Close() })
 }
 
-// TestLooksAfterClose: what a test finds out about a closed cluster is how it was, not nothing.
-func TestLooksAfterClose(t *testing.T) {
+// A closed cluster still reports its last state.
+func TestInspectAfterClose(t *testing.T) {
 	t.Parallel()
 	k := fakekafka.Start(t, fakekafka.Topic("t", 2))
 	m := k.Join("g", fakekafka.Member{Topics: []string{"t"}})
@@ -126,13 +120,13 @@ func TestLooksAfterClose(t *testing.T) {
 	k.Group("g").RequireNoDoubleOwner(t)
 }
 
-// TestAssignorsOfOneName: members would never get the second one.
-func TestAssignorsOfOneName(t *testing.T) {
+// Members could never select the second assignor of a name.
+func TestDuplicateAssignorName(t *testing.T) {
 	t.Parallel()
 	mine := fakekafka.Assignor("mine", funcAssignor(nil))
 	_, err := fakekafka.New(mine, mine)
 	require.EqualError(t, err, `fakekafka: Assignor("mine"): it is given twice`)
-	own := assignorOfName("range")
+	own := namedAssignor("range")
 	_, err = fakekafka.New(fakekafka.Assignor("range", own))
 	require.EqualError(t, err, `fakekafka: Assignor("range"): a built-in assignor has this name; choose another`)
 	k, err := fakekafka.New(fakekafka.Assignor("range", own), fakekafka.Config("group.consumer.assignors", "uniform"))
@@ -140,10 +134,10 @@ func TestAssignorsOfOneName(t *testing.T) {
 	k.Close()
 }
 
-type assignorOfName string
+type namedAssignor string
 
-func (a assignorOfName) Name() string { return string(a) }
+func (a namedAssignor) Name() string { return string(a) }
 
-func (a assignorOfName) Assign(assignors.ServerInput) (map[string]assignors.Partitions, error) {
+func (a namedAssignor) Assign(assignors.ServerInput) (map[string]assignors.Partitions, error) {
 	return nil, nil
 }

@@ -16,7 +16,8 @@ import (
 	"github.com/fakekafka/fakekafka/internal/testkit/rawclient"
 )
 
-// TestTwoClientsOnAConnection: another client of the same connection, such as a proxy's, doesn't speak for the member.
+// Another client ID on the member's connection, as behind a proxy, does not become the member's
+// client.
 func TestTwoClientsOnAConnection(t *testing.T) {
 	t.Parallel()
 	k := startRaw(t)
@@ -29,15 +30,16 @@ func TestTwoClientsOnAConnection(t *testing.T) {
 	require.Equal(t, "worker", s.ClientID)
 	g.RequireOwner(t, "orders", 0, "worker")
 	require.NoError(t, k.Broker(1).Isolate("stranger"))
-	require.NotContains(t, unmet(t, stableWith(g, 2)), "worker is not sending heartbeats", "the pause is the stranger's")
+	require.NotContains(t, timeoutMessage(t, stableWith(g, 2)), "worker is not sending heartbeats", "only the other client is isolated")
 	require.NoError(t, k.Broker(1).Heal())
 	require.NoError(t, g.Member("worker").Pause())
-	require.Contains(t, unmet(t, stableWith(g, 2)), "worker is not sending heartbeats")
+	require.Contains(t, timeoutMessage(t, stableWith(g, 2)), "worker is not sending heartbeats")
 	require.NoError(t, g.Member("worker").Resume())
 }
 
-// TestAMemberIDThatIsAnothersName: with KIP-848 clients choose their member ids. The id goes before other names, so that each member has one that is its own.
-func TestAMemberIDThatIsAnothersName(t *testing.T) {
+// KIP-848 clients choose their member IDs. A member ID takes precedence over other names, so that
+// every member has a unique name.
+func TestMemberIDTakesPrecedenceOverClientID(t *testing.T) {
 	t.Parallel()
 	k := fakekafka.Start(t, fakekafka.Topic("orders", 2))
 	g := k.Group("billing")
@@ -63,28 +65,28 @@ func TestAMemberIDThatIsAnothersName(t *testing.T) {
 	}
 }
 
-// TestAStrangerWithAMembersID: one whose requests are refused doesn't speak for the member.
-func TestAStrangerWithAMembersID(t *testing.T) {
+// A client becomes the member's client only if its request as that member succeeds.
+func TestRejectedRequestDoesNotChangeMemberClient(t *testing.T) {
 	t.Parallel()
 	k := startRaw(t)
 	g := k.Group("billing")
 	m := joinRaw(t, k, "billing", "worker")
-	stale := m.beat()
+	stale := m.heartbeat()
 	stale.Generation--
 	stranger := dialRaw(t, k, "stranger")
 	resp, err := stranger.Try(stale)
-	require.Equal(t, fakekafka.IllegalGeneration, beatCode(t, resp, err))
+	require.Equal(t, fakekafka.IllegalGeneration, heartbeatCode(t, resp, err))
 	s, err := g.Member("worker").State()
 	require.NoError(t, err)
 	require.Equal(t, m.id, s.ID)
 
-	resp, err = stranger.Try(m.beat())
-	require.Equal(t, fakekafka.NoError, beatCode(t, resp, err))
+	resp, err = stranger.Try(m.heartbeat())
+	require.Equal(t, fakekafka.NoError, heartbeatCode(t, resp, err))
 	_, err = g.Member("stranger").State()
-	require.NoError(t, err, "one that is answered as the member speaks for it")
+	require.NoError(t, err, "a successful request makes its sender the member's client")
 }
 
-// TestUnconfirmedRecords: without a leader nothing that the test writes is confirmed, and no transaction is in the way.
+// Without a leader, seeded records stay unconfirmed. The failure must not blame a transaction.
 func TestUnconfirmedRecords(t *testing.T) {
 	t.Parallel()
 	k := startRaw(t)
@@ -97,29 +99,30 @@ func TestUnconfirmedRecords(t *testing.T) {
 	topic.AwaitRecords(t, fakekafka.InOrder(fakekafka.V("a")))
 }
 
-// TestRivals: members that take each other's places and names, clients that claim the ids of others from several connections and go away in the middle, and a test that
-// steers by those names meanwhile, do nothing worse than to get errors.
-func TestRivals(t *testing.T) {
+// Members replace each other and share names, clients claim other members' IDs and disconnect
+// midway, and the test controls members by those names. This may cause errors, but no hang or
+// internal failure.
+func TestConcurrentMemberConflicts(t *testing.T) {
 	t.Parallel()
-	var said brokertest.LogBuffer
-	k, err := fakekafka.New(fakekafka.Topic("orders", 4), fakekafka.Brokers(2), fakekafka.Logger(slog.New(slog.NewTextHandler(&said, nil))))
+	var log brokertest.LogBuffer
+	k, err := fakekafka.New(fakekafka.Topic("orders", 4), fakekafka.Brokers(2), fakekafka.Logger(slog.New(slog.NewTextHandler(&log, nil))))
 	require.NoError(t, err)
 	defer k.Close()
 	names := []string{"pod-0", "pod-1", "a", "b", ""}
 	var all sync.WaitGroup
 	for i := range uint64(3) {
-		all.Go(func() { rivalMembers(k, names, rand.New(rand.NewPCG(i, 1))) })
+		all.Go(func() { joinConflictingMembers(k, names, rand.New(rand.NewPCG(i, 1))) })
 		all.Go(func() { claimIDs(t, k, names, rand.New(rand.NewPCG(i, 2))) })
-		all.Go(func() { steerRivals(t, k, names, rand.New(rand.NewPCG(i, 3))) })
+		all.Go(func() { controlRandomMembers(t, k, names, rand.New(rand.NewPCG(i, 3))) })
 	}
-	brokertest.Within(t, "rivals", all.Wait)
+	brokertest.Within(t, "conflicting members", all.Wait)
 	for _, name := range names {
 		_ = k.Group("billing").Member(name).Resume()
 	}
-	require.NotContains(t, said.String(), "defect in fakekafka")
+	require.NotContains(t, log.String(), "defect in fakekafka")
 }
 
-func rivalMembers(k *fakekafka.Cluster, names []string, r *rand.Rand) {
+func joinConflictingMembers(k *fakekafka.Cluster, names []string, r *rand.Rand) {
 	for range 40 {
 		spec := fakekafka.Member{ClientID: names[r.IntN(4)], Topics: []string{"orders"}}
 		if r.IntN(2) == 0 {
@@ -171,7 +174,7 @@ func claimIDs(t *testing.T, k *fakekafka.Cluster, names []string, r *rand.Rand) 
 	}
 }
 
-func steerRivals(t *testing.T, k *fakekafka.Cluster, names []string, r *rand.Rand) {
+func controlRandomMembers(t *testing.T, k *fakekafka.Cluster, names []string, r *rand.Rand) {
 	g := k.Group("billing")
 	for range 80 {
 		m := g.Member(names[r.IntN(len(names))])

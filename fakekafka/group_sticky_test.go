@@ -9,15 +9,15 @@ import (
 	"github.com/fakekafka/fakekafka/fakekafka"
 )
 
-// A third and a fourth member come; the fourth before the others have given up what the third shall have, or after. What had to move for the third need not be
-// what the fourth would have taken, had they come together.
-func TestRequireStickyWhenMembersComeWhileTheGroupRebalances(t *testing.T) {
+// A third and a fourth member join, the fourth either during or after the revocation for the third.
+// Two steps can need more moves than one joint step.
+func TestRequireStickyWithOverlappingRebalances(t *testing.T) {
 	t.Parallel()
 	for partitions := 4; partitions <= 13; partitions++ {
 		for _, overlap := range []bool{false, true} {
 			t.Run(fmt.Sprintf("%d partitions, overlapping %t", partitions, overlap), func(t *testing.T) {
 				t.Parallel()
-				k := fakekafka.Start(t, fakekafka.Topic("orders", partitions), fakekafka.ManualClock(start))
+				k := fakekafka.Start(t, fakekafka.Topic("orders", partitions), fakekafka.ManualClock(startTime))
 				g := k.Group("billing")
 				m := fakekafka.Member{Topics: []string{"orders"}, Protocol: fakekafka.Consumer}
 				k.JoinAll("billing", members(2, m)...)
@@ -48,7 +48,7 @@ func TestRequireStickyWhenMembersComeWhileTheGroupRebalances(t *testing.T) {
 	}
 }
 
-// mustMove is how many partitions have to move when the members become more.
+// mustMove returns how many partitions have to move when the group grows.
 func mustMove(partitions, from, to int) int {
 	n := 0
 	for i := range from {
@@ -57,10 +57,10 @@ func mustMove(partitions, from, to int) int {
 	return n
 }
 
-// A change that has settled doesn't count for the next.
-func TestRequireStickyLooksAtTheLastChange(t *testing.T) {
+// The moves of a settled rebalance do not count for the next one.
+func TestRequireStickyChecksLatestRebalance(t *testing.T) {
 	t.Parallel()
-	k := fakekafka.Start(t, fakekafka.Topic("orders", 8), fakekafka.ManualClock(start))
+	k := fakekafka.Start(t, fakekafka.Topic("orders", 8), fakekafka.ManualClock(startTime))
 	g := k.Group("billing")
 	m := fakekafka.Member{Topics: []string{"orders"}, Assignors: []string{"cooperative-sticky"}}
 	list := k.JoinAll("billing", members(2, m)...)

@@ -9,113 +9,83 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
-	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/broker/brokertest"
 	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 )
 
-// unmet is what a wait says that can't be met.
-func unmet(t *testing.T, wait func(ctx context.Context) error) string {
-	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), time.Millisecond)
-	defer cancel()
-	err := wait(ctx)
-	require.ErrorIs(t, err, context.DeadlineExceeded)
-	return err.Error()
-}
-
-// stableWith waits for n members.
-func stableWith(g *fakekafka.Group, n int) func(context.Context) error {
-	return func(ctx context.Context) error { return g.Stable(ctx, n) }
-}
-
-func findGroup(id string) *kmsg.FindCoordinatorRequest {
-	find := versioned(kmsg.NewPtrFindCoordinatorRequest(), 4)
-	find.CoordinatorKeys = []string{id}
-	return find
-}
-
-func metadataOf(topic string) *kmsg.MetadataRequest {
-	return versioned(brokertest.MetadataRequest(topic), 9)
-}
-
-// TestAbsentMembers: a wait for more members than there are says what became of the clients that should be the others.
-func TestAbsentMembers(t *testing.T) {
+// A wait for more members says what happened to each client that is not a member.
+func TestFailureExplainsAbsentMembers(t *testing.T) {
 	t.Parallel()
 	k := fakekafka.Start(t, fakekafka.Topic("orders", 2))
 	g := k.Group("billing")
-	said := unmet(t, stableWith(g, 1))
-	require.Contains(t, said, "got: no such group\n    no client has connected: was one started, with the address of this cluster, "+k.Bootstrap()+`, and with group.id "billing"?`)
+	msg := timeoutMessage(t, stableWith(g, 1))
+	require.Contains(t, msg, "got: no such group\n    no client has connected: was one started, with the address of this cluster, "+k.Bootstrap()+`, and with group.id "billing"?`)
 
 	dialRaw(t, k, "producer").Do(produceTo(t, "orders", 0))
-	strayed := dialRaw(t, k, "strayed")
-	strayed.Do(metadataOf("oders"))
+	misspelled := dialRaw(t, k, "strayed")
+	misspelled.Do(metadataOf("oders"))
 	slow := dialRaw(t, k, "slow")
 	slow.Do(findGroup("billing"))
 	require.Equal(t, 1, k.Requests(fakekafka.FindCoordinator).Group("billing").Count())
-	said = unmet(t, stableWith(g, 1))
-	require.Contains(t, said, "\n    client \"producer\" has sent no group request; it sent Produce\n")
-	require.Contains(t, said, "\n    client \"strayed\" has sent no group request; it sent Metadata; it asked for topic \"oders\": there is no topic \"oders\"; there are [")
-	require.Contains(t, said, "\n    client \"slow\" looked up the coordinator but has not tried to join; it sent FindCoordinator\ngroup billing")
-	require.NotContains(t, said, "was one started", "one did ask for it")
+	msg = timeoutMessage(t, stableWith(g, 1))
+	require.Contains(t, msg, "\n    client \"producer\" has sent no group request; it sent Produce\n")
+	require.Contains(t, msg, "\n    client \"strayed\" has sent no group request; it sent Metadata; it asked for topic \"oders\": there is no topic \"oders\"; there are [")
+	require.Contains(t, msg, "\n    client \"slow\" looked up the coordinator but has not tried to join; it sent FindCoordinator\ngroup billing")
+	require.NotContains(t, msg, "was one started", "a client has looked up the group")
 
 	k.Join("billing", fakekafka.Member{ClientID: "a", Topics: []string{"orders"}})
 	left := k.Join("billing", fakekafka.Member{ClientID: "b", Topics: []string{"orders"}})
 	k.Join("biling", fakekafka.Member{ClientID: "c", Topics: []string{"orders"}})
 	require.Equal(t, fakekafka.NoError, left.Leave())
 	g.AwaitStable(t, 1)
-	said = unmet(t, stableWith(g, 2))
-	require.Contains(t, said, `client "c" has joined another group: "biling" (here it is "billing": is one of them misspelled?)`)
-	require.Regexp(t, `client "b" has been out of the group since \+[0-9.]+s: left`, said)
-	require.NotContains(t, said, `client "a"`)
+	msg = timeoutMessage(t, stableWith(g, 2))
+	require.Contains(t, msg, `client "c" has joined another group: "biling" (here it is "billing": is one of them misspelled?)`)
+	require.Regexp(t, `client "b" has been out of the group since \+[0-9.]+s: left`, msg)
+	require.NotContains(t, msg, `client "a"`)
 	for what, wait := range map[string]func(context.Context) error{
 		"an owner":      func(ctx context.Context) error { return g.Owned(ctx, "orders", 0, "c") },
 		"an assignment": func(ctx context.Context) error { return g.Assigned(ctx, fakekafka.Assignment{"c": {"orders": {0}}}) },
 	} {
-		require.Contains(t, unmet(t, wait), `client "c" has joined another group`, what)
+		require.Contains(t, timeoutMessage(t, wait), `client "c" has joined another group`, what)
 	}
-	require.NotContains(t, unmet(t, func(ctx context.Context) error { return g.LagAtMost(ctx, 0) }), `client "c"`, "its member is there")
+	require.NotContains(t, timeoutMessage(t, func(ctx context.Context) error { return g.LagAtMost(ctx, 0) }), `client "c"`, "a wait for the lag needs no further member")
 
 	alone := fakekafka.Start(t, fakekafka.Topic("orders", 2))
 	alone.Join("billing", fakekafka.Member{ClientID: "a", Topics: []string{"orders"}})
 	alone.Group("billing").AwaitStable(t, 1)
-	require.Contains(t, unmet(t, stableWith(alone.Group("billing"), 2)), "\n    no other client has asked for this group: was another one started, with the address")
+	require.Contains(t, timeoutMessage(t, stableWith(alone.Group("billing"), 2)), "\n    no other client has asked for this group: was another one started, with the address")
 }
 
-// TestRefusedMembersAreTold: who isn't there because the coordinator refused it.
-func TestRefusedMembersAreTold(t *testing.T) {
+func TestFailureNamesRejectedMember(t *testing.T) {
 	t.Parallel()
 	k := fakekafka.Start(t, fakekafka.Topic("orders", 2))
 	g := k.Group("billing")
 	k.Join("billing", fakekafka.Member{ClientID: "a", Topics: []string{"orders"}})
 	g.AwaitStable(t, 1)
 	k.Join("billing", fakekafka.Member{ClientID: "b", Topics: []string{"orders"}, SessionTimeout: time.Millisecond})
-	require.Regexp(t, `client "b" has been out of the group since \+[0-9.]+s: refused: JoinGroup failed with INVALID_SESSION_TIMEOUT`, unmet(t, stableWith(g, 2)))
+	require.Regexp(t, `client "b" has been out of the group since \+[0-9.]+s: refused: JoinGroup failed with INVALID_SESSION_TIMEOUT`, timeoutMessage(t, stableWith(g, 2)))
 }
 
-// TestSubscriptionsToNothing: a member whose topic there isn't has nothing for that reason.
-func TestSubscriptionsToNothing(t *testing.T) {
+func TestFailureNamesSubscriptionToMissingTopic(t *testing.T) {
 	t.Parallel()
 	eachKind(t, func(t *testing.T, m fakekafka.Member) {
 		k := fakekafka.Start(t, fakekafka.Topic("orders", 2))
 		m.ClientID, m.Topics = "a", []string{"oders"}
 		k.Join("billing", m)
 		k.Group("billing").AwaitStable(t, 1)
-		require.Contains(t, unmet(t, func(ctx context.Context) error { return k.Group("billing").Owned(ctx, "orders", 0, "a") }),
+		require.Contains(t, timeoutMessage(t, func(ctx context.Context) error { return k.Group("billing").Owned(ctx, "orders", 0, "a") }),
 			"\n    a subscribes to topic \"oders\": there is no topic \"oders\"; there are [")
 	})
 }
 
-// TestExpectMembersMissedIsInTheHeadline of what fails for it.
 func TestExpectMembersMissedIsInTheHeadline(t *testing.T) {
 	t.Parallel()
 	eachKind(t, func(t *testing.T, m fakekafka.Member) {
 		k := fakekafka.Start(t, fakekafka.Topic("orders", 2), fakekafka.WaitLimit(50*time.Millisecond))
 		g := k.Group("billing")
 		require.NoError(t, g.ExpectMembers(3))
-		require.NotContains(t, unmet(t, stableWith(g, 3)), "ExpectMembers")
+		require.NotContains(t, timeoutMessage(t, stableWith(g, 3)), "ExpectMembers")
 		m.ClientID = "a"
 		k.Join("billing", m)
 		m.ClientID = "b"
@@ -132,22 +102,21 @@ func TestExpectMembersMissedIsInTheHeadline(t *testing.T) {
 				return h.Reached(ctx)
 			},
 		} {
-			require.Contains(t, unmet(t, wait), headline+what)
+			require.Contains(t, timeoutMessage(t, wait), headline+what)
 		}
 		m.ClientID = "c"
 		k.Join("billing", m)
 		require.NoError(t, g.Stable(t.Context(), 3))
-		require.NotContains(t, unmet(t, stableWith(g, 4)), "ExpectMembers", "they have come since")
+		require.NotContains(t, timeoutMessage(t, stableWith(g, 4)), "ExpectMembers", "the members have joined since")
 	})
 	k := fakekafka.Start(t, fakekafka.Topic("orders", 2))
 	g := k.Group("billing")
 	require.NoError(t, g.ExpectMembers(2))
 	k.Join("billing", fakekafka.Member{ClientID: "a", Topics: []string{"orders"}})
-	require.Contains(t, unmet(t, stableWith(g, 1)), "fakekafka: group billing: ExpectMembers(2) is still waiting, there is 1 member: wanted a stable group of 1 member;")
+	require.Contains(t, timeoutMessage(t, stableWith(g, 1)), "fakekafka: group billing: ExpectMembers(2) is still waiting, there is 1 member: wanted a stable group of 1 member;")
 }
 
-// TestHoldsThatNothingReaches say what comes there, and why it may not have come.
-func TestHoldsThatNothingReaches(t *testing.T) {
+func TestFailureExplainsUnreachedHold(t *testing.T) {
 	t.Parallel()
 	k := fakekafka.Start(t, fakekafka.Topic("orders", 2))
 	k.Join("classic", fakekafka.Member{ClientID: "a", Topics: []string{"orders"}})
@@ -157,7 +126,7 @@ func TestHoldsThatNothingReaches(t *testing.T) {
 	for _, c := range []struct {
 		group string
 		step  fakekafka.Step
-		says  string
+		want  string
 	}{
 		{"none", fakekafka.Join, `client "a" has joined another group: "classic"`},
 		{"classic", fakekafka.Join, "its members passed this step before the hold: call Hold before the clients start, or start another rebalance"},
@@ -174,34 +143,33 @@ func TestHoldsThatNothingReaches(t *testing.T) {
 		{"consumer", fakekafka.RevokeAck, "no member has acknowledged a revocation since the hold"},
 	} {
 		h := k.Group(c.group).Hold(c.step)
-		require.Contains(t, unmet(t, h.Reached), "nothing is blocked", c.step)
-		require.Contains(t, unmet(t, h.Reached), "\n    "+c.says, c.step)
+		require.Contains(t, timeoutMessage(t, h.Reached), "nothing is blocked", c.step)
+		require.Contains(t, timeoutMessage(t, h.Reached), "\n    "+c.want, c.step)
 		h.Release()
 	}
-	rec := faketb.New(t) // whose test fails for the rule in the end, too
+	rec := faketb.New(t) // also fails at the end, for the unused rule
 	h := fakekafka.Start(rec, fakekafka.Topic("orders", 2)).On(fakekafka.Fetch).Topic("oders").HoldReply()
-	said := unmet(t, h.Reached)
-	require.Contains(t, said, `fakekafka: wanted something blocked at On(Fetch).Topic("oders").HoldReply(); after`)
-	require.Contains(t, said, "\n    On(Fetch).Topic(\"oders\").HoldReply() never acted on a request; there is no topic \"oders\": no client sent Fetch")
+	msg := timeoutMessage(t, h.Reached)
+	require.Contains(t, msg, `fakekafka: wanted something blocked at On(Fetch).Topic("oders").HoldReply(); after`)
+	require.Contains(t, msg, "\n    On(Fetch).Topic(\"oders\").HoldReply() never acted on a request; there is no topic \"oders\": no client sent Fetch")
 	h.Release()
 	require.Contains(t, rec.End(), "never acted")
 }
 
-// TestIdleNamesWhatIsInTheWay of a quiet point.
-func TestIdleNamesWhatIsInTheWay(t *testing.T) {
+func TestIdleFailureNamesBlockers(t *testing.T) {
 	t.Parallel()
 	k := fakekafka.Start(t, fakekafka.Topic("orders", 1))
 	k.Join("billing", fakekafka.Member{ClientID: "a", Topics: []string{"orders"}})
 	k.Group("billing").AwaitStable(t, 1)
 	require.NoError(t, k.Topic("orders").Produce(fakekafka.V("x")))
 	require.NoError(t, k.Group("billing").Member("a").Pause())
-	require.Contains(t, unmet(t, k.Idle), "group billing has a lag of 1: orders-0: 1 (nothing committed, end 1, owned by a)\n    the pause of a is in effect")
+	require.Contains(t, timeoutMessage(t, k.Idle), "group billing has a lag of 1: orders-0: 1 (nothing committed, end 1, owned by a)\n    the pause of a is in effect")
 }
 
-// TestFailureNamesWhatTheTestDid: faults that have acted, requests that stand at a hold, and who is silent.
-func TestFailureNamesWhatTheTestDid(t *testing.T) {
+// The failure names the rules that have acted, the held requests and the silent members.
+func TestFailureNamesFaultsAndHolds(t *testing.T) {
 	t.Parallel()
-	k := fakekafka.Start(t, fakekafka.Topic("orders", 2), fakekafka.ManualClock(start))
+	k := fakekafka.Start(t, fakekafka.Topic("orders", 2), fakekafka.ManualClock(startTime))
 	g := k.Group("billing")
 	k.On(fakekafka.Metadata).Observe(func(*fakekafka.Call) {})
 	k.On(fakekafka.FindCoordinator).Times(1).Fail(fakekafka.CoordinatorNotAvailable)
@@ -211,9 +179,9 @@ func TestFailureNamesWhatTheTestDid(t *testing.T) {
 	hold := k.On(fakekafka.FindCoordinator).Hold()
 	r.Send(findGroup("billing"))
 	hold.Await(t)
-	said := unmet(t, stableWith(g, 1))
-	require.Contains(t, said, "\n    On(FindCoordinator).Hold() holds FindCoordinator v4 from \"slow\" for group billing\n    On(FindCoordinator).Times(1).Fail(COORDINATOR_NOT_AVAILABLE) has acted on 1 request\n")
-	require.NotContains(t, said, "Observe")
+	msg := timeoutMessage(t, stableWith(g, 1))
+	require.Contains(t, msg, "\n    On(FindCoordinator).Hold() holds FindCoordinator v4 from \"slow\" for group billing\n    On(FindCoordinator).Times(1).Fail(COORDINATOR_NOT_AVAILABLE) has acted on 1 request\n")
+	require.NotContains(t, msg, "Observe")
 	hold.Release()
 
 	k.Join("billing", fakekafka.Member{ClientID: "a", Topics: []string{"orders"}})
@@ -221,33 +189,31 @@ func TestFailureNamesWhatTheTestDid(t *testing.T) {
 	g.AwaitStable(t, 2)
 	require.NoError(t, g.Member("b").Pause())
 	require.NoError(t, k.FastForward(4*time.Second))
-	said = unmet(t, stableWith(g, 1))
-	require.Contains(t, said, "\n    b is not sending heartbeats; its session expires in 6s of broker time; use FastForward to skip the wait\n")
-	require.NotContains(t, said, "a is not sending heartbeats")
+	msg = timeoutMessage(t, stableWith(g, 1))
+	require.Contains(t, msg, "\n    b is not sending heartbeats; its session expires in 6s of broker time; use FastForward to skip the wait\n")
+	require.NotContains(t, msg, "a is not sending heartbeats")
 
 	step := g.Hold(fakekafka.JoinBarrier)
 	require.NoError(t, g.Rebalance())
 	require.NoError(t, k.FastForward(time.Minute))
 	step.Await(t)
-	said = unmet(t, func(ctx context.Context) error {
+	msg = timeoutMessage(t, func(ctx context.Context) error {
 		return k.Topic("orders").Has(ctx, fakekafka.AnyOrder(fakekafka.V("x")))
 	})
-	require.Contains(t, said, "\n    Group(\"billing\").Hold(JoinBarrier) holds group billing\n", "of a group that consumes them, perhaps")
+	require.Contains(t, msg, "\n    Group(\"billing\").Hold(JoinBarrier) holds group billing\n", "the held group may be the one that writes the records")
 	step.Release()
 }
 
-// TestAbsentMembersOfANetworkInMemory need its dialer.
-func TestAbsentMembersOfANetworkInMemory(t *testing.T) {
+func TestFailureSuggestsInMemoryDialer(t *testing.T) {
 	t.Parallel()
 	k := fakekafka.Start(t, fakekafka.InMemoryNetwork())
-	require.Contains(t, unmet(t, stableWith(k.Group("billing"), 1)), "no client has connected: was one started, with the address of this cluster, fakekafka.invalid:9092, the cluster's DialContext as its dialer, and with group.id")
+	require.Contains(t, timeoutMessage(t, stableWith(k.Group("billing"), 1)), "no client has connected: was one started, with the address of this cluster, fakekafka.invalid:9092, the cluster's DialContext as its dialer, and with group.id")
 	_, err := k.DialContext(t.Context(), "tcp", "localhost:9092")
 	require.EqualError(t, err, `dial memory localhost:9092: connection refused: the in-memory network has only the brokers at ["fakekafka.invalid:9092"]`)
 	require.ErrorIs(t, err, syscall.ECONNREFUSED)
 }
 
-// TestAClosedClusterIsAllThatIsTold where it is closed.
-func TestAClosedClusterIsAllThatIsTold(t *testing.T) {
+func TestFailureAfterCloseHasNoHints(t *testing.T) {
 	t.Parallel()
 	k, err := fakekafka.New()
 	require.NoError(t, err)
@@ -255,8 +221,8 @@ func TestAClosedClusterIsAllThatIsTold(t *testing.T) {
 	require.NotContains(t, k.Group("billing").Stable(t.Context(), 1).Error(), "no client has connected")
 }
 
-// TestNobodyCommits: what a wait for commits says of a group in which there are none, and of one in which there are some.
-func TestNobodyCommits(t *testing.T) {
+// The hint about missing commits appears only until the first commit.
+func TestFailureExplainsMissingCommits(t *testing.T) {
 	t.Parallel()
 	k := fakekafka.Start(t, fakekafka.Topic("orders", 1))
 	require.NoError(t, k.Topic("orders").Produce(fakekafka.V("x"), fakekafka.V("y")))
@@ -264,7 +230,7 @@ func TestNobodyCommits(t *testing.T) {
 	g := k.Group("billing")
 	g.AwaitStable(t, 1)
 	const nothing = "got: no committed offset, of a log that ends at 2\n"
-	require.Contains(t, unmet(t, func(ctx context.Context) error { return g.CommittedAt(ctx, "orders", 0, 3) }), nothing)
+	require.Contains(t, timeoutMessage(t, func(ctx context.Context) error { return g.CommittedAt(ctx, "orders", 0, 3) }), nothing)
 	require.Contains(t, failure(t, func(tb testing.TB) { g.RequireCommitted(tb, "orders", 0, 3) }), nothing)
 	for range 2 {
 		for what, wait := range map[string]func(context.Context) error{
@@ -276,22 +242,21 @@ func TestNobodyCommits(t *testing.T) {
 				return h.Reached(ctx)
 			},
 		} {
-			said := unmet(t, wait)
+			msg := timeoutMessage(t, wait)
 			if _, ok := g.Committed("orders", 0); !ok {
-				require.Contains(t, said, "\n    its clients have sent no commit yet: is there a record to read, and do they commit what they have read?", what)
+				require.Contains(t, msg, "\n    its clients have sent no commit yet: is there a record to read, and do they commit what they have read?", what)
 			} else {
-				require.NotContains(t, said, "no commit yet", what)
+				require.NotContains(t, msg, "no commit yet", what)
 			}
 		}
 		require.Equal(t, fakekafka.NoError, m.Commit("orders", 0, 1))
 	}
 	h := g.Hold(fakekafka.Commit)
-	require.Contains(t, unmet(t, h.Reached), "\n    its clients have sent 2 commits, none since the hold: is there a record to read since?")
+	require.Contains(t, timeoutMessage(t, h.Reached), "\n    its clients have sent 2 commits, none since the hold: is there a record to read since?")
 	h.Release()
 }
 
-// TestNamesOfManyMembers: of many members the first ones are listed, each time that a name fits none.
-func TestNamesOfManyMembers(t *testing.T) {
+func TestUnknownMemberErrorIsBounded(t *testing.T) {
 	t.Parallel()
 	k := fakekafka.Start(t, fakekafka.Topic("orders", 2))
 	k.JoinAll("billing", slices.Repeat([]fakekafka.Member{{ClientID: "a", Topics: []string{"orders"}}}, 25)...)
@@ -301,22 +266,22 @@ func TestNamesOfManyMembers(t *testing.T) {
 	require.Equal(t, 20, strings.Count(err.Error(), `(client "a")`))
 }
 
-// TestRequestsOfAClientThatNeverCame names those that did.
-func TestRequestsOfAClientThatNeverCame(t *testing.T) {
+// The failure lists the clients that did send requests.
+func TestRequestsFailureNamesUnknownClient(t *testing.T) {
 	t.Parallel()
 	k := fakekafka.Start(t, fakekafka.Topic("orders", 1))
-	said := func() string {
-		return unmet(t, func(ctx context.Context) error { return k.Requests(fakekafka.Produce).From("worker").Counted(ctx, 1) })
+	msg := func() string {
+		return timeoutMessage(t, func(ctx context.Context) error { return k.Requests(fakekafka.Produce).From("worker").Counted(ctx, 1) })
 	}
-	require.Contains(t, said(), `got: 0; client "worker" has sent nothing; no client has sent anything`)
+	require.Contains(t, msg(), `got: 0; client "worker" has sent nothing; no client has sent anything`)
 	dialRaw(t, k, "worker-1").Do(metadataOf("orders"))
 	require.NoError(t, k.Broker(1).Stop())
-	require.Contains(t, said(), "got: 0; client \"worker\" has sent nothing; requests came from \"worker-1\"\n    broker 1 is not running")
-	require.Contains(t, unmet(t, func(ctx context.Context) error { return k.Requests(fakekafka.Produce).Counted(ctx, 1) }), `got: 0; no client sent any; requests came from "worker-1"`)
+	require.Contains(t, msg(), "got: 0; client \"worker\" has sent nothing; requests came from \"worker-1\"\n    broker 1 is not running")
+	require.Contains(t, timeoutMessage(t, func(ctx context.Context) error { return k.Requests(fakekafka.Produce).Counted(ctx, 1) }), `got: 0; no client sent any; requests came from "worker-1"`)
 }
 
-// TestRecordsThatDoNotCount: a record that is as wanted and doesn't count is told of, and why.
-func TestRecordsThatDoNotCount(t *testing.T) {
+// The failure explains why a matching record was not counted.
+func TestFailureExplainsUncountedRecord(t *testing.T) {
 	t.Parallel()
 	k := fakekafka.Start(t, fakekafka.Topic("receipts", 1))
 	topic := k.Topic("receipts")
@@ -324,9 +289,9 @@ func TestRecordsThatDoNotCount(t *testing.T) {
 	topic.AwaitRecords(t, fakekafka.InOrder(fakekafka.KV("a", "1")))
 	const again = "\n    \"a\"=\"1\" at partition 0 offset 0 doesn't count: an earlier Await or Require call has matched it, and each record counts once"
 	wanted := fakekafka.AnyOrder(fakekafka.KV("a", "1"), fakekafka.KV("b", "2"))
-	require.Contains(t, unmet(t, func(ctx context.Context) error { return topic.Has(ctx, wanted) }), again)
+	require.Contains(t, timeoutMessage(t, func(ctx context.Context) error { return topic.Has(ctx, wanted) }), again)
 	require.Contains(t, failure(t, func(tb testing.TB) { topic.RequireRecords(tb, wanted) }), again)
-	require.ErrorContains(t, topic.Has(t.Context(), fakekafka.InOrder(fakekafka.KV("a", "1"))), again, "which no further record can mend")
+	require.ErrorContains(t, topic.Has(t.Context(), fakekafka.InOrder(fakekafka.KV("a", "1"))), again, "the wait fails at once")
 	require.NotContains(t, failure(t, func(tb testing.TB) { topic.RequireRecords(tb, fakekafka.InOrder(fakekafka.V("x"))) }), "doesn't count")
 
 	x := dialRaw(t, k, "producer").transaction("x")
@@ -337,16 +302,16 @@ func TestRecordsThatDoNotCount(t *testing.T) {
 	topic.RequireRecords(t, wanted)
 }
 
-// TestOrderIsTold: records that are there and not in the wanted order are no missing ones.
-func TestOrderIsTold(t *testing.T) {
+// A record in the wrong position is not reported as missing.
+func TestFailureExplainsWrongOrder(t *testing.T) {
 	t.Parallel()
 	k := fakekafka.Start(t, fakekafka.Topic("one", 1), fakekafka.Topic("three", 3))
 	require.NoError(t, k.Topic("one").Produce(fakekafka.KV("ada", "2"), fakekafka.KV("ada", "1")))
-	said := failure(t, func(tb testing.TB) {
+	msg := failure(t, func(tb testing.TB) {
 		k.Topic("one").RequireRecords(tb, fakekafka.PerKey(fakekafka.KV("ada", "1"), fakekafka.KV("ada", "3")))
 	})
-	require.Contains(t, said, "  - \"ada\"=\"1\"   (present, but out of order)\n  - \"ada\"=\"3\"   (missing)")
-	require.NotContains(t, said, "several partitions")
+	require.Contains(t, msg, "  - \"ada\"=\"1\"   (present, but out of order)\n  - \"ada\"=\"3\"   (missing)")
+	require.NotContains(t, msg, "several partitions")
 	require.NoError(t, k.Topic("three").Produce(fakekafka.V("a"), fakekafka.V("b"), fakekafka.V("c")))
 	require.Contains(t, failure(t, func(tb testing.TB) { k.Topic("three").RequireRecords(tb, fakekafka.InOrder(fakekafka.V("c"))) }),
 		"\n    (InOrder reads one partition after another, and Kafka has no order across partitions: consider PerKey or AnyOrder)")
@@ -354,8 +319,7 @@ func TestOrderIsTold(t *testing.T) {
 		"to hold, in an unspecified order, 0 records; got:\n    the Expectation is the zero value: create it with InOrder")
 }
 
-// TestNothingIsNotBalanced: where nobody owns anything nothing is proved.
-func TestNothingIsNotBalanced(t *testing.T) {
+func TestEmptyGroupIsNotBalanced(t *testing.T) {
 	t.Parallel()
 	k := fakekafka.Start(t, fakekafka.Topic("orders", 2))
 	m := k.Join("billing", fakekafka.Member{ClientID: "a", Topics: []string{"orders"}})
@@ -366,8 +330,9 @@ func TestNothingIsNotBalanced(t *testing.T) {
 		"wanted partitions spread evenly; got: no member owns a partition: Empty")
 }
 
-// TestWhoIsNamedWrongIsTold: connections of a client that never came are cut with a line in the log; a rule for a group says which groups came.
-func TestWhoIsNamedWrongIsTold(t *testing.T) {
+// DropConnections logs an unknown client, and an unused rule for a group lists the groups that were
+// seen.
+func TestMisspelledClientOrGroupIsReported(t *testing.T) {
 	t.Parallel()
 	rec := faketb.New(t)
 	k := fakekafka.Start(rec, fakekafka.Topic("orders", 1))
@@ -377,16 +342,15 @@ func TestWhoIsNamedWrongIsTold(t *testing.T) {
 	r.Do(findGroup("billing"))
 	require.Zero(t, k.DropConnections("worker"))
 	require.Equal(t, 1, k.DropConnections("worker-1"))
-	said := rec.End()
-	require.Contains(t, said, `On(FindCoordinator).Group("biling").Drop() never acted on a request: 1 FindCoordinator came, from "worker-1", for groups ["billing"], and none matched`)
-	require.Contains(t, said, `On(AnyAPI).From("nobody").Drop() never acted`)
-	told := strings.Join(rec.Logs(), "\n")
-	require.Equal(t, 1, strings.Count(told, "did nothing"), told)
-	require.Contains(t, told, "DropConnections(\\\"worker\\\") did nothing: no client of this client.id ever sent a request; requests came from")
+	msg := rec.End()
+	require.Contains(t, msg, `On(FindCoordinator).Group("biling").Drop() never acted on a request: 1 FindCoordinator came, from "worker-1", for groups ["billing"], and none matched`)
+	require.Contains(t, msg, `On(AnyAPI).From("nobody").Drop() never acted`)
+	logs := strings.Join(rec.Logs(), "\n")
+	require.Equal(t, 1, strings.Count(logs, "did nothing"), logs)
+	require.Contains(t, logs, "DropConnections(\\\"worker\\\") did nothing: no client of this client.id ever sent a request; requests came from")
 }
 
-// TestATakenOverClientIsOut of the group, and no longer waited for.
-func TestATakenOverClientIsOut(t *testing.T) {
+func TestFailureNamesReplacedClient(t *testing.T) {
 	t.Parallel()
 	eachKind(t, func(t *testing.T, m fakekafka.Member) {
 		k := fakekafka.Start(t, fakekafka.Topic("orders", 2))
@@ -399,33 +363,34 @@ func TestATakenOverClientIsOut(t *testing.T) {
 		m.ClientID = "two"
 		k.Join("billing", m)
 		k.Group("billing").AwaitStable(t, 1)
-		require.Regexp(t, `client "one" has been out of the group since \+[0-9.]+s: `, unmet(t, stableWith(k.Group("billing"), 2)))
+		require.Regexp(t, `client "one" has been out of the group since \+[0-9.]+s: `, timeoutMessage(t, stableWith(k.Group("billing"), 2)))
 	})
 }
 
-// TestRecordsThatNobodyWrote: a wait for records says who may have gone astray, and what the test does to producers.
-func TestRecordsThatNobodyWrote(t *testing.T) {
+// A wait for records names clients that asked for a missing topic, and rules that failed producers.
+func TestFailureExplainsMissingRecords(t *testing.T) {
 	t.Parallel()
 	k := fakekafka.Start(t, fakekafka.Topic("receipts", 1), fakekafka.AutoCreateTopics(false))
-	has := func() string {
-		return unmet(t, func(ctx context.Context) error {
+	message := func() string {
+		return timeoutMessage(t, func(ctx context.Context) error {
 			return k.Topic("receipts").Has(ctx, fakekafka.AnyOrder(fakekafka.V("x")))
 		})
 	}
-	require.Contains(t, has(), "- null=\"x\"   (missing)\n    no client has sent a Produce; no client has sent anything")
+	require.Contains(t, message(), "- null=\"x\"   (missing)\n    no client has sent a Produce; no client has sent anything")
 	r := dialRaw(t, k, "producer")
 	r.Do(metadataOf("reciepts"))
-	said := has()
-	require.Contains(t, said, "\n    client \"producer\" asked for topic \"reciepts\": there is no topic \"reciepts\"; there are [\"receipts\"]; did you mean \"receipts\"?")
-	require.Contains(t, said, "\n    no client has sent a Produce; requests came from \"producer\"")
+	msg := message()
+	require.Contains(t, msg, "\n    client \"producer\" asked for topic \"reciepts\": there is no topic \"reciepts\"; there are [\"receipts\"]; did you mean \"receipts\"?")
+	require.Contains(t, msg, "\n    no client has sent a Produce; requests came from \"producer\"")
 	k.On(fakekafka.Produce).Fail(fakekafka.NotLeaderOrFollower)
 	r.Do(produceTo(t, "receipts", 0))
-	said = has()
-	require.Contains(t, said, "\n    1 Produce request(s) arrived, for any topic, from \"producer\"\n    On(Produce).Fail(NOT_LEADER_OR_FOLLOWER) has acted on 1 request")
+	msg = message()
+	require.Contains(t, msg, "\n    1 Produce request(s) arrived, for any topic, from \"producer\"\n    On(Produce).Fail(NOT_LEADER_OR_FOLLOWER) has acted on 1 request")
 }
 
-// TestAMissingMemberOfASharedName: with clients that all go by their library's default, the one that is missing has the name of one that is there.
-func TestAMissingMemberOfASharedName(t *testing.T) {
+// If all clients use their library's default ID, the missing member has the same name as a present
+// one.
+func TestFailureWithSharedClientID(t *testing.T) {
 	t.Parallel()
 	k := fakekafka.Start(t, fakekafka.Topic("orders", 2))
 	g := k.Group("billing")
@@ -434,24 +399,24 @@ func TestAMissingMemberOfASharedName(t *testing.T) {
 	g.AwaitStable(t, 1)
 	g.AwaitOwner(t, "orders", 0, "kgo")
 	k.Join("biling", kgo)
-	require.Contains(t, unmet(t, stableWith(g, 2)), `client "kgo" is a member and has also joined another group: "biling" (here it is "billing": is one of them misspelled?)`)
+	require.Contains(t, timeoutMessage(t, stableWith(g, 2)), `client "kgo" is a member and has also joined another group: "biling" (here it is "billing": is one of them misspelled?)`)
 
 	k.Join("billing", kgo)
 	g.AwaitStable(t, 2)
 	const advice = `2 members "kgo": give each client a client.id of its own, or use an instance ID or member ID: kgo-`
-	require.Contains(t, unmet(t, func(ctx context.Context) error { return g.Owned(ctx, "orders", 0, "kgo") }), advice)
-	require.Contains(t, unmet(t, func(ctx context.Context) error {
+	require.Contains(t, timeoutMessage(t, func(ctx context.Context) error { return g.Owned(ctx, "orders", 0, "kgo") }), advice)
+	require.Contains(t, timeoutMessage(t, func(ctx context.Context) error {
 		return g.Assigned(ctx, fakekafka.Assignment{"kgo": {"orders": {0, 1}}})
 	}), advice)
 	require.Contains(t, failure(t, func(tb testing.TB) { g.RequireOwner(tb, "orders", 0, "kgo") }), advice)
 	owner, _ := g.Owner("orders", 0)
 	require.Contains(t, failure(t, func(tb testing.TB) { g.RequireOwner(tb, "orders", 0, "kgo") }), "got: "+owner+" owns it; group")
 	g.RequireOwner(t, "orders", 0, owner)
-	require.Regexp(t, `kgo +assigned orders \d\n.* kgo \(\w+…\) +synced\n`, g.Timeline(), "the other one begins")
+	require.Regexp(t, `kgo +assigned orders \d\n.* kgo \(\w+…\) +synced\n`, g.Timeline(), "the timeline tells the two members apart")
 }
 
-// TestUnmetOfAGroupWithoutCoordinator: its members have not gone, nor asked to join.
-func TestUnmetOfAGroupWithoutCoordinator(t *testing.T) {
+// The failure must not claim that the members have left or never joined.
+func TestFailureNamesStoppedCoordinator(t *testing.T) {
 	t.Parallel()
 	k := fakekafka.Start(t, fakekafka.Topic("orders", 1))
 	g := k.Group("billing")
@@ -469,26 +434,26 @@ func TestUnmetOfAGroupWithoutCoordinator(t *testing.T) {
 	g.AwaitStable(t, 1)
 }
 
-// TestUnmetTellsWhyBatchesWereRefused: a producer that is refused repeats, and nobody would learn why the record doesn't come.
-func TestUnmetTellsWhyBatchesWereRefused(t *testing.T) {
+// A producer retries a rejected batch, so only the failure can show why no record arrives.
+func TestFailureNamesRejectedBatches(t *testing.T) {
 	t.Parallel()
 	k := fakekafka.Start(t, fakekafka.Brokers(2), fakekafka.Topic("orders", 1, fakekafka.Replicas(2), fakekafka.With("min.insync.replicas", "2")),
 		fakekafka.Topic("refunds", 1))
 	require.NoError(t, k.Broker(2).Stop())
-	said := func(topic string) string {
-		return unmet(t, func(ctx context.Context) error { return k.Topic(topic).Has(ctx, fakekafka.InOrder(fakekafka.V("a"))) })
+	msg := func(topic string) string {
+		return timeoutMessage(t, func(ctx context.Context) error { return k.Topic(topic).Has(ctx, fakekafka.InOrder(fakekafka.V("a"))) })
 	}
-	require.NotContains(t, said("orders"), "rejected")
+	require.NotContains(t, msg("orders"), "rejected")
 	p := dialRaw(t, k, "producer")
 	require.Equal(t, codes{0: fakekafka.NotEnoughReplicas}, producedCodes(p.Do(produceTo(t, "orders", 0))))
-	require.Contains(t, said("orders"), "\n    rejected batches for topic orders: 1, the last one from \"producer\" with NOT_ENOUGH_REPLICAS\n    broker 2 is not running")
+	require.Contains(t, msg("orders"), "\n    rejected batches for topic orders: 1, the last one from \"producer\" with NOT_ENOUGH_REPLICAS\n    broker 2 is not running")
 	p.Do(produceTo(t, "orders", 0))
-	require.Contains(t, said("orders"), "rejected batches for topic orders: 2")
-	require.NotContains(t, said("refunds"), "rejected")
+	require.Contains(t, msg("orders"), "rejected batches for topic orders: 2")
+	require.NotContains(t, msg("refunds"), "rejected")
 }
 
-// TestAMisspelledMemberOfACompleteGroup: as many members are there as are wanted, so that nobody else is to be started.
-func TestAMisspelledMemberOfACompleteGroup(t *testing.T) {
+// The group has the wanted size, so the failure must not suggest starting another client.
+func TestFailureNamesMisspelledMember(t *testing.T) {
 	t.Parallel()
 	k := fakekafka.Start(t, fakekafka.Topic("orders", 2))
 	g := k.Group("billing")
@@ -497,12 +462,12 @@ func TestAMisspelledMemberOfACompleteGroup(t *testing.T) {
 	want := g.Assignment()
 	want["worker-3"] = want["worker-2"]
 	delete(want, "worker-2")
-	said := failure(t, func(tb testing.TB) { g.RequireAssignment(tb, want) })
-	require.Contains(t, said, `has no member "worker-3"`)
-	require.NotContains(t, said, "started, with the address")
-	require.NotContains(t, unmet(t, func(ctx context.Context) error { return g.Assigned(ctx, want) }), "started, with the address")
+	msg := failure(t, func(tb testing.TB) { g.RequireAssignment(tb, want) })
+	require.Contains(t, msg, `has no member "worker-3"`)
+	require.NotContains(t, msg, "started, with the address")
+	require.NotContains(t, timeoutMessage(t, func(ctx context.Context) error { return g.Assigned(ctx, want) }), "started, with the address")
 
 	want["worker-2"] = nil
 	require.Contains(t, failure(t, func(tb testing.TB) { g.RequireAssignment(tb, want) }), "no other client has asked for this group: was another one started, with the address", "two of three")
-	require.Contains(t, unmet(t, func(ctx context.Context) error { return g.Owned(ctx, "orders", 0, "worker-3") }), "no other client has asked for this group", "an owner may be one more")
+	require.Contains(t, timeoutMessage(t, func(ctx context.Context) error { return g.Owned(ctx, "orders", 0, "worker-3") }), "no other client has asked for this group", "the owner may be an additional member")
 }

@@ -10,8 +10,8 @@ import (
 	"github.com/fakekafka/fakekafka/fakekafka"
 )
 
-// No consumer is given a transaction's marker, and those that commit the offset after their last record never commit it.
-func TestMarkersAreNoLag(t *testing.T) {
+// Consumers never receive a transaction marker, so many never commit past it.
+func TestLagExcludesTransactionMarkers(t *testing.T) {
 	k := startRaw(t)
 	g := k.Group("billing")
 	m := k.Join("billing", fakekafka.Member{Topics: []string{"orders"}})
@@ -23,7 +23,7 @@ func TestMarkersAreNoLag(t *testing.T) {
 	tx.add("orders", 0)
 	tx.end(true)
 	for k.Topic("orders").EndOffset(0) < 2 {
-		p.Do(versioned(kmsg.NewPtrApiVersionsRequest(), 0)) // the marker is written after the answer
+		p.Do(versioned(kmsg.NewPtrApiVersionsRequest(), 0)) // the marker is written after the response
 	}
 
 	g.RequireLag(t, 1)
@@ -32,8 +32,9 @@ func TestMarkersAreNoLag(t *testing.T) {
 	k.AwaitIdle(t)
 }
 
-// A client that joins is first given a member id: that makes the group, and to wait for its lag may not end there, with everything still to read.
-func TestAGroupThatNobodyHasJoinedYetLags(t *testing.T) {
+// Issuing a member ID creates the group. A wait for the lag must not pass at that point, while
+// everything is unread.
+func TestLagWaitsForFirstMember(t *testing.T) {
 	t.Parallel()
 	k := startRaw(t)
 	g := k.Group("billing")

@@ -11,8 +11,8 @@ import (
 	"github.com/fakekafka/fakekafka/fakekafka"
 )
 
-// named sends a software name and version, as a client library does first.
-func (r *raw) named(software, version string) *raw {
+// identifyAs sends a software name and version, as a client library does first.
+func (r *raw) identifyAs(software, version string) *raw {
 	req := versioned(kmsg.NewPtrApiVersionsRequest(), 3)
 	req.ClientSoftwareName, req.ClientSoftwareVersion = software, version
 	require.Zero(r.t, r.Do(req).(*kmsg.ApiVersionsResponse).ErrorCode)
@@ -49,13 +49,13 @@ func (r *raw) timed(req kmsg.Request) time.Duration {
 func TestHeartbeatsAreNotDelayed(t *testing.T) {
 	for _, software := range []string{"librdkafka", "apache-kafka-java", "kgo"} {
 		synctest.Test(t, func(t *testing.T) {
-			r := dialRaw(t, startRaw(t, fakekafka.InMemoryNetwork()), "worker").named(software, "4.0")
+			r := dialRaw(t, startRaw(t, fakekafka.InMemoryNetwork()), "worker").identifyAs(software, "4.0")
 			require.Zero(t, r.timed(r.joinAlone("billing")), software)
 		})
 	}
 }
 
-func TestDefaultCapSparesSingleFetches(t *testing.T) {
+func TestDefaultCapSkipsSingleFetches(t *testing.T) {
 	t.Parallel()
 	listOffsets := func(r *raw, times int) *raw {
 		req := versioned(kmsg.NewPtrListOffsetsRequest(), 1)
@@ -93,7 +93,7 @@ func TestDefaultCapSparesSingleFetches(t *testing.T) {
 			}
 			r := dialRaw(t, k, "app")
 			if c.software != "" {
-				r.named(c.software, "1.0")
+				r.identifyAs(c.software, "1.0")
 			}
 			listOffsets(r, c.listings)
 			const wait = 200 * time.Millisecond
@@ -106,16 +106,16 @@ func TestDefaultCapSparesSingleFetches(t *testing.T) {
 	}
 }
 
-func TestDefaultCapSparesSecondConnectionWithMembersID(t *testing.T) {
+func TestDefaultCapSkipsSecondConnectionOfMember(t *testing.T) {
 	t.Parallel()
 	k := startRaw(t)
 	dialRaw(t, k, "sarama").joinAlone("billing")
-	member := dialRaw(t, k, "sarama").named("sarama", "1.0")
+	member := dialRaw(t, k, "sarama").identifyAs("sarama", "1.0")
 	member.Do(fetchFrom(time.Hour, 0, 0, "orders", 0))
 	busy := fetchFrom(time.Hour, 0, 0, "orders", 0)
 	busy.MinBytes = 2
 	member.Send(busy)
 	k.Requests(fakekafka.Fetch).AwaitCount(t, 2)
 	const wait = 200 * time.Millisecond
-	require.GreaterOrEqual(t, dialRaw(t, k, "sarama").named("sarama", "1.0").timed(fetchFrom(wait, 0, 0, "orders", 0)), wait)
+	require.GreaterOrEqual(t, dialRaw(t, k, "sarama").identifyAs("sarama", "1.0").timed(fetchFrom(wait, 0, 0, "orders", 0)), wait)
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/fakekafka/fakekafka/fakekafka"
 )
 
-// TestListenOnAllAddresses: no client is told "::", which would be itself, but the address by which it came.
+// The broker advertises the address that the client connected to, never the wildcard address.
 func TestListenOnAllAddresses(t *testing.T) {
 	t.Parallel()
 	for _, all := range []string{"0.0.0.0:0", ":0"} {
@@ -20,18 +20,18 @@ func TestListenOnAllAddresses(t *testing.T) {
 		host, port, err := net.SplitHostPort(k.Bootstrap())
 		require.NoError(t, err)
 		require.Equal(t, "127.0.0.1", host)
-		ways := []string{"127.0.0.1"}
+		hosts := []string{"127.0.0.1"}
 		if runtime.GOOS == "linux" { // elsewhere the machine has only one such address
-			ways = append(ways, "127.0.0.2")
+			hosts = append(hosts, "127.0.0.2")
 		}
-		for _, way := range ways {
-			told := dialBroker(t, k, "c", net.JoinHostPort(way, port)).Do(metadataRequest()).(*kmsg.MetadataResponse).Brokers[0]
-			require.Equal(t, way+":"+port, net.JoinHostPort(told.Host, strconv.Itoa(int(told.Port))))
+		for _, addr := range hosts {
+			advertised := dialBroker(t, k, "c", net.JoinHostPort(addr, port)).Do(metadataRequest()).(*kmsg.MetadataResponse).Brokers[0]
+			require.Equal(t, addr+":"+port, net.JoinHostPort(advertised.Host, strconv.Itoa(int(advertised.Port))))
 		}
 	}
 	k := fakekafka.Start(t, fakekafka.Listen(":0"), fakekafka.Advertise("kafka.test"))
 	_, port, err := net.SplitHostPort(k.Bootstrap())
 	require.NoError(t, err)
-	told := dialBroker(t, k, "c", net.JoinHostPort("127.0.0.1", port)).Do(metadataRequest()).(*kmsg.MetadataResponse).Brokers[0]
-	require.Equal(t, "kafka.test", told.Host)
+	advertised := dialBroker(t, k, "c", net.JoinHostPort("127.0.0.1", port)).Do(metadataRequest()).(*kmsg.MetadataResponse).Brokers[0]
+	require.Equal(t, "kafka.test", advertised.Host)
 }

@@ -9,20 +9,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 )
 
-// failure is what an Await or Require call said when it failed.
-func failure(t *testing.T, call func(tb testing.TB)) string {
-	t.Helper()
-	said := faketb.Run(t, call)
-	require.NotEmpty(t, said, "the call passed")
-	return said
-}
-
-// billing is a group of two scripted members that share six partitions.
-func billing(t *testing.T, m fakekafka.Member, opts ...fakekafka.Option) (*fakekafka.Cluster, *fakekafka.Group, []*fakekafka.ScriptedMember) {
-	opts = append([]fakekafka.Option{fakekafka.Topic("orders", 6), fakekafka.ManualClock(start), fakekafka.WaitLimit(5 * time.Second)}, opts...)
+// startBilling starts a cluster with a group of two scripted members that share six partitions.
+func startBilling(t *testing.T, m fakekafka.Member, opts ...fakekafka.Option) (*fakekafka.Cluster, *fakekafka.Group, []*fakekafka.ScriptedMember) {
+	opts = append([]fakekafka.Option{fakekafka.Topic("orders", 6), fakekafka.ManualClock(startTime), fakekafka.WaitLimit(5 * time.Second)}, opts...)
 	k := fakekafka.Start(t, opts...)
 	list := k.JoinAll("billing", members(2, m)...)
 	g := k.Group("billing")
@@ -30,30 +21,30 @@ func billing(t *testing.T, m fakekafka.Member, opts ...fakekafka.Option) (*fakek
 	return k, g, list
 }
 
-var inRange = fakekafka.Member{Topics: []string{"orders"}}
+var rangeMember = fakekafka.Member{Topics: []string{"orders"}}
 
-func TestAwaitStableSaysWhatItSaw(t *testing.T) {
+func TestAwaitStableFailureShowsState(t *testing.T) {
 	t.Parallel()
-	k := fakekafka.Start(t, fakekafka.Topic("orders", 6), fakekafka.ManualClock(start), fakekafka.WaitLimit(50*time.Millisecond))
+	k := fakekafka.Start(t, fakekafka.Topic("orders", 6), fakekafka.ManualClock(startTime), fakekafka.WaitLimit(50*time.Millisecond))
 	g := k.Group("billing")
 	g.AwaitStable(t, 0)
-	said := failure(t, func(tb testing.TB) { g.AwaitStable(tb, 1) })
-	require.Contains(t, said, "group billing: wanted a stable group of 1 member; after")
-	require.Contains(t, said, "got: no such group")
+	msg := failure(t, func(tb testing.TB) { g.AwaitStable(tb, 1) })
+	require.Contains(t, msg, "group billing: wanted a stable group of 1 member; after")
+	require.Contains(t, msg, "got: no such group")
 
-	k.JoinAll("billing", members(2, inRange)...)
-	said = failure(t, func(tb testing.TB) { g.AwaitStable(tb, 3) })
-	require.Contains(t, said, "wanted a stable group of 3 members")
-	require.Contains(t, said, "Stable, classic protocol, epoch 1, 2 members")
-	require.Contains(t, said, "worker-2: epoch 1, owns orders 3-5")
-	require.Contains(t, said, "group billing · classic protocol · range assignor", "the timeline")
+	k.JoinAll("billing", members(2, rangeMember)...)
+	msg = failure(t, func(tb testing.TB) { g.AwaitStable(tb, 3) })
+	require.Contains(t, msg, "wanted a stable group of 3 members")
+	require.Contains(t, msg, "Stable, classic protocol, epoch 1, 2 members")
+	require.Contains(t, msg, "worker-2: epoch 1, owns orders 3-5")
+	require.Contains(t, msg, "group billing · classic protocol · range assignor", "the timeline")
 }
 
-// A cooperative group calls itself Stable between its two rounds; it has not settled.
+// Kafka reports a cooperative group as Stable between its two rounds, but it has not settled.
 func TestAwaitStableWaitsForTheSecondRound(t *testing.T) {
 	t.Parallel()
 	eachKind(t, func(t *testing.T, m fakekafka.Member) {
-		k, g, _ := billing(t, m)
+		k, g, _ := startBilling(t, m)
 		third := m
 		third.ClientID = "worker-3"
 		hold := g.Hold(fakekafka.RevokeAck)
@@ -76,42 +67,43 @@ func TestAwaitStableWaitsForTheSecondRound(t *testing.T) {
 
 func TestRequireAssignment(t *testing.T) {
 	t.Parallel()
-	_, g, _ := billing(t, inRange)
+	_, g, _ := startBilling(t, rangeMember)
 	g.RequireAssignment(t, fakekafka.Assignment{"worker-1": {"orders": {2, 1, 0}}, "worker-2": {"orders": {3, 4, 5}}})
 	require.Equal(t, fakekafka.Assignment{"worker-1": {"orders": {0, 1, 2}}, "worker-2": {"orders": {3, 4, 5}}}, g.Assignment())
 
-	said := failure(t, func(tb testing.TB) {
+	msg := failure(t, func(tb testing.TB) {
 		g.RequireAssignment(tb, fakekafka.Assignment{"worker-1": {"orders": {0, 1, 2}}, "worker-3": {"orders": {3, 4, 5}}})
 	})
-	require.Contains(t, said, "group billing: wanted this assignment; got: Stable, epoch 1\n")
-	require.Contains(t, said, "    worker-1: orders 0-2, as wanted\n")
-	require.Contains(t, said, "    worker-3: wanted orders 3-5; ")
-	require.Contains(t, said, "    worker-2: not wanted in the group; owns orders 3-5\n")
-	require.Contains(t, said, "assigned orders 3-5", "the timeline")
+	require.Contains(t, msg, "group billing: wanted this assignment; got: Stable, epoch 1\n")
+	require.Contains(t, msg, "    worker-1: orders 0-2, as wanted\n")
+	require.Contains(t, msg, "    worker-3: wanted orders 3-5; ")
+	require.Contains(t, msg, "    worker-2: not wanted in the group; owns orders 3-5\n")
+	require.Contains(t, msg, "assigned orders 3-5", "the timeline")
 }
 
-// What a worker of Kafka Connect was assigned is not known to the broker, which is not to own nothing.
+// The broker cannot decode a Kafka Connect assignment. Messages must not say that the member owns
+// nothing.
 func TestAssignmentsOfOtherProtocolTypes(t *testing.T) {
 	t.Parallel()
 	k := startRaw(t)
 	m := &rawMember{raw: dialRaw(t, k, "worker-1"), group: "connect", software: "kgo", assignor: "sessioned", kind: "connect"}
-	m.joins()
+	m.joinAndSync()
 	g := k.Group("connect")
 	size := len(m.sync().GroupAssignment[0].MemberAssignment)
 	want := fmt.Sprintf("was assigned %d bytes, of the protocol type \"connect\": no partitions are known", size)
-	require.Contains(t, unmet(t, stableWith(g, 2)), "\n    worker-1: epoch 1, "+want)
-	said := unmet(t, func(ctx context.Context) error {
+	require.Contains(t, timeoutMessage(t, stableWith(g, 2)), "\n    worker-1: epoch 1, "+want)
+	msg := timeoutMessage(t, func(ctx context.Context) error {
 		return g.Assigned(ctx, fakekafka.Assignment{"worker-1": {"orders": {0}}})
 	})
-	require.Contains(t, said, "\n    worker-1: wanted orders 0; "+want)
+	require.Contains(t, msg, "\n    worker-1: wanted orders 0; "+want)
 	require.Regexp(t, fmt.Sprintf(`worker-1 +assigned: %d bytes, of the protocol type "connect"`, size), g.Timeline())
 	require.Len(t, g.State().Members[0].Assignment, size)
 }
 
-func TestAwaitAssignmentIsWoken(t *testing.T) {
+func TestAwaitAssignmentWakesOnChange(t *testing.T) {
 	t.Parallel()
 	eachKind(t, func(t *testing.T, m fakekafka.Member) {
-		_, g, list := billing(t, m)
+		_, g, list := startBilling(t, m)
 		left := make(chan fakekafka.ErrorCode, 1)
 		go func() { left <- list[1].Leave() }()
 		g.AwaitAssignment(t, fakekafka.Assignment{"worker-1": {"orders": {0, 1, 2, 3, 4, 5}}})
@@ -123,7 +115,7 @@ func TestAwaitAssignmentIsWoken(t *testing.T) {
 
 func TestOwners(t *testing.T) {
 	t.Parallel()
-	_, g, _ := billing(t, inRange)
+	_, g, _ := startBilling(t, rangeMember)
 	g.AwaitOwner(t, "orders", 4, "worker-2")
 	owner, ok := g.Owner("orders", 4)
 	require.True(t, ok)
@@ -135,7 +127,7 @@ func TestOwners(t *testing.T) {
 	require.Contains(t, failure(t, func(tb testing.TB) { g.RequireOwner(tb, "refunds", 0, "worker-1") }), "it has no owner")
 }
 
-// What Owner answers names the member in every other call.
+// Every other call accepts the name that Owner returns.
 func TestOwnerOfAStaticMember(t *testing.T) {
 	t.Parallel()
 	k := fakekafka.Start(t, fakekafka.Topic("orders", 1))
@@ -151,15 +143,15 @@ func TestOwnerOfAStaticMember(t *testing.T) {
 
 func TestCommittedAndLag(t *testing.T) {
 	t.Parallel()
-	k, g, list := billing(t, inRange)
+	k, g, list := startBilling(t, rangeMember)
 	g.RequireLag(t, 0)
 	require.NoError(t, k.Topic("orders").Produce(fakekafka.V("a").On(0), fakekafka.V("b").On(0), fakekafka.V("c").On(4)))
 	g.RequireLag(t, 3)
 	require.Equal(t, int64(3), g.Lag())
 	require.Equal(t, fakekafka.NoError, list[0].Commit("orders", 0, 1))
 	g.RequireCommitted(t, "orders", 0, 1)
-	said := failure(t, func(tb testing.TB) { g.RequireLag(tb, 0) })
-	require.Contains(t, said, "wanted a lag of 0; got: a lag of 2: orders-0: 1 (committed 1")
+	msg := failure(t, func(tb testing.TB) { g.RequireLag(tb, 0) })
+	require.Contains(t, msg, "wanted a lag of 0; got: a lag of 2: orders-0: 1 (committed 1")
 	require.Contains(t, failure(t, func(tb testing.TB) { g.RequireCommitted(tb, "orders", 4, 1) }), "no committed offset")
 	require.Contains(t, failure(t, func(tb testing.TB) { g.RequireCommitted(tb, "orders", 0, 2) }), "got: offset 1")
 
@@ -179,32 +171,34 @@ func TestCommittedAndLag(t *testing.T) {
 }
 
 // A partition that no member fetches is not being consumed, whatever the assignment says.
-func TestAwaitFetchingSaysWhatIsNotFetched(t *testing.T) {
+func TestAwaitFetchingListsUnfetchedPartitions(t *testing.T) {
 	t.Parallel()
-	_, g, _ := billing(t, inRange, fakekafka.WaitLimit(50*time.Millisecond))
+	_, g, _ := startBilling(t, rangeMember, fakekafka.WaitLimit(50*time.Millisecond))
 	require.Contains(t, failure(t, func(tb testing.TB) { g.AwaitFetching(tb) }),
 		"wanted every partition to be fetched; after")
 	require.Contains(t, failure(t, func(tb testing.TB) { g.AwaitFetching(tb) }),
 		"worker-1 is not fetching orders 0-2; worker-2 is not fetching orders 3-5")
 }
 
-// What a process fetched that is gone, or hangs, is not being fetched: a record that comes now reaches nobody. A static member keeps its partitions meanwhile.
-func TestAwaitFetchingWantsALivingClient(t *testing.T) {
+// Fetches of a client that is now paused or disconnected do not count, because a new record would
+// not reach it.
+func TestAwaitFetchingRequiresLiveClient(t *testing.T) {
 	t.Parallel()
 	k := startRaw(t)
 	g := k.Group("billing")
-	latest(t, k, 0)
+	joinAndFetchFrom(t, k, 0)
 	g.AwaitFetching(t)
-	const unheard = "got: worker-1 is unreachable: its client is disconnected or paused"
+	const unreachable = "got: worker-1 is unreachable: its client is disconnected or paused"
 	require.NoError(t, g.Member("worker-1").Pause())
-	require.Contains(t, unmet(t, g.Fetching), unheard)
+	require.Contains(t, timeoutMessage(t, g.Fetching), unreachable)
 	require.NoError(t, g.Member("worker-1").Resume())
 	g.AwaitFetching(t)
 	k.DropConnections("worker-1")
-	require.Contains(t, unmet(t, g.Fetching), "worker-1 has lost its coordinator and has not found it again")
+	require.Contains(t, timeoutMessage(t, g.Fetching), "worker-1 has lost its coordinator and has not found it again")
 }
 
-// A third member comes, and the rebalance stands for a second at the step where partitions are without an owner, if there is one.
+// A third member joins. The rebalance is held for a second at the step where partitions have no
+// owner, if the protocol has one.
 func TestInterruptions(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
@@ -213,16 +207,16 @@ func TestInterruptions(t *testing.T) {
 		stopped int
 		length  time.Duration
 	}{
-		"range":              {[]fakekafka.Step{fakekafka.Sync}, 0, 6, time.Second},                        // everybody has given up everything
-		"cooperative-sticky": {[]fakekafka.Step{fakekafka.Sync, fakekafka.JoinBarrier}, 0, 2, time.Second}, // those that moved, until the second round
-		"consumer":           {[]fakekafka.Step{fakekafka.RevokeAck}, 3, 2, 0},                             // until its owner confirms, it is the owner's
+		"range":              {[]fakekafka.Step{fakekafka.Sync}, 0, 6, time.Second},                        // all members revoke all partitions
+		"cooperative-sticky": {[]fakekafka.Step{fakekafka.Sync, fakekafka.JoinBarrier}, 0, 2, time.Second}, // the moved partitions, until the second round
+		"consumer":           {[]fakekafka.Step{fakekafka.RevokeAck}, 3, 2, 0},                             // a member owns a partition until it acknowledges
 	} {
 		t.Run(name, func(t *testing.T) {
-			k, g, _ := billing(t, kinds[name])
+			k, g, _ := startBilling(t, memberKinds[name])
 			before := g.Interruptions()
 			require.Len(t, before, c.initial)
 			hold := g.Hold(c.steps[0])
-			third := kinds[name]
+			third := memberKinds[name]
 			third.ClientID = "worker-3"
 			joined := make(chan struct{})
 			go func() {
@@ -254,10 +248,10 @@ func TestInterruptions(t *testing.T) {
 	}
 }
 
-// While nobody owns a partition its interruption isn't over.
-func TestInterruptionThatGoesOn(t *testing.T) {
+// An interruption lasts until the partition has an owner again.
+func TestOngoingInterruption(t *testing.T) {
 	t.Parallel()
-	k, g, list := billing(t, kinds["consumer"])
+	k, g, list := startBilling(t, memberKinds["consumer"])
 	first := list[1].Owned()["orders"][0]
 	before := len(g.Interruptions())
 	require.NoError(t, list[0].FallSilent())
@@ -274,19 +268,18 @@ func TestInterruptionThatGoesOn(t *testing.T) {
 	require.Equal(t, fmt.Sprintf("orders-%d: no owner for 1s, from worker-2 to worker-1 (worker-2 left: left)", first), stopped[0].String())
 }
 
-// TestInterruptionTellsWhatFastForwardMoved: of the time without an owner, that which nobody lived through.
-func TestInterruptionTellsWhatFastForwardMoved(t *testing.T) {
+func TestInterruptionReportsFastForwardedTime(t *testing.T) {
 	t.Parallel()
 	k := fakekafka.Start(t, fakekafka.Topic("orders", 2))
 	g := k.Group("billing")
 	a := k.Join("billing", fakekafka.Member{ClientID: "a", Topics: []string{"orders"}})
 	g.AwaitStable(t, 1)
 	require.NoError(t, a.FallSilent())
-	require.NoError(t, k.FastForward(time.Minute)) // 45 s of it until a is gone
+	require.NoError(t, k.FastForward(time.Minute)) // a expires after 45 s
 	require.NoError(t, k.FastForward(time.Second))
 	k.Join("billing", fakekafka.Member{ClientID: "b", Topics: []string{"orders"}})
 	g.AwaitOwner(t, "orders", 0, "b")
-	require.NoError(t, k.FastForward(time.Hour)) // that is not without an owner
+	require.NoError(t, k.FastForward(time.Hour)) // not part of the interruption
 	stopped := g.Interruptions()
 	require.Len(t, stopped, 2)
 	require.Greater(t, stopped[0].FastForwarded, 15*time.Second+900*time.Millisecond)
@@ -296,25 +289,26 @@ func TestInterruptionTellsWhatFastForwardMoved(t *testing.T) {
 
 func TestRequireBalancedAndSticky(t *testing.T) {
 	t.Parallel()
-	k := fakekafka.Start(t, fakekafka.Topic("orders", 7), fakekafka.Topic("refunds", 7), fakekafka.ManualClock(start))
+	k := fakekafka.Start(t, fakekafka.Topic("orders", 7), fakekafka.Topic("refunds", 7), fakekafka.ManualClock(startTime))
 	g := k.Group("billing")
 	m := fakekafka.Member{Topics: []string{"orders", "refunds"}}
 	k.JoinAll("billing", members(2, m)...)
 	g.AwaitStable(t, 2)
-	// range gives the first member the odd partition of each topic.
+	// The range assignor gives the first member the extra partition of each topic.
 	require.Contains(t, failure(t, func(tb testing.TB) { g.RequireBalanced(tb) }), "worker-1: epoch 1, owns orders 0-3, refunds 0-3")
 
-	// range begins anew with the members in their order: the one that comes shifts those behind it.
+	// The range assignor starts over, so a new first member shifts the partitions of all others.
 	first := fakekafka.Member{ClientID: "worker-0", InstanceID: "aaa", Topics: m.Topics}
 	k.Join("billing", first)
 	g.AwaitStable(t, 3)
-	said := failure(t, func(tb testing.TB) { g.RequireSticky(tb) })
-	require.Contains(t, said, "wanted at most 4 partitions to leave a member that stayed; got")
-	require.Contains(t, said, "from worker-1 to")
+	msg := failure(t, func(tb testing.TB) { g.RequireSticky(tb) })
+	require.Contains(t, msg, "wanted at most 4 partitions to leave a member that stayed; got")
+	require.Contains(t, msg, "from worker-1 to")
 }
 
-// latest is a member whose client begins at the end of a partition that its group has committed nothing of.
-func latest(t *testing.T, k *fakekafka.Cluster, offset int64) *rawMember {
+// joinAndFetchFrom joins a group that has no committed offset and fetches from offset, as a client
+// with auto.offset.reset=latest does.
+func joinAndFetchFrom(t *testing.T, k *fakekafka.Cluster, offset int64) *rawMember {
 	m := joinRaw(t, k, "billing", "worker-1")
 	req := fetchFrom(0, 0, 0, "orders", 0)
 	req.Topics[0].Partitions[0].FetchOffset = offset
@@ -327,15 +321,15 @@ func TestRequireNothingSkipped(t *testing.T) {
 	k := startRaw(t)
 	g := k.Group("billing")
 	require.NoError(t, k.Topic("orders").Produce(fakekafka.V("a"), fakekafka.V("b")))
-	latest(t, k, 2)
+	joinAndFetchFrom(t, k, 2)
 	g.AwaitFetching(t)
-	said := failure(t, func(tb testing.TB) { g.RequireNothingSkipped(tb) })
-	require.Contains(t, said, "wanted every record to be offered to an owner; skipped were: +")
-	require.Contains(t, said, "worker-1: orders-0 is fetched from 2 on, 2 records are skipped")
+	msg := failure(t, func(tb testing.TB) { g.RequireNothingSkipped(tb) })
+	require.Contains(t, msg, "wanted every record to be offered to an owner; skipped were: +")
+	require.Contains(t, msg, "worker-1: orders-0 is fetched from 2 on, 2 records are skipped")
 	require.Len(t, g.Skipped(), 1)
 }
 
-func TestNothingIsSkippedBehindACommit(t *testing.T) {
+func TestCommittedRecordsAreNotSkipped(t *testing.T) {
 	t.Parallel()
 	k := startRaw(t)
 	g := k.Group("billing")
@@ -343,22 +337,22 @@ func TestNothingIsSkippedBehindACommit(t *testing.T) {
 	m := joinRaw(t, k, "billing", "worker-0")
 	require.NotNil(t, m.Do(m.commit(2)))
 	require.NoError(t, g.Member("worker-0").Evict())
-	latest(t, k, 2)
+	joinAndFetchFrom(t, k, 2)
 	g.AwaitFetching(t)
 	g.RequireNothingSkipped(t)
 }
 
-// TestASlipOfThePenIsNamed: a group, topic, partition or member that isn't there is said to be missing, and nothing passes by it.
-func TestASlipOfThePenIsNamed(t *testing.T) {
+// An assertion on a missing group, topic, partition or member fails and names it.
+func TestFailureNamesMisspelledArgument(t *testing.T) {
 	t.Parallel()
-	k := fakekafka.Start(t, fakekafka.Topic("orders", 6), fakekafka.ManualClock(start), fakekafka.WaitLimit(50*time.Millisecond))
-	k.JoinAll("billing", members(2, inRange)...)
+	k := fakekafka.Start(t, fakekafka.Topic("orders", 6), fakekafka.ManualClock(startTime), fakekafka.WaitLimit(50*time.Millisecond))
+	k.JoinAll("billing", members(2, rangeMember)...)
 	g, biling := k.Group("billing"), k.Group("biling")
 	g.AwaitStable(t, 2)
 	released := g.Hold(fakekafka.Commit)
 	released.Release()
 	for _, c := range []struct {
-		says string
+		want string
 		do   func(tb testing.TB)
 	}{
 		{`the groups are ["billing"]`, func(tb testing.TB) { biling.AwaitStable(tb, 2) }},
@@ -384,16 +378,16 @@ func TestASlipOfThePenIsNamed(t *testing.T) {
 		}},
 		{"0; no client sent any", func(tb testing.TB) { k.Requests(fakekafka.Produce).From("worker-1").AwaitCount(tb, 1) }},
 	} {
-		require.Contains(t, failure(t, c.do), c.says)
+		require.Contains(t, failure(t, c.do), c.want)
 	}
 }
 
-func TestOneRecordThatIsSkipped(t *testing.T) {
+func TestSingleSkippedRecordMessage(t *testing.T) {
 	t.Parallel()
 	k := startRaw(t)
 	require.NoError(t, k.Topic("orders").Produce(fakekafka.V("a")))
-	latest(t, k, 1)
+	joinAndFetchFrom(t, k, 1)
 	k.Group("billing").AwaitFetching(t)
-	said := failure(t, func(tb testing.TB) { k.Group("billing").RequireNothingSkipped(tb) })
-	require.Contains(t, said, "orders-0 is fetched from 1 on, 1 record is skipped: ")
+	msg := failure(t, func(tb testing.TB) { k.Group("billing").RequireNothingSkipped(tb) })
+	require.Contains(t, msg, "orders-0 is fetched from 1 on, 1 record is skipped: ")
 }

@@ -1,7 +1,6 @@
 package fakekafka_test
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -12,126 +11,31 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"github.com/fakekafka/fakekafka/assignors"
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 )
-
-// rawMember is a classic member on a connection of its own.
-type rawMember struct {
-	*raw
-	group, id  string
-	generation int32
-	software   string // that it names
-	instance   *string
-	assignor   string // "": range
-	kind       string // protocol type, "": consumer
-}
-
-// joinRaw makes a lone member of a new group; it assigns itself all of orders-0.
-func joinRaw(t *testing.T, k *fakekafka.Cluster, group, client string) *rawMember {
-	t.Helper()
-	m := &rawMember{raw: dialRaw(t, k, client), group: group, software: "apache-kafka-java"}
-	m.joins()
-	return m
-}
-
-// names tells the broker by this connection which client it is.
-func (m *rawMember) names() {
-	m.t.Helper()
-	versions := versioned(kmsg.NewPtrApiVersionsRequest(), 3)
-	versions.ClientSoftwareName, versions.ClientSoftwareVersion = m.software, "1"
-	m.Do(versions)
-}
-
-func (m *rawMember) joins() {
-	m.t.Helper()
-	m.names()
-	require.Zero(m.t, m.Do(&kmsg.FindCoordinatorRequest{Version: 2, CoordinatorKey: m.group}).(*kmsg.FindCoordinatorResponse).ErrorCode)
-	if m.instance == nil {
-		m.id = m.Do(m.join()).(*kmsg.JoinGroupResponse).MemberID
-	}
-	joined := m.Do(m.join()).(*kmsg.JoinGroupResponse)
-	require.Zero(m.t, joined.ErrorCode)
-	m.id, m.generation = joined.MemberID, joined.Generation
-	require.Zero(m.t, m.Do(m.sync()).(*kmsg.SyncGroupResponse).ErrorCode)
-}
-
-func (m *rawMember) protocol() string     { return cmp.Or(m.assignor, "range") }
-func (m *rawMember) protocolType() string { return cmp.Or(m.kind, "consumer") }
-
-func (m *rawMember) join() *kmsg.JoinGroupRequest {
-	req := versioned(kmsg.NewPtrJoinGroupRequest(), 9)
-	req.Group, req.MemberID, req.SessionTimeoutMillis, req.RebalanceTimeoutMillis, req.ProtocolType = m.group, m.id, 45_000, 60_000, m.protocolType()
-	req.InstanceID = m.instance
-	p := kmsg.NewJoinGroupRequestProtocol()
-	p.Name = m.protocol()
-	p.Metadata, _ = assignors.EncodeSubscription(assignors.Subscription{Topics: []string{"orders"}, Generation: -1}, 3)
-	req.Protocols = append(req.Protocols, p)
-	return req
-}
-
-func (m *rawMember) sync() *kmsg.SyncGroupRequest {
-	req := versioned(kmsg.NewPtrSyncGroupRequest(), 5)
-	req.Group, req.MemberID, req.Generation, req.ProtocolType, req.Protocol = m.group, m.id, m.generation, kmsg.StringPtr(m.protocolType()), kmsg.StringPtr(m.protocol())
-	req.InstanceID = m.instance
-	a := kmsg.NewSyncGroupRequestGroupAssignment()
-	a.MemberID = m.id
-	a.MemberAssignment, _ = assignors.EncodeAssignment(assignors.Assignment{Partitions: []assignors.TopicPartition{{Topic: "orders", Partition: 0}}}, 3)
-	req.GroupAssignment = append(req.GroupAssignment, a)
-	return req
-}
-
-func (m *rawMember) beat() *kmsg.HeartbeatRequest {
-	req := versioned(kmsg.NewPtrHeartbeatRequest(), 4)
-	req.Group, req.MemberID, req.Generation = m.group, m.id, m.generation
-	req.InstanceID = m.instance
-	return req
-}
-
-func (m *rawMember) commit(offset int64) *kmsg.OffsetCommitRequest {
-	req := versioned(kmsg.NewPtrOffsetCommitRequest(), 8)
-	req.Group, req.MemberID, req.Generation = m.group, m.id, m.generation
-	topic := kmsg.NewOffsetCommitRequestTopic()
-	topic.Topic = "orders"
-	p := kmsg.NewOffsetCommitRequestTopicPartition()
-	p.Offset = offset
-	topic.Partitions = append(topic.Partitions, p)
-	req.Topics = append(req.Topics, topic)
-	return req
-}
-
-func startRaw(t *testing.T, opts ...fakekafka.Option) *fakekafka.Cluster {
-	return fakekafka.Start(t, append([]fakekafka.Option{fakekafka.Topic("orders", 1)}, opts...)...)
-}
-
-func beatCode(t *testing.T, resp kmsg.Response, err error) fakekafka.ErrorCode {
-	t.Helper()
-	require.NoError(t, err)
-	return fakekafka.ErrorCode(resp.(*kmsg.HeartbeatResponse).ErrorCode)
-}
 
 func TestPausedMemberExpires(t *testing.T) {
 	k := startRaw(t)
 	m := joinRaw(t, k, "billing", "worker-1")
 	require.NoError(t, k.Group("billing").Member("worker-1").Pause())
-	held := m.beat()
+	held := m.heartbeat()
 	m.Send(held)
 	require.NoError(t, m.SetReadDeadline(time.Now().Add(20*time.Millisecond)))
 	_, err := m.Read(make([]byte, 1))
-	require.Error(t, err, "nothing is answered")
+	require.Error(t, err, "a paused client gets no response")
 
 	require.NoError(t, k.FastForward(46*time.Second))
 	require.Empty(t, k.Group("billing").State().Members)
 	require.NoError(t, k.Group("billing").Member("worker-1").Resume())
 	resp, err := m.TryReceive(held)
-	require.Equal(t, fakekafka.UnknownMemberID, beatCode(t, resp, err))
+	require.Equal(t, fakekafka.UnknownMemberID, heartbeatCode(t, resp, err))
 }
 
 func TestNextHeartbeatReportsControls(t *testing.T) {
 	for name, s := range map[string]struct {
-		steer func(k *fakekafka.Cluster) error
-		want  fakekafka.ErrorCode
+		control func(k *fakekafka.Cluster) error
+		want    fakekafka.ErrorCode
 	}{
 		"evict":     {func(k *fakekafka.Cluster) error { return k.Group("billing").Member("worker-1").Evict() }, fakekafka.UnknownMemberID},
 		"fence":     {func(k *fakekafka.Cluster) error { return k.Group("billing").Member("worker-1").Fence() }, fakekafka.UnknownMemberID},
@@ -143,9 +47,9 @@ func TestNextHeartbeatReportsControls(t *testing.T) {
 			k := startRaw(t, fakekafka.Brokers(2))
 			require.NoError(t, k.Group("billing").MoveCoordinator(1))
 			m := joinRaw(t, k, "billing", "worker-1")
-			require.NoError(t, s.steer(k))
-			resp, err := m.Try(m.beat())
-			require.Equal(t, s.want, beatCode(t, resp, err))
+			require.NoError(t, s.control(k))
+			resp, err := m.Try(m.heartbeat())
+			require.Equal(t, s.want, heartbeatCode(t, resp, err))
 		})
 	}
 }
@@ -155,20 +59,20 @@ func TestHoldOfHeartbeatsAppliesToOneGroup(t *testing.T) {
 	k := startRaw(t)
 	m, other := joinRaw(t, k, "billing", "worker-1"), joinRaw(t, k, "refunds", "worker-2")
 	hold := k.Group("billing").Hold(fakekafka.Beat)
-	resp, err := other.Try(other.beat())
-	require.Equal(t, fakekafka.NoError, beatCode(t, resp, err))
-	next := m.beat()
+	resp, err := other.Try(other.heartbeat())
+	require.Equal(t, fakekafka.NoError, heartbeatCode(t, resp, err))
+	next := m.heartbeat()
 	m.Send(next)
 	hold.Await(t)
 	require.NoError(t, k.Group("billing").Rebalance())
 	hold.Release()
 	resp, err = m.TryReceive(next)
-	require.Equal(t, fakekafka.RebalanceInProgress, beatCode(t, resp, err))
+	require.Equal(t, fakekafka.RebalanceInProgress, heartbeatCode(t, resp, err))
 }
 
 func TestFastForwardWithARealConnection(t *testing.T) {
 	for name, opts := range map[string][]fakekafka.Option{
-		"machine time": nil, "manual clock": {fakekafka.ManualClock(start)}, "in memory": {fakekafka.InMemoryNetwork()},
+		"wall clock": nil, "manual clock": {fakekafka.ManualClock(startTime)}, "in memory": {fakekafka.InMemoryNetwork()},
 	} {
 		t.Run(name, func(t *testing.T) {
 			k := startRaw(t, opts...)
@@ -179,10 +83,10 @@ func TestFastForwardWithARealConnection(t *testing.T) {
 			require.Len(t, s.Members, 1, "it is connected")
 			require.Greater(t, s.Members[0].SessionDeadline.Sub(k.Now()), 40*time.Second)
 
-			// A rebalance waits for it, however far time is to go.
+			// FastForward does not pass the rebalance timeout of a live member.
 			require.NoError(t, g.Rebalance())
-			resp, err := m.Try(m.beat())
-			require.Equal(t, fakekafka.RebalanceInProgress, beatCode(t, resp, err))
+			resp, err := m.Try(m.heartbeat())
+			require.Equal(t, fakekafka.RebalanceInProgress, heartbeatCode(t, resp, err))
 			done := make(chan error, 1)
 			go func() { done <- k.FastForward(10 * time.Minute) }()
 			joined := m.Do(m.join()).(*kmsg.JoinGroupResponse)
@@ -191,7 +95,7 @@ func TestFastForwardWithARealConnection(t *testing.T) {
 			require.NoError(t, <-done)
 			require.Len(t, g.State().Members, 1)
 
-			// Gone is gone.
+			// A disconnected member expires.
 			require.NoError(t, m.Close())
 			require.Eventually(t, func() bool { return len(k.Requests(fakekafka.AnyAPI).List()) > 0 && k.DropConnections("worker-1") == 0 }, 20*time.Second, time.Millisecond)
 			require.NoError(t, k.FastForward(46*time.Second))
@@ -200,7 +104,7 @@ func TestFastForwardWithARealConnection(t *testing.T) {
 	}
 }
 
-func TestFastForwardNamesWhoDoesNotAnswer(t *testing.T) {
+func TestFastForwardNamesUnresponsiveMember(t *testing.T) {
 	tb := faketb.New(t)
 	defer tb.End()
 	k := fakekafka.Start(tb, fakekafka.Topic("orders", 1), fakekafka.WaitLimit(50*time.Millisecond))
@@ -210,7 +114,7 @@ func TestFastForwardNamesWhoDoesNotAnswer(t *testing.T) {
 	require.Regexp(t, `the join timer of group "billing" waits for lazy \([0-9a-f]{8}…\), which did not respond within`, err.Error())
 	require.ErrorContains(t, err, "did not respond within 50ms of real time")
 	require.Contains(t, tb.Errors(), "FastForward(10m0s)")
-	// A paused one isn't waited for.
+	// FastForward does not wait for a paused member.
 	require.NoError(t, k.Group("billing").Member("lazy").Pause())
 	require.NoError(t, k.FastForward(10*time.Minute))
 	require.Empty(t, k.Group("billing").State().Members)
@@ -232,7 +136,7 @@ func TestPauseOfGroupTrafficLeavesAZombie(t *testing.T) {
 }
 
 func TestHoldAndStep(t *testing.T) {
-	t.Run("a commit that comes after its member was thrown out", func(t *testing.T) {
+	t.Run("commit after eviction", func(t *testing.T) {
 		k := startRaw(t)
 		g := k.Group("billing")
 		m := joinRaw(t, k, "billing", "worker-1")
@@ -245,7 +149,7 @@ func TestHoldAndStep(t *testing.T) {
 		require.NoError(t, err)
 		require.Equal(t, int16(fakekafka.UnknownMemberID), resp.(*kmsg.OffsetCommitResponse).Topics[0].Partitions[0].ErrorCode)
 	})
-	t.Run("time passes a step that the test holds", func(t *testing.T) {
+	t.Run("FastForward passes a held step", func(t *testing.T) {
 		k := startRaw(t)
 		g := k.Group("billing")
 		m := joinRaw(t, k, "billing", "worker-1")
@@ -253,15 +157,15 @@ func TestHoldAndStep(t *testing.T) {
 		hold := g.Hold(fakekafka.Join)
 		m.Send(m.join())
 		hold.Await(t)
-		require.NoError(t, k.FastForward(61*time.Second), "nobody can answer")
+		require.NoError(t, k.FastForward(61*time.Second), "the held member cannot rejoin")
 		require.Empty(t, g.State().Members)
 		hold.Release()
 		resp, err := m.TryReceive(m.join())
 		require.NoError(t, err)
 		require.Equal(t, int16(fakekafka.UnknownMemberID), resp.(*kmsg.JoinGroupResponse).ErrorCode)
 	})
-	t.Run("two holds and an order", func(t *testing.T) {
-		k := startRaw(t, fakekafka.ManualClock(start))
+	t.Run("two holds released in order", func(t *testing.T) {
+		k := startRaw(t, fakekafka.ManualClock(startTime))
 		g := k.Group("billing")
 		list := k.JoinAll("billing", members(2, fakekafka.Member{Topics: []string{"orders"}})...)
 		g.AwaitStable(t, 2)
@@ -277,7 +181,7 @@ func TestHoldAndStep(t *testing.T) {
 		g.AwaitStable(t, 2)
 	})
 	t.Run("the server's assignor", func(t *testing.T) {
-		k := startRaw(t, fakekafka.ManualClock(start))
+		k := startRaw(t, fakekafka.ManualClock(startTime))
 		g := k.Group("billing")
 		hold := g.Hold(fakekafka.Assign)
 		m := k.Join("billing", fakekafka.Member{Protocol: fakekafka.Consumer, Topics: []string{"orders"}})
@@ -287,7 +191,7 @@ func TestHoldAndStep(t *testing.T) {
 		m.AwaitOwned(t, map[string][]int32{"orders": {0}})
 	})
 	t.Run("the coordinator moves while a step is held", func(t *testing.T) {
-		k := startRaw(t, fakekafka.ManualClock(start), fakekafka.Brokers(2))
+		k := startRaw(t, fakekafka.ManualClock(startTime), fakekafka.Brokers(2))
 		g := k.Group("billing")
 		m := fakekafka.Member{Topics: []string{"orders"}}
 		hold := g.Hold(fakekafka.JoinBarrier)
@@ -304,7 +208,7 @@ func TestHoldAndStep(t *testing.T) {
 	})
 	for _, step := range []fakekafka.Step{fakekafka.Join, fakekafka.Beat, fakekafka.Leave, fakekafka.RevokeAck} {
 		t.Run(string(step)+" of KIP-848", func(t *testing.T) {
-			k := fakekafka.Start(t, fakekafka.Topic("orders", 2), fakekafka.ManualClock(start))
+			k := fakekafka.Start(t, fakekafka.Topic("orders", 2), fakekafka.ManualClock(startTime))
 			g := k.Group("billing")
 			m := fakekafka.Member{Protocol: fakekafka.Consumer, Topics: []string{"orders"}}
 			one := k.Join("billing", m)
@@ -333,7 +237,7 @@ func TestHoldAndStep(t *testing.T) {
 	}
 }
 
-func TestHoldThatNothingReachesSaysWhatItSaw(t *testing.T) {
+func TestUnreachedHoldIsNamed(t *testing.T) {
 	k := startRaw(t)
 	hold := k.Group("billing").Hold(fakekafka.Sync)
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Millisecond)
@@ -382,32 +286,32 @@ func TestRestartOfTheOnlyBroker(t *testing.T) {
 	again := &rawMember{raw: dialRaw(t, k, "worker-1"), group: m.group, id: m.id, generation: m.generation}
 	resp, err := again.Try(again.commit(8))
 	require.NoError(t, err)
-	require.Zero(t, resp.(*kmsg.OffsetCommitResponse).Topics[0].Partitions[0].ErrorCode, "it goes on at the same generation")
+	require.Zero(t, resp.(*kmsg.OffsetCommitResponse).Topics[0].Partitions[0].ErrorCode, "the generation is unchanged")
 }
 
 func TestIsolatedFromABroker(t *testing.T) {
 	k := fakekafka.Start(t, fakekafka.Topic("orders", 2, fakekafka.Replicas(2)), fakekafka.Brokers(2))
-	cut := dialRaw(t, k, "cut-off")
+	isolated := dialRaw(t, k, "cut-off")
 	require.NoError(t, k.Broker(1).Isolate("cut-off"))
 	req := produceTo(t, "orders", 0)
-	cut.Send(req)
+	isolated.Send(req)
 	require.Equal(t, codes{0: 0}, producedCodes(dialRaw(t, k, "other").Do(produceTo(t, "orders", 0))))
 	require.Equal(t, codes{1: 0}, producedCodes(dialBroker(t, k, "cut-off", k.Broker(2).Addr()).Do(produceTo(t, "orders", 1))))
 	require.Equal(t, int64(1), k.Topic("orders").EndOffset(0))
 	require.NoError(t, k.Broker(1).Heal())
-	resp, err := cut.TryReceive(req)
+	resp, err := isolated.TryReceive(req)
 	require.NoError(t, err)
 	require.Equal(t, codes{0: 0}, producedCodes(resp))
 	require.Equal(t, int64(2), k.Topic("orders").EndOffset(0))
 }
 
-func TestAnIsolatedMemberExpires(t *testing.T) {
+func TestIsolatedMemberExpires(t *testing.T) {
 	k := startRaw(t, fakekafka.Brokers(2))
 	g := k.Group("billing")
 	require.NoError(t, g.MoveCoordinator(1))
 	m := joinRaw(t, k, "billing", "worker-1")
 	require.NoError(t, k.Broker(1).Isolate())
-	held := m.beat()
+	held := m.heartbeat()
 	m.Send(held)
 	require.NoError(t, k.FastForward(46*time.Second))
 	require.Empty(t, g.State().Members)
@@ -442,30 +346,30 @@ func TestLatencyAndBandwidth(t *testing.T) {
 }
 
 func TestExpectMembers(t *testing.T) {
-	for name, opts := range map[string][]fakekafka.Option{"machine time": nil, "manual clock": {fakekafka.ManualClock(start)}} {
+	for name, opts := range map[string][]fakekafka.Option{"wall clock": nil, "manual clock": {fakekafka.ManualClock(startTime)}} {
 		for _, kind := range []string{"range", "consumer"} {
 			t.Run(name+" "+kind, func(t *testing.T) {
 				t.Parallel()
 				k := startRaw(t, opts...)
 				met := k.Group("billing")
 				require.NoError(t, met.ExpectMembers(2))
-				k.Join("billing", kinds[kind])
-				k.Join("billing", kinds[kind])
+				k.Join("billing", memberKinds[kind])
+				k.Join("billing", memberKinds[kind])
 				met.AwaitStable(t, 2)
-				require.Equal(t, 1, count(met.History(), "expectation met"))
+				require.Equal(t, 1, countEvents(met.History(), "expectation met"))
 
 				k = startRaw(t, append(slices.Clone(opts), fakekafka.WaitLimit(50*time.Millisecond))...)
 				missed := k.Group("billing")
 				require.NoError(t, missed.ExpectMembers(2))
-				k.Join("billing", kinds[kind])
+				k.Join("billing", memberKinds[kind])
 				require.NoError(t, missed.Stable(t.Context(), 1))
-				require.Equal(t, 1, count(missed.History(), "expectation missed"))
+				require.Equal(t, 1, countEvents(missed.History(), "expectation missed"))
 			})
 		}
 	}
 }
 
-// TestFastForwardToTheEndOfASession is what the docs say of clients whose session timeout the test doesn't know.
+// The docs recommend this for clients whose session timeout the test does not know.
 func TestFastForwardToTheEndOfASession(t *testing.T) {
 	t.Parallel()
 	eachKind(t, func(t *testing.T, m fakekafka.Member) {
@@ -483,8 +387,9 @@ func TestFastForwardToTheEndOfASession(t *testing.T) {
 	})
 }
 
-// Whose requests wait is judged on the loop, and who waits in a join isn't told: under -race this shows that its connection reads nothing of that.
-func TestClientsThatJoinAtOnce(t *testing.T) {
+// Under -race, this shows that a connection with a waiting join does not read the control loop's
+// state.
+func TestConcurrentJoins(t *testing.T) {
 	t.Parallel()
 	const n = 5
 	k := startRaw(t)

@@ -16,7 +16,7 @@ import (
 func awaitBacklog(t *testing.T, k *fk.Cluster, api string) {
 	t.Helper()
 	never := func(ctx context.Context) error { return k.Requests(fk.DeleteTopics).Counted(ctx, 1) }
-	require.Eventually(t, func() bool { return strings.Contains(atOnce(never).Error(), "blocks the "+api) }, time.Minute, time.Millisecond)
+	require.Eventually(t, func() bool { return strings.Contains(checkNow(never).Error(), "blocks the "+api) }, time.Minute, time.Millisecond)
 }
 
 func TestFailuresNameTheRequestThatBlocksACommit(t *testing.T) {
@@ -26,14 +26,14 @@ func TestFailuresNameTheRequestThatBlocksACommit(t *testing.T) {
 		"pause": func(g *fk.Group) { g.Member("m").Pause(fk.GroupTraffic) },
 	} {
 		t.Run(name, func(t *testing.T) {
-			k := fk.Start(t, fk.Topic("o", 1), fk.ManualClock(start))
+			k := fk.Start(t, fk.Topic("o", 1), fk.ManualClock(startTime))
 			k.Topic("o").Produce(fk.V("a"))
 			k.Join("other", fk.Member{Topics: []string{"o"}})
-			g, m := k.Group("g"), joinByHand(t, k, "classic", "m")
+			g, m := k.Group("g"), joinManualMember(t, k, "classic", "m")
 			committed := func(g *fk.Group) func(context.Context) error {
 				return func(ctx context.Context) error { return g.CommittedAt(ctx, "o", 0, 1) }
 			}
-			require.ErrorContains(t, atOnce(committed(g)), "sent no commit")
+			require.ErrorContains(t, checkNow(committed(g)), "sent no commit")
 
 			block(g)
 			m.Send(m.heartbeat(nil))
@@ -48,11 +48,11 @@ func TestFailuresNameTheRequestThatBlocksACommit(t *testing.T) {
 				g.Hold(fk.Leave).Reached,
 				k.On(fk.OffsetCommit).Optional().Hold().Reached,
 			} {
-				err := atOnce(wait)
+				err := checkNow(wait)
 				require.ErrorContains(t, err, `blocks the Heartbeat of client "m", and with it all later requests on that connection`)
 				require.NotRegexp(t, "sent no commit|no client sent|no member has left", err.Error())
 			}
-			require.ErrorContains(t, atOnce(committed(k.Group("other"))), "sent no commit")
+			require.ErrorContains(t, checkNow(committed(k.Group("other"))), "sent no commit")
 			k.ReleaseAll()
 			g.AwaitCommitted(t, "o", 0, 1)
 		})

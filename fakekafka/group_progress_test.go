@@ -9,17 +9,13 @@ import (
 	"github.com/fakekafka/fakekafka/fakekafka"
 )
 
-func caughtUp(g *fakekafka.Group) func(context.Context) error {
-	return func(ctx context.Context) error { return g.LagAtMost(ctx, 0) }
-}
-
 func TestStableWaitsForAddedPartitions(t *testing.T) {
-	eachStrategy(t, func(t *testing.T, _ string, g team) {
+	eachStrategy(t, func(t *testing.T, _ string, g scriptedGroup) {
 		a := g.add("a", "orders")
 		require.NoError(t, a.FallSilent())
 		require.NoError(t, g.k.Topic("orders").AddPartitions(2))
-		require.Contains(t, canceled(t, stableWith(g.Group, 1)), "no member owns orders 1 2 yet")
-		require.Contains(t, canceled(t, g.k.Idle), "no member owns orders 1 2 yet")
+		require.Contains(t, canceledMessage(t, stableWith(g.Group, 1)), "no member owns orders 1 2 yet")
+		require.Contains(t, canceledMessage(t, g.k.Idle), "no member owns orders 1 2 yet")
 		require.NoError(t, a.Speak())
 		require.NoError(t, g.Rebalance())
 		g.AwaitStable(t, 1)
@@ -38,8 +34,8 @@ func TestPatternCoversATopicBeforeItIsAssigned(t *testing.T) {
 	require.NoError(t, m.FallSilent())
 	require.NoError(t, k.Topic("events-b").Create(1))
 	require.NoError(t, k.Topic("events-b").Produce(fakekafka.V("x")))
-	require.Contains(t, canceled(t, stableWith(g, 1)), "no member owns events-b 0 yet")
-	require.Contains(t, canceled(t, caughtUp(g)), "events-b-0: 1 (nothing committed, end 1)")
+	require.Contains(t, canceledMessage(t, stableWith(g, 1)), "no member owns events-b 0 yet")
+	require.Contains(t, canceledMessage(t, caughtUp(g)), "events-b-0: 1 (nothing committed, end 1)")
 }
 
 // The raw member assigns itself only partition 0.
@@ -58,7 +54,7 @@ func TestLagCoversPartitionsWithoutACommit(t *testing.T) {
 	g := k.Group("billing")
 	require.NoError(t, k.Topic("orders").Produce(fakekafka.V("a").On(0), fakekafka.V("b").On(1)))
 	require.NoError(t, g.SetCommitted("orders", map[int32]int64{0: 1}))
-	require.Contains(t, canceled(t, caughtUp(g)), "a lag of 1: orders-1: 1 (nothing committed, end 1)")
+	require.Contains(t, canceledMessage(t, caughtUp(g)), "a lag of 1: orders-1: 1 (nothing committed, end 1)")
 	require.NoError(t, g.SetCommitted("orders", map[int32]int64{1: 1}))
 	g.AwaitLag(t, 0)
 }
@@ -71,7 +67,7 @@ func TestCommitBeyondTheEndCoversOnlyWhatWasSent(t *testing.T) {
 	m := joinRaw(t, k, "billing", "worker-1")
 	m.Do(m.commit(1))
 	m.Do(m.commit(100))
-	require.Contains(t, canceled(t, caughtUp(g)), "a lag of 1: orders-0: 1 (committed 100, beyond the log end, but not sent the records from offset 1 on")
+	require.Contains(t, canceledMessage(t, caughtUp(g)), "a lag of 1: orders-0: 1 (committed 100, beyond the log end, but not sent the records from offset 1 on")
 	m.Do(fetchFrom(0, 0, 0, "orders", 0))
 	g.AwaitLag(t, 0)
 	require.NoError(t, k.Topic("orders").Produce(fakekafka.V("c")))
@@ -79,7 +75,7 @@ func TestCommitBeyondTheEndCoversOnlyWhatWasSent(t *testing.T) {
 }
 
 func TestTopicOfADepartedMemberStillCounts(t *testing.T) {
-	eachStrategy(t, func(t *testing.T, _ string, g team) {
+	eachStrategy(t, func(t *testing.T, _ string, g scriptedGroup) {
 		g.add("a", "orders")
 		b := g.add("b", "refunds")
 		require.NoError(t, g.k.Topic("refunds").Produce(fakekafka.V("x"), fakekafka.V("y")))
@@ -103,7 +99,7 @@ func TestMissingTopicFailsOnlyIfItLooksMisspelled(t *testing.T) {
 			m.AwaitOwned(t, map[string][]int32{"refunds": {0}})
 			for _, wait := range []func(context.Context) error{stableWith(g, 1), caughtUp(g), k.Idle} {
 				if misspelled {
-					require.Contains(t, canceled(t, wait), `wants the topic "scope2-oders", which does not exist, and the group does not read "scope2-orders"`)
+					require.Contains(t, canceledMessage(t, wait), `wants the topic "scope2-oders", which does not exist, and the group does not read "scope2-orders"`)
 				} else {
 					require.NoError(t, wait(t.Context()))
 				}
@@ -118,13 +114,13 @@ func TestGroupWithoutACoordinatorIsNotIdle(t *testing.T) {
 	k.Join("billing", fakekafka.Member{Topics: []string{"orders"}})
 	k.Group("billing").AwaitStable(t, 1)
 	require.NoError(t, k.Broker(1).Stop())
-	require.Contains(t, canceled(t, k.Idle), "group billing is in an unknown state: its coordinator is not running")
+	require.Contains(t, canceledMessage(t, k.Idle), "group billing is in an unknown state: its coordinator is not running")
 	require.NoError(t, k.Broker(1).Start())
 	k.AwaitIdle(t)
 }
 
 func TestGroupWhoseOnlyTopicIsDeletedHasNoLag(t *testing.T) {
-	eachStrategy(t, func(t *testing.T, _ string, g team) {
+	eachStrategy(t, func(t *testing.T, _ string, g scriptedGroup) {
 		g.add("a", "orders")
 		require.NoError(t, g.k.Topic("orders").Delete())
 		g.AwaitLag(t, 0)
@@ -139,7 +135,7 @@ func TestAddedPartitionsStayPendingInADataDirectory(t *testing.T) {
 	joinRaw(t, k, "billing", "worker-1")
 	require.NoError(t, k.Topic("orders").AddPartitions(1))
 	k.Close()
-	require.Contains(t, canceled(t, stableWith(fakekafka.Start(t, dir).Group("billing"), 1)), "no member owns orders 1 yet")
+	require.Contains(t, canceledMessage(t, stableWith(fakekafka.Start(t, dir).Group("billing"), 1)), "no member owns orders 1 yet")
 }
 
 // The raw member assigns itself only partition 0.
@@ -151,14 +147,14 @@ func TestFetchingNeedsAnOwnerForEveryPartition(t *testing.T) {
 		if g := k.Group("billing"); want == "" {
 			g.AwaitFetching(t)
 		} else {
-			require.Contains(t, canceled(t, g.Fetching), want)
+			require.Contains(t, canceledMessage(t, g.Fetching), want)
 		}
 	}
 }
 
 func TestFetchingNeedsATopic(t *testing.T) {
-	eachStrategy(t, func(t *testing.T, _ string, g team) {
+	eachStrategy(t, func(t *testing.T, _ string, g scriptedGroup) {
 		g.add("a", "orders")
-		require.Contains(t, canceled(t, g.Fetching), "no member owns a partition")
+		require.Contains(t, canceledMessage(t, g.Fetching), "no member owns a partition")
 	}, fakekafka.AutoCreateTopics(false))
 }

@@ -19,33 +19,33 @@ var strategies = map[string]fakekafka.Member{
 	"kip848":      {Protocol: fakekafka.Consumer},
 }
 
-// team adds scripted members to the group "billing", one at a time.
-type team struct {
+// scriptedGroup adds scripted members to the group "billing", one at a time.
+type scriptedGroup struct {
 	*fakekafka.Group
-	t    *testing.T
-	k    *fakekafka.Cluster
-	like fakekafka.Member
+	t        *testing.T
+	k        *fakekafka.Cluster
+	template fakekafka.Member
 }
 
-func eachStrategy(t *testing.T, test func(t *testing.T, strategy string, g team), opts ...fakekafka.Option) {
+func eachStrategy(t *testing.T, test func(t *testing.T, strategy string, g scriptedGroup), opts ...fakekafka.Option) {
 	t.Parallel()
 	for name, m := range strategies {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			k := fakekafka.Start(t, opts...)
-			test(t, name, team{k.Group("billing"), t, k, m})
+			test(t, name, scriptedGroup{k.Group("billing"), t, k, m})
 		})
 	}
 }
 
-func (g team) join(client, instance string, topics ...string) *fakekafka.ScriptedMember {
-	m := g.like
+func (g scriptedGroup) join(client, instance string, topics ...string) *fakekafka.ScriptedMember {
+	m := g.template
 	m.ClientID, m.InstanceID, m.Topics = client, instance, topics
 	return g.k.Join("billing", m)
 }
 
 // add joins a dynamic member and waits until the group has settled with it.
-func (g team) add(client string, topics ...string) *fakekafka.ScriptedMember {
+func (g scriptedGroup) add(client string, topics ...string) *fakekafka.ScriptedMember {
 	n := len(g.State().Members)
 	m := g.join(client, "", topics...)
 	g.AwaitStable(g.t, n+1)
@@ -53,15 +53,15 @@ func (g team) add(client string, topics ...string) *fakekafka.ScriptedMember {
 }
 
 // stopStatic ends a static member's process as its client would.
-func (g team) stopStatic(m *fakekafka.ScriptedMember) {
-	if g.like.Protocol == fakekafka.Consumer {
+func (g scriptedGroup) stopStatic(m *fakekafka.ScriptedMember) {
+	if g.template.Protocol == fakekafka.Consumer {
 		require.Equal(g.t, fakekafka.NoError, m.LeaveForAWhile())
 	} else {
 		require.NoError(g.t, m.FallSilent())
 	}
 }
 
-func revocations(g team) (all []map[string][]int32) {
+func revocations(g scriptedGroup) (all []map[string][]int32) {
 	for _, e := range g.History() {
 		if e.Kind == groups.EventRevoked {
 			all = append(all, e.Partitions)
@@ -71,7 +71,7 @@ func revocations(g team) (all []map[string][]int32) {
 }
 
 func TestRevocationIsAnEventInEveryStrategy(t *testing.T) {
-	eachStrategy(t, func(t *testing.T, strategy string, g team) {
+	eachStrategy(t, func(t *testing.T, strategy string, g scriptedGroup) {
 		g.add("a", "orders")
 		b := g.add("b", "orders")
 		want := b.Owned()
@@ -83,7 +83,7 @@ func TestRevocationIsAnEventInEveryStrategy(t *testing.T) {
 }
 
 func TestStaticRestartIsNeitherAMoveNorAnInterruption(t *testing.T) {
-	eachStrategy(t, func(t *testing.T, _ string, g team) {
+	eachStrategy(t, func(t *testing.T, _ string, g scriptedGroup) {
 		old := g.join("old", "pod", "orders")
 		g.AwaitStable(t, 1)
 		g.stopStatic(old)
@@ -97,7 +97,7 @@ func TestStaticRestartIsNeitherAMoveNorAnInterruption(t *testing.T) {
 }
 
 func TestStaticMemberThatDoesNotReturnIsInterrupted(t *testing.T) {
-	eachStrategy(t, func(t *testing.T, _ string, g team) {
+	eachStrategy(t, func(t *testing.T, _ string, g scriptedGroup) {
 		old := g.join("old", "pod", "orders")
 		g.AwaitStable(t, 1)
 		g.stopStatic(old)
@@ -107,7 +107,7 @@ func TestStaticMemberThatDoesNotReturnIsInterrupted(t *testing.T) {
 }
 
 func TestStaticRestartDuringARebalanceHasOneOwner(t *testing.T) {
-	eachStrategy(t, func(t *testing.T, _ string, g team) {
+	eachStrategy(t, func(t *testing.T, _ string, g scriptedGroup) {
 		old := g.join("old", "pod-a", "orders")
 		g.AwaitStable(t, 1)
 		g.stopStatic(old)
@@ -120,8 +120,8 @@ func TestStaticRestartDuringARebalanceHasOneOwner(t *testing.T) {
 	}, fakekafka.Topic("orders", 4))
 }
 
-func TestAddedPartitionsStartAComparison(t *testing.T) {
-	eachStrategy(t, func(t *testing.T, strategy string, g team) {
+func TestRequireStickyAfterAddPartitions(t *testing.T) {
+	eachStrategy(t, func(t *testing.T, strategy string, g scriptedGroup) {
 		g.add("a", "orders")
 		g.add("b", "orders")
 		g.RequireSticky(t)
@@ -138,7 +138,7 @@ func TestAddedPartitionsStartAComparison(t *testing.T) {
 }
 
 func TestBalanceAndStickinessFollowSubscriptions(t *testing.T) {
-	eachStrategy(t, func(t *testing.T, strategy string, g team) {
+	eachStrategy(t, func(t *testing.T, strategy string, g scriptedGroup) {
 		g.add("a", "orders", "refunds")
 		g.add("b", "refunds")
 		g.RequireSticky(t)
@@ -152,7 +152,7 @@ func TestBalanceAndStickinessFollowSubscriptions(t *testing.T) {
 }
 
 func TestDeletedTopicIsNeitherMovedNorInterrupted(t *testing.T) {
-	eachStrategy(t, func(t *testing.T, _ string, g team) {
+	eachStrategy(t, func(t *testing.T, _ string, g scriptedGroup) {
 		a := g.add("a", "orders", "refunds")
 		require.NoError(t, g.k.Topic("refunds").Delete())
 		a.AwaitOwned(t, map[string][]int32{"orders": {0}})
@@ -172,7 +172,7 @@ func TestDeletedTopicIsNeitherMovedNorInterrupted(t *testing.T) {
 func TestEagerMemberOwnsNothingWhileItRejoins(t *testing.T) {
 	t.Parallel()
 	k := fakekafka.Start(t, fakekafka.Topic("orders", 1))
-	g := team{k.Group("billing"), t, k, strategies["eager"]}
+	g := scriptedGroup{k.Group("billing"), t, k, strategies["eager"]}
 	g.add("a", "orders")
 	hold := g.Hold(fakekafka.Sync)
 	require.NoError(t, g.Rebalance())
@@ -186,9 +186,9 @@ func TestEagerMemberOwnsNothingWhileItRejoins(t *testing.T) {
 func TestClassicMemberOfAConsumerGroupOwnsFromItsSync(t *testing.T) {
 	t.Parallel()
 	k := fakekafka.Start(t, fakekafka.Topic("orders", 4))
-	g := team{k.Group("billing"), t, k, strategies["eager"]}
+	g := scriptedGroup{k.Group("billing"), t, k, strategies["eager"]}
 	a := g.add("a", "orders")
-	g.like = strategies["kip848"]
+	g.template = strategies["kip848"]
 	g.add("b", "orders")
 	g.RequireAssignment(t, fakekafka.Assignment{"a": a.Owned(), "b": g.Assignment()["b"]})
 	require.Equal(t, map[string][]int32{"orders": {0, 1, 2, 3}}, revocations(g)[0], "it is still eager")
@@ -198,7 +198,7 @@ func TestClassicMemberOfAConsumerGroupOwnsFromItsSync(t *testing.T) {
 }
 
 func TestFencedMemberIsInterruptedUntilItRejoins(t *testing.T) {
-	eachStrategy(t, func(t *testing.T, _ string, g team) {
+	eachStrategy(t, func(t *testing.T, _ string, g scriptedGroup) {
 		g.add("a", "orders")
 		require.NoError(t, g.Member("a").Fence())
 		require.NoError(t, g.Rebalance()) // makes it send a request
@@ -211,7 +211,7 @@ func TestFencedMemberIsInterruptedUntilItRejoins(t *testing.T) {
 }
 
 func TestMemberOwnsAPartitionUntilItHasRevokedIt(t *testing.T) {
-	eachStrategy(t, func(t *testing.T, strategy string, g team) {
+	eachStrategy(t, func(t *testing.T, strategy string, g scriptedGroup) {
 		a := g.add("a", "orders")
 		require.NoError(t, g.k.Topic("orders").Produce(fakekafka.V("x").On(0), fakekafka.V("y").On(1)))
 		if strategy == "eager" {
@@ -226,7 +226,7 @@ func TestMemberOwnsAPartitionUntilItHasRevokedIt(t *testing.T) {
 		require.Empty(t, g.Assignment()["b"])
 		g.RequireOwner(t, "orders", 0, "a")
 		g.RequireOwner(t, "orders", 1, "a")
-		require.Equal(t, 2, strings.Count(canceled(t, caughtUp(g.Group)), "owned by a"))
+		require.Equal(t, 2, strings.Count(canceledMessage(t, caughtUp(g.Group)), "owned by a"))
 		require.Contains(t, failure(t, func(tb testing.TB) { g.RequireAssignment(tb, g.Assignment()) }), "a: orders 0 1, as wanted")
 		require.Contains(t, failure(t, g.RequireBalanced), "could move from a, which has 2")
 
@@ -244,7 +244,7 @@ func TestInterruptionsAreTheSameOnEveryClock(t *testing.T) {
 	orders := fakekafka.Topic("orders", 4)
 	for strategy, want := range map[string][2]int{"eager": {4, 8}, "cooperative": {2, 4}, "kip848": {2, 4}} {
 		check := func(t *testing.T, k *fakekafka.Cluster) {
-			g := team{k.Group("billing"), t, k, strategies[strategy]}
+			g := scriptedGroup{k.Group("billing"), t, k, strategies[strategy]}
 			a := g.add("a", "orders")
 			g.add("b", "orders")
 			afterJoin := g.Interruptions()
@@ -257,7 +257,7 @@ func TestInterruptionsAreTheSameOnEveryClock(t *testing.T) {
 		t.Run(strategy+" on loopback", func(t *testing.T) { check(t, fakekafka.Start(t, orders)) })
 		t.Run(strategy+" in a bubble", func(t *testing.T) { fakekafka.Bubble(t, check, orders) })
 		t.Run(strategy+" under ManualClock", func(t *testing.T) {
-			check(t, fakekafka.Start(t, orders, fakekafka.ManualClock(start)))
+			check(t, fakekafka.Start(t, orders, fakekafka.ManualClock(startTime)))
 		})
 	}
 }

@@ -17,8 +17,8 @@ import (
 	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 )
 
-// TestMisuse: a call that makes no sense fails the test with what is wrong and what to do; it neither panics nor hangs.
-func TestMisuse(t *testing.T) {
+// An invalid call fails the test with the reason and a fix. It neither panics nor hangs.
+func TestInvalidCallsFailTest(t *testing.T) {
 	t.Parallel()
 	rec := faketb.New(t)
 	k := fakekafka.Start(rec, fakekafka.Topic("t", 1), fakekafka.Brokers(2), fakekafka.WaitLimit(time.Second))
@@ -27,7 +27,7 @@ func TestMisuse(t *testing.T) {
 	dialRaw(t, k, "c").Do(metadataRequest())
 	for _, c := range []struct {
 		call func()
-		says string
+		want string
 	}{
 		{func() { k.Broker(0).Addr() }, "there is no broker 0; node ids are 1 to 2"},
 		{func() { k.Broker(3).Addr() }, "there is no broker 3"},
@@ -62,15 +62,15 @@ func TestMisuse(t *testing.T) {
 		{func() { observed.Times(2) }, ".Times(2) comes too late: call it before the rule's action"},
 	} {
 		before := len(rec.Errors())
-		brokertest.Within(t, c.says, c.call)
-		require.Contains(t, rec.Errors()[before:], c.says)
+		brokertest.Within(t, c.want, c.call)
+		require.Contains(t, rec.Errors()[before:], c.want)
 	}
 	rec.End()
 }
 
 func TestOptionsOutOfRange(t *testing.T) {
 	t.Parallel()
-	for says, opt := range map[string]fakekafka.Option{
+	for want, opt := range map[string]fakekafka.Option{
 		"the time must be from 1970":                  fakekafka.ManualClock(time.Date(3000, 1, 1, 0, 0, 0, 0, time.UTC)),
 		"the time must be from 1970 to 2200":          fakekafka.ManualClock(time.Date(1960, 1, 1, 0, 0, 0, 0, time.UTC)),
 		"Kafka has no API of this name":               fakekafka.Ignore("Nonsense"),
@@ -79,11 +79,11 @@ func TestOptionsOutOfRange(t *testing.T) {
 		`Advertise("host:port"): give a host name or`: fakekafka.Advertise("host:port"),
 	} {
 		_, err := fakekafka.New(opt)
-		require.ErrorContains(t, err, says)
+		require.ErrorContains(t, err, want)
 	}
 }
 
-func TestListenInMemory(t *testing.T) {
+func TestListenConflictsWithInMemoryNetwork(t *testing.T) {
 	t.Parallel()
 	listen, memory := fakekafka.Listen("127.0.0.1:0"), fakekafka.InMemoryNetwork()
 	for _, opts := range [][]fakekafka.Option{{listen, memory}, {memory, listen}} {
@@ -92,7 +92,7 @@ func TestListenInMemory(t *testing.T) {
 	}
 }
 
-func TestAssignmentOfTopicsThatAreNotThere(t *testing.T) {
+func TestRequireAssignmentNamesMissingTopics(t *testing.T) {
 	t.Parallel()
 	k := fakekafka.Start(t, fakekafka.Topic("orders", 2))
 	k.Join("billing", fakekafka.Member{ClientID: "a", Topics: []string{"orders"}}).AwaitOwned(t, map[string][]int32{"orders": {0, 1}})
@@ -105,13 +105,13 @@ func TestAssignmentOfTopicsThatAreNotThere(t *testing.T) {
 	require.Contains(t, rec.Errors(), `topic "orders" has no partition 2; it has 2`)
 }
 
-// TestEverythingAtOnce steers one cluster from many goroutines: nothing hangs, and no partition has two owners.
-func TestEverythingAtOnce(t *testing.T) {
+// Many goroutines control one cluster. Nothing hangs, and no partition has two owners.
+func TestConcurrentControlCalls(t *testing.T) {
 	t.Parallel()
 	k, err := fakekafka.New(fakekafka.Topic("t", 6), fakekafka.Brokers(2), fakekafka.WaitLimit(10*time.Second))
 	require.NoError(t, err)
 	defer k.Close()
-	brokertest.Within(t, "steering from many goroutines", func() {
+	brokertest.Within(t, "concurrent control calls", func() {
 		var wg sync.WaitGroup
 		times := func(n int, fn func(i int)) {
 			wg.Go(func() {
@@ -164,8 +164,8 @@ func TestFastForwardOfAYear(t *testing.T) {
 	require.Equal(t, 365*24*time.Hour, k.Now().Sub(before))
 }
 
-// TestLagOfWhatNobodyOwns: a group that has only begun has not caught up.
-func TestLagOfWhatNobodyOwns(t *testing.T) {
+// A group that is still forming has not caught up.
+func TestLagCountsUnownedPartitions(t *testing.T) {
 	t.Parallel()
 	k := fakekafka.Start(t, fakekafka.Topic("t", 1), fakekafka.WaitLimit(time.Minute))
 	require.NoError(t, k.Topic("t").Produce(fakekafka.V("a"), fakekafka.V("b")))
@@ -184,8 +184,9 @@ func TestLagOfWhatNobodyOwns(t *testing.T) {
 	g.AwaitLag(t, 0)
 }
 
-// An isolation may be of a client that is still to come; of one that never came the log tells, and who did.
-func TestIsolationOfNobodyIsTold(t *testing.T) {
+// A test may isolate a client before it connects. If it never connects, the log says so and lists
+// the known clients.
+func TestIsolationOfUnknownClientIsLogged(t *testing.T) {
 	t.Parallel()
 	rec := faketb.New(t)
 	k := fakekafka.Start(rec, fakekafka.Topic("t", 1))
@@ -199,13 +200,13 @@ func TestIsolationOfNobodyIsTold(t *testing.T) {
 	_, err := late.TryReceive(req)
 	require.NoError(t, err)
 	require.Empty(t, rec.End())
-	told := strings.Join(rec.Logs(), "\n")
-	require.Equal(t, 1, strings.Count(told, "did nothing"), told)
-	require.Contains(t, told, "the isolation of broker 1 from client nobody did nothing: no client of this client.id ever sent a request; requests came from")
+	logs := strings.Join(rec.Logs(), "\n")
+	require.Equal(t, 1, strings.Count(logs, "did nothing"), logs)
+	require.Contains(t, logs, "the isolation of broker 1 from client nobody did nothing: no client of this client.id ever sent a request; requests came from")
 }
 
-// What is where it shall be already stays there, at the same epoch.
-func TestMovesToWhereItIs(t *testing.T) {
+// Moving a leader or coordinator to its current broker changes nothing.
+func TestMoveToCurrentBrokerIsNoOp(t *testing.T) {
 	t.Parallel()
 	k := fakekafka.Start(t, fakekafka.Topic("t", 1), fakekafka.Brokers(2))
 	g := k.Group("g")
@@ -219,8 +220,8 @@ func TestMovesToWhereItIs(t *testing.T) {
 	require.NotContains(t, k.Timeline(), "t-0 is led")
 }
 
-// TestSteeringAClosedCluster: what is done to a cluster that was closed by hand says so, at the line that did it.
-func TestSteeringAClosedCluster(t *testing.T) {
+// A control call after Close fails the test and names the call.
+func TestControlCallAfterClose(t *testing.T) {
 	t.Parallel()
 	rec := faketb.New(t)
 	k := fakekafka.Start(rec, fakekafka.Topic("t", 1))
@@ -238,12 +239,11 @@ func TestSteeringAClosedCluster(t *testing.T) {
 		call()
 		require.Contains(t, rec.Errors()[before:], what+": the cluster is closed")
 	}
-	said := rec.Errors()
-	require.Equal(t, said, rec.End()) // and no rule "never acted"
+	msg := rec.Errors()
+	require.Equal(t, msg, rec.End()) // and no rule "never acted"
 }
 
-// TestWaitsThatCannotEnd fail at once.
-func TestWaitsThatCannotEnd(t *testing.T) {
+func TestInvalidWaitFailsImmediately(t *testing.T) {
 	t.Parallel()
 	k := fakekafka.Start(t, fakekafka.Topic("t", 1))
 	g := k.Group("g")
@@ -261,8 +261,8 @@ func TestWaitsThatCannotEnd(t *testing.T) {
 	require.ErrorContains(t, g.LagAtMost(ctx, -1), "a lag of at most -1: must be at least 0")
 }
 
-// TestFailureNamesWhatIsInTheWay: a broker that doesn't run, a client that is paused, the end of the log.
-func TestFailureNamesWhatIsInTheWay(t *testing.T) {
+// The failure names the stopped broker, the paused client and the end of the log.
+func TestFailureNamesBlockers(t *testing.T) {
 	t.Parallel()
 	k := fakekafka.Start(t, fakekafka.Topic("t", 1), fakekafka.Brokers(2))
 	g := k.Group("g")
@@ -278,8 +278,7 @@ func TestFailureNamesWhatIsInTheWay(t *testing.T) {
 	require.ErrorContains(t, m.Has(ctx, map[string][]int32{"t": {0, 1}, "tt": {0}}), "\n    topic \"t\" has no partition 1; it has 1, counted from 0\n    there is no topic \"tt\"")
 }
 
-// TestFailureNamesWhoIsWaitedFor: in a rebalance that doesn't end.
-func TestFailureNamesWhoIsWaitedFor(t *testing.T) {
+func TestFailureNamesMemberThatBlocksRebalance(t *testing.T) {
 	t.Parallel()
 	k := fakekafka.Start(t, fakekafka.Topic("t", 2))
 	g := k.Group("g")
@@ -303,8 +302,7 @@ func TestFailureNamesWhoIsWaitedFor(t *testing.T) {
 	g.AwaitStable(t, 1)
 }
 
-// TestRequestsThatCannotBeAskedFor: an Await of them fails at once.
-func TestRequestsThatCannotBeAskedFor(t *testing.T) {
+func TestInvalidRequestQueryFailsImmediately(t *testing.T) {
 	t.Parallel()
 	k := fakekafka.Start(t, fakekafka.WaitLimit(time.Hour))
 	require.EqualError(t, k.Requests(fakekafka.API(999)).Counted(t.Context(), 1),
@@ -312,8 +310,8 @@ func TestRequestsThatCannotBeAskedFor(t *testing.T) {
 	require.EqualError(t, k.Requests(fakekafka.Fetch).Counted(t.Context(), -1), "fakekafka: wanted -1 requests (Fetch): must be at least 0")
 }
 
-// TestSteeringGroupsWithoutAnyBroker: before anybody has asked for a coordinator there is none, and with no broker there will be none.
-func TestSteeringGroupsWithoutAnyBroker(t *testing.T) {
+// __consumer_offsets is created on first use, which needs a running broker.
+func TestGroupControlWithoutRunningBroker(t *testing.T) {
 	t.Parallel()
 	rec := faketb.New(t)
 	k := fakekafka.Start(rec, fakekafka.Topic("t", 1))

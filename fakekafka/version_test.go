@@ -33,7 +33,7 @@ func TestOldRequestVersionsAreServedOnlyBefore40(t *testing.T) {
 	for _, opts := range [][]fk.Option{nil, {fk.Version("4.0")}, {fk.MaxVersion(fk.Fetch, 12)}} {
 		k := fk.Start(t, opts...)
 		require.Equal(t, "2-7", advertisedRange(t, k, fk.CreateTopics))
-		dialRaw(t, k, "c").cut(create)
+		dialRaw(t, k, "c").requireDisconnect(create)
 	}
 }
 
@@ -52,8 +52,8 @@ func TestUnservedOldRequestsNameTheClientSetting(t *testing.T) {
 	t.Parallel()
 	var log brokertest.LogBuffer
 	k := fk.Start(t, fk.Version("3.9"), fk.Topic("o", 1), fk.WaitLimit(10*time.Millisecond), fk.Logger(slog.New(slog.NewTextHandler(&log, nil))))
-	dialRaw(t, k, "producer").cut(versioned(produceTo(t, "o", 0), 2))
-	dialRaw(t, k, "consumer").cut(versioned(kmsg.NewPtrFetchRequest(), 3))
+	dialRaw(t, k, "producer").requireDisconnect(versioned(produceTo(t, "o", 0), 2))
+	dialRaw(t, k, "consumer").requireDisconnect(versioned(kmsg.NewPtrFetchRequest(), 3))
 	dialRaw(t, k, "monitor").Do(&kmsg.OffsetFetchRequest{Group: "g"})
 
 	for _, text := range []string{

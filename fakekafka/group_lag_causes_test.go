@@ -18,7 +18,7 @@ const (
 // requireLagHint requires that a failed wait for the group has the hint, and none of the others.
 func requireLagHint(t *testing.T, g *fk.Group, want string) {
 	t.Helper()
-	text := canceled(t, caughtUp(g))
+	text := canceledMessage(t, caughtUp(g))
 	require.Contains(t, text, want)
 	for _, hint := range []string{skipHint, shortHint, droppedHint, commitHint} {
 		if hint != want {
@@ -74,7 +74,7 @@ func TestLagNamesItsCause(t *testing.T) {
 }
 
 func TestLagNamesATopicThatARedeployDropped(t *testing.T) {
-	eachStrategy(t, func(t *testing.T, _ string, g team) {
+	eachStrategy(t, func(t *testing.T, _ string, g scriptedGroup) {
 		g.k.Topic("refunds").Produce(fk.V("a"), fk.V("b"), fk.V("c"))
 		old := g.add("old", "orders", "refunds")
 		require.Equal(t, fk.NoError, old.Commit("refunds", 0, 1))

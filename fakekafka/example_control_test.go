@@ -16,12 +16,12 @@ func must(err error) {
 }
 
 func newCluster(opts ...fakekafka.Option) *fakekafka.Cluster {
-	k, err := fakekafka.New(append([]fakekafka.Option{fakekafka.Topic("orders", 4), fakekafka.ManualClock(start)}, opts...)...)
+	k, err := fakekafka.New(append([]fakekafka.Option{fakekafka.Topic("orders", 4), fakekafka.ManualClock(startTime)}, opts...)...)
 	must(err)
 	return k
 }
 
-// An error for the first two commits of one partition; the third is served.
+// The first two commits of one partition fail, and the third succeeds.
 func ExampleCluster_On() {
 	k := newCluster()
 	defer k.Close()
@@ -75,12 +75,12 @@ func ExampleMemberHandle_Pause() {
 	must(g.Member("worker-2").Pause())
 	must(k.FastForward(46 * time.Second)) // past session.timeout.ms
 	fmt.Println("worker-1 owns", g.Assignment()["worker-1"])
-	fmt.Println("worker-2 believes to own", two[1].Owned())
+	fmt.Println("worker-2 thinks it owns", two[1].Owned())
 	must(g.Member("worker-2").Resume())
 	fmt.Println("then", g.Assignment())
 	// Output:
 	// worker-1 owns map[orders:[0 1 2 3]]
-	// worker-2 believes to own map[orders:[2 3]]
+	// worker-2 thinks it owns map[orders:[2 3]]
 	// then map[worker-1:map[orders:[0 1]] worker-2:map[orders:[2 3]]]
 }
 
@@ -156,7 +156,7 @@ func ExampleBrokerHandle_Stop() {
 	// generation 1 offset 41 NONE
 }
 
-// One client can't reach a broker; the others can.
+// One client cannot reach the broker, while the other can.
 func ExampleBrokerHandle_Isolate() {
 	k := newCluster()
 	defer k.Close()

@@ -10,7 +10,8 @@ import (
 	"github.com/fakekafka/fakekafka/fakekafka"
 )
 
-// Partition by partition: a record that comes later on an earlier partition stands before what is there.
+// InOrder reads partition by partition, so a later record on partition 0 precedes those on
+// partition 1.
 func TestInOrderWaitsForEarlierPartitions(t *testing.T) {
 	k := fakekafka.Start(t, fakekafka.Topic("orders", 2))
 	orders := k.Topic("orders")
@@ -19,7 +20,7 @@ func TestInOrderWaitsForEarlierPartitions(t *testing.T) {
 	orders.AwaitRecords(t, fakekafka.InOrder(fakekafka.V("a"), fakekafka.V("b")))
 }
 
-func TestInOrderGivesUpAtOnceOnTheFirstPartition(t *testing.T) {
+func TestInOrderFailsEarlyOnFirstPartition(t *testing.T) {
 	k := fakekafka.Start(t, fakekafka.Topic("orders", 2))
 	orders := k.Topic("orders")
 	require.NoError(t, orders.Produce(fakekafka.V("x").On(0), fakekafka.V("b").On(1)))
@@ -29,7 +30,7 @@ func TestInOrderGivesUpAtOnceOnTheFirstPartition(t *testing.T) {
 	require.NoError(t, ctx.Err())
 }
 
-func TestPerKeyGivesUpAtOnceOnTheFirstPartition(t *testing.T) {
+func TestPerKeyFailsEarlyOnFirstPartition(t *testing.T) {
 	t.Parallel()
 	k := fakekafka.Start(t, fakekafka.Topic("orders", 2))
 	orders := k.Topic("orders")
@@ -40,5 +41,5 @@ func TestPerKeyGivesUpAtOnceOnTheFirstPartition(t *testing.T) {
 	require.NoError(t, ctx.Err())
 
 	go func() { _ = orders.Produce(fakekafka.KV("bob", "1").On(0)) }()
-	orders.AwaitRecords(t, fakekafka.PerKey(fakekafka.KV("bob", "1"), fakekafka.KV("bob", "2"))) // on an earlier partition it comes before
+	orders.AwaitRecords(t, fakekafka.PerKey(fakekafka.KV("bob", "1"), fakekafka.KV("bob", "2"))) // partition 0 comes first
 }

@@ -9,12 +9,12 @@ import (
 	"github.com/fakekafka/fakekafka/fakekafka"
 )
 
-// Brokers whose group.coordinator.rebalance.protocols leaves KIP-848 out answer its requests UNSUPPORTED_VERSION: also one that doesn't coordinate the
-// group, and before there is any coordinator.
-func TestConsumerProtocolLeftOut(t *testing.T) {
+// If group.coordinator.rebalance.protocols omits KIP-848, its requests get UNSUPPORTED_VERSION.
+// That also holds on a broker that is not the coordinator, and before a coordinator exists.
+func TestConsumerProtocolDisabled(t *testing.T) {
 	t.Parallel()
 	k := fakekafka.Start(t, fakekafka.Topic("orders", 1), fakekafka.Brokers(2), fakekafka.Config("group.coordinator.rebalance.protocols", "classic"))
-	refused := func() {
+	requireRejected := func() {
 		for _, addr := range k.Addrs() {
 			r := dialBroker(t, k, "worker-1", addr)
 			beat := kmsg.NewPtrConsumerGroupHeartbeatRequest()
@@ -33,10 +33,10 @@ func TestConsumerProtocolLeftOut(t *testing.T) {
 			}
 		}
 	}
-	refused()
+	requireRejected()
 	find := kmsg.NewPtrFindCoordinatorRequest()
 	find.CoordinatorKeys = []string{"billing"}
 	found := dialRaw(t, k, "worker-1").Do(versioned(find, 4)).(*kmsg.FindCoordinatorResponse)
 	require.Zero(t, found.Coordinators[0].ErrorCode)
-	refused()
+	requireRejected()
 }

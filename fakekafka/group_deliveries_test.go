@@ -11,12 +11,12 @@ import (
 
 func TestRecordsInALostResponseWereNotSent(t *testing.T) {
 	t.Parallel()
-	k := fk.Start(t, fk.Topic("t", 1), fk.ManualClock(start))
+	k := fk.Start(t, fk.Topic("t", 1), fk.ManualClock(startTime))
 	g, m := k.Group("g"), k.Join("g", fk.Member{ClientID: "c", Topics: []string{"t"}})
 	g.AwaitStable(t, 1)
 	k.Topic("t").Produce(fk.V("a"), fk.V("b"))
 	k.On(fk.Fetch).Times(1).LoseReply()
-	dialRaw(t, k, "c").cut(fetchFrom(0, 0, -1, "t", 0))
+	dialRaw(t, k, "c").requireDisconnect(fetchFrom(0, 0, -1, "t", 0))
 
 	c, fromEnd := dialRaw(t, k, "c"), fetchFrom(0, 0, -1, "t", 0)
 	fromEnd.Topics[0].Partitions[0].FetchOffset = 2
@@ -31,7 +31,7 @@ func TestRecordsInALostResponseWereNotSent(t *testing.T) {
 
 func TestPolledIsEvidenceUntilTheProcessCrashes(t *testing.T) {
 	t.Parallel()
-	k := fk.Start(t, fk.ManualClock(start)).Scope(t, fk.Topic("t", 1))
+	k := fk.Start(t, fk.ManualClock(startTime)).Scope(t, fk.Topic("t", 1))
 	g := k.Group("g")
 	k.Join("g", fk.Member{ClientID: "c", Topics: []string{"t"}})
 	g.AwaitStable(t, 1)
@@ -63,7 +63,7 @@ func TestSetCommittedIsAnOffsetReset(t *testing.T) {
 		"beyond the log end": {1000, "never sent offsets 1-2"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			k := fk.Start(t, fk.Topic("t", 1), fk.ManualClock(start))
+			k := fk.Start(t, fk.Topic("t", 1), fk.ManualClock(startTime))
 			k.Topic("t").Produce(fk.V("a"), fk.V("b"), fk.V("c"))
 			g := k.Group("g")
 			g.SetCommitted("t", map[int32]int64{0: 1})

@@ -14,9 +14,10 @@ import (
 	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 )
 
-// What a worker did that has a misspelled name, or a producer that died: the failure of the wait that it is in the way of says so.
+// These tests check that a failed wait names its likely cause, such as a misspelled name or an open
+// transaction.
 
-func TestAnOpenTransactionIsInTheWay(t *testing.T) {
+func TestFailureNamesOpenTransaction(t *testing.T) {
 	t.Parallel()
 	k := fakekafka.Start(t, fakekafka.Topic("outbox", 2), fakekafka.Topic("events", 1))
 	k.Join("projector", fakekafka.Member{ClientID: "p1", Topics: []string{"outbox"}})
@@ -33,15 +34,15 @@ func TestAnOpenTransactionIsInTheWay(t *testing.T) {
 		"idle": k.Idle,
 	}
 	for what, wait := range waits {
-		require.Regexp(t, open, unmet(t, wait), what)
+		require.Regexp(t, open, timeoutMessage(t, wait), what)
 	}
 	tx.end(true)
 	for what, wait := range waits {
-		require.NotContains(t, unmet(t, wait), "relay-1", what)
+		require.NotContains(t, timeoutMessage(t, wait), "relay-1", what)
 	}
 }
 
-func TestAnOpenTransactionOfManyPartitionsAndAGroup(t *testing.T) {
+func TestFailureListsPartitionsOfOpenTransaction(t *testing.T) {
 	t.Parallel()
 	k := fakekafka.Start(t, fakekafka.Topic("Outbox", 7))
 	k.Join("projector", fakekafka.Member{ClientID: "p1", Topics: []string{"Outbox"}})
@@ -54,31 +55,31 @@ func TestAnOpenTransactionOfManyPartitionsAndAGroup(t *testing.T) {
 	offsets := versioned(kmsg.NewPtrAddOffsetsToTxnRequest(), 3)
 	offsets.TransactionalID, offsets.ProducerID, offsets.ProducerEpoch, offsets.Group = tx.id, tx.producer, tx.epoch, "projector"
 	require.Zero(t, tx.r.Do(offsets).(*kmsg.AddOffsetsToTxnResponse).ErrorCode)
-	require.Contains(t, unmet(t, k.Idle), "in Outbox-0, Outbox-1, Outbox-2, Outbox-3, Outbox-4, …, and a group's offsets are pending until it ends")
+	require.Contains(t, timeoutMessage(t, k.Idle), "in Outbox-0, Outbox-1, Outbox-2, Outbox-3, Outbox-4, …, and a group's offsets are pending until it ends")
 }
 
-func TestRecordsOfAnotherTopic(t *testing.T) {
+func TestFailureNamesOtherTopicsWithRecords(t *testing.T) {
 	t.Parallel()
 	k := fakekafka.Start(t, fakekafka.Topic("mails.dlq", 1), fakekafka.Topic("mail.dlq", 1), fakekafka.Topic("mails", 2), fakekafka.Topic("empty", 1))
-	has := func() string {
-		return unmet(t, func(ctx context.Context) error {
+	message := func() string {
+		return timeoutMessage(t, func(ctx context.Context) error {
 			return k.Topic("mails.dlq").Has(ctx, fakekafka.AnyOrder(fakekafka.V("x")))
 		})
 	}
 	require.NoError(t, k.Topic("mails").Produce(fakekafka.V("x")))
-	require.NotContains(t, has(), "in other topics") // no client has written
+	require.NotContains(t, message(), "in other topics") // no client has written
 	dialRaw(t, k, "mailer").Do(produceTo(t, "mail.dlq", 0))
-	require.Contains(t, has(), "\n    1 Produce request(s) arrived, for any topic, from \"mailer\"\n    records are in other topics: [\"mail.dlq\" \"mails\"] (here it is \"mails.dlq\": is one of them misspelled?)")
+	require.Contains(t, message(), "\n    1 Produce request(s) arrived, for any topic, from \"mailer\"\n    records are in other topics: [\"mail.dlq\" \"mails\"] (here it is \"mails.dlq\": is one of them misspelled?)")
 	require.NoError(t, k.Topic("mails.dlq").Produce(fakekafka.V("another")))
-	require.NotContains(t, has(), "in other topics")
+	require.NotContains(t, message(), "in other topics")
 }
 
-func TestACommitThatNobodyCanSend(t *testing.T) {
+func TestCommitFailureNamesUnownedPartition(t *testing.T) {
 	t.Parallel()
 	k := fakekafka.Start(t, fakekafka.Topic("mails", 2), fakekafka.Topic("mail", 1))
 	g := k.Group("mailer")
 	committed := func() string {
-		return unmet(t, func(ctx context.Context) error { return g.CommittedAt(ctx, "mails", 1, 1) })
+		return timeoutMessage(t, func(ctx context.Context) error { return g.CommittedAt(ctx, "mails", 1, 1) })
 	}
 	require.NotContains(t, committed(), "it has no owner")
 	k.Join("mailer", fakekafka.Member{ClientID: "a", Topics: []string{"mail"}})
@@ -89,19 +90,20 @@ func TestACommitThatNobodyCanSend(t *testing.T) {
 	require.Contains(t, committed(), "no committed offset, of a log that ends at 0\n")
 }
 
-// A client that looks for a pattern among all topics joins when one matches.
-func TestAPatternThatMatchesNoTopic(t *testing.T) {
+// A client that matches a pattern against all topics joins only once a topic matches.
+func TestFailureNamesClientWaitingForPattern(t *testing.T) {
 	t.Parallel()
 	k := fakekafka.Start(t, fakekafka.Topic("audit.a", 1))
 	all := metadataOf("")
 	all.Topics = nil
 	dialRaw(t, k, "tail").Do(all)
-	require.Contains(t, unmet(t, stableWith(k.Group("audit"), 1)),
+	require.Contains(t, timeoutMessage(t, stableWith(k.Group("audit"), 1)),
 		"\n    client \"tail\" has sent no group request; it sent Metadata; it asked for all topics: is it waiting for a topic that matches its pattern? there are [\"audit.a\"]\n")
 }
 
-// Subtests that share a cluster have groups in a series, and one of thirty misspells its own: the failure names that one, and its end is short.
-func TestOneOfManySubtestsIsAtFault(t *testing.T) {
+// Subtests share a cluster and number their groups, and one misspells its group. The failure names
+// that group first, and the final report is short.
+func TestFailureInSharedClusterNamesMisspelledGroup(t *testing.T) {
 	t.Parallel()
 	r := faketb.New(t)
 	k := fakekafka.Start(r, fakekafka.Topic("orders", 1), fakekafka.WaitLimit(time.Millisecond))
@@ -133,8 +135,8 @@ func TestOneOfManySubtestsIsAtFault(t *testing.T) {
 	require.Contains(t, logs, "fakekafka: … and timelines of 5 groups more: Group(id).Timeline() has each")
 }
 
-// Two processes with one instance id, which may have the same client.id, too.
-func TestTwoProcessesWithOneInstanceID(t *testing.T) {
+// The two processes may also have the same client ID.
+func TestFailureNamesDuplicateInstanceID(t *testing.T) {
 	t.Parallel()
 	for _, second := range []string{"a", "b"} {
 		k := fakekafka.Start(t, fakekafka.Topic("orders", 1))
@@ -142,22 +144,22 @@ func TestTwoProcessesWithOneInstanceID(t *testing.T) {
 		a := k.Join("billing", fakekafka.Member{ClientID: "a", InstanceID: "pod-1", Topics: []string{"orders"}})
 		g.AwaitStable(t, 1)
 		k.Join("billing", fakekafka.Member{ClientID: second, InstanceID: "pod-1", Topics: []string{"orders"}})
-		require.NotContains(t, unmet(t, stableWith(g, 2)), "two processes")
+		require.NotContains(t, timeoutMessage(t, stableWith(g, 2)), "two processes")
 		require.Equal(t, fakekafka.FencedInstanceID, a.Heartbeat())
-		require.Regexp(t, `two processes have the instance id "pod-1": client "a" was fenced at \+[0-9.]+s, as client "`+second+`" has taken its place`, unmet(t, stableWith(g, 2)))
+		require.Regexp(t, `two processes have the instance id "pod-1": client "a" was fenced at \+[0-9.]+s, as client "`+second+`" has taken its place`, timeoutMessage(t, stableWith(g, 2)))
 	}
 }
 
-func TestAMemberWhosePatternMatchesNoTopic(t *testing.T) {
+func TestFailureNamesUnmatchedPattern(t *testing.T) {
 	t.Parallel()
 	k := fakekafka.Start(t, fakekafka.Topic("audit.a", 1))
 	k.Join("audit", fakekafka.Member{ClientID: "tail", Protocol: fakekafka.Consumer, Regex: `audti\..*`})
 	g := k.Group("audit")
 	g.AwaitStable(t, 1)
-	said := unmet(t, func(ctx context.Context) error { return g.Owned(ctx, "audit.a", 0, "tail") })
-	require.Contains(t, said, "\n    tail: epoch 1, owns nothing, subscribes to /audti\\..*/\n")
-	require.Contains(t, said, "\n    tail subscribes to /audti\\..*/ and has no target partitions: does the pattern match a topic? there are [\"__consumer_offsets\" \"audit.a\"]\n")
+	msg := timeoutMessage(t, func(ctx context.Context) error { return g.Owned(ctx, "audit.a", 0, "tail") })
+	require.Contains(t, msg, "\n    tail: epoch 1, owns nothing, subscribes to /audti\\..*/\n")
+	require.Contains(t, msg, "\n    tail subscribes to /audti\\..*/ and has no target partitions: does the pattern match a topic? there are [\"__consumer_offsets\" \"audit.a\"]\n")
 	require.NoError(t, k.Topic("audti.b").Create(1))
 	g.AwaitOwner(t, "audti.b", 0, "tail")
-	require.NotContains(t, unmet(t, func(ctx context.Context) error { return g.Owned(ctx, "audit.a", 0, "tail") }), "does it match")
+	require.NotContains(t, timeoutMessage(t, func(ctx context.Context) error { return g.Owned(ctx, "audit.a", 0, "tail") }), "does it match")
 }

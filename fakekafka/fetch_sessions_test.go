@@ -1,7 +1,6 @@
 package fakekafka_test
 
 import (
-	"context"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -19,13 +18,6 @@ func (r *raw) openSession(topic string, partitions ...int32) int32 {
 	return id
 }
 
-// atOnce returns the result of a wait that gets no time.
-func atOnce(wait func(context.Context) error) error {
-	ctx, cancel := context.WithCancel(context.Background())
-	cancel()
-	return wait(ctx)
-}
-
 func TestReopenedNeedsANewSessionForEachEviction(t *testing.T) {
 	t.Parallel()
 	k := fk.Start(t, fk.Topic("o", 2))
@@ -35,17 +27,17 @@ func TestReopenedNeedsANewSessionForEachEviction(t *testing.T) {
 	bystander.openSession("o", 0)
 	sessions.Evict(first)
 	sessions.Evict(second)
-	require.ErrorContains(t, atOnce(sessions.Reopened), `client "same" has not replaced session`)
+	require.ErrorContains(t, checkNow(sessions.Reopened), `client "same" has not replaced session`)
 
 	require.EqualValues(t, fk.FetchSessionIDNotFound, a.Do(fetchFrom(0, first, 1, "o")).(*kmsg.FetchResponse).ErrorCode)
 	a.openSession("o", 0, 1)
-	require.Error(t, atOnce(sessions.Reopened), "one session replaced two")
+	require.Error(t, checkNow(sessions.Reopened), "one session replaced two")
 	dialRaw(t, k, "other").openSession("o", 0)
-	require.Error(t, atOnce(sessions.Reopened), "another client's session counted")
+	require.Error(t, checkNow(sessions.Reopened), "another client's session counted")
 	bystander.openSession("o", 1)
-	require.Error(t, atOnce(sessions.Reopened), "a session for other partitions counted")
+	require.Error(t, checkNow(sessions.Reopened), "a session for other partitions counted")
 	b.Do(fetchFrom(0, 0, -1, "o", 0))
-	require.Error(t, atOnce(sessions.Reopened), "a fetch without a session counted")
+	require.Error(t, checkNow(sessions.Reopened), "a fetch without a session counted")
 	b.openSession("o", 0)
 	sessions.AwaitReopened(t)
 }
@@ -61,7 +53,7 @@ func TestReopenedAfterRepeatedEvictions(t *testing.T) {
 		require.Positive(t, k.FetchSessions().EvictAll())
 	}
 	require.Zero(t, k.FetchSessions().EvictAll())
-	require.ErrorContains(t, atOnce(k.FetchSessions().Reopened), `client "c" has not replaced`)
+	require.ErrorContains(t, checkNow(k.FetchSessions().Reopened), `client "c" has not replaced`)
 	c.openSession("o", 0)
 	k.FetchSessions().AwaitReopened(t)
 }
@@ -86,14 +78,14 @@ func TestReopenedIgnoresASessionThatItsClientHasMovedAwayFrom(t *testing.T) {
 		"another client has them": {"other", []int32{0, 1}, false},
 	} {
 		t.Run(name, func(t *testing.T) {
-			k := fk.Start(t, fk.Brokers(2), fk.Topic("o", 2, fk.Replicas(2)), fk.ManualClock(start))
+			k := fk.Start(t, fk.Brokers(2), fk.Topic("o", 2, fk.Replicas(2)), fk.ManualClock(startTime))
 			dialBroker(t, k, "c", k.Addrs()[0]).openSession("o", 0, 1)
 			second := dialBroker(t, k, c.client, k.Addrs()[1])
 			second.openSession("o", c.moved...)
 			require.Equal(t, 2, k.FetchSessions().EvictAll())
-			require.ErrorContains(t, atOnce(k.FetchSessions().Reopened), "of broker 2")
+			require.ErrorContains(t, checkNow(k.FetchSessions().Reopened), "of broker 2")
 			second.openSession("o", c.moved...)
-			if err := atOnce(k.FetchSessions().Reopened); c.passes {
+			if err := checkNow(k.FetchSessions().Reopened); c.passes {
 				require.NoError(t, err)
 			} else {
 				require.ErrorContains(t, err, "has not replaced")
@@ -118,15 +110,15 @@ func TestReopenedIgnoresASessionOfLostPartitions(t *testing.T) {
 				lose(k)
 			}
 			require.Equal(t, 2, k.FetchSessions().EvictAll())
-			require.ErrorContains(t, atOnce(k.FetchSessions().Reopened), `client "b" has not replaced`)
+			require.ErrorContains(t, checkNow(k.FetchSessions().Reopened), `client "b" has not replaced`)
 			b.openSession("o", 0)
 			if lose != nil {
-				require.NoError(t, atOnce(k.FetchSessions().Reopened))
+				require.NoError(t, checkNow(k.FetchSessions().Reopened))
 				return
 			}
-			require.ErrorContains(t, atOnce(k.FetchSessions().Reopened), `client "a" has not replaced`)
+			require.ErrorContains(t, checkNow(k.FetchSessions().Reopened), `client "a" has not replaced`)
 			k.Group("billing").Member("a").Evict() // as if the eviction had crashed its consumer
-			require.ErrorContains(t, atOnce(k.FetchSessions().Reopened), `client "a" has not replaced`)
+			require.ErrorContains(t, checkNow(k.FetchSessions().Reopened), `client "a" has not replaced`)
 		})
 	}
 }
@@ -134,7 +126,7 @@ func TestReopenedIgnoresASessionOfLostPartitions(t *testing.T) {
 func TestReopenedIgnoresARedirectedSessionOfLostPartitions(t *testing.T) {
 	t.Parallel()
 	for _, lost := range []bool{false, true} {
-		k := fk.Start(t, fk.Brokers(2), fk.Racks("east", "west"), fk.Topic("orders", 1, fk.Replicas(2)), fk.ManualClock(start),
+		k := fk.Start(t, fk.Brokers(2), fk.Racks("east", "west"), fk.Topic("orders", 1, fk.Replicas(2)), fk.ManualClock(startTime),
 			fk.Config("replica.selector.class", "org.apache.kafka.common.replica.RackAwareReplicaSelector"))
 		k.Topic("orders").MoveLeader(0, 1)
 		g := k.Group("billing")
@@ -151,7 +143,7 @@ func TestReopenedIgnoresARedirectedSessionOfLostPartitions(t *testing.T) {
 		}
 		require.Equal(t, 2, k.FetchSessions().EvictAll())
 		b.openSession("orders", 0)
-		if err := atOnce(k.FetchSessions().Reopened); lost {
+		if err := checkNow(k.FetchSessions().Reopened); lost {
 			require.NoError(t, err)
 		} else {
 			require.ErrorContains(t, err, `client "a" has not replaced`)
@@ -168,7 +160,7 @@ func TestReopenedNeedsTheSessionsOfTwoConsumersWithOneClientID(t *testing.T) {
 		second.openSession("o", 0)
 		require.Equal(t, 2, k.FetchSessions().EvictAll())
 		second.openSession("o", 0)
-		require.ErrorContains(t, atOnce(k.FetchSessions().Reopened), "has not replaced")
+		require.ErrorContains(t, checkNow(k.FetchSessions().Reopened), "has not replaced")
 	}, fk.Brokers(2), fk.Topic("o", 1, fk.Replicas(2)))
 }
 
@@ -183,7 +175,7 @@ func TestEvictAllReachesOpeningSession(t *testing.T) {
 		synctest.Wait()
 		require.Equal(t, 1, sessions.EvictAll())
 		require.Zero(t, sessions.EvictAll(), "one session was evicted twice")
-		require.ErrorContains(t, atOnce(sessions.Reopened), `client "c" has not replaced the session that it was opening at broker 1`)
+		require.ErrorContains(t, checkNow(sessions.Reopened), `client "c" has not replaced the session that it was opening at broker 1`)
 
 		began := time.Now()
 		resp := c.Receive(first).(*kmsg.FetchResponse)
@@ -192,7 +184,7 @@ func TestEvictAllReachesOpeningSession(t *testing.T) {
 		require.NotZero(t, resp.SessionID)
 		require.Empty(t, sessions.List())
 		require.EqualValues(t, 1, sessions.Stats().ForcedEvictions)
-		require.Error(t, atOnce(sessions.Reopened), "the evicted session replaced itself")
+		require.Error(t, checkNow(sessions.Reopened), "the evicted session replaced itself")
 
 		require.EqualValues(t, fk.FetchSessionIDNotFound, c.Do(fetchFrom(0, resp.SessionID, 1, "o")).(*kmsg.FetchResponse).ErrorCode)
 		c.openSession("o", 0)
@@ -212,10 +204,10 @@ func TestEvictAllWhileClientReopensNeedsOneNewSession(t *testing.T) {
 			synctest.Wait()
 			require.Equal(t, 1, sessions.EvictAll())
 			c.Receive(reopen)
-			require.Error(t, atOnce(sessions.Reopened))
+			require.Error(t, checkNow(sessions.Reopened))
 		}
 		c.openSession("o", 0)
-		require.NoError(t, atOnce(sessions.Reopened))
+		require.NoError(t, checkNow(sessions.Reopened))
 	}, fk.Topic("o", 1))
 }
 
