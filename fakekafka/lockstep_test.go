@@ -279,16 +279,28 @@ func TestReleaseAllEndsLockstep(t *testing.T) {
 }
 
 func TestFatalFailureEndsLockstep(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		tb := faketb.New(t)
-		k := fk.Start(tb, fk.Topic("o", 1), fk.InMemoryNetwork())
-		g := lockstepGroup{k.Group("g"), k, fk.Consumer}
-		g.Lockstep()
-		g.join("a")
-		require.True(t, tb.Stops(func() { k.Topic("o").AwaitCount(tb, 1) }))
-		require.Contains(t, tb.Errors(), "lockstep keeps a out of group g")
-		require.Len(t, g.State().Members, 1)
-	})
+	for name, wait := range map[string]func(testing.TB, *fk.Cluster){
+		"records":  func(tb testing.TB, k *fk.Cluster) { k.Topic("o").AwaitCount(tb, 1) },
+		"requests": func(tb testing.TB, k *fk.Cluster) { k.Requests(fk.Produce).AwaitCount(tb, 1) },
+		"scripted member": func(tb testing.TB, k *fk.Cluster) {
+			k.Join("other", fk.Member{Topics: []string{"o"}}).AwaitOwned(tb, map[string][]int32{"o": {1}})
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				tb := faketb.New(t)
+				k := fk.Start(tb, fk.Topic("o", 1), fk.InMemoryNetwork())
+				g := lockstepGroup{k.Group("g"), k, fk.Consumer}
+				g.Lockstep()
+				g.join("a")
+				require.True(t, tb.Stops(func() { wait(tb, k) }))
+				require.Len(t, g.State().Members, 1)
+				if name == "records" {
+					require.Contains(t, tb.Errors(), "lockstep keeps a out of group g")
+				}
+			})
+		})
+	}
 }
 
 func TestLockstepEndsWithItsScopeOnly(t *testing.T) {

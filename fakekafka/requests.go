@@ -139,9 +139,7 @@ func (q *RequestQuery) missingHint() string {
 // yet.
 func (q *RequestQuery) AwaitCount(tb testing.TB, n int) {
 	tb.Helper()
-	ctx, cancel := q.k.waitContext(tb)
-	defer cancel()
-	fatalIfError(tb, q.Counted(ctx, n))
+	q.k.runWait(tb, func(ctx context.Context) error { return q.Counted(ctx, n) })
 }
 
 var errEmptyArgument = errors.New("the argument is empty: pass a name, or leave it out")
