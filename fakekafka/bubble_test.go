@@ -17,6 +17,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
 )
 
 func TestBubbleRunsInVirtualTime(t *testing.T) {
@@ -34,6 +35,7 @@ func TestBubbleRunsInVirtualTime(t *testing.T) {
 }
 
 func TestBubbleFailsOnlyItsOwnTest(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	nothing := func(*testing.T, *fakekafka.Cluster) {}
 	bubble := func(test func(*testing.T, *fakekafka.Cluster), opts ...fakekafka.Option) func(*testing.T) {

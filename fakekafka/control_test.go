@@ -13,6 +13,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
 )
 
 func TestPausedMemberExpires(t *testing.T) {
@@ -71,6 +72,7 @@ func TestHoldOfHeartbeatsAppliesToOneGroup(t *testing.T) {
 }
 
 func TestFastForwardWithARealConnection(t *testing.T) {
+	long.Only(t)
 	for name, opts := range map[string][]fakekafka.Option{
 		"wall clock": nil, "manual clock": {fakekafka.ManualClock(startTime)}, "in memory": {fakekafka.InMemoryNetwork()},
 	} {

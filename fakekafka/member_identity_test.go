@@ -13,6 +13,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/broker/brokertest"
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
 	"github.com/fakekafka/fakekafka/internal/testkit/rawclient"
 )
 
@@ -103,6 +104,7 @@ func TestUnconfirmedRecords(t *testing.T) {
 // midway, and the test controls members by those names. This may cause errors, but no hang or
 // internal failure.
 func TestConcurrentMemberConflicts(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	var log brokertest.LogBuffer
 	k, err := fakekafka.New(fakekafka.Topic("orders", 4), fakekafka.Brokers(2), fakekafka.Logger(slog.New(slog.NewTextHandler(&log, nil))))

@@ -26,7 +26,7 @@ func (b observedBalancer) JoinGroupMetadata(topics []string, previous map[string
 	return b.GroupBalancer.JoinGroupMetadata(topics, previous, generation)
 }
 
-// TestFranzGoBalancers checks the table in rebalances.md and its explanation, both of which may
+// TestFranzGoBalancers checks the figures in rebalances.md and its explanation, both of which may
 // change with franz-go's version.
 func TestFranzGoBalancers(t *testing.T) {
 	for balancer, want := range map[kgo.GroupBalancer]int{

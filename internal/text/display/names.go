@@ -82,7 +82,8 @@ func NearName(name string, names []string) string {
 	return config.Nearest(name, slices.Values(names))
 }
 
-// SameSeries reports whether only numbers tell two names apart, as those of tests that share a cluster: neither is a slip of the pen.
+// SameSeries reports whether two names differ only in their numbers, as those of tests that share a
+// cluster do. Neither is then a misspelling of the other.
 func SameSeries(x, y string) bool {
 	wordsOf := func(name string) string {
 		return strings.Map(func(r rune) rune {

@@ -98,7 +98,7 @@ func (f *Command) registerResult(fs *flag.FlagSet) {
 func (f *Command) registerSearch(fs *flag.FlagSet) {
 	s := &f.config.Scenario
 	const unlimited = 1<<31 - 1
-	fs.BoolVar(&s.CoreOnly, "core", false, "stop after the core: one fault of each class at each side effect and commit")
+	fs.BoolVar(&s.CoreOnly, "core", false, "stop after the core: the faults that most often lose data")
 	durationFlag(fs, &s.MaxTime, "max-time", "start no schedule after this `duration` (default 2m, or as long as the core takes)")
 	countFlag(fs, &s.MaxRuns, unlimited, "max-runs", "start no schedule after this `number` of runs")
 	countFlag(fs, &s.MaxFailures, unlimited, "max-failures", "stop after this `number` of different failures")
