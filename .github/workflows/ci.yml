@@ -4,6 +4,13 @@ on:
   push:
     branches: [main]
   pull_request:
+  schedule:
+    - cron: '17 2 * * 6'
+  workflow_dispatch:
+
+env:
+  # The weekly run, and one that is started by hand, take the long steps instead.
+  SCRIPT: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && '.ci/soak' || '.ci/run' }}
 
 permissions:
   contents: read
@@ -16,13 +23,13 @@ jobs:
     steps:
       - uses: actions/checkout@v5
       - id: list
-        run: echo "jobs=$(bash .ci/run -jobs)" >> "$GITHUB_OUTPUT"
+        run: echo "jobs=$(bash "$SCRIPT" -jobs)" >> "$GITHUB_OUTPUT"
 
   ci:
     name: ${{ matrix.steps }}
     needs: plan
     runs-on: ubuntu-latest
-    timeout-minutes: 45
+    timeout-minutes: ${{ (github.event_name == 'push' || github.event_name == 'pull_request') && 45 || 360 }}
     strategy:
       fail-fast: false
       matrix:
@@ -51,7 +58,7 @@ jobs:
           init-shell: none
           generate-run-shell: false
       - run: echo "$HOME/micromamba-bin" >> "$GITHUB_PATH"
-      - run: xargs bash .ci/run <<< "$STEPS"
+      - run: xargs bash "$SCRIPT" <<< "$STEPS"
         env:
           STEPS: ${{ matrix.steps }}
           FAKEKAFKA_BROWSER: google-chrome # Ubuntu's chromium package is a snap
