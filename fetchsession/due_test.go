@@ -308,3 +308,14 @@ func TestOpenMarksUnfinishedMembersDue(t *testing.T) {
 	s.StartReading(reading)
 	require.Equal(t, []int32{1, 2, 3, 4}, partitionNumbers(s.Due()))
 }
+
+// Kafka caches -1 as a new member's high watermark and log start offset, so that its first result
+// counts as a change.
+func TestNewMemberHasNoCachedOffsets(t *testing.T) {
+	t.Parallel()
+	_, s, use := openTestSession(t, 1)
+	added := Partition{Topic: "orders", Partition: 1}
+	use([]Partition{added}, nil)
+	require.Equal(t, MemberInfo{Partition: added, HighWatermark: -1, LastLogStart: -1}, s.Info().Partitions[1])
+	require.True(t, s.Answer(s.Due()[0], Result{}), "the response includes a new partition even if it is empty")
+}
