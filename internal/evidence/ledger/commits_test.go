@@ -38,3 +38,31 @@ func TestCommitOfAPartitionThatWasNeverOwnedDoesNotNameKafkaGo(t *testing.T) {
 	requireFinding(t, m.UnsafeCommits(), "owned it")
 	require.NotContains(t, m.UnsafeCommits()[0].Text, "kafka-go")
 }
+
+// Before KIP-447, a transactional commit named no member. It is the owner's, if there is one.
+// Otherwise it is a standalone consumer's, whose fetches do not count for the group.
+func TestTransactionalCommitWithoutAMemberIsCheckedOnlyWithAnOwner(t *testing.T) {
+	for _, owned := range []bool{true, false} {
+		m := newWorld().join("g", "m", "c")
+		if !owned {
+			m.emit(groups.EventLeft, 0)
+			m.w.dial("standalone").fetch(0, 5)
+		}
+		m.outside(groups.EventOffsetsPending, 5, "")
+		m.outside(groups.EventCommitted, 5, "committed")
+		if owned {
+			requireFinding(t, m.UnsafeCommits(), "had not been sent the records from offset 0 on")
+		} else {
+			require.Empty(t, m.UnsafeCommits())
+		}
+	}
+}
+
+// The consumer cannot know yet that the log has lost the records that it was sent.
+func TestCommitOfTruncatedRecordsIsSafeUpToTheLastOneSent(t *testing.T) {
+	m := truncatedAfterCommit(4) // the group was sent offsets 0-9, and the log ends at 5
+	m.commit(10)
+	require.Empty(t, m.UnsafeCommits())
+	m.commit(11)
+	requireFinding(t, m.UnsafeCommits(), "at offset 11, beyond the log end offset 5")
+}

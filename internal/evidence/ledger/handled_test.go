@@ -140,3 +140,10 @@ func TestReportsOfDeletedGroupsAreDropped(t *testing.T) {
 	_, kept := w.l.reports.Load("0")
 	require.False(t, kept)
 }
+
+func TestResetToAPendingOffsetDoesNotEndItsTransaction(t *testing.T) {
+	m, _ := fetchedFrom(0)
+	m.emit(groups.EventOffsetsPending, 5)
+	m.w.commitOutside("admin", 5)
+	require.Empty(t, m.Unhandled())
+}

@@ -15,10 +15,12 @@ import (
 	"github.com/fakekafka/fakekafka/internal/evidence/ownership"
 )
 
-// world is a cluster with the one partition orders-0, which has a record at every offset below end.
+// world is a cluster with the one partition orders-0, which has a record at every offset from
+// start to end.
 type world struct {
 	l     *Ledger
 	p     *Partition
+	start int64
 	end   int64
 	topic ownership.TopicID
 }
@@ -48,7 +50,7 @@ func (*world) AwaitsRevocation(string) bool                   { return false }
 func (*world) Record(*groups.Event)                           {}
 func (*world) Wall() int64                                    { return 0 }
 func (*world) Show(name string) string                        { return name }
-func (w *world) Bounds() Span                                 { return Span{0, w.end} }
+func (w *world) Bounds() Span                                 { return Span{w.start, w.end} }
 func (*world) Records(s Span) iter.Seq[Span]                  { return slices.Values([]Span{s}) }
 func (*world) Wake()                                          {}
 func (*world) Now() time.Time                                 { return time.Time{} }

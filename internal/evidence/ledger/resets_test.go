@@ -108,3 +108,11 @@ func TestCommitAfterASeekBackIsBackwards(t *testing.T) {
 	m.commit(2)
 	requireFinding(t, m.UnsafeCommits(), "at offset 2, backwards from offset 4")
 }
+
+func TestCommitOfTheResetPositionAfterItsRecordIsDeleted(t *testing.T) {
+	m := outOfRangeHistories["the commit is beyond the log end"]()
+	m.w.dial("c").fetch(0, 10)
+	m.w.start = 3
+	m.commit(0)
+	require.Empty(t, m.UnsafeCommits())
+}

@@ -36,3 +36,32 @@ func TestDeletedTopicsAreLimited(t *testing.T) {
 		require.Equal(t, want, known, name)
 	}
 }
+
+func TestMissingTopicDoesNotHideTheRestOfAnAssignment(t *testing.T) {
+	w := newWorld()
+	w.consumer = true
+	w.Apply(&groups.Event{Kind: groups.EventJoined, Member: "a"}, &Sender{})
+	w.Apply(&groups.Event{Kind: groups.EventAssigned, Member: "a", Partitions: map[string][]int32{"missing": {0}, "orders": {0}}}, &Sender{})
+	require.Equal(t, orders(0), w.Owned("a"))
+}
+
+func TestOffsetsSetEndsOnlyUnsubscribed(t *testing.T) {
+	w := replay(story(
+		groups.Event{Kind: groups.EventJoined, Member: "a"},
+		groups.Event{Kind: groups.EventGeneration, Member: "a"},
+		groups.Event{Kind: groups.EventStable, Member: "a"},
+		groups.Event{Kind: groups.EventAssigned, Member: "a", Partitions: orders(0)},
+	))
+	w.OffsetsSet("orders")
+	require.Equal(t, InUse, w.Usage()["orders"])
+
+	w.play(story(
+		groups.Event{Kind: groups.EventRejoined, Member: "a"},
+		groups.Event{Kind: groups.EventGeneration, Member: "a"},
+		groups.Event{Kind: groups.EventStable, Member: "a"},
+		groups.Event{Kind: groups.EventAssigned, Member: "a"},
+	))
+	require.Equal(t, Unsubscribed, w.Usage()["orders"])
+	w.OffsetsSet("orders")
+	require.Equal(t, Unused, w.Usage()["orders"])
+}
