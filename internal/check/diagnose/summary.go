@@ -107,7 +107,7 @@ func Settled(s groups.State) bool {
 
 // Unsettled reports whether a member has yet to request or confirm its assignment.
 func Unsettled(m groups.MemberState) bool {
-	if m.ParkedIn == "join" || m.ParkedIn == "sync" || len(m.Revoking) > 0 || m.State == "Syncing" || m.State == "Joining" {
+	if len(m.Revoking) > 0 || m.State == "Syncing" || m.State == "Joining" {
 		return true
 	}
 	return m.Protocol == "consumer" && !SamePartitions(m.Target, m.Owned)
