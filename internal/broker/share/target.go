@@ -4,13 +4,13 @@ import (
 	"bytes"
 	"cmp"
 	"maps"
-	"slices"
 	"sync"
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
+	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // target is a partition of a share session. A fetch reads only the targets in the session's queue.
@@ -83,7 +83,7 @@ func (a partitionKey) compare(b partitionKey) int {
 }
 
 func (s *session) sortedTargets() []*target {
-	return slices.SortedFunc(maps.Values(s.targets), func(a, b *target) int { return a.compare(b.partitionKey) })
+	return sorted.Collect(maps.Values(s.targets), func(a, b *target) int { return a.compare(b.partitionKey) })
 }
 
 // source returns the topic partition that a request names, if the request may use it.
