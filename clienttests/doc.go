@@ -16,7 +16,7 @@
 //	helper     code that these tests share
 //
 // The tests of Java, Python and Node clients skip unless FAKEKAFKA_ALL_CLIENTS is set. Those of
-// librdkafka need cgo.
+// librdkafka need cgo and the build tag "long".
 //
 // With FAKEKAFKA_BOOTSTRAP=host:port, the tests that need no control over the broker run against
 // that address. This checks the tests themselves on Apache Kafka. They reject a topic that already

@@ -1,4 +1,4 @@
-//go:build cgo
+//go:build long && cgo
 
 package clienttests
 
@@ -6,13 +6,10 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
-
-	"github.com/fakekafka/fakekafka/internal/testkit/long"
 )
 
 // librdkafka asks for no session, so there is none to lose; its fetches are all full.
 func TestEvictionsConfluent(t *testing.T) {
-	long.Only(t)
 	t.Parallel()
 	stats := evictions(t, confluent{}, "rdkafka")
 	require.Positive(t, stats.Full)

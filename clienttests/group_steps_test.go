@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
 )
 
 func reachedNow(h *fakekafka.Hold) bool {
@@ -19,6 +20,7 @@ func reachedNow(h *fakekafka.Hold) bool {
 
 // Each step blocks the client at the point that its name says, as the client's callbacks show.
 func TestStepsWithClients(t *testing.T) {
+	long.Only(t)
 	embeddedOnly(t)
 	t.Parallel()
 	requireSteps(t, append(reportKinds(), reportKind{name: "sarama range", start: saramaWorker}))

@@ -1,4 +1,4 @@
-//go:build cgo
+//go:build long && cgo
 
 package clienttests
 
@@ -10,13 +10,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/testkit/long"
 )
 
 // Past max.poll.interval.ms, a static member neither leaves nor disconnects. The clock is manual,
 // so only FastForward can expire it.
 func TestFastForwardExpiresStuckStaticLibrdkafka(t *testing.T) {
-	long.Only(t)
 	embeddedOnly(t)
 	t.Parallel()
 	k := fakekafka.Start(t, fakekafka.Topic("orders", 1), fakekafka.ManualClock(time.Now()),

@@ -17,8 +17,8 @@
 //
 // To run it:
 //
-//	go test ./clienttests/oracle -seeds 2000 -timeout 1h    # a long run
-//	go test ./clienttests/oracle -first 17 -seeds 1 -v      # one seed, with its record
+//	go test -tags long ./clienttests/oracle -seeds 2000 -timeout 1h    # a long run
+//	go test -tags long ./clienttests/oracle -first 17 -seeds 1 -v      # one seed, with its record
 package oracle
 
 import (

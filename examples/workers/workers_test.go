@@ -35,9 +35,11 @@ var buggy = []struct {
 }
 
 func TestBuggyWorkers(t *testing.T) {
-	long.Only(t)
-	for _, w := range buggy {
+	for i, w := range buggy {
 		t.Run(w.name, func(t *testing.T) {
+			if i > 0 { // the package comment tells readers to run the first one
+				long.Only(t)
+			}
 			t.Parallel()
 			requireFound(t, w.scenario)
 		})

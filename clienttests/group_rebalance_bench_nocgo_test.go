@@ -1,7 +1,0 @@
-//go:build !cgo
-
-package clienttests
-
-func confluentReportKinds() []reportKind { return nil }
-
-func confluentLifeKinds() []lifeKind { return nil }
