@@ -22,7 +22,7 @@ import (
 // BenchmarkRebalances is a report rather than a benchmark: how long unmodified clients at default settings take to share a topic when a second
 // member comes, and when it goes. With each number of fakekafka's stands the client's own floor. Run it with
 //
-//	FAKEKAFKA_ALL_CLIENTS=1 go test -run '^$' -bench '^BenchmarkRebalances$' -benchtime 1x .
+//	FAKEKAFKA_ALL_CLIENTS=1 go test -tags long -run '^$' -bench '^BenchmarkRebalances$' -benchtime 1x .
 //
 // FAKEKAFKA_ROUNDS is how many joins and leaves of each client are measured (5), FAKEKAFKA_CLIENTS a part of the names of those to measure (all). With
 // FAKEKAFKA_BOOTSTRAP it measures that broker, and no floors.

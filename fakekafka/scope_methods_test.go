@@ -10,8 +10,8 @@ import (
 	fk "github.com/fakekafka/fakekafka/fakekafka"
 )
 
-// A new method must be confined to its scope and tested, or listed as shared here and in
-// docs/shared-clusters.md.
+// A new method must be confined to its scope and tested, or listed as shared here.
+// docs/shared-clusters.md says which kinds of method are shared.
 func TestEveryMethodIsClassifiedForScopes(t *testing.T) {
 	t.Parallel()
 	for handle, methods := range map[any]struct{ confined, shared string }{
