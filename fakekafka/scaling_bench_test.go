@@ -315,7 +315,7 @@ func scaleConnections(s *scaling) {
 }
 
 func scaleMatchers(s *scaling) {
-	k := s.start(fk.Topic("t", 1))
+	k := s.start(fk.Topic("t", 1), fk.Topic("once", 1))
 	defer k.Close()
 	t := k.Topic("t")
 	var records, equal, subsets, headers []fk.Record
@@ -338,7 +338,10 @@ func scaleMatchers(s *scaling) {
 			s.ok(err)
 		}
 	})
-	s.once("AtMostOnce(JSON)", func() { t.RequireRecords(s, fk.AtMostOnce(equal...)) })
+	once := k.Topic("once") // in t, AtMostOnce would forbid the duplicates that follow
+	s.ok(once.Produce(records...))
+	s.once("AtMostOnce(JSON)", func() { once.RequireRecords(s, fk.AtMostOnce(equal...)) })
+	t.AwaitCount(s, s.n)
 	s.once("Load", func() { s.ok(t.Load(&file)) })
 	s.once("AwaitMatches(HasHeader)", func() { t.AwaitMatches(s, fk.AnyOrder(headers...)) })
 	s.ok(t.Produce(records...))
