@@ -18,7 +18,7 @@ require (
 )
 
 require (
-	github.com/fakekafka/fakekafka v0.0.0-20261229090106-fd3f2af8b6fb
+	github.com/fakekafka/fakekafka v0.0.0-20261229100254-e9d37c3e6173
 	github.com/klauspost/compress v1.20.3 // indirect
 	github.com/opencontainers/go-digest v1.0.0 // indirect
 	github.com/opencontainers/image-spec v1.1.1 // indirect
