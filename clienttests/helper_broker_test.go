@@ -155,6 +155,7 @@ func (e *env) committed(t *testing.T, group, topic string) map[int32]int64 {
 	}
 	return at
 }
+
 // start starts fakekafka for the test, as a user's test would. A client that
 // is closed must be gone.
 func start(t *testing.T) string { return fakekafka.Start(t, fakekafka.NoLeaks()).Bootstrap() }
