@@ -79,7 +79,7 @@ type module struct {
 func load(dir string) (*module, error) {
 	pkgs, err := packages.Load(&packages.Config{
 		// With NeedDeps the types come from the source, which is much faster than compiling it.
-		Mode: packages.NeedName | packages.NeedTypes | packages.NeedImports | packages.NeedDeps,
+		Mode: packages.NeedName | packages.NeedFiles | packages.NeedTypes | packages.NeedImports | packages.NeedDeps,
 		Dir:  dir,
 		Env:  append(os.Environ(), "GOWORK=off"),
 	}, "./...")
@@ -97,6 +97,7 @@ func load(dir string) (*module, error) {
 					m.unreleased = append(m.unreleased, t)
 				}
 			}
+		case len(p.GoFiles) == 0: // it has only tests, so no program can import it
 		case p.Name != "main":
 			m.public[p.PkgPath] = p.Types
 		}

@@ -66,6 +66,14 @@ func TestIncompatibleChanges(t *testing.T) {
 }
 
 // checkChanges checks that the report contains want, or is empty if want is.
+func TestPackageOfOnlyTestsMayBeRemoved(t *testing.T) {
+	api := "package api\nfunc Start() {}"
+	oldDir := writeFiles(t, map[string]string{
+		"go.mod": "module example.com/m\ngo 1.26", "api/api.go": api, "checks/checks_test.go": "package checks",
+	})
+	checkChanges(t, oldDir, writeFiles(t, map[string]string{"go.mod": "module example.com/m\ngo 1.26", "api/api.go": api}), "")
+}
+
 func checkChanges(t *testing.T, oldDir, newDir, want string) {
 	t.Helper()
 	changes, err := incompatibleChanges(oldDir, newDir)
