@@ -10,7 +10,6 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
-	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/sharepartition"
 )
 
@@ -41,7 +40,7 @@ func (rs results) response(s *session, r *transport.Request) *wire.ShareFetchRes
 	resp := &wire.ShareFetchResponse{}
 	var topics []kmsg.ShareFetchResponseTopic
 	var hints leaderHints
-	for _, key := range sorted.Collect(maps.Keys(rs), partitionKey.compare) {
+	for _, key := range slices.SortedFunc(maps.Keys(rs), partitionKey.compare) {
 		if len(topics) == 0 || topics[len(topics)-1].TopicID != key.topicID {
 			topics = append(topics, kmsg.ShareFetchResponseTopic{TopicID: key.topicID})
 		}
