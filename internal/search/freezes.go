@@ -8,21 +8,16 @@ import (
 
 // freezes remembers what froze a bubble, so that similar schedules go straight to real time.
 type freezes struct {
-	always bool
-	faults []schedule.Fault
+	fired []schedule.Schedule // before each freeze
 }
 
-// add blames the last fault that fired before a freeze.
-func (z *freezes) add(fired schedule.Schedule) {
-	if len(fired) == 0 {
-		z.always = true
-	} else {
-		z.faults = append(z.faults, fired[len(fired)-1])
-	}
-}
+func (z *freezes) add(fired schedule.Schedule) { z.fired = append(z.fired, fired) }
 
+// expected reports whether s has a similar fault for each one that fired before some freeze. Part of
+// them is not enough, because one rare freeze would then slow down most of the combinations.
 func (z *freezes) expected(s schedule.Schedule) bool {
-	return z.always || slices.ContainsFunc(s, func(f schedule.Fault) bool {
-		return slices.ContainsFunc(z.faults, func(known schedule.Fault) bool { return known.Kind == f.Kind && known.Step.API == f.Step.API })
-	})
+	lacks := func(known schedule.Fault) bool {
+		return !slices.ContainsFunc(s, func(f schedule.Fault) bool { return known.Kind == f.Kind && known.Step.API == f.Step.API })
+	}
+	return slices.ContainsFunc(z.fired, func(fired schedule.Schedule) bool { return !slices.ContainsFunc(fired, lacks) })
 }
