@@ -24,8 +24,8 @@ type verification struct {
 // the coordinator to verify (up to Produce v11) or add (from v12) the partition, and then appends
 // with the token.
 //
-// Up to v11, a marker invalidates the token, so that a late batch cannot reopen a transaction. From
-// v12, the marker's higher epoch has that effect. Append requires no token if
+// A marker invalidates the token, so that a late batch cannot reopen a transaction. From v12, a token
+// for the marker's own epoch stays valid. Append requires no token if
 // transaction.partition.verification.enable is false.
 func (l *Log) BeginVerification(now int64, batch []byte, version int16) (v Verification, needed bool) {
 	if !OfTransaction(batch) {
@@ -175,9 +175,9 @@ func (l *Log) applyMarker(b Batch, m Marker) (first int64, open bool) {
 	p.txnFirst = -1
 	p.coordinatorEpoch = m.CoordinatorEpoch
 	p.lastTimestamp, p.shift = b.MaxTimestamp(), 0
-	// A verification started by Produce v12+ survives the marker. A batch with a newer epoch resets
-	// it, and an appended batch ends it.
-	if v := l.verifications[m.ProducerID]; v != nil && !v.epochBump {
+	// With Produce v12+, the marker has the epoch of the next transaction. A verification at that
+	// epoch belongs to the next transaction, so it survives.
+	if v := l.verifications[m.ProducerID]; v != nil && (!v.epochBump || v.epoch != m.ProducerEpoch) {
 		delete(l.verifications, m.ProducerID)
 	}
 	return first, first >= 0

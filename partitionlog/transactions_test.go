@@ -275,6 +275,15 @@ func TestV12VerificationSurvivesMarker(t *testing.T) {
 	require.Equal(t, CodeOutOfOrderSequence, err.Code)
 }
 
+func TestMarkerOfANewerEpochEndsV12Verification(t *testing.T) {
+	t.Parallel()
+	l := newTestLog()
+	l.BeginVerification(t0, transactional(t, 1, 7, 0, -1), 13) // Append rejects sequence -1
+	end(t, l, 7, 1, false)
+	_, err := l.Append(t0, idempotent(t, 1, 7, 1, 0), AppendOptions{})
+	require.Nil(t, err, "recorded from Kafka: the verification no longer waits for sequence -1")
+}
+
 func TestPendingVerificationKeepsItsProduceVersion(t *testing.T) {
 	t.Parallel()
 	begin := func(first int16) *Log {
