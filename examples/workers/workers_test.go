@@ -92,3 +92,26 @@ func TestLagOutlastsAnEmptyGroup(t *testing.T) {
 	explore.Replay(t, scenario(inBubble, 2, franz(workers.ProduceThenCommit), atLeastOnce),
 		"crash-after:worker-1/InitProducerId#1,restart-broker:worker-1/SyncGroup/g#2")
 }
+
+// A search finds this order of events only by chance. With franz-go's default balancer it causes
+// duplicates, on Apache Kafka too.
+func TestTransactionalSurvivesEvictionDuringRejoin(t *testing.T) {
+	k := fakekafka.Start(t, overTCP...)
+	g, in := k.Group("g"), k.Topic("in")
+	transactional(k, "worker-1", nil)
+	in.Produce(orders[0], orders[3])
+	g.AwaitLag(t, 0)
+
+	rejoin := k.On(fakekafka.JoinGroup).From("worker-1").Times(1).Hold()
+	successor := transactional(k, "worker-2", nil)
+	rejoin.Await(t)
+	require.NoError(t, g.Member("worker-1").Evict())
+	in.Produce(orders[1], orders[4])
+	g.AwaitLag(t, 0)
+	successor.Stop()
+
+	rejoin.Release()
+	in.Produce(orders[2], orders[5])
+	g.AwaitLag(t, 0)
+	exactlyOnce(t, k, nil)
+}
