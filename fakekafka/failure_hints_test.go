@@ -82,32 +82,34 @@ func TestFailureNamesSubscriptionToMissingTopic(t *testing.T) {
 func TestExpectMembersMissedIsInTheHeadline(t *testing.T) {
 	t.Parallel()
 	eachKind(t, func(t *testing.T, m fakekafka.Member) {
-		k := fakekafka.Start(t, fakekafka.Topic("orders", 2), fakekafka.WaitLimit(50*time.Millisecond))
-		g := k.Group("billing")
-		require.NoError(t, g.ExpectMembers(3))
-		require.NotContains(t, timeoutMessage(t, stableWith(g, 3)), "ExpectMembers")
-		m.ClientID = "a"
-		k.Join("billing", m)
-		m.ClientID = "b"
-		k.Join("billing", m)
-		require.NoError(t, g.Stable(t.Context(), 2))
-		const headline = "fakekafka: group billing: ExpectMembers(3) was missed, 2 of 3 expected members joined within 50ms: wanted "
-		for what, wait := range map[string]func(context.Context) error{
-			"a stable group of 3 members": stableWith(g, 3),
-			"this assignment":             func(ctx context.Context) error { return g.Assigned(ctx, nil) },
-			"orders-0 owned by c":         func(ctx context.Context) error { return g.Owned(ctx, "orders", 0, "c") },
-			"something blocked at Group(\"billing\").Hold(Leave)": func(ctx context.Context) error {
-				h := g.Hold(fakekafka.Leave)
-				defer h.Release()
-				return h.Reached(ctx)
-			},
-		} {
-			require.Contains(t, timeoutMessage(t, wait), headline+what)
-		}
-		m.ClientID = "c"
-		k.Join("billing", m)
-		require.NoError(t, g.Stable(t.Context(), 3))
-		require.NotContains(t, timeoutMessage(t, stableWith(g, 4)), "ExpectMembers", "the members have joined since")
+		// In virtual time, the limit cannot pass between the first two joins.
+		fakekafka.Bubble(t, func(t *testing.T, k *fakekafka.Cluster) {
+			g := k.Group("billing")
+			require.NoError(t, g.ExpectMembers(3))
+			require.NotContains(t, timeoutMessage(t, stableWith(g, 3)), "ExpectMembers")
+			m.ClientID = "a"
+			k.Join("billing", m)
+			m.ClientID = "b"
+			k.Join("billing", m)
+			require.NoError(t, g.Stable(t.Context(), 2))
+			const headline = "fakekafka: group billing: ExpectMembers(3) was missed, 2 of 3 expected members joined within 50ms: wanted "
+			for what, wait := range map[string]func(context.Context) error{
+				"a stable group of 3 members": stableWith(g, 3),
+				"this assignment":             func(ctx context.Context) error { return g.Assigned(ctx, nil) },
+				"orders-0 owned by c":         func(ctx context.Context) error { return g.Owned(ctx, "orders", 0, "c") },
+				"something blocked at Group(\"billing\").Hold(Leave)": func(ctx context.Context) error {
+					h := g.Hold(fakekafka.Leave)
+					defer h.Release()
+					return h.Reached(ctx)
+				},
+			} {
+				require.Contains(t, timeoutMessage(t, wait), headline+what)
+			}
+			m.ClientID = "c"
+			k.Join("billing", m)
+			require.NoError(t, g.Stable(t.Context(), 3))
+			require.NotContains(t, timeoutMessage(t, stableWith(g, 4)), "ExpectMembers", "the members have joined since")
+		}, fakekafka.Topic("orders", 2), fakekafka.WaitLimit(50*time.Millisecond))
 	})
 	k := fakekafka.Start(t, fakekafka.Topic("orders", 2))
 	g := k.Group("billing")
