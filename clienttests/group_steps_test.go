@@ -74,7 +74,9 @@ func requireStepsOf(t *testing.T, kind reportKind) {
 	require.NoError(t, err)
 	if kip848 {
 		ack.Await(t)
-		require.Equal(t, []int{1, 0}, []int{a.has(), b.has()})
+		// A Java worker reports through a pipe, so its report can arrive after its heartbeat.
+		require.NoError(t, await(ctx, "the revocation", func() bool { return a.has() == 1 }, a))
+		require.Zero(t, b.has())
 		ack.Release()
 	}
 	require.NoError(t, await(ctx, "one partition each", func() bool { return a.has() == 1 && b.has() == 1 }, a, b))

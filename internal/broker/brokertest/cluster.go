@@ -76,12 +76,13 @@ func CoordinatorOf(t testing.TB, c *broker.Cluster, group string) int32 {
 	return found.NodeID
 }
 
-// Within fails the test with the stacks of all goroutines if fn does not return within a minute.
+// Within fails the test with the stacks of all goroutines if fn does not return within three
+// minutes. With the race detector on a busy machine, some callers compute for almost one.
 func Within(tb testing.TB, what string, fn func()) {
 	tb.Helper()
 	done := make(chan struct{})
 	go func() { defer close(done); fn() }()
-	if !concurrent.ClosedWithin(done, time.Minute) {
+	if !concurrent.ClosedWithin(done, 3*time.Minute) {
 		stacks := make([]byte, 4<<20)
 		tb.Fatalf("%s hangs\n%s", what, stacks[:runtime.Stack(stacks, true)])
 	}
