@@ -160,19 +160,27 @@ func TestRecordsMatchedOutOfOrder(t *testing.T) {
 func TestAwaitRecordsIsIncremental(t *testing.T) {
 	t.Parallel()
 	const n = 5000
-	k := fakekafka.Start(t, fakekafka.Topic("orders", 1))
-	orders := k.Topic("orders")
-	want := make([]fakekafka.Record, n)
-	for i := range want {
-		want[i] = fakekafka.V(strings.Repeat("x", i%7))
-	}
-	go func() {
-		for _, r := range want {
-			_ = orders.Produce(r)
+	fakekafka.Bubble(t, func(t *testing.T, k *fakekafka.Cluster) {
+		orders := k.Topic("orders")
+		reads := 0
+		kinds := make([]fakekafka.Record, 7)
+		for i := range kinds {
+			kinds[i] = fakekafka.V(strings.Repeat("x", i)).Where("counted", func(fakekafka.Record) bool { reads++; return true })
 		}
-	}()
-	orders.AwaitRecords(t, fakekafka.AnyOrder(want...))
-	orders.RequireNoMore(t)
+		want := make([]fakekafka.Record, n)
+		for i := range want {
+			want[i] = kinds[i%len(kinds)]
+		}
+		go func() {
+			for _, r := range want {
+				time.Sleep(time.Millisecond) // the wait sees each record by itself
+				_ = orders.Produce(fakekafka.V(string(r.Value)))
+			}
+		}()
+		orders.AwaitRecords(t, fakekafka.AnyOrder(want...))
+		orders.RequireNoMore(t)
+		require.LessOrEqual(t, reads, 2*n)
+	}, fakekafka.Topic("orders", 1))
 }
 
 func TestLongValueIsTruncatedAtRuneBoundary(t *testing.T) {
