@@ -147,27 +147,30 @@ func TestPauseIsReleasedAtEndOfBubble(t *testing.T) {
 
 // The events before a failure are printed once, and a large group does not bury them.
 func TestFailureShowsTimelineOnce(t *testing.T) {
-	tb := faketb.New(t)
-	k := fakekafka.Start(tb, fakekafka.Topic("orders", 300), fakekafka.WaitLimit(300*time.Millisecond))
-	g := k.Group("billing")
-	var all []fakekafka.Member
-	for range 300 {
-		all = append(all, fakekafka.Member{Topics: []string{"orders"}})
-	}
-	members := k.JoinAll("billing", all...)
-	require.NoError(t, g.Stable(t.Context(), 300))
-	require.True(t, tb.Stops(func() { g.AwaitStable(tb, 301) }))
-	require.Contains(t, tb.Errors(), "wanted a stable group of 301 members")
-	require.Contains(t, tb.Errors(), `earlier events: Group("billing").Timeline() has them all`)
-	require.Contains(t, tb.Errors(), "… and 260 more")
-	require.Less(t, strings.Count(tb.Errors(), "\n"), 200)
-	require.Greater(t, strings.Count(g.Timeline(), "\n"), 900)
-	require.NoError(t, g.Member(members[1].ID()).Evict())
-	require.Equal(t, fakekafka.NoError, members[0].Leave())
-	tb.End()
-	logged := strings.Join(tb.Logs(), "\n")
-	require.Contains(t, logged, "after the failure above, group billing")
-	require.NotContains(t, logged, "group created")
+	// The wait limit also applies to Leave, so it must be virtual time.
+	synctest.Test(t, func(t *testing.T) {
+		tb := faketb.New(t)
+		k := fakekafka.Start(tb, fakekafka.InMemoryNetwork(), fakekafka.Topic("orders", 300), fakekafka.WaitLimit(300*time.Millisecond))
+		g := k.Group("billing")
+		var all []fakekafka.Member
+		for range 300 {
+			all = append(all, fakekafka.Member{Topics: []string{"orders"}})
+		}
+		members := k.JoinAll("billing", all...)
+		require.NoError(t, g.Stable(t.Context(), 300))
+		require.True(t, tb.Stops(func() { g.AwaitStable(tb, 301) }))
+		require.Contains(t, tb.Errors(), "wanted a stable group of 301 members")
+		require.Contains(t, tb.Errors(), `earlier events: Group("billing").Timeline() has them all`)
+		require.Contains(t, tb.Errors(), "… and 260 more")
+		require.Less(t, strings.Count(tb.Errors(), "\n"), 200)
+		require.Greater(t, strings.Count(g.Timeline(), "\n"), 900)
+		require.NoError(t, g.Member(members[1].ID()).Evict())
+		require.Equal(t, fakekafka.NoError, members[0].Leave())
+		tb.End()
+		logged := strings.Join(tb.Logs(), "\n")
+		require.Contains(t, logged, "after the failure above, group billing")
+		require.NotContains(t, logged, "group created")
+	})
 }
 
 // The log omits members that leave normally after a failure. It keeps earlier events and abnormal

@@ -24,7 +24,9 @@ func TestMemoryLimitCompactsCoordinatorLogs(t *testing.T) {
 	cl := brokertest.Dial(t, c)
 	cl.Produce("t", 0, brokertest.Batch(t, 1, limit/2))
 	member := cl.NewMemberID("live")
-	require.Zero(t, cl.Do(brokertest.JoinRequest("live", member)).(*kmsg.JoinGroupResponse).ErrorCode)
+	join := brokertest.JoinRequest("live", member)
+	join.SessionTimeoutMillis = 600_000 // the member sends no heartbeats
+	require.Zero(t, cl.Do(join).(*kmsg.JoinGroupResponse).ErrorCode)
 	sync := kmsg.NewPtrSyncGroupRequest()
 	sync.Version, sync.Group, sync.MemberID, sync.Generation = 3, "live", member, 1
 	require.Zero(t, cl.Do(sync).(*kmsg.SyncGroupResponse).ErrorCode)
