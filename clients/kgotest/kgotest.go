@@ -31,6 +31,9 @@ func Opts(target fakekafka.Target, clientID string, opts ...fakekafka.ClientOpti
 	all = append(all, dialOpts(c)...)
 	if p, ok := target.(*fakekafka.Process); ok {
 		all = append(all, kgo.WithContext(p.Context())) // after a crash, Close returns at once
+		if c.InBubble {
+			all = append(all, kgo.WithHooks(crashAborter{p.Context()}))
+		}
 	}
 	if m := mechanism(c); m != nil {
 		all = append(all, kgo.SASL(m))
