@@ -77,7 +77,7 @@ func CoordinatorOf(t testing.TB, c *broker.Cluster, group string) int32 {
 }
 
 // Within fails the test with the stacks of all goroutines if fn does not return within three
-// minutes. With the race detector on a busy machine, some callers compute for almost one.
+// minutes. With the race detector on a busy machine, some callers compute for more than one.
 func Within(tb testing.TB, what string, fn func()) {
 	tb.Helper()
 	done := make(chan struct{})
