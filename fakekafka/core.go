@@ -38,7 +38,9 @@ type clusterTest struct{ k *Cluster }
 
 func (t clusterTest) Embedded() *broker.Cluster { return t.k.embedded() }
 
-func (t clusterTest) ClientView(group string) GroupState { return (&Group{t.k, group}).ownedState() }
+func (t clusterTest) ClientView(group string) GroupState {
+	return (&Group{k: t.k, id: group}).ownedState()
+}
 
 func (t clusterTest) Report(call string, err error) error {
 	t.k.helper.Helper()

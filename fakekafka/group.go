@@ -14,6 +14,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/check/diagnose"
 	"github.com/fakekafka/fakekafka/internal/check/progress"
 	"github.com/fakekafka/fakekafka/internal/core"
+	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 )
 
@@ -80,12 +81,13 @@ type Event = model.Event
 // Group is the handle of a consumer group, share group or streams group. The group need not exist
 // yet.
 type Group struct {
-	k  *Cluster
-	id string
+	k    *Cluster
+	id   string
+	only *ledger.Topics // see Only; a pointer keeps Group comparable
 }
 
 // Group returns the handle of a group.
-func (k *Cluster) Group(id string) *Group { return &Group{k, k.Name(id)} }
+func (k *Cluster) Group(id string) *Group { return &Group{k: k, id: k.Name(id)} }
 
 // ID returns the group ID.
 func (g *Group) ID() string { return g.id }

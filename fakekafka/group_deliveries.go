@@ -29,8 +29,8 @@ import (
 // that reuse finished offsets after a truncation.
 func (g *Group) Skipped() []string {
 	texts := g.findingTexts(readLedger(g, (*ledger.Group).Skipped))
-	g.k.core.Backend.Look(func() { texts = append(texts, g.k.embedded().Shares.Skipped(g.id)...) })
-	return texts
+	g.k.core.Backend.Look(func() { texts = append(texts, g.k.embedded().Shares.Skipped(g.id, g.topics())...) })
+	return append(texts, g.limitFindings()...)
 }
 
 // RequireNothingSkipped fails the test if [Group.Skipped] is not empty or the group never existed.
@@ -58,7 +58,7 @@ func (g *Group) awaitEvidence(tb testing.TB) {
 	// After an error, the findings say what is missing.
 	_ = g.k.core.Backend.Await(ctx, func() bool {
 		lg, _ := g.k.embedded().Groups.Ledger().Group(g.id)
-		all := lg.Skipped()
+		all := lg.Only(g.topics()).Skipped()
 		return len(all) == 0 || slices.ContainsFunc(all, func(f ledger.Finding) bool { return !f.Pending })
 	})
 }
@@ -78,7 +78,7 @@ func (g *Group) awaitEvidence(tb testing.TB) {
 // kafka-go's Reader commits a message even if its partition has moved since FetchMessage. That can
 // undo the new owner's commit, so it is reported, and the entry names the client.
 func (g *Group) UnsafeCommits() []string {
-	return g.findingTexts(readLedger(g, (*ledger.Group).UnsafeCommits))
+	return append(g.findingTexts(readLedger(g, (*ledger.Group).UnsafeCommits)), g.limitFindings()...)
 }
 
 // RequireSafeCommits fails the test if [Group.UnsafeCommits] is not empty or the group never
@@ -93,7 +93,7 @@ func (g *Group) RequireSafeCommits(tb testing.TB) {
 func readLedger[T any](g *Group, read func(*ledger.Group) T) (result T) {
 	g.k.core.Backend.Look(func() {
 		lg, _ := g.k.embedded().Groups.Ledger().Group(g.id)
-		result = read(lg)
+		result = read(lg.Only(g.topics()))
 	})
 	return result
 }
@@ -117,6 +117,7 @@ func (g *Group) requireKnown(tb testing.TB) {
 func (g *Group) requireNoFindings(tb testing.TB, wanted, found string, read func(*ledger.Group) []ledger.Finding) {
 	tb.Helper()
 	g.requireKnown(tb)
+	g.requireValidLimit(tb)
 	fatalIfError(tb, g.findingsError(wanted, found, readLedger(g, read)))
 }
 

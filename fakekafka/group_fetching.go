@@ -11,7 +11,7 @@ import (
 )
 
 // Fetching is like [Group.AwaitFetching], but returns an error. The context bounds the wait.
-func (g *Group) Fetching(ctx context.Context) error { return g.fetching(ctx, g.k.progress()) }
+func (g *Group) Fetching(ctx context.Context) error { return g.fetching(ctx, g.limitedProgress()) }
 
 func (g *Group) fetching(ctx context.Context, c *progress.Checker) error {
 	g.k.skipIfReal(g.k.tb)
@@ -45,7 +45,7 @@ func (g *Group) AwaitFetching(tb testing.TB) {
 	tb.Helper()
 	g.k.skipIfReal(tb)
 	g.k.runWait(tb, func(ctx context.Context) error {
-		for c := g.k.progress(); ; {
+		for c := g.limitedProgress(); ; {
 			if err := g.fetching(ctx, c); err != nil || !bubble.Active() {
 				return err
 			}

@@ -61,6 +61,7 @@ func (g *Group) requireReports(tb testing.TB, wanted string, read func(*ledger.G
 	if g.State().Protocol != groupstate.Share {
 		g.requireKnown(tb)
 	}
+	g.requireValidLimit(tb)
 	if invalid := readLedger(g, (*ledger.Group).InvalidReports); len(invalid) > 0 {
 		format := g.k.pick("MarkHandled was called with %s", "a record was marked as handled with %s")
 		fatalIfError(tb, g.wrapError(fmt.Errorf(format, strings.Join(few(invalid, "calls"), "; "))))

@@ -18,6 +18,7 @@ import (
 // a commit of lost records does not cover the records that reuse their offsets.
 //
 // In a share group, the lag is the number of records that are neither acknowledged nor archived.
+// [Group.Only] limits the lag to some topics.
 func (g *Group) Lag() int64 { return g.lag().Total }
 
 // PartitionLag is a group's progress on one partition.
@@ -38,7 +39,7 @@ func (g *Group) LagByPartition() (lags []PartitionLag) {
 }
 
 func (g *Group) lag() (lag progress.Lag) {
-	g.k.core.Backend.Look(func() { lag = g.k.progress().Lag(g.id, progress.Exact) })
+	g.k.core.Backend.Look(func() { lag = g.limitedProgress().Lag(g.id, progress.Exact) })
 	return lag
 }
 
@@ -47,7 +48,7 @@ func (g *Group) LagAtMost(ctx context.Context, n int64) error {
 	if n < 0 {
 		return g.wrapError(fmt.Errorf("wanted a lag of at most %d: must be at least 0", n))
 	}
-	c := g.k.progress()
+	c := g.limitedProgress()
 	return g.explainLag(g.k.awaitDrained(ctx, fmt.Sprintf("a lag of at most %d", n), func(explain bool) (bool, string) {
 		return c.LagAtMost(g.id, n, explain)
 	}))
@@ -73,7 +74,7 @@ func (g *Group) RequireLag(tb testing.TB, n int64) {
 	tb.Helper()
 	g.k.drain(tb)
 	fatalIfError(tb, g.explainLag(g.k.checkNow(fmt.Sprintf("a lag of %d", n), func() (bool, string) {
-		lag := g.k.progress().Lag(g.id, progress.Exact)
+		lag := g.limitedProgress().Lag(g.id, progress.Exact)
 		return lag.Unknown == "" && lag.Total == n, lag.String()
 	})))
 }
@@ -87,7 +88,7 @@ func (g *Group) explainLag(err error) error {
 	blocked := !g.k.IsReal() && len(g.backlog()) > 0
 	var causes []string
 	var complete bool
-	g.k.core.Backend.Look(func() { causes, complete = g.k.progress().Lag(g.id, progress.Exact).Causes(blocked) })
+	g.k.core.Backend.Look(func() { causes, complete = g.limitedProgress().Lag(g.id, progress.Exact).Causes(blocked) })
 	err = fmt.Errorf("%w%s", err, lines(causes))
 	if complete && !blocked {
 		return g.explainMembers(err, 1)

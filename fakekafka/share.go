@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
 	"github.com/fakekafka/fakekafka/sharepartition"
 )
 
@@ -106,8 +107,8 @@ func (g *Group) RequireDeliveryCount(tb testing.TB, topic string, partition int3
 // count.
 func (g *Group) ArchivedRecords() (texts []string) {
 	shares := g.k.embedded().Shares
-	g.k.core.Backend.Look(func() { texts = shares.Archived(g.id) })
-	return texts
+	g.k.core.Backend.Look(func() { texts = shares.Archived(g.id, g.topics()) })
+	return append(texts, g.limitFindings()...)
 }
 
 // RequireNothingArchived fails the test if [Group.ArchivedRecords] is not empty or the group is not
@@ -118,15 +119,16 @@ func (g *Group) RequireNothingArchived(tb testing.TB) {
 	g.requireNoRecords(tb, "no archived records", g.k.embedded().Shares.Archived)
 }
 
-func (g *Group) requireNoRecords(tb testing.TB, wanted string, find func(group string) []string) {
+func (g *Group) requireNoRecords(tb testing.TB, wanted string, find func(group string, only ledger.Topics) []string) {
 	tb.Helper()
 	fatalIfError(tb, g.wrapError(g.k.checkNow(wanted, func() (bool, string) {
 		if err := g.checkShare(); err != nil {
 			return false, err.Error()
 		}
-		found := find(g.id)
+		found := find(g.id, g.topics())
 		return len(found) == 0, strings.Join(few(found, "ranges"), "\n    ")
 	})))
+	g.requireValidLimit(tb)
 }
 
 // checkShare returns an error unless the group is a share group. It runs on the control loop.

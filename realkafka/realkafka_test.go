@@ -238,3 +238,19 @@ func TestScopeDeletesOnlyItsTopics(t *testing.T) {
 	require.Zero(t, k.Topic(name).Partitions())
 	require.Equal(t, 1, other.Topic("o").Partitions())
 }
+
+func TestOnlyLimitsTheLag(t *testing.T) {
+	t.Parallel()
+	k := start(t, fk.Topic("input", 1), fk.Topic("changelog", 1), fk.Topic("unread", 1))
+	require.NoError(t, k.Topic("input").Produce(fk.V("a")))
+	require.NoError(t, k.Topic("changelog").Produce(fk.V("b")))
+	g := k.Group("stateful")
+	require.NoError(t, g.SetCommitted("input", map[int32]int64{0: 1}))
+	client(t, k, kgo.ConsumerGroup("stateful"), kgo.ConsumeTopics("input", "changelog"), kgo.DisableAutoCommit())
+	g.AwaitStable(t, 1)
+
+	g.Only("input").AwaitLag(t, 0)
+	g.Only("changelog").RequireLag(t, 1)
+	require.Contains(t, outcome(t, func(tb testing.TB) { g.RequireLag(tb, 0) }), `Only("input")`)
+	require.Contains(t, outcome(t, func(tb testing.TB) { g.Only("unread").RequireLag(tb, 0) }), "the group does not read")
+}

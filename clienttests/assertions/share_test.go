@@ -63,6 +63,30 @@ func TestShareAssertions(t *testing.T) {
 	}, fakekafka.WaitLimit(3*time.Second))
 }
 
+func TestOnlyLimitsAShareGroup(t *testing.T) {
+	inBubble(t, func(t *testing.T, f fixture) {
+		f.k.Topic("other").Create(1)
+		f.k.Topic("other").Produce(fakekafka.V("skip"))
+		cl := f.client("w", kgo.ShareGroup("g"), kgo.ConsumeTopics("in", "other"))
+		in, other := f.g.Only("in"), f.g.Only("other")
+		in.AwaitFetching(t)
+		other.AwaitFetching(t)
+		f.k.Topic("other").Produce(fakekafka.V("reject"), fakekafka.V("keep"))
+		cl.PollFetches(t.Context()).Records()[0].Ack(kgo.AckReject)
+		in.AwaitArchived(t, "other", 0, 1) // it names its own topic
+
+		in.AwaitLag(t, 0)
+		in.RequireNothingSkipped(t)
+		in.RequireNothingArchived(t)
+		require.Positive(t, other.Lag())
+		require.Contains(t, faketb.FatalMessage(t, other.RequireNothingSkipped), "other-0")
+		require.Contains(t, faketb.FatalMessage(t, other.RequireNothingArchived), "rejected")
+		for _, assertion := range []func(testing.TB){f.g.Only("typo").RequireNothingSkipped, f.g.Only("typo").RequireNothingArchived} {
+			require.Contains(t, faketb.FatalMessage(t, assertion), `"typo", which does not exist`)
+		}
+	})
+}
+
 func TestShareGroupThatStartsAtTheEnd(t *testing.T) {
 	inBubble(t, func(t *testing.T, f fixture) {
 		f.fill(2)

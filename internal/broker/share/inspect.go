@@ -69,16 +69,20 @@ func (m *Manager) Progress(group, topic string, index int32) (start, unfinished,
 }
 
 // Archived describes the records that the group has given up on, or may have.
-func (m *Manager) Archived(group string) []string {
-	return m.collect(group, (*partition).archivedTexts)
+func (m *Manager) Archived(group string, only ledger.Topics) []string {
+	return m.collect(group, only, (*partition).archivedTexts)
 }
 
 // Skipped describes the records that the group has passed over without a delivery.
-func (m *Manager) Skipped(group string) []string { return m.collect(group, (*partition).skippedTexts) }
+func (m *Manager) Skipped(group string, only ledger.Topics) []string {
+	return m.collect(group, only, (*partition).skippedTexts)
+}
 
-func (m *Manager) collect(group string, of func(*partition, *partitionlog.Log) []string) (texts []string) {
+func (m *Manager) collect(group string, only ledger.Topics, of func(*partition, *partitionlog.Log) []string) (texts []string) {
 	for _, p := range m.groups[group].sorted() {
-		p.locked(func(log *partitionlog.Log) { texts = append(texts, of(p, log)...) })
+		if only.Covers(p.source.Topic) {
+			p.locked(func(log *partitionlog.Log) { texts = append(texts, of(p, log)...) })
+		}
 	}
 	return texts
 }

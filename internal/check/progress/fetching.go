@@ -2,6 +2,8 @@ package progress
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 
 	"github.com/fakekafka/fakekafka/groups"
@@ -23,18 +25,23 @@ func (c *Checker) Fetching(id string) (ok bool, saw string) {
 	if ok, saw := g.stable(); !ok {
 		return false, saw
 	}
+	if invalid := g.invalidLimit(g.assignable); invalid != "" {
+		return false, "nothing to check: " + invalid
+	}
 	idle := append(g.returningProcesses(), g.unowned()...)
 	var hints []string
 	for _, m := range g.Members {
+		owned := maps.Clone(m.Owned)
+		maps.DeleteFunc(owned, func(topic string, _ []int32) bool { return !g.only.Covers(topic) })
 		// A static member keeps its partitions when its process is gone.
-		if !groupstate.SamePartitions(m.Owned, nil) && !c.broker.Groups.Status(id, m.ID).Heartbeats() {
+		if !groupstate.SamePartitions(owned, nil) && !c.broker.Groups.Status(id, m.ID).Heartbeats() {
 			idle = append(idle, diagnose.MemberLabel(m)+" is unreachable: its client is disconnected or paused")
 			continue
 		}
-		for topic, partitions := range m.Owned {
+		for topic, partitions := range owned {
 			var missing []int32
 			for _, p := range partitions {
-				ok, hint := g.fetches(m, ledger.TopicPartition{Topic: topic, Partition: p})
+				ok, hint := g.fetches(m, ledger.TopicPartition{Topic: topic, Partition: p}, g.began)
 				if !ok {
 					missing = append(missing, p)
 				}
@@ -49,7 +56,17 @@ func (c *Checker) Fetching(id string) (ok bool, saw string) {
 	}
 	sorted.Sort(idle)
 	sorted.Sort(hints)
-	return len(idle) == 0, strings.Join(idle, "; ") + textfmt.Lines(textfmt.Few(hints, "partitions"))
+	if len(idle) == 0 {
+		return true, ""
+	}
+	hints = append(textfmt.Few(hints, "partitions"), g.onlyHint(func(string) bool { return true }, limitAdvice)...)
+	return false, strings.Join(idle, "; ") + textfmt.Lines(hints)
+}
+
+// assignable reports whether a topic exists and a member subscribes to it or owns part of it.
+func (g group) assignable(topic string) bool {
+	n, _ := g.b.Partitions(topic)
+	return n > 0 && (g.subscribed()[topic] || slices.ContainsFunc(g.Members, func(m groups.MemberState) bool { return len(m.Owned[topic]) > 0 }))
 }
 
 // unowned describes the partitions that a stable group leaves without an owner. If the group has
@@ -64,7 +81,7 @@ func (g group) unowned() (all []string) {
 				missing = append(missing, p)
 			}
 		}
-		if len(missing) > 0 {
+		if len(missing) > 0 && g.only.Covers(topic) {
 			all = append(all, fmt.Sprintf("the assignment gives %s %s to no member", display.Name(topic), textfmt.Ranges(missing)))
 		}
 	}
@@ -74,12 +91,12 @@ func (g group) unowned() (all []string) {
 	return textfmt.Few(all, "topics")
 }
 
-func (g group) fetches(m groups.MemberState, tp ledger.TopicPartition) (ok bool, hint string) {
+func (g group) fetches(m groups.MemberState, tp ledger.TopicPartition, since ledger.Stamp) (ok bool, hint string) {
 	switch {
 	case g.broker.Meta.Load().Partition(tp.Topic, tp.Partition) == nil: // deleted; there is nothing to fetch
 		return true, ""
 	case g.Protocol == groupstate.Share:
-		return g.broker.Shares.Fetching(g.ID, m.ID, tp.Topic, tp.Partition, g.began), ""
+		return g.broker.Shares.Fetching(g.ID, m.ID, tp.Topic, tp.Partition, since), ""
 	}
-	return g.ledger.Fetching(m.ID, tp, g.began)
+	return g.ledger.Fetching(m.ID, tp, since)
 }

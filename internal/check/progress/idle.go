@@ -48,7 +48,11 @@ func (g group) busy(explain bool) (reasons []string) {
 	}
 	lag := g.lag(limit(0, explain))
 	if lag.Total > 0 {
-		return append(reasons, "has "+lag.String())
+		var hints []string
+		if explain {
+			hints = lag.onlyHint("the cluster never becomes idle: wait for the group's lag instead, with %s")
+		}
+		return append(reasons, "has "+lag.String()+textfmt.Lines(hints))
 	}
 	for _, t := range g.withholdingTransactions(lag.Partitions) {
 		reasons = append(reasons, "waits for records: "+t)

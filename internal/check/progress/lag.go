@@ -2,6 +2,7 @@ package progress
 
 import (
 	"fmt"
+	"maps"
 	"math"
 	"slices"
 	"strings"
@@ -27,7 +28,7 @@ type Partition struct {
 
 // Lag is a group's progress on all that it reads.
 type Lag struct {
-	Total      int64
+	Total      int64       // -1 if the checker is limited to a topic that the group does not read
 	Partitions []Partition // sorted
 	// Unknown says why Total does not show whether the group is caught up, or is empty.
 	Unknown string
@@ -50,7 +51,7 @@ func (c *Checker) Lag(id string, limit int64) Lag {
 	}
 	if c.broker == nil && len(g.Members) > 0 && g.Protocol == groupstate.Classic && g.State.State != groupstate.Stable {
 		lag.Unknown = "a rebalance, during which Kafka does not report subscriptions"
-	} else if misspelled := g.misspelled(); len(misspelled) > 0 {
+	} else if misspelled := g.misspelled(); len(misspelled) > 0 && c.only == nil {
 		lag.Unknown = lag.String() + textfmt.Lines(textfmt.Few(misspelled, "topics"))
 	}
 	return lag
@@ -64,6 +65,10 @@ func (g group) lag(limit int64) Lag {
 	case !ok:
 		return Lag{Unknown: "a group without members and committed offsets"}
 	}
+	if invalid := g.invalidLimit(func(topic string) bool { return topics[topic] }); invalid != "" {
+		return Lag{Total: -1, Unknown: "no lag to check: " + invalid}
+	}
+	maps.DeleteFunc(topics, func(topic string, _ bool) bool { return !g.only.Covers(topic) })
 	return g.lagIn(topics, limit)
 }
 

@@ -13,7 +13,8 @@ import (
 )
 
 // Causes describes lag that waiting will not remove: topics without a subscriber, skipped records,
-// and commits that are one short. complete reports whether these account for all of the lag.
+// commits that are one short, and topics that the group ignores. complete reports whether the first
+// three account for all of the lag.
 // commitsBlocked means that the test may be holding back a commit.
 func (l Lag) Causes(commitsBlocked bool) (causes []string, complete bool) {
 	g := l.g
@@ -57,7 +58,20 @@ func (l Lag) Causes(commitsBlocked bool) (causes []string, complete bool) {
 			"unless the application is still handling that record, it must commit the record's offset + 1",
 			strings.Join(textfmt.Few(short, "partitions"), ", ")))
 	}
-	return causes, len(causes) > 0 && explained == len(l.Partitions)
+	complete = len(causes) > 0 && explained == len(l.Partitions)
+	return append(causes, l.onlyHint(limitAdvice)...), complete
+}
+
+// onlyHint advises Only if some of the lag is in a topic that the group ignores.
+func (l Lag) onlyHint(advice string) []string {
+	if l.Total <= 0 {
+		return nil
+	}
+	behind := map[string]bool{}
+	for _, p := range l.Partitions {
+		behind[p.Topic] = behind[p.Topic] || p.Lag > 0
+	}
+	return l.g.onlyHint(func(topic string) bool { return behind[topic] }, advice)
 }
 
 // lacksSubscriber reports whether the group has members, none of which reads the topic.

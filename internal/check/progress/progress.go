@@ -1,7 +1,8 @@
 // Package progress defines when a group is caught up. The waits for a stable, fetching, drained or
 // idle group are views of that one definition, which docs/asserting-reference.md states for users:
 //
-//   - It covers every partition of every topic that the group reads (topics.go).
+//   - It covers every partition of every topic that the group reads (topics.go), unless the test
+//     names the topics (only.go).
 //   - It counts the records that the group can receive and has not committed (lag.go).
 //   - It reads the present: metadata that the group has yet to act on (stable.go), and the fetches
 //     that are going on (fetching.go).
@@ -28,6 +29,7 @@ type Checker struct {
 	broker *broker.Cluster // nil on a real cluster
 	scope  string          // the prefix of the scope's names
 	began  ledger.Stamp
+	only   ledger.Topics
 
 	reactionLimit time.Duration
 	wakeUps       map[int64]bool // the timers that wakeAt has started

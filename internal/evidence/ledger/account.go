@@ -139,10 +139,10 @@ func (g *Group) closeAccount(tp TopicPartition) {
 	}
 	a.p.mu.Lock()
 	defer a.p.mu.Unlock()
-	g.skips.add(a.skipFindings()...)
-	g.commits.add(a.commitFindings()...)
-	if len(g.unreported.kept) == 0 {
-		g.unreported.add(a.unreported()...)
+	g.skips.add(ofTopic(tp.Topic, a.skipFindings())...)
+	g.commits.add(ofTopic(tp.Topic, a.commitFindings())...)
+	if !slices.ContainsFunc(g.unreported.kept, func(f Finding) bool { return f.Topic == tp.Topic }) {
+		g.unreported.add(ofTopic(tp.Topic, a.unreported())...)
 	}
 	a.endPeriod(model.EventGroupDeleted)
 	for _, client := range a.former {

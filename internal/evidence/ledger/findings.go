@@ -13,6 +13,8 @@ type Finding struct {
 	At     time.Time
 	Client string
 	Text   string
+	// Topic is empty for a double owner, and for omitted findings of several topics.
+	Topic string
 	// Uncertain means that the ledger cannot decide. Text gives the reason and the fix.
 	Uncertain bool
 	// Pending means that the owner's next fetch may remove an uncertain finding.
@@ -34,7 +36,9 @@ func (f *findings) add(all ...Finding) {
 		if len(f.kept) < maxFindings {
 			f.kept = append(f.kept, one)
 		} else {
-			f.omitted++
+			if f.omitted++; f.omitted > 1 && one.Topic != f.last.Topic {
+				one.Topic = ""
+			}
 			f.last = one
 		}
 	}
@@ -56,21 +60,23 @@ func (f *findings) list() []Finding {
 func (g *Group) DoubleOwners() []Finding { return g.doubles.list() }
 
 // Skipped returns each time an owner moved past records that the group has not received.
-func (g *Group) Skipped() []Finding { return g.collect(&g.skips, (*account).skipFindings) }
+func (g *Group) Skipped() []Finding { return g.collect(g.skips.list(), (*account).skipFindings) }
 
 // UnsafeCommits returns the commits by members that can lose or repeat records.
-func (g *Group) UnsafeCommits() []Finding { return g.collect(&g.commits, (*account).commitFindings) }
+func (g *Group) UnsafeCommits() []Finding {
+	return g.collect(g.commits.list(), (*account).commitFindings)
+}
 
-func (g *Group) collect(closed *findings, of func(*account) []Finding) []Finding {
-	all := closed.list()
+func (g *Group) collect(closed []Finding, of func(*account) []Finding) []Finding {
+	all := closed
 	for _, tp := range sortedPartitions(g.accounts) {
 		a := g.accounts[tp]
 		a.p.mu.Lock()
-		all = append(all, of(a)...)
+		all = append(all, ofTopic(tp.Topic, of(a))...)
 		a.p.mu.Unlock()
 	}
 	sortByTime(all)
-	return all
+	return g.only.filter(all)
 }
 
 func sortByTime(all []Finding) {

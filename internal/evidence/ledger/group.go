@@ -16,13 +16,15 @@ type Group struct {
 
 	l        *Ledger
 	id       string
-	restored bool // loaded from a data directory
+	restored bool   // loaded from a data directory
+	only     Topics // set in a view; see Only
 
 	accounts map[TopicPartition]*account
 	doubles  findings
 	// skips and commits are the findings of closed accounts.
 	skips, commits findings
-	// unreported has the first such finding of a closed account. It applies until a handler reports.
+	// unreported has each topic's first such finding of a closed account. They apply until a handler
+	// reports.
 	unreported findings
 }
 

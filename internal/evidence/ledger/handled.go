@@ -206,7 +206,7 @@ func (h *handling) findings() (all []Finding) {
 	if h.omitted > 0 {
 		all[len(all)-1].Text += fmt.Sprintf(" (and %d more like it)", h.omitted)
 	}
-	return all
+	return ofTopic(h.tp.Topic, all)
 }
 
 // Unhandled returns the commits and acknowledgements of records that had not been reported.
@@ -217,7 +217,7 @@ func (g *Group) Unhandled() []Finding {
 		all = append(all, h.findings()...)
 	}
 	sortByTime(all)
-	return all
+	return g.only.filter(all)
 }
 
 // InvalidReports describes the reports that cannot refer to a record. A handler may still finish

@@ -2,6 +2,7 @@ package ledger
 
 import (
 	"fmt"
+	"slices"
 	"time"
 )
 
@@ -42,13 +43,17 @@ func (h *handling) markHandled(offset int64, log Log) {
 // reported more than once.
 func (g *Group) NotHandledOnce() []Finding {
 	r := g.reports()
-	all, reported := append(g.Unhandled(), r.folded.repeats.list()...), r.folded.marked
+	all := append(g.Unhandled(), g.only.filter(r.folded.repeats.list())...)
+	covered := func(tp TopicPartition) bool { return g.only.Covers(tp.Topic) }
+	reported := r.folded.marked && slices.ContainsFunc(r.folded.partitions, covered)
 	for _, h := range r.handlings {
-		repeats, marked := h.repeatFindings()
-		all, reported = append(all, repeats...), reported || marked
+		if covered(h.tp) {
+			repeats, marked := h.repeatFindings()
+			all, reported = append(all, repeats...), reported || marked
+		}
 	}
 	if len(all) == 0 && !reported {
-		return g.collect(&g.unreported, (*account).unreported)
+		return g.collect(g.unreported.list(), (*account).unreported)
 	}
 	sortByTime(all)
 	return all
@@ -70,7 +75,7 @@ func (h *handling) repeatFindings() (all []Finding, marked bool) {
 		all = append(all, Finding{At: r.first, Uncertain: true, Text: fmt.Sprintf("cannot check %s of %s: "+
 			"a handler reported it after its commit, and the log no longer has the record", r.records, label)})
 	}
-	return all, h.marked
+	return ofTopic(h.tp.Topic, all), h.marked
 }
 
 // unreported is the finding of an account whose group has not called MarkHandled at all.
