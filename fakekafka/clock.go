@@ -49,6 +49,10 @@ func (k *Cluster) Now() time.Time { return k.core.Backend.Now() }
 // responds; after WaitLimit the error names the client. A timer that ends after d causes no error.
 // In a synctest bubble, all goroutines run until they block before each step.
 //
+// A transaction that begins during the call is not aged by it. Open transactions whose timeout it
+// would reach get one second of wall-clock time in all to end, unless their client is paused, held
+// or crashed. One that stays open expires.
+//
 // Records that clients write afterwards do not age by the skipped time. Idle connections do age, and
 // are closed after connections.max.idle.ms. Group members, consumers, acks=0 producers and clients
 // with a request in flight stay connected.

@@ -9,6 +9,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
+	"github.com/fakekafka/fakekafka/transactions"
 )
 
 // FastForward moves the broker's time ahead by d. Timers fire one at a time in order of deadline,
@@ -19,6 +20,8 @@ import (
 // not passed until the client responds, and neither is the session of one that is reconnecting. limit
 // bounds each wait, in wall-clock time. If quiesce is not nil, it is called before and after each
 // step to wait until all goroutines are blocked.
+//
+// Open transactions get a moment to end first, and those that begin during the call do not age.
 func (c *Cluster) FastForward(d, limit time.Duration, quiesce func()) error {
 	if d < 0 {
 		return errors.New("time cannot move backwards: must be at least 0")
@@ -28,19 +31,23 @@ func (c *Cluster) FastForward(d, limit time.Duration, quiesce func()) error {
 	}
 	quiesce()
 	c.Servers.DrainBeforeSkip()
-	// The wait for heartbeats is part of d. Otherwise the call would pass timers that end after d.
-	var waited time.Duration
-	if began := time.Now(); c.skipper.AwaitOverdue(d, limit) {
-		quiesce()
-		if !c.Clock.Manual() {
-			waited = min(d, time.Since(began))
-		}
-	}
+	// The waits are part of d. Otherwise the call would pass timers that end after d.
 	var target time.Time
+	var atRisk []transactions.Description
+	c.Loop.Do(func() {
+		target = c.Clock.Now().Add(d)
+		atRisk = c.Txns.BeginSkip(target)
+	})
+	if len(atRisk) > 0 {
+		c.Txns.AwaitEnds(atRisk, d, c.Servers)
+		quiesce()
+	}
+	if c.skipper.AwaitOverdue(max(0, target.Sub(c.Clock.Now())), limit) {
+		quiesce()
+	}
 	var idle map[*transport.Conn]int64
 	ok := c.Loop.Do(func() {
 		idle = c.Servers.IdleConns(c.skipper.Begin())
-		target = c.Clock.Now().Add(d - waited)
 		c.Journal.Record(journal.EventTimeMoved, "", fmt.Sprintf(c.Audience.Pick("FastForward(%s)", "fast-forward (%s)"), d))
 	})
 	for ok {
@@ -55,6 +62,7 @@ func (c *Cluster) FastForward(d, limit time.Duration, quiesce func()) error {
 		if blocked != nil {
 			err := c.skipper.AwaitClients(blocked.timer, blocked.limit, blocked.required)
 			if err != nil && blocked.required {
+				c.Loop.Do(c.Txns.CancelSkip)
 				return err
 			}
 			quiesce() // the effects of their requests also belong to this instant

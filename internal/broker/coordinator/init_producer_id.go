@@ -6,7 +6,6 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
-	"github.com/fakekafka/fakekafka/internal/text/display"
 	"github.com/fakekafka/fakekafka/transactions"
 )
 
@@ -31,9 +30,6 @@ func (tc *Transactions) initProducerID(r *transport.Request) (protocol.Response,
 		code, err := tc.txnStep(r, *req.TransactionalID, func(tc *Transactions, sh *txnShard) (code int16, fx transactions.Effects) {
 			p, code, fx = sh.InitProducerID(tc.Clock.Now(), *req.TransactionalID, req.TransactionTimeoutMillis, transactions.Producer{ID: req.ProducerID, Epoch: req.ProducerEpoch})
 			sh.hasIDs = sh.hasIDs || sh.Has(*req.TransactionalID) // even a rejected request can add its ID
-			if wire.Code(code) == wire.None {
-				tc.producers[*req.TransactionalID] = display.Bounded(r.ClientID)
-			}
 			return code, fx
 		})
 		if err != nil {

@@ -11,6 +11,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/text/display"
 	"github.com/fakekafka/fakekafka/partitionlog"
 	"github.com/fakekafka/fakekafka/transactions"
 )
@@ -30,6 +31,9 @@ func (tc *Transactions) txnStep(r *transport.Request, id string, step func(tc *T
 			return code
 		}
 		c, fx := step(tc, sh)
+		if wire.Code(c) == wire.None {
+			tc.producers[id] = producer{display.Bounded(r.ClientID), r.Session.Owner, r.Session.ID}
+		}
 		tc.apply(tc.Clock.Now(), sh, fx)
 		return wire.Code(c)
 	})
@@ -68,7 +72,7 @@ func (tc *Transactions) addPartitionsToTxn(r *transport.Request) (protocol.Respo
 	if len(rejected) == 0 {
 		var err error
 		code, err = tc.txnStep(r, req.TransactionalID, func(_ *Transactions, sh *txnShard) (int16, transactions.Effects) {
-			return sh.AddPartitions(tc.Clock.Now(), req.TransactionalID, transactions.Producer{ID: req.ProducerID, Epoch: req.ProducerEpoch}, wanted, 0)
+			return sh.AddPartitions(tc.startTime(), req.TransactionalID, transactions.Producer{ID: req.ProducerID, Epoch: req.ProducerEpoch}, wanted, 0)
 		})
 		if err != nil {
 			return nil, err
@@ -185,9 +189,8 @@ func (tc *Transactions) addOrVerify(r *transport.Request, txn kmsg.AddPartitions
 			return wire.Code(sh.VerifyPartition(txn.TransactionalID, producer, transactions.TopicPartition{Topic: topic, Partition: p}))
 		}, true
 	default:
-		now := tc.Clock.Now()
-		c, fx := sh.AddPartitions(now, txn.TransactionalID, producer, wanted, 2)
-		tc.apply(now, sh, fx)
+		c, fx := sh.AddPartitions(tc.startTime(), txn.TransactionalID, producer, wanted, 2)
+		tc.apply(tc.Clock.Now(), sh, fx)
 		one = wire.Code(c)
 	}
 	return func(string, int32) wire.Code { return one }, txn.VerifyOnly
@@ -197,7 +200,7 @@ func (tc *Transactions) addOffsetsToTxn(r *transport.Request) (protocol.Response
 	req := r.Body.(*kmsg.AddOffsetsToTxnRequest)
 	resp := req.ResponseKind().(*kmsg.AddOffsetsToTxnResponse)
 	code, err := tc.txnStep(r, req.TransactionalID, func(tc *Transactions, sh *txnShard) (int16, transactions.Effects) {
-		return sh.AddPartitions(tc.Clock.Now(), req.TransactionalID, transactions.Producer{ID: req.ProducerID, Epoch: req.ProducerEpoch},
+		return sh.AddPartitions(tc.startTime(), req.TransactionalID, transactions.Producer{ID: req.ProducerID, Epoch: req.ProducerEpoch},
 			[]transactions.TopicPartition{tc.offsetsPartition(req.Group)}, 0)
 	})
 	resp.ErrorCode = int16(fencedBefore(code, r.Version, 2))

@@ -15,12 +15,15 @@ func (tc *Transactions) schedule() {
 	d := tc.Meta.ClusterConfig()
 	timeouts := tc.Tasks.Schedule("overdue transactions", d.TxnTimeoutInterval, tc.Meta.Interval(metadata.TxnTimeoutInterval), func(now time.Time) {
 		tc.each(func(sh *txnShard) {
-			if sh.hasOngoing() {
+			if len(sh.ongoing) > 0 {
+				tc.abortAged(now, sh)
 				tc.apply(now, sh, sh.AbortTimedOut(now))
 			}
 		})
 	})
-	timeouts.Idle = func(time.Time) bool { return !tc.anyShard((*txnShard).hasOngoing) }
+	timeouts.Idle = func(until time.Time) bool {
+		return !tc.anyShard(func(sh *txnShard) bool { return tc.agesBefore(sh, until) })
+	}
 	// A skip between two transactions must not change when the second one is aborted.
 	timeouts.KeepsPhase = tc.hasIDs
 
@@ -29,7 +32,16 @@ func (tc *Transactions) schedule() {
 	}).Idle = func(time.Time) bool { return !tc.hasIDs() }
 }
 
-func (sh *txnShard) hasOngoing() bool { return len(sh.ongoing) > 0 }
+// agesBefore reports whether a shard has an ongoing transaction that ages before until. One that
+// began during a skip ages only after it.
+func (tc *Transactions) agesBefore(sh *txnShard, until time.Time) bool {
+	for id, started := range sh.ongoing {
+		if _, aged := tc.aged[id]; aged || started < until.UnixMilli() {
+			return true
+		}
+	}
+	return false
+}
 
 func (tc *Transactions) hasIDs() bool {
 	return tc.anyShard(func(sh *txnShard) bool { return sh.hasIDs })
@@ -49,7 +61,7 @@ func (sh *txnShard) indexLoaded() {
 	for _, id := range sh.IDs() {
 		sh.hasIDs = true
 		if d, _ := sh.Describe(id); d.State == transactions.Ongoing {
-			sh.ongoing[id] = struct{}{}
+			sh.ongoing[id] = d.StartTimestamp
 		}
 	}
 }
@@ -59,10 +71,14 @@ func (tc *Transactions) index(sh *txnShard, events []transactions.Event) {
 	removed := false
 	for _, ev := range events {
 		if ev.State == transactions.Ongoing {
-			sh.ongoing[ev.TransactionalID] = struct{}{}
+			if _, known := sh.ongoing[ev.TransactionalID]; !known {
+				d, _ := sh.Describe(ev.TransactionalID)
+				sh.ongoing[ev.TransactionalID] = d.StartTimestamp
+			}
 			continue
 		}
 		delete(sh.ongoing, ev.TransactionalID)
+		delete(tc.aged, ev.TransactionalID)
 		if !sh.Has(ev.TransactionalID) {
 			delete(tc.producers, ev.TransactionalID)
 			removed = true

@@ -9,6 +9,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/text/display"
@@ -25,9 +26,24 @@ type Transactions struct {
 	groups         *Groups
 	nextProducerID atomic.Int64 // the last one allocated; safe for concurrent use
 	shards         map[int32]*txnShard
-	// producers maps a transactional ID to the client that last got an epoch for it. The client IDs
-	// are shortened by display.Bounded and used only in messages.
-	producers map[string]string
+	producers      map[string]producer // by transactional ID
+	aged           map[string]aging    // by transactional ID
+	skipEnd        time.Time           // the latest target of FastForward
+}
+
+// producer is the client whose request for a transactional ID the coordinator has accepted last.
+type producer struct {
+	client string           // shortened by display.Bounded
+	owner  *transport.Owner // nil unless it is a supervised process
+	conn   uint64
+}
+
+// fullName returns the name by which a test pauses the client.
+func (p producer) fullName() string {
+	if p.owner != nil {
+		return p.owner.FullName
+	}
+	return p.client
 }
 
 type txnShard struct {
@@ -36,7 +52,7 @@ type txnShard struct {
 	node  int32               // the coordinator, which is the partition's leader
 	epoch int32               // the leader epoch, used as the coordinator epoch of markers
 
-	ongoing map[string]struct{} // the IDs whose state is Ongoing
+	ongoing map[string]int64 // the start timestamps of the IDs whose state is Ongoing
 	hasIDs  bool
 }
 
@@ -50,8 +66,8 @@ func (tc *Transactions) config() transactions.Config {
 
 // producerText names the client of a transactional ID, as a suffix for messages.
 func (tc *Transactions) producerText(id string) string {
-	if client, ok := tc.producers[id]; ok {
-		return fmt.Sprintf(" of client %q", client)
+	if p, ok := tc.producers[id]; ok {
+		return fmt.Sprintf(" of client %q", p.client)
 	}
 	return ""
 }
@@ -70,6 +86,7 @@ func (tc *Transactions) metadataChanged(now time.Time) {
 		if t.Partition(index) != sh.log { // the topic was deleted, with all IDs
 			delete(tc.shards, index)
 			clear(tc.producers)
+			clear(tc.aged)
 		}
 	}
 	if t != nil {
@@ -97,7 +114,7 @@ func (tc *Transactions) follow(now time.Time, p *metadata.Partition) {
 	}
 	sh = &txnShard{
 		Shard: transactions.NewShard(tc.config(), func() int64 { return tc.nextProducerID.Add(1) }),
-		log:   p, node: s.Leader, epoch: s.Epoch, ongoing: map[string]struct{}{},
+		log:   p, node: s.Leader, epoch: s.Epoch, ongoing: map[string]int64{},
 	}
 	err := p.EachRecord(tc.Meta.LoopCodecs(), func(r partitionlog.Record) error {
 		return sh.Replay(transactions.Record{Key: r.Key, Value: r.Value})
@@ -213,9 +230,8 @@ func (tc *Transactions) VerifyPartitions(id string, p transactions.Producer, tps
 	switch {
 	case sh == nil:
 	case add:
-		now := tc.Clock.Now()
-		c, fx := sh.AddPartitions(now, id, p, tps, 2)
-		tc.apply(now, sh, fx)
+		c, fx := sh.AddPartitions(tc.startTime(), id, p, tps, 2)
+		tc.apply(tc.Clock.Now(), sh, fx)
 		one = wire.Code(c)
 	default:
 		for i, tp := range tps {
@@ -264,7 +280,7 @@ func (tc *Transactions) OpenTransactions() (lines []string) {
 					blocked += ", and a group's offsets are pending"
 				}
 			}
-			lines = append(lines, fmt.Sprintf("transactional.id %q%s has been %s for %s: %s until it ends", display.Bounded(id), tc.producerText(id), d.State, now.Sub(time.UnixMilli(d.StartTimestamp)).Round(time.Millisecond), blocked))
+			lines = append(lines, fmt.Sprintf("transactional.id %q%s has been %s for %s: %s until it ends", display.Bounded(id), tc.producerText(id), d.State, max(0, now.Sub(time.UnixMilli(d.StartTimestamp))).Round(time.Millisecond), blocked))
 		}
 	})
 	return lines

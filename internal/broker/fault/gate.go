@@ -75,7 +75,7 @@ func (g *Gate) enter(call *Call, f transport.Peer) (open <-chan struct{}, leave 
 // ahead meanwhile to detect a disconnect.
 func (g *Gate) wait(r *transport.Request, o transport.OnDisconnect) error {
 	// Set this before enter notifies the waits, or they would see the client as still busy.
-	r.Session.Blocked.Store(int32(r.Key) + 1)
+	r.Session.Blocked.Begin(r.Key, transactionalIDs(r.Body))
 	open, leave := g.enter(newCall(r), r.Peer)
 	defer leave()
 	defer r.Session.Blocked.End()

@@ -2,6 +2,7 @@ package transport
 
 import (
 	"net"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -53,7 +54,20 @@ func Slot[T any](s *Session) *T {
 // plus 1, or 0 for none.
 type BlockedRequest struct {
 	atomic.Int32
-	ended concurrent.Pointer[time.Time]
+	ended        concurrent.Pointer[time.Time]
+	transactions concurrent.Pointer[[]string]
+}
+
+// Begin records that a request is blocked, with the transactional IDs that it names.
+func (s *BlockedRequest) Begin(key wire.Key, transactionalIDs []string) {
+	concurrent.Store(&s.transactions, &transactionalIDs)
+	s.Store(int32(key) + 1)
+}
+
+// HasTransaction reports whether the request that was blocked last names a transactional ID.
+func (s *BlockedRequest) HasTransaction(id string) bool {
+	ids := concurrent.Load(&s.transactions)
+	return ids != nil && slices.Contains(*ids, id)
 }
 
 // End records that the request is no longer blocked.
