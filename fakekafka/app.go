@@ -154,7 +154,7 @@ func (a *App) open(in *supervisor.Incarnation) (supervisor.Program, error) {
 	return supervisor.Program{
 		Run:      func(ctx context.Context) error { return (*a.run)(ctx, p) },
 		Drain:    p.link.Drain,
-		CutOff:   p.link.CutOff,
+		CutOff:   p.cutOff,
 		Returned: p.link.Returned,
 		Replaced: p.link.Replaced,
 	}, nil

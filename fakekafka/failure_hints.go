@@ -28,7 +28,7 @@ func (k *Cluster) diagnose() diagnose.Cluster {
 	c := k.embedded()
 	b := diagnose.Broker{
 		Env: c.Env, Journal: c.Journal, Meta: c.Meta, Servers: c.Servers,
-		Groups: c.Groups, Txns: c.Txns, Faults: c.Faults, ClientTraces: c.ClientTraces,
+		Groups: c.Groups, Txns: c.Txns, Faults: c.Faults, Processes: c.Processes, ClientTraces: c.ClientTraces,
 	}
 	return diagnose.Cluster{Broker: b, InMemory: k.core.Options.Memory != nil, Unrelated: k.namesOtherScope}
 }

@@ -18,6 +18,7 @@ const (
 	DiagnosisRejectedRequest    DiagnosisKind = diagnose.RejectedRequest    // a batch or a member was rejected for another reason
 	DiagnosisRejectedConnection DiagnosisKind = diagnose.RejectedConnection // wrong protocol, certificate or credentials
 	DiagnosisDenied             DiagnosisKind = diagnose.Denied             // an ACL is missing
+	DiagnosisUnconnectedProcess DiagnosisKind = diagnose.UnconnectedProcess // a crashed process's clients probably use the cluster's address
 )
 
 // Diagnosis describes a likely mistake in a client or in the cluster's setup.

@@ -67,3 +67,14 @@ func (p *Process) Expire() { p.link.Expire() }
 
 // InMemory reports whether the cluster was started with [InMemoryNetwork].
 func (k *Cluster) InMemory() bool { return k.core.Options.Memory != nil }
+
+// cutOff disconnects the incarnation, and logs a crash that had nothing to disconnect.
+func (p *Process) cutOff() {
+	p.link.CutOff()
+	if !p.in.Crashed() {
+		return
+	}
+	if text, tb := p.link.Crashed(), p.app.k.tb; text != "" && tb != nil {
+		tb.Log("fakekafka: " + text)
+	}
+}

@@ -38,6 +38,7 @@ type Registry struct {
 	members      map[memberKey]member
 	transactions map[string]*transport.Owner
 	latest       map[*transport.Owner]*Link // of each running application
+	bypasses     []Bypass
 }
 
 type memberKey struct{ group, id string }
@@ -62,7 +63,8 @@ type Link struct {
 	listener *transport.Listener
 	tcp      bool
 	startup
-	steps steps
+	steps   steps
+	suspect *Bypass // see noteOutsider; Registry.mu guards it
 
 	portsMu      sync.Mutex
 	returned     bool   // the application's code no longer runs

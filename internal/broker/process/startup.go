@@ -41,6 +41,9 @@ func (l *Link) Supervise(previous *Link, s Supervision) {
 	if previous != nil {
 		l.expected, l.restart = previous.groups(), true
 		delete(reg.latest, previous.owner)
+		if previous.owner.Connected.Load() {
+			l.owner.Connected.Store(true)
+		}
 	}
 	reg.latest[l.owner] = l
 	l.limit = time.AfterFunc(s.StartLimit, func() {

@@ -16,6 +16,7 @@ func (reg *Registry) Track(r *transport.Request, next transport.Handler) (protoc
 	}
 	noteWork(r)
 	resp, err := next(r)
+	reg.noteOutsider(r, resp)
 	switch resp := resp.(type) {
 	case *kmsg.JoinGroupResponse:
 		if code := wire.Code(resp.ErrorCode); code == wire.None || code == wire.MemberIDRequired {

@@ -184,6 +184,9 @@ func (ns *Servers) AddListener(owner *Owner) (*Listener, error) {
 	}
 	l := ns.newListener(first.Policy, listener.Listener{Bind: at})
 	l.Owner = owner
+	if owner != nil {
+		owner.LastEarlierConn = ns.connIDs.Load()
+	}
 	ns.opening.Lock()
 	defer ns.opening.Unlock()
 	var sockets []net.Listener

@@ -149,7 +149,9 @@ func (n *Server) accept(l *Listener, socket net.Listener, stopped chan struct{})
 			continue
 		}
 		c := newConn(n, l, nc, host)
-		c.Owner = owner
+		if c.Owner = owner; owner != nil {
+			owner.Connected.Store(true)
+		}
 		n.mu.Lock()
 		gone := !includesSocket(n.sockets[l], socket)
 		refused := gone || c.Severed() // detach may have missed it

@@ -26,6 +26,7 @@ const (
 	RejectedRequest    = "rejected-request"
 	RejectedConnection = "rejected-connection"
 	Denied             = "denied"
+	UnconnectedProcess = "unconnected-process"
 )
 
 const (
@@ -54,6 +55,9 @@ func (m *Monitor) Findings(c Cluster) []Finding {
 	all := append(c.currentFindings(), m.past...)
 	for _, text := range c.Broker.Servers.Realm.Rejections.List() {
 		all = append(all, Finding{Kind: RejectedConnection, Message: text})
+	}
+	for _, b := range c.Broker.Processes.Bypasses() {
+		all = append(all, Finding{Kind: UnconnectedProcess, Message: b.Message, Group: b.Group, ClientID: b.ClientID})
 	}
 	for i := range all {
 		all[i].Message = display.OneLine(all[i].Message)

@@ -1,0 +1,135 @@
+package fakekafka_test
+
+import (
+	"context"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	fk "github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
+)
+
+// startService starts a process without clients. The test connects in its place.
+func startService(k *fk.Cluster) *fk.App {
+	return k.Go("service", func(ctx context.Context, _ *fk.Process) error { <-ctx.Done(); return nil })
+}
+
+func unconnectedProcesses(k *fk.Cluster) (all []fk.Diagnosis) {
+	for _, d := range k.Diagnoses() {
+		if d.Kind == fk.DiagnosisUnconnectedProcess {
+			all = append(all, d)
+		}
+	}
+	return all
+}
+
+func TestDiagnosisOfCrashedProcessWithoutConnections(t *testing.T) {
+	t.Parallel()
+	for name, join := range map[string]func(*testing.T, *fk.Cluster){
+		"classic": func(t *testing.T, k *fk.Cluster) { joinRaw(t, k, "billing", "worker") },
+		"consumer": func(t *testing.T, k *fk.Cluster) {
+			c := dialRaw(t, k, "worker")
+			c.Do(findGroup("billing"))
+			resp := c.Do(&kmsg.ConsumerGroupHeartbeatRequest{
+				Group: "billing", RebalanceTimeoutMillis: 60_000, SubscribedTopicNames: []string{"orders"}, Topics: []kmsg.ConsumerGroupHeartbeatRequestTopic{},
+			})
+			require.Zero(t, resp.(*kmsg.ConsumerGroupHeartbeatResponse).ErrorCode)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			tb := faketb.New(t)
+			k := fk.Start(tb, fk.Topic("orders", 1))
+			app := startService(k)
+			join(t, k)
+			require.Empty(t, unconnectedProcesses(k), "it has not crashed")
+			app.Crash()
+			const message = `the crash of process "service" cut nothing off, because it never had a connection; ` +
+				`client "worker", which connected after its start and joined group "billing", probably belongs to it ` +
+				`and uses k.Bootstrap(): give it the process's addresses, Process.Addrs or KAFKA_BOOTSTRAP_SERVERS`
+			require.Equal(t, []fk.Diagnosis{{Kind: fk.DiagnosisUnconnectedProcess, Message: message, Group: "billing", ClientID: "worker"}}, unconnectedProcesses(k))
+			require.Equal(t, 1, strings.Count(strings.Join(tb.Logs(), "\n"), message))
+			require.Empty(t, tb.End(), "it fails no test")
+		})
+	}
+}
+
+func TestDiagnosisOfUnconnectedProcessStaysInItsScope(t *testing.T) {
+	t.Parallel()
+	k := startRaw(t)
+	own, other := k.Scope(t), k.Scope(t)
+	app, innocent, outer := startService(own), startService(other), startService(k)
+	joinRaw(t, k, own.Name("billing"), "worker")
+	app.Crash()
+	innocent.Crash()
+	outer.Crash()
+	require.Len(t, unconnectedProcesses(own), 1)
+	require.Empty(t, unconnectedProcesses(other))
+	require.Len(t, unconnectedProcesses(k), 1)
+}
+
+func TestNoDiagnosisOfUnconnectedProcessWithoutEvidence(t *testing.T) {
+	t.Parallel()
+	connect := func(t *testing.T, k *fk.Cluster, app *fk.App) *fk.App {
+		dialBroker(t, k, "worker", app.Process().Addrs()[0]).Do(metadataRequest())
+		return app
+	}
+	for name, run := range map[string]func(*testing.T, *fk.Cluster){
+		"no client joins": func(t *testing.T, k *fk.Cluster) {
+			app := startService(k)
+			dialRaw(t, k, "producer").Do(produceTo(t, "orders", 0))
+			app.Crash()
+		},
+		"a scripted member joins": func(t *testing.T, k *fk.Cluster) {
+			app := startService(k)
+			k.Join("billing", fk.Member{ClientID: "worker", Topics: []string{"orders"}})
+			k.Group("billing").AwaitStable(t, 1)
+			app.Crash()
+		},
+		"the client connected earlier": func(t *testing.T, k *fk.Cluster) {
+			m := &rawMember{raw: dialRaw(t, k, "worker"), group: "billing", software: "apache-kafka-java"}
+			m.identify()
+			app := startService(k)
+			m.joinAndSync()
+			app.Crash()
+		},
+		"an earlier member reconnects": func(t *testing.T, k *fk.Cluster) {
+			m := joinRaw(t, k, "billing", "worker")
+			app := startService(k)
+			require.Zero(t, dialRaw(t, k, "worker").Do(m.join()).(*kmsg.JoinGroupResponse).ErrorCode)
+			app.Crash()
+		},
+		"the client belongs to another process": func(t *testing.T, k *fk.Cluster) {
+			app := startService(k)
+			other := k.Go("other", func(ctx context.Context, _ *fk.Process) error { <-ctx.Done(); return nil })
+			(&rawMember{raw: dialBroker(t, k, "worker", other.Process().Addrs()[0]), group: "billing", software: "apache-kafka-java"}).joinAndSync()
+			app.Crash()
+		},
+		"the process had a connection": func(t *testing.T, k *fk.Cluster) {
+			app := connect(t, k, startService(k))
+			joinRaw(t, k, "billing", "auditor")
+			app.Crash()
+		},
+		"an earlier incarnation had one": func(t *testing.T, k *fk.Cluster) {
+			app := connect(t, k, startService(k))
+			app.Restart()
+			joinRaw(t, k, "billing", "auditor")
+			app.Crash()
+		},
+		"the process has stopped": func(t *testing.T, k *fk.Cluster) {
+			app := startService(k)
+			joinRaw(t, k, "billing", "worker")
+			app.Stop()
+			app.Crash()
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			k := startRaw(t)
+			run(t, k)
+			require.Empty(t, unconnectedProcesses(k))
+		})
+	}
+}
