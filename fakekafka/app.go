@@ -137,7 +137,7 @@ func (a *App) open(in *supervisor.Incarnation) (supervisor.Program, error) {
 		p.processHandle = core.NewProcessHandle(p.step)
 	}
 	var err error
-	if p.link, err = a.k.embedded().Processes.Open(a.name, a.k.Name(a.name), p, !a.k.InMemory()); err != nil {
+	if p.link, err = a.k.embedded().Processes.Open(a.name, a.k.Name(a.name), p, in.ToldToStop, !a.k.InMemory()); err != nil {
 		return supervisor.Program{}, err
 	}
 	var previous *process.Link
@@ -183,6 +183,7 @@ func (a *App) fail(err error) {
 // Stop cancels the application's ctx and waits until it returns. The application stays connected
 // meanwhile, so it can flush, commit and leave its group. If it is still running after [WaitLimit],
 // Stop crashes it and fails the test. Stop does nothing if the application is not running.
+// For an application with several members in a group, see [Group.LeaveTogether].
 func (a *App) Stop() error {
 	a.k.helper.Helper()
 	err := a.withReplica(func(a *App) error { return a.s.Stop() })

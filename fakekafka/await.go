@@ -22,20 +22,31 @@ func (k *Cluster) waitContext(tb testing.TB) (context.Context, context.CancelFun
 	if ctx := core.RemoteLimit(tb); ctx != nil {
 		return context.WithCancel(ctx)
 	}
-	limit := k.core.Options.WaitLimit
+	return k.core.Options.Limit(beforeDeadline(tb, k.core.Options.WaitLimit))
+}
+
+// beforeDeadline shortens a limit so that a second is left to report a failure.
+func beforeDeadline(tb testing.TB, limit time.Duration) time.Duration {
 	if at, ok := testDeadline(tb); ok {
-		// Leave a second to report the failure.
-		limit = min(limit, max(time.Until(at)-time.Second, time.Millisecond))
+		return min(limit, max(time.Until(at)-time.Second, time.Millisecond))
 	}
-	return k.core.Options.Limit(limit)
+	return limit
 }
 
 // runWait runs the wait of an Await call, and fails the test if it returns an error.
 func (k *Cluster) runWait(tb testing.TB, wait func(ctx context.Context) error) {
 	tb.Helper()
-	k.releaseBeforeCleanups()
 	ctx, cancel := k.waitContext(tb)
 	defer cancel()
+	k.runWaitIn(ctx, tb, wait)
+}
+
+// runWaitIn is runWait with the caller's limit.
+func (k *Cluster) runWaitIn(ctx context.Context, tb testing.TB, wait func(ctx context.Context) error) {
+	tb.Helper()
+	k.releaseBeforeCleanups()
+	k.waits.begin()
+	defer k.waits.end()
 	err := wait(ctx)
 	if hint := virtualTimeHint(ctx.Err()); err != nil && !strings.Contains(err.Error(), hint) {
 		err = fmt.Errorf("%w%s", err, hint) // the wait does not use waitFailed
@@ -75,6 +86,8 @@ func (k *Cluster) await(ctx context.Context, wanted string, check func() (ok boo
 
 // awaitWith is await with the caller's way to wait for a condition.
 func (k *Cluster) awaitWith(wait func(cond func() bool) error, wanted string, check func() (ok bool, got string)) error {
+	k.waits.begin()
+	defer k.waits.end()
 	began := time.Now()
 	var got string
 	err := wait(func() bool {

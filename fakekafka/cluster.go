@@ -37,7 +37,8 @@ type Cluster struct {
 	joined        atomic.Int64 // scripted members so far
 	ended         atomic.Bool  // the test has ended, and closed the cluster
 
-	lockstep  atomic.Bool         // Group.Lockstep was called
+	lockstep  atomic.Bool // Group.Lockstep was called
+	waits     waitActivity
 	evictions dataplane.Evictions // of fetch sessions
 }
 

@@ -181,7 +181,10 @@ func (g *Group) await(ctx context.Context, size int, wanted string, check func()
 	if g.k.IsReal() {
 		return g.k.await(ctx, wanted, check)
 	}
-	return g.k.awaitWith(func(cond func() bool) error { return g.k.embedded().Controls.Await(ctx, g.id, size, cond) }, wanted, check)
+	wait := func(cond func() bool) error {
+		return g.k.embedded().Controls.Await(ctx, g.id, size, halfOfLimit(ctx), cond)
+	}
+	return g.k.awaitWith(wait, wanted, check)
 }
 
 // awaitLasting waits for a state of the group that no control call is about to change.
@@ -213,13 +216,13 @@ func (g *Group) Stable(ctx context.Context, n int) error {
 // until the group is empty or does not exist.
 //
 // After [Group.Lockstep], it admits the clients that bring the group to n members. It does not
-// return while a client waits that was never admitted.
+// return while a client waits that was never admitted, unless [Group.Admit] has left it out.
 //
 // It returns as soon as the broker has sent the last assignment, usually before the clients'
 // rebalance callbacks have run and before they fetch. [Group.AwaitFetching] waits for both.
 func (g *Group) AwaitStable(tb testing.TB, n int) {
 	tb.Helper()
-	g.k.runWait(tb, func(ctx context.Context) error { return g.Stable(ctx, n) })
+	g.runWait(tb, func(ctx context.Context) error { return g.Stable(ctx, n) })
 }
 
 // ExpectMembers delays the group's next assignment until the group has n members. Call it before

@@ -146,7 +146,7 @@ func (g *Group) Assigned(ctx context.Context, want Assignment) error {
 // AwaitAssignment waits until the group is stable with exactly these members and partitions.
 func (g *Group) AwaitAssignment(tb testing.TB, want Assignment) {
 	tb.Helper()
-	g.k.runWait(tb, func(ctx context.Context) error { return g.Assigned(ctx, want) })
+	g.runWait(tb, func(ctx context.Context) error { return g.Assigned(ctx, want) })
 }
 
 // RequireAssignment fails the test unless the group is now stable with exactly this assignment.
@@ -277,7 +277,7 @@ func (g *Group) Owned(ctx context.Context, topic string, partition int32, member
 // leave.
 func (g *Group) AwaitOwner(tb testing.TB, topic string, partition int32, member string) {
 	tb.Helper()
-	g.k.runWait(tb, func(ctx context.Context) error { return g.Owned(ctx, topic, partition, member) })
+	g.runWait(tb, func(ctx context.Context) error { return g.Owned(ctx, topic, partition, member) })
 }
 
 // RequireOwner fails the test unless the member, named as in AwaitOwner, owns the partition now.

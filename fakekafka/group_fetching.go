@@ -44,7 +44,7 @@ func (g *Group) fetching(ctx context.Context, c *progress.Checker) error {
 func (g *Group) AwaitFetching(tb testing.TB) {
 	tb.Helper()
 	g.k.skipIfReal(tb)
-	g.k.runWait(tb, func(ctx context.Context) error {
+	g.runWait(tb, func(ctx context.Context) error {
 		for c := g.limitedProgress(); ; {
 			if err := g.fetching(ctx, c); err != nil || !bubble.Active() {
 				return err

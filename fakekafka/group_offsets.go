@@ -95,7 +95,7 @@ func (g *Group) CommittedAt(ctx context.Context, topic string, partition int32, 
 // offset is the offset of the next record to read.
 func (g *Group) AwaitCommitted(tb testing.TB, topic string, partition int32, offset int64) {
 	tb.Helper()
-	g.k.runWait(tb, func(ctx context.Context) error { return g.CommittedAt(ctx, topic, partition, offset) })
+	g.runWait(tb, func(ctx context.Context) error { return g.CommittedAt(ctx, topic, partition, offset) })
 }
 
 // RequireCommitted fails the test unless the committed offset of a partition is exactly offset now.

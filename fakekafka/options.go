@@ -189,14 +189,16 @@ func NoLeaks() Option {
 	return core.Set(func(o *core.Options) { o.NoLeaks = true })
 }
 
-// WaitLimit sets the timeout of every Await call. The default is 10 s. The test's deadline
-// applies if it is earlier.
+// WaitLimit sets the timeout of every Await call. The test's deadline applies if it is earlier.
+//
+// The default is 10 s. Without this option, a wait for a group continues while a rebalance waits for
+// a live client, and for 5 s afterwards, up to 60 s in all. That does not apply to a real cluster.
 func WaitLimit(d time.Duration) Option {
 	return core.Option(func(o *core.Options) error {
 		if d <= 0 {
 			return fmt.Errorf("WaitLimit(%s): must be positive", d)
 		}
-		o.WaitLimit = d
+		o.WaitLimit, o.WaitLimitSet = d, true
 		return nil
 	})
 }

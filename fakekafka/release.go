@@ -118,6 +118,7 @@ func (k *Cluster) releaseBeforeDeadline() {
 	done := make(chan struct{})
 	timer := time.AfterFunc(time.Until(at)-deadlineMargin, func() {
 		defer close(done)
+		k.noticeBlockedJoins()
 		blocks := k.activeBlocks()
 		stalls := k.registryStalls()
 		for _, f := range stalls {

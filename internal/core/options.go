@@ -24,6 +24,7 @@ type Options struct {
 	WaitLimit time.Duration
 	Ignored   map[string]bool // names of unsupported APIs whose requests do not fail the test
 
+	WaitLimitSet bool // WaitLimit was given
 	FetchWaitSet bool // MaxFetchWait was given
 	OwnListeners bool // ListenFunc was given
 }
@@ -47,8 +48,8 @@ func Set(apply func(*Options)) func(*Target) error {
 // Apply applies one option to o.
 func Apply(option func(*Target) error, o *Options) error { return option(&Target{o}) }
 
-// defaultWaitLimit is the default of fakekafka.WaitLimit.
-const defaultWaitLimit = 10 * time.Second
+// DefaultWaitLimit is the default of fakekafka.WaitLimit.
+const DefaultWaitLimit = 10 * time.Second
 
 // nowhere is the address of brokers that have no socket. The name is reserved and never resolves, so
 // a client without the dialer cannot reach another broker.
@@ -56,7 +57,7 @@ const nowhere = "fakekafka.invalid:0"
 
 // Collect applies the options and checks their combination.
 func Collect[O ~func(*Target) error](opts []O) (*Options, error) {
-	o := &Options{Broker: broker.Options{Config: map[string]string{}}, WaitLimit: defaultWaitLimit, Ignored: map[string]bool{}}
+	o := &Options{Broker: broker.Options{Config: map[string]string{}}, WaitLimit: DefaultWaitLimit, Ignored: map[string]bool{}}
 	for i, opt := range opts {
 		if opt == nil {
 			return nil, fmt.Errorf("fakekafka: option %d is nil", i+1)

@@ -19,6 +19,8 @@ type Controls struct {
 	Expect   Expectation
 	Fenced   map[string]bool // the members whose next request fails
 	Lockstep bool
+	// LeaveTogether defers the leaves of a stopping process.
+	LeaveTogether bool
 }
 
 // Expectation is a call of ExpectMembers that has not been met.
@@ -38,7 +40,7 @@ func Of(s *Store, group string) Controls { return s.byGroup[group] }
 func Update(s *Store, group string, change func(*Controls)) {
 	c := s.byGroup[group]
 	change(&c)
-	if isEmpty := len(c.Holds)+len(c.Fenced)+c.Expect.N == 0 && !c.Lockstep; isEmpty {
+	if isEmpty := len(c.Holds)+len(c.Fenced)+c.Expect.N == 0 && !c.Lockstep && !c.LeaveTogether; isEmpty {
 		delete(s.byGroup, group)
 		return
 	}

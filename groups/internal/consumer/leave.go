@@ -8,6 +8,7 @@ import (
 	"github.com/fakekafka/fakekafka/groups/internal/names"
 	"github.com/fakekafka/fakekafka/groups/model"
 	"github.com/fakekafka/fakekafka/internal/kafka/records"
+	"github.com/fakekafka/fakekafka/internal/kafka/response"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
@@ -27,9 +28,7 @@ func (co *Coordinator) leave(c model.Command, req *kmsg.ConsumerGroupHeartbeatRe
 		co.ctx.Reply(c.Ticket, HeartbeatError(req, err))
 		return
 	}
-	resp := req.ResponseKind().(*kmsg.ConsumerGroupHeartbeatResponse)
-	resp.MemberID, resp.MemberEpoch = kmsg.StringPtr(req.MemberID), req.MemberEpoch
-	co.ctx.Reply(c.Ticket, resp)
+	co.ctx.Reply(c.Ticket, response.Left(req))
 }
 
 func (g *Group) leave(req *kmsg.ConsumerGroupHeartbeatRequest) (err *effects.Error) {

@@ -1,12 +1,15 @@
 package coordinator
 
 import (
+	"math/rand/v2"
 	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/internal/broker/members"
 )
 
-// This file carries out the decisions of package members about joins. All functions run on the loop.
+// This file carries out the decisions of package members about joins and leaves. All functions run on the loop.
 
 // advanceClients admits and retries the joins that are due.
 func (co *Groups) advanceClients() {
@@ -29,6 +32,35 @@ func (co *Groups) advanceClients() {
 	}
 }
 
+// applyDueLeaves passes the deferred leaves that are due to their shards.
+func (co *Groups) applyDueLeaves(now time.Time) {
+	for _, id := range co.clients.Leaving() {
+		if sh := co.shardNow(id); sh != nil {
+			co.carryOut(sh, id, co.clients.Group(id).DueLeaves(now, sh))
+		}
+	}
+}
+
+// StopEnded applies the leaves of a process that is no longer stopping, before any later call sees
+// their group. It may be called on any goroutine, and does not block.
+func (co *Groups) StopEnded() { co.Loop.Post(func() { co.applyDueLeaves(co.Clock.Now()) }) }
+
+// idSource is the source of a shard's random member IDs. A classic group's leader sorts the members by
+// those IDs, which for the members of one process differ only in the random part. So in lockstep, that
+// part begins with a rank that follows the order of admission.
+type idSource struct {
+	rand.PCG
+	rank uint32 // of the next ID; 0 for none
+}
+
+func (s *idSource) Uint64() uint64 {
+	n := s.PCG.Uint64()
+	if s.rank != 0 {
+		n, s.rank = uint64(s.rank)<<32|n>>32, 0
+	}
+	return n
+}
+
 // carryOut applies the effects of a call of a members.Group. A group whose shard is nil has none.
 func (co *Groups) carryOut(sh *shard, group string, effects []members.Effect) {
 	for _, e := range effects {
@@ -36,7 +68,12 @@ func (co *Groups) carryOut(sh *shard, group string, effects []members.Effect) {
 		delete(co.keptOut, e.Ticket) // which is all that Drop needs
 		switch e.Kind {
 		case members.Dispatch:
+			if join, ok := w.Body.(*kmsg.JoinGroupRequest); ok && join.MemberID == "" && w.Sender.Process != nil {
+				co.entries++
+				sh.seed.rank = co.entries
+			}
 			co.dispatch(sh, group, w)
+			sh.seed.rank = 0 // a rejected join has drawn no ID
 		case members.Reject:
 			w.reject(e.Code)
 		case members.Record:
@@ -50,6 +87,8 @@ func (co *Groups) carryOut(sh *shard, group string, effects []members.Effect) {
 		case members.EndExpectation:
 			co.apply(now, sh, sh.EndExpectation(now, group))
 			co.dirty[sh.partition] = struct{}{}
+		case members.Unattended:
+			co.notices[group]()
 		}
 	}
 }

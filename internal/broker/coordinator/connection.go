@@ -27,6 +27,9 @@ func senderOf(r *transport.Request, pauser Pauser) *members.Client {
 	if *last == nil || (*last).ID != r.ClientID || (*last).Within != r.ClientInProcess() {
 		c := &connClient{conn: r.Peer.(*transport.Conn), pauser: pauser, subject: r.Subject()}
 		c.Client = members.Client{Peer: c, ID: r.ClientID, Within: r.ClientInProcess(), Traits: r.Traits()}
+		if owner := c.conn.Owner; owner != nil {
+			c.Process = process{owner}
+		}
 		*last = c
 	}
 	return &(*last).Client
@@ -56,3 +59,29 @@ func (c *connClient) Link() members.Link {
 
 // Abandoned implements members.Peer.
 func (c *connClient) Abandoned() bool { return c.conn.Abandoned() }
+
+// process implements members.Process.
+type process struct{ owner *transport.Owner }
+
+func (p process) Name() string { return p.owner.Name }
+
+func (p process) Stop() members.Stop {
+	switch {
+	case p.owner.MarkedStopping.Load():
+		return members.StoppingTogether
+	case p.owner.ToldToStop():
+		return members.Stopping
+	}
+	return members.NotStopping
+}
+
+// FindStarting sets the function that returns the processes that may be about to join a group for the
+// first time. It must be called before the loop runs, or on the loop.
+func (co *Groups) FindStarting(find func(group string) []*transport.Owner) {
+	co.clients.Starting = func(group string) (all []members.Process) {
+		for _, owner := range find(group) {
+			all = append(all, process{owner})
+		}
+		return all
+	}
+}

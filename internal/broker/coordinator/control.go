@@ -9,7 +9,6 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/groupcontrol"
-	"github.com/fakekafka/fakekafka/internal/kafka/groupstate"
 )
 
 // Controls has the test's calls that change a group or wait for one. Each enters the control loop and
@@ -107,55 +106,4 @@ func (c *Controls) Hold(group string, step groups.Step) error {
 // Release undoes one call of Hold.
 func (c *Controls) Release(group string, step groups.Step) error {
 	return c.Run(group, func(now time.Time, s *groups.Shard) (groups.Effects, error) { return s.Release(now, group, step), nil })
-}
-
-// ExpectMembers makes a group's next assignment wait for n members. It waits at most limit, in real
-// time, from the first member's arrival. In lockstep, it admits members once, and has no limit.
-func (c *Controls) ExpectMembers(group string, n int, limit time.Duration) error {
-	return c.onShard(group, func(now time.Time, sh *shard) error {
-		g := c.co.clients.Group(group)
-		if g.InLockstep() {
-			g.AdmitOnce(time.Now(), n)
-			return nil
-		}
-		if c.co.Clock.Manual() {
-			g.TimeExpectation()
-		}
-		c.co.apply(now, sh, sh.ExpectMembers(now, group, n, limit))
-		return nil
-	})
-}
-
-// Lockstep puts a group in lockstep until EndLockstep. The group need not exist. reactionLimit is
-// as for members.Group.Pending.
-func (c *Controls) Lockstep(group string, reactionLimit time.Duration) error {
-	return c.onShard(group, func(now time.Time, sh *shard) error {
-		if err := c.checkLockstep(group); err != nil {
-			return err
-		}
-		if takesOver := c.co.clients.Group(group).BeginLockstep(sh, reactionLimit); takesOver {
-			c.co.apply(now, sh, sh.ExpectMembers(now, group, 0, 0))
-		}
-		return nil
-	})
-}
-
-// checkLockstep returns an error if a group is of a kind that does not support lockstep.
-func (c *Controls) checkLockstep(group string) error {
-	if s, _ := c.co.State(group); s.Protocol == groupstate.Share || s.Protocol == groupstate.Streams {
-		return fmt.Errorf("lockstep supports only classic and KIP-848 groups, and this is a %s group%s",
-			s.Protocol, c.co.Audience.Pick("; use ExpectMembers", ""))
-	}
-	return nil
-}
-
-// EndLockstep ends lockstep for the selected groups.
-func (c *Controls) EndLockstep(selected func(group string) bool) {
-	c.co.Loop.Do(func() {
-		for _, group := range c.co.LockstepGroups() {
-			if selected(group) {
-				c.co.carryOut(c.co.shardNow(group), group, c.co.clients.Group(group).EndLockstep())
-			}
-		}
-	})
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/kafka/javatext"
+	"github.com/fakekafka/fakekafka/internal/kafka/response"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 )
@@ -65,7 +66,7 @@ func (co *Groups) newRequest(r *transport.Request) *waitingRequest {
 	}
 }
 
-// handle passes a request to its group's shard, unless lockstep keeps it out. It runs on the loop.
+// handle passes a request to its group's shard, unless package members keeps it back. It runs on the loop.
 func (co *Groups) handle(w *waitingRequest, node int32, group string) {
 	sh := co.shardOn(node, group)
 	if sh == nil {
@@ -74,14 +75,19 @@ func (co *Groups) handle(w *waitingRequest, node int32, group string) {
 	}
 	co.tickets++
 	w.Ticket = co.tickets
-	keptOut, effects := co.clients.Group(group).Arrived(time.Now(), sh, &w.Request)
-	co.carryOut(sh, group, effects)
-	if !keptOut {
-		co.dispatch(sh, group, w)
-		return
+	verdict, effects := co.clients.Group(group).Arrived(time.Now(), sh, &w.Request)
+	if verdict != members.Pass {
+		co.keptOut[w.Ticket] = w
 	}
-	co.keptOut[w.Ticket] = w
-	if w.deliver == nil {
+	if verdict == members.Defer {
+		w.respond(response.Left(w.Body))
+		w.peer, w.deliver = nil, func(kmsg.Response) {} // nothing waits for the shard's response
+	}
+	co.carryOut(sh, group, effects)
+	switch {
+	case verdict == members.Pass:
+		co.dispatch(sh, group, w)
+	case w.deliver == nil:
 		w.likelyWaits = true // so that dispatch sends no second update
 		w.updates <- requestUpdate{keptOut: true}
 	}

@@ -45,9 +45,11 @@ type Groups struct {
 	ledger   *ledger.Ledger
 	controls groupcontrol.Store
 	clients  *members.Table
-	keptOut  map[groups.Ticket]*waitingRequest // the joins that lockstep keeps from the shards
+	keptOut  map[groups.Ticket]*waitingRequest // the joins and leaves that are kept from the shards
 	wake     *time.Timer                       // starts a turn at wakesAt, the clients' next deadline
 	wakesAt  time.Time
+	entries  uint32            // how many clients of processes have been admitted; see idSource
+	notices  map[string]func() // for members.Unattended, by group in lockstep
 }
 
 // shard is a group shard and the requests that wait in it.
@@ -57,15 +59,18 @@ type shard struct {
 	log       *metadata.Partition
 	node      int32 // the coordinator, which is the partition's leader
 	waiting   map[groups.Ticket]*waitingRequest
-	seed      rand.PCG  // the source of random
+	seed      idSource  // the source of random
 	random    rand.Rand // used only by this shard
 }
+
+// Writable implements members.Shard.
+func (sh *shard) Writable() bool { return !sh.log.UnderMinISR() }
 
 func newCoordinator(d Deps, o Options) *Groups {
 	co := &Groups{Deps: d, options: o, shards: map[int32]*shard{}, dirty: map[int32]struct{}{}, rebalancing: map[string]bool{}}
 	co.clients, co.keptOut = members.NewTable(&co.controls), map[groups.Ticket]*waitingRequest{}
 	co.ledger = ledger.New(ledgerEnv{co})
-	co.ledger.Audience = co.Audience
+	co.ledger.Audience, co.clients.Audience, co.notices = co.Audience, co.Audience, map[string]func(){}
 	co.config = co.readConfig()
 	co.consumerProtocol = co.config.ConsumerProtocol
 	return co
@@ -321,6 +326,7 @@ func (co *Groups) write(now time.Time, sh *shard, b groups.Batch) {
 
 // Flush ends a turn of the loop.
 func (co *Groups) Flush(now time.Time) {
+	co.applyDueLeaves(now)
 	co.flushShards(now)
 	co.advanceClients()
 	co.flushShards(now)
@@ -367,6 +373,7 @@ func (co *Groups) Tick(now time.Time) {
 }
 
 func (co *Groups) fireTimers(now time.Time, sh *shard) {
+	co.applyDueLeaves(now)
 	co.apply(now, sh, sh.Tick(now))
 	co.apply(now, sh, sh.Flush(now))
 }

@@ -54,6 +54,12 @@ func (co *Groups) Status(group, member string) members.Status {
 	return co.clients.Group(group).Status(time.Now(), member)
 }
 
+// AwaitsClient reports whether a change of a group waits for a live client. It runs on the loop.
+func (co *Groups) AwaitsClient(group string) bool {
+	s, _ := co.State(group)
+	return co.clients.Group(group).AwaitsClient(time.Now(), s, co.ledger.Ownership(group))
+}
+
 // Expected returns a group's unmet expectation. It runs on the loop.
 func (co *Groups) Expected(group string) groupcontrol.Expectation {
 	return groupcontrol.Of(&co.controls, group).Expect

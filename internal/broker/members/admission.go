@@ -16,14 +16,9 @@ import (
 // Admitted clients enter through the effects of one call, so neither their timing nor a member's
 // heartbeat can come between them.
 
-const (
-	// newcomerGrace is how long a returning client lets a new one go first. The test may have started
-	// a replacement, whose join has not arrived yet.
-	newcomerGrace = 300 * time.Millisecond
-	// SecondJoinLimit is how long admitted clients wait for one that was given its member ID and has
-	// not used it. The group waits for that ID too, so a late client changes only the order.
-	SecondJoinLimit = 2 * time.Second
-)
+// SecondJoinLimit is how long admitted clients wait for one that was given its member ID and has not
+// used it. The group waits for that ID too, so a late client changes only the order.
+const SecondJoinLimit = 2 * time.Second
 
 // Timed returns the sorted IDs of the groups that need [Group.Advance].
 func (t *Table) Timed() []string { return sorted.Keys(t.timed) }
@@ -33,6 +28,7 @@ func (t *Table) Timed() []string { return sorted.Keys(t.timed) }
 func (g *Group) Advance(wall time.Time, sh Shard, o Ownership) (effects []Effect, deadline time.Time) {
 	g.waiting, g.entering = g.withoutGone(wall, g.waiting), g.withoutGone(wall, g.entering)
 	var extended []*record
+	g.admission.due = false
 	if len(g.entering) == 0 && len(g.waiting) > 0 {
 		extended, deadline = g.tryAdmit(wall, sh, o)
 	}
@@ -44,36 +40,13 @@ func (g *Group) Advance(wall time.Time, sh Shard, o Ownership) (effects []Effect
 		deadline = g.admission.enterBy
 	}
 	deadline = Earlier(deadline, g.retryJoins(wall, extended))
+	deadline = Earlier(deadline, g.checkUnattended(wall))
 	deadline = Earlier(deadline, g.limitExpectation(wall, sh))
 	if len(g.waiting)+len(g.entering) == 0 && !g.expectation.timed {
 		delete(g.table.timed, g.id)
 		g.prune()
 	}
 	return g.takeEffects(), deadline
-}
-
-// eligible returns the waiting clients that the test does not block: new ones first, and each kind by
-// client ID.
-func (g *Group) eligible(wall time.Time) []*record {
-	list := slices.DeleteFunc(slices.Clone(g.waiting), func(r *record) bool {
-		status := r.status(wall)
-		return status == Silent || status == Gone
-	})
-	sorted.Stable(list, func(a, b *record) int {
-		switch {
-		case a.returns == b.returns:
-			return byClientID(a, b)
-		case a.returns:
-			return 1
-		}
-		return -1
-	})
-	return list
-}
-
-// byClientID also orders the clients of a supervised process, which all have its name.
-func byClientID(a, b *record) int {
-	return cmp.Or(cmp.Compare(a.client.ID, b.client.ID), cmp.Compare(a.client.Within, b.client.Within))
 }
 
 func allJoining(list []*record) bool {
@@ -90,9 +63,8 @@ func (g *Group) tryAdmit(wall time.Time, sh Shard, o Ownership) (extended []*rec
 	}
 	s, exists := sh.State(g.id)
 	room := max(size-len(s.Members), 0)
-	chosen := g.eligible(wall)
-	chosen = chosen[:min(room, len(chosen))]
-	ready := room > 0 && len(chosen) == room
+	chosen := g.choose(wall, room)
+	ready := room > 0 && len(chosen) == room && len(g.admission.unmatched(chosen)) == 0
 	if ready && exists {
 		ready, next = g.hasFinishedChange(wall, s, o)
 	}
@@ -101,13 +73,16 @@ func (g *Group) tryAdmit(wall time.Time, sh Shard, o Ownership) (extended []*rec
 		// the same time.
 		return slices.DeleteFunc(chosen, func(r *record) bool { return !r.hasLongHold() }), next
 	}
-	if end := g.precededUntil(wall, chosen[room-1]); wall.Before(end) {
+	end, limit := g.precededUntil(wall, chosen)
+	if wall.Before(end) {
+		g.admission.limit = limit
 		return chosen, end
 	}
 	if !allJoining(chosen) {
+		g.admission.due = true
 		return chosen, next
 	}
-	g.admit(wall, chosen)
+	g.admit(wall, chosen, g.timerNote(limit))
 	return nil, next
 }
 
@@ -125,30 +100,14 @@ func (g *Group) hasFinishedChange(wall time.Time, s model.State, o Ownership) (f
 	return len(pending) == 0, next
 }
 
-// precededUntil returns until when a client may still arrive that goes before a returning one: a new
-// client, or a removed one with an earlier ID.
-func (g *Group) precededUntil(wall time.Time, last *record) (end time.Time) {
-	if !last.returns || last.client.Scripted {
-		return end
-	}
-	end = g.admission.askedAt.Add(newcomerGrace)
-	for _, r := range g.removed {
-		arrived := slices.ContainsFunc(g.waiting, func(w *record) bool { return w.client.ID == r.client.ID })
-		if r.removal.Client < last.client.ID && !arrived && r.mayReturn(wall) {
-			end = later(end, r.since.Add(RetryLimit))
-		}
-	}
-	return end
-}
-
 // admit moves clients from waiting to entering. One that needs a member ID gets it now, and its
 // second JoinGroup waits for the others.
-func (g *Group) admit(wall time.Time, chosen []*record) {
+func (g *Group) admit(wall time.Time, chosen []*record, note string) {
 	sorted.Stable(chosen, byClientID)
 	a := &g.admission
 	for _, r := range chosen {
 		r.phase = entering
-		g.report(model.EventReleased, r.client, fmt.Sprintf("the test asks for a group of %d", a.size()))
+		g.report(model.EventReleased, r.client, fmt.Sprintf("the test asks for a group of %d%s", a.size(), note))
 		if req, ok := r.join.Body.(*kmsg.JoinGroupRequest); ok && needsMemberID(req) {
 			g.emit(Effect{Kind: Dispatch, Ticket: r.join.Ticket})
 			r.join, r.since = nil, wall
@@ -157,6 +116,7 @@ func (g *Group) admit(wall time.Time, chosen []*record) {
 	g.waiting = slices.DeleteFunc(g.waiting, func(r *record) bool { return r.phase == entering })
 	g.entering = chosen
 	a.expected, a.asked, a.enterBy = 0, 0, wall.Add(SecondJoinLimit)
+	a.names, a.byName, a.limit, a.passedOver = nil, a.names != nil, timeLimit{}, g.starting()
 }
 
 // needsMemberID reports whether the response to a JoinGroup will be MEMBER_ID_REQUIRED (KIP-394).

@@ -14,8 +14,9 @@ import (
 // fields never change, and its address identifies it.
 type Client struct {
 	Peer
-	ID       string // its client.id, or the name of its supervised process
-	Within   string // distinguishes the clients of one supervised process
+	ID       string  // its client.id, or the name of its supervised process
+	Within   string  // distinguishes the clients of one supervised process
+	Process  Process // nil unless it belongs to a supervised process
 	Traits   clientprofile.Traits
 	Scripted bool
 	Manual   bool // it is scripted, and sends only the requests that the test asks for
@@ -28,6 +29,22 @@ type Peer interface {
 	// is not part of Link because it needs a system call.
 	Abandoned() bool
 }
+
+// Process is one incarnation of a supervised process. Equal values are the same incarnation.
+type Process interface {
+	Name() string
+	Stop() Stop
+}
+
+// Stop says whether the test is stopping a process.
+type Stop uint8
+
+// The values of Stop.
+const (
+	NotStopping      Stop = iota
+	Stopping              // its members leave together if the group has that control
+	StoppingTogether      // its members leave together in every group
+)
 
 // Link is a snapshot of a client's connection.
 type Link struct {
@@ -58,6 +75,7 @@ type Request struct {
 	previous *Client // the member's client before this request
 	fenced   bool    // the test had fenced the member when the shard received this request
 	expected bool    // ExpectMembers was waiting when the shard received this request
+	deferred bool    // it is a leave that has waited for others
 }
 
 // member returns the member ID that the request names, or "".
@@ -66,11 +84,12 @@ func (r *Request) member() string {
 	return id
 }
 
-// Shard is the part of groups.Shard that a Group reads.
+// Shard is the part of a coordinator's shard that a Group reads.
 type Shard interface {
 	State(group string) (model.State, bool)
 	HasMember(group, member string) bool
 	Expecting(group string) (expecting, started bool)
+	Writable() bool // its log accepts records
 }
 
 // Ownership is the part of ownership.Group that a Group reads.
@@ -78,10 +97,20 @@ type Ownership interface {
 	MustRejoin(member string) bool
 }
 
+// Verdict is what the coordinator must do with a request that has arrived.
+type Verdict uint8
+
+// The verdicts. After KeepOut and Defer, an effect names the request, at once or later.
+const (
+	Pass    Verdict = iota // pass it to the shard
+	KeepOut                // let the join wait
+	Defer                  // respond to the leave with success, and keep it from the shard
+)
+
 // Effect is an action that the coordinator must take, in order with the others of its call.
 type Effect struct {
 	Kind   EffectKind
-	Ticket model.Ticket // of the join that it applies to
+	Ticket model.Ticket // of the request that it applies to
 	Code   wire.Code    // for Reject
 	Event  model.Event  // for Record
 	Size   int          // for BeginEntry
@@ -92,11 +121,12 @@ type EffectKind int
 
 // The kinds of effects.
 const (
-	Dispatch       EffectKind = iota // pass the join to the shard
+	Dispatch       EffectKind = iota // pass the request to the shard
 	Reject                           // respond to the join with Code
-	Drop                             // forget the join, because its client is gone
+	Drop                             // forget the request, because its client or member is gone
 	Record                           // add Event to the timeline
 	BeginEntry                       // make the shard expect Size members, so that they share an assignment
 	EndEntry                         // flush the shard and cancel that expectation
 	EndExpectation                   // let the group continue without the members that the test expects
+	Unattended                       // tell the test that joins wait and that it asks for no size
 )

@@ -19,7 +19,9 @@
 //	group.go        the transitions that requests, responses and events cause
 //	lockstep.go     the test's side of lockstep
 //	waiting.go      what a client sees while lockstep keeps it out
-//	admission.go    when and how it enters
+//	order.go        which of the waiting clients enter next
+//	admission.go    when and how they enter
+//	leaves.go       how the members of a stopping process leave together
 //	expectation.go  the limit of ExpectMembers under a manual clock
 //	pending.go      why a group is about to change
 //	pace.go         when a member's next heartbeat is due

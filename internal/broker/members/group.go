@@ -10,6 +10,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/groupcontrol"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/text/audience"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 )
 
@@ -18,14 +19,20 @@ const maxRemoved = 1024
 
 // Table holds the Group of each group ID that has any state. It outlives the shards.
 type Table struct {
+	// Starting returns the processes that may be about to join a group for the first time, in order of
+	// name. It may be nil.
+	Starting func(group string) []Process
+	Audience audience.Audience
+
 	controls *groupcontrol.Store
 	groups   map[string]*Group
 	timed    map[string]bool // the groups that need Advance
+	leaving  map[string]bool // the groups that have deferred leaves
 }
 
 // NewTable returns an empty table that reads the test's controls from a store.
 func NewTable(controls *groupcontrol.Store) *Table {
-	return &Table{controls, map[string]*Group{}, map[string]bool{}}
+	return &Table{controls: controls, groups: map[string]*Group{}, timed: map[string]bool{}, leaving: map[string]bool{}}
 }
 
 // Group returns the clients of a group, which need not exist. The caller must not keep the result.
@@ -58,6 +65,7 @@ type Group struct {
 	entering []*record          // in order of client ID
 	joined   map[string]*record // by member ID
 	removed  []*record          // oldest first
+	leaves   []*Request         // the deferred leaves
 
 	admission   admission
 	expectation expectation
@@ -69,7 +77,7 @@ func (g *Group) store() { g.table.groups[g.id] = g }
 
 // prune removes the group from its table if it has no state.
 func (g *Group) prune() {
-	isEmpty := len(g.joined)+len(g.removed) == 0 && g.history == history{}
+	isEmpty := len(g.joined)+len(g.removed)+len(g.leaves) == 0 && g.history == history{}
 	if isEmpty && !g.InLockstep() && !g.expectation.timed {
 		delete(g.table.groups, g.id)
 	}
@@ -128,6 +136,19 @@ func (g *Group) bind(member string, c *Client) (previous *Client) {
 	g.joined[member] = &record{phase: joined, client: c, member: member}
 	g.store()
 	return nil
+}
+
+// Arrived decides what happens to a request. The coordinator carries out the effects before it passes
+// the request to the shard.
+func (g *Group) Arrived(wall time.Time, sh Shard, req *Request) (Verdict, []Effect) {
+	switch {
+	case g.deferLeave(sh, req):
+		return Defer, g.takeEffects()
+	case g.keepOut(wall, sh, req):
+		return KeepOut, g.takeEffects()
+	}
+	g.applyLeavesBefore(sh, req)
+	return Pass, g.takeEffects()
 }
 
 // Dispatched records a request that the shard is about to handle.
@@ -212,7 +233,12 @@ func (t *Table) Observe(wall time.Time, sh Shard, ev *model.Event, from *Request
 	}
 	ev.ClientID = r.client.ID
 	switch ev.Kind {
-	case model.EventLeft, model.EventExpired, model.EventEvicted:
+	case model.EventLeft:
+		g.depart(wall, r, ev)
+		if from != nil && !from.deferred {
+			g.noteLeave(r)
+		}
+	case model.EventExpired, model.EventEvicted:
 		g.depart(wall, r, ev)
 	case model.EventFenced:
 		if !sh.HasMember(g.id, ev.Member) { // a fence removes only a dynamic member of a classic group
@@ -241,10 +267,49 @@ func (g *Group) depart(wall time.Time, r *record, ev *model.Event) {
 	g.removed = append(g.removed, r)
 }
 
-// removedIndex returns the position of the oldest removed member with a client's ID, or -1.
-func (g *Group) removedIndex(c *Client) int {
-	id := display.Bounded(c.ID)
-	return slices.IndexFunc(g.removed, func(r *record) bool { return r.removal.Client == id })
+// removalOf returns the removed membership that a joining client continues, or nil. The members of
+// one process share their ID, so it takes the best match, and of equal matches the oldest.
+func (g *Group) removalOf(c *Client) (best *record) {
+	if len(g.removed) == 0 {
+		return nil
+	}
+	id, bestScore, continued := display.Bounded(c.ID), 0, g.continued()
+	for _, r := range g.removed {
+		if r.removal.Client != id {
+			continue
+		}
+		score := 1
+		for _, holds := range [...]bool{r.client == c, r.client.Process == c.Process, !continued[r], r.client.Within == c.Within} {
+			if score *= 2; holds {
+				score++
+			}
+		}
+		if score > bestScore {
+			best, bestScore = r, score
+		}
+	}
+	return best
+}
+
+// continued returns the removed memberships whose clients are waiting.
+func (g *Group) continued() map[*record]bool {
+	all := map[*record]bool{}
+	for _, r := range g.waiting {
+		if r.former != nil {
+			all[r.former] = true
+		}
+	}
+	return all
+}
+
+// membersOf returns the members of a process, in no particular order.
+func (g *Group) membersOf(p Process) (all []*record) {
+	for _, r := range g.joined {
+		if r.client.Process == p {
+			all = append(all, r)
+		}
+	}
+	return all
 }
 
 // Unloaded records that the group's shard has been unloaded. If the coordinator has moved, the live

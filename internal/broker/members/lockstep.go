@@ -22,6 +22,14 @@ type admission struct {
 
 	reactionLimit time.Duration // see Pending
 	enterBy       time.Time     // when the entering clients stop waiting for a second JoinGroup
+	unattendedAt  time.Time     // when to emit Unattended; zero unless joins wait and no size is asked for
+	due           bool          // the admission waits only for a client's retry
+
+	// These fields decide who enters; see order.go.
+	names      []string  // the test has named the clients of the next admission
+	byName     bool      // it had named those of the last one
+	passedOver []Process // the processes that were starting at the last admission
+	limit      timeLimit // the limit that has delayed a returning client since then
 }
 
 // size returns the number of members that the test asks for, or 0.
@@ -92,12 +100,29 @@ func (g *Group) AdmitOnce(wall time.Time, size int) {
 	g.admission.ask(wall, size)
 }
 
+// Admit limits the next admission to the clients with these client IDs or instance IDs.
+func (g *Group) Admit(names []string) { g.admission.names = slices.Clone(names) }
+
+// Named returns the names that Admit has given for the next admission, and those of them that would
+// not be among the room clients that it admits.
+func (g *Group) Named(wall time.Time, room int) (names, unmatched []string) {
+	return g.admission.names, g.admission.unmatched(g.choose(wall, room))
+}
+
 // Wait is a wait of the test for a stable group.
-type Wait struct{ Size int }
+type Wait struct {
+	Size int
+	// Patience is how long a starting process can delay a returning client. Zero selects the reaction
+	// limit.
+	Patience time.Duration
+
+	began time.Time
+}
 
 // BeginWait lets a group in lockstep grow to the wait's size until EndWait. It replaces AdmitOnce.
 func (g *Group) BeginWait(wall time.Time, w *Wait) {
 	if a := &g.admission; g.InLockstep() {
+		w.began = wall
 		a.waits, a.expected = append(a.waits, w), 0
 		a.ask(wall, w.Size)
 	}
@@ -115,13 +140,17 @@ func (g *Group) WaitPassed() { g.history.last, g.admission.asked = Change{}, 0 }
 type Waiting struct {
 	Client  string
 	Returns bool // it was a member, and did not ask to leave
+	// Excluded means that Admit has left it out of the next admission, or else out of the last one.
+	Excluded bool
 }
 
 // Waiting returns the clients that lockstep keeps out, in the order in which it would admit them. It
 // omits those that are Silent, such as paused ones.
 func (g *Group) Waiting(wall time.Time) (all []Waiting) {
+	a := &g.admission
 	for _, r := range slices.Concat(g.entering, g.eligible(wall)) {
-		all = append(all, Waiting{r.client.ID, r.returns})
+		excluded := r.phase == waiting && (a.excludes(r) || (a.names == nil && a.byName))
+		all = append(all, Waiting{r.client.ID, r.former != nil, excluded})
 	}
 	return all
 }

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/groups/model"
+	"github.com/fakekafka/fakekafka/internal/kafka/groupstate"
 )
 
 // Reason is a control call that has yet to act on a client.
@@ -23,6 +24,7 @@ const (
 	Disconnected                   // its connection was closed, or its coordinator has moved
 	Removed                        // it was evicted or has expired, and does not know
 	Rejoining                      // it has been told that it is fenced, and is still a member
+	Leaving                        // its leave is deferred
 )
 
 // Pending returns why a group with this state is about to change. It omits the clients that the test
@@ -37,6 +39,8 @@ func (g *Group) Pending(wall time.Time, s model.State, o Ownership, reactionLimi
 	controls := g.controls()
 	for _, m := range s.Members {
 		switch r := g.joined[m.ID]; {
+		case g.isLeaving(m.ID):
+			all = append(all, Reason{Kind: Leaving, Member: m})
 		case !r.status(wall).SendsNext():
 		case controls.Fenced[m.ID]:
 			all = append(all, Reason{Kind: Fenced, Member: m})
@@ -64,6 +68,50 @@ func (g *Group) Pending(wall time.Time, s model.State, o Ownership, reactionLimi
 		}
 	}
 	return all
+}
+
+// AwaitsClient reports whether a change of the group waits for a request that a live client will send.
+func (g *Group) AwaitsClient(wall time.Time, s model.State, o Ownership) bool {
+	a := &g.admission
+	if a.due || len(g.entering) > 0 {
+		return true
+	}
+	for _, m := range s.Members {
+		if isAwaited(s, m) && g.Status(wall, m.ID).SendsNext() && !g.isLeaving(m.ID) {
+			return true
+		}
+	}
+	for _, reason := range g.Pending(wall, s, o, RetryLimit) {
+		if reason.Kind != Leaving {
+			return true
+		}
+	}
+	if g.InLockstep() && a.size() <= len(s.Members) {
+		return false // no removed client would be admitted
+	}
+	continued := g.continued()
+	return slices.ContainsFunc(g.removed, func(r *record) bool {
+		returnBy := r.tellBy
+		if r.told {
+			returnBy = r.since.Add(RetryLimit)
+		}
+		return !continued[r] && r.mayReturn(wall) && wall.Before(returnBy)
+	})
+}
+
+// isAwaited reports whether a member must send a request before its group can become stable. A member
+// that waits for the others, or for an assignment that the test delays, has nothing to send.
+func isAwaited(s model.State, m model.MemberState) bool {
+	switch {
+	case m.ParkedIn != "":
+		return false
+	case len(m.Revoking) > 0:
+		return true
+	case s.Protocol == groupstate.Classic:
+		return delaysRebalance(s, m)
+	}
+	isRevoking := func(other model.MemberState) bool { return len(other.Revoking) > 0 }
+	return m.Epoch != s.AssignmentEpoch || (groupstate.Unsettled(m) && !slices.ContainsFunc(s.Members, isRevoking))
 }
 
 // Returning returns a running client that the test has removed and that may rejoin without the

@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/groups/model"
+	"github.com/fakekafka/fakekafka/internal/text/audience"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 )
 
@@ -25,8 +26,9 @@ type Race struct{ Earlier, Join Change }
 
 // Races holds the latest race of each kind in a group.
 type Races struct {
-	Overlap Race // the test did not wait for the group between the two
-	Return  Race // an evicted client that was not paused has rejoined
+	Overlap Race   // the test did not wait for the group between the two
+	Return  Race   // an evicted client that was not paused has rejoined
+	Leaver  string // the name of a process whose members have left one by one
 }
 
 type history struct {
@@ -41,15 +43,15 @@ func (h *history) noteChange(c *Client, change Change) {
 	}
 }
 
-// Races returns the group's races. A group in lockstep gets no new ones.
+// Races returns the group's races. In lockstep, only leaves can race.
 func (g *Group) Races() Races { return g.history.races }
 
 // noteJoin forgets the client's removal, and records whether its join was a race.
 func (g *Group) noteJoin(ev *model.Event, from *Request) {
 	var former record
-	if i := g.removedIndex(from.Sender); i >= 0 {
-		former = *g.removed[i]
-		g.removed = slices.Delete(g.removed, i, i+1)
+	if r := g.removalOf(from.Sender); r != nil {
+		former = *r
+		g.removed = slices.DeleteFunc(g.removed, func(other *record) bool { return other == r })
 	}
 	key := kmsg.Key(from.Body.Key())
 	supportsLockstep := key == kmsg.JoinGroup || key == kmsg.ConsumerGroupHeartbeat
@@ -68,4 +70,23 @@ func (g *Group) noteJoin(ev *model.Event, from *Request) {
 		h.races.Overlap = Race{h.last, join}
 	}
 	h.noteChange(from.Sender, join)
+}
+
+// noteLeave records whether a member has left separately from another member of its process, although
+// the test could have made them leave together.
+func (g *Group) noteLeave(r *record) {
+	p := r.client.Process
+	if p == nil || g.leavesTogether(p) {
+		return
+	}
+	// In Go, the leaves of a running process cannot be combined. Other tests mark the stop themselves.
+	if p.Stop() == NotStopping && g.table.Audience == audience.Go {
+		return
+	}
+	if r.outlives {
+		g.history.races.Leaver = p.Name()
+	}
+	for _, other := range g.membersOf(p) {
+		other.outlives = true
+	}
 }

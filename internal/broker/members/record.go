@@ -9,6 +9,9 @@ import (
 // RetryLimit exceeds the longest default heartbeat interval or backoff of any client, which is 5 s.
 const RetryLimit = 6 * time.Second
 
+// usualSession is Kafka's default session timeout. It stands for that of a removed member.
+const usualSession = 45 * time.Second
+
 // phase is how far a membership has come.
 type phase uint8
 
@@ -55,21 +58,26 @@ type record struct {
 
 	// These fields apply while the client is waiting or entering.
 	join     *Request // nil between two retries
-	returns  bool     // a removed member has the same client ID
+	former   *record  // the removed membership that it continues, or nil
+	instance string   // its group.instance.id
+	topics   string   // its subscription, if it belongs to a process
 	backsOff bool     // its join has ended a long hold, after which the client may disconnect
 
 	// These fields apply while it is joined.
-	pace    pace
-	rejoins bool // a fence has rejected its classic request, and it has sent no JoinGroup since
+	pace     pace
+	rejoins  bool // a fence has rejected its classic request, and it has sent no JoinGroup since
+	outlives bool // another member of its process has left without it
 
 	// These fields apply after a removal.
 	removal Change
-	told    bool // the client knows
-	racing  bool // the client was running, so it returns as soon as it is told
+	told    bool      // the client knows
+	racing  bool      // the client was running, so it returns as soon as it is told
+	tellBy  time.Time // when the heartbeat that tells it is overdue
 }
 
 func (r *record) becomeRemoved(wall time.Time, removal Change, racing bool) {
-	*r = record{phase: removed, client: r.client, member: r.member, since: wall, removal: removal, racing: racing}
+	tellBy := r.pace.overdueAt(usualSession, wall)
+	*r = record{phase: removed, client: r.client, member: r.member, since: wall, removal: removal, racing: racing, tellBy: tellBy}
 }
 
 func (r *record) tell(wall time.Time) {
@@ -95,6 +103,12 @@ func (r *record) status(wall time.Time) Status {
 		return Passive
 	}
 	return Silent
+}
+
+// isReturning reports whether a waiting client was itself a member. A new incarnation of a removed
+// process was not.
+func (r *record) isReturning() bool {
+	return r.former != nil && r.former.client.Process == r.client.Process
 }
 
 // hasGivenUp reports whether a client that is kept out has closed, or has stopped retrying.

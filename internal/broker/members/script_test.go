@@ -51,6 +51,25 @@ func (w *world) run(t *testing.T, command string, args []string) {
 	switch command {
 	case "client": // client NAME KIND [ID [WITHIN]] connects a client; see newClient
 		w.newClient(args[0], args[1], args[2:]...)
+	case "process": // process NAME CLIENT... connects KIP-848 clients of an incarnation
+		for _, name := range args[1:] {
+			p := w.process(args[0])
+			w.newClient(name, "consumer", p.name, name)
+			w.clients[name].Process = p
+		}
+	case "starting": // starting NAME... sets the processes that have not used the cluster yet
+		w.starting = nil
+		for _, name := range args {
+			w.starting = append(w.starting, w.process(name))
+		}
+	case "stop": // stop NAME [together | no]
+		w.process(args[0]).stop = map[string]Stop{args[0]: Stopping, "together": StoppingTogether}[args[len(args)-1]]
+	case "leave": // leave NAME...
+		for _, name := range args {
+			w.send(name, &kmsg.LeaveGroupRequest{Group: groupID, MemberID: "m-" + name})
+		}
+	case "read-only": // read-only [no]
+		w.readOnly = len(args) == 0
 	case "link": // link NAME [closed] [dropped] [abandoned] [paused] [crashed] [held] [heartbeat-held] [idle]
 		w.setLink(args[0], args[1:])
 	case "join": // join NAME... sends each client's next join
@@ -91,6 +110,14 @@ func (w *world) run(t *testing.T, command string, args []string) {
 		g.EndWait(w.wait)
 		w.wait = &Wait{Size: n}
 		g.BeginWait(w.wall, w.wait)
+	case "admit":
+		g.Admit(args)
+	case "leave-together":
+		groupcontrol.Update(&w.controls, groupID, func(c *groupcontrol.Controls) { c.LeaveTogether = true })
+	case "quiet": // discards the output so far
+		w.out.Reset()
+	case "awaits-client":
+		w.printf("awaits a client: %v", g.AwaitsClient(w.wall, w.state, w))
 	case "passed":
 		g.WaitPassed()
 		g.EndWait(w.wait)
@@ -150,11 +177,11 @@ func (w *world) show() {
 			[...]string{"Silent", "Active", "Passive", "Reconnecting", "Gone"}[r.status(w.wall)])
 	}
 	if waiting := g.Waiting(w.wall); len(waiting) > 0 {
-		w.printf("order of admission: %+v", waiting)
+		w.printf("order of admission: %s", strings.ReplaceAll(fmt.Sprintf("%+v", waiting), " Excluded:false", ""))
 	}
 	s, _ := g.State(w)
 	for _, r := range g.Pending(w.wall, s, w, reactionLimit) {
-		w.printf("pending: %s is %s", r.Member.ClientID, [...]string{"Fenced", "Disconnected", "Removed", "Rejoining"}[r.Kind])
+		w.printf("pending: %s is %s", r.Member.ClientID, [...]string{"Fenced", "Disconnected", "Removed", "Rejoining", "Leaving"}[r.Kind])
 	}
 	for _, m := range s.Members {
 		if g.Departed(m) {
@@ -169,7 +196,10 @@ func (w *world) show() {
 			w.printf("race: %s %s, %s %s", r.Earlier.Client, r.Earlier.Kind, r.Join.Client, r.Join.Kind)
 		}
 	}
-	if len(w.table.groups)+len(w.table.timed)+len(groupcontrol.Groups(&w.controls)) == 0 {
+	if name := g.Races().Leaver; name != "" {
+		w.printf("race: the members of %s have left separately", name)
+	}
+	if len(w.table.groups)+len(w.table.timed)+len(w.table.leaving)+len(groupcontrol.Groups(&w.controls)) == 0 {
 		w.printf("no state")
 	}
 }
@@ -186,9 +216,15 @@ func (w *world) carryOut(effects []Effect) {
 		case Reject:
 			w.printf("reject %s with %s", w.nameOf(req.Sender), e.Code)
 		case Drop:
-			w.printf("drop the join of %s", w.nameOf(req.Sender))
+			w.printf("drop the %s of %s", map[bool]string{true: "join", false: "leave"}[req.leaver() == ""], w.nameOf(req.Sender))
 		case Record:
-			w.printf("timeline: %s %s", e.Event.ClientID, e.Event.Kind)
+			_, note, hasNote := strings.Cut(e.Event.Cause, "; ")
+			if !hasNote && e.Event.Member != "" {
+				note = e.Event.Cause
+			}
+			w.printf("%s", strings.TrimSuffix(fmt.Sprintf("timeline: %s %s: %s", e.Event.ClientID, e.Event.Kind, note), ": "))
+		case Unattended:
+			w.printf("unattended")
 		case BeginEntry:
 			w.printf("begin entry, expecting %d", e.Size)
 		case EndEntry:

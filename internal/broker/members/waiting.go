@@ -20,6 +20,8 @@ const (
 	shortHold = 300 * time.Millisecond
 	// longHold is how long any other join waits. Its client may count or report each retry.
 	longHold = 5 * time.Second
+	// UnattendedLimit is how long joins wait before a test that asks for no size is told.
+	UnattendedLimit = 3 * time.Second
 )
 
 func recordOf(list []*record, c *Client) *record {
@@ -29,72 +31,78 @@ func recordOf(list []*record, c *Client) *record {
 	return nil
 }
 
-// Arrived reports whether lockstep keeps a request from the shard. If so, a later effect names it.
-func (g *Group) Arrived(wall time.Time, sh Shard, req *Request) (keptOut bool, effects []Effect) {
+// keepOut reports whether lockstep keeps a request from the shard. If so, a later effect names it.
+func (g *Group) keepOut(wall time.Time, sh Shard, req *Request) bool {
 	if !g.InLockstep() || req.Sender.Manual {
-		return false, nil
+		return false
 	}
 	r := recordOf(g.entering, req.Sender)
 	_, isJoinGroup := req.Body.(*kmsg.JoinGroupRequest)
 	switch {
 	case r != nil && isJoinGroup: // its second JoinGroup waits for those of the other admitted clients
 	case g.addsMember(sh, req.Body):
-		r = g.enlist(wall, req.Sender)
+		r = g.enlist(wall, req)
 	default:
 		// A client that has given up sends a leaving heartbeat, and may stay connected.
 		if beat, ok := req.Body.(*kmsg.ConsumerGroupHeartbeatRequest); ok && beat.MemberEpoch < 0 {
-			effects = g.Withdraw(req.Sender)
+			g.withdraw(req.Sender)
 		}
-		return false, effects
+		return false
 	}
 	g.rejectJoin(r, wire.NotCoordinator) // a scripted member can send a join while another waits
 	r.join, r.since, r.backsOff = req, wall, false
 	g.table.timed[g.id] = true
-	return true, g.takeEffects()
+	return true
+}
+
+// joinOf returns the IDs that a join names. ok is false for any other request.
+func joinOf(body kmsg.Request) (member string, instance *string, ok bool) {
+	switch req := body.(type) {
+	case *kmsg.JoinGroupRequest:
+		return req.MemberID, req.InstanceID, true
+	case *kmsg.ConsumerGroupHeartbeatRequest:
+		return req.MemberID, req.InstanceID, req.MemberEpoch == 0
+	}
+	return "", nil, false
 }
 
 // addsMember reports whether a request would make the group larger.
 func (g *Group) addsMember(sh Shard, body kmsg.Request) bool {
-	var id string
-	var instance *string
-	var hasClassicID bool
-	switch req := body.(type) {
-	case *kmsg.JoinGroupRequest:
-		id, instance, hasClassicID = req.MemberID, req.InstanceID, req.MemberID != ""
-	case *kmsg.ConsumerGroupHeartbeatRequest:
-		if req.MemberEpoch != 0 {
-			return false
-		}
-		id, instance = req.MemberID, req.InstanceID
-	default:
-		return false
-	}
-	if sh.HasMember(g.id, id) {
+	id, instance, isJoin := joinOf(body)
+	if !isJoin || sh.HasMember(g.id, id) {
 		return false
 	}
 	s, _ := sh.State(g.id)
-	if hasClassicID && s.Protocol != groupstate.Consumer {
+	if isClassic(body) && id != "" && s.Protocol != groupstate.Consumer {
 		return false // a classic group rejects an ID that it has not issued
 	}
 	replaces := func(m model.MemberState) bool { return m.InstanceID == *instance }
 	return instance == nil || !slices.ContainsFunc(s.Members, replaces)
 }
 
-// enlist returns the record of a waiting client, which it adds if needed.
-func (g *Group) enlist(wall time.Time, c *Client) *record {
+// enlist returns the record of a join's client, which it adds if needed.
+func (g *Group) enlist(wall time.Time, join *Request) *record {
+	c := join.Sender
 	if r := recordOf(g.waiting, c); r != nil {
 		return r
 	}
+	var topics string
+	if c.Process != nil {
+		topics = subscriptionOf(join.Body)
+	}
 	for _, r := range g.waiting {
-		if isBack := r.backsOff && r.client.ID == c.ID && !r.client.Link().Reachable(); isBack {
+		isSame := r.client.ID == c.ID && r.client.Process == c.Process && r.client.Within == c.Within && r.topics == topics
+		if isSame && r.backsOff && !r.client.Link().Reachable() {
 			r.client = c // it has returned from its backoff on a new connection
 			return r
 		}
 	}
-	r := &record{phase: waiting, client: c}
-	if i := g.removedIndex(c); i >= 0 {
-		r.returns = true
-		g.removed[i].tell(wall) // a rejected commit may have told it
+	r := &record{phase: waiting, client: c, former: g.removalOf(c), topics: topics}
+	if _, instance, _ := joinOf(join.Body); instance != nil {
+		r.instance = *instance
+	}
+	if r.former != nil {
+		r.former.tell(wall) // a rejected commit may have told it
 	}
 	g.waiting = append(g.waiting, r)
 	g.report(model.EventHeld, c, "its join waits, because the group is in lockstep")
@@ -118,12 +126,16 @@ func (g *Group) KeepsOut(c *Client) bool { return recordOf(g.waiting, c) != nil 
 
 // Withdraw forgets a client that waits for its admission.
 func (g *Group) Withdraw(c *Client) []Effect {
+	g.withdraw(c)
+	return g.takeEffects()
+}
+
+func (g *Group) withdraw(c *Client) {
 	r := recordOf(g.waiting, c)
 	g.waiting = slices.DeleteFunc(g.waiting, func(other *record) bool { return other == r })
 	if r != nil {
 		g.rejectJoin(r, wire.NotCoordinator)
 	}
-	return g.takeEffects()
 }
 
 // withoutGone removes the clients that have stopped asking to join from a list.
@@ -179,4 +191,21 @@ func (g *Group) retryJoins(wall time.Time, extended []*record) (next time.Time) 
 		next = Earlier(next, r.since.Add(RetryLimit)) // it is Gone by then, unless it retries
 	}
 	return next
+}
+
+// checkUnattended emits Unattended at each UnattendedLimit for which joins wait and the test asks for
+// no size. It returns when it must run next.
+func (g *Group) checkUnattended(wall time.Time) time.Time {
+	a := &g.admission
+	mayBlockTest := func(r *record) bool { return !r.client.Scripted && r.status(wall).SendsNext() }
+	switch {
+	case a.size() > 0 || !slices.ContainsFunc(g.waiting, mayBlockTest):
+		a.unattendedAt = time.Time{}
+	case a.unattendedAt.IsZero():
+		a.unattendedAt = wall.Add(UnattendedLimit)
+	case !wall.Before(a.unattendedAt):
+		a.unattendedAt = wall.Add(UnattendedLimit)
+		g.emit(Effect{Kind: Unattended})
+	}
+	return a.unattendedAt
 }

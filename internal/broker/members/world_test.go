@@ -38,13 +38,35 @@ type world struct {
 	parked     []*Request
 	wait       *Wait
 	overdue    []Overdue
+	processes  map[string]*process // by name, with an optional suffix for the incarnation
+	starting   []Process
+	readOnly   bool
 }
 
 func newWorld() *world {
 	w := &world{wall: start, clients: map[string]*Client{}, keptOut: map[model.Ticket]*Request{}}
 	w.table, w.state = NewTable(&w.controls), model.State{ID: groupID, Protocol: "classic", State: "Stable"}
+	w.processes, w.table.Starting = map[string]*process{}, func(string) []Process { return slices.Clone(w.starting) }
 	return w
 }
+
+type process struct {
+	name string
+	stop Stop
+}
+
+func (p *process) Name() string { return p.name }
+func (p *process) Stop() Stop   { return p.stop }
+
+// process returns an incarnation. "a" and "a'" are two incarnations of the process "a".
+func (w *world) process(key string) *process {
+	if w.processes[key] == nil {
+		w.processes[key] = &process{name: strings.TrimRight(key, "'")}
+	}
+	return w.processes[key]
+}
+
+func (w *world) Writable() bool { return !w.readOnly }
 
 func (w *world) group() *Group { return w.table.Group(groupID) }
 
@@ -78,6 +100,9 @@ func (w *world) setExpectation(n int) {
 
 func (w *world) turn() {
 	w.deadline = time.Time{}
+	for _, id := range w.table.Leaving() {
+		w.carryOut(w.table.Group(id).DueLeaves(w.wall, w))
+	}
 	for _, id := range w.table.Timed() {
 		var effects []Effect
 		effects, w.deadline = w.table.Group(id).Advance(w.wall, w, w)
@@ -124,7 +149,7 @@ func (w *world) newClient(name, kind string, idAndWithin ...string) {
 	c := &Client{Peer: p, ID: name, Scripted: kind == "scripted" || kind == "manual", Manual: kind == "manual"}
 	c.Traits = p.profile.Traits(&kmsg.HeartbeatRequest{})
 	if len(idAndWithin) > 0 {
-		c.ID, c.Within = idAndWithin[0], idAndWithin[len(idAndWithin)-1]
+		c.ID, c.Within = idAndWithin[0], strings.Join(idAndWithin[1:], "")
 	}
 	w.clients[name] = c
 }
@@ -167,12 +192,16 @@ func (w *world) send(name string, body kmsg.Request) {
 	w.tickets++
 	c := w.clients[name]
 	req := &Request{Ticket: w.tickets, Body: body, Sender: c, Traits: c.Peer.(*peer).profile.Traits(body)}
-	keptOut, effects := w.group().Arrived(w.wall, w, req)
-	if w.carryOut(effects); keptOut {
+	verdict, effects := w.group().Arrived(w.wall, w, req)
+	if verdict != Pass {
 		w.keptOut[req.Ticket] = req
-		return
 	}
-	w.dispatch(req)
+	if w.carryOut(effects); verdict == Pass {
+		if _, leaves := body.(*kmsg.LeaveGroupRequest); leaves {
+			w.printf("pass the leave of %s", name)
+		}
+		w.dispatch(req)
+	}
 }
 
 func (w *world) dispatch(req *Request) {
@@ -190,6 +219,11 @@ func (w *world) dispatch(req *Request) {
 		if body.MemberEpoch == 0 {
 			w.add(req, nil)
 			resp.(*kmsg.ConsumerGroupHeartbeatResponse).HeartbeatIntervalMillis = 1000
+		}
+	case *kmsg.LeaveGroupRequest:
+		if i := w.index(body.MemberID); i >= 0 {
+			w.state.Members = slices.Delete(w.state.Members, i, i+1)
+			w.observe(model.Event{Kind: model.EventLeft, Member: body.MemberID}, req)
 		}
 	default:
 		i := w.index(req.member())

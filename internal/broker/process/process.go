@@ -50,10 +50,12 @@ type member struct {
 
 // NewRegistry returns an empty registry.
 func NewRegistry(d Deps) *Registry {
-	return &Registry{
+	reg := &Registry{
 		Deps: d, members: map[memberKey]member{}, transactions: map[string]*transport.Owner{},
 		latest: map[*transport.Owner]*Link{},
 	}
+	d.Groups.FindStarting(reg.newcomers)
+	return reg
 }
 
 // Link connects one incarnation to the brokers.
@@ -71,13 +73,13 @@ type Link struct {
 	releasePorts func() // set by CutOff
 }
 
-// Open gives a new incarnation its addresses. handle represents it in fault rules. The caller must
-// then call Link.Supervise.
-func (reg *Registry) Open(name, fullName string, handle any, tcp bool) (*Link, error) {
+// Open gives a new incarnation its addresses. handle represents it in fault rules, and toldToStop is
+// as in transport.Owner. The caller must then call Link.Supervise.
+func (reg *Registry) Open(name, fullName string, handle any, toldToStop func() bool, tcp bool) (*Link, error) {
 	if err := reg.Runner.CheckOpen(); err != nil {
 		return nil, err
 	}
-	owner := &transport.Owner{Name: name, FullName: fullName, Handle: handle}
+	owner := &transport.Owner{Name: name, FullName: fullName, Handle: handle, ToldToStop: toldToStop}
 	if tcp {
 		owner.Retire, owner.Retired = retired.add, retired.containsAny
 	}
@@ -91,10 +93,20 @@ func (reg *Registry) Open(name, fullName string, handle any, tcp bool) (*Link, e
 // Addrs returns the incarnation's broker addresses.
 func (l *Link) Addrs() []string { return l.listener.Addrs() }
 
+// BeginStop marks the incarnation as stopping, so that its members leave each group together.
+func (l *Link) BeginStop() { l.owner.MarkedStopping.Store(true) }
+
+// EndStop removes that mark, and applies the leaves that still wait. CutOff applies them too.
+func (l *Link) EndStop() {
+	l.owner.MarkedStopping.Store(false)
+	l.reg.Groups.StopEnded()
+}
+
 // CutOff closes the incarnation's listener and connections and discards its unhandled requests.
 // Its TCP ports stay reserved until Returned is called, even if the cluster closes first.
 func (l *Link) CutOff() {
 	l.owner.CutOff.Store(true)
+	l.reg.Groups.StopEnded()
 	l.limit.Stop()
 	if l.tcp {
 		retired.add(l.Addrs())

@@ -128,6 +128,24 @@ func (reg *Registry) Starting() (all []Starting) {
 	return all
 }
 
+// newcomers returns the processes in a group's scope that have not joined a group, fetched or produced
+// and can be expected to, sorted by name. Unlike Starting, it has no time limit. It runs on the loop.
+func (reg *Registry) newcomers(group string) (all []*transport.Owner) {
+	reg.mu.Lock()
+	defer reg.mu.Unlock()
+	for owner, l := range reg.latest {
+		if !strings.HasPrefix(group, l.Scope) || !l.Running() || owner.MarkedStopping.Load() || owner.ToldToStop() {
+			continue
+		}
+		isUnused := len(l.joined) == 0 && !owner.Working.Load() && !reg.blocked(owner)
+		if isRestarting := owner.CutOff.Load(); isUnused || isRestarting {
+			all = append(all, owner)
+		}
+	}
+	sorted.Func(all, func(a, b *transport.Owner) int { return strings.Compare(a.FullName, b.FullName) })
+	return all
+}
+
 // Consumer is a running application that is or was in a group.
 type Consumer struct {
 	Name string

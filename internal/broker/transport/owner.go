@@ -13,6 +13,10 @@ type Owner struct {
 	Connected atomic.Bool
 	// Working is set once the process has produced or fetched.
 	Working atomic.Bool
+	// ToldToStop reports whether the test is stopping or restarting the process. It does not block.
+	ToldToStop func() bool
+	// MarkedStopping is set while a test closes the clients of a process that it runs itself.
+	MarkedStopping atomic.Bool
 
 	FullName string // Name with the prefix of its scope, if any
 

@@ -2,6 +2,7 @@ package diagnose
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -11,24 +12,58 @@ import (
 )
 
 // KeptOut describes the clients that lockstep keeps out of the groups with a prefix.
-func (c Cluster) KeptOut(prefix string) (hints []string) {
-	co := c.Broker.Groups
+func (c Cluster) KeptOut(prefix string) []string {
+	return c.ofLockstepGroups(prefix, func(g Group) string {
+		text, waiting, size := g.keptOut()
+		if waiting == 0 {
+			return ""
+		}
+		wait := fmt.Sprintf(c.Broker.Audience.Pick("call AwaitStable(t, %d)", "wait for a stable group of %d"), size)
+		return fmt.Sprintf("%s; to admit %s, %s", text, textfmt.Count(waiting, "client"), wait)
+	})
+}
+
+// BlockedJoins returns [Group.BlockedJoin] for the groups with a prefix.
+func (c Cluster) BlockedJoins(prefix string) []string {
+	return c.ofLockstepGroups(prefix, Group.BlockedJoin)
+}
+
+// ofLockstepGroups returns the texts that describe returns, on the loop, for the groups in lockstep.
+func (c Cluster) ofLockstepGroups(prefix string, describe func(Group) string) (texts []string) {
 	c.Broker.Loop.Inspect(func() {
-		for _, id := range co.LockstepGroups() {
-			var names []string
-			for _, w := range co.Clients(id).Waiting(time.Now()) {
-				names = append(names, display.Name(w.Client))
-			}
-			if len(names) == 0 || !strings.HasPrefix(id, prefix) {
+		for _, id := range c.Broker.Groups.LockstepGroups() {
+			if !strings.HasPrefix(id, prefix) {
 				continue
 			}
-			s, _ := co.State(id)
-			wait := fmt.Sprintf(c.Broker.Audience.Pick("call AwaitStable(t, %d)", "wait for a stable group of %d"), len(s.Members)+len(names))
-			hints = append(hints, fmt.Sprintf("lockstep keeps %s out of group %s; to admit %s, %s",
-				textfmt.JoinFirst(names, textfmt.MaxItems), display.Name(id), textfmt.Count(len(names), "client"), wait))
+			if text := describe(c.Group(id)); text != "" {
+				texts = append(texts, text)
+			}
 		}
 	})
-	return hints
+	return texts
+}
+
+// BlockedJoin advises a test that may be blocked by a client that lockstep keeps out. It returns "" if
+// there is no such client. It runs on the loop.
+func (g Group) BlockedJoin() string {
+	text, waiting, size := g.keptOut()
+	if waiting == 0 {
+		return ""
+	}
+	advice := g.Broker.Audience.Pick("call ExpectMembers(%d) before it", "expect %d members before it (expect_members)")
+	return text + "; if the test is blocked in a call that starts or closes a client, " + fmt.Sprintf(advice, size)
+}
+
+// keptOut names the waiting clients, and returns their number and the size of the group with them.
+func (g Group) keptOut() (text string, waiting, size int) {
+	var names []string
+	for _, w := range g.Broker.Groups.Clients(g.id).Waiting(time.Now()) {
+		names = append(names, display.Name(w.Client))
+	}
+	s, _ := g.Broker.Groups.State(g.id)
+	waiting = len(names)
+	text = fmt.Sprintf("lockstep keeps %s out of group %s", textfmt.JoinFirst(slices.Compact(names), textfmt.MaxItems), display.Name(g.id))
+	return text, waiting, len(s.Members) + waiting
 }
 
 // Races describes the changes of the group whose order can differ in the next run.
@@ -46,6 +81,10 @@ func (g Group) Races() (hints []string) {
 	if r := races.Overlap; r.Join.Kind != "" {
 		hints = append(hints, fmt.Sprintf("a race: %s %s and %s %s, with no wait for the group between them; %s to get the same assignment in every run",
 			display.Name(r.Earlier.Client), describe(r.Earlier), display.Name(r.Join.Client), describe(r.Join), lockstep))
+	}
+	if races.Leaver != "" {
+		hints = append(hints, fmt.Sprintf("a race: the members of %s left one by one; %s to make them leave in one step",
+			display.Name(races.Leaver), g.Broker.Audience.Pick("call LeaveTogether on the group", "mark the instance as stopping while its clients close")))
 	}
 	return hints
 }

@@ -42,6 +42,8 @@ func (g group) pendingControls() (pending []string) {
 			pending = append(pending, name+" was removed and has sent no heartbeat since")
 		case members.Rejoining:
 			pending = append(pending, notRejoined(r.Member))
+		case members.Leaving:
+			pending = append(pending, name+" is stopping, and only some of its members have left")
 		}
 	}
 	return pending
@@ -63,7 +65,7 @@ func (c *Checker) waiting(id string) []members.Waiting {
 // Without lockstep they would be members by now, so the test has most likely miscounted.
 func (c *Checker) newcomers(id string) (all []string) {
 	for _, w := range c.waiting(id) {
-		if !w.Returns {
+		if !w.Returns && !w.Excluded {
 			all = append(all, fmt.Sprintf("%s waits to join and was never admitted", display.Name(w.Client)))
 		}
 	}
@@ -83,11 +85,32 @@ func (g group) departed() (all []string) {
 
 // tooFewToAdmit returns a line for a group in lockstep that has room for more clients than wait.
 func (c *Checker) tooFewToAdmit(id string, room int) string {
-	waiting := len(c.waiting(id))
+	if c.broker == nil || room <= 0 {
+		return ""
+	}
+	clients := c.waiting(id)
+	if names, unmatched := c.broker.Groups.Clients(id).Named(time.Now(), room); len(names) > 0 {
+		named := len(slices.DeleteFunc(clients, func(w members.Waiting) bool { return w.Excluded }))
+		text := fmt.Sprintf("\n    the group has room for %s, and %s allows only %s, with %s waiting",
+			textfmt.Count(room, "member"), c.broker.Audience.Pick("Admit", "admit"), nameList(names), textfmt.Count(named, "client"))
+		if len(unmatched) > 0 {
+			text += "; it waits for " + nameList(unmatched)
+		}
+		return text
+	}
+	waiting := len(clients)
 	if waiting == 0 || waiting >= room {
 		return ""
 	}
 	return fmt.Sprintf("\n    lockstep admits the %d missing members together, and only %d asked to join", room, waiting)
+}
+
+func nameList(names []string) string {
+	shown := make([]string, len(names))
+	for i, name := range names {
+		shown[i] = display.Name(name)
+	}
+	return textfmt.JoinFirst(shown, textfmt.MaxItems)
 }
 
 // starting returns the supervised processes that are starting, except those that lockstep keeps out.

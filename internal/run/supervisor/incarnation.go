@@ -47,6 +47,12 @@ func (in *Incarnation) Context() context.Context { return in.alive }
 // Stopping reports whether Stop was called, so that no incarnation will follow this one.
 func (in *Incarnation) Stopping() bool { return context.Cause(in.term) == errStopped }
 
+// ToldToStop reports whether the incarnation is asked to stop gracefully, for good or for a restart,
+// while the test runs. It is true before the application's context shows it.
+func (in *Incarnation) ToldToStop() bool {
+	return in.running.Err() != nil && in.alive.Err() == nil && !in.cfg.Ending()
+}
+
 // Crash ends the incarnation at once. The supervisor starts the next one unless it is stopping.
 func (in *Incarnation) Crash() { in.end(true) }
 

@@ -64,6 +64,9 @@ func (s *server) assert(r *http.Request, q *query, a assertion) (notes []string,
 	ctx, cancel := context.WithTimeout(r.Context(), timeout)
 	defer cancel()
 	t := &remoteTest{Remote: core.Remote{Limit: ctx}, notes: []string{}}
+	if q.Get("timeout") == "" {
+		t.WithoutLimit = r.Context()
+	}
 	err = t.run(a)
 	return t.notes, cmp.Or(s.checkOpen(), conflict(err))
 }
@@ -79,7 +82,7 @@ func (s *server) checkOpen() error {
 
 // timeout returns how long a wait may take, or the query's first error.
 func (q *query) timeout() (time.Duration, error) {
-	timeout, err := parseDuration("timeout", cmp.Or(q.Get("timeout"), "10s"))
+	timeout, err := parseDuration("timeout", cmp.Or(q.Get("timeout"), core.DefaultWaitLimit.String()))
 	if timeout > maxWait {
 		err = fmt.Errorf("timeout must be at most %s", maxWait)
 	}

@@ -1,0 +1,91 @@
+package coordinator
+
+import (
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/groupcontrol"
+	"github.com/fakekafka/fakekafka/internal/kafka/groupstate"
+)
+
+// This file has the controls that decide when members enter and leave.
+
+// ExpectMembers makes a group's next assignment wait for n members. It waits at most limit, in real
+// time, from the first member's arrival. In lockstep, it admits members once, and has no limit.
+func (c *Controls) ExpectMembers(group string, n int, limit time.Duration) error {
+	return c.onShard(group, func(now time.Time, sh *shard) error {
+		g := c.co.clients.Group(group)
+		if g.InLockstep() {
+			g.AdmitOnce(time.Now(), n)
+			return nil
+		}
+		if c.co.Clock.Manual() {
+			g.TimeExpectation()
+		}
+		c.co.apply(now, sh, sh.ExpectMembers(now, group, n, limit))
+		return nil
+	})
+}
+
+// Lockstep puts a group in lockstep until EndLockstep. The group need not exist. reactionLimit is
+// as for members.Group.Pending. unattended runs on the loop for each members.Unattended.
+func (c *Controls) Lockstep(group string, reactionLimit time.Duration, unattended func()) error {
+	return c.onShard(group, func(now time.Time, sh *shard) error {
+		if err := c.checkLockstep(group); err != nil {
+			return err
+		}
+		if c.co.notices[group] == nil {
+			c.co.notices[group] = unattended
+		}
+		if takesOver := c.co.clients.Group(group).BeginLockstep(sh, reactionLimit); takesOver {
+			c.co.apply(now, sh, sh.ExpectMembers(now, group, 0, 0))
+		}
+		return nil
+	})
+}
+
+// checkLockstep returns an error if a group is of a kind that does not support lockstep.
+func (c *Controls) checkLockstep(group string) error {
+	if s, _ := c.co.State(group); s.Protocol == groupstate.Share || s.Protocol == groupstate.Streams {
+		return fmt.Errorf("lockstep supports only classic and KIP-848 groups, and this is a %s group%s",
+			s.Protocol, c.co.Audience.Pick("; use ExpectMembers", ""))
+	}
+	return nil
+}
+
+// EndLockstep ends lockstep for the selected groups.
+func (c *Controls) EndLockstep(selected func(group string) bool) {
+	c.co.Loop.Do(func() {
+		for _, group := range c.co.LockstepGroups() {
+			if selected(group) {
+				c.co.carryOut(c.co.shardNow(group), group, c.co.clients.Group(group).EndLockstep())
+				delete(c.co.notices, group)
+			}
+		}
+	})
+}
+
+// Admit names the clients of a group's next admission.
+func (c *Controls) Admit(group string, names []string) error {
+	return c.onShard(group, func(time.Time, *shard) error {
+		g := c.co.clients.Group(group)
+		if !g.InLockstep() {
+			return errors.New("the group is not in lockstep; " + c.co.Audience.Pick("call Lockstep first", "put it in lockstep first"))
+		}
+		g.Admit(names)
+		return nil
+	})
+}
+
+// LeaveTogether sets whether a group defers the leaves of a stopping process. The group need not exist.
+func (c *Controls) LeaveTogether(group string, on bool) error {
+	ok := c.co.Loop.Do(func() {
+		groupcontrol.Update(&c.co.controls, group, func(of *groupcontrol.Controls) { of.LeaveTogether = on })
+	})
+	if !ok {
+		return eventloop.ErrClosed
+	}
+	return nil
+}

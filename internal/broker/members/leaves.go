@@ -1,0 +1,191 @@
+package members
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/fakekafka/fakekafka/groups/model"
+	"github.com/fakekafka/fakekafka/internal/kafka/groupstate"
+	"github.com/fakekafka/fakekafka/internal/sorted"
+)
+
+// The members of a stopping process leave in any order, and each leave would start a rebalance. So a
+// leave gets its response at once and is deferred, and the shard receives all of them in one turn.
+//
+// That must change only when the leaves take effect. A leave is therefore deferred only if the shard
+// would accept it, and only until a response or an expiry would depend on it.
+
+// leaveOf returns the IDs of the one member that a request removes. ok is false for any other request.
+func leaveOf(body kmsg.Request) (member string, instance *string, ok bool) {
+	switch req := body.(type) {
+	case *kmsg.LeaveGroupRequest:
+		if req.Version < 3 {
+			return req.MemberID, nil, true
+		}
+		if len(req.Members) == 1 {
+			return req.Members[0].MemberID, req.Members[0].InstanceID, true
+		}
+	case *kmsg.ConsumerGroupHeartbeatRequest:
+		isStaticLeave := req.MemberEpoch == -2 && req.InstanceID != nil
+		return req.MemberID, req.InstanceID, req.MemberEpoch == -1 || isStaticLeave
+	case *kmsg.ShareGroupHeartbeatRequest:
+		return req.MemberID, nil, req.MemberEpoch == -1
+	case *kmsg.StreamsGroupHeartbeatRequest:
+		// The other members learn of a shutdown in their next response.
+		return req.MemberID, req.InstanceID, req.MemberEpoch == -1 && !req.ShutdownApplication
+	}
+	return "", nil, false
+}
+
+// leaver returns the member that a request removes, or "".
+func (r *Request) leaver() string {
+	if member, _, ok := leaveOf(r.Body); ok {
+		return member
+	}
+	return ""
+}
+
+// leavesTogether reports whether the leaves of a process are deferred now.
+func (g *Group) leavesTogether(p Process) bool {
+	stop := p.Stop()
+	return stop == StoppingTogether || (stop == Stopping && g.controls().LeaveTogether)
+}
+
+func (g *Group) isLeaving(member string) bool {
+	return slices.ContainsFunc(g.leaves, func(leave *Request) bool { return leave.leaver() == member })
+}
+
+// staying returns how many members of a process have sent no leave.
+func (g *Group) staying(p Process) int {
+	left := map[string]bool{}
+	for _, leave := range g.leaves {
+		left[leave.leaver()] = true
+	}
+	return len(slices.DeleteFunc(g.membersOf(p), func(r *record) bool { return left[r.member] }))
+}
+
+// deferLeave reports whether a request is a leave that it has deferred.
+func (g *Group) deferLeave(sh Shard, req *Request) bool {
+	member, instance, isLeave := leaveOf(req.Body)
+	p := req.Sender.Process
+	if !isLeave || p == nil || !g.leavesTogether(p) {
+		return false
+	}
+	r := g.joined[member]
+	mayBeRejected := r == nil || r.client.Process != p || g.isLeaving(member) || g.controls().Fenced[member] || !sh.Writable()
+	if mayBeRejected {
+		return false
+	}
+	s, _ := sh.State(g.id)
+	isNamed := func(m model.MemberState) bool {
+		return m.ID == member && (instance == nil || *instance == m.InstanceID)
+	}
+	if !groupstate.Settled(s) || !slices.ContainsFunc(s.Members, isNamed) {
+		return false
+	}
+	g.leaves = append(g.leaves, req)
+	g.table.leaving[g.id] = true
+	if g.staying(p) == 0 {
+		g.applyLeaves(s, "")
+		return true
+	}
+	g.reportLeave(model.EventHeld, req, "its leave waits for the other members of its instance")
+	return true
+}
+
+func (g *Group) reportLeave(kind model.EventKind, leave *Request, cause string) {
+	ev := model.Event{Group: g.id, Kind: kind, Member: leave.leaver(), ClientID: leave.Sender.ID, Cause: cause}
+	g.emit(Effect{Kind: Record, Event: ev})
+}
+
+// applyLeavesBefore applies the deferred leaves if the response to a request would depend on them.
+func (g *Group) applyLeavesBefore(sh Shard, req *Request) {
+	if len(g.leaves) == 0 {
+		return
+	}
+	member := req.member()
+	if commit, ok := req.Body.(*kmsg.TxnOffsetCommitRequest); ok {
+		member = commit.MemberID
+	}
+	_, _, isJoin := joinOf(req.Body)
+	_, isLeaveGroup := req.Body.(*kmsg.LeaveGroupRequest)
+	var cause string
+	switch {
+	case g.isLeaving(member) || g.isLeaving(req.leaver()):
+		cause = fmt.Sprintf("a member has sent %s after its leave", kmsg.NameForKey(req.Body.Key()))
+	case isJoin || (isLeaveGroup && req.leaver() == ""): // these can name a static member by its instance ID
+		cause = anotherRebalance
+	default:
+		return
+	}
+	s, _ := sh.State(g.id)
+	g.applyLeaves(s, cause)
+}
+
+const anotherRebalance = "another rebalance has begun"
+
+// Leaving returns the sorted IDs of the groups that need [Group.DueLeaves].
+func (t *Table) Leaving() []string {
+	if len(t.leaving) == 0 {
+		return nil
+	}
+	return sorted.Keys(t.leaving)
+}
+
+// DueLeaves applies the deferred leaves if they cannot wait any longer. The coordinator calls it after
+// each of its turns, before it fires timers, and when a stop has ended. now is the broker's time.
+func (g *Group) DueLeaves(now time.Time, sh Shard) []Effect {
+	if !sh.Writable() {
+		return nil // the shard would reject leaves that have succeeded
+	}
+	s, _ := sh.State(g.id)
+	hasEnded := func(leave *Request) bool {
+		return leave.Sender.Link().Crashed || !g.leavesTogether(leave.Sender.Process)
+	}
+	expires := func(m model.MemberState) bool {
+		return !m.SessionDeadline.IsZero() && !m.SessionDeadline.After(now) && g.isLeaving(m.ID)
+	}
+	switch {
+	case !groupstate.Settled(s):
+		g.applyLeaves(s, anotherRebalance)
+	case slices.ContainsFunc(g.leaves, hasEnded):
+		g.applyLeaves(s, "")
+	case slices.ContainsFunc(s.Members, expires):
+		g.applyLeaves(s, "the stop has lasted for a session timeout")
+	}
+	return g.takeEffects()
+}
+
+// applyLeaves passes all deferred leaves to the shard, in order of client and then of membership. Those
+// of one process start a rebalance, for which the others would be due too. early says why they cannot
+// wait for the end of the stop, and is "" if they have.
+func (g *Group) applyLeaves(s model.State, early string) {
+	byMember := map[string]*Request{}
+	for _, leave := range g.leaves {
+		byMember[leave.leaver()] = leave
+	}
+	var due []*Request
+	for _, m := range s.Members {
+		if leave := byMember[m.ID]; leave != nil {
+			due = append(due, leave)
+			delete(byMember, m.ID)
+			leave.deferred = true
+		}
+	}
+	sorted.Stable(due, func(a, b *Request) int { return compareClients(a.Sender, b.Sender) })
+	for _, leave := range due {
+		if early != "" {
+			g.reportLeave(model.EventReleased, leave, "its leave no longer waits, because "+early)
+		}
+		g.emit(Effect{Kind: Dispatch, Ticket: leave.Ticket})
+	}
+	for _, member := range sorted.Keys(byMember) { // the test has removed these meanwhile
+		g.emit(Effect{Kind: Drop, Ticket: byMember[member].Ticket})
+	}
+	g.leaves = nil
+	delete(g.table.leaving, g.id)
+	g.prune()
+}

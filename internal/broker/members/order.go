@@ -1,0 +1,180 @@
+package members
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/fakekafka/fakekafka/assignors"
+	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/text/display"
+)
+
+// The test can name the clients that enter. Otherwise new clients precede returning ones, even if
+// their joins have yet to arrive.
+
+// newcomerGrace is how long a returning client waits for a new one of which nothing is known.
+const newcomerGrace = 300 * time.Millisecond
+
+// eligible returns the waiting clients that the test does not block: new ones first, and each kind by
+// client ID.
+func (g *Group) eligible(wall time.Time) []*record {
+	list := slices.DeleteFunc(slices.Clone(g.waiting), func(r *record) bool {
+		status := r.status(wall)
+		return status == Silent || status == Gone
+	})
+	sorted.Stable(list, func(a, b *record) int {
+		switch {
+		case a.isReturning() == b.isReturning():
+			return byClientID(a, b)
+		case a.isReturning():
+			return 1
+		}
+		return -1
+	})
+	return list
+}
+
+// byClientID also orders the clients of a supervised process, which all have its name.
+func byClientID(a, b *record) int {
+	return cmp.Or(compareClients(a.client, b.client), cmp.Compare(a.topics, b.topics))
+}
+
+func compareClients(a, b *Client) int {
+	return cmp.Or(cmp.Compare(a.ID, b.ID), cmp.Compare(a.Within, b.Within))
+}
+
+// subscriptionOf returns a text that is equal for joins with equal subscriptions.
+func subscriptionOf(join kmsg.Request) string {
+	var topics []string
+	switch req := join.(type) {
+	case *kmsg.ConsumerGroupHeartbeatRequest:
+		if topics = req.SubscribedTopicNames; len(topics) == 0 && req.SubscribedTopicRegex != nil {
+			return *req.SubscribedTopicRegex
+		}
+	case *kmsg.JoinGroupRequest:
+		if len(req.Protocols) > 0 {
+			sub, _ := assignors.DecodeSubscription(req.Protocols[0].Metadata) // only consumers have one
+			topics = sub.Topics
+		}
+	}
+	return strings.Join(sorted.Copy(topics), ",")
+}
+
+// choose returns the clients that would enter now, at most room of them.
+func (g *Group) choose(wall time.Time, room int) []*record {
+	list := slices.DeleteFunc(g.eligible(wall), g.admission.excludes)
+	return list[:min(max(room, 0), len(list))]
+}
+
+func (r *record) hasName(name string) bool { return r.client.ID == name || r.instance == name }
+
+// excludes reports whether the test has named other clients for the next admission.
+func (a *admission) excludes(r *record) bool {
+	return a.names != nil && !slices.ContainsFunc(a.names, r.hasName)
+}
+
+// unmatched returns the names for the next admission that none of the chosen clients has.
+func (a *admission) unmatched(chosen []*record) []string {
+	return slices.DeleteFunc(slices.Clone(a.names), func(name string) bool {
+		return slices.ContainsFunc(chosen, func(r *record) bool { return r.hasName(name) })
+	})
+}
+
+// timeLimit is a time for which a returning client lets others go first. It is zero if none applies.
+type timeLimit struct {
+	length  time.Duration
+	process Process // the one that is awaited; nil for newcomerGrace
+}
+
+// precededUntil returns until when a client may still arrive that goes before a chosen one, and the
+// limit that then ends the wait for a new client.
+func (g *Group) precededUntil(wall time.Time, chosen []*record) (end time.Time, limit timeLimit) {
+	a, last := &g.admission, chosen[len(chosen)-1]
+	if a.names != nil || !last.isReturning() {
+		return end, limit
+	}
+	if !last.client.Scripted {
+		end, limit = a.askedAt.Add(newcomerGrace), timeLimit{length: newcomerGrace}
+		continued := g.continued()
+		for _, r := range g.removed {
+			if !continued[r] && compareClients(r.client, last.client) < 0 && r.mayReturn(wall) {
+				end = later(end, r.since.Add(RetryLimit))
+			}
+		}
+	}
+	if p := g.awaitedProcess(chosen); p != nil {
+		began, patience := a.patience()
+		end, limit = later(end, began.Add(patience)), timeLimit{patience, p}
+	}
+	return end, limit
+}
+
+// patience returns from when and for how long a returning client waits for a starting process.
+func (a *admission) patience() (began time.Time, length time.Duration) {
+	began, length = a.askedAt, a.reactionLimit
+	for i, w := range a.waits {
+		if d := cmp.Or(w.Patience, a.reactionLimit); i == 0 || w.began.Add(d).Before(began.Add(length)) {
+			began, length = w.began, d
+		}
+	}
+	return began, length
+}
+
+func (g *Group) starting() []Process {
+	if g.table.Starting == nil {
+		return nil
+	}
+	return g.table.Starting(g.id)
+}
+
+// awaitedProcess returns a process that was started since the last admission and whose joins are still
+// to come, or nil. Nothing says how many members a new process has. The instances of a service are
+// alike, so it is expected to have as many as a returning process.
+func (g *Group) awaitedProcess(chosen []*record) Process {
+	arrived, lost, expected := map[Process]int{}, map[Process]int{}, 1
+	for _, r := range g.removed {
+		lost[r.client.Process]++
+	}
+	candidates := g.starting()
+	for _, r := range chosen {
+		switch p := r.client.Process; {
+		case p == nil:
+		case r.isReturning():
+			expected = max(expected, lost[p])
+		default:
+			// A process that has produced no longer counts as starting, but more joins may follow this one.
+			if arrived[p]++; arrived[p] == 1 && len(g.membersOf(p)) == 0 {
+				candidates = append(candidates, p)
+			}
+		}
+	}
+	for _, p := range candidates {
+		if arrived[p] < expected && !slices.Contains(g.admission.passedOver, p) {
+			return p
+		}
+	}
+	return nil
+}
+
+// timerNote returns a clause for the timeline if a time limit has decided who enters. passed is the
+// limit that has ended, if any.
+func (g *Group) timerNote(passed timeLimit) (note string) {
+	switch running := g.admission.limit; {
+	case g.admission.names != nil:
+		return ""
+	case passed.process != nil:
+		note = fmt.Sprintf("process %s was awaited for %s", display.Name(passed.process.Name()), passed.length.Round(100*time.Millisecond))
+	case passed.length > 0:
+		note = fmt.Sprintf("no other client asked to join within %s", passed.length)
+	case running.length > 0 && running.process == nil:
+		note = fmt.Sprintf("it precedes a returning client because it asked to join within %s", running.length)
+	default:
+		return ""
+	}
+	return fmt.Sprintf("; %s (%s names who enters)", note, g.table.Audience.Pick("Admit", "admit"))
+}
