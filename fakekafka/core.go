@@ -92,3 +92,5 @@ func (clusterTest) CompareKeyAsJSON(record any) {
 	r := record.(*Record)
 	*r = r.withRules(func(rules *match.Rules) { rules.AnyKey, rules.JSONKey = false, true })
 }
+
+func (clusterTest) Link(incarnation any) core.Link { return incarnation.(*Process).link }

@@ -61,7 +61,19 @@ type Test interface {
 	// CompareKeyAsJSON makes an expected *fakekafka.Record match every key that is equal to its own
 	// as JSON.
 	CompareKeyAsJSON(record any)
+	// Link returns what connects a *fakekafka.Process to the brokers.
+	Link(incarnation any) Link
 }
+
+// Link has the methods of process.Link for an instance that the test stops and starts itself.
+type Link interface {
+	BeginStop()
+	Stopped()
+	StartAgain()
+}
+
+// EventProcess is the kind of event that reports the start or the end of a process.
+const EventProcess = journal.EventProcess
 
 // IsReal reports whether the cluster is a real Kafka cluster.
 func (c *Cluster) IsReal() bool { return c.Options.Connect != nil }

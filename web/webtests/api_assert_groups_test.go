@@ -58,6 +58,24 @@ func testGroupWaits(t *testing.T, b *broker) {
 	b.post("release", "{}")
 }
 
+func testOnly(t *testing.T, b *broker) {
+	b.post("topics", `{"name":"changelog"}`)
+	b.post("topics/changelog/records", `{"records":[{"value":"v"}]}`)
+	b.produceTo(0, 2)
+	b.client(kgo.ConsumerGroup("g"), kgo.ConsumeTopics("orders", "changelog"), kgo.DisableAutoCommit())
+	b.awaitStable("g", 1)
+	b.passes("groups/g/check/lag?lag=3", "")
+	b.passes("groups/g/check/lag?lag=3&only=changelog,orders", "")
+	b.passes("groups/g/check/lag?lag=2&only=orders", "")
+	b.passes("groups/g/wait/lag?max=1&only=changelog", "")
+	b.fails("groups/g/wait/lag?max=1&only=orders", "", "orders")
+	b.fails("groups/g/wait/lag?max=9&only=misspelled", "", "misspelled")
+	b.passes("groups/g/wait/stable?members=1&only=orders", "")
+	for _, only := range []string{"orders,", ",", "orders&only=changelog", "&only=orders"} {
+		require.Contains(t, b.send(400, "GET", "groups/g/wait/lag?only="+only, ""), "comma-separated")
+	}
+}
+
 func testLockstep(t *testing.T, b *broker) {
 	b.act("groups/billing/lockstep")
 	b.consume("billing", "a")

@@ -20,7 +20,11 @@ func TestAPI(t *testing.T) {
 		"configs": testConfigs, "consumers": testConsumers, "seek": testSeek, "wait": testWaitForRecords, "follow": testFollowCommitted,
 		"matches": testMatches, "matchers": testMatchers, "matches in transactions": testMatchesInTransactions,
 		"group waits": testGroupWaits, "balance": testBalance, "double owner": testDoubleOwner, "skips": testSkips, "handled": testHandled,
-		"lockstep": testLockstep, "share": testShareGroup, "holds": testHolds, "unused rules": testUnusedRules, "release": testRelease, "delays": testEndingDelays, "bad assertions": testInvalidAssertions,
+		"instance stops": testInstanceStopsInOneRebalance, "instance's deferred leaves": testEndOfAStopAppliesItsLeaves,
+		"instance restarts": testInstanceRestarts, "instance without a leave": testRestartRemovesAMemberThatDidNotLeave,
+		"instance crashes": testInstanceCrashes, "bad instances": testInvalidInstances, "expect members": testExpectMembers,
+		"admit": testAdmit, "restart precedes": testRestartedInstancePrecedesAReturningClient,
+		"instance is not awaited": testStoppedInstanceDelaysNoReturningClient, "only": testOnly, "lockstep": testLockstep, "share": testShareGroup, "holds": testHolds, "unused rules": testUnusedRules, "release": testRelease, "delays": testEndingDelays, "bad assertions": testInvalidAssertions,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -69,7 +69,7 @@ func launch(t *testing.T, args ...string) *broker {
 }
 
 func (b *broker) client(opts ...kgo.Opt) *kgo.Client {
-	client, err := kgo.NewClient(append(opts, kgo.SeedBrokers(b.bootstrap))...)
+	client, err := kgo.NewClient(append(opts, kgo.SeedBrokers(strings.Split(b.bootstrap, ",")...))...)
 	require.NoError(b.t, err)
 	b.t.Cleanup(client.Close)
 	return client

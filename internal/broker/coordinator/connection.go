@@ -28,7 +28,7 @@ func senderOf(r *transport.Request, pauser Pauser) *members.Client {
 		c := &connClient{conn: r.Peer.(*transport.Conn), pauser: pauser, subject: r.Subject()}
 		c.Client = members.Client{Peer: c, ID: r.ClientID, Within: r.ClientInProcess(), Traits: r.Traits()}
 		if owner := c.conn.Owner; owner != nil {
-			c.Process = process{owner}
+			c.Process = processOf(owner)
 		}
 		*last = c
 	}
@@ -61,7 +61,12 @@ func (c *connClient) Link() members.Link {
 func (c *connClient) Abandoned() bool { return c.conn.Abandoned() }
 
 // process implements members.Process.
-type process struct{ owner *transport.Owner }
+type process struct {
+	owner    *transport.Owner
+	restarts uint64 // makes a restart at the same addresses a new process
+}
+
+func processOf(owner *transport.Owner) process { return process{owner, owner.Restarts.Load()} }
 
 func (p process) Name() string { return p.owner.Name }
 
@@ -80,7 +85,7 @@ func (p process) Stop() members.Stop {
 func (co *Groups) FindStarting(find func(group string) []*transport.Owner) {
 	co.clients.Starting = func(group string) (all []members.Process) {
 		for _, owner := range find(group) {
-			all = append(all, process{owner})
+			all = append(all, processOf(owner))
 		}
 		return all
 	}

@@ -65,8 +65,9 @@ type Link struct {
 	listener *transport.Listener
 	tcp      bool
 	startup
-	steps   steps
-	suspect *Bypass // see noteOutsider; Registry.mu guards it
+	steps      steps
+	suspect    *Bypass // see noteOutsider; Registry.mu guards it
+	beforeStop *Link   // the state at Stopped, until StartAgain; Registry.mu guards it
 
 	portsMu      sync.Mutex
 	returned     bool   // the application's code no longer runs
@@ -133,9 +134,11 @@ const drainLimit = 250 * time.Millisecond
 func (l *Link) Drain() {
 	ctx, cancel := context.WithTimeout(context.Background(), drainLimit)
 	defer cancel()
-	_ = l.reg.Loop.Await(ctx, func() bool {
-		return !slices.ContainsFunc(l.reg.Servers.Connections(), func(c *transport.Conn) bool { return c.Owner == l.owner })
-	})
+	_ = l.reg.Loop.Await(ctx, func() bool { return !l.connected() })
+}
+
+func (l *Link) connected() bool {
+	return slices.ContainsFunc(l.reg.Servers.Connections(), func(c *transport.Conn) bool { return c.Owner == l.owner })
 }
 
 // Replaced removes the pause, transactions and members that would block the next incarnation. It is

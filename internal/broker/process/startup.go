@@ -137,7 +137,7 @@ func (reg *Registry) newcomers(group string) (all []*transport.Owner) {
 		if !strings.HasPrefix(group, l.Scope) || !l.Running() || owner.MarkedStopping.Load() || owner.ToldToStop() {
 			continue
 		}
-		isUnused := len(l.joined) == 0 && !owner.Working.Load() && !reg.blocked(owner)
+		isUnused := l.beforeStop == nil && len(l.joined) == 0 && !owner.Working.Load() && !reg.blocked(owner)
 		if isRestarting := owner.CutOff.Load(); isUnused || isRestarting {
 			all = append(all, owner)
 		}

@@ -174,15 +174,18 @@ func (ns *Servers) BoundAddr(addr string) string {
 	return addr
 }
 
+// AddedHost returns the host to which AddListener binds.
+func (ns *Servers) AddedHost() string {
+	if first := ns.listeners[0].Bind; !first.Wildcard() {
+		return first.Host
+	}
+	return "127.0.0.1"
+}
+
 // AddListener opens a listener with the name and security of the first one, on a free local port
 // of every broker. Neither Listeners nor DescribeConfigs shows it.
 func (ns *Servers) AddListener(owner *Owner) (*Listener, error) {
-	first := ns.listeners[0]
-	at := listener.Addr{Host: first.Bind.Host}
-	if at.Wildcard() {
-		at.Host = "127.0.0.1"
-	}
-	l := ns.newListener(first.Policy, listener.Listener{Bind: at})
+	l := ns.newListener(ns.listeners[0].Policy, listener.Listener{Bind: listener.Addr{Host: ns.AddedHost()}})
 	l.Owner = owner
 	if owner != nil {
 		owner.LastEarlierConn = ns.connIDs.Load()

@@ -17,6 +17,8 @@ type Owner struct {
 	ToldToStop func() bool
 	// MarkedStopping is set while a test closes the clients of a process that it runs itself.
 	MarkedStopping atomic.Bool
+	// Restarts counts how often the test has started such a process again at the same addresses.
+	Restarts atomic.Uint64
 
 	FullName string // Name with the prefix of its scope, if any
 

@@ -29,6 +29,7 @@ type server struct {
 	history   history
 	epoch     browse.Epoch
 	faults    faultList
+	instances instanceList
 	recorders recorderCache
 	growing   sync.Mutex
 }
@@ -71,11 +72,18 @@ func (s *server) routes() map[string]endpoint {
 		"POST /api/v1/groups/{group}/handled":                 s.markHandled,
 		"DELETE /api/v1/groups/{group}/lockstep":              s.endLockstep,
 		"POST /api/v1/groups/{group}/lockstep":                s.lockstep,
+		"POST /api/v1/groups/{group}/expect-members":          s.expectMembers,
+		"POST /api/v1/groups/{group}/admit":                   s.admit,
 		"POST /api/v1/groups/{group}/rebalance":               s.rebalance,
 		"POST /api/v1/groups/{group}/offsets":                 s.resetOffsets,
 		"POST /api/v1/groups/{group}/members/{member}/pause":  s.pause,
 		"POST /api/v1/groups/{group}/members/{member}/resume": s.resume,
 		"POST /api/v1/groups/{group}/members/{member}/evict":  s.evict,
+
+		"POST /api/v1/instances/{instance}":            s.startInstance,
+		"POST /api/v1/instances/{instance}/stopping":   s.onInstance(s.beginStop),
+		"DELETE /api/v1/instances/{instance}/stopping": s.onInstance(s.endStop),
+		"POST /api/v1/instances/{instance}/crash":      s.onInstance(s.crashInstance),
 
 		"GET /api/v1/sessions":         s.listSessions,
 		"DELETE /api/v1/sessions/{id}": s.evictSession,

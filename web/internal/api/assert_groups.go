@@ -47,9 +47,12 @@ func (s *server) groupAssertions() map[string]endpoint {
 // onGroup returns an endpoint that responds with the group if an assertion passes. bind reads the
 // assertion's arguments from the parameters.
 func (s *server) onGroup(bind func(*fakekafka.Group, *query) assertion, parameters ...string) endpoint {
-	parameters = append(parameters, "timeout")
+	parameters = append(parameters, "only", "timeout")
 	return func(r *http.Request) (any, error) {
 		g, q := s.k.Group(r.PathValue("group")), parseQuery(r, parameters...)
+		if topics := q.topics("only"); topics != nil {
+			g = g.Only(topics...)
+		}
 		if _, err := s.assert(r, q, bind(g, q)); err != nil {
 			return nil, err
 		}

@@ -1,6 +1,9 @@
 package api
 
-import "net/http"
+import (
+	"net/http"
+	"time"
+)
 
 func (s *server) cluster(*http.Request) (any, error) {
 	autoCreate, partitions := s.core.TopicDefaults()
@@ -16,9 +19,24 @@ func (s *server) cluster(*http.Request) (any, error) {
 		"started_at":         s.k.StartedAt(),
 		"now":                s.k.Now(),
 		"paused_clients":     append([]string{}, s.k.PausedClients()...),
+		"waiting_clients":    s.waitingClients(),
 		"event_count":        s.eventCount(),
 		"diagnosis_count":    len(s.k.Diagnoses()),
 	}, nil
+}
+
+// waitingClients lists the clients that lockstep keeps out. It is not a part of a group's
+// description, because a group does not exist before its first member has entered.
+func (s *server) waitingClients() []object {
+	list, b := []object{}, s.core.Embedded()
+	b.Loop.Inspect(func() {
+		for _, id := range b.Groups.LockstepGroups() {
+			for _, w := range b.Groups.Clients(id).Waiting(time.Now()) {
+				list = append(list, object{"group": id, "client_id": w.Client})
+			}
+		}
+	})
+	return list
 }
 
 func (s *server) diagnoses(*http.Request) (any, error) {

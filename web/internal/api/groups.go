@@ -164,6 +164,26 @@ func (s *server) endLockstep(r *http.Request) (any, error) {
 	return nil, nil
 }
 
+func (s *server) expectMembers(r *http.Request) (any, error) {
+	var body struct {
+		Members int32 `json:"members"`
+	}
+	if err := decode(r, &body); err != nil || body.Members < 1 {
+		return nil, cmp.Or(err, errors.New(`members must be at least 1, as in {"members": 3}`))
+	}
+	return nil, conflict(s.k.Group(r.PathValue("group")).ExpectMembers(int(body.Members)))
+}
+
+func (s *server) admit(r *http.Request) (any, error) {
+	var body struct {
+		Names []string `json:"names"`
+	}
+	if err := decode(r, &body); err != nil || len(body.Names) == 0 || slices.Contains(body.Names, "") {
+		return nil, cmp.Or(err, errors.New(`name the instances or clients, as in {"names": ["worker-2"]}`))
+	}
+	return nil, conflict(s.k.Group(r.PathValue("group")).Admit(body.Names...))
+}
+
 func (s *server) rebalance(r *http.Request) (any, error) {
 	g, err := s.group(r)
 	if err := cmp.Or(err, noBody(r)); err != nil {

@@ -467,7 +467,7 @@ paths:
         "200": {$ref: "#/components/responses/Group"}
         4XX: {$ref: "#/components/responses/Error"}
   /api/v1/groups/{group}/wait/lag:
-    parameters: [{$ref: "#/components/parameters/Group"}, {$ref: "#/components/parameters/Timeout"}]
+    parameters: [{$ref: "#/components/parameters/Group"}, {$ref: "#/components/parameters/Only"}, {$ref: "#/components/parameters/Timeout"}]
     get:
       operationId: waitLag
       summary: Wait until the group's lag is at most a number
@@ -477,7 +477,7 @@ paths:
         "200": {$ref: "#/components/responses/Group"}
         4XX: {$ref: "#/components/responses/Error"}
   /api/v1/groups/{group}/check/lag:
-    parameters: [{$ref: "#/components/parameters/Group"}, {$ref: "#/components/parameters/Timeout"}]
+    parameters: [{$ref: "#/components/parameters/Group"}, {$ref: "#/components/parameters/Only"}, {$ref: "#/components/parameters/Timeout"}]
     get:
       operationId: checkLag
       summary: Check that the group's lag is exactly a number
@@ -487,7 +487,7 @@ paths:
         "200": {$ref: "#/components/responses/Group"}
         4XX: {$ref: "#/components/responses/Error"}
   /api/v1/groups/{group}/wait/fetching:
-    parameters: [{$ref: "#/components/parameters/Group"}, {$ref: "#/components/parameters/Timeout"}]
+    parameters: [{$ref: "#/components/parameters/Group"}, {$ref: "#/components/parameters/Only"}, {$ref: "#/components/parameters/Timeout"}]
     get:
       operationId: waitFetching
       summary: Wait until every partition has an owner that fetches it
@@ -585,7 +585,7 @@ paths:
         "200": {$ref: "#/components/responses/Group"}
         4XX: {$ref: "#/components/responses/Error"}
   /api/v1/groups/{group}/check/nothing-skipped:
-    parameters: [{$ref: "#/components/parameters/Group"}, {$ref: "#/components/parameters/Timeout"}]
+    parameters: [{$ref: "#/components/parameters/Group"}, {$ref: "#/components/parameters/Only"}, {$ref: "#/components/parameters/Timeout"}]
     get:
       operationId: checkNothingSkipped
       summary: Check that no owner ever fetched past records that the group has not received
@@ -593,7 +593,7 @@ paths:
         "200": {$ref: "#/components/responses/Group"}
         4XX: {$ref: "#/components/responses/Error"}
   /api/v1/groups/{group}/check/safe-commits:
-    parameters: [{$ref: "#/components/parameters/Group"}, {$ref: "#/components/parameters/Timeout"}]
+    parameters: [{$ref: "#/components/parameters/Group"}, {$ref: "#/components/parameters/Only"}, {$ref: "#/components/parameters/Timeout"}]
     get:
       operationId: checkSafeCommits
       summary: Check that no commit could lose or repeat records
@@ -601,7 +601,7 @@ paths:
         "200": {$ref: "#/components/responses/Group"}
         4XX: {$ref: "#/components/responses/Error"}
   /api/v1/groups/{group}/check/handled:
-    parameters: [{$ref: "#/components/parameters/Group"}, {$ref: "#/components/parameters/Timeout"}]
+    parameters: [{$ref: "#/components/parameters/Group"}, {$ref: "#/components/parameters/Only"}, {$ref: "#/components/parameters/Timeout"}]
     get:
       operationId: checkHandled
       summary: Check that every committed record was reported as handled before its commit
@@ -609,7 +609,7 @@ paths:
         "200": {$ref: "#/components/responses/Group"}
         4XX: {$ref: "#/components/responses/Error"}
   /api/v1/groups/{group}/check/handled-once:
-    parameters: [{$ref: "#/components/parameters/Group"}, {$ref: "#/components/parameters/Timeout"}]
+    parameters: [{$ref: "#/components/parameters/Group"}, {$ref: "#/components/parameters/Only"}, {$ref: "#/components/parameters/Timeout"}]
     get:
       operationId: checkHandledOnce
       summary: Check that every committed record was reported as handled before its commit, and none twice
@@ -712,7 +712,7 @@ paths:
         "200": {$ref: "#/components/responses/Group"}
         4XX: {$ref: "#/components/responses/Error"}
   /api/v1/groups/{group}/check/nothing-archived:
-    parameters: [{$ref: "#/components/parameters/Group"}, {$ref: "#/components/parameters/Timeout"}]
+    parameters: [{$ref: "#/components/parameters/Group"}, {$ref: "#/components/parameters/Only"}, {$ref: "#/components/parameters/Timeout"}]
     get:
       operationId: checkNothingArchived
       summary: Check that a share group has given up on no record
@@ -734,6 +734,47 @@ paths:
       summary: End lockstep, and admit the members that wait
       responses:
         "204": {description: The group is not in lockstep.}
+        4XX: {$ref: "#/components/responses/Error"}
+  /api/v1/groups/{group}/expect-members:
+    parameters: [{$ref: "#/components/parameters/Group"}]
+    post:
+      operationId: expectMembers
+      summary: Delay the group's next assignment until it has a number of members
+      description: |
+        The group need not exist. After 10s it continues with the members that it has. In lockstep this
+        admits clients as wait/stable does, but returns at once and has no time limit. Send it before
+        you call a client's start method that returns only after the join.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [members]
+              properties:
+                members: {type: integer, minimum: 1}
+      responses:
+        "204": {description: The group expects the members.}
+        4XX: {$ref: "#/components/responses/Error"}
+  /api/v1/groups/{group}/admit:
+    parameters: [{$ref: "#/components/parameters/Group"}]
+    post:
+      operationId: admit
+      summary: Name the clients that enter at the next admission of a group in lockstep
+      description: |
+        That admission waits for each of them and includes no other. It still needs wait/stable or
+        expect-members. A second request replaces the first.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [names]
+              properties:
+                names: {type: array, minItems: 1, maxItems: 1000, items: {type: string}, description: "Names of instances, client IDs or values of group.instance.id."}
+      responses:
+        "204": {description: The names are recorded.}
         4XX: {$ref: "#/components/responses/Error"}
   /api/v1/groups/{group}/rebalance:
     parameters: [{$ref: "#/components/parameters/Group"}]
@@ -800,6 +841,62 @@ paths:
       requestBody: {$ref: "#/components/requestBodies/Empty"}
       responses:
         "204": {description: The member is removed.}
+        4XX: {$ref: "#/components/responses/Error"}
+
+  /api/v1/instances/{instance}:
+    parameters: [{$ref: "#/components/parameters/Instance"}]
+    post:
+      operationId: startInstance
+      summary: Get the bootstrap address of a named instance of a service
+      description: |
+        All clients that use the address are known by the instance's name, in place of their client IDs.
+        The address needs the TLS and SASL settings of the first listener. Send this just before each
+        start of the instance: waits on lag and idleness then wait up to 5s for its first join, fetch
+        or write.
+
+        A name keeps its address until a crash. A start after a stop or a crash skips the session and
+        transaction timeouts of the previous run. There can be 256 names, and a reset removes them.
+        The status is 409 if the address would be loopback and the request comes from another host,
+        as with a broker in a container.
+      requestBody: {$ref: "#/components/requestBodies/Empty"}
+      responses:
+        "200":
+          description: The instance.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [name, bootstrap]
+                properties:
+                  name: {type: string}
+                  bootstrap: {type: string, description: "The value for bootstrap.servers: one address for each broker, separated by commas."}
+        4XX: {$ref: "#/components/responses/Error"}
+  /api/v1/instances/{instance}/stopping:
+    parameters: [{$ref: "#/components/parameters/Instance"}]
+    post:
+      operationId: beginInstanceStop
+      summary: Mark an instance as stopping, before you close its clients
+      description: Its members then leave each group together, in one rebalance. This does nothing after a crash.
+      requestBody: {$ref: "#/components/requestBodies/Empty"}
+      responses:
+        "204": {description: The instance is stopping.}
+        4XX: {$ref: "#/components/responses/Error"}
+    delete:
+      operationId: endInstanceStop
+      summary: End the mark, after the instance's clients have closed
+      description: Waits no longer wait for the instance. Its address keeps working.
+      responses:
+        "204": {description: The leaves that its clients have sent are applied.}
+        4XX: {$ref: "#/components/responses/Error"}
+  /api/v1/instances/{instance}/crash:
+    parameters: [{$ref: "#/components/parameters/Instance"}]
+    post:
+      operationId: crashInstance
+      summary: Cut an instance off, so that it cannot flush, commit or leave
+      description: Its members and open transactions remain until they time out, or until it is started again.
+      requestBody: {$ref: "#/components/requestBodies/Empty"}
+      responses:
+        "204": {description: "Its connections are closed, and its address no longer works."}
         4XX: {$ref: "#/components/responses/Error"}
 
   /api/v1/sessions:
@@ -943,7 +1040,7 @@ paths:
   /api/v1/release:
     post:
       operationId: release
-      summary: End all pauses, holds and delays, and remove all faults
+      summary: End all pauses, holds, delays and stops of instances, and remove all faults
       requestBody: {$ref: "#/components/requestBodies/Empty"}
       responses:
         "200":
@@ -978,15 +1075,24 @@ components:
     ID: {name: id, in: path, required: true, schema: {type: integer}}
     Topic: {name: topic, in: path, required: true, schema: {type: string}}
     Group: {name: group, in: path, required: true, schema: {type: string}}
-    Member: {name: member, in: path, required: true, description: "A client ID, instance ID or member ID.", schema: {type: string}}
+    Member: {name: member, in: path, required: true, description: "An instance's name, a client ID, a group.instance.id or a member ID.", schema: {type: string}}
+    Instance: {name: instance, in: path, required: true, description: "UTF-8 text of at most 255 bytes, without control characters.", schema: {type: string}}
     Transaction: {name: transaction, in: path, required: true, description: A transactional ID., schema: {type: string}}
     TopicName: {name: topic, in: query, required: true, schema: {type: string}}
     OnePartition: {name: partition, in: query, required: true, schema: {type: integer, minimum: 0}}
     OneOffset: {name: offset, in: query, required: true, schema: {type: integer, format: int64, minimum: 0}}
     Offsets: {name: offsets, in: query, required: true, explode: false, schema: {type: array, minItems: 1, items: {type: integer, format: int64, minimum: 0}}}
-    Owner: {name: member, in: query, required: true, description: "A client ID, instance ID or member ID.", schema: {type: string}}
+    Owner: {name: member, in: query, required: true, description: "An instance's name, a client ID, a group.instance.id or a member ID.", schema: {type: string}}
     DeliveryCount: {name: count, in: query, required: true, schema: {type: integer, minimum: 0}}
     Min: {name: min, in: query, schema: {type: integer, minimum: 0, default: 1}}
+    Only:
+      name: only
+      in: query
+      explode: false
+      description: |
+        Limits the check to these topics, which the group must read. Use it if the group subscribes to a
+        topic that it never reads. Other assertions on a group accept and ignore it.
+      schema: {type: array, minItems: 1, items: {type: string}}
     OnlyGroup: {name: group, in: query, description: All groups by default., schema: {type: string}}
     Partition: {name: partition, in: query, description: All by default., schema: {type: integer, minimum: 0}}
     Offset:
@@ -1009,7 +1115,10 @@ components:
     Timeout:
       name: timeout
       in: query
-      description: 10s by default and at most 10m. On timeout the status is 409. In a check it limits the wait for requests that clients have already sent.
+      description: |
+        At most 10m. On timeout the status is 409. In a check it limits the wait for requests that clients
+        have already sent. Without it the limit is 10s, but a wait on a group continues for up to 60s
+        while a rebalance waits for a live client.
       schema: {$ref: "#/components/schemas/Duration"}
 
   requestBodies:
@@ -1027,7 +1136,7 @@ components:
             properties:
               assignment:
                 type: object
-                description: The partitions of every member, by its client ID, instance ID or member ID.
+                description: The partitions of every member, by its client ID, group.instance.id or member ID. An instance's name stands for all its members.
                 additionalProperties: {$ref: "#/components/schemas/PartitionsByTopic"}
     Handled:
       required: true
@@ -1132,7 +1241,7 @@ components:
       additionalProperties: {type: array, items: {type: integer}}
     Cluster:
       type: object
-      required: [brokers, addresses, auto_create_topics, default_partitions, started_at, now, paused_clients, event_count, diagnosis_count]
+      required: [brokers, addresses, auto_create_topics, default_partitions, started_at, now, paused_clients, waiting_clients, event_count, diagnosis_count]
       properties:
         brokers: {type: array, items: {type: string}}
         addresses: {type: array, items: {type: string}, description: "The advertised addresses of all listeners."}
@@ -1141,6 +1250,15 @@ components:
         started_at: {type: string, format: date-time}
         now: {type: string, format: date-time, description: "The brokers' time."}
         paused_clients: {type: array, items: {type: string}}
+        waiting_clients:
+          type: array
+          description: The clients that lockstep keeps out of groups, in the order in which they would enter.
+          items:
+            type: object
+            required: [group, client_id]
+            properties:
+              group: {type: string}
+              client_id: {type: string}
         event_count: {type: integer, format: int64, description: The sequence number of the next event. It continues after a reset.}
         diagnosis_count: {type: integer}
     Broker:

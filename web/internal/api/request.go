@@ -119,6 +119,18 @@ func (q *query) offsets() (offsets []int64) {
 	return offsets
 }
 
+// topics reads an optional list of topics.
+func (q *query) topics(name string) []string {
+	if len(q.Values[name]) <= 1 && q.Get(name) == "" {
+		return nil
+	}
+	topics := strings.Split(q.Get(name), ",")
+	if len(q.Values[name]) > 1 || slices.Contains(topics, "") {
+		q.err = cmp.Or(q.err, fmt.Errorf("give %s once, as a comma-separated list of topics", name))
+	}
+	return topics
+}
+
 // instant reads RFC 3339 or Unix milliseconds. It moves an earlier time to the Unix epoch, because
 // negative timestamps have special meanings in Kafka.
 func (q *query) instant(name string) time.Time {

@@ -23,8 +23,8 @@ type resetter struct {
 	// down is set while broken is. The health check reads it, so that it does not wait for a reset.
 	down atomic.Bool
 
-	// sockets is read-locked while a request stops or starts a broker. Closing a cluster does not
-	// wait for that, so the next cluster could find the broker's port in use. Lock it before mu.
+	// sockets is read-locked while a request stops or starts a broker, or starts an instance. Closing
+	// a cluster does not wait for that, so the next one could find a port in use. Lock it before mu.
 	sockets sync.RWMutex
 }
 

@@ -4,7 +4,10 @@ interface View { node: HTMLElement; update(cluster: Cluster): Promise<void> }
 
 type Partitions = Record<string, number[]>;
 
-interface Cluster { brokers: string[]; started_at: string; now: string; paused_clients: string[]; event_count: number; diagnosis_count: number }
+interface Cluster {
+  brokers: string[]; started_at: string; now: string; paused_clients: string[]; waiting_clients: { group: string; client_id: string }[];
+  event_count: number; diagnosis_count: number;
+}
 interface Diagnosis { kind: string; message: string; group: string; topic: string }
 interface Broker { id: number; address: string; rack: string; running: boolean; leader_count: number }
 interface TimelineEvent { at: string; kind: string; group: string; client_id: string; cause: string; partitions: Partitions; offset?: number }

@@ -11,6 +11,7 @@ import (
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/check/timeline"
+	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 )
 
@@ -77,7 +78,7 @@ func levelOf(e fakekafka.Event) slog.Level {
 		groups.EventFenced, groups.EventRefused, groups.EventRebalance, groups.EventAssigned, groups.EventToldToRevoke,
 		groups.EventGroupDeleted, fakekafka.EventFault, fakekafka.EventPaused, fakekafka.EventResumed,
 		fakekafka.EventBrokerStopped, fakekafka.EventBrokerStarted, fakekafka.EventTimeMoved,
-		fakekafka.EventRecordsReleased, fakekafka.EventRecordsArchived, fakekafka.EventStartOffsetSet:
+		fakekafka.EventRecordsReleased, fakekafka.EventRecordsArchived, fakekafka.EventStartOffsetSet, core.EventProcess:
 		return slog.LevelInfo
 	}
 	return slog.LevelDebug

@@ -10,6 +10,16 @@ export function groupBadges(group) {
   return [stateBadge(group.state), badge(`${group.protocol} protocol`), !!group.assignor && badge(group.assignor)];
 }
 
+/** Returns a line for each group that keeps clients out. @param {Cluster} cluster @param {string} id a group, or "" for all */
+export function waitingRows(cluster, id) {
+  const waiting = cluster.waiting_clients.filter((w) => !id || w.group === id);
+  return [...new Set(waiting.map((w) => w.group))].map((group) => {
+    const clients = waiting.filter((w) => w.group === group).map((w) => w.client_id || "(no client ID)");
+    return el("div", "row footer", badge("Lockstep", "warn"),
+      `Waiting to enter ${group}: ${clients.join(", ")}. The test admits them with wait/stable or expect-members.`);
+  });
+}
+
 /** @param {() => string} groupId */
 export function membersCard(groupId) {
   /** @param {string} label @param {string} member */
@@ -37,7 +47,7 @@ export function membersCard(groupId) {
       members.update(group.members.toSorted((a, b) => a.client_id.localeCompare(b.client_id, "en", { numeric: true })));
       // A paused client stays paused after its session has expired.
       const outside = cluster.paused_clients.filter((client) => !group.members.some((m) => m.client_id === client));
-      render(others, ...outside.map((client) => el("div", "row footer", `${client} is paused and is not a member of this group.`,
+      render(others, ...waitingRows(cluster, group.id), ...outside.map((client) => el("div", "row footer", `${client} is paused and is not a member of this group.`,
         el("span", "push", button("Resume", client)))));
     },
   };

@@ -4,7 +4,7 @@ import { confirmButton, dialog, field, form, toast } from "./actions.js";
 import { get, path, post, request } from "./api.js";
 import { card, el, empty, render, select, stateBadge, stats, table } from "./dom.js";
 import { number } from "./format.js";
-import { groupBadges, membersCard } from "./members.js";
+import { groupBadges, membersCard, waitingRows } from "./members.js";
 import { diagnosesBanner } from "./view-diagnoses.js";
 
 /** @param {number} lag */
@@ -18,12 +18,14 @@ export function groupsView() {
     el("a", { href: path`#/groups?name=${g.id}` }, g.id), stateBadge(g.state), g.protocol, number(g.member_count), String(g.epoch),
     lagCell(g.lag), el("a", { href: path`#/rebalances?name=${g.id}` }, "Chart"),
   ], empty("No groups yet", "A group appears when a consumer joins it or commits an offset."));
+  const waiting = el("div");
   return {
-    node: el("div", "stack", el("h1", {}, "Groups"), el("div", "card", list.node)),
-    async update() {
+    node: el("div", "stack", el("h1", {}, "Groups"), el("div", "card", list.node, waiting)),
+    async update(cluster) {
       /** @type {{groups: GroupSummary[]}} */
       const { groups } = await get("groups");
       list.update(groups);
+      render(waiting, ...waitingRows(cluster, ""));
     },
   };
 }

@@ -5,7 +5,7 @@ import { get, path, post, request } from "./api.js";
 import { ChartView } from "./chart.js";
 import { badge, el, empty, render } from "./dom.js";
 import { number } from "./format.js";
-import { groupBadges, membersCard } from "./members.js";
+import { groupBadges, membersCard, waitingRows } from "./members.js";
 
 /** @param {string} id */
 async function download(id) {
@@ -40,7 +40,8 @@ export function rebalancesView(id, signal) {
       if (!exists) {
         content.hidden = true;
         return render(placeholder, el("h1", {}, "Rebalances"), el("div", "card", empty(id ? `Waiting for group ${id}` : "No consumer groups yet",
-          `Connect a consumer with a group.id to ${cluster.brokers[0]}. The chart then shows who owns each partition over time.`)));
+          `Connect a consumer with a group.id to ${cluster.brokers[0]}. The chart then shows who owns each partition over time.`),
+        ...waitingRows(cluster, id)));
       }
       /** @type {[Promise<Group>, Promise<Chart>]} */
       const requests = [get(path`groups/${id}`), get(path`groups/${id}/chart`)];
