@@ -75,6 +75,11 @@ func (g *Group) awaitEvidence(tb testing.TB) {
 // end, its next commit is backwards only if it is below the new position. Entries may say "cannot
 // attribute", as in [Group.Skipped].
 //
+// A transactional commit may name no member, as with sarama's AddMessageToTxn. It counts as a former
+// owner's if its producer has that consumer's client ID or supervised process, and the owner has
+// another. A library's default client ID proves nothing. Such a commit is safe if the owner then
+// starts after its records.
+//
 // kafka-go's Reader commits a message even if its partition has moved since FetchMessage. That can
 // undo the new owner's commit, so it is reported, and the entry names the client.
 func (g *Group) UnsafeCommits() []string {

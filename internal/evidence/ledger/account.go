@@ -23,6 +23,11 @@ type account struct {
 	last   *period  // the current or the latest period
 	former []Client // the clients that this account has put in Partition.former
 
+	predecessors []predecessor // the latest maxRecent
+	// ownerStart is the lowest offset that the owner has fetched from, or noStart. A period shares it
+	// with the previous one if that had no fetch.
+	ownerStart *int64
+
 	readers    []*reader
 	sweepAt    int   // the number of readers at which closed ones are retired
 	deliveries       // to retired readers that were the group's
@@ -57,7 +62,7 @@ type account struct {
 	watched     bool     // a skip was evaluated as pending, so a caller may be waiting for evidence
 	overflowed  bool     // a set has exceeded maxSpans
 	unsafe      findings
-	undecided   []*commit // commits whose result depends on attribution
+	undecided   []*commit // commits whose result depends on attribution or on a later fetch
 	transaction []*commit // commits that wait for their transaction to end
 }
 
@@ -159,9 +164,16 @@ func (a *account) setOwner(h *ownership.Holding, cause model.EventKind, log Log)
 	if a.owner != nil && a.owner.holding == h {
 		return
 	}
+	if a.owner != nil {
+		a.notePredecessor(log)
+	}
 	a.endPeriod(cause)
 	if h == nil {
 		return
+	}
+	if a.ownerStart == nil || *a.ownerStart != noStart {
+		start := int64(noStart)
+		a.ownerStart = &start
 	}
 	origin, ok := h.Origin.(*Origin)
 	if !ok {

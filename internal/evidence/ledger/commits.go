@@ -15,19 +15,23 @@ type commit struct {
 	offset    int64
 	witnesses []*reader // readers that had reached the offset
 	doubt     string    // why the records may have reached the group without a witness
+
+	zombie    bool // see isZombie
+	contested bool // see addPending
+	// ownerStart is the account's, for a zombie's commit that the owner may yet continue from.
+	ownerStart *int64
 }
 
 func (g *Group) applyOffsets(e *model.Event) {
 	for _, tp := range partitionsOf(e.Partitions) {
 		g.withAccount(tp, e.Kind, func(a *account, log Log) {
+			contested := slices.ContainsFunc(a.pending, func(p pendingOffset) bool { return p.offset == e.Offset && p.client != e.ClientID })
 			g.checkHandled(a, e, log)
 			switch e.Kind {
 			case model.EventOffsetsPending:
 				// Before KIP-447 a transactional commit named no member.
 				if e.Member != "" || a.owner != nil {
-					if c := g.checkCommit(a, e, log); c != nil {
-						a.transaction = appendRecent(a.transaction, c)
-					}
+					a.addPending(g.checkCommit(a, e, log), e.Offset, contested)
 				}
 			case model.EventOffsetsAborted:
 				a.takePending(e.Offset)
@@ -36,10 +40,11 @@ func (g *Group) applyOffsets(e *model.Event) {
 				end := log.Bounds().To
 				reached := min(e.Offset, end)
 				if e.Member != "" {
+					a.takePending(e.Offset) // an earlier attempt no longer counts
 					a.addCommit(g.checkCommit(a, e, log))
 					a.committedPast(e)
 				} else if e.Cause != "" { // the end of a transaction
-					a.addCommit(a.takePending(e.Offset))
+					a.commitPending(e.Offset)
 					a.committedPast(e)
 				} else { // an admin reset, or a standalone consumer
 					a.checkStandalone(e, log)
@@ -69,8 +74,10 @@ func (g *Group) applyOffsets(e *model.Event) {
 
 // checkCommit returns nil if the commit is safe.
 func (g *Group) checkCommit(a *account, e *model.Event, log Log) *commit {
-	a.takePending(e.Offset) // an earlier attempt no longer counts
-	if e.Offset == a.committed || a.isStale(e.Offset) {
+	zombie := g.isZombie(a, e, log)
+	// A zombie's transaction repeats the output of records that the owner has committed too.
+	repeatsOwner := zombie && *a.ownerStart < e.Offset
+	if (e.Offset == a.committed && !repeatsOwner) || a.isStale(e.Offset) {
 		return nil
 	}
 	unsafe := func(format string, args ...any) *commit {
@@ -84,6 +91,13 @@ func (g *Group) checkCommit(a *account, e *model.Event, log Log) *commit {
 		return unsafe(", beyond the log end offset %d", bounds.To)
 	case e.Member != "" && owner != nil && !slices.ContainsFunc(g.Ownership.Holdings(a.tp), isCommitter):
 		return unsafe(" while %s (%s) owned it%s", g.l.env.Show(owner.Name()), g.l.env.Show(owner.Member), g.lateCommitHint(a, e))
+	case zombie:
+		c := unsafe(" while %s (%s) owned it; the transaction named no member, so the coordinator could not reject it",
+			g.l.env.Show(owner.Name()), g.l.env.Show(owner.Member))
+		if c.zombie = true; e.Offset > a.committed {
+			c.ownerStart = a.ownerStart
+		}
+		return c
 	case e.Offset < base:
 		// Moving back over markers only repeats nothing.
 		if _, ok := firstRecord(log, Span{e.Offset, base}); ok || e.Offset < bounds.From {
@@ -162,7 +176,7 @@ func (a *account) addCommit(c *commit) {
 	if c == nil {
 		return
 	}
-	if len(c.witnesses) > 0 {
+	if len(c.witnesses) > 0 || c.ownerStart != nil {
 		if a.undecided = append(a.undecided, c); len(a.undecided) <= maxFindings {
 			return
 		}
@@ -175,6 +189,9 @@ func (a *account) addCommit(c *commit) {
 }
 
 func (a *account) evaluateCommit(c *commit) (f Finding, ok bool) {
+	if c.ownerStart != nil && *c.ownerStart != noStart && *c.ownerStart >= c.offset { // no record is repeated
+		return f, false
+	}
 	doubt := c.doubt
 	for _, r := range c.witnesses {
 		switch r.attribution() {

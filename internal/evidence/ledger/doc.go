@@ -46,6 +46,7 @@
 //   - A skip is a fetch past records that the group has neither received nor committed.
 //   - A commit is unsafe if it can lose or repeat records. Its witnesses are the readers that had
 //     reached its offset, and one own witness makes it safe.
+//   - A zombie is a former owner that commits in a transaction without a member ID. See zombies.go.
 //   - A lapse is a commit that passes over records that no handler has reported.
 //   - A repeat is a record that handlers have reported more than once.
 package ledger

@@ -224,6 +224,7 @@ func (r *reader) fetch(f Fetch, log Log, out *Outcome) {
 		}
 		a.checkPosition(r, f.Offset, log, out)
 	}
+	*a.ownerStart = min(*a.ownerStart, f.Offset)
 	r.start, r.next, r.late = min(r.start, f.Offset), next, response{}
 	a.record(&r.sent, read)
 	r.await(sent)
