@@ -62,33 +62,17 @@ func (g Group) findings() (all []Finding) {
 				all = append(all, f)
 			}
 		}
-		partitions := 0
 		for _, name := range m.Subscribed {
-			if t := g.Broker.Meta.Load().Topic(name); t != nil {
-				partitions += len(t.Partitions)
-			} else if name = display.Bounded(name); len(all) < textfmt.MaxItems {
+			if !g.Broker.Meta.HasTopic(name) && len(all) < textfmt.MaxItems {
+				name = display.Bounded(name)
 				add(MissingTopic, name, fmt.Sprintf("subscribes to topic %q, which does not exist%s", name, g.suggestion(name)))
 			}
 		}
-		if reportIdle && groupstate.SamePartitions(m.Owned, nil) {
-			if why := idleReason(m, partitions, len(s.Members)); why != "" {
+		if reportIdle && len(all) < textfmt.MaxItems && groupstate.SamePartitions(m.Owned, nil) {
+			if why := g.idleReason(s, m); why != "" {
 				add(IdleMember, "", "has no partitions: "+why)
 			}
 		}
 	}
 	return all
-}
-
-// idleReason explains an empty assignment. It returns "" if there was nothing to assign, or if a
-// sole member has yet to notice a new topic.
-func idleReason(m groups.MemberState, partitions, members int) string {
-	switch {
-	case m.SubscribedRegex != "":
-		return fmt.Sprintf("does its pattern /%s/ match enough partitions?", display.Name(m.SubscribedRegex))
-	case partitions == 0 || members == 1:
-		return ""
-	case partitions < members:
-		return fmt.Sprintf("the group has %d members and the subscription has %s; add partitions or run fewer consumers", members, textfmt.Count(partitions, "partition"))
-	}
-	return "the assignor gave it none; the range assignor needs a topic with as many partitions as there are members"
 }

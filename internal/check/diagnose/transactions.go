@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/broker/coordinator"
+	"github.com/fakekafka/fakekafka/internal/evidence/ownership"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
@@ -73,13 +74,12 @@ func (c Cluster) blockedBy(txn coordinator.OpenTransaction) (all []blockage) {
 // there is exactly one, because consumers often share a default client ID.
 func (c Cluster) groupOf(b blockage) string {
 	var owners []string
+	tp := ownership.TopicPartition{Topic: b.topic, Partition: b.partition}
+	isClient := func(h *ownership.Holding) bool { return h.ClientID == b.client }
 	c.Broker.Loop.Inspect(func() {
 		for _, id := range c.Broker.Groups.IDs() {
-			s, _ := c.Broker.Groups.State(id)
-			for _, m := range s.Members {
-				if m.ClientID == b.client && slices.Contains(m.Owned[b.topic], b.partition) {
-					owners = append(owners, id)
-				}
+			if g := c.Broker.Groups.Ledger().Ownership(id); g != nil && slices.ContainsFunc(g.Holdings(tp), isClient) {
+				owners = append(owners, id)
 			}
 		}
 	})

@@ -45,9 +45,12 @@ func (g Group) unassigned(s groups.State) (all []Finding) {
 			continue
 		}
 		f := Finding{Kind: UnassignedTopic, Group: display.Bounded(g.id), Topic: name}
-		f.Message = fmt.Sprintf("group %q is stable, but no member owns a partition of topic %q, which has records; "+
-			"usually a consumer joined before all of its topics existed, and kafka-go then does not join again; "+
-			"create the topics before you start the consumer", f.Group, name)
+		cause := "usually a consumer joined before all of its topics existed, and kafka-go then does not join again; " +
+			"create the topics before you start the consumer"
+		if ledger, _ := g.Broker.Groups.Ledger().Group(g.id); ledger.Ownership.HasOwned(name) {
+			cause = "the topic had an owner, but the latest assignment leaves it out; only another rebalance can assign it"
+		}
+		f.Message = fmt.Sprintf("group %q is stable, but no member owns a partition of topic %q, which has records; %s", f.Group, name, cause)
 		all = append(all, f)
 	}
 	return all

@@ -127,11 +127,12 @@ func (l Lag) String() string {
 	if l.Unknown != "" {
 		return l.Unknown
 	}
-	owners := map[ledger.TopicPartition]string{}
+	owners := map[ledger.TopicPartition][]string{} // several in a share group, or with a double owner
 	for _, m := range ClientView(l.g.b, l.g.State).Members {
 		for topic, partitions := range m.Owned {
 			for _, p := range partitions {
-				owners[ledger.TopicPartition{Topic: topic, Partition: p}] = ", owned by " + diagnose.MemberLabel(m)
+				tp := ledger.TopicPartition{Topic: topic, Partition: p}
+				owners[tp] = append(owners[tp], diagnose.MemberLabel(m))
 			}
 		}
 	}
@@ -147,8 +148,10 @@ func (l Lag) String() string {
 		if p.position.SharedID {
 			behind += ", read at both isolation levels under one client ID: give each consumer its own client.id"
 		}
-		parts = append(parts, fmt.Sprintf("%s-%d: %d (%s, end %d%s%s)",
-			p.Topic, p.Partition, p.Lag, l.g.commitText(p), p.End, behind, owners[p.TopicPartition]))
+		if labels := owners[p.TopicPartition]; len(labels) > 0 {
+			behind += ", owned by " + strings.Join(textfmt.Few(labels, "members"), ", ")
+		}
+		parts = append(parts, fmt.Sprintf("%s-%d: %d (%s, end %d%s)", p.Topic, p.Partition, p.Lag, l.g.commitText(p), p.End, behind))
 	}
 	if len(parts) == 0 {
 		return "a lag of 0"

@@ -5,6 +5,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/backend"
+	"github.com/fakekafka/fakekafka/internal/check/diagnose"
 	"github.com/fakekafka/fakekafka/internal/evidence/ownership"
 	"github.com/fakekafka/fakekafka/internal/kafka/groupstate"
 	"github.com/fakekafka/fakekafka/internal/sorted"
@@ -34,6 +35,9 @@ func ClientView(b backend.Backend, s groups.State) groups.State {
 	}
 	return s
 }
+
+// summary describes the group with what its clients own.
+func (g group) summary() string { return diagnose.Summary(ClientView(g.b, g.State)) }
 
 func union(a, b map[string][]int32) map[string][]int32 {
 	all := map[string][]int32{}

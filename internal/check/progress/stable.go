@@ -24,11 +24,11 @@ func (c *Checker) Stable(id string, n int) (ok bool, saw string) {
 	case !ok:
 		ok, saw = n == 0 && !c.b.Unled(id), Absence(c.b, id)
 	case len(g.Members) != n:
-		ok, saw = false, diagnose.Summary(g.State)
+		ok, saw = false, g.summary()
 	case n > 0:
 		if ok, saw = g.stable(); ok {
 			if departed := g.departed(); len(departed) > 0 {
-				ok, saw = false, diagnose.Summary(g.State)+textfmt.Lines(textfmt.Few(departed, "members"))
+				ok, saw = false, g.summary()+textfmt.Lines(textfmt.Few(departed, "members"))
 			}
 		}
 	}
@@ -46,7 +46,7 @@ func (c *Checker) Stable(id string, n int) (ok bool, saw string) {
 
 func (g group) stable() (ok bool, saw string) {
 	if !groupstate.Settled(g.State) || len(g.Members) == 0 {
-		return false, diagnose.Summary(g.State)
+		return false, g.summary()
 	}
 	if g.broker == nil {
 		return true, ""
@@ -59,7 +59,7 @@ func (g group) stable() (ok bool, saw string) {
 		}
 	}
 	if len(pending) > 0 {
-		return false, diagnose.Summary(g.State) + textfmt.Lines(textfmt.Few(pending, "reasons"))
+		return false, g.summary() + textfmt.Lines(textfmt.Few(pending, "reasons"))
 	}
 	return true, ""
 }
