@@ -26,6 +26,10 @@ func ClientView(b backend.Backend, s groups.State) groups.State {
 		if model != nil && m.Protocol == groupstate.Classic {
 			if owned := model.Owned(m.ID); owned != nil {
 				m.Owned, m.Revoking = owned, difference(owned, m.Owned)
+				// A rebalance that interrupts another one discards the stored assignment.
+				if s.Protocol == groupstate.Classic && s.State != groupstate.Stable && len(m.Assignment) == 0 {
+					m.Revoking = nil
+				}
 			} else if m.Revoking = nil; m.Owned != nil {
 				m.Owned = map[string][]int32{}
 			}

@@ -98,3 +98,20 @@ func TestFailedWaitShowsWhatClientsOwn(t *testing.T) {
 	require.Regexp(t, `a: epoch 1, owns nothing`, text)
 	require.Regexp(t, `b: epoch 1, owns orders 1`, text)
 }
+
+// A rebalance that interrupts another one discards the stored assignment. That revokes nothing.
+func TestDiscardedAssignmentRevokesNothing(t *testing.T) {
+	t.Parallel()
+	k := fk.Start(t, fk.Topic("orders", 2))
+	g := scriptedGroup{k.Group("billing"), t, k, strategies["cooperative"]}
+	g.add("a", "orders")
+	syncs := k.On(fk.SyncGroup).Hold()
+	defer syncs.Release()
+	g.join("b", "", "orders")
+	syncs.Await(t)
+	g.join("c", "", "orders")
+	text := canceledMessage(t, g.Fetching)
+	require.Contains(t, text, "PreparingRebalance")
+	require.Contains(t, text, "owns orders 0 1")
+	require.NotContains(t, text, "must revoke")
+}
