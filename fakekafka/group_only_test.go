@@ -142,7 +142,7 @@ func TestOnlyRejectsTopicsThatTheGroupDoesNotRead(t *testing.T) {
 	w.fetch(0, "orders")
 	w.commit("orders", 2)
 	for want, g := range map[string]*fk.Group{
-		`Only names no topic`:                                         w.g.Only(),
+		`Only names no topic`: w.g.Only(),
 		`Only names the topic "ordres", which does not exist`:         w.g.Only("orders", "ordres"),
 		`Only names the topic "", which does not exist`:               w.g.Only(""),
 		`Only names the topic "other", which the group does not read`: w.g.Only("other"),
