@@ -263,11 +263,14 @@ func (r *apps) register(a *App) error {
 	return nil
 }
 
-func (r *apps) has(name string) bool {
+// named returns the latest application with a name, or nil.
+func (r *apps) named(name string) *App {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.byName[name] != nil
+	return r.byName[name]
 }
+
+func (r *apps) has(name string) bool { return r.named(name) != nil }
 
 func (r *apps) crashAll() {
 	var wg sync.WaitGroup

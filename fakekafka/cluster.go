@@ -27,6 +27,7 @@ type Cluster struct {
 	faults        concurrent.List[*FaultRule]      // that have no action yet
 	noEndSignal   bool                             // the test's context does not end before its cleanups; see releaseBeforeCleanups
 	pauses        concurrent.List[*func() error]   // each ends a pause or an isolation
+	sharedPause   concurrent.Pointer[string]       // describes the latest pause that reached more members than it named
 	apps          apps
 	releaseMu     sync.Mutex
 	finishRelease func() // returns once the test's blocks are released; nil under New

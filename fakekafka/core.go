@@ -42,6 +42,11 @@ func (t clusterTest) ClientView(group string) GroupState {
 	return (&Group{k: t.k, id: group}).ownedState()
 }
 
+func (t clusterTest) CheckMember(group, name string) error {
+	_, err := t.k.Group(group).lookUp(name)
+	return err
+}
+
 func (t clusterTest) Report(call string, err error) error {
 	t.k.helper.Helper()
 	return t.k.reportError(call, err)

@@ -38,7 +38,7 @@ func (k *Cluster) blockers() []string {
 	if k.core.Backend.CheckOpen() != nil {
 		return nil
 	}
-	return slices.Concat(k.diagnose().KeptOut(k.core.Prefix), k.activeBlocks(), k.registryFaults(), k.diagnose().Obstacles())
+	return slices.Concat(k.diagnose().KeptOut(k.core.Prefix), k.activeBlocks(), k.sharedPauseHint(), k.registryFaults(), k.diagnose().Obstacles())
 }
 
 // explainMembers adds a diagnosis to the failure of a call that needed at least n members,

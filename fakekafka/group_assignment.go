@@ -9,20 +9,21 @@ import (
 	"testing"
 
 	"github.com/fakekafka/fakekafka/internal/check/diagnose"
+	"github.com/fakekafka/fakekafka/internal/check/progress"
 	"github.com/fakekafka/fakekafka/internal/kafka/groupstate"
 	"github.com/fakekafka/fakekafka/internal/sorted"
-	"github.com/fakekafka/fakekafka/internal/text/audience"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 )
 
 // Assignment maps members to topics to partitions. A member is named by client ID,
-// group.instance.id or member ID, as in [Group.Member].
+// group.instance.id or member ID, as in [Group.Member]. In a wanted assignment, the name of a
+// supervised process stands for all of its members, and maps to the union of their partitions.
 type Assignment map[string]map[string][]int32
 
 // Assignment returns what each member owns now. As for [Group.Owner], that includes partitions that
 // a member has been told to revoke and has not given up yet. It names members by client ID, or by
-// member ID if the client ID is ambiguous. A classic group of another type than "consumer", as in
-// Kafka Connect, has no partitions; [GroupState] has the raw assignments.
+// member ID if several share the client ID or a supervised process. A classic group of another type
+// than "consumer", as in Kafka Connect, has no partitions; [GroupState] has the raw assignments.
 func (g *Group) Assignment() Assignment { return assignmentOf(g.ownedState()) }
 
 func assignmentOf(s GroupState) Assignment {
@@ -64,8 +65,8 @@ func membersByName(s GroupState) map[string][]MemberState {
 }
 
 // matches reports whether the group has the wanted assignment, and returns a diff with one line per
-// member.
-func (want Assignment) matches(s GroupState, a audience.Audience) (bool, string) {
+// name. It runs on the control loop.
+func (g *Group) matches(want Assignment, s GroupState) (bool, string) {
 	ok, listed := true, false
 	var lines []string
 	used := map[string]bool{}
@@ -77,41 +78,34 @@ func (want Assignment) matches(s GroupState, a audience.Audience) (bool, string)
 			ok = false
 			why := "no such member"
 			if !listed { // list the group's members only once
-				why = display.NoMember(s, name).Error()
+				why = display.NoMember(s, name, g.k.numbers()).Error()
 			}
 			listed = true
 			lines = append(lines, fmt.Sprintf("    %s: wanted %s; %s", display.Name(name), partitionsText(want[name]), why))
 			continue
 		}
-		m, err := display.ResolveMember(named, name)
+		members, err := g.resolve(named, name)
 		if err != nil {
 			ok = false
 			lines = append(lines, fmt.Sprintf("    %s: wanted %s; %v", display.Name(name), partitionsText(want[name]), err))
 			continue
 		}
-		used[m.ID] = true
-		if samePartitions(want[name], m.Owned) {
-			line := fmt.Sprintf("    %s: %s, as wanted", display.Name(name), partitionsText(m.Owned))
-			if unsettled(m) {
-				line += fmt.Sprintf(", but it is not settled: %s (%s)", cmp.Or(m.State, "it is still rebalancing"),
-					a.Pick("AwaitAssignment waits for it", "wait for the assignment instead"))
-			}
-			lines = append(lines, line)
-			continue
+		for _, m := range members {
+			used[m.ID] = true
 		}
-		ok = false
-		lines = append(lines, fmt.Sprintf("    %s: wanted %s; %s%s",
-			display.Name(name), partitionsText(want[name]), diagnose.Owns(s, m), diagnose.Waiting(s, m)))
+		same, got := g.compareOwned(s, members, want[name])
+		ok = ok && same
+		lines = append(lines, fmt.Sprintf("    %s: %s", display.Name(name), got))
 	}
 	unwanted := 0
-	for _, m := range s.Members {
+	for _, m := range g.k.numbers().Group(s).Members {
 		if !used[m.ID] {
 			ok = false
 			if unwanted++; unwanted > diagnose.MaxMembers {
 				continue
 			}
 			lines = append(lines, fmt.Sprintf("    %s: not wanted in the group; %s%s",
-				memberLabel(m), diagnose.Owns(s, m), diagnose.Waiting(s, m)))
+				diagnose.MemberLabel(m), diagnose.Owns(s, m), diagnose.Waiting(s, m)))
 		}
 	}
 	if more := unwanted - diagnose.MaxMembers; more > 0 {
@@ -120,13 +114,39 @@ func (want Assignment) matches(s GroupState, a audience.Audience) (bool, string)
 	return ok, fmt.Sprintf("%s, epoch %d%s\n%s", s.State, s.Epoch, diagnose.Held(s), strings.Join(lines, "\n"))
 }
 
+// compareOwned reports whether the members of one name own the wanted partitions between them, and
+// describes what they own.
+func (g *Group) compareOwned(s GroupState, members []MemberState, want map[string][]int32) (same bool, got string) {
+	var owned map[string][]int32
+	for _, m := range members {
+		owned = progress.Union(owned, m.Owned)
+	}
+	if samePartitions(want, owned) {
+		got = partitionsText(owned) + ", as wanted"
+		if i := slices.IndexFunc(members, unsettled); i >= 0 {
+			got += fmt.Sprintf(", but it is not settled: %s (%s)", cmp.Or(members[i].State, "it is still rebalancing"),
+				g.k.pick("AwaitAssignment waits for it", "wait for the assignment instead"))
+		}
+		return true, got
+	}
+	got = "wanted " + partitionsText(want) + "; "
+	if len(members) == 1 {
+		return false, got + diagnose.Owns(s, members[0]) + diagnose.Waiting(s, members[0])
+	}
+	got += fmt.Sprintf("its %d members own %s", len(members), partitionsText(owned))
+	for _, m := range members[:min(len(members), diagnose.MaxMembers)] {
+		got += fmt.Sprintf("\n        %s: %s%s", g.memberLabel(m), diagnose.Owns(s, m), diagnose.Waiting(s, m))
+	}
+	return false, got
+}
+
 func (g *Group) hasAssignment(want Assignment) func() (bool, string) {
 	return func() (bool, string) {
 		s, ok := g.k.core.Backend.GroupState(g.id)
 		if !ok {
 			return false, g.describeAbsence()
 		}
-		same, got := want.matches(g.clientView(s), g.k.audience())
+		same, got := g.matches(want, g.clientView(s))
 		if !same {
 			got += g.missingPartitionsText(want)
 		}
@@ -157,9 +177,9 @@ func (g *Group) RequireAssignment(tb testing.TB, want Assignment) {
 	fatalIfError(tb, g.explainMembers(g.k.checkNow("this assignment", g.hasAssignment(want)), len(want), want.members()...))
 }
 
-// Owner returns the client ID of a partition's owner, or its member ID if the client ID is
-// ambiguous. ok is false if there is no owner. Of several members of a share group it returns the
-// first.
+// Owner returns the client ID of a partition's owner, or its member ID if several members share the
+// client ID or a supervised process. ok is false if there is no owner. Of several members of a share
+// group it returns the first.
 func (g *Group) Owner(topic string, partition int32) (member string, ok bool) {
 	topic = g.k.Name(topic)
 	s := g.ownedState()
@@ -220,27 +240,26 @@ func (g *Group) hasOwner(topic string, partition int32, member string) func() (b
 		}
 		s = g.clientView(s)
 		owner, owned := ownerIn(s, topic, partition)
-		candidates := display.MembersNamed(s, member)
-		if owned && len(candidates) == 1 {
+		named, err := g.resolve(s, member)
+		isOwner := func(m MemberState) bool {
 			// A partition of a share group has several owners, and ownerIn returns only the first.
-			sharesIt := s.Protocol == groupstate.Share && slices.Contains(candidates[0].Owned[topic], partition)
-			if candidates[0].ID == owner.ID || sharesIt {
-				return true, ""
-			}
+			return m.ID == owner.ID || (s.Protocol == groupstate.Share && slices.Contains(m.Owned[topic], partition))
 		}
-		got := "it has no owner"
+		if owned && slices.ContainsFunc(named, isOwner) {
+			return true, ""
+		}
+		got, ambiguous := "it has no owner", err != nil && diagnose.HasMember(s, member)
 		switch {
-		case owned && len(candidates) > 1:
+		case owned && ambiguous:
 			got = display.Name(owner.ID) + " owns it"
 		case owned:
-			got = memberLabel(owner) + " owns it"
+			got = g.memberLabel(owner) + " owns it"
 		}
 		got += g.missingPartitionText(topic, partition)
-		if len(candidates) > 1 {
-			_, err := display.ResolveMember(s, member)
+		if ambiguous {
 			got += "; " + err.Error()
 		}
-		return false, got + ": " + summary(s)
+		return false, got + ": " + g.summary(s)
 	}
 }
 
@@ -273,8 +292,8 @@ func (g *Group) Owned(ctx context.Context, topic string, partition int32, member
 }
 
 // AwaitOwner waits until a member, named by client ID, instance ID or member ID, owns a
-// partition. While the name matches two members it keeps waiting, because one may be about to
-// leave.
+// partition. For the name of a supervised process, any of its members may be the owner. While the
+// name is ambiguous it keeps waiting, because one of the members may be about to leave.
 func (g *Group) AwaitOwner(tb testing.TB, topic string, partition int32, member string) {
 	tb.Helper()
 	g.runWait(tb, func(ctx context.Context) error { return g.Owned(ctx, topic, partition, member) })

@@ -40,7 +40,7 @@ func (g *Group) balanced() (ok bool, got string) {
 		}
 	}
 	if len(busiest) == 0 {
-		return false, "no member owns a partition: " + summary(s)
+		return false, "no member owns a partition: " + g.summary(s)
 	}
 	c := g.k.progress()
 	for _, topic := range sorted.Keys(busiest) {
@@ -48,7 +48,7 @@ func (g *Group) balanced() (ok bool, got string) {
 		for to, m := range s.Members {
 			if load[to]+2 <= load[from] && c.Subscribes(g.id, m, topic) {
 				return false, fmt.Sprintf("%s\n    a partition of %s could move from %s, which has %d, to %s, which has %d",
-					summary(s), display.Name(topic), memberLabel(s.Members[from]), load[from], memberLabel(m), load[to])
+					g.summary(s), display.Name(topic), g.memberLabel(s.Members[from]), load[from], g.memberLabel(m), load[to])
 			}
 		}
 	}

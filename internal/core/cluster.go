@@ -39,6 +39,8 @@ type Test interface {
 	// ClientView returns a group's state with what its clients own, as Group.Assignment reports it.
 	// Each member's Revoking is a part of its Owned.
 	ClientView(group string) model.State
+	// CheckMember returns an error unless a name stands for one member, or for those of one process.
+	CheckMember(group, name string) error
 	// Report returns the error of a call as package fakekafka does, and fails the test.
 	Report(call string, err error) error
 	// Within runs a wait with the cluster's WaitLimit, and fails tb if it returns an error.

@@ -73,26 +73,39 @@ func (c *Controls) ReloadCoordinator(group string) error {
 }
 
 // Evict removes members as a session timeout would, in the given order. The group computes one
-// assignment for all of them. It returns how many it removed, and the last error.
+// assignment for all of them. It returns how many it removed, or an error if it removed none.
 func (c *Controls) Evict(group, cause string, members ...string) (evicted int, err error) {
+	return c.onMembers(group, members, func(now time.Time, s *groups.Shard, member string) (groups.Effects, error) {
+		return s.Evict(now, group, member, cause)
+	})
+}
+
+// Fence makes the next request of each member fail. It returns an error only if it fenced none.
+func (c *Controls) Fence(group string, members ...string) error {
+	_, err := c.onMembers(group, members, func(now time.Time, s *groups.Shard, member string) (groups.Effects, error) {
+		return s.Fence(now, group, member)
+	})
+	return err
+}
+
+// onMembers runs a step for each member, in the given order and in one turn of the loop. It returns
+// how many steps succeeded. Some members may have left since the caller looked them up, so it returns
+// an error only if all steps failed.
+func (c *Controls) onMembers(group string, members []string, step func(time.Time, *groups.Shard, string) (groups.Effects, error)) (done int, err error) {
 	err = c.onShard(group, func(now time.Time, sh *shard) (last error) {
 		for _, member := range members {
-			fx, err := sh.Evict(now, group, member, cause)
+			fx, err := step(now, sh.Shard, member)
 			c.co.apply(now, sh, fx)
-			if err != nil {
-				last = err
-				continue
+			if last = err; err == nil {
+				done++
 			}
-			evicted++
+		}
+		if done > 0 {
+			return nil
 		}
 		return last
 	})
-	return evicted, err
-}
-
-// Fence makes a member's next request fail.
-func (c *Controls) Fence(group, member string) error {
-	return c.Run(group, func(now time.Time, s *groups.Shard) (groups.Effects, error) { return s.Fence(now, group, member) })
+	return done, err
 }
 
 // Hold blocks a group at a step inside its coordinator. Unlike Shard.Hold, it counts the holds of a step.

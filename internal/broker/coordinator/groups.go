@@ -45,6 +45,7 @@ type Groups struct {
 	ledger   *ledger.Ledger
 	controls groupcontrol.Store
 	clients  *members.Table
+	numbers  memberNumbers
 	keptOut  map[groups.Ticket]*waitingRequest // the joins and leaves that are kept from the shards
 	wake     *time.Timer                       // starts a turn at wakesAt, the clients' next deadline
 	wakesAt  time.Time
@@ -259,6 +260,7 @@ func (co *Groups) applyFor(from *members.Request, now time.Time, sh *shard, e gr
 	for i := range e.Events { // before the responses, because a client fetches as soon as it is assigned
 		ev := &e.Events[i]
 		co.clients.Observe(time.Now(), sh, ev, from)
+		co.numberMember(ev, from)
 		if sh.IsShareGroup(ev.Group) {
 			co.ledger.ApplyShared(ev)
 		} else {

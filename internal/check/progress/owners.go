@@ -34,7 +34,7 @@ func ClientView(b backend.Backend, s groups.State) groups.State {
 				m.Owned = map[string][]int32{}
 			}
 		} else if len(m.Revoking) > 0 {
-			m.Owned = union(m.Owned, m.Revoking)
+			m.Owned = Union(m.Owned, m.Revoking)
 		}
 	}
 	return s
@@ -43,7 +43,8 @@ func ClientView(b backend.Backend, s groups.State) groups.State {
 // summary describes the group with what its clients own.
 func (g group) summary() string { return diagnose.Summary(ClientView(g.b, g.State)) }
 
-func union(a, b map[string][]int32) map[string][]int32 {
+// Union returns the partitions that are in a or b, in sorted lists.
+func Union(a, b map[string][]int32) map[string][]int32 {
 	all := map[string][]int32{}
 	for _, set := range []map[string][]int32{a, b} {
 		for topic, partitions := range set {

@@ -1,6 +1,7 @@
 package display
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -36,27 +37,31 @@ func NameCounts(s model.State) map[string]int {
 	return called
 }
 
-// ResolveMember finds a member by client id, instance id or member id. One that fits none or two is an error that lists the members.
-func ResolveMember(s model.State, name string) (model.MemberState, error) {
-	called := MembersNamed(s, name)
-	switch len(called) {
-	case 1:
-		return called[0], nil
-	case 0:
-		err := NoMember(s, name)
-		if heir, ok := Successor(s, name); ok {
-			err = fmt.Errorf("%w; client %[2]q has taken the place of client %[3]q: name it %[2]q", err, heir.ClientID, name)
-		}
-		return model.MemberState{}, err
+// UnknownMember is NoMember with a hint if another client has replaced the named one.
+func UnknownMember(s model.State, name string, n Numbers) error {
+	err := NoMember(s, name, n)
+	if heir, ok := Successor(s, name); ok {
+		err = fmt.Errorf("%w; client %[2]q has taken the place of client %[3]q: name it %[2]q", err, heir.ClientID, name)
 	}
-	return model.MemberState{}, fmt.Errorf("group %q has %d members %q: give each client a client.id of its own, or use an instance ID or member ID: %s", s.ID, len(called), name, memberList(called, fullLabel))
+	return err
 }
 
-// NoMember is the error of a name that fits none; it lists the members.
-func NoMember(s model.State, name string) error {
+// AmbiguousMember returns the error for a name that matches several members. It lists them.
+func AmbiguousMember(group, name string, named []model.MemberState, advice string) error {
+	return fmt.Errorf("group %q has %d members %q: %s: %s", group, len(named), name, advice, memberList(named, fullLabel))
+}
+
+// NoMember returns the error for a name that matches no member. It lists the members.
+func NoMember(s model.State, name string, n Numbers) error {
 	list := "it has none"
-	if len(s.Members) > 0 {
+	if s = n.Group(s); len(s.Members) > 0 {
 		list = "it has " + memberList(s.Members, MemberLabels(s))
+	}
+	for _, m := range s.Members {
+		if m.ClientID == name { // the test has copied a label from a message
+			list += "; a number only labels a member: use the name of its process, or its member ID"
+			break
+		}
 	}
 	return fmt.Errorf("group %q has no member %q by client id, instance id or member id; %s", s.ID, name, list)
 }
@@ -85,7 +90,7 @@ func MemberLabels(s model.State) func(model.MemberState) string {
 		case m.ID == m.ClientID:
 			return Name(m.ClientID)
 		}
-		return fmt.Sprintf("%s (%s)", Name(m.ClientID), ShortID(m.ID, m.ClientID))
+		return fmt.Sprintf("%s (%s)", Name(m.ClientID), ShortID(m.ID, cmp.Or(m.DescribedClientID, m.ClientID)))
 	}
 }
 

@@ -8,11 +8,11 @@ import (
 	"github.com/fakekafka/fakekafka/fakekafka"
 )
 
-// member returns the member in the request's path, and an error unless exactly one has that name.
+// member returns the member or the instance in the request's path, and an error if the name is
+// unknown or ambiguous.
 func (s *server) member(r *http.Request) (*fakekafka.MemberHandle, error) {
-	m := s.k.Group(r.PathValue("group")).Member(r.PathValue("member"))
-	_, err := m.State()
-	return m, s.history.unknownID(err)
+	group, name := r.PathValue("group"), r.PathValue("member")
+	return s.k.Group(group).Member(name), s.history.unknownID(s.core.CheckMember(group, name))
 }
 
 func (s *server) pause(r *http.Request) (any, error) {

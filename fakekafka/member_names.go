@@ -1,0 +1,88 @@
+package fakekafka
+
+import (
+	"cmp"
+	"fmt"
+
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
+	"github.com/fakekafka/fakekafka/internal/check/diagnose"
+	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/text/display"
+)
+
+// lookUp returns the members that a name stands for now.
+func (g *Group) lookUp(name string) (found []MemberState, err error) {
+	g.k.core.Backend.Look(func() {
+		s, ok := g.k.core.Backend.GroupState(g.id)
+		if !ok && !g.k.IsReal() {
+			err = fmt.Errorf("there is no group %q; %s", g.id, diagnose.ExistingGroups(g.k.embedded().Groups.IDs()))
+			return
+		}
+		found, err = g.resolve(s, name)
+	})
+	return found, err
+}
+
+// resolve returns the one member that has a name, or all members of the process that has it, in
+// the order of their numbers. It runs on the control loop.
+func (g *Group) resolve(s GroupState, name string) ([]MemberState, error) {
+	named := display.MembersNamed(s, name)
+	switch len(named) {
+	case 0:
+		return nil, display.UnknownMember(s, name, g.k.numbers())
+	case 1:
+		return named, nil
+	}
+	var others, earlier int
+	for _, m := range named {
+		switch owner := g.processOf(m); {
+		case owner == nil || owner.Name != name:
+			others++
+		case isSuperseded(owner):
+			earlier++
+		}
+	}
+	advice := "give each client a client.id of its own, or use an instance ID or member ID"
+	switch {
+	case others+earlier == 0:
+		number := g.k.numbers()
+		sorted.Stable(named, func(a, b MemberState) int { return cmp.Compare(number(g.id, a.ID), number(g.id, b.ID)) })
+		return named, nil
+	case others == 0:
+		advice = fmt.Sprintf("an earlier incarnation of the process still has %s; use a member ID until then, or %s to expire its sessions",
+			count(earlier, "member"), g.k.pick("use FastForward", "fast-forward the clock"))
+	case others < len(named):
+		advice = "a process and a client outside it have this name; rename one of them, or use a member ID"
+	}
+	return nil, display.AmbiguousMember(g.id, name, named, advice)
+}
+
+// processOf returns the incarnation that a member belongs to, or nil. It runs on the control loop.
+func (g *Group) processOf(m MemberState) *transport.Owner {
+	if g.k.IsReal() {
+		return nil
+	}
+	return g.k.embedded().Groups.OwnerOf(g.id, m.ID)
+}
+
+// isSuperseded reports whether a later incarnation has started under the same name.
+func isSuperseded(owner *transport.Owner) bool {
+	p, ok := owner.Handle.(*Process)
+	return ok && p.app.k.apps.named(p.app.name).Process() != p
+}
+
+// numbers returns the numbers that tell the members of one process apart.
+func (k *Cluster) numbers() display.Numbers {
+	if k.IsReal() {
+		return display.NoNumbers
+	}
+	return k.embedded().Groups.MemberNumber
+}
+
+// memberLabel names a member in a message.
+func (g *Group) memberLabel(m MemberState) string {
+	return diagnose.MemberLabel(g.k.numbers().Member(g.id, m))
+}
+
+// summary describes the group in a message, with one line for each member.
+func (g *Group) summary(s GroupState) string { return diagnose.Summary(g.k.numbers().Group(s)) }
