@@ -2,6 +2,7 @@ package clienttests
 
 import (
 	"context"
+	"crypto/rand"
 	"fmt"
 	"testing"
 	"time"
@@ -106,9 +107,9 @@ func TestProcessNameInOwnerAssertions(t *testing.T) {
 			g.AwaitOwner(t, "wide", int32(p), owner)
 		}
 		g.RequireAssignment(t, fakekafka.Assignment{"a": wide(0, 1), "b": wide(2, 3)})
-		require.Regexp(t, `b#[12] owns it`, faketb.Run(t, func(tb testing.TB) { g.RequireOwner(tb, "wide", 2, "a") }))
+		require.Contains(t, faketb.Run(t, func(tb testing.TB) { g.RequireOwner(tb, "wide", 2, "a") }), "b#1 owns it")
 		for _, wrong := range []fakekafka.Assignment{{"a": wide(0), "b": wide(2, 3)}, {"a": wide(0, 1, 2), "b": wide(2, 3)}} {
-			require.Contains(t, faketb.Run(t, func(tb testing.TB) { g.RequireAssignment(tb, wrong) }), "its 2 members own wide 0 1\n        a#1: owns wide")
+			require.Contains(t, faketb.Run(t, func(tb testing.TB) { g.RequireAssignment(tb, wrong) }), "its 2 members own wide 0 1\n        a#1: owns wide 0\n        a#2: owns wide 1")
 		}
 		require.Contains(t, faketb.Run(t, func(tb testing.TB) { g.RequireAssignment(tb, fakekafka.Assignment{"a": wide(0, 1)}) }), "b#2: not wanted")
 
@@ -127,6 +128,59 @@ func TestProcessNameInOwnerAssertions(t *testing.T) {
 	})
 }
 
+func TestMemberLabelsAreTheSameInEveryRun(t *testing.T) {
+	for ids, clientID := range map[string]func(int) string{
+		"distinct": func(i int) string { return fmt.Sprint("consumer-", 3-i) },
+		"equal":    func(int) string { return "consumer" },
+		"random":   func(int) string { return rand.Text() },
+	} {
+		for protocol, opts := range map[string][]kgo.Opt{"classic": nil, "KIP-848": {kgo.ServerSideBalancer()}} {
+			t.Run(ids+"/"+protocol, func(t *testing.T) {
+				inBubble(t, func(t *testing.T, k *fakekafka.Cluster) {
+					k.Topic("wide").Create(4)
+					g := k.Group("g")
+					g.Lockstep()
+					var clients [][]kgo.Opt
+					for i := range 3 {
+						clients = append(clients, append(readsWide(k, opts...), kgo.ClientID(clientID(i))))
+					}
+					k.Go("a", severalMembers(clients...))
+					k.Go("b", severalMembers(clients[0]))
+					g.AwaitStable(t, 4)
+					const owners = `a#1: epoch \d+, owns wide 0\n +a#2: epoch \d+, owns wide 1\n +a#3: epoch \d+, owns wide 2\n +b: epoch \d+, owns wide 3\n`
+					ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+					defer cancel()
+					require.Regexp(t, owners, g.Stable(ctx, 5)) // a failed AwaitStable would end lockstep
+
+					g.Member("a").Evict()
+					require.Regexp(t, `(?s)a#1 +evicted.*a#2 +evicted.*a#3 +evicted`, g.Timeline())
+					g.AwaitStable(t, 1)
+					g.AwaitStable(t, 4)
+					require.Regexp(t, `(?s)a#3 +evicted.*a#1 [^\n]*joined.*a#2 [^\n]*joined.*a#3 [^\n]*joined`, k.Timeline())
+					require.NotRegexp(t, "a#4|b#", k.Timeline())
+				})
+			})
+		}
+	}
+}
+
+// Outside lockstep the clients join in any order, and their client IDs still decide their numbers.
+func TestMemberLabelsFollowClientIDs(t *testing.T) {
+	inBubble(t, func(t *testing.T, k *fakekafka.Cluster) {
+		k.Topic("wide").Create(1)
+		g := k.Group("g")
+		app := k.Go("a", severalMembers(readsWide(k, kgo.ClientID("y"))))
+		g.AwaitStable(t, 1)
+		require.NotContains(t, g.Timeline(), "#")
+		second, err := connect(app.Process(), readsWide(k, kgo.ClientID("x"), kgo.ConsumeTopics("in"))...)
+		require.NoError(t, err)
+		defer second.Close()
+		g.AwaitStable(t, 2)
+		require.Contains(t, faketb.Run(t, func(tb testing.TB) { g.RequireOwner(tb, "in", 0, "b") }), "a#1 owns it")
+		require.Contains(t, faketb.Run(t, func(tb testing.TB) { g.RequireOwner(tb, "wide", 0, "b") }), "a#2 owns it")
+	})
+}
+
 func TestProcessNameInShareGroup(t *testing.T) {
 	inBubble(t, func(t *testing.T, k *fakekafka.Cluster) {
 		g, opts := k.Group("g"), []kgo.Opt{kgo.ShareGroup("g"), kgo.ConsumeTopics("in")}
@@ -138,6 +192,7 @@ func TestProcessNameInShareGroup(t *testing.T) {
 		g.Member("a").Pause()
 		g.Member("a").Evict()
 		require.Empty(t, g.State().Members)
+		require.Regexp(t, `(?s)a#1 +evicted.*a#2 +evicted`, g.Timeline())
 	})
 }
 

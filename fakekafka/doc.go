@@ -124,8 +124,8 @@
 //
 // # Pitfalls
 //
-//   - Give each worker its own client ID (kgo.ClientID; ReaderConfig.Dialer in kafka-go). A shared
-//     default ID cannot identify a member.
+//   - Give each worker its own client ID (kgo.ClientID; ReaderConfig.Dialer in kafka-go), or run it
+//     with [Cluster.Go]. A shared default ID cannot identify a member.
 //   - Close clients in t.Cleanup. Pauses, isolations and holds end before cleanups but after
 //     deferred calls, so a deferred Close can block until the test times out.
 //   - Create topics in Start. franz-go does not request their creation by default.

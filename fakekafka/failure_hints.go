@@ -16,9 +16,7 @@ var (
 	few            = textfmt.Few
 	lines          = textfmt.Lines
 	partitionsText = timeline.Partitions
-	memberLabel    = diagnose.MemberLabel
 	samePartitions = groupstate.SamePartitions
-	summary        = diagnose.Summary
 	unsettled      = groupstate.Unsettled
 )
 

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/fakekafka/fakekafka/internal/check/diagnose"
 	"github.com/fakekafka/fakekafka/internal/kafka/groupstate"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 )
@@ -41,7 +42,7 @@ func (g *Group) uncommittedText(s GroupState, topic string, partition int32) str
 	}
 	if _, end, ok := g.k.core.Backend.LogEnds(topic, partition); ok {
 		return fmt.Sprintf("no committed offset, of a log that ends at %d%s",
-			end, unownedText(g.clientView(s), topic, partition))
+			end, unownedText(g.k.numbers().Group(g.clientView(s)), topic, partition))
 	}
 	return "no committed offset" + g.missingPartitionText(topic, partition)
 }
@@ -57,7 +58,7 @@ func unownedText(s GroupState, topic string, partition int32) string {
 		if slices.Contains(m.Owned[topic], partition) {
 			return ""
 		}
-		owned = append(owned, fmt.Sprintf("%s owns %s", memberLabel(m), partitionsText(m.Owned)))
+		owned = append(owned, fmt.Sprintf("%s owns %s", diagnose.MemberLabel(m), partitionsText(m.Owned)))
 	}
 	return "; it has no owner: " + strings.Join(few(owned, "members"), ", ")
 }

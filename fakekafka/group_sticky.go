@@ -44,10 +44,10 @@ func (g *Group) RequireSticky(tb testing.TB) {
 			"stickiness does not apply to a streams group, which balances tasks"))))
 	}
 	var problem ownership.Problem
+	members := map[string]MemberState{}
 	moved := readLedger(g, func(lg *ledger.Group) []ownership.Move {
 		s, _ := g.k.core.Backend.GroupState(g.id)
 		c := g.k.progress()
-		members := map[string]MemberState{}
 		for _, m := range s.Members {
 			members[m.ID] = m
 		}
@@ -61,10 +61,13 @@ func (g *Group) RequireSticky(tb testing.TB) {
 	if len(moved) <= needed {
 		return
 	}
+	label := func(id, name string) string {
+		return display.Name(cmp.Or(members[id].InstanceID, g.k.numbers().Label(g.id, id, name), "nobody"))
+	}
 	var lines []string
 	for _, m := range moved {
 		lines = append(lines, fmt.Sprintf("    %s-%d: from %s to %s",
-			display.Name(m.Topic), m.Partition, display.Name(m.From), display.Name(cmp.Or(m.To, "nobody"))))
+			display.Name(m.Topic), m.Partition, label(m.FromID, m.From), label(m.ToID, m.To)))
 	}
 	fatalIfError(tb, g.wrapError(fmt.Errorf("wanted at most %s to leave a member that stayed; got %d:\n%s",
 		count(needed, "partition"), len(moved), strings.Join(lines, "\n"))))

@@ -6,6 +6,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/check/diagnose"
+	"github.com/fakekafka/fakekafka/internal/check/progress"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 )
@@ -72,12 +73,7 @@ func isSuperseded(owner *transport.Owner) bool {
 }
 
 // numbers returns the numbers that tell the members of one process apart.
-func (k *Cluster) numbers() display.Numbers {
-	if k.IsReal() {
-		return display.NoNumbers
-	}
-	return k.embedded().Groups.MemberNumber
-}
+func (k *Cluster) numbers() display.Numbers { return progress.Numbers(k.core.Backend) }
 
 // memberLabel names a member in a message.
 func (g *Group) memberLabel(m MemberState) string {

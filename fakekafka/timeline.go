@@ -14,7 +14,7 @@ import (
 func (g *Group) Timeline() string { return g.timeline(timeline.All) }
 
 func (g *Group) timeline(rows int) string {
-	return timeline.Group(g.State(), g.k.embedded().Journal.HistoryAround(g.id), g.k.embedded().Journal.StartedAt(), rows)
+	return timeline.Group(g.State(), g.k.embedded().Journal.HistoryAround(g.id), g.k.numbers(), g.k.embedded().Journal.StartedAt(), rows)
 }
 
 // Timeline returns the history of the cluster and all its groups as a table.
@@ -28,7 +28,7 @@ func (k *Cluster) timeline(rows int) string {
 		}
 		return k.namesOtherScope(e.ClientID + " " + e.Cause)
 	})
-	return timeline.Cluster(events, k.embedded().Journal.StartedAt(), rows)
+	return timeline.Cluster(events, k.numbers(), k.embedded().Journal.StartedAt(), rows)
 }
 
 // recentTimeline formats the last of events[from:] for a failure.
@@ -40,7 +40,7 @@ func (g *Group) recentTimeline(events []Event, from int) string {
 			timeline.Title(g.State()), diagnose.ExistingGroups(others))
 	}
 	source := g.k.pick(fmt.Sprintf("Group(%q).Timeline()", g.id), "the HTTP API's timeline.txt")
-	return timeline.Recent(g.State(), events, from, g.k.embedded().Journal.StartedAt(), source)
+	return timeline.Recent(g.State(), events, g.k.numbers(), from, g.k.embedded().Journal.StartedAt(), source)
 }
 
 // unreportedTimeline returns the part of the timeline that no failure has printed, or "".

@@ -55,6 +55,23 @@ func testInstanceStopsInOneRebalance(t *testing.T, b *broker) {
 	b.passes("groups/billing/check/owner?topic=orders&partition=0&member=b", "")
 }
 
+func testInstanceNameStandsForItsMembers(t *testing.T, b *broker) {
+	b.act("groups/billing/lockstep")
+	b.instance("a").service(2)
+	b.awaitStable("billing", 2)
+	b.passes("groups/billing/check/owner?topic=orders&partition=1&member=a", "")
+	b.fails("groups/billing/check/owner?topic=orders&partition=1&member=b", "", "a#2 owns it")
+	b.passes("groups/billing/check/assignment", `{"assignment":{"a":{"orders":[0,1]}}}`)
+	b.fails("groups/billing/check/assignment", `{"assignment":{"a":{"orders":[0]}}}`, "its 2 members own orders 0 1")
+
+	b.act("groups/billing/members/a/pause")
+	require.Equal(t, "[true,true]", b.get("groups/billing", "members.#.paused"))
+	b.act("groups/billing/members/a/evict")
+	require.Equal(t, "0", b.get("groups/billing", "member_count"))
+	b.act("groups/billing/members/a/resume")
+	b.awaitStable("billing", 2)
+}
+
 func testEndOfAStopAppliesItsLeaves(t *testing.T, b *broker) {
 	b.act("groups/billing/lockstep")
 	clients := b.instance("a").service(3)

@@ -22,6 +22,7 @@ func TestAPI(t *testing.T) {
 		"group waits": testGroupWaits, "balance": testBalance, "double owner": testDoubleOwner, "skips": testSkips, "handled": testHandled,
 		"instance stops": testInstanceStopsInOneRebalance, "instance's deferred leaves": testEndOfAStopAppliesItsLeaves,
 		"instance restarts": testInstanceRestarts, "instance without a leave": testRestartRemovesAMemberThatDidNotLeave,
+		"instance names":   testInstanceNameStandsForItsMembers,
 		"instance crashes": testInstanceCrashes, "bad instances": testInvalidInstances, "expect members": testExpectMembers,
 		"admit": testAdmit, "restart precedes": testRestartedInstancePrecedesAReturningClient,
 		"instance is not awaited": testStoppedInstanceDelaysNoReturningClient, "only": testOnly, "lockstep": testLockstep, "share": testShareGroup, "holds": testHolds, "unused rules": testUnusedRules, "release": testRelease, "delays": testEndingDelays, "bad assertions": testInvalidAssertions,

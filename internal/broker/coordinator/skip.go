@@ -203,11 +203,12 @@ func (s *Skipper) AwaitClients(t groups.Timer, limit time.Duration, final bool) 
 	var names []string
 	co.Loop.Do(func() {
 		state, _ := co.State(t.Group)
-		label := display.MemberLabels(state)
+		numbers := display.Numbers(co.MemberNumber)
+		label := display.MemberLabels(numbers.Group(state))
 		for _, id := range stillAwaited() {
 			if !co.clients.Group(t.Group).WaitedInVain(time.Now(), state, s.parked(t.Group), id, final) {
 				i := slices.IndexFunc(state.Members, func(m groups.MemberState) bool { return m.ID == id })
-				names = append(names, label(state.Members[i]))
+				names = append(names, label(numbers.Member(t.Group, state.Members[i])))
 			}
 		}
 	})

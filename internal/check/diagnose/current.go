@@ -57,7 +57,7 @@ func (g Group) findings() (all []Finding) {
 	for _, m := range s.Members {
 		add := func(kind, topic, problem string) {
 			f := Finding{Kind: kind, Group: display.Bounded(g.id), Topic: topic, ClientID: display.Bounded(m.ClientID)}
-			f.Message = fmt.Sprintf("member %s of group %q %s", MemberLabel(m), f.Group, problem)
+			f.Message = fmt.Sprintf("member %s of group %q %s", g.label(m), f.Group, problem)
 			if len(all) < textfmt.MaxItems && !slices.Contains(all, f) {
 				all = append(all, f)
 			}

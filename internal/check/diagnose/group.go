@@ -25,6 +25,11 @@ func (g Group) state() (s groups.State) {
 	return s
 }
 
+// label names a member in a message.
+func (g Group) label(m groups.MemberState) string {
+	return MemberLabel(display.Numbers(g.Broker.Groups.MemberNumber).Member(g.id, m))
+}
+
 // Membership explains why the group is not stable with at least n members, including the named
 // ones. n is 0 if no number is expected. The headline is "" unless an ExpectMembers is unmet.
 func (g Group) Membership(n int, members ...string) (headline string, hints []string) {
@@ -80,9 +85,9 @@ func (g Group) badSubscriptions(s groups.State) (hints []string) {
 			continue
 		}
 		if unknown {
-			hints = append(hints, fmt.Sprintf("%s subscribes to %s", MemberLabel(m), g.missingTopics(m.Subscribed)))
+			hints = append(hints, fmt.Sprintf("%s subscribes to %s", g.label(m), g.missingTopics(m.Subscribed)))
 		} else {
-			hints = append(hints, fmt.Sprintf("%s subscribes to /%s/ and has no target partitions: does the pattern match a topic? %s", MemberLabel(m), display.Name(m.SubscribedRegex), g.Broker.Meta.TopicsText()))
+			hints = append(hints, fmt.Sprintf("%s subscribes to /%s/ and has no target partitions: does the pattern match a topic? %s", g.label(m), display.Name(m.SubscribedRegex), g.Broker.Meta.TopicsText()))
 		}
 	}
 	return textfmt.FewOf(hints, n, "members")
@@ -115,7 +120,7 @@ func (g Group) silentMembers(s groups.State) (hints []string) {
 		for _, m := range s.Members {
 			if left := m.SessionDeadline.Sub(now); left > 0 && !g.Broker.Groups.Status(g.id, m.ID).Heartbeats() {
 				hints = append(hints, fmt.Sprintf("%s is not sending heartbeats; its session expires in %s of broker time; %s to skip the wait",
-					MemberLabel(m), left.Round(time.Millisecond), g.Broker.Audience.Pick("use FastForward", "fast-forward the clock")))
+					g.label(m), left.Round(time.Millisecond), g.Broker.Audience.Pick("use FastForward", "fast-forward the clock")))
 			}
 		}
 	})

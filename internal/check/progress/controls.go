@@ -8,7 +8,6 @@ import (
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/broker/members"
 	"github.com/fakekafka/fakekafka/internal/broker/process"
-	"github.com/fakekafka/fakekafka/internal/check/diagnose"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
@@ -33,7 +32,7 @@ func (g group) pendingControls() (pending []string) {
 		if !r.Until.IsZero() {
 			g.wakeAt(r.Until)
 		}
-		switch name := display.Name(r.Member.ClientID); r.Kind {
+		switch name := display.Name(g.numbers().Member(g.ID, r.Member).ClientID); r.Kind {
 		case members.Fenced:
 			pending = append(pending, name+" was fenced and has sent no request since")
 		case members.Disconnected:
@@ -41,16 +40,16 @@ func (g group) pendingControls() (pending []string) {
 		case members.Removed:
 			pending = append(pending, name+" was removed and has sent no heartbeat since")
 		case members.Rejoining:
-			pending = append(pending, notRejoined(r.Member))
+			pending = append(pending, g.notRejoined(r.Member))
 		case members.Leaving:
-			pending = append(pending, name+" is stopping, and only some of its members have left")
+			pending = append(pending, display.Name(r.Member.ClientID)+" is stopping, and only some of its members have left")
 		}
 	}
 	return pending
 }
 
-func notRejoined(m groups.MemberState) string {
-	return diagnose.MemberLabel(m) + " was fenced and has not rejoined"
+func (g group) notRejoined(m groups.MemberState) string {
+	return g.label(m) + " was fenced and has not rejoined"
 }
 
 // waiting returns the clients that lockstep keeps out of a group.
@@ -77,7 +76,7 @@ func (c *Checker) newcomers(id string) (all []string) {
 func (g group) departed() (all []string) {
 	for _, m := range g.Members {
 		if g.broker != nil && g.clients.Departed(m) {
-			all = append(all, diagnose.MemberLabel(m)+" has closed its connection and has not left")
+			all = append(all, g.label(m)+" has closed its connection and has not left")
 		}
 	}
 	return all

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/fakekafka/fakekafka/groups"
-	"github.com/fakekafka/fakekafka/internal/check/diagnose"
 	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
 	"github.com/fakekafka/fakekafka/internal/kafka/groupstate"
 	"github.com/fakekafka/fakekafka/internal/sorted"
@@ -35,7 +34,7 @@ func (c *Checker) Fetching(id string) (ok bool, saw string) {
 		maps.DeleteFunc(owned, func(topic string, _ []int32) bool { return !g.only.Covers(topic) })
 		// A static member keeps its partitions when its process is gone.
 		if !groupstate.SamePartitions(owned, nil) && !c.broker.Groups.Status(id, m.ID).Heartbeats() {
-			idle = append(idle, diagnose.MemberLabel(m)+" is unreachable: its client is disconnected or paused")
+			idle = append(idle, g.label(m)+" is unreachable: its client is disconnected or paused")
 			continue
 		}
 		for topic, partitions := range owned {
@@ -50,7 +49,7 @@ func (c *Checker) Fetching(id string) (ok bool, saw string) {
 				}
 			}
 			if len(missing) > 0 {
-				idle = append(idle, fmt.Sprintf("%s is not fetching %s %s", diagnose.MemberLabel(m), topic, textfmt.Ranges(missing)))
+				idle = append(idle, fmt.Sprintf("%s is not fetching %s %s", g.label(m), topic, textfmt.Ranges(missing)))
 			}
 		}
 	}

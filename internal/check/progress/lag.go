@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/fakekafka/fakekafka/internal/backend"
-	"github.com/fakekafka/fakekafka/internal/check/diagnose"
 	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
 	"github.com/fakekafka/fakekafka/internal/kafka/groupstate"
 	"github.com/fakekafka/fakekafka/internal/sorted"
@@ -132,7 +131,7 @@ func (l Lag) String() string {
 		for topic, partitions := range m.Owned {
 			for _, p := range partitions {
 				tp := ledger.TopicPartition{Topic: topic, Partition: p}
-				owners[tp] = append(owners[tp], diagnose.MemberLabel(m))
+				owners[tp] = append(owners[tp], l.g.label(m))
 			}
 		}
 	}

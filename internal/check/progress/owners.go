@@ -9,6 +9,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/evidence/ownership"
 	"github.com/fakekafka/fakekafka/internal/kafka/groupstate"
 	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/text/display"
 )
 
 // ClientView returns a group's state with what its clients own. Each member's Owned has all that
@@ -41,7 +42,22 @@ func ClientView(b backend.Backend, s groups.State) groups.State {
 }
 
 // summary describes the group with what its clients own.
-func (g group) summary() string { return diagnose.Summary(ClientView(g.b, g.State)) }
+func (g group) summary() string { return diagnose.Summary(g.numbers().Group(ClientView(g.b, g.State))) }
+
+// label names a member in a message.
+func (g group) label(m groups.MemberState) string {
+	return diagnose.MemberLabel(g.numbers().Member(g.ID, m))
+}
+
+func (g group) numbers() display.Numbers { return Numbers(g.b) }
+
+// Numbers returns the numbers that tell the members of one process apart.
+func Numbers(b backend.Backend) display.Numbers {
+	if e, ok := b.(backend.Embedded); ok {
+		return e.Groups.MemberNumber
+	}
+	return display.NoNumbers
+}
 
 // Union returns the partitions that are in a or b, in sorted lists.
 func Union(a, b map[string][]int32) map[string][]int32 {

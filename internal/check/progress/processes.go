@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/fakekafka/fakekafka/internal/check/diagnose"
 	"github.com/fakekafka/fakekafka/transactions"
 )
 
@@ -45,7 +44,7 @@ func (g group) replacedMembers() (all []string) {
 		}
 		for _, m := range g.Members {
 			if o := g.broker.Groups.OwnerOf(g.ID, m.ID); o != nil && o.Name == p.Name && o.CutOff.Load() {
-				all = append(all, fmt.Sprintf("%s belongs to an earlier incarnation: %s", diagnose.MemberLabel(m), p))
+				all = append(all, fmt.Sprintf("%s belongs to an earlier incarnation: %s", g.label(m), p))
 			}
 		}
 	}

@@ -54,8 +54,8 @@ func (g group) stable() (ok bool, saw string) {
 	pending := slices.Concat(g.pendingMetadata(), g.misspelled(), g.replacedMembers(), g.pendingControls())
 	for _, m := range g.Members {
 		// A fenced member keeps the group from being stable even if it is not about to rejoin.
-		if g.ledger.Ownership.MustRejoin(m.ID) && !slices.Contains(pending, notRejoined(m)) {
-			pending = append(pending, notRejoined(m))
+		if g.ledger.Ownership.MustRejoin(m.ID) && !slices.Contains(pending, g.notRejoined(m)) {
+			pending = append(pending, g.notRejoined(m))
 		}
 	}
 	if len(pending) > 0 {

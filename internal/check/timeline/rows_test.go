@@ -9,6 +9,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/groups/model"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
+	"github.com/fakekafka/fakekafka/internal/text/display"
 )
 
 func commit(client string, partition int32, offset int64) model.Event {
@@ -59,7 +60,7 @@ func TestLimitOmitsCommitsFirst(t *testing.T) {
 		for i := range c.commits {
 			events = append(events, commit("a", 0, int64(1001-c.commits+i)))
 		}
-		text := Cluster(events, time.Time{}, 20)
+		text := Cluster(events, display.NoNumbers, time.Time{}, 20)
 		require.Equal(t, c.wantJoins, strings.Count(text, "joined"), text)
 		require.Equal(t, c.wantCommits, strings.Count(text, "committed"), text)
 		require.Equal(t, c.note != "", strings.Contains(text, "…"), text)

@@ -2,6 +2,7 @@
 package timeline
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"strings"
@@ -19,15 +20,15 @@ import (
 const All = math.MaxInt
 
 // Cluster formats the events of a whole cluster in at most limit rows, with a column for the group.
-func Cluster(events []model.Event, start time.Time, limit int) string {
+func Cluster(events []model.Event, n display.Numbers, start time.Time, limit int) string {
 	shown, note := cut(events, rows(events, 0), limit, " omitted")
-	return table(events, shown, start, note, true)
+	return table(events, n, shown, start, note, true)
 }
 
 // Group formats the events of one group in at most limit rows.
-func Group(s model.State, events []model.Event, start time.Time, limit int) string {
+func Group(s model.State, events []model.Event, n display.Numbers, start time.Time, limit int) string {
 	shown, note := cut(events, rows(events, 0), limit, " omitted")
-	return Title(s) + "\n" + table(events, shown, start, note, false)
+	return Title(s) + "\n" + table(events, n, shown, start, note, false)
 }
 
 // failureRows bounds the timeline in a failure message.
@@ -35,9 +36,9 @@ const failureRows = 150
 
 // Recent formats the last rows of events[from:] for a failure message. source names the call that
 // returns all rows.
-func Recent(s model.State, events []model.Event, from int, start time.Time, source string) string {
+func Recent(s model.State, events []model.Event, n display.Numbers, from int, start time.Time, source string) string {
 	shown, note := cut(events, rows(events, from), failureRows, ": "+source+" has them all")
-	return Title(s) + "\n" + table(events, shown, start, note, false)
+	return Title(s) + "\n" + table(events, n, shown, start, note, false)
 }
 
 // Title names a group with its protocol and assignor.
@@ -53,7 +54,7 @@ func Title(s model.State) string {
 }
 
 // table formats the rows. note describes the omitted ones.
-func table(events []model.Event, shown []row, start time.Time, note string, withGroup bool) string {
+func table(events []model.Event, n display.Numbers, shown []row, start time.Time, note string, withGroup bool) string {
 	if len(events) == 0 {
 		return "     (nothing has happened)\n"
 	}
@@ -82,7 +83,7 @@ func table(events []model.Event, shown []row, start time.Time, note string, with
 			again = fmt.Sprintf(" (repeated until +%.3fs)", r.last.Sub(start).Seconds())
 		}
 		shown = shown[1:]
-		fmt.Fprintf(w, "   +%.3fs\t%s%s\t%s\t%s%s\n", e.At.Sub(start).Seconds(), groupCell(e.Group), epochText(e), display.Name(memberText(e, lastID)), display.OneLine(Describe(e)), again)
+		fmt.Fprintf(w, "   +%.3fs\t%s%s\t%s\t%s%s\n", e.At.Sub(start).Seconds(), groupCell(e.Group), epochText(e), display.Name(memberText(e, n, lastID)), display.OneLine(Describe(e)), again)
 	}
 	w.Flush()
 	header, rows, _ := strings.Cut(b.String(), "\n")
@@ -98,7 +99,7 @@ func epochText(e model.Event) string {
 
 // memberText names the member. It adds a short member ID when the name is new or last meant another
 // member, and the client ID of a fenced static member, whose instance ID now belongs to another.
-func memberText(e model.Event, lastID map[string]string) string {
+func memberText(e model.Event, n display.Numbers, lastID map[string]string) string {
 	name := e.ClientID
 	if e.InstanceID != "" {
 		name = e.InstanceID
@@ -112,11 +113,12 @@ func memberText(e model.Event, lastID map[string]string) string {
 	if e.Kind == model.EventFenced && e.ClientID != "" && e.ClientID != name {
 		return fmt.Sprintf("%s (instance %s)", e.ClientID, e.InstanceID)
 	}
-	if lastID[name] == e.Member {
-		return name
+	label := cmp.Or(e.InstanceID, n.Label(e.Group, e.Member, name))
+	if lastID[label] == e.Member {
+		return label
 	}
-	lastID[name] = e.Member
-	return fmt.Sprintf("%s (%s)", name, display.ShortID(e.Member, name))
+	lastID[label] = e.Member
+	return fmt.Sprintf("%s (%s)", label, display.ShortID(e.Member, name))
 }
 
 // Describe says what happened in an event, and why.

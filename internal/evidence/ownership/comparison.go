@@ -162,7 +162,8 @@ func (g *Group) Subscribe(memberID string, topics []string, regex *string) {
 // Move is a partition that left a member that is still in the group.
 type Move struct {
 	TopicPartition
-	From, To string // member names; To is empty if there is no owner
+	From, To     string // member names; To is empty if there is no owner
+	FromID, ToID string // their member IDs
 }
 
 // Moved returns the moves of the latest comparison.
@@ -172,9 +173,9 @@ func (g *Group) Moved() (moves []Move) {
 		if from == nil || from == to || from.gone || !g.exists(p) {
 			continue
 		}
-		move := Move{TopicPartition: p.key(), From: from.name()}
+		move := Move{TopicPartition: p.key(), From: from.name(), FromID: from.client.Member}
 		if to != nil {
-			move.To = to.name()
+			move.To, move.ToID = to.name(), to.client.Member
 		}
 		moves = append(moves, move)
 	}

@@ -53,7 +53,7 @@ func TestOwnershipOfAnEagerRebalance(t *testing.T) {
 		assert.Equal(t, "orders-0: no owner for 3s, from client-a to client-a (client-a rejoined)", describe(in[0]))
 		assert.Equal(t, "orders-1: no owner for 4s, from client-a to client-b (client-a rejoined)", describe(in[1]))
 	}
-	assert.Equal(t, []Move{{TopicPartition{"orders", 1}, "client-a", "client-b"}}, o.Moved())
+	assert.Equal(t, []Move{{TopicPartition{"orders", 1}, "client-a", "client-b", "a", "b"}}, o.Moved())
 	assert.Equal(t, 1, o.minMoves())
 }
 
@@ -142,7 +142,7 @@ func TestMovesOfOverlappingChanges(t *testing.T) {
 		{Kind: model.EventStable},
 	}
 	o := replay(story(append(began, ended...)...))
-	assert.Equal(t, []Move{{TopicPartition{"orders", 1}, "client-a", "client-d"}, {TopicPartition{"orders", 2}, "client-a", "client-c"}, {TopicPartition{"orders", 5}, "client-b", "client-c"}},
+	assert.Equal(t, []Move{{TopicPartition{"orders", 1}, "client-a", "client-d", "a", "d"}, {TopicPartition{"orders", 2}, "client-a", "client-c", "a", "c"}, {TopicPartition{"orders", 5}, "client-b", "client-c", "b", "c"}},
 		o.Moved())
 	assert.Equal(t, 2+1, o.minMoves())
 

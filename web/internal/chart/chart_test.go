@@ -1,6 +1,7 @@
 package chart
 
 import (
+	"context"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -8,9 +9,12 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/testkit/rawclient"
+	"github.com/fakekafka/fakekafka/internal/text/display"
 )
 
 func start(t *testing.T, partitions int, opts ...fakekafka.Option) (*fakekafka.Cluster, *fakekafka.Group) {
@@ -126,6 +130,25 @@ func TestMembersWithOneClientIDGetDifferentNames(t *testing.T) {
 	require.Equal(t, []string{"rdkafka", "rdkafka (2)"}, Of(k)[0].Members)
 }
 
+func TestMembersOfAProcessAreNumbered(t *testing.T) {
+	k, g := start(t, 2)
+	app := k.Go("a", func(ctx context.Context, _ *fakekafka.Process) error { <-ctx.Done(); return nil })
+	join := func(client, topic string) {
+		req := kmsg.NewPtrConsumerGroupHeartbeatRequest()
+		req.Version, req.Group, req.MemberID, req.RebalanceTimeoutMillis = 1, "g", client+"-id", 1000
+		req.SubscribedTopicNames, req.Topics = []string{topic}, []kmsg.ConsumerGroupHeartbeatRequestTopic{}
+		require.Zero(t, rawclient.Dial(t, app.Process().Addrs()[0], client).Do(req).(*kmsg.ConsumerGroupHeartbeatResponse).ErrorCode)
+	}
+	k.Topic("u").Create(1)
+	g.ReloadCoordinator() // creates __consumer_offsets, as FindCoordinator would
+	r := NewRecorder(k, g.ID())
+	join("y", "t")
+	require.Equal(t, []string{"a"}, r.Chart().Members)
+	join("x", "u")
+	require.Equal(t, []string{"a#2", "a#1"}, r.Chart().Members)
+	require.Equal(t, Of(k), []Chart{r.Chart()})
+}
+
 func TestStaticTakeoverLeavesNoGap(t *testing.T) {
 	k, g := start(t, 1)
 	for _, client := range []string{"old", "new"} {
@@ -208,7 +231,7 @@ func TestGapsAreTheGroupsInterruptions(t *testing.T) {
 }
 
 func TestPauseOfAProcessInAScopeIsShown(t *testing.T) {
-	h := newHistory("scope1-g", time.Time{})
+	h := newHistory("scope1-g", display.NoNumbers, time.Time{})
 	h.apply(&fakekafka.Event{Group: "scope1-g", Kind: groups.EventJoined, Member: "m", ClientID: "worker"})
 	for _, client := range []string{"scope2-worker", "scope1-worker"} {
 		h.apply(&fakekafka.Event{Kind: fakekafka.EventPaused, ClientID: client})

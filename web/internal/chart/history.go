@@ -9,6 +9,7 @@ import (
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/kafka/groupstate"
+	"github.com/fakekafka/fakekafka/internal/text/display"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
@@ -20,6 +21,7 @@ const (
 // history accumulates a group's events. Its spans count steps from the group's first event.
 type history struct {
 	group     string
+	numbers   display.Numbers
 	started   time.Time
 	protocol  string
 	truncated bool
@@ -41,12 +43,15 @@ type history struct {
 	marks       []Mark
 }
 
-func newHistory(group string, started time.Time) *history {
+func newHistory(group string, numbers display.Numbers, started time.Time) *history {
 	return &history{
-		group: group, started: started,
+		group: group, numbers: numbers, started: started,
 		members: map[string]*member{}, names: map[string]bool{}, lanes: map[partition]*lane{}, paused: map[string][]*period{},
 	}
 }
+
+// emptied returns a history of the same group without events.
+func (h *history) emptied() *history { return newHistory(h.group, h.numbers, h.started) }
 
 func (h *history) apply(e *fakekafka.Event) {
 	switch {
@@ -93,7 +98,12 @@ func (h *history) subject(e *fakekafka.Event) string {
 	if m := h.members[e.Member]; m != nil {
 		return m.name + " "
 	}
-	return strings.TrimLeft(shorten(cmp.Or(e.InstanceID, e.ClientID))+" ", " ")
+	return strings.TrimLeft(h.label(e)+" ", " ")
+}
+
+// label returns the instance ID of the event's member, or else the label of its client.
+func (h *history) label(e *fakekafka.Event) string {
+	return cmp.Or(shorten(e.InstanceID), h.numbers.Label(h.group, e.Member, shorten(e.ClientID)))
 }
 
 func shorten(text string) string { return textfmt.Truncate(text, maxText) }

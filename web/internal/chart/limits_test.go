@@ -11,11 +11,12 @@ import (
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/text/display"
 )
 
 // Commits add no steps, so the limit on steps never removes the lanes of a group without members.
 func TestLanesWithoutOwnersAreLimited(t *testing.T) {
-	h := newHistory("g", time.Time{})
+	h := newHistory("g", display.NoNumbers, time.Time{})
 	h.apply(&fakekafka.Event{Group: "g", Kind: groups.EventAssigned, Member: "m", Partitions: map[string][]int32{"owned": {0}}})
 	const n = 5 * maxLanes
 	for i := range n {
@@ -33,7 +34,7 @@ func TestLanesWithoutOwnersAreLimited(t *testing.T) {
 
 // An event is part of a page of thousands, which belong to all groups.
 func TestHistoryKeepsNoEvent(t *testing.T) {
-	h := newHistory("g", time.Time{})
+	h := newHistory("g", display.NoNumbers, time.Time{})
 	e := &fakekafka.Event{Group: "g", Kind: groups.EventJoined, Member: "m"}
 	h.apply(e)
 	event := weak.Make(e)

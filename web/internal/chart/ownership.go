@@ -28,6 +28,7 @@ type lane struct {
 
 type member struct {
 	name     string // unique among current members; a restarted client gets its name back
+	number   int    // within its process, when it got its name
 	client   string
 	revoking bool // its last assignment lacks partitions that it owned
 	owned    map[partition]*period
@@ -56,7 +57,7 @@ func (h *history) applyOwnership(e *fakekafka.Event) {
 	case groups.EventReplaced:
 		if m := h.members[e.Replaces]; m != nil {
 			delete(h.members, e.Replaces)
-			h.members[e.Member], m.client = m, e.ClientID
+			h.members[e.Member], m.client, m.number = m, e.ClientID, h.numbers(h.group, e.Member)
 		}
 	case groups.EventCommitted:
 		for topic, indexes := range e.Partitions {
@@ -89,13 +90,23 @@ func (h *history) member(e *fakekafka.Event) *member {
 	if m := h.members[e.Member]; m != nil {
 		return m
 	}
-	name := shorten(cmp.Or(e.InstanceID, e.ClientID, e.Member))
-	m := &member{name: name, client: e.ClientID, owned: map[partition]*period{}}
+	name := cmp.Or(h.label(e), shorten(e.Member))
+	m := &member{name: name, number: h.numbers(h.group, e.Member), client: e.ClientID, owned: map[partition]*period{}}
 	for n := 2; h.names[m.name]; n++ { // clients at default settings share a client ID
 		m.name = fmt.Sprintf("%s (%d)", name, n)
 	}
 	h.members[e.Member], h.names[m.name] = m, true
 	return m
+}
+
+// isRenumbered reports whether a member's name is out of date, because its process has gained a member.
+func (h *history) isRenumbered() bool {
+	for id, m := range h.members {
+		if m.number != h.numbers(h.group, id) {
+			return true
+		}
+	}
+	return false
 }
 
 // isClient reports whether an event's client is the member's. Events outside a group name a process

@@ -5,13 +5,15 @@ import (
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/check/progress"
+	"github.com/fakekafka/fakekafka/internal/core"
 )
 
 // eventsPerRead bounds how long one read occupies the broker's control loop.
 const eventsPerRead = 4096
 
-// Recorder keeps one group's chart up to date. It reads each event once, and only when it is asked
-// for the chart. It is safe for concurrent use.
+// Recorder keeps one group's chart up to date. It reads events only when it is asked for the chart,
+// and reads them again only if the members' labels have changed. It is safe for concurrent use.
 type Recorder struct {
 	cluster *fakekafka.Cluster
 
@@ -23,13 +25,17 @@ type Recorder struct {
 
 // NewRecorder returns a recorder for a group, which need not exist.
 func NewRecorder(k *fakekafka.Cluster, group string) *Recorder {
-	return &Recorder{cluster: k, history: newHistory(k.Group(group).ID(), k.StartedAt())}
+	numbers := progress.Numbers(core.Of(k).Backend)
+	return &Recorder{cluster: k, history: newHistory(k.Group(group).ID(), numbers, k.StartedAt())}
 }
 
 // Chart returns the chart up to now.
 func (r *Recorder) Chart() Chart {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	if r.history.isRenumbered() {
+		r.next, r.history = 0, r.history.emptied()
+	}
 	catchUp(r.cluster, r.next, r)
 	state, now := r.cluster.Group(r.history.group).State(), r.cluster.Now()
 	if r.missed {
@@ -72,7 +78,7 @@ func catchUp(k *fakekafka.Cluster, next int64, recorders ...*Recorder) {
 
 func (r *Recorder) read(page fakekafka.EventPage) {
 	if page.First > r.next {
-		r.missed, r.history = true, newHistory(r.history.group, r.history.started)
+		r.missed, r.history = true, r.history.emptied()
 		r.history.truncated = true
 		r.history.protocol = r.cluster.Group(r.history.group).State().Protocol
 	}
