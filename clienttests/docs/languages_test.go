@@ -87,35 +87,47 @@ const (
 // testJavaPage puts each variant into its own Java package, so that one Maven run covers them all.
 func testJavaPage(t *testing.T) {
 	const main, test = "src/main/java/billing/", "src/test/java/billing/"
-	variants := []variant{
-		{name: "billing"},
-		{"wrongvalue", []edit{
+	invoices := []string{"WorkerTest", "ApplicationTest"}
+	variants := []struct {
+		variant
+		classes []string // the tests to run
+	}{
+		{variant{name: "billing"}, []string{"WorkerTest", "ApplicationTest", "ScaleInTest"}},
+		{variant{"wrongvalue", []edit{
 			{main + "Worker.java", `"due: "`, `"paid: "`},
 			{main + "Application.java", `"due: "`, `"paid: "`},
-		}, valueFailure},
-		{"nocommit", []edit{
+		}, valueFailure}, invoices},
+		{variant{"nocommit", []edit{
 			{main + "Worker.java", "consumer.commitSync();", ""},
 			{test + "ApplicationTest.java", "\n@SpringBootTest", `@SpringBootTest(properties = "spring.kafka.listener.ack-mode=manual")`},
 			shortLagWait(test + "WorkerTest.java"),
 			shortLagWait(test + "ApplicationTest.java"),
-		}, lagFailure},
+		}, lagFailure}, invoices},
+		{variant{"roundrobin", []edit{
+			{main + "Application.java", "auto.offset.reset=earliest", "partition.assignment.strategy=org.apache.kafka.clients.consumer.RoundRobinAssignor"},
+		}, `check/assignment`}, []string{"ScaleInTest"}},
 	}
 	lint := edit{"pom.xml", "</project>", `<build><plugins><plugin><artifactId>maven-compiler-plugin</artifactId>
 		<configuration><compilerArgs><arg>-Xlint:all,-path</arg><arg>-Werror</arg></compilerArgs></configuration>
 		</plugin></plugins></build></project>`}
 	p := newProject(t)
+	var classes []string
 	for _, v := range variants {
+		for _, class := range v.classes {
+			classes = append(classes, v.name+"."+class)
+		}
 		v.edits = append(v.edits, lint)
 		for name, code := range v.apply(t, listedFiles(t, "java")) {
 			writeFile(t, p.dir, strings.Replace(name, "/billing/", "/"+v.name+"/", 1),
 				strings.Replace(code, "package billing;", "package "+v.name+";", 1))
 		}
 	}
-	out, err := p.run(t, "mvn", "-q", "-B", "test", "-Dmaven.test.failure.ignore")
+	out, err := p.run(t, "mvn", "-q", "-B", "test", "-Dmaven.test.failure.ignore", "-Dtest="+strings.Join(classes, ","))
 	require.NoError(t, err, out)
 
 	for _, v := range variants {
-		for _, class := range []string{v.name + ".WorkerTest", v.name + ".ApplicationTest"} {
+		for _, class := range v.classes {
+			class = v.name + "." + class
 			text, err := os.ReadFile(filepath.Join(p.dir, "target/surefire-reports/TEST-"+class+".xml"))
 			require.NoError(t, err, out)
 			var report struct {
@@ -134,7 +146,7 @@ func testJavaPage(t *testing.T) {
 			}
 		}
 	}
-	p.awaitStopped(t, 2*len(variants))
+	p.awaitStopped(t, len(classes))
 }
 
 func testNodePage(t *testing.T) {

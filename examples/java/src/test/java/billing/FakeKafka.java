@@ -42,6 +42,10 @@ record FakeKafka(Process process, String bootstrap, String url, String token) {
     return send(path, HttpRequest.newBuilder().POST(BodyPublishers.ofString(json)));
   }
 
+  JsonNode delete(String path) throws Exception {
+    return send(path, HttpRequest.newBuilder().DELETE());
+  }
+
   private JsonNode send(String path, HttpRequest.Builder request) throws Exception {
     request.uri(URI.create(url + "/api/v1/" + path))
         .headers("Content-Type", "application/json", "Authorization", "Bearer " + token);
