@@ -225,6 +225,31 @@ func TestProcessNameIsAmbiguousWhileEarlierIncarnationHasMembers(t *testing.T) {
 	}, fakekafka.KafkaTimings())
 }
 
+func TestProcessNameIsAmbiguousWhileRestoredMembersRemain(t *testing.T) {
+	dir := fakekafka.DataDir(t.TempDir())
+	inBubble(t, func(t *testing.T, k *fakekafka.Cluster) {
+		_, a := startTwoByTwo(t, k)
+		a.Crash()
+		k.Group("g").ReloadCoordinator()
+		k.Group("g").RequireOwner(t, "wide", 2, "b")
+		k.Close()
+	}, dir)
+	inBubble(t, func(t *testing.T, k *fakekafka.Cluster) {
+		k.Go("a", severalMembers())
+		_, err := k.Group("g").Member("a").State()
+		require.ErrorContains(t, err, "an earlier incarnation of the process still has 2 members")
+	}, dir)
+}
+
+func TestRequireStickyLabelsMembersOfProcess(t *testing.T) {
+	inBubble(t, func(t *testing.T, k *fakekafka.Cluster) {
+		g, _ := startTwoByTwo(t, k)
+		k.Go("0", severalMembers(readsWide(k))) // it sorts first, so the range assignor shifts every partition
+		g.AwaitStable(t, 5)
+		require.Contains(t, faketb.Run(t, g.RequireSticky), "wide-1: from a#2 to a#1")
+	})
+}
+
 func TestProcessNameDoesNotCoverOutsideClient(t *testing.T) {
 	inBubble(t, func(t *testing.T, k *fakekafka.Cluster) {
 		g := k.Group("g")

@@ -37,6 +37,8 @@ func (g *Group) resolve(s GroupState, name string) ([]MemberState, error) {
 	var others, earlier int
 	for _, m := range named {
 		switch owner := g.processOf(m); {
+		case g.isRestoredProcess(m, name):
+			earlier++
 		case owner == nil || owner.Name != name:
 			others++
 		case isSuperseded(owner):
@@ -50,7 +52,7 @@ func (g *Group) resolve(s GroupState, name string) ([]MemberState, error) {
 		sorted.Stable(named, func(a, b MemberState) int { return cmp.Compare(number(g.id, a.ID), number(g.id, b.ID)) })
 		return named, nil
 	case others == 0:
-		advice = fmt.Sprintf("an earlier incarnation of the process still has %s; use a member ID until then, or %s to expire its sessions",
+		advice = fmt.Sprintf("an earlier incarnation of the process still has %s; use a member ID, or %s to expire its sessions",
 			count(earlier, "member"), g.k.pick("use FastForward", "fast-forward the clock"))
 	case others < len(named):
 		advice = "a process and a client outside it have this name; rename one of them, or use a member ID"
@@ -64,6 +66,12 @@ func (g *Group) processOf(m MemberState) *transport.Owner {
 		return nil
 	}
 	return g.k.embedded().Groups.OwnerOf(g.id, m.ID)
+}
+
+// isRestoredProcess reports whether a member has a process's name and is known only from a data
+// directory. Its incarnation ended with the previous cluster. It runs on the control loop.
+func (g *Group) isRestoredProcess(m MemberState, name string) bool {
+	return m.ClientID == name && g.k.apps.has(name) && g.k.embedded().Groups.Clients(g.id).Client(m.ID) == nil
 }
 
 // isSuperseded reports whether a later incarnation has started under the same name.
