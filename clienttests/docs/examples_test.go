@@ -62,10 +62,23 @@ var examples = []example{
 			want: `wanted orders-0 owned by standby; .* got: active owns it`}},
 	},
 	{
-		page: "rebalances.md", contains: "Lockstep", repeat: 5,
+		page: "rebalances.md", contains: "startWorker", repeat: 5,
 		before:        func(f *fixture) { f.start(f.t, fakekafka.Topic("orders", 2)) },
 		onStartWorker: func(f *fixture, args []string) { f.worker(args[0]) },
 		broken:        []breakage{{name: "no eviction", replace: `g.Member("worker-1").Evict()`, want: `wanted a stable group of 1 member`}},
+	},
+	{
+		page: "rebalances.md", contains: "LeaveTogether", repeat: 3,
+		before: func(f *fixture) { f.start(f.t, fakekafka.Topic("orders", 6)) },
+		onRunWorker: func(f *fixture, ctx context.Context, opts []kgo.Opt) error {
+			var members sync.WaitGroup
+			for range 3 {
+				members.Go(func() { _ = f.consume(ctx, slices.Concat(opts, []kgo.Opt{kgo.Balancers(kgo.RangeBalancer())})) })
+			}
+			members.Wait()
+			return nil
+		},
+		broken: []breakage{{name: "no stop", replace: "a.Stop()", with: "_ = a", want: `wanted a stable group of 3 members`}},
 	},
 	{
 		page: "asserting.md", contains: "RequireSafeCommits",
