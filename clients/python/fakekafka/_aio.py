@@ -1,17 +1,20 @@
 """The awaitable forms of the methods. Each attribute aio is one of these classes."""
 
+from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager
 from typing import TYPE_CHECKING
 
 from fakekafka._loop import awaitable
 
 if TYPE_CHECKING:  # their modules import this one
-    from fakekafka import Broker, Fault, Group, Topic
+    from fakekafka import Broker, Fault, Group, Instance, Topic
 
 
 class AsyncBroker:
     """The methods of a Broker that call the broker, as coroutine functions."""
 
     def __init__(self, broker: "Broker") -> None:
+        self.instance = awaitable(broker.instance)
         self.stop_broker = awaitable(broker.stop_broker)
         self.start_broker = awaitable(broker.start_broker)
         self.fast_forward = awaitable(broker.fast_forward)
@@ -43,6 +46,8 @@ class AsyncGroup:
         self.assignment = awaitable(group.assignment)
         self.committed = awaitable(group.committed)
         self.lockstep = awaitable(group.lockstep)
+        self.expect_members = awaitable(group.expect_members)
+        self.admit = awaitable(group.admit)
         self.rebalance = awaitable(group.rebalance)
         self.wait_stable = awaitable(group.wait_stable)
         self.wait_fetching = awaitable(group.wait_fetching)
@@ -56,6 +61,23 @@ class AsyncGroup:
         self.assert_no_double_owner = awaitable(group.assert_no_double_owner)
         self.assert_balanced = awaitable(group.assert_balanced)
         self.assert_sticky = awaitable(group.assert_sticky)
+
+
+class AsyncInstance:
+    """The methods of an Instance, as coroutine functions and for async with."""
+
+    def __init__(self, instance: "Instance") -> None:
+        self._instance = instance
+        self.crash = awaitable(instance.crash)
+
+    @asynccontextmanager
+    async def stopping(self) -> AsyncIterator[None]:
+        """Like Instance.stopping, for async with."""
+        await awaitable(self._instance._begin_stop)()
+        try:
+            yield
+        finally:
+            await awaitable(self._instance._end_stop)()
 
 
 class AsyncFault:

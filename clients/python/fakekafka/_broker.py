@@ -12,6 +12,7 @@ from fakekafka._aio import AsyncBroker
 from fakekafka._api import API, FAST_FORWARD, error_text
 from fakekafka._fault import Fault
 from fakekafka._group import Group
+from fakekafka._instance import Instance
 from fakekafka._record import parse_record
 from fakekafka._topic import Topic
 from fakekafka._values import Seconds, duration, post_body
@@ -60,11 +61,13 @@ class Broker:
     ) -> dict[str, Any]:
         """Return a copy of config for confluent-kafka, with TLS and short timers.
 
-        The addresses and the client ID are replaced. Other settings in config take
-        precedence. A config with group.id is a consumer's.
+        The client ID is replaced, and so are the addresses unless they are an
+        instance's. Other settings in config take precedence. A config with group.id is
+        a consumer's.
         """
         own = config or {}
-        return _clients.librdkafka(self.bootstrap, self.tls_dir, client_id, own)
+        given = own.get("bootstrap.servers") or own.get("metadata.broker.list")
+        return _clients.librdkafka(self._servers(given), self.tls_dir, client_id, own)
 
     def client_kwargs(
         self, client_id: str | None = None, /, **kwargs: Any
@@ -74,7 +77,17 @@ class Broker:
         client_id = kwargs.get("client_id") if client_id is None else client_id
         if client_id is None:
             raise TypeError("client_kwargs needs a client ID")
-        return _clients.keywords(self.bootstrap, self.tls_dir, client_id, kwargs)
+        servers = self._servers(kwargs.get("bootstrap_servers"))
+        return _clients.keywords(servers, self.tls_dir, client_id, kwargs)
+
+    def _servers(self, given: object) -> str:
+        """Return the given addresses if they are an instance's, or else the cluster's."""
+        parts = given if isinstance(given, (list, tuple)) else [given]
+        servers = ",".join(map(str, parts))
+        is_instance = self._api.effects.instance_addresses.issuperset(
+            servers.split(",")
+        )
+        return servers if is_instance else self.bootstrap
 
     def topic(self, name: str, *, read_committed: bool = False) -> Topic:
         """Return a topic. With read_committed, it reads as such a consumer does."""
@@ -83,6 +96,15 @@ class Broker:
     def group(self, name: str) -> Group:
         """Return a consumer group."""
         return Group(self._api, name)
+
+    def instance(self, name: str) -> Instance:
+        """Return an instance of a service, with an address of its own.
+
+        Call it just before each start of the instance. A name keeps its address until a
+        crash. A start after a stop or a crash skips the session and transaction
+        timeouts of the previous run.
+        """
+        return Instance(self._api, name)
 
     def fault(
         self,

@@ -15,7 +15,7 @@ class Undo(NamedTuple):
 
 
 class Effects:
-    """The faults, pauses, lockstep and stopped brokers of one cluster."""
+    """The faults, pauses, lockstep, stopped brokers and instances of one cluster."""
 
     def __init__(self) -> None:
         self.undo: list[Undo | None] = []
@@ -28,6 +28,9 @@ class Effects:
         """The unused faults that a reset has removed from the broker's list."""
         self.restarted: set[str] = set()
         """The paths that started stopped brokers at the end of the last test."""
+        self.instance_addresses: set[str] = set()
+        self.crashed: set[str] = set()
+        """The names of the instances that have crashed and not started again."""
 
     def remember(self, method: str, path: str, result: Any) -> None:
         """Note a request that has succeeded."""
@@ -39,7 +42,12 @@ class Effects:
                 self.undo[i] = None
         if method != "POST":
             return
-        if path == "faults":
+        if parent == "instances":  # the name may equal one of the actions below
+            self.instance_addresses.update(result["bootstrap"].split(","))
+            self.crashed.discard(result["name"])
+        elif action == "crash":
+            self.crashed.add(subject)
+        elif path == "faults":
             self._add("DELETE", f"faults/{result['id']}", f"the fault {result['rule']}")
         elif action == "lockstep":
             self._add("DELETE", path, f"lockstep of group {subject}")
@@ -51,6 +59,7 @@ class Effects:
         elif path == "reset":
             self.undo, self.kept = [], 0
             self.reported.clear()
+            self.crashed.clear()
 
     def _add(self, method: str, path: str, what: str) -> None:
         undo = Undo(method, path, what)

@@ -49,11 +49,16 @@ class Member:
 
 
 class Group:
-    """A consumer group, which need not exist yet. Broker.group returns it."""
+    """A consumer group, which need not exist yet. Broker.group returns it.
 
-    def __init__(self, api: API, name: str) -> None:
+    A wait without a timeout fails after 10 seconds, but continues for up to 60 while a
+    rebalance waits for a live client.
+    """
+
+    def __init__(self, api: API, name: str, only: str | None = None) -> None:
         self.name = name
         self._api = api
+        self._only = only
         self._path = "groups/" + segment(name)
 
     def __repr__(self) -> str:
@@ -65,8 +70,17 @@ class Group:
         return AsyncGroup(self)
 
     def member(self, name: str) -> Member:
-        """Return the member with this client ID, instance ID or member ID."""
+        """Return the member with this client ID, group.instance.id or member ID.
+
+        The name of an Instance stands for all of its members.
+        """
         return Member(self._api, self._path, name)
+
+    def only(self, *topics: str) -> "Group":
+        """Return the group with lag, fetching and delivery checks of only these topics."""
+        if not topics or any(not topic or "," in topic for topic in topics):
+            raise ValueError(f"only needs the names of topics, not {topics!r}")
+        return Group(self._api, self.name, ",".join(topics))
 
     def assignment(self) -> dict[str, dict[str, list[int]]]:
         """Return each member's partitions by topic.
@@ -90,6 +104,18 @@ class Group:
         """Let members join only when wait_stable asks for them, until the test ends."""
         self._api.call("POST", self._path + "/lockstep")
 
+    def expect_members(self, members: int) -> None:
+        """Delay the next assignment until the group has this many members.
+
+        In lockstep it admits them as wait_stable does, but returns at once. Call it
+        before a start method that returns only after the join, such as aiokafka's.
+        """
+        self._api.call("POST", self._path + "/expect-members", {"members": members})
+
+    def admit(self, *names: str) -> None:
+        """In lockstep, name the instances or client IDs that enter next."""
+        self._api.call("POST", self._path + "/admit", {"names": names})
+
     def rebalance(self) -> None:
         """Start a rebalance."""
         self._api.call("POST", self._path + "/rebalance")
@@ -98,38 +124,38 @@ class Group:
         """Block the group at a step until the hold is removed."""
         return Fault(self._api, {"group": self.name, "step": step, "action": "hold"})
 
-    def wait_stable(self, members: int, *, timeout: Seconds = 10) -> None:
+    def wait_stable(self, members: int, *, timeout: Seconds | None = None) -> None:
         """Wait until this many members have their final assignments."""
-        self._api.wait(self._path + "/wait/stable", timeout, members=members)
+        self._wait("stable", timeout, members=members)
 
-    def wait_fetching(self, *, timeout: Seconds = 10) -> None:
+    def wait_fetching(self, *, timeout: Seconds | None = None) -> None:
         """Wait until every partition has an owner that fetches it."""
-        self._api.wait(self._path + "/wait/fetching", timeout)
+        self._wait("fetching", timeout)
 
-    def wait_lag(self, at_most: int = 0, *, timeout: Seconds = 10) -> None:
+    def wait_lag(self, at_most: int = 0, *, timeout: Seconds | None = None) -> None:
         """Wait until at most this many records are uncommitted."""
-        self._api.wait(self._path + "/wait/lag", timeout, max=at_most)
+        self._wait("lag", timeout, max=at_most)
 
     def wait_committed(
-        self, topic: str, partition: int, offset: int, *, timeout: Seconds = 10
+        self, topic: str, partition: int, offset: int, *, timeout: Seconds | None = None
     ) -> None:
         """Wait until the committed offset is at least offset."""
-        path = self._path + "/wait/committed"
-        self._api.wait(path, timeout, topic=topic, partition=partition, offset=offset)
+        self._wait(
+            "committed", timeout, topic=topic, partition=partition, offset=offset
+        )
 
     def wait_assignment(
         self,
         assignment: Mapping[str, Mapping[str, Iterable[int]]],
         *,
-        timeout: Seconds = 10,
+        timeout: Seconds | None = None,
     ) -> None:
         """Wait until the group has exactly these members with these partitions."""
         wanted = {
             member: {topic: list(partitions) for topic, partitions in topics.items()}
             for member, topics in assignment.items()
         }
-        path = self._path + "/wait/assignment"
-        self._api.call("POST", path, {"assignment": wanted}, timeout=duration(timeout))
+        self._wait("assignment", timeout, {"assignment": wanted})
 
     def mark_handled(self, topic: str, partition: int, offset: int) -> None:
         """Report that the application has finished a record, for assert_handled."""
@@ -163,5 +189,12 @@ class Group:
         """Fail if the last rebalance moved more partitions than necessary."""
         self._check("sticky")
 
+    def _wait(
+        self, name: str, timeout: Seconds | None, body: object = None, **query: object
+    ) -> None:
+        method, path = "POST" if body else "GET", f"{self._path}/wait/{name}"
+        limit = None if timeout is None else duration(timeout)
+        self._api.call(method, path, body, timeout=limit, only=self._only, **query)
+
     def _check(self, name: str) -> None:
-        self._api.call("GET", f"{self._path}/check/{name}")
+        self._api.call("GET", f"{self._path}/check/{name}", only=self._only)

@@ -39,7 +39,7 @@ def _keeping_healthy_members(api: API) -> Iterator[None]:
         return
     page = api.call("GET", "timeline", **{"from": before["event_count"]}, limit=10_000)
     removed = {e["client_id"] for e in page["events"] if e["kind"] == "expired"}
-    if healthy := sorted(removed - set(before["paused_clients"])):
+    if healthy := sorted(removed - set(before["paused_clients"]) - api.effects.crashed):
         raise RuntimeError(f"{_loop.advice()}; it has expired {', '.join(healthy)}")
 
 

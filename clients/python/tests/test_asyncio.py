@@ -19,7 +19,7 @@ def member(kafka: Broker, name: str) -> Any:
 
 
 def test_every_call_of_the_broker_is_awaitable(kafka: Broker) -> None:
-    immediate = {"topic", "group", "member", "fault", "hold"}
+    immediate = {"topic", "group", "member", "fault", "hold", "only"}
     immediate |= {"confluent_config", "client_kwargs"}
     fault = kafka.fault("Produce", "drop", optional=True)
     for handle in (kafka, kafka.topic("t"), kafka.group("g"), fault):

@@ -15,6 +15,7 @@ BUGS = {
     'client="shop"': 'client="shpo"',
     'b"order 1").get(': 'b"order 2").get(',
     'produce("order 3")': 'produce("order 4")',
+    '{"b": {"orders": [0, 1, 2]}})': '{"a": {"orders": [0, 1, 2]}}, timeout=0)',
 }
 
 
