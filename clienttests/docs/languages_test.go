@@ -105,7 +105,7 @@ func testJavaPage(t *testing.T) {
 		}, lagFailure}, invoices},
 		{variant{"roundrobin", []edit{
 			{main + "Application.java", "auto.offset.reset=earliest", "partition.assignment.strategy=org.apache.kafka.clients.consumer.RoundRobinAssignor"},
-		}, `check/assignment`}, []string{"ScaleInTest"}},
+		}, `(?s)check/assignment.*b: wanted orders 0-5`}, []string{"ScaleInTest"}},
 	}
 	lint := edit{"pom.xml", "</project>", `<build><plugins><plugin><artifactId>maven-compiler-plugin</artifactId>
 		<configuration><compilerArgs><arg>-Xlint:all,-path</arg><arg>-Werror</arg></compilerArgs></configuration>

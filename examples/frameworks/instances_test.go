@@ -65,6 +65,7 @@ var scenarios = []struct {
 		d.k.FastForward(46 * time.Second)
 		d.await(1, "a", "c")
 		d.g.Member("b").Resume()
+		d.g.Admit("b")
 		d.await(1, "a", "b", "c")
 	}},
 }
