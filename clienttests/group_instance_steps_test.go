@@ -260,3 +260,22 @@ func TestBlockedStartIsNoticedOnce(t *testing.T) {
 		require.Empty(t, tb.End())
 	})
 }
+
+func TestFailuresExplainMistakesWithAnInstance(t *testing.T) {
+	embeddedOnly(t)
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		tb := faketb.New(t)
+		k := fakekafka.Start(tb, fakekafka.InMemoryNetwork(), fakekafka.Topic("orders", 2))
+		g := k.Group("billing")
+		g.ExpectMembers(2)
+		a := service{order: []int{0, 1}}.start(k, "a")
+		g.AwaitStable(t, 2)
+		failure := faketb.FatalMessage(t, func(tb testing.TB) { g.RequireOwner(tb, "orders", 0, "a#1") })
+		require.Contains(t, failure, "a number only labels a member")
+		require.NotContains(t, failure, "no member is named")
+
+		g.Member("a").Pause()
+		require.ErrorContains(t, a.Stop(), "it was paused")
+	})
+}

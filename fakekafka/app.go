@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os/exec"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -186,7 +187,7 @@ func (a *App) fail(err error) {
 // For an application with several members in a group, see [Group.LeaveTogether].
 func (a *App) Stop() error {
 	a.k.helper.Helper()
-	err := a.withReplica(func(a *App) error { return a.s.Stop() })
+	err := a.withReplica(func(a *App) error { return a.explainStop(a.s.Stop) })
 	return a.k.reportError(fmt.Sprintf("Stop of process %q", a.name), err)
 }
 
@@ -209,7 +210,18 @@ func (a *App) Crash() {
 // With [KafkaTimings] nothing is skipped.
 func (a *App) Restart() error {
 	a.k.helper.Helper()
-	return a.k.reportError(fmt.Sprintf("Restart of process %q", a.name), a.s.Restart())
+	return a.k.reportError(fmt.Sprintf("Restart of process %q", a.name), a.explainStop(a.s.Restart))
+}
+
+// explainStop calls a function that stops the application. If it fails for a paused application, the
+// error says so.
+func (a *App) explainStop(stop func() error) error {
+	paused := slices.Contains(a.k.PausedClients(), a.name) // a restart ends the pause
+	err := stop()
+	if err != nil && paused {
+		return fmt.Errorf("%w; it was paused, so it could not commit or leave: call Resume first, or use Crash", err)
+	}
+	return err
 }
 
 // Process returns the latest incarnation, or nil if the application could not be started.

@@ -270,6 +270,9 @@ func (g *Group) explainOwner(err error, member string) error {
 		return nil
 	}
 	if !g.k.IsReal() && g.k.diagnose().Group(g.id).UnknownMember(member) {
+		if g.k.numbers().IsLabel(g.State(), member) {
+			return g.wrapError(fmt.Errorf("%s: %w", display.LabelAdvice, err))
+		}
 		err = fmt.Errorf("%w\n    no member is named %q", err, display.Bounded(member))
 	}
 	return g.explainMembers(err, 0, member)

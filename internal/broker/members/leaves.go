@@ -83,9 +83,11 @@ func (g *Group) deferLeave(sh Shard, req *Request) bool {
 	isNamed := func(m model.MemberState) bool {
 		return m.ID == member && (instance == nil || *instance == m.InstanceID)
 	}
-	if !groupstate.Settled(s) || !slices.ContainsFunc(s.Members, isNamed) {
+	i := slices.IndexFunc(s.Members, isNamed)
+	if i < 0 || !groupstate.Settled(s) {
 		return false
 	}
+	req.epoch = s.Members[i].Epoch
 	g.leaves = append(g.leaves, req)
 	g.table.leaving[g.id] = true
 	if g.staying(p) == 0 {
@@ -97,7 +99,7 @@ func (g *Group) deferLeave(sh Shard, req *Request) bool {
 }
 
 func (g *Group) reportLeave(kind model.EventKind, leave *Request, cause string) {
-	ev := model.Event{Group: g.id, Kind: kind, Member: leave.leaver(), ClientID: leave.Sender.ID, Cause: cause}
+	ev := model.Event{Group: g.id, Kind: kind, Member: leave.leaver(), ClientID: leave.Sender.ID, Epoch: leave.epoch, Cause: cause}
 	g.emit(Effect{Kind: Record, Event: ev})
 }
 

@@ -54,14 +54,11 @@ func AmbiguousMember(group, name string, named []model.MemberState, advice strin
 // NoMember returns the error for a name that matches no member. It lists the members.
 func NoMember(s model.State, name string, n Numbers) error {
 	list := "it has none"
-	if s = n.Group(s); len(s.Members) > 0 {
-		list = "it has " + memberList(s.Members, MemberLabels(s))
+	if shown := n.Group(s); len(s.Members) > 0 {
+		list = "it has " + memberList(shown.Members, MemberLabels(shown))
 	}
-	for _, m := range s.Members {
-		if m.ClientID == name { // the test has copied a label from a message
-			list += "; a number only labels a member: use the name of its process, or its member ID"
-			break
-		}
+	if n.IsLabel(s, name) {
+		list += "; " + LabelAdvice
 	}
 	return fmt.Errorf("group %q has no member %q by client id, instance id or member id; %s", s.ID, name, list)
 }

@@ -44,3 +44,13 @@ func (n Numbers) Group(s model.State) model.State {
 	}
 	return s
 }
+
+// LabelAdvice is for a test that has copied a label from a message and uses it as a name.
+const LabelAdvice = "a number only labels a member: use the name of its process, or its member ID"
+
+// IsLabel reports whether a name is the label of a member that has a number.
+func (n Numbers) IsLabel(s model.State, name string) bool {
+	return slices.ContainsFunc(s.Members, func(m model.MemberState) bool {
+		return m.ClientID != name && n.Label(s.ID, m.ID, m.ClientID) == name
+	})
+}
