@@ -134,3 +134,21 @@ func eventsOf(g *fk.Group, member string) (kinds []groups.EventKind) {
 	}
 	return kinds
 }
+
+// Java's sticky assignors iterate over a hash map of member IDs.
+func TestLockstepGivesProcessMembersTheSameIDsInEveryRun(t *testing.T) {
+	t.Parallel()
+	memberID := func(groups ...string) (id string) {
+		k := startRaw(t)
+		app := startService(k)
+		for _, group := range groups {
+			k.Group(group).Lockstep()
+			k.Group(group).ExpectMembers(1)
+			m := &rawMember{raw: dialBroker(t, k, "worker", app.Process().Bootstrap()), group: group, software: "apache-kafka-java"}
+			m.joinAndSync()
+			id = m.id
+		}
+		return id
+	}
+	require.Equal(t, memberID("billing"), memberID("another", "billing"))
+}

@@ -45,20 +45,34 @@ func (co *Groups) applyDueLeaves(now time.Time) {
 // their group. It may be called on any goroutine, and does not block.
 func (co *Groups) StopEnded() { co.Loop.Post(func() { co.applyDueLeaves(co.Clock.Now()) }) }
 
-// idSource is the source of a shard's random member IDs. A classic group's leader sorts the members by
-// those IDs, which for the members of one process differ only in the random part. So in lockstep, that
-// part begins with a rank that follows the order of admission.
+// idSource is the source of a shard's random member IDs. The IDs of one process's members differ only in
+// the random part. A classic group's leader sorts the members by ID, and Java's sticky assignors also
+// depend on the IDs' hashes. So in lockstep that part is the same in every run, and begins with a rank
+// that follows the order of admission.
 type idSource struct {
 	rand.PCG
-	rank uint32 // of the next ID; 0 for none
+	next []uint64 // the halves of the next ID, if it is not random
 }
 
-func (s *idSource) Uint64() uint64 {
-	n := s.PCG.Uint64()
-	if s.rank != 0 {
-		n, s.rank = uint64(s.rank)<<32|n>>32, 0
+func (s *idSource) Uint64() (n uint64) {
+	if len(s.next) == 0 {
+		return s.PCG.Uint64()
 	}
+	n, s.next = s.next[0], s.next[1:]
 	return n
+}
+
+// fixNextID chooses the ID of the next member of a process. The ranks start over with each lockstep,
+// so the generation keeps the ID from being that of an earlier member, as one from a data directory.
+func (co *Groups) fixNextID(sh *shard, group string) {
+	if co.entries == nil {
+		co.entries = map[string]uint32{}
+	}
+	co.entries[group]++
+	rank := uint64(co.entries[group])
+	s, _ := sh.State(group)
+	rest := rand.NewPCG(rank, uint64(s.Epoch))
+	sh.seed.next = []uint64{rank<<32 | rest.Uint64()>>32, rest.Uint64()}
 }
 
 // carryOut applies the effects of a call of a members.Group. A group whose shard is nil has none.
@@ -69,11 +83,10 @@ func (co *Groups) carryOut(sh *shard, group string, effects []members.Effect) {
 		switch e.Kind {
 		case members.Dispatch:
 			if join, ok := w.Body.(*kmsg.JoinGroupRequest); ok && join.MemberID == "" && w.Sender.Process != nil {
-				co.entries++
-				sh.seed.rank = co.entries
+				co.fixNextID(sh, group)
 			}
 			co.dispatch(sh, group, w)
-			sh.seed.rank = 0 // a rejected join has drawn no ID
+			sh.seed.next = nil // a rejected join has drawn no ID
 		case members.Reject:
 			w.reject(e.Code)
 		case members.Record:

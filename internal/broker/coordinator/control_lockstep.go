@@ -62,6 +62,7 @@ func (c *Controls) EndLockstep(selected func(group string) bool) {
 			if selected(group) {
 				c.co.carryOut(c.co.shardNow(group), group, c.co.clients.Group(group).EndLockstep())
 				delete(c.co.notices, group)
+				delete(c.co.entries, group)
 			}
 		}
 	})

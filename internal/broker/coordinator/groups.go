@@ -49,7 +49,7 @@ type Groups struct {
 	keptOut  map[groups.Ticket]*waitingRequest // the joins and leaves that are kept from the shards
 	wake     *time.Timer                       // starts a turn at wakesAt, the clients' next deadline
 	wakesAt  time.Time
-	entries  uint32            // how many clients of processes have been admitted; see idSource
+	entries  map[string]uint32 // how many clients of processes each group has admitted; see idSource
 	notices  map[string]func() // for members.Unattended, by group in lockstep
 }
 
