@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -23,20 +24,34 @@ import (
 // matrixClient is a client library with one of its strategies. Its members read "orders" in the
 // group "billing", and commit what they have read.
 type matrixClient struct {
-	name    string
-	launch  func(t *testing.T, target fakekafka.Target, m memberSpec) *worker
-	isRange bool // it uses an eager range assignor
-	slow    bool // it spends most of a run waiting for its heartbeat interval
+	name   string
+	launch launcher
+	// launchTransactional starts an exactly-once worker. It is nil if the library has no transactions.
+	launchTransactional launcher
+	isRange             bool // it uses an eager range assignor
+	slow                bool // it spends most of a run waiting for its heartbeat interval
 }
+
+type launcher = func(*testing.T, fakekafka.Target, memberSpec) *worker
 
 type memberSpec struct {
 	id, group, topic string
 	opts             []fakekafka.ClientOption
+	transactionalID  string // for launchTransactional
+}
+
+// defaultID returns the client ID of an instance's i-th member, if the application sets none. Java
+// numbers its consumers, and the other libraries give all clients the same ID.
+func (c matrixClient) defaultID(i int) string {
+	if strings.HasPrefix(c.name, "Java") {
+		return fmt.Sprint("consumer-billing-", i+1)
+	}
+	return strings.Fields(c.name)[0]
 }
 
 // start starts a member, which the end of the test closes unless the test has.
 func (c matrixClient) start(t *testing.T, k *fakekafka.Cluster, id string, opts ...fakekafka.ClientOption) *worker {
-	w := c.launch(t, k, memberSpec{id, k.Name("billing"), k.Name("orders"), opts})
+	w := c.launch(t, k, memberSpec{id: id, group: k.Name("billing"), topic: k.Name("orders"), opts: opts})
 	w.close = sync.OnceValue(w.close)
 	t.Cleanup(func() {
 		if err := w.close(); t.Failed() {
@@ -47,11 +62,17 @@ func (c matrixClient) start(t *testing.T, k *fakekafka.Cluster, id string, opts 
 }
 
 func goMatrixClients() []matrixClient {
+	franz := func(name string, strategy ...kgo.Opt) matrixClient {
+		return matrixClient{
+			name: "franz-go " + name, isRange: name == "range",
+			launch: launchFranz(strategy...), launchTransactional: launchTransactionalFranz(strategy...),
+		}
+	}
 	return []matrixClient{
-		{name: "franz-go range", launch: launchFranz(kgo.Balancers(kgo.RangeBalancer())), isRange: true},
-		{name: "franz-go cooperative-sticky", launch: launchFranz()},
-		{name: "franz-go KIP-848", launch: launchFranz(kgo.ServerSideBalancer())},
-		{name: "sarama", launch: launchSarama, isRange: true},
+		franz("range", kgo.Balancers(kgo.RangeBalancer())),
+		franz("cooperative-sticky"),
+		franz("KIP-848", kgo.ServerSideBalancer()),
+		{name: "sarama", launch: launchSarama, launchTransactional: launchTransactionalSarama, isRange: true},
 		{name: "kafka-go", launch: launchKafkaGo, isRange: true},
 	}
 }
@@ -75,7 +96,7 @@ func (w *worker) repeatUntilClosed(step func(context.Context) error, stop func()
 	return w
 }
 
-func launchFranz(strategy ...kgo.Opt) func(*testing.T, fakekafka.Target, memberSpec) *worker {
+func launchFranz(strategy ...kgo.Opt) launcher {
 	return func(t *testing.T, target fakekafka.Target, m memberSpec) *worker {
 		opts := append(kgotest.Opts(target, m.id, m.opts...), kgo.ConsumerGroup(m.group), kgo.ConsumeTopics(m.topic), kgo.DisableAutoCommit())
 		cl, err := kgo.NewClient(append(opts, strategy...)...)
@@ -117,7 +138,7 @@ func launchKafkaGo(_ *testing.T, target fakekafka.Target, m memberSpec) *worker 
 // javaMatrixClients returns clients whose members all run in one JVM.
 func javaMatrixClients(j *jvm, extraSettings ...string) []matrixClient {
 	var started atomic.Int64
-	launch := func(app map[string]string) func(*testing.T, fakekafka.Target, memberSpec) *worker {
+	launch := func(app map[string]string, transactional bool) launcher {
 		return func(t *testing.T, target fakekafka.Target, m memberSpec) *worker {
 			config := target.ClientConfig(m.id, m.opts...)
 			var settings []string
@@ -127,6 +148,10 @@ func javaMatrixClients(j *jvm, extraSettings ...string) []matrixClient {
 			// Java commits even if nothing has changed, which at a short interval floods the timeline.
 			settings = append(settings, "auto.commit.interval.ms=500")
 			settings = append(settings, extraSettings...)
+			if transactional {
+				settings = append(settings, "enable.auto.commit=false", "isolation.level=read_committed",
+					"transactional.id="+m.transactionalID, fmt.Sprint("test.transaction.ms=", transactionWork.Milliseconds()))
+			}
 			member, err := j.start(fmt.Sprint("java-", started.Add(1)), config.Addrs[0], m.group, m.topic, settings...)
 			require.NoError(t, err)
 			closeConsumer := member.close
@@ -145,9 +170,12 @@ func javaMatrixClients(j *jvm, extraSettings ...string) []matrixClient {
 	strategy := func(class string) map[string]string {
 		return map[string]string{"partition.assignment.strategy": "org.apache.kafka.clients.consumer." + class}
 	}
+	java := func(name string, app map[string]string) matrixClient {
+		return matrixClient{name: "Java " + name, isRange: name == "range", launch: launch(app, false), launchTransactional: launch(app, true)}
+	}
 	return []matrixClient{
-		{name: "Java range", launch: launch(strategy("RangeAssignor")), isRange: true},
-		{name: "Java cooperative-sticky", launch: launch(strategy("CooperativeStickyAssignor"))},
-		{name: "Java KIP-848", launch: launch(map[string]string{"group.protocol": "consumer"})},
+		java("range", strategy("RangeAssignor")),
+		java("cooperative-sticky", strategy("CooperativeStickyAssignor")),
+		java("KIP-848", map[string]string{"group.protocol": "consumer"}),
 	}
 }

@@ -17,7 +17,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/testkit/long"
 )
 
-var lockstepRuns = flag.Int("lockstep-runs", 2, "runs of each cell of the lockstep matrix; Java gets a fifth, and at least 2")
+var lockstepRuns = flag.Int("lockstep-runs", 2, "runs of each cell of the lockstep matrix; Java gets a fifth, or two fifths with instances, and at least 2")
 
 const matrixPartitions = 12
 
@@ -30,6 +30,12 @@ type matrixRun struct {
 	number  int
 	workers map[string]*worker
 	result  strings.Builder
+	size    int // the members for each name
+
+	// These are set in the cells with instances.
+	apps           map[string]*fakekafka.App
+	cellHasTraffic bool // in this run or another
+	stopTraffic    func()
 
 	// These are set where the client varies, for causes that docs/rebalances.md names.
 	countsOnly   bool // the assignment may vary
@@ -93,6 +99,10 @@ var matrixScenarios = map[string]func(*matrixRun){
 func (r *matrixRun) start(ids ...string) {
 	for i := range ids {
 		id := ids[(i+r.number)%len(ids)]
+		if r.apps != nil {
+			r.startInstance(id)
+			continue
+		}
 		var opts []fakekafka.ClientOption
 		if r.client.slow { // the broker sets its heartbeat interval, and short fetches would only use CPU time
 			opts = append(opts, fakekafka.KeepTimers())
@@ -109,6 +119,10 @@ func (r *matrixRun) begin(ids ...string) {
 
 func (r *matrixRun) stop(id string) {
 	r.leaderRejoin = r.client.name == "kafka-go"
+	if app := r.apps[id]; app != nil {
+		require.NoError(r.t, app.Stop())
+		return
+	}
 	require.NoError(r.t, r.workers[id].close())
 }
 
@@ -137,23 +151,34 @@ func (r *matrixRun) events(kinds ...groups.EventKind) (n int) {
 	return n
 }
 
-// await waits for exactly these members, and adds the group's state to the result.
+// await waits for exactly these members or instances, and adds the group's state to the result.
 func (r *matrixRun) await(ids ...string) {
 	r.t.Helper()
-	r.g.AwaitStable(r.t, len(ids))
-	assignment := r.g.Assignment()
-	require.Equal(r.t, ids, slices.Sorted(maps.Keys(assignment)))
-	share := matrixPartitions / len(ids)
-	for i, id := range ids {
-		owned := slices.Sorted(slices.Values(assignment[id]["orders"]))
-		require.Len(r.t, owned, share, id)
-		if r.client.isRange { // consecutive partitions, in order of member ID
-			require.EqualValues(r.t, []int{i * share, (i+1)*share - 1}, []int{int(owned[0]), int(owned[share-1])}, id)
-		}
+	members := len(ids) * r.size
+	r.g.AwaitStable(r.t, members)
+	shares := map[string][][]int32{}
+	for _, m := range r.g.State().Members {
+		owned := slices.Sorted(slices.Values(m.Owned["orders"]))
+		require.Contains(r.t, []int{matrixPartitions / members, (matrixPartitions + members - 1) / members}, len(owned), m.ClientID)
+		shares[m.ClientID] = append(shares[m.ClientID], owned)
+	}
+	require.Equal(r.t, ids, slices.Sorted(maps.Keys(shares)))
+	var all []int32
+	byName := fakekafka.Assignment{}
+	for _, id := range ids {
+		require.Len(r.t, shares[id], r.size, id)
+		slices.SortFunc(shares[id], slices.Compare) // nothing else tells an instance's members apart
+		owned := slices.Concat(shares[id]...)
+		all, byName[id] = append(all, owned...), map[string][]int32{"orders": owned}
 		if !r.countsOnly {
-			fmt.Fprintf(&r.result, "%s %v ", id, owned)
+			fmt.Fprintf(&r.result, "%s %v ", id, shares[id])
 		}
 	}
+	require.Len(r.t, all, matrixPartitions)
+	if r.client.isRange { // consecutive partitions, in order of member ID
+		require.IsIncreasing(r.t, all)
+	}
+	r.g.RequireAssignment(r.t, byName)
 	if r.leaderRejoin {
 		others := slices.DeleteFunc(r.g.History(), func(e fakekafka.Event) bool {
 			return e.Kind != groups.EventRebalance || strings.HasSuffix(e.Cause, "the leader, joined again")
@@ -182,12 +207,12 @@ func newMatrix(seats int) *matrix {
 }
 
 // add starts a client's cells. Each requires that all of its runs have one result.
-func (m *matrix) add(t *testing.T, client matrixClient, network string, runs int) {
+func (m *matrix) add(t *testing.T, client matrixClient, network string, runs int, scenarios map[string]func(*matrixRun)) {
 	seats := m.seats
 	if client.slow {
 		seats = m.slowSeats
 	}
-	for name, scenario := range matrixScenarios {
+	for name, scenario := range scenarios {
 		m.cells.Go(func() {
 			t.Run(client.name+"/"+network+"/"+name, func(t *testing.T) {
 				var mu sync.Mutex
@@ -218,7 +243,7 @@ func (m *matrix) add(t *testing.T, client matrixClient, network string, runs int
 func playScenario(t *testing.T, client matrixClient, network string, number int, scenario func(*matrixRun)) (result string) {
 	opts := []fakekafka.Option{fakekafka.Topic("orders", matrixPartitions), fakekafka.WaitLimit(time.Minute)}
 	play := func(t *testing.T, k *fakekafka.Cluster) {
-		r := &matrixRun{t: t, k: k, g: k.Group("billing"), client: client, number: number, workers: map[string]*worker{}}
+		r := &matrixRun{t: t, k: k, g: k.Group("billing"), client: client, number: number, size: 1, workers: map[string]*worker{}}
 		r.g.Lockstep()
 		scenario(r)
 		r.g.RequireNoDoubleOwner(t)
@@ -238,11 +263,11 @@ func TestLockstepMatrix(t *testing.T) {
 	embeddedOnly(t)
 	m := newMatrix(8)
 	for _, client := range goMatrixClients() {
-		m.add(t, client, "loopback", *lockstepRuns)
-		m.add(t, client, "bubble", *lockstepRuns)
+		m.add(t, client, "loopback", *lockstepRuns, matrixScenarios)
+		m.add(t, client, "bubble", *lockstepRuns, matrixScenarios)
 	}
 	for _, client := range librdkafkaMatrixClients() {
-		m.add(t, client, "loopback", *lockstepRuns)
+		m.add(t, client, "loopback", *lockstepRuns, matrixScenarios)
 	}
 	m.cells.Wait()
 }
@@ -251,7 +276,7 @@ func TestLockstepMatrixJava(t *testing.T) {
 	embeddedOnly(t)
 	m := newMatrix(4)
 	for _, client := range javaMatrixClients(startJVM(t)) {
-		m.add(t, client, "loopback", max(*lockstepRuns/5, 2))
+		m.add(t, client, "loopback", max(*lockstepRuns/5, 2), matrixScenarios)
 	}
 	m.cells.Wait()
 }

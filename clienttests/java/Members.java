@@ -14,12 +14,17 @@ import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.CloseOptions.GroupMembershipOperation;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.SubscriptionPattern;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.UnknownMemberIdException;
 import org.apache.kafka.common.errors.WakeupException;
 import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
  * Consumers that a test steers by lines on standard input and that tell on standard output what happens to them; the fields
@@ -38,7 +43,8 @@ import org.apache.kafka.common.serialization.StringDeserializer;
  * flush NAME                      done follows all earlier output, whatever the consumer is doing
  * </pre>
  *
- * The setting test.callback.ms makes the assigned and revoked callbacks take that long.
+ * The setting test.callback.ms makes the assigned and revoked callbacks take that long. With transactional.id, the member copies
+ * each batch to the topic "invoices" exactly once, in a transaction that stays open for test.transaction.ms.
  *
  * It answers: assigned, revoked, lost (NAME, how many partitions), record (NAME, value), done (NAME, command), failed (NAME, why),
  * error (NAME, why; it keeps polling).
@@ -100,8 +106,12 @@ public final class Members {
 
         @Override
         public void run() {
-            try (KafkaConsumer<String, String> c = new KafkaConsumer<>(conf, new StringDeserializer(), new StringDeserializer())) {
+            try (KafkaConsumer<String, String> c = new KafkaConsumer<>(conf, new StringDeserializer(), new StringDeserializer());
+                    KafkaProducer<String, String> p = conf.containsKey("transactional.id") ? new KafkaProducer<>(conf, new StringSerializer(), new StringSerializer()) : null) {
                 consumer = c;
+                if (p != null) {
+                    p.initTransactions();
+                }
                 if (!topic.startsWith("^")) {
                     c.subscribe(List.of(topic), this);
                 } else if ("consumer".equals(conf.get("group.protocol"))) {
@@ -145,8 +155,12 @@ public final class Members {
                         continue;
                     }
                     try {
-                        for (ConsumerRecord<String, String> r : c.poll(Duration.ofMillis(500))) {
+                        ConsumerRecords<String, String> records = c.poll(Duration.ofMillis(500));
+                        for (ConsumerRecord<String, String> r : records) {
                             tell("record", name, r.value());
+                        }
+                        if (p != null && !records.isEmpty()) {
+                            invoice(p, records);
                         }
                     } catch (WakeupException e) {
                         // a command came
@@ -159,6 +173,21 @@ public final class Members {
                 tell("failed", name, e.toString().replace('\n', ' '));
             } finally {
                 consumer = null; // a long run starts thousands
+            }
+        }
+
+        /** After an error it aborts and rewinds. The abort throws if the producer is fenced. */
+        private void invoice(KafkaProducer<String, String> p, ConsumerRecords<String, String> orders) throws InterruptedException {
+            try {
+                p.beginTransaction();
+                orders.forEach(order -> p.send(new ProducerRecord<>("invoices", order.value())));
+                p.sendOffsetsToTransaction(orders.nextOffsets(), consumer.groupMetadata());
+                Thread.sleep(Long.parseLong((String) conf.get("test.transaction.ms")));
+                p.commitTransaction();
+            } catch (KafkaException e) {
+                tell("error", name, e.toString().replace('\n', ' '));
+                p.abortTransaction();
+                orders.partitions().forEach(tp -> consumer.seek(tp, orders.records(tp).get(0).offset()));
             }
         }
 
@@ -190,7 +219,7 @@ public final class Members {
 
         @Override
         public void onPartitionsRevoked(Collection<TopicPartition> partitions) {
-            if (cooperative) { // it returns records between the commit at the start of a rebalance and this call
+            if (cooperative && !conf.containsKey("transactional.id")) { // it returns records between the commit at the start of a rebalance and this call
                 consumer.commitSync();
             }
             work();
