@@ -279,3 +279,34 @@ func TestFailuresExplainMistakesWithAnInstance(t *testing.T) {
 		require.ErrorContains(t, a.Stop(), "it was paused")
 	})
 }
+
+// ExpectMembers has no limit, so that of the wait after it applies.
+func TestUnusedProcessLeavesAnyWaitHalfOfItsTime(t *testing.T) {
+	t.Parallel()
+	inLockstepBubble(t, func(t *testing.T, k *fakekafka.Cluster, g *fakekafka.Group) {
+		evictedService(t, k, g, 0)
+		k.Go("idle", func(ctx context.Context, _ *fakekafka.Process) error { <-ctx.Done(); return nil })
+		g.ExpectMembers(1)
+		ctx, cancel := context.WithTimeout(t.Context(), 4*time.Second)
+		defer cancel()
+		require.NoError(t, g.Owned(ctx, "orders", 0, "a"))
+	})
+}
+
+func TestProcessOfAnotherGroupDelaysNoClient(t *testing.T) {
+	t.Parallel()
+	inLockstepBubble(t, func(t *testing.T, k *fakekafka.Cluster, g *fakekafka.Group) {
+		evictedService(t, k, g, 0)
+		k.Group("audit").Lockstep()
+		k.Go("auditor", func(ctx context.Context, p *fakekafka.Process) error {
+			cl, err := kgo.NewClient(append(kgotest.Opts(p, "0"), kgo.ConsumerGroup("audit"), kgo.ConsumeTopics("orders"))...)
+			if err == nil {
+				<-ctx.Done()
+				cl.Close()
+			}
+			return err
+		})
+		g.AwaitStable(t, 1)
+		require.NotContains(t, g.Timeline(), "was awaited")
+	})
+}

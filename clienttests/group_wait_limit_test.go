@@ -51,6 +51,12 @@ func TestDefaultWaitOutlastsAHealthyRebalance(t *testing.T) {
 			g.Rebalance()
 			g.AwaitFetching(t)
 		},
+		"hold": func(t *testing.T, _ *fakekafka.Cluster, g *fakekafka.Group) {
+			hold := g.Hold(fakekafka.JoinBarrier)
+			defer hold.Release()
+			g.Rebalance()
+			hold.Await(t)
+		},
 		"owner": func(t *testing.T, _ *fakekafka.Cluster, g *fakekafka.Group) {
 			g.Member("a").Evict()
 			g.AwaitOwner(t, "orders", 0, "b")
@@ -121,6 +127,24 @@ func TestLimitsOfAFailingGroupWait(t *testing.T) {
 				}
 				require.InDelta(t, c.want, failsAfter(t, func(tb testing.TB) { c.wait(tb, k) }), 1)
 			}, c.opts...)
+		})
+	}
+}
+
+// The live member waits for partitions that the hung one does not even know it must revoke.
+func TestHungMemberDoesNotExtendAWait(t *testing.T) {
+	t.Parallel()
+	for name, strategy := range serviceStrategies {
+		t.Run(name, func(t *testing.T) {
+			inLockstepBubble(t, func(t *testing.T, k *fakekafka.Cluster, g *fakekafka.Group) {
+				s := service{opts: []kgo.Opt{strategy}}
+				s.start(k, "a")
+				g.AwaitStable(t, 1)
+				g.AwaitFetching(t)
+				g.Member("a").Pause()
+				s.start(k, "b")
+				require.InDelta(t, 10, failsAfter(t, func(tb testing.TB) { g.AwaitStable(tb, 2) }), 1)
+			})
 		})
 	}
 }

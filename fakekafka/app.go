@@ -258,8 +258,9 @@ func (a *App) AwaitExit(tb testing.TB) {
 
 // apps holds the applications of a cluster by name.
 type apps struct {
-	mu     sync.Mutex
-	byName map[string]*App
+	mu      sync.Mutex
+	byName  map[string]*App
+	closing atomic.Bool // the cluster's Close is crashing them
 }
 
 func (r *apps) register(a *App) error {
@@ -285,6 +286,7 @@ func (r *apps) named(name string) *App {
 func (r *apps) has(name string) bool { return r.named(name) != nil }
 
 func (r *apps) crashAll() {
+	r.closing.Store(true)
 	var wg sync.WaitGroup
 	r.mu.Lock()
 	for _, a := range r.byName {

@@ -45,8 +45,7 @@ func (k *Cluster) runWait(tb testing.TB, wait func(ctx context.Context) error) {
 func (k *Cluster) runWaitIn(ctx context.Context, tb testing.TB, wait func(ctx context.Context) error) {
 	tb.Helper()
 	k.releaseBeforeCleanups()
-	k.waits.begin()
-	defer k.waits.end()
+	defer k.waits.begin(ctx)()
 	err := wait(ctx)
 	if hint := virtualTimeHint(ctx.Err()); err != nil && !strings.Contains(err.Error(), hint) {
 		err = fmt.Errorf("%w%s", err, hint) // the wait does not use waitFailed
@@ -81,13 +80,12 @@ func testDeadline(tb testing.TB) (at time.Time, ok bool) {
 // await waits until check reports ok. check runs on the control loop, and also describes the
 // current state. If ctx ends first, the error has wanted and the last description.
 func (k *Cluster) await(ctx context.Context, wanted string, check func() (ok bool, got string)) error {
-	return k.awaitWith(func(cond func() bool) error { return k.core.Backend.Await(ctx, cond) }, wanted, check)
+	return k.awaitWith(ctx, func(cond func() bool) error { return k.core.Backend.Await(ctx, cond) }, wanted, check)
 }
 
 // awaitWith is await with the caller's way to wait for a condition.
-func (k *Cluster) awaitWith(wait func(cond func() bool) error, wanted string, check func() (ok bool, got string)) error {
-	k.waits.begin()
-	defer k.waits.end()
+func (k *Cluster) awaitWith(ctx context.Context, wait func(cond func() bool) error, wanted string, check func() (ok bool, got string)) error {
+	defer k.waits.begin(ctx)()
 	began := time.Now()
 	var got string
 	err := wait(func() bool {

@@ -148,6 +148,11 @@ func TestFastForwardDoesNotWaitForBlockedProducer(t *testing.T) {
 			beginRaw(t, k, "worker", "x")
 			k.Group("g").Member("worker").Pause()
 		}, 0},
+		"paused in its group": {func(t *testing.T, k *fk.Cluster) {
+			joinRaw(t, k, "g", "worker")
+			beginRaw(t, k, "worker", "x")
+			k.Group("g").Member("worker").Pause(fk.GroupTraffic)
+		}, 0},
 		"held": {func(t *testing.T, k *fk.Cluster) {
 			holdEnd(k, beginRaw(t, k, "worker", "x"), dialRaw(t, k, "worker"))
 		}, 0},

@@ -39,7 +39,7 @@ type Cluster struct {
 	ended         atomic.Bool  // the test has ended, and closed the cluster
 
 	lockstep  atomic.Bool // Group.Lockstep was called
-	waits     waitActivity
+	waits     runningWaits
 	evictions dataplane.Evictions // of fetch sessions
 }
 

@@ -26,6 +26,7 @@ func (k *Cluster) awaitDrained(ctx context.Context, wanted string, check func(ex
 		}
 		return ok
 	}
+	defer k.waits.begin(ctx)()
 	began := time.Now()
 	err := k.core.Backend.Await(ctx, func() bool { return evaluate(false) })
 	if err == nil {

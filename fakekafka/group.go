@@ -182,9 +182,9 @@ func (g *Group) await(ctx context.Context, size int, wanted string, check func()
 		return g.k.await(ctx, wanted, check)
 	}
 	wait := func(cond func() bool) error {
-		return g.k.embedded().Controls.Await(ctx, g.id, size, halfOfLimit(ctx), cond)
+		return g.k.embedded().Controls.Await(ctx, g.id, size, cond)
 	}
-	return g.k.awaitWith(wait, wanted, check)
+	return g.k.awaitWith(ctx, wait, wanted, check)
 }
 
 // awaitLasting waits for a state of the group that no control call is about to change.

@@ -75,14 +75,3 @@ func (c defaultLimit) Err() error {
 	}
 	return err
 }
-
-// halfOfLimit returns half of the time that a wait certainly has, or 0 if it has no limit.
-func halfOfLimit(ctx context.Context) time.Duration {
-	if _, ok := ctx.(defaultLimit); ok {
-		return core.DefaultWaitLimit / 2
-	}
-	if at, ok := ctx.Deadline(); ok {
-		return max(time.Until(at)/2, 1)
-	}
-	return 0
-}

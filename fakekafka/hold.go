@@ -59,6 +59,10 @@ func (h *Hold) Reached(ctx context.Context) error {
 // Await waits until the hold blocks something.
 func (h *Hold) Await(tb testing.TB) {
 	tb.Helper()
+	if h.group != nil {
+		h.group.runWait(tb, h.Reached)
+		return
+	}
 	h.k.runWait(tb, h.Reached)
 }
 

@@ -82,6 +82,11 @@ func TestNoDiagnosisOfUnconnectedProcessWithoutEvidence(t *testing.T) {
 			dialRaw(t, k, "producer").Do(produceTo(t, "orders", 0))
 			app.Crash()
 		},
+		"the cluster closes": func(t *testing.T, k *fk.Cluster) {
+			startService(k)
+			joinRaw(t, k, "billing", "auditor")
+			k.Close()
+		},
 		"a scripted member joins": func(t *testing.T, k *fk.Cluster) {
 			app := startService(k)
 			k.Join("billing", fk.Member{ClientID: "worker", Topics: []string{"orders"}})

@@ -43,7 +43,7 @@ func (g *Group) Lockstep() error {
 		err = errors.New("a search evicts and restarts members, and nothing would admit them again; use ExpectMembers")
 	}
 	if err == nil {
-		err = controls.Lockstep(g.id, g.k.core.Options.ReactionLimit(), g.unattendedNotice())
+		err = controls.Lockstep(g.id, g.k.core.Options.ReactionLimit(), &lockstepTest{g: g})
 	}
 	if err == nil {
 		g.k.lockstep.Store(true)

@@ -4,7 +4,6 @@ import (
 	"flag"
 	"fmt"
 	"os"
-	"sync/atomic"
 	"testing"
 	"time"
 
@@ -15,41 +14,29 @@ import (
 // the test from reaching the wait that would admit the client. Admitting it after a timeout would let a
 // timer decide, so the test is only told.
 
-// waitActivity records when a test is in one of the cluster's waits.
-type waitActivity struct {
-	running atomic.Int32
-	ended   atomic.Int64 // when the last one ended, in Unix nanoseconds
+// lockstepTest implements coordinator.LockstepTest.
+type lockstepTest struct {
+	g       *Group
+	noticed bool
 }
 
-func (w *waitActivity) begin() { w.running.Add(1) }
+func (t *lockstepTest) RunningWait() (time.Time, time.Duration) { return t.g.k.waits.firstHalfOver() }
 
-func (w *waitActivity) end() {
-	w.ended.Store(time.Now().UnixNano())
-	w.running.Add(-1)
-}
-
-func (w *waitActivity) within(d time.Duration) bool {
-	return w.running.Load() > 0 || time.Since(time.Unix(0, w.ended.Load())) < d
-}
-
-// unattendedNotice returns the function that the control loop calls while joins wait and the test asks
-// for no size. It gives its notice once.
-func (g *Group) unattendedNotice() func() {
-	k, given := g.k, false
-	return func() {
-		if given || k.waits.within(members.UnattendedLimit) {
-			return
-		}
-		given = true
-		text := k.diagnose().Group(g.id).BlockedJoin()
-		if k.tb == nil {
-			k.embedded().Log.Warn(text)
-			return
-		}
-		k.tb.Log("fakekafka: " + text)
-		if printsLog := testing.Testing() && flag.Parsed() && testing.Verbose(); !printsLog {
-			k.printNow(text)
-		}
+// Unattended gives its notice once.
+func (t *lockstepTest) Unattended() {
+	k := t.g.k
+	if t.noticed || k.waits.within(members.UnattendedLimit) {
+		return
+	}
+	t.noticed = true
+	text := k.diagnose().Group(t.g.id).BlockedJoin()
+	if k.tb == nil {
+		k.embedded().Log.Warn(text)
+		return
+	}
+	k.tb.Log("fakekafka: " + text)
+	if printsLog := testing.Testing() && flag.Parsed() && testing.Verbose(); !printsLog {
+		k.printNow(text)
 	}
 }
 

@@ -71,7 +71,7 @@ func (k *Cluster) InMemory() bool { return k.core.Options.Memory != nil }
 // cutOff disconnects the incarnation, and logs a crash that had nothing to disconnect.
 func (p *Process) cutOff() {
 	p.link.CutOff()
-	if !p.in.Crashed() {
+	if !p.in.Crashed() || p.app.k.apps.closing.Load() {
 		return
 	}
 	if text, tb := p.link.Crashed(), p.app.k.tb; text != "" && tb != nil {

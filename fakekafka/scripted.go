@@ -201,7 +201,7 @@ func (m *ScriptedMember) Has(ctx context.Context, owned map[string][]int32) erro
 // AwaitOwned waits until Owned returns exactly these partitions.
 func (m *ScriptedMember) AwaitOwned(tb testing.TB, owned map[string][]int32) {
 	tb.Helper()
-	m.k.runWait(tb, func(ctx context.Context) error { return m.Has(ctx, owned) })
+	m.k.Group(m.group).runWait(tb, func(ctx context.Context) error { return m.Has(ctx, owned) })
 }
 
 func (m *ScriptedMember) do(what string, change func(*scripted.Member)) error {

@@ -65,11 +65,8 @@ func (s *idSource) Uint64() (n uint64) {
 // fixNextID chooses the ID of the next member of a process. The ranks start over with each lockstep,
 // so the generation keeps the ID from being that of an earlier member, as one from a data directory.
 func (co *Groups) fixNextID(sh *shard, group string) {
-	if co.entries == nil {
-		co.entries = map[string]uint32{}
-	}
-	co.entries[group]++
-	rank := uint64(co.entries[group])
+	co.lockstep[group].entries++
+	rank := uint64(co.lockstep[group].entries)
 	s, _ := sh.State(group)
 	rest := rand.NewPCG(rank, uint64(s.Epoch))
 	sh.seed.next = []uint64{rank<<32 | rest.Uint64()>>32, rest.Uint64()}
@@ -101,7 +98,7 @@ func (co *Groups) carryOut(sh *shard, group string, effects []members.Effect) {
 			co.apply(now, sh, sh.EndExpectation(now, group))
 			co.dirty[sh.partition] = struct{}{}
 		case members.Unattended:
-			co.notices[group]()
+			co.lockstep[group].test.Unattended()
 		}
 	}
 }

@@ -79,14 +79,3 @@ func (p process) Stop() members.Stop {
 	}
 	return members.NotStopping
 }
-
-// FindStarting sets the function that returns the processes that may be about to join a group for the
-// first time. It must be called before the loop runs, or on the loop.
-func (co *Groups) FindStarting(find func(group string) []*transport.Owner) {
-	co.clients.Starting = func(group string) (all []members.Process) {
-		for _, owner := range find(group) {
-			all = append(all, processOf(owner))
-		}
-		return all
-	}
-}

@@ -6,11 +6,45 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/broker/members"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/groupcontrol"
 	"github.com/fakekafka/fakekafka/internal/kafka/groupstate"
 )
 
 // This file has the controls that decide when members enter and leave.
+
+// LockstepTest is the test that has put a group in lockstep. Its methods are called on the loop.
+type LockstepTest interface {
+	// Unattended is called for each members.Unattended.
+	Unattended()
+	// RunningWait is as in members.Test.
+	RunningWait() (began time.Time, limit time.Duration)
+}
+
+// lockstep is the coordinator's state of a group in lockstep.
+type lockstep struct {
+	test    LockstepTest
+	entries uint32 // how many clients of processes it has admitted; see idSource
+}
+
+// testEnv implements members.Test.
+type testEnv struct{ co *Groups }
+
+func (e testEnv) Starting(group string) (all []members.Process) {
+	for _, owner := range e.co.starting(group) {
+		all = append(all, processOf(owner))
+	}
+	return all
+}
+
+func (e testEnv) RunningWait(group string) (began time.Time, limit time.Duration) {
+	return e.co.lockstep[group].test.RunningWait()
+}
+
+// FindStarting sets the function that returns the processes that may be about to join a group for the
+// first time. It must be called before the loop runs.
+func (co *Groups) FindStarting(find func(group string) []*transport.Owner) { co.starting = find }
 
 // ExpectMembers makes a group's next assignment wait for n members. It waits at most limit, in real
 // time, from the first member's arrival. In lockstep, it admits members once, and has no limit.
@@ -30,14 +64,14 @@ func (c *Controls) ExpectMembers(group string, n int, limit time.Duration) error
 }
 
 // Lockstep puts a group in lockstep until EndLockstep. The group need not exist. reactionLimit is
-// as for members.Group.Pending. unattended runs on the loop for each members.Unattended.
-func (c *Controls) Lockstep(group string, reactionLimit time.Duration, unattended func()) error {
+// as for members.Group.Pending.
+func (c *Controls) Lockstep(group string, reactionLimit time.Duration, test LockstepTest) error {
 	return c.onShard(group, func(now time.Time, sh *shard) error {
 		if err := c.checkLockstep(group); err != nil {
 			return err
 		}
-		if c.co.notices[group] == nil {
-			c.co.notices[group] = unattended
+		if c.co.lockstep[group] == nil {
+			c.co.lockstep[group] = &lockstep{test: test}
 		}
 		if takesOver := c.co.clients.Group(group).BeginLockstep(sh, reactionLimit); takesOver {
 			c.co.apply(now, sh, sh.ExpectMembers(now, group, 0, 0))
@@ -61,8 +95,7 @@ func (c *Controls) EndLockstep(selected func(group string) bool) {
 		for _, group := range c.co.LockstepGroups() {
 			if selected(group) {
 				c.co.carryOut(c.co.shardNow(group), group, c.co.clients.Group(group).EndLockstep())
-				delete(c.co.notices, group)
-				delete(c.co.entries, group)
+				delete(c.co.lockstep, group)
 			}
 		}
 	})

@@ -12,12 +12,12 @@ import (
 const AnySize = -1
 
 // Await waits for a state of a group. check runs on the loop after every change, and only reads.
-// Meanwhile a group in lockstep admits the clients that bring it to size, and patience is as in
-// members.Wait. Await fails if that group turns out to be of a kind that does not support lockstep.
-func (c *Controls) Await(ctx context.Context, group string, size int, patience time.Duration, check func() bool) error {
+// Meanwhile a group in lockstep admits the clients that bring it to size. Await fails if that group
+// turns out to be of a kind that does not support lockstep.
+func (c *Controls) Await(ctx context.Context, group string, size int, check func() bool) error {
 	co := c.co
 	if size != AnySize {
-		wait := &members.Wait{Size: size, Patience: patience}
+		wait := &members.Wait{Size: size}
 		co.Loop.Do(func() { co.clients.Group(group).BeginWait(time.Now(), wait) })
 		defer co.Loop.Do(func() { co.clients.Group(group).EndWait(wait) })
 	}

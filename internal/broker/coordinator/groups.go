@@ -10,6 +10,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/members"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
 	"github.com/fakekafka/fakekafka/internal/groupcontrol"
 	"github.com/fakekafka/fakekafka/internal/kafka/javatext"
@@ -49,8 +50,8 @@ type Groups struct {
 	keptOut  map[groups.Ticket]*waitingRequest // the joins and leaves that are kept from the shards
 	wake     *time.Timer                       // starts a turn at wakesAt, the clients' next deadline
 	wakesAt  time.Time
-	entries  map[string]uint32 // how many clients of processes each group has admitted; see idSource
-	notices  map[string]func() // for members.Unattended, by group in lockstep
+	lockstep map[string]*lockstep                  // by group
+	starting func(group string) []*transport.Owner // see FindStarting
 }
 
 // shard is a group shard and the requests that wait in it.
@@ -69,9 +70,9 @@ func (sh *shard) Writable() bool { return !sh.log.UnderMinISR() }
 
 func newCoordinator(d Deps, o Options) *Groups {
 	co := &Groups{Deps: d, options: o, shards: map[int32]*shard{}, dirty: map[int32]struct{}{}, rebalancing: map[string]bool{}}
-	co.clients, co.keptOut = members.NewTable(&co.controls), map[groups.Ticket]*waitingRequest{}
+	co.clients, co.keptOut = members.NewTable(&co.controls, testEnv{co}), map[groups.Ticket]*waitingRequest{}
 	co.ledger = ledger.New(ledgerEnv{co})
-	co.ledger.Audience, co.clients.Audience, co.notices = co.Audience, co.Audience, map[string]func(){}
+	co.ledger.Audience, co.clients.Audience, co.lockstep = co.Audience, co.Audience, map[string]*lockstep{}
 	co.config = co.readConfig()
 	co.consumerProtocol = co.config.ConsumerProtocol
 	return co

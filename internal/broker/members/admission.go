@@ -116,7 +116,7 @@ func (g *Group) admit(wall time.Time, chosen []*record, note string) {
 	g.waiting = slices.DeleteFunc(g.waiting, func(r *record) bool { return r.phase == entering })
 	g.entering = chosen
 	a.expected, a.asked, a.enterBy = 0, 0, wall.Add(SecondJoinLimit)
-	a.names, a.byName, a.limit, a.passedOver = nil, a.names != nil, timeLimit{}, g.starting()
+	a.names, a.lastNames, a.limit, a.passedOver = nil, a.names, timeLimit{}, g.starting()
 }
 
 // needsMemberID reports whether the response to a JoinGroup will be MEMBER_ID_REQUIRED (KIP-394).

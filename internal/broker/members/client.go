@@ -93,6 +93,16 @@ type Shard interface {
 	Writable() bool // its log accepts records
 }
 
+// Test reports what the test of a group in lockstep is doing.
+type Test interface {
+	// Starting returns the processes that may be about to join the group for the first time, in order of
+	// name.
+	Starting(group string) []Process
+	// RunningWait returns the start and the limit of the running wait that is first to be half over. The
+	// limit is 0 if there is none.
+	RunningWait(group string) (began time.Time, limit time.Duration)
+}
+
 // Ownership is the part of ownership.Group that a Group reads.
 type Ownership interface {
 	MustRejoin(member string) bool

@@ -19,11 +19,9 @@ const maxRemoved = 1024
 
 // Table holds the Group of each group ID that has any state. It outlives the shards.
 type Table struct {
-	// Starting returns the processes that may be about to join a group for the first time, in order of
-	// name. It may be nil.
-	Starting func(group string) []Process
 	Audience audience.Audience
 
+	test     Test
 	controls *groupcontrol.Store
 	groups   map[string]*Group
 	timed    map[string]bool // the groups that need Advance
@@ -31,8 +29,8 @@ type Table struct {
 }
 
 // NewTable returns an empty table that reads the test's controls from a store.
-func NewTable(controls *groupcontrol.Store) *Table {
-	return &Table{controls: controls, groups: map[string]*Group{}, timed: map[string]bool{}, leaving: map[string]bool{}}
+func NewTable(controls *groupcontrol.Store, test Test) *Table {
+	return &Table{test: test, controls: controls, groups: map[string]*Group{}, timed: map[string]bool{}, leaving: map[string]bool{}}
 }
 
 // Group returns the clients of a group, which need not exist. The caller must not keep the result.

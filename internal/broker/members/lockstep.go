@@ -27,7 +27,7 @@ type admission struct {
 
 	// These fields decide who enters; see order.go.
 	names      []string  // the test has named the clients of the next admission
-	byName     bool      // it had named those of the last one
+	lastNames  []string  // the same for the last one
 	passedOver []Process // the processes that were starting at the last admission
 	limit      timeLimit // the limit that has delayed a returning client since then
 }
@@ -64,6 +64,9 @@ func (g *Group) BeginLockstep(sh Shard, reactionLimit time.Duration) (takesOver 
 	g.setLockstep(true)
 	g.store()
 	g.admission = admission{reactionLimit: reactionLimit}
+	if len(g.joined) > 0 { // these members stand for the last admission
+		g.admission.passedOver = g.starting()
+	}
 	expect := g.controls().Expect
 	if _, started := sh.Expecting(g.id); started || expect.Missed != "" {
 		return false
@@ -110,19 +113,11 @@ func (g *Group) Named(wall time.Time, room int) (names, unmatched []string) {
 }
 
 // Wait is a wait of the test for a stable group.
-type Wait struct {
-	Size int
-	// Patience is how long a starting process can delay a returning client. Zero selects the reaction
-	// limit.
-	Patience time.Duration
-
-	began time.Time
-}
+type Wait struct{ Size int }
 
 // BeginWait lets a group in lockstep grow to the wait's size until EndWait. It replaces AdmitOnce.
 func (g *Group) BeginWait(wall time.Time, w *Wait) {
 	if a := &g.admission; g.InLockstep() {
-		w.began = wall
 		a.waits, a.expected = append(a.waits, w), 0
 		a.ask(wall, w.Size)
 	}
@@ -147,9 +142,12 @@ type Waiting struct {
 // Waiting returns the clients that lockstep keeps out, in the order in which it would admit them. It
 // omits those that are Silent, such as paused ones.
 func (g *Group) Waiting(wall time.Time) (all []Waiting) {
-	a := &g.admission
+	names := g.admission.names
+	if names == nil {
+		names = g.admission.lastNames
+	}
 	for _, r := range slices.Concat(g.entering, g.eligible(wall)) {
-		excluded := r.phase == waiting && (a.excludes(r) || (a.names == nil && a.byName))
+		excluded := r.phase == waiting && r.isOmittedFrom(names)
 		all = append(all, Waiting{r.client.ID, r.former != nil, excluded})
 	}
 	return all

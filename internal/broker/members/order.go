@@ -67,15 +67,15 @@ func subscriptionOf(join kmsg.Request) string {
 
 // choose returns the clients that would enter now, at most room of them.
 func (g *Group) choose(wall time.Time, room int) []*record {
-	list := slices.DeleteFunc(g.eligible(wall), g.admission.excludes)
+	list := slices.DeleteFunc(g.eligible(wall), func(r *record) bool { return r.isOmittedFrom(g.admission.names) })
 	return list[:min(max(room, 0), len(list))]
 }
 
 func (r *record) hasName(name string) bool { return r.client.ID == name || r.instance == name }
 
-// excludes reports whether the test has named other clients for the next admission.
-func (a *admission) excludes(r *record) bool {
-	return a.names != nil && !slices.ContainsFunc(a.names, r.hasName)
+// isOmittedFrom reports whether the test has given names, and none of them is the client's.
+func (r *record) isOmittedFrom(names []string) bool {
+	return names != nil && !slices.ContainsFunc(names, r.hasName)
 }
 
 // unmatched returns the names for the next admission that none of the chosen clients has.
@@ -100,6 +100,11 @@ func (g *Group) precededUntil(wall time.Time, chosen []*record) (end time.Time, 
 	}
 	if !last.client.Scripted {
 		end, limit = a.askedAt.Add(newcomerGrace), timeLimit{length: newcomerGrace}
+		for _, r := range chosen {
+			if r.client.Process != nil && !r.isReturning() { // another of its members may follow
+				end = later(end, r.arrived.Add(newcomerGrace))
+			}
+		}
 		continued := g.continued()
 		for _, r := range g.removed {
 			if !continued[r] && compareClients(r.client, last.client) < 0 && r.mayReturn(wall) {
@@ -108,57 +113,73 @@ func (g *Group) precededUntil(wall time.Time, chosen []*record) (end time.Time, 
 		}
 	}
 	if p := g.awaitedProcess(chosen); p != nil {
-		began, patience := a.patience()
+		began, patience := g.patience()
 		end, limit = later(end, began.Add(patience)), timeLimit{patience, p}
 	}
 	return end, limit
 }
 
 // patience returns from when and for how long a returning client waits for a starting process.
-func (a *admission) patience() (began time.Time, length time.Duration) {
-	began, length = a.askedAt, a.reactionLimit
-	for i, w := range a.waits {
-		if d := cmp.Or(w.Patience, a.reactionLimit); i == 0 || w.began.Add(d).Before(began.Add(length)) {
-			began, length = w.began, d
-		}
+func (g *Group) patience() (began time.Time, length time.Duration) {
+	if began, limit := g.table.test.RunningWait(g.id); limit > 0 {
+		return began, limit / 2
 	}
-	return began, length
+	return g.admission.askedAt, g.admission.reactionLimit
 }
 
-func (g *Group) starting() []Process {
-	if g.table.Starting == nil {
-		return nil
+func (g *Group) starting() []Process { return g.table.test.Starting(g.id) }
+
+// waitsElsewhere reports whether lockstep keeps a process out of another group, which shows what the
+// process is for.
+func (g *Group) waitsElsewhere(p Process) bool {
+	for id := range g.table.timed {
+		if id != g.id && slices.ContainsFunc(g.table.Group(id).waiting, func(r *record) bool { return r.client.Process == p }) {
+			return true
+		}
 	}
-	return g.table.Starting(g.id)
+	return false
 }
 
 // awaitedProcess returns a process that was started since the last admission and whose joins are still
-// to come, or nil. Nothing says how many members a new process has. The instances of a service are
-// alike, so it is expected to have as many as a returning process.
+// to come, or nil.
 func (g *Group) awaitedProcess(chosen []*record) Process {
-	arrived, lost, expected := map[Process]int{}, map[Process]int{}, 1
-	for _, r := range g.removed {
-		lost[r.client.Process]++
-	}
-	candidates := g.starting()
+	candidates, arrived := slices.DeleteFunc(g.starting(), g.waitsElsewhere), map[Process]int{}
 	for _, r := range chosen {
-		switch p := r.client.Process; {
-		case p == nil:
-		case r.isReturning():
-			expected = max(expected, lost[p])
-		default:
-			// A process that has produced no longer counts as starting, but more joins may follow this one.
+		// A process that has produced no longer counts as starting, but more joins may follow this one.
+		if p := r.client.Process; p != nil && !r.isReturning() {
 			if arrived[p]++; arrived[p] == 1 && len(g.membersOf(p)) == 0 {
 				candidates = append(candidates, p)
 			}
 		}
 	}
+	expected := g.expectedMembers(chosen, len(arrived))
 	for _, p := range candidates {
 		if arrived[p] < expected && !slices.Contains(g.admission.passedOver, p) {
 			return p
 		}
 	}
 	return nil
+}
+
+// expectedMembers guesses how many members each new process has. The instances of a service are alike,
+// so that is as many as a returning process has. But one new process may be smaller, and is taken to be
+// if the test's size then fits without splitting a returning process.
+func (g *Group) expectedMembers(chosen []*record, newProcesses int) int {
+	lost, returning, expected := map[Process]int{}, map[Process]int{}, 1
+	for _, r := range g.removed {
+		lost[r.client.Process]++
+	}
+	for _, r := range chosen {
+		if r.client.Process != nil && r.isReturning() {
+			returning[r.client.Process]++
+		}
+	}
+	for p, n := range returning {
+		if newProcesses > 1 || n < lost[p] {
+			expected = max(expected, lost[p])
+		}
+	}
+	return expected
 }
 
 // timerNote returns a clause for the timeline if a time limit has decided who enters. passed is the

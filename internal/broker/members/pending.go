@@ -77,7 +77,9 @@ func (g *Group) AwaitsClient(wall time.Time, s model.State, o Ownership) bool {
 		return true
 	}
 	for _, m := range s.Members {
-		if isAwaited(s, m) && g.Status(wall, m.ID).SendsNext() && !g.isLeaving(m.ID) {
+		at, expected := g.overdueAt(wall, m)
+		isLive := g.Status(wall, m.ID).SendsNext() && (!expected || wall.Before(at.Add(RetryLimit)))
+		if isLive && !g.isLeaving(m.ID) && isAwaited(s, m) {
 			return true
 		}
 	}
@@ -110,8 +112,8 @@ func isAwaited(s model.State, m model.MemberState) bool {
 	case s.Protocol == groupstate.Classic:
 		return delaysRebalance(s, m)
 	}
-	isRevoking := func(other model.MemberState) bool { return len(other.Revoking) > 0 }
-	return m.Epoch != s.AssignmentEpoch || (groupstate.Unsettled(m) && !slices.ContainsFunc(s.Members, isRevoking))
+	mayHoldPartitions := func(other model.MemberState) bool { return other.Epoch != s.AssignmentEpoch || len(other.Revoking) > 0 }
+	return m.Epoch != s.AssignmentEpoch || (groupstate.Unsettled(m) && !slices.ContainsFunc(s.Members, mayHoldPartitions))
 }
 
 // Returning returns a running client that the test has removed and that may rejoin without the

@@ -57,11 +57,12 @@ type record struct {
 	since time.Time
 
 	// These fields apply while the client is waiting or entering.
-	join     *Request // nil between two retries
-	former   *record  // the removed membership that it continues, or nil
-	instance string   // its group.instance.id
-	topics   string   // its subscription, if it belongs to a process
-	backsOff bool     // its join has ended a long hold, after which the client may disconnect
+	join     *Request  // nil between two retries
+	former   *record   // the removed membership that it continues, or nil
+	arrived  time.Time // its first join
+	instance string    // its group.instance.id
+	topics   string    // its subscription, if it belongs to a process
+	backsOff bool      // its join has ended a long hold, after which the client may disconnect
 
 	// These fields apply while it is joined.
 	pace     pace

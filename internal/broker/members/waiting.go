@@ -97,7 +97,7 @@ func (g *Group) enlist(wall time.Time, join *Request) *record {
 			return r
 		}
 	}
-	r := &record{phase: waiting, client: c, former: g.removalOf(c), topics: topics}
+	r := &record{phase: waiting, client: c, former: g.removalOf(c), topics: topics, arrived: wall}
 	if _, instance, _ := joinOf(join.Body); instance != nil {
 		r.instance = *instance
 	}

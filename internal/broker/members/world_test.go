@@ -45,10 +45,14 @@ type world struct {
 
 func newWorld() *world {
 	w := &world{wall: start, clients: map[string]*Client{}, keptOut: map[model.Ticket]*Request{}}
-	w.table, w.state = NewTable(&w.controls), model.State{ID: groupID, Protocol: "classic", State: "Stable"}
-	w.processes, w.table.Starting = map[string]*process{}, func(string) []Process { return slices.Clone(w.starting) }
+	w.table, w.state = NewTable(&w.controls, w), model.State{ID: groupID, Protocol: "classic", State: "Stable"}
+	w.processes = map[string]*process{}
 	return w
 }
+
+func (w *world) Starting(string) []Process { return slices.Clone(w.starting) }
+
+func (w *world) RunningWait(string) (time.Time, time.Duration) { return time.Time{}, 0 }
 
 type process struct {
 	name string
