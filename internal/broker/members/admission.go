@@ -16,8 +16,9 @@ import (
 // Admitted clients enter through the effects of one call, so neither their timing nor a member's
 // heartbeat can come between them.
 
-// SecondJoinLimit is how long admitted clients wait for one that was given its member ID and has not
-// used it. The group waits for that ID too, so a late client changes only the order.
+// SecondJoinLimit is how long admitted clients wait for one that was given its member ID and that the
+// test keeps from using it. They wait for an Active one until it is Gone, because a starved client
+// would otherwise miss the first generation.
 const SecondJoinLimit = 2 * time.Second
 
 // Timed returns the sorted IDs of the groups that need [Group.Advance].
@@ -32,12 +33,12 @@ func (g *Group) Advance(wall time.Time, sh Shard, o Ownership) (effects []Effect
 	if len(g.entering) == 0 && len(g.waiting) > 0 {
 		extended, deadline = g.tryAdmit(wall, sh, o)
 	}
-	switch {
+	switch enterBy := g.enterBy(wall); {
 	case len(g.entering) == 0:
-	case allJoining(g.entering) || !wall.Before(g.admission.enterBy):
+	case allJoining(g.entering) || !wall.Before(enterBy):
 		g.enter(sh)
 	default:
-		deadline = g.admission.enterBy
+		deadline = enterBy
 	}
 	deadline = Earlier(deadline, g.retryJoins(wall, extended))
 	deadline = Earlier(deadline, g.checkUnattended(wall))
@@ -47,6 +48,17 @@ func (g *Group) Advance(wall time.Time, sh Shard, o Ownership) (effects []Effect
 		g.prune()
 	}
 	return g.takeEffects(), deadline
+}
+
+// enterBy returns when the entering clients stop waiting for a second JoinGroup.
+func (g *Group) enterBy(wall time.Time) time.Time {
+	at := g.admission.enterBy
+	for _, r := range g.entering {
+		if r.join == nil && r.status(wall) == Active {
+			at = later(at, r.since.Add(RetryLimit))
+		}
+	}
+	return at
 }
 
 func allJoining(list []*record) bool {

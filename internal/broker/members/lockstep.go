@@ -21,7 +21,7 @@ type admission struct {
 	askedAt time.Time
 
 	reactionLimit time.Duration // see Pending
-	enterBy       time.Time     // when the entering clients stop waiting for a second JoinGroup
+	enterBy       time.Time     // when SecondJoinLimit ends
 	unattendedAt  time.Time     // when to emit Unattended; zero unless joins wait and no size is asked for
 	due           bool          // the admission waits only for a client's retry
 
