@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -308,5 +309,49 @@ func TestProcessOfAnotherGroupDelaysNoClient(t *testing.T) {
 		})
 		g.AwaitStable(t, 1)
 		require.NotContains(t, g.Timeline(), "was awaited")
+	})
+}
+
+// The features that a test of instances uses, all at once. Each instance has two members in each of two groups.
+func TestInstancesOfTwoGroupsInASecureScope(t *testing.T) {
+	t.Parallel()
+	eachClient(t, goMatrixClients(), func(t *testing.T, c matrixClient) {
+		shared := fakekafka.Start(t, fakekafka.Brokers(2), fakekafka.TLS(nil), fakekafka.DataDir(t.TempDir()), fakekafka.WaitLimit(time.Minute))
+		k := shared.Scope(t, fakekafka.Topic("orders", 4))
+		both := []*fakekafka.Group{k.Group("billing"), k.Group("audit")}
+		for _, g := range both {
+			g.Lockstep()
+			g.LeaveTogether()
+		}
+		run := func(ctx context.Context, p *fakekafka.Process) error {
+			var members []*worker
+			for i := range 4 {
+				members = append(members, c.launch(t, p, memberSpec{id: fmt.Sprint(i), group: both[i%2].ID(), topic: k.Name("orders")}))
+			}
+			<-ctx.Done()
+			var closing sync.WaitGroup
+			for _, w := range members {
+				closing.Go(func() { _ = w.close() })
+			}
+			closing.Wait()
+			return nil
+		}
+		a := k.Go("a", run)
+		k.Go("b", run)
+		for _, g := range both {
+			g.Admit("b")
+			g.AwaitStable(t, 2)
+			g.AwaitStable(t, 4)
+			g.Only("orders").AwaitFetching(t)
+		}
+		a.Stop()
+		k.Topic("orders").Produce(fakekafka.V("order").On(3))
+		for _, g := range both {
+			g.AwaitStable(t, 2)
+			g.RequireAssignment(t, fakekafka.Assignment{"b": {"orders": {0, 1, 2, 3}}})
+			require.Contains(t, g.Timeline(), "its leave waits")
+			g.Only("orders").AwaitLag(t, 0)
+			g.Only("orders").RequireSafeCommits(t)
+		}
 	})
 }
