@@ -112,7 +112,9 @@ func (g *Group) applyLeavesBefore(sh Shard, req *Request) {
 	if commit, ok := req.Body.(*kmsg.TxnOffsetCommitRequest); ok {
 		member = commit.MemberID
 	}
+	// A member's own join may start no rebalance. kafka-go can send one while it closes.
 	_, _, isJoin := joinOf(req.Body)
+	isJoin = isJoin && !sh.HasMember(g.id, member)
 	_, isLeaveGroup := req.Body.(*kmsg.LeaveGroupRequest)
 	var cause string
 	switch {

@@ -76,6 +76,8 @@ func (w *world) run(t *testing.T, command string, args []string) {
 		for _, name := range args {
 			w.join(name)
 		}
+	case "rejoin": // rejoin NAME sends a JoinGroup that starts no rebalance
+		w.send(args[0], &kmsg.JoinGroupRequest{Version: 2, Group: groupID, MemberID: "m-" + args[0]})
 	case "heartbeat", "commit": // heartbeat NAME [MEMBER]
 		member := "m-" + args[len(args)-1]
 		var body kmsg.Request = &kmsg.HeartbeatRequest{Group: groupID, MemberID: member}

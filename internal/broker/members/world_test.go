@@ -217,7 +217,9 @@ func (w *world) dispatch(req *Request) {
 			p.issuedID = "m-" + p.name
 			return
 		}
-		p.issuedID = ""
+		if p.issuedID = ""; w.index(body.MemberID) >= 0 {
+			break
+		}
 		w.add(req, body.InstanceID)
 	case *kmsg.ConsumerGroupHeartbeatRequest:
 		if body.MemberEpoch == 0 {
