@@ -165,6 +165,7 @@ func TestOnlyRejectsTopicsThatTheGroupDoesNotRead(t *testing.T) {
 func TestGroupIsComparable(t *testing.T) {
 	t.Parallel()
 	k := fk.Start(t)
-	require.True(t, *k.Group("billing") == *k.Group("billing"))
-	require.False(t, *k.Group("billing") == *k.Group("billing").Only("orders"))
+	first, second := k.Group("billing"), k.Group("billing")
+	require.True(t, *first == *second)
+	require.False(t, *first == *second.Only("orders"))
 }
