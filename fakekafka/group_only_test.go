@@ -148,6 +148,7 @@ func TestOnlyRejectsTopicsThatTheGroupDoesNotRead(t *testing.T) {
 		`Only names the topic "other", which the group does not read`: w.g.Only("other"),
 	} {
 		require.EqualValues(t, -1, g.Lag())
+		g.RequireNoDoubleOwner(t) // ignores the limit
 		texts := []string{
 			canceledMessage(t, caughtUp(g)), canceledMessage(t, g.Fetching),
 			strings.Join(g.Skipped(), ""), strings.Join(g.UnsafeCommits(), ""),

@@ -87,7 +87,8 @@ func (g *Group) DoubleOwners() []string {
 func (g *Group) RequireNoDoubleOwner(tb testing.TB) {
 	tb.Helper()
 	g.k.skipIfReal(tb)
-	g.requireNoFindings(tb, "wanted never two owners of a partition", "got", (*ledger.Group).DoubleOwners)
+	whole := g.k.Group(g.id) // Only does not apply
+	whole.requireNoFindings(tb, "wanted never two owners of a partition", "got", (*ledger.Group).DoubleOwners)
 }
 
 // ownedState is State with what the clients own; see [progress.ClientView].

@@ -102,7 +102,7 @@ class Broker:
 
         Call it just before each start of the instance. A name keeps its address until a
         crash. A start after a stop or a crash skips the session and transaction
-        timeouts of the previous run.
+        timeouts of the previous run, unless one of its clients is still connected.
         """
         return Instance(self._api, name)
 

@@ -85,7 +85,8 @@ class Group:
     def assignment(self) -> dict[str, dict[str, list[int]]]:
         """Return each member's partitions by topic.
 
-        The key is the member's client ID, or its member ID if members share a client ID.
+        The key is the member's client ID, or its member ID if members share a client ID
+        or an instance.
         """
         members = self._api.call("GET", self._path)["members"]
         uses = Counter(m["client_id"] for m in members)

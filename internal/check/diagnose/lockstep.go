@@ -50,7 +50,7 @@ func (g Group) BlockedJoin() string {
 	if waiting == 0 {
 		return ""
 	}
-	advice := g.Broker.Audience.Pick("call ExpectMembers(%d) before it", "expect %d members before it (expect_members)")
+	advice := g.Broker.Audience.Pick("call ExpectMembers(%d) before it", "call expect_members(%d) or POST expect-members before it")
 	return text + "; if the test is blocked in a call that starts or closes a client, " + fmt.Sprintf(advice, size)
 }
 
