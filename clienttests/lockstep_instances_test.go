@@ -32,6 +32,7 @@ var instanceScenarios = map[string]func(*matrixRun){
 		r.begin("a", "b", "c")
 		for _, name := range []string{"a", "b", "c"} {
 			require.NoError(r.t, r.apps[name].Restart())
+			r.steps += 2
 			r.leaderRejoin = r.client.name == "kafka-go"
 			r.await("a", "b", "c")
 		}

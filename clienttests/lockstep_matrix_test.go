@@ -36,6 +36,7 @@ type matrixRun struct {
 	apps           map[string]*fakekafka.App
 	cellHasTraffic bool // in this run or another
 	stopTraffic    func()
+	steps          int // the stops and starts of instances since the first admission
 
 	// These are set where the client varies, for causes that docs/rebalances.md names.
 	countsOnly   bool // the assignment may vary
@@ -121,6 +122,7 @@ func (r *matrixRun) stop(id string) {
 	r.leaderRejoin = r.client.name == "kafka-go"
 	if app := r.apps[id]; app != nil {
 		require.NoError(r.t, app.Stop())
+		r.steps++
 		return
 	}
 	require.NoError(r.t, r.workers[id].close())
@@ -183,10 +185,12 @@ func (r *matrixRun) await(ids ...string) {
 		others := slices.DeleteFunc(r.g.History(), func(e fakekafka.Event) bool {
 			return e.Kind != groups.EventRebalance || strings.HasSuffix(e.Cause, "the leader, joined again")
 		})
-		if r.size > 1 && len(others) < r.events(groups.EventRebalance) {
-			r.t.Skip("the leader rejoined while it closed, and that rebalance has split the leaves of its instance")
+		switch rejoined := len(others) < r.events(groups.EventRebalance); {
+		case r.size == 1:
+			fmt.Fprintf(&r.result, "%d rebalances for a join or leave\n", len(others))
+		case !rejoined: // otherwise the leader's rebalance may have separated the leaves of its instance
+			require.Len(r.t, others, 1+r.steps)
 		}
-		fmt.Fprintf(&r.result, "%d rebalances for a join or leave\n", len(others))
 		return
 	}
 	interruptions, moves := r.g.Interruptions(), 0
