@@ -316,7 +316,7 @@ func (g *Group) Unloaded(wall time.Time, sh Shard, moved bool) []Effect {
 	for _, r := range slices.Concat(g.entering, g.waiting) {
 		g.rejectJoin(r, wire.NotCoordinator)
 	}
-	g.waiting, g.entering = nil, nil
+	g.waiting, g.entering, g.admission.due = nil, nil, false
 	for id, r := range g.joined {
 		if moved && sh.HasMember(g.id, id) && r.isPaced() && r.status(wall) != Silent {
 			r.pace.displaced = wall

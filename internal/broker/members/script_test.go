@@ -95,9 +95,11 @@ func (w *world) run(t *testing.T, command string, args []string) {
 		w.observe(model.Event{Kind: model.EventGeneration}, nil)
 	case "deleted":
 		w.observe(model.Event{Kind: model.EventGroupDeleted}, nil)
-	case "unload": // unload [moved]
+	case "unload": // unload [moved | stopped]; a stopped coordinator gives the group no turn until load
+		w.stopped = slices.Contains(args, "stopped")
 		w.carryOut(g.Unloaded(w.wall, w, len(args) > 0))
 	case "load":
+		w.stopped = false
 		g.Loaded(w.wall, w)
 	case "sleep": // sleep 300ms
 		w.sleep(duration())

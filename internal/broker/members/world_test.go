@@ -40,6 +40,7 @@ type world struct {
 	overdue    []Overdue
 	processes  map[string]*process // by name, with an optional suffix for the incarnation
 	starting   []Process
+	stopped    bool
 	readOnly   bool
 }
 
@@ -103,7 +104,9 @@ func (w *world) setExpectation(n int) {
 }
 
 func (w *world) turn() {
-	w.deadline = time.Time{}
+	if w.deadline = (time.Time{}); w.stopped {
+		return
+	}
 	for _, id := range w.table.Leaving() {
 		w.carryOut(w.table.Group(id).DueLeaves(w.wall, w))
 	}
