@@ -152,3 +152,22 @@ func TestLockstepGivesProcessMembersTheSameIDsInEveryRun(t *testing.T) {
 	}
 	require.Equal(t, memberID("billing"), memberID("another", "billing"))
 }
+
+// A test can rely on the order of member IDs that its seed gives to clients outside processes.
+func TestFixedMemberIDKeepsTheSeededIDsOfOtherClients(t *testing.T) {
+	t.Parallel()
+	nextID := func(inProcess bool) string {
+		k := startRaw(t, fk.Seed(1))
+		addr := k.Bootstrap()
+		if inProcess {
+			addr = startService(k).Process().Bootstrap()
+		}
+		k.Group("billing").Lockstep()
+		k.Group("billing").ExpectMembers(1)
+		(&rawMember{raw: dialBroker(t, k, "worker", addr), group: "billing", software: "apache-kafka-java"}).joinAndSync()
+		k.ReleaseAll()
+		other := &rawMember{raw: dialRaw(t, k, "other"), group: "billing"}
+		return other.Do(other.join()).(*kmsg.JoinGroupResponse).MemberID
+	}
+	require.Equal(t, nextID(false), nextID(true))
+}

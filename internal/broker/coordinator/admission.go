@@ -54,11 +54,11 @@ type idSource struct {
 	next []uint64 // the halves of the next ID, if it is not random
 }
 
-func (s *idSource) Uint64() (n uint64) {
-	if len(s.next) == 0 {
-		return s.PCG.Uint64()
+func (s *idSource) Uint64() uint64 {
+	n := s.PCG.Uint64() // drawn in any case, so that a seed gives the other clients the same IDs
+	if len(s.next) > 0 {
+		n, s.next = s.next[0], s.next[1:]
 	}
-	n, s.next = s.next[0], s.next[1:]
 	return n
 }
 
