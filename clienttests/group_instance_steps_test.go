@@ -165,6 +165,11 @@ func evictedService(t *testing.T, k *fakekafka.Cluster, g *fakekafka.Group, orde
 	require.Equal(t, len(order), a.Process().Evict())
 }
 
+// startIdle starts the process "idle", which never uses the cluster.
+func startIdle(k *fakekafka.Cluster) {
+	k.Go("idle", func(ctx context.Context, _ *fakekafka.Process) error { <-ctx.Done(); return nil })
+}
+
 func requireOnlyProcess(t *testing.T, g *fakekafka.Group, name string) {
 	t.Helper()
 	require.Equal(t, []string{name}, slices.Collect(maps.Keys(ownersOf(g))))
@@ -187,7 +192,7 @@ func TestUnusedProcessDelaysAReturningClientOnce(t *testing.T) {
 	t.Parallel()
 	inLockstepBubble(t, func(t *testing.T, k *fakekafka.Cluster, g *fakekafka.Group) {
 		evictedService(t, k, g, 0)
-		k.Go("idle", func(ctx context.Context, _ *fakekafka.Process) error { <-ctx.Done(); return nil })
+		startIdle(k)
 		ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
 		defer cancel()
 		began := time.Now()
@@ -210,7 +215,7 @@ func TestProcessOfAnotherScopeDelaysNoClient(t *testing.T) {
 		g := k.Group("billing")
 		g.Lockstep()
 		evictedService(t, k, g, 0)
-		shared.Scope(t).Go("idle", func(ctx context.Context, _ *fakekafka.Process) error { <-ctx.Done(); return nil })
+		startIdle(shared.Scope(t))
 		g.AwaitStable(t, 1)
 		require.NotContains(t, g.Timeline(), "was awaited")
 	})
@@ -286,7 +291,7 @@ func TestUnusedProcessLeavesAnyWaitHalfOfItsTime(t *testing.T) {
 	t.Parallel()
 	inLockstepBubble(t, func(t *testing.T, k *fakekafka.Cluster, g *fakekafka.Group) {
 		evictedService(t, k, g, 0)
-		k.Go("idle", func(ctx context.Context, _ *fakekafka.Process) error { <-ctx.Done(); return nil })
+		startIdle(k)
 		g.ExpectMembers(1)
 		ctx, cancel := context.WithTimeout(t.Context(), 4*time.Second)
 		defer cancel()

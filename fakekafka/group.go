@@ -181,9 +181,7 @@ func (g *Group) await(ctx context.Context, size int, wanted string, check func()
 	if g.k.IsReal() {
 		return g.k.await(ctx, wanted, check)
 	}
-	wait := func(cond func() bool) error {
-		return g.k.embedded().Controls.Await(ctx, g.id, size, cond)
-	}
+	wait := func(cond func() bool) error { return g.k.embedded().Controls.Await(ctx, g.id, size, cond) }
 	return g.k.awaitWith(ctx, wait, wanted, check)
 }
 

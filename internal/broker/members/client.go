@@ -76,7 +76,6 @@ type Request struct {
 	fenced   bool    // the test had fenced the member when the shard received this request
 	expected bool    // ExpectMembers was waiting when the shard received this request
 	deferred bool    // it is a leave that has waited for others
-	epoch    int32   // of the member whose leave is deferred
 }
 
 // member returns the member ID that the request names, or "".

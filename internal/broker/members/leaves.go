@@ -79,7 +79,7 @@ func (g *Group) deferLeave(sh Shard, req *Request) bool {
 	if mayBeRejected {
 		return false
 	}
-	s, _ := sh.State(g.id)
+	s, _ := g.State(sh)
 	isNamed := func(m model.MemberState) bool {
 		return m.ID == member && (instance == nil || *instance == m.InstanceID)
 	}
@@ -87,19 +87,18 @@ func (g *Group) deferLeave(sh Shard, req *Request) bool {
 	if i < 0 || !groupstate.Settled(s) {
 		return false
 	}
-	req.epoch = s.Members[i].Epoch
 	g.leaves = append(g.leaves, req)
 	g.table.leaving[g.id] = true
 	if g.staying(p) == 0 {
 		g.applyLeaves(s, "")
 		return true
 	}
-	g.reportLeave(model.EventHeld, req, "its leave waits for the other members of its instance")
+	g.reportLeave(model.EventHeld, s.Members[i], "its leave waits for the other members of its instance")
 	return true
 }
 
-func (g *Group) reportLeave(kind model.EventKind, leave *Request, cause string) {
-	ev := model.Event{Group: g.id, Kind: kind, Member: leave.leaver(), ClientID: leave.Sender.ID, Epoch: leave.epoch, Cause: cause}
+func (g *Group) reportLeave(kind model.EventKind, m model.MemberState, cause string) {
+	ev := model.Event{Group: g.id, Kind: kind, Member: m.ID, ClientID: m.ClientID, Epoch: m.Epoch, Cause: cause}
 	g.emit(Effect{Kind: Record, Event: ev})
 }
 
@@ -125,7 +124,7 @@ func (g *Group) applyLeavesBefore(sh Shard, req *Request) {
 	default:
 		return
 	}
-	s, _ := sh.State(g.id)
+	s, _ := g.State(sh)
 	g.applyLeaves(s, cause)
 }
 
@@ -145,7 +144,7 @@ func (g *Group) DueLeaves(now time.Time, sh Shard) []Effect {
 	if !sh.Writable() {
 		return nil // the shard would reject leaves that have succeeded
 	}
-	s, _ := sh.State(g.id)
+	s, _ := g.State(sh)
 	hasEnded := func(leave *Request) bool {
 		return leave.Sender.Link().Crashed || !g.leavesTogether(leave.Sender.Process)
 	}
@@ -171,20 +170,15 @@ func (g *Group) applyLeaves(s model.State, early string) {
 	for _, leave := range g.leaves {
 		byMember[leave.leaver()] = leave
 	}
-	var due []*Request
-	for _, m := range s.Members {
-		if leave := byMember[m.ID]; leave != nil {
-			due = append(due, leave)
-			delete(byMember, m.ID)
-			leave.deferred = true
-		}
-	}
-	sorted.Stable(due, func(a, b *Request) int { return compareClients(a.Sender, b.Sender) })
-	for _, leave := range due {
+	due := slices.DeleteFunc(s.Members, func(m model.MemberState) bool { return byMember[m.ID] == nil })
+	sorted.Stable(due, func(a, b model.MemberState) int { return compareClients(byMember[a.ID].Sender, byMember[b.ID].Sender) })
+	for _, m := range due {
 		if early != "" {
-			g.reportLeave(model.EventReleased, leave, "its leave no longer waits, because "+early)
+			g.reportLeave(model.EventReleased, m, "its leave no longer waits, because "+early)
 		}
-		g.emit(Effect{Kind: Dispatch, Ticket: leave.Ticket})
+		byMember[m.ID].deferred = true
+		g.emit(Effect{Kind: Dispatch, Ticket: byMember[m.ID].Ticket})
+		delete(byMember, m.ID)
 	}
 	for _, member := range sorted.Keys(byMember) { // the test has removed these meanwhile
 		g.emit(Effect{Kind: Drop, Ticket: byMember[member].Ticket})
