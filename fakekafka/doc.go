@@ -23,7 +23,7 @@
 // # Start
 //
 //	k := fakekafka.Start(t, fakekafka.Topic("orders", 6), fakekafka.Topic("receipts", 1))
-//	startWorker(t, k.Bootstrap(), "worker-1") // the code under test
+//	go runWorker(t.Context(), kgo.SeedBrokers(k.Addrs()...)) // the code under test
 //
 // [Start] closes the cluster when the test ends. Outside tests, use [New]. [Bubble] runs a test in
 // virtual time, and [Cluster.Scope] lets tests share a cluster.

@@ -4,7 +4,7 @@
 // keep the chart of a failed run with [SaveChartOnFailure]. Programs that do not import this
 // package do not link it.
 //
-// The server describes its API at /openapi.yaml. See also docs/http-api.md and docs/web-page.md.
+// The server describes its API at /openapi.yaml. See also docs/reference/http-api.md and docs/web-page.md.
 package web
 
 import (

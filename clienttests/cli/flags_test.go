@@ -64,7 +64,7 @@ func TestReferenceListsEveryFlag(t *testing.T) {
 	t.Parallel()
 	help, err := command(t, nil, "-help").CombinedOutput()
 	require.NoError(t, err)
-	page, err := os.ReadFile("../../docs/cli-reference.md")
+	page, err := os.ReadFile("../../docs/reference/cli.md")
 	require.NoError(t, err)
 	exploreHelp, err := command(t, nil, "explore", "-help").CombinedOutput()
 	require.NoError(t, err)

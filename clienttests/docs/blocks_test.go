@@ -48,11 +48,9 @@ func parseBlocks(page, text string) (found []block) {
 	return found
 }
 
-// readBlocks returns the blocks of README.md and docs/*.md.
+// readBlocks returns the blocks of the snippet pages.
 func readBlocks(t *testing.T) (found []block) {
-	names, err := filepath.Glob("../../docs/*.md")
-	require.NoError(t, err)
-	for _, name := range append(slices.DeleteFunc(names, isProjectPage), "../../README.md") {
+	for _, name := range snippetPages(t) {
 		text, err := os.ReadFile(name)
 		require.NoError(t, err)
 		found = append(found, parseBlocks(filepath.Base(name), string(text))...)

@@ -1,4 +1,4 @@
-// Package docs checks README.md and docs/*.md: their links resolve, their Go code compiles, and each
+// Package docs checks README.md and docs: their links resolve, their Go code compiles, and each
 // of their tests passes as written and fails when its subject is broken. A new block that waits or
 // asserts needs an entry in examples_test.go.
 package docs
@@ -66,7 +66,7 @@ var p *fakekafka.Process
 var connector driver.Connector
 
 func sendMail(to string) error
-func startWorker(*testing.T, ...string)
+func startWorker(k *fakekafka.Cluster, name string, env ...string) *fakekafka.App
 func runWorker(context.Context, ...kgo.Opt) error
 
 `
@@ -92,7 +92,20 @@ var (
 // package's test_docs.py build and run.
 var projectPages = []string{"tutorial.md", "java.md", "node.md", "python.md"}
 
-func isProjectPage(name string) bool { return slices.Contains(projectPages, filepath.Base(name)) }
+// manual returns the paths of the pages in docs and in its folders.
+func manual(t *testing.T) []string {
+	top, err := filepath.Glob("../../docs/*.md")
+	require.NoError(t, err)
+	nested, err := filepath.Glob("../../docs/*/*.md")
+	require.NoError(t, err)
+	return append(top, nested...)
+}
+
+// snippetPages returns the paths of README.md and of the pages that are not project pages.
+func snippetPages(t *testing.T) []string {
+	isProjectPage := func(name string) bool { return slices.Contains(projectPages, filepath.Base(name)) }
+	return append(slices.DeleteFunc(manual(t), isProjectPage), "../../README.md")
+}
 
 // TestGoInTheDocuments type-checks the Go blocks and spans of the docs. A fragment may leave out
 // code and leave variables unused.
@@ -102,12 +115,10 @@ func isProjectPage(name string) bool { return slices.Contains(projectPages, file
 // tools/modules/install runs it in that way, and compiles only this file.
 func TestGoInTheDocuments(t *testing.T) {
 	t.Parallel()
-	names, err := filepath.Glob("../../docs/*.md")
-	require.NoError(t, err)
 	module := os.Getenv("FAKEKAFKA_DOCS_MODULE")
 	c := newChecker(t, module)
 	snippets := 0
-	for _, name := range append(slices.DeleteFunc(names, isProjectPage), "../../README.md") {
+	for _, name := range snippetPages(t) {
 		text, err := os.ReadFile(name)
 		require.NoError(t, err)
 		for _, section := range sections.Split(string(text), -1) {

@@ -19,11 +19,11 @@ type example struct {
 	contains string // text that only this test of the page contains
 	repeat   int    // how often it must pass as written; once by default
 
-	before        func(f *fixture) // sets up what the page describes in prose
-	onStartWorker func(f *fixture, args []string)
-	onRunWorker   func(f *fixture, ctx context.Context, opts []kgo.Opt) error
-	options       []kgo.Opt                                   // of every worker
-	process       func(f *fixture, r *kgo.Record) *kgo.Record // what a worker writes for a record
+	before      func(f *fixture)                                            // sets up what the page describes in prose
+	service     func(f *fixture, ctx context.Context, opts []kgo.Opt) error // of startWorker; consume by default
+	onRunWorker func(f *fixture, ctx context.Context, opts []kgo.Opt) error
+	options     []kgo.Opt                                   // of every worker
+	process     func(f *fixture, r *kgo.Record) *kgo.Record // what a worker writes for a record
 
 	broken []breakage
 }
@@ -64,9 +64,8 @@ var examples = []example{
 	},
 	{
 		page: "rebalances.md", contains: "startWorker", repeat: 5,
-		before:        func(f *fixture) { f.start(f.t, fakekafka.Topic("orders", 2)) },
-		onStartWorker: func(f *fixture, args []string) { f.worker(args[0]) },
-		broken:        []breakage{{name: "no eviction", replace: `g.Member("worker-1").Evict()`, want: `wanted a stable group of 1 member`}},
+		before: func(f *fixture) { f.start(f.t, fakekafka.Topic("orders", 2)) },
+		broken: []breakage{{name: "no eviction", replace: `g.Member("worker-1").Evict()`, want: `wanted a stable group of 1 member`}},
 	},
 	{
 		page: "rebalances.md", contains: "LeaveTogether", repeat: 3,
@@ -82,7 +81,7 @@ var examples = []example{
 		broken: []breakage{{name: "no stop", replace: "a.Stop()", with: "_ = a", want: `wanted a stable group of 3 members`}},
 	},
 	{
-		page: "asserting.md", contains: "RequireSafeCommits",
+		page: "groups.md", contains: "RequireSafeCommits",
 		before: func(f *fixture) { f.billing(4, "worker-1", "worker-2") },
 		broken: []breakage{
 			{name: "no commit", bug: noCommit, want: `wanted a lag of at most 0; .* got: a lag of 1`},
@@ -90,7 +89,7 @@ var examples = []example{
 		},
 	},
 	{
-		page: "assignors.md", contains: "assignors.Predict",
+		page: "rebalances.md", contains: "assignors.Predict",
 		broken: []breakage{{name: "an assignor that is not sticky",
 			replace: "NewCooperativeSticky(), before", with: "NewRoundRobin(), before", want: `does not contain`}},
 	},
@@ -123,7 +122,7 @@ var examples = []example{
 			want: `FAILURE: worker crashed after its 1st OffsetCommit \(g\)`}},
 	},
 	{
-		page: "fetch-sessions.md", contains: "EvictAll",
+		page: "faults.md", contains: "EvictAll",
 		before: func(f *fixture) { f.billing(1, "worker-1") },
 		broken: []breakage{{name: "later fetches are dropped", fault: dropFetchesAfterEviction, want: `wanted every evicted fetch session reopened; .* has not replaced`}},
 	},
@@ -171,62 +170,48 @@ var examples = []example{
 	},
 	{
 		page: "schema-registry.md", contains: "JSONSubset",
-		onStartWorker: func(f *fixture, args []string) { f.avroWorker(args[1]) },
-		broken:        []breakage{{name: "wrong status", bug: wrongStatus, want: `\$.status: want "PAID", got "DECLINED"`}},
+		broken: []breakage{{name: "wrong status", bug: wrongStatus, want: `\$.status: want "PAID", got "DECLINED"`}},
 	},
 	{
 		page: "schema-registry.md", contains: "registry.Fail",
-		onStartWorker: func(f *fixture, args []string) { f.avroWorker(args[1]) },
-		broken:        []breakage{{name: "skips the order", bug: skipsOnError, want: `wanted .*topic receipts`}},
+		broken: []breakage{{name: "skips the order", bug: skipsOnError, want: `wanted .*topic receipts`}},
 	},
 	{
 		page: "share-groups.md", contains: "AwaitArchived",
-		onStartWorker: func(f *fixture, args []string) {
-			f.background(func(ctx context.Context) error { return f.consumeJobs(ctx, args[0]) })
-		},
-		broken: []breakage{{name: "accepts poison", bug: acceptsPoison, want: `archived; got: offset 1 is acknowledged`}},
+		service: (*fixture).consumeJobs,
+		broken:  []breakage{{name: "accepts poison", bug: acceptsPoison, want: `archived; got: offset 1 is acknowledged`}},
 	},
 	{
 		page: "shared-clusters.md", contains: "k.Scope",
 		before: func(f *fixture) { f.start(f.t) },
-		onStartWorker: func(f *fixture, args []string) {
-			f.worker("worker-1", kgo.ConsumeTopics(args[1]), kgo.ConsumerGroup(args[2]))
-		},
 		broken: []breakage{{name: "no commit", bug: noCommit, want: `committed up to offset 1; .* got: no committed offset`}},
 	},
 	{
-		page: "steering.md", contains: `g.Member("worker-2").Pause`,
+		page: "faults.md", contains: `g.Member("worker-2").Pause`,
 		before: func(f *fixture) { f.billing(4, "worker-1", "worker-2") },
 		broken: []breakage{{name: "the survivor does not rejoin", fault: dropJoinsAfterPause, want: `wanted a stable group of 1 member; .* got: PreparingRebalance`}},
 	},
 	{
-		page: "steering.md", contains: `"pod-1"`,
+		page: "faults.md", contains: `"pod-1"`,
 		before: func(f *fixture) {
 			f.billing(1)
 			f.worker("one", kgo.InstanceID("pod-1"))
 			f.g.AwaitOwner(f.t, "orders", 0, "one")
 		},
-		onStartWorker: func(f *fixture, args []string) {
-			if f.bug == noInstanceID {
-				f.worker(args[0])
-			} else {
-				f.worker(args[0], kgo.InstanceID(args[1]))
-			}
-		},
 		broken: []breakage{{name: "no instance ID", bug: noInstanceID, want: `wanted orders-0 owned by two`}},
 	},
 	{
-		page: "steering.md", contains: "g.Hold(fakekafka.Commit)",
+		page: "faults.md", contains: "g.Hold(fakekafka.Commit)",
 		before: func(f *fixture) { f.billing(1, "worker-1") },
 		broken: []breakage{{name: "no commit", bug: noCommit, want: `Hold\(Commit\); .* got: nothing is blocked`}},
 	},
 	{
-		page: "steering.md", contains: "RefuseRevoke",
+		page: "faults.md", contains: "RefuseRevoke",
 		before: func(f *fixture) { f.billing(4) },
 		broken: []breakage{{name: "never revokes", replace: "RefuseRevoke(false)", with: "RefuseRevoke(true)", want: `with orders 2 3; .* got: nothing`}},
 	},
 	{
-		page: "steering.md", contains: "txn.Fence",
+		page: "faults.md", contains: "txn.Fence",
 		before: func(f *fixture) {
 			f.billing(1)
 			cl := f.client(kgo.TransactionalID("billing-1"))
@@ -247,7 +232,7 @@ var examples = []example{
 			with: `first.Topic("orders").DeleteRecords(0, 1); first.Close()`, want: `wanted topic orders to hold`}},
 	},
 	{
-		page: "streams-groups.md", contains: "first.Crash",
+		page: "groups.md", contains: "first.Crash",
 		broken: []breakage{{name: "no commit", bug: noCommit, want: `wanted a lag of at most 0; .* got: a lag of 4`}},
 	},
 	{

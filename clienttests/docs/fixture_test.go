@@ -2,6 +2,7 @@ package docs
 
 import (
 	"context"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -47,7 +48,37 @@ func (f *fixture) billing(partitions int, workers ...string) {
 	f.g.AwaitStable(f.t, len(workers))
 }
 
-func (f *fixture) startWorker(_ *testing.T, args ...string) { f.onStartWorker(f, args) }
+// startWorker acts like the function of test-your-service.md. Its service is consume, unless the
+// example has its own.
+func (f *fixture) startWorker(k *fakekafka.Cluster, name string, env ...string) *fakekafka.App {
+	return k.Go(name, func(ctx context.Context, p *fakekafka.Process) error {
+		opts := []kgo.Opt{kgo.SeedBrokers(p.Addrs()...)}
+		var registry string
+		for _, setting := range env {
+			switch variable, value, _ := strings.Cut(setting, "="); variable {
+			case "ORDERS_TOPIC":
+				opts = append(opts, kgo.ConsumeTopics(value))
+			case "KAFKA_GROUP":
+				opts = append(opts, kgo.ConsumerGroup(value))
+			case "KAFKA_INSTANCE_ID":
+				if f.bug != noInstanceID {
+					opts = append(opts, kgo.InstanceID(value))
+				}
+			case "SCHEMA_REGISTRY_URL":
+				registry = value
+			default:
+				f.t.Errorf("the service has no setting %s", variable)
+			}
+		}
+		switch {
+		case registry != "":
+			return f.consumeAvro(ctx, registry, opts)
+		case f.service != nil:
+			return f.service(f, ctx, opts)
+		}
+		return f.consume(ctx, opts)
+	})
+}
 
 func (f *fixture) runWorker(ctx context.Context, opts ...kgo.Opt) error {
 	return f.onRunWorker(f, ctx, opts)

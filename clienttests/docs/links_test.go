@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -66,12 +67,27 @@ func TestRelativeLinksResolve(t *testing.T) {
 	}
 }
 
+// forwardingPages only name the new path of a page.
+var forwardingPages = []string{"asserting.md", "asserting-reference.md", "data-format.md", "http-api.md", "options-reference.md"}
+
+// The messages and comments of released versions name these paths, so each has to lead to its subject.
+func TestReleasedPathsRemain(t *testing.T) {
+	released := []string{"README.md", "acls.md", "cli.md", "clients.md", "explore.md", "install.md", "java.md", "memory.md",
+		"migrating.md", "node.md", "options.md", "python.md", "real-cluster.md", "rebalances.md", "schema-registry.md",
+		"seeding.md", "shared-clusters.md", "testcontainers.md", "time.md", "web-page.md"}
+	for _, name := range released {
+		assert.FileExists(t, "../../docs/"+name)
+	}
+	for _, name := range forwardingPages {
+		assert.Len(t, relativeLinks.FindAllString(readProse(t, "../../docs/"+name), -1), 1, name)
+	}
+}
+
 func TestIndexListsEveryPage(t *testing.T) {
-	pages, err := filepath.Glob("../../docs/*.md")
-	require.NoError(t, err)
 	index := readProse(t, "../../docs/README.md")
-	for _, page := range pages {
-		if name := filepath.Base(page); name != "README.md" && !strings.Contains(index, "]("+name+")") {
+	for _, page := range manual(t) {
+		name := strings.TrimPrefix(filepath.ToSlash(page), "../../docs/")
+		if name != "README.md" && !slices.Contains(forwardingPages, name) && !strings.Contains(index, "]("+name+")") {
 			t.Errorf("docs/README.md does not list %s", name)
 		}
 	}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"time"
 
-	"github.com/stretchr/testify/require"
 	"github.com/twmb/avro"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/sr"
@@ -13,21 +12,25 @@ import (
 const receiptSchema = `{"type": "record", "name": "Receipt", "fields": [
 	{"name": "order", "type": "string"}, {"name": "status", "type": "string"}]}`
 
-// avroWorker writes an Avro receipt for each Avro order. It retries while the registry fails.
-func (f *fixture) avroWorker(url string) {
+// consumeAvro writes an Avro receipt for each Avro order. It retries while the registry fails.
+func (f *fixture) consumeAvro(ctx context.Context, url string, opts []kgo.Opt) error {
 	registry, err := sr.NewClient(sr.URLs(url))
-	require.NoError(f.t, err)
-	cl := f.client(kgo.ConsumeTopics("orders"))
-	f.background(func(ctx context.Context) error {
-		for ctx.Err() == nil {
-			for order := range cl.PollFetches(ctx).RecordsAll() {
-				for f.payAvro(ctx, cl, registry, order) != nil && f.bug != skipsOnError && ctx.Err() == nil {
-					time.Sleep(10 * time.Millisecond)
-				}
+	if err != nil {
+		return err
+	}
+	cl, err := kgo.NewClient(append(opts, kgo.ConsumeTopics("orders"))...)
+	if err != nil {
+		return err
+	}
+	defer cl.Close()
+	for ctx.Err() == nil {
+		for order := range cl.PollFetches(ctx).RecordsAll() {
+			for f.payAvro(ctx, cl, registry, order) != nil && f.bug != skipsOnError && ctx.Err() == nil {
+				time.Sleep(10 * time.Millisecond)
 			}
 		}
-		return nil
-	})
+	}
+	return nil
 }
 
 func (f *fixture) payAvro(ctx context.Context, cl *kgo.Client, registry *sr.Client, r *kgo.Record) error {

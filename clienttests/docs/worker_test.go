@@ -97,9 +97,8 @@ func withSchemaID(id int, r *kgo.Record) *kgo.Record {
 }
 
 // consumeJobs is a member of the share group workers. It releases the job "poison".
-func (f *fixture) consumeJobs(ctx context.Context, bootstrap string) error {
-	cl, err := kgo.NewClient(kgo.SeedBrokers(bootstrap), kgo.WithContext(ctx),
-		kgo.ShareGroup("workers"), kgo.ConsumeTopics("jobs"))
+func (f *fixture) consumeJobs(ctx context.Context, opts []kgo.Opt) error {
+	cl, err := kgo.NewClient(append(opts, kgo.WithContext(ctx), kgo.ShareGroup("workers"), kgo.ConsumeTopics("jobs"))...)
 	if err != nil {
 		return err
 	}

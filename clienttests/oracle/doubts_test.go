@@ -26,7 +26,7 @@ func (e excuse) String() string { return "cannot check: " + string(e) }
 const recordWasLost excuse = "a record was lost"
 
 // The exceptions for a correct application. In each, an application that loses or repeats a record
-// sends the same requests. docs/asserting-reference.md lists them for users.
+// sends the same requests. docs/reference/groups.md lists them for users.
 const (
 	// The next owner started beyond an uncommitted record, at the log end or at an offset that the
 	// application chose. The previous owner had polled the record, but had neither reported it nor

@@ -41,7 +41,7 @@ type Config struct {
 	Kafka44 bool
 
 	// Prompt turns on the shortcuts that make rebalances fast and assignments repeatable.
-	// docs/options-reference.md lists them. Without it, the shard has Kafka's timings.
+	// docs/reference/options.md lists them. Without it, the shard has Kafka's timings.
 	Prompt bool
 	// InitialRebalanceDelaySet means that the user set group.initial.rebalance.delay.ms. The delay
 	// then extends as in Kafka, even with Prompt.

@@ -17,7 +17,7 @@ package shortcut
 import "github.com/fakekafka/fakekafka/groups/model"
 
 // Switches names each shortcut. Config.Prompt turns all of them on. The doc tag is the shortcut's
-// row in docs/options-reference.md.
+// row in docs/reference/options.md.
 type Switches struct {
 	// InitialDelayFromLastArrival counts the initial rebalance delay from the last new client.
 	InitialDelayFromLastArrival bool `doc:"Initial rebalance delay"`

@@ -14,7 +14,7 @@ import (
 
 func TestSwitchesMatchTheDocs(t *testing.T) {
 	t.Parallel()
-	doc, err := os.ReadFile("../../../docs/options-reference.md")
+	doc, err := os.ReadFile("../../../docs/reference/options.md")
 	require.NoError(t, err)
 	_, table, found := strings.Cut(string(doc), "| Group shortcut |")
 	require.True(t, found)

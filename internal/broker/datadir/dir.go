@@ -1,5 +1,5 @@
 // Package datadir reads and writes a data directory: a catalog of small entries, and the segment
-// files of partition logs. docs/data-format.md specifies the format. Every later release must open
+// files of partition logs. internal/broker/datadir/FORMAT.md specifies the format. Every later release must open
 // what this package writes.
 //
 // [Open] and [Dir.ReadLogs] read and verify a directory without changing its data. Writing begins

@@ -1,7 +1,7 @@
 package datadir
 
 // The table and JSON names in this file and in schema_log.go are part of the stored format. Never
-// rename or reinterpret one. docs/data-format.md has the rules for adding one.
+// rename or reinterpret one. internal/broker/datadir/FORMAT.md has the rules for adding one.
 
 // The tables that describe the cluster.
 const (

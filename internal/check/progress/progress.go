@@ -1,5 +1,5 @@
 // Package progress defines when a group is caught up. The waits for a stable, fetching, drained or
-// idle group are views of that one definition, which docs/asserting-reference.md states for users:
+// idle group are views of that one definition, which docs/reference/groups.md states for users:
 //
 //   - It covers every partition of every topic that the group reads (topics.go), unless the test
 //     names the topics (only.go).

@@ -13,7 +13,7 @@ import (
 )
 
 // The log has the JSON records that Confluent's registry writes, so a dump of its topic can be
-// loaded. docs/data-format.md lists them.
+// loaded. internal/broker/datadir/FORMAT.md lists them.
 
 type record = partitionlog.Record
 

@@ -155,7 +155,7 @@ def test_containers_outlive_the_command(capfd: pytest.CaptureFixture[str]) -> No
 
 
 def test_image_in_the_file_of_the_docs() -> None:
-    page = (engine.CHECKOUT / "docs/install.md").read_text()
+    page = (engine.CHECKOUT / "docs/image.md").read_text()
     (text,) = re.findall(r"(?s)```yaml\n(.*?)```", page)
     Path("compose.yaml").write_text(text.replace("localhost/fakekafka:0.1.0", "$IMAGE"))
     with up([], "kafka") as kafka:
