@@ -5,31 +5,35 @@
 //
 // # The names that most tests need
 //
-//   - Start a cluster: [Start], [Topic], [Brokers], [Config], [WaitLimit], [KafkaTimings].
-//   - Connect the application: [Cluster.Bootstrap], or [Cluster.Go] to run it under a supervisor.
+//   - Start a cluster: [Start], [Topic], [Brokers], [Config], [WaitLimit].
+//   - Connect the application: [Cluster.Bootstrap]. To stop or crash it, run it with [Cluster.Go]
+//     and give it [Process.Bootstrap] instead.
 //   - Write records: [Cluster.Topic], [TopicHandle.Produce], [KV], [V].
 //   - Check records: [TopicHandle.AwaitRecords], [InOrder], [AnyOrder], [JSONSubset],
-//     [Cluster.AwaitIdle], [TopicHandle.RequireNoMore].
-//   - Wait for consumers: [Cluster.Group], [Group.Lockstep], [Group.AwaitStable],
-//     [Group.AwaitFetching], [Group.AwaitLag], [Group.AwaitOwner].
-//   - Check a whole run: [Group.RequireNothingSkipped], [Group.RequireSafeCommits].
-//   - Cause failures: [Cluster.On], [FaultRule.Times], [FaultRule.Fail], [Group.Member],
-//     [MemberHandle.Pause], [Cluster.FastForward].
-//   - Inspect a group: [Group.State] returns a [GroupState] with a [MemberState] for each member.
-//     [Group.History] returns each [Event]. The comments of these types list their fields.
+//     [TopicHandle.ReadCommitted], [Cluster.AwaitIdle], [TopicHandle.RequireNoMore].
+//   - Wait for consumers: [Cluster.Group], [Group.AwaitStable], [Group.AwaitFetching],
+//     [Group.AwaitLag].
+//   - Cause failures: [App.Crash], [Group.Member], [MemberHandle.Pause], [Cluster.FastForward],
+//     [Cluster.On], [FaultRule.Times], [FaultRule.Fail].
 //
-// [docs/README.md] lists the guides, beginning with a tutorial.
+// To inspect a group, [Group.State] returns a [GroupState] with a [MemberState] for each member, and
+// [Group.History] returns each [Event]. The comments of these types list their fields.
+//
+// In the repository, docs/test-your-service.md is the guide, and docs/README.md lists all pages.
 //
 // # Start
 //
 //	k := fakekafka.Start(t, fakekafka.Topic("orders", 6), fakekafka.Topic("receipts", 1))
-//	go runWorker(t.Context(), kgo.SeedBrokers(k.Addrs()...)) // the code under test
+//	k.Go("worker-1", func(ctx context.Context, p *fakekafka.Process) error {
+//		return runWorker(ctx, kgo.SeedBrokers(p.Bootstrap())) // the code under test
+//	})
 //
 // [Start] closes the cluster when the test ends. Outside tests, use [New]. [Bubble] runs a test in
 // virtual time, and [Cluster.Scope] lets tests share a cluster.
 //
 // Some of the broker's waits are shorter than Kafka's by default. [KafkaTimings] restores them. The
-// adapters [kgotest], [saramatest] and [kafkagotest] connect a client and shorten its own timers.
+// adapters kgotest, saramatest and kafkagotest, which are modules under clients/, connect a client
+// and shorten its own timers.
 //
 // # Seed
 //
@@ -38,7 +42,7 @@
 // # Wait
 //
 //	g := k.Group("billing")
-//	g.Lockstep()        // before the workers start: they join only when the test waits for them
+//	g.Lockstep()        // before the workers start: holds their joins until AwaitStable
 //	g.AwaitStable(t, 2) // both enter, and get the same assignment in every run
 //	g.AwaitFetching(t)  // their callbacks have run, and new records will reach their owner
 //	g.AwaitLag(t, 0)    // everything is committed
@@ -89,7 +93,7 @@
 //	app.Crash() // no flush, no commit, no LeaveGroup
 //	app.Restart()
 //
-// [Cluster.Exec] does the same for a child process. Package [explore] reruns such a test with a
+// [Cluster.Exec] does the same for a child process. Package explore reruns such a test with a
 // fault at each step. To find records that were committed before they were processed, call
 // [Group.MarkHandled] in the handler, and [Group.RequireHandled] or [Group.RequireHandledOnce] at
 // the end.
@@ -136,17 +140,12 @@
 //     the interval. With many faults, kgo.RetryBackoffFn makes tests faster too.
 //   - [Cluster.FastForward] moves only the brokers' clock; 46 s exceeds every default session
 //     timeout. [Bubble] also moves the clients' clock.
-//   - A failed control call fails the test that called Start. In subtests, use [Cluster.Scope].
+//   - A failed call such as Pause fails the test that called Start. In subtests, use
+//     [Cluster.Scope].
 //   - Limit rules with Times, or remove them. Otherwise a retriable error can block franz-go's
 //     ProduceSync even after its context ends, or delay Close by 45 s.
 //   - [TopicHandle] reads aborted records too, unless you use [TopicHandle.ReadCommitted].
 //     Transaction markers occupy offsets.
 //   - Close never returns for a fenced static member of confluent-kafka-go, even on Apache Kafka.
 //     Leave the consumer open after a fatal error.
-//
-// [docs/README.md]: https://github.com/fakekafka/fakekafka/blob/main/docs/README.md
-// [explore]: https://pkg.go.dev/github.com/fakekafka/fakekafka/explore
-// [kgotest]: https://pkg.go.dev/github.com/fakekafka/fakekafka/clients/kgotest
-// [saramatest]: https://pkg.go.dev/github.com/fakekafka/fakekafka/clients/saramatest
-// [kafkagotest]: https://pkg.go.dev/github.com/fakekafka/fakekafka/clients/kafkagotest
 package fakekafka

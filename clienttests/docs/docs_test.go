@@ -101,10 +101,10 @@ func manual(t *testing.T) []string {
 	return append(top, nested...)
 }
 
-// snippetPages returns the paths of README.md and of the pages that are not project pages.
+// snippetPages returns the paths of the pages in docs that are not project pages.
 func snippetPages(t *testing.T) []string {
 	isProjectPage := func(name string) bool { return slices.Contains(projectPages, filepath.Base(name)) }
-	return append(slices.DeleteFunc(manual(t), isProjectPage), "../../README.md")
+	return slices.DeleteFunc(manual(t), isProjectPage)
 }
 
 // TestGoInTheDocuments type-checks the Go blocks and spans of the docs. A fragment may leave out

@@ -38,30 +38,7 @@ type breakage struct {
 	want          string // a regular expression for the failure
 }
 
-func invoice(_ *fixture, r *kgo.Record) *kgo.Record {
-	return &kgo.Record{Topic: "invoices", Key: r.Key, Value: r.Value}
-}
-
 var examples = []example{
-	{
-		page: "README.md", contains: "AwaitRecords", process: invoice,
-		onRunWorker: func(f *fixture, ctx context.Context, opts []kgo.Opt) error { return f.consume(ctx, opts) },
-		broken: []breakage{{name: "another order", replace: `Produce(fakekafka.KV("ada", "12.50"))`,
-			with: `Produce(fakekafka.KV("ada", "13"))`, want: `wanted topic invoices`}},
-	},
-	{
-		page: "README.md", contains: "explore.Run", process: invoice,
-		onRunWorker: func(f *fixture, ctx context.Context, opts []kgo.Opt) error {
-			return f.consume(ctx, append(opts, kgo.HeartbeatInterval(3*time.Second)))
-		},
-		broken: []breakage{{name: "commits first", bug: commitsFirst,
-			want: `FAILURE: worker crashed after its 1st OffsetCommit \(billing\)\n.*cause: worker committed offset 1 of orders-0 while 1 of its records was not yet written to invoices.*\n.*topic invoices breaks the promise at-least-once: records are missing`}},
-	},
-	{
-		page: "README.md", contains: "TestTakeover",
-		broken: []breakage{{name: "no FastForward", replace: "k.FastForward(", with: "_ = (",
-			want: `wanted orders-0 owned by standby; .* got: active owns it`}},
-	},
 	{
 		page: "rebalances.md", contains: "startWorker", repeat: 5,
 		before: func(f *fixture) { f.start(f.t, fakekafka.Topic("orders", 2)) },

@@ -25,7 +25,7 @@ const (
 // compiled holds the code of each run. It is empty except in the binary that build returns.
 var compiled []func(*testing.T, *fixture)
 
-// TestDocumentedTests runs every test in README.md and docs/*.md. It must pass as written, and fail
+// TestDocumentedTests runs every test in the snippet pages. It must pass as written, and fail
 // for the expected reason with each breakage that examples lists. Each run is a child process.
 func TestDocumentedTests(t *testing.T) {
 	if compiled == nil { // the child's build does not inherit a -tags flag

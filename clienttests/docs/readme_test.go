@@ -1,0 +1,70 @@
+package docs
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
+)
+
+var (
+	savedFiles = regexp.MustCompile("(?ms)Save this as `([\\w.]+)`:\n\n```go\n(.*?)^```$")
+	variation  = regexp.MustCompile("(?ms)^Change `([^`]+)` to `([^`]+)`.*?```text\n(.*?)^```$")
+	reportLine = regexp.MustCompile(`(?m)^ +(FAILURE|cause): .*$`)
+)
+
+// TestReadme saves the README's files in a new module and runs them: as written, with the variation
+// that the README invites, and with a bug in the service. tools/modules/install runs its install lines.
+func TestReadme(t *testing.T) {
+	long.Only(t)
+	t.Parallel()
+	text, err := os.ReadFile("../../README.md")
+	require.NoError(t, err)
+	page := string(text)
+	files := savedFiles.FindAllStringSubmatch(page, -1)
+	require.Len(t, files, strings.Count(page, "```go\n"), "each Go block must be a whole file")
+	invited := variation.FindStringSubmatch(page)
+	require.NotNil(t, invited)
+
+	for _, c := range []struct{ name, test, old, new, shown string }{
+		{name: "as written", test: "."},
+		{"invited variation", "TestTakeover", invited[1], invited[2], invited[3]},
+		{"wrong invoice", "TestInvoice", `[]byte("due: "`, `[]byte("paid: "`, "…\n" + `+ "ada"="paid: 12.50" (partition 0 offset 0)` + "\n…\n"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			t.Parallel()
+			dir := t.TempDir()
+			writeFile(t, dir, "go.mod", "module example.com/billing\n\ngo 1.26.0\n")
+			joinWorkspace(t, dir)
+			for _, file := range files {
+				writeFile(t, dir, file[1], strings.ReplaceAll(file[2], c.old, c.new))
+			}
+			env := []string{"GOWORK=" + filepath.Join(dir, "go.work")}
+			out, err := goIn(t, dir, env, "test", "-vet=off", "-ldflags=-s", "-v", "-run", c.test)
+			if c.shown == "" {
+				require.NoError(t, err, out)
+				require.Equal(t, len(files), strings.Count(out, "--- PASS"), out)
+			} else {
+				require.Error(t, err, out)
+				require.True(t, showsOutput("…\n"+c.shown, out), "go test printed:\n%s\nwant:\n%s", out, c.shown)
+			}
+		})
+	}
+}
+
+// The README quotes a report of the tutorial, whose output TestTutorial checks.
+func TestReadmeQuotesTheTutorial(t *testing.T) {
+	tutorial, err := os.ReadFile("../../docs/tutorial.md")
+	require.NoError(t, err)
+	lines := reportLine.FindAllString(readProse(t, "../../README.md"), -1)
+	require.NotEmpty(t, lines)
+	for _, line := range lines {
+		assert.Contains(t, string(tutorial), strings.TrimSpace(line))
+	}
+}
