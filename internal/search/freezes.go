@@ -7,6 +7,8 @@ import (
 )
 
 // freezes remembers what froze a bubble, so that similar schedules go straight to real time.
+// Two faults are similar if they have the same kind and API. sarama, kafka-go and franz-go can all
+// wait for a mutex during a fault, as when sarama's heartbeat follows a held request.
 type freezes struct {
 	fired []schedule.Schedule // before each freeze
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 )
 
+// maxSegments is how many segments of a path a name includes.
 const maxSegments = 6
 
 // fixedSegment matches the path segments that are unlikely to be IDs: lowercase words, short

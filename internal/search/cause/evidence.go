@@ -1,6 +1,8 @@
 // Package cause explains a failed run in one sentence. A [Watcher] records the side effects and
 // commits of a run. The rules are pure functions that compare them with those of the run without
 // faults. A wrong cause is worse than none, so a rule that lacks evidence returns nothing.
+// That includes records that vary and have no ID, an effect that is not a step, an outbox, a loss in
+// a share group, and a run that exceeds the limits of the Watcher.
 package cause
 
 import (

@@ -72,6 +72,8 @@ func (l *layout) place(topic string, next recordSource) recordSource {
 // spreadInput chooses the partitions of the input topics for which neither a flag nor a file does.
 // They all get the same number, so that a worker can join them. The partitioner places the records,
 // so the number is one at which it spreads their keys. If ordered is set, records without a key stay in one partition.
+// If the default partitioner would leave a partition empty, the keys of a single input take turns
+// in two partitions instead.
 func (in *Input) spreadInput(k *fakekafka.Cluster, ordered bool) layout {
 	var topics []string
 	var given []int
