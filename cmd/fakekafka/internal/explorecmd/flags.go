@@ -104,8 +104,8 @@ func (f *Command) registerSearch(fs *flag.FlagSet) {
 	countFlag(fs, &s.MaxFailures, unlimited, "max-failures", "stop after this `number` of different failures")
 	countFlag(fs, &s.Parallel, maxParallel, "parallel", "execute this `number` of runs at once; they must share nothing (default up to 16; 1 with a fixed port, -proxy, -setup or -check)")
 	fs.Var(&f.faults, "faults", "comma-separated `kinds` of fault, such as crash-after or default,second-instance")
-	durationFlag(fs, &s.StallLimit, "stall-limit", "longest `duration` that a stalled side effect waits for a commit (default 6s)")
-	durationFlag(fs, &s.OutageLimit, "outage-limit", "longest `duration` of an outage (default 35s)")
+	durationFlag(fs, &s.StallLimit, "stall-limit", "longest `duration` that a stalled side effect waits for a commit (default 6s, or longer than the worker's commit interval)")
+	durationFlag(fs, &s.OutageLimit, "outage-limit", "longest `duration` of an outage (default 35s, or longer than two of the worker's commit intervals)")
 	cmdline.TextFlag(fs, &f.replay, "replay", "run only this `schedule`, as a failure prints it")
 	cmdline.TextFlag(fs, &s.HTMLReport, "html", "write a report with timelines and charts to this `file`")
 }
