@@ -26,7 +26,7 @@ func (b observedBalancer) JoinGroupMetadata(topics []string, previous map[string
 	return b.GroupBalancer.JoinGroupMetadata(topics, previous, generation)
 }
 
-// TestFranzGoBalancers checks the figures in rebalances.md and its explanation, both of which may
+// TestFranzGoBalancers checks what rebalances.md says about franz-go's sticky balancers, which may
 // change with franz-go's version.
 func TestFranzGoBalancers(t *testing.T) {
 	for balancer, want := range map[kgo.GroupBalancer]int{

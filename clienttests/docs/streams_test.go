@@ -25,7 +25,7 @@ func TestMain(m *testing.M) {
 	m.Run()
 }
 
-// command replaces exec.Command, so that streams-groups.md needs no Java. The tests in
+// command replaces exec.Command, so that groups.md needs no Java. The tests in
 // ../streams_group_test.go run Kafka Streams itself.
 func (f *fixture) command(string, ...string) *exec.Cmd {
 	return exec.Command(os.Args[0], streamsArgument, fmt.Sprint(f.bug))

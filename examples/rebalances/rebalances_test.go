@@ -1,5 +1,5 @@
 // Package rebalances plays one story under three strategies, side by side: nine workers share ninety partitions, and a tenth comes. The test shows who stops
-// working meanwhile, on which partitions, and for how long. docs/rebalances.md has the output and what to read from it.
+// working meanwhile, on which partitions, and for how long. docs/rebalances.md has the conclusions.
 package rebalances
 
 import (

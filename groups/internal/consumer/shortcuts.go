@@ -73,6 +73,7 @@ func (g *Group) assignsEarly() bool { return g.shortcuts.AssignWithoutHeartbeat 
 // makeRepeatable returns an order of members that does not depend on their random IDs, and an
 // assignor that keeps it. Static members come first, by instance ID. The others follow by client ID
 // and arrival. If neither the shortcut nor lockstep applies, it returns nil and the given assignor.
+// The shortcut does not apply to a group of only scripted members, whose IDs are not random.
 func (g *Group) makeRepeatable(a assignors.ServerAssignor) ([]*member, assignors.ServerAssignor) {
 	hasRandomID := func(id string) bool { return g.members[id].client.HasRandomID() }
 	applies := g.shortcuts.RepeatableAssignments && slices.ContainsFunc(g.order, hasRandomID)
