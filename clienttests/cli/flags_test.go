@@ -85,3 +85,21 @@ func TestReferenceListsEveryFlag(t *testing.T) {
 	require.Contains(t, names("  ", exploreHelp), "-listen")
 	require.NotContains(t, names("  ", exploreHelp), "-http")
 }
+
+func TestReferenceListsEveryDiagnosis(t *testing.T) {
+	t.Parallel()
+	// names returns the submatches of pattern between the marker and the next empty line of a file.
+	names := func(file, marker, pattern string) (all []string) {
+		text, err := os.ReadFile(file)
+		require.NoError(t, err)
+		_, rest, _ := strings.Cut(string(text), marker)
+		paragraph, _, _ := strings.Cut(rest, "\n\n")
+		for _, m := range regexp.MustCompile(pattern).FindAllStringSubmatch(paragraph, -1) {
+			all = append(all, m[1])
+		}
+		return all
+	}
+	kinds := names("../../internal/check/diagnose/monitor.go", "// Kinds of findings.", `= "(.+?)"`)
+	require.Contains(t, kinds, "similar-topic")
+	require.ElementsMatch(t, kinds, names("../../docs/reference/cli.md", "| Diagnosis |", "(?m)^\\| `(.+?)`"))
+}
