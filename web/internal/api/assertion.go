@@ -13,8 +13,9 @@ import (
 	"github.com/fakekafka/fakekafka/internal/core"
 )
 
-// A route wait/X calls the method AwaitX of the Go API, and check/X calls RequireX. They pass a
-// remoteTest, so the two APIs have the same results and messages.
+// The wait/ routes call the Await methods of the Go API, and the check/ routes its Require methods.
+// They pass a remoteTest, so the two APIs have the same results and messages. wait/records is an
+// exception: it only reads records, and wait/matches stands for AwaitRecords.
 
 const maxWait = 10 * time.Minute
 
