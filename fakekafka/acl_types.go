@@ -6,9 +6,7 @@ import "github.com/fakekafka/fakekafka/internal/security/acl"
 // in the package reference.
 
 // ACL allows or denies one operation on a resource to a principal. [Allow] and [Deny] return one
-// for clients on any host. See [docs/acls.md].
-//
-// [docs/acls.md]: https://github.com/fakekafka/fakekafka/blob/main/docs/acls.md
+// for clients on any host. See docs/acls.md.
 type ACL struct {
 	Principal string // such as "User:alice"; "User:*" matches everyone
 	Host      string // the client's IP address, or "*"

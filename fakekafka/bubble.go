@@ -18,9 +18,7 @@ import (
 // Virtual time stops while a goroutine waits for a mutex, a real socket or a channel from outside
 // the bubble. If nothing in the bubble runs for several seconds, Bubble fails the test, names the
 // call that blocks, and says what to do. It also fails the test if goroutines remain at the end.
-// Other tests continue. On a real cluster the test is skipped. See [docs/time.md].
-//
-// [docs/time.md]: https://github.com/fakekafka/fakekafka/blob/main/docs/time.md
+// Other tests continue. On a real cluster the test is skipped. See docs/time.md.
 func Bubble(t *testing.T, test func(t *testing.T, k *Cluster), opts ...Option) {
 	t.Helper()
 	switch {

@@ -15,11 +15,7 @@ import (
 )
 
 // Target is what a client connects to: a [*Cluster], a scope or a [*Process]. The adapters in the
-// modules [kgotest], [saramatest] and [kafkagotest] accept it.
-//
-// [kgotest]: https://pkg.go.dev/github.com/fakekafka/fakekafka/clients/kgotest
-// [saramatest]: https://pkg.go.dev/github.com/fakekafka/fakekafka/clients/saramatest
-// [kafkagotest]: https://pkg.go.dev/github.com/fakekafka/fakekafka/clients/kafkagotest
+// modules kgotest, saramatest and kafkagotest accept it. See docs/clients.md.
 type Target interface {
 	ClientConfig(clientID string, opts ...ClientOption) ClientConfig
 }

@@ -134,9 +134,7 @@ func Advertise(addr string) Option {
 // KafkaTimings restores Kafka's delays. The initial rebalance delay is 3 s, KIP-848 members
 // heartbeat every 5 s, the server-side assignor runs at Kafka's interval, and internal topics are
 // created asynchronously. An empty fetch waits as long as the client asks, unless [MaxFetchWait] is
-// set. [docs/reference/options.md] lists all shortcuts.
-//
-// [docs/reference/options.md]: https://github.com/fakekafka/fakekafka/blob/main/docs/reference/options.md
+// set. docs/reference/options.md lists all shortcuts.
 func KafkaTimings() Option {
 	return core.Set(func(o *core.Options) { o.Broker.KafkaTimings = true })
 }

@@ -15,15 +15,13 @@ const External API = -2
 // incarnation has crashed, Step returns an error without calling fn, so a crashed function has no
 // further effect there. [Cluster.AwaitIdle] waits for a step that has not finished.
 //
-// In a search of package [explore], the call is a step with the API [External]. The search can stall
-// it, fail it before or after fn has taken effect, fail it for a while, or crash the process around
-// it. An injected error is a *net.OpError. Give the same call the same name in every run, and leave
-// record IDs out of the name.
+// In a search of package [github.com/fakekafka/fakekafka/explore], the call is a step with the API
+// [External]. The search can stall it, fail it before or after fn has taken effect, fail it for a
+// while, or crash the process around it. An injected error is a *net.OpError. Give the same call
+// the same name in every run, and leave record IDs out of the name.
 //
-// Package [external] makes steps of SQL statements, HTTP requests and TCP traffic.
-//
-// [explore]: https://pkg.go.dev/github.com/fakekafka/fakekafka/explore
-// [external]: https://pkg.go.dev/github.com/fakekafka/fakekafka/external
+// Package [github.com/fakekafka/fakekafka/external] makes steps of SQL statements, HTTP requests
+// and TCP traffic.
 func (p *Process) Step(name string, fn func() error) error { return p.step(name, core.Call{}, fn) }
 
 // processHandle lets package external describe its calls. The alias keeps the field unexported.

@@ -21,11 +21,8 @@ func init() {
 	}
 }
 
-// IsReal reports whether the test runs against a real Kafka cluster, which the [realkafka] module
-// selects. There, calls that need the embedded broker skip the test. See [docs/real-cluster.md].
-//
-// [docs/real-cluster.md]: https://github.com/fakekafka/fakekafka/blob/main/docs/real-cluster.md
-// [realkafka]: https://pkg.go.dev/github.com/fakekafka/fakekafka/realkafka
+// IsReal reports whether the test runs against a real Kafka cluster, which the realkafka module
+// selects. There, calls that need the embedded broker skip the test. See docs/real-cluster.md.
 func (k *Cluster) IsReal() bool { return k.core.IsReal() }
 
 // embedded returns the in-process broker. On a real cluster it skips the test instead.

@@ -21,9 +21,7 @@ import (
 // removes its rules, scripted members, topics, empty groups and the ACLs on its names; Close on a
 // scope does nothing. The clock, the brokers, users and certificates remain shared.
 //
-// The options [Topic], [Partitioner] and [WaitLimit] are allowed. See [docs/shared-clusters.md].
-//
-// [docs/shared-clusters.md]: https://github.com/fakekafka/fakekafka/blob/main/docs/shared-clusters.md
+// The options [Topic], [Partitioner] and [WaitLimit] are allowed. See docs/shared-clusters.md.
 func (k *Cluster) Scope(tb testing.TB, opts ...Option) *Cluster {
 	tb.Helper()
 	own, err := core.Collect(opts)

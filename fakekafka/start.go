@@ -44,8 +44,8 @@ type noTest struct{}
 func (noTest) Helper() {}
 
 // Ignore has no effect, and remains for compatibility. A request of an API that is not served, such
-// as "ReadShareGroupState", gets an error response and does not fail the test. Naming an unknown API
-// is an error. So is naming a served one, except for those of share and streams groups.
+// as "ReadShareGroupState", gets an error response and does not fail the test. Ignore accepts the
+// names of these APIs, and those of the share and streams group APIs. Any other name is an error.
 func Ignore(apis ...string) Option {
 	return core.Option(func(o *core.Options) error {
 		for _, a := range apis {

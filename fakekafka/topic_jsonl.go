@@ -20,9 +20,7 @@ import (
 // The objects may be on one line each, indented or in an array, and they may be plain events; see
 // [TopicHandle.LoadFormat]. Partitions and timestamps are kept where given; offsets are assigned
 // again. If a record is invalid, the error gives its line and nothing is loaded. See
-// [docs/seeding.md] for the format.
-//
-// [docs/seeding.md]: https://github.com/fakekafka/fakekafka/blob/main/docs/seeding.md
+// docs/seeding.md for the format.
 func (t *TopicHandle) Load(r io.Reader) error {
 	t.k.helper.Helper()
 	return t.k.reportError(t.k.pick("Load into topic ", "cannot write to topic ")+t.name, t.load(r))

@@ -29,9 +29,8 @@ type topicState struct {
 // marshal. It is not called for null values. A record that it rejects does not match, and the diff
 // shows the error. Predicates and returned records keep the original bytes.
 //
-// Records that were written through package [schemaregistry] need no decoder.
-//
-// [schemaregistry]: https://pkg.go.dev/github.com/fakekafka/fakekafka/schemaregistry
+// Records that were written through [github.com/fakekafka/fakekafka/schemaregistry] need no
+// decoder.
 func (t *TopicHandle) Decode(decode func(value []byte) (any, error)) *TopicHandle {
 	decoded := *t
 	decoded.decode = (*match.Decoder)(&decode)
