@@ -360,7 +360,7 @@ func (f *FaultRule) Reply(fn func(*Call) kmsg.Response) *FaultRule {
 }
 
 // Observe calls fn with a copy of each request and its response, before the response is sent. Edits
-// to the copy have no effect; use Rewrite to change the response. fn runs off the control loop.
+// to the copy have no effect; use Rewrite to change the response. fn may call the cluster.
 func (f *FaultRule) Observe(fn func(*Call)) *FaultRule {
 	f.k.helper.Helper()
 	f.nilFunc = f.nilFunc || fn == nil

@@ -216,7 +216,7 @@ func (g *Group) Stable(ctx context.Context, n int) error {
 
 // AwaitStable waits until the group is stable and each of its n members has received its final
 // assignment. That includes partitions that have been added to a subscribed topic, and the effects
-// of control calls such as [MemberHandle.Fence] on members that are not paused. With n = 0 it waits
+// of calls such as [MemberHandle.Fence] on members that are not paused. With n = 0 it waits
 // until the group is empty or does not exist.
 //
 // After [Group.Lockstep], it admits the clients that bring the group to n members. It does not

@@ -15,8 +15,8 @@ import (
 // client ID, which is in [MemberState].DescribedClientID.
 //
 // The name of a process from [Cluster.Go] or [Cluster.Exec] stands for all members that its current
-// incarnation has in the group, and a control acts on them in one step. If the name matches several
-// members and one belongs to an earlier incarnation, it is ambiguous.
+// incarnation has in the group, and a call such as Evict acts on them in one step. If the name
+// matches several members and one belongs to an earlier incarnation, it is ambiguous.
 func (g *Group) Member(name string) *MemberHandle { return &MemberHandle{g, name} }
 
 // MemberHandle inspects and controls one member of a group, or controls the members of one process.

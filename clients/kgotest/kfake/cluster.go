@@ -63,7 +63,7 @@ func MustCluster(opts ...Opt) *Cluster {
 // Fakekafka returns the underlying cluster. It is the only name here that kfake lacks.
 //
 // The cluster comes from [fakekafka.New]. Its assertions fail the test that they are given, but you
-// have to check the errors of its control calls.
+// have to check the errors of calls such as FastForward and Evict.
 func (c *Cluster) Fakekafka() *fakekafka.Cluster { return c.k }
 
 // ListenAddrs returns the HOST:PORT of each broker, in order of node ID.
