@@ -27,7 +27,8 @@ const (
 
 // scheduled traces the process for up to d and sends the IDs of the goroutines that started to run.
 // Only the execution trace tells a long wait from a loop of short ones, since their dumps are equal.
-// The set is empty if a trace is already being taken.
+// The set is empty if a trace is already being taken, so under go test -trace a loop of short waits
+// can be reported as a freeze.
 func scheduled(d time.Duration) <-chan map[uint64]bool {
 	shares := shared.DoChan("trace "+d.String(), func() (any, error) {
 		r, w := io.Pipe()
