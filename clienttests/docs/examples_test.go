@@ -169,13 +169,9 @@ var examples = []example{
 		broken: []breakage{{name: "the survivor does not rejoin", fault: dropJoinsAfterPause, want: `wanted a stable group of 1 member; .* got: PreparingRebalance`}},
 	},
 	{
-		page: "faults.md", contains: `"pod-1"`,
-		before: func(f *fixture) {
-			f.billing(1)
-			f.worker("one", kgo.InstanceID("pod-1"))
-			f.g.AwaitOwner(f.t, "orders", 0, "one")
-		},
-		broken: []breakage{{name: "no instance ID", bug: noInstanceID, want: `wanted orders-0 owned by two`}},
+		page: "faults.md", contains: "KAFKA_INSTANCE_ID=pod-1",
+		before: func(f *fixture) { f.billing(1) },
+		broken: []breakage{{name: "no instance ID", bug: noInstanceID, want: `wanted orders-0 owned by new`}},
 	},
 	{
 		page: "faults.md", contains: "g.Hold(fakekafka.Commit)",
