@@ -38,7 +38,11 @@ func TestDocumentedTests(t *testing.T) {
 		return
 	}
 	t.Parallel()
-	binary := build(t, runs)
+	checkRuns(t, build(t, runs), runs)
+}
+
+// checkRuns executes each run in a subtest, and requires that it passes or fails as expected.
+func checkRuns(t *testing.T, binary string, runs []run) {
 	slots := make(chan struct{}, concurrentRuns)
 	var wg sync.WaitGroup
 	for i, r := range runs {

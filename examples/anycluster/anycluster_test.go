@@ -1,10 +1,11 @@
-// Package anycluster tests the quickstart's worker without a client of its own. The test runs
-// unchanged on a real cluster:
+// Package anycluster tests the quickstart's service. The tests run unchanged on a real cluster,
+// so they start the service on a goroutine of their own and not with k.Go:
 //
 //	FAKEKAFKA_BOOTSTRAP=localhost:9092 go test -count=1 ./anycluster
 package anycluster
 
 import (
+	"fmt"
 	"strings"
 	"sync"
 	"testing"
@@ -29,13 +30,7 @@ func TestWorkerResumesAtCommittedOffset(t *testing.T) {
 	k.Topic("orders").Load(strings.NewReader(orders))
 	billing.SetCommitted("orders", map[int32]int64{0: 1}) // o-1 is already paid
 
-	var worker sync.WaitGroup
-	t.Cleanup(worker.Wait)
-	worker.Go(func() {
-		if err := quickstart.WorkWith(t.Context(), kgotest.Opts(k, "worker")...); err != nil {
-			t.Error(err)
-		}
-	})
+	runInBackground(t, k, "worker")
 
 	receipts.AwaitRecords(t, fakekafka.AtLeastOnce(
 		fakekafka.JSON(`{"order": "o-2", "paid": 300}`).WithKey("bob"),
@@ -43,4 +38,36 @@ func TestWorkerResumesAtCommittedOffset(t *testing.T) {
 	))
 	billing.AwaitLag(t, 0)
 	receipts.RequireNoMore(t)
+}
+
+func TestTwoWorkersShareTheOrders(t *testing.T) {
+	k := fakekafka.Start(t, realkafka.FromEnv(), fakekafka.WaitLimit(time.Minute),
+		fakekafka.Topic("orders", 6), fakekafka.Topic("receipts", 1))
+	billing := k.Group("billing")
+	runInBackground(t, k, "worker-1")
+	runInBackground(t, k, "worker-2")
+	billing.AwaitStable(t, 2)
+
+	var want []fakekafka.Record
+	for _, customer := range []string{"ada", "bob", "cem", "dee", "eve"} {
+		k.Topic("orders").Produce(fakekafka.KV(customer, fmt.Sprintf(`{"id": "of-%s", "cents": 100}`, customer)))
+		want = append(want, fakekafka.JSON(fmt.Sprintf(`{"order": "of-%s", "paid": 100}`, customer)))
+	}
+	k.Topic("receipts").AwaitRecords(t, fakekafka.AnyOrder(want...))
+	billing.AwaitLag(t, 0)
+	billing.RequireBalanced(t)
+	if !k.IsReal() { // only the embedded broker keeps the history
+		billing.RequireNoDoubleOwner(t)
+	}
+}
+
+// runInBackground runs the service until the test ends.
+func runInBackground(t *testing.T, k *fakekafka.Cluster, name string) {
+	var worker sync.WaitGroup
+	t.Cleanup(worker.Wait)
+	worker.Go(func() {
+		if err := quickstart.WorkWith(t.Context(), kgotest.Opts(k, name)...); err != nil {
+			t.Error(err)
+		}
+	})
 }
