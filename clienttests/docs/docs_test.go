@@ -35,6 +35,7 @@ import (
 	"database/sql"
 	"database/sql/driver"
 	"errors"
+	"log/slog"
 	"net/http"
 	"os/exec"
 	"testing"

@@ -5,6 +5,7 @@
 package anycluster
 
 import (
+	"context"
 	"fmt"
 	"strings"
 	"sync"
@@ -61,13 +62,32 @@ func TestTwoWorkersShareTheOrders(t *testing.T) {
 	}
 }
 
-// runInBackground runs the service until the test ends.
-func runInBackground(t *testing.T, k *fakekafka.Cluster, name string) {
+func TestNextWorkerContinues(t *testing.T) {
+	k := fakekafka.Start(t, realkafka.FromEnv(), fakekafka.WaitLimit(time.Minute),
+		fakekafka.Topic("orders", 1), fakekafka.Topic("receipts", 1))
+	receipts := k.Topic("receipts")
+	for _, id := range []string{"o-1", "o-2"} {
+		stop := runInBackground(t, k, "worker-of-"+id)
+		k.Topic("orders").Produce(fakekafka.KV("ada", fmt.Sprintf(`{"id": %q, "cents": 100}`, id)))
+		receipts.AwaitRecords(t, fakekafka.InOrder(fakekafka.JSONSubset(fmt.Sprintf(`{"order": %q}`, id))))
+		stop()
+	}
+	receipts.RequireNoMore(t)
+}
+
+// runInBackground runs the service until stop is called or the test ends.
+func runInBackground(t *testing.T, k *fakekafka.Cluster, name string) (stop func()) {
+	ctx, cancel := context.WithCancel(t.Context())
 	var worker sync.WaitGroup
-	t.Cleanup(worker.Wait)
 	worker.Go(func() {
-		if err := quickstart.WorkWith(t.Context(), kgotest.Opts(k, name)...); err != nil {
+		if err := quickstart.WorkWith(ctx, kgotest.Opts(k, name)...); err != nil {
 			t.Error(err)
 		}
 	})
+	stop = func() {
+		cancel()
+		worker.Wait()
+	}
+	t.Cleanup(stop)
+	return stop
 }
