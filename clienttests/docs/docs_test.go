@@ -18,6 +18,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -86,7 +87,8 @@ var (
 	ellipses = regexp.MustCompile(`(?m)^\s*\.\.\.$`)
 	leftOut  = regexp.MustCompile(`(?:, |(\{))\.\.\.`)
 	sections = regexp.MustCompile(`(?m)^##+ `)
-	goGets   = regexp.MustCompile(`(?m)^    go get ([^#\n]+)`)
+	installs = regexp.MustCompile(`(?m)^    go ((?:get|mod edit|mod tidy)\b[^#\n]*)`)
+	replaces = regexp.MustCompile(`(?m)^    go mod edit -replace (\S+)=`)
 )
 
 // projectPages show whole projects, which tutorial_test.go, guide_test.go, languages_test.go and the
@@ -112,7 +114,7 @@ func snippetPages(t *testing.T) []string {
 // code and leave variables unused.
 //
 // It uses the workspace, unless FAKEKAFKA_DOCS_MODULE names the directory of a user's module. It
-// then checks each section of a page in a copy of that module, after the section's "go get" lines.
+// then checks each section of a page in a copy of that module, after the section's install lines.
 // tools/modules/install runs it in that way, and compiles only this file.
 func TestGoInTheDocuments(t *testing.T) {
 	t.Parallel()
@@ -124,13 +126,8 @@ func TestGoInTheDocuments(t *testing.T) {
 		require.NoError(t, err)
 		for _, section := range sections.Split(string(text), -1) {
 			c := c
-			if gets := goGets.FindAllStringSubmatch(section, -1); module != "" && gets != nil {
-				dir := t.TempDir()
-				require.NoError(t, os.CopyFS(dir, os.DirFS(module)))
-				for _, get := range gets {
-					goCommand(t, dir, append([]string{"get"}, strings.Fields(get[1])...)...)
-				}
-				c = newChecker(t, dir)
+			if module != "" && installs.MatchString(section) && blocks.MatchString(section) {
+				c = newChecker(t, install(t, module, section))
 			}
 			for _, s := range blocks.FindAllStringSubmatch(section, -1) {
 				assert.NoError(t, c.checkBlock(s[1]), "%s:\n%s", name, s[1])
@@ -154,6 +151,24 @@ func TestGoInTheDocuments(t *testing.T) {
 
 	require.ErrorContains(t, c.checkBlock("k.Topik(1)"), "Topik undefined")
 	require.ErrorContains(t, c.eval("g.AwaitLag(t)"), "not enough arguments")
+}
+
+// install runs a section's "go get" and "go mod" lines in a copy of module, and returns the copy.
+// The copy imports each replaced module that a snippet can use, or "go mod tidy" would not add it.
+func install(t *testing.T, module, section string) string {
+	dir := t.TempDir()
+	require.NoError(t, os.CopyFS(dir, os.DirFS(module)))
+	source := "package billing\n"
+	for _, m := range replaces.FindAllStringSubmatch(section, -1) {
+		if path := strconv.Quote(m[1]); strings.Contains(around, path) {
+			source += "import _ " + path + "\n"
+		}
+	}
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "section.go"), []byte(source), 0o600))
+	for _, m := range installs.FindAllStringSubmatch(section, -1) {
+		goCommand(t, dir, strings.Fields(m[1])...)
+	}
+	return dir
 }
 
 func goCommand(t *testing.T, dir string, args ...string) []byte {

@@ -33,7 +33,7 @@ func TestTutorial(t *testing.T) {
 	readme, err := os.ReadFile("../../README.md")
 	require.NoError(t, err)
 	dir := t.TempDir()
-	var results []string
+	var results, installed []string
 	steps := tutorialSteps.FindAllStringSubmatch(string(page), -1)
 	for i := 0; i < len(steps); i++ {
 		command, file, language, code := steps[i][1], steps[i][2], steps[i][3], steps[i][4]
@@ -46,8 +46,9 @@ func TestTutorial(t *testing.T) {
 			out, err := goIn(t, dir, []string{"GOWORK=off"}, strings.Fields(command)[1:]...)
 			require.NoError(t, err, out)
 			joinWorkspace(t, dir)
-		case strings.HasPrefix(command, "go get "), strings.HasPrefix(command, "export "):
-			require.Regexp(t, `(?m)^    `+regexp.QuoteMeta(command)+`( +#.*)?$`, string(readme))
+		case command == "git init": // only the submodule needs it
+		case strings.HasPrefix(command, "git submodule "), strings.HasPrefix(command, "go mod "):
+			installed = append(installed, command)
 		case goTestLine.MatchString(command):
 			i++
 			require.True(t, i < len(steps) && steps[i][3] == "text", "the output of %q must follow it", command)
@@ -56,6 +57,7 @@ func TestTutorial(t *testing.T) {
 			t.Fatalf("cannot follow this step:\n%s", steps[i][0])
 		}
 	}
+	require.Contains(t, string(readme), "\n\n    "+strings.Join(installed, "\n    ")+"\n    go test\n", "the install lines")
 	require.Equal(t, []string{"pass", "fail", "fail", "pass"}, results, "the first test, the search, the replay and the fix")
 }
 
