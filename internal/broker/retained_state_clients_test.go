@@ -40,15 +40,25 @@ func startForWorkloads(tb testing.TB, maxMemory int64, config map[string]string)
 	return c
 }
 
+const transactionLeftOpen = "transaction left open"
+
 // runCycle runs each workload once. It then skips a minute, in which abandoned members expire.
 func runCycle(tb testing.TB, c *broker.Cluster, count *int) {
+	var producer string // of the open transaction
 	for _, name := range sorted.Keys(workloads) {
-		workloads[name](newShortLivedClient(tb, c, count))
+		l := newShortLivedClient(tb, c, count)
+		workloads[name](l)
+		if name == transactionLeftOpen {
+			producer = l.name
+		}
 	}
 	brokertest.Within(tb, "closing the connections", func() {
 		assert.NoError(tb, c.Loop.Await(tb.Context(), func() bool { return len(c.Servers.All()[0].Connections()) == 0 }))
 	})
+	// FastForward waits a second of real time for an open transaction, unless its client is paused.
+	require.NoError(tb, c.Faults.Pause(producer, producer, "", producer, false))
 	require.NoError(tb, c.FastForward(time.Minute, time.Second, nil))
+	require.NoError(tb, c.Faults.Resume(producer, "", producer))
 }
 
 // shortLivedClient is a client that connects once. The topics, groups and IDs that only it uses
@@ -396,8 +406,8 @@ var workloads = map[string]func(l *shortLivedClient){
 		require.Zero(l.TB, l.Do(brokertest.ProduceRequest("steady", 0, b)).(*kmsg.ProduceResponse).Topics[0].Partitions[0].ErrorCode)
 		l.Close()
 	},
-	"transaction":           func(l *shortLivedClient) { l.transaction(true) },
-	"transaction left open": func(l *shortLivedClient) { l.transaction(false) },
+	"transaction":       func(l *shortLivedClient) { l.transaction(true) },
+	transactionLeftOpen: func(l *shortLivedClient) { l.transaction(false) },
 	"quota": func(l *shortLivedClient) {
 		q := kmsg.NewPtrAlterClientQuotasRequest()
 		q.Version = 1
