@@ -1,0 +1,231 @@
+package fakekafka_test
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"runtime"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	fk "github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
+	"github.com/fakekafka/fakekafka/internal/testkit/rawclient"
+)
+
+// This file checks the rules of waits on every row of waitRows.
+
+const defaultLimit = 10 * time.Second
+
+// waitCall is one form of one wait.
+type waitCall struct {
+	*waitFixture
+	waitRow
+	waitForms
+	withContext bool
+	search      *fakeSearch // nil outside a search
+}
+
+// run calls the wait with the default limit, and returns its error and the time that it took.
+func (c waitCall) run() (took time.Duration, err error) {
+	began := time.Now()
+	if c.withContext {
+		ctx, cancel := context.WithTimeout(context.Background(), defaultLimit)
+		defer cancel()
+		err = c.waitForms.context(ctx)
+	} else if text := faketb.FatalMessage(c.t, c.waitForms.await); text != "" {
+		err = errors.New(text)
+	}
+	return time.Since(began), err
+}
+
+// pass meets the wait's condition, and requires that it passes at once.
+func (c waitCall) pass() {
+	c.t.Helper()
+	c.meet()
+	took, err := c.run()
+	require.NoError(c.t, err)
+	require.Zero(c.t, took)
+}
+
+// forEachWait runs a test on both forms of every wait.
+func forEachWait(t *testing.T, inSearch bool, test func(t *testing.T, c waitCall)) {
+	t.Parallel()
+	for _, row := range waitRows {
+		for _, name := range slices.DeleteFunc([]string{row.await, row.context}, func(name string) bool { return name == "" }) {
+			t.Run(name, func(t *testing.T) {
+				c := waitCall{waitRow: row, withContext: name == row.context}
+				var opts []fk.Option
+				if inSearch {
+					c.search = &fakeSearch{}
+					opts = c.search.options()
+				}
+				withWaitFixture(t, cmp.Or(row.protocol, "consumer"), opts, func(fx *waitFixture) {
+					c.waitFixture, c.waitForms = fx, row.setUp(fx)
+					test(fx.t, c)
+				})
+			})
+		}
+	}
+}
+
+func TestWaitIsWokenByItsCondition(t *testing.T) {
+	forEachWait(t, false, func(t *testing.T, c waitCall) {
+		var wg sync.WaitGroup
+		defer wg.Wait()
+		wg.Go(func() { time.Sleep(time.Second); c.meet() })
+		took, err := c.run()
+		require.NoError(t, err)
+		require.Equal(t, time.Second, took)
+	})
+}
+
+func TestWaitFailsAtItsLimit(t *testing.T) {
+	forEachWait(t, false, func(t *testing.T, c waitCall) {
+		took, err := c.run()
+		require.Equal(t, defaultLimit, took)
+		require.Error(t, err)
+		require.True(t, strings.HasPrefix(err.Error(), c.first), err)
+		require.Equal(t, 1, strings.Count(err.Error(), "its time was virtual"), err)
+		if c.withContext {
+			require.ErrorIs(t, err, context.DeadlineExceeded)
+			require.ErrorIs(t, checkNow(c.waitForms.context), context.Canceled)
+		}
+	})
+}
+
+// placeTB records the function that package testing would name as the place of a failure.
+type placeTB struct {
+	*faketb.TB
+	helpers map[string]bool
+	place   string
+}
+
+func callers() (functions []string) {
+	pcs := make([]uintptr, 50)
+	frames := runtime.CallersFrames(pcs[:runtime.Callers(3, pcs)])
+	for more := true; more; {
+		var f runtime.Frame
+		f, more = frames.Next()
+		functions = append(functions, f.Function)
+	}
+	return functions
+}
+
+func (tb *placeTB) Helper() { tb.helpers[callers()[0]] = true }
+
+func (tb *placeTB) Fatal(args ...any) {
+	tb.place = slices.DeleteFunc(callers(), func(f string) bool { return tb.helpers[f] })[0]
+	tb.TB.Fatal(args...)
+}
+
+func TestFailedWaitPointsToItsCaller(t *testing.T) {
+	forEachWait(t, false, func(t *testing.T, c waitCall) {
+		if !c.withContext {
+			tb := &placeTB{TB: faketb.New(t), helpers: map[string]bool{}}
+			require.True(t, tb.Stops(func() { c.waitForms.await(tb) }))
+			require.Contains(t, tb.place, "fakekafka_test.")
+		}
+	})
+}
+
+func TestWaitReadsTheSocketsFirst(t *testing.T) {
+	forEachWait(t, false, func(t *testing.T, c waitCall) {
+		c.meet()
+		_, err := dialRaw(t, c.k, "slow").Write(rawclient.Encode("slow", metadataRequest(), 1)[:10])
+		require.NoError(t, err)
+		if _, err = c.run(); c.has(drains) {
+			require.ErrorContains(t, err, "has not processed all that client")
+		} else {
+			require.NoError(t, err)
+		}
+	})
+}
+
+func TestDefaultLimitGrowsDuringARebalance(t *testing.T) {
+	forEachWait(t, false, func(t *testing.T, c waitCall) {
+		// The group waits for the heartbeat with which x would learn of y.
+		joinManualMember(t, c.k, c.waitFixture.protocol, "x")
+		time.Sleep(2 * time.Second) // the interval between two assignments
+		joinManualMember(t, c.k, c.waitFixture.protocol, "y")
+		took, err := c.run()
+		require.Error(t, err)
+		require.Equal(t, c.has(extends) && !c.withContext, took > defaultLimit, took)
+		require.LessOrEqual(t, took, time.Minute)
+	})
+}
+
+func TestPassedWaitOrdersJoins(t *testing.T) {
+	forEachWait(t, false, func(t *testing.T, c waitCall) {
+		if c.waitRow.protocol == "share" {
+			return // no race is reported for a share group
+		}
+		c.meet()
+		c.join()
+		_, err := c.run()
+		require.NoError(t, err)
+		joinManualMember(t, c.k, "consumer", "b")
+		text := timeoutMessage(t, stableWith(c.g, 9))
+		require.Equal(t, !c.has(orders), strings.Contains(text, "with no wait for the group"), text)
+	})
+}
+
+// A test that is in a wait is not told that a join may block it.
+func TestLockstepSeesARunningWait(t *testing.T) {
+	forEachWait(t, false, func(t *testing.T, c waitCall) {
+		c.k.Group("other").Lockstep()
+		m := &manualMember{raw: dialRaw(t, c.k, "m"), protocol: "consumer", id: "m"}
+		m.Do(findGroup("other"))
+		join := m.heartbeat(nil).(*kmsg.ConsumerGroupHeartbeatRequest)
+		join.Group = "other"
+		m.Do(join)
+		_, err := c.run()
+		require.Error(t, err)
+		logs := strings.Join(c.owner.Logs(), "\n")
+		require.Equal(t, c.has(unseen) && c.withContext, strings.Contains(logs, "lockstep keeps m out"), logs)
+	})
+}
+
+func TestWaitReportsItsEndToASearch(t *testing.T) {
+	forEachWait(t, true, func(t *testing.T, c waitCall) {
+		_, err := c.run()
+		require.Error(t, err)
+		require.Equal(t, "expired", c.search.lastWait())
+		c.pass()
+		require.Equal(t, c.has(keepsExpired) && c.withContext, c.search.lastWait() == "expired")
+	})
+}
+
+func TestWaitOutlastsTheMembersOfASearch(t *testing.T) {
+	forEachWait(t, true, func(t *testing.T, c waitCall) {
+		c.meet()
+		c.search.disturbing.Store(true)
+		over := time.AfterFunc(time.Second, func() {
+			c.search.disturbing.Store(false)
+			c.k.Topic("any").Create(1) // makes the waits check again
+		})
+		defer over.Stop()
+		took, err := c.run()
+		require.NoError(t, err)
+		require.Equal(t, c.has(outlasts) || !c.withContext, took == time.Second, took)
+	})
+}
+
+func TestWaitEndsWhenTheClusterCloses(t *testing.T) {
+	forEachWait(t, false, func(t *testing.T, c waitCall) {
+		time.AfterFunc(time.Second, c.k.Close)
+		took, err := c.run()
+		require.Less(t, took, defaultLimit)
+		if c.waitRow.await == "App.AwaitExit" {
+			require.NoError(t, err, "Close crashes the process")
+		} else {
+			require.ErrorContains(t, err, "closed")
+		}
+	})
+}
