@@ -13,6 +13,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/process"
+	"github.com/fakekafka/fakekafka/internal/check/wait"
 	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/run/bubble"
@@ -249,13 +250,16 @@ func (a *App) exited(ctx context.Context) error {
 	if err := a.Err(); err != nil {
 		text += fmt.Sprintf("; its last error was: %v", err)
 	}
-	return &waitError{text: text + virtualTimeHint(ctx.Err()), cause: ctx.Err()}
+	return &wait.Error{Text: text + virtualTimeHint(ctx.Err()), Cause: ctx.Err()}
 }
 
 // AwaitExit is [App.Exited] bounded by [WaitLimit]. Use it for a job that finishes by itself.
 func (a *App) AwaitExit(tb testing.TB) {
 	tb.Helper()
-	a.k.runWait(tb, a.Exited)
+	a.k.await(tb, "", func(ctx context.Context) error {
+		defer a.k.waits.Begin(ctx)()
+		return a.Exited(ctx)
+	})
 }
 
 // apps holds the applications of a cluster by name.

@@ -9,6 +9,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/fault"
 	"github.com/fakekafka/fakekafka/internal/check/diagnose"
 	"github.com/fakekafka/fakekafka/internal/check/timeline"
+	"github.com/fakekafka/fakekafka/internal/check/wait"
 	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/run/bubble"
@@ -39,7 +40,7 @@ type Cluster struct {
 	ended         atomic.Bool  // the test has ended, and closed the cluster
 
 	lockstep  atomic.Bool // Group.Lockstep was called
-	waits     runningWaits
+	waits     wait.Runner
 	evictions dataplane.Evictions // of fetch sessions
 }
 

@@ -22,6 +22,7 @@ type handle = core.Handle
 func newCluster(c *core.Cluster, tb testing.TB, skipped *skippedTime) *Cluster {
 	k := &Cluster{handle: core.NewHandle(c), core: c, tb: tb, helper: noTest{}, skipped: skipped}
 	c.Test = clusterTest{k}
+	k.waits.Cluster, k.waits.Ended = c, k.endedError
 	if tb != nil {
 		k.helper = tb
 	}
@@ -52,9 +53,11 @@ func (t clusterTest) Report(call string, err error) error {
 	return t.k.reportError(call, err)
 }
 
-func (t clusterTest) Within(tb testing.TB, wait func(context.Context) error) {
+func (t clusterTest) Within(tb testing.TB, block func(context.Context) error) {
 	tb.Helper()
-	t.k.runWait(tb, wait)
+	t.k.await(tb, "", func(ctx context.Context) error {
+		return t.k.waits.Run(ctx, func() error { return block(ctx) })
+	})
 }
 
 func (t clusterTest) IdleExceptSteps(ctx context.Context) error {

@@ -26,9 +26,9 @@ func (k *Cluster) awaitDrained(ctx context.Context, wanted string, check func(ex
 		}
 		return ok
 	}
-	defer k.waits.begin(ctx)()
+	defer k.waits.Begin(ctx)()
 	began := time.Now()
-	err := k.core.Backend.Await(ctx, func() bool { return !k.disturbed() && evaluate(false) })
+	err := k.core.Backend.Await(ctx, func() bool { return !k.waits.Disturbed() && evaluate(false) })
 	if err == nil {
 		return nil
 	}
@@ -46,8 +46,8 @@ func (k *Cluster) awaitDrained(ctx context.Context, wanted string, check func(ex
 // the test holds, pauses or delays. It fails the test if that takes longer than WaitLimit.
 func (k *Cluster) drain(tb testing.TB) {
 	tb.Helper()
-	k.runWait(tb, func(ctx context.Context) error {
-		err := k.core.Backend.AwaitDrain(ctx)
+	k.await(tb, "", func(ctx context.Context) error {
+		err := k.waits.Run(ctx, func() error { return k.core.Backend.AwaitDrain(ctx) })
 		if err != nil {
 			return fmt.Errorf("fakekafka: %w", err)
 		}

@@ -17,7 +17,7 @@ func (f *FaultRule) Counted(ctx context.Context, n int) error {
 	if err := f.checkCount(n); err != nil {
 		return fmt.Errorf("fakekafka: wanted %s: %w", what, err)
 	}
-	err := f.k.await(ctx, what, func() (bool, string) {
+	err := f.k.until(ctx, what, func() (bool, string) {
 		have := f.Count()
 		return have >= n, fmt.Sprint(have)
 	})
@@ -45,5 +45,5 @@ func (f *FaultRule) checkCount(n int) error {
 // AwaitCount waits until the rule has acted on at least n requests; see [FaultRule.Counted].
 func (f *FaultRule) AwaitCount(tb testing.TB, n int) {
 	tb.Helper()
-	f.k.runWait(tb, func(ctx context.Context) error { return f.Counted(ctx, n) })
+	f.k.await(tb, "", func(ctx context.Context) error { return f.Counted(ctx, n) })
 }

@@ -82,7 +82,7 @@ func (s *FetchSessions) Reopened(ctx context.Context) error {
 			s.k.pick("call Evict or EvictAll once the client is fetching, as after AwaitFetching", "evict one once the client is fetching") +
 			"; librdkafka, sarama and kafka-go use no sessions")
 	}
-	err := s.k.await(ctx, wanted, func() (bool, string) {
+	err := s.k.until(ctx, wanted, func() (bool, string) {
 		var missing []string
 		for _, o := range s.k.evictions.Unreplaced(data) {
 			session := fmt.Sprintf("session %d of", o.ID)
@@ -111,5 +111,5 @@ func (s *FetchSessions) Reopened(ctx context.Context) error {
 func (s *FetchSessions) AwaitReopened(tb testing.TB) {
 	tb.Helper()
 	s.k.skipIfReal(tb)
-	s.k.runWait(tb, s.Reopened)
+	s.k.await(tb, "", s.Reopened)
 }

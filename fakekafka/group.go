@@ -166,7 +166,7 @@ func fatalIfError(tb testing.TB, err error) {
 		return
 	}
 	var groupErr *groupError
-	if errors.As(err, &groupErr) && core.RemoteLimit(tb) == nil { // a remote failure is not in the test's log
+	if errors.As(err, &groupErr) && core.RemoteOf(tb).Limit == nil { // a remote failure is not in the test's log
 		groupErr.g.k.shown.Add(groupErr.g.id, groupErr.events)
 		groupErr.g.k.beforeFatal(tb)
 	}
@@ -181,11 +181,11 @@ func (k *Cluster) progress() *progress.Checker {
 	return progress.NewChecker(k.core.Backend, k.core.Prefix, k.core.Options.ReactionLimit())
 }
 
-// await is like Cluster.await, for a state of the group. In lockstep, it lets the group grow to size,
+// untilMembers is like Cluster.until, for a state of the group. In lockstep, it lets the group grow to size,
 // unless that is coordinator.AnySize.
-func (g *Group) await(ctx context.Context, size int, wanted string, check func() (ok bool, got string)) error {
+func (g *Group) untilMembers(ctx context.Context, size int, wanted string, check func() (ok bool, got string)) error {
 	if g.k.IsReal() {
-		return g.k.await(ctx, wanted, check)
+		return g.k.until(ctx, wanted, check)
 	}
 	wait := func(cond func() bool) error { return g.k.embedded().Controls.Await(ctx, g.id, size, cond) }
 	return g.k.awaitWith(ctx, wait, wanted, func() (bool, string) { return g.k.undisturbed(check()) })
@@ -194,7 +194,7 @@ func (g *Group) await(ctx context.Context, size int, wanted string, check func()
 // awaitLasting waits for an assignment of the named members that no control call is about to change.
 func (g *Group) awaitLasting(ctx context.Context, wanted string, check func() (ok bool, got string), members ...string) error {
 	c := g.k.progress()
-	return g.await(ctx, coordinator.AnySize, wanted, func() (bool, string) {
+	return g.untilMembers(ctx, coordinator.AnySize, wanted, func() (bool, string) {
 		ok, got := check()
 		return c.Lasting(g.id, ok || g.hasExcusedMembers(members...), got)
 	})
@@ -210,7 +210,7 @@ func (g *Group) Stable(ctx context.Context, n int) error {
 	}
 	c := g.k.progress()
 	wanted := "a stable group of " + count(n, "member")
-	err := g.await(ctx, n, wanted, func() (bool, string) { return c.Stable(g.id, n) })
+	err := g.untilMembers(ctx, n, wanted, func() (bool, string) { return c.Stable(g.id, n) })
 	return g.explainMembers(err, n)
 }
 
@@ -226,7 +226,7 @@ func (g *Group) Stable(ctx context.Context, n int) error {
 // rebalance callbacks have run and before they fetch. [Group.AwaitFetching] waits for both.
 func (g *Group) AwaitStable(tb testing.TB, n int) {
 	tb.Helper()
-	g.runWait(tb, func(ctx context.Context) error { return g.Stable(ctx, n) })
+	g.await(tb, func(ctx context.Context) error { return g.Stable(ctx, n) })
 }
 
 // ExpectMembers delays the group's next assignment until the group has n members. Call it before

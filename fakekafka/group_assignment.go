@@ -169,7 +169,7 @@ func (g *Group) Assigned(ctx context.Context, want Assignment) error {
 // AwaitAssignment waits until the group is stable with exactly these members and partitions.
 func (g *Group) AwaitAssignment(tb testing.TB, want Assignment) {
 	tb.Helper()
-	g.runWait(tb, func(ctx context.Context) error { return g.Assigned(ctx, want) })
+	g.await(tb, func(ctx context.Context) error { return g.Assigned(ctx, want) })
 }
 
 // RequireAssignment fails the test unless the group is now stable with exactly this assignment.
@@ -306,7 +306,7 @@ func (g *Group) Owned(ctx context.Context, topic string, partition int32, member
 // name is ambiguous it keeps waiting, because one of the members may be about to leave.
 func (g *Group) AwaitOwner(tb testing.TB, topic string, partition int32, member string) {
 	tb.Helper()
-	g.runWait(tb, func(ctx context.Context) error { return g.Owned(ctx, topic, partition, member) })
+	g.await(tb, func(ctx context.Context) error { return g.Owned(ctx, topic, partition, member) })
 }
 
 // RequireOwner fails the test unless the member, named as in AwaitOwner, owns the partition now.

@@ -52,7 +52,7 @@ func (g *Group) RequireNothingSkipped(tb testing.TB) {
 func (g *Group) awaitEvidence(tb testing.TB) {
 	ctx, cancel := g.k.core.Options.Limit(g.k.core.Options.ReactionLimit())
 	defer cancel()
-	if limit := core.RemoteLimit(tb); limit != nil {
+	if limit := core.RemoteOf(tb).Limit; limit != nil {
 		defer context.AfterFunc(limit, cancel)()
 	}
 	// After an error, the findings say what is missing.

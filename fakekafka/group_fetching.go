@@ -18,7 +18,7 @@ func (g *Group) fetching(ctx context.Context, c *progress.Checker) error {
 	if err := g.checkID(); err != nil {
 		return g.wrapError(fmt.Errorf("wanted a group that fetches: %w", err))
 	}
-	err := g.await(ctx, coordinator.AnySize, "every partition to be fetched", func() (bool, string) { return c.Fetching(g.id) })
+	err := g.untilMembers(ctx, coordinator.AnySize, "every partition to be fetched", func() (bool, string) { return c.Fetching(g.id) })
 	return g.explainMembers(err, 1)
 }
 
@@ -44,7 +44,7 @@ func (g *Group) fetching(ctx context.Context, c *progress.Checker) error {
 func (g *Group) AwaitFetching(tb testing.TB) {
 	tb.Helper()
 	g.k.skipIfReal(tb)
-	g.runWait(tb, func(ctx context.Context) error {
+	g.await(tb, func(ctx context.Context) error {
 		for c := g.limitedProgress(); ; {
 			if err := g.fetching(ctx, c); err != nil || !bubble.Active() {
 				return err

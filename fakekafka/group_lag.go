@@ -65,7 +65,7 @@ func (g *Group) LagAtMost(ctx context.Context, n int64) error {
 // short.
 func (g *Group) AwaitLag(tb testing.TB, n int64) {
 	tb.Helper()
-	g.runWait(tb, func(ctx context.Context) error { return g.LagAtMost(ctx, n) })
+	g.await(tb, func(ctx context.Context) error { return g.LagAtMost(ctx, n) })
 }
 
 // RequireLag fails the test unless the lag is exactly n. It also fails if the group has neither

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/fakekafka/fakekafka/internal/check/diagnose"
+	"github.com/fakekafka/fakekafka/internal/check/wait"
 	"github.com/fakekafka/fakekafka/internal/kafka/groupstate"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 )
@@ -88,7 +89,7 @@ func (g *Group) CommittedAt(ctx context.Context, topic string, partition int32, 
 			topic, partition, offset))
 	}
 	wanted := fmt.Sprintf("%s-%d committed up to offset %d", topic, partition, offset)
-	err := g.k.await(ctx, wanted, g.hasCommitted(topic, partition, offset))
+	err := g.k.waits.Until(ctx, wait.Spec{Wanted: wanted, Group: g.id, Check: wait.Condition(g.hasCommitted(topic, partition, offset))})
 	return g.explainCommit(err)
 }
 
@@ -96,7 +97,7 @@ func (g *Group) CommittedAt(ctx context.Context, topic string, partition int32, 
 // offset is the offset of the next record to read.
 func (g *Group) AwaitCommitted(tb testing.TB, topic string, partition int32, offset int64) {
 	tb.Helper()
-	g.runWait(tb, func(ctx context.Context) error { return g.CommittedAt(ctx, topic, partition, offset) })
+	g.await(tb, func(ctx context.Context) error { return g.CommittedAt(ctx, topic, partition, offset) })
 }
 
 // RequireCommitted fails the test unless the committed offset of a partition is exactly offset now.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/broker/fault"
+	"github.com/fakekafka/fakekafka/internal/check/wait"
 	"github.com/fakekafka/fakekafka/internal/concurrent"
 )
 
@@ -46,7 +47,7 @@ func (h *Hold) Reached(ctx context.Context) error {
 		return fmt.Errorf("fakekafka: wanted something blocked at %s; it was released and no longer blocks: %s",
 			h.Name(), h.k.pick("call Await before Release", "wait for it before you remove it"))
 	}
-	err := h.k.await(ctx, "something blocked at "+h.Name(), h.blocked)
+	err := h.k.waits.Until(ctx, wait.Spec{Wanted: "something blocked at " + h.Name(), Group: h.groupID(), Check: wait.Condition(h.blocked)})
 	if err != nil && h.group != nil {
 		return h.group.explainMembers(fmt.Errorf("%w%s", err, lines(h.unreachedHints())), 1)
 	}
@@ -59,11 +60,15 @@ func (h *Hold) Reached(ctx context.Context) error {
 // Await waits until the hold blocks something.
 func (h *Hold) Await(tb testing.TB) {
 	tb.Helper()
-	if h.group != nil {
-		h.group.runWait(tb, h.Reached)
-		return
+	h.k.await(tb, h.groupID(), h.Reached)
+}
+
+// groupID returns "" for a hold of requests.
+func (h *Hold) groupID() string {
+	if h.group == nil {
+		return ""
 	}
-	h.k.runWait(tb, h.Reached)
+	return h.group.id
 }
 
 // Release unblocks everything and ends the hold.

@@ -86,5 +86,5 @@ func busyOrInStep(c *progress.Checker, explain bool) []string {
 func (k *Cluster) AwaitIdle(tb testing.TB) {
 	tb.Helper()
 	k.skipIfReal(tb)
-	k.runWait(tb, k.Idle)
+	k.await(tb, "", k.Idle)
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/fakekafka/fakekafka/internal/check/wait"
 	"github.com/fakekafka/fakekafka/internal/core"
 )
 
@@ -114,7 +115,7 @@ func (k *Cluster) beforeFatal(tb testing.TB) {
 	if !k.lockstep.Load() || k.tb == nil {
 		return
 	}
-	if isLocal := core.RemoteLimit(tb) == nil; isLocal && tb.Name() == k.tb.Name() {
+	if isLocal := core.RemoteOf(tb).Limit == nil; isLocal && tb.Name() == k.tb.Name() {
 		k.endLockstep()
 	}
 }
@@ -138,5 +139,5 @@ func (g *Group) withRaces(err error) error {
 	if more {
 		rest = "\n" + rest
 	}
-	return &waitError{text: first + lines(races) + rest, cause: err}
+	return &wait.Error{Text: first + lines(races) + rest, Cause: err}
 }

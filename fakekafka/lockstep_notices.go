@@ -20,12 +20,12 @@ type lockstepTest struct {
 	noticed bool
 }
 
-func (t *lockstepTest) RunningWait() (time.Time, time.Duration) { return t.g.k.waits.firstHalfOver() }
+func (t *lockstepTest) RunningWait() (time.Time, time.Duration) { return t.g.k.waits.FirstHalfOver() }
 
 // Unattended gives its notice once.
 func (t *lockstepTest) Unattended() {
 	k := t.g.k
-	if t.noticed || k.waits.within(members.UnattendedLimit) {
+	if t.noticed || k.waits.WaitedWithin(members.UnattendedLimit) {
 		return
 	}
 	t.noticed = true

@@ -9,6 +9,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
+	"github.com/fakekafka/fakekafka/internal/check/wait"
 	"github.com/fakekafka/fakekafka/internal/concurrent"
 )
 
@@ -111,7 +112,7 @@ const deadlineMargin = 2 * time.Second
 // discards the test's log. The usual cause is a deferred Close of a client that is paused or held.
 // Shortly before the deadline it fails the test, names the blocks and releases them.
 func (k *Cluster) releaseBeforeDeadline() {
-	at, ok := testDeadline(k.tb)
+	at, ok := wait.TestDeadline(k.tb)
 	if !ok {
 		return
 	}

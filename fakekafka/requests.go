@@ -97,7 +97,7 @@ func (q *RequestQuery) Counted(ctx context.Context, n int) error {
 	case n < 0:
 		return fmt.Errorf("fakekafka: wanted %s: must be at least 0", what)
 	}
-	err := q.k.await(ctx, what, func() (bool, string) {
+	err := q.k.until(ctx, what, func() (bool, string) {
 		have := q.count()
 		return have >= n, fmt.Sprint(have)
 	})
@@ -139,7 +139,7 @@ func (q *RequestQuery) missingHint() string {
 // yet.
 func (q *RequestQuery) AwaitCount(tb testing.TB, n int) {
 	tb.Helper()
-	q.k.runWait(tb, func(ctx context.Context) error { return q.Counted(ctx, n) })
+	q.k.await(tb, "", func(ctx context.Context) error { return q.Counted(ctx, n) })
 }
 
 var errEmptyArgument = errors.New("the argument is empty: pass a name, or leave it out")

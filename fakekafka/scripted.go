@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/internal/broker/scripted"
+	"github.com/fakekafka/fakekafka/internal/check/wait"
 	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 )
@@ -184,14 +185,15 @@ func (m *ScriptedMember) Has(ctx context.Context, owned map[string][]int32) erro
 	owned = m.k.scopedPartitions(owned)
 	want := partitionsText(owned)
 	g := m.k.Group(m.group)
-	err := m.k.await(ctx, m.name+" with "+want, func() (bool, string) {
+	hasPartitions := func() (bool, string) {
 		st := m.s.StateNow()
 		have := partitionsText(st.Owned)
 		if st.Err != nil {
 			have += "; it has stopped: " + st.Err.Error()
 		}
-		return m.k.undisturbed(partitionsText(st.Owned) == want || g.hasExcusedMembers(m.name), have)
-	})
+		return partitionsText(st.Owned) == want || g.hasExcusedMembers(m.name), have
+	}
+	err := m.k.waits.Until(ctx, wait.Spec{Wanted: m.name + " with " + want, Group: g.id, Outlast: true, Check: wait.Condition(hasPartitions)})
 	if err != nil {
 		err = fmt.Errorf("%w%s", err, g.missingPartitionsText(Assignment{m.name: owned}))
 	}
@@ -201,7 +203,7 @@ func (m *ScriptedMember) Has(ctx context.Context, owned map[string][]int32) erro
 // AwaitOwned waits until Owned returns exactly these partitions.
 func (m *ScriptedMember) AwaitOwned(tb testing.TB, owned map[string][]int32) {
 	tb.Helper()
-	m.k.Group(m.group).runWait(tb, func(ctx context.Context) error { return m.Has(ctx, owned) })
+	m.k.Group(m.group).await(tb, func(ctx context.Context) error { return m.Has(ctx, owned) })
 }
 
 func (m *ScriptedMember) do(what string, change func(*scripted.Member)) error {

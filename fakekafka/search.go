@@ -31,26 +31,12 @@ func (k *Cluster) noteWait(expired bool) {
 	}
 }
 
-// disturbed reports whether a group has a member that the search added, or is recovering from one.
-// The test knows nothing of that member, so its waits last until then.
-func (k *Cluster) disturbed() bool {
-	return k.core.Options.Search != nil && k.core.Options.Search.Disturbing()
-}
-
 // undisturbed makes the result of a wait's check fail while the cluster is disturbed.
 func (k *Cluster) undisturbed(ok bool, got string) (bool, string) {
-	if ok && k.disturbed() {
+	if ok && k.waits.Disturbed() {
 		return false, "that state, but the search is moving partitions"
 	}
 	return ok, got
-}
-
-// awaitUndisturbed waits until the cluster is not disturbed. A wait that has succeeded does not check
-// its condition again, because that may no longer hold.
-func (k *Cluster) awaitUndisturbed(ctx context.Context) {
-	if k.disturbed() {
-		_ = k.core.Backend.Await(ctx, func() bool { return !k.disturbed() })
-	}
 }
 
 // excused reports whether the search has taken partitions from the group although its scenario does
@@ -63,8 +49,8 @@ func (g *Group) excused() bool {
 // left. A test that polls, as with require.Eventually, makes no Await call that would wait for that.
 // Other goroutines do not wait, because the rebalance may depend on them.
 func (g *Group) awaitOwnMembers() {
-	if g.excused() && g.k.disturbed() && g.k.core.Options.Search.CalledByTest() {
-		g.k.awaitUndisturbed(context.Background()) // the fault has its own limit
+	if g.excused() && g.k.waits.Disturbed() && g.k.core.Options.Search.CalledByTest() {
+		g.k.waits.AwaitUndisturbed(context.Background()) // the fault has its own limit
 	}
 }
 

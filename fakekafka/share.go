@@ -47,7 +47,7 @@ func (g *Group) DeliveredAs(ctx context.Context, state DeliveryState, topic stri
 func (g *Group) AwaitAcquired(tb testing.TB, topic string, partition int32, offsets ...int64) {
 	tb.Helper()
 	g.k.skipIfReal(tb)
-	g.runWait(tb, g.inState(Acquired, topic, partition, offsets).await)
+	g.await(tb, g.inState(Acquired, topic, partition, offsets).await)
 }
 
 // AwaitAcknowledged waits until a share group has accepted the records at these offsets. It fails
@@ -55,7 +55,7 @@ func (g *Group) AwaitAcquired(tb testing.TB, topic string, partition int32, offs
 func (g *Group) AwaitAcknowledged(tb testing.TB, topic string, partition int32, offsets ...int64) {
 	tb.Helper()
 	g.k.skipIfReal(tb)
-	g.runWait(tb, g.inState(Acknowledged, topic, partition, offsets).await)
+	g.await(tb, g.inState(Acknowledged, topic, partition, offsets).await)
 }
 
 // RequireAcknowledged fails the test unless a share group has accepted the records at these offsets.
@@ -69,7 +69,7 @@ func (g *Group) RequireAcknowledged(tb testing.TB, topic string, partition int32
 func (g *Group) AwaitArchived(tb testing.TB, topic string, partition int32, offsets ...int64) {
 	tb.Helper()
 	g.k.skipIfReal(tb)
-	g.runWait(tb, g.inState(Archived, topic, partition, offsets).await)
+	g.await(tb, g.inState(Archived, topic, partition, offsets).await)
 }
 
 // RequireArchived fails the test unless a share group has archived the records at these offsets.
@@ -90,7 +90,7 @@ func (g *Group) DeliveryCountAtLeast(ctx context.Context, topic string, partitio
 func (g *Group) AwaitDeliveryCount(tb testing.TB, topic string, partition int32, offset int64, n int) {
 	tb.Helper()
 	g.k.skipIfReal(tb)
-	g.runWait(tb, func(ctx context.Context) error { return g.DeliveryCountAtLeast(ctx, topic, partition, offset, n) })
+	g.await(tb, func(ctx context.Context) error { return g.DeliveryCountAtLeast(ctx, topic, partition, offset, n) })
 }
 
 // RequireDeliveryCount fails the test unless a record's delivery count in a share group is exactly

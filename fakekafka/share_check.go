@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/fakekafka/fakekafka/internal/check/wait"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 	"github.com/fakekafka/fakekafka/sharepartition"
 )
@@ -90,15 +91,16 @@ func (c deliveryCheck) await(ctx context.Context) error {
 	if len(c.offsets) == 0 {
 		return c.g.wrapError(errNoOffsets)
 	}
-	wanted := c.wanted()
 	var mismatches string
 	var final bool
-	err := c.g.k.await(ctx, wanted, func() (bool, string) {
-		mismatches, final = c.evaluate()
-		return mismatches == "" || final, mismatches
-	})
-	if err == nil && final {
-		return c.g.wrapError(fmt.Errorf("wanted %s; got: %s", wanted, mismatches))
+	err := c.g.k.waits.Until(ctx, wait.Spec{Wanted: c.wanted(), Group: c.g.id, Check: func(bool) (wait.Result, string) {
+		if mismatches, final = c.evaluate(); final {
+			return wait.Never, mismatches
+		}
+		return wait.ResultOf(mismatches == "", mismatches)
+	}})
+	if final {
+		return c.g.wrapError(err)
 	}
 	return c.g.explainMembers(err, 1)
 }

@@ -125,7 +125,7 @@ func (t *TopicHandle) RequireRecords(tb testing.TB, e Expectation) {
 
 func (t *TopicHandle) await(tb testing.TB, e match.Expectation) (records []*match.Record) {
 	tb.Helper()
-	t.k.runWait(tb, func(ctx context.Context) (err error) {
+	t.k.await(tb, "", func(ctx context.Context) (err error) {
 		records, err = t.wait(ctx, e)
 		return err
 	})
@@ -137,7 +137,7 @@ func (t *TopicHandle) await(tb testing.TB, e match.Expectation) (records []*matc
 // check for new records runs on the control loop.
 func (t *TopicHandle) wait(ctx context.Context, e match.Expectation) ([]*match.Record, error) {
 	search := t.view().Search(e)
-	defer t.k.waits.begin(ctx)()
+	defer t.k.waits.Begin(ctx)()
 	began := time.Now()
 	if e.Kind == match.AtMostOnce { // a duplicate may still be in a socket
 		if err := t.k.core.Backend.AwaitDrain(ctx); err != nil {

@@ -60,8 +60,8 @@ func (x *TransactionHandle) AwaitState(tb testing.TB, state string) {
 	if !slices.Contains(states, state) {
 		tb.Fatalf("fakekafka: unknown transaction state %q; the states are %q", state, states)
 	}
-	x.k.runWait(tb, func(ctx context.Context) error {
-		err := x.k.await(ctx, fmt.Sprintf("transaction %q in state %q", x.id, state), func() (bool, string) {
+	x.k.await(tb, "", func(ctx context.Context) error {
+		err := x.k.until(ctx, fmt.Sprintf("transaction %q in state %q", x.id, state), func() (bool, string) {
 			now := x.state().State
 			return now == state, cmp.Or(now, "no such transactional ID")
 		})

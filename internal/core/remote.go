@@ -15,15 +15,10 @@ type Remote struct {
 
 func (r Remote) coreRemote() Remote { return r }
 
-func remoteOf(tb testing.TB) Remote {
+// RemoteOf returns the Remote that tb embeds. Its fields are nil for a local test.
+func RemoteOf(tb testing.TB) Remote {
 	if r, ok := tb.(interface{ coreRemote() Remote }); ok {
 		return r.coreRemote()
 	}
 	return Remote{}
 }
-
-// RemoteLimit returns the context that bounds the waits of tb, or nil if tb does not embed Remote.
-func RemoteLimit(tb testing.TB) context.Context { return remoteOf(tb).Limit }
-
-// RemoteWithoutLimit returns the field WithoutLimit of tb, or nil if tb does not embed Remote.
-func RemoteWithoutLimit(tb testing.TB) context.Context { return remoteOf(tb).WithoutLimit }

@@ -75,10 +75,3 @@ type Controls struct {
 	// returns "" if the application is stopping or already has one.
 	Replicate func() string
 }
-
-// FailedWait is the error of a wait whose context has ended.
-type FailedWait interface {
-	error
-	// Saw returns the state that the wait saw last, or "".
-	Saw() string
-}

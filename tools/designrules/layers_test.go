@@ -57,6 +57,7 @@ var layers = []layer{
 	// The Go API.
 	{"internal", "backend"},
 	{"internal", "check/... core"},
+	{"internal", "check/wait"},
 	{"", "fakekafka"},
 
 	// What is built on the Go API. The registry comes late, so that only the command links the

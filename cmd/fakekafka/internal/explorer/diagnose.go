@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/core"
+	"github.com/fakekafka/fakekafka/internal/check/wait"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 )
 
@@ -50,8 +50,8 @@ func (r *run) behind(groups []string, err error) error {
 	}
 	if len(lines) == 0 {
 		text := err.Error()
-		if wait := core.FailedWait(nil); errors.As(err, &wait) { // omit the duration of the last poll
-			text = cmp.Or(strings.TrimSpace(wait.Saw()), text)
+		if failed, ok := errors.AsType[*wait.Error](err); ok { // omit the duration of the last poll
+			text = cmp.Or(strings.TrimSpace(failed.Saw), text)
 		}
 		first, _, _ := strings.Cut(text, "\n")
 		return errors.New(first)

@@ -1,0 +1,55 @@
+package fakekafka
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+)
+
+// reportError finishes a control call. It waits until scripted members have reacted to the call, and
+// returns err prefixed with the call's name. Under Start an error also fails the test, so that the
+// test need not check it.
+func (k *Cluster) reportError(call string, err error) error {
+	k.core.Backend.Rest()
+	k.releaseBeforeCleanups()
+	if err == nil {
+		return nil
+	}
+	err = fmt.Errorf("fakekafka: %s: %w", call, cmp.Or(k.endedError(), err))
+	if k.tb != nil {
+		k.tb.Helper()
+		k.fail(err)
+	}
+	return err
+}
+
+// endedError returns the error for a call on a cluster whose test has ended, and otherwise nil.
+func (k *Cluster) endedError() error {
+	if !k.ended.Load() {
+		return nil
+	}
+	return fmt.Errorf("the cluster is closed: it was started for %s, which has ended; start it with the test that needs it",
+		k.tb.Name())
+}
+
+// fail fails the test, even one that has ended. Package testing panics in that case, but it first
+// fails the parents of a subtest, so that panic can be dropped. A top-level test has no parent, so
+// fail panics with err.
+func (k *Cluster) fail(err error) {
+	k.tb.Helper()
+	defer func() {
+		p := recover()
+		if p == nil {
+			return
+		}
+		if !k.ended.Load() {
+			panic(p)
+		}
+		isSubtest := strings.Contains(k.tb.Name(), "/")
+		parentFailed := isSubtest && p == fmt.Sprintf("Fail in goroutine after %s has completed", k.tb.Name())
+		if !parentFailed {
+			panic(err)
+		}
+	}()
+	k.tb.Error(err)
+}

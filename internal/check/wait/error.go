@@ -1,0 +1,56 @@
+package wait
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/fakekafka/fakekafka/internal/run/bubble"
+	"github.com/fakekafka/fakekafka/internal/text/display"
+)
+
+// Error is the error of a wait whose context has ended.
+type Error struct {
+	Text  string
+	Saw   string // the state that the wait saw last, or ""
+	Cause error  // the context's error
+}
+
+func (e *Error) Error() string { return e.Text }
+func (e *Error) Unwrap() error { return e.Cause }
+
+// errorOf returns the error of an evaluation that has ended with err.
+func (r *Runner) errorOf(err error, began time.Time, e *evaluation) error {
+	if err == nil && e.result == Met {
+		return nil
+	}
+	wanted, got := display.OneLine(e.Wanted), "got:"+e.saw
+	hasOwnLines := strings.HasPrefix(e.saw, "\n")
+	if e.saw != "" && !hasOwnLines {
+		got = "got: " + e.saw
+	}
+	switch {
+	case err == nil:
+		return fmt.Errorf("wanted %s; %s", wanted, got)
+	case errors.Is(err, context.DeadlineExceeded):
+		elapsed := time.Since(began).Round(time.Millisecond)
+		return &Error{fmt.Sprintf("wanted %s; after %s %s", wanted, elapsed, got), e.saw, err}
+	case errors.Is(err, context.Canceled):
+		return &Error{fmt.Sprintf("wanted %s; when the wait was canceled, %s", wanted, got), e.saw, err}
+	case hasOwnLines:
+		return fmt.Errorf("wanted %s: %w%s", wanted, cmp.Or(r.Ended(), err), e.saw)
+	}
+	return fmt.Errorf("wanted %s: %w", wanted, cmp.Or(r.Ended(), err))
+}
+
+// withVirtualTime adds a line to the error of a wait that has timed out in a bubble.
+func withVirtualTime(err error) error {
+	if !bubble.Active() {
+		return err
+	}
+	return fmt.Errorf("%w\n    the wait ran in a synctest bubble, so its time was virtual and passed as soon as all goroutines were blocked; "+
+		"if the application sleeps or backs off for longer, raise WaitLimit, or the timeout of the context that you passed", err)
+}

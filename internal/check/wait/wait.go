@@ -1,0 +1,176 @@
+// Package wait runs every wait of the Go API, so that a rule about waits is written once.
+//
+// A context form describes its wait with a [Spec] and calls [Runner.Until]. An Await method gets a
+// context from [Runner.Limit], calls its context form, and fails the test if that returns an error.
+// A wait is woken by the change that it waits for. It never sleeps or polls.
+package wait
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"strings"
+	"time"
+
+	"github.com/fakekafka/fakekafka/internal/backend"
+	"github.com/fakekafka/fakekafka/internal/broker"
+	"github.com/fakekafka/fakekafka/internal/core"
+)
+
+// Runner runs the waits of one cluster or scope.
+type Runner struct {
+	Cluster *core.Cluster
+	// Ended returns an error if the cluster has closed because its test has ended.
+	Ended func() error
+
+	running running
+}
+
+// Spec describes one wait.
+type Spec struct {
+	// Wanted completes "wanted ..." in a failure.
+	Wanted string
+	// Check evaluates the condition, and describes what it saw. It may leave out a description that
+	// is expensive, unless explain is set or the result is Never. It runs on the control loop.
+	Check func(explain bool) (result Result, saw string)
+	// Changed, if set, makes Check run on the caller's goroutine instead, where it may call the
+	// user's code. It runs on the loop, and reports whether Check could have another result now.
+	Changed func() bool
+	// Drain makes Check count only once the brokers have processed what clients wrote before the
+	// wait. A producer with acks=0 returns while its request is still in the socket.
+	Drain bool
+	// Group is the group that the wait is about, or "".
+	Group string
+	// Members is set for a wait for the group's membership; see coordinator.Controls.Await.
+	Members *Members
+	// Outlast makes the wait continue while a search changes a group. The other waits must not: an
+	// application that calls one could block that change.
+	Outlast bool
+}
+
+// Members describes a wait for the membership of a group.
+type Members struct {
+	Size int // the size to which lockstep lets the group grow, or coordinator.AnySize
+}
+
+// Result is the state of a condition.
+type Result int
+
+// The results.
+const (
+	NotYet Result = iota
+	Met
+	Never // no later change can meet it
+)
+
+// Condition returns the Check of a condition that always describes what it saw.
+func Condition(check func() (ok bool, saw string)) func(bool) (Result, string) {
+	return func(bool) (Result, string) { return ResultOf(check()) }
+}
+
+// ResultOf returns Met or NotYet, and passes saw through.
+func ResultOf(ok bool, saw string) (Result, string) {
+	if ok {
+		return Met, saw
+	}
+	return NotYet, saw
+}
+
+// Until waits until the condition is met. A condition that is met wins over a context that has ended.
+func (r *Runner) Until(ctx context.Context, s Spec) error {
+	return r.Run(ctx, func() error {
+		e := &evaluation{Runner: r, Spec: s, unprocessed: func() []string { return nil }}
+		began := time.Now()
+		if s.Changed != nil && s.Drain { // Check has effects, so it cannot run before the drain
+			if err := r.Cluster.Backend.AwaitDrain(ctx); err != nil {
+				return err
+			}
+		}
+		err := e.await(ctx)
+		return r.errorOf(err, began, e)
+	})
+}
+
+// Run runs a wait that blocks by its own means until ctx ends. It shows the wait to lockstep, and
+// reports its end to a search.
+func (r *Runner) Run(ctx context.Context, wait func() error) error {
+	defer r.running.begin(ctx)()
+	err := wait()
+	expired := err != nil && errors.Is(ctx.Err(), context.DeadlineExceeded)
+	if search := r.Cluster.Options.Search; search != nil && (err == nil || expired) {
+		search.WaitEnded(expired)
+	}
+	if expired {
+		return withVirtualTime(err)
+	}
+	return err
+}
+
+// embedded returns nil on a real cluster.
+func (r *Runner) embedded() *broker.Cluster {
+	e, _ := r.Cluster.Backend.(backend.Embedded)
+	return e.Cluster
+}
+
+// evaluation is a wait in progress.
+type evaluation struct {
+	*Runner
+	Spec
+	unprocessed func() []string // describes the connections that have yet to drain
+
+	result Result
+	saw    string
+}
+
+// await returns nil once the result is Met or Never. Otherwise it returns why the wait has ended.
+func (e *evaluation) await(ctx context.Context) (err error) {
+	b, embedded := e.Cluster.Backend, e.embedded()
+	decided := func() bool { return e.evaluate(false) }
+	if e.Changed != nil {
+		for err == nil && !decided() {
+			err = cmp.Or(b.Await(ctx, e.Changed), ctx.Err())
+		}
+		if err != nil && e.evaluate(true) {
+			return nil
+		}
+		return err
+	}
+	switch {
+	case embedded == nil: // a real cluster's sockets cannot be inspected
+	case e.Drain:
+		e.unprocessed = embedded.Servers.StartDrain().Pending
+	default:
+		embedded.Servers.AwaitArrivals() // Check may ask whether a client has closed
+	}
+	if embedded != nil && e.Members != nil {
+		err = embedded.Controls.Await(ctx, e.Group, e.Members.Size, decided)
+	} else {
+		err = b.Await(ctx, decided)
+	}
+	if err != nil && errors.Is(err, ctx.Err()) && b.CheckOpen() == nil {
+		// Check once more for the full description. The condition may hold by now.
+		if b.Look(func() { e.evaluate(true) }); e.result != NotYet && b.Err() == nil {
+			return nil
+		}
+	}
+	return err
+}
+
+// evaluate reports whether the result is Met or Never. last means that the wait's context has ended.
+func (e *evaluation) evaluate(last bool) bool {
+	// These come first, so that Check sees the effects of all that they no longer report.
+	pending, searchWork := e.unprocessed(), ""
+	// At the end of a wait that drains, a search's work is no reason to fail: unlike the members
+	// of a group, a lag of 0 is not the search's doing.
+	if e.Outlast && !(last && e.Drain) {
+		searchWork = e.searchWork()
+	}
+	switch e.result, e.saw = e.Check(last); {
+	case e.result != Met:
+	case len(pending) > 0:
+		e.result, e.saw = NotYet, strings.Join(pending, "; ")
+	case searchWork != "":
+		e.result, e.saw = NotYet, "that state, but "+searchWork
+	}
+	return e.result != NotYet
+}
