@@ -49,26 +49,6 @@ func virtualTimeHint(err error) string {
 		"if the application sleeps or backs off for longer, raise WaitLimit, or the timeout of the context that you passed"
 }
 
-// awaitWith is await with the caller's way to wait for a condition.
-func (k *Cluster) awaitWith(ctx context.Context, block func(cond func() bool) error, wanted string, check func() (ok bool, got string)) error {
-	defer k.waits.Begin(ctx)()
-	if !k.IsReal() {
-		k.embedded().Servers.AwaitArrivals() // check may ask whether a client has closed
-	}
-	began := time.Now()
-	var got string
-	err := block(func() bool {
-		var ok bool
-		ok, got = check()
-		return ok
-	})
-	if err == nil {
-		k.noteWait(false)
-		return nil
-	}
-	return k.waitFailed(err, began, wanted, got)
-}
-
 // waitFailed describes a wait that its context or the cluster's shutdown ended with err.
 func (k *Cluster) waitFailed(err error, began time.Time, wanted, got string) error {
 	wanted = display.OneLine(wanted)

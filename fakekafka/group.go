@@ -13,6 +13,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/coordinator"
 	"github.com/fakekafka/fakekafka/internal/check/diagnose"
 	"github.com/fakekafka/fakekafka/internal/check/progress"
+	"github.com/fakekafka/fakekafka/internal/check/wait"
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
 	"github.com/fakekafka/fakekafka/internal/text/display"
@@ -181,18 +182,16 @@ func (k *Cluster) progress() *progress.Checker {
 	return progress.NewChecker(k.core.Backend, k.core.Prefix, k.core.Options.ReactionLimit())
 }
 
-// untilMembers is like Cluster.until, for a state of the group. In lockstep, it lets the group grow to size,
+// untilMembers waits for a state of the group's members. In lockstep, it lets the group grow to size,
 // unless that is coordinator.AnySize.
 func (g *Group) untilMembers(ctx context.Context, size int, wanted string, check func() (ok bool, got string)) error {
-	if g.k.IsReal() {
-		return g.k.until(ctx, wanted, check)
-	}
-	wait := func(cond func() bool) error { return g.k.embedded().Controls.Await(ctx, g.id, size, cond) }
-	return g.k.awaitWith(ctx, wait, wanted, func() (bool, string) { return g.k.undisturbed(check()) })
+	return g.k.waits.Until(ctx, wait.Spec{
+		Wanted: wanted, Check: wait.Condition(check), Group: g.id, Members: &wait.Members{Size: size}, Outlast: true,
+	})
 }
 
-// awaitLasting waits for an assignment of the named members that no control call is about to change.
-func (g *Group) awaitLasting(ctx context.Context, wanted string, check func() (ok bool, got string), members ...string) error {
+// untilLasting waits for an assignment of the named members that no control call is about to change.
+func (g *Group) untilLasting(ctx context.Context, wanted string, check func() (ok bool, got string), members ...string) error {
 	c := g.k.progress()
 	return g.untilMembers(ctx, coordinator.AnySize, wanted, func() (bool, string) {
 		ok, got := check()

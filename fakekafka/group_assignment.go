@@ -163,7 +163,7 @@ func (g *Group) Assigned(ctx context.Context, want Assignment) error {
 	if err := g.checkID(); err != nil {
 		return g.wrapError(fmt.Errorf("wanted an assignment: %w", err))
 	}
-	return g.explainMembers(g.awaitLasting(ctx, "this assignment", g.hasAssignment(want), want.members()...), len(want), want.members()...)
+	return g.explainMembers(g.untilLasting(ctx, "this assignment", g.hasAssignment(want), want.members()...), len(want), want.members()...)
 }
 
 // AwaitAssignment waits until the group is stable with exactly these members and partitions.
@@ -298,7 +298,7 @@ func (g *Group) Owned(ctx context.Context, topic string, partition int32, member
 			topic, partition))
 	}
 	wanted := fmt.Sprintf("%s-%d owned by %s", topic, partition, member)
-	return g.explainOwner(g.awaitLasting(ctx, wanted, g.hasOwner(topic, partition, member), member), member)
+	return g.explainOwner(g.untilLasting(ctx, wanted, g.hasOwner(topic, partition, member), member), member)
 }
 
 // AwaitOwner waits until a member, named by client ID, instance ID or member ID, owns a

@@ -31,14 +31,6 @@ func (k *Cluster) noteWait(expired bool) {
 	}
 }
 
-// undisturbed makes the result of a wait's check fail while the cluster is disturbed.
-func (k *Cluster) undisturbed(ok bool, got string) (bool, string) {
-	if ok && k.waits.Disturbed() {
-		return false, "that state, but the search is moving partitions"
-	}
-	return ok, got
-}
-
 // excused reports whether the search has taken partitions from the group although its scenario does
 // not list that fault. The checks of members, owners and unsafe commits then pass.
 func (g *Group) excused() bool {
