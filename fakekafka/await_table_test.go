@@ -77,12 +77,12 @@ var waitRows = []waitRow{
 			func(ctx context.Context) error { return fx.g.CommittedAt(ctx, "o", 0, 1) }, fx.commit,
 		}
 	}},
-	{"Group.AwaitLag", "Group.LagAtMost", "", "fakekafka: group g: wanted a lag of at most 0; after", drains | outlasts | extends | keepsExpired, func(fx *waitFixture) waitForms {
+	{"Group.AwaitLag", "Group.LagAtMost", "", "fakekafka: group g: wanted a lag of at most 0; after", drains | outlasts | extends, func(fx *waitFixture) waitForms {
 		fx.produce()
 		fx.join()
 		return waitForms{func(tb testing.TB) { fx.g.AwaitLag(tb, 0) }, caughtUp(fx.g), fx.commit}
 	}},
-	{"Cluster.AwaitIdle", "Cluster.Idle", "", "fakekafka: wanted nothing in flight, stable groups and a lag of 0; after", drains | outlasts | keepsExpired, func(fx *waitFixture) waitForms {
+	{"Cluster.AwaitIdle", "Cluster.Idle", "", "fakekafka: wanted nothing in flight, stable groups and a lag of 0; after", drains | outlasts, func(fx *waitFixture) waitForms {
 		fx.produce()
 		fx.join()
 		return waitForms{fx.k.AwaitIdle, fx.k.Idle, fx.commit}

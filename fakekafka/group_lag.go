@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/fakekafka/fakekafka/internal/check/progress"
+	"github.com/fakekafka/fakekafka/internal/check/wait"
 )
 
 // Lag returns the number of records that the group can receive and has not committed. It covers
@@ -49,8 +50,9 @@ func (g *Group) LagAtMost(ctx context.Context, n int64) error {
 		return g.wrapError(fmt.Errorf("wanted a lag of at most %d: must be at least 0", n))
 	}
 	c := g.limitedProgress()
-	return g.explainLag(g.k.awaitDrained(ctx, fmt.Sprintf("a lag of at most %d", n), func(explain bool) (bool, string) {
-		return c.LagAtMost(g.id, n, explain)
+	return g.explainLag(g.k.waits.Until(ctx, wait.Spec{
+		Wanted: fmt.Sprintf("a lag of at most %d", n), Group: g.id, Drain: true, Outlast: true,
+		Check: func(explain bool) (wait.Result, string) { return wait.ResultOf(c.LagAtMost(g.id, n, explain)) },
 	}))
 }
 

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/fakekafka/fakekafka/internal/check/progress"
+	"github.com/fakekafka/fakekafka/internal/check/wait"
 )
 
 // Idle is like [Cluster.AwaitIdle], but returns an error. The context bounds the wait.
@@ -26,18 +27,17 @@ func (k *Cluster) idle(ctx context.Context, findBusy busyFunc) error {
 	c := k.progress()
 	for confirmed := false; !confirmed; {
 		var before int64
-		err := k.awaitDrained(ctx, "nothing in flight, stable groups and a lag of 0", func(explain bool) (bool, string) {
+		err := k.untilNothing(ctx, "nothing in flight, stable groups and a lag of 0", func(explain bool) []string {
 			before = k.embedded().Data.ProduceCount()
 			requests, groups := k.embedded().Busy(), findBusy(c, explain)
 			if len(groups) > 0 {
 				produced = unsettled
 			}
 			confirmed = produced == k.embedded().Data.ProduceCount()
-			busy := append(requests, groups...)
-			return len(busy) == 0, strings.Join(busy, "; ")
+			return append(requests, groups...)
 		})
 		if err != nil {
-			return fmt.Errorf("fakekafka: %w%s", err, lines(k.blockers()))
+			return err
 		}
 		produced = before
 	}
@@ -49,13 +49,22 @@ func (k *Cluster) idle(ctx context.Context, findBusy busyFunc) error {
 func (k *Cluster) scopeIdle(ctx context.Context, findBusy busyFunc) error {
 	c := k.progress()
 	for range 2 {
-		err := k.awaitDrained(ctx, "stable groups and a lag of 0", func(explain bool) (bool, string) {
-			busy := findBusy(c, explain)
-			return len(busy) == 0, strings.Join(busy, "; ")
-		})
+		err := k.untilNothing(ctx, "stable groups and a lag of 0", func(explain bool) []string { return findBusy(c, explain) })
 		if err != nil {
-			return fmt.Errorf("fakekafka: %w%s", err, lines(k.blockers()))
+			return err
 		}
+	}
+	return nil
+}
+
+// untilNothing is one round of Idle. It waits until find describes nothing that is busy.
+func (k *Cluster) untilNothing(ctx context.Context, wanted string, find func(explain bool) []string) error {
+	check := func(explain bool) (wait.Result, string) {
+		busy := find(explain)
+		return wait.ResultOf(len(busy) == 0, strings.Join(busy, "; "))
+	}
+	if err := k.waits.Until(ctx, wait.Spec{Wanted: wanted, Check: check, Drain: true, Outlast: true}); err != nil {
+		return fmt.Errorf("fakekafka: %w%s", err, lines(k.blockers()))
 	}
 	return nil
 }
