@@ -4,9 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 	"testing"
-	"time"
 
 	"github.com/fakekafka/fakekafka/internal/check/wait"
 	"github.com/fakekafka/fakekafka/internal/run/bubble"
@@ -47,32 +45,6 @@ func virtualTimeHint(err error) string {
 	}
 	return "\n    the wait ran in a synctest bubble, so its time was virtual and passed as soon as all goroutines were blocked; " +
 		"if the application sleeps or backs off for longer, raise WaitLimit, or the timeout of the context that you passed"
-}
-
-// waitFailed describes a wait that its context or the cluster's shutdown ended with err.
-func (k *Cluster) waitFailed(err error, began time.Time, wanted, got string) error {
-	wanted = display.OneLine(wanted)
-	switch {
-	case errors.Is(err, context.DeadlineExceeded):
-		k.noteWait(true)
-		elapsed := time.Since(began).Round(time.Millisecond)
-		text := fmt.Sprintf("wanted %s; after %s got:%s%s", wanted, elapsed, afterColon(got), virtualTimeHint(err))
-		return &wait.Error{Text: text, Saw: got, Cause: err}
-	case errors.Is(err, context.Canceled):
-		return &wait.Error{Text: fmt.Sprintf("wanted %s; when the wait was canceled, got:%s", wanted, afterColon(got)), Saw: got, Cause: err}
-	}
-	if k.ended.Load() {
-		err = k.endedError()
-	}
-	return fmt.Errorf("wanted %s: %w", wanted, err)
-}
-
-// afterColon formats text to follow a colon: it adds a space unless the text starts on a new line.
-func afterColon(text string) string {
-	if text == "" || strings.HasPrefix(text, "\n") {
-		return text
-	}
-	return " " + text
 }
 
 // checkNow runs check once on the control loop, and returns an error unless it reports ok.

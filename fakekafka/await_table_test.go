@@ -144,21 +144,21 @@ var waitRows = []waitRow{
 			nil, func() { dialRaw(fx.t, fx.k, "producer").transaction("x") },
 		}
 	}},
-	{"TopicHandle.AwaitRecords", "TopicHandle.Has", "", "fakekafka: wanted topic o to hold, in order, 1 record; after", keepsExpired, func(fx *waitFixture) waitForms {
+	{"TopicHandle.AwaitRecords", "TopicHandle.Has", "", "fakekafka: wanted topic o to hold, in order, 1 record; after", 0, func(fx *waitFixture) waitForms {
 		want := fk.InOrder(fk.V("x"))
 		return waitForms{
 			func(tb testing.TB) { fx.o.AwaitRecords(tb, want) },
 			func(ctx context.Context) error { return fx.o.Has(ctx, want) }, fx.produce,
 		}
 	}},
-	{"TopicHandle.AwaitMatches", "TopicHandle.Has", "", "fakekafka: wanted topic late to hold, at most once each, 1 record; after", drains | keepsExpired, func(fx *waitFixture) waitForms {
+	{"TopicHandle.AwaitMatches", "TopicHandle.Has", "", "fakekafka: wanted topic late to hold, at most once each, 1 record; after", drains, func(fx *waitFixture) waitForms {
 		late, want := fx.k.Topic("late"), fk.AtMostOnce(fk.V("x"))
 		return waitForms{
 			func(tb testing.TB) { late.AwaitMatches(tb, want) },
 			func(ctx context.Context) error { return late.Has(ctx, want) }, func() { late.Create(1) },
 		}
 	}},
-	{"TopicHandle.AwaitCount", "TopicHandle.Take", "", "fakekafka: wanted topic o to hold, with any content, 1 record; after", keepsExpired, func(fx *waitFixture) waitForms {
+	{"TopicHandle.AwaitCount", "TopicHandle.Take", "", "fakekafka: wanted topic o to hold, with any content, 1 record; after", 0, func(fx *waitFixture) waitForms {
 		return waitForms{
 			func(tb testing.TB) { fx.o.AwaitCount(tb, 1) },
 			func(ctx context.Context) error { _, err := fx.o.Take(ctx, 1); return err }, fx.produce,

@@ -8,9 +8,9 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"time"
 
 	"github.com/fakekafka/fakekafka/internal/check/symptom"
+	"github.com/fakekafka/fakekafka/internal/check/wait"
 	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/match"
 )
@@ -99,13 +99,13 @@ func (t *TopicHandle) AwaitCount(tb testing.TB, n int) []Record {
 // Has is AwaitRecords with a context and an error.
 func (t *TopicHandle) Has(ctx context.Context, e Expectation) error {
 	t.k.hint(ignoredPartitionHint(e.want))
-	_, err := t.wait(ctx, e.internal())
+	_, err := t.until(ctx, e.internal())
 	return err
 }
 
 // Take is AwaitCount with a context and an error.
 func (t *TopicHandle) Take(ctx context.Context, n int) ([]Record, error) {
-	records, err := t.wait(ctx, match.Expectation{Kind: match.Count, N: n})
+	records, err := t.until(ctx, match.Expectation{Kind: match.Count, N: n})
 	return publicRecords(records), err
 }
 
@@ -126,41 +126,45 @@ func (t *TopicHandle) RequireRecords(tb testing.TB, e Expectation) {
 func (t *TopicHandle) await(tb testing.TB, e match.Expectation) (records []*match.Record) {
 	tb.Helper()
 	t.k.await(tb, "", func(ctx context.Context) (err error) {
-		records, err = t.wait(ctx, e)
+		records, err = t.until(ctx, e)
 		return err
 	})
 	logHint(tb, t.view().AbortedWarning())
 	return records
 }
 
-// wait matches on the caller's goroutine, because predicates and decoders are user code. Only the
+// until matches on the caller's goroutine, because predicates and decoders are user code. Only the
 // check for new records runs on the control loop.
-func (t *TopicHandle) wait(ctx context.Context, e match.Expectation) ([]*match.Record, error) {
-	search := t.view().Search(e)
-	defer t.k.waits.Begin(ctx)()
-	began := time.Now()
-	if e.Kind == match.AtMostOnce { // a duplicate may still be in a socket
-		if err := t.k.core.Backend.AwaitDrain(ctx); err != nil {
-			return nil, fmt.Errorf("fakekafka: %w", err)
-		}
-	}
-	var err error
-	for {
-		switch records, ok := search.Step(); {
-		case ok:
-			return records, nil
-		case search.Final():
-			return nil, t.mismatchError(e, fmt.Errorf("wanted %s; got:\n%s", t.wanted(e), t.mismatch(search)))
-		case errors.Is(err, context.DeadlineExceeded): // the diff belongs before any hint
-			return nil, t.mismatchError(e, t.k.waitFailed(err, began, t.wanted(e), "\n"+t.mismatch(search)))
-		case err != nil:
-			return nil, fmt.Errorf("fakekafka: %w\n%s", t.k.waitFailed(err, began, t.wanted(e), ""), t.mismatch(search))
-		}
-		// After an error, the next iteration searches once more before it reports the error.
-		if err = cmp.Or(t.k.core.Backend.Await(ctx, search.Changed), ctx.Err()); err != nil {
+func (t *TopicHandle) until(ctx context.Context, e match.Expectation) (records []*match.Record, _ error) {
+	search, differs := t.view().Search(e), false
+	check := func(last bool) (wait.Result, string) {
+		if last {
 			search.Restart()
 		}
+		var ok bool
+		switch records, ok = search.Step(); {
+		case ok:
+			return wait.Met, ""
+		case search.Final():
+			differs = true
+			return wait.Never, "\n" + t.mismatch(search)
+		case last:
+			differs = errors.Is(ctx.Err(), context.DeadlineExceeded)
+			return wait.NotYet, "\n" + t.mismatch(search)
+		}
+		return wait.NotYet, ""
 	}
+	err := t.k.waits.Until(ctx, wait.Spec{
+		Wanted: t.wanted(e), Check: check, Changed: search.Changed,
+		Drain: e.Kind == match.AtMostOnce, // a duplicate may still be in a socket
+	})
+	switch {
+	case err == nil:
+		return records, nil
+	case differs:
+		return nil, t.mismatchError(e, err)
+	}
+	return nil, fmt.Errorf("fakekafka: %w", err)
 }
 
 // mismatchError returns the error for records that do not satisfy an expectation.
