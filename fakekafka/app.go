@@ -236,30 +236,31 @@ func (a *App) Err() error { return a.s.Err() }
 
 // Exited waits until the application has returned nil or the test has stopped or crashed it.
 func (a *App) Exited(ctx context.Context) error {
-	return a.withReplica(func(a *App) error { return a.exited(ctx) })
+	return a.k.waits.Run(ctx, func() error {
+		return a.withReplica(func(a *App) error { return a.exited(ctx) })
+	})
 }
 
 func (a *App) exited(ctx context.Context) error {
+	done := a.s.Done()
 	select {
-	case <-a.s.Done():
-		return nil
+	case <-done:
 	case <-ctx.Done():
 	}
-	a.k.noteWait(true)
+	if concurrent.Closed(done) { // select chooses at random if ctx has ended too
+		return nil
+	}
 	text := fmt.Sprintf("fakekafka: process %q did not exit", a.name)
 	if err := a.Err(); err != nil {
 		text += fmt.Sprintf("; its last error was: %v", err)
 	}
-	return &wait.Error{Text: text + virtualTimeHint(ctx.Err()), Cause: ctx.Err()}
+	return &wait.Error{Text: text, Cause: ctx.Err()}
 }
 
 // AwaitExit is [App.Exited] bounded by [WaitLimit]. Use it for a job that finishes by itself.
 func (a *App) AwaitExit(tb testing.TB) {
 	tb.Helper()
-	a.k.await(tb, "", func(ctx context.Context) error {
-		defer a.k.waits.Begin(ctx)()
-		return a.Exited(ctx)
-	})
+	a.k.await(tb, "", a.Exited)
 }
 
 // apps holds the applications of a cluster by name.

@@ -2,12 +2,10 @@ package fakekafka
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"testing"
 
 	"github.com/fakekafka/fakekafka/internal/check/wait"
-	"github.com/fakekafka/fakekafka/internal/run/bubble"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 )
 
@@ -23,7 +21,6 @@ func (k *Cluster) await(tb testing.TB, group string, contextForm func(context.Co
 		fatalIfError(tb, err)
 	}
 	k.waits.AwaitUndisturbed(ctx)
-	k.noteWait(false)
 }
 
 // await is Cluster.await for a wait for the group.
@@ -35,16 +32,6 @@ func (g *Group) await(tb testing.TB, contextForm func(context.Context) error) {
 // until waits until check, which runs on the control loop, reports ok.
 func (k *Cluster) until(ctx context.Context, wanted string, check func() (ok bool, got string)) error {
 	return k.waits.Until(ctx, wait.Spec{Wanted: wanted, Check: wait.Condition(check)})
-}
-
-// virtualTimeHint returns a line for a wait that timed out in a bubble, and otherwise "". err is the
-// error of the wait's context.
-func virtualTimeHint(err error) string {
-	if !errors.Is(err, context.DeadlineExceeded) || !bubble.Active() {
-		return ""
-	}
-	return "\n    the wait ran in a synctest bubble, so its time was virtual and passed as soon as all goroutines were blocked; " +
-		"if the application sleeps or backs off for longer, raise WaitLimit, or the timeout of the context that you passed"
 }
 
 // checkNow runs check once on the control loop, and returns an error unless it reports ok.

@@ -40,10 +40,6 @@ const (
 	outlasts                        // its context form continues while a search changes a group
 	extends                         // its default limit grows while the group waits for a client
 	orders                          // it counts as a wait for the group, so the next join is no race
-
-	// These are accidental.
-	keepsExpired // its context form does not tell a search that it has passed
-	unseen       // lockstep does not see its context form
 )
 
 func (r waitRow) has(t waitTraits) bool { return r.traits&t != 0 }
@@ -164,7 +160,7 @@ var waitRows = []waitRow{
 			func(ctx context.Context) error { _, err := fx.o.Take(ctx, 1); return err }, fx.produce,
 		}
 	}},
-	{"App.AwaitExit", "App.Exited", "", `fakekafka: process "job" did not exit`, keepsExpired | unseen, func(fx *waitFixture) waitForms {
+	{"App.AwaitExit", "App.Exited", "", `fakekafka: process "job" did not exit`, 0, func(fx *waitFixture) waitForms {
 		finish := make(chan struct{})
 		app := fx.k.Go("job", func(ctx context.Context, _ *fk.Process) error {
 			select {

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -100,6 +101,16 @@ func TestWaitFailsAtItsLimit(t *testing.T) {
 	})
 }
 
+func TestMetConditionWinsOverAnEndedContext(t *testing.T) {
+	forEachWait(t, false, func(t *testing.T, c waitCall) {
+		if c.withContext {
+			c.meet()
+			synctest.Wait()
+			require.NoError(t, checkNow(c.waitForms.context))
+		}
+	})
+}
+
 // placeTB records the function that package testing would name as the place of a failure.
 type placeTB struct {
 	*faketb.TB
@@ -187,8 +198,7 @@ func TestLockstepSeesARunningWait(t *testing.T) {
 		m.Do(join)
 		_, err := c.run()
 		require.Error(t, err)
-		logs := strings.Join(c.owner.Logs(), "\n")
-		require.Equal(t, c.has(unseen) && c.withContext, strings.Contains(logs, "lockstep keeps m out"), logs)
+		require.NotContains(t, strings.Join(c.owner.Logs(), "\n"), "lockstep keeps m out")
 	})
 }
 
@@ -198,7 +208,7 @@ func TestWaitReportsItsEndToASearch(t *testing.T) {
 		require.Error(t, err)
 		require.Equal(t, "expired", c.search.lastWait())
 		c.pass()
-		require.Equal(t, c.has(keepsExpired) && c.withContext, c.search.lastWait() == "expired")
+		require.Equal(t, "passed", c.search.lastWait())
 	})
 }
 

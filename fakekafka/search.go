@@ -24,13 +24,6 @@ func (p *Process) announce() {
 	}
 }
 
-// noteWait reports the result of a wait to the search, if there is one.
-func (k *Cluster) noteWait(expired bool) {
-	if search := k.core.Options.Search; search != nil {
-		search.WaitEnded(expired)
-	}
-}
-
 // excused reports whether the search has taken partitions from the group although its scenario does
 // not list that fault. The checks of members, owners and unsafe commits then pass.
 func (g *Group) excused() bool {

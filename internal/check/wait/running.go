@@ -62,6 +62,3 @@ func (r *Runner) FirstHalfOver() (began time.Time, limit time.Duration) {
 	}
 	return first.began, first.length
 }
-
-// Begin records a wait that does not use the runner.
-func (r *Runner) Begin(ctx context.Context) (end func()) { return r.running.begin(ctx) }
