@@ -56,10 +56,10 @@ func (g *Group) awaitEvidence(tb testing.TB) {
 		defer context.AfterFunc(limit, cancel)()
 	}
 	// After an error, the findings say what is missing.
-	_ = g.k.core.Backend.Await(ctx, func() bool {
+	_ = g.k.until(ctx, "the owner's next fetch", func() (bool, string) {
 		lg, _ := g.k.embedded().Groups.Ledger().Group(g.id)
 		all := lg.Only(g.topics()).Skipped()
-		return len(all) == 0 || slices.ContainsFunc(all, func(f ledger.Finding) bool { return !f.Pending })
+		return len(all) == 0 || slices.ContainsFunc(all, func(f ledger.Finding) bool { return !f.Pending }), ""
 	})
 }
 
