@@ -1,6 +1,7 @@
 package coordinator
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -23,16 +24,18 @@ func (c *Controls) Await(ctx context.Context, group string, size int, check func
 	}
 	co.Loop.Do(func() { c.promptFenced(group) })
 	var unsupported error
-	err := co.Loop.AwaitThen(ctx, func() bool {
-		if co.clients.Group(group).InLockstep() {
+	err := co.Loop.Await(ctx, func() bool {
+		g := co.clients.Group(group)
+		if g.InLockstep() {
 			unsupported = c.checkLockstep(group)
 		}
-		return unsupported != nil || check()
-	}, func() { co.clients.Group(group).WaitPassed() })
-	if err != nil {
-		return err
-	}
-	return unsupported
+		passed := unsupported != nil || check()
+		if passed {
+			g.WaitPassed()
+		}
+		return passed
+	})
+	return cmp.Or(err, unsupported)
 }
 
 // promptFenced makes the fenced scripted members of a group send a heartbeat, because they send no

@@ -17,19 +17,13 @@ type watchers struct {
 
 type watcher struct {
 	check func() bool
-	then  func() // may be nil
 	met   chan struct{}
 }
 
 // Await waits until check returns true. check runs on the control loop, once at the start and then
 // after every change. Await returns the context's error or ErrClosed if it gives up.
 func (l *loop) Await(ctx context.Context, check func() bool) error {
-	return l.AwaitThen(ctx, check, nil)
-}
-
-// AwaitThen is Await, and calls then on the loop right after check has returned true.
-func (l *loop) AwaitThen(ctx context.Context, check func() bool, then func()) error {
-	w := &watcher{check: check, then: then, met: make(chan struct{})}
+	w := &watcher{check: check, met: make(chan struct{})}
 	ok := l.Do(func() {
 		l.watchers.count.Add(1) // before the check, so that Notify cannot miss a change right after it
 		if check() {
@@ -59,9 +53,6 @@ func (l *loop) AwaitThen(ctx context.Context, check func() bool, then func()) er
 }
 
 func (ws *watchers) pass(w *watcher) {
-	if w.then != nil {
-		w.then()
-	}
 	ws.count.Add(-1)
 	close(w.met)
 }

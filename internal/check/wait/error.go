@@ -23,7 +23,7 @@ func (e *Error) Error() string { return e.Text }
 func (e *Error) Unwrap() error { return e.Cause }
 
 // errorOf returns the error of an evaluation that has ended with err.
-func (r *Runner) errorOf(err error, began time.Time, e *evaluation) error {
+func (e *evaluation) errorOf(err error, began time.Time) error {
 	if err == nil && e.result == Met {
 		return nil
 	}
@@ -41,9 +41,9 @@ func (r *Runner) errorOf(err error, began time.Time, e *evaluation) error {
 	case errors.Is(err, context.Canceled):
 		return &Error{fmt.Sprintf("wanted %s; when the wait was canceled, %s", wanted, got), e.saw, err}
 	case hasOwnLines:
-		return fmt.Errorf("wanted %s: %w%s", wanted, cmp.Or(r.Ended(), err), e.saw)
+		return fmt.Errorf("wanted %s: %w%s", wanted, cmp.Or(e.Ended(), err), e.saw)
 	}
-	return fmt.Errorf("wanted %s: %w", wanted, cmp.Or(r.Ended(), err))
+	return fmt.Errorf("wanted %s: %w", wanted, cmp.Or(e.Ended(), err))
 }
 
 // withVirtualTime adds a line to the error of a wait that has timed out in a bubble.

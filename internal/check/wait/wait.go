@@ -41,16 +41,12 @@ type Spec struct {
 	Drain bool
 	// Group is the group that the wait is about, or "".
 	Group string
-	// Members is set for a wait for the group's membership; see coordinator.Controls.Await.
-	Members *Members
+	// Size is set for a wait for the group's members. Lockstep lets the group grow to that size,
+	// unless it is coordinator.AnySize.
+	Size *int
 	// Outlast makes the wait continue while a search changes a group. The other waits must not: an
 	// application that calls one could block that change.
 	Outlast bool
-}
-
-// Members describes a wait for the membership of a group.
-type Members struct {
-	Size int // the size to which lockstep lets the group grow, or coordinator.AnySize
 }
 
 // Result is the state of a condition.
@@ -86,8 +82,7 @@ func (r *Runner) Until(ctx context.Context, s Spec) error {
 				return err
 			}
 		}
-		err := e.await(ctx)
-		return r.errorOf(err, began, e)
+		return e.errorOf(e.await(ctx), began)
 	})
 }
 
@@ -142,8 +137,8 @@ func (e *evaluation) await(ctx context.Context) (err error) {
 	default:
 		embedded.Servers.AwaitArrivals() // Check may ask whether a client has closed
 	}
-	if embedded != nil && e.Members != nil {
-		err = embedded.Controls.Await(ctx, e.Group, e.Members.Size, decided)
+	if embedded != nil && e.Size != nil {
+		err = embedded.Controls.Await(ctx, e.Group, *e.Size, decided)
 	} else {
 		err = b.Await(ctx, decided)
 	}
