@@ -239,3 +239,22 @@ func TestWaitEndsWhenTheClusterCloses(t *testing.T) {
 		}
 	})
 }
+
+// In a bubble, a client can cancel a fetch at the very instant at which it sent it.
+func TestCanceledFetchIsNotFetching(t *testing.T) {
+	t.Parallel()
+	for range 20 { // the wait may also look only after the cancellation
+		withWaitFixture(t, "consumer", nil, func(fx *waitFixture) {
+			fx.join()
+			fetcher := dialRaw(fx.t, fx.k, "a")
+			time.AfterFunc(time.Second, func() {
+				fetcher.Send(fetchFrom(time.Minute, 0, -1, "o", 0))
+				fx.k.Requests(fk.Fetch).AwaitCount(fx.t, 1)
+				fetcher.Close()
+			})
+			ctx, cancel := context.WithTimeout(fx.t.Context(), 2*time.Second)
+			defer cancel()
+			require.ErrorContains(fx.t, fx.g.Fetching(ctx), "a is not fetching o 0")
+		})
+	}
+}

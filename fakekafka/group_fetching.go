@@ -6,20 +6,28 @@ import (
 	"testing"
 
 	"github.com/fakekafka/fakekafka/internal/broker/coordinator"
-	"github.com/fakekafka/fakekafka/internal/check/progress"
 	"github.com/fakekafka/fakekafka/internal/run/bubble"
 )
 
 // Fetching is like [Group.AwaitFetching], but returns an error. The context bounds the wait.
-func (g *Group) Fetching(ctx context.Context) error { return g.fetching(ctx, g.limitedProgress()) }
-
-func (g *Group) fetching(ctx context.Context, c *progress.Checker) error {
+func (g *Group) Fetching(ctx context.Context) error {
 	g.k.skipIfReal(g.k.tb)
 	if err := g.checkID(); err != nil {
 		return g.wrapError(fmt.Errorf("wanted a group that fetches: %w", err))
 	}
-	err := g.untilMembers(ctx, coordinator.AnySize, "every partition to be fetched", func() (bool, string) { return c.Fetching(g.id) })
-	return g.explainMembers(err, 1)
+	c := g.limitedProgress()
+	fetching := func() (bool, string) { return c.Fetching(g.id) }
+	for {
+		err := g.untilMembers(ctx, coordinator.AnySize, "every partition to be fetched", fetching)
+		if err != nil || !bubble.Active() {
+			return g.explainMembers(err, 1)
+		}
+		// In a bubble, a fetch that the client canceled before it rejoined can have the same timestamp
+		// as its new assignment. Let the client close that connection, and check again.
+		if bubble.Settle(); g.k.checkNow("", fetching) == nil {
+			return nil
+		}
+	}
 }
 
 // AwaitFetching waits until the group is stable, every partition of its subscribed topics has an
@@ -44,18 +52,5 @@ func (g *Group) fetching(ctx context.Context, c *progress.Checker) error {
 func (g *Group) AwaitFetching(tb testing.TB) {
 	tb.Helper()
 	g.k.skipIfReal(tb)
-	g.await(tb, func(ctx context.Context) error {
-		for c := g.limitedProgress(); ; {
-			if err := g.fetching(ctx, c); err != nil || !bubble.Active() {
-				return err
-			}
-			// In a bubble, a fetch that the client canceled before it rejoined can have the same
-			// timestamp as its new assignment. Let the client close that connection, and check
-			// again.
-			bubble.Settle()
-			if g.k.checkNow("", func() (bool, string) { return c.Fetching(g.id) }) == nil {
-				return nil
-			}
-		}
-	})
+	g.await(tb, g.Fetching)
 }
