@@ -40,32 +40,34 @@ const (
 	outlasts                        // its context form continues while a search changes a group
 	extends                         // its default limit grows while the group waits for a client
 	orders                          // it counts as a wait for the group, so the next join is no race
+
+	ofGroup = extends | orders
 )
 
 func (r waitRow) has(t waitTraits) bool { return r.traits&t != 0 }
 
 var waitRows = []waitRow{
-	{"Group.AwaitStable", "Group.Stable", "", "fakekafka: group g: wanted a stable group of 1 member; after", outlasts | extends | orders, func(fx *waitFixture) waitForms {
+	{"Group.AwaitStable", "Group.Stable", "", "fakekafka: group g: wanted a stable group of 1 member; after", outlasts | ofGroup, func(fx *waitFixture) waitForms {
 		return waitForms{func(tb testing.TB) { fx.g.AwaitStable(tb, 1) }, stableWith(fx.g, 1), fx.join}
 	}},
-	{"Group.AwaitAssignment", "Group.Assigned", "", "fakekafka: group g: wanted this assignment; after", outlasts | extends | orders, func(fx *waitFixture) waitForms {
+	{"Group.AwaitAssignment", "Group.Assigned", "", "fakekafka: group g: wanted this assignment; after", outlasts | ofGroup, func(fx *waitFixture) waitForms {
 		want := fk.Assignment{"a": {"o": {0}}}
 		return waitForms{
 			func(tb testing.TB) { fx.g.AwaitAssignment(tb, want) },
 			func(ctx context.Context) error { return fx.g.Assigned(ctx, want) }, fx.join,
 		}
 	}},
-	{"Group.AwaitOwner", "Group.Owned", "", "fakekafka: group g: wanted o-0 owned by a; after", outlasts | extends | orders, func(fx *waitFixture) waitForms {
+	{"Group.AwaitOwner", "Group.Owned", "", "fakekafka: group g: wanted o-0 owned by a; after", outlasts | ofGroup, func(fx *waitFixture) waitForms {
 		return waitForms{
 			func(tb testing.TB) { fx.g.AwaitOwner(tb, "o", 0, "a") },
 			func(ctx context.Context) error { return fx.g.Owned(ctx, "o", 0, "a") }, fx.join,
 		}
 	}},
-	{"Group.AwaitFetching", "Group.Fetching", "", "fakekafka: group g: wanted every partition to be fetched; after", outlasts | extends | orders, func(fx *waitFixture) waitForms {
+	{"Group.AwaitFetching", "Group.Fetching", "", "fakekafka: group g: wanted every partition to be fetched; after", outlasts | ofGroup, func(fx *waitFixture) waitForms {
 		fx.join()
 		return waitForms{fx.g.AwaitFetching, fx.g.Fetching, func() { fx.a.Do(fetchFrom(0, 0, -1, "o", 0)) }}
 	}},
-	{"Group.AwaitCommitted", "Group.CommittedAt", "", "fakekafka: group g: wanted o-0 committed up to offset 1; after", extends, func(fx *waitFixture) waitForms {
+	{"Group.AwaitCommitted", "Group.CommittedAt", "", "fakekafka: group g: wanted o-0 committed up to offset 1; after", ofGroup, func(fx *waitFixture) waitForms {
 		fx.produce()
 		fx.join()
 		return waitForms{
@@ -73,12 +75,12 @@ var waitRows = []waitRow{
 			func(ctx context.Context) error { return fx.g.CommittedAt(ctx, "o", 0, 1) }, fx.commit,
 		}
 	}},
-	{"Group.AwaitLag", "Group.LagAtMost", "", "fakekafka: group g: wanted a lag of at most 0; after", drains | outlasts | extends, func(fx *waitFixture) waitForms {
+	{"Group.AwaitLag", "Group.LagAtMost", "", "fakekafka: group g: wanted a lag of at most 0; after", drains | outlasts | ofGroup, func(fx *waitFixture) waitForms {
 		fx.produce()
 		fx.join()
 		return waitForms{func(tb testing.TB) { fx.g.AwaitLag(tb, 0) }, caughtUp(fx.g), fx.commit}
 	}},
-	{"Cluster.AwaitIdle", "Cluster.Idle", "", "fakekafka: wanted nothing in flight, stable groups and a lag of 0; after", drains | outlasts, func(fx *waitFixture) waitForms {
+	{"Cluster.AwaitIdle", "Cluster.Idle", "", "fakekafka: wanted nothing in flight, stable groups and a lag of 0; after", drains | outlasts | orders, func(fx *waitFixture) waitForms {
 		fx.produce()
 		fx.join()
 		return waitForms{fx.k.AwaitIdle, fx.k.Idle, fx.commit}
@@ -86,14 +88,14 @@ var waitRows = []waitRow{
 	deliveryRow("Group.AwaitAcquired", (*fk.Group).AwaitAcquired, fk.Acquired),
 	deliveryRow("Group.AwaitAcknowledged", (*fk.Group).AwaitAcknowledged, fk.Acknowledged, ackAccept),
 	deliveryRow("Group.AwaitArchived", (*fk.Group).AwaitArchived, fk.Archived, ackReject),
-	{"Group.AwaitDeliveryCount", "Group.DeliveryCountAtLeast", "share", "fakekafka: group g: wanted offset 0 of o-0 with a delivery count of at least 1; after", extends, func(fx *waitFixture) waitForms {
+	{"Group.AwaitDeliveryCount", "Group.DeliveryCountAtLeast", "share", "fakekafka: group g: wanted offset 0 of o-0 with a delivery count of at least 1; after", ofGroup, func(fx *waitFixture) waitForms {
 		fx.startShare()
 		return waitForms{
 			func(tb testing.TB) { fx.g.AwaitDeliveryCount(tb, "o", 0, 0, 1) },
 			func(ctx context.Context) error { return fx.g.DeliveryCountAtLeast(ctx, "o", 0, 0, 1) }, func() { fx.acquire() },
 		}
 	}},
-	{"ScriptedMember.AwaitOwned", "ScriptedMember.Has", "", "fakekafka: group g: wanted s with late 0; after", outlasts | extends, func(fx *waitFixture) waitForms {
+	{"ScriptedMember.AwaitOwned", "ScriptedMember.Has", "", "fakekafka: group g: wanted s with late 0; after", outlasts | ofGroup, func(fx *waitFixture) waitForms {
 		fx.join()
 		s, want := fx.k.Join("g", fk.Member{ClientID: "s", Protocol: fk.Consumer, Topics: []string{"late"}}), map[string][]int32{"late": {0}}
 		fx.a.sendHeartbeat(nil)
@@ -102,7 +104,7 @@ var waitRows = []waitRow{
 			func(ctx context.Context) error { return s.Has(ctx, want) }, func() { fx.k.Topic("late").Create(1) },
 		}
 	}},
-	{"Hold.Await", "Hold.Reached", "", "fakekafka: group g: wanted something blocked at", extends, func(fx *waitFixture) waitForms {
+	{"Hold.Await", "Hold.Reached", "", "fakekafka: group g: wanted something blocked at", ofGroup, func(fx *waitFixture) waitForms {
 		fx.join()
 		h := fx.g.Hold(fk.Commit)
 		return waitForms{h.Await, h.Reached, func() {
@@ -175,7 +177,7 @@ var waitRows = []waitRow{
 
 func deliveryRow(name string, await func(*fk.Group, testing.TB, string, int32, ...int64), state fk.DeliveryState, acks ...int8) waitRow {
 	first := "fakekafka: group g: wanted offset 0 of o-0 " + string(state) + "; after"
-	return waitRow{name, "Group.DeliveredAs", "share", first, extends, func(fx *waitFixture) waitForms {
+	return waitRow{name, "Group.DeliveredAs", "share", first, ofGroup, func(fx *waitFixture) waitForms {
 		fx.startShare()
 		return waitForms{
 			func(tb testing.TB) { await(fx.g, tb, "o", 0, 0) },

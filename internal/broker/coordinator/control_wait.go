@@ -31,7 +31,7 @@ func (c *Controls) Await(ctx context.Context, group string, size int, check func
 		}
 		passed := unsupported != nil || check()
 		if passed {
-			g.WaitPassed()
+			g.ForgetSize()
 		}
 		return passed
 	})

@@ -129,7 +129,11 @@ func (g *Group) EndWait(w *Wait) {
 }
 
 // WaitPassed records that any wait for the group has passed, which orders the changes around it.
-func (g *Group) WaitPassed() { g.history.last, g.admission.asked = Change{}, 0 }
+func (g *Group) WaitPassed() { g.history.last = Change{} }
+
+// ForgetSize records that a wait for the group's members has passed. The test's next request for a
+// size is a new one, so newcomerGrace begins again. Other waits must not restart that time.
+func (g *Group) ForgetSize() { g.admission.asked = 0 }
 
 // Waiting is a client that lockstep keeps out of a group.
 type Waiting struct {

@@ -124,6 +124,7 @@ func (w *world) run(t *testing.T, command string, args []string) {
 		w.printf("awaits a client: %v", g.AwaitsClient(w.wall, w.state, w))
 	case "passed":
 		g.WaitPassed()
+		g.ForgetSize()
 		g.EndWait(w.wait)
 	case "expect": // expect N [manual-clock]
 		if g.InLockstep() {

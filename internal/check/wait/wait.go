@@ -9,6 +9,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 	"strings"
 	"time"
 
@@ -39,8 +40,10 @@ type Spec struct {
 	// Drain makes Check count only once the brokers have processed what clients wrote before the
 	// wait. A producer with acks=0 returns while its request is still in the socket.
 	Drain bool
-	// Group is the group that the wait is about, or "".
-	Group string
+	// Group is the group that the wait is about, or "". AllGroups means that it is about each group
+	// of the scope. Once the wait has passed, a group's next change does not race with its last one.
+	Group     string
+	AllGroups bool
 	// Size is set for a wait for the group's members. Lockstep lets the group grow to that size,
 	// unless it is coordinator.AnySize.
 	Size *int
@@ -107,6 +110,11 @@ func (r *Runner) embedded() *broker.Cluster {
 	return e.Cluster
 }
 
+// groupIDs returns the groups of the scope or cluster. It runs on the loop.
+func (r *Runner) groupIDs() []string {
+	return slices.DeleteFunc(r.embedded().Groups.IDs(), func(id string) bool { return !strings.HasPrefix(id, r.Cluster.Prefix) })
+}
+
 // evaluation is a wait in progress.
 type evaluation struct {
 	*Runner
@@ -166,6 +174,21 @@ func (e *evaluation) evaluate(last bool) bool {
 		e.result, e.saw = NotYet, strings.Join(pending, "; ")
 	case searchWork != "":
 		e.result, e.saw = NotYet, "that state, but "+searchWork
+	default:
+		e.noteWaitPassed()
 	}
 	return e.result != NotYet
+}
+
+// noteWaitPassed tells the wait's groups. It runs on the loop if there are any.
+func (e *evaluation) noteWaitPassed() {
+	switch b := e.embedded(); {
+	case b == nil:
+	case e.AllGroups:
+		for _, id := range e.groupIDs() {
+			b.Groups.Clients(id).WaitPassed()
+		}
+	case e.Group != "":
+		b.Groups.Clients(e.Group).WaitPassed()
+	}
 }
