@@ -131,14 +131,24 @@ func (s *Search) Step() (accepted []*Record, ok bool) {
 		if s.err = s.read(); s.err != nil {
 			break
 		}
+		before := accepted
 		if accepted, ok = s.eval.result(); !ok {
 			break
 		}
-		if s.commit(accepted) {
+		// Partitions are read one after another. A record that has since arrived in an earlier one may
+		// precede an accepted record in both order and time. A second read with the same result rules
+		// that out.
+		isConfirmed := !s.dependsOnEarlierPartitions(accepted) || slices.Equal(before, accepted) || !s.Changed()
+		if isConfirmed && s.commit(accepted) {
 			return accepted, true
 		}
 	}
 	return nil, false
+}
+
+func (s *Search) dependsOnEarlierPartitions(accepted []*Record) bool {
+	isOrdered := s.expectation.Kind == InOrder || s.expectation.Kind == PerKey
+	return isOrdered && slices.ContainsFunc(accepted, func(r *Record) bool { return r.Partition > 0 })
 }
 
 // commit fails if a concurrent assertion has marked records since this one started reading.
