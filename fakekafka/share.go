@@ -32,7 +32,9 @@ const (
 func (g *Group) Delivery(topic string, partition int32, offset int64) (d Delivery, err error) {
 	g.k.skipIfReal(g.k.tb)
 	topic = g.k.Name(topic)
-	g.k.core.Backend.Look(func() { d, err = g.delivery(topic, partition, offset) })
+	g.k.core.Backend.Look(func() {
+		g.readDeliveries(topic, partition, func(at func(int64) (Delivery, error)) { d, err = at(offset) })
+	})
 	return d, err
 }
 

@@ -12,18 +12,24 @@ import (
 	"github.com/fakekafka/fakekafka/sharepartition"
 )
 
-// delivery implements Delivery. It runs on the control loop.
-func (g *Group) delivery(topic string, partition int32, offset int64) (Delivery, error) {
-	if err := g.k.core.Backend.CheckPartition(topic, partition); err != nil {
-		return Delivery{}, err
-	}
-	if _, end, _ := g.k.core.Backend.LogEnds(topic, partition); offset < 0 || offset >= end {
-		return Delivery{}, fmt.Errorf("no record at offset %d of a log that ends at %d", offset, end)
-	}
-	if err := g.checkShare(); err != nil {
-		return Delivery{}, err
-	}
-	return g.k.embedded().Shares.Delivery(g.id, topic, partition, offset), nil
+// readDeliveries calls read once, with a function that returns the states of a partition's records at
+// one instant. It runs on the control loop.
+func (g *Group) readDeliveries(topic string, partition int32, read func(at func(offset int64) (Delivery, error))) {
+	noPartition, notShare := g.k.core.Backend.CheckPartition(topic, partition), g.checkShare()
+	_, end, _ := g.k.core.Backend.LogEnds(topic, partition)
+	g.k.embedded().Shares.Deliveries(g.id, topic, partition, func(at func(int64) Delivery) {
+		read(func(offset int64) (Delivery, error) {
+			switch {
+			case noPartition != nil:
+				return Delivery{}, noPartition
+			case offset < 0 || offset >= end:
+				return Delivery{}, fmt.Errorf("no record at offset %d of a log that ends at %d", offset, end)
+			case notShare != nil:
+				return Delivery{}, notShare
+			}
+			return at(offset), nil
+		})
+	})
 }
 
 // deliveryCheck is a condition on records of one partition in a share group.
@@ -51,9 +57,14 @@ func (c deliveryCheck) wanted() string {
 // evaluate describes the first records that do not meet the condition, or returns "". final means
 // that one of them never will. It runs on the control loop.
 func (c *deliveryCheck) evaluate() (mismatches string, final bool) {
+	c.g.readDeliveries(c.topic, c.partition, func(at func(int64) (Delivery, error)) { mismatches, final = c.compare(at) })
+	return mismatches, final
+}
+
+func (c *deliveryCheck) compare(at func(offset int64) (Delivery, error)) (mismatches string, final bool) {
 	var texts []string
 	for _, offset := range c.offsets {
-		d, err := c.g.delivery(c.topic, c.partition, offset)
+		d, err := at(offset)
 		switch {
 		case err != nil:
 			return strings.Join(append(texts, err.Error()), "; "), final || offset < 0

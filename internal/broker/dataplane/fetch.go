@@ -57,6 +57,8 @@ type fetchOp struct {
 	member   bool             // the connection has fetched for the owner of a partition
 	empties  fetchcap.EmptyResponses
 
+	positioned bool // the request may have changed the result of a wait for fetching members
+
 	// The state of a wait.
 	wake      chan struct{}
 	timer     *time.Timer
@@ -110,7 +112,7 @@ func (h *Handler) newFetchOp(r *transport.Request, req *kmsg.FetchRequest) *fetc
 	settings := h.Meta.Values(r.NodeID)
 	clear(f.parts) // left from the previous request
 	f.r, f.session, f.overtaken, f.emptied, f.own, f.bytes = r, nil, false, false, nil, 0
-	f.byID = r.Version >= 13
+	f.byID, f.positioned = r.Version >= 13, false
 	f.follower, f.replica = replica >= 0, replica
 	f.committed = req.IsolationLevel == 1 && !f.follower
 	f.onlyLeader = f.follower || r.Version < 11
@@ -216,6 +218,9 @@ func (f *fetchOp) full(req *kmsg.FetchRequest, kind fetchsession.Kind) (protocol
 	}
 	f.readAll()
 	f.activity.ListedAll()
+	if f.positioned { // a new partition counts as fetched only now
+		f.h.Loop.Notify()
+	}
 	if !f.ready() {
 		if err := f.wait(); err != nil {
 			f.unwatch()
@@ -332,6 +337,7 @@ func (f *fetchOp) incremental(req *kmsg.FetchRequest, id, epoch int32) (protocol
 		f.recordForgotten(m)
 		unwatch(m)
 	}
+	f.activity.RemovedAll()
 	if empty {
 		if overtaken != nil {
 			overtaken.emptied = true

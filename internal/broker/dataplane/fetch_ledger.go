@@ -35,6 +35,7 @@ func (f *fetchOp) recordRead(l metadata.Locked, t *target, next int64) (again bo
 		})
 	}
 	if out.Positioned {
+		f.positioned = true
 		f.h.Loop.Notify()
 	}
 	return out.Again

@@ -36,14 +36,21 @@ func (m *Manager) inspect(group, topic string, index int32, fn func(*partition, 
 	}
 }
 
-// Delivery returns the state of a record in a share group.
-func (m *Manager) Delivery(group, topic string, index int32, offset int64) sharepartition.Delivery {
-	d := sharepartition.Delivery{State: sharepartition.Available}
-	m.inspect(group, topic, index, func(p *partition, _ *partitionlog.Log) { d = p.state.At(offset) })
-	return d
+// Deliveries calls read once. Until that returns, no record of the share-partition changes its state,
+// which at returns. read must not inspect the partition in any other way.
+func (m *Manager) Deliveries(group, topic string, index int32, read func(at func(offset int64) sharepartition.Delivery)) {
+	started := false
+	m.inspect(group, topic, index, func(p *partition, _ *partitionlog.Log) {
+		started = true
+		read(p.state.At)
+	})
+	if !started {
+		read(func(int64) sharepartition.Delivery { return sharepartition.Delivery{State: sharepartition.Available} })
+	}
 }
 
-// Fetching reports whether a member's share session reads a partition and is still in use.
+// Fetching reports whether a member's share session reads a partition and is still in use. It needs
+// no ledger.Instant, because a session adds a partition only after a turn of the loop.
 func (m *Manager) Fetching(group, member, topic string, index int32, since ledger.Stamp) (ok bool) {
 	m.inspect(group, topic, index, func(p *partition, _ *partitionlog.Log) {
 		for t := range p.readers {

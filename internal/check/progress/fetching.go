@@ -29,6 +29,7 @@ func (c *Checker) Fetching(id string) (ok bool, saw string) {
 	}
 	idle := append(g.returningProcesses(), g.unowned()...)
 	var hints []string
+	at := ledger.Instant{}
 	for _, m := range g.Members {
 		owned := maps.Clone(m.Owned)
 		maps.DeleteFunc(owned, func(topic string, _ []int32) bool { return !g.only.Covers(topic) })
@@ -40,7 +41,7 @@ func (c *Checker) Fetching(id string) (ok bool, saw string) {
 		for topic, partitions := range owned {
 			var missing []int32
 			for _, p := range partitions {
-				ok, hint := g.fetches(m, ledger.TopicPartition{Topic: topic, Partition: p}, g.began)
+				ok, hint := g.fetches(m, ledger.TopicPartition{Topic: topic, Partition: p}, g.began, at)
 				if !ok {
 					missing = append(missing, p)
 				}
@@ -90,12 +91,12 @@ func (g group) unowned() (all []string) {
 	return textfmt.Few(all, "topics")
 }
 
-func (g group) fetches(m groups.MemberState, tp ledger.TopicPartition, since ledger.Stamp) (ok bool, hint string) {
+func (g group) fetches(m groups.MemberState, tp ledger.TopicPartition, since ledger.Stamp, at ledger.Instant) (ok bool, hint string) {
 	switch {
 	case g.broker.Meta.Load().Partition(tp.Topic, tp.Partition) == nil: // deleted; there is nothing to fetch
 		return true, ""
 	case g.Protocol == groupstate.Share:
 		return g.broker.Shares.Fetching(g.ID, m.ID, tp.Topic, tp.Partition, since), ""
 	}
-	return g.ledger.Fetching(m.ID, tp, since)
+	return g.ledger.Fetching(m.ID, tp, since, at)
 }

@@ -14,50 +14,61 @@ import (
 // Busy describes the scope's groups that are not caught up, and its processes that have work in
 // progress. The descriptions are complete only if explain is set. It needs the embedded broker.
 func (c *Checker) Busy(explain bool) (busy []string) {
+	var caughtUp []Lag
 	for _, id := range c.broker.Groups.IDs() {
 		if !c.inScope(id) {
 			continue
 		}
 		if g, ok := c.group(id); ok {
-			for _, reason := range g.busy(explain) {
+			reasons, lag := g.busy(explain)
+			for _, reason := range reasons {
 				busy = append(busy, "group "+display.Name(id)+" "+reason)
+			}
+			if len(reasons) == 0 && lag.Partitions != nil {
+				caughtUp = append(caughtUp, lag)
 			}
 		}
 		if len(busy) > 0 && !explain {
 			return busy
 		}
 	}
+	for _, lag := range caughtUp { // a later group may have written to an earlier one
+		if lag.addNewRecords(limit(0, explain)); lag.Total > 0 {
+			busy = append(busy, "group "+display.Name(lag.g.ID)+" has "+lag.String())
+		}
+	}
 	return slices.Concat(busy, c.unloadedGroups(), c.unstartedGroups(), c.busyProcesses())
 }
 
-func (g group) busy(explain bool) (reasons []string) {
+// busy describes why a group is not caught up. It also returns the lag, if it has measured that.
+func (g group) busy(explain bool) (reasons []string, lag Lag) {
 	if len(g.PendingMembers) > 0 {
 		reasons = append(reasons, g.awaitsJoin())
 	}
 	if len(g.Members) == 0 { // its lag counts only if a client can be expected to work it off
 		if who, ok := g.absentClient(); ok {
 			topics, _ := g.topics()
-			if lag := g.lagIn(topics, limit(0, explain)); lag.Total > 0 {
+			if lag = g.lagIn(topics, limit(0, explain)); lag.Total > 0 {
 				reasons = append(reasons, fmt.Sprintf("has %s, and %s may rejoin it", lag, who))
 			}
 		}
-		return reasons
+		return reasons, lag
 	}
 	if ok, saw := g.stable(); !ok {
-		return append(reasons, "is not stable: "+saw)
+		return append(reasons, "is not stable: "+saw), lag
 	}
-	lag := g.lag(limit(0, explain))
+	lag = g.lag(limit(0, explain))
 	if lag.Total > 0 {
 		var hints []string
 		if explain {
 			hints = lag.onlyHint("the cluster never becomes idle: wait for the group's lag instead, with %s")
 		}
-		return append(reasons, "has "+lag.String()+textfmt.Lines(hints))
+		return append(reasons, "has "+lag.String()+textfmt.Lines(hints)), lag
 	}
 	for _, t := range g.withholdingTransactions(lag.Partitions) {
 		reasons = append(reasons, "waits for records: "+t)
 	}
-	return reasons
+	return reasons, lag
 }
 
 // absentClient names a process or a removed client that may rejoin the empty group.

@@ -21,8 +21,9 @@ type Partition struct {
 	End       int64
 	Lag       int64
 
-	position ledger.Position
-	withheld bool // an open transaction keeps records from the group
+	position   ledger.Position
+	unfinished int64 // the part of Lag that a share group has been offered
+	withheld   bool  // an open transaction keeps records from the group
 }
 
 // Lag is a group's progress on all that it reads.
@@ -93,7 +94,27 @@ func (g group) lagIn(topics map[string]bool, limit int64) Lag {
 			}
 		}
 	}
+	lag.addNewRecords(limit)
 	return lag
+}
+
+// addNewRecords adds the records that have been produced since the lag was measured.
+//
+// Produce and acknowledgements run beside the control loop. A consumer can write to a partition that
+// has been measured, and then acknowledge its input in one that has not. Reading the log ends last
+// keeps the total from being less than the lag ever was.
+func (l *Lag) addNewRecords(limit int64) {
+	if l.g.broker == nil { // a real cluster's commits were read before any log end
+		return
+	}
+	for i := range l.Partitions {
+		p := &l.Partitions[i]
+		if start, end, _ := l.g.b.LogEnds(p.Topic, p.Partition); end > p.End && l.Total <= limit {
+			l.Total -= p.Lag
+			l.g.count(p, start, end, limit-l.Total)
+			l.Total += p.Lag
+		}
+	}
 }
 
 // measure fills in a partition's progress. It reports false if the partition is gone.
@@ -102,15 +123,22 @@ func (g group) measure(p *Partition, limit int64) bool {
 	if !ok {
 		return false
 	}
-	p.End, p.position = end, ledger.Position{Done: p.Committed}
+	p.position = ledger.Position{Done: p.Committed}
 	if g.Protocol == groupstate.Share {
 		p.position.ReadCommitted = g.broker.Shares.ReadsCommitted(g.ID)
 		if first, unfinished, next, ok := g.broker.Shares.Progress(g.ID, p.Topic, p.Partition); ok {
-			p.Committed, p.Lag, p.position.Done = first, unfinished, next
+			p.Committed, p.unfinished, p.position.Done = first, unfinished, next
 		}
 	} else if g.ledger != nil {
 		p.position = g.ledger.Position(p.TopicPartition, p.Committed, end)
 	}
+	g.count(p, start, end, limit)
+	return true
+}
+
+// count sets a partition's lag from the group's position and the ends of the log.
+func (g group) count(p *Partition, start, end, limit int64) {
+	p.End, p.Lag = end, p.unfinished
 	if from := max(p.position.Done, start); from < end {
 		p.Lag += backend.CountRecords(g.b, p.Topic, p.Partition, from, end, p.position.ReadCommitted, limit)
 	}
@@ -118,7 +146,6 @@ func (g group) measure(p *Partition, limit int64) bool {
 		stable, _ := g.b.LastStable(p.Topic, p.Partition)
 		p.withheld = stable < end
 	}
-	return true
 }
 
 // String describes the lag and each partition that has some.

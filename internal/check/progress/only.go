@@ -94,7 +94,7 @@ func (g group) ignoredTopics() (ignored, read []string) {
 // fetchesAny reports whether a member's latest fetches include part of a topic, however old they are.
 func (g group) fetchesAny(m groups.MemberState, topic string) bool {
 	return slices.ContainsFunc(m.Owned[topic], func(p int32) bool {
-		ok, _ := g.fetches(m, ledger.TopicPartition{Topic: topic, Partition: p}, ledger.Stamp{})
+		ok, _ := g.fetches(m, ledger.TopicPartition{Topic: topic, Partition: p}, ledger.Stamp{}, nil)
 		return ok
 	})
 }

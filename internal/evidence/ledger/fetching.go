@@ -9,6 +9,7 @@ import "sync/atomic"
 type Activity struct {
 	request   atomic.Uint64 // the number of the latest request
 	listed    atomic.Uint64 // the latest request that listed all of the client's partitions
+	removed   atomic.Uint64 // the latest request whose removals of partitions are all recorded
 	inFlight  atomic.Bool
 	delivered atomic.Bool   // the latest response had records
 	polls     atomic.Bool   // the latest request did not wait, so the client fetches at a pace of its own
@@ -22,7 +23,13 @@ func (a *Activity) Begin() {
 }
 
 // ListedAll records that the current request has read all partitions that the client fetches.
-func (a *Activity) ListedAll() { a.listed.Store(a.request.Load()) }
+func (a *Activity) ListedAll() {
+	a.listed.Store(a.request.Load())
+	a.RemovedAll()
+}
+
+// RemovedAll records that the partitions that the current request removes no longer count as fetched.
+func (a *Activity) RemovedAll() { a.removed.Store(a.request.Load()) }
 
 // Request returns the number of the latest request.
 func (a *Activity) Request() uint64 { return a.request.Load() }
@@ -47,6 +54,20 @@ func (a *Activity) continues(t Stamp) bool {
 	return a.inFlight.Load() || a.polls.Load() || a.ended.Load() >= t.Seq
 }
 
+// Instant makes the checks of several partitions see one request of each connection. A client could
+// otherwise replace one partition by another between two checks, and seem to fetch both. It holds the
+// request that the first check of each connection saw. A nil Instant includes every partition.
+type Instant map[*Activity]uint64
+
+// Includes reports whether a partition that a connection has fetched ever since firstRequest was
+// among its partitions at the instant.
+func (at Instant) Includes(a *Activity, firstRequest uint64) bool {
+	if _, seen := at[a]; !seen && at != nil {
+		at[a] = a.removed.Load()
+	}
+	return at == nil || firstRequest <= at[a]
+}
+
 // Forget records that a client has removed the partition from its fetch session.
 func (p *Partition) Forget(conn Conn, client Client) {
 	p.mu.Lock()
@@ -56,14 +77,20 @@ func (p *Partition) Forget(conn Conn, client Client) {
 	}
 }
 
-// active is [Activity.Since] for one partition. A client may leave out a partition whose records
-// it has buffered. Records that are committed are no longer buffered.
+// isBuffered reports whether the client may have records of the partition that it has not processed.
+// It may then leave the partition out. Records that are committed are no longer buffered.
+func (r *reader) isBuffered() bool { return r.src.sentUpTo > max(r.a.committed, 0) }
+
+// isDropped reports whether the connection's latest request has left the partition out.
+func (s *source) isDropped() bool { return s.forgotten || s.activity.Superseded(s.request) }
+
+// active is [Activity.Since] for one partition.
 func (r *reader) active(since Stamp) bool {
 	s := r.src
-	if s.sentUpTo > max(r.a.committed, 0) {
+	if r.isBuffered() {
 		return true
 	}
-	if s.forgotten || s.activity.Superseded(s.request) {
+	if s.isDropped() {
 		return false
 	}
 	if s.sentUpTo > 0 {
@@ -81,7 +108,7 @@ func (r *reader) awaitsConfirmation() bool {
 
 // Fetching reports whether the member has found its position in the partition and still fetches
 // it. since is when the caller began to wait. If the result is false, hint may explain why.
-func (g *Group) Fetching(memberID string, tp TopicPartition, since Stamp) (ok bool, hint string) {
+func (g *Group) Fetching(memberID string, tp TopicPartition, since Stamp, at Instant) (ok bool, hint string) {
 	g.withAccount(tp, "", func(a *account, _ Log) {
 		if a.owner == nil || a.owner.member != memberID {
 			if len(g.Ownership.Holdings(tp)) > 1 {
@@ -93,11 +120,13 @@ func (g *Group) Fetching(memberID string, tp TopicPartition, since Stamp) (ok bo
 			hint = a.strayText(a.owner.client)
 		}
 		for _, r := range a.readers {
+			// This comes first, so that the instant is no later than the checks below.
+			isTooNew := r.current() && !at.Includes(r.src.activity, r.src.firstRequest) && !r.isBuffered()
 			switch {
 			case r.current() && !r.src.conn.inUse(): // the client has canceled this fetch
 			case r.current() && !r.active(since):
 				hint = a.label() + " was fetched earlier; has the consumer paused it or stopped polling?"
-			case r.current() && r.awaitsConfirmation():
+			case isTooNew, r.current() && r.awaitsConfirmation():
 			case r.current() && r.provesFetching(since):
 				ok, hint = true, ""
 				return

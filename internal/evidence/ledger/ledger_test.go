@@ -93,7 +93,7 @@ func (m *testMember) rebalanceEagerly() {
 }
 
 func (m *testMember) fetching() bool {
-	ok, _ := m.Fetching(m.member, orders0, Stamp{})
+	ok, _ := m.Fetching(m.member, orders0, Stamp{}, nil)
 	return ok
 }
 
@@ -222,7 +222,7 @@ func TestConsumerFromBeforeTheAssignmentIsNotTheMember(t *testing.T) {
 	outside := w.dial("c").fetch(0, 0)
 	m := w.join("g", "m", "c")
 	outside.fetch(0, 10)
-	ok, hint := m.Fetching("m", orders0, Stamp{})
+	ok, hint := m.Fetching("m", orders0, Stamp{}, nil)
 	require.False(t, ok)
 	require.Contains(t, hint, "its own client.id")
 	w.dial("c").fetch(10, 10)
@@ -503,10 +503,10 @@ func TestCommittedRecordsDoNotExcuseAStoppedFetch(t *testing.T) {
 	w := newWorld()
 	m := w.join("g", "m", "c")
 	w.dial("c").fetch(0, 5).last.Activity.End(w.l.Seq(), true, true)
-	ok, _ := m.Fetching("m", orders0, w.l.Stamp())
+	ok, _ := m.Fetching("m", orders0, w.l.Stamp(), nil)
 	require.True(t, ok, "the records may be buffered")
 	m.commit(5)
-	ok, _ = m.Fetching("m", orders0, w.l.Stamp())
+	ok, _ = m.Fetching("m", orders0, w.l.Stamp(), nil)
 	require.False(t, ok)
 }
 

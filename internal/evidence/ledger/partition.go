@@ -48,10 +48,11 @@ type source struct {
 	sourceKey
 	readers []*reader
 
-	activity  *Activity
-	request   uint64 // the latest request that read the partition
-	sentUpTo  int64  // the offset after the records of that read; 0 if it had none
-	forgotten bool   // the client has since removed the partition from its session
+	activity     *Activity
+	request      uint64 // the latest request that read the partition
+	firstRequest uint64 // every request since this one has included the partition
+	sentUpTo     int64  // the offset after the records of that read; 0 if it had none
+	forgotten    bool   // the client has since removed the partition from its session
 }
 
 type outsider struct {
@@ -104,6 +105,9 @@ func (p *Partition) Fetch(f Fetch, log Log) (out Outcome) {
 	if src == nil {
 		p.stray.client, p.stray.at, p.stray.reach = f.Client, f.Arrived, max(p.stray.reach, f.Next)
 		return out
+	}
+	if src.activity != f.Activity || src.isDropped() {
+		src.firstRequest, out.Positioned = f.Activity.Request(), true
 	}
 	src.activity, src.request, src.sentUpTo, src.forgotten = f.Activity, f.Activity.request.Load(), 0, false
 	if f.Next > f.Offset {
