@@ -88,7 +88,8 @@ func (s *Shard) Touch(now time.Time, id, memberID string) {
 	}
 }
 
-// TouchAll renews the session of every member for which want returns true.
+// TouchAll renews the session of every member for which want returns true. As after a heartbeat, the
+// next Flush resolves the regular expressions of its group if topics have been created.
 func (s *Shard) TouchAll(now time.Time, want func(group, member string) bool) {
 	var sessions []*effects.Timer
 	for t := range s.ctx.Timers.All() {
@@ -100,6 +101,9 @@ func (s *Shard) TouchAll(now time.Time, want func(group, member string) bool) {
 	sorted.Func(sessions, func(a, b *effects.Timer) int { return timerheap.Compare(a, b) })
 	for _, t := range sessions {
 		s.Touch(now, t.Group, t.Member)
+		if g := s.consumer.Group(t.Group); g != nil && s.ctx.Phase == effects.Active {
+			g.ResolveAfterSkip()
+		}
 	}
 }
 

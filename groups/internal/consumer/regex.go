@@ -130,3 +130,12 @@ func (g *Group) resolveRegexes() {
 	g.incrementEpochIfChanged(tx, len(changes) > 0, strings.Join(changes, ", "))
 	_ = tx.CommitOwn() // after a failure, a later heartbeat schedules it again
 }
+
+// ResolveAfterSkip schedules the resolution that a heartbeat during skipped time would have caused,
+// if a topic has been created or a regex added since the last one.
+func (g *Group) ResolveAfterSkip() {
+	if last := g.resolutions(); len(g.regexUsers) != last.count || last.version < g.ctx.Metadata.LastCreated() {
+		last.at-- // a skip of exactly the pause ends it, even if no other time has passed
+		g.maybeResolve(last, g.principal, false)
+	}
+}

@@ -134,7 +134,10 @@ func (s *Skipper) TimeSkipped(now time.Time, d time.Duration) {
 	for _, p := range s.co.order {
 		sh := s.co.shards[p]
 		sh.ShiftWaits(d)
-		sh.TouchAll(now, func(group, member string) bool { return s.co.Status(group, member).Heartbeats() })
+		sh.TouchAll(now, func(group, member string) bool {
+			s.co.dirty[p] = struct{}{} // a regex may be due
+			return s.co.Status(group, member).Heartbeats()
+		})
 		// A client can close its connection between the choice of the next timer and the skip.
 		renewed := map[groups.Timer]bool{} // Touch ignores a static member that has left
 		overtaken := func(t groups.Timer) bool {
