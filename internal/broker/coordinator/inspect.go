@@ -2,6 +2,7 @@ package coordinator
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/fakekafka/fakekafka/groups"
@@ -9,6 +10,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/groupcontrol"
+	"github.com/fakekafka/fakekafka/internal/kafka/groupstate"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
@@ -68,9 +70,28 @@ func (co *Groups) AwaitsClient(group string) bool {
 	return co.clients.Group(group).AwaitsClient(time.Now(), s, co.ledger.Ownership(group))
 }
 
+// TargetNeedsFastForward reports whether a group's next target may wait for time to pass on a clock
+// that only the test moves. It runs on the loop.
+func (co *Groups) TargetNeedsFastForward(s groups.State) bool {
+	_, hasOwnInterval := co.Meta.Configs.GroupSetting(s.ID, "consumer.assignment.interval.ms")
+	hasNoInterval := s.Protocol == groupstate.Consumer && co.config.ConsumerAssignment == 0 && !hasOwnInterval
+	return co.Clock.Manual() && !(hasNoInterval && co.config.Prompt)
+}
+
 // Expected returns a group's unmet expectation. It runs on the loop.
 func (co *Groups) Expected(group string) groupcontrol.Expectation {
 	return groupcontrol.Of(&co.controls, group).Expect
+}
+
+// AdmissionDelay is members.Group.AdmissionDelay. It returns the longest delay of the groups whose
+// IDs have a prefix. It runs on the loop.
+func (co *Groups) AdmissionDelay(prefix string, since time.Time) (longest time.Duration) {
+	for id := range co.lockstep {
+		if strings.HasPrefix(id, prefix) {
+			longest = max(longest, co.clients.Group(id).AdmissionDelay(since, time.Now()))
+		}
+	}
+	return longest
 }
 
 // LockstepGroups returns the sorted IDs of the groups in lockstep. It runs on the loop.

@@ -86,6 +86,7 @@ func (g *Group) tryAdmit(wall time.Time, sh Shard, o Ownership) (extended []*rec
 		return slices.DeleteFunc(chosen, func(r *record) bool { return !r.hasLongHold() }), next
 	}
 	end, limit := g.precededUntil(wall, chosen)
+	g.admission.noteDelay(wall, limit)
 	if wall.Before(end) {
 		g.admission.limit = limit
 		return chosen, end

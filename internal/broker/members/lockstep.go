@@ -30,6 +30,10 @@ type admission struct {
 	lastNames  []string  // the same for the last one
 	passedOver []Process // the processes that were starting at the last admission
 	limit      timeLimit // the limit that has delayed a returning client since then
+
+	// delayedFrom and delayedUntil are the latest period in which a returning client waited for a
+	// starting process. While it waits, delayedUntil is in the future.
+	delayedFrom, delayedUntil time.Time
 }
 
 // size returns the number of members that the test asks for, or 0.

@@ -88,7 +88,8 @@ func (a *admission) unmatched(chosen []*record) []string {
 // timeLimit is a time for which a returning client lets others go first. It is zero if none applies.
 type timeLimit struct {
 	length  time.Duration
-	process Process // the one that is awaited; nil for newcomerGrace
+	process Process   // the one that is awaited; nil for newcomerGrace
+	end     time.Time // of the wait for that process
 }
 
 // precededUntil returns until when a client may still arrive that goes before a chosen one, and the
@@ -114,7 +115,7 @@ func (g *Group) precededUntil(wall time.Time, chosen []*record) (end time.Time, 
 	}
 	if p := g.awaitedProcess(chosen); p != nil {
 		began, patience := g.patience()
-		end, limit = later(end, began.Add(patience)), timeLimit{patience, p}
+		end, limit = later(end, began.Add(patience)), timeLimit{patience, p, began.Add(patience)}
 	}
 	return end, limit
 }
@@ -125,6 +126,28 @@ func (g *Group) patience() (began time.Time, length time.Duration) {
 		return began, limit / 2
 	}
 	return g.admission.askedAt, g.admission.reactionLimit
+}
+
+// noteDelay records whether a limit delays an admission that is otherwise ready.
+func (a *admission) noteDelay(wall time.Time, limit timeLimit) {
+	switch wasDelayed := wall.Before(a.delayedUntil); {
+	case wall.Before(limit.end) && wasDelayed:
+		a.delayedUntil = limit.end
+	case wall.Before(limit.end):
+		a.delayedFrom, a.delayedUntil = wall, limit.end
+	case wasDelayed:
+		a.delayedUntil = wall
+	}
+}
+
+// AdmissionDelay returns for how long, between since and wall, a returning client has waited for a
+// starting process. That time is the broker's, so it does not count against the limit of a wait.
+func (g *Group) AdmissionDelay(since, wall time.Time) time.Duration {
+	a := &g.admission
+	if !a.delayedUntil.After(since) {
+		return 0
+	}
+	return Earlier(a.delayedUntil, wall).Sub(later(a.delayedFrom, since))
 }
 
 func (g *Group) starting() []Process { return g.table.test.Starting(g.id) }

@@ -3,22 +3,29 @@ package wait
 import (
 	"context"
 	"errors"
+	"math"
+	"slices"
 	"testing"
 	"time"
 
-	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/check/progress"
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/run/bubble"
 )
 
-// At the default timers of some clients, a healthy rebalance takes longer than the default limit. A
-// group's wait without an explicit limit therefore continues while the group waits for a live client.
+// A limit does not count the time that the broker itself takes, so a wait can outlast it:
+//
+//   - Every limit grows by the time for which lockstep delays an admission for a starting process.
+//   - The default limit also grows while a group is changing; see isChanging.
+//
+// The deadline of a context and the timeout of an HTTP request are exact.
 const (
-	// longestWait bounds such a wait.
+	// longestWait bounds a wait with the default limit.
 	longestWait = time.Minute
-	// afterRebalance is how long it continues afterwards. Clients back off between two steps of a
+	// afterChange is how long it continues after a change. Clients back off between two steps of a
 	// rebalance, and they have yet to fetch and commit after the last.
-	afterRebalance = 5 * time.Second
+	afterChange = 5 * time.Second
 )
 
 // Limit returns the context of an Await call, which is about a group unless that is "". It ends
@@ -31,42 +38,76 @@ func (r *Runner) Limit(tb testing.TB, group string) (context.Context, context.Ca
 		parent, length, isDefault = remote.WithoutLimit, core.DefaultWaitLimit, true
 	case remote.Limit != nil:
 		return context.WithCancel(remote.Limit)
-	}
-	longest := beforeDeadline(tb, longestWait)
-	if grows := isDefault && group != "" && !r.Cluster.IsReal() && longest > length; !grows {
-		if remote.Limit != nil {
-			return context.WithCancel(remote.Limit)
-		}
+	case o.Search != nil || r.Cluster.IsReal():
 		return o.Limit(beforeDeadline(tb, length))
 	}
-	bounded, cancel := context.WithTimeout(parent, longest)
+	longest, lead := time.Duration(math.MaxInt64), time.Duration(0)
+	if isDefault {
+		longest, lead = longestWait, afterChange
+	}
+	bounded, cancel := context.WithTimeout(parent, beforeDeadline(tb, longest))
 	ctx, end := context.WithCancelCause(bounded)
+	began := time.Now()
 	// Most waits end sooner, and pay only for this timer.
-	timer := time.AfterFunc(length-afterRebalance, func() {
-		if r.awaitQuiet(ctx, group) {
+	timer := time.AfterFunc(length-lead, func() {
+		r.awaitAdmissionDelay(ctx, began, length-lead)
+		if !isDefault || r.awaitQuiet(ctx, group) {
 			end(context.DeadlineExceeded)
 		}
 	})
-	return &limit{ctx, span{time.Now(), length}}, func() {
+	return &limit{ctx, span{began, beforeDeadline(tb, length)}}, func() {
 		timer.Stop()
 		cancel()
 	}
 }
 
-// awaitQuiet waits until the group has not waited for a client for afterRebalance. It returns false if
-// ctx ends first.
+// awaitAdmissionDelay waits until d has passed since began outside delayed admissions, or ctx ends.
+func (r *Runner) awaitAdmissionDelay(ctx context.Context, began time.Time, d time.Duration) {
+	for b := r.embedded(); ; {
+		var delay time.Duration
+		b.Loop.Inspect(func() { delay = b.Groups.AdmissionDelay(r.Cluster.Prefix, began) })
+		// While the delay lasts, no time counts. The minimum keeps that from becoming a busy loop.
+		const minSleep = time.Millisecond
+		if left := d + delay - time.Since(began); left <= 0 || concurrent.ClosedWithin(ctx.Done(), max(left, minSleep)) {
+			return
+		}
+	}
+}
+
+// awaitQuiet waits until no group has been changing for afterChange. It returns false if ctx ends first.
 func (r *Runner) awaitQuiet(ctx context.Context, group string) bool {
-	b := r.embedded()
-	for {
-		quiet, cancel := context.WithTimeout(ctx, afterRebalance)
-		err := b.Loop.Await(quiet, func() bool { return b.Groups.AwaitsClient(group) })
-		cancel()
+	loop, isChanging := r.embedded().Loop, r.isChanging(group)
+	for ctx.Err() == nil {
+		quiet, cancel := context.WithTimeout(ctx, afterChange)
+		err := loop.Await(quiet, isChanging)
 		if err != nil {
-			return ctx.Err() == nil && !errors.Is(err, eventloop.ErrClosed)
+			<-quiet.Done() // the cluster may have closed, which does not end every wait
 		}
-		if b.Loop.Await(ctx, func() bool { return !b.Groups.AwaitsClient(group) }) != nil {
-			return false
+		if cancel(); err != nil {
+			break
 		}
+		_ = loop.Await(ctx, func() bool { return !isChanging() })
+	}
+	return ctx.Err() == nil
+}
+
+// isChanging returns the condition under which the default limit grows. It runs on the loop.
+//
+// At the default timers of some clients, a healthy rebalance takes longer than that limit. A group's
+// wait therefore continues while the group waits for a live client or for its next target. Any other
+// wait continues only for the second, in any group, and for the rebalance that then follows.
+func (r *Runner) isChanging(group string) func() bool {
+	co, checker := r.embedded().Groups, progress.NewChecker(r.Cluster.Backend, r.Cluster.Prefix, 0)
+	followed := map[string]bool{}
+	return func() bool {
+		ids := []string{group}
+		if group == "" {
+			ids = r.groupIDs()
+		}
+		return slices.ContainsFunc(ids, func(id string) bool {
+			followed[id] = checker.AwaitsTarget(id) || ((followed[id] || group != "") && co.AwaitsClient(id))
+			return followed[id]
+		})
 	}
 }
 

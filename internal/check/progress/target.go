@@ -1,0 +1,45 @@
+package progress
+
+import (
+	"slices"
+
+	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/check/diagnose"
+	"github.com/fakekafka/fakekafka/internal/kafka/groupstate"
+)
+
+// AwaitsTarget reports whether the coordinator will compute another target assignment for a group
+// without the test's help. It may first let the assignment interval or the pause between two
+// resolutions of a regex pass, and then needs a heartbeat for each step. It needs the embedded broker.
+func (c *Checker) AwaitsTarget(id string) bool {
+	g, ok := c.group(id)
+	if !ok || g.Protocol == groupstate.Classic {
+		return false
+	}
+	co := c.broker.Groups
+	blockedByTest := len(g.HeldAt) > 0 || co.Expected(id).Waits() || co.TargetNeedsFastForward(g.State)
+	isLive := func(m groups.MemberState) bool { return co.Status(id, m.ID).SendsNext() }
+	if blockedByTest || !slices.ContainsFunc(g.Members, isLive) {
+		return false
+	}
+	return g.AssignmentEpoch < g.Epoch || g.regexIsStale()
+}
+
+// regexIsStale reports whether a member's regex matches a topic that no member has in its target,
+// although the assignor would not have left it out.
+func (g group) regexIsStale() bool {
+	if !diagnose.AssignsAll(g.Assignor) {
+		return false
+	}
+	assigned := map[string]bool{}
+	for _, m := range g.Members {
+		for topic := range m.Target {
+			assigned[topic] = true
+		}
+	}
+	return slices.ContainsFunc(g.Members, func(m groups.MemberState) bool {
+		return slices.ContainsFunc(g.matching(m.SubscribedRegex), func(topic string) bool {
+			return !assigned[topic] && g.broker.Groups.MaySee(g.ID, m.ID, topic)
+		})
+	})
+}
