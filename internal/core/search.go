@@ -32,6 +32,9 @@ type Run interface {
 	// Disturbing reports whether the search has added a member to a group, and the group has yet to
 	// recover from it. The control loop is notified when that ends. It may be called on the loop.
 	Disturbing() bool
+	// Stopping reports whether a process that the search has told to stop is still running. It is
+	// notified and may be called like Disturbing.
+	Stopping() bool
 	// Excuses reports whether the checks of a group's members, owners and commits must pass, because of
 	// such a member. It may be called on the loop.
 	Excuses(group string) bool

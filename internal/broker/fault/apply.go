@@ -104,6 +104,9 @@ func (w *ruleRun) applyBefore(rule *Rule) error {
 		w.in.runHook(rule, "Before", func() { a.Before(call) })
 	case a.Delay > 0:
 		w.in.noteRule(rule, r, fmt.Sprintf("delayed by %s", a.Delay))
+		w.in.delays.active.Add(1)
+		defer w.in.delays.active.Add(-1)
+		w.in.Loop.Notify()
 		return r.SleepWhile(w.delays, a.Delay)
 	case a.Hold != nil:
 		w.in.noteRule(rule, r, "held before it is handled")

@@ -3,6 +3,7 @@ package fault
 import (
 	"context"
 	"sync"
+	"sync/atomic"
 
 	"github.com/fakekafka/fakekafka/internal/concurrent"
 )
@@ -11,6 +12,7 @@ import (
 type delays struct {
 	current concurrent.Pointer[delayPeriod]
 	ending  sync.Mutex
+	active  atomic.Int32
 }
 
 // delayPeriod ends at the next call of EndDelays.
@@ -18,6 +20,9 @@ type delayPeriod struct {
 	ctx context.Context
 	end context.CancelFunc
 }
+
+// Delaying reports whether a rule is delaying a request.
+func (in *Injector) Delaying() bool { return in.delays.active.Load() > 0 }
 
 // EndDelays lets the requests that rules are delaying continue. The rules stay active.
 func (in *Injector) EndDelays() {

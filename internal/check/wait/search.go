@@ -1,6 +1,9 @@
 package wait
 
-import "context"
+import (
+	"context"
+	"slices"
+)
 
 // Disturbed reports whether a group has a member that a search added, or is recovering from one.
 // The test knows nothing of that member, so its waits last until then.
@@ -16,10 +19,24 @@ func (r *Runner) AwaitUndisturbed(ctx context.Context) {
 	}
 }
 
-// searchWork describes a change that a search is making to the groups, or returns "".
+// searchWork describes a change that a search is making to the groups, or returns "". It runs on the
+// loop.
 func (r *Runner) searchWork() string {
-	if r.Disturbed() {
+	switch search := r.Cluster.Options.Search; {
+	case r.Disturbed():
 		return "the search is moving partitions"
+	case search != nil && search.Stopping() && !r.testBlocks():
+		return "the search is restarting a process"
 	}
 	return ""
+}
+
+// testBlocks reports whether the test holds, pauses or delays anything. A stopping process may depend
+// on that, and the test could not release it from within a wait.
+func (r *Runner) testBlocks() bool {
+	b := r.embedded()
+	return len(b.Faults.Withholding()) > 0 || b.Faults.Delaying() || slices.ContainsFunc(b.Groups.IDs(), func(id string) bool {
+		s, _ := b.Groups.State(id)
+		return len(s.HeldAt) > 0 || b.Groups.Expected(id).Waits()
+	})
 }

@@ -4,6 +4,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/search/schedule"
 )
 
@@ -11,6 +12,9 @@ const (
 	// terminationGrace is how long a deployment waits for a process before it kills it, as
 	// Kubernetes does by default.
 	terminationGrace = 30 * time.Second
+	// stopWait is how long the test's waits continue for such a process. The test may block it in a way
+	// that the broker cannot see, and must get to release it before it is killed.
+	stopWait = terminationGrace / 2
 	// firstRecordTime lets an application begin to work on a fetch before it is told to stop.
 	firstRecordTime = 5 * time.Millisecond
 )
@@ -25,7 +29,9 @@ func (in *injector) redeploy(r *request) bool {
 		return terminated
 	}
 	// The application must get the records first, so the signal follows shortly or at its next step.
+	signaled := in.beginStop()
 	signal := sync.OnceFunc(func() {
+		defer signaled()
 		if !in.terminate(cl) {
 			in.withdraw(r)
 		}
@@ -58,14 +64,30 @@ func (in *injector) terminate(cl *client) bool {
 	in.mu.Lock()
 	in.redeployed = append(in.redeployed, cl.incarnation)
 	in.mu.Unlock()
+	stopped := in.beginStop()
 	cl.Redeploy()
 	go func() {
-		if in.hold(cl, terminationGrace, nil) {
+		isSlow := in.hold(cl, stopWait, nil)
+		if stopped(); !isSlow {
+			return
+		}
+		in.rec.note(cl.process, "did not stop within "+stopWait.String()+", so waits no longer continue for it", false)
+		if in.hold(cl, terminationGrace-stopWait, nil) {
 			in.rec.note(cl.process, "was killed, because it did not stop within "+terminationGrace.String(), false)
 			cl.process.Crash()
 		}
 	}()
 	return true
+}
+
+// beginStop makes the test's waits for a group continue until end is called, because a member is about
+// to leave it.
+func (in *injector) beginStop() (end func()) {
+	in.stopping.Add(1)
+	return func() {
+		in.stopping.Add(-1)
+		core.Of(in.k).Embedded().Loop.Notify()
+	}
 }
 
 // addInstance holds the step until the new instance has committed, so that the two overlap.

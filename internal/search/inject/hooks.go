@@ -27,6 +27,9 @@ func (h hooks) WaitEnded(expired bool) { h.r.t.waitExpired.Store(expired && !h.r
 
 func (h hooks) Disturbing() bool { return h.r.Disturbing() }
 
+// Stopping is false after Test, because the judge has its own rules for a restart.
+func (h hooks) Stopping() bool { return h.r.faults.stopping.Load() > 0 && !h.r.returned.Load() }
+
 func (h hooks) Excuses(group string) bool {
 	return !h.r.ChecksMembers && h.r.faults.disturbance.reached(group)
 }

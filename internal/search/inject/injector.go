@@ -3,6 +3,7 @@ package inject
 import (
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/search/plan"
@@ -44,6 +45,7 @@ type injector struct {
 	obstacles     []string          // why a TakePartitions has not moved a partition
 
 	disturbance disturbance
+	stopping    atomic.Int32 // the stops that the test's waits continue for
 }
 
 func newInjector(p *Config, rec *recorder, t *runTB, clock *waitClock) *injector {
