@@ -180,7 +180,9 @@ func (a *App) note(event string, err error) {
 
 func (a *App) fail(err error) {
 	if a.k.tb != nil {
-		a.k.fail(fmt.Errorf("fakekafka: process %q: %w", a.name, err))
+		err = fmt.Errorf("process %q: %w", a.name, err)
+		defer a.k.waits.TestFailed(err) // some frameworks panic in Error
+		a.k.fail(fmt.Errorf("fakekafka: %w", err))
 	}
 }
 

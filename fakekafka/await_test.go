@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"runtime"
 	"slices"
 	"strings"
@@ -255,6 +256,69 @@ func TestCanceledFetchIsNotFetching(t *testing.T) {
 			ctx, cancel := context.WithTimeout(fx.t.Context(), 2*time.Second)
 			defer cancel()
 			require.ErrorContains(fx.t, fx.g.Fetching(ctx), "a is not fetching o 0")
+		})
+	}
+}
+
+func panicAfter(d time.Duration) func(context.Context, *fk.Process) error {
+	return func(ctx context.Context, _ *fk.Process) error {
+		select {
+		case <-time.After(d):
+			panic("nil map")
+		case <-ctx.Done():
+			return nil
+		}
+	}
+}
+
+func TestPanicEndsTheAwaitCallsOfItsTest(t *testing.T) {
+	for _, inSearch := range []bool{false, true} {
+		t.Run(fmt.Sprint("search=", inSearch), func(t *testing.T) {
+			forEachWait(t, inSearch, func(t *testing.T, c waitCall) {
+				c.k.Go("worker", panicAfter(time.Second))
+				for _, want := range []time.Duration{time.Second, 0} { // a running wait, and a later one
+					took, err := c.run()
+					require.Error(t, err)
+					if c.withContext {
+						require.Equal(t, defaultLimit, took)
+						require.NotContains(t, err.Error(), "ended early")
+						continue
+					}
+					require.Equal(t, want, took)
+					require.Equal(t, `    the wait ended early, because the test has failed: process "worker": panic: nil map`, strings.Split(err.Error(), "\n")[1])
+				}
+				require.Contains(t, c.owner.Errors(), "nil map")
+			})
+		})
+	}
+}
+
+func TestPanicThatEndsNoWait(t *testing.T) {
+	t.Parallel()
+	for name, panicking := range map[string]func(t *testing.T, shared *fk.Cluster) (waiting *fk.Cluster){
+		"in another scope": func(t *testing.T, shared *fk.Cluster) *fk.Cluster {
+			shared.Scope(faketb.New(t)).Go("worker", panicAfter(time.Second))
+			return shared.Scope(t)
+		},
+		"without a test": func(t *testing.T, shared *fk.Cluster) *fk.Cluster {
+			shared.Go("worker", panicAfter(time.Second))
+			return shared
+		},
+		"after a crash": func(t *testing.T, shared *fk.Cluster) *fk.Cluster {
+			k := shared.Scope(t)
+			k.Go("worker", func(ctx context.Context, _ *fk.Process) error { <-ctx.Done(); panic("closed") }).Crash()
+			return k
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				shared, err := fk.New(fk.InMemoryNetwork())
+				require.NoError(t, err)
+				t.Cleanup(shared.Close)
+				k := panicking(t, shared)
+				time.AfterFunc(2*time.Second, func() { k.Topic("late").Create(1) })
+				k.Topic("late").AwaitRecords(t, fk.AtMostOnce(fk.V("x")))
+			})
 		})
 	}
 }

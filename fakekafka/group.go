@@ -146,7 +146,7 @@ func (g *Group) wrapError(err error, hints ...string) error {
 	}
 	details += lines(g.k.blockers()) + lines(hints)
 	err = fmt.Errorf("fakekafka: group %s: %w%s\n%s",
-		display.Name(g.id), g.withRaces(err), details, g.recentTimeline(events, 0))
+		display.Name(g.id), wait.WithCauses(err, g.races()...), details, g.recentTimeline(events, 0))
 	return &groupError{g: g, error: err, events: len(events)}
 }
 

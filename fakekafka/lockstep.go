@@ -4,10 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"testing"
 
-	"github.com/fakekafka/fakekafka/internal/check/wait"
 	"github.com/fakekafka/fakekafka/internal/core"
 )
 
@@ -127,17 +125,4 @@ func (g *Group) races() []string {
 		return nil
 	}
 	return g.k.diagnose().Group(g.id).Races()
-}
-
-// withRaces puts the group's races below the first line of a failure.
-func (g *Group) withRaces(err error) error {
-	races := g.races()
-	if len(races) == 0 {
-		return err
-	}
-	first, rest, more := strings.Cut(err.Error(), "\n")
-	if more {
-		rest = "\n" + rest
-	}
-	return &wait.Error{Text: first + lines(races) + rest, Cause: err}
 }

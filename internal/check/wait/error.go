@@ -10,6 +10,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/run/bubble"
 	"github.com/fakekafka/fakekafka/internal/text/display"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
 // Error is the error of a wait whose context has ended.
@@ -45,6 +46,36 @@ func (e *evaluation) errorOf(err error, began time.Time) error {
 	}
 	return fmt.Errorf("wanted %s: %w", wanted, cmp.Or(e.Ended(), err))
 }
+
+// WithEarlyEnd adds the cause to the error of an Await call that TestFailed has ended. ctx is from Limit.
+func WithEarlyEnd(ctx context.Context, err error) error {
+	failure, ok := context.Cause(ctx).(*testFailure)
+	if !ok {
+		return err
+	}
+	first, _, _ := strings.Cut(failure.Error(), "\n") // the test has shown the rest
+	return WithCauses(err, "the wait ended early, because the test has failed: "+first)
+}
+
+// WithCauses puts lines below the first line of an error.
+func WithCauses(err error, causes ...string) error {
+	if len(causes) == 0 {
+		return err
+	}
+	first, rest, more := strings.Cut(err.Error(), "\n")
+	if more {
+		rest = "\n" + rest
+	}
+	return &explained{first + textfmt.Lines(causes) + rest, err}
+}
+
+type explained struct {
+	text string
+	err  error
+}
+
+func (e *explained) Error() string { return e.text }
+func (e *explained) Unwrap() error { return e.err }
 
 // withVirtualTime adds a line to the error of a wait that has timed out in a bubble.
 func withVirtualTime(err error) error {

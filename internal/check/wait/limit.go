@@ -29,17 +29,27 @@ const (
 )
 
 // Limit returns the context of an Await call, which is about a group unless that is "". It ends
-// after WaitLimit, or just before the test's deadline if that is earlier.
+// after WaitLimit, or just before the test's deadline if that is earlier. TestFailed ends it too.
 func (r *Runner) Limit(tb testing.TB, group string) (context.Context, context.CancelFunc) {
+	began := time.Now()
+	timed, length, cancel := r.timeLimit(tb, group, began)
+	ctx, end := context.WithCancelCause(timed)
+	return &limit{ctx, span{began, length, end}}, cancel
+}
+
+// timeLimit returns a context that ends when a wait's time is over, and the time that it has at least.
+func (r *Runner) timeLimit(tb testing.TB, group string, began time.Time) (context.Context, time.Duration, context.CancelFunc) {
 	o, remote := r.Cluster.Options, core.RemoteOf(tb)
 	parent, length, isDefault := context.Background(), o.WaitLimit, !o.WaitLimitSet
 	switch {
 	case remote.WithoutLimit != nil:
 		parent, length, isDefault = remote.WithoutLimit, core.DefaultWaitLimit, true
 	case remote.Limit != nil:
-		return context.WithCancel(remote.Limit)
+		ctx, cancel := context.WithCancel(remote.Limit)
+		return ctx, timeLeft(ctx), cancel
 	case o.Search != nil || r.Cluster.IsReal():
-		return o.Limit(beforeDeadline(tb, length))
+		ctx, cancel := o.Limit(beforeDeadline(tb, length))
+		return ctx, timeLeft(ctx), cancel
 	}
 	longest, lead := time.Duration(math.MaxInt64), time.Duration(0)
 	if isDefault {
@@ -47,7 +57,6 @@ func (r *Runner) Limit(tb testing.TB, group string) (context.Context, context.Ca
 	}
 	bounded, cancel := context.WithTimeout(parent, beforeDeadline(tb, longest))
 	ctx, end := context.WithCancelCause(bounded)
-	began := time.Now()
 	// Most waits end sooner, and pay only for this timer.
 	timer := time.AfterFunc(length-lead, func() {
 		r.awaitAdmissionDelay(ctx, began, length-lead)
@@ -55,7 +64,7 @@ func (r *Runner) Limit(tb testing.TB, group string) (context.Context, context.Ca
 			end(context.DeadlineExceeded)
 		}
 	})
-	return &limit{ctx, span{began, beforeDeadline(tb, length)}}, func() {
+	return ctx, beforeDeadline(tb, length), func() {
 		timer.Stop()
 		cancel()
 	}
@@ -111,13 +120,13 @@ func (r *Runner) isChanging(group string) func() bool {
 	}
 }
 
-// limit is the context of a wait that can continue beyond its span.
+// limit is the context of an Await call.
 type limit struct {
 	context.Context
 	span
 }
 
-// Err reports the end of the wait as a timeout, although it is a cancellation.
+// Err reports the end of the time as a timeout, although it may be a cancellation.
 func (l *limit) Err() error {
 	err := l.Context.Err()
 	if err != nil && errors.Is(context.Cause(l.Context), context.DeadlineExceeded) {

@@ -1,33 +1,34 @@
 package wait
 
 import (
+	"cmp"
 	"context"
 	"sync"
 	"time"
 )
 
-// running records the waits that a test is in. Lockstep reads them.
+// running records the waits that a test is in. Lockstep reads them, and a failure ends them.
 type running struct {
-	mu    sync.Mutex
-	all   map[*span]bool
-	ended time.Time // when the last one ended
+	mu      sync.Mutex
+	all     map[*span]bool
+	ended   time.Time    // when the last one ended
+	failure *testFailure // nil until TestFailed
 }
 
 // span is the time that a wait certainly has.
 type span struct {
 	began  time.Time
-	length time.Duration // 0 if it has no limit
+	length time.Duration           // 0 if it has no limit
+	end    context.CancelCauseFunc // nil unless it is an Await call
 }
 
 func (s span) halfOver() time.Time { return s.began.Add(s.length / 2) }
 
 // begin records a wait with the limit of ctx, and returns the function that ends it.
 func (w *running) begin(ctx context.Context) (end func()) {
-	wait := &span{began: time.Now()}
+	wait := &span{began: time.Now(), length: timeLeft(ctx)}
 	if l, ok := ctx.(*limit); ok {
 		*wait = l.span
-	} else if at, ok := ctx.Deadline(); ok {
-		wait.length = max(at.Sub(wait.began), time.Nanosecond)
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -35,11 +36,42 @@ func (w *running) begin(ctx context.Context) (end func()) {
 		w.all = map[*span]bool{}
 	}
 	w.all[wait] = true
+	w.endIfFailed(wait)
 	return func() {
 		w.mu.Lock()
 		defer w.mu.Unlock()
 		delete(w.all, wait)
 		w.ended = time.Now()
+	}
+}
+
+// timeLeft returns 0 for a context without a deadline.
+func timeLeft(ctx context.Context) time.Duration {
+	if at, ok := ctx.Deadline(); ok {
+		return max(time.Until(at), time.Nanosecond)
+	}
+	return 0
+}
+
+// testFailure is the cause of a limit that TestFailed has ended.
+type testFailure struct{ error }
+
+// TestFailed ends the Await calls in progress and all later ones, unless their condition is met. cause
+// has already failed their test, so nothing is gained by waiting. Context forms are not affected.
+func (r *Runner) TestFailed(cause error) {
+	w := &r.running
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.failure = cmp.Or(w.failure, &testFailure{cause})
+	for wait := range w.all {
+		w.endIfFailed(wait)
+	}
+}
+
+// endIfFailed requires w.mu.
+func (w *running) endIfFailed(wait *span) {
+	if w.failure != nil && wait.end != nil {
+		wait.end(w.failure)
 	}
 }
 
