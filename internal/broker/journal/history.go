@@ -1,6 +1,7 @@
 package journal
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -179,6 +180,16 @@ func (j *Journal) Post(e model.Event) {
 	})
 }
 
+// EventTimeLimit means that a call has stopped waiting for something, and continues without it. That
+// depends on the machine's load, so the event belongs to no group. Timelines show it, and a group's
+// History does not.
+const EventTimeLimit model.EventKind = "time limit"
+
+// NoteTimeLimit adds an EventTimeLimit from any goroutine.
+func (j *Journal) NoteTimeLimit(continues string, after time.Duration, although string) {
+	j.Post(model.Event{Kind: EventTimeLimit, Cause: fmt.Sprintf("%s after %s, although %s", continues, after, although)})
+}
+
 // History returns a group's events in order, or all events if group is "". It must not be called on
 // the loop.
 func (j *Journal) History(group string) (events []model.Event) {
@@ -223,7 +234,7 @@ func (j *Journal) HistoryAround(group string) (events []model.Event) {
 			return false
 		}
 		switch e.Kind {
-		case EventTimeMoved, EventBrokerStopped, EventBrokerStarted, EventTestEnded, EventDeadline:
+		case EventTimeMoved, EventBrokerStopped, EventBrokerStarted, EventTestEnded, EventDeadline, EventTimeLimit:
 			return true
 		case EventPaused, EventResumed, EventProcess:
 			return clients[e.ClientID]

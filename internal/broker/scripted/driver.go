@@ -3,6 +3,7 @@ package scripted
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -62,9 +63,12 @@ const idleTimeout = 2 * time.Second
 func (dr *Driver) AwaitIdle() {
 	ctx, cancel := context.WithTimeout(context.Background(), idleTimeout)
 	defer cancel()
-	_ = dr.Loop.Await(ctx, func() bool {
+	err := dr.Loop.Await(ctx, func() bool {
 		return len(dr.ready) == 0 && dr.Groups.Flushed() && dr.requests.busy.Load() == 0
 	})
+	if errors.Is(err, context.DeadlineExceeded) {
+		dr.Journal.NoteTimeLimit("a call continues", idleTimeout, "scripted members are still reacting")
+	}
 }
 
 // Driver runs the scripted members of a cluster on the control loop.

@@ -2,7 +2,10 @@ package transport
 
 import (
 	"context"
+	"strings"
 	"time"
+
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
 // maxDrainBeforeSkip bounds how long FastForward waits for requests that are already written.
@@ -13,7 +16,9 @@ func (ns *Servers) DrainBeforeSkip() {
 	ctx, cancel := context.WithTimeout(context.Background(), maxDrainBeforeSkip)
 	defer cancel()
 	// A request that takes longer, such as one behind a long fetch, arrives after the skip.
-	_ = ns.AwaitDrain(ctx)
+	if pending := ns.awaitDrain(ctx); len(pending) > 0 {
+		ns.Journal.NoteTimeLimit("time is skipped", maxDrainBeforeSkip, strings.Join(textfmt.Few(pending, "clients"), "; "))
+	}
 }
 
 // IdleConns returns the connections that would stay silent while time passes, each with the number

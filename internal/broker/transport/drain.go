@@ -2,6 +2,7 @@ package transport
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -77,7 +78,10 @@ func (ns *Servers) StartDrain() *Drain {
 	ctx, cancel := context.WithTimeout(context.Background(), maxFlushWait)
 	defer cancel()
 	for _, n := range ns.All() {
-		_ = ns.Loop.Await(ctx, n.flushBacklog()) // the caller's own wait reports a closed cluster
+		// The caller's own wait reports a closed cluster.
+		if errors.Is(ns.Loop.Await(ctx, n.flushBacklog()), context.DeadlineExceeded) {
+			ns.Journal.NoteTimeLimit("a check continues", maxFlushWait, fmt.Sprintf("broker %d may have connections that it has not accepted", n.ID))
+		}
 		for _, cn := range n.Connections() {
 			d.conns = append(d.conns, drainingConn{cn, cn.input.bytes.Load(), cn.input.responses.Load(), flushes, produces[cn]})
 		}
@@ -88,19 +92,23 @@ func (ns *Servers) StartDrain() *Drain {
 // AwaitDrain waits until the requests that clients have written are processed, or the cluster is
 // closed. If ctx ends first, the error names the clients.
 func (ns *Servers) AwaitDrain(ctx context.Context) error {
-	d := ns.StartDrain()
-	pending := d.Pending()
-	if len(pending) == 0 {
-		return nil
+	if pending := ns.awaitDrain(ctx); len(pending) > 0 {
+		return fmt.Errorf("%s: %w", strings.Join(pending, "; "), ctx.Err())
 	}
-	err := ns.Loop.Await(ctx, func() bool {
+	return nil
+}
+
+// awaitDrain is AwaitDrain, and returns the result of Drain.Pending if ctx ends first.
+func (ns *Servers) awaitDrain(ctx context.Context) (pending []string) {
+	d := ns.StartDrain()
+	drained := func() bool {
 		pending = d.Pending()
 		return len(pending) == 0
-	})
-	if err == nil || ns.Runner.CheckOpen() != nil {
+	}
+	if drained() || ns.Loop.Await(ctx, drained) == nil || ns.Runner.CheckOpen() != nil {
 		return nil
 	}
-	return fmt.Errorf("%s: %w", strings.Join(pending, "; "), err)
+	return pending
 }
 
 // Pending describes the connections that have not caught up. Use it in a condition of Await.
