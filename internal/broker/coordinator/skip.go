@@ -191,7 +191,7 @@ func (s *Skipper) awaited(sh *shard, t groups.Timer) (ids []string) {
 // not reconnected within limit expires.
 func (s *Skipper) AwaitClients(t groups.Timer, limit time.Duration, final bool) error {
 	co := s.co
-	defer time.AfterFunc(members.RetryLimit, co.Loop.Notify).Stop() // no event ends the time to reconnect
+	defer time.AfterFunc(members.ReconnectLimit, co.Loop.Notify).Stop() // no event ends the time to reconnect
 	stillAwaited := func() []string {
 		sh, _, running := s.nextTimer(func(_ *shard, other groups.Timer) bool { return other == t })
 		if !running {

@@ -55,7 +55,7 @@ func (g *Group) enterBy(wall time.Time) time.Time {
 	at := g.admission.enterBy
 	for _, r := range g.entering {
 		if r.join == nil && r.status(wall) == Active {
-			at = later(at, r.since.Add(RetryLimit))
+			at = later(at, r.since.Add(activeSecondJoinLimit))
 		}
 	}
 	return at

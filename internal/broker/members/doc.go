@@ -16,6 +16,7 @@
 //
 //	client.go       what the coordinator reports about a client
 //	record.go       the phases and statuses
+//	limits.go       how long a client may take for its next step
 //	group.go        the transitions that requests, responses and events cause
 //	lockstep.go     the test's side of lockstep
 //	waiting.go      what a client sees while lockstep keeps it out

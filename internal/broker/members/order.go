@@ -109,7 +109,7 @@ func (g *Group) precededUntil(wall time.Time, chosen []*record) (end time.Time, 
 		continued := g.continued()
 		for _, r := range g.removed {
 			if !continued[r] && compareClients(r.client, last.client) < 0 && r.mayReturn(wall) {
-				end = later(end, r.since.Add(RetryLimit))
+				end = later(end, r.since.Add(returnLimit))
 			}
 		}
 	}

@@ -78,12 +78,12 @@ func (g *Group) AwaitsClient(wall time.Time, s model.State, o Ownership) bool {
 	}
 	for _, m := range s.Members {
 		at, expected := g.overdueAt(wall, m)
-		isLive := g.Status(wall, m.ID).SendsNext() && (!expected || wall.Before(at.Add(RetryLimit)))
+		isLive := g.Status(wall, m.ID).SendsNext() && (!expected || wall.Before(at.Add(overdueLimit)))
 		if isLive && !g.isLeaving(m.ID) && isAwaited(s, m) {
 			return true
 		}
 	}
-	for _, reason := range g.Pending(wall, s, o, RetryLimit) {
+	for _, reason := range g.Pending(wall, s, o, noticeLimit) {
 		if reason.Kind != Leaving {
 			return true
 		}
@@ -95,7 +95,7 @@ func (g *Group) AwaitsClient(wall time.Time, s model.State, o Ownership) bool {
 	return slices.ContainsFunc(g.removed, func(r *record) bool {
 		returnBy := r.tellBy
 		if r.told {
-			returnBy = r.since.Add(RetryLimit)
+			returnBy = r.since.Add(returnLimit)
 		}
 		return !continued[r] && r.mayReturn(wall) && wall.Before(returnBy)
 	})

@@ -6,9 +6,6 @@ import (
 	"github.com/fakekafka/fakekafka/internal/kafka/clientprofile"
 )
 
-// RetryLimit exceeds the longest default heartbeat interval or backoff of any client, which is 5 s.
-const RetryLimit = 6 * time.Second
-
 // usualSession is Kafka's default session timeout. It stands for that of a removed member.
 const usualSession = 45 * time.Second
 
@@ -118,7 +115,7 @@ func (r *record) hasGivenUp(wall time.Time, link Link) bool {
 		return false
 	}
 	closed := !link.Open && !r.backsOff
-	stoppedRetrying := r.join == nil && wall.Sub(r.since) >= RetryLimit
+	stoppedRetrying := r.join == nil && wall.Sub(r.since) >= retryLimit
 	return closed || stoppedRetrying
 }
 
@@ -134,7 +131,7 @@ func (r *record) expectsReconnect(wall time.Time, link Link) bool {
 	if r.pace.rebalancing { // kafka-go uses a new connection for each generation
 		since = later(since, r.pace.responded)
 	}
-	return !link.Open && wall.Sub(since) < RetryLimit
+	return !link.Open && wall.Sub(since) < ReconnectLimit
 }
 
 // disconnectedAt returns the time from which a member could have found its coordinator again, after

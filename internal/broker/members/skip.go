@@ -133,8 +133,8 @@ func (g *Group) SilentTogether(wall time.Time, sh Shard, skippedTo time.Time) (i
 	}
 	sorted.Stable(silent, func(a, b model.MemberState) int { return cmp.Compare(a.ClientID, b.ClientID) })
 	allowance := stallAllowance
-	if g.InLockstep() { // the test wants one result even from a starved process
-		allowance = RetryLimit
+	if g.InLockstep() {
+		allowance = lockstepStallAllowance
 	}
 	for _, m := range silent {
 		var interval time.Duration // a scripted member has none

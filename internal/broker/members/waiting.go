@@ -179,7 +179,7 @@ func (g *Group) retryJoins(wall time.Time, extended []*record) (next time.Time) 
 		if r.join != nil {
 			hold, code := retryAfter(r.join)
 			if slices.Contains(extended, r) {
-				hold += RetryLimit
+				hold += backoffAllowance
 			}
 			if due := r.since.Add(hold); wall.Before(due) {
 				next = Earlier(next, due)
@@ -188,7 +188,7 @@ func (g *Group) retryJoins(wall time.Time, extended []*record) (next time.Time) 
 			r.backsOff, r.since = r.hasLongHold(), wall
 			g.rejectJoin(r, code)
 		}
-		next = Earlier(next, r.since.Add(RetryLimit)) // it is Gone by then, unless it retries
+		next = Earlier(next, r.since.Add(retryLimit)) // it is Gone by then, unless it retries
 	}
 	return next
 }
