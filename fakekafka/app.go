@@ -35,8 +35,8 @@ type App struct {
 
 // Go runs an application on a goroutine, as a supervised process. If run returns an error, it is
 // restarted after a backoff that grows from 1 ms to 1 s. If it returns nil, it is finished.
-// A panic in run fails the test. The application is stopped when the test ends. Once the test
-// function has returned, errors are ignored and nothing is restarted.
+// A panic in run fails the test and ends its Await calls. The application is stopped when the test
+// ends. Once the test function has returned, errors are ignored and nothing is restarted.
 //
 // Each call of run is a new incarnation with its own broker addresses, [Process.Addrs]. The test
 // knows all clients that use them by name, in place of their client.id: in [Group.Member],

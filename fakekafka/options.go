@@ -189,8 +189,12 @@ func NoLeaks() Option {
 
 // WaitLimit sets the timeout of every Await call. The test's deadline applies if it is earlier.
 //
-// The default is 10 s. Without this option, a wait for a group continues while a rebalance waits for
-// a live client, and for 5 s afterwards, up to 60 s in all. That does not apply to a real cluster.
+// The default is 10 s. Without this option, a wait continues while a group's next assignment or the
+// resolution of its regex is pending. A wait for a group also continues while its rebalance waits for a
+// live client. It ends 5 s after that, and takes at most 60 s. That does not apply to a real cluster.
+//
+// Half of the limit is also how long waits and [Group.Lockstep] allow for a process that is starting.
+// The time that lockstep spends on that does not count against the limit.
 func WaitLimit(d time.Duration) Option {
 	return core.Option(func(o *core.Options) error {
 		if d <= 0 {

@@ -51,8 +51,8 @@ class Member:
 class Group:
     """A consumer group, which need not exist yet. Broker.group returns it.
 
-    A wait without a timeout fails after 10 seconds, but continues for up to 60 while a
-    rebalance waits for a live client.
+    A wait without a timeout fails after 10 seconds, but continues for up to 60 while the
+    next assignment is pending or a rebalance waits for a live client.
     """
 
     def __init__(self, api: API, name: str, only: str | None = None) -> None:

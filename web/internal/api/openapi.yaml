@@ -1117,8 +1117,8 @@ components:
       in: query
       description: |
         At most 10m. On timeout the status is 409. In a check it limits the wait for requests that clients
-        have already sent. Without it the limit is 10s, but a wait on a group continues for up to 60s
-        while a rebalance waits for a live client.
+        have already sent. Without it the limit is 10s, but a wait continues for up to 60s while a group's
+        next assignment is pending, and a wait on a group also while its rebalance waits for a live client.
       schema: {$ref: "#/components/schemas/Duration"}
 
   requestBodies:
