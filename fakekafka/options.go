@@ -206,8 +206,9 @@ func WaitLimit(d time.Duration) Option {
 }
 
 // Partitioner sets how Produce and Load choose a partition for a key, so that seeded records land
-// where the application's do. The name is "java", the default, or "librdkafka", for the clients
-// that are built on that library. It has no effect on clients.
+// where the application's do. The name is "java", the default; "librdkafka", for the clients that
+// are built on that library; or "sarama", which also matches kafka-go's Hash balancer. It has no
+// effect on clients.
 func Partitioner(name string) Option {
 	return core.Option(func(o *core.Options) error {
 		if err := o.Placement.Set(name); err != nil {

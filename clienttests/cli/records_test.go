@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/segmentio/kafka-go"
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/sr"
@@ -100,7 +101,7 @@ func (p *process) fetch(topic string, n int) map[int32][]stored {
 
 func TestProduceReachesAClient(t *testing.T) {
 	t.Parallel()
-	s := serve(t, "-topic", "lines:2,events:1,java:7,rdkafka:7")
+	s := serve(t, "-topic", "lines:2,events:1,java:7,rdkafka:7,sarama:7")
 	s.run(0, "ada=1=2\n", "produce lines -key-separator = -partition 1 -header a=b -header a=")
 	got := s.fetch("lines", 1)[1][0]
 	require.Equal(t, stored{[]byte("ada"), []byte("1=2"), []kgo.RecordHeader{{Key: "a", Value: []byte("b")}, {Key: "a", Value: []byte{}}}, got.Millis}, got)
@@ -112,7 +113,13 @@ func TestProduceReachesAClient(t *testing.T) {
 	const keys = "a:\nb:\nc:\nada:\nbob:\n"
 	s.run(0, keys, "produce java -key-separator :")
 	s.run(0, keys, "produce rdkafka -key-separator : -partitioner librdkafka")
-	for topic, hasher := range map[string]kgo.PartitionerHasher{"java": nil, "rdkafka": func(key []byte, n int) int { return int(crc32.ChecksumIEEE(key) % uint32(n)) }} {
+	s.run(0, keys, "produce sarama -key-separator : -partitioner sarama")
+	for topic, hasher := range map[string]kgo.PartitionerHasher{
+		"java": nil, "rdkafka": func(key []byte, n int) int { return int(crc32.ChecksumIEEE(key) % uint32(n)) },
+		"sarama": func(key []byte, n int) int {
+			return new(kafka.Hash).Balance(kafka.Message{Key: key}, make([]int, n)...)
+		},
+	} {
 		for partition, records := range s.fetch(topic, 5) {
 			for _, r := range records {
 				require.EqualValues(t, kgo.StickyKeyPartitioner(hasher).ForTopic(topic).Partition(&kgo.Record{Key: r.Key}, 7), partition)

@@ -65,6 +65,9 @@ func testTopics(t *testing.T, b *broker) {
 	// The CRC-32 of "a" is 0xe8b7be43.
 	b.post("topics/small/records", `{"partitioner":"librdkafka","records":[{"key":"a","value":"v"}]}`)
 	require.Equal(t, "[0,0,2,0,0]", b.get("topics/small", "partitions.#.records"))
+	// Its FNV-1a hash is 0xe40c292c, which sarama reads as a negative number.
+	b.post("topics/small/records", `{"partitioner":"sarama","records":[{"key":"a","value":"v"}]}`)
+	require.Equal(t, "[0,1,2,0,0]", b.get("topics/small", "partitions.#.records"))
 	b.send(400, "POST", "topics/small/records", `{"partitioner":"other","records":[{"value":"v"}]}`)
 	b.send(204, "DELETE", "topics/small", "")
 	require.Equal(t, `["orders"]`, b.get("topics", "topics.#.name"))

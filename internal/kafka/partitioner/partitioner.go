@@ -4,6 +4,7 @@ package partitioner
 import (
 	"fmt"
 	"hash/crc32"
+	"hash/fnv"
 	"strings"
 )
 
@@ -14,6 +15,7 @@ type Partitioner uint8
 const (
 	Java       Partitioner = iota // murmur2
 	Librdkafka                    // CRC-32, which librdkafka calls consistent_random
+	Sarama                        // FNV-1a, as in kafka-go's Hash too
 )
 
 // Set selects a partitioner by its name, or by its value in librdkafka's "partitioner" property.
@@ -23,18 +25,15 @@ func (p *Partitioner) Set(name string) error {
 		*p = Java
 	case "librdkafka", "consistent_random":
 		*p = Librdkafka
+	case "sarama":
+		*p = Sarama
 	default:
-		return fmt.Errorf("unknown partitioner %.60q; use java or librdkafka", name)
+		return fmt.Errorf("unknown partitioner %.60q; use java or librdkafka, or sarama for sarama and kafka-go", name)
 	}
 	return nil
 }
 
-func (p Partitioner) String() string {
-	if p == Librdkafka {
-		return "librdkafka"
-	}
-	return "java"
-}
+func (p Partitioner) String() string { return [...]string{"java", "librdkafka", "sarama"}[p] }
 
 // Partition returns a key's partition in a topic with at least one partition. It returns false if
 // the client would choose any partition: for a null key, and in librdkafka for an empty key too.
@@ -44,6 +43,11 @@ func (p Partitioner) Partition(key []byte, partitions int32) (int32, bool) {
 		return 0, false
 	case p == Librdkafka:
 		return int32(crc32.ChecksumIEEE(key) % uint32(partitions)), true
+	case p == Sarama: // it takes the remainder of a signed hash, and then drops the sign
+		h := fnv.New32a()
+		_, _ = h.Write(key)
+		remainder := int32(h.Sum32()) % partitions
+		return max(remainder, -remainder), true
 	}
 	return int32((murmur2(key) & 0x7fffffff) % uint32(partitions)), true
 }

@@ -17,7 +17,7 @@ func (f *Flags) registerData(fs *flag.FlagSet) {
 	fs.Var(&f.topics, "topic", "create a `topic`, given as NAME[:PARTITIONS[:REPLICAS]][:KEY=VALUE...], such as orders:6 or users:1:cleanup.policy=compact; repeatable or comma-separated")
 	fs.Var((*List)(&f.load.Files), "load", "produce the records in a JSON `file`; TOPIC=FILE sets the topic (default: each record's \"topic\", or else the file's name); repeatable")
 	fs.Var((*List)(&f.load.Formats), "load-format", "how -load reads ambiguous files, as comma-separated `words`: "+jsonl.FormatWords+"; FILE=WORDS sets it for one file; repeatable")
-	fs.Func("partitioner", "place the keys of -load and of the HTTP API as this `client` does: java (the default) or librdkafka", func(name string) error {
+	fs.Func("partitioner", "place the keys of -load and of the HTTP API as this `client` does: java (the default), librdkafka or sarama", func(name string) error {
 		f.load.PartitionerGiven = true
 		return f.load.Partitioner.Set(name)
 	})

@@ -74,7 +74,7 @@ func (p *producer) register(fs *flag.FlagSet) {
 		return nil
 	})
 	partitionFlag(fs, &p.partition, "write all records to the partition with this `number`")
-	fs.Func("partitioner", "place keys as this `client` does: java or librdkafka (default: the broker's -partitioner)", func(name string) error {
+	fs.Func("partitioner", "place keys as this `client` does: java, librdkafka or sarama (default: the broker's -partitioner)", func(name string) error {
 		p.partitioner = new(partitioner.Partitioner)
 		return p.partitioner.Set(name)
 	})
