@@ -17,7 +17,7 @@ func TestEveryMethodIsClassifiedForScopes(t *testing.T) {
 	for handle, methods := range map[any]struct{ confined, shared string }{
 		(*fk.Cluster)(nil): {
 			confined: `AwaitIdle Close CreateACLs DeleteACLs Diagnoses DropConnections Exec FetchSessions Go Group Groups Idle Join
-				JoinAll Name On PausedClients ReleaseAll Requests Scope Timeline Topic Topics Transaction`,
+				JoinAll Name On PausedClients Prefix ReleaseAll Requests Scope Timeline Topic Topics Transaction`,
 			shared: `ACLs AddBroker AddBrokerInRack Addrs Bootstrap Broker ClientConfig ClientTLS ClientTLSFor ClusterID DialContext Events
 				ExpireCertificate FastForward InMemory IsReal Listener Listeners NodeIDs Now RequiredACLs RequiresAuthentication
 				RotateCertificate ServeCertificate StartedAt TLSDialer User WriteTLSFiles`,

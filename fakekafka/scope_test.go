@@ -92,3 +92,17 @@ func TestScopeRejectsClusterOptions(t *testing.T) {
 	k := fk.Start(t)
 	require.Contains(t, fatalMessage(t, func(tb testing.TB) { k.Scope(tb, fk.Brokers(3)) }), "only the options Topic, Partitioner and WaitLimit")
 }
+
+func TestPrefixIsWhatNameAdds(t *testing.T) {
+	t.Parallel()
+	k := fk.Start(t)
+	require.Empty(t, k.Prefix())
+	outer := k.Scope(t)
+	prefixes := map[string]bool{"": true}
+	for _, s := range []*fk.Cluster{outer, outer.Scope(t), k.Scope(t)} {
+		require.NotContains(t, prefixes, s.Prefix())
+		prefixes[s.Prefix()] = true
+		require.Equal(t, s.Name("orders"), s.Prefix()+"orders")
+		require.Empty(t, s.Name(""))
+	}
+}
