@@ -27,6 +27,12 @@ func testGroupWaits(t *testing.T, b *broker) {
 	}
 	b.fails("groups/g/wait/fetching", "", "every partition to be fetched")
 	b.fails("wait/requests?api=JoinGroup", "", "no client sent any")
+	leaver := b.consume("g", "leaver")
+	b.awaitStable("g", 1)
+	b.fails("groups/g/check/left?member=leaver", "", "it still has 1 member")
+	leaver.Close()
+	b.passes("groups/g/check/left?member=leaver", "")
+	b.send(400, "GET", "groups/g/check/left", "")
 	b.consume("g", "a")
 	b.passes("groups/g/wait/fetching", "")
 	require.Positive(t, b.passes("wait/requests?api=JoinGroup&client=a&group=g&broker=1", "").Get("count").Int())

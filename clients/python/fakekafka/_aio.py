@@ -59,6 +59,7 @@ class AsyncGroup:
         self.assert_nothing_skipped = awaitable(group.assert_nothing_skipped)
         self.assert_safe_commits = awaitable(group.assert_safe_commits)
         self.assert_no_double_owner = awaitable(group.assert_no_double_owner)
+        self.assert_left = awaitable(group.assert_left)
         self.assert_balanced = awaitable(group.assert_balanced)
         self.assert_sticky = awaitable(group.assert_sticky)
 

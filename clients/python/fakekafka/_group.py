@@ -190,6 +190,13 @@ class Group:
         """Fail if the last rebalance moved more partitions than necessary."""
         self._check("sticky")
 
+    def assert_left(self, name: str) -> None:
+        """Fail unless the latest members of an instance or client have asked to leave.
+
+        It fails if one of them has expired, was evicted or is still in the group.
+        """
+        self._check("left", member=name)
+
     def _wait(
         self, name: str, timeout: Seconds | None, body: object = None, **query: object
     ) -> None:
@@ -197,5 +204,5 @@ class Group:
         limit = None if timeout is None else duration(timeout)
         self._api.call(method, path, body, timeout=limit, only=self._only, **query)
 
-    def _check(self, name: str) -> None:
-        self._api.call("GET", f"{self._path}/check/{name}", only=self._only)
+    def _check(self, name: str, **query: object) -> None:
+        self._api.call("GET", f"{self._path}/check/{name}", only=self._only, **query)

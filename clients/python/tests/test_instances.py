@@ -79,8 +79,11 @@ def test_rolling_restart(
     group.wait_assignment(halves, timeout=LONG)
     before = generation(kafka)
 
+    with pytest.raises(AssertionError, match="it still has 2 members"):
+        group.assert_left("a")
     with a.stopping():
         first.stop()
+    group.assert_left("a")
     group.wait_assignment({"b": {"orders": [0, 1, 2, 3]}}, timeout=LONG)
     assert generation(kafka) == before + 1
 
@@ -148,6 +151,8 @@ def test_crash_and_restart(kafka: Broker) -> None:
     assert list(group.assignment()) == ["a"]  # its close could not leave
     again = kafka.instance("a")
     assert again.bootstrap != a.bootstrap and group.assignment() == {}
+    with pytest.raises(AssertionError, match="a was evicted instead of leaving"):
+        group.assert_left("a")
     with polling(kafka, "x", bootstrap_servers=again.bootstrap):
         group.wait_assignment({"a": {"orders": range(4)}}, timeout=LONG)
 

@@ -24,6 +24,7 @@ func (s *server) groupAssertions() map[string]endpoint {
 		"POST wait/assignment":  s.onAssignment(g.AwaitAssignment),
 		"POST check/assignment": s.onAssignment(g.RequireAssignment),
 
+		"GET check/left":             s.onGroup(requireLeft, "member"),
 		"GET wait/fetching":          s.onWhole(g.AwaitFetching),
 		"GET check/balanced":         s.onWhole(g.RequireBalanced),
 		"GET check/sticky":           s.onWhole(g.RequireSticky),
@@ -63,6 +64,11 @@ func (s *server) onGroup(bind func(*fakekafka.Group, *query) assertion, paramete
 func awaitStable(g *fakekafka.Group, q *query) assertion {
 	members := int(q.natural("members", math.MaxInt32))
 	return func(tb testing.TB) { g.AwaitStable(tb, members) }
+}
+
+func requireLeft(g *fakekafka.Group, q *query) assertion {
+	member := q.text("member")
+	return func(tb testing.TB) { g.RequireLeft(tb, member) }
 }
 
 func (s *server) onWhole(method func(*fakekafka.Group, testing.TB)) endpoint {

@@ -309,7 +309,7 @@ paths:
               required: [records]
               properties:
                 records: {type: array, minItems: 1, maxItems: 100000, items: {$ref: "#/components/schemas/NewRecord"}}
-                partitioner: {type: string, enum: [java, librdkafka], description: "Places keys as this client does. By default the broker's own setting applies."}
+                partitioner: {type: string, enum: [java, librdkafka, sarama], description: "Places keys as this client does. By default the broker's own setting applies."}
       responses:
         "200":
           description: The records can be fetched.
@@ -538,6 +538,16 @@ paths:
       parameters:
         - {$ref: "#/components/parameters/TopicName"}
         - {$ref: "#/components/parameters/OnePartition"}
+        - {$ref: "#/components/parameters/Owner"}
+      responses:
+        "200": {$ref: "#/components/responses/Group"}
+        4XX: {$ref: "#/components/responses/Error"}
+  /api/v1/groups/{group}/check/left:
+    parameters: [{$ref: "#/components/parameters/Group"}, {$ref: "#/components/parameters/Timeout"}]
+    get:
+      operationId: checkLeft
+      summary: Check that a name has no member now, and that its latest members asked to leave
+      parameters:
         - {$ref: "#/components/parameters/Owner"}
       responses:
         "200": {$ref: "#/components/responses/Group"}

@@ -1,0 +1,33 @@
+package fakekafka
+
+import (
+	"errors"
+	"fmt"
+	"testing"
+
+	"github.com/fakekafka/fakekafka/internal/text/display"
+)
+
+// RequireLeft fails the test unless a name has had members in the group, has none now, and the latest
+// ones have asked to leave. Call it after [App.Stop]. Unlike a wait for a smaller group, it fails for
+// a service that never leaves, even if its session has expired meanwhile.
+//
+// The name is as in [Group.Member]. Its latest members are the one that joined last, and those that
+// were in the group at that time. Those of an earlier incarnation of a process do not count.
+//
+// A static member does not leave by design, and neither does Kafka Streams in a classic group. The
+// failure says so.
+func (g *Group) RequireLeft(tb testing.TB, name string) {
+	tb.Helper()
+	g.k.skipIfReal(tb)
+	if g.excused() {
+		return
+	}
+	if name == "" {
+		fatalIfError(tb, g.wrapError(errors.New("wanted a member without a name to have left: pass the name of a process or a client ID")))
+	}
+	g.k.drain(tb) // some clients close without waiting for the response to their leave
+	if got, hints := g.k.diagnose().Group(g.id).NotLeft(name, g.k.Name(name)); got != "" {
+		fatalIfError(tb, g.wrapError(fmt.Errorf("wanted %s to have left; got: %s", display.Name(name), got), hints...))
+	}
+}
