@@ -31,12 +31,15 @@ type App struct {
 	replica replica
 	current concurrent.Pointer[Process]
 	errors  atomic.Int64 // errors that the application has returned
+
+	failedTest atomic.Bool
 }
 
 // Go runs an application on a goroutine, as a supervised process. If run returns an error, it is
 // restarted after a backoff that grows from 1 ms to 1 s. If it returns nil, it is finished.
 // A panic in run fails the test and ends its Await calls. The application is stopped when the test
-// ends. Once the test function has returned, errors are ignored and nothing is restarted.
+// ends. Once the test function has returned, errors are ignored and nothing is restarted. Use
+// [NoProcessErrors] to make an error fail the test instead.
 //
 // Each call of run is a new incarnation with its own broker addresses, [Process.Addrs]. The test
 // knows all clients that use them by name, in place of their client.id: in [Group.Member],
@@ -97,11 +100,12 @@ func (k *Cluster) supervise(call, name string, run func(context.Context, *Proces
 	test := k.core.TestContext(nil) // a cleanup can start a process too
 	var cleaningUp atomic.Bool
 	a.s = supervisor.New(supervisor.Config{
-		StopLimit: k.core.Options.WaitLimit,
-		Limit:     k.core.Options.Limit,
-		Note:      a.note,
-		Fail:      a.fail,
-		Ending:    func() bool { return test.Err() != nil || cleaningUp.Load() || k.core.Backend.CheckOpen() != nil },
+		StopLimit:  k.core.Options.WaitLimit,
+		Limit:      k.core.Options.Limit,
+		Note:       a.note,
+		Fail:       a.fail,
+		ErrorsFail: k.errorsFail,
+		Ending:     func() bool { return test.Err() != nil || cleaningUp.Load() || k.core.Backend.CheckOpen() != nil },
 		Ended: func() {
 			if p := a.Process(); p != nil {
 				p.link.Ended()
@@ -180,9 +184,9 @@ func (a *App) note(event string, err error) {
 
 func (a *App) fail(err error) {
 	if a.k.tb != nil {
-		err = fmt.Errorf("process %q: %w", a.name, err)
-		defer a.k.waits.TestFailed(err) // some frameworks panic in Error
-		a.k.fail(fmt.Errorf("fakekafka: %w", err))
+		a.failedTest.Store(true)
+		defer a.k.waits.TestFailed() // some frameworks panic in Error
+		a.k.fail(fmt.Errorf("fakekafka: process %q: %w", a.name, err))
 	}
 }
 
@@ -233,14 +237,15 @@ func (a *App) explainStop(stop func() error) error {
 func (a *App) Process() *Process { return concurrent.Load(&a.current) }
 
 // Err returns the most recent error that the application returned or that kept it from starting.
-// Errors after a crash or the end of the test, and [context.Canceled] after Stop, are ignored.
+// Errors after a crash, and [context.Canceled] after Stop, are ignored. So are those after the end of
+// the test, except with [NoProcessErrors].
 func (a *App) Err() error { return a.s.Err() }
 
 // Exited waits until the application has returned nil or the test has stopped or crashed it.
 func (a *App) Exited(ctx context.Context) error {
-	return a.k.waits.Run(ctx, func() error {
+	return a.k.withProcessEnds(a.k.waits.Run(ctx, func() error {
 		return a.withReplica(func(a *App) error { return a.exited(ctx) })
-	})
+	}))
 }
 
 func (a *App) exited(ctx context.Context) error {

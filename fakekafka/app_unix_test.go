@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 )
 
 func TestExecSignalsTheProcessGroup(t *testing.T) {
@@ -59,4 +60,54 @@ func TestExecRestartsAFailedChildButNotAMissingProgram(t *testing.T) {
 	app = k.Exec("missing", func(*fakekafka.Process) *exec.Cmd { return exec.Command("fakekafka-no-such-program") })
 	app.AwaitExit(t)
 	require.ErrorIs(t, app.Err(), exec.ErrNotFound)
+}
+
+func TestNoProcessErrorsWithAChild(t *testing.T) {
+	t.Parallel()
+	const runs = "echo; while :; do sleep 0.01; done"
+	for name, c := range map[string]struct {
+		script     string
+		ownContext bool                 // the command has the test's context
+		end        func(*fakekafka.App) // nil: the test ends
+		want       string
+	}{
+		"fails":                 {script: "echo; echo no database >&2; exit 3", end: func(a *fakekafka.App) { a.Exited(t.Context()) }, want: "exit status 3; its output ends with:\nno database"},
+		"fails in Stop":         {script: "trap 'exit 4' TERM; " + runs, end: func(a *fakekafka.App) { a.Stop() }, want: "exit status 4"},
+		"fails at the end":      {script: "trap 'exit 4' TERM; " + runs, want: "exit status 4"},
+		"handles the signal":    {script: "trap 'exit 0' TERM; " + runs},
+		"dies of the signal":    {script: runs},
+		"reports the signal":    {script: "trap 'exit 143' TERM; " + runs},
+		"crashes":               {script: runs, end: (*fakekafka.App).Crash},
+		"ends with its context": {script: runs, ownContext: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r, w, err := os.Pipe()
+			require.NoError(t, err)
+			defer r.Close()
+			defer w.Close()
+			tb := faketb.New(t)
+			app := fakekafka.Start(tb, fakekafka.NoProcessErrors()).Exec("child", func(*fakekafka.Process) *exec.Cmd {
+				cmd := exec.Command("sh", "-c", c.script)
+				if c.ownContext {
+					cmd = exec.CommandContext(tb.Context(), "sh", "-c", c.script)
+				}
+				cmd.Stdout = w
+				return cmd
+			})
+			_, err = r.Read(make([]byte, 1)) // its trap is set
+			require.NoError(t, err)
+			if c.end != nil {
+				c.end(app)
+			}
+			if c.ownContext {
+				tb.Cleanup(func() { app.AwaitExit(t) }) // before Stop
+			}
+			if failures := tb.End(); c.want == "" {
+				require.Empty(t, failures)
+			} else {
+				require.Contains(t, failures, `fakekafka: process "child": `+c.want)
+			}
+			require.Equal(t, 1, app.Process().Incarnation())
+		})
+	}
 }

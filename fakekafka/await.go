@@ -18,7 +18,7 @@ func (k *Cluster) await(tb testing.TB, group string, contextForm func(context.Co
 	defer cancel()
 	if err := contextForm(ctx); err != nil {
 		k.beforeFatal(tb)
-		fatalIfError(tb, wait.WithEarlyEnd(ctx, err))
+		fatalIfError(tb, err)
 	}
 	k.waits.AwaitUndisturbed(ctx)
 }

@@ -275,17 +275,18 @@ func TestPanicEndsTheAwaitCallsOfItsTest(t *testing.T) {
 	for _, inSearch := range []bool{false, true} {
 		t.Run(fmt.Sprint("search=", inSearch), func(t *testing.T) {
 			forEachWait(t, inSearch, func(t *testing.T, c waitCall) {
-				c.k.Go("worker", panicAfter(time.Second))
+				c.k.Go("worker", func(ctx context.Context, p *fk.Process) error {
+					return panicAfter(time.Duration(p.Incarnation()-1)*time.Hour+time.Second)(ctx, p)
+				})
 				for _, want := range []time.Duration{time.Second, 0} { // a running wait, and a later one
 					took, err := c.run()
 					require.Error(t, err)
 					if c.withContext {
 						require.Equal(t, defaultLimit, took)
-						require.NotContains(t, err.Error(), "ended early")
 						continue
 					}
 					require.Equal(t, want, took)
-					require.Equal(t, `    the wait ended early, because the test has failed: process "worker": panic: nil map`, strings.Split(err.Error(), "\n")[1])
+					require.Equal(t, `    process "worker" has failed once, which fails the test and ends its Await calls: panic: nil map`, secondLine(err.Error()))
 				}
 				require.Contains(t, c.owner.Errors(), "nil map")
 			})

@@ -2,7 +2,6 @@ package fakekafka
 
 import (
 	"context"
-	"fmt"
 	"testing"
 )
 
@@ -11,10 +10,6 @@ import (
 func (k *Cluster) drain(tb testing.TB) {
 	tb.Helper()
 	k.await(tb, "", func(ctx context.Context) error {
-		err := k.waits.Run(ctx, func() error { return k.core.Backend.AwaitDrain(ctx) })
-		if err != nil {
-			return fmt.Errorf("fakekafka: %w", err)
-		}
-		return nil
+		return k.explain(k.waits.Run(ctx, func() error { return k.core.Backend.AwaitDrain(ctx) }))
 	})
 }

@@ -39,6 +39,14 @@ func (k *Cluster) blockers() []string {
 	return slices.Concat(k.diagnose().KeptOut(k.core.Prefix), k.activeBlocks(), k.sharedPauseHint(), k.registryFaults(), k.diagnose().Obstacles())
 }
 
+// explain completes the error of a wait or assertion that is not about a group. It returns nil for nil.
+func (k *Cluster) explain(err error, hints ...string) error {
+	if err == nil {
+		return nil
+	}
+	return k.withProcessEnds(fmt.Errorf("fakekafka: %w%s", err, lines(hints)))
+}
+
 // explainMembers adds a diagnosis to the failure of a call that needed at least n members,
 // including the named ones. n is 0 if the call expects no particular number.
 func (g *Group) explainMembers(err error, n int, members ...string) error {

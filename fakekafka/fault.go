@@ -377,5 +377,5 @@ func (k *Cluster) explainRule(rule *fault.Rule, err error) error {
 		hints = append(hints, why)
 	}
 	hints = append(hints, k.backlog(rule.Senders())...)
-	return fmt.Errorf("fakekafka: %w%s", err, lines(append(hints, k.blockers()...)))
+	return k.explain(err, append(hints, k.blockers()...)...)
 }

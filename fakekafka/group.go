@@ -126,8 +126,8 @@ func (g *Group) snapshot() GroupState {
 // other events.
 func (g *Group) History() []Event { return g.k.embedded().Journal.History(g.id) }
 
-// wrapError adds the group's name, the blockers, the hints and the timeline to err. It returns nil
-// if err is nil.
+// wrapError adds the group's name, the processes that have ended, the blockers, the hints and the
+// timeline to err. It returns nil if err is nil.
 func (g *Group) wrapError(err error, hints ...string) error {
 	if err == nil {
 		return nil
@@ -147,7 +147,7 @@ func (g *Group) wrapError(err error, hints ...string) error {
 	details += lines(g.k.blockers()) + lines(hints)
 	err = fmt.Errorf("fakekafka: group %s: %w%s\n%s",
 		display.Name(g.id), wait.WithCauses(err, g.races()...), details, g.recentTimeline(events, 0))
-	return &groupError{g: g, error: err, events: len(events)}
+	return &groupError{g: g, error: g.k.withProcessEnds(err), events: len(events)}
 }
 
 // groupError is an error that shows a group's timeline.

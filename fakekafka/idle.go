@@ -2,7 +2,6 @@ package fakekafka
 
 import (
 	"context"
-	"fmt"
 	"strings"
 	"testing"
 
@@ -64,7 +63,7 @@ func (k *Cluster) untilNothing(ctx context.Context, wanted string, find func(exp
 		return wait.ResultOf(len(busy) == 0, strings.Join(busy, "; "))
 	}
 	if err := k.waits.Until(ctx, wait.Spec{Wanted: wanted, Check: check, AllGroups: true, Drain: true, Outlast: true}); err != nil {
-		return fmt.Errorf("fakekafka: %w%s", err, lines(k.blockers()))
+		return k.explain(err, k.blockers()...)
 	}
 	return nil
 }

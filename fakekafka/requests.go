@@ -102,7 +102,7 @@ func (q *RequestQuery) Counted(ctx context.Context, n int) error {
 		return have >= n, fmt.Sprint(have)
 	})
 	if err != nil {
-		return fmt.Errorf("fakekafka: %w%s%s", err, q.missingHint(), lines(q.k.blockers()))
+		return q.k.explain(fmt.Errorf("%w%s", err, q.missingHint()), q.k.blockers()...)
 	}
 	return nil
 }

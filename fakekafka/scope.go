@@ -21,7 +21,8 @@ import (
 // removes its rules, scripted members, topics, empty groups and the ACLs on its names; Close on a
 // scope does nothing. The clock, the brokers, users and certificates remain shared.
 //
-// The options [Topic], [Partitioner] and [WaitLimit] are allowed. See docs/shared-clusters.md.
+// The options [Topic], [Partitioner], [WaitLimit] and [NoProcessErrors] are allowed. See
+// docs/shared-clusters.md.
 func (k *Cluster) Scope(tb testing.TB, opts ...Option) *Cluster {
 	tb.Helper()
 	own, err := core.Collect(opts)
@@ -29,7 +30,7 @@ func (k *Cluster) Scope(tb testing.TB, opts ...Option) *Cluster {
 		tb.Fatal(err)
 	}
 	if own.OtherThan("Topics") != "" || own.Connect != nil {
-		tb.Fatal("fakekafka: Scope accepts only the options Topic, Partitioner and WaitLimit; pass the others to New or Start")
+		tb.Fatal("fakekafka: besides NoProcessErrors, Scope accepts only the options Topic, Partitioner and WaitLimit; pass the others to New or Start")
 	}
 	if err := k.core.Backend.CheckOpen(); err != nil {
 		tb.Fatalf("fakekafka: Scope: %v", err)

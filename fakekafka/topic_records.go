@@ -164,12 +164,12 @@ func (t *TopicHandle) until(ctx context.Context, e match.Expectation) (records [
 	case differs:
 		return nil, t.mismatchError(e, err)
 	}
-	return nil, fmt.Errorf("fakekafka: %w", err)
+	return nil, t.k.explain(err)
 }
 
 // mismatchError returns the error for records that do not satisfy an expectation.
 func (t *TopicHandle) mismatchError(e match.Expectation, err error) error {
-	return symptom.Attach(fmt.Errorf("fakekafka: %w", err), symptom.Symptom{
+	return symptom.Attach(t.k.explain(err), symptom.Symptom{
 		Topic:     t.name,
 		Missing:   e.Kind != match.AtMostOnce,
 		Repeated:  e.Kind != match.AtLeastOnce,
@@ -195,10 +195,9 @@ func (t *TopicHandle) requireAllMatched(tb testing.TB) {
 	topic := strings.TrimSuffix(t.text(), ",")
 	switch unmatched, err := t.view().Unmatched(); {
 	case err != nil:
-		tb.Fatalf("fakekafka: wanted no more records in %s: %v", topic, err)
+		tb.Fatal(t.k.explain(fmt.Errorf("wanted no more records in %s: %w", topic, err)))
 	case unmatched != "":
-		err := fmt.Errorf("fakekafka: wanted no more records in %s; got %s%s",
-			topic, unmatched, lines(t.view().Unencoded(match.AllRecords)))
+		err := t.k.explain(fmt.Errorf("wanted no more records in %s; got %s", topic, unmatched), t.view().Unencoded(match.AllRecords)...)
 		tb.Fatal(symptom.Attach(err, symptom.Symptom{Topic: t.name, Repeated: true}))
 	}
 }

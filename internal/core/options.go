@@ -23,6 +23,8 @@ type Options struct {
 	Memory    *memnet.Network // nil: TCP
 	WaitLimit time.Duration
 
+	NoProcessErrors bool
+
 	WaitLimitSet bool // WaitLimit was given
 	FetchWaitSet bool // MaxFetchWait was given
 	OwnListeners bool // ListenFunc was given

@@ -29,6 +29,8 @@ type Run interface {
 	Limit(time.Duration) (context.Context, context.CancelFunc)
 	// WaitEnded is called when a wait succeeds, or reaches the deadline of its context.
 	WaitEnded(expired bool)
+	// HasFaults reports whether the run's schedule has any.
+	HasFaults() bool
 	// Disturbing reports whether the search has added a member to a group, and the group has yet to
 	// recover from it. The control loop is notified when that ends. It may be called on the loop.
 	Disturbing() bool

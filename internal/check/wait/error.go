@@ -47,16 +47,6 @@ func (e *evaluation) errorOf(err error, began time.Time) error {
 	return fmt.Errorf("wanted %s: %w", wanted, cmp.Or(e.Ended(), err))
 }
 
-// WithEarlyEnd adds the cause to the error of an Await call that TestFailed has ended. ctx is from Limit.
-func WithEarlyEnd(ctx context.Context, err error) error {
-	failure, ok := context.Cause(ctx).(*testFailure)
-	if !ok {
-		return err
-	}
-	first, _, _ := strings.Cut(failure.Error(), "\n") // the test has shown the rest
-	return WithCauses(err, "the wait ended early, because the test has failed: "+first)
-}
-
 // WithCauses puts lines below the first line of an error.
 func WithCauses(err error, causes ...string) error {
 	if len(causes) == 0 {

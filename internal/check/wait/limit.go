@@ -33,7 +33,7 @@ const (
 func (r *Runner) Limit(tb testing.TB, group string) (context.Context, context.CancelFunc) {
 	began := time.Now()
 	timed, length, cancel := r.timeLimit(tb, group, began)
-	ctx, end := context.WithCancelCause(timed)
+	ctx, end := context.WithCancel(timed)
 	return &limit{ctx, span{began, length, end}}, cancel
 }
 

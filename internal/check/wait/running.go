@@ -1,7 +1,6 @@
 package wait
 
 import (
-	"cmp"
 	"context"
 	"sync"
 	"time"
@@ -9,17 +8,17 @@ import (
 
 // running records the waits that a test is in. Lockstep reads them, and a failure ends them.
 type running struct {
-	mu      sync.Mutex
-	all     map[*span]bool
-	ended   time.Time    // when the last one ended
-	failure *testFailure // nil until TestFailed
+	mu     sync.Mutex
+	all    map[*span]bool
+	ended  time.Time // when the last one ended
+	failed bool      // TestFailed was called
 }
 
 // span is the time that a wait certainly has.
 type span struct {
 	began  time.Time
-	length time.Duration           // 0 if it has no limit
-	end    context.CancelCauseFunc // nil unless it is an Await call
+	length time.Duration      // 0 if it has no limit
+	end    context.CancelFunc // nil unless it is an Await call
 }
 
 func (s span) halfOver() time.Time { return s.began.Add(s.length / 2) }
@@ -53,16 +52,13 @@ func timeLeft(ctx context.Context) time.Duration {
 	return 0
 }
 
-// testFailure is the cause of a limit that TestFailed has ended.
-type testFailure struct{ error }
-
-// TestFailed ends the Await calls in progress and all later ones, unless their condition is met. cause
-// has already failed their test, so nothing is gained by waiting. Context forms are not affected.
-func (r *Runner) TestFailed(cause error) {
+// TestFailed ends the Await calls in progress and all later ones, unless their condition is met. Their
+// test has failed, so nothing is gained by waiting. Context forms are not affected.
+func (r *Runner) TestFailed() {
 	w := &r.running
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.failure = cmp.Or(w.failure, &testFailure{cause})
+	w.failed = true
 	for wait := range w.all {
 		w.endIfFailed(wait)
 	}
@@ -70,8 +66,8 @@ func (r *Runner) TestFailed(cause error) {
 
 // endIfFailed requires w.mu.
 func (w *running) endIfFailed(wait *span) {
-	if w.failure != nil && wait.end != nil {
-		wait.end(w.failure)
+	if w.failed && wait.end != nil {
+		wait.end()
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os/exec"
 	"runtime"
+	"sync/atomic"
 
 	"github.com/fakekafka/fakekafka/internal/concurrent"
 )
@@ -27,6 +28,10 @@ func (in *Incarnation) RunCommand(ctx context.Context, cmd *exec.Cmd) error {
 	}
 	if in.hasChild.Store(true); in.Crashed() {
 		return nil
+	}
+	var canceled atomic.Bool // by the command's own context, which is often the test's
+	if cancel := cmd.Cancel; cancel != nil {
+		cmd.Cancel = func() error { canceled.Store(true); return cancel() }
 	}
 	streams, err := connectStreams(cmd)
 	if err != nil {
@@ -56,8 +61,10 @@ func (in *Incarnation) RunCommand(ctx context.Context, cmd *exec.Cmd) error {
 	reached := c.awaitGroup(cmd.ProcessState)
 	in.handledStop.Store(reached == handled)
 	killedByStop := reached == killed && !failed
+	// Windows reports a kill as an exit status.
+	killedByContext := canceled.Load() && (runtime.GOOS == "windows" || cmd.ProcessState == nil || !cmd.ProcessState.Exited())
 	switch output := streams.finish(); {
-	case err == nil, ctx.Err() != nil && (killedByStop || terminated(cmd.ProcessState)):
+	case err == nil, killedByContext && in.cfg.Ending(), ctx.Err() != nil && (killedByStop || terminated(cmd.ProcessState)):
 		return nil
 	case output != "":
 		return fmt.Errorf("%w; its output ends with:\n%s", err, output)

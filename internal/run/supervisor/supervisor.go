@@ -7,9 +7,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os/exec"
-	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/concurrent"
@@ -34,10 +33,13 @@ type Config struct {
 	Note func(event string, err error)
 	// Fail receives panics and errors that a restart cannot fix.
 	Fail func(error)
+	// ErrorsFail, if set, reports whether any error is passed to Fail instead of causing a restart.
+	ErrorsFail func() bool
 	// Ended is called when the result of Supervisor.Running may have changed to false.
 	Ended func()
 	// Ending reports whether the test has ended, so that Stop is about to be called. From then on
-	// nothing is restarted automatically, and only a panic or a missing program is a failure.
+	// nothing is restarted automatically, and only a panic or a missing program is a failure,
+	// unless ErrorsFail is true.
 	Ending func() bool
 	// StopLimit bounds a graceful stop.
 	StopLimit time.Duration
@@ -65,12 +67,13 @@ type Program struct {
 type Supervisor struct {
 	cfg        Config
 	restarting chan struct{} // a semaphore that serializes Restart
+	panicked   atomic.Bool   // only the first panic is passed to Fail
 
 	mu        sync.Mutex
 	term      *term
 	current   *Incarnation
 	err       error
-	panicked  bool
+	ends      Ends
 	lingering []chan struct{} // closed when crashed functions return
 }
 
@@ -219,13 +222,11 @@ func (s *Supervisor) launch(t *term) (*Incarnation, error) {
 	var err error
 	if in.program, err = s.cfg.Open(in); err != nil {
 		in.cancelRun()
-		s.mu.Lock()
-		s.err = err
-		s.mu.Unlock()
+		s.noteFailure(err)
 		return nil, err
 	}
 	s.mu.Lock()
-	s.current = in
+	s.current, s.ends.IsFinished = in, false
 	over = t.over()
 	s.mu.Unlock()
 	if over {
@@ -285,30 +286,5 @@ func (s *Supervisor) await(in *Incarnation) (restart bool) {
 		}
 		return true
 	}
-	if in.err == nil || stopping && errors.Is(in.err, context.Canceled) {
-		s.cfg.Note("exited", nil)
-		return in.redeployed.Load()
-	}
-	panicked := errors.As(in.err, new(*panicError))
-	firstLine, _, _ := strings.Cut(in.err.Error(), "\n")
-	if ending && !panicked && !errors.Is(in.err, exec.ErrNotFound) && !errors.Is(in.err, errNilCommand) {
-		s.cfg.Note("exited at the end of the test: "+firstLine, nil)
-		return false
-	}
-	permanent := errors.As(in.err, new(startError))
-	s.mu.Lock()
-	s.err = in.err
-	// A test can cancel a command's context in a deferred call, before its end can be detected.
-	report := permanent && !errors.Is(in.err, context.Canceled) || panicked && !s.panicked
-	s.panicked = s.panicked || panicked
-	s.mu.Unlock()
-	noted := in.err
-	if report { // Fail prints the stack
-		noted = errors.New(firstLine)
-	}
-	s.cfg.Note("failed", noted)
-	if report {
-		s.cfg.Fail(in.err)
-	}
-	return !permanent
+	return s.handleResult(in, stopping, ending)
 }

@@ -25,6 +25,8 @@ func (h hooks) Exclusive()                                                  { h.
 // WaitEnded notes how the test's latest wait has ended. The waits after Test are the judge's polls.
 func (h hooks) WaitEnded(expired bool) { h.r.t.waitExpired.Store(expired && !h.r.returned.Load()) }
 
+func (h hooks) HasFaults() bool { return len(h.r.Schedule) > 0 }
+
 func (h hooks) Disturbing() bool { return h.r.Disturbing() }
 
 // Stopping is false after Test, because the judge has its own rules for a restart.
