@@ -10,6 +10,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	fk "github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/backend"
+	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 )
 
@@ -183,4 +185,28 @@ func TestAwaitedProcessDoesNotUseUpTheLimit(t *testing.T) {
 			}, append(c.opts, fk.Topic("o", 2))...)
 		})
 	}
+}
+
+// otherBackend hides that a backend is the embedded one, so that it counts as a real cluster.
+type otherBackend struct{ backend.Backend }
+
+type remoteTB struct {
+	testing.TB
+	core.Remote
+}
+
+func TestHTTPWaitOnARealClusterIsNotExtended(t *testing.T) {
+	t.Parallel()
+	fk.Bubble(t, func(t *testing.T, embedded *fk.Cluster) {
+		connect := func() (backend.Backend, error) { return otherBackend{core.Of(embedded).Backend}, nil }
+		k, err := fk.New(backend.NewOption(connect).(fk.Option))
+		require.NoError(t, err)
+		ctx, cancel := context.WithTimeout(t.Context(), defaultLimit)
+		defer cancel()
+		began := time.Now()
+		failure(t, func(tb testing.TB) {
+			k.Group("g").AwaitStable(remoteTB{tb, core.Remote{Limit: ctx, WithoutLimit: t.Context()}}, 1)
+		})
+		require.Equal(t, defaultLimit, time.Since(began))
+	})
 }

@@ -44,7 +44,7 @@ func (c waitCall) run() (took time.Duration, err error) {
 	} else if text := faketb.FatalMessage(c.t, c.waitForms.await); text != "" {
 		err = errors.New(text)
 	}
-	return time.Since(began), err
+	return time.Since(began).Truncate(time.Microsecond), err // Fetching sleeps for a nanosecond
 }
 
 // pass meets the wait's condition, and requires that it passes at once.
@@ -320,6 +320,22 @@ func TestPanicThatEndsNoWait(t *testing.T) {
 				time.AfterFunc(2*time.Second, func() { k.Topic("late").Create(1) })
 				k.Topic("late").AwaitRecords(t, fk.AtMostOnce(fk.V("x")))
 			})
+		})
+	}
+}
+
+// Two concurrent calls of synctest.Wait panic, so a context form must make none.
+func TestFetchingBesideSynctestWait(t *testing.T) {
+	t.Parallel()
+	for range 50 {
+		withWaitFixture(t, "consumer", nil, func(fx *waitFixture) {
+			fx.join()
+			result := make(chan error, 1)
+			go func() { result <- fx.g.Fetching(fx.t.Context()) }()
+			fx.a.Do(fetchFrom(0, 0, -1, "o", 0))
+			runtime.Gosched()
+			synctest.Wait()
+			require.NoError(fx.t, <-result)
 		})
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"testing"
+	"time"
 
 	"github.com/fakekafka/fakekafka/internal/broker/coordinator"
 	"github.com/fakekafka/fakekafka/internal/run/bubble"
@@ -11,20 +12,27 @@ import (
 
 // Fetching is like [Group.AwaitFetching], but returns an error. The context bounds the wait.
 func (g *Group) Fetching(ctx context.Context) error {
+	// A context form often runs beside the test, whose own synctest.Wait would panic during ours. A
+	// sleep in a bubble also ends only when all goroutines are blocked.
+	return g.fetching(ctx, func() { time.Sleep(time.Nanosecond) })
+}
+
+// fetching calls settle in a bubble, to let the clients do all that needs no time.
+func (g *Group) fetching(ctx context.Context, settle func()) error {
 	g.k.skipIfReal(g.k.tb)
 	if err := g.checkID(); err != nil {
 		return g.wrapError(fmt.Errorf("wanted a group that fetches: %w", err))
 	}
 	c := g.limitedProgress()
-	fetching := func() (bool, string) { return c.Fetching(g.id) }
+	isFetching := func() (bool, string) { return c.Fetching(g.id) }
 	for {
-		err := g.untilMembers(ctx, coordinator.AnySize, "every partition to be fetched", fetching)
+		err := g.untilMembers(ctx, coordinator.AnySize, "every partition to be fetched", isFetching)
 		if err != nil || !bubble.Active() {
 			return g.explainMembers(err, 1)
 		}
 		// In a bubble, a fetch that the client canceled before it rejoined can have the same timestamp
 		// as its new assignment. Let the client close that connection, and check again.
-		if bubble.Settle(); g.k.checkNow("", fetching) == nil {
+		if settle(); g.k.checkNow("", isFetching) == nil {
 			return nil
 		}
 	}
@@ -52,5 +60,5 @@ func (g *Group) Fetching(ctx context.Context) error {
 func (g *Group) AwaitFetching(tb testing.TB) {
 	tb.Helper()
 	g.k.skipIfReal(tb)
-	g.await(tb, g.Fetching)
+	g.await(tb, func(ctx context.Context) error { return g.fetching(ctx, bubble.Settle) })
 }

@@ -85,14 +85,30 @@ func TestWaitIgnoresAStopThatTheTestBlocks(t *testing.T) {
 func TestWaitEndsBeforeABlockedWorkerIsKilled(t *testing.T) {
 	t.Parallel()
 	var waited atomic.Bool
-	restarting(t, func(p *fakekafka.Process) {
-		for !waited.Load() && p.Context().Err() == nil {
-			time.Sleep(100 * time.Millisecond)
-		}
-	}, func(t testing.TB, k *fakekafka.Cluster) {
+	restarting(t, blockedUntil(&waited), func(t testing.TB, k *fakekafka.Cluster) {
 		waited.Store(false)
 		defer waited.Store(true)
 		k.Group("g").AwaitStable(t, 1)
 		require.NotContains(t, k.Timeline(), "crashed")
 	})
+}
+
+func TestContextFormPassesAtItsDeadlineBesideABlockedWorker(t *testing.T) {
+	t.Parallel()
+	var waited atomic.Bool
+	restarting(t, blockedUntil(&waited), func(t testing.TB, k *fakekafka.Cluster) {
+		waited.Store(false)
+		defer waited.Store(true)
+		ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+		defer cancel()
+		require.NoError(t, k.Group("g").Stable(ctx, 1))
+	})
+}
+
+func blockedUntil(released *atomic.Bool) func(*fakekafka.Process) {
+	return func(p *fakekafka.Process) {
+		for !released.Load() && p.Context().Err() == nil {
+			time.Sleep(100 * time.Millisecond)
+		}
+	}
 }

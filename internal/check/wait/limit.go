@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"math"
-	"slices"
 	"testing"
 	"time"
 
@@ -17,7 +16,9 @@ import (
 // A limit does not count the time that the broker itself takes, so a wait can outlast it:
 //
 //   - Every limit grows by the time for which lockstep delays an admission for a starting process.
-//   - The default limit also grows while a group is changing; see isChanging.
+//   - The default limit also grows while a group waits for its next target assignment. A group's
+//     own wait also continues while a rebalance waits for a live client, which at the default timers
+//     of some clients takes longer than that limit.
 //
 // The deadline of a context and the timeout of an HTTP request are exact.
 const (
@@ -42,7 +43,7 @@ func (r *Runner) timeLimit(tb testing.TB, group string, began time.Time) (contex
 	o, remote := r.Cluster.Options, core.RemoteOf(tb)
 	parent, length, isDefault := context.Background(), o.WaitLimit, !o.WaitLimitSet
 	switch {
-	case remote.WithoutLimit != nil:
+	case remote.WithoutLimit != nil && !r.Cluster.IsReal():
 		parent, length, isDefault = remote.WithoutLimit, core.DefaultWaitLimit, true
 	case remote.Limit != nil:
 		ctx, cancel := context.WithCancel(remote.Limit)
@@ -60,9 +61,14 @@ func (r *Runner) timeLimit(tb testing.TB, group string, began time.Time) (contex
 	// Most waits end sooner, and pay only for this timer.
 	timer := time.AfterFunc(length-lead, func() {
 		r.awaitAdmissionDelay(ctx, began, length-lead)
-		if !isDefault || r.awaitQuiet(ctx, group) {
-			end(context.DeadlineExceeded)
+		switch {
+		case !isDefault:
+		case group != "":
+			r.awaitQuietGroup(ctx, group)
+		default:
+			r.awaitQuietGroups(ctx)
 		}
+		end(context.DeadlineExceeded) // it has no effect if ctx has ended
 	})
 	return ctx, beforeDeadline(tb, length), func() {
 		timer.Stop()
@@ -83,39 +89,40 @@ func (r *Runner) awaitAdmissionDelay(ctx context.Context, began time.Time, d tim
 	}
 }
 
-// awaitQuiet waits until no group has been changing for afterChange. It returns false if ctx ends first.
-func (r *Runner) awaitQuiet(ctx context.Context, group string) bool {
-	loop, isChanging := r.embedded().Loop, r.isChanging(group)
+// awaitQuietGroup waits until a group has not been changing for afterChange, or ctx ends.
+func (r *Runner) awaitQuietGroup(ctx context.Context, group string) {
+	b, checker := r.embedded(), progress.NewChecker(r.Cluster.Backend, r.Cluster.Prefix, 0)
+	isChanging := func() bool { return b.Groups.AwaitsClient(group) || checker.AwaitsTarget(group) }
 	for ctx.Err() == nil {
 		quiet, cancel := context.WithTimeout(ctx, afterChange)
-		err := loop.Await(quiet, isChanging)
+		err := b.Loop.Await(quiet, isChanging)
 		if err != nil {
-			<-quiet.Done() // the cluster may have closed, which does not end every wait
+			<-quiet.Done() // if the cluster has closed, the wait reports that and not a timeout
 		}
 		if cancel(); err != nil {
-			break
+			return
 		}
-		_ = loop.Await(ctx, func() bool { return !isChanging() })
+		_ = b.Loop.Await(ctx, func() bool { return !isChanging() })
 	}
-	return ctx.Err() == nil
 }
 
-// isChanging returns the condition under which the default limit grows. It runs on the loop.
-//
-// At the default timers of some clients, a healthy rebalance takes longer than that limit. A group's
-// wait therefore continues while the group waits for a live client or for its next target. Any other
-// wait continues only for the second, in any group, and for the rebalance that then follows.
-func (r *Runner) isChanging(group string) func() bool {
-	co, checker := r.embedded().Groups, progress.NewChecker(r.Cluster.Backend, r.Cluster.Prefix, 0)
-	followed := map[string]bool{}
-	return func() bool {
-		ids := []string{group}
-		if group == "" {
-			ids = r.groupIDs()
+// awaitQuietGroups is awaitQuietGroup for all groups of the scope. A rebalance counts only if it follows
+// a wait for a target. It samples the groups, because reading all of them after each turn would slow
+// the loop down. A change that is shorter than the interval has not used up the limit.
+func (r *Runner) awaitQuietGroups(ctx context.Context) {
+	const interval = 250 * time.Millisecond
+	b, checker := r.embedded(), progress.NewChecker(r.Cluster.Backend, r.Cluster.Prefix, 0)
+	changing := map[string]bool{}
+	for end := time.Now().Add(afterChange); time.Now().Before(end); {
+		if concurrent.ClosedWithin(ctx.Done(), min(interval, time.Until(end))) {
+			return
 		}
-		return slices.ContainsFunc(ids, func(id string) bool {
-			followed[id] = checker.AwaitsTarget(id) || ((followed[id] || group != "") && co.AwaitsClient(id))
-			return followed[id]
+		b.Loop.Inspect(func() {
+			for _, id := range r.groupIDs() {
+				if changing[id] = checker.AwaitsTarget(id) || (changing[id] && b.Groups.AwaitsClient(id)); changing[id] {
+					end = time.Now().Add(afterChange)
+				}
+			}
 		})
 	}
 }

@@ -19,13 +19,16 @@ func (r *Runner) AwaitUndisturbed(ctx context.Context) {
 	}
 }
 
-// searchWork describes a change that a search is making to the groups, or returns "". It runs on the
-// loop.
-func (r *Runner) searchWork() string {
-	switch search := r.Cluster.Options.Search; {
-	case r.Disturbed():
+// searchWork describes a change to the groups that a search is making and the wait must outlast, or
+// returns "". It runs on the loop.
+//
+// last means that the wait's context has ended. A state that is true then is accepted, unless it is
+// about members and one of them may be the search's own. The test may be blocking a stopping process.
+func (e *evaluation) searchWork(last bool) string {
+	switch search := e.Cluster.Options.Search; {
+	case e.Disturbed() && !(last && e.Drain):
 		return "the search is moving partitions"
-	case search != nil && search.Stopping() && !r.testBlocks():
+	case search != nil && !last && search.Stopping() && !e.testBlocks():
 		return "the search is restarting a process"
 	}
 	return ""

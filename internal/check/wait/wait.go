@@ -163,10 +163,8 @@ func (e *evaluation) await(ctx context.Context) (err error) {
 func (e *evaluation) evaluate(last bool) bool {
 	// These come first, so that Check sees the effects of all that they no longer report.
 	pending, searchWork := e.unprocessed(), ""
-	// At the end of a wait that drains, a search's work is no reason to fail: unlike the members
-	// of a group, a lag of 0 is not the search's doing.
-	if e.Outlast && !(last && e.Drain) {
-		searchWork = e.searchWork()
+	if e.Outlast {
+		searchWork = e.searchWork(last)
 	}
 	switch e.result, e.saw = e.Check(last); {
 	case e.result != Met:
