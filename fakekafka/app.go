@@ -241,7 +241,8 @@ func (a *App) Process() *Process { return concurrent.Load(&a.current) }
 // the test, except with [NoProcessErrors].
 func (a *App) Err() error { return a.s.Err() }
 
-// Exited waits until the application has returned nil or the test has stopped or crashed it.
+// Exited waits until the application has returned nil or the test has stopped or crashed it. With
+// [NoProcessErrors], it returns an error if the application has failed.
 func (a *App) Exited(ctx context.Context) error {
 	return a.k.withProcessEnds(a.k.waits.Run(ctx, func() error {
 		return a.withReplica(func(a *App) error { return a.exited(ctx) })
@@ -253,6 +254,9 @@ func (a *App) exited(ctx context.Context) error {
 	select {
 	case <-done:
 	case <-ctx.Done():
+	}
+	if a.s.Ends().IsFailed {
+		return fmt.Errorf("fakekafka: process %q did not finish", a.name) // Exited adds the error
 	}
 	if concurrent.Closed(done) { // select chooses at random if ctx has ended too
 		return nil

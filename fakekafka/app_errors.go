@@ -27,9 +27,7 @@ func NoProcessErrors() Option {
 
 // errorsFail reports whether NoProcessErrors applies now. A closed cluster causes errors by itself.
 func (k *Cluster) errorsFail() bool {
-	o := k.core.Options
-	hasFaults := o.Search != nil && o.Search.HasFaults()
-	return o.NoProcessErrors && !hasFaults && k.core.Backend.CheckOpen() == nil
+	return k.core.Options.NoProcessErrors && !k.hasFaults() && k.core.Backend.CheckOpen() == nil
 }
 
 // withProcessEnds puts the processes that have failed or finished below the first line of a failure.

@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
+	"net/url"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -23,6 +25,19 @@ func untilStopped(last func(context.Context) error) service {
 }
 
 func returning(err error) service { return func(context.Context, *fk.Process) error { return err } }
+
+// errorList unwraps to one error after another, as some libraries' lists of errors do.
+type errorList []error
+
+func (l errorList) Error() string        { return l[0].Error() }
+func (l errorList) Is(target error) bool { return errors.Is(l[0], target) }
+
+func (l errorList) Unwrap() error {
+	if len(l) == 1 {
+		return nil
+	}
+	return l[1:]
+}
 
 func TestNoProcessErrors(t *testing.T) {
 	t.Parallel()
@@ -44,7 +59,14 @@ func TestNoProcessErrors(t *testing.T) {
 		"error at the end":       {flush, nil, "flush failed", 1},
 		"error and cancellation": {untilStopped(func(ctx context.Context) error { return errors.Join(ctx.Err(), errFlush) }), stop, "flush failed", 1},
 		"deadline in Stop":       {untilStopped(func(context.Context) error { return context.DeadlineExceeded }), stop, "deadline exceeded", 1},
+		"list of errors":         {untilStopped(func(ctx context.Context) error { return errorList{errFlush, ctx.Err()} }), stop, "flush failed", 1},
 
+		"list of cancellations": {untilStopped(func(ctx context.Context) error { return errorList{ctx.Err(), ctx.Err()} }), stop, "", 1},
+		"printed cause":         {untilStopped(func(ctx context.Context) error { return fmt.Errorf("polling: %v", context.Cause(ctx)) }), stop, "", 1},
+		"canceled dial": {untilStopped(func(ctx context.Context) error {
+			_, err := new(net.Dialer).DialContext(ctx, "tcp", "127.0.0.1:0")
+			return &url.Error{Op: "Get", URL: "http://payments", Err: err}
+		}), stop, "", 1},
 		"finished":             {returning(nil), run, "", 1},
 		"cancellation":         {untilStopped(context.Context.Err), stop, "", 1},
 		"cause":                {untilStopped(context.Cause), restart, "", 2},
@@ -123,6 +145,21 @@ func TestProcessErrorEndsTheAwaitCalls(t *testing.T) {
 		text := failure(t, func(tb testing.TB) { k.Topic("o").AwaitCount(tb, 1) })
 		require.Equal(t, time.Second, time.Since(began))
 		require.Equal(t, `    process "worker" has failed once, which fails the test and ends its Await calls: bad state`, secondLine(text))
+	})
+}
+
+func TestFailedJobHasNotExited(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		k, err := fk.New(fk.InMemoryNetwork(), fk.NoProcessErrors())
+		require.NoError(t, err)
+		defer k.Close()
+		app := k.Go("job", func(_ context.Context, p *fk.Process) error {
+			return map[int]error{1: errors.New("bad state")}[p.Incarnation()]
+		})
+		require.ErrorContains(t, app.Exited(t.Context()), "bad state")
+		app.Restart()
+		app.AwaitExit(t)
 	})
 }
 

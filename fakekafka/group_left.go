@@ -16,11 +16,12 @@ import (
 // were in the group at that time. Those of an earlier incarnation of a process do not count.
 //
 // A static member does not leave by design, and neither does Kafka Streams in a classic group. The
-// failure says so.
+// failure says so. In a search of package explore, the check applies only to the runs without faults,
+// because a fault can remove a member or keep its leave from arriving.
 func (g *Group) RequireLeft(tb testing.TB, name string) {
 	tb.Helper()
 	g.k.skipIfReal(tb)
-	if g.excused() {
+	if g.k.hasFaults() {
 		return
 	}
 	if name == "" {

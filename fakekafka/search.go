@@ -24,6 +24,11 @@ func (p *Process) announce() {
 	}
 }
 
+// hasFaults reports whether the cluster belongs to a search's run with faults.
+func (k *Cluster) hasFaults() bool {
+	return k.core.Options.Search != nil && k.core.Options.Search.HasFaults()
+}
+
 // excused reports whether the search has taken partitions from the group although its scenario does
 // not list that fault. The checks of members, owners and unsafe commits then pass.
 func (g *Group) excused() bool {

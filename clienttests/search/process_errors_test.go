@@ -41,3 +41,26 @@ func TestNoProcessErrorsFailsTheRunWithoutFaults(t *testing.T) {
 	failure := faketb.Run(t, func(tb testing.TB) { explore.Run(tb, s) })
 	require.Contains(t, failure, "the test fails without any fault:\nfakekafka: process \"worker\": bad state")
 }
+
+// After a crash at its last commit, the worker is stopped before it has joined again.
+func TestRequireLeftChecksOnlyTheRunWithoutFaults(t *testing.T) {
+	t.Parallel()
+	stopping := func(w worker, opts ...fakekafka.Option) explore.Scenario {
+		s := relay(nil, opts...)
+		s.Faults = []explore.Kind{explore.CrashAfter}
+		s.Test = func(t testing.TB, k *fakekafka.Cluster) {
+			k.Topic("in").Produce(fakekafka.V("1"))
+			app := k.Go("worker", w)
+			k.Group("g").AwaitCommitted(t, "in", 0, 1)
+			app.Stop()
+			k.Group("g").RequireLeft(t, "worker")
+		}
+		return s
+	}
+	require.Positive(t, requireCore(t, stopping(correct, fakekafka.InMemoryNetwork())))
+
+	static := batches(func(ctx context.Context, _ *fakekafka.Process, cl *kgo.Client, records []*kgo.Record) error {
+		return cl.CommitRecords(ctx, records...)
+	}, kgo.DisableAutoCommit(), kgo.InstanceID("pod-1"))
+	require.Contains(t, faketb.Run(t, func(tb testing.TB) { explore.Run(tb, stopping(static)) }), "wanted worker to have left")
+}

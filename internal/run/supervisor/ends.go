@@ -15,6 +15,7 @@ type Ends struct {
 	LastFailure string // its text, without the stack of a panic
 	Finishes    int
 	IsFinished  bool // the latest incarnation has returned nil without being told to stop
+	IsFailed    bool // its error has ended the application, because of Config.ErrorsFail
 }
 
 // Ends returns how the application's incarnations have ended so far.
@@ -25,14 +26,14 @@ func (s *Supervisor) Ends() Ends {
 }
 
 // noteFailure records an error for Err and Ends.
-func (s *Supervisor) noteFailure(err error) {
+func (s *Supervisor) noteFailure(err error, isFinal bool) {
 	text := err.Error()
 	if errors.As(err, new(*panicError)) {
 		text, _, _ = strings.Cut(text, "\n")
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.err, s.ends.LastFailure = err, text
+	s.err, s.ends.LastFailure, s.ends.IsFailed = err, text, isFinal
 	s.ends.Failures++
 }
 
@@ -62,7 +63,7 @@ func (s *Supervisor) handleResult(in *Incarnation, stopping, ending bool) (resta
 		s.cfg.Note("exited at the end of the test: "+firstLine, nil)
 		return false
 	}
-	s.noteFailure(err)
+	s.noteFailure(err, strict && !stopping)
 	permanent := errors.As(err, new(startError))
 	// A test can cancel a command's context in a deferred call, before its end can be detected.
 	cannotStart := permanent && !errors.Is(err, context.Canceled)
@@ -83,11 +84,14 @@ func onlyCancellation(err error) bool {
 		return !slices.ContainsFunc(wrapper.Unwrap(), func(err error) bool { return err != nil && !onlyCancellation(err) })
 	case interface{ Unwrap() error }:
 		if inner := wrapper.Unwrap(); inner != nil {
-			return onlyCancellation(inner)
+			// Some lists of errors unwrap to their next element, of which their own text says nothing.
+			describesInner := inner == context.Canceled || strings.Contains(err.Error(), inner.Error())
+			return describesInner && onlyCancellation(inner)
 		}
 	}
-	// Many libraries format the context's error instead of wrapping it.
+	// Many libraries format the context's error or its cause instead of wrapping it.
 	text := err.Error()
-	isFormatted := strings.HasSuffix(text, context.Canceled.Error()) && !strings.Contains(text, "\n")
+	isFormatted := !strings.Contains(text, "\n") && slices.ContainsFunc([]error{context.Canceled, errStopped, errRestarted},
+		func(cause error) bool { return strings.HasSuffix(text, cause.Error()) })
 	return errors.Is(err, context.Canceled) || isFormatted
 }

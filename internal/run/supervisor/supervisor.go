@@ -222,11 +222,11 @@ func (s *Supervisor) launch(t *term) (*Incarnation, error) {
 	var err error
 	if in.program, err = s.cfg.Open(in); err != nil {
 		in.cancelRun()
-		s.noteFailure(err)
+		s.noteFailure(err, false)
 		return nil, err
 	}
 	s.mu.Lock()
-	s.current, s.ends.IsFinished = in, false
+	s.current, s.ends.IsFinished, s.ends.IsFailed = in, false, false
 	over = t.over()
 	s.mu.Unlock()
 	if over {
