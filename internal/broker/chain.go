@@ -46,7 +46,7 @@ func (c *Cluster) requestChain() transport.FrameHandler {
 // scriptedChain returns the path of a scripted member's request. Such a member is part of the test,
 // so quotas and security do not apply.
 func (c *Cluster) scriptedChain() transport.Handler {
-	return transport.Chain([]transport.Stage{c.logRequest, c.Faults.Inject, c.recoverPanic}, c.durable(c.dispatch))
+	return transport.Chain([]transport.Stage{c.logRequest, c.Faults.Inject, c.Scripts.AwaitReactions, c.recoverPanic}, c.durable(c.dispatch))
 }
 
 func (c *Cluster) logRequest(r *transport.Request, next transport.Handler) (protocol.Response, error) {

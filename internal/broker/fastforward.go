@@ -142,7 +142,7 @@ func (c *Cluster) forwardOnce(target time.Time, limit time.Duration) (done bool,
 	}
 	c.Loop.FinishTurn(now)
 	// More timers may be due at the target itself.
-	return !at.Before(target) && !c.due(now), nil
+	return !at.Before(target) && !c.Loop.Due(now), nil
 }
 
 // skipTo moves the clock. It renews the sessions of live members, and extends the limit of
@@ -152,10 +152,4 @@ func (c *Cluster) skipTo(to time.Time) {
 	c.Clock.MoveTo(to)
 	now := c.Clock.Now()
 	c.skipper.TimeSkipped(now, now.Sub(before))
-}
-
-// due reports whether any timer is due.
-func (c *Cluster) due(now time.Time) bool {
-	at, ok := c.deadline()
-	return ok && !at.After(now)
 }

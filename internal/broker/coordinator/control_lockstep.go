@@ -91,6 +91,7 @@ func (c *Controls) checkLockstep(group string) error {
 
 // EndLockstep ends lockstep for the selected groups.
 func (c *Controls) EndLockstep(selected func(group string) bool) {
+	defer c.co.observer.AwaitIdle()
 	c.co.Loop.Do(func() {
 		for _, group := range c.co.LockstepGroups() {
 			if selected(group) {

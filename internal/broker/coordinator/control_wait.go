@@ -5,6 +5,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/members"
 	"github.com/fakekafka/fakekafka/internal/groupcontrol"
 )
@@ -19,10 +20,14 @@ func (c *Controls) Await(ctx context.Context, group string, size int, check func
 	co := c.co
 	if size != AnySize {
 		wait := &members.Wait{Size: size}
-		co.Loop.Do(func() { co.clients.Group(group).BeginWait(time.Now(), wait) })
+		c.prepareWait(func() bool {
+			g := co.clients.Group(group)
+			g.BeginWait(time.Now(), wait)
+			return g.InLockstep()
+		})
 		defer co.Loop.Do(func() { co.clients.Group(group).EndWait(wait) })
 	}
-	co.Loop.Do(func() { c.promptFenced(group) })
+	c.prepareWait(func() bool { return c.promptFenced(group) })
 	var unsupported error
 	err := co.Loop.Await(ctx, func() bool {
 		g := co.clients.Group(group)
@@ -38,17 +43,27 @@ func (c *Controls) Await(ctx context.Context, group string, size int, check func
 	return cmp.Or(err, unsupported)
 }
 
+// prepareWait runs a step on the loop. If the step may have made scripted members act, it waits for
+// them. Otherwise the wait could pass before their last request, which would race with the next call.
+func (c *Controls) prepareWait(step func() (membersAct bool)) {
+	if membersAct, _ := eventloop.Call(c.co.Loop, step); membersAct {
+		c.co.observer.AwaitIdle()
+	}
+}
+
 // promptFenced makes the fenced scripted members of a group send a heartbeat, because they send no
-// periodic ones. It runs on the loop.
-func (c *Controls) promptFenced(group string) {
+// periodic ones. It reports whether there were any, and runs on the loop.
+func (c *Controls) promptFenced(group string) (prompted bool) {
 	fenced := groupcontrol.Of(&c.co.controls, group).Fenced
 	if len(fenced) == 0 {
-		return
+		return false
 	}
 	s, _ := c.co.State(group)
 	for _, m := range s.Members {
 		if client := c.co.clients.Group(group).Client(m.ID); fenced[m.ID] && client != nil && client.Scripted {
 			c.co.observer.Prompt(client)
+			prompted = true
 		}
 	}
+	return prompted
 }

@@ -251,6 +251,12 @@ func (l *loop) SetHooks(endTurn func(time.Time), deadline func() (time.Time, boo
 	l.endTurn, l.deadline, l.tick = endTurn, deadline, tick
 }
 
+// Due reports whether any timer is due. It runs on the loop.
+func (l *loop) Due(now time.Time) bool {
+	at, ok := l.deadline()
+	return ok && !at.After(now)
+}
+
 // FinishTurn completes pending work and checks the conditions of Await. It runs on the loop.
 func (l *loop) FinishTurn(now time.Time) {
 	l.endTurn(now)

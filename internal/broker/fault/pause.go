@@ -176,11 +176,11 @@ func (in *Injector) endPauses(match func(*pause) bool) bool {
 		}
 		in.Scripts.Resumed()
 	})
+	in.Scripts.AwaitIdle() // their new requests must not race with those that the gates release
 	for _, p := range removed {
 		in.warnIfUnused(p)
 		p.gate.Open()
 	}
-	in.Scripts.AwaitIdle()
 	return len(removed) > 0
 }
 

@@ -99,6 +99,7 @@ func (s *Member) Ask(done <-chan struct{}, req kmsg.Request) (kmsg.Response, err
 			return
 		}
 		r = s.request(req)
+		r.Peer.(*peer).awaitsReactions = s.driver.faults.MayApply(r)
 	}) {
 		return nil, eventloop.ErrClosed
 	}
@@ -142,6 +143,15 @@ func (s *Member) Ask(done <-chan struct{}, req kmsg.Request) (kmsg.Response, err
 	case <-done:
 		return nil, fmt.Errorf("%s of %q for group %q got no response in time: is it paused, or blocked by a hold?", r.Key, s.spec.Client, s.group)
 	}
+}
+
+// AwaitReactions is the stage between fault injection and the handler. A request from Ask does not
+// take turns, so the rules act on its response only after the other members have reacted to it.
+func (dr *Driver) AwaitReactions(r *transport.Request, next transport.Handler) (protocol.Response, error) {
+	if r.Peer.(*peer).awaitsReactions {
+		defer dr.AwaitIdle()
+	}
+	return next(r)
 }
 
 // fill sets the member's identity in the fields that the request leaves empty.

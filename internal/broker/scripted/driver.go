@@ -64,7 +64,7 @@ func (dr *Driver) AwaitIdle() {
 	ctx, cancel := context.WithTimeout(context.Background(), idleTimeout)
 	defer cancel()
 	err := dr.Loop.Await(ctx, func() bool {
-		return len(dr.ready) == 0 && dr.Groups.Flushed() && dr.requests.busy.Load() == 0
+		return len(dr.ready) == 0 && dr.Groups.Flushed() && dr.requests.busy.Load() == 0 && !dr.Loop.Due(dr.Clock.Now())
 	})
 	if errors.Is(err, context.DeadlineExceeded) {
 		dr.Journal.NoteTimeLimit("a call continues", idleTimeout, "scripted members are still reacting")

@@ -20,6 +20,8 @@ type peer struct {
 	s *Member
 	r *transport.Request
 
+	awaitsReactions bool // see Driver.AwaitReactions
+
 	// These fields are used only if the request takes turns.
 	started bool
 	turn    chan struct{} // capacity 1: the request may run
@@ -40,7 +42,7 @@ func (p *peer) Park() func() {
 		return func() {}
 	}
 	p.s.driver.requests.busy.Add(-1)
-	p.yielded <- struct{}{}
+	eventloop.Signal(p.yielded)
 	p.s.driver.Loop.Notify()
 	return func() {
 		p.Wake()
@@ -75,7 +77,7 @@ func (p *peer) run() {
 	if failed != nil {
 		dr.Runner.Bug("the response to a scripted member's %s: %v", p.r.Key, failed.Value)
 	}
-	p.yielded <- struct{}{}
+	eventloop.Signal(p.yielded)
 }
 
 // requestQueue runs scripted requests one at a time.
@@ -113,6 +115,9 @@ func (q *requestQueue) run() {
 		p := q.queue[0]
 		q.queue = q.queue[1:]
 		q.mu.Unlock()
+		// Wait for the end of the loop's turn. It may still ask whether a rule applies to the requests
+		// of other members, and this request can use that rule up.
+		p.s.driver.Loop.Do(func() {})
 		if p.started {
 			p.turn <- struct{}{}
 		} else {
