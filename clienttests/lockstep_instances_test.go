@@ -49,8 +49,6 @@ var instanceScenarios = map[string]func(*matrixRun){
 		r.g.AwaitFetching(r.t)
 		r.g.Member("b").Evict()
 		r.await("a", "c")
-		// This client claims its old partitions if it sees a commit fail before the heartbeat.
-		r.countsOnly = r.cellHasTraffic && r.client.name == "franz-go cooperative-sticky"
 		r.await("a", "b", "c")
 	},
 }
@@ -147,7 +145,7 @@ func withInstances(scenarios map[string]func(*matrixRun), size int, traffic bool
 	cells := map[string]func(*matrixRun){}
 	for name, scenario := range scenarios {
 		cells[name] = func(r *matrixRun) {
-			r.apps, r.size, r.stopTraffic, r.cellHasTraffic = map[string]*fakekafka.App{}, size, func() {}, traffic
+			r.apps, r.size, r.stopTraffic = map[string]*fakekafka.App{}, size, func() {}
 			require.NoError(r.t, r.g.LeaveTogether())
 			if traffic && r.number%2 == 1 {
 				r.startTraffic()

@@ -33,13 +33,11 @@ type matrixRun struct {
 	size    int // the members for each name
 
 	// These are set in the cells with instances.
-	apps           map[string]*fakekafka.App
-	cellHasTraffic bool // in this run or another
-	stopTraffic    func()
-	steps          int // the stops and starts of instances since the first admission
+	apps        map[string]*fakekafka.App
+	stopTraffic func()
+	steps       int // the stops and starts of instances since the first admission
 
-	// These are set where the client varies, for causes that docs/rebalances.md names.
-	countsOnly   bool // the assignment may vary
+	// This is set where the client varies, for a cause that docs/rebalances.md names.
 	leaderRejoin bool // a closing leader may add a rebalance, with its moves and interruptions
 }
 
@@ -82,8 +80,6 @@ var matrixScenarios = map[string]func(*matrixRun){
 		r.g.Member("w2").Evict()
 		commit.Release()
 		r.await("w1", "w3")
-		// This client claims its old partitions if it sees the commit fail before the heartbeat.
-		r.countsOnly = r.client.name == "franz-go cooperative-sticky"
 		r.await("w1", "w2", "w3")
 	},
 	"fence": func(r *matrixRun) {
@@ -172,9 +168,7 @@ func (r *matrixRun) await(ids ...string) {
 		slices.SortFunc(shares[id], slices.Compare) // nothing else tells an instance's members apart
 		owned := slices.Concat(shares[id]...)
 		all, byName[id] = append(all, owned...), map[string][]int32{"orders": owned}
-		if !r.countsOnly {
-			fmt.Fprintf(&r.result, "%s %v ", id, shares[id])
-		}
+		fmt.Fprintf(&r.result, "%s %v ", id, shares[id])
 	}
 	require.Len(r.t, all, matrixPartitions)
 	if r.client.isRange { // consecutive partitions, in order of member ID
@@ -276,6 +270,30 @@ func TestLockstepMatrix(t *testing.T) {
 	for _, client := range librdkafkaMatrixClients() {
 		m.add(t, client, "loopback", *lockstepRuns, matrixScenarios)
 	}
+	m.cells.Wait()
+}
+
+// A resumed member reads the records that arrived during its pause, and its commit races with its
+// heartbeat. Before franz-go 1.22.4, a cooperative member claimed its old partitions if the commit won.
+func TestLockstepMatrixResumeAfterExpiry(t *testing.T) {
+	long.Only(t)
+	embeddedOnly(t)
+	scenarios := map[string]func(*matrixRun){
+		"records arrive": func(r *matrixRun) {
+			r.begin("w1", "w2", "w3")
+			r.g.AwaitFetching(r.t)
+			r.g.Member("w2").Pause()
+			for p := range int32(matrixPartitions) {
+				r.k.Topic("orders").Produce(fakekafka.V("order").On(p))
+			}
+			r.k.FastForward(46 * time.Second)
+			r.g.Member("w2").Resume()
+			r.await("w1", "w3")
+			r.await("w1", "w2", "w3")
+		},
+	}
+	m := newMatrix(8)
+	m.add(t, matrixClient{name: "franz-go cooperative-sticky", launch: launchFranz()}, "loopback", max(*lockstepRuns, 16), scenarios)
 	m.cells.Wait()
 }
 
