@@ -125,3 +125,17 @@ func TestCloseWhileScriptedRequestReachesHold(t *testing.T) {
 		k.Close() // the bubble fails if this blocks
 	}, fakekafka.Topic("orders", 2), fakekafka.ManualClock(startTime))
 }
+
+func TestReleasedHoldKeepsOrderOfScriptedMembers(t *testing.T) {
+	withSlowRequests(t, func(t *testing.T, k *fakekafka.Cluster, g *fakekafka.Group) {
+		k.JoinAll("billing", members(3, memberKinds["range"])...)
+		barrier := g.Hold(fakekafka.JoinBarrier)
+		reply := k.On(fakekafka.JoinGroup).From("worker-1").HoldReply()
+		g.Rebalance()
+		reply.Release() // its rule has matched the join, which has no response yet
+		var senders []string
+		k.On(fakekafka.SyncGroup).Before(func(c *fakekafka.Call) { senders = append(senders, c.Client) })
+		barrier.Release()
+		require.Equal(t, []string{"worker-1", "worker-2", "worker-3"}, senders)
+	})
+}

@@ -5,6 +5,7 @@ import (
 	"sync"
 
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 )
 
 // Gate blocks requests until the test opens it. Create one with NewGate.
@@ -79,6 +80,8 @@ func (g *Gate) wait(r *transport.Request, o transport.OnDisconnect) error {
 	open, leave := g.enter(newCall(r), r.Peer)
 	defer leave()
 	defer r.Session.Blocked.End()
-	defer r.Peer.Park()()
+	if !concurrent.Closed(open) { // a scripted request that need not wait keeps its turn
+		defer r.Peer.Park()()
+	}
 	return r.WaitForTest(open, o)
 }
