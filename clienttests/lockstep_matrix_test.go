@@ -80,6 +80,11 @@ var matrixScenarios = map[string]func(*matrixRun){
 		r.g.Member("w2").Evict()
 		commit.Release()
 		r.await("w1", "w3")
+		// The partition's new owner commits the order too. If franz-go does that during the next
+		// rebalance, it waits for a mutex, which freezes a bubble.
+		if r.k.InMemory() {
+			r.g.AwaitLag(r.t, 0)
+		}
 		r.await("w1", "w2", "w3")
 	},
 	"fence": func(r *matrixRun) {
