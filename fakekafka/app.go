@@ -32,7 +32,7 @@ type App struct {
 	current concurrent.Pointer[Process]
 	errors  atomic.Int64 // errors that the application has returned
 
-	failedTest atomic.Bool
+	endedWaits atomic.Bool // it has failed the test, and ended its Await calls
 }
 
 // Go runs an application on a goroutine, as a supervised process. If run returns an error, it is
@@ -183,11 +183,16 @@ func (a *App) note(event string, err error) {
 }
 
 func (a *App) fail(err error) {
-	if a.k.tb != nil {
-		a.failedTest.Store(true)
-		defer a.k.waits.TestFailed() // some frameworks panic in Error
-		a.k.fail(fmt.Errorf("fakekafka: process %q: %w", a.name, err))
+	k := a.k
+	if k.tb == nil {
+		return
 	}
+	// A search reports the whole timeline of a failed run without faults, including what follows a panic.
+	if continues := k.core.Options.Search != nil && !k.hasFaults() && !k.errorsFail(); !continues {
+		a.endedWaits.Store(true)
+		defer k.waits.TestFailed() // some frameworks panic in Error
+	}
+	k.fail(fmt.Errorf("fakekafka: process %q: %w", a.name, err))
 }
 
 // Stop cancels the application's ctx and waits until it returns. The application stays connected

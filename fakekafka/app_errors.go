@@ -56,7 +56,7 @@ func (k *Cluster) withProcessEnds(err error) error {
 
 func (a *App) introduceError(failures int) string {
 	switch {
-	case a.failedTest.Load():
+	case a.endedWaits.Load():
 		return "which fails the test and ends its Await calls"
 	case failures > 1:
 		return "most recently with"
