@@ -1,6 +1,7 @@
 package docs
 
 import (
+	"flag"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -20,31 +21,44 @@ const (
 	recipesPage = "recipes.md"
 	quickstart  = "../../examples/quickstart"
 
-	writeResults = "if err := cl.ProduceSync(ctx, results...)"
-	commitOrders = "return cl.CommitRecords(ctx, orders...)"
-	leaveGroup   = "defer cl.CloseAllowingRebalance()"
+	franzGo   = "franz-go"
+	ibmSarama = "sarama"
+	kafkaGo   = "kafka-go"
+)
+
+var (
+	clients      = []string{franzGo, ibmSarama, kafkaGo}
+	serviceFiles = map[string]string{franzGo: "service.go", ibmSarama: "sarama/service.go", kafkaGo: "kafkago/service.go"}
+
+	// billingTests are the files of quickstart that the docs show. They run with every client's service.
+	billingTests = []string{"service_test.go", "loss_test.go", "dead_letter_test.go", "retry_test.go", "redelivery_test.go"}
+
+	serviceRuns = flag.Int("service-runs", 1, "how often TestServices runs the tests of each service")
 )
 
 // guideBugs lists the breakages of each test of the guide and the recipes. A breakage edits the
-// service, the guide's helpers or the test's own block.
+// franz-go service, the guide's helpers or the test's own block. See also mutations.
 var guideBugs = map[string][]breakage{
 	"TestReceipt": {
 		{name: "never ready", replace: `"ORDERS_TOPIC"), "orders"`, with: `"ORDERS_TOPIC"), "ordres"`, want: `wanted .*fetch`},
 		{name: "wrong amount", replace: "Paid: order.Cents", with: "Paid: 0", want: `\$.paid: want 1200, got 0`},
-		{name: "no commit", replace: commitOrders, with: "return nil", want: `wanted a lag of at most 0; .* got: a lag of 1`},
+		{name: "no commit", replace: franzCommit, with: "return nil", want: `wanted a lag of at most 0; .* got: a lag of 1`},
 		{name: "two receipts", replace: "append(results, result)", with: "append(results, result, &kgo.Record{Topic: result.Topic})",
 			want: `wanted no more records in topic receipts; got 1`},
 	},
 	"TestRebalance": {
-		{name: "does not leave", replace: leaveGroup, want: `wanted a stable group of 1 member; .* got: Stable`},
-		{name: "the cluster's address", replace: "p.Bootstrap()", with: "k.Bootstrap()", want: `wanted orders-0 owned by a`},
+		{name: "does not leave", replace: franzLeave, want: `wanted a to have left`},
+		{name: "the cluster's address", replace: "getenv(p, env...)", with: `getenv(p, "KAFKA_BROKERS="+k.Bootstrap())`, want: `wanted orders-0 owned by a`},
 	},
 	"TestCrash": {
-		{name: "commits first", replace: writeResults, with: "cl.CommitRecords(ctx, orders...); " + writeResults, want: `wanted topic receipts`},
+		{name: "commits first", replace: franzWrite, with: "cl.CommitRecords(ctx, orders...); " + franzWrite, want: `wanted topic receipts`},
+	},
+	"TestNoLoss": {
+		{name: "ignores a failed write", replace: ".FirstErr(); err != nil", with: ".FirstErr(); err != nil && false", want: ignoredError},
 	},
 	"TestShutdown": {
 		{name: "abandons the order", replace: "process(work, ", with: "process(ctx, ", want: `wanted a lag of 0; got: a group without members and committed offsets`},
-		{name: "does not leave", replace: leaveGroup, want: `wanted a stable group of 0 members`},
+		{name: "does not leave", replace: franzLeave, want: `wanted worker to have left`},
 	},
 	"TestWithAdapter": {
 		{name: "wrong amount", replace: "Paid: order.Cents", with: "Paid: 0", want: `\$.paid: want 1200, got 0`},
@@ -54,7 +68,7 @@ var guideBugs = map[string][]breakage{
 		{name: "no reason", replace: "[]kgo.RecordHeader{reason}", with: "[]kgo.RecordHeader{reason}[:0]", want: `wanted topic dead-letters`},
 	},
 	"TestRetry": {
-		{name: "no retry", replace: "chargeAttempts = 5", with: "chargeAttempts = 1", want: `got 3 calls and error .*503`},
+		{name: "no retry", replace: "chargeAttempts = 5", with: "chargeAttempts = 1", want: `process "worker" has failed once.*503`},
 		{name: "ignores the status", replace: "!= http.StatusOK", with: "== 0", want: `got 1 calls`},
 	},
 	"TestRedelivery": {
@@ -76,12 +90,12 @@ var guideBugs = map[string][]breakage{
 
 var testFunction = regexp.MustCompile(`(?m)^func (Test\w+)\(`)
 
-// A guide holds the Go blocks of the guide and the recipes, and the service that the reader copies.
+// A guide holds the Go blocks of the guide and the recipes, and the services that the reader can copy.
 type guide struct {
-	service  string
-	excerpts []block // of the service
-	helpers  block   // the beginning of service_test.go
-	tests    []block // each is a file, or is appended to helpers
+	services map[string]string // by client
+	excerpts []block           // of the franz-go service
+	helpers  block             // the beginning of service_test.go
+	tests    []block           // each is a file, or is appended to helpers
 }
 
 func isFile(b block) bool { return strings.HasPrefix(b.code, "package ") }
@@ -95,7 +109,10 @@ func readText(t *testing.T, dir, name string) string {
 }
 
 func readGuide(t *testing.T) guide {
-	g := guide{service: readText(t, quickstart, "service.go")}
+	g := guide{services: map[string]string{}}
+	for client, name := range serviceFiles {
+		g.services[client] = readText(t, quickstart, name)
+	}
 	for _, page := range []string{guidePage, recipesPage} {
 		for _, b := range parseBlocks(page, readText(t, "../../docs", page)) {
 			switch {
@@ -118,7 +135,7 @@ func TestGuideEqualsQuickstart(t *testing.T) {
 	g := readGuide(t)
 	unindent := strings.NewReplacer("\t", "").Replace
 	for _, b := range g.excerpts {
-		assert.Contains(t, unindent(g.service), unindent(b.code), "%s is not a part of service.go", b)
+		assert.Contains(t, unindent(g.services[franzGo]), unindent(b.code), "%s is not a part of service.go", b)
 	}
 	files := []string{g.helpers.code}
 	for _, b := range g.tests {
@@ -128,9 +145,59 @@ func TestGuideEqualsQuickstart(t *testing.T) {
 			files[0] += "\n" + b.code
 		}
 	}
-	for _, name := range []string{"service_test.go", "dead_letter_test.go", "retry_test.go", "redelivery_test.go"} {
-		assert.True(t, slices.Contains(files, readText(t, quickstart, name)), "%s differs from its blocks in the docs", name)
+	for _, name := range billingTests {
+		assert.True(t, slices.Contains(files, readBillingTest(t, name)), "%s differs from its blocks in the docs", name)
 	}
+}
+
+// readBillingTest returns a file of billingTests without its build constraint, which the docs omit.
+func readBillingTest(t *testing.T, name string) string {
+	return strings.TrimPrefix(readText(t, quickstart, name), "//go:build long\n\n")
+}
+
+// Each service is one file that a reader can copy, so it repeats the code that uses no Kafka client.
+func TestServicesShareTheirBilling(t *testing.T) {
+	g := readGuide(t)
+	for _, part := range []string{`(?s)\nconst \(.*nothing is charged\n`, `(?s)// charge is safe.*`} {
+		shared := regexp.MustCompile(part)
+		want := shared.FindString(g.services[franzGo])
+		require.NotEmpty(t, want, part)
+		for client, service := range g.services {
+			assert.Equal(t, want, shared.FindString(service), client)
+		}
+	}
+}
+
+// TestServices saves each client's service and the billingTests in a user's module, and runs go test.
+func TestServices(t *testing.T) {
+	long.Only(t)
+	t.Parallel()
+	var subtests []subtest
+	for client, service := range readGuide(t).services {
+		subtests = append(subtests, subtest{client, func(t *testing.T) {
+			dir, tests := t.TempDir(), 0
+			writeFile(t, dir, "quickstart/service.go", service)
+			for _, name := range billingTests {
+				text := readBillingTest(t, name)
+				writeFile(t, dir, "quickstart/"+name, text)
+				tests += len(testFunction.FindAllString(text, -1))
+			}
+			out := goTestAsUser(t, dir, "-v", "-timeout=1h", fmt.Sprint("-count=", *serviceRuns), "./quickstart")
+			require.Equal(t, tests**serviceRuns, strings.Count(out, "--- PASS"), out)
+			t.Log(out[strings.LastIndex(out, "\nok")+1:])
+		}})
+	}
+	runConcurrently(t, subtests)
+}
+
+// goTestAsUser makes dir a module that uses the workspace, and returns the output of go test in it.
+func goTestAsUser(t *testing.T, dir string, args ...string) string {
+	writeFile(t, dir, "go.mod", "module example.com/billing\n\ngo 1.26.0\n")
+	joinWorkspace(t, dir)
+	args = append([]string{"test", "-vet=off", "-ldflags=-s -w"}, args...)
+	out, err := goIn(t, dir, []string{"GOWORK=" + filepath.Join(dir, "go.work")}, args...)
+	require.NoError(t, err, out)
+	return out
 }
 
 // guideMain makes the folders of a guide's runs behave like the binary that build returns.
@@ -162,12 +229,18 @@ func start(t *testing.T, opts ...fakekafka.Option) *fakekafka.Cluster {
 }
 `
 
+// A program is a service, and the run of one test on it.
+type program struct {
+	service string
+	run
+}
+
 // write saves what a reader needs for the run's test, with the run's edit, as a package in dir.
-func (g guide) write(t *testing.T, dir string, r run) {
+func (g guide) write(t *testing.T, dir string, r program) {
 	source := func(b block) string {
 		return fmt.Sprintf("//line %s\n%s", b, strings.ReplaceAll(b.code, "fakekafka.Start(", "start("))
 	}
-	files := map[string]string{"service.go": g.service, "helpers.go": source(g.helpers)}
+	files := map[string]string{"service.go": r.service, "helpers.go": source(g.helpers)}
 	if isFile(r.block) {
 		files["recipe.go"] = source(r.block)
 	} else {
@@ -178,20 +251,37 @@ func (g guide) write(t *testing.T, dir string, r run) {
 		edits += strings.Count(code, r.replace)
 		writeFile(t, dir, name, strings.Replace(code, r.replace, r.with, 1))
 	}
-	require.True(t, r.want == "" || edits == 1, "%s: %q occurs %d times, want 1", r.contains, r.replace, edits)
-	writeFile(t, dir, "entry.go", fmt.Sprintf(guideEntry, r.contains))
+	require.True(t, r.replace == "" || edits == 1, "%s: %q occurs %d times, want 1", r.contains, r.replace, edits)
+	writeFile(t, dir, "entry.go", fmt.Sprintf(guideEntry, testName(r.block)))
+}
+
+// build returns a binary for execute. Every program has its own package, so that one link serves all.
+func (g guide) build(t *testing.T, programs []program) string {
+	dir := t.TempDir()
+	var imports, entries string
+	for i, p := range programs {
+		folder := fmt.Sprint("run", i)
+		g.write(t, filepath.Join(dir, folder), p)
+		imports += fmt.Sprintf("%s %q;", folder, "example.com/billing/"+folder)
+		entries += folder + ".Entry,"
+	}
+	writeFile(t, dir, "main_test.go", fmt.Sprintf(guideMain, imports, runVariable, limitVariable, entries))
+	binary := filepath.Join(dir, "runs.exe")
+	goTestAsUser(t, dir, "-c", "-o", binary)
+	return binary
 }
 
 // TestGuide runs each test of the guide and the recipes in a user's module. It must pass as written,
-// and fail with each of its guideBugs. Every run has its own package, so that one link serves all.
+// and fail with each of its guideBugs.
 func TestGuide(t *testing.T) {
 	long.Only(t)
 	t.Parallel()
-	g, dir := readGuide(t), t.TempDir()
+	g := readGuide(t)
 	require.Len(t, g.tests, len(guideBugs))
-	cgo, err := goIn(t, dir, nil, "env", "CGO_ENABLED")
+	cgo, err := goIn(t, ".", nil, "env", "CGO_ENABLED")
 	require.NoError(t, err, cgo)
 	var runs []run
+	var programs []program
 	for _, b := range g.tests {
 		e := example{page: b.page, contains: testName(b), broken: guideBugs[testName(b)]}
 		require.NotEmpty(t, e.broken, "%s has no broken variant: add one to guideBugs", b)
@@ -200,22 +290,9 @@ func TestGuide(t *testing.T) {
 			continue
 		}
 		for _, br := range append([]breakage{{}}, e.broken...) {
-			runs = append(runs, run{e, br, b})
+			r := run{e, br, b}
+			runs, programs = append(runs, r), append(programs, program{g.services[franzGo], r})
 		}
 	}
-
-	var imports, entries string
-	for i, r := range runs {
-		folder := fmt.Sprint("run", i)
-		g.write(t, filepath.Join(dir, folder), r)
-		imports += fmt.Sprintf("%s %q;", folder, "example.com/billing/"+folder)
-		entries += folder + ".Entry,"
-	}
-	writeFile(t, dir, "main_test.go", fmt.Sprintf(guideMain, imports, runVariable, limitVariable, entries))
-	writeFile(t, dir, "go.mod", "module example.com/billing\n\ngo 1.26.0\n")
-	joinWorkspace(t, dir)
-	binary := filepath.Join(dir, "runs.exe")
-	out, err := goIn(t, dir, []string{"GOWORK=" + filepath.Join(dir, "go.work")}, "test", "-c", "-vet=off", "-ldflags=-s -w", "-o", binary)
-	require.NoError(t, err, out)
-	checkRuns(t, binary, runs)
+	checkRuns(t, g.build(t, programs), runs)
 }

@@ -41,22 +41,36 @@ func TestDocumentedTests(t *testing.T) {
 	checkRuns(t, build(t, runs), runs)
 }
 
-// checkRuns executes each run in a subtest, and requires that it passes or fails as expected.
-func checkRuns(t *testing.T, binary string, runs []run) {
+type subtest struct {
+	name string
+	run  func(*testing.T)
+}
+
+// runConcurrently runs up to concurrentRuns of the subtests at once, and waits for all.
+func runConcurrently(t *testing.T, subtests []subtest) {
 	slots := make(chan struct{}, concurrentRuns)
 	var wg sync.WaitGroup
-	for i, r := range runs {
+	for _, s := range subtests {
 		slots <- struct{}{}
 		wg.Go(func() {
 			defer func() { <-slots }()
-			if r.want == "" {
-				t.Run(r.page+"/"+r.contains+"/as written", func(t *testing.T) { requirePasses(t, binary, i, r) })
-			} else {
-				t.Run(r.page+"/"+r.contains+"/"+r.name, func(t *testing.T) { requireFails(t, binary, i, r) })
-			}
+			t.Run(s.name, s.run)
 		})
 	}
 	wg.Wait()
+}
+
+// checkRuns executes each run in a subtest, and requires that it passes or fails as expected.
+func checkRuns(t *testing.T, binary string, runs []run) {
+	var subtests []subtest
+	for i, r := range runs {
+		name, check := r.name, requireFails
+		if r.want == "" {
+			name, check = "as written", requirePasses
+		}
+		subtests = append(subtests, subtest{r.page + "/" + r.contains + "/" + name, func(t *testing.T) { check(t, binary, i, r) }})
+	}
+	runConcurrently(t, subtests)
 }
 
 func requirePasses(t *testing.T, binary string, i int, r run) {

@@ -8,6 +8,7 @@ import (
 )
 
 func TestGroupAndTopicFromEnvironment(t *testing.T) {
+	t.Parallel()
 	k := fakekafka.Start(t, fakekafka.Topic("eu-orders", 1), fakekafka.Topic("receipts", 1))
 	startWorker(k, "worker", "KAFKA_GROUP=eu-billing", "ORDERS_TOPIC=eu-orders")
 	k.Topic("eu-orders").Produce(order)

@@ -7,6 +7,7 @@ import (
 )
 
 func TestDeadLetter(t *testing.T) {
+	t.Parallel()
 	k := startCluster(t)
 	startWorker(k, "worker")
 	poison := fakekafka.KV("bob", "not JSON")

@@ -10,6 +10,7 @@ import (
 )
 
 func TestRedelivery(t *testing.T) {
+	t.Parallel()
 	var keyed atomic.Int32
 	payments := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 		if r.Header.Get("Idempotency-Key") == "o-1" {
@@ -18,13 +19,13 @@ func TestRedelivery(t *testing.T) {
 	}))
 	t.Cleanup(payments.Close)
 	k := startCluster(t)
-	commits := k.On(fakekafka.OffsetCommit).Drop()
+	commits := k.On(fakekafka.OffsetCommit).Hold()
 	worker := startWorker(k, "worker", "PAYMENTS_URL="+payments.URL)
 	k.Topic("orders").Produce(order)
-	commits.AwaitCount(t, 1)
+	commits.Await(t)
 
 	worker.Crash()
-	commits.Remove()
+	commits.Release()
 	worker.Restart()
 	k.Topic("receipts").AwaitRecords(t, fakekafka.InOrder(receipt, receipt))
 	if keyed.Load() != 2 {
