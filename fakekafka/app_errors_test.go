@@ -108,6 +108,7 @@ func TestNoProcessErrors(t *testing.T) {
 					}
 					require.Equal(t, 1, strings.Count(failures, `fakekafka: process "worker": `), failures)
 					require.Contains(t, failures, c.want)
+					require.NotContains(t, strings.Join(tb.Logs(), "\n"), `fakekafka: process "worker"`, "the log repeats the failure")
 					require.ErrorContains(t, app.Err(), c.want)
 				})
 			})

@@ -165,7 +165,7 @@ var mutations = []mutation{
 		},
 	},
 	{
-		name: "fails after each batch", test: "TestReceipt", want: `process "worker" failed: after a batch`,
+		name: "fails after each batch", test: "TestReceipt", want: `process "worker": after a batch`,
 		cells: map[string]cell{
 			franzGo:   replace(franzNext, `return errors.New("after a batch")`).inEveryRun(),
 			ibmSarama: replace(saramaMark+"\n\treturn nil", saramaMark+"\n"+`return errors.New("after a batch")`),
@@ -182,7 +182,7 @@ var mutations = []mutation{
 		},
 	},
 	{
-		name: "fails at shutdown", test: "TestShutdown", want: `process "worker" failed: at shutdown`,
+		name: "fails at shutdown", test: "TestShutdown", want: `process "worker": at shutdown`,
 		cells: map[string]cell{
 			franzGo:   replace(shutdown, `if ctx.Err() != nil { return errors.New("at shutdown")`),
 			ibmSarama: replace(shutdown, `if ctx.Err() != nil { return errors.New("at shutdown")`),

@@ -68,7 +68,7 @@ func (s *Supervisor) handleResult(in *Incarnation, stopping, ending bool) (resta
 	// A test can cancel a command's context in a deferred call, before its end can be detected.
 	cannotStart := permanent && !errors.Is(err, context.Canceled)
 	if failsTest := strict || cannotStart || (panicked && !s.panicked.Swap(true)); failsTest {
-		s.cfg.Note("failed", errors.New(firstLine)) // Fail prints the rest
+		s.cfg.Note("failed: "+firstLine, nil) // Fail prints the error
 		s.cfg.Fail(err)
 	} else {
 		s.cfg.Note("failed", err)
