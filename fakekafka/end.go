@@ -59,7 +59,7 @@ const maxTimelines = 8
 func (k *Cluster) logFailureReport() {
 	k.tb.Helper()
 	var ids []string
-	k.core.Backend.Look(func() { ids = k.groupIDs() })
+	k.core.Backend.Look(func() { ids = k.core.GroupIDs() })
 	// The groups that a failure was about come first.
 	sorted.Stable(ids, func(a, b string) int { return min(k.shown.Of(b), 1) - min(k.shown.Of(a), 1) })
 	printed, more := 0, 0

@@ -1,13 +1,10 @@
 package fakekafka
 
-import "slices"
-
 // Groups returns a handle for every group of the cluster or scope, sorted by ID.
 func (k *Cluster) Groups() []*Group {
+	k.skipIfReal(k.tb)
 	var ids []string
-	b := k.embedded()
-	k.core.Backend.Look(func() { ids = b.Groups.IDs() })
-	ids = slices.DeleteFunc(ids, func(id string) bool { return !k.owns(id) })
+	k.core.Backend.Look(func() { ids = k.core.GroupIDs() })
 	handles := make([]*Group, len(ids))
 	for i, id := range ids {
 		handles[i] = k.Group(id)

@@ -109,8 +109,3 @@ func (k *Cluster) namesOtherScope(message string) bool {
 	prefix := scopePrefix.FindString(message)
 	return !k.owns(prefix) && !strings.HasPrefix(k.core.Prefix, prefix)
 }
-
-// groupIDs returns the groups of this scope or cluster. It runs on the control loop.
-func (k *Cluster) groupIDs() []string {
-	return slices.DeleteFunc(k.embedded().Groups.IDs(), func(id string) bool { return !k.owns(id) })
-}

@@ -3,7 +3,9 @@ package core
 import (
 	"context"
 	"net"
+	"slices"
 	"strconv"
+	"strings"
 	"testing"
 
 	"github.com/fakekafka/fakekafka/groups/model"
@@ -83,6 +85,11 @@ const EventProcess = journal.EventProcess
 
 // IsReal reports whether the cluster is a real Kafka cluster.
 func (c *Cluster) IsReal() bool { return c.Options.Connect != nil }
+
+// GroupIDs returns the groups of the scope or cluster. It runs on the control loop.
+func (c *Cluster) GroupIDs() []string {
+	return slices.DeleteFunc(c.Embedded().Groups.IDs(), func(id string) bool { return !strings.HasPrefix(id, c.Prefix) })
+}
 
 // EndDelays lets the requests that fault rules are delaying continue.
 func (c *Cluster) EndDelays() { c.Embedded().Faults.EndDelays() }

@@ -118,7 +118,7 @@ func (r *Runner) awaitQuietGroups(ctx context.Context) {
 			return
 		}
 		b.Loop.Inspect(func() {
-			for _, id := range r.groupIDs() {
+			for _, id := range r.Cluster.GroupIDs() {
 				if changing[id] = checker.AwaitsTarget(id) || (changing[id] && b.Groups.AwaitsClient(id)); changing[id] {
 					end = time.Now().Add(afterChange)
 				}

@@ -9,7 +9,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"slices"
 	"strings"
 	"time"
 
@@ -110,11 +109,6 @@ func (r *Runner) embedded() *broker.Cluster {
 	return e.Cluster
 }
 
-// groupIDs returns the groups of the scope or cluster. It runs on the loop.
-func (r *Runner) groupIDs() []string {
-	return slices.DeleteFunc(r.embedded().Groups.IDs(), func(id string) bool { return !strings.HasPrefix(id, r.Cluster.Prefix) })
-}
-
 // evaluation is a wait in progress.
 type evaluation struct {
 	*Runner
@@ -183,7 +177,7 @@ func (e *evaluation) noteWaitPassed() {
 	switch b := e.embedded(); {
 	case b == nil:
 	case e.AllGroups:
-		for _, id := range e.groupIDs() {
+		for _, id := range e.Cluster.GroupIDs() {
 			b.Groups.Clients(id).WaitPassed()
 		}
 	case e.Group != "":
