@@ -30,7 +30,7 @@ func (k *Cluster) Scope(tb testing.TB, opts ...Option) *Cluster {
 		tb.Fatal(err)
 	}
 	if own.OtherThan("Topics") != "" || own.Connect != nil {
-		tb.Fatal("fakekafka: Scope accepts only the options Topic, Partitioner and WaitLimit; pass the others to New or Start, except for NoProcessErrors, which it accepts too")
+		tb.Fatal("fakekafka: besides NoProcessErrors, Scope accepts only the options Topic, Partitioner and WaitLimit; pass the others to New or Start")
 	}
 	if err := k.core.Backend.CheckOpen(); err != nil {
 		tb.Fatalf("fakekafka: Scope: %v", err)
