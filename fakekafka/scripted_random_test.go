@@ -152,7 +152,7 @@ func (s *randomScenario) controlMember(string) {
 		{"Speak", m.Speak},
 		{"RefuseRevoke", func() error { return m.RefuseRevoke(s.IntN(2) == 0) }},
 	}
-	if m.left || m.spec.InstanceID != "" && m.spec.Protocol == fakekafka.Classic {
+	if m.left || (m.spec.InstanceID != "" && m.spec.Protocol == fakekafka.Classic) {
 		calls = append(calls, randomCall{"ComeBack", func() error { m.left = false; return m.ComeBack() }})
 	}
 	if !m.blocked && len(s.holds) == 0 {

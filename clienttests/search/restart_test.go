@@ -81,13 +81,10 @@ func TestWaitIgnoresAStopThatTheTestBlocks(t *testing.T) {
 	}
 }
 
-// The broker cannot see that the test blocks the worker. The wait must end before the search kills it.
+// The wait must end before the search kills the worker.
 func TestWaitEndsBeforeABlockedWorkerIsKilled(t *testing.T) {
 	t.Parallel()
-	var waited atomic.Bool
-	restarting(t, blockedUntil(&waited), func(t testing.TB, k *fakekafka.Cluster) {
-		waited.Store(false)
-		defer waited.Store(true)
+	restartingBlocked(t, func(t testing.TB, k *fakekafka.Cluster) {
 		k.Group("g").AwaitStable(t, 1)
 		require.NotContains(t, k.Timeline(), "crashed")
 	})
@@ -95,20 +92,26 @@ func TestWaitEndsBeforeABlockedWorkerIsKilled(t *testing.T) {
 
 func TestContextFormPassesAtItsDeadlineBesideABlockedWorker(t *testing.T) {
 	t.Parallel()
-	var waited atomic.Bool
-	restarting(t, blockedUntil(&waited), func(t testing.TB, k *fakekafka.Cluster) {
-		waited.Store(false)
-		defer waited.Store(true)
+	restartingBlocked(t, func(t testing.TB, k *fakekafka.Cluster) {
 		ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
 		defer cancel()
 		require.NoError(t, k.Group("g").Stable(ctx, 1))
 	})
 }
 
-func blockedUntil(released *atomic.Bool) func(*fakekafka.Process) {
-	return func(p *fakekafka.Process) {
-		for !released.Load() && p.Context().Err() == nil {
+// restartingBlocked is restarting with a worker that cannot leave before check has returned. The
+// broker cannot see that the test blocks it.
+func restartingBlocked(t *testing.T, check func(testing.TB, *fakekafka.Cluster)) {
+	t.Helper()
+	var checked atomic.Bool
+	block := func(p *fakekafka.Process) {
+		for !checked.Load() && p.Context().Err() == nil {
 			time.Sleep(100 * time.Millisecond)
 		}
 	}
+	restarting(t, block, func(t testing.TB, k *fakekafka.Cluster) {
+		checked.Store(false)
+		defer checked.Store(true)
+		check(t, k)
+	})
 }
