@@ -80,6 +80,9 @@ func everyJobIsDone(workers int, run app) explore.Scenario {
 		Test: func(t testing.TB, k *fakekafka.Cluster) {
 			g := k.Group("workers")
 			g.SetConfig("share.auto.offset.reset", "earliest")
+			// A schedule has up to three faults, which can use up the default five deliveries of a
+			// job. A pause alone can cost three, because the client fetches ahead.
+			g.SetConfig("share.delivery.count.limit", "10")
 			k.Topic("jobs").Produce(jobs...)
 			for i := range workers {
 				k.Go(fmt.Sprint("worker-", i+1), run)
