@@ -4,10 +4,12 @@ package search
 
 import (
 	"context"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
 
+	"github.com/segmentio/kafka-go"
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kgo"
 
@@ -134,4 +136,44 @@ func TestRunEndsAfterANameIsUsedAgain(t *testing.T) {
 		k.Go("worker", correct)
 	}
 	requireEndByLag(t, s)
+}
+
+// After a failed join, kafka-go leaves its group and waits 5 s before it tries again. A group
+// that has never had an assignment has no lag, so the worker seems to have caught up.
+func TestRunWaitsForAConsumerThatRejoinsAfterABackoff(t *testing.T) {
+	t.Parallel()
+	s := relay(nil)
+	s.Test = func(t testing.TB, k *fakekafka.Cluster) {
+		k.Topic("in").Produce(fakekafka.V("1"))
+		k.Go("worker", kafkaGoRelay)
+	}
+	explore.Replay(t, s, "drop-connection:worker/SyncGroup/g#1,drop-connection:worker/SyncGroup/g#2")
+}
+
+// kafkaGoRelay is a correct worker with the default timers of a Reader.
+func kafkaGoRelay(ctx context.Context, p *fakekafka.Process) error {
+	brokers := strings.Split(p.Bootstrap(), ",")
+	reader := kafka.NewReader(kafka.ReaderConfig{Brokers: brokers, GroupID: "g", Topic: "in"})
+	defer reader.Close()
+	transport := &kafka.Transport{}
+	defer transport.CloseIdleConnections()
+	writer := &kafka.Writer{
+		Addr: kafka.TCP(brokers...), Topic: "out", Transport: transport, RequiredAcks: kafka.RequireAll, BatchSize: 1,
+	}
+	defer writer.Close()
+	for {
+		m, err := reader.FetchMessage(ctx)
+		if err == nil {
+			err = writer.WriteMessages(ctx, kafka.Message{Value: m.Value})
+		}
+		if err == nil {
+			err = reader.CommitMessages(ctx, m)
+		}
+		if ctx.Err() != nil {
+			return nil
+		}
+		if err != nil {
+			return err
+		}
+	}
 }

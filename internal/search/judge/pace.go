@@ -136,6 +136,8 @@ func (w *watch) patience(unfinished error) time.Duration {
 		return w.shortened(max(w.waitLimit, short))
 	case w.callsOut() && (w.pace.late || w.in.Calls() > w.calls): // an outbox may wait for a lease to expire
 		return w.shortened(max(w.waitLimit, short))
+	case !w.assigned(): // each fault can make a consumer leave its group and wait before it joins again
+		return w.shortened(short*time.Duration(max(1, len(w.in.Schedule)))) + w.slowdown()
 	case w.usage.received || len(w.pace.consumers) == 0 || w.callsOut():
 		return w.shortened(short) + w.slowdown() // a client's backoff is shorter
 	case w.pace.late:
