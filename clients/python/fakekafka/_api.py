@@ -7,7 +7,7 @@ from urllib.parse import quote, urlencode, urlsplit
 
 from fakekafka import _loop
 from fakekafka._effects import Effects
-from fakekafka._values import Seconds, duration, to_json
+from fakekafka._values import Seconds, to_json, wait_limit
 
 __tracebackhide__ = True
 
@@ -44,8 +44,8 @@ class API:
             raise _ERRORS.get(status, RuntimeError)(error_text(result))
         return result
 
-    def wait(self, path: str, timeout: Seconds, /, **query: object) -> Any:
-        return self.call("GET", path, timeout=duration(timeout), **query)
+    def wait(self, path: str, timeout: Seconds | None, /, **query: object) -> Any:
+        return self.call("GET", path, timeout=wait_limit(timeout), **query)
 
     def send(self, method: str, path: str, body: bytes | None) -> tuple[int, Any]:
         """Return the status, and the response's JSON or text."""

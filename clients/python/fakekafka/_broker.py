@@ -158,7 +158,7 @@ class Broker:
         """Move the brokers' clock. Members that keep heartbeating do not expire."""
         self._post(FAST_FORWARD, {"duration": duration(seconds)})
 
-    def wait_idle(self, *, timeout: Seconds = 10) -> None:
+    def wait_idle(self, *, timeout: Seconds | None = None) -> None:
         """Wait until every group is stable without lag, and no request is in flight."""
         self._api.wait("wait/idle", timeout)
 

@@ -29,11 +29,11 @@ class Fault:
         """The awaitable forms of the methods, which do not block an event loop."""
         return AsyncFault(self)
 
-    def wait_count(self, count: int = 1, *, timeout: Seconds = 10) -> None:
+    def wait_count(self, count: int = 1, *, timeout: Seconds | None = None) -> None:
         """Wait until the fault has acted on at least count requests."""
         self._api.wait(self._path + "/wait/count", timeout, min=count)
 
-    def wait_held(self, *, timeout: Seconds = 10) -> None:
+    def wait_held(self, *, timeout: Seconds | None = None) -> None:
         """Wait until the hold blocks a request or a step."""
         self._api.wait(self._path + "/wait/held", timeout)
 

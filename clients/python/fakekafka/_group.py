@@ -8,7 +8,7 @@ from typing import Literal, TypeAlias
 from fakekafka._aio import AsyncGroup
 from fakekafka._api import API
 from fakekafka._fault import Fault
-from fakekafka._values import Seconds, duration, segment
+from fakekafka._values import Seconds, segment, wait_limit
 
 __tracebackhide__ = True
 
@@ -201,7 +201,7 @@ class Group:
         self, name: str, timeout: Seconds | None, body: object = None, **query: object
     ) -> None:
         method, path = "POST" if body else "GET", f"{self._path}/wait/{name}"
-        limit = None if timeout is None else duration(timeout)
+        limit = wait_limit(timeout)
         self._api.call(method, path, body, timeout=limit, only=self._only, **query)
 
     def _check(self, name: str, **query: object) -> None:

@@ -86,12 +86,12 @@ class Topic:
         self,
         *expected: Match | Data | None,
         expect: Expectation = "in_order",
-        timeout: Seconds = 10,
+        timeout: Seconds | None = None,
     ) -> list[Record]:
         """Wait for the expected records and return them. A value means Match(value)."""
         return self._wait(_expectation(expect, expected), timeout)
 
-    def wait_count(self, count: int, *, timeout: Seconds = 10) -> list[Record]:
+    def wait_count(self, count: int, *, timeout: Seconds | None = None) -> list[Record]:
         """Wait for any count records and return them."""
         return self._wait({"count": count}, timeout)
 
@@ -105,8 +105,8 @@ class Topic:
         """Fail if the topic has a record that nothing has matched."""
         self._api.call("GET", self._path + "/check/no-more", isolation=self._isolation)
 
-    def _wait(self, body: object, timeout: Seconds) -> list[Record]:
-        return self._match("wait", body, _values.duration(timeout))
+    def _wait(self, body: object, timeout: Seconds | None) -> list[Record]:
+        return self._match("wait", body, _values.wait_limit(timeout))
 
     def _match(self, verb: str, body: object, timeout: str | None) -> list[Record]:
         path = f"{self._path}/{verb}/matches"

@@ -24,6 +24,11 @@ def duration(value: Seconds) -> str:
     return f"{value:.9f}".rstrip("0").rstrip(".") + "s"
 
 
+def wait_limit(timeout: Seconds | None) -> str | None:
+    """Return a wait's parameter timeout. Without one, the broker chooses the limit."""
+    return None if timeout is None else duration(timeout)
+
+
 def segment(name: str) -> str:
     """Return a name as one segment of a path."""
     if not name:

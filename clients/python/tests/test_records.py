@@ -10,6 +10,7 @@ import fakekafka
 import pytest
 from consumers import LONG, SHORT, consumer, receive, write_aborted
 from fakekafka import Broker, Match, Topic
+from fakekafka._api import API
 
 pytestmark = pytest.mark.fakekafka("-topic", "orders:1")
 
@@ -276,3 +277,24 @@ def test_fault_from_before_a_reset_leaves_later_ones_alone(kafka: Broker) -> Non
         old.wait_count()
     old.remove()
     assert len(kafka.get("faults")["faults"]) == 1
+
+
+def test_waits_leave_the_default_limit_to_the_broker(kafka, monkeypatch):
+    """The broker extends its own limit while a group changes, but not a timeout."""
+    paths = []
+    send = API.send
+
+    def record(self, method, path, body):
+        paths.append(path)
+        return send(self, method, path, body)
+
+    topic = kafka.topic("orders")
+    topic.produce("a")
+    topic.produce("b")
+    topic.produce("c")
+    monkeypatch.setattr(API, "send", record)
+    topic.wait_records("a")
+    topic.wait_count(1)
+    kafka.wait_idle()
+    topic.wait_count(1, timeout=LONG)
+    assert ["timeout=" in path for path in paths] == [False, False, False, True]
