@@ -294,6 +294,38 @@ func TestPanicEndsTheAwaitCallsOfItsTest(t *testing.T) {
 	}
 }
 
+// A check that holds must not add a second failure, which would blame the broker for an unread request.
+func TestChecksReadWrittenRequestsAfterAPanic(t *testing.T) {
+	t.Parallel()
+	for name, check := range map[string]func(testing.TB, *fk.Cluster){
+		"RequireRecords": func(tb testing.TB, k *fk.Cluster) { k.Topic("o").RequireRecords(tb, fk.InOrder(fk.V("x"))) },
+		"AtMostOnce":     func(tb testing.TB, k *fk.Cluster) { k.Topic("o").AwaitRecords(tb, fk.AtMostOnce(fk.V("x"))) },
+		"AwaitLag":       func(tb testing.TB, k *fk.Cluster) { k.Group("g").AwaitLag(tb, 1) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				owner := faketb.New(t)
+				k := fk.Start(owner, fk.InMemoryNetwork(), fk.Topic("o", 1), fk.NoProcessErrors())
+				k.Topic("o").Produce(fk.V("x"))
+				k.Join("g", fk.Member{Protocol: fk.Consumer, Topics: []string{"o"}})
+				k.Go("worker", panicAfter(0))
+
+				c, frame := dialRaw(t, k, "slow"), rawclient.Encode("slow", metadataRequest(), 2)
+				c.Do(metadataRequest())
+				_, err := c.Write(frame[:10])
+				require.NoError(t, err)
+				time.AfterFunc(time.Millisecond, func() { _, _ = c.Write(frame[10:]) })
+				synctest.Wait()
+				require.Contains(t, owner.TakeErrors(), "nil map")
+
+				began := time.Now()
+				check(t, k)
+				require.Equal(t, time.Millisecond, time.Since(began))
+			})
+		})
+	}
+}
+
 func TestPanicThatEndsNoWait(t *testing.T) {
 	t.Parallel()
 	for name, panicking := range map[string]func(t *testing.T, shared *fk.Cluster) (waiting *fk.Cluster){

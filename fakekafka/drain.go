@@ -9,7 +9,5 @@ import (
 // the test holds, pauses or delays. It fails the test if that takes longer than WaitLimit.
 func (k *Cluster) drain(tb testing.TB) {
 	tb.Helper()
-	k.await(tb, "", func(ctx context.Context) error {
-		return k.explain(k.waits.Run(ctx, func() error { return k.core.Backend.AwaitDrain(ctx) }))
-	})
+	k.await(tb, "", func(ctx context.Context) error { return k.explain(k.waits.Drained(ctx)) })
 }

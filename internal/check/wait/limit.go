@@ -35,7 +35,7 @@ func (r *Runner) Limit(tb testing.TB, group string) (context.Context, context.Ca
 	began := time.Now()
 	timed, length, cancel := r.timeLimit(tb, group, began)
 	ctx, end := context.WithCancel(timed)
-	return &limit{ctx, span{began, length, end}}, cancel
+	return &limit{ctx, span{began, length, end}, timed}, cancel
 }
 
 // timeLimit returns a context that ends when a wait's time is over, and the time that it has at least.
@@ -131,6 +131,16 @@ func (r *Runner) awaitQuietGroups(ctx context.Context) {
 type limit struct {
 	context.Context
 	span
+	timed context.Context // its parent, which TestFailed does not end
+}
+
+// drainLimit returns the context for reading the requests that clients have written. TestFailed
+// does not end it. Otherwise a check that holds would fail too, and name the broker as the cause.
+func drainLimit(ctx context.Context) context.Context {
+	if l, ok := ctx.(*limit); ok {
+		return &limit{l.timed, l.span, l.timed}
+	}
+	return ctx
 }
 
 // Err reports the end of the time as a timeout, although it may be a cancellation.

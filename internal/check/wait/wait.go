@@ -80,12 +80,17 @@ func (r *Runner) Until(ctx context.Context, s Spec) error {
 		e := &evaluation{Runner: r, Spec: s, unprocessed: func() []string { return nil }}
 		began := time.Now()
 		if s.Changed != nil && s.Drain { // Check has effects, so it cannot run before the drain
-			if err := r.Cluster.Backend.AwaitDrain(ctx); err != nil {
+			if err := r.Cluster.Backend.AwaitDrain(drainLimit(ctx)); err != nil {
 				return err
 			}
 		}
 		return e.errorOf(e.await(ctx), began)
 	})
+}
+
+// Drained waits until the brokers have processed what clients have written.
+func (r *Runner) Drained(ctx context.Context) error {
+	return r.Run(ctx, func() error { return r.Cluster.Backend.AwaitDrain(drainLimit(ctx)) })
 }
 
 // Run runs a wait that blocks by its own means until ctx ends. It shows the wait to lockstep, and
@@ -145,6 +150,9 @@ func (e *evaluation) await(ctx context.Context) (err error) {
 		err = b.Await(ctx, decided)
 	}
 	if err != nil && errors.Is(err, ctx.Err()) && b.CheckOpen() == nil {
+		if embedded != nil && e.Drain { // this waits only if TestFailed has ended ctx
+			_ = b.Await(drainLimit(ctx), func() bool { return len(e.unprocessed()) == 0 })
+		}
 		// Check once more for the full description. The condition may hold by now.
 		if b.Look(func() { e.evaluate(true) }); e.result != NotYet && b.Err() == nil {
 			return nil
