@@ -12,9 +12,13 @@ package main
 
 import (
 	"fmt"
+	"go/ast"
+	"go/parser"
+	"go/token"
 	"go/types"
 	"maps"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -77,11 +81,22 @@ type module struct {
 }
 
 func load(dir string) (*module, error) {
+	root, err := filepath.Abs(dir)
+	if err != nil {
+		return nil, err
+	}
 	pkgs, err := packages.Load(&packages.Config{
 		// With NeedDeps the types come from the source, which is much faster than compiling it.
 		Mode: packages.NeedName | packages.NeedFiles | packages.NeedTypes | packages.NeedImports | packages.NeedDeps,
 		Dir:  dir,
 		Env:  append(os.Environ(), "GOWORK=off"),
+		ParseFile: func(fset *token.FileSet, name string, src []byte) (*ast.File, error) {
+			file, err := parser.ParseFile(fset, name, src, parser.SkipObjectResolution)
+			if err == nil && !strings.HasPrefix(name, root+string(filepath.Separator)) {
+				removeBodies(file)
+			}
+			return file, err
+		},
 	}, "./...")
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", dir, err)
@@ -103,6 +118,16 @@ func load(dir string) (*module, error) {
 		}
 	}
 	return m, nil
+}
+
+// removeBodies saves most of the time for checking a dependency's file, and changes none of its types.
+// It causes errors such as unused imports, but load reads only the errors of the module's own packages.
+func removeBodies(file *ast.File) {
+	for _, decl := range file.Decls {
+		if fn, ok := decl.(*ast.FuncDecl); ok {
+			fn.Body = nil
+		}
+	}
 }
 
 // addUnreleasedTypes adds the types that m's public packages define and the released version does not.
