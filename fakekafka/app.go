@@ -249,7 +249,7 @@ func (a *App) Err() error { return a.s.Err() }
 // Exited waits until the application has returned nil or the test has stopped or crashed it. With
 // [NoProcessErrors], it returns an error if the application has failed.
 func (a *App) Exited(ctx context.Context) error {
-	return a.k.withProcessEnds(a.k.waits.Run(ctx, func() error {
+	return a.k.withCauses(a.k.waits.Run(ctx, func() error {
 		return a.withReplica(func(a *App) error { return a.exited(ctx) })
 	}))
 }

@@ -70,7 +70,7 @@ func (k *Cluster) logFailureReport() {
 			more++
 		default:
 			if k.shown.Of(id) == 0 { // otherwise the failure has named the races
-				text += strings.TrimPrefix(lines(k.Group(id).races()), "\n")
+				text += strings.TrimPrefix(lines(k.diagnose().Group(id).Races()), "\n")
 			}
 			k.tb.Log("fakekafka: " + text)
 			printed++

@@ -1,12 +1,19 @@
 package fakekafka
 
 import (
+	"context"
+	"errors"
 	"fmt"
 	"slices"
 
 	"github.com/fakekafka/fakekafka/internal/check/diagnose"
+	"github.com/fakekafka/fakekafka/internal/check/progress"
 	"github.com/fakekafka/fakekafka/internal/check/timeline"
+	"github.com/fakekafka/fakekafka/internal/check/wait"
+	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
 	"github.com/fakekafka/fakekafka/internal/kafka/groupstate"
+	"github.com/fakekafka/fakekafka/internal/run/bubble"
+	"github.com/fakekafka/fakekafka/internal/text/display"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
@@ -28,47 +35,108 @@ func (k *Cluster) diagnose() diagnose.Cluster {
 		Env: c.Env, Journal: c.Journal, Meta: c.Meta, Servers: c.Servers, Shares: c.Shares,
 		Groups: c.Groups, Txns: c.Txns, Faults: c.Faults, Processes: c.Processes, ClientTraces: c.ClientTraces,
 	}
-	return diagnose.Cluster{Broker: b, InMemory: k.core.Options.Memory != nil, Unrelated: k.namesOtherScope}
+	return diagnose.Cluster{
+		Broker: b, InMemory: k.InMemory(), Scope: k.core.Prefix, Unrelated: k.namesOtherScope,
+		Searching: k.core.Options.Search != nil,
+	}
 }
 
-// blockers lists what may be blocking progress, starting with the test's own pauses and holds.
-func (k *Cluster) blockers() []string {
+// causes returns the causes of a failed wait, starting with the test's own pauses and holds. only
+// limits the lag to some topics.
+func (k *Cluster) causes(w diagnose.Wait, only ledger.Topics) []diagnose.Cause {
 	if k.core.Backend.CheckOpen() != nil {
 		return nil
 	}
-	return slices.Concat(k.diagnose().KeptOut(k.core.Prefix), k.activeBlocks(), k.sharedPauseHint(), k.registryFaults(), k.diagnose().Obstacles())
+	lag := func(group string) diagnose.Lag { return k.progress().Only(only).Lag(group, progress.Exact).Explain() }
+	all := []diagnose.Cause{diagnose.Certain.Of("faults of the schema registry", k.registryFaults()...)}
+	if k.IsReal() {
+		if w.AcceptsOnly {
+			k.core.Backend.Look(func() { all = append(all, lag(w.Group).Causes()...) })
+		}
+		return all
+	}
+	all = append(all, diagnose.Certain.Of("pauses, holds or brokers", k.activeBlocks()...), diagnose.Possible.Of("", k.sharedPauseHint()...))
+	if w.For == diagnose.Commits || w.For == diagnose.Records {
+		all = append(all, diagnose.Possible.Of("topics", k.unencodedInput(w.Topic)...))
+	}
+	d := k.diagnose()
+	d.Processes, d.Lag = k.processes(), lag
+	return append(all, d.Causes(w)...)
 }
 
-// explain completes the error of a wait or assertion that is not about a group. It returns nil for nil.
-func (k *Cluster) explain(err error, hints ...string) error {
+// withCauses adds the lines of causes to an error. Every wait and assertion calls it once. The
+// processes that have failed or finished go directly below the first line. It returns nil for nil.
+func (k *Cluster) withCauses(err error, causes ...diagnose.Cause) error {
 	if err == nil {
 		return nil
 	}
-	return k.withProcessEnds(fmt.Errorf("fakekafka: %w%s", err, lines(hints)))
+	if errors.Is(err, context.DeadlineExceeded) && bubble.Active() {
+		causes = append(causes, diagnose.Fallback.Of("", virtualTimeHint))
+	}
+	ends, others := diagnose.Lines(diagnose.Ends(k.processes()), causes)
+	return fmt.Errorf("%w%s", wait.WithCauses(err, ends...), lines(others))
 }
 
-// explainMembers adds a diagnosis to the failure of a call that needed at least n members,
-// including the named ones. n is 0 if the call expects no particular number.
-func (g *Group) explainMembers(err error, n int, members ...string) error {
-	if err == nil || g.k.IsReal() || g.k.core.Backend.CheckOpen() != nil {
-		return g.wrapError(err)
+const virtualTimeHint = "the wait ran in a synctest bubble, so its time was virtual and passed as soon as all goroutines were blocked; " +
+	"if the application sleeps or backs off for longer, raise WaitLimit, or the timeout of the context that you passed"
+
+// explain completes the error of a call that is not about a group. It returns nil for nil.
+func (k *Cluster) explain(err error, causes ...diagnose.Cause) error {
+	if err == nil {
+		return nil
 	}
-	headline, hints := g.k.diagnose().Group(g.id).Membership(n, members...)
-	if headline != "" {
-		err = fmt.Errorf("%s: %w", headline, err)
-	}
-	return g.wrapError(err, hints...)
+	return k.withCauses(fmt.Errorf("fakekafka: %w", err), causes...)
 }
 
-func (g *Group) missingOutputHints() []string {
-	return append(g.k.diagnose().Group(g.id).BlockedOutput(), g.k.unencodedInput("")...)
+// explainBlocked is explain with the call's own hints and the causes that concern every wait.
+func (k *Cluster) explainBlocked(err error, hints ...string) error {
+	return k.explain(err, slices.Insert(k.causes(diagnose.Wait{}, nil), 0, diagnose.Certain.Of("reasons", hints...))...)
 }
 
-func (t *TopicHandle) missingRecordHints() []string {
-	if t.k.IsReal() {
-		return t.k.registryFaults()
+// explain adds the group's name, the call's own hints, the causes and the timeline to err. It returns
+// nil for nil.
+func (g *Group) explain(err error, w diagnose.Wait, hints ...string) error {
+	if err == nil {
+		return nil
 	}
-	return slices.Concat(t.k.diagnose().MissingRecords(t.name), t.k.blockers(), t.k.unencodedInput(t.name))
+	w.Group = g.id
+	name, causes := "group "+display.Name(g.id), g.k.causes(w, g.topics())
+	if g.k.IsReal() {
+		return g.k.explain(fmt.Errorf("%s: %w", name, err), causes...)
+	}
+	if w.For != diagnose.Other && g.k.core.Backend.CheckOpen() == nil {
+		if unmet := g.k.diagnose().Group(g.id).UnmetExpectation(); unmet != "" {
+			name += ": " + unmet
+		}
+	}
+	var stopped []string
+	for _, s := range g.k.embedded().Scripts.Stopped(g.id) {
+		stopped = append(stopped, "scripted member "+s)
+	}
+	causes = slices.Insert(causes, 0, diagnose.Certain.Of("reasons", hints...), diagnose.Certain.Of("scripted members", stopped...))
+	events := g.k.embedded().Journal.HistoryAround(g.id)
+	err = fmt.Errorf("%w\n%s", g.k.explain(fmt.Errorf("%s: %w", name, err), causes...), g.recentTimeline(events, 0))
+	return &groupError{g: g, error: err, events: len(events)}
+}
+
+// wrapError is explain for a call that waits for neither members nor commits.
+func (g *Group) wrapError(err error, hints ...string) error {
+	return g.explain(err, diagnose.Wait{}, hints...)
+}
+
+// explainMembers is explain for a call that needs at least n members, including the named ones.
+func (g *Group) explainMembers(err error, n int, named ...string) error {
+	return g.explain(err, diagnose.Wait{For: diagnose.Members, Size: n, Named: named})
+}
+
+// explainCommit is explain for a call that needs a commit or an acknowledgement.
+func (g *Group) explainCommit(err error) error {
+	return g.explain(err, diagnose.Wait{For: diagnose.Commits, Size: 1})
+}
+
+// explainLag is explain for a check of the lag.
+func (g *Group) explainLag(err error) error {
+	return g.explain(err, diagnose.Wait{For: diagnose.Commits, Size: 1, AcceptsOnly: true})
 }
 
 // reportUnassigned logs the first few topics that these groups subscribe to and will not read.

@@ -98,7 +98,7 @@ func TestFailureNamesClientWaitingForPattern(t *testing.T) {
 	all.Topics = nil
 	dialRaw(t, k, "tail").Do(all)
 	require.Contains(t, timeoutMessage(t, stableWith(k.Group("audit"), 1)),
-		"\n    client \"tail\" has sent no group request; it sent Metadata; it asked for all topics: is it waiting for a topic that matches its pattern? there are [\"audit.a\"]\n")
+		"\n    client \"tail\" has sent no group request; it sent Metadata; it asked for all topics, and there are [\"audit.a\"]\n")
 }
 
 // Subtests share a cluster and number their groups, and one misspells its group. The failure names
@@ -158,8 +158,8 @@ func TestFailureNamesUnmatchedPattern(t *testing.T) {
 	g.AwaitStable(t, 1)
 	msg := timeoutMessage(t, func(ctx context.Context) error { return g.Owned(ctx, "audit.a", 0, "tail") })
 	require.Contains(t, msg, "\n    tail: epoch 1, owns nothing, subscribes to /audti\\..*/\n")
-	require.Contains(t, msg, "\n    tail subscribes to /audti\\..*/ and has no target partitions: does the pattern match a topic? there are [\"__consumer_offsets\" \"audit.a\"]\n")
+	require.Contains(t, msg, "\n    tail subscribes to /audti\\..*/, which matches no topic; there are [\"__consumer_offsets\" \"audit.a\"]\n")
 	require.NoError(t, k.Topic("audti.b").Create(1))
 	g.AwaitOwner(t, "audti.b", 0, "tail")
-	require.NotContains(t, timeoutMessage(t, func(ctx context.Context) error { return g.Owned(ctx, "audit.a", 0, "tail") }), "does it match")
+	require.NotContains(t, timeoutMessage(t, func(ctx context.Context) error { return g.Owned(ctx, "audit.a", 0, "tail") }), "matches no topic")
 }

@@ -37,7 +37,7 @@ func TestFailureIsBoundedForManyClients(t *testing.T) {
 	require.Zero(t, k.Requests(fakekafka.FindCoordinator).From(long).Count())
 	msg := timeoutMessage(t, stableWith(k.Group("billing"), 1))
 	require.Less(t, len(msg), 20_000)
-	require.Contains(t, msg, "… and 190 more clients")
+	require.Contains(t, msg, "… and 195 more clients")
 	r.ClientID = "0" + long
 	r.Do(metadataOf("oders-last"))
 	require.Contains(t, timeoutMessage(t, stableWith(k.Group("billing"), 1)), `it asked for topic "oders-last": there is no topic`, "the latest requests are listed")
@@ -85,7 +85,7 @@ func TestFailureIsBoundedForManyMissingTopics(t *testing.T) {
 	brokertest.Within(t, "building the failure message", func() {
 		msg := timeoutMessage(t, stableWith(g, 400))
 		require.Contains(t, msg, "; and 97 more topics\n")
-		require.Contains(t, msg, "… and 290 more members")
+		require.Contains(t, msg, "… and 295 more members")
 		for what, wait := range map[string]func(context.Context) error{
 			"members":  stableWith(g, 400),
 			"an owner": func(ctx context.Context) error { return g.Owned(ctx, "orders", 0, "nobody") },

@@ -31,7 +31,7 @@ func TestFailureExplainsAbsentMembers(t *testing.T) {
 	msg = timeoutMessage(t, stableWith(g, 1))
 	require.Contains(t, msg, "\n    client \"producer\" has sent no group request; it sent Produce\n")
 	require.Contains(t, msg, "\n    client \"strayed\" has sent no group request; it sent Metadata; it asked for topic \"oders\": there is no topic \"oders\"; there are [")
-	require.Contains(t, msg, "\n    client \"slow\" looked up the coordinator but has not tried to join; it sent FindCoordinator\ngroup billing")
+	require.Contains(t, msg, "no such group\n    client \"slow\" looked up the coordinator but has not tried to join; it sent FindCoordinator\n")
 	require.NotContains(t, msg, "was one started", "a client has looked up the group")
 
 	k.Join("billing", fakekafka.Member{ClientID: "a", Topics: []string{"orders"}})
@@ -54,7 +54,7 @@ func TestFailureExplainsAbsentMembers(t *testing.T) {
 	alone := fakekafka.Start(t, fakekafka.Topic("orders", 2))
 	alone.Join("billing", fakekafka.Member{ClientID: "a", Topics: []string{"orders"}})
 	alone.Group("billing").AwaitStable(t, 1)
-	require.Contains(t, timeoutMessage(t, stableWith(alone.Group("billing"), 2)), "\n    no other client has asked for this group: was another one started, with the address")
+	require.Contains(t, timeoutMessage(t, stableWith(alone.Group("billing"), 2)), "\n    no other client has asked for this group\n")
 }
 
 func TestFailureNamesRejectedMember(t *testing.T) {
@@ -64,7 +64,7 @@ func TestFailureNamesRejectedMember(t *testing.T) {
 	k.Join("billing", fakekafka.Member{ClientID: "a", Topics: []string{"orders"}})
 	g.AwaitStable(t, 1)
 	k.Join("billing", fakekafka.Member{ClientID: "b", Topics: []string{"orders"}, SessionTimeout: time.Millisecond})
-	require.Regexp(t, `client "b" has been out of the group since \+[0-9.]+s: refused: JoinGroup failed with INVALID_SESSION_TIMEOUT`, timeoutMessage(t, stableWith(g, 2)))
+	require.Regexp(t, `client "b" was rejected at \+[0-9.]+s and has not joined since: JoinGroup failed with INVALID_SESSION_TIMEOUT`, timeoutMessage(t, stableWith(g, 2)))
 }
 
 func TestFailureNamesSubscriptionToMissingTopic(t *testing.T) {
@@ -134,7 +134,7 @@ func TestFailureExplainsUnreachedHold(t *testing.T) {
 		{"classic", fakekafka.Join, "its members passed this step before the hold: call Hold before the clients start, or start another rebalance"},
 		{"classic", fakekafka.JoinBarrier, "its members passed this step before the hold"},
 		{"classic", fakekafka.Sync, "its members passed this step before the hold"},
-		{"classic", fakekafka.Commit, "its clients have sent no commit yet: is there a record to read"},
+		{"classic", fakekafka.Commit, "its members read only [\"orders\"], to which nothing was produced\n    its clients have sent no commit yet"},
 		{"classic", fakekafka.Leave, "no member has left since the hold"},
 		{"classic", fakekafka.Beat, "no heartbeat has arrived since the hold"},
 		{"classic", fakekafka.Assign, "Assign is a step of groups of the consumer protocol, this one's is classic: Sync holds the leader's assignment there"},
@@ -246,7 +246,7 @@ func TestFailureExplainsMissingCommits(t *testing.T) {
 		} {
 			msg := timeoutMessage(t, wait)
 			if _, ok := g.Committed("orders", 0); !ok {
-				require.Contains(t, msg, "\n    its clients have sent no commit yet: is there a record to read, and do they commit what they have read?", what)
+				require.Contains(t, msg, "\n    its clients have sent no commit yet\n", what)
 			} else {
 				require.NotContains(t, msg, "no commit yet", what)
 			}
@@ -254,7 +254,7 @@ func TestFailureExplainsMissingCommits(t *testing.T) {
 		require.Equal(t, fakekafka.NoError, m.Commit("orders", 0, 1))
 	}
 	h := g.Hold(fakekafka.Commit)
-	require.Contains(t, timeoutMessage(t, h.Reached), "\n    its clients have sent 2 commits, none since the hold: is there a record to read since?")
+	require.Contains(t, timeoutMessage(t, h.Reached), "\n    its clients have sent 2 commits, none since the hold\n")
 	h.Release()
 }
 
@@ -387,7 +387,8 @@ func TestFailureExplainsMissingRecords(t *testing.T) {
 	k.On(fakekafka.Produce).Fail(fakekafka.NotLeaderOrFollower)
 	r.Do(produceTo(t, "receipts", 0))
 	msg = message()
-	require.Contains(t, msg, "\n    1 Produce request(s) arrived, for any topic, from \"producer\"\n    On(Produce).Fail(NOT_LEADER_OR_FOLLOWER) has acted on 1 request")
+	require.Contains(t, msg, "\n    1 Produce request(s) arrived, for any topic, from \"producer\"")
+	require.Contains(t, msg, "(missing)\n    On(Produce).Fail(NOT_LEADER_OR_FOLLOWER) has acted on 1 request")
 }
 
 // If all clients use their library's default ID, the missing member has the same name as a present
@@ -448,7 +449,7 @@ func TestFailureNamesRejectedBatches(t *testing.T) {
 	require.NotContains(t, msg("orders"), "rejected")
 	p := dialRaw(t, k, "producer")
 	require.Equal(t, codes{0: fakekafka.NotEnoughReplicas}, producedCodes(p.Do(produceTo(t, "orders", 0))))
-	require.Contains(t, msg("orders"), "\n    rejected batches for topic orders: 1, the last one from \"producer\" with NOT_ENOUGH_REPLICAS\n    broker 2 is not running")
+	require.Contains(t, msg("orders"), "\n    broker 2 is not running\n    rejected batches for topic orders: 1, the last one from \"producer\" with NOT_ENOUGH_REPLICAS")
 	p.Do(produceTo(t, "orders", 0))
 	require.Contains(t, msg("orders"), "rejected batches for topic orders: 2")
 	require.NotContains(t, msg("refunds"), "rejected")
@@ -470,6 +471,6 @@ func TestFailureNamesMisspelledMember(t *testing.T) {
 	require.NotContains(t, timeoutMessage(t, func(ctx context.Context) error { return g.Assigned(ctx, want) }), "started, with the address")
 
 	want["worker-2"] = nil
-	require.Contains(t, failure(t, func(tb testing.TB) { g.RequireAssignment(tb, want) }), "no other client has asked for this group: was another one started, with the address", "two of three")
+	require.Contains(t, failure(t, func(tb testing.TB) { g.RequireAssignment(tb, want) }), "no other client has asked for this group\n", "two of three")
 	require.Contains(t, timeoutMessage(t, func(ctx context.Context) error { return g.Owned(ctx, "orders", 0, "worker-3") }), "no other client has asked for this group", "the owner may be an additional member")
 }

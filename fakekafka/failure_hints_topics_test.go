@@ -38,13 +38,13 @@ func TestLagFailureNamesBlockers(t *testing.T) {
 	require.Equal(t, fakekafka.NoError, worker.Commit("orders", 0, 2))
 	const open = `
     transactional.id "relay-1" of client "relay" has been Ongoing for 3s: read_committed consumers are blocked in orders-0 until it ends`
+	const empty = "\n    nothing was produced to the topic \"receipts\""
 	const lag = "a lag of 1: orders-0: 1 (committed 2, end 3, for read_committed consumers 2, owned by worker-1)"
 	wait := func(ctx context.Context) error { return g.LagAtMost(ctx, 0) }
-	require.Equal(t, "fakekafka: group billing: wanted a lag of at most 0; when the wait was canceled, got: "+lag+`
-    nothing was produced to the topic "receipts"`+open, canceledMessage(t, wait))
-	require.Contains(t, failure(t, func(tb testing.TB) { g.RequireLag(tb, 0) }), "wanted a lag of 0; got: "+lag+"\n    nothing was produced to the topic \"receipts\""+open)
-	require.Regexp(t, regexp.QuoteMeta("group billing has "+lag+open)+"$", canceledMessage(t, k.Idle)) // the text may first list a request that is still finishing
-	require.NoError(t, k.FastForward(70*time.Second))                                                  // past its timeout
+	require.Equal(t, "fakekafka: group billing: wanted a lag of at most 0; when the wait was canceled, got: "+lag+open+empty, canceledMessage(t, wait))
+	require.Contains(t, failure(t, func(tb testing.TB) { g.RequireLag(tb, 0) }), "wanted a lag of 0; got: "+lag+open+empty)
+	require.Regexp(t, regexp.QuoteMeta("group billing has "+lag+open+empty)+"$", canceledMessage(t, k.Idle)) // the text may first list a request that is still finishing
+	require.NoError(t, k.FastForward(70*time.Second))                                                        // past its timeout
 	require.NotContains(t, canceledMessage(t, k.Idle), "relay-1")
 
 	autoCreateTopic(t, k, "admin", "receipts.v2")
@@ -74,8 +74,8 @@ func TestFailureNamesMisspelledTopic(t *testing.T) {
 	const hint = `
     topic "oders" was created because client "worker-1" asked for it; did you mean "orders"?`
 	require.Equal(t, `fakekafka: wanted topic orders to hold, in order, 1 record; when the wait was canceled, got:
-  - null="a"   (missing)
-    no client has sent a Produce; requests came from "worker-1", "worker-2"`+hint, canceledMessage(t, func(ctx context.Context) error {
+  - null="a"   (missing)`+hint+`
+    no client has sent a Produce; requests came from "worker-1", "worker-2"`, canceledMessage(t, func(ctx context.Context) error {
 		return k.Topic("orders").Has(ctx, fakekafka.InOrder(fakekafka.V("a")))
 	}))
 	require.Contains(t, fatalMessage(t, func(tb testing.TB) { k.Topic("orders").RequireRecords(tb, fakekafka.InOrder(fakekafka.V("a"))) }), hint)

@@ -376,6 +376,5 @@ func (k *Cluster) explainRule(rule *fault.Rule, err error) error {
 	if why := k.embedded().Faults.WhyIdle(rule); why != "" {
 		hints = append(hints, why)
 	}
-	hints = append(hints, k.backlog(rule.Senders())...)
-	return k.explain(err, append(hints, k.blockers()...)...)
+	return k.explainBlocked(err, append(hints, k.embedded().Faults.Backlog(rule.Senders())...)...)
 }

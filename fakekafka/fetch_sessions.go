@@ -94,7 +94,7 @@ func (s *FetchSessions) Reopened(ctx context.Context) error {
 		return len(missing) == 0, strings.Join(few(missing, "sessions"), "; ")
 	})
 	if err != nil {
-		return s.k.explain(err, s.k.blockers()...)
+		return s.k.explainBlocked(err)
 	}
 	return nil
 }

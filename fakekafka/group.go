@@ -16,7 +16,6 @@ import (
 	"github.com/fakekafka/fakekafka/internal/check/wait"
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
-	"github.com/fakekafka/fakekafka/internal/text/display"
 )
 
 // GroupState is a snapshot of a group of any protocol, from [Group.State]. It has these fields,
@@ -126,30 +125,6 @@ func (g *Group) snapshot() GroupState {
 // other events.
 func (g *Group) History() []Event { return g.k.embedded().Journal.History(g.id) }
 
-// wrapError adds the group's name, the processes that have ended, the blockers, the hints and the
-// timeline to err. It returns nil if err is nil.
-func (g *Group) wrapError(err error, hints ...string) error {
-	if err == nil {
-		return nil
-	}
-	if g.k.IsReal() {
-		return fmt.Errorf("fakekafka: group %s: %w%s", display.Name(g.id), err, lines(g.k.registryFaults()))
-	}
-	events := g.k.embedded().Journal.HistoryAround(g.id)
-	details := ""
-	for i, s := range g.k.embedded().Scripts.Stopped(g.id) {
-		if i == diagnose.MaxMembers {
-			details += "\n    …"
-			break
-		}
-		details += "\n    scripted member " + s
-	}
-	details += lines(g.k.blockers()) + lines(hints)
-	err = fmt.Errorf("fakekafka: group %s: %w%s\n%s",
-		display.Name(g.id), wait.WithCauses(err, g.races()...), details, g.recentTimeline(events, 0))
-	return &groupError{g: g, error: g.k.withProcessEnds(err), events: len(events)}
-}
-
 // groupError is an error that shows a group's timeline.
 type groupError struct {
 	g *Group
@@ -208,7 +183,7 @@ func (g *Group) Stable(ctx context.Context, n int) error {
 	c := g.k.progress()
 	wanted := "a stable group of " + count(n, "member")
 	err := g.untilMembers(ctx, n, wanted, func() (bool, string) { return c.Stable(g.id, n) })
-	return g.explainMembers(err, n)
+	return g.explain(err, diagnose.Wait{For: diagnose.Members, Size: n, ExactSize: true})
 }
 
 // AwaitStable waits until the group is stable and each of its n members has received its final
@@ -253,7 +228,7 @@ func (g *Group) Rebalance() error {
 	err := g.k.embedded().Controls.Run(g.id, func(now time.Time, s *groups.Shard) (groups.Effects, error) {
 		if _, ok := s.State(g.id); !ok {
 			return groups.Effects{}, fmt.Errorf("there is no such group; %s",
-				diagnose.ExistingGroups(g.k.embedded().Groups.IDs()))
+				g.k.diagnose().ExistingGroups())
 		}
 		return s.Rebalance(now, g.id, "requested by the test")
 	})

@@ -80,20 +80,3 @@ func (g *Group) RequireLag(tb testing.TB, n int64) {
 		return lag.Unknown == "" && lag.Total == n, lag.String()
 	})))
 }
-
-// explainLag adds the causes of the lag to a failure. It asks about missing commits only if they
-// leave some of the lag unexplained.
-func (g *Group) explainLag(err error) error {
-	if err == nil || g.k.core.Backend.CheckOpen() != nil {
-		return g.explainCommit(err)
-	}
-	blocked := !g.k.IsReal() && len(g.backlog()) > 0
-	var causes []string
-	var complete bool
-	g.k.core.Backend.Look(func() { causes, complete = g.limitedProgress().Lag(g.id, progress.Exact).Causes(blocked) })
-	err = fmt.Errorf("%w%s", err, lines(causes))
-	if complete && !blocked {
-		return g.explainMembers(err, 1)
-	}
-	return g.explainCommit(err)
-}

@@ -49,7 +49,7 @@ func (h *Hold) Reached(ctx context.Context) error {
 	}
 	err := h.k.waits.Until(ctx, wait.Spec{Wanted: "something blocked at " + h.Name(), Group: h.groupID(), Check: wait.Condition(h.blocked)})
 	if err != nil && h.group != nil {
-		return h.group.explainMembers(fmt.Errorf("%w%s", err, lines(h.unreachedHints())), 1)
+		return h.explainUnreached(err)
 	}
 	if err != nil {
 		return h.k.explainRule(h.rule, err)

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/fakekafka/fakekafka/internal/check/diagnose"
 	"github.com/fakekafka/fakekafka/internal/check/progress"
 	"github.com/fakekafka/fakekafka/internal/check/wait"
 )
@@ -63,7 +64,7 @@ func (k *Cluster) untilNothing(ctx context.Context, wanted string, find func(exp
 		return wait.ResultOf(len(busy) == 0, strings.Join(busy, "; "))
 	}
 	if err := k.waits.Until(ctx, wait.Spec{Wanted: wanted, Check: check, AllGroups: true, Drain: true, Outlast: true}); err != nil {
-		return k.explain(err, k.blockers()...)
+		return k.explain(err, k.causes(diagnose.Wait{For: diagnose.Commits}, nil)...)
 	}
 	return nil
 }

@@ -117,12 +117,3 @@ func (k *Cluster) beforeFatal(tb testing.TB) {
 		k.endLockstep()
 	}
 }
-
-// races describes the changes of the group that Lockstep would have put in order. A search reports
-// its own schedule instead.
-func (g *Group) races() []string {
-	if g.k.core.Options.Search != nil {
-		return nil
-	}
-	return g.k.diagnose().Group(g.id).Races()
-}

@@ -45,7 +45,7 @@ func (k *Cluster) noticeBlockedJoins() {
 	if !k.lockstep.Load() {
 		return
 	}
-	for _, text := range k.diagnose().BlockedJoins(k.core.Prefix) {
+	for _, text := range k.diagnose().BlockedJoins() {
 		k.printNow(fmt.Sprintf("go test ends this test in %s; %s", deadlineMargin, text))
 	}
 }

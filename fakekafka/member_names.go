@@ -16,7 +16,7 @@ func (g *Group) lookUp(name string) (found []MemberState, err error) {
 	g.k.core.Backend.Look(func() {
 		s, ok := g.k.core.Backend.GroupState(g.id)
 		if !ok && !g.k.IsReal() {
-			err = fmt.Errorf("there is no group %q; %s", g.id, diagnose.ExistingGroups(g.k.embedded().Groups.IDs()))
+			err = fmt.Errorf("there is no group %q; %s", g.id, g.k.diagnose().ExistingGroups())
 			return
 		}
 		found, err = g.resolve(s, name)

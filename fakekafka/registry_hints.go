@@ -11,7 +11,7 @@ func (k *Cluster) registryFaults() (hints []string) {
 	for _, f := range k.core.RegistryFaults() {
 		hints = append(hints, f.String())
 	}
-	return few(hints, "faults of the schema registry")
+	return hints
 }
 
 // registryStalls returns the stalls that may be blocking a client.

@@ -101,31 +101,26 @@ func (q *RequestQuery) Counted(ctx context.Context, n int) error {
 		have := q.count()
 		return have >= n, fmt.Sprint(have)
 	})
-	if err != nil {
-		return q.k.explain(fmt.Errorf("%w%s", err, q.missingHint()), q.k.blockers()...)
+	if err == nil {
+		return nil
 	}
-	return nil
+	if blocked := q.k.embedded().Faults.Backlog(q.q); len(blocked) > 0 {
+		return q.k.explainBlocked(err, blocked...)
+	}
+	return q.k.explainBlocked(fmt.Errorf("%w%s", err, q.missingHint()))
 }
 
-// backlog describes the blocked connections on which a request that q selects could be waiting.
-func (k *Cluster) backlog(q journal.RequestQuery) []string {
-	return few(k.embedded().Faults.Backlog(q), "connections")
-}
-
-// missingHint explains missing requests: they may be blocked, or have come from other clients.
+// missingHint says which clients have sent requests instead.
 func (q *RequestQuery) missingHint() string {
-	if blocked := q.k.backlog(q.q); len(blocked) > 0 {
-		return lines(blocked)
-	}
 	if q.q.Client == "" && q.q.Group == "" && q.q.Broker == nil {
 		if n := q.count(); n == 0 {
-			return "; no client sent any; " + q.k.embedded().Journal.Senders()
+			return "; no client sent any; " + q.k.embedded().Journal.Senders(q.q.Scope)
 		}
 		return ""
 	}
 	if client := q.q.Client; client != "" {
-		if n, _ := q.k.embedded().Journal.Requests(journal.RequestQuery{Key: protocol.AnyKey, Client: client}); n == 0 {
-			return fmt.Sprintf("; client %q has sent nothing; %s", client, q.k.embedded().Journal.Senders())
+		if n, _ := q.k.embedded().Journal.Requests(journal.RequestQuery{Key: protocol.AnyKey, Client: client, VisibleTo: q.q.Scope}); n == 0 {
+			return fmt.Sprintf("; client %q has sent nothing; %s", client, q.k.embedded().Journal.Senders(q.q.Scope))
 		}
 	}
 	n, recent := q.k.embedded().Journal.Requests(journal.RequestQuery{Key: q.q.Key, Scope: q.q.Scope})

@@ -113,7 +113,7 @@ func (c deliveryCheck) await(ctx context.Context) error {
 	if final {
 		return c.g.wrapError(err)
 	}
-	return c.g.explainMembers(err, 1)
+	return c.g.explainCommit(err)
 }
 
 func (c deliveryCheck) require(tb testing.TB) {

@@ -5,6 +5,8 @@ import (
 
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/broker/fault"
+	"github.com/fakekafka/fakekafka/internal/broker/journal"
+	"github.com/fakekafka/fakekafka/internal/check/diagnose"
 	"github.com/fakekafka/fakekafka/internal/kafka/groupstate"
 )
 
@@ -103,12 +105,24 @@ var unreachedSteps = map[Step]struct {
 
 const alreadyPassed = "its members passed this step before the hold: %s before the clients start, or start another rebalance"
 
+// explainUnreached completes the error of a wait for a group's hold.
+func (h *Hold) explainUnreached(err error) error {
+	g := h.group
+	if h.step != Commit {
+		return g.explain(err, diagnose.Wait{For: diagnose.Members, Size: 1}, h.unreachedHints()...)
+	}
+	if plain, transactional := h.k.diagnose().Group(g.id).CommitCounts(); plain+transactional > 0 {
+		err = fmt.Errorf("%w\n    its clients have sent %s, none since the hold", err, count(plain+transactional, "commit"))
+	}
+	return g.explainCommit(err)
+}
+
 // unreachedHints explains why nothing has reached the hold. It returns nil for a group without
-// members, which explainMembers covers.
+// members, which has other causes.
 func (h *Hold) unreachedHints() []string {
 	s := h.group.State()
 	step := unreachedSteps[h.step]
-	blocked := h.group.backlog()
+	blocked := h.k.embedded().Faults.Backlog(journal.RequestQuery{Group: h.group.id})
 	wrongProtocol := step.only != "" && (step.only == groupstate.Classic) != (s.Protocol == groupstate.Classic)
 	switch {
 	case len(s.Members) == 0:
@@ -124,12 +138,6 @@ func (h *Hold) unreachedHints() []string {
 		return []string{fmt.Sprintf(alreadyPassed, h.k.pick("call Hold", "add the hold"))}
 	case step.why != "":
 		return []string{step.why}
-	case h.step != Commit:
-		return nil // there is no such step
 	}
-	if n := h.group.commitCount(); n > 0 {
-		return []string{fmt.Sprintf("its clients have sent %s, none since the hold: is there a record to read since?",
-			count(n, "commit"))}
-	}
-	return h.group.missingCommitHints()
+	return nil // there is no such step
 }

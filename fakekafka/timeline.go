@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/fakekafka/fakekafka/internal/check/diagnose"
 	"github.com/fakekafka/fakekafka/internal/check/timeline"
 )
 
@@ -34,10 +33,9 @@ func (k *Cluster) timeline(rows int) string {
 // recentTimeline formats the last of events[from:] for a failure.
 func (g *Group) recentTimeline(events []Event, from int) string {
 	if len(events) == 0 { // the name may be misspelled
-		var others []string
-		g.k.core.Backend.Look(func() { others = g.k.embedded().Groups.IDs() })
-		return fmt.Sprintf("%s\n     (nothing has happened; %s)\n",
-			timeline.Title(g.snapshot()), diagnose.ExistingGroups(others))
+		var others string
+		g.k.core.Backend.Look(func() { others = g.k.diagnose().ExistingGroups() })
+		return fmt.Sprintf("%s\n     (nothing has happened; %s)\n", timeline.Title(g.snapshot()), others)
 	}
 	source := g.k.pick(fmt.Sprintf("Group(%q).Timeline()", g.id), "the HTTP API's timeline.txt")
 	return timeline.Recent(g.snapshot(), events, g.k.numbers(), from, g.k.embedded().Journal.StartedAt(), source)

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/fakekafka/fakekafka/internal/check/diagnose"
 	"github.com/fakekafka/fakekafka/internal/check/symptom"
 	"github.com/fakekafka/fakekafka/internal/check/wait"
 	"github.com/fakekafka/fakekafka/internal/concurrent"
@@ -118,7 +119,8 @@ func (t *TopicHandle) RequireRecords(tb testing.TB, e Expectation) {
 	want := e.internal()
 	search := t.view().Search(want)
 	if _, ok := search.Step(); !ok {
-		tb.Fatal(t.mismatchError(want, fmt.Errorf("wanted %s; got:\n%s", t.wanted(want), t.mismatch(search))))
+		err := fmt.Errorf("wanted %s; got:\n%s", t.wanted(want), t.mismatch(search))
+		tb.Fatal(t.mismatchError(want, t.explain(err, search)))
 	}
 	logHint(tb, t.view().AbortedWarning())
 }
@@ -162,14 +164,22 @@ func (t *TopicHandle) until(ctx context.Context, e match.Expectation) (records [
 	case err == nil:
 		return records, nil
 	case differs:
-		return nil, t.mismatchError(e, err)
+		return nil, t.mismatchError(e, t.explain(err, search))
 	}
-	return nil, t.k.explain(err)
+	return nil, t.explain(err, search)
+}
+
+// explain adds the reasons why records may be missing, unless no further record could help.
+func (t *TopicHandle) explain(err error, search *match.Search) error {
+	if search.Final() {
+		return t.k.explain(err)
+	}
+	return t.k.explain(err, t.k.causes(diagnose.Wait{For: diagnose.Records, Topic: t.name}, nil)...)
 }
 
 // mismatchError returns the error for records that do not satisfy an expectation.
 func (t *TopicHandle) mismatchError(e match.Expectation, err error) error {
-	return symptom.Attach(t.k.explain(err), symptom.Symptom{
+	return symptom.Attach(err, symptom.Symptom{
 		Topic:     t.name,
 		Missing:   e.Kind != match.AtMostOnce,
 		Repeated:  e.Kind != match.AtLeastOnce,
@@ -183,11 +193,7 @@ func (t *TopicHandle) wanted(e match.Expectation) string {
 }
 
 func (t *TopicHandle) mismatch(search *match.Search) string {
-	text := search.Diff() + lines(t.view().Unencoded(match.AllRecords))
-	if search.Final() {
-		return text
-	}
-	return text + lines(t.missingRecordHints())
+	return search.Diff() + lines(t.view().Unencoded(match.AllRecords))
 }
 
 func (t *TopicHandle) requireAllMatched(tb testing.TB) {
@@ -197,7 +203,7 @@ func (t *TopicHandle) requireAllMatched(tb testing.TB) {
 	case err != nil:
 		tb.Fatal(t.k.explain(fmt.Errorf("wanted no more records in %s: %w", topic, err)))
 	case unmatched != "":
-		err := t.k.explain(fmt.Errorf("wanted no more records in %s; got %s", topic, unmatched), t.view().Unencoded(match.AllRecords)...)
+		err := t.k.explain(fmt.Errorf("wanted no more records in %s; got %s%s", topic, unmatched, lines(t.view().Unencoded(match.AllRecords))))
 		tb.Fatal(symptom.Attach(err, symptom.Symptom{Topic: t.name, Repeated: true}))
 	}
 }

@@ -66,7 +66,7 @@ func (x *TransactionHandle) AwaitState(tb testing.TB, state string) {
 			return now == state, cmp.Or(now, "no such transactional ID")
 		})
 		if err != nil {
-			return x.k.explain(err, x.k.blockers()...)
+			return x.k.explainBlocked(err)
 		}
 		return nil
 	})

@@ -22,11 +22,11 @@ type ClientTrace struct {
 }
 
 // ClientTraces returns the traces of all clients and scripted members, in order of their first
-// request.
-func (c *Cluster) ClientTraces() []*ClientTrace {
+// request. It omits those of other scopes.
+func (c *Cluster) ClientTraces(scope string) []*ClientTrace {
 	var order []*ClientTrace
 	traces := map[string]*ClientTrace{}
-	_, requests := c.Journal.Requests(journal.RequestQuery{Key: protocol.AnyKey})
+	_, requests := c.Journal.Requests(journal.RequestQuery{Key: protocol.AnyKey, VisibleTo: scope})
 	type noted struct { // a set, because a client may name tens of thousands of groups
 		client, group string
 		joins         bool
@@ -54,12 +54,12 @@ func (c *Cluster) ClientTraces() []*ClientTrace {
 		seen[n] = true
 	}
 	for _, cn := range c.Servers.Connections() {
-		if t := traces[display.Bounded(cn.ClientID())]; t != nil {
+		if t := traces[display.Bounded(cn.ClientID())]; t != nil && journal.Visible(scope, cn.Scope()) {
 			t.Connected = true
 		}
 	}
 	m := c.Meta.Load()
-	for _, s := range c.Journal.UnknownTopics.All() {
+	for _, s := range c.Journal.UnknownTopics.VisibleTo(scope) {
 		switch t := traces[s.Client]; {
 		case t == nil:
 		case s.Topic == journal.AllTopics:

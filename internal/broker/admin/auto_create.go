@@ -17,12 +17,13 @@ func (h *Handler) autoCreates(r *transport.Request, req *kmsg.MetadataRequest) b
 // UNKNOWN_TOPIC_OR_PARTITION. In KRaft mode, Kafka sends that response before the topics exist. With
 // ZooKeeper, it returns LEADER_NOT_AVAILABLE, or the reason why a topic cannot be created.
 func (h *Handler) autoCreateFor(r *transport.Request, req *kmsg.MetadataRequest, resp *kmsg.MetadataResponse, names []string) {
+	scope := r.Session.Scope()
 	if !h.ImmediateAutoCreate && !h.ZooKeeper {
-		h.Loop.Post(func() { h.autoCreate(r.ClientID, names) })
+		h.Loop.Post(func() { h.autoCreate(scope, r.ClientID, names) })
 		return
 	}
 	var failed map[string]wire.Code
-	if !h.Loop.Do(func() { failed = h.autoCreate(r.ClientID, names) }) {
+	if !h.Loop.Do(func() { failed = h.autoCreate(scope, r.ClientID, names) }) {
 		return
 	}
 	m := h.Meta.Load()
@@ -44,7 +45,7 @@ func (h *Handler) autoCreateFor(r *transport.Request, req *kmsg.MetadataRequest,
 
 // autoCreate creates topics with the broker's defaults, and returns the errors of those that cannot
 // be created. It runs on the loop.
-func (h *Handler) autoCreate(client string, names []string) map[string]wire.Code {
+func (h *Handler) autoCreate(scope, client string, names []string) map[string]wire.Code {
 	m, failed := h.Meta.Load(), map[string]wire.Code{}
 	var plans []*metadata.TopicPlan
 	var room metadata.Room
@@ -56,7 +57,7 @@ func (h *Handler) autoCreate(client string, names []string) map[string]wire.Code
 		p, err := h.Meta.PlanTopic(m, metadata.TopicRequest{Name: name, Partitions: -1, Replicas: -1, Room: &room})
 		if err == nil {
 			plans = append(plans, p)
-			h.Journal.AutoCreated.Add(client, name)
+			h.Journal.AutoCreated.Add(scope, client, name)
 		} else if err.Code != wire.TopicAlreadyExists { // it may have been created since the request
 			failed[name] = err.Code
 			if h.Journal.Retries.IsNew(name + " " + err.Text) { // clients ask again until their timeout

@@ -26,7 +26,7 @@ func (h *Handler) metadata(r *transport.Request) (protocol.Response, error) {
 		resp.AuthorizedOperations = protocol.ClusterOperations
 	}
 	if req.Topics == nil || r.Version == 0 && len(req.Topics) == 0 {
-		h.Journal.UnknownTopics.Add(r.ClientID, journal.AllTopics)
+		h.Journal.UnknownTopics.Add(r.Session.Scope(), r.ClientID, journal.AllTopics)
 		for _, name := range m.TopicNames() {
 			resp.Topics = append(resp.Topics, h.describeTopic(r, req, m.Topic(name)))
 		}
@@ -58,7 +58,7 @@ func (h *Handler) metadata(r *transport.Request) (protocol.Response, error) {
 		} else if h.autoCreates(r, req) {
 			create = append(create, name)
 		} else {
-			h.Journal.UnknownTopics.Add(r.ClientID, name)
+			h.Journal.UnknownTopics.Add(r.Session.Scope(), r.ClientID, name)
 			missing = append(missing, name)
 		}
 		t := protocol.UnknownTopic(&name, [16]byte{}, code)

@@ -262,6 +262,7 @@ func (co *Groups) applyFor(from *members.Request, now time.Time, sh *shard, e gr
 		ev := &e.Events[i]
 		co.clients.Observe(time.Now(), sh, ev, from)
 		co.numberMember(ev, from)
+		co.Journal.Unresolved.Observe(ev)
 		if sh.IsShareGroup(ev.Group) {
 			co.ledger.ApplyShared(ev)
 		} else {
@@ -278,7 +279,8 @@ func (co *Groups) applyFor(from *members.Request, now time.Time, sh *shard, e gr
 		ev, isRejection := journal.Rejection(w.Body, r.Response)
 		if isRejection {
 			ev.At, ev.ClientID = now, w.client.ID
-			rejected = append(rejected, ev)
+			rejected = append(rejected, ev.Event)
+			co.Journal.Unresolved.Add(ev)
 		}
 		if group, member, _ := wire.MemberOf(w.Body); member != "" {
 			co.clients.Group(group).Responded(time.Now(), &w.Request, r.Response, isRejection)

@@ -101,6 +101,12 @@ func (co *Groups) LockstepGroups() []string {
 	})
 }
 
+// Stalled returns the IDs of the connected members that have stopped sending heartbeats. It runs on
+// the loop.
+func (co *Groups) Stalled(s groups.State) []string {
+	return co.clients.Group(s.ID).Stalled(time.Now(), s, co.parked(s.ID))
+}
+
 // OwnerOf returns the supervised process of a member's current client, or nil. It runs on the loop.
 func (co *Groups) OwnerOf(group, member string) *transport.Owner {
 	if c := connected(co.clients.Group(group).Client(member)); c != nil {

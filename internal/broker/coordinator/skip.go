@@ -34,13 +34,13 @@ func (s *Skipper) AwaitOverdue(skip, limit time.Duration) (waited bool) {
 	co.Loop.Do(func() {
 		for _, id := range co.clients.Occupied() {
 			if sh := co.shardNow(id); sh != nil {
-				late = append(late, co.clients.Group(id).Overdue(time.Now(), sh, s.parked(id), co.Clock.Now().Add(skip))...)
+				late = append(late, co.clients.Group(id).Overdue(time.Now(), sh, s.co.parked(id), co.Clock.Now().Add(skip))...)
 			}
 		}
 	})
 	allArrived := func() bool {
 		late = slices.DeleteFunc(late, func(o members.Overdue) bool {
-			return !co.clients.Group(o.Group).StillOverdue(time.Now(), o, s.parked(o.Group))
+			return !co.clients.Group(o.Group).StillOverdue(time.Now(), o, s.co.parked(o.Group))
 		})
 		return len(late) == 0
 	}
@@ -59,7 +59,7 @@ func (s *Skipper) AwaitOverdue(skip, limit time.Duration) (waited bool) {
 				timedOut := min(limit, o.Session) <= wait
 				if timedOut {
 					state, _ := co.State(o.Group)
-					co.clients.Group(o.Group).WaitedInVain(time.Now(), state, s.parked(o.Group), o.Member, false)
+					co.clients.Group(o.Group).WaitedInVain(time.Now(), state, s.co.parked(o.Group), o.Member, false)
 				}
 				return timedOut
 			})
@@ -80,8 +80,8 @@ func (s *Skipper) awaitUntil(deadline time.Time, check func() bool) error {
 }
 
 // parked returns the requests to which a group's shard has yet to respond.
-func (s *Skipper) parked(group string) (all []*members.Request) {
-	if sh := s.co.shardNow(group); sh != nil {
+func (co *Groups) parked(group string) (all []*members.Request) {
+	if sh := co.shardNow(group); sh != nil {
 		for _, w := range sh.waiting {
 			all = append(all, &w.Request)
 		}
@@ -209,7 +209,7 @@ func (s *Skipper) AwaitClients(t groups.Timer, limit time.Duration, final bool) 
 		numbers := display.Numbers(co.MemberNumber)
 		label := display.MemberLabels(numbers.Group(state))
 		for _, id := range stillAwaited() {
-			if !co.clients.Group(t.Group).WaitedInVain(time.Now(), state, s.parked(t.Group), id, final) {
+			if !co.clients.Group(t.Group).WaitedInVain(time.Now(), state, s.co.parked(t.Group), id, final) {
 				i := slices.IndexFunc(state.Members, func(m groups.MemberState) bool { return m.ID == id })
 				names = append(names, label(numbers.Member(t.Group, state.Members[i])))
 			}

@@ -257,19 +257,21 @@ func (tc *Transactions) ClientCount() int { return len(tc.producers) }
 // maxListedPartitions limits the partitions that OpenTransactions names for one transaction.
 const maxListedPartitions = 5
 
-// OpenTransactions describes each unfinished transaction and what it blocks, for messages. It runs
-// on the loop.
-func (tc *Transactions) OpenTransactions() (lines []string) {
+// OpenTransactions describes each unfinished transaction and what it blocks, for the messages of a
+// scope. It runs on the loop.
+func (tc *Transactions) OpenTransactions(scope string) (lines []string) {
 	now := tc.Clock.Now()
 	tc.each(func(sh *txnShard) {
 		for _, id := range sh.IDs() {
 			d, _ := sh.Describe(id)
 			var in []string
-			offsets := false
+			offsets, inOtherScope := false, !journal.Visible(scope, id)
 			for _, tp := range d.Partitions {
 				switch {
 				case tp.Topic == protocol.OffsetsTopic:
 					offsets = true
+				case !journal.Visible(scope, tp.Topic):
+					inOtherScope = true
 				case len(in) < maxListedPartitions:
 					in = append(in, fmt.Sprintf("%s-%d", tp.Topic, tp.Partition))
 				case len(in) == maxListedPartitions:
@@ -277,6 +279,9 @@ func (tc *Transactions) OpenTransactions() (lines []string) {
 				}
 			}
 			if len(d.Partitions) == 0 || d.State != transactions.Ongoing && d.State != transactions.PrepareCommit && d.State != transactions.PrepareAbort {
+				continue
+			}
+			if inOtherScope && len(in) == 0 {
 				continue
 			}
 			blocked := "a group's offsets are pending"

@@ -28,11 +28,7 @@ func (in *Injector) Backlog(q journal.RequestQuery) (blocked []string) {
 
 // Senders returns a query for the requests of the clients that a rule selects.
 func (r *Rule) Senders() journal.RequestQuery {
-	q := journal.RequestQuery{Key: protocol.AnyKey, Client: r.Client, Group: r.Group, Broker: r.Broker}
-	if r.Scope != nil {
-		q.Scope = r.Scope.Prefix
-	}
-	return q
+	return journal.RequestQuery{Key: protocol.AnyKey, Client: r.Client, Group: r.Group, Broker: r.Broker, Scope: r.Scope.prefix()}
 }
 
 // Withholding names the pauses and isolations, and the holds that block a request. It uses no

@@ -83,7 +83,7 @@ func (in *Injector) whyIdle(r *Rule) string {
 	if r.Key == protocol.AnyKey {
 		return text
 	}
-	count, recent := in.Journal.Requests(journal.RequestQuery{Key: r.Key})
+	count, recent := in.Journal.Requests(journal.RequestQuery{Key: r.Key, VisibleTo: r.Scope.prefix()})
 	if count == 0 && len(in.Backlog(r.Senders())) > 0 {
 		return fmt.Sprintf("%s: no %s has arrived", text, r.Key)
 	}
@@ -98,13 +98,14 @@ func (in *Injector) whyIdle(r *Rule) string {
 }
 
 // RulesThatActed describes the rules that have acted, in order, for messages. It omits rules that
-// only observe, and holds, which are reported separately.
-func (in *Injector) RulesThatActed() (lines []string) {
+// only observe, those of other scopes, and holds, which are reported separately.
+func (in *Injector) RulesThatActed(scope string) (lines []string) {
 	for _, r := range in.rules.all() {
 		if a := &r.Action; !r.live.Load() || a.Observe != nil || a.Before != nil || a.Hold != nil || a.HoldReply != nil {
 			continue
 		}
 		switch n := r.Acted(); {
+		case !journal.Visible(scope, r.Scope.prefix()):
 		case n == 1:
 			lines = append(lines, r.Name+" has acted on 1 request")
 		case n > 1:
@@ -126,7 +127,7 @@ func (in *Injector) NoteEnd(how model.EventKind, holds []string, scope *Scope) {
 		return
 	}
 	all, more := display.First(all)
-	in.Loop.Do(func() { in.Journal.Record(how, "", "released "+strings.Join(all, ", ")+more) })
+	in.Loop.Do(func() { in.Journal.Record(how, scope.prefix(), "released "+strings.Join(all, ", ")+more) })
 }
 
 // location returns the log attribute with a rule's source location. It is empty if there is none.

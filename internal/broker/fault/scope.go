@@ -23,6 +23,14 @@ type Scope struct {
 	idle []string // like rules.idle, and guarded by rules.mu
 }
 
+// prefix returns "" for nil, which stands for the whole cluster.
+func (s *Scope) prefix() string {
+	if s == nil {
+		return ""
+	}
+	return s.Prefix
+}
+
 // BeginScope makes NoteScope inspect requests from now on.
 func (in *Injector) BeginScope() { in.scoped.Store(true) }
 

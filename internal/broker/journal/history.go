@@ -234,8 +234,10 @@ func (j *Journal) HistoryAround(group string) (events []model.Event) {
 			return false
 		}
 		switch e.Kind {
-		case EventTimeMoved, EventBrokerStopped, EventBrokerStarted, EventTestEnded, EventDeadline, EventTimeLimit:
+		case EventTimeMoved, EventBrokerStopped, EventBrokerStarted, EventTimeLimit:
 			return true
+		case EventTestEnded, EventDeadline: // ClientID is the prefix of that test's scope
+			return Visible(scope, e.ClientID)
 		case EventPaused, EventResumed, EventProcess:
 			return clients[e.ClientID]
 		}

@@ -14,6 +14,7 @@ import (
 type Journal struct {
 	eventloop.Env
 	history       history // owned by the control loop
+	Unresolved    Unresolved
 	Rejected      BatchRejections
 	UnknownTopics TopicLookups // topics that clients requested and that did not exist
 	WantedTopics  WantedTopics

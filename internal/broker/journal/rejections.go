@@ -11,10 +11,17 @@ import (
 	"github.com/fakekafka/fakekafka/internal/text/display"
 )
 
+// RejectedRequest is the event of a rejection, with the data that its text describes.
+type RejectedRequest struct {
+	model.Event
+	Key  wire.Key
+	Code wire.Code
+}
+
 // Rejection returns the event for a member's request that the coordinator has rejected. In a
 // timeline it explains why a member is missing or a commit had no effect. Errors that are a normal
 // step of the protocol, or of a coordinator's move, give no event.
-func Rejection(body kmsg.Request, response kmsg.Response) (model.Event, bool) {
+func Rejection(body kmsg.Request, response kmsg.Response) (RejectedRequest, bool) {
 	var code int16
 	var failed rejectedOffsets
 	var message *string
@@ -22,7 +29,7 @@ func Rejection(body kmsg.Request, response kmsg.Response) (model.Event, bool) {
 	case *kmsg.JoinGroupResponse:
 		code = resp.ErrorCode
 		if wire.Code(code) == wire.MemberIDRequired {
-			return model.Event{}, false
+			return RejectedRequest{}, false
 		}
 	case *kmsg.SyncGroupResponse:
 		code = resp.ErrorCode
@@ -49,14 +56,14 @@ func Rejection(body kmsg.Request, response kmsg.Response) (model.Event, bool) {
 		}
 		code = failed.code
 	default:
-		return model.Event{}, false
+		return RejectedRequest{}, false
 	}
 	switch wire.Code(code) {
 	case wire.None, wire.NotCoordinator, wire.CoordinatorLoadInProgress, wire.CoordinatorNotAvailable:
-		return model.Event{}, false
+		return RejectedRequest{}, false
 	case wire.RebalanceInProgress:
 		if failed.code == 0 { // a normal rebalance, unless it failed a commit
-			return model.Event{}, false
+			return RejectedRequest{}, false
 		}
 	}
 	cause := wire.Key(body.Key()).String() + " failed with " + wire.Code(code).String()
@@ -73,7 +80,8 @@ func Rejection(body kmsg.Request, response kmsg.Response) (model.Event, bool) {
 	if failed.n > maxPartitions {
 		cause += fmt.Sprintf(" for %d partitions; the first ones are listed", failed.n)
 	}
-	return model.Event{Group: wire.GroupOf(body), Kind: EventRejected, Partitions: failed.partitions, Cause: cause}, true
+	e := model.Event{Group: wire.GroupOf(body), Kind: EventRejected, Partitions: failed.partitions, Cause: cause}
+	return RejectedRequest{e, wire.Key(body.Key()), wire.Code(code)}, true
 }
 
 // Limits on what the history keeps of a rejected request, whose size the client controls.

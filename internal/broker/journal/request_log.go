@@ -161,11 +161,13 @@ type RequestQuery struct {
 	Group  string
 	Broker *int32
 	Scope  string // a scope's prefix
+	// VisibleTo is a scope's prefix. Unlike Scope, it keeps the requests that belong to no scope.
+	VisibleTo string
 }
 
 func (q RequestQuery) matches(e *RequestEntry) bool {
 	return (q.Key == protocol.AnyKey || q.Key == e.Key) && (q.Client == "" || q.Client == e.Client) && (q.Group == "" || q.Group == e.Group) &&
-		(q.Broker == nil || *q.Broker == e.Broker) && strings.HasPrefix(e.scope, q.Scope)
+		(q.Broker == nil || *q.Broker == e.Broker) && strings.HasPrefix(e.scope, q.Scope) && Visible(q.VisibleTo, e.scope)
 }
 
 // Has reports whether q selects one of the log's recent requests.
@@ -209,7 +211,7 @@ func (j *Journal) WarnIfUnknownClient(what, client string) {
 	if n, _ := j.Requests(RequestQuery{Key: protocol.AnyKey, Client: client}); n > 0 {
 		return
 	}
-	j.Log.Warn(fmt.Sprintf("%s did nothing: no client of this client.id ever sent a request; %s", what, j.Senders()))
+	j.Log.Warn(fmt.Sprintf("%s did nothing: no client of this client.id ever sent a request; %s", what, j.Senders(ScopeOf(client))))
 }
 
 // ClientsOf names some of the clients that sent the requests, for messages.
@@ -229,9 +231,9 @@ func FewOf(requests []RequestEntry, name func(*RequestEntry) string) (few []stri
 	return few
 }
 
-// Senders describes which clients have sent requests, for messages.
-func (j *Journal) Senders() string {
-	if _, all := j.Requests(RequestQuery{Key: protocol.AnyKey}); len(all) > 0 {
+// Senders describes which clients have sent requests, for the messages of a scope.
+func (j *Journal) Senders(scope string) string {
+	if _, all := j.Requests(RequestQuery{Key: protocol.AnyKey, VisibleTo: scope}); len(all) > 0 {
 		return "requests came from " + ClientsOf(all)
 	}
 	return "no client has sent anything"

@@ -8,7 +8,10 @@ import (
 )
 
 // TopicLookup records that a client requested a missing topic, or AllTopics.
-type TopicLookup struct{ Client, Topic string }
+type TopicLookup struct {
+	Client, Topic string
+	scope         string // of the client's connection
+}
 
 // AllTopics stands for a request for all topics. It is not a valid topic name.
 const AllTopics = ""
@@ -22,10 +25,10 @@ type TopicLookups struct {
 	seen []TopicLookup
 }
 
-func (ss *TopicLookups) Add(client, topic string) {
+func (ss *TopicLookups) Add(scope, client, topic string) {
 	ss.mu.Lock()
 	defer ss.mu.Unlock()
-	s := TopicLookup{display.Bounded(client), topic}
+	s := TopicLookup{display.Bounded(client), topic, scope}
 	if slices.Contains(ss.seen, s) {
 		return
 	}
@@ -35,8 +38,11 @@ func (ss *TopicLookups) Add(client, topic string) {
 	ss.seen = append(ss.seen, s)
 }
 
-func (ss *TopicLookups) All() []TopicLookup {
+// VisibleTo returns the lookups, except those of other scopes.
+func (ss *TopicLookups) VisibleTo(scope string) []TopicLookup {
 	ss.mu.Lock()
 	defer ss.mu.Unlock()
-	return slices.Clone(ss.seen)
+	return slices.DeleteFunc(slices.Clone(ss.seen), func(l TopicLookup) bool {
+		return !Visible(scope, l.scope) || !Visible(scope, l.Topic)
+	})
 }

@@ -71,12 +71,27 @@ func (g *Group) WaitedInVain(wall time.Time, s model.State, parked []*Request, m
 	if i < 0 {
 		return true
 	}
-	at, ok := g.overdueAt(wall, s.Members[i])
-	if !ok || g.isParked(r, parked) || wall.Before(at.Add(stallAllowance)) { // a short wait proves nothing
+	if !g.isStalled(wall, s.Members[i], parked) { // a short wait proves nothing
 		return false
 	}
 	r.pace.stopped = true
 	return true
+}
+
+// Stalled returns the IDs of the connected members that have stopped sending heartbeats.
+func (g *Group) Stalled(wall time.Time, s model.State, parked []*Request) (ids []string) {
+	for _, m := range s.Members {
+		if g.isStalled(wall, m, parked) {
+			ids = append(ids, m.ID)
+		}
+	}
+	return ids
+}
+
+// isStalled reports whether a member's heartbeat is later than a busy machine can explain.
+func (g *Group) isStalled(wall time.Time, m model.MemberState, parked []*Request) bool {
+	at, ok := g.overdueAt(wall, m)
+	return ok && !wall.Before(at.Add(stallAllowance)) && !g.isParked(g.joined[m.ID], parked)
 }
 
 // overdueAt returns when a member's next heartbeat becomes overdue. ok is false if none is expected.

@@ -10,9 +10,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
+	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/kafka/config"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
-	"github.com/fakekafka/fakekafka/internal/text/display"
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
 
@@ -34,17 +34,7 @@ type noTopicError struct {
 	snapshot *Snapshot
 }
 
-func (e *noTopicError) Error() string {
-	all := e.snapshot.TopicNames()
-	if len(all) == 0 {
-		return fmt.Sprintf("there is no topic %q; there are no topics", display.Bounded(e.name))
-	}
-	names, more := display.First(all)
-	if near := display.NearName(e.name, all); near != "" {
-		more += fmt.Sprintf("; did you mean %q?", near)
-	}
-	return fmt.Sprintf("there is no topic %q; there are %q%s", display.Bounded(e.name), names, more)
-}
+func (e *noTopicError) Error() string { return e.snapshot.NoTopicText(journal.ScopeOf(e.name), e.name) }
 
 func (st *Store) findPartition(name string, index int32) (*Partition, error) {
 	t, err := st.findTopic(name)

@@ -68,7 +68,7 @@ func (l *Link) Crashed() string {
 	reg := l.reg
 	reg.mu.Lock()
 	defer reg.mu.Unlock()
-	if l.suspect == nil || l.owner.Connected.Load() {
+	if l.suspect == nil || l.connectedBefore || l.HasConnected() {
 		return ""
 	}
 	b := *l.suspect

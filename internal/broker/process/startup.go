@@ -30,6 +30,8 @@ type startup struct {
 	limit    *time.Timer
 	restart  bool // it is not the first incarnation
 	overdue  bool // StartLimit has passed
+
+	connectedBefore bool // a client has connected to an earlier incarnation
 }
 
 // Supervise makes the waits follow the incarnation in place of previous, which may be nil.
@@ -41,9 +43,7 @@ func (l *Link) Supervise(previous *Link, s Supervision) {
 	if previous != nil {
 		l.expected, l.restart = previous.groups(), true
 		delete(reg.latest, previous.owner)
-		if previous.owner.Connected.Load() {
-			l.owner.Connected.Store(true)
-		}
+		l.connectedBefore = previous.connectedBefore || previous.HasConnected()
 	}
 	reg.latest[l.owner] = l
 	l.limit = time.AfterFunc(s.StartLimit, func() {
@@ -53,6 +53,9 @@ func (l *Link) Supervise(previous *Link, s Supervision) {
 		reg.Loop.Notify()
 	})
 }
+
+// HasConnected reports whether a client has ever connected to the incarnation's addresses.
+func (l *Link) HasConnected() bool { return l.owner.Connected.Load() }
 
 // Ended must be called when the application has stopped running.
 func (l *Link) Ended() {
@@ -85,14 +88,12 @@ type Starting struct {
 	// Groups are those that it was in before and has yet to join again.
 	Groups []string
 	Again  bool // it has run before
-
-	advice string // for a process that restarts
 }
 
 // String describes the application for a failure message.
 func (s Starting) String() string {
 	if len(s.Groups) == 0 && s.Again {
-		return fmt.Sprintf("process %q is restarting%s", s.Name, s.advice)
+		return fmt.Sprintf("process %q is restarting", s.Name)
 	}
 	if len(s.Groups) == 0 {
 		return fmt.Sprintf("process %q is starting: it has not joined a group, fetched or produced yet", s.Name)
@@ -109,7 +110,6 @@ func (reg *Registry) Starting() (all []Starting) {
 	defer reg.mu.Unlock()
 	for owner, l := range reg.latest {
 		s := Starting{Name: owner.Name, Scope: l.Scope, Again: l.restart || owner.CutOff.Load()}
-		s.advice = reg.Audience.Pick("; if it keeps failing, App.Err has the reason", "")
 		switch {
 		case !l.Running():
 			continue

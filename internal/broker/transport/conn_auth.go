@@ -1,6 +1,7 @@
 package transport
 
 import (
+	"cmp"
 	"context"
 	"encoding/binary"
 	"fmt"
@@ -8,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 	"github.com/fakekafka/fakekafka/internal/security/authn"
@@ -80,7 +82,8 @@ func (c *Conn) Diagnose(problem string) {
 		who = fmt.Sprintf("client %.100q", id)
 	}
 	text, level := fmt.Sprintf("%s on listener %s %s", who, c.Listener.Name, problem), slog.LevelDebug
-	if c.server.set.Realm.Rejections.Add(text) {
+	scope := cmp.Or(journal.ScopeOf(c.FullName(c.ClientID())), c.Scope())
+	if c.server.set.Realm.Rejections.Add(scope, text) {
 		level = slog.LevelWarn
 	}
 	c.server.set.Log.Log(context.Background(), level, text, "remote", c.RemoteAddr.String())

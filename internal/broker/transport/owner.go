@@ -9,7 +9,7 @@ type Owner struct {
 	CutOff atomic.Bool
 	// LastEarlierConn is the highest ID of a connection that was accepted before the process started.
 	LastEarlierConn uint64
-	// Connected is set once a client has connected to this or an earlier incarnation of the process.
+	// Connected is set once a client has connected to this incarnation of the process.
 	Connected atomic.Bool
 	// Working is set once the process has produced or fetched.
 	Working atomic.Bool

@@ -17,9 +17,15 @@ import (
 )
 
 // nonMembers says what each client outside the group did instead of joining, starting with the
-// wanted ones, even if the request log has dropped them. complete means that the group has enough
-// members.
-func (g Group) nonMembers(s groups.State, wanted []string, complete bool) (hints []string) {
+// wanted ones, even if the request log has dropped them.
+func (g groupFacts) nonMembers(w Wait, traces []*broker.ClientTrace) []Cause {
+	s, wanted := g.state, g.missing(w)
+	enough := len(s.Members) >= max(w.Size, g.expected)
+	// Without a coordinator, members would look like clients that failed to join.
+	if g.unloaded || (enough && len(wanted) == 0) {
+		return nil
+	}
+	var hints []string
 	out, asked, n := g.departures(), false, 0
 	members := map[string]bool{}
 	for _, m := range s.Members {
@@ -29,9 +35,11 @@ func (g Group) nonMembers(s groups.State, wanted []string, complete bool) (hints
 	for _, name := range wanted {
 		byName[display.Bounded(name)] = name
 	}
-	for _, c := range g.tracesByRelevance(byName) {
+	for _, c := range g.byRelevance(traces, byName) {
 		did, forThis := "", false
-		if members[c.Client] {
+		if slices.ContainsFunc(g.rejected, func(r journal.RejectedRequest) bool { return r.ClientID == c.Client && !r.IsCommit() }) {
+			asked = true // rejectedJoins has its line
+		} else if members[c.Client] {
 			did = g.otherGroups(c)
 		} else {
 			did, forThis = g.activity(c, out[c.Client])
@@ -40,7 +48,7 @@ func (g Group) nonMembers(s groups.State, wanted []string, complete bool) (hints
 			continue
 		}
 		asked = asked || forThis
-		if n++; n > textfmt.MaxItems {
+		if n++; n > MaxCauses {
 			continue
 		}
 		if topics := g.missingTopics(c.Unknown); topics != "" {
@@ -52,9 +60,8 @@ func (g Group) nonMembers(s groups.State, wanted []string, complete bool) (hints
 		}
 		hints = append(hints, fmt.Sprintf("client %q %s", c.Client, did))
 	}
-	hints = textfmt.FewOf(hints, n, "clients")
 	for _, name := range sorted.ValuesFunc(byName, strings.Compare) {
-		if n >= textfmt.MaxItems {
+		if n >= MaxCauses {
 			break
 		}
 		if after := g.successor(s, name, out[display.Bounded(name)]); after != "" {
@@ -62,48 +69,53 @@ func (g Group) nonMembers(s groups.State, wanted []string, complete bool) (hints
 			hints = append(hints, fmt.Sprintf("client %q is no longer a member%s", name, after))
 		}
 	}
-	if asked || complete {
-		return hints
+	all := []Cause{{Possible, hints, "clients", n}}
+	if asked || (w.Size > 0 && enough) {
+		return all
 	}
-	return append(hints, g.setupQuestion(len(s.Members) > 0, len(hints) > 0))
+	return append(all, Fallback.Of("", g.setupQuestion(len(s.Members) > 0, len(traces) > 0)))
 }
 
-// tracesByRelevance returns the named clients first, then those that may have misspelled the group.
-func (g Group) tracesByRelevance(names map[string]string) []*broker.ClientTrace {
-	traces := g.Broker.ClientTraces()
+// byRelevance returns the named clients first, then those that asked for the group or may have
+// misspelled it, and then those that asked for a missing topic.
+func (g Group) byRelevance(traces []*broker.ClientTrace, names map[string]string) []*broker.ClientTrace {
+	traces = slices.Clone(traces)
+	id := display.Bounded(g.id)
+	isMeant := func(other string) bool { return other == id || g.misspelled(other) }
 	later := func(c *broker.ClientTrace) int {
 		_, wanted := names[c.Client]
 		switch {
 		case wanted:
 			return 0
-		case slices.ContainsFunc(c.Joins, g.misspelled), slices.ContainsFunc(c.Groups, g.misspelled):
+		case slices.ContainsFunc(c.Joins, isMeant), slices.ContainsFunc(c.Groups, isMeant):
 			return 1
+		case len(c.Unknown) > 0:
+			return 2
 		}
-		return 2
+		return 3
 	}
 	sorted.Stable(traces, func(x, y *broker.ClientTrace) int { return later(x) - later(y) })
 	return traces
 }
 
 // misspelled reports whether id may be a typo for this group's ID.
-func (g Group) misspelled(id string) bool {
-	return display.NearName(g.id, []string{id}) != "" && !display.SameSeries(g.id, id)
-}
+func (g Group) misspelled(id string) bool { return g.mayMean(id, g.id) }
 
-// setupQuestion is the hint for a group that no client outside it has asked for.
+// setupQuestion is the hint for a group that no client outside it has asked for. It asks about the
+// cluster's address only if no request has arrived and the test has no process, which has its own.
 func (g Group) setupQuestion(members, clients bool) string {
-	nobody := "no client has asked for this group: was one"
 	switch {
 	case members:
-		nobody = "no other client has asked for this group: was another one"
-	case !clients:
-		nobody = "no client has connected: was one"
+		return "no other client has asked for this group"
+	case clients || len(g.Processes) > 0:
+		return "no client has asked for this group"
 	}
 	dialer := ""
 	if g.InMemory {
 		dialer = " the cluster's DialContext as its dialer,"
 	}
-	return fmt.Sprintf("%s started, with the address of this cluster, %s,%s and with group.id %q?", nobody, g.Broker.Servers.Addrs()[0], dialer, display.Bounded(g.id))
+	return fmt.Sprintf("no client has connected: was one started, with the address of this cluster, %s,%s and with group.id %q?",
+		g.Broker.Servers.Addrs()[0], dialer, display.Bounded(g.id))
 }
 
 // successor returns a clause that names the member that replaced a client, or "".
@@ -125,12 +137,11 @@ func (g Group) successor(s groups.State, name string, out groups.Event) string {
 	return fmt.Sprintf("; client %q has replaced it: use the name %q", successor.ClientID, called)
 }
 
-// departures returns, by client ID, the last event that removed or rejected the client. It skips
-// rejections that only follow from a removal.
-func (g Group) departures() map[string]groups.Event {
+// departures returns, by client ID, the last event that removed the client.
+func (g groupFacts) departures() map[string]groups.Event {
 	out := map[string]groups.Event{}
 	clients := map[string]string{}
-	for _, e := range g.Broker.Journal.History(g.id) {
+	for _, e := range g.events {
 		e.ClientID = display.Bounded(cmp.Or(e.ClientID, clients[e.Member]))
 		switch e.Kind {
 		case groups.EventJoined:
@@ -141,12 +152,6 @@ func (g Group) departures() map[string]groups.Event {
 			clients[e.Member] = e.ClientID
 		case groups.EventLeft, groups.EventExpired, groups.EventEvicted:
 			out[e.ClientID] = e
-		case journal.EventRejected:
-			before := out[e.ClientID]
-			fenced := before.Kind == groups.EventReplaced && strings.Contains(e.Cause, " failed with "+wire.FencedInstanceID.String())
-			if e.At.After(before.At) && !fenced {
-				out[e.ClientID] = e
-			}
 		}
 	}
 	return out
@@ -170,7 +175,7 @@ func (g Group) activity(c *broker.ClientTrace, out groups.Event) (did string, fo
 	}
 	switch {
 	case !out.At.IsZero():
-		return fmt.Sprintf("has been out of the group since +%.3fs: %s", out.At.Sub(g.Broker.Journal.StartedAt()).Seconds(), timeline.Describe(out)), true
+		return fmt.Sprintf("has been out of the group since %s: %s", g.timeOf(out.At), timeline.Describe(out)), true
 	case slices.Contains(c.Joins, display.Bounded(g.id)):
 		return "has sent a join request and is not a member yet", true
 	case slices.Contains(c.Groups, display.Bounded(g.id)):
@@ -182,7 +187,7 @@ func (g Group) activity(c *broker.ClientTrace, out groups.Event) (did string, fo
 	}
 	pattern := ""
 	if c.AllTopics {
-		pattern = "; it asked for all topics: is it waiting for a topic that matches its pattern? " + g.Broker.Meta.TopicsText()
+		pattern = "; it asked for all topics, and " + g.Broker.Meta.Load().TopicsText(g.Scope)
 	}
 	return fmt.Sprintf("has sent no group request; it sent %s%s%s", apiList(c.Sent), closed, pattern), false
 }

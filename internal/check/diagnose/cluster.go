@@ -1,13 +1,16 @@
 // Package diagnose explains why a group or a topic is not in the expected state: a misspelled name,
-// a client that never joined, a fault that is still active. Each diagnosis is a list of one-line
-// hints. It is computed on demand, off the control loop, and needs no running test.
+// a client that never joined, a fault that is still active. Diagnoses are computed on demand, off
+// the control loop, and need no running test.
+//
+// [Cluster.Causes] returns the causes of a failed wait, and [Lines] selects those that its message
+// shows. A [Monitor] finds mistakes without a wait. ../ADVICE.md lists the condition of each remedy.
 package diagnose
 
 import (
 	"fmt"
-	"slices"
-	"strings"
+	"time"
 
+	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/broker"
 	"github.com/fakekafka/fakekafka/internal/broker/coordinator"
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
@@ -17,8 +20,6 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/process"
 	"github.com/fakekafka/fakekafka/internal/broker/share"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
-	"github.com/fakekafka/fakekafka/internal/text/display"
-	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
 // Broker holds the components of a cluster that diagnoses read.
@@ -32,82 +33,47 @@ type Broker struct {
 	Shares       *share.Manager
 	Faults       *fault.Injector
 	Processes    *process.Registry
-	ClientTraces func() []*broker.ClientTrace
+	ClientTraces func(scope string) []*broker.ClientTrace
 }
 
-// Cluster diagnoses one cluster.
+// Cluster diagnoses one cluster or scope.
 type Cluster struct {
 	Broker   Broker
-	InMemory bool // clients need the cluster's dialer
+	InMemory bool   // clients need the cluster's dialer
+	Scope    string // the prefix of the scope's names
+
+	// Only Causes needs these. Lag runs on the loop.
+	Processes []Process
+	Lag       func(group string) Lag
+	// Searching means that a search chooses the order of events, so that races are intended.
+	Searching bool
 
 	// Unrelated, if set, reports whether a denial concerns another test.
 	Unrelated func(cause string) bool
 }
 
-// maxTopics is how many topics one hint names.
-const maxTopics = 3
+// isVisible reports whether a name belongs to this scope, or to none.
+func (c Cluster) isVisible(name string) bool { return journal.Visible(c.Scope, name) }
 
-// Obstacles lists a full memory, faults that have acted, open transactions, and topics that a typo
-// has created.
-func (c Cluster) Obstacles() []string {
-	var open []string
-	c.Broker.Loop.Inspect(func() { open = c.Broker.Txns.OpenTransactions() })
-	rejected := textfmt.Few(c.Broker.Servers.Realm.Rejections.List(), "rejected connections")
-	return slices.Concat(c.fullMemory(), rejected, c.denials(), textfmt.Few(c.Broker.Faults.RulesThatActed(), "faults"), textfmt.Few(open, "transactions"), textfmt.Few(c.Broker.Meta.Misspelled(), "topics"))
+// timeOf formats a time as the timeline does.
+func (c Cluster) timeOf(at time.Time) string {
+	return fmt.Sprintf("+%.3fs", at.Sub(c.Broker.Journal.StartedAt()).Seconds())
 }
 
-// UnknownTopics lists the clients that requested topics that do not exist, other than those in skip.
-func (c Cluster) UnknownTopics(skip map[string]bool) (hints []string) {
-	n := 0
-	for _, client := range c.Broker.ClientTraces() {
-		topics := slices.DeleteFunc(client.Unknown, func(topic string) bool { return skip[topic] })
-		if len(topics) == 0 {
-			continue
-		}
-		if n++; n > textfmt.MaxItems {
-			continue
-		}
-		if missing := c.missingTopics(topics); missing != "" {
-			hints = append(hints, fmt.Sprintf("client %q asked for %s", client.Client, missing))
-		}
+// obstacles returns the causes that concern every failure.
+func (c Cluster) obstacles(w Wait, events []groups.Event) []Cause {
+	var open, misspelled []string
+	c.Broker.Loop.Inspect(func() { open = c.Broker.Txns.OpenTransactions(c.Scope) })
+	for _, f := range c.createdByMistake(c.Scope) {
+		misspelled = append(misspelled, f.Message)
 	}
-	return textfmt.FewOf(hints, n, "clients")
-}
-
-// missingTopics describes the topics that do not exist, or returns "". Suggesting a name compares
-// all topics, so callers use it only for hints that they will show.
-func (c Cluster) missingTopics(topics []string) string {
-	var parts []string
-	n := 0
-	for _, topic := range topics {
-		if c.Broker.Meta.HasTopic(topic) {
-			continue
-		}
-		if n++; n > maxTopics {
-			continue
-		}
-		if _, err := c.Broker.Meta.Partitions(topic); err != nil {
-			parts = append(parts, fmt.Sprintf("topic %q: %v", display.Bounded(topic), err))
-		}
+	return []Cause{
+		Certain.Of("groups", c.keptOutOfGroups(w)...),
+		Certain.Of("", c.fullMemory()...),
+		Certain.Of("rejected connections", c.Broker.Servers.Realm.Rejections.List(c.isVisible)...),
+		Certain.Of("denials", c.denials(events)...),
+		Possible.Of("faults", c.Broker.Faults.RulesThatActed(c.Scope)...),
+		Possible.Of("transactions", open...),
+		Possible.Of("topics", misspelled...),
 	}
-	if more := n - maxTopics; more > 0 {
-		parts = append(parts, "and "+textfmt.Count(more, "more topic"))
-	}
-	return strings.Join(parts, "; ")
-}
-
-// ExistingGroups names the groups that exist, for a message about one that does not.
-func ExistingGroups(ids []string) string {
-	const maxGroups = 20
-	var names []string
-	for _, id := range ids[:min(len(ids), maxGroups)] {
-		names = append(names, display.Bounded(id))
-	}
-	switch n := len(ids); {
-	case n == 0:
-		return "no groups exist"
-	case n > maxGroups:
-		return fmt.Sprintf("the groups are %q and %d more", names, n-maxGroups)
-	}
-	return fmt.Sprintf("the groups are %q", names)
 }

@@ -20,28 +20,14 @@ func (c Cluster) currentFindings() (all []Finding) {
 			all = append(all, c.Group(id).findings()...)
 		}
 	}
-	for _, l := range c.Broker.Journal.UnknownTopics.All() {
+	for _, l := range c.Broker.Journal.UnknownTopics.VisibleTo(c.Scope) {
 		reported := slices.ContainsFunc(all, func(f Finding) bool { return f.Topic == l.Topic && f.ClientID == l.Client })
 		if l.Topic != journal.AllTopics && !reported && !c.Broker.Meta.HasTopic(l.Topic) {
 			all = append(all, Finding{Kind: MissingTopic, Topic: l.Topic, ClientID: l.Client,
-				Message: fmt.Sprintf("client %q asked for topic %q, which does not exist%s", l.Client, l.Topic, c.suggestion(l.Topic))})
+				Message: fmt.Sprintf("client %q asked for topic %q, which does not exist%s", l.Client, l.Topic, c.suggestion("", l.Topic))})
 		}
 	}
-	for _, l := range c.Broker.Journal.AutoCreated.All() {
-		if hint := c.suggestion(l.Topic); hint != "" && c.Broker.Meta.HasTopic(l.Topic) {
-			all = append(all, Finding{Kind: SimilarTopic, Topic: l.Topic, ClientID: l.Client,
-				Message: fmt.Sprintf("topic %q was created because client %q asked for it%s", l.Topic, l.Client, hint)})
-		}
-	}
-	return append(all, c.blockedConsumers()...)
-}
-
-// suggestion returns a clause that names a topic with nearly the same name, or "".
-func (c Cluster) suggestion(topic string) string {
-	if near := c.Broker.Meta.SimilarTopic(topic); near != "" {
-		return fmt.Sprintf("; did you mean %q?", near)
-	}
-	return ""
+	return slices.Concat(all, c.createdByMistake(""), c.blockedConsumers())
 }
 
 // findings returns the first few unassigned topics, subscriptions to missing topics and members
@@ -65,7 +51,7 @@ func (g Group) findings() (all []Finding) {
 		for _, name := range m.Subscribed {
 			if !g.Broker.Meta.HasTopic(name) && len(all) < textfmt.MaxItems {
 				name = display.Bounded(name)
-				add(MissingTopic, name, fmt.Sprintf("subscribes to topic %q, which does not exist%s", name, g.suggestion(name)))
+				add(MissingTopic, name, fmt.Sprintf("subscribes to topic %q, which does not exist%s", name, g.suggestion("", name)))
 			}
 		}
 		if reportIdle && len(all) < textfmt.MaxItems && groupstate.SamePartitions(m.Owned, nil) {

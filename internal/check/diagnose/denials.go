@@ -4,19 +4,19 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/text/display"
-	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
 // denials lists the distinct requests that the authorizer has denied, latest first.
-func (c Cluster) denials() (hints []string) {
+func (c Cluster) denials(events []groups.Event) (hints []string) {
 	seen := map[string]bool{}
-	for _, e := range slices.Backward(c.Broker.Journal.History("")) {
+	for _, e := range slices.Backward(events) {
 		if e.Kind == journal.EventDenied && !seen[e.Cause] && (c.Unrelated == nil || !c.Unrelated(e.Cause)) {
 			seen[e.Cause] = true
 			hints = append(hints, fmt.Sprintf("client %q was denied: %s", display.Bounded(e.ClientID), e.Cause))
 		}
 	}
-	return textfmt.Few(hints, "denials")
+	return hints
 }

@@ -14,10 +14,9 @@ import (
 // NotLeft describes why the latest members of a name cannot be said to have left the group. It returns
 // "" if they have. process is the full name that a process of this name has.
 func (g Group) NotLeft(name, process string) (got string, hints []string) {
-	s := g.state()
-	var unloaded bool
-	g.Broker.Loop.Inspect(func() { unloaded = g.Broker.Groups.Leaderless(g.id) })
-	if unloaded {
+	facts := g.facts(nil)
+	s := facts.state
+	if facts.unloaded {
 		return "cannot check, because the group's coordinator is not running", nil
 	}
 	if present := display.MembersNamed(s, name); len(present) > 0 {
@@ -26,7 +25,7 @@ func (g Group) NotLeft(name, process string) (got string, hints []string) {
 			labels = append(labels, g.label(m))
 		}
 		got = "it still has " + textfmt.Count(len(present), "member") + ": " + textfmt.JoinFirst(labels, textfmt.MaxItems)
-		return got, append(g.staysByDesign(s, present[0].InstanceID), textfmt.Few(g.silentMembers(groups.State{Members: present}), "members")...)
+		return got, append(g.staysByDesign(s, present[0].InstanceID), facts.describeSilent(present, false)...)
 	}
 	events := g.Broker.Journal.HistoryAround(g.id)
 	latest, sawJoin := latestMemberships(events, name, process)
@@ -116,7 +115,7 @@ func (g Group) staysByDesign(s groups.State, instance string) []string {
 	case instance != "":
 		return []string{fmt.Sprintf("it is a static member, with group.instance.id %q; such a member stays in the group when its client closes, "+
 			"so that it keeps its partitions during a restart", display.Bounded(instance))}
-	case s.Protocol == groupstate.Classic && s.Assignor == "stream":
+	case s.Protocol == groupstate.Classic && isStreams(s):
 		return []string{"Kafka Streams stays in a classic group when it closes, unless its CloseOptions say to leave"}
 	}
 	return nil

@@ -11,28 +11,31 @@ import (
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
-// KeptOut describes the clients that lockstep keeps out of the groups with a prefix.
-func (c Cluster) KeptOut(prefix string) []string {
-	return c.ofLockstepGroups(prefix, func(g Group) string {
+// keptOutOfGroups describes the clients that lockstep keeps out of the scope's groups.
+func (c Cluster) keptOutOfGroups(w Wait) []string {
+	return c.ofLockstepGroups(func(g Group) string {
 		text, waiting, size := g.keptOut()
 		if waiting == 0 {
 			return ""
+		}
+		if w.Group == g.id && w.ExactSize && w.Size >= size { // it already asks for them
+			return text
 		}
 		wait := fmt.Sprintf(c.Broker.Audience.Pick("call AwaitStable(t, %d)", "wait for a stable group of %d"), size)
 		return fmt.Sprintf("%s; to admit %s, %s", text, textfmt.Count(waiting, "client"), wait)
 	})
 }
 
-// BlockedJoins returns [Group.BlockedJoin] for the groups with a prefix.
-func (c Cluster) BlockedJoins(prefix string) []string {
-	return c.ofLockstepGroups(prefix, Group.BlockedJoin)
+// BlockedJoins returns [Group.BlockedJoin] for the scope's groups.
+func (c Cluster) BlockedJoins() []string {
+	return c.ofLockstepGroups(Group.BlockedJoin)
 }
 
 // ofLockstepGroups returns the texts that describe returns, on the loop, for the groups in lockstep.
-func (c Cluster) ofLockstepGroups(prefix string, describe func(Group) string) (texts []string) {
+func (c Cluster) ofLockstepGroups(describe func(Group) string) (texts []string) {
 	c.Broker.Loop.Inspect(func() {
 		for _, id := range c.Broker.Groups.LockstepGroups() {
-			if !strings.HasPrefix(id, prefix) {
+			if !strings.HasPrefix(id, c.Scope) {
 				continue
 			}
 			if text := describe(c.Group(id)); text != "" {
@@ -68,10 +71,13 @@ func (g Group) keptOut() (text string, waiting, size int) {
 
 // Races describes the changes of the group whose order can differ in the next run.
 func (g Group) Races() (hints []string) {
+	if g.Searching {
+		return nil
+	}
 	var races members.Races
 	g.Broker.Loop.Inspect(func() { races = g.Broker.Groups.Clients(g.id).Races() })
 	describe := func(c members.Change) string {
-		return fmt.Sprintf("%s at +%.3fs", c.Kind, c.At.Sub(g.Broker.Journal.StartedAt()).Seconds())
+		return fmt.Sprintf("%s at %s", c.Kind, g.timeOf(c.At))
 	}
 	lockstep := g.Broker.Audience.Pick("call Lockstep on the group", "put the group in lockstep")
 	if r := races.Return; r.Join.Kind != "" {

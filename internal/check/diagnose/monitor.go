@@ -54,7 +54,7 @@ func (m *Monitor) Findings(c Cluster) []Finding {
 	m.readEvents(c)
 	m.readBatches(c)
 	all := slices.Concat(c.memoryFindings(), c.currentFindings(), m.past)
-	for _, text := range c.Broker.Servers.Realm.Rejections.List() {
+	for _, text := range c.Broker.Servers.Realm.Rejections.List(c.isVisible) {
 		all = append(all, Finding{Kind: RejectedConnection, Message: text})
 	}
 	for _, b := range c.Broker.Processes.Bypasses() {
@@ -110,16 +110,12 @@ func (c Cluster) eventFinding(e groups.Event) Finding {
 		}
 		f.Kind, f.Message = SkippedRecords, fmt.Sprintf("group %q skipped records: %s", f.Group, e.Cause)
 		if strings.HasSuffix(e.Cause, "nothing was committed") {
-			f.Message += "; a new group reads existing records only with auto.offset.reset=earliest"
+			f.Message += earliestAdvice
 		}
 	case e.Kind == journal.EventDenied:
 		f.Kind, f.Message = Denied, fmt.Sprintf("client %q was denied: %s", f.ClientID, e.Cause)
 	case rejectedWith(wire.InvalidSessionTimeout):
-		const low, high = "group.min.session.timeout.ms", "group.max.session.timeout.ms"
-		limits := c.Broker.Meta.ClusterValues()
-		f.Kind = SessionTimeout
-		f.Message = fmt.Sprintf("client %q cannot join group %q: its session.timeout.ms must be from %d (%s) to %d (%s)",
-			f.ClientID, f.Group, limits.Int(low), low, limits.Int(high), high)
+		f.Kind, f.Message = SessionTimeout, fmt.Sprintf("client %q cannot join group %q: %s", f.ClientID, f.Group, c.sessionLimits())
 	case slices.ContainsFunc(setupErrors, rejectedWith):
 		f.Kind, f.Message = RejectedRequest, fmt.Sprintf("group %q rejected client %q: %s", f.Group, f.ClientID, e.Cause)
 	}

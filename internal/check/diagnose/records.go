@@ -7,63 +7,61 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 	"github.com/fakekafka/fakekafka/internal/sorted"
-	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
-// MissingRecords explains why records may not have reached a topic.
-func (c Cluster) MissingRecords(topic string) (hints []string) {
-	c.Broker.Loop.Inspect(func() { hints = c.Broker.Shares.LetterProblems(topic) })
-	hints = append(textfmt.Few(hints, "partitions"), c.UnknownTopics(nil)...)
-	switch n, recent := c.Broker.Journal.Requests(journal.RequestQuery{Key: wire.Produce}); {
-	case n > 0:
-		hints = append(hints, fmt.Sprintf("%d Produce request(s) arrived, for any topic, from %s", n, journal.ClientsOf(recent)))
-		if r := c.Broker.Journal.RejectedBatches()[topic]; r.N > 0 {
-			hints = append(hints, rejectedText(topic, r))
-		}
-		if n := c.Broker.Journal.DiscardedRecords()[topic]; n > 0 {
-			hints = append(hints, discardedText(topic, n))
-		}
-		if elsewhere := c.Broker.Meta.WrittenInstead(topic); elsewhere != "" {
-			hints = append(hints, elsewhere)
-		}
-	default:
-		hints = append(hints, "no client has sent a Produce; "+c.Broker.Journal.Senders())
+// missingRecords explains why records may not have reached a topic. inputs are the groups' topics.
+func (c Cluster) missingRecords(topic string, inputs map[string]bool) []Cause {
+	var letters []string
+	c.Broker.Loop.Inspect(func() { letters = c.Broker.Shares.LetterProblems(topic) })
+	all := []Cause{Certain.Of("partitions", letters...)}
+	n, recent := c.Broker.Journal.Requests(journal.RequestQuery{Key: wire.Produce, VisibleTo: c.Scope})
+	if n == 0 {
+		return append(all, Background.Of("", "no client has sent a Produce; "+c.Broker.Journal.Senders(c.Scope)))
 	}
-	return hints
+	if r := c.Broker.Journal.RejectedBatches()[topic]; r.N > 0 {
+		all = append(all, Certain.Of("", rejectedText(topic, r)))
+	}
+	if n := c.Broker.Journal.DiscardedRecords()[topic]; n > 0 {
+		all = append(all, Certain.Of("", discardedText(topic, n)))
+	}
+	arrived := fmt.Sprintf("%d Produce request(s) arrived, for any topic, from %s", n, journal.ClientsOf(recent))
+	return append(all, Background.Of("", arrived), c.writtenInstead(topic, inputs))
 }
 
-// BlockedOutput explains what may keep members from producing their results, and so from committing.
-func (g Group) BlockedOutput() []string {
-	s := g.state()
-	if len(s.Members) == 0 || g.Broker.Runner.CheckOpen() != nil {
-		return nil
+// writtenInstead lists the topics that have records while the awaited one has none.
+func (c Cluster) writtenInstead(topic string, inputs map[string]bool) Cause {
+	written, _ := c.Broker.Meta.Load().ApplicationTopics(c.Scope)
+	others := slices.DeleteFunc(slices.Clone(written), func(other string) bool { return inputs[other] })
+	if len(others) == 0 || slices.Contains(written, topic) {
+		return Cause{}
 	}
-	reads := map[string]bool{}
-	for _, m := range s.Members {
-		for _, topic := range m.Subscribed {
-			reads[topic] = true
-		}
-		for topic := range m.Owned {
-			reads[topic] = true
-		}
+	text := "records are in other topics: " + quoteSome(others)
+	if slices.ContainsFunc(others, func(other string) bool { return c.mayMean(other, topic) }) {
+		text += fmt.Sprintf(" (here it is %q: is one of them misspelled?)", topic)
 	}
-	hints := g.UnknownTopics(reads)
-	var rejected []string
-	batches := g.Broker.Journal.RejectedBatches()
+	return Background.Of("", text)
+}
+
+// blockedOutput explains what may keep members from producing their results.
+func (c Cluster) blockedOutput(inputs map[string]bool) []Cause {
+	var rejected, unwritten []string
+	batches := c.Broker.Journal.RejectedBatches()
 	for _, topic := range sorted.Keys(batches) {
-		rejected = append(rejected, rejectedText(topic, batches[topic]))
+		if c.isVisible(topic) {
+			rejected = append(rejected, rejectedText(topic, batches[topic]))
+		}
 	}
-	hints = append(hints, textfmt.Few(rejected, "topics")...)
-	empty := slices.DeleteFunc(g.Broker.Meta.Unproduced(), func(topic string) bool { return reads[topic] })
+	_, empty := c.Broker.Meta.Load().ApplicationTopics(c.Scope)
+	empty = slices.DeleteFunc(empty, func(topic string) bool { return inputs[topic] })
 	switch more := len(empty) - maxTopics; {
 	case more > 0:
-		hints = append(hints, fmt.Sprintf("nothing was produced to the topics %q, and to %d more", empty[:maxTopics], more))
+		unwritten = append(unwritten, fmt.Sprintf("nothing was produced to the topics %q, and to %d more", empty[:maxTopics], more))
 	case len(empty) == 1:
-		hints = append(hints, fmt.Sprintf("nothing was produced to the topic %q", empty[0]))
+		unwritten = append(unwritten, fmt.Sprintf("nothing was produced to the topic %q", empty[0]))
 	case len(empty) > 0:
-		hints = append(hints, fmt.Sprintf("nothing was produced to the topics %q", empty))
+		unwritten = append(unwritten, fmt.Sprintf("nothing was produced to the topics %q", empty))
 	}
-	return hints
+	return []Cause{Possible.Of("topics", rejected...), Background.Of("", unwritten...)}
 }
 
 func rejectedText(topic string, r journal.RejectedBatches) string {

@@ -7,21 +7,22 @@ import (
 
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/backend"
+	"github.com/fakekafka/fakekafka/internal/check/diagnose"
+	"github.com/fakekafka/fakekafka/internal/check/timeline"
 	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
+	"github.com/fakekafka/fakekafka/internal/kafka/groupstate"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
-// Causes describes lag that waiting will not remove: topics without a subscriber, skipped records,
-// commits that are one short, and topics that the group ignores. complete reports whether the first
-// three account for all of the lag.
-// commitsBlocked means that the test may be holding back a commit.
-func (l Lag) Causes(commitsBlocked bool) (causes []string, complete bool) {
-	g := l.g
-	var dropped, skipped, short []string
+// Explain sorts the partitions with lag by the reason for it.
+func (l Lag) Explain() diagnose.Lag {
+	g, owned := l.g, l.g.ownedPartitions()
+	found := diagnose.Lag{Total: l.Total, Unowned: map[string][]int32{}, Ignored: l.onlyHint(limitAdvice)}
+	unsent := map[ledger.TopicPartition]bool{}
+	var short []string
 	var topic string
-	var unsubscribed, commitsCorrectly bool
-	var explained int
+	var unsubscribed, commitsCorrectly, unexplained bool
 	for _, p := range l.Partitions {
 		var e ledger.LagEvidence
 		if g.ledger != nil {
@@ -29,37 +30,62 @@ func (l Lag) Causes(commitsBlocked bool) (causes []string, complete bool) {
 		}
 		commitsCorrectly = commitsCorrectly || e.CommittedPastRecords
 		if p.Lag == 0 {
-			explained++
 			continue
 		}
 		if p.Topic != topic {
 			if topic, unsubscribed = p.Topic, g.lacksSubscriber(p.Topic); unsubscribed {
-				dropped = append(dropped, g.droppedText(topic))
+				found.Dropped = append(found.Dropped, g.droppedText(topic))
 			}
 		}
 		label := fmt.Sprintf("%s-%d", display.Name(p.Topic), p.Partition)
 		switch {
 		case unsubscribed:
-			explained++
 		case e.SkippedTo > 0:
-			skipped = append(skipped, fmt.Sprintf("the lag of %s includes skipped records, which count until the group commits a later one: %s",
-				label, display.OneLine(e.Skip)))
-			if e.SkippedTo >= p.End {
-				explained++
-			}
+			found.Skipped = append(found.Skipped, fmt.Sprintf("the lag of %s includes skipped records, which count until the group commits a later one: %s",
+				label, diagnose.SkipText(e.Skip)))
+			unexplained = unexplained || e.SkippedTo < p.End
+		case !owned[topic][p.Partition]:
+			found.Unowned[topic], unexplained = append(found.Unowned[topic], p.Partition), true
 		case e.CommittedAtRecord && g.committedAtLastRecord(p):
 			short = append(short, label)
+		default:
+			unsent[p.TopicPartition], unexplained = g.hasUnsentRecords(p, e), true
 		}
 	}
-	causes = slices.Concat(textfmt.Few(dropped, "topics"), textfmt.Few(skipped, "partitions"))
-	if len(short) > 0 && !commitsCorrectly && !commitsBlocked {
-		explained += len(short)
-		causes = append(causes, fmt.Sprintf("commits may be one short: in %s the committed offset is that of the last record, which was fetched; "+
+	if len(short) > 0 && !commitsCorrectly {
+		found.Short = []string{fmt.Sprintf("commits may be one short: in %s the committed offset is that of the last record, which was fetched; "+
 			"unless the application is still handling that record, it must commit the record's offset + 1",
-			strings.Join(textfmt.Few(short, "partitions"), ", ")))
+			strings.Join(textfmt.Few(short, "partitions"), ", "))}
 	}
-	complete = len(causes) > 0 && explained == len(l.Partitions)
-	return append(causes, l.onlyHint(limitAdvice)...), complete
+	found.Unread = g.notFetched(unsent)
+	found.Explained = l.Total > 0 && !unexplained && (len(short) == 0 || !commitsCorrectly)
+	return found
+}
+
+// hasUnsentRecords reports whether no client has been sent the end of a partition's lag.
+func (g group) hasUnsentRecords(p Partition, e ledger.LagEvidence) bool {
+	from := max(e.SentTo, p.position.Done)
+	return g.ledger != nil && g.Protocol != groupstate.Share &&
+		backend.CountRecords(g.b, p.Topic, p.Partition, from, p.End, p.position.ReadCommitted, 0) > 0
+}
+
+// notFetched describes the members that send heartbeats and own a partition with unsent records.
+func (g group) notFetched(unsent map[ledger.TopicPartition]bool) (lines []string) {
+	for _, m := range g.Members {
+		behind := map[string][]int32{}
+		for topic, partitions := range m.Owned {
+			for _, p := range partitions {
+				if unsent[ledger.TopicPartition{Topic: topic, Partition: p}] {
+					behind[topic] = append(behind[topic], p)
+				}
+			}
+		}
+		// A scripted member never fetches.
+		if len(behind) > 0 && g.broker.Groups.Status(g.ID, m.ID).Heartbeats() && !g.clients.Client(m.ID).Scripted {
+			lines = append(lines, fmt.Sprintf("%s owns %s, but has not fetched the latest records there", g.label(m), timeline.Partitions(behind)))
+		}
+	}
+	return lines
 }
 
 // onlyHint advises Only if some of the lag is in a topic that the group ignores.

@@ -7,7 +7,9 @@ import (
 	"strings"
 
 	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/check/diagnose"
 	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
+	"github.com/fakekafka/fakekafka/internal/kafka/groupstate"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/text/audience"
 	"github.com/fakekafka/fakekafka/internal/text/display"
@@ -81,14 +83,28 @@ func (g group) ignoredTopics() (ignored, read []string) {
 	}
 	for _, topic := range sorted.Keys(g.subscribed()) {
 		switch n, _ := g.b.Partitions(topic); {
-		case n == 0 || !g.only.Covers(topic):
+		case n == 0:
 		case active[topic]:
 			read = append(read, topic)
-		default:
+		case g.broker == nil || g.couldRead(topic):
 			ignored = append(ignored, topic)
 		}
 	}
 	return ignored, read
+}
+
+// couldRead reports whether the group has had the chance to read a topic. Either a live member owns
+// part of it, or the application's own assignor has seen it and left it out.
+func (g group) couldRead(topic string) bool {
+	if !groupstate.Settled(g.State) {
+		return false
+	}
+	if !slices.ContainsFunc(g.Members, func(m groups.MemberState) bool { return len(m.Owned[topic]) > 0 }) {
+		return !diagnose.AssignsAll(g.Assignor) && g.broker.Meta.Load().Partition(topic, 0).Created <= g.knownVersion()
+	}
+	return slices.ContainsFunc(g.Members, func(m groups.MemberState) bool {
+		return len(m.Owned[topic]) > 0 && g.broker.Groups.Status(g.ID, m.ID).Heartbeats()
+	})
 }
 
 // fetchesAny reports whether a member's latest fetches include part of a topic, however old they are.
@@ -102,6 +118,9 @@ func (g group) fetchesAny(m groups.MemberState, topic string) bool {
 // onlyHint advises Only if the group reads some of its subscribed topics, and ignores others that
 // make a check fail. advice is a format for the call.
 func (g group) onlyHint(fails func(topic string) bool, advice string) []string {
+	if g.only != nil { // the test has named these topics itself
+		return nil
+	}
 	ignored, read := g.ignoredTopics()
 	ignored = slices.DeleteFunc(ignored, func(topic string) bool { return !fails(topic) })
 	if len(ignored) == 0 || len(read) == 0 {

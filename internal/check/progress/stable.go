@@ -83,11 +83,6 @@ func (g group) ownedPartitions() map[string]map[int32]bool {
 // pendingMetadata describes the changes to topics that the group has yet to act on.
 func (g group) pendingMetadata() (pending []string) {
 	meta, owned := g.broker.Meta.Load(), g.ownedPartitions()
-	hint := ""
-	if g.Protocol == groupstate.Classic {
-		hint = "; the group's leader assigns new partitions after its next metadata refresh, " +
-			"by default within 5 to 10 minutes (kafka-go: only with WatchPartitionChanges)"
-	}
 	known, subscribed := g.knownVersion(), g.subscribed()
 	for _, name := range sorted.Keys(subscribed) {
 		t := meta.Topic(name)
@@ -101,6 +96,7 @@ func (g group) pendingMetadata() (pending []string) {
 			}
 		}
 		if len(unowned) > 0 {
+			hint := diagnose.RefreshClause(g.State, g.ledger, name)
 			pending = append(pending, fmt.Sprintf("no member owns %s %s yet%s", display.Name(name), textfmt.Ranges(unowned), hint))
 		}
 	}
@@ -121,7 +117,7 @@ func (g group) createdByAssignor(t *metadata.Topic) bool {
 	if _, ranAt := g.ledger.Ownership.MetadataVersions(); g.Protocol != groupstate.Classic || t.Partitions[0].Created <= ranAt {
 		return false
 	}
-	asked := slices.ContainsFunc(g.broker.Journal.AutoCreated.All(), func(l journal.TopicLookup) bool {
+	asked := slices.ContainsFunc(g.broker.Journal.AutoCreated.VisibleTo(""), func(l journal.TopicLookup) bool {
 		return l.Topic == t.Name && slices.ContainsFunc(g.Members, func(m groups.MemberState) bool {
 			return display.Bounded(m.ClientID) == l.Client
 		})

@@ -8,7 +8,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/fakekafka/fakekafka/internal/run/bubble"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
@@ -66,12 +65,3 @@ type explained struct {
 
 func (e *explained) Error() string { return e.text }
 func (e *explained) Unwrap() error { return e.err }
-
-// withVirtualTime adds a line to the error of a wait that has timed out in a bubble.
-func withVirtualTime(err error) error {
-	if !bubble.Active() {
-		return err
-	}
-	return fmt.Errorf("%w\n    the wait ran in a synctest bubble, so its time was virtual and passed as soon as all goroutines were blocked; "+
-		"if the application sleeps or backs off for longer, raise WaitLimit, or the timeout of the context that you passed", err)
-}

@@ -102,9 +102,6 @@ func (r *Runner) Run(ctx context.Context, wait func() error) error {
 	if search := r.Cluster.Options.Search; search != nil && (err == nil || expired) {
 		search.WaitEnded(expired)
 	}
-	if expired {
-		return withVirtualTime(err)
-	}
 	return err
 }
 

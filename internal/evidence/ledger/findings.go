@@ -21,6 +21,8 @@ type Finding struct {
 	Pending bool
 	// Repeat means that handlers have reported the records more than once.
 	Repeat bool
+	// FirstPosition means that records were skipped before the group had committed an offset.
+	FirstPosition bool
 }
 
 // findings keeps the first maxFindings findings and counts the rest.

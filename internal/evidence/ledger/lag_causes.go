@@ -7,7 +7,9 @@ type LagEvidence struct {
 	// SkippedTo is the highest offset to which an owner skipped, if that is beyond the committed
 	// offset. Otherwise it is 0. Skip describes that skip.
 	SkippedTo int64
-	Skip      string
+	Skip      Finding
+	// SentTo is the highest offset up to which records were sent to any client.
+	SentTo int64
 	// CommittedAtRecord means that a consumer committed an offset that was already in the log, and
 	// that the group has fetched beyond it.
 	CommittedAtRecord bool
@@ -26,11 +28,13 @@ func (g *Group) LagEvidence(tp TopicPartition) (e LagEvidence) {
 	defer a.p.mu.Unlock()
 	for _, s := range a.skips {
 		if f, ok := a.evaluateSkip(s); ok && !f.Uncertain && s.offset > max(a.committed, e.SkippedTo) {
-			e.SkippedTo, e.Skip = s.offset, f.Text
+			e.SkippedTo, e.Skip = s.offset, f
 		}
 	}
 	reach := a.reach
+	e.SentTo = reach
 	for _, r := range a.readers {
+		e.SentTo = max(e.SentTo, r.reach)
 		if r.attribution() == own {
 			reach = max(reach, r.reach)
 		}

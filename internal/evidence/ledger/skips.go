@@ -118,7 +118,7 @@ func (a *account) evaluateSkip(s *skip) (f Finding, ok bool) {
 		} else if s.committed >= 0 {
 			committed = fmt.Sprintf("the committed offset was %d", s.committed)
 		}
-		f.Uncertain = false
+		f.Uncertain, f.FirstPosition = false, s.stale <= 0 && !s.beyondEnd && s.committed < 0
 		f.Text = fmt.Sprintf("%s is fetched from %d on, %s skipped: the group was never sent %s, and %s",
 			a.label(), s.offset, count, certain, committed)
 	}

@@ -1,0 +1,36 @@
+package journal
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/fakekafka/fakekafka/groups/model"
+	"github.com/fakekafka/fakekafka/internal/kafka/wire"
+)
+
+func TestUnresolvedKeepsARejectionUntilASuccess(t *testing.T) {
+	var u Unresolved
+	join := RejectedRequest{model.Event{Group: "g", ClientID: "a"}, wire.JoinGroup, wire.GroupMaxSizeReached}
+	commit := RejectedRequest{join.Event, wire.OffsetCommit, wire.IllegalGeneration}
+	for _, r := range []RejectedRequest{join, join, commit, {join.Event, wire.JoinGroup, wire.UnknownMemberID}} {
+		u.Add(r)
+	}
+	u.Observe(&model.Event{Group: "g", ClientID: "b", Kind: model.EventJoined})
+	u.Observe(&model.Event{Group: "g", ClientID: "a", Kind: model.EventExpired})
+	require.Equal(t, []RejectedRequest{join, commit}, u.Of("g"))
+	u.Observe(&model.Event{Group: "g", ClientID: "a", Kind: model.EventJoined})
+	require.Equal(t, []RejectedRequest{commit}, u.Of("g"))
+	u.Observe(&model.Event{Group: "g", ClientID: "b", Kind: model.EventCommitted})
+	require.Empty(t, u.Of("g"))
+}
+
+func TestUnresolvedIsBounded(t *testing.T) {
+	var u Unresolved
+	for i := range 10_000 {
+		u.Add(RejectedRequest{model.Event{Group: fmt.Sprint(i / 20), ClientID: fmt.Sprint(i)}, wire.JoinGroup, wire.InvalidSessionTimeout})
+	}
+	require.Len(t, u.byGroup, maxUnresolvedGroups)
+	require.Len(t, u.Of("499"), maxUnresolvedByGroup)
+}

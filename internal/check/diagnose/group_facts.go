@@ -1,0 +1,102 @@
+package diagnose
+
+import (
+	"slices"
+	"time"
+
+	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/broker/journal"
+	"github.com/fakekafka/fakekafka/internal/broker/members"
+	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
+)
+
+// groupFacts is a snapshot of a group and its clients, from which all of its causes are derived.
+type groupFacts struct {
+	Group
+	state    groups.State
+	events   []groups.Event            // without commits
+	topics   map[string]bool           // those that members subscribe to or own
+	silent   map[string]string         // by member ID, a clause about why it sends no heartbeats
+	rejected []journal.RejectedRequest // joins and commits, with no success since
+	expected int                       // the argument of ExpectMembers
+	unloaded bool                      // its coordinator is not running
+
+	lastFastForward time.Time
+}
+
+// facts takes the snapshot. history holds the events of the cluster.
+func (g Group) facts(history []groups.Event) groupFacts {
+	f := groupFacts{Group: g, topics: map[string]bool{}, silent: map[string]string{}}
+	for _, e := range history {
+		if e.Group == g.id && e.Kind != groups.EventCommitted {
+			f.events = append(f.events, e)
+		} else if e.Kind == journal.EventTimeMoved {
+			f.lastFastForward = e.At
+		}
+	}
+	co := g.Broker.Groups
+	g.Broker.Loop.Inspect(func() {
+		f.state, _ = co.State(g.id)
+		f.rejected, f.expected, f.unloaded = g.Broker.Journal.Unresolved.Of(g.id), co.Expected(g.id).N, co.Leaderless(g.id)
+		for _, m := range f.state.Members {
+			if !co.Status(g.id, m.ID).Heartbeats() {
+				f.silent[m.ID] = whySilent(co.Clients(g.id).Client(m.ID))
+			}
+		}
+		for _, id := range co.Stalled(f.state) {
+			f.silent[id] = whySilent(co.Clients(g.id).Client(id))
+		}
+	})
+	for _, m := range f.state.Members {
+		for _, topic := range m.Subscribed {
+			f.topics[topic] = true
+		}
+		for topic := range m.Owned {
+			f.topics[topic] = true
+		}
+	}
+	return f
+}
+
+// whySilent returns "" if the reason is unknown, or is a pause or hold, which has its own line.
+func whySilent(c *members.Client) string {
+	if c == nil || c.Scripted {
+		return ""
+	}
+	switch link := c.Link(); {
+	case link.Crashed:
+		return "; its process ended without leaving the group"
+	case link.Reachable():
+		return "; its client is still connected and has not left the group"
+	case !link.Open && !link.Paused && link.DroppedAt.IsZero():
+		return "; its client disconnected without leaving the group"
+	}
+	return ""
+}
+
+// live returns the number of members that send heartbeats.
+func (g groupFacts) live() int { return len(g.state.Members) - len(g.silent) }
+
+// missing returns the members that the wait names and the group lacks.
+func (g groupFacts) missing(w Wait) []string {
+	return slices.DeleteFunc(slices.Clone(w.Named), func(name string) bool { return HasMember(g.state, name) })
+}
+
+// lacksMembers reports whether the wait needs another running client.
+func (g groupFacts) lacksMembers(w Wait) bool {
+	return g.live() < max(w.Size, g.expected) || len(g.missing(w)) > 0
+}
+
+// isInUse reports whether a client or a running process of the test is or wants to be in the group.
+func (g groupFacts) isInUse() bool {
+	wasMember := func(p Process) bool {
+		return p.Running && slices.ContainsFunc(g.events, func(e groups.Event) bool { return e.ClientID == p.Name })
+	}
+	asked := func(c *transport.Conn) bool {
+		return c.Requests.Has(journal.RequestQuery{Key: protocol.AnyKey, Group: g.id})
+	}
+	isJoin := func(r journal.RejectedRequest) bool { return !r.IsCommit() }
+	return len(g.state.Members) > 0 || slices.ContainsFunc(g.rejected, isJoin) ||
+		slices.ContainsFunc(g.Processes, wasMember) || slices.ContainsFunc(g.Broker.Servers.Connections(), asked)
+}

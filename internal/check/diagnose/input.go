@@ -1,0 +1,218 @@
+package diagnose
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/broker/journal"
+	"github.com/fakekafka/fakekafka/internal/check/timeline"
+	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
+	"github.com/fakekafka/fakekafka/internal/kafka/clientprofile"
+	"github.com/fakekafka/fakekafka/internal/kafka/groupstate"
+	"github.com/fakekafka/fakekafka/internal/kafka/wire"
+	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/text/display"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
+)
+
+// This file explains why a group has not read or committed its input.
+
+// Lag is what package progress has found out about a group's lag. Each text is one line.
+type Lag struct {
+	Total   int64
+	Unowned map[string][]int32 // the partitions with lag and no owner, except those in Dropped
+	Dropped []string           // topics that no member subscribes to
+	Skipped []string           // skipped records that no commit has passed
+	Short   []string           // commits that are one short
+	Unread  []string           // records that their owner has not fetched
+	Ignored []string           // the advice to use Only
+	// Explained means that Dropped, Skipped and Short account for all of the lag.
+	Explained bool
+}
+
+// Causes returns the causes that need no other facts. They are the only ones on a real cluster.
+func (l Lag) Causes() []Cause {
+	return []Cause{
+		Certain.Of("topics", l.Dropped...), Certain.Of("partitions", l.Skipped...), Possible.Of("", l.Short...),
+		Possible.Of("members", l.Unread...), Possible.Of("", l.Ignored...),
+	}
+}
+
+// unreadInput returns the causes for a wait for Commits or Records.
+func (g groupFacts) unreadInput(w Wait) []Cause {
+	var lag Lag
+	g.Broker.Loop.Inspect(func() { lag = g.Lag(g.id) })
+	if w.For == Commits && w.Group == "" && lag.Total == 0 {
+		return nil
+	}
+	all := []Cause{g.unowned(lag), g.unfinishedRebalance(), g.emptyInput(w)}
+	if w.For == Records {
+		return append(all, g.skipped(w), Possible.Of("topics", lag.Dropped...), Possible.Of("members", lag.Unread...))
+	}
+	if g.state.Protocol == groupstate.Share { // its skipped records do not count as lag
+		all = append(all, g.skipped(w))
+	}
+	if !w.AcceptsOnly {
+		lag.Ignored = nil
+	}
+	if blocked := g.Broker.Faults.Backlog(journal.RequestQuery{Group: g.id}); len(blocked) > 0 {
+		lag.Short = nil // the last commit may be waiting
+		return slices.Concat(all, lag.Causes(), []Cause{Certain.Of("connections", blocked...)})
+	}
+	return slices.Concat(all, lag.Causes(), []Cause{g.missingCommits(lag)})
+}
+
+// SkipText describes skipped records, with the remedy if the group had no committed offset.
+func SkipText(f ledger.Finding) string {
+	if f.FirstPosition {
+		return display.OneLine(f.Text) + earliestAdvice
+	}
+	return display.OneLine(f.Text)
+}
+
+const earliestAdvice = "; a new group reads existing records only with auto.offset.reset=earliest"
+
+// skipped lists the input that the group has passed over, even if it has committed since.
+func (g groupFacts) skipped(w Wait) Cause {
+	var hints []string
+	g.Broker.Loop.Inspect(func() {
+		hints = g.Broker.Shares.Skipped(g.id, nil)
+		past, _ := g.Broker.Groups.Ledger().Group(g.id)
+		for _, f := range past.Skipped() {
+			if !f.Uncertain && f.Topic != w.Topic {
+				hints = append(hints, SkipText(f))
+			}
+		}
+	})
+	return Certain.Of("partitions", hints...)
+}
+
+// unowned lists the partitions with lag and no owner.
+func (g groupFacts) unowned(lag Lag) Cause {
+	var hints []string
+	for _, topic := range sorted.Keys(lag.Unowned) {
+		text := fmt.Sprintf("%s %s has lag and no owner: ", display.Name(topic), textfmt.Ranges(lag.Unowned[topic]))
+		switch {
+		case len(g.state.Members) == 0:
+			hints = append(hints, text+"the group has no members"+g.lastDeparture())
+		case groupstate.Settled(g.state):
+			hints = append(hints, text+g.whyUnassigned(topic, lag.Unowned[topic]))
+		default:
+			hints = append(hints, text+"the group is rebalancing")
+		}
+	}
+	// This follows from another cause, which should come first, unless the assignment is at fault.
+	if !groupstate.Settled(g.state) {
+		return Possible.Of("topics", hints...)
+	}
+	return Certain.Of("topics", hints...)
+}
+
+// lastDeparture returns a clause about how the last member went, or "".
+func (g groupFacts) lastDeparture() string {
+	for _, e := range slices.Backward(g.events) {
+		if e.Kind == groups.EventLeft || e.Kind == groups.EventExpired || e.Kind == groups.EventEvicted {
+			return fmt.Sprintf("; at %s, %s %s", g.timeOf(e.At), display.Name(e.ClientID), display.OneLine(timeline.Describe(e)))
+		}
+	}
+	return ""
+}
+
+// whyUnassigned says why a settled group has no owner for some partitions.
+func (g groupFacts) whyUnassigned(topic string, partitions []int32) (text string) {
+	text = "the assignment leaves it out"
+	g.Broker.Loop.Inspect(func() {
+		past, _ := g.Broker.Groups.Ledger().Group(g.id)
+		activeSince, _ := past.Ownership.MetadataVersions()
+		if p := g.Broker.Meta.Load().Partition(topic, slices.Max(partitions)); p != nil && p.Created > activeSince {
+			text = "it was created after the group had started" + RefreshClause(g.state, past, topic)
+		}
+	})
+	return text
+}
+
+// RefreshClause says when a classic group assigns the new partitions of a topic, as far as that is
+// known. It returns "" for the other protocols. It runs on the loop.
+func RefreshClause(s groups.State, past *ledger.Group, topic string) string {
+	at := slices.IndexFunc(s.Members, func(m groups.MemberState) bool { return m.ID == s.Leader })
+	switch {
+	case s.Protocol != groupstate.Classic || at < 0 || !AssignsAll(s.Assignor):
+		return ""
+	case !slices.Contains(s.Members[at].Subscribed, topic):
+		return "; the group's leader computes the assignment, and does not subscribe to this topic"
+	case !past.Traits(s.Leader).Has(clientprofile.IgnoresNewTopics):
+		return "; the group's leader assigns new partitions after its next metadata refresh, by default within 5 to 10 minutes"
+	case past.Ownership.HasOwned(topic):
+		return "; kafka-go notices new partitions only with WatchPartitionChanges"
+	}
+	return "; kafka-go does not join again for a new topic: create the topics before you start the consumer"
+}
+
+// unfinishedRebalance lists the live members that a rebalance waits for.
+func (g groupFacts) unfinishedRebalance() Cause {
+	var hints []string
+	for _, m := range g.state.Members {
+		_, isSilent := g.silent[m.ID]
+		switch {
+		case isSilent || m.ParkedIn != "" || len(g.state.HeldAt) > 0:
+		case Waiting(g.state, m) != "":
+			hints = append(hints, "a rebalance is in progress, and "+g.label(m)+strings.TrimPrefix(Waiting(g.state, m), ","))
+		case len(m.Revoking) > 0:
+			hints = append(hints, fmt.Sprintf("a rebalance is in progress, and %s has not revoked %s", g.label(m), timeline.Partitions(m.Revoking)))
+		}
+	}
+	return Possible.Of("members", hints...)
+}
+
+// emptyInput reports a group that has had nothing to read.
+func (g groupFacts) emptyInput(w Wait) Cause {
+	written, empty := g.Broker.Meta.Load().ApplicationTopics(g.Scope)
+	empty = slices.DeleteFunc(empty, func(topic string) bool { return !g.topics[topic] })
+	if len(empty) == 0 || len(empty) < len(g.topics) {
+		return Cause{}
+	}
+	text := "its members read only " + quoteSome(empty) + ", to which nothing was produced"
+	if written = slices.DeleteFunc(written, func(topic string) bool { return topic == w.Topic }); len(written) > 0 {
+		text += "; records are in " + quoteSome(written)
+	}
+	return Possible.Of("", text)
+}
+
+// missingCommits explains why live members have not committed.
+func (g groupFacts) missingCommits(lag Lag) Cause {
+	if lag.Explained || g.live() == 0 || g.state.Protocol == groupstate.Share {
+		return Cause{}
+	}
+	for _, r := range slices.Backward(g.rejected) {
+		if r.IsCommit() {
+			return Certain.Of("", fmt.Sprintf("the latest commit, by client %q at %s, was rejected: %s", r.ClientID, g.timeOf(r.At), r.Cause))
+		}
+	}
+	plain, transactional := g.CommitCounts()
+	var parts []string
+	if plain+transactional == 0 {
+		parts = append(parts, "its clients have sent no commit yet")
+	}
+	// With exactly-once processing, the default interval is 100 ms.
+	if isStreams(g.state) && lag.Total > 0 && transactional == 0 {
+		parts = append(parts, "Kafka Streams commits every commit.interval.ms, which is 30 s by default")
+	}
+	if len(parts) == 0 {
+		return Cause{}
+	}
+	return Possible.Of("", strings.Join(parts, "; "))
+}
+
+// CommitCounts returns the numbers of commit requests that clients have sent for the group.
+func (g Group) CommitCounts() (plain, transactional int) {
+	plain, _ = g.Broker.Journal.Requests(journal.RequestQuery{Key: wire.OffsetCommit, Group: g.id})
+	transactional, _ = g.Broker.Journal.Requests(journal.RequestQuery{Key: wire.TxnOffsetCommit, Group: g.id})
+	return plain, transactional
+}
+
+// isStreams reports whether the group belongs to a Kafka Streams application.
+func isStreams(s groups.State) bool {
+	return s.Protocol == groupstate.Streams || s.Assignor == "stream"
+}

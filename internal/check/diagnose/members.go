@@ -1,0 +1,119 @@
+package diagnose
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/kafka/groupstate"
+	"github.com/fakekafka/fakekafka/internal/kafka/topicregex"
+	"github.com/fakekafka/fakekafka/internal/kafka/wire"
+	"github.com/fakekafka/fakekafka/internal/text/display"
+)
+
+// This file has the causes that concern every wait that depends on a group.
+
+// badSubscriptions lists members that subscribe to unknown topics, or by a pattern that matches none.
+func (g groupFacts) badSubscriptions() Cause {
+	var hints []string
+	n := 0
+	for _, m := range g.state.Members {
+		unknown := slices.ContainsFunc(m.Subscribed, func(topic string) bool { return !g.Broker.Meta.HasTopic(topic) })
+		if !unknown && !(patternUnmatched(m) && g.matchesNoTopic(m.SubscribedRegex)) {
+			continue
+		}
+		if n++; n > MaxCauses {
+			continue
+		}
+		if unknown {
+			hints = append(hints, fmt.Sprintf("%s subscribes to %s", g.label(m), g.missingTopics(m.Subscribed)))
+		} else {
+			hints = append(hints, fmt.Sprintf("%s subscribes to /%s/, which matches no topic; %s", g.label(m), display.Name(m.SubscribedRegex), g.Broker.Meta.Load().TopicsText(g.Scope)))
+		}
+	}
+	return Cause{Certain, hints, "members", n}
+}
+
+func (c Cluster) matchesNoTopic(pattern string) bool {
+	re, err := topicregex.Compile(pattern)
+	return err == nil && !slices.ContainsFunc(c.Broker.Meta.Load().TopicNames(), re.MatchString)
+}
+
+// duplicateInstances lists instance IDs that two processes use. Kafka fences the older process.
+func (g groupFacts) duplicateInstances() Cause {
+	var hints []string
+	fenced := map[string]groups.Event{}
+	for _, e := range g.events {
+		switch {
+		case e.Kind == groups.EventReplaced:
+			delete(fenced, e.InstanceID)
+		case e.Kind == groups.EventFenced && e.InstanceID != "":
+			fenced[e.InstanceID] = e
+		}
+	}
+	for _, m := range g.state.Members {
+		if e, ok := fenced[m.InstanceID]; ok && e.Member != m.ID {
+			hints = append(hints, fmt.Sprintf("two processes have the instance id %q: client %q was fenced at %s, as client %q has taken its place",
+				display.Bounded(m.InstanceID), display.Bounded(e.ClientID), g.timeOf(e.At), display.Bounded(m.ClientID)))
+		}
+	}
+	return Possible.Of("instance ids", hints...)
+}
+
+// rejectedJoins lists the clients whose latest attempt to join was rejected, latest first.
+func (g groupFacts) rejectedJoins() Cause {
+	var hints []string
+	for _, r := range slices.Backward(g.rejected) {
+		if r.IsCommit() {
+			continue
+		}
+		text := fmt.Sprintf("client %q was rejected at %s and has not joined since: %s", r.ClientID, g.timeOf(r.At), strings.TrimSuffix(r.Cause, "."))
+		switch {
+		case r.Code == wire.InvalidSessionTimeout:
+			text += "; " + g.sessionLimits()
+		case r.Code == wire.InconsistentGroupProtocol && g.state.Protocol == groupstate.Classic && g.state.Assignor != "":
+			text += fmt.Sprintf("; the members use %q", display.Bounded(g.state.Assignor))
+		}
+		hints = append(hints, display.OneLine(text))
+	}
+	return Certain.Of("clients", hints...)
+}
+
+func (c Cluster) sessionLimits() string {
+	const low, high = "group.min.session.timeout.ms", "group.max.session.timeout.ms"
+	limits := c.Broker.Meta.ClusterValues()
+	return fmt.Sprintf("its session.timeout.ms must be from %d (%s) to %d (%s)", limits.Int(low), low, limits.Int(high), high)
+}
+
+// silentMembers lists members that have stopped sending heartbeats and have not expired yet.
+func (g groupFacts) silentMembers(w Wait) Cause {
+	// An expiry does not help a wait that the remaining members cannot satisfy.
+	expiryHelps := !g.lacksMembers(w) && g.live() > 0
+	if w.ExactSize {
+		expiryHelps = g.live() == w.Size
+	}
+	return Certain.Of("members", g.describeSilent(g.state.Members, expiryHelps)...)
+}
+
+func (g groupFacts) describeSilent(members []groups.MemberState, expiryHelps bool) (hints []string) {
+	now := g.Broker.Clock.Now()
+	for _, m := range members {
+		why, isSilent := g.silent[m.ID]
+		left := m.SessionDeadline.Sub(now)
+		if !isSilent || left <= 0 {
+			continue
+		}
+		text := fmt.Sprintf("%s is not sending heartbeats%s; its session expires in %s of broker time", g.label(m), why, left.Round(time.Millisecond))
+		switch {
+		case !expiryHelps:
+		case g.lastFastForward.After(m.LastHeartbeat):
+			text += g.Broker.Audience.Pick("; FastForward must skip that much more", "; fast-forward the clock by that much more")
+		default:
+			text += g.Broker.Audience.Pick("; use FastForward to skip the wait", "; fast-forward the clock to skip the wait")
+		}
+		hints = append(hints, text)
+	}
+	return hints
+}

@@ -1,0 +1,93 @@
+package diagnose
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/fakekafka/fakekafka/internal/run/supervisor"
+	"github.com/fakekafka/fakekafka/internal/text/display"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
+)
+
+// Process is the state of a supervised process, or of an instance of the HTTP API.
+type Process struct {
+	Name string
+	supervisor.Ends
+	EndsWaits bool // its failure has failed the test
+	Running   bool // it runs or is about to be restarted
+
+	// These fields describe its latest incarnation.
+	Incarnation int
+	Address     string
+	Connected   bool // a client has connected to it at some time
+	Crashed     bool
+}
+
+// Ends lists the processes that have failed or finished. It concerns every failure.
+func Ends(all []Process) Cause {
+	var failed, finished []string
+	for _, p := range all {
+		if p.Failures > 0 {
+			failed = append(failed, fmt.Sprintf("process %q has failed %s, %s: %s", p.Name, times(p.Failures), p.introduceError(), summarize(p.LastFailure)))
+		}
+		if p.IsFinished {
+			finished = append(finished, fmt.Sprintf("process %q has finished by itself %s, without an error, and is not running", p.Name, times(p.Finishes)))
+		}
+	}
+	return Certain.Of("processes", append(failed, finished...)...)
+}
+
+// absentProcesses lists the processes that have not connected or are down, except those in [Ends].
+//
+// The operating system refuses connections to an old address, so the broker cannot see that a client
+// still uses one. The lines say which address is valid instead.
+func (c Cluster) absentProcesses() []Cause {
+	var unconnected, down []string
+	for _, p := range c.Processes {
+		who := fmt.Sprintf(c.Broker.Audience.Pick("process %q", "instance %q"), display.Bounded(p.Name))
+		switch {
+		case p.Failures > 0 || p.IsFinished || p.Incarnation == 0:
+		case !p.Running && p.Crashed:
+			down = append(down, fmt.Sprintf("%s has crashed and was not started again, so its address %s refuses connections", who, p.Address))
+		case !p.Running:
+			down = append(down, who+" was stopped and not started again")
+		case p.Connected:
+		case p.Incarnation > 1:
+			unconnected = append(unconnected, fmt.Sprintf("%s has not connected since its restart: its address is now %s, and the earlier one refuses connections", who, p.Address))
+		case c.InMemory:
+			unconnected = append(unconnected, fmt.Sprintf("%s has not connected to its address %s yet, which only DialContext can reach", who, p.Address))
+		default:
+			unconnected = append(unconnected, fmt.Sprintf("%s has not connected to its address %s yet", who, p.Address))
+		}
+	}
+	return []Cause{Possible.Of("processes", unconnected...), Possible.Of("processes", down...)}
+}
+
+func (p Process) introduceError() string {
+	switch {
+	case p.EndsWaits:
+		return "which fails the test and ends its Await calls"
+	case p.Failures > 1:
+		return "most recently with"
+	}
+	return "with"
+}
+
+func times(n int) string {
+	if n == 1 {
+		return "once"
+	}
+	return textfmt.Count(n, "time")
+}
+
+// summarize returns the first and the last line of an error's text. The output of a child ends with
+// the reason for its exit.
+func summarize(text string) string {
+	const maxLineBytes = 300
+	all := strings.Split(strings.TrimSpace(text), "\n")
+	text = textfmt.Truncate(all[0], maxLineBytes)
+	if len(all) > 1 {
+		text += " … " + textfmt.Truncate(strings.TrimSpace(all[len(all)-1]), maxLineBytes)
+	}
+	return display.OneLine(text)
+}

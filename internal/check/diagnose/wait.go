@@ -1,0 +1,107 @@
+package diagnose
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/broker"
+	"github.com/fakekafka/fakekafka/internal/text/display"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
+)
+
+// Subject is what a failed call was waiting for.
+type Subject int
+
+// The subjects.
+const (
+	Other   Subject = iota // such as a request, or an assertion about the past
+	Members                // a group's members, assignment or fetches
+	Commits                // the lag, commits or acknowledgements of one group or of all
+	Records                // the records of a topic
+)
+
+// Wait describes a failed wait or assertion.
+type Wait struct {
+	For   Subject
+	Group string   // "" if it is not about one group
+	Topic string   // for Records
+	Size  int      // the number of members that it needs
+	Named []string // the members that it needs
+
+	ExactSize   bool // it needs exactly Size members, and admits them in lockstep
+	AcceptsOnly bool // Group.Only can limit it
+}
+
+// Causes returns the causes that concern a failed wait. It is the only place that chooses them.
+func (c Cluster) Causes(w Wait) []Cause {
+	events := c.Broker.Journal.History("")
+	all := c.obstacles(w, events)
+	if w.For == Other {
+		return append(all, Possible.Of("races", c.Group(w.Group).Races()...))
+	}
+	traces := c.Broker.ClientTraces(c.Scope)
+	needsClient := w.Group == "" // any process may be the one that has work to do
+	inputs := map[string]bool{}
+	for _, g := range c.groupsOf(w, events) {
+		all = append(all, g.causes(w, traces)...)
+		needsClient = needsClient || g.lacksMembers(w)
+		maps.Copy(inputs, g.topics)
+	}
+	if needsClient {
+		all = append(all, c.absentProcesses()...)
+	}
+	switch {
+	case w.For == Records:
+		all = slices.Concat(all, []Cause{c.unknownTopics(traces, inputs)}, c.missingRecords(w.Topic, inputs))
+	case w.For == Commits && len(inputs) > 0: // a member that cannot write its output does not commit
+		all = slices.Concat(all, []Cause{c.unknownTopics(traces, inputs)}, c.blockedOutput(inputs))
+	}
+	return all
+}
+
+// causes returns the group's part of Causes.
+func (g groupFacts) causes(w Wait, traces []*broker.ClientTrace) []Cause {
+	all := []Cause{g.rejectedJoins(), g.silentMembers(w), g.badSubscriptions(), g.duplicateInstances()}
+	switch {
+	case w.For != Members:
+		all = append(all, g.unreadInput(w)...)
+	case g.lacksMembers(w): // no order of joins would supply a missing member
+		all = append(all, Background.Of("races", g.Races()...))
+	default:
+		all = append(all, Possible.Of("races", g.Races()...))
+	}
+	if w.Group == "" {
+		for _, cause := range all {
+			for i, line := range cause.lines {
+				cause.lines[i] = "group " + display.Name(g.id) + ": " + line
+			}
+		}
+		return all
+	}
+	return append(all, g.nonMembers(w, traces)...)
+}
+
+// groupsOf returns the wait's group. Without one, it returns the scope's groups that changed last,
+// except those that an earlier test has left behind and those that only read the awaited topic.
+func (c Cluster) groupsOf(w Wait, events []groups.Event) (all []groupFacts) {
+	if w.Group != "" {
+		return []groupFacts{c.Group(w.Group).facts(events)}
+	}
+	seen := map[string]bool{}
+	for _, e := range slices.Backward(events) {
+		if e.Group == "" || seen[e.Group] || !strings.HasPrefix(e.Group, c.Scope) {
+			continue
+		}
+		g := c.Group(e.Group).facts(events)
+		isDownstream := len(g.topics) == 1 && g.topics[w.Topic]
+		if !isDownstream && g.isInUse() {
+			all = append(all, g)
+		}
+		if seen[e.Group] = true; len(seen) == textfmt.MaxItems {
+			break
+		}
+	}
+	return all
+}
