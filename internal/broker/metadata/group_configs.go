@@ -6,7 +6,7 @@ import "github.com/fakekafka/fakekafka/internal/kafka/config"
 func (st *Store) SetGroupConfig(group, name, value string) error {
 	alter := config.Alteration{Type: config.GroupResource, Name: group, Settings: []config.AlterSetting{{Name: name, Op: config.Set, Value: &value}}}
 	if err := st.Configs.IncrementalAlter(st.brokerIDs[0], []config.Alteration{alter}, st.HasTopic, false)[0].Err; err != nil {
-		return err
+		return st.Configs.Catalog().ExplainGroupError(name, err)
 	}
 	st.RefreshConfigs()
 	return nil

@@ -8,7 +8,6 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/fakekafka/fakekafka/internal/kafka/release"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
@@ -263,8 +262,8 @@ func (c *Catalog) CheckTopicSettingName(name string) error {
 	if c.topics().byName[name] != nil {
 		return nil
 	}
-	if For(release.Newest()).topics().byName[name] != nil {
-		return fmt.Errorf("config %s: Apache Kafka %s has no topic config with this name; a later release has it", name, c.of())
+	if hint := c.laterReleaseHint((*Catalog).topics, name); hint != "" {
+		return fmt.Errorf("config %s: Apache Kafka %s has no topic config with this name%s", name, c.of(), hint)
 	}
 	hint := ""
 	if near := nearest(c.topics(), name); near != "" {
