@@ -20,6 +20,7 @@ const (
 	DiagnosisDenied             DiagnosisKind = diagnose.Denied             // an ACL is missing
 	DiagnosisUnconnectedProcess DiagnosisKind = diagnose.UnconnectedProcess // a crashed process's clients probably use the cluster's address
 	DiagnosisMemoryFull         DiagnosisKind = diagnose.MemoryFull         // the command is out of memory, or was and has discarded a topic's records
+	DiagnosisDroppedDeadLetters DiagnosisKind = diagnose.DroppedDeadLetters // a share group archived records without writing their dead letters
 )
 
 // Diagnosis describes a likely mistake in a client or in the cluster's setup.
@@ -31,9 +32,9 @@ type Diagnosis struct {
 	Group, Topic, ClientID string
 }
 
-// Diagnoses returns the problems that exist now, followed by the last 100 distinct rejections and
-// skips. It reads only the events since the previous call, so a tool can poll it. A scope omits the
-// groups and topics of other scopes.
+// Diagnoses returns the problems that exist now, followed by dropped dead letters and the last 100
+// distinct rejections and skips. It reads only the events since the previous call, so a tool can
+// poll it. A scope omits the groups and topics of other scopes.
 func (k *Cluster) Diagnoses() []Diagnosis {
 	var all []Diagnosis
 	for _, f := range k.monitor.Findings(k.diagnose()) {

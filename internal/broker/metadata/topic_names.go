@@ -35,6 +35,12 @@ func (m *Snapshot) NoTopicText(scope, name string) string {
 	return text
 }
 
+// SimilarTopic returns a topic whose name a client may have misspelled as name, or "".
+func (m *Snapshot) SimilarTopic(scope, name string) string {
+	others := slices.DeleteFunc(slices.Clone(m.TopicNames()), func(other string) bool { return display.SameSeries(other, name) })
+	return journal.NearName(scope, name, others)
+}
+
 // ApplicationTopics divides the topics into those that have had a record and the others. It omits
 // those of Kafka and of schema registries.
 func (m *Snapshot) ApplicationTopics(scope string) (written, empty []string) {

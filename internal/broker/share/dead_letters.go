@@ -36,7 +36,7 @@ type outbox struct {
 	// deletedBelow is the log start offset to which Kafka would have moved the group's start offset.
 	// Records below it get no letter, even if a member still held them.
 	deletedBelow int64
-	// problem describes the last letters that were dropped, delayed or incomplete.
+	// problem describes the last letters that were delayed or incomplete.
 	problem letterProblem
 }
 
@@ -62,6 +62,7 @@ type unsent struct {
 // obstacle is a reason why letters cannot be written. The zero value means that there is none.
 type obstacle struct {
 	reason string
+	remedy string // set only for a mistake in the configs
 	// timeout is how long a letter waits for the obstacle to disappear before it is dropped.
 	timeout time.Duration
 	silent  bool // it lasts only until the loop's next turn
@@ -108,7 +109,7 @@ func (p *partition) sendLetters(s *session) {
 	var waiting []unsent
 	for _, u := range o.unsent {
 		if deleted := min(u.Last, o.deletedBelow-1); u.First <= deleted {
-			w.finish(sharepartition.Range{First: u.First, Last: deleted, Delivery: u.Delivery}, w.notWritten("the records were deleted from the log"))
+			w.drop(sharepartition.Range{First: u.First, Last: deleted, Delivery: u.Delivery}, obstacle{reason: "the records were deleted from the log"})
 			u.First = deleted + 1
 		}
 		if u.Len() > 0 {
@@ -120,7 +121,7 @@ func (p *partition) sendLetters(s *session) {
 	o.unsent = nil
 	for _, u := range waiting {
 		if now.Sub(u.since) >= w.blocked.timeout {
-			w.finish(u.Range, w.notWritten(w.blocked.reason))
+			w.drop(u.Range, w.blocked)
 			continue
 		}
 		if !u.reported && !w.blocked.silent {
@@ -136,11 +137,13 @@ func (p *partition) sendLetters(s *session) {
 		done = append(done, result.ranges...)
 	}
 	if delayed != nil {
-		w.results = append(w.results, letterResult{"delayed, because " + w.blocked.reason, delayed})
+		w.results = append(w.results, letterResult{text: "delayed, because " + w.blocked.reason, ranges: delayed})
 	}
 	for _, result := range w.results {
 		p.post(s, journal.EventDeadLetters, result.String())
-		if result.text != w.written() {
+		if result.dropped != (obstacle{}) {
+			p.recordLoss(cfg.letterTopic, result)
+		} else if result.text != w.written() {
 			// A delay is the last result, so it is the one that is kept.
 			o.problem = letterProblem{topic: cfg.letterTopic, text: result.String(), isDelay: delayed != nil}
 		}
@@ -165,16 +168,18 @@ func (p *partition) destination(name string) (*metadata.Partition, obstacle) {
 	case name == "":
 		return nil, obstacle{reason: "the group no longer has " + config.DeadLetterTopic}
 	case !strings.HasPrefix(name, prefix) && !strings.HasPrefix(unscoped, prefix):
-		return nil, obstacle{reason: fmt.Sprintf("the topic's name must start with %q (errors.deadletterqueue.topic.name.prefix)", prefix)}
+		return nil, obstacle{reason: fmt.Sprintf("the topic's name must start with %q (errors.deadletterqueue.topic.name.prefix)", prefix),
+			remedy: "set the group's " + config.DeadLetterTopic + " to such a topic"}
 	case topic == nil && !broker.Bool("errors.deadletterqueue.auto.create.topics.enable"):
-		return nil, obstacle{reason: "the topic does not exist, and errors.deadletterqueue.auto.create.topics.enable is false"}
+		return nil, obstacle{reason: "the topic does not exist, and errors.deadletterqueue.auto.create.topics.enable is false",
+			remedy: "create the topic with " + config.DeadLetterEnable + "=true"}
 	case topic == nil && p.outbox.notCreated != "":
 		return nil, obstacle{reason: "the topic cannot be created: " + p.outbox.notCreated}
 	case topic == nil:
 		m.Loop.Post(func() { p.createLetterTopic(name) })
 		return nil, obstacle{reason: "the topic is being created", timeout: noTimeout, silent: true}
-	case !strings.EqualFold(strings.TrimSpace(topic.Configs.Own[config.DeadLetterEnable]), "true"):
-		return nil, obstacle{reason: "the topic lacks " + config.DeadLetterEnable + "=true"}
+	case !acceptsLetters(topic):
+		return nil, obstacle{reason: "the topic lacks " + config.DeadLetterEnable + "=true", remedy: "set that topic config"}
 	}
 	dest := topic.Partitions[int(p.source.Index)%len(topic.Partitions)]
 	switch state := dest.State.Load(); {
@@ -187,6 +192,16 @@ func (p *partition) destination(name string) (*metadata.Partition, obstacle) {
 		return nil, obstacle{reason: err.Error(), timeout: noTimeout}
 	}
 	return dest, obstacle{}
+}
+
+func acceptsLetters(topic *metadata.Topic) bool {
+	return strings.EqualFold(strings.TrimSpace(topic.Configs.Own[config.DeadLetterEnable]), "true")
+}
+
+// describeLetters adds the group and the partition to the text of a letterResult.
+func (p *partition) describeLetters(result string) string {
+	return fmt.Sprintf("dead letters of share group %s for %s-%d %s",
+		display.Name(p.group.id), display.Name(p.source.Topic), p.source.Index, result)
 }
 
 // createLetterTopic creates a dead-letter topic unless it exists, and sends the letters. It runs on

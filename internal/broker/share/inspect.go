@@ -86,14 +86,18 @@ func (m *Manager) Skipped(group string, only ledger.Topics) []string {
 	return m.collect(group, only, (*partition).skippedTexts)
 }
 
-// LetterProblems describes, for each share-partition, the last dead letters for a topic that were
-// dropped, delayed or incomplete.
+// LetterProblems describes the dropped dead letters for a topic or for a misspelling of its name,
+// and then the last ones of each share-partition that were delayed or incomplete.
 func (m *Manager) LetterProblems(topic string) (texts []string) {
+	for _, loss := range m.LetterLosses() {
+		if loss.Topic == display.Bounded(topic) || loss.similar == topic {
+			texts = append(texts, loss.String())
+		}
+	}
 	for _, p := range m.all() {
 		p.mu.Lock()
 		if problem := p.outbox.problem; problem.topic == topic {
-			texts = append(texts, fmt.Sprintf("dead letters of share group %s for %s-%d %s",
-				display.Name(p.group.id), display.Name(p.source.Topic), p.source.Index, problem.text))
+			texts = append(texts, p.describeLetters(problem.text))
 		}
 		p.mu.Unlock()
 	}

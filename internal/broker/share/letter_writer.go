@@ -29,8 +29,9 @@ type letterWriter struct {
 
 // letterResult lists the records whose letters had the same outcome.
 type letterResult struct {
-	text   string
-	ranges []sharepartition.Range
+	text    string
+	ranges  []sharepartition.Range
+	dropped obstacle // why the letters will never be written, if so
 }
 
 func (r letterResult) String() string { return offsetsText(r.ranges...) + ": " + r.text }
@@ -111,23 +112,26 @@ func (w *letterWriter) append(batch []letter) bool {
 	for i := range batch {
 		records[i] = batch[i].record
 	}
-	failure := ""
+	var failure obstacle
 	encoded, err := partitionlog.BuildBatch(records, partitionlog.BatchOptions{})
 	if err != nil {
-		failure = err.Error()
+		failure.reason = err.Error()
 	} else if _, e := w.dest.AppendIfRoom(w.now.UnixMilli(), encoded, partitionlog.AppendOptions{Origin: partitionlog.OriginClient}); e != nil {
 		code := wire.Code(e.Code)
 		if code == wire.PolicyViolation || code == wire.KafkaStorageError { // the memory is full, or the disk fails
 			w.blocked = obstacle{reason: e.Reason, timeout: noTimeout}
 			return false
 		}
-		failure = fmt.Sprintf("%s: %s", code, e.Reason)
+		failure.reason = fmt.Sprintf("%s: %s", code, e.Reason)
+		if code == wire.MessageTooLarge {
+			failure.remedy = "raise the topic's max.message.bytes"
+		}
 	}
 	written := w.written()
 	for _, l := range batch {
 		switch {
-		case failure != "":
-			w.finish(l.source, w.notWritten(failure))
+		case failure.reason != "":
+			w.drop(l.source, failure)
 		case l.uncopied != "":
 			w.finish(l.source, written+" without key and value, because "+l.uncopied)
 		default:
@@ -145,16 +149,18 @@ func (w *letterWriter) written() string {
 	return fmt.Sprintf("written to %s-%d", display.Name(w.dest.Topic), w.dest.Index)
 }
 
-func (w *letterWriter) notWritten(reason string) string {
-	return fmt.Sprintf("not written to %s: %s", display.Name(w.cfg.letterTopic), reason)
+// drop records that the letters of a range will never be written.
+func (w *letterWriter) drop(r sharepartition.Range, why obstacle) {
+	result := w.finish(r, fmt.Sprintf("not written to %s: %s", display.Name(w.cfg.letterTopic), why.reason))
+	result.dropped = why
 }
 
-// finish records the outcome of a range.
-func (w *letterWriter) finish(r sharepartition.Range, text string) {
+// finish records the outcome of a range, and returns the result that includes it.
+func (w *letterWriter) finish(r sharepartition.Range, text string) *letterResult {
 	i := slices.IndexFunc(w.results, func(result letterResult) bool { return result.text == text })
 	if i < 0 {
-		w.results = append(w.results, letterResult{text, []sharepartition.Range{r}})
-		return
+		w.results = append(w.results, letterResult{text: text, ranges: []sharepartition.Range{r}})
+		return &w.results[len(w.results)-1]
 	}
 	result := &w.results[i]
 	if last := &result.ranges[len(result.ranges)-1]; last.Last+1 == r.First && last.Delivery == r.Delivery {
@@ -162,4 +168,5 @@ func (w *letterWriter) finish(r sharepartition.Range, text string) {
 	} else {
 		result.ranges = append(result.ranges, r)
 	}
+	return result
 }

@@ -46,6 +46,7 @@ type Manager struct {
 	Deps
 	sessions concurrent.Map // sessionKey to *session; changed on the loop
 	written  atomic.Int64   // bytes of state that count towards the next checkpoint
+	losses   letterLosses
 
 	// The remaining fields belong to the control loop.
 	groups   map[string]*group

@@ -53,7 +53,7 @@ func (m *Monitor) Findings(c Cluster) []Finding {
 	defer m.mu.Unlock()
 	m.readEvents(c)
 	m.readBatches(c)
-	all := slices.Concat(c.memoryFindings(), c.currentFindings(), m.past)
+	all := slices.Concat(c.memoryFindings(), c.currentFindings(), c.deadLetterFindings(), m.past)
 	for _, text := range c.Broker.Servers.Realm.Rejections.List(c.isVisible) {
 		all = append(all, Finding{Kind: RejectedConnection, Message: text})
 	}

@@ -24,8 +24,7 @@ func (c Cluster) mayMean(used, wanted string) bool {
 // suggestion returns a clause that names a topic with nearly the same name, or "". That includes the
 // name with a prefix, unless prefix is "".
 func (c Cluster) suggestion(prefix, topic string) string {
-	others := slices.DeleteFunc(c.Broker.Meta.Load().VisibleTopics(c.Scope), func(other string) bool { return display.SameSeries(other, topic) })
-	if near := journal.NearName(prefix, topic, others); near != "" {
+	if near := c.Broker.Meta.Load().SimilarTopic(prefix, topic); near != "" {
 		return fmt.Sprintf("; did you mean %q?", near)
 	}
 	return ""

@@ -122,7 +122,8 @@ func (f *follower) logDiagnoses() {
 
 func loggedByBroker(d fakekafka.Diagnosis) bool {
 	switch d.Kind {
-	case fakekafka.DiagnosisDenied, fakekafka.DiagnosisRejectedConnection, fakekafka.DiagnosisUnassignedTopic:
+	case fakekafka.DiagnosisDenied, fakekafka.DiagnosisRejectedConnection, fakekafka.DiagnosisUnassignedTopic,
+		fakekafka.DiagnosisDroppedDeadLetters:
 		return true
 	case fakekafka.DiagnosisMemoryFull:
 		return d.Topic == ""
