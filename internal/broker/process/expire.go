@@ -1,7 +1,10 @@
 package process
 
 import (
+	"slices"
+
 	"github.com/fakekafka/fakekafka/groups/model"
+	"github.com/fakekafka/fakekafka/internal/kafka/groupstate"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
@@ -31,12 +34,26 @@ func (l *Link) abortTransactions() {
 // Evict removes the incarnation's members from the groups, or from all if none is given, and
 // returns how many it removed.
 func (l *Link) Evict(ids []string) int {
-	return l.evict(ids, func(model.MemberState) bool { return false })
+	cause := func([]model.MemberState) string { return timeoutSkipped }
+	return l.evict(ids, cause, func(model.MemberState) bool { return false })
 }
 
-func (l *Link) evict(ids []string, keep func(model.MemberState) bool) (evicted int) {
+const timeoutSkipped = "the test skipped its session timeout"
+
+// restartCause returns the cause of an eviction at a restart. For a static KIP-848 member, the
+// eviction spares the next incarnation an error that it would get from Kafka.
+func restartCause(members []model.MemberState) string {
+	blocksSuccessor := func(m model.MemberState) bool { return m.InstanceID != "" && m.Protocol == groupstate.Consumer }
+	if !slices.ContainsFunc(members, blocksSuccessor) {
+		return timeoutSkipped
+	}
+	return timeoutSkipped + " with a restart; until that timeout, Kafka would reject a restarted static member with UNRELEASED_INSTANCE_ID"
+}
+
+// evict removes the members of each group in one step, so they share a cause.
+func (l *Link) evict(ids []string, cause func([]model.MemberState) string, keep func(model.MemberState) bool) (evicted int) {
 	co := l.reg.Groups
-	found := map[string][]string{} // member IDs by group
+	found := map[string][]model.MemberState{} // by group
 	l.reg.Loop.Inspect(func() {
 		if len(ids) == 0 {
 			ids = co.IDs()
@@ -52,13 +69,17 @@ func (l *Link) evict(ids []string, keep func(model.MemberState) bool) (evicted i
 				// The registry lacks a member whose first JoinGroup is still waiting.
 				key := memberKey{group, m.ID}
 				if (l.reg.members[key].owner == l.owner || co.OwnerOf(group, m.ID) == l.owner) && !keep(m) {
-					found[group] = append(found[group], m.ID)
+					found[group] = append(found[group], m)
 				}
 			}
 		}
 	})
 	for _, group := range sorted.Keys(found) {
-		n, _ := l.reg.Controls.Evict(group, "the test skipped its session timeout", found[group]...) // some may have left meanwhile
+		var members []string
+		for _, m := range found[group] {
+			members = append(members, m.ID)
+		}
+		n, _ := l.reg.Controls.Evict(group, cause(found[group]), members...) // some may have left meanwhile
 		evicted += n
 	}
 	return evicted

@@ -150,7 +150,7 @@ func (l *Link) Replaced() {
 		return
 	}
 	l.abortTransactions()
-	l.evict(nil, func(m model.MemberState) bool {
+	l.evict(nil, restartCause, func(m model.MemberState) bool {
 		// Under KIP-848 a static member can be taken over only after it has left.
 		return m.InstanceID != "" && (m.Protocol == groupstate.Classic || m.Epoch < 0)
 	})
