@@ -171,13 +171,17 @@ func (a *App) open(in *supervisor.Incarnation) (supervisor.Program, error) {
 // maxLoggedErrors keeps an application in a restart loop from flooding the test's log.
 const maxLoggedErrors = 3
 
-func (a *App) note(event string, err error) {
+func (a *App) note(kind supervisor.EventKind, event string, err error) {
 	if err != nil {
 		first, _, _ := strings.Cut(err.Error(), "\n")
 		event += ": " + first
 		if a.k.tb != nil && a.errors.Add(1) <= maxLoggedErrors {
 			a.k.tb.Logf("fakekafka: process %q failed: %v", a.name, err)
 		}
+	}
+	if kind != supervisor.Info {
+		a.Process().link.RecordEnd(event, kind == supervisor.AbnormalEnd)
+		return
 	}
 	a.k.embedded().Journal.Post(Event{Kind: journal.EventProcess, ClientID: a.k.Name(a.name), Cause: event})
 }

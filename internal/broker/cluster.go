@@ -149,7 +149,7 @@ func build(o Options) (_ *Cluster, err error) {
 	})
 	c.Processes = process.NewRegistry(process.Deps{
 		Env: e, Servers: c.Servers, Groups: c.Groups, Controls: c.Controls, Txns: c.Txns, Shares: c.Shares,
-		Faults: c.Faults, KafkaTimings: o.KafkaTimings,
+		Journal: c.Journal, Faults: c.Faults, KafkaTimings: o.KafkaTimings,
 	})
 	c.Groups.Attach(c.Faults, c.Scripts)
 	c.Scripts.Attach(c.Faults, c.scriptedChain())

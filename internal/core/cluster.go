@@ -12,6 +12,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/backend"
 	"github.com/fakekafka/fakekafka/internal/broker"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
+	"github.com/fakekafka/fakekafka/internal/broker/process"
 	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/match"
 	"github.com/fakekafka/fakekafka/internal/schemas"
@@ -82,6 +83,9 @@ type Link interface {
 
 // EventProcess is the kind of event that reports the start or the end of a process.
 const EventProcess = journal.EventProcess
+
+// ProcessEnd describes how an incarnation of a process has ended.
+type ProcessEnd = process.End
 
 // IsReal reports whether the cluster is a real Kafka cluster.
 func (c *Cluster) IsReal() bool { return c.Options.Connect != nil }

@@ -10,8 +10,13 @@ func (j *Journal) Events(from int64, limit int) (events []model.Event, first, en
 	return detach(events), first, end
 }
 
+// NextEvent returns the sequence number that the next new event gets. It runs on the loop.
+func (j *Journal) NextEvent() int64 { return j.history.end() }
+
+func (h *history) end() int64 { return h.dropped + int64(h.n) }
+
 func (h *history) page(from int64, limit int) (events []model.Event, first, end int64) {
-	end = h.dropped + int64(h.n)
+	end = h.end()
 	first = min(max(from, h.dropped), end)
 	skip := int(first - h.dropped)
 	events = make([]model.Event, 0, max(0, min(limit, h.n-skip)))

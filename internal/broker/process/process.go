@@ -13,6 +13,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/coordinator"
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/fault"
+	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/share"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/kafka/groupstate"
@@ -21,6 +22,7 @@ import (
 // Deps are the components that a Registry uses.
 type Deps struct {
 	eventloop.Env
+	Journal  *journal.Journal
 	Servers  *transport.Servers
 	Groups   *coordinator.Groups
 	Controls *coordinator.Controls

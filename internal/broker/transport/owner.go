@@ -1,6 +1,10 @@
 package transport
 
-import "sync/atomic"
+import (
+	"sync/atomic"
+
+	"github.com/fakekafka/fakekafka/internal/concurrent"
+)
 
 // Owner is the supervised process behind the connections of a listener.
 type Owner struct {
@@ -19,6 +23,8 @@ type Owner struct {
 	MarkedStopping atomic.Bool
 	// Restarts counts how often the test has started such a process again at the same addresses.
 	Restarts atomic.Uint64
+	// End is set once the history has the end of the incarnation.
+	End concurrent.Pointer[OwnerEnd]
 
 	FullName string // Name with the prefix of its scope, if any
 
@@ -26,6 +32,12 @@ type Owner struct {
 	// process may still dial one of the addresses. Both may be nil.
 	Retire  func(addrs []string)
 	Retired func(addrs []string) bool
+}
+
+// OwnerEnd describes how an incarnation has ended.
+type OwnerEnd struct {
+	Event   int64 // the sequence number of the event that reports it
+	Crashed bool  // it was crashed or has failed, instead of exiting normally
 }
 
 // Sever closes the session's connection. Unlike Conn.Close, it also keeps the request in progress

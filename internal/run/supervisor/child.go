@@ -49,7 +49,7 @@ func (c *child) killBecause(reason string) {
 	alive := c.group != nil && c.state != killed
 	c.mu.Unlock()
 	if alive {
-		c.cfg.Note("was killed, because "+reason, nil)
+		c.cfg.Note(Info, "was killed, because "+reason, nil)
 		c.kill()
 	}
 }

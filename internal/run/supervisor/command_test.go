@@ -72,7 +72,7 @@ func supervise(cmd *exec.Cmd, grace, stopLimit time.Duration) *supervised {
 			run := func(ctx context.Context) error { return in.RunCommand(ctx, cmd) }
 			return Program{Run: run, Drain: func() {}, CutOff: func() {}, Returned: func() { w.Close() }, Replaced: func() {}}, nil
 		},
-		Note: func(event string, _ error) {
+		Note: func(_ EventKind, event string, _ error) {
 			s.mu.Lock()
 			defer s.mu.Unlock()
 			s.notes = append(s.notes, event)

@@ -53,14 +53,14 @@ func (s *Supervisor) handleResult(in *Incarnation, stopping, ending bool) (resta
 			s.ends.IsFinished = true
 			s.mu.Unlock()
 		}
-		s.cfg.Note("exited", nil)
+		s.cfg.Note(NormalEnd, "exited", nil)
 		return restart
 	}
 	panicked := errors.As(err, new(*panicError))
 	firstLine, _, _ := strings.Cut(err.Error(), "\n")
 	countsAtEnd := strict || panicked || errors.Is(err, exec.ErrNotFound) || errors.Is(err, errNilCommand)
 	if ending && !countsAtEnd {
-		s.cfg.Note("exited at the end of the test: "+firstLine, nil)
+		s.cfg.Note(NormalEnd, "exited at the end of the test: "+firstLine, nil)
 		return false
 	}
 	s.noteFailure(err, strict && !stopping)
@@ -68,10 +68,10 @@ func (s *Supervisor) handleResult(in *Incarnation, stopping, ending bool) (resta
 	// A test can cancel a command's context in a deferred call, before its end can be detected.
 	cannotStart := permanent && !errors.Is(err, context.Canceled)
 	if failsTest := strict || cannotStart || (panicked && !s.panicked.Swap(true)); failsTest {
-		s.cfg.Note("failed: "+firstLine, nil) // Fail prints the error
+		s.cfg.Note(AbnormalEnd, "failed: "+firstLine, nil) // Fail prints the error
 		s.cfg.Fail(err)
 	} else {
-		s.cfg.Note("failed", err)
+		s.cfg.Note(AbnormalEnd, "failed", err)
 	}
 	return !permanent && !strict
 }

@@ -70,7 +70,7 @@ func (in *Incarnation) TermEnded() <-chan struct{} { return in.term.Done() }
 // returns, unless the application is stopping.
 func (in *Incarnation) Redeploy() {
 	in.redeployed.Store(true)
-	in.cfg.Note("was told to stop for a deployment", nil)
+	in.cfg.Note(Info, "was told to stop for a deployment", nil)
 	in.cancelRun()
 }
 
@@ -82,7 +82,7 @@ func (in *Incarnation) end(crash bool) {
 		}
 		in.program.CutOff()
 		if crash {
-			in.cfg.Note("crashed", nil)
+			in.cfg.Note(AbnormalEnd, "crashed", nil)
 		}
 		in.cancelAlive()
 		in.cancelRun()

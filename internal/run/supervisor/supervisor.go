@@ -25,12 +25,23 @@ const (
 	killGrace = 10 * time.Second
 )
 
+// EventKind says whether a lifecycle event reports the end of an incarnation.
+type EventKind int
+
+// The kinds of lifecycle events.
+const (
+	Info        EventKind = iota // not an end
+	NormalEnd                    // an exit without an error that counts
+	AbnormalEnd                  // a crash, an error or a panic
+)
+
 // Config describes an application.
 type Config struct {
 	// Open prepares a new incarnation. An error ends supervision.
 	Open func(*Incarnation) (Program, error)
 	// Note receives lifecycle events, such as "crashed", and the error that caused them, if any.
-	Note func(event string, err error)
+	// It receives the end of an incarnation before the next one is opened.
+	Note func(kind EventKind, event string, err error)
 	// Fail receives panics and errors that a restart cannot fix.
 	Fail func(error)
 	// ErrorsFail, if set, reports whether any error is passed to Fail instead of causing a restart.
@@ -235,7 +246,7 @@ func (s *Supervisor) launch(t *term) (*Incarnation, error) {
 		in.cleanUp()
 		return nil, nil
 	}
-	s.cfg.Note(fmt.Sprintf("started incarnation %d", number), nil)
+	s.cfg.Note(Info, fmt.Sprintf("started incarnation %d", number), nil)
 	go in.run()
 	return in, nil
 }
@@ -282,7 +293,7 @@ func (s *Supervisor) await(in *Incarnation) (restart bool) {
 			s.mu.Lock()
 			s.lingering = append(s.lingering, in.returned)
 			s.mu.Unlock()
-			s.cfg.Note(fmt.Sprintf("incarnation %d is still running after its crash", in.Number), nil)
+			s.cfg.Note(Info, fmt.Sprintf("incarnation %d is still running after its crash", in.Number), nil)
 		}
 		return true
 	}

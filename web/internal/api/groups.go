@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/check/progress"
 )
 
 type groupSummary struct {
@@ -30,11 +31,13 @@ type group struct {
 type member struct {
 	ID         string       `json:"id"`
 	ClientID   string       `json:"client_id"`
+	Label      string       `json:"label"`
 	InstanceID string       `json:"instance_id"`
 	Host       string       `json:"host"`
 	State      string       `json:"state"`
 	Epoch      int32        `json:"epoch"`
 	Paused     bool         `json:"paused"`
+	ProcessEnd string       `json:"process_end,omitempty"`
 	Subscribed []string     `json:"subscribed"`
 	Owned      partitionMap `json:"owned"`
 	Revoking   partitionMap `json:"revoking"`
@@ -75,6 +78,7 @@ func (s *server) describeGroup(g *fakekafka.Group) group {
 			}
 		}
 	}
+	numbers := progress.Numbers(s.core.Backend)
 	const maxArchived = 100
 	archived := g.ArchivedRecords()
 	return group{
@@ -84,6 +88,7 @@ func (s *server) describeGroup(g *fakekafka.Group) group {
 		Members: convert(state.Members, func(m fakekafka.MemberState) member {
 			return member{
 				ID: m.ID, ClientID: m.ClientID, InstanceID: m.InstanceID, Host: m.Host, State: m.State, Epoch: m.Epoch,
+				Label: numbers.Label(g.ID(), m.ID, m.ClientID), ProcessEnd: s.processEnd(g.ID(), m.ID),
 				Paused: slices.Contains(paused, m.ClientID), Subscribed: append([]string{}, m.Subscribed...),
 				Owned: nonEmpty(m.Owned), Revoking: nonEmpty(m.Revoking), ActiveTasks: m.ActiveTasks, StandbyTasks: m.StandbyTasks,
 			}
@@ -97,6 +102,17 @@ func (s *server) describeGroup(g *fakekafka.Group) group {
 			return o
 		}),
 	}
+}
+
+// processEnd returns how the process behind a member has ended, or "".
+func (s *server) processEnd(group, member string) string {
+	switch end := s.core.Embedded().Processes.EndOf(group, member); {
+	case end == nil:
+		return ""
+	case end.Crashed:
+		return "crashed"
+	}
+	return "exited"
 }
 
 // group returns the group in the request's path, which must exist.

@@ -1460,7 +1460,7 @@ components:
     Member:
       type: object
       description: "`owned` has what the client has received and not given up. `revoking` is the part of it that the client must give up."
-      required: [id, client_id, instance_id, host, state, epoch, paused, subscribed, owned, revoking]
+      required: [id, client_id, label, instance_id, host, state, epoch, paused, subscribed, owned, revoking]
       properties:
         id: {type: string}
         client_id: {type: string}
@@ -1469,6 +1469,8 @@ components:
         state: {type: string}
         epoch: {type: integer}
         paused: {type: boolean}
+        label: {type: string, description: "The client ID, numbered as in `a#1` if an instance has several members. Only for display."}
+        process_end: {type: string, enum: [crashed, exited], description: "Set if the member's instance or process has ended. A process that failed counts as crashed."}
         subscribed: {type: array, items: {type: string}}
         owned: {$ref: "#/components/schemas/PartitionsByTopic"}
         revoking: {$ref: "#/components/schemas/PartitionsByTopic"}
@@ -1545,7 +1547,7 @@ components:
     Chart:
       type: object
       description: Times are milliseconds since the cluster started. Each from, to and step is an index in steps, and a to of -1 means now.
-      required: [group, protocol, now, steps, members, lanes, pauses, rebalances, marks, truncated, omitted_lanes]
+      required: [group, protocol, now, steps, members, lanes, pauses, unread, rebalances, marks, truncated, omitted_lanes]
       properties:
         group: {type: string}
         protocol: {type: string}
@@ -1554,6 +1556,7 @@ components:
         members: {type: array, items: {type: string}}
         lanes: {type: array, items: {$ref: "#/components/schemas/Lane"}}
         pauses: {type: array, items: {$ref: "#/components/schemas/Period"}}
+        unread: {type: array, items: {$ref: "#/components/schemas/Period"}, description: "Periods in which a member remained after its instance or process had ended."}
         rebalances: {type: array, items: {$ref: "#/components/schemas/Rebalance"}}
         marks: {type: array, items: {$ref: "#/components/schemas/Mark"}}
         truncated: {type: boolean, description: "Earlier history was dropped."}

@@ -37,6 +37,7 @@ type history struct {
 	keptLanes   int // the number of lanes that trimLanes last left
 	pauses      []*period
 	paused      map[string][]*period // the open pauses, by client ID
+	unread      []*period
 	rebalances  []Rebalance
 	secondRound bool // the last event was a cooperative member rejoining after it revoked
 	numbered    int

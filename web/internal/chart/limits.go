@@ -39,6 +39,7 @@ func (h *history) trim() {
 		over := func(s Span) bool { return s.To != Open && s.To <= h.base }
 		periodOver := func(p *period) bool { return over(p.Span) }
 		h.pauses = slices.DeleteFunc(h.pauses, periodOver)
+		h.unread = slices.DeleteFunc(h.unread, periodOver)
 		h.rebalances = slices.DeleteFunc(h.rebalances, func(r Rebalance) bool { return r.From < h.base && r.To != Open })
 		h.marks = slices.DeleteFunc(h.marks, func(m Mark) bool { return m.Step < h.base })
 		for p, l := range h.lanes {

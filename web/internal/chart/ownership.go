@@ -32,6 +32,7 @@ type member struct {
 	client   string
 	revoking bool // its last assignment lacks partitions that it owned
 	owned    map[partition]*period
+	unread   *period // set once its process has ended
 }
 
 // applyOwnership draws the broker's ownership model, which lists each of its changes in an event.
@@ -56,6 +57,7 @@ func (h *history) applyOwnership(e *fakekafka.Event) {
 		}
 	case groups.EventReplaced:
 		if m := h.members[e.Replaces]; m != nil {
+			h.endUnread(m)
 			delete(h.members, e.Replaces)
 			h.members[e.Member], m.client, m.number = m, e.ClientID, h.numbers(h.group, e.Member)
 		}
@@ -159,6 +161,7 @@ func (h *history) release(e *fakekafka.Event) {
 // forgetIfIdle frees the name of a member that owns nothing. Its next assignment adds it again.
 func (h *history) forgetIfIdle(id string) {
 	if m := h.members[id]; m != nil && len(m.owned) == 0 {
+		h.endUnread(m)
 		delete(h.names, m.name)
 		delete(h.members, id)
 	}

@@ -16,6 +16,7 @@ const eventsPerRead = 4096
 // and reads them again only if the members' labels have changed. It is safe for concurrent use.
 type Recorder struct {
 	cluster *fakekafka.Cluster
+	ends    endOf
 
 	mu      sync.Mutex
 	next    int64 // the first event not read yet
@@ -26,7 +27,8 @@ type Recorder struct {
 // NewRecorder returns a recorder for a group, which need not exist.
 func NewRecorder(k *fakekafka.Cluster, group string) *Recorder {
 	numbers := progress.Numbers(core.Of(k).Backend)
-	return &Recorder{cluster: k, history: newHistory(k.Group(group).ID(), numbers, k.StartedAt())}
+	ends := core.Of(k).Embedded().Processes.EndOf
+	return &Recorder{cluster: k, ends: ends, history: newHistory(k.Group(group).ID(), numbers, k.StartedAt())}
 }
 
 // Chart returns the chart up to now.
@@ -41,6 +43,7 @@ func (r *Recorder) Chart() Chart {
 	if r.missed {
 		r.missed = false
 		r.history.adopt(state, now)
+		r.history.adoptEnds(r.next, r.ends)
 	}
 	c := r.history.snapshot(now)
 	c.Protocol = state.Protocol
@@ -85,6 +88,9 @@ func (r *Recorder) read(page fakekafka.EventPage) {
 	for i := range page.Events {
 		e := &page.Events[i]
 		r.missed = r.missed || e.Kind == groups.EventLoaded && e.Group == r.history.group
+		if e.Kind == core.EventProcess {
+			r.history.applyProcess(e, page.First+int64(i), r.ends)
+		}
 		r.history.apply(e)
 	}
 	r.next = page.Next

@@ -28,7 +28,7 @@ func (h *history) snapshot(now time.Time) Chart {
 		}
 		return out
 	}
-	c.Pauses = periods(h.pauses)
+	c.Pauses, c.Unread = periods(h.pauses), periods(h.unread)
 	for i, r := range c.Rebalances {
 		c.Rebalances[i].Span = h.relative(r.Span)
 	}
@@ -67,6 +67,7 @@ func (h *history) memberNames() []string {
 		}
 	}
 	note(h.pauses)
+	note(h.unread)
 	for _, l := range h.lanes {
 		note(l.periods)
 	}

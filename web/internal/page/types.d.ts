@@ -35,7 +35,7 @@ interface GroupSummary { id: string; protocol: string; state: string; epoch: num
 interface Group extends GroupSummary { assignor: string; members: Member[]; offsets: GroupOffset[]; archived?: string[] }
 interface Member {
   id: string; client_id: string; instance_id: string; state: string; epoch: number; paused: boolean; owned: Partitions; revoking: Partitions;
-  active_tasks?: string[]; standby_tasks?: string[];
+  label: string; process_end?: "crashed" | "exited"; active_tasks?: string[]; standby_tasks?: string[];
 }
 interface GroupOffset { topic: string; partition: number; committed: number | null; end_offset: number; lag: number; owners: string[] }
 
@@ -51,7 +51,7 @@ interface FaultRule {
 
 interface Chart {
   group: string; protocol: string; now: number; truncated: boolean; omitted_lanes: number; members: string[];
-  steps: { at: number; text: string }[]; lanes: Lane[]; pauses: Period[]; rebalances: Rebalance[]; marks: Mark[];
+  steps: { at: number; text: string }[]; lanes: Lane[]; pauses: Period[]; unread: Period[]; rebalances: Rebalance[]; marks: Mark[];
 }
 interface Span { from: number; to: number }
 interface Period extends Span { member: number }

@@ -15,7 +15,7 @@ function legend(chart) {
     swatch.style.background = memberColor(i);
     return el("span", {}, swatch, name);
   });
-  const symbols = { rebalance: "rebalance", gap: "no owner", paused: "paused", commit: "commit", fault: "fault" };
+  const symbols = { rebalance: "rebalance", gap: "no owner", unread: "unread", paused: "paused", commit: "commit", fault: "fault" };
   return el("div", "row legend footer", ...members,
     chart.members.length > members.length && `and ${number(chart.members.length - members.length)} more`,
     el("div", "row legend push", ...Object.entries(symbols).map(([kind, text]) => el("span", {}, el("i", `swatch ${kind}`), text))));

@@ -20,6 +20,13 @@ export function waitingRows(cluster, id) {
   });
 }
 
+/** The coordinator's state of a member says nothing about its process. @param {Member} m */
+function memberBadge(m) {
+  if (m.process_end === "crashed") return badge("Crashed", "bad");
+  if (m.process_end === "exited") return badge("Exited", "warn");
+  return m.paused ? badge("Paused", "bad") : stateBadge(m.state);
+}
+
 /** @param {() => string} groupId */
 export function membersCard(groupId) {
   /** @param {string} label @param {string} member */
@@ -28,14 +35,14 @@ export function membersCard(groupId) {
   const members = table(["Client", "Member ID", "State", ">Epoch", "Partitions", ""], (/** @type {Member} */ m) => {
     const revoking = partitions(m.revoking);
     return [
-      el("span", {}, m.client_id, !!m.instance_id && el("span", "muted", ` (instance ${m.instance_id})`)),
+      el("span", {}, m.label, !!m.instance_id && el("span", "muted", ` (instance ${m.instance_id})`)),
       el("code", { className: "clip short muted", title: m.id }, m.id),
-      m.paused ? badge("Paused", "bad") : stateBadge(m.state),
+      memberBadge(m),
       String(m.epoch),
       el("span", {}, partitions(m.owned) || el("span", "muted", "none"), !!revoking && el("span", "warn", ` (revoking ${revoking})`),
         !!m.active_tasks && el("div", "muted", `Active tasks: ${m.active_tasks.join(", ")}`),
         !!m.standby_tasks && el("div", "muted", `Standby tasks: ${m.standby_tasks.join(", ")}`)),
-      el("div", "row", button(m.paused ? "Resume" : "Pause", m.id), button("Evict", m.id)),
+      el("div", "row", m.paused ? button("Resume", m.id) : !m.process_end && button("Pause", m.id), button("Evict", m.id)),
     ];
   }, empty("No members", "Consumers appear here when they join the group."), 20);
   const others = el("div");
@@ -44,7 +51,7 @@ export function membersCard(groupId) {
     node: card("Members", [], members.node, others),
     /** @param {Group} group @param {Cluster} cluster */
     update(group, cluster) {
-      members.update(group.members.toSorted((a, b) => a.client_id.localeCompare(b.client_id, "en", { numeric: true })));
+      members.update(group.members.toSorted((a, b) => a.label.localeCompare(b.label, "en", { numeric: true })));
       // A paused client stays paused after its session has expired.
       const outside = cluster.paused_clients.filter((client) => !group.members.some((m) => m.client_id === client));
       render(others, ...waitingRows(cluster, group.id), ...outside.map((client) => el("div", "row footer", `${client} is paused and is not a member of this group.`,

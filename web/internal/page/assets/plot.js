@@ -136,8 +136,10 @@ export class Plot {
       const h = height / count;
       const top = y + tracks[i] * h;
       const { x, width } = this.bar(period, top, h, memberColor(period.member));
-      for (const pause of this.pausesIn(period)) this.bar(pause, top, h, this.pausePattern);
-      if (h >= 14 && width > 24) this.label(this.chart.members[period.member], x + 7, top + h / 2, width - 11, ink);
+      for (const pause of this.overlaps(period, this.chart.pauses)) this.bar(pause, top, h, this.pausePattern);
+      const name = this.chart.members[period.member];
+      if (h >= 14 && width > 24) this.label(name, x + 7, top + h / 2, width - 11, ink);
+      for (const span of this.overlaps(period, this.chart.unread)) this.drawUnread(span, top, h, name);
     });
 
     for (const commit of lane.commits) {
@@ -148,12 +150,26 @@ export class Plot {
   }
 
   /**
-   * Returns the parts of a period in which its member was paused.
-   * @param {Period} period
+   * Covers the part of a member's bar in which its process had ended.
+   * @param {Span} span @param {number} y @param {number} height @param {string} name
    */
-  pausesIn(period) {
-    return this.chart.pauses.filter((pause) => pause.member === period.member)
-      .map((pause) => ({ from: Math.max(pause.from, period.from), to: Math.min(this.end(pause), this.end(period)) }))
+  drawUnread(span, y, height, name) {
+    const { ctx, colors } = this;
+    const { x, width } = this.bar(span, y, height, colors.card);
+    ctx.fillRect(x, y, width, height); // the rounded corners would show the member's colour
+    ctx.globalAlpha = 0.25;
+    this.bar(span, y, height, colors.bad);
+    ctx.globalAlpha = 1;
+    if (height >= 14 && width > 24) this.label(`unread (${name})`, x + 7, y + height / 2, width - 11, colors.text);
+  }
+
+  /**
+   * Returns the parts of a period that other periods of the same member cover.
+   * @param {Period} period @param {Period[]} others
+   */
+  overlaps(period, others) {
+    return others.filter((other) => other.member === period.member)
+      .map((other) => ({ from: Math.max(other.from, period.from), to: Math.min(this.end(other), this.end(period)) }))
       .filter((span) => span.from < span.to);
   }
 
@@ -238,7 +254,8 @@ export class Plot {
     const lines = [laneName(lane)];
     for (const period of lane.periods.filter(under).slice(0, 5)) {
       lines.push(`Owned by ${chart.members[period.member]} ${this.spanText(period)}`);
-      for (const pause of this.pausesIn(period).filter(under)) lines.push(`Paused ${this.spanText(pause)}`);
+      for (const pause of this.overlaps(period, chart.pauses).filter(under)) lines.push(`Paused ${this.spanText(pause)}`);
+      for (const span of this.overlaps(period, chart.unread).filter(under)) lines.push(`Unread ${this.spanText(span)}: the owner's process has ended`);
       if (period.to >= 0) lines.push(`Ended by: ${chart.steps[period.to].text}`);
     }
     for (const gap of lane.gaps.filter(under)) lines.push(`No owner ${this.spanText(gap)}`, `Cause: ${chart.steps[gap.from].text}`);
