@@ -120,7 +120,7 @@ func (t *TopicHandle) RequireRecords(tb testing.TB, e Expectation) {
 	search := t.view().Search(want)
 	if _, ok := search.Step(); !ok {
 		err := fmt.Errorf("wanted %s; got:\n%s", t.wanted(want), t.mismatch(search))
-		tb.Fatal(t.mismatchError(want, t.explain(err, search)))
+		tb.Fatal(t.mismatchError(want, t.explain(err, !search.Final())))
 	}
 	logHint(tb, t.view().AbortedWarning())
 }
@@ -138,7 +138,7 @@ func (t *TopicHandle) await(tb testing.TB, e match.Expectation) (records []*matc
 // until matches on the caller's goroutine, because predicates and decoders are user code. Only the
 // check for new records runs on the control loop.
 func (t *TopicHandle) until(ctx context.Context, e match.Expectation) (records []*match.Record, _ error) {
-	search, differs := t.view().Search(e), false
+	search, differs, awaitsMore := t.view().Search(e), false, false
 	check := func(last bool) (wait.Result, string) {
 		if last {
 			search.Restart()
@@ -151,7 +151,7 @@ func (t *TopicHandle) until(ctx context.Context, e match.Expectation) (records [
 			differs = true
 			return wait.Never, "\n" + t.mismatch(search)
 		case last:
-			differs = errors.Is(ctx.Err(), context.DeadlineExceeded)
+			differs, awaitsMore = errors.Is(ctx.Err(), context.DeadlineExceeded), true
 			return wait.NotYet, "\n" + t.mismatch(search)
 		}
 		return wait.NotYet, ""
@@ -164,14 +164,14 @@ func (t *TopicHandle) until(ctx context.Context, e match.Expectation) (records [
 	case err == nil:
 		return records, nil
 	case differs:
-		return nil, t.mismatchError(e, t.explain(err, search))
+		return nil, t.mismatchError(e, t.explain(err, awaitsMore))
 	}
-	return nil, t.explain(err, search)
+	return nil, t.explain(err, awaitsMore)
 }
 
-// explain adds the reasons why records may be missing, unless no further record could help.
-func (t *TopicHandle) explain(err error, search *match.Search) error {
-	if search.Final() {
+// explain adds the reasons why records may be missing, if more records could satisfy the call.
+func (t *TopicHandle) explain(err error, awaitsMore bool) error {
+	if !awaitsMore {
 		return t.k.explain(err)
 	}
 	return t.k.explain(err, t.k.causes(diagnose.Wait{For: diagnose.Records, Topic: t.name}, nil)...)

@@ -19,11 +19,12 @@ import (
 
 func TestEveryWaitNamesTheCause(t *testing.T) {
 	const input, all = "records lag commit", "records lag commit members fetching"
-	rejectRestart := func(r relayTest) {
+	rejectRestart := func(r relayTest) *fk.App {
 		a := r.start("a", kgo.InstanceID("pod"), kgo.ServerSideBalancer())
 		r.g.AwaitFetching(r)
 		a.Crash()
 		a.Restart()
+		return a
 	}
 	for name, c := range map[string]struct {
 		breakIt     func(relayTest)
@@ -32,12 +33,12 @@ func TestEveryWaitNamesTheCause(t *testing.T) {
 	}{
 		"rejected join": {func(r relayTest) { r.start("a", kgo.SessionTimeout(4*time.Second)) },
 			all, `client "a" was rejected at .* INVALID_SESSION_TIMEOUT`, "no client has asked|WaitLimit"},
-		"rejected while the crashed member counts": {rejectRestart,
+		"rejected while the crashed member counts": {func(r relayTest) { rejectRestart(r) },
 			all + " idle", `"a" was rejected .* UNRELEASED_INSTANCE_ID.*\n.*its process ended without leaving`, "no commit yet"},
 		"rejected, and the crashed member has expired": {func(r relayTest) {
-			old := r.k.Join("billing", fk.Member{ClientID: "a", InstanceID: "pod", Protocol: fk.Consumer, Topics: []string{"orders"}})
-			old.FallSilent()
-			r.k.Join("billing", fk.Member{ClientID: "a", InstanceID: "pod", Protocol: fk.Consumer, Topics: []string{"orders"}})
+			a := rejectRestart(r)
+			time.Sleep(time.Second)
+			a.Stop() // franz-go would retry
 			r.k.FastForward(time.Minute)
 		}, all, `"a" was rejected .* UNRELEASED_INSTANCE_ID`, "heartbeats"},
 		"rejected with a member's client ID": {func(r relayTest) {
