@@ -54,6 +54,17 @@ func conclude(cn *transport.Conn, result sasl.Result, resp protocol.Response) (p
 	return resp, nil
 }
 
+// unexpectedSASL returns the diagnosis of a SASL request on a listener without SASL.
+func (sm *Manager) unexpectedSASL() string {
+	for _, p := range sm.Realm.Policies {
+		if p.Protocol.SASL() {
+			return "tried to authenticate with SASL, but the listener does not use SASL; connect to listener " + p.Name +
+				", or turn off SASL in the client"
+		}
+	}
+	return listener.UnexpectedSASL
+}
+
 func (sm *Manager) saslHandshake(r *transport.Request) (protocol.Response, error) {
 	req, cn := r.Body.(*kmsg.SASLHandshakeRequest), r.Conn()
 	resp := req.ResponseKind().(*kmsg.SASLHandshakeResponse)
@@ -62,7 +73,7 @@ func (sm *Manager) saslHandshake(r *transport.Request) (protocol.Response, error
 	}
 	if cn == nil || cn.SASL == nil { // the connection stays usable, as in Kafka
 		if cn != nil {
-			cn.Diagnose(listener.UnexpectedSASL)
+			cn.Diagnose(sm.unexpectedSASL())
 		}
 		resp.ErrorCode = int16(wire.IllegalSASLState)
 		return resp, nil

@@ -29,6 +29,8 @@ func (l Listener) DiagnoseFrame(start [4]byte) string {
 		return ""
 	case l.Protocol.TLS():
 		return "started TLS inside TLS; set up TLS in either its dialer or its configuration, not both"
+	case l.tlsAlternative != "":
+		return "started a TLS handshake, but the listener does not use TLS; connect to listener " + l.tlsAlternative + ", or turn off TLS in the client"
 	}
 	return "started a TLS handshake, but the listener does not use TLS; add the option fakekafka.TLS(nil) (flag -tls), or turn off TLS in the client"
 }
@@ -45,11 +47,11 @@ func (l Listener) DiagnoseHandshake(err error) string {
 	case errors.As(err, &header) && isHTTP(header.RecordHeader[:]):
 		return sentHTTP
 	case errors.As(err, &header):
-		return "sent plaintext, but the listener requires TLS; configure the client with k.ClientTLS() or security.protocol=" + string(l.Protocol) + ", or remove the option fakekafka.TLS (flag -tls)"
+		return "sent plaintext, but the listener requires TLS; configure the client with k.ClientTLS() or security.protocol=" + string(l.Protocol)
 	case errors.As(err, &untrusted):
 		return "sent a TLS certificate that is expired or not trusted; use k.ClientTLSFor(name) or client.pem"
 	case strings.Contains(err.Error(), "didn't provide a certificate"):
-		return "sent no TLS certificate of a trusted CA, but the listener requires one; use k.ClientTLSFor(name) or client.pem, or remove the option fakekafka.MutualTLS (flag -mtls)"
+		return "sent no TLS certificate of a trusted CA, but the listener requires one; use k.ClientTLSFor(name) or client.pem"
 	case isOp && op.Op == "remote error":
 		return "ended the TLS handshake (" + op.Err.Error() + "); " + trust
 	case isOp && op.Op == "local error": // OpenSSL sends its alert unencrypted, which Go cannot read
@@ -61,5 +63,5 @@ func (l Listener) DiagnoseHandshake(err error) string {
 	return "failed the TLS handshake: " + strings.ToValidUTF8(text[:min(len(text), 200)], "")
 }
 
-// UnexpectedSASL is the diagnosis of a SASL request on a listener without SASL.
+// UnexpectedSASL is the diagnosis of a SASL request if no listener uses SASL.
 const UnexpectedSASL = "tried to authenticate with SASL, but the listener does not use SASL; add the option fakekafka.User(name, password) (flag -user), or turn off SASL in the client"

@@ -109,6 +109,8 @@ type Listener struct {
 	Bind      Addr  // port 0: a free port
 	Advertise Addr  // empty host, port 0: those of the socket
 	Gap       int32 // the number of ports between two brokers, which other listeners may use
+
+	tlsAlternative string // the name of a listener that uses TLS, if this one does not
 }
 
 // ForBroker returns the listener of the i-th broker, counted from 0.

@@ -25,8 +25,8 @@ func TestComposeFileSettings(t *testing.T) {
 	}})
 	require.NoError(t, err)
 	require.Equal(t, []Listener{
-		{"INTERNAL", SASLSSL, Addr{"", 29092}, Addr{"kafka", 29092}, 0},
-		{"PLAINTEXT_HOST", Plaintext, Addr{"::1", 9092}, Addr{"localhost", 19092}, 0},
+		{"INTERNAL", SASLSSL, Addr{"", 29092}, Addr{"kafka", 29092}, 0, ""},
+		{"PLAINTEXT_HOST", Plaintext, Addr{"::1", 9092}, Addr{"localhost", 19092}, 0, "INTERNAL"},
 	}, got)
 	require.Equal(t, "[::1]:9094", got[1].ForBroker(2).Bind.String())
 	require.Equal(t, "localhost:19094", got[1].ForBroker(2).Endpoint().String())

@@ -65,7 +65,17 @@ func Resolve(o Options) ([]Listener, error) {
 	if err := o.check(listeners); err != nil {
 		return nil, err
 	}
+	setTLSAlternatives(listeners)
 	return listeners, spread(listeners, max(o.Brokers, 1))
+}
+
+func setTLSAlternatives(listeners []Listener) {
+	first := slices.IndexFunc(listeners, func(l Listener) bool { return l.Protocol.TLS() })
+	for i, l := range listeners {
+		if first >= 0 && !l.Protocol.TLS() {
+			listeners[i].tlsAlternative = listeners[first].Name
+		}
+	}
 }
 
 // DefaultProtocol returns the protocol of a listener that names none.

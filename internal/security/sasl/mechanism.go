@@ -89,7 +89,7 @@ func (s *Server) plain(message string, _ time.Time) step {
 }
 
 // unknownUser omits the name, which is the password if the client's two settings are swapped.
-const unknownUser = "the user is unknown, revoked or has no credential for this mechanism; add it with fakekafka.User(name, password) (flag -user)"
+const unknownUser = "the user is unknown, revoked or has no credential for this mechanism"
 
 func wrongPassword(user string) string { return fmt.Sprintf("wrong password for user %s", quote(user)) }
 

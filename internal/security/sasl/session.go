@@ -88,7 +88,7 @@ func (s *Session) Admit(key wire.Key, now time.Time) Result {
 		}
 	case awaitHandshake:
 		if key != wire.SASLHandshake && key != wire.ApiVersions {
-			return s.fail(wire.None, "sent %s without authenticating, but the listener requires SASL; configure the client with one of %s, or remove the options fakekafka.User and fakekafka.OAuthBearer (flags -user, -oauth)", key, s.enabled())
+			return s.fail(wire.None, "sent %s without authenticating, but the listener requires SASL; configure the client with one of %s", key, s.enabled())
 		}
 	case awaitRequest:
 		if key != wire.SASLAuthenticate {
@@ -128,10 +128,9 @@ func (s *Session) Handshake(version int16, mechanism string, now time.Time) Resu
 
 func howToEnable(mechanism string) string {
 	switch mechanism {
-	case Plain, ScramSHA256, ScramSHA512:
-		return "enable it with fakekafka.User (flag -user) or sasl.enabled.mechanisms"
-	case OAuthBearer:
-		return "enable it with fakekafka.OAuthBearer (flag -oauth) or sasl.enabled.mechanisms"
+	case Plain, ScramSHA256, ScramSHA512, OAuthBearer:
+		// The options User and OAuthBearer enable no mechanism if this config is set.
+		return "set the client's sasl.mechanism, or list this one in the broker config sasl.enabled.mechanisms"
 	case "GSSAPI":
 		return "Kerberos is not supported, so set the client's sasl.mechanism"
 	}
