@@ -127,12 +127,20 @@ func (v *evaluation) diffInOrder() (lines []string) {
 			return fmt.Sprintf("%s   (%s, not compared)", r, r.location())
 		})...)
 	}
-	if v.severalPartitions {
+	if partial := v.omitted > 0 || len(got) < len(records[from:]); v.severalPartitions && (partial || inLaterPartition(want, got)) {
 		lines = append(lines, records[0].audience.Pick(
 			"    (InOrder reads one partition after another, and Kafka has no order across partitions: consider PerKey or AnyOrder)",
 			"    (in_order reads one partition after another, and Kafka has no order across partitions: consider per_key or any_order)"))
 	}
 	return lines
+}
+
+// inLaterPartition reports whether the first pattern matches a record in a later partition than that
+// of the record in its place.
+func inLaterPartition(want []Pattern, got []*Record) bool {
+	return len(want) > 0 && slices.ContainsFunc(got, func(r *Record) bool {
+		return r.Partition != got[0].Partition && want[0].matches(r)
+	})
 }
 
 // hunk prints each expected record above the record found in its place, or with the suffix.

@@ -32,8 +32,7 @@ func (p *Pattern) explain(r *Record) (notes []string) {
 		notes = append(notes, p.explainValue(r)...)
 	}
 	if !p.matchesHeaderList(r) {
-		notes = append(notes, "the headers differ; "+r.audience.Pick(
-			"With compares the whole list, HasHeader allows other headers", "headers compares the whole list, has_headers allows other headers"))
+		notes = append(notes, p.explainHeaderList(r))
 	}
 	for _, h := range p.missingHeaders(r) {
 		notes = append(notes, "missing header"+headersText([]Header{h}))
@@ -49,6 +48,17 @@ func (p *Pattern) explain(r *Record) (notes []string) {
 		}
 	}
 	return notes
+}
+
+// explainHeaderList advises HasHeader only if the record has every expected header.
+func (p *Pattern) explainHeaderList(r *Record) string {
+	for _, want := range p.Headers {
+		if !slices.ContainsFunc(r.Headers, func(h Header) bool { return sameHeader(want, h) }) {
+			return "the headers differ"
+		}
+	}
+	return "the headers differ; " + r.audience.Pick(
+		"With compares the whole list, HasHeader allows other headers", "headers compares the whole list, has_headers allows other headers")
 }
 
 func (p *Pattern) explainValue(r *Record) []string {

@@ -36,7 +36,7 @@ def fails(advice: str) -> Iterator[None]:
 
 def test_records(kafka: Broker) -> None:
     orders = kafka.topic("orders")
-    orders.produce('{"id": 1}', key="k", partition=0)
+    orders.produce('{"id": 1}', key="k", headers={"h": "v", "x": "y"}, partition=0)
     with fails("omit the key"):
         orders.assert_records(Match({"id": 1}, key=None))
     with fails("expect a JSON value"):
@@ -46,7 +46,7 @@ def test_records(kafka: Broker) -> None:
         kafka.post("topics/orders/check/matches", records=[{"headers": [header]}])
     orders.produce(b"\x00\x00\x00\x00\x01\x0e", partition=1)
     with fails("consider per_key or any_order"):
-        orders.assert_records("other")
+        orders.assert_records(b"\x00\x00\x00\x00\x01\x0e")
     with fails("-schema-registry"):
         orders.assert_records({"id": 1}, {"id": 7})
     orders.assert_records({"id": 1}, expect="at_most_once")
