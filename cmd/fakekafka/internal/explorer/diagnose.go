@@ -27,14 +27,28 @@ func (r *run) notStarted(how string) error {
 		}
 		return fmt.Errorf("the worker connected and %s, but consumed nothing; %s", how, hint)
 	}
-	hint := "does it read KAFKA_BOOTSTRAP_SERVERS? If it takes the address as an argument, write {brokers} there. If its address is fixed, give it to -listen"
-	if r.fixed != nil {
-		hint = "does it connect to " + r.k.Bootstrap() + " or to KAFKA_BOOTSTRAP_SERVERS? -listen sets the first"
+	return fmt.Errorf("the worker %s and sent no request; %s", how, r.connectionHint())
+}
+
+// connectionHint asks about the worker's address only if nothing shows that it has the right one.
+func (r *run) connectionHint() string {
+	rejected := slices.ContainsFunc(r.k.Diagnoses(), func(d fakekafka.Diagnosis) bool {
+		return d.Kind == fakekafka.DiagnosisRejectedConnection
+	})
+	hasAddress := slices.ContainsFunc(r.Command, func(arg string) bool {
+		return slices.Contains(placeholder.FindAllString(arg, -1), "{brokers}")
+	})
+	switch {
+	case rejected && r.tlsDir != "":
+		return "a broker rejected a connection; the files for TLS are in FAKEKAFKA_TLS_DIR"
+	case rejected:
+		return "a broker rejected a connection"
+	case hasAddress:
+		return "its arguments had the brokers' addresses"
+	case r.fixed != nil:
+		return "does it connect to " + r.k.Bootstrap() + " or to KAFKA_BOOTSTRAP_SERVERS? -listen sets the first"
 	}
-	if r.tlsDir != "" {
-		hint += ". It must also use TLS, with the files in FAKEKAFKA_TLS_DIR"
-	}
-	return fmt.Errorf("the worker %s and sent no request; %s", how, hint)
+	return "does it read KAFKA_BOOTSTRAP_SERVERS? If it takes the address as an argument, write {brokers} there. If its address is fixed, give it to -listen"
 }
 
 // behind describes the groups that have uncommitted records, or else returns err.

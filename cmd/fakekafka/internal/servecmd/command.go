@@ -105,10 +105,12 @@ func (s *session) reportFailure(of *server.Server, wasReset bool, code int) {
 	k, w := of.Cluster(), s.Stderr
 	lines := strings.Split(strings.TrimRight(core.Of(k).Timeline("", maxTimelineRows), "\n"), "\n")
 	var hints []string
+	rejected := false
 	for _, d := range k.Diagnoses() {
 		hints = append(hints, d.Message)
+		rejected = rejected || d.Kind == fakekafka.DiagnosisRejectedConnection
 	}
-	if !wasReset && k.Requests(fakekafka.AnyAPI).Count() == 0 {
+	if !wasReset && !rejected && k.Requests(fakekafka.AnyAPI).Count() == 0 {
 		hints = append(hints, "no client sent a request; does the command read KAFKA_BOOTSTRAP_SERVERS?")
 	}
 	if s.JSON {
