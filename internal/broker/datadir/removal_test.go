@@ -72,6 +72,22 @@ func TestRemovalStopsWrites(t *testing.T) {
 	}
 }
 
+func TestWritesResumeWhenFilesAreMovedBack(t *testing.T) {
+	for _, name := range []string{"", LogsDir, FirstFile} {
+		root := filepath.Join(t.TempDir(), "data")
+		f := OpenLog(t, root, Options{})
+		f.Produce(1, 1)
+		require.NoError(t, os.Rename(filepath.Join(root, name), root+".old"))
+		require.NotNil(t, f.tryProduce(), name)
+		require.ErrorIs(t, f.dir.Recover(f.files.Save), ErrRemoved, name)
+
+		require.NoError(t, os.Rename(root+".old", filepath.Join(root, name)))
+		require.NoError(t, f.dir.Recover(f.files.Save), name)
+		require.Nil(t, f.tryProduce(), name)
+		f.abandon()
+	}
+}
+
 func TestRemovedDirectoryIsNotCreatedAgain(t *testing.T) {
 	root := filepath.Join(t.TempDir(), "data")
 	f := OpenLog(t, root, Options{})

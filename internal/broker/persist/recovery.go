@@ -24,7 +24,7 @@ func (m *Manager) writeFailed(err error) {
 			m.lastWarning = time.Now()
 			text := "cannot write to the data directory; clients' writes fail until the disk accepts them again"
 			if errors.Is(err, datadir.ErrRemoved) {
-				text = "the data directory has lost files; clients' writes fail until you put the files back, or stop the cluster and run fakekafka repair"
+				text = "the data directory has lost files; clients' writes fail until you move the same files back (not copies), or stop the cluster and run fakekafka repair"
 			}
 			m.Log.Error(text, "path", m.path, "error", err)
 		}
