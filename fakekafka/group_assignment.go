@@ -127,8 +127,7 @@ func (g *Group) compareOwned(s GroupState, members []MemberState, want map[strin
 	if samePartitions(want, owned) {
 		got = partitionsText(owned) + ", as wanted"
 		if i := slices.IndexFunc(members, unsettled); i >= 0 {
-			got += fmt.Sprintf(", but it is not settled: %s (%s)", cmp.Or(members[i].State, "it is still rebalancing"),
-				g.k.pick("AwaitAssignment waits for it", "wait for the assignment instead"))
+			got += ", but it is not settled: " + cmp.Or(members[i].State, "it is still rebalancing")
 		}
 		return true, got
 	}

@@ -128,8 +128,8 @@ func (k *Cluster) releaseBeforeDeadline() {
 		if len(blocks) == 0 {
 			return
 		}
-		k.errorf("fakekafka: go test ends this test in %s. It may be blocked by its own pauses or holds: %s. Releasing them. Close clients in t.Cleanup, "+
-			"not in a defer, or call Resume and Release first", deadlineMargin, strings.Join(blocks, "; "))
+		k.errorf("fakekafka: go test ends this test in %s. It may be blocked by its own pauses or holds: %s. Releasing them. "+
+			"If a deferred Close is blocked, close that client in t.Cleanup", deadlineMargin, strings.Join(blocks, "; "))
 		k.releaseBlocks(journal.EventDeadline)
 		for _, f := range stalls {
 			f.Release()
