@@ -43,4 +43,12 @@ func TestInterruptedLoadFailsAfterRecordsWereDeleted(t *testing.T) {
 	require.NoError(t, err)
 	p.kill()
 	fails(t, 1, "partly loaded", "-data-dir", dir, "-load", file)
+
+	// The error advises these steps.
+	p = start(t, "-data-dir", dir)
+	_, err = p.admin().DeleteTopic(limited(t), "orders")
+	require.NoError(t, err)
+	p.kill()
+	p = start(t, "-data-dir", dir, "-load", file)
+	require.Equal(t, []string{"a", "a", "b"}, consumeUntil(t, p.client(kgo.ConsumeTopics("orders")), "b"))
 }

@@ -352,8 +352,16 @@ def test_reset_drops_nothing_silently(failures: Callable[[str, int], Reports]) -
             shared.fault("Produce", "drop")
             shared.reset()
         def test_next(shared): shared.reset()
+
+        @pytest.fixture
+        def after_reset(shared):
+            shared.reset()
+            shared.fault("Produce", "drop", optional=True)
+        @pytest.mark.parametrize("run", [1, 2])
+        def test_as_advised(shared, after_reset, run):
+            assert len(shared.get("faults")["faults"]) == 1
     """
-    messages = {name: message for name, (_, message, _) in failures(source, 4).items()}
+    messages = {name: message for name, (_, message, _) in failures(source, 6).items()}
     assert "never acted" in messages.pop("test_unused")
     assert "has set: the stop of broker 2;" in messages.pop("TestStop::test_it")
     assert set(messages) == {"TestFault::test_it", "TestFault::test_post"}
