@@ -22,25 +22,35 @@ var (
 // Users search the troubleshooting page for the words of a message, so it must quote the code.
 func TestTroubleshootingQuotesRealMessages(t *testing.T) {
 	t.Parallel()
-	var literals strings.Builder
-	for _, name := range repositoryFiles(t, ".go") {
-		if productSource.MatchString(filepath.ToSlash(name)) && !strings.HasSuffix(name, "_test.go") {
-			literals.WriteString(stringLiterals(t, name))
-		}
-	}
+	literals := productStrings(t, productSource)
 	messages := 0
 	for _, table := range messageTables.FindAllStringSubmatch(readProse(t, "../../docs/troubleshooting.md"), -1) {
 		for row := range strings.Lines(table[1]) {
 			for _, span := range codeSpans.FindAllStringSubmatch(strings.Split(row, "|")[1], -1) {
 				messages++
-				pattern := strings.ReplaceAll(regexp.QuoteMeta(span[1]), "…", `%.{1,12}`)
-				if !regexp.MustCompile(pattern).MatchString(literals.String()) {
+				if !hasQuote(literals, span[1]) {
 					t.Errorf("docs/troubleshooting.md quotes %q, which is in no string of the code", span[1])
 				}
 			}
 		}
 	}
 	require.Greater(t, messages, 40)
+}
+
+// productStrings returns the strings of the matching Go files that are not tests, one per line.
+func productStrings(t *testing.T, files *regexp.Regexp) string {
+	var literals strings.Builder
+	for _, name := range repositoryFiles(t, ".go") {
+		if files.MatchString(filepath.ToSlash(name)) && !strings.HasSuffix(name, "_test.go") {
+			literals.WriteString(stringLiterals(t, name))
+		}
+	}
+	return literals.String()
+}
+
+// hasQuote reports whether a quote is in the source. In the quote, … stands for a formatting verb.
+func hasQuote(source, quote string) bool {
+	return regexp.MustCompile(strings.ReplaceAll(regexp.QuoteMeta(quote), "…", `%.{1,12}`)).MatchString(source)
 }
 
 // stringLiterals returns the strings of a Go file, one per line. It joins those that + concatenates.
