@@ -69,7 +69,7 @@ func TestAdviceOfDiagnoses(t *testing.T) {
 		`asked for it; did you mean "orders"?`:   asksForTopic(true),
 		"add partitions or run fewer consumers":  twoMembers(fk.Member{Topics: []string{"orders"}}),
 		"the range assignor needs a topic":       twoMembers(fk.Member{Topics: []string{"orders", "refunds"}}),
-		"match enough partitions?":               twoMembers(fk.Member{Regex: "ord.*", Protocol: fk.Consumer}),
+		"and the group has 2 members":            twoMembers(fk.Member{Regex: "ord.*", Protocol: fk.Consumer}),
 		"the topic's max.message.bytes": largeBatch(func(n string) []fk.Option {
 			return []fk.Option{fk.Topic("t", 1, fk.With("max.message.bytes", n))}
 		}),

@@ -70,15 +70,17 @@ func (k *Cluster) withCauses(err error, causes ...diagnose.Cause) error {
 	if err == nil {
 		return nil
 	}
+	ends := diagnose.Ends(k.processes())
 	if errors.Is(err, context.DeadlineExceeded) && bubble.Active() {
-		causes = append(causes, diagnose.Fallback.Of("", virtualTimeHint))
+		text := "the wait ran in a synctest bubble, so its time was virtual and passed as soon as all goroutines were blocked"
+		if !diagnose.AnyCertain(ends) && !diagnose.AnyCertain(causes...) {
+			text += "; if the application sleeps or backs off for longer, raise WaitLimit, or the timeout of the context that you passed"
+		}
+		causes = append(causes, diagnose.Background.Of("", text))
 	}
-	ends, others := diagnose.Lines(diagnose.Ends(k.processes()), causes)
-	return fmt.Errorf("%w%s", wait.WithCauses(err, ends...), lines(others))
+	first, rest := diagnose.Lines(ends, causes)
+	return fmt.Errorf("%w%s", wait.WithCauses(err, first...), lines(rest))
 }
-
-const virtualTimeHint = "the wait ran in a synctest bubble, so its time was virtual and passed as soon as all goroutines were blocked; " +
-	"if the application sleeps or backs off for longer, raise WaitLimit, or the timeout of the context that you passed"
 
 // explain completes the error of a call that is not about a group. It returns nil for nil.
 func (k *Cluster) explain(err error, causes ...diagnose.Cause) error {
@@ -90,7 +92,7 @@ func (k *Cluster) explain(err error, causes ...diagnose.Cause) error {
 
 // explainBlocked is explain with the call's own hints and the causes that concern every wait.
 func (k *Cluster) explainBlocked(err error, hints ...string) error {
-	return k.explain(err, slices.Insert(k.causes(diagnose.Wait{}, nil), 0, diagnose.Certain.Of("reasons", hints...))...)
+	return k.explain(err, slices.Insert(k.causes(diagnose.Wait{}, nil), 0, diagnose.Possible.Of("reasons", hints...))...)
 }
 
 // explain adds the group's name, the call's own hints, the causes and the timeline to err. It returns

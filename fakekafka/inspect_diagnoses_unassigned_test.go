@@ -78,8 +78,12 @@ func TestUnassignedTopicNeedsEvidenceThatNoRebalanceFollows(t *testing.T) {
 						require.Empty(t, k.Diagnoses())
 						return
 					}
+					message := unassignedOrders
+					if isKafkaGo := c.leader.version == 2; !isKafkaGo {
+						message = message[:strings.Index(message, "usually")] + "the leader's assignment leaves it out"
+					}
 					require.Equal(t, []fakekafka.Diagnosis{{
-						Kind: fakekafka.DiagnosisUnassignedTopic, Group: "billing", Topic: "orders", Message: unassignedOrders,
+						Kind: fakekafka.DiagnosisUnassignedTopic, Group: "billing", Topic: "orders", Message: message,
 					}}, k.Diagnoses())
 				}
 				if c.topicFirst {

@@ -443,7 +443,7 @@ func TestFailureNamesARace(t *testing.T) {
 					require.NotContains(t, text, "Lockstep")
 					return
 				}
-				require.Contains(t, strings.Split(text, "\n")[1], c.want)
+				require.Contains(t, strings.Split(text, "\ngroup g")[0], "\n    "+c.want)
 				require.Equal(t, 1, strings.Count(text, "Lockstep"))
 			}, fk.Topic("o", 2))
 		})

@@ -87,7 +87,7 @@ func (g *Group) Hold(step Step) *Hold {
 }
 
 // unreachedSteps explains why a group with members may not reach a step. The reason for Commit
-// depends on the earlier commits; see missingCommitHints.
+// depends on the earlier commits; see explainUnreached.
 var unreachedSteps = map[Step]struct {
 	only    string // the protocol that has the step: "classic", "consumer" for all others, or "" for any
 	instead string // what to hold under another protocol

@@ -175,11 +175,7 @@ func TestFailureOfAScopeOmitsOtherScopes(t *testing.T) {
 		other.start("foreign-3", kgo.SASL(plain.Auth{User: "u", Pass: "p"}.AsMechanism()))
 		other.order()
 		require.Empty(whole, other.message(time.Minute, other.receipt))
-		tx, err := kgo.NewClient(kgo.SeedBrokers(other.k.Bootstrap()), kgo.Dialer(other.k.DialContext), kgo.ClientID(other.k.Name("tx")), kgo.TransactionalID("foreign-tx"))
-		require.NoError(whole, err)
-		defer tx.Close()
-		require.NoError(whole, tx.BeginTransaction())
-		require.NoError(whole, tx.ProduceSync(whole.Context(), &kgo.Record{Topic: other.k.Name("receipts")}).FirstErr())
+		other.openTransaction("receipts")
 
 		own.start("same-name", kgo.ConsumeTopics(own.k.Name("oders")))
 		hold := own.k.On(fk.Produce).Optional().Hold()
@@ -188,7 +184,7 @@ func TestFailureOfAScopeOmitsOtherScopes(t *testing.T) {
 		for _, wait := range []waitFunc{own.receipt, own.noLag, own.stable(1), own.g.Fetching, counted, hold.Reached} {
 			err := wait(canceled(whole.T))
 			require.Error(whole, err)
-			require.NotRegexp(whole, other.k.Prefix()+"|foreign|svc|has acted|arrived", err.Error())
+			require.NotRegexp(whole, other.k.Prefix()+"|foreign|transactional|svc|has acted|arrived", err.Error())
 		}
 		require.Contains(whole, own.message(0, own.receipt), fmt.Sprintf("did you mean %q?", own.k.Name("orders")))
 	})

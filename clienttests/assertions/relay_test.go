@@ -67,6 +67,15 @@ func (r relayTest) run(ctx context.Context, address string, opts ...kgo.Opt) err
 
 func (r relayTest) order() { r.k.Topic("orders").Produce(fk.V("order")) }
 
+// openTransaction writes a record and does not commit it.
+func (r relayTest) openTransaction(topic string) {
+	cl, err := kgo.NewClient(kgo.SeedBrokers(r.k.Bootstrap()), kgo.Dialer(r.k.DialContext), kgo.ClientID(r.k.Name("tx")), kgo.TransactionalID("tx"))
+	require.NoError(r, err)
+	r.Cleanup(cl.Close)
+	require.NoError(r, cl.BeginTransaction())
+	require.NoError(r, cl.ProduceSync(r.Context(), &kgo.Record{Topic: r.k.Name(topic)}).FirstErr())
+}
+
 type waitFunc func(context.Context) error
 
 func (r relayTest) receipt(ctx context.Context) error {

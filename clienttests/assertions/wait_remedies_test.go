@@ -79,6 +79,13 @@ var waitRemedies = map[string]func(r relayTest, follows bool) waitFunc{
 		cl.CommitOffsetsSync(r.Context(), map[string]map[int32]kgo.EpochOffset{"orders": {0: {Epoch: -1, Offset: either(follows, last+1, last)}}}, nil)
 		return r.noLag
 	},
+	"give each consumer its own client.id": func(r relayTest, follows bool) waitFunc {
+		r.client(kgo.FetchIsolationLevel(kgo.ReadCommitted()))
+		r.client(kgo.ConsumerGroup("audit"), kgo.ClientID(either(follows, "audit", "kgo")))
+		time.Sleep(time.Second)
+		r.openTransaction("orders")
+		return r.noLag
+	},
 	"delete those offsets": func(r relayTest, follows bool) waitFunc {
 		r.order()
 		r.g.SetCommitted("orders", map[int32]int64{0: 0})

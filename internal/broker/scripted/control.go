@@ -141,7 +141,7 @@ func (s *Member) Ask(done <-chan struct{}, req kmsg.Request) (kmsg.Response, err
 		s.driver.AwaitIdle() // other members may have to react
 		return resp, nil
 	case <-done:
-		return nil, fmt.Errorf("%s of %q for group %q got no response in time: is it paused, or blocked by a hold?", r.Key, s.spec.Client, s.group)
+		return nil, fmt.Errorf("%s of %q for group %q got no response in time", r.Key, s.spec.Client, s.group)
 	}
 }
 

@@ -36,12 +36,17 @@ type Cause struct {
 // Of returns a cause of this rank. Failures omit a cause without lines.
 func (r Rank) Of(noun string, lines ...string) Cause { return Cause{r, lines, noun, len(lines)} }
 
+// AnyCertain reports whether one of the causes is certain, so that a guess would only distract.
+func AnyCertain(causes ...Cause) bool {
+	return slices.ContainsFunc(causes, func(c Cause) bool { return c.rank == Certain && c.total > 0 })
+}
+
 // Lines selects the lines of a failure, the most certain first. Each cause gets one line before
 // any gets a second, so that many silent members cannot hide one rejected client. The lines of ends,
 // from [Ends], count too. They are returned separately, because they precede the observed state.
 func Lines(ends Cause, causes []Cause) (first, rest []string) {
 	all := append([]Cause{ends}, causes...)
-	if slices.ContainsFunc(all, func(c Cause) bool { return c.rank == Certain && c.total > 0 }) {
+	if AnyCertain(all...) {
 		all = slices.DeleteFunc(all, func(c Cause) bool { return c.rank == Fallback })
 	}
 	sorted.Stable(all, func(a, b Cause) int { return int(a.rank - b.rank) })

@@ -14,8 +14,9 @@ import (
 // coordinator's assignment is what the clients own. It returns "" if there was nothing to assign, or
 // if a sole member has yet to notice a new topic.
 func (g Group) idleReason(s groups.State, m groups.MemberState) string {
-	if m.SubscribedRegex != "" {
-		return fmt.Sprintf("does its pattern /%s/ match enough partitions?", display.Name(m.SubscribedRegex))
+	if pattern := m.SubscribedRegex; pattern != "" {
+		return fmt.Sprintf("its pattern /%s/ matches %s, and the group has %s",
+			display.Name(pattern), textfmt.Count(g.matchingPartitions(pattern), "partition"), textfmt.Count(len(s.Members), "member"))
 	}
 	var partitions int
 	var unowned []string

@@ -18,7 +18,7 @@ func (c Cluster) keptOutOfGroups(w Wait) []string {
 		if waiting == 0 {
 			return ""
 		}
-		if w.Group == g.id && w.ExactSize && w.Size >= size { // it already asks for them
+		if w.Group == g.id && w.ExactSize && w.Size == size { // it already asks for them
 			return text
 		}
 		wait := fmt.Sprintf(c.Broker.Audience.Pick("call AwaitStable(t, %d)", "wait for a stable group of %d"), size)

@@ -21,7 +21,8 @@ func (g groupFacts) badSubscriptions() Cause {
 	n := 0
 	for _, m := range g.state.Members {
 		unknown := slices.ContainsFunc(m.Subscribed, func(topic string) bool { return !g.Broker.Meta.HasTopic(topic) })
-		if !unknown && !(patternUnmatched(m) && g.matchesNoTopic(m.SubscribedRegex)) {
+		matchesNothing := patternUnmatched(m) && g.matchingPartitions(m.SubscribedRegex) == 0
+		if !unknown && !matchesNothing {
 			continue
 		}
 		if n++; n > MaxCauses {
@@ -36,9 +37,16 @@ func (g groupFacts) badSubscriptions() Cause {
 	return Cause{Certain, hints, "members", n}
 }
 
-func (c Cluster) matchesNoTopic(pattern string) bool {
+// matchingPartitions returns the number of partitions in the topics that a pattern matches.
+func (c Cluster) matchingPartitions(pattern string) (n int) {
+	meta := c.Broker.Meta.Load()
 	re, err := topicregex.Compile(pattern)
-	return err == nil && !slices.ContainsFunc(c.Broker.Meta.Load().TopicNames(), re.MatchString)
+	for _, name := range meta.TopicNames() {
+		if err == nil && re.MatchString(name) {
+			n += len(meta.Topic(name).Partitions)
+		}
+	}
+	return n
 }
 
 // duplicateInstances lists instance IDs that two processes use. Kafka fences the older process.

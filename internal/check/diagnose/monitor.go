@@ -133,7 +133,10 @@ func (m *Monitor) readBatches(c Cluster) {
 		why := r.Reason
 		if r.Code == wire.MessageTooLarge {
 			f.Kind = RecordTooLarge
-			why = fmt.Sprintf("the limit is %d bytes; raise the topic's max.message.bytes or the broker's message.max.bytes", topic.Configs.MaxMessageBytes)
+			why = fmt.Sprintf("the limit is %d bytes; raise the topic's max.message.bytes", topic.Configs.MaxMessageBytes)
+			if _, overrides := topic.Configs.Own["max.message.bytes"]; !overrides {
+				why += " or the broker's message.max.bytes"
+			}
 		}
 		f.Message = strings.TrimSuffix(fmt.Sprintf("topic %q rejected a batch from client %q with %s: %s", name, r.Client, r.Code, why), ": ")
 		m.remember(f)

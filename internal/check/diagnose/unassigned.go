@@ -49,6 +49,8 @@ func (g Group) unassigned(s groups.State) (all []Finding) {
 			"create the topics before you start the consumer"
 		if ledger, _ := g.Broker.Groups.Ledger().Group(g.id); ledger.Ownership.HasOwned(name) {
 			cause = "the topic had an owner, but the latest assignment leaves it out; only another rebalance can assign it"
+		} else if !ledger.Traits(s.Leader).Has(clientprofile.IgnoresNewTopics) {
+			cause = "the leader's assignment leaves it out"
 		}
 		f.Message = fmt.Sprintf("group %q is stable, but no member owns a partition of topic %q, which has records; %s", f.Group, name, cause)
 		all = append(all, f)

@@ -49,7 +49,7 @@ func (l Lag) Explain() diagnose.Lag {
 		case e.CommittedAtRecord && g.committedAtLastRecord(p):
 			short = append(short, label)
 		default:
-			unsent[p.TopicPartition], unexplained = g.hasUnsentRecords(p, e), true
+			unsent[p.TopicPartition], unexplained = g.hasUnsentRecords(p), true
 		}
 	}
 	if len(short) > 0 && !commitsCorrectly {
@@ -63,10 +63,12 @@ func (l Lag) Explain() diagnose.Lag {
 }
 
 // hasUnsentRecords reports whether no client has been sent the end of a partition's lag.
-func (g group) hasUnsentRecords(p Partition, e ledger.LagEvidence) bool {
-	from := max(e.SentTo, p.position.Done)
-	return g.ledger != nil && g.Protocol != groupstate.Share &&
-		backend.CountRecords(g.b, p.Topic, p.Partition, from, p.End, p.position.ReadCommitted, 0) > 0
+func (g group) hasUnsentRecords(p Partition) bool {
+	if g.ledger == nil || g.Protocol == groupstate.Share {
+		return false
+	}
+	from := max(g.ledger.SentTo(p.TopicPartition), p.position.Done)
+	return backend.CountRecords(g.b, p.Topic, p.Partition, from, p.End, p.position.ReadCommitted, 0) > 0
 }
 
 // notFetched describes the members that send heartbeats and own a partition with unsent records.

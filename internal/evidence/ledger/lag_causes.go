@@ -8,8 +8,6 @@ type LagEvidence struct {
 	// offset. Otherwise it is 0. Skip describes that skip.
 	SkippedTo int64
 	Skip      Finding
-	// SentTo is the highest offset up to which records were sent to any client.
-	SentTo int64
 	// CommittedAtRecord means that a consumer committed an offset that was already in the log, and
 	// that the group has fetched beyond it.
 	CommittedAtRecord bool
@@ -32,9 +30,7 @@ func (g *Group) LagEvidence(tp TopicPartition) (e LagEvidence) {
 		}
 	}
 	reach := a.reach
-	e.SentTo = reach
 	for _, r := range a.readers {
-		e.SentTo = max(e.SentTo, r.reach)
 		if r.attribution() == own {
 			reach = max(reach, r.reach)
 		}
@@ -54,4 +50,20 @@ func (a *account) noteEndAtCommit(e *model.Event, log Log) {
 	case e.Offset != a.committed: // an idle consumer repeats its commit
 		a.endAtCommit = log.Bounds().To
 	}
+}
+
+// SentTo returns the offset up to which a partition's records may have been sent to the group. It
+// counts every reader, because a member may fetch with another client ID.
+func (g *Group) SentTo(tp TopicPartition) int64 {
+	a := g.accounts[tp]
+	if a == nil {
+		return 0
+	}
+	a.p.mu.Lock()
+	defer a.p.mu.Unlock()
+	reach := max(a.reach, a.sentUpTo())
+	for _, r := range a.readers {
+		reach = max(reach, r.reach)
+	}
+	return reach
 }
