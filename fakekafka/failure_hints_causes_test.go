@@ -158,8 +158,18 @@ func TestFailureNamesUnmatchedPattern(t *testing.T) {
 	g.AwaitStable(t, 1)
 	msg := timeoutMessage(t, func(ctx context.Context) error { return g.Owned(ctx, "audit.a", 0, "tail") })
 	require.Contains(t, msg, "\n    tail: epoch 1, owns nothing, subscribes to /audti\\..*/\n")
-	require.Contains(t, msg, "\n    tail subscribes to /audti\\..*/, which matches no topic; there are [\"__consumer_offsets\" \"audit.a\"]\n")
+	require.Contains(t, msg, "\n    tail subscribes to /audti\\..*/, which matches no topic's whole name; there are [\"__consumer_offsets\" \"audit.a\"]\n")
 	require.NoError(t, k.Topic("audti.b").Create(1))
 	g.AwaitOwner(t, "audti.b", 0, "tail")
 	require.NotContains(t, timeoutMessage(t, func(ctx context.Context) error { return g.Owned(ctx, "audit.a", 0, "tail") }), "matches no topic")
+}
+
+func TestFailureNamesAMemberThatIgnoredARebalance(t *testing.T) {
+	fakekafka.Bubble(t, func(t *testing.T, k *fakekafka.Cluster) {
+		g, m := k.Group("billing"), joinRaw(t, k, "billing", "worker")
+		require.NoError(t, g.Rebalance())
+		m.Do(m.heartbeat())
+		time.Sleep(5 * time.Minute)
+		require.Contains(t, timeoutMessage(t, stableWith(g, 1)), "never rejoined after it was told of a rebalance")
+	}, fakekafka.Topic("orders", 1))
 }

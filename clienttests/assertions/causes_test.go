@@ -68,6 +68,20 @@ func TestEveryWaitNamesTheCause(t *testing.T) {
 		}, input + " members idle", "kgo is not sending heartbeats; its client is still connected", "FastForward|no commit yet"},
 		"paused partition": {func(r relayTest) { r.client().PauseFetchTopics("orders") },
 			input + " idle", "kgo owns orders 0, but has not fetched", "heartbeats"},
+		"stuck handler": {func(r relayTest) { r.client() },
+			input + " idle", "have fetched all input, and have not committed 1 record", "has not fetched"},
+		"null key for a compacted topic": {func(r relayTest) {
+			r.k.Topic("receipts").SetConfig("cleanup.policy", "compact")
+			r.start("a")
+		}, "records", "INVALID_RECORD: .*compacted.* key", "other topics"},
+		"one partition without a group": {func(r relayTest) {
+			r.k.Topic("orders").AddPartitions(1)
+			r.k.Topic("orders").Produce(fk.V("unread").On(1))
+			cl, err := kgo.NewClient(kgo.SeedBrokers(r.k.Bootstrap()), kgo.Dialer(r.k.DialContext),
+				kgo.ConsumePartitions(map[string]map[int32]kgo.Offset{"orders": {0: kgo.NewOffset()}}))
+			require.NoError(r, err)
+			r.Cleanup(cl.Close)
+		}, "records", "have fetched only orders 0; orders 1 has records too", "owner"},
 		"wrong input": {func(r relayTest) {
 			r.k.Topic("purchases").Create(1)
 			r.start("a", kgo.ConsumeTopics("purchases"))
@@ -143,7 +157,9 @@ func TestHealthyGroupAddsNoCause(t *testing.T) {
 		r.client(kgo.ConsumerGroup("mail"), kgo.ConsumeTopics("receipts"), kgo.ConsumeResetOffset(kgo.NewOffset().AtEnd()))
 		text := r.message(time.Minute, r.receipt)
 		require.Contains(r, text, "1 Produce request")
-		require.NotRegexp(r, "group|process", text)
+		require.Contains(r, text, "group billing: it has committed all of its input, with no partition for 1 of its 2 members")
+		require.Equal(r, 1, strings.Count(text, "group"))
+		require.NotContains(r, text, "process")
 	})
 }
 

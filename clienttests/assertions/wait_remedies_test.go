@@ -80,8 +80,11 @@ var waitRemedies = map[string]func(r relayTest, follows bool) waitFunc{
 		return r.noLag
 	},
 	"give each consumer its own client.id": func(r relayTest, follows bool) waitFunc {
+		fetches := r.k.On(fk.Fetch).Hold() // otherwise their order would tell the consumers apart
 		r.client(kgo.FetchIsolationLevel(kgo.ReadCommitted()))
 		r.client(kgo.ConsumerGroup("audit"), kgo.ClientID(either(follows, "audit", "kgo")))
+		time.Sleep(time.Second)
+		fetches.Release()
 		time.Sleep(time.Second)
 		r.openTransaction("orders")
 		return r.noLag

@@ -19,6 +19,7 @@ type ClientTrace struct {
 	Unknown   []string   // requested topics that do not exist
 	AllTopics bool       // it has requested all topics, as a regex subscription does
 	Connected bool
+	InScope   bool // one of its connections has used a name of the scope
 }
 
 // ClientTraces returns the traces of all clients and scripted members, in order of their first
@@ -39,6 +40,7 @@ func (c *Cluster) ClientTraces(scope string) []*ClientTrace {
 			t = &ClientTrace{Client: e.Client}
 			traces[e.Client], order = t, append(order, t)
 		}
+		t.InScope = t.InScope || e.InScope(scope)
 		if !slices.Contains(t.Sent, e.Key) {
 			t.Sent = append(t.Sent, e.Key)
 		}

@@ -18,6 +18,9 @@ func (f *fetchOp) recordRead(l metadata.Locked, t *target, next int64) (again bo
 		return false
 	}
 	r, p := f.r, t.p
+	if !p.Fetched.Load() {
+		p.Fetched.Store(true)
+	}
 	if r.ResponseLost {
 		next = t.part.FetchOffset // the request shows a position, but no record reaches the client
 	}

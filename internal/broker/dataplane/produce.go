@@ -332,7 +332,11 @@ func (p *produceOp) response() protocol.Response {
 			}
 		}
 		if e.resp.ErrorCode != 0 && e.part != nil && !e.part.Deleted.Load() {
-			p.h.Journal.Rejected.Add(e.part.Topic, p.r.ClientID, wire.Code(e.resp.ErrorCode), e.resp.ErrorMessage)
+			reason := e.resp.ErrorMessage
+			if len(e.resp.ErrorRecords) > 0 { // the batch's message only wraps these
+				reason = e.resp.ErrorRecords[0].ErrorMessage
+			}
+			p.h.Journal.Rejected.Add(e.part.Topic, p.r.ClientID, wire.Code(e.resp.ErrorCode), reason)
 		}
 		t := &resp.Topics[at]
 		t.Partitions = append(t.Partitions, e.resp)

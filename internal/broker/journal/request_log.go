@@ -27,6 +27,9 @@ type RequestEntry struct {
 	scope   string
 }
 
+// InScope reports whether the request is known to belong to the scope with this prefix.
+func (e *RequestEntry) InScope(prefix string) bool { return strings.HasPrefix(e.scope, prefix) }
+
 // maxLogged limits the individual requests that a log keeps. Older ones are only counted.
 const maxLogged = 4096
 
@@ -167,7 +170,7 @@ type RequestQuery struct {
 
 func (q RequestQuery) matches(e *RequestEntry) bool {
 	return (q.Key == protocol.AnyKey || q.Key == e.Key) && (q.Client == "" || q.Client == e.Client) && (q.Group == "" || q.Group == e.Group) &&
-		(q.Broker == nil || *q.Broker == e.Broker) && strings.HasPrefix(e.scope, q.Scope) && Visible(q.VisibleTo, e.scope)
+		(q.Broker == nil || *q.Broker == e.Broker) && e.InScope(q.Scope) && Visible(q.VisibleTo, e.scope)
 }
 
 // Has reports whether q selects one of the log's recent requests.
@@ -211,7 +214,7 @@ func (j *Journal) WarnIfUnknownClient(what, client string) {
 	if n, _ := j.Requests(RequestQuery{Key: protocol.AnyKey, Client: client}); n > 0 {
 		return
 	}
-	j.Log.Warn(fmt.Sprintf("%s did nothing: no client of this client.id ever sent a request; %s", what, j.Senders(ScopeOf(client))))
+	j.Log.Warn(fmt.Sprintf("%s did nothing: no client of this client.id ever sent a request; %s", what, j.Senders("")))
 }
 
 // ClientsOf names some of the clients that sent the requests, for messages.
@@ -233,8 +236,11 @@ func FewOf(requests []RequestEntry, name func(*RequestEntry) string) (few []stri
 
 // Senders describes which clients have sent requests, for the messages of a scope.
 func (j *Journal) Senders(scope string) string {
-	if _, all := j.Requests(RequestQuery{Key: protocol.AnyKey, VisibleTo: scope}); len(all) > 0 {
+	if _, all := j.Requests(RequestQuery{Key: protocol.AnyKey, Scope: scope}); len(all) > 0 {
 		return "requests came from " + ClientsOf(all)
+	}
+	if scope != "" {
+		return "no request has carried a name of this scope"
 	}
 	return "no client has sent anything"
 }

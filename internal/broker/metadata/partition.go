@@ -47,6 +47,7 @@ type Partition struct {
 	compacted int64
 
 	Deleted atomic.Bool // set with mu held
+	Fetched atomic.Bool // a consumer has fetched it; for failure messages
 }
 
 // Append appends a batch to the log and notifies the watchers.

@@ -80,6 +80,8 @@ func (c *Conn) Diagnose(problem string) {
 	who := "a client"
 	if id := c.ClientID(); id != "" {
 		who = fmt.Sprintf("client %.100q", id)
+	} else if c.Owner != nil {
+		who = fmt.Sprintf("a client of process %.100q", c.Owner.Name)
 	}
 	text, level := fmt.Sprintf("%s on listener %s %s", who, c.Listener.Name, problem), slog.LevelDebug
 	scope := cmp.Or(journal.ScopeOf(c.FullName(c.ClientID())), c.Scope())

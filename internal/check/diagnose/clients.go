@@ -168,14 +168,14 @@ func (g Group) otherGroups(c *broker.ClientTrace) string {
 }
 
 // activity describes what a non-member did, and reports whether that concerned this group.
-func (g Group) activity(c *broker.ClientTrace, out groups.Event) (did string, forThis bool) {
+func (g groupFacts) activity(c *broker.ClientTrace, out groups.Event) (did string, forThis bool) {
 	closed := ""
 	if !c.Connected {
 		closed = "; its connections are closed"
 	}
 	switch {
 	case !out.At.IsZero():
-		return fmt.Sprintf("has been out of the group since %s: %s", g.timeOf(out.At), timeline.Describe(out)), true
+		return fmt.Sprintf("has been out of the group since %s: %s", g.timeOf(out.At), timeline.Describe(out)) + g.ignoredRebalance(c, out), true
 	case slices.Contains(c.Joins, display.Bounded(g.id)):
 		return "has sent a join request and is not a member yet", true
 	case slices.Contains(c.Groups, display.Bounded(g.id)):
@@ -184,12 +184,28 @@ func (g Group) activity(c *broker.ClientTrace, out groups.Event) (did string, fo
 		return fmt.Sprintf("has joined another group: %s", g.groupList(c.Joins)), false
 	case len(c.Groups) > 0:
 		return fmt.Sprintf("has asked for another group: %s%s", g.groupList(c.Groups), closed), false
+	case !c.InScope && len(c.Unknown) == 0: // it may belong to any scope
+		return "", false
 	}
 	pattern := ""
 	if c.AllTopics {
 		pattern = "; it asked for all topics, and " + g.Broker.Meta.Load().TopicsText(g.Scope)
 	}
 	return fmt.Sprintf("has sent no group request; it sent %s%s%s", apiList(c.Sent), closed, pattern), false
+}
+
+// ignoredRebalance returns a clause if a connected client expired after it was told to rejoin.
+func (g groupFacts) ignoredRebalance(c *broker.ClientTrace, out groups.Event) string {
+	var previous groups.EventKind
+	for _, e := range g.events {
+		if e.Member == out.Member && e.Kind != out.Kind {
+			previous = e.Kind
+		}
+	}
+	if out.Kind != groups.EventExpired || previous != groups.EventToldToRebalance || !c.Connected {
+		return ""
+	}
+	return "; it is still connected, but never rejoined after it was told of a rebalance"
 }
 
 // groupList formats group IDs and points out a likely typo.

@@ -22,17 +22,21 @@ type groupFacts struct {
 	expected int                       // the argument of ExpectMembers
 	unloaded bool                      // its coordinator is not running
 
-	lastFastForward time.Time
+	lastCommit, lastFastForward time.Time
 }
 
 // facts takes the snapshot. history holds the events of the cluster.
 func (g Group) facts(history []groups.Event) groupFacts {
 	f := groupFacts{Group: g, topics: map[string]bool{}, silent: map[string]string{}}
 	for _, e := range history {
-		if e.Group == g.id && e.Kind != groups.EventCommitted {
-			f.events = append(f.events, e)
-		} else if e.Kind == journal.EventTimeMoved {
+		switch {
+		case e.Kind == journal.EventTimeMoved:
 			f.lastFastForward = e.At
+		case e.Group != g.id:
+		case e.Kind == groups.EventCommitted:
+			f.lastCommit = e.At
+		default:
+			f.events = append(f.events, e)
 		}
 	}
 	co := g.Broker.Groups

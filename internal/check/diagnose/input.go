@@ -11,13 +11,12 @@ import (
 	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
 	"github.com/fakekafka/fakekafka/internal/kafka/clientprofile"
 	"github.com/fakekafka/fakekafka/internal/kafka/groupstate"
-	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
-// This file explains why a group has not read or committed its input.
+// This file explains why a group has not read its input.
 
 // Lag is what package progress has found out about a group's lag. Each text is one line.
 type Lag struct {
@@ -28,6 +27,7 @@ type Lag struct {
 	Short   []string           // commits that are one short
 	Unread  []string           // records that their owner has not fetched
 	Ignored []string           // the advice to use Only
+	AllSent bool               // the group has been sent all records of its lag
 	// Explained means that Dropped, Skipped and Short account for all of the lag.
 	Explained bool
 }
@@ -49,7 +49,7 @@ func (g groupFacts) unreadInput(w Wait) []Cause {
 	}
 	all := []Cause{g.unowned(lag), g.unfinishedRebalance(), g.emptyInput(w)}
 	if w.For == Records {
-		return append(all, g.skipped(w), Possible.Of("topics", lag.Dropped...), Possible.Of("members", lag.Unread...))
+		return append(all, g.skipped(w), Possible.Of("topics", lag.Dropped...), Possible.Of("members", lag.Unread...), g.position(lag))
 	}
 	if g.state.Protocol == groupstate.Share { // its skipped records do not count as lag
 		all = append(all, g.skipped(w))
@@ -61,7 +61,7 @@ func (g groupFacts) unreadInput(w Wait) []Cause {
 		lag.Short = nil // the last commit may be waiting
 		return slices.Concat(all, lag.Causes(), []Cause{Certain.Of("connections", blocked...)})
 	}
-	return slices.Concat(all, lag.Causes(), []Cause{g.missingCommits(lag)})
+	return slices.Concat(all, lag.Causes(), []Cause{g.missingCommits(lag), g.position(lag)})
 }
 
 // SkipText describes skipped records, with the remedy if the group had no committed offset.
@@ -178,41 +178,4 @@ func (g groupFacts) emptyInput(w Wait) Cause {
 		text += "; records are in " + quoteSome(written)
 	}
 	return Possible.Of("", text)
-}
-
-// missingCommits explains why live members have not committed.
-func (g groupFacts) missingCommits(lag Lag) Cause {
-	if lag.Explained || g.live() == 0 || g.state.Protocol == groupstate.Share {
-		return Cause{}
-	}
-	for _, r := range slices.Backward(g.rejected) {
-		if r.IsCommit() {
-			return Certain.Of("", fmt.Sprintf("the latest commit, by client %q at %s, was rejected: %s", r.ClientID, g.timeOf(r.At), r.Cause))
-		}
-	}
-	plain, transactional := g.CommitCounts()
-	var parts []string
-	if plain+transactional == 0 {
-		parts = append(parts, "its clients have sent no commit yet")
-	}
-	// With exactly-once processing, the default interval is 100 ms.
-	if isStreams(g.state) && lag.Total > 0 && transactional == 0 {
-		parts = append(parts, "Kafka Streams commits every commit.interval.ms, which is 30 s by default")
-	}
-	if len(parts) == 0 {
-		return Cause{}
-	}
-	return Possible.Of("", strings.Join(parts, "; "))
-}
-
-// CommitCounts returns the numbers of commit requests that clients have sent for the group.
-func (g Group) CommitCounts() (plain, transactional int) {
-	plain, _ = g.Broker.Journal.Requests(journal.RequestQuery{Key: wire.OffsetCommit, Group: g.id})
-	transactional, _ = g.Broker.Journal.Requests(journal.RequestQuery{Key: wire.TxnOffsetCommit, Group: g.id})
-	return plain, transactional
-}
-
-// isStreams reports whether the group belongs to a Kafka Streams application.
-func isStreams(s groups.State) bool {
-	return s.Protocol == groupstate.Streams || s.Assignor == "stream"
 }

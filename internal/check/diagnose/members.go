@@ -31,7 +31,7 @@ func (g groupFacts) badSubscriptions() Cause {
 		if unknown {
 			hints = append(hints, fmt.Sprintf("%s subscribes to %s", g.label(m), g.missingTopics(m.Subscribed)))
 		} else {
-			hints = append(hints, fmt.Sprintf("%s subscribes to /%s/, which matches no topic; %s", g.label(m), display.Name(m.SubscribedRegex), g.Broker.Meta.Load().TopicsText(g.Scope)))
+			hints = append(hints, fmt.Sprintf("%s subscribes to /%s/, which matches no topic's whole name; %s", g.label(m), display.Name(m.SubscribedRegex), g.Broker.Meta.Load().TopicsText(g.Scope)))
 		}
 	}
 	return Cause{Certain, hints, "members", n}

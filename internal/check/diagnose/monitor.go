@@ -28,6 +28,7 @@ const (
 	Denied             = "denied"
 	UnconnectedProcess = "unconnected-process"
 	MemoryFull         = "memory-full"
+	DroppedDeadLetters = "dropped-dead-letters" // package share logs it as LossDiagnosis
 )
 
 const (

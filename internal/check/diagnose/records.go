@@ -7,13 +7,15 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/text/display"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
 // missingRecords explains why records may not have reached a topic. inputs are the groups' topics.
 func (c Cluster) missingRecords(topic string, inputs map[string]bool) []Cause {
 	var letters []string
 	c.Broker.Loop.Inspect(func() { letters = c.Broker.Shares.LetterProblems(topic) })
-	all := []Cause{Certain.Of("partitions", letters...)}
+	all := []Cause{Certain.Of("partitions", letters...), c.partlyRead(topic, inputs)}
 	n, recent := c.Broker.Journal.Requests(journal.RequestQuery{Key: wire.Produce, VisibleTo: c.Scope})
 	if n == 0 {
 		return append(all, Background.Of("", "no client has sent a Produce; "+c.Broker.Journal.Senders(c.Scope)))
@@ -26,6 +28,27 @@ func (c Cluster) missingRecords(topic string, inputs map[string]bool) []Cause {
 	}
 	arrived := fmt.Sprintf("%d Produce request(s) arrived, for any topic, from %s", n, journal.ClientsOf(recent))
 	return append(all, Background.Of("", arrived), c.writtenInstead(topic, inputs))
+}
+
+// partlyRead lists the topics of which consumers without a group fetch only some partitions.
+func (c Cluster) partlyRead(except string, inputs map[string]bool) Cause {
+	var hints []string
+	meta := c.Broker.Meta.Load()
+	written, _ := meta.ApplicationTopics(c.Scope)
+	for _, name := range written {
+		var read, unread []int32
+		for _, p := range meta.Topic(name).Partitions {
+			if start, end, _ := c.Broker.Meta.LogEnds(name, p.Index); p.Fetched.Load() {
+				read = append(read, p.Index)
+			} else if end > start {
+				unread = append(unread, p.Index)
+			}
+		}
+		if name != except && !inputs[name] && len(read) > 0 && len(unread) > 0 {
+			hints = append(hints, fmt.Sprintf("no member of a group reads %s, and clients have fetched only %[1]s %s; %[1]s %[3]s has records too", name, textfmt.Ranges(read), textfmt.Ranges(unread)))
+		}
+	}
+	return Possible.Of("topics", hints...)
 }
 
 // writtenInstead lists the topics that have records while the awaited one has none.
@@ -65,5 +88,9 @@ func (c Cluster) blockedOutput(inputs map[string]bool) []Cause {
 }
 
 func rejectedText(topic string, r journal.RejectedBatches) string {
-	return fmt.Sprintf("rejected batches for topic %s: %d, the last one from %q with %s", topic, r.N, r.Client, r.Code)
+	text := fmt.Sprintf("rejected batches for topic %s: %d, the last one from %q with %s", topic, r.N, r.Client, r.Code)
+	if r.Code == wire.InvalidRecord && r.Reason != "" { // the other codes name their reason
+		text += ": " + display.OneLine(r.Reason)
+	}
+	return text
 }

@@ -22,6 +22,7 @@ func (l Lag) Explain() diagnose.Lag {
 	unsent := map[ledger.TopicPartition]bool{}
 	var short []string
 	var topic string
+	var sent int64
 	var unsubscribed, commitsCorrectly, unexplained bool
 	for _, p := range l.Partitions {
 		var e ledger.LagEvidence
@@ -48,8 +49,12 @@ func (l Lag) Explain() diagnose.Lag {
 			found.Unowned[topic], unexplained = append(found.Unowned[topic], p.Partition), true
 		case e.CommittedAtRecord && g.committedAtLastRecord(p):
 			short = append(short, label)
+		case g.ledger == nil || g.Protocol == groupstate.Share: // what was sent is unknown
+			unexplained = true
+		case g.hasUnsentRecords(p):
+			unsent[p.TopicPartition], unexplained = true, true
 		default:
-			unsent[p.TopicPartition], unexplained = g.hasUnsentRecords(p), true
+			sent, unexplained = sent+p.Lag, true
 		}
 	}
 	if len(short) > 0 && !commitsCorrectly {
@@ -57,16 +62,13 @@ func (l Lag) Explain() diagnose.Lag {
 			"unless the application is still handling that record, it must commit the record's offset + 1",
 			strings.Join(textfmt.Few(short, "partitions"), ", "))}
 	}
-	found.Unread = g.notFetched(unsent)
+	found.Unread, found.AllSent = g.notFetched(unsent), sent == l.Total
 	found.Explained = l.Total > 0 && !unexplained && (len(short) == 0 || !commitsCorrectly)
 	return found
 }
 
 // hasUnsentRecords reports whether no client has been sent the end of a partition's lag.
 func (g group) hasUnsentRecords(p Partition) bool {
-	if g.ledger == nil || g.Protocol == groupstate.Share {
-		return false
-	}
 	from := max(g.ledger.SentTo(p.TopicPartition), p.position.Done)
 	return backend.CountRecords(g.b, p.Topic, p.Partition, from, p.End, p.position.ReadCommitted, 0) > 0
 }

@@ -52,8 +52,7 @@ func (a *account) noteEndAtCommit(e *model.Event, log Log) {
 	}
 }
 
-// SentTo returns the offset up to which a partition's records may have been sent to the group. It
-// counts every reader, because a member may fetch with another client ID.
+// SentTo returns the offset up to which a partition's records may have been sent to the group.
 func (g *Group) SentTo(tp TopicPartition) int64 {
 	a := g.accounts[tp]
 	if a == nil {
@@ -61,9 +60,5 @@ func (g *Group) SentTo(tp TopicPartition) int64 {
 	}
 	a.p.mu.Lock()
 	defer a.p.mu.Unlock()
-	reach := max(a.reach, a.sentUpTo())
-	for _, r := range a.readers {
-		reach = max(reach, r.reach)
-	}
-	return reach
+	return max(a.reach, a.sentUpTo())
 }

@@ -126,6 +126,17 @@ func (d *deliveries) truncate(gone Span) {
 	d.waiting = slices.DeleteFunc(d.waiting, response.empty)
 }
 
+// hasReports reports whether a handler has marked a record of the partition as handled.
+func (a *account) hasReports() bool {
+	h := a.p.handlings[a.group]
+	if h == nil {
+		return false
+	}
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return h.marked
+}
+
 // withoutReceived removes from set what the group's own readers have received, and what the
 // application has reported.
 func (a *account) withoutReceived(set spans) spans {

@@ -88,8 +88,10 @@ func (a *account) evaluateSkip(s *skip) (f Finding, ok bool) {
 		f.Pending = a.mayConfirm(unproven)
 		a.watched = a.watched || f.Pending
 		f.Text = fmt.Sprintf("cannot check %s of %s: the owner fetched from %d on, and nothing shows that a client "+
-			"received the earlier response with these records; commit an offset first, or %s",
-			unproven, a.label(), s.offset, a.audience.Pick("call MarkHandled in the handler", "mark each record as handled"))
+			"received the earlier response with these records; commit an offset first", unproven, a.label(), s.offset)
+		if !a.hasReports() {
+			f.Text += a.audience.Pick(", or call MarkHandled in the handler", ", or mark each record as handled")
+		}
 		return f, true
 	}
 	unshared := a.withoutSent(missing, ambiguous)
