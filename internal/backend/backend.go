@@ -28,9 +28,13 @@ type Backend interface {
 	// pass, because "not found" could mean "not reachable".
 	Err() error
 
+	// Look calls fn and waits for it. The embedded broker runs fn on its control loop, so groups and
+	// transactions do not change meanwhile, and fn must not block.
 	Look(fn func())
 	Await(ctx context.Context, check func() bool) error
 	AwaitDrain(ctx context.Context) error
+	// Rest waits until the scripted members are idle: each has finished its requests or is blocked
+	// in one. A real cluster has no such members.
 	Rest()
 
 	CreateTopicNow(TopicSpec) error
@@ -51,6 +55,8 @@ type Backend interface {
 	OffsetAt(topic string, partition int32, at time.Time) (int64, error)
 
 	GroupState(group string) (groups.State, bool)
+	// Unled reports whether the group has no coordinator, because its partition of __consumer_offsets
+	// has no leader. The group may then exist although GroupState does not find it.
 	Unled(group string) bool
 	// SetCommitted commits offsets as an admin client does. It returns ErrGroupNotEmpty if the
 	// group has members.

@@ -276,8 +276,13 @@ func (g *Group) removalOf(c *Client) (best *record) {
 		if r.removal.Client != id {
 			continue
 		}
+		sameClient := r.client == c
+		sameProcess := r.client.Process == c.Process
+		unclaimed := !continued[r]
+		sameClientInProcess := r.client.Within == c.Within
+		// Each criterion outweighs all later ones together.
 		score := 1
-		for _, holds := range [...]bool{r.client == c, r.client.Process == c.Process, !continued[r], r.client.Within == c.Within} {
+		for _, holds := range [...]bool{sameClient, sameProcess, unclaimed, sameClientInProcess} {
 			if score *= 2; holds {
 				score++
 			}

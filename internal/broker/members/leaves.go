@@ -9,6 +9,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/groups/model"
 	"github.com/fakekafka/fakekafka/internal/kafka/groupstate"
+	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
@@ -18,26 +19,15 @@ import (
 // That must change only when the leaves take effect. A leave is therefore deferred only if the shard
 // would accept it, and only until a response or an expiry would depend on it.
 
-// leaveOf returns the IDs of the one member that a request removes. ok is false for any other request.
+// leaveOf returns the IDs of the one member that a request removes, if that leave may be deferred.
 func leaveOf(body kmsg.Request) (member string, instance *string, ok bool) {
-	switch req := body.(type) {
-	case *kmsg.LeaveGroupRequest:
-		if req.Version < 3 {
-			return req.MemberID, nil, true
-		}
-		if len(req.Members) == 1 {
-			return req.Members[0].MemberID, req.Members[0].InstanceID, true
-		}
-	case *kmsg.ConsumerGroupHeartbeatRequest:
-		isStaticLeave := req.MemberEpoch == -2 && req.InstanceID != nil
-		return req.MemberID, req.InstanceID, req.MemberEpoch == -1 || isStaticLeave
-	case *kmsg.ShareGroupHeartbeatRequest:
-		return req.MemberID, nil, req.MemberEpoch == -1
-	case *kmsg.StreamsGroupHeartbeatRequest:
-		// The other members learn of a shutdown in their next response.
-		return req.MemberID, req.InstanceID, req.MemberEpoch == -1 && !req.ShutdownApplication
+	leave, _ := wire.LeaveOf(body)
+	ok = leave.Final || leave.Temporary
+	if req, isStreams := body.(*kmsg.StreamsGroupHeartbeatRequest); isStreams {
+		// The shard rejects a static member, and the others learn of a shutdown in their next response.
+		ok = leave.Final && !req.ShutdownApplication
 	}
-	return "", nil, false
+	return leave.ID, leave.Instance, ok && leave.ID != ""
 }
 
 // leaver returns the member that a request removes, or "".

@@ -54,8 +54,7 @@ func (g *Group) noteJoin(ev *model.Event, from *Request) {
 		g.removed = slices.DeleteFunc(g.removed, func(other *record) bool { return other == r })
 	}
 	key := kmsg.Key(from.Body.Key())
-	supportsLockstep := key == kmsg.JoinGroup || key == kmsg.ConsumerGroupHeartbeat
-	if from.Sender.Scripted || !supportsLockstep || g.InLockstep() {
+	if from.Sender.Scripted || !supportsLockstep(key) || g.InLockstep() {
 		return // lockstep would change nothing
 	}
 	h, join := &g.history, Change{display.Bounded(from.Sender.ID), ev.Kind, ev.At}

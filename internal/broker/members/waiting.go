@@ -44,7 +44,7 @@ func (g *Group) keepOut(wall time.Time, sh Shard, req *Request) bool {
 		r = g.enlist(wall, req)
 	default:
 		// A client that has given up sends a leaving heartbeat, and may stay connected.
-		if beat, ok := req.Body.(*kmsg.ConsumerGroupHeartbeatRequest); ok && beat.MemberEpoch < 0 {
+		if _, leaves := wire.LeaveOf(req.Body); leaves && wire.Key(req.Body.Key()) == wire.ConsumerGroupHeartbeat {
 			g.withdraw(req.Sender)
 		}
 		return false
@@ -55,15 +55,15 @@ func (g *Group) keepOut(wall time.Time, sh Shard, req *Request) bool {
 	return true
 }
 
-// joinOf returns the IDs that a join names. ok is false for any other request.
+// joinOf is wire.JoinOf for the protocols that lockstep supports, which excludes share and streams.
 func joinOf(body kmsg.Request) (member string, instance *string, ok bool) {
-	switch req := body.(type) {
-	case *kmsg.JoinGroupRequest:
-		return req.MemberID, req.InstanceID, true
-	case *kmsg.ConsumerGroupHeartbeatRequest:
-		return req.MemberID, req.InstanceID, req.MemberEpoch == 0
-	}
-	return "", nil, false
+	m, isJoin := wire.JoinOf(body)
+	return m.ID, m.Instance, isJoin && supportsLockstep(kmsg.Key(body.Key()))
+}
+
+// supportsLockstep reports whether lockstep controls the members that join with this API.
+func supportsLockstep(key kmsg.Key) bool {
+	return key == kmsg.JoinGroup || key == kmsg.ConsumerGroupHeartbeat
 }
 
 // addsMember reports whether a request would make the group larger.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 	"github.com/fakekafka/fakekafka/internal/search/schedule"
 )
 
@@ -115,15 +116,14 @@ func (in *injector) leavesLag(commit *kmsg.OffsetCommitRequest) bool {
 // givesUp reports whether a request shows that the application has abandoned its transaction or
 // left its group.
 func givesUp(req kmsg.Request) bool {
-	switch req := req.(type) {
-	case *kmsg.EndTxnRequest:
-		return !req.Commit
-	case *kmsg.LeaveGroupRequest:
-		return true
-	case *kmsg.ConsumerGroupHeartbeatRequest:
-		return req.MemberEpoch < 0
+	if end, ok := req.(*kmsg.EndTxnRequest); ok {
+		return !end.Commit
 	}
-	return false
+	// The leave of a share or streams member does not count. The end of an outage decides which
+	// requests are steps, so counting it would change what existing replay strings mean.
+	_, leaves := wire.LeaveOf(req)
+	key := wire.Key(req.Key())
+	return leaves && key != wire.ShareGroupHeartbeat && key != wire.StreamsGroupHeartbeat
 }
 
 // freeAttempts is how many retries an outage fails at once. Later ones take longer and longer, so

@@ -127,14 +127,12 @@ func groupOf(req kmsg.Request) string {
 
 // joinsAsNew reports whether a request creates a new dynamic member. Call it before name.
 func joinsAsNew(req kmsg.Request, inc *incarnation) bool {
-	switch req := req.(type) {
-	case *kmsg.JoinGroupRequest:
-		return req.MemberID == "" && req.InstanceID == nil
-	case *kmsg.ConsumerGroupHeartbeatRequest:
-		_, known := inc.owned[req.MemberID]
-		return req.MemberEpoch == 0 && req.InstanceID == nil && (req.MemberID == "" || !known)
-	}
-	return false
+	m, joins := wire.JoinOf(req)
+	_, known := inc.owned[m.ID]
+	// A KIP-848 client may choose its own ID. Share and streams members are not followed in owned.
+	key := wire.Key(req.Key())
+	isNew := (key == wire.JoinGroup && m.ID == "") || (key == wire.ConsumerGroupHeartbeat && (m.ID == "" || !known))
+	return joins && isNew && m.Instance == nil
 }
 
 // learn records what a response reveals about topics and the client.
@@ -149,6 +147,7 @@ func (n *namer) learn(c *fakekafka.Call, inc *incarnation) {
 	case *kmsg.FetchResponse:
 		inc.fetchSession = inc.fetchSession || resp.SessionID != 0
 	case *kmsg.JoinGroupResponse:
+		// Unlike wire.IdentifiesConsumer, any protocol type counts: any member can be evicted.
 		if resp.ErrorCode == 0 {
 			inc.group = groupOf(c.Request)
 			inc.session = time.Duration(c.Request.(*kmsg.JoinGroupRequest).SessionTimeoutMillis) * time.Millisecond

@@ -11,6 +11,7 @@ import (
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/core"
+	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 	"github.com/fakekafka/fakekafka/internal/search/schedule"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
@@ -69,19 +70,8 @@ func (d *disturbance) reached(group string) bool {
 
 // noteGroupResponse follows the assignments of a client, and what it knows about a rebalance.
 func (in *injector) noteGroupResponse(c *fakekafka.Call, cl *client) {
-	var assigns, notifies bool
-	switch resp := c.Response.(type) {
-	case *kmsg.HeartbeatResponse:
-		notifies = resp.ErrorCode != 0
-	case *kmsg.SyncGroupResponse:
-		assigns = resp.ErrorCode == 0
-	case *kmsg.ConsumerGroupHeartbeatResponse:
-		assigns = resp.Assignment != nil
-	case *kmsg.ShareGroupHeartbeatResponse:
-		assigns = resp.Assignment != nil
-	case *kmsg.StreamsGroupHeartbeatResponse:
-		assigns = resp.ActiveTasks != nil
-	}
+	heartbeat, _ := c.Response.(*kmsg.HeartbeatResponse)
+	assigns, notifies := wire.Assigns(c.Response), heartbeat != nil && heartbeat.ErrorCode != 0
 	if !assigns && !notifies {
 		return
 	}

@@ -109,17 +109,12 @@ func hasRecords(resp kmsg.Response) bool {
 	return false
 }
 
-// groupOf returns the group that a request joins as a consumer, or commits to.
+// groupOf returns the group that a request joins as a consumer, or commits to. A group of another
+// protocol type does not count, because it has no lag to wait for.
 func groupOf(req kmsg.Request) (group string, joins bool) {
-	switch req := req.(type) {
-	case *kmsg.JoinGroupRequest:
-		if req.ProtocolType == "consumer" {
-			return wire.GroupOf(req), true
-		}
-	case *kmsg.ConsumerGroupHeartbeatRequest, *kmsg.ShareGroupHeartbeatRequest, *kmsg.StreamsGroupHeartbeatRequest:
-		return wire.GroupOf(req), true
-	case *kmsg.OffsetCommitRequest, *kmsg.TxnOffsetCommitRequest:
-		return wire.GroupOf(req), false
+	key, joins := wire.Key(req.Key()), wire.IdentifiesConsumer(req)
+	if joins || key == wire.OffsetCommit || key == wire.TxnOffsetCommit {
+		return wire.GroupOf(req), joins
 	}
 	return "", false
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 )
 
 // startAtInput makes every group start at the first record of a partition for which it has no
@@ -51,8 +52,9 @@ func (r *run) startAtInput() {
 	k.On(fakekafka.Fetch).Optional().Before(given.noteFetch)
 	k.On(fakekafka.AnyAPI).Optional().Observe(given.noteAssignment)
 	k.On(fakekafka.ShareGroupHeartbeat).Optional().Before(func(c *fakekafka.Call) {
-		if req := c.Request.(*kmsg.ShareGroupHeartbeatRequest); req.MemberEpoch == 0 && req.GroupID != "" {
-			_ = k.Group(req.GroupID).SetConfig("share.auto.offset.reset", "earliest") // an error fails the run
+		group := wire.GroupOf(c.Request)
+		if _, joins := wire.JoinOf(c.Request); joins && group != "" {
+			_ = k.Group(group).SetConfig("share.auto.offset.reset", "earliest") // an error fails the run
 		}
 	})
 }
@@ -119,16 +121,10 @@ func (g *givenStarts) noteFetch(c *fakekafka.Call) {
 
 // noteAssignment forgets an incarnation's starts, because its client may look up its positions again.
 func (g *givenStarts) noteAssignment(c *fakekafka.Call) {
-	assigns := false
-	switch resp := c.Response.(type) {
-	case *kmsg.SyncGroupResponse:
-		assigns = true
-	case *kmsg.ConsumerGroupHeartbeatResponse:
-		assigns = resp.Assignment != nil
-	case *kmsg.StreamsGroupHeartbeatResponse:
-		assigns = resp.ActiveTasks != nil
-	}
-	if assigns {
+	// After a failed SyncGroup, the client joins again and may have dropped its positions too. The
+	// assignment of a share group does not count, because its members have no positions.
+	_, isSync := c.Response.(*kmsg.SyncGroupResponse)
+	if isSync || (wire.Assigns(c.Response) && c.API != fakekafka.ShareGroupHeartbeat) {
 		g.mu.Lock()
 		defer g.mu.Unlock()
 		delete(g.byProcess, c.Process)

@@ -6,9 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kmsg"
-
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 )
 
 const (
@@ -22,17 +21,9 @@ func (r *run) noteStart(c *fakekafka.Call) {
 	if c.Process == nil {
 		return
 	}
-	switch req := c.Request.(type) {
-	case *kmsg.JoinGroupRequest:
-		if req.ProtocolType == "consumer" {
-			r.started.Store(true)
-		}
-	case *kmsg.ProduceRequest:
-		if len(r.input) == 0 {
-			r.started.Store(true)
-		}
-	case *kmsg.FetchRequest, *kmsg.ConsumerGroupHeartbeatRequest, *kmsg.ShareGroupHeartbeatRequest, *kmsg.StreamsGroupHeartbeatRequest,
-		*kmsg.OffsetCommitRequest, *kmsg.TxnOffsetCommitRequest:
+	commits := c.API == fakekafka.OffsetCommit || c.API == fakekafka.TxnOffsetCommit
+	consumes := wire.IdentifiesConsumer(c.Request) || c.API == fakekafka.Fetch || commits
+	if consumes || (c.API == fakekafka.Produce && len(r.input) == 0) {
 		r.started.Store(true)
 	}
 }
