@@ -73,7 +73,7 @@ func (r *Run) StartWorkload(start func() Workload) {
 // Finish lets the applications finish, stops them and fails the run for a broken promise.
 // The first run has no reference yet, so it only records its output.
 func (r *Run) Finish(*inject.Run) {
-	if len(r.promises) == 0 && r.workload == nil || !r.awaitEnd() {
+	if (len(r.promises) == 0 && r.workload == nil) || !r.awaitEnd() {
 		return
 	}
 	for _, cl := range r.in.Running() {
@@ -118,7 +118,7 @@ func (r *Run) judge(out output) {
 
 func rejectsOnce(f schedule.Fault) bool { return f.Kind.RejectsOnce() }
 
-func (r *Run) result() output {
+func (r *Run) finalOutput() output {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.output
@@ -126,7 +126,7 @@ func (r *Run) result() output {
 
 // Learn makes the output of the first run the reference. That run had these steps.
 func (j *Judge) Learn(first *Run, steps []schedule.Step) error {
-	j.first, j.learned = first.result(), true
+	j.first, j.learned = first.finalOutput(), true
 	for _, p := range j.promises {
 		ref, err := newReference(p, j.first, j.setting)
 		if err != nil {
@@ -139,7 +139,7 @@ func (j *Judge) Learn(first *Run, steps []schedule.Step) error {
 
 // Compare returns an error if another run without faults differs from the reference.
 func (j *Judge) Compare(second *Run) error {
-	out := second.result()
+	out := second.finalOutput()
 	for _, ref := range j.references {
 		if text := ref.variation(out); text != "" {
 			return fmt.Errorf("two runs without faults wrote different records to topic %q: %s", ref.Topic, text)

@@ -3,39 +3,29 @@ package judge
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/kafka/groupstate"
+	"github.com/fakekafka/fakekafka/internal/schemas"
+	"github.com/fakekafka/fakekafka/internal/search/schedule"
 )
 
 const pollInterval = 100 * time.Millisecond
 
-// watch polls a run whose test has returned. Its times are on the run's clock, which stops in faults.
+// watch collects the facts of a run whose test has returned.
 type watch struct {
 	*Run
-	waitLimit time.Duration
-	pace      pace // of the first run, which fills it in as it goes
-	pause     time.Duration
-
-	// What the latest poll has seen.
-	now       time.Duration
+	facts
+	pause     time.Duration        // between polls
 	processes []*fakekafka.Process // the current incarnation of each application
-	exited    bool                 // no application runs or will be restarted
-	starting  bool
-	usage     usage
-	lags      []lag
-	behind    error // why the applications have not caught up, or nil
 	state     state
-
-	began, active time.Duration // active is the time of the latest activity
-	caughtUp      time.Duration // when the applications first caught up; 0 until then
-	calls         int           // the external steps up to the latest activity
-	result        cachedResult
+	calls     int // the external steps up to the latest activity
+	checked   cachedResult
 }
 
 // state changes with each activity.
@@ -44,35 +34,43 @@ type state struct {
 	lag, written   int64
 }
 
-// lag is a partition with records that a group has not committed.
-type lag struct {
-	fakekafka.PartitionLag
-	group string
-	// groupCommits and topicCommits report whether the group has committed any partition, and any of
-	// this topic.
-	groupCommits, topicCommits bool
+func newWatch(r *Run) *watch {
+	in := r.in
+	f := facts{
+		firstRun: r.learning(), command: r.workload != nil, bubble: in.Bubble, inMemory: in.InMemory,
+		faults: len(in.Schedule), baseline: in.Baseline, pace: r.first.pace,
+		waitLimit: core.Of(in.Cluster()).Options.WaitLimit, shortWait: in.Limits.Wait,
+		began: in.Elapsed(), behind: errors.New("it has not started"),
+	}
+	f.active, f.settle = f.began, f.waitLimit/settleShare
+	if f.command {
+		f.settle = r.workload.Settle()
+	}
+	if f.firstRun {
+		f.pace.steps = map[schedule.Step]timing{}
+	}
+	for _, p := range r.promises {
+		f.guarantees = append(f.guarantees, p.Guarantee)
+	}
+	return &watch{Run: r, facts: f, state: state{written: r.written()}}
 }
 
-// rest returns for how long no process has started, joined, received records, written output or
-// committed.
-func (w *watch) rest() time.Duration { return w.now - w.active }
-
-// poll waits for a moment and looks at the run again. It reports false if the run has been abandoned.
+// poll waits for a moment and updates the facts. It reports false if the run has been abandoned.
 func (w *watch) poll() bool {
 	longest := pollInterval
-	if w.in.Bubble {
+	if w.bubble {
 		longest = 5 * time.Second
 	}
 	w.pause = min(max(2*w.pause, time.Millisecond), longest)
 	if w.behind == nil && concurrent.ClosedWithin(w.in.Done(), w.pause) {
 		return false
 	}
-	// These come first, so that the rest is at least as new.
+	// These come first, so that the other facts are at least as new.
 	w.exited, w.processes = len(w.in.Running()) == 0, w.in.Processes()
 	behind := w.awaitIdle()
 	w.usage = w.traffic.usage(w.processes)
 	w.lags = w.readLags()
-	w.starting = w.missingConsumers() > 0
+	w.starting, w.assigned = w.missingConsumers() > 0, w.readAssigned()
 	w.now = w.in.Elapsed()
 	// Requests come and go, so an idle cluster counts as idle until the next activity.
 	before := w.state
@@ -81,8 +79,21 @@ func (w *watch) poll() bool {
 	}
 	if w.behind != nil && behind == nil { // awaitIdle has not waited
 		concurrent.ClosedWithin(w.in.Done(), w.pause)
+		w.assigned = w.readAssigned()
 	}
+	w.fetchedAll = w.readFetchedAll()
+	w.readSteps()
 	return !concurrent.Closed(w.in.Done())
+}
+
+// readSteps updates the facts that come from the recorded steps.
+func (w *watch) readSteps() {
+	w.observed, w.pending = w.in.Observed(), w.in.Pending()
+	w.committed = w.in.Visited(func(v schedule.Visit) bool { return v.Advances })
+	w.callsOut = w.in.Visited(func(v schedule.Visit) bool {
+		return v.API == fakekafka.External && !strings.HasPrefix(v.Resource, schemas.StepPrefix)
+	})
+	w.calledWhileIdle = w.in.Calls() > w.calls
 }
 
 // missingConsumers counts the consumers of the first run that have yet to begin. A process that did not
@@ -108,7 +119,7 @@ func (w *watch) awaitIdle() error {
 	ctx, cancel := context.WithTimeout(context.Background(), wait)
 	defer cancel()
 	var err error
-	if w.workload == nil {
+	if !w.command {
 		err = w.in.Cluster().Idle(ctx)
 	} else {
 		// The command has its own rules for the steps that follow a commit.
@@ -129,22 +140,6 @@ func (w *watch) awaitIdle() error {
 	return err
 }
 
-// stillBehind corrects the result of awaitIdle with what has happened since, and with what the first
-// run has shown.
-func (w *watch) stillBehind(err error, lagGrew bool) error {
-	switch {
-	case w.starting:
-		return errors.New("it has not begun to consume")
-	case w.workload != nil && len(w.usage.groups) < w.pace.groups:
-		return fmt.Errorf("it uses %d of the %d groups that it used without faults", len(w.usage.groups), w.pace.groups)
-	case err == nil && lagGrew && !w.exited:
-		return errors.New("it has new input")
-	case len(w.pace.uncommitted) > 0 && len(w.lags) == 0 && w.assigned():
-		return nil
-	}
-	return err
-}
-
 // readLags leaves out the topics that the applications are known not to commit.
 func (w *watch) readLags() (all []lag) {
 	for _, id := range w.usage.groups {
@@ -157,7 +152,7 @@ func (w *watch) readLags() (all []lag) {
 		}
 		for _, p := range partitions {
 			if p.Lag > 0 && !slices.Contains(w.pace.uncommitted, p.Topic) {
-				all = append(all, lag{p, id, len(commits) > 0, commits[p.Topic]})
+				all = append(all, lag{p, len(commits) > 0, commits[p.Topic]})
 			}
 		}
 	}
@@ -175,18 +170,18 @@ func (w *watch) noteActivity() (changed bool) {
 	if now == w.state && !w.starting {
 		return false
 	}
-	if w.learning() && now.written != w.state.written {
-		w.pace.gap = max(w.pace.gap, w.rest())
-		w.pace.late = w.pace.late || w.caughtUp > 0
+	if w.firstRun && now.written != w.state.written {
+		w.pace.gap = max(w.pace.gap, w.idleTime())
+		w.pace.late = w.pace.late || w.caughtUpAt > 0
 	}
-	w.state, w.active, w.calls, w.result = now, w.now, w.in.Calls(), cachedResult{}
+	w.state, w.active, w.calls, w.checked = now, w.now, w.in.Calls(), cachedResult{}
 	return true
 }
 
 // written returns a number that grows when records are committed to a topic of a promise.
-func (w *watch) written() (total int64) {
-	for _, topic := range w.topics {
-		info, _ := w.in.Cluster().Topic(topic).Describe() // it may not exist yet
+func (r *Run) written() (total int64) {
+	for _, topic := range r.topics {
+		info, _ := r.in.Cluster().Topic(topic).Describe() // it may not exist yet
 		for _, p := range info.Partitions {
 			total += p.LastStable
 		}
@@ -194,49 +189,58 @@ func (w *watch) written() (total int64) {
 	return total
 }
 
-// assigned reports whether each group that a process has joined is stable.
-func (w *watch) assigned() bool {
+// readAssigned reports whether each group that a process has joined is stable.
+func (w *watch) readAssigned() bool {
 	return w.exited || !slices.ContainsFunc(w.usage.joined, func(id string) bool { return w.in.Cluster().Group(id).State().State != groupstate.Stable })
 }
 
-// fetchedAll reports whether the current incarnations have received all input that is not committed.
+// readFetchedAll reports whether the current incarnations have received all uncommitted input.
 // After a restart, they have then begun to replay it.
-func (w *watch) fetchedAll() bool {
-	return !w.starting && w.assigned() && !slices.ContainsFunc(w.lags, func(l lag) bool {
+func (w *watch) readFetchedAll() bool {
+	return !w.starting && w.assigned && !slices.ContainsFunc(w.lags, func(l lag) bool {
 		topic, err := w.in.Cluster().Topic(l.Topic).Describe()
 		return err == nil && !w.traffic.reached(w.processes, topic, l.Partition, l.EndOffset)
 	})
 }
 
-// cachedResult is the state of the output and the check since the latest activity.
+// cachedResult is the latest result since the latest activity.
 type cachedResult struct {
-	known bool
-	err   error
-	retry bool
-	pause time.Duration // before the next check; it grows, because a check can be expensive
-	next  time.Time
+	result result
+	err    error         // of the user's check
+	pause  time.Duration // before the next check; it grows, because a check can be expensive
+	next   time.Time
 }
 
-// errIncomplete means that output is missing. The comparison at the end of the run says which.
-var errIncomplete = errors.New("the output is incomplete")
-
-// unfinished returns why the result of the run is not acceptable yet. If last is set, it repeats a
-// check that has failed without a pause.
-func (w *watch) unfinished(last bool) error {
-	c := &w.result
-	if c.known && (!c.retry || !last && time.Now().Before(c.next)) {
-		return c.err
-	}
-	if !c.known && !w.outputComplete() {
-		c.err = errIncomplete
-	} else if w.workload != nil {
-		c.retry, c.err = w.workload.Check()
-		if c.known && c.err == nil && w.learning() {
-			w.pace.gap, w.pace.late = max(w.pace.gap, w.rest()), true
+// checkResult returns the result of the run. Without new activity, only a failing check can change.
+// It is repeated after a pause, or at once if last is set.
+func (w *watch) checkResult(last bool) result {
+	switch c := &w.checked; {
+	case c.result == failing && (last || !time.Now().Before(c.next)):
+		c.runCheck(w.workload)
+		if c.result == complete && w.firstRun {
+			w.pace.gap, w.pace.late = max(w.pace.gap, w.idleTime()), true
 		}
-		c.pause = min(max(2*c.pause, pollInterval), time.Second)
-		c.retry, c.next = c.retry && c.err != nil, time.Now().Add(c.pause)
+	case c.result != unknown:
+	case !w.outputComplete():
+		c.result = incomplete
+	case w.command:
+		c.runCheck(w.workload)
+	default:
+		c.result = complete
 	}
-	c.known = true
-	return c.err
+	return w.checked.result
+}
+
+func (c *cachedResult) runCheck(workload Workload) {
+	retry, err := workload.Check()
+	switch {
+	case err == nil:
+		c.result = complete
+	case retry:
+		c.result = failing
+	default:
+		c.result = failed
+	}
+	c.pause = min(max(2*c.pause, pollInterval), time.Second)
+	c.err, c.next = err, time.Now().Add(c.pause)
 }
