@@ -101,7 +101,7 @@ func (*fakeSearch) Limit(d time.Duration) (context.Context, context.CancelFunc) 
 func (*fakeSearch) Started(core.Process, core.Controls) {}
 func (*fakeSearch) HasFaults() bool                     { return true }
 func (*fakeSearch) Stopping() bool                      { return false }
-func (*fakeSearch) Excuses(string) bool                 { return false }
+func (*fakeSearch) HidesGuests(string) bool             { return false }
 func (s *fakeSearch) Disturbing() bool                  { return s.disturbing.Load() }
 
 func (s *fakeSearch) WaitEnded(expired bool) {

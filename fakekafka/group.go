@@ -168,7 +168,7 @@ func (g *Group) untilLasting(ctx context.Context, wanted string, check func() (o
 	c := g.k.progress()
 	return g.untilMembers(ctx, coordinator.AnySize, wanted, func() (bool, string) {
 		ok, got := check()
-		return c.Lasting(g.id, ok || g.hasExcusedMembers(members...), got)
+		return c.Lasting(g.id, ok || g.settledAfterGuests(members...), got)
 	})
 }
 

@@ -175,11 +175,8 @@ func (g *Group) AwaitAssignment(tb testing.TB, want Assignment) {
 // The failure shows a diff and the timeline.
 func (g *Group) RequireAssignment(tb testing.TB, want Assignment) {
 	tb.Helper()
-	if g.excused() {
-		return
-	}
 	want = g.k.scopedAssignment(want)
-	fatalIfError(tb, g.explainMembers(g.k.checkNow("this assignment", g.hasAssignment(want)), len(want), want.members()...))
+	fatalIfError(tb, g.explainMembers(g.checkMembersNow("this assignment", g.hasAssignment(want)), len(want), want.members()...))
 }
 
 // Owner returns the client ID of a partition's owner, or its member ID if several members share the
@@ -311,11 +308,8 @@ func (g *Group) AwaitOwner(tb testing.TB, topic string, partition int32, member 
 // RequireOwner fails the test unless the member, named as in AwaitOwner, owns the partition now.
 func (g *Group) RequireOwner(tb testing.TB, topic string, partition int32, member string) {
 	tb.Helper()
-	if g.excused() {
-		return
-	}
 	topic = g.k.Name(topic)
 	wanted := fmt.Sprintf("%s-%d owned by %s", topic, partition, member)
-	err := g.k.checkNow(wanted, g.hasOwner(topic, partition, member))
+	err := g.checkMembersNow(wanted, g.hasOwner(topic, partition, member))
 	fatalIfError(tb, g.explainOwner(err, member))
 }

@@ -14,10 +14,7 @@ import (
 // it counts active tasks.
 func (g *Group) RequireBalanced(tb testing.TB) {
 	tb.Helper()
-	if g.excused() {
-		return
-	}
-	fatalIfError(tb, g.explainMembers(g.k.checkNow("partitions spread evenly", g.balanced), 1))
+	fatalIfError(tb, g.explainMembers(g.checkMembersNow("partitions spread evenly", g.balanced), 1))
 }
 
 // balanced runs on the control loop.

@@ -44,7 +44,7 @@ func (g *Group) RequireNothingSkipped(tb testing.TB) {
 		return
 	}
 	g.awaitEvidence(tb)
-	g.requireNoFindings(tb, "wanted every record to be offered to an owner", "skipped were", (*ledger.Group).Skipped)
+	fatalIfError(tb, g.checkNoFindings("wanted every record to be offered to an owner", "skipped were", (*ledger.Group).Skipped))
 }
 
 // awaitEvidence waits, within the reaction limit, while the result depends on the owner's next
@@ -83,21 +83,19 @@ func (g *Group) awaitEvidence(tb testing.TB) {
 // kafka-go's Reader commits a message even if its partition has moved since FetchMessage. That can
 // undo the new owner's commit, so it is reported, and the entry names the client.
 func (g *Group) UnsafeCommits() []string {
-	if g.excused() {
-		return nil
-	}
-	return append(g.findingTexts(readLedger(g, (*ledger.Group).UnsafeCommits)), g.limitFindings()...)
+	return unlessGuests(g, func() []string {
+		return append(g.findingTexts(readLedger(g, (*ledger.Group).UnsafeCommits)), g.limitFindings()...)
+	})
 }
 
 // RequireSafeCommits fails the test if [Group.UnsafeCommits] is not empty or the group never
 // existed.
 func (g *Group) RequireSafeCommits(tb testing.TB) {
 	tb.Helper()
-	if g.excused() {
-		return
-	}
 	g.k.skipIfReal(tb)
-	g.requireNoFindings(tb, "wanted only safe commits", "found", (*ledger.Group).UnsafeCommits)
+	fatalIfError(tb, unlessGuests(g, func() error {
+		return g.checkNoFindings("wanted only safe commits", "found", (*ledger.Group).UnsafeCommits)
+	}))
 }
 
 // readLedger calls read on the control loop.
@@ -109,27 +107,30 @@ func readLedger[T any](g *Group, read func(*ledger.Group) T) (result T) {
 	return result
 }
 
-// requireKnown fails the test for a group that never existed, so that a misspelled name cannot pass.
-func (g *Group) requireKnown(tb testing.TB) {
-	tb.Helper()
+// checkKnown returns an error for a group that never existed, so that a misspelled name cannot pass.
+func (g *Group) checkKnown() error {
 	var known, share bool
 	g.k.core.Backend.Look(func() {
 		_, known = g.k.embedded().Groups.Ledger().Group(g.id)
 		share = g.checkShare() == nil
 	})
 	if share {
-		fatalIfError(tb, g.wrapError(errors.New("this assertion does not apply to a share group, whose members share partitions and commit no offsets")))
+		return g.wrapError(errors.New("this assertion does not apply to a share group, whose members share partitions and commit no offsets"))
 	}
 	if !known {
-		fatalIfError(tb, g.explainMembers(errors.New("wanted a group to check; got: no such group"), 1))
+		return g.explainMembers(errors.New("wanted a group to check; got: no such group"), 1)
 	}
+	return nil
 }
 
-func (g *Group) requireNoFindings(tb testing.TB, wanted, found string, read func(*ledger.Group) []ledger.Finding) {
-	tb.Helper()
-	g.requireKnown(tb)
-	g.requireValidLimit(tb)
-	fatalIfError(tb, g.findingsError(wanted, found, readLedger(g, read)))
+func (g *Group) checkNoFindings(wanted, found string, read func(*ledger.Group) []ledger.Finding) error {
+	if err := g.checkKnown(); err != nil {
+		return err
+	}
+	if err := g.checkLimit(); err != nil {
+		return err
+	}
+	return g.findingsError(wanted, found, readLedger(g, read))
 }
 
 // findingsError returns nil if there is no finding.

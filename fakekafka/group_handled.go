@@ -59,9 +59,9 @@ func (g *Group) requireReports(tb testing.TB, wanted string, read func(*ledger.G
 	tb.Helper()
 	g.k.skipIfReal(tb)
 	if g.snapshot().Protocol != groupstate.Share {
-		g.requireKnown(tb)
+		fatalIfError(tb, g.checkKnown())
 	}
-	g.requireValidLimit(tb)
+	fatalIfError(tb, g.checkLimit())
 	if invalid := readLedger(g, (*ledger.Group).InvalidReports); len(invalid) > 0 {
 		format := g.k.pick("MarkHandled was called with %s", "a record was marked as handled with %s")
 		fatalIfError(tb, g.wrapError(fmt.Errorf(format, strings.Join(few(invalid, "calls"), "; "))))

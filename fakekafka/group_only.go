@@ -3,7 +3,6 @@ package fakekafka
 import (
 	"errors"
 	"slices"
-	"testing"
 
 	"github.com/fakekafka/fakekafka/internal/check/progress"
 	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
@@ -51,10 +50,10 @@ func (g *Group) limitFindings() (texts []string) {
 	return texts
 }
 
-// requireValidLimit fails the test if the limit names a topic that the group has never read.
-func (g *Group) requireValidLimit(tb testing.TB) {
-	tb.Helper()
-	for _, text := range g.limitFindings() {
-		fatalIfError(tb, g.wrapError(errors.New(text)))
+// checkLimit returns an error if the limit names a topic that the group has never read.
+func (g *Group) checkLimit() error {
+	if texts := g.limitFindings(); len(texts) > 0 {
+		return g.wrapError(errors.New(texts[0]))
 	}
+	return nil
 }

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/check/progress"
-	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/evidence/ledger"
 	"github.com/fakekafka/fakekafka/internal/evidence/ownership"
 	"github.com/fakekafka/fakekafka/internal/text/display"
@@ -62,7 +61,7 @@ func (g *Group) Interruptions() []Interruption {
 	g.awaitOwnMembers()
 	var all []Interruption
 	for _, in := range readLedger(g, func(lg *ledger.Group) []ownership.Interruption { return lg.Ownership.Interruptions() }) {
-		if g.excused() && (core.IsGuest(in.From) || core.IsGuest(in.To)) {
+		if g.involvesGuest(in.From, in.To) {
 			continue
 		}
 		out := Interruption{
@@ -80,26 +79,24 @@ func (g *Group) Interruptions() []Interruption {
 // DoubleOwners describes each time a partition was assigned to a member while another member still
 // owned it. A member owns a partition until it gives it up, leaves or is removed.
 func (g *Group) DoubleOwners() []string {
-	if g.excused() {
-		return nil
-	}
-	var all []string
-	for _, f := range readLedger(g, (*ledger.Group).DoubleOwners) {
-		all = append(all, f.Text)
-	}
-	return all
+	return unlessGuests(g, func() []string {
+		var all []string
+		for _, f := range readLedger(g, (*ledger.Group).DoubleOwners) {
+			all = append(all, f.Text)
+		}
+		return all
+	})
 }
 
 // RequireNoDoubleOwner fails the test if [Group.DoubleOwners] is not empty or the group never
 // existed.
 func (g *Group) RequireNoDoubleOwner(tb testing.TB) {
 	tb.Helper()
-	if g.excused() {
-		return
-	}
 	g.k.skipIfReal(tb)
 	whole := g.k.Group(g.id) // Only does not apply
-	whole.requireNoFindings(tb, "wanted never two owners of a partition", "got", (*ledger.Group).DoubleOwners)
+	fatalIfError(tb, unlessGuests(g, func() error {
+		return whole.checkNoFindings("wanted never two owners of a partition", "got", (*ledger.Group).DoubleOwners)
+	}))
 }
 
 // ownedState is State with what the clients own; see [progress.ClientView].

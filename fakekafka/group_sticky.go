@@ -37,15 +37,18 @@ func (g *Group) Moved() []Moved {
 // changed again before it had settled, the moves that each change needed are added up.
 func (g *Group) RequireSticky(tb testing.TB) {
 	tb.Helper()
-	if g.excused() {
-		return
-	}
 	g.k.skipIfReal(tb)
-	g.requireKnown(tb)
+	fatalIfError(tb, unlessGuests(g, g.checkSticky))
+}
+
+func (g *Group) checkSticky() error {
+	if err := g.checkKnown(); err != nil {
+		return err
+	}
 	if g.snapshot().Protocol == groupstate.Streams {
-		fatalIfError(tb, g.wrapError(errors.New(g.k.pick(
+		return g.wrapError(errors.New(g.k.pick(
 			"RequireSticky does not apply to a streams group, which balances tasks; compare the members' ActiveTasks",
-			"stickiness does not apply to a streams group, which balances tasks"))))
+			"stickiness does not apply to a streams group, which balances tasks")))
 	}
 	var problem ownership.Problem
 	members := map[string]MemberState{}
@@ -59,11 +62,11 @@ func (g *Group) RequireSticky(tb testing.TB) {
 		return lg.Ownership.Moved()
 	})
 	if len(moved) == 0 {
-		return
+		return nil
 	}
 	needed := problem.MinMoves()
 	if len(moved) <= needed {
-		return
+		return nil
 	}
 	label := func(id, name string) string {
 		return display.Name(cmp.Or(members[id].InstanceID, g.k.numbers().Label(g.id, id, name), "nobody"))
@@ -73,6 +76,6 @@ func (g *Group) RequireSticky(tb testing.TB) {
 		lines = append(lines, fmt.Sprintf("    %s-%d: from %s to %s",
 			display.Name(m.Topic), m.Partition, label(m.FromID, m.From), label(m.ToID, m.To)))
 	}
-	fatalIfError(tb, g.wrapError(fmt.Errorf("wanted at most %s to leave a member that stayed; got %d:\n%s",
-		count(needed, "partition"), len(moved), strings.Join(lines, "\n"))))
+	return g.wrapError(fmt.Errorf("wanted at most %s to leave a member that stayed; got %d:\n%s",
+		count(needed, "partition"), len(moved), strings.Join(lines, "\n")))
 }

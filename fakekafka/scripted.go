@@ -191,7 +191,7 @@ func (m *ScriptedMember) Has(ctx context.Context, owned map[string][]int32) erro
 		if st.Err != nil {
 			have += "; it has stopped: " + st.Err.Error()
 		}
-		return partitionsText(st.Owned) == want || g.hasExcusedMembers(m.name), have
+		return partitionsText(st.Owned) == want || g.settledAfterGuests(m.name), have
 	}
 	err := m.k.waits.Until(ctx, wait.Spec{Wanted: m.name + " with " + want, Group: g.id, Outlast: true, Check: wait.Condition(hasPartitions)})
 	if err != nil {

@@ -1,14 +1,10 @@
 package fakekafka
 
 import (
-	"context"
 	"errors"
-	"slices"
 	"sync"
 
-	"github.com/fakekafka/fakekafka/internal/check/diagnose"
 	"github.com/fakekafka/fakekafka/internal/core"
-	"github.com/fakekafka/fakekafka/internal/kafka/groupstate"
 )
 
 // This file holds what a search of package explore needs beyond the public API.
@@ -27,32 +23,6 @@ func (p *Process) announce() {
 // hasFaults reports whether the cluster belongs to a search's run with faults.
 func (k *Cluster) hasFaults() bool {
 	return k.core.Options.Search != nil && k.core.Options.Search.HasFaults()
-}
-
-// excused reports whether the search has taken partitions from the group although its scenario does
-// not list that fault. The checks of members, owners and unsafe commits then pass.
-func (g *Group) excused() bool {
-	return g.k.core.Options.Search != nil && g.k.core.Options.Search.Excuses(g.id)
-}
-
-// awaitOwnMembers delays a read of an excused group's members or owners until the search's member has
-// left. A test that polls, as with require.Eventually, makes no Await call that would wait for that.
-// Other goroutines do not wait, because the rebalance may depend on them.
-func (g *Group) awaitOwnMembers() {
-	if g.excused() && g.k.waits.Disturbed() && g.k.core.Options.Search.CalledByTest() {
-		g.k.waits.AwaitUndisturbed(context.Background()) // the fault has its own limit
-	}
-}
-
-// hasExcusedMembers reports whether the group is excused, and stable with members of these names. A
-// wait for their partitions then ends, because the assignor may have chosen others. It runs on the
-// control loop.
-func (g *Group) hasExcusedMembers(names ...string) bool {
-	if !g.excused() {
-		return false
-	}
-	s, _ := g.k.core.Backend.GroupState(g.id)
-	return groupstate.Settled(s) && !slices.ContainsFunc(names, func(name string) bool { return !diagnose.HasMember(s, name) })
 }
 
 // replica is the second instance that a search adds to an application.

@@ -130,7 +130,7 @@ func (g *Group) requireNoRecords(tb testing.TB, wanted string, find func(group s
 		found := find(g.id, g.topics())
 		return len(found) == 0, strings.Join(few(found, "ranges"), "\n    ")
 	})))
-	g.requireValidLimit(tb)
+	fatalIfError(tb, g.checkLimit())
 }
 
 // checkShare returns an error unless the group is a share group. It runs on the control loop.

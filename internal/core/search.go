@@ -37,9 +37,11 @@ type Run interface {
 	// Stopping reports whether a process that the search has told to stop is still running. It is
 	// notified and may be called like Disturbing.
 	Stopping() bool
-	// Excuses reports whether the checks of a group's members, owners and commits must pass, because of
-	// such a member. It may be called on the loop.
-	Excuses(group string) bool
+	// HidesGuests reports whether such members, called guests, have joined a group although the
+	// scenario does not list TakePartitions. It stays true after they leave, and may be called on the loop.
+	HidesGuests(group string) bool
+	// IsGuest reports whether a client ID is that of a guest.
+	IsGuest(client string) bool
 	// CalledByTest reports whether the caller is the scenario's Test, on its own goroutine.
 	CalledByTest() bool
 	// Started is called before an incarnation runs.

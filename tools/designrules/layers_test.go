@@ -63,7 +63,7 @@ var layers = []layer{
 	// What is built on the Go API. The registry comes late, so that only the command links the
 	// schema libraries.
 	{"internal", "clusterspec containerhooks kfakehooks"},
-	{"internal/search", "promise schedule"},
+	{"internal/search", "guests promise schedule"},
 	{"internal/search", "plan report"},
 	{"", "external/... web/..."},
 	{"internal/search", "inject"},

@@ -7,6 +7,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/core"
+	"github.com/fakekafka/fakekafka/internal/search/guests"
 )
 
 // hooks implements core.Run. It is a type of its own so that Run does not export these methods.
@@ -32,7 +33,9 @@ func (h hooks) Disturbing() bool { return h.r.Disturbing() }
 // Stopping is false after Test, because the judge has its own rules for a restart.
 func (h hooks) Stopping() bool { return h.r.faults.stopping.Load() > 0 && !h.r.returned.Load() }
 
-func (h hooks) Excuses(group string) bool {
+func (hooks) IsGuest(client string) bool { return guests.IsGuest(client) }
+
+func (h hooks) HidesGuests(group string) bool {
 	return !h.r.ChecksMembers && h.r.faults.disturbance.reached(group)
 }
 

@@ -36,7 +36,7 @@ type incarnation struct {
 	owned         map[string]string // by member ID: the partitions last acknowledged under KIP-848
 	joins         map[string]int    // by group: how often it joined as a new member
 	session       time.Duration     // the session timeout of its latest JoinGroup
-	obstacles     map[string]string // by group that has assigned to it: see core.Cluster.GuestObstacle
+	obstacles     map[string]string // by group that has assigned to it: see guests.Obstacle
 	movable       bool              // see schedule.Visit
 	immovable     []string
 	unfinished    []*step // its effects that are in progress, or failed and not yet repeated

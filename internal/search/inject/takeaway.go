@@ -12,6 +12,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
+	"github.com/fakekafka/fakekafka/internal/search/guests"
 	"github.com/fakekafka/fakekafka/internal/search/schedule"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
@@ -24,7 +25,7 @@ type takeaway struct {
 	*injector
 	client *client
 	fault  schedule.Fault
-	guests []*core.Guests
+	guests []*guests.Set
 
 	notified, released chan struct{} // the process has learned of the rebalance; its effects may go on
 	notify, release    func()        // close those channels
@@ -77,7 +78,7 @@ func (in *injector) noteGroupResponse(c *fakekafka.Call, cl *client) {
 	}
 	group, obstacle := groupOf(c.Request), ""
 	if assigns {
-		obstacle = core.Of(in.k).GuestObstacle(group)
+		obstacle = guests.Obstacle(core.Of(in.k).Guests(group).Facts())
 	}
 	in.mu.Lock()
 	defer in.mu.Unlock()
@@ -145,12 +146,12 @@ func (t *takeaway) join() {
 	groups, session := sorted.Keys(t.client.obstacles), t.client.session
 	t.mu.Unlock()
 	for _, group := range groups {
-		guests, obstacle := core.Of(t.k).AddGuests(group, session)
+		joined, obstacle := guests.Join(core.Of(t.k).Guests(group), session)
 		if obstacle != "" {
 			t.noteObstacle(group, obstacle)
 			continue
 		}
-		t.guests = append(t.guests, guests)
+		t.guests = append(t.guests, joined)
 		t.disturbance.reach(group)
 		t.note("joined group " + textfmt.Printable(group))
 	}
@@ -171,7 +172,7 @@ func (t *takeaway) limitHold() {
 
 func (t *takeaway) run(ctx context.Context) {
 	// each gives all groups together a limited time.
-	each := func(limit time.Duration, wait func(*core.Guests, context.Context)) {
+	each := func(limit time.Duration, wait func(*guests.Set, context.Context)) {
 		limited, cancel := context.WithTimeout(ctx, limit)
 		defer cancel()
 		for _, g := range t.guests {
@@ -182,21 +183,21 @@ func (t *takeaway) run(ctx context.Context) {
 	const slack = 5 * time.Second
 	rebalanceLimit := t.baseline.Took + 2*t.limits.Takeover + slack
 	moved := false
-	each(rebalanceLimit, func(g *core.Guests, limited context.Context) { moved = t.awaitMove(limited, g) || moved })
+	each(rebalanceLimit, func(g *guests.Set, limited context.Context) { moved = t.awaitMove(limited, g) || moved })
 	t.notify()
 	t.release()
 	// The application goes on with records that it no longer owns. In a bubble, waiting for its commit
 	// timer costs nothing.
 	if moved && t.bubble {
-		each(t.limits.Takeover, (*core.Guests).Stay)
+		each(t.limits.Takeover, (*guests.Set).Stay)
 	} else if moved {
-		each(t.brief(), (*core.Guests).Stay)
+		each(t.brief(), (*guests.Set).Stay)
 	}
 	for _, g := range t.guests {
 		t.note("left group " + textfmt.Printable(g.Group))
 		g.Leave()
 	}
-	each(rebalanceLimit, func(g *core.Guests, limited context.Context) {
+	each(rebalanceLimit, func(g *guests.Set, limited context.Context) {
 		if g.AwaitRecovery(limited); limited.Err() == context.DeadlineExceeded {
 			t.note("stopped waiting for group " + textfmt.Printable(g.Group) + " to assign its partitions again")
 		}
@@ -204,7 +205,7 @@ func (t *takeaway) run(ctx context.Context) {
 }
 
 // awaitMove reports whether the guests have got partitions, and records the outcome.
-func (t *takeaway) awaitMove(ctx context.Context, g *core.Guests) bool {
+func (t *takeaway) awaitMove(ctx context.Context, g *guests.Set) bool {
 	taken, obstacle := g.AwaitMove(ctx, t.client.process)
 	switch {
 	case taken != "":
@@ -226,12 +227,12 @@ func (t *takeaway) awaitMove(ctx context.Context, g *core.Guests) bool {
 func (t *takeaway) note(text string) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.rec.trace.add(core.GuestName, text, false)
+	t.rec.trace.add(guests.Name, text, false)
 }
 
 func (t *takeaway) noteObstacle(group, obstacle string) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.obstacles = append(t.obstacles, inGroup(group, obstacle))
-	t.rec.trace.add(core.GuestName, "took no partition "+inGroup(group, obstacle), false)
+	t.rec.trace.add(guests.Name, "took no partition "+inGroup(group, obstacle), false)
 }
