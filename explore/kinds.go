@@ -66,7 +66,8 @@ const (
 //
 // With [DefaultFaults], a search tries it at the steps at which [Scenario].Filter also accepts
 // [Rebalance] and [Evict]. The checks of members, owners and unsafe commits then pass in such a run.
-// List it in [Scenario].Faults to keep them in force.
+// The history and the descriptions of the group omit the member, and report a rebalance until the group
+// has recovered. List the kind in [Scenario].Faults to see the member and keep the checks in force.
 const TakePartitions Kind = "take-partitions"
 
 // SecondInstance starts the process's function a second time, under its name with the suffix ".2".

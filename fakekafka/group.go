@@ -115,7 +115,7 @@ func (g *Group) snapshot() GroupState {
 	s := GroupState{ID: g.id}
 	g.k.core.Backend.Look(func() {
 		if have, ok := g.k.core.Backend.GroupState(g.id); ok {
-			s = have
+			s = g.withoutGuests(have)
 		}
 	})
 	return s

@@ -36,6 +36,15 @@ func (g *Group) involvesGuest(clients ...string) bool {
 	return g.hidesGuests() && slices.ContainsFunc(clients, g.k.core.Options.Search.IsGuest)
 }
 
+// withoutGuests removes hidden guests from a snapshot, which then shows a rebalance. It runs on the
+// control loop.
+func (g *Group) withoutGuests(s GroupState) GroupState {
+	if g.k.IsReal() {
+		return s
+	}
+	return g.k.embedded().Groups.Visible(s)
+}
+
 // awaitOwnMembers delays a read of members or owners until the group has recovered from hidden guests.
 // A test that polls, as with require.Eventually, makes no Await call that would wait for that.
 // Other goroutines do not wait, because the rebalance may depend on them.

@@ -104,7 +104,7 @@ func (g *Group) ownedState() GroupState {
 	s := GroupState{ID: g.id}
 	g.k.core.Backend.Look(func() {
 		if have, ok := g.k.core.Backend.GroupState(g.id); ok {
-			s = g.clientView(have)
+			s = g.withoutGuests(g.clientView(have))
 		}
 	})
 	return s

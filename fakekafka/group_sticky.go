@@ -27,7 +27,9 @@ func (g *Group) Moved() []Moved {
 	g.awaitOwnMembers()
 	var all []Moved
 	for _, m := range readLedger(g, func(lg *ledger.Group) []ownership.Move { return lg.Ownership.Moved() }) {
-		all = append(all, Moved{m.Topic, m.Partition, m.From, m.To})
+		if !g.involvesGuest(m.From, m.To) {
+			all = append(all, Moved{m.Topic, m.Partition, m.From, m.To})
+		}
 	}
 	return all
 }

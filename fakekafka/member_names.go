@@ -19,7 +19,7 @@ func (g *Group) lookUp(name string) (found []MemberState, err error) {
 			err = fmt.Errorf("there is no group %q; %s", g.id, g.k.diagnose().ExistingGroups())
 			return
 		}
-		found, err = g.resolve(s, name)
+		found, err = g.resolve(g.withoutGuests(s), name)
 	})
 	return found, err
 }

@@ -13,7 +13,8 @@ import (
 func (g *Group) Timeline() string { return g.timeline(timeline.All) }
 
 func (g *Group) timeline(rows int) string {
-	return timeline.Group(g.snapshot(), g.k.embedded().Journal.HistoryAround(g.id), g.k.numbers(), g.k.embedded().Journal.StartedAt(), rows)
+	events := g.k.embedded().Journal.VisibleHistoryAround(g.id)
+	return timeline.Group(g.snapshot(), events, g.k.numbers(), g.k.embedded().Journal.StartedAt(), rows)
 }
 
 // Timeline returns the history of the cluster and all its groups as a table.

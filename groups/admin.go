@@ -9,6 +9,7 @@ import (
 	"github.com/fakekafka/fakekafka/groups/internal/effects"
 	"github.com/fakekafka/fakekafka/groups/internal/offsets"
 	"github.com/fakekafka/fakekafka/internal/kafka/errcode"
+	"github.com/fakekafka/fakekafka/internal/kafka/groupstate"
 )
 
 // listGroups handles ListGroups (key 16). Filters ignore case, and the state filter also ignores
@@ -17,13 +18,9 @@ func (s *Shard) listGroups(c Command, req *kmsg.ListGroupsRequest) {
 	matches := func(filter []string, value string) bool {
 		return len(filter) == 0 || slices.ContainsFunc(filter, func(f string) bool { return strings.EqualFold(f, value) })
 	}
-	states := make([]string, len(req.StatesFilter))
-	for i, f := range req.StatesFilter {
-		states[i] = strings.TrimSpace(f)
-	}
 	resp := req.ResponseKind().(*kmsg.ListGroupsResponse)
 	for id, g := range s.groups.Listed {
-		if l := g.Listing(); matches(states, l.State) && matches(req.TypesFilter, l.GroupType) {
+		if l := g.Listing(); groupstate.InFilter(req.StatesFilter, l.State) && matches(req.TypesFilter, l.GroupType) {
 			resp.Groups = append(resp.Groups, kmsg.ListGroupsResponseGroup{
 				Group: id, ProtocolType: l.ProtocolType, GroupState: l.State, GroupType: l.GroupType,
 			})

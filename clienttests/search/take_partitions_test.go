@@ -23,6 +23,7 @@ import (
 	"github.com/fakekafka/fakekafka/clients/saramatest"
 	"github.com/fakekafka/fakekafka/explore"
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/core"
 )
 
 const takeAtFirstSave = "take-partitions:worker/External/save#1"
@@ -298,7 +299,7 @@ func TestTakePartitionsReachesEachGroupOfAProcessInAScope(t *testing.T) {
 			<-saved
 			k.Group("g").AwaitStable(t, 3)
 			k.Group("h").AwaitStable(t, 1)
-			reached = []bool{hadGuest(k.Group("g")), hadGuest(k.Group("h"))}
+			reached = []bool{hadGuest(k, "g"), hadGuest(k, "h")}
 		},
 	}, takeAtFirstSave)
 	require.Equal(t, []bool{true, true}, reached)
@@ -335,7 +336,7 @@ func TestChecksOfOwnersFailOnlyIfTakePartitionsIsListed(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := saving(2, franzSaver(false), func(t testing.TB, k *fakekafka.Cluster) {
-				if hadGuest(k.Group("g")) {
+				if hadGuest(k, "g") {
 					check(t, k.Group("g"))
 				}
 			})
@@ -347,8 +348,10 @@ func TestChecksOfOwnersFailOnlyIfTakePartitionsIsListed(t *testing.T) {
 	}
 }
 
-func hadGuest(g *fakekafka.Group) bool {
-	return slices.ContainsFunc(g.History(), func(e fakekafka.Event) bool { return e.ClientID == "(explore)" })
+// hadGuest reads the history that failures print, because Group.History may hide guests.
+func hadGuest(k *fakekafka.Cluster, group string) bool {
+	events := core.Of(k).Embedded().Journal.HistoryAround(k.Name(group))
+	return slices.ContainsFunc(events, func(e fakekafka.Event) bool { return e.ClientID == "(explore)" })
 }
 
 func TestTestDoesNotSeeTheMemberThatTakesPartitions(t *testing.T) {
@@ -407,13 +410,14 @@ func TestPollingTestDoesNotSeeTheMemberThatTakesPartitions(t *testing.T) {
 // The group cannot finish its rebalance while this worker saves, so its reads must not wait for that.
 func TestWorkerReadsItsGroupWhilePartitionsAreTaken(t *testing.T) {
 	t.Parallel()
-	s, most := saving(2, nil), 0
+	var states []string
+	s := saving(2, nil)
 	s.Test = func(t testing.TB, k *fakekafka.Cluster) {
 		k.Topic("in").Produce(fakekafka.V("0"))
 		k.Go("worker", batches(func(ctx context.Context, p *fakekafka.Process, cl *kgo.Client, records []*kgo.Record) error {
 			defer cl.AllowRebalance()
 			err := p.Step("save", func() error {
-				most = max(most, len(k.Group("g").State().Members))
+				states = append(states, k.Group("g").State().State)
 				return nil
 			})
 			return errors.Join(err, cl.CommitRecords(ctx, records...))
@@ -421,7 +425,7 @@ func TestWorkerReadsItsGroupWhilePartitionsAreTaken(t *testing.T) {
 		k.Group("g").AwaitLag(t, 0)
 	}
 	explore.Replay(t, s, takeAtFirstSave)
-	require.Equal(t, 2, most)
+	require.Contains(t, states, "PreparingRebalance")
 }
 
 // sharing has a standard name, but assigns every partition to every member.
@@ -439,7 +443,7 @@ func TestChecksOfRebalancesFailOnlyIfTakePartitionsIsListed(t *testing.T) {
 	t.Parallel()
 	// With a third member, roundrobin moves more of four partitions than it must.
 	requireSticky := func(t testing.TB, k *fakekafka.Cluster) {
-		if !hadGuest(k.Group("g")) {
+		if !hadGuest(k, "g") {
 			return
 		}
 		for i, name := range []string{"a", "b"} {
@@ -477,13 +481,13 @@ func TestTimelineShowsTheLimitsOfTakePartitions(t *testing.T) {
 		k.Go("worker", batches(func(ctx context.Context, p *fakekafka.Process, cl *kgo.Client, records []*kgo.Record) error {
 			defer cl.AllowRebalance()
 			err := p.Step("save", func() error { return nil })
-			if hadGuest(k.Group("g")) && ctx.Err() == nil {
+			if hadGuest(k, "g") && ctx.Err() == nil {
 				time.Sleep(55 * time.Second)
 			}
 			return errors.Join(err, cl.CommitRecords(ctx, records...))
 		}, kgo.DisableAutoCommit(), kgo.BlockRebalanceOnPoll()))
 		k.Group("g").AwaitLag(t, 0)
-		require.False(t, hadGuest(k.Group("g")))
+		require.False(t, hadGuest(k, "g"))
 	}
 	r := explore.Search(t, s)
 	require.Len(t, r.Failures, 1, r)

@@ -19,8 +19,9 @@ type GuestSpec = scripted.Spec
 type Guests struct {
 	Group string
 
-	b       *broker.Cluster
-	members []*scripted.Member
+	b            *broker.Cluster
+	members      []*scripted.Member
+	endRebalance func() // nil unless the guests are hidden
 }
 
 // GroupFacts is a snapshot of a group and its guests.
@@ -38,6 +39,24 @@ type GroupFacts struct {
 
 // Guests returns the controls for a group, which has no guests yet.
 func (c *Cluster) Guests(group string) *Guests { return &Guests{Group: group, b: c.Embedded()} }
+
+// Hide keeps the guests with these client IDs out of the history and the group's descriptions. Those
+// report a rebalance until Close.
+func (g *Guests) Hide(clients ...string) {
+	// Do fails only if the cluster has closed.
+	_ = g.b.Loop.Do(func() { g.endRebalance = g.b.Groups.HideMembers(g.Group, clients) })
+}
+
+// Close lets descriptions report the group as stable again. Call it once.
+func (g *Guests) Close() {
+	if g.endRebalance != nil {
+		_ = g.b.Loop.Do(g.endRebalance)
+	}
+}
+
+// RevealGuests restores the events of hidden guests, for the report of a run that has ended. It uses
+// Inspect because the cluster may be closed by then.
+func (c *Cluster) RevealGuests() { c.Embedded().Loop.Inspect(c.Embedded().Journal.Reveal) }
 
 // Join adds the guests to the group.
 func (g *Guests) Join(specs []GuestSpec) (err error) {

@@ -8,6 +8,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
+	"github.com/fakekafka/fakekafka/internal/kafka/groupstate"
 	"github.com/fakekafka/fakekafka/internal/kafka/javatext"
 )
 
@@ -50,6 +51,9 @@ func (co *Groups) describeGroups(r *transport.Request) (protocol.Response, error
 		for _, part.Groups = range co.byShard(r.NodeID, req.Groups) {
 			resp.Groups = append(resp.Groups, co.ask(r, part.Groups[0], &part).(*kmsg.DescribeGroupsResponse).Groups...)
 		}
+		for i := range resp.Groups {
+			co.hideInClassicGroup(&resp.Groups[i])
+		}
 		return resp
 	})
 }
@@ -69,6 +73,9 @@ func (co *Groups) consumerGroupDescribe(r *transport.Request) (protocol.Response
 		}
 		for _, part.Groups = range append(empty, co.byShard(r.NodeID, named)...) {
 			resp.Groups = append(resp.Groups, co.ask(r, part.Groups[0], &part).(*kmsg.ConsumerGroupDescribeResponse).Groups...)
+		}
+		for i := range resp.Groups {
+			co.hideInConsumerGroup(&resp.Groups[i])
 		}
 		return resp
 	})
@@ -103,13 +110,19 @@ func (co *Groups) listGroups(r *transport.Request) (protocol.Response, error) {
 	req := r.Body.(*kmsg.ListGroupsRequest)
 	return eventloop.Call(co.Loop, func() protocol.Response {
 		resp := req.ResponseKind().(*kmsg.ListGroupsResponse)
+		anyState := *req
+		anyState.StatesFilter = nil // it applies to the visible state, which a shard does not know
 		mine := slices.DeleteFunc(slices.Clone(co.order), func(p int32) bool { return co.shards[p].node != r.NodeID })
 		for _, p := range javatext.ConcurrentMapOrder(mine, offsetsPartitionHash) {
-			part := co.askShard(r, co.shards[p], req).(*kmsg.ListGroupsResponse)
+			part := co.askShard(r, co.shards[p], &anyState).(*kmsg.ListGroupsResponse)
 			if part.ErrorCode != 0 {
 				resp.ErrorCode = part.ErrorCode
 			}
-			resp.Groups = append(resp.Groups, part.Groups...)
+			for _, g := range part.Groups {
+				if g.GroupState = co.visibleState(g.Group, g.GroupState); groupstate.InFilter(req.StatesFilter, g.GroupState) {
+					resp.Groups = append(resp.Groups, g)
+				}
+			}
 		}
 		return resp
 	})

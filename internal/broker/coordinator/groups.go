@@ -51,6 +51,7 @@ type Groups struct {
 	wake     *time.Timer                       // starts a turn at wakesAt, the clients' next deadline
 	wakesAt  time.Time
 	lockstep map[string]*lockstep                  // by group
+	hidden   map[string]*hiddenMembers             // by group
 	starting func(group string) []*transport.Owner // see FindStarting
 }
 

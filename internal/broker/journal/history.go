@@ -169,14 +169,14 @@ func (h *history) repeats(e model.Event) bool {
 
 // Record adds an event that belongs to no group. It runs on the loop.
 func (j *Journal) Record(kind model.EventKind, client, cause string) {
-	j.history.add(model.Event{At: j.Clock.Now(), Kind: kind, ClientID: client, Cause: cause})
+	j.Add(model.Event{At: j.Clock.Now(), Kind: kind, ClientID: client, Cause: cause})
 }
 
 // Post adds an event from any goroutine.
 func (j *Journal) Post(e model.Event) {
 	j.Loop.Post(func() {
 		e.At = j.Clock.Now()
-		j.history.add(e)
+		j.Add(e)
 	})
 }
 
@@ -215,9 +215,20 @@ func detachEvent(e *model.Event) {
 }
 
 // HistoryAround returns a group's History for display. It also includes what the test did to the
-// clock, the brokers and the group's clients after the group's first event. It must not be called
-// on the loop.
+// clock, the brokers and the group's clients after the group's first event. It includes hidden
+// clients, which may explain a failure. It must not be called on the loop.
 func (j *Journal) HistoryAround(group string) (events []model.Event) {
+	j.Loop.Inspect(func() { events = j.completeHistory().around(group) })
+	return events
+}
+
+// VisibleHistoryAround is HistoryAround without hidden clients.
+func (j *Journal) VisibleHistoryAround(group string) (events []model.Event) {
+	j.Loop.Inspect(func() { events = j.history.around(group) })
+	return events
+}
+
+func (h *history) around(group string) []model.Event {
 	scope := ScopeOf(group)
 	clients := map[string]bool{"": true} // "" is an isolation of all clients
 	started := false
@@ -243,8 +254,7 @@ func (j *Journal) HistoryAround(group string) (events []model.Event) {
 		}
 		return false
 	}
-	j.Loop.Inspect(func() { events = j.history.filter(around) })
-	return events
+	return h.filter(around)
 }
 
 // filter returns copies of the events that keep accepts. It calls keep once for each event, in order.

@@ -13,7 +13,8 @@ import (
 // Journal records the events and requests of one cluster.
 type Journal struct {
 	eventloop.Env
-	history       history // owned by the control loop
+	history       history        // owned by the control loop
+	hidden        *hiddenClients // owned by the control loop; nil unless Hide was called
 	Unresolved    Unresolved
 	Rejected      BatchRejections
 	UnknownTopics TopicLookups // topics that clients requested and that did not exist
@@ -40,10 +41,18 @@ func New(e eventloop.Env, maxMemory int64) *Journal {
 }
 
 // Add appends an event to the history. It runs on the loop.
-func (j *Journal) Add(e model.Event) { j.history.add(e) }
+func (j *Journal) Add(e model.Event) {
+	if j.hidden != nil {
+		j.hidden.complete.add(e)
+		if !j.hidden.redact(&e) {
+			return
+		}
+	}
+	j.history.add(e)
+}
 
 // Repeats reports whether an equal event was added recently. It runs on the loop.
-func (j *Journal) Repeats(e model.Event) bool { return j.history.repeats(e) }
+func (j *Journal) Repeats(e model.Event) bool { return j.completeHistory().repeats(e) }
 
 // OpenLog returns the request log for a new connection.
 func (j *Journal) OpenLog(broker int32, connID uint64) *RequestLog {
@@ -77,4 +86,5 @@ func (j *Journal) allLogs() []*RequestLog {
 // ClearHistory drops all events. It runs on the loop.
 func (j *Journal) ClearHistory() {
 	j.history = history{started: j.history.started, limit: j.history.limit}
+	*j.completeHistory() = j.history
 }

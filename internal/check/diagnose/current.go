@@ -36,6 +36,7 @@ func (g Group) findings() (all []Finding) {
 	var s groups.State
 	g.Broker.Loop.Inspect(func() {
 		s, _ = g.Broker.Groups.State(g.id)
+		s = g.Broker.Groups.Visible(s)
 		all = g.unassigned(s)
 	})
 	// An unassigned topic already explains why members have no partitions.

@@ -4,6 +4,7 @@ package groupstate
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/fakekafka/fakekafka/groups/model"
 	"github.com/fakekafka/fakekafka/internal/sorted"
@@ -22,12 +23,18 @@ const (
 	Stable              = "Stable"
 	PreparingRebalance  = "PreparingRebalance"
 	CompletingRebalance = "CompletingRebalance"
+	Reconciling         = "Reconciling"
 
 	Joining             = "Joining"
 	Syncing             = "Syncing"
 	UnrevokedPartitions = "UnrevokedPartitions"
 	UnrevokedTasks      = "UnrevokedTasks"
 )
+
+// InFilter reports whether the state filter of a ListGroups request accepts a state.
+func InFilter(filter []string, state string) bool {
+	return len(filter) == 0 || slices.ContainsFunc(filter, func(f string) bool { return strings.EqualFold(strings.TrimSpace(f), state) })
+}
 
 // Settled reports whether the coordinator and all members agree on an assignment.
 func Settled(s model.State) bool {

@@ -79,8 +79,8 @@ type Set struct {
 }
 
 // Join adds guests that resemble the members of a group, or returns the obstacle. session is the
-// session timeout of a classic member, which the broker has accepted.
-func Join(g *core.Guests, session time.Duration) (_ *Set, obstacle string) {
+// session timeout of a classic member, which the broker has accepted. The caller closes the set.
+func Join(g *core.Guests, session time.Duration, hidden bool) (_ *Set, obstacle string) {
 	f := g.Facts()
 	if obstacle = Obstacle(f); obstacle != "" {
 		return nil, obstacle
@@ -100,7 +100,11 @@ func Join(g *core.Guests, session time.Duration) (_ *Set, obstacle string) {
 		spec.Client = lastName
 		specs = append(specs, spec)
 	}
+	if hidden {
+		g.Hide(Name, lastName)
+	}
 	if err := g.Join(specs); err != nil {
+		g.Close()
 		return nil, "no member could join: " + err.Error()
 	}
 	return &Set{g, total}, ""

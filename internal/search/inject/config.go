@@ -32,7 +32,7 @@ type Config struct {
 	Baseline plan.Baseline // zero in the first run
 	// AnyInstance lets a fault fire in another process of the same group.
 	AnyInstance bool
-	// ChecksMembers keeps the checks of members, owners and commits in force after TakePartitions.
+	// ChecksMembers shows the guests of TakePartitions to the test, and keeps all its checks in force.
 	ChecksMembers bool
 
 	Brokers          int

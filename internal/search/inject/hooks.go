@@ -36,7 +36,7 @@ func (h hooks) Stopping() bool { return h.r.faults.stopping.Load() > 0 && !h.r.r
 func (hooks) IsGuest(client string) bool { return guests.IsGuest(client) }
 
 func (h hooks) HidesGuests(group string) bool {
-	return !h.r.ChecksMembers && h.r.faults.disturbance.reached(group)
+	return h.r.faults.hidesGuests && h.r.faults.disturbance.reached(group)
 }
 
 func (h hooks) CalledByTest() bool { return !h.r.returned.Load() && onTestGoroutine() }

@@ -24,6 +24,7 @@ type injector struct {
 	brokers     int
 	anyInstance bool
 	bubble      bool
+	hidesGuests bool
 
 	onDisconnect func(*fakekafka.Call) // may be nil
 
@@ -52,10 +53,11 @@ func newInjector(p *Config, rec *recorder, t *runTB, clock *waitClock) *injector
 	return &injector{
 		rec: rec, t: t, clock: clock, mu: rec.mu,
 		limits: p.Limits, baseline: p.Baseline, brokers: p.Brokers, anyInstance: p.AnyInstance, bubble: p.Bubble,
-		clients:  map[*fakekafka.Process]*client{},
-		requests: map[uint64]*request{},
-		rejected: map[uint64]fakekafka.ErrorCode{},
-		crashes:  map[uint64]*request{},
+		hidesGuests: !p.ChecksMembers,
+		clients:     map[*fakekafka.Process]*client{},
+		requests:    map[uint64]*request{},
+		rejected:    map[uint64]fakekafka.ErrorCode{},
+		crashes:     map[uint64]*request{},
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/run/bubble"
 	"github.com/fakekafka/fakekafka/web"
 )
@@ -82,8 +83,12 @@ func (r *Run) run() {
 }
 
 func (r *Run) saveChart() {
+	if !r.Chart || !r.t.Failed() {
+		return
+	}
+	core.Of(r.k).RevealGuests()
 	var chart bytes.Buffer
-	if r.Chart && r.t.Failed() && web.WriteChart(&chart, r.k) == nil {
+	if web.WriteChart(&chart, r.k) == nil {
 		r.mu.Lock()
 		defer r.mu.Unlock()
 		r.chart = chart.Bytes()

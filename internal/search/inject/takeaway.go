@@ -146,7 +146,7 @@ func (t *takeaway) join() {
 	groups, session := sorted.Keys(t.client.obstacles), t.client.session
 	t.mu.Unlock()
 	for _, group := range groups {
-		joined, obstacle := guests.Join(core.Of(t.k).Guests(group), session)
+		joined, obstacle := guests.Join(core.Of(t.k).Guests(group), session, t.hidesGuests)
 		if obstacle != "" {
 			t.noteObstacle(group, obstacle)
 			continue
@@ -201,6 +201,7 @@ func (t *takeaway) run(ctx context.Context) {
 		if g.AwaitRecovery(limited); limited.Err() == context.DeadlineExceeded {
 			t.note("stopped waiting for group " + textfmt.Printable(g.Group) + " to assign its partitions again")
 		}
+		g.Close()
 	})
 }
 
