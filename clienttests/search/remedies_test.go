@@ -132,6 +132,8 @@ func TestRemedies(t *testing.T) {
 		{"no transaction", cause.UseTransaction, exactlyOnce, inOrder(forward), transactionalRelay, afterProduce, holdNothing},
 		{"no transaction, and a partition moves", cause.UseTransaction, twoPartitions,
 			commitsOnlyAsOwner, transactionalRelay, "take-partitions:worker/Produce/out#1", nil},
+		{"commits one short", cause.CommitNext, exactlyOnceWithLag,
+			committingPlus(0, forward), committingPlus(1, forward), restartAtFirstWrite, []explore.Kind{explore.Restart}},
 		{"changelog without a transaction", cause.StateInside, lastPerKey,
 			withoutTransaction(restoreCounter), transactional(restoreCounter), afterProduce, holdNothing},
 		{"no idempotence", cause.UseIdempotence, exactlyOnce,
@@ -185,4 +187,14 @@ func TestRemedyForACommitBeforeTheTransactionBegins(t *testing.T) {
 		return cl.EndTransaction(p.Context(), kgo.TryCommit)
 	}, kgo.DisableAutoCommit(), kgo.TransactionalID("worker"))
 	require.Contains(t, causeOf(t, promising(explore.AtLeastOnce)(w), "crash-after:worker/OffsetCommit/g#1"), cause.CommitInside)
+}
+
+func TestReportShowsAFailedAttemptToPark(t *testing.T) {
+	s := promising(explore.AtLeastOnce)(inOrder(ignoringErrors(orElse(forward, park)), kgo.RecordRetries(1), kgo.DisableIdempotentWrite()))
+	s.Promises[0].DeadLetter = "dlq"
+	require.Regexp(t, `although its Produce to out had failed with .* \(its Produce to dlq had failed with \w+ too\); `,
+		causeOf(t, s, "outage:worker/Produce/out#1"))
+	timeline := explore.Search(t, s).Failures[0].Timeline
+	require.Equal(t, 1, strings.Count(timeline, "failed in the outage"), timeline)
+	require.Regexp(t, `(?s)Produce \(dlq\) failed in the outage.*OffsetCommit`, timeline)
 }

@@ -17,6 +17,7 @@ type Evidence struct {
 	incarnations []incarnation
 	effects      []*effect // in the order of their beginning
 	commits      []*commit // that were accepted, in order
+	allCommits   []*commit // also has the offsets that are no progress, such as 0
 	aborts       []abort
 	topics       map[string]topic
 }

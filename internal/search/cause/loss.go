@@ -67,11 +67,25 @@ func (x comparison) ignoredStep() Cause {
 		if c := x.firstAfterFailure(w, failures); c != nil {
 			c, offsets := x.blame(w, c, func(c *commit) bool { return slices.ContainsFunc(failures, c.follows) })
 			return newCause(IgnoredError, HandleFailedStep,
-				"%s committed %s although %s had failed, so it succeeded %s instead of %d", x.who(c.by), offsets, stepName(name),
-				times(x.run.callsDone(name, never)), x.clean.callsDone(name, never))
+				"%s committed %s although %s had failed, so it succeeded %s instead of %d%s", x.who(c.by), offsets, stepName(name),
+				times(x.run.callsDone(name, never)), x.clean.callsDone(name, never), x.otherFailedWrites(c, ""))
 		}
 	}
 	return Cause{}
+}
+
+// otherFailedWrites returns a remark for each other topic to which the committer had failed to write
+// before c, for example when it tried to park a record. It omits a write whose retry had succeeded.
+func (x comparison) otherFailedWrites(c *commit, except string) (text string) {
+	for _, topic := range x.run.names(false) {
+		writes := x.run.firstWrites(topic)
+		unwritten := func(r record) bool { return writes[r.id] == nil || !writes[r.id].doneBy(c.begin) }
+		failed := filter(x.run.sends(topic), func(e *effect) bool { return c.follows(e) && slices.ContainsFunc(e.records, unwritten) })
+		if len(failed) > 0 && topic != except {
+			text += fmt.Sprintf(" (its Produce to %s %s too)", topic, failed[len(failed)-1].failure())
+		}
+	}
+	return text
 }
 
 // firstAfterFailure returns the first commit that is ahead of the work after one of the failures.
@@ -187,8 +201,8 @@ func (x comparison) lostRecords(topic string) Cause {
 		} else {
 			offsets = l.harmfulOffsets(c)
 		}
-		return newCause(IgnoredError, remedy, "%s committed %s although its Produce to %s %s, so %s never written",
-			x.who(c.by), offsets, topic, failure.failure(), were(len(l.lost)))
+		return newCause(IgnoredError, remedy, "%s committed %s although its Produce to %s %s, so %s never written%s",
+			x.who(c.by), offsets, topic, failure.failure(), were(len(l.lost)), x.otherFailedWrites(c, topic))
 	}
 	if found := x.ignoredStep(); found.Kind != Unknown && len(l.attempts) == 0 {
 		return found

@@ -20,6 +20,7 @@ const (
 // The remedies for a repeat.
 const (
 	UseTransaction Remedy = "write the records and commit their input's offsets in one transaction"
+	CommitNext     Remedy = "commit the record's offset + 1"
 	StateInside    Remedy = "write the state, the output and the offsets in one transaction"
 	UseIdempotence Remedy = "enable the producer's idempotence, and leave retries to it"
 	IdempotentStep Remedy = "make it idempotent, with a key that comes from the record"
@@ -34,6 +35,6 @@ const (
 // Remedies lists every remedy.
 var Remedies = []Remedy{
 	AwaitSend, AwaitStep, AwaitEarlierSends, AwaitEarlierSteps, CommitHandled, CommitInside, HandleFailedSend, HandleFailedStep, Rewind,
-	UseTransaction, StateInside, UseIdempotence, IdempotentStep,
+	UseTransaction, CommitNext, StateInside, UseIdempotence, IdempotentStep,
 	OneAtATime, RetryFirst,
 }

@@ -12,18 +12,20 @@ import (
 
 // repeatedRecords explains the duplicates in a topic.
 func (x comparison) repeatedRecords(topic string) Cause {
-	// The remedies do not help an application that already commits in its transactions.
-	if !x.comparable(topic) || slices.ContainsFunc(x.run.commits, func(c *commit) bool { return c.transactional }) {
+	// Only the right offsets can help an application that already commits in its transactions.
+	w := x.topicWork(topic)
+	_, short := x.oneShort(w)
+	transactional := slices.ContainsFunc(x.run.commits, func(c *commit) bool { return c.transactional })
+	if !x.comparable(topic) || (transactional && !short) {
 		return Cause{}
 	}
 	got, writes := x.run.topics[topic].ids(), x.run.firstWrites(topic)
 	if len(got) < len(x.clean.topics[topic].records) { // a record may have taken the place of another
 		return Cause{}
 	}
-	inputs := x.inputs(topic, false)
-	sourceOf, _ := sources(inputs, x.clean.topics[topic])
+	sourceOf, _ := sources(w.inputs, x.clean.topics[topic])
 	var first, again *effect
-	repeated := map[digest]bool{}
+	repeated, allAtCommits := map[digest]bool{}, true
 	for _, e := range x.run.sends(topic) {
 		for _, r := range e.records {
 			if got[r.id] < 2 || !e.applied || e == writes[r.id] {
@@ -36,24 +38,28 @@ func (x comparison) repeatedRecords(topic string) Cause {
 				return Cause{} // its input was not delivered again, so it comes from somewhere else
 			}
 			// The broker drops the retry of an idempotent producer, so a later write is the better witness.
-			if again == nil || again.idempotent && again.by == first.by {
+			if again == nil || (again.idempotent && again.by == first.by) {
 				first, again = writes[r.id], e
 			}
 			repeated[r.id] = true
+			allAtCommits = allAtCommits && known && x.committedAtSource(source, writes[r.id], e)
 		}
 	}
 	transaction := UseTransaction
-	if len(inputs) == 0 { // it commits no offsets that a transaction could hold
+	if len(w.inputs) == 0 { // it commits no offsets that a transaction could hold
 		transaction = ""
+	}
+	redelivered := func(format string, args ...any) Cause {
+		return x.withShortCommits(newCause(Repeat, transaction, format, args...), w, allAtCommits)
 	}
 	records := textfmt.Count(len(repeated), "record")
 	switch {
 	case again == nil:
 		return Cause{}
 	case x.who(again.by) != x.who(first.by):
-		return newCause(Repeat, transaction, "%s and %s both wrote the same %s to %s", x.who(first.by), x.who(again.by), records, topic)
+		return redelivered("%s and %s both wrote the same %s to %s", x.who(first.by), x.who(again.by), records, topic)
 	case again.by != first.by:
-		return newCause(Repeat, transaction, "%s wrote %s to %s again after its restart", x.who(again.by), records, topic)
+		return redelivered("%s wrote %s to %s again after its restart", x.who(again.by), records, topic)
 	case !again.idempotent && x.lostProduceResponse():
 		remedy := UseIdempotence
 		if x.faults.HasKind(schedule.OutageAfter) { // an idempotent producer may give up in it too
@@ -64,7 +70,7 @@ func (x comparison) repeatedRecords(topic string) Cause {
 	case !x.onlyRedelivers(): // the application's own retry would also repeat a record within a transaction
 		transaction = ""
 	}
-	return newCause(Repeat, transaction, "%s wrote %s to %s again", x.who(again.by), records, topic)
+	return redelivered("%s wrote %s to %s again", x.who(again.by), records, topic)
 }
 
 // onlyRedelivers reports whether each fault makes the group deliver its input again, and fails no effect.
@@ -107,9 +113,10 @@ func (x comparison) repeatedUpdate(topic string) Cause {
 			}
 		}
 		if restored && n > 0 && !slices.Contains(inputs, name) {
-			return newCause(Repeat, StateInside,
+			found := newCause(Repeat, StateInside,
 				"%s wrote %s of state to %s but did not commit its input, so the input was applied again to the restored state",
 				x.who(by), textfmt.Count(n, "record"), name)
+			return x.withShortCommits(found, w, false)
 		}
 	}
 	return Cause{}
@@ -163,6 +170,7 @@ func (x comparison) repeatedStep() Cause {
 				stepName(name), times(len(calls)), x.clean.callsDone(name, never), found.Text)
 		}
 	}
-	return newCause(Repeat, IdempotentStep,
+	found := newCause(Repeat, IdempotentStep,
 		"%s took effect %s instead of %d%s", stepName(name), times(len(calls)), x.clean.callsDone(name, never), why)
+	return x.withShortCommits(found, x.stepWork(name), false)
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 	"github.com/fakekafka/fakekafka/internal/search/schedule"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
 // outage fails one kind of step of one incarnation until the application reacts. The attempts that
@@ -19,6 +20,7 @@ type outage struct {
 	fault     schedule.Fault
 	commit    string // if the step is a commit, what it commits
 	attempts  int
+	topics    []string // the other topics whose writes it has failed
 	sawCommit bool
 	over      chan struct{}
 }
@@ -148,12 +150,25 @@ func (in *injector) failsInOutage(cl *client, api fakekafka.API, name string, c 
 	}
 	if c != nil {
 		in.rejected[c.ID] = o.fault.ErrorCode()
+		in.traceFailedWrite(cl, c)
 	}
 	o.attempts++
 	attempts := o.attempts
 	in.mu.Unlock()
 	in.slowDown(cl, attempts, o.over)
 	return true
+}
+
+// traceFailedWrite shows the first write to each other topic that the client's outage fails. It is no
+// retry, and may be an attempt to park a record. The caller holds mu.
+func (in *injector) traceFailedWrite(cl *client, c *fakekafka.Call) {
+	topics, _ := in.rec.namer.topicsOf(c)
+	for _, topic := range topics {
+		if o := cl.outage; c.API == fakekafka.Produce && topic != o.fault.Step.Resource && !slices.Contains(o.topics, topic) {
+			o.topics = append(o.topics, topic)
+			in.rec.trace.add(cl.process.Name(), "Produce ("+textfmt.Printable(topic)+") failed in the outage", false)
+		}
+	}
 }
 
 func (in *injector) slowDown(cl *client, attempts int, over <-chan struct{}) {
