@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/fakekafka/fakekafka/internal/run/cputime"
 	"github.com/fakekafka/fakekafka/internal/search/report"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
@@ -27,6 +28,7 @@ func (s *search) statusIfDue(line string) {
 }
 
 func (s *search) progress(tier, done, total int) {
+	s.suggestParallel(total - done)
 	if tier == report.Long {
 		tier = report.Core // they share a queue
 	}
@@ -36,6 +38,29 @@ func (s *search) progress(tier, done, total int) {
 	} else {
 		s.statusIfDue(line)
 	}
+}
+
+// suggestParallel says once that the search mostly waits, if enough schedules are left to gain from
+// running them at once. The CPU time includes that of other tests, which can only suppress the notice.
+func (s *search) suggestParallel(left int) {
+	const minElapsed, minLeft = 10 * time.Second, 8
+	serialByDefault := s.Parallel == 1 && !s.ownParallel && s.report.Serial == ""
+	elapsed := time.Since(s.began)
+	if s.suggestedParallel || s.bubble || !serialByDefault || elapsed < minElapsed || left < minLeft {
+		return
+	}
+	if cpu := cpuUsed(); cpu > 0 && cpu-s.cpuAtStart < elapsed/4 {
+		s.suggestedParallel = true
+		s.reporter.Notice(fmt.Sprintf("the search has spent most of its first %s waiting, with one run at a time; "+
+			"if runs share no state, such as a database or a port, set %s, for example to %d",
+			elapsed.Round(time.Second), s.setting("Scenario.Parallel"), maxAutomatic))
+	}
+}
+
+// cpuUsed returns 0 if the system does not report the time.
+func cpuUsed() time.Duration {
+	self, children := cputime.Used()
+	return self + children
 }
 
 // announce shows a failure as soon as it is found, because its replays may be minutes away. It

@@ -58,7 +58,9 @@ type search struct {
 	ctx      context.Context // ends at the test's deadline, or when the command is interrupted
 	began    time.Time
 
-	pace pace
+	pace              pace
+	cpuAtStart        time.Duration
+	suggestedParallel bool
 
 	// The goroutine that calls the search owns the rest. While runs execute, mu guards what they
 	// change: the fields from starting on, and the counts of runs in the report.
@@ -86,7 +88,7 @@ func newSearch(ctx context.Context, config Config, r Reporter) (*search, error) 
 		return nil, err
 	}
 	s := &search{
-		settings: c, reporter: r, ctx: ctx, began: time.Now(), logged: time.Now(),
+		settings: c, reporter: r, ctx: ctx, began: time.Now(), logged: time.Now(), cpuAtStart: cpuUsed(),
 		tried: map[uint64]outcome{}, outlasted: map[uint64]outlasted{}, live: map[*inject.Run]bool{},
 	}
 	s.judge = judge.New(c.Promises, s.setting)

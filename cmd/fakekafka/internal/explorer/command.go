@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/fakekafka/fakekafka/internal/run/cputime"
 	"github.com/fakekafka/fakekafka/internal/text/shell"
 )
 
@@ -21,5 +22,6 @@ func (c command) Notes() []string { return slices.Concat(c.Config.Notes, c.blind
 
 // Isolated takes a proxy, a setup or a check as evidence of a server or a file that all runs use.
 func (c command) Isolated() (cpu time.Duration, ok bool) {
-	return childrenCPU(), len(c.Proxies) == 0 && c.Setup == "" && c.Check == ""
+	_, cpu = cputime.Used()
+	return cpu, len(c.Proxies) == 0 && c.Setup == "" && c.Check == ""
 }
