@@ -99,6 +99,16 @@ const RejectedWrite Kind = "rejected-write"
 // With [DefaultFaults], a search tries it wherever it tries RejectedWrite.
 const RejectedPartition Kind = "rejected-partition"
 
+// UnreadablePartition fails one partition of a Fetch with UNKNOWN_SERVER_ERROR, and delivers the
+// others. franz-go, sarama and kafka-go pass that error to the application, which loses records if it
+// discards the whole poll and commits later. If the Fetch has only one partition, the error is repeated
+// in the next one with several. Share groups are not affected.
+//
+// The application may continue or stop. The process is restarted when it exits, or has received no
+// records for [Scenario].StallLimit. A search uses this kind only if [Scenario].Faults lists it, because
+// a function that calls log.Fatal at such an error would end the test binary.
+const UnreadablePartition Kind = "unreadable-partition"
+
 // The faults that destroy data. A search uses them only if [Scenario].Faults lists them.
 const (
 	// UncleanElection elects a follower that lacks the records that the request wrote or read.

@@ -70,6 +70,14 @@ func TestExplorePassesACorrectWorker(t *testing.T) {
 	require.Contains(t, stderr, "core", "progress")
 }
 
+func TestExploreFindsADiscardedPoll(t *testing.T) {
+	long.Only(t)
+	t.Parallel()
+	const flags = "-topic in:2 -out out -core -faults unreadable-partition -stall-limit 2s -max-failures 1"
+	explores(t, flags, relayCommand(), 0, "0 failures")
+	explores(t, flags, relayCommand("-discard"), 1, "unreadable-partition:worker/Fetch/in#1", "still handle its records")
+}
+
 func TestExploreIsInconclusive(t *testing.T) {
 	long.Only(t)
 	t.Parallel()

@@ -27,7 +27,7 @@ import (
 type relay struct {
 	brokers, protocol, password, url string
 	commitFirst, job, stamp, outbox  bool
-	earliest, commitAtExit           bool
+	earliest, commitAtExit, discard  bool
 	noCommit, registry, offsets      string
 	exitAt                           int
 	fetched                          chan struct{} // receives after a Fetch
@@ -53,6 +53,7 @@ func worker(args []string) int {
 	fs.BoolVar(&r.commitFirst, "commit-first", false, "commit before producing")
 	fs.BoolVar(&r.earliest, "earliest", false, "start at the first record if the group has no commit")
 	fs.BoolVar(&r.commitAtExit, "commit-at-exit", false, "also commit after SIGTERM")
+	fs.BoolVar(&r.discard, "discard", false, "at a poll with an error, commit its records and exit")
 	fs.BoolVar(&r.job, "job", false, "exit after one record")
 	fs.BoolVar(&r.stamp, "stamp", false, "add the process ID to each value")
 	fs.BoolVar(&r.outbox, "outbox", false, "when the file go exists in the run's directory, create the file done")
@@ -124,7 +125,11 @@ func (r *relay) run(ctx context.Context) error {
 		return nil
 	}
 	for ctx.Err() == nil {
-		records := cl.PollFetches(ctx).Records()
+		fetches := cl.PollFetches(ctx)
+		records := fetches.Records()
+		if r.discard && fetches.Err() != nil && len(records) > 0 {
+			return cl.CommitRecords(ctx, records...)
+		}
 		if r.job && len(records) > 0 {
 			return r.handle(cl, records[:1])
 		}

@@ -22,6 +22,7 @@ type mutation struct {
 	test  string
 	want  string // a regular expression for the failure, which must point to the cause
 	cells map[string]cell
+	only  string // if set, no other client can have this bug
 }
 
 // A cell puts a mutation into the service of one client.
@@ -111,6 +112,13 @@ var mutations = []mutation{
 			franzGo:   replace(franzWrite+returnError, franzWrite+skipError),
 			ibmSarama: replace(saramaWrite+returnError, saramaWrite+skipError),
 			kafkaGo:   replace(kafkaGoWrite+returnError, kafkaGoWrite+skipError),
+		},
+	},
+	{
+		// The other clients return either a record or an error.
+		name: "discards a poll with an error", test: "TestNoLoss", want: committed + `although it had skipped`, only: franzGo,
+		cells: map[string]cell{
+			franzGo: replace("fetches.Err(); err != nil {\n\t\t\treturn err", "fetches.Err(); err != nil {\n"+franzNext+"\ncontinue"),
 		},
 	},
 	{
@@ -243,6 +251,9 @@ func (g guide) mutants(t *testing.T, all bool) (programs []program) {
 		require.GreaterOrEqual(t, test, 0, "%s: the docs have no %s", m.name, m.test)
 		require.NotEmpty(t, m.want, m.name)
 		for _, client := range clients {
+			if m.only != "" && m.only != client {
+				continue
+			}
 			c := m.cells[client]
 			mutant, err := c.apply(g.services[client])
 			require.NoError(t, err, "%s with %s", m.name, client)
@@ -257,7 +268,11 @@ func (g guide) mutants(t *testing.T, all bool) (programs []program) {
 
 func TestMutationsFitTheServices(t *testing.T) {
 	g := readGuide(t)
-	require.Len(t, g.mutants(t, true), len(mutations)*len(clients))
+	cells := 0
+	for _, m := range mutations {
+		cells += len(m.cells)
+	}
+	require.Len(t, g.mutants(t, true), cells)
 
 	_, err := replace("cl.Flush()", "").apply(g.services[franzGo])
 	require.ErrorContains(t, err, "occurs 0 times")

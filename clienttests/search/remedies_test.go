@@ -127,6 +127,10 @@ func TestRemedies(t *testing.T) {
 			inOrder(ignoringErrors(forward)), inOrder(orElse(forward, park)), rejectedWrite, nil},
 		{"failed step", cause.HandleFailedStep, mails,
 			inOrder(ignoringErrors(m.handle)), inOrder(m.handle), "drop-connection:worker/External/mail#1", nil},
+		{"discarded poll, continue", cause.HandleFetched, twoWaves,
+			franzRelay(discardsRecords), franzRelay(handlesRecords), unreadablePartition, []explore.Kind{explore.UnreadablePartition}},
+		{"discarded poll, stop", cause.HandleFetched, twoWaves,
+			franzRelay(discardsRecords), franzRelay(returnsError), unreadablePartition, nil},
 		{"no rewind without a commit", cause.Rewind, exactlyOnce, rewinding(false), rewinding(true), rejectedWrite, holdNothing},
 
 		{"no transaction", cause.UseTransaction, exactlyOnce, inOrder(forward), transactionalRelay, afterProduce, holdNothing},

@@ -14,13 +14,13 @@ func TestNoLoss(t *testing.T) {
 	explore.Run(t, explore.Scenario{
 		Options:  options,
 		Promises: []explore.Promise{{Topic: "receipts", Guarantee: explore.AtLeastOnce}},
-		Faults:   []explore.Kind{explore.Stall, explore.RejectedWrite},
+		Faults:   []explore.Kind{explore.Stall, explore.RejectedWrite, explore.UnreadablePartition},
 		CoreOnly: true,
 		Parallel: 4,
 		Test: func(t testing.TB, k *fakekafka.Cluster) {
-			startWorker(k, "worker")
 			k.Topic("orders").Produce(order.On(0))
-			k.Requests(fakekafka.Produce).AwaitCount(t, 1)
+			startWorker(k, "worker")
+			k.Group("billing").AwaitFetching(t)
 			k.Topic("orders").Produce(order2.On(0)) // the commit of a second batch also covers the first
 		},
 	})

@@ -47,7 +47,9 @@ func Explain(s symptom.Symptom, faults schedule.Schedule, visits []schedule.Visi
 		return Cause{}
 	}
 	var found Cause
-	if s.Missing {
+	if s.Missing && len(faults) == 1 && faults[0].Kind == schedule.UnreadablePartition {
+		found = x.lossAtFetchError(s.Topic)
+	} else if s.Missing {
 		found = x.loss(s.Topic)
 	}
 	if found.Kind == Unknown && s.Reordered {

@@ -62,6 +62,7 @@ func (w *Watcher) snapshot() (ev *Evidence, batches [][]byte) {
 		ev.effects, batches = append(ev.effects, &copied), append(batches, w.batches[e])
 	}
 	clear(w.batches)
+	ev.fetches = slices.Clone(w.fetches)
 	ev.allCommits = filter(w.commits, func(c *commit) bool { return c.begin < w.failedAt })
 	ev.commits = advancing(ev.allCommits)
 	return ev, batches

@@ -19,6 +19,7 @@ type Evidence struct {
 	commits      []*commit // that were accepted, in order
 	allCommits   []*commit // also has the offsets that are no progress, such as 0
 	aborts       []abort
+	fetches      []fetch // only in a run with an UnreadablePartition
 	topics       map[string]topic
 }
 

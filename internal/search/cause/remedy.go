@@ -14,6 +14,7 @@ const (
 	CommitInside      Remedy = "commit the offsets in the transaction that writes the records"
 	HandleFailedSend  Remedy = "if a send fails, stop, retry or park its record, and do not commit past it before that"
 	HandleFailedStep  Remedy = "do not commit past a record whose step failed"
+	HandleFetched     Remedy = "if a poll has an error, still handle its records, or stop without committing them"
 	Rewind            Remedy = "after an abort, go back to the first uncommitted record of each partition, also of one without a commit"
 )
 
@@ -34,7 +35,7 @@ const (
 
 // Remedies lists every remedy.
 var Remedies = []Remedy{
-	AwaitSend, AwaitStep, AwaitEarlierSends, AwaitEarlierSteps, CommitHandled, CommitInside, HandleFailedSend, HandleFailedStep, Rewind,
+	AwaitSend, AwaitStep, AwaitEarlierSends, AwaitEarlierSteps, CommitHandled, CommitInside, HandleFailedSend, HandleFailedStep, HandleFetched, Rewind,
 	UseTransaction, CommitNext, StateInside, UseIdempotence, IdempotentStep,
 	OneAtATime, RetryFirst,
 }

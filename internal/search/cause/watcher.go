@@ -11,11 +11,12 @@ import (
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/schemas"
 	"github.com/fakekafka/fakekafka/internal/search/inject"
+	"github.com/fakekafka/fakekafka/internal/search/schedule"
 )
 
 // A run that exceeds one of these limits leaves no evidence.
 const (
-	maxEvents  = 20_000   // incarnations, effects, aborts and committed offsets
+	maxEvents  = 20_000   // incarnations, effects, fetches, aborts and committed offsets
 	maxBytes   = 16 << 20 // of the batches that it produces
 	maxSent    = 100_000  // records in those batches, with all retries
 	maxRecords = 5_000    // in its input and output topics
@@ -40,6 +41,7 @@ type Watcher struct {
 	inTransaction map[int64][]commit               // by producer ID
 	commits       []*commit
 	aborts        []abort
+	fetches       []fetch
 	failedAt      moment
 	incarnations  []incarnation // at that moment
 	evidence      *Evidence
@@ -75,6 +77,9 @@ func (w *Watcher) Begin(in *inject.Run) {
 		}
 	})
 	k.On(fakekafka.Produce).Optional().Before(w.released)
+	if in.Schedule.HasKind(schedule.UnreadablePartition) {
+		k.On(fakekafka.Fetch).Optional().Observe(w.fetched)
+	}
 	in.OnDisconnect(w.released) // the client may react before the hooks go on
 	in.OnFailure(w.noteFailure)
 	in.OnEnd(func(failed bool) {

@@ -16,6 +16,7 @@ type client struct {
 	outage          *outage
 	takeaway        *takeaway                  // the latest one
 	permanentErrors map[string]*permanentError // by topic
+	unreadable      *permanentError            // of the latest UnreadablePartition
 	dueSignal       func()                     // see redeploy
 }
 

@@ -72,6 +72,8 @@ func (in *injector) attach(k *fakekafka.Cluster, faults schedule.Schedule) {
 	for _, f := range faults {
 		switch api, code := f.Step.API, f.ErrorCode(); {
 		case code == 0:
+		case f.Kind == schedule.UnreadablePartition:
+			k.On(api).Optional().Rewrite(in.failOnePartition)
 		case api == fakekafka.Fetch:
 			k.On(api).Optional().Rewrite(in.rejectFetch)
 		case f.Kind.RejectsRecords():

@@ -15,15 +15,21 @@ import (
 
 // permanentError makes one topic reject the writes of one incarnation. As in an outage, the later
 // writes are not steps. For the kinds that reject once, it rejects only the first write, or its lowest
-// partition, and times the others.
+// partition, and times the others. For UnreadablePartition, it times the fetches with records.
 type permanentError struct {
 	fault    schedule.Fault
 	attempts int
 	last     time.Time // of the latest attempt
 	over     chan struct{}
+
+	cameWithRecords bool // a Fetch has failed for one partition and delivered another
 }
 
-func (e *permanentError) once() bool { return e.fault.Kind.RejectsOnce() }
+func newPermanentError(f schedule.Fault) *permanentError {
+	return &permanentError{fault: f, last: time.Now(), over: make(chan struct{})}
+}
+
+func (e *permanentError) once() bool { return e.fault.Kind != schedule.PermanentError }
 
 // attachPermanentError installs the rule for a permanent error. The other topics of a request are
 // served, so that the application can park its records.
@@ -68,14 +74,25 @@ func hasSeveralPartitions(c *fakekafka.Call) bool {
 	return n > 1
 }
 
-// rejectPermanently begins a permanent error, and acts as the operator who removes its cause and
-// restarts the process. An application may react by exiting with any status, or by ceasing to
-// consume.
+// rejectPermanently begins a permanent error of a Produce.
 func (in *injector) rejectPermanently(r *request) bool {
-	cl := r.client
-	e := &permanentError{fault: r.fault, last: time.Now(), over: make(chan struct{})}
+	e := newPermanentError(r.fault)
 	in.mu.Lock()
-	cl.permanentErrors[r.Resource] = e
+	r.client.permanentErrors[r.Resource] = e
+	in.mu.Unlock()
+	text := "is restarted, and its writes are accepted again"
+	if e.once() {
+		text = "is restarted, in case it has stopped at the rejected write"
+	}
+	in.restartAfter(r, e, text)
+	return in.reject(r)
+}
+
+// restartAfter acts as the operator who removes the cause of an error and restarts the process, which
+// may have reacted by exiting with any status, or by ceasing to consume. The text is for the trace.
+func (in *injector) restartAfter(r *request, e *permanentError, text string) {
+	cl := r.client
+	in.mu.Lock()
 	isOwnCall := func(v schedule.Visit) bool { return v.Process == r.Process && v.API == fakekafka.External }
 	resumes := cl.group != "" || in.baseline.CommitAfter > 0 || slices.ContainsFunc(in.rec.visits, isOwnCall)
 	in.mu.Unlock()
@@ -88,18 +105,13 @@ func (in *injector) rejectPermanently(r *request) bool {
 		expired := in.outlastRetries(cl, e)
 		close(e.over)
 		if expired {
-			text := "is restarted, and its writes are accepted again"
-			if e.once() {
-				text = "is restarted, in case it has stopped at the rejected write"
-			}
 			in.rec.note(cl.process, text, false)
 			in.terminate(cl)
 		}
 	}()
-	return in.reject(r)
 }
 
-// outlastRetries waits until the application has stopped writing to the topic, because it may drop
+// outlastRetries waits until the application has stopped its attempts, because it may drop
 // the records after its last retry. It waits no longer than an outage, and reports false if the
 // incarnation or the test ends first.
 func (in *injector) outlastRetries(cl *client, e *permanentError) bool {

@@ -39,17 +39,22 @@ func (in *injector) rejection(c *fakekafka.Call) fakekafka.ErrorCode {
 
 func (in *injector) rejectFetch(c *fakekafka.Call) {
 	resp, ok := c.Response.(*kmsg.FetchResponse)
-	if !ok || in.rejection(c) == 0 {
+	code := schedule.RetriableErrors[fakekafka.Fetch]
+	if !ok || in.rejection(c) != code {
 		return
 	}
 	for _, t := range resp.Topics {
 		for i, p := range t.Partitions {
-			failed := kmsg.NewFetchResponseTopicPartition()
-			failed.Partition, failed.ErrorCode = p.Partition, int16(schedule.RetriableErrors[fakekafka.Fetch])
-			failed.HighWatermark, failed.RecordBatches = -1, []byte{}
-			t.Partitions[i] = failed
+			t.Partitions[i] = failedPartition(p.Partition, code)
 		}
 	}
+}
+
+func failedPartition(index int32, code fakekafka.ErrorCode) kmsg.FetchResponseTopicPartition {
+	failed := kmsg.NewFetchResponseTopicPartition()
+	failed.Partition, failed.ErrorCode = index, int16(code)
+	failed.HighWatermark, failed.RecordBatches = -1, []byte{}
+	return failed
 }
 
 func (in *injector) delay(r *request) bool {

@@ -111,6 +111,9 @@ func (c *Options) Singles(visits []schedule.Visit, base *Baseline) Singles {
 			addToCore(schedule.AnyRole, cl.kinds, slices.Concat(writes, reads))
 		}
 	}
+	// A client that fetches each partition by itself has no records to lose at its first fetch.
+	firstTwo := slices.DeleteFunc(slices.Clone(visits), func(v schedule.Visit) bool { return v.Occurrence > 2 })
+	addToCore(schedule.Fetches, []schedule.Kind{schedule.UnreadablePartition}, firstTwo)
 	addToCore(schedule.AnyRole, []schedule.Kind{schedule.TakePartitions}, c.firstInFlight(visits))
 	p.Obstacles = c.obstacles(visits)
 

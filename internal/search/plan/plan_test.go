@@ -157,3 +157,16 @@ func TestCoreRestartsOnlyAProducerInOneGap(t *testing.T) {
 	require.Equal(t, "[][]", occurrences(Options{Faults: []schedule.Kind{schedule.Delay}}, producer))
 	require.Equal(t, "[][]", occurrences(Options{Faults: restart, Filter: func(f schedule.Fault) bool { return f.Kind != schedule.Restart }}, producer))
 }
+
+func TestUnreadablePartitionIsPlannedOnlyIfListed(t *testing.T) {
+	visits := relayVisits()
+	for n := 2; n <= 3; n++ {
+		visits = append(visits, schedule.Visit{Step: schedule.Step{Process: "w", API: fakekafka.Fetch, Occurrence: n}})
+	}
+	promised := []string{""}
+	require.NotContains(t, fmt.Sprint(planOf(Options{Promised: promised, Complete: promised}, true, visits)), schedule.UnreadablePartition)
+
+	p := planOf(Options{Faults: append(schedule.Defaults(), schedule.UnreadablePartition)}, false, visits)
+	require.Equal(t, "[unreadable-partition:w/Fetch#1 unreadable-partition:w/Fetch#2]", only(schedule.UnreadablePartition, p.Core))
+	require.Equal(t, "[unreadable-partition:w/Fetch#3]", only(schedule.UnreadablePartition, p.Repeats))
+}

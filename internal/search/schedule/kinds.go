@@ -12,34 +12,35 @@ type Kind string
 
 // The kinds. Package explore documents them.
 const (
-	CrashAfter        Kind = "crash-after"
-	CrashBefore       Kind = "crash-before"
-	LoseResponse      Kind = "lose-response"
-	DropConnection    Kind = "drop-connection"
-	RetriableError    Kind = "retriable-error"
-	Delay             Kind = "delay"
-	Stall             Kind = "stall"
-	Outage            Kind = "outage"
-	OutageAfter       Kind = "outage-after"
-	Restart           Kind = "restart"
-	Evict             Kind = "evict"
-	Zombie            Kind = "zombie"
-	Rebalance         Kind = "rebalance"
-	MoveLeader        Kind = "move-leader"
-	MoveCoordinator   Kind = "move-coordinator"
-	RestartBroker     Kind = "restart-broker"
-	EvictFetchSession Kind = "evict-fetch-session"
-	LagFollower       Kind = "lag-follower"
-	ChangeAddress     Kind = "change-address"
-	AddBroker         Kind = "add-broker"
-	RemoveBroker      Kind = "remove-broker"
-	TakePartitions    Kind = "take-partitions"
-	SecondInstance    Kind = "second-instance"
-	PermanentError    Kind = "permanent-error"
-	RejectedWrite     Kind = "rejected-write"
-	RejectedPartition Kind = "rejected-partition"
-	UncleanElection   Kind = "unclean-election"
-	CorruptBatch      Kind = "corrupt-batch"
+	CrashAfter          Kind = "crash-after"
+	CrashBefore         Kind = "crash-before"
+	LoseResponse        Kind = "lose-response"
+	DropConnection      Kind = "drop-connection"
+	RetriableError      Kind = "retriable-error"
+	Delay               Kind = "delay"
+	Stall               Kind = "stall"
+	Outage              Kind = "outage"
+	OutageAfter         Kind = "outage-after"
+	Restart             Kind = "restart"
+	Evict               Kind = "evict"
+	Zombie              Kind = "zombie"
+	Rebalance           Kind = "rebalance"
+	MoveLeader          Kind = "move-leader"
+	MoveCoordinator     Kind = "move-coordinator"
+	RestartBroker       Kind = "restart-broker"
+	EvictFetchSession   Kind = "evict-fetch-session"
+	LagFollower         Kind = "lag-follower"
+	ChangeAddress       Kind = "change-address"
+	AddBroker           Kind = "add-broker"
+	RemoveBroker        Kind = "remove-broker"
+	TakePartitions      Kind = "take-partitions"
+	SecondInstance      Kind = "second-instance"
+	PermanentError      Kind = "permanent-error"
+	RejectedWrite       Kind = "rejected-write"
+	RejectedPartition   Kind = "rejected-partition"
+	UncleanElection     Kind = "unclean-election"
+	CorruptBatch        Kind = "corrupt-batch"
+	UnreadablePartition Kind = "unreadable-partition"
 )
 
 // The kinds that the search derives from others. A scenario cannot select them.
@@ -106,6 +107,8 @@ var Kinds = []Spec{
 		sentence: "{process}'s {step} was rejected with INVALID_RECORD"},
 	{Kind: RejectedPartition, Applies: hasPartitions, Floats: true, OptIn: true,
 		sentence: "one of several partitions was rejected with INVALID_RECORD at or after {process}'s {step}"},
+	{Kind: UnreadablePartition, Applies: atFetch, OptIn: true,
+		sentence: "one partition failed with UNKNOWN_SERVER_ERROR in {process}'s {step}"},
 	{Kind: RetriableError, Applies: canFail, Retried: true,
 		sentence: "{process} received {error} for its {step}"},
 	{Kind: Delay, Applies: always,
@@ -138,7 +141,7 @@ var Kinds = []Spec{
 		sentence: "a broker was removed at {process}'s {step}"},
 	{Kind: UncleanElection, Applies: canTruncate, After: true, OptIn: true, Replicated: true,
 		sentence: "an unclean election lost the records of {process}'s {step}"},
-	{Kind: CorruptBatch, Applies: canCorrupt, OptIn: true,
+	{Kind: CorruptBatch, Applies: atFetch, OptIn: true,
 		sentence: "a batch was corrupt at {process}'s {step}"},
 	{Kind: Hold, Applies: atEffect, derived: true,
 		sentence: "{process}'s {step} stalled while its commits went on"},
@@ -152,6 +155,7 @@ func always(Visit) bool       { return true }
 func atBroker(v Visit) bool   { return v.API != fakekafka.External }
 func atEffect(v Visit) bool   { return IsEffect(v.API) }
 func atProduce(v Visit) bool  { return v.API == fakekafka.Produce }
+func atFetch(v Visit) bool    { return v.API == fakekafka.Fetch }
 func canOverlap(v Visit) bool { return inGroup(v) && MovesData(v.API) }
 func inGroup(v Visit) bool    { return v.Group != "" }
 func hasTopic(v Visit) bool   { return v.Topic != "" }
@@ -161,7 +165,6 @@ func canExpire(v Visit) bool  { return inGroup(v) || v.Transactional }
 
 func canLag(v Visit) bool      { return v.Replicated && v.API == fakekafka.Produce }
 func canTruncate(v Visit) bool { return canLag(v) || v.Replicated && v.API == fakekafka.Fetch }
-func canCorrupt(v Visit) bool  { return v.API == fakekafka.Fetch }
 
 func hasPartitions(v Visit) bool { return len(v.Parts) > 0 }
 
@@ -216,6 +219,10 @@ func (f Fault) ErrorCode() fakekafka.ErrorCode {
 		// resends a batch after MESSAGE_TOO_LARGE, and librdkafka fails later calls of produce after
 		// TOPIC_AUTHORIZATION_FAILED.
 		return fakekafka.InvalidRecord
+	case f.Kind == UnreadablePartition && f.Step.API == fakekafka.Fetch:
+		// Kafka returns this if reading one log throws an unexpected exception. franz-go hides
+		// CORRUPT_MESSAGE and KAFKA_STORAGE_ERROR, and TOPIC_AUTHORIZATION_FAILED covers a whole topic.
+		return fakekafka.UnknownServerError
 	case outage && f.Step.API == fakekafka.Produce:
 		return fakekafka.NotEnoughReplicas
 	case outage || f.Kind == RetriableError:
