@@ -16,9 +16,9 @@ type attempt struct {
 	effort plan.Effort
 	// exact keeps the effort as it is: the run has no faults, or repeats an earlier one.
 	exact bool
-	// spare is how often the schedule may run again because a fault has not fired.
-	spare int
-	// misses counts the runs that had no suitable moment for a fault that floats.
+	// retries is how often the schedule may run again because a fault has not fired.
+	retries int
+	// misses counts the runs that had no suitable moment for a deferrable fault.
 	misses int
 
 	realTime  bool // the previous run froze its bubble
@@ -35,7 +35,7 @@ func (a attempt) retry(res result, stuck []string) (next attempt, again bool) {
 	case next.realTime:
 	case a.missed(res) && a.misses+1 < replayAttempts:
 		// Batches and timing differ between runs. They must not decide a search or a confirmation.
-		next.misses, next.spare = a.misses+1, max(0, a.spare-1)
+		next.misses, next.retries = a.misses+1, max(0, a.retries-1)
 		next.effort.AnyInstance = a.effort.AnyInstance || !a.exact
 	case a.exact || res.Ending == inject.Cut || res.Ending == inject.Killed:
 		return a, false
@@ -45,8 +45,8 @@ func (a attempt) retry(res result, stuck []string) (next attempt, again bool) {
 	case res.Failure != nil && res.Failure.HeldFor > 0 && !a.shortened:
 		// The search cannot stop a timer of the test's own, such as that of require.Eventually.
 		next.effort.Hold, next.shortened = res.Failure.HeldFor/4, true
-	case res.Failure == nil && !res.Completes(a.faults) && a.spare > 0 && len(res.Obstacles) == 0:
-		next.spare--
+	case res.Failure == nil && !res.Completes(a.faults) && a.retries > 0 && len(res.Obstacles) == 0:
+		next.retries--
 		next.effort.AnyInstance, next.shortened = true, false
 	default:
 		return a, false
@@ -54,10 +54,10 @@ func (a attempt) retry(res result, stuck []string) (next attempt, again bool) {
 	return next, true
 }
 
-// missed reports whether the only fault of the attempt floats, and the run has passed without it.
+// missed reports whether the attempt's only fault is deferrable, and the run has passed without it.
 func (a attempt) missed(res result) bool {
-	floats := len(a.faults) == 1 && a.faults[0].Kind.Spec().Floats
-	return floats && res.Ending == inject.Finished && res.Failure == nil && !res.Completes(a.faults)
+	deferrable := len(a.faults) == 1 && a.faults[0].Kind.Spec().Deferrable
+	return deferrable && res.Ending == inject.Finished && res.Failure == nil && !res.Completes(a.faults)
 }
 
 // try runs a schedule until its result is final.

@@ -28,13 +28,13 @@ func TestRetry(t *testing.T) {
 		stuck   []string
 		want    *attempt // nil if the result is final
 	}{
-		"passed":                         {attempt: attempt{spare: 1}, result: passed},
-		"failed":                         {attempt: attempt{spare: 1}, result: expired},
-		"cut":                            {attempt: attempt{spare: 1}, result: ended(inject.Result{Ending: inject.Cut})},
-		"killed on Windows":              {attempt: attempt{spare: 1}, result: ended(inject.Result{Ending: inject.Killed, Fired: faults})},
-		"not fired":                      {attempt: attempt{spare: 2}, result: missed, want: &attempt{spare: 1, effort: plan.Effort{AnyInstance: true}}},
+		"passed":                         {attempt: attempt{retries: 1}, result: passed},
+		"failed":                         {attempt: attempt{retries: 1}, result: expired},
+		"cut":                            {attempt: attempt{retries: 1}, result: ended(inject.Result{Ending: inject.Cut})},
+		"killed on Windows":              {attempt: attempt{retries: 1}, result: ended(inject.Result{Ending: inject.Killed, Fired: faults})},
+		"not fired":                      {attempt: attempt{retries: 2}, result: missed, want: &attempt{retries: 1, effort: plan.Effort{AnyInstance: true}}},
 		"not fired in the last run":      {result: missed},
-		"not fired in real time":         {attempt: attempt{spare: 1, realTime: true}, result: missed, want: &attempt{effort: plan.Effort{AnyInstance: true}}},
+		"not fired in real time":         {attempt: attempt{retries: 1, realTime: true}, result: missed, want: &attempt{effort: plan.Effort{AnyInstance: true}}},
 		"frozen":                         {attempt: attempt{exact: true}, result: ended(inject.Result{Ending: inject.Frozen}), want: &attempt{exact: true, realTime: true}},
 		"known failure, short wait":      {attempt: short, result: expiredEarly, stuck: []string{failure.Site}},
 		"new failure, short wait":        {attempt: short, result: expiredEarly, stuck: []string{"b_test.go:1"}, want: &attempt{}},

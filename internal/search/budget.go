@@ -31,7 +31,7 @@ func (s *search) stopped(tier int) bool {
 	case s.halted != "" || r.Stopped != "" || s.pace.startOver:
 	case s.enoughFailures():
 		r.Stopped = s.setting("Scenario.MaxFailures")
-	case s.MaxRuns > 0 && r.Runs+s.starting-s.spare >= s.MaxRuns:
+	case s.MaxRuns > 0 && r.Runs+s.starting-s.uncounted >= s.MaxRuns:
 		r.Stopped = s.setting("Scenario.MaxRuns")
 	case !inCore && s.CoreOnly:
 		r.Stopped = s.setting("Scenario.CoreOnly")

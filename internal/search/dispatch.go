@@ -149,7 +149,7 @@ func (s *search) land(f *flight, j job) {
 func (s *search) tryJob(j job) result {
 	a := attempt{faults: j.faults, effort: plan.Effort{Full: j.full}}
 	if len(j.faults) == 1 || j.tier == report.Core { // its step did occur once, so it deserves a second chance
-		a.spare = 1
+		a.retries = 1
 	}
 	return s.try(a)
 }

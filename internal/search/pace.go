@@ -75,10 +75,10 @@ func (s *search) trySimultaneous() bool {
 		wg.Go(func() { both[i] = s.try(attempt{exact: true}) })
 	}
 	wg.Wait()
-	s.spare++
+	s.uncounted++
 	for _, res := range both {
 		if why := s.disturbed(res); why != "" {
-			s.spare++
+			s.uncounted++
 			s.fallBack("two simultaneous runs without faults disturbed each other: " + why)
 			return false
 		}

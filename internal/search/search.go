@@ -64,19 +64,19 @@ type search struct {
 
 	// The goroutine that calls the search owns the rest. While runs execute, mu guards what they
 	// change: the fields from starting on, and the counts of runs in the report.
-	mu        sync.Mutex
-	report    report.Report
-	logged    time.Time
-	tried     map[uint64]outcome   // by hash of the schedule
-	outlasted map[uint64]outlasted // by hash of the schedule
-	confirmed int
-	spare     int                  // runs that do not count against MaxRuns
-	starting  int                  // jobs whose first run Report.Runs does not count yet
-	live      map[*inject.Run]bool // the runs in progress, if the pace is automatic
-	halted    string               // why no run at all may start
-	freezes   freezes
-	slowest   time.Duration // of the runs that passed, on their own clocks
-	hold      time.Duration // see plan.Effort.Hold
+	mu          sync.Mutex
+	report      report.Report
+	logged      time.Time
+	tried       map[uint64]outcome    // by hash of the schedule
+	shortFaults map[uint64]shortFault // by hash of the schedule
+	confirmed   int
+	uncounted   int                  // runs that do not count against MaxRuns
+	starting    int                  // jobs whose first run Report.Runs does not count yet
+	live        map[*inject.Run]bool // the runs in progress, if the pace is automatic
+	halted      string               // why no run at all may start
+	freezes     freezes
+	slowest     time.Duration // of the runs that passed, on their own clocks
+	hold        time.Duration // see plan.Effort.Hold
 }
 
 func newSearch(ctx context.Context, config Config, r Reporter) (*search, error) {
@@ -89,7 +89,7 @@ func newSearch(ctx context.Context, config Config, r Reporter) (*search, error) 
 	}
 	s := &search{
 		settings: c, reporter: r, ctx: ctx, began: time.Now(), logged: time.Now(), cpuAtStart: cpuUsed(),
-		tried: map[uint64]outcome{}, outlasted: map[uint64]outlasted{}, live: map[*inject.Run]bool{},
+		tried: map[uint64]outcome{}, shortFaults: map[uint64]shortFault{}, live: map[*inject.Run]bool{},
 	}
 	s.judge = judge.New(c.Promises, s.setting)
 	return s, nil
@@ -111,7 +111,7 @@ func (s *search) explore() (*report.Report, error) {
 	s.resetTally()
 	if s.tryTiers(singles); s.pace.startOver {
 		s.status("starting over, with one run at a time")
-		s.pace.startOver, s.spare = false, s.report.Runs
+		s.pace.startOver, s.uncounted = false, s.report.Runs
 		s.resetTally()
 		s.tryTiers(singles)
 	}
@@ -124,9 +124,9 @@ func (s *search) replay(faults schedule.Schedule) (*report.Report, error) {
 	}
 	s.status("replaying " + faults.String())
 	// The search may have found the failure with either length.
-	res := s.try(attempt{faults: faults, spare: replayAttempts - 1})
-	if res.Failure == nil && s.wasAbridged(res) {
-		res = s.try(attempt{faults: faults, effort: plan.Effort{Full: true}, spare: replayAttempts - 1})
+	res := s.try(attempt{faults: faults, retries: replayAttempts - 1})
+	if res.Failure == nil && s.wasShortened(res) {
+		res = s.try(attempt{faults: faults, effort: plan.Effort{Full: true}, retries: replayAttempts - 1})
 	}
 	s.count(&report.Tier{}, faults, res)
 	if res.Failure != nil {

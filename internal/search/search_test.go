@@ -70,7 +70,7 @@ func TestOnlyTheUsersTimeLimitCutsTheCore(t *testing.T) {
 	require.False(t, r.Inconclusive)
 }
 
-func TestAbridgedStallIsRepeatedAtFullLength(t *testing.T) {
+func TestShortenedStallIsRepeatedAtFullLength(t *testing.T) {
 	long.Only(t)
 	t.Parallel()
 	scenario := twoCalls()
@@ -106,12 +106,12 @@ func TestApplicationThatHasGivenUpIsConfirmedEarly(t *testing.T) {
 }
 
 // retrying is a job that retries its call for some time, and then fails the test.
-func retrying(t *testing.T, patience time.Duration, parallel int) *search {
+func retrying(t *testing.T, timeout time.Duration, parallel int) *search {
 	s := prepare(t, Config{Faults: []schedule.Kind{schedule.Outage}, CoreOnly: true, Parallel: parallel, Test: func(t testing.TB, k *fakekafka.Cluster) {
 		k.Go("job", func(_ context.Context, p *fakekafka.Process) error {
 			p.ClientConfig("job") // as an adapter does
 			for began := time.Now(); p.Step("a", func() error { return nil }) != nil; time.Sleep(20 * time.Millisecond) {
-				if time.Since(began) > patience {
+				if time.Since(began) > timeout {
 					t.Error("dropped the record")
 					break
 				}
@@ -123,7 +123,7 @@ func retrying(t *testing.T, patience time.Duration, parallel int) *search {
 	return s
 }
 
-func TestCoreHasTheFullLengthOfAnOutlastedOutage(t *testing.T) {
+func TestCoreHasTheFullLengthOfAnOutageThatReachedItsLimit(t *testing.T) {
 	long.Only(t)
 	t.Parallel()
 	for _, parallel := range []int{1, 4} {
@@ -153,10 +153,10 @@ func TestCutLongFaultMakesTheCommandInconclusive(t *testing.T) {
 func TestStallLimitBelowTheCommitTimerIsNamed(t *testing.T) {
 	s := prepare(t, twoCalls(fakekafka.InMemoryNetwork()))
 	stall := schedule.Schedule{{Kind: schedule.Stall}}
-	res := result{Result: inject.Result{Outlasted: stall}, limits: plan.Limits{Stall: s.timing.StallLimit}}
-	s.noteOutlasted(stall, res)
+	res := result{Result: inject.Result{ReachedLimit: stall}, limits: plan.Limits{Stall: s.timing.StallLimit}}
+	s.noteShortFaults(stall, res)
 	require.Empty(t, s.shortFaultsText())
 	s.baseline.CommitWait = 20 * time.Second
-	s.noteOutlasted(stall, res)
+	s.noteShortFaults(stall, res)
 	require.Contains(t, s.shortFaultsText(), "1 stall ended after 6s while the application was still waiting; set Scenario.StallLimit")
 }

@@ -25,7 +25,7 @@ func (s *search) count(tier *report.Tier, faults schedule.Schedule, res result) 
 	switch {
 	case res.Failure != nil:
 		s.tried[hash(faults)] = failed
-		s.outlasted[hash(faults)] = outlasted{full: res.effort.Full}
+		s.shortFaults[hash(faults)] = shortFault{full: res.effort.Full}
 		s.report.Failed++
 		tier.Tried++
 	case res.Ending == inject.Cut:
@@ -37,7 +37,7 @@ func (s *search) count(tier *report.Tier, faults schedule.Schedule, res result) 
 		s.tried[hash(faults)] = passed
 		s.report.Passed++
 		tier.Tried++
-		s.noteOutlasted(faults, res)
+		s.noteShortFaults(faults, res)
 	default:
 		s.report.NotFired = append(s.report.NotFired, faults)
 	}
@@ -76,7 +76,7 @@ func (s *search) resetTally() {
 		r.Tiers = append(r.Tiers, report.Tier{Name: name})
 	}
 	clear(s.tried)
-	clear(s.outlasted)
+	clear(s.shortFaults)
 }
 
 func (s *search) countCut(tier, n int) {

@@ -11,8 +11,8 @@ import (
 	"github.com/fakekafka/fakekafka/internal/search/schedule"
 )
 
-// harvest is what a single fault leaves for later tiers.
-type harvest struct {
+// successors are the schedules that a single fault leaves for later tiers.
+type successors struct {
 	urgent, others []schedule.Schedule // follow-ups
 	survivor       plan.Survivor
 	done           bool // the single fault has run
@@ -27,11 +27,11 @@ func (s *search) tryTiers(singles plan.Singles) {
 	later := slices.Concat(s.trySingles(report.Repeats, repeats), s.trySingles(report.Setup, singles.Setup))
 	if all := slices.Concat(core, later); s.MaxFaults > 1 {
 		var q queue
-		for _, h := range later {
-			s.addNew(&q, report.FollowUps, h.urgent)
+		for _, next := range later {
+			s.addNew(&q, report.FollowUps, next.urgent)
 		}
-		for _, h := range all {
-			s.addNew(&q, report.FollowUps, h.others)
+		for _, next := range all {
+			s.addNew(&q, report.FollowUps, next.others)
 		}
 		s.dispatch(&q)
 		s.combine(all)
@@ -39,14 +39,14 @@ func (s *search) tryTiers(singles plan.Singles) {
 	s.tryFrozen(frozen)
 }
 
-// tryCore runs the core, with the urgent follow-ups and the full length of each fault that the
-// application outlasted. It returns the outages that it left short because their bubble froze.
-func (s *search) tryCore(singles []schedule.Schedule) (all []harvest, frozen []schedule.Schedule) {
+// tryCore runs the core, with the urgent follow-ups and the full length of each fault that
+// reached its limit. It returns the outages that it left short because their bubble froze.
+func (s *search) tryCore(singles []schedule.Schedule) (all []successors, frozen []schedule.Schedule) {
 	var q queue
 	// Long runs and chains of follow-ups decide when the core ends, so they start first if others can
 	// run beside them.
 	beside := s.Parallel > 1 && !s.bubble && s.MaxRuns == 0
-	var moved []*harvest
+	var moved []*successors
 	var followUp func(result)
 	followUp = func(res result) {
 		urgent, _ := s.planner.FollowUps(res.Fired, res.Visits)
@@ -56,7 +56,7 @@ func (s *search) tryCore(singles []schedule.Schedule) (all []harvest, frozen []s
 			}
 			j := job{tier: report.Core, faults: faults}
 			if faults[0].Step != res.Fired[0].Step { // it takes the place of a repeat
-				moved = append(moved, new(harvest))
+				moved = append(moved, new(successors))
 				j = s.single(report.Core, faults, moved[len(moved)-1])
 			}
 			j.full, j.slow = res.effort.Full, beside
@@ -77,14 +77,14 @@ func (s *search) tryCore(singles []schedule.Schedule) (all []harvest, frozen []s
 			q.add(long(faults))
 		}
 	}
-	all = make([]harvest, len(singles))
+	all = make([]successors, len(singles))
 	for i, faults := range singles {
 		j := s.single(report.Core, faults, &all[i])
 		j.slow = waits(faults[0].Kind) && short.Of(faults[0].Kind) > time.Second
 		j.then(func(res result) {
 			followUp(res)
 			switch {
-			case started[i] || !s.wasAbridged(res):
+			case started[i] || !s.wasShortened(res):
 			case s.bubble:
 				frozen = append(frozen, faults)
 			default:
@@ -94,26 +94,26 @@ func (s *search) tryCore(singles []schedule.Schedule) (all []harvest, frozen []s
 		q.add(j)
 	}
 	s.dispatch(&q)
-	for _, h := range moved {
-		all = append(all, *h)
+	for _, next := range moved {
+		all = append(all, *next)
 	}
 	return all, frozen
 }
 
-// single returns the job for a single fault, which fills h.
-func (s *search) single(tier int, faults schedule.Schedule, h *harvest) job {
-	return job{tier: tier, faults: faults, ran: &h.done, passed: func(res result) {
-		h.urgent, h.others = s.planner.FollowUps(res.Fired, res.Visits)
+// single returns the job for a single fault, which fills next.
+func (s *search) single(tier int, faults schedule.Schedule, next *successors) job {
+	return job{tier: tier, faults: faults, ran: &next.done, passed: func(res result) {
+		next.urgent, next.others = s.planner.FollowUps(res.Fired, res.Visits)
 		// A later fault would end a TakePartitions before it has moved anything.
 		if f := res.Fired[0]; !f.Kind.IsOutage() && f.Kind != schedule.TakePartitions {
-			h.survivor = plan.Survivor{Fault: f, Next: s.planner.Sample(rand.New(rand.NewPCG(s.Seed, hash(faults))), res.Visits)}
+			next.survivor = plan.Survivor{Fault: f, Next: s.planner.Sample(rand.New(rand.NewPCG(s.Seed, hash(faults))), res.Visits)}
 		}
 	}}
 }
 
-func (s *search) trySingles(tier int, singles []schedule.Schedule) []harvest {
+func (s *search) trySingles(tier int, singles []schedule.Schedule) []successors {
 	var q queue
-	all := make([]harvest, len(singles))
+	all := make([]successors, len(singles))
 	for i, faults := range singles {
 		q.add(s.single(tier, faults, &all[i]))
 	}
@@ -130,13 +130,13 @@ func (s *search) addNew(q *queue, tier int, schedules []schedule.Schedule) {
 	}
 }
 
-func (s *search) combine(singles []harvest) {
+func (s *search) combine(singles []successors) {
 	var survivors []plan.Survivor
-	for _, h := range singles {
-		if len(h.survivor.Next) > 0 {
-			survivors = append(survivors, h.survivor)
+	for _, single := range singles {
+		if len(single.survivor.Next) > 0 {
+			survivors = append(survivors, single.survivor)
 		}
-		if !h.done {
+		if !single.done {
 			s.report.Tiers[report.FollowUps].Unplanned++
 		}
 	}

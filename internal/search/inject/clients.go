@@ -33,8 +33,8 @@ func (in *injector) started(p *fakekafka.Process, controls core.Controls) {
 	// A slow start after a fault is part of that fault. The limits keep a restart loop, or a process
 	// that hangs at its start, from stopping the clock for long.
 	const slowdown, startsPerFault = 10, 2
-	if !in.bubble && in.excusedStarts < startsPerFault*len(in.fired) {
-		in.excusedStarts++
+	if !in.bubble && in.untimedStarts < startsPerFault*len(in.fired) {
+		in.untimedStarts++
 		go in.sleep(cl, min(slowdown*in.baseline.Startup, cl.WaitLimit), cl.begun)
 	}
 }

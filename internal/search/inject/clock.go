@@ -11,13 +11,13 @@ import (
 // waitClock measures the time of a run outside its faults. Waits and RunTimeout use it, so that a
 // long fault does not look like a stuck application.
 type waitClock struct {
-	mu       sync.Mutex
-	start    time.Time
-	faults   int           // in progress
-	since    time.Time     // when faults last became positive
-	stopped  time.Duration // in the faults that have ended
-	touched  time.Time
-	answered time.Time // see noteAnswer
+	mu         sync.Mutex
+	start      time.Time
+	faults     int           // in progress
+	since      time.Time     // when faults last became positive
+	stopped    time.Duration // in the faults that have ended
+	touched    time.Time
+	observable time.Time // see noteObservable
 }
 
 // stop stops the clock until resume is called.
@@ -36,11 +36,11 @@ func (c *waitClock) stop() (resume func()) {
 	}
 }
 
-// noteAnswer notes an event that gives the test something to assert on, such as the end of a wait.
-func (c *waitClock) noteAnswer() {
+// noteObservable notes an event that gives the test something to assert on, such as the end of a wait.
+func (c *waitClock) noteObservable() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.answered = time.Now()
+	c.observable = time.Now()
 }
 
 // keptWaiting returns for how long the faults in progress may have kept the test waiting. It is 0
@@ -49,7 +49,7 @@ func (c *waitClock) keptWaiting() time.Duration {
 	const shortestTimeout = 500 * time.Millisecond
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if d := min(time.Since(c.since), time.Since(c.answered)); c.faults > 0 && d >= shortestTimeout {
+	if d := min(time.Since(c.since), time.Since(c.observable)); c.faults > 0 && d >= shortestTimeout {
 		return d
 	}
 	return 0

@@ -43,7 +43,7 @@ func (in *injector) noteCommit(c *fakekafka.Call, cl *client, r *request) {
 	if !due {
 		return
 	}
-	in.clock.noteAnswer()
+	in.clock.noteObservable()
 	in.pauseUntilCrash(cl)
 	if id := c.ID; c.API == fakekafka.ShareFetch {
 		time.AfterFunc(shareFetchTime, func() { in.crashIfDue(id) })

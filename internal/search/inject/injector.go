@@ -36,12 +36,12 @@ type injector struct {
 	pending       schedule.Schedule              // the faults whose step has not occurred
 	fired         schedule.Schedule
 	overtook      schedule.Schedule // the stalls that ended in a crash
-	outlasted     schedule.Schedule // the stalls and outages that reached their limit
+	reachedLimit  schedule.Schedule // the stalls and outages that reached their limit
 	redeployed    []*incarnation    // those that a fault has told to stop
 	undos         []func()          // of temporary faults
-	spoiled       bool              // a fault failed halfway, so the outcome of the run means nothing
+	invalid       bool              // a fault failed halfway, so the outcome of the run means nothing
 	takeover      chan struct{}     // non-nil while a zombie waits for another process to commit
-	excusedStarts int
+	untimedStarts int               // the starts after a fault that have stopped the clock
 	unproven      schedule.Schedule // see Result.Unproven
 	obstacles     []string          // why a TakePartitions has not moved a partition
 
@@ -126,7 +126,7 @@ func (in *injector) restored(err error) bool {
 	}
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	in.spoiled = true
+	in.invalid = true
 	return false
 }
 

@@ -57,7 +57,7 @@ func (in *injector) beginOutage(r *request) {
 		switch {
 		case cl.outage != o:
 		case expired:
-			in.outlasted = append(in.outlasted, o.fault)
+			in.reachedLimit = append(in.reachedLimit, o.fault)
 			in.endOutage(cl, "it reached its limit")
 		default:
 			in.endOutage(cl, "the process ended")
@@ -70,7 +70,7 @@ func (in *injector) endOutage(cl *client, why string) {
 	if o := cl.outage; o != nil {
 		cl.outage = nil
 		close(o.over)
-		in.clock.noteAnswer()
+		in.clock.noteObservable()
 		retries := fmt.Sprintf("%d failed retries", o.attempts)
 		if o.attempts == 1 {
 			retries = "1 failed retry"

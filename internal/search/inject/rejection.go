@@ -102,7 +102,7 @@ func (in *injector) restartAfter(r *request, e *permanentError, text string) {
 		cl.RestartAtExit()
 	}
 	go func() {
-		expired := in.outlastRetries(cl, e)
+		expired := in.awaitLastAttempt(cl, e)
 		close(e.over)
 		if expired {
 			in.rec.note(cl.process, text, false)
@@ -111,30 +111,30 @@ func (in *injector) restartAfter(r *request, e *permanentError, text string) {
 	}()
 }
 
-// outlastRetries waits until the application has stopped its attempts, because it may drop
+// awaitLastAttempt waits until the application has stopped its attempts, because it may drop
 // the records after its last retry. It waits no longer than an outage, and reports false if the
 // incarnation or the test ends first.
-func (in *injector) outlastRetries(cl *client, e *permanentError) bool {
+func (in *injector) awaitLastAttempt(cl *client, e *permanentError) bool {
 	longest := max(in.limits.Outage, in.limits.Stall)
-	if e.once() { // no run at full length follows, so even a short outage must leave time for the silence
+	if e.once() { // no run at full length follows, so even a short outage must leave time for a backoff
 		longest += in.limits.Backoff
 	}
 	for began := time.Now(); ; {
 		in.mu.Lock()
-		silence, group := time.Since(e.last), cl.group
+		idle, group := time.Since(e.last), cl.group
 		in.mu.Unlock()
 		left := longest - time.Since(began)
 		switch {
-		case silence >= in.limits.Backoff, left <= 0 && e.once():
+		case idle >= in.limits.Backoff, left <= 0 && e.once():
 			return true
 		case left <= 0:
-			if silence < in.limits.Stall || group == "" || in.k.Group(group).Lag() > 0 {
+			if idle < in.limits.Stall || group == "" || in.k.Group(group).Lag() > 0 {
 				in.mu.Lock()
-				in.outlasted = append(in.outlasted, e.fault)
+				in.reachedLimit = append(in.reachedLimit, e.fault)
 				in.mu.Unlock()
 			}
 			return true
-		case !in.hold(cl, min(in.limits.Backoff-silence, left), nil):
+		case !in.hold(cl, min(in.limits.Backoff-idle, left), nil):
 			return false
 		}
 	}

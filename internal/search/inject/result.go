@@ -11,9 +11,9 @@ import (
 type Result struct {
 	Baseline plan.Baseline // what this run has shown
 
-	Fired     schedule.Schedule
-	Overtook  schedule.Schedule // the stalls that ended in a crash
-	Outlasted schedule.Schedule // the stalls and outages that reached their limit
+	Fired        schedule.Schedule
+	Overtook     schedule.Schedule // the stalls that ended in a crash
+	ReachedLimit schedule.Schedule // the stalls and outages that reached their limit
 	// Unproven has the fired faults that missed their aim: a TakePartitions that moved no partition, or
 	// a RestartBefore that no write followed. The run can fail because of them, but is not a pass.
 	Unproven  schedule.Schedule
@@ -37,7 +37,7 @@ type Ending int
 const (
 	Finished Ending = iota // the test and its cleanups returned
 	Skipped                // the test called Skip
-	Spoiled                // a fault failed halfway, so the run means nothing
+	Invalid                // a fault failed halfway, so the run means nothing
 	Killed                 // Windows turned a graceful stop into a kill, so the run says nothing about its schedule
 	Frozen                 // it was abandoned because a mutex stopped the time of its bubble
 	Stuck                  // it was abandoned with a failure, and may still be executing
@@ -71,16 +71,16 @@ func (r *Run) result() Result {
 	r.t.mu.Lock()
 	defer r.t.mu.Unlock()
 	res := Result{
-		Baseline:  r.observed(),
-		Fired:     slices.Clone(r.faults.fired),
-		Overtook:  slices.Clone(r.faults.overtook),
-		Outlasted: slices.Clone(r.faults.outlasted),
-		Unproven:  slices.Clone(r.faults.unproven),
-		Obstacles: slices.Clone(r.faults.obstacles),
-		Visits:    r.rec.overtakenVisits(r.faults.fired),
-		Truncated: r.rec.truncated,
-		Logs:      r.t.log.lines(),
-		Chart:     r.chart,
+		Baseline:     r.observed(),
+		Fired:        slices.Clone(r.faults.fired),
+		Overtook:     slices.Clone(r.faults.overtook),
+		ReachedLimit: slices.Clone(r.faults.reachedLimit),
+		Unproven:     slices.Clone(r.faults.unproven),
+		Obstacles:    slices.Clone(r.faults.obstacles),
+		Visits:       r.rec.overtakenVisits(r.faults.fired),
+		Truncated:    r.rec.truncated,
+		Logs:         r.t.log.lines(),
+		Chart:        r.chart,
 	}
 	if r.timedOut.Load() {
 		res.Wait = Expired
@@ -89,14 +89,14 @@ func (r *Run) result() Result {
 		}
 	}
 	switch {
-	case r.faults.spoiled:
-		res.Ending = Spoiled
+	case r.faults.invalid:
+		res.Ending = Invalid
 	case slices.ContainsFunc(r.faults.redeployed, func(inc *incarnation) bool { return inc.MissedStop() }):
 		res.Ending = Killed
 	case r.t.skipped:
 		res.Ending = Skipped
 	}
-	if len(r.t.failures) > 0 && res.Ending != Spoiled && res.Ending != Killed {
+	if len(r.t.failures) > 0 && res.Ending != Invalid && res.Ending != Killed {
 		first := r.t.failures[0]
 		first.err = nil // it may refer to the whole cluster
 		res.Failure = &first

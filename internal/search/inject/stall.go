@@ -33,7 +33,7 @@ func (in *injector) commitArrived(c *fakekafka.Call, cl *client) {
 	}
 	in.mu.Unlock()
 	if stalled {
-		in.clock.noteAnswer()
+		in.clock.noteObservable()
 		in.pauseUntilCrash(cl)
 	}
 }
@@ -66,7 +66,7 @@ func (in *injector) stall(r *request) bool {
 		in.mu.Lock()
 		in.overtook = append(in.overtook, r.fault)
 	} else if expired {
-		in.outlasted = append(in.outlasted, r.fault)
+		in.reachedLimit = append(in.reachedLimit, r.fault)
 	}
 	cl.stalls = slices.DeleteFunc(cl.stalls, func(other *stall) bool { return other == s })
 	in.mu.Unlock()

@@ -28,7 +28,7 @@ func (r *Run) limit(d time.Duration) (context.Context, context.CancelFunc) {
 	ctx, cancel := r.clock.withTimeout(d+r.slack(), hopeless, func() { r.timedOut.Store(true) })
 	return ctx, func() {
 		cancel()
-		r.clock.noteAnswer()
+		r.clock.noteObservable()
 	}
 }
 

@@ -35,7 +35,7 @@ func (w *watch) learn(idle time.Duration) {
 	changelogs := !slices.ContainsFunc(w.lags, func(l lag) bool {
 		return !l.groupCommits || l.topicCommits || !w.in.Used(fakekafka.Produce, l.Topic) || w.in.Used(fakekafka.Fetch, l.Topic)
 	})
-	if changelogs && w.idleTime() >= w.observed.Outlasting() && w.assigned {
+	if changelogs && w.idleTime() >= w.observed.CommitWindow() && w.assigned {
 		for _, l := range w.lags {
 			if !slices.Contains(w.pace.uncommitted, l.Topic) {
 				w.pace.uncommitted = append(w.pace.uncommitted, l.Topic)

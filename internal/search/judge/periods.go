@@ -70,7 +70,7 @@ func (f *facts) quietPeriod() time.Duration {
 // commitTimeout returns the idle time after which no commit is expected. The first run has none.
 func (f *facts) commitTimeout() time.Duration {
 	shortest := min(f.settle, f.waitLimit/2) + f.slowdown()
-	timers := max(f.baseline.Outlasting(), f.pace.gap*5/4)
+	timers := max(f.baseline.CommitWindow(), f.pace.gap*5/4)
 	return max(shortest, timers+f.quietPeriod())
 }
 

@@ -16,11 +16,11 @@ type Gap struct {
 
 // The limits are no round numbers, so that they do not coincide with an application's timers.
 const (
-	// MinGap outlasts the default linger of clients.
+	// MinGap exceeds the default linger of clients.
 	MinGap = 24 * time.Millisecond
 	// minRealGap is long enough to be hit in real time.
 	minRealGap = 160 * time.Millisecond
-	// bubbleLead is how long before its step a restart comes in a bubble. It also outlasts that linger.
+	// bubbleLead is how long before its step a restart comes in a bubble. It also exceeds that linger.
 	bubbleLead = 15*time.Millisecond + time.Microsecond
 )
 

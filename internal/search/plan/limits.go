@@ -11,9 +11,9 @@ import (
 // outages at a length that suits the application's timers, and repeats those of the core at their
 // full length if the application was still waiting at the end.
 const (
-	// briefOutage outlasts the default retries of sarama, kafka-go and KafkaJS.
+	// briefOutage exceeds the default retries of sarama, kafka-go and KafkaJS.
 	briefOutage = 12 * time.Second
-	// tcpOutage also outlasts timeouts of 30 seconds.
+	// tcpOutage also exceeds timeouts of 30 seconds.
 	tcpOutage    = 35 * time.Second
 	bubbleOutage = 6 * time.Minute
 	defaultStall = 6 * time.Second
@@ -60,26 +60,26 @@ type Effort struct {
 	AnyInstance bool
 }
 
-// Outlasting returns how long a fault must last so that the application's commit timer fires in it.
-func (b *Baseline) Outlasting() time.Duration { return b.CommitWait * 5 / 4 }
+// CommitWindow returns how long a fault must last so that the application's commit timer fires in it.
+func (b *Baseline) CommitWindow() time.Duration { return b.CommitWait * 5 / 4 }
 
 // Limits returns the durations for one run.
 func (c *Timing) Limits(e Effort, base *Baseline) Limits {
 	l := Limits{Delay: c.Delay, Stall: c.StallLimit, Outage: c.OutageLimit, Takeover: c.Delay * 3 / 2, Shutdown: c.Delay / 3, Wait: e.Wait}
-	timer := max(defaultStall, base.Outlasting())
+	timer := max(defaultStall, base.CommitWindow())
 	if !c.OwnStall {
-		l.Stall = max(l.Stall, base.Outlasting())
+		l.Stall = max(l.Stall, base.CommitWindow())
 	}
 	if !c.OwnOutage { // it ends with the second commit
-		l.Outage = max(l.Outage, 2*base.Outlasting())
+		l.Outage = max(l.Outage, 2*base.CommitWindow())
 	}
 	l.Backoff = l.Stall
 	stall, outage := l.Stall, l.Outage
 	switch {
 	case c.Bubble:
-		l.Wait, l.Takeover = 0, max(l.Takeover, base.Outlasting())
+		l.Wait, l.Takeover = 0, max(l.Takeover, base.CommitWindow())
 	case c.InMemory:
-		outage, l.Takeover = tcpOutage, max(l.Takeover, base.Outlasting())
+		outage, l.Takeover = tcpOutage, max(l.Takeover, base.CommitWindow())
 	case base.ShortTimers:
 		// A timer that commits has fired once by the time of the first commit.
 		stall = max(adapterStall, 2*base.CommitAfter)

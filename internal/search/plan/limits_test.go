@@ -25,7 +25,7 @@ func TestFaultsKeepTheirLengthWithoutAdapters(t *testing.T) {
 	require.Equal(t, first, frozen.Limits(Effort{}, adapted))
 }
 
-func TestFaultsOutlastTheCommitTimer(t *testing.T) {
+func TestFaultsExceedTheCommitTimer(t *testing.T) {
 	const interval = 30 * time.Second // Kafka Streams' default
 	slow := &Baseline{CommitAfter: interval, CommitWait: interval}
 	for _, timing := range []Timing{{}, {InMemory: true}, {InMemory: true, Bubble: true}} {

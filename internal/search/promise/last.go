@@ -62,14 +62,14 @@ func (ref *Reference) LastDiffers(records []fakekafka.Record) string {
 	return ref.lastDiffers(records, nil)
 }
 
-// lastDiffers skips a difference that excused accepts. That function may be nil.
-func (ref *Reference) lastDiffers(records []fakekafka.Record, excused func(key string, want, got []fakekafka.Record) bool) string {
+// lastDiffers skips a difference that ignore accepts. That function may be nil.
+func (ref *Reference) lastDiffers(records []fakekafka.Record, ignore func(key string, want, got []fakekafka.Record) bool) string {
 	want, got := byKeys(ref.records), byKeys(records)
 	all := maps.Clone(want)
 	maps.Copy(all, got)
 	var lines []string
 	for _, key := range slices.Sorted(maps.Keys(all)) {
-		if !ref.sameLast(want[key], got[key]) && (excused == nil || !excused(key, want[key], got[key])) {
+		if !ref.sameLast(want[key], got[key]) && (ignore == nil || !ignore(key, want[key], got[key])) {
 			lines = append(lines, fmt.Sprintf("key %s: %s instead of %s", name(key), lastText(got[key]), lastText(want[key])))
 		}
 	}

@@ -12,7 +12,7 @@ import (
 type Topics map[string][]fakekafka.Record
 
 // DeadLetters matches the records of dead-letter topics with those of a reference. A match never
-// depends on which records are missing, so one parked record cannot excuse the loss of another.
+// depends on which records are missing, so one parked record cannot hide the loss of another.
 type DeadLetters struct {
 	ref     *Reference
 	lineage lineage

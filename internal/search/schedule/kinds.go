@@ -75,12 +75,14 @@ type Spec struct {
 	Applies    func(Visit) bool
 	After      bool // it happens after the broker handled the request
 	Retried    bool // the application has to repeat the request
-	Floats     bool // it fires at the first suitable moment from its step on, which a run may lack
 	OptIn      bool
 	derived    bool
 	Incident   bool // it concerns the cluster, and clients usually hide it from the application
 	MinBrokers int
 	Replicated bool // the request's topic must have followers
+	// Deferrable is set if the fault waits for a suitable moment, which a run may lack. For example,
+	// RejectedPartition fires at the first Produce with several partitions from its step on.
+	Deferrable bool
 }
 
 // Kinds is in search order: the faults that most often lose data come first.
@@ -105,7 +107,7 @@ var Kinds = []Spec{
 		sentence: "{process}'s {step} and its later writes to that topic were rejected with INVALID_RECORD"},
 	{Kind: RejectedWrite, Applies: atProduce, OptIn: true,
 		sentence: "{process}'s {step} was rejected with INVALID_RECORD"},
-	{Kind: RejectedPartition, Applies: hasPartitions, Floats: true, OptIn: true,
+	{Kind: RejectedPartition, Applies: hasPartitions, Deferrable: true, OptIn: true,
 		sentence: "one of several partitions was rejected with INVALID_RECORD at or after {process}'s {step}"},
 	{Kind: UnreadablePartition, Applies: atFetch, OptIn: true,
 		sentence: "one partition failed with UNKNOWN_SERVER_ERROR in {process}'s {step}"},
@@ -147,7 +149,7 @@ var Kinds = []Spec{
 		sentence: "{process}'s {step} stalled while its commits went on"},
 	{Kind: CrashAtProgress, Applies: always, derived: true,
 		sentence: "{process} crashed after it had committed {records}"},
-	{Kind: RestartBefore, Applies: always, Floats: true, derived: true,
+	{Kind: RestartBefore, Applies: always, Deferrable: true, derived: true,
 		sentence: "{process} was stopped gracefully between steps, before its {step}, and started again"},
 }
 

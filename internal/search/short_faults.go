@@ -10,35 +10,35 @@ import (
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
-// wasAbridged reports whether a fault of the run ended at less than its full length.
-func (s *search) wasAbridged(res result) bool {
+// wasShortened reports whether a fault of the run ended at less than its full length.
+func (s *search) wasShortened(res result) bool {
 	full := s.timing.Limits(plan.Effort{Full: true, Hold: res.effort.Hold}, &s.baseline)
-	return slices.ContainsFunc(res.Outlasted, func(f schedule.Fault) bool { return res.limits.Of(f.Kind) < full.Of(f.Kind) })
+	return slices.ContainsFunc(res.ReachedLimit, func(f schedule.Fault) bool { return res.limits.Of(f.Kind) < full.Of(f.Kind) })
 }
 
-// outlasted is how the longest run of a schedule ended.
-type outlasted struct {
+// shortFault is how the longest run of a schedule ended.
+type shortFault struct {
 	full   bool
 	outage bool
 	limit  time.Duration // at which a stall or an outage ended too early, or 0
 }
 
-// noteOutlasted records the faults through which the application kept waiting. A stall that was
+// noteShortFaults records the faults through which the application kept waiting. A stall that was
 // longer than the application's commit timer has shown all that it can.
-func (s *search) noteOutlasted(faults schedule.Schedule, res result) {
-	if s.outlasted[hash(faults)].full && !res.effort.Full {
+func (s *search) noteShortFaults(faults schedule.Schedule, res result) {
+	if s.shortFaults[hash(faults)].full && !res.effort.Full {
 		return
 	}
-	o := outlasted{full: res.effort.Full}
-	enough := max(s.timing.StallLimit, s.baseline.Outlasting())
-	for _, f := range res.Outlasted {
+	o := shortFault{full: res.effort.Full}
+	enough := max(s.timing.StallLimit, s.baseline.CommitWindow())
+	for _, f := range res.ReachedLimit {
 		limit := res.limits.Of(f.Kind)
 		if outage := f.Kind != schedule.Stall; outage && (!res.inBubble || s.timing.OwnOutage) || !outage && limit < enough {
 			o.outage, o.limit = outage, limit
 		}
 	}
-	if o != (outlasted{}) {
-		s.outlasted[hash(faults)] = o
+	if o != (shortFault{}) {
+		s.shortFaults[hash(faults)] = o
 	}
 }
 
@@ -50,7 +50,7 @@ func (s *search) shortFaultsText() (text string) {
 	}
 	for _, kind := range []struct{ noun, setting string }{{"stall", "Scenario.StallLimit"}, {"outage", "Scenario.OutageLimit"}} {
 		var limits []time.Duration
-		for _, o := range s.outlasted {
+		for _, o := range s.shortFaults {
 			if o.limit > 0 && o.outage == (kind.noun == "outage") {
 				limits = append(limits, o.limit.Round(time.Millisecond))
 			}
