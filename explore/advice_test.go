@@ -28,7 +28,13 @@ func TestAdviceOnScenarios(t *testing.T) {
 	unsupervised.Test = func(_ testing.TB, k *fakekafka.Cluster) {
 		k.Topic("out").Produce(fakekafka.KV("k", "1"), fakekafka.KV("k", "2"))
 	}
+	unconnected := unsupervised
+	unconnected.Test = func(t testing.TB, k *fakekafka.Cluster) {
+		k.Go("job", func(context.Context, *fakekafka.Process) error { return nil })
+		unsupervised.Test(t, k)
+	}
 	for advice, broken := range map[string]explore.Scenario{
+		"sent a request; connect it":      unconnected,
 		"add input for the same key":      ordered("1"),
 		"start the application with k.Go": unsupervised,
 	} {

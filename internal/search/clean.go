@@ -17,8 +17,11 @@ func (s *search) learn(many bool) ([]schedule.Visit, error) {
 		return nil, err
 	}
 	if len(res.Visits) == 0 {
-		return nil, errors.New("no supervised process sent a request; start the application with k.Go or k.Exec, " +
-			"connect it to p.Addrs(), and wait for its result before you stop it")
+		advice := "connect it to p.Addrs(), and wait for its result before you stop it"
+		if res.Processes == 0 {
+			advice = "start the application with k.Go or k.Exec, " + advice
+		}
+		return nil, errors.New("no supervised process sent a request; " + advice)
 	}
 	s.clean, s.baseline = res.evidence, res.Baseline
 	s.slowest = res.Baseline.Took

@@ -20,6 +20,7 @@ type Result struct {
 	Obstacles []string // where and why TakePartitions has moved nothing
 	Visits    []schedule.Visit
 	Truncated bool
+	Processes int // the number that the test has started
 
 	Failure  *Message // the first one
 	Timeline string
@@ -79,6 +80,7 @@ func (r *Run) result() Result {
 		Obstacles:    slices.Clone(r.faults.obstacles),
 		Visits:       r.rec.overtakenVisits(r.faults.fired),
 		Truncated:    r.rec.truncated,
+		Processes:    len(r.rec.latest),
 		Logs:         r.t.log.lines(),
 		Chart:        r.chart,
 	}
