@@ -160,7 +160,7 @@ func (k *Cluster) progress() *progress.Checker {
 // untilMembers waits for a state of the group's members. In lockstep, it lets the group grow to size,
 // unless that is coordinator.AnySize.
 func (g *Group) untilMembers(ctx context.Context, size int, wanted string, check func() (ok bool, got string)) error {
-	return g.k.waits.Until(ctx, wait.Spec{Wanted: wanted, Check: wait.Condition(check), Group: g.id, Size: &size, Outlast: true})
+	return g.k.waits.Until(ctx, wait.Spec{Wanted: wanted, Check: wait.Condition(check), Group: g.id, Size: &size, AwaitsSearch: true})
 }
 
 // untilLasting waits for an assignment of the named members that no control call is about to change.

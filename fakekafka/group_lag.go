@@ -51,7 +51,7 @@ func (g *Group) LagAtMost(ctx context.Context, n int64) error {
 	}
 	c := g.limitedProgress()
 	return g.explainLag(g.k.waits.Until(ctx, wait.Spec{
-		Wanted: fmt.Sprintf("a lag of at most %d", n), Group: g.id, Drain: true, Outlast: true,
+		Wanted: fmt.Sprintf("a lag of at most %d", n), Group: g.id, Drain: true, AwaitsSearch: true,
 		Check: func(explain bool) (wait.Result, string) { return wait.ResultOf(c.LagAtMost(g.id, n, explain)) },
 	}))
 }

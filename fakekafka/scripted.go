@@ -193,7 +193,7 @@ func (m *ScriptedMember) Has(ctx context.Context, owned map[string][]int32) erro
 		}
 		return partitionsText(st.Owned) == want || g.settledAfterGuests(m.name), have
 	}
-	err := m.k.waits.Until(ctx, wait.Spec{Wanted: m.name + " with " + want, Group: g.id, Outlast: true, Check: wait.Condition(hasPartitions)})
+	err := m.k.waits.Until(ctx, wait.Spec{Wanted: m.name + " with " + want, Group: g.id, AwaitsSearch: true, Check: wait.Condition(hasPartitions)})
 	if err != nil {
 		err = fmt.Errorf("%w%s", err, g.missingPartitionsText(Assignment{m.name: owned}))
 	}

@@ -19,7 +19,7 @@ func (r *Runner) AwaitUndisturbed(ctx context.Context) {
 	}
 }
 
-// searchWork describes a change to the groups that a search is making and the wait must outlast, or
+// searchWork describes a change to the groups that a search is making and that delays the wait, or
 // returns "". It runs on the loop.
 //
 // last means that the wait's context has ended. A state that is true then is accepted, unless it is

@@ -46,9 +46,9 @@ type Spec struct {
 	// Size is set for a wait for the group's members. Lockstep lets the group grow to that size,
 	// unless it is coordinator.AnySize.
 	Size *int
-	// Outlast makes the wait continue while a search changes a group. The other waits must not: an
+	// AwaitsSearch makes the wait continue while a search changes a group. The other waits must not: an
 	// application that calls one could block that change.
-	Outlast bool
+	AwaitsSearch bool
 }
 
 // Result is the state of a condition.
@@ -162,7 +162,7 @@ func (e *evaluation) await(ctx context.Context) (err error) {
 func (e *evaluation) evaluate(last bool) bool {
 	// These come first, so that Check sees the effects of all that they no longer report.
 	pending, searchWork := e.unprocessed(), ""
-	if e.Outlast {
+	if e.AwaitsSearch {
 		searchWork = e.searchWork(last)
 	}
 	switch e.result, e.saw = e.Check(last); {
