@@ -38,13 +38,12 @@ func TestLagFailureNamesBlockers(t *testing.T) {
 	require.Equal(t, fakekafka.NoError, worker.Commit("orders", 0, 2))
 	const open = `
     transactional.id "relay-1" of client "relay" has been Ongoing for 3s: read_committed consumers are blocked in orders-0 until it ends`
-	const empty = "\n    nothing was produced to the topic \"receipts\""
 	const lag = "a lag of 1: orders-0: 1 (committed 2, end 3, for read_committed consumers 2, owned by worker-1)"
 	wait := func(ctx context.Context) error { return g.LagAtMost(ctx, 0) }
-	require.Equal(t, "fakekafka: group billing: wanted a lag of at most 0; when the wait was canceled, got: "+lag+open+empty, canceledMessage(t, wait))
-	require.Contains(t, failure(t, func(tb testing.TB) { g.RequireLag(tb, 0) }), "wanted a lag of 0; got: "+lag+open+empty)
-	require.Regexp(t, regexp.QuoteMeta("group billing has "+lag+open+empty)+"$", canceledMessage(t, k.Idle)) // the text may first list a request that is still finishing
-	require.NoError(t, k.FastForward(70*time.Second))                                                        // past its timeout
+	require.Equal(t, "fakekafka: group billing: wanted a lag of at most 0; when the wait was canceled, got: "+lag+open, canceledMessage(t, wait))
+	require.Contains(t, failure(t, func(tb testing.TB) { g.RequireLag(tb, 0) }), "wanted a lag of 0; got: "+lag+open)
+	require.Regexp(t, regexp.QuoteMeta("group billing has "+lag+open)+"$", canceledMessage(t, k.Idle)) // the text may first list a request that is still finishing
+	require.NoError(t, k.FastForward(70*time.Second))                                                  // past its timeout
 	require.NotContains(t, canceledMessage(t, k.Idle), "relay-1")
 
 	autoCreateTopic(t, k, "admin", "receipts.v2")
@@ -55,12 +54,7 @@ func TestLagFailureNamesBlockers(t *testing.T) {
 	worker1.Do(produceTo(t, "orders", 0))
 	require.Equal(t, `fakekafka: group billing: wanted a lag of at most 0; when the wait was canceled, got: a lag of 1: orders-0: 1 (committed 2, end 4, owned by worker-1)
     client "worker-1" asked for topic "reciepts": there is no topic "reciepts"; there are ["__consumer_offsets" "__transaction_state" "orders" "receipts" "receipts.v2"]; did you mean "receipts"?
-    rejected batches for topic orders: 1, the last one from "worker-1" with MESSAGE_TOO_LARGE
-    nothing was produced to the topics ["receipts" "receipts.v2"]`, canceledMessage(t, wait))
-	for _, topic := range []string{"a", "b", "c"} {
-		require.NoError(t, k.Topic(topic).Create(1))
-	}
-	require.Contains(t, canceledMessage(t, wait), "\n    nothing was produced to the topics [\"a\" \"b\" \"c\"], and to 2 more")
+    rejected batches for topic orders: 1, the last one from "worker-1" with MESSAGE_TOO_LARGE`, canceledMessage(t, wait))
 }
 
 // A client auto-creates a misspelled topic, and waits for the correct topic point that out.

@@ -82,6 +82,16 @@ func TestEveryWaitNamesTheCause(t *testing.T) {
 			require.NoError(r, err)
 			r.Cleanup(cl.Close)
 		}, "records", "have fetched only orders 0; orders 1 has records too", "owner"},
+		"rebalance loop": {func(r relayTest) {
+			cl := r.client()
+			for range 20 {
+				time.Sleep(10 * time.Second)
+				cl.ForceRebalance()
+			}
+		}, input + " idle", `it has rebalanced 2\d times without a commit`, "heartbeats"},
+		"restarted": {func(r relayTest) {
+			r.start("a", kgo.DefaultProduceTopic("")).Restart()
+		}, "records", `has committed all of its input.*\n *process "a" was restarted once`, "not connected"},
 		"wrong input": {func(r relayTest) {
 			r.k.Topic("purchases").Create(1)
 			r.start("a", kgo.ConsumeTopics("purchases"))

@@ -23,6 +23,7 @@ type groupFacts struct {
 	unloaded bool                      // its coordinator is not running
 
 	lastCommit, lastFastForward time.Time
+	rebalances                  int // of a classic group, since lastCommit
 }
 
 // facts takes the snapshot. history holds the events of the cluster.
@@ -34,9 +35,12 @@ func (g Group) facts(history []groups.Event) groupFacts {
 			f.lastFastForward = e.At
 		case e.Group != g.id:
 		case e.Kind == groups.EventCommitted:
-			f.lastCommit = e.At
+			f.lastCommit, f.rebalances = e.At, 0
 		default:
 			f.events = append(f.events, e)
+			if e.Kind == groups.EventGeneration {
+				f.rebalances++
+			}
 		}
 	}
 	co := g.Broker.Groups

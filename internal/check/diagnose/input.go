@@ -47,7 +47,7 @@ func (g groupFacts) unreadInput(w Wait) []Cause {
 	if w.For == Commits && w.Group == "" && lag.Total == 0 {
 		return nil
 	}
-	all := []Cause{g.unowned(lag), g.unfinishedRebalance(), g.emptyInput(w)}
+	all := []Cause{g.unowned(lag), g.unfinishedRebalance(), g.rebalanceLoop(lag), g.emptyInput(w)}
 	if w.For == Records {
 		return append(all, g.skipped(w), Possible.Of("topics", lag.Dropped...), Possible.Of("members", lag.Unread...), g.position(lag))
 	}
@@ -164,6 +164,15 @@ func (g groupFacts) unfinishedRebalance() Cause {
 		}
 	}
 	return Possible.Of("members", hints...)
+}
+
+// rebalanceLoop reports a group that rebalances more often than the joins of its members explain.
+func (g groupFacts) rebalanceLoop(lag Lag) Cause {
+	const perJoin, allowance = 2, 10 // a cooperative join takes two rebalances
+	if lag.Total <= 0 || g.rebalances < perJoin*len(g.state.Members)+allowance {
+		return Cause{}
+	}
+	return Possible.Of("", fmt.Sprintf("it has rebalanced %d times without a commit", g.rebalances))
 }
 
 // emptyInput reports a group that has had nothing to read.

@@ -37,12 +37,13 @@ func Ends(all []Process) Cause {
 	return Certain.Of("processes", append(failed, finished...)...)
 }
 
-// absentProcesses lists the processes that have not connected or are down, except those in [Ends].
+// absentProcesses lists the processes that have not connected, or are or were down. It omits those
+// in [Ends].
 //
 // The operating system refuses connections to an old address, so the broker cannot see that a client
 // still uses one. The lines say which address is valid instead.
 func (c Cluster) absentProcesses() []Cause {
-	var unconnected, down []string
+	var unconnected, down, restarted []string
 	for _, p := range c.Processes {
 		who := fmt.Sprintf(c.Broker.Audience.Pick("process %q", "instance %q"), display.Bounded(p.Name))
 		switch {
@@ -51,6 +52,8 @@ func (c Cluster) absentProcesses() []Cause {
 			down = append(down, fmt.Sprintf("%s has crashed and was not started again, so its address %s refuses connections", who, p.Address))
 		case !p.Running:
 			down = append(down, who+" was stopped and not started again")
+		case p.Connected && p.Incarnation > 1:
+			restarted = append(restarted, who+" was restarted "+times(p.Incarnation-1))
 		case p.Connected:
 		case p.Incarnation > 1:
 			unconnected = append(unconnected, fmt.Sprintf("%s has not connected since its restart: its address is now %s, and the earlier one refuses connections", who, p.Address))
@@ -60,7 +63,7 @@ func (c Cluster) absentProcesses() []Cause {
 			unconnected = append(unconnected, fmt.Sprintf("%s has not connected to its address %s yet", who, p.Address))
 		}
 	}
-	return []Cause{Possible.Of("processes", unconnected...), Possible.Of("processes", down...)}
+	return []Cause{Possible.Of("processes", unconnected...), Possible.Of("processes", down...), Background.Of("processes", restarted...)}
 }
 
 func (p Process) introduceError() string {

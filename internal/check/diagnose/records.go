@@ -65,26 +65,16 @@ func (c Cluster) writtenInstead(topic string, inputs map[string]bool) Cause {
 	return Background.Of("", text)
 }
 
-// blockedOutput explains what may keep members from producing their results.
-func (c Cluster) blockedOutput(inputs map[string]bool) []Cause {
-	var rejected, unwritten []string
+// rejectedBatches lists the topics that have rejected a batch.
+func (c Cluster) rejectedBatches() Cause {
+	var rejected []string
 	batches := c.Broker.Journal.RejectedBatches()
 	for _, topic := range sorted.Keys(batches) {
 		if c.isVisible(topic) {
 			rejected = append(rejected, rejectedText(topic, batches[topic]))
 		}
 	}
-	_, empty := c.Broker.Meta.Load().ApplicationTopics(c.Scope)
-	empty = slices.DeleteFunc(empty, func(topic string) bool { return inputs[topic] })
-	switch more := len(empty) - maxTopics; {
-	case more > 0:
-		unwritten = append(unwritten, fmt.Sprintf("nothing was produced to the topics %q, and to %d more", empty[:maxTopics], more))
-	case len(empty) == 1:
-		unwritten = append(unwritten, fmt.Sprintf("nothing was produced to the topic %q", empty[0]))
-	case len(empty) > 0:
-		unwritten = append(unwritten, fmt.Sprintf("nothing was produced to the topics %q", empty))
-	}
-	return []Cause{Possible.Of("topics", rejected...), Background.Of("", unwritten...)}
+	return Possible.Of("topics", rejected...)
 }
 
 func rejectedText(topic string, r journal.RejectedBatches) string {

@@ -56,7 +56,7 @@ func (c Cluster) Causes(w Wait) []Cause {
 	case w.For == Records:
 		all = slices.Concat(all, []Cause{c.unknownTopics(traces, inputs)}, c.missingRecords(w.Topic, inputs))
 	case w.For == Commits && len(inputs) > 0: // a member that cannot write its output does not commit
-		all = slices.Concat(all, []Cause{c.unknownTopics(traces, inputs)}, c.blockedOutput(inputs))
+		all = append(all, c.unknownTopics(traces, inputs), c.rejectedBatches())
 	}
 	return all
 }
