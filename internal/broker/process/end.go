@@ -1,6 +1,7 @@
 package process
 
 import (
+	"github.com/fakekafka/fakekafka/groups/model"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/concurrent"
@@ -12,8 +13,9 @@ type End = transport.OwnerEnd
 // RecordEnd adds the event that reports the incarnation's end. It is called once, after CutOff.
 func (l *Link) RecordEnd(cause string, crashed bool) {
 	l.reg.Loop.Post(func() {
-		concurrent.Store(&l.owner.End, &End{Event: l.reg.Journal.NextEvent(), Crashed: crashed})
-		l.reg.Journal.Record(journal.EventProcess, l.owner.FullName, cause)
+		end := &End{Event: l.reg.Journal.NextEvent(), At: l.reg.Clock.Now(), Process: l.owner.FullName, Cause: cause, Crashed: crashed}
+		concurrent.Store(&l.owner.End, end)
+		l.reg.Journal.Add(model.Event{At: end.At, Kind: journal.EventProcess, ClientID: end.Process, Cause: cause})
 	})
 }
 

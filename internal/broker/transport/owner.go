@@ -2,6 +2,7 @@ package transport
 
 import (
 	"sync/atomic"
+	"time"
 
 	"github.com/fakekafka/fakekafka/internal/concurrent"
 )
@@ -36,8 +37,11 @@ type Owner struct {
 
 // OwnerEnd describes how an incarnation has ended.
 type OwnerEnd struct {
-	Event   int64 // the sequence number of the event that reports it
-	Crashed bool  // it was crashed or has failed, instead of exiting normally
+	Event int64 // the sequence number of the event that reports it
+	// At, Process and Cause identify that event too. Its number grows when a search reveals hidden events.
+	At             time.Time
+	Process, Cause string
+	Crashed        bool // it was crashed or has failed, instead of exiting normally
 }
 
 // Sever closes the session's connection. Unlike Conn.Close, it also keeps the request in progress

@@ -17,7 +17,8 @@ func (h *history) applyProcess(e *fakekafka.Event, number int64, ends endOf) {
 	marked := false
 	for _, id := range sorted.Keys(h.members) {
 		end := ends(h.group, id)
-		if end == nil || end.Event != number {
+		isItsEnd := end != nil && number >= end.Event && e.At.Equal(end.At) && e.ClientID == end.Process && e.Cause == end.Cause
+		if !isItsEnd {
 			continue
 		}
 		m := h.members[id]
