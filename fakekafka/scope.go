@@ -78,7 +78,8 @@ func (k *Cluster) endScope() {
 			cancel()
 		}
 	}
-	if k.core.Backend.CheckOpen() != nil {
+	// A search reads the topics to find the cause of a failure, and then closes the cluster.
+	if k.core.Backend.CheckOpen() != nil || k.core.Options.Search != nil {
 		return
 	}
 	if err := errors.Join(k.core.Backend.Err(), k.core.Backend.DeleteTopics(k.core.Prefix), k.deleteGroupsAndACLs()); err != nil {

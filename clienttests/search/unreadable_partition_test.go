@@ -261,3 +261,25 @@ func TestUnreadablePartitionCombinesWithOtherFaults(t *testing.T) {
 	explore.Replay(t, twoWaves(franzRelay(handlesRecords)),
 		unreadablePartition+",retriable-error:worker/Fetch/in#2,unreadable-partition:worker/Fetch/in#3")
 }
+
+func TestSearchSaysIfItCannotShowADiscardedPoll(t *testing.T) {
+	t.Parallel()
+	const gap = "not covered: a commit past a discarded poll"
+	require.Contains(t, explore.Search(t, inWaves(franzRelay(discardsRecords), []int32{0, 1})).String(), gap)
+	for _, r := range []reaction{handlesRecords, returnsError, discardsRecords} {
+		require.NotContains(t, explore.Search(t, twoWaves(franzRelay(r))).String(), gap, r)
+	}
+}
+
+func TestCauseOfADiscardedPollInAScope(t *testing.T) {
+	t.Parallel()
+	s := twoWaves(nil)
+	s.Promises = nil
+	s.Test = func(t testing.TB, k *fakekafka.Cluster) {
+		k = k.Scope(t, fakekafka.Topic("in", 2), fakekafka.Topic("out", 1))
+		inWaves(franzPoller(discardsRecords, forward, kgo.DisableAutoCommit(), kgo.ConsumerGroup(k.Name("g")),
+			kgo.ConsumeTopics(k.Name("in")), kgo.DefaultProduceTopic(k.Name("out"))), []int32{0}, []int32{0}).Test(t, k)
+		k.Topic("out").AwaitRecords(t, fakekafka.AtLeastOnce(fakekafka.V("a0"), fakekafka.V("b0")))
+	}
+	require.Contains(t, explore.Search(t, s).String(), cause.HandleFetched)
+}

@@ -22,6 +22,10 @@ const (
 func (s *search) count(tier *report.Tier, faults schedule.Schedule, res result) {
 	tier.Planned++
 	s.noteObstacles(res.Obstacles)
+	if res.Fired.HasKind(schedule.UnreadablePartition) {
+		s.report.PollFailed = true
+		s.report.PollCovered = s.report.PollCovered || res.PollFollowed || res.Failure != nil
+	}
 	switch {
 	case res.Failure != nil:
 		s.tried[hash(faults)] = failed

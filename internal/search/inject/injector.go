@@ -44,6 +44,7 @@ type injector struct {
 	untimedStarts int               // the starts after a fault that have stopped the clock
 	unproven      schedule.Schedule // see Result.Unproven
 	obstacles     []string          // why a TakePartitions has not moved a partition
+	failedPolls   failedPolls
 
 	disturbance disturbance
 	stopping    atomic.Int32 // the stops that the test's waits continue for

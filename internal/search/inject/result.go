@@ -21,6 +21,8 @@ type Result struct {
 	Visits    []schedule.Visit
 	Truncated bool
 	Processes int // the number that the test has started
+	// PollFollowed means that records have followed those that came with an UnreadablePartition.
+	PollFollowed bool
 
 	Failure  *Message // the first one
 	Timeline string
@@ -81,6 +83,7 @@ func (r *Run) result() Result {
 		Visits:       r.rec.overtakenVisits(r.faults.fired),
 		Truncated:    r.rec.truncated,
 		Processes:    len(r.rec.latest),
+		PollFollowed: r.faults.failedPolls.followed,
 		Logs:         r.t.log.lines(),
 		Chart:        r.chart,
 	}

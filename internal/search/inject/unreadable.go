@@ -34,6 +34,7 @@ func (in *injector) failOnePartition(c *fakekafka.Call) {
 	candidates, withRecords := in.fetchedPartitions(c.Broker, resp)
 	in.mu.Lock()
 	defer in.mu.Unlock()
+	in.failedPolls.noteFetch(cl, resp)
 	e := cl.unreadable
 	if e == nil || len(withRecords) == 0 {
 		return
@@ -52,7 +53,42 @@ func (in *injector) failOnePartition(c *fakekafka.Call) {
 		return cmp.Or(cmp.Compare(a.topic, b.topic), cmp.Compare(a.index, b.index))
 	})
 	setPartition(resp, failed.topic, failedPartition(failed.index, code))
+	in.failedPolls.add(cl, resp)
 	in.rec.trace.add(c.Process.Name(), fmt.Sprintf("received %s for %s-%d", code, failed.topic, failed.index), false)
+}
+
+// failedPolls tracks whether the test could notice a discarded poll. A worker that commits only what it
+// has handled loses those records only if later ones follow in their partition.
+type failedPolls struct {
+	client   *client
+	ends     map[partitionOf]int64 // the high watermarks of the partitions that came with the error
+	followed bool
+}
+
+func (f *failedPolls) add(cl *client, resp *kmsg.FetchResponse) {
+	f.client, f.ends = cl, deliveredEnds(resp)
+}
+
+func (f *failedPolls) noteFetch(cl *client, resp *kmsg.FetchResponse) {
+	for p, end := range deliveredEnds(resp) {
+		// Another incarnation may only be receiving the same records again.
+		if before, ok := f.ends[p]; ok && (cl == f.client || end > before) {
+			f.followed = true
+		}
+	}
+}
+
+// deliveredEnds returns the high watermarks of the partitions with records.
+func deliveredEnds(resp *kmsg.FetchResponse) map[partitionOf]int64 {
+	ends := map[partitionOf]int64{}
+	for _, t := range resp.Topics {
+		for _, p := range t.Partitions {
+			if len(p.RecordBatches) > 0 {
+				ends[partitionOf{topic: t.Topic, index: p.Partition}] = p.HighWatermark
+			}
+		}
+	}
+	return ends
 }
 
 // fetchedPartitions returns the partitions of a Fetch, with those that an incremental response omits.

@@ -197,8 +197,12 @@ func (w *watch) readAssigned() bool {
 // readFetchedAll reports whether the current incarnations have received all uncommitted input.
 // After a restart, they have then begun to replay it.
 func (w *watch) readFetchedAll() bool {
+	var topic fakekafka.TopicInfo
+	var err error
 	return !w.starting && w.assigned && !slices.ContainsFunc(w.lags, func(l lag) bool {
-		topic, err := w.in.Cluster().Topic(l.Topic).Describe()
+		if l.Topic != topic.Name { // a group's lags are sorted by topic
+			topic, err = w.in.Cluster().Topic(l.Topic).Describe()
+		}
 		return err == nil && !w.traffic.reached(w.processes, topic, l.Partition, l.EndOffset)
 	})
 }

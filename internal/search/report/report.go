@@ -32,6 +32,9 @@ type Report struct {
 	ShortFaults string   // lines about faults that ended before the application had reacted
 	Obstacles   []string // where and why TakePartitions could move no partition
 	Notes       []string // what the search cannot show with its settings
+
+	PollFailed  bool // an UnreadablePartition has fired
+	PollCovered bool // one such run could show a discarded poll
 }
 
 // Killed is a schedule whose graceful stop was a kill, because a child on Windows did not handle the

@@ -75,6 +75,9 @@ func (r *Report) limits() string {
 	for _, obstacle := range textfmt.Few(r.Obstacles, "reasons") {
 		fmt.Fprintf(&b, "\nnot covered: %s %s", schedule.TakePartitions, obstacle)
 	}
+	if r.PollFailed && !r.PollCovered {
+		b.WriteString("\nnot covered: a commit past a discarded poll; that needs two partitions on one broker, and more input after the first fetch")
+	}
 	if r.Truncated {
 		fmt.Fprintf(&b, "\nnot covered: the steps after the first %d", schedule.MaxSteps)
 	}
