@@ -48,6 +48,11 @@ func TestLagNamesItsCause(t *testing.T) {
 		"commits the record's offset": {func(_ *fk.Cluster, m *rawMember) { fetch(m, 0); m.Do(m.commit(2)) }, shortHint},
 		"is two records behind":       {func(_ *fk.Cluster, m *rawMember) { fetch(m, 0); m.Do(m.commit(1)) }, ""},
 		"has not fetched the record":  {func(_ *fk.Cluster, m *rawMember) { m.Do(m.commit(2)) }, ""},
+		"has gone after a short commit": {func(k *fk.Cluster, m *rawMember) {
+			fetch(m, 0)
+			m.Do(m.commit(2))
+			k.Group("billing").Member("worker-1").Evict()
+		}, shortHint},
 		"is stuck in a later record": {func(k *fk.Cluster, m *rawMember) {
 			fetch(m, 0)
 			m.Do(m.commit(3))

@@ -92,6 +92,18 @@ func TestEveryWaitNamesTheCause(t *testing.T) {
 		"restarted": {func(r relayTest) {
 			r.start("a", kgo.DefaultProduceTopic("")).Restart()
 		}, "records", `has committed all of its input.*\n *process "a" was restarted once`, "not connected"},
+		"rejected before another client with its ID joins": {func(r relayTest) {
+			rejected := r.client(kgo.SessionTimeout(4 * time.Second))
+			time.Sleep(time.Second)
+			rejected.Close()
+			r.client()
+		}, "members", "was rejected .* INVALID_SESSION_TIMEOUT", "no other client|has not joined since"},
+		"seeks past a record": {func(r relayTest) {
+			r.order()
+			r.client(kgo.ConsumeResetOffset(kgo.NewOffset().At(1)))
+		}, input, "1 record is skipped", "earliest"},
+		"never had a member": {func(r relayTest) { r.g.SetCommitted("orders", map[int32]int64{0: 0}) },
+			"lag", "no client has connected", "no owner"},
 		"wrong input": {func(r relayTest) {
 			r.k.Topic("purchases").Create(1)
 			r.start("a", kgo.ConsumeTopics("purchases"))

@@ -16,6 +16,8 @@ type RejectedRequest struct {
 	model.Event
 	Key  wire.Key
 	Code wire.Code
+	// MayHaveJoined means that a client has joined since with the same default client ID.
+	MayHaveJoined bool
 }
 
 // Rejection returns the event for a member's request that the coordinator has rejected. In a
@@ -81,7 +83,7 @@ func Rejection(body kmsg.Request, response kmsg.Response) (RejectedRequest, bool
 		cause += fmt.Sprintf(" for %d partitions; the first ones are listed", failed.n)
 	}
 	e := model.Event{Group: wire.GroupOf(body), Kind: EventRejected, Partitions: failed.partitions, Cause: cause}
-	return RejectedRequest{e, wire.Key(body.Key()), wire.Code(code)}, true
+	return RejectedRequest{Event: e, Key: wire.Key(body.Key()), Code: wire.Code(code)}, true
 }
 
 // Limits on what the history keeps of a rejected request, whose size the client controls.

@@ -5,6 +5,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/groups/model"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/kafka/clientprofile"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 )
@@ -61,15 +62,19 @@ func (u *Unresolved) Observe(e *model.Event) {
 	if len(u.byGroup[group]) == 0 {
 		return
 	}
-	u.byGroup[group] = slices.DeleteFunc(u.byGroup[group], func(r RejectedRequest) bool {
-		switch e.Kind {
-		case model.EventCommitted:
-			return r.IsCommit()
-		case model.EventJoined, model.EventReplaced:
-			return !r.IsCommit() && r.ClientID == display.Bounded(e.ClientID)
+	kept := u.byGroup[group][:0]
+	isJoin := e.Kind == model.EventJoined || e.Kind == model.EventReplaced
+	for _, r := range u.byGroup[group] {
+		joined := isJoin && !r.IsCommit() && r.ClientID == display.Bounded(e.ClientID)
+		switch {
+		case joined && clientprofile.IsDefaultClientID(r.ClientID):
+			r.MayHaveJoined = true
+		case joined, r.IsCommit() && e.Kind == model.EventCommitted:
+			continue
 		}
-		return false
-	})
+		kept = append(kept, r)
+	}
+	u.byGroup[group] = kept
 }
 
 // Of returns a group's rejections, oldest first.

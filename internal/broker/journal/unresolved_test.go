@@ -12,9 +12,9 @@ import (
 
 func TestUnresolvedKeepsARejectionUntilASuccess(t *testing.T) {
 	var u Unresolved
-	join := RejectedRequest{model.Event{Group: "g", ClientID: "a"}, wire.JoinGroup, wire.GroupMaxSizeReached}
-	commit := RejectedRequest{join.Event, wire.OffsetCommit, wire.IllegalGeneration}
-	for _, r := range []RejectedRequest{join, join, commit, {join.Event, wire.JoinGroup, wire.UnknownMemberID}} {
+	join := RejectedRequest{model.Event{Group: "g", ClientID: "a"}, wire.JoinGroup, wire.GroupMaxSizeReached, false}
+	commit := RejectedRequest{join.Event, wire.OffsetCommit, wire.IllegalGeneration, false}
+	for _, r := range []RejectedRequest{join, join, commit, {join.Event, wire.JoinGroup, wire.UnknownMemberID, false}} {
 		u.Add(r)
 	}
 	u.Observe(&model.Event{Group: "g", ClientID: "b", Kind: model.EventJoined})
@@ -29,7 +29,7 @@ func TestUnresolvedKeepsARejectionUntilASuccess(t *testing.T) {
 func TestUnresolvedIsBounded(t *testing.T) {
 	var u Unresolved
 	for i := range 10_000 {
-		u.Add(RejectedRequest{model.Event{Group: fmt.Sprint(i / 20), ClientID: fmt.Sprint(i)}, wire.JoinGroup, wire.InvalidSessionTimeout})
+		u.Add(RejectedRequest{model.Event{Group: fmt.Sprint(i / 20), ClientID: fmt.Sprint(i)}, wire.JoinGroup, wire.InvalidSessionTimeout, false})
 	}
 	require.Len(t, u.byGroup, maxUnresolvedGroups)
 	require.Len(t, u.Of("499"), maxUnresolvedByGroup)

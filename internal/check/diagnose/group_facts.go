@@ -104,7 +104,7 @@ func (g groupFacts) isInUse() bool {
 	asked := func(c *transport.Conn) bool {
 		return c.Requests.Has(journal.RequestQuery{Key: protocol.AnyKey, Group: g.id})
 	}
-	isJoin := func(r journal.RejectedRequest) bool { return !r.IsCommit() }
+	isJoin := func(r journal.RejectedRequest) bool { return !r.IsCommit() && !r.MayHaveJoined }
 	return len(g.state.Members) > 0 || slices.ContainsFunc(g.rejected, isJoin) ||
 		slices.ContainsFunc(g.Processes, wasMember) || slices.ContainsFunc(g.Broker.Servers.Connections(), asked)
 }

@@ -64,9 +64,9 @@ func (g groupFacts) unreadInput(w Wait) []Cause {
 	return slices.Concat(all, lag.Causes(), []Cause{g.missingCommits(lag), g.position(lag)})
 }
 
-// SkipText describes skipped records, with the remedy if the group had no committed offset.
+// SkipText describes skipped records, with the remedy if the group started at the latest offset.
 func SkipText(f ledger.Finding) string {
-	if f.FirstPosition {
+	if f.AtLatest {
 		return display.OneLine(f.Text) + earliestAdvice
 	}
 	return display.OneLine(f.Text)
@@ -95,6 +95,7 @@ func (g groupFacts) unowned(lag Lag) Cause {
 	for _, topic := range sorted.Keys(lag.Unowned) {
 		text := fmt.Sprintf("%s %s has lag and no owner: ", display.Name(topic), textfmt.Ranges(lag.Unowned[topic]))
 		switch {
+		case len(g.state.Members) == 0 && g.lastDeparture() == "": // its consumers may assign partitions themselves
 		case len(g.state.Members) == 0:
 			hints = append(hints, text+"the group has no members"+g.lastDeparture())
 		case groupstate.Settled(g.state):

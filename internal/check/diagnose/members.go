@@ -71,13 +71,17 @@ func (g groupFacts) duplicateInstances() Cause {
 }
 
 // rejectedJoins lists the clients whose latest attempt to join was rejected, latest first.
-func (g groupFacts) rejectedJoins() Cause {
+func (g groupFacts) rejectedJoins(w Wait) Cause {
 	var hints []string
 	for _, r := range slices.Backward(g.rejected) {
-		if r.IsCommit() {
+		if r.IsCommit() || (r.MayHaveJoined && !g.lacksMembers(w)) {
 			continue
 		}
-		text := fmt.Sprintf("client %q was rejected at %s and has not joined since: %s", r.ClientID, g.timeOf(r.At), strings.TrimSuffix(r.Cause, "."))
+		since := "has not joined since"
+		if r.MayHaveJoined {
+			since = "a client with that ID has joined since"
+		}
+		text := fmt.Sprintf("client %q was rejected at %s and %s: %s", r.ClientID, g.timeOf(r.At), since, strings.TrimSuffix(r.Cause, "."))
 		switch {
 		case r.Code == wire.InvalidSessionTimeout:
 			text += "; " + g.sessionLimits()

@@ -63,7 +63,7 @@ func (c Cluster) Causes(w Wait) []Cause {
 
 // causes returns the group's part of Causes.
 func (g groupFacts) causes(w Wait, traces []*broker.ClientTrace) []Cause {
-	all := []Cause{g.rejectedJoins(), g.silentMembers(w), g.badSubscriptions(), g.duplicateInstances()}
+	all := []Cause{g.rejectedJoins(w), g.silentMembers(w), g.badSubscriptions(), g.duplicateInstances()}
 	switch {
 	case w.For != Members:
 		all = append(all, g.unreadInput(w)...)

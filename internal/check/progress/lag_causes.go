@@ -39,16 +39,20 @@ func (l Lag) Explain() diagnose.Lag {
 			}
 		}
 		label := fmt.Sprintf("%s-%d", display.Name(p.Topic), p.Partition)
+		isOwned := owned[topic][p.Partition]
+		if !isOwned && !unsubscribed {
+			found.Unowned[topic] = append(found.Unowned[topic], p.Partition)
+		}
 		switch {
 		case unsubscribed:
 		case e.SkippedTo > 0:
 			found.Skipped = append(found.Skipped, fmt.Sprintf("the lag of %s includes skipped records, which count until the group commits a later one: %s",
 				label, diagnose.SkipText(e.Skip)))
 			unexplained = unexplained || e.SkippedTo < p.End
-		case !owned[topic][p.Partition]:
-			found.Unowned[topic], unexplained = append(found.Unowned[topic], p.Partition), true
 		case e.CommittedAtRecord && g.committedAtLastRecord(p):
 			short = append(short, label)
+		case !isOwned:
+			unexplained = true
 		case g.ledger == nil || g.Protocol == groupstate.Share: // what was sent is unknown
 			unexplained = true
 		case g.hasUnsentRecords(p):

@@ -21,8 +21,8 @@ type Finding struct {
 	Pending bool
 	// Repeat means that handlers have reported the records more than once.
 	Repeat bool
-	// FirstPosition means that records were skipped before the group had committed an offset.
-	FirstPosition bool
+	// AtLatest means that a group without a commit skipped records by starting at the log end.
+	AtLatest bool
 }
 
 // findings keeps the first maxFindings findings and counts the rest.

@@ -15,6 +15,7 @@ type skip struct {
 	committed int64
 	stale     int64 // the account's staleCommit
 	beyondEnd bool  // the committed offset was beyond the log end
+	toEnd     bool  // offset was the log end
 	records   spans
 	inexact   bool // records exceeded maxSpans; its last range includes offsets without a record
 }
@@ -41,7 +42,7 @@ func (a *account) checkPosition(r *reader, offset int64, log Log, out *Outcome) 
 		}
 	}
 	s := &skip{at: log.Now(), reader: r, offset: offset, committed: a.committed, stale: a.staleCommit}
-	s.beyondEnd = a.committed > log.Bounds().To
+	s.beyondEnd, s.toEnd = a.committed > log.Bounds().To, offset == log.Bounds().To
 	for _, gap := range gaps {
 		found := false
 		for records := range log.Records(gap) {
@@ -120,7 +121,7 @@ func (a *account) evaluateSkip(s *skip) (f Finding, ok bool) {
 		} else if s.committed >= 0 {
 			committed = fmt.Sprintf("the committed offset was %d", s.committed)
 		}
-		f.Uncertain, f.FirstPosition = false, s.stale <= 0 && !s.beyondEnd && s.committed < 0
+		f.Uncertain, f.AtLatest = false, s.toEnd && s.stale <= 0 && s.committed < 0
 		f.Text = fmt.Sprintf("%s is fetched from %d on, %s skipped: the group was never sent %s, and %s",
 			a.label(), s.offset, count, certain, committed)
 	}
