@@ -55,11 +55,14 @@ func TestBadSettingsAreNamed(t *testing.T) {
 func TestRejectionsAreCountedAndBounded(t *testing.T) {
 	var r Rejections
 	for i := range 2 * maxRejections {
-		require.True(t, r.Add(fmt.Sprint(i)))
+		require.True(t, r.Add("", fmt.Sprint(i)))
 	}
-	require.False(t, r.Add("150"))
-	require.Len(t, r.List(), maxRejections)
-	require.Equal(t, []string{"150 (2 times)", "199"}, r.List()[:2])
+	require.False(t, r.Add("", "150"))
+	unscoped := func(scope string) bool { return scope == "" }
+	require.Len(t, r.List(unscoped), maxRejections)
+	require.Equal(t, []string{"150 (2 times)", "199"}, r.List(unscoped)[:2])
+	require.True(t, r.Add("scope1-", "150"))
+	require.NotContains(t, r.List(unscoped), "150")
 }
 
 func TestSettingsTakeEffectOrAreUnused(t *testing.T) {
