@@ -28,8 +28,12 @@ def confluent(bootstrap: str, stop: Event) -> None:
 
 def kafka_python(bootstrap: str, stop: Event) -> None:
     consumer = KafkaConsumer("orders", bootstrap_servers=bootstrap, group_id="billing")
+    # A leader without metadata assigns nothing, and then starts extra rebalances.
+    assert consumer.partitions_for_topic("orders")
     while not stop.is_set():
-        consumer.poll(100)
+        # kafka-python repeats a join that ends between two polls. So a poll is
+        # longer than a rebalance, which takes one heartbeat interval of 3 s.
+        consumer.poll(4000)
     consumer.close()
 
 
