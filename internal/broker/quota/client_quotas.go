@@ -7,7 +7,6 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
-	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // This file serves DescribeClientQuotas and AlterClientQuotas (KIP-546).
@@ -32,7 +31,7 @@ func (qm *Manager) describeClientQuotas(r *transport.Request) (protocol.Response
 				o.Type, o.Name = p.kind, p.name
 				out.Entity = append(out.Entity, o)
 			}
-			for _, k := range sorted.Keys(e.values) {
+			for _, k := range e.order.keys {
 				o := kmsg.NewDescribeClientQuotasResponseEntryValue()
 				o.Key, o.Value = k, e.values[k]
 				out.Values = append(out.Values, o)
@@ -71,6 +70,7 @@ func (qm *Manager) alterClientQuotas(r *transport.Request) (protocol.Response, e
 			}
 			resp.Entries = append(resp.Entries, protocol.QuotaResult(e.wire(), err))
 		}
+		qm.quotas.commit()
 		qm.publish()
 		return resp
 	})

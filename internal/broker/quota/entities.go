@@ -3,12 +3,14 @@ package quota
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"math"
 	"net"
 	"slices"
 	"strings"
 
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
+	"github.com/fakekafka/fakekafka/internal/kafka/javatext"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 )
@@ -17,12 +19,14 @@ import (
 // enforces them.
 type quotas struct {
 	entities map[string]*quotaEntity // by quotaEntity.key
+	order    order
 }
 
 // quotaEntity is the subject of a quota: a user, a client ID, both, or an IP address.
 type quotaEntity struct {
 	parts  []quotaPart // sorted by type
 	values map[string]float64
+	order  order // of values
 }
 
 // quotaPart is one component of an entity. A nil name is the default entity of its type.
@@ -139,27 +143,41 @@ func whole(v float64) bool {
 	return !(v-math.Trunc(v) > epsilon)
 }
 
-// alter applies validated operations.
+// alter applies validated operations. A request calls it at most once for each entity, and then
+// calls commit.
 func (q *quotas) alter(e *quotaEntity, ops []quotaOp) {
 	k := e.key()
 	if have := q.entities[k]; have != nil {
 		e = have
 	}
 	for _, o := range ops {
-		if o.remove {
+		switch old, had := e.values[o.key]; {
+		case o.remove && had:
 			delete(e.values, o.key)
-		} else {
+		case !o.remove && (!had || old != o.value):
 			e.values[o.key] = o.value
+		default:
+			continue
 		}
+		e.order.changed = append(e.order.changed, o.key)
 	}
-	if len(e.values) == 0 {
-		delete(q.entities, k)
+	if len(e.order.changed) == 0 {
 		return
 	}
+	e.order.rebuild(func(key string) bool { _, ok := e.values[key]; return ok }, javatext.HashCode)
 	if q.entities == nil {
 		q.entities = map[string]*quotaEntity{}
 	}
-	q.entities[k] = e
+	q.entities[k], q.order.changed = e, append(q.order.changed, k)
+}
+
+// commit orders the entities, and removes those without a value.
+func (q *quotas) commit() {
+	slices.Reverse(q.order.changed) // Kafka collects them with computeIfAbsent, which prepends to a bucket
+	q.order.rebuild(
+		func(key string) bool { return len(q.entities[key].values) > 0 },
+		func(key string) int32 { return q.entities[key].hash() })
+	maps.DeleteFunc(q.entities, func(_ string, e *quotaEntity) bool { return len(e.values) == 0 })
 }
 
 // quotaMatch is one component of a DescribeClientQuotas filter.
@@ -202,7 +220,7 @@ func checkQuotaFilter(ms []quotaMatch) *protocol.APIError {
 // the filter lacks.
 func (q *quotas) find(ms []quotaMatch, strict bool) []*quotaEntity {
 	var found []*quotaEntity
-	for _, k := range sorted.Keys(q.entities) {
+	for _, k := range q.order.keys {
 		e := q.entities[k]
 		if strict && len(e.parts) != len(ms) {
 			continue

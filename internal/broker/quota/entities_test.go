@@ -57,6 +57,7 @@ func TestQuotaFilters(t *testing.T) {
 		e, err := newQuotaEntity(parts)
 		require.Nil(t, err)
 		q.alter(e, []quotaOp{{"producer_byte_rate", 1, false}})
+		q.commit()
 		return e.key()
 	}
 	u := set(quotaPart{EntityUser, name("u")})

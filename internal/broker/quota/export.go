@@ -27,11 +27,17 @@ func (qm *Manager) Export() map[string]Entry {
 // Restore sets exported quotas. It runs before the loop starts.
 func (qm *Manager) Restore(all []Entry) {
 	for _, entry := range all {
-		e := &quotaEntity{values: entry.Values}
+		e := &quotaEntity{values: map[string]float64{}}
 		for _, kind := range sorted.Keys(entry.Entity) {
 			e.parts = append(e.parts, quotaPart{kind, entry.Entity[kind]})
 		}
-		qm.quotas.alter(e, nil)
+		var ops []quotaOp
+		for _, key := range sorted.Keys(entry.Values) {
+			ops = append(ops, quotaOp{key: key, value: entry.Values[key]})
+		}
+		qm.quotas.alter(e, ops)
 	}
+	sorted.Sort(qm.quotas.order.changed) // so that each start has the same order
+	qm.quotas.commit()
 	qm.publish()
 }

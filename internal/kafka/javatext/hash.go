@@ -54,6 +54,15 @@ func MapOrder[K any](keys []K, hash func(K) int32) []K {
 	return inBuckets(keys, hash, MapBuckets(len(keys)))
 }
 
+// SizedMapOrder is MapOrder of a map that was created with an initial capacity.
+func SizedMapOrder[K any](keys []K, hash func(K) int32, capacity int) []K {
+	buckets := 1
+	for buckets < capacity || len(keys)*4 > buckets*3 {
+		buckets *= 2
+	}
+	return inBuckets(keys, hash, buckets)
+}
+
 // ConcurrentMapOrder is MapOrder of a concurrent hash map, which grows one key earlier.
 func ConcurrentMapOrder[K any](keys []K, hash func(K) int32) []K {
 	return inBuckets(keys, hash, SetBuckets(len(keys)))
