@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"github.com/testcontainers/testcontainers-go"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/clients/testcontainers/kafka"
 	"github.com/fakekafka/fakekafka/clients/testcontainers/redpanda"
@@ -110,4 +111,16 @@ func TestVariablesAreReadForTheReleaseOfWithFakekafka(t *testing.T) {
 	log := readAll(t, get(t, c.Logs))
 	assert.Contains(t, log, "KAFKA_LOG_MESSAGE_TIMESTAMP_DIFFERENCE_MAX_MS", "Kafka 4 has removed it")
 	assert.Equal(t, 1, strings.Count(log, "level=WARN"), log)
+}
+
+// The directories are those of Confluent's script "configure" and of Redpanda's redpanda.yaml.
+func TestLogDirectory(t *testing.T) {
+	logDir := func(_ any, address string) string {
+		response, err := kmsg.NewPtrDescribeLogDirsRequest().RequestWith(limited(t), newClient(t, address))
+		require.NoError(t, err)
+		return response.Dirs[0].Dir
+	}
+	assert.Equal(t, "/var/lib/kafka/data", logDir(runKafka(t, kafkaImage)))
+	assert.Equal(t, "/own", logDir(runKafka(t, kafkaImage, testcontainers.WithEnv(map[string]string{"KAFKA_LOG_DIRS": "/own"}))))
+	assert.Equal(t, "/var/lib/redpanda/data", logDir(runRedpanda(t)))
 }

@@ -37,6 +37,7 @@ type Options struct {
 	Ports     map[int32]map[string]int32
 	Mirrors   []listener.Mirror
 	Racks     []string          // in order of node ID; empty, or one per broker
+	LogDirs   map[int32]string  // by node ID; replaces the config log.dirs unless it is empty
 	Config    map[string]string // broker configs by their Kafka names
 	MaxMemory int64             // the limit for the size of all logs together; 0 for none
 	Listen    string            // default 127.0.0.1:0; several brokers count up from a fixed port
@@ -144,6 +145,9 @@ func (o *Options) ownConfigs(b *metadata.Broker) map[string]string {
 	own := map[string]string{}
 	if b.Rack != "" {
 		own["broker.rack"] = b.Rack
+	}
+	if dirs := o.LogDirs[b.ID]; dirs != "" {
+		own["log.dirs"] = dirs
 	}
 	for _, name := range []string{"node.id", "broker.id"} {
 		if _, set := o.Config[name]; set {

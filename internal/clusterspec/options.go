@@ -25,6 +25,7 @@ func (s Spec) Options() []fakekafka.Option {
 	add(s.Size != 0, fakekafka.Brokers(s.Size))
 	add(s.Listen != "", fakekafka.Listen(s.Listen))
 	add(s.Advertise != "", fakekafka.Advertise(s.Advertise))
+	add(s.ImmediateAutoCreate, fakekafka.ImmediateAutoCreate())
 	add(s.TLS.On, fakekafka.TLS(s.TLS.config()))
 	add(s.TLS.Mutual, fakekafka.MutualTLS())
 	add(s.OAuth, fakekafka.OAuthBearer(s.validator()))
@@ -56,9 +57,10 @@ func (s Spec) setInternal(o *core.Options) {
 	b.Listeners, b.Mirrors = slices.Clone(s.Listeners), s.Mirrors
 	b.Security.CADir, b.Security.ListenerTLS = s.TLS.Dir, s.Stores
 	b.Security.Accounts = slices.DeleteFunc(slices.Clone(s.Users), func(a authn.Account) bool { return a.Mechanism == "" })
-	b.Ports = map[int32]map[string]int32{}
+	b.Ports, b.LogDirs = map[int32]map[string]int32{}, map[int32]string{}
 	for _, broker := range s.Brokers {
 		b.Ports[broker.ID], b.Racks = broker.Ports, append(b.Racks, broker.Rack)
+		b.LogDirs[broker.ID] = broker.LogDirs
 	}
 }
 

@@ -38,6 +38,8 @@ type Spec struct {
 	OAuth  bool
 	Tokens map[string]string // the users by token; if it is empty, OAuth accepts any unsigned JWT
 
+	ImmediateAutoCreate bool
+
 	Topics   []Topic
 	Registry Registry
 	Settings map[string]Setting
@@ -46,10 +48,11 @@ type Spec struct {
 
 // Broker is a broker with its own ID and ports.
 type Broker struct {
-	Source string // the Compose service
-	ID     int32
-	Rack   string
-	Ports  map[string]int32 // by the name of the listener; 0 for a free port
+	Source  string // the Compose service
+	ID      int32
+	Rack    string
+	LogDirs string           // replaces the setting log.dirs
+	Ports   map[string]int32 // by the name of the listener; 0 for a free port
 }
 
 // TLS applies to all listeners that use TLS.
@@ -114,6 +117,7 @@ func (s Spec) Merge(top Spec) Spec {
 	s.Users = append(slices.DeleteFunc(slices.Clone(s.Users), func(a authn.Account) bool {
 		return slices.ContainsFunc(top.Users, func(t authn.Account) bool { return t.User == a.User && t.Mechanism == "" })
 	}), top.Users...)
+	s.ImmediateAutoCreate = s.ImmediateAutoCreate || top.ImmediateAutoCreate
 	s.Topics = mergeTopics(s.Topics, top.Topics)
 	s.Settings, s.Extra = mergeMaps(s.Settings, top.Settings), slices.Concat(s.Extra, top.Extra)
 

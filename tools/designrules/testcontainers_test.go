@@ -15,8 +15,8 @@ import (
 // stay compatible. Only package redpanda may link the schema libraries.
 func TestTestcontainersImports(t *testing.T) {
 	const standin = "clients/testcontainers/internal/standin"
-	shared := []string{"fakekafka", "internal/clusterspec", "internal/containerhooks"}
-	settings := append([]string{standin, "internal/kafka/config", "internal/kafka/dockerimage", "internal/kafka/listener"}, shared...)
+	shared := []string{"fakekafka", "internal/clusterspec", "internal/containerhooks", "internal/kafka/dockerimage"}
+	settings := append([]string{standin, "internal/kafka/config", "internal/kafka/listener"}, shared...)
 	want := map[string][]string{"internal/standin": shared, "kafka": settings, "redpanda": append(slices.Clip(settings), "schemaregistry")}
 	packages := read(t, filepath.Join("..", "..", "clients", "testcontainers")).files
 	require.Len(t, packages, len(want))

@@ -16,15 +16,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/kafka/listener"
 )
 
-// defaultEnv has the settings of Testcontainers' module that a client can notice.
-var defaultEnv = map[string]string{
-	"KAFKA_NODE_ID":                                  "1",
-	"KAFKA_GROUP_INITIAL_REBALANCE_DELAY_MS":         "0",
-	"KAFKA_OFFSETS_TOPIC_NUM_PARTITIONS":             "1",
-	"KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR":         "1",
-	"KAFKA_TRANSACTION_STATE_LOG_MIN_ISR":            "1",
-	"KAFKA_TRANSACTION_STATE_LOG_REPLICATION_FACTOR": "1",
-}
+const vendor = dockerimage.Confluent
 
 // decided matches the settings for listeners and nodes, which the container decides itself. The
 // module's start script overwrites advertised.listeners, and checkSettings reads listeners and
@@ -38,7 +30,7 @@ var decided = []string{
 func describe(s standin.Setup, version string) (clusterspec.Spec, error) {
 	spec := clusterspec.Spec{Version: version, ID: s.Env[clusterID], Listeners: []listener.Spec{{Name: "PLAINTEXT"}}, Settings: map[string]clusterspec.Setting{}}
 	env := dockerimage.Variables(s.Env)
-	variables, _ := env.Settings(dockerimage.Confluent)
+	variables, _ := env.Settings(vendor)
 	for name, variable := range variables {
 		spec.Settings[name] = clusterspec.Setting{Value: env.Get(variable), Source: variable}
 	}

@@ -19,7 +19,6 @@ import (
 
 	"github.com/fakekafka/fakekafka/clients/testcontainers/internal/standin"
 	"github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/containerhooks"
 )
 
 const (
@@ -40,7 +39,8 @@ func Run(ctx context.Context, img string, opts ...testcontainers.ContainerCustom
 	if err := checkImage(img); err != nil {
 		return nil, fmt.Errorf("run kafka: %w", err)
 	}
-	c, err := standin.Run(ctx, standin.Module{Env: defaultEnv, KafkaPort: clientPort, Build: build}, img, opts)
+	module := standin.Module{Env: vendor.Defaults().Testcontainers.Variables, KafkaPort: clientPort, Build: build}
+	c, err := standin.Run(ctx, module, img, opts)
 	if err != nil {
 		err = fmt.Errorf("run kafka: %w", err)
 	}
@@ -88,10 +88,7 @@ func build(s standin.Setup) (standin.Server, error) {
 	if err != nil {
 		return standin.Server{}, err
 	}
-	// Some tests pass only because a new broker has no coordinator yet: a kafka-go reader then waits
-	// 5 s, and its topic exists by the time it joins.
-	spec.Extra = append(spec.Extra, containerhooks.ColdStart())
-	k, err := s.NewCluster(spec)
+	k, err := s.NewCluster(standin.WithDefaults(spec, vendor))
 	if err != nil {
 		return standin.Server{}, err
 	}

@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/fakekafka/fakekafka/clients/testcontainers/internal/standin"
-	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/clusterspec"
 	"github.com/fakekafka/fakekafka/internal/kafka/config"
 	"github.com/fakekafka/fakekafka/internal/kafka/dockerimage"
@@ -21,18 +20,6 @@ const (
 	adminAuth     = "admin_api_require_auth"
 )
 
-// defaultSettings are Redpanda's defaults where they differ from Kafka's.
-var defaultSettings = map[string]string{
-	"node.id":                                  "0",
-	"auto.create.topics.enable":                "false",
-	"group.max.session.timeout.ms":             "300000",
-	"message.max.bytes":                        "1048576",
-	"offsets.topic.num.partitions":             "16",
-	"offsets.topic.replication.factor":         "1",
-	"transaction.state.log.min.isr":            "1",
-	"transaction.state.log.replication.factor": "1",
-}
-
 func (o *options) build(s standin.Setup) (standin.Server, error) {
 	if err := o.readEnv(s.Env); err != nil {
 		return standin.Server{}, err
@@ -41,7 +28,7 @@ func (o *options) build(s standin.Setup) (standin.Server, error) {
 	if err != nil {
 		return standin.Server{}, err
 	}
-	k, err := s.NewCluster(spec)
+	k, err := s.NewCluster(standin.WithDefaults(spec, dockerimage.Redpanda))
 	if err != nil {
 		return standin.Server{}, err
 	}
@@ -79,14 +66,9 @@ func (o *options) readEnv(env map[string]string) error {
 
 // describe converts the options and the cluster properties.
 func (o *options) describe() (clusterspec.Spec, error) {
-	spec := clusterspec.Spec{
-		Version: dockerimage.RedpandaRelease, Settings: map[string]clusterspec.Setting{}, Extra: []fakekafka.Option{fakekafka.ImmediateAutoCreate()},
-	}
+	spec := clusterspec.Spec{Version: dockerimage.RedpandaRelease, Settings: map[string]clusterspec.Setting{}}
 	put := func(name, value, source string) {
 		spec.Settings[name] = clusterspec.Setting{Value: value, Source: source}
-	}
-	for name, value := range defaultSettings {
-		put(name, value, "")
 	}
 	dockerimage.FromRedpanda(func(name string) string { return o.properties[name] }, o.superusers, put)
 	if o.tls != nil {

@@ -15,20 +15,6 @@ const (
 	BitnamiPrefix = "KAFKA_CFG_"
 )
 
-// Vendor says whose startup scripts read a container's variables.
-type Vendor int
-
-// The vendors of Kafka images.
-const (
-	AnyVendor Vendor = iota // infer the vendor from the variables
-	Apache
-	Confluent
-	Bitnami
-	Wurstmeister
-	Debezium
-	Ubuntu
-)
-
 // Variables are the variables of a container, by name. An empty one counts as unset.
 type Variables map[string]string
 

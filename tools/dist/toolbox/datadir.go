@@ -9,7 +9,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/kafka/listener"
 )
 
-const defaultDataDir, bitnamiDataDir = "/var/lib/kafka/data", "/bitnami/kafka/data"
+var defaultDataDir, bitnamiDataDir = dockerimage.Confluent.Defaults().LogDir, dockerimage.Bitnami.Defaults().LogDir
 
 // logDirSettings name Kafka's data directories. The last is an old name in Bitnami's image.
 var logDirSettings = []string{"log.dirs", "log.dir", "logs.dirs"}

@@ -55,30 +55,41 @@ func brokerCommand(flags, environ []string) (command, env []string) {
 			return strings.HasPrefix(arg, "-") && slices.Contains(names, name)
 		})
 	}
+	sets := func(setting string) bool {
+		return slices.ContainsFunc(flags, func(arg string) bool { return strings.Contains(arg, setting+"=") })
+	}
 	command, env = []string{brokerPath, "-env"}, environ
 
+	dir := dataDirOf(vars)
 	if !given("data-dir") {
-		command = append(command, "-data-dir", dataDirOf(vars))
-		// The broker would warn that it ignores these variables.
+		command = append(command, "-data-dir", dir)
+		// These variables can name other directories than the one that has the data.
 		env = slices.DeleteFunc(slices.Clone(environ), func(pair string) bool {
 			return dockerimage.ReadVariables([]string{pair}).Setting(logDirSettings...) != ""
 		})
 	}
+	// DescribeLogDirs reports this variable. It would override a file, and the setting log.dir.
+	namesLogDir := given("config-file") || sets("log.dir") || dockerimage.ReadVariables(env).Setting(logDirSettings...) != ""
+	if !namesLogDir {
+		env = append(slices.Clip(env), "KAFKA_LOG_DIRS="+dir)
+	}
 
 	port := vars.Setting("port")
 	namesListeners := vars.Setting("listeners", "advertised.listeners", "advertised.host.name", "advertised.port", "host.name") != "" ||
-		port != "" && strings.Trim(port, "0123456789") == "" || // Kubernetes sets it to a URL
-		given("listen", "listener", "config-file") ||
-		slices.ContainsFunc(flags, func(arg string) bool { return strings.Contains(arg, "listeners=") })
+		(port != "" && strings.Trim(port, "0123456789") == "") || // Kubernetes sets it to a URL
+		given("listen", "listener", "config-file") || sets("listeners")
 	if !namesListeners {
 		if given("port") {
 			command = append(command, "-listen", "0.0.0.0")
 		} else {
 			command = append(command, "-listen", ":9092")
 		}
-		// The Apache image then serves the host, and the Bitnami image serves other containers.
-		if !vars.StartBitnami() && !given("advertise") {
-			command = append(command, "-advertise", "localhost")
+		vendor := dockerimage.Confluent
+		if vars.StartBitnami() {
+			vendor = dockerimage.Bitnami
+		}
+		if host := vendor.Defaults().Image.Advertise; host != "" && !given("advertise") {
+			command = append(command, "-advertise", host)
 		}
 	}
 	return append(command, flags...), env

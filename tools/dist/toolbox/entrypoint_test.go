@@ -50,3 +50,20 @@ func TestTwoVariablesForTheDataDirectory(t *testing.T) {
 		t.Errorf("got %s, want the volume that has data, %s", got, volume)
 	}
 }
+
+func TestReportedLogDirectory(t *testing.T) {
+	for _, c := range []struct{ env, flags, want string }{
+		{"", "", "/var/lib/kafka/data"},
+		{"ALLOW_PLAINTEXT_LISTENER=yes", "", "/bitnami/kafka/data"},
+		{"KAFKA_CFG_LOG_DIRS=/a,/b", "", "/a"},
+		{"", "-data-dir /d", "/var/lib/kafka/data"},
+		{"KAFKA_LOG_DIR=/a", "-data-dir /d", "/a"},
+		{"", "-config-file server.properties", ""},
+		{"", "-config log.dir=/a", ""},
+	} {
+		_, env := brokerCommand(strings.Fields(c.flags), strings.Fields(c.env))
+		if got := dockerimage.ReadVariables(env).Setting(logDirSettings...); got != c.want {
+			t.Errorf("environment %q, flags %q: got %q, want %q", c.env, c.flags, got, c.want)
+		}
+	}
+}

@@ -82,7 +82,7 @@ func (f *Flags) describeSettings(flags clusterspec.Spec, freePorts bool, log *sl
 		return flags, err
 	}
 	f.checkContainer(set, freePorts, log)
-	image.Lenient = true
+	image.Lenient, image.HasDataDir = true, f.server.DataDir != ""
 	spec, err := set.Describe(clusterspec.Spec{}, image, flags, log)
 	if !freePorts && len(flags.Listeners) == 0 && spec.Settings["listeners"].Value == "" {
 		spec.Listen = defaultListen

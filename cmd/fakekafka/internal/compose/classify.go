@@ -95,7 +95,7 @@ func (s *service) classify() {
 		return
 	}
 	s.active = s.active && s.GetScale() > 0
-	if s.image.redpanda {
+	if s.image.isRedpanda() {
 		s.node = s.readRedpanda(*started)
 	} else {
 		s.node = s.readKafka(*started)
@@ -112,7 +112,7 @@ func (s *service) seemsToStartBroker() bool {
 	} else if len(s.Entrypoint)+len(s.Command) > 0 {
 		return s.hasBrokerVariables() && (len(s.Ports) > 0 || s.setup.unreadScript && len(s.setup.actions) == 0)
 	}
-	return s.image.hasDefaults() || s.envErr != nil || len(s.env)+len(s.Ports)+len(s.Volumes) > 0
+	return s.image.defaults().StartsUnconfigured || s.envErr != nil || len(s.env)+len(s.Ports)+len(s.Volumes) > 0
 }
 
 // readCommands collects the setup of all the service's commands, and returns the one that starts a
@@ -197,7 +197,7 @@ func isOfImage(file string) bool {
 
 // commandLine returns the container's command, as far as the file sets it.
 func (s *service) commandLine() []string {
-	if s.image.redpanda && len(s.Entrypoint) == 0 && len(s.Command) > 0 {
+	if s.image.isRedpanda() && len(s.Entrypoint) == 0 && len(s.Command) > 0 {
 		// The image's entrypoint splits each argument at spaces and passes them to rpk.
 		args := strings.Fields(strings.Join(s.Command, " "))
 		if len(args) > 0 && args[0] == "rpk" {
@@ -226,9 +226,9 @@ func (s *service) startsBroker(c script.Call) (args []string, ok bool) {
 		return c.Args[slices.Index(c.Args, "kafka.Kafka")+1:], true
 	case s.isDebeziumCommand(c):
 		return nil, c.Args[0] == "start"
-	case s.image.role != brokerRole || !s.image.redpanda && !isOfImage(c.Path):
+	case s.image.role != brokerRole || (!s.image.isRedpanda() && !isOfImage(c.Path)):
 		return nil, false
-	case s.image.redpanda:
+	case s.image.isRedpanda():
 		i := slices.Index(c.Args, "start")
 		return c.Args[i+1:], i >= 0 && i < 3 && slices.Contains([]string{"rpk", "redpanda", "entrypoint"}, c.Name)
 	case c.Name == "entrypoint" || c.Name == "__cacert_entrypoint":

@@ -42,8 +42,9 @@ func (g *group) build(o Options, ports *hostPorts) *Cluster {
 	for _, s := range g.brokers {
 		s.otherRelease = s.image.namesOtherRelease(c.Version)
 	}
+	c.ImmediateAutoCreate = g.brokers[0].image.vendor.Defaults().ImmediateAutoCreate
 	c.Listeners = g.chooseListeners()
-	c.Brokers = g.buildBrokers(c.Listeners, ports)
+	c.Brokers = g.buildBrokers(c.Listeners, ports, o.Settings)
 	if o.Gateway != nil {
 		g.addInside(c, o.Gateway)
 		g.leaveSetup()
@@ -67,14 +68,14 @@ func (g *group) finishRedpanda(s *service) error {
 	return s.node.applyRedpanda()
 }
 
-func (g *group) buildBrokers(listeners []listener.Spec, ports *hostPorts) (brokers []clusterspec.Broker) {
+func (g *group) buildBrokers(listeners []listener.Spec, ports *hostPorts, overrides settings.Set) (brokers []clusterspec.Broker) {
 	owners := map[int32]*service{}
 	for _, s := range g.brokers {
 		owners[s.node.id] = s
 	}
 	for _, s := range g.brokers {
 		next := int32(1)
-		if s.node.redpanda != nil {
+		if s.image.defaults().IDsFromZero {
 			next = 0
 		} else if s.usesZooKeeper() {
 			next = firstGeneratedID
@@ -94,6 +95,7 @@ func (g *group) buildBrokers(listeners []listener.Spec, ports *hostPorts) (broke
 				}
 				b.ID, owners[next] = next, s
 			}
+			b.LogDirs = s.logDirs(b.ID, overrides)
 			for _, l := range listeners {
 				if b.Ports[l.Name] = 0; replica == 0 {
 					ports.want(s, wanted[l.Name], func(port int32) { b.Ports[l.Name] = port })

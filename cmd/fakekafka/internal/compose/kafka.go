@@ -24,6 +24,7 @@ type node struct {
 	image          settings.Image
 	id             int32 // or noID
 	rack           string
+	defaultLogDir  string // of its image, with placeholders
 	controllerOnly bool
 	endpoints      []endpoint
 	peers          []address // of the quorum
@@ -84,6 +85,7 @@ var propertiesFiles = []string{
 func (s *service) readKafka(l launch) *node {
 	n := &node{settings: settings.Set{}, id: noID}
 	n.err = cmp.Or(s.envErr, s.readSettings(n, l))
+	n.defaultLogDir = s.defaultLogDir(n, l)
 	take := func(name string) string {
 		defer delete(n.settings, name)
 		return strings.TrimSpace(n.settings.Get(name))
@@ -99,8 +101,8 @@ func (s *service) readKafka(l launch) *node {
 	}
 	id, idErr := parseID(cmp.Or(take("node.id"), take("broker.id")))
 	advertised := take("advertised.listeners")
-	if n.settings.Get("listeners") == "" && s.image.vendor == dockerimage.Apache { // as in the image's own file
-		advertised = cmp.Or(advertised, "PLAINTEXT://localhost:9092")
+	if n.settings.Get("listeners") == "" {
+		advertised = cmp.Or(advertised, s.image.defaults().Advertised)
 	}
 	endpoints, listenersErr := parseEndpoints(map[string]string{
 		"listeners": cmp.Or(take("listeners"), "PLAINTEXT://:9092"), "advertised.listeners": advertised,
@@ -139,19 +141,22 @@ func (s *service) readKafka(l launch) *node {
 // readSettings reads the mounted file, then the variables, then the command's overrides.
 func (s *service) readSettings(n *node, l launch) (err error) {
 	c := settings.Container{Vendor: s.image.vendor, HostPath: s.hostPath}
-	for name, value := range localDefaults {
-		if s.image.local && s.env.Get(name) == "" {
+	for name, value := range s.image.defaults().Variables {
+		if s.env.Get(name) == "" {
 			c.Environ = append(c.Environ, name+"="+value)
 		}
 	}
-	files := propertiesFiles
 	switch s.image.vendor {
 	case dockerimage.Debezium:
-		c.Environ, files = s.debeziumEnviron(l.environ), []string{"/kafka/config/server.properties"}
+		c.Environ = s.debeziumEnviron(l.environ)
 	case dockerimage.Ubuntu:
-		c.Environ, files = s.ubuntuEnviron(l.environ), []string{ubuntuProperties}
+		c.Environ = s.ubuntuEnviron(l.environ)
 	default:
 		c.Environ = append(c.Environ, l.environ...)
+	}
+	files := propertiesFiles
+	if file := s.image.defaults().PropertiesFile; file != "" {
+		files = []string{file}
 	}
 	own := files
 	if operands := slices.DeleteFunc(slices.Clone(l.args), func(arg string) bool { return arg == "-daemon" }); len(operands) > 0 {

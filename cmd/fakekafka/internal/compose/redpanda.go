@@ -160,6 +160,7 @@ func (s *service) readRedpandaNode(n *node, flags arguments) (err error) {
 		n.peers = append(n.peers, address{host: seed.Host.Address})
 	}
 	n.rack = r.text("rack")
+	n.defaultLogDir = cmp.Or(r.text("data_directory"), s.image.vendor.Defaults().LogDir)
 	n.id, err = parseID(cmp.Or(flags.value("node-id"), r.text("node_id")))
 	return cmp.Or(errors.Join(errs...), seedsErr, err, s.readRedpandaTLS(n))
 }

@@ -31,6 +31,8 @@ type Image struct {
 	// Lenient makes a store or JAAS file that cannot be read a warning. -env and -config-file must
 	// start without them, as they did in earlier releases.
 	Lenient bool
+	// HasDataDir says that -data-dir is given, so no message advises it.
+	HasDataDir bool
 }
 
 // AddContainerFile adds the settings of a properties file inside a container.

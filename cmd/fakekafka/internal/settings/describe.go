@@ -38,7 +38,7 @@ func (s Set) Describe(base clusterspec.Spec, image Image, flags clusterspec.Spec
 	for i := range topics {
 		topics[i].Configs = lastOfEach(topics[i].Configs)
 	}
-	added := clusterspec.Spec{ID: image.ClusterID, Topics: topics, ZooKeeper: new(s.UsesZooKeeper(image, version)), Settings: s.resolve(version, log)}
+	added := clusterspec.Spec{ID: image.ClusterID, Topics: topics, ZooKeeper: new(s.UsesZooKeeper(image, version)), Settings: s.resolve(version, d)}
 	return d.spec.Merge(added), nil
 }
 

@@ -1,7 +1,6 @@
 package settings
 
 import (
-	"log/slog"
 	"maps"
 	"slices"
 	"strings"
@@ -15,9 +14,9 @@ import (
 // resolve returns the settings for a broker of a Kafka release, or of the default one if version is
 // "". It logs the names of the others, but never their values, which may be secret. It warns only
 // about those that a client could miss.
-func (s Set) resolve(version string, log *slog.Logger) map[string]clusterspec.Setting {
+func (s Set) resolve(version string, d *description) map[string]clusterspec.Setting {
 	r, _ := release.Find(version) // nil for the default release; the broker reports an unknown one
-	catalog := config.For(r)
+	catalog, log := config.For(r), d.log
 	values := map[string]clusterspec.Setting{}
 	var harmless, missing []string
 	for _, name := range slices.Sorted(maps.Keys(s)) {
@@ -33,13 +32,20 @@ func (s Set) resolve(version string, log *slog.Logger) map[string]clusterspec.Se
 			harmless = append(harmless, e.label)
 		case name == "zookeeper.connect" && s.UsesZooKeeper(Image{}, version):
 			log.Info(e.label + " is set, so topics are auto-created as in ZooKeeper mode; no ZooKeeper is contacted")
+		case config.Matches(name, "log.dir", "log.dirs"):
+			if err == nil { // DescribeLogDirs reports it
+				values[name] = setting
+			}
+			if !d.HasDataDir {
+				log.Info(e.label + " is not used for storage; use -data-dir to keep data across restarts")
+			}
 		case advice != "":
 			if text := e.label + " " + advice; config.IsHarmless(name) || e.advice != "" && config.IsHarmless(settingOf(e.label)) {
 				log.Info(text)
 			} else {
 				log.Warn(text)
 			}
-			if known && err == nil && !noEffect { // DescribeLogDirs reports log.dirs
+			if known && err == nil && !noEffect {
 				values[name] = setting
 			}
 		case catalog.Ignores(name):
@@ -77,8 +83,6 @@ func adviceFor(name string, e entry) string {
 	switch {
 	case e.advice != "":
 		return e.advice
-	case config.Matches(name, "log.dir", "log.dirs"):
-		return "is not used for storage; use -data-dir to keep data across restarts"
 	case config.Matches(name, "log.flush.interval.*"):
 		return "is ignored; use -fsync with -data-dir"
 	case config.Matches(name, "port", "host.name"):
