@@ -2,6 +2,7 @@ package broker
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"log/slog"
 	mathrand "math/rand/v2"
@@ -24,6 +25,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/security/authn"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/text/audience"
+	"github.com/fakekafka/fakekafka/internal/text/harmless"
 )
 
 // Options configures a cluster. The zero value is one broker on a free loopback port.
@@ -171,12 +173,18 @@ func (o *Options) warnUnused(realm *authn.Realm) {
 	for _, name := range sorted.Keys(o.Config) {
 		switch noEffect, _ := catalog.Check(name, o.Config[name]); { // config.New has reported errors
 		case catalog.Ignores(name):
-			o.Logger.Warn("Apache Kafka "+o.Release.String()+" does not have this config and ignores it", "config", name)
+			o.Logger.WarnContext(harmless.IgnoredSetting.About(name), "Apache Kafka "+o.Release.String()+" does not have this config and ignores it", "config", name)
+		case authz.Unused(name, o.Config, o.ACLs):
+			o.Logger.WarnContext(harmless.IgnoredSetting.About(name), "this config has no effect without "+authz.ClassConfig, "config", name)
 		case name == "zookeeper.connect" && o.usesZooKeeper():
 		case noEffect && config.IsTuning(name):
 			tuning = append(tuning, name)
 		case noEffect || realm.Unused(name):
-			o.Logger.Warn("this Kafka config has no effect in fakekafka", "config", name, "value", catalog.Redact(name, o.Config[name]))
+			ctx := context.Background()
+			if !noEffect {
+				ctx = harmless.UnusedSetting.About(name)
+			}
+			o.Logger.WarnContext(ctx, "this Kafka config has no effect in fakekafka", "config", name, "value", catalog.Redact(name, o.Config[name]))
 		}
 	}
 	for _, user := range o.Security.Replaced {

@@ -42,16 +42,17 @@ type Authorizer struct {
 	journal *journal.Journal
 }
 
+// Unused reports whether a config is set, but has no effect because there is no authorizer.
+func Unused(name string, configs map[string]string, o *Options) bool {
+	needsAuthorizer := name == superUsersConfig || name == allowIfNoACLConfig
+	return needsAuthorizer && configs[name] != "" && o == nil && strings.TrimSpace(configs[ClassConfig]) == ""
+}
+
 // New returns the authorizer that the broker configs ask for, or nil.
 func New(e eventloop.Env, meta *metadata.Store, j *journal.Journal, configs map[string]string, o *Options) (*Authorizer, error) {
 	if class, set := configs[ClassConfig]; strings.TrimSpace(class) == "" && (set || o == nil) {
 		if o != nil {
 			return nil, fmt.Errorf("config %s is empty, but ACLs and super users need an authorizer", ClassConfig)
-		}
-		for _, name := range []string{superUsersConfig, allowIfNoACLConfig} {
-			if configs[name] != "" {
-				e.Log.Warn("this config has no effect without "+ClassConfig, "config", name)
-			}
 		}
 		return nil, nil
 	}

@@ -34,7 +34,7 @@ func (f *Flags) Clusters(mode Mode, log *slog.Logger) (clusters []server.Config,
 		return nil, nil, err
 	}
 	count := 1
-	if len(f.compose.files) > 0 {
+	if f.UsesCompose() {
 		if plan, err = f.loadCompose(given.Spec, mode, log); err != nil {
 			return nil, nil, err
 		}
@@ -82,7 +82,7 @@ func (f *Flags) describe(mode Mode, log *slog.Logger) (server.Config, error) {
 	spec := &c.Spec
 	err := cmp.Or(f.checkComposeFlags(), f.addTopics(spec), f.cluster.addTo(spec),
 		f.security.addUsers(spec), f.addACLs(spec), f.security.addTLS(&spec.TLS))
-	if len(f.compose.files) == 0 { // otherwise the flags have only hosts, for describeCompose
+	if !f.UsesCompose() { // otherwise the flags have only hosts, for describeCompose
 		err = cmp.Or(err, f.listeners.addTo(spec))
 	}
 	if c.Fsync && c.DataDir == "" {

@@ -34,6 +34,9 @@ func (f *composeFlags) register(fs *flag.FlagSet) {
 	TextFlag(fs, &f.gateway, "compose-gateway", "like -compose-containers, on this IP `address` (default: that of docker0 on Linux, otherwise 127.0.0.1)")
 }
 
+// UsesCompose reports whether -compose is given.
+func (f *Flags) UsesCompose() bool { return len(f.compose.files) > 0 }
+
 // decidedByCompose are the flags whose values a Compose file has.
 var decidedByCompose = []string{"brokers", "racks", "listener", "env"}
 
@@ -98,7 +101,7 @@ func (f *Flags) describeCompose(c *server.Config, plan *compose.Plan, i int) (cl
 }
 
 func (f *Flags) checkComposeFlags() error {
-	isCompose := len(f.compose.files) > 0
+	isCompose := f.UsesCompose()
 	for _, g := range f.Given {
 		if !isCompose && strings.HasPrefix(g.Name, "compose-") {
 			return fmt.Errorf("-%s needs -compose", g.Name)

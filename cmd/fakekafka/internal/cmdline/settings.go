@@ -28,7 +28,7 @@ func (f *settingFlags) register(fs *flag.FlagSet) {
 }
 
 // read returns the settings of -config-file, -env and -config. Each overrides those before it.
-func (f *settingFlags) read(freePorts bool, log *slog.Logger) (set settings.Set, image settings.Image, err error) {
+func (f *settingFlags) read(log *slog.Logger) (set settings.Set, image settings.Image, err error) {
 	set = settings.Set{}
 	if err := f.addFiles(set); err != nil {
 		return nil, image, err
@@ -48,9 +48,6 @@ func (f *settingFlags) read(freePorts bool, log *slog.Logger) (set settings.Set,
 	}
 	if err := f.addPairs(set); err != nil {
 		return nil, image, err
-	}
-	if freePorts && set.UseFreePorts() {
-		log.Warn("run ignores the addresses in listeners and advertised.listeners, and so does explore; use -listen for a fixed address")
 	}
 	return set, image, nil
 }
@@ -77,9 +74,12 @@ func (f *settingFlags) addPairs(set settings.Set) error {
 
 // describeSettings returns the cluster of -config-file, -env and -config.
 func (f *Flags) describeSettings(flags clusterspec.Spec, freePorts bool, log *slog.Logger) (clusterspec.Spec, error) {
-	set, image, err := f.settings.read(freePorts, log)
+	set, image, err := f.settings.read(log)
 	if err != nil {
 		return flags, err
+	}
+	if freePorts && set.UseFreePorts() {
+		warnOfFreePorts(set, flags, log)
 	}
 	f.checkContainer(set, freePorts, log)
 	image.Lenient, image.HasDataDir = true, f.server.DataDir != ""
@@ -88,6 +88,16 @@ func (f *Flags) describeSettings(flags clusterspec.Spec, freePorts bool, log *sl
 		spec.Listen = defaultListen
 	}
 	return spec, err
+}
+
+// warnOfFreePorts warns about the listeners of the settings whose address no flag replaces.
+func warnOfFreePorts(set settings.Set, flags clusterspec.Spec, log *slog.Logger) {
+	const ignored = "run ignores the addresses in listeners and advertised.listeners, and so does explore; "
+	if flags.Listen == "" {
+		log.Warn(ignored + "use -listen for a fixed address")
+	} else if listeners := set.Listeners(nil, flags); len(listeners) > 1 {
+		log.Warn(ignored + "only the first listener, " + listeners[0].Name + ", binds " + flags.Listen)
+	}
 }
 
 // checkContainer warns if the settings describe one node of a larger cluster, or if -env leaves the

@@ -99,6 +99,9 @@ func Load(o Options) (_ *Plan, err error) {
 	if groups, err = p.choose(groups, o.Services); err != nil {
 		return nil, err
 	}
+	if len(o.Services) == 0 {
+		p.warnOfUnknownBrokers(o.Log)
+	}
 	defer p.logMessages(o.Log) // they may explain an error
 	if groups, err = p.keepServable(groups, o); err != nil {
 		return nil, err

@@ -1,6 +1,7 @@
 package compose
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -78,6 +79,14 @@ func servicesOf(top *yaml.Node) *yaml.Node {
 		return top
 	}
 	return services
+}
+
+// isWorkflow reports whether a document is a GitHub Actions workflow. Compose files can have jobs
+// too, but not with these attributes.
+func isWorkflow(top *yaml.Node) bool {
+	return child(top, "services") == nil && slices.ContainsFunc(entries(child(top, "jobs")), func(job entry) bool {
+		return cmp.Or(child(job.value, "runs-on"), child(job.value, "steps"), child(job.value, "uses")) != nil
+	})
 }
 
 // fromVersion1 converts a document in the version 1 layout.

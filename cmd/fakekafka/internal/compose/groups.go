@@ -1,7 +1,6 @@
 package compose
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -76,25 +75,6 @@ func namesOf(services []*service) string {
 		names = append(names, s.Name)
 	}
 	return strings.Join(names, ", ")
-}
-
-func (p *project) noBrokerError() error {
-	for _, s := range p.services {
-		switch {
-		case s.role == controllerRole:
-			return serviceError(s, "it is only a controller, and no service is a broker")
-		case s.role == setupRole:
-			return serviceError(s, "its command does not start a broker, and no other service is one")
-		case s.role != other || !s.isNamedLikeBroker():
-		case s.envErr != nil:
-			return serviceError(s, "%v", s.envErr)
-		case s.Image == "":
-			return serviceError(s, "its image is empty, and it has no variable such as KAFKA_LISTENERS")
-		default:
-			return serviceError(s, "the image %s is not known; to serve it anyway, give it the variable KAFKA_LISTENERS", s.Image)
-		}
-	}
-	return errors.New("no service has a Kafka image of Apache, Confluent, Bitnami, Debezium, Ubuntu, wurstmeister or Redpanda")
 }
 
 // disjointSets joins names into sets. Each name maps to another of its set, and the last to nothing.
@@ -188,7 +168,9 @@ func (p *project) choose(groups []*group, names []string) ([]*group, error) {
 	for _, name := range names {
 		s := p.byName[name]
 		found := s.clustersItNeeds()
-		if len(found) == 0 {
+		if len(found) == 0 && s.looksLikeBroker() {
+			return nil, serviceError(s, "%s", s.whyNoBroker())
+		} else if len(found) == 0 {
 			return nil, serviceError(s, "it is not part of a cluster and depends on none")
 		}
 		for _, g := range found {

@@ -19,6 +19,8 @@ import (
 	"github.com/compose-spec/compose-go/v2/types"
 	"github.com/sirupsen/logrus"
 	"go.yaml.in/yaml/v4"
+
+	"github.com/fakekafka/fakekafka/internal/text/harmless"
 )
 
 // loaded is the files after Docker's loader has applied variables, anchors, includes and overrides.
@@ -102,6 +104,9 @@ func (l *loaded) readFiles(paths []string) error {
 		file := types.ConfigFile{Filename: path, Content: content}
 		if len(documents) > 0 { // otherwise the loader reports the error
 			top := documents[0].top
+			if isWorkflow(top) {
+				return fmt.Errorf("%s is a GitHub Actions workflow, not a Compose file; to replace its Kafka service, see docs/replace-container.md", path)
+			}
 			if name, _ := l.variables.substitute(scalar(child(top, "name")), main.env.Resolve); name != "" {
 				main.env[consts.ComposeProjectName] = loader.NormalizeProjectName(name)
 			}
@@ -148,6 +153,8 @@ func withoutValues(err error) error {
 	return errors.New(strings.ReplaceAll(quotedValue.ReplaceAllString(withNames(err.Error()), "$1"), "\n", " "))
 }
 
+var unsetVariable = regexp.MustCompile(`^The "(\w+)" variable is not set`)
+
 // loaderWarnings passes each warning of the loader on once.
 type loaderWarnings struct {
 	log  *slog.Logger
@@ -158,7 +165,11 @@ func (loaderWarnings) Levels() []logrus.Level { return []logrus.Level{logrus.War
 
 func (w loaderWarnings) Fire(e *logrus.Entry) error {
 	if !w.seen[e.Message] && !strings.Contains(e.Message, "`version` is obsolete") {
-		w.log.Warn(e.Message)
+		ctx := context.Background()
+		if m := unsetVariable.FindStringSubmatch(e.Message); m != nil { // it is empty in Docker too
+			ctx = harmless.UnsetVariable.About(m[1])
+		}
+		w.log.WarnContext(ctx, e.Message)
 	}
 	w.seen[e.Message] = true
 	return nil

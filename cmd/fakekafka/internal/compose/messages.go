@@ -5,25 +5,33 @@ import (
 	"fmt"
 	"log/slog"
 	"slices"
+
+	"github.com/fakekafka/fakekafka/internal/text/harmless"
 )
 
 // message is a line of the log about a service.
 type message struct {
 	level slog.Level
 	text  string
+	mark  harmless.Mark // of a harmless warning
 }
 
 func (s *service) log(level slog.Level, format string, args ...any) {
-	s.messages = append(s.messages, message{level, fmt.Sprintf(format, args...)})
+	s.messages = append(s.messages, message{level: level, text: fmt.Sprintf(format, args...)})
 }
 
 // warn reports a difference from Docker that can change the result of a test.
 func (s *service) warn(format string, args ...any) { s.log(slog.LevelWarn, format, args...) }
 
+// warnHarmless reports a likely mistake in the file that cannot change the result of a test.
+func (s *service) warnHarmless(kind harmless.Kind, name, text string) {
+	s.messages = append(s.messages, message{slog.LevelWarn, text, harmless.Mark{Kind: kind, Name: name}})
+}
+
 // note reports a difference from Docker that needs no action.
 func (s *service) note(format string, args ...any) { s.log(slog.LevelInfo, format, args...) }
 
-// logMessages logs each message once, with all services that it applies to.
+// logMessages logs each message once, with all services that it applies to. Warnings come first.
 func (p *project) logMessages(log *slog.Logger) {
 	var messages []message
 	owners := map[message][]*service{}
@@ -35,7 +43,12 @@ func (p *project) logMessages(log *slog.Logger) {
 			owners[m] = slices.Compact(append(owners[m], s))
 		}
 	}
+	slices.SortStableFunc(messages, func(a, b message) int { return int(b.level - a.level) })
 	for _, m := range messages {
-		log.Log(context.Background(), m.level, "service "+namesOf(owners[m])+": "+m.text)
+		ctx := context.Background()
+		if m.mark.Kind != "" {
+			ctx = m.mark.Kind.About(m.mark.Name)
+		}
+		log.Log(ctx, m.level, "service "+namesOf(owners[m])+": "+m.text)
 	}
 }

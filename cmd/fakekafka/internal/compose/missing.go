@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/script"
+	"github.com/fakekafka/fakekafka/internal/text/harmless"
 )
 
 // This file decides whether the required variables that have no value matter to what is served.
@@ -108,7 +109,7 @@ func (l *loaded) checkMissing(o Options) error {
 		if users[name] != nil {
 			text = "service " + namesOf(users[name]) + ": " + text
 		}
-		o.Log.Warn(text)
+		o.Log.WarnContext(harmless.UnsetVariable.About(name), text)
 	}
 	return nil
 }

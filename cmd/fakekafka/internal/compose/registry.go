@@ -6,6 +6,8 @@ import (
 	"math"
 	"strconv"
 	"strings"
+
+	"github.com/fakekafka/fakekafka/internal/text/harmless"
 )
 
 const defaultRegistryPort = 8081
@@ -103,6 +105,6 @@ func (s *service) registryPort() hostPort {
 			return found[0]
 		}
 	}
-	s.warn("it publishes no port, but it is served on localhost")
+	s.warnHarmless(harmless.Unpublished, s.Name, "it publishes no port, but it is served on localhost")
 	return hostPort{number: inside[0].port}
 }

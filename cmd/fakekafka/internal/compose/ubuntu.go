@@ -8,6 +8,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/kafka/dockerimage"
 	"github.com/fakekafka/fakekafka/internal/kafka/release"
+	"github.com/fakekafka/fakekafka/internal/text/harmless"
 )
 
 const ubuntuLatest = "3.1" // the release in the tags latest and edge
@@ -25,8 +26,8 @@ func (s *service) ubuntuEnviron(environ []string) []string {
 			ignored = append(ignored, name)
 		}
 	}
-	if len(ignored) > 0 {
-		s.warn("Ubuntu's image ignores %s, and so does fakekafka; mount %s instead", strings.Join(ignored, ", "), file)
+	if names := strings.Join(ignored, ", "); names != "" {
+		s.warnHarmless(harmless.IgnoredSetting, names, "Ubuntu's image ignores "+names+", and so does fakekafka; mount "+file+" instead")
 	}
 	if r, _ := release.Find(s.image.release(true)); r.Before(4, 0) {
 		kept["KAFKA_ZOOKEEPER_CONNECT"] = cmp.Or(vars["ZOOKEEPER_HOST"], "zookeeper") + ":" + cmp.Or(vars["ZOOKEEPER_PORT"], "2181")

@@ -25,6 +25,7 @@ type Log struct {
 	out            slog.Handler
 	info, warnings *rate.Limiter // separate, so that routine lines cannot hide a warning
 	omitted        atomic.Int64
+	held           heldWarnings
 	queue          chan func()
 	closed         chan struct{}
 }
@@ -68,6 +69,7 @@ func (l *Log) reportOmitted() {
 
 // Flush waits for the lines logged so far to be written.
 func (l *Log) Flush() {
+	l.held.release(l.Logger)
 	done, timeout := make(chan struct{}), time.After(flushLimit)
 	select {
 	case l.queue <- func() { l.reportOmitted(); close(done) }:
@@ -100,6 +102,9 @@ type queued struct {
 }
 
 func (q queued) Handle(ctx context.Context, r slog.Record) error {
+	if q.log.held.add(ctx, q, r) {
+		return nil
+	}
 	if q.log.allow(r.Level) {
 		r = r.Clone()
 		select {

@@ -31,7 +31,11 @@ func (f *Command) Run(ctx context.Context, out console.Output) int {
 	ctx, stop := signal.NotifyContext(ctx, endSignals()...)
 	defer stop()
 	var result *report.Report
+	if f.shared.UsesCompose() {
+		out.Log.HoldHarmless()
+	}
 	config, err := f.resolve(out.Log.Logger)
+	out.Log.Flush()
 	if err == nil {
 		result, err = explorer.Search(ctx, config)
 	}

@@ -111,7 +111,7 @@ func (s *session) reportFailure(of *server.Server, wasReset bool, code int) {
 		rejected = rejected || d.Kind == fakekafka.DiagnosisRejectedConnection
 	}
 	if !wasReset && !rejected && k.Requests(fakekafka.AnyAPI).Count() == 0 {
-		hints = append(hints, "no client sent a request; does the command read KAFKA_BOOTSTRAP_SERVERS?")
+		hints = append(hints, "no client sent a request; does the command read KAFKA_BOOTSTRAP_SERVERS? For a fixed port or another variable, see docs/replace-container.md")
 	}
 	if s.JSON {
 		of.Log.Error("the command failed", "exit_code", code, "timeline", lines, "diagnoses", hints)

@@ -30,6 +30,9 @@ func Run(ctx context.Context, f *cmdline.Flags, command []string, out console.Ou
 	if command != nil {
 		mode = cmdline.Run
 	}
+	if f.UsesCompose() {
+		out.Log.HoldHarmless()
+	}
 	configs, plan, err := f.Clusters(mode, out.Log.Logger)
 	if err != nil {
 		return console.ExitUsage, err

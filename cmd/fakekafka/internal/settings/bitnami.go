@@ -57,7 +57,7 @@ func (s Set) mergeBitnami(env Set, files *fileSystem) {
 		if !injected || name == jaasFile {
 			s[name] = e
 		} else if isBrokerSetting(name) && s.Get(name) != e.value {
-			e.advice = "is ignored, as in the Bitnami image, because a server.properties is mounted"
+			e.advice, e.asInImage = "is ignored, as in the Bitnami image, because a server.properties is mounted", true
 			s[e.label] = e
 		}
 	}

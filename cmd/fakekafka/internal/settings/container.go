@@ -61,7 +61,7 @@ func (s Set) AddContainer(c Container) (Image, error) {
 	}
 	for _, variable := range ignored {
 		advice := "is ignored, as in the Bitnami image; name it " + dockerimage.BitnamiPrefix + strings.TrimPrefix(variable, dockerimage.Prefix)
-		env[variable] = entry{value: vars[variable], label: variable, source: variable, files: files, advice: advice}
+		env[variable] = entry{value: vars[variable], label: variable, source: variable, files: files, advice: advice, asInImage: true}
 	}
 	if files.bitnami {
 		if err := env.readFileVariables(vars); err != nil {

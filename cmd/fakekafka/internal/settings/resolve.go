@@ -9,6 +9,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/kafka/config"
 	"github.com/fakekafka/fakekafka/internal/kafka/dockerimage"
 	"github.com/fakekafka/fakekafka/internal/kafka/release"
+	"github.com/fakekafka/fakekafka/internal/text/harmless"
 )
 
 // resolve returns the settings for a broker of a Kafka release, or of the default one if version is
@@ -18,7 +19,7 @@ func (s Set) resolve(version string, d *description) map[string]clusterspec.Sett
 	r, _ := release.Find(version) // nil for the default release; the broker reports an unknown one
 	catalog, log := config.For(r), d.log
 	values := map[string]clusterspec.Setting{}
-	var harmless, missing []string
+	var unused, missing []string
 	for _, name := range slices.Sorted(maps.Keys(s)) {
 		e := s[name]
 		if name == "authorizer.class.name" && slices.Contains(oldAuthorizers, e.value) {
@@ -29,7 +30,7 @@ func (s Set) resolve(version string, d *description) map[string]clusterspec.Sett
 		switch known, advice := catalog.IsBrokerSetting(name), adviceFor(name, e); {
 		case e.source != "" && config.IsLegacyAddress(name): // deriveListeners has read it
 		case e.unused || known && isHarmlessClass(name, e.value):
-			harmless = append(harmless, e.label)
+			unused = append(unused, e.label)
 		case name == "zookeeper.connect" && s.UsesZooKeeper(Image{}, version):
 			log.Info(e.label + " is set, so topics are auto-created as in ZooKeeper mode; no ZooKeeper is contacted")
 		case config.Matches(name, "log.dir", "log.dirs"):
@@ -40,9 +41,12 @@ func (s Set) resolve(version string, d *description) map[string]clusterspec.Sett
 				log.Info(e.label + " is not used for storage; use -data-dir to keep data across restarts")
 			}
 		case advice != "":
-			if text := e.label + " " + advice; config.IsHarmless(name) || e.advice != "" && config.IsHarmless(settingOf(e.label)) {
+			switch text := e.label + " " + advice; {
+			case config.IsHarmless(name) || (e.advice != "" && config.IsHarmless(settingOf(e.label))):
 				log.Info(text)
-			} else {
+			case e.asInImage:
+				log.WarnContext(harmless.IgnoredSetting.About(e.label), text)
+			default:
 				log.Warn(text)
 			}
 			if known && err == nil && !noEffect {
@@ -51,21 +55,21 @@ func (s Set) resolve(version string, d *description) map[string]clusterspec.Sett
 		case catalog.Ignores(name):
 			values[name] = setting // the broker warns about it
 		case !known && config.IsInfrastructure(name):
-			harmless = append(harmless, e.label)
+			unused = append(unused, e.label)
 		case e.source == "":
 			values[name] = setting
 		case !known: // Kafka also starts in this case
-			log.Warn("ignored "+err.Error(), "source", e.source)
+			log.WarnContext(harmless.IgnoredSetting.About(e.label), "ignored "+err.Error(), "source", e.source)
 		case noEffect && config.IsHarmless(name):
-			harmless = append(harmless, e.label)
+			unused = append(unused, e.label)
 		case noEffect:
 			missing = append(missing, e.label)
 		default:
 			values[name] = setting
 		}
 	}
-	if len(harmless) > 0 {
-		log.Info("ignored settings that have no effect in fakekafka: " + strings.Join(harmless, ", "))
+	if len(unused) > 0 {
+		log.Info("ignored settings that have no effect in fakekafka: " + strings.Join(unused, ", "))
 	}
 	if len(missing) > 0 {
 		log.Warn("ignored settings that fakekafka does not implement: " + strings.Join(missing, ", "))

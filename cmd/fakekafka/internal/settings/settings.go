@@ -18,13 +18,14 @@ type entry struct {
 	label  string // the name as the user wrote it
 	source string // a path or a variable; "" for a flag
 
-	files    *fileSystem // of the container that it comes from; nil for this machine
-	indirect bool        // the value is the path of a file that holds a secret
-	isPath   bool        // the value is the path of a file with the PEM text that the setting takes
-	implied  bool        // derived from other settings, or a default of an image
-	legacy   bool        // implied by host.name, port or their advertised forms
-	unused   bool        // it applies to no listener
-	advice   string      // if set, the setting is ignored, and this completes the warning
+	files     *fileSystem // of the container that it comes from; nil for this machine
+	indirect  bool        // the value is the path of a file that holds a secret
+	isPath    bool        // the value is the path of a file with the PEM text that the setting takes
+	implied   bool        // derived from other settings, or a default of an image
+	legacy    bool        // implied by host.name, port or their advertised forms
+	unused    bool        // it applies to no listener
+	advice    string      // if set, the setting is ignored, and this completes the warning
+	asInImage bool        // the image ignores it too
 }
 
 // take removes a setting and returns it.
