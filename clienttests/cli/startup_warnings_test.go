@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"fmt"
 	"regexp"
 	"testing"
 
@@ -21,7 +22,7 @@ func TestComposeCombinesHarmlessWarnings(t *testing.T) {
 	t.Parallel()
 	flags := []string{"-port", "0", "-compose", writeFile(t, "compose.yaml", `
 services:
-  db: {image: postgres, environment: {A: $UNSET_A, B: "${UNSET_B:?}"}}
+  db: {image: postgres, environment: {A: "${UNSET_A:?}", B: "${UNSET_B:?}"}}
   a: &a
     image: confluentinc/cp-kafka:7.3.0
     environment:
@@ -37,12 +38,12 @@ services:
 `)}
 	warnings := startupWarnings(t, nil, flags...)
 	require.Len(t, warnings, 3)
-	require.Contains(t, warnings[0], "service kafka: it looks like a broker")
+	require.Contains(t, warnings[0], "service kafka: it may be a broker")
 	require.Contains(t, warnings[1], "does not implement: KAFKA_CFG_MAX_CONNECTION_CREATION_RATE")
 	require.Equal(t, "WARN  served without a published port: registry; "+
-		"settings that the container ignores too: KAFKA_CFG_NUM_PARTITIONS, KAFKA_MIN_INSYNC_REPLICAS, KAFKA_NUM_PARTITIONS, "+
+		"settings that Kafka or its image ignores too: KAFKA_CFG_NUM_PARTITIONS, KAFKA_MIN_INSYNC_REPLICAS, KAFKA_NUM_PARTITIONS, "+
 		"group.coordinator.rebalance.protocols, super.users; settings without effect on what is served: connections.max.reauth.ms; "+
-		"variables without a value: UNSET_A, UNSET_B (-log-level debug explains each)", warnings[2])
+		"unset variables that only other services need: UNSET_A, UNSET_B (-log-level debug explains each)", warnings[2])
 
 	require.Len(t, startupWarnings(t, nil, append(flags, "-log-level", "debug")...), 15)
 }
@@ -57,16 +58,31 @@ func TestSingleHarmlessWarningKeepsItsText(t *testing.T) {
 
 func TestHarmlessWarningPrecedesAnError(t *testing.T) {
 	t.Parallel()
-	out, err := command(t, nil, "-compose", writeFile(t, "compose.yaml", `services: {kafka: {image: "$UNSET_A$UNSET_B"}}`)).CombinedOutput()
+	file := writeFile(t, "compose.yaml", `services: {k: {image: apache/kafka, environment: {KAFKA_A: 1, KAFKA_B: 1}}}`)
+	out, err := command(t, nil, "-compose", file, "-load", "missing.jsonl").CombinedOutput()
 	require.Error(t, err)
-	require.Regexp(t, `UNSET_A, UNSET_B.*\n.*its image is empty`, string(out))
+	require.Regexp(t, `KAFKA_A, KAFKA_B.*\n.*missing.jsonl`, string(out))
+}
+
+// The script that started the container may have set the variables, and the scripts of an unknown
+// image may read any variable.
+func TestUncertainWarningsAreNotCombined(t *testing.T) {
+	t.Parallel()
+	file := writeFile(t, "compose.yaml", `services: {kafka: {image: "own$UNSET_B$UNSET_A", environment: {KAFKA_LISTENERS: "PLAINTEXT://:1", KAFKA_A: 1, KAFKA_B: 1}}}`)
+	warnings := startupWarnings(t, nil, "-port", "0", "-compose", file)
+	require.Len(t, warnings, 4)
+	require.Contains(t, warnings[0], "not set, so they are empty: UNSET_A, UNSET_B")
+	require.Contains(t, warnings[3], "source=KAFKA_B")
 }
 
 func TestRunSaysWhichListenerGetsThePort(t *testing.T) {
-	t.Parallel()
-	one := []string{"KAFKA_LISTENERS=PLAINTEXT://:1"}
-	two := []string{"KAFKA_LISTENERS=IN://:1,OUT://:2", "KAFKA_LISTENER_SECURITY_PROTOCOL_MAP=IN:PLAINTEXT,OUT:PLAINTEXT"}
-	require.Regexp(t, "use -listen for a fixed address", startupWarnings(t, one, "-env"))
-	require.Empty(t, startupWarnings(t, one, "-env", "-listen", "0"))
-	require.Regexp(t, "only the first listener, IN, binds", startupWarnings(t, two, "-env", "-port", "0"))
+	port := fmt.Sprint(unusedPorts(t, 1)[0])
+	env := func(listeners, protocol string) []string {
+		return []string{"KAFKA_LISTENERS=" + listeners, "KAFKA_LISTENER_SECURITY_PROTOCOL_MAP=IN:PLAINTEXT,OUT:" + protocol}
+	}
+	inFirst, outFirst := "IN://:1,OUT://:"+port, "OUT://:"+port+",IN://:1"
+	require.Regexp(t, "use -listen for a fixed address", startupWarnings(t, env(inFirst, "PLAINTEXT"), "-env"))
+	require.Empty(t, startupWarnings(t, env(inFirst, "PLAINTEXT"), "-env", "-listen", port))
+	require.Regexp(t, "if clients expect SSL there, put OUT first", startupWarnings(t, env(inFirst, "SSL"), "-env", "-port", port))
+	require.Empty(t, startupWarnings(t, env(outFirst, "SSL"), "-env", "-port", port))
 }

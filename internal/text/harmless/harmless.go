@@ -10,9 +10,9 @@ type Kind string
 
 // The kinds of harmless warnings.
 const (
-	IgnoredSetting Kind = "settings that the container ignores too"
+	IgnoredSetting Kind = "settings that Kafka or its image ignores too"
 	UnusedSetting  Kind = "settings without effect on what is served"
-	UnsetVariable  Kind = "variables without a value"
+	UnsetVariable  Kind = "unset variables that only other services need"
 	Unpublished    Kind = "served without a published port"
 )
 

@@ -78,8 +78,8 @@ func (f *Flags) describeSettings(flags clusterspec.Spec, freePorts bool, log *sl
 	if err != nil {
 		return flags, err
 	}
-	if freePorts && set.UseFreePorts() {
-		warnOfFreePorts(set, flags, log)
+	if listeners := set.Listeners(nil, flags); freePorts && set.UseFreePorts() {
+		warnOfFreePorts(listeners, flags.Listen, log)
 	}
 	f.checkContainer(set, freePorts, log)
 	image.Lenient, image.HasDataDir = true, f.server.DataDir != ""
@@ -90,13 +90,20 @@ func (f *Flags) describeSettings(flags clusterspec.Spec, freePorts bool, log *sl
 	return spec, err
 }
 
-// warnOfFreePorts warns about the listeners of the settings whose address no flag replaces.
-func warnOfFreePorts(set settings.Set, flags clusterspec.Spec, log *slog.Logger) {
-	const ignored = "run ignores the addresses in listeners and advertised.listeners, and so does explore; "
-	if flags.Listen == "" {
-		log.Warn(ignored + "use -listen for a fixed address")
-	} else if listeners := set.Listeners(nil, flags); len(listeners) > 1 {
-		log.Warn(ignored + "only the first listener, " + listeners[0].Name + ", binds " + flags.Listen)
+// warnOfFreePorts warns if the listeners of the settings lose their addresses in a way that clients
+// notice. listen is the address that the flags give the first listener, or "".
+func warnOfFreePorts(listeners []listener.Listener, listen string, log *slog.Logger) {
+	if listen == "" {
+		log.Warn("run ignores the addresses in listeners and advertised.listeners, and so does explore; use -listen for a fixed address")
+		return
+	}
+	_, port, _ := net.SplitHostPort(listen)
+	for _, l := range listeners {
+		if first := listeners[0]; l.Protocol != first.Protocol && fmt.Sprint(first.Bind.Port) != port {
+			log.Warn(fmt.Sprintf("port %s serves the first listener, %s, with %s; if clients expect %s there, put %s first in the listeners",
+				port, first.Name, first.Protocol, l.Protocol, l.Name))
+			return
+		}
 	}
 }
 

@@ -5,8 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
-	"log/slog"
 	"maps"
 	"path/filepath"
 	"regexp"
@@ -17,10 +15,7 @@ import (
 	"github.com/compose-spec/compose-go/v2/consts"
 	"github.com/compose-spec/compose-go/v2/loader"
 	"github.com/compose-spec/compose-go/v2/types"
-	"github.com/sirupsen/logrus"
 	"go.yaml.in/yaml/v4"
-
-	"github.com/fakekafka/fakekafka/internal/text/harmless"
 )
 
 // loaded is the files after Docker's loader has applied variables, anchors, includes and overrides.
@@ -41,8 +36,6 @@ var missingPullPolicy = regexp.MustCompile(`\.pull_policy '[^']*` + markers.Stri
 
 func loadFiles(paths []string, o Options) (_ *loaded, err error) {
 	defer catchWrongType(&err)
-	logrus.SetOutput(io.Discard)
-	logrus.StandardLogger().ReplaceHooks(logrus.LevelHooks{logrus.WarnLevel: {loaderWarnings{o.Log, map[string]bool{}}}})
 	l := &loaded{variables: &variables{missing: map[string]string{}}, details: types.ConfigDetails{WorkingDir: filepath.Dir(paths[0])}}
 	if err := l.readVariables(o.Environ); err != nil {
 		return nil, err
@@ -151,26 +144,4 @@ var quotedValue = regexp.MustCompile(`(?s)(unterminated quoted value| in variabl
 // withoutValues cuts the loader's errors where they quote a value, which may be a password.
 func withoutValues(err error) error {
 	return errors.New(strings.ReplaceAll(quotedValue.ReplaceAllString(withNames(err.Error()), "$1"), "\n", " "))
-}
-
-var unsetVariable = regexp.MustCompile(`^The "(\w+)" variable is not set`)
-
-// loaderWarnings passes each warning of the loader on once.
-type loaderWarnings struct {
-	log  *slog.Logger
-	seen map[string]bool
-}
-
-func (loaderWarnings) Levels() []logrus.Level { return []logrus.Level{logrus.WarnLevel} }
-
-func (w loaderWarnings) Fire(e *logrus.Entry) error {
-	if !w.seen[e.Message] && !strings.Contains(e.Message, "`version` is obsolete") {
-		ctx := context.Background()
-		if m := unsetVariable.FindStringSubmatch(e.Message); m != nil { // it is empty in Docker too
-			ctx = harmless.UnsetVariable.About(m[1])
-		}
-		w.log.WarnContext(ctx, e.Message)
-	}
-	w.seen[e.Message] = true
-	return nil
 }

@@ -28,6 +28,7 @@ func loadProject(o Options) (*project, error) {
 	if err != nil {
 		return nil, err
 	}
+	defer collectLoaderWarnings().logTo(o.Log)
 	l, err := loadFiles(paths, o)
 	if err != nil {
 		return nil, err

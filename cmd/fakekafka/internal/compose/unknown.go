@@ -16,18 +16,25 @@ import (
 const kafkaPort = 9092
 
 // brokerName matches "kafka" and "kafka-broker-2", but not "kafka-exporter".
-var brokerName = regexp.MustCompile(`(?i)^(kafka|redpanda)([-_]?(broker|server))?[-_]?\d*$`)
+var brokerName = regexp.MustCompile(`(?i)^(kafka|redpanda|fast-data-dev)([-_]?(broker|server|cluster))?[-_]?\d*$`)
 
-// looksLikeBroker reports whether a service without a role has a broker's name or port.
+// looksLikeBroker reports whether a service without a role has a broker's name or port, and is
+// neither a client nor a proxy of a known broker.
 func (s *service) looksLikeBroker() bool {
 	if s.role != other || s.unserved {
 		return false
 	}
-	image, _, _ := strings.Cut(path.Base(s.Image), ":")
 	port := s.brokerPort()
-	hasName := brokerName.MatchString(s.Name) || (brokerName.MatchString(image) && len(s.Entrypoint)+len(s.Command) == 0)
 	hasPort := port == kafkaPort || (port != 0 && s.isNamedLikeBroker())
-	return (hasName || hasPort) && !slices.ContainsFunc(s.project.services, s.isInFrontOf)
+	isClient := slices.ContainsFunc(s.dependencies(), func(d *service) bool { return d.role == brokerRole })
+	return (s.hasBrokerName() || (hasPort && !isClient)) && !slices.ContainsFunc(s.project.services, s.isInFrontOf)
+}
+
+// hasBrokerName reports whether the service or its image has a name that only a broker would have.
+// An image with another command may just run Kafka's tools.
+func (s *service) hasBrokerName() bool {
+	image, _, _ := strings.Cut(path.Base(s.Image), ":")
+	return brokerName.MatchString(s.Name) || (brokerName.MatchString(image) && len(s.Entrypoint)+len(s.Command) == 0)
 }
 
 // brokerPort returns a published port of the container that is usual for Kafka, or 0.
@@ -61,27 +68,31 @@ func (s *service) whyNoBroker() string {
 	case s.Image == "":
 		cause = "its image is empty"
 	}
-	var changes []string
-	if s.hasBrokerVariables() || !s.isNamedLikeBroker() { // see project.classify
-		changes = append(changes, "the image apache/kafka")
+	change := fmt.Sprint("the variable KAFKA_LISTENERS=PLAINTEXT://:", cmp.Or(s.brokerPort(), kafkaPort))
+	// An application can share the variables of a broker, so they do not always identify one.
+	switch {
+	case strings.Contains(s.Name+s.Image, "redpanda"):
+		change = "the image redpandadata/redpanda"
+	case s.hasBrokerVariables():
+		change = "the image apache/kafka"
+	case !s.isNamedLikeBroker():
+		change = "the image apache/kafka and " + change
 	}
-	if !s.hasBrokerVariables() {
-		changes = append(changes, fmt.Sprint("the variable KAFKA_LISTENERS=PLAINTEXT://:", cmp.Or(s.brokerPort(), kafkaPort)))
-	}
-	return cause + "; to serve it anyway, give it " + strings.Join(changes, " and ") + " in an override file (see docs/replace-container.md)"
+	return cause + "; to serve it anyway, give it " + change + " in an override file (see docs/replace-container.md)"
 }
 
 // warnOfUnknownBrokers comes before the other warnings about services, because tests that find no
 // broker often skip themselves.
 func (p *project) warnOfUnknownBrokers(log *slog.Logger) {
 	for _, s := range p.filter(func(s *service) bool { return s.active && s.looksLikeBroker() }) {
-		log.Warn("service " + s.Name + ": it looks like a broker, but it is not served: " + s.whyNoBroker())
+		log.Warn("service " + s.Name + ": it may be a broker, but it is not served: " + s.whyNoBroker())
 	}
 }
 
 func (p *project) noBrokerError() error {
 	if likely := p.filter((*service).looksLikeBroker); len(likely) > 0 {
-		return serviceError(likely[0], "%s", likely[0].whyNoBroker())
+		s := likely[max(0, slices.IndexFunc(likely, (*service).hasBrokerName))]
+		return serviceError(s, "%s", s.whyNoBroker())
 	}
 	for _, s := range p.services {
 		switch {

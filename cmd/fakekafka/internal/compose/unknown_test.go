@@ -13,6 +13,8 @@ func TestUnknownBrokerIsReportedAndCanBeServed(t *testing.T) {
 	for _, c := range []struct{ name, service, advice, override string }{
 		{"kafka", `image: lensesio/fast-data-dev, ports: ["3030:3030", "9092:9092"]`, variable, setVariable},
 		{"kafka-2", `build: .`, variable, setVariable},
+		{"kafka-cluster", `image: own, network_mode: host`, variable, setVariable},
+		{"redpanda", `image: own, command: redpanda start --node-id 1`, "the image redpandadata/redpanda", "image: redpandadata/redpanda"},
 		{"queue", `image: spotify/kafka`, variable, setVariable},
 		{"broker", `image: own, command: /start, ports: ["9092:29092"]`, "the variable KAFKA_LISTENERS=PLAINTEXT://:29092", `environment: ["KAFKA_LISTENERS=PLAINTEXT://:29092"]`},
 		{"events", `image: own, ports: ["9092:9092"]`, "the image apache/kafka and " + variable, "image: apache/kafka, " + setVariable},
@@ -23,7 +25,7 @@ func TestUnknownBrokerIsReportedAndCanBeServed(t *testing.T) {
 			plan, log, err := load(t, Options{}, file)
 			require.NoError(t, err)
 			require.Equal(t, "second#1=9192", layout(plan))
-			require.Regexp(t, `\A.*level=WARN msg="service `+c.name+`: it looks like a broker, but it is not served.*`+advice, log)
+			require.Regexp(t, `\A.*level=WARN msg="service `+c.name+`: it may be a broker, but it is not served.*`+advice, log)
 
 			_, _, err = load(t, Options{Services: []string{c.name}}, file)
 			require.ErrorContains(t, err, advice)
@@ -40,6 +42,7 @@ func TestOtherServicesDoNotLookLikeBrokers(t *testing.T) {
 	_, log, err := load(t, Options{}, services(knownBroker,
 		`kafka-exporter: {image: danielqsj/kafka-exporter, ports: ["9308:9308"]}`,
 		`kafka-consumer: {build: .}`,
+		`orders: {build: ., ports: ["8080:9092"], depends_on: [second]}`,
 		`broker: {image: rabbitmq, ports: ["5672:5672"]}`,
 		`alerts: {image: prom/alertmanager, ports: ["9093:9093"]}`,
 		`metrics: {image: prom/prometheus, ports: ["19092:9090"]}`,
@@ -48,11 +51,11 @@ func TestOtherServicesDoNotLookLikeBrokers(t *testing.T) {
 		`pod: {image: pause, ports: ["9292:9092"]}`, `inside: {image: apache/kafka, network_mode: "service:pod"}`,
 		`proxy: {image: toxiproxy, ports: ["9092:9092"]}`, `k: {image: apache/kafka, environment: {`+twoListeners+`, `+behindProxy+`}}`))
 	require.NoError(t, err)
-	require.NotContains(t, log, "looks like a broker")
+	require.NotContains(t, log, "may be a broker")
 }
 
 func TestErrorNamesTheLikeliestBroker(t *testing.T) {
-	_, _, err := load(t, Options{}, services(`kafka-consumer: {build: .}`, `init: {image: apache/kafka, command: "true"}`,
+	_, _, err := load(t, Options{}, services(`kafka-consumer: {build: ., ports: ["8080:9092"]}`, `init: {image: apache/kafka, command: "true"}`,
 		`lenses: {image: lensesio/fast-data-dev, ports: ["9092:9092"]}`))
 	require.ErrorContains(t, err, "service lenses: the image lensesio/fast-data-dev is not known")
 }

@@ -58,6 +58,8 @@ func (s Set) resolve(version string, d *description) map[string]clusterspec.Sett
 			unused = append(unused, e.label)
 		case e.source == "":
 			values[name] = setting
+		case !known && e.files != nil && e.files.inferred: // the scripts of an unknown image may read it
+			log.Warn("ignored "+err.Error(), "source", e.source)
 		case !known: // Kafka also starts in this case
 			log.WarnContext(harmless.IgnoredSetting.About(e.label), "ignored "+err.Error(), "source", e.source)
 		case noEffect && config.IsHarmless(name):
