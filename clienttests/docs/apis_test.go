@@ -57,7 +57,7 @@ func apiTable(listed []kmsg.ApiVersionsResponseApiKey) string {
 	}
 	var defaultRelease *release.Release
 	var table strings.Builder
-	table.WriteString("| Key | API | Kafka 4.3.1 | fakekafka |\n|---|---|---|---|\n")
+	table.WriteString("| Key | API | Versions |\n|---|---|---|\n")
 	for _, key := range wire.Keys() {
 		oldest, newest, ok := defaultRelease.Advertised(key)
 		if !ok {
@@ -69,7 +69,10 @@ func apiTable(listed []kmsg.ApiVersionsResponseApiKey) string {
 		} else if !broker.Served(key) {
 			ours = "**rejected**"
 		}
-		fmt.Fprintf(&table, "| %d | %s | %s | %s |\n", key, key, acceptedVersions(key, oldest, newest), ours)
+		if kafka := acceptedVersions(key, oldest, newest); ours != kafka {
+			ours += " (Kafka: " + kafka + ")"
+		}
+		fmt.Fprintf(&table, "| %d | %s | %s |\n", key, key, ours)
 	}
 	return table.String()
 }

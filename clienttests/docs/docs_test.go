@@ -91,9 +91,10 @@ var (
 	replaces = regexp.MustCompile(`(?m)^    go mod edit -replace (\S+)=`)
 )
 
-// projectPages show whole projects, which tutorial_test.go, guide_test.go, languages_test.go,
-// replace_container_test.go and the Python package's test_docs.py build and run.
-var projectPages = []string{"tutorial.md", "test-your-service.md", "recipes.md", "java.md", "node.md", "python.md", "replace-container.md"}
+// projectPages show whole projects. Each has its own test here, or in the Python package's test_docs.py.
+var projectPages = []string{
+	"tutorial.md", "test-your-service.md", "recipes.md", "shared-clusters.md", "replace-container.md", "java.md", "node.md", "python.md",
+}
 
 // manual returns the paths of the pages in docs and in its folders.
 func manual(t *testing.T) []string {

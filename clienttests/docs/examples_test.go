@@ -159,11 +159,6 @@ var examples = []example{
 		broken:  []breakage{{name: "accepts poison", bug: acceptsPoison, want: `archived; got: offset 1 is acknowledged`}},
 	},
 	{
-		page: "shared-clusters.md", contains: "k.Scope",
-		before: func(f *fixture) { f.start(f.t) },
-		broken: []breakage{{name: "no commit", bug: noCommit, want: `committed up to offset 1; .* got: no committed offset`}},
-	},
-	{
 		page: "faults.md", contains: `g.Member("worker-2").Pause`,
 		before: func(f *fixture) { f.billing(4, "worker-1", "worker-2") },
 		broken: []breakage{{name: "the survivor does not rejoin", fault: dropJoinsAfterPause, want: `wanted a stable group of 1 member; .* got: PreparingRebalance`}},

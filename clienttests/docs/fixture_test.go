@@ -56,10 +56,6 @@ func (f *fixture) startWorker(k *fakekafka.Cluster, name string, env ...string) 
 		var registry string
 		for _, setting := range env {
 			switch variable, value, _ := strings.Cut(setting, "="); variable {
-			case "ORDERS_TOPIC":
-				opts = append(opts, kgo.ConsumeTopics(value))
-			case "KAFKA_GROUP":
-				opts = append(opts, kgo.ConsumerGroup(value))
 			case "KAFKA_INSTANCE_ID":
 				if f.bug != noInstanceID {
 					opts = append(opts, kgo.InstanceID(value))

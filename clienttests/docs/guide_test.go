@@ -31,7 +31,7 @@ var (
 	serviceFiles = map[string]string{franzGo: "service.go", ibmSarama: "sarama/service.go", kafkaGo: "kafkago/service.go"}
 
 	// billingTests are the files of quickstart that the docs show. They run with every client's service.
-	billingTests = []string{"service_test.go", "loss_test.go", "dead_letter_test.go", "retry_test.go", "redelivery_test.go"}
+	billingTests = []string{"service_test.go", "loss_test.go", "dead_letter_test.go", "retry_test.go", "redelivery_test.go", "outage_test.go"}
 
 	serviceRuns = flag.Int("service-runs", 1, "how often TestServices runs the tests of each service")
 )
@@ -73,6 +73,18 @@ var guideBugs = map[string][]breakage{
 	},
 	"TestRedelivery": {
 		{name: "a new key each time", replace: `"Idempotency-Key", order.ID`, with: `"Idempotency-Key", time.Now().String()`, want: `0 of 2 charges`},
+	},
+	"TestOutage": {
+		{name: "retries after an hour", replace: franzConfig,
+			with: franzConfig + "kgo.RetryBackoffFn(func(int) time.Duration { return time.Hour }),", want: `wanted topic receipts`},
+	},
+	"TestFilter": {
+		{name: "forwards everything", replace: `string(r.Value) != "error"`, with: "false", want: `\+ .*"debug"`},
+		{name: "forwards nothing", replace: `string(r.Value) != "error"`, with: "true", want: `wanted topic alerts`},
+	},
+	"TestRetryTopic": {
+		{name: "too early", replace: "Add(time.Minute)", with: "Add(time.Second)", want: `wanted no more records in topic orders; got 1`},
+		{name: "too late", replace: "Add(time.Minute)", with: "Add(time.Hour)", want: `wanted topic orders`},
 	},
 	"TestExactlyOnce": {
 		{name: "commits outside the transaction", replace: "if _, err := s.End(",

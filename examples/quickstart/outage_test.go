@@ -1,0 +1,25 @@
+//go:build long
+
+package quickstart
+
+import (
+	"testing"
+	"time"
+
+	"github.com/fakekafka/fakekafka/fakekafka"
+)
+
+func TestOutage(t *testing.T) {
+	t.Parallel()
+	k := fakekafka.Start(t, fakekafka.Topic("orders", 1), fakekafka.Topic("receipts", 1), fakekafka.WaitLimit(time.Minute))
+	startWorker(k, "worker")
+	k.Group("billing").AwaitFetching(t)
+
+	k.Broker(1).Stop()
+	time.Sleep(5 * time.Second) // the client retries in real time
+	k.Broker(1).Start()
+
+	k.Topic("orders").Produce(order)
+	k.Topic("receipts").AwaitRecords(t, fakekafka.AtLeastOnce(receipt))
+	k.Group("billing").AwaitLag(t, 0)
+}
