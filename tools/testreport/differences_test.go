@@ -100,40 +100,49 @@ func TestUpgradeDifferencesAreValid(t *testing.T) {
 // lastReleaseWithoutReasons begins the part of the changelog that is older than the rule.
 const lastReleaseWithoutReasons = "## Fifth release"
 
-// breaksWithoutReason returns the entries under "Can break your tests" that do not begin with a reason.
+// reasonHeadings are the changelog's words for the reasons.
+var reasonHeadings = []string{"**Fixes that change a result**", "**Reworded messages**", "**Internal changes**"}
+
+// breaksWithoutReason returns the entries of "Can break your tests" that are not under a reason's heading.
 func breaksWithoutReason(changelog string) (entries []string) {
 	changelog, _, _ = strings.Cut(changelog, lastReleaseWithoutReasons)
-	inside := false
+	inside, hasReason := false, false
 	for line := range strings.Lines(changelog) {
-		lower := strings.ToLower(strings.TrimSpace(line))
-		isArea := strings.HasPrefix(line, "####") || (strings.HasPrefix(lower, "**") && strings.HasSuffix(lower, "**"))
+		text := strings.TrimSpace(line)
+		isSubheading := strings.HasPrefix(line, "####") || (strings.HasPrefix(text, "**") && strings.HasSuffix(text, "**"))
 		switch {
-		case lower == "", isArea, strings.HasPrefix(line, "  "):
+		case text == "", strings.HasPrefix(line, "  "):
+		case isSubheading:
+			hasReason = slices.Contains(reasonHeadings, text)
 		case strings.HasPrefix(line, "#"):
-			inside = strings.Contains(lower, "can break your tests")
-		case inside && !slices.ContainsFunc(reasons, func(reason string) bool { return strings.HasPrefix(lower, "- "+reason+": ") }):
-			entries = append(entries, strings.TrimSpace(line))
+			inside, hasReason = strings.Contains(strings.ToLower(text), "can break your tests"), false
+		case inside && !hasReason:
+			entries = append(entries, text)
 		}
 	}
 	return entries
 }
 
 func TestChangelogGivesReasonsForBreaks(t *testing.T) {
-	require.Equal(t, []string{"- Renamed: b", "- c is an internal detail: d", "Prose."}, breaksWithoutReason(`## Unreleased
+	require.Len(t, reasonHeadings, len(reasons))
+	require.Equal(t, []string{"- b", "- c", "Prose."}, breaksWithoutReason(`## Unreleased
 ### Can break your tests
-**Go API**
+**Fixes that change a result**
 
-- Corrected wrong result: a,
+- a,
   continued
-- Renamed: b
+**Renamed**
+- b
+**Reworded messages**
+- a
 ### Added
 - no break
 ## Sixth release
 ### Can break your tests
+- c
+**Internal changes**
+- a
 #### Python
-- Message wording: a
-- Internal detail: a
-- c is an internal detail: d
 Prose.
 ## Fifth release
 ### Can break your tests
@@ -141,5 +150,5 @@ Prose.
 `))
 	changelog, err := os.ReadFile("../../CHANGELOG.md")
 	require.NoError(t, err)
-	require.Empty(t, breaksWithoutReason(string(changelog)), `begin each entry as in "- Message wording: ...", with one of %q`, reasons)
+	require.Empty(t, breaksWithoutReason(string(changelog)), "put each entry under one of %q", reasonHeadings)
 }
