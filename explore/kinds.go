@@ -32,6 +32,9 @@ const (
 	OutageAfter Kind = "outage-after"
 	// Restart stops the process gracefully, as a deployment does, and starts it again. It comes at
 	// a step, or in a gap before a side effect, where the application may hold a buffer.
+	//
+	// The waits for members, lag and idleness continue until the stopping process has exited, for at
+	// most 15 s. They do not while the test holds, pauses or delays anything.
 	Restart Kind = "restart"
 	// Evict removes the process from its groups.
 	Evict Kind = "evict"
@@ -117,7 +120,10 @@ const (
 	CorruptBatch Kind = "corrupt-batch"
 )
 
-// DefaultFaults returns the kinds that a search uses by default. None of them destroys data.
+// DefaultFaults returns the default value of [Scenario].Faults. None of these kinds destroys data.
+//
+// A search that has all of them also tries [TakePartitions], [PermanentError], [RejectedWrite] and
+// [RejectedPartition], under the conditions that those kinds describe.
 func DefaultFaults() []Kind { return convert(schedule.Defaults(), publicKind) }
 
 func publicKind(k schedule.Kind) Kind { return Kind(k) }

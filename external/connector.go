@@ -20,6 +20,9 @@ import (
 //
 // [database/sql.Conn.Raw] receives the wrapper, not the driver's connection. If p or c is nil or name
 // is empty, every attempt to connect fails.
+//
+// A step's name omits the schema and replaces numbers, so each run can have its own schema or
+// tables.
 func Connector(p *fakekafka.Process, name string, c driver.Connector) driver.Connector {
 	w := &connector{p: p, name: name, next: c}
 	if p != nil {

@@ -17,6 +17,8 @@ import (
 //
 // When the incarnation crashes or exits, its requests are canceled and later ones fail. If p is nil
 // or name is empty, every request fails.
+//
+// An ID made only of letters, such as "alice", looks like a word and gets its own name.
 func RoundTripper(p *fakekafka.Process, name string, next http.RoundTripper) http.RoundTripper {
 	if next == nil {
 		next = http.DefaultTransport

@@ -145,6 +145,8 @@ func (k *Cluster) DeleteACLs(acls ...ACL) error {
 //
 // Only an authorizer records access, so start the cluster with [SuperUsers] for this principal or
 // with [ACLs]. Otherwise RequiredACLs fails the test; under [New] it logs an error and returns nil.
+//
+// A cluster records about 140,000 distinct accesses. Beyond that, RequiredACLs fails the test.
 func (k *Cluster) RequiredACLs(principal string) ACLList {
 	k.helper.Helper()
 	b := k.embedded()

@@ -21,8 +21,9 @@ import (
 	"github.com/fakekafka/fakekafka/internal/schemas"
 )
 
-// App is the handle of an application started by [Cluster.Go] or [Cluster.Exec].
-// Its methods are safe for concurrent use.
+// App controls one instance of an application, which [Cluster.Go] or [Cluster.Exec] has started.
+// Messages call the instance a process. An App lasts across restarts, while a [Process] belongs to
+// one start, called an incarnation. The methods of App are safe for concurrent use.
 type App struct {
 	k       *Cluster
 	name    string
@@ -226,6 +227,11 @@ func (a *App) Crash() {
 // Every restart, also an automatic one, skips the session and transaction timeouts that the
 // previous incarnation left behind. A static member that can be taken over keeps its place.
 // With [KafkaTimings] nothing is skipped.
+//
+// [Cluster.AwaitIdle], [Group.AwaitLag] and [Group.AwaitFetching] wait for the new incarnation to
+// rejoin its groups, unless [Group.Lockstep] keeps it out. They do not wait for a process that has
+// finished, or that the test has stopped or crashed. The lag of a crashed process's group still
+// counts while its member remains.
 func (a *App) Restart() error {
 	a.k.helper.Helper()
 	return a.k.reportError(fmt.Sprintf("Restart of process %q", a.name), a.explainStop(a.s.Restart))

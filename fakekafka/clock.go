@@ -15,6 +15,12 @@ import (
 // sessions, rebalances, retention and transactions. I/O waits (a fetch's max wait, a delay)
 // stay on wall-clock time, so no client hangs. The initial rebalance delay defaults to 0.
 // A record that a client stamps with the wall-clock time ages from its arrival on this clock.
+//
+// With scripted members and [Seed], the timeline is identical in every run, if the test makes its
+// calls from one goroutine. It can vary if the test reaches a timer that uses real time: a rule's
+// Delay, a hook that takes over 2 s, or the limit of [Group.ExpectMembers]. In [Group.Lockstep],
+// admitted members also wait 2 s of real time for one whose second JoinGroup a fault or a pause
+// delays.
 func ManualClock(start time.Time) Option {
 	return core.Option(func(o *core.Options) error {
 		if start.IsZero() {
@@ -57,6 +63,16 @@ func (k *Cluster) Now() time.Time { return k.core.Backend.Now() }
 // are closed after connections.max.idle.ms. Group members, consumers, acks=0 producers and clients
 // with a request in flight stay connected. So do aiokafka and kafka-go's Writer and Client if the
 // limit is over 30 s, after which kafka-go would close an idle connection itself.
+//
+// A record's age is the same whether it is stamped with the client's time or with [Cluster.Now].
+// That age applies to retention, segment rolling, compaction lags, producer ID expiry and timestamp
+// validation.
+//
+// A client can stay connected and stop heartbeating, as a static librdkafka member does after
+// max.poll.interval.ms. The broker learns a classic member's interval from its first three
+// heartbeats. If the member stops earlier, its heartbeat is overdue only after more than half of
+// the session timeout. If a rebalance is waiting for that member, set WaitLimit above this time, or
+// FastForward keeps the member.
 func (k *Cluster) FastForward(d time.Duration) error {
 	k.helper.Helper()
 	call := fmt.Sprintf(k.pick("FastForward(%s)", "cannot fast-forward by %s"), d)

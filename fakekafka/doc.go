@@ -138,8 +138,8 @@
 //     that exits on any error. kafka-go rejoins after JoinGroupBackoff, 5 s by default.
 //   - A classic member cannot learn of a rebalance before its first heartbeat. An adapter shortens
 //     the interval. With many faults, kgo.RetryBackoffFn makes tests faster too.
-//   - [Cluster.FastForward] moves only the brokers' clock; 46 s exceeds every default session
-//     timeout. [Bubble] also moves the clients' clock.
+//   - [Cluster.FastForward] moves only the brokers' clock; 46 s exceeds the default session
+//     timeout of most clients. [Bubble] also moves the clients' clock.
 //   - A failed call such as Pause fails the test that called Start. In subtests, use
 //     [Cluster.Scope].
 //   - Limit rules with Times, or remove them. Otherwise a retriable error can block franz-go's

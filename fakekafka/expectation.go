@@ -28,6 +28,9 @@ func AtLeastOnce(records ...Record) Expectation { return Expectation{match.AtLea
 // the whole topic, including records that earlier assertions have matched. An empty topic
 // satisfies it, so wait first, for example with [Cluster.AwaitIdle]. RequireNoMore accepts a first
 // copy that arrives later, but not a second, even if another assertion has matched it.
+//
+// An assertion that passes marks the records that it has found, so a later assertion cannot match
+// them. To combine AtMostOnce with [AtLeastOnce], assert AtLeastOnce first.
 func AtMostOnce(records ...Record) Expectation { return Expectation{match.AtMostOnce, records} }
 
 func (e Expectation) internal() match.Expectation {

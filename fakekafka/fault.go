@@ -22,6 +22,9 @@ import (
 //
 // Where the API version identifies a topic only by ID, Request and Response also have its name,
 // unless the ID is unknown. In a message that a hook supplies, the name is enough.
+//
+// The share group APIs and ConsumerGroupHeartbeat have no field for the name. Compare their topic
+// IDs with the ID that [TopicHandle.Describe] returns.
 type Call struct {
 	API      API
 	Version  int16

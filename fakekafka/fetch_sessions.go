@@ -108,6 +108,9 @@ func (s *FetchSessions) Reopened(ctx context.Context) error {
 // from the client in a rebalance, or is now fetched by that client from another broker.
 //
 // It fails at once if no session was evicted, as with clients that use none.
+//
+// It also fails if a client has paused all partitions of a session, because the client then has no
+// reason to reopen it. In that case, List the sessions and Evict only the others.
 func (s *FetchSessions) AwaitReopened(tb testing.TB) {
 	tb.Helper()
 	s.k.skipIfReal(tb)

@@ -123,6 +123,10 @@ func (g *Group) snapshot() GroupState {
 
 // History returns the group's events in order. A cluster whose history is full drops commits before
 // other events.
+//
+// A rebalance is a [groups.EventRebalance], or a [groups.EventEpoch] in a KIP-848 group. The Cause
+// of the event gives its reason. History omits the timeline's "time limit" rows, because they
+// depend on the machine's load.
 func (g *Group) History() []Event { return g.k.embedded().Journal.History(g.id) }
 
 // groupError is an error that shows a group's timeline.

@@ -57,6 +57,9 @@ func (g *Group) fetching(ctx context.Context, settle func()) error {
 //
 // A client may add a partition only when its current fetch returns, so the wait can take as long as
 // one empty fetch. Fetches are attributed to members by client ID; see [Group.Skipped].
+//
+// In a classic group, the wait does not cover a new topic that matches a regex until the client has
+// noticed it. Call [Group.AwaitOwner] for that topic first.
 func (g *Group) AwaitFetching(tb testing.TB) {
 	tb.Helper()
 	g.k.skipIfReal(tb)

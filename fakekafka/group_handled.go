@@ -33,6 +33,10 @@ func (g *Group) MarkHandled(topic string, partition int32, offset int64) {
 // records before the group's start position need no report. Commits from outside the group, such as
 // [Group.SetCommitted], are not checked. Uncommitted records are not checked either, so call
 // [Group.AwaitLag] first.
+//
+// An abort does not withdraw a report. A consumer that assigns partitions itself is checked only if
+// it commits in a transaction. A data directory does not store reports, so after it is reopened,
+// older records need one only if the group fetches them again.
 func (g *Group) RequireHandled(tb testing.TB) {
 	tb.Helper()
 	wanted := g.k.pick("wanted MarkHandled for every record before its commit",

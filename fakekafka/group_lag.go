@@ -20,6 +20,9 @@ import (
 //
 // In a share group, the lag is the number of records that are neither acknowledged nor archived.
 // [Group.Only] limits the lag to some topics.
+//
+// A topic with a commit counts even if no member subscribes to it. The exception is a topic that a
+// member gave up while it stayed in the group. That topic counts again when the group is empty.
 func (g *Group) Lag() int64 { return g.lag().Total }
 
 // PartitionLag is a group's progress on one partition.
@@ -65,6 +68,9 @@ func (g *Group) LagAtMost(ctx context.Context, n int64) error {
 //
 // A failure points out skipped records, a topic without a subscriber, and commits that are one
 // short.
+//
+// In a classic group, the wait does not cover a new topic that matches a regex until the client has
+// noticed it. Call [Group.AwaitOwner] for that topic first.
 func (g *Group) AwaitLag(tb testing.TB, n int64) {
 	tb.Helper()
 	g.await(tb, func(ctx context.Context) error { return g.LagAtMost(ctx, n) })

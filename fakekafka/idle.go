@@ -86,8 +86,10 @@ func busyOrInStep(c *progress.Checker, explain bool) []string {
 //   - No supervised process is in a [Process.Step]. Because a call may block or poll forever, steps
 //     delay the wait for at most half of [WaitLimit], plus the time that a search holds them.
 //
-// Call RequireNoMore afterwards to assert that nothing else was produced. If a group subscribes to a
-// topic that it never reads, use [Group.Only] and [Group.AwaitLag] instead.
+// If the application commits only after it has written, call RequireNoMore afterwards to assert that
+// nothing else was produced. AwaitIdle does not wait for work after a commit or between steps, such
+// as a backoff. If a group subscribes to a topic that it never reads, use [Group.Only] and
+// [Group.AwaitLag] instead.
 //
 // AwaitIdle cannot see inside a client. Flush producers that buffer records, and wait for the group
 // of an unsupervised client that has only just started. Written bytes are tracked with

@@ -88,6 +88,9 @@ const maxAdmitted = 1000
 // left or the process has exited. They take effect earlier if another rebalance begins, so wait for the
 // group before each stop. The leaves of other clients, and of a process that is not stopping, take
 // effect at once.
+//
+// The leaves also take effect earlier if a client sends a group request after its own leave. Kafka
+// would have removed its member by then, and the client must get the same error.
 func (g *Group) LeaveTogether() error {
 	g.k.helper.Helper()
 	controls := g.k.embedded().Controls

@@ -17,6 +17,9 @@ import (
 // The name of a process from [Cluster.Go] or [Cluster.Exec] stands for all members that its current
 // incarnation has in the group, and a call such as Evict acts on them in one step. If the name
 // matches several members and one belongs to an earlier incarnation, it is ambiguous.
+//
+// [Group.Owner], [Group.Assignment] and a member's State describe single members, so they use
+// member IDs for a process that has several.
 func (g *Group) Member(name string) *MemberHandle { return &MemberHandle{g, name} }
 
 // MemberHandle inspects and controls one member of a group, or controls the members of one process.

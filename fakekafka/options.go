@@ -195,6 +195,10 @@ func NoLeaks() Option {
 //
 // Half of the limit is also how long waits and [Group.Lockstep] allow for a process that is starting.
 // The time that lockstep spends on that does not count against the limit.
+//
+// Once a process has failed the test, an Await call fails at once unless its condition already
+// holds. Waits with a context are not affected. In a search's run without faults, a panic ends the
+// waits only with [NoProcessErrors].
 func WaitLimit(d time.Duration) Option {
 	return core.Option(func(o *core.Options) error {
 		if d <= 0 {

@@ -49,6 +49,8 @@ func (p *Process) Stopping() bool { return p.in.Stopping() }
 // Crash crashes this incarnation. Unlike [App.Crash] it does not wait, and the application is
 // restarted as after an error. Call it from a fault rule or from the application to crash at an
 // exact point. It does nothing if the incarnation has ended.
+//
+// The restart waits up to a second for the crashed function to return.
 func (p *Process) Crash() { p.in.Crash() }
 
 // Cleanup registers fn to run when this incarnation has exited or crashed, before the next one

@@ -43,9 +43,11 @@ type noTest struct{}
 
 func (noTest) Helper() {}
 
-// Ignore has no effect, and remains for compatibility. A request of an API that is not served, such
-// as "ReadShareGroupState", gets an error response and does not fail the test. Ignore accepts the
-// names of these APIs, and those of the share and streams group APIs. Any other name is an error.
+// Ignore accepts the names of the APIs that are not served, such as "ReadShareGroupState", and those
+// of the share and streams group APIs. Any other name is an error.
+//
+// Deprecated: Ignore has no effect, so remove the option. A request of an API that is not served
+// gets an error response and does not fail the test.
 func Ignore(apis ...string) Option {
 	return core.Option(func(o *core.Options) error {
 		for _, a := range apis {

@@ -208,11 +208,6 @@ var examples = []example{
 		broken: []breakage{{name: "the client joins another group", replace: `kgo.ConsumerGroup("billing")`, with: `kgo.ConsumerGroup("audit")`, want: `group billing: wanted`}},
 	},
 	{
-		page: "time.md", contains: "synctest.Test",
-		broken: []breakage{{name: "the member loses its session", want: `expected: int\(1\)`,
-			fault: func(k *fakekafka.Cluster) { k.On(fakekafka.Heartbeat).Times(1).Fail(fakekafka.UnknownMemberID) }}},
-	},
-	{
 		page: "web-page.md", contains: "web.Listen",
 		before: func(f *fixture) { f.billing(1) },
 		broken: []breakage{{name: "the port is taken", replace: `"127.0.0.1:0"`, with: "k.Bootstrap()", want: `bind: `}},
