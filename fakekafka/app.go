@@ -226,7 +226,7 @@ func (a *App) Crash() {
 //
 // Every restart, also an automatic one, skips the session and transaction timeouts that the
 // previous incarnation left behind. A static member that can be taken over keeps its place.
-// With [KafkaTimings] nothing is skipped.
+// So does a member whose coordinator is down. With [KafkaTimings] nothing is skipped.
 //
 // [Cluster.AwaitIdle], [Group.AwaitLag] and [Group.AwaitFetching] wait for the new incarnation to
 // rejoin its groups, unless [Group.Lockstep] keeps it out. They do not wait for a process that has

@@ -18,6 +18,7 @@ func TestOutage(t *testing.T) {
 	k.Broker(1).Stop()
 	time.Sleep(5 * time.Second) // the client retries in real time
 	k.Broker(1).Start()
+	k.FastForward(time.Minute) // expires a member that could not leave
 
 	k.Topic("orders").Produce(order)
 	k.Topic("receipts").AwaitRecords(t, fakekafka.AtLeastOnce(receipt))
