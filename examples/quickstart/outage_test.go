@@ -15,10 +15,10 @@ func TestOutage(t *testing.T) {
 	startWorker(k, "worker")
 	k.Group("billing").AwaitFetching(t)
 
-	k.Broker(1).Stop()
+	outage := k.On(fakekafka.AnyAPI).Drop()
+	outage.AwaitCount(t, 1)
 	time.Sleep(5 * time.Second) // the client retries in real time
-	k.Broker(1).Start()
-	k.FastForward(time.Minute) // expires a member that could not leave
+	outage.Remove()
 
 	k.Topic("orders").Produce(order)
 	k.Topic("receipts").AwaitRecords(t, fakekafka.AtLeastOnce(receipt))
