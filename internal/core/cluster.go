@@ -103,6 +103,11 @@ func (c *Cluster) EndLockstep(id string) {
 	c.Embedded().Controls.EndLockstep(func(group string) bool { return group == id })
 }
 
+// CancelExpectations undoes ExpectMembers for the groups of this scope, or for all outside a scope.
+func (c *Cluster) CancelExpectations() {
+	c.Embedded().Controls.CancelExpectations(func(group string) bool { return strings.HasPrefix(group, c.Prefix) })
+}
+
 // Broker describes a broker.
 type Broker struct {
 	ID            int

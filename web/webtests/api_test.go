@@ -24,7 +24,8 @@ func TestAPI(t *testing.T) {
 		"instance restarts": testInstanceRestarts, "instance without a leave": testRestartRemovesAMemberThatDidNotLeave,
 		"instance names":   testInstanceNameStandsForItsMembers,
 		"instance crashes": testInstanceCrashes, "bad instances": testInvalidInstances, "expect members": testExpectMembers,
-		"admit": testAdmit, "restart precedes": testRestartedInstancePrecedesAReturningClient,
+		"expectation is deleted": testDeletingAnExpectationKeepsOtherControls, "admit": testAdmit,
+		"restart precedes":        testRestartedInstancePrecedesAReturningClient,
 		"instance is not awaited": testStoppedInstanceDelaysNoReturningClient, "only": testOnly, "lockstep": testLockstep, "share": testShareGroup, "holds": testHolds, "unused rules": testUnusedRules, "release": testRelease, "delays": testEndingDelays, "bad assertions": testInvalidAssertions,
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -63,6 +63,43 @@ func (c *Controls) ExpectMembers(group string, n int, limit time.Duration) error
 	})
 }
 
+// ExpectedMembers returns the n of a group's ExpectMembers, or 0 if none is in effect.
+func (c *Controls) ExpectedMembers(group string) (n int) {
+	c.co.Loop.Inspect(func() {
+		n = c.co.clients.Group(group).AdmitsOnce()
+		if e := c.co.Expected(group); e.Waits() {
+			n = e.N
+		}
+	})
+	return n
+}
+
+// CancelExpectations undoes ExpectMembers for the selected groups. It also forgets a missed one.
+func (c *Controls) CancelExpectations(selected func(group string) bool) {
+	defer c.co.observer.AwaitIdle()
+	c.co.Loop.Do(func() {
+		for _, group := range groupcontrol.Groups(&c.co.controls) {
+			if selected(group) {
+				c.co.cancelExpectation(group)
+			}
+		}
+	})
+}
+
+func (co *Groups) cancelExpectation(group string) {
+	co.clients.Group(group).CancelAdmitOnce()
+	if co.Expected(group).N == 0 {
+		return
+	}
+	sh, now := co.shardNow(group), co.Clock.Now()
+	if sh == nil { // the coordinator is stopped, and the next one would enforce the expectation
+		groupcontrol.Update(&co.controls, group, func(of *groupcontrol.Controls) { of.Expect = groupcontrol.Expectation{} })
+		return
+	}
+	co.dirty[sh.partition] = struct{}{}
+	co.apply(now, sh, sh.ExpectMembers(now, group, 0, 0))
+}
+
 // Lockstep puts a group in lockstep until EndLockstep. The group need not exist. reactionLimit is
 // as for members.Group.Pending.
 func (c *Controls) Lockstep(group string, reactionLimit time.Duration, test LockstepTest) error {
@@ -83,8 +120,8 @@ func (c *Controls) Lockstep(group string, reactionLimit time.Duration, test Lock
 // checkLockstep returns an error if a group is of a kind that does not support lockstep.
 func (c *Controls) checkLockstep(group string) error {
 	if s, _ := c.co.State(group); s.Protocol == groupstate.Share || s.Protocol == groupstate.Streams {
-		return fmt.Errorf("lockstep supports only classic and KIP-848 groups, and this is a %s group%s",
-			s.Protocol, c.co.Audience.Pick("; use ExpectMembers", ""))
+		return fmt.Errorf("lockstep supports only classic and KIP-848 groups, and this is a %s group; %s",
+			s.Protocol, c.co.Audience.Pick("use ExpectMembers", "use expect_members or POST expect-members"))
 	}
 	return nil
 }

@@ -107,6 +107,17 @@ func (g *Group) AdmitOnce(wall time.Time, size int) {
 	g.admission.ask(wall, size)
 }
 
+// AdmitsOnce returns the size of the AdmitOnce that is in effect, or 0.
+func (g *Group) AdmitsOnce() int { return g.admission.expected }
+
+// CancelAdmitOnce undoes AdmitOnce.
+func (g *Group) CancelAdmitOnce() {
+	if g.admission.expected > 0 {
+		g.admission.expected = 0
+		g.ForgetSize()
+	}
+}
+
 // Admit limits the next admission to the clients with these client IDs or instance IDs.
 func (g *Group) Admit(names []string) { g.admission.names = slices.Clone(names) }
 

@@ -73,6 +73,8 @@ func (s *server) routes() map[string]endpoint {
 		"DELETE /api/v1/groups/{group}/lockstep":              s.endLockstep,
 		"POST /api/v1/groups/{group}/lockstep":                s.keeps(s.lockstep),
 		"POST /api/v1/groups/{group}/expect-members":          s.keeps(s.expectMembers),
+		"GET /api/v1/groups/{group}/expect-members":           s.expectedMembers,
+		"DELETE /api/v1/groups/{group}/expect-members":        s.cancelExpectation,
 		"POST /api/v1/groups/{group}/admit":                   s.keeps(s.admit),
 		"POST /api/v1/groups/{group}/rebalance":               s.rebalance,
 		"POST /api/v1/groups/{group}/offsets":                 s.keeps(s.resetOffsets),

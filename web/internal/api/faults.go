@@ -213,8 +213,8 @@ func (s *server) endDelays(*http.Request) (any, error) {
 	return nil, nil
 }
 
-// release ends all faults, delays, holds, pauses and stops of instances. The rules go first, so that
-// they do not act on the requests that it unblocks.
+// release ends all faults, delays, holds, pauses, lockstep, expectations and stops of instances. The
+// rules go first, so that they do not act on the requests that it unblocks.
 func (s *server) release(r *http.Request) (any, error) {
 	if err := noBody(r); err != nil {
 		return nil, err
@@ -229,6 +229,7 @@ func (s *server) release(r *http.Request) (any, error) {
 	s.faults.list = nil
 	s.core.EndDelays()
 	stillHeld := s.core.Release()
+	s.core.CancelExpectations()
 	s.endStops()
 	return object{"still_held": append([]string{}, stillHeld...)}, nil
 }

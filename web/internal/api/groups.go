@@ -190,6 +190,17 @@ func (s *server) expectMembers(r *http.Request) (any, error) {
 	return nil, conflict(s.k.Group(r.PathValue("group")).ExpectMembers(int(body.Members)))
 }
 
+func (s *server) expectedMembers(r *http.Request) (any, error) {
+	id := s.k.Group(r.PathValue("group")).ID()
+	return object{"members": s.core.Embedded().Controls.ExpectedMembers(id)}, nil
+}
+
+func (s *server) cancelExpectation(r *http.Request) (any, error) {
+	id := s.k.Group(r.PathValue("group")).ID()
+	s.core.Embedded().Controls.CancelExpectations(func(group string) bool { return group == id })
+	return nil, nil
+}
+
 func (s *server) admit(r *http.Request) (any, error) {
 	var body struct {
 		Names []string `json:"names"`

@@ -753,7 +753,8 @@ paths:
       description: |
         The group need not exist. After 10s it continues with the members that it has. In lockstep this
         admits clients as wait/stable does, but returns at once and has no time limit. Send it before
-        you call a client's start method that returns only after the join.
+        you call a client's start method that returns only after the join. A second request replaces
+        the first, and a release ends it.
       requestBody:
         required: true
         content:
@@ -765,6 +766,27 @@ paths:
                 members: {type: integer, minimum: 1}
       responses:
         "204": {description: The group expects the members.}
+        4XX: {$ref: "#/components/responses/Error"}
+    get:
+      operationId: expectedMembers
+      summary: Return the number of members that the group still expects
+      responses:
+        "200":
+          description: The group's expectation.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [members]
+                properties:
+                  members: {type: integer, description: "The number that was posted, or 0 if no expectation is in effect."}
+        4XX: {$ref: "#/components/responses/Error"}
+    delete:
+      operationId: cancelExpectation
+      summary: Let the group continue with the members that it has
+      description: A group in lockstep stays in lockstep, and its waiting clients keep waiting.
+      responses:
+        "204": {description: The group expects no members.}
         4XX: {$ref: "#/components/responses/Error"}
   /api/v1/groups/{group}/admit:
     parameters: [{$ref: "#/components/parameters/Group"}]
@@ -1050,7 +1072,7 @@ paths:
   /api/v1/release:
     post:
       operationId: release
-      summary: End all pauses, holds, delays and stops of instances, and remove all faults
+      summary: End all pauses, holds, delays, lockstep, expect-members and stops of instances, and remove all faults
       requestBody: {$ref: "#/components/requestBodies/Empty"}
       responses:
         "200":
