@@ -70,7 +70,7 @@ class API:
         is_json = response.headers.get_content_type() == "application/json"
         result = json.loads(text) if is_json and text else text or None
         if method != "GET" and response.status < 300:
-            self.effects.remember(method, path, result)
+            self.effects.remember(method, path, body, result)
         if response.status == 409 and _waits(path) and (advice := _loop.advice()):
             result = f"{advice}\n{error_text(result)}"
         return response.status, result

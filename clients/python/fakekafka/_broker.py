@@ -12,7 +12,7 @@ from fakekafka._aio import AsyncBroker
 from fakekafka._api import API, FAST_FORWARD, error_text
 from fakekafka._fault import Fault
 from fakekafka._group import Group
-from fakekafka._instance import Instance
+from fakekafka._instance import Instance, addresses_in
 from fakekafka._record import parse_record
 from fakekafka._topic import Topic
 from fakekafka._values import Seconds, duration, post_body
@@ -62,8 +62,8 @@ class Broker:
         """Return a copy of config for confluent-kafka, with TLS and short timers.
 
         The client ID is replaced, and so are the addresses unless they are an
-        instance's. Other settings in config take precedence. A config with group.id is
-        a consumer's.
+        instance's. The Instance itself is an address too. Other settings in config take
+        precedence. A config with group.id is a consumer's.
         """
         own = config or {}
         given = own.get("bootstrap.servers") or own.get("metadata.broker.list")
@@ -81,13 +81,9 @@ class Broker:
         return _clients.keywords(servers, self.tls_dir, client_id, kwargs)
 
     def _servers(self, given: object) -> str:
-        """Return the given addresses if they are an instance's, or else the cluster's."""
-        parts = given if isinstance(given, (list, tuple)) else [given]
-        servers = ",".join(map(str, parts))
-        is_instance = self._api.effects.instance_addresses.issuperset(
-            servers.split(",")
-        )
-        return servers if is_instance else self.bootstrap
+        """Return the addresses of instances in given, or else the cluster's."""
+        known = self._api.effects.instance_addresses
+        return ",".join(addresses_in(given, known)) or self.bootstrap
 
     def topic(self, name: str, *, read_committed: bool = False) -> Topic:
         """Return a topic. With read_committed, it reads as such a consumer does."""

@@ -1,5 +1,6 @@
 """Remembers what a test has done to the broker, so that its end can undo that."""
 
+import json
 from collections import Counter
 from typing import Any, NamedTuple
 from urllib.parse import unquote
@@ -12,10 +13,12 @@ class Undo(NamedTuple):
     path: str
     what: str
     """The effect, for messages."""
+    members: int = 0
+    """The argument of expect-members, or 0 for any other effect."""
 
 
 class Effects:
-    """The faults, pauses, lockstep, stopped brokers and instances of one cluster."""
+    """The faults, controls of groups, stopped brokers and instances of one cluster."""
 
     def __init__(self) -> None:
         self.undo: list[Undo | None] = []
@@ -28,11 +31,12 @@ class Effects:
         """The unused faults that a reset has removed from the broker's list."""
         self.restarted: set[str] = set()
         """The paths that started stopped brokers at the end of the last test."""
-        self.instance_addresses: set[str] = set()
+        self.instance_addresses: dict[str, str] = {}
+        """By port."""
         self.crashed: set[str] = set()
         """The names of the instances that have crashed and not started again."""
 
-    def remember(self, method: str, path: str, result: Any) -> None:
+    def remember(self, method: str, path: str, body: bytes | None, result: Any) -> None:
         """Note a request that has succeeded."""
         parent, _, action = path.rpartition("/")
         subject = unquote(parent.rpartition("/")[2])
@@ -43,7 +47,8 @@ class Effects:
         if method != "POST":
             return
         if parent == "instances":  # the name may equal one of the actions below
-            self.instance_addresses.update(result["bootstrap"].split(","))
+            for address in result["bootstrap"].split(","):
+                self.instance_addresses[address.rpartition(":")[2]] = address
             self.crashed.discard(result["name"])
         elif action == "crash":
             self.crashed.add(subject)
@@ -51,6 +56,9 @@ class Effects:
             self._add("DELETE", f"faults/{result['id']}", f"the fault {result['rule']}")
         elif action == "lockstep":
             self._add("DELETE", path, f"lockstep of group {subject}")
+        elif action == "expect-members" and body:
+            members = json.loads(body)["members"]
+            self._add("DELETE", path, f"expect_members of group {subject}", members)
         elif action == "pause":
             self._add("POST", parent + "/resume", f"the pause of {subject}")
         elif action == "stop":
@@ -61,8 +69,8 @@ class Effects:
             self.reported.clear()
             self.crashed.clear()
 
-    def _add(self, method: str, path: str, what: str) -> None:
-        undo = Undo(method, path, what)
+    def _add(self, method: str, path: str, what: str, members: int = 0) -> None:
+        undo = Undo(method, path, what, members)
         if undo not in self.undo:  # otherwise a test could end a fixture's effect
             self.undo.append(undo)
 

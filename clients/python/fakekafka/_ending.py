@@ -6,7 +6,7 @@ from http.client import HTTPException
 from fakekafka._api import API
 from fakekafka._broker import Broker
 from fakekafka._effects import Undo
-from fakekafka._guards import unused_faults
+from fakekafka._guards import drop_ended_expectations, unused_faults
 
 # What a request raises if the broker is gone, has no HTTP API or rejects the request.
 _ERRORS = (
@@ -26,6 +26,8 @@ def finish(broker: Broker) -> list[str]:
     waits for that fixture's end.
     """
     api, effects = broker._api, broker._api.effects
+    with suppress(*_ERRORS):
+        drop_ended_expectations(api)
     ended = [undo for undo in effects.undo[effects.kept :] if undo]
     del effects.undo[effects.kept :]
     problems, effects.unreported = effects.unreported, []
@@ -43,9 +45,13 @@ def finish(broker: Broker) -> list[str]:
 
 
 def _send(api: API, requests: list[Undo]) -> None:
-    for method, path, _ in requests:
+    kept = {u.path: u.members for u in api.effects.undo if u and u.members}
+    for method, path, *_ in requests:
         with suppress(*_ERRORS):  # the test may have ended it
-            api.call(method, path)
+            if path in kept:  # the test has replaced a fixture's expectation
+                api.call("POST", path, {"members": kept[path]})
+            else:
+                api.call(method, path)
             if path.endswith("/start"):
                 api.effects.restarted.add(path)
 

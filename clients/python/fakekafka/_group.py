@@ -3,8 +3,10 @@
 from collections import Counter
 from collections.abc import Iterable, Mapping
 from contextlib import AbstractContextManager, ExitStack
+from functools import partial
 from typing import Literal, TypeAlias
 
+from fakekafka import _guards
 from fakekafka._aio import AsyncGroup
 from fakekafka._api import API
 from fakekafka._fault import Fault
@@ -110,8 +112,11 @@ class Group:
 
         In lockstep it admits them as wait_stable does, but returns at once. Call it
         before a start method that returns only after the join, such as aiokafka's.
+        If the members do not arrive, the expectation ends with the test.
         """
-        self._api.call("POST", self._path + "/expect-members", {"members": members})
+        path = self._path + "/expect-members"
+        send = partial(self._api.call, "POST", path, {"members": members})
+        _guards.post(self._api, path, send)
 
     def admit(self, *names: str) -> None:
         """In lockstep, name the instances or client IDs that enter next."""

@@ -24,6 +24,8 @@ def post(api: API, path: str, send: Callable[[], Any]) -> Any:
         return None
     if path == "reset":
         _before_reset(api)
+    elif path.endswith("/expect-members"):
+        drop_ended_expectations(api)  # or the new one could pass for a fixture's
     elif path == FAST_FORWARD and _loop.blocks_tasks():
         with _keeping_healthy_members(api):
             return send()
@@ -47,6 +49,7 @@ def _before_reset(api: API) -> None:
     """Reject a reset that ends a wider fixture's effect, and save the unused faults."""
     if api.send("GET", "cluster", None)[0] != 200:  # it is down until a reset succeeds
         return
+    drop_ended_expectations(api)
     if active := _active_in_fixtures(api):
         raise RuntimeError(
             f"reset would end what a class, module or session fixture has set: "
@@ -62,6 +65,13 @@ def _active_in_fixtures(api: API) -> list[str]:
     live = [f for f in faults if not 0 < f["rule"].get("times", 0) <= f["count"]]
     paths = {f"faults/{f['id']}" for f in live}
     return [u.what for u in kept if u.path in paths or not u.path.startswith("faults/")]
+
+
+def drop_ended_expectations(api: API) -> None:
+    """Forget each expect-members that its group has met or missed."""
+    for path in {undo.path for undo in api.effects.undo if undo and undo.members}:
+        if api.call("GET", path)["members"] == 0:
+            api.call("DELETE", path)  # or later failures would mention a missed one
 
 
 def unused_faults(api: API) -> list[str]:

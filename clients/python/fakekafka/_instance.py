@@ -1,6 +1,7 @@
 """Stops and crashes an instance of a service, which has an address of its own."""
 
-from collections.abc import Iterator
+import re
+from collections.abc import Iterable, Iterator, Mapping
 from contextlib import contextmanager
 
 from fakekafka._aio import AsyncInstance
@@ -58,3 +59,17 @@ class Instance:
 
     def _end_stop(self) -> None:
         self._api.call("DELETE", self._path + "/stopping")
+
+
+def addresses_in(setting: object, by_port: Mapping[str, str]) -> list[str]:
+    """Return the addresses of the instances that a client's bootstrap setting names.
+
+    The port identifies an instance, because a host has many names. The result has the
+    broker's spelling, which every client accepts.
+    """
+    if isinstance(setting, Instance):
+        return setting.bootstrap.split(",")
+    if isinstance(setting, Iterable) and not isinstance(setting, (str, bytes)):
+        return [address for part in setting for address in addresses_in(part, by_port)]
+    ports = re.findall(r":(\d+)", str(setting))
+    return [by_port[port] for port in ports if port in by_port]

@@ -10,7 +10,7 @@ import pytest
 from aiokafka import AIOKafkaConsumer  # type: ignore[import-untyped]
 from confluent_kafka import Consumer, Producer
 from consumers import LONG, SHORT, polling, until
-from fakekafka import Broker, _guards
+from fakekafka import Broker, Instance, _guards
 from kafka import KafkaConsumer, KafkaProducer  # type: ignore[import-untyped]
 
 pytestmark = pytest.mark.fakekafka("-topic", "orders:4")
@@ -228,6 +228,49 @@ def test_settings_keep_the_address_of_an_instance(kafka: Broker) -> None:
     other.send("orders", b"2").get(timeout=LONG)
     other.close()
     assert kafka.get("wait/requests?api=Produce&client=a")["count"] == 2
+
+
+SPELLINGS: dict[str, Callable[[Instance], object]] = {
+    "instance": lambda a: a,
+    "instance in a list": lambda a: [a],
+    "localhost": lambda a: a.bootstrap.replace("127.0.0.1", "localhost"),
+    "IPv6": lambda a: a.bootstrap.replace("127.0.0.1", "[::1]"),
+    "scheme": lambda a: "PLAINTEXT://" + a.bootstrap,
+    "URLs": lambda a: [f"kafka://{address}/" for address in a.bootstrap.split(",")],
+    "spaces": lambda a: f" {a.bootstrap.replace(',', ' , ')}\n",
+    "no comma": lambda a: a.bootstrap.replace(",", " "),
+    "trailing comma": lambda a: a.bootstrap + ",",
+    "set": lambda a: set(a.bootstrap.split(",")),
+    "bytes": lambda a: a.bootstrap.encode(),
+    "beside another address": lambda a: "kafka.invalid:9092," + a.bootstrap,
+}
+
+
+@pytest.mark.fakekafka("-brokers", 2)
+@pytest.mark.parametrize("spelling", SPELLINGS)
+def test_spellings_of_an_address(kafka: Broker, spelling: str) -> None:
+    a, _ = kafka.instance("a"), kafka.instance("b")
+    given = SPELLINGS[spelling](a)
+    config = kafka.confluent_config("x", {"bootstrap.servers": given})
+    for servers in (
+        config["bootstrap.servers"],
+        kafka.confluent_config("x", {"metadata.broker.list": given})[
+            "bootstrap.servers"
+        ],
+        kafka.client_kwargs("x", bootstrap_servers=given)["bootstrap_servers"],
+    ):
+        assert sorted(servers.split(",")) == sorted(a.bootstrap.split(","))
+    producer = Producer(config)
+    producer.produce("orders", b"1")
+    assert producer.flush(LONG) == 0
+    assert kafka.get("wait/requests?api=Produce&client=a")["count"] == 1
+
+
+def test_other_addresses_are_replaced(kafka: Broker) -> None:
+    a = kafka.instance("a")
+    for given in (None, "", [], "localhost", "localhost:9092", a.bootstrap + "0"):
+        kwargs = kafka.client_kwargs("x", bootstrap_servers=given)
+        assert kwargs["bootstrap_servers"] == kafka.bootstrap
 
 
 def test_invalid_names(kafka: Broker) -> None:

@@ -382,3 +382,69 @@ def test_topic_of_a_test_overrides_its_module(
             assert {t["name"]: t["partition_count"] for t in topics} == {"orders": 6, "receipts": 2}
     """
     assert failures(source, 1) == {}
+
+
+def test_expect_members_ends_with_its_test_or_fixture(
+    failures: Callable[[str, int], Reports],
+) -> None:
+    source = """
+        import fakekafka, pytest
+        from consumers import polling
+
+        @pytest.fixture(scope="session")
+        def kafka():
+            with fakekafka.start("-topic", "orders:2") as broker: yield broker
+        @pytest.fixture(scope="class")
+        def pair(kafka):
+            kafka.reset()
+            kafka.group("billing").expect_members(2)
+        @pytest.fixture(scope="class")
+        def lockstep(kafka): kafka.group("billing").lockstep()
+
+        def expecting(kafka):
+            return [g for g in ("billing", "a%2Fb") if kafka.get(f"groups/{g}/expect-members")["members"]]
+        def meet(kafka):
+            with polling(kafka, "a"), polling(kafka, "b"):
+                kafka.group("billing").wait_stable(2, timeout=60)
+            assert "2 of 2 expected members" in kafka.get("timeline.txt")
+
+        def test_unmet(kafka): kafka.group("billing").expect_members(3)
+        def test_next(kafka): assert expecting(kafka) == []
+
+        @pytest.mark.usefixtures("lockstep")
+        class TestInLockstep:
+            def test_unmet(self, kafka): kafka.post("groups/billing/expect-members", members=3)
+            def test_next(self, kafka): assert expecting(kafka) == []
+
+        @pytest.mark.usefixtures("pair")
+        class TestKept:
+            def test_other_group(self, kafka): kafka.group("a/b").expect_members(3)
+            def test_repeats(self, kafka): kafka.group("billing").expect_members(2)
+            def test_replaces(self, kafka): kafka.group("billing").expect_members(5)
+            def test_reset(self, kafka): kafka.reset()
+            def test_kept(self, kafka):
+                assert expecting(kafka) == ["billing"]
+                meet(kafka)
+            def test_unused_fault(self, kafka): kafka.fault("Produce", "drop")
+
+        @pytest.mark.usefixtures("pair")
+        class TestMet:
+            def test_expects_again(self, kafka):
+                meet(kafka)
+                kafka.group("billing").expect_members(2)
+            def test_next(self, kafka): assert expecting(kafka) == []
+
+        class TestResetAfterMet:
+            def test_it(self, kafka, pair):
+                meet(kafka)
+                kafka.reset()
+
+        class TestNeverMet:
+            def test_it(self, pair): pass
+        def test_after_the_fixture(kafka): assert expecting(kafka) == []
+    """
+    (Path.cwd() / "consumers.py").write_text(CONSUMERS.read_text())
+    reports = failures(source, 13)
+    assert set(reports) == {"TestKept::test_reset", "TestKept::test_unused_fault"}
+    assert "expect_members of group billing" in reports["TestKept::test_reset"][1]
+    assert reports["TestKept::test_unused_fault"][0] == "call"
