@@ -23,7 +23,10 @@ import (
 // listing matches a block that follows a link to the example file that it shows.
 var listing = regexp.MustCompile("(?ms)^\\[`([^`\n]+)`\\]\\(([^)\n]+)\\):\n\n```\\w+\n(.*?)^```$")
 
-// listedFiles returns the files that docs/LANGUAGE.md shows, by their paths in the user's project.
+// helperLink matches the link to the helper, which the user copies without a listing.
+var helperLink = regexp.MustCompile("(?m)^Copy the helper \\[`([^`\n]+)`\\]\\(([^)\n]+)\\)")
+
+// listedFiles returns the files of docs/LANGUAGE.md, by their paths in the user's project.
 // It fails unless each block of the page equals its file in examples/LANGUAGE.
 func listedFiles(t *testing.T, language string) map[string]string {
 	page, err := os.ReadFile("../../docs/" + language + ".md")
@@ -39,6 +42,11 @@ func listedFiles(t *testing.T, language string) map[string]string {
 	}
 	require.NotEmpty(t, files)
 	require.Len(t, files, len(parseBlocks(language, string(page))), "each block must follow a link to its file")
+	helper := helperLink.FindStringSubmatch(string(page))
+	require.NotNil(t, helper, "%s.md does not link its helper", language)
+	code, err := os.ReadFile(path.Join("..", helper[2]))
+	require.NoError(t, err)
+	files[helper[1]] = string(code)
 	return files
 }
 
@@ -92,7 +100,7 @@ func testJavaPage(t *testing.T) {
 		variant
 		classes []string // the tests to run
 	}{
-		{variant{name: "billing"}, []string{"WorkerTest", "ApplicationTest", "ScaleInTest"}},
+		{variant{name: "billing"}, []string{"WorkerTest", "ApplicationTest", "ScaleInTest", "HelperTest"}},
 		{variant{"wrongvalue", []edit{
 			{main + "Worker.java", `"due: "`, `"paid: "`},
 			{main + "Application.java", `"due: "`, `"paid: "`},
@@ -111,6 +119,7 @@ func testJavaPage(t *testing.T) {
 		<configuration><compilerArgs><arg>-Xlint:all,-path</arg><arg>-Werror</arg></compilerArgs></configuration>
 		</plugin></plugins></build></project>`}
 	p := newProject(t)
+	p.addTestdata(t, test+"HelperTest.java")
 	var classes []string
 	for _, v := range variants {
 		for _, class := range v.classes {
@@ -150,8 +159,15 @@ func testJavaPage(t *testing.T) {
 }
 
 func testNodePage(t *testing.T) {
-	const app, test = "billing.js", "billing.test.js"
-	variants := []variant{
+	const app, test, rebalance = "billing.js", "billing.test.js", "rebalance.test.js"
+	variants := map[string][]variant{"helper.test.js": {{name: "helper"}}} // by the test to run
+	variants[rebalance] = []variant{
+		{name: "as written"},
+		{"no leave", []edit{ // only the second call, in the test's cleanup, disconnects the first copy
+			{app, "await consumer.disconnect();", "if (globalThis.again) await consumer.disconnect(); globalThis.again = true;"},
+		}, `check/left.*still has 1 member`},
+	}
+	variants[test] = []variant{
 		{name: "as written"},
 		{"wrong value", []edit{{app, "`due: ", "`paid: "}}, valueFailure},
 		{"no commit", []edit{{app, "consumer.run({", "consumer.run({ autoCommit: false,"}, shortLagWait(test)}, lagFailure},
@@ -162,20 +178,25 @@ func testNodePage(t *testing.T) {
 	writeFile(t, p.dir, "package.json", listedFiles(t, "node")["package.json"])
 	out, err := p.run(t, "npm", "install", "--silent", "--no-audit", "--no-fund")
 	require.NoError(t, err, out)
-	for _, v := range variants {
-		for name, code := range v.apply(t, listedFiles(t, "node")) {
-			writeFile(t, p.dir, name, code)
-		}
-		out, err := p.run(t, "node", "--test", "--test-reporter=tap")
-		if v.failure == "" {
-			assert.NoError(t, err, out)
-			assert.Contains(t, out, "# pass 1\n")
-		} else {
-			assert.Error(t, err, "%s: %s", v.name, out)
-			assert.Regexp(t, v.failure, out, v.name)
+	p.addTestdata(t, "helper.test.js")
+	runs := 0
+	for file, ofFile := range variants {
+		runs += len(ofFile)
+		for _, v := range ofFile {
+			for name, code := range v.apply(t, listedFiles(t, "node")) {
+				writeFile(t, p.dir, name, code)
+			}
+			out, err := p.run(t, "node", "--test", "--test-reporter=tap", file)
+			if v.failure == "" {
+				assert.NoError(t, err, out)
+				assert.Contains(t, out, "# pass 1\n")
+			} else {
+				assert.Error(t, err, "%s: %s", v.name, out)
+				assert.Regexp(t, v.failure, out, v.name)
+			}
 		}
 	}
-	p.awaitStopped(t, len(variants))
+	p.awaitStopped(t, runs)
 }
 
 // A project is a user's folder. The fakekafka on its PATH records each exit of the real command.
@@ -187,6 +208,13 @@ func newProject(t *testing.T) project {
 	script := "#!/bin/sh\n\"${0%/*}/real\" \"$@\"\necho >> \"${0%/*}/exits\"\n"
 	require.NoError(t, os.WriteFile(filepath.Join(p.bin, "fakekafka"), []byte(script), 0o700))
 	return p
+}
+
+// addTestdata copies the file with the same base name from testdata.
+func (p project) addTestdata(t *testing.T, name string) {
+	code, err := os.ReadFile(filepath.Join("testdata", path.Base(name)))
+	require.NoError(t, err)
+	writeFile(t, p.dir, name, string(code))
 }
 
 func (p project) run(t *testing.T, args ...string) (string, error) {

@@ -30,10 +30,31 @@ export async function start(...flags) {
     return result;
   }
 
+  /** Returns an address for one copy of a service. Call it before each start. @param {string} name */
+  async function instance(name) {
+    const path = `instances/${encodeURIComponent(name)}`;
+    return {
+      brokers: (await send("POST", path)).bootstrap.split(","),
+      /** Awaits close. The consumers that it closes leave in one rebalance. @param {() => unknown} close */
+      async stop(close) {
+        await send("POST", `${path}/stopping`);
+        try {
+          await close();
+        } finally {
+          await send("DELETE", `${path}/stopping`);
+        }
+      },
+      /** Cuts the clients off, so that they cannot flush, commit or leave. */
+      crash: () => send("POST", `${path}/crash`),
+    };
+  }
+
   return {
     brokers: bootstrap.split(","),
     get: (/** @type {string} */ path) => send("GET", path),
     post: (/** @type {string} */ path, body = {}) => send("POST", path, body),
+    delete: (/** @type {string} */ path) => send("DELETE", path),
+    instance,
     async stop() {
       child.stdin.end();
       await closed;

@@ -2,10 +2,12 @@ package billing;
 
 import java.io.IOException;
 import java.net.URI;
+import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
@@ -31,6 +33,29 @@ record FakeKafka(Process process, String bootstrap, String url, String token) {
       return new FakeKafka(process, words[0], words[1], words[2]);
     } catch (IOException e) {
       throw new IllegalStateException(e);
+    }
+  }
+
+  /** Returns an address for one copy of a service. Call it before each start. */
+  Instance instance(String name) throws Exception {
+    var path = "instances/" + URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20");
+    return new Instance(this, path, post(path, "{}").get("bootstrap").asString());
+  }
+
+  record Instance(FakeKafka kafka, String path, String bootstrap) {
+    /** Closes the service. Its consumers leave in one rebalance. */
+    void stop(AutoCloseable service) throws Exception {
+      kafka.post(path + "/stopping", "{}");
+      try {
+        service.close();
+      } finally {
+        kafka.delete(path + "/stopping");
+      }
+    }
+
+    /** Cuts the clients off, so that they cannot flush, commit or leave. */
+    void crash() throws Exception {
+      kafka.post(path + "/crash", "{}");
     }
   }
 

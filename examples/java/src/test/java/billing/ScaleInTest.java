@@ -2,9 +2,8 @@ package billing;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import java.util.HashMap;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -13,22 +12,20 @@ import org.springframework.context.ConfigurableApplicationContext;
 
 class ScaleInTest {
   @AutoClose final FakeKafka kafka = FakeKafka.start("-topic", "orders:9,invoices");
-  final Map<String, ConfigurableApplicationContext> instances = new HashMap<>();
+  final List<ConfigurableApplicationContext> services = new ArrayList<>();
 
   @Test
   void rebalancesOnce() throws Exception {
     kafka.post("groups/billing/lockstep", "{}");
-    for (var name : List.of("a", "b", "c")) {
-      var bootstrap = kafka.post("instances/" + name, "{}").get("bootstrap").asString();
-      instances.put(name, SpringApplication.run(Application.class,
-          "--spring.kafka.bootstrap-servers=" + bootstrap, "--spring.kafka.listener.concurrency=3"));
+    var a = kafka.instance("a");
+    for (var instance : List.of(a, kafka.instance("b"), kafka.instance("c"))) {
+      services.add(SpringApplication.run(Application.class, "--spring.kafka.listener.concurrency=3",
+          "--spring.kafka.bootstrap-servers=" + instance.bootstrap()));
     }
     kafka.get("groups/billing/wait/stable?members=9&timeout=60s");
     var epoch = kafka.get("groups/billing").get("epoch").asInt();
 
-    kafka.post("instances/a/stopping", "{}");
-    instances.remove("a").close();
-    kafka.delete("instances/a/stopping");
+    a.stop(services.get(0));
 
     kafka.get("groups/billing/wait/stable?members=6&timeout=60s");
     assertEquals(epoch + 1, kafka.get("groups/billing").get("epoch").asInt());
@@ -38,7 +35,8 @@ class ScaleInTest {
   }
 
   @AfterEach
-  void stop() {
-    instances.values().forEach(ConfigurableApplicationContext::close);
+  void stop() throws Exception {
+    kafka.post("release", "{}"); // ends lockstep, which could block a close
+    services.forEach(ConfigurableApplicationContext::close);
   }
 }
