@@ -49,7 +49,6 @@ def _before_reset(api: API) -> None:
     """Reject a reset that ends a wider fixture's effect, and save the unused faults."""
     if api.send("GET", "cluster", None)[0] != 200:  # it is down until a reset succeeds
         return
-    drop_ended_expectations(api)
     if active := _active_in_fixtures(api):
         raise RuntimeError(
             f"reset would end what a class, module or session fixture has set: "
@@ -59,7 +58,8 @@ def _before_reset(api: API) -> None:
 
 
 def _active_in_fixtures(api: API) -> list[str]:
-    kept = [undo for undo in api.effects.undo[: api.effects.kept] if undo]
+    # Tests of released versions may reset while a fixture expects members.
+    kept = [u for u in api.effects.undo[: api.effects.kept] if u and not u.members]
     faults = api.call("GET", "faults")["faults"] if kept else []
     # A fault may have been removed, or have acted as often as it can.
     live = [f for f in faults if not 0 < f["rule"].get("times", 0) <= f["count"]]

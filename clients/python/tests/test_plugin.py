@@ -421,7 +421,6 @@ def test_expect_members_ends_with_its_test_or_fixture(
             def test_other_group(self, kafka): kafka.group("a/b").expect_members(3)
             def test_repeats(self, kafka): kafka.group("billing").expect_members(2)
             def test_replaces(self, kafka): kafka.group("billing").expect_members(5)
-            def test_reset(self, kafka): kafka.reset()
             def test_kept(self, kafka):
                 assert expecting(kafka) == ["billing"]
                 meet(kafka)
@@ -439,12 +438,16 @@ def test_expect_members_ends_with_its_test_or_fixture(
                 meet(kafka)
                 kafka.reset()
 
+        @pytest.mark.usefixtures("pair")
+        class TestResetBeforeMet:
+            def test_reset(self, kafka): kafka.reset()
+            def test_next(self, kafka): assert expecting(kafka) == []
+
         class TestNeverMet:
             def test_it(self, pair): pass
         def test_after_the_fixture(kafka): assert expecting(kafka) == []
     """
     (Path.cwd() / "consumers.py").write_text(CONSUMERS.read_text())
-    reports = failures(source, 13)
-    assert set(reports) == {"TestKept::test_reset", "TestKept::test_unused_fault"}
-    assert "expect_members of group billing" in reports["TestKept::test_reset"][1]
+    reports = failures(source, 15)
+    assert set(reports) == {"TestKept::test_unused_fault"}
     assert reports["TestKept::test_unused_fault"][0] == "call"
