@@ -27,6 +27,16 @@ func (fx shareFixture) partlyAcknowledged() *shareMember {
 // count.
 const afterFailover = "0:0-0/2 0:2-2/1"
 
+// Kafka 4.3.1 usually returns only 0:3-4/1, because it reads the log while it stores the release.
+func TestDifferenceFetchGetsTheRecordsThatItReleases(t *testing.T) {
+	t.Parallel()
+	fx := startShare(t)
+	a := fx.member("a", 1)
+	require.Equal(t, "0:0-2/1", a.fetch(0))
+	fx.produce(0, 2)
+	require.Equal(t, "0:0-2/2 0:3-4/1", a.releaseAndFetch(0, 2))
+}
+
 func TestLeaderMove(t *testing.T) {
 	t.Parallel()
 	fx := startShare(t, fakekafka.Brokers(2))

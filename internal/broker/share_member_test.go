@@ -77,12 +77,30 @@ func (m *shareMember) heartbeat(epoch int32) fakekafka.ErrorCode {
 func (m *shareMember) fetch(partitions ...int32) string { return m.fetchAtMost(500, partitions...) }
 
 func (m *shareMember) fetchAtMost(limit int32, partitions ...int32) string {
+	return m.doFetch(m.fetchRequest(limit, partitions...))
+}
+
+// releaseAndFetch releases offsets of partition 0 in a fetch request.
+func (m *shareMember) releaseAndFetch(first, last int64) string {
+	req := m.fetchRequest(500, 0)
+	req.MinBytes, req.MaxWaitMillis = 1, 1000
+	req.Topics[0].Partitions[0].AcknowledgementBatches = []kmsg.ShareFetchRequestTopicPartitionAcknowledgementBatch{
+		{FirstOffset: first, LastOffset: last, AcknowledgeTypes: []int8{ackRelease}},
+	}
+	return m.doFetch(req)
+}
+
+func (m *shareMember) fetchRequest(limit int32, partitions ...int32) *kmsg.ShareFetchRequest {
 	req := &kmsg.ShareFetchRequest{
 		Version: 2, GroupID: kmsg.StringPtr("g"), MemberID: &m.ClientID, ShareSessionEpoch: m.epoch, MaxBytes: 1 << 20, MaxRecords: limit, BatchSize: limit,
 	}
 	for _, p := range partitions {
 		req.Topics = append(req.Topics, kmsg.ShareFetchRequestTopic{TopicID: m.topic, Partitions: []kmsg.ShareFetchRequestTopicPartition{{Partition: p}}})
 	}
+	return req
+}
+
+func (m *shareMember) doFetch(req *kmsg.ShareFetchRequest) string {
 	resp := m.Do(req).(*kmsg.ShareFetchResponse)
 	if resp.ErrorCode != 0 {
 		return fakekafka.ErrorCode(resp.ErrorCode).String()
