@@ -86,7 +86,8 @@ func testLogins(t *testing.T, send func(context.Context, login) error, unsupport
 	t.Run("TLS", func(t *testing.T) {
 		k, l := newLogin(t, fakekafka.TLS(nil))
 		k.ExpireCertificate()
-		check(t, k, l, "expired|handshake failed")
+		// librdkafka omits "handshake failed" if the certificate arrives within its first call of SSL_connect.
+		check(t, k, l, "expired|handshake failed|certificate verify failed")
 		k.RotateCertificate()
 		check(t, k, l, "")
 	})
