@@ -18,7 +18,7 @@ require (
 )
 
 require (
-	github.com/fakekafka/fakekafka v0.0.0-20261231175011-f96e5e0bc656
+	github.com/fakekafka/fakekafka v0.0.0-20261231183125-4e36b8f412e6
 	github.com/klauspost/compress v1.20.5 // indirect
 	github.com/opencontainers/go-digest v1.0.0 // indirect
 	github.com/opencontainers/image-spec v1.1.1 // indirect
