@@ -45,6 +45,7 @@ func TestComposeReportsTheImagesLogDirectory(t *testing.T) {
 		"Redpanda":             {services: `k: {image: redpandadata/redpanda}`, want: dirs{0: "/var/lib/redpanda/data"}},
 		"Redpanda's property":  {services: `k: {image: redpandadata/redpanda, command: redpanda start --set redpanda.data_directory=/d}`, want: dirs{0: "/d"}},
 		"without the scripts":  {services: `k: {image: bitnami/kafka, command: kafka-server-start.sh /own.properties}`, want: dirs{1: "/tmp/kafka-logs"}},
+		"an invalid list":      {services: `k: {image: apache/kafka, environment: {KAFKA_LOG_DIRS: "/a,"}}`, want: dirs{1: "/tmp/kafka-logs"}},
 		"a flag":               {`k: {image: redpandadata/redpanda}`, dirs{0: "/flag"}, []string{"-config", "log.dir=/flag"}},
 		"Debezium": {
 			services: `a: {image: debezium/kafka, environment: {` + zk + `}}, b: {image: debezium/kafka, environment: {NODE_ID: 2, ` + zk + `}}`,

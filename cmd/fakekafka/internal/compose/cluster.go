@@ -44,7 +44,8 @@ func (g *group) build(o Options, ports *hostPorts) *Cluster {
 	}
 	c.ImmediateAutoCreate = g.brokers[0].image.vendor.Defaults().ImmediateAutoCreate
 	c.Listeners = g.chooseListeners()
-	c.Brokers = g.buildBrokers(c.Listeners, ports, o.Settings)
+	c.Brokers = g.buildBrokers(c.Listeners, ports)
+	g.addLogDirs(c, o.Settings)
 	if o.Gateway != nil {
 		g.addInside(c, o.Gateway)
 		g.leaveSetup()
@@ -68,7 +69,7 @@ func (g *group) finishRedpanda(s *service) error {
 	return s.node.applyRedpanda()
 }
 
-func (g *group) buildBrokers(listeners []listener.Spec, ports *hostPorts, overrides settings.Set) (brokers []clusterspec.Broker) {
+func (g *group) buildBrokers(listeners []listener.Spec, ports *hostPorts) (brokers []clusterspec.Broker) {
 	owners := map[int32]*service{}
 	for _, s := range g.brokers {
 		owners[s.node.id] = s
@@ -95,7 +96,6 @@ func (g *group) buildBrokers(listeners []listener.Spec, ports *hostPorts, overri
 				}
 				b.ID, owners[next] = next, s
 			}
-			b.LogDirs = s.logDirs(b.ID, overrides)
 			for _, l := range listeners {
 				if b.Ports[l.Name] = 0; replica == 0 {
 					ports.want(s, wanted[l.Name], func(port int32) { b.Ports[l.Name] = port })

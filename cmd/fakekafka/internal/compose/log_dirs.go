@@ -7,6 +7,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/settings"
 	"github.com/fakekafka/fakekafka/internal/kafka/config"
+	"github.com/fakekafka/fakekafka/internal/kafka/release"
 )
 
 // This file finds the directory that DescribeLogDirs would report for a container.
@@ -25,14 +26,28 @@ func (s *service) defaultLogDir(n *node, l launch) string {
 	return cmp.Or(d.Compose.UnconfiguredLogDir, d.LogDir)
 }
 
+// addLogDirs gives each broker its own log.dirs, unless a flag sets a directory for all.
+func (g *group) addLogDirs(c *Cluster, overrides settings.Set) {
+	if setsLogDir(overrides) {
+		return
+	}
+	r, _ := release.Find(c.Version) // nil for the default release
+	for i, b := range c.Brokers {
+		dirs := g.brokers[0].project.byName[b.Source].logDirs(b.ID)
+		// An invalid value is ignored, because released versions start with it.
+		if _, err := config.For(r).Check("log.dirs", dirs); err == nil {
+			c.Brokers[i].LogDirs = dirs
+		}
+	}
+}
+
+func setsLogDir(s settings.Set) bool { return s.Get("log.dirs")+s.Get("log.dir") != "" }
+
 // logDirs returns log.dirs for one of the service's brokers. It returns "" if the settings that all
 // brokers share decide.
-func (s *service) logDirs(id int32, overrides settings.Set) string {
-	own := s.node.settings
-	if overrides.Get("log.dirs")+overrides.Get("log.dir") != "" {
-		return ""
-	} else if own.Get("log.dirs")+own.Get("log.dir") != "" {
-		return own.Get("log.dirs")
+func (s *service) logDirs(id int32) string {
+	if setsLogDir(s.node.settings) {
+		return s.node.settings.Get("log.dirs")
 	}
 	host := cmp.Or(s.Hostname, s.Name) // Docker's default is random
 	return strings.NewReplacer("$NODE_ID", fmt.Sprint(id), "$HOSTNAME", host).Replace(s.node.defaultLogDir)
