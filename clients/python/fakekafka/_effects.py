@@ -57,7 +57,8 @@ class Effects:
         elif action == "lockstep":
             self._add("DELETE", path, f"lockstep of group {subject}")
         elif action == "expect-members" and body:
-            members = json.loads(body)["members"]
+            # The body has one field, whose name the broker accepts in any case.
+            *_, members = json.loads(body).values()
             self._add("DELETE", path, f"expect_members of group {subject}", members)
         elif action == "pause":
             self._add("POST", parent + "/resume", f"the pause of {subject}")

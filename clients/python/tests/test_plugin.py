@@ -414,6 +414,7 @@ def test_expect_members_ends_with_its_test_or_fixture(
         @pytest.mark.usefixtures("lockstep")
         class TestInLockstep:
             def test_unmet(self, kafka): kafka.post("groups/billing/expect-members", members=3)
+            def test_capital(self, kafka): kafka.post("groups/billing/expect-members", Members=3)
             def test_next(self, kafka): assert expecting(kafka) == []
 
         @pytest.mark.usefixtures("pair")
@@ -448,6 +449,6 @@ def test_expect_members_ends_with_its_test_or_fixture(
         def test_after_the_fixture(kafka): assert expecting(kafka) == []
     """
     (Path.cwd() / "consumers.py").write_text(CONSUMERS.read_text())
-    reports = failures(source, 15)
+    reports = failures(source, 16)
     assert set(reports) == {"TestKept::test_unused_fault"}
     assert reports["TestKept::test_unused_fault"][0] == "call"
