@@ -21,7 +21,7 @@ var brokerName = regexp.MustCompile(`(?i)^(kafka|redpanda|fast-data-dev)([-_]?(b
 // looksLikeBroker reports whether a service without a role has a broker's name or port, and is
 // neither a client nor a proxy of a known broker.
 func (s *service) looksLikeBroker() bool {
-	if s.role != other || s.unserved {
+	if s.role != other {
 		return false
 	}
 	port := s.brokerPort()

@@ -49,9 +49,6 @@ func (s Set) resolve(version string, d *description) map[string]clusterspec.Sett
 			default:
 				log.Warn(text)
 			}
-			if known && err == nil && !noEffect {
-				values[name] = setting
-			}
 		case catalog.Ignores(name):
 			values[name] = setting // the broker warns about it
 		case !known && config.IsInfrastructure(name):
