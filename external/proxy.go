@@ -10,6 +10,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/run/bubble"
+	"github.com/fakekafka/fakekafka/internal/run/ports"
 )
 
 const (
@@ -75,7 +76,11 @@ func listen(p *fakekafka.Process, name, addr string) (*net.TCPListener, error) {
 	if _, err := net.ResolveTCPAddr("tcp", addr); err != nil {
 		return nil, err
 	}
-	return net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})
+	l, err := ports.Listen("127.0.0.1:0")
+	if err != nil {
+		return nil, err
+	}
+	return l.(*net.TCPListener), nil
 }
 
 type proxy struct {

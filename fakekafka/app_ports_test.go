@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/run/memnet"
 	"github.com/fakekafka/fakekafka/internal/run/sockets"
 )
 
@@ -53,4 +54,15 @@ func TestStoppedFunctionKeepsNoPort(t *testing.T) {
 	app := fakekafka.Start(t).Go("worker", idleApp)
 	require.NoError(t, app.Stop())
 	require.Eventually(t, func() bool { return canListen(app.Process().Bootstrap()) }, time.Minute, time.Millisecond)
+}
+
+func TestRestartAvoidsTheAddressThatListenFuncOffersAgain(t *testing.T) {
+	network, offers := memnet.New(), []string{"host:1", "host:2", "host:2", "host:3"}
+	app := fakekafka.Start(t, fakekafka.ListenFunc(func(_, _ string) (net.Listener, error) {
+		addr := offers[0]
+		offers = offers[1:]
+		return network.Listen(addr)
+	})).Go("worker", idleApp)
+	app.Restart()
+	require.Equal(t, "host:3", app.Process().Bootstrap())
 }

@@ -19,7 +19,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/run/sockets"
+	"github.com/fakekafka/fakekafka/internal/run/ports"
 	"github.com/fakekafka/fakekafka/web/internal/api"
 	"github.com/fakekafka/fakekafka/web/internal/guard"
 	"github.com/fakekafka/fakekafka/web/internal/page"
@@ -76,7 +76,7 @@ type Server struct {
 // If the address is not loopback or the cluster requires authentication, and no [Token] is given,
 // Listen generates one.
 func Listen(k *fakekafka.Cluster, addr string, opts ...Option) (*Server, error) {
-	listener, err := sockets.Listen(addr)
+	listener, err := ports.Listen(addr)
 	if err != nil {
 		return nil, fmt.Errorf("web: %w", err)
 	}

@@ -111,7 +111,7 @@ func build(o Options) (_ *Cluster, err error) {
 		c.Meta.UseStableIDs()
 	}
 	c.Servers = transport.NewServers(e, c.Meta, c.Journal, transport.Options{
-		Network: o.Network, Realm: realm, Release: o.Release, Binds: o.Nodes, Ports: o.Ports,
+		Network: o.Network, Realm: realm, Release: o.Release, Binds: o.Nodes, Ports: o.Ports, ChosenPorts: o.ChosenPorts,
 		MaxDecodingBytes: o.maxDecodingBytes, Sharing: o.Sharing, Mirrors: o.Mirrors,
 	})
 	c.Security = security.New(e, c.Servers)

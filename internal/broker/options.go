@@ -36,19 +36,21 @@ type Options struct {
 	// listener, or to nil for the default.
 	Nodes map[int32]*listener.Addr
 	// Ports replaces the ports that initial brokers bind, by node ID and listener name.
-	Ports     map[int32]map[string]int32
-	Mirrors   []listener.Mirror
-	Racks     []string          // in order of node ID; empty, or one per broker
-	LogDirs   map[int32]string  // by node ID; replaces the config log.dirs unless it is empty
-	Config    map[string]string // broker configs by their Kafka names
-	MaxMemory int64             // the limit for the size of all logs together; 0 for none
-	Listen    string            // default 127.0.0.1:0; several brokers count up from a fixed port
-	Advertise string            // HOST or HOST:PORT of the first listener; default: the bound address
-	ListenAll bool              // Listen applies to every listener, not only the first
-	Listeners []listener.Spec
-	Security  authn.Options
-	ClusterID string           // default: derived from Seed
-	Release   *release.Release // nil for the default release
+	Ports map[int32]map[string]int32
+	// ChosenPorts are those of Ports that an earlier cluster has chosen, and not the user.
+	ChosenPorts []int32
+	Mirrors     []listener.Mirror
+	Racks       []string          // in order of node ID; empty, or one per broker
+	LogDirs     map[int32]string  // by node ID; replaces the config log.dirs unless it is empty
+	Config      map[string]string // broker configs by their Kafka names
+	MaxMemory   int64             // the limit for the size of all logs together; 0 for none
+	Listen      string            // default 127.0.0.1:0; several brokers count up from a fixed port
+	Advertise   string            // HOST or HOST:PORT of the first listener; default: the bound address
+	ListenAll   bool              // Listen applies to every listener, not only the first
+	Listeners   []listener.Spec
+	Security    authn.Options
+	ClusterID   string           // default: derived from Seed
+	Release     *release.Release // nil for the default release
 	// MaxVersions lowers the newest version of single APIs; -1 removes one.
 	MaxVersions map[wire.Key]int16
 	// ImmediateAutoCreate makes a Metadata request wait for the topics that it creates.

@@ -3,6 +3,7 @@
 package containerhooks
 
 import (
+	"fmt"
 	"log/slog"
 	"net"
 
@@ -19,6 +20,26 @@ func ColdStart() fakekafka.Option {
 // Listen opens the sockets that a broker with the option DualStack opens for an address.
 func Listen(addr string, log *slog.Logger) ([]net.Listener, error) {
 	return transport.DualStack{Log: log}.Sockets(addr)
+}
+
+// ListenBeside is Listen for a server that stops and starts with a cluster. Call keep before closing
+// the sockets. The cluster then holds a port that the user has not chosen, as it does for its brokers.
+func ListenBeside(k *fakekafka.Cluster, port uint16, log *slog.Logger) (sockets []net.Listener, keep func(), err error) {
+	sockets, err = Listen(fmt.Sprintf("127.0.0.1:%d", port), log)
+	if err != nil {
+		return nil, nil, err
+	}
+	keeper := &core.Of(k).Embedded().Servers.Ports
+	if port == 0 {
+		keeper.Adopt(int32(sockets[0].Addr().(*net.TCPAddr).Port))
+	} else {
+		keeper.Reopened(int32(port))
+	}
+	return sockets, func() {
+		for _, socket := range sockets {
+			keeper.Keep(socket.(*net.TCPListener))
+		}
+	}, nil
 }
 
 // SetSCRAM sets a user's password for SCRAM-SHA-256 or SCRAM-SHA-512. It needs no SASL listener.

@@ -79,6 +79,7 @@ type Link interface {
 	BeginStop()
 	Stopped()
 	StartAgain()
+	KeepPorts()
 }
 
 // EventProcess is the kind of event that reports the start or the end of a process.

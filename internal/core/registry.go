@@ -7,7 +7,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/backend"
 	"github.com/fakekafka/fakekafka/internal/concurrent"
-	"github.com/fakekafka/fakekafka/internal/run/sockets"
+	"github.com/fakekafka/fakekafka/internal/run/ports"
 	"github.com/fakekafka/fakekafka/internal/schemas"
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
@@ -70,7 +70,7 @@ func (c *Cluster) Listen(addr string) (net.Listener, error) {
 	if c.Options.Memory != nil {
 		return c.Options.Memory.Listen(addr)
 	}
-	return sockets.Listen(addr)
+	return ports.Listen(addr)
 }
 
 // RegistryLog returns the topic for a registry's state, or nil on a real cluster, where another

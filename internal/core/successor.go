@@ -7,6 +7,7 @@ import "github.com/fakekafka/fakekafka/internal/kafka/listener"
 func (c *Cluster) Successor() (option func(*Target) error, err error) {
 	b := c.Embedded()
 	ports := map[int32]map[string]int32{}
+	var chosen []int32
 	for i, server := range b.Servers.All() {
 		ports[server.ID] = map[string]int32{}
 		for _, l := range b.Servers.Listeners() {
@@ -15,6 +16,9 @@ func (c *Cluster) Successor() (option func(*Target) error, err error) {
 				return nil, err
 			}
 			ports[server.ID][l.Name] = addr.Port
+			if b.Servers.Ports.IsAdopted(addr.Port) {
+				chosen = append(chosen, addr.Port)
+			}
 		}
 	}
 	var ca []byte
@@ -22,7 +26,7 @@ func (c *Cluster) Successor() (option func(*Target) error, err error) {
 		ca, err = store.ExportCA()
 	}
 	return Set(func(o *Options) {
-		o.Broker.Ports, o.Broker.Security.CA = ports, ca
+		o.Broker.Ports, o.Broker.ChosenPorts, o.Broker.Security.CA = ports, chosen, ca
 		o.Broker.Security.CADir = "" // c has already saved the CA there
 	}), err
 }

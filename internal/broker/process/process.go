@@ -65,7 +65,6 @@ type Link struct {
 	reg      *Registry
 	owner    *transport.Owner
 	listener *transport.Listener
-	tcp      bool
 	startup
 	steps      steps
 	suspect    *Bypass // see noteOutsider; Registry.mu guards it
@@ -78,19 +77,16 @@ type Link struct {
 
 // Open gives a new incarnation its addresses. handle represents it in fault rules, and toldToStop is
 // as in transport.Owner. The caller must then call Link.Supervise.
-func (reg *Registry) Open(name, fullName string, handle any, toldToStop func() bool, tcp bool) (*Link, error) {
+func (reg *Registry) Open(name, fullName string, handle any, toldToStop func() bool) (*Link, error) {
 	if err := reg.Runner.CheckOpen(); err != nil {
 		return nil, err
 	}
 	owner := &transport.Owner{Name: name, FullName: fullName, Handle: handle, ToldToStop: toldToStop}
-	if tcp {
-		owner.Retire, owner.Retired = retired.add, retired.containsAny
-	}
 	l, err := reg.Servers.AddListener(owner)
 	if err != nil {
 		return nil, err
 	}
-	return &Link{reg: reg, owner: owner, listener: l, tcp: tcp}, nil
+	return &Link{reg: reg, owner: owner, listener: l}, nil
 }
 
 // Addrs returns the incarnation's broker addresses.
@@ -111,9 +107,6 @@ func (l *Link) CutOff() {
 	l.owner.CutOff.Store(true)
 	l.reg.Groups.StopEnded()
 	l.limit.Stop()
-	if l.tcp {
-		retired.add(l.Addrs())
-	}
 	l.portsMu.Lock()
 	defer l.portsMu.Unlock()
 	l.releasePorts = l.reg.Servers.RemoveListener(l.listener, "its process has ended", !l.returned)

@@ -35,3 +35,7 @@ func (l *Link) StartAgain() {
 	}
 	l.Supervise(previous, previous.Supervision)
 }
+
+// KeepPorts makes the cluster hold the instance's ports after its crash. Its clients run in another
+// program, so the crash does not end them.
+func (l *Link) KeepPorts() { l.listener.KeepPorts.Store(true) }

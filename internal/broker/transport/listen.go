@@ -8,6 +8,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/fakekafka/fakekafka/internal/run/ports"
 	"github.com/fakekafka/fakekafka/internal/run/sockets"
 )
 
@@ -56,12 +57,10 @@ func (l *foreignListener) Close() error {
 
 type TCP struct{}
 
-// Listen listens on plain TCP. No Kafka client uses multipath TCP, and trying it slows every start
-// and every connection. On a loopback address Listen also disables keep-alives: they cost four
-// system calls per connection, and only detect remote hosts that have failed.
+// Listen listens on plain TCP. On a loopback address it disables keep-alives: they cost four system
+// calls per connection, and only detect remote hosts that have failed.
 func (TCP) Listen(addr string) (net.Listener, error) {
 	var lc net.ListenConfig
-	lc.SetMultipathTCP(false)
 	if at, err := netip.ParseAddrPort(addr); err == nil && at.Addr().IsLoopback() {
 		lc.KeepAlive = -1
 		lc.Control = func(_, _ string, c syscall.RawConn) error { return c.Control(tuneLoopback) }
@@ -69,7 +68,7 @@ func (TCP) Listen(addr string) (net.Listener, error) {
 	// A child process has a copy of each socket from its fork until its exec. So a port that a broker
 	// has just closed stays in use for a moment if any goroutine starts a program meanwhile.
 	for delay := time.Millisecond; ; delay *= 2 {
-		l, err := sockets.ListenWith(lc, addr)
+		l, err := ports.ListenWith(lc, addr)
 		if !sockets.InUse(err) || delay > lastRebindDelay {
 			return l, err
 		}

@@ -6,6 +6,7 @@ import (
 	"net/netip"
 	"slices"
 	"strings"
+	"sync/atomic"
 
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/concurrent"
@@ -19,6 +20,8 @@ import (
 type Listener struct {
 	*authn.Policy
 	Owner *Owner // of its connections; nil for a configured listener
+	// KeepPorts makes Servers.Ports hold the ports after RemoveListener.
+	KeepPorts atomic.Bool
 
 	set      *Servers
 	mirror   *listener.Mirror  // nil for other listeners
@@ -93,30 +96,13 @@ func (l *Listener) BoundAddrs() (addrs []string) {
 	return addrs
 }
 
-// listen opens a socket. If it may choose the port, it avoids those that clients may still dial.
-func (l *Listener) listen(b binding) (net.Listener, error) {
-	const maxAttempts = 20
-	for attempt := 1; ; attempt++ {
-		socket, err := l.set.network.Listen(b.Bind.String())
-		if err != nil || b.Bind.Port != 0 || attempt == maxAttempts {
-			return socket, err
-		}
-		addr, _ := listener.ParseAddr(socket.Addr().String())
-		retired := l.Owner != nil && l.Owner.Retired != nil && l.Owner.Retired([]string{addr.String()})
-		if addr.Port != b.endpoint.Port && !retired {
-			return socket, nil
-		}
-		socket.Close()
-	}
-}
-
 // bind opens the broker's socket for a listener. The first call fixes its address.
 func (n *Server) bind(l *Listener) (net.Listener, error) {
 	b := l.binding(n.ID)
 	if b.Advertise.Port > 65535 {
 		return nil, fmt.Errorf("broker %d can't advertise %s: the port is too high", n.ID, b.Advertise)
 	}
-	socket, err := l.listen(b)
+	socket, err := n.set.listen(b.Bind)
 	if sockets.InUse(err) {
 		return nil, fmt.Errorf("broker %d can't listen on %s: %w; another program has this port: port 0 takes a free one", n.ID, b.Bind, err)
 	}
@@ -219,16 +205,11 @@ func (ns *Servers) RemoveListener(l *Listener, reason string, reserve bool) (rel
 	ns.opening.Lock()
 	defer ns.opening.Unlock()
 	ns.added = slices.DeleteFunc(ns.added, func(other *Listener) bool { return other == l })
-	detach := func() {
+	return l.retirePorts(func() {
 		for _, n := range ns.All() {
 			n.detach(l, reason)
 		}
-	}
-	if !reserve {
-		detach()
-		return func() {}
-	}
-	return l.reservePorts(detach)
+	}, reserve)
 }
 
 // Conn returns the request's connection, or nil for a scripted member.

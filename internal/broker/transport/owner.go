@@ -28,11 +28,6 @@ type Owner struct {
 	End concurrent.Pointer[OwnerEnd]
 
 	FullName string // Name with the prefix of its scope, if any
-
-	// Retire receives addresses that the process loses while it runs. Retired reports whether some
-	// process may still dial one of the addresses. Both may be nil.
-	Retire  func(addrs []string)
-	Retired func(addrs []string) bool
 }
 
 // OwnerEnd describes how an incarnation has ended.

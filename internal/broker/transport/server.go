@@ -62,6 +62,9 @@ func (n *Server) open() error {
 		}
 		sockets[l] = socket
 	}
+	for l := range sockets {
+		n.set.Ports.Reopened(l.binding(n.ID).Bind.Port)
+	}
 	n.set.hooks.Starting(n.ID)
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -100,6 +103,7 @@ func (n *Server) attach(l *Listener, socket net.Listener) {
 		n.sockets[l] = socket
 		return
 	}
+	n.set.Ports.Keep(tcpSockets(socket)...)
 	socket.Close()
 }
 
@@ -188,10 +192,13 @@ func (n *Server) sortedConns() []*Conn {
 	return sorted.KeysFunc(n.conns, func(a, b *Conn) int { return cmp.Compare(a.ID, b.ID) })
 }
 
-// Stop closes the listeners and the connections.
+// Stop closes the listeners and the connections. Servers.Ports holds the ports that we have chosen.
 func (n *Server) Stop(why string) {
 	n.mu.Lock()
 	sockets := n.sockets
+	for _, socket := range sockets {
+		n.set.Ports.Keep(tcpSockets(socket)...)
+	}
 	if sockets != nil {
 		close(n.stopped)
 		n.sockets, n.stopped = nil, nil

@@ -14,6 +14,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/kafka/listener"
 	"github.com/fakekafka/fakekafka/internal/kafka/release"
+	"github.com/fakekafka/fakekafka/internal/run/ports"
 	"github.com/fakekafka/fakekafka/internal/security/authn"
 )
 
@@ -24,6 +25,7 @@ type Options struct {
 	Release          *release.Release           // nil for the default release
 	Binds            map[int32]*listener.Addr   // replace the address of the first listener, by node ID
 	Ports            map[int32]map[string]int32 // replace the ports to bind, by node ID and listener name
+	ChosenPorts      []int32                    // those of Ports that an earlier cluster has chosen
 	Mirrors          []listener.Mirror
 	MaxDecodingBytes int      // the memory for requests that are decoded at once; 0 for the default
 	Sharing          *Sharing // nil if processes use only their own listeners
@@ -50,10 +52,11 @@ type Servers struct {
 	Meta    *metadata.Store
 	Journal *journal.Journal
 	Realm   *authn.Realm
+	Ports   ports.Keeper
 
 	hooks     Hooks
 	nodes     concurrent.Pointer[[]*Server] // in ascending order of ID; the slice is immutable
-	network   Network
+	network   flushableNetwork
 	listeners []*Listener // from the configuration
 	sharing   *Sharing
 	release   *release.Release
@@ -76,6 +79,9 @@ func NewServers(e eventloop.Env, st *metadata.Store, j *journal.Journal, o Optio
 	ns := &Servers{
 		Env: e, Meta: st, Journal: j, Realm: o.Realm, release: o.Release, sharing: o.Sharing, membership: make(chan struct{}, 1),
 		network: flushableNetwork{o.Network, e.Loop.Notify}, decoding: newBudget(cmp.Or(o.MaxDecodingBytes, maxDecodingBytes)),
+	}
+	for _, port := range o.ChosenPorts {
+		ns.Ports.Adopt(port)
 	}
 	var nodes []*Server
 	for i, b := range st.Load().Brokers {
@@ -116,8 +122,9 @@ func (ns *Servers) Accept() error {
 	return nil
 }
 
-// Stop closes all listeners and connections.
+// Stop closes all listeners and connections, and frees their ports.
 func (ns *Servers) Stop(reason string) {
+	ns.Ports.Close()
 	for _, n := range ns.All() {
 		n.Stop(reason)
 	}

@@ -154,6 +154,7 @@ func (s *server) endStop(in *instance) {
 
 func (s *server) crashInstance(in *instance) {
 	in.stopping, in.crashed = false, true
+	s.link(in).KeepPorts()
 	in.app.Crash()
 }
 

@@ -174,7 +174,7 @@ func (c *Container) launch() error {
 		c.brokerUp = true
 	}
 	for _, port := range c.module.HTTPPorts {
-		bound, stop, err := serveHTTP(c.hostPorts[port], c.server.Handlers[port], c.server.TLS, c.logger())
+		bound, stop, err := c.serveHTTP(c.hostPorts[port], c.server.Handlers[port])
 		if err != nil {
 			c.halt()
 			return err

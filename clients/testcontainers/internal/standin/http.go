@@ -15,8 +15,9 @@ import (
 
 // serveHTTP serves a handler on a port of localhost, or on a free one if port is 0, until stop is
 // called.
-func serveHTTP(port uint16, h http.Handler, config *tls.Config, log *slog.Logger) (bound uint16, stop func(), err error) {
-	sockets, err := containerhooks.Listen(loopback(port), log)
+func (c *Container) serveHTTP(port uint16, h http.Handler) (bound uint16, stop func(), err error) {
+	config, log := c.server.TLS, c.logger()
+	sockets, keep, err := containerhooks.ListenBeside(c.server.Cluster, port, log)
 	if err != nil {
 		return 0, nil, err
 	}
@@ -29,6 +30,7 @@ func serveHTTP(port uint16, h http.Handler, config *tls.Config, log *slog.Logger
 		serving.Go(func() { _ = server.Serve(socket) })
 	}
 	return portOf(sockets[0].Addr().String()), func() {
+		keep()
 		_ = server.Close()
 		serving.Wait()
 	}, nil

@@ -8,13 +8,13 @@ import (
 	"sync"
 	"time"
 
-	"github.com/fakekafka/fakekafka/internal/run/sockets"
+	"github.com/fakekafka/fakekafka/internal/run/ports"
 )
 
 // Start listens on addr. Connections go to the targets in turn, and skip those that refuse them.
 // stop closes the port and all connections.
 func Start(addr string, targets []string) (stop func(), err error) {
-	l, err := sockets.Listen(addr)
+	l, err := ports.Listen(addr)
 	if err != nil {
 		return nil, err
 	}

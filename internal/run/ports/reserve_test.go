@@ -1,4 +1,4 @@
-package transport
+package ports
 
 import (
 	"net"
