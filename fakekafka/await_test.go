@@ -371,3 +371,34 @@ func TestFetchingBesideSynctestWait(t *testing.T) {
 		})
 	}
 }
+
+func TestFetchingNeedsNeitherTimeNorADurableBlock(t *testing.T) {
+	t.Parallel()
+	for name, block := range map[string]func(*sync.Mutex){
+		"idle":  func(*sync.Mutex) {},
+		"mutex": (*sync.Mutex).Lock,
+		"spinning": func(gate *sync.Mutex) {
+			for !gate.TryLock() {
+				runtime.Gosched()
+			}
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
+				m := joinManualMember(t, k, "consumer", "a")
+				m.sendHeartbeat(m.assigned)
+				m.Do(fetchFrom(0, 0, -1, "o", 0))
+				var gate sync.Mutex
+				gate.Lock()
+				defer gate.Unlock()
+				go block(&gate)
+				began := time.Now()
+				require.NoError(t, k.Group("g").Fetching(t.Context()))
+				require.Zero(t, time.Since(began))
+				if name == "spinning" {
+					require.Contains(t, k.Timeline(), "goroutines of the bubble are still running")
+				}
+			}, fk.Topic("o", 1))
+		})
+	}
+}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"testing"
-	"time"
 
 	"github.com/fakekafka/fakekafka/internal/broker/coordinator"
 	"github.com/fakekafka/fakekafka/internal/run/bubble"
@@ -12,9 +11,12 @@ import (
 
 // Fetching is like [Group.AwaitFetching], but returns an error. The context bounds the wait.
 func (g *Group) Fetching(ctx context.Context) error {
-	// A context form often runs beside the test, whose own synctest.Wait would panic during ours. A
-	// sleep in a bubble also ends only when all goroutines are blocked.
-	return g.fetching(ctx, func() { time.Sleep(time.Nanosecond) })
+	// A context form often runs beside the test, whose own synctest.Wait would panic during ours.
+	return g.fetching(ctx, func() {
+		if !bubble.Yield() {
+			g.k.embedded().Journal.NoteTimeLimit("a check continues", bubble.YieldLimit, "goroutines of the bubble are still running")
+		}
+	})
 }
 
 // fetching calls settle in a bubble, to let the clients do all that needs no time.
@@ -32,7 +34,8 @@ func (g *Group) fetching(ctx context.Context, settle func()) error {
 		}
 		// In a bubble, a fetch that the client canceled before it rejoined can have the same timestamp
 		// as its new assignment. Let the client close that connection, and check again.
-		if settle(); g.k.checkNow("", isFetching) == nil {
+		settle()
+		if g.k.checkNow("", isFetching) == nil {
 			return nil
 		}
 	}
