@@ -78,9 +78,11 @@ func (k *Cluster) endScope() {
 			cancel()
 		}
 	}
-	// A search reads the topics to find the cause of a failure, and then closes the cluster.
-	if k.core.Backend.CheckOpen() != nil || k.core.Options.Search != nil {
+	if k.core.Backend.CheckOpen() != nil {
 		return
+	}
+	if search := k.core.Options.Search; search != nil {
+		search.ScopeEnding(k.core.Prefix)
 	}
 	if err := errors.Join(k.core.Backend.Err(), k.core.Backend.DeleteTopics(k.core.Prefix), k.deleteGroupsAndACLs()); err != nil {
 		k.errorf("fakekafka: ending the scope: %v", err)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/IBM/sarama"
 	"github.com/segmentio/kafka-go"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kgo"
 
@@ -275,11 +276,17 @@ func TestCauseOfADiscardedPollInAScope(t *testing.T) {
 	t.Parallel()
 	s := twoWaves(nil)
 	s.Promises = nil
-	s.Test = func(t testing.TB, k *fakekafka.Cluster) {
-		k = k.Scope(t, fakekafka.Topic("in", 2), fakekafka.Topic("out", 1))
+	s.Test = func(tb testing.TB, shared *fakekafka.Cluster) {
+		tb.Cleanup(func() {
+			for _, topic := range shared.Topics() {
+				assert.NotContains(t, topic.Name, "scope", "the topic has outlived its scope")
+			}
+		})
+		k := shared.Scope(tb, fakekafka.Topic("in", 2), fakekafka.Topic("out", 1))
+		shared.Scope(tb, fakekafka.Topic("other", 1)) // ends first
 		inWaves(franzPoller(discardsRecords, forward, kgo.DisableAutoCommit(), kgo.ConsumerGroup(k.Name("g")),
-			kgo.ConsumeTopics(k.Name("in")), kgo.DefaultProduceTopic(k.Name("out"))), []int32{0}, []int32{0}).Test(t, k)
-		k.Topic("out").AwaitRecords(t, fakekafka.AtLeastOnce(fakekafka.V("a0"), fakekafka.V("b0")))
+			kgo.ConsumeTopics(k.Name("in")), kgo.DefaultProduceTopic(k.Name("out"))), []int32{0}, []int32{0}).Test(tb, k)
+		k.Topic("out").AwaitRecords(tb, fakekafka.AtLeastOnce(fakekafka.V("a0"), fakekafka.V("b0")))
 	}
 	require.Contains(t, explore.Search(t, s).String(), cause.HandleFetched)
 }

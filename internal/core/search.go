@@ -50,6 +50,8 @@ type Run interface {
 	ShortTimers(p Process)
 	// Exclusive is called when an adapter has to clean up global state after its bubble.
 	Exclusive()
+	// ScopeEnding is called before the topics and groups of a scope are deleted.
+	ScopeEnding(prefix string)
 	// Step runs a call to another system.
 	Step(p Process, name string, call Call, fn func() error) error
 }

@@ -5,6 +5,7 @@ import (
 	"hash/fnv"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/core"
@@ -19,7 +20,7 @@ func (w *Watcher) collect(k *fakekafka.Cluster) {
 	if ev == nil || core.Of(k).Backend.CheckOpen() != nil || len(ev.names(true))+len(ev.names(false)) > maxNames {
 		return
 	}
-	r := reader{k: k, registry: core.Of(k).Registry(), ids: w.ids, left: maxSent}
+	r := reader{registry: core.Of(k).Registry(), ids: w.ids, left: maxSent}
 	for i, e := range ev.effects {
 		if !e.external && !r.decode(e, batches[i]) {
 			return
@@ -37,14 +38,47 @@ func (w *Watcher) collect(k *fakekafka.Cluster) {
 	slices.Sort(names)
 	r.left = maxRecords
 	for _, name := range slices.Compact(names) {
-		var ok bool
-		if ev.topics[name], ok = r.read(name); !ok {
+		records := w.recordsOf(k, name)
+		r.left -= len(records)
+		if r.left < 0 {
 			return
 		}
+		ev.topics[name] = r.reduceTopic(name, records)
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.evidence = ev
+}
+
+// saveTopics keeps the records of a scope for collect. It does so even if the run has not failed,
+// because a later cleanup can still fail it.
+func (w *Watcher) saveTopics(k *fakekafka.Cluster, prefix string) {
+	for _, t := range k.Topics() {
+		if strings.HasPrefix(t.Name, prefix) {
+			records := w.recordsOf(k, t.Name)
+			w.mu.Lock()
+			w.deleted[t.Name] = records
+			w.mu.Unlock()
+		}
+	}
+}
+
+// recordsOf returns the records of a topic. It stops after one more than maxRecords.
+func (w *Watcher) recordsOf(k *fakekafka.Cluster, name string) []fakekafka.LogRecord {
+	w.mu.Lock()
+	records, isDeleted := w.deleted[name]
+	w.mu.Unlock()
+	if isDeleted {
+		return records
+	}
+	for p := int32(0); ; p++ {
+		for logged, err := range k.Topic(name).Scan(p, 0) {
+			if err != nil || len(records) > maxRecords { // an error means that there is no such partition
+				return records
+			}
+			records = append(records, logged)
+		}
+	}
 }
 
 // snapshot copies the events, because a crashed function may still be in a step. It also returns
@@ -94,7 +128,6 @@ func advancing(commits []*commit) (reduced []*commit) {
 
 // reader reduces records to their digests.
 type reader struct {
-	k        *fakekafka.Cluster
 	registry schemas.Registry // may be nil
 	ids      map[string]string
 	left     int // how many more records it may read
@@ -119,22 +152,14 @@ func (r *reader) decode(e *effect, batch []byte) bool {
 	return true
 }
 
-// read reports false if the topic has too many records.
-func (r *reader) read(name string) (t topic, ok bool) {
-	t.id = r.ids[name]
-	for p := int32(0); ; p++ {
-		for logged, err := range r.k.Topic(name).Scan(p, 0) {
-			if err != nil { // there is no such partition
-				return t, true
-			}
-			if r.left--; r.left < 0 {
-				return t, false
-			}
-			if t.written++; logged.Uncommitted == "" {
-				t.records = append(t.records, r.reduce(name, logged.Record))
-			}
+func (r *reader) reduceTopic(name string, records []fakekafka.LogRecord) topic {
+	t := topic{id: r.ids[name], written: len(records)}
+	for _, logged := range records {
+		if logged.Uncommitted == "" {
+			t.records = append(t.records, r.reduce(name, logged.Record))
 		}
 	}
+	return t
 }
 
 func (r *reader) reduce(topic string, full fakekafka.Record) record {

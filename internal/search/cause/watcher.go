@@ -24,7 +24,7 @@ const (
 )
 
 // Watcher records one run. Its hooks never block while they hold mu, because that would stop the
-// time of a bubble. It decodes nothing unless the run fails or is the reference.
+// time of a bubble. It decodes nothing unless the run fails, is the reference or has a scope.
 type Watcher struct {
 	ids   map[string]string // by topic: what identifies a record, as in Promise.ID
 	clean *Evidence         // nil if this run is to be the reference
@@ -45,6 +45,7 @@ type Watcher struct {
 	failedAt      moment
 	incarnations  []incarnation // at that moment
 	evidence      *Evidence
+	deleted       map[string][]fakekafka.LogRecord // the topics of the scopes that have ended
 }
 
 type start struct {
@@ -59,6 +60,7 @@ func NewWatcher(ids map[string]string, clean *Evidence) *Watcher {
 	return &Watcher{
 		ids: ids, clean: clean, failedAt: never, indexes: map[core.Process]int{}, batches: map[*effect][]byte{},
 		producing: map[uint64]map[partition]*effect{}, committing: map[uint64]moment{}, inTransaction: map[int64][]commit{},
+		deleted: map[string][]fakekafka.LogRecord{},
 	}
 }
 
@@ -69,7 +71,7 @@ func (w *Watcher) Begin(in *inject.Run) {
 	}
 	k := in.Cluster()
 	c := core.Of(k)
-	c.Options.Search = watchedRun{c.Options.Search, w}
+	c.Options.Search = watchedRun{c.Options.Search, w, k}
 	c.Embedded().Faults.AddAhead(func() {
 		for _, api := range []fakekafka.API{fakekafka.Produce, fakekafka.OffsetCommit, fakekafka.TxnOffsetCommit, fakekafka.EndTxn} {
 			k.On(api).Optional().Before(w.arrived)
@@ -118,6 +120,12 @@ func (w *Watcher) begin(by int, name string) *effect {
 type watchedRun struct {
 	core.Run
 	w *Watcher
+	k *fakekafka.Cluster
+}
+
+func (r watchedRun) ScopeEnding(prefix string) {
+	r.w.saveTopics(r.k, prefix)
+	r.Run.ScopeEnding(prefix)
 }
 
 func (r watchedRun) Started(p core.Process, c core.Controls) {

@@ -41,6 +41,8 @@ func (h hooks) HidesGuests(group string) bool {
 
 func (h hooks) CalledByTest() bool { return !h.r.returned.Load() && onTestGoroutine() }
 
+func (h hooks) ScopeEnding(string) { h.r.saveChart() }
+
 func (h hooks) Started(p core.Process, controls core.Controls) {
 	h.r.faults.started(p.(*fakekafka.Process), controls)
 }

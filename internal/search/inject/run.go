@@ -27,6 +27,7 @@ type Run struct {
 	clock    waitClock
 	timedOut atomic.Bool // a wait reached its limit
 	returned atomic.Bool // Test has returned
+	charted  atomic.Bool
 
 	// mu guards the fields below, and is shared with rec and faults: naming a step, taking its fault
 	// and recording it are one atomic action, and so is a snapshot of the result. Hooks never block
@@ -82,8 +83,10 @@ func (r *Run) run() {
 	})
 }
 
+// saveChart saves the chart at its first call after a failure. A later one would lack the groups of
+// the scopes that have ended.
 func (r *Run) saveChart() {
-	if !r.Chart || !r.t.Failed() {
+	if !r.Chart || !r.t.Failed() || r.charted.Swap(true) {
 		return
 	}
 	core.Of(r.k).RevealGuests()
