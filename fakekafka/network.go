@@ -2,9 +2,11 @@ package fakekafka
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net"
 	"slices"
+	"syscall"
 
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/run/memnet"
@@ -24,10 +26,16 @@ func InMemoryNetwork() Option {
 // DialContext connects to a broker over the cluster's network. Pass it to a client's dialer
 // option. network is "tcp" or "", and is ignored with [InMemoryNetwork].
 func (k *Cluster) DialContext(ctx context.Context, network, addr string) (net.Conn, error) {
+	return k.dial(ctx, network, addr, k.Addrs)
+}
+
+// dial returns a *net.OpError if it fails. own returns the addresses that the caller has been given.
+func (k *Cluster) dial(ctx context.Context, network, addr string, own func() []string) (net.Conn, error) {
 	if k.core.Options.Memory != nil {
 		nc, err := k.core.Options.Memory.DialContext(ctx, k.embedded().Servers.BoundAddr(addr))
-		if err != nil && !slices.Contains(k.Addrs(), addr) {
-			err = fmt.Errorf("%w: the in-memory network has only the brokers at %q", err, k.Addrs())
+		isUnknown := errors.Is(err, syscall.ECONNREFUSED) && !slices.Contains(append(own(), k.Addrs()...), addr)
+		if op, ok := err.(*net.OpError); ok && isUnknown {
+			op.Err = fmt.Errorf("%w: the in-memory network has only the brokers at %q", op.Err, k.Addrs())
 		}
 		return nc, err
 	}

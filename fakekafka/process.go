@@ -1,9 +1,12 @@
 package fakekafka
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net"
+	"os"
+	"syscall"
 
 	"github.com/fakekafka/fakekafka/internal/broker/process"
 	"github.com/fakekafka/fakekafka/internal/run/supervisor"
@@ -31,12 +34,15 @@ func (p *Process) Addrs() []string { return p.link.Addrs() }
 func (p *Process) Bootstrap() string { return p.Addrs()[0] }
 
 // DialContext is [Cluster.DialContext] for this incarnation. Clients need it only with
-// [InMemoryNetwork]. It fails once the incarnation has ended.
+// [InMemoryNetwork]. Once the incarnation has ended, it fails like a refused connection.
 func (p *Process) DialContext(ctx context.Context, network, addr string) (net.Conn, error) {
 	if p.Context().Err() != nil {
-		return nil, fmt.Errorf("fakekafka: incarnation %d of process %q has ended", p.Incarnation(), p.Name())
+		// Clients back off only after an error that they recognize as that of a dial.
+		refused := os.NewSyscallError("connect", syscall.ECONNREFUSED)
+		err := fmt.Errorf("%w: fakekafka: incarnation %d of process %q has ended", refused, p.Incarnation(), p.Name())
+		return nil, &net.OpError{Op: "dial", Net: cmp.Or(network, "tcp"), Err: err}
 	}
-	return p.app.k.DialContext(ctx, network, addr)
+	return p.app.k.dial(ctx, network, addr, p.Addrs)
 }
 
 // Context is canceled when the incarnation crashes or exits. Unlike the ctx of [Cluster.Go], it
