@@ -23,6 +23,9 @@ func (k *Cluster) Broker(id int) *BrokerHandle { return &BrokerHandle{k, id} }
 // that wait for them get an error such as NOT_COORDINATOR, and then the connections close. Records
 // are lost only if a stalled replica takes over or the election is unclean. With a single broker,
 // partitions have no leader until Start.
+//
+// On Linux, a stopped broker keeps other programs from being given its port, unless the test has
+// chosen that port.
 func (b *BrokerHandle) Stop() error {
 	b.k.helper.Helper()
 	err := b.k.embedded().StopBroker(int32(b.id), true)
@@ -46,13 +49,43 @@ func (b *BrokerHandle) Start() error {
 	return b.k.reportError(fmt.Sprintf(b.k.pick("Start of broker %d", "cannot start broker %d"), b.id), err)
 }
 
-// Restart calls Stop and then Start.
+// Restart calls Stop and then Start. That takes milliseconds, so clients may not notice an outage;
+// see [BrokerHandle.RestartAfter].
 func (b *BrokerHandle) Restart() error {
 	b.k.helper.Helper()
 	if err := b.Stop(); err != nil {
 		return err
 	}
 	return b.Start()
+}
+
+// RestartAfter stops the broker, refuses connections for d, and starts it again. It returns when the
+// broker is running. d passes on the clients' clock: in real time, or in a bubble's virtual time.
+// [Cluster.FastForward] does not shorten it, but the end of the test does.
+//
+// A process that restarts while its coordinator is down leaves its members and transactions behind.
+// Unlike Start, RestartAfter ends them by the rules of [App.Restart].
+func (b *BrokerHandle) RestartAfter(d time.Duration) error {
+	b.k.helper.Helper()
+	cluster, test := b.k.embedded(), b.k.core.TestContext(nil)
+	call := fmt.Sprintf("RestartAfter(%s) of broker %d", d, b.id)
+	if d < 0 {
+		return b.k.reportError(call, errors.New("the duration must be at least 0"))
+	}
+	if err := b.k.reportError(call, cluster.StopBroker(int32(b.id), true)); err != nil {
+		return err
+	}
+	select {
+	case <-time.After(d):
+	case <-test.Done():
+	case <-cluster.Runner.Done():
+	}
+	err := cluster.EndOutage(int32(b.id))
+	if closed := cluster.Runner.CheckOpen(); closed != nil {
+		// A call on another goroutine can outlast its test, which must not fail for that.
+		return fmt.Errorf("fakekafka: %s: %w", call, closed)
+	}
+	return b.k.reportError(call, err)
 }
 
 // Addr returns the broker's address as HOST:PORT. Only [BrokerHandle.RestartAtNewAddress] changes

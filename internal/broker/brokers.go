@@ -42,7 +42,21 @@ func (c *Cluster) StopBroker(id int32, clean bool) error {
 
 // StartBroker starts a stopped broker on its previous port. It returns as a follower: leaders that
 // have moved stay where they are.
-func (c *Cluster) StartBroker(id int32) error {
+func (c *Cluster) StartBroker(id int32) error { return c.startBroker(id, nil) }
+
+// EndOutage is StartBroker, and also ends the members and transactions that restarted processes have
+// left behind. The broker serves no client before that, so a new incarnation never meets them.
+func (c *Cluster) EndOutage(id int32) error {
+	ready := make(chan struct{})
+	defer close(ready)
+	if err := c.startBroker(id, ready); err != nil {
+		return err
+	}
+	c.Processes.FinishRestarts()
+	return nil
+}
+
+func (c *Cluster) startBroker(id int32, ready <-chan struct{}) error {
 	n, err := c.Servers.Find(id)
 	if err == nil {
 		err = c.Runner.CheckOpen()
@@ -53,7 +67,7 @@ func (c *Cluster) StartBroker(id int32) error {
 	if n.Running() {
 		return fmt.Errorf("broker %d is already running%s", id, c.Audience.Pick("; Restart stops and starts it", ""))
 	}
-	if err := n.Start(); err != nil {
+	if err := n.Start(ready); err != nil {
 		return err
 	}
 	var killed []int32

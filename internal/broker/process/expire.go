@@ -11,23 +11,23 @@ import (
 // Expire ends the incarnation's transactions, sessions and record locks as their timeouts would.
 // Transactions come first, so that the next owner of a partition finds no pending offsets.
 func (l *Link) Expire() {
-	l.abortTransactions()
+	l.reg.abortTransactions(l.owns)
 	l.Evict(nil)
 	l.reg.Shares.ExpireLocks(l.owner)
 }
 
-func (l *Link) abortTransactions() {
+func (reg *Registry) abortTransactions(of func(origin) bool) {
 	var ids []string
-	l.reg.mu.Lock()
-	for id, owner := range l.reg.transactions {
-		if owner == l.owner {
+	reg.mu.Lock()
+	for id, from := range reg.transactions {
+		if of(from) {
 			ids = append(ids, id)
 		}
 	}
-	l.reg.mu.Unlock()
+	reg.mu.Unlock()
 	sorted.Sort(ids)
 	for _, id := range ids {
-		_ = l.reg.Txns.Abort(id) // fails if no transaction is open
+		_ = reg.Txns.Abort(id) // fails if no transaction is open
 	}
 }
 
@@ -35,7 +35,7 @@ func (l *Link) abortTransactions() {
 // returns how many it removed.
 func (l *Link) Evict(ids []string) int {
 	cause := func([]model.MemberState) string { return timeoutSkipped }
-	return l.evict(ids, cause, func(model.MemberState) bool { return false })
+	return l.reg.evict(l.owns, ids, cause, func(model.MemberState) bool { return false })
 }
 
 const timeoutSkipped = "the test skipped its session timeout"
@@ -51,15 +51,15 @@ func restartCause(members []model.MemberState) string {
 }
 
 // evict removes the members of each group in one step, so they share a cause.
-func (l *Link) evict(ids []string, cause func([]model.MemberState) string, keep func(model.MemberState) bool) (evicted int) {
-	co := l.reg.Groups
+func (reg *Registry) evict(of func(origin) bool, ids []string, cause func([]model.MemberState) string, keep func(model.MemberState) bool) (evicted int) {
+	co := reg.Groups
 	found := map[string][]model.MemberState{} // by group
-	l.reg.Loop.Inspect(func() {
+	reg.Loop.Inspect(func() {
 		if len(ids) == 0 {
 			ids = co.IDs()
 		}
-		l.reg.mu.Lock()
-		defer l.reg.mu.Unlock()
+		reg.mu.Lock()
+		defer reg.mu.Unlock()
 		for _, group := range ids {
 			state, _ := co.State(group)
 			for _, id := range state.PendingMembers {
@@ -68,7 +68,7 @@ func (l *Link) evict(ids []string, cause func([]model.MemberState) string, keep 
 			for _, m := range state.Members {
 				// The registry lacks a member whose first JoinGroup is still waiting.
 				key := memberKey{group, m.ID}
-				if (l.reg.members[key].owner == l.owner || co.OwnerOf(group, m.ID) == l.owner) && !keep(m) {
+				if (of(reg.members[key].origin) || of(originOf(co.OwnerOf(group, m.ID)))) && !keep(m) {
 					found[group] = append(found[group], m)
 				}
 			}
@@ -79,7 +79,7 @@ func (l *Link) evict(ids []string, cause func([]model.MemberState) string, keep 
 		for _, m := range found[group] {
 			members = append(members, m.ID)
 		}
-		n, _ := l.reg.Controls.Evict(group, cause(found[group]), members...) // some may have left meanwhile
+		n, _ := reg.Controls.Evict(group, cause(found[group]), members...) // some may have left meanwhile
 		evicted += n
 	}
 	return evicted

@@ -9,14 +9,12 @@ import (
 	"sync"
 	"time"
 
-	"github.com/fakekafka/fakekafka/groups/model"
 	"github.com/fakekafka/fakekafka/internal/broker/coordinator"
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/fault"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/share"
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
-	"github.com/fakekafka/fakekafka/internal/kafka/groupstate"
 )
 
 // Deps are the components that a Registry uses.
@@ -38,7 +36,7 @@ type Registry struct {
 	Deps
 	mu           sync.Mutex
 	members      map[memberKey]member
-	transactions map[string]*transport.Owner
+	transactions map[string]origin
 	latest       map[*transport.Owner]*Link // of each running application
 	bypasses     []Bypass
 }
@@ -46,14 +44,14 @@ type Registry struct {
 type memberKey struct{ group, id string }
 
 type member struct {
-	owner    *transport.Owner
+	origin
 	clientID string // as sent
 }
 
 // NewRegistry returns an empty registry.
 func NewRegistry(d Deps) *Registry {
 	reg := &Registry{
-		Deps: d, members: map[memberKey]member{}, transactions: map[string]*transport.Owner{},
+		Deps: d, members: map[memberKey]member{}, transactions: map[string]origin{},
 		latest: map[*transport.Owner]*Link{},
 	}
 	d.Groups.FindStarting(reg.newcomers)
@@ -136,17 +134,12 @@ func (l *Link) connected() bool {
 	return slices.ContainsFunc(l.reg.Servers.Connections(), func(c *transport.Conn) bool { return c.Owner == l.owner })
 }
 
-// Replaced removes the pause, transactions and members that would block the next incarnation. It is
-// called after CutOff.
-func (l *Link) Replaced() {
-	l.Drain()                                          // a request in progress may still create a member
-	_ = l.reg.Faults.Resume(l.owner.FullName, "", "-") // usually there is no pause
-	if l.reg.KafkaTimings {
-		return
+// OpenConnections counts the incarnation's connections that its clients have not closed.
+func (l *Link) OpenConnections() (n int) {
+	for _, c := range l.reg.Servers.Connections() {
+		if c.Owner == l.owner && c.IsOpen() && !c.Abandoned() {
+			n++
+		}
 	}
-	l.abortTransactions()
-	l.evict(nil, restartCause, func(m model.MemberState) bool {
-		// Under KIP-848 a static member can be taken over only after it has left.
-		return m.InstanceID != "" && (m.Protocol == groupstate.Classic || m.Epoch < 0)
-	})
+	return n
 }

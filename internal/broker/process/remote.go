@@ -31,7 +31,7 @@ func (l *Link) StartAgain() {
 	}
 	if !l.connected() { // otherwise its members and transactions may belong to a live client
 		l.owner.Restarts.Add(1)
-		l.Replaced()
+		l.makeWay()
 	}
 	l.Supervise(previous, previous.Supervision)
 }

@@ -167,6 +167,28 @@ func (reg *Registry) Consumers(group string) (all []Consumer) {
 	return all
 }
 
+// Membership is a group that a process has joined.
+type Membership struct{ Process, Group string }
+
+// OutsideScope returns the groups without a scope's prefix that its running processes have joined,
+// sorted by process and group.
+func (reg *Registry) OutsideScope(prefix string) (all []Membership) {
+	reg.mu.Lock()
+	defer reg.mu.Unlock()
+	for owner, l := range reg.latest {
+		if !strings.HasPrefix(l.Scope, prefix) {
+			continue
+		}
+		for _, group := range sorted.Keys(l.groups()) {
+			if !strings.HasPrefix(group, prefix) {
+				all = append(all, Membership{owner.Name, group})
+			}
+		}
+	}
+	sorted.Stable(all, func(a, b Membership) int { return strings.Compare(a.Process, b.Process) })
+	return all
+}
+
 // blocked reports whether the test has paused a process or holds one of its requests.
 func (reg *Registry) blocked(owner *transport.Owner) bool {
 	for _, c := range reg.Servers.Connections() {

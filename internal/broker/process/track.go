@@ -45,7 +45,7 @@ func (reg *Registry) joined(r *transport.Request, id *string, code int16) {
 	reg.mu.Lock()
 	defer reg.mu.Unlock()
 	group := wire.GroupOf(r.Body)
-	reg.members[memberKey{group, *id}] = member{r.Session.Owner, r.SentClientID}
+	reg.members[memberKey{group, *id}] = member{originOf(r.Session.Owner), r.SentClientID}
 	if l := reg.latest[r.Session.Owner]; l != nil && code == 0 {
 		l.joined[group] = true
 	}
@@ -57,7 +57,7 @@ func (reg *Registry) initialized(id string, owner *transport.Owner) {
 	if owner == nil {
 		delete(reg.transactions, id)
 	} else {
-		reg.transactions[id] = owner
+		reg.transactions[id] = originOf(owner)
 	}
 }
 

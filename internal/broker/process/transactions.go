@@ -24,7 +24,8 @@ func (t Transaction) String() string {
 func (reg *Registry) ActiveTransactions() (all []Transaction) {
 	reg.mu.Lock()
 	defer reg.mu.Unlock()
-	for id, owner := range reg.transactions {
+	for id, from := range reg.transactions {
+		owner := from.owner
 		l := reg.latest[owner]
 		if l == nil || owner.CutOff.Load() {
 			continue

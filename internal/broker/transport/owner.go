@@ -22,6 +22,8 @@ type Owner struct {
 	ToldToStop func() bool
 	// MarkedStopping is set while a test closes the clients of a process that it runs itself.
 	MarkedStopping atomic.Bool
+	// Replaced is set when the next incarnation is about to start.
+	Replaced atomic.Bool
 	// Restarts counts how often the test has started such a process again at the same addresses.
 	Restarts atomic.Uint64
 	// End is set once the history has the end of the incarnation.

@@ -29,14 +29,16 @@ type Server struct {
 	mu      sync.Mutex
 	sockets map[*Listener]net.Listener // nil while stopped
 	stopped chan struct{}              // closed by Stop; nil while stopped
+	ready   <-chan struct{}            // see Start
 	conns   map[*Conn]struct{}
 	idle    *time.Timer // runs closeIdle; nil before the first connection, or without an idle limit
 
 	freed chan struct{} // capacity 1; signaled when a connection ends
 }
 
-// Start opens the sockets and begins to accept.
-func (n *Server) Start() error {
+// Start opens the sockets and begins to accept. If ready is not nil, clients that connect wait until
+// it is closed.
+func (n *Server) Start(ready <-chan struct{}) error {
 	n.set.opening.Lock()
 	defer n.set.opening.Unlock()
 	if _, err := n.set.Find(n.ID); err != nil { // it was removed meanwhile
@@ -45,6 +47,9 @@ func (n *Server) Start() error {
 	if err := n.open(); err != nil {
 		return err
 	}
+	n.mu.Lock()
+	n.ready = ready
+	n.mu.Unlock()
 	return n.startAccepting()
 }
 
@@ -124,6 +129,12 @@ func (n *Server) detach(l *Listener, reason string) {
 }
 
 func (n *Server) accept(l *Listener, socket net.Listener, stopped chan struct{}) {
+	n.mu.Lock()
+	ready := n.ready
+	n.mu.Unlock()
+	if ready != nil {
+		<-ready
+	}
 	if dual, ok := socket.(*flushableListener); ok && dual.ipv6 != nil {
 		n.set.Runner.Go(func() { n.accept(l, dual.ipv6, stopped) })
 	}

@@ -1,0 +1,56 @@
+package process
+
+import (
+	"github.com/fakekafka/fakekafka/groups/model"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
+	"github.com/fakekafka/fakekafka/internal/kafka/groupstate"
+)
+
+// origin is the start of a process that has created a member or a transaction.
+type origin struct {
+	owner *transport.Owner // nil for a client outside every process
+	// restarts distinguishes the starts of an instance of the HTTP API, which share their owner.
+	restarts uint64
+}
+
+func originOf(owner *transport.Owner) origin {
+	if owner == nil {
+		return origin{}
+	}
+	return origin{owner, owner.Restarts.Load()}
+}
+
+// isReplaced reports whether the process has started again since.
+func (o origin) isReplaced() bool {
+	return o.owner != nil && (o.owner.Replaced.Load() || o.restarts < o.owner.Restarts.Load())
+}
+
+func (l *Link) owns(o origin) bool { return o.owner == l.owner }
+
+// Replaced removes the pause, transactions and members that would block the next incarnation. It is
+// called after CutOff.
+func (l *Link) Replaced() {
+	l.owner.Replaced.Store(true)
+	l.makeWay()
+}
+
+func (l *Link) makeWay() {
+	l.Drain()                                          // a request in progress may still create a member
+	_ = l.reg.Faults.Resume(l.owner.FullName, "", "-") // usually there is no pause
+	l.reg.skipTimeouts(l.owns)
+}
+
+// FinishRestarts ends the transactions and members that restarts could not end, because their
+// coordinator was down.
+func (reg *Registry) FinishRestarts() { reg.skipTimeouts(origin.isReplaced) }
+
+func (reg *Registry) skipTimeouts(of func(origin) bool) {
+	if reg.KafkaTimings {
+		return
+	}
+	reg.abortTransactions(of)
+	reg.evict(of, nil, restartCause, func(m model.MemberState) bool {
+		// Under KIP-848 a static member can be taken over only after it has left.
+		return m.InstanceID != "" && (m.Protocol == groupstate.Classic || m.Epoch < 0)
+	})
+}
