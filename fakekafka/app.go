@@ -87,6 +87,7 @@ func (k *Cluster) Exec(name string, command func(p *Process) *exec.Cmd) *App {
 				cmd.Env = append(cmd.Env, schemas.URLVariable+"="+registry.URL(p))
 			}
 		}
+		defer p.logUnknownStatus()
 		return p.in.RunCommand(ctx, cmd)
 	}, invalid)
 }
@@ -120,7 +121,7 @@ func (k *Cluster) supervise(call, name string, run func(context.Context, *Proces
 		},
 	})
 	if k.reportError(fmt.Sprintf("%s(%q)", call, name), a.s.Restart()) == nil && k.tb != nil {
-		crash := a.Crash
+		crash := a.crashAtClose
 		if k.core.Prefix != "" { // Close crashes only the processes outside scopes by itself
 			concurrent.Append(k.core.OnClose, &crash)
 		}
@@ -162,7 +163,7 @@ func (a *App) open(in *supervisor.Incarnation) (supervisor.Program, error) {
 	p.announce()
 	return supervisor.Program{
 		Run:      func(ctx context.Context) error { return (*a.run)(ctx, p) },
-		Drain:    p.link.Drain,
+		Drain:    p.drain,
 		CutOff:   p.cutOff,
 		Returned: p.link.Returned,
 		Replaced: p.link.Replaced,
@@ -197,6 +198,10 @@ func (a *App) fail(err error) {
 		a.endedWaits.Store(true)
 		defer k.waits.TestFailed() // some frameworks panic in Error
 	}
+	if errors.As(err, new(supervisor.ShutdownError)) {
+		err = fmt.Errorf("%w\n    the process failed during its shutdown, where NoProcessErrors accepts only "+
+			"a cancellation or the signal to stop", err)
+	}
 	k.fail(fmt.Errorf("fakekafka: process %q: %w", a.name, err))
 }
 
@@ -226,7 +231,8 @@ func (a *App) Crash() {
 //
 // Every restart, also an automatic one, skips the session and transaction timeouts that the
 // previous incarnation left behind. A static member that can be taken over keeps its place.
-// So does a member whose coordinator is down. With [KafkaTimings] nothing is skipped.
+// So does a member whose coordinator is down, except in [BrokerHandle.RestartAfter]. With
+// [KafkaTimings] nothing is skipped.
 //
 // [Cluster.AwaitIdle], [Group.AwaitLag] and [Group.AwaitFetching] wait for the new incarnation to
 // rejoin its groups, unless [Group.Lockstep] keeps it out. They do not wait for a process that has
@@ -323,7 +329,7 @@ func (r *apps) crashAll() {
 	var wg sync.WaitGroup
 	r.mu.Lock()
 	for _, a := range r.byName {
-		wg.Go(a.Crash)
+		wg.Go(a.crashAtClose)
 	}
 	r.mu.Unlock()
 	wg.Wait()

@@ -263,3 +263,22 @@ func TestProcessesThatAFailureNames(t *testing.T) {
 		})
 	}
 }
+
+func TestFailureAtShutdownNamesTheOption(t *testing.T) {
+	t.Parallel()
+	const first = `fakekafka: process "worker": flush failed`
+	const note = "\n    the process failed during its shutdown, where NoProcessErrors accepts only a cancellation or the signal to stop"
+	errFlush := errors.New("flush failed")
+	for want, run := range map[string]service{
+		first:        returning(errFlush),
+		first + note: untilStopped(func(context.Context) error { return errFlush }),
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			tb := faketb.New(t)
+			app := fk.Start(tb, fk.InMemoryNetwork(), fk.NoProcessErrors()).Go("worker", run)
+			synctest.Wait()
+			require.Equal(t, want, strings.TrimSpace(tb.End()))
+			require.Equal(t, errFlush, app.Err())
+		})
+	}
+}

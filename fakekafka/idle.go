@@ -47,6 +47,7 @@ func (k *Cluster) idle(ctx context.Context, findBusy busyFunc) error {
 // scopeIdle is Idle for a scope, which must not wait for the requests of other tests. The second
 // round covers records written with acks=0 just before the last commit.
 func (k *Cluster) scopeIdle(ctx context.Context, findBusy busyFunc) error {
+	defer k.logGroupsOutsideScope()
 	c := k.progress()
 	for range 2 {
 		err := k.untilNothing(ctx, "stable groups and a lag of 0", func(explain bool) []string { return findBusy(c, explain) })

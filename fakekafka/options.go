@@ -182,7 +182,8 @@ func MaxMemory(bytes int64) Option {
 	})
 }
 
-// NoLeaks fails the test if a client is still connected when it ends.
+// NoLeaks fails the test if a client is still connected when it ends. A client that a process
+// of [Cluster.Go] leaves open is only logged, because the end of the process disconnects it.
 func NoLeaks() Option {
 	return core.Set(func(o *core.Options) { o.NoLeaks = true })
 }

@@ -1,6 +1,8 @@
 package supervisor
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
 	"os"
 	"sync"
@@ -25,12 +27,17 @@ type child struct {
 	group *group // nil after it has exited
 	state stopState
 	grace *time.Timer // may be nil
+
+	hadOthers bool // the group had other processes when it was asked to stop
+	outlived  bool // other processes were still running when the child had exited
 }
 
 // terminate asks the group to stop. Where a program may ignore that, it kills the group after a
 // grace period, or at once if the request cannot be delivered.
 func (c *child) terminate() {
+	isStrict := c.cfg.ErrorsFail != nil && c.cfg.ErrorsFail()
 	c.mu.Lock()
+	c.hadOthers = isStrict && c.group != nil && c.group.hasOthers()
 	if c.group != nil && c.state == notAsked && c.group.terminate() {
 		c.state = asked
 		if grace := c.cfg.stopGrace; grace > 0 {
@@ -69,12 +76,14 @@ func (c *child) awaitGroup(exit *os.ProcessState) stopState {
 	const maxPause = 20 * time.Millisecond
 	g := c.group
 	defer g.close()
+	outlived := false
 	for pause := time.Millisecond; g.running(); pause = min(2*pause, maxPause) {
+		outlived = true
 		time.Sleep(pause)
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.group = nil
+	c.group, c.outlived = nil, outlived
 	if c.grace != nil {
 		c.grace.Stop()
 	}
@@ -82,4 +91,21 @@ func (c *child) awaitGroup(exit *os.ProcessState) stopState {
 		c.state = handled
 	}
 	return c.state
+}
+
+// unknownStatus says why the result of the child's Wait may not be that of its worker, or returns "".
+// Call it after awaitGroup.
+func (c *child) unknownStatus(result error) string {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	stoppedOnWindows := c.cfg.stopGrace > 0 && c.state != notAsked
+	switch {
+	case stoppedOnWindows && (result != nil || c.state != handled):
+		return fmt.Sprintf("on Windows, a failure cannot be told from the effect of the console break or the kill (%v)",
+			cmp.Or(result, errors.New("exit status 0")))
+	case c.outlived || (c.hadOthers && result != nil):
+		return "its command has started other processes, and has ended without reporting their status; " +
+			"a start script can run its worker with exec"
+	}
+	return ""
 }

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"os/exec"
 	"runtime"
-	"sync/atomic"
 
 	"github.com/fakekafka/fakekafka/internal/concurrent"
 )
@@ -29,10 +28,7 @@ func (in *Incarnation) RunCommand(ctx context.Context, cmd *exec.Cmd) error {
 	if in.hasChild.Store(true); in.Crashed() {
 		return nil
 	}
-	var canceled atomic.Bool // by the command's own context, which is often the test's
-	if cancel := cmd.Cancel; cancel != nil {
-		cmd.Cancel = func() error { canceled.Store(true); return cancel() }
-	}
+	own := observeContext(cmd)
 	streams, err := connectStreams(cmd)
 	if err != nil {
 		return startError{err}
@@ -44,6 +40,9 @@ func (in *Incarnation) RunCommand(ctx context.Context, cmd *exec.Cmd) error {
 	streams.closeChildEnds()
 	if err != nil {
 		streams.finish()
+		if errors.Is(err, context.Canceled) {
+			err = canceledError{err}
+		}
 		return startError{err}
 	}
 	c := &child{group: g, cfg: in.cfg}
@@ -61,16 +60,26 @@ func (in *Incarnation) RunCommand(ctx context.Context, cmd *exec.Cmd) error {
 	reached := c.awaitGroup(cmd.ProcessState)
 	in.handledStop.Store(reached == handled)
 	killedByStop := reached == killed && !failed
-	// Windows reports a kill as an exit status.
-	killedByContext := canceled.Load() && (runtime.GOOS == "windows" || cmd.ProcessState == nil || !cmd.ProcessState.Exited())
-	switch output := streams.finish(); {
-	case err == nil, killedByContext && in.cfg.Ending(), ctx.Err() != nil && (killedByStop || terminated(cmd.ProcessState)):
+	stopped := ctx.Err() != nil && (killedByStop || terminated(cmd.ProcessState))
+	byContext, output := own.explains(err), streams.finish()
+	if (err == nil || stopped) && !in.Crashed() {
+		in.unknownStatus = c.unknownStatus(err)
+	}
+	if err == nil || stopped || (byContext && in.cfg.Ending()) {
 		return nil
-	case output != "":
+	}
+	if byContext && !own.timedOut() {
+		err = canceledError{err}
+	}
+	if output != "" {
 		return fmt.Errorf("%w; its output ends with:\n%s", err, output)
 	}
 	return err
 }
+
+// UnknownStatus says why a worker may have failed although RunCommand has returned nil, or returns "".
+// Only the caller of RunCommand may call it.
+func (in *Incarnation) UnknownStatus() string { return in.unknownStatus }
 
 // MissedStop reports whether the incarnation is a child on Windows that has not handled a request
 // to stop and then exited. The code that it runs for SIGTERM on other systems is then untested.

@@ -125,6 +125,12 @@ func TestStopIsMissedUnlessTheChildHandlesItAndExits(t *testing.T) {
 				require.Equal(t, c.missed, s.first.MissedStop())
 				require.Equal(t, c.killed, s.killReason())
 				require.False(t, s.first.Crashed())
+				if c.missed {
+					require.Contains(t, s.first.UnknownStatus(), "on Windows")
+				}
+				if c.role == "handles" && name == "directly" {
+					require.Empty(t, s.first.UnknownStatus())
+				}
 				if c.role != "handles and fails" {
 					require.NoError(t, s.Err())
 				}

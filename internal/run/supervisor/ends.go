@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"os/exec"
-	"slices"
 	"strings"
 )
 
@@ -42,8 +41,9 @@ func (s *Supervisor) noteFailure(err error, isFinal bool) {
 func (s *Supervisor) handleResult(in *Incarnation, stopping, ending bool) (restart bool) {
 	err, strict := in.err, s.cfg.ErrorsFail != nil && s.cfg.ErrorsFail()
 	exited := err == nil || (stopping && errors.Is(err, context.Canceled))
+	canceled := errors.As(err, new(canceledError))
 	if strict && err != nil {
-		exited = (stopping || ending) && onlyCancellation(err)
+		exited = (stopping || ending) && (canceled || onlyCancellation(err))
 	}
 	if exited {
 		restart = in.redeployed.Load()
@@ -56,6 +56,10 @@ func (s *Supervisor) handleResult(in *Incarnation, stopping, ending bool) (resta
 		s.cfg.Note(NormalEnd, "exited", nil)
 		return restart
 	}
+	if strict && canceled {
+		s.noteCanceled()
+		return false
+	}
 	panicked := errors.As(err, new(*panicError))
 	firstLine, _, _ := strings.Cut(err.Error(), "\n")
 	countsAtEnd := strict || panicked || errors.Is(err, exec.ErrNotFound) || errors.Is(err, errNilCommand)
@@ -65,10 +69,12 @@ func (s *Supervisor) handleResult(in *Incarnation, stopping, ending bool) (resta
 	}
 	s.noteFailure(err, strict && !stopping)
 	permanent := errors.As(err, new(startError))
-	// A test can cancel a command's context in a deferred call, before its end can be detected.
-	cannotStart := permanent && !errors.Is(err, context.Canceled)
+	cannotStart := permanent && !canceled
 	if failsTest := strict || cannotStart || (panicked && !s.panicked.Swap(true)); failsTest {
 		s.cfg.Note(AbnormalEnd, "failed: "+firstLine, nil) // Fail prints the error
+		if in.inShutdown && !panicked && !permanent {
+			err = ShutdownError{err}
+		}
 		s.cfg.Fail(err)
 	} else {
 		s.cfg.Note(AbnormalEnd, "failed", err)
@@ -76,22 +82,20 @@ func (s *Supervisor) handleResult(in *Incarnation, stopping, ending bool) (resta
 	return !permanent && !strict
 }
 
-// onlyCancellation reports whether an error says nothing but that a context was canceled. Unlike
-// errors.Is, it is false if the cancellation is joined with another error.
-func onlyCancellation(err error) bool {
-	switch wrapper := err.(type) {
-	case interface{ Unwrap() []error }:
-		return !slices.ContainsFunc(wrapper.Unwrap(), func(err error) bool { return err != nil && !onlyCancellation(err) })
-	case interface{ Unwrap() error }:
-		if inner := wrapper.Unwrap(); inner != nil {
-			// Some lists of errors unwrap to their next element, of which their own text says nothing.
-			describesInner := inner == context.Canceled || strings.Contains(err.Error(), inner.Error())
-			return describesInner && onlyCancellation(inner)
-		}
-	}
-	// Many libraries format the context's error or its cause instead of wrapping it.
-	text := err.Error()
-	isFormatted := !strings.Contains(text, "\n") && slices.ContainsFunc([]error{context.Canceled, errStopped, errRestarted},
-		func(cause error) bool { return strings.HasSuffix(text, cause.Error()) })
-	return errors.Is(err, context.Canceled) || isFormatted
+// ShutdownError is passed to Config.Fail for an error that counts only because of Config.ErrorsFail,
+// if the application returned it after it was told to stop or after the test had ended.
+type ShutdownError struct{ error }
+
+func (e ShutdownError) Unwrap() error { return e.error }
+
+// noteCanceled ends an application whose command the test has canceled. That is no failure of the
+// test, because a deferred cancel runs before the test's end can be detected. If the test continues,
+// its failed waits name the cause.
+func (s *Supervisor) noteCanceled() {
+	const text = "the test has canceled the context of its command"
+	s.mu.Lock()
+	s.ends.LastFailure, s.ends.IsFailed = text, true
+	s.ends.Failures++
+	s.mu.Unlock()
+	s.cfg.Note(AbnormalEnd, "ended, because "+text, nil)
 }

@@ -3,6 +3,7 @@ package supervisor
 import (
 	"bytes"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 	"syscall"
@@ -40,6 +41,11 @@ func (g *group) onlyZombies() bool {
 		}
 	}
 	return false
+}
+
+// hasOthers reports whether the group has a live process besides the child.
+func (g *group) hasOthers() bool {
+	return slices.ContainsFunc(processIDs(), func(pid int) bool { return pid != g.id && g.stateOf(pid) == live })
 }
 
 func processIDs() (pids []int) {

@@ -21,6 +21,7 @@ func (g *group) terminate() bool                   { g.kill(); return true }
 func (*group) diedOfRequest(*os.ProcessState) bool { return true }
 func (g *group) kill()                             { _ = g.child.Kill() }
 func (*group) running() bool                       { return false }
+func (*group) hasOthers() bool                     { return false }
 func (*group) close()                              {}
 
 func terminated(*os.ProcessState) bool { return true }

@@ -134,6 +134,8 @@ func (g *group) members() (pids []uint32) {
 	return pids
 }
 
+func (g *group) hasOthers() bool { return len(g.members()) > 1 }
+
 func (g *group) kill() {
 	if g.job == 0 || windows.TerminateJobObject(g.job, 1) != nil {
 		_ = windows.TerminateProcess(g.child, 1)

@@ -20,9 +20,10 @@ type Incarnation struct {
 	term, running, alive   context.Context
 	cancelRun, cancelAlive context.CancelFunc
 
-	hasChild    atomic.Bool               // it runs a command
-	child       concurrent.Pointer[child] // nil until the command has started
-	handledStop atomic.Bool               // the command has handled a request to stop and exited
+	hasChild      atomic.Bool               // it runs a command
+	child         concurrent.Pointer[child] // nil until the command has started
+	handledStop   atomic.Bool               // the command has handled a request to stop and exited
+	unknownStatus string                    // see UnknownStatus
 
 	ending              sync.Once
 	crashed, redeployed atomic.Bool
@@ -31,8 +32,10 @@ type Incarnation struct {
 	cleanups []func()
 	cleaned  bool
 
-	returned chan struct{}
-	err      error // valid after returned is closed
+	// The fields below are valid after returned is closed.
+	returned   chan struct{}
+	err        error
+	inShutdown bool // it returned after it was told to stop, or after the end of the test
 }
 
 func newIncarnation(number int, term context.Context, cfg *Config) *Incarnation {
@@ -59,6 +62,14 @@ func (in *Incarnation) Crash() { in.end(true) }
 
 // Crashed reports whether a crash has ended the incarnation.
 func (in *Incarnation) Crashed() bool { return in.crashed.Load() }
+
+// ErrAfterCrash returns what a crashed function has returned, unless that is only a cancellation.
+func (in *Incarnation) ErrAfterCrash() error {
+	if in.HasChild() || !concurrent.Closed(in.returned) || in.err == nil || onlyCancellation(in.err) {
+		return nil
+	}
+	return in.err
+}
 
 // HasChild reports whether the incarnation has begun to run a command.
 func (in *Incarnation) HasChild() bool { return in.hasChild.Load() }
@@ -123,6 +134,7 @@ func (in *Incarnation) run() {
 		}
 	}()
 	in.err = in.program.Run(in.running)
+	in.inShutdown = in.running.Err() != nil || in.cfg.Ending()
 	finished = true
 }
 

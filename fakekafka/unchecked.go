@@ -1,0 +1,63 @@
+package fakekafka
+
+import (
+	"fmt"
+
+	"github.com/fakekafka/fakekafka/internal/text/display"
+)
+
+// This file logs what an option or a wait cannot check. None of it fails a test.
+
+// logUnchecked logs a line, unless the cluster or scope has logged one for the same subject.
+func (k *Cluster) logUnchecked(subject, format string, args ...any) {
+	if _, logged := k.unchecked.LoadOrStore([2]string{subject, format}, true); logged || k.tb == nil || k.ended.Load() {
+		return
+	}
+	k.tb.Helper()
+	k.tb.Logf("fakekafka: "+format, args...)
+}
+
+// logUnknownStatus is called when a child's process group has exited.
+func (p *Process) logUnknownStatus() {
+	if k, reason := p.app.k, p.in.UnknownStatus(); reason != "" && k.errorsFail() {
+		k.logUnchecked(p.Name(), "NoProcessErrors cannot check the exit status of process %q: %s", p.Name(), reason)
+	}
+}
+
+// crashAtClose crashes the application because its cluster closes.
+func (a *App) crashAtClose() {
+	k, p := a.k, a.Process()
+	wasRunning := p != nil && p.Context().Err() == nil
+	a.Crash()
+	if !wasRunning || !p.in.Crashed() || !k.core.Options.NoProcessErrors || k.hasFaults() {
+		return
+	}
+	var result string
+	if err := p.in.ErrAfterCrash(); err != nil {
+		result = fmt.Sprintf("; after the crash it returned: %.300s", display.OneLine(err.Error()))
+	}
+	k.logUnchecked(a.name, "NoProcessErrors cannot check the shutdown of process %q, because Close has crashed it; "+
+		"stop the process first, or leave Close to the end of the test%s", a.name, result)
+}
+
+// drain waits for the connections of an incarnation that has returned, and logs those that stay open.
+func (p *Process) drain() {
+	p.link.Drain()
+	// A child cannot leak a client, and Process.Crash may have come before the return.
+	if !p.app.k.core.Options.NoLeaks || p.in.HasChild() || p.in.Crashed() {
+		return
+	}
+	if n := p.link.OpenConnections(); n > 0 {
+		p.app.k.logUnchecked(p.Name(), "process %q has exited with %s still open; NoLeaks cannot check its clients, "+
+			"because the exit disconnects them", p.Name(), count(n, "connection"))
+	}
+}
+
+// logGroupsOutsideScope logs the groups of the scope's processes that Idle does not wait for.
+func (k *Cluster) logGroupsOutsideScope() {
+	for _, m := range k.embedded().Processes.OutsideScope(k.core.Prefix) {
+		group := display.Bounded(m.Group)
+		k.logUnchecked(m.Group, "AwaitIdle cannot check group %q of process %q, because the group is outside this scope; "+
+			"give the process the group ID from the scope's Name(%q)", group, m.Process, group)
+	}
+}

@@ -1,0 +1,67 @@
+package supervisor
+
+import (
+	"context"
+	"errors"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+)
+
+// onlyCancellation reports whether an error says nothing but that a context was canceled. Unlike
+// errors.Is, it is false if the cancellation is joined with another error.
+func onlyCancellation(err error) bool {
+	switch wrapper := err.(type) {
+	case interface{ Unwrap() []error }:
+		return !slices.ContainsFunc(wrapper.Unwrap(), func(err error) bool { return err != nil && !onlyCancellation(err) })
+	case interface{ Unwrap() error }:
+		if inner := wrapper.Unwrap(); inner != nil {
+			// Some lists of errors unwrap to their next element, of which their own text says nothing.
+			describesInner := inner == context.Canceled || strings.Contains(err.Error(), inner.Error())
+			return (describesInner || isFormattedCancellation(err.Error())) && onlyCancellation(inner)
+		}
+	}
+	return errors.Is(err, context.Canceled) || isFormattedCancellation(err.Error())
+}
+
+// contextTexts are those of the error and the causes of a stopped application's context.
+var contextTexts = []string{context.Canceled.Error(), string(errStopped), string(errRestarted)}
+
+// isFormattedCancellation is onlyCancellation for an error that was formatted instead of wrapped.
+func isFormattedCancellation(text string) bool {
+	endsWith := func(cause string) bool { return strings.HasSuffix(text, cause) }
+	// In such a line, a semicolon is not taken as a separator: "stopping; reason: context canceled".
+	if !strings.Contains(text, "\n") && slices.ContainsFunc(contextTexts, endsWith) {
+		return true
+	}
+	found := false
+	for part := range strings.FieldsFuncSeq(text, func(r rune) bool { return r == '\n' || r == ';' }) {
+		switch part := strings.TrimSpace(part); {
+		case part == "":
+		case !found && strings.HasSuffix(part, ":"): // a heading, such as "2 errors occurred:"
+		case cancellationPattern().MatchString(part):
+			found = true
+		default:
+			return false
+		}
+	}
+	return found
+}
+
+// cancellationPattern matches a description followed by a cancellation, or by a list of them as package
+// fmt prints it. Only a space separates the elements of a list, so an element may have just one label.
+// Any other text in it could be a second error.
+var cancellationPattern = sync.OnceValue(func() *regexp.Regexp {
+	const (
+		description = `(?:[^\[{]|\[\S*\])*` // its brackets can hold a tag or an IPv6 address, but no list
+		label       = `[^:,{}"]+: ?`
+		dial        = `dial \w+(?: \S+)?: (?:lookup \S+: )?`
+	)
+	canceled := `(?:` + strings.Join(contextTexts, "|") + `|operation was canceled)` // the last is package net's
+	structure := `&?\{[^{}]*` + canceled + `\}`
+	quoted := `"[^"]*` + canceled + `"`
+	element := `(?:` + structure + `|` + quoted + `|(?:` + label + `)?(?:` + dial + `)?` + canceled + `)`
+	list := `\[` + element + `(?:,? ` + element + `)*\]`
+	return regexp.MustCompile(`^` + description + `(?:` + canceled + `(?: while [\w -]+)?|` + structure + `|` + list + `)[)"'.]*$`)
+})
