@@ -78,6 +78,9 @@ var guideBugs = map[string][]breakage{
 		{name: "retries after an hour", replace: franzConfig,
 			with: franzConfig + "kgo.RetryBackoffFn(func(int) time.Duration { return time.Hour }),", want: `wanted topic receipts`},
 	},
+	"TestSurvivesOutage": {
+		{name: "exits", replace: `log.Print("polling: ", err)`, with: "log.Print(err); return err", want: `process "archiver" has failed once.*unable to dial`},
+	},
 	"TestFilter": {
 		{name: "forwards everything", replace: `string(r.Value) != "error"`, with: "false", want: `\+ .*"debug"`},
 		{name: "forwards nothing", replace: `string(r.Value) != "error"`, with: "true", want: `wanted topic alerts`},

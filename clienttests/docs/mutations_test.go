@@ -22,7 +22,7 @@ type mutation struct {
 	test  string
 	want  string // a regular expression for the failure, which must point to the cause
 	cells map[string]cell
-	only  string // if set, no other client can have this bug
+	only  string // if set, the bug is specific to this client
 }
 
 // A cell puts a mutation into the service of one client.
@@ -187,6 +187,13 @@ var mutations = []mutation{
 			franzGo:   replace(franzNext, "return nil"),
 			ibmSarama: replace(saramaNext, saramaNext+"return nil\n").and("err := group.Consume(", "return group.Consume(ctx, topics, h)\nerr := group.Consume("),
 			kafkaGo:   replace(kafkaGoNext, kafkaGoNext+"return nil").inEveryRun(),
+		},
+	},
+	{
+		name: "ends its loop in an outage", test: "TestOutage", only: ibmSarama,
+		want: `wanted topic receipts .*\n.*process "worker" has finished by itself`,
+		cells: map[string]cell{
+			ibmSarama: replace(shutdown, "if ctx.Err() != nil || err != nil { return nil"),
 		},
 	},
 	{

@@ -15,10 +15,7 @@ func TestOutage(t *testing.T) {
 	startWorker(k, "worker")
 	k.Group("billing").AwaitFetching(t)
 
-	outage := k.On(fakekafka.AnyAPI).Drop()
-	outage.AwaitCount(t, 1)
-	time.Sleep(5 * time.Second) // the client retries in real time
-	outage.Remove()
+	k.Broker(1).RestartAfter(10 * time.Second)
 
 	k.Topic("orders").Produce(order)
 	k.Topic("receipts").AwaitRecords(t, fakekafka.AtLeastOnce(receipt))
