@@ -4,6 +4,7 @@ import (
 	"runtime"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 )
 
@@ -24,15 +25,48 @@ func Yield() bool {
 	id, began := Current(), RealNow()
 	for looks := 1; ; looks++ {
 		spin(min(time.Duration(looks*looks)*50*time.Microsecond, lockGrace))
-		s, waited := snapshotOf(id, dump()), RealNow().Sub(began)
-		isBusy := slices.ContainsFunc(s.waiting(busy), func(g goroutine) bool { return !g.yields() })
-		if !isBusy && (len(s.blockers()) == 0 || waited > lockGrace) {
+		s, waited := snapshotOf(id, sharedDump()), RealNow().Sub(began)
+		s.goroutines = slices.DeleteFunc(s.goroutines, goroutine.yields)
+		if len(s.waiting(busy)) == 0 && (len(s.blockers()) == 0 || waited > lockGrace) {
 			return true
 		}
 		if waited > YieldLimit && looks >= minLooks {
 			return false
 		}
 	}
+}
+
+// nextDump is the dump that has yet to begin. It uses only mutexes, because the WaitGroup of package
+// singleflight cannot be shared by bubbles.
+var nextDump struct {
+	mu      sync.Mutex
+	take    func() []goroutine // nil if no caller waits for one
+	running sync.Mutex         // held by the dump before it, and guards took
+	took    time.Duration      // by the latest dump
+}
+
+// sharedDump returns a dump that has begun after the call. Parallel bubbles share it, because each dump
+// stops the whole program.
+func sharedDump() []goroutine {
+	d := &nextDump
+	d.mu.Lock()
+	if d.take == nil {
+		d.take = sync.OnceValue(func() []goroutine {
+			d.running.Lock()
+			defer d.running.Unlock()
+			spin(d.took) // other tests get half of the time, and can join
+			d.mu.Lock()
+			d.take = nil
+			d.mu.Unlock()
+			began := RealNow()
+			all := dump()
+			d.took = min(RealNow().Sub(began), YieldLimit)
+			return all
+		})
+	}
+	take := d.take
+	d.mu.Unlock()
+	return take()
 }
 
 func (g goroutine) yields() bool { return strings.Contains(g.stack, "/run/bubble.Yield(") }
