@@ -143,6 +143,7 @@ func TestRestartAfterEndsWithItsTestOrCluster(t *testing.T) {
 		go func() { result <- scope.Broker(1).RestartAfter(time.Hour) }()
 		synctest.Wait()
 		require.Empty(t, tb.End())
+		require.True(t, core.Of(k).Brokers()[0].Running, "the next test needs the broker")
 		require.NoError(t, <-result)
 
 		go func() { result <- k.Broker(1).RestartAfter(time.Hour) }()

@@ -59,35 +59,6 @@ func (b *BrokerHandle) Restart() error {
 	return b.Start()
 }
 
-// RestartAfter stops the broker, refuses connections for d, and starts it again. It returns when the
-// broker is running. d passes on the clients' clock: in real time, or in a bubble's virtual time.
-// [Cluster.FastForward] does not shorten it, but the end of the test does.
-//
-// A process that restarts while its coordinator is down leaves its members and transactions behind.
-// Unlike Start, RestartAfter ends them by the rules of [App.Restart].
-func (b *BrokerHandle) RestartAfter(d time.Duration) error {
-	b.k.helper.Helper()
-	cluster, test := b.k.embedded(), b.k.core.TestContext(nil)
-	call := fmt.Sprintf("RestartAfter(%s) of broker %d", d, b.id)
-	if d < 0 {
-		return b.k.reportError(call, errors.New("the duration must be at least 0"))
-	}
-	if err := b.k.reportError(call, cluster.StopBroker(int32(b.id), true)); err != nil {
-		return err
-	}
-	select {
-	case <-time.After(d):
-	case <-test.Done():
-	case <-cluster.Runner.Done():
-	}
-	err := cluster.EndOutage(int32(b.id))
-	if closed := cluster.Runner.CheckOpen(); closed != nil {
-		// A call on another goroutine can outlast its test, which must not fail for that.
-		return fmt.Errorf("fakekafka: %s: %w", call, closed)
-	}
-	return b.k.reportError(call, err)
-}
-
 // Addr returns the broker's address as HOST:PORT. Only [BrokerHandle.RestartAtNewAddress] changes
 // it.
 func (b *BrokerHandle) Addr() string {

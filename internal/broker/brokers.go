@@ -44,6 +44,12 @@ func (c *Cluster) StopBroker(id int32, clean bool) error {
 // have moved stay where they are.
 func (c *Cluster) StartBroker(id int32) error { return c.startBroker(id, nil) }
 
+// BeginOutage is a clean StopBroker that first waits for a restart or a removal by a search.
+func (c *Cluster) BeginOutage(id int32) error {
+	defer c.Servers.LockMembership()()
+	return c.StopBroker(id, true)
+}
+
 // EndOutage is StartBroker, and also ends the members and transactions that restarted processes have
 // left behind. The broker serves no client before that, so a new incarnation never meets them.
 func (c *Cluster) EndOutage(id int32) error {

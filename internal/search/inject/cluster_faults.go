@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/core"
 )
 
 func (in *injector) moveLeader(r *request) bool { return in.moveLeaders(r.Topic) }
@@ -27,6 +28,7 @@ func (in *injector) moveCoordinator(r *request) bool {
 }
 
 func (in *injector) restartBroker(r *request) bool {
+	defer core.Of(in.k).Embedded().Servers.LockMembership()() // its Start must not end the test's RestartAfter
 	b := in.k.Broker(r.call.Broker)
 	if !in.succeeded(b.Stop()) {
 		return false
