@@ -37,6 +37,7 @@ func TestNoProcessErrorsWithACommandsOwnContext(t *testing.T) {
 		"exits cleanly":    {trap: "exit 0"},
 		"exits like a JVM": {trap: "exit 143"},
 		"fails":            {trap: "exit 3", want: "exit status 3"},
+		"aborts":           {trap: "ulimit -c 0; kill -ABRT $$", want: "signal: abort"},
 		"timeout":          {isTimeout: true, want: "signal: killed"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -67,7 +68,7 @@ func TestNoProcessErrorsWithACommandsOwnContext(t *testing.T) {
 				return
 			}
 			require.ErrorContains(t, err, "the test has canceled the context of its command")
-			require.Empty(t, tb.End())
+			requireUnchecked(t, tb, map[bool]string{true: "canceled before it started"}[c.early])
 			require.NoError(t, app.Err())
 			require.Equal(t, 1, app.Process().Incarnation())
 		})

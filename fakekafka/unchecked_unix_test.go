@@ -14,7 +14,8 @@ func TestStatusBehindAStartScriptIsLogged(t *testing.T) {
 	t.Parallel()
 	const (
 		unknown = `NoProcessErrors cannot check the exit status of process "worker"`
-		waits   = `echo ready >&4; read _ <&3`
+		// A shell that is about to block in read can miss a signal.
+		waits = `echo ready >&4; while :; do sleep 0.02; done`
 		// This worker exits only after its script.
 		outlasts = `trap 'while kill -0 $PPID; do sleep 0.01; done; sleep 0.2; exit 3' TERM; ` + waits
 	)
@@ -25,9 +26,9 @@ func TestStatusBehindAStartScriptIsLogged(t *testing.T) {
 	}{
 		"script":              {script: `sh -c "$0"; true`, worker: outlasts, want: unknown},
 		"quick worker":        {script: `sh -c "$0"; true`, worker: `trap 'exit 3' TERM; ` + waits, onLinux: true, want: unknown},
-		"in the background":   {script: `sh -c "$0" &`, worker: `trap 'sleep 0.2; exit 3' TERM; ` + waits, want: unknown},
-		"exec":                {script: `exec sh -c "$0"`, worker: waits},
-		"script that reports": {script: `trap : TERM; sh -c "$0"; exit $?`, worker: `trap 'exit 0' TERM; ` + waits},
+		"in the background":   {script: `sh -c "$0" &`, worker: `trap 'sleep 1; exit 3' TERM; ` + waits, want: unknown},
+		"exec":                {script: `exec sh -c "$0"`, worker: `echo ready >&4; read _ <&3`},
+		"script that reports": {script: `trap : TERM; sh -c "$0"; exit $?`, worker: `trap 'exit 143' TERM; ` + waits},
 		"no option":           {script: `sh -c "$0"; true`, worker: outlasts, lax: true},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -35,6 +35,7 @@ func isFormattedCancellation(text string) bool {
 	if !strings.Contains(text, "\n") && slices.ContainsFunc(contextTexts, endsWith) {
 		return true
 	}
+	text = strings.ReplaceAll(text, `\n`, "\n") // errors.Join, printed with %q
 	found := false
 	for part := range strings.FieldsFuncSeq(text, func(r rune) bool { return r == '\n' || r == ';' }) {
 		switch part := strings.TrimSpace(part); {
@@ -50,18 +51,20 @@ func isFormattedCancellation(text string) bool {
 }
 
 // cancellationPattern matches a description followed by a cancellation, or by a list of them as package
-// fmt prints it. Only a space separates the elements of a list, so an element may have just one label.
-// Any other text in it could be a second error.
+// fmt prints it. Only a space separates the elements of a list, so a label of several words could
+// begin with a second error, and is rejected unless it is known.
 var cancellationPattern = sync.OnceValue(func() *regexp.Regexp {
 	const (
-		description = `(?:[^\[{]|\[\S*\])*` // its brackets can hold a tag or an IPv6 address, but no list
-		label       = `[^:,{}"]+: ?`
-		dial        = `dial \w+(?: \S+)?: (?:lookup \S+: )?`
+		description = `(?:[^\[{]|\[[^\]{]*\])*`
+		// These are the labels of package net and kafka-go.
+		known     = `dial \w+(?: \S+)?|lookup \S+|failed to dial|failed to open connection to \S+|(?:fetching|committing) message`
+		labels    = `(?:(?:[^\s:]+|` + known + `): ?)*`
+		partition = `\S* \S*\d ` // the first fields of franz-go's FetchError
 	)
 	canceled := `(?:` + strings.Join(contextTexts, "|") + `|operation was canceled)` // the last is package net's
-	structure := `&?\{[^{}]*` + canceled + `\}`
+	structure := `&?\{(?:` + partition + `[^{}]*|` + labels + `)` + canceled + `\}`
 	quoted := `"[^"]*` + canceled + `"`
-	element := `(?:` + structure + `|` + quoted + `|(?:` + label + `)?(?:` + dial + `)?` + canceled + `)`
-	list := `\[` + element + `(?:,? ` + element + `)*\]`
+	element := `(?:` + structure + `|` + quoted + `|` + labels + canceled + `)`
+	list := `\[(?:<nil> )*` + element + `(?:,? ` + element + `| <nil>)*\]`
 	return regexp.MustCompile(`^` + description + `(?:` + canceled + `(?: while [\w -]+)?|` + structure + `|` + list + `)[)"'.]*$`)
 })

@@ -33,7 +33,7 @@ func TestOnlyCancellation(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	_, dial := new(net.Dialer).DialContext(ctx, "tcp", "127.0.0.1:0")
-	cancellations := []error{ctx.Err(), errStopped, dial, fmt.Errorf("polling orders: %w", ctx.Err())}
+	cancellations := []error{ctx.Err(), errStopped, dial, fmt.Errorf("consumer: fetching message: %w", ctx.Err())}
 	failure := errors.New("flush failed")
 
 	for _, format := range []string{"%v", "polling: %q", "stopped (%v)", "[a] poll: %v.", "%v\n", "errors (1/1), all: [%v]", "%v while waiting for a commit"} {
@@ -45,6 +45,9 @@ func TestOnlyCancellation(t *testing.T) {
 	for name, join := range map[string]func(a, b error) error{
 		"Join":           func(a, b error) error { return errors.Join(a, b) },
 		"formatted Join": func(a, b error) error { return fmt.Errorf("closing: %v", errors.Join(a, b)) },
+		"quoted Join":    func(a, b error) error { return fmt.Errorf("%q", errors.Join(a, b)) },
+		"slice":          func(a, b error) error { return fmt.Errorf("[worker 1] %v", []error{a, nil, b}) },
+		"pair":           func(a, b error) error { return fmt.Errorf("%v", []error{a, b}) },
 		"chain":          func(a, b error) error { return chain{a, b} },
 		"structs":        func(a, b error) error { return fmt.Errorf("poll: %v", []fetchError{{"orders", 0, a}, {"", -1, b}}) },
 		"fields":         func(a, b error) error { return fmt.Errorf("%+v", []fetchError{{"orders", 0, a}, {"", -1, b}}) },
@@ -74,9 +77,11 @@ func TestOnlyCancellation(t *testing.T) {
 		"context canceled: flush failed":                         false,
 		"context canceled (flush failed)":                        false,
 		"context canceled while flushing: disk full":             false,
-		"flush failed:": false,
-		"[]":            false,
-		"":              false,
+		"flush failed:":                    false,
+		"{A:disk full B:context canceled}": false,
+		"[<nil>]":                          false,
+		"[]":                               false,
+		"":                                 false,
 	} {
 		assert.Equal(t, want, onlyCancellation(errors.New(text)), text)
 	}

@@ -1,8 +1,6 @@
 package supervisor
 
 import (
-	"cmp"
-	"errors"
 	"fmt"
 	"os"
 	"sync"
@@ -93,17 +91,17 @@ func (c *child) awaitGroup(exit *os.ProcessState) stopState {
 	return c.state
 }
 
-// unknownStatus says why the result of the child's Wait may not be that of its worker, or returns "".
+// unknownStatus says why the child's exit status may not be that of its worker, or returns "".
 // Call it after awaitGroup.
-func (c *child) unknownStatus(result error) string {
+func (c *child) unknownStatus(exit *os.ProcessState) string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	stoppedOnWindows := c.cfg.stopGrace > 0 && c.state != notAsked
 	switch {
-	case stoppedOnWindows && (result != nil || c.state != handled):
-		return fmt.Sprintf("on Windows, a failure cannot be told from the effect of the console break or the kill (%v)",
-			cmp.Or(result, errors.New("exit status 0")))
-	case c.outlived || (c.hadOthers && result != nil):
+	case exit == nil:
+	case stoppedOnWindows && (!exit.Success() || c.state != handled):
+		return fmt.Sprintf("on Windows, a failure looks the same as the effect of a console break or a kill (%s)", exit)
+	case c.outlived || (c.hadOthers && !exit.Exited()):
 		return "its command has started other processes, and has ended without reporting their status; " +
 			"a start script can run its worker with exec"
 	}

@@ -41,7 +41,7 @@ func (in *Incarnation) RunCommand(ctx context.Context, cmd *exec.Cmd) error {
 	if err != nil {
 		streams.finish()
 		if errors.Is(err, context.Canceled) {
-			err = canceledError{err}
+			err, in.unknownStatus = canceledError{err}, "the context of its command was canceled before it started"
 		}
 		return startError{err}
 	}
@@ -62,13 +62,13 @@ func (in *Incarnation) RunCommand(ctx context.Context, cmd *exec.Cmd) error {
 	killedByStop := reached == killed && !failed
 	stopped := ctx.Err() != nil && (killedByStop || terminated(cmd.ProcessState))
 	byContext, output := own.explains(err), streams.finish()
-	if (err == nil || stopped) && !in.Crashed() {
-		in.unknownStatus = c.unknownStatus(err)
-	}
 	if err == nil || stopped || (byContext && in.cfg.Ending()) {
+		if !in.Crashed() {
+			in.unknownStatus = c.unknownStatus(cmd.ProcessState)
+		}
 		return nil
 	}
-	if byContext && !own.timedOut() {
+	if byContext && !faulted(cmd.ProcessState) && !own.timedOut() {
 		err = canceledError{err}
 	}
 	if output != "" {
@@ -77,8 +77,8 @@ func (in *Incarnation) RunCommand(ctx context.Context, cmd *exec.Cmd) error {
 	return err
 }
 
-// UnknownStatus says why a worker may have failed although RunCommand has returned nil, or returns "".
-// Only the caller of RunCommand may call it.
+// UnknownStatus says why a worker may have failed although RunCommand has reported no failure, or
+// returns "". Only the caller of RunCommand may call it.
 func (in *Incarnation) UnknownStatus() string { return in.unknownStatus }
 
 // MissedStop reports whether the incarnation is a child on Windows that has not handled a request

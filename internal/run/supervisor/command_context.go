@@ -24,6 +24,7 @@ type commandContext struct {
 // observeContext must be called before the command starts.
 func observeContext(cmd *exec.Cmd) *commandContext {
 	c := &commandContext{cmd: cmd, unstarted: *cmd}
+	c.unstarted.Env = []string{"invalid=\x00"} // it must never start, even if the test calls Cancel itself
 	if cancel := cmd.Cancel; cancel != nil {
 		cmd.Cancel = func() error { c.ended.Store(true); return cancel() }
 	}
@@ -39,7 +40,7 @@ func (c *commandContext) explains(err error) bool {
 }
 
 // timedOut reports whether the context's deadline has ended the child. A command does not expose its
-// context, but Start returns the error of one that has ended, and then starts nothing.
+// context, but Start returns the error of one that has ended.
 func (c *commandContext) timedOut() bool {
 	return c.ended.Load() && errors.Is(c.unstarted.Start(), context.DeadlineExceeded)
 }

@@ -178,3 +178,12 @@ func TestCtrlCEndsTheChildren(t *testing.T) {
 	out, _ := onOwnTerminal(self("is interrupted")).CombinedOutput()
 	require.Equal(t, "ready\n", string(out))
 }
+
+func TestCallOfCancelStartsNoSecondChild(t *testing.T) {
+	cmd := exec.CommandContext(t.Context(), self("").Path, "-test.run=^$")
+	cmd.Cancel = func() error { return nil }
+	own := observeContext(cmd)
+	require.NoError(t, cmd.Cancel())
+	require.False(t, own.timedOut())
+	require.Nil(t, own.unstarted.Process)
+}

@@ -25,3 +25,4 @@ func (*group) hasOthers() bool                     { return false }
 func (*group) close()                              {}
 
 func terminated(*os.ProcessState) bool { return true }
+func faulted(*os.ProcessState) bool    { return false }

@@ -167,3 +167,6 @@ func (g *group) close() {
 
 // terminated is always true, because scripts and launchers have no common status for a break.
 func terminated(*os.ProcessState) bool { return true }
+
+// faulted is always false, because Windows has no signals.
+func faulted(*os.ProcessState) bool { return false }
