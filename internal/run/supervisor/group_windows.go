@@ -134,7 +134,8 @@ func (g *group) members() (pids []uint32) {
 	return pids
 }
 
-func (g *group) hasOthers() bool { return len(g.members()) > 1 }
+// hasOthers is always false. It matters only for a child that dies of a signal, and Windows has none.
+func (*group) hasOthers() bool { return false }
 
 func (g *group) kill() {
 	if g.job == 0 || windows.TerminateJobObject(g.job, 1) != nil {
