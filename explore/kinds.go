@@ -98,6 +98,7 @@ const RejectedWrite Kind = "rejected-write"
 // RejectedPartition is a [RejectedWrite] for one partition of a Produce that has several, as when one
 // record is too large. The topic's lowest partition in the request is rejected, and the others are
 // stored. If the request at its step has only one partition, the fault waits for the next with several.
+// The core also rejects the highest partition instead, which a schedule calls "rejected-last-partition".
 //
 // With [DefaultFaults], a search tries it wherever it tries RejectedWrite.
 const RejectedPartition Kind = "rejected-partition"
@@ -111,6 +112,13 @@ const RejectedPartition Kind = "rejected-partition"
 // records for [Scenario].StallLimit. A search uses this kind only if [Scenario].Faults lists it, because
 // a function that calls log.Fatal at such an error would end the test binary.
 const UnreadablePartition Kind = "unreadable-partition"
+
+// HTTPError responds to one HTTP request with 503 Service Unavailable and does not forward it. It applies
+// to the steps of external.RoundTripper, and to HTTP/1 without TLS through external.Proxy.
+//
+// The application may stop or retry. The process is restarted when it exits, or has not made that call for
+// [Scenario].StallLimit. A search uses this kind only if [Scenario].Faults lists it.
+const HTTPError Kind = "http-error"
 
 // The faults that destroy data. A search uses them only if [Scenario].Faults lists them.
 const (

@@ -16,7 +16,10 @@ import (
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
 
-const rejectedPartition = "rejected-partition:job/Produce/out#1"
+const (
+	rejectedPartition     = "rejected-partition:job/Produce/out#1"
+	rejectedLastPartition = "rejected-last-partition:job/Produce/out#1"
+)
 
 // writer is a job without a client library. It describes each request as in "out-2 out-1".
 type writer struct {
@@ -124,6 +127,14 @@ func TestRejectedPartitionFailsOneBatch(t *testing.T) {
 			writer{acks: -1, requests: always("out-2 out-1", "out-2 out-1")}, rejectedPartition,
 			[]string{"out-1 INVALID_RECORD", ""}, "out-1 out-2 out-2",
 		},
+		"the highest, once": {
+			writer{acks: -1, requests: always("out-0 out-2 out-1", "out-2 out-1")}, rejectedLastPartition,
+			[]string{"out-2 INVALID_RECORD", ""}, "out-0 out-1 out-1 out-2",
+		},
+		"the highest and then the lowest": {
+			writer{acks: -1, requests: always("out-0 out-1", "out-0 out-1")}, rejectedLastPartition + ",rejected-partition:job/Produce/out#2",
+			[]string{"out-1 INVALID_RECORD", "out-0 INVALID_RECORD"}, "out-0 out-1",
+		},
 		"of its own topic": {
 			writer{acks: 1, requests: always("audit-0 audit-1 out-1 out-2")}, rejectedPartition,
 			[]string{"out-1 INVALID_RECORD"}, "audit-0 audit-1 out-2",
@@ -166,7 +177,7 @@ func splitIn(split func(run int) bool) *writer {
 func TestRunWithoutSeveralPartitionsIsNoPass(t *testing.T) {
 	w := splitIn(func(run int) bool { return run > 1 })
 	r := explore.Search(t, w.scenario())
-	require.Equal(t, "0 ["+rejectedPartition+"]", fmt.Sprint(r.Passed, r.NotFired))
+	require.Equal(t, "0 ["+rejectedPartition+" "+rejectedLastPartition+"]", fmt.Sprint(r.Passed, r.NotFired))
 	require.Equal(t, "out-0 out-1", w.stored)
 }
 

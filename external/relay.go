@@ -2,6 +2,7 @@ package external
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"net"
@@ -22,7 +23,7 @@ const (
 )
 
 // relay forwards one connection of a proxy. It holds bytes only while Process.Step decides. It never
-// waits for the rest of a request, so a protocol that it misreads still makes progress.
+// waits for the rest of a request that it forwards, so a protocol that it misreads still makes progress.
 type relay struct {
 	p              *fakekafka.Process
 	name           string
@@ -102,17 +103,23 @@ func (r *relay) admitRequest(data []byte) {
 		}
 	}
 	if name != "" && r.ctx.Err() == nil {
-		begun := make(chan struct{})
+		begun, refused := make(chan struct{}), make(chan struct{})
 		if core.InRun(r.p) && name != "COMMIT" { // which has the content of the step before it
 			r.call.Content = exchangeContent(data)
 		}
-		go r.step(name, r.call, begun)
-		r.await(begun)
+		r.call.HTTP = known && requestLine.Match(data)
+		go r.step(name, r.call, begun, refused)
+		select {
+		case <-begun:
+		case <-refused:
+			r.refuse(data)
+		case <-r.ctx.Done():
+		}
 	}
 }
 
 // step runs an exchange. It has its own goroutine, because both directions must keep moving.
-func (r *relay) step(name string, call core.Call, begun chan<- struct{}) {
+func (r *relay) step(name string, call core.Call, begun, refused chan<- struct{}) {
 	e := &exchange{answered: make(chan struct{}), done: make(chan struct{})}
 	err := core.Step(r.p, r.name+" "+name, call, func() error {
 		r.latest.Store(e)
@@ -122,11 +129,14 @@ func (r *relay) step(name string, call core.Call, begun chan<- struct{}) {
 		}
 		return nil
 	})
-	if err != nil {
+	switch {
+	case errors.Is(err, core.ErrUnavailable):
+		close(refused)
+	case err != nil:
 		r.cut()
-		return
+	default:
+		close(e.done)
 	}
-	close(e.done)
 }
 
 // admitResponse returns when the server's bytes may go to the client or the connection has ended.

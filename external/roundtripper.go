@@ -3,12 +3,14 @@ package external
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
 
 	"github.com/fakekafka/fakekafka/external/internal/stepname"
 	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/core"
 )
 
 // RoundTripper wraps next, or [http.DefaultTransport] if next is nil, so that each request is a step.
@@ -50,11 +52,15 @@ func (t *roundTripper) RoundTrip(req *http.Request) (*http.Response, error) {
 	var resp *http.Response
 	out := req.WithContext(ctx)
 	call := describe(t.p, func() uint32 { return requestContent(out) })
+	call.HTTP = true
 	_, err := step(ctx, t.p, name, call, func() (err error) {
 		sent = true
 		resp, err = t.next.RoundTrip(out)
 		return err
 	})
+	if errors.Is(err, core.ErrUnavailable) {
+		resp, err = unavailable(req), nil
+	}
 	if err != nil || resp == nil {
 		if resp != nil && resp.Body != nil {
 			_ = resp.Body.Close()

@@ -122,9 +122,27 @@ func TestCoreFindsAWholeBatchThatIsParked(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			requireFinding(t, parking(connect, true), rejectedPartition)
-			require.Equal(t, 3, requireCore(t, parking(connect, false)))
+			require.Equal(t, 4, requireCore(t, parking(connect, false)))
 		})
 	}
+}
+
+func TestCoreFindsAWorkerThatChecksOnlyItsFirstRecord(t *testing.T) {
+	t.Parallel()
+	s := parking(func(p *fakekafka.Process) (sender, func(), error) {
+		send, release, err := franzSender()(p)
+		return func(topic string, values ...string) []string {
+			if failed := send(topic, values...); slices.Contains(failed, "a") {
+				return failed
+			}
+			return nil
+		}, release, err
+	}, false)
+	requireFinding(t, s, "rejected-last-partition:worker/Produce/out#1")
+
+	rejects := s.Filter
+	s.Filter = func(f explore.Fault) bool { return rejects(f) && f.Kind != explore.RejectedPartition }
+	require.Equal(t, 2, requireCore(t, s))
 }
 
 func TestRejectedPartitionWithSeveralBrokersAndADataDirectory(t *testing.T) {

@@ -268,3 +268,26 @@ func TestCoreFindsASkippedStep(t *testing.T) {
 		})
 	}
 }
+
+func TestSearchSaysIfNothingFollowedARejectedWrite(t *testing.T) {
+	t.Parallel()
+	const uncovered = "not covered: a commit past a rejected write to out"
+	s := relay(nil)
+	s.Faults = []explore.Kind{explore.RejectedWrite}
+	require.NotContains(t, explore.Search(t, withInput(s, correct, loneFirst[:1])).String(), uncovered, "its exit shows that it stops")
+
+	s = withInput(s, skipsFailed, loneFirst[:1])
+	r := explore.Search(t, s)
+	require.Empty(t, r.Failures)
+	require.Contains(t, r.String(), uncovered)
+
+	s.Test = func(t testing.TB, k *fakekafka.Cluster) {
+		k.Topic("in").Produce(fakekafka.V("1").On(0))
+		k.Go("worker", skipsFailed)
+		k.Requests(fakekafka.Produce).AwaitCount(t, 1)
+		k.Topic("in").Produce(fakekafka.V("2").On(0))
+	}
+	r = explore.Search(t, s)
+	require.Len(t, r.Failures, 1)
+	require.NotContains(t, r.String(), uncovered)
+}

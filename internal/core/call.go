@@ -1,10 +1,16 @@
 package core
 
+import "errors"
+
 // Call tells a search which call an External step is, among those with its name.
 type Call struct {
 	Content uint32 // a hash of at most [ContentBits] bits, or 0 if the content is unknown
 	Lane    uint64 // the goroutine or connection; the calls of one lane have a fixed order
+	HTTP    bool   // the caller turns [ErrUnavailable] into a response
 }
+
+// ErrUnavailable is the result of an HTTP step that is not forwarded and gets the status 503.
+var ErrUnavailable = errors.New("503 Service Unavailable (injected by explore)")
 
 // ContentBits is small, so that a report reveals little about the content.
 const ContentBits = 24

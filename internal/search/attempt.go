@@ -33,6 +33,8 @@ func (a attempt) retry(res result, stuck []string) (next attempt, again bool) {
 	shortWaitExpired := res.limits.Wait > 0 && res.TimedOut()
 	switch {
 	case next.realTime:
+	case res.uncovered != "":
+		return a, false
 	case a.missed(res) && a.misses+1 < replayAttempts:
 		// Batches and timing differ between runs. They must not decide a search or a confirmation.
 		next.misses, next.retries = a.misses+1, max(0, a.retries-1)

@@ -48,7 +48,7 @@ func (s *search) enoughFailures() bool { return s.MaxFailures > 0 && s.confirmed
 // inconclusive reports whether the core was cut against the user's will. The command has no test
 // deadline, and its exit code tells a pass from a cut core for whatever reason.
 func (s *search) inconclusive() bool {
-	if s.report.Tiers[report.Core].Cut+s.report.Tiers[report.Long].Cut == 0 {
+	if s.report.Tiers[report.Core].Cut+s.report.Tiers[report.Long].Cut == s.optionalCut {
 		return false
 	}
 	if s.Command != nil {

@@ -5,25 +5,24 @@ import (
 	"fmt"
 
 	"github.com/fakekafka/fakekafka/internal/search/inject"
-	"github.com/fakekafka/fakekafka/internal/search/schedule"
 )
 
-// learn runs the test without faults and returns its steps. It returns an error if that gives the
+// learn runs the test without faults and keeps its steps. It returns an error if that gives the
 // search nothing to work with. If many is set, it also decides how many runs execute at once.
-func (s *search) learn(many bool) ([]schedule.Visit, error) {
+func (s *search) learn(many bool) error {
 	s.status("running without faults")
 	res, err := s.cleanRun()
 	if err != nil {
-		return nil, err
+		return err
 	}
 	if len(res.Visits) == 0 {
 		advice := "connect it to p.Addrs(), and wait for its result before you stop it"
 		if res.Processes == 0 {
 			advice = "start the application with k.Go or k.Exec, " + advice
 		}
-		return nil, errors.New("no supervised process sent a request; " + advice)
+		return errors.New("no supervised process sent a request; " + advice)
 	}
-	s.clean, s.baseline = res.evidence, res.Baseline
+	s.clean, s.baseline, s.visits = res.evidence, res.Baseline, res.Visits
 	s.slowest = res.Baseline.Took
 	s.report.Truncated = res.Truncated
 	for _, v := range res.Visits {
@@ -32,7 +31,7 @@ func (s *search) learn(many bool) ([]schedule.Visit, error) {
 		}
 	}
 	if err := s.judge.Learn(res.judged, s.report.Steps); err != nil {
-		return nil, err
+		return err
 	}
 	if many && s.baseline.Exclusive && s.Parallel > 1 {
 		s.Parallel = 1
@@ -42,14 +41,14 @@ func (s *search) learn(many bool) ([]schedule.Visit, error) {
 		s.status("running without faults again, to compare the output")
 		second, err := s.cleanRun()
 		if err != nil {
-			return nil, err
+			return err
 		}
 		if err := s.judge.Compare(second.judged); err != nil {
-			return nil, err
+			return err
 		}
 	}
 	s.judge.Confirm()
-	return res.Visits, nil
+	return nil
 }
 
 func (s *search) cleanRun() (result, error) {

@@ -13,10 +13,11 @@ import (
 
 // job is a schedule that waits for its run.
 type job struct {
-	tier   int
-	faults schedule.Schedule
-	full   bool // its faults have their full length
-	slow   bool // it mostly waits for its fault to end, or may be followed by others
+	tier     int
+	faults   schedule.Schedule
+	full     bool // its faults have their full length
+	slow     bool // it mostly waits for its fault to end, or may be followed by others
+	optional bool // see plan.Singles.Optional
 	// If set, ran becomes true unless the job is cut, and passed is called if all of its faults fire
 	// and the test passes.
 	ran    *bool
@@ -35,22 +36,28 @@ func (j *job) then(fn func(result)) {
 }
 
 // queue has the jobs that have not started. Jobs may add others when they pass.
-type queue struct{ quick, slow []job }
+type queue struct{ quick, slow, optional []job }
 
 func (q *queue) add(j job) {
-	if j.slow {
+	switch {
+	case j.optional:
+		q.optional = append(q.optional, j)
+	case j.slow:
 		q.slow = append(q.slow, j)
-	} else {
+	default:
 		q.quick = append(q.quick, j)
 	}
 }
 
-func (q *queue) empty() bool { return len(q.quick)+len(q.slow) == 0 }
+func (q *queue) len() int    { return len(q.quick) + len(q.slow) + len(q.optional) }
+func (q *queue) empty() bool { return q.len() == 0 }
 
 func (q *queue) take(preferSlow bool) (j job) {
 	from := &q.quick
 	if len(q.slow) > 0 && (preferSlow || len(q.quick) == 0) {
 		from = &q.slow
+	} else if len(q.quick) == 0 {
+		from = &q.optional
 	}
 	j, *from = (*from)[0], (*from)[1:]
 	return j
@@ -118,10 +125,10 @@ func (s *search) dispatch(q *queue) {
 // start runs a job on its own goroutine, or counts it as cut.
 func (s *search) start(f *flight, j job, q *queue) {
 	if s.stopped(j.tier) {
-		s.countCut(j.tier, 1)
+		s.settle(j, cut)
 		return
 	}
-	s.progress(j.tier, f.started, f.started+1+len(q.quick)+len(q.slow))
+	s.progress(j.tier, f.started, f.started+1+q.len())
 	if f.byTier[j.tier]++; f.byTier[j.tier] == 1 {
 		f.since[j.tier] = time.Now()
 	}
@@ -157,6 +164,9 @@ func (s *search) tryJob(j job) result {
 // settle counts the final result of a job.
 func (s *search) settle(j job, res result) {
 	s.count(&s.report.Tiers[j.tier], j.faults, res)
+	if j.optional && res.Ending == inject.Cut && res.Failure == nil {
+		s.optionalCut++
+	}
 	if j.ran != nil {
 		*j.ran = res.Ending != inject.Cut
 	}
@@ -173,7 +183,7 @@ func (s *search) settleFailure(one finished) {
 	case s.pace.startOver:
 		return
 	case s.enoughFailures() && s.known(res) < 0: // it ran beside the last one that was wanted
-		s.countCut(one.tier, 1)
+		s.settle(one.job, cut)
 		s.stopped(one.tier)
 		return
 	}

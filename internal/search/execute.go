@@ -18,19 +18,23 @@ import (
 // result is the outcome of one run.
 type result struct {
 	inject.Result
-	judged   *judge.Run
-	evidence *cause.Evidence // of a failed run or the first one; may be nil
-	effort   plan.Effort
-	limits   plan.Limits
-	inBubble bool
-	realTime time.Duration // that it took
+	judged    *judge.Run
+	evidence  *cause.Evidence // of a failed run or the first one; may be nil
+	effort    plan.Effort
+	limits    plan.Limits
+	uncovered string // if set, why the run has neither passed nor failed
+	inBubble  bool
+	realTime  time.Duration // that it took
 }
+
+// cut is the result of a run that did not take place, or was ended early.
+var cut = result{Result: inject.Result{Ending: inject.Cut}}
 
 // run executes one attempt, unless the search has halted.
 func (s *search) run(a attempt) result {
 	c, ok := s.admit(a)
 	if !ok {
-		return result{Result: inject.Result{Ending: inject.Cut}}
+		return cut
 	}
 	leavesBubbles := c != s.settings
 	if leavesBubbles {
@@ -102,7 +106,8 @@ func (s *search) execute(c *settings, faults schedule.Schedule, e plan.Effort) r
 	}
 	res.Result = run.Execute(s.ctx)
 	res.realTime = time.Since(began)
-	if res.Failure != nil || s.clean == nil && len(faults) == 0 {
+	s.excuseParking(&res)
+	if res.Failure != nil || (s.clean == nil && len(faults) == 0) {
 		res.evidence = watcher.Evidence()
 	}
 	return res

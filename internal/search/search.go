@@ -52,7 +52,8 @@ func Run(ctx context.Context, c Config, r Reporter) (*report.Report, error) {
 type search struct {
 	*settings
 	baseline plan.Baseline
-	clean    *cause.Evidence // of the first run; may be nil
+	clean    *cause.Evidence  // of the first run; may be nil
+	visits   []schedule.Visit // of the first run
 	judge    *judge.Judge
 	reporter Reporter
 	ctx      context.Context // ends at the test's deadline, or when the command is interrupted
@@ -67,9 +68,11 @@ type search struct {
 	mu          sync.Mutex
 	report      report.Report
 	logged      time.Time
-	tried       map[uint64]outcome    // by hash of the schedule
-	shortFaults map[uint64]shortFault // by hash of the schedule
+	tried       map[uint64]outcome     // by hash of the schedule
+	shortFaults map[uint64]shortFault  // by hash of the schedule
+	followed    map[schedule.Step]bool // see noteFailedWrite
 	confirmed   int
+	optionalCut int                  // the cut schedules of the core that it does not need
 	uncounted   int                  // runs that do not count against MaxRuns
 	starting    int                  // jobs whose first run Report.Runs does not count yet
 	live        map[*inject.Run]bool // the runs in progress, if the pace is automatic
@@ -90,17 +93,17 @@ func newSearch(ctx context.Context, config Config, r Reporter) (*search, error) 
 	s := &search{
 		settings: c, reporter: r, ctx: ctx, began: time.Now(), logged: time.Now(), cpuAtStart: cpuUsed(),
 		tried: map[uint64]outcome{}, shortFaults: map[uint64]shortFault{}, live: map[*inject.Run]bool{},
+		followed: map[schedule.Step]bool{},
 	}
 	s.judge = judge.New(c.Promises, s.setting)
 	return s, nil
 }
 
 func (s *search) explore() (*report.Report, error) {
-	visits, err := s.learn(true)
-	if err != nil {
+	if err := s.learn(true); err != nil {
 		return nil, err
 	}
-	singles := s.planner.Singles(visits, &s.baseline)
+	singles := s.planner.Singles(s.visits, &s.baseline)
 	s.report.Equivalent = singles.Equivalent
 	s.noteObstacles(singles.Obstacles)
 	for _, k := range s.planner.Faults {
@@ -119,7 +122,7 @@ func (s *search) explore() (*report.Report, error) {
 }
 
 func (s *search) replay(faults schedule.Schedule) (*report.Report, error) {
-	if _, err := s.learn(false); err != nil {
+	if err := s.learn(false); err != nil {
 		return nil, err
 	}
 	s.status("replaying " + faults.String())
@@ -142,6 +145,7 @@ func (s *search) finish() (*report.Report, error) {
 	r := s.report
 	r.Elapsed, r.Stopped = time.Since(s.began), cmp.Or(s.halted, r.Stopped)
 	r.ShortFaults = s.shortFaultsText()
+	r.Uncovered = append(r.Uncovered, s.unfollowedWrites()...)
 	if r.Inconclusive {
 		r.Advice = s.advice()
 	}

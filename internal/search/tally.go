@@ -20,7 +20,14 @@ const (
 
 // count adds the outcome of a schedule to the report.
 func (s *search) count(tier *report.Tier, faults schedule.Schedule, res result) {
+	if res.uncovered != "" {
+		s.noteUncovered(res.uncovered)
+		return
+	}
 	tier.Planned++
+	if res.Ending == inject.Finished {
+		s.noteFailedWrite(res)
+	}
 	s.noteObstacles(res.Obstacles)
 	if res.Fired.HasKind(schedule.UnreadablePartition) {
 		s.report.PollFailed = true
@@ -75,11 +82,12 @@ func hash(s schedule.Schedule) uint64 {
 func (s *search) resetTally() {
 	r := &s.report
 	r.Passed, r.Failed, r.Cut, r.NotFired, r.Stopped, r.Inconclusive, r.Tiers = 0, 0, 0, nil, "", false, nil
-	r.Killed = nil
+	r.Killed, r.Uncovered, s.optionalCut = nil, nil, 0
 	for _, name := range report.TierNames {
 		r.Tiers = append(r.Tiers, report.Tier{Name: name})
 	}
 	clear(s.tried)
+	clear(s.followed)
 	clear(s.shortFaults)
 }
 

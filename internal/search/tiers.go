@@ -20,7 +20,7 @@ type successors struct {
 
 // tryTiers runs the plan in order, as far as the budget allows.
 func (s *search) tryTiers(singles plan.Singles) {
-	core, frozen := s.tryCore(singles.Core)
+	core, frozen := s.tryCore(singles.Core, singles.Optional)
 	s.report.Inconclusive = s.inconclusive()
 	// The core may have moved a failure to a later occurrence.
 	repeats := slices.DeleteFunc(slices.Clone(singles.Repeats), func(faults schedule.Schedule) bool { return s.tried[hash(faults)] != 0 })
@@ -41,7 +41,7 @@ func (s *search) tryTiers(singles plan.Singles) {
 
 // tryCore runs the core, with the urgent follow-ups and the full length of each fault that
 // reached its limit. It returns the outages that it left short because their bubble froze.
-func (s *search) tryCore(singles []schedule.Schedule) (all []successors, frozen []schedule.Schedule) {
+func (s *search) tryCore(singles, optional []schedule.Schedule) (all []successors, frozen []schedule.Schedule) {
 	var q queue
 	// Long runs and chains of follow-ups decide when the core ends, so they start first if others can
 	// run beside them.
@@ -92,6 +92,12 @@ func (s *search) tryCore(singles []schedule.Schedule) (all []successors, frozen 
 			}
 		})
 		q.add(j)
+	}
+	if !beside || s.ownTime { // the follow-ups of the jobs in progress get the budget first
+		s.dispatch(&q)
+	}
+	for _, faults := range optional {
+		q.add(job{tier: report.Core, faults: faults, optional: true})
 	}
 	s.dispatch(&q)
 	for _, next := range moved {

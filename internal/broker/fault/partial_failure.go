@@ -1,7 +1,6 @@
 package fault
 
 import (
-	"math"
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -25,20 +24,23 @@ func failsPart(rule *Rule, r *transport.Request) bool {
 	return rule.Group != "" && hasGroupEntries(r)
 }
 
-// narrow returns the rule that decides which entries of a request fail: for Rule.Lowest a rule with
+// narrow returns the rule that decides which entries of a request fail: for Rule.Choose a rule with
 // that partition, and otherwise the rule itself.
 func (in *Injector) narrow(rule *Rule, req kmsg.Request) *Rule {
-	if !rule.Lowest {
+	if rule.Choose == nil {
 		return rule
 	}
-	lowest := int32(math.MaxInt32)
+	var selected []int32
 	protocol.Filter(req, false, func(e *protocol.Resource) bool {
 		if e.OfPartition && in.matchesResource(rule, e) {
-			lowest = min(lowest, e.Partition)
+			selected = append(selected, e.Partition)
 		}
 		return false
 	})
-	return &Rule{Topic: rule.Topic, Partition: lowest, Group: rule.Group, Action: rule.Action}
+	if len(selected) == 0 {
+		return rule
+	}
+	return &Rule{Topic: rule.Topic, Partition: rule.Choose(selected), Group: rule.Group, Action: rule.Action}
 }
 
 // failsWithinTopic reports whether a Fail rule fails one partition in the response to a request

@@ -31,8 +31,8 @@ type Rule struct {
 	Group     string   // "" for any
 	Client    string   // "" for any
 	Broker    *int32   // nil for any
-	// Lowest makes Fail act only on the lowest of the partitions that it selects in a request.
-	Lowest bool
+	// Choose, if set, makes Fail act on only one of the partitions that it selects in a request.
+	Choose func(partitions []int32) int32
 	// Times is the number of matching requests that the rule acts on, or 0 for all. After is the
 	// number that it skips first.
 	Times, After int

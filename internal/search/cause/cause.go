@@ -103,7 +103,7 @@ func Control(faults schedule.Schedule, steps []schedule.Step) schedule.Schedule 
 	switch effect := schedule.IsEffect(f.Step.API); {
 	case effect && f.Kind == schedule.CrashAfter:
 		f.Kind = schedule.CrashBefore
-	case effect && (f.Kind.LosesResponse() || f.Kind.IsOutage() || f.Kind == schedule.DropConnection || f.Kind.RejectsRecords()):
+	case effect && (f.Kind.LosesResponse() || f.Kind.IsOutage() || f.Kind == schedule.DropConnection || f.Kind.RestartsIdle()):
 		f.Kind = schedule.DropConnection
 	default: // the same fault before the process has done anything
 		first := slices.IndexFunc(steps, func(s schedule.Step) bool { return s.Process == f.Step.Process && schedule.MovesData(s.API) })

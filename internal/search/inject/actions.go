@@ -36,4 +36,7 @@ var actions = map[schedule.Kind]func(*injector, *request) bool{
 	schedule.Hold:                (*injector).stallPastCommits,
 	schedule.CrashAtProgress:     (*injector).crash,
 	schedule.RestartBefore:       (*injector).restartInGap,
+
+	schedule.RejectedLastPartition: (*injector).rejectPermanently,
+	schedule.HTTPError:             beginHTTPError,
 }

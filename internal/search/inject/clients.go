@@ -17,6 +17,7 @@ type client struct {
 	takeaway        *takeaway                  // the latest one
 	permanentErrors map[string]*permanentError // by topic
 	unreadable      *permanentError            // of the latest UnreadablePartition
+	httpError       httpError                  // the latest one
 	dueSignal       func()                     // see redeploy
 }
 

@@ -51,6 +51,8 @@ func (in *injector) callStep(cl *client, name string, call core.Call) *request {
 	defer in.mu.Unlock()
 	byOrder, byContent := in.rec.nameCall(cl.incarnation, name, call)
 	r := in.newRequest(cl, []schedule.Step{byOrder}, byContent, false)
+	r.HTTP = call.HTTP
+	cl.httpError.noteCall(name)
 	if r.fault.Kind != "" && in.rec.calls.namedByContent(name) {
 		r.fault.Call = r.Call
 	}
@@ -72,6 +74,8 @@ func (in *injector) interfere(r *request, after bool) error {
 	switch {
 	case !r.failed:
 		return nil
+	case r.fault.Kind == schedule.HTTPError:
+		return core.ErrUnavailable
 	case after:
 		return injectedError("read", syscall.ECONNRESET)
 	}

@@ -35,7 +35,7 @@ func firesAt(f schedule.Fault, s schedule.Step, divisible bool) bool {
 	switch f.Kind {
 	case schedule.CrashAtProgress, schedule.RestartBefore: // they have triggers of their own
 		return false
-	case schedule.RejectedPartition:
+	case schedule.RejectedPartition, schedule.RejectedLastPartition:
 		return divisible && s.Reaches(f.Step)
 	}
 	return s == f.Step

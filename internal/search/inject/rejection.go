@@ -14,8 +14,8 @@ import (
 )
 
 // permanentError makes one topic reject the writes of one incarnation. As in an outage, the later
-// writes are not steps. For the kinds that reject once, it rejects only the first write, or its lowest
-// partition, and times the others. For UnreadablePartition, it times the fetches with records.
+// writes are not steps. For the kinds that reject once, it rejects only the first write, or one of its
+// partitions, and times the others. For UnreadablePartition, it times the fetches with records.
 type permanentError struct {
 	fault    schedule.Fault
 	attempts int
@@ -38,12 +38,16 @@ func (in *injector) attachPermanentError(f schedule.Fault) {
 	if topic == "" { // no step has this name
 		return
 	}
-	if f.Kind == schedule.RejectedPartition {
+	if f.Kind.RejectsPartition() {
+		choose := slices.Min[[]int32]
+		if f.Kind == schedule.RejectedLastPartition {
+			choose = slices.Max
+		}
 		// The rejected batch does not reach the log, so its sequence numbers stay unused, as on Kafka.
-		core.Of(in.k).FailLowestPartition(topic, wire.Code(f.ErrorCode()), func(call uint64) bool {
+		core.Of(in.k).FailOnePartition(topic, choose, wire.Code(f.ErrorCode()), func(call uint64) bool {
 			in.mu.Lock()
 			defer in.mu.Unlock()
-			return in.rejectedInPart(call) == topic
+			return in.rejectedInPart(call) == topic && in.requests[call].fault.Kind == f.Kind
 		})
 		return
 	}
@@ -57,7 +61,7 @@ func (in *injector) attachPermanentError(f schedule.Fault) {
 
 // rejectedInPart returns the topic of which a call loses one partition, or "". The caller holds mu.
 func (in *injector) rejectedInPart(call uint64) string {
-	if r := in.requests[call]; r != nil && r.fault.Kind == schedule.RejectedPartition {
+	if r := in.requests[call]; r != nil && r.fault.Kind.RejectsPartition() {
 		return r.Resource
 	}
 	return ""
@@ -93,8 +97,13 @@ func (in *injector) rejectPermanently(r *request) bool {
 func (in *injector) restartAfter(r *request, e *permanentError, text string) {
 	cl := r.client
 	in.mu.Lock()
-	isOwnCall := func(v schedule.Visit) bool { return v.Process == r.Process && v.API == fakekafka.External }
-	resumes := cl.group != "" || in.baseline.CommitAfter > 0 || slices.ContainsFunc(in.rec.visits, isOwnCall)
+	mayKeepPosition := func(v schedule.Visit) bool {
+		if e.fault.Kind == schedule.HTTPError { // its HTTP calls are the work itself
+			return v.Process == r.Process && (schedule.IsFetch(v.API) || (v.API == fakekafka.External && !v.HTTP))
+		}
+		return v.Process == r.Process && v.API == fakekafka.External
+	}
+	resumes := cl.group != "" || in.baseline.CommitAfter > 0 || slices.ContainsFunc(in.rec.visits, mayKeepPosition)
 	in.mu.Unlock()
 	// A job that keeps no position and reports success has lost its records. A second run would
 	// hide that.

@@ -23,6 +23,7 @@ type Result struct {
 	Processes int // the number that the test has started
 	// PollFollowed means that records have followed those that came with an UnreadablePartition.
 	PollFollowed bool
+	Redeployed   bool // the search has stopped a process gracefully
 
 	Failure  *Message // the first one
 	Timeline string
@@ -84,6 +85,7 @@ func (r *Run) result() Result {
 		Truncated:    r.rec.truncated,
 		Processes:    len(r.rec.latest),
 		PollFollowed: r.faults.failedPolls.followed,
+		Redeployed:   len(r.faults.redeployed) > 0,
 		Logs:         r.t.log.lines(),
 		Chart:        r.chart,
 	}

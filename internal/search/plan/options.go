@@ -19,6 +19,7 @@ type Options struct {
 	Seed                    uint64
 	Brokers                 int
 	Bubble                  bool
+	Command                 bool     // the command runs the search, so a worker may exit at any error
 	Ordered                 bool     // a promise is about the order of records
 	Promised                []string // the topics that have a promise
 	Complete                []string // those with a promise that no record is missing

@@ -13,9 +13,12 @@ import (
 // Singles are the schedules of one fault, by tier. Each tier is in the order of its yield.
 type Singles struct {
 	Core, Repeats, Setup []schedule.Schedule
-	Equivalent           int
-	Applicable           map[schedule.Kind]bool
-	Obstacles            []string // where and why TakePartitions is not planned; may have duplicates
+	// Optional has the schedules of the core that come after those in Core. A search is conclusive
+	// without them, so a budget that was chosen for Core stays sufficient.
+	Optional   []schedule.Schedule
+	Equivalent int
+	Applicable map[schedule.Kind]bool
+	Obstacles  []string // where and why TakePartitions is not planned; may have duplicates
 }
 
 // class is a row of the core: the first of its kinds that is allowed, at each step with its role.
@@ -125,6 +128,14 @@ func (c *Options) Singles(visits []schedule.Visit, base *Baseline) Singles {
 		plan(&p.Repeats, schedule.RestartBefore, v)
 	}
 
+	for _, v := range slices.Concat(writes, reads) {
+		if c.allows(schedule.HTTPError, v) || (v.HTTP && c.Command && c.hasDefaults()) {
+			plan(&p.Optional, schedule.HTTPError, v)
+		}
+	}
+	for _, v := range firstPartial {
+		plan(&p.Optional, schedule.RejectedLastPartition, v)
+	}
 	for _, spec := range schedule.Kinds {
 		candidates := visits
 		if spec.Kind == schedule.RejectedPartition {

@@ -31,6 +31,7 @@ type Report struct {
 	Serial      string   // why the search stopped executing several runs at once
 	ShortFaults string   // lines about faults that ended before the application had reacted
 	Obstacles   []string // where and why TakePartitions could move no partition
+	Uncovered   []string // what else the runs could not show, and why
 	Notes       []string // what the search cannot show with its settings
 
 	PollFailed  bool // an UnreadablePartition has fired

@@ -78,6 +78,9 @@ func (r *Report) limits() string {
 	if r.PollFailed && !r.PollCovered {
 		b.WriteString("\nnot covered: a commit past a discarded poll; that needs two partitions on one broker, and more input after the first fetch")
 	}
+	for _, text := range r.Uncovered {
+		b.WriteString("\nnot covered: " + text)
+	}
 	if r.Truncated {
 		fmt.Fprintf(&b, "\nnot covered: the steps after the first %d", schedule.MaxSteps)
 	}

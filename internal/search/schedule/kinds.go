@@ -41,6 +41,7 @@ const (
 	UncleanElection     Kind = "unclean-election"
 	CorruptBatch        Kind = "corrupt-batch"
 	UnreadablePartition Kind = "unreadable-partition"
+	HTTPError           Kind = "http-error"
 )
 
 // The kinds that the search derives from others. A scenario cannot select them.
@@ -54,6 +55,8 @@ const (
 	// RestartBefore is a Restart between steps, while the application may hold a buffer. It comes near
 	// the end of the gap that preceded its step in the run without faults; see plan.Gap.
 	RestartBefore Kind = "restart-before"
+	// RejectedLastPartition is a RejectedPartition for the highest partition instead of the lowest.
+	RejectedLastPartition Kind = "rejected-last-partition"
 )
 
 // Defaults returns the kinds that a search uses by default. None of them destroys data.
@@ -145,6 +148,10 @@ var Kinds = []Spec{
 		sentence: "an unclean election lost the records of {process}'s {step}"},
 	{Kind: CorruptBatch, Applies: atFetch, OptIn: true,
 		sentence: "a batch was corrupt at {process}'s {step}"},
+	{Kind: HTTPError, Applies: atHTTP, OptIn: true,
+		sentence: "{process} received 503 Service Unavailable for its {step}"},
+	{Kind: RejectedLastPartition, Applies: hasPartitions, Deferrable: true, derived: true,
+		sentence: "the last of several partitions was rejected with INVALID_RECORD at or after {process}'s {step}"},
 	{Kind: Hold, Applies: atEffect, derived: true,
 		sentence: "{process}'s {step} stalled while its commits went on"},
 	{Kind: CrashAtProgress, Applies: always, derived: true,
@@ -157,6 +164,7 @@ func always(Visit) bool       { return true }
 func atBroker(v Visit) bool   { return v.API != fakekafka.External }
 func atEffect(v Visit) bool   { return IsEffect(v.API) }
 func atProduce(v Visit) bool  { return v.API == fakekafka.Produce }
+func atHTTP(v Visit) bool     { return v.HTTP }
 func atFetch(v Visit) bool    { return v.API == fakekafka.Fetch }
 func canOverlap(v Visit) bool { return inGroup(v) && MovesData(v.API) }
 func inGroup(v Visit) bool    { return v.Group != "" }
@@ -208,7 +216,15 @@ func (k Kind) IsOutage() bool { return k == Outage || k == OutageAfter }
 func (k Kind) RejectsRecords() bool { return k == PermanentError || k.RejectsOnce() }
 
 // RejectsOnce is like RejectsRecords, but the later writes are accepted.
-func (k Kind) RejectsOnce() bool { return k == RejectedWrite || k == RejectedPartition }
+func (k Kind) RejectsOnce() bool { return k == RejectedWrite || k.RejectsPartition() }
+
+// RejectsPartition reports whether the other partitions of the rejected Produce are stored.
+func (k Kind) RejectsPartition() bool { return k == RejectedPartition || k == RejectedLastPartition }
+
+// RestartsIdle reports whether the application may stop at the error, so that the search restarts it.
+func (k Kind) RestartsIdle() bool {
+	return k.RejectsRecords() || k == UnreadablePartition || k == HTTPError
+}
 
 // LosesResponse reports whether the step takes effect, but the application gets an error.
 func (k Kind) LosesResponse() bool { return k == LoseResponse || k == OutageAfter }

@@ -10,6 +10,7 @@ type Visit struct {
 	Step
 	Incarnation    int    // of the process, from 1
 	Call           Call   // zero unless its content is known
+	HTTP           bool   // it is a call for which the search can make up an HTTP response
 	Topic          string // the request's topic, if it has one
 	Group          string // the group that the process had joined
 	Share          bool   // it is a share group

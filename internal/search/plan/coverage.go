@@ -1,0 +1,62 @@
+package plan
+
+import (
+	"slices"
+
+	"github.com/fakekafka/fakekafka/internal/search/schedule"
+)
+
+// This file finds out from the steps of a run what it could not show.
+
+// MayHaveParked returns a write that followed an HTTPError and that the run without faults did not
+// have. It returns "" if there is none, or if the scenario lists that kind.
+func (c *Options) MayHaveParked(fired schedule.Schedule, visits []schedule.Visit, clean []schedule.Visit) string {
+	if !fired.HasKind(schedule.HTTPError) || slices.Contains(c.Faults, schedule.HTTPError) {
+		return ""
+	}
+	usual := map[schedule.Step]bool{}
+	for _, v := range clean {
+		for _, name := range writesOf(v) {
+			usual[name] = true
+		}
+	}
+	for _, v := range visits {
+		for _, name := range writesOf(v) {
+			if v.Recovering && !usual[name] {
+				return name.Resource
+			}
+		}
+	}
+	return ""
+}
+
+// writesOf returns the names of the steps by which a visit may change something.
+func writesOf(v schedule.Visit) (names []schedule.Step) {
+	if !schedule.IsEffect(v.API) || isRead(v) {
+		return nil
+	}
+	for _, part := range v.Parts {
+		names = append(names, part.Name())
+	}
+	return append(names, v.Name())
+}
+
+// NothingFollowed reports whether a consumer received no more input after its write had failed, and
+// repeated that write after a restart. It may have stopped at the error, or skipped the records.
+func NothingFollowed(write schedule.Step, visits []schedule.Visit) bool {
+	consumes, failedIn := false, 0
+	for _, v := range visits {
+		switch {
+		case v.Process != write.Process:
+		case failedIn == 0 && v.Reaches(write):
+			failedIn = v.Incarnation
+		case failedIn == 0:
+			consumes = consumes || schedule.IsFetch(v.API)
+		case v.Incarnation == failedIn && schedule.IsFetch(v.API):
+			return false
+		case v.Incarnation > failedIn && slices.Contains(writesOf(v), write.Name()):
+			return consumes
+		}
+	}
+	return false
+}
