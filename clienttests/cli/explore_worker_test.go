@@ -29,6 +29,8 @@ type relay struct {
 	commitFirst, job, stamp, outbox  bool
 	earliest, commitAtExit, discard  bool
 	noCommit, registry, offsets      string
+	skip, count, buffer              bool
+	parkURL                          string
 	exitAt                           int
 	fetched                          chan struct{} // receives after a Fetch
 }
@@ -48,7 +50,7 @@ func worker(args []string) int {
 	fs.StringVar(&r.brokers, "brokers", os.Getenv("KAFKA_BOOTSTRAP_SERVERS"), "")
 	fs.StringVar(&r.protocol, "protocol", "classic", "classic, consumer, share, or none for no group")
 	fs.StringVar(&r.password, "password", "", "log in as alice, over TLS")
-	fs.StringVar(&r.url, "url", "", "also post each record here, and ignore errors")
+	fs.StringVar(&r.url, "url", "", "also post each record here, ignore errors, and skip the record after a 503")
 	fs.StringVar(&r.registry, "registry", "", "skip a record if this schema registry does not return schema 1")
 	fs.BoolVar(&r.commitFirst, "commit-first", false, "commit before producing")
 	fs.BoolVar(&r.earliest, "earliest", false, "start at the first record if the group has no commit")
@@ -60,6 +62,10 @@ func worker(args []string) int {
 	fs.StringVar(&r.noCommit, "no-commit", "", "do not commit if this file exists")
 	fs.StringVar(&r.offsets, "offsets", "", "keep the offset of partition 0 in this file, and do not commit")
 	fs.IntVar(&r.exitAt, "exit-at", 0, "with -offsets, exit after an empty fetch if this offset is stored")
+	fs.BoolVar(&r.skip, "skip", false, "go on after a failed batch")
+	fs.BoolVar(&r.count, "count", false, "add the size of its batch to each value")
+	fs.BoolVar(&r.buffer, "buffer", false, "commit, and produce only after SIGTERM")
+	fs.StringVar(&r.parkURL, "park-url", "", "post a record here instead of producing it, if -url returns 503")
 	_ = fs.Parse(args)
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
 	defer stop()
@@ -130,10 +136,15 @@ func (r *relay) run(ctx context.Context) error {
 		if r.discard && fetches.Err() != nil && len(records) > 0 {
 			return cl.CommitRecords(ctx, records...)
 		}
+		if r.buffer && len(records) > 0 {
+			err := cl.CommitRecords(ctx, records...)
+			<-ctx.Done()
+			return errors.Join(err, r.handle(cl, records))
+		}
 		if r.job && len(records) > 0 {
 			return r.handle(cl, records[:1])
 		}
-		if err := r.handle(cl, records); err != nil {
+		if err := r.handle(cl, records); err != nil && !r.skip {
 			return err
 		}
 	}
@@ -178,18 +189,29 @@ func (r *relay) handle(cl *kgo.Client, records []*kgo.Record) error {
 		if r.stamp {
 			out.Value = fmt.Appendf(nil, `{"order": %s, "pid": %d}`, in.Value, os.Getpid())
 		}
-		results = append(results, out)
-		if r.url == "" {
+		if r.count {
+			out.Value = fmt.Appendf(nil, `{"order": %s, "of": %d}`, in.Value, len(records))
+		}
+		if postRecord(r.url, in) == http.StatusServiceUnavailable {
+			postRecord(r.parkURL, in)
 			continue
 		}
-		if resp, err := http.Post(r.url, "text/plain", bytes.NewReader(in.Value)); err == nil {
-			resp.Body.Close()
-		}
+		results = append(results, out)
 	}
 	if err := cl.ProduceSync(ctx, results...).FirstErr(); err != nil || r.commitFirst {
 		return err
 	}
 	return commit()
+}
+
+// postRecord returns the status, or 0 after an error, such as that of an empty URL.
+func postRecord(url string, r *kgo.Record) int {
+	resp, err := http.Post(url, "text/plain", bytes.NewReader(r.Value))
+	if err != nil {
+		return 0
+	}
+	resp.Body.Close()
+	return resp.StatusCode
 }
 
 func (r *relay) findsSchema(ctx context.Context) bool {

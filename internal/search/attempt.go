@@ -16,6 +16,8 @@ type attempt struct {
 	effort plan.Effort
 	// exact keeps the effort as it is: the run has no faults, or repeats an earlier one.
 	exact bool
+	// checkPosition is judge.Conditions.CheckPosition.
+	checkPosition time.Duration
 	// retries is how often the schedule may run again because a fault has not fired.
 	retries int
 	// misses counts the runs that had no suitable moment for a deferrable fault.
@@ -58,7 +60,8 @@ func (a attempt) retry(res result, stuck []string) (next attempt, again bool) {
 
 // missed reports whether the attempt's only fault is deferrable, and the run has passed without it.
 func (a attempt) missed(res result) bool {
-	deferrable := len(a.faults) == 1 && a.faults[0].Kind.Spec().Deferrable
+	faults := a.faults.Faults()
+	deferrable := len(faults) == 1 && faults[0].Kind.Spec().Deferrable
 	return deferrable && res.Ending == inject.Finished && res.Failure == nil && !res.Completes(a.faults)
 }
 

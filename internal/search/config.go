@@ -24,6 +24,9 @@ type Config struct {
 	// TB is the test that runs the search, and Command is the command that does. One of them is nil.
 	TB      testing.TB
 	Command Command
+	// StartLate is like Command.Start, but holds back a part of the input. It is nil if the search does
+	// not own the input, or cannot divide it.
+	StartLate func(testing.TB, *fakekafka.Cluster) judge.Workload
 	// Replay, if it is not empty, is the only schedule to run.
 	Replay schedule.Schedule
 
@@ -124,6 +127,8 @@ func (s Config) validate() error {
 	switch {
 	case s.Test == nil && s.Command == nil:
 		return errors.New("Scenario.Test is nil")
+	case s.Replay.HasKind(schedule.LateInput) && s.StartLate == nil:
+		return fmt.Errorf("%s needs fakekafka explore, with several records from -load", schedule.LateInput)
 	case s.MaxFaults < 0 || s.MaxFaults > schedule.MaxLen:
 		return fmt.Errorf("Scenario.MaxFaults is %d; it must be from 1 to %d", s.MaxFaults, schedule.MaxLen)
 	case s.Parallel < 0 || s.Parallel > 1024:

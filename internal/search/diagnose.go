@@ -9,12 +9,12 @@ import "github.com/fakekafka/fakekafka/internal/search/cause"
 // only if that run passes. A loss is blamed unless that run fails without one.
 func (s *search) diagnose(res result) (text, remedy string) {
 	symptom := res.Failure.Symptom
-	found := cause.Explain(symptom, res.Fired, res.Visits, res.evidence, s.clean)
+	found := cause.Explain(symptom, res.Fired.Faults(), res.Visits, res.evidence, s.clean)
 	if found.Kind == cause.Unknown || !symptom.Opaque {
 		return found.Text, string(found.Remedy)
 	}
 	stands := found.Kind != cause.Repeat
-	if faults := cause.Control(res.Fired, s.report.Steps); faults != nil && s.canRepeat(res) {
+	if faults := cause.Control(res.Fired.Faults(), s.report.Steps); faults != nil && s.canRepeat(res) {
 		switch control := s.rerun(faults, res); {
 		case control.signature() == res.signature():
 			again := cause.Explain(symptom, control.Fired, control.Visits, control.evidence, s.clean)

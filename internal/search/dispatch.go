@@ -13,11 +13,14 @@ import (
 
 // job is a schedule that waits for its run.
 type job struct {
-	tier     int
-	faults   schedule.Schedule
-	full     bool // its faults have their full length
-	slow     bool // it mostly waits for its fault to end, or may be followed by others
-	optional bool // see plan.Singles.Optional
+	tier       int
+	faults     schedule.Schedule
+	full       bool          // its faults have their full length
+	slow       bool          // it mostly waits for its fault to end, or may be followed by others
+	optional   bool          // see plan.Singles.Optional
+	checkpoint time.Duration // see plan.Effort; in a trial, the time to wait for one
+	// trial, if set, gets the result of a run without faults, which counts as a schedule only if it is cut.
+	trial func(result)
 	// If set, ran becomes true unless the job is cut, and passed is called if all of its faults fire
 	// and the test passes.
 	ran    *bool
@@ -112,7 +115,7 @@ func (s *search) dispatch(q *queue) {
 		select {
 		case <-due:
 		case one := <-f.results:
-			if s.land(&f, one.job); one.Failure != nil {
+			if s.land(&f, one.job); one.Failure != nil && one.trial == nil {
 				s.announce(one.result, failed)
 				failed = append(failed, one)
 			} else {
@@ -154,7 +157,10 @@ func (s *search) land(f *flight, j job) {
 }
 
 func (s *search) tryJob(j job) result {
-	a := attempt{faults: j.faults, effort: plan.Effort{Full: j.full}}
+	if j.trial != nil {
+		return s.try(attempt{faults: j.faults, checkPosition: j.checkpoint, exact: true})
+	}
+	a := attempt{faults: j.faults, effort: plan.Effort{Full: j.full, Checkpoint: j.checkpoint}}
 	if len(j.faults) == 1 || j.tier == report.Core { // its step did occur once, so it deserves a second chance
 		a.retries = 1
 	}
@@ -163,8 +169,12 @@ func (s *search) tryJob(j job) result {
 
 // settle counts the final result of a job.
 func (s *search) settle(j job, res result) {
+	if j.trial != nil && res.Ending != inject.Cut {
+		j.trial(res)
+		return
+	}
 	s.count(&s.report.Tiers[j.tier], j.faults, res)
-	if j.optional && res.Ending == inject.Cut && res.Failure == nil {
+	if j.optional && res.Ending == inject.Cut {
 		s.optionalCut++
 	}
 	if j.ran != nil {
@@ -197,7 +207,9 @@ func (s *search) settleFailure(one finished) {
 			found = s.investigate(res)
 		}
 	}
-	if res.Failure != nil {
+	if len(found.Schedule) > 0 && len(found.Schedule.Faults()) == 0 { // the trial has passed by chance
+		res.uncovered = lateInputDiffers
+	} else if res.Failure != nil {
 		s.file(found)
 	}
 	s.settle(one.job, res)

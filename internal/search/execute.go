@@ -40,7 +40,7 @@ func (s *search) run(a attempt) result {
 	if leavesBubbles {
 		bubble.EmptyPools()
 	}
-	res := s.execute(c, a.faults, a.effort)
+	res := s.execute(c, a)
 	if leavesBubbles || res.Ending == inject.Frozen {
 		bubble.EmptyPools()
 	}
@@ -75,7 +75,7 @@ func (s *search) noteResult(a attempt, res result) {
 		s.freezes.add(res.Fired)
 	case res.Leaked:
 		s.report.Leaked++
-	case res.Failure == nil && !res.TimedOut():
+	case res.Failure == nil && !res.TimedOut() && len(a.faults.Faults()) == len(a.faults):
 		s.slowest = max(s.slowest, res.Baseline.Took)
 	}
 	if a.shortened && res.Failure == nil && res.Ending == inject.Finished {
@@ -84,27 +84,40 @@ func (s *search) noteResult(a attempt, res result) {
 }
 
 // execute connects one run to its judge and its watcher.
-func (s *search) execute(c *settings, faults schedule.Schedule, e plan.Effort) result {
-	began := time.Now()
+func (s *search) execute(c *settings, a attempt) result {
+	began, faults, e := time.Now(), a.faults, a.effort
+	if !faults.HasKind(schedule.Checkpoint) { // shrinking has removed it
+		e.Checkpoint = 0
+	}
 	res := result{judged: s.judge.NewRun(), effort: e, limits: c.timing.Limits(e, &s.baseline), inBubble: c.bubble}
+	res.judged.Conditions = judge.Conditions{LateInput: faults.HasKind(schedule.LateInput), CheckPosition: a.checkPosition}
 	watcher := cause.NewWatcher(s.recordIDs(), s.clean)
 	run := &inject.Config{
 		TB: c.TB, Name: c.Name, Options: c.Options, Test: c.Test, Finish: res.judged.Finish,
 		Begin:    []func(*inject.Run){(*inject.Run).MarkLog, watcher.Begin, res.judged.Begin},
-		Schedule: faults, Limits: res.limits, Baseline: s.baseline, AnyInstance: e.AnyInstance,
+		Schedule: faults.Faults(), Limits: res.limits, Baseline: s.baseline, AnyInstance: e.AnyInstance,
 		Brokers: c.planner.Brokers, InMemory: c.timing.InMemory, Bubble: c.bubble, Parallel: c.Parallel > 1,
-		Chart: c.HTMLReport != "", RunTimeout: c.RunTimeout, Recovery: c.recovery,
+		Chart: c.HTMLReport != "", RunTimeout: c.RunTimeout + a.checkPosition, Recovery: c.recovery,
 		ChecksMembers: slices.Contains(c.Faults, schedule.TakePartitions),
 	}
 	if c.Command != nil {
+		start := c.Command.Start
+		if res.judged.LateInput {
+			start = c.StartLate
+		}
 		run.Test = func(t testing.TB, k *fakekafka.Cluster) {
-			res.judged.StartWorkload(func() judge.Workload { return c.Command.Start(t, k) })
+			res.judged.StartWorkload(func() judge.Workload { return start(t, k) })
 		}
 	}
 	if s.pace.automatic {
 		run.Begin = append(run.Begin, s.track)
 	}
 	res.Result = run.Execute(s.ctx)
+	for _, f := range faults {
+		if f.Kind == schedule.LateInput || (f.Kind == schedule.Checkpoint && len(res.Fired) > 0) {
+			res.Fired = res.Fired.With(f.Kind)
+		}
+	}
 	res.realTime = time.Since(began)
 	s.excuseParking(&res)
 	if res.Failure != nil || (s.clean == nil && len(faults) == 0) {

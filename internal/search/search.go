@@ -126,10 +126,16 @@ func (s *search) replay(faults schedule.Schedule) (*report.Report, error) {
 		return nil, err
 	}
 	s.status("replaying " + faults.String())
+	checkpoint, ok := s.tryConditions(faults)
+	if !ok {
+		return s.finish()
+	}
+	a := attempt{faults: faults, effort: plan.Effort{Checkpoint: checkpoint}, retries: replayAttempts - 1}
 	// The search may have found the failure with either length.
-	res := s.try(attempt{faults: faults, retries: replayAttempts - 1})
+	res := s.try(a)
 	if res.Failure == nil && s.wasShortened(res) {
-		res = s.try(attempt{faults: faults, effort: plan.Effort{Full: true}, retries: replayAttempts - 1})
+		a.effort.Full = true
+		res = s.try(a)
 	}
 	s.count(&report.Tier{}, faults, res)
 	if res.Failure != nil {

@@ -99,6 +99,7 @@ func (s *search) tryCore(singles, optional []schedule.Schedule) (all []successor
 	for _, faults := range optional {
 		q.add(job{tier: report.Core, faults: faults, optional: true})
 	}
+	s.addConditions(&q, slices.Concat(singles, optional))
 	s.dispatch(&q)
 	for _, next := range moved {
 		all = append(all, *next)

@@ -31,7 +31,7 @@ func (s *search) excuseParking(res *result) {
 // noteFailedWrite records for each write whether any run could have shown that the application skips
 // it after a failure.
 func (s *search) noteFailedWrite(res result) {
-	faults := res.Fired
+	faults := res.Fired.Faults()
 	if len(faults) != 1 || (!faults[0].Kind.RejectsOnce() && faults[0].Kind != schedule.HTTPError) {
 		return
 	}

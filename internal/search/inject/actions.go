@@ -5,7 +5,7 @@ import "github.com/fakekafka/fakekafka/internal/search/schedule"
 // actions cause the faults, and report whether they took effect.
 var actions = map[schedule.Kind]func(*injector, *request) bool{
 	schedule.CrashAfter:          (*injector).crash,
-	schedule.CrashBefore:         (*injector).crash,
+	schedule.CrashBefore:         crashBefore,
 	schedule.LoseResponse:        (*injector).disconnect,
 	schedule.DropConnection:      (*injector).disconnect,
 	schedule.Stall:               (*injector).stall,

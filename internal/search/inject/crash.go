@@ -19,6 +19,18 @@ func (in *injector) crash(r *request) bool {
 	return alive
 }
 
+// crashBefore first holds the step for a checkpoint, if the schedule has that condition. This replaces
+// a stall, because the search cannot see a checkpoint overtake the step.
+func crashBefore(in *injector, r *request) bool {
+	if d := in.limits.Checkpoint; d > 0 {
+		if !in.hold(r.client, d, nil) { // the process has given up, or is done
+			return true
+		}
+		in.rec.note(r.client.process, "the step was held for "+d.String()+" before the crash", false)
+	}
+	return in.crash(r)
+}
+
 // pauseUntilCrash is for a crash that follows a commit. The commit wakes the test, which stops the
 // process, and a graceful flush must not overtake the crash. The timer covers a commit that gets no
 // response.

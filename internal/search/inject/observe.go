@@ -18,6 +18,13 @@ func (r *Run) Cluster() *fakekafka.Cluster { return r.k }
 // Fail fails the run. Failures are grouped by the first line of the text.
 func (r *Run) Fail(m Message) { r.t.add(m) }
 
+// Note adds an event to the timeline.
+func (r *Run) Note(who, text string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.rec.trace.add(who, text, false)
+}
+
 // Running returns the controls of each application that runs or will be restarted.
 func (r *Run) Running() (all []core.Controls) {
 	for _, inc := range r.rec.running() {

@@ -124,7 +124,7 @@ func (in *injector) restartAfter(r *request, e *permanentError, text string) {
 // the records after its last retry. It waits no longer than an outage, and reports false if the
 // incarnation or the test ends first.
 func (in *injector) awaitLastAttempt(cl *client, e *permanentError) bool {
-	longest := max(in.limits.Outage, in.limits.Stall)
+	longest := max(in.limits.Outage, in.limits.Stall) + in.limits.Checkpoint
 	if e.once() { // no run at full length follows, so even a short outage must leave time for a backoff
 		longest += in.limits.Backoff
 	}

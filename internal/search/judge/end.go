@@ -3,9 +3,16 @@ package judge
 // This file polls a run until decide ends it, and acts on that decision.
 
 // awaitEnd waits until the applications have done their work, or have had the time for it. It
-// reports false if the run has been abandoned.
+// reports false if the run has been abandoned, or has no result to judge.
 func (r *Run) awaitEnd() bool {
 	w := newWatch(r)
+	if r.LateInput && !w.releaseInput() {
+		return false
+	}
+	if r.CheckPosition > 0 {
+		w.checkPosition()
+		return false
+	}
 	end := w.await()
 	if end == abandoned {
 		return false
@@ -81,6 +88,7 @@ func (w *watch) record(end decision) {
 	lags := len(w.lags) > 0 || w.neverCommitted()
 	if w.firstRun {
 		w.pace.consumers = w.usage.consumers
+		w.pace.ownPosition = w.usage.fetched && !w.exited && !w.committed
 		w.pace.byResult, w.pace.fetchedAll, w.pace.lags = end != caughtUp, w.fetchedAll, lags
 	} else if end == byResult && lags && w.faults > 0 {
 		w.tally.byResult.Add(1)

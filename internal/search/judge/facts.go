@@ -62,9 +62,10 @@ type pace struct {
 	// input: the changelogs of Quix Streams.
 	uncommitted []string
 	// byResult is set if the lag never reached 0, so that only the result shows the end of a run.
-	byResult   bool
-	fetchedAll bool // in that case, the applications did receive all of their input
-	lags       bool // a group had input that it had not committed
+	byResult    bool
+	fetchedAll  bool // in that case, the applications did receive all of their input
+	ownPosition bool // see Judge.KeepsOwnPosition
+	lags        bool // a group had input that it had not committed
 
 	late bool          // the result changed after the applications had caught up, or they have no group
 	gap  time.Duration // the longest idle time before a change of the result

@@ -41,14 +41,16 @@ func (j *Judge) learning() bool { return !j.learned }
 
 // Run is one run as the judge sees it.
 type Run struct {
-	Judge    // as it was when the run began
+	Judge // as it was when the run began
+	Conditions
 	in       *inject.Run
 	workload Workload // nil under go test
 	traffic  traffic
 	forget   func() // if set, it removes the steps that the judge has caused
 
-	mu     sync.Mutex
-	output output
+	mu       sync.Mutex
+	output   output
+	position Position
 }
 
 // NewRun returns the state for one more run.

@@ -10,6 +10,8 @@ type Workload interface {
 	Settle() time.Duration
 	// Check runs the user's check, if there is one. retry reports whether a later call could succeed.
 	Check() (retry bool, err error)
+	// LoadRest produces the input that the run has held back.
+	LoadRest()
 	// Restart stops the workers that still run, and starts all of them again.
 	Restart()
 	// KeepsExiting returns an error if a worker has exited too often, apart from so many useful exits.

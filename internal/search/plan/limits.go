@@ -46,6 +46,7 @@ type Limits struct {
 	Backoff              time.Duration // for which a permanent error waits for the next attempt
 	Takeover             time.Duration // for which a process is held until another one commits
 	Shutdown             time.Duration // for which a step is held after its process was told to stop
+	Checkpoint           time.Duration // see Effort
 	Wait                 time.Duration // if not zero, it shortens the test's waits
 }
 
@@ -55,6 +56,8 @@ type Effort struct {
 	// Hold, if not zero, bounds every fault, because the test gave up during a longer one.
 	Hold time.Duration
 	Wait time.Duration
+	// Checkpoint, if not zero, is the time within which the application saves its position.
+	Checkpoint time.Duration
 	// AnyInstance lets a fault fire in another process of the same group, which may have been
 	// assigned the partitions this time.
 	AnyInstance bool
@@ -73,7 +76,7 @@ func (c *Timing) Limits(e Effort, base *Baseline) Limits {
 	if !c.OwnOutage { // it ends with the second commit
 		l.Outage = max(l.Outage, 2*base.CommitWindow())
 	}
-	l.Backoff = l.Stall
+	l.Backoff, l.Checkpoint = max(l.Stall, e.Checkpoint), e.Checkpoint
 	stall, outage := l.Stall, l.Outage
 	switch {
 	case c.Bubble:
@@ -96,7 +99,7 @@ func (c *Timing) Limits(e Effort, base *Baseline) Limits {
 		l.Outage = min(l.Outage, outage)
 	}
 	if e.Hold > 0 {
-		for _, d := range []*time.Duration{&l.Delay, &l.Stall, &l.Outage, &l.Backoff, &l.Takeover, &l.Shutdown} {
+		for _, d := range []*time.Duration{&l.Delay, &l.Stall, &l.Outage, &l.Backoff, &l.Takeover, &l.Shutdown, &l.Checkpoint} {
 			*d = min(*d, e.Hold)
 		}
 	}

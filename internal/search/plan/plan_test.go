@@ -170,3 +170,15 @@ func TestUnreadablePartitionIsPlannedOnlyIfListed(t *testing.T) {
 	require.Equal(t, "[unreadable-partition:w/Fetch#1 unreadable-partition:w/Fetch#2]", only(schedule.UnreadablePartition, p.Core))
 	require.Equal(t, "[unreadable-partition:w/Fetch#3]", only(schedule.UnreadablePartition, p.Repeats))
 }
+
+func TestOnlyTheCommandTriesHTTPErrorByDefault(t *testing.T) {
+	call := func(name string, http bool) schedule.Visit {
+		return schedule.Visit{Step: schedule.Step{Process: "w", API: fakekafka.External, Resource: name, Occurrence: 1}, HTTP: http}
+	}
+	visits := append(relayVisits(), call("db", false), call("api", true))
+	inGo, command := planOf(Options{}, false, visits), planOf(Options{Command: true}, false, visits)
+	require.Empty(t, inGo.Optional)
+	require.Equal(t, "[http-error:w/External/api#1]", fmt.Sprint(command.Optional))
+	require.Equal(t, inGo.Core, command.Core)
+	require.Empty(t, planOf(Options{Command: true, Faults: []schedule.Kind{schedule.Stall}}, false, visits).Optional)
+}

@@ -124,7 +124,7 @@ func summarize(schedules []schedule.Schedule) string {
 	var shapes []string
 	counts := map[string]int{}
 	for _, s := range schedules {
-		shape := s.Join(func(f schedule.Fault) string { return fmt.Sprintf("%s at %s", f.Kind, f.Step.API) }, " + ")
+		shape := s.Faults().Join(func(f schedule.Fault) string { return fmt.Sprintf("%s at %s", f.Kind, f.Step.API) }, " + ")
 		if counts[shape]++; counts[shape] == 1 {
 			shapes = append(shapes, shape)
 		}

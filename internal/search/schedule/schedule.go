@@ -3,6 +3,7 @@
 package schedule
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"net/url"
@@ -72,13 +73,18 @@ type Fault struct {
 }
 
 // String returns the fault as KIND:STEP, followed by its call if it has one.
-func (f Fault) String() string { return string(f.Kind) + ":" + f.Step.String() + f.Call.String() }
+func (f Fault) String() string {
+	if f.Kind.IsCondition() {
+		return string(f.Kind)
+	}
+	return string(f.Kind) + ":" + f.Step.String() + f.Call.String()
+}
 
 // Describe returns a sentence such as "worker crashed after its 2nd OffsetCommit (billing)".
 func (f Fault) Describe() string {
 	spec := f.Kind.Spec()
 	if spec == nil {
-		return f.String()
+		return cmp.Or(conditions[f.Kind], f.String())
 	}
 	sentence := spec.sentence
 	if f.Step.API == fakekafka.External && spec.external != "" {
@@ -134,7 +140,9 @@ func Parse(text string) (Schedule, error) {
 		switch {
 		case err != nil:
 			return nil, fmt.Errorf("explore: invalid fault %.200q: %w", part, err)
-		case s.HasStep(f.Step):
+		case f.Kind.IsCondition() && (len(s) == 0 || s.HasKind(f.Kind)):
+			return nil, fmt.Errorf("explore: %s must follow a fault, and can occur only once", f.Kind)
+		case !f.Kind.IsCondition() && s.HasStep(f.Step):
 			return nil, fmt.Errorf("explore: the schedule has two faults at step %.200s", f.Step)
 		case len(s) == MaxLen:
 			return nil, fmt.Errorf("explore: the schedule has more than %d faults", MaxLen)
@@ -145,6 +153,9 @@ func Parse(text string) (Schedule, error) {
 }
 
 func parseFault(text string) (f Fault, err error) {
+	if k := Kind(text); k.IsCondition() {
+		return Fault{Kind: k}, nil
+	}
 	kind, rest, _ := strings.Cut(text, ":")
 	rest, occurrence, _ := strings.Cut(rest, "#")
 	occurrence, call, hasCall := strings.Cut(occurrence, "@")

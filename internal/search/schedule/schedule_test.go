@@ -40,3 +40,15 @@ func TestOrdinals(t *testing.T) {
 		require.Equal(t, want+" Produce", Step{API: fakekafka.Produce, Occurrence: n}.Phrase())
 	}
 }
+
+func TestConditionsFollowAFault(t *testing.T) {
+	const fault = "rejected-write:w/Produce/out#1"
+	s, err := Parse(fault + ", late-input,checkpoint")
+	require.NoError(t, err)
+	require.Equal(t, fault+",late-input,checkpoint", s.String())
+	require.Equal(t, fault, s.Faults().String())
+	for _, text := range []string{"late-input", "checkpoint," + fault, fault + ",checkpoint,checkpoint", "late-input:w/Fetch/in#1"} {
+		_, err := Parse(text)
+		require.Error(t, err, text)
+	}
+}

@@ -17,6 +17,7 @@ import (
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/cmdline"
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/console"
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/explorer"
+	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/load"
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/server"
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/search/judge"
@@ -89,7 +90,7 @@ func (f *Command) resolve(log *slog.Logger) (explorer.Config, error) {
 		c.Scenario.Options = append(c.Scenario.Options, fakekafka.DataDir(cluster.DataDir))
 	}
 	c.ReplayCommand = func(schedule string) []shell.Line { return f.replayCommand(os.Args[0], schedule) }
-	c.Prepare = preparer(cluster, c.Scenario.Promises)
+	c.Prepare, c.DivisibleInput = preparer(cluster, c.Scenario.Promises), cluster.Input.Divisible()
 	c.WriteTLSFiles = func(k *fakekafka.Cluster, dir string) (bool, error) {
 		if !server.UsesTLS(k) {
 			return false, nil
@@ -103,15 +104,15 @@ func (f *Command) resolve(log *slog.Logger) (explorer.Config, error) {
 
 // preparer returns the function that starts a run's schema registry, loads its input, and creates the
 // topics of the promises.
-func preparer(c *server.Config, promises []judge.Promise) func(*fakekafka.Cluster) error {
+func preparer(c *server.Config, promises []judge.Promise) func(*fakekafka.Cluster, *load.Late) error {
 	var first sync.Once
 	report := func(topics []string, partitions int) {
 		first.Do(func() {
 			c.Log.Info(fmt.Sprintf("the input gets %d partitions; -topic %s:N sets another number", partitions, topics[0]), "topics", strings.Join(topics, ","))
 		})
 	}
-	return func(k *fakekafka.Cluster) error {
-		partitions, err := c.Input.AppendSpread(k, slices.ContainsFunc(promises, needsOrder), func() error {
+	return func(k *fakekafka.Cluster, late *load.Late) error {
+		partitions, err := c.Input.AppendSpread(k, late, slices.ContainsFunc(promises, needsOrder), func() error {
 			_, err := server.StartRegistry(k, c.Spec.Registry)
 			return err
 		}, report)
@@ -139,7 +140,7 @@ func (f *Command) probe(c *explorer.Config, cluster *server.Config) error {
 	if err := f.fixAddresses(c, &cluster.Spec, k, cluster.Log); err != nil || cluster.DataDir != "" {
 		return err
 	}
-	return c.Prepare(k)
+	return c.Prepare(k, nil)
 }
 
 // warningsOnly drops the records below the warning level.

@@ -16,6 +16,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/load"
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/program"
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/search"
@@ -38,8 +39,10 @@ type Config struct {
 	// OffsetReset leaves a restarted worker to its own auto.offset.reset.
 	OffsetReset bool
 
-	// Prepare creates the topics and loads the input of a run.
-	Prepare func(*fakekafka.Cluster) error
+	// Prepare creates the topics and loads the input of a run. It leaves a part to late, unless that is nil.
+	Prepare func(k *fakekafka.Cluster, late *load.Late) error
+	// DivisibleInput is set if there may be such a part.
+	DivisibleInput bool
 	// WriteTLSFiles writes the clients' files into dir, and reports whether the cluster needs them.
 	WriteTLSFiles func(k *fakekafka.Cluster, dir string) (bool, error)
 
@@ -98,6 +101,9 @@ func Search(ctx context.Context, c Config) (*report.Report, error) {
 	scenario := c.Scenario
 	scenario.Name, scenario.Command = strings.Join(c.Command, " "), command{s}
 	scenario.Options = append(slices.Clone(scenario.Options), fakekafka.WaitLimit(c.WaitLimit))
+	if c.DivisibleInput {
+		scenario.StartLate = command{s}.startLate
+	}
 	if c.FixedAddresses {
 		s.fixed = newFixedAddresses(s)
 		scenario.Options = append(scenario.Options, s.fixed.option())

@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/load"
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/program"
 	"github.com/fakekafka/fakekafka/external"
 	"github.com/fakekafka/fakekafka/fakekafka"
@@ -24,7 +25,8 @@ type run struct {
 	*shared
 	t     testing.TB
 	k     *fakekafka.Cluster
-	first bool // it is the first run, which has no faults
+	late  *load.Late // nil unless the run holds back input
+	first bool       // it is the first run, which has no faults
 
 	number      int
 	dir, tlsDir string
@@ -41,7 +43,17 @@ type run struct {
 // grouped by their message and name no line of this package.
 func (c command) Start(t testing.TB, k *fakekafka.Cluster) judge.Workload {
 	t.Helper()
-	r := &run{shared: c.shared, t: t, k: k, first: !c.learned.Load()}
+	return c.start(t, k, nil)
+}
+
+func (c command) startLate(t testing.TB, k *fakekafka.Cluster) judge.Workload {
+	t.Helper()
+	return c.start(t, k, new(load.Late))
+}
+
+func (c command) start(t testing.TB, k *fakekafka.Cluster, late *load.Late) judge.Workload {
+	t.Helper()
+	r := &run{shared: c.shared, t: t, k: k, late: late, first: !c.learned.Load()}
 	if !c.admit(r) {
 		t.SkipNow()
 	}
@@ -97,7 +109,7 @@ func (r *run) prepare() error {
 	} else if written {
 		r.tlsDir = tlsDir
 	}
-	if err := r.Prepare(r.k); err != nil {
+	if err := r.Prepare(r.k, r.late); err != nil {
 		return err
 	}
 	var err error

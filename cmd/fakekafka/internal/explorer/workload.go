@@ -17,6 +17,11 @@ func (w workload) Check() (retry bool, _ error) {
 	return !cannotRun(w.r.Check, err) && w.r.ctx.Err() == nil, err
 }
 
+func (w workload) LoadRest() {
+	w.r.t.Helper()
+	w.r.require(w.r.late.Produce())
+}
+
 func (w workload) Restart() {
 	w.r.t.Helper()
 	for _, worker := range w.r.workers {

@@ -25,8 +25,9 @@ type layout struct {
 
 // AppendSpread produces the records after those that the topics already have, for a run of a search.
 // It changes nothing in the input, so runs can call it concurrently. It calls report if it chooses the
-// partitions of the input, and returns the number of partitions for further topics.
-func (in *Input) AppendSpread(k *fakekafka.Cluster, ordered bool, startRegistry func() error, report func(topics []string, partitions int)) (int, error) {
+// partitions of the input, and returns the number of partitions for further topics. If late is not
+// nil, it gets the second half of each partition's records.
+func (in *Input) AppendSpread(k *fakekafka.Cluster, late *Late, ordered bool, startRegistry func() error, report func(topics []string, partitions int)) (int, error) {
 	var chosen layout
 	prepare := func() error {
 		if err := startRegistry(); err != nil || in.partitionsGiven {
@@ -44,7 +45,11 @@ func (in *Input) AppendSpread(k *fakekafka.Cluster, ordered bool, startRegistry 
 		return nil
 	}
 	err := in.each(k, prepare, func(t *topicLoad, topic *fakekafka.TopicHandle, _ fakekafka.TopicInfo) error {
-		return in.produce(topic, t.records.Len(), chosen.place(topic.Name(), t.records.Cursor().Next))
+		records := func() recordSource { return chosen.place(topic.Name(), t.records.Cursor().Next) }
+		if late != nil && topic.Name() != schemas.Topic {
+			return late.divide(in, topic, records)
+		}
+		return in.produce(topic, t.records.Len(), records())
 	})
 	return cmp.Or(chosen.partitions, in.partitions), err
 }
@@ -124,9 +129,7 @@ func (in *Input) usageOf(topic string, e schemas.Encoder) (u usage) {
 	var first []byte
 	records := in.topics[topic].records.Cursor()
 	for r, err := records.Next(); err == nil; r, err = records.Next() {
-		if !r.KeyForm.Binary {
-			r.Key, _ = e.Encode(topic, schemas.Key, r.KeyForm.Schema, r.Key, r.Headers) // the load reports an error
-		}
+		r.Key = encodedKey(topic, e, r)
 		if _, keyed := in.Partitioner.Partition(r.Key, 1); !keyed {
 			u.keyless++
 			continue
@@ -141,6 +144,15 @@ func (in *Input) usageOf(topic string, e schemas.Encoder) (u usage) {
 		}
 	}
 	return u
+}
+
+// encodedKey returns the key that the partitioner sees.
+func encodedKey(topic string, e schemas.Encoder, r jsonl.Record) []byte {
+	if r.KeyForm.Binary {
+		return r.Key
+	}
+	key, _ := e.Encode(topic, schemas.Key, r.KeyForm.Schema, r.Key, r.Headers) // the load reports an error
+	return key
 }
 
 // filled returns how many of n partitions get records.

@@ -1,0 +1,47 @@
+package cli
+
+import (
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
+)
+
+func TestExploreContinuesTheInputAfterAFault(t *testing.T) {
+	long.Only(t)
+	t.Parallel()
+	const flags = "-out out -core -faults rejected-write -stall-limit 3s -wait-limit 20s -parallel 3"
+	const released, late = "rejected-write:worker/Produce/out#1", "rejected-write:worker/Produce/out#1,late-input"
+	for name, c := range map[string]struct {
+		flags, worker string
+		code          int
+		text          string
+	}{
+		"skips a batch":               {"", "-skip", 1, late},
+		"stops":                       {"", "", 0, "2 schedules passed"},
+		"depends on batches":          {"", "-count", 0, "not covered: input that arrives after a fault"},
+		"budget of the released core": {"-max-runs 3", "", 0, "cut by -max-runs"},
+		"replay":                      {"-replay " + late, "", 0, "1 schedule passed"},
+		"released replay":             {"-replay " + released, "-skip", 0, "no input followed it"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			explores(t, flags+" "+c.flags, relayCommand(strings.Fields(c.worker)...), c.code, c.text)
+		})
+	}
+}
+
+func TestExploreJudgesA503UnlessTheRecordMayBeParked(t *testing.T) {
+	long.Only(t)
+	t.Parallel()
+	server := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
+	t.Cleanup(server.Close)
+	flags := "-out out -stall-limit 1s -wait-limit 10s -parallel 4 -replay http-error:worker/External/api+POST+%2Fevents#1 -proxy api=" + server.Listener.Addr().String()
+	drops := relayCommand("-job", "-url", "http://{proxy:api}/events")
+	parks := relayCommand("-job", "-url", "http://{proxy:api}/events", "-park-url", "http://{proxy:api}/parked")
+	explores(t, flags, drops, 1, "503 Service Unavailable", "records are missing")
+	explores(t, flags, parks, 3, "not covered: http-error, because the worker then wrote to", "/parked")
+	explores(t, flags+" -faults default,http-error", parks, 1, "records are missing")
+}
