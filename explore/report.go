@@ -70,7 +70,7 @@ type Tier struct {
 type Failure struct {
 	// Schedule is the smallest schedule found. It is empty if the test also fails without a fault.
 	Schedule Schedule
-	// Confirmed reports that three replays in a row failed in the same way.
+	// Confirmed reports that three replays failed in the same way.
 	Confirmed bool
 	// Site is the file and line of the failed assertion, if it is known.
 	Site string

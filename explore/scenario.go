@@ -42,7 +42,8 @@ type Scenario struct {
 
 	// StallLimit is how long a [Stall] waits for a commit. The default is 6 seconds, or longer than the
 	// commit interval of the run without faults. If every process uses an adapter over TCP, the core
-	// then tries a shorter stall first.
+	// then tries a shorter stall first. If set, it also limits the wait for the checkpoint of a
+	// consumer without a group, which is otherwise 33 seconds.
 	StallLimit time.Duration
 	// OutageLimit is how long an outage waits for the application to react. The default is 6 minutes
 	// in a bubble and 35 seconds over TCP, or longer than two commit intervals. Over TCP, the core then
@@ -65,6 +66,6 @@ type Scenario struct {
 	// in a bubble and 2 minutes over TCP. The time spent in faults does not count.
 	RunTimeout time.Duration
 	// Parallel is how many runs execute at once, at most 1024. The default is 1, because runs may
-	// share a database. A failure is replayed with no other run beside it.
+	// share a database. The first replay of a failure has no other run beside it.
 	Parallel int
 }

@@ -28,7 +28,8 @@ func (s Step) String() string {
 	return f.Step.String() + f.Call.String()
 }
 
-// Fault is one kind of fault at one step.
+// Fault is one kind of fault at one step. A schedule may end with a condition such as "checkpoint",
+// which has a zero Step.
 type Fault struct {
 	Kind Kind
 	Step Step

@@ -24,3 +24,12 @@ func TestExploreFindsASkippedFinalFlush(t *testing.T) {
 	collects("skips", "-core -faults restart", 1, "-replay '"+restart, "records are missing")
 	collects("flushes", "-replay "+restart, 0, "1 schedule passed")
 }
+
+func TestExploreLeadsWithCommitsWithoutOutput(t *testing.T) {
+	long.Only(t)
+	t.Parallel()
+	const lead = "the run without faults failed: the worker committed its input, but "
+	explores(t, "-out out", relayCommand("-buffer"), 2, lead+"wrote its output only when it was stopped")
+	explores(t, "-topic out -check false", relayCommand("-buffer"), 2, lead+"sent nothing")
+	explores(t, "-topic out -check false", relayCommand(), 2, "the run without faults failed: the check command failed")
+}

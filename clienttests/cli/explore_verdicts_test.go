@@ -45,3 +45,9 @@ func TestExploreJudgesA503UnlessTheRecordMayBeParked(t *testing.T) {
 	explores(t, flags, parks, 3, "not covered: http-error, because the worker then wrote to", "/parked")
 	explores(t, flags+" -faults default,http-error", parks, 1, "records are missing")
 }
+
+func TestExploreLeadsWithARefusedVersion(t *testing.T) {
+	long.Only(t)
+	t.Parallel()
+	explores(t, "-out out", relayCommand("-old"), 2, `the run without faults failed: client "worker" on listener PLAINTEXT was disconnected: Fetch v3`)
+}

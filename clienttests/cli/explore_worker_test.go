@@ -8,6 +8,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"net"
 	"net/http"
 	"os"
 	"os/signal"
@@ -21,6 +22,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"github.com/twmb/franz-go/pkg/sasl/plain"
 	"github.com/twmb/franz-go/pkg/sr"
+
+	"github.com/fakekafka/fakekafka/internal/testkit/rawclient"
 )
 
 // relay is the child process of the explore tests. It copies the topic "in" to the topic "out".
@@ -29,7 +32,7 @@ type relay struct {
 	commitFirst, job, stamp, outbox  bool
 	earliest, commitAtExit, discard  bool
 	noCommit, registry, offsets      string
-	skip, count, buffer              bool
+	skip, count, buffer, old         bool
 	parkURL                          string
 	exitAt                           int
 	fetched                          chan struct{} // receives after a Fetch
@@ -66,6 +69,7 @@ func worker(args []string) int {
 	fs.BoolVar(&r.count, "count", false, "add the size of its batch to each value")
 	fs.BoolVar(&r.buffer, "buffer", false, "commit, and produce only after SIGTERM")
 	fs.StringVar(&r.parkURL, "park-url", "", "post a record here instead of producing it, if -url returns 503")
+	fs.BoolVar(&r.old, "old", false, "send the Fetch of Kafka 0.10.2, and exit")
 	_ = fs.Parse(args)
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
 	defer stop()
@@ -115,6 +119,13 @@ func (r *relay) options() []kgo.Opt {
 func (r *relay) run(ctx context.Context) error {
 	if !slices.Contains([]string{"classic", "consumer", "share", "none"}, r.protocol) {
 		return errors.New("unknown protocol")
+	}
+	if r.old {
+		conn, err := net.Dial("tcp", r.brokers)
+		if err == nil {
+			_, err = rawclient.RoundTrip(conn, "worker", &kmsg.FetchRequest{Version: 3})
+		}
+		return err
 	}
 	r.fetched = make(chan struct{}, 1)
 	cl, err := kgo.NewClient(append(r.options(), kgo.WithHooks(r))...)

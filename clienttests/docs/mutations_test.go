@@ -72,10 +72,6 @@ const (
 	committed      = `cause: worker committed offset \d of orders-0 `
 	committedEarly = committed + `while .* not yet written to receipts`
 	ignoredError   = committed + `although its Produce to receipts had failed`
-
-	// If the commit does not wait for the write, either can come first. A rejection that comes first
-	// looks like an ignored error, and the stall then shows the difference.
-	didNotWait = committedEarly + `|` + ignoredError + `(?s:.*)also fails with: stall`
 )
 
 var mutations = []mutation{
@@ -88,7 +84,7 @@ var mutations = []mutation{
 		},
 	},
 	{
-		name: "marks first, with automatic commits", test: "TestNoLoss", want: didNotWait,
+		name: "marks first, with automatic commits", test: "TestNoLoss", want: committedEarly,
 		cells: map[string]cell{
 			franzGo: replace(franzCommit, "return nil").and(franzWrite, "cl.MarkCommitRecords(orders...)\n"+franzWrite).
 				and(franzConfig, "kgo.AutoCommitMarks(),"),
@@ -122,7 +118,7 @@ var mutations = []mutation{
 		},
 	},
 	{
-		name: "does not wait for the acknowledgement", test: "TestNoLoss", want: didNotWait,
+		name: "does not wait for the acknowledgement", test: "TestNoLoss", want: committedEarly,
 		cells: map[string]cell{
 			franzGo:   replace(franzWrite+returnError, "for _, r := range results { cl.Produce(ctx, r, nil) }\n"),
 			ibmSarama: replace(saramaWrite+returnError, "go h.producer.SendMessage(result)\n"),
@@ -130,7 +126,7 @@ var mutations = []mutation{
 		},
 	},
 	{
-		name: "asks for no acknowledgement", test: "TestNoLoss", want: committedEarly,
+		name: "asks for no acknowledgement", test: "TestNoLoss", want: committedEarly + `.*acks=0`,
 		cells: map[string]cell{
 			franzGo:   replace(franzConfig, franzConfig+"kgo.RequiredAcks(kgo.NoAck()), kgo.DisableIdempotentWrite(),"),
 			ibmSarama: replace("sarama.WaitForAll", "sarama.NoResponse"),

@@ -79,3 +79,9 @@ func TestCheckpointBeyondTheLimitIsNotCovered(t *testing.T) {
 	s.StallLimit = 70 * time.Second
 	requireFinding(t, s, rejectedWrite)
 }
+
+func TestCauseOfALossBehindACheckpoint(t *testing.T) {
+	s := checkpointing(10*time.Second, sendAndForget)
+	require.Contains(t, causeOf(t, s, rejectedWrite+",checkpoint"), "did not send 2 records again after its Produce to out had failed")
+	require.Contains(t, causeOf(t, s, "crash-before:worker/Produce/out#1,checkpoint"), "crashed while 2 records were not yet written to out")
+}

@@ -107,6 +107,8 @@ func TestRemedies(t *testing.T) {
 		{"buffered sends", cause.AwaitSend, atLeastOnce, buffering(false), buffering(true), afterCommit, nil},
 		{"mark before the send", cause.AwaitSend, atLeastOnce,
 			marking(forward, false), marking(forward, true), "stall:worker/Produce/out#1", nil},
+		{"acks=0", cause.RequireAcks, atLeastOnce,
+			inOrder(forward, kgo.RequiredAcks(kgo.NoAck()), kgo.DisableIdempotentWrite()), inOrder(forward), "permanent-error:worker/Produce/out#1", holdNothing},
 		{"mark before the step", cause.AwaitStep, mails,
 			marking(m.handle, false), marking(m.handle, true), "stall:worker/External/mail#1", nil},
 		{"pool of sends", cause.AwaitEarlierSends, atLeastOnce,
@@ -201,4 +203,26 @@ func TestReportShowsAFailedAttemptToPark(t *testing.T) {
 	timeline := explore.Search(t, s).Failures[0].Timeline
 	require.Equal(t, 1, strings.Count(timeline, "failed in the outage"), timeline)
 	require.Regexp(t, `(?s)Produce \(dlq\) failed in the outage.*OffsetCommit`, timeline)
+}
+
+// The worker has two bugs. With Restart, the search meets the less likely fault first.
+func TestOneFailureShowsEachCauseWithTheLikeliestFaultFirst(t *testing.T) {
+	t.Parallel()
+	s := promising(explore.AtLeastOnce)(batches(func(ctx context.Context, p *fakekafka.Process, cl *kgo.Client, records []*kgo.Record) error {
+		for _, r := range records {
+			if ctx.Err() == nil {
+				_ = forward(p, cl, r)
+			}
+		}
+		return cl.CommitRecords(p.Context(), records...)
+	}, kgo.DisableAutoCommit()))
+	s.Faults, s.MaxFailures = []explore.Kind{explore.PermanentError, explore.RejectedWrite, explore.Restart}, 2
+	r := explore.Search(t, s)
+	require.Len(t, r.Failures, 1)
+	require.Zero(t, r.Tiers[0].Cut, "two causes are one failure")
+	f := r.Failures[0]
+	require.True(t, f.Confirmed)
+	require.Equal(t, "restart:worker/Produce/out#1", f.Schedule.String())
+	require.Regexp(t, `(?s)\n  cause: .*`+string(cause.CommitHandled)+`.*another cause: .*`+string(cause.HandleFailedSend), f.String())
+	require.Equal(t, 1, strings.Count(f.String(), string(cause.HandleFailedSend)))
 }

@@ -18,6 +18,8 @@ type attempt struct {
 	exact bool
 	// checkPosition is judge.Conditions.CheckPosition.
 	checkPosition time.Duration
+	// interrupt, if set, cuts a run of the command when it is closed.
+	interrupt <-chan struct{}
 	// retries is how often the schedule may run again because a fault has not fired.
 	retries int
 	// misses counts the runs that had no suitable moment for a deferrable fault.

@@ -27,6 +27,8 @@ type Config struct {
 	// StartLate is like Command.Start, but holds back a part of the input. It is nil if the search does
 	// not own the input, or cannot divide it.
 	StartLate func(testing.TB, *fakekafka.Cluster) judge.Workload
+	// SeparatesRuns is set if the command gives each run its own directory or number.
+	SeparatesRuns bool
 	// Replay, if it is not empty, is the only schedule to run.
 	Replay schedule.Schedule
 

@@ -5,66 +5,11 @@ import (
 	"slices"
 	"time"
 
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/search/inject"
 	"github.com/fakekafka/fakekafka/internal/search/plan"
 	"github.com/fakekafka/fakekafka/internal/search/report"
-	"github.com/fakekafka/fakekafka/internal/search/schedule"
 )
-
-// job is a schedule that waits for its run.
-type job struct {
-	tier       int
-	faults     schedule.Schedule
-	full       bool          // its faults have their full length
-	slow       bool          // it mostly waits for its fault to end, or may be followed by others
-	optional   bool          // see plan.Singles.Optional
-	checkpoint time.Duration // see plan.Effort; in a trial, the time to wait for one
-	// trial, if set, gets the result of a run without faults, which counts as a schedule only if it is cut.
-	trial func(result)
-	// If set, ran becomes true unless the job is cut, and passed is called if all of its faults fire
-	// and the test passes.
-	ran    *bool
-	passed func(result)
-}
-
-// then makes the job also call fn when it passes.
-func (j *job) then(fn func(result)) {
-	first := j.passed
-	j.passed = func(res result) {
-		if first != nil {
-			first(res)
-		}
-		fn(res)
-	}
-}
-
-// queue has the jobs that have not started. Jobs may add others when they pass.
-type queue struct{ quick, slow, optional []job }
-
-func (q *queue) add(j job) {
-	switch {
-	case j.optional:
-		q.optional = append(q.optional, j)
-	case j.slow:
-		q.slow = append(q.slow, j)
-	default:
-		q.quick = append(q.quick, j)
-	}
-}
-
-func (q *queue) len() int    { return len(q.quick) + len(q.slow) + len(q.optional) }
-func (q *queue) empty() bool { return q.len() == 0 }
-
-func (q *queue) take(preferSlow bool) (j job) {
-	from := &q.quick
-	if len(q.slow) > 0 && (preferSlow || len(q.quick) == 0) {
-		from = &q.slow
-	} else if len(q.quick) == 0 {
-		from = &q.optional
-	}
-	j, *from = (*from)[0], (*from)[1:]
-	return j
-}
 
 // finished is a job and its result.
 type finished struct {
@@ -77,6 +22,7 @@ type finished struct {
 // flight is the jobs that have started and whose results have not been received.
 type flight struct {
 	results   chan finished
+	interrupt chan struct{} // closed when a failure waits for its replays
 	all, slow int
 	started   int
 	byTier    [len(report.TierNames)]int
@@ -84,22 +30,19 @@ type flight struct {
 }
 
 // dispatch runs the queue until it is empty. All results are handled on the calling goroutine. After
-// a failure no job starts until the others have ended, so that the failure is replayed alone.
+// a new failure no job starts until the others have ended, so that its first replay runs alone.
 func (s *search) dispatch(q *queue) {
-	f := flight{results: make(chan finished, s.Parallel)}
+	f := flight{results: make(chan finished, s.Parallel), interrupt: make(chan struct{})}
 	var failed []finished
 	for !q.empty() || f.all > 0 || len(failed) > 0 {
 		var due <-chan time.Time
 		switch wait := s.delay(); {
 		case len(failed) > 0 && f.all == 0:
-			// The first of several equal failures is replayed, so it should be a short one.
-			slices.SortFunc(failed, func(a, b finished) int {
-				return cmp.Or(cmp.Compare(a.limits.Of(a.faults[0].Kind), b.limits.Of(b.faults[0].Kind)), cmp.Compare(a.number, b.number))
-			})
+			slices.SortFunc(failed, compareFailures)
 			for _, one := range failed {
 				s.settleFailure(one)
 			}
-			failed = nil
+			failed, f.interrupt = nil, make(chan struct{})
 			continue
 		case len(failed) > 0:
 			s.showWait(len(failed), f.all)
@@ -115,14 +58,41 @@ func (s *search) dispatch(q *queue) {
 		select {
 		case <-due:
 		case one := <-f.results:
-			if s.land(&f, one.job); one.Failure != nil && one.trial == nil {
+			s.land(&f, one.job)
+			switch {
+			case one.Ending == inject.Cut && concurrent.Closed(one.interrupt):
+				q.add(one.job)
+			case one.Failure == nil || one.trial != nil:
+				s.settle(one.job, one.result)
+			case !s.needsReplays(one.result):
+				s.settleFailure(one)
+			default:
+				if len(failed) == 0 {
+					close(f.interrupt)
+				}
 				s.announce(one.result, failed)
 				failed = append(failed, one)
-			} else {
-				s.settle(one.job, one.result)
 			}
 		}
 	}
+}
+
+// compareFailures puts likely and short faults first. The first of several equal failures is replayed,
+// and leads the report.
+func compareFailures(a, b finished) int {
+	return cmp.Or(
+		cmp.Compare(a.Fired.Rarity(), b.Fired.Rarity()),
+		cmp.Compare(a.limits.Of(a.faults[0].Kind), b.limits.Of(b.faults[0].Kind)),
+		cmp.Compare(a.number, b.number),
+	)
+}
+
+// givesWay reports whether a job is interrupted for the replays of a failure, and runs again after
+// them. Only the command can end a run at any time. A long fault gives way only if that failure may end
+// the search, because its second run would otherwise cost more than the wait.
+func (s *search) givesWay(j job) bool {
+	mayBeLast := s.confirmed+1 == s.MaxFailures
+	return s.Command != nil && s.MaxRuns == 0 && (j.optional || (j.tier == report.Long && mayBeLast))
 }
 
 // start runs a job on its own goroutine, or counts it as cut.
@@ -139,6 +109,10 @@ func (s *search) start(f *flight, j job, q *queue) {
 		f.slow++
 	}
 	f.started++
+	j.interrupt = nil
+	if s.givesWay(j) {
+		j.interrupt = f.interrupt
+	}
 	s.pace.next = time.Now().Add(s.pace.gap)
 	s.mu.Lock()
 	s.starting++
@@ -158,9 +132,9 @@ func (s *search) land(f *flight, j job) {
 
 func (s *search) tryJob(j job) result {
 	if j.trial != nil {
-		return s.try(attempt{faults: j.faults, checkPosition: j.checkpoint, exact: true})
+		return s.try(attempt{faults: j.faults, checkPosition: j.checkpoint, interrupt: j.interrupt, exact: true})
 	}
-	a := attempt{faults: j.faults, effort: plan.Effort{Full: j.full, Checkpoint: j.checkpoint}}
+	a := attempt{faults: j.faults, effort: plan.Effort{Full: j.full, Checkpoint: j.checkpoint}, interrupt: j.interrupt}
 	if len(j.faults) == 1 || j.tier == report.Core { // its step did occur once, so it deserves a second chance
 		a.retries = 1
 	}
@@ -185,8 +159,8 @@ func (s *search) settle(j job, res result) {
 	}
 }
 
-// settleFailure investigates a failed job while nothing else runs. If the failure was not the
-// schedule's doing, another run decides.
+// settleFailure investigates a failed job. Nothing else may run if it needs replays. If the failure
+// was not the schedule's doing, another run decides.
 func (s *search) settleFailure(one finished) {
 	began, res := time.Now(), one.result
 	switch {
@@ -202,12 +176,14 @@ func (s *search) settleFailure(one finished) {
 		if s.pace.startOver {
 			return
 		}
-		if res = s.tryJob(one.job); res.Failure != nil {
+		one.interrupt = nil
+		res = s.tryJob(one.job)
+		if res.Failure != nil {
 			s.announce(res, nil)
 			found = s.investigate(res)
 		}
 	}
-	if len(found.Schedule) > 0 && len(found.Schedule.Faults()) == 0 { // the trial has passed by chance
+	if res.Failure != nil && len(found.Schedule) > 0 && len(found.Schedule.Faults()) == 0 { // the trial has passed by chance
 		res.uncovered = lateInputDiffers
 	} else if res.Failure != nil {
 		s.file(found)

@@ -26,6 +26,8 @@
 //   - An effect is a Produce or an external call. A step overtakes it by arriving before it is finished.
 //   - An incarnation is one start of a process.
 //   - The core is the first tier of schedules, with the faults that most often lose data.
+//   - A condition, such as late input, changes a whole run. A trial is a run without faults that shows
+//     whether a condition suits the application.
 //   - A guest is a scripted member that TakePartitions adds to a group. An obstacle is the reason why
 //     it gets no partition.
 package search

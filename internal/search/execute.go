@@ -91,6 +91,7 @@ func (s *search) execute(c *settings, a attempt) result {
 	}
 	res := result{judged: s.judge.NewRun(), effort: e, limits: c.timing.Limits(e, &s.baseline), inBubble: c.bubble}
 	res.judged.Conditions = judge.Conditions{LateInput: faults.HasKind(schedule.LateInput), CheckPosition: a.checkPosition}
+	res.judged.Interrupt = a.interrupt
 	watcher := cause.NewWatcher(s.recordIDs(), s.clean)
 	run := &inject.Config{
 		TB: c.TB, Name: c.Name, Options: c.Options, Test: c.Test, Finish: res.judged.Finish,
@@ -113,6 +114,9 @@ func (s *search) execute(c *settings, a attempt) result {
 		run.Begin = append(run.Begin, s.track)
 	}
 	res.Result = run.Execute(s.ctx)
+	if res.judged.Interrupted() {
+		return cut
+	}
 	for _, f := range faults {
 		if f.Kind == schedule.LateInput || (f.Kind == schedule.Checkpoint && len(res.Fired) > 0) {
 			res.Fired = res.Fired.With(f.Kind)

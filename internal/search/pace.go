@@ -77,9 +77,12 @@ func (s *search) trySimultaneous() bool {
 	wg.Wait()
 	s.uncounted++
 	for _, res := range both {
+		if res.Ending == inject.Cut { // the search has ended
+			return false
+		}
 		if why := s.disturbed(res); why != "" {
 			s.uncounted++
-			s.fallBack("two simultaneous runs without faults disturbed each other: " + why)
+			s.fallBack("two simultaneous runs without faults disturbed each other: " + why + res.workerError())
 			return false
 		}
 	}
@@ -108,13 +111,22 @@ func (s *search) disturbed(res result) string {
 func (s *search) fallBack(why string) {
 	s.Parallel, s.pace.automatic, s.pace.gap = 1, false, 0
 	s.report.Serial = why
+	s.reporter.Notice("continuing with one run at a time, because " + why)
+}
+
+// workerError returns a remark with the error that a worker has printed, or "".
+func (r result) workerError() string {
+	if r.judged == nil || r.judged.WorkerError() == "" {
+		return ""
+	}
+	return " (" + r.judged.WorkerError() + ")"
 }
 
 // blameOthers handles a failure that occurred beside other runs and did not recur alone. Those runs
 // may also have hidden a failure, so a search that has found none starts over.
 func (s *search) blameOthers(res result) {
 	if s.pace.automatic {
-		s.fallBack(fmt.Sprintf("%q failed beside other runs and passed alone (%s)", res.Fired, firstLine(res.Failure.Text)))
+		s.fallBack(fmt.Sprintf("%q failed beside other runs and passed alone (%s)%s", res.Fired, firstLine(res.Failure.Text), res.workerError()))
 		s.pace.startOver = len(s.report.Failures) == 0
 	}
 }

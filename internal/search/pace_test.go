@@ -134,18 +134,52 @@ func TestFailureThatNeedsOtherRunsRestartsTheSearch(t *testing.T) {
 	require.Contains(t, r.String(), "failed beside other runs and passed alone (read the checkpoint of another run)")
 }
 
-func TestFindingIsConfirmedAlone(t *testing.T) {
+// The sixth run is the first replay. The other two and a run without faults follow it.
+func TestOnlyTheFirstReplayRunsAlone(t *testing.T) {
 	t.Parallel()
 	var c crowd
-	r := explore(t, prepare(t, underCommand(c.scenario(bothPairs, func(t testing.TB, p *fakekafka.Process, _ int32, _ bool) error {
+	r := explore(t, prepare(t, underCommand(c.scenario([][2]int32{{2, 3}, {4, 5}, {7, 9}}, func(tb testing.TB, p *fakekafka.Process, run int32, _ bool) error {
+		if run == 6 {
+			assert.Equal(t, []int32{1, 6}, []int32{c.now.Load(), c.begun.Load()})
+		}
 		if p.Incarnation() > 1 {
-			t.Error("charged twice")
+			tb.Error("charged twice")
 		}
 		return nil
 	}))))
 	require.Len(t, r.Failures, 1)
 	require.True(t, r.Failures[0].Confirmed)
-	require.Equal(t, 1+confirmations, int(c.alone.Load()), "one run shrinks the schedule")
+	require.Equal(t, 9, r.Runs)
+}
+
+func TestParallelSearchRecognizesATestThatKeepsState(t *testing.T) {
+	t.Parallel()
+	var c crowd
+	r := explore(t, prepare(t, underCommand(c.scenario(bothPairs, func(t testing.TB, _ *fakekafka.Process, run int32, _ bool) error {
+		if run > 3 {
+			t.Error("the table exists")
+		}
+		return nil
+	}))))
+	require.Len(t, r.Failures, 1)
+	require.Empty(t, r.Failures[0].Schedule)
+}
+
+// Runs 2 and 3 fail, and four more confirm that. Run 8 then waits for run 10, which can start only
+// after run 9 has failed.
+func TestKnownFailureDoesNotPauseTheQueue(t *testing.T) {
+	t.Parallel()
+	var c crowd
+	s := c.scenario([][2]int32{{2, 3}, {8, 10}}, func(t testing.TB, p *fakekafka.Process, _ int32, _ bool) error {
+		if p.Incarnation() > 1 {
+			t.Error("charged twice")
+		}
+		return errors.Join(p.Step("b", func() error { return nil }), p.Step("c", func() error { return nil }))
+	})
+	s.Parallel = 2
+	r := explore(t, prepare(t, s))
+	require.Len(t, r.Failures, 1)
+	require.Equal(t, 6, r.Failed)
 }
 
 // lineReporter keeps the lines of a search, and closes found at the first that names a failure.
@@ -177,7 +211,7 @@ func TestFailureIsShownBeforeOtherRunsEnd(t *testing.T) {
 			if run == 5 {
 				concurrent.ClosedWithin(lines.found, time.Minute)
 				assert.True(t, concurrent.Closed(lines.found))
-			} else if p.Incarnation() > 1 && (recurs || run == 4 || run == 7) {
+			} else if p.Incarnation() > 1 && (recurs || run == 4 || run == 6) {
 				t.Error("charged twice:\nthe details")
 			}
 			return nil

@@ -57,6 +57,18 @@ func (s *search) suggestParallel(left int) {
 	}
 }
 
+// suggestParallelAtOnce is for a command that is serial by default, although its runs seem to keep apart.
+func (s *search) suggestParallelAtOnce() {
+	if !s.SeparatesRuns || s.ownParallel {
+		return
+	}
+	if _, isolated := s.Command.Isolated(); !isolated {
+		s.suggestedParallel = true
+		s.reporter.Notice(fmt.Sprintf("the runs are serial; the command uses {dir} or {run}, so if runs share no state, set %s, for example to %d",
+			s.setting("Scenario.Parallel"), maxAutomatic))
+	}
+}
+
 // cpuUsed returns 0 if the system does not report the time.
 func cpuUsed() time.Duration {
 	self, children := cputime.Used()
@@ -79,7 +91,7 @@ func (s *search) announce(res result, waiting []finished) {
 
 // showWait says why the replays of failed schedules have not begun.
 func (s *search) showWait(failed, running int) {
-	s.statusIfDue(fmt.Sprintf("%s failed; waiting for %s to end, because replays run alone",
+	s.statusIfDue(fmt.Sprintf("%s failed; waiting for %s to end, because the first replay runs alone",
 		textfmt.Count(failed, "schedule"), textfmt.Count(running, "other run")))
 }
 

@@ -42,5 +42,6 @@ func TestSerialSearchThatWaitsNamesParallelOnce(t *testing.T) {
 	require.Empty(t, notices(twoCalls(fakekafka.InMemoryNetwork()), 20, unchanged), "a bubble does not wait")
 	require.Empty(t, notices(twoCalls(), 20, func(s *search) { s.began = time.Now().Add(time.Hour) }), "it is too early")
 	require.Empty(t, notices(twoCalls(), 20, func(s *search) { s.cpuAtStart -= time.Hour }), "it has computed")
-	require.Empty(t, notices(twoCalls(), 20, func(s *search) { s.fallBack("they share a file") }), "runs share state")
+	require.Equal(t, noticeReporter{"continuing with one run at a time, because they share a file"},
+		notices(twoCalls(), 20, func(s *search) { s.fallBack("they share a file") }), "runs share state")
 }

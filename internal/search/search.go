@@ -100,6 +100,7 @@ func newSearch(ctx context.Context, config Config, r Reporter) (*search, error) 
 }
 
 func (s *search) explore() (*report.Report, error) {
+	s.suggestParallelAtOnce()
 	if err := s.learn(true); err != nil {
 		return nil, err
 	}

@@ -32,10 +32,13 @@ func (c *Conn) parseHeader(frame []byte) (body []byte, err error) {
 }
 
 // headerError returns the error that closes the connection because of a header. It adds a diagnosis
-// if Kafka would have served the request.
+// if the request is too old.
 func (c *Conn) headerError(err error) error {
 	h, release := &c.header, c.server.set.release
 	if !release.Before(4, 0) || !wire.OldMessageFormat(h.Key, h.Version) {
+		if advice := remedy(err); advice != "" {
+			c.Diagnose("was disconnected: " + err.Error() + advice)
+		}
 		return badInput{err}
 	}
 	c.Diagnose(fmt.Sprintf("sent %s v%d, which uses message format v0 or v1; Kafka %s supports these formats, but fakekafka does not; %s",

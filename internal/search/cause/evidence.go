@@ -49,6 +49,7 @@ type effect struct {
 	code                      fakekafka.ErrorCode
 	records                   []record
 	idempotent, transactional bool
+	noAcks                    bool // its request has acks=0
 }
 
 // doneBy reports whether the effect had taken place before a moment.

@@ -181,10 +181,14 @@ func (x comparison) lostRecords(topic string) Cause {
 		}
 	}
 
-	c := l.culprit()
+	return l.withAcks(l.explain())
+}
+
+func (l lostOutput) explain() Cause {
+	x, topic, c := l.comparison, l.topic, l.culprit()
 	switch {
 	case c == nil:
-		return Cause{}
+		return l.withoutCommits()
 	case slices.ContainsFunc(l.attempts, func(e *effect) bool { return e.applied && !e.transactional }):
 		return Cause{} // the cluster has lost the record
 	case slices.ContainsFunc(l.attempts, func(e *effect) bool { return e.by < c.by }):

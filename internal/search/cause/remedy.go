@@ -7,6 +7,7 @@ type Remedy string
 // The remedies for a loss.
 const (
 	AwaitSend         Remedy = "commit after the send is acknowledged"
+	RequireAcks       Remedy = "set acks=all, and treat a record as handled only when its send has succeeded"
 	AwaitStep         Remedy = "commit a record after its step has succeeded"
 	AwaitEarlierSends Remedy = "commit an offset only when all records before it are written"
 	AwaitEarlierSteps Remedy = "commit an offset only when the steps of all records before it have succeeded"
@@ -35,7 +36,7 @@ const (
 
 // Remedies lists every remedy.
 var Remedies = []Remedy{
-	AwaitSend, AwaitStep, AwaitEarlierSends, AwaitEarlierSteps, CommitHandled, CommitInside, HandleFailedSend, HandleFailedStep, HandleFetched, Rewind,
+	RequireAcks, AwaitSend, AwaitStep, AwaitEarlierSends, AwaitEarlierSteps, CommitHandled, CommitInside, HandleFailedSend, HandleFailedStep, HandleFetched, Rewind,
 	UseTransaction, CommitNext, StateInside, UseIdempotence, IdempotentStep,
 	OneAtATime, RetryFirst,
 }

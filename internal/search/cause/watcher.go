@@ -176,6 +176,7 @@ func (w *Watcher) arrived(c *fakekafka.Call) {
 		for _, t := range req.Topics {
 			for _, p := range t.Partitions {
 				e := w.begin(by, t.Topic)
+				e.noAcks = req.Acks == 0
 				batches[partition{t.Topic, p.Partition}], w.batches[e], w.bytes = e, p.Records, w.bytes+len(p.Records)
 			}
 		}

@@ -1,5 +1,11 @@
 package judge
 
+import (
+	"fmt"
+
+	"github.com/fakekafka/fakekafka/internal/search/schedule"
+)
+
 // This file polls a run until decide ends it, and acts on that decision.
 
 // awaitEnd waits until the applications have done their work, or have had the time for it. It
@@ -77,9 +83,27 @@ func (w *watch) requireResult() {
 	if r == incomplete && w.firstRun {
 		err = w.workload.NoOutput(w.usage.groups)
 	}
-	if err != nil {
-		w.workload.Fail(err)
+	if err == nil {
+		return
 	}
+	if w.firstRun && w.committed && r != failed {
+		err = w.explainCommit(err)
+	}
+	w.workload.Fail(err)
+}
+
+// explainCommit leads the error of a first run with the fact that its input is committed, if no output
+// has come with that. It stops the workers to find out whether they hold a buffer.
+func (w *watch) explainCommit(err error) error {
+	if w.in.Visited(func(v schedule.Visit) bool { return schedule.IsEffect(v.API) }) {
+		return err
+	}
+	w.stop()
+	w.checked = cachedResult{}
+	if w.checkResult(true) == complete {
+		return fmt.Errorf("the worker committed its input, but wrote its output only when it was stopped; a crash loses what it buffers in memory\n%w", err)
+	}
+	return fmt.Errorf("the worker committed its input, but sent nothing to a topic or a proxy\n%w", err)
 }
 
 // record keeps what later runs and the report need to know about the end of this one.

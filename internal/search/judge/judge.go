@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/search/inject"
@@ -43,10 +44,14 @@ func (j *Judge) learning() bool { return !j.learned }
 type Run struct {
 	Judge // as it was when the run began
 	Conditions
-	in       *inject.Run
-	workload Workload // nil under go test
-	traffic  traffic
-	forget   func() // if set, it removes the steps that the judge has caused
+	// Interrupt, if set, ends a run of the command when it is closed.
+	Interrupt <-chan struct{}
+
+	interrupted atomic.Bool
+	in          *inject.Run
+	workload    Workload // nil under go test
+	traffic     traffic
+	forget      func() // if set, it removes the steps that the judge has caused
 
 	mu       sync.Mutex
 	output   output
@@ -69,8 +74,24 @@ func (r *Run) StartWorkload(start func() Workload) {
 	if len(r.promises) == 0 { // otherwise Begin has done this
 		r.traffic.watch(r.in.Cluster())
 	}
-	r.workload = start()
+	workload := start()
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.workload = workload
 }
+
+// WorkerError returns the result of Workload.PrintedError, or "" under go test.
+func (r *Run) WorkerError() string {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.workload == nil {
+		return ""
+	}
+	return r.workload.PrintedError()
+}
+
+// Interrupted reports whether Interrupt has ended the run, whose result then means nothing.
+func (r *Run) Interrupted() bool { return r.interrupted.Load() }
 
 // Finish lets the applications finish, stops them and fails the run for a broken promise.
 // The first run has no reference yet, so it only records its output.
@@ -78,9 +99,7 @@ func (r *Run) Finish(*inject.Run) {
 	if (len(r.promises) == 0 && r.workload == nil) || !r.awaitEnd() {
 		return
 	}
-	for _, cl := range r.in.Running() {
-		_ = cl.App.Stop() // it fails the run itself
-	}
+	r.stop()
 	if r.forget != nil {
 		r.forget()
 	}
@@ -90,6 +109,12 @@ func (r *Run) Finish(*inject.Run) {
 	r.mu.Unlock()
 	if r.confirmed {
 		r.judge(out)
+	}
+}
+
+func (r *Run) stop() {
+	for _, cl := range r.in.Running() {
+		_ = cl.App.Stop() // it fails the run itself
 	}
 }
 

@@ -57,6 +57,10 @@ func newWatch(r *Run) *watch {
 
 // poll waits for a moment and updates the facts. It reports false if the run has been abandoned.
 func (w *watch) poll() bool {
+	if w.command && concurrent.Closed(w.Interrupt) {
+		w.interrupted.Store(true)
+		w.workload.Fail(errors.New("the run was interrupted"))
+	}
 	longest := pollInterval
 	if w.bubble {
 		longest = 5 * time.Second

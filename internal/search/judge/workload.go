@@ -21,6 +21,9 @@ type Workload interface {
 	NoOutput(groups []string) error
 	// Behind explains why the workers have not caught up. The cause is what the last wait saw.
 	Behind(groups []string, cause error) error
+	// PrintedError returns the line of output that best explains why a worker has failed, or "". Any
+	// goroutine may call it.
+	PrintedError() string
 	// Fail fails the run, and does not return.
 	Fail(error)
 }

@@ -47,6 +47,7 @@ type Limits struct {
 	Takeover             time.Duration // for which a process is held until another one commits
 	Shutdown             time.Duration // for which a step is held after its process was told to stop
 	Checkpoint           time.Duration // see Effort
+	ExpectsLoss          bool          // see Effort
 	Wait                 time.Duration // if not zero, it shortens the test's waits
 }
 
@@ -58,6 +59,9 @@ type Effort struct {
 	Wait time.Duration
 	// Checkpoint, if not zero, is the time within which the application saves its position.
 	Checkpoint time.Duration
+	// ExpectsLoss is set for the replay of a loss. After a single error, the process is then restarted
+	// soon after it has committed all of its input.
+	ExpectsLoss bool
 	// AnyInstance lets a fault fire in another process of the same group, which may have been
 	// assigned the partitions this time.
 	AnyInstance bool
@@ -77,6 +81,7 @@ func (c *Timing) Limits(e Effort, base *Baseline) Limits {
 		l.Outage = max(l.Outage, 2*base.CommitWindow())
 	}
 	l.Backoff, l.Checkpoint = max(l.Stall, e.Checkpoint), e.Checkpoint
+	l.ExpectsLoss = e.ExpectsLoss && !c.Bubble
 	stall, outage := l.Stall, l.Outage
 	switch {
 	case c.Bubble:

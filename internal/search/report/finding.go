@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 	"unicode"
 
@@ -24,6 +25,8 @@ type Finding struct {
 	Similar                 []schedule.Schedule
 
 	Cause, Remedy       string       // what the application did, and the fix; each is empty if it is unclear
+	CauseKind           int          // equal for the causes that are one class of bug
+	Others              []Finding    // one for each further cause among Similar
 	Chart               []byte       // the document of web.WriteChart, for an HTML report
 	Signature           string       // equal for the runs that fail in the same way
 	Story               string       // the faults as they happened
@@ -65,9 +68,30 @@ func (f Finding) Diagnosis() string {
 	return f.Cause + "; " + f.Remedy
 }
 
+// Lacks reports whether another finding has a cause that f does not show.
+func (f Finding) Lacks(other Finding) bool {
+	shows := func(shown Finding) bool {
+		return (other.Remedy != "" && other.Remedy == shown.Remedy) || (other.Remedy == "" && other.CauseKind == shown.CauseKind)
+	}
+	return other.Cause != "" && !shows(f) && !slices.ContainsFunc(f.Others, shows)
+}
+
+// AddCauses adds the causes that f lacks from a finding that fails in the same way.
+func (f *Finding) AddCauses(from Finding) {
+	for _, other := range append([]Finding{from}, from.Others...) {
+		if f.Lacks(other) {
+			f.Others = append(f.Others, other)
+		}
+	}
+	slices.SortStableFunc(f.Others, func(a, b Finding) int { return a.Schedule.Rarity() - b.Schedule.Rarity() })
+}
+
 func (f Finding) notes() (notes []note) {
 	if len(f.Schedule) == 0 {
 		return nil
+	}
+	for _, other := range f.Others {
+		notes = append(notes, note{"another cause", other.Diagnosis() + " (" + other.Schedule.String() + ")"})
 	}
 	if len(f.Similar) > 0 {
 		notes = append(notes, note{"also fails with", summarize(f.Similar)})

@@ -127,6 +127,16 @@ func (s Schedule) HasKind(k Kind) bool {
 	return slices.ContainsFunc(s, func(f Fault) bool { return f.Kind == k })
 }
 
+// Rarity counts the faults that are less likely in production than a crash or a slow request.
+func (s Schedule) Rarity() (n int) {
+	for _, f := range s {
+		if f.Kind.RejectsRecords() || f.Kind.IsOutage() || f.Kind == UnreadablePartition {
+			n++
+		}
+	}
+	return n
+}
+
 func (s Schedule) HasStep(step Step) bool {
 	return slices.ContainsFunc(s, func(f Fault) bool { return f.Step == step })
 }

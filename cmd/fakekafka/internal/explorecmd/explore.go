@@ -104,22 +104,26 @@ func (f *Command) resolve(log *slog.Logger) (explorer.Config, error) {
 
 // preparer returns the function that starts a run's schema registry, loads its input, and creates the
 // topics of the promises.
-func preparer(c *server.Config, promises []judge.Promise) func(*fakekafka.Cluster, *load.Late) error {
+func preparer(c *server.Config, promises []judge.Promise) func(*fakekafka.Cluster, bool) (func() error, error) {
 	var first sync.Once
 	report := func(topics []string, partitions int) {
 		first.Do(func() {
 			c.Log.Info(fmt.Sprintf("the input gets %d partitions; -topic %s:N sets another number", partitions, topics[0]), "topics", strings.Join(topics, ","))
 		})
 	}
-	return func(k *fakekafka.Cluster, late *load.Late) error {
-		partitions, err := c.Input.AppendSpread(k, late, slices.ContainsFunc(promises, needsOrder), func() error {
+	return func(k *fakekafka.Cluster, late bool) (func() error, error) {
+		var rest *load.Late
+		if late {
+			rest = new(load.Late)
+		}
+		partitions, err := c.Input.AppendSpread(k, rest, slices.ContainsFunc(promises, needsOrder), func() error {
 			_, err := server.StartRegistry(k, c.Spec.Registry)
 			return err
 		}, report)
 		if err != nil {
-			return err
+			return nil, err
 		}
-		return createTopics(k, promises, partitions)
+		return rest.Produce, createTopics(k, promises, partitions)
 	}
 }
 
@@ -140,7 +144,8 @@ func (f *Command) probe(c *explorer.Config, cluster *server.Config) error {
 	if err := f.fixAddresses(c, &cluster.Spec, k, cluster.Log); err != nil || cluster.DataDir != "" {
 		return err
 	}
-	return c.Prepare(k, nil)
+	_, err = c.Prepare(k, false)
+	return err
 }
 
 // warningsOnly drops the records below the warning level.

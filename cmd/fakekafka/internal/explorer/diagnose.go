@@ -109,16 +109,21 @@ func (r *run) readsInput(ids []string) bool {
 	})
 }
 
-// evidence returns the cluster's diagnoses. The search adds the timeline and the workers' output.
-func (r *run) evidence() string {
-	var b strings.Builder
+// withEvidence adds the cluster's diagnoses to an error. A rejected connection comes first, because the
+// error is then only its consequence. The search adds the timeline and the workers' output.
+func (r *run) withEvidence(err error) error {
+	var lead, b strings.Builder
 	for _, d := range r.k.Diagnoses() {
-		b.WriteString("\ndiagnosis: " + d.Message)
+		if d.Kind == fakekafka.DiagnosisRejectedConnection {
+			lead.WriteString(d.Message + "\n")
+		} else {
+			b.WriteString("\ndiagnosis: " + d.Message)
+		}
 	}
 	if r.output.String() == "" {
 		b.WriteString("\nthe worker printed nothing")
 	}
-	return b.String()
+	return fmt.Errorf("%s%w%s", &lead, err, &b)
 }
 
 func few(items []string, separator string) string {

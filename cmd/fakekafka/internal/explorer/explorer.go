@@ -16,7 +16,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/load"
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/program"
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/search"
@@ -39,8 +38,8 @@ type Config struct {
 	// OffsetReset leaves a restarted worker to its own auto.offset.reset.
 	OffsetReset bool
 
-	// Prepare creates the topics and loads the input of a run. It leaves a part to late, unless that is nil.
-	Prepare func(k *fakekafka.Cluster, late *load.Late) error
+	// Prepare creates the topics and loads the input of a run. If late is set, it leaves a part to rest.
+	Prepare func(k *fakekafka.Cluster, late bool) (rest func() error, _ error)
 	// DivisibleInput is set if there may be such a part.
 	DivisibleInput bool
 	// WriteTLSFiles writes the clients' files into dir, and reports whether the cluster needs them.
@@ -101,6 +100,7 @@ func Search(ctx context.Context, c Config) (*report.Report, error) {
 	scenario := c.Scenario
 	scenario.Name, scenario.Command = strings.Join(c.Command, " "), command{s}
 	scenario.Options = append(slices.Clone(scenario.Options), fakekafka.WaitLimit(c.WaitLimit))
+	scenario.SeparatesRuns = slices.ContainsFunc(c.Command, perRun.MatchString)
 	if c.DivisibleInput {
 		scenario.StartLate = command{s}.startLate
 	}

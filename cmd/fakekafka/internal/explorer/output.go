@@ -1,6 +1,8 @@
 package explorer
 
 import (
+	"cmp"
+	"regexp"
 	"strings"
 	"sync"
 
@@ -52,14 +54,36 @@ func (w *lineWriter) endLine() {
 
 // tail keeps the last lines of some output.
 type tail struct {
-	mu    sync.Mutex
-	lines []string
+	mu        sync.Mutex
+	lines     []string
+	lastError string // the latest line that looks like an error
+	atExit    string // see noteExit
 }
 
 func (t *tail) add(line string) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.lines = append(t.lines[max(0, len(t.lines)+1-tailLines):], line)
+	if errorLine.MatchString(line) {
+		t.lastError = line
+	}
+}
+
+var errorLine = regexp.MustCompile(`(?i)error|exception|fatal|failed|panic|in use|locked`)
+
+// noteExit keeps the error or else the last line, before the output of a new start displaces it.
+func (t *tail) noteExit() {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if len(t.lines) > 0 {
+		t.atExit = cmp.Or(t.atExit, t.lastError, t.lines[len(t.lines)-1])
+	}
+}
+
+func (t *tail) printedError() string {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return cmp.Or(t.atExit, t.lastError)
 }
 
 // String returns the lines, each indented and preceded by a line break.

@@ -12,7 +12,6 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/load"
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/program"
 	"github.com/fakekafka/fakekafka/external"
 	"github.com/fakekafka/fakekafka/fakekafka"
@@ -25,12 +24,12 @@ type run struct {
 	*shared
 	t     testing.TB
 	k     *fakekafka.Cluster
-	late  *load.Late // nil unless the run holds back input
-	first bool       // it is the first run, which has no faults
+	first bool // it is the first run, which has no faults
 
 	number      int
 	dir, tlsDir string
 	input       map[string]int64 // the records of each topic before the workers start
+	loadRest    func() error     // see Config.Prepare
 	started     atomic.Bool      // see noteStart
 	output      tail
 	workers     []*fakekafka.App
@@ -43,17 +42,17 @@ type run struct {
 // grouped by their message and name no line of this package.
 func (c command) Start(t testing.TB, k *fakekafka.Cluster) judge.Workload {
 	t.Helper()
-	return c.start(t, k, nil)
+	return c.start(t, k, false)
 }
 
 func (c command) startLate(t testing.TB, k *fakekafka.Cluster) judge.Workload {
 	t.Helper()
-	return c.start(t, k, new(load.Late))
+	return c.start(t, k, true)
 }
 
-func (c command) start(t testing.TB, k *fakekafka.Cluster, late *load.Late) judge.Workload {
+func (c command) start(t testing.TB, k *fakekafka.Cluster, late bool) judge.Workload {
 	t.Helper()
-	r := &run{shared: c.shared, t: t, k: k, late: late, first: !c.learned.Load()}
+	r := &run{shared: c.shared, t: t, k: k, first: !c.learned.Load()}
 	if !c.admit(r) {
 		t.SkipNow()
 	}
@@ -63,7 +62,7 @@ func (c command) start(t testing.TB, k *fakekafka.Cluster, late *load.Late) judg
 		_ = os.RemoveAll(r.dir) // close tries again
 		c.release(r)
 	})
-	if err := r.prepare(); err != nil {
+	if err := r.prepare(late); err != nil {
 		c.abort(abortError{err})
 		t.SkipNow()
 	}
@@ -90,7 +89,7 @@ func (r *run) require(err error) {
 		return
 	}
 	if err != nil && r.first {
-		err = fmt.Errorf("%w%s", err, r.evidence())
+		err = r.withEvidence(err)
 	}
 	defer r.crashWorkers()
 	if r.ctx.Err() != nil {
@@ -99,7 +98,7 @@ func (r *run) require(err error) {
 	r.t.Fatal(err)
 }
 
-func (r *run) prepare() error {
+func (r *run) prepare(late bool) error {
 	if err := os.Mkdir(r.dir, 0o700); err != nil {
 		return err
 	}
@@ -109,10 +108,11 @@ func (r *run) prepare() error {
 	} else if written {
 		r.tlsDir = tlsDir
 	}
-	if err := r.Prepare(r.k, r.late); err != nil {
+	rest, err := r.Prepare(r.k, late)
+	if err != nil {
 		return err
 	}
-	var err error
+	r.loadRest = rest
 	if r.shellAddrs, err = r.fixed.shellAddrs(r.k); err != nil {
 		return err
 	}
@@ -157,7 +157,12 @@ func (r *run) command(p *fakekafka.Process) *exec.Cmd {
 		r.t.Log(line)
 		r.Log.Debug(line)
 	}}
-	p.Cleanup(output.flush)
+	p.Cleanup(func() {
+		output.flush()
+		if cmd.ProcessState != nil && cmd.ProcessState.ExitCode() > 0 {
+			r.output.noteExit()
+		}
+	})
 	cmd.Stdout, cmd.Stderr = output, output
 	return cmd
 }

@@ -19,6 +19,9 @@ type variables []variable
 // placeholder also matches ${NAME}, which belongs to a shell and has an empty submatch.
 var placeholder = regexp.MustCompile(`\$\{|\{(brokers|run|dir|tls-dir|schema-registry|instance|proxy:[\w:-]+)\}`)
 
+// perRun matches the use of a value that differs between simultaneous runs.
+var perRun = regexp.MustCompile(`(^|[^$])\{(run|dir)\}|FAKEKAFKA_RUN`)
+
 // ProxyVariable returns the environment variable that has the address of a proxy.
 func ProxyVariable(name string) string {
 	return "FAKEKAFKA_PROXY_" + strings.ToUpper(strings.ReplaceAll(name, "-", "_"))

@@ -12,6 +12,8 @@ func (w workload) Settle() time.Duration          { return w.r.Settle }
 func (w workload) KeepsExiting(useful int) error  { return w.r.keepsExiting(useful) }
 func (w workload) NoOutput(groups []string) error { return w.r.missingOutput(groups) }
 
+func (w workload) PrintedError() string { return w.r.output.printedError() }
+
 func (w workload) Check() (retry bool, _ error) {
 	err := w.r.check()
 	return !cannotRun(w.r.Check, err) && w.r.ctx.Err() == nil, err
@@ -19,7 +21,7 @@ func (w workload) Check() (retry bool, _ error) {
 
 func (w workload) LoadRest() {
 	w.r.t.Helper()
-	w.r.require(w.r.late.Produce())
+	w.r.require(w.r.loadRest())
 }
 
 func (w workload) Restart() {
