@@ -43,7 +43,7 @@ type Scenario struct {
 	// StallLimit is how long a [Stall] waits for a commit. The default is 6 seconds, or longer than the
 	// commit interval of the run without faults. If every process uses an adapter over TCP, the core
 	// then tries a shorter stall first. If set, it also limits the wait for the checkpoint of a
-	// consumer without a group, which is otherwise 33 seconds.
+	// consumer that keeps its own position, which is otherwise 33 seconds.
 	StallLimit time.Duration
 	// OutageLimit is how long an outage waits for the application to react. The default is 6 minutes
 	// in a bubble and 35 seconds over TCP, or longer than two commit intervals. Over TCP, the core then

@@ -30,6 +30,6 @@ func TestExploreLeadsWithCommitsWithoutOutput(t *testing.T) {
 	t.Parallel()
 	const lead = "the run without faults failed: the worker committed its input, but "
 	explores(t, "-out out", relayCommand("-buffer"), 2, lead+"wrote its output only when it was stopped")
-	explores(t, "-topic out -check false", relayCommand("-buffer"), 2, lead+"sent nothing")
+	explores(t, "-topic out -check false", relayCommand("-buffer"), 2, lead+"the check command failed")
 	explores(t, "-topic out -check false", relayCommand(), 2, "the run without faults failed: the check command failed")
 }

@@ -51,3 +51,13 @@ func TestExploreLeadsWithARefusedVersion(t *testing.T) {
 	t.Parallel()
 	explores(t, "-out out", relayCommand("-old"), 2, `the run without faults failed: client "worker" on listener PLAINTEXT was disconnected: Fetch v3`)
 }
+
+// The run that tries late input would wait for its missing output for hours.
+func TestExploreInterruptsOptionalRunsForAReplay(t *testing.T) {
+	long.Only(t)
+	t.Parallel()
+	const flags = "-out out -core -faults rejected-write -parallel 4 "
+	worker := relayCommand("-commit-first", "-count")
+	explores(t, flags+"-wait-limit 100h -max-failures 1", worker, 1, "confirmed: rejected-write", "cut by -max-failures")
+	explores(t, flags+"-wait-limit 20s", worker, 1, "not covered: input that arrives after a fault") // it runs again
+}

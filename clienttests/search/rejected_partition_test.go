@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -143,6 +144,12 @@ func TestCoreFindsAWorkerThatChecksOnlyItsFirstRecord(t *testing.T) {
 	rejects := s.Filter
 	s.Filter = func(f explore.Fault) bool { return rejects(f) && f.Kind != explore.RejectedPartition }
 	require.Equal(t, 2, requireCore(t, s))
+
+	s.CoreOnly, s.MaxFaults = false, 1
+	s.Filter = func(f explore.Fault) bool {
+		return strings.Contains(string(f.Kind), "last") || (rejects(f) && f.Kind != explore.RejectedPartition)
+	}
+	explore.Run(t, s)
 }
 
 func TestRejectedPartitionWithSeveralBrokersAndADataDirectory(t *testing.T) {

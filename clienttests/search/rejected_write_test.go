@@ -281,12 +281,17 @@ func TestSearchSaysIfNothingFollowedARejectedWrite(t *testing.T) {
 	require.Empty(t, r.Failures)
 	require.Contains(t, r.String(), uncovered)
 
+	var next fakekafka.Record
 	s.Test = func(t testing.TB, k *fakekafka.Cluster) {
 		k.Topic("in").Produce(fakekafka.V("1").On(0))
 		k.Go("worker", skipsFailed)
 		k.Requests(fakekafka.Produce).AwaitCount(t, 1)
-		k.Topic("in").Produce(fakekafka.V("2").On(0))
+		k.Topic("in").Produce(next)
 	}
+	next = fakekafka.V("2").On(1)
+	require.Contains(t, explore.Search(t, s).String(), uncovered, "the commit of another partition shows nothing")
+
+	next = next.On(0)
 	r = explore.Search(t, s)
 	require.Len(t, r.Failures, 1)
 	require.NotContains(t, r.String(), uncovered)

@@ -2,6 +2,7 @@ package search
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/search/inject"
@@ -43,6 +44,7 @@ func (s *search) addConditions(q *queue, core []schedule.Schedule) {
 		addLate(0)
 		return
 	}
+	s.crashesInTrial = slices.Concat(delayed...).HasKind(schedule.CrashBefore)
 	q.add(s.checkpointTrial(q, s.timing.CheckpointWaits(), func(checkpoint time.Duration) {
 		if checkpoint > 0 {
 			add(delayed, checkpoint)
@@ -62,13 +64,25 @@ func (s *search) lateInputTrial(passed func()) job {
 	}}
 }
 
-// checkpointTrial calls done with the first of the waits within which the application saves its
-// position, or with 0.
+// distrustsLateInput takes the schedule of a failure, and reports whether late input may be its only
+// cause. That is so once a run has failed with nothing else, because the trial then passed by chance.
+func (s *search) distrustsLateInput(failed schedule.Schedule) bool {
+	if !failed.HasKind(schedule.LateInput) {
+		return false
+	}
+	if len(failed.Faults()) == 0 {
+		s.noteUncovered(lateInputDiffers)
+	}
+	return slices.Contains(s.report.Uncovered, lateInputDiffers)
+}
+
+// checkpointTrial tries the waits in turn. It calls done with the time within which the application
+// saves its position, or with 0.
 func (s *search) checkpointTrial(q *queue, waits []time.Duration, done func(time.Duration)) job {
 	return job{checkpoint: waits[0], optional: true, trial: func(res result) {
 		switch position := res.judged.Position(); {
 		case position == judge.Saved:
-			done(waits[0])
+			done(s.baseline.Took + waits[0]) // the wait followed all work, and a fault may precede it
 		case position == judge.NoTimer:
 			done(0)
 		case len(waits) > 1:
@@ -91,6 +105,7 @@ func (s *search) tryConditions(faults schedule.Schedule) (checkpoint time.Durati
 	}
 	// A pinned schedule must still run after the application has moved its position to Kafka.
 	if faults.HasKind(schedule.Checkpoint) && s.judge.KeepsOwnPosition() {
+		s.crashesInTrial = faults.HasKind(schedule.CrashBefore)
 		q.add(s.checkpointTrial(&q, s.timing.CheckpointWaits(), func(d time.Duration) { checkpoint = d }))
 	}
 	for !q.empty() {

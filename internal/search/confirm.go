@@ -63,13 +63,18 @@ func (s *search) confirm(res result, others ...func()) report.Finding {
 // first replay runs alone, because runs may disturb each other. If it fails, a parallel search runs the
 // remaining ones and the other tasks at once.
 func (s *search) repeat(f *report.Finding, res result, others ...func()) {
-	res.effort.ExpectsLoss = res.Failure.Symptom.Missing
+	restartsIdle := slices.ContainsFunc(res.Fired, func(f schedule.Fault) bool { return f.Kind.RestartsIdle() })
+	brief := res
+	brief.effort.ExpectsLoss = res.Failure.Symptom.Missing && restartsIdle && res.Redeployed && !res.inBubble
 	var mu sync.Mutex
 	replay := func() {
 		if !s.canRepeat(res) {
 			return
 		}
-		again := s.rerun(f.Schedule, res)
+		again := s.rerun(f.Schedule, brief)
+		if brief.effort.ExpectsLoss && again.signature() != f.Signature { // the early restart may have saved the records
+			again = s.rerun(f.Schedule, res)
+		}
 		mu.Lock()
 		defer mu.Unlock()
 		if again.Ending != inject.Cut {

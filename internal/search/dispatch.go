@@ -62,6 +62,7 @@ func (s *search) dispatch(q *queue) {
 			switch {
 			case one.Ending == inject.Cut && concurrent.Closed(one.interrupt):
 				q.add(one.job)
+			case one.trial == nil && one.Failure != nil && s.distrustsLateInput(one.Fired):
 			case one.Failure == nil || one.trial != nil:
 				s.settle(one.job, one.result)
 			case !s.needsReplays(one.result):
@@ -183,7 +184,7 @@ func (s *search) settleFailure(one finished) {
 			found = s.investigate(res)
 		}
 	}
-	if res.Failure != nil && len(found.Schedule) > 0 && len(found.Schedule.Faults()) == 0 { // the trial has passed by chance
+	if res.Failure != nil && s.distrustsLateInput(found.Schedule) {
 		res.uncovered = lateInputDiffers
 	} else if res.Failure != nil {
 		s.file(found)

@@ -90,7 +90,7 @@ func (s *search) execute(c *settings, a attempt) result {
 		e.Checkpoint = 0
 	}
 	res := result{judged: s.judge.NewRun(), effort: e, limits: c.timing.Limits(e, &s.baseline), inBubble: c.bubble}
-	res.judged.Conditions = judge.Conditions{LateInput: faults.HasKind(schedule.LateInput), CheckPosition: a.checkPosition}
+	res.judged.Conditions = judge.Conditions{LateInput: faults.HasKind(schedule.LateInput), CheckPosition: a.checkPosition, Crashes: s.crashesInTrial}
 	res.judged.Interrupt = a.interrupt
 	watcher := cause.NewWatcher(s.recordIDs(), s.clean)
 	run := &inject.Config{

@@ -59,6 +59,7 @@ type search struct {
 	ctx      context.Context // ends at the test's deadline, or when the command is interrupted
 	began    time.Time
 
+	crashesInTrial    bool // see judge.Conditions.Crashes
 	pace              pace
 	cpuAtStart        time.Duration
 	suggestedParallel bool
@@ -137,6 +138,9 @@ func (s *search) replay(faults schedule.Schedule) (*report.Report, error) {
 	if res.Failure == nil && s.wasShortened(res) {
 		a.effort.Full = true
 		res = s.try(a)
+	}
+	if res.Failure != nil && s.distrustsLateInput(res.Fired) {
+		return s.finish()
 	}
 	s.count(&report.Tier{}, faults, res)
 	if res.Failure != nil {

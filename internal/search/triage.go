@@ -43,7 +43,9 @@ func (s *search) investigate(res result) report.Finding {
 	if !found.Confirmed {
 		found = s.stabilize(found, res)
 	}
-	s.showVerdict(found)
+	if !s.distrustsLateInput(found.Schedule) {
+		s.showVerdict(found)
+	}
 	return found
 }
 
@@ -74,6 +76,8 @@ func (s *search) dismiss(found *report.Finding, res result, beside bool) bool {
 // file adds a finding to the report. It replaces one that fails in the same way if it replays more
 // reliably, or as reliably with more likely faults.
 func (s *search) file(found report.Finding) {
+	s.mu.Lock() // jobs may be running if the failure is known
+	defer s.mu.Unlock()
 	i := slices.IndexFunc(s.report.Failures, func(f report.Finding) bool { return f.Signature == found.Signature })
 	if found.Confirmed && (i < 0 || !s.report.Failures[i].Confirmed) {
 		s.confirmed++

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/fakekafka/fakekafka/internal/search/inject"
 	"github.com/fakekafka/fakekafka/internal/search/plan"
 	"github.com/fakekafka/fakekafka/internal/search/schedule"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
@@ -20,7 +21,7 @@ func (s *search) noteUncovered(text string) {
 // excuseParking removes the failure of a run whose worker may have parked a record after a 503.
 func (s *search) excuseParking(res *result) {
 	target := s.planner.MayHaveParked(res.Fired, res.Visits, s.visits)
-	if res.Failure == nil || target == "" {
+	if res.Failure == nil || res.Ending != inject.Finished || target == "" {
 		return
 	}
 	res.Failure, res.Unproven = nil, res.Fired

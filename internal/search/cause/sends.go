@@ -12,16 +12,22 @@ import (
 
 // withAcks names the setting of a producer that cannot learn the outcome of its lost sends.
 func (l lostOutput) withAcks(found Cause) Cause {
-	unconfirmed := filter(l.attempts, func(e *effect) bool { return e.noAcks })
+	unconfirmed := filter(l.attempts, func(e *effect) bool { return e.noAcks && !e.applied })
 	waitsInVain := found.Remedy == AwaitSend && slices.ContainsFunc(l.clean.sends(l.topic), func(e *effect) bool { return e.noAcks })
 	switch {
 	case len(unconfirmed) == 0 && !waitsInVain:
+		return found
+	case found.Kind == Unknown && l.culprit() != nil: // the evidence points elsewhere
 		return found
 	case found.Kind == Unknown:
 		return newCause(IgnoredError, RequireAcks, "%s produced to %s with acks=0, so it could not know that %s not stored",
 			l.who(unconfirmed[0].by), l.topic, were(len(l.lost)))
 	}
-	return newCause(found.Kind, RequireAcks, "%s, and it produces with acks=0", found.Text)
+	found.Text += ", and it produces with acks=0"
+	if slices.Contains([]Remedy{"", AwaitSend, HandleFailedSend}, found.Remedy) {
+		found.Remedy = RequireAcks
+	}
+	return found
 }
 
 // withoutCommits explains the loss of a consumer whose position no commit has shown. Its restart has

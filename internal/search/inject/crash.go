@@ -23,10 +23,11 @@ func (in *injector) crash(r *request) bool {
 // a stall, because the search cannot see a checkpoint overtake the step.
 func crashBefore(in *injector, r *request) bool {
 	if d := in.limits.Checkpoint; d > 0 {
-		if !in.hold(r.client, d, nil) { // the process has given up, or is done
+		if !in.hold(r.client, d, nil) {
+			in.rec.note(r.client.process, "ended while the step was held, so no crash followed", false)
 			return true
 		}
-		in.rec.note(r.client.process, "the step was held for "+d.String()+" before the crash", false)
+		in.rec.note(r.client.process, "the step was held for "+d.Round(time.Millisecond).String()+" before the crash", false)
 	}
 	return in.crash(r)
 }

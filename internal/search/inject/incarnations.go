@@ -40,6 +40,7 @@ type incarnation struct {
 	movable       bool              // see schedule.Visit
 	immovable     []string
 	unfinished    []*step // its effects that are in progress, or failed and not yet repeated
+	received      map[partitionOf]bool
 	history       history
 	gaps          gapTimer
 }
@@ -49,6 +50,7 @@ func newIncarnation(p *fakekafka.Process, controls core.Controls) *incarnation {
 		Controls: controls, process: p, started: time.Now(), gaps: gapTimer{since: time.Now()},
 		begun: make(chan struct{}), committed: make(chan struct{}),
 		owned: map[string]string{}, joins: map[string]int{}, obstacles: map[string]string{},
+		received: map[partitionOf]bool{},
 	}
 }
 
@@ -85,6 +87,17 @@ func (inc *incarnation) noteStep(api fakekafka.API) {
 	} else if api == fakekafka.Produce && inc.writeAfter == 0 {
 		inc.writeAfter = max(1, time.Since(inc.firstStep))
 	}
+}
+
+// noteRecords reports whether a response has more records of a partition that the incarnation has
+// read. The caller holds mu.
+func (inc *incarnation) noteRecords(resp kmsg.Response) (continues bool) {
+	if fetch, ok := resp.(*kmsg.FetchResponse); ok {
+		for p := range deliveredEnds(fetch) {
+			continues, inc.received[p] = continues || inc.received[p], true
+		}
+	}
+	return continues
 }
 
 // noteCommit times a commit of progress. The caller holds mu.

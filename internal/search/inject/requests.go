@@ -99,7 +99,7 @@ func (in *injector) requestStep(c *fakekafka.Call, cl *client, advancing bool) *
 	}
 	r := in.newRequest(cl, steps, schedule.Call{}, hasSeveralPartitions(c))
 	r.call = c
-	r.Advances = advancing
+	r.Advances, r.Continues = advancing, cl.noteRecords(c.Response)
 	if topics {
 		r.Topic = r.Resource
 		r.Replicated = in.isReplicated(r.Resource)

@@ -13,6 +13,8 @@ type Conditions struct {
 	// CheckPosition, if not zero, makes the run find out whether the applications save their position
 	// within that time. Its output is then not judged.
 	CheckPosition time.Duration
+	// Crashes makes that check use a crash, so that a position saved at shutdown does not count.
+	Crashes bool
 }
 
 // releaseInput loads the rest of the input when a fault has fired. Without one, it waits until the
@@ -78,7 +80,7 @@ func (w *watch) positionAfterRestart() Position {
 		if !w.usage.consumers[app.Process().Name()] {
 			continue
 		}
-		if w.command { // a function may not survive a crash, unless its scenario has such faults
+		if w.Crashes {
 			app.Crash()
 			app.Process().Expire()
 		}

@@ -3,6 +3,7 @@ package judge
 import (
 	"fmt"
 
+	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/search/schedule"
 )
 
@@ -98,12 +99,17 @@ func (w *watch) explainCommit(err error) error {
 	if w.in.Visited(func(v schedule.Visit) bool { return schedule.IsEffect(v.API) }) {
 		return err
 	}
-	w.stop()
+	stopped := make(chan struct{})
+	go func() {
+		defer close(stopped)
+		w.stop()
+	}()
+	concurrent.ClosedWithin(stopped, w.waitLimit/settleShare) // the error of a stop that hangs must not come first
 	w.checked = cachedResult{}
 	if w.checkResult(true) == complete {
 		return fmt.Errorf("the worker committed its input, but wrote its output only when it was stopped; a crash loses what it buffers in memory\n%w", err)
 	}
-	return fmt.Errorf("the worker committed its input, but sent nothing to a topic or a proxy\n%w", err)
+	return fmt.Errorf("the worker committed its input, but %w", err)
 }
 
 // record keeps what later runs and the report need to know about the end of this one.

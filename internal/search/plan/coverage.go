@@ -3,6 +3,7 @@ package plan
 import (
 	"slices"
 
+	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/search/schedule"
 )
 
@@ -11,7 +12,7 @@ import (
 // MayHaveParked returns a write that followed an HTTPError and that the run without faults did not
 // have. It returns "" if there is none, or if the scenario lists that kind.
 func (c *Options) MayHaveParked(fired schedule.Schedule, visits []schedule.Visit, clean []schedule.Visit) string {
-	if !fired.HasKind(schedule.HTTPError) || slices.Contains(c.Faults, schedule.HTTPError) {
+	if !c.Command || !fired.HasKind(schedule.HTTPError) || slices.Contains(c.Faults, schedule.HTTPError) {
 		return ""
 	}
 	usual := map[schedule.Step]bool{}
@@ -30,31 +31,36 @@ func (c *Options) MayHaveParked(fired schedule.Schedule, visits []schedule.Visit
 	return ""
 }
 
-// writesOf returns the names of the steps by which a visit may change something.
+// writesOf returns the names of the steps by which a visit may change something. They have no
+// process, because another instance may get the records.
 func writesOf(v schedule.Visit) (names []schedule.Step) {
 	if !schedule.IsEffect(v.API) || isRead(v) {
 		return nil
 	}
 	for _, part := range v.Parts {
-		names = append(names, part.Name())
+		names = append(names, nameInAnyProcess(part))
 	}
-	return append(names, v.Name())
+	return append(names, nameInAnyProcess(v.Step))
 }
 
-// NothingFollowed reports whether a consumer received no more input after its write had failed, and
-// repeated that write after a restart. It may have stopped at the error, or skipped the records.
+func nameInAnyProcess(s schedule.Step) schedule.Step {
+	return schedule.Step{API: s.API, Resource: s.Resource}
+}
+
+// NothingFollowed reports whether a consumer got only one batch from each partition, and repeated its
+// failed write after a restart. It may have stopped at the error, or skipped the records.
 func NothingFollowed(write schedule.Step, visits []schedule.Visit) bool {
 	consumes, failedIn := false, 0
 	for _, v := range visits {
 		switch {
 		case v.Process != write.Process:
+		case v.Continues && (failedIn == 0 || v.Incarnation == failedIn):
+			return false // a client may fetch the next batch before the write
 		case failedIn == 0 && v.Reaches(write):
 			failedIn = v.Incarnation
 		case failedIn == 0:
-			consumes = consumes || schedule.IsFetch(v.API)
-		case v.Incarnation == failedIn && schedule.IsFetch(v.API):
-			return false
-		case v.Incarnation > failedIn && slices.Contains(writesOf(v), write.Name()):
+			consumes = consumes || v.API == fakekafka.Fetch
+		case v.Incarnation > failedIn && slices.Contains(writesOf(v), nameInAnyProcess(write)):
 			return consumes
 		}
 	}

@@ -81,7 +81,7 @@ func (c *Timing) Limits(e Effort, base *Baseline) Limits {
 		l.Outage = max(l.Outage, 2*base.CommitWindow())
 	}
 	l.Backoff, l.Checkpoint = max(l.Stall, e.Checkpoint), e.Checkpoint
-	l.ExpectsLoss = e.ExpectsLoss && !c.Bubble
+	l.ExpectsLoss = e.ExpectsLoss
 	stall, outage := l.Stall, l.Outage
 	switch {
 	case c.Bubble:

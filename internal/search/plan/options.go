@@ -51,6 +51,9 @@ func (c *Options) selects(k schedule.Kind, v schedule.Visit) bool {
 		// loses a partition.
 		return c.hasDefaults() && k.Spec().Applies(v) && c.passesFilter(schedule.Rebalance, v) && c.passesFilter(schedule.Evict, v)
 	}
+	if k == schedule.RejectedLastPartition { // only the core has it, wherever it has RejectedPartition
+		return false
+	}
 	topics := c.Promised
 	if k.RejectsOnce() { // its run cannot check the order
 		topics = c.Complete

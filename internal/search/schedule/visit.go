@@ -22,6 +22,7 @@ type Visit struct {
 	Immovable      []string // for each of its other groups, why not
 	Recovering     bool     // a fault had fired
 	Advances       bool     // it commits progress
+	Continues      bool     // it fetches more records from a partition that the incarnation has read
 	Overtakes      Step     // an earlier effect of the same incarnation that was unfinished, if any
 	// Parts has a step for each topic of a Produce with several partitions, and is otherwise empty.
 	Parts []Step
