@@ -63,6 +63,7 @@ func (s *search) dispatch(q *queue) {
 			case one.Ending == inject.Cut && concurrent.Closed(one.interrupt):
 				q.add(one.job)
 			case one.trial == nil && one.Failure != nil && s.distrustsLateInput(one.Fired):
+				// The report already says that late input is not covered.
 			case one.Failure == nil || one.trial != nil:
 				s.settle(one.job, one.result)
 			case !s.needsReplays(one.result):

@@ -75,7 +75,7 @@ func (s *search) noteResult(a attempt, res result) {
 		s.freezes.add(res.Fired)
 	case res.Leaked:
 		s.report.Leaked++
-	case res.Failure == nil && !res.TimedOut() && len(a.faults.Faults()) == len(a.faults):
+	case res.Failure == nil && !res.TimedOut() && len(a.faults.Faults()) == len(a.faults): // a condition adds waits
 		s.slowest = max(s.slowest, res.Baseline.Took)
 	}
 	if a.shortened && res.Failure == nil && res.Ending == inject.Finished {
@@ -117,7 +117,7 @@ func (s *search) execute(c *settings, a attempt) result {
 	if res.judged.Interrupted() {
 		return cut
 	}
-	for _, f := range faults {
+	for _, f := range faults { // Checkpoint changes nothing unless a fault fires
 		if f.Kind == schedule.LateInput || (f.Kind == schedule.Checkpoint && len(res.Fired) > 0) {
 			res.Fired = res.Fired.With(f.Kind)
 		}
