@@ -77,18 +77,25 @@ func (c *Conn) Diagnose(problem string) {
 	if problem == "" {
 		return
 	}
+	text, isNew := c.noteRejection(problem)
+	level := slog.LevelDebug
+	if isNew {
+		level = slog.LevelWarn
+	}
+	c.server.set.Log.Log(context.Background(), level, text, "remote", c.RemoteAddr.String())
+}
+
+// noteRejection is Diagnose without the log. It returns the whole text.
+func (c *Conn) noteRejection(problem string) (text string, isNew bool) {
 	who := "a client"
 	if id := c.ClientID(); id != "" {
 		who = fmt.Sprintf("client %.100q", id)
 	} else if c.Owner != nil {
 		who = fmt.Sprintf("a client of process %.100q", c.Owner.Name)
 	}
-	text, level := fmt.Sprintf("%s on listener %s %s", who, c.Listener.Name, problem), slog.LevelDebug
+	text = fmt.Sprintf("%s on listener %s %s", who, c.Listener.Name, problem)
 	scope := cmp.Or(journal.ScopeOf(c.FullName(c.ClientID())), c.Scope())
-	if c.server.set.Realm.Rejections.Add(scope, text) {
-		level = slog.LevelWarn
-	}
-	c.server.set.Log.Log(context.Background(), level, text, "remote", c.RemoteAddr.String())
+	return text, c.server.set.Realm.Rejections.Add(scope, text)
 }
 
 // frameError returns the error for a bad frame size, with a diagnosis if the cause is known.

@@ -37,7 +37,7 @@ func (c *Conn) headerError(err error) error {
 	h, release := &c.header, c.server.set.release
 	if !release.Before(4, 0) || !wire.OldMessageFormat(h.Key, h.Version) {
 		if advice := remedy(err); advice != "" {
-			c.Diagnose("was disconnected: " + err.Error() + advice)
+			c.noteRejection("was disconnected: " + err.Error() + advice) // end logs the error
 		}
 		return badInput{err}
 	}

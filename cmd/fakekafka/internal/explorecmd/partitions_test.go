@@ -63,7 +63,8 @@ func TestExploreChoosesThePartitionsOfItsInput(t *testing.T) {
 			config, err := command.resolve(slog.New(slog.DiscardHandler))
 			require.NoError(t, err)
 			k := fakekafka.Start(t, config.Scenario.Options...)
-			require.NoError(t, config.Prepare(k))
+			_, err = config.Prepare(k, false)
+			require.NoError(t, err)
 			var got []string
 			for _, topic := range k.Topics() {
 				var sizes []int64
