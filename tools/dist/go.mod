@@ -18,7 +18,7 @@ require (
 )
 
 require (
-	github.com/fakekafka/fakekafka v0.0.0-20270101014637-d883bcf7a6c3
+	github.com/fakekafka/fakekafka v0.0.0-20270101053718-e49fa3a1fb8b
 	github.com/klauspost/compress v1.20.5 // indirect
 	github.com/opencontainers/go-digest v1.0.0 // indirect
 	github.com/opencontainers/image-spec v1.1.1 // indirect
