@@ -87,7 +87,7 @@ func (s *search) file(found report.Finding) {
 		return
 	}
 	known := &s.report.Failures[i]
-	if found.Confirmed || (!known.Confirmed && found.Reproduced > known.Reproduced) {
+	if found.Confirmed || found.Reproduced > known.Reproduced {
 		found.Similar = known.Similar
 		*known, found = found, *known
 	}

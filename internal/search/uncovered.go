@@ -20,8 +20,11 @@ func (s *search) noteUncovered(text string) {
 
 // excuseParking removes the failure of a run whose worker may have parked a record after a 503.
 func (s *search) excuseParking(res *result) {
+	if res.Failure == nil || res.Ending != inject.Finished {
+		return
+	}
 	target := s.planner.MayHaveParked(res.Fired, res.Visits, s.visits)
-	if res.Failure == nil || res.Ending != inject.Finished || target == "" {
+	if target == "" {
 		return
 	}
 	res.Failure, res.Unproven = nil, res.Fired

@@ -26,7 +26,8 @@ func (w *watch) releaseInput() bool {
 		if w.behind != nil {
 			quiet = w.commitTimeout()
 		}
-		if len(w.pending) < w.faults || w.exited || w.expired() || w.idleTime() >= quiet {
+		hasFired, isDone := len(w.pending) < w.faults, w.exited || w.idleTime() >= quiet
+		if hasFired || isDone || w.expired() {
 			w.in.Note("input", "the remaining records arrived")
 			w.workload.LoadRest()
 			w.began, w.active, w.behind = w.now, w.now, errors.New("it has new input")
