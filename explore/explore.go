@@ -13,12 +13,10 @@
 package explore
 
 import (
-	"errors"
-	"os"
+	"context"
 	"testing"
 
 	"github.com/fakekafka/fakekafka/internal/search"
-	"github.com/fakekafka/fakekafka/internal/search/report"
 	"github.com/fakekafka/fakekafka/internal/search/schedule"
 )
 
@@ -30,61 +28,30 @@ import (
 // If the environment variable FAKEKAFKA_REPLAY holds a schedule, Run tries only that one.
 func Run(t testing.TB, s Scenario) {
 	t.Helper()
-	requirePass(t, Search(t, s))
+	search.RequirePass(t, search.InTest(context.Background(), s.internal(t)))
 }
 
 // Search is like [Run] but returns the report and does not fail the test for what it finds.
 // It still fails the test if the scenario is invalid or fails without any fault.
 func Search(t testing.TB, s Scenario) *Report {
 	t.Helper()
-	if text := os.Getenv(report.ReplayVariable); text != "" {
-		return replay(t, s, text)
-	}
-	return run(t, s.internal(t))
+	return publicReport(search.InTest(context.Background(), s.internal(t)))
 }
 
 // Replay runs the scenario with one schedule, in the form that a failure prints. It fails the test
 // if the scenario fails, or if a fault never fires because the application no longer has that step.
 func Replay(t testing.TB, s Scenario, schedule string) {
 	t.Helper()
-	requirePass(t, replay(t, s, schedule))
+	c := s.internal(t)
+	c.Replay = mustParse(t, schedule)
+	search.RequirePass(t, search.InTest(context.Background(), c))
 }
 
-func replay(t testing.TB, s Scenario, text string) *Report {
+func mustParse(t testing.TB, text string) schedule.Schedule {
 	t.Helper()
-	c := s.internal(t)
-	var err error
-	if c.Replay, err = schedule.Parse(text); err != nil {
+	faults, err := schedule.Parse(text)
+	if err != nil {
 		t.Fatal(err)
 	}
-	return run(t, c)
-}
-
-func run(t testing.TB, c search.Config) *Report {
-	t.Helper()
-	ctx, cancel := contextOf(t)
-	defer cancel()
-	r, err := search.Run(ctx, c, testReporter{t})
-	var skipped *search.SkipError
-	if errors.As(err, &skipped) {
-		t.Skip(skipped)
-	} else if err != nil {
-		t.Fatalf("explore: %v", err)
-	}
-	return publicReport(r)
-}
-
-func requirePass(t testing.TB, r *Report) {
-	t.Helper()
-	switch {
-	case len(r.Failures) > 0 || r.Inconclusive:
-		t.Error(r)
-	case r.Passed == 0 && len(r.model.Killed) > 0:
-		// The test is correct on other systems. It goes on, because it may replay more schedules.
-		t.Cleanup(func() { t.Skip(r) })
-	case r.Passed == 0:
-		t.Errorf("explore: no schedule ran with all of its faults, so nothing was tested\n%s", r)
-	default:
-		t.Log(r)
-	}
+	return faults
 }

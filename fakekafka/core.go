@@ -108,4 +108,23 @@ func (clusterTest) CompareKeyAsJSON(record any) {
 	*r = r.withRules(func(rules *match.Rules) { rules.AnyKey, rules.JSONKey = false, true })
 }
 
+func (clusterTest) Pattern(record any) match.Pattern { return record.(Record).pattern() }
+
+func (clusterTest) View(topic any) match.Topic { return topic.(*TopicHandle).view() }
+
+func (t clusterTest) FailCommits(tb testing.TB, err error, group, topic string) {
+	tb.Helper()
+	fatalIfError(tb, t.k.Group(group).Only(topic).explainCommit(err))
+}
+
+func (t clusterTest) FailMembers(tb testing.TB, err error, group string, names []string) {
+	tb.Helper()
+	fatalIfError(tb, t.k.Group(group).explainMembers(err, len(names), names...))
+}
+
+func (t clusterTest) ProduceAborted(topic string, record any) error {
+	r := record.(Record)
+	return t.k.embedded().Meta.ProduceAborted(topic, r.Partition, r.logRecord())
+}
+
 func (clusterTest) Link(incarnation any) core.Link { return incarnation.(*Process).link }

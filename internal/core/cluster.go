@@ -70,6 +70,16 @@ type Test interface {
 	// CompareKeyAsJSON makes an expected *fakekafka.Record match every key that is equal to its own
 	// as JSON.
 	CompareKeyAsJSON(record any)
+	// Pattern returns what a fakekafka.Record expects.
+	Pattern(record any) match.Pattern
+	// View returns a topic as a *fakekafka.TopicHandle reads it.
+	View(topic any) match.Topic
+	// FailCommits and FailMembers stop tb with the error of a wait for a group's commits of a topic, or
+	// for its named members. They add the causes and the timeline.
+	FailCommits(tb testing.TB, err error, group, topic string)
+	FailMembers(tb testing.TB, err error, group string, names []string)
+	// ProduceAborted writes a fakekafka.Record to its partition, in a transaction that it then aborts.
+	ProduceAborted(topic string, record any) error
 	// Link returns what connects a *fakekafka.Process to the brokers.
 	Link(incarnation any) Link
 }

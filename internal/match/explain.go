@@ -132,20 +132,25 @@ func excerpt(v []byte, at int) string {
 	return text
 }
 
-// closest returns the record that most resembles the pattern, and how it differs. It prefers the
-// same key, then fewer differences, then the longer common prefix.
+// distance ranks how much a record differs from the pattern, and lists the differences. The same key
+// ranks first, then fewer differences, then the longer common prefix.
+func (p *Pattern) distance(r *Record) (rank []int, differences []string) {
+	differences = p.explain(r)
+	rank = []int{0, 0, len(differences), -commonPrefix(p.Value, r.Value)}
+	if !p.matchesKey(r) {
+		rank[0] = 1
+	}
+	if r.doc != nil && r.doc.err != nil {
+		rank[1] = 1
+	}
+	return rank, differences
+}
+
+// closest returns the record that most resembles the pattern, and how it differs.
 func (p *Pattern) closest(records []*Record) (best *Record, notes []string) {
 	var bestRank []int
 	for _, r := range records {
-		differences := p.explain(r)
-		rank := []int{0, 0, len(differences), -commonPrefix(p.Value, r.Value)}
-		if !p.matchesKey(r) {
-			rank[0] = 1
-		}
-		if r.doc != nil && r.doc.err != nil {
-			rank[1] = 1
-		}
-		if best == nil || slices.Compare(rank, bestRank) < 0 {
+		if rank, differences := p.distance(r); best == nil || slices.Compare(rank, bestRank) < 0 {
 			best, bestRank, notes = r, rank, differences
 		}
 	}

@@ -59,25 +59,33 @@ type class struct {
 }
 
 func newIndex(patterns []Pattern) *index {
-	plain := &table{byID: map[shapeID]*shape{}}
-	x := &index{classOf: make([]*class, len(patterns)), tables: map[dialects]*table{{}: plain}}
+	x := &index{classOf: make([]*class, 0, len(patterns)), tables: map[dialects]*table{{}: {byID: map[shapeID]*shape{}}}}
 	for i := range patterns {
-		p := &patterns[i]
-		x.comparesKeys, x.comparesJSON = x.comparesKeys || !p.AnyKey, x.comparesJSON || p.isJSON()
-		s := x.locate(plain, p)
-		bucket := s.classes[string(x.key)]
-		at := slices.IndexFunc(bucket, func(c *class) bool {
-			return (p.AnyKey || sameBytes(c.pattern.Key, p.Key) && c.pattern.key.decoded() == p.key.decoded()) &&
-				slices.Equal(c.pattern.Predicates, p.Predicates) && slices.EqualFunc(c.pattern.HasHeaders, p.HasHeaders, sameHeader)
-		})
-		if at < 0 {
-			at, bucket = len(bucket), append(bucket, &class{pattern: p})
-			s.classes[string(x.key)], x.classes = bucket, append(x.classes, bucket[at])
-		}
-		bucket[at].size++
-		x.classOf[i] = bucket[at]
+		x.add(&patterns[i])
 	}
 	return x
+}
+
+// add appends a compiled pattern, and returns its class.
+func (x *index) add(p *Pattern) *class {
+	plain := x.tables[dialects{}]
+	if len(x.tables) > 1 { // tableFor builds the others again
+		x.tables = map[dialects]*table{{}: plain}
+	}
+	x.comparesKeys, x.comparesJSON = x.comparesKeys || !p.AnyKey, x.comparesJSON || p.isJSON()
+	s := x.locate(plain, p)
+	bucket := s.classes[string(x.key)]
+	at := slices.IndexFunc(bucket, func(c *class) bool {
+		return (p.AnyKey || sameBytes(c.pattern.Key, p.Key) && c.pattern.key.decoded() == p.key.decoded()) &&
+			slices.Equal(c.pattern.Predicates, p.Predicates) && slices.EqualFunc(c.pattern.HasHeaders, p.HasHeaders, sameHeader)
+	})
+	if at < 0 {
+		at, bucket = len(bucket), append(bucket, &class{pattern: p})
+		s.classes[string(x.key)], x.classes = bucket, append(x.classes, bucket[at])
+	}
+	bucket[at].size++
+	x.classOf = append(x.classOf, bucket[at])
+	return bucket[at]
 }
 
 // locate returns the shape of p in t, which it adds if necessary. It leaves p's key in x.key.

@@ -29,6 +29,10 @@ type Config struct {
 	StartLate func(testing.TB, *fakekafka.Cluster) judge.Workload
 	// SeparatesRuns is set if the command gives each run its own directory or number.
 	SeparatesRuns bool
+	// NoBubbles keeps an in-memory network in real time, because other clients run beside the search.
+	NoBubbles bool
+	// NoPin is set if the user has no scenario to pass to explore.Replay.
+	NoPin bool
 	// Replay, if it is not empty, is the only schedule to run.
 	Replay schedule.Schedule
 
@@ -86,7 +90,7 @@ func configure(s Config) (*settings, error) {
 	if _, ok := s.TB.(*testing.T); inMemory && !ok {
 		return nil, fmt.Errorf("InMemoryNetwork() needs a *testing.T for its synctest bubbles, not a %T", s.TB)
 	}
-	c := s.withDefaults(inMemory, inMemory, brokers)
+	c := s.withDefaults(inMemory, inMemory && !s.NoBubbles, brokers)
 	if c.bubble {
 		c.realTime = s.withDefaults(true, false, brokers)
 	}

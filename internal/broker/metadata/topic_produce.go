@@ -1,9 +1,11 @@
 package metadata
 
 import (
+	"cmp"
 	"fmt"
 	"math/rand/v2"
 
+	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
 
@@ -15,6 +17,38 @@ func (st *Store) ProduceTo(name string, index int32, recs []partitionlog.Record)
 		return 0, err
 	}
 	return st.AppendBatches(name, index, batches)
+}
+
+// ProduceAborted appends a transactional record and the marker that aborts it. No coordinator knows
+// the transaction.
+func (st *Store) ProduceAborted(name string, index int32, rec partitionlog.Record) error {
+	const producerID = 1 << 62 // far above the IDs of clients
+	p, err := st.openPartition(name, index)
+	if err != nil {
+		return err
+	}
+	rec.Timestamp = cmp.Or(rec.Timestamp, st.Clock.NowMillis())
+	batch, err := partitionlog.BuildBatch([]partitionlog.Record{rec}, partitionlog.BatchOptions{Transactional: true, ProducerID: producerID})
+	if err != nil {
+		return err
+	}
+	now := st.Clock.RecordTime().UnixMilli()
+	code := p.Update(func(l *partitionlog.Log) wire.Code {
+		verified, _ := l.BeginVerification(now, batch, 0)
+		// This origin needs no sequence numbers.
+		_, e := l.Append(now, batch, partitionlog.AppendOptions{Origin: partitionlog.OriginCoordinator, Verification: verified})
+		if e == nil {
+			_, e = l.AppendMarker(now, partitionlog.Marker{ProducerID: producerID})
+		}
+		if e != nil {
+			return wire.Code(e.Code)
+		}
+		return wire.None
+	})
+	if code != wire.None {
+		return fmt.Errorf("%s-%d rejected the record: %s", name, index, code)
+	}
+	return nil
 }
 
 // PrepareBatches encodes records for AppendBatches, and returns an error if the partition would

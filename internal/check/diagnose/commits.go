@@ -53,7 +53,7 @@ func (g groupFacts) missingCommits(lag Lag) Cause {
 		parts = append(parts, "its clients have sent no commit yet")
 	}
 	// With exactly-once processing, the default interval is 100 ms.
-	if isStreams(g.state) && lag.Total > 0 && transactional == 0 {
+	if groupstate.IsStreams(g.state) && lag.Total > 0 && transactional == 0 {
 		parts = append(parts, "Kafka Streams commits every commit.interval.ms, which is 30 s by default")
 	}
 	if len(parts) == 0 {
@@ -67,9 +67,4 @@ func (g Group) CommitCounts() (plain, transactional int) {
 	plain, _ = g.Broker.Journal.Requests(journal.RequestQuery{Key: wire.OffsetCommit, Group: g.id})
 	transactional, _ = g.Broker.Journal.Requests(journal.RequestQuery{Key: wire.TxnOffsetCommit, Group: g.id})
 	return plain, transactional
-}
-
-// isStreams reports whether the group belongs to a Kafka Streams application.
-func isStreams(s groups.State) bool {
-	return s.Protocol == groupstate.Streams || s.Assignor == "stream"
 }

@@ -115,7 +115,7 @@ func (g Group) staysByDesign(s groups.State, instance string) []string {
 	case instance != "":
 		return []string{fmt.Sprintf("it is a static member, with group.instance.id %q; such a member stays in the group when its client closes, "+
 			"so that it keeps its partitions during a restart", display.Bounded(instance))}
-	case s.Protocol == groupstate.Classic && isStreams(s):
+	case s.Protocol == groupstate.Classic && groupstate.IsStreams(s):
 		return []string{"Kafka Streams stays in a classic group when it closes, unless its CloseOptions say to leave"}
 	}
 	return nil

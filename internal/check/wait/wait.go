@@ -2,7 +2,8 @@
 //
 // A context form describes its wait with a [Spec] and calls [Runner.Until]. An Await method gets a
 // context from [Runner.Limit], calls its context form, and fails the test if that returns an error.
-// A wait is woken by the change that it waits for. It never sleeps or polls.
+// A wait is woken by the change that it waits for. Only [Poll] polls, because the brokers cannot see
+// a change in a database.
 package wait
 
 import (

@@ -60,3 +60,6 @@ func within(a, b map[string][]int32) bool {
 	}
 	return true
 }
+
+// IsStreams reports whether the group belongs to a Kafka Streams application.
+func IsStreams(s model.State) bool { return s.Protocol == Streams || s.Assignor == "stream" }

@@ -17,7 +17,7 @@ type dataCopy struct {
 	root string
 }
 
-// create copies the configured directory, which need not exist, and returns the copy.
+// create is CopyDataDir into a new temporary directory.
 func (c *dataCopy) create(configured string) (string, error) {
 	root, err := os.MkdirTemp("", "explore")
 	if err != nil {
@@ -26,6 +26,11 @@ func (c *dataCopy) create(configured string) (string, error) {
 	c.mu.Lock()
 	c.root = root
 	c.mu.Unlock()
+	return CopyDataDir(root, configured)
+}
+
+// CopyDataDir copies the configured directory, which need not exist, into root. It returns the copy.
+func CopyDataDir(root, configured string) (string, error) {
 	dir := filepath.Join(root, "data")
 	if _, err := os.Stat(configured); errors.Is(err, fs.ErrNotExist) {
 		return dir, nil

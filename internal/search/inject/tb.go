@@ -162,7 +162,10 @@ func onTestGoroutine() bool {
 
 const module = "github.com/fakekafka/fakekafka/"
 
-var ownFunctions = []string{"runtime.", "sync.", module + "explore.", module + "fakekafka.", module + "internal/"}
+var ownFunctions = []string{
+	"runtime.", "sync.", module + "explore.", module + "fakekafka.", module + "internal/",
+	module + "servicetest.", module + "servicetest/",
+}
 
 func (t *runTB) Helper() {
 	var pc [1]uintptr

@@ -121,8 +121,7 @@ func (r *Run) stop() {
 func (r *Run) judge(out output) {
 	passed, parked, unchecked := true, false, false
 	for _, ref := range r.references {
-		// A producer's later writes overtake a rejected one, which no application can prevent.
-		if ref.Guarantee == OrderPerKey && slices.ContainsFunc(r.in.Schedule, rejectsOnce) {
+		if ref.Guarantee == OrderPerKey && r.in.Schedule.RejectsOnce() {
 			continue
 		}
 		c := ref.compare(out)
@@ -142,8 +141,6 @@ func (r *Run) judge(out output) {
 		r.tally.unchecked.Add(1)
 	}
 }
-
-func rejectsOnce(f schedule.Fault) bool { return f.Kind.RejectsOnce() }
 
 func (r *Run) finalOutput() output {
 	r.mu.Lock()

@@ -16,9 +16,9 @@ import (
 // maxPayloads bounds the parts of one envelope that are compared.
 const maxPayloads = 256
 
-// payloads returns the records that a dead letter with a JSON value may enclose: one for each
+// Payloads returns the records that a dead letter with a JSON value may enclose: one for each
 // object, array and string in it, and for each string that is Base64. They have the letter's key.
-func payloads(letter fakekafka.Record) (all []fakekafka.Record) {
+func Payloads(letter fakekafka.Record) (all []fakekafka.Record) {
 	add := func(value []byte) { all = append(all, fakekafka.Record{Key: letter.Key, Value: value}) }
 	root, _ := parseJSON(letter.Value)
 	for queue := children(root); len(queue) > 0 && len(all) < maxPayloads; queue = queue[1:] {
@@ -72,6 +72,16 @@ func positions(letter fakekafka.Record) (all []position) {
 		}
 	}
 	return all
+}
+
+// PlaceIn returns the place in a topic that a dead letter names.
+func PlaceIn(topic string, letter fakekafka.Record) (partition int32, offset int64, ok bool) {
+	for _, at := range positions(letter) {
+		if at.topic == topic {
+			return at.partition, at.offset, true
+		}
+	}
+	return 0, 0, false
 }
 
 // number accepts decimal text, and the big-endian integers of Spring Kafka.

@@ -50,8 +50,8 @@ func quote(b []byte) string {
 	return strconv.Quote(string(b))
 }
 
-// valueText compares JSON objects and arrays by value, because maps are written in any order.
-func valueText(value []byte) string {
+// ValueText compares JSON objects and arrays by value, because maps are written in any order.
+func ValueText(value []byte) string {
 	if v, ok := parseJSON(value); ok && isContainer(v) {
 		return formatJSON(v)
 	}
@@ -64,7 +64,7 @@ func content(r fakekafka.Record) string {
 }
 
 func byContent(r fakekafka.Record) (string, error) {
-	value := valueText(r.Value)
+	value := ValueText(r.Value)
 	if n := len(r.Headers); n > 0 && r.Headers[n-1].Key == typeHeader && len(r.Headers[n-1].Value) > 0 {
 		value = string(r.Headers[n-1].Value) + " " + value
 	}

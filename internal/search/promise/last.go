@@ -94,7 +94,7 @@ func lastText(row []fakekafka.Record) string {
 	case row[len(row)-1].Value == nil:
 		return "a tombstone"
 	}
-	return name(valueText(row[len(row)-1].Value))
+	return name(ValueText(row[len(row)-1].Value))
 }
 
 // LastVariation is like Variation, for the last value of each key.

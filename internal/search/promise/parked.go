@@ -35,7 +35,7 @@ func NewDeadLetters(ref *Reference, id string, inputs Topics) *DeadLetters {
 		byValue: map[[2]string]string{}, byField: map[string]string{}, unique: map[string]bool{}, keys: map[string]string{},
 	}
 	for _, r := range all {
-		value := valueText(r.Value)
+		value := ValueText(r.Value)
 		if d.inputs[value] == nil {
 			d.inputs[value] = map[string]bool{}
 		}
@@ -71,7 +71,7 @@ type origin struct {
 
 // originOf tries the input before the output, and the whole letter before its parts.
 func (d *DeadLetters) originOf(letter fakekafka.Record, inputs map[position]fakekafka.Record) origin {
-	parts := payloads(letter)
+	parts := Payloads(letter)
 	o, found := d.input([]fakekafka.Record{letter}, letter.Key == nil)
 	if !found {
 		o, found = d.input(parts, true)
@@ -101,7 +101,7 @@ func (d *DeadLetters) originOf(letter fakekafka.Record, inputs map[position]fake
 func (d *DeadLetters) input(candidates []fakekafka.Record, anyKey bool) (origin, bool) {
 	found := map[string]origin{}
 	for _, r := range candidates {
-		value, key := valueText(r.Value), quote(r.Key)
+		value, key := ValueText(r.Value), quote(r.Key)
 		if keys := d.inputs[value]; anyKey && len(keys) == 1 && r.Value != nil {
 			key = slices.Collect(maps.Keys(keys))[0]
 		}

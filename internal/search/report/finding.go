@@ -32,6 +32,7 @@ type Finding struct {
 	Story               string       // the faults as they happened
 	Test                string       // its name
 	Command             []shell.Line // that replays it, if the search is the command's
+	NoPin               bool         // the test has no scenario for explore.Replay
 	Flaky               bool         // it is in Report.Flaky
 	TimedOut            bool
 	Replays, Reproduced int
@@ -106,7 +107,7 @@ func (f Finding) notes() (notes []note) {
 	for _, line := range replay {
 		notes = append(notes, note{line.Label("replay"), line.Text})
 	}
-	if f.Command == nil {
+	if f.Command == nil && !f.NoPin {
 		notes = append(notes, note{"pin", fmt.Sprintf("explore.Replay(t, scenario, %q)", f.Schedule)})
 	}
 	return notes

@@ -198,3 +198,9 @@ func parseFault(text string) (f Fault, err error) {
 	}
 	return f, fmt.Errorf("unknown API %.50q", api)
 }
+
+// RejectsOnce reports whether a fault rejects one write and accepts the later ones. Those overtake
+// the rejected write, which no application can prevent.
+func (s Schedule) RejectsOnce() bool {
+	return slices.ContainsFunc(s, func(f Fault) bool { return f.Kind.RejectsOnce() })
+}

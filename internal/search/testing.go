@@ -1,0 +1,92 @@
+package search
+
+import (
+	"context"
+	"errors"
+	"os"
+	"testing"
+	"time"
+
+	"github.com/fakekafka/fakekafka/internal/check/wait"
+	"github.com/fakekafka/fakekafka/internal/search/report"
+	"github.com/fakekafka/fakekafka/internal/search/schedule"
+)
+
+// This file connects a search to the test that runs it.
+
+// InTest is Run for the test c.TB. It replays the schedule in the environment, unless c has one. It
+// stops the test if Run returns an error, and skips it if ctx is canceled before a failure is found.
+func InTest(ctx context.Context, c Config) *report.Report {
+	t := c.TB
+	t.Helper()
+	if text := os.Getenv(report.ReplayVariable); text != "" && len(c.Replay) == 0 {
+		faults, err := schedule.Parse(text)
+		if err != nil {
+			t.Fatal(err)
+		}
+		c.Replay = faults
+	}
+	limited, cancel := beforeDeadline(ctx, t)
+	defer cancel()
+	r, err := Run(limited, c, testReporter{t})
+	var skipped *SkipError
+	switch found := r != nil && len(r.Failures) > 0; {
+	case ctx.Err() != nil && !found:
+		t.Skip(context.Cause(ctx))
+	case errors.As(err, &skipped):
+		t.Skip(skipped)
+	case err != nil:
+		t.Fatalf("explore: %v", err)
+	}
+	return r
+}
+
+// RequirePass fails the test unless some schedule has passed and none has failed.
+func RequirePass(t testing.TB, r *report.Report) {
+	t.Helper()
+	switch {
+	case len(r.Failures) > 0 || r.Inconclusive:
+		t.Error(r)
+	case r.Passed == 0 && len(r.Killed) > 0:
+		// The test is correct on other systems. It goes on, because it may replay more schedules.
+		t.Cleanup(func() { t.Skip(r) })
+	case r.Passed == 0:
+		t.Errorf("explore: no schedule ran with all of its faults, so nothing was tested\n%s", r)
+	default:
+		t.Log(r)
+	}
+}
+
+// Once runs only the run without faults, with its cleanups. It returns a failure instead of
+// reporting it to c.TB.
+func Once(c Config) error {
+	ctx, cancel := beforeDeadline(context.Background(), c.TB)
+	defer cancel()
+	s, err := newSearch(ctx, c, testReporter{c.TB})
+	if err == nil {
+		_, err = s.cleanRun()
+	}
+	return err
+}
+
+// testReporter shows progress only under go test -v.
+type testReporter struct{ t testing.TB }
+
+func (r testReporter) Notice(line string) { r.t.Log("explore: " + line) }
+
+func (r testReporter) Progress(line string) {
+	if testing.Testing() && testing.Verbose() {
+		r.Notice(line)
+	}
+}
+
+// deadlineMargin is the time left before the deadline of go test for printing the report.
+const deadlineMargin = 3 * time.Second
+
+// beforeDeadline returns a context that ends shortly before the test's deadline.
+func beforeDeadline(ctx context.Context, t testing.TB) (context.Context, context.CancelFunc) {
+	if end, ok := wait.TestDeadline(t); ok {
+		return context.WithDeadline(ctx, end.Add(-min(deadlineMargin, time.Until(end)/2)))
+	}
+	return context.WithCancel(ctx)
+}
