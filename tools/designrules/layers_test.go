@@ -69,7 +69,7 @@ var layers = []layer{
 	{"internal/search", "inject"},
 	{"internal/search", "cause judge"},
 	{"internal", "search"},
-	{"", "explore schemaregistry"},
+	{"", "explore schemaregistry servicetest/..."},
 
 	// The command.
 	{"cmd/fakekafka/internal", "program"},

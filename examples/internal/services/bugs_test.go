@@ -1,0 +1,62 @@
+//go:build soak
+
+package services
+
+import (
+	"encoding/json"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+// A bug replaces text that occurs once in service.go.
+type bug struct {
+	Name, Replace, With string
+	Want                string // a regular expression for the failure
+}
+
+// TestBugs puts each bug into its service, whose test must then fail. It needs POSTGRES_URL.
+func TestBugs(t *testing.T) {
+	var building sync.Mutex // a build would slow the other tests down
+	for _, service := range []string{"ledger", "batcher", "transactor"} {
+		text, err := os.ReadFile(filepath.Join(service, "testdata", "bugs.json"))
+		require.NoError(t, err)
+		var bugs []bug
+		require.NoError(t, json.Unmarshal(text, &bugs))
+		for _, b := range bugs {
+			t.Run(service+"/"+b.Name, func(t *testing.T) {
+				t.Parallel()
+				binary := func() string {
+					building.Lock()
+					defer building.Unlock()
+					return b.build(t, service)
+				}()
+				out, err := exec.Command(binary, "-test.timeout=20m").CombinedOutput()
+				t.Logf("%s", out)
+				require.Error(t, err, "the bug survives")
+				require.True(t, regexp.MustCompile(b.Want).Match(out), "the failure does not match %q", b.Want)
+			})
+		}
+	}
+}
+
+// build returns the test binary of a service with the bug.
+func (b bug) build(t *testing.T, service string) string {
+	dir, original := t.TempDir(), filepath.Join(service, "service.go")
+	mutant, overlay, binary := filepath.Join(dir, "service.go"), filepath.Join(dir, "overlay.json"), filepath.Join(dir, "test.exe")
+	source, err := os.ReadFile(original)
+	require.NoError(t, err)
+	require.Equal(t, 1, strings.Count(string(source), b.Replace))
+	require.NoError(t, os.WriteFile(mutant, []byte(strings.Replace(string(source), b.Replace, b.With, 1)), 0o600))
+	require.NoError(t, os.WriteFile(overlay, fmt.Appendf(nil, `{"Replace":{%q:%q}}`, original, mutant), 0o600))
+	out, err := exec.Command("go", "test", "-c", "-vet=off", "-ldflags=-s -w", "-tags=long,postgres", "-overlay", overlay, "-o", binary, "./"+service).CombinedOutput()
+	require.NoError(t, err, "%s", out)
+	return binary
+}

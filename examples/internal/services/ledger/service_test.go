@@ -1,0 +1,65 @@
+//go:build long && postgres
+
+package main
+
+import (
+	_ "embed"
+	"fmt"
+	"net/url"
+	"os"
+	"os/exec"
+	"testing"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/stretchr/testify/assert"
+
+	"github.com/fakekafka/fakekafka/examples/internal/pgtest"
+	"github.com/fakekafka/fakekafka/external"
+	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/servicetest"
+)
+
+//go:embed schema.sql
+var schema string
+
+// The test binary is also the service, which saves a second build.
+func TestMain(m *testing.M) {
+	if os.Getenv("LEDGER_CHILD") != "" {
+		main()
+		return
+	}
+	m.Run()
+}
+
+func TestService(t *testing.T) {
+	var database url.URL
+	var conn *pgx.Conn
+	cents := func(i int) int { return i%10 - 2 } // 0 is invalid
+	servicetest.Run(t, servicetest.Service{
+		Options: []fakekafka.Option{fakekafka.Topic("postings", 4)},
+		Start: func(t testing.TB, k *fakekafka.Cluster, name string) *fakekafka.App {
+			return k.Exec(name, func(p *fakekafka.Process) *exec.Cmd {
+				proxied := database
+				host, err := external.Proxy(p, "db", database.Host)
+				assert.NoError(t, err)
+				proxied.Host = host
+				cmd := exec.Command(os.Args[0])
+				cmd.Env = append(os.Environ(), "LEDGER_CHILD=1", "DATABASE_URL="+proxied.String())
+				return cmd
+			})
+		},
+		Group: "ledger", In: "postings",
+		Input: func(i int) fakekafka.Record {
+			account := fmt.Sprint("account-", i%7)
+			return fakekafka.KV(account, fmt.Sprintf(`{"id":"p-%d","account":%q,"cents":%d}`, i, account, cents(i)))
+		},
+		Reset: func(t testing.TB, _ *fakekafka.Cluster) { database, conn = pgtest.NewSchema(t, schema) },
+		Stored: func(t testing.TB, _ *fakekafka.Cluster, i int) (got, want int) {
+			if cents(i) != 0 {
+				want = 1
+			}
+			return pgtest.Number(t, conn, "SELECT count(*) FROM entries WHERE posting_id = $1", fmt.Sprint("p-", i)), want
+		},
+		ExactlyOnce: true,
+	})
+}

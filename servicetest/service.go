@@ -1,0 +1,120 @@
+// Package servicetest tests a whole Kafka service with one call, as testing/fstest does for a file
+// system. Describe the input and the output in a [Service], and pass it to [Run].
+//
+// Later releases will strengthen the workloads, so a service that has a bug can begin to fail after
+// an upgrade. The amount and the timing of the input are not part of the API.
+//
+// See docs/test-your-service.md for the guide, and docs/servicetest.md for the rules and for what the
+// package cannot find.
+package servicetest
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"testing"
+
+	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
+)
+
+// Service describes a service that consumes one topic and commits its offsets to a group. It needs
+// Start, Group, In and Input. It also needs Out with Output, or Stored, or both.
+//
+// Its functions are called concurrently for different clusters, unless Reset or Stored is set. They
+// must report failures to the t that they receive.
+type Service struct {
+	// Options configure each cluster, and must create the topic In. [fakekafka.WaitLimit] is how long
+	// a working service may make no progress; the default is 12 seconds. Each cluster gets its own copy
+	// of a [fakekafka.DataDir].
+	Options []fakekafka.Option
+
+	// Start starts an instance with this name, with [fakekafka.Cluster.Go] or [fakekafka.Cluster.Exec].
+	// Many instances run at once, so each needs its own ports and its own metrics registry. A service
+	// that calls log.Fatal or os.Exit needs Exec.
+	Start func(t testing.TB, k *fakekafka.Cluster, name string) *fakekafka.App
+
+	// Group is the consumer group, In is the topic that it reads, and Out is the topic that it writes.
+	Group, In, Out string
+
+	// DeadLetter is the topic in which the service parks records, or several topics separated by commas.
+	// After a disturbance, a parked record is not missing. The parked record may be the input, the
+	// output, or a JSON envelope around one of them. An input without a result that is parked once
+	// without a disturbance must always be parked.
+	DeadLetter string
+
+	// Input returns input i. It must be a pure function of any i from 0 on. Keys should repeat, and
+	// one of the first ten inputs should be invalid. The keys are spread evenly over the partitions,
+	// unless [fakekafka.Record.On] chooses one.
+	Input func(i int) fakekafka.Record
+
+	// Output returns matchers for the records that input i causes in Out, or none for a filtered or
+	// invalid input. It must be a pure function of i, and no record may fit two matchers.
+	Output func(i int) []fakekafka.Record
+
+	// Reset, if set, is called for each new cluster before any input or instance. It creates or empties
+	// the service's database.
+	Reset func(t testing.TB, k *fakekafka.Cluster)
+
+	// Stored, if set, returns how many effects of input i the database has, and how many it should
+	// have. want is usually 1, and 0 for a filtered or invalid input. Stored is polled, beginning before
+	// the input is sent. More effects than wanted count as a duplicate.
+	Stored func(t testing.TB, k *fakekafka.Cluster, i int) (got, want int)
+
+	// Ordered requires that the outputs of each key first appear in the order of their inputs.
+	Ordered bool
+
+	// ExactlyOnce forbids duplicates even after a disturbance.
+	ExactlyOnce bool
+}
+
+// sampleSize is how many inputs are examined in a search for one of a certain kind.
+const sampleSize = 1000
+
+func (s *Service) validate() error {
+	topics := append(s.deadLetters(), s.In, s.Out)
+	slices.Sort(topics)
+	switch {
+	case s.Start == nil:
+		return errors.New("Service.Start is nil")
+	case s.Group == "":
+		return errors.New("Service.Group is empty")
+	case s.In == "":
+		return errors.New("Service.In is empty")
+	case s.Input == nil:
+		return errors.New("Service.Input is nil")
+	case (s.Out == "") != (s.Output == nil):
+		return errors.New("Service.Out and Service.Output must be set together")
+	case s.Out == "" && s.Stored == nil:
+		return errors.New("there is nothing to check: set Service.Out and Service.Output, or Service.Stored")
+	case slices.Contains(s.deadLetters(), ""):
+		return errors.New("Service.DeadLetter has an empty name")
+	case len(slices.Compact(topics)) < len(topics):
+		return errors.New("Service.In, Service.Out and Service.DeadLetter must be different topics")
+	case s.Ordered && s.Out == "":
+		return errors.New("cannot check Service.Ordered without Service.Out")
+	case s.Ordered && !s.repeatsAKey():
+		return fmt.Errorf("cannot check Service.Ordered, because no key occurs twice in the first %d inputs", sampleSize)
+	}
+	return nil
+}
+
+func (s *Service) deadLetters() []string {
+	if s.DeadLetter == "" {
+		return nil
+	}
+	return textfmt.SplitTrimmed(s.DeadLetter, ",")
+}
+
+func (s *Service) repeatsAKey() bool {
+	seen := map[string]bool{}
+	for i := range sampleSize {
+		if key := s.Input(i).Key; key != nil {
+			if seen[string(key)] {
+				return true
+			}
+			seen[string(key)] = true
+		}
+	}
+	return false
+}
