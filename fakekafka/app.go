@@ -162,7 +162,12 @@ func (a *App) open(in *supervisor.Incarnation) (supervisor.Program, error) {
 	concurrent.Store(&a.current, p)
 	p.announce()
 	return supervisor.Program{
-		Run:      func(ctx context.Context) error { return (*a.run)(ctx, p) },
+		Run: func(ctx context.Context) error {
+			if wrap := a.k.core.Options.WrapContext; wrap != nil {
+				ctx = wrap(ctx, a.name)
+			}
+			return (*a.run)(ctx, p)
+		},
 		Drain:    p.drain,
 		CutOff:   p.cutOff,
 		Returned: p.link.Returned,

@@ -26,49 +26,50 @@ func (r *trial) failGroup(names []string, format string, args ...any) {
 	core.Of(r.k).FailMembers(r.t, fmt.Errorf(format, args...), r.Group, names)
 }
 
-// awaitMembers waits for a stable group in which each instance has a member, and returns its epoch.
-// Output does not extend this wait, because a group can work between endless rebalances.
-func (r *trial) awaitMembers(names ...string) (epoch int32) {
-	first := r.g.State().Epoch
-	why := r.poll(func() wait.Sample {
-		s := r.g.State()
-		epoch = s.Epoch
-		isAbsent := func(name string) bool { return len(display.MembersNamed(s, name)) == 0 }
-		return wait.Sample{Met: groupstate.Settled(s) && !slices.ContainsFunc(names, isAbsent)}
-	})
-	if why != "" {
-		r.failGroup(names, "wanted a stable group with %s; got none after %s\n    %s",
-			strings.Join(names, " and "), textfmt.Count(int(epoch-first), "rebalance"), why)
-	}
-	return epoch
-}
-
-// settle waits until the instances have handled input in every partition without a rebalance.
+// settle waits until the instances share the group, and have handled input in every partition without
+// another rebalance.
 func (r *trial) settle(names ...string) {
-	const spareRebalances = 10 // beyond two for each member
-	for n := 0; ; n++ {
-		epoch := r.awaitMembers(names...)
+	first := r.g.State().Epoch
+	for {
+		epoch := r.awaitMembers(first, names)
 		r.ledger.SendToAll(1)
 		r.awaitResults()
-		switch s := r.g.State(); {
-		case s.Epoch == epoch && groupstate.Settled(s):
+		if s := r.g.State(); s.Epoch == epoch && groupstate.Settled(s) {
 			return
-		case n > spareRebalances+2*len(s.Members):
-			r.failGroup(names, "wanted a stable group with %s; it has rebalanced again %d times", strings.Join(names, " and "), n)
 		}
 	}
 }
 
-// awaitOwner returns an instance that owns a partition with input.
-func (r *trial) awaitOwner() string {
-	var owners []string
-	if why := r.poll(func() wait.Sample {
-		owners = r.ledger.Owners()
-		return wait.Sample{Met: len(owners) > 0}
-	}); why != "" {
-		r.failGroup(nil, "wanted an instance to own a partition of %s\n    %s", r.In, why)
+// awaitMembers waits for a stable group in which each instance has a member, and returns its epoch.
+// Output does not extend this wait, because a group can work between endless rebalances.
+func (r *trial) awaitMembers(firstEpoch int32, names []string) int32 {
+	const spareRebalances, perMember = 10, 4
+	var s fakekafka.GroupState
+	fail := func(why string) {
+		r.failGroup(names, "wanted a stable group with %s; after %s, %s",
+			strings.Join(names, " and "), textfmt.Count(int(s.Epoch-firstEpoch), "rebalance"), why)
 	}
-	return owners[0]
+	why := r.poll(func() wait.Sample {
+		s = r.g.State()
+		r.mostMembers = max(r.mostMembers, len(s.Members))
+		if int(s.Epoch-firstEpoch) > spareRebalances+perMember*r.mostMembers {
+			fail("the group is still rebalancing")
+		}
+		isAbsent := func(name string) bool { return len(display.MembersNamed(s, name)) == 0 }
+		return wait.Sample{Met: groupstate.Settled(s) && !slices.ContainsFunc(names, isAbsent)}
+	})
+	if why != "" {
+		fail(why)
+	}
+	return s.Epoch
+}
+
+// working returns the preferred instance, or another one if that is a standby without input.
+func (r *trial) working(preferred string) string {
+	if owners := r.ledger.Owners(); len(owners) == 1 && r.apps[owners[0]] != nil {
+		return owners[0]
+	}
+	return preferred
 }
 
 // staysByDesign reports whether an instance is not meant to leave the group when it stops.

@@ -42,6 +42,9 @@ func (s *suite) probe(t *testing.T) error {
 	if err != nil && !measuring.Load() { // the subtests repeat a later failure, each under its own name
 		return err
 	}
+	if err != nil {
+		t.Log("servicetest: cannot measure the pace of the service, because it stalled or failed after its first record")
+	}
 	s.patience.Short = max(s.patience.Short, 2*s.latency, 2*s.commitLag)
 	s.patience.Long = max(s.patience.Long, s.patience.Short) + 2*s.startup
 
@@ -56,6 +59,7 @@ func (s *suite) probe(t *testing.T) error {
 }
 
 func (r *trial) handleFirstRecord(p *profile) {
+	r.ledger.CheckOutputs(sampleSize)
 	r.commitFirstOffsets()
 	r.sendOne()
 	p.startup = timed(func() {

@@ -32,18 +32,19 @@ import (
 // Run first sends a few records to measure the service's pace. If the first of them fails, Run reports
 // that and skips the subtests. If Backlog or Trickle fails, it skips the unfinished ones among the rest.
 //
-// The subtests run concurrently, unless Reset or Stored is set. Run returns when all have ended.
+// The subtests run concurrently. With Reset or Stored, they run one at a time, and any failure skips the
+// remaining disturbances. Run returns when all have ended.
 func Run(t *testing.T, s Service) {
 	t.Helper()
 	all, err := newSuite(s)
 	if err != nil {
-		t.Fatal("servicetest: ", err)
+		t.Fatalf("servicetest: %v", err)
 	}
 	defer all.abort(nil)
 	if err := all.probe(t); errors.As(err, new(*search.SkipError)) {
 		t.Skip(err)
 	} else if err != nil {
-		t.Error("servicetest: ", err)
+		t.Errorf("servicetest: %v", err)
 		for _, sub := range subtests {
 			t.Run(sub.name, func(t *testing.T) { t.Skip("the first record has failed") })
 		}
@@ -56,8 +57,10 @@ func Run(t *testing.T, s Service) {
 		slots <- struct{}{}
 		wg.Go(func() {
 			defer func() { <-slots }()
-			if !t.Run(sub.name, func(t *testing.T) { all.run(t, sub) }) && sub.event == none {
-				all.abort(fmt.Errorf("%s has failed without any disturbance", sub.name))
+			passed := t.Run(sub.name, func(t *testing.T) { all.run(t, sub) })
+			// Each of the others would wait for the same bug, which can take minutes if they run in turn.
+			if !passed && (sub.event == none || cap(slots) == 1) {
+				all.abort(fmt.Errorf("%s has failed", sub.name))
 			}
 		})
 	}
@@ -85,8 +88,8 @@ func newSuite(s Service) (*suite, error) {
 	if o.WaitLimitSet {
 		short = o.WaitLimit
 	}
-	// By default, the long limit exceeds a client's retries of 30 s and a session timeout of 45 s.
-	all := &suite{Service: s, patience: wait.Patience{Short: short, Long: short + 3*min(short, defaultLimit)}}
+	// By default, the long limit exceeds a session timeout of 45 s and a rebalance timeout of 60 s.
+	all := &suite{Service: s, patience: wait.Patience{Short: short, Long: short + 5*min(short, defaultLimit)}}
 	all.aborted, all.abort = context.WithCancelCause(context.Background())
 	return all, nil
 }

@@ -4,7 +4,7 @@
 // Later releases will strengthen the workloads, so a service that has a bug can begin to fail after
 // an upgrade. The amount and the timing of the input are not part of the API.
 //
-// See docs/test-your-service.md for the guide, and docs/servicetest.md for the rules and for what the
+// See docs/test-your-service.md for the guide, and docs/reference/servicetest.md for the rules and for what the
 // package cannot find.
 package servicetest
 
@@ -43,9 +43,9 @@ type Service struct {
 	// without a disturbance must always be parked.
 	DeadLetter string
 
-	// Input returns input i. It must be a pure function of any i from 0 on. Keys should repeat, and
-	// one of the first ten inputs should be invalid. The keys are spread evenly over the partitions,
-	// unless [fakekafka.Record.On] chooses one.
+	// Input returns input i. It must be a pure function of any i from 0 on. Keys should repeat. The
+	// first ten inputs should include each kind of invalid record, such as one that cannot be parsed. The
+	// keys are spread evenly over the partitions, unless [fakekafka.Record.On] chooses one.
 	Input func(i int) fakekafka.Record
 
 	// Output returns matchers for the records that input i causes in Out, or none for a filtered or

@@ -84,6 +84,7 @@ func scaleOut(r *trial) {
 	}
 	r.startWorking("a")
 	r.underTraffic(func() {
+		r.pileUp()
 		r.start("b")
 		r.settle("a", "b")
 	})
@@ -96,16 +97,23 @@ func scaleOut(r *trial) {
 func rollingRestart(r *trial) {
 	r.needMembers()
 	r.startWorking("a", "b")
-	r.underTraffic(func() {
-		for _, name := range []string{"a", "b"} {
-			mustLeave := !r.staysByDesign(name)
-			r.meanwhile(func() { _ = r.apps[name].Stop() })
-			if mustLeave {
-				r.g.RequireLeft(r.t, name)
-			}
-			_ = r.apps[name].Restart()
-			r.settle("a", "b")
+	replace := func(name string) {
+		mustLeave := !r.staysByDesign(name)
+		r.meanwhile(func() { _ = r.apps[name].Stop() })
+		if mustLeave {
+			r.g.RequireLeft(r.t, name)
 		}
+		_ = r.apps[name].Restart()
+		r.settle("a", "b")
+	}
+	r.underTraffic(func() {
+		r.pileUp()
+		replace(r.working("a"))
+		second := r.working("b")
+		if !r.holdAfterPoll(second) {
+			r.pileUp()
+		}
+		replace(second)
 	})
 	r.requireNoExpiry()
 }
@@ -113,8 +121,9 @@ func rollingRestart(r *trial) {
 func zombie(r *trial) {
 	r.needMembers()
 	r.startWorking("a", "b")
+	name := r.working("a")
 	r.underTraffic(func() {
-		name := r.awaitOwner()
+		r.pileUp()
 		_ = r.g.Member(name).Pause()
 		r.linger(time.Second/4, never) // its next write and commit are now held
 		r.apps[name].Process().Expire()
@@ -128,6 +137,7 @@ func zombie(r *trial) {
 func brokerRestart(r *trial) {
 	r.startWorking("a")
 	r.underTraffic(func() {
+		r.pileUp()
 		r.meanwhile(func() {
 			var wg sync.WaitGroup
 			for _, b := range core.Of(r.k).Brokers() {
@@ -154,7 +164,7 @@ func inWaves(r *trial) {
 }
 
 func withFaults(c search.Config) search.Config {
-	c.CoreOnly, c.MaxFailures = true, 1
+	c.CoreOnly, c.MaxFailures, c.CountsUnconfirmed = true, 1, true
 	c.Faults = []schedule.Kind{
 		schedule.Stall, schedule.CrashAfter, schedule.CrashBefore, schedule.RejectedWrite,
 		schedule.RejectedPartition, schedule.DropConnection, schedule.UnreadablePartition,

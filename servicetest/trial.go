@@ -20,27 +20,31 @@ import (
 // of the cluster's controls, because those fail t themselves.
 type trial struct {
 	*suite
-	t        testing.TB
-	k        *fakekafka.Cluster
-	g        *fakekafka.Group
-	ledger   *verdict.Ledger
-	apps     map[string]*fakekafka.App
-	patience wait.Patience
-	ctx      context.Context // its end skips the trial
-	window   int             // waits send more input while fewer than this many inputs are unhandled
+	t           testing.TB
+	k           *fakekafka.Cluster
+	g           *fakekafka.Group
+	ledger      *verdict.Ledger
+	apps        map[string]*fakekafka.App
+	patience    wait.Patience
+	ctx         context.Context // its end skips the trial
+	checks      checks
+	mostMembers int // that the group has had
+	window      int // waits send more input while fewer than this many inputs are unhandled
 }
 
 func (s *suite) newTrial(ctx context.Context, t testing.TB, k *fakekafka.Cluster) *trial {
 	if s.Reset != nil {
 		s.Reset(t, k)
 	}
-	return &trial{
+	r := &trial{
 		suite: s, t: t, k: k, g: k.Group(s.Group), apps: map[string]*fakekafka.App{}, patience: s.patience, ctx: ctx,
 		ledger: verdict.New(t, k, verdict.Contract{
 			Group: s.Group, In: s.In, Out: s.Out, DeadLetters: s.deadLetters(), Invalid: &s.invalid,
 			Input: s.Input, Output: s.Output, Stored: s.Stored, Ordered: s.Ordered, ExactlyOnce: s.ExactlyOnce,
 		}),
 	}
+	core.Of(k).Options.WrapContext = r.checks.wrap
+	return r
 }
 
 // commitFirstOffsets makes a client that starts at the latest offset read all input.
@@ -68,7 +72,8 @@ func (r *trial) startWorking(names ...string) {
 	}
 	if len(names) > 1 {
 		r.ledger.Disturb()
-		r.awaitMembers(names...)
+		r.settle(names...)
+		return
 	}
 	r.ledger.SendToAll(1)
 	r.awaitResults()
@@ -85,15 +90,33 @@ func (r *trial) sendOne() {
 // underTraffic sends input before, during and after an event. Meanwhile, writes and commits take as
 // long as on a distant cluster, so that even a fast service always has work in progress.
 func (r *trial) underTraffic(event func()) {
-	for _, api := range []fakekafka.API{fakekafka.Produce, fakekafka.OffsetCommit} {
-		defer r.k.On(api).Optional().Delay(2 * wait.PollInterval).Remove()
-	}
+	defer r.delayWork(2 * wait.PollInterval)()
 	r.window = r.inputFor(time.Second, 4, 24)
-	r.linger(time.Second/4, never)
 	r.ledger.Disturb()
 	event()
 	r.window = 0
 	r.ledger.SendToAll(1)
+}
+
+// pileUp gives the instances more work than they have begun, by delaying one more write or commit of
+// each until after its return.
+func (r *trial) pileUp() {
+	const moment = 100 * time.Millisecond
+	defer r.delayWork(3 * moment)()
+	for range 2 {
+		r.ledger.SendToAll(r.window / 2)
+		r.linger(moment, never)
+	}
+}
+
+// delayWork delays each write and commit that arrives before the call of end.
+func (r *trial) delayWork(d time.Duration) (end func()) {
+	delay := func(*fakekafka.Call) { time.Sleep(d) } // Delay would fill the timeline
+	writes, commits := r.k.On(fakekafka.Produce).Optional().Before(delay), r.k.On(fakekafka.OffsetCommit).Optional().Before(delay)
+	return func() {
+		writes.Remove()
+		commits.Remove()
+	}
 }
 
 // step judges what has happened since the last step, and sends the input that is due.

@@ -31,7 +31,7 @@ var (
 	serviceFiles = map[string]string{franzGo: "service.go", ibmSarama: "sarama/service.go", kafkaGo: "kafkago/service.go"}
 
 	// billingTests are the files of quickstart that the docs show. They run with every client's service.
-	billingTests = []string{"service_test.go", "loss_test.go", "dead_letter_test.go", "retry_test.go", "redelivery_test.go", "outage_test.go"}
+	billingTests = []string{"service_test.go", "billing_test.go", "dead_letter_test.go", "retry_test.go", "redelivery_test.go", "outage_test.go"}
 
 	serviceRuns = flag.Int("service-runs", 1, "how often TestServices runs the tests of each service")
 )
@@ -53,8 +53,8 @@ var guideBugs = map[string][]breakage{
 	"TestCrash": {
 		{name: "commits first", replace: franzWrite, with: "cl.CommitRecords(ctx, orders...); " + franzWrite, want: `wanted topic receipts`},
 	},
-	"TestNoLoss": {
-		{name: "ignores a failed write", replace: ".FirstErr(); err != nil", with: ".FirstErr(); err != nil && false", want: ignoredError},
+	"TestBilling": {
+		{name: "wrong amount", replace: "Paid: order.Cents", with: "Paid: 0", want: `\$.paid: want 1200, got 0`},
 	},
 	"TestShutdown": {
 		{name: "abandons the order", replace: "process(work, ", with: "process(ctx, ", want: `wanted a lag of 0; got: a group without members and committed offsets`},
@@ -198,7 +198,8 @@ func TestServices(t *testing.T) {
 				tests += len(testFunction.FindAllString(text, -1))
 			}
 			out := goTestAsUser(t, dir, "-v", "-timeout=1h", fmt.Sprint("-count=", *serviceRuns), "./quickstart")
-			require.Equal(t, tests**serviceRuns, strings.Count(out, "--- PASS"), out)
+			require.Equal(t, tests**serviceRuns, strings.Count(out, "\n--- PASS"), out)
+			require.NotContains(t, out, "--- SKIP")
 			t.Log(out[strings.LastIndex(out, "\nok")+1:])
 		}})
 	}
@@ -247,6 +248,7 @@ func start(t *testing.T, opts ...fakekafka.Option) *fakekafka.Cluster {
 // A program is a service, and the run of one test on it.
 type program struct {
 	service string
+	subtest string // of a mutation
 	run
 }
 
@@ -306,7 +308,7 @@ func TestGuide(t *testing.T) {
 		}
 		for _, br := range append([]breakage{{}}, e.broken...) {
 			r := run{e, br, b}
-			runs, programs = append(runs, r), append(programs, program{g.services[franzGo], r})
+			runs, programs = append(runs, r), append(programs, program{g.services[franzGo], "", r})
 		}
 	}
 	checkRuns(t, g.build(t, programs), runs)

@@ -1,6 +1,7 @@
 package docs
 
 import (
+	"cmp"
 	"errors"
 	"flag"
 	"fmt"
@@ -16,13 +17,14 @@ import (
 
 var allMutations = flag.Bool("all-mutations", false, "run every cell of the mutation matrix")
 
-// A mutation is a bug, with the test of the guide or the recipes that must find it in every service.
+// A mutation is a bug, with the test of the guide that must find it in every service.
 type mutation struct {
-	name  string
-	test  string
-	want  string // a regular expression for the failure, which must point to the cause
-	cells map[string]cell
-	only  string // if set, the bug is specific to this client
+	name    string
+	test    string // TestBilling by default
+	subtest string // the only one that runs
+	want    string // a regular expression for the failure, which must point to the cause
+	cells   map[string]cell
+	only    string // if set, the bug is specific to this client
 }
 
 // A cell puts a mutation into the service of one client.
@@ -69,14 +71,14 @@ const (
 
 // The causes that the search reports.
 const (
-	committed      = `cause: worker committed offset \d of orders-0 `
-	committedEarly = committed + `while .* not yet written to receipts`
-	ignoredError   = committed + `although its Produce to receipts had failed`
+	committed      = `cause: a committed offset \d+ of orders-\d .*`
+	committedEarly = committed + `while .* not yet written to (receipts|dead-letters)`
+	ignoredError   = committed + `although its Produce to (receipts|dead-letters) had failed`
 )
 
 var mutations = []mutation{
 	{
-		name: "commits first", test: "TestNoLoss", want: committedEarly,
+		name: "commits first", subtest: "Faults", want: committedEarly,
 		cells: map[string]cell{
 			franzGo:   replace(franzCommit, "return nil").and(franzWrite, "cl.CommitRecords(ctx, orders...)\n"+franzWrite),
 			ibmSarama: replace(saramaMark, "").and(saramaWrite, saramaMark+"\nsession.Commit()\n"+saramaWrite),
@@ -84,7 +86,7 @@ var mutations = []mutation{
 		},
 	},
 	{
-		name: "marks first, with automatic commits", test: "TestNoLoss", want: committedEarly,
+		name: "marks first, with automatic commits", subtest: "Faults", want: committedEarly,
 		cells: map[string]cell{
 			franzGo: replace(franzCommit, "return nil").and(franzWrite, "cl.MarkCommitRecords(orders...)\n"+franzWrite).
 				and(franzConfig, "kgo.AutoCommitMarks(),"),
@@ -94,7 +96,7 @@ var mutations = []mutation{
 		},
 	},
 	{
-		name: "ignores a failed write", test: "TestNoLoss", want: ignoredError,
+		name: "ignores a failed write", subtest: "Faults", want: ignoredError,
 		cells: map[string]cell{
 			franzGo:   replace(franzWrite+returnError, "cl.ProduceSync(ctx, results...)\n"),
 			ibmSarama: replace(saramaWrite+returnError, "h.producer.SendMessage(result)\n"),
@@ -103,7 +105,7 @@ var mutations = []mutation{
 	},
 	{
 		// The failed order is not committed, but the commit of the next order covers it.
-		name: "continues after a failed write", test: "TestNoLoss", want: ignoredError,
+		name: "continues after a failed write", subtest: "Faults", want: ignoredError,
 		cells: map[string]cell{
 			franzGo:   replace(franzWrite+returnError, franzWrite+skipError),
 			ibmSarama: replace(saramaWrite+returnError, saramaWrite+skipError),
@@ -112,13 +114,13 @@ var mutations = []mutation{
 	},
 	{
 		// The other clients return either a record or an error.
-		name: "discards a poll with an error", test: "TestNoLoss", want: committed + `although it had skipped`, only: franzGo,
+		name: "discards a poll with an error", subtest: "Faults", want: committed + `although it had skipped`, only: franzGo,
 		cells: map[string]cell{
 			franzGo: replace("fetches.Err(); err != nil {\n\t\t\treturn err", "fetches.Err(); err != nil {\n"+franzNext+"\ncontinue"),
 		},
 	},
 	{
-		name: "does not wait for the acknowledgement", test: "TestNoLoss", want: committedEarly,
+		name: "does not wait for the acknowledgement", subtest: "Faults", want: committedEarly,
 		cells: map[string]cell{
 			franzGo:   replace(franzWrite+returnError, "for _, r := range results { cl.Produce(ctx, r, nil) }\n"),
 			ibmSarama: replace(saramaWrite+returnError, "go h.producer.SendMessage(result)\n"),
@@ -126,7 +128,7 @@ var mutations = []mutation{
 		},
 	},
 	{
-		name: "asks for no acknowledgement", test: "TestNoLoss", want: committedEarly + `.*acks=0`,
+		name: "asks for no acknowledgement", subtest: "Faults", want: committedEarly + `.*acks=0`,
 		cells: map[string]cell{
 			franzGo:   replace(franzConfig, franzConfig+"kgo.RequiredAcks(kgo.NoAck()), kgo.DisableIdempotentWrite(),"),
 			ibmSarama: replace("sarama.WaitForAll", "sarama.NoResponse"),
@@ -134,8 +136,8 @@ var mutations = []mutation{
 		},
 	},
 	{
-		name: "never commits", test: "TestReceipt",
-		want: `wanted a lag of at most 0; .*nothing committed.*\n.*its clients have sent no commit`,
+		name: "never commits", subtest: "Backlog",
+		want: `input 0 .* is not committed(?s:.*)its clients have sent no commit`,
 		cells: map[string]cell{
 			franzGo:   replace(franzCommit, "return nil"),
 			ibmSarama: replace(saramaMark, ""),
@@ -143,7 +145,7 @@ var mutations = []mutation{
 		},
 	},
 	{
-		name: "commits one short", test: "TestReceipt", want: `commits may be one short`,
+		name: "commits one short", subtest: "Backlog", want: `commits may be one short`,
 		cells: map[string]cell{
 			franzGo:   replace(franzCommit, "for _, r := range orders { r.Offset-- }\n"+franzCommit),
 			ibmSarama: replace(saramaMark, `session.MarkOffset(m.Topic, m.Partition, m.Offset, "")`),
@@ -151,8 +153,8 @@ var mutations = []mutation{
 		},
 	},
 	{
-		name: "writes twice", test: "TestReceipt",
-		want: `wanted no more records in topic receipts; got 1.*\n.*"order":"o-1"`,
+		name: "writes twice", subtest: "Backlog",
+		want: `input 0 .* has a duplicate output.*\n.*"order":"o-0"`,
 		cells: map[string]cell{
 			franzGo:   replace("append(results, result)", "append(results, result, new(*result))"),
 			ibmSarama: replace(saramaWrite, "h.producer.SendMessage(new(*result))\n"+saramaWrite),
@@ -160,8 +162,8 @@ var mutations = []mutation{
 		},
 	},
 	{
-		name: "stops at an invalid record", test: "TestDeadLetter",
-		want: `wanted topic dead-letters .*\n.*process "worker" has failed once.*: invalid character`,
+		name: "stops at an invalid record", subtest: "Backlog",
+		want: `process "a": invalid character`,
 		cells: map[string]cell{
 			franzGo:   replace("reason := ", "if err != nil { return nil, err }\nreason := "),
 			ibmSarama: replace("reason := ", "if err != nil { return nil, err }\nreason := "),
@@ -169,7 +171,7 @@ var mutations = []mutation{
 		},
 	},
 	{
-		name: "fails after each batch", test: "TestReceipt", want: `process "worker": after a batch`,
+		name: "fails after each batch", subtest: "Backlog", want: `process "a": after a batch`,
 		cells: map[string]cell{
 			franzGo:   replace(franzNext, `return errors.New("after a batch")`).inEveryRun(),
 			ibmSarama: replace(saramaMark+"\n\treturn nil", saramaMark+"\n"+`return errors.New("after a batch")`),
@@ -177,8 +179,8 @@ var mutations = []mutation{
 		},
 	},
 	{
-		name: "returns nil after the first batch", test: "TestReceipt",
-		want: `wanted topic receipts .*\n.*process "worker" has finished by itself`,
+		name: "returns nil after the first batch", subtest: "Backlog",
+		want: `input \d+ .*\n.*process "a" has finished by itself`,
 		cells: map[string]cell{
 			franzGo:   replace(franzNext, "return nil"),
 			ibmSarama: replace(saramaNext, saramaNext+"return nil\n").and("err := group.Consume(", "return group.Consume(ctx, topics, h)\nerr := group.Consume("),
@@ -186,14 +188,14 @@ var mutations = []mutation{
 		},
 	},
 	{
-		name: "ends its loop in an outage", test: "TestOutage", only: ibmSarama,
-		want: `wanted topic receipts .*\n.*process "worker" has finished by itself`,
+		name: "ends its loop in an outage", subtest: "BrokerRestart", only: ibmSarama,
+		want: `input \d+ .*\n.*process "a" has finished by itself`,
 		cells: map[string]cell{
 			ibmSarama: replace(shutdown, "if ctx.Err() != nil || err != nil { return nil"),
 		},
 	},
 	{
-		name: "fails at shutdown", test: "TestShutdown", want: `process "worker": at shutdown`,
+		name: "fails at shutdown", subtest: "RollingRestart", want: `process "a": at shutdown`,
 		cells: map[string]cell{
 			franzGo:   replace(shutdown, `if ctx.Err() != nil { return errors.New("at shutdown")`),
 			ibmSarama: replace(shutdown, `if ctx.Err() != nil { return errors.New("at shutdown")`),
@@ -210,7 +212,7 @@ var mutations = []mutation{
 		},
 	},
 	{
-		name: "never leaves", test: "TestShutdown", want: `wanted worker to have left`,
+		name: "never leaves", subtest: "RollingRestart", want: `wanted a to have left`,
 		cells: map[string]cell{
 			franzGo:   replace(franzLeave, ""),
 			ibmSarama: replace("defer group.Close()", "").inEveryRun(),
@@ -218,9 +220,8 @@ var mutations = []mutation{
 		},
 	},
 	{
-		name: "blocks rebalances", test: "TestRebalance",
-		// The wait and the rebalance timeout can both last a minute, so either may end first.
-		want: `wanted a stable group of 1 member(?s:.*)(did not join again within the rebalance timeout|has not rejoined: the others)`,
+		name: "blocks rebalances", subtest: "ScaleOut",
+		want: `(wanted a stable group with a and b|expired without any fault)(?s:.*)(did not join again within the rebalance timeout|has not rejoined: the others)`,
 		cells: map[string]cell{
 			franzGo: replace(franzNext, "").inEveryRun(),
 			// The handler waits for the shutdown instead of the end of its session.
@@ -250,7 +251,7 @@ func (c cell) apply(service string) (string, error) {
 // cell is missing or does not fit its service.
 func (g guide) mutants(t *testing.T, all bool) (programs []program) {
 	for _, m := range mutations {
-		test := slices.IndexFunc(g.tests, func(b block) bool { return testName(b) == m.test })
+		test := slices.IndexFunc(g.tests, func(b block) bool { return testName(b) == cmp.Or(m.test, "TestBilling") })
 		require.GreaterOrEqual(t, test, 0, "%s: the docs have no %s", m.name, m.test)
 		require.NotEmpty(t, m.want, m.name)
 		for _, client := range clients {
@@ -262,7 +263,7 @@ func (g guide) mutants(t *testing.T, all bool) (programs []program) {
 			require.NoError(t, err, "%s with %s", m.name, client)
 			if all || c.always {
 				bug := breakage{name: m.name + "/" + client, want: m.want}
-				programs = append(programs, program{mutant, run{breakage: bug, block: g.tests[test]}})
+				programs = append(programs, program{mutant, m.subtest, run{breakage: bug, block: g.tests[test]}})
 			}
 		}
 	}
@@ -294,7 +295,7 @@ func TestMutations(t *testing.T) {
 	var runs []subtest
 	for i, m := range mutants {
 		runs = append(runs, subtest{m.name, func(t *testing.T) {
-			out, err := execute(t, binary, i, 1, 0)
+			out, err := execute(t, binary, i, 1, 0, "-test.run=^TestDocumentedTests$/"+m.subtest)
 			t.Logf("%s printed:\n%s", testName(m.block), out)
 			require.Error(t, err, "the bug survives")
 			require.NotContains(t, out, "panic: ")

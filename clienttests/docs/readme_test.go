@@ -49,7 +49,7 @@ func TestReadme(t *testing.T) {
 			out, err := goIn(t, dir, env, "test", "-vet=off", "-ldflags=-s", "-v", "-run", c.test)
 			if c.shown == "" {
 				require.NoError(t, err, out)
-				require.Equal(t, len(files), strings.Count(out, "--- PASS"), out)
+				require.Equal(t, len(files), strings.Count(out, "\n--- PASS"), out)
 			} else {
 				require.Error(t, err, out)
 				require.True(t, showsOutput("…\n"+c.shown, out), "go test printed:\n%s\nwant:\n%s", out, c.shown)

@@ -95,9 +95,10 @@ func requireFails(t *testing.T, binary string, i int, r run) {
 }
 
 // execute runs runs[i] count times and returns the output. A zero limit keeps the test's WaitLimit.
-func execute(t *testing.T, binary string, i, count int, limit time.Duration) (string, error) {
+func execute(t *testing.T, binary string, i, count int, limit time.Duration, flags ...string) (string, error) {
 	cmd := exec.CommandContext(t.Context(), binary, "-test.run=^TestDocumentedTests$", "-test.v",
 		"-test.timeout=5m", fmt.Sprint("-test.count=", count))
+	cmd.Args = append(cmd.Args, flags...)
 	cmd.Env = append(os.Environ(), fmt.Sprint(runVariable, "=", i), fmt.Sprint(limitVariable, "=", limit))
 	out, err := cmd.CombinedOutput()
 	return string(out), err

@@ -4,13 +4,12 @@ package inbox
 
 import (
 	"context"
-	"crypto/rand"
 	"database/sql"
 	"net/url"
-	"os"
-	"strings"
 	"testing"
 	"time"
+
+	"github.com/fakekafka/fakekafka/examples/internal/pgtest"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
@@ -65,30 +64,7 @@ func withProxy(apply pgxApply) service {
 // newSchema gives a run its own tables, so that runs can be parallel. It returns their URL and a
 // connection for the test, whose statements are not steps.
 func newSchema(t testing.TB) (url.URL, *pgx.Conn) {
-	database, err := url.Parse(os.Getenv("POSTGRES_URL"))
-	require.True(t, err == nil && database.Port() != "", "set POSTGRES_URL to postgres://USER:PASSWORD@HOST:PORT/DATABASE, or use with-postgres")
-	name := "run_" + strings.ToLower(rand.Text())
-	query := database.Query()
-	query.Set("search_path", name)
-	query.Set("sslmode", "disable") // so that the proxy can name the statements
-	database.RawQuery = query.Encode()
-
-	ctx := context.Background()
-	conn, err := pgx.Connect(ctx, database.String())
-	require.NoError(t, err)
-	t.Cleanup(func() {
-		defer conn.Close(ctx)
-		_, err := conn.Exec(ctx, "DROP SCHEMA IF EXISTS "+name+" CASCADE")
-		require.NoError(t, err)
-	})
-	_, err = conn.Exec(ctx, "CREATE SCHEMA "+name+";"+schema+"; INSERT INTO accounts VALUES ('ann', 0)")
-	require.NoError(t, err)
-	return *database, conn
-}
-
-func number(t testing.TB, conn *pgx.Conn, query string) (n int) {
-	require.NoError(t, conn.QueryRow(context.Background(), query).Scan(&n))
-	return n
+	return pgtest.NewSchema(t, schema+"; INSERT INTO accounts VALUES ('ann', 0)")
 }
 
 // scenario describes the happy path.
@@ -106,11 +82,11 @@ func scenario(run service) explore.Scenario {
 			)
 			app := k.Go("ledger", func(ctx context.Context, p *fakekafka.Process) error { return run(ctx, p, database) })
 			k.Group("ledger").AwaitLag(t, 0)
-			for number(t, conn, "SELECT count(*) FROM outbox") > 0 { // Scenario.RunTimeout limits this wait
+			for pgtest.Number(t, conn, "SELECT count(*) FROM outbox") > 0 { // Scenario.RunTimeout limits this wait
 				time.Sleep(pollInterval / 4)
 			}
 			app.Stop()
-			require.Equal(t, 111, number(t, conn, "SELECT balance FROM accounts"), "wrong balance")
+			require.Equal(t, 111, pgtest.Number(t, conn, "SELECT balance FROM accounts"), "wrong balance")
 		},
 	}
 }

@@ -9,7 +9,7 @@ const schema = `
 
 const (
 	insertInbox  = `INSERT INTO inbox VALUES ($1) ON CONFLICT DO NOTHING`
-	credit       = `UPDATE accounts SET balance = balance + $2 WHERE name = $1`
+	credit       = `INSERT INTO accounts VALUES ($1, $2) ON CONFLICT (name) DO UPDATE SET balance = accounts.balance + $2`
 	insertOutbox = `INSERT INTO outbox (account, deposit) VALUES ($1, $2)`
 	selectOutbox = `SELECT id, account, deposit FROM outbox ORDER BY id LIMIT 100`
 	deleteOutbox = `DELETE FROM outbox WHERE id = $1`

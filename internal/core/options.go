@@ -24,6 +24,8 @@ type Options struct {
 	WaitLimit time.Duration
 
 	NoProcessErrors bool
+	// WrapContext, if set, replaces the ctx of each incarnation of a process.
+	WrapContext func(ctx context.Context, process string) context.Context
 
 	WaitLimitSet bool // WaitLimit was given
 	FetchWaitSet bool // MaxFetchWait was given

@@ -31,6 +31,8 @@ type Config struct {
 	SeparatesRuns bool
 	// NoBubbles keeps an in-memory network in real time, because other clients run beside the search.
 	NoBubbles bool
+	// CountsUnconfirmed makes MaxFailures count a failure even if some of its replays pass.
+	CountsUnconfirmed bool
 	// NoPin is set if the user has no scenario to pass to explore.Replay.
 	NoPin bool
 	// Replay, if it is not empty, is the only schedule to run.

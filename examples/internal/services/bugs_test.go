@@ -19,7 +19,8 @@ import (
 // A bug replaces text that occurs once in service.go.
 type bug struct {
 	Name, Replace, With string
-	Want                string // a regular expression for the failure
+	Want                string // a regular expression for the output
+	Risk                bool   // servicetest does not provoke it, and only logs it
 }
 
 // TestBugs puts each bug into its service, whose test must then fail. It needs POSTGRES_URL.
@@ -38,10 +39,10 @@ func TestBugs(t *testing.T) {
 					defer building.Unlock()
 					return b.build(t, service)
 				}()
-				out, err := exec.Command(binary, "-test.timeout=20m").CombinedOutput()
+				out, err := exec.Command(binary, "-test.v", "-test.timeout=10m").CombinedOutput()
 				t.Logf("%s", out)
-				require.Error(t, err, "the bug survives")
-				require.True(t, regexp.MustCompile(b.Want).Match(out), "the failure does not match %q", b.Want)
+				require.Equal(t, b.Risk, err == nil, "whether the bug survives")
+				require.True(t, regexp.MustCompile(b.Want).Match(out), "the output does not match %q", b.Want)
 			})
 		}
 	}

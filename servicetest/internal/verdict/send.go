@@ -122,6 +122,21 @@ func (l *Ledger) take() *input {
 	}
 	in.record = l.record(l.next)
 	in.record.Offset = l.k.Topic(l.In).EndOffset(in.record.Partition)
+	l.expect(in)
+	l.inputs, l.next = append(l.inputs, in), l.next+1
+	return in
+}
+
+// CheckOutputs stops the test if two matchers of the first n inputs are equal, or if one is invalid.
+func (l *Ledger) CheckOutputs(n int) {
+	scratch := New(l.t, l.k, l.Contract)
+	scratch.Stored = nil
+	for i := range n {
+		scratch.expect(scratch.describe(i))
+	}
+}
+
+func (l *Ledger) expect(in *input) {
 	for _, o := range in.outputs {
 		first, err := l.catalog.Add(l.view(l.Out), &o.Pattern)
 		switch {
@@ -132,6 +147,4 @@ func (l *Ledger) take() *input {
 		}
 		o.rank, l.outputs[&o.Pattern] = len(l.outputs), o
 	}
-	l.inputs, l.next = append(l.inputs, in), l.next+1
-	return in
 }

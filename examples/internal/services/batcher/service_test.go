@@ -11,7 +11,7 @@ import (
 	"github.com/fakekafka/fakekafka/servicetest"
 )
 
-func TestService(t *testing.T) {
+func TestCorrectWorkers(t *testing.T) {
 	customer := func(i int) string { return fmt.Sprint("customer-", i%7) }
 	units := func(i int) int { return (i + 8) % 10 } // 0 is invalid
 	servicetest.Run(t, servicetest.Service{

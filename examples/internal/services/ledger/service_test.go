@@ -31,10 +31,11 @@ func TestMain(m *testing.M) {
 	m.Run()
 }
 
-func TestService(t *testing.T) {
+func TestCorrectWorkers(t *testing.T) {
 	var database url.URL
 	var conn *pgx.Conn
 	cents := func(i int) int { return i%10 - 2 } // 0 is invalid
+	isMalformed := func(i int) bool { return i%10 == 5 }
 	servicetest.Run(t, servicetest.Service{
 		Options: []fakekafka.Option{fakekafka.Topic("postings", 4)},
 		Start: func(t testing.TB, k *fakekafka.Cluster, name string) *fakekafka.App {
@@ -51,11 +52,14 @@ func TestService(t *testing.T) {
 		Group: "ledger", In: "postings",
 		Input: func(i int) fakekafka.Record {
 			account := fmt.Sprint("account-", i%7)
+			if isMalformed(i) {
+				return fakekafka.KV(account, "not JSON")
+			}
 			return fakekafka.KV(account, fmt.Sprintf(`{"id":"p-%d","account":%q,"cents":%d}`, i, account, cents(i)))
 		},
 		Reset: func(t testing.TB, _ *fakekafka.Cluster) { database, conn = pgtest.NewSchema(t, schema) },
 		Stored: func(t testing.TB, _ *fakekafka.Cluster, i int) (got, want int) {
-			if cents(i) != 0 {
+			if cents(i) != 0 && !isMalformed(i) {
 				want = 1
 			}
 			return pgtest.Number(t, conn, "SELECT count(*) FROM entries WHERE posting_id = $1", fmt.Sprint("p-", i)), want

@@ -12,7 +12,7 @@ import (
 	"github.com/fakekafka/fakekafka/servicetest"
 )
 
-func TestService(t *testing.T) {
+func TestCorrectWorkers(t *testing.T) {
 	customer := func(i int) string { return fmt.Sprint("customer-", i%7) }
 	items := func(i int) []string { return []string{"pen", "ink", "pad"}[:1+i%3] }
 	const invalid, unpaid = 2, 5 // of every ten inputs

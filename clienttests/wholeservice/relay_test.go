@@ -1,0 +1,143 @@
+//go:build long
+
+package wholeservice
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+	"golang.org/x/sync/errgroup"
+
+	"github.com/fakekafka/fakekafka/clients/kgotest"
+	"github.com/fakekafka/fakekafka/fakekafka"
+	"github.com/fakekafka/fakekafka/servicetest"
+)
+
+// A relay copies the number in each record of "in" to "out", with a timestamp. Its zero value is correct.
+type relay struct {
+	startup, perRecord time.Duration
+	extraMembers       int
+	static, kip848     bool
+	autoCommits        bool // every 5 s
+	parks              bool // a rejected record goes to "dead", in an envelope
+	adapter            bool
+
+	// The bugs.
+	maxBatch         int  // it drops the rest of a poll
+	sleepsWhenIdle   bool // it stops polling after a pause in the input
+	leavesAtRevoke   bool
+	neverLeaves      bool
+	stopsWhenLost    bool
+	stopsAtError     bool
+	ignoresRejection bool
+}
+
+func (r relay) service() servicetest.Service {
+	return servicetest.Service{
+		Options: []fakekafka.Option{fakekafka.Topic("in", 4), fakekafka.Topic("out", 2), fakekafka.Topic("dead", 1)},
+		Start:   func(_ testing.TB, k *fakekafka.Cluster, name string) *fakekafka.App { return k.Go(name, r.run) },
+		Group:   "relay", In: "in", Out: "out", DeadLetter: "dead", Ordered: true,
+		Input: func(i int) fakekafka.Record { return fakekafka.KV(fmt.Sprint("key-", i%5), fmt.Sprint(i)) },
+		Output: func(i int) []fakekafka.Record {
+			return []fakekafka.Record{fakekafka.JSONSubset(fmt.Sprintf(`{"n":%d}`, i))}
+		},
+	}
+}
+
+func pause(ctx context.Context, d time.Duration) {
+	select {
+	case <-ctx.Done():
+	case <-time.After(d):
+	}
+}
+
+func (r relay) run(ctx context.Context, p *fakekafka.Process) error {
+	g, ctx := errgroup.WithContext(ctx)
+	for member := range 1 + r.extraMembers {
+		g.Go(func() error {
+			pause(ctx, r.startup+time.Duration(member)*300*time.Millisecond)
+			for ctx.Err() == nil {
+				if err := r.consume(ctx, p); err != nil || !r.leavesAtRevoke {
+					return err
+				}
+				pause(ctx, 200*time.Millisecond)
+			}
+			return nil
+		})
+	}
+	return g.Wait()
+}
+
+func (r relay) options(p *fakekafka.Process, stop func()) []kgo.Opt {
+	opts := []kgo.Opt{kgo.SeedBrokers(p.Addrs()...)}
+	if r.adapter {
+		opts = kgotest.Opts(p, p.Name())
+	}
+	add := func(wanted bool, more ...kgo.Opt) {
+		if wanted {
+			opts = append(opts, more...)
+		}
+	}
+	callback := func(context.Context, *kgo.Client, map[string][]int32) { stop() }
+	add(r.autoCommits, kgo.AutoCommitMarks(), kgo.ConsumeResetOffset(kgo.NewOffset().AtEnd()), kgo.RequiredAcks(kgo.LeaderAck()), kgo.DisableIdempotentWrite())
+	add(!r.autoCommits, kgo.DisableAutoCommit())
+	add(r.static, kgo.InstanceID(p.Name()))
+	add(r.kip848, kgo.ServerSideBalancer())
+	add(r.leavesAtRevoke, kgo.Balancers(kgo.RangeBalancer()), kgo.OnPartitionsRevoked(callback))
+	add(r.stopsWhenLost, kgo.OnPartitionsLost(callback))
+	return append(opts, kgo.ConsumerGroup("relay"), kgo.ConsumeTopics("in"), kgo.WithContext(p.Context()))
+}
+
+func (r relay) consume(ctx context.Context, p *fakekafka.Process) error {
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	cl, err := kgo.NewClient(r.options(p, stop)...)
+	if err != nil {
+		return err
+	}
+	if !r.neverLeaves {
+		defer cl.Close()
+	}
+	for polls := 0; ; polls++ {
+		began := time.Now()
+		fetches := cl.PollFetches(ctx)
+		if r.sleepsWhenIdle && polls > 0 && time.Since(began) > 900*time.Millisecond {
+			<-ctx.Done()
+		}
+		if ctx.Err() != nil || (r.stopsAtError && fetches.Err() != nil) {
+			return nil
+		}
+		records := fetches.Records()
+		if err := r.write(p.Context(), cl, records[:min(len(records), cmp.Or(r.maxBatch, len(records)))]); err != nil {
+			return err
+		}
+		if r.autoCommits {
+			cl.MarkCommitRecords(records...)
+		} else if err := cl.CommitRecords(p.Context(), records...); err != nil && r.stopsAtError {
+			return nil
+		}
+	}
+}
+
+func (r relay) write(ctx context.Context, cl *kgo.Client, records []*kgo.Record) error {
+	var outputs []*kgo.Record
+	for _, in := range records {
+		pause(ctx, r.perRecord)
+		outputs = append(outputs, &kgo.Record{Topic: "out", Key: in.Key, Value: fmt.Appendf(nil, `{"n":%s,"at":%q}`, in.Value, time.Now())})
+	}
+	for _, result := range cl.ProduceSync(ctx, outputs...) {
+		err := result.Err
+		if err != nil && r.parks {
+			letter := fmt.Appendf(nil, `{"error":%q,"record":%s}`, err, result.Record.Value)
+			err = cl.ProduceSync(ctx, &kgo.Record{Topic: "dead", Value: letter}).FirstErr()
+		}
+		if err != nil && !r.ignoresRejection {
+			return err
+		}
+	}
+	return nil
+}
