@@ -37,7 +37,7 @@ func (k *Cluster) diagnose() diagnose.Cluster {
 	}
 	return diagnose.Cluster{
 		Broker: b, InMemory: k.InMemory(), Scope: k.core.Prefix, Unrelated: k.namesOtherScope,
-		Searching: k.core.Options.Search != nil,
+		Searching: k.core.Options.Search != nil || k.core.Options.NoLockstep,
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/groups"
@@ -28,13 +29,20 @@ func (r *trial) failGroup(names []string, format string, args ...any) {
 
 // settle waits until the instances share the group, and have handled input in every partition without
 // another rebalance.
-func (r *trial) settle(names ...string) {
+func (r *trial) settle(names ...string) { r.settleFor(0, names...) }
+
+// settleFor is like settle, but the group must then stay stable for d.
+func (r *trial) settleFor(d time.Duration, names ...string) {
 	first := r.g.State().Epoch
 	for {
 		epoch := r.awaitMembers(first, names)
 		r.ledger.SendToAll(1)
 		r.awaitResults()
-		if s := r.g.State(); s.Epoch == epoch && groupstate.Settled(s) {
+		hasChanged := func() bool {
+			s := r.g.State()
+			return s.Epoch != epoch || !groupstate.Settled(s)
+		}
+		if !r.linger(d, hasChanged) {
 			return
 		}
 	}
@@ -46,13 +54,19 @@ func (r *trial) awaitMembers(firstEpoch int32, names []string) int32 {
 	const spareRebalances, perMember = 10, 4
 	var s fakekafka.GroupState
 	fail := func(why string) {
+		for _, m := range s.Members {
+			if s.State == groupstate.PreparingRebalance && m.ParkedIn == "" {
+				why += "; the rebalance waits for " + display.Name(m.ClientID) + " to rejoin"
+				break
+			}
+		}
 		r.failGroup(names, "wanted a stable group with %s; after %s, %s",
 			strings.Join(names, " and "), textfmt.Count(int(s.Epoch-firstEpoch), "rebalance"), why)
 	}
 	why := r.poll(func() wait.Sample {
 		s = r.g.State()
-		r.mostMembers = max(r.mostMembers, len(s.Members))
-		if int(s.Epoch-firstEpoch) > spareRebalances+perMember*r.mostMembers {
+		r.maxMembers = max(r.maxMembers, len(s.Members))
+		if int(s.Epoch-firstEpoch) > spareRebalances+perMember*r.maxMembers {
 			fail("the group is still rebalancing")
 		}
 		isAbsent := func(name string) bool { return len(display.MembersNamed(s, name)) == 0 }
@@ -79,11 +93,15 @@ func (r *trial) staysByDesign(name string) bool {
 	return groupstate.IsStreams(s) || slices.ContainsFunc(display.MembersNamed(s, name), isStatic)
 }
 
-// requireNoExpiry fails if the group has recovered only because a member timed out.
-func (r *trial) requireNoExpiry() {
+// requireRecovery ends a deployment. The group must have recovered without a timeout, and the service
+// must handle more input instead of parking it.
+func (r *trial) requireRecovery() {
 	for _, e := range r.g.History() {
-		if e.Kind == groups.EventExpired && r.apps[e.ClientID] != nil {
+		// A static member expires by design if its instance takes longer to restart than its session lasts.
+		if e.Kind == groups.EventExpired && r.apps[e.ClientID] != nil && e.InstanceID == "" {
 			r.failGroup(nil, "a member of %s expired without any fault: %s", e.ClientID, e.Cause)
 		}
 	}
+	r.ledger.ForbidParking()
+	r.ledger.SendToAll(1)
 }

@@ -65,14 +65,19 @@ func Run(t *testing.T, s Service) {
 		})
 	}
 	wg.Wait()
+	if all.laterFailure != nil && !t.Failed() { // otherwise a subtest has repeated it
+		t.Errorf("servicetest: %v", all.laterFailure)
+	}
 }
 
 // A suite is what the subtests of one Run share.
 type suite struct {
 	Service
 	profile
-	patience wait.Patience
+	timeouts wait.Timeouts
 	invalid  sync.Map // see verdict.Contract.Invalid
+
+	laterFailure error // of the probe, after its first record
 
 	aborted context.Context // ends when a disturbance could show nothing new
 	abort   context.CancelCauseFunc
@@ -89,7 +94,7 @@ func newSuite(s Service) (*suite, error) {
 		short = o.WaitLimit
 	}
 	// By default, the long limit exceeds a session timeout of 45 s and a rebalance timeout of 60 s.
-	all := &suite{Service: s, patience: wait.Patience{Short: short, Long: short + 5*min(short, defaultLimit)}}
+	all := &suite{Service: s, timeouts: wait.Timeouts{Short: short, Long: short + 5*min(short, defaultLimit)}}
 	all.aborted, all.abort = context.WithCancelCause(context.Background())
 	return all, nil
 }
@@ -121,14 +126,14 @@ func (s *suite) run(t *testing.T, sub subtest) {
 }
 
 func (s *suite) options(e event) []fakekafka.Option {
-	errorsFail := core.Set(func(o *core.Options) { o.NoProcessErrors = e != incident })
-	return append(slices.Clip(s.Options), fakekafka.WaitLimit(s.patience.Long), errorsFail)
+	rules := core.Set(func(o *core.Options) { o.NoProcessErrors, o.NoLockstep = e != incident, true })
+	return append(slices.Clip(s.Options), fakekafka.WaitLimit(s.timeouts.Long), rules)
 }
 
 // searchOf returns a search that calls play in each run.
 func (s *suite) searchOf(t *testing.T, play func(*trial)) search.Config {
 	return search.Config{
-		Name: t.Name(), TB: t, Options: s.options(searched), Parallel: s.parallel, NoBubbles: true, NoPin: true,
+		Name: t.Name(), TB: t, Options: s.options(searched), Parallel: s.parallel, ForService: true, Ordered: s.Ordered,
 		RunTimeout: time.Hour, // each wait has its own limit
 		Test:       func(t testing.TB, k *fakekafka.Cluster) { play(s.newTrial(t.Context(), t, k)) },
 	}

@@ -39,8 +39,8 @@ type Service struct {
 
 	// DeadLetter is the topic in which the service parks records, or several topics separated by commas.
 	// After a disturbance, a parked record is not missing. The parked record may be the input, the
-	// output, or a JSON envelope around one of them. An input without a result that is parked once
-	// without a disturbance must always be parked.
+	// output, or a JSON envelope around one of them. If the service parks an invalid input in an
+	// undisturbed run, it must park it in every run.
 	DeadLetter string
 
 	// Input returns input i. It must be a pure function of any i from 0 on. Keys should repeat. The

@@ -37,9 +37,12 @@ var subtests = []subtest{
 	{"Faults", searched, inWaves},
 }
 
+// minBacklog lets even a slow service reach the invalid records among its first inputs.
+const minBacklog = 10
+
 func backlog(r *trial) {
 	r.commitFirstOffsets()
-	r.ledger.SendToAll(r.inputFor(2*time.Second, 10, 1200))
+	r.ledger.SendToAll(r.inputFor(2*time.Second, minBacklog, 1200))
 	if r.ExactlyOnce && r.transactional {
 		r.ledger.SendAborted(10)
 		r.ledger.SendToAll(1)
@@ -58,20 +61,19 @@ func trickle(r *trial) {
 	r.ledger.SkipTo(true, sampleSize)
 	wasHandled := r.ledger.SendOptional()
 	r.start("a")
-	r.g.Only(r.In).AwaitFetching(r.t)
-
-	cycle := r.latency + r.commitLag
-	for range min(max(4*time.Second/cycle, 1), 12) {
-		r.sendOne()
+	deliver := func(send func()) {
+		r.g.Only(r.In).AwaitFetching(r.t) // again each time, because another member may have joined
+		send()
 		r.awaitDone()
+	}
+	for range min(max(4*time.Second/(r.latency+r.commitLag), 1), 12) {
+		deliver(r.sendOne)
 	}
 	if r.ledger.SkipTo(false, sampleSize) { // a batch without any result needs its commit too
-		r.ledger.Send(1)
-		r.awaitDone()
+		deliver(func() { r.ledger.Send(1) })
 	}
 	r.linger(time.Second+2*r.latency, never) // its timer finds nothing to flush
-	r.ledger.SendToAll(1)
-	r.awaitDone()
+	deliver(func() { r.ledger.SendToAll(1) })
 	if !wasHandled() {
 		r.t.Log("servicetest: risk: a new group skipped the input that was sent before its start, as it does if it starts at the latest offset")
 	}
@@ -86,9 +88,9 @@ func scaleOut(r *trial) {
 	r.underTraffic(func() {
 		r.pileUp()
 		r.start("b")
-		r.settle("a", "b")
+		r.settleFor(4*time.Second, "a", "b") // longer than the usual heartbeat interval
 	})
-	r.requireNoExpiry()
+	r.requireRecovery()
 	if owners := r.ledger.Owners(); len(owners) == 1 {
 		r.t.Logf("servicetest: cannot check that both instances work, because the assignor gave all input to %s", owners[0])
 	}
@@ -115,7 +117,7 @@ func rollingRestart(r *trial) {
 		}
 		replace(second)
 	})
-	r.requireNoExpiry()
+	r.requireRecovery()
 }
 
 func zombie(r *trial) {
@@ -124,29 +126,44 @@ func zombie(r *trial) {
 	name := r.working("a")
 	r.underTraffic(func() {
 		r.pileUp()
+		paused := r.apps[name].Process()
 		_ = r.g.Member(name).Pause()
 		r.linger(time.Second/4, never) // its next write and commit are now held
-		r.apps[name].Process().Expire()
+		paused.Expire()
 		// The other instance need not finish the takeover, because the zombie may hold a lock.
-		r.linger(r.patience.Short, r.ledger.DoneSoFar())
-		_ = r.g.Member(name).Resume()
+		r.linger(r.timeouts.Short, r.ledger.DoneSoFar())
+		core.Of(r.k).Embedded().Faults.LiftPauses() // Resume would fail if a restart has ended the pause
 		r.settle("a", "b")
 	})
 }
 
+// brokerRestart has a busy and an idle instance, because an outage reaches them through different calls.
 func brokerRestart(r *trial) {
-	r.startWorking("a")
+	const outage = 10 * time.Second
+	names := []string{"a", "b"}
+	if !r.joins { // a second instance would read the same partitions
+		names = names[:1]
+	}
+	r.startWorking(names...)
+	idle := map[string]string{"a": "b", "b": "a"}[r.working("a")]
+	fetches := r.k.On(fakekafka.Fetch).From(idle).Optional().Delay(outage)
+	r.ledger.SendToAll(1) // this ends the fetches that the rule has missed
+	r.linger(outage/5, r.ledger.DoneSoFar())
 	r.underTraffic(func() {
 		r.pileUp()
+		r.window += r.ledger.Unhandled() // so that input also arrives during the outage
+		fetches.Remove()
 		r.meanwhile(func() {
 			var wg sync.WaitGroup
 			for _, b := range core.Of(r.k).Brokers() {
-				wg.Go(func() { _ = r.k.Broker(b.ID).RestartAfter(10 * time.Second) })
+				wg.Go(func() { _ = r.k.Broker(b.ID).RestartAfter(outage) })
 			}
 			wg.Wait()
 		})
-		r.awaitResults()
 	})
+	if r.joins {
+		r.settle(names...)
+	}
 }
 
 // inWaves is the workload of each run of the search. A fault hits the first waves, and the commit of
@@ -164,7 +181,7 @@ func inWaves(r *trial) {
 }
 
 func withFaults(c search.Config) search.Config {
-	c.CoreOnly, c.MaxFailures, c.CountsUnconfirmed = true, 1, true
+	c.CoreOnly, c.MaxFailures = true, 1
 	c.Faults = []schedule.Kind{
 		schedule.Stall, schedule.CrashAfter, schedule.CrashBefore, schedule.RejectedWrite,
 		schedule.RejectedPartition, schedule.DropConnection, schedule.UnreadablePartition,

@@ -2,14 +2,12 @@ package servicetest
 
 import (
 	"context"
-	"fmt"
 	"sync"
 	"testing"
 	"time"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/check/wait"
-	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
@@ -20,16 +18,16 @@ import (
 // of the cluster's controls, because those fail t themselves.
 type trial struct {
 	*suite
-	t           testing.TB
-	k           *fakekafka.Cluster
-	g           *fakekafka.Group
-	ledger      *verdict.Ledger
-	apps        map[string]*fakekafka.App
-	patience    wait.Patience
-	ctx         context.Context // its end skips the trial
-	checks      checks
-	mostMembers int // that the group has had
-	window      int // waits send more input while fewer than this many inputs are unhandled
+	t          testing.TB
+	k          *fakekafka.Cluster
+	g          *fakekafka.Group
+	ledger     *verdict.Ledger
+	apps       map[string]*fakekafka.App
+	timeouts   wait.Timeouts
+	ctx        context.Context // its end skips the trial
+	checks     checks
+	maxMembers int // that the group has had
+	window     int // waits send more input while fewer than this many inputs are unhandled
 }
 
 func (s *suite) newTrial(ctx context.Context, t testing.TB, k *fakekafka.Cluster) *trial {
@@ -37,7 +35,7 @@ func (s *suite) newTrial(ctx context.Context, t testing.TB, k *fakekafka.Cluster
 		s.Reset(t, k)
 	}
 	r := &trial{
-		suite: s, t: t, k: k, g: k.Group(s.Group), apps: map[string]*fakekafka.App{}, patience: s.patience, ctx: ctx,
+		suite: s, t: t, k: k, g: k.Group(s.Group), apps: map[string]*fakekafka.App{}, timeouts: s.timeouts, ctx: ctx,
 		ledger: verdict.New(t, k, verdict.Contract{
 			Group: s.Group, In: s.In, Out: s.Out, DeadLetters: s.deadLetters(), Invalid: &s.invalid,
 			Input: s.Input, Output: s.Output, Stored: s.Stored, Ordered: s.Ordered, ExactlyOnce: s.ExactlyOnce,
@@ -98,8 +96,8 @@ func (r *trial) underTraffic(event func()) {
 	r.ledger.SendToAll(1)
 }
 
-// pileUp gives the instances more work than they have begun, by delaying one more write or commit of
-// each until after its return.
+// pileUp gives the instances more work than they have begun. When it returns, a write or commit of
+// each is still delayed.
 func (r *trial) pileUp() {
 	const moment = 100 * time.Millisecond
 	defer r.delayWork(3 * moment)()
@@ -119,91 +117,16 @@ func (r *trial) delayWork(d time.Duration) (end func()) {
 	}
 }
 
-// step judges what has happened since the last step, and sends the input that is due.
-func (r *trial) step() {
-	if r.t.Failed() {
-		r.t.FailNow()
-	}
-	if r.ctx.Err() != nil {
-		r.t.Skip(context.Cause(r.ctx))
-	}
-	r.ledger.Update()
-	if r.window > 0 {
-		r.ledger.Send(min(2, r.window-r.ledger.Unhandled()))
-	}
-}
-
-// poll steps until a condition is met. It gives up early if an instance has ended for good.
-func (r *trial) poll(check func() wait.Sample) (gaveUp string) {
-	ended, cancel := context.WithCancel(context.Background())
-	cancel()
-	idle, met := wait.Poll(r.t, core.Of(r.k).Options, r.patience, func() wait.Sample {
-		for name, app := range r.apps {
-			if app.Process().Context().Err() != nil && app.Exited(ended) == nil {
-				gaveUp = name + " has exited"
-			}
-		}
-		r.step()
-		s := check()
-		if s.Met {
-			gaveUp = ""
-		}
-		s.Met = s.Met || gaveUp != ""
-		return s
-	})
-	if !met {
-		return fmt.Sprintf("there was no progress for %s; WaitLimit extends that time", idle.Round(time.Second/10))
-	}
-	return gaveUp
-}
-
-// await waits for a condition about the input, for as long as the oldest unfinished inputs progress.
-func (r *trial) await(done func() bool) {
-	progress := r.ledger.ProgressSoFar()
-	why := r.poll(func() wait.Sample { return wait.Sample{Met: done(), Progress: progress(), Due: r.ledger.Due()} })
-	if why != "" {
-		r.ledger.FailUnfinished(why)
-	}
-}
-
-// awaitResults waits until the input that was sent so far has its results.
-func (r *trial) awaitResults() { r.await(r.ledger.HandledSoFar()) }
-
-// awaitDone also waits for its commits.
-func (r *trial) awaitDone() { r.await(r.ledger.DoneSoFar()) }
-
-// linger steps until done returns true, for at most d. Its end is no failure.
-func (r *trial) linger(d time.Duration, done func() bool) {
-	for end := time.Now().Add(d); time.Now().Before(end) && !done(); r.step() {
-		time.Sleep(wait.PollInterval)
-	}
-}
-
-func never() bool { return false }
-
-// meanwhile steps during a call that has its own time limit.
-func (r *trial) meanwhile(call func()) {
-	returned := make(chan struct{})
-	go func() {
-		defer close(returned)
-		call()
-	}()
-	r.t.Cleanup(func() { <-returned })
-	for !concurrent.ClosedWithin(returned, wait.PollInterval) {
-		r.step()
-	}
-	r.step()
-}
-
 // finish gives the verdict. It stops the instances, because a shutdown can write too.
 func (r *trial) finish() {
 	r.awaitDone()
-	var wg sync.WaitGroup
-	for _, app := range r.apps {
-		wg.Go(func() { _ = app.Stop() })
-	}
-	wg.Wait()
-	r.step()
+	r.meanwhile(func() {
+		var wg sync.WaitGroup
+		for _, app := range r.apps {
+			wg.Go(func() { _ = app.Stop() })
+		}
+		wg.Wait()
+	})
 	r.t.Log("servicetest: " + r.ledger.Close())
 	for _, name := range sorted.Keys(r.apps) {
 		if app := r.apps[name]; app.Err() != nil {

@@ -120,7 +120,8 @@ var mutations = []mutation{
 		},
 	},
 	{
-		name: "does not wait for the acknowledgement", subtest: "Faults", want: committedEarly,
+		// The goroutines of the sarama service can also overtake each other without a fault.
+		name: "does not wait for the acknowledgement", subtest: "Faults", want: committedEarly + `|are out of order`,
 		cells: map[string]cell{
 			franzGo:   replace(franzWrite+returnError, "for _, r := range results { cl.Produce(ctx, r, nil) }\n"),
 			ibmSarama: replace(saramaWrite+returnError, "go h.producer.SendMessage(result)\n"),
@@ -189,7 +190,7 @@ var mutations = []mutation{
 	},
 	{
 		name: "ends its loop in an outage", subtest: "BrokerRestart", only: ibmSarama,
-		want: `input \d+ .*\n.*process "a" has finished by itself`,
+		want: `process "[ab]" has finished by itself`,
 		cells: map[string]cell{
 			ibmSarama: replace(shutdown, "if ctx.Err() != nil || err != nil { return nil"),
 		},
@@ -221,7 +222,7 @@ var mutations = []mutation{
 	},
 	{
 		name: "blocks rebalances", subtest: "ScaleOut",
-		want: `(wanted a stable group with a and b|expired without any fault)(?s:.*)(did not join again within the rebalance timeout|has not rejoined: the others)`,
+		want: `(wanted a stable group with a and b|expired without any fault)(?s:.*)(did not join again within the rebalance timeout|waits for a to rejoin)`,
 		cells: map[string]cell{
 			franzGo: replace(franzNext, "").inEveryRun(),
 			// The handler waits for the shutdown instead of the end of its session.

@@ -20,10 +20,13 @@ import (
 // A relay copies the number in each record of "in" to "out", with a timestamp. Its zero value is correct.
 type relay struct {
 	startup, perRecord time.Duration
+	commitDelay        time.Duration // before its first commit
 	extraMembers       int
 	static, kip848     bool
-	autoCommits        bool // every 5 s
-	parks              bool // a rejected record goes to "dead", in an envelope
+	autoCommits        bool          // every 5 s
+	parks              bool          // a rejected record goes to "dead", in an envelope
+	latest             bool          // it starts at the latest offset
+	session, timeout   time.Duration // of the group, and of a write or commit
 	adapter            bool
 
 	// The bugs.
@@ -83,8 +86,10 @@ func (r relay) options(p *fakekafka.Process, stop func()) []kgo.Opt {
 		}
 	}
 	callback := func(context.Context, *kgo.Client, map[string][]int32) { stop() }
-	add(r.autoCommits, kgo.AutoCommitMarks(), kgo.ConsumeResetOffset(kgo.NewOffset().AtEnd()), kgo.RequiredAcks(kgo.LeaderAck()), kgo.DisableIdempotentWrite())
+	add(r.autoCommits, kgo.AutoCommitMarks(), kgo.RequiredAcks(kgo.LeaderAck()), kgo.DisableIdempotentWrite())
 	add(!r.autoCommits, kgo.DisableAutoCommit())
+	add(r.latest, kgo.ConsumeResetOffset(kgo.NewOffset().AtEnd()))
+	add(r.session > 0, kgo.SessionTimeout(r.session), kgo.HeartbeatInterval(time.Second))
 	add(r.static, kgo.InstanceID(p.Name()))
 	add(r.kip848, kgo.ServerSideBalancer())
 	add(r.leavesAtRevoke, kgo.Balancers(kgo.RangeBalancer()), kgo.OnPartitionsRevoked(callback))
@@ -112,14 +117,19 @@ func (r relay) consume(ctx context.Context, p *fakekafka.Process) error {
 			return nil
 		}
 		records := fetches.Records()
+		watchdog := time.AfterFunc(cmp.Or(r.timeout, time.Hour), p.Crash)
 		if err := r.write(p.Context(), cl, records[:min(len(records), cmp.Or(r.maxBatch, len(records)))]); err != nil {
 			return err
+		}
+		if polls == 0 {
+			pause(ctx, r.commitDelay)
 		}
 		if r.autoCommits {
 			cl.MarkCommitRecords(records...)
 		} else if err := cl.CommitRecords(p.Context(), records...); err != nil && r.stopsAtError {
 			return nil
 		}
+		watchdog.Stop()
 	}
 }
 

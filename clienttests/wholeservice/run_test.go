@@ -31,18 +31,19 @@ type run struct {
 	want   []string // regular expressions for the output
 }
 
-func with(opts ...fakekafka.Option) func(*testing.T, *servicetest.Service) {
-	return func(_ *testing.T, s *servicetest.Service) { s.Options = append(s.Options, opts...) }
-}
-
 const anInput = `input \d+ \(in-\d, offset \d+\) `
 
 var runs = []run{
 	{name: "slow", relay: relay{perRecord: 400 * time.Millisecond}},
+	{name: "slower than the default limit", relay: relay{commitDelay: 13 * time.Second}, only: "none", change: func(_ *testing.T, s *servicetest.Service) {
+		s.Options = append(s.Options, fakekafka.WaitLimit(time.Minute))
+	}},
 	{name: "slow start", relay: relay{startup: 14 * time.Second}, only: "Backlog|Trickle|ScaleOut"},
-	{name: "commits every 5 s", relay: relay{autoCommits: true}, want: []string{`risk: .*acks=1`, `risk: .*latest offset`}},
-	{name: "several members", relay: relay{extraMembers: 2}},
+	{name: "commits every 5 s", relay: relay{autoCommits: true, latest: true}, want: []string{`risk: .*acks=1`, `risk: .*latest offset`}},
+	{name: "several members", relay: relay{extraMembers: 2, latest: true}},
 	{name: "static, and parks", relay: relay{static: true, parks: true}},
+	{name: "static, with a start that outlasts its session", relay: relay{static: true, startup: 7 * time.Second, session: 6 * time.Second}, only: "RollingRestart"},
+	{name: "restarts while it is paused", relay: relay{autoCommits: true, timeout: 2 * time.Second}, only: "Zombie"},
 	{name: "KIP-848", relay: relay{kip848: true}},
 	{name: "static KIP-848", relay: relay{kip848: true, static: true}, only: "RollingRestart|Zombie"},
 	{name: "TLS, brokers and a data directory", relay: relay{adapter: true}, change: func(t *testing.T, s *servicetest.Service) {
@@ -75,7 +76,7 @@ var runs = []run{
 		want: []string{anInput + `has no output; a committed past it`}},
 	{name: "sleeps when idle", relay: relay{sleepsWhenIdle: true}, only: "Trickle", fails: true,
 		want: []string{anInput + `has no output; .*a owns its partition`}},
-	{name: "rebalances forever", relay: relay{leavesAtRevoke: true}, only: "ScaleOut", fails: true, change: with(fakekafka.WaitLimit(6 * time.Second)),
+	{name: "rebalances forever", relay: relay{leavesAtRevoke: true}, only: "ScaleOut", fails: true,
 		want: []string{`wanted a stable group with a and b`}},
 	{name: "never leaves", relay: relay{neverLeaves: true}, only: "RollingRestart", fails: true, want: []string{`wanted a to have left`}},
 	{name: "stops when it has expired", relay: relay{stopsWhenLost: true}, only: "Zombie", fails: true, want: []string{`has finished by itself`}},

@@ -24,6 +24,7 @@ type Options struct {
 	WaitLimit time.Duration
 
 	NoProcessErrors bool
+	NoLockstep      bool // the user cannot call Lockstep, so no message advises it
 	// WrapContext, if set, replaces the ctx of each incarnation of a process.
 	WrapContext func(ctx context.Context, process string) context.Context
 

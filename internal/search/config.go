@@ -29,12 +29,11 @@ type Config struct {
 	StartLate func(testing.TB, *fakekafka.Cluster) judge.Workload
 	// SeparatesRuns is set if the command gives each run its own directory or number.
 	SeparatesRuns bool
-	// NoBubbles keeps an in-memory network in real time, because other clients run beside the search.
-	NoBubbles bool
-	// CountsUnconfirmed makes MaxFailures count a failure even if some of its replays pass.
-	CountsUnconfirmed bool
-	// NoPin is set if the user has no scenario to pass to explore.Replay.
-	NoPin bool
+	// ForService marks a search of package servicetest. It has no bubbles, because other clients run
+	// beside it. MaxFailures also counts unconfirmed failures, and the report advises no change to a scenario.
+	ForService bool
+	// Ordered means that Test checks the order of records, as a promise can.
+	Ordered bool
 	// Replay, if it is not empty, is the only schedule to run.
 	Replay schedule.Schedule
 
@@ -92,7 +91,7 @@ func configure(s Config) (*settings, error) {
 	if _, ok := s.TB.(*testing.T); inMemory && !ok {
 		return nil, fmt.Errorf("InMemoryNetwork() needs a *testing.T for its synctest bubbles, not a %T", s.TB)
 	}
-	c := s.withDefaults(inMemory, inMemory && !s.NoBubbles, brokers)
+	c := s.withDefaults(inMemory, inMemory && !s.ForService, brokers)
 	if c.bubble {
 		c.realTime = s.withDefaults(true, false, brokers)
 	}
@@ -118,7 +117,7 @@ func (s Config) withDefaults(inMemory, bubble bool, brokers int) *settings {
 	c.timing = plan.Timing{Delay: s.Delay, StallLimit: s.StallLimit, OutageLimit: s.OutageLimit, InMemory: inMemory, Bubble: bubble}.WithDefaults()
 	c.planner = plan.Options{
 		Faults: c.Faults, Filter: c.Filter, MaxFaults: c.MaxFaults, Combinations: c.Combinations,
-		Seed: c.Seed, Brokers: brokers, Bubble: bubble, Command: s.Command != nil,
+		Seed: c.Seed, Brokers: brokers, Bubble: bubble, Command: s.Command != nil, Ordered: s.Ordered,
 	}
 	for _, p := range s.Promises {
 		c.planner.Promised = append(c.planner.Promised, p.Topic)

@@ -15,7 +15,7 @@ func (s *search) finding(res result) report.Finding {
 	f := report.Finding{
 		Schedule: res.Fired, Site: res.Failure.Site, Message: res.Failure.Text, Timeline: res.Timeline, Log: res.Logs,
 		Signature: res.signature(), Story: res.story(), Test: s.Name, Chart: res.Chart, TimedOut: res.TimedOut(),
-		NoPin: s.NoPin,
+		NoPin: s.ForService,
 	}
 	if s.Command != nil {
 		f.Command = s.Command.ReplayCommand(f.Schedule.String())

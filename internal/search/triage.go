@@ -79,7 +79,7 @@ func (s *search) file(found report.Finding) {
 	s.mu.Lock() // jobs may be running if the failure is known
 	defer s.mu.Unlock()
 	i := slices.IndexFunc(s.report.Failures, func(f report.Finding) bool { return f.Signature == found.Signature })
-	counts := func(f report.Finding) bool { return f.Confirmed || s.CountsUnconfirmed }
+	counts := func(f report.Finding) bool { return f.Confirmed || s.ForService }
 	if counts(found) && (i < 0 || !counts(s.report.Failures[i])) {
 		s.confirmed++
 	}

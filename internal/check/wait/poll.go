@@ -20,12 +20,12 @@ type Sample struct {
 	Due bool
 }
 
-// Patience has the times without progress after which Poll gives up.
-type Patience struct{ Short, Long time.Duration }
+// Timeouts has the times without progress after which Poll gives up.
+type Timeouts struct{ Short, Long time.Duration }
 
 // Poll calls check until its condition is met, for as long as it reports progress. It returns the time
 // since the latest progress. In a search, the time spent in a fault does not count against a limit.
-func Poll(tb testing.TB, o *core.Options, p Patience, check func() Sample) (idle time.Duration, met bool) {
+func Poll(tb testing.TB, o *core.Options, p Timeouts, check func() Sample) (idle time.Duration, met bool) {
 	var short, long countdown
 	defer short.stop()
 	defer long.stop()

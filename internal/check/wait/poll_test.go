@@ -24,7 +24,7 @@ func TestPoll(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			began := time.Now()
-			_, met := Poll(t, new(core.Options), Patience{2 * time.Second, 10 * time.Second}, func() Sample {
+			_, met := Poll(t, new(core.Options), Timeouts{2 * time.Second, 10 * time.Second}, func() Sample {
 				return c.at(int(time.Since(began).Seconds()))
 			})
 			require.Equal(t, c.met, met, name)

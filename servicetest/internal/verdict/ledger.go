@@ -1,7 +1,8 @@
-// Package verdict sends the input of a service on one cluster, and judges what the service does with it.
+// Package verdict sends the input of a service on one cluster, and checks what the service does with it.
 package verdict
 
 import (
+	"math"
 	"slices"
 	"sync"
 	"testing"
@@ -48,6 +49,7 @@ type Ledger struct {
 	committed map[int32]int64 // the highest offsets so far
 
 	disturbed    bool
+	mayPark      int  // the inputs before this number may be parked instead of handled
 	mayRepeat    int  // the inputs before this number were sent before a rebalance within one instance
 	working      bool // the service has written or committed something
 	comparedKeys bool // the order of two inputs was checked
@@ -95,8 +97,9 @@ func New(t testing.TB, k *fakekafka.Cluster, c Contract) *Ledger {
 			t.Fatalf("servicetest: topic %s must be empty at the start", topic)
 		}
 	}
-	if run := l.core.Options.Search; run != nil {
-		l.disturbed, l.Ordered = run.HasFaults(), c.Ordered && !run.RejectsOnce()
+	if run := l.core.Options.Search; run != nil && run.HasFaults() {
+		l.Disturb()
+		l.Ordered = c.Ordered && !run.RejectsOnce()
 	}
 	if c.Out != "" {
 		l.writes.watch(k, c.Out)
@@ -105,13 +108,16 @@ func New(t testing.TB, k *fakekafka.Cluster, c Contract) *Ledger {
 }
 
 // Disturb allows the service to park records from now on, and to repeat them unless ExactlyOnce is set.
-func (l *Ledger) Disturb() { l.disturbed = true }
+func (l *Ledger) Disturb() { l.disturbed, l.mayPark = true, math.MaxInt }
+
+// ForbidParking requires the results of the later inputs.
+func (l *Ledger) ForbidParking() { l.mayPark = l.next }
 
 func (in *input) hasResult() bool { return len(in.outputs) > 0 || in.want > 0 }
 
 // missing counts the results that an input lacks.
 func (l *Ledger) missing(in *input) int {
-	if in.letters > 0 && (l.disturbed || !in.hasResult()) {
+	if in.letters > 0 && (in.number < l.mayPark || !in.hasResult()) {
 		return 0
 	}
 	if _, isInvalid := l.Invalid.Load(in.number); isInvalid {
@@ -126,7 +132,9 @@ func (l *Ledger) missing(in *input) int {
 	return n
 }
 
-func (l *Ledger) isMissing(o *output) bool { return o.copies == 0 && (o.letters == 0 || !l.disturbed) }
+func (l *Ledger) isMissing(o *output) bool {
+	return o.copies == 0 && (o.letters == 0 || o.of.number >= l.mayPark)
+}
 
 func (l *Ledger) isCommitted(in *input) bool {
 	return l.committed[in.record.Partition] > in.record.Offset

@@ -9,6 +9,7 @@ import (
 
 	fk "github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/core"
+	"github.com/fakekafka/fakekafka/internal/match"
 	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 )
 
@@ -68,6 +69,7 @@ func TestVerdict(t *testing.T) {
 		{"correct", func(s service) { s.write(0, 1) }, ""},
 		{"lost", func(s service) { s.write(0) }, input1 + "has no output; an instance committed past it"},
 		{"uncommitted", func(s service) { s.write(0, 1); s.commit(1) }, input1 + "is not committed; no instance owns"},
+		{"commit moves back", func(s service) { s.write(0, 1); s.Update(); s.commit(0) }, "has moved back from 3 to 0"},
 		{"commit beyond the end", func(s service) { s.write(0, 1); s.commit(4) }, "committed offset 4 of in-0, which ends at 3"},
 		{"output of a filtered input", func(s service) { s.write(0, 1, 2) }, "the output of no input"},
 		{"duplicate", func(s service) { s.write(0, 1, 1) }, input1 + "has a duplicate output, although nothing was disturbed"},
@@ -93,6 +95,21 @@ func TestVerdict(t *testing.T) {
 		{"parked by its place", func(s service) { s.Disturb(); s.write(0); s.park(byPlace) }, ""},
 		{"another one is parked", func(s service) { s.Disturb(); s.write(0); s.park(inputOf(0), fk.V("?")) }, "1 dead letter could not be matched"},
 		{"parked without a cause", func(s service) { s.rows[1] = 0; s.write(0); s.park(inputOf(1)) }, "it was parked, although nothing"},
+		{"parked after the recovery", func(s service) {
+			s.Disturb()
+			s.ForbidParking()
+			s.Send(1)
+			s.write(0, 1)
+			s.park(inputOf(3))
+			s.commit(4)
+		}, "it was parked, although nothing"},
+		{"parked in a chain", func(s service) {
+			s.DeadLetters, s.cursors["retry"] = []string{"retry", "dead"}, match.Cursor{}
+			s.k.Topic("retry").Create(1)
+			s.k.Topic("retry").Produce(inputOf(2))
+			s.park(inputOf(2))
+			s.write(0, 1)
+		}, ""},
 		{"parked twice", func(s service) { s.write(0, 1); s.park(inputOf(2), inputOf(2)) }, "was parked twice"},
 		{"parked and written", func(s service) { s.Disturb(); s.ExactlyOnce = true; s.write(0, 1); s.park(outputOf(1)) }, "both parked and handled"},
 

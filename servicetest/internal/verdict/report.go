@@ -62,7 +62,7 @@ func (l *Ledger) FailUnfinished(why string) {
 	if s.Missing {
 		lines = append(lines, l.elsewhere(in)...)
 	}
-	lines = append(lines, fmt.Sprintf("%d of %s are unfinished, and %s", len(l.open), textfmt.Count(len(l.inputs), "input"), why))
+	lines = append(lines, fmt.Sprintf("unfinished inputs: %d of %d; %s", len(l.open), len(l.inputs), why))
 	err := fmt.Errorf("%s %s; %s%s", l.name(in), problem, l.fate(in), textfmt.Lines(lines))
 	l.core.FailCommits(l.t, symptom.Attach(err, s), l.Group, l.In)
 }
@@ -70,7 +70,7 @@ func (l *Ledger) FailUnfinished(why string) {
 // elsewhere lists the places that may have the missing result of an input.
 func (l *Ledger) elsewhere(in *input) (lines []string) {
 	if in.letters > 0 {
-		lines = append(lines, "it was parked, although nothing was disturbed")
+		lines = append(lines, "it was parked, although nothing disturbed its handling")
 	}
 	if l.strayLetters > 0 {
 		lines = append(lines, textfmt.Count(l.strayLetters, "dead letter")+" could not be matched with an input or an output")

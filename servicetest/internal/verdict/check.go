@@ -13,7 +13,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
-// Update reads and judges what the service has done since the last call.
+// Update reads and checks what the service has done since the last call.
 func (l *Ledger) Update() {
 	for _, r := range l.readNew(l.Out) {
 		l.addOutput(r)
@@ -32,18 +32,25 @@ func (l *Ledger) Update() {
 		}
 	}
 	l.readGroup()
-	l.open = slices.DeleteFunc(l.open, func(in *input) bool { return l.missing(in) == 0 && l.isCommitted(in) })
+	l.open = slices.DeleteFunc(l.open, func(in *input) bool { return in.optional || (l.missing(in) == 0 && l.isCommitted(in)) })
 }
 
 // Close gives the final verdict once the instances have stopped, and returns a summary.
 func (l *Ledger) Close() string {
 	l.Update()
+	for _, o := range l.group.Offsets {
+		isUndisturbed := !l.disturbed && l.mayRepeat == 0 // a former owner's commit can arrive late
+		if isUndisturbed && o.Topic == l.In && o.Offset < l.committed[o.Partition] {
+			l.fail(symptom.Symptom{}, "the committed offset of %s-%d has moved back from %d to %d, although nothing was disturbed",
+				l.In, o.Partition, l.committed[o.Partition], o.Offset)
+		}
+	}
 	repeated, parked := 0, 0
 	for _, in := range l.inputs {
 		l.readStored(in)
 		if !in.aborted && !in.optional && in.hasResult() && l.missing(in) > 0 {
 			l.open = append(l.open, in)
-			l.FailUnfinished("the database had the effect before")
+			l.FailUnfinished("its effect was later removed from the database")
 		}
 		if in.got > in.want || in.letters > 1 || slices.ContainsFunc(in.outputs, func(o *output) bool { return o.copies > 1 }) {
 			repeated++
@@ -71,6 +78,9 @@ func (l *Ledger) readGroup() {
 	// The members of one instance can join one after another, which disturbs the first.
 	if len(s.Members) > 1 && (s.Epoch != l.group.Epoch || !groupstate.Settled(s)) {
 		l.mayRepeat = l.next
+		for _, in := range l.open { // without a commit, the next owner may start at the latest offset
+			in.optional = len(s.Offsets) < l.partitions && l.committed[in.record.Partition] == 0
+		}
 	}
 	l.group = s
 	for _, o := range s.Offsets {
@@ -229,6 +239,9 @@ func (l *Ledger) parkedInput(letter fakekafka.Record) *input {
 
 // checkLetters counts a parked record as one copy of the result that it replaces.
 func (l *Ledger) checkLetters(in *input) {
+	if len(l.DeadLetters) > 1 && !l.ExactlyOnce { // a record may pass through a chain of retry topics
+		return
+	}
 	isRepeated := in.letters > 1 || (in.letters > 0 && in.got > 0)
 	for _, o := range in.outputs {
 		letters := in.letters + o.letters
