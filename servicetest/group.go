@@ -78,6 +78,24 @@ func (r *trial) awaitMembers(firstEpoch int32, names []string) int32 {
 	return s.Epoch
 }
 
+// requireRejoins fails instances that leave the group at every rebalance. Each return starts the next
+// rebalance, so such a group settles only if they happen to return together.
+func (r *trial) requireRejoins(names ...string) {
+	const repeats = 3
+	leaves := func() int {
+		return len(slices.DeleteFunc(r.g.History(), func(e fakekafka.Event) bool { return e.Kind != groups.EventLeft }))
+	}
+	for n, before := 0, 0; leaves() > before; n++ {
+		if n == repeats {
+			r.failGroup(names, "wanted a stable group with %s; they leave it at every rebalance, and each return starts another",
+				strings.Join(names, " and "))
+		}
+		before = leaves()
+		_ = r.g.Rebalance()
+		r.settle(names...)
+	}
+}
+
 // working returns the preferred instance, or another one if that is a standby without input.
 func (r *trial) working(preferred string) string {
 	if owners := r.ledger.Owners(); len(owners) == 1 && r.apps[owners[0]] != nil {

@@ -89,6 +89,7 @@ func scaleOut(r *trial) {
 		r.pileUp()
 		r.start("b")
 		r.settleFor(4*time.Second, "a", "b") // longer than the usual heartbeat interval
+		r.requireRejoins("a", "b")
 	})
 	r.requireRecovery()
 	if owners := r.ledger.Owners(); len(owners) == 1 {

@@ -23,16 +23,17 @@ type relay struct {
 	commitDelay        time.Duration // before its first commit
 	extraMembers       int
 	static, kip848     bool
-	autoCommits        bool          // every 5 s
-	parks              bool          // a rejected record goes to "dead", in an envelope
-	latest             bool          // it starts at the latest offset
-	session, timeout   time.Duration // of the group, and of a write or commit
+	autoCommits        bool // every 5 s
+	parks              bool // a rejected record goes to "dead", in an envelope
+	latest             bool // it starts at the latest offset
+	session            time.Duration
 	adapter            bool
 
 	// The bugs.
 	maxBatch         int  // it drops the rest of a poll
 	sleepsWhenIdle   bool // it stops polling after a pause in the input
 	leavesAtRevoke   bool
+	returnsEvery     time.Duration // after such a leave, it waits for a multiple of this time
 	neverLeaves      bool
 	stopsWhenLost    bool
 	stopsAtError     bool
@@ -67,7 +68,7 @@ func (r relay) run(ctx context.Context, p *fakekafka.Process) error {
 				if err := r.consume(ctx, p); err != nil || !r.leavesAtRevoke {
 					return err
 				}
-				pause(ctx, 200*time.Millisecond)
+				time.Sleep(time.Until(time.Now().Truncate(r.returnsEvery).Add(r.returnsEvery)))
 			}
 			return nil
 		})
@@ -110,14 +111,13 @@ func (r relay) consume(ctx context.Context, p *fakekafka.Process) error {
 	for polls := 0; ; polls++ {
 		began := time.Now()
 		fetches := cl.PollFetches(ctx)
-		if r.sleepsWhenIdle && polls > 0 && time.Since(began) > 900*time.Millisecond {
+		if r.sleepsWhenIdle && polls > 0 && time.Since(began) > 500*time.Millisecond {
 			<-ctx.Done()
 		}
 		if ctx.Err() != nil || (r.stopsAtError && fetches.Err() != nil) {
 			return nil
 		}
 		records := fetches.Records()
-		watchdog := time.AfterFunc(cmp.Or(r.timeout, time.Hour), p.Crash)
 		if err := r.write(p.Context(), cl, records[:min(len(records), cmp.Or(r.maxBatch, len(records)))]); err != nil {
 			return err
 		}
@@ -129,7 +129,6 @@ func (r relay) consume(ctx context.Context, p *fakekafka.Process) error {
 		} else if err := cl.CommitRecords(p.Context(), records...); err != nil && r.stopsAtError {
 			return nil
 		}
-		watchdog.Stop()
 	}
 }
 

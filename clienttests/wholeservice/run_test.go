@@ -3,6 +3,7 @@
 package wholeservice
 
 import (
+	"context"
 	"os"
 	"os/exec"
 	"regexp"
@@ -43,7 +44,20 @@ var runs = []run{
 	{name: "several members", relay: relay{extraMembers: 2, latest: true}},
 	{name: "static, and parks", relay: relay{static: true, parks: true}},
 	{name: "static, with a start that outlasts its session", relay: relay{static: true, startup: 7 * time.Second, session: 6 * time.Second}, only: "RollingRestart"},
-	{name: "restarts while it is paused", relay: relay{autoCommits: true, timeout: 2 * time.Second}, only: "Zombie"},
+	{name: "restarts while it is paused", only: "Zombie", change: func(_ *testing.T, s *servicetest.Service) {
+		s.Start = func(_ testing.TB, k *fakekafka.Cluster, name string) *fakekafka.App {
+			return k.Go(name, func(ctx context.Context, p *fakekafka.Process) error {
+				go func() {
+					for ; ctx.Err() == nil; pause(ctx, 50*time.Millisecond) {
+						if slices.Contains(k.PausedClients(), name) {
+							p.Crash()
+						}
+					}
+				}()
+				return relay{}.run(ctx, p)
+			})
+		}
+	}},
 	{name: "KIP-848", relay: relay{kip848: true}},
 	{name: "static KIP-848", relay: relay{kip848: true, static: true}, only: "RollingRestart|Zombie"},
 	{name: "TLS, brokers and a data directory", relay: relay{adapter: true}, change: func(t *testing.T, s *servicetest.Service) {
@@ -76,7 +90,9 @@ var runs = []run{
 		want: []string{anInput + `has no output; a committed past it`}},
 	{name: "sleeps when idle", relay: relay{sleepsWhenIdle: true}, only: "Trickle", fails: true,
 		want: []string{anInput + `has no output; .*a owns its partition`}},
-	{name: "rebalances forever", relay: relay{leavesAtRevoke: true}, only: "ScaleOut", fails: true,
+	{name: "rebalances forever", relay: relay{leavesAtRevoke: true, returnsEvery: time.Second / 5, adapter: true}, only: "ScaleOut", fails: true,
+		want: []string{`wanted a stable group with a and b`}},
+	{name: "leaves, and settles by chance", relay: relay{leavesAtRevoke: true, returnsEvery: 2 * time.Second, adapter: true}, only: "ScaleOut", fails: true,
 		want: []string{`wanted a stable group with a and b`}},
 	{name: "never leaves", relay: relay{neverLeaves: true}, only: "RollingRestart", fails: true, want: []string{`wanted a to have left`}},
 	{name: "stops when it has expired", relay: relay{stopsWhenLost: true}, only: "Zombie", fails: true, want: []string{`has finished by itself`}},
@@ -87,7 +103,7 @@ var runs = []run{
 
 const runVariable = "WHOLESERVICE_RUN"
 
-func TestRun(t *testing.T) {
+func TestWholeService(t *testing.T) {
 	if name := os.Getenv(runVariable); name != "" {
 		r := runs[slices.IndexFunc(runs, func(r run) bool { return r.name == name })]
 		s := r.relay.service()
@@ -106,7 +122,7 @@ func TestRun(t *testing.T) {
 }
 
 func (r run) check(t *testing.T) {
-	cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.v", "-test.timeout=8m", "-test.run=TestRun/("+r.only+")")
+	cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.v", "-test.timeout=8m", "-test.run=TestWholeService/("+r.only+")")
 	cmd.Env = append(os.Environ(), runVariable+"="+r.name)
 	output, err := cmd.CombinedOutput()
 	out := string(output)

@@ -93,6 +93,9 @@ func (c *Options) Singles(visits []schedule.Visit, base *Baseline) Singles {
 	early := slices.DeleteFunc(slices.Clone(visits), func(v schedule.Visit) bool { return v.Occurrence > concurrent || isRead(v) })
 	if c.Ordered {
 		addToCore(schedule.Calls, []schedule.Kind{schedule.Stall}, early)
+	}
+	// Package servicetest has no promise, and omits these: a Produce rarely overtakes another one.
+	if c.Ordered && len(c.Promised) > 0 {
 		addToCore(schedule.Produces, []schedule.Kind{schedule.Stall}, early)
 	}
 	writes, reads := firstOccurrences(visits)
