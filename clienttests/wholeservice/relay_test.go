@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"golang.org/x/sync/errgroup"
 
@@ -27,6 +28,7 @@ type relay struct {
 	parks              bool // a rejected record goes to "dead", in an envelope
 	latest             bool // it starts at the latest offset
 	session            time.Duration
+	standalone         bool // it commits without joining the group
 	adapter            bool
 
 	// The bugs.
@@ -81,6 +83,9 @@ func (r relay) options(p *fakekafka.Process, stop func()) []kgo.Opt {
 	if r.adapter {
 		opts = kgotest.Opts(p, p.Name())
 	}
+	if r.standalone {
+		return append(opts, kgo.ConsumeTopics("in"), kgo.WithContext(p.Context()))
+	}
 	add := func(wanted bool, more ...kgo.Opt) {
 		if wanted {
 			opts = append(opts, more...)
@@ -124,7 +129,11 @@ func (r relay) consume(ctx context.Context, p *fakekafka.Process) error {
 		if polls == 0 {
 			pause(ctx, r.commitDelay)
 		}
-		if r.autoCommits {
+		if r.standalone {
+			if err := kadm.NewClient(cl).CommitAllOffsets(p.Context(), "relay", kadm.OffsetsFromFetches(fetches)); err != nil {
+				return err
+			}
+		} else if r.autoCommits {
 			cl.MarkCommitRecords(records...)
 		} else if err := cl.CommitRecords(p.Context(), records...); err != nil && r.stopsAtError {
 			return nil

@@ -58,6 +58,7 @@ var runs = []run{
 			})
 		}
 	}},
+	{name: "no member", relay: relay{standalone: true}, skips: 4, want: []string{`but does not join it`}},
 	{name: "KIP-848", relay: relay{kip848: true}},
 	{name: "static KIP-848", relay: relay{kip848: true, static: true}, only: "RollingRestart|Zombie"},
 	{name: "TLS, brokers and a data directory", relay: relay{adapter: true}, change: func(t *testing.T, s *servicetest.Service) {
@@ -90,7 +91,7 @@ var runs = []run{
 		want: []string{anInput + `has no output; a committed past it`}},
 	{name: "sleeps when idle", relay: relay{sleepsWhenIdle: true}, only: "Trickle", fails: true,
 		want: []string{anInput + `has no output; .*a owns its partition`}},
-	{name: "rebalances forever", relay: relay{leavesAtRevoke: true, returnsEvery: time.Second / 5, adapter: true}, only: "ScaleOut", fails: true,
+	{name: "rebalances forever", relay: relay{leavesAtRevoke: true, returnsEvery: time.Millisecond, adapter: true}, only: "ScaleOut", fails: true,
 		want: []string{`wanted a stable group with a and b`}},
 	{name: "leaves, and settles by chance", relay: relay{leavesAtRevoke: true, returnsEvery: 2 * time.Second, adapter: true}, only: "ScaleOut", fails: true,
 		want: []string{`wanted a stable group with a and b`}},
