@@ -14,7 +14,7 @@ import (
 
 var (
 	adviceTables  = regexp.MustCompile(`(?m)^\| Advice \|.*\n.*\n((?:\|.*\n)+)`)
-	adviceSource  = regexp.MustCompile(`^\.\./\.\./(clients|cmd|explore|fakekafka|internal|realkafka|schemaregistry|web)/`)
+	adviceSource  = regexp.MustCompile(`^\.\./\.\./(clients|cmd|explore|servicetest|fakekafka|internal|realkafka|schemaregistry|web)/`)
 	testNames     = regexp.MustCompile(`\b(?:Test[A-Z]|test_)\w+`)
 	testFunctions = regexp.MustCompile(`^(?:func|def) (\w+)\(`)
 )

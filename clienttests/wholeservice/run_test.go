@@ -91,7 +91,7 @@ var runs = []run{
 		want: []string{anInput + `has no output; a committed past it`}},
 	{name: "sleeps when idle", relay: relay{sleepsWhenIdle: true}, only: "Trickle", fails: true,
 		want: []string{anInput + `has no output; .*a owns its partition`}},
-	{name: "rebalances forever", relay: relay{leavesAtRevoke: true, returnsEvery: time.Millisecond, adapter: true}, only: "ScaleOut", fails: true,
+	{name: "rebalances forever", relay: relay{leavesAtRevoke: true, returnsEvery: time.Second / 5}, only: "ScaleOut", fails: true,
 		want: []string{`wanted a stable group with a and b`}},
 	{name: "leaves, and settles by chance", relay: relay{leavesAtRevoke: true, returnsEvery: 2 * time.Second, adapter: true}, only: "ScaleOut", fails: true,
 		want: []string{`wanted a stable group with a and b`}},
