@@ -66,7 +66,8 @@ func trickle(r *trial) {
 		send()
 		r.awaitDone()
 	}
-	for range min(max(4*time.Second/(r.latency+r.commitLag), 1), 12) {
+	cycle := max(r.latency+r.commitLag, time.Millisecond) // a coarse clock can measure 0
+	for range min(max(4*time.Second/cycle, 1), 12) {
 		deliver(r.sendOne)
 	}
 	if r.ledger.SkipTo(false, sampleSize) { // a batch without any result needs its commit too
