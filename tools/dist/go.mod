@@ -18,7 +18,7 @@ require (
 )
 
 require (
-	github.com/fakekafka/fakekafka v0.0.0-20270101083600-7dafd7bfd03e
+	github.com/fakekafka/fakekafka v0.0.0-20270101094003-dd02830ddc89
 	github.com/klauspost/compress v1.20.5 // indirect
 	github.com/opencontainers/go-digest v1.0.0 // indirect
 	github.com/opencontainers/image-spec v1.1.1 // indirect
