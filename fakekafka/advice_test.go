@@ -13,7 +13,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
 )
 
-// The tests in advice*_test.go follow the advice that internal/check/ADVICE.md lists.
+// The tests in advice*_test.go follow the remedies that messages give, to show that they work.
 
 // adviceCases maps words of the advice to a user's test. Text after " # " tells cases apart.
 type adviceCases map[string]func(x *adviceRun)

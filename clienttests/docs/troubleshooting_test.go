@@ -22,7 +22,7 @@ var (
 // Users search the troubleshooting page for the words of a message, so it must quote the code.
 func TestTroubleshootingQuotesRealMessages(t *testing.T) {
 	t.Parallel()
-	literals := productStrings(t, productSource)
+	literals := productStrings(t)
 	messages := 0
 	for _, table := range messageTables.FindAllStringSubmatch(readProse(t, "../../docs/troubleshooting.md"), -1) {
 		for row := range strings.Lines(table[1]) {
@@ -37,11 +37,11 @@ func TestTroubleshootingQuotesRealMessages(t *testing.T) {
 	require.Greater(t, messages, 40)
 }
 
-// productStrings returns the strings of the matching Go files that are not tests, one per line.
-func productStrings(t *testing.T, files *regexp.Regexp) string {
+// productStrings returns the strings of the product's Go files, one per line.
+func productStrings(t *testing.T) string {
 	var literals strings.Builder
 	for _, name := range repositoryFiles(t, ".go") {
-		if files.MatchString(filepath.ToSlash(name)) && !strings.HasSuffix(name, "_test.go") {
+		if productSource.MatchString(filepath.ToSlash(name)) && !strings.HasSuffix(name, "_test.go") {
 			literals.WriteString(stringLiterals(t, name))
 		}
 	}
