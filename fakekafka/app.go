@@ -13,6 +13,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/process"
+	"github.com/fakekafka/fakekafka/internal/check/diagnose"
 	"github.com/fakekafka/fakekafka/internal/check/wait"
 	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/core"
@@ -272,7 +273,7 @@ func (a *App) Err() error { return a.s.Err() }
 func (a *App) Exited(ctx context.Context) error {
 	return a.k.withCauses(a.k.waits.Run(ctx, func() error {
 		return a.withReplica(func(a *App) error { return a.exited(ctx) })
-	}))
+	}), diagnose.Wait{For: diagnose.Nothing}, nil)
 }
 
 func (a *App) exited(ctx context.Context) error {

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/fakekafka/fakekafka/internal/broker"
+	"github.com/fakekafka/fakekafka/internal/check/diagnose"
 	"github.com/fakekafka/fakekafka/internal/check/progress"
 	"github.com/fakekafka/fakekafka/internal/concurrent"
 	"github.com/fakekafka/fakekafka/internal/core"
@@ -56,7 +57,7 @@ func (t clusterTest) Report(call string, err error) error {
 func (t clusterTest) Within(tb testing.TB, block func(context.Context) error) {
 	tb.Helper()
 	t.k.await(tb, "", func(ctx context.Context) error {
-		return t.k.withCauses(t.k.waits.Run(ctx, func() error { return block(ctx) }))
+		return t.k.withCauses(t.k.waits.Run(ctx, func() error { return block(ctx) }), diagnose.Wait{For: diagnose.Nothing}, nil)
 	})
 }
 

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 
 	"github.com/fakekafka/fakekafka/internal/check/diagnose"
 	"github.com/fakekafka/fakekafka/internal/check/progress"
@@ -36,63 +35,62 @@ func (k *Cluster) diagnose() diagnose.Cluster {
 		Groups: c.Groups, Txns: c.Txns, Faults: c.Faults, Processes: c.Processes, ClientTraces: c.ClientTraces,
 	}
 	return diagnose.Cluster{
-		Broker: b, InMemory: k.InMemory(), Scope: k.core.Prefix, Unrelated: k.namesOtherScope,
+		Broker: b, InMemory: k.InMemory(), Scope: k.core.Prefix,
 		Searching: k.core.Options.Search != nil || k.core.Options.NoLockstep,
 	}
 }
 
-// causes returns the causes of a failed wait, starting with the test's own pauses and holds. only
-// limits the lag to some topics.
-func (k *Cluster) causes(w diagnose.Wait, only ledger.Topics) []diagnose.Cause {
-	if k.core.Backend.CheckOpen() != nil {
-		return nil
+// diagnoseWait adds what the test knows to diagnose. only limits the lag to some topics.
+func (k *Cluster) diagnoseWait(w diagnose.Wait, only ledger.Topics) diagnose.Cluster {
+	test := diagnose.Test{
+		Real: k.IsReal(), Closed: k.core.Backend.CheckOpen() != nil, Processes: k.processes(),
+		SharedPause: k.sharedPauseHint(), RegistryFaults: k.registryFaults(), Unencoded: k.unencodedInput,
+		Lag: func(group string) (lag diagnose.Lag) {
+			k.core.Backend.Look(func() { lag = k.progress().Only(only).Lag(group, progress.Exact).Explain() })
+			return lag
+		},
 	}
-	lag := func(group string) diagnose.Lag { return k.progress().Only(only).Lag(group, progress.Exact).Explain() }
-	all := []diagnose.Cause{diagnose.Certain.Of("faults of the schema registry", k.registryFaults()...)}
-	if k.IsReal() {
-		if w.AcceptsOnly {
-			k.core.Backend.Look(func() { all = append(all, lag(w.Group).Causes()...) })
+	if test.Real {
+		return diagnose.Cluster{Test: test}
+	}
+	if w.Group != "" {
+		for _, s := range k.embedded().Scripts.Stopped(w.Group) {
+			test.StoppedMembers = append(test.StoppedMembers, "scripted member "+s)
 		}
-		return all
 	}
-	all = append(all, diagnose.Certain.Of("pauses, holds or brokers", k.activeBlocks()...), diagnose.Possible.Of("", k.sharedPauseHint()...))
-	if w.For == diagnose.Commits || w.For == diagnose.Records {
-		all = append(all, diagnose.Possible.Of("topics", k.unencodedInput(w.Topic)...))
-	}
+	test.Blocks = k.activeBlocks()
 	d := k.diagnose()
-	d.Processes, d.Lag = k.processes(), lag
-	return append(all, d.Causes(w)...)
+	d.Test = test
+	return d
 }
 
-// withCauses adds the lines of causes to an error. Every wait and assertion calls it once. The
-// processes that have failed or finished go directly below the first line. It returns nil for nil.
-func (k *Cluster) withCauses(err error, causes ...diagnose.Cause) error {
+// withCauses adds the lines of causes to an error. Every wait and assertion calls it once. It returns
+// nil for nil.
+func (k *Cluster) withCauses(err error, w diagnose.Wait, only ledger.Topics) error {
 	if err == nil {
 		return nil
 	}
-	ends := diagnose.Ends(k.processes())
-	if errors.Is(err, context.DeadlineExceeded) && bubble.Active() {
-		text := "the wait ran in a synctest bubble, so its time was virtual and passed as soon as all goroutines were blocked"
-		if !diagnose.AnyCertain(ends) && !diagnose.AnyCertain(causes...) {
-			text += "; if the application sleeps or backs off for longer, raise WaitLimit, or the timeout of the context that you passed"
-		}
-		causes = append(causes, diagnose.Background.Of("", text))
-	}
-	first, rest := diagnose.Lines(ends, causes)
+	w.VirtualTimeout = errors.Is(err, context.DeadlineExceeded) && bubble.Active()
+	first, rest := k.diagnoseWait(w, only).Explain(w)
 	return fmt.Errorf("%w%s", wait.WithCauses(err, first...), lines(rest))
 }
 
-// explain completes the error of a call that is not about a group. It returns nil for nil.
-func (k *Cluster) explain(err error, causes ...diagnose.Cause) error {
+// explainWait completes the error of a call that is not about a group. It returns nil for nil.
+func (k *Cluster) explainWait(err error, w diagnose.Wait) error {
 	if err == nil {
 		return nil
 	}
-	return k.withCauses(fmt.Errorf("fakekafka: %w", err), causes...)
+	return k.withCauses(fmt.Errorf("fakekafka: %w", err), w, nil)
 }
 
-// explainBlocked is explain with the call's own hints and the causes that concern every wait.
+// explain is explainWait for an error that only the end of a process can explain.
+func (k *Cluster) explain(err error) error {
+	return k.explainWait(err, diagnose.Wait{For: diagnose.Nothing})
+}
+
+// explainBlocked is explainWait with the call's own hints and the causes that concern every wait.
 func (k *Cluster) explainBlocked(err error, hints ...string) error {
-	return k.explain(err, slices.Insert(k.causes(diagnose.Wait{}, nil), 0, diagnose.Possible.Of("reasons", hints...))...)
+	return k.explainWait(err, diagnose.Wait{Hints: hints})
 }
 
 // explain adds the group's name, the call's own hints, the causes and the timeline to err. It returns
@@ -101,23 +99,19 @@ func (g *Group) explain(err error, w diagnose.Wait, hints ...string) error {
 	if err == nil {
 		return nil
 	}
-	w.Group = g.id
-	name, causes := "group "+display.Name(g.id), g.k.causes(w, g.topics())
+	w.Group, w.Hints = g.id, hints
+	name := "fakekafka: group " + display.Name(g.id)
 	if g.k.IsReal() {
-		return g.k.explain(fmt.Errorf("%s: %w", name, err), causes...)
+		return g.k.withCauses(fmt.Errorf("%s: %w", name, err), w, g.topics())
 	}
 	if w.For != diagnose.Other && g.k.core.Backend.CheckOpen() == nil {
 		if unmet := g.k.diagnose().Group(g.id).UnmetExpectation(); unmet != "" {
 			name += ": " + unmet
 		}
 	}
-	var stopped []string
-	for _, s := range g.k.embedded().Scripts.Stopped(g.id) {
-		stopped = append(stopped, "scripted member "+s)
-	}
-	causes = slices.Insert(causes, 0, diagnose.Certain.Of("reasons", hints...), diagnose.Certain.Of("scripted members", stopped...))
+	err = g.k.withCauses(fmt.Errorf("%s: %w", name, err), w, g.topics())
 	events := g.k.embedded().Journal.HistoryAround(g.id)
-	err = fmt.Errorf("%w\n%s", g.k.explain(fmt.Errorf("%s: %w", name, err), causes...), g.recentTimeline(events, 0))
+	err = fmt.Errorf("%w\n%s", err, g.recentTimeline(events, 0))
 	return &groupError{g: g, error: err, events: len(events)}
 }
 

@@ -225,7 +225,7 @@ func (f *FaultRule) add(action string, a fault.Action) *FaultRule {
 func (f *FaultRule) reject(name string, err error) {
 	f.k.helper.Helper()
 	if f.k.core.Backend.CheckOpen() == nil {
-		f.k.embedded().Faults.RejectRule(name, err)
+		f.k.embedded().Faults.RejectRule(f.k.core.Prefix, name, err)
 	}
 	if err = f.k.reportError(name, err); f.err == nil {
 		f.err = err

@@ -65,7 +65,7 @@ func (k *Cluster) untilNothing(ctx context.Context, wanted string, find func(exp
 		return wait.ResultOf(len(busy) == 0, strings.Join(busy, "; "))
 	}
 	if err := k.waits.Until(ctx, wait.Spec{Wanted: wanted, Check: check, AllGroups: true, Drain: true, AwaitsSearch: true}); err != nil {
-		return k.explain(err, k.causes(diagnose.Wait{For: diagnose.Commits}, nil)...)
+		return k.explainWait(err, diagnose.Wait{For: diagnose.Commits})
 	}
 	return nil
 }

@@ -181,7 +181,7 @@ func testContext(tb testing.TB) (ctx context.Context) {
 // activeBlocks describes the stopped brokers, the pauses, the isolations and the holds that block
 // something.
 func (k *Cluster) activeBlocks() []string {
-	blocks := slices.DeleteFunc(k.embedded().Faults.Disturbances(), k.namesOtherScope)
+	blocks := k.embedded().Faults.Disturbances(k.core.Prefix)
 	for _, h := range concurrent.Values(&k.holds) {
 		if blocked, what := k.blockedBy(h); blocked {
 			blocks = append(blocks, h.Name()+" holds "+what)

@@ -4,9 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
-	"regexp"
 	"slices"
-	"strings"
 	"testing"
 
 	"github.com/fakekafka/fakekafka/internal/backend"
@@ -103,12 +101,4 @@ func (k *Cluster) deleteGroupsAndACLs() error {
 		return nil
 	}
 	return b.Authorizer.Delete(internalACLs(own))
-}
-
-var scopePrefix = regexp.MustCompile(`\b(scope\d+-)+`)
-
-// namesOtherScope reports whether the first scoped name in a message belongs to another scope.
-func (k *Cluster) namesOtherScope(message string) bool {
-	prefix := scopePrefix.FindString(message)
-	return !k.owns(prefix) && !strings.HasPrefix(k.core.Prefix, prefix)
 }

@@ -22,11 +22,8 @@ func (g *Group) timeline(rows int) string {
 func (k *Cluster) Timeline() string { return k.timeline(timeline.All) }
 
 func (k *Cluster) timeline(rows int) string {
-	events := slices.DeleteFunc(k.embedded().Journal.History(""), func(e Event) bool {
-		if e.Group != "" {
-			return !k.owns(e.Group)
-		}
-		return k.namesOtherScope(e.ClientID + " " + e.Cause)
+	events := slices.DeleteFunc(k.embedded().Journal.HistoryVisibleTo(k.core.Prefix), func(e Event) bool {
+		return e.Group != "" && !k.owns(e.Group)
 	})
 	return timeline.Cluster(events, k.numbers(), k.embedded().Journal.StartedAt(), rows)
 }

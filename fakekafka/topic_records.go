@@ -174,7 +174,7 @@ func (t *TopicHandle) explain(err error, awaitsMore bool) error {
 	if !awaitsMore {
 		return t.k.explain(err)
 	}
-	return t.k.explain(err, t.k.causes(diagnose.Wait{For: diagnose.Records, Topic: t.name}, nil)...)
+	return t.k.explainWait(err, diagnose.Wait{For: diagnose.Records, Topic: t.name})
 }
 
 // mismatchError returns the error for records that do not satisfy an expectation.

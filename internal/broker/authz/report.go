@@ -1,6 +1,7 @@
 package authz
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -33,10 +34,11 @@ func (c *call) reportDenial(action acl.Action, deniedBy *acl.ACL) {
 	if action.Type == acl.Group {
 		e.Group = strings.Clone(action.Name)
 	}
+	scope := cmp.Or(scopeOf(grant), journal.ScopeOf(c.Session.FullName(c.ClientID)))
 	a.Loop.Post(func() {
 		if !a.journal.Repeats(e) {
 			e.At = a.Clock.Now()
-			a.journal.Add(e)
+			a.journal.AddIn(scope, e)
 			a.Log.Warn("request denied", "client", display.Bounded(e.ClientID), "reason", cause)
 		}
 	})
@@ -46,7 +48,7 @@ func (c *call) reportDenial(action acl.Action, deniedBy *acl.ACL) {
 func (a *Authorizer) reportChange(added, removed []acl.ACL) {
 	report := func(kind model.EventKind, acls []acl.ACL) {
 		for _, one := range acls[:min(len(acls), maxReported)] {
-			a.journal.Record(kind, "", bounded(one).String())
+			a.journal.RecordAbout(scopeOf(one), kind, bounded(one).String())
 		}
 		if more := len(acls) - maxReported; more > 0 {
 			a.journal.Record(kind, "", fmt.Sprintf("%d more", more))
@@ -54,6 +56,12 @@ func (a *Authorizer) reportChange(added, removed []acl.ACL) {
 	}
 	report(journal.EventACLCreated, added)
 	report(journal.EventACLDeleted, removed)
+}
+
+// scopeOf returns the prefix of the scope to which an ACL's resource or user belongs, or "".
+func scopeOf(a acl.ACL) string {
+	_, user, _ := strings.Cut(a.Principal, ":")
+	return cmp.Or(journal.ScopeOf(a.Resource.Name), journal.ScopeOf(user))
 }
 
 // bounded shortens the names that a client has chosen.

@@ -166,7 +166,7 @@ func (tc *Transactions) apply(now time.Time, sh *txnShard, e transactions.Effect
 	}
 	tc.index(sh, e.Events)
 	for _, ev := range e.Events {
-		tc.Journal.Record(journal.EventTransaction, "", ev.TransactionalID+" is "+ev.State.String()+": "+ev.Cause)
+		tc.Journal.RecordAbout(ev.TransactionalID, journal.EventTransaction, ev.TransactionalID+" is "+ev.State.String()+": "+ev.Cause)
 	}
 	for _, m := range e.Markers {
 		tc.writeMarkers(now, sh, m)

@@ -34,7 +34,7 @@ func (r *Rule) Senders() journal.RequestQuery {
 // Withholding names the pauses and isolations, and the holds that block a request. It uses no
 // channel, so it may be called from outside the cluster's bubble.
 func (in *Injector) Withholding() []string {
-	names := in.pauses.names()
+	names := in.pauses.names("")
 	for _, rule := range in.rules.all() {
 		if gate := cmp.Or(rule.Action.Hold, rule.Action.HoldReply); gate != nil && len(gate.Waiting()) > 0 {
 			names = append(names, gate.Name)

@@ -69,12 +69,14 @@ func (ps *pauses) first(client string, broker int32, key wire.Key) *pause {
 	return nil
 }
 
-// names describes each pause, for messages.
-func (ps *pauses) names() (all []string) {
+// names describes each pause, except those of other scopes' clients.
+func (ps *pauses) names(scope string) (all []string) {
 	ps.mu.Lock()
 	defer ps.mu.Unlock()
 	for _, p := range ps.list {
-		all = append(all, "the "+p.gate.Name)
+		if journal.Visible(scope, p.client) {
+			all = append(all, "the "+p.gate.Name)
+		}
 	}
 	return all
 }
@@ -140,7 +142,7 @@ func (in *Injector) Resume(client, group, called string) error {
 	asked := memberName{group, called}
 	if !in.endPauses(func(p *pause) bool { return !p.isolation && (p.client == client || p.asked == asked) }) {
 		now := "nobody is"
-		if all := in.Disturbances(); len(all) > 0 {
+		if all := in.Disturbances(journal.ScopeOf(group)); len(all) > 0 {
 			now = strings.Join(all, "; ")
 		}
 		return fmt.Errorf("client %q is not paused; %s", client, now)
@@ -148,8 +150,8 @@ func (in *Injector) Resume(client, group, called string) error {
 	return nil
 }
 
-// Disturbances describes the stopped brokers, pauses and isolations, for messages.
-func (in *Injector) Disturbances() (all []string) {
+// Disturbances describes the stopped brokers, pauses and isolations, for a scope's messages.
+func (in *Injector) Disturbances(scope string) (all []string) {
 	if in.Runner.CheckOpen() != nil {
 		return nil
 	}
@@ -158,7 +160,7 @@ func (in *Injector) Disturbances() (all []string) {
 			all = append(all, fmt.Sprintf("broker %d is not running", n.ID))
 		}
 	}
-	for _, name := range in.pauses.names() {
+	for _, name := range in.pauses.names(scope) {
 		all = append(all, name+" is in effect")
 	}
 	return all

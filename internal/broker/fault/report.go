@@ -121,7 +121,7 @@ func (in *Injector) RulesThatActed(scope string) (lines []string) {
 func (in *Injector) NoteEnd(how model.EventKind, holds []string, scope *Scope) {
 	all := holds
 	if scope == nil { // a scope ends only its own pauses
-		all = append(in.pauses.names(), holds...)
+		all = append(in.pauses.names(""), holds...)
 	}
 	if len(all) == 0 {
 		return

@@ -112,8 +112,8 @@ func (in *Injector) AddRule(r *Rule) {
 }
 
 // RejectRule records in the timeline and the log that a rule was invalid and will not act.
-func (in *Injector) RejectRule(name string, err error) {
-	in.Journal.Post(model.Event{Kind: journal.EventFault, Cause: fmt.Sprintf("rule %s was rejected: %v", name, err)})
+func (in *Injector) RejectRule(scope, name string, err error) {
+	in.Journal.PostIn(scope, model.Event{Kind: journal.EventFault, Cause: fmt.Sprintf("rule %s was rejected: %v", name, err)})
 	in.Log.Warn("fault rule rejected", "rule", name, "reason", err)
 }
 

@@ -23,7 +23,9 @@ func (h *history) page(from int64, limit int) (events []model.Event, first, end 
 	for _, chunk := range h.chunks {
 		rest := chunk[min(skip, len(chunk)):]
 		skip -= len(chunk) - len(rest)
-		events = append(events, rest[:min(len(rest), cap(events)-len(events))]...)
+		for i := range min(len(rest), cap(events)-len(events)) {
+			events = append(events, rest[i].Event)
+		}
 	}
 	return events, first, end
 }

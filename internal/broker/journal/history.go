@@ -69,7 +69,7 @@ const ChunkSize = 1 << 10
 // history holds the events of groups and metadata, in the order of the control loop. It belongs to
 // the loop.
 type history struct {
-	chunks     [][]model.Event
+	chunks     [][]storedEvent
 	n          int   // the number of events in chunks
 	dropped    int64 // events that were trimmed; also the sequence number of the oldest one in chunks
 	largeBytes int   // the sum of the events' largeEventBytes
@@ -79,11 +79,17 @@ type history struct {
 	started    time.Time
 
 	// retained holds events that are older than the chunks and are not routine.
-	retained      []NumberedEvent
+	retained      []retainedEvent
 	retainedBytes int // the sum of their largeEventBytes
 
 	// committed holds the Partitions maps that the commit events of the last chunk share.
 	committed map[committedPartition]map[string][]int32
+}
+
+// storedEvent is an event with the prefix of the scope that it concerns, or "" for every scope.
+type storedEvent struct {
+	model.Event
+	scope string
 }
 
 type committedPartition struct {
@@ -94,7 +100,7 @@ type committedPartition struct {
 // budget returns the limit for largeBytes.
 func (h *history) budget() int { return max(h.limit*typicalEventBytes, minHistoryBytes) }
 
-func (h *history) add(e model.Event) {
+func (h *history) add(e storedEvent) {
 	budget := h.budget()
 	last := len(h.chunks) - 1
 	// Large events end a chunk early, so that dropping a chunk drops a small part of the history.
@@ -102,14 +108,14 @@ func (h *history) add(e model.Event) {
 		for h.n > h.limit-ChunkSize || h.largeBytes > budget && len(h.chunks) > 0 {
 			h.forgetOldest()
 		}
-		h.chunks = append(h.chunks, make([]model.Event, 0, min(max(h.n, 16), ChunkSize)))
+		h.chunks = append(h.chunks, make([]storedEvent, 0, min(max(h.n, 16), ChunkSize)))
 		h.tail = 0
 		clear(h.committed)
 		last = len(h.chunks) - 1
 	}
-	h.sharePartitions(&e)
+	h.sharePartitions(&e.Event)
 	h.chunks[last] = append(h.chunks[last], e)
-	size := largeEventBytes(&e)
+	size := largeEventBytes(&e.Event)
 	h.n++
 	h.largeBytes += size
 	h.tail += size
@@ -142,7 +148,7 @@ func (h *history) sharePartitions(e *model.Event) {
 func (h *history) forgetOldest() {
 	h.retain()
 	for i := range h.chunks[0] {
-		h.largeBytes -= largeEventBytes(&h.chunks[0][i])
+		h.largeBytes -= largeEventBytes(&h.chunks[0][i].Event)
 		if Routine(h.chunks[0][i].Kind) {
 			h.routine--
 		}
@@ -172,11 +178,19 @@ func (j *Journal) Record(kind model.EventKind, client, cause string) {
 	j.Add(model.Event{At: j.Clock.Now(), Kind: kind, ClientID: client, Cause: cause})
 }
 
+// RecordAbout is Record for an event that concerns only the scope of a name, such as a topic's.
+func (j *Journal) RecordAbout(name string, kind model.EventKind, cause string) {
+	j.AddIn(ScopeOf(name), model.Event{At: j.Clock.Now(), Kind: kind, Cause: cause})
+}
+
 // Post adds an event from any goroutine.
-func (j *Journal) Post(e model.Event) {
+func (j *Journal) Post(e model.Event) { j.PostIn("", e) }
+
+// PostIn is AddIn for any goroutine.
+func (j *Journal) PostIn(scope string, e model.Event) {
 	j.Loop.Post(func() {
 		e.At = j.Clock.Now()
-		j.Add(e)
+		j.AddIn(scope, e)
 	})
 }
 
@@ -194,7 +208,15 @@ func (j *Journal) NoteTimeLimit(continues string, after time.Duration, although 
 // the loop.
 func (j *Journal) History(group string) (events []model.Event) {
 	j.Loop.Inspect(func() {
-		events = j.history.filter(func(e *model.Event) bool { return group == "" || e.Group == group })
+		events = j.history.filter(func(e *storedEvent) bool { return group == "" || e.Group == group })
+	})
+	return detach(events)
+}
+
+// HistoryVisibleTo returns all events except those of other scopes. It must not be called on the loop.
+func (j *Journal) HistoryVisibleTo(scope string) (events []model.Event) {
+	j.Loop.Inspect(func() {
+		events = j.history.filter(func(e *storedEvent) bool { return Visible(scope, e.scope) })
 	})
 	return detach(events)
 }
@@ -232,7 +254,7 @@ func (h *history) around(group string) []model.Event {
 	scope := ScopeOf(group)
 	clients := map[string]bool{"": true} // "" is an isolation of all clients
 	started := false
-	around := func(e *model.Event) bool {
+	around := func(e *storedEvent) bool {
 		if e.Group == group {
 			started = true
 			clients[e.ClientID] = true
@@ -258,11 +280,11 @@ func (h *history) around(group string) []model.Event {
 }
 
 // filter returns copies of the events that keep accepts. It calls keep once for each event, in order.
-func (h *history) filter(keep func(*model.Event) bool) []model.Event {
+func (h *history) filter(keep func(*storedEvent) bool) []model.Event {
 	var kept []*model.Event // events are large, so a slice of them is expensive to grow
 	for e := range h.all {
 		if keep(e) {
-			kept = append(kept, e)
+			kept = append(kept, &e.Event)
 		}
 	}
 	events := slices.Grow([]model.Event(nil), len(kept))
@@ -273,9 +295,9 @@ func (h *history) filter(keep func(*model.Event) bool) []model.Event {
 }
 
 // all yields the events in order, starting with the retained ones.
-func (h *history) all(yield func(*model.Event) bool) {
+func (h *history) all(yield func(*storedEvent) bool) {
 	for i := range h.retained {
-		if !yield(&h.retained[i].Event) {
+		if !yield(&h.retained[i].storedEvent) {
 			return
 		}
 	}

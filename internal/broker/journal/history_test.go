@@ -21,7 +21,7 @@ func TestBoundedHistoryDropsOldestEvents(t *testing.T) {
 	h := history{limit: historyLimit(1 << 20)}
 	const all = 5*ChunkSize + 7
 	for i := range all {
-		h.add(model.Event{Cause: strconv.Itoa(i)})
+		h.add(storedEvent{Event: model.Event{Cause: strconv.Itoa(i)}})
 		require.LessOrEqual(t, h.n, h.limit)
 		require.GreaterOrEqual(t, h.n, min(i+1, h.limit-ChunkSize))
 	}
@@ -41,12 +41,12 @@ func TestHistoryOfLongNamesIsBounded(t *testing.T) {
 	h := history{limit: historyLimit(1 << 20)}
 	name := strings.Repeat("x", 32_000)
 	for i := range 5 * ChunkSize {
-		h.add(model.Event{Kind: EventRejected, Group: name, ClientID: strconv.Itoa(i), Partitions: map[string][]int32{name: {0}}})
+		h.add(storedEvent{Event: model.Event{Kind: EventRejected, Group: name, ClientID: strconv.Itoa(i), Partitions: map[string][]int32{name: {0}}}})
 		require.LessOrEqual(t, h.largeBytes, h.limit*typicalEventBytes+ChunkSize*65_000)
 	}
 	require.LessOrEqual(t, h.n, ChunkSize)
 	for range 3 * ChunkSize {
-		h.add(model.Event{Group: "g"})
+		h.add(storedEvent{Event: model.Event{Group: "g"}})
 	}
 	require.Zero(t, h.largeBytes)
 }
@@ -56,7 +56,7 @@ func TestHistoryOfLargeAssignmentsIsBounded(t *testing.T) {
 	h := history{limit: historyLimit(0)}
 	megabyte := map[string][]int32{"t": make([]int32, 1<<18)}
 	for i := range 3 * ChunkSize {
-		h.add(model.Event{Kind: model.EventAssigned, Partitions: megabyte})
+		h.add(storedEvent{Event: model.Event{Kind: model.EventAssigned, Partitions: megabyte}})
 		require.LessOrEqual(t, h.n, 52)
 		require.GreaterOrEqual(t, h.n, min(i+1, 25))
 	}
@@ -69,7 +69,7 @@ func TestCommitEventsKeepTheirPartitions(t *testing.T) {
 		return map[string][]int32{strconv.Itoa(int(i % 2)): {int32(i % 3)}}
 	}
 	for i := range int64(100) {
-		h.add(model.Event{Kind: model.EventCommitted, Partitions: partitions(i), Offset: i})
+		h.add(storedEvent{Event: model.Event{Kind: model.EventCommitted, Partitions: partitions(i), Offset: i}})
 	}
 	require.Len(t, h.committed, 6)
 	for _, events := range h.chunks {

@@ -3,6 +3,7 @@ package journal
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/fakekafka/fakekafka/groups/model"
@@ -41,10 +42,14 @@ func New(e eventloop.Env, maxMemory int64) *Journal {
 }
 
 // Add appends an event to the history. It runs on the loop.
-func (j *Journal) Add(e model.Event) {
+func (j *Journal) Add(e model.Event) { j.AddIn("", e) }
+
+// AddIn is Add for an event that concerns one scope, although its group and client may not show that.
+func (j *Journal) AddIn(scope string, event model.Event) {
+	e := storedEvent{event, cmp.Or(ScopeOf(event.Group), ScopeOf(event.ClientID), strings.Clone(scope))}
 	if j.hidden != nil {
 		j.hidden.complete.add(e)
-		if !j.hidden.redact(&e) {
+		if !j.hidden.redact(&e.Event) {
 			return
 		}
 	}

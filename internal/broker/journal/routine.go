@@ -19,6 +19,11 @@ type NumberedEvent struct {
 	Sequence int64
 }
 
+type retainedEvent struct {
+	storedEvent
+	sequence int64
+}
+
 // retainedShare is the divisor of the history's limits that gives the limits of its retained events.
 const retainedShare = 8
 
@@ -31,8 +36,8 @@ func (h *history) retain() {
 	}
 	for i := range h.chunks[0] {
 		if e := &h.chunks[0][i]; !Routine(e.Kind) {
-			h.retained = append(h.retained, NumberedEvent{*e, h.dropped + int64(i)})
-			h.retainedBytes += largeEventBytes(e)
+			h.retained = append(h.retained, retainedEvent{*e, h.dropped + int64(i)})
+			h.retainedBytes += largeEventBytes(&e.Event)
 		}
 	}
 	excess := 0
@@ -74,12 +79,12 @@ func (h *history) last(group string, from int64, n int) LastEvents {
 	for _, chunk := range slices.Backward(h.chunks) {
 		for i := len(chunk) - 1; i >= 0 && sequence > from; i-- {
 			sequence--
-			take(&chunk[i], sequence)
+			take(&chunk[i].Event, sequence)
 		}
 	}
-	for i := len(h.retained) - 1; i >= 0 && h.retained[i].Sequence >= from; i-- {
+	for i := len(h.retained) - 1; i >= 0 && h.retained[i].sequence >= from; i-- {
 		last.Dropped--
-		take(&h.retained[i].Event, h.retained[i].Sequence)
+		take(&h.retained[i].Event, h.retained[i].sequence)
 	}
 	slices.Reverse(last.Events)
 	return last

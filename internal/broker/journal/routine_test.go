@@ -12,7 +12,7 @@ import (
 func addCommits(h *history, n int) {
 	kinds := []model.EventKind{model.EventOffsetsPending, EventTransaction, model.EventCommitted}
 	for i := range n {
-		h.add(model.Event{Group: "g", Kind: kinds[i%len(kinds)]})
+		h.add(storedEvent{Event: model.Event{Group: "g", Kind: kinds[i%len(kinds)]}})
 	}
 }
 
@@ -29,9 +29,9 @@ func TestCommitsDisplaceOnlyCommits(t *testing.T) {
 	t.Parallel()
 	const flood = 5 * ChunkSize
 	h := &history{limit: historyLimit(1 << 20)}
-	h.add(model.Event{Group: "g", Kind: model.EventJoined})
+	h.add(storedEvent{Event: model.Event{Group: "g", Kind: model.EventJoined}})
 	addCommits(h, flood)
-	h.add(model.Event{Group: "other", Kind: model.EventLeft})
+	h.add(storedEvent{Event: model.Event{Group: "other", Kind: model.EventLeft}})
 	addCommits(h, flood)
 	require.LessOrEqual(t, h.n, h.limit)
 	require.Equal(t, []model.EventKind{model.EventJoined, model.EventLeft}, otherKinds(h))
@@ -51,7 +51,7 @@ func TestCommitsDisplaceOnlyCommits(t *testing.T) {
 	require.Equal(t, LastEvents{End: last.End}, h.last("", last.End, 2))
 
 	for range flood {
-		h.add(model.Event{Kind: EventFault})
+		h.add(storedEvent{Event: model.Event{Kind: EventFault}})
 	}
 	require.Empty(t, h.retained, "other events displace them")
 }
@@ -61,7 +61,7 @@ func TestRetainedEventsAreBounded(t *testing.T) {
 	for cause, want := range map[string]int{"": 256, strings.Repeat("x", 1<<15): 8} {
 		h := &history{limit: historyLimit(1 << 20)}
 		for i := range int32(500) {
-			h.add(model.Event{Kind: EventFault, Cause: cause, Epoch: i})
+			h.add(storedEvent{Event: model.Event{Kind: EventFault, Cause: cause, Epoch: i}})
 			addCommits(h, 100)
 		}
 		addCommits(h, h.limit)

@@ -116,7 +116,7 @@ func (st *Store) BumpLeaderEpoch(topicName string, index int32) error {
 func (st *Store) nextEpoch(p *Partition, s PartitionState) {
 	s.Epoch++
 	st.Change(func(*Snapshot) { p.setState(&s) })
-	st.Journal.Record(journal.EventLeaderMoved, "", fmt.Sprintf("%s-%d is led by broker %d at leader epoch %d", p.Topic, p.Index, s.Leader, s.Epoch))
+	st.Journal.RecordAbout(p.Topic, journal.EventLeaderMoved, fmt.Sprintf("%s-%d is led by broker %d at leader epoch %d", p.Topic, p.Index, s.Leader, s.Epoch))
 }
 
 func replaceReplica(ids []int32, old, id int32) []int32 {

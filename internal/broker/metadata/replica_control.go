@@ -47,7 +47,7 @@ func (st *Store) onReplica(r Replica, fn func(*Partition, *PartitionState) error
 }
 
 func (st *Store) recordReplica(r Replica, what string) {
-	st.Journal.Record(journal.EventReplica, "", r.String()+" "+what)
+	st.Journal.RecordAbout(r.Topic, journal.EventReplica, r.String()+" "+what)
 }
 
 func (st *Store) editPartition(p *Partition, edit func(*PartitionState)) {
@@ -117,7 +117,7 @@ func (st *Store) ElectUnclean(r Replica, at *int64) error {
 		st.editPartition(p, func(s *PartitionState) {
 			s.Leader, s.ISR, s.ELR, s.uncleanlyElected = r.Broker, []int32{r.Broker}, nil, true
 		})
-		st.Journal.Record(journal.EventLeaderMoved, "", fmt.Sprintf("%s-%d is led by broker %d at leader epoch %d after an unclean election",
+		st.Journal.RecordAbout(p.Topic, journal.EventLeaderMoved, fmt.Sprintf("%s-%d is led by broker %d at leader epoch %d after an unclean election",
 			p.Topic, p.Index, r.Broker, p.State.Load().Epoch))
 		return nil
 	})

@@ -96,7 +96,7 @@ func (p *Partition) startEpoch(s *PartitionState, end int64) {
 		p.rewriteMarkers(now, reopened)
 	}
 	p.changed() // the data directory must see the truncation before the next append
-	p.store.Journal.Record(journal.EventTruncated, "", fmt.Sprintf("%s-%d lost offsets %d to %d: broker %d became the leader at epoch %d without them",
+	p.store.Journal.RecordAbout(p.Topic, journal.EventTruncated, fmt.Sprintf("%s-%d lost offsets %d to %d: broker %d became the leader at epoch %d without them",
 		p.Topic, p.Index, end, before-1, s.Leader, s.Epoch))
 }
 

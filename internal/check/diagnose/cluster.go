@@ -2,8 +2,8 @@
 // a client that never joined, a fault that is still active. Diagnoses are computed on demand, off
 // the control loop, and need no running test.
 //
-// [Cluster.Causes] returns the causes of a failed wait, and [Lines] selects those that its message
-// shows. A [Monitor] finds mistakes without a wait. ../ADVICE.md lists the condition of each remedy.
+// [Cluster.Explain] returns the causes that the message of a failed wait shows. A [Monitor] finds
+// mistakes without a wait.
 package diagnose
 
 import (
@@ -42,14 +42,24 @@ type Cluster struct {
 	InMemory bool   // clients need the cluster's dialer
 	Scope    string // the prefix of the scope's names
 
-	// Only Causes needs these. Lag runs on the loop.
-	Processes []Process
-	Lag       func(group string) Lag
 	// Searching means that a search chooses the order of events, so that races are intended.
 	Searching bool
 
-	// Unrelated, if set, reports whether a denial concerns another test.
-	Unrelated func(cause string) bool
+	Test // only Explain needs it
+}
+
+// Test has the facts that the test's handle knows. Each text is one line.
+type Test struct {
+	Real, Closed bool // in both cases, Explain does not read the Broker
+
+	Processes      []Process
+	Blocks         []string // the pauses, holds and stopped brokers
+	SharedPause    []string // a pause that has reached more members than it named
+	RegistryFaults []string
+	StoppedMembers []string // the scripted members of the wait's group that have given up
+
+	Lag       func(group string) Lag
+	Unencoded func(except string) []string // describes input that a deserializer would reject
 }
 
 // isVisible reports whether a name belongs to this scope, or to none.
@@ -67,11 +77,18 @@ func (c Cluster) obstacles(w Wait, events []groups.Event) []Cause {
 	for _, f := range c.createdByMistake(c.Scope) {
 		misspelled = append(misspelled, f.Message)
 	}
+	var unencoded []string
+	if w.For == Commits || w.For == Records {
+		unencoded = c.Unencoded(w.Topic)
+	}
 	return []Cause{
+		Certain.Of("pauses, holds or brokers", c.Blocks...),
+		Possible.Of("", c.SharedPause...),
+		Possible.Of("topics", unencoded...),
 		Certain.Of("groups", c.keptOutOfGroups(w)...),
 		Certain.Of("", c.fullMemory()...),
 		Certain.Of("rejected connections", c.Broker.Servers.Realm.Rejections.List(c.isVisible)...),
-		Certain.Of("denials", c.denials(events)...),
+		Certain.Of("denials", denials(events)...),
 		Possible.Of("faults", c.Broker.Faults.RulesThatActed(c.Scope)...),
 		Possible.Of("transactions", open...),
 		Possible.Of("topics", misspelled...),

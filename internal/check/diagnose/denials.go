@@ -10,10 +10,10 @@ import (
 )
 
 // denials lists the distinct requests that the authorizer has denied, latest first.
-func (c Cluster) denials(events []groups.Event) (hints []string) {
+func denials(events []groups.Event) (hints []string) {
 	seen := map[string]bool{}
 	for _, e := range slices.Backward(events) {
-		if e.Kind == journal.EventDenied && !seen[e.Cause] && (c.Unrelated == nil || !c.Unrelated(e.Cause)) {
+		if e.Kind == journal.EventDenied && !seen[e.Cause] {
 			seen[e.Cause] = true
 			hints = append(hints, fmt.Sprintf("client %q was denied: %s", display.Bounded(e.ClientID), e.Cause))
 		}

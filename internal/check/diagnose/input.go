@@ -42,8 +42,7 @@ func (l Lag) Causes() []Cause {
 
 // unreadInput returns the causes for a wait for Commits or Records.
 func (g groupFacts) unreadInput(w Wait) []Cause {
-	var lag Lag
-	g.Broker.Loop.Inspect(func() { lag = g.Lag(g.id) })
+	lag := g.Lag(g.id)
 	if w.For == Commits && w.Group == "" && lag.Total == 0 {
 		return nil
 	}

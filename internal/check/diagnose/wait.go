@@ -20,6 +20,7 @@ const (
 	Members                // a group's members, assignment or fetches
 	Commits                // the lag, commits or acknowledgements of one group or of all
 	Records                // the records of a topic
+	Nothing                // only a process that has ended can be a cause
 )
 
 // Wait describes a failed wait or assertion.
@@ -29,14 +30,49 @@ type Wait struct {
 	Topic string   // for Records
 	Size  int      // the number of members that it needs
 	Named []string // the members that it needs
+	Hints []string // the reasons that the call has found itself
 
-	ExactSize   bool // it needs exactly Size members, and admits them in lockstep
-	AcceptsOnly bool // Group.Only can limit it
+	VirtualTimeout bool // it has expired in a synctest bubble
+	ExactSize      bool // it needs exactly Size members, and admits them in lockstep
+	AcceptsOnly    bool // Group.Only can limit it
 }
 
-// Causes returns the causes that concern a failed wait. It is the only place that chooses them.
-func (c Cluster) Causes(w Wait) []Cause {
-	events := c.Broker.Journal.History("")
+// Explain returns the lines of a failed wait's causes. It is the only place that chooses and ranks
+// them. The processes that have ended are returned first, because they precede the observed state.
+func (c Cluster) Explain(w Wait) (first, rest []string) {
+	hints := Possible.Of("reasons", w.Hints...)
+	if w.Group != "" {
+		hints.rank = Certain
+	}
+	all := []Cause{hints, Certain.Of("scripted members", c.StoppedMembers...)}
+	registry := Certain.Of("faults of the schema registry", c.RegistryFaults...)
+	switch {
+	case c.Closed || w.For == Nothing:
+	case !c.Real:
+		all = slices.Concat(all, []Cause{registry}, c.brokerCauses(w))
+	case w.AcceptsOnly:
+		all = slices.Concat(all, []Cause{registry}, c.Lag(w.Group).Causes())
+	default:
+		all = append(all, registry)
+	}
+	ends := Ends(c.Processes)
+	if w.VirtualTimeout {
+		all = append(all, virtualTimeout(AnyCertain(ends) || AnyCertain(all...)))
+	}
+	return Lines(ends, all)
+}
+
+func virtualTimeout(isExplained bool) Cause {
+	text := "the wait ran in a synctest bubble, so its time was virtual and passed as soon as all goroutines were blocked"
+	if !isExplained {
+		text += "; if the application sleeps or backs off for longer, raise WaitLimit, or the timeout of the context that you passed"
+	}
+	return Background.Of("", text)
+}
+
+// brokerCauses returns the causes that only an embedded broker can show.
+func (c Cluster) brokerCauses(w Wait) []Cause {
+	events := c.Broker.Journal.HistoryVisibleTo(c.Scope)
 	all := c.obstacles(w, events)
 	if w.For == Other {
 		return append(all, Possible.Of("races", c.Group(w.Group).Races()...))
@@ -61,7 +97,7 @@ func (c Cluster) Causes(w Wait) []Cause {
 	return all
 }
 
-// causes returns the group's part of Causes.
+// causes returns the group's part of brokerCauses.
 func (g groupFacts) causes(w Wait, traces []*broker.ClientTrace) []Cause {
 	all := []Cause{g.rejectedJoins(w), g.silentMembers(w), g.badSubscriptions(), g.duplicateInstances()}
 	switch {
