@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"os/exec"
-	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -107,6 +106,7 @@ func (k *Cluster) supervise(call, name string, run func(context.Context, *Proces
 		Limit:      k.core.Options.Limit,
 		Note:       a.note,
 		Fail:       a.fail,
+		Describe:   a.describe,
 		ErrorsFail: k.errorsFail,
 		Ending:     func() bool { return test.Err() != nil || cleaningUp.Load() || k.core.Backend.CheckOpen() != nil },
 		Ended: func() {
@@ -249,17 +249,6 @@ func (a *App) Restart() error {
 	return a.k.reportError(fmt.Sprintf("Restart of process %q", a.name), a.explainStop(a.s.Restart))
 }
 
-// explainStop calls a function that stops the application. If it fails for a paused application, the
-// error says so.
-func (a *App) explainStop(stop func() error) error {
-	paused := slices.Contains(a.k.PausedClients(), a.name) // a restart ends the pause
-	err := stop()
-	if err != nil && paused {
-		return fmt.Errorf("%w; it was paused, so it could not commit or leave: call Resume first, or use Crash", err)
-	}
-	return err
-}
-
 // Process returns the latest incarnation, or nil if the application could not be started.
 func (a *App) Process() *Process { return concurrent.Load(&a.current) }
 
@@ -273,7 +262,7 @@ func (a *App) Err() error { return a.s.Err() }
 func (a *App) Exited(ctx context.Context) error {
 	return a.k.withCauses(a.k.waits.Run(ctx, func() error {
 		return a.withReplica(func(a *App) error { return a.exited(ctx) })
-	}), diagnose.Wait{For: diagnose.Nothing}, nil)
+	}), diagnose.Wait{For: diagnose.Nothing, Process: a.k.Name(a.name)}, nil)
 }
 
 func (a *App) exited(ctx context.Context) error {

@@ -1,11 +1,7 @@
 package fakekafka
 
 import (
-	"strings"
-
-	"github.com/fakekafka/fakekafka/internal/check/diagnose"
 	"github.com/fakekafka/fakekafka/internal/core"
-	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
 // NoProcessErrors fails the test if a process of [Cluster.Go] returns an error, or a child of
@@ -28,20 +24,4 @@ func NoProcessErrors() Option {
 // errorsFail reports whether NoProcessErrors applies now. A closed cluster causes errors by itself.
 func (k *Cluster) errorsFail() bool {
 	return k.core.Options.NoProcessErrors && !k.hasFaults() && k.core.Backend.CheckOpen() == nil
-}
-
-// processes returns the state of the processes of the cluster or scope, sorted by name.
-func (k *Cluster) processes() (all []diagnose.Process) {
-	k.apps.mu.Lock()
-	apps := sorted.ValuesFunc(k.apps.byName, func(a, b *App) int { return strings.Compare(a.name, b.name) })
-	k.apps.mu.Unlock()
-	for _, a := range apps {
-		state := diagnose.Process{Name: a.name, Ends: a.s.Ends(), EndsWaits: a.endedWaits.Load(), Running: a.s.Running()}
-		if p := a.Process(); p != nil {
-			state.Incarnation, state.Address = p.Incarnation(), p.Bootstrap()
-			state.Connected, state.Crashed = p.link.HasConnected(), p.in.Crashed()
-		}
-		all = append(all, state)
-	}
-	return all
 }

@@ -7,7 +7,9 @@ import (
 	"io"
 	"os"
 	"os/exec"
+	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -110,4 +112,21 @@ func TestNoProcessErrorsWithAChild(t *testing.T) {
 			require.Equal(t, 1, app.Process().Incarnation())
 		})
 	}
+}
+
+func TestFailedWaitShowsOutputThatTheTestDoesNotTake(t *testing.T) {
+	t.Parallel()
+	k := fakekafka.Start(t)
+	app := k.Exec("child", func(*fakekafka.Process) *exec.Cmd {
+		cmd := exec.Command("sh", "-c", `echo taken; printf 'old\none\nretry\nretry\n\033[31mno database\n' >&2; exec sleep 1000`)
+		cmd.Stdout = io.Discard
+		return cmd
+	})
+	text := func() string { return checkNow(app.Exited).Error() }
+	require.Eventually(t, func() bool { return strings.Contains(text(), "no database") }, time.Minute, time.Millisecond)
+	require.Equal(t, `fakekafka: process "child" did not exit
+    state of child:
+        printed: one
+        printed repeatedly: retry
+        printed: no database`, text())
 }

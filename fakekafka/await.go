@@ -17,6 +17,7 @@ func (k *Cluster) await(tb testing.TB, group string, contextForm func(context.Co
 	ctx, cancel := k.waits.Limit(tb, group)
 	defer cancel()
 	if err := contextForm(ctx); err != nil {
+		_ = err.Error() // this finds the goroutines, which beforeFatal may unblock
 		k.beforeFatal(tb)
 		fatalIfError(tb, err)
 	}

@@ -20,6 +20,7 @@ type Cluster struct {
 	handle
 	core          *core.Cluster                    // k.embedded() has the operations that a real cluster lacks
 	scope         *fault.Scope                     // nil outside a scope
+	parent        *Cluster                         // nil outside a scope
 	scopes        atomic.Int64                     // created so far
 	members       concurrent.List[*ScriptedMember] // of a scope
 	tb            testing.TB                       // nil under New

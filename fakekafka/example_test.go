@@ -42,7 +42,7 @@ func ExampleTopicHandle_Produce() {
 	// end of partition 0: 2
 }
 
-// Has reports a mismatch as a diff. AwaitRecords and RequireRecords fail a test with the same text.
+// Has reports a mismatch as a diff. AwaitRecords and RequireRecords fail a test with the same diff.
 func ExampleTopicHandle_Has() {
 	k := newCluster()
 	defer k.Close()
@@ -57,6 +57,8 @@ func ExampleTopicHandle_Has() {
 	//     "ada"="1"   (partition 0 offset 0)
 	//   - "ada"="2"
 	//   + "ada"="3"   (partition 0 offset 1)
+	//     the wait ended early, because the record at partition 0 offset 1 is not the next expected one, and no later record can precede it
+	//     no client has sent a Produce; no client has sent anything
 }
 
 // The timeline lists the group's events as a table.

@@ -37,7 +37,7 @@ func TestPerKeyFailsEarlyOnFirstPartition(t *testing.T) {
 	require.NoError(t, orders.Produce(fakekafka.KV("ada", "1").On(0), fakekafka.KV("ada", "3").On(0), fakekafka.KV("bob", "2").On(1)))
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
-	require.ErrorContains(t, orders.Has(ctx, fakekafka.PerKey(fakekafka.KV("ada", "1"), fakekafka.KV("ada", "2"))), `- "ada"="2"   (missing)`)
+	require.ErrorContains(t, orders.Has(ctx, fakekafka.PerKey(fakekafka.KV("ada", "1"), fakekafka.KV("ada", "2"))), `- "ada"="2"   (not received yet)`)
 	require.NoError(t, ctx.Err())
 
 	go func() { _ = orders.Produce(fakekafka.KV("bob", "1").On(0)) }()

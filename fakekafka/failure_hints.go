@@ -64,15 +64,16 @@ func (k *Cluster) diagnoseWait(w diagnose.Wait, only ledger.Topics) diagnose.Clu
 	return d
 }
 
-// withCauses adds the lines of causes to an error. Every wait and assertion calls it once. It returns
-// nil for nil.
+// withCauses adds the causes and the state of the instances to an error. Every wait and assertion calls
+// it once. It returns nil for nil.
 func (k *Cluster) withCauses(err error, w diagnose.Wait, only ledger.Topics) error {
 	if err == nil {
 		return nil
 	}
 	w.VirtualTimeout = errors.Is(err, context.DeadlineExceeded) && bubble.Active()
-	first, rest := k.diagnoseWait(w, only).Explain(w)
-	return fmt.Errorf("%w%s", wait.WithCauses(err, first...), lines(rest))
+	w.Unfinished = errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled)
+	first, rest, state := k.diagnoseWait(w, only).Explain(w)
+	return wait.WithSuffix(wait.WithCauses(err, first, rest), state.String)
 }
 
 // explainWait completes the error of a call that is not about a group. It returns nil for nil.
@@ -111,7 +112,8 @@ func (g *Group) explain(err error, w diagnose.Wait, hints ...string) error {
 	}
 	err = g.k.withCauses(fmt.Errorf("%s: %w", name, err), w, g.topics())
 	events := g.k.embedded().Journal.HistoryAround(g.id)
-	err = fmt.Errorf("%w\n%s", err, g.recentTimeline(events, 0))
+	recent := g.recentTimeline(events, 0)
+	err = wait.WithSuffix(err, func() string { return "\n" + recent })
 	return &groupError{g: g, error: err, events: len(events)}
 }
 

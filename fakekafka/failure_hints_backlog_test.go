@@ -40,7 +40,7 @@ func TestFailuresNameTheRequestThatBlocksACommit(t *testing.T) {
 				m.Send(m.heartbeat(nil))
 				m.Send(&kmsg.OffsetCommitRequest{Version: 2, Group: "g", MemberID: m.id, Generation: m.epoch, RetentionTimeMillis: -1,
 					Topics: []kmsg.OffsetCommitRequestTopic{{Topic: "o", Partitions: []kmsg.OffsetCommitRequestTopicPartition{{Offset: 1}}}}})
-				const blocked = `blocks the Heartbeat of client "m"`
+				const blocked = "blocks the Heartbeat, and all later requests"
 				synctest.Wait() // until the heartbeat is blocked
 				commit, leave, rule := g.Hold(fk.Commit), g.Hold(fk.Leave), k.On(fk.OffsetCommit).Optional().Hold()
 				f.canceled("offset/"+name, blocked, committed(g))

@@ -438,7 +438,7 @@ func TestFailureNamesRejectedBatches(t *testing.T) {
 		require.Equal(t, codes{0: fakekafka.NotEnoughReplicas}, producedCodes(p.Do(produceTo(t, "orders", 0))))
 		f.timeout("one-batch", "NOT_ENOUGH_REPLICAS", topicHas(k.Topic("orders"), want))
 		p.Do(produceTo(t, "orders", 0))
-		f.timeout("two-batches", "for topic orders: 2", topicHas(k.Topic("orders"), want))
+		f.timeout("two-batches", "Produce failed 2 times", topicHas(k.Topic("orders"), want))
 		f.timeout("other-topic", "broker 2 is not running", topicHas(k.Topic("refunds"), want))
 	}, fakekafka.Brokers(2), fakekafka.Topic("orders", 1, fakekafka.Replicas(2), fakekafka.With("min.insync.replicas", "2")),
 		fakekafka.Topic("refunds", 1))

@@ -379,5 +379,5 @@ func (k *Cluster) explainRule(rule *fault.Rule, err error) error {
 	if why := k.embedded().Faults.WhyIdle(rule); why != "" {
 		hints = append(hints, why)
 	}
-	return k.explainBlocked(err, append(hints, k.embedded().Faults.Backlog(rule.Senders())...)...)
+	return k.explainBlocked(err, hints...)
 }

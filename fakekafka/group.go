@@ -148,6 +148,7 @@ func fatalIfError(tb testing.TB, err error) {
 	var groupErr *groupError
 	if errors.As(err, &groupErr) && core.RemoteOf(tb).Limit == nil { // a remote failure is not in the test's log
 		groupErr.g.k.shown.Add(groupErr.g.id, groupErr.events)
+		_ = err.Error() // as in Cluster.await
 		groupErr.g.k.beforeFatal(tb)
 	}
 	tb.Fatal(err)

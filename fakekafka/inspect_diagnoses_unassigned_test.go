@@ -15,7 +15,7 @@ import (
 )
 
 const unassignedOrders = `group "billing" is stable, but no member owns a partition of topic "orders", which has records; ` +
-	`usually a consumer joined before all of its topics existed, and kafka-go then does not join again; ` +
+	`usually a consumer joined before all of its topics existed, and kafka-go then does not join again, while other libraries wait for their next metadata refresh; ` +
 	`create the topics before you start the consumer`
 
 // emptyLeader is the only member of the group billing. It subscribes to orders and assigns nothing.

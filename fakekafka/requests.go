@@ -104,8 +104,8 @@ func (q *RequestQuery) Counted(ctx context.Context, n int) error {
 	if err == nil {
 		return nil
 	}
-	if blocked := q.k.embedded().Faults.Backlog(q.q); len(blocked) > 0 {
-		return q.k.explainBlocked(err, blocked...)
+	if q.k.embedded().Faults.HasBacklog(q.q) { // the request may have been sent
+		return q.k.explainBlocked(err)
 	}
 	return q.k.explainBlocked(fmt.Errorf("%w%s", err, q.missingHint()))
 }

@@ -46,6 +46,7 @@ func (k *Cluster) Scope(tb testing.TB, opts ...Option) *Cluster {
 		Backend: k.core.Backend, Options: &o, Parent: k.core, OnClose: k.core.OnClose,
 		Prefix: fmt.Sprintf("%sscope%d-", k.core.Prefix, number),
 	}, tb, k.skipped)
+	s.parent = k
 	if !k.IsReal() {
 		s.scope = &fault.Scope{Prefix: s.core.Prefix, Report: func(text string, stack []byte) {
 			s.errorf("fakekafka: the test's own code: %s\n%s", text, stack)

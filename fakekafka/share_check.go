@@ -4,9 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
+	"github.com/fakekafka/fakekafka/internal/check/diagnose"
 	"github.com/fakekafka/fakekafka/internal/check/wait"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 	"github.com/fakekafka/fakekafka/sharepartition"
@@ -110,8 +112,11 @@ func (c deliveryCheck) await(ctx context.Context) error {
 		}
 		return wait.ResultOf(mismatches == "", mismatches)
 	}})
-	if final {
+	switch {
+	case final && slices.Min(c.offsets) < 0:
 		return c.g.wrapError(err)
+	case final:
+		return c.g.explain(err, diagnose.Wait{For: diagnose.Commits, Size: 1}, "the wait ended early, because a finished record never changes its state")
 	}
 	return c.g.explainCommit(err)
 }

@@ -122,7 +122,6 @@ func (h *Hold) explainUnreached(err error) error {
 func (h *Hold) unreachedHints() []string {
 	s := h.group.State()
 	step := unreachedSteps[h.step]
-	blocked := h.k.embedded().Faults.Backlog(journal.RequestQuery{Group: h.group.id})
 	wrongProtocol := step.only != "" && (step.only == groupstate.Classic) != (s.Protocol == groupstate.Classic)
 	switch {
 	case len(s.Members) == 0:
@@ -132,8 +131,8 @@ func (h *Hold) unreachedHints() []string {
 	case wrongProtocol:
 		return []string{fmt.Sprintf("%s is a step of groups of the %s protocol, this one's is %s: %s",
 			h.step, step.only, s.Protocol, step.instead)}
-	case len(blocked) > 0:
-		return blocked
+	case h.k.embedded().Faults.HasBacklog(journal.RequestQuery{Group: h.group.id}):
+		return nil // the request may have been sent
 	case step.why == alreadyPassed:
 		return []string{fmt.Sprintf(alreadyPassed, h.k.pick("call Hold", "add the hold"))}
 	case step.why != "":

@@ -119,7 +119,7 @@ func (t *TopicHandle) RequireRecords(tb testing.TB, e Expectation) {
 	want := e.internal()
 	search := t.view().Search(want)
 	if _, ok := search.Step(); !ok {
-		err := fmt.Errorf("wanted %s; got:\n%s", t.wanted(want), t.mismatch(search))
+		err := fmt.Errorf("wanted %s; got:\n%s", t.wanted(want), t.mismatch(search.Diff()))
 		tb.Fatal(t.mismatchError(want, t.explain(err, !search.Final())))
 	}
 	logHint(tb, t.view().AbortedWarning())
@@ -138,7 +138,7 @@ func (t *TopicHandle) await(tb testing.TB, e match.Expectation) (records []*matc
 // until matches on the caller's goroutine, because predicates and decoders are user code. Only the
 // check for new records runs on the control loop.
 func (t *TopicHandle) until(ctx context.Context, e match.Expectation) (records []*match.Record, _ error) {
-	search, differs, awaitsMore := t.view().Search(e), false, false
+	search, differs := t.view().Search(e), false
 	check := func(last bool) (wait.Result, string) {
 		if last {
 			search.Restart()
@@ -149,10 +149,10 @@ func (t *TopicHandle) until(ctx context.Context, e match.Expectation) (records [
 			return wait.Met, ""
 		case search.Final():
 			differs = true
-			return wait.Never, "\n" + t.mismatch(search)
+			return wait.Never, "\n" + t.mismatch(search.EarlyDiff())
 		case last:
-			differs, awaitsMore = errors.Is(ctx.Err(), context.DeadlineExceeded), true
-			return wait.NotYet, "\n" + t.mismatch(search)
+			differs = errors.Is(ctx.Err(), context.DeadlineExceeded)
+			return wait.NotYet, "\n" + t.mismatch(search.Diff())
 		}
 		return wait.NotYet, ""
 	}
@@ -164,14 +164,14 @@ func (t *TopicHandle) until(ctx context.Context, e match.Expectation) (records [
 	case err == nil:
 		return records, nil
 	case differs:
-		return nil, t.mismatchError(e, t.explain(err, awaitsMore))
+		return nil, t.mismatchError(e, t.explain(err, search.Valid()))
 	}
-	return nil, t.explain(err, awaitsMore)
+	return nil, t.explain(err, true)
 }
 
-// explain adds the reasons why records may be missing, if more records could satisfy the call.
-func (t *TopicHandle) explain(err error, awaitsMore bool) error {
-	if !awaitsMore {
+// explain completes an error, if necessary with the reasons why records may be missing.
+func (t *TopicHandle) explain(err error, withReasons bool) error {
+	if !withReasons {
 		return t.k.explain(err)
 	}
 	return t.k.explainWait(err, diagnose.Wait{For: diagnose.Records, Topic: t.name})
@@ -192,8 +192,8 @@ func (t *TopicHandle) wanted(e match.Expectation) string {
 		t.text(), cmp.Or(e.Kind, "in an unspecified order"), count(len(e.Patterns)+e.N, "record"))
 }
 
-func (t *TopicHandle) mismatch(search *match.Search) string {
-	return search.Diff() + lines(t.view().Unencoded(match.AllRecords))
+func (t *TopicHandle) mismatch(diff string) string {
+	return diff + lines(t.view().Unencoded(match.AllRecords))
 }
 
 func (t *TopicHandle) requireAllMatched(tb testing.TB) {

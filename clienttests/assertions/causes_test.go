@@ -73,7 +73,7 @@ func TestEveryWaitNamesTheCause(t *testing.T) {
 		"null key for a compacted topic": {func(r relayTest) {
 			r.k.Topic("receipts").SetConfig("cleanup.policy", "compact")
 			r.start("a")
-		}, "records", "INVALID_RECORD: .*compacted.* key", "other topics"},
+		}, "records", "INVALID_RECORD, .*compacted.* key", "other topics"},
 		"one partition without a group": {func(r relayTest) {
 			r.k.Topic("orders").AddPartitions(1)
 			r.k.Topic("orders").Produce(fk.V("unread").On(1))
@@ -91,7 +91,7 @@ func TestEveryWaitNamesTheCause(t *testing.T) {
 		}, input + " idle", `it has rebalanced 2\d times without a commit`, "heartbeats"},
 		"restarted": {func(r relayTest) {
 			r.start("a", kgo.DefaultProduceTopic("")).Restart()
-		}, "records", `has committed all of its input.*\n *process "a" was restarted once`, "not connected"},
+		}, "records", `has committed all of its input(?s:.*)state of a:\s+restarted once`, "not connected"},
 		"rejected before another client with its ID joins": {func(r relayTest) {
 			rejected := r.client(kgo.SessionTimeout(4 * time.Second))
 			time.Sleep(time.Second)
@@ -116,7 +116,7 @@ func TestEveryWaitNamesTheCause(t *testing.T) {
 				req.Generation += 10
 				return nil
 			})))
-		}, "lag commit idle", `the latest commit, by client "kgo" .* ILLEGAL_GENERATION`, "no commit yet"},
+		}, "lag commit idle", `state of kgo:\s+OffsetCommit failed once with ILLEGAL_GENERATION`, "no commit yet"},
 		"blocked rebalance": {func(r relayTest) {
 			r.client(kgo.Balancers(kgo.RangeBalancer()), kgo.OnPartitionsRevoked(func(context.Context, *kgo.Client, map[string][]int32) { <-r.Context().Done() }))
 			r.g.AwaitStable(r, 1)

@@ -54,6 +54,7 @@ func (c *Cluster) logRequest(r *transport.Request, next transport.Handler) (prot
 	r.Record()
 	c.Loop.Notify()
 	resp, err := next(r)
+	r.RecordOutcome(resp, err)
 	if err == nil {
 		c.Journal.LogRejections(r.ClientID, r.Key, resp)
 		c.Journal.WantedTopics.NoteJoin(r.ClientID, r.Body, resp)

@@ -27,7 +27,7 @@ func (v *evaluation) diff() string {
 	case InOrder:
 		lines = v.diffInOrder()
 	case PerKey:
-		lines = v.diffUnordered(v.orderedPartners(), nil)
+		lines = v.diffPerKey()
 	case AnyOrder:
 		partners, _ := v.pairing.partners()
 		lines = v.diffUnordered(partners, nil)
@@ -42,7 +42,32 @@ func (v *evaluation) diff() string {
 	case Count:
 		lines = append([]string{"    " + textfmt.Count(len(v.records), "record")}, list(v.sorted(), 0, "    ", v.actual)...)
 	}
+	if v.early {
+		lines = append(lines, "    the wait ended early, because "+v.whyFinal())
+	}
 	return strings.Join(lines, "\n")
+}
+
+func (v *evaluation) whyFinal() string {
+	if v.Kind == AtMostOnce {
+		return "no later record can remove a duplicate"
+	}
+	which, next := "a record", "the next expected one"
+	if _, misfit := v.orderedPartners(); misfit != nil { // a predicate may have changed its result
+		which = "the record at " + misfit.location()
+	}
+	if v.Kind == PerKey {
+		next += " of its key"
+	}
+	return fmt.Sprintf("%s is not %s, and no later record can precede it", which, next)
+}
+
+// absent marks an expected record that the topic lacks.
+func (v *evaluation) absent() string {
+	if v.early {
+		return "   (not received yet)"
+	}
+	return "   (missing)"
 }
 
 // actual formats a record, with its timestamp if the expectation compares any.
@@ -66,35 +91,75 @@ func list[T any](items []T, omitted int, prefix string, format func(T) string) (
 }
 
 func (v *evaluation) diffUnordered(partners, duplicates []*Record) []string {
+	head, missing, others := v.unpaired(partners, duplicates)
+	return append([]string{head}, v.listUnpaired(missing, others, v.omitted)...)
+}
+
+// diffPerKey begins with the first key that has a wrong record. The other keys may only be late.
+func (v *evaluation) diffPerKey() []string {
+	partners, misfit := v.orderedPartners()
+	if misfit == nil {
+		return v.diffUnordered(partners, nil)
+	}
+	key, queue := v.queueOf(misfit)
+	isOfKey := map[*Pattern]bool{}
+	for _, i := range queue {
+		isOfKey[&v.Patterns[i]] = true
+	}
+	head, missing, others := v.unpaired(partners, nil)
+	ownMissing, missing := split(missing, func(p *Pattern) bool { return isOfKey[p] })
+	ownOthers, others := split(others, func(r *Record) bool {
+		name, _ := v.queueOf(r)
+		return name == key
+	})
+	return slices.Concat([]string{head}, v.listUnpaired(ownMissing, ownOthers, 0), v.listUnpaired(missing, others, v.omitted))
+}
+
+func split[T any](items []T, selects func(T) bool) (selected, rest []T) {
+	for _, item := range items {
+		if selects(item) {
+			selected = append(selected, item)
+		} else {
+			rest = append(rest, item)
+		}
+	}
+	return selected, rest
+}
+
+// unpaired returns the patterns and the records without a partner, and the first line of their diff.
+func (v *evaluation) unpaired(partners, duplicates []*Record) (head string, missing []*Pattern, others []*Record) {
 	accepted := map[*Record]bool{}
-	var missing []*Pattern
 	for i, r := range slices.Concat(partners, duplicates) {
 		accepted[r] = true
 		if r == nil {
 			missing = append(missing, &v.Patterns[i])
 		}
 	}
-	others := slices.DeleteFunc(slices.Clone(v.sorted()), func(r *Record) bool { return accepted[r] })
+	others = slices.DeleteFunc(slices.Clone(v.sorted()), func(r *Record) bool { return accepted[r] })
+	return fmt.Sprintf("    %d of %d matched", len(partners)-len(missing), len(partners)), missing, others
+}
+
+func (v *evaluation) listUnpaired(missing []*Pattern, others []*Record, omitted int) []string {
 	compared := others[:v.depth(others)]
-	head := fmt.Sprintf("    %d of %d matched", len(partners)-len(missing), len(partners))
-	return slices.Concat([]string{head}, list(missing, 0, "  - ", func(p *Pattern) string {
+	return slices.Concat(list(missing, 0, "  - ", func(p *Pattern) string {
 		if v.Kind == PerKey && slices.ContainsFunc(others, func(r *Record) bool { return p.matches(new(*r)) }) {
 			return p.String() + "   (present, but out of order)"
 		}
-		text := p.String() + "   (missing)"
+		text := p.String() + v.absent()
 		if v.omittedExpectedKey {
-			text = p.String() + "   (missing or out of order)"
+			text = strings.TrimSuffix(text, ")") + " or out of order)"
 		}
 		if r, notes := p.closest(compared); len(notes) > 0 {
 			text += "\n      the closest record is at " + r.location() + ":\n" + noteIndent + strings.Join(notes, "\n"+noteIndent)
 		}
 		return text
-	}), list(others, v.omitted, "  + ", v.actual))
+	}), list(others, omitted, "  + ", v.actual))
 }
 
 // diffInOrder aligns both lists, so that one missing or extra record is one line.
 func (v *evaluation) diffInOrder() (lines []string) {
-	from, records := max(0, slices.Index(v.orderedPartners(), nil)), v.sorted()
+	partners, _ := v.orderedPartners()
+	from, records := max(0, slices.Index(partners, nil)), v.sorted()
 	same := func(p *Pattern, r *Record) { lines = append(lines, fmt.Sprintf("    %s   (%s)", p, r.location())) }
 	if skipped := from - diffContext; skipped > 0 {
 		lines = append(lines, fmt.Sprintf("    … %d matched", skipped))
@@ -119,7 +184,7 @@ func (v *evaluation) diffInOrder() (lines []string) {
 		i, j = pair[0]+1, pair[1]+1
 	}
 	end := min(len(got), j+len(want)-i)
-	lines = append(lines, v.hunk(want[i:], got[j:end], "   (missing)")...)
+	lines = append(lines, v.hunk(want[i:], got[j:end], v.absent())...)
 	if more := len(lines) - diffLines; more > 0 {
 		lines = append(lines[:diffLines], fmt.Sprintf("    … %d more lines (%s expected, %d found)", more, textfmt.Count(len(v.Patterns), "record"), len(records)+v.omitted))
 	} else {

@@ -54,6 +54,7 @@ type evaluation struct {
 	Expectation
 	retained
 	final bool // no further record can satisfy the expectation
+	early bool // see Search.EarlyDiff
 
 	comparesText bool   // some pattern has exact bytes that are not in a schema registry's wire format
 	undecided    string // why AtMostOnce cannot tell whether there is a duplicate
@@ -214,7 +215,7 @@ func (v *evaluation) result() (accepted []*Record, ok bool) {
 	case v.Kind == Count:
 		return v.sorted()[:v.N], true
 	case v.pairing == nil:
-		partners := v.orderedPartners()
+		partners, _ := v.orderedPartners()
 		return partners, !slices.Contains(partners, nil)
 	case v.pairing.paired < len(v.Patterns):
 		return nil, false
@@ -227,7 +228,8 @@ func (v *evaluation) result() (accepted []*Record, ok bool) {
 }
 
 // orderedPartners returns, for each pattern, the record at its position if that record matches.
-func (v *evaluation) orderedPartners() []*Record {
+// misfit is the first record that does not, or nil.
+func (v *evaluation) orderedPartners() (partners []*Record, misfit *Record) {
 	partners, next := make([]*Record, len(v.Patterns)), map[string]int{}
 	for _, r := range v.sorted() {
 		q, patterns := v.queueOf(r)
@@ -235,8 +237,10 @@ func (v *evaluation) orderedPartners() []*Record {
 			next[q]++
 			if i := patterns[n]; v.fits(i, r) {
 				partners[i] = r
+			} else if misfit == nil {
+				misfit = r
 			}
 		}
 	}
-	return partners
+	return partners, misfit
 }

@@ -172,6 +172,9 @@ func (s *Search) Restart() { s.state = nil }
 // Final reports whether waiting for more records is pointless.
 func (s *Search) Final() bool { return s.invalid != nil || s.err == nil && s.eval.final }
 
+// Valid reports whether the expectation can be evaluated.
+func (s *Search) Valid() bool { return s.invalid == nil }
+
 // Changed reports whether another Step could have a different result. It runs no user code.
 func (s *Search) Changed() bool {
 	extent, err := s.topic.Source.Extent(s.topic.Name)
@@ -246,6 +249,15 @@ func (s *Search) Diff() string {
 		return "    " + err.Error()
 	}
 	return s.eval.diff() + textfmt.Lines(append(s.topic.notCounted(s.expectation), s.topic.Uncommitted()...))
+}
+
+// EarlyDiff is Diff for a wait that ends because the search is Final. It says why, and calls no record
+// missing, because the application has had no time to write it.
+func (s *Search) EarlyDiff() string {
+	if s.Valid() {
+		s.eval.early = true
+	}
+	return s.Diff()
 }
 
 // Unmatched describes the records that no assertion has accepted, and the duplicates that an

@@ -77,10 +77,15 @@ func (co *Groups) firstUpdate(r *transport.Request, w *waitingRequest, likelyWai
 			return n, eventloop.ErrClosed
 		}
 	}
+	defer r.EndDelay()
 	if likelyWaits || n.parked {
+		if r.Key == wire.JoinGroup || r.Key == wire.SyncGroup {
+			r.NoteDelay(transport.Delay{Kind: transport.ByRebalance, Name: wire.GroupOf(r.Body)})
+		}
 		n, err = co.whileParked(r, w)
 	}
 	if n.keptOut {
+		r.NoteDelay(transport.Delay{Kind: transport.ByLockstep, Name: wire.GroupOf(r.Body)})
 		defer r.Peer.LongPoll()() // it waits for the test, so it is not in flight
 		return co.whileParked(r, w)
 	}

@@ -1,6 +1,8 @@
 package coordinator
 
 import (
+	"fmt"
+
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
@@ -25,6 +27,8 @@ func (tc *Transactions) initProducerID(r *transport.Request) (protocol.Response,
 		resp.ErrorCode = int16(wire.InvalidRequest)
 	case !tc.config().ValidTimeout(req.TransactionTimeoutMillis): // Kafka checks this before it finds the coordinator
 		resp.ErrorCode = int16(wire.InvalidTransactionTimeout)
+		r.Explain(wire.InvalidTransactionTimeout, fmt.Sprintf("it asks for %d ms; transaction.max.timeout.ms is %d",
+			req.TransactionTimeoutMillis, tc.Meta.ClusterValues().Int("transaction.max.timeout.ms")))
 	default:
 		var p transactions.Producer
 		code, err := tc.txnStep(r, *req.TransactionalID, func(tc *Transactions, sh *txnShard) (code int16, fx transactions.Effects) {

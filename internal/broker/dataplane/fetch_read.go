@@ -1,6 +1,8 @@
 package dataplane
 
 import (
+	"fmt"
+
 	"github.com/fakekafka/fakekafka/fetchsession"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
@@ -193,6 +195,9 @@ func (f *fetchOp) readLocked(l metadata.Locked, t *target, out *wire.FetchPartit
 	o.MaxBytes, o.First, o.Into = limit, first, f.records
 	got := log.Read(o)
 	t.begin = got.Start
+	if got.Code == partitionlog.CodeOffsetOutOfRange {
+		f.r.Explain(wire.OffsetOutOfRange, fmt.Sprintf("it asks for offset %d of a log that starts at %d and ends at %d", part.FetchOffset, log.LogStart(), log.End()))
+	}
 	if got.Code != partitionlog.CodeNone {
 		fail(wire.Code(got.Code))
 		return

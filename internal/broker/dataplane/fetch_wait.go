@@ -79,12 +79,16 @@ func (f *fetchOp) waitIn(box *inbox) error {
 		f.timer.Reset(first)
 	}
 	defer f.timer.Stop()
+	defer f.r.EndDelay()
 	var ahead chan transport.Frame
 
 	enough := f.subscribe(box, f.targets)
 	for closing := false; !enough; {
 		if closing {
 			return eventloop.ErrClosed
+		}
+		if f.sum > 0 {
+			f.r.NoteDelay(transport.Delay{Kind: transport.ByMinBytes, Bytes: f.sum, MinBytes: f.minBytes, Limit: wait})
 		}
 		f.unlock()
 		select {

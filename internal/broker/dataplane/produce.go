@@ -1,6 +1,9 @@
 package dataplane
 
 import (
+	"cmp"
+	"fmt"
+
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
@@ -66,6 +69,7 @@ func (h *Handler) produce(r *transport.Request) (protocol.Response, error) {
 	if p.req.Acks == 0 {
 		for i := range p.entries {
 			if e := &p.entries[i]; e.resp.ErrorCode != 0 {
+				r.Explain(wire.Code(e.resp.ErrorCode), "the broker closed the connection")
 				return nil, transport.NoResponse("a Produce with acks=0 failed: %s-%d %s", e.topic, e.resp.Partition, wire.Code(e.resp.ErrorCode))
 			}
 		}
@@ -256,6 +260,7 @@ func (p *produceOp) append(e *produceEntry, now int64, o partitionlog.AppendOpti
 	}
 	if p.req.Acks == -1 && len(s.ISR) < metadata.EffectiveMinISR(e.topicMeta.Configs.MinInsyncReplicas, len(s.Replicas)) {
 		e.reject(wire.NotEnoughReplicas, part.LogStart())
+		r.Explain(wire.NotEnoughReplicas, fmt.Sprintf("the in-sync replicas are %v; min.insync.replicas is %d", s.ISR, e.topicMeta.Configs.MinInsyncReplicas))
 		return
 	}
 	res, err := part.AppendIfRoom(now, e.batch, o)
@@ -266,10 +271,15 @@ func (p *produceOp) append(e *produceEntry, now int64, o partitionlog.AppendOpti
 		// The memory is full. Unlike other errors with acks=0, this one leaves the connection open.
 		// Closing it would also lose the requests that follow, and nothing would count those.
 		p.h.Journal.Rejected.Discard(part.Topic, partitionlog.Batch(e.batch).RecordCount())
+		r.Explain(wire.PolicyViolation, err.Message)
 		return
 	}
 	if err != nil {
 		e.reject(wire.Code(err.Code), err.LogStart)
+		if len(err.Records) > 0 { // the batch's message only wraps these
+			r.Explain(wire.Code(err.Code), err.Records[0].Message)
+		}
+		r.Explain(wire.Code(err.Code), cmp.Or(err.Message, err.Reason))
 		if err.Message != "" {
 			e.resp.ErrorMessage = &err.Message
 		}

@@ -19,7 +19,9 @@ func (p *produceOp) awaitFollowers() error {
 	}
 	defer expire()
 	defer time.AfterFunc(time.Duration(p.req.TimeoutMillis)*time.Millisecond, expire).Stop()
+	defer p.r.EndDelay()
 	for _, e := range entries {
+		p.r.NoteDelay(transport.Delay{Kind: transport.ByFollowers, Name: e.part.Topic})
 		if err := p.r.WaitFor(e.ack.Done, transport.DropRequest); err != nil {
 			return err
 		}

@@ -83,6 +83,7 @@ func (w *ruleRun) applyBefore(rule *Rule) error {
 		w.after = append(w.after, rule)
 	case a.Fail != nil:
 		w.in.noteRule(rule, r, "failed with "+a.Fail.String())
+		r.Explain(*a.Fail, "caused by "+rule.Name)
 		if failsPart(rule, r) {
 			w.partial = append(w.partial, w.in.narrow(rule, r.Body))
 			w.left = w.in.remainder(r, w.partial)
@@ -105,6 +106,8 @@ func (w *ruleRun) applyBefore(rule *Rule) error {
 		w.in.runHook(rule, "Before", func() { a.Before(call) })
 	case a.Delay > 0:
 		w.in.noteRule(rule, r, fmt.Sprintf("delayed by %s", a.Delay))
+		r.NoteDelay(transport.Delay{Kind: transport.ByRule, Name: rule.Name})
+		defer r.EndDelay()
 		w.in.delays.active.Add(1)
 		defer w.in.delays.active.Add(-1)
 		w.in.Loop.Notify()
@@ -146,6 +149,7 @@ func (w *ruleRun) applyAfter(result protocol.Response) (protocol.Response, error
 		a := &rule.Action
 		switch {
 		case a.Fail != nil:
+			w.r.Explain(*a.Fail, "caused by "+rule.Name)
 			var err error
 			if result, err = w.failReply(rule, result); err != nil {
 				return nil, err

@@ -2,28 +2,19 @@ package fault
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
-	"github.com/fakekafka/fakekafka/internal/kafka/wire"
-	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
 )
 
-// Backlog describes the connections on which a request that q selects could be waiting, unread,
-// behind one that a hold or pause blocks. It considers the connections that have sent any request
-// with q's client, group and broker.
-func (in *Injector) Backlog(q journal.RequestQuery) (blocked []string) {
+// HasBacklog reports whether a request that q selects could be waiting, unread, behind one that a hold
+// or pause blocks. It considers the connections that have sent any request with q's client, group and
+// broker.
+func (in *Injector) HasBacklog(q journal.RequestQuery) bool {
 	q.Key = protocol.AnyKey
-	for _, c := range in.Servers.Connections() {
-		if key := c.Blocked.Load(); key != 0 && c.Requests.Has(q) {
-			blocked = append(blocked, fmt.Sprintf("a hold or pause blocks the %s of client %q, and with it all later requests on that connection",
-				wire.Key(key-1), c.ClientID()))
-		}
-	}
-	sorted.Sort(blocked)
-	return slices.Compact(blocked)
+	return slices.ContainsFunc(in.Servers.Connections(), func(c *transport.Conn) bool { return c.Blocked.Load() != 0 && c.Requests.Has(q) })
 }
 
 // Senders returns a query for the requests of the clients that a rule selects.

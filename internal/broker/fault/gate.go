@@ -77,6 +77,8 @@ func (g *Gate) enter(call *Call, f transport.Peer) (open <-chan struct{}, leave 
 func (g *Gate) wait(r *transport.Request, o transport.OnDisconnect) error {
 	// Set this before enter notifies the waits, or they would see the client as still busy.
 	r.Session.Blocked.Begin(r.Key, transactionalIDs(r.Body))
+	r.NoteDelay(transport.Delay{Kind: transport.ByRule, Name: g.Name})
+	defer r.EndDelay()
 	open, leave := g.enter(newCall(r), r.Peer)
 	defer leave()
 	defer r.Session.Blocked.End()

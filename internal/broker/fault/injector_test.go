@@ -22,7 +22,7 @@ func TestRuleCountsOnlyMatchingRequests(t *testing.T) {
 	in.AddRule(rule)
 	var got []wire.Code
 	for _, group := range []string{"other", "g", "g", "other", "g", "g"} {
-		r := &transport.Request{Key: wire.Heartbeat, NodeID: 1, Body: &kmsg.HeartbeatRequest{Group: group}}
+		r := &transport.Request{Key: wire.Heartbeat, NodeID: 1, Session: &transport.Session{}, Body: &kmsg.HeartbeatRequest{Group: group}}
 		resp, err := in.Inject(r, func(r *transport.Request) (protocol.Response, error) { return r.Body.ResponseKind(), nil })
 		require.NoError(t, err)
 		got = append(got, wire.Code(resp.(*kmsg.HeartbeatResponse).ErrorCode))

@@ -84,7 +84,7 @@ func (in *Injector) whyIdle(r *Rule) string {
 		return text
 	}
 	count, recent := in.Journal.Requests(journal.RequestQuery{Key: r.Key, VisibleTo: r.Scope.prefix()})
-	if count == 0 && len(in.Backlog(r.Senders())) > 0 {
+	if count == 0 && in.HasBacklog(r.Senders()) {
 		return fmt.Sprintf("%s: no %s has arrived", text, r.Key)
 	}
 	if count == 0 {

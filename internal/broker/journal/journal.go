@@ -17,6 +17,7 @@ type Journal struct {
 	history       history        // owned by the control loop
 	hidden        *hiddenClients // owned by the control loop; nil unless Hide was called
 	Unresolved    Unresolved
+	Clients       Clients
 	Rejected      BatchRejections
 	UnknownTopics TopicLookups // topics that clients requested and that did not exist
 	WantedTopics  WantedTopics

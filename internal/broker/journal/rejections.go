@@ -16,7 +16,7 @@ type RejectedRequest struct {
 	model.Event
 	Key  wire.Key
 	Code wire.Code
-	// MayHaveJoined means that a client has joined since with the same default client ID.
+	// MayHaveJoined means that a client has joined since with the same client ID.
 	MayHaveJoined bool
 }
 

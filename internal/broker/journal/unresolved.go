@@ -5,7 +5,6 @@ import (
 
 	"github.com/fakekafka/fakekafka/groups/model"
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
-	"github.com/fakekafka/fakekafka/internal/kafka/clientprofile"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 )
@@ -16,16 +15,11 @@ const (
 	maxUnresolvedByGroup = 8
 )
 
-// Unresolved holds each client's latest rejected join and commit, until the client succeeds. The
-// history cannot show that, because it omits repeated rejections. It belongs to the loop.
+// Unresolved holds each client's latest rejected join. The history cannot show it, because it omits
+// repeated rejections. It belongs to the loop.
 type Unresolved struct {
 	byGroup map[string][]RejectedRequest // oldest first; names are shortened by display.Bounded
 	order   []string                     // the keys of byGroup, oldest first
-}
-
-// IsCommit reports whether the request was a commit.
-func (r RejectedRequest) IsCommit() bool {
-	return r.Key == wire.OffsetCommit || r.Key == wire.TxnOffsetCommit
 }
 
 // keepsOut reports whether the client could not join. It is false for the errors that only notify a
@@ -35,9 +29,9 @@ func (r RejectedRequest) keepsOut() bool {
 	return (r.Key == wire.JoinGroup || protocol.IsGroupHeartbeat(r.Key)) && !followsRemoval
 }
 
-// Add records a rejection, if it is of a join or a commit.
+// Add records a rejection, if it is of a join.
 func (u *Unresolved) Add(r RejectedRequest) {
-	if !r.IsCommit() && !r.keepsOut() {
+	if !r.keepsOut() {
 		return
 	}
 	r.Group, r.ClientID, r.Partitions = display.Bounded(r.Group), display.Bounded(r.ClientID), nil
@@ -51,30 +45,22 @@ func (u *Unresolved) Add(r RejectedRequest) {
 			u.order = u.order[1:]
 		}
 	}
-	all = slices.DeleteFunc(all, func(old RejectedRequest) bool { return old.ClientID == r.ClientID && old.IsCommit() == r.IsCommit() })
+	all = slices.DeleteFunc(all, func(old RejectedRequest) bool { return old.ClientID == r.ClientID })
 	u.byGroup[r.Group] = append(all[max(0, len(all)+1-maxUnresolvedByGroup):], r)
 }
 
-// Observe removes the rejections that a group's event resolves. Any commit resolves the rejected
-// ones, because their partitions may have moved to another client.
+// Observe notes a join. It keeps the rejection, because several consumers can share a client ID or a
+// process.
 func (u *Unresolved) Observe(e *model.Event) {
-	group := display.Bounded(e.Group)
-	if len(u.byGroup[group]) == 0 {
+	if e.Kind != model.EventJoined && e.Kind != model.EventReplaced {
 		return
 	}
-	kept := u.byGroup[group][:0]
-	isJoin := e.Kind == model.EventJoined || e.Kind == model.EventReplaced
-	for _, r := range u.byGroup[group] {
-		joined := isJoin && !r.IsCommit() && r.ClientID == display.Bounded(e.ClientID)
-		switch {
-		case joined && clientprofile.IsDefaultClientID(r.ClientID):
-			r.MayHaveJoined = true
-		case joined, r.IsCommit() && e.Kind == model.EventCommitted:
-			continue
+	rejected := u.byGroup[display.Bounded(e.Group)]
+	for i := range rejected {
+		if rejected[i].ClientID == display.Bounded(e.ClientID) {
+			rejected[i].MayHaveJoined = true
 		}
-		kept = append(kept, r)
 	}
-	u.byGroup[group] = kept
 }
 
 // Of returns a group's rejections, oldest first.

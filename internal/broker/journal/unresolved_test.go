@@ -10,7 +10,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
 )
 
-func TestUnresolvedKeepsARejectionUntilASuccess(t *testing.T) {
+func TestUnresolvedKeepsARejectedJoin(t *testing.T) {
 	var u Unresolved
 	join := RejectedRequest{model.Event{Group: "g", ClientID: "a"}, wire.JoinGroup, wire.GroupMaxSizeReached, false}
 	commit := RejectedRequest{join.Event, wire.OffsetCommit, wire.IllegalGeneration, false}
@@ -19,11 +19,10 @@ func TestUnresolvedKeepsARejectionUntilASuccess(t *testing.T) {
 	}
 	u.Observe(&model.Event{Group: "g", ClientID: "b", Kind: model.EventJoined})
 	u.Observe(&model.Event{Group: "g", ClientID: "a", Kind: model.EventExpired})
-	require.Equal(t, []RejectedRequest{join, commit}, u.Of("g"))
+	require.Equal(t, []RejectedRequest{join}, u.Of("g"))
 	u.Observe(&model.Event{Group: "g", ClientID: "a", Kind: model.EventJoined})
-	require.Equal(t, []RejectedRequest{commit}, u.Of("g"))
-	u.Observe(&model.Event{Group: "g", ClientID: "b", Kind: model.EventCommitted})
-	require.Empty(t, u.Of("g"))
+	join.MayHaveJoined = true
+	require.Equal(t, []RejectedRequest{join}, u.Of("g"))
 }
 
 func TestUnresolvedIsBounded(t *testing.T) {

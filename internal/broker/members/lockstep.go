@@ -144,7 +144,7 @@ func (g *Group) EndWait(w *Wait) {
 }
 
 // WaitPassed records that any wait for the group has passed, which orders the changes around it.
-func (g *Group) WaitPassed() { g.history.last = Change{} }
+func (g *Group) WaitPassed() { g.history.last, g.history.races.Refills = Change{}, 0 }
 
 // ForgetSize records that a wait for the group's members has passed. The test's next request for a
 // size is a new one, so newcomerGrace begins again. Other waits must not restart that time.

@@ -29,6 +29,8 @@ type Races struct {
 	Overlap Race   // the test did not wait for the group between the two
 	Return  Race   // an evicted client that was not paused has rejoined
 	Leaver  string // the name of a process whose members have left one by one
+	// Refills counts the joins that have followed a departure since the test last waited for the group.
+	Refills int
 }
 
 type history struct {
@@ -60,6 +62,9 @@ func (g *Group) noteJoin(ev *model.Event, from *Request) {
 	h, join := &g.history, Change{display.Bounded(from.Sender.ID), ev.Kind, ev.At}
 	followsChange := h.last.Kind != "" && join.At.Sub(h.last.At) < raceWindow
 	sharesAssignment := h.last.Kind == model.EventJoined && !h.assigned
+	if h.last.Kind != "" && h.last.Kind != model.EventJoined {
+		h.races.Refills++
+	}
 	switch {
 	case former.racing:
 		h.races.Return = Race{former.removal, join}

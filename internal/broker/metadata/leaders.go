@@ -7,13 +7,14 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/eventloop"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
 // BrokersChanged publishes that brokers have started or stopped, and updates the partitions'
 // leaders and ISRs. killed lists the brokers that return from an unclean shutdown. They leave the
 // ELR, because they may have lost acknowledged records. It runs on the loop.
 func (st *Store) BrokersChanged(brokers []*Broker, alive map[int32]bool, killed ...int32) {
-	var moved []*Partition
+	var moved, offline int
 	st.Change(func(m *Snapshot) {
 		m.Brokers = brokers
 		for _, n := range m.Brokers {
@@ -30,18 +31,29 @@ func (st *Store) BrokersChanged(brokers []*Broker, alive map[int32]bool, killed 
 				}
 				s := p.After(m, func(s *PartitionState) { s.ELR = Without(s.ELR, killed) })
 				p.setState(s)
-				if s.Epoch != old.Epoch {
-					moved = append(moved, p)
+				switch {
+				case s.Leader == old.Leader:
+				case s.Leader < 0:
+					offline++
+				default:
+					moved++
 				}
 			}
 		}
 	})
+	var effect string
+	if moved > 0 {
+		effect += "; a leader was elected for " + textfmt.Count(moved, "partition")
+	}
+	if offline > 0 {
+		effect += "; no leader is left for " + textfmt.Count(offline, "partition")
+	}
 	for _, id := range sorted.Keys(alive) {
 		what := journal.EventBrokerStopped
 		if alive[id] {
 			what = journal.EventBrokerStarted
 		}
-		st.Journal.Record(what, "", fmt.Sprintf("broker %d; %d partitions have another leader", id, len(moved)))
+		st.Journal.Record(what, "", fmt.Sprintf("broker %d%s", id, effect))
 	}
 }
 

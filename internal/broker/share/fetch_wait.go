@@ -53,6 +53,7 @@ func (f *fetch) requeue() {
 func (f *fetch) awaitMinBytes(deadline time.Time) error {
 	want, total, sizes := min(int(f.req.MinBytes), f.budget.MaxBytes), 0, map[*target]int{}
 	var order []*target
+	defer f.r.EndDelay()
 	err := f.repeat(deadline, func(t *target, l metadata.Locked) {
 		before, seen := sizes[t]
 		if !seen {
@@ -60,6 +61,12 @@ func (f *fetch) awaitMinBytes(deadline time.Time) error {
 		}
 		sizes[t] = t.p.state.Readable(l.Log(), want)
 		total += sizes[t] - before
+		if total > 0 {
+			limit := time.Duration(f.req.MaxWaitMillis) * time.Millisecond
+			f.r.NoteDelay(transport.Delay{Kind: transport.ByMinBytes, Bytes: int64(total), MinBytes: int64(want), Limit: limit})
+		} else {
+			f.r.EndDelay() // another member has taken the records
+		}
 	}, func() bool { return total >= want })
 	for _, t := range order {
 		t.Changed()

@@ -51,7 +51,9 @@ type Conn struct {
 
 	cost int // the part of the decoding budget that the current request holds
 
-	state connState
+	state   connState
+	delay   currentDelay
+	outcome outcome
 
 	lastClient concurrent.Pointer[string] // the client ID of the last request, for messages
 
@@ -149,6 +151,7 @@ func (c *Conn) end(err error) {
 	for _, fn := range c.onClose {
 		fn()
 	}
+	c.server.set.Journal.Clients.Disconnect(c.outcome.client)
 	c.releaseBuffers()
 	c.server.forget(c)
 }
@@ -156,7 +159,7 @@ func (c *Conn) end(err error) {
 // releaseBuffers drops what only the serving goroutine uses. Groups refer to the connections of
 // their former consumers for days, and the slots have the records of the last Fetch response.
 func (c *Conn) releaseBuffers() {
-	c.slots, c.onClose = nil, nil
+	c.slots, c.onClose, c.outcome = nil, nil, outcome{}
 	c.in, c.out, c.tls, c.frames, c.fetch = nil, nil, nil, nil, wire.FetchEncoder{}
 	c.sendQueue, c.ahead, c.aheadChan = nil, nil, nil
 }
@@ -196,9 +199,11 @@ func (c *Conn) loop(frame []byte, err error) error {
 		if c.mute > 0 {
 			wait := c.mute
 			c.mute = 0
+			c.delay.set(Delay{Kind: ByQuota, Key: c.header.Key, Limit: wait})
 			if !eventloop.SleepUnless(wait, c.done) {
 				return eventloop.ErrClosed
 			}
+			c.delay.set(Delay{})
 		}
 	}
 }

@@ -103,6 +103,9 @@ type Peer interface {
 // Record adds the request to its session's request log.
 func (r *Request) Record() {
 	r.Session.Requests.Add(r.Session.Active.Load(), r.NodeID, r.ClientID, r.Session.Scope(), r.Body)
+	if c := r.Conn(); c != nil {
+		c.noteClient(r)
+	}
 }
 
 // errNoResponse closes the connection without a response.

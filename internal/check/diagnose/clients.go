@@ -26,7 +26,7 @@ func (g groupFacts) nonMembers(w Wait, traces []*broker.ClientTrace) []Cause {
 		return nil
 	}
 	var hints []string
-	out, asked, n := g.departures(), false, 0
+	out, asked, n := g.departures(), g.duplicateInstances().total > 0, 0
 	members := map[string]bool{}
 	for _, m := range s.Members {
 		members[display.Bounded(m.ClientID)] = true
@@ -37,7 +37,10 @@ func (g groupFacts) nonMembers(w Wait, traces []*broker.ClientTrace) []Cause {
 	}
 	for _, c := range g.byRelevance(traces, byName) {
 		did, forThis := "", false
-		if slices.ContainsFunc(g.rejected, func(r journal.RejectedRequest) bool { return r.ClientID == c.Client && !r.IsCommit() }) {
+		isRejected := func(r journal.RejectedRequest) bool {
+			return r.ClientID == c.Client && (!r.MayHaveJoined || members[c.Client])
+		}
+		if slices.ContainsFunc(g.rejected, isRejected) {
 			asked = true // rejectedJoins has its line
 		} else if members[c.Client] {
 			did = g.otherGroups(c)

@@ -8,8 +8,10 @@ import (
 
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
+	"github.com/fakekafka/fakekafka/internal/kafka/clientprofile"
 	"github.com/fakekafka/fakekafka/internal/kafka/groupstate"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
+	"github.com/fakekafka/fakekafka/internal/text/display"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
@@ -42,15 +44,10 @@ func (g groupFacts) missingCommits(lag Lag) Cause {
 	if lag.Explained || g.live() == 0 || g.state.Protocol == groupstate.Share {
 		return Cause{}
 	}
-	for _, r := range slices.Backward(g.rejected) {
-		if r.IsCommit() {
-			return Certain.Of("", fmt.Sprintf("the latest commit, by client %q at %s, was rejected: %s", r.ClientID, g.timeOf(r.At), r.Cause))
-		}
-	}
 	plain, transactional := g.CommitCounts()
 	var parts []string
 	if plain+transactional == 0 {
-		parts = append(parts, "its clients have sent no commit yet")
+		parts = append(parts, "its clients have sent no commit yet"+g.endedTransactions())
 	}
 	// With exactly-once processing, the default interval is 100 ms.
 	if groupstate.IsStreams(g.state) && lag.Total > 0 && transactional == 0 {
@@ -60,6 +57,19 @@ func (g groupFacts) missingCommits(lag Lag) Cause {
 		return Cause{}
 	}
 	return Possible.Of("", strings.Join(parts, "; "))
+}
+
+// endedTransactions returns a clause about the members' transactions, for a group without commits.
+func (g groupFacts) endedTransactions() string {
+	_, ends := g.Broker.Journal.Requests(journal.RequestQuery{Key: wire.EndTxn, Scope: g.Scope})
+	names := display.NameCounts(g.state)
+	for _, e := range ends {
+		// Any producer may have a default ID.
+		if names[e.Client] > 0 && !clientprofile.IsDefaultClientID(e.Client) {
+			return fmt.Sprintf("; %s has ended a transaction without offsets of this group", display.Name(e.Client))
+		}
+	}
+	return ""
 }
 
 // CommitCounts returns the numbers of commit requests that clients have sent for the group.

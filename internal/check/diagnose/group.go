@@ -5,6 +5,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/groupcontrol"
+	"github.com/fakekafka/fakekafka/internal/kafka/clientprofile"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
@@ -21,6 +22,11 @@ func (c Cluster) Group(id string) Group { return Group{c, id} }
 // label names a member in a message.
 func (g Group) label(m groups.MemberState) string {
 	return MemberLabel(display.Numbers(g.Broker.Groups.MemberNumber).Member(g.id, m))
+}
+
+// library returns the library of one of the group's clients, or nil if that is not certain.
+func (g Group) library(client string) *clientprofile.Library {
+	return g.Broker.Journal.Clients.Library(g.id, client)
 }
 
 // UnknownMember reports whether the group has members, and none of them has or has replaced this name.

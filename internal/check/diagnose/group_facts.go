@@ -18,12 +18,11 @@ type groupFacts struct {
 	events   []groups.Event            // without commits
 	topics   map[string]bool           // those that members subscribe to or own
 	silent   map[string]string         // by member ID, a clause about why it sends no heartbeats
-	rejected []journal.RejectedRequest // joins and commits, with no success since
+	rejected []journal.RejectedRequest // joins
 	expected int                       // the argument of ExpectMembers
 	unloaded bool                      // its coordinator is not running
 
 	lastCommit, lastFastForward time.Time
-	rebalances                  int // of a classic group, since lastCommit
 }
 
 // facts takes the snapshot. history holds the events of the cluster.
@@ -35,12 +34,9 @@ func (g Group) facts(history []groups.Event) groupFacts {
 			f.lastFastForward = e.At
 		case e.Group != g.id:
 		case e.Kind == groups.EventCommitted:
-			f.lastCommit, f.rebalances = e.At, 0
+			f.lastCommit = e.At
 		default:
 			f.events = append(f.events, e)
-			if e.Kind == groups.EventGeneration {
-				f.rebalances++
-			}
 		}
 	}
 	co := g.Broker.Groups
@@ -104,7 +100,7 @@ func (g groupFacts) isInUse() bool {
 	asked := func(c *transport.Conn) bool {
 		return c.Requests.Has(journal.RequestQuery{Key: protocol.AnyKey, Group: g.id})
 	}
-	isJoin := func(r journal.RejectedRequest) bool { return !r.IsCommit() && !r.MayHaveJoined }
-	return len(g.state.Members) > 0 || slices.ContainsFunc(g.rejected, isJoin) ||
+	isOut := func(r journal.RejectedRequest) bool { return !r.MayHaveJoined }
+	return len(g.state.Members) > 0 || slices.ContainsFunc(g.rejected, isOut) ||
 		slices.ContainsFunc(g.Processes, wasMember) || slices.ContainsFunc(g.Broker.Servers.Connections(), asked)
 }

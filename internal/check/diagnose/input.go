@@ -46,7 +46,7 @@ func (g groupFacts) unreadInput(w Wait) []Cause {
 	if w.For == Commits && w.Group == "" && lag.Total == 0 {
 		return nil
 	}
-	all := []Cause{g.unowned(lag), g.unfinishedRebalance(), g.rebalanceLoop(lag), g.emptyInput(w)}
+	all := []Cause{g.unowned(lag), g.unfinishedRebalance(), g.emptyInput(w)}
 	if w.For == Records {
 		return append(all, g.skipped(w), Possible.Of("topics", lag.Dropped...), Possible.Of("members", lag.Unread...), g.position(lag))
 	}
@@ -56,22 +56,24 @@ func (g groupFacts) unreadInput(w Wait) []Cause {
 	if !w.AcceptsOnly {
 		lag.Ignored = nil
 	}
-	if blocked := g.Broker.Faults.Backlog(journal.RequestQuery{Group: g.id}); len(blocked) > 0 {
+	if g.Broker.Faults.HasBacklog(journal.RequestQuery{Group: g.id}) {
 		lag.Short = nil // the last commit may be waiting
-		return slices.Concat(all, lag.Causes(), []Cause{Certain.Of("connections", blocked...)})
+		return append(all, lag.Causes()...)
 	}
 	return slices.Concat(all, lag.Causes(), []Cause{g.missingCommits(lag), g.position(lag)})
 }
 
 // SkipText describes skipped records, with the remedy if the group started at the latest offset.
-func SkipText(f ledger.Finding) string {
+func SkipText(f ledger.Finding, library *clientprofile.Library) string {
 	if f.AtLatest {
-		return display.OneLine(f.Text) + earliestAdvice
+		return display.OneLine(f.Text) + earliestAdvice(library)
 	}
 	return display.OneLine(f.Text)
 }
 
-const earliestAdvice = "; a new group reads existing records only with auto.offset.reset=earliest"
+func earliestAdvice(library *clientprofile.Library) string {
+	return "; a new group reads existing records only with auto.offset.reset=earliest" + library.Spelling(clientprofile.StartAtEarliest)
+}
 
 // skipped lists the input that the group has passed over, even if it has committed since.
 func (g groupFacts) skipped(w Wait) Cause {
@@ -81,7 +83,7 @@ func (g groupFacts) skipped(w Wait) Cause {
 		past, _ := g.Broker.Groups.Ledger().Group(g.id)
 		for _, f := range past.Skipped() {
 			if !f.Uncertain && f.Topic != w.Topic {
-				hints = append(hints, SkipText(f))
+				hints = append(hints, SkipText(f, g.library(f.Client)))
 			}
 		}
 	})
@@ -127,7 +129,7 @@ func (g groupFacts) whyUnassigned(topic string, partitions []int32) (text string
 		past, _ := g.Broker.Groups.Ledger().Group(g.id)
 		activeSince, _ := past.Ownership.MetadataVersions()
 		if p := g.Broker.Meta.Load().Partition(topic, slices.Max(partitions)); p != nil && p.Created > activeSince {
-			text = "it was created after the group had started" + RefreshClause(g.state, past, topic)
+			text = "it was created after the group had started" + RefreshClause(g.Broker.Journal, g.state, past, topic)
 		}
 	})
 	return text
@@ -135,19 +137,36 @@ func (g groupFacts) whyUnassigned(topic string, partitions []int32) (text string
 
 // RefreshClause says when a classic group assigns the new partitions of a topic, as far as that is
 // known. It returns "" for the other protocols. It runs on the loop.
-func RefreshClause(s groups.State, past *ledger.Group, topic string) string {
-	at := slices.IndexFunc(s.Members, func(m groups.MemberState) bool { return m.ID == s.Leader })
-	switch {
-	case s.Protocol != groupstate.Classic || at < 0 || !AssignsAll(s.Assignor):
+func RefreshClause(j *journal.Journal, s groups.State, past *ledger.Group, topic string) string {
+	leader, hasLeader := leaderOf(s)
+	if s.Protocol != groupstate.Classic || !hasLeader || !AssignsAll(s.Assignor) {
 		return ""
-	case !slices.Contains(s.Members[at].Subscribed, topic):
-		return "; the group's leader computes the assignment, and does not subscribe to this topic"
-	case !past.Traits(s.Leader).Has(clientprofile.IgnoresNewTopics):
-		return "; the group's leader assigns new partitions after its next metadata refresh, by default within 5 to 10 minutes"
-	case past.Ownership.HasOwned(topic):
-		return "; kafka-go notices new partitions only with WatchPartitionChanges"
 	}
-	return "; kafka-go does not join again for a new topic: create the topics before you start the consumer"
+	if !slices.Contains(leader.Subscribed, topic) {
+		return "; the group's leader computes the assignment, and does not subscribe to this topic"
+	}
+	const refreshes = "assigns new partitions after its next metadata refresh, by default within 5 to 10 minutes (metadata.max.age.ms)"
+	kafkaGo := "kafka-go does not join again for a new topic: create the topics before you start the consumer"
+	if past.Ownership.HasOwned(topic) {
+		kafkaGo = "kafka-go notices new partitions only with WatchPartitionChanges"
+	}
+	switch library := j.Clients.Library(s.ID, leader.ClientID); {
+	case library.Has(clientprofile.IgnoresNewTopics):
+		return "; " + kafkaGo
+	case library == nil && past.Traits(s.Leader).Has(clientprofile.IgnoresNewTopics):
+		return "; the leader's library is unknown: " + kafkaGo + "; any other " + refreshes + library.Spelling(clientprofile.Refresh)
+	default:
+		return "; the group's leader " + refreshes + library.Spelling(clientprofile.Refresh)
+	}
+}
+
+func leaderOf(s groups.State) (groups.MemberState, bool) {
+	for _, m := range s.Members {
+		if m.ID == s.Leader {
+			return m, true
+		}
+	}
+	return groups.MemberState{}, false
 }
 
 // unfinishedRebalance lists the live members that a rebalance waits for.
@@ -164,15 +183,6 @@ func (g groupFacts) unfinishedRebalance() Cause {
 		}
 	}
 	return Possible.Of("members", hints...)
-}
-
-// rebalanceLoop reports a group that rebalances more often than the joins of its members explain.
-func (g groupFacts) rebalanceLoop(lag Lag) Cause {
-	const perJoin, allowance = 2, 10 // a cooperative join takes two rebalances
-	if lag.Total <= 0 || g.rebalances < perJoin*len(g.state.Members)+allowance {
-		return Cause{}
-	}
-	return Possible.Of("", fmt.Sprintf("it has rebalanced %d times without a commit", g.rebalances))
 }
 
 // emptyInput reports a group that has had nothing to read.

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/broker/members"
+	"github.com/fakekafka/fakekafka/internal/check/instances"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
@@ -76,6 +77,10 @@ func (g Group) Races() (hints []string) {
 	}
 	var races members.Races
 	g.Broker.Loop.Inspect(func() { races = g.Broker.Groups.Clients(g.id).Races() })
+	// No order of joins would end a rebalance that the clients keep starting.
+	if races.Refills > 1 && instances.Repeats(g.Broker.Journal.HistoryAround(g.id), g.id) {
+		return nil
+	}
 	describe := func(c members.Change) string {
 		return fmt.Sprintf("%s at %s", c.Kind, g.timeOf(c.At))
 	}

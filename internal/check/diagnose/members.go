@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/fakekafka/fakekafka/groups"
+	"github.com/fakekafka/fakekafka/internal/kafka/clientprofile"
 	"github.com/fakekafka/fakekafka/internal/kafka/groupstate"
 	"github.com/fakekafka/fakekafka/internal/kafka/topicregex"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
@@ -73,8 +74,10 @@ func (g groupFacts) duplicateInstances() Cause {
 // rejectedJoins lists the clients whose latest attempt to join was rejected, latest first.
 func (g groupFacts) rejectedJoins(w Wait) Cause {
 	var hints []string
+	missing := g.missing(w)
 	for _, r := range slices.Backward(g.rejected) {
-		if r.IsCommit() || (r.MayHaveJoined && !g.lacksMembers(w)) {
+		mayBeMissing := g.lacksMembers(w) && (len(missing) == 0 || slices.Contains(missing, r.ClientID))
+		if r.MayHaveJoined && !mayBeMissing {
 			continue
 		}
 		since := "has not joined since"
@@ -84,7 +87,7 @@ func (g groupFacts) rejectedJoins(w Wait) Cause {
 		text := fmt.Sprintf("client %q was rejected at %s and %s: %s", r.ClientID, g.timeOf(r.At), since, strings.TrimSuffix(r.Cause, "."))
 		switch {
 		case r.Code == wire.InvalidSessionTimeout:
-			text += "; " + g.sessionLimits()
+			text += "; " + g.sessionLimits(r.ClientID)
 		case r.Code == wire.InconsistentGroupProtocol && g.state.Protocol == groupstate.Classic && g.state.Assignor != "":
 			text += fmt.Sprintf("; the members use %q", display.Bounded(g.state.Assignor))
 		}
@@ -93,10 +96,11 @@ func (g groupFacts) rejectedJoins(w Wait) Cause {
 	return Certain.Of("clients", hints...)
 }
 
-func (c Cluster) sessionLimits() string {
+func (g Group) sessionLimits(client string) string {
 	const low, high = "group.min.session.timeout.ms", "group.max.session.timeout.ms"
-	limits := c.Broker.Meta.ClusterValues()
-	return fmt.Sprintf("its session.timeout.ms must be from %d (%s) to %d (%s)", limits.Int(low), low, limits.Int(high), high)
+	limits := g.Broker.Meta.ClusterValues()
+	return fmt.Sprintf("its session.timeout.ms must be from %d (%s) to %d (%s)%s",
+		limits.Int(low), low, limits.Int(high), high, g.library(client).Spelling(clientprofile.SessionTimeout))
 }
 
 // silentMembers lists members that have stopped sending heartbeats and have not expired yet.

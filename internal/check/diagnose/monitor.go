@@ -111,12 +111,12 @@ func (c Cluster) eventFinding(e groups.Event) Finding {
 		}
 		f.Kind, f.Message = SkippedRecords, fmt.Sprintf("group %q skipped records: %s", f.Group, e.Cause)
 		if strings.HasSuffix(e.Cause, "nothing was committed") {
-			f.Message += earliestAdvice
+			f.Message += earliestAdvice(c.Group(e.Group).library(e.ClientID))
 		}
 	case e.Kind == journal.EventDenied:
 		f.Kind, f.Message = Denied, fmt.Sprintf("client %q was denied: %s", f.ClientID, e.Cause)
 	case rejectedWith(wire.InvalidSessionTimeout):
-		f.Kind, f.Message = SessionTimeout, fmt.Sprintf("client %q cannot join group %q: %s", f.ClientID, f.Group, c.sessionLimits())
+		f.Kind, f.Message = SessionTimeout, fmt.Sprintf("client %q cannot join group %q: %s", f.ClientID, f.Group, c.Group(e.Group).sessionLimits(e.ClientID))
 	case slices.ContainsFunc(setupErrors, rejectedWith):
 		f.Kind, f.Message = RejectedRequest, fmt.Sprintf("group %q rejected client %q: %s", f.Group, f.ClientID, e.Cause)
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/fakekafka/fakekafka/internal/check/instances"
 	"github.com/fakekafka/fakekafka/internal/run/supervisor"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
@@ -13,6 +14,8 @@ import (
 type Process struct {
 	Name string
 	supervisor.Ends
+	State     instances.Process
+	Shared    bool // it belongs to the cluster of the scope
 	EndsWaits bool // its failure has failed the test
 	Running   bool // it runs or is about to be restarted
 
@@ -28,32 +31,34 @@ func Ends(all []Process) Cause {
 	var failed, finished []string
 	for _, p := range all {
 		if p.Failures > 0 {
-			failed = append(failed, fmt.Sprintf("process %q has failed %s, %s: %s", p.Name, times(p.Failures), p.introduceError(), summarize(p.LastFailure)))
+			who := fmt.Sprintf("process %q", p.Name)
+			if p.Shared {
+				who += " of the shared cluster"
+			}
+			failed = append(failed, fmt.Sprintf("%s has failed %s, %s: %s", who, textfmt.Times(p.Failures), p.introduceError(), summarize(p.LastFailure)))
 		}
-		if p.IsFinished {
-			finished = append(finished, fmt.Sprintf("process %q has finished by itself %s, without an error, and is not running", p.Name, times(p.Finishes)))
+		if p.IsFinished && !p.Shared {
+			finished = append(finished, fmt.Sprintf("process %q has finished by itself %s, without an error, and is not running", p.Name, textfmt.Times(p.Finishes)))
 		}
 	}
 	return Certain.Of("processes", append(failed, finished...)...)
 }
 
-// absentProcesses lists the processes that have not connected, or are or were down. It omits those
+// absentProcesses lists the processes that have not connected, or are down. It omits those
 // in [Ends].
 //
 // The operating system refuses connections to an old address, so the broker cannot see that a client
 // still uses one. The lines say which address is valid instead.
 func (c Cluster) absentProcesses() []Cause {
-	var unconnected, down, restarted []string
+	var unconnected, down []string
 	for _, p := range c.Processes {
 		who := fmt.Sprintf(c.Broker.Audience.Pick("process %q", "instance %q"), display.Bounded(p.Name))
 		switch {
-		case p.Failures > 0 || p.IsFinished || p.Incarnation == 0:
+		case p.Shared || p.Failures > 0 || p.IsFinished || p.Incarnation == 0:
 		case !p.Running && p.Crashed:
 			down = append(down, fmt.Sprintf("%s has crashed and was not started again, so its address %s refuses connections", who, p.Address))
 		case !p.Running:
 			down = append(down, who+" was stopped and not started again")
-		case p.Connected && p.Incarnation > 1:
-			restarted = append(restarted, who+" was restarted "+times(p.Incarnation-1))
 		case p.Connected:
 		case p.Incarnation > 1:
 			unconnected = append(unconnected, fmt.Sprintf("%s has not connected since its restart: its address is now %s, and the earlier one refuses connections", who, p.Address))
@@ -63,24 +68,17 @@ func (c Cluster) absentProcesses() []Cause {
 			unconnected = append(unconnected, fmt.Sprintf("%s has not connected to its address %s yet", who, p.Address))
 		}
 	}
-	return []Cause{Possible.Of("processes", unconnected...), Possible.Of("processes", down...), Background.Of("processes", restarted...)}
+	return []Cause{Possible.Of("processes", unconnected...), Possible.Of("processes", down...)}
 }
 
 func (p Process) introduceError() string {
 	switch {
-	case p.EndsWaits:
+	case p.EndsWaits && !p.Shared:
 		return "which fails the test and ends its Await calls"
 	case p.Failures > 1:
 		return "most recently with"
 	}
 	return "with"
-}
-
-func times(n int) string {
-	if n == 1 {
-		return "once"
-	}
-	return textfmt.Count(n, "time")
 }
 
 // summarize returns the first and the last line of an error's text. The output of a child ends with

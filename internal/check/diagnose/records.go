@@ -6,8 +6,6 @@ import (
 
 	"github.com/fakekafka/fakekafka/internal/broker/journal"
 	"github.com/fakekafka/fakekafka/internal/kafka/wire"
-	"github.com/fakekafka/fakekafka/internal/sorted"
-	"github.com/fakekafka/fakekafka/internal/text/display"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
 
@@ -19,9 +17,6 @@ func (c Cluster) missingRecords(topic string, inputs map[string]bool) []Cause {
 	n, recent := c.Broker.Journal.Requests(journal.RequestQuery{Key: wire.Produce, VisibleTo: c.Scope})
 	if n == 0 {
 		return append(all, Background.Of("", "no client has sent a Produce; "+c.Broker.Journal.Senders(c.Scope)))
-	}
-	if r := c.Broker.Journal.RejectedBatches()[topic]; r.N > 0 {
-		all = append(all, Certain.Of("", rejectedText(topic, r)))
 	}
 	if n := c.Broker.Journal.DiscardedRecords()[topic]; n > 0 {
 		all = append(all, Certain.Of("", discardedText(topic, n)))
@@ -63,24 +58,4 @@ func (c Cluster) writtenInstead(topic string, inputs map[string]bool) Cause {
 		text += fmt.Sprintf(" (here it is %q: is one of them misspelled?)", topic)
 	}
 	return Background.Of("", text)
-}
-
-// rejectedBatches lists the topics that have rejected a batch.
-func (c Cluster) rejectedBatches() Cause {
-	var rejected []string
-	batches := c.Broker.Journal.RejectedBatches()
-	for _, topic := range sorted.Keys(batches) {
-		if c.isVisible(topic) {
-			rejected = append(rejected, rejectedText(topic, batches[topic]))
-		}
-	}
-	return Possible.Of("topics", rejected...)
-}
-
-func rejectedText(topic string, r journal.RejectedBatches) string {
-	text := fmt.Sprintf("rejected batches for topic %s: %d, the last one from %q with %s", topic, r.N, r.Client, r.Code)
-	if r.Code == wire.InvalidRecord && r.Reason != "" { // the other codes name their reason
-		text += ": " + display.OneLine(r.Reason)
-	}
-	return text
 }

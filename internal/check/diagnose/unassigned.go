@@ -45,17 +45,29 @@ func (g Group) unassigned(s groups.State) (all []Finding) {
 			continue
 		}
 		f := Finding{Kind: UnassignedTopic, Group: display.Bounded(g.id), Topic: name}
-		cause := "usually a consumer joined before all of its topics existed, and kafka-go then does not join again; " +
-			"create the topics before you start the consumer"
-		if ledger, _ := g.Broker.Groups.Ledger().Group(g.id); ledger.Ownership.HasOwned(name) {
-			cause = "the topic had an owner, but the latest assignment leaves it out; only another rebalance can assign it"
-		} else if !ledger.Traits(s.Leader).Has(clientprofile.IgnoresNewTopics) {
-			cause = "the leader's assignment leaves it out"
-		}
-		f.Message = fmt.Sprintf("group %q is stable, but no member owns a partition of topic %q, which has records; %s", f.Group, name, cause)
+		f.Message = fmt.Sprintf("group %q is stable, but no member owns a partition of topic %q, which has records; %s", f.Group, name, g.whyOwnerless(s, name))
 		all = append(all, f)
 	}
 	return all
+}
+
+func (g Group) whyOwnerless(s groups.State, topic string) string {
+	past, _ := g.Broker.Groups.Ledger().Group(g.id)
+	switch {
+	case past.Ownership.HasOwned(topic):
+		return "the topic had an owner, but the latest assignment leaves it out; only another rebalance can assign it"
+	case !past.Traits(s.Leader).Has(clientprofile.IgnoresNewTopics):
+		return "the leader's assignment leaves it out"
+	}
+	leader, _ := leaderOf(s)
+	effect := "kafka-go then does not join again"
+	switch library := g.library(leader.ClientID); {
+	case library == nil:
+		effect += ", while other libraries wait for their next metadata refresh"
+	case !library.Has(clientprofile.IgnoresNewTopics):
+		effect = library.ShortName() + " then waits for its next metadata refresh"
+	}
+	return "usually a consumer joined before all of its topics existed, and " + effect + "; create the topics before you start the consumer"
 }
 
 // ownerlessTopics returns the subscribed topics of which no member owns a partition, sorted. A topic
@@ -87,12 +99,10 @@ func (g Group) staysUnassigned(s groups.State, t *metadata.Topic) bool {
 	if !slices.ContainsFunc(s.Members, refreshes) {
 		return true
 	}
-	leaderSubscribes := slices.ContainsFunc(s.Members, func(m groups.MemberState) bool {
-		return m.ID == s.Leader && slices.Contains(m.Subscribed, t.Name)
-	})
+	leader, _ := leaderOf(s)
 	activeSince, _ := ledger.Ownership.MetadataVersions()
 	olderThanGroup := t.Partitions[0].Created <= activeSince
-	return leaderSubscribes && olderThanGroup && time.Since(t.Since) >= newTopicAge
+	return slices.Contains(leader.Subscribed, t.Name) && olderThanGroup && time.Since(t.Since) >= newTopicAge
 }
 
 func (g Group) hasRecords(t *metadata.Topic) bool {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/broker"
+	"github.com/fakekafka/fakekafka/internal/check/instances"
 	"github.com/fakekafka/fakekafka/internal/text/display"
 	"github.com/fakekafka/fakekafka/internal/text/textfmt"
 )
@@ -25,21 +26,23 @@ const (
 
 // Wait describes a failed wait or assertion.
 type Wait struct {
-	For   Subject
-	Group string   // "" if it is not about one group
-	Topic string   // for Records
-	Size  int      // the number of members that it needs
-	Named []string // the members that it needs
-	Hints []string // the reasons that the call has found itself
+	For     Subject
+	Group   string   // "" if it is not about one group
+	Process string   // the full name of the only process that it is about, or ""
+	Topic   string   // for Records
+	Size    int      // the number of members that it needs
+	Named   []string // the members that it needs
+	Hints   []string // the reasons that the call has found itself
 
+	Unfinished     bool // it is a wait whose context has ended
 	VirtualTimeout bool // it has expired in a synctest bubble
 	ExactSize      bool // it needs exactly Size members, and admits them in lockstep
 	AcceptsOnly    bool // Group.Only can limit it
 }
 
-// Explain returns the lines of a failed wait's causes. It is the only place that chooses and ranks
-// them. The processes that have ended are returned first, because they precede the observed state.
-func (c Cluster) Explain(w Wait) (first, rest []string) {
+// Explain returns the lines of a failed wait's causes, and the state of its instances. It is the only
+// place that chooses and ranks causes. The first lines name the processes that have ended.
+func (c Cluster) Explain(w Wait) (first, rest []string, state instances.Report) {
 	hints := Possible.Of("reasons", w.Hints...)
 	if w.Group != "" {
 		hints.rank = Certain
@@ -47,9 +50,12 @@ func (c Cluster) Explain(w Wait) (first, rest []string) {
 	all := []Cause{hints, Certain.Of("scripted members", c.StoppedMembers...)}
 	registry := Certain.Of("faults of the schema registry", c.RegistryFaults...)
 	switch {
-	case c.Closed || w.For == Nothing:
+	case c.Closed:
+	case w.For == Nothing:
+		state = c.state(w, nil)
 	case !c.Real:
-		all = slices.Concat(all, []Cause{registry}, c.brokerCauses(w))
+		events := c.Broker.Journal.HistoryVisibleTo(c.Scope)
+		all, state = slices.Concat(all, []Cause{registry}, c.brokerCauses(w, events)), c.state(w, events)
 	case w.AcceptsOnly:
 		all = slices.Concat(all, []Cause{registry}, c.Lag(w.Group).Causes())
 	default:
@@ -57,9 +63,25 @@ func (c Cluster) Explain(w Wait) (first, rest []string) {
 	}
 	ends := Ends(c.Processes)
 	if w.VirtualTimeout {
-		all = append(all, virtualTimeout(AnyCertain(ends) || AnyCertain(all...)))
+		all = append(all, virtualTimeout(AnyCertain(ends) || AnyCertain(all...) || state.HasPersistentError()))
 	}
-	return Lines(ends, all)
+	first, rest = Lines(ends, all)
+	return first, rest, state
+}
+
+func (c Cluster) state(w Wait, events []groups.Event) instances.Report {
+	isAboutThePast := (w.For == Other || w.For == Nothing) && !w.Unfinished
+	if c.Real || isAboutThePast {
+		return instances.Report{}
+	}
+	s := instances.Source{
+		Journal: c.Broker.Journal, Servers: c.Broker.Servers, Scope: c.Scope, Events: events,
+		Group: w.Group, Topic: w.Topic, Only: w.Process,
+	}
+	for _, p := range c.Processes {
+		s.Processes = append(s.Processes, p.State)
+	}
+	return s.Report()
 }
 
 func virtualTimeout(isExplained bool) Cause {
@@ -71,8 +93,7 @@ func virtualTimeout(isExplained bool) Cause {
 }
 
 // brokerCauses returns the causes that only an embedded broker can show.
-func (c Cluster) brokerCauses(w Wait) []Cause {
-	events := c.Broker.Journal.HistoryVisibleTo(c.Scope)
+func (c Cluster) brokerCauses(w Wait, events []groups.Event) []Cause {
 	all := c.obstacles(w, events)
 	if w.For == Other {
 		return append(all, Possible.Of("races", c.Group(w.Group).Races()...))
@@ -92,7 +113,7 @@ func (c Cluster) brokerCauses(w Wait) []Cause {
 	case w.For == Records:
 		all = slices.Concat(all, []Cause{c.unknownTopics(traces, inputs)}, c.missingRecords(w.Topic, inputs))
 	case w.For == Commits && len(inputs) > 0: // a member that cannot write its output does not commit
-		all = append(all, c.unknownTopics(traces, inputs), c.rejectedBatches())
+		all = append(all, c.unknownTopics(traces, inputs))
 	}
 	return all
 }

@@ -47,7 +47,7 @@ func (l Lag) Explain() diagnose.Lag {
 		case unsubscribed:
 		case e.SkippedTo > 0:
 			found.Skipped = append(found.Skipped, fmt.Sprintf("the lag of %s includes skipped records, which count until the group commits a later one: %s",
-				label, diagnose.SkipText(e.Skip)))
+				label, diagnose.SkipText(e.Skip, g.broker.Journal.Clients.Library(g.ID, e.Skip.Client))))
 			unexplained = unexplained || e.SkippedTo < p.End
 		case e.CommittedAtRecord && g.committedAtLastRecord(p):
 			short = append(short, label)

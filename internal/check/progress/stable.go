@@ -96,7 +96,7 @@ func (g group) pendingMetadata() (pending []string) {
 			}
 		}
 		if len(unowned) > 0 {
-			hint := diagnose.RefreshClause(g.State, g.ledger, name)
+			hint := diagnose.RefreshClause(g.broker.Journal, g.State, g.ledger, name)
 			pending = append(pending, fmt.Sprintf("no member owns %s %s yet%s", display.Name(name), textfmt.Ranges(unowned), hint))
 		}
 	}

@@ -5,7 +5,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/fakekafka/fakekafka/internal/text/display"
@@ -46,22 +48,29 @@ func (e *evaluation) errorOf(err error, began time.Time) error {
 	return fmt.Errorf("wanted %s: %w", wanted, cmp.Or(e.Ended(), err))
 }
 
-// WithCauses puts lines below the first line of an error.
-func WithCauses(err error, causes ...string) error {
-	if len(causes) == 0 {
-		return err
-	}
+// WithCauses puts lines below the first line of an error, and more at its end.
+func WithCauses(err error, below, atEnd []string) error {
 	first, rest, more := strings.Cut(err.Error(), "\n")
 	if more {
 		rest = "\n" + rest
 	}
-	return &explained{first + textfmt.Lines(causes) + rest, err}
+	text := first + textfmt.Lines(below) + rest + textfmt.Lines(atEnd)
+	return &explained{func() string { return text }, err}
+}
+
+// WithSuffix extends the text of an error. It calls suffix when the text is first read, so a test that
+// only polls a context form does not pay for it. Wrapping the result with fmt.Errorf reads the text.
+func WithSuffix(err error, suffix func() string) error {
+	return &explained{sync.OnceValue(func() string { return err.Error() + suffix() }), err}
 }
 
 type explained struct {
-	text string
+	text func() string
 	err  error
 }
 
-func (e *explained) Error() string { return e.text }
+func (e *explained) Error() string { return e.text() }
 func (e *explained) Unwrap() error { return e.err }
+
+// GoString keeps the text in the output of assertion libraries that print errors with %#v.
+func (e *explained) GoString() string { return strconv.Quote(e.text()) }

@@ -50,6 +50,7 @@ type Library struct {
 	Name     string
 	Version  string   // the release that the tests run
 	Software []string // prefixes of its software names; nil if it sends none
+	Settings Settings
 	Evidence []Evidence
 }
 
@@ -68,33 +69,33 @@ var AnyNamed = Library{Name: "any named client", Evidence: []Evidence{
 
 // Libraries lists the client libraries, and the traits that they have beyond [AnyNamed].
 var Libraries = []Library{
-	{"franz-go", "1.22.4", []string{"kgo"}, nil},
-	{"kafka-python", "3.0.12", []string{"kafka-python"}, nil},
-	{"Java", "4.3.1", []string{"apache-kafka-java"}, []Evidence{
+	{"franz-go", "1.22.4", []string{"kgo"}, franzSettings, nil},
+	{"kafka-python", "3.0.12", []string{"kafka-python"}, pythonSettings, nil},
+	{"Java", "4.3.1", []string{"apache-kafka-java"}, javaSettings, []Evidence{
 		{SkipsAssignments, "TestShortcutsChangeNoCallbackInJava"}, // with -all-callbacks
 		{SkipsAssignments, "TestScripts/consumer/shortcut_delayed_target"},
 		{alwaysFetchesAgain, "TestShortcutsChangeNoResultInJava"},
 	}},
-	{"librdkafka and its bindings", "2.11.1", []string{librdkafka, "confluent-kafka-"}, []Evidence{
+	{"librdkafka and its bindings", "2.11.1", []string{librdkafka, "confluent-kafka-"}, librdkafkaSettings, []Evidence{
 		{NeedsKafkaInterval, "TestShortcutsChangeNoCallback"},
 		{LosesAssignmentOnTimeout, "TestScripts/consumer/shortcut_resend_assignment"},
 		{alwaysFetchesAgain, "TestShortcutsChangeNoResult"},
 	}},
-	{"sarama", "1.62.0", []string{"sarama"}, []Evidence{
+	{"sarama", "1.62.0", []string{"sarama"}, saramaSettings, []Evidence{
 		{SharesBrokerLock, "TestBubblePauseOfIdleMember"},
 		{asksForSessionByDefault, "TestShortcutsChangeNoResult"},
 	}},
 
 	// A client without a name may be any of these, so it has the traits of all of them until
 	// Profile.Traits rules some out.
-	{"kafka-go", "0.4.51", nil, []Evidence{
+	{"kafka-go", "0.4.51", nil, kafkaGoSettings, []Evidence{
 		{DisconnectsToRejoin, "TestEvictedMembersReturnInOrderOfClientID"},
 		{CommitsMovedPartitions, "TestKafkaGoCommitsAPartitionThatHasMoved"},
 		{IgnoresNewTopics, "TestKafkaGoThatJoinsBeforeItsTopicIsDiagnosed"},
 	}},
-	{"KafkaJS", "2.2.4", nil, nil}, // it accepts MEMBER_ID_REQUIRED only once
-	{"aiokafka", "0.14.0", nil, nil},
-	{"sarama without a software name", "1.37.2", nil, nil},
+	{"KafkaJS", "2.2.4", nil, kafkaJSSettings, nil}, // it accepts MEMBER_ID_REQUIRED only once
+	{"aiokafka", "0.14.0", nil, pythonSettings, nil},
+	{"sarama without a software name", "1.37.2", nil, saramaSettings, nil},
 }
 
 const librdkafka = "librdkafka"

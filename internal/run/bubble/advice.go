@@ -3,6 +3,8 @@ package bubble
 import (
 	"slices"
 	"strings"
+
+	"github.com/fakekafka/fakekafka/internal/run/goroutines"
 )
 
 // Prefixes of function names in stacks.
@@ -72,7 +74,7 @@ func obstacleOf(g goroutine) obstacle {
 // blockedIn reports whether the goroutine waits in a package. Outside the standard library only the
 // innermost call counts, because a client may call back into the application.
 func (g goroutine) blockedIn(prefix string) bool {
-	if standard(prefix) {
+	if goroutines.IsStandard(prefix) {
 		return strings.Contains("\n"+g.stack, "\n"+prefix)
 	}
 	frames := g.frames()

@@ -3,10 +3,10 @@ package bubble
 import (
 	"regexp"
 	"runtime"
-	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/fakekafka/fakekafka/internal/run/goroutines"
 	"github.com/fakekafka/fakekafka/internal/sorted"
 )
 
@@ -128,29 +128,15 @@ func (g goroutine) frames() []frame {
 		site, _, _ = strings.Cut(site, " +0x")
 		function, creator := strings.CutPrefix(lines[i-1], createdBy)
 		if creator {
-			if function, _, _ = strings.Cut(function, " in goroutine "); !standard(function) || frames == nil && !g.runsTest() {
+			if function, _, _ = strings.Cut(function, " in goroutine "); !goroutines.IsStandard(function) || frames == nil && !g.runsTest() {
 				frames = append(frames, frame{createdBy + function, site})
 			}
 			break
 		}
-		if args := strings.LastIndexByte(function, '('); args > 0 && !standard(function) &&
+		if args := strings.LastIndexByte(function, '('); args > 0 && !goroutines.IsStandard(function) &&
 			!strings.HasPrefix(function, runner) && !strings.HasPrefix(function, facade) {
 			frames = append(frames, frame{function[:args], site})
 		}
 	}
 	return frames
-}
-
-// standardRoots are the first path elements of the standard packages that can block. A module path
-// need not contain a dot, so that cannot identify them.
-var standardRoots = strings.Fields("archive bufio bytes compress context crypto database encoding fmt internal io iter " +
-	"log maps mime net os panic reflect runtime slices sort strings sync syscall testing text time vendor")
-
-func standard(function string) bool {
-	end := strings.IndexAny(function, "./(")
-	if end < 0 {
-		return false
-	}
-	host, _, nested := strings.Cut(function, "/")
-	return slices.Contains(standardRoots, function[:end]) && !(nested && strings.Contains(host, "."))
 }

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/fakekafka/fakekafka/internal/run/goroutines"
 )
 
 const (
@@ -109,7 +111,7 @@ func describe(goroutines []goroutine) string {
 // shortName omits the directories of the import path.
 func (f frame) shortName() string {
 	name, creator := strings.CutPrefix(f.function, createdBy)
-	if !standard(name) {
+	if !goroutines.IsStandard(name) {
 		name = name[strings.LastIndexByte(name, '/')+1:]
 	}
 	if creator {

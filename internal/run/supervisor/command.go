@@ -29,7 +29,7 @@ func (in *Incarnation) RunCommand(ctx context.Context, cmd *exec.Cmd) error {
 		return nil
 	}
 	own := observeContext(cmd)
-	streams, err := connectStreams(cmd)
+	streams, err := connectStreams(cmd, &in.output)
 	if err != nil {
 		return startError{err}
 	}
@@ -61,7 +61,8 @@ func (in *Incarnation) RunCommand(ctx context.Context, cmd *exec.Cmd) error {
 	in.handledStop.Store(reached == handled)
 	killedByStop := reached == killed && !failed
 	stopped := ctx.Err() != nil && (killedByStop || terminated(cmd.ProcessState))
-	byContext, output := own.explains(err), streams.finish()
+	byContext := own.explains(err)
+	streams.finish()
 	if err == nil || stopped || (byContext && in.cfg.Ending()) {
 		if !in.Crashed() {
 			in.unknownStatus = c.unknownStatus(cmd.ProcessState)
@@ -71,7 +72,7 @@ func (in *Incarnation) RunCommand(ctx context.Context, cmd *exec.Cmd) error {
 	if byContext && !faulted(cmd.ProcessState) && !own.timedOut() {
 		err = canceledError{err}
 	}
-	if output != "" {
+	if output := in.Output(); output != "" {
 		return fmt.Errorf("%w; its output ends with:\n%s", err, output)
 	}
 	return err

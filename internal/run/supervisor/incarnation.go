@@ -9,11 +9,13 @@ import (
 	"sync/atomic"
 
 	"github.com/fakekafka/fakekafka/internal/concurrent"
+	"github.com/fakekafka/fakekafka/internal/run/goroutines"
 )
 
 // Incarnation is one execution of an application, from its start to its exit or crash.
 type Incarnation struct {
-	Number int // from 1
+	Number int              // from 1
+	Label  goroutines.Label // of the goroutines that its function starts
 
 	program                Program
 	cfg                    *Config
@@ -24,6 +26,7 @@ type Incarnation struct {
 	child         concurrent.Pointer[child] // nil until the command has started
 	handledStop   atomic.Bool               // the command has handled a request to stop and exited
 	unknownStatus string                    // see UnknownStatus
+	output        tail
 
 	ending              sync.Once
 	crashed, redeployed atomic.Bool
@@ -39,7 +42,7 @@ type Incarnation struct {
 }
 
 func newIncarnation(number int, term context.Context, cfg *Config) *Incarnation {
-	in := &Incarnation{Number: number, cfg: cfg, term: term, returned: make(chan struct{})}
+	in := &Incarnation{Number: number, Label: goroutines.NewLabel(), cfg: cfg, term: term, returned: make(chan struct{})}
 	in.running, in.cancelRun = context.WithCancel(term)
 	in.alive, in.cancelAlive = context.WithCancel(context.Background())
 	return in
@@ -73,6 +76,9 @@ func (in *Incarnation) ErrAfterCrash() error {
 
 // HasChild reports whether the incarnation has begun to run a command.
 func (in *Incarnation) HasChild() bool { return in.hasChild.Load() }
+
+// Output returns the end of what its command has printed and not redirected.
+func (in *Incarnation) Output() string { return in.output.String() }
 
 // TermEnded is closed when the whole application is told to stop, restart or crash.
 func (in *Incarnation) TermEnded() <-chan struct{} { return in.term.Done() }
@@ -133,7 +139,7 @@ func (in *Incarnation) run() {
 			in.err = &panicError{"the function called runtime.Goexit, as t.Fatal does; return an error or use t.Error"}
 		}
 	}()
-	in.err = in.program.Run(in.running)
+	in.err = in.program.Run(in.Label.Apply(in.running))
 	in.inShutdown = in.running.Err() != nil || in.cfg.Ending()
 	finished = true
 }

@@ -15,17 +15,17 @@ import (
 type streams struct {
 	childEnds, ownEnds []*os.File
 	outputs            sync.WaitGroup
-	tail               tail
 }
 
 // connectStreams replaces the command's readers and writers with pipes, unless they are files.
-func connectStreams(cmd *exec.Cmd) (*streams, error) {
+// An output without a writer goes to rest.
+func connectStreams(cmd *exec.Cmd, rest io.Writer) (*streams, error) {
 	s := new(streams)
 	if cmd.Stdout == nil {
-		cmd.Stdout = &s.tail
+		cmd.Stdout = rest
 	}
 	if cmd.Stderr == nil {
-		cmd.Stderr = &s.tail
+		cmd.Stderr = rest
 	}
 	// As in package exec, a shared writer gets one pipe, so that it is not called concurrently.
 	shared := reflect.ValueOf(cmd.Stdout).Comparable() && cmd.Stdout == cmd.Stderr
@@ -87,13 +87,12 @@ func (s *streams) closeChildEnds() { closeAll(s.childEnds) }
 // may keep a pipe open.
 const outputGrace = 500 * time.Millisecond
 
-// finish waits for the remaining output, and returns the end of what the command did not redirect.
-func (s *streams) finish() string {
+// finish waits for the remaining output.
+func (s *streams) finish() {
 	timer := time.AfterFunc(outputGrace, func() { closeAll(s.ownEnds) })
 	defer timer.Stop()
 	s.outputs.Wait()
 	closeAll(s.ownEnds)
-	return strings.TrimSpace(string(s.tail.b))
 }
 
 func closeAll(files []*os.File) {
@@ -105,9 +104,20 @@ func closeAll(files []*os.File) {
 const maxTail = 2 << 10
 
 // tail keeps the last maxTail bytes written to it.
-type tail struct{ b []byte }
+type tail struct {
+	mu sync.Mutex
+	b  []byte
+}
+
+func (t *tail) String() string {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return strings.TrimSpace(string(t.b))
+}
 
 func (t *tail) Write(p []byte) (int, error) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
 	t.b = append(t.b, p[max(0, len(p)-maxTail):]...)
 	t.b = t.b[max(0, len(t.b)-maxTail):]
 	return len(p), nil

@@ -52,6 +52,8 @@ type Config struct {
 	// nothing is restarted automatically, and only a panic or a missing program is a failure,
 	// unless ErrorsFail is true.
 	Ending func() bool
+	// Describe, if set, returns the State of a StuckError.
+	Describe func() string
 	// StopLimit bounds a graceful stop.
 	StopLimit time.Duration
 	// Limit returns a context that ends when StopLimit has passed.
@@ -171,9 +173,22 @@ func (s *Supervisor) stop(cause error) error {
 	if _, in := s.state(); in != nil && in.mayIgnoreStop() && concurrent.ClosedWithin(t.done, s.cfg.stopGrace+killGrace) {
 		return nil
 	}
-	waited := min(s.cfg.StopLimit, time.Since(began).Round(time.Millisecond))
+	stuck := &StuckError{waited: min(s.cfg.StopLimit, time.Since(began).Round(time.Millisecond))}
+	if s.cfg.Describe != nil {
+		stuck.State = s.cfg.Describe()
+	}
 	s.Crash()
-	return fmt.Errorf("the process is stuck: it was still running %s after it was told to stop", waited)
+	return stuck
+}
+
+// StuckError means that an application has not stopped within StopLimit.
+type StuckError struct {
+	State  string // from before the crash that ended it; not part of the error's text
+	waited time.Duration
+}
+
+func (e *StuckError) Error() string {
+	return fmt.Sprintf("the process is stuck: it was still running %s after it was told to stop", e.waited)
 }
 
 // Crash crashes the current incarnation and starts no other.

@@ -14,6 +14,14 @@ func Count(n int, noun string) string {
 	return fmt.Sprintf("%d %ss", n, noun)
 }
 
+// Times returns "once" or "2 times".
+func Times(n int) string {
+	if n == 1 {
+		return "once"
+	}
+	return Count(n, "time")
+}
+
 // Lines puts each text on a new, indented line.
 func Lines(texts []string) string {
 	if len(texts) == 0 {

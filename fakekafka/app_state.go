@@ -1,0 +1,72 @@
+package fakekafka
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/fakekafka/fakekafka/internal/check/diagnose"
+	"github.com/fakekafka/fakekafka/internal/run/supervisor"
+	"github.com/fakekafka/fakekafka/internal/sorted"
+)
+
+// This file describes processes for failure messages.
+
+// processes returns the state of the processes of the cluster or scope, sorted by name. Those of a
+// scope's cluster follow.
+func (k *Cluster) processes() (all []diagnose.Process) {
+	for owner := k; owner != nil; owner = owner.parent {
+		owner.apps.mu.Lock()
+		apps := sorted.ValuesFunc(owner.apps.byName, func(a, b *App) int { return strings.Compare(a.name, b.name) })
+		owner.apps.mu.Unlock()
+		for _, a := range apps {
+			state := a.state()
+			state.Shared = owner != k
+			all = append(all, state)
+		}
+	}
+	return all
+}
+
+func (a *App) state() diagnose.Process {
+	s := diagnose.Process{Name: a.name, Ends: a.s.Ends(), EndsWaits: a.endedWaits.Load(), Running: a.s.Running()}
+	s.State.FullName = a.k.Name(a.name)
+	p := a.Process()
+	if p == nil {
+		return s
+	}
+	s.Incarnation, s.Address = p.Incarnation(), p.Bootstrap()
+	s.Connected, s.Crashed = p.link.HasConnected(), p.in.Crashed()
+	if s.Failures == 0 { // otherwise a cause has the count
+		s.State.Restarts = s.Incarnation - 1
+	}
+	if s.Running || s.IsFinished {
+		s.State.Output = p.in.Output()
+	}
+	if s.Running && !p.in.HasChild() {
+		s.State.Label = p.in.Label
+	}
+	return s
+}
+
+// describe returns the lines about the application's present state.
+func (a *App) describe() string {
+	w := diagnose.Wait{For: diagnose.Nothing, Process: a.k.Name(a.name), Unfinished: true}
+	_, _, state := a.k.diagnoseWait(w, nil).Explain(w)
+	return state.String()
+}
+
+// explainStop calls a function that stops the application, and adds what it was doing if it is stuck.
+func (a *App) explainStop(stop func() error) error {
+	paused := slices.Contains(a.k.PausedClients(), a.name) // a restart ends the pause
+	err := stop()
+	if err != nil && paused {
+		err = fmt.Errorf("%w; it was paused, so it could not commit or leave: call Resume first, or use Crash", err)
+	}
+	var stuck *supervisor.StuckError
+	if errors.As(err, &stuck) {
+		return fmt.Errorf("%w%s", err, stuck.State)
+	}
+	return err
+}

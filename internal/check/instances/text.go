@@ -1,0 +1,197 @@
+package instances
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/fakekafka/fakekafka/internal/broker/journal"
+	"github.com/fakekafka/fakekafka/internal/broker/transport"
+	"github.com/fakekafka/fakekafka/internal/run/goroutines"
+	"github.com/fakekafka/fakekafka/internal/sorted"
+	"github.com/fakekafka/fakekafka/internal/text/display"
+	"github.com/fakekafka/fakekafka/internal/text/textfmt"
+)
+
+// entry is the state of one or more instances. Their errors may differ in time, count and detail.
+type entry struct {
+	names           []string
+	delays, program []string
+	errors          []journal.ClientError
+}
+
+// String returns indented lines, each after a line break. It looks up the goroutines now, which is
+// expensive, so call it only for a failure that is shown.
+func (r Report) String() string {
+	var places map[goroutines.Label][]goroutines.Place
+	if slices.ContainsFunc(r.instances, func(in *instance) bool { return in.Label != 0 }) {
+		places = goroutines.Places()
+	}
+	var entries []*entry
+	omitted := 0
+	for _, in := range r.instances {
+		e := in.entry(places[in.Label])
+		switch i := slices.IndexFunc(entries, e.equal); {
+		case len(e.delays)+len(e.errors)+len(e.program) == 0:
+		case i >= 0:
+			entries[i].merge(e)
+		case len(entries) < maxEntries:
+			entries = append(entries, e)
+		default:
+			omitted++
+		}
+	}
+	lines := slices.Clone(r.repeats)
+	for _, e := range entries {
+		lines = append(lines, "state of "+list(e.names)+":")
+		for _, line := range slices.Concat(e.delays, r.errorLines(e.errors), e.program) {
+			lines = append(lines, "    "+display.OneLine(line))
+		}
+	}
+	if omitted > 0 {
+		lines = append(lines, "… and the state of "+textfmt.Count(omitted, "more instance"))
+	}
+	return textfmt.Lines(lines)
+}
+
+func (in *instance) entry(places []goroutines.Place) *entry {
+	e := &entry{names: []string{in.name}, errors: slices.Clone(in.errors)}
+	sorted.Func(in.delays, func(a, b transport.Delay) int {
+		return cmp.Or(cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Key, b.Key), strings.Compare(a.Name, b.Name), cmp.Compare(b.Bytes, a.Bytes))
+	})
+	for rest := in.delays; len(rest) > 0 && len(e.delays) < maxDelays; {
+		first := rest[0]
+		var apis []string
+		for ; len(rest) > 0 && rest[0].Kind == first.Kind && rest[0].Name == first.Name; rest = rest[1:] {
+			apis = append(apis, rest[0].Key.String())
+		}
+		e.delays = append(e.delays, delayText(first, list(slices.Compact(apis))))
+	}
+	if in.Restarts > 0 {
+		e.program = []string{"restarted " + textfmt.Times(in.Restarts)}
+	}
+	e.program = slices.Concat(e.program, placeLines(places), outputLines(in.Output))
+	return e
+}
+
+func (e *entry) equal(other *entry) bool {
+	return slices.Equal(e.delays, other.delays) && slices.Equal(e.program, other.program) &&
+		slices.EqualFunc(e.errors, other.errors, func(a, b journal.ClientError) bool {
+			return a.Key == b.Key && a.Code == b.Code && a.Resource == b.Resource && a.Group == b.Group && a.Passed == b.Passed
+		})
+}
+
+func (e *entry) merge(other *entry) {
+	e.names = append(e.names, other.names...)
+	for i, added := range other.errors {
+		count := e.errors[i].Count + added.Count
+		if added.At.After(e.errors[i].At) {
+			e.errors[i] = added
+		}
+		e.errors[i].Count = count
+	}
+}
+
+func delayText(d transport.Delay, apis string) string {
+	name, holds := display.Bounded(d.Name), "the broker holds its "+apis
+	switch d.Kind {
+	case transport.ByRule:
+		return fmt.Sprintf("%s blocks the %s, and all later requests on that connection", name, apis)
+	case transport.ByRebalance:
+		return fmt.Sprintf("%s during a rebalance of group %s", holds, name)
+	case transport.ByLockstep:
+		return fmt.Sprintf("%s until the test admits it to group %s", holds, name)
+	case transport.ByMinBytes:
+		return fmt.Sprintf("%s for up to %s: it asks for a minimum of %d bytes, and %d are available", holds, d.Limit, d.MinBytes, d.Bytes)
+	case transport.ByFollowers:
+		return fmt.Sprintf("%s until all in-sync replicas of %s have the records", holds, name)
+	}
+	return fmt.Sprintf("a quota has muted its connection for %s after its %s", d.Limit.Round(time.Millisecond), apis)
+}
+
+func (r Report) errorLines(errors []journal.ClientError) (lines []string) {
+	for _, e := range errors {
+		text := fmt.Sprintf("%s failed %s with %s,", e.Key, textfmt.Times(e.Count), e.Code)
+		if e.Count > 1 {
+			text += " most recently"
+		}
+		text += fmt.Sprintf(" at +%.3fs", e.At.Sub(r.started).Seconds())
+		switch {
+		case e.Resource == "":
+		case e.Partition >= 0:
+			text += fmt.Sprintf(" for %s-%d", e.Resource, e.Partition)
+		default:
+			text += fmt.Sprintf(" for %q", e.Resource)
+		}
+		if e.Group != "" && e.Group != e.Resource {
+			text += " in group " + e.Group
+		}
+		if e.Detail != "" {
+			text += ": " + strings.TrimSuffix(e.Detail, ".")
+		}
+		if e.Passed {
+			text += fmt.Sprintf("; a later %s had no error", e.Key)
+		}
+		lines = append(lines, text)
+	}
+	return lines
+}
+
+func placeLines(places []goroutines.Place) (lines []string) {
+	var others []string
+	for _, p := range places {
+		if len(lines) == maxPlaces {
+			others = append(others, p.Site)
+			continue
+		}
+		who, what := "a goroutine is", "running"
+		if p.Count > 1 {
+			who = fmt.Sprintf("%d goroutines are", p.Count)
+		}
+		if p.Call != "" {
+			what = "in " + p.Call
+		}
+		lines = append(lines, fmt.Sprintf("%s %s at %s (%s)", who, what, p.Site, p.Function))
+	}
+	if len(others) > 0 {
+		lines[maxPlaces-1] += "; others are at " + list(others)
+	}
+	return lines
+}
+
+// outputLines returns the last lines of a child's output. Equal lines in a row count as one.
+func outputLines(output string) (lines []string) {
+	var previous string
+	for raw := range strings.SplitSeq(output, "\n") {
+		switch line := textfmt.LogLine(raw); line {
+		case "":
+		case previous: // only the end of the output is kept, so the count is unknown
+			lines[len(lines)-1] = "printed repeatedly: " + line
+		default:
+			previous, lines = line, append(lines, "printed: "+line)
+		}
+	}
+	return lines[max(0, len(lines)-maxOutput):]
+}
+
+// list returns "a", "a and b" or "a, b and c", and counts the names beyond the first few.
+func list(names []string) string {
+	var shown []string
+	for _, name := range names[:min(len(names), textfmt.MaxItems)] {
+		if name == "" {
+			shown = append(shown, "the client without an ID")
+		} else {
+			shown = append(shown, display.Name(name))
+		}
+	}
+	if more := len(names) - len(shown); more > 0 {
+		shown = append(shown, fmt.Sprint(more, " more"))
+	}
+	last := len(shown) - 1
+	if last == 0 {
+		return shown[0]
+	}
+	return strings.Join(shown[:last], ", ") + " and " + shown[last]
+}

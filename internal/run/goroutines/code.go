@@ -1,0 +1,55 @@
+package goroutines
+
+import (
+	"path"
+	"runtime"
+	"slices"
+	"strings"
+)
+
+// standardRoots are the first path elements of the standard packages. A module path need not contain
+// a dot, so that cannot identify them.
+var standardRoots = strings.Fields("archive bufio bytes cmp compress container context crypto database encoding errors fmt hash html " +
+	"internal io iter log maps math mime net os panic path reflect regexp runtime slices sort strconv strings sync syscall " +
+	"testing text time unicode unique vendor weak")
+
+// IsStandard reports whether a function, given with its import path, is in the standard library.
+func IsStandard(function string) bool {
+	end := strings.IndexAny(function, "./(")
+	if end < 0 {
+		return false
+	}
+	host, _, nested := strings.Cut(function, "/")
+	return slices.Contains(standardRoots, function[:end]) && !(nested && strings.Contains(host, "."))
+}
+
+const module = "github.com/fakekafka/fakekafka/"
+
+// isUsers reports whether a frame is in the user's code: neither in Go, nor in a downloaded or vendored
+// module, nor in fakekafka.
+func isUsers(f runtime.Frame) bool {
+	if f.Function == "" || IsStandard(f.Function) {
+		return false
+	}
+	if strings.HasPrefix(f.Function, module) {
+		return strings.HasSuffix(f.File, "_test.go") || strings.HasPrefix(f.Function, module+"examples/")
+	}
+	// With -trimpath, a module that is replaced by a folder has a version too, usually a placeholder.
+	isLocal := strings.Contains(f.File, "@v0.0.0/") || strings.Contains(f.File, "-00010101000000-000000000000/")
+	_, version, _ := strings.Cut(f.File, "@v")
+	isDownloaded := startsWithDigit(version) && !isLocal
+	isGenerated := !strings.Contains(f.File, "/") // such as the stubs of cgo
+	return !isDownloaded && !isGenerated && !strings.Contains(f.File, "/vendor/")
+}
+
+// shortName omits the directories and the major version of a function's import path.
+func shortName(function string) string {
+	dir, name := path.Split(function)
+	pkg, rest, _ := strings.Cut(name, ".")
+	if version, ok := strings.CutPrefix(pkg, "v"); ok && dir != "" && startsWithDigit(version) {
+		return path.Base(dir) + "." + rest
+	}
+	return name
+}
+
+func startsWithDigit(s string) bool { return s != "" && '0' <= s[0] && s[0] <= '9' }

@@ -1,0 +1,137 @@
+// Package goroutines finds where the goroutines of one function call are in the user's code. It marks
+// them with a profiler label, which each new goroutine inherits from the one that starts it.
+package goroutines
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"path"
+	"runtime"
+	"runtime/pprof"
+	"strconv"
+	"strings"
+	"sync/atomic"
+
+	"github.com/fakekafka/fakekafka/internal/sorted"
+)
+
+const labelKey = "fakekafka.process"
+
+// Label identifies the goroutines of one call. The zero value has none.
+type Label uint64
+
+var lastLabel atomic.Uint64
+
+// NewLabel returns a label that is unique in the program.
+func NewLabel() Label { return Label(lastLabel.Add(1)) }
+
+// Apply marks the calling goroutine. The result has the label too, so that pprof.Do keeps it.
+func (l Label) Apply(ctx context.Context) context.Context {
+	ctx = pprof.WithLabels(ctx, pprof.Labels(labelKey, strconv.FormatUint(uint64(l), 10)))
+	pprof.SetGoroutineLabels(ctx)
+	return ctx
+}
+
+// Place is the innermost frame of the user's code in one or more goroutines.
+type Place struct {
+	Site     string // FILE:LINE, without the directory
+	Function string
+	Call     string // what it has called, such as "time.Sleep" or "a channel send"; "" if it is running
+	Count    int
+}
+
+// Places returns the places of each label, starting with those at which a healthy program rarely stays.
+// It takes a profile of all goroutines, which briefly stops the program.
+func Places() map[Label][]Place {
+	var profile strings.Builder
+	_ = pprof.Lookup("goroutine").WriteTo(&profile, 1) // a Builder returns no error
+	all := map[Label][]Place{}
+	// Only a profile shows labels. A line "COUNT @ PC PC ..." precedes the line with its labels.
+	var previous string
+	for line := range strings.Lines(profile.String()) {
+		_, value, hasLabel := strings.Cut(line, `"`+labelKey+`":"`)
+		var label Label
+		if hasLabel {
+			_, _ = fmt.Sscanf(value, "%d", &label)
+			all[label] = addStack(all[label], previous)
+		}
+		previous = line
+	}
+	for _, places := range all {
+		sorted.Func(places, func(a, b Place) int {
+			return cmp.Or(a.rank()-b.rank(), strings.Compare(a.Site, b.Site), strings.Compare(a.Call, b.Call))
+		})
+	}
+	return all
+}
+
+// addStack adds a line of a profile, unless its goroutines run none of the user's code.
+func addStack(places []Place, line string) []Place {
+	count, addresses, _ := strings.Cut(line, " @ ")
+	var stack []uintptr
+	for address := range strings.FieldsSeq(addresses) {
+		pc, _ := strconv.ParseUint(address, 0, 64)
+		stack = append(stack, uintptr(pc))
+	}
+	p, ok := placeOf(stack)
+	if !ok {
+		return places
+	}
+	p.Count, _ = strconv.Atoi(count)
+	for i, other := range places {
+		if other.Site == p.Site && other.Function == p.Function && other.Call == p.Call {
+			places[i].Count += p.Count
+			return places
+		}
+	}
+	return append(places, p)
+}
+
+func placeOf(stack []uintptr) (p Place, ok bool) {
+	frames, callee := runtime.CallersFrames(stack), ""
+	for {
+		f, more := frames.Next()
+		if isUsers(f) {
+			return Place{Site: fmt.Sprintf("%s:%d", path.Base(f.File), f.Line), Function: shortName(f.Function), Call: callName(callee)}, true
+		}
+		if !more {
+			return p, false
+		}
+		callee = f.Function
+	}
+}
+
+const (
+	send      = "a channel send"
+	receive   = "a channel receive"
+	selecting = "a select"
+)
+
+// callName names the runtime's functions by the statements that call them.
+func callName(function string) string {
+	switch function {
+	case "runtime.chansend1":
+		return send
+	case "runtime.chanrecv1", "runtime.chanrecv2":
+		return receive
+	case "runtime.selectgo", "runtime.block":
+		return selecting
+	}
+	if strings.HasPrefix(function, "runtime.") {
+		return ""
+	}
+	return shortName(function)
+}
+
+func (p Place) rank() int {
+	switch {
+	case p.Call == send || strings.HasSuffix(p.Call, "Lock"):
+		return 0
+	case p.Call == receive || p.Call == selecting:
+		return 2
+	case strings.HasSuffix(p.Call, "Group).Wait"): // it waits for the other goroutines
+		return 3
+	}
+	return 1
+}
