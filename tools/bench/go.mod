@@ -4,11 +4,11 @@ go 1.26.0
 
 require (
 	github.com/IBM/sarama v1.62.0
-	github.com/confluentinc/confluent-kafka-go/v2 v2.11.1
-	github.com/twmb/franz-go v1.22.4
-	github.com/twmb/franz-go/pkg/kadm v1.20.0
+	github.com/confluentinc/confluent-kafka-go/v2 v2.14.1
+	github.com/twmb/franz-go v1.22.5
+	github.com/twmb/franz-go/pkg/kadm v1.20.1
 	github.com/twmb/franz-go/pkg/kfake v0.0.0-20260918054303-01f206a7e32c
-	github.com/twmb/franz-go/pkg/kmsg v1.15.2
+	github.com/twmb/franz-go/pkg/kmsg v1.15.3
 )
 
 require (

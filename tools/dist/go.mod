@@ -6,9 +6,9 @@ replace github.com/fakekafka/fakekafka => ../../
 
 require (
 	github.com/google/go-containerregistry v0.22.1
-	github.com/twmb/franz-go v1.22.4
-	github.com/twmb/franz-go/pkg/kadm v1.20.0
-	github.com/twmb/franz-go/pkg/kmsg v1.15.2
+	github.com/twmb/franz-go v1.22.5
+	github.com/twmb/franz-go/pkg/kadm v1.20.1
+	github.com/twmb/franz-go/pkg/kmsg v1.15.3
 )
 
 require (

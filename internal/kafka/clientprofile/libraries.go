@@ -69,14 +69,14 @@ var AnyNamed = Library{Name: "any named client", Evidence: []Evidence{
 
 // Libraries lists the client libraries, and the traits that they have beyond [AnyNamed].
 var Libraries = []Library{
-	{"franz-go", "1.22.4", []string{"kgo"}, franzSettings, nil},
+	{"franz-go", "1.22.5", []string{"kgo"}, franzSettings, nil},
 	{"kafka-python", "3.0.12", []string{"kafka-python"}, pythonSettings, nil},
 	{"Java", "4.3.1", []string{"apache-kafka-java"}, javaSettings, []Evidence{
 		{SkipsAssignments, "TestShortcutsChangeNoCallbackInJava"}, // with -all-callbacks
 		{SkipsAssignments, "TestScripts/consumer/shortcut_delayed_target"},
 		{alwaysFetchesAgain, "TestShortcutsChangeNoResultInJava"},
 	}},
-	{"librdkafka and its bindings", "2.11.1", []string{librdkafka, "confluent-kafka-"}, librdkafkaSettings, []Evidence{
+	{"librdkafka and its bindings", "2.14.1", []string{librdkafka, "confluent-kafka-"}, librdkafkaSettings, []Evidence{
 		{NeedsKafkaInterval, "TestShortcutsChangeNoCallback"},
 		{LosesAssignmentOnTimeout, "TestScripts/consumer/shortcut_resend_assignment"},
 		{alwaysFetchesAgain, "TestShortcutsChangeNoResult"},

@@ -111,7 +111,7 @@ def test_python_with_tls_and_sasl(key_store: Path) -> None:
 
 
 @pytest.mark.parametrize(
-    "version", ["0.42.0", pytest.param("0.44.0", marks=pytest.mark.soak)]
+    "version", ["0.45.0", pytest.param("0.42.0", marks=pytest.mark.soak)]
 )
 def test_go(version: str) -> None:
     with start(PROGRAMS / f"go-{version}") as (name, bootstrap):
