@@ -52,8 +52,8 @@ jobs:
           python-version: '3.11'
       - uses: actions/setup-node@v5
         with:
-          node-version: '20'
-      - uses: mamba-org/setup-micromamba@v2 # for GoReleaser and Compose
+          node-version: '24'
+      - uses: mamba-org/setup-micromamba@v3 # for GoReleaser and Compose
         with:
           init-shell: none
           generate-run-shell: false
