@@ -5,16 +5,28 @@
 //
 // # The names that most tests need
 //
-//   - Start a cluster: [Start], [Topic], [Brokers], [Config], [WaitLimit].
-//   - Connect the application: [Cluster.Bootstrap]. To stop or crash it, run it with [Cluster.Go]
-//     and give it [Process.Bootstrap] instead.
-//   - Write records: [Cluster.Topic], [TopicHandle.Produce], [KV], [V].
-//   - Check records: [TopicHandle.AwaitRecords], [InOrder], [AnyOrder], [JSONSubset],
-//     [TopicHandle.ReadCommitted], [Cluster.AwaitIdle], [TopicHandle.RequireNoMore].
-//   - Wait for consumers: [Cluster.Group], [Group.AwaitStable], [Group.AwaitFetching],
-//     [Group.AwaitLag].
-//   - Cause failures: [App.Crash], [Group.Member], [MemberHandle.Pause], [Cluster.FastForward],
-//     [Cluster.On], [FaultRule.Times], [FaultRule.Fail].
+//   - Test a whole service: Run and Service in package servicetest.
+//   - Start a cluster: [Start], [Topic], [Brokers], [Config], [NoProcessErrors], [WaitLimit].
+//   - Share a cluster: [New], [Cluster.Scope], [Cluster.Name].
+//   - Connect a client: [Cluster.Bootstrap].
+//   - Run your service: [Cluster.Go], whose function connects to [Process.Bootstrap].
+//   - Stop or crash it: [App.Stop], [App.Crash], [App.Restart].
+//   - Describe a record: [KV], [V], [JSON], [JSONSubset], [Record.WithKey], [Record.HasHeader],
+//     [Record.On].
+//   - Expect several records: [InOrder], [AnyOrder], [PerKey], [AtLeastOnce].
+//   - Write and check records: [Cluster.Topic], [TopicHandle.Produce], [TopicHandle.AwaitRecords],
+//     [TopicHandle.AwaitMatches], [TopicHandle.RequireRecords], [TopicHandle.RequireNoMore],
+//     [TopicHandle.ReadCommitted].
+//   - Check a group's progress: [Cluster.Group], [Group.AwaitFetching], [Group.AwaitLag],
+//     [Group.RequireLag].
+//   - Wait for all groups: [Cluster.AwaitIdle].
+//   - Test a rebalance: [Group.Lockstep], [Group.LeaveTogether], [Group.AwaitStable],
+//     [Group.RequireOwner], [Group.RequireLeft].
+//   - Hang a consumer: [Group.Member], [MemberHandle.Pause], [MemberHandle.Resume].
+//   - Skip a timeout: [Cluster.FastForward].
+//   - Fail or block requests: [Cluster.On], [FaultRule.Times], [FaultRule.Fail], [FaultRule.Hold],
+//     [Hold.Await], [Hold.Release].
+//   - Stop a broker: [Cluster.Broker], [BrokerHandle.Stop], [BrokerHandle.Start].
 //
 // To inspect a group, [Group.State] returns a [GroupState] with a [MemberState] for each member, and
 // [Group.History] returns each [Event]. The comments of these types list their fields.
@@ -23,10 +35,14 @@
 //
 // # Start
 //
-//	k := fakekafka.Start(t, fakekafka.Topic("orders", 6), fakekafka.Topic("receipts", 1))
+//	k := fakekafka.Start(t, fakekafka.Topic("orders", 6), fakekafka.Topic("receipts", 1),
+//		fakekafka.NoProcessErrors())
 //	k.Go("worker-1", func(ctx context.Context, p *fakekafka.Process) error {
 //		return runWorker(ctx, kgo.SeedBrokers(p.Bootstrap())) // the code under test
 //	})
+//
+// With [NoProcessErrors], an error that the worker returns fails the test. Without that option,
+// [Cluster.Go] restarts the worker, which can hide a bug.
 //
 // [Start] closes the cluster when the test ends. Outside tests, use [New]. [Bubble] runs a test in
 // virtual time, and [Cluster.Scope] lets tests share a cluster.
@@ -47,8 +63,9 @@
 //	g.AwaitFetching(t)  // their callbacks have run, and new records will reach their owner
 //	g.AwaitLag(t, 0)    // everything is committed
 //
-// An Await call waits for an event, for at most [WaitLimit]. A Require call checks the current
-// state, and a getter such as [Group.State] returns it.
+// An Await call waits for an event, and normally fails after 10 s. It can wait longer while a group
+// is changing; see [WaitLimit]. A Require call checks the current state, and a getter such as
+// [Group.State] returns it.
 //
 // # Inject faults
 //
@@ -85,13 +102,17 @@
 // t is broker time since the start, and a classic group's epoch is its generation. A failed test
 // also logs its [Seed].
 //
-// # Crash the application
+// # Stop or crash the application
 //
 //	app := k.Go("worker", func(ctx context.Context, p *fakekafka.Process) error {
 //		return runWorker(ctx, kgotest.Opts(p, "worker")...)
 //	})
+//	g.AwaitFetching(t)
 //	app.Crash() // no flush, no commit, no LeaveGroup
 //	app.Restart()
+//	g.AwaitFetching(t)
+//	app.Stop()                 // cancels ctx, and waits until the function returns
+//	g.RequireLeft(t, "worker") // fails unless the worker asked to leave its group
 //
 // [Cluster.Exec] does the same for a child process. Package explore reruns such a test with a
 // fault at each step. To find records that were committed before they were processed, call

@@ -30,7 +30,8 @@ func TestExamples(t *testing.T) {
 	}
 }
 
-// A test starts a cluster, writes input, and waits until the consumer has committed it.
+// A test starts a cluster, writes input, and waits until the consumer has committed it. It then
+// checks that the consumer leaves its group when it stops.
 func ExampleStart() {
 	t := currentTest // the *testing.T of your test
 
@@ -39,13 +40,16 @@ func ExampleStart() {
 
 	// Start your application here, with k.Bootstrap() as its broker address. In this example a
 	// scripted member takes its place.
-	worker := k.Join("billing", fakekafka.Member{Topics: []string{"orders"}})
+	worker := k.Join("billing", fakekafka.Member{ClientID: "worker", Topics: []string{"orders"}})
 	g := k.Group("billing")
 	g.AwaitStable(t, 1)
 	worker.Commit("orders", 0, 2)
 
 	g.AwaitLag(t, 0)
 	g.RequireCommitted(t, "orders", 0, 2)
+
+	worker.Leave() // stop your application here
+	g.RequireLeft(t, "worker")
 }
 
 // Each assertion consumes the records that it matches, so the next one sees only the rest.
@@ -95,7 +99,8 @@ func ExampleGroup_Lockstep() {
 func ExampleCluster_Go() {
 	t := currentTest // the *testing.T of your test
 
-	k := fakekafka.Start(t, fakekafka.Topic("status", 1))
+	// Without NoProcessErrors, an error would restart the application instead of failing the test.
+	k := fakekafka.Start(t, fakekafka.Topic("status", 1), fakekafka.NoProcessErrors())
 	status := k.Topic("status")
 
 	app := k.Go("worker", func(ctx context.Context, p *fakekafka.Process) error {
