@@ -67,8 +67,8 @@ func TestRelativeLinksResolve(t *testing.T) {
 	}
 }
 
-// forwardingPages only name the new path of a page.
-var forwardingPages = []string{"asserting.md", "asserting-reference.md", "data-format.md", "http-api.md", "options-reference.md"}
+// forwardingPages only name the new path of a page. A released version has a URL to each of them.
+var forwardingPages = []string{"options-reference.md"}
 
 // The messages and comments of released versions name these paths, so each has to lead to its subject.
 func TestReleasedPathsRemain(t *testing.T) {
