@@ -1,0 +1,124 @@
+# shellcheck shell=bash
+# shellcheck disable=SC2154 # tools/modules/install sources this file, and sets the variables
+#
+# Checks how each route of docs/install.md affects the users of the project that follows it. The
+# project has a library and a command, and is published to a module proxy in a local folder.
+
+project=example.com/billing
+
+new_project() { # changes to a new repository with a module for Go 1.22
+  cd "$(mktemp -d "$tmp/project.XXXXXX")" || exit
+  git init --quiet --initial-branch=main
+  mkdir -p cmd/billing internal/price
+  printf 'module %s\n\ngo 1.22\n' "$project" > go.mod
+  echo 'package price; const Due = "12.50"' > internal/price/price.go
+  echo "package billing; import \"$project/internal/price\"; const Due = price.Due" > billing.go
+  echo "package main; import \"$project\"; func main() { println(billing.Due) }" > cmd/billing/main.go
+  git add --all
+}
+
+# publish creates the proxy. Like a public one, it has the project and the other modules that were
+# downloaded, but not fakekafka. Like Go, it omits submodules and nested modules from the archive.
+publish() {
+  local versions=$tmp/proxy/$project/@v nested
+  rm -rf "$tmp/proxy"
+  cp -Rs "$GOMODCACHE/cache/download" "$tmp/proxy"
+  rm -rf "$tmp/proxy/$root"
+  mkdir -p "$versions"
+  git add --all
+  mapfile -t nested < <(git ls-files '*/go.mod' | sed 's/\(.*\)go.mod$/:!\1/')
+  git archive --prefix="$project@v1.0.0/" -o "$versions/v1.0.0.zip" "$(git write-tree)" . "${nested[@]}"
+  cp go.mod "$versions/v1.0.0.mod"
+  echo '{"Version": "v1.0.0"}' > "$versions/v1.0.0.info"
+  echo v1.0.0 > "$versions/list"
+}
+
+as_user() { # COMMAND...: runs it in an empty folder, with an empty module cache and only the proxy
+  local home
+  home=$(mktemp -d "$tmp/user.XXXXXX")
+  mkdir "$home/work"
+  (cd "$home/work" && GOPROXY=file://$tmp/proxy GONOPROXY=none GOMODCACHE=$home/cache GOBIN=$home/bin "$@")
+}
+
+install_command() { go install "$project/cmd/billing@latest" && [ "$("$GOBIN/billing" 2>&1)" = 12.50 ]; }
+
+import_library() {
+  printf 'module example.com/importer\n\ngo 1.22\n' > go.mod
+  echo "package importer; import _ \"$project\"" > importer.go
+  go mod tidy
+}
+
+check_users_unaffected() {
+  quietly go mod tidy
+  git diff --exit-code go.mod || die "the route changed the project's go.mod"
+  [ ! -s go.sum ] || die "the route added dependencies to the project"
+  publish
+  quietly as_user install_command
+  quietly as_user import_library
+}
+
+check_user_fails() { # COMMAND PATTERN
+  if as_user "$1" > "$tmp/log" 2>&1; then die "$1 succeeds, but docs/install.md says that it fails"; fi
+  grep -q "$2" "$tmp/log" || die "$1 does not fail with '$2': $(cat "$tmp/log")"
+}
+
+check_command_route() {
+  local lines
+  new_project
+  cat > billing_test.go << 'GO'
+package billing
+
+import ("net"; "os"; "testing")
+
+func TestBroker(t *testing.T) {
+	if _, err := net.Dial("tcp", os.Getenv("KAFKA_BOOTSTRAP_SERVERS")); err != nil {
+		t.Fatal(err)
+	}
+}
+GO
+  lines=$(route 'Only the command')
+  # GOBIN has the command already, and the same line of docs/ci.md has been checked.
+  [ "$(grep '^go install ' <<< "$lines")" = "$(commands "$docs/ci.md" 'go install ')" ] ||
+    die "docs/install.md and docs/ci.md install the command differently"
+  PATH=$GOBIN:$PATH run "$(grep -v '^go install ' <<< "$lines")"
+  grep -q '^ok' "$tmp/log" || die "fakekafka run did not run the project's test"
+  check_users_unaffected
+}
+
+check_test_module_route() {
+  local lines
+  new_project
+  mkdir kafkatest
+  echo "package billing; import _ \"$project/internal/price\"" > kafkatest/internal_test.go
+  lines=$(route 'A test module')
+  # The README's test needs a go.mod for its client's version, with which it reuses an earlier build.
+  run "$(sed '/^go mod init /q' <<< "$lines")"
+  save_readme_test
+  run "$(sed '1,/^go mod init /d' <<< "$lines")"
+  grep -q '^ok' "$tmp/log" || die "the test module's commands do not end with a test that passes"
+  cd ..
+  [[ $(go list ./...) != *kafkatest* ]] || die "./... includes the test module"
+  run "$(sed -n 's/^ *- run: //p' "$docs/ci.md")"
+  grep -q "^ok.*$project/kafkatest" "$tmp/log" || die "the workflow of docs/ci.md skips the test module"
+  (cd kafkatest && import_modules clients/kgotest && quietly go mod tidy && check_loads)
+  check_users_unaffected
+}
+
+check_main_module_route() { # HEADING
+  new_project
+  echo "package billing; import _ \"$root/fakekafka\"" > billing_test.go
+  run "$(route "$1")"
+  publish
+  check_user_fails import_library "reading file://$tmp/proxy/$root/@v/"
+}
+
+check_published() ( # needs the command in GOBIN
+  unset GOPRIVATE GIT_CONFIG_COUNT
+  check_command_route
+  check_test_module_route
+  echo "go install and an importer's go mod tidy work after fakekafka run and after a test module"
+  check_main_module_route 'Replace lines'
+  check_user_fails install_command 'replace directives'
+  check_main_module_route 'A git URL'
+  echo "both fail after replace lines in the main module, and go mod tidy fails after a git URL"
+)
