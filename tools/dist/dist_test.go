@@ -9,21 +9,22 @@ import (
 	"testing"
 )
 
+const checkout = "../.."
+
 var update = flag.Bool("update", false, "rewrite the license files in "+pythonDir)
 
 // A wheel can only take license files from its project's directory, so they are committed there.
 func TestLicenseFilesAreCurrent(t *testing.T) {
-	const root = "../.."
-	license, err := os.ReadFile(filepath.Join(root, "LICENSE"))
+	license, err := os.ReadFile(filepath.Join(checkout, "LICENSE"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	thirdParty, err := notices(root, "./cmd/fakekafka", targets)
+	thirdParty, err := notices(checkout, "./cmd/fakekafka", targets, usePins)
 	if err != nil {
 		t.Fatal(err)
 	}
 	for name, want := range map[string][]byte{"LICENSE": license, noticesFile: thirdParty} {
-		file := filepath.Join(root, pythonDir, name)
+		file := filepath.Join(checkout, pythonDir, name)
 		if *update {
 			if err := os.WriteFile(file, want, 0o666); err != nil {
 				t.Fatal(err)

@@ -22,6 +22,10 @@ const (
 	projectURL = "https://github.com/fakekafka/fakekafka"
 	summary    = "A Kafka broker for tests and local development"
 	pythonDir  = "clients/python"
+
+	// pinsFile has the dependency versions of the command. hatch_build.py in pythonDir uses it too.
+	pinsFile = "tools/dist/pins.mod"
+	usePins  = "-modfile=" + pinsFile // for a Go command at the top of the checkout
 )
 
 // target is a platform that gets an archive and a wheel. Linux also gets an image.
@@ -165,8 +169,7 @@ func (r *release) readCheckout(versionName string) error {
 	return err
 }
 
-// run returns the standard output of a command. Go commands use the dependency versions in go.mod
-// and no cgo.
+// run returns the standard output of a command. Go commands use neither the workspace nor cgo.
 func run(dir string, env []string, name string, args ...string) ([]byte, error) {
 	var stderr bytes.Buffer
 	cmd := exec.Command(name, args...)
