@@ -354,3 +354,21 @@ func TestStopRespondsToWaitingJoin(t *testing.T) {
 		})
 	}
 }
+
+func TestConfigAcceptsContainerSettings(t *testing.T) {
+	t.Parallel()
+	const id = "AAECAwQFBgcICQoLDA0ODw"
+	k := fakekafka.Start(t, fakekafka.Config("cluster.id", id),
+		fakekafka.Config("confluent.license.topic.replication.factor", "1"),
+		fakekafka.Config("rest.bootstrap.servers", "kafka:9092"),
+		fakekafka.Config("schema.registry.url", "http://registry:8081"))
+	metadata := dialRaw(t, k, "admin").Do(&kmsg.MetadataRequest{Version: 9}).(*kmsg.MetadataResponse)
+	require.Equal(t, id, *metadata.ClusterID)
+
+	for _, misspelled := range []string{"clusterid", "num.partition", "zookeeper.conect", "producer.id.expiration"} {
+		_, err := fakekafka.New(fakekafka.Config(misspelled, "1"))
+		require.ErrorContains(t, err, misspelled)
+	}
+	_, err := fakekafka.New(fakekafka.Config("cluster.id", ""))
+	require.ErrorContains(t, err, "1 to 255 bytes")
+}

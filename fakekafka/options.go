@@ -9,6 +9,7 @@ import (
 	"github.com/fakekafka/fakekafka/assignors"
 	"github.com/fakekafka/fakekafka/internal/broker/metadata"
 	"github.com/fakekafka/fakekafka/internal/core"
+	"github.com/fakekafka/fakekafka/internal/kafka/config"
 	"github.com/fakekafka/fakekafka/internal/kafka/listener"
 )
 
@@ -85,8 +86,17 @@ func Racks(racks ...string) Option {
 // Config sets a broker config by its Kafka name, such as
 // Config("group.consumer.session.timeout.ms", "45000"). An unknown name or invalid value is an
 // error. A Kafka config that has no effect in fakekafka is accepted and logged once.
+//
+// So that a container's settings carry over, "cluster.id" has the effect of [ClusterID], and names
+// that start with "confluent.", "rest." or "schema.registry." are ignored.
 func Config(name, value string) Option {
+	if name == "cluster.id" {
+		return ClusterID(value)
+	}
 	return core.Option(func(o *core.Options) error {
+		if config.IsVendorSetting(name) {
+			return nil
+		}
 		if _, twice := o.Broker.Config[name]; twice {
 			return fmt.Errorf("Config(%q): set twice", name)
 		}

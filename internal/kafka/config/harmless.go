@@ -30,13 +30,19 @@ func IsTuning(name string) bool {
 // IsInfrastructure reports whether a name that Kafka 4 does not know configures ZooKeeper, the
 // controllers, the JVM, a vendor's extension, an image's scripts or the clients in its container.
 func IsInfrastructure(name string) bool {
-	return Matches(name, "zookeeper.*", "controller.*", "kraft.*", "enable.kraft", "initial.controllers", "inter.broker.*",
+	return IsVendorSetting(name) || Matches(name, "zookeeper.*", "controller.*", "kraft.*", "enable.kraft", "initial.controllers", "inter.broker.*",
 		"broker.id.generation.enable", "reserved.broker.max.id", "log.message.format.version", "control.plane.listener.name",
-		"opts", "*.opts", "*jmx*", "*log4j*", "debug", "home", "version", "confluent.*", "rest.*", "schema.registry.*",
+		"opts", "*.opts", "*jmx*", "*log4j*", "debug", "home", "version",
 		"*.command", "skip.kraft.*", "mounted.conf.dir", "extra.flags", "*ssl.*.filename", "*ssl.*.credentials",
 		"java.security.auth.login.config", "client.listener.name", "client.sasl.*", "producer.*", "consumer.*",
 		"max.request.size", "max.partition.fetch.bytes", "bootstrap.servers", "security.protocol", "sasl.mechanism",
 		"service.host", "service.port*", "port.*.tcp*") // Kubernetes sets them for a service named kafka
+}
+
+// IsVendorSetting reports whether a name configures Confluent's extensions, REST proxy or schema
+// registry. No setting of Apache Kafka has such a prefix, so the name is not a misspelling of one.
+func IsVendorSetting(name string) bool {
+	return Matches(name, "confluent.*", "rest.*", "schema.registry.*")
 }
 
 // IsLegacyAddress reports whether a setting is one of those that listeners replaced in Kafka 3.0.
