@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
@@ -79,6 +80,31 @@ func TestRunPrintsTheAssignmentAfterManyCommits(t *testing.T) {
 	p.await("earlier commit events omitted")
 	p.await("assigned orders 0")
 	p.await("committed orders 0 at 299")
+}
+
+func TestRunKeepsTheSummaryInView(t *testing.T) {
+	t.Parallel()
+	for _, level := range []string{"error", "debug"} {
+		p := startChild(t, nil, "-topic", "orders", "-log-level", level)
+		admin := kadm.NewClient(p.client())
+		var offsets kadm.Offsets
+		offsets.AddOffset("orders", 0, 0, -1)
+		for i := range 40 {
+			require.NoError(t, admin.CommitAllOffsets(t.Context(), fmt.Sprintf("group-%02d", i), offsets))
+			_, err := admin.ListTopics(t.Context(), fmt.Sprintf("absent-%02d", i))
+			require.NoError(t, err)
+		}
+		require.Equal(t, 7, p.exitChild(7))
+		p.await("-log-level debug")
+		log, report, _ := strings.Cut(p.log(), "exited with code 7")
+		require.Less(t, strings.Count(report, "\n"), 30, report)
+		require.Regexp(t, `(?s)group-39.*diagnosis: .*absent-.*and \d+ more`, report)
+		require.NotContains(t, report, "group-00")
+		if level == "debug" {
+			require.Contains(t, log, "group-00")
+			require.Contains(t, log, "absent-20")
+		}
+	}
 }
 
 func TestRunErrors(t *testing.T) {

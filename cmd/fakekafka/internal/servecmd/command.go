@@ -2,7 +2,6 @@ package servecmd
 
 import (
 	"errors"
-	"fmt"
 	"io/fs"
 	"os"
 	"os/exec"
@@ -14,10 +13,7 @@ import (
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/console"
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/program"
 	"github.com/fakekafka/fakekafka/cmd/fakekafka/internal/server"
-	"github.com/fakekafka/fakekafka/fakekafka"
-	"github.com/fakekafka/fakekafka/internal/core"
 	"github.com/fakekafka/fakekafka/internal/schemas"
-	"github.com/fakekafka/fakekafka/internal/text/display"
 )
 
 // Exit codes of "fakekafka run", as in a shell.
@@ -26,8 +22,6 @@ const (
 	exitNotFound  = 127
 	exitSignaled  = 128 // plus the signal's number
 )
-
-const maxTimelineRows = 200
 
 // runCommand runs the command of "fakekafka run" and returns its exit code. The broker keeps
 // running after a signal, so that the command can commit and leave its groups.
@@ -97,30 +91,5 @@ func waitForwarding(cmd *exec.Cmd, signals <-chan os.Signal, witness *groupWitne
 				_ = cmd.Process.Signal(sig) // it may just have exited
 			}
 		}
-	}
-}
-
-// reportFailure prints the end of the timeline, and the diagnoses.
-func (s *session) reportFailure(of *server.Server, wasReset bool, code int) {
-	k, w := of.Cluster(), s.Stderr
-	lines := strings.Split(strings.TrimRight(core.Of(k).Timeline("", maxTimelineRows), "\n"), "\n")
-	var hints []string
-	rejected := false
-	for _, d := range k.Diagnoses() {
-		hints = append(hints, d.Message)
-		rejected = rejected || d.Kind == fakekafka.DiagnosisRejectedConnection
-	}
-	if !wasReset && !rejected && k.Requests(fakekafka.AnyAPI).Count() == 0 {
-		hints = append(hints, "no client sent a request; does the command read KAFKA_BOOTSTRAP_SERVERS? For a fixed port or another variable, see docs/replace-container.md")
-	}
-	if s.JSON {
-		of.Log.Error("the command failed", "exit_code", code, "timeline", lines, "diagnoses", hints)
-		return
-	}
-	s.Log.Flush()
-	heading := of.Named(fmt.Errorf("the command exited with code %d", code))
-	fmt.Fprintf(w, "\nfakekafka: %s\n%s\n", display.OneLine(heading.Error()), strings.Join(lines, "\n"))
-	for _, hint := range hints {
-		fmt.Fprintln(w, "diagnosis:", hint)
 	}
 }

@@ -31,8 +31,8 @@ Examples:
 `
 
 const runIntro = `fakekafka run starts a broker on a free port, runs a command, and stops the
-broker when the command exits. If the command fails, it prints the timeline and
-the likely mistakes.
+broker when the command exits. If the command fails, it prints the end of the
+timeline and the likely mistakes.
 
 Usage:
   fakekafka run [flags] -- COMMAND
