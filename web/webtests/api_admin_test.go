@@ -1,7 +1,9 @@
 package webtests
 
 import (
+	"fmt"
 	"net"
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -62,6 +64,34 @@ func testBrokers(t *testing.T) {
 	b.act("brokers/2/start")
 	b.act("brokers/1/start")
 	require.NoError(t, b.client().ProduceSync(t.Context(), &kgo.Record{Topic: "orders"}).FirstErr())
+}
+
+func testMoveLeader(t *testing.T) {
+	t.Parallel()
+	b := start(t, "-brokers", "2", "-topic", "orders:2")
+	const path = "topics/orders/leader"
+	for _, leader := range []int32{1, 2, 2} {
+		topic := b.post(path, fmt.Sprintf(`{"partition":1,"broker":%d}`, leader))
+		require.EqualValues(t, leader, topic.Get("partitions.1.leader").Int())
+		metadata, err := kmsg.NewPtrMetadataRequest().RequestWith(t.Context(), b.client())
+		require.NoError(t, err)
+		i := slices.IndexFunc(metadata.Topics, func(t kmsg.MetadataResponseTopic) bool { return *t.Topic == "orders" })
+		require.Equal(t, leader, metadata.Topics[i].Partitions[1].Leader)
+	}
+	for body, want := range map[string]string{
+		`{"broker":1}`:                        "required",
+		`{"partition":1}`:                     "required",
+		`{"partition":2,"broker":1}`:          "from 0 to 1",
+		`{"partition":-1,"broker":1}`:         "from 0 to 1",
+		`{"partition":1,"broker":3}`:          "no broker 3",
+		`{"partition":1,"broker":4294967297}`: "broker",
+	} {
+		require.Contains(t, b.send(400, "POST", path, body), want)
+	}
+	b.send(404, "POST", "topics/absent/leader", `{"partition":0,"broker":1}`)
+	b.act("brokers/1/stop")
+	require.Contains(t, b.send(409, "POST", path, `{"partition":1,"broker":1}`), "not running")
+	require.Equal(t, "2", b.get("topics/orders", "partitions.1.leader"))
 }
 
 func testRecordCounts(t *testing.T) {

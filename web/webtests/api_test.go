@@ -35,6 +35,7 @@ func TestAPI(t *testing.T) {
 	}
 	t.Run("schemas", testSchemas)
 	t.Run("brokers", testBrokers)
+	t.Run("leader", testMoveLeader)
 	t.Run("counts", testRecordCounts)
 	t.Run("reset", testReset)
 	t.Cleanup(func() {

@@ -49,6 +49,11 @@ class Topic:
         """Delete the topic."""
         self._api.call("DELETE", self._path)
 
+    def move_leader(self, partition: int, broker: int) -> None:
+        """Make the running broker with this ID the leader of a partition."""
+        body = {"partition": partition, "broker": broker}
+        self._api.call("POST", self._path + "/leader", body)
+
     def produce(
         self,
         *values: Data | None,

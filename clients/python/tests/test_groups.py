@@ -199,6 +199,20 @@ def test_stop_and_start_a_broker(kafka: Broker) -> None:
     until(lambda: set(producer.list_topics(timeout=LONG).brokers) == {first, second})
 
 
+@pytest.mark.fakekafka("-brokers", 2)
+def test_move_leader(kafka: Broker) -> None:
+    orders, producer = kafka.topic("orders"), Producer(kafka.confluent_config("p"))
+    for broker in (2, 1, 2):
+        orders.move_leader(0, broker)
+        producer.produce("orders", str(broker))
+        assert producer.flush(LONG) == 0
+        topic = producer.list_topics(timeout=LONG).topics["orders"]
+        assert topic.partitions[0].leader == broker
+    orders.assert_records("2", "1", "2")
+    with pytest.raises(ValueError, match="there is no broker 3"):
+        orders.move_leader(0, 3)
+
+
 def test_lockstep_keeps_an_evicted_member_out(kafka: Broker) -> None:
     group = kafka.group("billing")
     group.lockstep()

@@ -243,6 +243,25 @@ paths:
       responses:
         "200": {$ref: "#/components/responses/Topic"}
         4XX: {$ref: "#/components/responses/Error"}
+  /api/v1/topics/{topic}/leader:
+    parameters: [{$ref: "#/components/parameters/Topic"}]
+    post:
+      operationId: moveLeader
+      summary: Make a running broker the leader of a partition
+      description: The leader epoch increases. If the broker already leads the partition, nothing changes.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [partition, broker]
+              properties:
+                partition: {type: integer, minimum: 0}
+                broker: {type: integer, description: The ID of the new leader.}
+      responses:
+        "200": {$ref: "#/components/responses/Topic"}
+        4XX: {$ref: "#/components/responses/Error"}
   /api/v1/topics/{topic}/configs:
     parameters: [{$ref: "#/components/parameters/Topic"}]
     get:

@@ -2,8 +2,10 @@ package api
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/core"
@@ -141,6 +143,31 @@ func (s *server) growTopic(r *http.Request) (any, error) {
 		if err := t.AddPartitions(body.Count - has); err != nil {
 			return nil, conflict(err)
 		}
+	}
+	return s.getTopic(r)
+}
+
+func (s *server) moveLeader(r *http.Request) (any, error) {
+	var body struct {
+		Partition *int32 `json:"partition"`
+		Broker    *int32 `json:"broker"`
+	}
+	info, err := s.topic(r)
+	if err := cmp.Or(err, decode(r, &body)); err != nil {
+		return nil, err
+	}
+	if body.Partition == nil || body.Broker == nil {
+		return nil, errors.New(`partition and broker are required, as in {"partition": 0, "broker": 2}`)
+	}
+	partition, broker := *body.Partition, int(*body.Broker)
+	if partition < 0 || int(partition) >= len(info.Partitions) {
+		return nil, fmt.Errorf("partition must be from 0 to %d", len(info.Partitions)-1)
+	}
+	if ids := s.k.NodeIDs(); !slices.Contains(ids, broker) {
+		return nil, fmt.Errorf("there is no broker %d; the IDs are %v", broker, ids)
+	}
+	if err := s.k.Topic(info.Name).MoveLeader(partition, broker); err != nil {
+		return nil, conflict(err)
 	}
 	return s.getTopic(r)
 }
