@@ -174,13 +174,17 @@ func TestAdviceOnVersions(t *testing.T) {
 		"rules out; lower the Kafka version":     produces(fk.MaxVersion(fk.Produce, 7), 9, 7),
 		"does not have; lower the Kafka version": produces(fk.Version("2.8"), 11, 9),
 		"assumes to 0.11 or later":               produces(fk.Version("3.9"), 2, 3),
-		"set its broker version to 2.1 or newer": produces(fk.Version("4.3"), 2, 7),
+		"assumes to 2.1 or later":                produces(fk.Version("4.3"), 2, 7),
 		"or raise the limit":                     sends(metadata, fk.MaxVersion(fk.Metadata, 9), fk.MaxVersion(fk.Metadata, 12)),
 		"raise fakekafka.Version":                sends(metadata, fk.Version("2.8"), fk.Version("3.9")),
 		`it needs "consumer" in`:                 sends(joins("consumer"), protocols("classic"), protocols("classic,consumer"), topic),
 		`and "streams" in`:                       sends(joins("streams"), protocols("classic"), protocols("classic,streams"), topic),
 		"group.share.enable=true": sends(joins("share"),
 			fk.Config("group.share.enable", "false"), fk.Config("group.share.enable", "true"), fk.Version("4.1"), topic),
+		"set its broker version to 2.1 or newer": func(x *adviceRun) {
+			current := fk.Version("4.3")
+			sends(&kmsg.OffsetFetchRequest{Version: ifFixed[int16](x, 5, 0), Group: "g"}, current, current)(x)
+		},
 		"set the request's version to 1 or later": func(x *adviceRun) {
 			old := fk.Version("3.9")
 			sends(&kmsg.OffsetFetchRequest{Version: ifFixed[int16](x, 1, 0), Group: "g"}, old, old)(x)

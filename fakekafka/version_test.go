@@ -67,6 +67,24 @@ func TestUnservedOldRequestsNameTheClientSetting(t *testing.T) {
 	}
 }
 
+func TestOldProduceNamesNoSettingThatCannotHelp(t *testing.T) {
+	t.Parallel()
+	for _, release := range []string{"3.9", "4.3"} {
+		for client, mayHaveSetting := range map[string]bool{"app@host (github.com/segmentio/kafka-go)": false, "app": true} {
+			k := fk.Start(t, fk.Version(release), fk.Topic("o", 1))
+			dialRaw(t, k, client).requireDisconnect(versioned(produceTo(t, "o", 0), 2))
+			require.Len(t, k.Diagnoses(), 1)
+			text := k.Diagnoses()[0].Message
+			require.Contains(t, text, "no setting of fakekafka enables its message format")
+			if mayHaveSetting {
+				require.Regexp(t, `if the client has a setting.*api.version.request=true`, text)
+			} else {
+				require.NotContains(t, text, "Config.Version")
+			}
+		}
+	}
+}
+
 // ListOffsets v0 selects segments by the time of their last append.
 func TestListOffsetsV0ByTime(t *testing.T) {
 	t.Parallel()

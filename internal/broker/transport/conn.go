@@ -133,7 +133,7 @@ func (c *Conn) end(err error) {
 	var bad badInput
 	isRetry := errors.Is(err, memguard.ErrFull) && !c.server.set.Journal.Retries.IsNew(c.ClientID()+" out of memory")
 	if errors.As(err, &bad) && !isRetry {
-		c.server.set.Log.Warn("bad request, connection closed", "client", c.ClientID(), "remote", c.nc.RemoteAddr().String(), "reason", err.Error()+remedy(err))
+		c.server.set.Log.Warn("bad request, connection closed", "client", c.ClientID(), "remote", c.nc.RemoteAddr().String(), "reason", err.Error()+c.remedy(err))
 	}
 	switch why := concurrent.Load(&c.closeAfterResponse); {
 	case concurrent.Load(&c.reason) != nil: // already closed, with a reason

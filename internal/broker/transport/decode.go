@@ -75,15 +75,6 @@ type badInput struct{ error }
 
 func (e badInput) Unwrap() error { return e.error }
 
-// remedy returns advice about a bad request, as a suffix for the log message, or "".
-func remedy(err error) string {
-	var u *wire.UnsupportedError
-	if errors.As(err, &u) && u.TooOld() {
-		return ". Apache Kafka 4 serves no version older than that either (KIP-896): update the client (sarama: to 1.41 or newer), or set its broker version to 2.1 or newer (sarama: Config.Version)"
-	}
-	return ""
-}
-
 // MayWait reports whether requests of an API may be parked for long.
 func MayWait(k wire.Key) bool {
 	switch k {

@@ -1,6 +1,7 @@
 package transport
 
 import (
+	"errors"
 	"fmt"
 
 	"github.com/fakekafka/fakekafka/internal/broker/protocol"
@@ -36,19 +37,49 @@ func (c *Conn) parseHeader(frame []byte) (body []byte, err error) {
 func (c *Conn) headerError(err error) error {
 	h, release := &c.header, c.server.set.release
 	if !release.Before(4, 0) || !wire.OldMessageFormat(h.Key, h.Version) {
-		if advice := remedy(err); advice != "" {
+		if advice := c.remedy(err); advice != "" {
 			c.noteRejection("was disconnected: " + err.Error() + advice) // end logs the error
 		}
 		return badInput{err}
 	}
 	c.Diagnose(fmt.Sprintf("sent %s v%d, which uses message format v0 or v1; Kafka %s supports these formats, but fakekafka does not; %s",
-		h.Key, h.Version, release, RaiseClientVersion))
+		h.Key, h.Version, release, c.oldFormatAdvice()))
 	return NoResponse("the request uses message format v0 or v1")
 }
 
+// remedy returns advice about a bad request, as a suffix for the log message, or "".
+func (c *Conn) remedy(err error) string {
+	const asKafka = ". Apache Kafka 4 serves no version older than that either (KIP-896): "
+	var u *wire.UnsupportedError
+	switch {
+	case !errors.As(err, &u) || !u.TooOld():
+		return ""
+	case wire.OldMessageFormat(u.Key, u.Version):
+		return asKafka + c.oldFormatAdvice()
+	}
+	return asKafka + "update the client (sarama: to 1.41 or newer), or set its broker version to 2.1 or newer (sarama: Config.Version)"
+}
+
+// oldFormatAdvice is for a client that uses message format v0 or v1. Many such clients have no
+// other format and no setting for it.
+func (c *Conn) oldFormatAdvice() string {
+	const update = "update the client or replace it, because no setting of fakekafka enables its message format"
+	if library := c.Session.Library(c.header.ClientID); library != nil && library.AlwaysNegotiates() {
+		return update
+	}
+	needed := "2.1"
+	if c.server.set.release.ServesLegacy() {
+		needed = "0.11"
+	}
+	return update + "; if the client has a setting for it, raise the Kafka version that it assumes to " +
+		needed + " or later " + versionSettings
+}
+
+const versionSettings = "(sarama: Config.Version; kafka-python: api_version; librdkafka: api.version.request=true)"
+
 // RaiseClientVersion is the advice for a client whose requests are too old for every release.
 const RaiseClientVersion = "raise the Kafka version that the client assumes to 0.11 or later " +
-	"(sarama: Config.Version; kafka-python: api_version; librdkafka: api.version.request=true), or update the client"
+	versionSettings + ", or update the client"
 
 func (ns *Servers) apiVersionsUnsupported() protocol.Response {
 	_, maxVersion, _ := ns.release.Advertised(wire.ApiVersions)

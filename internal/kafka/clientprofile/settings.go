@@ -1,6 +1,7 @@
 package clientprofile
 
 import (
+	"slices"
 	"strings"
 )
 
@@ -58,6 +59,11 @@ func libraryWithDefaultID(id string) string {
 func (l *Library) ShortName() string {
 	name, _, _ := strings.Cut(l.Name, " ")
 	return name
+}
+
+// AlwaysNegotiates reports whether the library has no setting for the Kafka version that it assumes.
+func (l *Library) AlwaysNegotiates() bool {
+	return slices.Contains([]string{"Java", "kafka-go", "KafkaJS"}, l.Name)
 }
 
 // Has reports whether the library is known, and has a trait of its own.
