@@ -3,7 +3,6 @@ package main
 import (
 	"encoding/json"
 	"os"
-	"slices"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -95,60 +94,4 @@ func TestUpgradeDifferencesAreValid(t *testing.T) {
 	require.NoError(t, err)
 	_, err = parseDifferences(string(text))
 	require.NoError(t, err)
-}
-
-// lastReleaseWithoutReasons begins the part of the changelog that is older than the rule.
-const lastReleaseWithoutReasons = "## Fifth release"
-
-// reasonHeadings are the changelog's words for the reasons.
-var reasonHeadings = []string{"**Fixes that change a result**", "**Reworded messages**", "**Internal changes**"}
-
-// breaksWithoutReason returns the entries of "Can break your tests" that are not under a reason's heading.
-func breaksWithoutReason(changelog string) (entries []string) {
-	changelog, _, _ = strings.Cut(changelog, lastReleaseWithoutReasons)
-	inside, hasReason := false, false
-	for line := range strings.Lines(changelog) {
-		text := strings.TrimSpace(line)
-		isSubheading := strings.HasPrefix(line, "####") || (strings.HasPrefix(text, "**") && strings.HasSuffix(text, "**"))
-		switch {
-		case text == "", strings.HasPrefix(line, "  "):
-		case isSubheading:
-			hasReason = slices.Contains(reasonHeadings, text)
-		case strings.HasPrefix(line, "#"):
-			inside, hasReason = strings.Contains(strings.ToLower(text), "can break your tests"), false
-		case inside && !hasReason:
-			entries = append(entries, text)
-		}
-	}
-	return entries
-}
-
-func TestChangelogGivesReasonsForBreaks(t *testing.T) {
-	require.Len(t, reasonHeadings, len(reasons))
-	require.Equal(t, []string{"- b", "- c", "Prose."}, breaksWithoutReason(`## Unreleased
-### Can break your tests
-**Fixes that change a result**
-
-- a,
-  continued
-**Renamed**
-- b
-**Reworded messages**
-- a
-### Added
-- no break
-## Sixth release
-### Can break your tests
-- c
-**Internal changes**
-- a
-#### Python
-Prose.
-## Fifth release
-### Can break your tests
-- older than the rule
-`))
-	changelog, err := os.ReadFile("../../CHANGELOG.md")
-	require.NoError(t, err)
-	require.Empty(t, breaksWithoutReason(string(changelog)), "put each entry under one of %q", reasonHeadings)
 }

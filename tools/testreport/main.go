@@ -1,6 +1,6 @@
 // Command testreport reads the output of go test -json and prints what a
-// person wants to see of it: one line a package, the output of what failed, and
-// every skip by name with its reason.
+// person wants to see of it: one line a package, the output of what failed,
+// every skip by name with its reason, and the ten slowest tests.
 //
 //	go test -json ./... | testreport [-counts FILE] [-allow RE] [-differences FILE] [-junit DIR]
 //
@@ -47,6 +47,7 @@ type report struct {
 	output  map[string][]string // by package and test, until its end
 	inside  map[string]int      // failed tests of a package
 	started map[string]int      // tests of a package that ended
+	ended   []event             // the last event of each test and subtest
 
 	differences map[string]string // the reasons of the tests that must fail, until their end
 	differed    []string          // those that have failed
@@ -78,6 +79,7 @@ func main() {
 		exitOn(r.readJUnit(os.DirFS(*junit)))
 	}
 	r.endDifferences()
+	r.printSlowest()
 	fmt.Printf("%d passed, %d failed, %d skipped\n", r.passed, r.failed, r.skipped)
 	if *counts != "" {
 		f, err := os.OpenFile(*counts, os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0o644)
@@ -147,6 +149,7 @@ func (r *report) add(ev event) {
 
 func (r *report) endTest(ev event, key string) {
 	r.started[ev.Package]++
+	r.ended = append(r.ended, ev)
 	if r.endListed(ev, key) {
 		return
 	}

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"fmt"
 	"regexp"
 	"strings"
 	"testing"
@@ -56,4 +57,19 @@ go: a line of the go command itself
 allowed skips: 1, not on this broker
 `, out.String())
 	require.Equal(t, []int{1, 3, 2}, []int{r.passed, r.failed, r.skipped})
+}
+
+func TestSlowest(t *testing.T) {
+	var out strings.Builder
+	r := newReport(&out)
+	for i := range 12 {
+		r.add(event{Action: "pass", Package: "a", Test: fmt.Sprint("Test", i), Elapsed: float64(i)})
+	}
+	r.add(event{Action: "pass", Package: "a", Test: "Test0/parallel", Elapsed: 60})
+	r.add(event{Action: "pass", Package: "a", Test: "Test11/serial", Elapsed: 10.5})
+	r.printSlowest()
+	lines := strings.Split(strings.TrimSpace(out.String()), "\n")
+	require.Len(t, lines, 10)
+	require.Equal(t, []string{"slowest   60.0s a Test0/parallel", "slowest   11.0s a Test11", "slowest   10.0s a Test10"}, lines[:3])
+	require.Equal(t, "slowest    3.0s a Test3", lines[9])
 }
