@@ -160,11 +160,7 @@ func TestGroupLife(t *testing.T) {
 			t.Run("scale", func(t *testing.T) { scale(newLife(t, kind, "orders-eu")) })
 			t.Run("crash", func(t *testing.T) { crash(newLife(t, kind, "orders-eu")) })
 			t.Run("rolling restart", func(t *testing.T) { rollingRestart(newLife(t, kind, "orders-eu")) })
-			// franz-go 1.22.3 leaves with epoch -2 but without its instance id. Apache Kafka refuses that, too ("InstanceId can't be
-			// null."), so that nobody gets its place before the session is over.
-			if kind.name != "franz-go KIP-848" {
-				t.Run("rolling restart of static members", func(t *testing.T) { staticRestart(newLife(t, kind, "orders-eu")) })
-			}
+			t.Run("rolling restart of static members", func(t *testing.T) { staticRestart(newLife(t, kind, "orders-eu")) })
 			if kind.name == "librdkafka KIP-848" { // it waits a second for the answer of a heartbeat, others at least ten
 				t.Run("late answer", func(t *testing.T) { lateAnswer(newLife(t, kind, "orders-eu")) })
 			}

@@ -10,7 +10,6 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
-	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/groups"
@@ -54,7 +53,6 @@ func takeOverOfClosed(l *life) {
 		l.joinAs("one", "pod-1")
 		l.takenOver("one")
 		l.leave("one")
-		l.releases("pod-1")
 		l.joinAs("two", "pod-1")
 		l.takenOver("two")
 
@@ -111,24 +109,6 @@ func takeOverOfHanging(l *life) {
 		return nil
 	}))
 	l.takenOver("two")
-}
-
-// releases says what franz-go 1.22.3 means to say when it leaves as a static member of a consumer group: it forgets its instance id, which is refused.
-func (l *life) releases(instance string) {
-	l.Helper()
-	if l.kind.name != "franz-go KIP-848" {
-		return
-	}
-	cl, err := kgo.NewClient(kgo.SeedBrokers(l.k.Bootstrap()), kgo.ClientID("one"))
-	require.NoError(l, err)
-	defer cl.Close()
-	m, err := l.g.Member(instance).State()
-	require.NoError(l, err)
-	req := kmsg.NewPtrConsumerGroupHeartbeatRequest()
-	req.Group, req.MemberID, req.InstanceID, req.MemberEpoch = l.g.ID(), m.ID, &instance, -2
-	resp, err := req.RequestWith(l.ctx, cl)
-	require.NoError(l, err)
-	require.Zero(l, resp.ErrorCode)
 }
 
 // described is the client id that an administrator is shown.

@@ -1,6 +1,7 @@
 package storage
 
 import (
+	"context"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -13,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/fakekafka/fakekafka/internal/backend"
 	"github.com/fakekafka/fakekafka/internal/broker"
@@ -72,16 +74,35 @@ func TestFullDiskRejectsWritesUntilTopicIsDeleted(t *testing.T) {
 	require.Len(t, k.Group("g").State().Members, 1)
 }
 
+// onEndTxnRetry calls do when the client has read the response to a repeated EndTxn. franz-go
+// repeats a failed EndTxn until its context ends, regardless of RequestRetries.
+type onEndTxnRetry struct {
+	responses atomic.Int32
+	do        func()
+}
+
+func (h *onEndTxnRetry) OnBrokerE2E(_ kgo.BrokerMetadata, key int16, _ kgo.BrokerE2E) {
+	if kmsg.Key(key) != kmsg.EndTxn {
+		return
+	}
+	responses := h.responses.Add(1)
+	if responses > 1 {
+		h.do()
+	}
+}
+
 func TestTransactionStaysAtomicWhenWriteFails(t *testing.T) {
 	for failing, want := range map[string][]string{"__transaction_state": nil, "b-0": {"v"}} {
 		var full atomic.Bool
 		dir, ctx := t.TempDir(), bounded(t)
 		addr := startOnDisk(t, dir, func(file string, _ int) bool { return !full.Load() || !strings.Contains(file, failing) })
-		cl := connect(t, addr, kgo.TransactionalID("txn"), kgo.RequestRetries(3))
+		ending, giveUp := context.WithCancel(ctx)
+		defer giveUp()
+		cl := connect(t, addr, kgo.TransactionalID("txn"), kgo.WithHooks(&onEndTxnRetry{do: giveUp}))
 		require.NoError(t, cl.BeginTransaction())
 		require.NoError(t, cl.ProduceSync(ctx, record("a", "v"), record("b", "v")).FirstErr())
 		full.Store(true)
-		err := cl.EndTransaction(ctx, kgo.TryCommit)
+		err := cl.EndTransaction(ending, kgo.TryCommit)
 		require.Equal(t, want != nil, err == nil, "%s: %v", failing, err)
 
 		k := start(t, snapshot(t, dir))
