@@ -77,7 +77,9 @@ func TestNoFaultLeavesASessionTimeout(t *testing.T) {
 	long.Only(t)
 	t.Parallel()
 	for name, opts := range map[string][]kgo.Opt{
-		"classic": nil, "static": {kgo.InstanceID("one")}, "consumer": {kgo.ServerSideBalancer()},
+		"classic": nil, "static": {kgo.InstanceID("one")},
+		// In franz-go 1.22.5, Close dials a broker's old address until the retry timeout.
+		"consumer": {kgo.ServerSideBalancer(), kgo.RetryTimeout(10 * time.Second)},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := consuming(func(*fakekafka.Cluster) {}, opts...)

@@ -9,7 +9,7 @@ import (
 
 // Transactional forwards every record exactly once. opts must include a transactional ID.
 func Transactional(ctx context.Context, opts ...kgo.Opt) error {
-	// With the default, cooperative balancer, a member that is evicted while it rejoins keeps its
+	// Before franz-go 1.22.4, a cooperative member that is evicted while it rejoins keeps its
 	// positions. It would then repeat the records that another member has forwarded since.
 	eager := kgo.Balancers(kgo.StickyBalancer())
 	session, err := kgo.NewGroupTransactSession(consumerOptions(opts, eager, kgo.FetchIsolationLevel(kgo.ReadCommitted()))...)

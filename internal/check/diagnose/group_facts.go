@@ -11,7 +11,8 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker/transport"
 )
 
-// groupFacts is a snapshot of a group and its clients, from which all of its causes are derived.
+// groupFacts is a snapshot of a group and its clients. The causes that concern its input also read
+// the running broker.
 type groupFacts struct {
 	Group
 	state    groups.State
