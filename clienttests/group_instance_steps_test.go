@@ -18,6 +18,7 @@ import (
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/groups"
 	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
 )
 
 // service is a supervised process with franz-go members, which have the client IDs "0", "1" and so on.
@@ -92,6 +93,7 @@ func ownersOf(g *fakekafka.Group) map[string][]int32 {
 }
 
 func TestLeaveTogetherMakesAStopOneStep(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	for name, strategy := range serviceStrategies {
 		t.Run(name, func(t *testing.T) {
@@ -319,6 +321,7 @@ func TestProcessOfAnotherGroupDelaysNoClient(t *testing.T) {
 
 // The features that a test of instances uses, all at once. Each instance has two members in each of two groups.
 func TestInstancesOfTwoGroupsInASecureScope(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	eachClient(t, goMatrixClients(), func(t *testing.T, c matrixClient) {
 		shared := fakekafka.Start(t, fakekafka.Brokers(2), fakekafka.TLS(nil), fakekafka.DataDir(t.TempDir()), fakekafka.WaitLimit(time.Minute))

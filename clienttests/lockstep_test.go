@@ -76,6 +76,7 @@ func TestWaitingJavaClientSeesNoError(t *testing.T) {
 
 // The other features that a rebalance test uses, all at once.
 func TestLockstepWithProcessesInASecureScope(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	eachClient(t, goMatrixClients(), func(t *testing.T, c matrixClient) {
 		shared := fakekafka.Start(t, fakekafka.TLS(nil), fakekafka.DataDir(t.TempDir()), fakekafka.WaitLimit(time.Minute))

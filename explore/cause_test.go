@@ -17,6 +17,7 @@ import (
 	"github.com/fakekafka/fakekafka/explore"
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
 	"github.com/fakekafka/fakekafka/internal/testkit/rawclient"
 	"github.com/fakekafka/fakekafka/partitionlog"
 )
@@ -417,6 +418,7 @@ func (c causeCase) test(t *testing.T) {
 }
 
 func TestCauses(t *testing.T) {
+	long.Only(t)
 	atLeastOnce, exactlyOnce := explore.Promise{Guarantee: explore.AtLeastOnce}, explore.Promise{Guarantee: explore.ExactlyOnce}
 	ordered, lastPerKey := explore.Promise{Guarantee: explore.OrderPerKey}, explore.Promise{Guarantee: explore.LastPerKey}
 	var results []fakekafka.Record

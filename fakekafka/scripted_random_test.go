@@ -15,9 +15,10 @@ import (
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
 )
 
-var randomScenarios = flag.Int("random-scenarios", 50, "seeds of TestRandomScenarioRepeats")
+var randomScenarios = flag.Int("random-scenarios", long.Count(5, 50), "seeds of TestRandomScenarioRepeats")
 
 // Each subtest is named after its seed. The bubble keeps a slow machine from reaching the limits that
 // use real time, and its goroutines still race.

@@ -12,6 +12,7 @@ import (
 
 	"github.com/fakekafka/fakekafka/fakekafka"
 	"github.com/fakekafka/fakekafka/internal/testkit/faketb"
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
 )
 
 var startTime = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
@@ -345,7 +346,7 @@ func runScenario(t *testing.T, seed uint64, m fakekafka.Member) string {
 func scenarioRuns(t *testing.T) int {
 	s := os.Getenv("FAKEKAFKA_SCENARIOS")
 	if s == "" {
-		return 20
+		return long.Count(3, 20)
 	}
 	n, err := strconv.Atoi(s)
 	require.NoError(t, err)

@@ -1,3 +1,5 @@
+//go:build long || e2e
+
 // Package assertions checks the group assertions against what real clients receive and commit.
 package assertions
 

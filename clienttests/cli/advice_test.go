@@ -1,3 +1,5 @@
+//go:build long || e2e
+
 package cli
 
 import (

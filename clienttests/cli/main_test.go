@@ -1,3 +1,5 @@
+//go:build long || e2e
+
 // Package cli tests the built fakekafka command with a real client.
 package cli
 
@@ -20,12 +22,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/fakekafka/fakekafka/internal/testkit/binary"
-
-	// These are the first tests to build the command in "go test work". The imports make go test
-	// compile its large packages beforehand. Otherwise both builds compile them at the same time.
-	_ "github.com/fakekafka/fakekafka/external"
-	_ "github.com/fakekafka/fakekafka/schemaregistry"
-	_ "github.com/fakekafka/fakekafka/web"
 )
 
 const waitLimit = time.Minute

@@ -1,3 +1,5 @@
+//go:build long || e2e
+
 // Package saslwire compares SASL and delegation token exchanges with transcripts recorded from
 // Apache Kafka. testdata/record.sh records them again.
 package saslwire

@@ -16,6 +16,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/broker"
 	"github.com/fakekafka/fakekafka/internal/broker/brokertest"
 	"github.com/fakekafka/fakekafka/internal/run/memnet"
+	"github.com/fakekafka/fakekafka/internal/testkit/long"
 	"github.com/fakekafka/fakekafka/internal/testkit/rawclient"
 )
 
@@ -23,6 +24,7 @@ import (
 // and large ones, with and without latency, and while other clients disconnect before reading
 // theirs.
 func TestPooledResponseBuffersDoNotMix(t *testing.T) {
+	long.Only(t)
 	t.Parallel()
 	network := memnet.New()
 	for name, o := range map[string]broker.Options{"socket": {}, "memory": {Network: network}} {
