@@ -22,7 +22,8 @@ func TestFaults(t *testing.T) {
 	differences := []adaptertest.Difference{
 		{Name: "a producer gives up sooner on a topic that it has used", Scenarios: "^unknown topic/producer/"},
 	}
-	if looksUpCoordinatorAfterDialError() {
+	// From 1.22.5, a commit also outlasts the outage without the adapter.
+	if looksUpCoordinatorAfterDialError() && !kgotest.AtLeast1225() {
 		differences = append(differences, adaptertest.Difference{
 			Name: "a commit outlasts a short outage", Scenarios: "^outage/busy member/(200ms|900ms|2s)$",
 		})
@@ -45,6 +46,10 @@ func TestMissingTopicFailsAsLateAsAtDefaults(t *testing.T) {
 		"RecordRetries":       {kgo.UnknownTopicRetries(-1), kgo.RecordRetries(6)},
 		"MetadataMinAge":      {kgo.MetadataMinAge(20 * time.Millisecond)},
 	} {
+		// This is the default backoff without its jitter, so that the times are comparable.
+		app = append(app, kgo.RetryBackoffFn(func(n int) time.Duration {
+			return min(125*time.Millisecond<<n, 5*time.Second)
+		}))
 		fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
 			elapsed := func(inBubble bool, opts ...fk.ClientOption) time.Duration {
 				target := adaptertest.Fixed(k.ClientConfig("producer", opts...))

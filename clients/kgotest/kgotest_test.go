@@ -83,7 +83,11 @@ func TestOutages(t *testing.T) { t.Parallel(); client().TestOutages(t, 900*time.
 func TestLongOutageIsReported(t *testing.T) {
 	t.Parallel()
 	fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
-		ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+		limit := 20 * time.Second
+		if kgotest.AtLeast1225() {
+			limit += 45 * time.Second // it retries a heartbeat for the session timeout
+		}
+		ctx, cancel := context.WithTimeout(t.Context(), limit)
 		defer cancel()
 		time.AfterFunc(time.Second, func() { k.Broker(1).Stop() })
 		var session *kgo.ErrGroupSession

@@ -2,6 +2,7 @@ package kgotest
 
 import (
 	"math"
+	"reflect"
 	"sync"
 	"time"
 
@@ -16,6 +17,13 @@ const (
 	defaultMinAge = 5 * time.Second
 )
 
+// usesRetryBackoff reports whether the quick retries follow RetryBackoffFn, as they do from franz-go
+// 1.22.5. A test binary does not record its modules' versions, so a field of that release identifies it.
+func usesRetryBackoff() bool {
+	_, ok := reflect.TypeFor[kgo.Record]().FieldByName("contextFromProduce")
+	return ok
+}
+
 // topicPacer keeps the time for which a producer waits for a topic that it has not found yet.
 //
 // Each metadata refresh uses up one of UnknownTopicRetries and RecordRetries, so a short
@@ -24,14 +32,15 @@ const (
 type topicPacer struct {
 	minAge time.Duration // the adapter's
 
-	mu     sync.Mutex
-	limit  int64 // of retries; zero if there is nothing to pace
-	closed <-chan struct{}
-	topics map[string]*topicSearch // nil for a topic that has been found
+	mu      sync.Mutex
+	limit   int64                         // of retries; zero if there is nothing to pace
+	backoff func(retry int) time.Duration // nil if the quick retries ignore it
+	closed  <-chan struct{}
+	topics  map[string]*topicSearch // nil for a topic that has been found
 }
 
 type topicSearch struct {
-	began     time.Time
+	due       time.Time // of the next retry, at the default MetadataMinAge
 	refreshes int64
 }
 
@@ -39,6 +48,9 @@ func (p *topicPacer) OnNewClient(cl *kgo.Client) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.limit, p.closed, p.topics = 0, cl.Context().Done(), map[string]*topicSearch{}
+	if usesRetryBackoff() {
+		p.backoff, _ = cl.OptValue(kgo.RetryBackoffFn).(func(int) time.Duration)
+	}
 	limit, _ := cl.OptValue(kgo.RecordRetries).(int64)
 	if unknown, _ := cl.OptValue(kgo.UnknownTopicRetries).(int64); unknown >= 0 {
 		limit = min(limit, unknown)
@@ -52,7 +64,7 @@ func (p *topicPacer) OnProduceRecordBuffered(r *kgo.Record) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if _, seen := p.topics[r.Topic]; !seen {
-		p.topics[r.Topic] = &topicSearch{began: time.Now()}
+		p.topics[r.Topic] = &topicSearch{due: time.Now()}
 	}
 }
 
@@ -95,14 +107,26 @@ func (p *topicPacer) countRefresh() (wait time.Duration, closed <-chan struct{})
 		if s == nil {
 			continue
 		}
-		if s.refreshes++; s.refreshes > prompt && s.refreshes <= p.limit {
-			wait = max(wait, time.Until(s.began.Add(defaultRetryTime(s.refreshes)))-min(p.minAge, quickBackoff))
+		s.refreshes++
+		if s.refreshes > p.limit {
+			continue
+		}
+		pause := p.defaultPause(s.refreshes)
+		s.due = s.due.Add(pause)
+		if s.refreshes > prompt {
+			wait = max(wait, time.Until(s.due)-min(p.minAge, pause)) // franz-go waits for the rest
 		}
 	}
 	return wait, p.closed
 }
 
-// defaultRetryTime returns when franz-go begins the nth retry of a refresh at its default settings.
-func defaultRetryTime(n int64) time.Duration {
-	return time.Duration(min(n, quickRetries))*quickBackoff + time.Duration(max(n-quickRetries, 0))*defaultMinAge
+// defaultPause returns how long franz-go waits before the nth retry, at the default MetadataMinAge.
+func (p *topicPacer) defaultPause(n int64) time.Duration {
+	switch {
+	case n > quickRetries:
+		return defaultMinAge
+	case p.backoff == nil:
+		return quickBackoff
+	}
+	return min(max(p.backoff(int(n)), quickBackoff), defaultMinAge)
 }
