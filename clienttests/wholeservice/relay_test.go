@@ -100,6 +100,9 @@ func (r relay) options(p *fakekafka.Process, stop func()) []kgo.Opt {
 	add(r.kip848, kgo.ServerSideBalancer())
 	add(r.leavesAtRevoke, kgo.Balancers(kgo.RangeBalancer()), kgo.OnPartitionsRevoked(callback))
 	add(r.stopsWhenLost, kgo.OnPartitionsLost(callback))
+	if r.stopsAtError { // from 1.22.5, franz-go's default retries outlast the outage
+		opts = append(opts, kgo.RetryTimeout(2*time.Second))
+	}
 	return append(opts, kgo.ConsumerGroup("relay"), kgo.ConsumeTopics("in"), kgo.WithContext(p.Context()))
 }
 
