@@ -4,6 +4,9 @@ import (
 	"context"
 	"errors"
 	"os/exec"
+	"runtime/pprof"
+	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -119,4 +122,29 @@ func TestBubbleOutlastsASlowCrashedFunction(t *testing.T) {
 		}).Crash()
 	})
 	require.True(t, returned)
+}
+
+func TestProcessKeepsTheProfilerLabelsOfItsCaller(t *testing.T) {
+	k, started := fakekafka.Start(t), make(chan struct{})
+	pprof.Do(t.Context(), pprof.Labels("test", t.Name()), func(context.Context) {
+		k.Go("worker", func(ctx context.Context, p *fakekafka.Process) error {
+			if p.Incarnation() == 1 {
+				return errors.New("the labels must also survive a restart")
+			}
+			return labeledApp(ctx, started)
+		})
+	})
+	<-started
+	var profile strings.Builder
+	require.NoError(t, pprof.Lookup("goroutine").WriteTo(&profile, 1))
+	entries := strings.Split(profile.String(), "\n\n")
+	i := slices.IndexFunc(entries, func(entry string) bool { return strings.Contains(entry, ".labeledApp") })
+	require.NotEqual(t, -1, i)
+	require.Contains(t, entries[i], `"test":"`+t.Name()+`"`)
+}
+
+func labeledApp(ctx context.Context, started chan<- struct{}) error {
+	close(started)
+	<-ctx.Done()
+	return nil
 }

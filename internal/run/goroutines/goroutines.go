@@ -4,34 +4,15 @@ package goroutines
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"path"
 	"runtime"
 	"runtime/pprof"
 	"strconv"
 	"strings"
-	"sync/atomic"
 
 	"github.com/fakekafka/fakekafka/internal/sorted"
 )
-
-const labelKey = "fakekafka.process"
-
-// Label identifies the goroutines of one call. The zero value has none.
-type Label uint64
-
-var lastLabel atomic.Uint64
-
-// NewLabel returns a label that is unique in the program.
-func NewLabel() Label { return Label(lastLabel.Add(1)) }
-
-// Apply marks the calling goroutine. The result has the label too, so that pprof.Do keeps it.
-func (l Label) Apply(ctx context.Context) context.Context {
-	ctx = pprof.WithLabels(ctx, pprof.Labels(labelKey, strconv.FormatUint(uint64(l), 10)))
-	pprof.SetGoroutineLabels(ctx)
-	return ctx
-}
 
 // Place is the innermost frame of the user's code in one or more goroutines.
 type Place struct {
