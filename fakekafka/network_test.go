@@ -1,10 +1,13 @@
 package fakekafka_test
 
 import (
+	"context"
 	"net"
 	"syscall"
 	"testing"
+	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	fk "github.com/fakekafka/fakekafka/fakekafka"
@@ -29,5 +32,28 @@ func TestDialContextFailsAsADialDoes(t *testing.T) {
 		k.Broker(1).Start()
 		app.Crash()
 		require.Contains(t, refused(k.Bootstrap()), `fakekafka: incarnation 1 of process "worker" has ended`)
+	})
+}
+
+func TestDialsAfterTheEndAreRefusedAtOnce(t *testing.T) {
+	t.Parallel()
+	fk.Bubble(t, func(t *testing.T, k *fk.Cluster) {
+		dialOften := func(p *fk.Process) {
+			began := time.Now()
+			for range 1000 {
+				_, err := p.DialContext(t.Context(), "tcp", p.Bootstrap())
+				if !assert.IsType(t, &net.OpError{}, err) || !assert.ErrorIs(t, err, syscall.ECONNREFUSED) {
+					return
+				}
+			}
+			assert.Zero(t, time.Since(began))
+		}
+		app := k.Go("worker", func(ctx context.Context, p *fk.Process) error {
+			<-ctx.Done()
+			dialOften(p)
+			return nil
+		})
+		app.Crash()
+		dialOften(app.Process())
 	})
 }

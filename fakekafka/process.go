@@ -1,12 +1,8 @@
 package fakekafka
 
 import (
-	"cmp"
 	"context"
-	"fmt"
-	"net"
-	"os"
-	"syscall"
+	"sync/atomic"
 
 	"github.com/fakekafka/fakekafka/internal/broker/process"
 	"github.com/fakekafka/fakekafka/internal/run/supervisor"
@@ -18,6 +14,8 @@ type Process struct {
 	app  *App
 	in   *supervisor.Incarnation
 	link *process.Link
+
+	lateDials atomic.Int64 // by franz-go, after the incarnation has ended
 }
 
 // Name returns the name given to [Cluster.Go] or [Cluster.Exec].
@@ -32,18 +30,6 @@ func (p *Process) Addrs() []string { return p.link.Addrs() }
 
 // Bootstrap returns the first of [Process.Addrs].
 func (p *Process) Bootstrap() string { return p.Addrs()[0] }
-
-// DialContext is [Cluster.DialContext] for this incarnation. Clients need it only with
-// [InMemoryNetwork]. Once the incarnation has ended, it fails like a refused connection.
-func (p *Process) DialContext(ctx context.Context, network, addr string) (net.Conn, error) {
-	if p.Context().Err() != nil {
-		// Clients back off only after an error that they recognize as that of a dial.
-		refused := os.NewSyscallError("connect", syscall.ECONNREFUSED)
-		err := fmt.Errorf("%w: fakekafka: incarnation %d of process %q has ended", refused, p.Incarnation(), p.Name())
-		return nil, &net.OpError{Op: "dial", Net: cmp.Or(network, "tcp"), Err: err}
-	}
-	return p.app.k.dial(ctx, network, addr, p.Addrs)
-}
 
 // Context is canceled when the incarnation crashes or exits. Unlike the ctx of [Cluster.Go], it
 // stays valid during a graceful stop.

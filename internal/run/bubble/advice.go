@@ -7,12 +7,11 @@ import (
 	"github.com/fakekafka/fakekafka/internal/run/goroutines"
 )
 
-// Prefixes of function names in stacks.
 const (
-	franzGo = "github.com/twmb/franz-go/"
-	kafkaGo = "github.com/segmentio/kafka-go"
-	sarama  = "github.com/IBM/sarama."
-	shopify = "github.com/Shopify/sarama."
+	franzGo = goroutines.FranzGo
+	kafkaGo = goroutines.KafkaGo
+	sarama  = goroutines.Sarama
+	shopify = goroutines.ShopifySarama
 )
 
 const useTCP = "use fakekafka.Start instead of Bubble"

@@ -23,6 +23,33 @@ func IsStandard(function string) bool {
 	return slices.Contains(standardRoots, function[:end]) && !(nested && strings.Contains(host, "."))
 }
 
+// Prefixes of the function names of the Go clients.
+const (
+	FranzGo       = "github.com/twmb/franz-go/"
+	KafkaGo       = "github.com/segmentio/kafka-go"
+	Sarama        = "github.com/IBM/sarama."
+	ShopifySarama = "github.com/Shopify/sarama."
+)
+
+// StartedBy reports whether the calling goroutine is one of a library's own: its outermost function
+// outside the standard library has the prefix.
+func StartedBy(prefix string) bool {
+	var stack [128]uintptr
+	n := runtime.Callers(2, stack[:])
+	if n == len(stack) {
+		return false // the outermost frames are missing, and no client's goroutine is that deep
+	}
+	var outermost string
+	for frames, more := runtime.CallersFrames(stack[:n]), true; more; {
+		var f runtime.Frame
+		f, more = frames.Next()
+		if !IsStandard(f.Function) {
+			outermost = f.Function
+		}
+	}
+	return strings.HasPrefix(outermost, prefix)
+}
+
 const module = "github.com/fakekafka/fakekafka/"
 
 // isUsers reports whether a frame is in the user's code: neither in Go, nor in a downloaded or vendored
