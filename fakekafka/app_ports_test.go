@@ -2,6 +2,7 @@ package fakekafka_test
 
 import (
 	"context"
+	"fmt"
 	"net"
 	"os"
 	"syscall"
@@ -65,4 +66,30 @@ func TestRestartAvoidsTheAddressThatListenFuncOffersAgain(t *testing.T) {
 	})).Go("worker", idleApp)
 	app.Restart()
 	require.Equal(t, "host:3", app.Process().Bootstrap())
+}
+
+func TestListenFuncWithOnePortOnManyHosts(t *testing.T) {
+	network, calls := memnet.New(), 0
+	k := fakekafka.Start(t, fakekafka.ListenFunc(func(_, _ string) (net.Listener, error) {
+		calls++
+		return network.Listen(fmt.Sprintf("host%d:9092", calls))
+	}))
+	app := k.Go("worker", idleApp)
+	app.Restart()
+	require.Equal(t, "host3:9092", app.Process().Bootstrap())
+	app.Stop()
+	k.Broker(1).RestartAtNewAddress()
+	require.Equal(t, "host4:9092", k.Bootstrap())
+}
+
+func TestRestartAvoidsAWildcardThatCoversTheOldAddress(t *testing.T) {
+	network, offers := memnet.New(), []string{"host:1", "127.0.0.1:2", "0.0.0.0:2", "0.0.0.0:3", "127.0.0.1:3", "127.0.0.1:4"}
+	app := fakekafka.Start(t, fakekafka.ListenFunc(func(_, _ string) (net.Listener, error) {
+		addr := offers[0]
+		offers = offers[1:]
+		return network.Listen(addr)
+	})).Go("worker", idleApp)
+	app.Restart()
+	app.Restart()
+	require.Equal(t, "127.0.0.1:4", app.Process().Bootstrap())
 }

@@ -93,7 +93,7 @@ func (n *Server) ReleasePorts() {
 	defer n.set.opening.Unlock()
 	for _, l := range slices.Concat(n.set.listeners, n.set.added) {
 		b := l.binding(n.ID)
-		n.set.Ports.Retire(b.Bind.Port, true)
+		n.set.retire(b.Bind, true)
 		b.fixed, b.Bind.Port = false, 0
 		l.bindings.Store(n.ID, b)
 	}

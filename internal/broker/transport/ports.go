@@ -8,7 +8,7 @@ import (
 	"github.com/fakekafka/fakekafka/internal/run/ports"
 )
 
-// listen opens a socket. For port 0, it avoids the ports that the cluster's clients may still dial.
+// listen opens a socket. For port 0, it avoids the addresses that the cluster's clients may still dial.
 func (ns *Servers) listen(addr listener.Addr) (net.Listener, error) {
 	// Package ports avoids them by itself, but the function of ListenFunc may not.
 	const maxAttempts = 20
@@ -18,7 +18,7 @@ func (ns *Servers) listen(addr listener.Addr) (net.Listener, error) {
 			return socket, err
 		}
 		bound, _ := listener.ParseAddr(socket.Addr().String())
-		if attempt < maxAttempts && ns.Ports.IsRetired(bound.Port) {
+		if attempt < maxAttempts && ns.Ports.IsRetired(specificHost(bound), bound.Port) {
 			socket.Close()
 			continue
 		}
@@ -27,6 +27,19 @@ func (ns *Servers) listen(addr listener.Addr) (net.Listener, error) {
 		}
 		return socket, nil
 	}
+}
+
+// retire makes listen avoid an address. keep is that of [ports.Keeper.Retire].
+func (ns *Servers) retire(addr listener.Addr, keep bool) {
+	ns.Ports.Retire(specificHost(addr), addr.Port, keep)
+}
+
+// specificHost returns "" for a wildcard address.
+func specificHost(addr listener.Addr) string {
+	if addr.Wildcard() {
+		return ""
+	}
+	return addr.Host
 }
 
 // tcpSockets returns the operating system's sockets behind a listener, which may be nil.
@@ -58,7 +71,7 @@ func (l *Listener) retirePorts(closeSockets func(), reserve bool) (release func(
 	}
 	retire := func() {
 		for _, n := range l.set.All() {
-			l.set.Ports.Retire(l.binding(n.ID).Bind.Port, l.KeepPorts.Load())
+			l.set.retire(l.binding(n.ID).Bind, l.KeepPorts.Load())
 		}
 		closeSockets()
 	}

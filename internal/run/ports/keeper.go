@@ -3,7 +3,6 @@ package ports
 import (
 	"io"
 	"net"
-	"slices"
 	"sync"
 )
 
@@ -16,8 +15,14 @@ import (
 type Keeper struct {
 	mu      sync.Mutex
 	held    map[int32][]io.Closer // has a key for each adopted port
-	retired []int32               // oldest first
+	retired []address             // oldest first
 	closed  bool
+}
+
+// address has no host if its listener takes the port on all hosts.
+type address struct {
+	host string
+	port int32
 }
 
 // Adopt makes Keep apply to a port. Call it only for a port that Listen has chosen.
@@ -65,17 +70,17 @@ func (k *Keeper) Reopened(port int32) {
 	}
 }
 
-// Retire records that a port will get no other listener. With keep, the port stays adopted until
-// maxRetired later ones have been retired.
-func (k *Keeper) Retire(port int32, keep bool) {
+// Retire records that an address will get no other listener. The host "" stands for all hosts.
+// With keep, the port stays adopted until maxRetired later ones have been retired.
+func (k *Keeper) Retire(host string, port int32, keep bool) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if !keep {
 		k.free(port)
 	}
-	k.retired = append(k.retired, port)
+	k.retired = append(k.retired, address{host, port})
 	if len(k.retired) > maxRetired() {
-		k.free(k.retired[0])
+		k.free(k.retired[0].port)
 		k.retired = k.retired[1:]
 	}
 }
@@ -86,11 +91,17 @@ func maxRetired() int {
 	return min(256, 1+int(last-first)/8)
 }
 
-// IsRetired reports whether a port is among the latest that were retired.
-func (k *Keeper) IsRetired(port int32) bool {
+// IsRetired reports whether an address overlaps one of the latest that were retired.
+func (k *Keeper) IsRetired(host string, port int32) bool {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	return slices.Contains(k.retired, port)
+	for _, old := range k.retired {
+		sharesHost := old.host == host || old.host == "" || host == ""
+		if old.port == port && sharesHost {
+			return true
+		}
+	}
+	return false
 }
 
 // Close frees all ports. Keep has no effect afterwards.
