@@ -12,6 +12,7 @@ import (
 	"runtime"
 	"strconv"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -35,10 +36,10 @@ func compiled(t testing.TB, class string, mavenArgs ...string) (dir, path string
 	need(t, "javac", "-version")
 	need(t, "mvn", "-version")
 	dir = prepared(t, "java", append([]string{"mvn", "-q", "-B", "dependency:copy-dependencies", "-DoutputDirectory=lib"}, mavenArgs...)...)
-	lib, classes := filepath.Join(dir, "lib", "*"), t.TempDir()
-	out, err := exec.Command("javac", "-cp", lib, "-d", classes, filepath.Join(dir, class+".java")).CombinedOutput()
-	require.NoError(t, err, "%s", out)
-	return dir, strings.Join([]string{classes, lib}, string(os.PathListSeparator))
+	lib := filepath.Join(dir, "lib", "*")
+	// With --release, the cached classes also run after a change to another JDK.
+	built := prepared(t, "java", "javac", "-J-XX:TieredStopAtLevel=1", "--release", "17", "-cp", lib, "-d", "classes", class+".java")
+	return dir, strings.Join([]string{filepath.Join(built, "classes"), lib}, string(os.PathListSeparator))
 }
 
 func TestPython(t *testing.T) { stories(t, pythonStory(t), "gzip") }
@@ -63,15 +64,23 @@ func need(t testing.TB, name string, args ...string) string {
 	if !allClients() {
 		t.Skipf("needs %s; set FAKEKAFKA_ALL_CLIENTS=1 to run it", name)
 	}
+	command := strings.Join(append([]string{name}, args...), " ")
+	if path, ok := workingCommands.Load(command); ok {
+		return path.(string)
+	}
 	path, err := exec.LookPath(name)
 	if err == nil {
 		err = exec.Command(path, args...).Run()
 	}
 	if err != nil {
-		t.Fatalf("%s needs %q to run here: %v", t.Name(), strings.Join(append([]string{name}, args...), " "), err)
+		t.Fatalf("%s needs %q to run here: %v", t.Name(), command, err)
 	}
+	workingCommands.Store(command, path)
 	return path
 }
+
+// workingCommands holds the results of need, because each check starts a JVM or an interpreter.
+var workingCommands sync.Map
 
 // prepared returns a folder outside the checkout with a copy of the program's
 // sources and what the command fetched there. A later run with the
