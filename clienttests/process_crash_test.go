@@ -121,17 +121,7 @@ func TestCrashedClientReturnsPromptly(t *testing.T) {
 func TestCrashedProducerDoesNotDialInALoop(t *testing.T) {
 	t.Parallel()
 	const tooMany = 2000
-	for name, c := range map[string]struct {
-		opt  kgo.Opt
-		call func(context.Context, *kgo.Client) error
-	}{
-		"idempotent": {kgo.ProducerLinger(0), func(ctx context.Context, cl *kgo.Client) error {
-			return cl.ProduceSync(ctx, kgo.StringRecord("x")).FirstErr()
-		}},
-		"transactional": {kgo.TransactionalID("tx"), func(_ context.Context, cl *kgo.Client) error {
-			return cl.BeginTransaction()
-		}},
-	} {
+	for name, opts := range map[string][]kgo.Opt{"idempotent": nil, "transactional": {kgo.TransactionalID("tx")}} {
 		t.Run(name, func(t *testing.T) {
 			fakekafka.Bubble(t, func(t *testing.T, k *fakekafka.Cluster) {
 				var dials atomic.Int64
@@ -146,15 +136,18 @@ func TestCrashedProducerDoesNotDialInALoop(t *testing.T) {
 						}
 						return p.DialContext(ctx, network, addr)
 					}
-					cl, err := kgo.NewClient(dialingOpts(p, c.opt, kgo.Dialer(dial), kgo.WithContext(work))...)
+					// Without AlwaysRetryEOF, a crash during a connection's first request fails the record.
+					cl, err := kgo.NewClient(append(dialingOpts(p, opts...), kgo.Dialer(dial), kgo.WithContext(work), kgo.AlwaysRetryEOF())...)
 					if err != nil {
 						return err
 					}
 					defer cl.Close()
-					for work.Err() == nil {
-						err = c.call(work, cl) // the application has no backoff of its own
+					if name == "transactional" {
+						if err := cl.BeginTransaction(); err != nil {
+							return err
+						}
 					}
-					return err
+					return cl.ProduceSync(work, kgo.StringRecord("x")).FirstErr()
 				})
 				held.Await(t)
 				app.Crash()
