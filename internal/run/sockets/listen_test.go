@@ -91,12 +91,21 @@ func TestListenReportsATakenPort(t *testing.T) {
 }
 
 func TestListenBesideAnotherAddress(t *testing.T) {
-	other, err := net.Listen("tcp", "127.0.0.2:0")
-	if err != nil {
-		t.Skip("this system has one loopback address:", err)
+	// Another program may have the same port on 127.0.0.1, so one conflict proves nothing.
+	const attempts = 10
+	for attempt := 1; ; attempt++ {
+		other, err := net.Listen("tcp", "127.0.0.2:0")
+		if err != nil {
+			t.Skip("this system has one loopback address:", err)
+		}
+		t.Cleanup(func() { other.Close() })
+		l, err := Listen(hostPort("127.0.0.1", other.Addr().(*net.TCPAddr).AddrPort().Port()))
+		if !InUse(err) || attempt == attempts {
+			require.NoError(t, err)
+			require.NoError(t, l.Close())
+			return
+		}
 	}
-	defer other.Close()
-	listen(t, hostPort("127.0.0.1", other.Addr().(*net.TCPAddr).AddrPort().Port()))
 }
 
 func TestBindAndClose(t *testing.T) {
