@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/fakekafka/fakekafka/internal/search/promise"
 )
@@ -29,19 +28,15 @@ type Promise struct {
 }
 
 // deadLetters returns the dead-letter topics.
-func (p Promise) deadLetters() (topics []string) {
-	if p.DeadLetter == "" {
-		return nil
-	}
-	for topic := range strings.SplitSeq(p.DeadLetter, ",") {
-		topics = append(topics, strings.TrimSpace(topic))
-	}
+func (p Promise) deadLetters() []string {
+	topics, _ := promise.DeadLetterTopics(p.DeadLetter) // Validate returns the error
 	slices.Sort(topics)
-	return slices.Compact(topics)
+	return topics
 }
 
 // Validate returns an error if the promise cannot be checked.
 func (p Promise) Validate() error {
+	deadLetters, err := promise.DeadLetterTopics(p.DeadLetter)
 	switch {
 	case p.Topic == "":
 		return errors.New("the topic is empty")
@@ -49,11 +44,11 @@ func (p Promise) Validate() error {
 		return fmt.Errorf("the guarantee %.50q is not %s, %s, %s or %s", p.Guarantee, AtLeastOnce, ExactlyOnce, OrderPerKey, LastPerKey)
 	case (p.Guarantee == OrderPerKey || p.Guarantee == LastPerKey) && p.ID == "key":
 		return fmt.Errorf("the key cannot identify a record for %s, because one key has several records", p.Guarantee)
-	case slices.Contains(p.deadLetters(), ""):
-		return errors.New("the name of a dead-letter topic is empty")
-	case slices.Contains(p.deadLetters(), p.Topic):
+	case err != nil:
+		return err
+	case slices.Contains(deadLetters, p.Topic):
 		return errors.New("the topic cannot be its own dead-letter topic")
 	}
-	_, err := promise.ParseIdentity(p.ID)
+	_, err = promise.ParseIdentity(p.ID)
 	return err
 }

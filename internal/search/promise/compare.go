@@ -110,12 +110,11 @@ func (ref *Reference) surplus(records []fakekafka.Record, parked map[string]int)
 // CheckOrdered returns an error unless some key of the reference has two different records.
 // Otherwise no output could be out of order.
 func (ref *Reference) CheckOrdered() error {
-	first := map[string]string{}
+	order := Order{}
 	for i, r := range ref.records {
-		if id, seen := first[string(r.Key)]; r.Key != nil && seen && id != ref.ids[i] {
+		before, ok := order.Add(Stream{Key: string(r.Key)}, i)
+		if ok && r.Key != nil && ref.ids[before] != ref.ids[i] {
 			return nil
-		} else if r.Key != nil && !seen {
-			first[string(r.Key)] = ref.ids[i]
 		}
 	}
 	return errors.New("no key has two different records, so there is no order to check; add input for the same key")
@@ -125,34 +124,27 @@ func (ref *Reference) CheckOrdered() error {
 // returns "". Records without a key have no order.
 func (ref *Reference) Reordered(records []fakekafka.Record) string {
 	type keyed struct{ key, id string }
-	type place struct {
-		rank      int
-		partition int32
-	}
-	places := map[keyed]place{}
-	for i, r := range ref.records {
-		if k := (keyed{string(r.Key), ref.ids[i]}); r.Key != nil && places[k].rank == 0 {
-			places[k] = place{i + 1, r.Partition}
+	ranks := map[keyed]int{} // of the records that have yet to appear
+	for i, r := range slices.Backward(ref.records) {
+		if r.Key != nil {
+			ranks[keyed{string(r.Key), ref.ids[i]}] = i
 		}
-	}
-	// Consumers see no order between partitions, so each partition is checked by itself.
-	type stream struct {
-		key       string
-		partition int32
 	}
 	var lines []string
-	latest, seen, reported := map[stream]keyed{}, map[keyed]bool{}, map[string]bool{}
+	order, reported := Order{}, map[string]bool{}
 	for _, r := range records {
-		k, s := keyed{string(r.Key), ref.idOf(r)}, stream{string(r.Key), r.Partition}
-		if r.Key == nil || places[k].rank == 0 || seen[k] || reported[k.key] {
+		k := keyed{string(r.Key), ref.idOf(r)}
+		rank, isFirst := ranks[k]
+		if r.Key == nil || !isFirst || reported[k.key] {
 			continue
 		}
-		seen[k] = true
-		if before, ok := latest[s]; ok && places[before].partition == places[k].partition && places[before].rank > places[k].rank {
-			lines = append(lines, fmt.Sprintf("key %s: %s came before %s", name(quote(r.Key)), name(before.id), name(k.id)))
+		delete(ranks, k)
+		// Consumers see no order between partitions, so each partition is checked by itself.
+		before, ok := order.Add(Stream{Key: k.key, Partition: r.Partition, Source: ref.records[rank].Partition}, rank)
+		if ok && before > rank {
+			lines = append(lines, fmt.Sprintf("key %s: %s came before %s", name(quote(r.Key)), name(ref.ids[before]), name(k.id)))
 			reported[k.key] = true
 		}
-		latest[s] = k
 	}
 	return list(lines)
 }

@@ -16,11 +16,10 @@ type Topics map[string][]fakekafka.Record
 type DeadLetters struct {
 	ref     *Reference
 	lineage lineage
-	inputs  map[string]map[string]bool // the quoted keys of the input records, by value
-	byValue map[[2]string]string       // the content of an input record, by value and quoted key
-	byField map[string]string          // the content of an input record, by lineage.field
-	unique  map[string]bool            // the IDs that different records of the reference do not share
-	keys    map[string]string          // the quoted key of each ID
+	inputs  Inputs
+	byField map[string]string // the content of an input record, by lineage.field
+	unique  map[string]bool   // the IDs that different records of the reference do not share
+	keys    map[string]string // the quoted key of each ID
 }
 
 // NewDeadLetters returns the matcher for a reference whose run had these inputs. The reference
@@ -31,15 +30,11 @@ func NewDeadLetters(ref *Reference, id string, inputs Topics) *DeadLetters {
 		all = append(all, inputs[topic]...)
 	}
 	d := &DeadLetters{
-		ref: ref, lineage: traceInputs(ref, all, fieldName(id)), inputs: map[string]map[string]bool{},
-		byValue: map[[2]string]string{}, byField: map[string]string{}, unique: map[string]bool{}, keys: map[string]string{},
+		ref: ref, lineage: traceInputs(ref, all, fieldName(id)),
+		byField: map[string]string{}, unique: map[string]bool{}, keys: map[string]string{},
 	}
 	for _, r := range all {
-		value := ValueText(r.Value)
-		if d.inputs[value] == nil {
-			d.inputs[value] = map[string]bool{}
-		}
-		d.inputs[value][quote(r.Key)], d.byValue[[2]string{value, quote(r.Key)}] = true, content(r)
+		d.inputs.Add(r)
 	}
 	if d.lineage.field != "" {
 		for i, value := range columns(all)[d.lineage.field] {
@@ -71,21 +66,19 @@ type origin struct {
 
 // originOf tries the input before the output, and the whole letter before its parts.
 func (d *DeadLetters) originOf(letter fakekafka.Record, inputs map[position]fakekafka.Record) origin {
-	parts := Payloads(letter)
-	o, found := d.input([]fakekafka.Record{letter}, letter.Key == nil)
-	if !found {
-		o, found = d.input(parts, true)
-	}
+	o, found := d.input(d.inputs.Find(letter))
 	for _, at := range positions(letter) {
 		if r, ok := inputs[at]; ok && (!found || o.name == content(r)) {
-			if o, found = d.input([]fakekafka.Record{r}, false); !found { // the input varies between runs
+			equal, _ := d.inputs.equalTo(r, false)
+			o, found = d.input([][]int{equal})
+			if !found { // the input varies between runs
 				o, found = d.output([]fakekafka.Record{r})
 			}
 			o.at = at
 			break
 		}
 	}
-	for _, candidates := range [][]fakekafka.Record{parts, {letter}} {
+	for _, candidates := range [][]fakekafka.Record{Payloads(letter), {letter}} {
 		if !found {
 			o, found = d.output(candidates)
 		}
@@ -96,20 +89,14 @@ func (d *DeadLetters) originOf(letter fakekafka.Record, inputs map[position]fake
 	return o
 }
 
-// input returns the input record that equals a candidate, if there is exactly one. With anyKey, a
-// value that only one input has is enough.
-func (d *DeadLetters) input(candidates []fakekafka.Record, anyKey bool) (origin, bool) {
-	found := map[string]origin{}
-	for _, r := range candidates {
-		value, key := ValueText(r.Value), quote(r.Key)
-		if keys := d.inputs[value]; anyKey && len(keys) == 1 && r.Value != nil {
-			key = slices.Collect(maps.Keys(keys))[0]
-		}
-		if name, ok := d.byValue[[2]string{value, key}]; ok {
-			found[name] = origin{name: name, key: key, outputs: d.lineage.outputs[name]}
-		}
+// input returns the input record in a result of Inputs.Find, if there is exactly one.
+func (d *DeadLetters) input(found [][]int) (origin, bool) {
+	if len(found) != 1 || len(found[0]) == 0 {
+		return origin{}, false
 	}
-	return only(found)
+	r := d.inputs.records[found[0][0]]
+	name := content(r)
+	return origin{name: name, key: quote(r.Key), outputs: d.lineage.outputs[name]}, true
 }
 
 // output returns the record whose ID a candidate has, if there is exactly one.

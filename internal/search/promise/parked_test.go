@@ -181,3 +181,10 @@ func TestLastPerKeyWithParkedRecords(t *testing.T) {
 	require.Equal(t, "\n  - key \"bo\": no record instead of \"1\"", text)
 	require.True(t, unchecked)
 }
+
+func TestKeyDecidesBetweenTheInputsOfAnEnvelope(t *testing.T) {
+	in := keyed("a1 b2")
+	p := parked(reference(t, "", in...), "", in, nil, fk.KV("b", `{"attempts":"1","record":"2"}`))
+	require.Empty(t, p.Missing(in[:1]))
+	require.NotEmpty(t, p.Missing(in[1:]))
+}
