@@ -3,6 +3,7 @@ package fakekafka
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"testing"
 
 	"github.com/fakekafka/fakekafka/internal/text/display"
@@ -16,8 +17,9 @@ import (
 // were in the group at that time. Those of an earlier incarnation of a process do not count.
 //
 // A static member does not leave by design, and neither does Kafka Streams in a classic group. The
-// failure says so. In a search of package explore, the check applies only to the runs without faults,
-// because a fault can remove a member or keep its leave from arriving.
+// failure says so. It also names the signal if that has ended a child at its stop. In a search of
+// package explore, the check applies only to the runs without faults, because a fault can remove a
+// member or keep its leave from arriving.
 func (g *Group) RequireLeft(tb testing.TB, name string) {
 	tb.Helper()
 	g.k.skipIfReal(tb)
@@ -28,7 +30,13 @@ func (g *Group) RequireLeft(tb testing.TB, name string) {
 		fatalIfError(tb, g.wrapError(errors.New("wanted a member without a name to have left: pass the name of a process or a client ID")))
 	}
 	g.k.drain(tb) // some clients close without waiting for the response to their leave
-	if got, hints := g.k.diagnose().Group(g.id).NotLeft(name, g.k.Name(name)); got != "" {
-		fatalIfError(tb, g.wrapError(fmt.Errorf("wanted %s to have left; got: %s", display.Name(name), got), hints...))
+	got, hints := g.k.diagnose().Group(g.id).NotLeft(name, g.k.Name(name))
+	if got == "" {
+		return
 	}
+	if a := g.k.apps.named(name); a != nil && a.Process() != nil && a.Process().in.FatalStop() != "" {
+		hints = slices.Insert(hints, 0, fmt.Sprintf("process %q was ended by %s; it must handle that signal, and close its consumer before it exits",
+			name, a.Process().in.FatalStop()))
+	}
+	fatalIfError(tb, g.wrapError(fmt.Errorf("wanted %s to have left; got: %s", display.Name(name), got), hints...))
 }

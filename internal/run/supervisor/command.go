@@ -59,6 +59,9 @@ func (in *Incarnation) RunCommand(ctx context.Context, cmd *exec.Cmd) error {
 	}
 	reached := c.awaitGroup(cmd.ProcessState)
 	in.handledStop.Store(reached == handled)
+	if reached == asked {
+		in.diedOfStop.Store(fmt.Sprintf("%s (%s)", stopSignal, cmd.ProcessState))
+	}
 	killedByStop := reached == killed && !failed
 	stopped := ctx.Err() != nil && (killedByStop || terminated(cmd.ProcessState))
 	byContext := own.explains(err)
@@ -81,6 +84,13 @@ func (in *Incarnation) RunCommand(ctx context.Context, cmd *exec.Cmd) error {
 // UnknownStatus says why a worker may have failed although RunCommand has reported no failure, or
 // returns "". Only the caller of RunCommand may call it.
 func (in *Incarnation) UnknownStatus() string { return in.unknownStatus }
+
+// FatalStop names the request to stop and the exit status, if that request has ended the incarnation's
+// child instead of being handled. Otherwise it returns "".
+func (in *Incarnation) FatalStop() string {
+	text, _ := in.diedOfStop.Load().(string)
+	return text
+}
 
 // MissedStop reports whether the incarnation is a child on Windows that has not handled a request
 // to stop and then exited. The code that it runs for SIGTERM on other systems is then untested.

@@ -103,3 +103,6 @@ func faulted(s *os.ProcessState) bool {
 	}
 	return false
 }
+
+// stopSignal names the request to stop.
+const stopSignal = "SIGTERM"

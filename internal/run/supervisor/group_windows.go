@@ -171,3 +171,6 @@ func terminated(*os.ProcessState) bool { return true }
 
 // faulted is always false, because Windows has no signals.
 func faulted(*os.ProcessState) bool { return false }
+
+// stopSignal names the request to stop.
+const stopSignal = "the console break"

@@ -25,6 +25,7 @@ type Incarnation struct {
 	hasChild      atomic.Bool               // it runs a command
 	child         concurrent.Pointer[child] // nil until the command has started
 	handledStop   atomic.Bool               // the command has handled a request to stop and exited
+	diedOfStop    atomic.Value              // see FatalStop
 	unknownStatus string                    // see UnknownStatus
 	output        tail
 
